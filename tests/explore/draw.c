@@ -216,15 +216,60 @@ static const struct chance *turn_chance(const struct side *side, const struct ch
 	return turned;
 }
 
+static const struct chance *find_chance(const char *name, int node)
+{
+	const struct chance *chance;
+	int number = 0;
+
+	while ((chance = chance_at(number)) &&
+		(chance->node != node || strcmp(chance->event->name, name) != 0))
+		number++;
+	return chance;
+}
+
+/*
+ * In a plain clone nothing orders the stop of a mirror on the node that is shut down and the
+ * guest's start on the other one, and a live move comes before both. So the guest may be there
+ * first, which the search tries as two faults. These worlds are added.
+ */
+static void leave_first(struct worlds *worlds, const struct chance *shutdown)
+{
+	const struct chance *move = find_chance("move", shutdown->node);
+	struct look looks[MOST_LOOKS];
+	struct worlds moved = { 0 };
+
+	for (int i = 0; i < worlds->count; i++) {
+		struct world world = worlds->at[i];
+
+		if (setup->consumer && !world.link && chance_happens(&world, move))
+			add(&moved, &world);
+	}
+	come_to_rest(&moved, looks);
+	for (int i = 0; i < moved.count; i++) {
+		struct world world = moved.at[i];
+
+		if (chance_happens(&world, shutdown))
+			add(worlds, &moved.at[i]);
+	}
+	free(moved.at);
+}
+
 /* What happens to the nodes happens to each mirror. False if it cannot to one of them. */
 static bool happens_to_all(const struct chance *chance)
 {
-	for (int looks = 1; looks >= 0; looks--)
-		for (int i = 0; i < mirrors; i++)
-			if (sides[i].count ? !happens(&sides[i].worlds,
-						     turn_chance(&sides[i], chance), looks)
-					   : strcmp(chance->event->name, "shutdown") == 0)
-				return false; /* who knows what it would wait for */
+	const bool shuts_down = strcmp(chance->event->name, "shutdown") == 0;
+
+	for (int i = 0; i < mirrors; i++)
+		if (sides[i].count
+				? !happens(&sides[i].worlds, turn_chance(&sides[i], chance), true)
+				: shuts_down)
+			return false; /* who knows what it would wait for */
+	for (int i = 0; i < mirrors; i++) {
+		if (sides[i].count && shuts_down)
+			leave_first(&sides[i].worlds, turn_chance(&sides[i], chance));
+		if (sides[i].count)
+			happens(&sides[i].worlds, turn_chance(&sides[i], chance), false);
+	}
 	return true;
 }
 
