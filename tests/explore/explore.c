@@ -23,6 +23,8 @@ static const struct setup setups[] = {
 		.words = "a promotable clone, with an arbitrator",
 		.faults = 3,
 		.calm = 5,
+		.four = true,
+		.outages = 1 << GUEST_DOWN,
 	},
 	{
 		.name = "consumer",
@@ -30,6 +32,7 @@ static const struct setup setups[] = {
 		.consumer = true,
 		.faults = 3,
 		.calm = 4,
+		.four = true,
 	},
 	{
 		.name = "moves",
@@ -38,12 +41,16 @@ static const struct setup setups[] = {
 		.moves = true,
 		.faults = 3,
 		.calm = 4,
+		.four = true,
+		.outages = 1 << HEALTHY_FENCED,
 	},
 	{
 		.name = "promotable-qnetd",
 		.words = "a promotable clone, with the third vote of qnetd",
 		.qnetd = true,
 		.faults = 3,
+		.four = true,
+		.outages = 1 << GUEST_DOWN | 1 << HEALTHY_DEMOTED,
 	},
 	{
 		.name = "consumer-qnetd",
@@ -59,6 +66,8 @@ static const struct setup setups[] = {
 		.consumer = true,
 		.votes = true,
 		.faults = 3,
+		.four = true,
+		.outages = 1 << GUEST_FROZEN,
 	},
 	{
 		.name = "ring",
@@ -108,6 +117,7 @@ static const struct setup setups[] = {
 		.consumer = true,
 		.torn = true,
 		.faults = 3,
+		.night = 4,
 	},
 	{
 		.name = "torn-bare",
@@ -285,6 +295,23 @@ static void try_setup(const struct options *options)
 	write_result(&result, true);
 }
 
+/* Nothing but what the manual says of four faults; its first row is the event that is left out. */
+static void try_four(void)
+{
+	const struct options options = {
+		.faults = 4, .bytes = CHECK_ALL_BYTES, .without = "place-alone"
+	};
+	struct result result = search(&options);
+	unsigned broken = 0;
+
+	for (int i = 0; result.broken[i]; i++)
+		broken |= 1U << result.broken[i];
+	ok(broken == setup->outages && result.complete,
+		"%s: every order of 4 faults loses nothing, and has %s", setup->name,
+		setup->outages ? "the outages that the manual names" : "no outage");
+	write_result(&result, broken != setup->outages);
+}
+
 static void try_mutation(const struct mutation *mutation)
 {
 	const struct options options = { .faults = mutation->faults, .first = true };
@@ -325,6 +352,8 @@ static void check_setup(const struct setup *at, bool all)
 	options.calm = true;
 	if (all && at->calm)
 		try_setup(&options);
+	if (all && at->four)
+		try_four();
 }
 
 static int check(bool all)

@@ -169,6 +169,8 @@ struct setup {
 	int faults; /* to try in every order; 0: none */
 	int night;  /* ... instead in `make check-all` */
 	int calm;   /* ... and there one at a time, too */
+	bool four;  /* ... and four in every order: docs/mirrors.md, "What four faults can do" */
+	unsigned outages; /* ... which break these promises, a bit for each */
 };
 extern const struct setup *setup;
 
