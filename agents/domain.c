@@ -77,7 +77,8 @@ static const char *resume_guest(struct domain *domain)
 static enum ocf report_condition(struct domain *domain, enum domain_condition condition)
 {
 	struct domain_verdict verdict = domain_verdict(condition, call.probe, guest.on_io_error);
-	bool has_cause = condition == DOMAIN_SILENT || condition == DOMAIN_DIVERTED;
+	bool has_cause = condition == DOMAIN_SILENT || condition == DOMAIN_DIVERTED ||
+			 condition == DOMAIN_MIRRORS_DUE;
 	const char *cause = has_cause ? domain->why : NULL;
 	bool is_new;
 
@@ -97,6 +98,14 @@ static bool is_diverted(struct domain *domain, const struct deadline *deadline)
 	       domain_is_diverted(domain, guest.claim.config, deadline);
 }
 
+/* Goes on with a change of mirrors that a reload could not end. True if it is unfinished still. */
+static bool lacks_mirrors(struct domain *domain)
+{
+	return !call.probe && !call.fault.code && domain_mirrors_are_due(call.state) &&
+	       domain_mirrors_reload(domain, &guest.mirrors, call.state,
+		       deadline_within_part(&call.deadline, REQUEST_PART)) < 0;
+}
+
 /* Finds out the condition of a guest that is here, and at level 20 checks its service. */
 static enum ocf check_guest(struct domain *domain)
 {
@@ -113,6 +122,8 @@ static enum ocf check_guest(struct domain *domain)
 		return code;
 	if (condition == DOMAIN_RUNNING && is_diverted(domain, &request))
 		condition = DOMAIN_DIVERTED;
+	if (condition == DOMAIN_RUNNING && lacks_mirrors(domain))
+		condition = DOMAIN_MIRRORS_DUE;
 	return report_condition(domain, condition);
 }
 
@@ -327,7 +338,7 @@ static enum ocf stop(void)
 /*
  * Changes memory, vCPUs, pinning and mirrors. The next action reads all other parameters anyway.
  * For a mirror that it cannot have yet the guest is not started anew, as the cluster would after a
- * failure; nor does waiting for one take the time that the rest needs.
+ * failure: monitors try again. Nor does waiting for one take the time that the rest needs.
  */
 static enum ocf reload(void)
 {

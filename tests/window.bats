@@ -52,6 +52,17 @@ clones() {
 	done
 }
 
+write_guest() { # NODE DISK...
+	PYTHONPATH=$ROOT/tests/lab python3 -B - "$UUID" "$ADDRESS/24" "$ROOT/build/guest" "$@" <<-'END'
+		import os, sys
+		from guest import guest_xml
+		uuid, address, folder, node, *disks = sys.argv[1:]
+		folder = os.path.realpath(folder)
+		print(guest_xml("vm", uuid, address, "52:54:00:95:00:01", f"{folder}/vmlinuz",
+		                f"{folder}/initrd", node, disks, writes=True))
+	END
+}
+
 # Nodes a and b with libvirtd, their mirrors' data (of r1 with protocol B), the guest's files and ringd.
 setup_file() {
 	export STATE=$BATS_FILE_TMPDIR/state
@@ -60,15 +71,7 @@ setup_file() {
 	local node
 	for node in a b; do
 		mirrors >"$STATE/log/$node/drbd.conf"
-		PYTHONPATH=$ROOT/tests/lab python3 - "$UUID" "$ADDRESS/24" "$ROOT/build/guest" $node \
-			<<-'END' >"$STATE/log/$node/vm.xml"
-			import os, sys
-			from guest import guest_xml
-			uuid, address, folder, node = sys.argv[1:]
-			folder = os.path.realpath(folder)
-			print(guest_xml("vm", uuid, address, "52:54:00:95:00:01", f"{folder}/vmlinuz",
-			                f"{folder}/initrd", node, ["/dev/drbd0", "/dev/drbd1"], writes=True))
-		END
+		write_guest $node /dev/drbd0 /dev/drbd1 >"$STATE/log/$node/vm.xml"
 		lab run $node ln -sf /var/log/drbd.conf /etc/drbd.conf
 		for mirror in r0 r1; do
 			lab run $node drbdadm create-md --force $mirror </dev/null
@@ -230,6 +233,37 @@ ready() {
 	guest_is 0 a stop "OCF_RESKEY_mirrors=" # those that it was started with
 	says a 'ro:Secondary/Secondary'
 	guest_is 7 a monitor
+	guest_is 0 a start
+	until_true 120 serves
+	ready
+}
+
+# The guest starts with r0 alone, and is then to have r1, too, whose promotion does this.
+reloads_with() { # COMMANDS
+	guest_is 0 a stop OCF_RESKEY_force_stop=1
+	write_guest a /dev/drbd0 | lab run a sh -c 'cat >/var/log/one.xml'
+	guest_is 0 a start "OCF_RESKEY_config=/var/log/one.xml OCF_RESKEY_mirrors=r0"
+	breaks a drbdsetup "primary 1" "$1"
+	SECONDS_GIVEN=12 guest_is 0 a reload-agent
+	says a ' 1: .*ro:Secondary/Secondary'
+}
+
+@test "a mirror that a reload could not give the guest: monitors say so, and try again" {
+	local recurring=OCF_RESKEY_CRM_meta_interval=10000
+	reloads_with 'echo "refused for the test" >&2; exit 10'
+	SECONDS_GIVEN=20 guest_is 190 a monitor $recurring
+	reason_has "has not got its new list of mirrors"
+	mends a drbdsetup
+	guest_is 0 a monitor $recurring
+	is_closed a
+}
+
+@test "a mirror that becomes primary after a reload has given up is made secondary by stop" {
+	reloads_with 'exec sleep 1000'
+	mends a drbdsetup
+	lab run a drbdsetup primary 1
+	guest_is 0 a stop OCF_RESKEY_force_stop=1
+	says a ' 1: .*ro:Secondary/Secondary'
 	guest_is 0 a start
 	until_true 120 serves
 	ready

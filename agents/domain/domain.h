@@ -59,6 +59,7 @@ enum domain_condition {
 	DOMAIN_SILENT,       /* runs, but libvirt does not answer */
 	DOMAIN_FORGOTTEN,    /* runs, but libvirt does not know it */
 	DOMAIN_DIVERTED,     /* runs, and writes to other disks than its file names (not judged) */
+	DOMAIN_MIRRORS_DUE,  /* runs with other mirrors than its parameter names (not judged) */
 	DOMAIN_PAUSED,       /* by an administrator, until it is resumed */
 	DOMAIN_IO_ERROR,     /* paused, because its disk failed or is full */
 	DOMAIN_MIGRATING,    /* paused, because it is not all here, or not here any more */
@@ -269,6 +270,9 @@ int domain_mirrors_note(const struct domain_mirrors *mirrors, const char *name);
  */
 int domain_mirrors_reload(struct domain *domain, const struct domain_mirrors *mirrors,
 	const char *name, const struct deadline *deadline);
+
+/* True if the last call of that has failed, or was killed. */
+bool domain_mirrors_are_due(const char *name);
 
 /*
  * After the guest has ended: makes the mirrors of the state called `name` secondary, or without

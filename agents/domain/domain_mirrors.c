@@ -20,8 +20,9 @@
 #include "drbd/mirror_record.h"
 #include "drbd/window.h"
 
-/* The key in the state. */
-#define KEY "mirrors"
+/* The keys in the state: those that may be primary for the guest; and a reload is unfinished. */
+#define KEY     "mirrors"
+#define KEY_DUE "mirrors-due"
 
 /* How long something may hold a mirror open after its guest has ended, in ms. */
 #define DEMOTE_TIMEOUT 10000
@@ -183,9 +184,6 @@ int domain_mirrors_demote(struct domain *domain, const struct domain_mirrors *mi
 	}
 	return r < 0 ? r : close_window(domain, instance, deadline);
 }
-
-/* How soon what failed is tried again, in ms. */
-#define INTERVAL 500
 
 /*
  * How long DRBD may take to notice that a connection is lost, and to try a new one, in ms. Both are
@@ -485,9 +483,12 @@ static int find_name(const struct domain_mirrors *mirrors, const char *name)
 	return -1;
 }
 
-/* Makes a mirror primary that is new for a running guest, or one secondary that it has no more. */
+/*
+ * Makes a mirror primary that a running guest is to have, or one secondary that it has no more.
+ * `ret_pending`: DRBD may yet make it primary.
+ */
 static int change_role(struct domain *domain, const struct domain_mirrors *all, int i, bool wanted,
-	const struct deadline *deadline)
+	const struct deadline *deadline, bool *ret_pending)
 {
 	struct cover cover = { 0 };
 	char guard[300];
@@ -497,7 +498,30 @@ static int change_role(struct domain *domain, const struct domain_mirrors *all, 
 	if (r == 0)
 		r = wanted ? promote_mirror(domain, &mirror, false, deadline)
 			   : domain_mirrors_demote_one(domain, &mirror, deadline);
+	*ret_pending = mirror.pending;
 	return r;
+}
+
+bool domain_mirrors_are_due(const char *name)
+{
+	struct state state;
+	char value[8];
+
+	return state_load(&state, name) == 0 && state_get(&state, KEY_DUE, value, sizeof(value));
+}
+
+/* Notes which mirrors a stop has to make secondary, and whether a change of them is unfinished. */
+static void note_change(const struct domain_mirrors *mirrors, bool due, const char *name)
+{
+	char list[WINDOW_TEXT_MAX];
+	struct state state;
+
+	if (state_load(&state, name) < 0)
+		return;
+	domain_mirrors_list(mirrors, list);
+	state_set(&state, KEY, *list ? list : NULL);
+	state_set(&state, KEY_DUE, due ? "yes" : NULL);
+	state_save_changes(&state);
 }
 
 int domain_mirrors_reload(struct domain *domain, const struct domain_mirrors *mirrors,
@@ -505,30 +529,31 @@ int domain_mirrors_reload(struct domain *domain, const struct domain_mirrors *mi
 {
 	char list[WINDOW_TEXT_MAX], text[WINDOW_TEXT_MAX] = "";
 	struct domain_mirrors noted = { .text = text }, all = *mirrors;
+	bool due = domain_mirrors_are_due(name);
 	struct state state;
 	int r = state_load(&state, name);
 
 	domain_mirrors_list(mirrors, list);
 	state_get(&state, KEY, text, sizeof(text));
-	if (r < 0 || strcmp(text, list) == 0 || domain_mirrors_parse(&noted))
+	if (r < 0 || (!due && strcmp(text, list) == 0) || domain_mirrors_parse(&noted))
 		return 0;
 	for (int i = 0; i < noted.count && all.count < WINDOW_MIRRORS; i++)
 		if (find_name(&all, noted.names[i]) < 0)
 			strcpy(all.names[all.count++], noted.names[i]);
-	domain_mirrors_note(&all, name); /* a stop meanwhile makes all of them secondary */
+	note_change(&all, true, name);
 	for (int i = all.count - 1; i >= 0; i--) {
-		bool wanted = find_name(mirrors, all.names[i]) >= 0, kept = true;
-		int one = 0;
+		bool wanted = find_name(mirrors, all.names[i]) >= 0;
+		bool had = find_name(&noted, all.names[i]) >= 0, pending;
+		int one;
 
-		if (!wanted || find_name(&noted, all.names[i]) < 0) {
-			one = change_role(domain, &all, i, wanted, deadline);
-			kept = wanted == (one == 0);
-		}
+		if (wanted && had && !due)
+			continue;
+		one = change_role(domain, &all, i, wanted, deadline, &pending);
 		r = one < 0 ? one : r;
-		if (!kept)
+		if (one == 0 ? !wanted : !had && !pending)
 			memmove(all.names[i], all.names[i + 1],
 				(size_t)(--all.count - i) * sizeof(all.names[0]));
 	}
-	domain_mirrors_note(&all, name);
+	note_change(&all, r < 0, name);
 	return r;
 }

@@ -26,6 +26,8 @@ struct domain_verdict domain_verdict(
 		[DOMAIN_DIVERTED] = { OCF_DEGRADED,
 			"runs, but its next start would lack what it has written",
 			"virsh blockcommit --active --pivot" },
+		[DOMAIN_MIRRORS_DUE] = { OCF_DEGRADED, "has not got its new list of mirrors",
+			NULL },
 		[DOMAIN_PAUSED] = { OCF_DEGRADED, "is paused", "virsh resume continues it" },
 		[DOMAIN_IO_ERROR] = { OCF_ERR_GENERIC, "is paused by an I/O error",
 			"check its disks; the parameter on_io_error sets how the cluster reacts" },

@@ -378,7 +378,10 @@ static int change_role(struct mirror *mirror, const char *verb, const struct dea
 
 int mirror_primary(struct mirror *mirror, const struct deadline *deadline)
 {
-	return change_role(mirror, "primary", deadline);
+	int r = change_role(mirror, "primary", deadline);
+
+	mirror->pending |= r == -ETIMEDOUT;
+	return r;
 }
 
 int mirror_secondary(struct mirror *mirror, const struct deadline *deadline)

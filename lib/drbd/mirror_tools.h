@@ -31,6 +31,7 @@ struct mirror {
 	/* As in struct drbd_policy, after mirror_read_policy(). */
 	bool dont_care, quorum, two_primaries;
 	char protocol, congestion;
+	bool pending;     /* a promotion was not waited for to its end: DRBD may go on with it */
 	char why[320];    /* why the last call failed */
 	const char *hint; /* after drbdadm failed: what the operator can do, or NULL */
 };
