@@ -254,6 +254,8 @@ static const char *change_memory(xmlNode *root, long long kib)
 	return why;
 }
 
+#define MOST_VCPUS 65536
+
 /* Lists each vCPU: whether the guest starts with it, and whether it can be unplugged. */
 static void write_vcpus(xmlNode *root, long count, long maximum)
 {
@@ -272,18 +274,43 @@ static void write_vcpus(xmlNode *root, long count, long maximum)
 	}
 }
 
+/*
+ * libvirt wants a <topology> to have room for just the most vCPUs. It gets more cores, as licences
+ * count sockets. Returns the most vCPUs then, which may be a few more than `count`.
+ */
+static long grow_topology(xmlNode *root, long count)
+{
+	static const char *const others[] = { "sockets", "dies", "clusters", "threads" };
+	xmlNode *topology = xml_child(xml_child(root, "cpu"), "topology");
+	long each = 1;
+	char text[24];
+
+	if (!topology)
+		return count;
+	for (size_t i = 0; i < sizeof(others) / sizeof(*others); i++) {
+		long long number = take_number(xmlGetProp(topology, (const xmlChar *)others[i]));
+
+		if (number > 1 && number <= MOST_VCPUS / each)
+			each *= (long)number;
+	}
+	count = (count + each - 1) / each;
+	snprintf(text, sizeof(text), "%ld", count);
+	xmlSetProp(topology, (const xmlChar *)"cores", (const xmlChar *)text);
+	return count * each;
+}
+
 static const char *change_vcpus(xmlNode *root, long count)
 {
 	xmlNode *vcpu = xml_child(root, "vcpu"), *list = xml_child(root, "vcpus");
 	long maximum = vcpu ? (long)take_number(xmlNodeGetContent(vcpu)) : 1;
 	char text[24];
 
-	if (maximum < 1 || maximum > 65536)
+	if (maximum < 1 || maximum > MOST_VCPUS)
 		return "its <vcpu> is no number";
 	if (!vcpu)
 		vcpu = xmlNewChild(root, NULL, (const xmlChar *)"vcpu", NULL);
 	if (maximum < count)
-		maximum = count;
+		maximum = grow_topology(root, count);
 	snprintf(text, sizeof(text), "%ld", maximum);
 	xmlNodeSetContent(vcpu, (const xmlChar *)text);
 	snprintf(text, sizeof(text), "%ld", count);
