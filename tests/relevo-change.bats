@@ -37,9 +37,9 @@ relevo() {
 	lab run a relevo "$@" --yes --timeout=60s
 }
 
-# Kills a call on node a as soon as LVM has a tag with these words.
+# Kills a call on node a as soon as LVM has a tag with these words, or the command in LOOK says them.
 cut_off() { # WORDS VERB...
-	lab run a sh -c "relevo ${*:2} --yes --timeout=60s & until lvs --noheadings -o lv_tags | grep -q '$1'; do
+	lab run a sh -c "relevo ${*:2} --yes --timeout=60s & until ${LOOK-lvs -o lv_tags} | grep -q '$1'; do
 		sleep 0.1; done; kill -KILL \$!"
 }
 
@@ -76,7 +76,10 @@ volumes() { # NODE
 	[ "$(volumes a) $(volumes b)" = "vg g5 vg g5.md vg g5 vg g5.md" ]
 }
 
-@test "another disk comes and goes while its guest runs" {
+@test "another disk comes and goes while its guest runs; one that was cut off keeps its size" {
+	LOOK='cibadmin --query' cut_off g5-vdb-mirrors change g5 disk=+8M
+	run -2 relevo change g5 disk=+20M
+	[[ $output == *"was cut off: relevo change g5 disk=+8M ends it"* ]] || fail "$output"
 	relevo change g5 disk=+8M
 	[ "$(lab run a virsh domblklist g5 | grep -c drbd)" = 2 ]
 	[ "$(volumes a)" = "vg g5 vg g5-vdb vg g5-vdb.md vg g5.md" ]

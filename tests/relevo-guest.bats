@@ -102,6 +102,20 @@ has_disks() { # FILE...
 	goes_on
 }
 
+# bats test_tags=night
+@test "a guest that moves while its new disk is made gets it on the other host" {
+	mkdir "$STATE/log/a/slow"
+	cat >"$STATE/log/a/slow/qemu-img" <<-'END'
+		#!/bin/sh
+		[ $1 != create ] || { crm_resource --quiet --move --resource g5 --node b; crm_resource --wait; }
+		exec /usr/bin/qemu-img "$@"
+	END
+	chmod 755 "$STATE/log/a/slow/qemu-img"
+	lab run a sh -c 'PATH=/var/log/slow:$PATH relevo change g5 disk=+12M --yes'
+	[ "$(lab run b virsh domblklist g5 | grep -c "$FOLDER")" = 2 ]
+	lab run a sh -c 'crm_resource --clear --resource g5; crm_resource --wait'
+}
+
 @test "doctor finds a guest's file that is another one on the other node" {
 	run ! grep guest-copies <(lab run a relevo doctor)
 	lab run b sh -c 'echo >>/etc/relevo/g5.xml'

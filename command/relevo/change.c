@@ -266,8 +266,12 @@ static enum verb_code run(char *const operands[], const struct deadline *deadlin
 		.self = change.guest.self,
 		.hosts = change.guest.all,
 	};
-	if (code == VERB_DONE)
+	if (code == VERB_DONE) {
+		change.plan.locate =
+			plan_text(&change.plan, "crm_resource --quiet --locate --resource %s",
+				plan_word(&change.plan, change.guest.id));
 		code = plan_all(&change, wishes, count, news);
+	}
 	if (code == VERB_DONE)
 		code = begin(&change, news, count);
 	for (int i = 0; i < count; i++)

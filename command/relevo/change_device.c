@@ -95,8 +95,7 @@ static void plan_plug(
 	const struct guest *guest = &change->guest;
 	const char *uri = plan_word(plan, guest->uri), *name = plan_word(plan, guest->domain);
 	const char *sign = plan_word(plan, mark);
-	const char *there = plan_text(plan, "%svirsh -c %s dumpxml %s | grep -qF %s || exit 0",
-		in ? "" : "! ", uri, name, sign);
+	const char *has = plan_text(plan, "virsh -c %s dumpxml %s | grep -qF %s", uri, name, sign);
 	const char *plug, *unplug;
 	struct plan_step *step;
 
@@ -107,7 +106,9 @@ static void plan_plug(
 	unplug = pull(plan, element, uri, name, sign);
 	step = plan_type(plan, guest->on, "%s", in ? plug : unplug);
 	step->title = plan_text(plan, in ? "it gets %s" : "it gives up %s", mark);
-	step->undo = guest_join(plan, there, in ? unplug : plug);
+	step->done = in ? has : NULL; /* it was started anew meanwhile, from its new file */
+	step->undo = plan_text(plan, "%s%s || exit 0\n%s", in ? "" : "! ", has, in ? unplug : plug);
+	step->follows = true;
 	step->holds = true; /* what is below a disk that the guest still has stays */
 }
 
@@ -253,9 +254,10 @@ static xmlNode *copy_disk(
 
 /*
  * The file of a new disk is made before the guest's own file names it. So an earlier call may have
- * left one, which is empty. Any other one is somebody's: nothing may take it, or take it back.
+ * left one, which is empty, and gets the size that is wanted now. Any other one is somebody's:
+ * nothing may take it, or take it back.
  */
-static void plan_image(struct change *change, const xmlNode *disk, long long size)
+static struct plan_step *plan_image(struct change *change, const xmlNode *disk, long long size)
 {
 	struct plan *plan = &change->early;
 	const char *path = plan_word(plan, xml_get(xml_child(disk, "source"), "file"));
@@ -268,8 +270,7 @@ static void plan_image(struct change *change, const xmlNode *disk, long long siz
 		"echo 'there is a disk with data already: move it away, or remove it' >&2; exit 1; }",
 		path, format, path)
 		->title = plan_text(plan, "looking at %s", path);
-	plan_type(plan, host, "qemu-img create -q -f %s %s %lld", format, path, size)->undo =
-		plan_text(plan, "rm -f %s", path);
+	return plan_type(plan, host, "qemu-img create -q -f %s %s %lld", format, path, size);
 }
 
 /* Beside the first one: in the same folder, or on a mirror of its own. */
@@ -295,7 +296,8 @@ static enum verb_code make_disk(
 	if (!*ret)
 		*ret = copy_disk(file, first, name, path);
 	if (first->place == GUEST_IN_FILE)
-		plan_image(change, *ret, wish->amount);
+		plan_image(change, *ret, wish->amount)->undo =
+			plan_text(&change->early, "rm -f %s", plan_word(&change->early, path));
 	return VERB_DONE;
 }
 
@@ -313,7 +315,9 @@ static enum verb_code add_disk(
 		(first->place != GUEST_IN_FILE && first->place != GUEST_ON_MIRROR))
 		return verb_refuse(0, "for one whose disks are on mirrors, or files, it does",
 			"relevo adds no disk to '%s'", guest->name);
-	if (!disk)
+	if (disk)
+		plan_image(change, disk, wish->amount);
+	else
 		code = make_disk(change, wish, file, &disk);
 	if (code != VERB_DONE)
 		return code;

@@ -195,14 +195,15 @@ static void plan_mirror(struct change *change, const struct guest_disk *disk, lo
 	struct plan_step *step = plan_type(plan, guest->on,
 		"drbdadm resize %s\n"
 		"until [ $(blockdev --getsize64 %s) -ge %lld ]; do sleep 0.2; done\n"
-		"%s\n"
-		"virsh -c %s blockresize %s %s $(blockdev --getsize64 %s)B >/dev/null",
-		mirror, device, aim, change_await(plan, mirror), plan_word(plan, guest->uri),
-		plan_word(plan, guest->domain), disk->name, device);
+		"%s",
+		mirror, device, aim, change_await(plan, mirror));
 
 	step->title = plan_text(plan, "%s grows, and its new part is synchronised", disk->name);
-	step->waits = true;
-	step->final = true;
+	step->waits = step->final = step->follows = true;
+	plan_type(plan, guest->on,
+		"virsh -c %s blockresize %s %s $(blockdev --getsize64 %s)B >/dev/null",
+		plan_word(plan, guest->uri), plan_word(plan, guest->domain), disk->name, device)
+		->follows = true;
 	for (int i = 0; i < count; i++)
 		tags.line[growths[i].host] = plan_text(plan, "lvchange --quiet --deltag %s %s", tag,
 			plan_word(plan, growths[i].volume->path));
@@ -286,7 +287,7 @@ static enum verb_code grow_plain(
 		plan_word(plan, guest->uri), plan_word(plan, guest->domain), disk->name,
 		growth.volume ? growth.size : aim);
 	step->title = plan_text(plan, "%s grows", disk->name);
-	step->final = step->whole = true;
+	step->final = step->whole = step->follows = true;
 	return VERB_DONE;
 }
 

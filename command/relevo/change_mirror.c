@@ -219,7 +219,8 @@ static void plan_cluster(
 			"timeout 30 sh -c 'until drbdadm role %s | grep -q ^Primary; do sleep 0.2; done' || {\n"
 			"echo \"the guest's agent does not make its mirror primary: journalctl -t domain says why\" >&2\n"
 			"exit 1; }",
-			mirror->name);
+			mirror->name)
+			->follows = true;
 }
 
 /* The two hosts that have the guest's first disk; this one is the first of them if it is one. */
@@ -260,6 +261,26 @@ static char *find_under_way(const struct guest *guest, const char *end)
 	return found;
 }
 
+/* The cluster has the mirror of an earlier call: another size must not be taken for that one. */
+static enum verb_code check_resumed(const struct guest *guest, const struct new_mirror *mirror)
+{
+	for (int i = 0; i < guest->halves; i++) {
+		const struct guest_half *half = &guest->half[i];
+		const struct host_volume *volume = host_find_volume(half->host, half->backing);
+		const struct host_group *group =
+			volume ? host_find_group(half->host, volume->group) : NULL;
+		char size[24];
+
+		if (group && strcmp(half->mirror, mirror->name) == 0 &&
+			(volume->size < mirror->size ||
+				volume->size - mirror->size >= group->extent))
+			return verb_refuse(0, NULL,
+				"an earlier call that adds a disk of %s was cut off: relevo change %s disk=+%lldM ends it",
+				guest_size(size, volume->size), guest->name, volume->size >> 20);
+	}
+	return VERB_DONE;
+}
+
 /* Makes the mirror, unless an earlier call got as far as to give it to the cluster. */
 static enum verb_code plan_new(
 	struct change *change, struct new_mirror *mirror, const xmlNode *model, bool unfinished)
@@ -281,10 +302,13 @@ static enum verb_code plan_new(
 				->title = "what an earlier call has left is removed";
 		mirror_plan_make(plan, guest, mirror);
 	} else if (!unfinished) {
-		return verb_refuse(0, "rename or remove it", "the cluster has a '%s' already", id);
+		code = verb_refuse(0, "rename or remove it", "the cluster has a '%s' already", id);
+	} else {
+		code = check_resumed(guest, mirror);
 	}
-	plan_cluster(change, mirror, cib_clone(model));
-	return VERB_DONE;
+	if (code == VERB_DONE)
+		plan_cluster(change, mirror, cib_clone(model));
+	return code;
 }
 
 enum verb_code change_add_mirror(

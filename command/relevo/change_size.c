@@ -18,6 +18,8 @@
 #define MIB        (1LL << 20)
 #define TEXT(text) ((const xmlChar *)(text))
 
+#define PLAIN_CPUS 255 /* QEMU_MAX_VCPUS_WITHOUT_EIM of libvirt */
+
 /* Memory or CPUs: their names, and the unit that libvirt's commands count. */
 struct quantity {
 	const char *name, *command, *utilization;
@@ -236,9 +238,12 @@ static void plan_live(
 	const char *line = plan_text(&change->plan, "virsh -c %s %s %s --live",
 		plan_word(&change->plan, guest->uri), quantity->command,
 		plan_word(&change->plan, guest->domain));
+	struct plan_step *step;
 
-	plan_type(&change->plan, guest->on, "%s %lld >/dev/null", line, wanted / quantity->unit)
-		->undo = plan_text(&change->plan, "%s %lld", line, now / quantity->unit);
+	step = plan_type(
+		&change->plan, guest->on, "%s %lld >/dev/null", line, wanted / quantity->unit);
+	step->undo = plan_text(&change->plan, "%s %lld", line, now / quantity->unit);
+	step->follows = true;
 }
 
 /* Gives elements that were added a line of their own, for those who read the file. */
@@ -350,6 +355,19 @@ static bool is_done(const struct guest *guest, const struct quantity *quantity,
 	return find_in_file(xml, quantity) == wanted;
 }
 
+/* qemu would refuse more at the guest's next start, which may be a failover. */
+static enum verb_code check_cpus(const struct guest *guest, long long wanted)
+{
+	const xmlNode *domain = xmlDocGetRootElement(guest->xml);
+
+	if (wanted <= PLAIN_CPUS || xml_is(domain, "type", "xen") ||
+		xml_child(xml_child(domain, "devices"), "iommu"))
+		return VERB_DONE;
+	return verb_refuse(0, "take fewer, or give it an <iommu> in its file",
+		"'%s' could not start with %lld CPUs: more than %d need an IOMMU", guest->name,
+		wanted, PLAIN_CPUS);
+}
+
 enum verb_code change_size(struct change *change, const struct change_wish *wish)
 {
 	const struct quantity *quantity = wish->kind == CHANGE_MEMORY ? &memory : &cpus;
@@ -365,8 +383,9 @@ enum verb_code change_size(struct change *change, const struct change_wish *wish
 			write_amount(text, quantity, now));
 		return VERB_DONE;
 	}
-	if (quantity == &memory && wanted > now)
-		code = guest_check_memory(guest, wanted);
+	if (wanted > now)
+		code = quantity == &memory ? guest_check_memory(guest, wanted)
+					   : check_cpus(guest, wanted);
 	if (code == VERB_DONE && setting.pair)
 		code = change_check_agent(guest, quantity->name);
 	if (code != VERB_DONE)

@@ -15,6 +15,7 @@
 
 #include "base/child.h"
 #include "base/cleanup.h"
+#include "base/value.h"
 #include "plan.h"
 
 #define FOREVER  (1LL << 40)
@@ -183,13 +184,30 @@ static char *write_script(const struct plan *plan, const char *done, const char 
 	return script;
 }
 
+/* Gives a step the host that has the guest now: a line before it may have taken an hour. */
+static void follow_guest(struct plan *plan, struct plan_step *step)
+{
+	struct deadline deadline = deadline_in(PATIENCE);
+	struct host_call call = { .host = plan->self, .line = plan->locate };
+	size_t length;
+
+	if (!step->follows)
+		return;
+	host_call_all(plan->self, &call, 1, &deadline);
+	length = strcspn(call.text, "\n");
+	if (call.status == 0 && length + 1 == call.size &&
+		value_has_word(plan->hosts, call.text, length))
+		step->hosts = plan_text(plan, "%.*s", (int)length, call.text);
+	free(call.text);
+}
+
 static void tell_line(void *guest, const char *line)
 {
 	verb_say(guest, "%s", line);
 }
 
 /* 0, or -1 and the first reason has been told. */
-static int type_step(const struct plan *plan, struct plan_step *step, int stop)
+static int type_step(struct plan *plan, struct plan_step *step, int stop)
 {
 	struct deadline deadline = deadline_in(FOREVER);
 	auto_free char *script = write_script(plan, step->done, step->line);
@@ -198,6 +216,7 @@ static int type_step(const struct plan *plan, struct plan_step *step, int stop)
 	struct crowd crowd;
 	int r = 0;
 
+	follow_guest(plan, step);
 	gather(step->hosts, script, &crowd);
 	if (step->title)
 		verb_say(plan->guest, "%s", step->title);
@@ -236,7 +255,7 @@ static int type_step(const struct plan *plan, struct plan_step *step, int stop)
 }
 
 /* False if something is left; that has been told. */
-static bool take_back(const struct plan *plan, const struct plan_step *step)
+static bool take_back(struct plan *plan, struct plan_step *step)
 {
 	struct deadline deadline = deadline_in(RETURN);
 	unsigned on = step->typed | (plan->resumes ? step->found : 0);
@@ -248,6 +267,7 @@ static bool take_back(const struct plan *plan, const struct plan_step *step)
 	if (!on || !step->undo)
 		return true;
 	script = write_script(plan, NULL, step->undo);
+	follow_guest(plan, step);
 	gather(step->hosts, script, &crowd);
 	for (int i = 0; i < crowd.count; i++) {
 		crowd.calls[i].input = step->old;
@@ -267,12 +287,12 @@ static bool take_back(const struct plan *plan, const struct plan_step *step)
 }
 
 /* Takes back the steps up to `last`, from there to the first, or to one that others rely on. */
-static bool take_back_all(const struct plan *plan, const struct plan_step *last)
+static bool take_back_all(struct plan *plan, struct plan_step *last)
 {
 	bool clean = true;
 
 	for (;;) {
-		const struct plan_step *before = plan->steps;
+		struct plan_step *before = plan->steps;
 
 		clean = take_back(plan, last) && clean;
 		if (last == plan->steps || (last->holds && !clean))
@@ -294,7 +314,7 @@ static bool is_final(const struct plan *plan, const struct plan_step *last)
 }
 
 /* What is left of a plan that was not typed to its end. */
-static void give_up(const struct plan *plan, const struct plan_step *last)
+static void give_up(struct plan *plan, struct plan_step *last)
 {
 	if (is_final(plan, last)) {
 		verb_say(plan->guest, "not finished; the same command goes on from here");

@@ -58,6 +58,7 @@ struct plan_step {
 	bool final;        /* from it on nothing is taken back: the same command goes on */
 	bool whole;        /* if it fails by itself it has changed nothing */
 	bool holds;        /* unless it is taken back, what was made before it may be in use */
+	bool follows; /* it is for the host that has the guest by then, if that is another one */
 
 	unsigned typed, found; /* on which hosts, by bits: it was typed, or was done already */
 	struct plan_step *next;
@@ -68,6 +69,7 @@ struct plan {
 	const char *self;         /* this node's name */
 	const char *hosts;        /* all that it is about, "a b" */
 
+	const char *locate;  /* a line that prints where the guest runs, for steps that follow it */
 	const char *confirm; /* the word by which a person agrees; NULL: y */
 
 	/* What is found done is of an earlier call that was cut off, and is taken back with the

@@ -406,6 +406,15 @@ static void test_memory(void)
 	ok(!most, "more than any site has is refused");
 }
 
+static void test_cpus(void)
+{
+	auto_free char *most = change("vcpus=255", "", 1077936128, good);
+	auto_free char *more = change("vcpus=256", "", 1077936128, good);
+
+	ok(most, "255 CPUs are accepted");
+	ok(!more, "more are refused: the guest could not start again");
+}
+
 static void test_card(void)
 {
 	auto_free char *in = change("net=+br1", "", 1077936128, good);
@@ -493,6 +502,7 @@ int main(void)
 	test_grow();
 	test_shrink();
 	test_memory();
+	test_cpus();
 	test_card();
 	test_add_disk();
 	return done();

@@ -142,6 +142,37 @@ static void test_holds(void)
 	plan_free(&plan);
 }
 
+/* Where the guest runs is in the file `place`. */
+static void run_following(const char *move, const char *end)
+{
+	struct plan plan = new_plan();
+	struct plan_step *step;
+
+	plan.locate = "cat place";
+	plan_type(&plan, "a", "rm -f told b/told; printf '%s' >place", move);
+	step = plan_type(&plan, "a", "echo typed >>told");
+	step->undo = "echo undone >>told";
+	step->follows = true;
+	plan_type(&plan, "a", "%s", end);
+	plan_run(&plan);
+	plan_free(&plan);
+}
+
+static void test_follows(void)
+{
+	run_following("b\\n", "true");
+	same_text(content("b/told"), "typed", "a line follows a guest that has moved meanwhile");
+	same_text(content("told"), "(none)", "and is not typed where it was");
+	run_following("b\\n", "echo a >place; false");
+	same_text(content("told"), "undone", "so does the line that takes it back");
+	run_following("b\\na\\n", "true");
+	same_text(content("told"), "typed", "but not one that is at two places");
+	run_following("gone\\n", "true");
+	same_text(content("told"), "typed", "or on a host that the plan does not know");
+	run_following("", "true");
+	same_text(content("told"), "typed", "or nowhere");
+}
+
 static void test_lost_host(void)
 {
 	struct plan plan = new_plan();
@@ -241,6 +272,7 @@ int main(void)
 	test_takes_back();
 	test_final();
 	test_holds();
+	test_follows();
 	test_lost_host();
 	test_signal();
 	test_waits();
