@@ -7,7 +7,7 @@ load node.bash
 RNG=$BATS_TEST_DIRNAME/fence-agent.rng
 LOGGED=/var/log/messages
 # Heavier libraries are helpers' matter.
-LIGHT='^(libc\.so\.6|ld-linux.*|lib(asan|ubsan|m|dl|rt|pthread|gcc_s|stdc\+\+|resolv)\.so.*)$'
+LIGHT='^(libc\.so\.6|libjansson\.so\.4|ld-linux.*|lib(asan|ubsan|m|dl|rt|pthread|gcc_s|stdc\+\+|resolv)\.so.*)$'
 # Nobody is there: 192.0.2.0/24 has no route in a node (RFC 5737).
 VALUES=(192.0.2.9 /dev/null/none qemu+tcp://192.0.2.9/system 1 web)
 

@@ -7,7 +7,7 @@ load node.bash
 RNG=/usr/share/pcs/data/ocf-1.1.rng
 DTD=/usr/share/resource-agents
 # A library that an agent may link for its monitor and metadata; heavier ones are helpers' matter.
-LIGHT='^(libc\.so\.6|libmnl\.so\.0|ld-linux.*|lib(asan|ubsan|m|dl|rt|pthread|gcc_s|stdc\+\+|resolv)\.so.*)$'
+LIGHT='^(libc\.so\.6|libmnl\.so\.0|libjansson\.so\.4|ld-linux.*|lib(asan|ubsan|m|dl|rt|pthread|gcc_s|stdc\+\+|resolv)\.so.*)$'
 
 setup_file() {
 	export LOGGED=/var/log/messages

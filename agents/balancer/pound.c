@@ -33,118 +33,55 @@ struct pound_backend {
 	enum server_state state;
 };
 
-struct list {
-	void (*each)(const struct pound_backend *backend, void *data);
-	void *data;
-	struct pound_backend backend;   /* the server that is being read, and the service's name */
-	struct pound_backend *backends; /* those of this service so far */
-	size_t count;
-	int error;                    /* 0 or -errno */
-	bool regular, alive, enabled; /* of the server that is being read */
-	int service, server;          /* depth of the objects that are being read; 0: none */
-	bool has_services;            /* the text has a list of services: it is an answer */
-};
+typedef void backend_visitor(const struct pound_backend *backend, void *data);
 
-static void begin_object(struct list *list, const struct json_event *event)
+/* `place` stands for the name of a service that has none. */
+static void read_service(
+	const json_t *service, const char *place, backend_visitor *each, void *data)
 {
-	list->has_services |= event->array && strcmp(event->name, "services") == 0;
-	if (event->array)
-		return;
-	if (strcmp(event->name, "services") == 0) {
-		list->service = event->depth + 1;
-		snprintf(list->backend.service, sizeof(list->backend.service), "%s",
-			event->depth > 2 ? "listener" : "global");
-	}
-	if (strcmp(event->name, "backends") == 0) {
-		list->server = event->depth + 1;
-		list->regular = list->alive = list->enabled = false;
-		list->backend.address[0] = '\0';
+	const char *name = json_member(service, "name");
+	struct pound_backend backend = { .first = true };
+	const json_t *server;
+	size_t i;
+
+	snprintf(backend.service, sizeof(backend.service), "%s", *name ? name : place);
+	json_array_foreach (json_object_get(service, "backends"), i, server) {
+		if (strcmp(json_member(server, "type"), "backend") != 0)
+			continue;
+		snprintf(backend.address, sizeof(backend.address), "%s",
+			json_member(server, "address"));
+		backend.state = !json_is_true(json_object_get(server, "enabled")) ? SERVER_RESTING
+				: json_is_true(json_object_get(server, "alive"))  ? SERVER_UP
+										  : SERVER_DOWN;
+		each(&backend, data);
+		backend.first = false;
 	}
 }
 
-/* Keeps a server until its service has ended: pound sorts members, so the name comes after it. */
-static void keep_backend(struct list *list)
+/* Of a listener, or of all. False if it has no list of services. */
+static bool read_services(
+	const json_t *parent, const char *place, backend_visitor *each, void *data)
 {
-	struct pound_backend *larger =
-		reallocarray(list->backends, list->count + 1, sizeof(*larger));
+	const json_t *services = json_object_get(parent, "services"), *service;
+	size_t i;
 
-	if (!larger) {
-		list->error = -ENOMEM;
-		return;
-	}
-	list->backends = larger;
-	larger[list->count++] = list->backend;
+	json_array_foreach (services, i, service)
+		read_service(service, place, each, data);
+	return json_is_array(services);
 }
 
-static void report_backends(struct list *list)
+/* Calls `each` for each server in the answer to poundctl's "list". 0 or -EBADMSG. */
+static int pound_parse_list(const char *text, backend_visitor *each, void *data)
 {
-	for (size_t i = 0; i < list->count; i++) {
-		struct pound_backend *backend = &list->backends[i];
+	json_auto_t *answer = json_read(text);
+	const json_t *listener;
+	bool is_list = false;
+	size_t i;
 
-		memcpy(backend->service, list->backend.service, sizeof(backend->service));
-		backend->first = i == 0;
-		list->each(backend, list->data);
-	}
-	list->count = 0;
-}
-
-static void end_object(struct list *list, const struct json_event *event)
-{
-	if (event->array)
-		return;
-	if (list->server == event->depth + 1) {
-		list->backend.state = !list->enabled ? SERVER_RESTING
-				      : list->alive  ? SERVER_UP
-						     : SERVER_DOWN;
-		if (list->regular)
-			keep_backend(list);
-		list->server = 0;
-	} else if (list->service == event->depth + 1) {
-		report_backends(list);
-		list->service = 0;
-	}
-}
-
-static void read_value(struct list *list, const struct json_event *event)
-{
-	if (list->server && event->depth == list->server) {
-		if (strcmp(event->name, "type") == 0)
-			list->regular = strcmp(event->value, "backend") == 0;
-		else if (strcmp(event->name, "alive") == 0)
-			list->alive = strcmp(event->value, "true") == 0;
-		else if (strcmp(event->name, "enabled") == 0)
-			list->enabled = strcmp(event->value, "true") == 0;
-		else if (strcmp(event->name, "address") == 0)
-			snprintf(list->backend.address, sizeof(list->backend.address), "%.63s",
-				event->value);
-	} else if (list->service && event->depth == list->service && event->kind == JSON_TEXT &&
-		   *event->value && strcmp(event->name, "name") == 0) {
-		snprintf(list->backend.service, sizeof(list->backend.service), "%.63s",
-			event->value);
-	}
-}
-
-static void read_event(const struct json_event *event, void *data)
-{
-	if (event->kind == JSON_BEGIN)
-		begin_object(data, event);
-	else if (event->kind == JSON_END)
-		end_object(data, event);
-	else
-		read_value(data, event);
-}
-
-/* Calls `each` for each server in the answer to poundctl's "list". 0, -EBADMSG or -ENOMEM. */
-static int pound_parse_list(
-	const char *text, void (*each)(const struct pound_backend *backend, void *data), void *data)
-{
-	struct list list = { .each = each, .data = data };
-	int r = json_walk(text, read_event, &list);
-
-	free(list.backends);
-	if (list.error < 0)
-		return list.error;
-	return r == 0 && !list.has_services ? -EBADMSG : r;
+	json_array_foreach (json_object_get(answer, "listeners"), i, listener)
+		is_list |= read_services(listener, "listener", each, data);
+	is_list |= read_services(answer, "global", each, data);
+	return is_list ? 0 : -EBADMSG;
 }
 
 /* Reads the path in a line such as: Control "/run/pound.sock". */

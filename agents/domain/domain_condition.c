@@ -159,32 +159,17 @@ bool domain_has_not_begun(const struct domain_evidence *evidence)
 	       strcmp(status->reason, "starting up") == 0;
 }
 
-struct status {
-	char *text;
-	int size;
-	bool in_answer, found;
-};
-
-/* An event has a status, too: only that of {"return": {"status": "running"}} counts. */
-static void take_status(const struct json_event *event, void *data)
-{
-	struct status *status = data;
-
-	if (event->kind == JSON_BEGIN && event->depth == 1)
-		status->in_answer = strcmp(event->name, "return") == 0;
-	if (event->kind != JSON_TEXT || event->depth != 2 || !status->in_answer ||
-		strcmp(event->name, "status") != 0)
-		return;
-	snprintf(status->text, (size_t)status->size, "%s", event->value);
-	status->found = true;
-}
-
-/* Pure: copies the status in a line of qemu's; false if it is no answer with a status. */
+/*
+ * Pure: copies the status in a line of qemu's; false if it is no answer with a status. An event has
+ * one, too: only that of {"return": {"status": "running"}} counts.
+ */
 static bool qemu_read_status(const char *line, char *ret, int size)
 {
-	struct status status = { .text = ret, .size = size };
+	json_auto_t *message = json_read(line);
+	const char *status = json_member(json_object_get(message, "return"), "status");
 
-	return json_walk(line, take_status, &status) == 0 && status.found;
+	snprintf(ret, (size_t)size, "%s", status);
+	return *status;
 }
 
 /*

@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/json.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cluster.h"
@@ -162,22 +163,9 @@ static void report_text(const struct doctor *doctor, FILE *to)
 	print_place(doctor, to);
 }
 
-/* A text as JSON has it; bytes that are no UTF-8 become '?'. */
 static json_t *to_json(const char *text)
 {
-	auto_free char *copy = NULL;
-	json_t *json;
-
-	if (!text)
-		return json_null();
-	json = json_string(text);
-	if (json)
-		return json;
-	copy = strdup(text);
-	for (char *at = copy; at && *at; at++)
-		if (*at & 0x80)
-			*at = '?';
-	return json_string(copy ? copy : "");
+	return text ? json_text(text) : json_null();
 }
 
 static void report_json(const struct doctor *doctor, FILE *to)

@@ -10,6 +10,7 @@
 
 #include "base/cleanup.h"
 #include "base/file.h"
+#include "base/json.h"
 #include "drill.h"
 #include "verb.h"
 
@@ -166,13 +167,6 @@ json_t *drill_report_json(const struct drill_record *record)
 		"clients", list_clients(record));
 }
 
-static const char *text_of(const json_t *object, const char *name)
-{
-	const char *text = json_string_value(json_object_get(object, name));
-
-	return text ? text : "";
-}
-
 /* "0.31 s"; silences that are too short to be noted are 0. */
 static const char *format_seconds(const json_t *value, char text[24])
 {
@@ -203,22 +197,23 @@ static const json_t *find_client(const json_t *report, const char *name)
 	const json_t *list = json_object_get(report, "clients");
 
 	for (size_t i = 0; i < json_array_size(list); i++)
-		if (strcmp(text_of(json_array_get(list, i), "name"), name) == 0)
+		if (strcmp(json_member(json_array_get(list, i), "name"), name) == 0)
 			return json_array_get(list, i);
 	return NULL;
 }
 
 static void print_service(const json_t *service, FILE *to)
 {
-	const char *how = text_of(service, "how"), *name = text_of(service, "name");
+	const char *how = json_member(service, "how"), *name = json_member(service, "name");
 	const char *end = json_is_true(json_object_get(service, "is_home")) ? "and is back"
 									    : "and is NOT back";
 
 	if (strcmp(how, "stop") == 0)
-		drill_say(to, "  %s was stopped on %s, %s", name, text_of(service, "home"), end);
+		drill_say(
+			to, "  %s was stopped on %s, %s", name, json_member(service, "home"), end);
 	else
-		drill_say(to, "  %s went from %s to %s%s, %s", name, text_of(service, "home"),
-			text_of(service, "to"), strcmp(how, "live") == 0 ? " live" : "", end);
+		drill_say(to, "  %s went from %s to %s%s, %s", name, json_member(service, "home"),
+			json_member(service, "to"), strcmp(how, "live") == 0 ? " live" : "", end);
 }
 
 void drill_report_print(const json_t *report, const json_t *last, FILE *to)
@@ -227,19 +222,21 @@ void drill_report_print(const json_t *report, const json_t *last, FILE *to)
 	const json_t *clients = json_object_get(report, "clients");
 	char away[80], back[80];
 
-	drill_say(to, "drill %s %s at %s, seen from %s: %s", text_of(report, "drill"),
-		text_of(report, "name"), text_of(report, "begun"), text_of(report, "seen_from"),
-		json_is_true(json_object_get(report, "ok")) ? "ok" : text_of(report, "problem"));
+	drill_say(to, "drill %s %s at %s, seen from %s: %s", json_member(report, "drill"),
+		json_member(report, "name"), json_member(report, "begun"),
+		json_member(report, "seen_from"),
+		json_is_true(json_object_get(report, "ok")) ? "ok"
+							    : json_member(report, "problem"));
 	for (size_t i = 0; i < json_array_size(services); i++)
 		print_service(json_array_get(services, i), to);
 	drill_say(to, "  the way there took %s, the way back %s",
 		compare(report, last, "away_s", away), compare(report, last, "back_s", back));
 	for (size_t i = 0; i < json_array_size(clients); i++) {
 		const json_t *client = json_array_get(clients, i);
-		const json_t *before = find_client(last, text_of(client, "name"));
+		const json_t *before = find_client(last, json_member(client, "name"));
 
 		drill_say(to, "  %s was silent for %s on the way there, %s on the way back",
-			text_of(client, "name"), compare(client, before, "silent_away_s", away),
+			json_member(client, "name"), compare(client, before, "silent_away_s", away),
 			compare(client, before, "silent_back_s", back));
 	}
 }

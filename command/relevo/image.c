@@ -67,29 +67,26 @@ int image_copy(const char *what, const char *const arguments[], char why[REASON_
 	return r;
 }
 
-static void find_size(const struct json_event *event, void *data)
-{
-	if (event->kind == JSON_OTHER && event->depth == 1 &&
-		strcmp(event->name, "virtual-size") == 0)
-		*(long long *)data = atoll(event->value);
-}
-
 long long image_size(const char *path, char why[REASON_MAX])
 {
 	const char *argv[] = { "qemu-img", "info", "--output=json", path, NULL };
 	struct child child = { .argv = argv };
 	struct deadline deadline = deadline_in(FOREVER);
-	long long size = -1;
+	json_auto_t *info = NULL;
+	const json_t *size;
 	int r = child_run(&child, &deadline);
 
 	r = explain(r, &child, "qemu-img", why);
 	if (r < 0)
 		return r;
-	if (json_walk(child.output, find_size, &size) < 0 || size < 0) {
+	info = json_read(child.output);
+	size = json_object_get(info, "virtual-size");
+	if (!json_is_number(size) || json_number_value(size) < 0 ||
+		json_number_value(size) >= 0x1p62) {
 		snprintf(why, REASON_MAX, "qemu-img does not say how large '%s' is", path);
 		return -EIO;
 	}
-	return size;
+	return (long long)json_number_value(size);
 }
 
 /* Runs sha256sum in the folder. */

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/json.h"
 #include "base/log.h"
 #include "fencing.h"
 
@@ -19,60 +20,49 @@
 #define TEXT_MAX     60
 #define EVIDENCE_MAX 220
 
-/* Writes one character for JSON, returns the length. Bytes above ASCII, maybe no UTF-8: '?'. */
-static size_t escape_character(unsigned char c, char to[8])
+/* Adds a text, cut to `most` bytes of JSON. Bytes above ASCII become '?', as a cut may part them.
+ */
+static void add_text(json_t *receipt, const char *key, const char *text, size_t most)
 {
-	if (c == '"' || c == '\\')
-		return (size_t)snprintf(to, 8, "\\%c", c);
-	if (c < ' ')
-		return (size_t)snprintf(to, 8, "\\u%04x", c);
-	return (size_t)snprintf(to, 8, "%c", c < 0x7f ? c : '?');
-}
-
-/* Adds ,"key":"text" to the line. */
-static void add_text(char line[RECEIPT_MAX], const char *key, const char *text, size_t most)
-{
-	size_t used = strlen(line), end;
-	char part[8];
+	char kept[EVIDENCE_MAX + 1];
+	size_t length = 0, bytes = 0;
 
 	if (!text)
 		return;
-	used += (size_t)snprintf(line + used, RECEIPT_MAX - used, "%s\"%s\":\"",
-		line[used - 1] == '{' ? "" : ",", key);
-	for (end = used + most; *text; text++) {
-		size_t length = escape_character((unsigned char)*text, part);
+	for (; text[length]; length++) {
+		unsigned char c = (unsigned char)text[length];
 
-		if (used + length > end - 3) {
-			used += (size_t)snprintf(line + used, RECEIPT_MAX - used, "...");
+		bytes += c < ' ' ? strlen("\\u0001") : c == '"' || c == '\\' ? 2 : 1;
+		if (bytes > most - strlen("..."))
 			break;
-		}
-		memcpy(line + used, part, length + 1);
-		used += length;
+		kept[length] = c < 0x7f ? (char)c : '?';
 	}
-	snprintf(line + used, RECEIPT_MAX - used, "\"");
+	strcpy(kept + length, text[length] ? "..." : "");
+	json_object_set_new(receipt, key, json_string(kept));
 }
 
 void receipt_format(const struct receipt *receipt, char line[RECEIPT_MAX])
 {
+	json_auto_t *json = json_object();
+	auto_free char *text = NULL;
 	char when[32] = "";
 	struct tm tm;
-	size_t used;
 
 	strftime(when, sizeof(when), "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&receipt->begun, &tm));
-	snprintf(line, RECEIPT_MAX, "{");
-	add_text(line, "fencing", receipt->action, TEXT_MAX);
-	add_text(line, "result", receipt->done ? "done" : "failed", TEXT_MAX);
-	add_text(line, "state", receipt->state, TEXT_MAX);
-	add_text(line, "plug", receipt->plug, TEXT_MAX);
-	add_text(line, "node", receipt->node, TEXT_MAX);
-	add_text(line, "program", receipt->program, TEXT_MAX);
-	add_text(line, "device", receipt->device, TEXT_MAX);
-	add_text(line, "host", receipt->host, TEXT_MAX);
-	add_text(line, "caller", receipt->caller, TEXT_MAX);
-	add_text(line, "begun", when, TEXT_MAX);
-	add_text(line, "evidence", receipt->evidence, EVIDENCE_MAX);
-	used = strlen(line);
-	snprintf(line + used, RECEIPT_MAX - used, ",\"took_ms\":%ld}", receipt->took);
+	add_text(json, "fencing", receipt->action, TEXT_MAX);
+	add_text(json, "result", receipt->done ? "done" : "failed", TEXT_MAX);
+	add_text(json, "state", receipt->state, TEXT_MAX);
+	add_text(json, "plug", receipt->plug, TEXT_MAX);
+	add_text(json, "node", receipt->node, TEXT_MAX);
+	add_text(json, "program", receipt->program, TEXT_MAX);
+	add_text(json, "device", receipt->device, TEXT_MAX);
+	add_text(json, "host", receipt->host, TEXT_MAX);
+	add_text(json, "caller", receipt->caller, TEXT_MAX);
+	add_text(json, "begun", when, TEXT_MAX);
+	add_text(json, "evidence", receipt->evidence, EVIDENCE_MAX);
+	json_object_set_new(json, "took_ms", json_integer(receipt->took));
+	text = json_dumps(json, JSON_COMPACT | JSON_PRESERVE_ORDER);
+	snprintf(line, RECEIPT_MAX, "%s", text ? text : "{}");
 }
 
 /* Name of the caller: pacemaker's service (PCMK_service), or else the parent process. */

@@ -1,69 +1,37 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* json: texts that make sense, those that do not, and what is met on the way. */
-#include <errno.h>
-
-#include "base/cleanup.h"
+/* json: what is no UTF-8 is read and written all the same. */
 #include "base/json.h"
+#include "base/cleanup.h"
 #include "tap.h"
 
-/* Each event as a word: its depth, kind, name and value. */
-static void tell(const struct json_event *event, void *data)
+static void test_read(void)
 {
-	static const char *const kinds[] = { "{", "}", "'", "=" };
-	char *text = data;
-	size_t used = strlen(text);
-	const char *kind = kinds[event->kind];
+	static const char *const nonsense[] = { "", " ", "{", "[", "{]", "{\"a\"}", "{a:1}", "[1,]",
+		"\"a\"", "{}{}", "[\"\xff\"", "<html>" };
+	json_auto_t *json = json_read(
+		"{\"name\": \"caf\xc3\xa9\", \"sum\": 18446744073709551616, \"key\": \"a\\u0000\"}");
+	json_auto_t *latin = json_read("{\"name\": \"caf\xe9\"}");
 
-	if (event->array)
-		kind = event->kind == JSON_BEGIN ? "[" : event->kind == JSON_END ? "]" : kind;
-	snprintf(text + used, 1024 - used, "%d%s%s:%s ", event->depth, event->name, kind,
-		event->value);
+	same_text(json_member(json, "name"), "caf\xc3\xa9", "UTF-8 stays");
+	ok(json_number_value(json_object_get(json, "sum")) > 1e19, "a counter may be large");
+	same_text(json_member(latin, "name"), "caf?", "other bytes do not spoil the rest");
+	same_text(json_member(json, "sum"), "", "a number is no text");
+	same_text(json_member(NULL, "name"), "", "nothing has no members");
+	for (size_t i = 0; i < ARRAY_SIZE(nonsense); i++)
+		ok(!json_read(nonsense[i]), "nonsense is refused");
 }
 
-static void walks(void)
+static void test_text(void)
 {
-	static const struct {
-		const char *text, *events;
-	} rows[] = {
-		{ "{}", "0{: 0}: " },
-		{ " [ ] ", "0[: 0]: " },
-		{ "\"a\"", "0':a " },
-		{ "-1.5e+3", "0=:-1.5e+3 " },
-		{ "{\"a\":1,\"b\":\"x y\"}", "0{: 1a=:1 1b':x y 0}: " },
-		{ "{\"a\":[1,{\"b\":null},[]],\"c\":true}",
-			"0{: 1a[: 2a=:1 2a{: 3b=:null 2a}: 2a[: 2a]: 1a]: 1c=:true 0}: " },
-		{ "[\"\\\"\\\\\\/\\n\\u00e9\"]", "0[: 1':\"\\/??00e9 0]: " },
-		{ "{ \"a\" : { } , \"b\" : [ 2 , 3 ] }",
-			"0{: 1a{: 1a}: 1b[: 2b=:2 2b=:3 1b]: 0}: " },
-	};
+	json_auto_t *good = json_text("caf\xc3\xa9"), *latin = json_text("caf\xe9");
 
-	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		char events[1024] = "";
-
-		same(json_walk(rows[i].text, tell, events), 0, rows[i].text);
-		same_text(events, rows[i].events, "... and what is met");
-	}
-}
-
-static void nonsense(void)
-{
-	static const char *const rows[] = { "", " ", "{", "[", "}", "]", "{]", "[}", "{\"a\"}",
-		"{\"a\":}", "{a:1}", "{\"a\":1", "{\"a\":1,}", "[1,]", "[1 2]", "[,1]", "\"",
-		"\"\\", "\"\\x\"", "\"a\nb\"", "1 2", "{}{}", "{\"a\":1}}", "#" };
-	char deep[JSON_DEPTH + 2] = "", events[1024] = "";
-
-	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		events[0] = '\0';
-		same(json_walk(rows[i], tell, events), -EBADMSG, "nonsense is refused");
-	}
-	memset(deep, '[', JSON_DEPTH + 1);
-	events[0] = '\0';
-	same(json_walk(deep, tell, events), -EBADMSG, "and so is what is too deep");
+	same_text(json_string_value(good), "caf\xc3\xa9", "UTF-8 is written as it is");
+	same_text(json_string_value(latin), "caf?", "other bytes as a question mark");
 }
 
 int main(void)
 {
-	walks();
-	nonsense();
+	test_read();
+	test_text();
 	return done();
 }

@@ -22,7 +22,7 @@ int main(void)
 	same_text(line,
 		"{\"fencing\":\"off\",\"result\":\"done\",\"state\":\"off\",\"plug\":\"a \\\"b\\\" "
 		"\\\\ "
-		"\\u000a?\",\"program\":\"fence_unit\",\"device\":\"d\",\"host\":\"h\",\"caller\":"
+		"\\n?\",\"program\":\"fence_unit\",\"device\":\"d\",\"host\":\"h\",\"caller\":"
 		"\"c\",\"begun\":\"1970-01-01T00:00:00Z\",\"evidence\":\"e\",\"took_ms\":12}",
 		"a receipt");
 	for (int c = 1; c < 256; c++) {

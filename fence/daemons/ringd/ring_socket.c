@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/json.h"
 #include "base/log.h"
 #include "base/state.h"
 #include "ring.h"
@@ -158,53 +159,53 @@ static void write_text(struct ring *ring, struct ring_output *output)
 		ring_output_print(output, "%9lu %s\n", counters[i].value, counters[i].words);
 }
 
-/* Names have no control characters. */
-static void print_quoted(struct ring_output *output, const char *text)
+static json_t *list_hosts(const struct ring *ring)
 {
-	ring_output_add(output, "\"", 1);
-	for (; *text; text++) {
-		if (*text == '"' || *text == '\\')
-			ring_output_add(output, "\\", 1);
-		ring_output_add(output, text, 1);
+	json_t *hosts = json_array();
+
+	for (int i = 0; i < ring->table.count; i++) {
+		const struct ring_host *host = &ring->table.hosts[i];
+
+		json_array_append_new(hosts,
+			json_pack("{so sI ss sI sI sI si}", "name", json_text(host->name), "id",
+				(json_int_t)host->id, "state", host_state(ring, host), "joined",
+				(json_int_t)host->joined, "lost", (json_int_t)host->lost, "guests",
+				(json_int_t)host->count, "on", count_running(host)));
 	}
-	ring_output_add(output, "\"", 1);
+	return hosts;
+}
+
+static json_t *list_nodes_without_ringd(struct ring *ring)
+{
+	json_t *nodes = json_array();
+
+	for (size_t i = 0; i < ring->node_count; i++) {
+		const struct ring_host *host = ring_host_find(&ring->table, ring->nodes[i], false);
+
+		if (!host || !host->member)
+			json_array_append_new(nodes, json_integer(ring->nodes[i]));
+	}
+	return nodes;
 }
 
 static void write_json(struct ring *ring, struct ring_output *output)
 {
+	json_auto_t *status = json_pack("{so sb sb sb si}", "host", json_text(ring->name), "joined",
+		ring->joined, "quorate", ring->quorate, "guests_known", ring->guests_known,
+		"requests", ring_requests_count(ring));
 	struct counter counters[COUNTERS];
-	const char *comma = "";
+	auto_free char *text = NULL;
 
-	ring_output_print(output, "{\"host\":");
-	print_quoted(output, ring->name);
-	ring_output_print(output,
-		",\"joined\":%s,\"quorate\":%s,\"guests_known\":%s,\"requests\":%d",
-		ring->joined ? "true" : "false", ring->quorate ? "true" : "false",
-		ring->guests_known ? "true" : "false", ring_requests_count(ring));
 	read_counters(ring, counters);
 	for (int i = 0; i < COUNTERS; i++)
-		ring_output_print(output, ",\"%s\":%lu", counters[i].key, counters[i].value);
-	ring_output_print(output, ",\"hosts\":[");
-	for (int i = 0; i < ring->table.count; i++) {
-		const struct ring_host *host = &ring->table.hosts[i];
-
-		ring_output_print(output, "%s{\"name\":", i ? "," : "");
-		print_quoted(output, host->name);
-		ring_output_print(output,
-			",\"id\":%u,\"state\":\"%s\",\"joined\":%lld,\"lost\":%lld,\"guests\":%zu,\"on\":%d}",
-			host->id, host_state(ring, host), host->joined, host->lost, host->count,
-			count_running(host));
-	}
-	ring_output_print(output, "],\"nodes_without_ringd\":[");
-	for (size_t i = 0; i < ring->node_count; i++) {
-		const struct ring_host *host = ring_host_find(&ring->table, ring->nodes[i], false);
-
-		if (host && host->member)
-			continue;
-		ring_output_print(output, "%s%u", comma, ring->nodes[i]);
-		comma = ",";
-	}
-	ring_output_print(output, "]}\n");
+		json_object_set_new(
+			status, counters[i].key, json_integer((json_int_t)counters[i].value));
+	json_object_set_new(status, "hosts", list_hosts(ring));
+	json_object_set_new(status, "nodes_without_ringd", list_nodes_without_ringd(ring));
+	text = json_dumps(status, JSON_COMPACT | JSON_PRESERVE_ORDER);
+	if (text)
+		ring_output_add(output, text, strlen(text));
+	ring_output_add(output, "\n", 1);
 }
 
 struct listing {
