@@ -13,18 +13,14 @@
 #include <strings.h>
 #include <unistd.h>
 
-#include "base/child.h"
 #include "base/value.h"
+#include "cib/pacemaker.h"
 #include "drbd/mirror_gate.h"
 #include "fence_pill/pill.h"
 #include "fencing/fencing.h"
 #include "fencing/sbd_config.h"
 
 #define DISK_TIME 20000 /* ms */
-
-/* What cibadmin ends with if nothing matches: pacemaker 2 and later, and 1.1 (ENXIO). */
-#define NO_MATCH     105
-#define NO_MATCH_OLD 6
 
 /* How pacemaker says of a node that its corosync or its controller is gone; else 'true', 'online'
  * or, since pacemaker 2.1.7, since when. */
@@ -177,15 +173,13 @@ static bool has_same_pill(struct plug *plug)
 static int has_state(const char *name, const char *so, const struct deadline *deadline)
 {
 	char expression[256];
-	const char *argv[] = { "cibadmin", "--query", "--local", "--xpath", expression, NULL };
-	struct child child = { .argv = argv };
+	const char *argv[] = { PACEMAKER_CIB, "--xpath", expression, NULL };
+	struct pacemaker_call call = { .argv = argv };
+	int r;
 
 	snprintf(expression, sizeof(expression), "//node_state[@uname='%s']%s", name, so);
-	if (child_run(&child, deadline) < 0)
-		return -1;
-	if (child.status == 0)
-		return 1;
-	return child.status == NO_MATCH || child.status == NO_MATCH_OLD ? 0 : -1;
+	r = pacemaker_run(&call, deadline, NULL);
+	return r == PACEMAKER_DONE ? 1 : r == PACEMAKER_NO_SUCH ? 0 : -1;
 }
 
 /* Asks pacemaker's configuration on this host about the node of this name. */

@@ -9,12 +9,13 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "base/cleanup.h"
 #include "base/log.h"
 #include "base/state.h"
+#include "cib/pacemaker.h"
 #include "domain.h"
 #include "drbd/window.h"
 #include "guest/guest_migrate.h"
-#include "ocf/node_attribute.h"
 
 /* The key in the state, with the process that migrates the guest. */
 #define KEY "migrating"
@@ -77,6 +78,28 @@ static enum migrator find_migrator(const char *name)
 	return process_parse(text, &by) == 0 && process_alive(&by) ? MIGRATOR_ALIVE : MIGRATOR_GONE;
 }
 
+/* Reads a permanent attribute of a node. 1, 0 if it has none, or -errno and perhaps `why`. */
+static int read_attribute(const char *node, const char *name, char ret[256], char why[REASON_MAX],
+	const struct deadline *deadline)
+{
+	const char *argv[] = { "crm_attribute", "--type", "nodes", "--node", node, "--name", name,
+		"--query", "--quiet", NULL };
+	struct pacemaker_call call = { .argv = argv };
+	auto_free char *text = NULL;
+	int r = pacemaker_run(&call, deadline, &text);
+
+	if (r == PACEMAKER_NO_SUCH)
+		return 0;
+	if (r != PACEMAKER_DONE) {
+		memcpy(why, call.why, REASON_MAX);
+		return r < 0 ? r : -EIO;
+	}
+	text[strcspn(text, "\n")] = '\0';
+	if (!*text || strncmp(text, "(null)", 6) == 0)
+		return 0;
+	return snprintf(ret, 256, "%s", text) < 256 ? 1 : -EMSGSIZE;
+}
+
 /*
  * Reads the target's address from its node attribute; "" if it is to be reached by its name. 0, or
  * -errno and the reason.
@@ -85,13 +108,13 @@ static int find_address(struct domain *domain, const struct domain_migration *mi
 	const char *target, char address[256], const struct deadline *deadline)
 {
 	const char *attribute = migration->attribute;
-	char why[256] = "";
+	char why[REASON_MAX] = "";
 	int r;
 
 	address[0] = '\0';
 	if (!attribute || !*attribute)
 		return 0;
-	r = node_attribute_get(target, attribute, address, 256, why, deadline);
+	r = read_attribute(target, attribute, address, why, deadline);
 	if (r == 0)
 		log_line(LOG_WARNING,
 			"node '%s' has no attribute '%s', so guest '%s' is sent to the node's name",

@@ -13,12 +13,12 @@
 #include <syslog.h>
 #include <unistd.h>
 
-#include "base/child.h"
 #include "base/cleanup.h"
 #include "base/file.h"
 #include "base/log.h"
 #include "base/parallel.h"
 #include "base/state.h"
+#include "cib/pacemaker.h"
 #include "cpu/cpu.h"
 #include "domain.h"
 #include "guest/qemu.h"
@@ -31,10 +31,6 @@
 #define CALL_TIMEOUT 15000
 /* How long the process that writes all attributes may take, in seconds. */
 #define UPDATE_TIMEOUT 60
-
-/* Exit codes of crm_resource (crm_exit_t) without a cluster, and without that resource. */
-#define CRM_DISCONNECT 102
-#define CRM_NOSUCH     105
 
 #define SEEN_MAX 80
 
@@ -130,16 +126,13 @@ static int write_attribute(struct domain *domain, const char *instance, const ch
 		"--set-parameter", name, "--parameter-value", value, NULL };
 	const char *unset[] = { "crm_resource", "--resource", instance, "--utilization",
 		"--delete-parameter", name, NULL };
-	struct child child = { .argv = value == removed ? unset : set };
-	int r = child_run(&child, deadline_within(deadline, CALL_TIMEOUT));
+	struct pacemaker_call call = { .argv = value == removed ? unset : set };
+	int r = pacemaker_run(&call, deadline_within(deadline, CALL_TIMEOUT), NULL);
 
-	if (r < 0)
-		return domain_fail(domain, r, "crm_resource: %s", strerror(-r));
-	if (child.status == CRM_DISCONNECT || child.status == CRM_NOSUCH)
+	if (r == PACEMAKER_AWAY || r == PACEMAKER_NO_SUCH)
 		return NO_CLUSTER;
-	if (child.status)
-		return domain_fail(domain, -EIO, "crm_resource ended with %d%s%s", child.status,
-			child.error[0] ? ": " : "", child.error);
+	if (r != PACEMAKER_DONE)
+		return domain_fail(domain, r < 0 ? r : -EIO, "%s", call.why);
 	return WRITTEN;
 }
 

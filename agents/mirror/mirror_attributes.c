@@ -12,11 +12,11 @@
 #include <syslog.h>
 #include <unistd.h>
 
-#include "base/child.h"
 #include "base/cleanup.h"
 #include "base/log.h"
 #include "base/parallel.h"
 #include "base/state.h"
+#include "cib/pacemaker.h"
 #include "drbd/mirror_record.h"
 #include "mirror_settings.h"
 
@@ -142,19 +142,15 @@ enum mirror_claim mirror_claim(const struct mirror_scores *scores, long rival, b
 #define RIVAL_TIMEOUT 30000
 #define RIVAL_PAUSE   2 /* s between two looks at it */
 
-/* How pacemaker's tools end if there is none of that name (crm_exit_t). */
-#define NO_SUCH_NAME 105
-
 /* Runs a tool. True if it succeeds; else logs that it cannot do `what`. */
 static bool run_tool(const char *argv[], const char *what)
 {
-	struct child child = { .argv = argv };
+	struct pacemaker_call call = { .argv = argv };
 	struct deadline deadline = deadline_start(TOOL_TIMEOUT);
-	int r = child_run(&child, &deadline);
 
-	if (r == 0 && child.status == 0)
+	if (pacemaker_run(&call, &deadline, NULL) == PACEMAKER_DONE)
 		return true;
-	log_line(LOG_WARNING, "cannot %s: %s", what, r < 0 ? strerror(-r) : child.error);
+	log_line(LOG_WARNING, "cannot %s: %s", what, call.said);
 	return false;
 }
 
@@ -249,15 +245,16 @@ static long ask_rival(void)
 {
 	char name[256];
 	const char *argv[] = { "attrd_updater", "--name", name, "--query", "--all", NULL };
-	struct child child = { .argv = argv };
+	struct pacemaker_call call = { .argv = argv };
 	struct deadline deadline = deadline_in(QUERY_TIMEOUT);
+	auto_free char *text = NULL;
 	int r;
 
 	name_promotion_score(name);
-	r = child_run(&child, &deadline);
+	r = pacemaker_run(&call, &deadline, &text);
 	if (r < 0)
 		return r;
-	return child.status == NO_SUCH_NAME ? 0 : child.status ? -EIO : find_rival(child.output);
+	return r == PACEMAKER_DONE ? find_rival(text) : r == PACEMAKER_NO_SUCH ? 0 : -EIO;
 }
 
 struct score_job {
@@ -476,8 +473,8 @@ void mirror_set_only_copy(const char *name, struct mirror *mirror)
 bool mirror_is_of_cluster(const char *resource)
 {
 	const char *argv[] = { "crm_resource", "--resource", resource, "--query-xml", NULL };
-	struct child child = { .argv = argv };
+	struct pacemaker_call call = { .argv = argv };
 	struct deadline deadline = deadline_in(QUERY_TIMEOUT);
 
-	return child_run(&child, &deadline) < 0 || child.status != NO_SUCH_NAME;
+	return pacemaker_run(&call, &deadline, NULL) != PACEMAKER_NO_SUCH;
 }

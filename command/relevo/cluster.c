@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* cluster: cibadmin and crm_mon have no C interface that other projects may use. */
+/* cluster: calls several of pacemaker's tools at once, and tells a person why one has failed. */
 #include <errno.h>
 #include <grp.h>
 #include <pthread.h>
@@ -10,19 +10,15 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
-#include "base/child.h"
 #include "base/cleanup.h"
 #include "base/xml.h"
+#include "cib/pacemaker.h"
 #include "cluster.h"
 
-/* A CIB of some thousand resources has a few megabytes. */
-#define DOCUMENT_MAX (64 << 20)
-
 static const char *const commands[][6] = {
-	[CLUSTER_CIB] = { "cibadmin", "--query", "--local" },
+	[CLUSTER_CIB] = { PACEMAKER_CIB },
 	[CLUSTER_MONITOR] = { "crm_mon", "--one-shot", "--output-as=xml" },
-	/* Without --verbose it shows only the oldest success (pacemaker 2.1.5). */
-	[CLUSTER_FENCINGS] = { "stonith_admin", "--history", "*", "--verbose", "--output-as=xml" },
+	[CLUSTER_FENCINGS] = { PACEMAKER_FENCINGS("*") },
 };
 
 /* Pacemaker does not answer all users: it looks to them as if it did not run. */
@@ -33,8 +29,7 @@ static bool may_ask(void)
 	return geteuid() == 0 || !group || group_member(group->gr_gid);
 }
 
-/* Their words for it differ between releases; this one is strerror(ENOTCONN) in all. */
-static int explain_failure(const struct child *child, struct cluster_call *call)
+static int explain_failure(enum pacemaker_end end, struct cluster_call *call)
 {
 	const char *file = getenv("CIB_file"), *variable = cluster_from_file();
 
@@ -45,34 +40,33 @@ static int explain_failure(const struct child *child, struct cluster_call *call)
 			!file || access(file, R_OK) < 0 ? "cannot be read" : "is no CIB", variable);
 		return -ENOTCONN;
 	}
-	if (strstr(child->errors, strerror(ENOTCONN)) || strstr(child->errors, "not running")) {
+	if (end == PACEMAKER_AWAY) {
 		snprintf(call->why, REASON_MAX, "%s",
 			may_ask()
 				? "pacemaker does not run here"
 				: "pacemaker does not run here, or not for this user: only root and the group haclient may ask");
 		return -ENOTCONN;
 	}
-	snprintf(call->why, REASON_MAX, "%s ended with %d%s%s", call->argv[0], child->status,
-		*child->error ? ": " : "", child->error);
 	return 0;
 }
 
 static int make_call(struct cluster_call *call, const struct deadline *deadline)
 {
-	struct child child = { .argv = call->argv, .input = call->input, .light = true };
-	int r = child_capture(&child, deadline, DOCUMENT_MAX, &call->text, &call->size);
+	struct pacemaker_call tool = { .argv = call->argv, .input = call->input, .light = true };
+	int r = pacemaker_run(&tool, deadline, &call->text);
 
 	if (r == -ENOENT || r == -EACCES) {
 		snprintf(call->why, REASON_MAX, "pacemaker is not installed here (there is no %s)",
 			call->argv[0]);
 		return -ENOENT;
 	}
-	if (r < 0) {
-		snprintf(call->why, REASON_MAX, "%s: %s", call->argv[0], strerror(-r));
+	if (r != PACEMAKER_DONE)
+		memcpy(call->why, tool.why, REASON_MAX);
+	if (r < 0)
 		return r;
-	}
-	call->status = child.status;
-	return child.status ? explain_failure(&child, call) : 0;
+	call->size = tool.size;
+	call->status = tool.status;
+	return r == PACEMAKER_DONE ? 0 : explain_failure(r, call);
 }
 
 void cluster_at_once(void *(*work)(void *job), void *jobs, size_t size, int count)
@@ -136,17 +130,12 @@ const char *cluster_from_file(void)
 
 void cluster_own_name(char name[CLUSTER_NAME_MAX], const struct deadline *deadline)
 {
-	static const char *const argv[] = { "crm_node", "--name", NULL };
-	struct cluster_call call = { .argv = argv };
 	struct utsname host;
 
-	cluster_call_all(&call, 1, deadline);
+	if (pacemaker_own_name(name, CLUSTER_NAME_MAX, deadline))
+		return;
 	uname(&host);
-	if (call.error == 0 && call.status == 0)
-		snprintf(name, CLUSTER_NAME_MAX, "%.*s", (int)strcspn(call.text, "\n"), call.text);
-	else
-		snprintf(name, CLUSTER_NAME_MAX, "%s", host.nodename);
-	free(call.text);
+	snprintf(name, CLUSTER_NAME_MAX, "%s", host.nodename);
 }
 
 struct cluster_call cluster_call_for(enum cluster_document which)

@@ -9,10 +9,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/child.h"
 #include "base/cleanup.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cib/pacemaker.h"
 #include "cluster.h"
 #include "drill.h"
 #include "look.h"
@@ -232,38 +232,32 @@ void drill_guard_return(const xmlDoc *monitor, const xmlDoc *cib, struct drill_p
 	check_status(cib, ret);
 }
 
-/* Runs a child that may take `patience` ms. 0 or -errno, also if it fails. */
-static int run(struct child *child, long patience)
-{
-	struct deadline deadline = deadline_in(patience);
-	int r = child_run(child, &deadline);
-
-	return r == 0 && child->status ? -EIO : r;
-}
-
 void drill_guard_fencing(const char *node, long patience, struct drill_problems *ret)
 {
+	struct pacemaker_call list = { .argv = (const char *[]){
+					       "stonith_admin", "--list", node, NULL } };
+	struct deadline deadline = deadline_in(patience);
+	auto_free char *devices = NULL;
 	char *rest = NULL;
-	const char *list[] = { "stonith_admin", "--list", node, NULL };
-	struct child child = { .argv = list };
-	int found = 0, r = run(&child, patience);
+	int found = 0;
 
-	if (r < 0 && r != -EIO) {
+	if (pacemaker_run(&list, &deadline, &devices) < 0) {
 		add(ret, "pacemaker's fencer does not answer");
 		return;
 	}
-	for (char *line = strtok_r(child.output, "\n", &rest); line;
+	for (char *line = strtok_r(devices, "\n", &rest); line;
 		line = strtok_r(NULL, "\n", &rest)) {
-		const char *query[] = { "stonith_admin", "--query", line + strspn(line, " *"),
+		const char *argv[] = { "stonith_admin", "--query", line + strspn(line, " *"),
 			NULL };
-		struct child asked = { .argv = query };
+		struct pacemaker_call query = { .argv = argv };
 
 		if (strstr(line, "device") && strstr(line, "found"))
 			continue;
 		found++;
-		if (run(&asked, patience) < 0)
-			add(ret, "fence device '%s' of '%s' does not answer: %s", query[2], node,
-				asked.error);
+		deadline = deadline_in(patience);
+		if (pacemaker_run(&query, &deadline, NULL) != PACEMAKER_DONE)
+			add(ret, "fence device '%s' of '%s' does not answer: %s", argv[2], node,
+				query.said);
 	}
 	if (!found)
 		add(ret, "no fence device can fence '%s'", node);

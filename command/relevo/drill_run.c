@@ -17,6 +17,7 @@
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/xml.h"
+#include "cib/pacemaker.h"
 #include "cluster.h"
 #include "drill.h"
 #include "net/connection.h"
@@ -37,7 +38,7 @@ static pid_t start_fencing(const char *node, const struct deadline *deadline)
 {
 	char path[PATH_MAX], seconds[16];
 	const char *argv[] = { "stonith_admin", "--reboot", node, "--timeout", seconds, NULL };
-	struct child child = { .argv = argv };
+	struct pacemaker_call call = { .argv = argv };
 	int r = program_find(argv[0], path);
 	pid_t pid;
 
@@ -48,8 +49,7 @@ static pid_t start_fencing(const char *node, const struct deadline *deadline)
 	if (pid != 0)
 		return pid < 0 ? -errno : pid;
 	setpgid(0, 0); /* Ctrl-C does not end a fencing that has begun */
-	r = child_run(&child, deadline);
-	_exit(r < 0 || child.status != 0);
+	_exit(pacemaker_run(&call, deadline, NULL) != PACEMAKER_DONE);
 }
 
 /*

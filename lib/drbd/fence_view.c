@@ -10,9 +10,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/child.h"
+#include "base/cleanup.h"
 #include "base/helper.h"
 #include "base/state.h"
+#include "cib/pacemaker.h"
 #include "fence_view.h"
 
 static const char *or_dash(const char *name)
@@ -124,12 +125,12 @@ bool fence_would_wait(const struct drbd *drbd, const char *resource, const char 
 
 bool fence_node_answers(const char *node, const struct deadline *deadline)
 {
-	char path[PATH_MAX];
-	const char *argv[] = { path, "--status", node, NULL };
-	struct child child = { .argv = argv };
+	struct pacemaker_call call = { .argv = (const char *[]){
+					       "crmadmin", "--status", node, NULL } };
+	auto_free char *text = NULL;
 
-	return program_find("crmadmin", path) == 0 && child_run(&child, deadline) == 0 &&
-	       child.status == 0 && (strstr(child.output, ": ok") || strstr(child.output, "(ok)"));
+	return pacemaker_run(&call, deadline, &text) == PACEMAKER_DONE &&
+	       (strstr(text, ": ok") || strstr(text, "(ok)"));
 }
 
 static void name_notes(const char *resource, char name[DRBD_NAME_MAX + 16])

@@ -19,10 +19,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/child.h"
 #include "base/cleanup.h"
 #include "base/helper.h"
 #include "base/value.h"
+#include "cib/pacemaker.h"
 #include "drbd/fence_view.h"
 
 #define REQUEST_MAX  16384
@@ -38,39 +38,30 @@ static struct {
 	char why[512];
 } request;
 
-static int set_reason(int r, const char *program, const struct child *child)
-{
-	if (r == 0)
-		snprintf(request.why, sizeof(request.why), "%s ended with %d%s%s", program,
-			child->status, *child->error ? ": " : "", child->error);
-	else
-		snprintf(request.why, sizeof(request.why), "%s: %s", program, strerror(-r));
-	return r == 0 ? -EIO : r;
-}
-
-/* Runs a program. `ret_text` gets its whole output, also if it failed; or is NULL. */
+/* Runs a tool. 0, or -errno and the reason. `ret_text` gets its whole output, or is NULL. */
 static int run_program(const char *argv[], char **ret_text, size_t *ret_size)
 {
-	struct child child = { .argv = argv };
-	int r = ret_text ? child_capture(
-				   &child, &request.deadline, FENCE_CIB_MAX, ret_text, ret_size)
-			 : child_run(&child, &request.deadline);
+	struct pacemaker_call call = { .argv = argv };
+	int r = pacemaker_run(&call, &request.deadline, ret_text);
 
-	return r < 0 || child.status ? set_reason(r, argv[0], &child) : 0;
+	if (ret_size)
+		*ret_size = call.size;
+	if (r != PACEMAKER_DONE)
+		snprintf(request.why, sizeof(request.why), "%s", call.why);
+	return r > 0 ? -EIO : r;
 }
 
 /*
- * Reads when the peer was fenced; without a history that is not proven. stonith_admin shows only
- * the oldest success without --verbose (pacemaker 2.1.5). A promotion waits for this, so it is
- * asked only when the verdict depends on it: the peer is down, and the constraint in place. A node
- * that may be behind needs to know before that, and so does one whose peer is on its way back.
+ * Reads when the peer was fenced; without a history that is not proven. A promotion waits for this,
+ * so it is asked only when the verdict depends on it: the peer is down, and the constraint in
+ * place. A node that may be behind needs to know before that, and so does one whose peer is on its
+ * way back.
  */
 static void read_history(void)
 {
 	bool down = request.view.state == PEER_DOWN &&
 		    (request.behind || request.view.ban == BAN_PEER || request.view.ban == BAN_US);
-	const char *argv[] = { "stonith_admin", "--history", request.view.peer, "--verbose",
-		"--output-as=xml", NULL };
+	const char *argv[] = { PACEMAKER_FENCINGS(request.view.peer), NULL };
 	auto_free char *text = NULL;
 	size_t size;
 
@@ -81,7 +72,7 @@ static void read_history(void)
 
 static int read_view(void)
 {
-	const char *argv[] = { "cibadmin", "--query", "--local", NULL };
+	const char *argv[] = { PACEMAKER_CIB, NULL };
 	auto_free char *text = NULL;
 	const char *why = NULL;
 	size_t size;

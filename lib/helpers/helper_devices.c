@@ -7,23 +7,19 @@
 #include <errno.h>
 #include <string.h>
 
-#include "base/child.h"
 #include "base/cleanup.h"
 #include "base/helper.h"
 #include "base/value.h"
 #include "cib/fence_devices.h"
-
-#define CIB_MAX (64 * 1024 * 1024)
+#include "cib/pacemaker.h"
 
 int main(void)
 {
-	char buffer[1024], path[PATH_MAX], host[256];
+	char buffer[1024], host[256];
 	const char *fields[HELPER_FIELDS];
-	const char *argv[] = { path, "--query", "--local", NULL };
-	struct child child = { .argv = argv };
+	struct pacemaker_call call = { .argv = (const char *[]){ PACEMAKER_CIB, NULL } };
 	struct deadline deadline;
 	auto_free char *text = NULL;
-	size_t size;
 	long ms;
 	int r;
 
@@ -31,12 +27,12 @@ int main(void)
 		value_integer(fields[1], &ms) < 0 || ms <= 0)
 		return helper_answer(EPROTO, "the request makes no sense");
 	deadline = deadline_in(ms);
-	if (program_find("cibadmin", path) < 0)
+	r = pacemaker_run(&call, &deadline, &text);
+	if (r == -ENOENT || r == -EACCES)
 		return helper_answer(ENOTCONN, "there is no cibadmin");
-	r = child_capture(&child, &deadline, CIB_MAX, &text, &size);
-	if (r < 0 || child.status != 0)
+	if (r != PACEMAKER_DONE)
 		return helper_answer(ENOTCONN, "the cluster does not run here");
-	r = fence_devices_missing(text, size, fields[0], host, sizeof(host));
+	r = fence_devices_missing(text, call.size, fields[0], host, sizeof(host));
 	if (r < 0)
 		return helper_answer(-r, "the CIB cannot be read");
 	if (r == 0)

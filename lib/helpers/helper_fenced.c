@@ -7,25 +7,20 @@
 #include <errno.h>
 #include <string.h>
 
-#include "base/child.h"
 #include "base/cleanup.h"
 #include "base/helper.h"
 #include "base/value.h"
+#include "cib/pacemaker.h"
 #include "drbd/fence_view.h"
 #include "ring/ring_ask.h"
 
-#define HISTORY_MAX (8 * 1024 * 1024)
-
 int main(void)
 {
-	char buffer[1024], path[PATH_MAX];
+	char buffer[1024];
 	const char *fields[HELPER_FIELDS];
-	/* Without --verbose it shows only the oldest success (pacemaker 2.1.5). */
-	const char *argv[] = { path, "--history", NULL, "--verbose", "--output-as=xml", NULL };
-	struct child child = { .argv = argv };
+	struct pacemaker_call call = { 0 };
 	struct deadline deadline;
 	auto_free char *text = NULL;
-	size_t size;
 	long ms;
 	int r;
 
@@ -33,14 +28,13 @@ int main(void)
 		*fields[0] == '-' || value_integer(fields[1], &ms) < 0 || ms <= 0)
 		return helper_answer(EPROTO, "the request makes no sense");
 	deadline = deadline_in(ms);
-	argv[2] = fields[0];
-	if (program_find("stonith_admin", path) < 0)
+	call.argv = (const char *[]){ PACEMAKER_FENCINGS(fields[0]), NULL };
+	r = pacemaker_run(&call, &deadline, &text);
+	if (r == -ENOENT || r == -EACCES)
 		return helper_answer(ENOENT, "there is no stonith_admin");
-	r = child_capture(&child, &deadline, HISTORY_MAX, &text, &size);
 	if (r < 0)
-		return helper_answer(-r, "pacemaker's fencer does not answer: %s", strerror(-r));
-	if (child.status != 0)
-		return helper_answer(
-			EIO, "stonith_admin ended with %d: %s", child.status, child.error);
-	return helper_answer(0, "%lld", fence_history_read(text, size, fields[0]));
+		return helper_answer(-r, "pacemaker's fencer does not answer: %s", call.said);
+	if (r != PACEMAKER_DONE)
+		return helper_answer(EIO, "%s", call.why);
+	return helper_answer(0, "%lld", fence_history_read(text, call.size, fields[0]));
 }

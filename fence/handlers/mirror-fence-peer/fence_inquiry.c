@@ -11,10 +11,10 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "base/child.h"
 #include "base/cleanup.h"
 #include "base/log.h"
 #include "base/state.h"
+#include "cib/pacemaker.h"
 #include "drbd/fence_view.h"
 #include "drbd/mirror_tools.h"
 #include "handler.h"
@@ -74,15 +74,12 @@ int fence_read_disks(struct fence_inquiry *inquiry, struct fence_disks *ret)
 /* Finds this node's name in the cluster, which the host's name need not be. */
 static void read_node_name(struct fence_inquiry *inquiry)
 {
-	struct deadline slice = deadline_slice(&inquiry->deadline, NAME_SLICE);
-	const char *argv[] = { "crm_node", "--name", NULL };
-	struct child child = { .argv = argv };
+	char name[256];
 
-	if (child_run(&child, &slice) == 0 && child.status == 0) {
-		child.output[strcspn(child.output, "\n")] = '\0';
-		if (drbd_name_is_good(child.output))
-			snprintf(inquiry->node, sizeof(inquiry->node), "%.127s", child.output);
-	}
+	if (pacemaker_own_name(
+		    name, sizeof(name), deadline_within(&inquiry->deadline, NAME_SLICE)) &&
+		drbd_name_is_good(name))
+		snprintf(inquiry->node, sizeof(inquiry->node), "%.127s", name);
 	if (!*inquiry->node)
 		snprintf(inquiry->node, sizeof(inquiry->node), "%s", inquiry->host);
 }
