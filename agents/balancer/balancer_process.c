@@ -15,6 +15,7 @@
 
 #include "balancer.h"
 #include "base/cleanup.h"
+#include "base/log.h"
 #include "base/state.h"
 
 /* How long the program may take to list its servers, in ms, before it counts as hung. */
@@ -201,10 +202,6 @@ enum health balancer_monitor_probe(const struct balancer_settings *settings,
 /* How long an answer may take before it is asked again, in ms, and how often that is done. */
 #define PATIENCE 1000
 #define REPEATS  2
-
-/* The longest record (Documentation/ABI/testing/dev-kmsg), and the most that are read. */
-#define RECORD_MAX  8192
-#define RECORDS_MAX 100000
 
 enum balancer_result balancer_fail(
 	enum balancer_result result, char ret_reason[BALANCER_REASON_MAX], const char *format, ...)
@@ -572,26 +569,25 @@ static const char *balancer_loss_parse(
 	return NULL;
 }
 
+struct loss {
+	const struct balancer *balancer;
+	char *words;
+};
+
+static void take_loss(char *record, void *data)
+{
+	struct loss *loss = data;
+	/* A clock tick of /proc/PID/stat is a hundredth of a second on all of Linux's platforms. */
+	const char *message = balancer_loss_parse(
+		record, loss->balancer->program->binary, loss->balancer->main.start * 10000);
+
+	if (message)
+		snprintf(loss->words, BALANCER_FAULT_MAX, "%.*s", (int)strcspn(message, "\n"),
+			message);
+}
+
 void balancer_loss_find(const struct balancer *balancer, char ret[BALANCER_FAULT_MAX])
 {
-	auto_close int fd = open("/dev/kmsg", O_RDONLY | O_NONBLOCK | O_CLOEXEC);
-	/* A clock tick of /proc/PID/stat is a hundredth of a second on all of Linux's platforms. */
-	unsigned long long since = balancer->main.start * 10000;
-	char record[RECORD_MAX + 1];
-
 	ret[0] = '\0';
-	for (int i = 0; fd >= 0 && i < RECORDS_MAX; i++) {
-		ssize_t size = read(fd, record, RECORD_MAX);
-		const char *message;
-
-		if (size < 0 && errno == EPIPE)
-			continue; /* the kernel has overwritten the record */
-		if (size <= 0)
-			return;
-		record[size] = '\0';
-		message = balancer_loss_parse(record, balancer->program->binary, since);
-		if (message)
-			snprintf(ret, BALANCER_FAULT_MAX, "%.*s", (int)strcspn(message, "\n"),
-				message);
-	}
+	kernel_log_read(take_loss, &(struct loss){ balancer, ret });
 }

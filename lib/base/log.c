@@ -372,3 +372,24 @@ void reason_fit(char *line, size_t most)
 	if (strlen(line) > most)
 		cut_why(line, most);
 }
+
+/* The longest record (Documentation/ABI/testing/dev-kmsg), and the most that are read. */
+#define RECORD_MAX  8192
+#define RECORDS_MAX 200000
+
+void kernel_log_read(void (*take)(char *record, void *data), void *data)
+{
+	auto_close int fd = open("/dev/kmsg", O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	char record[RECORD_MAX + 1];
+
+	for (int i = 0; fd >= 0 && i < RECORDS_MAX; i++) {
+		ssize_t size = read(fd, record, RECORD_MAX);
+
+		if (size < 0 && errno == EPIPE)
+			continue; /* the kernel has overwritten the record */
+		if (size <= 0)
+			return;
+		record[size] = '\0';
+		take(record, data);
+	}
+}

@@ -61,4 +61,7 @@ void reason_format(char *line, size_t size, int errnum, const char *hint, const 
  */
 void reason_fit(char *line, size_t most);
 
+/* Calls `take` for each record that the kernel's log has: "6,1,23,-;TEXT\n", the oldest first. */
+void kernel_log_read(void (*take)(char *record, void *data), void *data);
+
 #endif

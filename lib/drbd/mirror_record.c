@@ -11,13 +11,12 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/log.h"
 #include "base/state.h"
 #include "mirror_record.h"
 
 /* Of the files with the states of the agent mirror. */
 #define PREFIX "mirror-"
-
-#define LOG_RECORDS 200000 /* of the kernel's log, at most */
 
 bool mirror_has_pacemaker(void)
 {
@@ -196,6 +195,26 @@ static int parse_split(const char *line, int minor, const char *peer)
 	return strstr(line, "-> Connected )") || strstr(line, "-> Established )") ? 0 : -1;
 }
 
+struct split_search {
+	const int *minors;
+	int count;
+	const char *peer;
+	bool split;
+};
+
+static void take_record(char *record, void *data)
+{
+	struct split_search *search = data;
+
+	for (char *c = record; *c; c++)
+		*c = *c == ';' ? ' ' : *c; /* a device's name may be the first word */
+	for (int i = 0; i < search->count; i++) {
+		int says = parse_split(record, search->minors[i], search->peer);
+
+		search->split = says < 0 ? search->split : says;
+	}
+}
+
 /*
  * True if the last handshake of these volumes with a peer ended with a split brain. DRBD reports
  * that only to the kernel's log, where old messages may have been overwritten, and to a
@@ -203,26 +222,10 @@ static int parse_split(const char *line, int minor, const char *peer)
  */
 static bool find_split(const int minors[], int count, const char *peer)
 {
-	auto_close int fd = open("/dev/kmsg", O_RDONLY | O_NONBLOCK | O_CLOEXEC);
-	bool split = false;
-	char line[8192];
+	struct split_search search = { .minors = minors, .count = count, .peer = peer };
 
-	for (int records = 0; fd >= 0 && records < LOG_RECORDS; records++) {
-		ssize_t size = read(fd, line + 1, sizeof(line) - 2);
-
-		if (size < 0 && errno != EPIPE) /* EPIPE: the next records were overwritten */
-			break;
-		line[0] = ' ';
-		line[size < 0 ? 1 : size + 1] = '\0';
-		for (char *c = line; *c; c++)
-			*c = *c == ';' ? ' ' : *c;
-		for (int i = 0; i < count; i++) {
-			int says = parse_split(line, minors[i], peer);
-
-			split = says < 0 ? split : says;
-		}
-	}
-	return split;
+	kernel_log_read(take_record, &search);
+	return search.split;
 }
 
 struct mirror_verdict mirror_record_judge(struct mirror_record *record, const struct mirror *mirror)
