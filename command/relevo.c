@@ -68,11 +68,17 @@ static void print_verb_help(const struct verb *verb, FILE *to)
 
 static void print_manual(FILE *to)
 {
-	markup(to, markup_troff,
-		".TH RELEVO 8 \"\" \"relevo " RELEVO_VERSION "\"\n.SH NAME\n"
-		"relevo \\- shows, checks and changes a cluster with two sites\n"
-		".SH SYNOPSIS\n.B relevo\n\\fIVERB\\fR [\\fIOPTION\\fR ...]\n.SH DESCRIPTION\n",
-		description, "\n.SH VERBS\n", NULL);
+	const struct manual_head head = {
+		.page = "relevo",
+		.section = "8",
+		.summary = "shows, checks and changes a cluster with two sites",
+		.program = "relevo",
+		.arguments = "\\fIVERB\\fR [\\fIOPTION\\fR ...]",
+		.description = description,
+	};
+
+	metadata_head(&head, to);
+	fputs(".SH VERBS\n", to);
 	for (const struct verb *const *verb = verbs; *verb; verb++) {
 		fprintf(to, ".SS %s %s\n", (*verb)->name, (*verb)->operands);
 		markup(to, markup_troff, "", (*verb)->summary, ". ", (*verb)->text, "\n", NULL);

@@ -466,12 +466,19 @@ static void man_examples(const struct fence_agent *agent, FILE *to)
 
 void fencing_metadata_man(const struct fence_agent *agent, const struct param *rows, FILE *to)
 {
-	metadata_title("", agent->name, "8", "Fence agents", to);
-	markup(to, markup_troff, ".SH NAME\n", agent->name, " \\- ", agent->summary,
-		"\n.SH SYNOPSIS\n.B ", agent->name, "\n[OPTION]...\n.SH DESCRIPTION\n",
-		agent->text ? agent->text : agent->summary,
-		"\n.SH OPTIONS\nWithout options on the command line, the program reads them from standard input, a line name=value for each\\&.\n",
-		NULL);
+	const struct manual_head head = {
+		.page = agent->name,
+		.section = "8",
+		.book = "Fence agents",
+		.summary = agent->summary,
+		.program = agent->name,
+		.arguments = "[OPTION]...",
+		.description = agent->text ? agent->text : agent->summary,
+	};
+
+	metadata_head(&head, to);
+	fputs(".SH OPTIONS\nWithout options on the command line, the program reads them from standard input, a line name=value for each\\&.\n",
+		to);
 	for (const struct param *row = rows; row->name; row++)
 		man_param(to, row);
 	fputs(".SH ACTIONS\n", to);

@@ -234,13 +234,18 @@ static void man_action(FILE *to, const struct ra_action *action)
 	fputs(".\n", to);
 }
 
-void metadata_title(
-	const char *begin, const char *name, const char *section, const char *book, FILE *to)
+void metadata_head(const struct manual_head *head, FILE *to)
 {
-	fprintf(to, ".TH %s", begin);
-	for (const char *c = name; *c; c++)
+	fputs(".TH ", to);
+	for (const char *c = head->page; *c; c++)
 		fputc(toupper((unsigned char)*c), to);
-	fprintf(to, " %s \"\" \"relevo " RELEVO_VERSION "\" \"%s\"\n", section, book);
+	fprintf(to, " %s \"\" \"relevo " RELEVO_VERSION "\"", head->section);
+	if (head->book)
+		fprintf(to, " \"%s\"", head->book);
+	markup(to, markup_troff, "\n.SH NAME\n", head->page, " \\- ", head->summary,
+		"\n.SH SYNOPSIS\n.B ", head->program, "\n", NULL);
+	markup(to, markup_troff, head->arguments, "", "\n.SH DESCRIPTION\n", head->description,
+		"\n", NULL);
 }
 
 void metadata_examples(const char *lines, FILE *to)
@@ -293,14 +298,20 @@ static void man_examples(const struct ra_agent *agent, FILE *to)
 void metadata_man(const struct ra_agent *agent, FILE *to)
 {
 	char self[64];
+	const struct manual_head head = {
+		.page = self,
+		.section = "7",
+		.book = "OCF resource agents",
+		.summary = agent->summary,
+		.program = agent->name,
+		.arguments = "\\fIACTION\\fR [\\fIPARAMETER\\fR=\\fIVALUE\\fR]...",
+		.description = agent->text ? agent->text : agent->summary,
+	};
 
-	metadata_title("OCF_RELEVO_", agent->name, "7", "OCF resource agents", to);
-	markup(to, markup_troff, ".SH NAME\nocf_relevo_", agent->name, " \\- ", agent->summary,
-		"\n.SH SYNOPSIS\n.B ", agent->name,
-		"\n\\fIACTION\\fR [\\fIPARAMETER\\fR=\\fIVALUE\\fR]...\n.SH DESCRIPTION\n",
-		agent->text ? agent->text : agent->summary,
-		"\nA cluster gives the parameters as OCF_RESKEY_name in the environment.\n.SH PARAMETERS\n",
-		NULL);
+	snprintf(self, sizeof(self), "ocf_relevo_%s", agent->name);
+	metadata_head(&head, to);
+	fputs("A cluster gives the parameters as OCF_RESKEY_name in the environment.\n.SH PARAMETERS\n",
+		to);
 	for (const struct param *row = agent->params; row->name; row = param_next(row))
 		man_param(to, row);
 	fputs(".SH ACTIONS\n", to);
@@ -311,7 +322,6 @@ void metadata_man(const struct ra_agent *agent, FILE *to)
 	      "8 promoted, 9 failed while promoted, 190 degraded, 191 degraded while promoted\\&.\n",
 		to);
 	man_examples(agent, to);
-	snprintf(self, sizeof(self), "ocf_relevo_%s", agent->name);
 	metadata_see_also(self, to);
 }
 
@@ -354,7 +364,7 @@ void option_list_man(const struct param *rows, FILE *to)
 	}
 }
 
-static const char head[] =
+static const char completion_begin[] =
 	"{\n"
 	"\tlocal word=${COMP_WORDS[COMP_CWORD]} before=${COMP_WORDS[COMP_CWORD - 1]} words=\n"
 	"\t[[ $word != = ]] || word=\n"
@@ -362,11 +372,11 @@ static const char head[] =
 	"\tcase $before in\n";
 
 /* A value without a list may be a path. After an option with '=' no blank follows. */
-static const char tail[] = "\tesac\n"
-			   "\tCOMPREPLY=($(compgen -W \"$words\" -- \"$word\"))\n"
-			   "\t[[ -n $words || $word != /* ]] || compopt -o default\n"
-			   "\t[[ ${COMPREPLY[0]} != *= ]] || compopt -o nospace\n"
-			   "}\n";
+static const char completion_end[] = "\tesac\n"
+				     "\tCOMPREPLY=($(compgen -W \"$words\" -- \"$word\"))\n"
+				     "\t[[ -n $words || $word != /* ]] || compopt -o default\n"
+				     "\t[[ ${COMPREPLY[0]} != *= ]] || compopt -o nospace\n"
+				     "}\n";
 
 static void print_words(const struct param *row, const char *actions, FILE *to)
 {
@@ -378,7 +388,8 @@ static void print_words(const struct param *row, const char *actions, FILE *to)
 
 void completion_print(const char *program, const struct param *rows, const char *actions, FILE *to)
 {
-	fprintf(to, "# bash completion for %s\n_relevo_%s()\n%s", program, program, head);
+	fprintf(to, "# bash completion for %s\n_relevo_%s()\n%s", program, program,
+		completion_begin);
 	for (const struct param *row = rows; row->name; row++) {
 		if (row->flag)
 			continue;
@@ -396,5 +407,5 @@ void completion_print(const char *program, const struct param *rows, const char 
 		markup_option(to, 0, row->name);
 		fputs(row->flag ? "" : "=", to);
 	}
-	fprintf(to, "' ;;\n%scomplete -F _relevo_%s %s\n", tail, program, program);
+	fprintf(to, "' ;;\n%scomplete -F _relevo_%s %s\n", completion_end, program, program);
 }

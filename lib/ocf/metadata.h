@@ -36,9 +36,17 @@ void metadata_help(const struct ra_agent *agent, FILE *to);
 /* A manual page for section 7. */
 void metadata_man(const struct ra_agent *agent, FILE *to);
 
-/* The first line of a manual page, whose title is `begin` and the name in capitals. */
-void metadata_title(
-	const char *begin, const char *name, const char *section, const char *book, FILE *to);
+/* How each manual page begins. */
+struct manual_head {
+	const char *page, *section;
+	const char *book; /* or NULL */
+	const char *summary;
+	const char *program, *arguments; /* of the synopsis; the latter is troff */
+	const char *description;
+};
+
+/* Prints it, up to the end of the description's line. */
+void metadata_head(const struct manual_head *head, FILE *to);
 
 /* A manual page's lines to type. */
 void metadata_examples(const char *lines, FILE *to);

@@ -183,13 +183,18 @@ int ring_manual_help(FILE *to)
 
 int ring_manual_print(FILE *to)
 {
-	markup(to, markup_troff,
-		".TH RINGD 8 \"\" \"relevo " RELEVO_VERSION "\"\n.SH NAME\n"
-		"ringd \\- fences the guests of a corosync ring\n"
-		".SH SYNOPSIS\n.B ringd\n[\\fIOPTION\\fR ...]\n.SH DESCRIPTION\n",
-		description,
-		"\n.SH OPTIONS\nIn the file each option is a line name=value, with an underscore for each hyphen in its name.\n",
-		NULL);
+	const struct manual_head head = {
+		.page = "ringd",
+		.section = "8",
+		.summary = "fences the guests of a corosync ring",
+		.program = "ringd",
+		.arguments = "[\\fIOPTION\\fR ...]",
+		.description = description,
+	};
+
+	metadata_head(&head, to);
+	fputs(".SH OPTIONS\nIn the file each option is a line name=value, with an underscore for each hyphen in its name.\n",
+		to);
 	option_list_man(rows, to);
 	fputs(".SH FILES\n" RING_CONFIG "\n", to);
 	metadata_examples("echo multicast=false >" RING_CONFIG "\n"
