@@ -58,7 +58,8 @@ completions := $(patsubst $(B)/fence/%,$(B)/completions/%,$(fences)) \
 services := $(wildcard lib/systemd/*.service lib/systemd/*.socket)
 shared  := $(wildcard lib/prometheus/*)
 # Each program's own parts, in the folder of its name, and the rooms of lib/.
-parts   := $(filter-out lib/helpers/%,$(wildcard agents/*/*.c fence/fence_*/*.c fence/*/*/*.c command/*/*.c lib/*/*.c))
+parts   := $(filter-out lib/helpers/helper_%,$(wildcard agents/*/*.c fence/fence_*/*.c fence/*/*/*.c command/*/*.c \
+	lib/*/*.c lib/helpers/*/*.c))
 objects := $(patsubst %.c,$(B)/obj/%.o,$(parts))
 # What a program has in it as it stands here, such as a page's style: "NAME.css.h" is it as a string of C.
 texts   := $(patsubst %,$(B)/texts/%.h,$(wildcard command/*/*.css command/*/*.js))

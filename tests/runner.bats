@@ -111,6 +111,21 @@ print(*house.complaints(pathlib.Path('.')), sep='\n')"
 	[[ $output == *"agents/domain/own.h and lib/base/own.h have one name"* ]] || fail "$output"
 }
 
+@test "what lies in lib/ and is linked by one program alone is named" {
+	cd "$BATS_TEST_TMPDIR"
+	mkdir -p agents lib/base
+	echo 'int both(void), own(void); int main(void) { return both() + own(); }' >agents/one.c
+	echo 'int both(void); int main(void) { return both(); }' >agents/two.c
+	echo 'int deep(void); int both(void) { return deep(); }' >lib/base/both.c
+	echo 'int deep(void) { return 0; }' >lib/base/deep.c
+	echo 'int own(void) { return 0; }' >lib/base/own.c
+	for source in agents/*.c lib/base/*.c; do cc -c -o "${source%c}o" "$source"; done
+	run -0 env PYTHONPATH="$BATS_TEST_DIRNAME/runner" python3 -Bc "
+import house, pathlib, sys
+print(*house.lodgers(pathlib.Path('.'), sys.argv[1:]))" agents/*.c lib/base/*.c
+	[ "$output" = "lib/base/own.c is linked by agents/one.c alone" ] || fail "$output"
+}
+
 # Each of its locks in turn, in folders of the test's own, is another's for a second.
 @test "apt-get waits for one that is at work already" {
 	local words lock state=$BATS_TEST_TMPDIR

@@ -29,8 +29,8 @@
 #include "base/log.h"
 #include "net/announce.h"
 #include "net/connection.h"
-#include "net/nft.h"
 #include "net/route.h"
+#include "nft.h"
 #include "vip.h"
 
 #define TABLE_MAX (sizeof("relevo-move-") + PREFIX_TEXT_MAX)

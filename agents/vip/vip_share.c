@@ -24,7 +24,7 @@
 #include "base/log.h"
 #include "base/state.h"
 #include "net/announce.h"
-#include "net/nft.h"
+#include "nft.h"
 #include "vip.h"
 
 #define SET "parts"

@@ -20,13 +20,13 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
-#include "base/daemon.h"
 #include "base/file.h"
 #include "base/log.h"
 #include "base/secret.h"
 #include "fencing/fencing.h"
 #include "ocf/metadata.h"
 #include "ring/ring_ask.h"
+#include "ringd/daemon.h"
 #include "ringd/ring.h"
 
 #define NAME       "ringd"

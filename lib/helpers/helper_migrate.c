@@ -25,9 +25,9 @@
 #include "drbd/window.h"
 #include "guest/guest_migrate.h"
 #include "libvirt/virt_helper.h"
-#include "libvirt/virt_migration.h"
 #include "libvirt/virt_xml.h"
-#include "net/undelivered.h"
+#include "migrate/undelivered.h"
+#include "migrate/virt_migration.h"
 
 /*
  * The fields after the target's URI. Times in ms, speed in MiB/s; 0: libvirt's default. If one of

@@ -18,6 +18,7 @@
 #include "guest/xen.h"
 #include "libvirt/virt_helper.h"
 #include "libvirt/virt_xml.h"
+#include "tune/virt_host.h"
 
 #define MIB 1024LL
 /* A Linux guest can add memory only in blocks of this size, in KiB; its balloon takes the rest. */

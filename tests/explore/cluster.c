@@ -47,7 +47,7 @@ struct cib *cib_of(struct world *world, int i)
 	return is_member(world, i) ? &world->cib : &world->node[i].cib;
 }
 
-/* create_constraint() of lib/helpers/constraint.c: where a quorum device votes it counts twice. */
+/* create_constraint() of helper_constraint.c: where a quorum device votes it counts twice. */
 void set_only(struct world *world, int i, int only)
 {
 	struct cib *cib = cib_of(world, i);

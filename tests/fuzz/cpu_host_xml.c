@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* cpu_host_xml: what it takes can be answered and read again. */
+#include "helpers/tune/virt_host.h"
 #include "input.h"
-#include "libvirt/virt_helper.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {

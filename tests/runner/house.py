@@ -1,9 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """house: who includes whom. A room of lib/ uses itself and the rooms below it; a program uses lib/ and the
-folder of its own name; no two headers or sources need each other; and a file's name exists once."""
+folder of its own name; no two headers or sources need each other; a file's name exists once; and what
+only one program links is in that program's folder."""
 from __future__ import annotations
 
 import re
+import subprocess
 from graphlib import CycleError, TopologicalSorter
 from pathlib import Path, PurePath
 from typing import Iterator
@@ -74,6 +76,34 @@ def twins(found: Includes) -> Iterator[str]:
         other = first.setdefault(PurePath(path).name, path)
         if other != path:
             yield f"{other} and {path} have one name"
+
+
+def calls(objects: Path, sources: list[str]) -> tuple[Includes, list[str]]:
+    """For each source those whose symbols its object needs; and the sources that have a main()."""
+    named = {str((objects / source).with_suffix(".o")): source for source in sources}
+    listed = subprocess.run(["nm", "--extern-only", "--print-file-name", "--portability", *named],
+                            stdout=subprocess.PIPE, text=True, check=True).stdout
+    rows = [(named[path], name, kind) for path, name, kind in re.findall(r"(?m)^(.+): (\S+) (\w)", listed)]
+    homes = {name: source for source, name, kind in rows if kind != "U"}
+    needs: Includes = {source: [] for source in sources}
+    for source, name, kind in rows:
+        if kind == "U" and name in homes:
+            needs[source].append(homes[name])
+    return needs, [source for source, name, _ in rows if name == "main"]
+
+
+def lodgers(objects: Path, sources: list[str]) -> Iterator[str]:
+    """What lies in a room of lib/, and is linked by one program alone."""
+    needs, programs = calls(objects, sources)
+    users: dict[str, list[str]] = {source: [] for source in sources}
+    for main in programs:
+        waiting = [main]
+        for source in waiting:
+            users[source].append(main)
+            waiting += sorted(set(needs[source]) - set(waiting))
+    for source, mains in users.items():
+        if room(source) and len(mains) < 2:
+            yield f"{source} is linked by {mains[0] + ' alone' if mains else 'no program'}"
 
 
 def complaints(root: Path) -> Iterator[str]:

@@ -80,6 +80,8 @@ def results() -> Iterator[tuple[str, str]]:
         yield done.name, done.output or f"exit {done.code}" if done.code else ""
     yield "sizes", "\n".join(sizes())
     yield "rooms", "\n".join(house.complaints(ROOT))
+    yield "rooms of one program", "\n".join(house.lodgers(
+        ROOT / "build/obj", [str(path.relative_to(ROOT)) for path in c_files(*SOURCES) if path.suffix == ".c"]))
     yield "reasons", "\n".join(reasons.complaints(ROOT))
     yield "gcc's warnings", "\n".join(warnings("build"))
     yield "licence lines", "\n".join(name for name in files if name.endswith(LICENSED) and

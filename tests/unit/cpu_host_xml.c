@@ -2,7 +2,7 @@
 /* cpu_host_xml: a host's CPUs as libvirt has them of Xen, and what it does not write. */
 #include <errno.h>
 
-#include "libvirt/virt_helper.h"
+#include "helpers/tune/virt_host.h"
 #include "tap.h"
 
 #define HOST(cells)                                                                                \

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* migration_plan: the ramp, the last step and the end, moment by moment. */
-#include "libvirt/virt_migration.c"
+#include "helpers/migrate/virt_migration.c"
 #include "tap.h"
 
 static enum migration_step at(

@@ -2,7 +2,7 @@
 /* migration_verdict: what libvirt says of the two copies, and which one goes on. */
 #include <libvirt/libvirt.h>
 
-#include "libvirt/virt_migration.c"
+#include "helpers/migrate/virt_migration.c"
 #include "tap.h"
 
 static const struct migration_copy absent = { VIR_DOMAIN_SHUTOFF, 0 };

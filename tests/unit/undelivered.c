@@ -5,7 +5,7 @@
 #include <sys/ioctl.h>
 
 #include "base/cleanup.h"
-#include "net/undelivered.c"
+#include "helpers/migrate/undelivered.c"
 #include "tap.h"
 #include "wire.h"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* virt_dom0: what libxl makes room for. */
-#include "libvirt/virt_host.c"
+#include "helpers/tune/virt_host.c"
 #include "tap.h"
 
 #define MIB 1024LL

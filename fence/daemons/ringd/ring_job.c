@@ -16,8 +16,8 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
-#include "base/daemon.h"
 #include "base/helper.h"
+#include "daemon.h"
 #include "ring.h"
 
 #define MS         1000000ULL /* in ns */

@@ -14,7 +14,7 @@
 #include "base/deadline.h"
 #include "base/helper.h"
 #include "guest/guest_migrate.h"
-#include "virt_helper.h"
+#include "libvirt/virt_helper.h"
 
 /*
  * Can the target take the guest? 0 and a warning, or "": libvirt there defines the guest as well.

@@ -15,10 +15,10 @@
 #include "base/process.h"
 #include "drbd/drbd.h"
 #include "guest/guest_migrate.h"
+#include "libvirt/virt_helper.h"
+#include "libvirt/virt_xml.h"
 #include "net/stream.h"
-#include "virt_helper.h"
 #include "virt_migration.h"
-#include "virt_xml.h"
 
 /* More layers than anybody puts on a mirror: encryption on LVM on a partition ... */
 #define DEPTH 8

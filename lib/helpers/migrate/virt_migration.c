@@ -14,7 +14,7 @@
 #include "base/helper.h"
 #include "guest/guest_migrate.h"
 #include "guest/xen.h"
-#include "virt_helper.h"
+#include "libvirt/virt_helper.h"
 #include "virt_migration.h"
 
 /* qemu's default for the downtime of a guest, in ms, and with how much it begins here. */

@@ -14,9 +14,9 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "cleanup.h"
+#include "base/cleanup.h"
+#include "base/value.h"
 #include "daemon.h"
-#include "value.h"
 
 int notify_send(const char *text)
 {

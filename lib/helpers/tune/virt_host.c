@@ -10,8 +10,9 @@
 
 #include "base/helper.h"
 #include "base/xml.h"
-#include "virt_helper.h"
-#include "virt_xml.h"
+#include "libvirt/virt_helper.h"
+#include "libvirt/virt_xml.h"
+#include "virt_host.h"
 
 /* More cores than a socket can have. */
 #define CORES 4096

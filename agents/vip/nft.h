@@ -9,7 +9,7 @@
 #include <linux/netfilter/nf_tables.h>
 #include <stdint.h>
 
-#include "netlink.h"
+#include "net/netlink.h"
 
 /* Bytes of a batch; nothing checks that its requests fit. */
 #define NFT_BATCH_MAX 8192

@@ -20,7 +20,7 @@
 #include <sys/socket.h>
 
 #include "base/cleanup.h"
-#include "link.h"
+#include "net/link.h"
 #include "undelivered.h"
 
 /* How many frames are kept for a tap: as many as it has room for itself. */
