@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* nft: nests of attributes; numbers in them are in network order, but not those in registers. */
+/*
+ * nft: writes tables, chains, sets and rules of nftables as netlink messages. Numbers in them are
+ * in network order, but not those in registers.
+ */
 #include <arpa/inet.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <string.h>

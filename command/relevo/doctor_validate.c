@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * doctor_validate: each agent runs in a process of its own, with the environment that pacemaker's
- * executor would give it. Fence agents have their options on standard input.
+ * doctor_validate: has each resource's agent check its parameters. It runs in a process of its own,
+ * with the environment that pacemaker's executor would give it. Fence agents have their options on
+ * standard input.
  */
 #include <errno.h>
 #include <stdio.h>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * drill_picture: a panel for the way there and one for the way back, with a lane for each service
- * and each address, over seconds. It looks as the picture of `make demo`, but is no wider than a
- * page of a manual, where it would be made smaller.
+ * drill_picture: draws a drill as SVG: a panel for the way there and one for the way back, with a
+ * lane for each service and each address, over seconds. It looks as the picture of `make demo`, but
+ * is no wider than a page of a manual, where it would be made smaller.
  */
 #include <string.h>
 

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* drill_report: all printers read the JSON, as the last report is nothing else. */
+/*
+ * drill_report: writes the report of a drill, and prints it. All printers read the JSON, as the
+ * last report is nothing else.
+ */
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* drill_view: reads <cluster_status> and <actions> of crm_simulate's XML (pacemaker 2.1 on). */
+/*
+ * drill_view: what the scheduler would do in a drill. It reads <cluster_status> and <actions> of
+ * crm_simulate's XML (pacemaker 2.1 on).
+ */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * forecast: first what pacemaker would do, by the graph of its transition, then what it cannot
- * know: the data on the other side. Whether the rest has quorum is judged as corosync does.
+ * forecast: what becomes of each service if a site fails: first what pacemaker would do, by the
+ * graph of its transition, then what it cannot know: the data on the other side. Whether the rest
+ * has quorum is judged as corosync does.
  */
 #include <errno.h>
 #include <stdarg.h>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * file: read(2), and write(2), fsync(2) and rename(2) in that order. A path is walked name by name:
- * openat2(2) could only refuse all links, root's own among them.
+ * file: reads files, and writes them whole or not at all, through no link of another user. A path
+ * is walked name by name: openat2(2) could only refuse all links, root's own among them.
  */
 #include <errno.h>
 #include <fcntl.h>

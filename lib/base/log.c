@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* log: syslog(3) that cannot hang, and the trace. Its statics change, as those of settings do. */
+/*
+ * log: writes to the system log without hanging, writes the trace and reasons, and reads the
+ * kernel's log. Its statics change, as those of settings do.
+ */
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* parallel: fork(2), a pipe for each result, and a session of its own for what is detached. */
+/*
+ * parallel: runs functions in processes of their own: at once, each with a pipe for its result; or
+ * detached, in a session of its own.
+ */
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>

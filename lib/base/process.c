@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* process: /proc read with care, and signals that reach the right one by pidfd_open(2). */
+/* process: finds and watches processes in /proc, and signals the right one by pidfd_open(2). */
 #include <ctype.h>
 #include <dirent.h>
 #include <errno.h>

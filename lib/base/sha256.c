@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* sha256: as FIPS 180-4 has it, sections 4.1.2, 4.2.2, 5.1.1, 5.3.3 and 6.2. */
+/* sha256: computes SHA-256, as FIPS 180-4 has it, sections 4.1.2, 4.2.2, 5.1.1, 5.3.3 and 6.2. */
 #include <string.h>
 
 #include "sha256.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* state: one small file an instance, replaced by rename(2). */
+/* state: keeps what must outlive a call: one small file an instance, replaced by rename(2). */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * cib: a value that a resource does not have itself is looked up where it comes from. Of the sets
- * that have an option the one that counts is found by comparing them, instead of sorting them all.
+ * cib: reads the cluster's configuration as pacemaker does. A value that a resource does not have
+ * itself is looked up where it comes from. Of the sets that have an option the one that counts is
+ * found by comparing them, instead of sorting them all.
  */
 #include <limits.h>
 #include <stdbool.h>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * doctor_constraints: each constraint is a pair of resources, or several if it has sets. A resource
- * in a group or a clone is as good as the whole of it.
+ * constraints: finds which constraints tie or forbid a resource. Each is a pair of resources, or
+ * several if it has sets. A resource in a group or a clone is as good as the whole of it.
  */
 #include <regex.h>
 #include <string.h>

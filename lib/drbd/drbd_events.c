@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* drbd_events: lines "exists OBJECT key:value ..."; the last one is "exists -". */
+/*
+ * drbd_events: reads a mirror's state from drbdsetup events2: lines "exists OBJECT key:value ...";
+ * the last one is "exists -".
+ */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * fence_view: fields with a blank between; an empty name is written as "-". The record is a state
- * of its own for each mirror.
+ * fence_view: passes what the cluster knows of a lost peer from the helper to who asks: fields with
+ * a blank between; an empty name is written as "-". The record is a state of its own for each
+ * mirror.
  */
 #include <errno.h>
 #include <limits.h>

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* mirror_gate: the rules in order, each with its reason; and the question to corosync. */
+/*
+ * mirror_gate: decides whether a mirror may be promoted: the rules in order, each with its reason;
+ * and the question to corosync.
+ */
 #include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>

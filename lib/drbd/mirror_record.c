@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* mirror_record: a key of the state for each field, and the search for a split brain. */
+/*
+ * mirror_record: keeps what the agent knows of a mirror in its state, and finds a split brain in
+ * the kernel's log.
+ */
 #include <ctype.h>
 #include <dirent.h>
 #include <errno.h>

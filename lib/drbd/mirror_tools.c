@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* mirror_tools: drbdsetup works on what the kernel has, drbdadm on what is configured. */
+/*
+ * mirror_tools: runs DRBD's tools for a mirror: drbdsetup works on what the kernel has, drbdadm on
+ * what is configured.
+ */
 #include <dirent.h>
 #include <errno.h>
 #include <limits.h>

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* mirror_verdict: first what harms now, then what may harm later, peer by peer. */
+/*
+ * mirror_verdict: finds a mirror's worst problem: first what harms now, then what may harm later,
+ * peer by peer.
+ */
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* window: a line of fields with tabs between; the journal is a state with four keys. */
+/*
+ * window: writes and reads a live migration's window. It is a line of fields with tabs between; the
+ * journal is a state with four keys.
+ */
 #include <dirent.h>
 #include <errno.h>
 #include <stdio.h>

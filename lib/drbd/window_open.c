@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* window_open: does each step for one mirror after the other, in the time that it may take. */
+/*
+ * window_open: opens and closes a live migration's window. It does each step for one mirror after
+ * the other, in the time that it may take.
+ */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* fencing_input: lines and command lines end up as one value for each parameter. */
+/*
+ * fencing_input: reads a fence agent's options, from standard input or the command line, into one
+ * value for each parameter.
+ */
 #include <ctype.h>
 #include <errno.h>
 #include <getopt.h>

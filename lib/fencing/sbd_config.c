@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* sbd_config: follows the states of systemd's parser (src/basic/env-file.c there). */
+/*
+ * sbd_config: reads sbd's settings from its file. It follows the states of systemd's parser
+ * (src/basic/env-file.c there).
+ */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

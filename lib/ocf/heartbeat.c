@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * heartbeat: the log's lines, in their order
+ * heartbeat: finds out whether heartbeat has reset a node, by these lines of its log, in their
+ * order
  *   Nov 21 14:43:41 b heartbeat: [862]: WARN: node a: is dead
  *   Nov 21 14:43:42 b heartbeat: [922]: info: node a now reset.
  *   Nov 21 14:43:42 b heartbeat: [862]: info: Managed STONITH a process 922 exited with return

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* param: from the environment through the table into the agent's state. */
+/*
+ * param: reads and checks an agent's parameters: from the environment through the table into the
+ * agent's state.
+ */
 #include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * daemon: a datagram to the socket that the environment names; and privileges by the system calls,
+ * daemon: tells systemd how ringd is, by a datagram; and gives up privileges, by the system calls,
  * for libcap would be one more library for three of them.
  */
 #include <errno.h>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * ring_job: a child process behind two pipes. The end of its output says that it has ended. The one
- * that needs more rights than ringd has is started by a process that kept them, which gets its ends
- * of the pipes through a socket.
+ * ring_job: runs a helper while ringd goes on, as a child behind two pipes. The end of its output
+ * says that it has ended. The one that needs more rights than ringd has is started by a process
+ * that kept them, which gets its ends of the pipes through a socket.
  */
 #include <errno.h>
 #include <fcntl.h>

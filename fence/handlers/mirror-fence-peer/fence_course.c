@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * fence_course: the rules for a verdict in order, each with its reason, and then the steps. In
- * doubt the verdict is 1.
+ * fence_course: decides what the handler answers DRBD: the rules for a verdict in order, each with
+ * its reason, and then the steps. In doubt the verdict is 1.
  */
 #include <errno.h>
 #include <stdio.h>

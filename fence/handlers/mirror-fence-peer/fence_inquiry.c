@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * fence_inquiry: DRBD's names of the nodes go to the helper, which finds them in the cluster. What
- * is known is told a person by a line for each fact.
+ * fence_inquiry: asks DRBD and the cluster what the handler needs to know. DRBD's names of the
+ * nodes go to the helper, which finds them in the cluster. What is known is told a person by a line
+ * for each fact.
  */
 #include <errno.h>
 #include <limits.h>

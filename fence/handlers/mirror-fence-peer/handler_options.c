@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* handler_options: getopt_long(3) in the order of the words, for an unknown option may have a
- * value. */
+/*
+ * handler_options: reads the handler's options, by getopt_long(3) in the order of the words, for an
+ * unknown option may have a value.
+ */
 #include <getopt.h>
 #include <string.h>
 

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * undelivered: hears what the guest's taps are sent, and forgets what the guest has read: a tap
- * counts that. The target's qemu tells all switches where the guest is now by a broadcast with its
- * address as the sender, which its old tap is sent, too. That is the sign that the rest is due. It
- * is sent once the guest runs there: until then nobody reads its new tap, either.
+ * undelivered: sends a guest that has migrated the frames that still reached its old place. It
+ * hears what the guest's taps are sent, and forgets what the guest has read: a tap counts that. The
+ * target's qemu tells all switches where the guest is now by a broadcast with its address as the
+ * sender, which its old tap is sent, too. That is the sign that the rest is due. It is sent once
+ * the guest runs there: until then nobody reads its new tap, either.
  */
 #include <arpa/inet.h>
 #include <fcntl.h>
