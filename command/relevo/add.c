@@ -4,13 +4,17 @@
  * on its volumes says until the end that it is unfinished: the same command then begins anew, and
  * removes what there is of it before.
  */
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "add.h"
+#include "backup.h"
 #include "base/cleanup.h"
+#include "base/file.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "libvirt/virt_xml.h"
 
 struct add_wanted add_wanted;
 
@@ -122,6 +126,264 @@ static const struct param rows[] = {
 	{ .more = verb_common },
 };
 
+#define NAME_LENGTH 50
+
+/* What LVM, DRBD, pacemaker and libvirt take alike (lvm(8), drbd.conf(5), XML's NCName). */
+static enum verb_code check_guest_name(const char *name)
+{
+	static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
+	static const char others[] = "0123456789-_.";
+	static const char *const kept[] = { "_cdata", "_cmeta", "_corig", "_cvol", "_mimage",
+		"_mlog", "_pmspare", "_rimage", "_rmeta", "_tdata", "_tmeta", "_vdata", "_vorigin",
+		"_wcorig" };
+	bool good = *name && strchr(letters, *name) && strcmp(name, "all") != 0 &&
+		    strncmp(name, "snapshot", 8) != 0 && strncmp(name, "pvmove", 6) != 0 &&
+		    strlen(name) <= NAME_LENGTH;
+
+	for (const char *c = name; *c; c++)
+		good = good && (strchr(letters, *c) || strchr(others, *c));
+	for (size_t i = 0; i < ARRAY_SIZE(kept); i++)
+		good = good && !strstr(name, kept[i]);
+	if (good)
+		return VERB_DONE;
+	return verb_refuse(0, "a letter, then at most 49 letters, digits, '-', '_' and '.'",
+		"'%s' cannot be the name of a guest, its volume and its mirror", name);
+}
+
+/* What is no image, but is often taken for one, as qemu-img reads anything as a raw disk. */
+static enum verb_code check_kind(const char *path)
+{
+	static const struct {
+		const char *magic, *what, *hint;
+	} kinds[] = {
+		{ "\xfd"
+		  "7zXZ",
+			"is compressed", "unxz" },
+		{ "\x1f\x8b", "is compressed", "gunzip" },
+		{ "BZh", "is compressed", "bunzip2" },
+		{ "\x28\xb5\x2f\xfd", "is compressed", "unzstd" },
+		{ "PK\x03\x04", "is compressed", "unzip" },
+		{ "<", "is a web page", "download it again" },
+	};
+	char text[16] = "";
+
+	if (file_read(path, text, sizeof(text) - 1) < 0)
+		return VERB_DONE; /* a device; qemu-img says what is wrong with others */
+	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
+		if (strncmp(text, kinds[i].magic, strlen(kinds[i].magic)) == 0)
+			return verb_refuse(0, kinds[i].hint, "'%s' %s", path, kinds[i].what);
+	return VERB_DONE;
+}
+
+/* The disk's size, which has room for the image. */
+static enum verb_code check_image(void)
+{
+	const char *missing = image_missing_program();
+	char why[REASON_MAX], one[24], other[24];
+	long long size;
+
+	if (missing)
+		return verb_refuse(0, NULL, "there is no %s", missing);
+	if (!strchr(add_wanted.image, ':') && access(add_wanted.image, R_OK) < 0)
+		return verb_refuse(errno, NULL, "cannot read the image '%s'", add_wanted.image);
+	if (check_kind(add_wanted.image) != VERB_DONE)
+		return VERB_REFUSED;
+	size = image_size(add_wanted.image, why);
+	if (size < 0)
+		return verb_refuse(
+			0, NULL, "cannot read the image '%s': %s", add_wanted.image, why);
+	if (!add_wanted.size)
+		add_wanted.size = size;
+	if (size <= add_wanted.size)
+		return VERB_DONE;
+	return verb_refuse(0, plan_wanted.print ? NULL : "a larger --size",
+		"the disk of the image has %s, and --size is %s", guest_size(one, size),
+		guest_size(other, add_wanted.size));
+}
+
+/* Checks the name and the options; the size may become that of the image. */
+static enum verb_code check_wanted(const char *name)
+{
+	enum verb_code code = check_guest_name(name);
+
+	if (code != VERB_DONE)
+		return code;
+	if (!!add_wanted.image + !!add_wanted.iso + !!add_wanted.from + add_wanted.adopt != 1)
+		return verb_refuse(0, "one of --image, --iso, --from and --adopt",
+			"it must be clear where the system of '%s' comes from", name);
+	if (add_is_taken() && add_wanted.like)
+		return verb_refuse(0, "leave --like out", "'%s' stays as it is", name);
+	if (add_wanted.memory && add_wanted.memory < 1 << 20)
+		return verb_refuse(0, "2G, say", "--memory is too small for a guest");
+	if (add_wanted.iso && access(add_wanted.iso, R_OK) < 0)
+		return verb_refuse(errno, NULL, "cannot read '%s'", add_wanted.iso);
+	if (add_wanted.iso && *add_wanted.iso != '/')
+		return verb_refuse(0, NULL, "--iso needs a path that begins with '/'");
+	if (add_wanted.iso && add_wanted.size < 1 << 20)
+		return verb_refuse(0, "20G, say", "--size says how large the disk is to be");
+	code = add_wanted.image ? check_image() : VERB_DONE;
+	return code == VERB_DONE ? add_check_seed() : code;
+}
+
+#define MEMORY (1LL << 30) /* if nobody says how much */
+
+/* Refuses what either host has of this name. */
+static enum verb_code check_free(const struct guest *guest)
+{
+	for (int i = 0; i < guest->count; i++) {
+		const char *said = guest->said[i];
+		auto_free char *element = NULL;
+		size_t size;
+
+		host_part(said, "file", &size);
+		if (size && !guest_is_unfinished(guest))
+			return verb_refuse(0, "take another name, or remove it",
+				"there is a file '%s' on '%s'", guest->file, guest->hosts[i]);
+		if (add_wanted.adopt && strcmp(guest->hosts[i], guest->self) == 0)
+			continue;
+		if (asprintf(&element, "<name>%s</name>", guest->name) < 0)
+			abort();
+		for (const char *at = said; *(at = host_part(at, "other", &size)); at += size)
+			if (memmem(at, size, element, strlen(element)))
+				return verb_refuse(0, "take another name",
+					"libvirt on '%s' has a guest '%s'", guest->hosts[i],
+					guest->name);
+	}
+	return VERB_DONE;
+}
+
+/* True if the guest of --like is at home on this node. */
+static bool is_home_of(const struct add *add, const char *node)
+{
+	const xmlNode *configuration = cib_configuration(xmlDocGetRootElement(add->guest.cib));
+	const xmlNode *place = xml_child(xml_child(configuration, "constraints"), "rsc_location");
+
+	for (; place && add_wanted.like; place = xml_next(place, "rsc_location"))
+		if (xml_is(place, "rsc", add_wanted.like) && xml_is(place, "node", node) &&
+			strncmp(xml_get(place, "id"), "cli-", 4) != 0 &&
+			(atoi(xml_get(place, "score")) > 0 || xml_is(place, "score", "INFINITY")))
+			return true;
+	return false;
+}
+
+/* The host from whose CD the guest is installed must have that. */
+static enum verb_code check_cd(const struct add *add)
+{
+	struct host_call call = { .host = add->home };
+	struct deadline deadline = deadline_in(20000);
+	struct plan words = { 0 };
+	int status;
+
+	if (!add_wanted.iso)
+		return VERB_DONE;
+	call.line = plan_text(&words, "[ -r %s ]", plan_word(&words, add_wanted.iso));
+	host_call_all(add->guest.self, &call, 1, &deadline);
+	status = call.status;
+	free(call.text);
+	plan_free(&words);
+	return status == 0 ? VERB_DONE
+			   : verb_refuse(0, "copy it there, or take another --home",
+				     "there is no '%s' on '%s'", add_wanted.iso, add->home);
+}
+
+/*
+ * Home is as --home says, or --like, or where the CD is, or more memory is free. The image is on
+ * this host.
+ */
+static enum verb_code choose_home(struct add *add)
+{
+	const struct guest *guest = &add->guest;
+	int home = guest->facts[1].spare > guest->facts[0].spare, self = -1;
+	const char *wanted = add_wanted.home;
+
+	for (int i = 0; i < 2; i++) {
+		if (strcmp(guest->hosts[i], guest->self) == 0)
+			self = i;
+	}
+	if ((add_wanted.iso || add_wanted.adopt) && self >= 0)
+		home = self;
+	for (int i = 0; i < 2; i++)
+		if (wanted ? strcmp(guest->hosts[i], wanted) == 0
+			   : is_home_of(add, guest->hosts[i]))
+			home = i;
+	if (self < 0)
+		return verb_refuse(0, "type it there",
+			"'%s' will be on '%s' and '%s', and this is '%s'", add->name,
+			guest->hosts[0], guest->hosts[1], guest->self);
+	if (wanted && strcmp(guest->hosts[home], wanted) != 0)
+		return verb_refuse(0, NULL, "--home is '%s', and its disk will be on '%s' and '%s'",
+			wanted, guest->hosts[0], guest->hosts[1]);
+	add->home = guest->hosts[home];
+	add->away = guest->hosts[!home];
+	add->mirror.host[0] = self;
+	add->mirror.host[1] = !self;
+	return check_cd(add);
+}
+
+/* Memory and CPUs that were not given are as in the file of --like. */
+static enum verb_code choose_sizes(struct add *add)
+{
+	struct domain_size size = { 0 };
+	auto_free char *part = NULL;
+	const char *text;
+	size_t length;
+
+	add->memory = add_wanted.memory ? add_wanted.memory : MEMORY;
+	add->vcpus = add_wanted.vcpus ? add_wanted.vcpus : 2;
+	if (!add_wanted.like && !add->taken)
+		return VERB_DONE;
+	if (!add->model && !add->taken)
+		return verb_refuse(0, "relevo status lists them",
+			"the cluster has no guest '%s' of ocf:relevo:domain", add_wanted.like);
+	if (add->taken) {
+		text = add->taken;
+		length = strlen(text);
+	} else {
+		if (asprintf(&part, "other %s", cib_parameter(add->model, "config")) < 0)
+			abort();
+		text = host_part(add->guest.said[0], part, &length);
+	}
+	if (domain_size_parse(text, length, &size) < 0)
+		return verb_refuse(0, NULL, "cannot read the file of '%s' on '%s'",
+			add->taken ? add->name : add_wanted.like, add->guest.hosts[0]);
+	if (!add_wanted.memory)
+		add->memory = size.memory << 20;
+	if (!add_wanted.vcpus)
+		add->vcpus = (long)size.cpus;
+	return VERB_DONE;
+}
+
+static void find_others(struct add *add)
+{
+	const xmlNode *cib = xmlDocGetRootElement(add->guest.cib), *node = NULL;
+
+	while ((node = cib_next_node(cib, node)) && add->others < (int)ARRAY_SIZE(add->other)) {
+		const char *name = xml_get(node, "uname");
+
+		if (strcmp(name, add->home) != 0 && strcmp(name, add->away) != 0)
+			add->other[add->others++] = name;
+	}
+}
+
+/* Chooses its home, model and sizes; refuses a name that a host has already. */
+static enum verb_code choose_place(struct add *add)
+{
+	enum verb_code code = check_free(&add->guest);
+
+	add->model = add_find_model(xmlDocGetRootElement(add->guest.cib), add_wanted.like);
+	if (add->model && add_wanted.like)
+		add->mirror.like = cib_parameter(add->model, "mirrors");
+	if (code == VERB_DONE)
+		code = choose_home(add);
+	if (code == VERB_DONE)
+		code = choose_sizes(add);
+	if (code == VERB_DONE)
+		code = guest_check_memory(&add->guest, add->memory);
+	if (code == VERB_DONE)
+		find_others(add);
+	return code;
+}
+
 /* Looks at everything, so that nothing has to be refused once something was changed. */
 static enum verb_code prepare(struct add *add)
 {
@@ -129,7 +391,7 @@ static enum verb_code prepare(struct add *add)
 
 	add->mirror.size = add_wanted.size;
 	if (code == VERB_DONE)
-		code = add_choose_place(add);
+		code = choose_place(add);
 	if (code == VERB_DONE)
 		code = add_place_disk(add);
 	if (code == VERB_DONE)
@@ -326,7 +588,7 @@ static enum verb_code finish(struct add *add)
 static enum verb_code run(char *const operands[], const struct deadline *deadline)
 {
 	static struct add add;
-	enum verb_code code = add_check_wanted(operands[0]);
+	enum verb_code code = check_wanted(operands[0]);
 
 	add.name = operands[0];
 	if (code != VERB_DONE)

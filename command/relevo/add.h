@@ -43,9 +43,6 @@ struct add {
 	struct plan words; /* texts that last as long as this */
 };
 
-/* Checks the name and the options; the size may become that of the image. */
-enum verb_code add_check_wanted(const char *name);
-
 /* True if it is a guest that libvirt has already, here or elsewhere. */
 bool add_is_taken(void);
 
@@ -60,9 +57,6 @@ void add_plan_close(struct add *add);
 
 /* Adds what lets go of the old guest, once the new one runs. */
 void add_plan_release(struct add *add);
-
-/* Chooses its home, model and sizes; refuses a name that a host has already. */
-enum verb_code add_choose_place(struct add *add);
 
 /* Finds a place for its disk, or refuses. */
 enum verb_code add_place_disk(struct add *add);
