@@ -172,7 +172,8 @@ def serve(reader, ready, server, state):
                 init.reap(None)
 
 
-def main(name, go, ready):
+def main(name, go, ready, connect=connect, furnish=furnish, boot=boot):
+    """A host of another kind brings these three functions of its own."""
     try:
         config = node.load_config()
         number = node.number_of(config, name)

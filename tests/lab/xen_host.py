@@ -2,15 +2,9 @@
 """xen_host: process 1 of the namespaces around a node of kind xen. It ties the node's cables to an
 emulated host and forwards its requests to the power switch. Its death is the node's power cut.
 usage: xen_host.py NAME GO READY: as node.py"""
-import os
-import signal
-import socket
 import sys
-import traceback
 
 import emulator
-import gate
-import node
 import tree
 import uml_host
 import wire
@@ -31,24 +25,11 @@ def furnish(config, name):
     return state
 
 
-def main(name, go, ready):
-    try:
-        config = node.load_config()
-        number = node.number_of(config, name)
-        os.read(go, 2)
-        os.close(go)
-        cards = connect(config, number)
-        server = socket.create_server((gate.HOST, gate.POWER), backlog=64)
-        state = furnish(config, name)
-        os.set_inheritable(ready, False)
-        said = emulator.boot(cards)
-    except Exception as error:
-        traceback.print_exc()
-        os.write(ready, f"{error}\n".encode())
-        raise SystemExit(1)
-    signal.signal(signal.SIGINT, signal.SIG_IGN)
-    uml_host.serve(said.fileno(), ready, server, state)
+def boot(_config, cards, _number):
+    """Starts the emulator. Returns the file with its word that the node is ready, and that one's descriptor."""
+    said = emulator.boot(cards)
+    return said, said.fileno()
 
 
 if __name__ == "__main__":
-    main(sys.argv[1], int(sys.argv[2]), int(sys.argv[3]))
+    uml_host.main(sys.argv[1], int(sys.argv[2]), int(sys.argv[3]), connect, furnish, boot)
