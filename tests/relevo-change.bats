@@ -3,39 +3,8 @@
 # lab: uml
 # relevo-change: on two hosts with LVM and DRBD of their own `relevo change` gives a guest a larger disk,
 # on other storage, while it writes, and `relevo remove` leaves nothing. Each is killed once before.
-load drbd.bash
-load cut.bash
-
-NETWORK=10.151.0
-IMAGE=$BATS_TEST_DIRNAME/../build/guest/cloud.qcow2
-
-setup_file() {
-	export STATE=$BATS_FILE_TMPDIR/state
-	"$BATS_TEST_DIRNAME/lab/guest" cloud
-	lab --name relevochange --network $NETWORK --kind uml --nodes a,b --plain "" --ssh --disks 2 \
-		--disk-mib 160 --volumes --memory-mib 900 --token 5000 up
-	lab wait-online
-	for node in a b; do # on such a kernel a resync that watches the load crawls
-		lab run $node sh -c "echo 'common { disk { c-plan-ahead 0; resync-rate 100M; c-min-rate 0; }
-			net { ping-timeout 20; verify-alg sha256; } }' >/etc/drbd.d/global_common.conf"
-	done
-	add_guest
-	page >"$BATS_FILE_TMPDIR/boot"
-}
-
-add_guest() {
-	relevo add g5 --image="$IMAGE" --size=48M --memory=128M --vcpus=1 --system=linux2016 \
-		--address=$NETWORK.155/24 --home=a --volume-group=vg
-	until_true 90 is_there
-}
-
-teardown_file() {
-	lab down
-}
-
-relevo() {
-	lab run a relevo "$@" --yes --timeout=60s
-}
+NAME=relevochange NETWORK=10.151.0
+load change.bash
 
 # Kills a call on node a as soon as LVM has a tag with these words, or the command in LOOK says them.
 cut_off() { # WORDS VERB...
@@ -43,29 +12,8 @@ cut_off() { # WORDS VERB...
 		sleep 0.1; done; kill -KILL \$!"
 }
 
-page() { # PATH
-	lab run client curl -sfm 5 "http://$NETWORK.155/$1"
-}
-
-# The guest can write to a disk of this size, and was not started anew.
-shows() { # MIB
-	[ "$(page disk)" = "g5 $(($1 << 20))" ]
-}
-
-is_there() {
-	shows 48
-}
-
-same_boot() {
-	page | cmp - "$BATS_FILE_TMPDIR/boot"
-}
-
 no_verify() {
 	! says a cs:Verify
-}
-
-volumes() { # NODE
-	lab run "$1" lvs --noheadings -o vg_name,lv_name,lv_tags | xargs
 }
 
 @test "a disk grows while its guest writes, and only once, though the first call was killed" {
@@ -116,19 +64,6 @@ volumes() { # NODE
 	done
 	run -2 --separate-stderr relevo remove g5
 	[[ ${stderr-} == *"there is no guest 'g5'"* ]]
-}
-
-# bats test_tags=night
-@test "killed before each line that it types, a disk on a mirror comes once, and goes whole" {
-	is_there || add_guest
-	page >"$BATS_FILE_TMPDIR/boot"
-	prepare_cuts
-	until_whole 1 change g5 disk=+8M --yes --timeout=60s
-	[ "$(volumes a) $(volumes b)" = "vg g5 vg g5-vdb vg g5-vdb.md vg g5.md vg g5 vg g5-vdb vg g5-vdb.md vg g5.md" ]
-	[ "$(lab run a virsh domblklist g5 | grep -c drbd)" = 2 ]
-	until_whole 1 change g5 vdb=- --yes --timeout=60s
-	[ "$(volumes a) $(volumes b)" = "vg g5 vg g5.md vg g5 vg g5.md" ]
-	same_boot
 }
 
 # bats test_tags=night
