@@ -272,8 +272,10 @@ reloads_with() { # COMMANDS
 @test "mirrors whose good data are on different sites: none is made primary where one has old data" {
 	guest_is 0 a stop
 	lab cut b replication
-	until_true 30 is_alone a
-	until_true 30 says a ' 1: cs:WFConnection'
+	for node in a b; do
+		until_true 30 is_alone $node
+		until_true 30 says $node ' 1: cs:WFConnection'
+	done
 	lab run a drbdadm primary r1 # its handler lets only a be promoted with it
 	lab run a drbdadm secondary r1
 	guest_is 1 b start
