@@ -295,7 +295,7 @@ rpm: dist
 	@packaging/rpm $(B)/relevo-$(VERSION).tar.xz $(B)/rpm
 
 format: deps-check
-	clang-format -i $(sources)
+	$(quiet)clang-format -i $(sources)
 
 clean:
 	rm -rf $(B)

@@ -129,6 +129,8 @@ parameters() {
 	run -0 bash replace-an-agent-2
 	[ "$output" = $'fits\n0' ] || fail "$output"
 	ip -o monitor address >changes 3>&- &
+	run ! bash -c "$(sed 's/^id=vip/id=misspelt/' replace-an-agent-3)"
+	[ "$(crm_attribute --name maintenance-mode --query --quiet)" = true ]
 	bash -e replace-an-agent-3
 	crm_mon -1 | grep "(ocf:relevo:vip):.*Started"
 	sed 's/provider="relevo" type="vip"/provider="heartbeat" type="IPaddr2"/' replace-an-agent-3 | bash -e
