@@ -448,7 +448,7 @@ agent_is_gone() {
 @test "the replication link cut in the middle: it is aborted, and the guest goes on where it was" {
 	begin_slowly
 	lab cut b replication
-	until_true 60 agent_is_gone
+	until_true 60 agent_is_gone # qemu ends an abort only when its disks are no longer frozen
 	lab run a grep -q "it was aborted as mirror 'r[01]' has lost its peer" /var/log/migrate ||
 		fail "$(lab run a cat /var/log/migrate)"
 	until_true 30 is_only_on a
@@ -474,7 +474,7 @@ agent_is_gone() {
 is_not_waited_for() { # WORDS
 	lab cut b replication
 	until_true 120 agent_is_gone
-	lab run a grep -q "has lost its peer: libvirt on the target does not answer; $1" \
+	lab run a grep -q "has lost its peer: $1" \
 		/var/log/migrate || fail "$(lab run a cat /var/log/migrate)"
 	lab heal b replication
 }
@@ -482,7 +482,7 @@ is_not_waited_for() { # WORDS
 @test "a target that does not answer any more: it is not waited for, as the cluster could not fence it" {
 	begin_slowly 900
 	lab run b pkill -STOP -x libvirtd
-	is_not_waited_for "it goes on here"
+	is_not_waited_for '\(libvirt on the target does not answer\|its I/O was frozen meanwhile\); it goes on here'
 	lab run b pkill -CONT -x libvirtd
 	until_true 120 ready
 	goes_on a
@@ -502,7 +502,7 @@ is_paused_on_a() {
 	lab run b pkill -STOP -x libvirtd
 	lab run a virsh migrate-setspeed vm 1000
 	until_true 120 is_paused_on_a
-	is_not_waited_for "it is here, paused"
+	is_not_waited_for "libvirt on the target does not answer; it is here, paused"
 	guest_is 0 b stop
 	guest_is 0 a stop
 	lab run b pkill -CONT -x libvirtd

@@ -252,7 +252,10 @@ static bool has_left(struct domain *domain, const struct domain_migration *migra
 	return domain_run_helper(&now, "migrate", fields, &slice, ret) == 0 && *ret->text;
 }
 
-/* Sends the guest, and aborts what is left if that fails. 0 and the helper's answer, or -errno. */
+/*
+ * Sends the guest, and aborts what is left if that fails. 0 and the helper's answer, or -errno;
+ * -EDEADLK: it is aborted, but that cannot end before the window is closed.
+ */
 static int send_guest(struct domain *domain, const struct domain_migration *migration,
 	const char *remote, const char *data, const char *name, const struct deadline *deadline,
 	struct answer *ret)
@@ -264,6 +267,8 @@ static int send_guest(struct domain *domain, const struct domain_migration *migr
 	r = run_migrate(domain, migration, remote, data, deadline, ret);
 	if ((r == -ETIMEDOUT || r == -EPROTO || r == -EHOSTDOWN) && ret->begun)
 		over = abort_abandoned(domain, r, name, deadline);
+	else if (r == -EDEADLK)
+		over = false;
 	else
 		note_migration(name, false);
 	if (r < 0 && ret->begun && over && has_left(domain, migration, remote, deadline, ret))
@@ -422,6 +427,18 @@ static bool is_gone(const struct domain *domain, const struct deadline *deadline
 	return domain_is_running(&now, deadline) == 0;
 }
 
+/*
+ * With the window closed DRBD's handler lets the guest's I/O go on, and qemu ends its abort. If
+ * that needs a fencing, which waits for this action, the next one finds the migration in the state.
+ */
+static void await_abort(
+	const struct domain *domain, const char *name, const struct deadline *deadline)
+{
+	struct domain now = *domain; /* whose reason is left alone */
+
+	abort_in_libvirt(&now, name, deadline_within(deadline, SETTLE_TIMEOUT));
+}
+
 int domain_migrate_on_mirrors(struct domain *domain, const struct domain_migration *migration,
 	const struct domain_mirrors *mirrors, const char *target, const char *name,
 	const char *instance, const struct deadline *deadline, struct domain_migration_result *ret)
@@ -446,6 +463,8 @@ int domain_migrate_on_mirrors(struct domain *domain, const struct domain_migrati
 	r = domain_migrate(domain, &on_mirrors, target, name, &most, ret);
 	work.gone = r == 0 || is_gone(domain, &reserve);
 	closed = window_run(&work, &reserve);
+	if (r == -EDEADLK)
+		await_abort(domain, name, deadline);
 	if (*work.there)
 		log_line(LOG_WARNING,
 			"node '%s' has not closed its end of the window of '%s' yet: %s", target,

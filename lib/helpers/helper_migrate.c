@@ -54,6 +54,14 @@ enum {
  */
 #define ABORT_TIMEOUT 15000
 
+/*
+ * At the end of an abort qemu waits for its disks (block_migration_cleanup(), before 9.1), and
+ * these are frozen until the agent has closed the window. After so many ms the agent does that.
+ */
+#define DRAIN_TIMEOUT 3000
+
+static const char frozen[] = "its I/O was frozen meanwhile";
+
 /* More than this process ever has open. */
 #define DESCRIPTORS 256
 
@@ -269,6 +277,7 @@ static const char *await_end(struct job *job)
 
 	while (poll(polled, ARRAY_SIZE(polled), LOOK_INTERVAL) <= 0 || !polled[0].revents) {
 		struct deadline deadline = deadline_start(MIRROR_TOOL_TIMEOUT);
+		long long aborted;
 
 		if (polled[1].revents) { /* libvirt itself would notice only when all is sent */
 			control->cut = true;
@@ -278,8 +287,11 @@ static const char *await_end(struct job *job)
 			control->alone = mirror_watch_look(&job->mirrors, &deadline);
 		if (control->alone && !since)
 			since = deadline_now();
+		aborted = control->aborted;
 		if (control->given_up)
 			return "libvirt on the target does not answer";
+		if (since && aborted && deadline_now() - aborted > DRAIN_TIMEOUT)
+			return frozen;
 		if (since && deadline_now() - since > ABORT_TIMEOUT)
 			return "libvirt here does not answer";
 	}
@@ -382,7 +394,7 @@ static int run_job(struct job *job, const struct virt_request *request, const ch
 	}
 	why = await_end(job);
 	if (why) {
-		answer_failure(job, EHOSTDOWN, why);
+		answer_failure(job, why == frozen ? EDEADLK : EHOSTDOWN, why);
 		_exit(0); /* the threads still use all of this */
 	}
 	return job->success ? answer_success(job, warning)

@@ -230,6 +230,16 @@ static void apply_options(struct migration_control *control)
 		options->timeout = 0;
 }
 
+/* The guest stays here once qemu has taken the abort, unless it had sent all by then. */
+static void abort_migration(struct migration_control *control)
+{
+	int r = virt_job_abort(control->domain);
+	bool stays = !control->progress.sent && (r == 0 || control->aborted);
+
+	fprintf(stderr, "aborted: %d\n", r);
+	control->aborted = stays ? deadline_now() : 0;
+}
+
 /* Does the next step of the plan. False if that is to give up. */
 static bool do_next_step(struct migration_control *control)
 {
@@ -248,7 +258,7 @@ static bool do_next_step(struct migration_control *control)
 		switch_to_post_copy(control);
 		break;
 	case MIGRATION_ABORT:
-		fprintf(stderr, "aborted: %d\n", virt_job_abort(control->domain));
+		abort_migration(control);
 		break;
 	case MIGRATION_GIVE_UP:
 		return false;

@@ -80,6 +80,7 @@ struct migration_control {
 	_Atomic(const char *) alone; /* set by the caller: this mirror lost its peer, so abort */
 	atomic_bool cut;             /* the same: the connection to the target broke */
 	atomic_bool given_up;        /* set by the thread: do not wait for libvirt's answer */
+	atomic_llong aborted; /* the same: when it last saw that the guest stays here; or 0 */
 
 	/* Private. */
 	struct domain_migrate_options *options;
