@@ -106,11 +106,12 @@ def own_terminals():
 
 
 def own_devices():
-    """/dev with a /dev/log and terminals of its own, without anything that resets the machine."""
+    """/dev with a /dev/log and terminals of its own, without anything that resets the machine. Nor has it
+    KVM: guests are emulated on every machine, as a KVM inside another guest may fail at their boot loader."""
     keep_changes("/dev")
     own_terminals()
-    if os.path.lexists("/dev/log"):
-        os.unlink("/dev/log")  # the machine's, out of sight here only
+    for path in filter(os.path.lexists, ("/dev/log", "/dev/kvm")):
+        os.unlink(path)  # the machine's, out of sight here only
     for name in os.listdir("/dev"):
         if name.startswith("watchdog"):
             cover_file(f"/dev/{name}")
