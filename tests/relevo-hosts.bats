@@ -269,6 +269,82 @@ with open(\"/var/lib/apt/lists/lock\", \"w\") as lock:
 	done_with
 }
 
+# bats test_tags=night
+@test "a mirror that is late is named, and the next host is not emptied before it is good" {
+	local resync='[ $(uname -n) != a ] || attrd_updater --name mirror-r0-resync --update 55%'
+	: >"$STATE/kernel"
+	lab run c relevo drain --upgrade --yes --limit=10s --command="$resync; uname -n >>/run/lab/upgraded" \
+		>"$BATS_TEST_TMPDIR/said" 2>&1 3>&- &
+	until_true 10 grep -q "Late after 1. s: mirror 'r0' is not up to date: 'a' synchronises it (55%)" "$BATS_TEST_TMPDIR/said" ||
+		fail "$(cat "$BATS_TEST_TMPDIR/said")"
+	[ "$(list upgraded) $(place address) $(place job)" = "a b b" ]
+	lab run a attrd_updater --name mirror-r0-resync --delete
+	wait $! || fail "$(cat "$BATS_TEST_TMPDIR/said")"
+	[ "$(list upgraded)" = "a b c" ]
+	done_with
+}
+
+# Two versions of a package, whose name is too long for a line of dnf's; the second one is in a repository.
+PACKAGE=a-package-whose-name-takes-more-than-half-of-the-eighty-columns-of-a-line
+make_rpms() {
+	for version in 1 2; do
+		cat >"$STATE/spec" <<-END
+			Name: $PACKAGE
+			Version: $version
+			Release: 1
+			Summary: Says its version
+			License: GPL-2.0-or-later
+			BuildArch: noarch
+			%description
+			%install
+			mkdir %{buildroot}/etc
+			echo $version | tee %{buildroot}/etc/version >%{buildroot}/etc/settings
+			%files
+			/etc/version
+			%config(noreplace) /etc/settings
+		END
+		lab run a rpmbuild --quiet -bb --define "_topdir /run/rpm" --define "_rpmdir /run/lab/rpm$version" /run/lab/spec
+	done
+	lab run a createrepo_c --quiet /run/lab/rpm2
+}
+
+# The node has the first version, and no other program for packages than this one.
+make_rpm_host() { # NODE dnf|zypper FOLDER OF ITS REPOSITORIES
+	lab run "$1" sh -ec "for name in apt-get dnf zypper; do
+			[ \$name = $2 ] || mount --bind /dev/null \"\$(command -v \$name)\"; done
+		mkdir -p /etc/rpm /etc/dnf/vars $3
+		echo '%_dbpath /var/lib/rpm' >/etc/rpm/macros
+		echo 1 >/etc/dnf/vars/releasever
+		printf '%s\n' '[lab]' name=lab baseurl=file:///run/lab/rpm2 gpgcheck=0 skip_if_unavailable=0 >$3/lab.repo
+		rpm --force-debian --install /run/lab/rpm1/noarch/*.rpm
+		echo mine >/etc/settings"
+}
+
+# bats test_tags=night
+@test "the real dnf and zypper count, fetch and upgrade; a repository that fails is not taken for an old one" {
+	touch "$STATE/log/a/new"
+	make_rpms
+	make_rpm_host b dnf /etc/yum.repos.d
+	make_rpm_host c zypper /etc/zypp/repos.d
+	mv "$STATE/rpm2" "$STATE/away"
+	for node in b c; do
+		run -2 lab run a relevo drain --upgrade $node --yes
+		[[ $output == *"'$node' does not say what it has"* ]] || fail "$output"
+	done
+	mv "$STATE/away" "$STATE/rpm2"
+	run -0 lab run a relevo drain --upgrade --yes
+	[[ $output == *"b: 1 package"*"c: 1 package"*"All hosts are done."* ]] || fail "$output"
+	for node in b c; do
+		[ "$(lab run $node cat /etc/version /etc/settings | xargs)" = "2 mine" ]
+	done
+	run -0 lab run a relevo drain --upgrade --yes
+	[[ $output == *"b: nothing is new"*"c: nothing is new"* ]] || fail "$output"
+	for node in b c; do
+		lab run $node sh -c 'umount /usr/bin/apt-get'
+	done
+	done_with
+}
+
 has_votes() { # NODE COUNT
 	lab run "$1" corosync-quorumtool -s | grep -q "^Total votes: *$2\$"
 }
@@ -323,9 +399,9 @@ refuses() { # WORDS, WORDS OF THE CALL
 @test "a host leaves for good, also after SIGKILL, and the others remember nothing of it" {
 	refuses "this is 'a'" a --yes
 	refuses "no host 'd' (there are a, b, c)" d --yes
-	lab run a sed -i 's/name: b$/#&/' /etc/corosync/corosync.conf
+	lab run a sed -i 's/name: b$/#&/; s/nodeid: 2$/nodeid: 22/' /etc/corosync/corosync.conf
 	refuses "'/etc/corosync/corosync.conf' does not name its nodes (give each" b --yes
-	lab run a sed -i 's/#name: b$/name: b/' /etc/corosync/corosync.conf
+	lab run a sed -i 's/#name: b$/name: b/; s/nodeid: 22$/nodeid: 2/' /etc/corosync/corosync.conf
 	refuses "'job' runs on 'b' (relevo drain b)" b --yes
 	lab run a crm configure location only-b job -inf: a
 	refuses "'job' could run nowhere without 'b'" b --yes

@@ -42,6 +42,9 @@
 #define PAUSE_MS  1000
 #define REBOOT_MS 60000 /* after which a restart that was to come is typed again */
 
+/* Without it zypper ends with 7 while another one runs. */
+#define AWAIT_ZYPPER "export ZYPP_LOCK_TIMEOUT=200\n"
+
 static const struct manager {
 	const char *name, *fetch, *upgrade;
 } managers[] = {
@@ -55,16 +58,16 @@ static const struct manager {
 	},
 	{
 		"dnf",
-		"dnf -qy --downloadonly upgrade",
+		"dnf -qy upgrade --downloadonly",
 		"dnf -y upgrade",
 	},
 	{
 		"zypper",
-		"zypper -qn update --auto-agree-with-licenses --download-only",
+		AWAIT_ZYPPER "zypper -qn update --auto-agree-with-licenses --download-only",
 		/* 102: a restart is due; 103: zypper itself is new, and has more to do */
-		"upgrade() { zypper -n update --auto-agree-with-licenses\n"
-		"case $? in 0 | 102) ;; 103) upgrade ;; *) return 1 ;; esac; }\n"
-		"upgrade",
+		AWAIT_ZYPPER "upgrade() { zypper -n update --auto-agree-with-licenses\n"
+			     "case $? in 0 | 102) ;; 103) upgrade ;; *) return 1 ;; esac; }\n"
+			     "upgrade",
 	},
 	{ 0 },
 };
@@ -87,10 +90,12 @@ static const char count[] =
 	"if command -v apt-get >/dev/null; then\n" AWAIT_APT "  apt-get -qq update\n"
 	"  echo apt-get $(apt-get -qqs --with-new-pkgs upgrade | grep -c '^Inst ')\n"
 	"elif command -v dnf >/dev/null; then\n"
-	"  echo dnf $(dnf -q check-update | awk 'NF == 3' | wc -l)\n"
+	"  list=$(dnf -qy --refresh check-update) || [ $? = 100 ] # there are some\n"
+	"  echo dnf $(echo \"$list\" | sed '/^Obsoleting/,$d' | grep -c '^[^ ]*\\.')\n"
 	"elif command -v zypper >/dev/null; then\n"
-	"  zypper -qn refresh\n"
-	"  echo zypper $(zypper -qn list-updates | grep -c '^v ')\n"
+	"  " AWAIT_ZYPPER "  zypper -qn refresh >&2\n"
+	"  list=$(zypper -qn list-updates)\n"
+	"  echo zypper $(echo \"$list\" | grep -c '^v ')\n"
 	"else\n"
 	"  echo none 0\n"
 	"fi\n";

@@ -30,6 +30,9 @@
 /* How long mirrors may have to catch up, if nobody hurries. */
 #define FIT_MS 604800000L
 
+/* That they are late is said no more often. */
+#define LATE_MS 60000
+
 /* The clocks of nodes may differ by so much: what begins now began then. */
 #define CLOCKS_S 60
 
@@ -448,15 +451,24 @@ static void note_places(struct drill_services *services)
 	}
 }
 
+/* A large mirror may take longer than any limit: it waits on, and says so each time that is over.
+ */
 int drill_run_fit(struct drill_run *run)
 {
-	long limit = run->limit;
+	long long since = deadline_now(), next = since;
 	int r;
 
 	begin(run);
-	run->limit = FIT_MS;
-	r = look_until(run, is_fit, 0);
-	run->limit = limit;
+	while ((r = look_until(run, is_fit, 0)) == -ETIMEDOUT && deadline_now() - since < FIT_MS) {
+		if (deadline_now() < next)
+			continue;
+		next = deadline_now() + LATE_MS;
+		drill_say(run->says,
+			"Late after %lld s: %s. Nothing comes back to %s, and no other host is emptied, "
+			"before that is over. It waits on; after Ctrl-C the same command goes on.",
+			(deadline_now() - since) / 1000,
+			*run->waits ? run->waits : "the cluster is not at rest", run->record->name);
+	}
 	return r;
 }
 
