@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # lab: ns
 # relevo-join: `relevo join` makes a cluster of hosts as the installer leaves them, goes on after a call that
-# was cut off, takes in again a host that died and comes back empty, and extends a ring that crm has made.
+# was cut off, takes in again a host that died and comes back empty, and extends rings that crm and
+# pcs have made. join-sbd has hosts without BMCs that share a disk.
 load node.bash
 load bare.bash
 
@@ -38,6 +39,12 @@ make_hosts() {
 	lab run a sh -c '(umask 077; echo pass-w0rd >/etc/bmc)'
 }
 
+install_anew() {
+	for node in a b c; do lab kill $node; done
+	for node in a b c; do lab on $node; done
+	make_hosts
+}
+
 BMCS="--bmc=a:$NETWORK.21,b:$NETWORK.22,c:$NETWORK.23 --bmc-password-file=/etc/bmc --yes"
 
 join() { # WORDS
@@ -45,10 +52,10 @@ join() { # WORDS
 	lab run a relevo join "$@" $BMCS
 }
 
-# Kills a call on a as soon as it says these words.
+# Kills a call on a as soon as it says these words, or sends it another SIGNAL.
 cut_off() { # WORDS VERB...
 	lab run a sh -c "relevo ${*:2} 2>/var/log/said & left=4000; until grep -q '$1' /var/log/said; do
-		left=\$((left - 1)); [ \$left != 0 ] || { cat /var/log/said; exit 1; }; sleep 0.02; done; kill -KILL \$!"
+		left=\$((left - 1)); [ \$left != 0 ] || { cat /var/log/said; exit 1; }; sleep 0.02; done; kill -${SIGNAL-KILL} \$!"
 }
 
 online() { # NODE "NAMES"
@@ -76,6 +83,10 @@ refused() { # WORDS VERB...
 	refused "the password of the BMCs is missing" join b --vote=c --bmc=a:$NETWORK.21 --yes
 	refused "'d' does not say what it has: cannot log in" join d --yes
 	refused "cannot join itself" join a --yes
+	refused "by its name alone" join root@b --yes
+	refused "by its name alone" join b --vote=qnetd: --yes
+	refused "'a' and 'b' have the same fence device" join b --bmc=a:$NETWORK.21,b:$NETWORK.21 --bmc-password-file=/etc/bmc --yes
+	refused "'a' and 'b' have the same fence device" join b --fence="a: fence_apc ip=$NETWORK.200 port=1; b: fence_apc ip=$NETWORK.200 port=1" --yes
 	lab run a sh -c 'echo wrong >/etc/wrong'
 	refused "the fence device of 'a' fails" join b --bmc=a:$NETWORK.21,b:$NETWORK.22 --bmc-password-file=/etc/wrong --yes
 	for node in a b c; do
@@ -179,9 +190,7 @@ sockets() {
 }
 
 @test "a ring that crm has made is extended while it works, with qnetd and switched sockets" {
-	for node in a b c; do lab kill $node; done
-	for node in a b c; do lab on $node; done
-	make_hosts
+	install_anew
 	lab run b hostname kvm2
 	lab run a sh -ec "systemctl stop pacemaker corosync; rm /var/lib/pacemaker/cib/* /etc/corosync/corosync.conf
 		PYTHONPATH=/usr/lib/python3/dist-packages python3 -c 'from crmsh import corosync
@@ -210,20 +219,106 @@ corosync.create_configuration(ringXaddr=[\"$NETWORK.1\"], mcastport=[5405], tran
 }
 
 # bats test_tags=night
-@test "two hosts in one rack have a disk in common, and no third vote" {
-	for node in a b c; do lab kill $node; done
-	for node in a b c; do lab on $node; done
-	make_hosts
-	truncate -s 2M "$STATE/disk"
-	for node in a b; do
-		lab run $node sh -c ': >/dev/watchdog' # which nodes must not have
+@test "a host leaves that ring, also the one that has no name there, and comes again under another name" {
+	lab run a crm_standby --update on
+	until_true 30 lab run b sh -c 'crm_mon -1 | grep -q "work.*Started b"'
+	lab run b relevo leave a --yes
+	run -0 lab run b cibadmin --query --scope crm_config
+	[[ $output == *'"no-quorum-policy" value="stop"'* && $output != *relevo-* ]] || fail "$output"
+	run -1 lab run b sh -c "cibadmin --query --scope configuration | grep '\"a\"' || grep -w $NETWORK.1 /etc/corosync/corosync.conf"
+	lab run b sh -c 'corosync-quorumtool -s && crm_mon -1 | grep -q "work.*Started b"'
+	lab run a sh -c "hostname d; sed -i '/ a\$/d' /etc/hosts"
+	lab run b sh -c "sed -i '/ a\$/d' /etc/hosts; echo $NETWORK.1 d >>/etc/hosts"
+	lab run b sh -c '(umask 077; echo pass-w0rd >/etc/bmc)'
+	lab run b relevo join d --vote=qnetd:c --bmc=d:$NETWORK.21 --bmc-password-file=/etc/bmc --yes
+	online a "b d"
+	run -0 lab run a corosync-quorumtool -s
+	[[ $output == *"Total votes:      3"*"Quorate Qdevice"* ]] || fail "$output"
+}
+
+# The lab's nodes lose all with their power. This one gets back what a disk would have, and boots from that.
+cut_power() { # NODE
+	lab run "$1" sh -c 'pkill -STOP -x "relevo|corosync|pacemaker-based"; cd /; tar -cf - $(ls -d etc/bmc etc/corosync \
+		etc/hosts etc/libvirt/libvirtd.conf etc/pki etc/relevo var/lib/pacemaker var/lib/enabled-units 2>/dev/null)' >"$STATE/disk.tar"
+	lab kill "$1"
+	lab on "$1"
+	TOKEN=1000 make_host "$1" # which starts no ring
+	lab run "$1" tar -C / -xpf - <"$STATE/disk.tar"
+	lab run "$1" sh -c '! grep -qx libvirtd-tls.socket /var/lib/enabled-units || systemctl restart libvirtd
+		systemctl start corosync pacemaker'
+}
+
+# bats test_tags=night
+@test "after a closed terminal, and a power cut here or there, the same command goes on" {
+	install_anew
+	# shellcheck disable=SC2086
+	SIGNAL=HUP cut_off "a certificate" join b --vote=c $BMCS
+	until_true 10 lab run a grep -q "the same command goes on" /var/log/said
+	for cut in "a pacemaker start" "b see each other" "a device of b answers"; do
+		# shellcheck disable=SC2086
+		SIGNAL=STOP cut_off "${cut#* }" join b --vote=c $BMCS </dev/null >/dev/null 3>&-
+		cut_power "${cut%% *}"
+		lab run a sh -c 'pkill -KILL -x relevo || :'
 	done
-	run -0 lab run a relevo join b --disk=/run/lab/disk --yes
-	[[ $output == *"its watchdog ends it if it cannot read the disk"*"Without a third vote"*"a wins"* ]] || fail "$output"
-	online b "a b"
-	for node in a b; do
-		lab run $node grep -x 'SBD_DEVICE="/run/lab/disk"' /etc/default/sbd
-		lab run $node grep -q 'two_node: 1' /etc/corosync/corosync.conf
+	until_true 60 online a "a b c"
+	join b --vote=c
+	for node in a b c; do
+		online $node "a b c"
+		is_sound $node
 	done
-	until_true 30 lab run b sh -c 'crm_mon -1 | grep -q "fence-disks.*Started"'
+}
+
+# A switched socket that the stock fence_apc speaks with: a has its outlet 1, b 2, c 3.
+outlets() {
+	local apc="fence_apc ip=$NETWORK.200 username=apc password_script=/etc/apc"
+	echo "--fence=a: $apc port=1; b: $apc plug=2; c: $apc pcmk_host_map=c:3"
+}
+
+is_fenced() { # NODE: by its outlet, and by no other one
+	: >"$STATE/switched"
+	lab run a stonith_admin --fence "$1"
+	[ "$(cat "$STATE/switched")" = "off $1" ] || fail "$(cat "$STATE/switched")"
+	lab status | grep -q "^$1 off "
+}
+
+# bats test_tags=night
+@test "a ring of two that pcs has made gets a third vote and switched sockets, and loses and replaces a host" {
+	install_anew
+	lab run client setsid -f python3 -B "$(realpath "$BATS_TEST_DIRNAME")/lab/outlets.py" a b c </dev/null >"$STATE/outlets" 2>&1 3>&-
+	for node in a b c; do
+		lab run $node sh -c 'printf "#!/bin/sh\necho pass-w0rd\n" >/etc/apc; chmod 700 /etc/apc'
+	done
+	for node in a b; do # pcs has names in its ring
+		lab run $node sh -ec "systemctl stop pacemaker corosync; rm -f /var/lib/pacemaker/cib/*
+			printf '%s\n' '127.0.0.1 localhost' '$NETWORK.1 a' '$NETWORK.2 b' '$NETWORK.3 c' >/etc/hosts
+			pcs cluster setup mine a addr=a b addr=b totem token=1000 --corosync_conf /etc/corosync/corosync.conf --overwrite"
+	done
+	lab run a sh -ec 'corosync-keygen; scp -p /etc/corosync/authkey b:/etc/corosync/'
+	for node in a b; do lab run $node systemctl enable --now corosync pacemaker; done
+	until_true 60 online a "a b"
+	lab run a sh -ec 'pcs property set stonith-enabled=false; pcs resource create work ocf:pacemaker:Dummy meta resource-stickiness=9
+		pcs constraint location work prefers a'
+	until_true 30 lab run a sh -c 'crm_mon -1 | grep -q "work.*Started a"'
+	before=$(lab run a sh -c "pgrep -x 'corosync|pacemakerd'; stat -c '%i %z' /run/Dummy-work.state")
+	refused "the fence device of 'b' fails" join b --vote=c --yes "$(outlets | sed s/plug=2/plug=7/)"
+	lab run a relevo join b --vote=c --yes "$(outlets)"
+	online c "a b c"
+	is_sound c
+	run -0 lab run c pcs cluster config
+	[[ $output == *"Cluster Name: mine"*"c:"*"$NETWORK.3"* && $output != *two_node* ]] || fail "$output"
+
+	is_fenced b
+	lab on b
+	make_host b
+	lab run b sh -c 'printf "#!/bin/sh\necho pass-w0rd\n" >/etc/apc; chmod 700 /etc/apc'
+	lab run a relevo join b --yes
+	online b "a b c"
+	is_sound b
+
+	is_fenced c
+	lab run a relevo leave c --yes
+	run -0 lab run b pcs status
+	[[ $output == *"2 nodes configured"* && $output != *fence-c* ]] || fail "$output"
+	now=$(lab run a sh -c "pgrep -x 'corosync|pacemakerd'; stat -c '%i %z' /run/Dummy-work.state")
+	[ "$now" = "$before" ] || fail "before: $before; now: $now"
 }

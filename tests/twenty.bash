@@ -6,7 +6,7 @@ load by-hand.bash
 PAGE=$BATS_TEST_DIRNAME/../docs/two-sites.md
 IMAGE=$BATS_TEST_DIRNAME/../build/guest/cloud.qcow2
 TOKEN=5000
-EXAMPLE=active-active
+EXAMPLE=${EXAMPLE-active-active}
 LEFT_OUT=24 # guests: the lab has g1 and g3
 SKIPPED='^(apt-get install|make deb|systemctl disable)'
 
@@ -69,6 +69,19 @@ replace() { # NODE
 	until_true 60 lab run "$1" true
 	echo 0 >"$STATE/slow-$1"
 	prepare "$1"
+}
+
+# Each test goes on where the last one has ended.
+setup() {
+	[ ! -e "$STATE/failed" ] || fail "a test before it has failed"
+}
+
+teardown() {
+	[ -z "${BATS_TEST_COMPLETED-}" ] && [ ! -e "$STATE/failed" ] || return 0
+	touch "$STATE/failed"
+	for node in a b; do
+		lab run $node sh -c 'uname -n; cat /proc/drbd; dmesg | tail -n 15; crm_mon -1' </dev/null || true
+	done
 }
 
 stamp_of() { # GUEST

@@ -206,7 +206,7 @@ char *corosync_conf_add(char *text, const struct ring_host *host)
 }
 
 /* Takes out the sections of this path in which a host has the name; NULL: all of them. */
-static char *cut(char *text, const char *section, const char *name)
+static char *cut(char *text, const char *section, const char *key, const char *value)
 {
 	struct conf_line line = { 0 };
 	const char *begin = NULL;
@@ -217,9 +217,9 @@ static char *cut(char *text, const char *section, const char *name)
 			continue;
 		if (line.kind == LINE_OPENS) {
 			begin = line.begin;
-			is_wanted = !name;
-		} else if (line.kind == LINE_PAIR && name && strcmp(line.key, "name") == 0) {
-			is_wanted = strcmp(line.value, name) == 0;
+			is_wanted = !key;
+		} else if (line.kind == LINE_PAIR && key && strcmp(line.key, key) == 0) {
+			is_wanted = strcmp(line.value, value) == 0;
 		} else if (line.kind == LINE_CLOSES && is_wanted && begin) {
 			text = put(text, begin, line.end, "");
 			line = (struct conf_line){ 0 };
@@ -230,12 +230,20 @@ static char *cut(char *text, const char *section, const char *name)
 
 char *corosync_conf_remove(char *text, const char *name)
 {
-	return cut(text, "nodelist.node", name);
+	return cut(text, "nodelist.node", "name", name);
+}
+
+char *corosync_conf_remove_number(char *text, int number)
+{
+	char value[16];
+
+	snprintf(value, sizeof(value), "%d", number);
+	return cut(text, "nodelist.node", "nodeid", value);
 }
 
 char *corosync_conf_cut(char *text, const char *section)
 {
-	return cut(text, section, NULL);
+	return cut(text, section, NULL, NULL);
 }
 
 char *corosync_conf_finish(char *text)

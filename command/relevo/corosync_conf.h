@@ -29,9 +29,10 @@ bool corosync_conf_get(const char *text, const char *key, char ret[256]);
 /* Sets a key, whose sections are made if they are missing; NULL removes it. */
 char *corosync_conf_set(char *text, const char *key, const char *value);
 
-/* Adds a host to the list of nodes, or takes out the one of this name. */
+/* Adds a host to the list of nodes, or takes out the one of this name or number. */
 char *corosync_conf_add(char *text, const struct ring_host *host);
 char *corosync_conf_remove(char *text, const char *name);
+char *corosync_conf_remove_number(char *text, int number);
 
 /* Takes out all sections of this path, "quorum.device". */
 char *corosync_conf_cut(char *text, const char *section);

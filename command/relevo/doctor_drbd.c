@@ -13,6 +13,7 @@
 #include "cib/cib.h"
 #include "cib/constraints.h"
 #include "doctor.h"
+#include "join.h"
 #include "verb.h"
 
 #define HANDLER "/usr/lib/drbd/mirror-fence-peer"
@@ -375,6 +376,12 @@ void check_drbd_connection(struct doctor *doctor)
 		auto_free char *name = doctor_quote(cut->resource);
 		auto_free char *drbdadm = write_drbdadm(cut->file);
 
+		if (xml_is(peer, "name", JOIN_VACANT)) {
+			doctor_find(doctor,
+				"DRBD resource '%s' has no second half: its host has left",
+				cut->resource);
+			doctor_advise(doctor, "`relevo join HOST`, typed here, gives it a new one");
+		}
 		if (!peer || !is_online(doctor, xml_get(peer, "name")))
 			continue;
 		doctor_find(doctor, "DRBD resource '%s' has no connection with '%s': %s",

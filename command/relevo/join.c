@@ -71,7 +71,7 @@ static const struct param rows[] = {
 		.name = "overwrite",
 		.str = &join_wanted.overwrite,
 		.summary =
-			"Disks of the host that is replaced whose content may be lost: /dev/sdb,/dev/sdc.",
+			"Disks of the host that comes whose content may be lost: /dev/sdb,/dev/sdc.",
 	},
 	PLAN_OPTIONS,
 	{ .more = verb_common },
@@ -131,16 +131,17 @@ static bool has_host(const struct ring_host ring[], int count, const char *name)
 	return false;
 }
 
-/* What pacemaker calls a host of the ring that has no name there. */
-static const char *name_of(const struct join *join, int number)
+void join_name_ring(struct ring_host ring[], int count, const xmlDoc *cib)
 {
-	char id[16];
+	for (int i = 0; i < count; i++) {
+		char id[16];
 
-	snprintf(id, sizeof(id), "%d", number);
-	cib_each_node (node, xmlDocGetRootElement(join->cib))
-		if (xml_is(node, "id", id))
-			return xml_get(node, "uname");
-	return "";
+		snprintf(id, sizeof(id), "%d", ring[i].number);
+		cib_each_node (node, xmlDocGetRootElement(cib))
+			if (!*ring[i].name && xml_is(node, "id", id))
+				snprintf(ring[i].name, sizeof(ring[i].name), "%s",
+					xml_get(node, "uname"));
+	}
 }
 
 /* The hosts that the ring has; those that this is not about matter only if it changes. */
@@ -151,10 +152,7 @@ static void take_ring(struct join *join)
 	char value[256];
 	bool had_vote = count && corosync_conf_get(join->old, "quorum.device.model", value), grows;
 
-	for (int i = 0; i < count; i++)
-		if (!*ring[i].name) /* as crm makes it */
-			snprintf(ring[i].name, sizeof(ring[i].name), "%s",
-				name_of(join, ring[i].number));
+	join_name_ring(ring, count, join->cib);
 	join->has_qnetd = join->by_qnetd || had_vote;
 	grows = join->is_resumed || !has_host(ring, count, join->there->name) ||
 		(join->by_qnetd ? !had_vote
@@ -205,6 +203,10 @@ static enum verb_code look_at_hosts(struct join *join)
 		const xmlNode *node = cluster_node(join->monitor, host->name);
 		bool online = xml_is(node, "online", "true");
 
+		if (host == join->here && !online)
+			return verb_refuse(0, "type it again when crm_mon -1 shows it online",
+				"nothing was done: the cluster has not come together on '%s' yet",
+				host->name);
 		host->is_new = host->in_ring && !online;
 		if (!host->is_new || !host->was_known || was_added(join, host->name))
 			continue;
@@ -312,6 +314,9 @@ static enum verb_code name_hosts(struct join *join, const char *other)
 
 	join->by_qnetd = vote && strncmp(vote, "qnetd:", 6) == 0;
 	vote = join->by_qnetd ? vote + 6 : vote;
+	if (!*other || strchr(other, '@') || (vote && (!*vote || strchr(vote, '@'))))
+		return verb_refuse(0, "relevo join b --vote=qnetd:c",
+			"a host is named by its name alone, without a user");
 	add_host(join, join->self);
 	add_host(join, other);
 	join->here = &join->host[0];
@@ -380,7 +385,7 @@ const struct verb verb_join = {
 	.least = 1,
 	.most = 1,
 	.summary = "Make a cluster with another host, or replace one that died",
-	.text = "Type it on the first host, or on one that lives. Root there must be able to log in to the others by ssh, and all have the packages. It makes the ring and the third vote, sets pacemaker's options, gives libvirt certificates for live moves, and tries each fence device. A host that the cluster knows, which is off and comes back empty, gets all from the one that lives; its mirrors are filled while the guests run. A ring that crm or pcs has made is only extended. Before that it says what will be, and asks. After an interruption the same command goes on.",
+	.text = "Type it on the first host, or on one that lives. Root there must be able to log in to the others by ssh, and all have the packages. It makes the ring and the third vote, sets pacemaker's options, gives libvirt certificates for live moves, and tries each fence device. A host that the cluster knows, which is off and comes back empty, gets all from the one that lives; its mirrors are filled while the guests run. So are those of a host in the cluster whose disks are new, and those that have lost a half by relevo leave. A ring that crm or pcs has made is only extended. Before that it says what will be, and asks. After an interruption the same command goes on.",
 	.options = rows,
 	.run = run,
 };

@@ -26,6 +26,12 @@
 /* The configuration of a cluster that runs or ran here, as pacemaker keeps it. */
 #define JOIN_CIB "/var/lib/pacemaker/cib/cib.xml"
 
+/*
+ * DRBD 8.4 brings up no mirror with one host. So a half whose host has left stays in its file under
+ * this name, at an address where nobody answers, until another host comes.
+ */
+#define JOIN_VACANT "relevo-vacant"
+
 /* The options, as they are typed. */
 struct join_wanted {
 	const char *vote, *overwrite;
@@ -57,6 +63,7 @@ struct join {
 	bool is_resumed;                       /* or one that an earlier call has begun */
 	bool is_dead;                          /* the cluster knows the one that comes */
 	bool may_run;                          /* and somebody says that it is off */
+	bool lacks_files;                      /* it has not those of the mirrors and guests */
 	char *old, *conf;                      /* corosync.conf here, and as it will be */
 	bool changes;                          /* that is another one */
 	xmlDoc *cib, *monitor;                 /* NULL if it is fresh */
@@ -68,11 +75,17 @@ enum join_set { JOIN_RING, JOIN_OTHERS, JOIN_NEW, JOIN_OLD, JOIN_SITES, JOIN_SBD
 /* The names of some hosts, "a b", or "" for none. */
 const char *join_names(struct join *join, enum join_set set);
 
+/* crm's ring has only addresses: its hosts get the names that pacemaker has for them. */
+void join_name_ring(struct ring_host ring[], int count, const xmlDoc *cib);
+
 /* Asks all hosts what they are. Refuses what cannot be a part of this cluster. */
 enum verb_code join_read_hosts(struct join *join, const struct deadline *deadline);
 
 /* True if the host has this address, or if that is a name. */
 bool join_has_address(const struct join_host *host, const char *address);
+
+/* The address of the one that comes, in the network of one that this host has; false: none. */
+bool join_find_peer(const struct join *join, const char *own, char ret[256]);
 
 /* Writes the new corosync.conf. */
 enum verb_code join_write_ring(struct join *join);
@@ -84,10 +97,17 @@ void join_plan_ring(struct join *join);
 /* Adds what a site needs to run guests and to take them from the other one. */
 void join_plan_ground(struct join *join);
 
-/* The volumes of a host that died: checks that there is room for them, and adds what makes them. */
+/* The volumes that the host lacks: checks that there is room for them, and adds what makes them. */
 enum verb_code join_check_disks(struct join *join);
 void join_describe_disks(const struct join *join);
 void join_plan_disks(struct join *join);
+
+/*
+ * The line that gives a mirror's half (<host> in drbdadm dump-xml) to another host in DRBD's file,
+ * or to nobody (NULL for host and address). `tries`: it only fails if that cannot be done.
+ */
+const char *join_give_half(
+	struct plan *plan, const xmlNode *half, const char *host, const char *address, bool tries);
 
 /*
  * Finds a fence device for each host, by options, questions or in the cluster, and tries it from

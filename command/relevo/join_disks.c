@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * join_disks: the disks below the mirrors of a host that died and comes back empty. They get the
- * size that they have on the host that lives, whose data then fills them.
+ * join_disks: the disks below the mirrors of a host that comes back empty, has lost its disks, or
+ * takes the place of one that has left. They get the size that they have on the host that lives,
+ * whose data then fills them.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -24,13 +25,27 @@ struct lost_disk {
 	long long size, old; /* here, and what is there; 0: nothing */
 	char holds[64];      /* what is on it, or "" */
 	bool is_volume;      /* LVM makes it */
+	bool is_vacant;      /* its half is nobody's so far */
 };
 
 static struct {
 	struct lost_disk disk[DISKS];
 	int count;
 	struct host_facts facts[2]; /* here, there */
-} lost;
+
+	/* Names of mirrors, with a blank before each. */
+	const char *shared;   /* of both hosts, now or afterwards */
+	const char *attached; /* have a disk there */
+	const char *stale;    /* are not good here */
+
+	const char *given; /* the lines that give it vacant halves */
+	const char *kept;  /* a disk there that holds something, and is not in use; or NULL */
+} lost = { .shared = "", .attached = "", .stale = "", .given = "" };
+
+static bool is_in(const char *names, const char *name)
+{
+	return value_has_word(names, name, strlen(name));
+}
 
 static const xmlNode *side_of(const xmlNode *resource, const char *name)
 {
@@ -41,6 +56,65 @@ static const xmlNode *side_of(const xmlNode *resource, const char *name)
 	return side;
 }
 
+/* The lines of its file that a resource has, for sed: "5,17". */
+static const char *find_lines(struct plan *plan, const xmlNode *resource, char ret_file[256])
+{
+	int first = 1, last = 0, line;
+	char file[256];
+
+	sscanf(xml_get(resource, "conf-file-line"), "%255[^:]:%d", ret_file, &first);
+	xml_each (other, resource->parent, "resource")
+		if (sscanf(xml_get(other, "conf-file-line"), "%255[^:]:%d", file, &line) == 2 &&
+			strcmp(file, ret_file) == 0 && line > first && (!last || line <= last))
+			last = line - 1;
+	return last ? plan_text(plan, "%d,%d", first, last) : plan_text(plan, "%d,\\$", first);
+}
+
+/* "192.0.2.2:7781", as sed and grep look for it. */
+static const char *write_address(struct plan *plan, const xmlNode *element, const char *address)
+{
+	const char *port = xml_get(element, "port");
+
+	return strchr(address, ':') ? plan_text(plan, "\\[%s]:%s", address, port)
+				    : plan_text(plan, "%s:%s", address, port);
+}
+
+/*
+ * DRBD 8.4 lets in who knows the secret, from any address: a host that has left must not know it.
+ * The shell there makes the new one, so that nobody sees it.
+ */
+static const char new_secret[] = "s/(shared-secret\\s+)(\"[^\"]*\"|[^;]*)/\\1$(od -An -N24 -tx1 "
+				 "/dev/urandom | tr -d ' \\n')/\n";
+
+const char *join_give_half(
+	struct plan *plan, const xmlNode *half, const char *host, const char *address, bool tries)
+{
+	const xmlNode *element = xml_child(half, "address");
+	const char *name = xml_get(half->parent, "name"), *secret = host ? "" : new_secret;
+	char file[256] = "", old[256];
+	const char *lines = find_lines(plan, half->parent, file), *line;
+
+	xml_copy_text(old, sizeof(old), element);
+	if (!host) {
+		host = JOIN_VACANT;
+		address = strchr(old, ':') ? "::1" : "127.0.0.1";
+	}
+	address = write_address(plan, element, address);
+	line = plan_text(plan,
+		"file=%s\ncp -p $file $file.new\nsed -Ef - $file >$file.new <<END\n"
+		"%s{\ns/\\bon\\s+\"?%s\"?(\\s|\\{|\\$)/on %s\\1/\ns/%s%s\\b/%s/\n%s}\nEND\n"
+		"[ $(drbdadm -c $file.new dump %s | grep -c -e '^ *on %s {' -e 'address.* %s;') = 2 ] || {\n"
+		"rm $file.new; echo \"mirror '%s' needs lines of its own in $file, with 'on %s {'\" >&2; exit 1; }\n",
+		plan_word(plan, file), lines, xml_get(half, "name"), host,
+		strchr(old, ':') ? "" : "\\b", write_address(plan, element, old), address, secret,
+		name, host, address, name, xml_get(half, "name"));
+	/* A number that another mirror has would keep drbdadm from all of them. */
+	return plan_text(plan, "%s%s", line,
+		tries ? "rm $file.new\n"
+		      : "cp -p $file $file.old\nsync $file.new\nmv $file.new $file\n"
+			"drbdadm sh-nop || { mv $file.old $file; exit 1; }\nrm $file.old\n");
+}
+
 /* A disk is there once, also if several mirrors have DRBD's data on it. */
 static void add_disk(const char *resource, const xmlNode *there, const xmlNode *here)
 {
@@ -49,6 +123,7 @@ static void add_disk(const char *resource, const xmlNode *there, const xmlNode *
 	xml_copy_text(disk->path, sizeof(disk->path), there);
 	xml_copy_text(disk->model, sizeof(disk->model), here);
 	snprintf(disk->resource, sizeof(disk->resource), "%s", resource);
+	disk->is_vacant = there && xml_is(there->parent->parent, "name", JOIN_VACANT);
 	if (*disk->path != '/' || lost.count == DISKS - 1)
 		return;
 	for (int i = 0; i < lost.count; i++)
@@ -78,7 +153,7 @@ static bool is_other(const struct join *join, const char *name)
 	int count = corosync_conf_hosts(join->old, ring, PLAN_HOSTS);
 	size_t length = strcspn(name, ".");
 
-	if (strcmp(name, join->here->uname) == 0)
+	if (strcmp(name, join->here->uname) == 0 || strcmp(name, JOIN_VACANT) == 0)
 		return true;
 	for (int i = 0; i < count; i++)
 		if (strcmp(ring[i].name, join->there->name) != 0 &&
@@ -109,63 +184,66 @@ static enum verb_code check_name(const struct join *join, const xmlNode *config)
 		join->there->name, join->there->uname);
 }
 
-static enum verb_code find_disks(const struct join *join)
+/* The half that a host has left behind becomes that of the one that comes. */
+static enum verb_code take_vacant(struct join *join, const xmlNode *half, const xmlNode *here)
 {
-	const xmlNode *config =
-		lost.facts[0].drbd ? xmlDocGetRootElement(lost.facts[0].drbd) : NULL;
-	enum verb_code code = check_name(join, config);
+	char own[256], address[256];
 
-	if (code != VERB_DONE)
+	xml_copy_text(own, sizeof(own), xml_child(here, "address"));
+	if (!join_find_peer(join, own, address))
+		return verb_refuse(0, "set up that link there first",
+			"'%s' has no address in the network of %s, by which mirror '%s' is reached",
+			join->there->name, own, xml_get(half->parent, "name"));
+	lost.given = plan_text(&join->plan, "%s%s", lost.given,
+		join_give_half(&join->plan, half, join->there->uname, address, false));
+	return VERB_DONE;
+}
+
+static enum verb_code find_disks(struct join *join, const xmlNode *resource)
+{
+	const xmlNode *there = side_of(resource, join->there->uname);
+	const xmlNode *own = side_of(resource, join->here->uname), *here = xml_child(own, "volume");
+	const char *name = xml_get(resource, "name");
+	enum verb_code code = join->is_dead ? check_address(join, resource) : VERB_DONE;
+
+	if (code == VERB_DONE && there && !here && join->is_dead)
+		return verb_refuse(0, "type it on the host that has the other half",
+			"nothing was done: mirror '%s' of '%s' has no half here", name,
+			join->there->name);
+	if (code == VERB_DONE && here && !there && (there = side_of(resource, JOIN_VACANT)))
+		code = take_vacant(join, there, own);
+	if (code != VERB_DONE || !here || !there)
 		return code;
-	xml_each (resource, config, "resource") {
-		const xmlNode *there = side_of(resource, join->there->uname);
-		const xmlNode *here = xml_child(side_of(resource, join->here->uname), "volume");
-
-		code = check_address(join, resource);
-		if (code != VERB_DONE)
-			return code;
-		if (there && !here)
-			return verb_refuse(0, "type it on the host that has the other half",
-				"nothing was done: mirror '%s' of '%s' has no half here",
-				xml_get(resource, "name"), join->there->name);
-		xml_each (volume, there, "volume") {
-			const char *name = xml_get(resource, "name");
-
-			while (here && !xml_is(here, "vnr", xml_get(volume, "vnr")))
-				here = xml_next(here, "volume");
-			add_disk(name, xml_child(volume, "disk"), xml_child(here, "disk"));
-			add_disk(
-				name, xml_child(volume, "meta-disk"), xml_child(here, "meta-disk"));
-		}
+	lost.shared = plan_text(&join->plan, "%s %s", lost.shared, name);
+	xml_each (volume, there, "volume") {
+		while (here && !xml_is(here, "vnr", xml_get(volume, "vnr")))
+			here = xml_next(here, "volume");
+		add_disk(name, xml_child(volume, "disk"), xml_child(here, "disk"));
+		add_disk(name, xml_child(volume, "meta-disk"), xml_child(here, "meta-disk"));
 	}
 	return VERB_DONE;
 }
 
-/* A line that names the mirrors whose half here is not good. */
-static const char *ask_states(struct join *join)
+/* A line that names the mirrors whose disks on a host are in another state than these. */
+static const char *ask_states(struct join *join, const char *states)
 {
-	const char *names = "";
-
-	for (int i = 0; i < lost.count; i++)
-		if (!value_has_word(names, lost.disk[i].resource, strlen(lost.disk[i].resource)))
-			names = plan_text(&join->plan, "%s %s", names, lost.disk[i].resource);
 	return plan_text(&join->plan,
-		"for r in%s; do [ \"$(drbdadm dstate $r 2>/dev/null | cut -d/ -f1 | sort -u)\" = "
-		"UpToDate ] || echo $r; done",
-		names);
+		"for r in%s; do case $(drbdadm dstate $r 2>/dev/null | cut -d/ -f1 | sort -u) in\n"
+		"%s) ;; *) printf ' %%s' $r ;; esac; done",
+		lost.shared, states);
 }
 
 /* What fills the new disks must be whole: else the only good half may be on an old one. */
-static enum verb_code check_state(const struct join *join, const char *stale)
+static enum verb_code check_state(struct join *join, const char *name)
 {
-	if (!*stale)
+	if (!is_in(lost.stale, name))
 		return VERB_DONE;
 	return verb_refuse(0,
-		plan_text((struct plan *)&join->plan,
+		plan_text(&join->plan,
 			"look at drbdadm dstate %s; only if those are lost: drbdadm primary --force %s",
-			stale, stale),
+			name, name),
 		"nothing was done: mirror '%s' is not UpToDate here, the good data may be on disks of '%s'",
-		stale, join->there->name);
+		name, join->there->name);
 }
 
 /*
@@ -178,22 +256,22 @@ static enum verb_code measure(struct join *join)
 	const char *here = "for d in", *there = here;
 	struct host_call calls[2] = { { .host = join->self }, { .host = join->there->name } };
 	struct deadline deadline = deadline_in(60000);
-	const char *at[2], *stale;
+	const char *at[2];
 
 	for (int i = 0; i < lost.count; i++) {
 		here = plan_text(&join->plan, "%s %s", here, lost.disk[i].model);
 		there = plan_text(&join->plan, "%s %s", there, lost.disk[i].path);
 	}
-	calls[0].line = plan_text(
-		&join->plan, "%s; do blockdev --getsize64 $d; done\n%s", here, ask_states(join));
+	calls[0].line = plan_text(&join->plan, "%s; do blockdev --getsize64 $d; done\n%s", here,
+		ask_states(join, "UpToDate"));
 	calls[1].line = plan_text(&join->plan,
 		"%s; do [ -b $d ] || { echo 0; continue; }\n"
 		"what=$(wipefs --no-act --noheadings --output TYPE $d | head -1)\n"
 		"! grep -qsxF $d " BEGUN " || what=\n"
 		"[ -n \"$what\" ] || grep -qsxF $d " BEGUN " || "
 		"cmp -sn 1048576 $d /dev/zero || what=data\n"
-		"echo $(blockdev --getsize64 $d) $what; done",
-		there);
+		"echo $(blockdev --getsize64 $d) $what; done\n%s",
+		there, ask_states(join, "'' | Diskless | Unconfigured"));
 	host_call_all(join->self, calls, 2, &deadline);
 	at[0] = calls[0].text;
 	at[1] = calls[1].text;
@@ -203,7 +281,8 @@ static enum verb_code measure(struct join *join)
 		for (int j = 0; j < 2; j++)
 			at[j] += strcspn(at[j], "\n") + (strchr(at[j], '\n') != NULL);
 	}
-	stale = plan_text(&join->plan, "%.*s", (int)strcspn(at[0], "\n"), at[0]);
+	lost.stale = plan_text(&join->plan, "%s", at[0]);
+	lost.attached = plan_text(&join->plan, "%s", at[1]);
 	for (int i = 0; i < 2; i++) {
 		free(calls[i].text);
 		if (calls[i].status != 0)
@@ -211,7 +290,7 @@ static enum verb_code measure(struct join *join)
 				"nothing was done: '%s' does not say how large its disks are: %s",
 				calls[i].host, calls[i].why);
 	}
-	return check_state(join, stale);
+	return VERB_DONE;
 }
 
 /* True if --overwrite names it. */
@@ -227,6 +306,60 @@ static bool is_named(const char *path)
 		at = end;
 	}
 	return false;
+}
+
+/*
+ * True if a mirror is to get new disks there. A host that has not died keeps what it has, unless
+ * somebody names it.
+ */
+static bool is_lacking(struct join *join, const char *name)
+{
+	const char *held = NULL;
+
+	if (!join->is_dead && is_in(lost.attached, name))
+		return false;
+	for (int i = 0; i < lost.count; i++) {
+		const struct lost_disk *disk = &lost.disk[i];
+
+		if (strcmp(disk->resource, name) != 0)
+			continue;
+		if (join->is_dead || disk->is_vacant || is_named(disk->path))
+			return true;
+		if (*disk->holds)
+			held = disk->path;
+	}
+	if (held && !lost.kept)
+		lost.kept = plan_text(&join->plan, "%s", held);
+	return !held;
+}
+
+/* True if DRBD there has a half of this mirror for that host. */
+static bool is_known(const struct join *join, const char *name)
+{
+	const xmlDoc *config = lost.facts[1].drbd;
+
+	xml_each (resource, config ? xmlDocGetRootElement(config) : NULL, "resource")
+		if (xml_is(resource, "name", name))
+			return side_of(resource, join->there->uname);
+	return false;
+}
+
+/* Forgets the disks that stay as they are. */
+static void keep_lacking(struct join *join)
+{
+	bool lacks[DISKS];
+	int count = 0;
+
+	for (int i = 0; i < lost.count; i++)
+		lacks[i] = is_lacking(join, lost.disk[i].resource);
+	for (int i = 0; i < lost.count; i++) {
+		if (!lacks[i])
+			continue;
+		join->lacks_files |=
+			lost.disk[i].is_vacant || !is_known(join, lost.disk[i].resource);
+		lost.disk[count++] = lost.disk[i];
+	}
+	lost.count = count;
 }
 
 /* What is there must be large enough and empty; what is not can be made only by LVM. */
@@ -275,25 +408,43 @@ static bool has_guests(const struct join *join)
 	return false;
 }
 
+static enum verb_code check_mirrors(struct join *join, const xmlNode *config)
+{
+	enum verb_code code = join->is_dead ? check_name(join, config) : VERB_DONE;
+	long long need[GROUPS] = { 0 };
+
+	xml_each (resource, config, "resource")
+		if (code == VERB_DONE)
+			code = find_disks(join, resource);
+	if (code == VERB_DONE && lost.count)
+		code = measure(join);
+	if (code == VERB_DONE)
+		keep_lacking(join);
+	for (int i = 0; i < lost.count && code == VERB_DONE; i++)
+		code = check_state(join, lost.disk[i].resource);
+	for (int i = 0; i < lost.count && code == VERB_DONE; i++)
+		code = check_disk(join, &lost.disk[i], need);
+	return code;
+}
+
 enum verb_code join_check_disks(struct join *join)
 {
 	const char *const hosts[] = { join->self, join->there->name };
-	long long need[GROUPS] = { 0 };
 	enum verb_code code;
+	size_t size;
 
 	if (join->is_dead && !join->here->is_site && has_guests(join))
 		return verb_refuse(0, "type it on one that has",
 			"nothing was done: '%s' has no guests and mirrors to give to '%s'",
 			join->self, join->there->name);
-	if (!join->is_dead || !join->there->is_site)
+	join->lacks_files = join->is_dead;
+	host_part(join->here->said, "peers", &size);
+	if (join->is_fresh || !join->there->is_site || !(join->is_dead || size))
 		return VERB_DONE;
 	code = host_facts_read(lost.facts, join->self, hosts, 2);
 	if (code == VERB_DONE)
-		code = find_disks(join);
-	if (code == VERB_DONE && lost.count)
-		code = measure(join);
-	for (int i = 0; i < lost.count && code == VERB_DONE; i++)
-		code = check_disk(join, &lost.disk[i], need);
+		code = check_mirrors(
+			join, lost.facts[0].drbd ? xmlDocGetRootElement(lost.facts[0].drbd) : NULL);
 	host_facts_free(lost.facts, 2);
 	return code;
 }
@@ -312,16 +463,28 @@ void join_describe_disks(const struct join *join)
 		printf("  %-8s %d mirror%s (%s), which %s fills while the guests run\n",
 			join->there->name, mirrors, mirrors == 1 ? "" : "s", guest_size(size, sum),
 			join->self);
+	if (lost.kept)
+		printf("  %-8s keeps what is on %s, which its mirror does not use now (--overwrite "
+		       "fills it anew)\n",
+			join->there->name, lost.kept);
 }
 
-void join_plan_disks(struct join *join)
+/* A host that is in the cluster has tried its mirrors without their disks. */
+static void plan_attach(struct join *join, const char *resources)
+{
+	plan_type(&join->plan, join->there->name,
+		"for r in%s; do ! drbdadm role $r >/dev/null 2>&1 || drbdadm adjust $r; done",
+		resources);
+	plan_type(&join->plan, join->self, "crm_resource --cleanup --node %s", join->there->name);
+}
+
+/* Returns the mirrors that get new disks. */
+static const char *plan_volumes(struct join *join)
 {
 	const char *lines = "", *resources = "", *host = join->there->name;
 	struct plan *plan = &join->plan;
 	struct plan_step *step;
 
-	if (!lost.count)
-		return;
 	for (int i = 0; i < lost.count; i++) {
 		const struct lost_disk *disk = &lost.disk[i];
 		char group[128], name[128];
@@ -332,7 +495,7 @@ void join_plan_disks(struct join *join)
 				"%s[ -b %s ] || lvcreate --quiet --yes --wipesignatures y --size %lldb "
 				"--name %s %s\n",
 				lines, disk->path, disk->size, name, group);
-		if (!value_has_word(resources, disk->resource, strlen(disk->resource)))
+		if (!is_in(resources, disk->resource))
 			resources = plan_text(plan, "%s %s", resources, disk->resource);
 	}
 	/*
@@ -341,5 +504,29 @@ void join_plan_disks(struct join *join)
 	step = plan_type(
 		plan, host, "%ssync\nmodprobe drbd\ndrbdadm create-md --force%s", lines, resources);
 	step->title = plan_text(plan, "%s gets empty disks for the mirrors", host);
-	step->done = JOIN_RUNS;
+	step->done = join->there->is_new ? JOIN_RUNS : NULL;
+	return resources;
+}
+
+/* This host's files name the other one last: until then the same command finds its halves vacant.
+ */
+void join_plan_disks(struct join *join)
+{
+	const char *resources = NULL;
+
+	if (*lost.given)
+		plan_type(&join->plan, join->there->name, "%s:", lost.given);
+	if (lost.count)
+		resources = plan_volumes(join);
+	if (*lost.given)
+		plan_type(&join->plan, join->self, "%s:", lost.given)->title =
+			plan_text(&join->plan, "the mirrors learn that %s has their second half",
+				join->there->name);
+	if (*lost.shared) /* the agent may connect it just then */
+		plan_type(&join->plan, join->self,
+			"for r in%s; do ! drbdsetup show $r | grep -qE ' (127.0.0.1|.::1.):' ||\n"
+			"drbdadm adjust $r || drbdadm adjust $r; done",
+			lost.shared);
+	if (resources && !join->there->is_new)
+		plan_attach(join, resources);
 }

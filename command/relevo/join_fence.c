@@ -190,10 +190,36 @@ static const char *hide(const char *name, size_t length, const char *value)
 	return plan_wanted.print && is_secret ? "PASSWORD" : value;
 }
 
+/* The port that a pcmk_host_map has for a host, else the host's name. */
+static const char *find_port(struct join *join, const char *at, const char *name)
+{
+	size_t length = strlen(name);
+
+	for (; *(at += strspn(at, " \t;")); at += strcspn(at, " \t;"))
+		if (strncasecmp(at, name, length) == 0 && at[length] && strchr(":=", at[length]))
+			return plan_text(&join->plan, "%.*s",
+				(int)strcspn(at + length + 1, " \t;,"), at + length + 1);
+	return name;
+}
+
+/* The value of a parameter that was typed, or "". */
+static const char *find_value(
+	struct join *join, const struct fence_device *device, const char *name)
+{
+	size_t length = strlen(name);
+
+	for (const char *at = device->params; *(at += strspn(at, " ")); at += strcspn(at, " "))
+		if (strncmp(at, name, length) == 0 && at[length] == '=')
+			return plan_text(&join->plan, "%.*s", (int)strcspn(at + length + 1, " "),
+				at + length + 1);
+	return "";
+}
+
 /* What the device gets on its standard input; its password from the file here, or on all hosts. */
 static const char *write_input(struct join *join, const struct fence_device *device, bool is_here)
 {
-	const char *text = plan_text(&join->plan, "action=status\nport=%s\n", device->target);
+	const char *text = plan_text(&join->plan, "action=status\nport=%s\n",
+		find_port(join, find_value(join, device, "pcmk_host_map"), device->target));
 	const char *at = device->params;
 
 	while (*(at += strspn(at, " "))) {
@@ -248,19 +274,6 @@ static void add_known(const char *name, void *data)
 			cib_parameter(input->device, name));
 }
 
-/* The port that a device's pcmk_host_map has for a host, else the host's name. */
-static const char *find_port(struct join *join, const xmlNode *device, const char *name)
-{
-	const char *at = cib_parameter(device, "pcmk_host_map");
-	size_t length = strlen(name);
-
-	for (; *(at += strspn(at, " \t;")); at += strcspn(at, " \t;"))
-		if (strncasecmp(at, name, length) == 0 && at[length] && strchr(":=", at[length]))
-			return plan_text(&join->plan, "%.*s",
-				(int)strcspn(at + length + 1, " \t;,"), at + length + 1);
-	return name;
-}
-
 /*
  * A host that comes back may have another BMC than before, and that of the old machine would say
  * for ever that it is off. This one has just answered, so its devices must say that it is on.
@@ -283,8 +296,8 @@ static enum verb_code try_known(struct join *join)
 			constraints_forbid(device, join->self) || strchr(type, '/') ||
 			strcmp(type, "fence_ring") == 0 || (is_own && find_device(name)))
 			continue;
-		input.text = plan_text(
-			&join->plan, "action=status\nport=%s\n", find_port(join, device, name));
+		input.text = plan_text(&join->plan, "action=status\nport=%s\n",
+			find_port(join, cib_parameter(device, "pcmk_host_map"), name));
 		cib_each_option(device, "instance_attributes", add_known, &input);
 		if (cib_agent(device) != device)
 			cib_each_option(
@@ -316,11 +329,40 @@ bool join_needs_sbd(const struct join *join, const struct join_host *host)
 /* True if the host has one by now, or already: that of a cluster, or sbd's disks. */
 static bool is_covered(const struct join *join, const struct join_host *host)
 {
-	const xmlNode *cib = join->cib ? xmlDocGetRootElement(join->cib) : NULL, *idle;
+	const xmlNode *cib = join->cib ? xmlDocGetRootElement(join->cib) : NULL, *idle = NULL;
 
-	return !host->in_ring || find_device(host->name) || (join_wanted.disk && host->is_site) ||
-	       (cib && (fence_device_find(cib, host->name, "fence_ring", &idle) ||
-			       fence_has_watchdog(cib, host->name)));
+	if (!host->in_ring || find_device(host->name) || (join_wanted.disk && host->is_site) ||
+		(cib && (fence_device_find(cib, host->name, "fence_ring", &idle) ||
+				fence_has_watchdog(cib, host->name))))
+		return true;
+	/* That of a host which was alone has waited for one that can use it. */
+	return idle && host != join->there && !fence_device_is_stopped(idle) &&
+	       constraints_allow(idle, join->there->name);
+}
+
+/* What a device switches, if its parameters say that; else "". */
+static const char *find_switch(struct join *join, const struct fence_device *device)
+{
+	if (strcmp(device->agent, "fence_ipmi") == 0 && *device->source)
+		return find_value(join, device, "ip");
+	return *find_value(join, device, "port") || *find_value(join, device, "plug")
+		       ? device->params
+		       : "";
+}
+
+/* It would answer for both, and switch off the wrong one. */
+static enum verb_code check_twins(struct join *join)
+{
+	for (int i = 0; i < fencing.count; i++)
+		for (int j = 0; j < i; j++) {
+			const char *one = find_switch(join, &fencing.device[i]);
+
+			if (*one && strcmp(one, find_switch(join, &fencing.device[j])) == 0)
+				return verb_refuse(0, "each needs its own address or outlet",
+					"nothing was done: '%s' and '%s' have the same fence device",
+					fencing.device[j].target, fencing.device[i].target);
+		}
+	return VERB_DONE;
 }
 
 enum verb_code join_check_fencing(struct join *join)
@@ -334,7 +376,8 @@ enum verb_code join_check_fencing(struct join *join)
 	if (code == VERB_DONE)
 		code = read_list(join, "fence", join_wanted.fence, ";");
 	if (code == VERB_DONE && join_wanted.bmc && !join_wanted.bmc_password)
-		return verb_refuse(0, "--bmc-password=FILE", "the password of the BMCs is missing");
+		return verb_refuse(
+			0, "--bmc-password-file=FILE", "the password of the BMCs is missing");
 	if (code == VERB_DONE && join_wanted.disk && !join->is_fresh)
 		return verb_refuse(0, "the page on fencing has the lines",
 			"sbd cannot begin while the cluster runs");
@@ -351,6 +394,8 @@ enum verb_code join_check_fencing(struct join *join)
 				"nothing can prove that '%s' is off: its fence device is missing",
 				host->name);
 	}
+	if (code == VERB_DONE)
+		code = check_twins(join);
 	for (int i = 0; i < fencing.count && code == VERB_DONE; i++)
 		code = try_device(
 			&fencing.device[i], write_input(join, &fencing.device[i], true), NULL);
@@ -455,6 +500,9 @@ static void print_device(FILE *to, struct join *join, const struct fence_device 
 			hide(pair, name, pair + name + 1));
 	}
 	print_pair(to, id, "pcmk_host_list", device->target);
+	/* Else the fencer adds port=HOST, which is the same to the agent: the last one counts. */
+	if (*find_value(join, device, "plug") && !*find_value(join, device, "pcmk_host_argument"))
+		print_pair(to, id, "pcmk_host_argument", "plug");
 	if (join->is_fresh && !join->vote && device->target == join->here->name)
 		print_pair(to, id, "pcmk_delay_base", "5s");
 	fputs("</instance_attributes></primitive>\n", to);
@@ -508,8 +556,21 @@ static const char *others(struct join *join, const char *target)
 	return names;
 }
 
+/* Each site has a message put into the other one's slot, which its sbd must take. */
+static void plan_try_pills(struct join *join)
+{
+	const char *const names[] = { join->self, join->there->name };
+
+	for (int i = 0; i < 2; i++)
+		plan_type(&join->plan, names[!i], "fence_pill -d %s message %s test",
+			plan_word(&join->plan, join_wanted.disk), names[i])
+			->title = plan_text(&join->plan, "sbd on %s reads the disks", names[i]);
+}
+
 void join_plan_fencing(struct join *join)
 {
+	if (join_wanted.disk)
+		plan_try_pills(join);
 	for (int i = 0; i < fencing.count; i++) {
 		const struct fence_device *device = &fencing.device[i];
 		struct plan_step *step =

@@ -64,7 +64,7 @@ static void plan_copies(struct join *join)
 			continue;
 		plan_type(plan, name, "mkdir -p /etc/pki");
 		plan_type(plan, join->self, "scp -rpq /etc/pki/CA " PKI " %s:/etc/pki/", name);
-		if (!join->is_dead || !join->host[i].is_new)
+		if (!join->lacks_files || &join->host[i] != join->there)
 			continue;
 		plan_type(plan, join->self,
 			"scp -rpq $(ls -d /etc/relevo /etc/drbd.d /etc/drbd.conf /etc/pacemaker "
@@ -105,6 +105,11 @@ static void plan_sbd(struct join *join)
 
 	plan_type(plan, join->self, "fence_pill -d %s create", disks)->done =
 		plan_text(plan, "fence_pill -d %s dump", disks);
+	plan_type(plan, join->there->name,
+		"fence_pill -d %s dump >/dev/null 2>&1 || {\n"
+		"echo 'it has another disk there, or none (/dev/disk/by-id has names that hold on both)' >&2; exit 1; }",
+		disks)
+		->title = "both sites see the same disks";
 	plan_type(plan, join_names(join, JOIN_SITES),
 		"printf 'SBD_DEVICE=\"%%s\"\\nSBD_DELAY_START=yes\\n' \"$(echo %s | tr , ';')\" "
 		">>/etc/default/sbd\n" SBD_ON,
@@ -147,6 +152,10 @@ void join_plan_ground(struct join *join)
 		"systemctl stop libvirtd.socket libvirtd\n"
 		"systemctl start libvirtd-tls.socket libvirtd");
 	step->done = "systemctl is-active --quiet libvirtd-tls.socket";
+	if (join->there->is_site && join->there->is_new) /* it may have had another certificate */
+		plan_type(plan, join->there->name,
+			"timeout 60 virsh -c qemu+tls://%s/system hostname >/dev/null || systemctl restart libvirtd",
+			join->there->name);
 	plan_type(plan, sites,
 		"for host in %s; do timeout 60 virsh -c qemu+tls://$host/system hostname >/dev/null || {\n"
 		"echo \"libvirt on $host does not answer: is TCP port 16514 open, and are the clocks "

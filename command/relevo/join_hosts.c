@@ -32,6 +32,7 @@ static const char question[] =
 	"printf '\\1peers\\n'; grep -ohsE '\\bon +[^ {]+' /etc/drbd.conf /etc/drbd.d/*.res || :\n"
 	"printf '\\1resources\\n'; grep -c '<primitive ' " JOIN_CIB " 2>/dev/null || :\n"
 	"printf '\\1runs\\n'; pgrep -x pacemakerd || :\n"
+	"printf '\\1numbers\\n'; ! pgrep -x pacemakerd >/dev/null || timeout 9 crm_node --list 2>/dev/null || :\n"
 	"printf '\\1softdog\\n'; [ -e /dev/watchdog ] && ! grep -qs '^softdog ' /proc/modules || echo yes\n"
 	"printf '\\1guests\\n'; { pgrep '^qemu-(sy|kv)' || :; timeout 9 xl list 2>/dev/null | sed 1,2d\n"
 	"drbdsetup status 2>/dev/null | grep '^[^ ].*role:Primary'; } | wc -l\n"
@@ -283,6 +284,29 @@ static bool find_beside(
 		if (prefix_parse(own, &address) == 0 && prefix_contains(&network, &address) &&
 			find_address(host, &network, ret))
 			return true;
+	return false;
+}
+
+bool join_find_peer(const struct join *join, const char *own, char ret[256])
+{
+	size_t size;
+	const char *part = host_part(join->here->said, "addresses", &size), *end = part + size;
+	struct prefix network, address;
+	char text[64];
+
+	if (prefix_parse(own, &address) < 0)
+		return false;
+	for (; part < end; part += strcspn(part, "\n") + 1)
+		if (read_address(part, text) && prefix_parse(text, &network) == 0 &&
+			prefix_contains(&network, &address) &&
+			find_address(join->there, &network, ret) && strcmp(ret, own) != 0)
+			return true;
+	/* The sites may have a router between them. */
+	for (int i = 0; i < join->here->ring.links; i++)
+		if (strcmp(join->here->ring.address[i], own) == 0 &&
+			prefix_parse(join->there->ring.address[i], &network) == 0 &&
+			network.family == address.family)
+			return strcpy(ret, join->there->ring.address[i]);
 	return false;
 }
 

@@ -9,6 +9,7 @@
 #include "base/cleanup.h"
 #include "base/value.h"
 #include "cib/cib.h"
+#include "guests.h"
 #include "join.h"
 #include "net/prefix.h"
 
@@ -16,6 +17,8 @@
 #define TAKE_CONF                                                                                  \
 	"cp " JOIN_CONF " " COROSYNC_CONF "~\nsync " COROSYNC_CONF "~\n"                           \
 	"mv " COROSYNC_CONF "~ " COROSYNC_CONF "\n"
+
+#define NUMBERS 256 /* of hosts in the ring, among which one is looked for */
 
 #define QDEVICE "/etc/corosync/qdevice/net/nssdb"
 #define QNETD   "/etc/corosync/qnetd/nssdb"
@@ -45,18 +48,47 @@ static char *write_fresh(const char *old)
 	return text;
 }
 
-/* The least number that no host has. */
-static int find_number(const char *conf)
+/*
+ * How well a number suits a host: 1 if it had that, -1 if another one has or had it, else 0.
+ * Pacemaker's controller remembers both of a host that has left until it ends, also after crm_node
+ * --remove, and never lets in one that has only the name or the number of that.
+ */
+static int weigh_number(const struct join *join, const char *conf, const char *name, int number)
 {
 	struct ring_host hosts[PLAN_HOSTS];
-	int count = corosync_conf_hosts(conf, hosts, PLAN_HOSTS), number = 1;
+	int count = corosync_conf_hosts(conf, hosts, PLAN_HOSTS), weight = 0, id;
+	char known[256];
 
 	for (int i = 0; i < count; i++)
-		if (hosts[i].number == number) {
-			number++;
-			i = -1;
-		}
-	return number;
+		if (hosts[i].number == number)
+			return -1;
+	for (int i = 0; i < join->count; i++) {
+		size_t size;
+		const char *at = host_part(join->host[i].said, "numbers", &size), *end = at + size;
+
+		if (!join->host[i].in_ring || join->host[i].is_new)
+			continue;
+		for (; at < end; at += strcspn(at, "\n") + 1)
+			if (sscanf(at, "%d %255s", &id, known) == 2 && id == number && weight >= 0)
+				weight = strcasecmp(known, name) == 0 ? 1 : -1;
+	}
+	return weight;
+}
+
+/* The number that the host had, or the least one that nobody has. */
+static int find_number(const struct join *join, const char *conf, const char *name)
+{
+	int found = 0;
+
+	for (int number = NUMBERS; number > 0; number--) {
+		int weight = weigh_number(join, conf, name, number);
+
+		if (weight > 0)
+			return number;
+		if (weight == 0)
+			found = number;
+	}
+	return found;
 }
 
 /* True if corosync would refuse a third vote by qnetd, at its next start; it has been told. */
@@ -110,7 +142,7 @@ enum verb_code join_write_ring(struct join *join)
 			return free(text), verb_refuse(0, "give it one in /etc/hosts",
 						   "'%s' has no address for the ring", host->name);
 		snprintf(host->ring.name, sizeof(host->ring.name), "%s", host->name);
-		host->ring.number = find_number(text);
+		host->ring.number = find_number(join, text, host->name);
 		text = corosync_conf_add(text, &host->ring);
 		added = plan_text(&join->plan, "%s%s%s", added, *added ? " " : "", host->name);
 		join->changes = true;

@@ -18,11 +18,19 @@
 #include "corosync_conf.h"
 #include "drill.h"
 #include "guests.h"
+#include "join.h"
 #include "plan.h"
 
 #define CONF_MAX   (1 << 20)
 #define REACH_MS   15000
 #define DEVICE_MAX 64
+
+/* The mirrors that a host shares with the one that leaves; names have a blank before each. */
+struct halves {
+	const char *names;
+	const char *alone;       /* these, and those that have lost their other half before */
+	const char *try, *leave; /* lines that see whether their files can be changed, and do it */
+};
 
 struct leave {
 	const char *name;
@@ -31,7 +39,11 @@ struct leave {
 	char *conf;       /* corosync.conf as it is here */
 	const char *rest; /* who stays, "a c" */
 	const char *host[PLAN_HOSTS];
+	struct halves halves[PLAN_HOSTS];
 	int count;
+	struct ring_host ring;      /* its addresses */
+	char uname[256];            /* what it calls itself, if it was reached */
+	const char *bans;           /* XPaths of what DRBD's handler has placed against it */
 	char site[DRILL_PLACE_MAX]; /* one of them that has services, or "" */
 	bool online;                /* it is in the ring */
 	bool reached;               /* and lets root in */
@@ -80,18 +92,24 @@ static enum verb_code find_rest(struct leave *leave, const struct deadline *dead
 	bool known;
 
 	leave->online = xml_is(node, "online", "true");
-	leave->rest = "";
+	leave->rest = leave->bans = "";
 	leave->is_vote = !node && gives_vote(leave, deadline);
 	known = node || leave->is_vote;
 	if (count > PLAN_HOSTS)
 		return verb_refuse(0, NULL, "a cluster of more than %d hosts", PLAN_HOSTS);
+	join_name_ring(ring, count, leave->cib);
+	for (int i = 0; i < count; i++) {
+		verb_add_name(hint, "there are ", ring[i].name);
+		known = known || strcmp(ring[i].name, leave->name) == 0;
+	}
+	if (!known)
+		return verb_refuse(0, hint, "the cluster knows no host '%s'", leave->name);
 	for (int i = 0; i < count; i++) {
 		if (!*ring[i].name)
 			return verb_refuse(0, "give each node there its name, on all hosts",
 				"nothing was done: '" COROSYNC_CONF "' does not name its nodes");
-		verb_add_name(hint, "there are ", ring[i].name);
 		if (strcmp(ring[i].name, leave->name) == 0) {
-			known = true;
+			leave->ring = ring[i];
 			continue;
 		}
 		if (!xml_is(cluster_node(leave->monitor, ring[i].name), "online", "true"))
@@ -102,8 +120,7 @@ static enum verb_code find_rest(struct leave *leave, const struct deadline *dead
 		leave->rest = plan_text(
 			&leave->plan, "%s%s%s", leave->rest, *leave->rest ? " " : "", ring[i].name);
 	}
-	return known ? VERB_DONE
-		     : verb_refuse(0, hint, "the cluster knows no host '%s'", leave->name);
+	return VERB_DONE;
 }
 
 /* What keeps it here */
@@ -145,33 +162,130 @@ static enum verb_code check_services(struct leave *leave, const struct deadline 
 	return VERB_DONE;
 }
 
-/* True if one of DRBD's resources on a host has a half on the one that leaves. */
-static const char *find_mirror(const struct leave *leave, const struct host_facts *facts)
+/* True for the half of the one that leaves, which DRBD may know by another name. */
+static bool is_leaving(const struct leave *leave, const xmlNode *half)
 {
-	const xmlNode *root = facts->drbd ? xmlDocGetRootElement(facts->drbd) : NULL;
+	const char *name = xml_get(half, "name");
 
-	xml_each (resource, root, "resource")
-		xml_each (host, resource, "host")
-			if (xml_is(host, "name", leave->name))
-				return xml_get(resource, "name");
-	return NULL;
+	for (int i = 0; i < leave->ring.links; i++)
+		if (xml_has_text(xml_child(half, "address"), leave->ring.address[i]))
+			return true;
+	return drbd_is_same_host(name, leave->name) || xml_is(half, "name", leave->uname);
 }
 
-/* A mirror's other half would have no copy any more, and DRBD would not know that it is the last.
- */
-static enum verb_code check_mirrors(const struct leave *leave)
+/* Notes the constraint of DRBD's handler, and refuses if the host has gone on alone by it. */
+static enum verb_code check_ban(struct leave *leave, const char *mirror)
+{
+	const xmlNode *cib = xmlDocGetRootElement(leave->cib);
+	const char *id = "";
+
+	cib_each_primitive (one, cib)
+		if (cib_is_agent(one, mirror_agents) &&
+			strcmp(cib_parameter(one, "drbd_resource"), mirror) == 0)
+			id = plan_text(&leave->plan, "drbd-fence-by-handler-%s-%s", mirror,
+				xml_get(cib_clone(one), "id"));
+	xml_each (ban, xml_child(cib_configuration(cib), "constraints"), "rsc_location")
+		xml_each (keeper, xml_child(ban, "rule"), "expression")
+			if (xml_is(ban, "id", id) && xml_is(keeper, "value", leave->name))
+				return verb_refuse(0,
+					plan_text(&leave->plan,
+						"let it connect first; only if they are lost: crm configure delete %s",
+						id),
+					"nothing was done: the newest data of mirror '%s' are on '%s'",
+					mirror, leave->name);
+	if (*id)
+		leave->bans = plan_text(
+			&leave->plan, "%s \"//constraints/*[@id='%s']\"", leave->bans, id);
+	return VERB_DONE;
+}
+
+/* A mirror in the files of a host that stays. */
+static enum verb_code check_mirror(
+	struct leave *leave, const struct host_facts facts[], int host, const xmlNode *resource)
+{
+	const char *name = xml_get(resource, "name");
+	struct halves *halves = &leave->halves[host];
+	const xmlNode *leaving = NULL;
+	bool is_here = false, stays = false, is_alone = false;
+	int count = 0;
+
+	xml_each (half, resource, "host") {
+		bool is_staying = false;
+
+		for (int i = 0; i < leave->count; i++)
+			is_staying |= xml_is(half, "name", facts[i].name);
+		if (!is_staying && is_leaving(leave, half))
+			leaving = half;
+		stays |= is_staying;
+		is_here |= xml_is(half, "name", facts[host].name);
+		is_alone |= xml_is(half, "name", JOIN_VACANT);
+		count++;
+	}
+	if (leaving && !stays)
+		return verb_refuse(0, "relevo remove takes a guest away",
+			"nothing was done: mirror '%s' has a half on '%s', and none on a host that stays",
+			name, leave->name);
+	if (leaving && is_here && (count != 2 || atoi(facts[host].module) >= 9))
+		return verb_refuse(0,
+			plan_text(&leave->plan,
+				"on the others: take it out of that file, drbdadm adjust %s, drbdsetup forget-peer %s NODE-ID",
+				name, name),
+			"nothing was done: mirror '%s' of DRBD 9 has a part on '%s'", name,
+			leave->name);
+	if (!is_here || !(leaving || is_alone))
+		return VERB_DONE;
+	halves->alone = plan_text(&leave->plan, "%s %s", halves->alone, name);
+	if (!leaving)
+		return check_ban(leave, name);
+	halves->names = plan_text(&leave->plan, "%s %s", halves->names, name);
+	halves->try = plan_text(&leave->plan, "%s%s", halves->try,
+		join_give_half(&leave->plan, leaving, NULL, NULL, true));
+	halves->leave = plan_text(&leave->plan, "%s%s", halves->leave,
+		join_give_half(&leave->plan, leaving, NULL, NULL, false));
+	return check_ban(leave, name);
+}
+
+/* Fails for a mirror whose half there is not whole. */
+static const char *write_whole(struct leave *leave, const char *names)
+{
+	return plan_text(&leave->plan,
+		"for r in%s; do\n"
+		"[ \"$(drbdadm dstate $r 2>/dev/null | cut -d/ -f1 | sort -u)\" = UpToDate ] || {\n"
+		"echo \"mirror '$r' is not UpToDate, its good data may be on %s alone\" >&2; exit 1; }; done\n",
+		names, leave->name);
+}
+
+static enum verb_code check_whole(struct leave *leave, int host)
+{
+	struct deadline deadline = deadline_in(REACH_MS * 4);
+	struct host_call call = {
+		.host = leave->host[host],
+		.line = write_whole(leave, leave->halves[host].names),
+	};
+
+	host_call_all(leave->self, &call, 1, &deadline);
+	free(call.text);
+	return call.status == 0
+		       ? VERB_DONE
+		       : verb_refuse(0, "start it, or wait: drbdadm status says how far it is",
+				 "nothing was done: on %s: %s", call.host, call.why);
+}
+
+/* The halves that stay are the only ones afterwards. */
+static enum verb_code check_mirrors(struct leave *leave)
 {
 	struct host_facts facts[PLAN_HOSTS] = { 0 };
 	enum verb_code code = host_facts_read(facts, leave->self, leave->host, leave->count);
 
 	for (int i = 0; i < leave->count && code == VERB_DONE; i++) {
-		const char *mirror = find_mirror(leave, &facts[i]);
+		const xmlNode *root = facts[i].drbd ? xmlDocGetRootElement(facts[i].drbd) : NULL;
 
-		if (mirror)
-			code = verb_refuse(0,
-				"relevo join replaces a host that died; relevo remove takes a guest away",
-				"nothing was done: mirror '%s' has a half on '%s'", mirror,
-				leave->name);
+		leave->halves[i] = (struct halves){ "", "", "", "" };
+		xml_each (resource, root, "resource")
+			if (code == VERB_DONE)
+				code = check_mirror(leave, facts, i, resource);
+		if (code == VERB_DONE && *leave->halves[i].names)
+			code = check_whole(leave, i);
 	}
 	host_facts_free(facts, leave->count);
 	return code;
@@ -183,7 +297,6 @@ static enum verb_code check(struct leave *leave, const struct deadline *deadline
 	struct drill_problems problems = { .count = 0 };
 	const xmlNode *node = cluster_node(leave->monitor, leave->name),
 		      *drained = drain_next(leave->cib, NULL);
-	enum verb_code code;
 
 	if (leave->is_vote)
 		return VERB_DONE;
@@ -198,8 +311,7 @@ static enum verb_code check(struct leave *leave, const struct deadline *deadline
 		drill_guard_quorum(leave->cib, leave->name, verb_wanted.timeout, &problems);
 	if (problems.count)
 		return drill_refuse(&problems);
-	code = check_services(leave, deadline);
-	return code == VERB_DONE ? check_mirrors(leave) : code;
+	return check_services(leave, deadline);
 }
 
 /*
@@ -221,11 +333,13 @@ static bool may_win(const struct leave *leave)
 static enum verb_code reach(struct leave *leave)
 {
 	struct deadline deadline = deadline_in(REACH_MS);
-	struct host_call call = { .host = leave->name, .line = "true" };
+	struct host_call call = { .host = leave->name, .line = "uname -n" };
 
 	host_call_all(leave->self, &call, 1, &deadline);
-	free(call.text);
 	leave->reached = call.status == 0;
+	if (leave->reached)
+		sscanf(call.text, "%255s", leave->uname);
+	free(call.text);
 	if (leave->online && !leave->reached)
 		return verb_refuse(0, NULL, "nothing was done: %s", call.why);
 	if (!leave->reached && !is_wiped && may_win(leave))
@@ -256,9 +370,68 @@ static void plan_own(struct leave *leave)
 			->title = "it leaves the ring";
 }
 
+/* While all is as it was: the mirrors are still whole, and their files can be changed. */
+static void plan_tries(struct leave *leave)
+{
+	for (int i = 0; i < leave->count; i++) {
+		const struct halves *halves = &leave->halves[i];
+
+		if (*halves->names)
+			plan_type(&leave->plan, leave->host[i],
+				"%s%s:", write_whole(leave, halves->names), halves->try)
+				->title = "the mirrors can do without it";
+	}
+}
+
+/*
+ * A half that has noted its peer as Outdated is UpToDate after each start, and is promoted without
+ * a question to DRBD's handler, which would look for that peer in the cluster. A primary has noted
+ * it when the peer went; another one does at a promotion, while the cluster still knows the host.
+ */
+static void plan_mirrors(struct leave *leave)
+{
+	for (int i = 0; i < leave->count; i++) {
+		const struct halves *halves = &leave->halves[i];
+
+		if (*halves->names)
+			type(leave, leave->host[i],
+				plan_text(&leave->plan,
+					"%sfor r in%s; do\n"
+					"case $(drbdadm cstate $r | sort -u) in Connected | Sync*) drbdadm disconnect $r ;; esac\n"
+					"case $(drbdadm role $r) in Secondary*)\n"
+					"drbdadm primary $r; drbdadm secondary $r ;; esac; done\n%s:",
+					write_whole(leave, halves->names), halves->names,
+					halves->leave))
+				->title = "its halves of the mirrors are given up";
+		if (*halves->alone) /* the agent may connect it just then */
+			type(leave, leave->host[i],
+				plan_text(&leave->plan,
+					"for r in%s; do ! drbdadm role $r >/dev/null 2>&1 ||\n"
+					"drbdadm adjust $r || drbdadm adjust $r; done",
+					halves->alone));
+	}
+}
+
 #define END_VOTE                                                                                   \
 	"! systemctl cat corosync-qdevice >/dev/null 2>&1 || "                                     \
 	"systemctl disable --quiet --now corosync-qdevice"
+
+/*
+ * corosync takes away a host's vote and qnetd's one after the other, and has no quorum between.
+ * Services run on through that; the option that a person had set is kept beside it meanwhile.
+ */
+#define POLICY "crm_attribute --quiet --name no-quorum-policy"
+#define KEPT   "crm_attribute --quiet --name relevo-leave-policy"
+
+static const char freeze[] =
+	KEPT " --query >/dev/null 2>&1 || " KEPT " --update $(" POLICY " --query --default stop)\n"
+	     "[ $(" POLICY " --query --default stop) = ignore ] || " POLICY " --update freeze";
+
+static const char thaw[] =
+	"old=$(" KEPT " --query 2>/dev/null) || exit 0\n"
+	"timeout 60 sh -c 'until [ \"$(crm_node --quorum)\" = 1 ]; do sleep 1; done' || {\n"
+	"echo 'the hosts that stay have no quorum' >&2; exit 1; }\n" POLICY " --update $old\n" KEPT
+	" --delete";
 
 /*
  * A last host needs no third vote: it would have no quorum without that. So its device ends when
@@ -268,7 +441,12 @@ static void plan_own(struct leave *leave)
 static void plan_ring(struct leave *leave)
 {
 	char *conf = corosync_conf_remove(strdup(leave->conf), leave->name);
+	char value[256];
 
+	if (corosync_conf_get(conf, "quorum.device.model", value))
+		type(leave, leave->self, freeze);
+	if (leave->ring.number) /* it may have no name there */
+		conf = corosync_conf_remove_number(conf, leave->ring.number);
 	if (leave->is_vote && leave->count > 1)
 		type(leave, leave->rest, END_VOTE);
 	if (leave->count == 1 || leave->is_vote)
@@ -280,6 +458,7 @@ static void plan_ring(struct leave *leave)
 	type(leave, leave->self, "corosync-cfgtool -R >/dev/null")->title = "the others forget it";
 	if (leave->count == 1)
 		type(leave, leave->self, END_VOTE);
+	type(leave, leave->self, thaw);
 	free(conf);
 }
 
@@ -391,27 +570,35 @@ static void plan_constraints(struct leave *leave)
 
 	type(leave, leave->self,
 		plan_text(&leave->plan,
-			"for path in%s \"//constraints/*[@node='%s']\" \\\n"
+			"for path in%s%s \"//constraints/*[@node='%s']\" \\\n"
 			"\"//constraints/*[count(rule)=1 and count(rule/*)=1 and rule/expression"
 			"[@attribute='#uname' and @operation='eq' and @value='%s']]\" \\\n"
 			"\"//fencing-topology/fencing-level[@target='%s']\"; do\n"
 			"! cibadmin --query --xpath \"$path\" >/dev/null 2>&1 ||\n"
 			"cibadmin --delete-all --force --xpath \"$path\"; done",
-			drain, name, name, name));
+			drain, leave->bans, name, name, name));
 }
 
 static bool make_plan(struct leave *leave)
 {
 	const char *name = plan_word(&leave->plan, leave->name);
 
-	if (!leave->is_vote)
+	if (!leave->is_vote) {
+		plan_tries(leave);
 		plan_own(leave);
+		plan_mirrors(leave);
+	}
 	plan_ring(leave);
 	if (!plan_devices(leave))
 		return false;
 	if (leave->is_vote)
 		return true;
 	plan_constraints(leave);
+	type(leave, leave->rest,
+		plan_text(&leave->plan,
+			"cibadmin --query --scope resources | grep -qF /etc/relevo/bmc-%s'\"' ||\n"
+			"rm -f /etc/relevo/bmc-%s",
+			name, name));
 	type(leave, leave->rest,
 		plan_text(&leave->plan,
 			"! ringd --status >/dev/null 2>&1 || said=$(ringd --forget %s 2>&1) ||\n"
@@ -435,6 +622,10 @@ static void describe(const struct leave *leave)
 						: ", ",
 			leave->host[i]);
 	puts(leave->count == 1 ? " goes on alone, and nothing takes over from it." : " go on.");
+	for (int i = 0; i < leave->count && !leave->is_vote; i++)
+		if (*leave->halves[i].names)
+			printf("These mirrors are on %s alone then, until relevo join gives them another host:%s\n",
+				leave->host[i], leave->halves[i].names);
 	if (!leave->reached && !leave->is_vote)
 		printf("It is off, and must not boot again with its disks as they are.\n");
 }
@@ -473,6 +664,8 @@ static enum verb_code run(char *const operands[], const struct deadline *deadlin
 		code = check(&leave, deadline);
 	if (code == VERB_DONE)
 		code = reach(&leave);
+	if (code == VERB_DONE && !leave.is_vote)
+		code = check_mirrors(&leave);
 	leave.plan.hosts = leave.rest;
 	if (code == VERB_DONE && !make_plan(&leave))
 		code = VERB_REFUSED;
@@ -497,7 +690,7 @@ const struct verb verb_leave = {
 	.least = 1,
 	.most = 1,
 	.summary = "Take a host out of the cluster for good",
-	.text = "The host is empty (relevo drain) or off, and no mirror has a half there. The others forget it: the ring, pacemaker's node with its constraints and fence devices, and ringd. The host of corosync-qnetd leaves, too, by the name or address that corosync.conf has. Type it on a host that stays. Before that it says what will be, and asks. After an interruption the same command goes on.",
+	.text = "The host is empty (relevo drain) or off. The others forget it: the ring, pacemaker's node with its constraints and fence devices, and ringd. A mirror that had a half there goes on with the other one, which must be UpToDate, until relevo join gives it a new host. The host of corosync-qnetd leaves, too, by the name or address that corosync.conf has. Type it on a host that stays. Before that it says what will be, and asks. After an interruption the same command goes on.",
 	.options = rows,
 	.run = run,
 };
