@@ -380,7 +380,7 @@ has_votes() { # NODE COUNT
 # What a host knows of another one.
 remembers() { # NODE OF
 	lab run "$1" sh -c "cibadmin --query --scope configuration; crm_mon -1; cat /etc/corosync/corosync.conf
-		corosync-quorumtool -l" | grep -E "['\" /]$2['\" /]|name: $2\$"
+		corosync-quorumtool -l; crm_node --list" | grep -E "['\" /]$2['\" /]|name: $2\$"
 }
 
 is_off() { # NODE: for certain, by what a knows

@@ -50,7 +50,7 @@ static char *write_fresh(const char *old)
 
 /*
  * How well a number suits a host: 1 if it had that, -1 if another one has or had it, else 0.
- * Pacemaker's controller remembers both of a host that has left until it ends, also after crm_node
+ * Pacemaker's controller may remember both of a host that has left, also after crm_node
  * --remove, and never lets in one that has only the name or the number of that.
  */
 static int weigh_number(const struct join *join, const char *conf, const char *name, int number)

@@ -579,6 +579,22 @@ static void plan_constraints(struct leave *leave)
 			drain, leave->bans, name, name, name));
 }
 
+/*
+ * crm_node of pacemaker 2.0.5 to 2.1.6 may hang up before the controller has read its request,
+ * which then puts the node back at the next change of the ring. It reads in time if it has the CPU
+ * first.
+ */
+static void plan_node(struct leave *leave, const char *name)
+{
+	type(leave, leave->self,
+		plan_text(&leave->plan,
+			"for try in $(seq 20); do chrt --idle 0 crm_node --force --remove %s >/dev/null\n"
+			"crm_node --list | grep -qF ' '%s' ' || exit 0; done\n"
+			"echo pacemaker may list %s again, until it is restarted: type the same command then",
+			name, name, name))
+		->waits = true;
+}
+
 static bool make_plan(struct leave *leave)
 {
 	const char *name = plan_word(&leave->plan, leave->name);
@@ -605,10 +621,7 @@ static bool make_plan(struct leave *leave)
 			"case $said in *'no lost host'*) ;; *) echo \"$said\" >&2; exit 1 ;; esac",
 			name));
 	/* The last one, as the same command goes on by what pacemaker knows. */
-	type(leave, leave->self,
-		plan_text(&leave->plan,
-			"! crm_node --list | grep -qF ' '%s' ' || crm_node --force --remove %s",
-			name, name));
+	plan_node(leave, name);
 	return true;
 }
 
