@@ -13,7 +13,7 @@ TOKEN=5000
 
 setup_file() {
 	export STATE=$BATS_FILE_TMPDIR/state
-	lab --name joinsbd --network $NETWORK --kind uml --nodes a,b --no-cluster --ssh --memory 640 up
+	lab --name joinsbd --network $NETWORK --kind uml --nodes a,b --plain '' --no-cluster --ssh --memory 640 up
 	lab run client truncate -s 4M /run/disk
 	lab run client qemu-storage-daemon --daemonize --nbd-server addr.type=inet,addr.host=0.0.0.0,addr.port=10809,max-connections=0 \
 		--blockdev driver=file,node-name=nbd0,filename=/run/disk --export type=nbd,id=e,node-name=nbd0,name=nbd0,writable=on
@@ -27,6 +27,7 @@ teardown_file() {
 
 teardown() {
 	[ -z "${BATS_TEST_COMPLETED-}" ] || return 0
+	echo "${output-}"
 	tail -n 8 "$STATE"/log/[ab]/{console,sbd} || true
 	grep -ah sbd "$STATE"/log/[ab]/messages | tail -n 30
 }
@@ -61,8 +62,6 @@ sees() { # WORDS: of the cluster, on a
 		$output == *"sbd on a reads the disks"*"sbd on b reads the disks"* ]] || fail "$output"
 	sees 'Online: . a b '
 	until_true 30 sees 'fence-disks.*Started'
-	run lab run b relevo doctor --skip=clock,fence-test --timeout=60s
-	[[ $output == "No mistakes found."* ]] || fail "$output"
 }
 
 @test "a host whose ring stands still is ended by sbd, and comes back empty with its sbd" {
@@ -74,4 +73,9 @@ sees() { # WORDS: of the cluster, on a
 	lab run a relevo join b --yes --timeout=60s
 	sees 'Online: . a b '
 	lab run a fence_pill -d /dev/nbd0 message b test
+}
+
+@test "the doctor has nothing to say" {
+	run lab run b relevo doctor --skip=clock,fence-test --timeout=60s
+	[[ $output == "No mistakes found."* ]] || fail "$output"
 }
