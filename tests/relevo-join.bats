@@ -232,6 +232,7 @@ corosync.create_configuration(ringXaddr=[\"$NETWORK.1\"], mcastport=[5405], tran
 	lab run b sh -c '(umask 077; echo pass-w0rd >/etc/bmc)'
 	lab run b relevo join d --vote=qnetd:c --bmc=d:$NETWORK.21 --bmc-password-file=/etc/bmc --yes
 	online a "b d"
+	run -1 lab run b sh -c '{ crm_node --list; crm_mon -1 | grep OFFLINE; } | grep -w a'
 	run -0 lab run a corosync-quorumtool -s
 	[[ $output == *"Total votes:      3"*"Quorate Qdevice"* ]] || fail "$output"
 }
