@@ -320,7 +320,8 @@ begin_slow_backup() {
 	status=0
 	wait $backup || status=$?
 	[ "$status" = 1 ]
-	grep -q 'the guest was stopped, or has moved to another node' "$BATS_TEST_TMPDIR/said"
+	grep -q 'the guest was stopped, or has moved to another node' "$BATS_TEST_TMPDIR/said" ||
+		fail "$(cat "$BATS_TEST_TMPDIR/said")"
 	[ -z "$(ls -A "$folder")" ]
 }
 

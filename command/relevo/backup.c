@@ -516,11 +516,22 @@ static const char *find_why(
 	return r < 0 ? answer->text : words;
 }
 
+/* A guest that is being stopped outlives its job for a moment. */
+static bool is_gone_soon(const char *guest)
+{
+	struct answer answer;
+
+	poll(NULL, 0, 1000);
+	return backup_guard_end_job(guest, false, &answer) == -ENOENT;
+}
+
 static enum verb_code give_up(const struct backup *backup, const char *disk, const char *words)
 {
 	struct answer answer;
 	int r = backup_guard_end_job(backup->guest, false, &answer);
 
+	if (r != -ENOENT && r != -ETIMEDOUT && is_gone_soon(backup->guest))
+		r = -ENOENT;
 	verb_refuse(0, NULL, "cannot copy disk '%s' of guest '%s': %s", disk, backup->guest,
 		find_why(backup, r, &answer, words));
 	return VERB_FOUND;
