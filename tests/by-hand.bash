@@ -172,7 +172,7 @@ make_guests() { # NODE
 				assert disk == f"/dev/drbd{name[1:]}"
 				print(guest_xml(name, domain.findtext("uuid"), f"{network}.15{name[1:]}/24",
 				                domain.find(".//mac").get("address"), f"{folder}/vmlinuz",
-				                f"{folder}/initrd", node, [disk], writes=True, pause=1))
+				                f"{folder}/initrd", node, [disk], writes=True, pause=1, moves=True))
 			END
 			) "$1" $NETWORK "$BATS_TEST_DIRNAME/../build/guest" >"$STATE/log/$1/$guest.xml"
 		lab run "$1" cp /var/log/$guest.xml /etc/relevo/ </dev/null

@@ -43,7 +43,7 @@ write_xml() { # GUEST [SECONDS BETWEEN ITS STAMPS]
 			name, uuid, address, mac, folder, node, pause = sys.argv[1:]
 			folder = os.path.realpath(folder)
 			print(guest_xml(name, uuid, address, mac, f"{folder}/vmlinuz", f"{folder}/initrd",
-			                node, stamped=f"/run/lab/{name}.disk", pause=pause))
+			                node, stamped=f"/run/lab/{name}.disk", pause=pause, moves=True))
 		END
 	done
 }

@@ -96,7 +96,7 @@ def prepare():
                             stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     folder = calls.ROOT / "build/guest"
     Path(XML).write_text(guest.guest_xml("migrating", UUID, f"{ADDRESS}/24", "52:54:00:77:00:70",
-                                         folder / "vmlinuz", folder / "initrd"))
+                                         folder / "vmlinuz", folder / "initrd", moves=True))
     for uri in (HERE, THERE):
         wait_for(f"'{uri}' does not answer", lambda uri=uri: answers(uri))
     subprocess.run(["virsh", "-q", "-c", HERE, "create", XML], check=True,

@@ -34,7 +34,7 @@ def install_guest(lab):
         raise FileNotFoundError(f"no guest in {folder} (tests/lab/guest builds it)")
     domain = guest.guest_xml(
         "guest", "11111111-2222-4333-8444-555555555555", f"{GUEST_ADDRESS}/24", "52:54:00:00:02:96",
-        os.path.join(folder, "vmlinuz"), os.path.join(folder, "initrd"))
+        os.path.join(folder, "vmlinuz"), os.path.join(folder, "initrd"), moves=True)
     with open(lab.path / "guest.xml", "w") as file:
         file.write(domain)
 

@@ -99,7 +99,7 @@ def domain(lab, name, site, stamped=None):
         name, uuid(name), f"{address(lab, 150 + number)}/24",
         f"52:54:00:00:02:9{number}", os.path.join(folder, "vmlinuz"),
         os.path.join(folder, "initrd"), site, [] if stamped else [f"/dev/drbd{number}"],
-        stamped=stamped, writes=True, pause=PAUSE_S)
+        stamped=stamped, writes=True, pause=PAUSE_S, moves=True)
 
 
 def write(lab, protocol):

@@ -33,9 +33,18 @@ DOMAIN = """<domain type='qemu' xmlns:qemu='http://libvirt.org/schemas/domain/qe
     <serial type='file'><source path='/var/log/libvirt/qemu/{name}.console' append='on'/></serial>
     <memballoon model='none'/>
   </devices>
-  <qemu:capabilities><qemu:del capability='cpu-unavailable-features'/></qemu:capabilities>
+  <qemu:capabilities><qemu:del capability='cpu-unavailable-features'/></qemu:capabilities>{memory}
 </domain>
 """
+# An emulating qemu before 9.0 misses some of what a guest writes while it moves live, which then may
+# hang at its target: "physmem: Fix migration dirty bitmap coherency with TCG memory access". It misses
+# nothing if the memory's size is no multiple of 256 KiB. libvirt rounds to MiB, so qemu is told itself.
+ODD_MEMORY = """
+  <qemu:commandline>
+    <qemu:arg value='-object'/><qemu:arg value='memory-backend-ram,id=odd,size=98312k'/>
+    <qemu:arg value='-machine'/><qemu:arg value='memory-backend=odd'/>
+    <qemu:arg value='-m'/><qemu:arg value='98312k'/>
+  </qemu:commandline>"""
 KERNEL = """
     <kernel>{kernel}</kernel>
     <initrd>{initrd}</initrd>
@@ -73,15 +82,16 @@ def cloud_xml(name, uuid, mac, disk, seed):
     values = {key: escape(str(value), QUOTES) for key, value in
               {"name": name, "uuid": uuid, "mac": mac, "disk": disk, "seed": seed}.items()}
     first = (DISK if str(disk).startswith("/dev/") else STAMPED).format(letter="a", **values)
-    return DOMAIN.format(**{**values, "boot": "", "disk": first + SEED.format(**values)})
+    return DOMAIN.format(**{**values, "boot": "", "memory": "",
+                            "disk": first + SEED.format(**values)})
 
 
 def guest_xml(name, uuid, address, mac, kernel, initrd, host=None, disks=(), stamped=None,
-              writes=False, pause=None):
+              writes=False, pause=None, moves=False):
     """address: with its length, as 10.77.0.150/24. host: what the guest's page calls it, by
     default its name. disks: block devices. stamped: instead, a file that the guest stamps
     (stamps.py), which several nodes may share. writes: it stamps the first of the disks. pause: so
-    many seconds between its stamps."""
+    many seconds between its stamps. moves: it is to move live, and its memory keeps its size."""
     values = {"name": name, "uuid": uuid, "address": address, "mac": mac, "kernel": kernel,
               "initrd": initrd, "host": host or name, "command_line": COMMAND_LINE,
               "writer": (" writer=vda" if stamped or writes else "") +
@@ -92,4 +102,4 @@ def guest_xml(name, uuid, address, mac, kernel, initrd, host=None, disks=(), sta
         for number, disk in enumerate(disks))
     if stamped:
         escaped["disk"] = STAMPED.format(disk=escape(str(stamped), QUOTES))
-    return DOMAIN.format(boot=KERNEL.format(**escaped), **escaped)
+    return DOMAIN.format(boot=KERNEL.format(**escaped), memory=ODD_MEMORY if moves else "", **escaped)
