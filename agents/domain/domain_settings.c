@@ -457,7 +457,7 @@ const struct param domain_params[] = {
 		.fallback = "0",
 		.reloadable = true,
 		.summary = "How many ms a migration may pause the guest; 0: as few as will do.",
-		.text = "How many ms a migration may pause the guest. Without it these are 75 at "
+		.text = "How many ms a migration may pause the guest. Without it these are 20 at "
 			"first, and 300, as qemu has it, for a guest whose changes do not fit into "
 			"that after three passes.",
 	},

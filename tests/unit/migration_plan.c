@@ -21,11 +21,11 @@ static void test_ramp(void)
 
 	same(at(&plan, 0, 0, 0), MIGRATION_GO_ON, "nothing is sent yet");
 	same(at(&plan, 50, 1, 0), MIGRATION_SET_DOWNTIME, "the first pass begins");
-	same(plan.set_downtime, 75, "... with a short downtime");
+	same(plan.set_downtime, 20, "... with a short downtime");
 	same(at(&plan, 40000, 1, 0), MIGRATION_GO_ON, "a long first pass is no reason");
 	same(at(&plan, 41000, 2, 0), MIGRATION_GO_ON, "the second begins");
 	same(at(&plan, 41500, 3, 0), MIGRATION_SET_DOWNTIME, "the third");
-	same(plan.set_downtime, 150, "... with a longer one");
+	same(plan.set_downtime, 100, "... with a longer one");
 	same(at(&plan, 42000, 4, 0), MIGRATION_SET_DOWNTIME, "the fourth");
 	same(plan.set_downtime, 300, "... with what is usual");
 	same(at(&plan, 50999, 9, 0), MIGRATION_GO_ON, "an eighth later");
@@ -60,6 +60,19 @@ static void test_downtime(void)
 	same(plan.set_downtime, 3000, "... stands");
 	same(at(&plan, 60, 2, 0), MIGRATION_GO_ON, "... later, too");
 	same(at(&plan, 7000, 3, 0), MIGRATION_GO_ON, "... and at the end");
+}
+
+static void test_pause(void)
+{
+	struct migration_plan plan = { .budget = 80000 };
+
+	same(choose_pause(&plan, 3000, 25, false), 25,
+		"until qemu has its downtime it looks often");
+	same(choose_pause(&plan, 3000, 400, true), 500, "... but Xen takes none");
+	same(choose_pause(&plan, 80000, 400, false), 500, "... nor does what is being aborted");
+	plan.set_downtime = 20;
+	same(choose_pause(&plan, 3000, 25, false), 50, "after that ever more seldom");
+	same(choose_pause(&plan, 79990, 500, false), 10, "... but at the end of its time");
 }
 
 static void test_post_copy(void)
@@ -120,6 +133,7 @@ int main(void)
 {
 	test_ramp();
 	test_downtime();
+	test_pause();
 	test_post_copy();
 	test_leave();
 	return done();

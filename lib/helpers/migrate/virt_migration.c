@@ -17,9 +17,10 @@
 #include "libvirt/virt_helper.h"
 #include "virt_migration.h"
 
-/* qemu's default for the downtime of a guest, in ms, and with how much it begins here. */
+/* qemu's default for the downtime of a guest, in ms, and what comes before it here. */
 #define DEFAULT_DOWNTIME 300
-#define FIRST_DOWNTIME   75
+#define FIRST_DOWNTIME   20
+#define SECOND_DOWNTIME  100
 /* What the switch to post-copy takes, in ms. */
 #define SWITCH_TIME 2000
 /* How long the target may take to answer, in ms: that it has aborted, or that the guest runs. */
@@ -27,7 +28,7 @@
 #define START_ANSWER 10000
 
 /* When the progress is read first, and how often later, in ms. */
-#define FIRST_INTERVAL 50
+#define FIRST_INTERVAL 25
 #define LAST_INTERVAL  500
 /* How often the saver of a Xen guest is looked for among all processes, in ms. */
 #define SAVER_INTERVAL 3000
@@ -51,7 +52,7 @@ static long choose_first_downtime(
 	const struct migration_plan *plan, const struct migration_progress *progress)
 {
 	long wanted = progress->iteration < 3    ? FIRST_DOWNTIME
-		      : progress->iteration == 3 ? 2 * FIRST_DOWNTIME
+		      : progress->iteration == 3 ? SECOND_DOWNTIME
 						 : DEFAULT_DOWNTIME;
 
 	return plan->max_downtime && plan->max_downtime < wanted ? plan->max_downtime : wanted;
@@ -266,6 +267,22 @@ static bool do_next_step(struct migration_control *control)
 	return true;
 }
 
+/*
+ * How long to wait for the next look, in ms. They stay frequent until qemu has its downtime: 100 ms
+ * after it has begun to send it may stop the guest, for as long as its own default allows.
+ */
+static int choose_pause(const struct migration_plan *plan, long elapsed, int last, bool in_xen)
+{
+	long left = plan->budget - elapsed;
+	int pause = last * 2 < LAST_INTERVAL ? last * 2 : LAST_INTERVAL;
+
+	if (left <= 0)
+		return pause;
+	if (!plan->set_downtime && !plan->switched && !in_xen)
+		pause = FIRST_INTERVAL;
+	return left < pause ? (int)left : pause;
+}
+
 static void *control_migration(void *data)
 {
 	struct migration_control *control = data;
@@ -273,6 +290,7 @@ static void *control_migration(void *data)
 	struct migration_progress *progress = &control->progress;
 	struct pollfd stopped = { .fd = control->stopped, .events = POLLIN };
 	long long begun = deadline_now();
+	bool in_xen = virt_is_xen(control->domain);
 	int pause = FIRST_INTERVAL;
 
 	while (!control->given_up && poll(&stopped, 1, pause) == 0) {
@@ -282,10 +300,8 @@ static void *control_migration(void *data)
 		if ((control->alone || control->cut) && plan->budget > progress->elapsed)
 			plan->budget = progress->elapsed;
 		apply_options(control);
-		pause = pause * 2 < LAST_INTERVAL ? pause * 2 : LAST_INTERVAL;
-		if (plan->budget - progress->elapsed < pause && progress->elapsed < plan->budget)
-			pause = (int)(plan->budget - progress->elapsed);
 		control->given_up = !do_next_step(control);
+		pause = choose_pause(plan, progress->elapsed, pause, in_xen);
 	}
 	return NULL;
 }
