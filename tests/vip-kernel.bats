@@ -3,8 +3,10 @@
 # in: uml
 # night: a kernel of its own for what others have
 # vip-kernel: a kernel that lacks what most have: it can neither close connections
-# (CONFIG_INET_DIAG_DESTROY) nor use an IPv6 address before it is checked (CONFIG_IPV6_OPTIMISTIC_DAD).
+# (CONFIG_INET_DIAG_DESTROY) nor use an IPv6 address before it is checked (CONFIG_IPV6_OPTIMISTIC_DAD),
+# and its nf_tables knows no IP (CONFIG_NF_TABLES_IPV4, CONFIG_NF_TABLES_IPV6).
 load node.bash
+load vip-move.bash
 
 VIP=$AGENTS/vip
 
@@ -50,4 +52,26 @@ teardown() {
 	ip link set peer0 up
 	until_true 10 eval '! ip -6 addr show dev eth0 tentative | grep fd99::50'
 	run -0 "$VIP" monitor
+}
+
+# The kernel has no program of BPF by the name of the agent's: asks for the next one's ID, then for its name.
+no_detour() {
+	python3 - <<-'PY'
+		import ctypes, struct
+		def bpf(command, request):
+		    request = ctypes.create_string_buffer(request, 128)
+		    return ctypes.CDLL(None).syscall(321, command, request, 128), request.raw
+		number, info = 0, ctypes.create_string_buffer(80)
+		while (found := bpf(11, struct.pack("I", number)))[0] == 0:
+		    number = struct.unpack_from("II", found[1])[1]
+		    ctypes.memset(info, 0, 80)
+		    bpf(15, struct.pack("iIQ", bpf(13, struct.pack("I", number))[0], 80, ctypes.addressof(info)))
+		    assert b"relevo_move" not in info.raw
+	PY
+}
+
+@test "a live move keeps open connections without nf_tables, by a program that is gone afterwards" {
+	run ! nft 'add table ip trial; add chain ip trial in { type filter hook prerouting priority 0; }'
+	move_live detour=
+	until_true 10 no_detour
 }

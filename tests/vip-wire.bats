@@ -4,6 +4,7 @@
 # vip: what its neighbours see. eth0's cable ends in a host of its own, `neighbour`, where tcpdump
 # hears all that leaves this node, and which answers as another host would.
 load node.bash
+load vip-move.bash
 
 VIP=$AGENTS/vip
 N='ip netns exec neighbour'
@@ -477,82 +478,6 @@ connect() { # ADDRESS
 	grep -q dst=10.77.0.1 "$BATS_TEST_TMPDIR/flows"
 }
 
-# Three hosts on one wire: the two nodes have a server each, that answers with its node's name.
-make_nodes() {
-	local number=0 space
-	ip netns add wire
-	ip -n wire link add name switch type bridge
-	ip -n wire link set dev switch up
-	for space in visitor old new; do
-		number=$((number + 1))
-		ip netns add $space
-		ip -n wire link add name $space type veth peer name eth0 netns $space
-		ip -n wire link set dev $space master switch up
-		ip -n $space link set dev lo up
-		ip -n $space link set dev eth0 up
-		ip -n $space addr add 10.78.0.$number/24 dev eth0
-		ip -n $space addr add fd98::$number/64 dev eth0 nodad
-	done
-	for space in old new; do
-		ip netns exec $space python3 - $space 3>&- <<-'PY' &
-			import socket, sys, threading
-			def serve(guest):
-			    while guest.recv(9):
-			        guest.sendall(sys.argv[1].encode())
-			server = socket.create_server(("", 80), family=socket.AF_INET6, dualstack_ipv6=True)
-			while True:
-			    threading.Thread(target=serve, args=server.accept()[:1], daemon=True).start()
-		PY
-		servers+=($!)
-	done
-}
-
 @test "a live move, IPv4 and IPv6: an open connection stays on the old node, a new one goes to the new" {
-	local servers=()
-	make_nodes
-	run -0 ip netns exec visitor env "VIP=$VIP" python3 - <<-'PY'
-		import os, socket, subprocess, time
-		def vip(action, space, ip):
-		    subprocess.run([os.environ["VIP"], action], check=True, env={
-		        **os.environ, "OCF_RESOURCE_INSTANCE": space, "OCF_RESKEY_ip": ip, "OCF_RESKEY_nic": "eth0",
-		        "OCF_RESKEY_network_namespace": space, "OCF_RESKEY_CRM_meta_migrate_source": "old"})
-		def connect(ip):
-		    until = time.monotonic() + 20
-		    while True:
-		        try:
-		            return socket.create_connection((ip, 80), 5)
-		        except ConnectionRefusedError:  # the server is not there yet
-		            assert time.monotonic() < until
-		            time.sleep(0.05)
-		def ask(guest):
-		    guest.sendall(b"?")
-		    return guest.recv(9).decode()
-		def left():
-		    return [name for name in os.listdir("/run/relevo") if name.endswith(("+leaving", "+passing"))]
-		for ip in "10.78.0.50", "fd98::50":
-		    vip("start", "old", ip)
-		    guest = connect(ip)
-		    assert ask(guest) == "old"
-		    vip("migrate_to", "old", ip)
-		    assert ask(guest) == "old"
-		    vip("migrate_from", "new", ip)
-		    assert ask(guest) == "old"
-		    vip("stop", "old", ip)
-		    assert ask(guest) == "old" and ask(connect(ip)) == "new"
-		    assert len(left()) == 2, left()
-		    guest.close()
-		    until = time.monotonic() + 30
-		    while left():
-		        assert time.monotonic() < until, left()
-		        time.sleep(0.1)
-		    vip("stop", "new", ip)
-		# Its network leaves the old node with it, which could not answer: it moves as by stop and start.
-		vip("start", "old", "fd97::50/64")
-		vip("migrate_to", "old", "fd97::50/64")
-		assert not left() and not os.path.exists("/run/relevo/vip-old")
-	PY
-	kill "${servers[@]}"
-	for space in old new; do
-		run ! ip netns exec $space sh -c '{ ip rule; ip -6 rule; ip -o addr; nft list tables; } | grep -E "7199|50/|relevo"'
-	done
+	move_live
 }

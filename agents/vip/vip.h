@@ -365,6 +365,26 @@ int vip_pass_go(const char *record, const struct deadline *deadline);
 int vip_pass_end(const char *record);
 void vip_pass_tend(const char *record);
 
+/* Where IPv4 and IPv6 differ. */
+struct vip_layout {
+	int family;
+	uint32_t source, target, size; /* of an address, in the header */
+	uint8_t icmp, errors[3];       /* 0: none */
+	uint32_t key_type; /* as nft(8) numbers ip(6)_addr . inet_service . inet_service */
+};
+
+const struct vip_layout *vip_layout_of(const struct prefix *address);
+
+/*
+ * vip_detour.c: passing on without nf_tables. First a map with the connections that this node has,
+ * then the program for the old node's MAC address: each returns a descriptor, or -errno. The
+ * program works while it is `there` on the link, also after its descriptor is closed: 0 or -errno.
+ */
+int detour_prepare(const struct prefix *address, const struct deadline *deadline);
+int detour_load(int map, const struct prefix *address, const struct link *link,
+	const uint8_t old[6], unsigned *ret_id);
+int detour_set(unsigned id, const struct link *link, bool there);
+
 /* Words between the two nodes: how many connections are left on the old one. */
 
 /* A socket for words on a link, or -errno. */

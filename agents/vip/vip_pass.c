@@ -8,7 +8,7 @@
  * others are the old node's. The rules for that are a table of nf_tables, called
  * relevo-move-ADDRESS, which sends their packets to a neighbour with the old node's MAC address.
  * That neighbour has an address which no host can have, so that this node needs to know none of the
- * old node.
+ * old node. A kernel that has no such rules gets a program in their place (vip_detour.c).
  */
 #include <arpa/inet.h>
 #include <errno.h>
@@ -47,19 +47,11 @@
 /* The registers of a connection's key: an address, and a port each in those after it. */
 #define KEY NFT_REG32_00
 
-/* Where IPv4 and IPv6 differ. */
-struct layout {
-	int family;
-	uint32_t source, target, size; /* of an address, in the header */
-	uint8_t icmp, errors[3];       /* 0: none */
-	uint32_t key_type; /* as nft(8) numbers ip(6)_addr . inet_service . inet_service */
-};
-
-static const struct layout *layout_of(const struct prefix *address)
+const struct vip_layout *vip_layout_of(const struct prefix *address)
 {
-	static const struct layout v4 = { NFPROTO_IPV4, 12, 16, 4, IPPROTO_ICMP, { 3, 11 },
+	static const struct vip_layout v4 = { NFPROTO_IPV4, 12, 16, 4, IPPROTO_ICMP, { 3, 11 },
 		7 << 12 | 13 << 6 | 13 };
-	static const struct layout v6 = { NFPROTO_IPV6, 8, 24, 16, IPPROTO_ICMPV6, { 1, 2, 3 },
+	static const struct vip_layout v6 = { NFPROTO_IPV6, 8, 24, 16, IPPROTO_ICMPV6, { 1, 2, 3 },
 		8 << 12 | 13 << 6 | 13 };
 
 	return address->family == AF_INET ? &v4 : &v6;
@@ -75,6 +67,8 @@ struct passing {
 	int left;              /* how many connections are left there; -1: unknown */
 	int turn;              /* the number of the set: an address may come back, and again */
 	int socket;            /* hears the old node's words */
+	int map;               /* of a detour that is being made, or -1 */
+	unsigned detour;       /* its ID, if there is one in place of the rules */
 };
 
 static const char *name_table(const struct passing *passing, char name[TABLE_MAX])
@@ -146,7 +140,7 @@ static int set_way(struct netlink *netlink, const struct passing *passing, bool 
 static void begin_rule(struct nft_batch *batch, const struct passing *passing, const char *chain,
 	uint32_t end, uint8_t protocol)
 {
-	const struct layout *layout = layout_of(&passing->address);
+	const struct vip_layout *layout = vip_layout_of(&passing->address);
 	char table[TABLE_MAX];
 
 	nft_begin_rule(batch, layout->family, name_table(passing, table), chain);
@@ -157,7 +151,7 @@ static void begin_rule(struct nft_batch *batch, const struct passing *passing, c
 }
 
 /* Loads the key of the connection: the peer's address (an offset) and port, and the own port. */
-static void load_key(struct nft_batch *batch, const struct layout *layout, uint32_t peer)
+static void load_key(struct nft_batch *batch, const struct vip_layout *layout, uint32_t peer)
 {
 	bool arrives = peer == layout->source;
 	uint32_t ports = KEY + layout->size / 4;
@@ -170,7 +164,7 @@ static void load_key(struct nft_batch *batch, const struct layout *layout, uint3
 /* A SYN makes the connection this node's. */
 static void add_syn_rule(struct nft_batch *batch, const struct passing *passing, bool arrives)
 {
-	const struct layout *layout = layout_of(&passing->address);
+	const struct vip_layout *layout = vip_layout_of(&passing->address);
 	static const uint8_t syn = TH_SYN;
 	char set[SET_MAX];
 
@@ -187,7 +181,7 @@ static void add_syn_rule(struct nft_batch *batch, const struct passing *passing,
 /* Sends the packet on, but none that comes from the old node: it would go round in circles. */
 static void pass_on(struct nft_batch *batch, const struct passing *passing, int verdict)
 {
-	const struct layout *layout = layout_of(&passing->address);
+	const struct vip_layout *layout = vip_layout_of(&passing->address);
 	struct prefix neighbour = neighbour_of(&passing->address);
 
 	nft_load(batch, NFT_PAYLOAD_LL_HEADER, ETH_ALEN, ETH_ALEN, NFT_REG_1);
@@ -200,7 +194,7 @@ static void pass_on(struct nft_batch *batch, const struct passing *passing, int 
 
 static void add_rules(struct nft_batch *batch, const struct passing *passing)
 {
-	const struct layout *layout = layout_of(&passing->address);
+	const struct vip_layout *layout = vip_layout_of(&passing->address);
 	char set[SET_MAX];
 
 	add_syn_rule(batch, passing, true);
@@ -220,7 +214,7 @@ static void add_rules(struct nft_batch *batch, const struct passing *passing)
 /* Makes the set of this turn, and before the first one the table and its chains. */
 static int make_set(struct netlink *netlink, const struct passing *passing)
 {
-	const struct layout *layout = layout_of(&passing->address);
+	const struct vip_layout *layout = vip_layout_of(&passing->address);
 	char table[TABLE_MAX], set[SET_MAX];
 	struct nlmsghdr *header;
 	struct nft_batch batch;
@@ -258,7 +252,7 @@ struct own {
 static void add_own(const struct connection *connection, void *data)
 {
 	struct own *own = data;
-	const struct layout *layout = layout_of(&own->passing->address);
+	const struct vip_layout *layout = vip_layout_of(&own->passing->address);
 	uint8_t key[24] = { 0 };
 	struct nlmsghdr *header;
 	char table[TABLE_MAX], set[SET_MAX];
@@ -287,7 +281,7 @@ static void add_own(const struct connection *connection, void *data)
  */
 static int load_rules(struct netlink *netlink, const struct passing *passing, int old)
 {
-	const struct layout *layout = layout_of(&passing->address);
+	const struct vip_layout *layout = vip_layout_of(&passing->address);
 	static const char *const chains[] = { "in", "out" };
 	char table[TABLE_MAX], set[SET_MAX];
 	struct nft_batch batch;
@@ -325,6 +319,12 @@ static int prepare(struct netlink *filter, const struct passing *passing)
 	return r == 0 && passing->turn == 1 ? load_rules(filter, passing, 0) : r;
 }
 
+/* Whether the kernel says so of a thing, or of a part of nf_tables, that it does not have. */
+static bool is_lacking(int r)
+{
+	return r == -ENOENT || r == -EPROTONOSUPPORT || r == -EOPNOTSUPP || r == -EINVAL;
+}
+
 static int remove_table(const struct passing *passing, const struct deadline *deadline)
 {
 	auto_netlink struct netlink filter = { 0 };
@@ -334,12 +334,11 @@ static int remove_table(const struct passing *passing, const struct deadline *de
 
 	if (r == 0) {
 		nft_begin(&batch);
-		nft_request(&batch, NFT_MSG_DELTABLE, 0, layout_of(&passing->address)->family,
+		nft_request(&batch, NFT_MSG_DELTABLE, 0, vip_layout_of(&passing->address)->family,
 			name_table(passing, table));
 		r = nft_send(&batch, &filter);
 	}
-	/* There is no such table, or no nf_tables. */
-	return r == -ENOENT || r == -EPROTONOSUPPORT || r == -EINVAL ? 0 : r;
+	return is_lacking(r) ? 0 : r;
 }
 
 /* Reads the record as vip_move_read() does. */
@@ -349,12 +348,14 @@ static int load(const char *record, struct passing *ret)
 	struct state state;
 	int r;
 
-	*ret = (struct passing){ .record = record, .left = -1, .socket = -1 };
+	*ret = (struct passing){ .record = record, .left = -1, .socket = -1, .map = -1 };
 	r = vip_move_read(record, &state, &ret->address, &ret->link);
 	if (r != 1)
 		return r;
 	if (state_get(&state, "turn", text, sizeof(text)))
 		ret->turn = atoi(text);
+	if (state_get(&state, "detour", text, sizeof(text)))
+		ret->detour = (unsigned)strtoul(text, NULL, 10);
 	ret->known = state_get(&state, "old", text, sizeof(text)) &&
 		     sscanf(text, "%hhx:%hhx:%hhx:%hhx:%hhx:%hhx", ret->old, ret->old + 1,
 			     ret->old + 2, ret->old + 3, ret->old + 4, ret->old + 5) == ETH_ALEN;
@@ -380,6 +381,8 @@ static int save(const struct passing *passing, pid_t process)
 	state_set(&state, "left", passing->left < 0 ? NULL : text);
 	snprintf(text, sizeof(text), "%d", passing->turn);
 	state_set(&state, "turn", text);
+	snprintf(text, sizeof(text), "%u", passing->detour);
+	state_set(&state, "detour", passing->detour ? text : NULL);
 	return state_save(&state);
 }
 
@@ -388,7 +391,8 @@ static int end(const struct passing *passing)
 {
 	struct deadline deadline = deadline_in(STEP_MS);
 	auto_netlink struct netlink netlink = { 0 };
-	int r = remove_table(passing, &deadline);
+	int r = passing->detour ? detour_set(passing->detour, &passing->link, false)
+				: remove_table(passing, &deadline);
 
 	if (r == 0)
 		r = netlink_open(&netlink, 0, &deadline);
@@ -428,41 +432,82 @@ static void work(void *data)
 	end(passing);
 }
 
-/* Lets the rules pass on to the old node, as soon as it has answered. */
-static int hear_owner(const struct owner *owner, void *data)
+static int pass_by_rules(const struct passing *passing)
 {
 	struct deadline deadline = deadline_in(STEP_MS);
 	auto_netlink struct netlink netlink = { 0 }, filter = { 0 };
+	int r = netlink_open(&netlink, 0, &deadline);
+
+	if (r == 0)
+		r = netlink_open_on(&filter, NETLINK_NETFILTER, 0, &deadline);
+	if (r == 0)
+		r = set_way(&netlink, passing, true);
+	return r < 0 ? r : load_rules(&filter, passing, passing->turn - 1);
+}
+
+/* It is in the record before it is on the link, so that it is found whenever this is killed. */
+static int pass_by_detour(struct passing *passing)
+{
+	auto_close int program = detour_load(
+		passing->map, &passing->address, &passing->link, passing->old, &passing->detour);
+	int r = program < 0 ? program : save(passing, 0);
+
+	return r < 0 ? r : detour_set(passing->detour, &passing->link, true);
+}
+
+static void warn_of_cut(int r)
+{
+	log_line(LOG_WARNING, "cannot pass on the connections that are open on the old node: %s",
+		strerror(-r));
+}
+
+/* Begins to pass on to the old node, as soon as it has answered. */
+static int hear_owner(const struct owner *owner, void *data)
+{
 	struct passing *passing = data;
 	int r;
 
 	if (owner->length != ETH_ALEN || !passing->record)
 		return 0;
 	memcpy(passing->old, owner->hardware, ETH_ALEN);
-	r = netlink_open(&netlink, 0, &deadline);
-	if (r == 0)
-		r = netlink_open_on(&filter, NETLINK_NETFILTER, 0, &deadline);
-	if (r == 0)
-		r = set_way(&netlink, passing, true);
-	if (r == 0)
-		r = load_rules(&filter, passing, passing->turn - 1);
+	r = passing->map < 0 ? pass_by_rules(passing) : pass_by_detour(passing);
 	passing->known = r == 0;
 	log_trace("passes on the old connections: %s", strerror(-r));
+	if (r < 0)
+		warn_of_cut(r);
 	return 0; /* without them the address moves, too */
+}
+
+/* Prepares the rules or, if the kernel lacks something for them, a detour. */
+static int prepare_either(struct passing *passing, const struct deadline *deadline)
+{
+	auto_netlink struct netlink filter = { 0 };
+	int r = netlink_open_on(&filter, NETLINK_NETFILTER, 0, deadline);
+
+	if (r == 0)
+		r = prepare(&filter, passing);
+	if (!is_lacking(r))
+		return r;
+	log_trace("no rules of nf_tables: %s", strerror(-r));
+	r = remove_table(passing, deadline);
+	if (r == 0)
+		r = passing->map = detour_prepare(&passing->address, deadline);
+	return r < 0 ? r : 0;
 }
 
 /* Makes the rules before the old node is asked. False: the connections there will not be kept. */
 static bool begin_rules(struct passing *passing, const struct deadline *deadline)
 {
-	auto_netlink struct netlink filter = { 0 };
 	struct process process;
 	struct passing earlier;
-	int r = background_kill(passing->record, &process);
+	int r = background_kill(passing->record, &process), noted;
 
 	if (r == 0 && process.pid)
 		r = process_wait(&process, deadline);
-	if (load(passing->record, &earlier) == 1 && earlier.link.index == passing->link.index &&
-		earlier.known)
+	noted = load(passing->record, &earlier);
+	if (noted == 1 && earlier.detour)
+		end(&earlier);
+	else if (noted == 1 && earlier.link.index == passing->link.index && earlier.known)
 		passing->turn = earlier.turn;
 	else
 		end(passing); /* what nobody has a record of */
@@ -470,13 +515,9 @@ static bool begin_rules(struct passing *passing, const struct deadline *deadline
 	if (r == 0 && vip.handover)
 		r = save(passing, 0);
 	if (r == 0 && vip.handover)
-		r = netlink_open_on(&filter, NETLINK_NETFILTER, 0, deadline);
-	if (r == 0 && vip.handover)
-		r = prepare(&filter, passing);
+		r = prepare_either(passing, deadline);
 	if (r < 0)
-		log_line(LOG_WARNING,
-			"cannot pass on the connections that are open on the old node: %s",
-			strerror(-r));
+		warn_of_cut(r);
 	if (r == 0 && vip.handover)
 		return true;
 	end(passing);
@@ -490,12 +531,14 @@ int vip_pass_begin(struct netlink *netlink, const struct vip_place *place, const
 		.address = place->address.prefix,
 		.link = place->link,
 		.left = -1,
+		.map = -1,
 	};
 	int r;
 
 	if (!begin_rules(&passing, netlink->deadline))
 		passing.record = NULL;
 	r = owner_relieve(netlink, &place->link, &passing.address, hear_owner, &passing);
+	cleanup_close(&passing.map);
 	if (passing.record && passing.known)
 		save(&passing, 0);
 	else if (passing.record)

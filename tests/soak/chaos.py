@@ -30,7 +30,7 @@ after() { until pid=$(pgrep -x "$1"); do sleep 1; done; tail --pid="$pid" -f /de
 (after libvirtd; again libvirtd --listen) &
 (after pacemakerd; export PCMK_logfacility=none
 until pgrep -x corosync || corosync; pacemakerd || [ $? = 100 ]; do sleep 1; done) &"""
-MOVING = "nft list tables | grep relevo-move; ip rule | grep 7199; true"
+MOVING = "ls /run/relevo | grep -E 'leaving|passing'; ip rule | grep 7199; true"
 STATE = """cat /proc/drbd; ringd --status | head -n 4; timeout 20 virsh list --all
 ps -eo stat,etimes,args --ppid 2 -p 2 --deselect | cut -c -120"""
 
