@@ -260,6 +260,8 @@ interpose() { # NODE SCRIPT
 		b|b|monitor|$(printf "$killed" passing)
 	END
 	until_true 30 nothing_remains || fail "$(remains a; remains b)"
+	move vip1 a
+	until_true 30 nothing_remains
 }
 
 # The new node has it already, or is only about to.
