@@ -132,11 +132,11 @@ class Acts(Sites):
                                                     for thing in ("vip1", "g1")])
         self.records_go_on()
         self.await_whole(SLOWEST)
-        # No proof, as in the quick demo: on slow hosts some connections are still cut.
         self.counted = {"bytes_wrong": sum(broken["wrong"] for broken in downloads.broken),
                         "connections_cut": len(downloads.broken),
                         "connections_ended": downloads.ended}
-        return {"guests_ran_on": self.boots() == boots, "guest_moved": self.places()["g1"] == "a",
+        return {"no_connection_cut": not downloads.broken and downloads.ended > 0,
+                "guests_ran_on": self.boots() == boots, "guest_moved": self.places()["g1"] == "a",
                 "window_was_open": len(self.primaries.windows) == windows + 1,
                 "mirrors_were_left_alone": not [
                     action for action in self.actions(self.events[first:])

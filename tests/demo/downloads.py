@@ -104,8 +104,8 @@ class Stayer(threading.Thread):
                     (self.download if self.path == FILE else self.count)(connection)
             except (OSError, ValueError, KeyError, Broken) as error:
                 why = str(error) or type(error).__name__
-                time.sleep(1)
             self.tell(kind="ended", why=why, wrong=self.wrong)
+            time.sleep(1 if why else 0)
 
 
 class Downloads:

@@ -283,7 +283,8 @@ class Sites:
         finally:
             downloads.close()
         for broken in downloads.broken:
-            self.event("client", "cut", f"{broken['who']}: {broken['why']}")
+            self.take({"t": broken["t"], "node": "client", "kind": "cut",
+                       "text": f"{broken['who']}: {broken['why']}"})
         return downloads
 
     def power_on(self, site):
