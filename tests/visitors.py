@@ -20,6 +20,7 @@ from collections import Counter
 
 PORT = 80
 PATIENCE_S = 5
+LONG_S = 0.1  # who waits longer until it is connected has noticed something
 # Closed by a reset: no port is kept for a minute.
 AT_ONCE = struct.pack("ii", 1, 0)
 HEAD_END = b"\r\n\r\n"
@@ -50,7 +51,7 @@ class Guests:
         self.poll = select.epoll()
         self.waiting: dict[int, tuple[socket.socket, float, bytearray]] = {}
         self.own = 0.0  # seconds by which it was woken too late
-        self.count = self.failed = 0
+        self.count = self.failed = self.waited = 0
         self.slowest = self.answered = self.late = 0.0
         self.why: Counter[str] = Counter()
         self.nodes: Counter[str] = Counter()
@@ -85,7 +86,9 @@ class Guests:
                 error = guest.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)
                 if error:
                     raise OSError(error, os.strerror(error))
-                self.slowest = max(self.slowest, time.monotonic() - self.own - began)
+                waited = time.monotonic() - self.own - began
+                self.slowest = max(self.slowest, waited)
+                self.waited += waited > LONG_S
                 guest.send(request("guest"))
                 self.poll.modify(number, select.EPOLLIN)
                 return
@@ -164,8 +167,8 @@ class Resident(threading.Thread):
 
 def say(guests: Guests, residents: list[Resident]) -> None:
     print(json.dumps({
-        "new": guests.count, "failed": guests.failed, "slowest_ms": round(1000 * guests.slowest),
-        "answered_ms": round(1000 * guests.answered),
+        "new": guests.count, "failed": guests.failed, "waited": guests.waited,
+        "slowest_ms": round(1000 * guests.slowest), "answered_ms": round(1000 * guests.answered),
         "late_ms": round(1000 * guests.late), "why": guests.why, "nodes": guests.nodes,
         "open": len(residents), "cut": sum(bool(one.why) for one in residents),
         "cut_why": Counter(one.why for one in residents if one.why),

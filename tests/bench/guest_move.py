@@ -5,6 +5,7 @@ A connection whose first packet is lost begins again only after a second."""
 from __future__ import annotations
 
 import json
+import os
 import statistics
 import subprocess
 from pathlib import Path
@@ -12,6 +13,7 @@ from pathlib import Path
 import calls
 import domain
 import migration
+import standstill
 
 VISITORS = Path(__file__).resolve().parent.parent / "visitors.py"
 RUNS = 8
@@ -19,6 +21,13 @@ RATE = 8  # a second: while it stands still, no more come than an emulated guest
 PEER = f"{calls.AGENTS}/heartbeat/VirtualDomain"
 WAYS = {"": migration.AGENT, "_peer": [PEER, "migrate_to"], "_bare": migration.VIRSH}
 TITLES = {"": "relevo", "_peer": "VirtualDomain", "_bare": "virsh"}
+EVENTS = {migration.HERE: Path("/run/events-here"), migration.THERE: Path("/run/events-there")}
+
+
+def listen(uri: str) -> subprocess.Popen:
+    with open(EVENTS[uri], "w") as log:
+        return subprocess.Popen(standstill.LISTEN, env={**os.environ, "LIBVIRT_DEFAULT_URI": uri},
+                                stdin=subprocess.DEVNULL, stdout=log, stderr=subprocess.DEVNULL)
 
 
 def visit(client: migration.Client, words: list[str], env: dict[str, str]) -> dict[str, float]:
@@ -28,13 +37,15 @@ def visit(client: migration.Client, words: list[str], env: dict[str, str]) -> di
         visitors.stdout.readline()
         _, silent = migration.send(client, words, env)
         found = json.loads(visitors.communicate()[0].splitlines()[-1])
+    shares = standstill.shares(*EVENTS.values(), "migrating", client.heard)
     migration.bring_back()
-    return {"silent_ms": silent, "wait_ms": found["slowest_ms"], "failed": found["failed"]}
+    return {"silent_ms": silent, "wait_ms": found["slowest_ms"], "failed": found["failed"],
+            **{f"{share}_ms": 1000 * seconds for share, seconds in shares.items()}}
 
 
 def keep(report: dict[str, object], key: str, moves: list[dict[str, float]]) -> None:
     """After each move, so that a failure loses nothing."""
-    for figure in ("silent_ms", "wait_ms"):
+    for figure in ("silent_ms", "wait_ms", *(f"{share}_ms" for share in standstill.SHARES)):
         values = [move[figure] for move in moves]
         report[f"guest_move_{figure}{key}"] = round(statistics.median(values))
         report[f"guest_move_{figure.replace('_ms', '_max_ms')}{key}"] = round(max(values))
@@ -47,6 +58,7 @@ def bench(report: dict[str, object]) -> None:
     host = migration.prepare()
     client = migration.Client()
     client.start()
+    listeners = [listen(uri) for uri in EVENTS]
     env = calls.environment({**migration.PARAMETERS, "hypervisor": domain.URI}, "migrating")
     moves: dict[str, list[dict[str, float]]] = {key: [] for key in WAYS}
     try:
@@ -57,14 +69,17 @@ def bench(report: dict[str, object]) -> None:
                 keep(report, key, moves[key])
     finally:
         client.ended = True
-        host.kill()
-        daemon.kill()
+        for process in (*listeners, host, daemon):
+            process.kill()
     for key, title in TITLES.items():
         print(f"guest_move {title:14} silent for {report[f'guest_move_silent_ms{key}']} ms (at most "
               f"{report[f'guest_move_silent_max_ms{key}']}), the slowest connection took "
               f"{report[f'guest_move_wait_ms{key}']} ms (at most "
               f"{report[f'guest_move_wait_max_ms{key}']}), {report[f'guest_move_failed{key}']} failed",
               flush=True)
+        print(f"guest_move {title:14} " + ", ".join(
+            f"{words} {report[f'guest_move_{share}_ms{key}']} ms"
+            for share, words in standstill.SHARES.items()), flush=True)
     for figure in ("silent", "wait"):
         report[f"guest_move_{figure}_ratio"] = round(
             report[f"guest_move_{figure}_ms"] / report[f"guest_move_{figure}_ms_peer"], 2)

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A guest's live move over its mirror beside that of one like it on a file that both hosts have, by
 turns, under pacemaker: for how long each stood still, by libvirt, and how long a client that asks it
-ten times a second heard nothing. Both write all the time."""
+for a page ten times a second, and pings it, heard nothing, and where that time went. Both write all
+the time."""
 import os
 import re
 import statistics
@@ -11,6 +12,7 @@ import answers
 import pacemaker
 import sites
 import sites_files
+import standstill
 from client import Client
 from scenario import FAILURES, StepFailed
 from screen import Screen
@@ -20,6 +22,7 @@ MIRROR, FILE = "g1", "g5"
 DISK = "g5.img"  # one file with a name in the folder of each host
 STILL = r"migrated guest '{}' to .*stood still for (\d+) ms of (\d+)"
 SECONDS = 180
+EVENTS = "qemu-events"  # in the folder of each host
 
 
 class Pair(sites.Sites):
@@ -28,11 +31,16 @@ class Pair(sites.Sites):
     def set_up(self):
         super().set_up()
         self.add_guest()
+        self.listen()
         self.askers = {name: Client(self.lab, sites_files.address(self.lab, 150 + int(name[1:])),
-                                    "--path", "/stamp", "--interval", "0.1", "--timeout", "2")
+                                    *sites.ASKING)
                        for name in (MIRROR, FILE)}
         self.wait(lambda: all(asker.is_fresh("http") for asker in self.askers.values()), SECONDS,
                   "both guests' answers")
+
+    def listen(self) -> None:
+        self.tell_sites(f"setsid {' '.join(standstill.LISTEN)} >{sites_files.FOLDER}/{EVENTS} "
+                        "2>&1 </dev/null &")
 
     def add_guest(self):
         first = self.lab.log_dir(sites.SITES[0]) / DISK
@@ -70,14 +78,18 @@ class Pair(sites.Sites):
         self.wait(lambda: self.at(name) == [there], SECONDS, f"{name} at site {there}")
         self.take_back(name)
         self.wait(lambda: self.askers[name].is_fresh("http") and
-                  "S_IDLE" in (self.says(sites.ARBITRATOR, sites.IDLE) or ""), SECONDS,
+                  self.says(sites.ARBITRATOR, "is_idle") is not None, SECONDS,
                   "the cluster idle and the guest's answer")
         told = self.said(name, here)[before:]
         if len(told) != 1:
             raise StepFailed(f"{name} did not move live: {told}")
-        gap = answers.longest_gap(self.askers[name].answers, "http", since)
+        heard = list(self.askers[name].answers)
+        gap, pings = (answers.longest_gap(heard, kind, since) for kind in ("http", "icmp"))
+        shares = standstill.shares(*(self.lab.log_dir(site) / EVENTS for site in (here, there)),
+                                   name, answers.good(heard, "icmp"))
         return {"still_s": int(told[0][0]) / 1000, "took_s": int(told[0][1]) / 1000,
-                "silent_s": gap[1] - gap[0]}
+                "silent_s": gap[1] - gap[0], "no_ping_s": pings[1] - pings[0],
+                **{f"{share}_s": seconds for share, seconds in shares.items()}}
 
     def close(self):
         for asker in getattr(self, "askers", {}).values():
@@ -115,7 +127,7 @@ def bench(report, runs=RUNS):
             raise RuntimeError(f"live_move: {pair.step_name}: {why}") from why
         finally:
             pair.close()
-    for moment in ("still", "silent"):
+    for moment in ("still", "silent", "no_ping", *standstill.SHARES):
         print(f"live_move {moment:12} {report[f'live_move_{moment}_s']:8.2f} s    on a file "
               f"{report[f'live_move_{moment}_file_s']:8.2f} s    "
               f"{report[f'live_move_{moment}_ratio']:6.2f} of it", flush=True)

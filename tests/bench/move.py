@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """A planned move of an address, while clients open a thousand connections a second and keep others: ours
 and IPaddr2 by turns in one cluster, then keepalived without one. The same HAProxy answers on both nodes
-all the time."""
+all the time. In a lab of namespaces, or in one whose nodes have kernels of their own."""
 import json
 import subprocess
 import time
@@ -21,6 +21,8 @@ STILL_S = 5  # for how long the same clients come while nothing moves, for compa
 # resource: the end of its keys in the report
 KEYS = {"vip": "", "ipaddr2": "_peer"}
 KEEPALIVED = "_keepalived"
+# kind of lab: what its keys in the report have after "vip_move", and its token in ms
+LABS = {"ns": ("", 1000), "uml": ("_uml", 3000)}
 CONFIGURATION = """global
 	maxconn 8000
 defaults
@@ -35,9 +37,9 @@ frontend web
 
 
 def start_servers(lab, nodes):
-    (lab.path / "haproxy.cfg").write_text(CONFIGURATION)
     for node in nodes:
-        lab.run(node, ["haproxy", "-D", "-f", "/run/lab/haproxy.cfg"], check=True)
+        (lab.log_dir(node) / "haproxy.cfg").write_text(CONFIGURATION)
+        lab.run(node, ["haproxy", "-D", "-f", "/var/log/haproxy.cfg"], check=True)
 
 
 class Ring(ring.Ring):
@@ -64,7 +66,7 @@ class Vrrp(vrrp.Vrrp):
 
     def move(self, node):
         until = time.monotonic() + ENDED_S
-        self.daemons[node].terminate()
+        self.lab.run(node, ["sh", "-c", "kill $(cat /run/keepalived.pid)"], check=True)
         self.daemons[node].wait()
         while True:
             try:
@@ -86,20 +88,22 @@ def visit(lab, address, move):
 class Total:
     """Of all moves of one kind."""
 
-    def __init__(self, key, title):
-        self.key, self.title, self.moves = key, title, []
+    def __init__(self, kind, key, title):
+        self.lab, self.key, self.title, self.moves = LABS[kind][0], key, title, []
 
     def add(self, move, runs):
         self.moves.append(move)
-        print(f"move {self.title:12} {len(self.moves):2} of {runs}: {move['failed']} of {move['new']} new "
-              f"connections failed, the slowest took {move['slowest_ms']} ms, {move['answered_ms']} to an "
+        print(f"move{self.lab} {self.title:12} {len(self.moves):2} of {runs}: {move['failed']} of "
+              f"{move['new']} new connections failed, {move['waited']} waited over 100 ms, "
+              f"the slowest took {move['slowest_ms']} ms, {move['answered_ms']} to an "
               f"answer (the client was late by {move['late_ms']}); {move['cut']} of {move['open']} open "
               "ones were cut", flush=True)
 
     def keys(self):
-        return {f"vip_move_{what}{self.key}": figure for what, figure in (
+        return {f"vip_move{self.lab}_{what}{self.key}": figure for what, figure in (
             ("new", sum(move["new"] for move in self.moves)),
             ("failed", sum(move["failed"] for move in self.moves)),
+            ("waited", sum(move["waited"] for move in self.moves)),
             ("open", sum(move["open"] for move in self.moves)),
             ("cut", sum(move["cut"] for move in self.moves)),
             ("gap_ms", max(move["slowest_ms"] for move in self.moves)),
@@ -111,22 +115,23 @@ def other(node):
     return next(site for site in ring.SITES if site != node)
 
 
-def cluster(report, runs):
-    totals = {name: Total(key, ring.ADDRESSES[name][0].split(":")[2]) for name, key in KEYS.items()}
-    with Ring(token_ms=1000) as cluster_ring:
+def cluster(report, runs, kind):
+    totals = {name: Total(kind, key, ring.ADDRESSES[name][0].split(":")[2])
+              for name, key in KEYS.items()}
+    with Ring(token_ms=LABS[kind][1], kind=kind) as cluster_ring:
         for name, total in totals.items():
             cluster_ring.choose(name, ring.SITES[0])
             still = visit(cluster_ring.lab, ring.ADDRESSES[name][1], lambda _: time.sleep(STILL_S))
-            report[f"vip_still_gap_ms{total.key}"] = still["slowest_ms"]
+            report[f"vip_still{total.lab}_gap_ms{total.key}"] = still["slowest_ms"]
             for _ in range(runs):
                 total.add(visit(cluster_ring.lab, ring.ADDRESSES[name][1],
                                 lambda node: cluster_ring.move(name, other(node))), runs)
                 report.update(total.keys())
 
 
-def keepalived(report, runs):
-    total = Total(KEEPALIVED, "keepalived")
-    with Vrrp(1000, vrrp.DEFAULT_PRIORITY) as pair:
+def keepalived(report, runs, kind):
+    total = Total(kind, KEEPALIVED, "keepalived")
+    with Vrrp(1000, vrrp.DEFAULT_PRIORITY, kind) as pair:
         with pair.listen() as listener:
             listener.wait_steady()
         for _ in range(runs):
@@ -134,9 +139,9 @@ def keepalived(report, runs):
             report.update(total.keys())
 
 
-def bench(report, runs=RUNS):
+def bench(report, runs=RUNS, kind="ns"):
     try:
-        cluster(report, runs)
-        keepalived(report, runs)
+        cluster(report, runs, kind)
+        keepalived(report, runs, kind)
     except FAILURES as why:
         raise RuntimeError(f"move: {why}") from why

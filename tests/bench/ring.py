@@ -43,9 +43,9 @@ class Ring:
     """From the `with` statement to its end."""
     names, settle_s = tuple(ADDRESSES), 60
 
-    def __init__(self, token_ms, consensus_ms=None, has_arbitrator=True):
+    def __init__(self, token_ms, consensus_ms=None, has_arbitrator=True, kind="ns"):
         self.nodes = (*SITES, ARBITRATOR) if has_arbitrator else SITES
-        self.lab = Lab("bench", network=NETWORK, nodes=self.nodes, plain=self.nodes,
+        self.lab = Lab("bench", network=NETWORK, kind=kind, nodes=self.nodes, plain=self.nodes,
                        token_ms=token_ms, consensus_ms=consensus_ms,
                        transition_delay_ms=TRANSITION_DELAY_MS, die_with_parent=True)
 
@@ -54,9 +54,8 @@ class Ring:
         try:
             self.lab.wait_online()
             self.prepare()
-            with open(self.lab.path / "ring.crm", "w") as file:
-                file.write(self.configuration())
-            self.ask("crm", "configure", "load", "update", "/run/lab/ring.crm")
+            (self.lab.log_dir(self.nodes[-1]) / "ring.crm").write_text(self.configuration())
+            self.ask("crm", "configure", "load", "update", "/var/log/ring.crm")
             self.logs = Logs(self.lab)
         except BaseException:
             self.lab.down()

@@ -39,17 +39,17 @@ class Vrrp:
     """From the `with` statement to its end."""
     address = ADDRESS
 
-    def __init__(self, advert_ms, priority):
+    def __init__(self, advert_ms, priority, kind="ns"):
         self.configuration = configuration(advert_ms, priority, self.address)
-        self.lab = Lab("bench", network=NETWORK, nodes=NODES, plain=NODES, cluster=False,
-                       die_with_parent=True)
+        self.lab = Lab("bench", network=NETWORK, kind=kind, nodes=NODES, plain=NODES,
+                       cluster=False, die_with_parent=True)
         self.daemons = {}
 
     def __enter__(self):
         self.lab.up()
         try:
-            with open(self.lab.path / "keepalived.conf", "w") as file:
-                file.write(self.configuration)
+            for node in NODES:
+                (self.lab.log_dir(node) / "keepalived.conf").write_text(self.configuration)
             self.prepare()
             for node in NODES:
                 self.start(node)
@@ -69,7 +69,7 @@ class Vrrp:
         with open(log, "wb") as file:
             self.daemons[node] = self.lab.popen(
                 node, ["keepalived", "--dont-fork", "--log-console", "--log-detail", "--vrrp",
-                       "--use-file", "/run/lab/keepalived.conf"], stdin=subprocess.DEVNULL,
+                       "--use-file", "/var/log/keepalived.conf"], stdin=subprocess.DEVNULL,
                 stdout=file, stderr=subprocess.STDOUT, start_new_session=True)
         until = time.monotonic() + 20
         while not any(state in log.read_text(errors="replace")
