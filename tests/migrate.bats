@@ -146,7 +146,7 @@ daemon() { # HOST SIGNAL
 	on a "$DOMAIN" migrate_to 3>&- &
 	until_true 40 virsh -q -c $A migrate-postcopy guest 2>/dev/null
 	on a pkill -KILL -x 'domain|migrate'
-	on b pkill -KILL -f 'guest=gues[t],'
+	on b pkill -KILL -f 'guest=gues[t],' || true # its libvirtd may have ended it, as the agent's connection closed
 	until_true 20 sh -c "virsh -c $A domstate guest --reason | grep -q 'post-copy failed'"
 	with_timeout 20 on a "$DOMAIN" stop
 	[ "$status" = 0 ] || fail "$stderr"
