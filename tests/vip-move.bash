@@ -31,7 +31,7 @@ make_nodes() {
 	done
 }
 
-# An address of each family moves while a visitor stays. TEXT: is in the new node's record meanwhile.
+# An address of each family moves there and back while visitors stay. TEXT: is in the new node's record meanwhile.
 move_live() { # [TEXT]
 	local servers=()
 	make_nodes
@@ -40,7 +40,7 @@ move_live() { # [TEXT]
 		def vip(action, space, ip):
 		    subprocess.run([os.environ["VIP"], action], check=True, env={
 		        **os.environ, "OCF_RESOURCE_INSTANCE": space, "OCF_RESKEY_ip": ip, "OCF_RESKEY_nic": "eth0",
-		        "OCF_RESKEY_network_namespace": space, "OCF_RESKEY_CRM_meta_migrate_source": "old"})
+		        "OCF_RESKEY_network_namespace": space, "OCF_RESKEY_CRM_meta_migrate_source": "other"})
 		def connect(ip):
 		    until = time.monotonic() + 20
 		    while True:
@@ -67,7 +67,10 @@ move_live() { # [TEXT]
 		        assert time.monotonic() < until, (before, errors("old"), errors("new"))
 		for ip in "10.78.0.50", "fd98::50":
 		    vip("start", "old", ip)
-		    guest = connect(ip)
+		    guest, others = connect(ip), []
+		    for _ in range(300):
+		        others.append(connect(ip))
+		        assert ask(others[-1]) == "old"
 		    assert ask(guest) == "old"
 		    vip("migrate_to", "old", ip)
 		    assert ask(guest) == "old"
@@ -78,11 +81,18 @@ move_live() { # [TEXT]
 		    assert len(left()) == 2, left()
 		    assert any(os.environ["TEXT"] in open(f"/run/relevo/{name}").read() for name in left())
 		    both_hear_an_error(ip)
-		    guest.close()
+		    newer = connect(ip)
+		    assert ask(newer) == "new"
+		    for action, space in ("migrate_to", "new"), ("migrate_from", "old"), ("stop", "new"):
+		        vip(action, space, ip)
+		    assert {ask(one) for one in (guest, *others, connect(ip))} == {"old"} and ask(newer) == "new"
+		    for one in (guest, newer, *others):
+		        one.close()
 		    until = time.monotonic() + 30
-		    while left():
+		    while set(left()) - {"vip-new+passing"}:  # of the first move, which has its time of handover
 		        assert time.monotonic() < until, left()
 		        time.sleep(0.1)
+		    vip("stop", "old", ip)
 		    vip("stop", "new", ip)
 		# Its network leaves the old node with it, which could not answer: it moves as by stop and start.
 		vip("start", "old", "fd97::50/64")

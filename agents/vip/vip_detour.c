@@ -20,9 +20,10 @@
 #include "vip.h"
 
 /* BPF_TCX_INGRESS and TCX_NEXT, which older headers lack. */
-#define HOOK    46
-#define GO_ON   -1
-#define ENTRIES 262144
+#define HOOK  46
+#define GO_ON -1
+/* All are allocated at once, 12 MiB: one by one the kernel may have none ready for a burst. */
+#define ENTRIES 131072
 /* More instructions than the program has. */
 #define ROWS 160
 
@@ -287,7 +288,6 @@ int detour_prepare(const struct prefix *address, const struct deadline *deadline
 	request.key_size = sizeof(struct key);
 	request.value_size = 1;
 	request.max_entries = ENTRIES;
-	request.map_flags = BPF_F_NO_PREALLOC;
 	own.map = map = ask(BPF_MAP_CREATE, &request);
 	r = map < 0 ? map : connection_list(address, deadline, add_own, &own);
 	return r < 0 ? r : own.r < 0 ? own.r : steal_fd(&map);
