@@ -14,7 +14,8 @@ from listener import NoAnswer
 
 VISITORS = Path(__file__).resolve().parent.parent / "visitors.py"
 RUNS = 20
-RATE = 1000
+# New connections a second. A kernel that is a process answers no thousand: they would pile up.
+RATES = {"ns": 1000, "uml": 200}
 STAY = 6
 ENDED_S = 20  # how long keepalived may take to end
 STILL_S = 5  # for how long the same clients come while nothing moves, for comparison
@@ -78,8 +79,9 @@ class Vrrp(vrrp.Vrrp):
 
 def visit(lab, address, move):
     """What has happened to the clients of one move."""
-    with lab.popen("client", ["python3", "-B", str(VISITORS), str(RATE), str(STAY), address],
-                   stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as visitors:
+    with lab.popen("client", ["python3", "-B", str(VISITORS), str(RATES[lab.config["kind"]]), str(STAY),
+                              address], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                   text=True) as visitors:
         before = json.loads(visitors.stdout.readline())
         move(next(iter(before["open_nodes"])))
         return json.loads(visitors.communicate()[0].splitlines()[-1])
