@@ -145,8 +145,9 @@ daemon() { # HOST SIGNAL
 	export OCF_RESKEY_migrate_options="--unsafe --postcopy-bandwidth 1"
 	on a "$DOMAIN" migrate_to 3>&- &
 	until_true 40 virsh -q -c $A migrate-postcopy guest 2>/dev/null
+	until_true 20 sh -c "virsh -c $B domstate guest --reason | grep -q 'running (post-copy)'"
 	on a pkill -KILL -x 'domain|migrate'
-	on b pkill -KILL -f 'guest=gues[t],' || true # its libvirtd may have ended it, as the agent's connection closed
+	on b pkill -KILL -f 'guest=gues[t],'
 	until_true 20 sh -c "virsh -c $A domstate guest --reason | grep -q 'post-copy failed'"
 	with_timeout 20 on a "$DOMAIN" stop
 	[ "$status" = 0 ] || fail "$stderr"
