@@ -299,8 +299,7 @@ static const char *await_end(struct job *job)
 		return "the connection to libvirt on the target broke";
 	migration_control_stop(control);
 	pthread_join(job->thread, NULL);
-	fprintf(stderr, "%ld frames sent after the guest\n",
-		undelivered_end(job->undelivered, job->success));
+	fprintf(stderr, "%ld frames sent after the guest\n", undelivered_end(job->undelivered));
 	virConnectUnregisterCloseCallback(job->target, stay_at_break);
 	return NULL;
 }

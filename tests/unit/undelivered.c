@@ -82,10 +82,9 @@ static void a_guest_that_leaves(int tap, int peer)
 	say(peer, guest, client, '5');
 	same_text(heard(peer, text), "", "two more stay, as it is not known to be elsewhere");
 	say(peer, all_hosts, guest, 'b');
-	same_text(heard(peer, text), "", "it speaks at the other host, where it may not run yet");
-	same(undelivered_end(all, true), 2, "once it runs, both are sent");
-	same_text(heard(peer, text), "35", "... and it gets them there");
+	same_text(heard(peer, text), "35", "it speaks at the other host, and gets them there");
 	ok(memcmp(sender, client, ETH_ALEN) != 0, "... in the name of this host");
+	same(undelivered_end(all), 2, "these were all");
 }
 
 static void a_guest_that_stays(int tap, int peer)
@@ -104,9 +103,9 @@ static void a_guest_that_stays(int tap, int peer)
 	say(tap, all_hosts, guest, 'e');
 	say(peer, guest, client, '7');
 	same_text(heard(tap, text), "7", "... which does not make it hear anything twice");
-	same(undelivered_end(all, true), 0, "... and nothing is sent");
+	same(undelivered_end(all), 0, "... and nothing is sent");
 	ok(!undelivered_begin(taps + 1), "a guest without a tap needs nobody");
-	same(undelivered_end(NULL, true), 0, "... which ends at once");
+	same(undelivered_end(NULL), 0, "... which ends at once");
 }
 
 int main(void)

@@ -3,8 +3,8 @@
  * undelivered: sends a guest that has migrated the frames that still reached its old place. It
  * hears what the guest's taps are sent, and forgets what the guest has read: a tap counts that. The
  * target's qemu tells all switches where the guest is now by a broadcast with its address as the
- * sender, which its old tap is sent, too. That is the sign that the rest is due. It is sent once
- * the guest runs there: until then nobody reads its new tap, either.
+ * sender, which its old tap is sent, too. That is the sign to send the rest, which its new tap
+ * keeps until it runs.
  */
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -80,6 +80,7 @@ struct tap {
 struct undelivered {
 	struct tap *taps[UNDELIVERED_TAPS];
 	int count;
+	long forwarded;
 	atomic_bool over;
 	pthread_t thread;
 };
@@ -283,29 +284,21 @@ static void forget_first(struct tap *tap)
 	tap->count--;
 }
 
-/* Takes what the tap was sent, and forgets what the guest has read. */
-static void tend(struct tap *tap)
+/* Takes what the tap was sent, and forgets or sends what is kept. How many frames were sent. */
+static long tend(struct tap *tap)
 {
-	long read = count_read(tap);
+	long read = count_read(tap), forwarded = 0;
 
 	for (int i = 0; i < KEPT && hear(tap); i++)
 		; /* a flood has no end */
 	tap->sent += count_unheard(tap);
-	while (tap->count > 0 && !tap->gone && tap->kept[tap->first]->number < read)
-		forget_first(tap);
-}
-
-/* Sends what the guest has not read here. How many frames that were. */
-static long deliver(struct tap *tap)
-{
-	long read = count_read(tap), forwarded = 0;
-
-	for (; tap->gone && tap->count > 0; forget_first(tap)) {
+	while (tap->count > 0 && (tap->gone || tap->kept[tap->first]->number < read)) {
 		struct frame *frame = tap->kept[tap->first];
 
 		if (frame->number > read ||
 			(frame->number == read && deadline_now() - frame->at < SOON))
 			forwarded += forward(tap, frame);
+		forget_first(tap);
 	}
 	return forwarded;
 }
@@ -315,9 +308,9 @@ static void *tend_all(void *data)
 	struct undelivered *all = data;
 
 	while (!all->over) {
-		for (int i = 0; i < all->count; i++)
-			tend(all->taps[i]);
 		poll(NULL, 0, INTERVAL);
+		for (int i = 0; i < all->count; i++)
+			all->forwarded += tend(all->taps[i]);
 	}
 	return NULL;
 }
@@ -348,16 +341,15 @@ struct undelivered *undelivered_begin(const char *const taps[])
 	return NULL;
 }
 
-long undelivered_end(struct undelivered *all, bool arrived)
+long undelivered_end(struct undelivered *all)
 {
-	long forwarded = 0;
+	long forwarded;
 
 	if (!all)
 		return 0;
 	all->over = true;
 	pthread_join(all->thread, NULL);
-	for (int i = 0; i < all->count && arrived; i++)
-		forwarded += deliver(all->taps[i]);
+	forwarded = all->forwarded;
 	free_all(all);
 	return forwarded;
 }

@@ -22,10 +22,7 @@ struct undelivered;
  */
 struct undelivered *undelivered_begin(const char *const taps[]);
 
-/*
- * Ends that, sends the frames after a guest that has `arrived` and runs, and frees `all`, which may
- * be NULL. How many frames were sent.
- */
-long undelivered_end(struct undelivered *all, bool arrived);
+/* Ends that, and frees `all`, which may be NULL. How many frames were sent after the guest. */
+long undelivered_end(struct undelivered *all);
 
 #endif
