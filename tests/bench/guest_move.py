@@ -37,7 +37,7 @@ def visit(client: migration.Client, words: list[str], env: dict[str, str]) -> di
         visitors.stdout.readline()
         _, silent = migration.send(client, words, env)
         found = json.loads(visitors.communicate()[0].splitlines()[-1])
-    shares = standstill.shares(*EVENTS.values(), "migrating", client.heard)
+    shares = standstill.shares(*EVENTS.values(), "migrating", silent / 1000)
     migration.bring_back()
     return {"silent_ms": silent, "wait_ms": found["slowest_ms"], "failed": found["failed"],
             **{f"{share}_ms": 1000 * seconds for share, seconds in shares.items()}}

@@ -22,6 +22,7 @@ MIRROR, FILE = "g1", "g5"
 DISK = "g5.img"  # one file with a name in the folder of each host
 STILL = r"migrated guest '{}' to .*stood still for (\d+) ms of (\d+)"
 SECONDS = 180
+ASKING = ["--path", "/stamp", "--interval", "0.025", "--echoes", "4", "--timeout", "2"]
 EVENTS = "qemu-events"  # in the folder of each host
 
 
@@ -33,7 +34,7 @@ class Pair(sites.Sites):
         self.add_guest()
         self.listen()
         self.askers = {name: Client(self.lab, sites_files.address(self.lab, 150 + int(name[1:])),
-                                    *sites.ASKING)
+                                    *ASKING)
                        for name in (MIRROR, FILE)}
         self.wait(lambda: all(asker.is_fresh("http") for asker in self.askers.values()), SECONDS,
                   "both guests' answers")
@@ -86,7 +87,7 @@ class Pair(sites.Sites):
         heard = list(self.askers[name].answers)
         gap, pings = (answers.longest_gap(heard, kind, since) for kind in ("http", "icmp"))
         shares = standstill.shares(*(self.lab.log_dir(site) / EVENTS for site in (here, there)),
-                                   name, answers.good(heard, "icmp"))
+                                   name, pings[1] - pings[0])
         return {"still_s": int(told[0][0]) / 1000, "took_s": int(told[0][1]) / 1000,
                 "silent_s": gap[1] - gap[0], "no_ping_s": pings[1] - pings[0],
                 **{f"{share}_s": seconds for share, seconds in shares.items()}}

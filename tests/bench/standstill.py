@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """standstill: where the time goes in which a guest that moves live is silent, by the times of qemu's own
-events on both hosts, and of the client's answers."""
+events on both hosts. Their clocks need not agree."""
 from __future__ import annotations
 
 import re
@@ -9,7 +9,8 @@ from pathlib import Path
 # Prints the events of all guests of a host.
 LISTEN = ["stdbuf", "-oL", "virsh", "qemu-monitor-event", "--loop"]
 SHARES = {"copy": "the last copy of memory", "start": "libvirt's start at the target",
-          "wake": "until the guest answers there"}
+          "rest": "the rest, as until the guest answers there"}
+COMPLETED = '"completed"'
 EVENT = re.compile(r"event (\w+) at ([\d.]+) for domain '(\S+)': (.*)")
 
 
@@ -22,11 +23,8 @@ def moment(log: Path, guest: str, event: str, words: str = "") -> float:
     return times[-1]
 
 
-def shares(source: Path, target: Path, guest: str, heard: list[float]) -> dict[str, float]:
-    """Of its last move, in seconds. source, target: what LISTEN has printed there."""
-    stopped, resumed = moment(source, guest, "STOP"), moment(target, guest, "RESUME")
-    copied = moment(target, guest, "MIGRATION", '"completed"')
-    answered = next((at for at in heard if at > resumed), None)
-    if answered is None:
-        raise RuntimeError(f"{guest} has not answered since it moved")
-    return {"copy": copied - stopped, "start": resumed - copied, "wake": answered - resumed}
+def shares(source: Path, target: Path, guest: str, silent: float) -> dict[str, float]:
+    """Of its last move, in seconds. source, target: what LISTEN has printed there. silent: in all."""
+    copy = moment(source, guest, "MIGRATION", COMPLETED) - moment(source, guest, "STOP")
+    start = moment(target, guest, "RESUME") - moment(target, guest, "MIGRATION", COMPLETED)
+    return {"copy": copy, "start": start, "rest": silent - copy - start}
