@@ -59,7 +59,7 @@ write_guest() { # NODE DISK...
 		uuid, address, folder, node, *disks = sys.argv[1:]
 		folder = os.path.realpath(folder)
 		print(guest_xml("vm", uuid, address, "52:54:00:95:00:01", f"{folder}/vmlinuz",
-		                f"{folder}/initrd", node, disks, writes=True))
+		                f"{folder}/initrd", node, disks, writes=True, moves=True))
 	END
 }
 
