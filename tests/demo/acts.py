@@ -2,6 +2,7 @@
 """The story of two sites that are both active: what happens to them, act by act, and what is true
 after each. g1 is at home at site a, g3 at site b; each is asked for through its site's address."""
 import time
+from pathlib import Path
 
 import pacemaker
 from sites import Sites, other
@@ -17,6 +18,8 @@ NAMES = {  # in the order in which they are played
 CUT = "power cut"
 SLOWEST = 120  # seconds: a guest that boots, or a mirror that catches up
 MORE_RECORDS = 5
+# Of tests/lab/uml. Without it the nodes have a kernel that cannot pass open connections on: they are only counted.
+NEWER_KERNEL = Path(__file__).resolve().parents[2] / "build/uml"
 
 
 class Acts(Sites):
@@ -135,8 +138,8 @@ class Acts(Sites):
         self.counted = {"bytes_wrong": sum(broken["wrong"] for broken in downloads.broken),
                         "connections_cut": len(downloads.broken),
                         "connections_ended": downloads.ended}
-        return {"no_connection_cut": not downloads.broken and downloads.ended > 0,
-                "guests_ran_on": self.boots() == boots, "guest_moved": self.places()["g1"] == "a",
+        kept = {"no_connection_cut": not downloads.broken and downloads.ended > 0} if NEWER_KERNEL.exists() else {}
+        return {**kept, "guests_ran_on": self.boots() == boots, "guest_moved": self.places()["g1"] == "a",
                 "window_was_open": len(self.primaries.windows) == windows + 1,
                 "mirrors_were_left_alone": not [
                     action for action in self.actions(self.events[first:])
