@@ -68,6 +68,33 @@ static bool is_listed(const char *list, const char *name)
 	return false;
 }
 
+static void add_host(struct guest *guest, const char *name)
+{
+	guest->hosts[guest->count++] = name;
+	if (*guest->all)
+		strcat(guest->all, " ");
+	strncat(guest->all, name, CLUSTER_NAME_MAX - 2);
+}
+
+/* Leaves out hosts that say that no libvirt runs there, as one that only votes. */
+static void keep_hypervisors(struct guest *guest, const struct deadline *deadline)
+{
+	struct host_call calls[PLAN_HOSTS];
+	int count = guest->count;
+
+	for (int i = 0; i < count; i++)
+		calls[i] = (struct host_call){ .host = guest->hosts[i],
+			.line = "virsh -c qemu:///system uri >/dev/null 2>&1 || echo none" };
+	host_call_all(guest->self, calls, count, deadline);
+	guest->count = 0;
+	*guest->all = '\0';
+	for (int i = 0; i < count; i++) {
+		if (strcmp(calls[i].text, "none\n") != 0)
+			add_host(guest, calls[i].host);
+		free(calls[i].text);
+	}
+}
+
 /* Whose place a new guest gets, and the hosts that its caller has named. */
 static void find_hosts(struct guest *guest, const char *like, const char *hosts)
 {
@@ -82,10 +109,7 @@ static void find_hosts(struct guest *guest, const char *like, const char *hosts)
 			: model ? constraints_forbid(model, name)
 				: !has_guests(cib, name))
 			continue;
-		guest->hosts[guest->count++] = name;
-		if (*guest->all)
-			strcat(guest->all, " ");
-		strncat(guest->all, name, CLUSTER_NAME_MAX - 2);
+		add_host(guest, name);
 	}
 }
 
@@ -281,6 +305,8 @@ static enum verb_code read_guest(struct guest *ret, const char *name, const char
 		return verb_refuse(0, "take the name that the cluster has for it",
 			"'%s' cannot be a guest's name", name);
 	code = read_cluster(ret, like, hosts, deadline);
+	if (code == VERB_DONE && new && !hosts && ret->count > 2)
+		keep_hypervisors(ret, deadline);
 	if (code == VERB_DONE && new && ret->count != 2)
 		code = verb_refuse(0, "--hosts=a,b, say, names two nodes of the cluster",
 			"'%s' needs two hosts, and not %d", name, ret->count);

@@ -143,7 +143,7 @@ void guest_free(struct guest *guest);
 
 /*
  * The same for a guest that is to be made on two hosts: those in `hosts` ("a,b"), else those that
- * may run the guest `like`, else those that may run any (NULL for either).
+ * may run the guest `like`, else those that may run any (NULL for either) and have libvirt.
  */
 enum verb_code guest_read_new(struct guest *ret, const char *name, const char *like,
 	const char *hosts, const struct deadline *deadline);
