@@ -73,6 +73,11 @@ parameters() {
 	done <named
 }
 
+@test "pages, manual pages and sources have one word for one thing" {
+	cd "$BATS_TEST_DIRNAME/.."
+	run -1 grep -rniE 'live move|virtual address|fence program|(leads?|led) home' README.md docs/*.md agents command fence lib
+}
+
 @test "each single file to copy loads into a cluster that has nothing yet" {
 	for file in cluster balancers balancer-pair; do
 		python3 -B "$BATS_TEST_DIRNAME/cib.py" empty a b c >$file.xml

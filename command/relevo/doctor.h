@@ -59,7 +59,7 @@ struct doctor_path {
 	int own_mtu;    /* of this node's interface for it; 0: not known */
 };
 
-/* A TCP port of another node that a live move needs. */
+/* A TCP port of another node that a live migration needs. */
 struct doctor_port {
 	const char *node;
 	int port, error; /* 0: there was an answer; or an errno value */

@@ -271,7 +271,7 @@ const struct doctor_check doctor_checks[] = {
 		SEVERITY_WARNING,
 		"DRBD always allows two primaries.",
 		"One mistaken start is enough for two guests on one disk. The guest's agent allows two "
-		"for the time of a live move.",
+		"for the time of a live migration.",
 		check_drbd_primaries,
 	},
 	{
@@ -322,7 +322,7 @@ const struct doctor_check doctor_checks[] = {
 		"mtu",
 		SEVERITY_WARNING,
 		"Large packets do not reach another node.",
-		"Small ones do, so all looks well until a mirror or a live move hangs.",
+		"Small ones do, so all looks well until a mirror or a live migration hangs.",
 		check_mtu,
 	},
 	{
@@ -351,7 +351,7 @@ const struct doctor_check doctor_checks[] = {
 	{
 		"port",
 		SEVERITY_WARNING,
-		"A firewall closes a port that live moves need.",
+		"A firewall closes a port that live migrations need.",
 		"The guest is stopped and started instead of moved.",
 		check_ports,
 	},

@@ -310,8 +310,8 @@ static void add_port(struct doctor_facts *facts, const char *node, int port)
 }
 
 /*
- * The ports that a live move to a node needs. Nothing is known of a migration that has an address,
- * a port or a URI of its own: the agent tries those before it moves.
+ * The ports that a live migration to a node needs. Nothing is known of a migration that has an
+ * address, a port or a URI of its own: the agent tries those before it moves.
  */
 static void add_ports(struct doctor_facts *facts, const xmlNode *guest, const char *node)
 {
@@ -338,7 +338,7 @@ static void add_ports(struct doctor_facts *facts, const xmlNode *guest, const ch
 		add_port(facts, node, DATA_PORT);
 }
 
-/* The ports that a live move of the guest to any other node needs. */
+/* The ports that a live migration of the guest to any other node needs. */
 static void add_targets(struct doctor_facts *facts, const xmlNode *guest, const xmlNode *monitor)
 {
 	const xmlNode *node = xml_child(xml_child(monitor, "nodes"), "node");

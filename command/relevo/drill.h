@@ -170,10 +170,10 @@ struct drill_lease {
 	bool promoted;                  /* only its promoted instance does */
 	const char *nodes[DRILL_NODES]; /* these are on standby; ends with NULL */
 	time_t away;                    /* until then */
-	time_t home, end;               /* in between the services are led home */
+	time_t home, end;               /* in between the services move back */
 };
 
-/* Adds it to a configuration, <cib>. Only services that `leave` are led home. */
+/* Adds it to a configuration, <cib>. Only services that `leave` move back. */
 void drill_lease_add(
 	const struct drill_lease *lease, const struct drill_services *services, xmlDoc *cib);
 

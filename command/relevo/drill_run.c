@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * drill_run: moves the services away, by a lease or by fencing, and leads them back. It looks at
+ * drill_run: moves the services away, by a lease or by fencing, and moves them back. It looks at
  * the cluster five times a second, until a step is done or takes too long.
  */
 #include <errno.h>
@@ -368,7 +368,7 @@ static void go_there(struct drill_run *run)
 		blame(run, "the way there ends early: %s", explain(r));
 }
 
-/* Services that nobody had foreseen may have moved, too: they are led home with the others. */
+/* Services that nobody had foreseen may have moved, too: they move back with the others. */
 static void add_displaced(struct drill_services *services)
 {
 	for (int i = 0; i < services->count; i++)
@@ -377,7 +377,7 @@ static void add_displaced(struct drill_services *services)
 			services->each[i].change = DRILL_RESTART;
 }
 
-/* Nodes may serve again; then, when nodes and mirrors are fit, services are led home. */
+/* Nodes may serve again; then, when nodes and mirrors are fit, services move back. */
 static int go_back(struct drill_run *run)
 {
 	int before = stops, r;

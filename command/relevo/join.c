@@ -385,7 +385,7 @@ const struct verb verb_join = {
 	.least = 1,
 	.most = 1,
 	.summary = "Make a cluster with another host, or replace one that died",
-	.text = "Type it on the first host, or on one that lives. Root there must be able to log in to the others by ssh, and all have the packages. It makes the ring and the third vote, sets pacemaker's options, gives libvirt certificates for live moves, and tries each fence device. A host that the cluster knows, which is off and comes back empty, gets all from the one that lives; its mirrors are filled while the guests run. So are those of a host in the cluster whose disks are new, and those that have lost a half by relevo leave. A ring that crm or pcs has made is only extended. Before that it says what will be, and asks. After an interruption the same command goes on.",
+	.text = "Type it on the first host, or on one that lives. Root there must be able to log in to the others by ssh, and all have the packages. It makes the ring and the third vote, sets pacemaker's options, gives libvirt certificates for live migrations, and tries each fence device. A host that the cluster knows, which is off and comes back empty, gets all from the one that lives; its mirrors are filled while the guests run. So are those of a host in the cluster whose disks are new, and those that have lost a half by relevo leave. A ring that crm or pcs has made is only extended. Before that it says what will be, and asks. After an interruption the same command goes on.",
 	.options = rows,
 	.run = run,
 };

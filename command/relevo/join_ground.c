@@ -39,7 +39,7 @@ static void plan_certificate(struct join *join)
 		"cp libvirt/private/serverkey.pem libvirt/private/clientkey.pem\n"
 		"! systemctl is-active --quiet libvirtd || systemctl restart libvirtd",
 		list);
-	step->title = "libvirt gets a certificate for live moves";
+	step->title = "libvirt gets a certificate for live migrations";
 	step->done = plan_text(&join->plan,
 		"for name in%s; do openssl x509 -in " PKI
 		"/clientcert.pem -noout -checkhost $name | "

@@ -193,8 +193,9 @@ static const char *hosts_line(struct join *join, const struct join_host *host)
 }
 
 /*
- * libvirt has live moves look for a host by the name that it gives to itself, and that is 127.0.1.1
- * by Debian's line for it. cloud-init may write the file anew at each boot, from its template.
+ * libvirt has live migrations look for a host by the name that it gives to itself, and that is
+ * 127.0.1.1 by Debian's line for it. cloud-init may write the file anew at each boot, from its
+ * template.
  */
 void join_plan_names(struct join *join)
 {

@@ -175,7 +175,8 @@ static void feed_watchdog(void *data)
 		feed_watchdog, &timer);
 }
 
-/* Such a key had served with older releases: fence_ring and live moves must not end with it. */
+/* Such a key had served with older releases: fence_ring and live migrations must not end with it.
+ */
 static void refuse_key(const char *path, ssize_t size)
 {
 	char line[PATH_MAX + 400];

@@ -38,7 +38,7 @@ static void name_peer(struct fence_inquiry *inquiry)
 				inquiry->drbd.peer[i].name);
 }
 
-/* At the first look, as a live move's window closes when its link is lost. */
+/* At the first look, as a live migration's window closes when its link is lost. */
 static bool read_sole(
 	struct fence_inquiry *inquiry, struct mirror *mirror, const struct deadline *deadline)
 {
