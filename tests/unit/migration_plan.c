@@ -52,9 +52,9 @@ static void test_downtime(void)
 	same(at(&plan, 100, 1, 0), MIGRATION_SET_DOWNTIME, "... and again if need be");
 	same(at(&plan, 200, 2, 0), MIGRATION_GO_ON, "it is not more than may be");
 	same(at(&plan, 70000, 200, 0), MIGRATION_GO_ON, "... ever");
-	plan = (struct migration_plan){ .budget = 80000, .max_downtime = 50 };
+	plan = (struct migration_plan){ .budget = 80000, .max_downtime = 10 };
 	same(at(&plan, 50, 1, 0), MIGRATION_SET_DOWNTIME, "none is given, but the most");
-	same(plan.set_downtime, 50, "... which holds from the beginning");
+	same(plan.set_downtime, 10, "... which holds from the beginning");
 	plan = (struct migration_plan){ .budget = 8000, .downtime = 3000, .max_downtime = 2000 };
 	same(at(&plan, 50, 1, 0), MIGRATION_SET_DOWNTIME, "a given one above the most");
 	same(plan.set_downtime, 3000, "... stands");
