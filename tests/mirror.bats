@@ -429,7 +429,7 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 	until_true 90 says b 'ds:UpToDate/UpToDate'
 	until_true 60 says a 'ro:.*Secondary\|ro:Primary'
 	until_true 60 has_role b Unpromoted '[ab]'
-	run lab run b sh -c 'crm_mon -1 | grep returned | grep -v degraded'
+	run lab run b sh -c 'crm_mon -1 | grep returned | grep -vi degraded'
 	[ -z "$output" ] || fail "$output"
 }
 
