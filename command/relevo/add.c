@@ -42,7 +42,7 @@ static const struct param rows[] = {
 		.flag = &add_wanted.adopt,
 		.fallback = "false",
 		.summary =
-			"Or: it is a guest of libvirt on this host. It is shut down and copied; its old disk stays.",
+			"Or: it is a guest of libvirt on this host. It is shut down. A volume of LVM becomes half of the mirror; another disk is copied, and stays.",
 	},
 	{
 		.name = "size",
