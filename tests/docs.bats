@@ -73,6 +73,15 @@ parameters() {
 	done <named
 }
 
+@test "each decision is where the page on development says" {
+	cd "$BATS_TEST_DIRNAME/.."
+	run -0 sed -nE 's/^\|.*\| `([^`]+\.c)` \| `(\w+)\(\)` \|$/\1 \2/p' docs/development.md
+	((${#lines[@]} >= 5))
+	while read -r file name; do
+		grep -qE "^[a-z].*\b$name\(" "$file" || fail "$file has no $name()"
+	done <<<"$output"
+}
+
 @test "pages, manual pages and sources have one word for one thing" {
 	cd "$BATS_TEST_DIRNAME/.."
 	run -1 grep -rniE 'live move|virtual address|fence program|(leads?|led) home' README.md docs/*.md agents command fence lib
