@@ -12,7 +12,7 @@ setup() {
 
 # What pacemaker, corosync, libvirt, systemd or this project's make call so, and the disk of an example.
 is_others() { # NAME
-	[[ " interval timeout role provider type priority vda vdb disk net mode startupPolicy on_crash OCF_CHECK_LEVEL OCF_TRACE_RA OCF_TRACE_FILE
+	[[ " interval timeout role provider type priority vda vdb disk net mode bridge startupPolicy on_crash OCF_CHECK_LEVEL OCF_TRACE_RA OCF_TRACE_FILE
 		SBD_DELAY_START CIB_file KeepConfiguration pcmk_delay_base pcmk_delay_max LAB KEEP ONLY PART RUNS MINUTES SEED FIRST DESTDIR PREFIX " == *[[:space:]]"$1"[[:space:]]* ]]
 }
 
@@ -145,7 +145,9 @@ parameters() {
 	ip -o monitor address >changes 3>&- &
 	run ! bash -c "$(sed 's/^id=vip/id=misspelt/' replace-an-agent-3)"
 	[ "$(crm_attribute --name maintenance-mode --query --quiet)" = true ]
-	bash -e replace-an-agent-3
+	keep=$(grep -o 'crm_resource --resource $id --set-parameter [^`]*' "$BATS_TEST_DIRNAME/../docs/replace-an-agent.md")
+	sed "/--refresh/i $keep" replace-an-agent-3 | bash -e
+	[ "$(crm_resource --resource vip --get-parameter check_link_status)" = ignore ]
 	crm_mon -1 | grep "(ocf:relevo:vip):.*Started"
 	sed 's/provider="relevo" type="vip"/provider="heartbeat" type="IPaddr2"/' replace-an-agent-3 | bash -e
 	crm_mon -1 | grep "(ocf:heartbeat:IPaddr2):.*Started"
