@@ -10,6 +10,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	char status[8] = "";
 
 	if (qemu_read_status(text, status, sizeof(status)))
-		MUST(strchr(text, '{') && strlen(status) < sizeof(status));
+		MUST((strstr(text, "return") || strstr(text, "\\u")) &&
+			strlen(status) < sizeof(status));
 	return 0;
 }
