@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* balancer_environment: files as systemd's EnvironmentFile= reads them, and what the units add. */
 #include <errno.h>
-#include <fcntl.h>
 #include <signal.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -96,11 +95,9 @@ static void copying(void)
 {
 	struct balancer_environment environment;
 	char options[128];
-	int ends[2];
-	pid_t pid;
+	pid_t pid = fork();
+	int status;
 
-	ok(pipe2(ends, O_CLOEXEC) == 0, "a pipe that ends with exec");
-	pid = fork();
 	if (pid == 0) {
 		clearenv();
 		setenv("PORT", "80", 1);
@@ -108,12 +105,11 @@ static void copying(void)
 		setenv("HAPROXY_PORT", "81", 1);
 		setenv("HAPROXY_MWORKER_REEXEC", "1", 1);
 		setenv("HAPROXY_PROCESSES", "|", 1);
-		execl("/bin/sleep", "sleep", "100", NULL);
+		execl("/bin/sh", "sh", "-c", "kill -STOP $$; :", NULL);
 		_exit(1);
 	}
-	close(ends[1]);
-	same(read(ends[0], options, 1), 0, "a process");
-	close(ends[0]);
+	/* exec closes descriptors before /proc shows the new environment: wait for the program. */
+	ok(waitpid(pid, &status, WUNTRACED) == pid && WIFSTOPPED(status), "a process");
 	same(balancer_environment_copy(pid, &environment), 0, "... whose environment is read");
 	same((long long)environment.count, 3, "... but for what HAProxy tells itself");
 	ok(has(&environment, "PORT=80") && has(&environment, "HAPROXY_PORT=81"), "... by names");

@@ -209,13 +209,9 @@ static void pid_files(void)
 /* A process, in all its words a guest's, of another user and with what `flags` opens of `path`. */
 static pid_t pose(uid_t user, const char *program, const char *path, int flags)
 {
-	int ready[2];
-	char byte;
-	pid_t pid;
+	pid_t pid = fork();
+	siginfo_t how;
 
-	if (pipe2(ready, O_CLOEXEC) < 0)
-		return -1;
-	pid = fork();
 	if (pid == 0) {
 		if (path && open(path, flags) < 0)
 			_exit(1);
@@ -225,11 +221,9 @@ static pid_t pose(uid_t user, const char *program, const char *path, int flags)
 			"-uuid", UUID, NULL);
 		_exit(127);
 	}
-	close(ready[1]);
-	/* It has become the program, or ended, when its end of the pipe closes. */
-	if (read(ready[0], &byte, 1) != 0)
+	if (waitid(P_PID, (id_t)pid, &how, WSTOPPED | WEXITED | WNOWAIT) < 0 ||
+		how.si_code != CLD_STOPPED)
 		ok(false, "a stand-in");
-	close(ready[0]);
 	return pid;
 }
 
