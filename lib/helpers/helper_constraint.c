@@ -17,6 +17,7 @@
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/cleanup.h"
@@ -68,6 +69,27 @@ static void read_history(void)
 	if (request.view.stonith && *request.view.peer &&
 		(down || request.view.state == PEER_BACK) && run_program(argv, &text, &size) == 0)
 		request.view.fenced = fence_history_read(text, size, request.view.peer);
+}
+
+/*
+ * A constraint against a peer that is down lets this node write alone, so the others must have it.
+ * A node that was cut off as it placed it has it alone, and its configuration still speaks of a
+ * quorum. Once the token has been round again, all have what was sent before. A configuration in a
+ * file needs no corosync.
+ */
+static void confirm_quorum(void)
+{
+	const char *const fields[] = { "round", NULL };
+	struct fence_view *view = &request.view;
+	struct answer answer;
+	int r;
+
+	if (!view->quorate || view->ban != BAN_PEER ||
+		(view->state != PEER_DOWN && view->state != PEER_BACK))
+		return;
+	r = helper_ask("quorum", fields, NULL, &request.deadline, &answer);
+	if (r != -ENOTCONN || !getenv("CIB_file"))
+		view->quorate = r == 0 && strcmp(answer.text, "yes") == 0;
 }
 
 static int read_view(void)
@@ -285,6 +307,7 @@ int main(void)
 			request.view.constraint);
 	if (r < 0)
 		return helper_answer(-r, "%s", *request.why ? request.why : strerror(-r));
+	confirm_quorum();
 	read_history();
 	fence_view_format(&request.view, text, sizeof(text));
 	return helper_answer(0, "%s", text);

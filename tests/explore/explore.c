@@ -144,6 +144,8 @@ static const struct mutation {
 } mutations[] = {
 	{ "quorum", "fence-peer without a look at the quorum", MUTANT_QUORUM, "consumer", 2,
 		OLD_COPY },
+	{ "round", "fence-peer does not wait until the others have its constraint", MUTANT_ROUND,
+		"consumer", 4, OLD_COPY },
 	{ "lost", "fence-peer takes a lost peer for one that is off", MUTANT_LOST, "consumer-qnetd",
 		2, OLD_COPY },
 	{ "answer", "fence-peer does not ask the peer's controller", MUTANT_ANSWER, "consumer", 2,
@@ -295,12 +297,10 @@ static void try_setup(const struct options *options)
 	write_result(&result, true);
 }
 
-/* Nothing but what the manual says of four faults; its first row is the event that is left out. */
+/* Nothing but what the manual says of four faults. */
 static void try_four(void)
 {
-	const struct options options = {
-		.faults = 4, .bytes = CHECK_ALL_BYTES, .without = "place-alone"
-	};
+	const struct options options = { .faults = 4, .bytes = CHECK_ALL_BYTES };
 	struct result result = search(&options);
 	unsigned broken = 0;
 

@@ -9,6 +9,12 @@
 
 #include "world.h"
 
+/* confirm_quorum() of helper_constraint.c. With qnetd's vote the node may be its whole ring. */
+static bool token_returns(const struct world *world, int i)
+{
+	return world->node[i].ring != RING_SILENT || setup->qnetd || mutant == MUTANT_ROUND;
+}
+
 /* What the helper `constraint` reads from the cluster, with the history where it is asked for. */
 static struct fence_cluster look(struct world *world, int i)
 {
@@ -33,6 +39,9 @@ static struct fence_cluster look(struct world *world, int i)
 	seen.informed = (!setup->qnetd && !world->voteless) ||
 			(cib->seen[0] == SEEN_MEMBER && cib->seen[1] == SEEN_MEMBER) ||
 			world->node[i].met || mutant == MUTANT_INFORMED;
+	if (!token_returns(world, i) && seen.ban == BAN_PEER &&
+		(seen.state == PEER_DOWN || seen.state == PEER_BACK))
+		seen.quorate = false;
 	if (mutant == MUTANT_QUORUM)
 		seen.quorate = true;
 	if (mutant == MUTANT_LOST && seen.state == PEER_LOST)
