@@ -215,8 +215,8 @@ void break_promise(enum promise promise);
  */
 enum mutant {
 	MUTANT_NONE,
-	MUTANT_QUORUM,
-	MUTANT_ROUND,      /* fence-peer: the partition has no quorum */
+	MUTANT_QUORUM,      /* fence-peer: the partition has no quorum */
+	MUTANT_ROUND,       /* ... or has yet to miss the token */
 	MUTANT_LOST,        /* ... the peer is lost and not fenced */
 	MUTANT_ANSWER,      /* ... the peer's controller does not answer */
 	MUTANT_AGAINST_US,  /* ... the peer has gone on without this node */
