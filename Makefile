@@ -240,7 +240,7 @@ lab-guest lab-uml: lab-%:
 	@tests/lab/$*
 
 # What a change is likely to break; with ONLY=NAME one suite, whole.
-check: deps-$(if $(filter page,$(ONLY)),night,check)
+check: deps-$(if $(filter page docs-% relevo-hosts relevo-join,$(ONLY)),night,check)
 	@$(MAKE) --no-print-directory $(parallel) lab-guest lab-uml all fakes
 	$(if $(ONLY),@[ -f tests/$(ONLY).bats ] && ! grep -qi xen tests/$(ONLY).bats || tests/lab/dom0)
 	@tests/run $(if $(ONLY),--only $(ONLY))

@@ -3,7 +3,7 @@
 # lab: ns
 # new-agent: an agent that is one new file is built, installed and held to the contract, and a
 # faulty one is found out, with no other edit.
-bats_require_minimum_version 1.5.0
+load node.bash
 
 setup_file() {
 	export CLONE=$BATS_FILE_TMPDIR/relevo
@@ -112,6 +112,7 @@ marker() {
 			.name = "marker",
 			.summary = "Marks this node with a file.",
 			.text = "The smallest agent that is of use: the resource is a file.",
+			.example = "name=here",
 			.params = params,
 			.actions = actions,
 			.call = &call,
@@ -135,6 +136,19 @@ contract() { # [OPTIONS OF BATS]
 	[ -x "$CLONE/build/stage/usr/lib/ocf/resource.d/relevo/marker" ]
 	contract
 	[ "$status" = 0 ] || { echo "$output" >&2 && false; }
+}
+
+# But for the lines that install packages, or start these tests.
+# bats test_tags=night
+@test "docs/development.md: a newcomer's first lines work, and those for test hosts" {
+	python3 -B "$CLONE/tests/pages.py" blocks sh "$BATS_TEST_TMPDIR"
+	cd "$CLONE"
+	run -0 env -i "PATH=/usr/sbin:/usr/bin" bash -e <(grep -vE '^(apt-get|make check|make format)' "$BATS_TEST_TMPDIR/development-1" |
+		sed 's/; echo \$?/ || echo "exit $?"/')
+	[[ $output == *"exit 7"*"ok 1 - "*"ok 1 "*"loopback addresses"* ]] || fail "$output"
+	run bash -e <(sed '/ up /a tests/lab/lab wait-online' "$BATS_TEST_TMPDIR/development-4") 3>&-
+	tests/lab/lab down
+	[[ $status = 0 && $output == *"Online: [ a b c ]"* ]] || fail "$output"
 }
 
 @test "an agent that names headers without their rooms is still built" {

@@ -15,15 +15,14 @@
 #include "guests.h"
 
 #define MINORS     1000
-#define FIRST_PORT 7780 /* that of minor 0 in the examples */
+#define FIRST_PORT 7780         /* that of minor 0 in the examples */
+#define META_EACH  (32LL << 20) /* bytes of bitmap for each TiB of disk */
+#define META_MORE  (4 << 20)    /* for some KiB beside it */
 
-/*
- * DRBD's own data: 32 MiB of bitmap for each TiB of disk, and some KiB. It has room for a disk that
- * grows to twice its size, at least to 1 TiB.
- */
+/* DRBD's own data, with room for a disk that grows to twice its size, at least to 1 TiB. */
 static long long meta_size(const struct new_mirror *mirror)
 {
-	return (((2 * mirror->size - 1) >> 40) + 1) * (32LL << 20) + (4 << 20);
+	return (((2 * mirror->size - 1) >> 40) + 1) * META_EACH + META_MORE;
 }
 
 /* The tag of its volumes until it is whole. */
