@@ -47,11 +47,12 @@ class Tally:
             self.note(outcome.name, outcome.code == 0, outcome.output)
 
     def tap(self, name: str, output: str, code: int) -> None:
-        """Counts the lines of a TAP stream and shows those of its failures. A skip is a failure:
-        on the machines that the tests are for, everything is there."""
+        """Counts the lines of a TAP stream, and if one fails shows it with all that is no TAP. A skip is
+        a failure: on the machines that the tests are for, everything is there."""
         before = self.failed
         tests = planned = 0
         failing = False
+        shown: list[str] = []
         for line in output.splitlines(keepends=True):
             plan = re.match(r"1\.\.(\d+)", line)
             result = re.match(r"(not )?ok \d+", line)
@@ -62,9 +63,12 @@ class Tally:
                 failing = bool(result.group(1)) or "# skip" in line.lower()
                 self.passed += not failing
                 self.failed += failing
-            if failing or not (plan or result or line.startswith("#")):
-                print(line, end="", flush=True)
-        if tests != planned or not tests or (code and self.failed == before):
+            if failing or not (plan or result or line.startswith("#") or line.isspace()):
+                shown.append(line)
+        is_whole = tests == planned and tests and not (code and self.failed == before)
+        if self.failed > before or not is_whole:
+            print(f"# in {name}:\n" + "".join(shown), end="", flush=True)
+        if not is_whole:
             self.note(name, False, f"# {tests} of {planned} tests ran, exit {code}")
 
     def close(self) -> int:
