@@ -279,8 +279,9 @@ static void set_score(bool always)
  */
 static struct mirror_verdict publish_state(bool always, bool *ret_is_new)
 {
-	bool was_whole = record.whole;
+	bool was_whole = record.whole, had_problem = *record.problem;
 	struct mirror_verdict verdict = mirror_record_judge(&record, &mirror);
+	char reason[MIRROR_REASON_MAX];
 	int r;
 
 	record.consumer = is_by_consumer();
@@ -294,6 +295,9 @@ static struct mirror_verdict publish_state(bool always, bool *ret_is_new)
 	*ret_is_new = r != 0;
 	set_score(always);
 	mirror_set_progress(call.state, &mirror);
+	if (!*verdict.words || (had_problem && r > 0))
+		mirror_set_problem(call.state, &mirror,
+			*verdict.words ? mirror_reason(&mirror, &record, reason) : NULL);
 	unfence(&verdict, was_whole);
 	return verdict;
 }
@@ -310,6 +314,7 @@ static void tell_down(void)
 {
 	mirror.drbd.peers = 0;
 	tell_cluster();
+	mirror_set_problem(call.state, &mirror, NULL);
 }
 
 /*

@@ -425,10 +425,15 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 	grep -q ' off a OK' "$STATE/power.log"
 	[ "$(lab run b dd if=/dev/drbd0 bs=4096 count=1 status=none | tr -d '\0')" = record ]
 	until_true 30 cluster_says b "has lost 'peer'\|degraded"
+	lab run b drbdsetup suspend-io 0 # degraded as before, so pacemaker keeps the first reason
+	until_true 30 eval 'lab run b relevo status --timeout=60s | grep "has its I/O suspended"'
+	lab run b drbdsetup resume-io 0
+	until_true 30 eval 'lab run b relevo status --timeout=60s | grep "^m0 .* ONE COPY"'
 	lab on a
 	until_true 90 says b 'ds:UpToDate/UpToDate'
 	until_true 60 says a 'ro:.*Secondary\|ro:Primary'
 	until_true 60 has_role b Unpromoted '[ab]'
+	until_true 30 eval '! cluster_says b mirror-r0-problem'
 	run lab run b sh -c 'crm_mon -1 | grep returned | grep -vi degraded'
 	[ -z "$output" ] || fail "$output"
 }

@@ -470,6 +470,39 @@ void mirror_set_only_copy(const char *name, struct mirror *mirror)
 		detached_run(tell_only_copy, &job, PROGRESS_TIMEOUT);
 }
 
+/* In a detached process. */
+static void tell_problem(void *data)
+{
+	struct progress_job *job = data;
+	struct deadline wait = deadline_start(PROGRESS_TIMEOUT * 1000L);
+	auto_close int fd = state_lock(job->file, &wait);
+	char reason[MIRROR_REASON_MAX];
+	struct state state;
+
+	if (fd >= 0)
+		tell(job->mirror, "problem",
+			state_load(&state, job->file) == 0
+				? state_get(&state, "reason", reason, sizeof(reason))
+				: NULL);
+}
+
+void mirror_set_problem(const char *name, struct mirror *mirror, const char *reason)
+{
+	struct progress_job job = { .mirror = mirror };
+	struct state state;
+	int r;
+
+	if (!mirror_has_pacemaker())
+		return;
+	snprintf(job.file, sizeof(job.file), "%s.problem", name);
+	r = state_load(&state, job.file);
+	if (r == -ENAMETOOLONG || (!reason && r < 0))
+		return;
+	if (reason ? state_set(&state, "reason", reason) == 0 && state_save(&state) == 0
+		   : state_remove(job.file) == 0)
+		detached_run(tell_problem, &job, PROGRESS_TIMEOUT);
+}
+
 bool mirror_is_of_cluster(const char *resource)
 {
 	const char *argv[] = { "crm_resource", "--resource", resource, "--query-xml", NULL };

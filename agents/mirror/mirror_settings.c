@@ -29,23 +29,31 @@ static long long count_unsynced(const struct drbd *drbd, unsigned split)
 	return most;
 }
 
-enum ocf mirror_report(const struct mirror *mirror, const struct mirror_record *record,
-	const struct mirror_verdict *verdict, bool is_new)
+const char *mirror_reason(const struct mirror *mirror, const struct mirror_record *record,
+	char text[MIRROR_REASON_MAX])
 {
 	char since[PROBLEM_TIME_MAX], advice[400], unsynced[64] = "";
 
-	problem_time((time_t)record->since, since);
-	if (verdict->code != OCF_DEGRADED && verdict->code != OCF_DEGRADED_PROMOTED)
-		return ocf_fail(verdict->code, 0, NULL, "mirror '%s' %s since %s", mirror->resource,
-			verdict->words, since);
 	mirror_verdict_advice(
 		&mirror->drbd, record->split, mirror->resource, advice, sizeof(advice));
 	if (record->split)
 		snprintf(unsynced, sizeof(unsynced), ", %lld KiB here are not on the peer",
 			count_unsynced(&mirror->drbd, record->split));
-	return ocf_degraded(is_new, verdict->code, "mirror '%.60s' %s since %s%s%s%s%s",
-		mirror->resource, verdict->words, since, unsynced, *advice ? " (" : "", advice,
-		*advice ? ")" : "");
+	snprintf(text, MIRROR_REASON_MAX, "mirror '%.60s' %s since %s%s%s%s%s", mirror->resource,
+		record->problem, problem_time((time_t)record->since, since), unsynced,
+		*advice ? " (" : "", advice, *advice ? ")" : "");
+	return text;
+}
+
+enum ocf mirror_report(const struct mirror *mirror, const struct mirror_record *record,
+	const struct mirror_verdict *verdict, bool is_new)
+{
+	char text[MIRROR_REASON_MAX];
+
+	if (verdict->code != OCF_DEGRADED && verdict->code != OCF_DEGRADED_PROMOTED)
+		return ocf_fail(verdict->code, 0, NULL, "mirror '%s' %s since %s", mirror->resource,
+			verdict->words, problem_time((time_t)record->since, text));
+	return ocf_degraded(is_new, verdict->code, "%s", mirror_reason(mirror, record, text));
 }
 
 bool mirror_awaits_takeover(const struct mirror *mirror, const struct mirror_record *record,

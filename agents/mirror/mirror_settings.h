@@ -91,6 +91,12 @@ const char *mirror_meta_fault(unsigned version, bool consumer, bool ignore_missi
 enum ocf mirror_report(const struct mirror *mirror, const struct mirror_record *record,
 	const struct mirror_verdict *verdict, bool is_new);
 
+#define MIRROR_REASON_MAX 1024
+
+/* The same of a degraded mirror as text, which is returned. */
+const char *mirror_reason(const struct mirror *mirror, const struct mirror_record *record,
+	char text[MIRROR_REASON_MAX]);
+
 /*
  * True for a minute after a secondary has lost its primary. The cluster is then about to promote
  * it, and a monitor must not call it degraded: if the lost node was pacemaker's DC, the new DC
@@ -145,6 +151,12 @@ void mirror_set_progress(const char *name, struct mirror *mirror);
  * removes it afterwards.
  */
 void mirror_set_only_copy(const char *name, struct mirror *mirror);
+
+/*
+ * Sets the attribute mirror-RESOURCE-problem, or with NULL removes it if it was set. Pacemaker
+ * keeps a monitor's reason only when its exit code changes, so this has the later ones.
+ */
+void mirror_set_problem(const char *name, struct mirror *mirror, const char *reason);
 
 /*
  * True if the cluster's configuration has a resource of this name, also if the cluster cannot be

@@ -86,6 +86,8 @@ static long long entry_since(const xmlNode *entry)
 	xml_each (record, entry, "lrm_rsc_op") {
 		long long when = time_of(record);
 
+		if (is_action(record, begins) && xml_is(record, "op-status", "-1"))
+			return 0; /* it is on its way, and the rest is of an earlier time here */
 		if (!found_running(record) || when <= 0)
 			continue;
 		if (is_action(record, begins) && when > begun)
@@ -225,21 +227,37 @@ static bool is_outdated(const xmlNode *entry, const xmlNode *record)
 	return false;
 }
 
+/* Pacemaker keeps the first reason of a monitor that stays degraded. A mirror tells the others. */
+static const char *find_later_reason(const xmlNode *cib, const char *node, const char *resource)
+{
+	const xmlNode *primitive = cib_find_primitive(cib, resource);
+	char name[256];
+
+	if (!primitive || cib_kind(primitive) != KIND_MIRROR)
+		return NULL;
+	snprintf(name, sizeof(name), "mirror-%.200s-problem",
+		cib_parameter(primitive, "drbd_resource"));
+	return history_attribute(cib, node, name);
+}
+
 const char *history_degraded(
 	const xmlNode *cib, const char *node, const char *resource, long long *ret_since)
 {
-	const xmlNode *state = history_node(cib, node);
+	const xmlNode *state = history_node(cib, node), *found = NULL;
+	const char *later;
 
 	for (const xmlNode *entry = next_entry(state, resource, NULL); entry;
 		entry = next_entry(state, resource, entry))
-		xml_each (record, entry, "lrm_rsc_op") {
-			if (!is_degraded(record) || is_outdated(entry, record))
-				continue;
-			if (ret_since)
-				*ret_since = time_of(record);
-			return xml_get(record, "exit-reason");
-		}
-	return NULL;
+		xml_each (record, entry, "lrm_rsc_op")
+			if (is_degraded(record) && !is_outdated(entry, record) &&
+				(!found || is_newer(record, found)))
+				found = record;
+	if (!found)
+		return NULL;
+	if (ret_since)
+		*ret_since = time_of(found);
+	later = find_later_reason(cib, node, resource);
+	return later ? later : xml_get(found, "exit-reason");
 }
 
 /* pacemaker keeps the last failure of a resource in a record of its own, NAME_last_failure_0. */

@@ -252,23 +252,34 @@ void picture_copy_problem(
 
 /*
  * True if the copy lacks only a node that has left the cluster: nothing was written there since, as
- * DRBD lets none write that has lost its peer and cannot fence it.
+ * DRBD lets none write that has lost its peer and cannot fence it. DRBD 8.4 calls its only peer
+ * 'peer': that is gone if the mirror is up on no other node of the cluster.
  */
-static bool has_lost_dead_peer(const struct picture *picture, const char *words)
+static bool has_lost_dead_peer(
+	const struct picture *picture, int mirror, int node, const char *words)
 {
-	char peer[128];
-	int node =
-		sscanf(words, "has lost '%127[^']'", peer) == 1 ? picture_find(picture, peer) : -1;
+	const struct picture_service *service = &picture->service[picture->mirror[mirror].service];
+	node_set gone = 0;
+	char name[128];
+	int peer;
 
-	return node >= 0 &&
-	       (picture->node[node].state == NODE_LOST || picture->node[node].state == NODE_OFF);
+	if (sscanf(words, "has lost '%127[^']'", name) != 1)
+		return false;
+	for (int i = 0; i < picture->nodes; i++)
+		if (picture->node[i].state == NODE_LOST || picture->node[i].state == NODE_OFF)
+			gone |= 1ULL << i;
+	peer = picture_find(picture, name);
+	if (peer >= 0)
+		return gone >> peer & 1;
+	return strcmp(name, "peer") == 0 &&
+	       !((service->on | service->copies) & ~gone & ~(1ULL << node));
 }
 
 void picture_copy_fault(
 	const struct picture *picture, int mirror, int node, char *words, size_t size)
 {
 	picture_copy_problem(picture, mirror, node, words, size);
-	if (has_lost_dead_peer(picture, words))
+	if (has_lost_dead_peer(picture, mirror, node, words))
 		*words = '\0';
 }
 

@@ -259,6 +259,20 @@ static void print_problem(void *data, const struct problem *problem)
 	fputc('\n', to);
 }
 
+/* What ends the wait for a node that nobody can fence. Who has no quorum must not do that. */
+static void show_lost(const struct picture *picture, FILE *to)
+{
+	for (int i = 0; i < picture->nodes && picture->quorate; i++) {
+		if (picture->node[i].state != NODE_LOST)
+			continue;
+		fputs("(If a lost node's fence device has no power either, see for yourself that the node "
+		      "is off, and only then type: stonith_admin --confirm ",
+			to);
+		plain_print(to, picture->node[i].name);
+		fputs(")\n", to);
+	}
+}
+
 /* "web 45 s, db 12 s", with what the cluster has had in that month and has no more. */
 static void show_month(const json_t *ledger, const char *month, long long now, FILE *to)
 {
@@ -324,6 +338,7 @@ static int status_text(const struct look *look, const json_t *ledger, long long 
 	count = problems_find(look, print_problem, to);
 	if (!count)
 		fputs("No problems.\n", to);
+	show_lost(&look->picture, to);
 	show_outages(ledger, now, to);
 	return count;
 }

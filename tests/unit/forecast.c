@@ -189,6 +189,47 @@ static void test_lost_peer(void)
 	same(result[0].kind, FORECAST_MOVES, "and moves once its node is fenced");
 }
 
+#define DEGRADED(time, words)                                                                      \
+	OP("monitor", "190", time, "7", "exit-reason=\"mirror 'data' " words "\"")
+
+/* What is wrong with the copy on b, which has this history, while the mirror is up on both nodes.
+ */
+static void has_fault(const char *cib, bool a_lost, const char *wanted, const char *what)
+{
+	static const char lost[] = "<cluster_status>" NODES(
+		"online='false' unclean='true'") "<resources><clone id='m1'>" LEAF("r1", "Started",
+		"a") LEAF("r1", "Started", "b") "</clone></resources></cluster_status>";
+	char words[100];
+
+	picture_free(&picture);
+	picture_make(&picture, root(cib), root(a_lost ? lost : now), "");
+	picture_copy_fault(&picture, 0, 1, words, sizeof(words));
+	same_text(words, wanted, what);
+}
+
+static void test_reasons(void)
+{
+	static const char alone[] =
+		CIB("", NODE_STATE("b", HISTORY("r1", DEGRADED("980", "has lost 'peer'")), ""));
+	static const char twice[] = CIB("",
+		NODE_STATE("b", HISTORY("r1", DEGRADED("970", "is old") DEGRADED("980", "is new")),
+			""));
+	static const char told[] =
+		CIB("", NODE_STATE("b", HISTORY("r1", DEGRADED("980", "has its I/O suspended")),
+				PAIR("mirror-data-problem", "is in a split brain")));
+	static const char starts[] =
+		CIB("", NODE_STATE("b",
+				HISTORY("guest", OP("monitor", "0", "900", "3", "") OP("start",
+							 "193", "990", "0", "op-status='-1'")),
+				""));
+
+	has_fault(alone, true, "", "DRBD 8.4: a copy whose 'peer' is lost is good");
+	has_fault(alone, false, "has lost 'peer'", "... not one whose peer lives");
+	has_fault(twice, false, "is new", "the newest reason counts");
+	has_fault(told, false, "is in a split brain", "... which pacemaker may not have kept");
+	same(history_since(root(starts), "b", "guest"), 0, "what starts just now has no age");
+}
+
 static void test_remote(void)
 {
 	static const char there[] =
@@ -306,6 +347,7 @@ int main(void)
 	test_stops();
 	test_only_copy();
 	test_lost_peer();
+	test_reasons();
 	test_remote();
 	test_tickets();
 	test_votes();
