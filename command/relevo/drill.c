@@ -216,6 +216,7 @@ static enum verb_code guard(const struct drill_run *run, const xmlDoc *monitor)
 	struct drill_problems problems = { .count = 0 };
 	time_t lease = drill_lease_found(run->cib);
 	const xmlNode *drained = drain_next(run->cib, NULL);
+	const char *self = run->record->from;
 
 	drill_guard(monitor, run->cib, &problems);
 	if (!problems.count && !drill_is_idle(run->record->services.document))
@@ -230,10 +231,11 @@ static enum verb_code guard(const struct drill_run *run, const xmlDoc *monitor)
 			"not now: '%s' is drained", xml_get(drained, "node"));
 	if (run->cut) {
 		drill_guard_quorum(run->cib, run->cut, run->patience, &problems);
-		drill_guard_fencing(run->cut, run->patience, &problems);
+		drill_guard_fencing(monitor, run->cib, self, run->cut, run->patience, &problems);
 	}
 	for (int i = 0; run->lease.nodes[i]; i++)
-		drill_guard_fencing(run->lease.nodes[i], run->patience, &problems);
+		drill_guard_fencing(
+			monitor, run->cib, self, run->lease.nodes[i], run->patience, &problems);
 	return problems.count ? drill_refuse(&problems) : VERB_DONE;
 }
 
@@ -304,7 +306,7 @@ void drill_name_service(const struct drill_service *service, FILE *to)
 			service->home);
 		break;
 	case DRILL_PARTLY:
-		drill_say(to, "  %s has an instance less, or other ones", service->id);
+		drill_say(to, "  %s goes on, but not on all of its nodes", service->id);
 		break;
 	}
 }

@@ -231,9 +231,12 @@ void drill_guard(const xmlDoc *monitor, const xmlDoc *cib, struct drill_problems
 /* Pure: the part of it that services have to wait for before they come back: nodes and mirrors. */
 void drill_guard_return(const xmlDoc *monitor, const xmlDoc *cib, struct drill_problems *ret);
 
-/* Whether pacemaker has a fence device for the node, and it answers; each may take `patience` ms.
+/*
+ * Whether pacemaker has a fence device for the node, and it answers; each may take `patience` ms.
+ * `self` is the node that asks.
  */
-void drill_guard_fencing(const char *node, long patience, struct drill_problems *ret);
+void drill_guard_fencing(const xmlDoc *monitor, const xmlDoc *cib, const char *self,
+	const char *node, long patience, struct drill_problems *ret);
 
 /* The same by what corosync says now, if it answers within `patience` ms. */
 void drill_guard_quorum(

@@ -12,6 +12,8 @@
 #include "base/cleanup.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cib/constraints.h"
+#include "cib/fence_devices.h"
 #include "cib/pacemaker.h"
 #include "cluster.h"
 #include "drill.h"
@@ -112,29 +114,45 @@ static void check_resources(const xmlNode *parent, struct drill_problems *ret)
  * A resource that was degraded does not fail, so pacemaker lists that until a cleanup, also when
  * its monitor has long found it whole again. The key is RESOURCE_monitor_INTERVAL.
  */
-static bool has_passed(const xmlDoc *document, const xmlNode *failure)
+static void check_degraded(const xmlNode *failure, const xmlNode *cib, struct drill_problems *ret)
 {
-	const xmlNode *cib = xmlDocGetRootElement(document);
-	const char *node = xml_get(failure, "node");
+	const char *node = xml_get(failure, "node"), *reason = xml_get(failure, "exitreason");
 	const char *key = xml_get(failure, "op_key"), *end = strstr(key, "_monitor_");
 	char name[256];
 
 	snprintf(name, sizeof(name), "%.*s", end ? (int)(end - key) : (int)strlen(key), key);
-	return history_node(cib, node) && !history_degraded(cib, node, name, NULL);
+	if (history_node(cib, node))
+		reason = history_degraded(cib, node, name, NULL);
+	if (reason)
+		add(ret, "'%s' is degraded on '%s'%s%s", name, node, *reason ? ": " : "", reason);
+}
+
+/* As the agent wrote it: the XML of crm_mon 2.1 has it escaped twice. */
+static const char *find_reason(const xmlNode *failure, const xmlNode *cib)
+{
+	const xmlNode *state = history_node(cib, xml_get(failure, "node")), *record = NULL;
+
+	while ((record = history_next_failure(state, record)))
+		if (xml_is(record, "operation_key", xml_get(failure, "op_key")))
+			return xml_get(record, "exit-reason");
+	return xml_get(failure, "exitreason");
 }
 
 static void check_failures(
-	const xmlNode *root, const xmlDoc *cib, bool only_degraded, struct drill_problems *ret)
+	const xmlNode *root, const xmlDoc *document, bool only_degraded, struct drill_problems *ret)
 {
+	const xmlNode *cib = xmlDocGetRootElement(document);
+
 	xml_each (each, xml_child(root, "failures"), "failure") {
 		int code = atoi(xml_get(each, "exitcode"));
-		bool degraded = code == OCF_DEGRADED || code == OCF_DEGRADED_PROMOTED;
+		const char *reason = find_reason(each, cib);
 
-		if (degraded ? has_passed(cib, each) : only_degraded)
-			continue;
-		add(ret, "%s on '%s' returned '%s'%s%s (crm_resource --cleanup forgets it)",
-			xml_get(each, "op_key"), xml_get(each, "node"), xml_get(each, "exitstatus"),
-			*xml_get(each, "exitreason") ? ": " : "", xml_get(each, "exitreason"));
+		if (code == OCF_DEGRADED || code == OCF_DEGRADED_PROMOTED)
+			check_degraded(each, cib, ret);
+		else if (!only_degraded)
+			add(ret, "%s on '%s' returned '%s'%s%s (crm_resource --cleanup forgets it)",
+				xml_get(each, "op_key"), xml_get(each, "node"),
+				xml_get(each, "exitstatus"), *reason ? ": " : "", reason);
 	}
 }
 
@@ -232,7 +250,36 @@ void drill_guard_return(const xmlDoc *monitor, const xmlDoc *cib, struct drill_p
 	check_status(cib, ret);
 }
 
-void drill_guard_fencing(const char *node, long patience, struct drill_problems *ret)
+/* True if the resource runs on another node than this. */
+static bool runs_elsewhere(const xmlNode *parent, const char *id, const char *node)
+{
+	xml_each (each, parent, NULL) {
+		const xmlNode *place = xml_is(each, "id", id) ? xml_child(each, "node") : NULL;
+
+		if (place ? !xml_is(place, "name", node) : runs_elsewhere(each, id, node))
+			return true;
+	}
+	return false;
+}
+
+/*
+ * The fencer on `self` does not know a device that is kept off that node, as its own should be.
+ * Where it runs it has answered, or its monitor would have failed.
+ */
+static bool has_device_elsewhere(
+	const xmlDoc *monitor, const xmlDoc *cib, const char *self, const char *node)
+{
+	const xmlNode *all = xml_child(xmlDocGetRootElement(monitor), "resources"), *device = NULL;
+
+	while ((device = fence_device_next(xmlDocGetRootElement(cib), device)))
+		if (fence_device_is_for(device, node) && constraints_forbid(device, self) &&
+			runs_elsewhere(all, xml_get(device, "id"), node))
+			return true;
+	return false;
+}
+
+void drill_guard_fencing(const xmlDoc *monitor, const xmlDoc *cib, const char *self,
+	const char *node, long patience, struct drill_problems *ret)
 {
 	struct pacemaker_call list = { .argv = (const char *[]){
 					       "stonith_admin", "--list", node, NULL } };
@@ -259,7 +306,7 @@ void drill_guard_fencing(const char *node, long patience, struct drill_problems 
 			add(ret, "fence device '%s' of '%s' does not answer: %s", argv[2], node,
 				query.said);
 	}
-	if (!found)
+	if (!found && !has_device_elsewhere(monitor, cib, self, node))
 		add(ret, "no fence device can fence '%s'", node);
 }
 

@@ -163,8 +163,11 @@ static int are_served(struct drill_run *run)
 		return 0;
 	for (int i = 0; i < client->count; i++)
 		if (drill_client_lacks(&client->targets[i]))
-			blame(run, "%s does not answer, though the cluster has nothing more to do",
-				client->targets[i].name);
+			blame(run,
+				"%s does not answer%s, though the cluster has nothing more to do",
+				client->targets[i].name,
+				client->targets[i].http ? ", or only with an error such as 503"
+							: "");
 	return -ENOTCONN;
 }
 

@@ -19,7 +19,11 @@
 #define MONITOR(code)                                                                              \
 	"<node_state uname='a'><lrm><lrm_resources><lrm_resource id='r1'><lrm_rsc_op "             \
 	"id='r1_monitor_10000' rc-code='" code                                                     \
-	"'/></lrm_resource></lrm_resources></lrm></node_state>"
+	"' exit-reason=\"it's so now\"/></lrm_resource></lrm_resources></lrm></node_state>"
+#define FAILED                                                                                            \
+	"<node_state uname='a'><lrm><lrm_resources><lrm_resource id='r1'><lrm_rsc_op "                    \
+	"id='r1_last_failure_0' operation_key='r1_monitor_10000' rc-code='1' exit-reason=\"it's gone\"/>" \
+	"</lrm_resource></lrm_resources></lrm></node_state>"
 #define EVENT(status) "<fence_event target='a' status='" status "'/>"
 #define ATTRIBUTE(name, value)                                                                     \
 	"<node_state uname='a'><transient_attributes><instance_attributes><nvpair name='" name     \
@@ -46,13 +50,14 @@ static const struct {
 		"r1_monitor_10000 on 'a' returned 'error': half of it (crm_resource --cleanup forgets it)",
 		1, 0 },
 	{ "true", "", NODE(""), WEB(""), FAILURE("190", "degraded"), "",
-		"r1_monitor_10000 on 'a' returned 'degraded': half of it (crm_resource --cleanup forgets it)",
-		1, 1 },
+		"'r1' is degraded on 'a': half of it", 1, 1 },
 	{ "true", "", NODE(""), WEB(""), FAILURE("190", "degraded"), MONITOR("0"), "", 0, 0 },
 	{ "true", "", NODE(""), WEB(""), FAILURE("190", "degraded"), DEMOTED, "", 0, 0 },
 	{ "true", "", NODE(""), WEB(""), FAILURE("190", "degraded"), MONITOR("190"),
-		"r1_monitor_10000 on 'a' returned 'degraded': half of it (crm_resource --cleanup forgets it)",
-		1, 1 },
+		"'r1' is degraded on 'a': it's so now", 1, 1 },
+	{ "true", "", NODE(""), WEB(""), FAILURE("1", "error"), FAILED,
+		"r1_monitor_10000 on 'a' returned 'error': it's gone (crm_resource --cleanup forgets it)",
+		1, 0 },
 	{ "true", "", NODE(""), WEB(""),
 		"<fence_history>" EVENT("success") EVENT("failed") "</fence_history>", "", "", 0,
 		0 },
@@ -117,9 +122,40 @@ static void test_votes(void)
 	}
 }
 
+/* As relevo join sets it up: a's device is kept off a. */
+static void test_device_elsewhere(void)
+{
+	static const struct {
+		const char *place, *self, *node;
+		bool found;
+	} asks[] = {
+		{ "<node name='b'/>", "a", "a", true }, { "", "a", "a", false },
+		{ "<node name='a'/>", "a", "a", false }, { "<node name='b'/>", "a", "b", false },
+		{ "<node name='b'/>", "c", "a", false }, /* its own fencer would know */
+	};
+	xmlDoc *cib = read_text(
+		"<cib><configuration><resources><primitive id='f' class='stonith' type='fence_ipmi'>"
+		"<instance_attributes><nvpair name='pcmk_host_list' value='a'/></instance_attributes>"
+		"</primitive></resources><constraints><rsc_location id='l' rsc='f' node='a' "
+		"score='-INFINITY'/></constraints></configuration></cib>");
+
+	for (size_t i = 0; i < ARRAY_SIZE(asks); i++) {
+		xmlDoc *monitor = read_text(
+			"<result><resources><resource id='f'>%s</resource></resources></result>",
+			asks[i].place);
+
+		ok(has_device_elsewhere(monitor, cib, asks[i].self, asks[i].node) == asks[i].found,
+			"a device at '%s', asked on %s for %s", asks[i].place, asks[i].self,
+			asks[i].node);
+		xmlFreeDoc(monitor);
+	}
+	xmlFreeDoc(cib);
+}
+
 int main(void)
 {
 	test_votes();
+	test_device_elsewhere();
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		struct drill_problems found = { .count = 0 }, back = { .count = 0 };
 		xmlDoc *monitor = read_text(
