@@ -92,7 +92,8 @@ type_words() { # NAME ADDRESS
 }
 
 @test "a guest from an image runs at home, is who its seed says, and has its size" {
-	type_words g5 155
+	run -0 type_words g5 155
+	[[ $output = *"g5 runs without KVM"* ]] || fail "$output"
 	until_true 90 serves g5 155
 	until_true 30 has_size g5 155 $((48 << 20))
 	run -0 lab run a crm_resource --resource g5 --locate

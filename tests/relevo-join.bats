@@ -118,9 +118,11 @@ sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))" "$@"
 
 @test "a person is asked for BMCs; their password is not shown, and kept nowhere if nothing is done" {
 	run -2 answer "$NETWORK.21\n" '\n' 'pass-w0rd\n' "$NETWORK.22\n" '\n' '\n' "$NETWORK.23\n" '\n' '\n' 'n\n'
-	[[ $output == *"BMC of b, its address"*"password [the same]"*"is fenced by fence_ipmi"*"Begin?"*"nothing was done"* ]] ||
+	[[ $output == *"BMC of b, its address"*"password [the same]"*"/etc/hosts"*"is fenced by fence_ipmi"*"Begin?"*"nothing was done"* ]] ||
 		fail "$output"
 	[[ $output != *pass-w0rd* ]]
+	run -2 answer "$NETWORK.21\n" '\n' 'wrong\n'
+	[[ $output == *"the fence device of 'a' fails"* && $output != *"BMC of b"* ]] || fail "$output"
 	run -130 answer "$NETWORK.21\n" '\n' 'pass-w0rd\n' "$NETWORK.22\n" '\n' '\x03'
 	run ! lab run a sh -c 'ls /run/relevo | grep bmc'
 }
@@ -140,6 +142,15 @@ sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))" "$@"
 		run -0 lab run $node corosync-cfgtool -s
 		[ "$(grep -c '[[:blank:]]connected' <<<"$output")" = 4 ] || fail "$output"
 	done
+}
+
+@test "a drill is not refused on the node that it empties, whose fencer does not know its device" {
+	lab run a cibadmin --create --scope resources --xml-text '<primitive id="job" class="ocf" provider="pacemaker" type="Dummy"/>'
+	lab run a crm_resource --wait
+	node=$(lab run a crm_resource --quiet --locate --resource job)
+	run -2 lab run "$node" relevo drill site "$node" --folder=/var/log/drills </dev/null
+	lab run a cibadmin --delete --xml-text '<primitive id="job"/>'
+	[[ $output == *"job stops on $node and starts on"* ]] || fail "$output"
 }
 
 @test "typed again it restarts nothing, also if the first call never came to its end" {

@@ -494,6 +494,16 @@ static void describe_memory(const struct add *add)
 			guest_size(size, left[least]));
 }
 
+/* As on a host whose firmware has the CPU's virtualisation switched off. */
+static bool is_emulated(const struct add *add)
+{
+	xmlDoc *file = xml_read_bare(add->text, strlen(add->text));
+	bool emulated = file && xml_is(xmlDocGetRootElement(file), "type", "qemu");
+
+	xmlFreeDoc(file);
+	return emulated;
+}
+
 static void describe(const struct add *add)
 {
 	const struct guest *guest = &add->guest;
@@ -514,6 +524,9 @@ static void describe(const struct add *add)
 	if (!add_wanted.folder)
 		printf("%s's half of the mirror is filled while %s runs; until then %s depends on %s alone.\n",
 			add->away, add->name, add->name, add->home);
+	if (is_emulated(add))
+		printf("%s runs without KVM: it is slow, and with qemu before 9.0 a live migration can hang it.\n",
+			add->name);
 	if (add->was_on)
 		printf("%s is shut down%s.\n", add->name,
 			add->mirror.taken ? ", and starts again at once"

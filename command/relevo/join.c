@@ -255,6 +255,9 @@ static void describe(struct join *join)
 			: host->in_ring ? "has a vote, and no guest"
 					: "gives the third vote, by qnetd");
 	}
+	if (join->is_fresh || there->is_new)
+		printf("  %-8s have each other's names in /etc/hosts, and no line for 127.0.1.1\n",
+			"all");
 	join_describe_disks(join);
 	join_describe_fencing(join);
 	if (join->is_fresh && !join->vote)
@@ -342,6 +345,10 @@ static void tell_end(const struct join *join)
 		verb_say("cluster",
 			"%s is in it. To see its fence device switch: relevo drill cut %s --really",
 			name, name);
+	else if (join->is_dead)
+		verb_say("cluster",
+			"%s is in it. What has left it stays away. relevo status says when its mirrors are good",
+			name);
 	else
 		verb_say("cluster", "%s is in it", name);
 }

@@ -383,9 +383,13 @@ enum verb_code join_check_fencing(struct join *join)
 			"sbd cannot begin while the cluster runs");
 	for (int i = 0; i < join->count && code == VERB_DONE; i++) {
 		const struct join_host *host = &join->host[i];
+		int known = fencing.count;
 
 		if (!is_covered(join, host) && may_ask)
 			code = ask_person(join, host->name);
+		if (code == VERB_DONE && fencing.count > known) /* before the next questions */
+			code = try_device(&fencing.device[known],
+				write_input(join, &fencing.device[known], true), NULL);
 		if (code == VERB_DONE && !is_covered(join, host))
 			code = verb_refuse(0,
 				plan_text(&join->plan,
