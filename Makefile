@@ -241,12 +241,12 @@ lab-guest lab-uml: lab-%:
 
 # What a change is likely to break; with ONLY=NAME one suite, whole.
 check: deps-$(if $(filter page docs-% relevo-hosts relevo-join,$(ONLY)),night,check)
-	@$(MAKE) --no-print-directory $(parallel) lab-guest lab-uml all fakes
-	$(if $(ONLY),@[ -f tests/$(ONLY).bats ] && ! grep -qi xen tests/$(ONLY).bats || tests/lab/dom0)
+	@$(MAKE) --no-print-directory $(parallel) lab-guest lab-uml all fakes explore
+	$(if $(ONLY),@[ -f tests/$(ONLY).bats ] && ! grep -qE '^\# (lab|in): xen|kind xen' tests/$(ONLY).bats || tests/lab/dom0)
 	@tests/run $(if $(ONLY),--only $(ONLY))
 
 check-all: deps-night
-	@$(MAKE) --no-print-directory $(parallel) lab-guest lab-uml all fakes
+	@$(MAKE) --no-print-directory $(parallel) lab-guest lab-uml all fakes explore
 	@tests/lab/dom0
 	@code=0; tests/run --all || code=1; tests/platforms || code=1; exit $$code
 
