@@ -135,11 +135,13 @@ parameters() {
 	$PAGES blocks sh .
 	begin_cluster "$NETWORK"
 	crm_attribute --name stonith-enabled --update false
+	cibadmin --delete --xml-text '<primitive id="fencing"/>' # this node has no switch
 	cibadmin --create --scope resources --xml-text '<primitive id="vip" class="ocf" provider="heartbeat" type="IPaddr2">
 		<instance_attributes id="v"><nvpair id="v-ip" name="ip" value="192.0.2.10"/><nvpair id="v-nic" name="nic" value="eth0"/>
 		<nvpair id="v-length" name="cidr_netmask" value="24"/></instance_attributes>
 		<operations><op id="v-monitor" name="monitor" interval="10s"/></operations></primitive>'
 	until_true 60 eval 'crm_mon -1 | grep "(ocf:heartbeat:IPaddr2):.*Started"'
+	crm_resource --wait --timeout=120s
 	run -0 bash replace-an-agent-2
 	[ "$output" = $'fits\n0' ] || fail "$output"
 	ip -o monitor address >changes 3>&- &
@@ -149,9 +151,11 @@ parameters() {
 	sed "/--refresh/i $keep" replace-an-agent-3 | bash -e
 	[ "$(crm_resource --resource vip --get-parameter check_link_status)" = ignore ]
 	crm_mon -1 | grep "(ocf:relevo:vip):.*Started"
-	sed 's/provider="relevo" type="vip"/provider="heartbeat" type="IPaddr2"/' replace-an-agent-3 | bash -e
+	drop=$(grep -o 'crm_resource --resource $id --delete-parameter [^`]*' "$BATS_TEST_DIRNAME/../docs/replace-an-agent.md")
+	sed -e 's/provider="relevo" type="vip"/provider="heartbeat" type="IPaddr2"/' -e "/--refresh/i $drop" replace-an-agent-3 | bash -e
+	run ! grep check_link_status <(crm_resource --resource vip --query-xml)
 	crm_mon -1 | grep "(ocf:heartbeat:IPaddr2):.*Started"
-	crm_resource --wait
+	crm_resource --wait --timeout=120s
 	kill $!
 	end_cluster
 	[ ! -s changes ] || fail "$(cat changes)"
