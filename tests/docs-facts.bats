@@ -205,6 +205,7 @@ figures_of_agents() {
 	says mirrors "$(after TimeoutStopSec= <lib/systemd/relevo-mirrors.service) minutes at most (\`TimeoutStopSec\`"
 	says fencing "At most $(const $ipmi IPMI_PASSWORD_MAX) bytes, …) $(const $ipmi IPMI_1_5_PASSWORD_MAX), and a user name of at most $(const $ipmi IPMI_USERNAME_MAX)"
 	says fencing "\`dump_wait\` ($(fence_ipmi --help | after --dump-wait) s)"
+	says fencing "waits $(const lib/fencing/fencing_power.c ON_PATIENCE 1000) s for the power"
 	says fencing "one loop, and $(const fence/fence_pill/pill_verbs.c IO_SECONDS) s"
 	says ringd "less than $(const fence/daemons/ringd.c KEY_LEAST) bytes"
 	says ringd "up to $(const fence/daemons/ringd/ring_address.c MOST), again"

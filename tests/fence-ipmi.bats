@@ -130,6 +130,13 @@ drop_packets() { # RULE
 	[ "$(grep -c 'power 1' $CHASSIS)" = 3 ]
 }
 
+@test "... a server that is broken holds up the takeover for seconds, whatever power_timeout says" {
+	echo 0 >$POWER
+	touch $BMC_FOLDER/stubborn
+	PCMK_service=pacemaker-fenced run -0 timeout 100 fence_ipmi < <(printf '%s\n' "${BMC[@]}" action=reboot power_timeout=3600 retry_on=0)
+	[[ $output == *"cannot switch it on again"* ]] || fail "$output"
+}
+
 @test "... and pacemaker's fencer does not wait for one that does not come on" {
 	echo 0 >$POWER
 	touch $BMC_FOLDER/stubborn

@@ -334,6 +334,7 @@ static int do_reboot(const struct fence_agent *agent, const char *action)
 	fencing_receipt(&self.plugs, action, true, "off", elapsed_ms());
 	if (agent->comes_back && agent->comes_back())
 		return print_success("Success: Rebooted");
+	self.plugs.holds_up = self.plugs.by_fencer;
 	self.plugs.by_fencer = false; /* the node is fenced: power_timeout limits the rest */
 	r = fencing_switch(&self.plugs, true);
 	if (r < 0)

@@ -192,6 +192,7 @@ struct fencing_plugs {
 	const char *names[FENCING_PLUGS]; /* a device with only one plug: names[0] is NULL */
 	int count;
 	bool by_fencer;             /* fencing_by_fencer(), which ends what takes too long */
+	bool holds_up;              /* the cluster waits for the end, and not for the result */
 	struct fence_answer answer; /* the device's last one */
 };
 

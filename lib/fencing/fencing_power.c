@@ -14,6 +14,7 @@
 #include "fencing.h"
 
 #define FIRST_PAUSE 20         /* ms; each pause is twice the one before */
+#define ON_PATIENCE 3000       /* ms for a fenced node to come on: one that is broken never does */
 #define FOREVER     1000000000 /* ms: eleven days */
 
 /* True if disable_timeout=true: the caller ends what takes too long. */
@@ -162,6 +163,9 @@ static int switch_and_prove(struct fencing_plugs *plugs, bool on)
 			commanded = command_plugs(plugs, on, &refusal);
 			if (commanded == 0 && fencing_settings.power_wait)
 				fencing_wait(fencing_settings.power_wait);
+			if (commanded == 0 && plugs->holds_up &&
+				until > deadline_now() + ON_PATIENCE)
+				until = deadline_now() + ON_PATIENCE;
 		}
 		power = compare_plugs(plugs, wanted);
 		if (power == wanted)
