@@ -428,7 +428,8 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 	lab run b drbdsetup suspend-io 0 # degraded as before, so pacemaker keeps the first reason
 	until_true 30 eval 'lab run b relevo status --timeout=60s | grep "has its I/O suspended"'
 	lab run b drbdsetup resume-io 0
-	until_true 30 eval 'lab run b relevo status --timeout=60s | grep "^m0 .* ONE COPY"'
+	until_true 30 eval 'lab run b relevo status --timeout=60s | grep "degraded on b: .* has lost"'
+	lab run b relevo status --timeout=60s | grep "^m0 .* ONE COPY"
 	lab on a
 	until_true 90 says b 'ds:UpToDate/UpToDate'
 	until_true 60 says a 'ro:.*Secondary\|ro:Primary'

@@ -80,6 +80,7 @@ refused() { # WORDS VERB...
 
 @test "what is missing or wrong is named, and nothing is done" {
 	refused "its fence device is missing (--bmc=a:ADDRESS" join b --vote=c --yes
+	refused "or --vote=qnetd:c, which needs none" join b --vote=c --bmc=a:$NETWORK.21,b:$NETWORK.22 --bmc-password-file=/etc/bmc --yes
 	refused "the password of the BMCs is missing" join b --vote=c --bmc=a:$NETWORK.21 --yes
 	refused "'d' does not say what it has: cannot log in" join d --yes
 	refused "cannot join itself" join a --yes

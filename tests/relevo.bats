@@ -311,7 +311,7 @@ monitor_is() { # CODE REASON
 		tree.write("cib.xml")
 	END
 	run -1 relevo status
-	[[ $output == *"! a: is lost, and not fenced yet"*"only then type: stonith_admin --confirm a)"* ]] || fail "$output"
+	[[ $output == *"! a: is lost, and not fenced yet"*"is off, type: stonith_admin --confirm a)"* ]] || fail "$output"
 	grep -qE '^g1 +guest +a \(lost\) ' <<<"$output" || fail "$output"
 	grep -qE '^g3 +guest +b  ' <<<"$output" || fail "$output"
 	grep -qE '^balancers +balancer +a, b  ' <<<"$output" || fail "$output"

@@ -70,7 +70,7 @@ bool drill_client_is_steady(const struct drill_client *client);
 /* True if a target had answered before, and does not now. */
 bool drill_client_lacks(const struct drill_target *target);
 
-/* How long the silences were that ended between two instants, in ms; the last may go on. */
+/* How long it was silent between two instants, in ms; the last silence may go on. */
 long drill_silent(const struct drill_target *target, long long from, long long to);
 
 /* The addresses by which clients reach a cluster: its resources', or such as a person names. */

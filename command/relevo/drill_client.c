@@ -29,6 +29,8 @@
 #include "net/stream.h"
 
 #define INTERVAL          25
+#define WAITING           2 /* pages that a server is at; then it is slow, and is spared: */
+#define SPARING           200
 #define PATIENCE          1000
 #define STEADY            1000
 #define OUTAGE            500 /* a busy host or network may be silent for less at any time */
@@ -210,6 +212,20 @@ static void look(struct asker *asker, int wait)
 	}
 }
 
+/* A drill must not be what overloads a guest. */
+static bool is_spared(const struct asker *asker, const struct drill_target *target, long long now)
+{
+	bool is_recent = false;
+	int waiting = 0;
+
+	for (int i = 0; i < asker->count; i++)
+		if (asker->attempts[i].target == target) {
+			waiting += asker->polled[i].events == POLLIN;
+			is_recent |= now - asker->attempts[i].begun < SPARING;
+		}
+	return waiting >= WAITING && is_recent;
+}
+
 static _Noreturn void ask(struct drill_client *client)
 {
 	static struct asker asker;
@@ -218,7 +234,8 @@ static _Noreturn void ask(struct drill_client *client)
 	asker.client = client;
 	while (true) {
 		for (int i = 0; i < client->count; i++)
-			if (client->targets[i].answered)
+			if (client->targets[i].answered &&
+				!is_spared(&asker, &client->targets[i], deadline_now()))
 				begin(&asker, &client->targets[i]);
 		due = due + INTERVAL > deadline_now() ? due + INTERVAL : deadline_now();
 		do
@@ -277,16 +294,23 @@ bool drill_client_is_steady(const struct drill_client *client)
 	return true;
 }
 
+static long long overlap(struct drill_silence silence, long long from, long long to)
+{
+	long long begin = silence.from > from ? silence.from : from;
+	long long end = silence.to < to ? silence.to : to;
+
+	return end > begin ? end - begin : 0;
+}
+
 long drill_silent(const struct drill_target *target, long long from, long long to)
 {
 	int count = __atomic_load_n(&target->count, __ATOMIC_ACQUIRE);
 	long long sum = 0, last = target->answered;
 
 	for (int i = 0; i < count; i++)
-		if (target->silences[i].to > from && target->silences[i].to <= to)
-			sum += target->silences[i].to - target->silences[i].from;
-	if (last && last < to && to - last >= DRILL_SILENCE_MS)
-		sum += to - last;
+		sum += overlap(target->silences[i], from, to);
+	if (last && to - last >= DRILL_SILENCE_MS)
+		sum += overlap((struct drill_silence){ last, to }, from, to);
 	return (long)sum;
 }
 

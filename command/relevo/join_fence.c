@@ -365,6 +365,19 @@ static enum verb_code check_twins(struct join *join)
 	return VERB_DONE;
 }
 
+static enum verb_code refuse_uncovered(struct join *join, const struct join_host *host)
+{
+	const char *name = host->name;
+
+	return verb_refuse(0,
+		plan_text(&join->plan, "--bmc=%s:ADDRESS, --fence='%s: AGENT ...', or %s", name,
+			name,
+			host == join->vote
+				? plan_text(&join->plan, "--vote=qnetd:%s, which needs none", name)
+				: "--disk=DISK for sbd"),
+		"nothing can prove that '%s' is off: its fence device is missing", name);
+}
+
 enum verb_code join_check_fencing(struct join *join)
 {
 	enum verb_code code = read_list(join, "bmc", join_wanted.bmc, ",");
@@ -391,12 +404,7 @@ enum verb_code join_check_fencing(struct join *join)
 			code = try_device(&fencing.device[known],
 				write_input(join, &fencing.device[known], true), NULL);
 		if (code == VERB_DONE && !is_covered(join, host))
-			code = verb_refuse(0,
-				plan_text(&join->plan,
-					"--bmc=%s:ADDRESS, --fence='%s: AGENT ...', or --disk=DISK for sbd",
-					host->name, host->name),
-				"nothing can prove that '%s' is off: its fence device is missing",
-				host->name);
+			code = refuse_uncovered(join, host);
 	}
 	if (code == VERB_DONE)
 		code = check_twins(join);

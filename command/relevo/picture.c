@@ -22,6 +22,8 @@
 #define SCORES "5 10 1000 10000"
 #define ALONE  2
 
+#define FROZEN "has its I/O suspended" /* as the agent says it */
+
 static void read_mirrors(struct picture *picture)
 {
 	for (int i = 0; i < picture->services; i++) {
@@ -253,17 +255,19 @@ void picture_copy_problem(
 /*
  * True if the copy lacks only a node that has left the cluster: nothing was written there since, as
  * DRBD lets none write that has lost its peer and cannot fence it. DRBD 8.4 calls its only peer
- * 'peer': that is gone if the mirror is up on no other node of the cluster.
+ * 'peer', and I/O that waits for a fencing names none: that is gone if the mirror is up on no other
+ * node of the cluster.
  */
 static bool has_lost_dead_peer(
 	const struct picture *picture, int mirror, int node, const char *words)
 {
 	const struct picture_service *service = &picture->service[picture->mirror[mirror].service];
 	node_set gone = 0;
-	char name[128];
+	char name[128] = "peer";
 	int peer;
 
-	if (sscanf(words, "has lost '%127[^']'", name) != 1)
+	if (sscanf(words, "has lost '%127[^']'", name) != 1 &&
+		strncmp(words, FROZEN, strlen(FROZEN)) != 0)
 		return false;
 	for (int i = 0; i < picture->nodes; i++)
 		if (picture->node[i].state == NODE_LOST || picture->node[i].state == NODE_OFF)

@@ -126,6 +126,7 @@ void status_mirror(const struct picture *picture, const struct picture_service *
 		const struct picture_service *own =
 			&picture->service[picture->mirror[mirror].service];
 		const char *resync = picture_resync(picture, mirror);
+		int only = picture_only_copy(picture, mirror);
 
 		if (resync) {
 			snprintf(cell, CELL, "%.*s", (int)strcspn(resync, " "), resync);
@@ -139,7 +140,7 @@ void status_mirror(const struct picture *picture, const struct picture_service *
 				continue;
 			copies++;
 			picture_copy_fault(picture, mirror, node, words, sizeof(words));
-			if (*words) {
+			if (only >= 0 ? node != only : *words != '\0') {
 				snprintf(
 					cell, CELL, "NOT good on %.128s", picture->node[node].name);
 				return;
@@ -263,13 +264,15 @@ static void print_problem(void *data, const struct problem *problem)
 static void show_lost(const struct picture *picture, FILE *to)
 {
 	for (int i = 0; i < picture->nodes && picture->quorate; i++) {
+		char name[CELL];
+
 		if (picture->node[i].state != NODE_LOST)
 			continue;
-		fputs("(If a lost node's fence device has no power either, see for yourself that the node "
-		      "is off, and only then type: stonith_admin --confirm ",
-			to);
-		plain_print(to, picture->node[i].name);
-		fputs(")\n", to);
+		plain_format(name, sizeof(name), picture->node[i].name);
+		fprintf(to,
+			"(Wait for the fencing. Only if stonith_admin --history %s says that it failed, and you have "
+			"seen that the node is off, type: stonith_admin --confirm %s)\n",
+			name, name);
 	}
 }
 

@@ -71,8 +71,36 @@ static void lists(void)
 	}
 }
 
+static void test_silences(void)
+{
+	struct drill_target target = {
+		.answered = 9000, .silences = { { 1000, 3000 } }, .count = 1
+	};
+
+	same(drill_silent(&target, 0, 2500), 1500,
+		"a silence is divided where the way back begins");
+	same(drill_silent(&target, 2500, 9000), 500, "... and counted once");
+	same(drill_silent(&target, 10000, 12000), 2000, "... also one that has not ended");
+}
+
+static void test_sparing(void)
+{
+	static struct drill_target slow, other;
+	static struct asker asker = { .count = 2,
+		.polled = { { .events = POLLIN }, { .events = POLLIN } },
+		.attempts = { { &slow, 1000 }, { &slow, 1025 } } };
+
+	ok(is_spared(&asker, &slow, 1050), "a server that is at two pages gets no third at once");
+	ok(!is_spared(&asker, &slow, 1025 + SPARING), "... but later: it may have lost them");
+	ok(!is_spared(&asker, &other, 1050), "... and another one is asked as before");
+	asker.polled[1].events = POLLOUT;
+	ok(!is_spared(&asker, &slow, 1050), "connections that reach nobody are no load");
+}
+
 int main(void)
 {
+	test_silences();
+	test_sparing();
 	ports();
 	lists();
 	return done();

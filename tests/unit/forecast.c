@@ -211,6 +211,8 @@ static void test_reasons(void)
 {
 	static const char alone[] =
 		CIB("", NODE_STATE("b", HISTORY("r1", DEGRADED("980", "has lost 'peer'")), ""));
+	static const char frozen[] = CIB(
+		"", NODE_STATE("b", HISTORY("r1", DEGRADED("980", "has its I/O suspended")), ""));
 	static const char twice[] = CIB("",
 		NODE_STATE("b", HISTORY("r1", DEGRADED("970", "is old") DEGRADED("980", "is new")),
 			""));
@@ -225,6 +227,7 @@ static void test_reasons(void)
 
 	has_fault(alone, true, "", "DRBD 8.4: a copy whose 'peer' is lost is good");
 	has_fault(alone, false, "has lost 'peer'", "... not one whose peer lives");
+	has_fault(frozen, true, "", "... and one whose I/O waits until that is fenced");
 	has_fault(twice, false, "is new", "the newest reason counts");
 	has_fault(told, false, "is in a split brain", "... which pacemaker may not have kept");
 	same(history_since(root(starts), "b", "guest"), 0, "what starts just now has no age");
