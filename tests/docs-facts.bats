@@ -109,7 +109,7 @@ check_commands() {
 
 # All that is built or shipped, and the programs of others that the pages tell of.
 write_known() { # FILE
-	git ls-files -z agents command fence lib packaging Makefile tests/demo tests/explore tests/deps | xargs -0 cat >"$1"
+	find agents command fence lib packaging Makefile tests/{demo,explore,deps} -type f ! -name "*.pyc" -exec cat {} + >"$1"
 	cat /usr/lib/pacemaker/pacemaker-{controld,fenced} /usr/sbin/{corosync,haproxy,boothd,lvm} /sbin/drbd{adm,setup} \
 		/usr/lib/*/libpe_status.so.* /usr/lib/*/libvirt.so.0 /usr/lib/*/libvirt/connection-driver/libvirt_driver_qemu.so |
 		strings -n 3 >>"$1"

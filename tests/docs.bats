@@ -153,7 +153,7 @@ parameters() {
 	crm_mon -1 | grep "(ocf:relevo:vip):.*Started"
 	drop=$(grep -o 'crm_resource --resource $id --delete-parameter [^`]*' "$BATS_TEST_DIRNAME/../docs/replace-an-agent.md")
 	sed -e 's/provider="relevo" type="vip"/provider="heartbeat" type="IPaddr2"/' -e "/--refresh/i $drop" replace-an-agent-3 | bash -e
-	run ! grep check_link_status <(crm_resource --resource vip --query-xml)
+	[[ $(crm_resource --resource vip --query-xml) != *check_link_status* ]]
 	crm_mon -1 | grep "(ocf:heartbeat:IPaddr2):.*Started"
 	crm_resource --wait --timeout=120s
 	kill $!
