@@ -281,8 +281,8 @@ static bool has_device_elsewhere(
 void drill_guard_fencing(const xmlDoc *monitor, const xmlDoc *cib, const char *self,
 	const char *node, long patience, struct drill_problems *ret)
 {
-	struct pacemaker_call list = { .argv = (const char *[]){
-					       "stonith_admin", "--list", node, NULL } };
+	const char *words[] = { "stonith_admin", "--list", node, NULL };
+	struct pacemaker_call list = { .argv = words };
 	struct deadline deadline = deadline_in(patience);
 	auto_free char *devices = NULL;
 	char *rest = NULL;

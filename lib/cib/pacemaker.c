@@ -59,7 +59,8 @@ int pacemaker_run(struct pacemaker_call *call, const struct deadline *deadline, 
 
 bool pacemaker_own_name(char *ret, size_t size, const struct deadline *deadline)
 {
-	struct pacemaker_call call = { .argv = (const char *[]){ "crm_node", "--name", NULL } };
+	const char *argv[] = { "crm_node", "--name", NULL };
+	struct pacemaker_call call = { .argv = argv };
 	auto_free char *text = NULL;
 
 	if (pacemaker_run(&call, deadline, &text) != PACEMAKER_DONE)

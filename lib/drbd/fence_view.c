@@ -126,8 +126,8 @@ bool fence_would_wait(const struct drbd *drbd, const char *resource, const char 
 
 bool fence_node_answers(const char *node, const struct deadline *deadline)
 {
-	struct pacemaker_call call = { .argv = (const char *[]){
-					       "crmadmin", "--status", node, NULL } };
+	const char *argv[] = { "crmadmin", "--status", node, NULL };
+	struct pacemaker_call call = { .argv = argv };
 	auto_free char *text = NULL;
 
 	return pacemaker_run(&call, deadline, &text) == PACEMAKER_DONE &&

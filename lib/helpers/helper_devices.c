@@ -17,7 +17,8 @@ int main(void)
 {
 	char buffer[1024], host[256];
 	const char *fields[HELPER_FIELDS];
-	struct pacemaker_call call = { .argv = (const char *[]){ PACEMAKER_CIB, NULL } };
+	const char *argv[] = { PACEMAKER_CIB, NULL };
+	struct pacemaker_call call = { .argv = argv };
 	struct deadline deadline;
 	auto_free char *text = NULL;
 	long ms;
