@@ -279,7 +279,7 @@ end_visits() {
 	! kill -0 $visit 2>/dev/null || fail "it did not wait: $output"
 	wait $visit || code=$?
 	[ $code = 124 ] || fail "the connection was cut: $code, $output"
-	[[ $output == *"Waiting: 1 connections that were open before an address moved may still end"* ]] ||
+	[[ $output == *"Waiting: 1 connection that was open before an address moved may still end"* ]] ||
 		fail "$output"
 	run -0 drain a --end
 	end_visits

@@ -111,7 +111,7 @@ while True:
     except OSError:
         break
     said += piece
-    if answers and said.endswith((b': ', b'] ')):
+    if answers and said.endswith((b'none): ', b']: ', b'  password: ', b'] ')):
         os.write(terminal, answers.pop(0).encode().decode('unicode_escape').encode())
 print(said.decode())
 sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))" "$@"
@@ -122,8 +122,8 @@ sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))" "$@"
 	[[ $output == *"BMC of b, its address"*"password [the same]"*"/etc/hosts"*"is fenced by fence_ipmi"*"Begin?"*"nothing was done"* ]] ||
 		fail "$output"
 	[[ $output != *pass-w0rd* ]]
-	run -2 answer "$NETWORK.21\n" '\n' 'wrong\n'
-	[[ $output == *"the fence device of 'a' fails"* && $output != *"BMC of b"* ]] || fail "$output"
+	run -2 answer "$NETWORK.21\n" '\n' 'wrong\n' "$NETWORK.21\n" '\n' 'pass-w0rd\n' '\n'
+	[[ $output == *"the fence device of 'a' fails"*"BMC of a"*"BMC of b"*"prove that 'b' is off"* ]] || fail "$output"
 	run -130 answer "$NETWORK.21\n" '\n' 'pass-w0rd\n' "$NETWORK.22\n" '\n' '\x03'
 	run ! lab run a sh -c 'ls /run/relevo | grep bmc'
 }

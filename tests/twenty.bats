@@ -28,10 +28,16 @@ teardown_file() {
 	step 4
 }
 
+@test "the page's first drill says its plan where it is typed" {
+	until_true 60 eval 'on a "relevo drill site a --timeout=60s" 2>&1 | tee "$STATE/drill" | grep "g1 moves live from a to b"'
+	grep "g1-mirrors, a mirror, lacks a half meanwhile" "$STATE/drill"
+}
+
 @test "a host dies, its disk is empty, and one line brings it back while a guest writes" {
 	boot=$(boot_of g1)
 	lose b
 	until_true 120 boot_of g3
+	until_true 60 eval '[ "$(on a "relevo status --timeout=60s" | grep -c "^g[13] .* ONE COPY")" = 2 ]'
 	replace b
 	step 5
 	same_boots "$boot" g1

@@ -282,6 +282,14 @@ static enum verb_code find_clients(const struct drill_run *run)
 	return VERB_DONE;
 }
 
+static bool is_mirror(const struct drill_service *clone)
+{
+	const char *agent =
+		strrchr(xml_get(xml_child(clone->element, "resource"), "resource_agent"), ':');
+
+	return agent && (strcmp(agent, ":mirror") == 0 || strcmp(agent, ":drbd") == 0);
+}
+
 void drill_name_service(const struct drill_service *service, FILE *to)
 {
 	switch (service->change) {
@@ -306,7 +314,9 @@ void drill_name_service(const struct drill_service *service, FILE *to)
 			service->home);
 		break;
 	case DRILL_PARTLY:
-		drill_say(to, "  %s goes on, but not on all of its nodes", service->id);
+		drill_say(to, "  %s%s", service->id,
+			is_mirror(service) ? ", a mirror, lacks a half meanwhile"
+					   : " goes on, but not on all of its nodes");
 		break;
 	}
 }

@@ -209,9 +209,8 @@ static bool has_left(struct drill_run *run)
 
 	if (left > 0 && !run->since) {
 		run->since = deadline_now();
-		drill_say(run->says,
-			"Waiting: %ld connections that were open before an address moved may still end",
-			left);
+		drill_say(run->says, "Waiting: %ld %s open before an address moved may still end",
+			left, left == 1 ? "connection that was" : "connections that were");
 	}
 	return left > 0 && deadline_now() - run->since < run->limit / 2;
 }

@@ -341,14 +341,15 @@ static void tell_end(const struct join *join)
 {
 	const char *name = join->there->name;
 
-	if (join->is_fresh)
+	if (join->is_dead)
+		verb_say("cluster",
+			"what has left %s stays away. When relevo status calls the mirrors good, crm resource move "
+			"NAME %s brings it back, and then crm resource clear NAME",
+			name, name);
+	if (join->is_fresh || join->is_dead)
 		verb_say("cluster",
 			"%s is in it. To see its fence device switch: relevo drill cut %s --really",
 			name, name);
-	else if (join->is_dead)
-		verb_say("cluster",
-			"%s is in it. What has left it stays away. relevo status says when its mirrors are good",
-			name);
 	else
 		verb_say("cluster", "%s is in it", name);
 }

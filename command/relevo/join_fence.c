@@ -365,6 +365,21 @@ static enum verb_code check_twins(struct join *join)
 	return VERB_DONE;
 }
 
+/* A typing error costs the questions for one BMC. An empty address ends that. */
+static enum verb_code ask_until_it_answers(struct join *join, const char *target)
+{
+	const int known = fencing.count;
+	const struct fence_device *device = &fencing.device[known];
+	enum verb_code code;
+
+	while ((code = ask_person(join, target)) == VERB_DONE && fencing.count > known &&
+		try_device(device, write_input(join, device, true), NULL) != VERB_DONE) {
+		file_remove(device->source);
+		fencing.count = known;
+	}
+	return code;
+}
+
 static enum verb_code refuse_uncovered(struct join *join, const struct join_host *host)
 {
 	const char *name = host->name;
@@ -396,13 +411,9 @@ enum verb_code join_check_fencing(struct join *join)
 			"sbd cannot begin while the cluster runs");
 	for (int i = 0; i < join->count && code == VERB_DONE; i++) {
 		const struct join_host *host = &join->host[i];
-		int known = fencing.count;
 
 		if (!is_covered(join, host) && may_ask)
-			code = ask_person(join, host->name);
-		if (code == VERB_DONE && fencing.count > known) /* before the next questions */
-			code = try_device(&fencing.device[known],
-				write_input(join, &fencing.device[known], true), NULL);
+			code = ask_until_it_answers(join, host->name);
 		if (code == VERB_DONE && !is_covered(join, host))
 			code = refuse_uncovered(join, host);
 	}

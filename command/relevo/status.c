@@ -260,19 +260,24 @@ static void print_problem(void *data, const struct problem *problem)
 	fputc('\n', to);
 }
 
-/* What ends the wait for a node that nobody can fence. Who has no quorum must not do that. */
-static void show_lost(const struct picture *picture, FILE *to)
+/* What comes next for a node that was lost. Who has no quorum must do none of that. */
+static void show_next_steps(const struct picture *picture, FILE *to)
 {
 	for (int i = 0; i < picture->nodes && picture->quorate; i++) {
+		const struct picture_node *node = &picture->node[i];
 		char name[CELL];
 
-		if (picture->node[i].state != NODE_LOST)
-			continue;
-		plain_format(name, sizeof(name), picture->node[i].name);
-		fprintf(to,
-			"(Wait for the fencing. Only if stonith_admin --history %s says that it failed, and you have "
-			"seen that the node is off, type: stonith_admin --confirm %s)\n",
-			name, name);
+		plain_format(name, sizeof(name), node->name);
+		if (node->state == NODE_LOST)
+			fprintf(to,
+				"(Wait for the fencing. Only if stonith_admin --history %s says that it failed, and you have "
+				"seen that the node is off, type: stonith_admin --confirm %s)\n",
+				name, name);
+		else if (node->state == NODE_OFF && node->fenced)
+			fprintf(to,
+				"(%s was fenced, and the others go on without it. Switch it on again; if it is gone for "
+				"good, install it anew, and type: relevo join %s)\n",
+				name, name);
 	}
 }
 
@@ -341,7 +346,7 @@ static int status_text(const struct look *look, const json_t *ledger, long long 
 	count = problems_find(look, print_problem, to);
 	if (!count)
 		fputs("No problems.\n", to);
-	show_lost(&look->picture, to);
+	show_next_steps(&look->picture, to);
 	show_outages(ledger, now, to);
 	return count;
 }
