@@ -314,7 +314,6 @@ static void tell_down(void)
 {
 	mirror.drbd.peers = 0;
 	tell_cluster();
-	mirror_set_problem(call.state, &mirror, NULL);
 }
 
 /*
@@ -720,6 +719,7 @@ static enum ocf stop(void)
 		mirror_meta_other_stays_promoted())
 		outdate();
 	agent_forget(&call);
+	mirror_set_problem(call.state, &mirror, NULL);
 	if (left)
 		leave_up();
 	else

@@ -5,6 +5,10 @@
 # program's help, a file, a constant. statements.py finds them all, so a new one fails until it is held here.
 load node.bash
 
+setup_file() {
+	is_throw_away || fail "this starts daemons: tests/lab/lab once bats $BATS_TEST_FILENAME"
+}
+
 setup() {
 	cd "$BATS_TEST_DIRNAME/.."
 	export DRBD_DRIVER_VERSION_OVERRIDE=9.2.16

@@ -6,6 +6,7 @@ load alone.bash
 load guests.bash
 
 setup_file() {
+	is_throw_away || fail "this changes /etc: tests/lab/lab once bats $BATS_TEST_FILENAME"
 	python3 -B "$BATS_TEST_DIRNAME/pages.py" blocks sh "$BATS_FILE_TMPDIR"
 	ip address add 192.0.2.1/24 dev eth0
 	start_libvirtd
@@ -24,7 +25,7 @@ teardown() {
 }
 
 teardown_file() {
-	pkill -KILL virt || true
+	! is_throw_away || pkill -KILL virt || true
 }
 
 # This host has no systemd: the units must be there, and two of them start.

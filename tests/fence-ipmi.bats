@@ -133,7 +133,7 @@ drop_packets() { # RULE
 @test "... a server that is broken holds up the takeover for seconds, whatever power_timeout says" {
 	echo 0 >$POWER
 	touch $BMC_FOLDER/stubborn
-	PCMK_service=pacemaker-fenced run -0 timeout 100 fence_ipmi < <(printf '%s\n' "${BMC[@]}" action=reboot power_timeout=3600 retry_on=0)
+	PCMK_service=pacemaker-fenced run -0 timeout 100 fence_ipmi < <(printf '%s\n' "${BMC[@]}" action=reboot power_timeout=3600 retry_on=0 disable_timeout=true)
 	[[ $output == *"cannot switch it on again"* ]] || fail "$output"
 }
 

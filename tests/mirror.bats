@@ -430,7 +430,7 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 	lab run b drbdsetup resume-io 0
 	until_true 30 eval 'lab run b relevo status --timeout=60s | grep "degraded on b: .* has lost"'
 	run -1 lab run b relevo status --timeout=60s
-	[[ $output == *"ONE COPY"*"(a was fenced"*"relevo join a)"* ]] || fail "$output"
+	[[ $output == *"ONE COPY"*"(a is off"*"relevo join a)"* ]] || fail "$output"
 	lab on a
 	until_true 90 says b 'ds:UpToDate/UpToDate'
 	until_true 60 says a 'ro:.*Secondary\|ro:Primary'

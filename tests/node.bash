@@ -14,6 +14,11 @@ has_backups() {
 	printf '%s\n' 7.2 "$(virsh --version)" | sort --version-sort --check=quiet
 }
 
+# True in the throw-away node of `lab once`, where a suite may change and end whatever it finds.
+is_throw_away() {
+	[ "$(uname -n)" = once ]
+}
+
 # Fails a test with words.
 fail() {
 	echo "$*" >&2

@@ -29,8 +29,8 @@
 #include "net/stream.h"
 
 #define INTERVAL          25
-#define WAITING           2 /* pages that a server is at; then it is slow, and is spared: */
-#define SPARING           200
+#define WAITING           2  /* pages that a server is at; then it is slow, and is spared: */
+#define SPARING           75 /* less than a silence, which it must not make itself */
 #define PATIENCE          1000
 #define STEADY            1000
 #define OUTAGE            500 /* a busy host or network may be silent for less at any time */

@@ -195,6 +195,9 @@ const char *picture_resync(const struct picture *picture, int mirror);
 /* The node that has the mirror's only good copy, as relevo's agent tells it, or -1. */
 int picture_only_copy(const struct picture *picture, int mirror);
 
+/* The same, but -1 if two nodes say so, as both do whose link is cut. */
+int picture_sole_copy(const struct picture *picture, int mirror);
+
 const char *picture_kind(const struct picture_service *service);
 const char *picture_state(enum node_state state);
 

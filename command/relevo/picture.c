@@ -318,6 +318,18 @@ int picture_only_copy(const struct picture *picture, int mirror)
 	return find_attribute(picture, mirror, "only-copy", &value);
 }
 
+int picture_sole_copy(const struct picture *picture, int mirror)
+{
+	int first = picture_only_copy(picture, mirror);
+	char name[256];
+
+	snprintf(name, sizeof(name), "mirror-%.200s-only-copy", picture->mirror[mirror].resource);
+	for (int i = first + 1; first >= 0 && i < picture->nodes; i++)
+		if (history_attribute(picture->cib, picture->node[i].name, name))
+			return -1;
+	return first;
+}
+
 /* Agents of pacemaker's that serve nobody: they tell the cluster something of a node. */
 static const char *const helpers[] = { "attribute", "ping", "pingd", "ifspeed", "SysInfo",
 	"ClusterMon", "HealthCPU", "HealthIOWait", "HealthSMART", "controld", NULL };

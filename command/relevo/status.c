@@ -118,6 +118,7 @@ static void show_nodes(const struct picture *picture, long long now, FILE *to)
 
 void status_mirror(const struct picture *picture, const struct picture_service *service, char *cell)
 {
+	bool alone = false;
 	int copies = 0;
 
 	*cell = '\0';
@@ -126,7 +127,7 @@ void status_mirror(const struct picture *picture, const struct picture_service *
 		const struct picture_service *own =
 			&picture->service[picture->mirror[mirror].service];
 		const char *resync = picture_resync(picture, mirror);
-		int only = picture_only_copy(picture, mirror);
+		int only = picture_sole_copy(picture, mirror);
 
 		if (resync) {
 			snprintf(cell, CELL, "%.*s", (int)strcspn(resync, " "), resync);
@@ -140,7 +141,9 @@ void status_mirror(const struct picture *picture, const struct picture_service *
 				continue;
 			copies++;
 			picture_copy_fault(picture, mirror, node, words, sizeof(words));
-			if (only >= 0 ? node != only : *words != '\0') {
+			alone |= *words &&
+				 node == only; /* it misses the others, and is good itself */
+			if (*words && node != only) {
 				snprintf(
 					cell, CELL, "NOT good on %.128s", picture->node[node].name);
 				return;
@@ -149,9 +152,9 @@ void status_mirror(const struct picture *picture, const struct picture_service *
 	}
 	if (service->mirrors)
 		snprintf(cell, CELL, "%s",
-			copies > service->mirrors ? "good"
-			: copies                  ? "ONE COPY"
-						  : "NOT UP");
+			copies > service->mirrors && !alone ? "good"
+			: copies                            ? "ONE COPY"
+							    : "NOT UP");
 }
 
 static void show_move(const struct picture *picture, const struct forecast *forecast, char *cell)
@@ -275,7 +278,7 @@ static void show_next_steps(const struct picture *picture, FILE *to)
 				name, name);
 		else if (node->state == NODE_OFF && node->fenced)
 			fprintf(to,
-				"(%s was fenced, and the others go on without it. Switch it on again; if it is gone for "
+				"(%s is off, and the others go on without it. Switch it on again; if it is gone for "
 				"good, install it anew, and type: relevo join %s)\n",
 				name, name);
 	}

@@ -151,7 +151,8 @@ static int failure_of(int power)
  */
 static int switch_and_prove(struct fencing_plugs *plugs, bool on)
 {
-	const long timeout = timeout_or_forever(fencing_settings.power_timeout);
+	const long allowed = timeout_or_forever(fencing_settings.power_timeout);
+	const long timeout = plugs->holds_up && allowed > ON_PATIENCE ? ON_PATIENCE : allowed;
 	long long until = deadline_now() + timeout, again = until;
 	int wanted = on ? FENCE_ON : FENCE_OFF, commanded = -EAGAIN;
 	struct fence_answer refusal;
@@ -163,14 +164,11 @@ static int switch_and_prove(struct fencing_plugs *plugs, bool on)
 			commanded = command_plugs(plugs, on, &refusal);
 			if (commanded == 0 && fencing_settings.power_wait)
 				fencing_wait(fencing_settings.power_wait);
-			if (commanded == 0 && plugs->holds_up &&
-				until > deadline_now() + ON_PATIENCE)
-				until = deadline_now() + ON_PATIENCE;
 		}
 		power = compare_plugs(plugs, wanted);
 		if (power == wanted)
 			return 0;
-		if (power > 0 && caller_ends_it(plugs))
+		if (power > 0 && caller_ends_it(plugs) && !plugs->holds_up)
 			until = deadline_now() + timeout;
 		if (deadline_now() >= until || is_final(commanded) || power == FENCE_UNDONE) {
 			if (commanded < 0)

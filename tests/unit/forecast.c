@@ -7,6 +7,7 @@
 
 #include "base/xml.h"
 #include "command/relevo/look.h"
+#include "command/relevo/status.h"
 #include "tap.h"
 
 #define OP(operation, code, time, took, rest)                                                      \
@@ -207,6 +208,33 @@ static void has_fault(const char *cib, bool a_lost, const char *wanted, const ch
 	same_text(words, wanted, what);
 }
 
+/* Both have the mirror up, and b says that it has lost a. */
+static void test_sole_copy(void)
+{
+#define B_ALONE                                                                                    \
+	NODE_STATE("b", HISTORY("r1", DEGRADED("980", "has lost 'peer'")),                         \
+		PAIR("mirror-data-only-copy", "yes"))
+	static const char one[] = CIB("", B_ALONE);
+	xmlNode *both = root(one);
+	xmlNode *pairs = xml_child(xml_child(xml_child(xml_child(both, "status"), "node_state"),
+					   "transient_attributes"),
+		"instance_attributes");
+	xmlNode *pair = xmlNewChild(pairs, NULL, BAD_CAST "nvpair", NULL);
+	char cell[CELL];
+
+	picture_free(&picture);
+	picture_make(&picture, root(one), root(now), "");
+	status_mirror(&picture, &picture.service[0], cell);
+	same_text(cell, "ONE COPY",
+		"the only good copy is not called bad while the other is not there yet");
+	xmlSetProp(pair, BAD_CAST "name", BAD_CAST "mirror-data-only-copy");
+	xmlSetProp(pair, BAD_CAST "value", BAD_CAST "yes");
+	picture_free(&picture);
+	picture_make(&picture, both, root(now), "");
+	same(picture_sole_copy(&picture, 0), -1,
+		"of two that call themselves so, none is believed");
+}
+
 static void test_reasons(void)
 {
 	static const char alone[] =
@@ -351,6 +379,7 @@ int main(void)
 	test_only_copy();
 	test_lost_peer();
 	test_reasons();
+	test_sole_copy();
 	test_remote();
 	test_tickets();
 	test_votes();
