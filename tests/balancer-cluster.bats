@@ -230,7 +230,7 @@ nothing_remains() {
 	drill=$!
 	until_true 60 grep -q "Waiting: [0-9]* connection.* open before an address moved" "$STATE/drill"
 	run lab run c relevo status
-	[[ $output =~ " b ("[0-9]+" connections still on a) " ]] || fail "$output"
+	[[ $output =~ " b ("[0-9]+" connection"s?" still on a) " ]] || fail "$output"
 	exec 8>&-
 	wait $drill || fail "$(cat "$STATE/drill")"
 	grep -q "vip1 went from a to b live, and is back" "$STATE/drill"

@@ -110,6 +110,7 @@ refuses() { # WHAT IT SAYS, WORDS OF THE CALL
 	no_trace
 	[ "$(report move-web "r['ok'], r['clients'][0]['name']")" = "True $ADDRESS" ]
 	[ "$(report move-web "0 < r['clients'][0]['silent_away_s'] < 60")" = True ]
+	[ "$(report move-web "0 < r['clients'][0]['longest_s'] < 60")" = True ]
 	lab run c sh -c "cat $FOLDER/move-web.*.svg" | xmllint --noout -
 	run -0 drill move job --yes
 	[[ $output == *"job went from a to b live, and is back"* ]]

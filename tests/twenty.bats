@@ -30,7 +30,7 @@ teardown_file() {
 
 @test "the page's first drill says its plan where it is typed" {
 	until_true 60 eval 'on a "relevo drill site a --timeout=60s" 2>&1 | tee "$STATE/drill" | grep "g1 moves live from a to b"'
-	grep "g1-mirrors, a mirror, lacks a half meanwhile" "$STATE/drill"
+	grep "g1-mirrors: this mirror has only one copy meanwhile" "$STATE/drill"
 }
 
 @test "a host dies, its disk is empty, and one line brings it back while a guest writes" {

@@ -315,7 +315,7 @@ void drill_name_service(const struct drill_service *service, FILE *to)
 		break;
 	case DRILL_PARTLY:
 		drill_say(to, "  %s%s", service->id,
-			is_mirror(service) ? ", a mirror, lacks a half meanwhile"
+			is_mirror(service) ? ": this mirror has only one copy meanwhile"
 					   : " goes on, but not on all of its nodes");
 		break;
 	}

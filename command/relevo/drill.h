@@ -27,7 +27,7 @@
  */
 
 #define DRILL_TARGETS  16
-#define DRILL_SILENCES 64
+#define DRILL_SILENCES 1024
 
 /* Shorter ones are not noted: a busy host is as silent. */
 #define DRILL_SILENCE_MS 100
@@ -44,6 +44,7 @@ struct drill_target {
 	bool http; /* an answer is a page whose status is below 500 */
 
 	long long answered; /* the last time; 0: never */
+	int error;          /* the status from 500 on that it has sent since, or 0 */
 	struct drill_silence silences[DRILL_SILENCES];
 	int count;
 };
@@ -72,6 +73,9 @@ bool drill_client_lacks(const struct drill_target *target);
 
 /* How long it was silent between two instants, in ms; the last silence may go on. */
 long drill_silent(const struct drill_target *target, long long from, long long to);
+
+/* The longest of all its silences, in ms. */
+long drill_longest(const struct drill_target *target, long long now);
 
 /* The addresses by which clients reach a cluster: its resources', or such as a person names. */
 

@@ -176,8 +176,11 @@ static bool go_on(struct pollfd *polled, struct drill_target *target)
 	int problem = 0, size;
 
 	if (polled->events == POLLIN) {
-		if (recv(polled->fd, text, sizeof(text) - 1, 0) >= 12 &&
-			memcmp(text, "HTTP/1.", 7) == 0 && text[9] < '5')
+		if (recv(polled->fd, text, sizeof(text) - 1, 0) < 12 ||
+			memcmp(text, "HTTP/1.", 7) != 0)
+			return true;
+		target->error = text[9] < '5' ? 0 : atoi(text + 9);
+		if (text[9] < '5')
 			note_answer(target);
 		return true;
 	}
@@ -312,6 +315,17 @@ long drill_silent(const struct drill_target *target, long long from, long long t
 	if (last && to - last >= DRILL_SILENCE_MS)
 		sum += overlap((struct drill_silence){ last, to }, from, to);
 	return (long)sum;
+}
+
+long drill_longest(const struct drill_target *target, long long now)
+{
+	int count = __atomic_load_n(&target->count, __ATOMIC_ACQUIRE);
+	long long most = target->answered ? now - target->answered : 0;
+
+	for (int i = 0; i < count; i++)
+		if (target->silences[i].to - target->silences[i].from > most)
+			most = target->silences[i].to - target->silences[i].from;
+	return most < DRILL_SILENCE_MS ? 0 : (long)most;
 }
 
 /* The configuration of the cluster's balancer, the last one; NULL: it has none. */

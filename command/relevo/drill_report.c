@@ -147,10 +147,12 @@ static json_t *list_clients(const struct drill_record *record)
 
 		if (target->answered)
 			json_array_append_new(list,
-				json_pack("{s:s, s:s, s:o, s:o}", "name", target->name, "asked_for",
-					target->http ? "page" : "connection", "silent_away_s",
-					seconds(1, 1 + away), "silent_back_s",
-					record->returned ? seconds(1, 1 + back) : json_null()));
+				json_pack("{s:s, s:s, s:o, s:o, s:o}", "name", target->name,
+					"asked_for", target->http ? "page" : "connection",
+					"silent_away_s", seconds(1, 1 + away), "silent_back_s",
+					record->returned ? seconds(1, 1 + back) : json_null(),
+					"longest_s",
+					seconds(1, 1 + drill_longest(target, deadline_now()))));
 	}
 	return list;
 }
@@ -237,10 +239,14 @@ void drill_report_print(const json_t *report, const json_t *last, FILE *to)
 	for (size_t i = 0; i < json_array_size(clients); i++) {
 		const json_t *client = json_array_get(clients, i);
 		const json_t *before = find_client(last, json_member(client, "name"));
+		double longest = json_number_value(json_object_get(client, "longest_s"));
+		char most[48] = "";
 
-		drill_say(to, "  %s was silent for %s on the way there, %s on the way back",
+		if (longest > 0)
+			snprintf(most, sizeof(most), "; at most %.2f s at a time", longest);
+		drill_say(to, "  %s was silent for %s on the way there, %s on the way back%s",
 			json_member(client, "name"), compare(client, before, "silent_away_s", away),
-			compare(client, before, "silent_back_s", back));
+			compare(client, before, "silent_back_s", back), most);
 	}
 }
 

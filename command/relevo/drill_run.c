@@ -161,13 +161,17 @@ static int are_served(struct drill_run *run)
 		run->rest = deadline_now();
 	if (deadline_now() - run->rest < SERVED_MS)
 		return 0;
-	for (int i = 0; i < client->count; i++)
-		if (drill_client_lacks(&client->targets[i]))
+	for (int i = 0; i < client->count; i++) {
+		const struct drill_target *target = &client->targets[i];
+
+		if (drill_client_lacks(target) && target->error)
 			blame(run,
-				"%s does not answer%s, though the cluster has nothing more to do",
-				client->targets[i].name,
-				client->targets[i].http ? ", or only with an error such as 503"
-							: "");
+				"%s answers with the error %d, though the cluster has nothing more to do",
+				target->name, target->error);
+		else if (drill_client_lacks(target))
+			blame(run, "%s does not answer, though the cluster has nothing more to do",
+				target->name);
+	}
 	return -ENOTCONN;
 }
 

@@ -249,7 +249,7 @@ static void describe(struct join *join)
 		if (!host->is_new && !(host == join->vote && join->by_qnetd))
 			continue;
 		printf("  %-8s %s%s%s: %s\n", host->name, host->ring.address[0],
-			host->ring.links > 1 ? " and " : "",
+			host->ring.links > 1 ? ", and for the ring's second link " : "",
 			host->ring.links > 1 ? host->ring.address[1] : "",
 			host->is_site   ? "runs guests"
 			: host->in_ring ? "has a vote, and no guest"

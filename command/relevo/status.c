@@ -203,8 +203,8 @@ void status_place(const struct picture *picture, const struct picture_service *s
 		size_t used = strlen(cell);
 
 		if (left > 0)
-			snprintf(cell + used, CELL - used, " (%ld connections still on %.64s)",
-				left, picture->node[i].name);
+			snprintf(cell + used, CELL - used, " (%ld connection%s still on %.64s)",
+				left, left == 1 ? "" : "s", picture->node[i].name);
 	}
 	if (!service->on)
 		snprintf(cell, CELL, "%s",

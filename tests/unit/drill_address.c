@@ -81,6 +81,31 @@ static void test_silences(void)
 		"a silence is divided where the way back begins");
 	same(drill_silent(&target, 2500, 9000), 500, "... and counted once");
 	same(drill_silent(&target, 10000, 12000), 2000, "... also one that has not ended");
+	same(drill_longest(&target, 9050), 2000, "the longest of them");
+	same(drill_longest(&target, 12000), 3000, "... may be that one");
+}
+
+/* What a target is like after a server has sent this. */
+static struct drill_target hear(const char *answer)
+{
+	struct drill_target target = { .http = true, .error = 500 };
+	int ends[2];
+
+	socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends);
+	send(ends[1], answer, strlen(answer), 0);
+	go_on(&(struct pollfd){ .fd = ends[0], .events = POLLIN }, &target);
+	close(ends[0]);
+	close(ends[1]);
+	return target;
+}
+
+static void test_errors(void)
+{
+	struct drill_target bad = hear("HTTP/1.1 503 Service Unavailable\r\n"),
+			    good = hear("HTTP/1.1 404 Not Found\r\n");
+
+	ok(bad.error == 503 && !bad.answered, "a server's error is no answer, and is kept");
+	ok(!good.error && good.answered, "... until it answers");
 }
 
 static void test_sparing(void)
@@ -100,6 +125,7 @@ static void test_sparing(void)
 int main(void)
 {
 	test_silences();
+	test_errors();
 	test_sparing();
 	ports();
 	lists();
