@@ -146,7 +146,7 @@ contract() { # [OPTIONS OF BATS]
 	run -0 env -i "PATH=/usr/sbin:/usr/bin" bash -e <(grep -vE '^(apt-get|make check|make format)' "$BATS_TEST_TMPDIR/development-1" |
 		sed 's/; echo \$?/ || echo "exit $?"/')
 	[[ $output == *"exit 7"*"ok 1 - "*"ok 1 "*"loopback addresses"* ]] || fail "$output"
-	run bash -e <(sed '/ up /a tests/lab/lab wait-online' "$BATS_TEST_TMPDIR/development-4") 3>&-
+	run bash -e "$BATS_TEST_TMPDIR/development-4" 3>&-
 	tests/lab/lab down
 	[[ $status = 0 && $output == *"Online: [ a b c ]"* ]] || fail "$output"
 }
