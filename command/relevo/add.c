@@ -554,7 +554,7 @@ static void tell_place(const struct add *add, const char *more)
 		sscanf(at, "running on: %71s", on);
 	if (add_wanted.adopt)
 		verb_say(add->name, "runs%s%s%s%s%s", *on ? " on " : "", on, more,
-			*old ? "; left: " : "", old);
+			*old ? ". Its old disk is left, and it needs that no more: " : "", old);
 	else
 		verb_say(add->name, "runs%s%s%s. To undo: relevo remove %s", *on ? " on " : "", on,
 			more, add->name);

@@ -336,16 +336,33 @@ static enum verb_code name_hosts(struct join *join, const char *other)
 	return VERB_DONE;
 }
 
+/* What would rather run on the host that was replaced, and stays where it has gone. */
+static void tell_way_home(const struct join *join)
+{
+	const xmlNode *all =
+		xml_child(cib_configuration(xmlDocGetRootElement(join->cib)), "constraints");
+	const char *host = join->there->name;
+	char names[VERB_LIST_MAX] = "";
+
+	xml_each (one, all, "rsc_location")
+		if (xml_is(one, "node", host) && *xml_get(one, "rsc") &&
+			atol(xml_get(one, "score")) > 0)
+			verb_add_name(names, ": ", xml_get(one, "rsc"));
+	verb_say("cluster",
+		"mirrors on %s start now, and are then filled: wait until relevo status calls them good",
+		host);
+	verb_say("cluster",
+		"then crm resource move NAME %s, and after it crm resource clear NAME, brings back what has left it%s",
+		host, names);
+}
+
 /* A device that answers may still fail to switch. That costs least while nothing runs there. */
 static void tell_end(const struct join *join)
 {
 	const char *name = join->there->name;
 
 	if (join->is_dead)
-		verb_say("cluster",
-			"what has left %s stays away. When relevo status calls the mirrors good, crm resource move "
-			"NAME %s brings it back, and then crm resource clear NAME",
-			name, name);
+		tell_way_home(join);
 	if (join->is_fresh || join->is_dead)
 		verb_say("cluster",
 			"%s is in it. To see its fence device switch: relevo drill cut %s --really",
