@@ -428,7 +428,7 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 	lab run b drbdsetup suspend-io 0 # degraded as before, so pacemaker keeps the first reason
 	until_true 30 eval 'lab run b relevo status --timeout=60s | grep "has its I/O suspended"'
 	lab run b drbdsetup resume-io 0
-	until_true 30 eval 'lab run b relevo status --timeout=60s | grep "degraded on b: .* has lost"'
+	until_true 30 eval 'lab run b relevo status --timeout=60s | grep "degraded on b: .* has lost its other half"'
 	run -1 lab run b relevo status --timeout=60s
 	[[ $output == *"ONE COPY"*"(a is off"*"relevo join a)"* ]] || fail "$output"
 	lab on a

@@ -314,7 +314,7 @@ monitor_is() { # CODE REASON
 	[[ $output == *"! a: is lost, and not fenced yet"*"is off, type: stonith_admin --confirm a)"* ]] || fail "$output"
 	grep -qE '^g1 +guest +a \(lost\) ' <<<"$output" || fail "$output"
 	grep -qE '^g3 +guest +b  ' <<<"$output" || fail "$output"
-	grep -qE '^balancers +balancer +a, b  ' <<<"$output" || fail "$output"
+	grep -qE '^balancers +balancer +a, b \(a is lost\) ' <<<"$output" || fail "$output"
 	relevo metrics >now 2>/dev/null
 	grep -qx 'relevo_service_up{service="g1",kind="guest"} 0' now
 	grep -qx 'relevo_service_up{service="g3",kind="guest"} 1' now

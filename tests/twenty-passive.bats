@@ -62,8 +62,8 @@ starts_alone() { # RECORD
 	boot=$(until_true 180 boot_of g1)
 	has_record b g1 "$last"
 	replace a
-	run -0 relevo join a --yes
-	[[ $output == *"brings back what has left it: "*g1* ]] || fail "$output"
+	run relevo join a --yes
+	[[ $status = 0 && $output == *"brings back what has left it: "*g1* ]] || fail "$output"
 	is_mirrored "$boot"
 }
 

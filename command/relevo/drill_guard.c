@@ -118,13 +118,14 @@ static void check_degraded(const xmlNode *failure, const xmlNode *cib, struct dr
 {
 	const char *node = xml_get(failure, "node"), *reason = xml_get(failure, "exitreason");
 	const char *key = xml_get(failure, "op_key"), *end = strstr(key, "_monitor_");
-	char name[256];
+	char name[256], text[REASON_MAX];
 
 	snprintf(name, sizeof(name), "%.*s", end ? (int)(end - key) : (int)strlen(key), key);
 	if (history_node(cib, node))
 		reason = history_degraded(cib, node, name, NULL);
 	if (reason)
-		add(ret, "'%s' is degraded on '%s'%s%s", name, node, *reason ? ": " : "", reason);
+		add(ret, "'%s' is degraded on '%s'%s%s", name, node, *reason ? ": " : "",
+			history_reword(reason, text, sizeof(text)));
 }
 
 /* As the agent wrote it: the XML of crm_mon 2.1 has it escaped twice. */

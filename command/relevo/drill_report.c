@@ -243,7 +243,7 @@ void drill_report_print(const json_t *report, const json_t *last, FILE *to)
 		char most[48] = "";
 
 		if (longest > 0)
-			snprintf(most, sizeof(most), "; at most %.2f s at a time", longest);
+			snprintf(most, sizeof(most), " (sums: at most %.2f s at a time)", longest);
 		drill_say(to, "  %s was silent for %s on the way there, %s on the way back%s",
 			json_member(client, "name"), compare(client, before, "silent_away_s", away),
 			compare(client, before, "silent_back_s", back), most);

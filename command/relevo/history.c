@@ -260,6 +260,18 @@ const char *history_degraded(
 	return later ? later : xml_get(found, "exit-reason");
 }
 
+const char *history_reword(const char *reason, char *text, size_t size)
+{
+	static const char lost[] = "has lost 'peer'";
+	const char *at = strstr(reason, lost);
+
+	if (!at)
+		return reason;
+	snprintf(text, size, "%.*shas lost its other half%s", (int)(at - reason), reason,
+		at + strlen(lost));
+	return text;
+}
+
 /* pacemaker keeps the last failure of a resource in a record of its own, NAME_last_failure_0. */
 static bool is_failure(const xmlNode *record)
 {

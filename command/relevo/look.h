@@ -80,6 +80,9 @@ long history_duration(
 const char *history_degraded(
 	const xmlNode *cib, const char *node, const char *resource, long long *ret_since);
 
+/* Such a reason for people, in `text`: DRBD 8.4's word 'peer' looks like the name of a host. */
+const char *history_reword(const char *reason, char *text, size_t size);
+
 /*
  * The failed action after `last` that the cluster has not forgotten, first with NULL: by a cleanup,
  * or by a failure-timeout. Its resource is the element above it.

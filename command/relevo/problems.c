@@ -235,12 +235,13 @@ static void find_degraded(struct finder *finder, const struct picture_service *s
 			part = cib_next_part(service->resource, part)) {
 			const char *reason = history_degraded(
 				picture->cib, picture->node[i].name, xml_get(part, "id"), NULL);
+			char text[PROBLEM_MAX / 2];
 
 			if (!reason)
 				continue;
 			advise_degraded(finder, service, i, xml_get(part, "id"));
 			tell(finder, service->name, "is degraded on %s%s%s", picture->node[i].name,
-				*reason ? ": " : "", reason);
+				*reason ? ": " : "", history_reword(reason, text, sizeof(text)));
 		}
 }
 

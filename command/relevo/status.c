@@ -202,7 +202,10 @@ void status_place(const struct picture *picture, const struct picture_service *s
 		long left = picture_left(picture, service, i);
 		size_t used = strlen(cell);
 
-		if (left > 0)
+		if (!service->lost && service->on >> i & 1 && picture->node[i].state == NODE_LOST)
+			snprintf(cell + used, CELL - used, " (%.64s is lost)",
+				picture->node[i].name);
+		else if (left > 0)
 			snprintf(cell + used, CELL - used, " (%ld connection%s still on %.64s)",
 				left, left == 1 ? "" : "s", picture->node[i].name);
 	}
