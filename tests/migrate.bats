@@ -31,6 +31,7 @@ setup() {
 
 teardown() {
 	grep -v parameter "$OCF_TRACE_FILE" >&2 || true
+	nft delete table inet block 2>/dev/null || true # of a test that failed
 	for host in a b; do
 		on $host sh -c 'kill -CONT $(cat /run/libvirt/libvirtd.pid); pkill -KILL -f guest=gues[t],; rm -rf /run/relevo/*'
 	done
@@ -282,7 +283,7 @@ s = socket.create_server(("127.0.0.1", 16598)); time.sleep(600)' 3>&- &
 	nft -f - <<-'NFT'
 		table inet block {
 			chain input { type filter hook input priority 0;
-				tcp dport 49152 drop
+				tcp dport 49152 tcp flags == syn drop
 				tcp dport 49200 reject with icmpx type admin-prohibited
 			}
 		}
@@ -373,7 +374,7 @@ restart_with() { # HOST LINES
 	nft -f - <<-'NFT'
 		table inet block {
 			chain input { type filter hook input priority 0;
-				ip daddr 127.0.0.1 tcp dport 49152-49215 reject with icmpx type admin-prohibited
+				ip daddr 127.0.0.1 tcp dport 49152-49215 tcp flags == syn reject with icmpx type admin-prohibited
 			}
 		}
 	NFT
@@ -382,7 +383,7 @@ restart_with() { # HOST LINES
 	end_guest b
 	start_guest
 	nft flush chain inet block input
-	nft add rule inet block input ip daddr 127.0.0.1 tcp dport 49152-49215 drop
+	nft add rule inet block input ip daddr 127.0.0.1 tcp dport 49152-49215 tcp flags == syn drop
 	migrate_fails 20 "nothing answers (a firewall drops it?)"
 	on a sh -c 'cp /etc/libvirt/qemu.conf /run/qemu.conf
 		echo "migration_host = \"127.0.0.3\"" >>/etc/libvirt/qemu.conf' # as nodes are configured alike
