@@ -440,67 +440,68 @@ void mirror_set_progress(const char *name, struct mirror *mirror)
 		detached_run(set_current_progress, &job, PROGRESS_TIMEOUT);
 }
 
-/* In a detached process. */
-static void tell_only_copy(void *data)
+/* An attribute mirror-RESOURCE-KIND that is there as long as the file NAME.SUFFIX. */
+struct note {
+	const char *kind, *suffix, *key;
+	const char *shown; /* the attribute's value; NULL: that of the key */
+};
+
+struct note_job {
+	const struct mirror *mirror;
+	const struct note *note;
+	char file[200];
+};
+
+/* In a detached process. It reads the file itself, so that of several the last one wins. */
+static void tell_note(void *data)
 {
-	struct progress_job *job = data;
+	const struct note_job *job = data;
+	const struct note *note = job->note;
 	struct deadline wait = deadline_start(PROGRESS_TIMEOUT * 1000L);
 	auto_close int fd = state_lock(job->file, &wait);
+	char text[MIRROR_REASON_MAX];
+	const char *value = NULL;
 	struct state state;
 
-	if (fd >= 0)
-		tell(job->mirror, "only-copy", state_load(&state, job->file) == 0 ? "yes" : NULL);
+	if (fd < 0)
+		return;
+	if (state_load(&state, job->file) == 0)
+		value = note->shown ? note->shown
+				    : state_get(&state, note->key, text, sizeof(text));
+	tell(job->mirror, note->kind, value);
+}
+
+/* Writes the file, or with NULL removes it, and tells the cluster if that has changed anything. */
+static void set_note(
+	const char *name, const struct mirror *mirror, const struct note *note, const char *value)
+{
+	struct note_job job = { .mirror = mirror, .note = note };
+	struct state state;
+	int r;
+
+	if (!mirror_has_pacemaker())
+		return;
+	snprintf(job.file, sizeof(job.file), "%s.%s", name, note->suffix);
+	r = state_load(&state, job.file);
+	if (r == -ENAMETOOLONG || (value ? r == 0 && note->shown : r < 0))
+		return;
+	if (value ? state_set(&state, note->key, value) == 0 && state_save(&state) == 0
+		  : state_remove(job.file) == 0)
+		detached_run(tell_note, &job, PROGRESS_TIMEOUT);
 }
 
 void mirror_set_only_copy(const char *name, struct mirror *mirror)
 {
-	bool only = drbd_is_only_copy(&mirror->drbd);
-	struct progress_job job = { .mirror = mirror };
-	struct state state;
-	int r;
+	static const struct note note = { "only-copy", "only", "copy", "yes" };
 
-	if (!mirror_has_pacemaker())
-		return;
-	snprintf(job.file, sizeof(job.file), "%s.only", name);
-	r = state_load(&state, job.file);
-	if (r == -ENAMETOOLONG || only == (r == 0))
-		return;
-	if (only ? state_set(&state, "copy", "only") == 0 && state_save(&state) == 0
-		 : state_remove(job.file) == 0)
-		detached_run(tell_only_copy, &job, PROGRESS_TIMEOUT);
-}
-
-/* In a detached process. */
-static void tell_problem(void *data)
-{
-	struct progress_job *job = data;
-	struct deadline wait = deadline_start(PROGRESS_TIMEOUT * 1000L);
-	auto_close int fd = state_lock(job->file, &wait);
-	char reason[MIRROR_REASON_MAX];
-	struct state state;
-
-	if (fd >= 0)
-		tell(job->mirror, "problem",
-			state_load(&state, job->file) == 0
-				? state_get(&state, "reason", reason, sizeof(reason))
-				: NULL);
+	set_note(name, mirror, &note, drbd_is_only_copy(&mirror->drbd) ? "only" : NULL);
 }
 
 void mirror_set_problem(const char *name, struct mirror *mirror, const char *reason)
 {
-	struct progress_job job = { .mirror = mirror };
-	struct state state;
-	int r;
+	static const struct note note = { "problem", "problem", "reason", NULL };
 
-	if (!mirror_has_pacemaker())
-		return;
-	snprintf(job.file, sizeof(job.file), "%s.problem", name);
-	r = state_load(&state, job.file);
-	if (r == -ENAMETOOLONG || (!reason && r < 0))
-		return;
-	if (reason ? state_set(&state, "reason", reason) == 0 && state_save(&state) == 0
-		   : state_remove(job.file) == 0)
-		detached_run(tell_problem, &job, PROGRESS_TIMEOUT);
+	set_note(name, mirror, &note, reason);
 }
 
 bool mirror_is_of_cluster(const char *resource)
