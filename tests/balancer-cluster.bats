@@ -228,7 +228,7 @@ nothing_remains() {
 	visit 20 4 $ONE
 	lab run c relevo drill move vip1 --yes --folder=/run/drills >"$STATE/drill" 2>&1 3>&- 8>&- &
 	drill=$!
-	until_true 60 grep -q "Waiting: [0-9]* connection.* open before an address moved" "$STATE/drill"
+	until_true 60 grep -qE "Waiting: [0-9]+ (connection that was|connections that were) open before an address moved" "$STATE/drill"
 	run lab run c relevo status
 	[[ $output =~ " b ("[0-9]+" connection"s?" still on a) " ]] || fail "$output"
 	exec 8>&-

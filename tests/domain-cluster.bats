@@ -478,7 +478,7 @@ teardown() {
 		table inet blocked {
 			chain input {
 				type filter hook input priority 0
-				tcp dport 49152-49215 drop
+				tcp dport 49152-49215 tcp flags == syn drop
 			}
 		}
 	END

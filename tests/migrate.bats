@@ -284,7 +284,7 @@ s = socket.create_server(("127.0.0.1", 16598)); time.sleep(600)' 3>&- &
 		table inet block {
 			chain input { type filter hook input priority 0;
 				tcp dport 49152 tcp flags == syn drop
-				tcp dport 49200 reject with icmpx type admin-prohibited
+				tcp dport 49200 tcp flags == syn reject with icmpx type admin-prohibited
 			}
 		}
 	NFT

@@ -95,7 +95,7 @@ is_encrypted() {
 	doctor a --least=warning
 	[ "$status" = 0 ] || fail "$output"
 	lab run a sh -c 'ip link set eth0 mtu 9000; ip link set br0 mtu 9000'
-	lab run b nft 'table inet closed { chain input { type filter hook input priority 0; tcp dport 49152 drop; }; }'
+	lab run b nft 'table inet closed { chain input { type filter hook input priority 0; tcp dport 49152 tcp flags == syn drop; }; }'
 	doctor a --least=warning
 	[ "$status" = 1 ]
 	[[ $output == *"(mtu): 'a' sends packets of up to 9000 bytes, and 'b' gets at most 1397"* ]] # encrypted by now
