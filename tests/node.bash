@@ -32,7 +32,7 @@ reason_has() {
 		[[ $line != ocf-exit-reason:* ]] || count=$((count + 1))
 	done <<<"$stderr"
 	[ "$count" = 1 ] || fail "$count reason lines: $stderr"
-	[[ ${stderr##*$'\n'} == ocf-exit-reason:*"$1"* ]] || fail "no '$1' at the end of: $stderr"
+	[[ ${stderr##*$'\n'} == ocf-exit-reason:*"$1"* ]] || fail "no '$1' in the last line of: $stderr"
 }
 
 # What `run --separate-stderr` sets of a command that says nothing else, at a tenth of its cost: for tests

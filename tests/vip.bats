@@ -958,7 +958,7 @@ fill_run() { # so that no state can be written
 	reason_has "loopback address"
 	for ip in 127.0.0.1 ::1; do
 		OCF_RESKEY_ip=$ip run --separate-stderr -6 "$VIP" start
-		reason_has "the loopback's own address"
+		reason_has "the loopback's own address (give an unused address of your network)"
 		OCF_RESKEY_ip=$ip run -0 "$VIP" stop
 		OCF_RESKEY_ip=$ip run -7 "$VIP" monitor
 	done

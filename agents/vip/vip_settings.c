@@ -524,8 +524,11 @@ static void check_family(struct param_fault *fault)
 	char text[PREFIX_TEXT_MAX];
 	const char *unusable = prefix_unusable(&vip.ip);
 
-	if (unusable)
+	if (unusable && !fault->code) {
 		param_blame(fault, find_row("ip"), prefix_format(&vip.ip, text), "%s", unusable);
+		snprintf(
+			fault->hint, sizeof(fault->hint), "give an unused address of your network");
+	}
 	if (prefix_link_local(&vip.ip) && !vip.nic[0])
 		param_blame(fault, find_row("nic"), NULL,
 			"is missing: every link has a network of link-local addresses");
