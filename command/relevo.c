@@ -20,6 +20,7 @@ static const struct verb *const verbs[] = {
 	&verb_status,
 	&verb_doctor,
 	&verb_drill,
+	&verb_move,
 	&verb_drain,
 	&verb_join,
 	&verb_leave,
@@ -42,7 +43,7 @@ static const char codes[] = "0: all is well. 1: the verb found a problem, or cou
 
 static const char examples[] =
 	"relevo status --watch\nrelevo doctor --least=warning\nrelevo drill site a --port=80\n"
-	"relevo drain a\nrelevo add g5 --image=debian-12.qcow2 --size=20G\n"
+	"relevo move --home\nrelevo drain a\nrelevo add g5 --image=debian-12.qcow2 --size=20G\n"
 	"relevo change g5 vda=+10G\nrelevo backup g5 /srv/backups";
 
 static const struct param *first_option(const struct verb *verb)

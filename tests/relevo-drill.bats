@@ -214,6 +214,80 @@ failed() {
 	no_trace
 }
 
+# Moves
+
+move() { # WORDS
+	lab run c relevo move "$@"
+}
+
+no_move() { # WHAT IT SAYS, WORDS OF THE CALL
+	run -2 move "${@:2}"
+	[[ $output == *"$1"* ]] || fail "$output"
+}
+
+@test "what is moved stays there, status names its home, and one command brings all back" {
+	run -0 move job b --yes
+	[[ $output == *"job moves live from a to b"*"job runs on b." ]] || fail "$output"
+	run -0 move web b --yes
+	[[ $output == *"address stops on a and starts on b"*"site runs on b." ]] || fail "$output"
+	no_trace
+	settled
+	is_on job b && is_on web b
+	run -0 move job b
+	[ "$output" = "job is there already." ]
+	run -0 lab run c relevo status
+	[[ $output == *"(Away from home: job of a, site of a. To bring them back, type: relevo move --home)"* ]] ||
+		fail "$output"
+	lab run c relevo status --json | python3 -c "import json, sys
+assert [one['home'] for one in json.load(sys.stdin)['services']] == ['a', 'a']"
+	lab run c crm_attribute --node a --name standby --update on
+	run -1 move --home
+	[[ $output == *"'job' stays: its home 'a' is not online (standby)"* ]] || fail "$output"
+	lab run c crm_attribute --node a --name standby --delete
+	run -0 move --home --yes
+	all_home
+	no_trace
+	run -0 move --home
+	[ "$output" = "Nothing is away from its home." ]
+	run -0 lab run c relevo status
+	[[ $output != *Away* ]] || fail "$output"
+}
+
+@test "a move that the cluster would not make, or would take back, is refused" {
+	no_move "move what, and where? (relevo move SERVICE NODE, or" job
+	no_move "a node, or --home?" job b --home
+	no_move "'Job' is no service (there are job, site)" Job b
+	no_move "'B' is no node (there are a, b, c)" job B
+	no_move "'job' may not run on 'c'" job c
+	no_move "add --yes" job b </dev/null
+	stickiness job 10
+	no_move "'job' would leave 'b' again at once (give it a resource-stickiness" job b --yes
+	stickiness job 100
+	lab run a cibadmin --create --scope constraints \
+		--xml-text '<rsc_location id="cli-prefer-job" rsc="job" role="Started" node="a" score="INFINITY"/>'
+	no_move "the cluster would not take 'job' to 'b' (crm_resource --clear" job b --yes
+	lab run a crm_resource --clear --resource job
+	all_home
+	no_trace
+}
+
+@test "Ctrl-C does not call back a move, and status says that a service is starting" {
+	local mover
+	lab run b crm_resource --resource web --set-parameter op_sleep --parameter-value 3
+	settled
+	move site b --yes >"$BATS_TEST_TMPDIR/said" 2>&1 3>&- &
+	mover=$!
+	until_true 30 is_on address b
+	lab run c pkill -INT --oldest --exact relevo
+	until_true 10 eval 'lab run b relevo status | grep -E "^site +group +b +starting"'
+	wait $mover || fail "$(cat "$BATS_TEST_TMPDIR/said")"
+	grep -q "is not called back" "$BATS_TEST_TMPDIR/said"
+	is_on web b
+	no_trace
+	lab run b crm_resource --resource web --delete-parameter op_sleep
+	run -0 move site --home --yes
+}
+
 # Drains
 
 drain() { # WORDS
@@ -227,6 +301,7 @@ drain() { # WORDS
 	settled
 	is_on job b
 	refuses "'a' is drained (relevo drain --end" site b --yes
+	no_move "'a' is drained (relevo drain NODE --end" --home --yes
 	run -2 drain b --yes
 	[[ $output == *"not now: 'a' is drained"* ]]
 	run -0 drain a --yes

@@ -274,20 +274,9 @@ static enum verb_code guard(const struct drill_run *run, const xmlDoc *monitor)
 	xmlFreeDoc(seen);
 	xmlFreeDoc(cib);
 	if (drill_lease_found(run->cib) > time(NULL))
-		return verb_refuse(0, NULL, "not now: a drill is under way");
+		return verb_refuse(
+			0, NULL, DRILL_BUSY, (long)(drill_lease_found(run->cib) - time(NULL)));
 	return problems.count ? drill_refuse(&problems) : VERB_DONE;
-}
-
-/* Takes out what an earlier call has added, which is added anew. */
-static void forget_constraints(xmlNode *constraints)
-{
-	for (xmlNode *each = xml_child(constraints, NULL), *next; each; each = next) {
-		next = xml_next(each, NULL);
-		if (strncmp(xml_get(each, "id"), PREFIX, strlen(PREFIX)) != 0)
-			continue;
-		xmlUnlinkNode(each);
-		xmlFreeNode(each);
-	}
 }
 
 /* Asks the scheduler what will happen with other constraints of a drain. */
@@ -302,7 +291,7 @@ static enum verb_code ask_scheduler(
 	char why[REASON_MAX];
 	int r;
 
-	forget_constraints(constraints);
+	drill_forget(constraints, PREFIX); /* what an earlier call has added is added anew */
 	add(run, constraints);
 	r = drill_ask(cib, NULL, &deadline, &view, why);
 	xmlFreeDoc(cib);

@@ -14,8 +14,6 @@
 #include "drill.h"
 #include "verb.h"
 
-#define LIMIT_LEAST 10000
-
 static struct {
 	bool yes, really, json;
 	long port, limit;
@@ -223,9 +221,7 @@ static enum verb_code guard(const struct drill_run *run, const xmlDoc *monitor)
 		return verb_refuse(
 			0, "crm_resource --wait waits for that", "not now: the cluster is at work");
 	if (lease > time(NULL))
-		return verb_refuse(0, NULL,
-			"not now: another one is under way, or was cut off and ends in %ld s",
-			(long)(lease - time(NULL)));
+		return verb_refuse(0, NULL, DRILL_BUSY, (long)(lease - time(NULL)));
 	if (drained)
 		return verb_refuse(0, "relevo drain --end brings its services back",
 			"not now: '%s' is drained", xml_get(drained, "node"));
@@ -383,8 +379,8 @@ static enum verb_code run_drill(char *const operands[], const struct deadline *d
 	if (cluster_from_file())
 		return verb_refuse(0, "unset CIB_file CIB_shadow",
 			"a drill needs the running cluster, and pacemaker's tools are set to a file");
-	if (options.limit < LIMIT_LEAST)
-		return verb_refuse(0, NULL, "--limit is %d s at least", LIMIT_LEAST / 1000);
+	if (options.limit < DRILL_LIMIT_LEAST)
+		return verb_refuse(0, NULL, "--limit is %d s at least", DRILL_LIMIT_LEAST / 1000);
 	record.what = kind->name;
 	record.name = operands[1];
 	r = drill_report_prepare(options.folder);

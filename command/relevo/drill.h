@@ -137,6 +137,10 @@ struct drill_services {
 int drill_ask(xmlDoc *cib, const char *failing, const struct deadline *deadline, xmlDoc **ret,
 	char why[REASON_MAX]);
 
+/* The same of a configuration, but `ret` is that with the state when all is done: a <cib>. */
+int drill_simulate(
+	xmlDoc *cib, const struct deadline *deadline, xmlDoc **ret, char why[REASON_MAX]);
+
 /* True if the cluster has nothing left to do. */
 bool drill_is_idle(const xmlDoc *view);
 
@@ -145,6 +149,7 @@ const xmlNode *drill_node(const xmlDoc *view, const char *name);
 
 /* All services but the fence devices, where they are now. Takes the document. */
 void drill_list(xmlDoc *view, struct drill_services *ret);
+void drill_unlist(struct drill_services *services);
 
 /* Notes what the view of an assumed configuration says that happens to each. */
 void drill_foresee(struct drill_services *services, const xmlDoc *view);
@@ -167,7 +172,9 @@ bool drill_is_home(const struct drill_service *service);
  * node has died. The scheduler looks at such times by itself (pacemaker 2.0.3 on).
  */
 
-#define DRILL_NODES 32
+#define DRILL_NODES       32
+#define DRILL_LIMIT_LEAST 10000 /* ms */
+#define DRILL_BUSY        "not now: a drill or a move is under way, or was cut off and ends in %ld s"
 
 struct drill_lease {
 	const char *banned;             /* the resource that has to leave `nodes`; or NULL: */
@@ -180,6 +187,12 @@ struct drill_lease {
 /* Adds it to a configuration, <cib>. Only services that `leave` move back. */
 void drill_lease_add(
 	const struct drill_lease *lease, const struct drill_services *services, xmlDoc *cib);
+
+/* Takes out the children whose id begins so. */
+void drill_forget(xmlNode *parent, const char *prefix);
+
+/* Takes the constraints of all leases out of a configuration. */
+void drill_lease_forget(xmlDoc *cib);
 
 /* Writes it into the cluster's configuration, in place of the one before. 0 or -errno and `why`. */
 int drill_lease_write(const struct drill_lease *lease, const struct drill_services *services,
@@ -307,6 +320,9 @@ struct drill_run {
 /* Sets the times of a lease that begins now: its services may be away for `limit` ms. */
 void drill_run_times(struct drill_run *run);
 
+/* The same of one by which they go home at once. */
+void drill_run_times_home(struct drill_run *run);
+
 /* What the verbs share before they begin: each refuses by itself. */
 
 /* Finds the nodes of the lease: the site or node that the record names. */
@@ -336,6 +352,13 @@ bool drill_run_release(void);
  * the like, and nothing was changed; -EINPROGRESS, the cluster goes on by itself.
  */
 int drill_run_home(struct drill_run *run, int (*release)(struct drill_run *run));
+
+/*
+ * Leads those services to their `home` that have a change, whatever that does to the others, and
+ * removes the lease. A second signal leaves all that to the cluster. False, and why has been told,
+ * if not all have arrived.
+ */
+bool drill_run_move(struct drill_run *run);
 
 /*
  * Goes there and back. SIGINT, SIGTERM and SIGHUP end the way there; another one, while it leads

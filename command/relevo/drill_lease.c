@@ -127,6 +127,24 @@ void drill_lease_add(
 	}
 }
 
+void drill_forget(xmlNode *parent, const char *prefix)
+{
+	for (xmlNode *each = xml_child(parent, NULL), *next; each; each = next) {
+		next = xml_next(each, NULL);
+		if (strncmp(xml_get(each, "id"), prefix, strlen(prefix)) != 0)
+			continue;
+		xmlUnlinkNode(each);
+		xmlFreeNode(each);
+	}
+}
+
+void drill_lease_forget(xmlDoc *cib)
+{
+	const xmlNode *configuration = xml_child(xmlDocGetRootElement(cib), "configuration");
+
+	drill_forget(xml_child(configuration, "constraints"), PREFIX);
+}
+
 int drill_cibadmin(const char *input, const char *const argv[], const struct deadline *deadline,
 	char why[REASON_MAX])
 {
@@ -225,7 +243,7 @@ int drill_lease_end(const struct drill_lease *lease, const xmlDoc *cib,
 		NULL };
 	int r = drill_cibadmin(NULL, constraints, deadline, why);
 
-	if (r < 0 || (lease->banned && !has_standby(cib)))
+	if (r < 0 || ((lease->banned || !lease->nodes[0]) && !has_standby(cib)))
 		return r;
 	return drill_cibadmin(NULL, standbys, deadline, why);
 }

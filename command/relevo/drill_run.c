@@ -237,6 +237,10 @@ static void wait_for(struct drill_run *run, const char *problem)
 {
 	if (strcmp(run->waits, problem) == 0)
 		return;
+	if (!*run->waits)
+		drill_say(run->says,
+			"Services move back once all nodes are online, and the mirrors, "
+			"degraded meanwhile, have caught up.");
 	snprintf(run->waits, sizeof(run->waits), "%s", problem);
 	drill_say(run->says, "Waiting: %s", problem);
 }
@@ -286,6 +290,12 @@ void drill_run_times(struct drill_run *run)
 	/* Without this process, mirrors have a while to catch up before the guests come back. */
 	run->lease.home = run->lease.away + (run->lease.banned ? 0 : seconds / 4);
 	run->lease.end = run->lease.home + seconds;
+}
+
+void drill_run_times_home(struct drill_run *run)
+{
+	drill_run_times(run);
+	run->lease.home = run->lease.away = time(NULL) - CLOCKS_S;
 }
 
 /*
@@ -485,8 +495,7 @@ int drill_run_home(struct drill_run *run, int (*release)(struct drill_run *run))
 	if (r < 0)
 		return r;
 	note_places(&run->record->services);
-	drill_run_times(run);
-	run->lease.home = run->lease.away = time(NULL) - CLOCKS_S;
+	drill_run_times_home(run);
 	r = renew_lease(run, 0);
 	if (r == 0)
 		r = release(run);
@@ -499,6 +508,56 @@ int drill_run_home(struct drill_run *run, int (*release)(struct drill_run *run))
 	}
 	leave(run, r);
 	return -EINPROGRESS;
+}
+
+/* The scheduler knows of the lease at once: when it has nothing left to do, that is all. */
+static int is_at_rest(struct drill_run *run, const xmlDoc *view)
+{
+	(void)run;
+	return drill_is_idle(view);
+}
+
+/* Pacemaker restarts a guest that loses its reason to move while it moves live. */
+static int see_move_through(struct drill_run *run)
+{
+	int r = look_until(run, is_at_rest, 0);
+
+	if (r != -EINTR)
+		return r;
+	drill_say(run->says, "A move that has begun is not called back. "
+			     "Press Ctrl-C again to leave the rest to the cluster.");
+	return look_until(run, is_at_rest, 1);
+}
+
+bool drill_run_move(struct drill_run *run)
+{
+	const struct drill_services *services = &run->record->services;
+	struct deadline deadline;
+	char why[REASON_MAX];
+	int r;
+
+	begin(run);
+	drill_run_times_home(run);
+	if (write_lease(run, 1, 0) < 0)
+		return false;
+	r = see_move_through(run);
+	if (r < 0) {
+		blame(run, "not all has arrived yet: %s (the cluster goes on by itself)",
+			explain(r));
+		return false;
+	}
+	deadline = deadline_in(run->patience);
+	if (drill_lease_end(&run->lease, run->cib, &deadline, why) < 0)
+		blame(run, "cannot remove the move's constraints, which end by themselves: %s",
+			why);
+	for (int i = 0; i < services->count; i++) {
+		const struct drill_service *service = &services->each[i];
+
+		if (service->change != DRILL_STAYS_THERE && !drill_is_home(service))
+			blame(run, "'%s' did not start on '%s' (relevo status says why)",
+				service->id, service->home);
+	}
+	return !*run->record->problem;
 }
 
 bool drill_run(struct drill_run *run)

@@ -6,12 +6,17 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/file.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cluster.h"
 #include "drill.h"
+
+#define CIB_MOST (64 << 20) /* bytes */
 
 int drill_ask(xmlDoc *cib, const char *failing, const struct deadline *deadline, xmlDoc **ret,
 	char why[REASON_MAX])
@@ -40,6 +45,31 @@ int drill_ask(xmlDoc *cib, const char *failing, const struct deadline *deadline,
 	*ret = NULL;
 	snprintf(why, REASON_MAX, "crm_simulate does not tell the cluster's state");
 	return -EBADMSG;
+}
+
+int drill_simulate(xmlDoc *cib, const struct deadline *deadline, xmlDoc **ret, char why[REASON_MAX])
+{
+	auto_close int fd = memfd_create("relevo", MFD_CLOEXEC);
+	char option[64];
+	const char *argv[] = { "crm_simulate", "--simulate", "--quiet", "--xml-pipe", option,
+		NULL };
+	struct cluster_call call = { .argv = argv };
+	xmlChar *input = NULL;
+	int r;
+
+	snprintf(option, sizeof(option), "--save-output=/proc/%d/fd/%d", (int)getpid(), fd);
+	xmlDocDumpMemory(cib, &input, &(int){ 0 });
+	call.input = (const char *)input;
+	cluster_call_all(&call, 1, deadline);
+	xmlFree(input);
+	free(call.text);
+	call.text = file_text(strchr(option, '/'), CIB_MOST, &call.size);
+	call.size = call.text ? call.size : 0;
+	r = cluster_parse(&call, ret);
+	free(call.text);
+	if (r < 0)
+		snprintf(why, REASON_MAX, "%s", call.why);
+	return r;
 }
 
 static const xmlNode *part(const xmlDoc *view, const char *name)
@@ -185,6 +215,13 @@ void drill_list(xmlDoc *view, struct drill_services *ret)
 	ret->each = calloc((size_t)most + 1, sizeof(*ret->each));
 	if (ret->each)
 		add_services(ret, part(view, "resources"), NULL);
+}
+
+void drill_unlist(struct drill_services *services)
+{
+	free(services->each);
+	xmlFreeDoc(services->document);
+	*services = (struct drill_services){ 0 };
 }
 
 /* The name in an action is that of an instance, as "r1:0". */

@@ -238,6 +238,7 @@ static long graph_served_after(struct graph *graph, const char *primitive)
 		if (!xml_named(action->xml, "rsc_op") ||
 			strcmp(resource_of(action->xml), primitive) != 0 ||
 			(!xml_is(action->xml, "operation", "start") &&
+				!xml_is(action->xml, "operation", "migrate_from") &&
 				!xml_is(action->xml, "operation", "promote")))
 			continue;
 		if (action->duration < 0)

@@ -13,6 +13,7 @@
 #include "base/value.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cib/constraints.h"
 #include "join.h"
 #include "net/prefix.h"
 
@@ -336,24 +337,25 @@ static enum verb_code name_hosts(struct join *join, const char *other)
 	return VERB_DONE;
 }
 
-/* What would rather run on the host that was replaced, and stays where it has gone. */
+/* What would rather run on the host that was replaced stays where it has gone. */
 static void tell_way_home(const struct join *join)
 {
-	const xmlNode *all =
-		xml_child(cib_configuration(xmlDocGetRootElement(join->cib)), "constraints");
 	const char *host = join->there->name;
 	char names[VERB_LIST_MAX] = "";
+	bool mirrors = false;
 
-	xml_each (one, all, "rsc_location")
-		if (xml_is(one, "node", host) && *xml_get(one, "rsc") &&
-			atol(xml_get(one, "score")) > 0)
-			verb_add_name(names, ": ", xml_get(one, "rsc"));
-	verb_say("cluster",
-		"mirrors on %s start now, and are then filled: wait until relevo status calls them good",
-		host);
-	verb_say("cluster",
-		"then crm resource move NAME %s, and after it crm resource clear NAME, brings back what has left it%s",
-		host, names);
+	cib_each_primitive (one, xmlDocGetRootElement(join->cib)) {
+		const char *home = constraints_home(one);
+
+		mirrors |= cib_kind(one) == KIND_MIRROR;
+		if (home && strcmp(home, host) == 0 && !cib_is_agent(one, fence_agents))
+			verb_add_name(names, "", xml_get(one, "id"));
+	}
+	if (mirrors)
+		verb_say("cluster", "mirrors on %s start now, and are then filled", host);
+	if (*names)
+		verb_say("cluster", "relevo move --home %sbrings back what has left it: %s",
+			mirrors ? "waits for that, and " : "", names);
 }
 
 /* A device that answers may still fail to switch. That costs least while nothing runs there. */
@@ -361,14 +363,17 @@ static void tell_end(const struct join *join)
 {
 	const char *name = join->there->name;
 
+	verb_say("cluster", "%s is in it", name);
 	if (join->is_dead)
 		tell_way_home(join);
-	if (join->is_fresh || join->is_dead)
-		verb_say("cluster",
-			"%s is in it. To see its fence device switch: relevo drill cut %s --really",
-			name, name);
-	else
-		verb_say("cluster", "%s is in it", name);
+	for (int i = 0; i < join->count; i++) {
+		const struct join_host *host = &join->host[i];
+
+		if (join->is_fresh ? host->in_ring : join->is_dead && host == join->there)
+			verb_say("cluster",
+				"to see the fence device of %s switch, type on %s: relevo drill cut %s --really",
+				host->name, host == join->here ? name : join->self, host->name);
+	}
 }
 
 static enum verb_code run(char *const operands[], const struct deadline *deadline)

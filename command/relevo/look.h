@@ -132,11 +132,13 @@ struct picture_service {
 	bool managed;      /* the cluster looks after it */
 	node_set on;       /* where it serves: of a promotable clone where it is promoted */
 	bool lost;         /* all nodes of `on` are: it may run there, or not */
+	bool starting;     /* its start there has not ended */
 	node_set copies;   /* where else a copy of it runs */
 	long long since;   /* when it began to serve there, in seconds of time(2); 0: not known */
 	node_set degraded; /* where a monitor says so: history_degraded() */
 	int mirrors, mirror[SERVICE_MIRRORS]; /* below it: numbers of the picture's */
 	const char *ticket;                   /* that it or a mirror below it needs; NULL: none */
+	const char *home;                     /* the node that it prefers; NULL: none */
 	bool away;                            /* this cluster has not that ticket */
 };
 
@@ -173,6 +175,9 @@ bool picture_is_quorate(const xmlNode *cib);
 
 /* How many connections of an address are open on a node that it has left by a planned move. */
 long picture_left(const struct picture *picture, const struct picture_service *service, int node);
+
+/* The number of its home, if a service that the cluster looks after runs elsewhere; else -1. */
+int picture_way_home(const struct picture *picture, const struct picture_service *service);
 
 /* The nodes of a site. */
 node_set picture_site(const struct picture *picture, const char *site);

@@ -14,6 +14,7 @@
 #include "base/value.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cib/constraints.h"
 #include "drbd/fence_view.h"
 #include "look.h"
 #include "net/connection.h"
@@ -369,6 +370,15 @@ int picture_find(const struct picture *picture, const char *name)
 	return -1;
 }
 
+int picture_way_home(const struct picture *picture, const struct picture_service *service)
+{
+	int home = service->home ? picture_find(picture, service->home) : -1;
+
+	if (home < 0 || !service->on || service->lost || !service->managed)
+		return -1;
+	return service->on >> home & 1 ? -1 : home;
+}
+
 node_set picture_site(const struct picture *picture, const char *site)
 {
 	node_set set = 0;
@@ -457,6 +467,14 @@ static const xmlNode *find_status(const struct picture *picture, const char *id)
 	return element;
 }
 
+static bool is_starting(const xmlNode *element)
+{
+	xml_each (child, element, NULL)
+		if (is_starting(child))
+			return true;
+	return xml_is(element, "role", "Starting");
+}
+
 /* Where the service runs, and where else a copy of it. */
 static void read_places(struct picture_service *service, const struct picture *picture)
 {
@@ -468,6 +486,7 @@ static void read_places(struct picture_service *service, const struct picture *p
 	service->promotable = xml_is(element, "multi_state", "true");
 	service->on = service->promotable ? places.promoted : places.all;
 	service->copies = places.some & ~service->on;
+	service->starting = !service->clone && is_starting(element);
 	service->lost = service->on;
 	for (int i = 0; i < picture->nodes; i++)
 		if (service->on >> i & 1 && picture->node[i].state != NODE_LOST)
@@ -679,6 +698,7 @@ static bool describe_service(
 		.kind = group ? KIND_GROUP : cib_kind(first),
 		.agent = group ? "" : xml_get(agent, "type"),
 		.clone = xml_named(resource, "clone") || xml_named(resource, "master"),
+		.home = constraints_home(resource),
 		.wanted = is_wanted(resource),
 		.managed = is_managed(find_status(picture, xml_get(resource, "id"))),
 	};

@@ -17,6 +17,7 @@
 #include "base/file.h"
 #include "base/state.h"
 #include "cluster.h"
+#include "drill.h"
 #include "look.h"
 #include "ring/ring_ask.h"
 #include "status.h"
@@ -246,7 +247,9 @@ static void show_services(const struct look *look, long long now, FILE *to)
 		snprintf((*cells)[0], CELL, "%s", service->name);
 		snprintf((*cells)[1], CELL, "%s", picture_kind(service));
 		status_place(picture, service, (*cells)[2]);
-		if (service->since && service->on)
+		if (service->starting)
+			snprintf((*cells)[3], CELL, "starting");
+		else if (service->since && service->on)
 			status_age(now - service->since, (*cells)[3], CELL);
 		status_mirror(picture, service, (*cells)[4]);
 		show_forecast(look, i, (*cells)[5]);
@@ -285,6 +288,29 @@ static void show_next_steps(const struct picture *picture, FILE *to)
 				"good, install it anew, and type: relevo join %s)\n",
 				name, name);
 	}
+}
+
+/* What could go home now. A drain and a drill bring back by themselves what they have moved. */
+static void show_way_home(const struct picture *picture, long long now, FILE *to)
+{
+	int count = 0;
+
+	if (drain_next(picture->cib->doc, NULL) || drill_lease_found(picture->cib->doc) > now)
+		return;
+	for (int i = 0; i < picture->services && picture->quorate; i++) {
+		const struct picture_service *service = &picture->service[i];
+		int home = picture_way_home(picture, service);
+
+		if (home < 0 || picture->node[home].state != NODE_ONLINE)
+			continue;
+		fputs(count++ ? ", " : "(Away from home: ", to);
+		plain_print(to, service->name);
+		fputs(" of ", to);
+		plain_print(to, service->home);
+	}
+	if (count)
+		fprintf(to, ". To bring %s back, type: relevo move --home)\n",
+			count > 1 ? "them" : "it");
 }
 
 /* "web 45 s, db 12 s", with what the cluster has had in that month and has no more. */
@@ -353,6 +379,7 @@ static int status_text(const struct look *look, const json_t *ledger, long long 
 	if (!count)
 		fputs("No problems.\n", to);
 	show_next_steps(&look->picture, to);
+	show_way_home(&look->picture, now, to);
 	show_outages(ledger, now, to);
 	return count;
 }
@@ -527,7 +554,7 @@ static json_t *services_json(const struct look *look, const json_t *ledger, long
 
 		json_array_append_new(services,
 			json_pack("{s:s, s:s, s:b, s:b, s:b, s:o, s:o, s:o, s:o, s:o, s:o, s:o, "
-				  "s:o, s:s?}",
+				  "s:o, s:s?, s:s?}",
 				"name", one->name, "kind", picture_kind(one), "clone", one->clone,
 				"wanted", one->wanted, "managed", one->managed, "nodes",
 				names_json(picture, one->on), "copies",
@@ -537,7 +564,8 @@ static json_t *services_json(const struct look *look, const json_t *ledger, long
 				number(one->since, one->since > 0), "mirrors",
 				mirrors_json(picture, one), "if_site_fails",
 				forecasts_json(look, i), "outage_seconds",
-				ledger_months(ledger, one->name, now), "ticket", one->ticket));
+				ledger_months(ledger, one->name, now), "ticket", one->ticket,
+				"home", one->home));
 	}
 	return services;
 }

@@ -45,7 +45,7 @@ extern struct verb_wanted verb_wanted;
 extern const struct param verb_common[];
 
 extern const struct verb verb_status, verb_doctor, verb_drill, verb_drain, verb_join, verb_leave,
-	verb_metrics, verb_backup, verb_restore, verb_remove, verb_change, verb_add;
+	verb_metrics, verb_backup, verb_restore, verb_remove, verb_change, verb_add, verb_move;
 
 /*
  * Prints "relevo: WHAT: WHY (HINT)" on standard error, with what others have named made harmless;

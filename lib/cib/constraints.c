@@ -4,6 +4,7 @@
  * several if it has sets. A resource in a group or a clone is as good as the whole of it.
  */
 #include <regex.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/xml.h"
@@ -12,6 +13,9 @@
 
 /* So many resources may stand between two. */
 #define STEPS 4
+
+/* Pacemaker's score INFINITY. */
+#define INFINITE 1000000
 
 /* A kind of constraint that ties two resources: the element, and what names them. */
 struct tie {
@@ -209,4 +213,57 @@ bool constraints_allow(const xmlNode *resource, const char *node)
 bool constraints_forbid(const xmlNode *resource, const char *node)
 {
 	return !may_run(resource, node, RULE_HOLDS);
+}
+
+/* A score within pacemaker's bounds. */
+static long score_of(const xmlNode *location)
+{
+	const char *text = xml_get(location, "score");
+	long score = strtol(text, NULL, 10);
+
+	if (is_infinite(text, '+') || score > INFINITE)
+		return INFINITE;
+	return is_infinite(text, '-') || score < -INFINITE ? -INFINITE : score;
+}
+
+/* What crm_resource --move and relevo drain have placed is no lasting wish. */
+static bool is_lasting(const xmlNode *location)
+{
+	const char *id = xml_get(location, "id");
+
+	return strncmp(id, "cli-", 4) != 0 && strncmp(id, "relevo-drain-", 13) != 0;
+}
+
+/* How much a resource, with all that is in it, would like to be on a node. */
+static long liking(const xmlNode *top, const char *node)
+{
+	long sum = 0;
+
+	xml_each (location, constraints_of(top), "rsc_location") {
+		if (strcasecmp(xml_get(location, "node"), node) != 0 || !is_lasting(location) ||
+			!(cib_has(top, xml_get(location, "rsc")) || concerns(location, top)))
+			continue;
+		if (score_of(location) == -INFINITE)
+			return -INFINITE;
+		sum += score_of(location);
+	}
+	return sum;
+}
+
+const char *constraints_home(const xmlNode *resource)
+{
+	const xmlNode *top = cib_top(resource);
+	const char *home = NULL;
+	long best = 0;
+
+	if ((xml_named(top, "clone") || xml_named(top, "master")) && !cib_is_promotable(top))
+		return NULL;
+	cib_each_node (node, xmlDocGetRootElement(top->doc)) {
+		long score = liking(top, xml_get(node, "uname"));
+
+		if (score >= best)
+			home = score > best ? xml_get(node, "uname") : NULL;
+		best = score > best ? score : best;
+	}
+	return home;
 }

@@ -21,4 +21,10 @@ bool constraints_allow(const xmlNode *resource, const char *node);
 /* True if a resource may surely not run on a node. */
 bool constraints_forbid(const xmlNode *resource, const char *node);
 
+/*
+ * The one node that location constraints prefer for a resource, or for its promoted instance, by
+ * their scores; NULL: none. Those with rules do not count, nor those of a move or a drain.
+ */
+const char *constraints_home(const xmlNode *resource);
+
 #endif

@@ -90,6 +90,48 @@ static void test_group(void)
 	xmlFreeDoc(document);
 }
 
+#define AT(id, resource, node, score)                                                              \
+	"<rsc_location id='" id "' rsc='" resource "' node='" node "' score='" score "'/>"
+
+static void has_home(const char *id, const char *constraints, const char *want, const char *what)
+{
+	char text[2048];
+	const char *home;
+	xmlDoc *document;
+
+	snprintf(text, sizeof(text),
+		"<cib><configuration><nodes><node uname='a'/><node uname='b'/><node uname='c'/></nodes>"
+		"<resources>" RESOURCES
+		"</resources><constraints>%s</constraints></configuration></cib>",
+		constraints);
+	document = xml_read(text, strlen(text));
+	home = constraints_home(cib_find_primitive(xmlDocGetRootElement(document), id));
+	ok(strcmp(home ? home : "", want) == 0, "%s", what);
+	xmlFreeDoc(document);
+}
+
+static void test_home(void)
+{
+	has_home("fs", AT("l", "other", "a", "50"), "", "no home without a constraint of its own");
+	has_home("fs", AT("l", "fs", "a", "50") AT("m", "fs", "b", "INFINITY"), "b",
+		"the highest score");
+	has_home("fs", AT("l", "fs", "a", "50") AT("m", "fs", "b", "50"), "", "none of two alike");
+	has_home("fs", AT("l", "fs", "a", "5") AT("m", "fs", "b", "5") AT("n", "fs", "c", "9"), "c",
+		"... but one above both");
+	has_home("fs", AT("l", "fs", "a", "-50") AT("m", "fs", "c", "-INFINITY"), "",
+		"a ban makes none");
+	has_home("fs", AT("l", "fs", "a", "INFINITY") AT("m", "fs", "a", "-INFINITY"), "",
+		"... and ends one");
+	has_home("g1",
+		AT("l", "site", "a", "50") AT("m", "vip", "b", "30") AT("n", "g1", "b", "30"), "b",
+		"a group's scores add up");
+	has_home("fs",
+		AT("l", "fs", "a", "50") AT("cli-prefer-fs", "fs", "b", "INFINITY")
+			AT("relevo-drain-away-fs", "fs", "c", "999999"),
+		"a", "a move and a drain do not count");
+	has_home("r1", AT("l", "m1", "a", "50"), "", "a clone has none");
+}
+
 static void test_colocation(void)
 {
 	ok(!ask(JOINED, ""), "nothing joins them");
@@ -154,6 +196,7 @@ int main(void)
 {
 	test_order();
 	test_group();
+	test_home();
 	test_colocation();
 	test_location();
 	test_opt_in();

@@ -1,0 +1,420 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * move: has a service run on another node from now on, or all at their homes. What draws it there
+ * is a lease as a drill's, so no constraint stays behind that would move it again after a failure.
+ */
+#include <errno.h>
+#include <poll.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cib/constraints.h"
+#include "drill.h"
+#include "look.h"
+
+#define LOOK_MS 2000
+
+static struct {
+	bool home, yes;
+	long limit;
+} options;
+
+static const struct param rows[] = {
+	{
+		.name = "home",
+		.flag = &options.home,
+		.fallback = "false",
+		.summary =
+			"Move the service, or all services, to the node that their location constraints prefer.",
+	},
+	{
+		.name = "yes",
+		.letter = 'y',
+		.flag = &options.yes,
+		.fallback = "false",
+		.summary = "Begin without a question.",
+	},
+	{
+		.name = "limit",
+		.ms = &options.limit,
+		.max = 86400000,
+		.fallback = "10m",
+		.summary = "How long the services may take to move.",
+	},
+	{ .more = verb_common },
+};
+
+struct move {
+	const char *name, *node; /* as they were typed, or NULL */
+	struct look look;
+	int *goal;  /* for each service of the picture its node; -1: it stays */
+	int count;  /* of those that go */
+	bool stuck; /* one cannot go home, as that is not online */
+};
+
+static bool is_movable(const struct picture_service *service)
+{
+	return !service->clone || service->promotable;
+}
+
+/* The node that was named, or the service's home; -1: there is none. */
+static int find_goal(const struct move *move, const struct picture_service *service)
+{
+	const char *name = move->node ? move->node : service->home;
+
+	return name ? picture_find(&move->look.picture, name) : -1;
+}
+
+static enum verb_code refuse_node(const struct move *move)
+{
+	const struct picture *picture = &move->look.picture;
+	char hint[VERB_LIST_MAX] = "";
+
+	for (int i = 0; i < picture->nodes; i++)
+		verb_add_name(hint, "there are ", picture->node[i].name);
+	return verb_refuse(0, hint, "'%s' is no node", move->node);
+}
+
+static enum verb_code choose_named(struct move *move, int number)
+{
+	const struct picture *picture = &move->look.picture;
+	const struct picture_service *service = &picture->service[number];
+	int goal = find_goal(move, service);
+
+	if (!is_movable(service))
+		return verb_refuse(0, "relevo drain NODE empties one",
+			"'%s' runs on several nodes at once", service->name);
+	if (goal < 0)
+		return move->node
+			       ? refuse_node(move)
+			       : verb_refuse(0, "name a node in place of --home",
+					 "'%s' has no home: no location constraint prefers one node",
+					 service->name);
+	if (!service->on || service->lost)
+		return verb_refuse(0, "relevo status says why", "'%s' does not run", service->name);
+	if (service->on >> goal & 1)
+		return VERB_DONE;
+	if (!service->managed)
+		return verb_refuse(0, "end the maintenance first",
+			"'%s' is not managed by the cluster", service->name);
+	if (constraints_forbid(service->resource, picture->node[goal].name))
+		return verb_refuse(0, "crm_resource --constraints --resource NAME lists why",
+			"'%s' may not run on '%s'", service->name, picture->node[goal].name);
+	if (picture->node[goal].state != NODE_ONLINE)
+		return verb_refuse(0, NULL, "not now: '%s' is not online (%s)",
+			picture->node[goal].name, picture_state(picture->node[goal].state));
+	move->goal[number] = goal;
+	move->count++;
+	return VERB_DONE;
+}
+
+static enum verb_code choose_one(struct move *move)
+{
+	const struct picture *picture = &move->look.picture;
+	char hint[VERB_LIST_MAX] = "";
+
+	for (int i = 0; i < picture->services; i++) {
+		if (cib_has(picture->service[i].resource, move->name))
+			return choose_named(move, i);
+		if (is_movable(&picture->service[i]))
+			verb_add_name(hint, "there are ", picture->service[i].name);
+	}
+	return verb_refuse(0, *hint ? hint : NULL, "'%s' is no service", move->name);
+}
+
+static void choose_all(struct move *move, bool tell)
+{
+	const struct picture *picture = &move->look.picture;
+
+	for (int i = 0; i < picture->services; i++) {
+		const struct picture_service *service = &picture->service[i];
+		int goal = picture_way_home(picture, service);
+
+		if (goal >= 0 && picture->node[goal].state == NODE_ONLINE) {
+			move->goal[i] = goal;
+			move->count++;
+		} else if (goal >= 0) {
+			move->stuck = true;
+			if (tell)
+				verb_refuse(0, NULL, "'%s' stays: its home '%s' is not online (%s)",
+					service->name, service->home,
+					picture_state(picture->node[goal].state));
+		}
+	}
+}
+
+/* What others have asked of the cluster comes first. */
+static enum verb_code guard(const struct picture *picture)
+{
+	const xmlNode *drained = drain_next(picture->cib->doc, NULL);
+	long left = (long)(drill_lease_found(picture->cib->doc) - time(NULL));
+
+	if (!picture->quorate)
+		return verb_refuse(0, NULL, "not now: the cluster has no quorum");
+	if (drained)
+		return verb_refuse(0, "relevo drain NODE --end brings its services back",
+			"not now: '%s' is drained", xml_get(drained, "node"));
+	if (left > 0)
+		return verb_refuse(0, NULL, DRILL_BUSY, left);
+	return VERB_DONE;
+}
+
+/* Looks at the cluster anew, and finds what has to go where. */
+static enum verb_code choose(struct move *move, bool tell)
+{
+	struct deadline deadline = deadline_in(verb_wanted.timeout);
+	const struct picture *picture = &move->look.picture;
+	enum verb_code code = VERB_DONE;
+	char why[REASON_MAX];
+	int r;
+
+	look_free(&move->look);
+	r = look_take(&move->look, &deadline, why);
+	if (r < 0)
+		return verb_refuse(0, cluster_hint(r), "%s", why);
+	free(move->goal);
+	move->goal = malloc(((size_t)picture->services + 1) * sizeof(*move->goal));
+	if (!move->goal)
+		return verb_refuse(ENOMEM, NULL, "cannot look at the cluster");
+	for (int i = 0; i < picture->services; i++)
+		move->goal[i] = -1;
+	move->count = 0;
+	move->stuck = false;
+	if (move->name)
+		code = choose_one(move);
+	else
+		choose_all(move, tell);
+	return code == VERB_DONE && move->count ? guard(picture) : code;
+}
+
+/* Says what a mirror of the service lacks on the node. False: it can run there. */
+static bool find_lack(const struct picture *picture, const struct picture_service *service,
+	int node, char words[REASON_MAX])
+{
+	for (int i = 0; i < service->mirrors; i++) {
+		int mirror = service->mirror[i], only = picture_only_copy(picture, mirror);
+		const char *resync = picture_resync(picture, mirror);
+		char problem[256];
+
+		picture_copy_problem(picture, mirror, node, problem, sizeof(problem));
+		if (resync)
+			snprintf(problem, sizeof(problem), "is %.*s synchronised",
+				(int)strcspn(resync, " "), resync);
+		else if (!*problem && only >= 0 && only != node)
+			snprintf(problem, sizeof(problem), "is not up to date");
+		if (!*problem)
+			continue;
+		snprintf(words, REASON_MAX, "mirror %.60s on %.60s %.200s",
+			picture->mirror[mirror].resource, picture->node[node].name, problem);
+		return true;
+	}
+	return false;
+}
+
+static bool must_wait(const struct move *move, char words[REASON_MAX])
+{
+	const struct picture *picture = &move->look.picture;
+
+	for (int i = 0; i < picture->services; i++)
+		if (move->goal[i] >= 0 &&
+			find_lack(picture, &picture->service[i], move->goal[i], words))
+			return true;
+	return false;
+}
+
+/* A large mirror takes hours. Nothing has changed meanwhile, so any signal may end this. */
+static enum verb_code wait_for_mirrors(struct move *move)
+{
+	char words[REASON_MAX], said[REASON_MAX] = "";
+	enum verb_code code = choose(move, true);
+
+	while (code == VERB_DONE && must_wait(move, words)) {
+		if (!*said)
+			drill_say(stdout, "Services move once their mirrors have caught up. "
+					  "Until then Ctrl-C changes nothing.");
+		if (strcmp(words, said) != 0)
+			drill_say(stdout, "Waiting: %s", words);
+		memcpy(said, words, sizeof(said));
+		poll(NULL, 0, LOOK_MS);
+		code = choose(move, false);
+	}
+	return code;
+}
+
+/* The node that a service of the scheduler's view has to go to, or NULL. */
+static const char *goal_of(const struct move *move, const struct drill_service *service)
+{
+	const struct picture *picture = &move->look.picture;
+
+	for (int i = 0; i < picture->services && service->kind != DRILL_CLONE; i++)
+		if (move->goal[i] >= 0 && strcmp(picture->service[i].name, service->top) == 0)
+			return picture->node[move->goal[i]].name;
+	return NULL;
+}
+
+/* For the lease, which leads each service that has a change to its `home`. */
+static void aim(const struct move *move, struct drill_services *services)
+{
+	for (int i = 0; i < services->count; i++) {
+		struct drill_service *service = &services->each[i];
+		const char *goal = *service->home ? goal_of(move, service) : NULL;
+
+		service->change = goal ? DRILL_RESTART : DRILL_STAYS_THERE;
+		if (goal)
+			snprintf(service->home, sizeof(service->home), "%s", goal);
+	}
+}
+
+/* Asks the scheduler, and notes in `ret` where all is and what it would do. For drill_unlist(). */
+static int foresee(xmlDoc *cib, struct drill_services *ret, char why[REASON_MAX])
+{
+	struct deadline deadline = deadline_in(verb_wanted.timeout);
+	xmlDoc *view = NULL;
+	int r = drill_ask(cib, NULL, &deadline, &view, why);
+
+	if (r < 0)
+		return r;
+	drill_list(view, ret);
+	drill_foresee(ret, view);
+	return 0;
+}
+
+/* `after` is the cluster when the lease has done its work, and is gone. */
+static enum verb_code check_outcome(const struct move *move, const struct drill_services *after)
+{
+	for (int i = 0; i < after->count; i++) {
+		const struct drill_service *service = &after->each[i];
+		const char *goal = goal_of(move, service);
+
+		if (goal && *service->home && strcmp(service->home, goal) != 0)
+			return verb_refuse(0,
+				"crm_resource --clear --resource NAME ends an earlier move; "
+				"crm_simulate --live-check --show-scores has other reasons",
+				"the cluster would not take '%s' to '%s'", service->top, goal);
+		if (goal && service->change != DRILL_STAYS_THERE)
+			return verb_refuse(0,
+				"give it a resource-stickiness above the score of its location",
+				"'%s' would leave '%s' again at once", service->top, goal);
+	}
+	return VERB_DONE;
+}
+
+static enum verb_code ask(const struct drill_services *plan)
+{
+	drill_say(stdout, "move:");
+	for (int i = 0; i < plan->count; i++) {
+		const struct drill_service *service = &plan->each[i];
+
+		if (service->change == DRILL_STOP)
+			drill_say(stdout, "  %s stops on %s", service->id, service->home);
+		else if (service->change != DRILL_PARTLY)
+			drill_name_service(service, stdout);
+	}
+	return verb_ask(options.yes, NULL, stdout);
+}
+
+/* Tells what the run will do, if that is what was wanted, and asks. */
+static enum verb_code plan(const struct move *move, struct drill_run *run)
+{
+	struct deadline deadline = deadline_in(verb_wanted.timeout);
+	xmlDoc *cib = xmlCopyDoc((xmlDoc *)run->cib, 1), *done = NULL;
+	struct drill_services during = { 0 }, after = { 0 };
+	char why[REASON_MAX];
+	enum verb_code code;
+
+	drill_run_times_home(run);
+	drill_lease_forget(cib);
+	drill_lease_add(&run->lease, &run->record->services, cib);
+	if (drill_simulate(cib, &deadline, &done, why) == 0)
+		drill_lease_forget(done);
+	if (!done || foresee(cib, &during, why) < 0 || foresee(done, &after, why) < 0)
+		code = verb_refuse(0, NULL, "cannot foresee what would happen: %s", why);
+	else
+		code = check_outcome(move, &after);
+	if (code == VERB_DONE)
+		code = ask(&during);
+	drill_unlist(&during);
+	drill_unlist(&after);
+	xmlFreeDoc(done);
+	xmlFreeDoc(cib);
+	return code;
+}
+
+static void tell_places(const struct move *move)
+{
+	const struct picture *picture = &move->look.picture;
+
+	for (int i = 0; i < picture->services; i++)
+		if (move->goal[i] >= 0)
+			drill_say(stdout, "%s runs on %s.", picture->service[i].name,
+				picture->node[move->goal[i]].name);
+}
+
+static enum verb_code carry_out(const struct move *move)
+{
+	static struct drill_record record = { .what = "move" };
+	struct drill_run run = {
+		.record = &record,
+		.cib = move->look.picture.cib->doc,
+		.limit = options.limit,
+		.patience = verb_wanted.timeout,
+		.says = stdout,
+	};
+	char why[REASON_MAX];
+	enum verb_code code;
+	int r = foresee(NULL, &record.services, why);
+
+	if (r < 0)
+		return verb_refuse(0, cluster_hint(r), "%s", why);
+	aim(move, &record.services);
+	code = plan(move, &run);
+	if (code == VERB_DONE && !drill_run_move(&run))
+		code = VERB_FOUND;
+	if (code == VERB_DONE)
+		tell_places(move);
+	drill_unlist(&record.services);
+	return code;
+}
+
+static enum verb_code run_move(char *const operands[], const struct deadline *deadline)
+{
+	static struct move move;
+	enum verb_code code;
+
+	(void)deadline;
+	move.name = operands[0];
+	move.node = operands[0] ? operands[1] : NULL;
+	if (options.home == (move.node != NULL))
+		return verb_refuse(0, "relevo move SERVICE NODE, or relevo move [SERVICE] --home",
+			"%s", options.home ? "a node, or --home?" : "move what, and where?");
+	if (cluster_from_file())
+		return verb_refuse(0, "unset CIB_file CIB_shadow",
+			"a move needs the running cluster, and pacemaker's tools are set to a file");
+	if (options.limit < DRILL_LIMIT_LEAST)
+		return verb_refuse(0, NULL, "--limit is %d s at least", DRILL_LIMIT_LEAST / 1000);
+	code = wait_for_mirrors(&move);
+	if (code == VERB_DONE && move.count)
+		code = carry_out(&move);
+	else if (code == VERB_DONE && move.name)
+		drill_say(stdout, "%s is there already.", move.name);
+	else if (code == VERB_DONE && !move.stuck)
+		drill_say(stdout, "Nothing is away from its home.");
+	look_free(&move.look);
+	free(move.goal);
+	return code == VERB_DONE && move.stuck ? VERB_FOUND : code;
+}
+
+const struct verb verb_move = {
+	.name = "move",
+	.operands = "[SERVICE [NODE]]",
+	.least = 0,
+	.most = 2,
+	.summary = "Move a guest or an address to another node, or all back home",
+	.text = "move SERVICE NODE moves one. move --home moves each service to its home, the node that its location constraints prefer, as after a failover. "
+		"It waits until the mirrors are good there, says what moves live and what stops and starts, and asks. "
+		"It leaves no constraint behind, and refuses a move that the cluster would take back.",
+	.options = rows,
+	.run = run_move,
+};
