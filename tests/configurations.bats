@@ -393,6 +393,15 @@ resources() { # FILE
 	DRBD_DRIVER_VERSION_OVERRIDE=8.4.11 drbdadm -c "$BATS_TEST_TMPDIR/drbd.conf" dump | grep -c '^resource r'
 }
 
+@test "addresses.crm has the lines of cluster.crm for addresses and balancer, and loads" {
+	local example
+	for example in active-passive active-active; do
+		diff <(grep -E '^[^#].*(balance|vip)' "$DEMO/$example/cluster.crm" | grep -v not-on- | sort) \
+			<(grep -v -e '^#' -e not-on- "$DEMO/$example/addresses.crm" | sort)
+		load_crm $example/addresses $RING
+	done
+}
+
 @test "DRBD, corosync, HAProxy and libvirt can read the files beside them" {
 	local example file count
 	hostname a

@@ -222,6 +222,7 @@ figures_of_relevo() {
 	says drill "$((1000 / $(const $at/drill_client.c INTERVAL))) times a second"
 	says drill "silence of 0.$(const $at/drill.h DRILL_SILENCE_MS 100) s"
 	says drill "\`--limit\` ($(relevo drill --help | after --limit=) minutes)"
+	says daily-tasks "\`--limit\` ($(relevo move --help | after --limit=) minutes)"
 	says maintenance "\`--limit\` ($(relevo drain --help | after --limit=) minutes)"
 	says relevo "\`--timeout\`, $(relevo status --help | after --timeout=) seconds"
 	says relevo "again every $(const $at/status.c PAUSE) seconds"

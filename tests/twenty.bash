@@ -15,7 +15,7 @@ typed() {
 	sed -E "s/192\.0\.2\./$NETWORK./g; s,/usr/share/doc/relevo/examples,$CLONE/tests/demo,g
 		s/for i in 1 2;/for i in 1;/; s/for i in 3 4;/for i in 3;/; s,debian-12.qcow2,$(realpath "$IMAGE"),
 		s/relevo add [^;]*/& --size=48M --memory=128M --vcpus=1 --system=linux2016 --timeout=60s/
-		s;relevo join .*--vote.*;& $BMCS;; s/relevo join.*/& --yes --timeout=60s/" <<<"$1"
+		s;relevo join .*--vote.*;& $BMCS;; s/relevo (join|move).*/& --yes --timeout=60s/" <<<"$1"
 }
 
 hosts() { # STEP "NODES"
@@ -24,9 +24,8 @@ hosts() { # STEP "NODES"
 
 # crm works in the client, which has the machine's own speed.
 own_way() { # NODE COMMAND
-	[[ $2 == *" | crm configure load update -" ]] || return 3
-	on "$1" "${2% | crm*} >/root/part.crm"
-	load_crm "$1" /root/part.crm
+	[[ $2 == *" && crm configure load update "* ]] || return 3
+	on "$1" "${2% && crm*}" && load_crm "$1" "${2##* }"
 }
 
 # Nothing of a host comes back by itself.

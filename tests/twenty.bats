@@ -33,14 +33,14 @@ teardown_file() {
 	grep "g1-mirrors: this mirror has only one copy meanwhile" "$STATE/drill"
 }
 
-@test "a host dies, its disk is empty, and one line brings it back while a guest writes" {
+@test "a host dies, its disk is empty, and one line brings it back while a guest writes, and one more its guest" {
 	boot=$(boot_of g1)
 	lose b
-	until_true 120 boot_of g3
+	away=$(until_true 120 boot_of g3)
 	until_true 60 eval '[ "$(on a "relevo status --timeout=60s" | grep -c "^g[13] .* ONE COPY")" = 2 ]'
 	replace b
 	step 5
-	same_boots "$boot" g1
+	same_boots "$boot"$'\n'"$away" g1 g3
 	for guest in g1 g3; do
 		until_true 30 has_record b $guest "$(stamp_of $guest)"
 	done
