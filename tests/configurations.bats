@@ -398,7 +398,8 @@ resources() { # FILE
 	for example in active-passive active-active; do
 		diff <(grep -E '^[^#].*(balance|vip)' "$DEMO/$example/cluster.crm" | grep -v not-on- | sort) \
 			<(grep -v -e '^#' -e not-on- "$DEMO/$example/addresses.crm" | sort)
-		load_crm $example/addresses $RING
+		cp "$example.crm.xml" "$BATS_TEST_TMPDIR/cib.xml"
+		CIB_file=$BATS_TEST_TMPDIR/cib.xml run -0 crm configure load update "$DEMO/$example/addresses.crm"
 	done
 }
 
