@@ -195,6 +195,31 @@ says() { # PAGE WORDS
 	printf '%s\t%s\n' "$@"
 }
 
+# A time as the manual spells it out; in ms if it has no such words, which no page has then.
+spelt() { # MS
+	local -A words=([500]="half a second" [1000]="a second" [60000]="a minute" [120000]="two minutes"
+		[180000]="three minutes" [3600000]="an hour" [604800000]="a week")
+	echo "${words[$1]-$1 ms}"
+}
+
+figures_in_words() {
+	local at=command/relevo
+	says README "(more above $([ "$(after 'return \(\(\(' <$at/new_mirror.c)" = 2 ] && echo half) a TiB)"
+	says development "\`MINUTES=60 SEED=7\` repeats $(spelt $((60 * 60000)))"
+	says maintenance "it waits $(spelt "$(const $at/drill_run.c FIT_MS)") at most"
+	says maintenance "\`drain=60s\`…then have $(spelt 60000) to end"
+	says mirrors "written once $(spelt "$(const agents/mirror/mirror_attributes.c PROGRESS_PAUSE)")"
+	says mirrors "A promotion waits $(spelt "$(const fence/handlers/mirror-fence-peer.c PROMOTE_TIME)") at most"
+	says mirrors "not called degraded for $(spelt "$(const agents/mirror/mirror_settings.c TAKEOVER)000")"
+	says relevo "or once $(spelt "$(const $at/scheduler.c ANSWER_LASTS)000")"
+	says replace-an-agent "the wait fails after $(spelt "$(after 'wait --timeout=' <docs/replace-an-agent.md)000")"
+	says ringd "at most $(spelt "$(const fence/daemons/ringd/ring_table.c MISSED)000") before"
+	says takeover-time "back every $(spelt "$(after failure-timeout= <tests/demo/cluster.crm)000")"
+	says takeover-time "noticed after $(spelt "$(after 'knet_ping_timeout:' <docs/takeover-time.md)")"
+	says virtual-ip "\`handover\` ($(spelt "$($AGENTS/vip --help | after ' handover How')000"))"
+	says virtual-ip "which takes $(spelt "$(const lib/net/announce.c LISTEN_MS)")"
+}
+
 figures_of_agents() {
 	local moves=lib/helpers/migrate/virt_migration.c ipmi=lib/fencing/ipmi.h
 	local reason=$(const lib/ocf/ocf.c CLUSTER_REASON_MAX)
@@ -315,6 +340,8 @@ figures_of_examples() {
 	says drill "Waiting: 4 connections"
 	says development "in 72 characters"
 	says tickets "(here $(after 'op stop timeout=' <docs/tickets.md) and $(($(after 'acquire-after =' <docs/tickets.md) - $(after 'op stop timeout=' <docs/tickets.md))) s)"
+	says by-hand "A check may need a minute"
+	says drill "much longer than a second"
 	says takeover-time "whether it takes 3 ms or 3 s"
 }
 
@@ -335,13 +362,19 @@ figures_of_measurements() {
 	says takeover-time "By \`corosync-quorumtool -m\`…s. |"
 	says takeover-time "the election adds…\`make bench ONLY=failover\`"
 	says takeover-time "by that trace a start took…with them"
+	says README "It takes five to ten minutes"
+	says README "[less than a second]"
+	says development "\`make check-fast\` | in a minute"
+	says live-moves "waits for a second or three"
+	says takeover-time "Pacemaker 2.1 pauses for a second"
+	says virtual-ip "silent for half a second, …By \`make bench ONLY=move\`"
 	says development "\`make check\` | in…minutes on"
 }
 
 @test "each figure is that of its source" {
 	start_daemons
-	for part in agents relevo ports others tests examples measurements; do
-		figures_of_$part
+	for part in of_{agents,relevo,ports,others,tests,examples,measurements} in_words; do
+		figures_$part
 	done >"$BATS_TEST_TMPDIR/said"
 	run -0 stated figures <"$BATS_TEST_TMPDIR/said"
 	[ -z "$output" ] || fail "$output"

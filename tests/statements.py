@@ -22,7 +22,10 @@ WITH_VERBS = {"relevo", "virsh", "drbdadm", "drbdsetup", "systemctl", "crm", "bo
               "wg", "apt-get", "dnf", "zypper", "tests/lab/lab"}
 WITH_VALUE = {"-c", "--kind", "--name"}  # options that may stand before the verb
 UNITS = "ms|s|seconds?|minutes?|hours?|days?|months?|[KMGT]i?B|bytes|%|times|characters|lines|connections|guests|packets"
-FIGURE = re.compile(rf"(?<![\w./-])\d[\d,.]*\s(?:{UNITS})(?!\w)|\b(?:TCP|UDP|ports?|table)\s\d+")
+NUMBERS = "two|three|four|five|six|seven|eight|nine|ten|twelve|twenty|half an?"
+IN_WORDS = (rf"\b(?:(?:{NUMBERS})\s(?:second|minute|hour|day|week|[KMGT]iB)s?|an?\s(?:minute|hour|week)"
+            r"|(?:after|than|for|once)\sa\ssecond(?!\scopy))\b")
+FIGURE = re.compile(rf"(?<![\w./-])\d[\d,.]*\s(?:{UNITS})(?!\w)|\b(?:TCP|UDP|ports?|table)\s\d+|{IN_WORDS}")
 
 
 def prose(page: Path) -> str:
