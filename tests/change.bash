@@ -18,9 +18,11 @@ setup_file() {
 	page >"$BATS_FILE_TMPDIR/boot"
 }
 
+# Typed on the host that is not its home, whose half is then filled.
 add_guest() {
-	relevo add g5 --image="$IMAGE" --size=48M --memory=128M --vcpus=1 --system=linux2016 \
-		--address=$NETWORK.155/24 --home=a --volume-group=vg
+	lab run b relevo add g5 --image="$IMAGE" --size=48M --memory=128M --vcpus=1 --system=linux2016 \
+		--address=$NETWORK.155/24 --home=a --volume-group=vg --yes --timeout=60s >"$BATS_FILE_TMPDIR/added"
+	until_true 60 says b 'cs:Connected .* ds:UpToDate/UpToDate'
 	until_true 90 is_there
 }
 

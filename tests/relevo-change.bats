@@ -16,6 +16,20 @@ no_verify() {
 	! says a cs:Verify
 }
 
+# DRBD's current UUID, without the digit that has the role.
+generation() { # NODE
+	lab run "$1" drbdadm get-gi g5 | cut -c1-15
+}
+
+@test "both halves of a new guest's mirror are of one generation, or a failover would split its brain" {
+	[[ $(generation a) = "$(generation b)" && $(generation b) = *[1-9A-F]* ]] ||
+		fail "$(generation a), $(generation b)"
+}
+
+@test "relevo add says that these small hosts keep little memory for themselves" {
+	grep "MiB of memory left for itself and qemu, which is little" "$BATS_FILE_TMPDIR/added"
+}
+
 @test "a disk grows while its guest writes, and only once, though the first call was killed" {
 	cut_off g5.vda.by-16777216 change g5 vda=+16M
 	relevo change g5 vda=+16M
@@ -64,6 +78,21 @@ no_verify() {
 	done
 	run -2 --separate-stderr relevo remove g5
 	[[ ${stderr-} == *"there is no guest 'g5'"* ]]
+}
+
+# bats test_tags=night
+@test "doctor finds the half that relevo 0.18 left without a generation, and its command mends that" {
+	! is_there || relevo remove g5
+	lab run b sh -c 'cp /usr/sbin/drbdadm /run/drbdadm; chmod +x /run/drbdadm
+		printf "#!/bin/sh\ncase \$1 in disconnect | connect) exit ;; esac\nexec /run/drbdadm \"\$@\"\n" >/run/older
+		chmod +x /run/older; mount --bind /run/older /usr/sbin/drbdadm'
+	add_guest
+	lab run b umount /usr/sbin/drbdadm
+	run -1 lab run b relevo doctor --timeout=60s
+	lab run b sh -c "$(sed -n '/(drbd-generation).*on .b./,/^$/s/^  run: *//p' <<<"$output" | grep connect || echo false)"
+	until_true 60 eval '[ "$(generation a)" = "$(generation b)" ] && says b "cs:Connected .* ds:UpToDate/UpToDate"'
+	run lab run b relevo doctor --timeout=60s
+	[[ $output != *drbd-generation* ]] || fail "$output"
 }
 
 # bats test_tags=night

@@ -58,6 +58,21 @@ lose() { # NODE
 	lab kill "$1"
 }
 
+# Of a lab's host only /var/log and its volumes outlast a power cut. These two keep what its system disk would.
+save_system() { # NODE
+	lab run "$1" tar -C / -cf /var/log/system.tar etc/{corosync,drbd.d,hosts,libvirt,pki,relevo} \
+		var/lib/{enabled-units,libvirt/images,pacemaker/cib} </dev/null
+}
+
+restart() { # NODE
+	echo 0 >"$STATE/slow-$1"
+	lab on "$1"
+	until_true 60 lab run "$1" true
+	lab run "$1" sh -ec 'tar -C / -xf /var/log/system.tar; cp /var/log/systemctl /run/
+		mount --bind /run/systemctl /usr/bin/systemctl; vgchange -ay
+		systemctl restart libvirtd; systemctl start corosync ringd pacemaker' </dev/null
+}
+
 replace() { # NODE
 	local disk=$STATE/disk/$1/0 size
 	size=$(stat -c %s "$disk")

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # lab: uml
 # night: nine minutes of three kernels; relevo-join has most of it in namespaces
-# twenty: docs/two-sites.md, from bare hosts to active/active; a host that dies is replaced (twenty.bash).
+# twenty: docs/two-sites.md, from bare hosts to active/active; a host that dies starts again, or is replaced
+# (twenty.bash).
 NETWORK=10.129.4
 BMCS="--bmc=a:$NETWORK.21,b:$NETWORK.22,c:$NETWORK.23 --bmc-password-file=/etc/bmc"
 load twenty.bash
@@ -31,6 +32,18 @@ teardown_file() {
 @test "the page's first drill says its plan where it is typed" {
 	until_true 60 eval 'on a "relevo drill site a --timeout=60s" 2>&1 | tee "$STATE/drill" | grep "g1 moves live from a to b"'
 	grep "g1-mirrors: this mirror has only one copy meanwhile" "$STATE/drill"
+}
+
+@test "a host dies and starts again with its disks, and one line brings its guest home" {
+	until_true 60 on a "relevo status --timeout=60s"
+	boot=$(boot_of g1)
+	save_system b
+	lose b
+	away=$(until_true 120 boot_of g3)
+	restart b
+	until_true 120 eval 'on a "relevo status --timeout=60s" | grep -E "^b +(joining|online)"'
+	step 5 "" "relevo move"
+	same_boots "$boot"$'\n'"$away" g1 g3
 }
 
 @test "a host dies, its disk is empty, and one line brings it back while a guest writes, and one more its guest" {

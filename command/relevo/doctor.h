@@ -73,6 +73,12 @@ struct doctor_cut {
 	char state[24];           /* DRBD's word for the connection */
 };
 
+/* A half of a mirror that is UpToDate, and has the generation (UUID) of a disk that is new. */
+struct doctor_half {
+	const char *resource, *file; /* as of a cut */
+	bool primary;
+};
+
 /* What an agent says against the parameters of its resource. */
 struct doctor_agent {
 	const xmlNode *primitive;
@@ -102,12 +108,13 @@ struct doctor_facts {
 	xmlDoc *drbd;
 	char drbd_problem[256]; /* why drbdadm cannot read its files, or "" */
 	const char *drbd_file;  /* which one, or "" */
-	int guests, links, paths, ports, cuts, agents, copies;
+	int guests, links, paths, ports, cuts, halves, agents, copies;
 	struct doctor_guest *guest;
 	struct doctor_link *link;
 	struct doctor_path *path;
 	struct doctor_port *port;
 	struct doctor_cut *cut;
+	struct doctor_half *half;
 	struct doctor_agent *agent;
 	struct doctor_copy *copy;
 	int gaps; /* what could not be read, and so not be checked */
@@ -235,6 +242,7 @@ void check_drbd_handler(struct doctor *doctor);
 void check_drbd_primaries(struct doctor *doctor);
 void check_drbd_secret(struct doctor *doctor);
 void check_drbd_connection(struct doctor *doctor);
+void check_drbd_generation(struct doctor *doctor);
 
 /* doctor_node.c */
 void check_address_link(struct doctor *doctor);

@@ -289,6 +289,13 @@ const struct doctor_check doctor_checks[] = {
 		check_drbd_connection,
 	},
 	{
+		"drbd-generation",
+		SEVERITY_ERROR,
+		"A half of a mirror has the data, but DRBD takes it for a new disk.",
+		"If it takes over, the other half comes back to a split brain.",
+		check_drbd_generation,
+	},
+	{
 		"address-link",
 		SEVERITY_ERROR,
 		"The interface of a virtual IP is missing or down.",

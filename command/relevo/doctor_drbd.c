@@ -395,3 +395,27 @@ void check_drbd_connection(struct doctor *doctor)
 				xml_get(xml_child(peer, "address"), "port"), xml_get(peer, "name"));
 	}
 }
+
+/* A connection that begins anew has the half filled, which a primary cannot be. */
+void check_drbd_generation(struct doctor *doctor)
+{
+	for (int i = 0; doctor->facts && i < doctor->facts->halves; i++) {
+		const struct doctor_half *half = &doctor->facts->half[i];
+		auto_free char *name = doctor_quote(half->resource);
+		auto_free char *drbdadm = write_drbdadm(half->file);
+
+		doctor_find(doctor, "DRBD resource '%s' has the UUID of a new disk on '%s'",
+			half->resource, doctor->facts->node);
+		if (half->primary) {
+			doctor_advise(doctor,
+				"move what uses it to the other node (`relevo move`), "
+				"and type `relevo doctor` here again");
+			continue;
+		}
+		doctor_advise(doctor,
+			"the command has this half filled anew; until then the other one "
+			"is the only good copy");
+		doctor_shell(
+			doctor, "%s disconnect %s && %s connect %s", drbdadm, name, drbdadm, name);
+	}
+}

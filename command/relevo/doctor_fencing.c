@@ -341,7 +341,7 @@ void check_fence_test(struct doctor *doctor)
 		names);
 	doctor_advise(doctor,
 		"choose an hour for each: the command has the cluster reboot '%s', asks before, and says "
-		"what that did",
+		"what that did. A node that has just joined may not know of earlier fencings yet: ask there again",
 		first);
 	doctor_command(doctor, "relevo", "drill", "cut", first, "--really", NULL);
 }

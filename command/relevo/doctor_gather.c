@@ -127,7 +127,39 @@ static void gather_drbd(
 	}
 }
 
-/* The connections that the mirrors on this node should have, and have not. */
+/* UUID_JUST_CREATED of DRBD 8.4; the lowest bit is the role. */
+static bool has_no_generation(int minor, const struct deadline *deadline)
+{
+	char number[16];
+	const char *const argv[] = { "drbdsetup", "get-gi", number, NULL };
+	struct child child = { .argv = argv };
+	auto_free char *text = NULL;
+	size_t size;
+
+	snprintf(number, sizeof(number), "%d", minor);
+	return child_capture(&child, deadline, 4096, &text, &size) == 0 && !child.status &&
+	       (strtoull(text, NULL, 16) | 1) == 5;
+}
+
+static void gather_half(struct doctor_facts *facts, const struct mirror *mirror, const char *file,
+	const struct deadline *deadline)
+{
+	const struct drbd *drbd = &mirror->drbd;
+
+	if (drbd->disk != DRBD_UPTODATE || drbd->peers != 1 ||
+		strcmp(drbd->peer[0].name, "peer") != 0)
+		return;
+	for (int i = 0; i < drbd->volumes; i++) {
+		if (!has_no_generation(drbd->minors[i], deadline))
+			continue;
+		facts->half = doctor_add(facts->half, &facts->halves, sizeof(*facts->half));
+		facts->half[facts->halves - 1] =
+			(struct doctor_half){ mirror->resource, file, drbd->role == DRBD_PRIMARY };
+		return;
+	}
+}
+
+/* The connections that the mirrors on this node should have, and have not; and their halves. */
 static void gather_cuts(
 	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
 {
@@ -142,6 +174,7 @@ static void gather_cuts(
 
 		if (!*mirror.resource || mirror_look(&mirror, true, deadline) != 1)
 			continue;
+		gather_half(facts, &mirror, config, deadline);
 		for (int i = 0; i < mirror.drbd.peers; i++) {
 			const struct drbd_peer *peer = &mirror.drbd.peer[i];
 			struct doctor_cut cut = { .resource = mirror.resource, .file = config };
@@ -546,6 +579,7 @@ void doctor_release(struct doctor_facts *facts)
 	free(facts->path);
 	free(facts->port);
 	free(facts->cut);
+	free(facts->half);
 	free(facts->agent);
 	free(facts->copy);
 	free(facts->gap);

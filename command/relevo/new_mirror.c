@@ -506,6 +506,19 @@ static void plan_taken_volume(struct plan *plan, const struct guest *guest,
 		plan, "lvchange --quiet --deltag %s%s %s", tag, GUEST_TAKEN, mirror->taken);
 }
 
+/*
+ * Calls two new halves alike. DRBD 8.4 learns the peer's new generation (UUID) only when it
+ * connects, and takes the one that it knows at the end of a resync to here: with that of a new
+ * disk, the first failover would end in a split brain.
+ */
+static const char *write_alike(struct plan *plan, const char *name)
+{
+	return plan_text(plan,
+		"drbdadm new-current-uuid --clear-bitmap %s/0\n"
+		"drbdadm disconnect %s\ndrbdadm connect %s\ntimeout 60 drbdadm wait-connect %s",
+		name, name, name, name);
+}
+
 void mirror_plan_make(struct plan *plan, const struct guest *guest, const struct new_mirror *mirror)
 {
 	const char *hosts = both(plan, guest, mirror), *name = mirror->name;
@@ -533,10 +546,9 @@ void mirror_plan_make(struct plan *plan, const struct guest *guest, const struct
 		"timeout 60 drbdadm wait-connect %s || {\n"
 		"echo 'it does not: is the port open in the firewalls of both hosts?' >&2\nexit 1; }\n%s",
 		name,
-		mirror->taken
-			? plan_text(plan, "drbdadm primary --force %s\ndrbdadm secondary %s", name,
-				  name)
-			: plan_text(plan, "drbdadm new-current-uuid --clear-bitmap %s/0", name));
+		mirror->taken ? plan_text(plan, "drbdadm primary --force %s\ndrbdadm secondary %s",
+					name, name)
+			      : write_alike(plan, name));
 	step->title = plan_text(plan, "its mirror connects, by TCP port %d", mirror->port);
 }
 

@@ -189,6 +189,22 @@ static void test_cuts(void)
 	facts.drbd = NULL;
 }
 
+static void test_generation(void)
+{
+	static struct doctor_half half = { .resource = "r1", .file = "" };
+
+	same_text(says(check_drbd_generation), "", "halves that have a generation");
+	facts.half = &half;
+	facts.halves = 1;
+	same_text(says(check_drbd_generation),
+		"DRBD resource 'r1' has the UUID of a new disk on 'a'", "one that has none");
+	same_text(command, "drbdadm disconnect r1 && drbdadm connect r1", "... connects anew");
+	half.primary = true;
+	says(check_drbd_generation);
+	same_text(command, "", "... but not as a primary, which would split the brain");
+	facts.halves = 0;
+}
+
 static void test_fencing(void)
 {
 	monitor = "<pacemaker-result/>";
@@ -225,6 +241,7 @@ int main(void)
 	test_paths();
 	test_ports();
 	test_cuts();
+	test_generation();
 	test_fencing();
 	return done();
 }
