@@ -490,8 +490,9 @@ static void describe_memory(const struct add *add)
 		printf("If a site fails, '%s' lacks %s of memory for all guests.\n",
 			add->guest.hosts[least], guest_size(size, -left[least]));
 	else
-		printf("If a site fails, the other has %s of memory left.\n",
-			guest_size(size, left[least]));
+		printf("If a site fails, the other has %s of memory left%s.\n",
+			guest_size(size, left[least]),
+			guest_memory_rest(&add->guest, least, left[least]));
 }
 
 /* As on a host whose firmware has the CPU's virtualisation switched off. */

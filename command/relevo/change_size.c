@@ -15,7 +15,10 @@
 #include "cib/constraints.h"
 #include "libvirt/virt_xml.h"
 
-#define MIB        (1LL << 20)
+#define MIB (1LL << 20)
+
+/* What a host should keep of its memory, for the cluster, libvirt and the guests' qemus. */
+#define HOST_NEEDS (1024 * MIB)
 #define TEXT(text) ((const xmlChar *)(text))
 
 #define PLAIN_CPUS 255 /* QEMU_MAX_VCPUS_WITHOUT_EIM of libvirt */
@@ -148,6 +151,15 @@ long long guest_memory_left(const struct guest *guest, int host, long long wante
 	return left;
 }
 
+const char *guest_memory_rest(const struct guest *guest, int host, long long left)
+{
+	if (find_memory(guest, host) != guest->facts[host].memory) /* its own is not counted */
+		return "";
+	return left < HOST_NEEDS
+		       ? " for itself and qemu, which is little: its kernel may end guests"
+		       : " for itself and qemu";
+}
+
 enum verb_code guest_check_memory(const struct guest *guest, long long wanted)
 {
 	char need[24], has[24];
@@ -187,8 +199,8 @@ static void tell_failover(struct change *change, long long wanted)
 		change_tell(change, "", "'%s' cannot run all guests alone then: it lacks %s",
 			guest->hosts[poorest], guest_size(text, -least));
 	else
-		change_tell(change, "", "if a site fails, the other one has %s of memory left",
-			guest_size(text, least));
+		change_tell(change, "", "if a site fails, the other one has %s of memory left%s",
+			guest_size(text, least), guest_memory_rest(guest, poorest, least));
 }
 
 /* Sets, or with NULL deletes, a parameter; and how that is taken back. */

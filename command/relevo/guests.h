@@ -153,6 +153,9 @@ enum verb_code guest_read_new(struct guest *ret, const char *name, const char *l
  */
 long long guest_memory_left(const struct guest *guest, int host, long long wanted);
 
+/* Words to follow that figure: what the host needs it for, and whether that is enough. */
+const char *guest_memory_rest(const struct guest *guest, int host, long long left);
+
 /* Refuses more memory than one of its hosts has at all. */
 enum verb_code guest_check_memory(const struct guest *guest, long long wanted);
 
