@@ -193,7 +193,7 @@ failed() {
 # bats test_tags=night
 @test "a node's power is cut: its services run elsewhere, and come back with it" {
 	run -0 drill cut a --yes --really
-	[[ $output == *"address went from a to b, and is back"* ]]
+	[[ $output == *"The fence device of a works"*"address went from a to b, and is back"* ]]
 	grep -q ' a OK' "$STATE/power.log"
 	all_home
 	no_trace
@@ -242,7 +242,7 @@ no_move() { # WHAT IT SAYS, WORDS OF THE CALL
 assert [one['home'] for one in json.load(sys.stdin)['services']] == ['a', 'a']"
 	lab run c crm_attribute --node a --name standby --update on
 	run -1 move --home
-	[[ $output == *"'job' stays: its home 'a' is not online (standby)"* ]] || fail "$output"
+	[[ $output == *"'job' stays: its home 'a' is not online, but standby"* ]] || fail "$output"
 	lab run c crm_attribute --node a --name standby --delete
 	run -0 move --home --yes
 	all_home
@@ -269,6 +269,31 @@ assert [one['home'] for one in json.load(sys.stdin)['services']] == ['a', 'a']"
 	lab run a crm_resource --clear --resource job
 	all_home
 	no_trace
+}
+
+@test "an answer counts only for the plan that it was given for" {
+	local mover said=$BATS_TEST_TMPDIR/said
+	{
+		until_true 30 grep -qs "Begin?" "$said"
+		lab run a crm_resource --resource job --meta --set-parameter allow-migrate --parameter-value false >/dev/null </dev/null
+		echo y
+		until_true 30 grep -q "job stops" "$said"
+		echo n
+	} | lab run c script -qec "relevo move job b" /dev/null >"$said" || mover=$?
+	lab run a crm_resource --resource job --meta --set-parameter allow-migrate --parameter-value true
+	[[ $mover = 2 && $(<"$said") == *"moves live"*"has changed meanwhile"*"job stops on a"*"Begin?"* ]] ||
+		fail "$mover: $(<"$said")"
+	all_home
+}
+
+@test "a live migration that fails is not called a success" {
+	lab run a sh -c 'sed "s/^ *migrate_to).*/migrate_to) exit 1 ;; x)/" /usr/lib/ocf/resource.d/pacemaker/Dummy >/run/Dummy
+		chmod +x /run/Dummy; mount --bind /run/Dummy /usr/lib/ocf/resource.d/pacemaker/Dummy'
+	run move job b --yes
+	lab run a umount /usr/lib/ocf/resource.d/pacemaker/Dummy
+	[[ $status = 1 && $output == *"job runs on b."*"'job' could not move live: it was stopped"* ]] || fail "$output"
+	lab run a crm_resource --cleanup --resource job
+	run -0 move --home --yes
 }
 
 @test "Ctrl-C does not call back a move, and status says that a service is starting" {

@@ -314,6 +314,7 @@ struct drill_run {
 	pid_t fencing;          /* of `cut`, while it goes on */
 	long long since;        /* when old connections were first seen; 0: none were */
 	long long rest;         /* since when the cluster has had nothing to do; 0: it has */
+	bool explained;         /* why mirrors are waited for */
 	char waits[REASON_MAX]; /* what it said last that it waits for */
 };
 

@@ -17,6 +17,7 @@
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/xml.h"
+#include "cib/cib.h"
 #include "cib/pacemaker.h"
 #include "cluster.h"
 #include "drill.h"
@@ -237,10 +238,11 @@ static void wait_for(struct drill_run *run, const char *problem)
 {
 	if (strcmp(run->waits, problem) == 0)
 		return;
-	if (!*run->waits)
+	if (!run->explained && strncmp(problem, "node '", 6) != 0) {
 		drill_say(run->says,
-			"Services move back once all nodes are online, and the mirrors, "
-			"degraded meanwhile, have caught up.");
+			"Mirrors are degraded until they have caught up. Services move back after that.");
+		run->explained = true;
+	}
 	snprintf(run->waits, sizeof(run->waits), "%s", problem);
 	drill_say(run->says, "Waiting: %s", problem);
 }
@@ -348,6 +350,9 @@ static int cut(struct drill_run *run)
 	r = run->fencing < 0 ? (int)run->fencing : look_until(run, is_cut, INT_MAX);
 	if (r < 0)
 		blame(run, "cannot fence '%s' (stonith_admin --history '%s' may say why)", run->cut,
+			run->cut);
+	else
+		drill_say(run->says, "The fence device of %s works: the cluster has fenced it.",
 			run->cut);
 	/* It may be back so soon that nobody saw it empty. */
 	for (int i = 0; i < services->count && r == 0; i++)
@@ -529,6 +534,22 @@ static int see_move_through(struct drill_run *run)
 	return look_until(run, is_at_rest, 1);
 }
 
+/* The lease must outlast each live migration, however short the limit is. */
+static void extend_lease(struct drill_run *run)
+{
+	const struct drill_services *services = &run->record->services;
+
+	for (int i = 0; i < services->count; i++) {
+		const xmlNode *one =
+			cib_find_primitive(xmlDocGetRootElement(run->cib), services->each[i].id);
+
+		if (one && services->each[i].change != DRILL_STAYS_THERE)
+			run->lease.end += (cib_timeout(one, "migrate_to") +
+						  cib_timeout(one, "migrate_from")) /
+					  1000;
+	}
+}
+
 bool drill_run_move(struct drill_run *run)
 {
 	const struct drill_services *services = &run->record->services;
@@ -538,7 +559,9 @@ bool drill_run_move(struct drill_run *run)
 
 	begin(run);
 	drill_run_times_home(run);
-	if (write_lease(run, 1, 0) < 0)
+	extend_lease(run);
+	r = write_lease(run, 1, 0);
+	if (r < 0 && r != -ETIMEDOUT) /* then it may have been written */
 		return false;
 	r = see_move_through(run);
 	if (r < 0) {
@@ -550,6 +573,7 @@ bool drill_run_move(struct drill_run *run)
 	if (drill_lease_end(&run->lease, run->cib, &deadline, why) < 0)
 		blame(run, "cannot remove the move's constraints, which end by themselves: %s",
 			why);
+	look_until(run, is_at_rest, stops); /* what had made room may go back */
 	for (int i = 0; i < services->count; i++) {
 		const struct drill_service *service = &services->each[i];
 
@@ -558,6 +582,14 @@ bool drill_run_move(struct drill_run *run)
 				service->id, service->home);
 	}
 	return !*run->record->problem;
+}
+
+static bool has_moved(const struct drill_services *services)
+{
+	for (int i = 0; i < services->count; i++)
+		if (services->each[i].change != DRILL_STAYS_THERE)
+			return true;
+	return false;
 }
 
 bool drill_run(struct drill_run *run)
@@ -574,7 +606,9 @@ bool drill_run(struct drill_run *run)
 	if (r == 0)
 		go_there(run);
 	drill_say(run->says, "%s",
-		record->away ? "All is elsewhere. The way back begins." : "The way back begins.");
+		record->away && has_moved(&record->services)
+			? "All is elsewhere. The way back begins."
+			: "The way back begins.");
 	record->returned = run->looked = deadline_now();
 	r = go_back(run);
 	if (r == 0)

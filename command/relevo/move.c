@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cib/constraints.h"
@@ -41,7 +42,8 @@ static const struct param rows[] = {
 		.ms = &options.limit,
 		.max = 86400000,
 		.fallback = "10m",
-		.summary = "How long the services may take to move.",
+		.summary =
+			"How long the services may take to move, and the cluster to get ready for it while no mirror is being synchronised.",
 	},
 	{ .more = verb_common },
 };
@@ -49,14 +51,25 @@ static const struct param rows[] = {
 struct move {
 	const char *name, *node; /* as they were typed, or NULL */
 	struct look look;
-	int *goal;  /* for each service of the picture its node; -1: it stays */
-	int count;  /* of those that go */
-	bool stuck; /* one cannot go home, as that is not online */
+	int *goal; /* for each service of the picture its node; -1: it stays */
+	int count; /* of those that go */
+
+	struct drill_record record; /* its services are aimed at their goals */
+	struct drill_run run;
+	struct drill_services during; /* what the cluster will do to each */
+	char *plan;                   /* ... in words */
 };
 
 static bool is_movable(const struct picture_service *service)
 {
-	return !service->clone || service->promotable;
+	return service->promotable || (!service->clone && !xml_named(service->resource, "bundle"));
+}
+
+/* A node that is joining is worth waiting for. */
+static bool may_serve(const struct picture *picture, int node)
+{
+	return picture->node[node].state == NODE_ONLINE ||
+	       picture->node[node].state == NODE_JOINING;
 }
 
 /* The node that was named, or the service's home; -1: there is none. */
@@ -75,6 +88,22 @@ static enum verb_code refuse_node(const struct move *move)
 	for (int i = 0; i < picture->nodes; i++)
 		verb_add_name(hint, "there are ", picture->node[i].name);
 	return verb_refuse(0, hint, "'%s' is no node", move->node);
+}
+
+/* The service, or a mirror below it, if that may not run on the node; else NULL. */
+static const char *find_banned(
+	const struct picture *picture, const struct picture_service *service, int node)
+{
+	const char *name = picture->node[node].name;
+
+	for (int i = 0; i < service->mirrors; i++) {
+		const struct picture_service *own =
+			&picture->service[picture->mirror[service->mirror[i]].service];
+
+		if (constraints_forbid(own->resource, name))
+			return own->name;
+	}
+	return constraints_forbid(service->resource, name) ? service->name : NULL;
 }
 
 static enum verb_code choose_named(struct move *move, int number)
@@ -99,10 +128,11 @@ static enum verb_code choose_named(struct move *move, int number)
 	if (!service->managed)
 		return verb_refuse(0, "end the maintenance first",
 			"'%s' is not managed by the cluster", service->name);
-	if (constraints_forbid(service->resource, picture->node[goal].name))
+	if (find_banned(picture, service, goal))
 		return verb_refuse(0, "crm_resource --constraints --resource NAME lists why",
-			"'%s' may not run on '%s'", service->name, picture->node[goal].name);
-	if (picture->node[goal].state != NODE_ONLINE)
+			"'%s' may not run on '%s'", find_banned(picture, service, goal),
+			picture->node[goal].name);
+	if (!may_serve(picture, goal))
 		return verb_refuse(0, NULL, "not now: '%s' is not online (%s)",
 			picture->node[goal].name, picture_state(picture->node[goal].state));
 	move->goal[number] = goal;
@@ -124,25 +154,43 @@ static enum verb_code choose_one(struct move *move)
 	return verb_refuse(0, *hint ? hint : NULL, "'%s' is no service", move->name);
 }
 
-static void choose_all(struct move *move, bool tell)
+static void choose_all(struct move *move)
 {
 	const struct picture *picture = &move->look.picture;
 
 	for (int i = 0; i < picture->services; i++) {
-		const struct picture_service *service = &picture->service[i];
-		int goal = picture_way_home(picture, service);
+		int goal = picture_way_home(picture, &picture->service[i]);
 
-		if (goal >= 0 && picture->node[goal].state == NODE_ONLINE) {
+		if (goal >= 0 && may_serve(picture, goal)) {
 			move->goal[i] = goal;
 			move->count++;
-		} else if (goal >= 0) {
-			move->stuck = true;
-			if (tell)
-				verb_refuse(0, NULL, "'%s' stays: its home '%s' is not online (%s)",
-					service->name, service->home,
-					picture_state(picture->node[goal].state));
 		}
 	}
+}
+
+/* Names those that cannot go home. Their number. */
+static int tell_left_out(const struct move *move)
+{
+	const struct picture *picture = &move->look.picture;
+	int count = 0;
+
+	for (int i = 0; i < picture->services && !move->name; i++) {
+		const struct picture_service *service = &picture->service[i];
+		int home = picture_way_home(picture, service);
+
+		if (service->home && service->wanted && !service->away &&
+			(!service->on || service->lost))
+			verb_refuse(
+				0, "relevo status says why", "'%s' does not run", service->name);
+		else if (home >= 0 && move->goal[i] < 0)
+			verb_refuse(0, "type this again when it is",
+				"'%s' stays: its home '%s' is not online, but %s", service->name,
+				service->home, picture_state(picture->node[home].state));
+		else
+			continue;
+		count++;
+	}
+	return count;
 }
 
 /* What others have asked of the cluster comes first. */
@@ -162,7 +210,7 @@ static enum verb_code guard(const struct picture *picture)
 }
 
 /* Looks at the cluster anew, and finds what has to go where. */
-static enum verb_code choose(struct move *move, bool tell)
+static enum verb_code choose(struct move *move)
 {
 	struct deadline deadline = deadline_in(verb_wanted.timeout);
 	const struct picture *picture = &move->look.picture;
@@ -181,24 +229,31 @@ static enum verb_code choose(struct move *move, bool tell)
 	for (int i = 0; i < picture->services; i++)
 		move->goal[i] = -1;
 	move->count = 0;
-	move->stuck = false;
 	if (move->name)
 		code = choose_one(move);
 	else
-		choose_all(move, tell);
+		choose_all(move);
 	return code == VERB_DONE && move->count ? guard(picture) : code;
 }
 
-/* Says what a mirror of the service lacks on the node. False: it can run there. */
-static bool find_lack(const struct picture *picture, const struct picture_service *service,
+/* Of several the last one here counts. */
+enum lack { LACK_NONE, LACK_FAULT, LACK_RESYNC, LACK_SPLIT };
+
+/* Says what a mirror of the service lacks on the node. */
+static enum lack find_lack(const struct picture *picture, const struct picture_service *service,
 	int node, char words[REASON_MAX])
 {
+	if (picture->node[node].state != NODE_ONLINE) {
+		snprintf(words, REASON_MAX, "%.60s is joining the cluster",
+			picture->node[node].name);
+		return LACK_FAULT;
+	}
 	for (int i = 0; i < service->mirrors; i++) {
 		int mirror = service->mirror[i], only = picture_only_copy(picture, mirror);
 		const char *resync = picture_resync(picture, mirror);
 		char problem[256];
 
-		picture_copy_problem(picture, mirror, node, problem, sizeof(problem));
+		picture_copy_fault(picture, mirror, node, problem, sizeof(problem));
 		if (resync)
 			snprintf(problem, sizeof(problem), "is %.*s synchronised",
 				(int)strcspn(resync, " "), resync);
@@ -208,37 +263,81 @@ static bool find_lack(const struct picture *picture, const struct picture_servic
 			continue;
 		snprintf(words, REASON_MAX, "mirror %.60s on %.60s %.200s",
 			picture->mirror[mirror].resource, picture->node[node].name, problem);
-		return true;
+		return strstr(problem, "split brain") ? LACK_SPLIT
+		       : resync                       ? LACK_RESYNC
+						      : LACK_FAULT;
 	}
-	return false;
+	return LACK_NONE;
 }
 
-static bool must_wait(const struct move *move, char words[REASON_MAX])
+/* What keeps the services from moving now. */
+static enum lack find_delay(const struct move *move, char words[REASON_MAX])
 {
 	const struct picture *picture = &move->look.picture;
+	enum lack found = LACK_NONE;
 
-	for (int i = 0; i < picture->services; i++)
-		if (move->goal[i] >= 0 &&
-			find_lack(picture, &picture->service[i], move->goal[i], words))
-			return true;
-	return false;
+	for (int i = 0; i < picture->services; i++) {
+		char own[REASON_MAX];
+		enum lack lack = move->goal[i] < 0 ? LACK_NONE
+						   : find_lack(picture, &picture->service[i],
+							     move->goal[i], own);
+
+		if (lack > found) {
+			found = lack;
+			memcpy(words, own, sizeof(own));
+		}
+	}
+	if (found || drill_is_idle(move->record.services.document))
+		return found;
+	snprintf(words, REASON_MAX, "the cluster is at work");
+	return LACK_FAULT;
 }
 
-/* A large mirror takes hours. Nothing has changed meanwhile, so any signal may end this. */
-static enum verb_code wait_for_mirrors(struct move *move)
+/* Asks the scheduler, and notes in `ret` where all is and what it would do. For drill_unlist(). */
+static int foresee(xmlDoc *cib, struct drill_services *ret, char why[REASON_MAX])
+{
+	struct deadline deadline = deadline_in(verb_wanted.timeout);
+	xmlDoc *view = NULL;
+	int r = drill_ask(cib, NULL, &deadline, &view, why);
+
+	if (r < 0)
+		return r;
+	drill_unlist(ret);
+	drill_list(view, ret);
+	drill_foresee(ret, view);
+	return 0;
+}
+
+/*
+ * Until the services can move, or none has to. A resync may take hours, all else has --limit.
+ * Nothing has changed meanwhile, so any signal may end this.
+ */
+static enum verb_code await(struct move *move)
 {
 	char words[REASON_MAX], said[REASON_MAX] = "";
-	enum verb_code code = choose(move, true);
+	long long end = deadline_now() + options.limit;
+	enum verb_code code;
 
-	while (code == VERB_DONE && must_wait(move, words)) {
+	/* What is restarting now may be away from home afterwards. */
+	while ((code = choose(move)) == VERB_DONE && (move->count || !move->name)) {
+		int r = foresee(NULL, &move->record.services, words);
+		enum lack lack = r < 0 ? LACK_FAULT : find_delay(move, words);
+
+		if (!lack)
+			break;
+		if (lack == LACK_RESYNC)
+			end = deadline_now() + options.limit;
+		if (lack == LACK_SPLIT || deadline_now() > end)
+			return verb_refuse(
+				0, "relevo status says more", "nothing was moved: %s", words);
 		if (!*said)
-			drill_say(stdout, "Services move once their mirrors have caught up. "
-					  "Until then Ctrl-C changes nothing.");
+			drill_say(stdout,
+				"Services move once the cluster is at rest, and their mirrors "
+				"have caught up. Until then Ctrl-C changes nothing.");
 		if (strcmp(words, said) != 0)
 			drill_say(stdout, "Waiting: %s", words);
 		memcpy(said, words, sizeof(said));
 		poll(NULL, 0, LOOK_MS);
-		code = choose(move, false);
 	}
 	return code;
 }
@@ -267,20 +366,6 @@ static void aim(const struct move *move, struct drill_services *services)
 	}
 }
 
-/* Asks the scheduler, and notes in `ret` where all is and what it would do. For drill_unlist(). */
-static int foresee(xmlDoc *cib, struct drill_services *ret, char why[REASON_MAX])
-{
-	struct deadline deadline = deadline_in(verb_wanted.timeout);
-	xmlDoc *view = NULL;
-	int r = drill_ask(cib, NULL, &deadline, &view, why);
-
-	if (r < 0)
-		return r;
-	drill_list(view, ret);
-	drill_foresee(ret, view);
-	return 0;
-}
-
 /* `after` is the cluster when the lease has done its work, and is gone. */
 static enum verb_code check_outcome(const struct move *move, const struct drill_services *after)
 {
@@ -301,81 +386,135 @@ static enum verb_code check_outcome(const struct move *move, const struct drill_
 	return VERB_DONE;
 }
 
-static enum verb_code ask(const struct drill_services *plan)
+/* A live migration needs both halves of each mirror, and a guest that is well. */
+static void describe_doubt(
+	const struct picture *picture, const struct drill_service *live, FILE *to)
 {
-	drill_say(stdout, "move:");
-	for (int i = 0; i < plan->count; i++) {
-		const struct drill_service *service = &plan->each[i];
+	int node = picture_find(picture, live->home);
+	char words[REASON_MAX] = "it is degraded";
 
-		if (service->change == DRILL_STOP)
-			drill_say(stdout, "  %s stops on %s", service->id, service->home);
-		else if (service->change != DRILL_PARTLY)
-			drill_name_service(service, stdout);
+	for (int i = 0; i < picture->services && node >= 0; i++) {
+		const struct picture_service *service = &picture->service[i];
+
+		if (strcmp(service->name, live->top) == 0 &&
+			(find_lack(picture, service, node, words) || service->degraded))
+			drill_say(to, "    or it stops and starts, as %s", words);
 	}
-	return verb_ask(options.yes, NULL, stdout);
 }
 
-/* Tells what the run will do, if that is what was wanted, and asks. */
-static enum verb_code plan(const struct move *move, struct drill_run *run)
+static void describe(const struct move *move, const struct drill_services *services, FILE *to)
+{
+	for (int i = 0; i < services->count; i++) {
+		const struct drill_service *service = &services->each[i];
+
+		if (service->change == DRILL_STOP)
+			drill_say(to, "  %s stops on %s", service->id, service->home);
+		else if (service->change != DRILL_PARTLY)
+			drill_name_service(service, to);
+		if (service->change == DRILL_LIVE)
+			describe_doubt(&move->look.picture, service, to);
+	}
+}
+
+/* Finds out what the cluster would do for the lease, and after it. */
+static enum verb_code make_plan(struct move *move)
 {
 	struct deadline deadline = deadline_in(verb_wanted.timeout);
-	xmlDoc *cib = xmlCopyDoc((xmlDoc *)run->cib, 1), *done = NULL;
-	struct drill_services during = { 0 }, after = { 0 };
-	char why[REASON_MAX];
+	xmlDoc *cib = xmlCopyDoc(move->look.picture.cib->doc, 1), *done = NULL;
+	struct drill_services after = { 0 };
+	char why[REASON_MAX] = "no memory";
+	size_t size;
+	FILE *to = open_memstream(&move->plan, &size);
 	enum verb_code code;
 
-	drill_run_times_home(run);
+	aim(move, &move->record.services);
+	drill_run_times_home(&move->run);
 	drill_lease_forget(cib);
-	drill_lease_add(&run->lease, &run->record->services, cib);
-	if (drill_simulate(cib, &deadline, &done, why) == 0)
+	drill_lease_add(&move->run.lease, &move->record.services, cib);
+	if (to && drill_simulate(cib, &deadline, &done, why) == 0)
 		drill_lease_forget(done);
-	if (!done || foresee(cib, &during, why) < 0 || foresee(done, &after, why) < 0)
+	if (!done || foresee(cib, &move->during, why) < 0 || foresee(done, &after, why) < 0)
 		code = verb_refuse(0, NULL, "cannot foresee what would happen: %s", why);
 	else
 		code = check_outcome(move, &after);
-	if (code == VERB_DONE)
-		code = ask(&during);
-	drill_unlist(&during);
+	if (code == VERB_DONE) {
+		describe(move, &move->during, to);
+		describe(move, &after, to);
+	}
+	if (to)
+		fclose(to);
 	drill_unlist(&after);
 	xmlFreeDoc(done);
 	xmlFreeDoc(cib);
 	return code;
 }
 
-static void tell_places(const struct move *move)
+/* An answer may come hours after its question: it counts if the plan is still the same then. */
+static enum verb_code agree(struct move *move)
 {
+	enum verb_code code;
+
+	while ((code = await(move)) == VERB_DONE && move->count) {
+		auto_free char *agreed = move->plan;
+
+		move->plan = NULL;
+		code = make_plan(move);
+		if (code != VERB_DONE || (agreed && strcmp(agreed, move->plan) == 0))
+			break;
+		printf("%s:\n%s", agreed ? "The cluster has changed meanwhile. Now" : "move",
+			move->plan);
+		fflush(stdout);
+		code = verb_ask(options.yes, NULL, stdout);
+		if (code != VERB_DONE || options.yes)
+			break;
+	}
+	return code;
+}
+
+/* Pacemaker stops and starts what it could not move live, and calls that no failure of the move. */
+static enum verb_code tell_arrivals(const struct move *move)
+{
+	struct deadline deadline = deadline_in(verb_wanted.timeout);
 	const struct picture *picture = &move->look.picture;
+	enum verb_code code = VERB_DONE;
+	char why[REASON_MAX];
+	xmlDoc *cib = NULL;
 
 	for (int i = 0; i < picture->services; i++)
 		if (move->goal[i] >= 0)
 			drill_say(stdout, "%s runs on %s.", picture->service[i].name,
 				picture->node[move->goal[i]].name);
+	if (cluster_read(CLUSTER_CIB, &deadline, &cib, why) < 0)
+		return verb_refuse(0, NULL, "cannot see how it went: %s", why), VERB_FOUND;
+	for (int i = 0; i < move->during.count; i++) {
+		const struct drill_service *one = &move->during.each[i];
+
+		if (one->change != DRILL_LIVE ||
+			history_came_live(xmlDocGetRootElement(cib), one->to, one->id))
+			continue;
+		verb_refuse(0, "relevo status says why",
+			"'%s' could not move live: it was stopped, and started anew", one->id);
+		code = VERB_FOUND;
+	}
+	xmlFreeDoc(cib);
+	return code;
 }
 
-static enum verb_code carry_out(const struct move *move)
+static enum verb_code carry_out(struct move *move)
 {
-	static struct drill_record record = { .what = "move" };
-	struct drill_run run = {
-		.record = &record,
-		.cib = move->look.picture.cib->doc,
-		.limit = options.limit,
-		.patience = verb_wanted.timeout,
-		.says = stdout,
-	};
-	char why[REASON_MAX];
-	enum verb_code code;
-	int r = foresee(NULL, &record.services, why);
+	enum verb_code code = agree(move);
+	int left_out = code == VERB_DONE ? tell_left_out(move) : 0;
 
-	if (r < 0)
-		return verb_refuse(0, cluster_hint(r), "%s", why);
-	aim(move, &record.services);
-	code = plan(move, &run);
-	if (code == VERB_DONE && !drill_run_move(&run))
-		code = VERB_FOUND;
-	if (code == VERB_DONE)
-		tell_places(move);
-	drill_unlist(&record.services);
-	return code;
+	if (code != VERB_DONE)
+		return code;
+	move->run.cib = move->look.picture.cib->doc;
+	if (move->count)
+		code = drill_run_move(&move->run) ? tell_arrivals(move) : VERB_FOUND;
+	else if (move->name)
+		drill_say(stdout, "%s is there already.", move->name);
+	else if (!left_out)
+		drill_say(stdout, "Nothing is away from its home.");
+	return left_out ? VERB_FOUND : code;
 }
 
 static enum verb_code run_move(char *const operands[], const struct deadline *deadline)
@@ -394,16 +533,19 @@ static enum verb_code run_move(char *const operands[], const struct deadline *de
 			"a move needs the running cluster, and pacemaker's tools are set to a file");
 	if (options.limit < DRILL_LIMIT_LEAST)
 		return verb_refuse(0, NULL, "--limit is %d s at least", DRILL_LIMIT_LEAST / 1000);
-	code = wait_for_mirrors(&move);
-	if (code == VERB_DONE && move.count)
-		code = carry_out(&move);
-	else if (code == VERB_DONE && move.name)
-		drill_say(stdout, "%s is there already.", move.name);
-	else if (code == VERB_DONE && !move.stuck)
-		drill_say(stdout, "Nothing is away from its home.");
+	move.run = (struct drill_run){
+		.record = &move.record,
+		.limit = options.limit,
+		.patience = verb_wanted.timeout,
+		.says = stdout,
+	};
+	code = carry_out(&move);
+	drill_unlist(&move.record.services);
+	drill_unlist(&move.during);
 	look_free(&move.look);
 	free(move.goal);
-	return code == VERB_DONE && move.stuck ? VERB_FOUND : code;
+	free(move.plan);
+	return code;
 }
 
 const struct verb verb_move = {

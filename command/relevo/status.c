@@ -290,6 +290,24 @@ static void show_next_steps(const struct picture *picture, FILE *to)
 	}
 }
 
+/* The agents' reasons speak of "here", each of its own node. */
+static void show_split(const struct picture *picture, FILE *to)
+{
+	for (int i = 0; i < picture->mirrors; i++)
+		for (int node = 0; node < picture->nodes; node++) {
+			char words[256], name[CELL];
+
+			picture_copy_problem(picture, i, node, words, sizeof(words));
+			if (!strstr(words, "split brain"))
+				continue;
+			fprintf(to,
+				"(The halves of %s have different data. \"Here\" is the node that its line names. Give up "
+				"the half where the service did not run last; after that type: crm_resource --cleanup)\n",
+				plain_format(name, sizeof(name), picture->mirror[i].resource));
+			break;
+		}
+}
+
 /* What could go home now. A drain and a drill bring back by themselves what they have moved. */
 static void show_way_home(const struct picture *picture, long long now, FILE *to)
 {
@@ -379,6 +397,7 @@ static int status_text(const struct look *look, const json_t *ledger, long long 
 	if (!count)
 		fputs("No problems.\n", to);
 	show_next_steps(&look->picture, to);
+	show_split(&look->picture, to);
 	show_way_home(&look->picture, now, to);
 	show_outages(ledger, now, to);
 	return count;

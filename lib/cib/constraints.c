@@ -234,14 +234,20 @@ static bool is_lasting(const xmlNode *location)
 	return strncmp(id, "cli-", 4) != 0 && strncmp(id, "relevo-drain-", 13) != 0;
 }
 
-/* How much a resource, with all that is in it, would like to be on a node. */
+/* True for a lasting constraint between a node and the resource, or something in it. */
+static bool is_wish(const xmlNode *location, const xmlNode *top)
+{
+	return *xml_get(location, "node") && is_lasting(location) &&
+	       (cib_has(top, xml_get(location, "rsc")) || concerns(location, top));
+}
+
+/* How much a resource would like to be on a node. */
 static long liking(const xmlNode *top, const char *node)
 {
 	long sum = 0;
 
 	xml_each (location, constraints_of(top), "rsc_location") {
-		if (strcasecmp(xml_get(location, "node"), node) != 0 || !is_lasting(location) ||
-			!(cib_has(top, xml_get(location, "rsc")) || concerns(location, top)))
+		if (strcasecmp(xml_get(location, "node"), node) != 0 || !is_wish(location, top))
 			continue;
 		if (score_of(location) == -INFINITE)
 			return -INFINITE;
@@ -250,20 +256,37 @@ static long liking(const xmlNode *top, const char *node)
 	return sum;
 }
 
+/* As the cluster spells it. Remote nodes are not among these. */
+static const char *spell_node(const xmlNode *cib, const char *name)
+{
+	cib_each_node (node, cib)
+		if (strcasecmp(xml_get(node, "uname"), name) == 0)
+			return xml_get(node, "uname");
+	return name;
+}
+
 const char *constraints_home(const xmlNode *resource)
 {
 	const xmlNode *top = cib_top(resource);
 	const char *home = NULL;
+	bool alone = false;
 	long best = 0;
 
-	if ((xml_named(top, "clone") || xml_named(top, "master")) && !cib_is_promotable(top))
+	if (xml_named(top, "bundle") ||
+		((xml_named(top, "clone") || xml_named(top, "master")) && !cib_is_promotable(top)))
 		return NULL;
-	cib_each_node (node, xmlDocGetRootElement(top->doc)) {
-		long score = liking(top, xml_get(node, "uname"));
+	xml_each (location, constraints_of(top), "rsc_location") {
+		const char *node = xml_get(location, "node");
+		long score =
+			score_of(location) > 0 && is_wish(location, top) ? liking(top, node) : 0;
 
-		if (score >= best)
-			home = score > best ? xml_get(node, "uname") : NULL;
-		best = score > best ? score : best;
+		if (score > best) {
+			best = score;
+			home = node;
+			alone = true;
+		} else if (home && score == best && strcasecmp(node, home) != 0) {
+			alone = false;
+		}
 	}
-	return home;
+	return alone ? spell_node(xmlDocGetRootElement(top->doc), home) : NULL;
 }

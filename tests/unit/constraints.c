@@ -129,6 +129,9 @@ static void test_home(void)
 		AT("l", "fs", "a", "50") AT("cli-prefer-fs", "fs", "b", "INFINITY")
 			AT("relevo-drain-away-fs", "fs", "c", "999999"),
 		"a", "a move and a drain do not count");
+	has_home(
+		"fs", AT("l", "fs", "a", "50") AT("m", "fs", "far", "100"), "far", "a remote node");
+	has_home("fs", AT("l", "fs", "B", "50"), "b", "in capitals");
 	has_home("r1", AT("l", "m1", "a", "50"), "", "a clone has none");
 }
 
