@@ -11,6 +11,7 @@
 #include "cib/constraints.h"
 #include "cib/fence_devices.h"
 #include "doctor.h"
+#include "look.h"
 
 /* fence_ring fences guests alone, which may be remote nodes. */
 #define FOR_GUESTS "fence_ring"
@@ -316,6 +317,14 @@ static bool was_fenced(const xmlNode *history, const char *node)
 	return false;
 }
 
+/* The fencer of a node that has just joined learns what the others know within half a minute. */
+static bool is_newcomer(const struct doctor *doctor)
+{
+	long long own = doctor->facts ? history_oldest(doctor->cib, doctor->facts->node) : 0;
+
+	return own && doctor->facts->now - own < 60 && own - history_oldest(doctor->cib, NULL) > 15;
+}
+
 void check_fence_test(struct doctor *doctor)
 {
 	const xmlNode *history = xml_child(doctor->monitor, "fence_history");
@@ -323,7 +332,7 @@ void check_fence_test(struct doctor *doctor)
 	char names[512] = "";
 
 	/* Without a history there was no fencing; with a status, pacemaker could not be asked. */
-	if (!doctor->monitor || !next_device(doctor, NULL) ||
+	if (!doctor->monitor || !next_device(doctor, NULL) || is_newcomer(doctor) ||
 		(*xml_get(history, "status") && !xml_is(history, "status", "0")))
 		return;
 	cib_each_node (node, doctor->cib) {
@@ -341,7 +350,7 @@ void check_fence_test(struct doctor *doctor)
 		names);
 	doctor_advise(doctor,
 		"choose an hour for each: the command has the cluster reboot '%s', asks before, and says "
-		"what that did. A node that has just joined may not know of earlier fencings yet: ask there again",
+		"what that did",
 		first);
 	doctor_command(doctor, "relevo", "drill", "cut", first, "--really", NULL);
 }

@@ -138,13 +138,14 @@ long long history_begun(const xmlNode *cib, const char *node, const char *resour
 	return started ? time_of(started) : 0;
 }
 
-long long history_oldest(const xmlNode *cib)
+long long history_oldest(const xmlNode *cib, const char *node)
 {
 	const xmlNode *state = xml_child(xml_child(cib, "status"), "node_state");
 	long long oldest = 0;
 
 	for (; state; state = xml_next(state, "node_state"))
-		for (const xmlNode *entry = first_entry(state); entry;
+		for (const xmlNode *entry = first_entry(state);
+			entry && (!node || xml_is(state, "uname", node));
 			entry = xml_next(entry, "lrm_resource"))
 			xml_each (record, entry, "lrm_rsc_op")
 				if (time_of(record) > 0 && (!oldest || time_of(record) < oldest))

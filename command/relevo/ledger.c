@@ -345,7 +345,7 @@ static double find_begin(const json_t *entry, const struct picture *picture,
 	 * no older records.
 	 */
 	if (end - seen <= RECENT || json_object_get(entry, "lost") ||
-		(double)history_oldest(picture->cib) > seen)
+		(double)history_oldest(picture->cib, NULL) > seen)
 		return seen;
 	return fenced > seen && fenced < end ? fenced : end;
 }

@@ -57,8 +57,8 @@ long long history_since(const xmlNode *cib, const char *node, const char *resour
 /* When it was last started or promoted there; 0: not known. */
 long long history_begun(const xmlNode *cib, const char *node, const char *resource);
 
-/* The time of the oldest record that any node has; 0: there is none. */
-long long history_oldest(const xmlNode *cib);
+/* The time of the oldest record that the node has, with NULL any; 0: there is none. */
+long long history_oldest(const xmlNode *cib, const char *node);
 
 /* True if it came there live, and was not started. */
 bool history_came_live(const xmlNode *cib, const char *node, const char *resource);

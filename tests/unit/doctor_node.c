@@ -34,7 +34,7 @@
 	"<status>" ONLY_COPY STATE("a", "1000") STATE("b", "1600") "</status></cib>"
 
 static struct doctor_facts facts = { .node = "a", .now = 1600 };
-static const char *monitor = "<pacemaker-result/>";
+static const char *monitor = "<pacemaker-result/>", *cluster = CIB;
 
 static char command[512]; /* of that finding */
 
@@ -43,7 +43,8 @@ static const char *says(void (*check)(struct doctor *doctor))
 {
 	static const struct doctor_check row = { .name = "test" };
 	static char what[512];
-	xmlDoc *cib = xml_read(CIB, strlen(CIB)), *state = xml_read(monitor, strlen(monitor));
+	xmlDoc *cib = xml_read(cluster, strlen(cluster)),
+	       *state = xml_read(monitor, strlen(monitor));
 	struct doctor doctor = { .cib = xmlDocGetRootElement(cib), .facts = &facts, .check = &row };
 
 	doctor.monitor = xmlDocGetRootElement(state);
@@ -205,6 +206,21 @@ static void test_generation(void)
 	facts.halves = 0;
 }
 
+static void test_newcomer(void)
+{
+	monitor = "<pacemaker-result/>";
+	cluster =
+		"<cib><configuration><nodes><node id='1' uname='a'/></nodes><resources>"
+		"<primitive id='f' class='stonith' type='fence_ipmi'/></resources></configuration>"
+		"<status>" STATE("a", "1590") STATE("b", "1000") "</status></cib>";
+	same_text(
+		says(check_fence_test), "", "a node that has just joined knows of no fencing yet");
+	facts.now += 60;
+	ok(*says(check_fence_test), "... but a minute later");
+	facts.now -= 60;
+	cluster = CIB;
+}
+
 static void test_fencing(void)
 {
 	monitor = "<pacemaker-result/>";
@@ -242,6 +258,7 @@ int main(void)
 	test_ports();
 	test_cuts();
 	test_generation();
+	test_newcomer();
 	test_fencing();
 	return done();
 }
