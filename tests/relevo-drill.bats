@@ -118,6 +118,18 @@ refuses() { # WHAT IT SAYS, WORDS OF THE CALL
 	[ "$(report move-job "r['services'][0]['how']")" = live ]
 }
 
+@test "a service that stops though it was to stay is no success" {
+	local code=0
+	begin_drill move web
+	lab run b crm_resource --resource job --meta --set-parameter target-role --parameter-value Stopped
+	until_true 30 eval '! is_on job a'
+	until_true 30 grep -q "The way back" "$BATS_TEST_TMPDIR/said"
+	lab run b crm_resource --resource job --meta --delete-parameter target-role
+	wait $drill || code=$?
+	[ $code = 1 ] && grep -q "'job' was to stay on 'a', and did not" "$BATS_TEST_TMPDIR/said" ||
+		fail "$code: $(cat "$BATS_TEST_TMPDIR/said")"
+}
+
 @test "Ctrl-C in the middle: all is led back" {
 	local code=0
 	begin_drill site a
@@ -236,7 +248,7 @@ no_move() { # WHAT IT SAYS, WORDS OF THE CALL
 	run -0 move job b
 	[ "$output" = "job is there already." ]
 	run -0 lab run c relevo status
-	[[ $output == *"(Away from home: job of a, site of a. To bring them back, type: relevo move --home)"* ]] ||
+	[[ $output == *"(Away from home: job belongs on a, site belongs on a. To bring them back, type: relevo move --home)"* ]] ||
 		fail "$output"
 	lab run c relevo status --json | python3 -c "import json, sys
 assert [one['home'] for one in json.load(sys.stdin)['services']] == ['a', 'a']"

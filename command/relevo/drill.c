@@ -324,7 +324,9 @@ static void describe(const struct drill_run *run)
 
 	drill_say(run->says, "drill %s %s:", record->what, record->name);
 	if (run->cut)
-		drill_say(run->says, "  node %s loses its power", run->cut);
+		drill_say(run->says,
+			"  node %s loses its power, and so does all that runs there outside of the cluster",
+			run->cut);
 	for (int i = 0; i < record->services.count; i++)
 		drill_name_service(&record->services.each[i], run->says);
 	for (int i = 0; i < record->client.count; i++)

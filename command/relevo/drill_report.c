@@ -128,9 +128,10 @@ static json_t *list_services(const struct drill_record *record)
 
 		if (service->change != DRILL_STAYS_THERE && service->change != DRILL_PARTLY)
 			json_array_append_new(list,
-				json_pack("{s:s, s:s, s:s, s:s, s:b}", "name", service->id, "home",
-					service->home, "to", service->to, "how",
-					how[service->change], "is_home", drill_is_home(service)));
+				json_pack("{s:s, s:s, s:s, s:s, s:b, s:s?}", "name", service->id,
+					"home", service->home, "to", service->to, "how",
+					how[service->change], "is_home", drill_is_home(service),
+					"ran_on", drill_visited(service)));
 	}
 	return list;
 }
@@ -216,9 +217,13 @@ static void print_service(const json_t *service, FILE *to)
 	if (strcmp(how, "stop") == 0)
 		drill_say(
 			to, "  %s was stopped on %s, %s", name, json_member(service, "home"), end);
-	else
+	else if (*json_member(service, "ran_on"))
 		drill_say(to, "  %s went from %s to %s%s, %s", name, json_member(service, "home"),
-			json_member(service, "to"), strcmp(how, "live") == 0 ? " live" : "", end);
+			json_member(service, "ran_on"), strcmp(how, "live") == 0 ? " live" : "",
+			end);
+	else
+		drill_say(to, "  %s ran on no other node than %s, %s", name,
+			json_member(service, "home"), end);
 }
 
 void drill_report_print(const json_t *report, const json_t *last, FILE *to)
@@ -240,10 +245,11 @@ void drill_report_print(const json_t *report, const json_t *last, FILE *to)
 		const json_t *client = json_array_get(clients, i);
 		const json_t *before = find_client(last, json_member(client, "name"));
 		double longest = json_number_value(json_object_get(client, "longest_s"));
-		char most[48] = "";
+		char most[64] = "";
 
 		if (longest > 0)
-			snprintf(most, sizeof(most), " (sums: at most %.2f s at a time)", longest);
+			snprintf(most, sizeof(most), " (in all; the longest silence was %.2f s)",
+				longest);
 		drill_say(to, "  %s was silent for %s on the way there, %s on the way back%s",
 			json_member(client, "name"), compare(client, before, "silent_away_s", away),
 			compare(client, before, "silent_back_s", back), most);

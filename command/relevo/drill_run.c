@@ -584,12 +584,38 @@ bool drill_run_move(struct drill_run *run)
 	return !*run->record->problem;
 }
 
+/* True if services were to run elsewhere, and all do. A fenced node may be back before that. */
 static bool has_moved(const struct drill_services *services)
 {
-	for (int i = 0; i < services->count; i++)
-		if (services->each[i].change != DRILL_STAYS_THERE)
-			return true;
-	return false;
+	bool any = false;
+
+	for (int i = 0; i < services->count; i++) {
+		const struct drill_service *service = &services->each[i];
+
+		if (service->change == DRILL_STAYS_THERE || service->change == DRILL_PARTLY ||
+			!*service->to || strcmp(service->to, service->home) == 0)
+			continue;
+		if (!drill_visited(service))
+			return false;
+		any = true;
+	}
+	return any;
+}
+
+/* What the drill has said nothing of must have run on. */
+static void blame_surprises(struct drill_run *run)
+{
+	const struct drill_services *services = &run->record->services;
+
+	for (int i = 0; i < services->count; i++) {
+		const struct drill_service *service = &services->each[i];
+
+		if (service->change == DRILL_STAYS_THERE && service->kind != DRILL_CLONE &&
+			*service->home && service->left)
+			blame(run,
+				"'%s' was to stay on '%s', and did not (pacemaker's log says why)",
+				service->id, service->home);
+	}
 }
 
 bool drill_run(struct drill_run *run)
@@ -605,6 +631,7 @@ bool drill_run(struct drill_run *run)
 		return false;
 	if (r == 0)
 		go_there(run);
+	blame_surprises(run);
 	drill_say(run->says, "%s",
 		record->away && has_moved(&record->services)
 			? "All is elsewhere. The way back begins."

@@ -304,6 +304,14 @@ bool drill_is_expected(const struct drill_service *service)
 	       !service->left && strcmp(service->to, service->home) != 0;
 }
 
+const char *drill_visited(const struct drill_service *service)
+{
+	for (int i = 0; i < service->stay_count; i++)
+		if (*service->stays[i].place && strcmp(service->stays[i].place, service->home) != 0)
+			return service->stays[i].place;
+	return NULL;
+}
+
 bool drill_is_home(const struct drill_service *service)
 {
 	return strcmp(drill_place(service), service->home) == 0;

@@ -361,19 +361,20 @@ static void tell_way_home(const struct join *join)
 /* A device that answers may still fail to switch. That costs least while nothing runs there. */
 static void tell_end(const struct join *join)
 {
+	bool has_new_device = join->is_dead && (join_wanted.bmc || join_wanted.fence);
 	const char *name = join->there->name;
 
 	verb_say("cluster", "%s is in it", name);
-	if (join->is_dead)
-		tell_way_home(join);
 	for (int i = 0; i < join->count; i++) {
 		const struct join_host *host = &join->host[i];
 
-		if (join->is_fresh ? host->in_ring : join->is_dead && host == join->there)
+		if (join->is_fresh ? host->in_ring : has_new_device && host == join->there)
 			verb_say("cluster",
 				"to see the fence device of %s switch, type on %s: relevo drill cut %s --really",
 				host->name, host == join->here ? name : join->self, host->name);
 	}
+	if (join->is_dead)
+		tell_way_home(join);
 }
 
 static enum verb_code run(char *const operands[], const struct deadline *deadline)

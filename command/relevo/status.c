@@ -323,7 +323,7 @@ static void show_way_home(const struct picture *picture, long long now, FILE *to
 			continue;
 		fputs(count++ ? ", " : "(Away from home: ", to);
 		plain_print(to, service->name);
-		fputs(" of ", to);
+		fputs(" belongs on ", to);
 		plain_print(to, service->home);
 	}
 	if (count)
@@ -390,7 +390,7 @@ static int status_text(const struct look *look, const json_t *ledger, long long 
 				 .result[i % look->picture.services]
 				 .ms >= 0;
 	if (moves && look->picture.fencing)
-		fputs("(Seconds count from when the site is fenced, by how long each start took last.)\n",
+		fputs("(Seconds count from when the site is fenced, by how long each start took last. A guest then has to boot.)\n",
 			to);
 	fputc('\n', to);
 	count = problems_find(look, print_problem, to);

@@ -14,6 +14,36 @@
 
 static struct drill_record record = { .what = "move", .name = "g1", .begun = 1797779067 };
 
+/* A service is said to have been where it was seen, and not where it was to go. */
+static void test_places(void)
+{
+	static struct drill_service each[] = {
+		{ .id = "g1",
+			.home = "a",
+			.to = "b",
+			.change = DRILL_RESTART,
+			.stay_count = 3,
+			.stays = { { 0, "a" }, { 1, "" }, { 2, "a" } } },
+		{ .id = "g2",
+			.home = "a",
+			.to = "b",
+			.change = DRILL_RESTART,
+			.stay_count = 3,
+			.stays = { { 0, "a" }, { 1, "c" }, { 2, "a" } } },
+	};
+	char text[1024] = "";
+	FILE *to = fmemopen(text, sizeof(text), "w");
+	json_t *report;
+
+	record.services = (struct drill_services){ .each = each, .count = 2 };
+	report = drill_report_json(&record);
+	drill_report_print(report, NULL, to);
+	fclose(to);
+	ok(strstr(text, "g1 ran on no other node than a, and is back"), "one that never arrived");
+	ok(strstr(text, "g2 went from a to c, and is back"), "one that went to another node");
+	json_decref(report);
+}
+
 /* As it is for an administrator who is root and keeps reports in a folder of his own user. */
 int main(void)
 {
@@ -39,5 +69,6 @@ int main(void)
 	same(drill_report_prepare(FOLDER "/link"), -ELOOP, "... which is none for reports");
 	same(drill_report_prepare(FOLDER "/link/x"), -ELOOP, "... nor what is in it");
 	json_decref(report);
+	test_places();
 	return done();
 }
