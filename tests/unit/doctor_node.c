@@ -215,9 +215,8 @@ static void test_newcomer(void)
 		"<status>" STATE("a", "1590") STATE("b", "1000") "</status></cib>";
 	same_text(
 		says(check_fence_test), "", "a node that has just joined knows of no fencing yet");
-	facts.now += 60;
+	facts.now = 1660;
 	ok(*says(check_fence_test), "... but a minute later");
-	facts.now -= 60;
 	cluster = CIB;
 }
 
