@@ -312,7 +312,7 @@ void drill_name_service(const struct drill_service *service, FILE *to)
 	case DRILL_PARTLY:
 		drill_say(to, "  %s%s", service->id,
 			is_mirror(service) ? ": this mirror has only one copy meanwhile"
-					   : " goes on, but not on all of its nodes");
+					   : ": this clone runs on fewer nodes meanwhile");
 		break;
 	}
 }
@@ -334,6 +334,8 @@ static void describe(const struct drill_run *run)
 			record->client.targets[i].answered
 				? "may notice"
 				: "are not measured: it does not answer here (--port names an open one)");
+	if (!record->services.count)
+		return;
 	if (!record->client.count)
 		drill_say(run->says, "  no address is known to measure (give one with --address)");
 	drill_say(run->says, "Then everything moves back to where it is now.");

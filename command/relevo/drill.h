@@ -163,7 +163,7 @@ const char *drill_place(const struct drill_service *service);
 /* True if it was to go elsewhere, or to stop, and has not yet. */
 bool drill_is_expected(const struct drill_service *service);
 
-/* The first other place than its home where it was seen to run; NULL: there was none. */
+/* The first other node than its home where it was seen to run; NULL: there was none. */
 const char *drill_visited(const struct drill_service *service);
 
 /* True if it is where it was at the begin. */

@@ -304,11 +304,15 @@ bool drill_is_expected(const struct drill_service *service)
 	       !service->left && strcmp(service->to, service->home) != 0;
 }
 
+/* While it moves live, pacemaker has it on both nodes. */
 const char *drill_visited(const struct drill_service *service)
 {
-	for (int i = 0; i < service->stay_count; i++)
-		if (*service->stays[i].place && strcmp(service->stays[i].place, service->home) != 0)
-			return service->stays[i].place;
+	for (int i = 0; i < service->stay_count; i++) {
+		const char *place = service->stays[i].place;
+
+		if (*place && !strchr(place, ' ') && strcmp(place, service->home) != 0)
+			return place;
+	}
 	return NULL;
 }
 

@@ -28,8 +28,8 @@ static void test_places(void)
 			.home = "a",
 			.to = "b",
 			.change = DRILL_RESTART,
-			.stay_count = 3,
-			.stays = { { 0, "a" }, { 1, "c" }, { 2, "a" } } },
+			.stay_count = 4,
+			.stays = { { 0, "a" }, { 1, "a c" }, { 2, "c" }, { 3, "a" } } },
 	};
 	char text[1024] = "";
 	FILE *to = fmemopen(text, sizeof(text), "w");
