@@ -105,7 +105,7 @@ refuses() { # WHAT IT SAYS, WORDS OF THE CALL
 @test "a move: clients notice a silence, the next drill compares it, and all is back" {
 	run -0 drill move web --yes
 	[[ $output == *"web stops on a and starts on b"* ]]
-	[[ $output == *"web went from a to b, and is back"* ]]
+	[[ $output == *"web went from a to b, and is back"*"$ADDRESS kept a client waiting for "[0-9]* ]]
 	all_home
 	no_trace
 	[ "$(report move-web "r['ok'], r['clients'][0]['name']")" = "True $ADDRESS" ]

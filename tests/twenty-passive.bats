@@ -63,7 +63,7 @@ starts_alone() { # RECORD
 	has_record b g1 "$last"
 	replace a
 	run relevo join a --yes
-	[[ $status = 0 && $output == *"brings back what has left it: "*g1* ]] || fail "$output"
+	[[ $status = 0 && $output == *"these belong on a: "*g1*"relevo move --home"* ]] || fail "$output"
 	is_mirrored "$boot"
 }
 

@@ -312,13 +312,14 @@ struct drill_run {
 	long patience;            /* ms for an answer of the cluster */
 	FILE *says;               /* where it tells what it does */
 
-	time_t home;            /* from when on the cluster moves everything back by itself */
-	long long looked;       /* when the cluster was last asked for its state */
-	pid_t fencing;          /* of `cut`, while it goes on */
-	long long since;        /* when old connections were first seen; 0: none were */
-	long long rest;         /* since when the cluster has had nothing to do; 0: it has */
-	bool explained;         /* why mirrors are waited for */
-	char waits[REASON_MAX]; /* what it said last that it waits for */
+	time_t home;             /* from when on the cluster moves everything back by itself */
+	long long looked;        /* when the cluster was last asked for its state */
+	pid_t fencing;           /* of `cut`, while it goes on */
+	long long since;         /* when old connections were first seen; 0: none were */
+	long long rest;          /* since when the cluster has had nothing to do; 0: it has */
+	long long mirrors_since; /* when it began to wait for mirrors; 0: it has not */
+	char waits[REASON_MAX];  /* what it waits for */
+	bool has_said;           /* ... and it has said so */
 };
 
 /* Sets the times of a lease that begins now: its services may be away for `limit` ms. */

@@ -226,6 +226,19 @@ static void print_service(const json_t *service, FILE *to)
 			json_member(service, "home"), end);
 }
 
+/* The longest silence is what a client notices; short ones add up while the hosts are busy. */
+static void print_client(const json_t *client, const json_t *last, FILE *to)
+{
+	const json_t *before = find_client(last, json_member(client, "name"));
+	char longest[80], away[80], back[80];
+
+	drill_say(to, "  %s kept a client waiting for %s at the longest",
+		json_member(client, "name"), compare(client, before, "longest_s", longest));
+	drill_say(to, "    all such waits together: %s on the way there, %s on the way back",
+		compare(client, before, "silent_away_s", away),
+		compare(client, before, "silent_back_s", back));
+}
+
 void drill_report_print(const json_t *report, const json_t *last, FILE *to)
 {
 	const json_t *services = json_object_get(report, "services");
@@ -241,19 +254,8 @@ void drill_report_print(const json_t *report, const json_t *last, FILE *to)
 		print_service(json_array_get(services, i), to);
 	drill_say(to, "  the way there took %s, the way back %s",
 		compare(report, last, "away_s", away), compare(report, last, "back_s", back));
-	for (size_t i = 0; i < json_array_size(clients); i++) {
-		const json_t *client = json_array_get(clients, i);
-		const json_t *before = find_client(last, json_member(client, "name"));
-		double longest = json_number_value(json_object_get(client, "longest_s"));
-		char most[64] = "";
-
-		if (longest > 0)
-			snprintf(most, sizeof(most), " (in all; the longest silence was %.2f s)",
-				longest);
-		drill_say(to, "  %s was silent for %s on the way there, %s on the way back%s",
-			json_member(client, "name"), compare(client, before, "silent_away_s", away),
-			compare(client, before, "silent_back_s", back), most);
-	}
+	for (size_t i = 0; i < json_array_size(clients); i++)
+		print_client(json_array_get(clients, i), last, to);
 }
 
 /* Opens the file of a report with this end: a new one, whatever others have placed there. */

@@ -31,6 +31,9 @@
 /* How long mirrors may have to catch up, if nobody hurries. */
 #define FIT_MS 604800000L
 
+/* So long a mirror is degraded after its node is back, until a monitor has looked again. */
+#define DEGRADED_MS 30000
+
 /* That they are late is said no more often. */
 #define LATE_MS 60000
 
@@ -233,18 +236,22 @@ static int is_away(struct drill_run *run, const xmlDoc *view)
 	return has_left(run) ? 0 : are_served(run);
 }
 
-/* Says once what is waited for. */
+/* Says once what is waited for; that a mirror is degraded only if that lasts. */
 static void wait_for(struct drill_run *run, const char *problem)
 {
-	if (strcmp(run->waits, problem) == 0)
-		return;
-	if (!run->explained && strncmp(problem, "node '", 6) != 0) {
-		drill_say(run->says,
-			"Mirrors are degraded until they have caught up. Services move back after that.");
-		run->explained = true;
+	if (!run->mirrors_since && strncmp(problem, "node '", 6) != 0) {
+		drill_say(run->says, "Services move back when their mirrors have caught up.");
+		run->mirrors_since = deadline_now();
 	}
-	snprintf(run->waits, sizeof(run->waits), "%s", problem);
+	if (strcmp(run->waits, problem) != 0) {
+		snprintf(run->waits, sizeof(run->waits), "%s", problem);
+		run->has_said = false;
+	}
+	if (run->has_said || (strstr(problem, "is degraded") &&
+				     deadline_now() - run->mirrors_since < DEGRADED_MS))
+		return;
 	drill_say(run->says, "Waiting: %s", problem);
+	run->has_said = true;
 }
 
 /* Nodes and mirrors are such that services may come back. */

@@ -354,8 +354,8 @@ static void tell_way_home(const struct join *join)
 	if (mirrors)
 		verb_say("cluster", "mirrors on %s start now, and are then filled", host);
 	if (*names)
-		verb_say("cluster", "relevo move --home %sbrings back what has left it: %s",
-			mirrors ? "waits for that, and " : "", names);
+		verb_say("cluster", "these belong on %s: %s. relevo move --home %sbrings them back",
+			host, names, mirrors ? "waits for the mirrors, and " : "");
 }
 
 /* A device that answers may still fail to switch. That costs least while nothing runs there. */
