@@ -526,8 +526,10 @@ static void describe(const struct add *add)
 		printf("%s's half of the mirror is filled while %s runs; until then %s depends on %s alone.\n",
 			add->away, add->name, add->name, add->home);
 	if (is_emulated(add))
-		printf("%s runs without KVM: it is slow, and with qemu before 9.0 a live migration can hang it.\n",
-			add->name);
+		printf("%s runs without KVM: it is slow, and with qemu before 9.0 a live migration can crash it.\n"
+		       "Switch on virtualisation in the hosts' firmware first. Or have it stop and start in place of that, afterwards:\n"
+		       "  crm_resource --resource %s --meta --set-parameter allow-migrate --parameter-value false\n",
+			add->name, add->name);
 	if (add->was_on)
 		printf("%s is shut down%s.\n", add->name,
 			add->mirror.taken ? ", and starts again at once"

@@ -370,7 +370,7 @@ static void tell_end(const struct join *join)
 
 		if (join->is_fresh ? host->in_ring : has_new_device && host == join->there)
 			verb_say("cluster",
-				"to see %s switched off and on, shut down its guests, and type on %s: relevo drill cut %s --really",
+				"to try the fencing of '%s', shut down its guests, and type on '%s': relevo drill cut %s --really",
 				host->name, host == join->here ? name : join->self, host->name);
 	}
 	if (join->is_dead)
