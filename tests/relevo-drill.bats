@@ -211,6 +211,29 @@ failed() {
 	no_trace
 }
 
+# An agent of a guest's type, whose address answers only when the test says that it has booted.
+# bats test_tags=night
+@test "a guest that was started anew has time to boot" {
+	local node said=$BATS_TEST_TMPDIR/said
+	for node in a b c; do
+		lab run $node sh -c 'mount --bind /usr/lib/ocf/resource.d/pacemaker/Dummy /usr/lib/ocf/resource.d/heartbeat/Xen'
+	done
+	lab run a crm --force configure primitive slow ocf:heartbeat:Xen meta resource-stickiness=100
+	lab run client ip address add "$NETWORK.60/24" dev br0
+	settled
+	drill move slow --yes --address="$NETWORK.60" >"$said" 2>&1 3>&- &
+	drill=$!
+	until_true 30 grep -q "Then everything" "$said"
+	lab run client ip address del "$NETWORK.60/24" dev br0
+	until_true 60 grep -q "Waiting: guests boot, for 300 s at most" "$said" || fail "$(<"$said")"
+	lab run client ip address add "$NETWORK.60/24" dev br0
+	wait $drill || fail "$(<"$said")"
+	lab run a crm --force configure delete slow
+	for node in a b c; do
+		lab run $node umount /usr/lib/ocf/resource.d/heartbeat/Xen
+	done
+}
+
 # bats test_tags=night
 @test "the drill's own node dies: the cluster moves everything back by itself" {
 	begin_drill site a --limit=20s

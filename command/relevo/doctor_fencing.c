@@ -350,8 +350,11 @@ void check_fence_test(struct doctor *doctor)
 		names);
 	doctor_advise(doctor,
 		"choose an hour for each: the command has the cluster reboot '%s', asks before, and says "
-		"what that did",
-		first);
+		"what that did%s",
+		first,
+		doctor->facts && strcmp(first, doctor->facts->node) == 0
+			? ". Type it on another node"
+			: "");
 	doctor_command(doctor, "relevo", "drill", "cut", first, "--really", NULL);
 }
 

@@ -312,7 +312,7 @@ void drill_name_service(const struct drill_service *service, FILE *to)
 	case DRILL_PARTLY:
 		drill_say(to, "  %s%s", service->id,
 			is_mirror(service) ? ": this mirror has only one copy meanwhile"
-					   : ": this clone runs on fewer nodes meanwhile");
+					   : ": fewer nodes run it meanwhile");
 		break;
 	}
 }
@@ -345,7 +345,15 @@ static enum verb_code report(const struct drill_record *record)
 {
 	json_t *last = drill_report_last(options.folder, record), *now = drill_report_json(record);
 	char path[PATH_MAX];
-	int r = drill_report_save(options.folder, record, now, last, path);
+	int r;
+
+	/* A drill of the empty cluster is nothing to compare with. */
+	if (!json_array_size(json_object_get(last, "services")) &&
+		json_array_size(json_object_get(now, "services"))) {
+		json_decref(last);
+		last = NULL;
+	}
+	r = drill_report_save(options.folder, record, now, last, path);
 
 	if (options.json) {
 		json_dumpf(now, stdout, DRILL_JSON);

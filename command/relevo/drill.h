@@ -317,6 +317,7 @@ struct drill_run {
 	pid_t fencing;           /* of `cut`, while it goes on */
 	long long since;         /* when old connections were first seen; 0: none were */
 	long long rest;          /* since when the cluster has had nothing to do; 0: it has */
+	bool boots;              /* it has said that it waits for guests to boot */
 	long long mirrors_since; /* when it began to wait for mirrors; 0: it has not */
 	char waits[REASON_MAX];  /* what it waits for */
 	bool has_said;           /* ... and it has said so */

@@ -151,6 +151,21 @@ static int look_until(struct drill_run *run, step *is_done, int allowed)
 	}
 }
 
+/* True if a guest was started anew: its start has ended long before it has booted. */
+static bool has_booting_guest(const struct drill_run *run)
+{
+	const struct drill_services *services = &run->record->services;
+
+	for (int i = 0; i < services->count; i++) {
+		const xmlNode *one =
+			cib_find_primitive(xmlDocGetRootElement(run->cib), services->each[i].id);
+
+		if (one && cib_kind(one) == KIND_GUEST && services->each[i].change == DRILL_RESTART)
+			return true;
+	}
+	return false;
+}
+
 /*
  * Whether the clients are served, now that the cluster has nothing more to do: 1, 0 not yet, or
  * -ENOTCONN: one has waited for too long.
@@ -165,6 +180,14 @@ static int are_served(struct drill_run *run)
 		run->rest = deadline_now();
 	if (deadline_now() - run->rest < SERVED_MS)
 		return 0;
+	if (has_booting_guest(run) && deadline_now() - run->rest < run->limit / 2) {
+		if (!run->boots)
+			drill_say(run->says,
+				"Waiting: guests boot, for %ld s at most (half of --limit)",
+				run->limit / 2000);
+		run->boots = true;
+		return 0;
+	}
 	for (int i = 0; i < client->count; i++) {
 		const struct drill_target *target = &client->targets[i];
 
