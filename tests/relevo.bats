@@ -246,22 +246,28 @@ refused() { # WORDS COMMAND...
 }
 
 # Gives the monitor of vip1 on a this exit code, and an earlier one the code of a degraded resource.
-monitor_is() { # CODE REASON
-	python3 - "$@" <<-'END'
+monitor_is() { # CODE REASON [RESOURCE]
+	python3 - "$1" "$2" "${3-vip1}" <<-'END'
 		import copy, sys, xml.etree.ElementTree as xml
 		tree = xml.parse("cib.xml")
-		resource = tree.find(".//node_state[@uname='a']//lrm_resource[@id='vip1']")
-		for old in resource.findall("lrm_rsc_op[@id='vip1_last_failure_0']"):
+		resource = tree.find(f".//node_state[@uname='a']//lrm_resource[@id='{sys.argv[3]}']")
+		for old in resource.findall(f"lrm_rsc_op[@id='{sys.argv[3]}_last_failure_0']"):
 		    resource.remove(old)
 		now = resource.find("lrm_rsc_op[@operation='monitor']")
 		first = copy.deepcopy(now)
 		last = max(int(one.get("last-rc-change")) for one in resource)
-		first.attrib.update({"id": "vip1_last_failure_0", "rc-code": "190", "exit-reason": "no answer",
+		first.attrib.update({"id": f"{sys.argv[3]}_last_failure_0", "rc-code": "190", "exit-reason": "no answer",
 		                     "last-rc-change": str(last + 1)})
 		now.attrib.update({"rc-code": sys.argv[1], "exit-reason": sys.argv[2], "last-rc-change": str(last + 2)})
 		resource.append(first)
 		tree.write("cib.xml")
 	END
+}
+
+@test "status: of a split brain it says which half to give up" {
+	monitor_is 190 "mirror 'r1' is in a split brain since 2026-12-20 12:00:01" r1
+	run -1 relevo status
+	[ "$(grep -c '^(The halves of r1 have different data.*crm_resource --cleanup)$' <<<"$output")" = 1 ] || fail "$output"
 }
 
 @test "status: what was degraded and is well again is no problem; what still is, is one" {
