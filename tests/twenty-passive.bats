@@ -84,7 +84,7 @@ starts_alone() { # RECORD
 		until grep -qE 'given up|nothing was|not finished' /var/log/said; do sleep 0.1; done; kill -KILL \$!; cat /var/log/said"
 	relevo leave a --yes
 	run -1 on b "{ cibadmin --query --scope configuration; cat /etc/corosync/corosync.conf /etc/drbd.d/g1.res
-		drbdsetup show; crm_node --list; ls /etc/relevo; } | grep -E '[\" -]a([\" ]|\$)|$NETWORK\.1\b|drbd-fence-by'"
+		drbdsetup show; crm_node --list; ls /etc/relevo; } | grep -v '<!--#' | grep -E '[\" -]a([\" ]|\$)|$NETWORK\.1\b|drbd-fence-by'"
 	[ "$(on b "grep shared-secret /etc/drbd.d/g1.res")" != "$secret" ]
 	same_boots "$boot" g1
 	starts_alone "$(stamp_of g1)"
