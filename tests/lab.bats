@@ -166,6 +166,18 @@ teardown() {
 	lab wait-online
 }
 
+# The others miss it only after a token's time, and then they fence it.
+@test "reset ends only when the cluster has taken back a node whose power it cut" {
+	SECOND="$BATS_TEST_TMPDIR/second"
+	"$CODE/lab" --state "$SECOND" --stage "$STAGE" --plain a,b,c --token 3000 up
+	STATE=$SECOND
+	lab wait-online
+	lab run b mkdir -p /run/relevo/left
+	lab reset
+	run ! lab run b test -e /run/relevo/left
+	cluster_says b "Online: [ a b c ]"
+}
+
 @test "fence_lab tells on from off, and switches" {
 	run -0 fence -o status -n client --socket "$STATE/power.sock"
 	run -0 fence -o off -n client --socket "$STATE/power.sock"

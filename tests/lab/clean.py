@@ -10,6 +10,7 @@ import xml.etree.ElementTree as ElementTree
 from typing import TYPE_CHECKING, Any
 
 import cluster
+import online
 
 if TYPE_CHECKING:
     from lab import Lab
@@ -37,6 +38,13 @@ def _said(lab: Lab, node: str, *command: str, **options: str) -> str:
     return str(done.stdout)
 
 
+def _missing(lab: Lab) -> list[str]:
+    """Each node is asked: for a token's time the others take one for online whose power was cut."""
+    nodes = lab.config["nodes"]
+    return lab.missing(len(nodes)) or [
+        words for node in nodes for words in online.missing(online.ask(lab, node), nodes, len(nodes), node)]
+
+
 def _power(lab: Lab) -> None:
     """All nodes are on, online, and the cluster wants nothing of them: the fencing of one that was
     cut off may come when it is back."""
@@ -48,7 +56,7 @@ def _power(lab: Lab) -> None:
         off = [node for node in names if not lab.is_on(node)]
         for node in off:
             lab.on(node)
-        missing = off or lab.missing(len(lab.config["nodes"]))
+        missing = off or _missing(lab)
         if not missing and _is_idle(lab, lab.config["nodes"][0]):
             return
         if time.monotonic() > end:
