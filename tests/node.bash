@@ -74,6 +74,12 @@ end_lab() {
 	if [ -n "${SHARED_LAB-}" ]; then lab reset; else lab down; fi
 }
 
+# Pacemaker forgets what it did with a resource a moment after that has left the configuration.
+is_forgotten() { # RESOURCE
+	local cib
+	cib=$(lab run a cibadmin --query) && [[ $cib != *"$1"* ]]
+}
+
 # Runs a shell's command here whose ssh and scp lead into the nodes of a lab (LAB, STATE, NETWORK), by
 # name or as NETWORK.3 to c; they need no keys.
 by_ssh() { # COMMAND

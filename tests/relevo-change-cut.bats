@@ -27,5 +27,5 @@ load cut.bash
 @test "... and the guest goes without a trace" {
 	until_whole 1 remove g5 --yes --timeout=60s
 	[ -z "$(volumes a)$(volumes b)" ]
-	[[ $(lab run a cibadmin --query) != *g5* ]]
+	until_true 20 is_forgotten g5
 }

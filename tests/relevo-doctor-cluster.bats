@@ -44,12 +44,19 @@ doctor() { # NODE OPTIONS...
 	[ "$status" = 0 ] || fail "$output"
 }
 
+is_after() { # SECONDS SINCE 1970
+	((EPOCHSECONDS > $1))
+}
+
 # The last line of the finding mends it.
 @test "pacemaker has stopped saving its configuration, as its disk was full" {
 	lab run a mount -t tmpfs -o size=4k tmpfs /var/lib/pacemaker/cib
 	lab run a chown hacluster:haclient /var/lib/pacemaker/cib
 	lab run a crm_attribute --name seen --update yes
-	lab run a umount /var/lib/pacemaker/cib
+	until_true 20 lab run a grep -q "Disabling CIB disk writes" /var/log/pacemaker/pacemaker.log
+	until_true 20 lab run a umount /var/lib/pacemaker/cib
+	# Doctor knows a change by its time, which pacemaker notes in whole seconds.
+	until_true 2 is_after $EPOCHSECONDS
 	lab run a crm_attribute --name seen --update again
 	doctor a --least=error
 	[ "$status" = 1 ]

@@ -135,6 +135,7 @@ has_disks() { # FILE...
 @test "a guest is removed without a trace, and its part of a constraint" {
 	relevo remove g5
 	[ -z "$(ls "$FOLDER")" ]
+	until_true 20 is_forgotten g5
 	for node in a b; do
 		run lab run $node sh -c 'ls /etc/relevo /run/relevo /run/lock /var/log/libvirt/qemu; cibadmin --query; virsh list --all'
 		[[ ! $output =~ g5 ]] || fail "$node: $output"
