@@ -206,6 +206,7 @@ failed() {
 @test "a node's power is cut: its services run elsewhere, and come back with it" {
 	run -0 drill cut a --yes --really
 	[[ $output == *"The fence device of a works"*"address went from a to b, and is back"* ]]
+	[ "$(report cut-a "0 < r['fenced_s'] <= r['started_s'] <= r['away_s']")" = True ]
 	grep -q ' a OK' "$STATE/power.log"
 	all_home
 	no_trace

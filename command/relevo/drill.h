@@ -227,7 +227,9 @@ struct drill_record {
 
 	/* Of CLOCK_MONOTONIC in ms; 0: it did not come to that. */
 	long long asked;    /* the services have to leave */
-	long long away;     /* all have, and are served */
+	long long fenced;   /* the node of a cut is off */
+	long long started;  /* all have left, and the cluster has nothing more to do */
+	long long away;     /* ... and they are served */
 	long long returned; /* they have to come back */
 	long long home;     /* all have */
 

@@ -26,6 +26,9 @@
 /* Bytes of a report's three files, with many services. */
 #define REPORT_MOST (256 << 10)
 
+/* Less than this from the last start to the last answer is the drill's own waiting. */
+#define BOOT_LEAST_S 5
+
 void drill_say(FILE *to, const char *format, ...)
 {
 	char line[1024];
@@ -165,10 +168,12 @@ json_t *drill_report_json(const struct drill_record *record)
 
 	gmtime_r(&record->begun, &tm);
 	strftime(begun, sizeof(begun), "%Y-%m-%dT%H:%M:%SZ", &tm);
-	return json_pack("{s:b, s:s, s:s, s:s, s:s, s:s*, s:o, s:o, s:o, s:o}", "ok",
+	return json_pack("{s:b, s:s, s:s, s:s, s:s, s:s*, s:o, s:o, s:o, s:o, s:o, s:o}", "ok",
 		!*record->problem, "drill", record->what, "name", record->name, "begun", begun,
 		"seen_from", record->from, "problem", *record->problem ? record->problem : NULL,
-		"away_s", seconds(record->asked, record->away), "back_s",
+		"fenced_s", seconds(record->asked, record->fenced), "started_s",
+		seconds(record->asked, record->started), "away_s",
+		seconds(record->asked, record->away), "back_s",
 		seconds(record->returned, record->home), "services", list_services(record),
 		"clients", list_clients(record));
 }
@@ -239,6 +244,24 @@ static void print_client(const json_t *client, const json_t *last, FILE *to)
 		compare(client, before, "silent_back_s", back));
 }
 
+/* What the way there of a cut consists of. */
+static void print_takeover(const json_t *report, FILE *to)
+{
+	const json_t *fenced = json_object_get(report, "fenced_s");
+	const json_t *started = json_object_get(report, "started_s");
+	double rest =
+		json_number_value(json_object_get(report, "away_s")) - json_number_value(started);
+
+	if (!json_is_number(fenced) || !json_is_number(started))
+		return;
+	drill_say(to, "    %s was fenced after %.0f s, and all had started after %.0f s",
+		json_member(report, "name"), json_number_value(fenced), json_number_value(started));
+	if (rest >= BOOT_LEAST_S)
+		drill_say(to,
+			"    then it took %.0f s until all answered: a guest has to boot first",
+			rest);
+}
+
 void drill_report_print(const json_t *report, const json_t *last, FILE *to)
 {
 	const json_t *services = json_object_get(report, "services");
@@ -254,6 +277,8 @@ void drill_report_print(const json_t *report, const json_t *last, FILE *to)
 		print_service(json_array_get(services, i), to);
 	drill_say(to, "  the way there took %s, the way back %s",
 		compare(report, last, "away_s", away), compare(report, last, "back_s", back));
+	if (json_array_size(services))
+		print_takeover(report, to);
 	for (size_t i = 0; i < json_array_size(clients); i++)
 		print_client(json_array_get(clients, i), last, to);
 }

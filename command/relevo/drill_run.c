@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
  * drill_run: moves the services away, by a lease or by fencing, and moves them back. It looks at
- * the cluster five times a second, until a step is done or takes too long.
+ * the cluster up to five times a second, until a step is done or takes too long.
  */
 #include <errno.h>
 #include <poll.h>
@@ -9,6 +9,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/types.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -27,6 +28,10 @@
 #define PAUSE_MS  200
 #define SERVED_MS 30000
 #define ATTEMPTS  30
+
+/* Looks take at most a tenth of a CPU, which guests need that boot or move. */
+#define PAUSE_PER_CPU 9
+#define PAUSE_MOST_MS 3000
 
 /* How long mirrors may have to catch up, if nobody hurries. */
 #define FIT_MS 604800000L
@@ -115,6 +120,24 @@ __attribute__((format(printf, 2, 3))) static void blame(
 	verb_refuse(0, NULL, "%s", line);
 }
 
+/* The CPU time of all programs that this one has run, in ms. */
+static long long cpu_of_children(void)
+{
+	struct rusage usage = { 0 };
+
+	getrusage(RUSAGE_CHILDREN, &usage);
+	return (usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) * 1000LL +
+	       (usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1000;
+}
+
+/* Pure: the pause after a look that has taken so much CPU time, both in ms. */
+static int pause_after(long long cpu)
+{
+	long long pause = cpu * PAUSE_PER_CPU;
+
+	return pause < PAUSE_MS ? PAUSE_MS : pause > PAUSE_MOST_MS ? PAUSE_MOST_MS : (int)pause;
+}
+
 /* A step looks at the cluster and returns 1 when it is done, 0 when not, -errno when it never is.
  */
 typedef int step(struct drill_run *run, const xmlDoc *view);
@@ -129,7 +152,7 @@ static int look_until(struct drill_run *run, step *is_done, int allowed)
 
 	while (true) {
 		struct deadline deadline = deadline_in(run->patience);
-		long long now = deadline_now();
+		long long now = deadline_now(), cpu = cpu_of_children();
 		char why[REASON_MAX];
 		xmlDoc *view = NULL;
 		int r = 0;
@@ -147,7 +170,7 @@ static int look_until(struct drill_run *run, step *is_done, int allowed)
 			return -EINTR;
 		if (deadline_now() > end)
 			return -ETIMEDOUT;
-		poll(NULL, 0, PAUSE_MS);
+		poll(NULL, 0, pause_after(cpu_of_children() - cpu));
 	}
 }
 
@@ -256,6 +279,8 @@ static int is_away(struct drill_run *run, const xmlDoc *view)
 	for (int i = 0; i < services->count; i++)
 		if (drill_is_expected(&services->each[i]))
 			return 0;
+	if (!run->record->started)
+		run->record->started = deadline_now();
 	return has_left(run) ? 0 : are_served(run);
 }
 
@@ -378,16 +403,17 @@ static int cut(struct drill_run *run)
 
 	run->fencing = start_fencing(run->cut, &deadline);
 	r = run->fencing < 0 ? (int)run->fencing : look_until(run, is_cut, INT_MAX);
-	if (r < 0)
+	if (r < 0) {
 		blame(run, "cannot fence '%s' (stonith_admin --history '%s' may say why)", run->cut,
 			run->cut);
-	else
-		drill_say(run->says, "The fence device of %s works: the cluster has fenced it.",
-			run->cut);
+		return r;
+	}
+	run->record->fenced = deadline_now();
+	drill_say(run->says, "The fence device of %s works: the cluster has fenced it.", run->cut);
 	/* It may be back so soon that nobody saw it empty. */
-	for (int i = 0; i < services->count && r == 0; i++)
+	for (int i = 0; i < services->count; i++)
 		services->each[i].left |= strcmp(services->each[i].home, run->cut) == 0;
-	return r;
+	return 0;
 }
 
 static const char *explain(int r)

@@ -44,6 +44,36 @@ static void test_places(void)
 	json_decref(report);
 }
 
+static const char *print_cut(long long away, char text[1024])
+{
+	FILE *to = fmemopen(text, 1024, "w");
+	struct drill_record cut = { .what = "cut",
+		.name = "a",
+		.services = record.services,
+		.asked = 1000,
+		.fenced = 13000,
+		.started = 31000,
+		.away = away };
+	json_t *report = drill_report_json(&cut);
+
+	drill_report_print(report, NULL, to);
+	fclose(to);
+	json_decref(report);
+	return text;
+}
+
+static void test_takeover(void)
+{
+	char text[1024];
+
+	ok(strstr(print_cut(81000, text),
+		   "a was fenced after 12 s, and all had started after 30 s"),
+		"the parts of a takeover");
+	ok(strstr(text, "then it took 50 s until all answered"), "... and the boot");
+	ok(!strstr(print_cut(32000, text), "boot"), "what answers at once has not booted");
+	ok(!strstr(print_cut(0, text), "boot"), "nor has what never answered");
+}
+
 /* As it is for an administrator who is root and keeps reports in a folder of his own user. */
 int main(void)
 {
@@ -70,5 +100,6 @@ int main(void)
 	same(drill_report_prepare(FOLDER "/link/x"), -ELOOP, "... nor what is in it");
 	json_decref(report);
 	test_places();
+	test_takeover();
 	return done();
 }
