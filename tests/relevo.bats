@@ -198,6 +198,17 @@ refused() { # WORDS COMMAND...
 	run ! grep -E 'room-|fence-|m1' <<<"$output"
 }
 
+@test "status says why a move has no seconds, and that old connections end by themselves" {
+	run -0 relevo status
+	[[ $output != *"without seconds"* && $output != *"Those connections"* ]] || fail "$output"
+	sed -i '/operation_key="g1_start_0"/s/operation="start"/operation="migrate_from"/' cib.xml
+	$CIB attribute cib.xml b relevo-leaving-vip1 "2 $((EPOCHSECONDS + 600))"
+	run -0 relevo status
+	grep -qE '^g1 +guest +a .* good +moves to b$' <<<"$output" || fail "$output"
+	[[ $output == *"(A move without seconds works all the same"* ]] || fail "$output"
+	[[ $output == *"(2 connections still on b)"*"(Those connections were open before"* ]] || fail "$output"
+}
+
 @test "status: a service that would not start elsewhere says why" {
 	$CIB attribute cib.xml b mirror-r1-resync "40.2% finish 0:00:09"
 	python3 - <<-'END'

@@ -371,13 +371,45 @@ static void show_outages(const json_t *ledger, long long now, FILE *to)
 	}
 }
 
+/* What the seconds in the last column mean, and why some are missing. */
+static void show_forecast_notes(const struct look *look, FILE *to)
+{
+	bool timed = false, untimed = false;
+
+	for (int i = 0; i < look->sites; i++)
+		for (int j = 0; j < look->picture.services; j++) {
+			const struct forecast *one = &look->site[i].result[j];
+
+			timed |= one->ms >= 0;
+			untimed |= one->kind == FORECAST_MOVES && one->ms < 0 &&
+				   !status_is_below(&look->picture, j);
+		}
+	if (timed && look->picture.fencing)
+		fputs("(Seconds count from when the site is fenced, by how long each start took last. A guest then has to boot.)\n",
+			to);
+	if (untimed)
+		fputs("(A move without seconds works all the same: pacemaker remembers no start to go by, as after a live migration.)\n",
+			to);
+}
+
+static void show_connections_note(const struct picture *picture, FILE *to)
+{
+	long left = 0;
+
+	for (int i = 0; i < picture->services; i++)
+		for (int node = 0; node < picture->nodes; node++)
+			left += picture_left(picture, &picture->service[i], node);
+	if (left)
+		fputs("(Those connections were open before their address moved. They end by themselves, after its handover at the latest.)\n",
+			to);
+}
+
 /*
  * Prints a look that was taken at `now`, in seconds of time(2), and the outages of the ledger, or
  * NULL. The number of problems in the look.
  */
 static int status_text(const struct look *look, const json_t *ledger, long long now, FILE *to)
 {
-	bool moves = false;
 	int count;
 
 	show_nodes(&look->picture, now, to);
@@ -385,13 +417,8 @@ static int status_text(const struct look *look, const json_t *ledger, long long 
 		fputc('\n', to);
 		show_services(look, now, to);
 	}
-	for (int i = 0; i < look->sites * look->picture.services; i++)
-		moves |= look->site[i / look->picture.services]
-				 .result[i % look->picture.services]
-				 .ms >= 0;
-	if (moves && look->picture.fencing)
-		fputs("(Seconds count from when the site is fenced, by how long each start took last. A guest then has to boot.)\n",
-			to);
+	show_forecast_notes(look, to);
+	show_connections_note(&look->picture, to);
 	fputc('\n', to);
 	count = problems_find(look, print_problem, to);
 	if (!count)
