@@ -134,7 +134,8 @@ sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))" "$@"
 		# shellcheck disable=SC2086
 		cut_off "$words" join b --vote=c $BMCS
 	done
-	join b --vote=c
+	run -0 join b --vote=c
+	[[ $output == *"b is in it"*"c is in it"*"type on 'a': relevo drill cut c --really"* ]] || fail "$output"
 	[[ $(lab run b cat /etc/cloud/templates/hosts.debian.tmpl) == "$NETWORK.1 "*a* ]]
 	for node in a b c; do
 		online $node "a b c"

@@ -364,7 +364,9 @@ static void tell_end(const struct join *join)
 	bool has_new_device = join->is_dead && (join_wanted.bmc || join_wanted.fence);
 	const char *name = join->there->name;
 
-	verb_say("cluster", "%s is in it", name);
+	for (int i = 0; i < join->count; i++)
+		if (&join->host[i] == join->there || (join->is_fresh && join->host[i].in_ring))
+			verb_say("cluster", "%s is in it", join->host[i].name);
 	for (int i = 0; i < join->count; i++) {
 		const struct join_host *host = &join->host[i];
 
