@@ -14,6 +14,7 @@
 #include "base/file.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cib/constraints.h"
 #include "libvirt/virt_xml.h"
 
 struct add_wanted add_wanted;
@@ -255,15 +256,11 @@ static enum verb_code check_free(const struct guest *guest)
 /* True if the guest of --like is at home on this node. */
 static bool is_home_of(const struct add *add, const char *node)
 {
-	const xmlNode *configuration = cib_configuration(xmlDocGetRootElement(add->guest.cib));
-	const xmlNode *place = xml_child(xml_child(configuration, "constraints"), "rsc_location");
+	const xmlNode *cib = xmlDocGetRootElement(add->guest.cib);
+	const xmlNode *like = add_wanted.like ? cib_find_primitive(cib, add_wanted.like) : NULL;
+	const char *home = like ? constraints_home(like) : NULL;
 
-	for (; place && add_wanted.like; place = xml_next(place, "rsc_location"))
-		if (xml_is(place, "rsc", add_wanted.like) && xml_is(place, "node", node) &&
-			strncmp(xml_get(place, "id"), "cli-", 4) != 0 &&
-			(atoi(xml_get(place, "score")) > 0 || xml_is(place, "score", "INFINITY")))
-			return true;
-	return false;
+	return home && strcmp(home, node) == 0;
 }
 
 /* The host from whose CD the guest is installed must have that. */

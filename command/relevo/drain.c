@@ -478,9 +478,8 @@ enum verb_code drain_host(const char *name, enum drain_part part)
 		run.cib = cib;
 		drill_list(view, &record.services);
 		code = do_part(&run, monitor, part);
-		free(record.services.each);
+		drill_unlist(&record.services);
 	}
-	xmlFreeDoc(view);
 	xmlFreeDoc(monitor);
 	xmlFreeDoc(cib);
 	return code;
