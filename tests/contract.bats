@@ -200,6 +200,10 @@ set_required() {
 	each_parameter bad
 }
 
+@test "what pacemaker keeps of a refusal has the parameter, its value and the cause" {
+	each_parameter reasons
+}
+
 # bats test_tags=slow
 @test "every spelling of a boolean that pacemaker takes is taken" {
 	each_parameter booleans

@@ -91,6 +91,16 @@ def agent_bad(agent: str, all_of_it: list[Parameter]) -> None:
                 must(said.code == code and not said.error, what, action, said)
 
 
+def agent_reasons(agent: str, all_of_it: list[Parameter]) -> None:
+    """What pacemaker keeps of a refusal has the parameter, its value and the cause."""
+    for item in all_of_it:
+        for value in ("per haps!", "a\nb"):
+            given = {f"OCF_RESKEY_{item.name}": value}
+            whole = re.search(r"^ocf-exit-reason:(parameter .*?)( \(.*\))?$", call(agent, "validate-all", **given).error)
+            kept = call(agent, "validate-all", OCF_EXIT_REASON_PREFIX="", **given).error
+            must(not whole or kept.startswith(whole[1]), agent, item.name, "is too long for pacemaker:", kept)
+
+
 def agent_defaults(agent: str, all_of_it: list[Parameter]) -> None:
     trace = {"OCF_TRACE_RA": "1", "OCF_TRACE_FILE": "/dev/stdout"}
     unset = call(agent, "validate-all", **trace)
@@ -179,6 +189,7 @@ def fence_line(program: str, all_of_it: list[Parameter]) -> None:
 
 CHECKS: dict[str, Callable[[str, list[Parameter]], None]] = {
     "agent bad": agent_bad, "agent defaults": agent_defaults, "agent booleans": agent_booleans,
+    "agent reasons": agent_reasons,
     "fence bad": fence_bad, "fence defaults": fence_defaults, "fence line": fence_line}
 
 

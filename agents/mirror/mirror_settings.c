@@ -412,7 +412,7 @@ void mirror_check_settings(struct param_fault *fault)
 		settings->connect_timeout = 0; /* as ocf:linbit:drbd has it */
 	if (!mirror_scores_parse(settings->scores_text, &settings->scores))
 		blame(fault, "adjust_master_score", settings->scores_text,
-			"is no list of four scores from 0 to 1000000, none lower than the one before");
+			"is not four scores from 0 to 1000000, the lowest first");
 	settings->scores.tiebreaker = settings->diskless == MIRROR_TIEBREAKER;
 	if (!parse_if_primary(settings->if_peer_primary_text, &settings->scores.if_primary))
 		blame(fault, "remove_master_score_if_peer_primary", settings->if_peer_primary_text,

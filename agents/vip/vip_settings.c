@@ -389,7 +389,8 @@ static void check_link_status(struct param_fault *fault)
 			return;
 	}
 	if (value_bool(text, &checked) < 0)
-		param_blame(fault, find_row("check_link_status"), text, "is not understood");
+		param_blame(fault, find_row("check_link_status"), text,
+			"is none of fail, degrade, ignore");
 	vip.link = checked ? VIP_LINK_FAIL : VIP_LINK_IGNORE;
 }
 

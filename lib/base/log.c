@@ -272,6 +272,15 @@ static void drop_advice(char *line)
 		strcpy(more, ")");
 }
 
+/* Drops the sentence that says what a parameter is for: the agent's metadata have that, too. */
+static void drop_summary(char *line)
+{
+	char *hint = find_hint(line);
+
+	if (begins(line, "parameter '") && *hint && strcmp(hint + strlen(hint) - 2, ".)") == 0)
+		*hint = '\0';
+}
+
 /* How many steps back or on (-1, 1) the next character of UTF-8 begins: none is cut in its middle.
  */
 static int to_character(const char *at, int direction)
@@ -365,6 +374,8 @@ void reason_fit(char *line, size_t most)
 		drop_resource(line);
 	if (strlen(line) > most)
 		drop_advice(line);
+	if (strlen(line) > most)
+		drop_summary(line);
 	shorten_names(line, most, LONG_NAME);
 	if (strlen(line) > most)
 		drop_keyword(line);

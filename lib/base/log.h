@@ -55,9 +55,9 @@ void reason_format(char *line, size_t size, int errnum, const char *hint, const 
 /*
  * Makes a line no longer than `most` bytes, for a cluster that cuts off the rest. The cause and the
  * HINT stay. What goes is, as far as needed: the resource's name at the start, which the cluster
- * shows anyway; what follows a "; " in the HINT; the folders of paths, and the middle of long
- * names; the keyword that HAProxy means; what "cannot ...: " says; and the end of WHY, after a
- * whole word.
+ * shows anyway; what follows a "; " in the HINT; a HINT that is only a parameter's summary; the
+ * folders of paths, and the middle of long names; the keyword that HAProxy means; what "cannot ...:
+ * " says; and the end of WHY, after a whole word.
  */
 void reason_fit(char *line, size_t most);
 

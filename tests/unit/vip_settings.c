@@ -177,7 +177,7 @@ static const struct {
 		  "1.1.1.9" },
 		"arp_targets", "more than eight" },
 	{ { "ip", "192.0.2.10", "check_link_status", "perhaps" }, "check_link_status",
-		"not understood" },
+		"none of fail, degrade, ignore" },
 	{ { "ip", "192.0.2.10", "virtual_mac", "256" }, "virtual_mac", "out of range" },
 	{ { "ip", "192.0.2.10", "arp_count", "-1" }, "arp_count", "out of range" },
 	{ { "ip", "2001:db8::10", "lvs_support", "true" }, "lvs_support", "IPv4" },
