@@ -13,13 +13,15 @@ static int tap_count, tap_failed;
 /* One test: `condition` must hold; the words say what it shows. */
 __attribute__((format(printf, 2, 3))) static inline void ok(bool condition, const char *format, ...)
 {
+	char words[1024];
 	va_list args;
 
-	printf("%sok %d - ", condition ? "" : "not ", ++tap_count);
 	va_start(args, format);
-	vprintf(format, args);
+	vsnprintf(words, sizeof(words), format, args);
 	va_end(args);
-	putchar('\n');
+	for (char *end = words; (end = strchr(end, '\n'));)
+		*end = ' '; /* a test is one line */
+	printf("%sok %d - %s\n", condition ? "" : "not ", ++tap_count, words);
 	tap_failed += !condition;
 }
 
