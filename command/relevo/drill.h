@@ -74,6 +74,9 @@ bool drill_client_lacks(const struct drill_target *target);
 /* How long it was silent between two instants, in ms; the last silence may go on. */
 long drill_silent(const struct drill_target *target, long long from, long long to);
 
+/* How many silences it has had; the last one may go on. */
+int drill_silences(const struct drill_target *target, long long now);
+
 /* The longest of all its silences, in ms. */
 long drill_longest(const struct drill_target *target, long long now);
 

@@ -317,6 +317,12 @@ long drill_silent(const struct drill_target *target, long long from, long long t
 	return (long)sum;
 }
 
+int drill_silences(const struct drill_target *target, long long now)
+{
+	return __atomic_load_n(&target->count, __ATOMIC_ACQUIRE) +
+	       (target->answered && now - target->answered >= DRILL_SILENCE_MS);
+}
+
 long drill_longest(const struct drill_target *target, long long now)
 {
 	int count = __atomic_load_n(&target->count, __ATOMIC_ACQUIRE);

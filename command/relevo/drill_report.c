@@ -151,8 +151,9 @@ static json_t *list_clients(const struct drill_record *record)
 
 		if (target->answered)
 			json_array_append_new(list,
-				json_pack("{s:s, s:s, s:o, s:o, s:o}", "name", target->name,
+				json_pack("{s:s, s:s, s:i, s:o, s:o, s:o}", "name", target->name,
 					"asked_for", target->http ? "page" : "connection",
+					"silences", drill_silences(target, deadline_now()),
 					"silent_away_s", seconds(1, 1 + away), "silent_back_s",
 					record->returned ? seconds(1, 1 + back) : json_null(),
 					"longest_s",
@@ -235,12 +236,16 @@ static void print_service(const json_t *service, FILE *to)
 static void print_client(const json_t *client, const json_t *last, FILE *to)
 {
 	const json_t *before = find_client(last, json_member(client, "name"));
+	json_int_t count = json_integer_value(json_object_get(client, "silences"));
 	char longest[80], away[80], back[80];
 
 	drill_say(to, "  %s kept a client waiting for %s at the longest",
 		json_member(client, "name"), compare(client, before, "longest_s", longest));
-	drill_say(to, "    all such waits together: %s on the way there, %s on the way back",
-		compare(client, before, "silent_away_s", away),
+	if (count < 2)
+		return;
+	drill_say(to,
+		"    its %lld separate waits, added up: %s on the way there, %s on the way back",
+		(long long)count, compare(client, before, "silent_away_s", away),
 		compare(client, before, "silent_back_s", back));
 }
 
@@ -275,10 +280,16 @@ void drill_report_print(const json_t *report, const json_t *last, FILE *to)
 							    : json_member(report, "problem"));
 	for (size_t i = 0; i < json_array_size(services); i++)
 		print_service(json_array_get(services, i), to);
-	drill_say(to, "  the way there took %s, the way back %s",
-		compare(report, last, "away_s", away), compare(report, last, "back_s", back));
-	if (json_array_size(services))
+	if (json_array_size(services) || !json_is_number(json_object_get(report, "fenced_s"))) {
+		drill_say(to, "  the way there took %s, the way back %s",
+			compare(report, last, "away_s", away),
+			compare(report, last, "back_s", back));
 		print_takeover(report, to);
+	} else {
+		drill_say(to, "  its fencing took %s, its return %s",
+			compare(report, last, "fenced_s", away),
+			compare(report, last, "back_s", back));
+	}
 	for (size_t i = 0; i < json_array_size(clients); i++)
 		print_client(json_array_get(clients, i), last, to);
 }

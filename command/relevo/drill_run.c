@@ -688,10 +688,9 @@ bool drill_run(struct drill_run *run)
 	if (r == 0)
 		go_there(run);
 	blame_surprises(run);
-	drill_say(run->says, "%s",
-		record->away && has_moved(&record->services)
-			? "All is elsewhere. The way back begins."
-			: "The way back begins.");
+	if (record->services.count)
+		drill_say(run->says, "%sThe way back begins.",
+			record->away && has_moved(&record->services) ? "All is elsewhere. " : "");
 	record->returned = run->looked = deadline_now();
 	r = go_back(run);
 	if (r == 0)

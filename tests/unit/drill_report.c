@@ -74,6 +74,37 @@ static void test_takeover(void)
 	ok(!strstr(print_cut(0, text), "boot"), "nor has what never answered");
 }
 
+static const char *print_silences(int count, char text[1024])
+{
+	static struct drill_target target = { .name = "192.0.2.1:80",
+		.silences = { { 1000, 1500 }, { 2000, 2200 }, { 3000, 3200 } } };
+	struct drill_record cut = {
+		.what = "cut", .name = "a", .asked = 1000, .fenced = 13000, .client = { &target, 1 }
+	};
+	FILE *to = fmemopen(text, 1024, "w");
+	json_t *report;
+
+	target.count = count;
+	target.answered = deadline_now() + 60000; /* it answers now */
+	report = drill_report_json(&cut);
+	drill_report_print(report, NULL, to);
+	fclose(to);
+	json_decref(report);
+	return text;
+}
+
+static void test_silences(void)
+{
+	char text[1024];
+
+	ok(strstr(print_silences(3, text),
+		   "its 3 separate waits, added up: 0.90 s on the way there"),
+		"a sum says of how many waits it is");
+	ok(!strstr(print_silences(1, text), "added up"), "one wait has no sum");
+	ok(strstr(text, "its fencing took 12.00 s") && !strstr(text, "way there"),
+		"a node that ran nothing is only fenced");
+}
+
 /* As it is for an administrator who is root and keeps reports in a folder of his own user. */
 int main(void)
 {
@@ -101,5 +132,6 @@ int main(void)
 	json_decref(report);
 	test_places();
 	test_takeover();
+	test_silences();
 	return done();
 }
