@@ -166,7 +166,7 @@ const struct param vip_params[] = {
 		.fallback = "",
 		.reloadable = true,
 		.summary =
-			"true (the default) or false: start does not wait for the whole first burst.",
+			"Unless this is false, start does not wait for the whole first burst.",
 		.text = "true or false. With true, the default, start ends after the first announcement; with false it waits for the first burst. "
 			"The second burst is always sent in the background.",
 	},
