@@ -246,6 +246,7 @@ figures_of_relevo() {
 	says README "and $(($(const $at/new_mirror.c META_EACH) + $(const $at/new_mirror.c META_MORE) >> 20)) MiB for DRBD's own data"
 	says README "and $(($(after 'define HOST_NEEDS' <$at/change_size.c) >> 10)) GiB more"
 	says drill "$((1000 / $(const $at/drill_client.c INTERVAL))) times a second"
+	says drill "up to 0.$(const $at/drill_client.c REST_MOST 100) s earlier"
 	says drill "silence of 0.$(const $at/drill.h DRILL_SILENCE_MS 100) s"
 	says drill "\`--limit\` ($(relevo drill --help | after --limit=) minutes)"
 	says daily-tasks "\`--limit\` ($(relevo move --help | after --limit=) minutes)"

@@ -43,7 +43,8 @@ struct drill_target {
 	int port;  /* 0: none is known, and a refused connection is an answer, too */
 	bool http; /* an answer is a page whose status is below 500 */
 
-	long long answered; /* the last time; 0: never */
+	long long answered; /* the last time, or when its rest ends; 0: never */
+	long took;          /* ms, for its last answer */
 	int error;          /* the status from 500 on that it has sent since, or 0 */
 	struct drill_silence silences[DRILL_SILENCES];
 	int count;
@@ -231,7 +232,7 @@ struct drill_record {
 	/* Of CLOCK_MONOTONIC in ms; 0: it did not come to that. */
 	long long asked;    /* the services have to leave */
 	long long fenced;   /* the node of a cut is off */
-	long long started;  /* all have left, and the cluster has nothing more to do */
+	long long started;  /* all run elsewhere */
 	long long away;     /* ... and they are served */
 	long long returned; /* they have to come back */
 	long long home;     /* all have */

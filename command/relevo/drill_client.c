@@ -29,8 +29,10 @@
 #include "net/stream.h"
 
 #define INTERVAL          25
-#define WAITING           2  /* pages that a server is at; then it is slow, and is spared: */
-#define SPARING           75 /* less than a silence, which it must not make itself */
+#define WAITING           2   /* pages that a server is at; then it is slow, and is spared: */
+#define SPARING           75  /* less than a silence, which it must not make itself */
+#define REST_PER_PAGE     4   /* a server rests so many times as long as a page has taken it, */
+#define REST_MOST         400 /* ... as an outage that begins meanwhile is seen late */
 #define PATIENCE          1000
 #define STEADY            1000
 #define OUTAGE            500 /* a busy host or network may be silent for less at any time */
@@ -147,7 +149,19 @@ static void note_answer(struct drill_target *target)
 		target->silences[target->count] = (struct drill_silence){ last, now };
 		__atomic_store_n(&target->count, target->count + 1, __ATOMIC_RELEASE);
 	}
-	__atomic_store_n(&target->answered, now, __ATOMIC_RELEASE);
+	if (now > last)
+		__atomic_store_n(&target->answered, now, __ATOMIC_RELEASE);
+}
+
+/* One slow page may be the move's doing; two say that they are much work for the server. */
+static void grant_rest(struct drill_target *target, long took, long long now)
+{
+	long rest = REST_PER_PAGE * (took < target->took ? took : target->took);
+	long long end = now + (rest < REST_MOST ? rest : REST_MOST);
+
+	target->took = took;
+	if (end > target->answered)
+		__atomic_store_n(&target->answered, end, __ATOMIC_RELEASE);
 }
 
 static void begin(struct asker *asker, struct drill_target *target)
@@ -170,8 +184,9 @@ static void begin(struct asker *asker, struct drill_target *target)
 }
 
 /* Goes on with an attempt whose descriptor is ready. True if it has ended. */
-static bool go_on(struct pollfd *polled, struct drill_target *target)
+static bool go_on(struct pollfd *polled, const struct attempt *attempt)
 {
+	struct drill_target *target = attempt->target;
 	char text[512] = "", host[PREFIX_TEXT_MAX];
 	int problem = 0, size;
 
@@ -180,8 +195,10 @@ static bool go_on(struct pollfd *polled, struct drill_target *target)
 			memcmp(text, "HTTP/1.", 7) != 0)
 			return true;
 		target->error = text[9] < '5' ? 0 : atoi(text + 9);
-		if (text[9] < '5')
-			note_answer(target);
+		if (text[9] >= '5')
+			return true;
+		note_answer(target);
+		grant_rest(target, (long)(deadline_now() - attempt->begun), deadline_now());
 		return true;
 	}
 	getsockopt(polled->fd, SOL_SOCKET, SO_ERROR, &problem, &(socklen_t){ sizeof(problem) });
@@ -195,18 +212,18 @@ static bool go_on(struct pollfd *polled, struct drill_target *target)
 	return true;
 }
 
-static void look(struct asker *asker, int wait)
+/* Waits until an attempt is ready or the next ones are due, and goes on with all. */
+static void look(struct asker *asker, long long due)
 {
 	long long now;
 
-	poll(asker->polled, (nfds_t)asker->count, wait);
+	poll(asker->polled, (nfds_t)asker->count, deadline_left(&(struct deadline){ .work = due }));
 	now = deadline_now();
 	for (int i = asker->count - 1; i >= 0; i--) {
 		struct attempt *attempt = &asker->attempts[i];
 		bool ready = asker->polled[i].revents;
 
-		if (ready ? !go_on(&asker->polled[i], attempt->target)
-			  : now - attempt->begun < PATIENCE)
+		if (ready ? !go_on(&asker->polled[i], attempt) : now - attempt->begun < PATIENCE)
 			continue;
 		close(asker->polled[i].fd);
 		asker->count--;
@@ -226,7 +243,7 @@ static bool is_spared(const struct asker *asker, const struct drill_target *targ
 			waiting += asker->polled[i].events == POLLIN;
 			is_recent |= now - asker->attempts[i].begun < SPARING;
 		}
-	return waiting >= WAITING && is_recent;
+	return now < target->answered || (waiting >= WAITING && is_recent);
 }
 
 static _Noreturn void ask(struct drill_client *client)
@@ -242,7 +259,7 @@ static _Noreturn void ask(struct drill_client *client)
 				begin(&asker, &client->targets[i]);
 		due = due + INTERVAL > deadline_now() ? due + INTERVAL : deadline_now();
 		do
-			look(&asker, due > deadline_now() ? (int)(due - deadline_now()) : 0);
+			look(&asker, due);
 		while (deadline_now() < due);
 	}
 }

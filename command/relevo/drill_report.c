@@ -263,7 +263,7 @@ static void print_takeover(const json_t *report, FILE *to)
 		json_member(report, "name"), json_number_value(fenced), json_number_value(started));
 	if (rest >= BOOT_LEAST_S)
 		drill_say(to,
-			"    then it took %.0f s until all answered: a guest has to boot first",
+			"    then it took %.0f s until the cluster was at rest and all answered: a guest has to boot first",
 			rest);
 }
 

@@ -269,18 +269,36 @@ static bool has_left(struct drill_run *run)
 	return left > 0 && deadline_now() - run->since < run->limit / 2;
 }
 
+/* True if services were to run elsewhere, and all do. A fenced node may be back before that. */
+static bool has_moved(const struct drill_services *services)
+{
+	bool any = false;
+
+	for (int i = 0; i < services->count; i++) {
+		const struct drill_service *service = &services->each[i];
+
+		if (service->change == DRILL_STAYS_THERE || service->change == DRILL_PARTLY ||
+			!*service->to || strcmp(service->to, service->home) == 0)
+			continue;
+		if (!drill_visited(service))
+			return false;
+		any = true;
+	}
+	return any;
+}
+
 /* All that had to go has left. */
 static int is_away(struct drill_run *run, const xmlDoc *view)
 {
 	const struct drill_services *services = &run->record->services;
 
+	if (!run->record->started && has_moved(services))
+		run->record->started = deadline_now();
 	if (!drill_is_idle(view))
 		return 0;
 	for (int i = 0; i < services->count; i++)
 		if (drill_is_expected(&services->each[i]))
 			return 0;
-	if (!run->record->started)
-		run->record->started = deadline_now();
 	return has_left(run) ? 0 : are_served(run);
 }
 
@@ -638,24 +656,6 @@ bool drill_run_move(struct drill_run *run)
 				service->id, service->home);
 	}
 	return !*run->record->problem;
-}
-
-/* True if services were to run elsewhere, and all do. A fenced node may be back before that. */
-static bool has_moved(const struct drill_services *services)
-{
-	bool any = false;
-
-	for (int i = 0; i < services->count; i++) {
-		const struct drill_service *service = &services->each[i];
-
-		if (service->change == DRILL_STAYS_THERE || service->change == DRILL_PARTLY ||
-			!*service->to || strcmp(service->to, service->home) == 0)
-			continue;
-		if (!drill_visited(service))
-			return false;
-		any = true;
-	}
-	return any;
 }
 
 /* What the drill has said nothing of must have run on. */

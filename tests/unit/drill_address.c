@@ -93,7 +93,8 @@ static struct drill_target hear(const char *answer)
 
 	socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends);
 	send(ends[1], answer, strlen(answer), 0);
-	go_on(&(struct pollfd){ .fd = ends[0], .events = POLLIN }, &target);
+	go_on(&(struct pollfd){ .fd = ends[0], .events = POLLIN },
+		&(struct attempt){ &target, deadline_now() });
 	close(ends[0]);
 	close(ends[1]);
 	return target;
@@ -122,11 +123,40 @@ static void test_sparing(void)
 	ok(!is_spared(&asker, &slow, 1050), "connections that reach nobody are no load");
 }
 
+static void test_rest(void)
+{
+	static struct drill_target target;
+	static struct asker asker;
+
+	grant_rest(&target, 60, 1000);
+	ok(!is_spared(&asker, &target, 1000), "one slow page earns no rest");
+	grant_rest(&target, 50, 2000);
+	ok(is_spared(&asker, &target, 2199), "the second one does");
+	ok(!is_spared(&asker, &target, 2200), "... of four times what it took");
+	same(drill_longest(&target, 2250), 0, "a rest is no silence");
+	same(drill_longest(&target, 3000), 800, "... which counts from its end");
+	grant_rest(&target, 900, 4000);
+	grant_rest(&target, 900, 5000);
+	ok(!is_spared(&asker, &target, 5400), "no rest is longer than 0.4 s");
+}
+
+/* For poll(2) a time below 0 is for ever. */
+static void test_late(void)
+{
+	static struct asker asker;
+
+	alarm(10);
+	look(&asker, deadline_now() - 5);
+	ok(alarm(0) > 0, "a client that is late does not wait");
+}
+
 int main(void)
 {
 	test_silences();
 	test_errors();
 	test_sparing();
+	test_rest();
+	test_late();
 	ports();
 	lists();
 	return done();

@@ -69,7 +69,7 @@ static void test_takeover(void)
 	ok(strstr(print_cut(81000, text),
 		   "a was fenced after 12 s, and all had started after 30 s"),
 		"the parts of a takeover");
-	ok(strstr(text, "then it took 50 s until all answered"), "... and the boot");
+	ok(strstr(text, "then it took 50 s until the cluster was at rest"), "... and the boot");
 	ok(!strstr(print_cut(32000, text), "boot"), "what answers at once has not booted");
 	ok(!strstr(print_cut(0, text), "boot"), "nor has what never answered");
 }
