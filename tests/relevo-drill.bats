@@ -202,10 +202,19 @@ failed() {
 	no_trace
 }
 
+# A node of the lab would be back within a token's time, before anything has moved: so it stays off.
 # bats test_tags=night
 @test "a node's power is cut: its services run elsewhere, and come back with it" {
-	run -0 drill cut a --yes --really
-	[[ $output == *"The fence device of a works"*"address went from a to b, and is back"* ]]
+	local said=$BATS_TEST_TMPDIR/said
+	lab run c crm_resource --resource fencing --set-parameter pcmk_reboot_action --parameter-value off
+	settled
+	drill cut a --yes --really >"$said" 2>&1 3>&- &
+	drill=$!
+	until_true 60 grep -q "The way back begins" "$said" || fail "$(<"$said")"
+	lab on a
+	wait $drill || fail "$(<"$said")"
+	lab run c crm_resource --resource fencing --delete-parameter pcmk_reboot_action
+	[[ $(<"$said") == *"The fence device of a works"*"address went from a to b, and is back"* ]] || fail "$(<"$said")"
 	[ "$(report cut-a "0 < r['fenced_s'] <= r['started_s'] <= r['away_s']")" = True ]
 	grep -q ' a OK' "$STATE/power.log"
 	all_home
@@ -297,7 +306,11 @@ assert [one['home'] for one in json.load(sys.stdin)['services']] == ['a', 'a']"
 	no_move "'job' may not run on 'c'" job c
 	no_move "add --yes" job b </dev/null
 	stickiness job 10
-	no_move "'job' would leave 'b' again at once (give it a resource-stickiness" job b --yes
+	no_move "'job' would leave 'b' again at once: its resource-stickiness is too low" job b --yes
+	advice=${output#*this holds it: }
+	[[ $advice == *" 150)" ]] || fail "$output"
+	lab run c sh -c "${advice%)}"
+	no_move "add --yes" job b </dev/null
 	stickiness job 100
 	lab run a cibadmin --create --scope constraints \
 		--xml-text '<rsc_location id="cli-prefer-job" rsc="job" role="Started" node="a" score="INFINITY"/>'

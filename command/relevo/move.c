@@ -17,6 +17,9 @@
 
 #define LOOK_MS 2000
 
+/* So much more stickiness than its home draws is advised. */
+#define STICKY 100
+
 static struct {
 	bool home, yes;
 	long limit;
@@ -366,6 +369,26 @@ static void aim(const struct move *move, struct drill_services *services)
 	}
 }
 
+/* What draws a service away is its home, or pacemaker's wish to spread all over the nodes. */
+static enum verb_code refuse_return(
+	const struct move *move, const struct drill_service *service, const char *goal)
+{
+	const xmlNode *primitive = cib_find_primitive(move->look.picture.cib, service->id);
+	long score = primitive ? constraints_home_score(primitive) : 0;
+	char hint[REASON_MAX];
+
+	if (score + STICKY >= CIB_INFINITY)
+		return verb_refuse(0, "give its location constraint a lower score",
+			"'%s' would leave '%s' again at once: nothing outweighs its wish for '%s'",
+			service->top, goal, constraints_home(primitive));
+	snprintf(hint, sizeof(hint),
+		"this holds it: crm_resource --resource %s --meta --set-parameter resource-stickiness --parameter-value %ld",
+		service->top, score + STICKY);
+	return verb_refuse(0, hint,
+		"'%s' would leave '%s' again at once: its resource-stickiness is too low",
+		service->top, goal);
+}
+
 /* `after` is the cluster when the lease has done its work, and is gone. */
 static enum verb_code check_outcome(const struct move *move, const struct drill_services *after)
 {
@@ -379,9 +402,7 @@ static enum verb_code check_outcome(const struct move *move, const struct drill_
 				"crm_simulate --live-check --show-scores has other reasons",
 				"the cluster would not take '%s' to '%s'", service->top, goal);
 		if (goal && service->change != DRILL_STAYS_THERE)
-			return verb_refuse(0,
-				"give it a resource-stickiness above the score of its location",
-				"'%s' would leave '%s' again at once", service->top, goal);
+			return refuse_return(move, service, goal);
 	}
 	return VERB_DONE;
 }

@@ -268,8 +268,6 @@ bool cib_is_promotable(const xmlNode *clone)
 	       cib_is_true(cib_option(clone, "meta_attributes", "promotable"));
 }
 
-#define INFINITE 1000000 /* pacemaker's INFINITY */
-
 /* The crm_feature_set of pacemaker 3.0.2, which calls stonith-enabled fencing-enabled. */
 #define RENAMED_MAJOR 3
 #define RENAMED_MINOR 20
@@ -308,11 +306,13 @@ static long read_priority(const xmlNode *set)
 	if (xml_is(set, "id", "cib-bootstrap-options"))
 		return LONG_MAX - 1;
 	if (strcmp(score, "INFINITY") == 0 || strcmp(score, "+INFINITY") == 0)
-		return INFINITE;
+		return CIB_INFINITY;
 	if (strcmp(score, "-INFINITY") == 0)
-		return -INFINITE;
+		return -CIB_INFINITY;
 	number = strtol(score, NULL, 10);
-	return number > INFINITE ? INFINITE : number < -INFINITE ? -INFINITE : number;
+	return number > CIB_INFINITY    ? CIB_INFINITY
+	       : number < -CIB_INFINITY ? -CIB_INFINITY
+					: number;
 }
 
 /* The first value of an option in one set, or NULL. */

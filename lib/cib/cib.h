@@ -10,6 +10,9 @@
 #include <libxml/tree.h>
 #include <stdbool.h>
 
+/* Pacemaker's score INFINITY. */
+#define CIB_INFINITY 1000000
+
 /* pacemaker's timeout of an action that has none, in ms. */
 #define CIB_TIMEOUT 20000
 

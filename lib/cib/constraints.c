@@ -14,9 +14,6 @@
 /* So many resources may stand between two. */
 #define STEPS 4
 
-/* Pacemaker's score INFINITY. */
-#define INFINITE 1000000
-
 /* A kind of constraint that ties two resources: the element, and what names them. */
 struct tie {
 	const char *element, *from, *to;
@@ -221,9 +218,9 @@ static long score_of(const xmlNode *location)
 	const char *text = xml_get(location, "score");
 	long score = strtol(text, NULL, 10);
 
-	if (is_infinite(text, '+') || score > INFINITE)
-		return INFINITE;
-	return is_infinite(text, '-') || score < -INFINITE ? -INFINITE : score;
+	if (is_infinite(text, '+') || score > CIB_INFINITY)
+		return CIB_INFINITY;
+	return is_infinite(text, '-') || score < -CIB_INFINITY ? -CIB_INFINITY : score;
 }
 
 /* What crm_resource --move and relevo drain have placed is no lasting wish. */
@@ -249,8 +246,8 @@ static long liking(const xmlNode *top, const char *node)
 	xml_each (location, constraints_of(top), "rsc_location") {
 		if (strcasecmp(xml_get(location, "node"), node) != 0 || !is_wish(location, top))
 			continue;
-		if (score_of(location) == -INFINITE)
-			return -INFINITE;
+		if (score_of(location) == -CIB_INFINITY)
+			return -CIB_INFINITY;
 		sum += score_of(location);
 	}
 	return sum;
@@ -289,4 +286,11 @@ const char *constraints_home(const xmlNode *resource)
 		}
 	}
 	return alone ? spell_node(xmlDocGetRootElement(top->doc), home) : NULL;
+}
+
+long constraints_home_score(const xmlNode *resource)
+{
+	const char *home = constraints_home(resource);
+
+	return home ? liking(cib_top(resource), home) : 0;
 }

@@ -27,4 +27,7 @@ bool constraints_forbid(const xmlNode *resource, const char *node);
  */
 const char *constraints_home(const xmlNode *resource);
 
+/* The score by which they prefer that node; 0: it has no home. */
+long constraints_home_score(const xmlNode *resource);
+
 #endif
