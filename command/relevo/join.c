@@ -235,7 +235,7 @@ static void describe(struct join *join)
 	const struct join_host *there = join->there;
 
 	if (join->is_fresh)
-		printf("%s will be a cluster:\n", join_names(join, JOIN_RING));
+		printf("These hosts will be a cluster: %s\n", join_names(join, JOIN_RING));
 	else if (join->is_dead)
 		printf("The cluster knows %s, which is off%s. It comes back empty:\n", there->name,
 			join->may_run ? ", as you say" : "");
@@ -361,7 +361,6 @@ static void tell_way_home(const struct join *join)
 /* A device that answers may still fail to switch. That costs least while nothing runs there. */
 static void tell_end(const struct join *join)
 {
-	bool has_new_device = join->is_dead && (join_wanted.bmc || join_wanted.fence);
 	const char *name = join->there->name;
 
 	for (int i = 0; i < join->count; i++)
@@ -370,7 +369,7 @@ static void tell_end(const struct join *join)
 	for (int i = 0; i < join->count; i++) {
 		const struct join_host *host = &join->host[i];
 
-		if (join->is_fresh ? host->in_ring : has_new_device && host == join->there)
+		if (join->is_fresh ? host->in_ring : join->is_dead && host == join->there)
 			verb_say("cluster",
 				"to try the fencing of '%s', shut down its guests, and type on '%s': relevo drill cut %s --really",
 				host->name, host == join->here ? name : join->self, host->name);
