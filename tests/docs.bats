@@ -13,7 +13,7 @@ setup() {
 # What pacemaker, corosync, libvirt, systemd or this project's make call so, and the disk of an example.
 is_others() { # NAME
 	[[ " interval timeout role provider type priority vda vdb disk net mode bridge startupPolicy on_crash OCF_CHECK_LEVEL OCF_TRACE_RA OCF_TRACE_FILE
-		SBD_DELAY_START CIB_file KeepConfiguration pcmk_delay_base pcmk_delay_max LAB KEEP ONLY PART RUNS MINUTES SEED FIRST DESTDIR PREFIX " == *[[:space:]]"$1"[[:space:]]* ]]
+		OCF_EXIT_REASON_PREFIX SBD_DELAY_START CIB_file KeepConfiguration pcmk_delay_base pcmk_delay_max LAB KEEP ONLY PART RUNS MINUTES SEED FIRST DESTDIR PREFIX " == *[[:space:]]"$1"[[:space:]]* ]]
 }
 
 parameters() {
@@ -130,7 +130,8 @@ parameters() {
 	done
 }
 
-# The blocks of docs/replace-an-agent.md: the second tries the new agent, the third replaces the old one.
+# The blocks of docs/replace-an-agent.md: the second tries the new agent, the next two replace the old one, the
+# last is the way back.
 @test "an agent is replaced as the page says, and back, and the address stays" {
 	$PAGES blocks sh .
 	begin_cluster "$NETWORK"
@@ -147,14 +148,14 @@ parameters() {
 	ip -o monitor address >changes 3>&- &
 	run ! bash -c "$(sed 's/^id=vip/id=misspelt/' replace-an-agent-3)"
 	[ "$(crm_attribute --name maintenance-mode --query --quiet)" = true ]
-	keep=$(grep -o 'crm_resource --resource $id --set-parameter [^`]*' "$BATS_TEST_DIRNAME/../docs/replace-an-agent.md")
-	sed "/--refresh/i $keep" replace-an-agent-3 | bash -e
-	[ "$(crm_resource --resource vip --get-parameter check_link_status)" = ignore ]
-	crm_mon -1 | grep "(ocf:relevo:vip):.*Started"
-	drop=$(grep -o 'crm_resource --resource $id --delete-parameter [^`]*' "$BATS_TEST_DIRNAME/../docs/replace-an-agent.md")
-	sed -e 's/provider="relevo" type="vip"/provider="heartbeat" type="IPaddr2"/' -e "/--refresh/i $drop" replace-an-agent-3 | bash -e
-	[[ $(crm_resource --resource vip --query-xml) != *check_link_status* ]]
-	crm_mon -1 | grep "(ocf:heartbeat:IPaddr2):.*Started"
+	for block in 3 4; do
+		bash -e replace-an-agent-$block
+		crm_mon -1 | grep "(ocf:relevo:vip):.*Started"
+		[ "$(cibadmin --query --scope resources | grep -cE '"(ignore|false)"')" = $((block == 4 ? 2 : 0)) ]
+		bash -e replace-an-agent-5
+		[[ ! $(crm_resource --resource vip --query-xml) =~ check_link_status|kill_connections ]]
+		crm_mon -1 | grep "(ocf:heartbeat:IPaddr2):.*Started"
+	done
 	crm_resource --wait --timeout=120s
 	kill $!
 	end_cluster

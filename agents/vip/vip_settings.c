@@ -165,8 +165,7 @@ const struct param vip_params[] = {
 		.str = &vip.given.arp_bg,
 		.fallback = "",
 		.reloadable = true,
-		.summary =
-			"Unless this is false, start does not wait for the whole first burst.",
+		.summary = "Unless this is false, start does not wait for the whole first burst.",
 		.text = "true or false. With true, the default, start ends after the first announcement; with false it waits for the first burst. "
 			"The second burst is always sent in the background.",
 	},
@@ -238,7 +237,7 @@ const struct param vip_params[] = {
 		.reloadable = true,
 		.summary =
 			"What monitor reports when the interface has no carrier: fail, degrade or ignore.",
-		.text = "fail: monitor fails if the interface is down or has no carrier, and reports the resource as degraded if that is so for one leg of a bond. "
+		.text = "fail, the default: monitor fails if the interface is down or has no carrier, and reports the resource as degraded if that is so for one leg of a bond. "
 			"degrade: degraded in both cases. "
 			"ignore: neither is checked. "
 			"true or yes is the same as fail, false or no as ignore.",
@@ -249,7 +248,7 @@ const struct param vip_params[] = {
 		.fallback = "true",
 		.reloadable = true,
 		.summary = "stop closes the connections of the address.",
-		.text = "stop closes the TCP and UDP connections of this node that use the address, if the kernel can (SOCK_DESTROY), and deletes its tracked connections, so that peers notice at once. "
+		.text = "Unless this is false, stop closes the TCP and UDP connections of this node that use the address, if the kernel can (SOCK_DESTROY), and deletes its tracked connections, so that peers notice at once. "
 			"Listening sockets stay open.",
 	},
 	{

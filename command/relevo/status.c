@@ -388,7 +388,7 @@ static void show_forecast_notes(const struct look *look, FILE *to)
 		fputs("(Seconds count from when the site is fenced, by how long each start took last. A guest then has to boot.)\n",
 			to);
 	if (untimed)
-		fputs("(A move without seconds works all the same: pacemaker remembers no start to go by, as after a live migration.)\n",
+		fputs("(A move without seconds works all the same: pacemaker remembers no start to go by, as after a live migration or a refresh.)\n",
 			to);
 }
 
