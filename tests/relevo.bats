@@ -398,6 +398,10 @@ watched() { # TIMES
 	CIB_file=$PWD/after.xml run -1 relevo status
 	grep -qE '^g1 .*NOWHERE .*NOT UP' <<<"$output" || fail "$output"
 	[[ $output == *$'\n'"! g1: does not run: its mirror 'm1' is stopped"$'\n'* ]] || fail "$output"
+	[[ $output != *"its turn"* ]] || fail "$output"
+	sed -i '/operation_key="g2_start_0"/s/rc-code="0" op-status="0"/rc-code="193" op-status="-1"/' after.xml
+	CIB_file=$PWD/after.xml run -1 relevo status
+	[[ $output == *" starting "*"may be waiting for its turn"* ]] || fail "$output"
 	CIB_file=$BATS_FILE_TMPDIR/cib.xml run -1 relevo status # where nothing has been started yet
 	[[ $output == *$'\n'"! g1: does not run: its mirror 'm1' is not up"$'\n'* ]] || fail "$output"
 	[[ $output == *$'\n'"! m1: does not run"$'\n'* ]] || fail "$output"

@@ -290,6 +290,22 @@ static void show_next_steps(const struct picture *picture, FILE *to)
 	}
 }
 
+/* Pacemaker has a node do only a few things at once. */
+static void show_queue(const struct picture *picture, FILE *to)
+{
+	bool waits = false, works = false;
+
+	for (int i = 0; i < picture->services; i++) {
+		const struct picture_service *service = &picture->service[i];
+
+		waits |= service->wanted && !service->on && !service->away;
+		works |= service->starting;
+	}
+	if (waits && works)
+		fputs("(The cluster is starting services. What does not run yet may be waiting for its turn: look again in a minute.)\n",
+			to);
+}
+
 /* The agents' reasons speak of "here", each of its own node. */
 static void show_split(const struct picture *picture, FILE *to)
 {
@@ -423,6 +439,7 @@ static int status_text(const struct look *look, const json_t *ledger, long long 
 	count = problems_find(look, print_problem, to);
 	if (!count)
 		fputs("No problems.\n", to);
+	show_queue(&look->picture, to);
 	show_next_steps(&look->picture, to);
 	show_split(&look->picture, to);
 	show_way_home(&look->picture, now, to);
