@@ -134,8 +134,7 @@ sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))" "$@"
 		# shellcheck disable=SC2086
 		cut_off "$words" join b --vote=c $BMCS
 	done
-	run -0 join b --vote=c
-	[[ $output == *"b is in it"*"c is in it"*"type on 'a': relevo drill cut c --really"* ]] || fail "$output"
+	join b --vote=c
 	[[ $(lab run b cat /etc/cloud/templates/hosts.debian.tmpl) == "$NETWORK.1 "*a* ]]
 	for node in a b c; do
 		online $node "a b c"
@@ -190,7 +189,8 @@ sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))" "$@"
 	refused "no mirror knows that name" join b --yes
 	lab run a rm /etc/drbd.d/r0.res
 	cut_off "pacemaker start" join b --yes
-	lab run a relevo join b --yes
+	run -0 lab run a relevo join b --yes
+	[[ $output == *"try the fencing of the new host: relevo drill cut b --really"* ]] || fail "$output"
 	online b "a b c"
 	is_sound b
 	[ "$(lab run b cat /etc/relevo/notes)" = kept ]

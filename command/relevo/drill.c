@@ -347,9 +347,9 @@ static enum verb_code report(const struct drill_record *record)
 	char path[PATH_MAX];
 	int r;
 
-	/* A drill of the empty cluster is nothing to compare with. */
-	if (!json_array_size(json_object_get(last, "services")) &&
-		json_array_size(json_object_get(now, "services"))) {
+	/* The drill of an empty node and that of one with services cannot be compared. */
+	if (!json_array_size(json_object_get(last, "services")) !=
+		!json_array_size(json_object_get(now, "services"))) {
 		json_decref(last);
 		last = NULL;
 	}

@@ -353,6 +353,9 @@ static void tell_way_home(const struct join *join)
 	}
 	if (mirrors)
 		verb_say("cluster", "mirrors on %s start now, and are then filled", host);
+	verb_say("cluster",
+		"once relevo status says No problems, try the fencing of the new host: relevo drill cut %s --really",
+		host);
 	if (*names)
 		verb_say("cluster", "these belong on %s: %s. relevo move --home %sbrings them back",
 			host, names, mirrors ? "waits for the mirrors, and " : "");
@@ -369,7 +372,7 @@ static void tell_end(const struct join *join)
 	for (int i = 0; i < join->count; i++) {
 		const struct join_host *host = &join->host[i];
 
-		if (join->is_fresh ? host->in_ring : join->is_dead && host == join->there)
+		if (join->is_fresh && host->in_ring)
 			verb_say("cluster",
 				"to try the fencing of '%s', shut down its guests, and type on '%s': relevo drill cut %s --really",
 				host->name, host == join->here ? name : join->self, host->name);

@@ -460,7 +460,7 @@ void join_describe_disks(const struct join *join)
 		mirrors += i == 0 || strcmp(lost.disk[i].resource, lost.disk[i - 1].resource) != 0;
 	}
 	if (mirrors)
-		printf("  %-8s %d mirror%s (%s), which %s fills while the guests run\n",
+		printf("  %-8s %d mirror%s (%s with DRBD's own data), which %s fills while the guests run\n",
 			join->there->name, mirrors, mirrors == 1 ? "" : "s", guest_size(size, sum),
 			join->self);
 	if (lost.kept)
