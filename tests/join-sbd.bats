@@ -60,6 +60,7 @@ sees() { # WORDS: of the cluster, on a
 	run -0 lab run a relevo join b --disk=/dev/nbd0 --yes --timeout=60s
 	[[ $output == *"has no watchdog but softdog"*"its watchdog ends it if it cannot read the disk"*"a wins"* &&
 		$output == *"sbd on a reads the disks"*"sbd on b reads the disks"* ]] || fail "$output"
+	[[ $output == *"a is in it"*"b is in it"*"type on 'a': relevo drill cut b --really"* ]] || fail "$output"
 	sees 'Online: . a b '
 	until_true 30 sees 'fence-disks.*Started'
 }

@@ -29,7 +29,7 @@
 #define SERVED_MS 30000
 #define ATTEMPTS  30
 
-/* Looks take at most a tenth of a CPU, which guests need that boot or move. */
+/* Looks take about a tenth of a CPU: guests that boot or move need the rest. */
 #define PAUSE_PER_CPU 9
 #define PAUSE_MOST_MS 3000
 
