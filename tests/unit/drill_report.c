@@ -78,9 +78,11 @@ static const char *print_silences(int count, char text[1024])
 {
 	static struct drill_target target = { .name = "192.0.2.1:80",
 		.silences = { { 1000, 1500 }, { 2000, 2200 }, { 3000, 3200 } } };
-	struct drill_record cut = {
-		.what = "cut", .name = "a", .asked = 1000, .fenced = 13000, .client = { &target, 1 }
-	};
+	struct drill_record cut = { .what = "cut",
+		.name = "a",
+		.asked = 1000,
+		.fenced = 13000,
+		.client = { .targets = &target, .count = 1 } };
 	FILE *to = fmemopen(text, 1024, "w");
 	json_t *report;
 
