@@ -177,6 +177,13 @@ sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))" "$@"
 	run -2 lab run b relevo join $NETWORK.1 --yes # from the host that is empty: the cluster would be lost
 	[[ $output == *"is in a cluster of its own"*"type it there"* ]] || fail "$output"
 	refused "one vote comes at a time" join b --vote=qnetd:c --yes
+	for machine in none pc; do # the first is how libvirtd asks what qemu can do
+		lab run b qemu-system-x86_64 -S -nodefaults -display none -machine $machine,accel=tcg -daemonize \
+			-pidfile /run/$machine.pid </dev/null 3>&-
+	done
+	refused "'b' is not off, 1 guests or mirrors are in use there" join b --yes
+	lab run b pkill --pidfile /run/pc.pid
+	until_true 10 lab run b test ! -e /run/pc.pid
 	lab run a sh -c 'cat >/etc/drbd.d/r0.res' <<-END
 		resource r0 {
 			device /dev/drbd0;

@@ -34,7 +34,9 @@ static const char question[] =
 	"printf '\\1runs\\n'; pgrep -x pacemakerd || :\n"
 	"printf '\\1numbers\\n'; ! pgrep -x pacemakerd >/dev/null || timeout 9 crm_node --list 2>/dev/null || :\n"
 	"printf '\\1softdog\\n'; [ -e /dev/watchdog ] && ! grep -qs '^softdog ' /proc/modules || echo yes\n"
-	"printf '\\1guests\\n'; { pgrep '^qemu-(sy|kv)' || :; timeout 9 xl list 2>/dev/null | sed 1,2d\n"
+	/* A libvirtd that has just started asks a qemu without a machine what it can do. */
+	"printf '\\1guests\\n'; { pgrep -a '^qemu-(sy|kv)' | grep -v ' -machine none,' || :\n"
+	"timeout 9 xl list 2>/dev/null | sed 1,2d\n"
 	"drbdsetup status 2>/dev/null | grep '^[^ ].*role:Primary'; } | wc -l\n"
 	"printf '\\1lacks\\n'; for p in " FOR_RING FOR_SITE FOR_QDEVICE FOR_QNETD FOR_SBD
 	"; do command -v ${p%%:*} >/dev/null || echo $p; done\n";
