@@ -74,7 +74,7 @@ starts_alone() { # RECORD
 	[[ $output != *create-md* ]] || fail "$output"
 	on a "blkdiscard --zeroout /dev/vg/g1; lvremove --quiet --yes vg"
 	run -0 relevo join a --yes
-	[[ $output == *"a is in the cluster"*"1 mirror (84 MiB), which b fills"* ]] || fail "$output"
+	[[ $output == *"a is in the cluster"*"1 mirror (84 MiB with DRBD's own data), which b fills"* ]] || fail "$output"
 	is_mirrored "$boot"
 }
 
