@@ -14,6 +14,17 @@
 
 static struct drill_record record = { .what = "move", .name = "g1", .begun = 1797779067 };
 
+static const char *print_report(const struct drill_record *of, char text[1024])
+{
+	FILE *to = fmemopen(text, 1024, "w");
+	json_t *report = drill_report_json(of);
+
+	drill_report_print(report, NULL, to);
+	fclose(to);
+	json_decref(report);
+	return text;
+}
+
 /* A service is said to have been where it was seen, and not where it was to go. */
 static void test_places(void)
 {
@@ -32,21 +43,15 @@ static void test_places(void)
 			.stays = { { 0, "a" }, { 1, "a c" }, { 2, "c" }, { 3, "a" } } },
 	};
 	char text[1024] = "";
-	FILE *to = fmemopen(text, sizeof(text), "w");
-	json_t *report;
 
 	record.services = (struct drill_services){ .each = each, .count = 2 };
-	report = drill_report_json(&record);
-	drill_report_print(report, NULL, to);
-	fclose(to);
+	print_report(&record, text);
 	ok(strstr(text, "g1 ran on no other node than a, and is back"), "one that never arrived");
 	ok(strstr(text, "g2 went from a to c, and is back"), "one that went to another node");
-	json_decref(report);
 }
 
 static const char *print_cut(long long away, char text[1024])
 {
-	FILE *to = fmemopen(text, 1024, "w");
 	struct drill_record cut = { .what = "cut",
 		.name = "a",
 		.services = record.services,
@@ -54,12 +59,8 @@ static const char *print_cut(long long away, char text[1024])
 		.fenced = 13000,
 		.started = 31000,
 		.away = away };
-	json_t *report = drill_report_json(&cut);
 
-	drill_report_print(report, NULL, to);
-	fclose(to);
-	json_decref(report);
-	return text;
+	return print_report(&cut, text);
 }
 
 static void test_takeover(void)
@@ -83,16 +84,10 @@ static const char *print_silences(int count, char text[1024])
 		.asked = 1000,
 		.fenced = 13000,
 		.client = { .targets = &target, .count = 1 } };
-	FILE *to = fmemopen(text, 1024, "w");
-	json_t *report;
 
 	target.count = count;
 	target.answered = deadline_now() + 60000; /* it answers now */
-	report = drill_report_json(&cut);
-	drill_report_print(report, NULL, to);
-	fclose(to);
-	json_decref(report);
-	return text;
+	return print_report(&cut, text);
 }
 
 static void test_silences(void)
