@@ -152,6 +152,10 @@ parameters() {
 		bash -e replace-an-agent-$block
 		crm_mon -1 | grep "(ocf:relevo:vip):.*Started"
 		[ "$(cibadmin --query --scope resources | grep -cE '"(ignore|false)"')" = $((block == 4 ? 2 : 0)) ]
+		if ((block == 4)); then
+			[ "$(crm_resource --resource vip --get-parameter check_link_status)" = ignore ]
+			[ "$(crm_resource --resource vip --get-parameter kill_connections)" = false ]
+		fi
 		bash -e replace-an-agent-5
 		[[ ! $(crm_resource --resource vip --query-xml) =~ check_link_status|kill_connections ]]
 		crm_mon -1 | grep "(ocf:heartbeat:IPaddr2):.*Started"
