@@ -241,7 +241,7 @@ nothing_remains() {
 # Puts a script before the agent on a node. It is called as the agent is, which is /run/agent there.
 interpose() { # NODE SCRIPT
 	printf '#!/bin/sh\n%s\nexec /run/agent "$@"\n' "$2" >"$STATE/before-$1"
-	lab run "$1" sh -c 'umount '$AGENTS'/vip 2>/dev/null; cp '$AGENTS'/vip /run/agent
+	lab run "$1" sh -c 'umount -l '$AGENTS'/vip 2>/dev/null; cp '$AGENTS'/vip /run/agent
 		cp /run/lab/before-'"$1"' /run/before && chmod 755 /run/before /run/agent && mount --bind /run/before '$AGENTS/vip
 }
 
@@ -249,7 +249,7 @@ interpose() { # NODE SCRIPT
 	killed='kill -KILL $(sed -n "s/^process=\([0-9]*\) .*/\1/p" /run/relevo/vip-vip1+%s)'
 	ended='/run/agent "$@" & %s; kill -KILL $!; exit 1'
 	while IFS='|' read -r -u 4 to node action script; do
-		interpose $node "[ \$1 != $action ] || { umount $AGENTS/vip; $script; }"
+		interpose $node "[ \$1 != $action ] || { umount -l $AGENTS/vip; $script; }"
 		move vip1 $to
 		until_true 30 answers_from $ONE $to
 	done 4<<-END

@@ -315,7 +315,7 @@ made() { # FOLDER OWNER MODE
 	rm /run/relevo/filler
 	run -0 "$BALANCER" start
 	run -0 "$BALANCER" stop
-	umount /run/relevo
+	umount -l /run/relevo
 }
 
 @test "a warning before the fault does not hide it, nor do many" {
@@ -608,7 +608,7 @@ listens_on() { # BIND LINES...: instead of that of write_config
 	mount --bind /run/new.log /dev/log
 	$BALANCER reload
 	seen=$(stat -c %i "$root/dev/log")
-	umount /dev/log
+	umount -l /dev/log
 	[ "$seen" = "$(stat -c %i /run/new.log)" ]
 	$BALANCER stop
 	run ! grep "$root" /proc/self/mountinfo
@@ -626,7 +626,7 @@ listens_on() { # BIND LINES...: instead of that of write_config
 	until_true 20 ends_with 0 10
 	unserve other
 	$BALANCER stop
-	umount /run/front
+	umount -l /run/front
 }
 
 @test "one that listens on a Unix socket alone serves" {

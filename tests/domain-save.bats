@@ -100,7 +100,7 @@ save_is_aside() {
 	mount -t tmpfs shared $OCF_RESKEY_snapshot
 	run -0 "$DOMAIN" stop
 	[ -s $OCF_RESKEY_snapshot/guest.state ]
-	umount $OCF_RESKEY_snapshot
+	umount -l $OCF_RESKEY_snapshot
 	run -1 logged "on this node alone"
 }
 

@@ -222,7 +222,7 @@ logged() { # WORDS COUNT: so often, in the system log
 	head -c 4k /dev/zero >/run/relevo/filler
 	OCF_RESKEY_probe=$SERVICE/status/503 monitor_is 20 190 "No space left on device"
 	OCF_RESKEY_probe=$SERVICE/status/503 OCF_RESKEY_probe_failures=1 monitor_is 20 1 "does not serve"
-	umount /run/relevo
+	umount -l /run/relevo
 	kill -KILL $left
 	rm $FILES/guest.pid
 }

@@ -37,7 +37,7 @@ teardown() {
 	end_host peer
 	kill_guest || true
 	until_true 20 sh -c "! virsh -c $URI list --name | grep -q ."
-	umount "$BATS_TEST_TMPDIR/small" 2>/dev/null || true
+	umount -l "$BATS_TEST_TMPDIR/small" 2>/dev/null || true
 }
 
 file_has() { # WORDS of libvirt's status file

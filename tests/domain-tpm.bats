@@ -28,7 +28,7 @@ setup() {
 teardown() {
 	kill_guest || true
 	until_true 20 sh -c "! virsh -c $URI list --all --name | grep -q ."
-	umount $TPMS 2>/dev/null || true
+	umount -l $TPMS 2>/dev/null || true
 	rm -rf /run/relevo $TPMS
 }
 

@@ -31,7 +31,7 @@ teardown() {
 	pkill -KILL -f 'gues[t]=(guest|other|third),' || true
 	until_true 20 sh -c "! virsh -c $URI list --name | grep -q ."
 	for file in /proc/meminfo /sys/devices/system/cpu/online; do
-		umount $file 2>/dev/null || true
+		umount -l $file 2>/dev/null || true
 	done
 	ip link del br0 2>/dev/null || true
 }
@@ -136,7 +136,7 @@ with_timeout() { # SECONDS COMMAND...: as the cluster would call it; fails when 
 	unset OCF_RESKEY_config
 	head -c 60k /dev/zero >$small/filler # a page is left
 	OCF_RESKEY_name=guest OCF_RESKEY_memory=64M run --separate-stderr "$DOMAIN" start
-	umount $small
+	umount -l $small
 	virsh -c $URI undefine guest
 	[ "$status" = 1 ] || fail "$status: $stderr"
 	reason_has "No space left on device (make room in /run: df -h /run/relevo)"
@@ -298,7 +298,7 @@ with_timeout() { # SECONDS COMMAND...: as the cluster would call it; fails when 
 	head -c 4096 /dev/zero >/run/relevo/filler
 	OCF_RESKEY_memory=24M refused 1 start "cannot write '/run/relevo/domain-guest.definition': No space"
 	run ls /run/relevo
-	umount /run/relevo
+	umount -l /run/relevo
 	[ "$output" = filler ] || fail "$output"
 }
 
@@ -367,7 +367,7 @@ with_timeout() { # SECONDS COMMAND...: as the cluster would call it; fails when 
 	run --separate-stderr -1 "$DOMAIN" reload-agent
 	reason_has "cannot change guest 'guest'"
 	mv /usr/libexec/relevo/hidden /usr/libexec/relevo/topology 2>/dev/null ||
-		umount /usr/libexec/relevo/topology
+		umount -l /usr/libexec/relevo/topology
 	run -0 "$DOMAIN" reload-agent
 }
 

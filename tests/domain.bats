@@ -370,7 +370,7 @@ is_starting() {
 	run --separate-stderr -1 "$DOMAIN" monitor
 	reason_has "'/usr/libexec/relevo/xml' cannot be run"
 	run --separate-stderr -1 "$DOMAIN" stop
-	umount /usr/libexec/relevo
+	umount -l /usr/libexec/relevo
 	[ -n "$(qemu_pid)" ]
 }
 

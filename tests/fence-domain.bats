@@ -32,7 +32,7 @@ teardown() {
 	local uri name
 	pkill -CONT -x 'libvirtd|qemu-system-x86' || true
 	nft delete table ip hosts 2>/dev/null || true
-	umount /usr/libexec/relevo/virt 2>/dev/null || true
+	umount -l /usr/libexec/relevo/virt 2>/dev/null || true
 	pidof libvirtd >/dev/null || start_libvirtd
 	[ -s "$BATS_FILE_TMPDIR/host-there" ] || start_host there $PORT
 	for uri in $HERE $THERE; do

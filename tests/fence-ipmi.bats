@@ -28,7 +28,7 @@ setup() {
 teardown() {
 	! grep -q '^bmc_key' $BMC_FOLDER/lan.conf || stop_bmc
 	rm -f $BMC_FOLDER/{stubborn,slow,mute}
-	umount /usr/libexec/relevo/ipmi 2>/dev/null || true
+	umount -l /usr/libexec/relevo/ipmi 2>/dev/null || true
 	nft delete table ip bmc 2>/dev/null || true
 }
 
@@ -448,7 +448,7 @@ fence_busy() { # CODE KIND TIMES NAME=VALUE...
 	done
 	printf '#!/bin/sh\nread -r verb\necho "ok chassis power is off"\n' >"$fake"
 	fence -2 action=status
-	umount /usr/libexec/relevo/ipmi
+	umount -l /usr/libexec/relevo/ipmi
 }
 
 @test "the password: from a file that only root reads, from a program, never seen by others" {

@@ -191,11 +191,11 @@ on_both() { # WORDS OF A SHELL
 		mount -t ext4 $disk /mnt
 		! '$FENCE' -I 60 -d $disk -f create 2>/run/words
 		grep -q "is in use" /run/words
-		umount /mnt
+		umount /mnt # frees the disk
 		! '$FENCE' -I 60 -d $disk create 2>/run/words
 		grep -q "holds other data" /run/words
 		mount -t ext4 $disk /mnt
-		umount /mnt
+		umount /mnt # frees the disk
 		'$FENCE' -I 60 -d $disk -f create
 		losetup -d $disk'
 }

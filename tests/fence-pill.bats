@@ -21,7 +21,7 @@ setup() {
 teardown() {
 	pkill -KILL -x hungfs || true
 	umount -l "$BATS_TEST_TMPDIR/hung" 2>/dev/null || true
-	umount /usr/libexec/relevo/quorum 2>/dev/null || true
+	umount -l /usr/libexec/relevo/quorum 2>/dev/null || true
 	rm -rf /etc/default/sbd /run/disks
 }
 

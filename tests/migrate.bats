@@ -319,7 +319,7 @@ s = socket.create_server(("127.0.0.1", 16598)); time.sleep(600)' 3>&- &
 pretend_memory() { # HOST FREE SWAP
 	printf '%s: %s kB\n' MemTotal 9999999 MemFree "$2" Buffers 0 Cached 0 SwapTotal "$3" \
 		>"$BATS_FILE_TMPDIR/meminfo-$1"
-	on "$1" sh -c "umount /proc/meminfo 2>/dev/null; mount --bind '$BATS_FILE_TMPDIR/meminfo-$1' /proc/meminfo"
+	on "$1" sh -c "umount -l /proc/meminfo 2>/dev/null; mount --bind '$BATS_FILE_TMPDIR/meminfo-$1' /proc/meminfo"
 }
 
 # bats test_tags=night
@@ -338,8 +338,8 @@ pretend_memory() { # HOST FREE SWAP
 	pretend_memory b 9000 0
 	run -0 on a "$DOMAIN" migrate_to
 	runs_only_on b
-	on a umount /proc/meminfo
-	on b umount /proc/meminfo
+	on a umount -l /proc/meminfo
+	on b umount -l /proc/meminfo
 }
 
 # A libvirtd that reads its qemu.conf anew, with further lines.

@@ -226,7 +226,7 @@ split_brains() { # NODE: how often it has met one
 	lab run b mount --bind /dev/null /dev/kmsg
 	consumer_is 1 b start # by the record
 	reason_has "there is a split brain that is not resolved"
-	lab run b umount /dev/kmsg
+	lab run b umount -l /dev/kmsg
 	lab run b drbdadm -c /var/log/drbd.conf connect --discard-my-data r0
 	lab run a drbdadm -c /var/log/drbd.conf connect r0
 	until_true 60 says a 'ds:UpToDate/UpToDate'

@@ -28,7 +28,7 @@ teardown_file() {
 
 # Each test begins with nothing up.
 setup() {
-	lab run a sh -c 'umount -q /proc/drbd; drbdsetup down r0 && drbdsetup down r1'
+	lab run a sh -c 'umount -lq /proc/drbd; drbdsetup down r0 && drbdsetup down r1'
 }
 
 lab() {
@@ -129,7 +129,7 @@ named() {
 	lab run a sh -c 'mkfs.ext2 -q /dev/vdb && mkdir -p /run/m && mount /dev/vdb /run/m'
 	refused 1 "open(/dev/vdb) failed: Device or resource busy (something else has the disk" \
 		"$(conf bare)"
-	lab run a umount /run/m
+	lab run a umount /run/m # frees the disk
 	lab run a dmsetup create held --table "0 16384 linear /dev/vda 0"
 	refused 1 "open(/dev/vda) failed: Device or resource busy"
 	lab run a dmsetup remove held
@@ -263,13 +263,13 @@ named() {
 	{
 		is 7 monitor - $fresh
 		is 0 stop - $fresh
-		lab run a umount /proc/drbd
+		lab run a umount -l /proc/drbd
 		is 0 start -
 		lab run a mount --bind /run/nine /proc/drbd
 		is 1 monitor "drbdsetup: is not installed" $fresh
 		is 1 stop "drbdsetup: is not installed" $fresh
 	}
-	lab run a umount /proc/drbd
+	lab run a umount -l /proc/drbd
 }
 
 # A drbdsetup that does this before, or in place of, the real one; PATH is then $FAKED.

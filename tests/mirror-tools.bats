@@ -158,5 +158,5 @@ exists peer-device name:r0 peer-node-id:2 conn-name:c volume:0 replication:Off p
 	printf '%s\n' "relevo-state 1" score=0 >/run/relevo/mirror-r0.wanted # a page, which is all
 	run -191 act monitor
 	until_true 20 grep -q -- "--update 10000" "$BATS_TEST_TMPDIR/asked"
-	umount /run/relevo
+	umount -l /run/relevo
 }

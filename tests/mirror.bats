@@ -285,7 +285,7 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 	lab run a sh -c 'mkfs.ext2 -q /dev/drbd0 && mkdir -p /run/m && mount /dev/drbd0 /run/m'
 	mirror_is 1 a "$PACEMAKER OCF_RESKEY_CRM_meta_timeout=7000" demote
 	reason_has "held open by the mount '/run/m'"
-	lab run a umount /run/m
+	lab run a umount /run/m # frees the disk
 	mirror_is 0 a "$PACEMAKER" demote
 }
 

@@ -35,7 +35,7 @@ teardown() {
 		virsh -c $URI undefine $name --nvram 2>/dev/null || true
 	done
 	until_true 20 sh -c "! virsh -c $URI list --all --name | grep -q ."
-	umount "$folder" "$BATS_TEST_TMPDIR/scratch" 2>/dev/null || true
+	umount -l "$folder" "$BATS_TEST_TMPDIR/scratch" 2>/dev/null || true
 	losetup -j "$disk.2" | cut -d: -f1 | xargs -r -n 1 losetup -d
 	rm -rf /run/relevo
 }

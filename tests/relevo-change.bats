@@ -88,7 +88,7 @@ generation() { # NODE
 		printf "#!/bin/sh\ncase \$1 in disconnect | connect) exit ;; esac\nexec /run/drbdadm \"\$@\"\n" >/run/older
 		chmod +x /run/older; mount --bind /run/older /usr/sbin/drbdadm'
 	add_guest
-	lab run b umount /usr/sbin/drbdadm
+	lab run b umount -l /usr/sbin/drbdadm
 	run -1 lab run b relevo doctor --timeout=60s
 	lab run b sh -c "$(sed -n '/(drbd-generation).*on .b./,/^$/s/^  run: *//p' <<<"$output" | grep connect || echo false)"
 	until_true 60 eval '[ "$(generation a)" = "$(generation b)" ] && says b "cs:Connected .* ds:UpToDate/UpToDate"'

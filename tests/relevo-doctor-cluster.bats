@@ -54,7 +54,7 @@ is_after() { # SECONDS SINCE 1970
 	lab run a chown hacluster:haclient /var/lib/pacemaker/cib
 	lab run a crm_attribute --name seen --update yes
 	until_true 20 lab run a grep -q "Disabling CIB disk writes" /var/log/pacemaker/pacemaker.log
-	until_true 20 lab run a umount /var/lib/pacemaker/cib
+	lab run a umount -l /var/lib/pacemaker/cib
 	# Doctor knows a change by its time, which pacemaker notes in whole seconds.
 	until_true 2 is_after $EPOCHSECONDS
 	lab run a crm_attribute --name seen --update again

@@ -489,7 +489,7 @@ primitive() { # ID TYPE DOES
 	run -0 doctor
 	mount -t tmpfs guests guests
 	finds guest-file "guest 'g2' cannot start on 'a'"
-	umount guests
+	umount -l guests
 	# The guest's file is here, and only its disk is there.
 	sed "s,dev='/dev/drbd2',file='$PWD/guests/disk'," saved.xml >g2.xml
 	grep -q guests/disk g2.xml

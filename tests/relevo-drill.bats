@@ -166,7 +166,7 @@ refuses() { # WHAT IT SAYS, WORDS OF THE CALL
 	refuses "'A' is no node (there are a, b, c)" cut A --yes --really
 	lab run c sh -c 'mkdir -p /run/full && mount -t tmpfs -o size=4k none /run/full && echo >/run/full/x'
 	run -2 lab run c relevo drill move web --yes --folder=/run/full
-	lab run c umount /run/full
+	lab run c umount -l /run/full
 	[[ $output == *"cannot keep a report in '/run/full': No space left on device"* ]] || fail "$output"
 	refuses "add --really" cut a --yes
 	refuses "this is 'c'" cut c --yes --really
@@ -240,7 +240,7 @@ failed() {
 	wait $drill || fail "$(<"$said")"
 	lab run a crm --force configure delete slow
 	for node in a b c; do
-		lab run $node umount /usr/lib/ocf/resource.d/heartbeat/Xen
+		lab run $node umount -l /usr/lib/ocf/resource.d/heartbeat/Xen
 	done
 }
 
@@ -339,7 +339,7 @@ assert [one['home'] for one in json.load(sys.stdin)['services']] == ['a', 'a']"
 	lab run a sh -c 'sed "s/^ *migrate_to).*/migrate_to) exit 1 ;; x)/" /usr/lib/ocf/resource.d/pacemaker/Dummy >/run/Dummy
 		chmod +x /run/Dummy; mount --bind /run/Dummy /usr/lib/ocf/resource.d/pacemaker/Dummy'
 	run move job b --yes
-	lab run a umount /usr/lib/ocf/resource.d/pacemaker/Dummy
+	lab run a umount -l /usr/lib/ocf/resource.d/pacemaker/Dummy
 	[[ $status = 1 && $output == *"job runs on b."*"'job' could not move live: it was stopped"* ]] || fail "$output"
 	lab run a crm_resource --cleanup --resource job
 	run -0 move --home --yes

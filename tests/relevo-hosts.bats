@@ -221,7 +221,7 @@ is_due() { # NODE: by what the upgrade would do there
 	[ "$(list restarted)" = "" ]
 	run -0 lab run a relevo drain --upgrade --end
 	done_with
-	lab run b umount /sys/module /boot
+	lab run b umount -l /sys/module /boot
 	lab run c sh -c 'mount -t tmpfs none /usr/local && cp /usr/bin/sleep /usr/local/service &&
 		setsid -f /usr/local/service 600 </dev/null >/dev/null 2>&1 && sleep 0.2 && rm /usr/local/service'
 	is_due c
@@ -238,7 +238,7 @@ with open(\"/var/lib/apt/lists/lock\", \"w\") as lock:
 	run -0 lab run a relevo drain --upgrade
 	[ ! -e "$STATE/locked" ]
 	wait $!
-	lab run b umount /var/lib/apt
+	lab run b umount -l /var/lib/apt
 	[[ $output == *"a: nothing is new"*"b: nothing is new"*"c: nothing is new"* ]] || fail "$output"
 }
 
@@ -258,7 +258,7 @@ with open(\"/var/lib/apt/lists/lock\", \"w\") as lock:
 	[[ $output == *"fencing is off"* ]] || fail "$output"
 	lab run c mount --bind /bin/false /usr/libexec/relevo/votes
 	run -2 lab run c relevo drain --upgrade --yes
-	lab run c umount /usr/libexec/relevo/votes
+	lab run c umount -l /usr/libexec/relevo/votes
 	[[ $output == *"nobody knows whether the others have quorum without node"* ]] || fail "$output"
 	lab run b sh -c 'exec 9>/run/lock/relevo-upgrade; flock 9; sleep 4' &
 	until_true 5 lab run b sh -c '! flock -n /run/lock/relevo-upgrade true'
@@ -340,7 +340,7 @@ make_rpm_host() { # NODE dnf|zypper FOLDER OF ITS REPOSITORIES
 	run -0 lab run a relevo drain --upgrade --yes
 	[[ $output == *"b: nothing is new"*"c: nothing is new"* ]] || fail "$output"
 	for node in b c; do
-		lab run $node sh -c 'umount /usr/bin/apt-get'
+		lab run $node sh -c 'umount -l /usr/bin/apt-get'
 	done
 	done_with
 }

@@ -30,7 +30,7 @@ teardown() {
 	for name in $(virsh list --all --name); do
 		virsh undefine "$name" --keep-nvram
 	done
-	! mountpoint -q "$BATS_TEST_TMPDIR/mount" || umount "$BATS_TEST_TMPDIR/mount"
+	! mountpoint -q "$BATS_TEST_TMPDIR/mount" || umount "$BATS_TEST_TMPDIR/mount" # frees the disk
 	losetup -j "$disk.device" | cut -d: -f1 | xargs -r -n 1 losetup -d
 }
 

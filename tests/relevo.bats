@@ -98,7 +98,7 @@ refused() { # WORDS COMMAND...
 	mount -t tmpfs -o size=16k none /run/relevo
 	head -c 12000 /dev/zero >/run/relevo/fill
 	run relevo status
-	umount /run/relevo
+	umount -l /run/relevo
 	[[ $output == *"moves to b"* ]] || fail "$output"
 }
 
@@ -122,7 +122,7 @@ refused() { # WORDS COMMAND...
 	mount -t tmpfs -o size=16k none /run/relevo
 	head -c 12000 /dev/zero >/run/relevo/fill
 	PATH=$PWD/bin:$PATH run relevo status
-	umount /run/relevo
+	umount -l /run/relevo
 	[ -z "$(copies)" ] || fail "$(copies)"
 }
 
@@ -377,7 +377,7 @@ watched() { # TIMES
 	chmod 755 votes
 	mount --bind votes /usr/libexec/relevo/votes
 	run timeout 60 relevo drill cut b --really --timeout=40s --folder="$PWD" </dev/null
-	umount /usr/libexec/relevo/votes
+	umount -l /usr/libexec/relevo/votes
 	[ "$status" = 2 ] && [[ $output == *"without node 'b' the others have no quorum"* ]] || fail "$output"
 }
 

@@ -49,7 +49,7 @@ setup() {
 
 teardown() {
 	stop_ringd
-	umount $WINDOW 2>/dev/null || true
+	umount -l $WINDOW 2>/dev/null || true
 	rm -f /run/relevo/window-*
 	pkill -CONT -x 'libvirtd|qemu-system-x86' || true
 	pidof libvirtd >/dev/null || start_libvirtd

@@ -76,6 +76,11 @@ for suite in all_suites().values():
 	[ -z "$output" ] || fail "$output"
 }
 
+# A monitor or a daemon may have the file open just then, and the mount would stay for the next tests.
+@test "a suite takes its mounts away lazily, unless it needs their disk" {
+	run -1 grep -nP '\bumount (?!-l|.*# frees the disk)' "$BATS_TEST_DIRNAME"/*.{bats,bash} --exclude=runner.bats
+}
+
 is_up() { # STATE
 	"$BATS_TEST_DIRNAME/lab/lab" --state "$1" status >/dev/null 2>&1
 }

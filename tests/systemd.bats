@@ -118,7 +118,7 @@ run_manager() {
 	cat >$made/boot <<-END
 		echo 0 >$groups/cgroup.procs
 		exec unshare --cgroup --pid --mount --fork --kill-child --mount-proc sh -ec '
-			umount /sys/fs/cgroup # which shows all that there are
+			umount -l /sys/fs/cgroup # which shows all that there are
 			mount -t cgroup2 cgroup2 /sys/fs/cgroup
 			mount --bind /proc/sys /proc/sys
 			mount -o remount,bind,ro /proc/sys

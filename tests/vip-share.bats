@@ -203,7 +203,7 @@ for number in range(101, 113):
 	run part 0 '' start
 	code=$status
 	run -0 part 0 '' stop
-	umount /run/relevo
+	umount -l /run/relevo
 	[ "$code" = 0 ]
 	[ -z "$(nft list ruleset)" ] || fail "$(nft list ruleset)"
 }

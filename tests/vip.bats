@@ -663,7 +663,7 @@ fill_run() { # so that no state can be written
 	mount --bind "$BATS_TEST_TMPDIR/log" /dev/log
 	begin=$SECONDS
 	run -0 "$VIP" start
-	umount /dev/log
+	umount -l /dev/log
 	kill $filler
 	((SECONDS - begin < 30)) || fail "start took $((SECONDS - begin)) s"
 	has 10.77.0.50/24

@@ -186,7 +186,7 @@ breaks() { # NODE PROGRAM WORDS [COMMANDS]
 }
 
 mends() { # NODE PROGRAM
-	lab run "$1" umount "/usr/sbin/$2"
+	lab run "$1" umount -l "/usr/sbin/$2"
 }
 
 is_alone() { # NODE
@@ -212,7 +212,7 @@ ready() {
 		mount --bind /run/promotable /run/relevo/mirror-r1'
 	guest_is 6 a start
 	reason_has "mirror 'r1' has its role from a promotable clone"
-	lab run a umount /run/relevo/mirror-r1
+	lab run a umount -l /run/relevo/mirror-r1
 	says a 'ro:Secondary/Secondary'
 	guest_is 7 a monitor
 	breaks a drbdsetup "primary 1"

@@ -299,7 +299,7 @@ static void full(const struct link *link, const struct deadline *deadline)
 	announcer_close(&announcer);
 	same(count_heard(peer, 3), 3, "... and another host hears each announcement");
 	ok(ends(pid), "... until the end");
-	ok(shell("umount " STATE_DIR), "there is room again");
+	ok(shell("umount -l " STATE_DIR), "there is room again");
 }
 
 static void ipv6(const struct link *link, const struct deadline *deadline)
