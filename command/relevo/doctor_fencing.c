@@ -258,11 +258,10 @@ static bool has_head_start(const struct doctor *doctor, const char *one, const c
 static bool has_priorities(const xmlNode *cib)
 {
 	cib_each_primitive (node, cib) {
-		const char *priority = cib_meta(node, "priority");
 		const xmlNode *clone = cib_clone(node);
 		const char *copies = clone ? cib_meta(clone, "clone-max") : NULL;
 
-		if (priority && (strtol(priority, NULL, 10) || strcasestr(priority, "INFINITY")) &&
+		if (cib_score(cib_meta(node, "priority")) &&
 			(!clone || cib_is_promotable(clone) || (copies && atoi(copies) == 1)))
 			return true;
 	}

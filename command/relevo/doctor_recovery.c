@@ -33,9 +33,9 @@ static bool forgets_failures(const xmlNode *resource)
 
 static bool has_threshold(const xmlNode *resource)
 {
-	const char *text = cib_meta(resource, "migration-threshold");
+	long threshold = cib_score(cib_meta(resource, "migration-threshold"));
 
-	return text && strcmp(text, "0") != 0 && strcasecmp(text, "INFINITY") != 0;
+	return threshold > 0 && threshold < CIB_INFINITY;
 }
 
 /* So many names are enough to know what is meant. */

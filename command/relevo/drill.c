@@ -170,7 +170,7 @@ static bool is_stuck(const struct drill_service *service, const xmlDoc *document
 	if (service->kind != DRILL_ALONE || !*service->to ||
 		strcmp(service->to, service->home) == 0)
 		return false;
-	return score && strcasecmp(score + (*score == '+'), "INFINITY") == 0;
+	return cib_score(score) == CIB_INFINITY;
 }
 
 /* Asks the cluster's scheduler what will happen. */

@@ -228,7 +228,7 @@ static bool has_low_score(
 		return false;
 	snprintf(name, sizeof(name), "master-%s", xml_get(mirror->primitive, "id"));
 	score = history_attribute(picture->cib, picture->node[node].name, name);
-	return !score || (strcmp(score, "INFINITY") != 0 && atol(score) < least_score(mirror));
+	return !score || cib_score(score) < least_score(mirror);
 }
 
 void picture_copy_problem(

@@ -297,22 +297,24 @@ static const xmlNode *follow_reference(const xmlNode *node)
 	return other;
 }
 
+long cib_score(const char *text)
+{
+	long number;
+
+	if (!text)
+		return 0;
+	number = strtol(text, NULL, 10);
+	if (strcmp(text, "INFINITY") == 0 || strcmp(text, "+INFINITY") == 0 ||
+		number > CIB_INFINITY)
+		return CIB_INFINITY;
+	return strcmp(text, "-INFINITY") == 0 || number < -CIB_INFINITY ? -CIB_INFINITY : number;
+}
+
 /* The score of a set; the first of all is the one that pacemaker's tools write to. */
 static long read_priority(const xmlNode *set)
 {
-	const char *score = xml_get(set, "score");
-	long number;
-
-	if (xml_is(set, "id", "cib-bootstrap-options"))
-		return LONG_MAX - 1;
-	if (strcmp(score, "INFINITY") == 0 || strcmp(score, "+INFINITY") == 0)
-		return CIB_INFINITY;
-	if (strcmp(score, "-INFINITY") == 0)
-		return -CIB_INFINITY;
-	number = strtol(score, NULL, 10);
-	return number > CIB_INFINITY    ? CIB_INFINITY
-	       : number < -CIB_INFINITY ? -CIB_INFINITY
-					: number;
+	return xml_is(set, "id", "cib-bootstrap-options") ? LONG_MAX - 1
+							  : cib_score(xml_get(set, "score"));
 }
 
 /* The first value of an option in one set, or NULL. */

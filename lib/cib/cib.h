@@ -149,6 +149,9 @@ const char *cib_option_where(const xmlNode *parent, const char *sets, const char
 void cib_each_option(const xmlNode *parent, const char *sets,
 	void (*take)(const char *name, void *data), void *data);
 
+/* A score as pacemaker reads it: from -CIB_INFINITY to CIB_INFINITY; 0 for NULL or another word. */
+long cib_score(const char *text);
+
 /* True for each word that pacemaker takes for a yes. */
 bool cib_is_true(const char *value);
 

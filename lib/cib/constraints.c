@@ -26,13 +26,6 @@ static const xmlNode *constraints_of(const xmlNode *resource)
 	return xml_child(cib_configuration(xmlDocGetRootElement(resource->doc)), "constraints");
 }
 
-static bool is_infinite(const char *score, char sign)
-{
-	if (*score == sign)
-		return strcasecmp(score + 1, "INFINITY") == 0;
-	return sign == '+' && strcasecmp(score, "INFINITY") == 0;
-}
-
 static bool is_mandatory_order(const xmlNode *constraint)
 {
 	const char *kind = xml_get(constraint, "kind"), *score = xml_get(constraint, "score");
@@ -45,7 +38,7 @@ static bool is_mandatory_colocation(const xmlNode *constraint)
 	const xmlNode *set = xml_child(constraint, "resource_set");
 	const char *score = xml_get(constraint, "score");
 
-	return is_infinite(*score ? score : xml_get(set, "score"), '+');
+	return cib_score(*score ? score : xml_get(set, "score")) == CIB_INFINITY;
 }
 
 static const struct tie order = { "rsc_order", "first", "then", is_mandatory_order, false };
@@ -195,7 +188,7 @@ static bool may_run(const xmlNode *resource, const char *node, enum rule_holds a
 		if (holds == RULE_HOLDS_NOT || !concerns(location, resource) ||
 			is_for_promoted(location, rule))
 			continue;
-		if (is_infinite(score, '-') && holds >= at_least)
+		if (cib_score(score) == -CIB_INFINITY && holds >= at_least)
 			return false;
 		allowed |= *score != '-';
 	}
@@ -212,15 +205,9 @@ bool constraints_forbid(const xmlNode *resource, const char *node)
 	return !may_run(resource, node, RULE_HOLDS);
 }
 
-/* A score within pacemaker's bounds. */
 static long score_of(const xmlNode *location)
 {
-	const char *text = xml_get(location, "score");
-	long score = strtol(text, NULL, 10);
-
-	if (is_infinite(text, '+') || score > CIB_INFINITY)
-		return CIB_INFINITY;
-	return is_infinite(text, '-') || score < -CIB_INFINITY ? -CIB_INFINITY : score;
+	return cib_score(xml_get(location, "score"));
 }
 
 /* What crm_resource --move and relevo drain have placed is no lasting wish. */

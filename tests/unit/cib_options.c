@@ -88,8 +88,21 @@ static void references(void)
 	xmlFreeDoc(document);
 }
 
+/* As crm_simulate --show-scores has them. */
+static void scores(void)
+{
+	same(cib_score("+INFINITY"), CIB_INFINITY, "a score may have a sign");
+	same(cib_score("-INFINITY"), -CIB_INFINITY, "... or the other");
+	same(cib_score("2000000"), CIB_INFINITY, "more than a million is INFINITY");
+	same(cib_score("-99999999999999999999"), -CIB_INFINITY, "... also below zero");
+	same(cib_score("50x"), 50, "what follows a number is passed over");
+	same(cib_score("infinity"), 0, "pacemaker does not know the word in small letters");
+	same(cib_score(NULL), 0, "no score");
+}
+
 int main(void)
 {
+	scores();
 	names();
 	words();
 	sets();

@@ -143,6 +143,8 @@ static void test_colocation(void)
 	ok(ask(JOINED, "<rsc_colocation id='c' rsc='site' with-rsc='m1' score='+INFINITY'/>"),
 		"by the group, with a sign");
 	ok(!ask(JOINED, "<rsc_colocation id='c' rsc='g1' with-rsc='m1' score='1000'/>"), "a wish");
+	ok(ask(JOINED, "<rsc_colocation id='c' rsc='g1' with-rsc='m1' score='1000000'/>"),
+		"by the number that is INFINITY");
 	ok(!ask(JOINED, "<rsc_colocation id='c' rsc='g1' with-rsc='m1' score='-INFINITY'/>"),
 		"kept apart");
 	ok(!ask(JOINED, "<rsc_colocation id='c' rsc='m1' with-rsc='g1' score='INFINITY'/>"),
@@ -161,6 +163,8 @@ static void test_location(void)
 	ok(ask(ALLOWED, "<rsc_location id='l' rsc='site' node='b' score='-INFINITY'/>"),
 		"banned elsewhere");
 	ok(ask(ALLOWED, "<rsc_location id='l' rsc='site' node='a' score='-100'/>"), "not wanted");
+	ok(!ask(ALLOWED, "<rsc_location id='l' rsc='site' node='a' score='-1000000'/>"),
+		"banned by the number that is -INFINITY");
 	ok(!ask(ALLOWED,
 		   "<rsc_location id='l' rsc-pattern='^(g|m)[1-4]$' node='a' score='-INFINITY'/>"),
 		"banned by a pattern");
