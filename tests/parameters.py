@@ -93,12 +93,15 @@ def agent_bad(agent: str, all_of_it: list[Parameter]) -> None:
 
 def agent_reasons(agent: str, all_of_it: list[Parameter]) -> None:
     """What pacemaker keeps of a refusal has the parameter, its value and the cause."""
+    refusals = 0
     for item in all_of_it:
         for value in ("per haps!", "a\nb"):
             given = {f"OCF_RESKEY_{item.name}": value}
             whole = re.search(r"^ocf-exit-reason:(parameter .*?)( \(.*\))?$", call(agent, "validate-all", **given).error)
             kept = call(agent, "validate-all", OCF_EXIT_REASON_PREFIX="", **given).error
             must(not whole or kept.startswith(whole[1]), agent, item.name, "is too long for pacemaker:", kept)
+            refusals += bool(whole)
+    must(refusals > 0, agent, "has no refusal that begins with 'parameter'")
 
 
 def agent_defaults(agent: str, all_of_it: list[Parameter]) -> None:

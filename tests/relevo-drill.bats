@@ -312,6 +312,9 @@ assert [one['home'] for one in json.load(sys.stdin)['services']] == ['a', 'a']"
 	lab run c sh -c "${advice%)}"
 	no_move "add --yes" job b </dev/null
 	stickiness job 100
+	lab run a cibadmin --modify --xml-text '<rsc_location id="job-home" score="INFINITY"/>'
+	no_move "'job' would leave 'b' again at once: nothing outweighs its wish for 'a'" job b --yes
+	lab run a cibadmin --modify --xml-text '<rsc_location id="job-home" score="50"/>'
 	lab run a cibadmin --create --scope constraints \
 		--xml-text '<rsc_location id="cli-prefer-job" rsc="job" role="Started" node="a" score="INFINITY"/>'
 	no_move "the cluster would not take 'job' to 'b' (crm_resource --clear" job b --yes
