@@ -334,7 +334,7 @@ static void describe(const struct drill_run *run)
 			record->client.targets[i].answered
 				? "may notice"
 				: "are not measured: it does not answer here (--port names an open one)");
-	if (!record->services.count)
+	if (!drill_any_leaves(&record->services))
 		return;
 	if (!record->client.count)
 		drill_say(run->says, "  no address is known to measure (give one with --address)");
@@ -345,15 +345,7 @@ static enum verb_code report(const struct drill_record *record)
 {
 	json_t *last = drill_report_last(options.folder, record), *now = drill_report_json(record);
 	char path[PATH_MAX];
-	int r;
-
-	/* The drill of an empty node and that of one with services cannot be compared. */
-	if (!json_array_size(json_object_get(last, "services")) !=
-		!json_array_size(json_object_get(now, "services"))) {
-		json_decref(last);
-		last = NULL;
-	}
-	r = drill_report_save(options.folder, record, now, last, path);
+	int r = drill_report_save(options.folder, record, now, last, path);
 
 	if (options.json) {
 		json_dumpf(now, stdout, DRILL_JSON);

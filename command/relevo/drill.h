@@ -173,6 +173,12 @@ const char *drill_visited(const struct drill_service *service);
 /* True if it is where it was at the begin. */
 bool drill_is_home(const struct drill_service *service);
 
+/* True if it moves or stops; a clone that only loses an instance does not. */
+bool drill_leaves(const struct drill_service *service);
+
+/* True if one of them does. */
+bool drill_any_leaves(const struct drill_services *services);
+
 /*
  * A lease is what a drill writes into the cluster's configuration: all of it has an end, and what
  * leads the services home begins by itself then. So the cluster finishes a drill whose process or
@@ -285,7 +291,10 @@ int drill_report_prepare(const char *folder);
  */
 bool drill_report_newest(const char *folder, const char *prefix, char ret_path[PATH_MAX]);
 
-/* The newest report of such a drill in the folder, for json_decref(); NULL: there is none. */
+/*
+ * The newest report of such a drill in the folder, for json_decref(). NULL: there is none, or the
+ * node was empty in only one of the two, so that their times cannot be compared.
+ */
 json_t *drill_report_last(const char *folder, const struct drill_record *record);
 
 json_t *drill_report_json(const struct drill_record *record);

@@ -107,12 +107,18 @@ bool drill_report_newest(const char *folder, const char *prefix, char ret_path[P
 json_t *drill_report_last(const char *folder, const struct drill_record *record)
 {
 	char prefix[PREFIX_SIZE], path[PATH_MAX];
+	json_t *last;
 
 	name_files(record, prefix);
 	if (!drill_report_newest(folder, prefix, path))
 		return NULL;
 	strncat(path, ".json", sizeof(path) - strlen(path) - 1);
-	return json_load_file(path, 0, NULL);
+	last = json_load_file(path, 0, NULL);
+	if (!json_array_size(json_object_get(last, "services")) ==
+		!drill_any_leaves(&record->services))
+		return last;
+	json_decref(last);
+	return NULL;
 }
 
 /* Seconds between two instants with two decimals; null if one of them never came. */
@@ -129,7 +135,7 @@ static json_t *list_services(const struct drill_record *record)
 	for (int i = 0; i < record->services.count; i++) {
 		const struct drill_service *service = &record->services.each[i];
 
-		if (service->change != DRILL_STAYS_THERE && service->change != DRILL_PARTLY)
+		if (drill_leaves(service))
 			json_array_append_new(list,
 				json_pack("{s:s, s:s, s:s, s:s, s:b, s:s?}", "name", service->id,
 					"home", service->home, "to", service->to, "how",

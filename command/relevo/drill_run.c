@@ -277,8 +277,8 @@ static bool has_moved(const struct drill_services *services)
 	for (int i = 0; i < services->count; i++) {
 		const struct drill_service *service = &services->each[i];
 
-		if (service->change == DRILL_STAYS_THERE || service->change == DRILL_PARTLY ||
-			!*service->to || strcmp(service->to, service->home) == 0)
+		if (!drill_leaves(service) || !*service->to ||
+			strcmp(service->to, service->home) == 0)
 			continue;
 		if (!drill_visited(service))
 			return false;
@@ -688,7 +688,7 @@ bool drill_run(struct drill_run *run)
 	if (r == 0)
 		go_there(run);
 	blame_surprises(run);
-	if (record->services.count)
+	if (drill_any_leaves(&record->services))
 		drill_say(run->says, "%sThe way back begins.",
 			record->away && has_moved(&record->services) ? "All is elsewhere. " : "");
 	record->returned = run->looked = deadline_now();

@@ -320,3 +320,16 @@ bool drill_is_home(const struct drill_service *service)
 {
 	return strcmp(drill_place(service), service->home) == 0;
 }
+
+bool drill_leaves(const struct drill_service *service)
+{
+	return service->change != DRILL_STAYS_THERE && service->change != DRILL_PARTLY;
+}
+
+bool drill_any_leaves(const struct drill_services *services)
+{
+	for (int i = 0; i < services->count; i++)
+		if (drill_leaves(&services->each[i]))
+			return true;
+	return false;
+}

@@ -102,6 +102,36 @@ static void test_silences(void)
 		"a node that ran nothing is only fenced");
 }
 
+static bool is_compared(const struct drill_record *now, const struct drill_record *before)
+{
+	json_t *report = drill_report_json(before), *last;
+	char path[PATH_MAX];
+	bool found;
+
+	drill_report_save(FOLDER, before, report, NULL, path);
+	last = drill_report_last(FOLDER, now);
+	found = last != NULL;
+	json_decref(last);
+	json_decref(report);
+	return found;
+}
+
+static void test_comparison(void)
+{
+	static struct drill_service stays[] = {
+		{ .id = "g1", .home = "b", .change = DRILL_STAYS_THERE },
+		{ .id = "r1", .home = "a b", .change = DRILL_PARTLY },
+	};
+	struct drill_record full = { .what = "cut", .name = "a", .services = record.services };
+	struct drill_record empty = { .what = "cut", .name = "a" };
+
+	empty.services = (struct drill_services){ .each = stays, .count = 2 };
+	ok(is_compared(&full, &full), "a drill is compared with the last");
+	ok(is_compared(&empty, &empty), "... also that of an empty node");
+	ok(!is_compared(&full, &empty) && !is_compared(&empty, &full),
+		"... but not one with the other");
+}
+
 /* As it is for an administrator who is root and keeps reports in a folder of his own user. */
 int main(void)
 {
@@ -130,5 +160,6 @@ int main(void)
 	test_places();
 	test_takeover();
 	test_silences();
+	test_comparison();
 	return done();
 }
