@@ -369,18 +369,31 @@ static void aim(const struct move *move, struct drill_services *services)
 	}
 }
 
-/* What draws a service away is its home, or pacemaker's wish to spread all over the nodes. */
-static enum verb_code refuse_return(
+static bool misses(const struct drill_service *service, const char *goal)
+{
+	return *service->home && strcmp(service->home, goal) != 0;
+}
+
+/*
+ * Why a service would not get to its goal, or not stay there. What draws it away is its home, or
+ * pacemaker's wish to spread all over the nodes.
+ */
+static enum verb_code refuse_goal(
 	const struct move *move, const struct drill_service *service, const char *goal)
 {
 	const xmlNode *primitive = cib_find_primitive(move->look.picture.cib, service->id);
 	long score = primitive ? constraints_home_score(primitive) : 0;
 	char hint[REASON_MAX];
 
-	if (score + STICKY >= CIB_INFINITY)
+	if (score + STICKY >= CIB_INFINITY && strcmp(constraints_home(primitive), goal) != 0)
 		return verb_refuse(0, "give its location constraint a lower score",
-			"'%s' would leave '%s' again at once: nothing outweighs its wish for '%s'",
+			"'%s' cannot stay on '%s': nothing outweighs its wish for '%s'",
 			service->top, goal, constraints_home(primitive));
+	if (misses(service, goal))
+		return verb_refuse(0,
+			"crm_resource --clear --resource NAME ends an earlier move; "
+			"crm_simulate --live-check --show-scores has other reasons",
+			"the cluster would not take '%s' to '%s'", service->top, goal);
 	snprintf(hint, sizeof(hint),
 		"this holds it: crm_resource --resource %s --meta --set-parameter resource-stickiness --parameter-value %ld",
 		service->top, score + STICKY);
@@ -396,13 +409,8 @@ static enum verb_code check_outcome(const struct move *move, const struct drill_
 		const struct drill_service *service = &after->each[i];
 		const char *goal = goal_of(move, service);
 
-		if (goal && *service->home && strcmp(service->home, goal) != 0)
-			return verb_refuse(0,
-				"crm_resource --clear --resource NAME ends an earlier move; "
-				"crm_simulate --live-check --show-scores has other reasons",
-				"the cluster would not take '%s' to '%s'", service->top, goal);
-		if (goal && service->change != DRILL_STAYS_THERE)
-			return refuse_return(move, service, goal);
+		if (goal && (misses(service, goal) || service->change != DRILL_STAYS_THERE))
+			return refuse_goal(move, service, goal);
 	}
 	return VERB_DONE;
 }
