@@ -29,6 +29,7 @@ setup_file() {
 	END
 	lab run a crm configure load update /run/lab/cluster.crm
 	settled
+	lab run a cibadmin --query --scope configuration >"$STATE/configuration.xml"
 }
 
 teardown_file() {
@@ -68,7 +69,15 @@ no_trace() {
 	[[ $output != *relevo-drill* ]] || fail "$output"
 }
 
+# So that the tests after one that failed do not wait for minutes, and fail too.
+begin_anew() {
+	lab run a cibadmin --replace --scope configuration --xml-file /run/lab/configuration.xml
+	lab run a crm_resource --cleanup
+	lab run a relevo move --home --yes
+}
+
 teardown() {
+	[ -n "${BATS_TEST_COMPLETED-}" ] || begin_anew
 	lab run b crm_resource --resource web --delete-parameter op_sleep
 }
 
@@ -313,7 +322,7 @@ assert [one['home'] for one in json.load(sys.stdin)['services']] == ['a', 'a']"
 	no_move "add --yes" job b </dev/null
 	stickiness job 100
 	lab run a cibadmin --modify --xml-text '<rsc_location id="job-home" score="INFINITY"/>'
-	no_move "'job' would leave 'b' again at once: nothing outweighs its wish for 'a'" job b --yes
+	no_move "'job' cannot stay on 'b': nothing outweighs its wish for 'a'" job b --yes
 	lab run a cibadmin --modify --xml-text '<rsc_location id="job-home" score="50"/>'
 	lab run a cibadmin --create --scope constraints \
 		--xml-text '<rsc_location id="cli-prefer-job" rsc="job" role="Started" node="a" score="INFINITY"/>'
