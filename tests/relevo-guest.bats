@@ -102,6 +102,26 @@ has_disks() { # FILE...
 	goes_on
 }
 
+# As if the guest had come from b, which lost its power before it had written the file.
+@test "a host whose file still has a disk or a card that has gone gets the new file by the same command" {
+	local card
+	relevo change g5 disk=+12M
+	card=$(lab run a virsh domiflist g5 | awk '/br0/ { card = $NF } END { print card }')
+	lab run b cp /etc/relevo/g5.xml /run/old.xml
+	for word in vdb=- "net=-$card"; do
+		relevo change g5 "$word"
+		lab run b cp /run/old.xml /etc/relevo/g5.xml
+		relevo change g5 "$word"
+		goes_on
+		run -2 lab run a relevo change g5 "$word" --yes
+	done
+}
+
+@test "the file that says what is left to do is written last" {
+	run -0 lab run b relevo change g5 net=+br0 --print
+	[[ $output == "# on b"$'\n'*g5.xml*"# on a"$'\n'*g5.xml* ]] || fail "$output"
+}
+
 # bats test_tags=night
 @test "a guest that moves while its new disk is made gets it on the other host" {
 	mkdir "$STATE/log/a/slow"

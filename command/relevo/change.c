@@ -142,7 +142,10 @@ static enum verb_code check(const struct guest *guest)
 	return VERB_DONE;
 }
 
-/* Writes the new file on all hosts, whole or not at all. */
+/*
+ * Writes the new file on all hosts, whole or not at all. The copy that was read is the last: while
+ * another one is old, the same command finds its work undone.
+ */
 static void plan_file(struct change *change)
 {
 	const struct guest *guest = &change->guest;
@@ -150,7 +153,7 @@ static void plan_file(struct change *change)
 	const char *file = plan_word(plan, guest->file);
 	/* Its folder may be one that the hosts share. */
 	const char *new = plan_text(plan, "%s.$(uname -n).new", file);
-	struct guest_lines lines = { 0 };
+	struct guest_lines lines = { 0 }, last;
 
 	lines.input = guest_join(plan, change->text, "");
 	if (!*lines.input || lines.input[strlen(lines.input) - 1] != '\n')
@@ -166,7 +169,11 @@ static void plan_file(struct change *change)
 		lines.undo[i] = plan_text(plan,
 			size ? "(umask 077; cat >%s)\nmv %s %s" : "rm -f %s %s %s", new, new, file);
 	}
+	last = lines;
+	for (int i = 0; i < guest->count; i++)
+		(i == guest->source ? &lines : &last)->line[i] = NULL;
 	guest_type_each(plan, guest, &lines, NULL, false);
+	guest_type_each(plan, guest, &last, NULL, false);
 }
 
 /*

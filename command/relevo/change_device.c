@@ -26,6 +26,26 @@ static xmlNode *find_card(const xmlDoc *document, const char *address)
 	return card;
 }
 
+/*
+ * True if some host's copy of the guest's file has the device. A call that took it away was cut off
+ * between the hosts then, and the guest has gone to one that has the new file.
+ */
+static bool is_left(
+	const struct guest *guest, xmlNode *(*find)(const xmlDoc *, const char *), const char *name)
+{
+	bool found = false;
+
+	for (int i = 0; i < guest->count && !found; i++) {
+		size_t size;
+		const char *text = host_part(guest->said[i], "file", &size);
+		xmlDoc *copy = i != guest->source ? xml_read(text, size) : NULL;
+
+		found = copy && find(copy, name);
+		xmlFreeDoc(copy);
+	}
+	return found;
+}
+
 /* 52:54:00 is what libvirt and qemu begin those of their guests with. */
 static void new_address(char ret[18])
 {
@@ -144,14 +164,14 @@ static void plug_in(struct change *change, xmlDoc *file, const xmlDoc *running, 
 		xml_get(xml_child(card, "mac"), "address"), true);
 }
 
-/* False if neither the file nor the running guest has it. */
+/* False if neither a host's file nor the running guest has it. */
 static bool pull_out(
 	struct change *change, const xmlDoc *file, const xmlDoc *running, const char *address)
 {
 	xmlNode *card = find_card(file, address);
 	xmlNode *plugged = running ? find_card(running, address) : NULL;
 
-	if (!card && !plugged)
+	if (!card && !plugged && !is_left(&change->guest, find_card, address))
 		return false;
 	change_tell(change, "net", "no card %s any more, %s", address,
 		running ? "now" : "at its next start");
@@ -205,6 +225,11 @@ static xmlNode *find_disk(const xmlDoc *document, const char *name, const char *
 				       xml_is(xml_child(disk, "source"), "dev", path))))
 		disk = xml_next(disk, "disk");
 	return disk;
+}
+
+static xmlNode *find_target(const xmlDoc *document, const char *name)
+{
+	return find_disk(document, name, NULL);
 }
 
 /* A disk of the guest's own that it has not got yet, as an earlier call was cut off; or NULL. */
@@ -373,7 +398,7 @@ static enum verb_code drop_disk(
 	char size[24];
 
 	if (disk ? !element || disk == guest->disk || (!mirror && disk->place != GUEST_IN_FILE)
-		 : !mirror)
+		 : !mirror && !is_left(guest, find_target, wish->disk))
 		return verb_refuse(0, "only one on a mirror or in a file, and not the first",
 			"'%s' has no disk '%s' that relevo removes", guest->name, wish->disk);
 	if (rival)

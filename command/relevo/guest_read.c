@@ -125,15 +125,17 @@ static void find_place(struct guest *guest, const xmlNode *parent)
 	}
 }
 
-static void read_xml(struct guest *guest, const char *text, size_t size)
+static void read_xml(struct guest *guest, int host)
 {
+	size_t size;
+	const char *text = host_part(guest->said[host], "file", &size), *why;
 	struct domain_xml domain;
-	const char *why;
 
 	if (guest->xml || domain_xml_parse(text, size, &domain, &why) < 0)
 		return;
 	guest->xml = xml_read(text, size);
 	guest->text = strndup(text, size);
+	guest->source = host;
 	snprintf(guest->domain, sizeof(guest->domain), "%s", domain.name);
 	snprintf(guest->uuid, sizeof(guest->uuid), "%s", domain.uuid);
 }
@@ -142,13 +144,9 @@ static void read_xml(struct guest *guest, const char *text, size_t size)
 static void read_file(struct guest *guest)
 {
 	for (int first = 1; first >= 0; first--)
-		for (int i = 0; i < guest->count; i++) {
-			size_t size;
-			const char *text = host_part(guest->said[i], "file", &size);
-
+		for (int i = 0; i < guest->count; i++)
 			if (!first || strcmp(guest->hosts[i], guest->on) == 0)
-				read_xml(guest, text, size);
-		}
+				read_xml(guest, i);
 	if (!*guest->domain)
 		snprintf(guest->domain, sizeof(guest->domain), "%s", guest->name);
 }

@@ -127,6 +127,7 @@ struct guest {
 	char on[CLUSTER_NAME_MAX]; /* where it runs, or "" */
 	xmlDoc *xml;               /* its file; NULL: none is left */
 	char *text;                /* the same as it stands */
+	int source;                /* the host whose copy that is */
 	char domain[256], uuid[37];
 	struct guest_disk disk[GUEST_DISKS];
 	char mirror[GUEST_MIRRORS][DRBD_NAME_MAX];
