@@ -44,8 +44,9 @@ doctor() { # NODE OPTIONS...
 	[ "$status" = 0 ] || fail "$output"
 }
 
-is_after() { # SECONDS SINCE 1970
-	((EPOCHSECONDS > $1))
+has_no_error() { # NODE
+	doctor "$1" --least=error
+	[ "$status" = 0 ]
 }
 
 # The last line of the finding mends it.
@@ -55,20 +56,19 @@ is_after() { # SECONDS SINCE 1970
 	lab run a crm_attribute --name seen --update yes
 	until_true 20 lab run a grep -q "Disabling CIB disk writes" /var/log/pacemaker/pacemaker.log
 	lab run a umount -l /var/lib/pacemaker/cib
-	# Doctor knows a change by its time, which pacemaker notes in whole seconds.
-	until_true 2 is_after $EPOCHSECONDS
 	lab run a crm_attribute --name seen --update again
 	doctor a --least=error
 	[ "$status" = 1 ]
 	[[ $output == *"(unsaved): pacemaker on 'a' no longer saves the cluster's configuration"* ]] || fail "$output"
-	doctor b --least=error
-	[ "$status" = 0 ] || fail "$output"
+	until_true 5 has_no_error b || fail "$output"
 	doctor a
 	lab run a sh -ec "$(sed -n "/(unsaved)/,/run:/s/.*run: *//p" <<<"$output")"
+	until_true 5 has_no_error a || fail "$output"
+	# A new number, and nothing to save; the file has the time of its writing, not that of the change.
+	lab run a cibadmin --bump
+	lab run a sed -i.own 's/cib-last-written="[^"]*"/cib-last-written="a second later"/' /var/lib/pacemaker/cib/cib.xml
 	doctor a --least=error
-	[ "$status" = 0 ] || fail "$output"
-	lab run a cibadmin --bump # a new number, and nothing to save
-	doctor a --least=error
+	lab run a mv /var/lib/pacemaker/cib/cib.xml{.own,}
 	[ "$status" = 0 ] || fail "$output"
 }
 

@@ -217,7 +217,8 @@ static void gather_quorum(struct doctor_facts *facts, const struct deadline *dea
 
 /*
  * True if the saved configuration is as new as the cluster's. Pacemaker counts each change; a
- * number that was only raised (cibadmin --bump) has the old time, and is not saved.
+ * number that was only raised (cibadmin --bump) is not saved. cib-last-written is no help: in the
+ * file it is the time of the writing.
  */
 static bool is_as_new(const xmlNode *saved, const xmlNode *cib)
 {
@@ -225,7 +226,7 @@ static bool is_as_new(const xmlNode *saved, const xmlNode *cib)
 
 	return age < 0 ||
 	       (age == 0 && atol(xml_get(saved, "epoch")) >= atol(xml_get(cib, "epoch"))) ||
-	       xml_is(saved, "cib-last-written", xml_get(cib, "cib-last-written"));
+	       xml_same(cib_configuration(saved), cib_configuration(cib));
 }
 
 static void gather_saved(

@@ -89,6 +89,31 @@ bool xml_is(const xmlNode *node, const char *name, const char *value)
 	return *value && strcmp(xml_get(node, name), value) == 0;
 }
 
+static bool has_attributes_of(const xmlNode *node, const xmlNode *model)
+{
+	for (const xmlAttr *each = model->properties; each; each = each->next) {
+		const char *name = (const char *)each->name;
+
+		if (strcmp(xml_get(node, name), xml_get(model, name)) != 0)
+			return false;
+	}
+	return true;
+}
+
+bool xml_same(const xmlNode *one, const xmlNode *other)
+{
+	if (!one || !xml_named(other, (const char *)one->name) || !has_attributes_of(one, other) ||
+		!has_attributes_of(other, one))
+		return false;
+	one = xml_child(one, NULL);
+	other = xml_child(other, NULL);
+	while (xml_same(one, other)) {
+		one = xml_next(one, NULL);
+		other = xml_next(other, NULL);
+	}
+	return !one && !other;
+}
+
 void xml_copy_text(char *ret, size_t size, const xmlNode *element)
 {
 	xmlChar *content = element ? xmlNodeGetContent(element) : NULL;

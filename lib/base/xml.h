@@ -37,6 +37,9 @@ const char *xml_get(const xmlNode *node, const char *name);
 /* True if an attribute has this value; never for "". */
 bool xml_is(const xmlNode *node, const char *name, const char *value);
 
+/* True for two elements with the same name, attributes and elements in them. Texts do not count. */
+bool xml_same(const xmlNode *one, const xmlNode *other);
+
 /* What an element has between its tags, cut to `size`; "" for no element. */
 void xml_copy_text(char *ret, size_t size, const xmlNode *element);
 

@@ -3,6 +3,28 @@
 #include "base/xml.h"
 #include "tap.h"
 
+static bool is_same(const char *text)
+{
+	static const char model[] = "<a><b m='1' n='2'><c/></b><d/></a>";
+	xmlDoc *one = xml_read(model, strlen(model)), *other = xml_read(text, strlen(text));
+	bool answer = xml_same(xmlDocGetRootElement(one), xmlDocGetRootElement(other));
+
+	xmlFreeDoc(one);
+	xmlFreeDoc(other);
+	return answer;
+}
+
+static void test_same(void)
+{
+	ok(is_same("<a>\n <b n='2' m='1'><!-- c --><c/></b> <d/></a>"), "the same in another hand");
+	ok(!is_same("<a><b m='1' n='3'><c/></b><d/></a>"), "another value");
+	ok(!is_same("<a><b m='1'><c/></b><d/></a>"), "an attribute less");
+	ok(!is_same("<a><b m='1' n='2'><c o='3'/></b><d/></a>"), "... or more");
+	ok(!is_same("<a><b m='1' n='2'/><d/></a>"), "an element less");
+	ok(!is_same("<a><b m='1' n='2'><c/></b><d/><d/></a>"), "... or more");
+	ok(!is_same("<a><b m='1' n='2'><c/></b><e/></a>"), "another name");
+}
+
 int main(void)
 {
 	static const char text[] = "<!DOCTYPE a [<!ENTITY e 'x'>]>"
@@ -35,5 +57,6 @@ int main(void)
 	same_text(content, "b", "... and is cut to the room that there is");
 	ok(!xml_read("<a>", 3) && !xml_read("", 0), "half a document is none");
 	xmlFreeDoc(document);
+	test_same();
 	return done();
 }
