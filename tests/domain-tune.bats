@@ -120,13 +120,6 @@ logged() { # WORDS
 	until_true 10 grep -qa "domain(.*$1" /var/log/messages
 }
 
-with_timeout() { # SECONDS COMMAND...: as the cluster would call it; fails when it takes longer
-	local seconds=$1 begin=$SECONDS
-	shift
-	OCF_RESKEY_CRM_meta_timeout=${seconds}000 run --separate-stderr "$@"
-	((SECONDS - begin <= seconds)) || fail "took $((SECONDS - begin)) s of $seconds"
-}
-
 @test "a /run that is nearly full: the reason says so, and the cluster may try again here" {
 	local small=/run/relevo
 	mkdir -p $small
@@ -239,7 +232,13 @@ with_timeout() { # SECONDS COMMAND...: as the cluster would call it; fails when 
 @test "a guest that gives nothing back, or that has no balloon, is a failure with that reason" {
 	tiny >"$OCF_RESKEY_config"
 	run -0 "$DOMAIN" start
+	# On a busy host the helper is slow to start.
+	cp /usr/libexec/relevo/tune /run/tune
+	printf '#!/bin/sh\nsleep 0.8\nexec /run/tune "$@"\n' >/run/slow-tune
+	chmod 755 /run/slow-tune
+	mount --bind /run/slow-tune /usr/libexec/relevo/tune
 	OCF_RESKEY_memory=24M with_timeout 8 "$DOMAIN" reload-agent
+	umount -l /usr/libexec/relevo/tune
 	[ "$status" = 1 ]
 	reason_has "it has 32 MiB and not 24"
 	run -0 "$DOMAIN" stop

@@ -225,7 +225,7 @@ void domain_utilization_update(struct domain *domain, const struct domain_utiliz
 #define LOCK   "cpus"
 
 /* What is left for the helper's answer when a guest has used up its time, in ms. */
-#define ANSWER_TIME 300
+#define ANSWER_TIME 500
 
 /* The CPUs of each vCPU, and of the emulator. */
 struct plan {
@@ -574,8 +574,8 @@ static int resize_guest(struct domain *domain, const struct domain_tuning *tunin
 
 	if (!wanted)
 		return 0;
-	snprintf(arguments, sizeof(arguments), "%lld\t%d\t%lld", wanted,
-		wait && left > 0 ? left : 0, tuning->dom0_memory / 1024);
+	snprintf(arguments, sizeof(arguments), "%lld\t%lld\t%lld", wanted,
+		wait && left > 0 ? deadline_now() + left : 0, tuning->dom0_memory / 1024);
 	return run_tune(domain, verb, arguments, deadline);
 }
 

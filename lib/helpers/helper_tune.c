@@ -101,34 +101,35 @@ static int add_device(
 	return 0;
 }
 
-/* Waits until the guest has `wanted` KiB, and answers. */
-static int await_memory(virDomainPtr domain, long long wanted, int ms)
+/* Waits for the guest to have `wanted` KiB, and answers. */
+static int await_memory(virDomainPtr domain, long long wanted, long long until)
 {
-	struct deadline begin = deadline_in(ms);
+	struct deadline deadline = deadline_in(until - deadline_now());
+	int ms = deadline_left(&deadline);
 	long long now;
 
 	do {
 		now = get_memory(domain);
-		if (is_same(now, wanted) || ms == 0)
+		if (is_same(now, wanted) || !until)
 			return helper_answer(0, "%lld MiB", wanted / MIB);
-	} while (pause_until(&begin));
+	} while (pause_until(&deadline));
 	return helper_answer(ETIMEDOUT,
 		"after %d s it has %lld MiB and not %lld (does it have a balloon driver, and memory to spare?)",
 		ms / 1000, now / MIB, wanted / MIB);
 }
 
 /*
- * BYTES, MS, KIB: gives the guest so much memory, and waits so long until it has it (0: does not
- * wait); dom0 must keep so many KiB.
+ * BYTES, UNTIL, KIB: gives the guest so much memory, and waits for it to have that (UNTIL 0: does
+ * not wait); dom0 must keep so many KiB. UNTIL is an instant of deadline_now(), as the helper's own
+ * start takes time.
  */
 static int do_memory(virDomainPtr domain, const struct virt_request *request)
 {
-	long long bytes, wanted, reserved, host, now = get_memory(domain);
+	long long bytes, until, wanted, reserved, host, now = get_memory(domain);
 	long long total = (long long)virDomainGetMaxMemory(domain);
 	bool plugged = false;
-	int ms;
 
-	if (sscanf(request->argument, "%lld\t%d\t%lld", &bytes, &ms, &reserved) != 3)
+	if (sscanf(request->argument, "%lld\t%lld\t%lld", &bytes, &until, &reserved) != 3)
 		return helper_answer(EPROTO, "the request makes no sense");
 	if (!now || !total)
 		return virt_answer_error();
@@ -151,19 +152,20 @@ static int do_memory(virDomainPtr domain, const struct virt_request *request)
 	if (virDomainSetMemoryFlags(domain, (unsigned long)wanted, VIR_DOMAIN_AFFECT_LIVE) < 0 &&
 		!is_same(now, wanted))
 		return plugged ? helper_answer(0, "%lld MiB", now / MIB) : virt_answer_error();
-	return await_memory(domain, wanted, ms);
+	return await_memory(domain, wanted, until);
 }
 
-/* COUNT, MS: gives the guest so many vCPUs. It has so long to release those that are too many. */
+/* COUNT, UNTIL: gives the guest so many vCPUs. It may take so long to release the others. */
 static int do_vcpus(virDomainPtr domain, const struct virt_request *request)
 {
 	int maximum =
 		virDomainGetVcpusFlags(domain, VIR_DOMAIN_AFFECT_LIVE | VIR_DOMAIN_VCPU_MAXIMUM);
-	int now = virDomainGetVcpusFlags(domain, VIR_DOMAIN_AFFECT_LIVE), wanted, ms;
+	int now = virDomainGetVcpusFlags(domain, VIR_DOMAIN_AFFECT_LIVE), wanted;
 	struct deadline deadline;
+	long long until;
 	char why[512];
 
-	if (sscanf(request->argument, "%d\t%d", &wanted, &ms) != 2)
+	if (sscanf(request->argument, "%d\t%lld", &wanted, &until) != 2)
 		return helper_answer(EPROTO, "the request makes no sense");
 	if (maximum < 0 || now < 0)
 		return virt_answer_error();
@@ -173,7 +175,7 @@ static int do_vcpus(virDomainPtr domain, const struct virt_request *request)
 		return helper_answer(ERANGE,
 			"it was started with a maximum of %d (a restart can raise that; with <vcpu current='%d'>MAXIMUM</vcpu> in its XML no restart is needed)",
 			maximum, now);
-	deadline = deadline_in(ms);
+	deadline = deadline_in(until - deadline_now());
 	if (virDomainSetVcpusFlags(domain, (unsigned)wanted, VIR_DOMAIN_AFFECT_LIVE) == 0)
 		return helper_answer(0, "%d", wanted);
 	snprintf(why, sizeof(why), "%s", virGetLastErrorMessage());
