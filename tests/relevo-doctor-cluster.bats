@@ -76,7 +76,7 @@ has_no_error() { # NODE
 	local node joined
 	doctor a
 	[[ $output == *"(encryption): corosync on 'a' sends its messages unsigned and in clear"* ]] || fail "$output"
-	joined=$(lab run a corosync-quorumtool -s | grep "Ring ID")
+	joined=$(members)
 	lab run a corosync-keygen >/dev/null
 	lab run a cat /etc/corosync/authkey >"$STATE/authkey"
 	for node in a b c; do
@@ -86,7 +86,12 @@ has_no_error() { # NODE
 	done
 	lab run a sh -ec "$(sed -n "/(encryption)/,/run:/s/.*run: *//p" <<<"$output")"
 	until_true 20 is_encrypted
-	[ "$(lab run a corosync-quorumtool -s | grep "Ring ID")" = "$joined" ]
+	[ "$(members)" = "$joined" ] || fail "$joined, and then $(members)"
+}
+
+# Who is in the ring, and how often each has joined. A busy machine may make a new ring of the same members.
+members() {
+	lab run a corosync-cmapctl runtime.members | grep -E 'join_count|status'
 }
 
 is_encrypted() {
