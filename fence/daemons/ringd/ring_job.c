@@ -22,7 +22,8 @@
 
 #define MS         1000000ULL /* in ns */
 #define PRIVILEGED "window"   /* the helper that needs CAP_SYS_ADMIN */
-#define START_MS   1000       /* that starting it may take */
+/* That starting it may take. ringd stands meanwhile, and other hosts wait 3 s for its answers. */
+#define START_MS 2500
 
 /* What the process with the rights gets for each helper: its input and output, and where its pid
  * goes. */
