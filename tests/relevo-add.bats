@@ -14,7 +14,7 @@ IMAGE=$BATS_TEST_DIRNAME/../build/guest/cloud.qcow2
 setup_file() {
 	export STATE=$BATS_FILE_TMPDIR/state
 	"$BATS_TEST_DIRNAME/lab/guest" cloud
-	lab --name relevoadd --network $NETWORK --ssh --plain "" up
+	lab --name relevoadd --network $NETWORK --ssh --plain "" --token 1000 up
 	lab wait-online
 	mkdir "$STATE/shared"
 	# This machine's kernel has no file system of the network.

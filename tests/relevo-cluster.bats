@@ -11,7 +11,7 @@ ADDRESS=10.122.0.50
 setup_file() {
 	[ "$(id -u)" = 0 ] || skip "needs root, to make namespaces"
 	export STATE=$BATS_FILE_TMPDIR/state
-	lab --name relevo --network 10.122.0 --plain a,b,c up
+	lab --name relevo --network 10.122.0 --plain a,b,c --token 1000 up
 	lab wait-online
 	cat >"$STATE/cluster.crm" <<-END
 		primitive vip ocf:relevo:vip params ip=$ADDRESS cidr_netmask=24 op monitor interval=2s

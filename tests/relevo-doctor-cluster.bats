@@ -15,7 +15,7 @@ GUEST='<primitive id="g1" class="ocf" provider="relevo" type="domain"><instance_
 setup_file() {
 	[ "$(id -u)" = 0 ] || skip "needs root, to make namespaces"
 	export STATE=$BATS_FILE_TMPDIR/state
-	lab --name doctor --network 10.138.0 --plain a,b,c up
+	lab --name doctor --network 10.138.0 --plain a,b,c --token 1000 up
 	lab wait-online
 }
 

@@ -41,7 +41,7 @@ setup_file() {
 			touch /var/log/new
 			! grep -qx "$(uname -n)" /run/lab/kernel || touch /run/reboot-required ;;
 		esac'
-	lab --name relevohosts --network $NETWORK --ssh --plain a,b,c --stage "$stage" up
+	lab --name relevohosts --network $NETWORK --ssh --plain a,b,c --stage "$stage" --token 1000 up
 	for node in a b c; do
 		for name in reboot apt-get dpkg systemctl; do
 			lab run $node sh -c "head -c 40 \"\$(command -v $name)\"" | grep -q 'a stand-in'
