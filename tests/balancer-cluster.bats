@@ -264,6 +264,13 @@ interpose() { # NODE SCRIPT
 	until_true 30 nothing_remains
 }
 
+# A node that came back before its fencing would lose its power again.
+bring_back() { # NODE
+	until_true 60 cluster_says c "OFFLINE: \[ $1 \]"
+	lab on "$1"
+	until_true 60 is_whole "$1"
+}
+
 # The new node has it already, or is only about to.
 # bats test_tags=night
 @test "the new node dies in the middle of a move: the old one serves, and who stayed there does not notice" {
@@ -280,8 +287,7 @@ interpose() { # NODE SCRIPT
 		wait $!
 		visits=$(tail -n 1 "$STATE/visits")
 		[[ $visits == *'"cut": 0,'*'"open_nodes": {"a": 4}'* ]] || fail "$moment: $visits"
-		lab on b
-		until_true 60 is_whole b
+		bring_back b
 		until_true 30 nothing_remains || fail "$(remains a; remains b)"
 	done
 }
@@ -297,8 +303,7 @@ interpose() { # NODE SCRIPT
 	wait $!
 	visits=$(tail -n 1 "$STATE/visits")
 	[[ $visits == *'"cut": 4,'* ]] || fail "$visits"
-	lab on a
-	until_true 60 is_whole a
+	bring_back a
 	move vip1 a
 	until_true 30 nothing_remains
 }
@@ -320,8 +325,7 @@ nothing_is_passed() {
 	done
 	grep -q ' off a OK' "$STATE/power.log"
 	until_true 60 cluster_says b 'has peers that are not connected: a'
-	lab on a
-	until_true 60 is_whole a
+	bring_back a
 	answers_from $ONE b
 	lab run a crm_resource --move --resource vip1 --node a
 	until_true 60 answers_from $ONE a

@@ -190,8 +190,8 @@ named() {
 }
 
 @test "parameters that are no use: start says which, stop and monitor do without" {
-	is 0 start -
-	for scores in '' 1 '1 2 3' '1 2 3 4 5' '4 3 2 1' '1 2 3 x' '-1 2 3 4' '1 2 3 99999999'; do
+	is 0 start - OCF_RESKEY_adjust_master_score= # as if it were not given
+	for scores in 1 '1 2 3' '1 2 3 4 5' '4 3 2 1' '1 2 3 x' '-1 2 3 4' '1 2 3 99999999'; do
 		is 6 start "'adjust_master_score'" OCF_RESKEY_adjust_master_score="$scores"
 	done
 	is 6 start "is none of true, false and unexpected" \
