@@ -117,9 +117,13 @@ has_disks() { # FILE...
 	done
 }
 
-@test "the file that says what is left to do is written last" {
+writes_in_order() { # FIRST LAST
 	run -0 lab run b relevo change g5 net=+br0 --print
-	[[ $output == "# on b"$'\n'*g5.xml*"# on a"$'\n'*g5.xml* ]] || fail "$output"
+	[[ $output == "# on $1"$'\n'*g5.xml*"# on $2"$'\n'*g5.xml* ]] || fail "$output"
+}
+
+@test "the file that says what is left to do is written last" {
+	writes_in_order b a
 }
 
 # bats test_tags=night
@@ -133,6 +137,7 @@ has_disks() { # FILE...
 	chmod 755 "$STATE/log/a/slow/qemu-img"
 	lab run a sh -c 'PATH=/var/log/slow:$PATH relevo change g5 disk=+12M --yes'
 	[ "$(lab run b virsh domblklist g5 | grep -c "$FOLDER")" = 2 ]
+	writes_in_order a b
 	lab run a sh -c 'crm_resource --clear --resource g5; crm_resource --wait'
 }
 
