@@ -45,6 +45,20 @@ const xmlNode *cib_next_node(const xmlNode *cib, const xmlNode *last)
 	return node;
 }
 
+bool cib_node_has_state(const xmlNode *state, const char *name, const char *word)
+{
+	const char *value = xml_get(state, name);
+
+	return strcmp(value, word) == 0 || strtoll(value, NULL, 10) > 0;
+}
+
+/* Pacemaker expects a node to be down from its shutdown or fencing until it has joined. */
+bool cib_node_is_down(const xmlNode *state)
+{
+	return !cib_node_has_state(state, "in_ccm", "true") &&
+	       !cib_node_has_state(state, "crmd", "online") && xml_is(state, "expected", "down");
+}
+
 const char *cib_site(const xmlNode *node)
 {
 	const char *site = cib_option(node, "instance_attributes", "site");

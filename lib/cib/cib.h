@@ -34,6 +34,15 @@ const char *cib_property(const xmlNode *cib, const char *name);
 /* The nodes, without remote ones: the one after `last`, the first with NULL. */
 const xmlNode *cib_next_node(const xmlNode *cib, const xmlNode *last);
 
+/*
+ * True if an attribute of a <node_state> has this word or, since Pacemaker 2.1.7, the time at which
+ * the state began.
+ */
+bool cib_node_has_state(const xmlNode *state, const char *name, const char *word);
+
+/* True for the <node_state> of a node that was shut down or fenced, and has not returned. */
+bool cib_node_is_down(const xmlNode *state);
+
 /* The site of a node: its attribute "site", else it is one of its own. */
 const char *cib_site(const xmlNode *node);
 

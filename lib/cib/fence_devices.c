@@ -12,6 +12,7 @@
 #include "cib/cib.h"
 #include "cib/constraints.h"
 #include "cib/fence_devices.h"
+#include "cib/fence_levels.h"
 
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-."
 
@@ -102,18 +103,29 @@ const xmlNode *fence_device_find(
 	return NULL;
 }
 
-bool fence_has_watchdog(const xmlNode *cib, const char *node)
+bool fence_runs_watchdog(const xmlNode *cib, const char *node)
 {
-	const char *timeout = cib_property(cib, "fencing-watchdog-timeout");
 	const xmlNode *list = cib_next_primitive(cib, NULL);
 
-	if (!*timeout)
-		timeout = cib_property(cib, "stonith-watchdog-timeout");
+	if (fence_watchdog_wait(cib) == 0)
+		return false;
 	while (list && !cib_is_agent(list, watchdog_agents))
 		list = cib_next_primitive(cib, list);
-	/* Off is a zero with any unit, as "0s"; a negative one is twice the watchdog's time. */
-	return cib_is_true(cib_property(cib, "have-watchdog")) && strtol(timeout, NULL, 10) != 0 &&
-	       (!list || fence_device_is_for(list, node));
+	return !list || fence_device_is_for(list, node);
+}
+
+bool fence_has_watchdog(const xmlNode *cib, const char *node)
+{
+	const xmlNode *level = fence_level_next(cib, node, NULL);
+
+	if (!fence_runs_watchdog(cib, node))
+		return false;
+	/* request_peer_fencing(): with a topology, only a level leads to the watchdog. */
+	if (!level)
+		return true;
+	while (level && !fence_level_has_device(level, FENCE_WATCHDOG))
+		level = fence_level_next(cib, node, level);
+	return level != NULL;
 }
 
 int fence_devices_missing(

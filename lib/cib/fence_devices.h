@@ -10,6 +10,9 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+/* The agent that fences only guests, which may be remote nodes. */
+#define FENCE_FOR_GUESTS "fence_ring"
+
 /* The first device (NULL), or the one after `last`, also a stopped one; NULL at the end. */
 const xmlNode *fence_device_next(const xmlNode *cib, const xmlNode *last);
 
@@ -27,7 +30,10 @@ bool fence_device_is_for(const xmlNode *device, const char *node);
 const xmlNode *fence_device_find(
 	const xmlNode *cib, const char *node, const char *useless, const xmlNode **ret_idle);
 
-/* True if a node ends by its own watchdog once it is lost, without a device. */
+/* True if the cluster expects diskless sbd on the node. */
+bool fence_runs_watchdog(const xmlNode *cib, const char *node);
+
+/* True if Pacemaker waits for the node's watchdog when no fence device can fence the node. */
 bool fence_has_watchdog(const xmlNode *cib, const char *node);
 
 /*

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * The fencing topology of a node, and watchdog fencing by diskless sbd, read from the CIB as
+ * Pacemaker's fencer reads them. Pure, by libxml2.
+ */
+#ifndef RELEVO_FENCE_LEVELS_H
+#define RELEVO_FENCE_LEVELS_H
+
+#include <libxml/tree.h>
+#include <stdbool.h>
+
+/* The fencer's built-in device that waits for the target's watchdog. */
+#define FENCE_WATCHDOG "watchdog"
+
+/* Pacemaker's highest index of a fencing level. */
+#define FENCE_LEVEL_MAX 9
+
+/*
+ * The node's <fencing-level> with the next higher index than `last`, or its first one for NULL.
+ * NULL at the end, and for a node without a topology.
+ */
+const xmlNode *fence_level_next(const xmlNode *cib, const char *node, const xmlNode *last);
+
+bool fence_level_has_device(const xmlNode *level, const char *id);
+
+/* The name of the cluster option with the watchdog wait: the one that is set, or the older one. */
+const char *fence_watchdog_option(const xmlNode *cib);
+
+/*
+ * Seconds after which Pacemaker assumes that a lost node has reset itself. 0: watchdog fencing is
+ * off. Negative: twice sbd's watchdog timeout, which the CIB does not have.
+ */
+long fence_watchdog_wait(const xmlNode *cib);
+
+#endif
