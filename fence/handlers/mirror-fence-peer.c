@@ -29,6 +29,7 @@
 #include "drbd/mirror_record.h"
 #include "drbd/window.h"
 #include "fence/handlers/mirror-fence-peer/handler.h"
+#include "fence/handlers/mirror-fence-peer/shared_poll.h"
 
 #define NAME         "mirror-fence-peer"
 #define PAUSE        300   /* ms between two looks at the cluster, at first */
@@ -53,6 +54,7 @@ static struct {
 	struct handler_options options;
 	struct utsname host;
 	struct fence_inquiry inquiry;
+	struct shared_poll poll;
 	struct deadline all;      /* for the whole course */
 	struct deadline fencing;  /* for the cluster to fence the peer */
 	struct deadline link;     /* for a peer that answers to connect again */
@@ -60,7 +62,7 @@ static struct {
 	char peer[DRBD_NAME_MAX]; /* as the cluster calls it */
 	time_t began;
 	long long start; /* the same as an instant */
-} fence = { .inquiry.lock = -1 };
+} fence = { .inquiry.lock = -1, .poll.lock = -1 };
 
 /* Writes a message to the log, and to standard error for a person who called. --quiet: no news. */
 __attribute__((format(printf, 2, 3))) static void report(int priority, const char *format, ...)
@@ -116,6 +118,7 @@ static void look(const char *verb, struct fence_answer *ret)
 		.ban = (uint8_t)view.ban,
 		.named = *view.peer,
 		.quorate = view.quorate,
+		.majority = view.majority,
 		.stonith = view.stonith,
 		.fenced = was_just_fenced(view.fenced),
 		.informed = is_informed(&view),
@@ -135,8 +138,9 @@ static struct deadline start_deadline(const struct handler_options *options)
  * Rests, and says what frozen I/O waits for: when --timeout is over, and when that changes. From
  * then on each round of questions has a time of its own.
  */
-static void rest(bool frozen, const char *why)
+static void rest(const struct fence_course *course, const char *why)
 {
+	bool frozen = course->frozen;
 	bool late = deadline_left(&fence.fencing) <= PAUSE;
 
 	if (frozen && late && strcmp(fence.waits, why) != 0) {
@@ -146,10 +150,11 @@ static void rest(bool frozen, const char *why)
 			" --explain %s)",
 			fence.inquiry.call.peer, why, fence.inquiry.call.resource);
 	}
-	if (frozen && late)
-		fence.all = start_deadline(&fence.options);
 	fence_unlock(&fence.inquiry);
-	poll(NULL, 0, frozen ? rest_time() : PAUSE);
+	if (!shared_poll_wait(&fence.poll, course, fence.peer))
+		poll(NULL, 0, frozen ? rest_time() : PAUSE);
+	if (frozen && deadline_left(&fence.fencing) <= PAUSE)
+		fence.all = start_deadline(&fence.options);
 }
 
 static void read_disks(struct fence_answer *ret)
@@ -167,6 +172,7 @@ static struct fence_answer carry_out(const struct fence_course *course, const ch
 	struct fence_answer answer = { 0 };
 	struct fence_view view;
 
+	shared_poll_update(&fence.poll, course);
 	if (step == FENCE_ASK_DISKS)
 		read_disks(&answer);
 	else if (step == FENCE_LOOK)
@@ -178,7 +184,7 @@ static struct fence_answer carry_out(const struct fence_course *course, const ch
 	else if (step == FENCE_READMIT)
 		answer.failed = fence_readmit(&fence.inquiry, &view) < 0;
 	else if (step == FENCE_REST)
-		rest(course->frozen, why);
+		rest(course, why);
 	return answer;
 }
 

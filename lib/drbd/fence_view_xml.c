@@ -7,6 +7,7 @@
 #include "base/value.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cib/fence_devices.h"
 #include "cib_nodes.h"
 #include "fence_view.h"
 
@@ -205,32 +206,21 @@ static void read_allowed(struct reader *reader)
 	}
 }
 
-/* True if a state has its word or, since pacemaker 2.1.7, the time when it began; 0 is not. */
-static bool is_in_state(const xmlNode *node, const char *name, const char *word)
-{
-	const char *value = xml_get(node, name);
-
-	return strcmp(value, word) == 0 || strtoll(value, NULL, 10) > 0;
-}
-
 static enum fence_peer read_state(const struct reader *reader, const char *peer)
 {
 	const xmlNode *node = xml_child(xml_child(reader->cib, "status"), "node_state");
-	bool member, online, down;
 
 	while (node && !xml_is(node, "uname", peer))
 		node = xml_next(node, "node_state");
 	if (!node)
 		return PEER_LOST;
-	member = is_in_state(node, "in_ccm", "true");
-	online = is_in_state(node, "crmd", "online");
-	/* Pacemaker expects a node to be down from its shutdown or fencing until it has joined. */
-	down = xml_is(node, "expected", "down");
-	if (!member)
-		return !online && down ? PEER_DOWN : PEER_LOST;
-	if (online && xml_is(node, "join", "member"))
+	if (cib_node_is_down(node))
+		return PEER_DOWN;
+	if (!cib_node_has_state(node, "in_ccm", "true"))
+		return PEER_LOST;
+	if (cib_node_has_state(node, "crmd", "online") && xml_is(node, "join", "member"))
 		return PEER_MEMBER;
-	return down ? PEER_BACK : PEER_MOVING;
+	return xml_is(node, "expected", "down") ? PEER_BACK : PEER_MOVING;
 }
 
 /* A part of the cluster that has it knows what any other part has written to the CIB. */
@@ -338,6 +328,7 @@ static void read_options(struct reader *reader)
 	reader->view.quorate = cib_is_true(xml_get(reader->cib, "have-quorum"));
 	reader->view.majority = has_majority(reader);
 	reader->view.stonith = cib_fences_nodes(reader->cib);
+	reader->view.watchdog = fence_has_watchdog(reader->cib, reader->view.peer);
 }
 
 static enum fence_found read_cib(struct reader *reader)

@@ -72,20 +72,22 @@ static void read_history(void)
 }
 
 /*
- * A constraint against a peer that is down lets this node write alone, so the others must have it.
- * A node that was cut off as it placed it has it alone, and its configuration still speaks of a
- * quorum. Once the token has been round again, all have what was sent before. A configuration in a
- * file needs no corosync.
+ * A constraint against a peer that does not answer lets this node write alone, so the other nodes
+ * must have it. A node that was cut off while it placed the constraint has the only copy, and its
+ * CIB still claims quorum. Once the token has been round again, all members have what was sent
+ * before. Against a peer that is not fenced yet the same check comes before the constraint, too:
+ * the peer may be the one with quorum. A CIB in a file needs no corosync.
  */
 static void confirm_quorum(void)
 {
 	const char *const fields[] = { "round", NULL };
 	struct fence_view *view = &request.view;
+	bool is_down = view->state == PEER_DOWN || view->state == PEER_BACK;
+	bool is_outvoted = view->state == PEER_LOST && view->majority;
 	struct answer answer;
 	int r;
 
-	if (!view->quorate || view->ban != BAN_PEER ||
-		(view->state != PEER_DOWN && view->state != PEER_BACK))
+	if (!view->quorate || !(is_outvoted || (is_down && view->ban == BAN_PEER)))
 		return;
 	r = helper_ask("quorum", fields, NULL, &request.deadline, &answer);
 	if (r != -ENOTCONN || !getenv("CIB_file"))

@@ -122,6 +122,38 @@ static void gone(void)
 	is(facts, FENCE_DOWN, "... 5 in a cluster that fences nobody");
 }
 
+static struct fence_facts outvoted(void)
+{
+	struct fence_facts facts = good(PEER_LOST);
+
+	facts.cluster.majority = facts.disks.frozen = facts.disks.sole = true;
+	return facts;
+}
+
+static void unfenced(void)
+{
+	struct fence_facts facts = outvoted();
+
+	is(facts, FENCE_OUTDATED, "the only primary resumes once a majority has its constraint");
+	facts.cluster.ban = BAN_NONE;
+	is(facts, FENCE_PLACE, "... which it places before the peer is fenced");
+	facts = outvoted();
+	facts.cluster.quorate = false;
+	is(facts, FENCE_WAIT, "... not without quorum, even if the constraint is there");
+	facts = outvoted();
+	facts.cluster.majority = false;
+	is(facts, FENCE_WAIT, "... not by the vote of a quorum device");
+	facts = outvoted();
+	facts.disks.sole = false;
+	is(facts, FENCE_WAIT, "... not if the peer may have been primary, too");
+	facts = outvoted();
+	facts.cluster.leaving = true;
+	is(facts, FENCE_WAIT, "... not during a live migration");
+	facts = outvoted();
+	facts.disks.primary = facts.disks.frozen = false;
+	is(facts, FENCE_WAIT, "a promotion always waits for the fencing");
+}
+
 static void against_us(void)
 {
 	struct fence_facts facts = good(PEER_MEMBER);
@@ -350,6 +382,7 @@ int main(void)
 	by_disks(DRBD_DUNKNOWN, DRBD_DUNKNOWN, FENCE_WAIT);
 	members();
 	gone();
+	unfenced();
 	against_us();
 	several();
 	verdicts();

@@ -14,6 +14,7 @@ static void both_ways(void)
 		.majority = true,
 		.stonith = true,
 		.keepers = "a,c",
+		.watchdog = true,
 		.state = PEER_ABROAD,
 		.ban = BAN_STRANGE,
 		.fenced = 1795261225 };
@@ -21,12 +22,14 @@ static void both_ways(void)
 	char text[1024];
 
 	fence_view_format(&view, text, sizeof(text));
-	same_text(text, "ms id-r0-ms b a,c 1 0 1 1 4 4 1795261225", "a view as text");
+	same_text(text, "ms id-r0-ms b a,c 1 0 1 1 4 4 1795261225 1", "a view as text");
 	same(fence_view_parse(&got, text), 0, "... and back");
 	ok(memcmp(&got, &view, sizeof(got)) == 0, "... is the same");
 	strcat(text, " 1 more");
 	same(fence_view_parse(&got, text), 0, "what a newer helper adds");
 	ok(memcmp(&got, &view, sizeof(got)) == 0, "... changes nothing");
+	ok(fence_view_parse(&got, "ms id-r0-ms b a,c 1 0 1 1 4 4 1795261225") == 0 && !got.watchdog,
+		"the answer of the helper of 0.19.0 is understood");
 }
 
 /* Whether a promotion would have to wait for the cluster. */

@@ -24,6 +24,20 @@ enum fence_verdict fence_by_disks(const struct fence_disks *disks, const char **
 	return FENCE_WAIT;
 }
 
+/*
+ * True if the only primary may resume I/O before its lost peer is fenced. A majority of the nodes
+ * stores the constraint, so every later quorate partition knows it and refuses to promote the peer.
+ * A quorum device stores nothing: with its vote the peer could become quorate without the
+ * constraint.
+ */
+static bool may_resume_unfenced(const struct fence_facts *facts)
+{
+	const struct fence_cluster *cluster = &facts->cluster;
+
+	return cluster->majority && facts->disks.frozen && facts->disks.sole &&
+	       facts->disks.here == DRBD_UPTODATE && !cluster->coming && !cluster->leaving;
+}
+
 /* The verdict by what became of the peer's node. */
 static enum fence_verdict judge_node(const struct fence_facts *facts, const char **ret_why)
 {
@@ -51,9 +65,16 @@ static enum fence_verdict judge_node(const struct fence_facts *facts, const char
 	case PEER_LOST:
 		break;
 	}
-	*ret_why = facts->cluster.stonith ? "the peer is lost and not fenced yet"
-					  : "the peer is lost, and this cluster fences no node";
-	return facts->cluster.stonith ? FENCE_WAIT : FENCE_DOWN;
+	if (!facts->cluster.stonith) {
+		*ret_why = "the peer is lost, and this cluster fences no node";
+		return FENCE_DOWN;
+	}
+	if (may_resume_unfenced(facts)) {
+		*ret_why = "the peer is lost, and a majority of the nodes stores the constraint";
+		return FENCE_OUTDATED;
+	}
+	*ret_why = "the peer is lost and not fenced yet";
+	return FENCE_WAIT;
 }
 
 /*

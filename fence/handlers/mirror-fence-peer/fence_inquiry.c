@@ -283,6 +283,8 @@ static void explain_frozen(const struct fence_view *view)
 	if (view->ban == BAN_US && view->state != PEER_MEMBER)
 		printf("; if this node has the newest data for certain: cibadmin --delete --xpath \"//rsc_location[@id='%s']\"",
 			view->constraint);
+	else if (view->state == PEER_LOST && view->watchdog)
+		printf("; the cluster waits for the peer's watchdog, and needs no help");
 	else if (view->state == PEER_LOST && *view->peer)
 		printf("; if it is off for certain: stonith_admin --confirm %s", view->peer);
 	putchar('\n');

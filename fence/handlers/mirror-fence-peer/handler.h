@@ -114,6 +114,7 @@ struct fence_cluster {
 	uint8_t ban;   /* enum fence_ban */
 	bool named;    /* it is known which node the peer is */
 	bool quorate;
+	bool majority; /* more than half of the nodes are here, and each keeps a copy of the CIB */
 	bool stonith;  /* the cluster fences nodes */
 	bool fenced;   /* the peer was fenced with success since its connection was lost */
 	bool coming;   /* a guest is migrating here from the peer */
