@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * The decisions of relevo-quorumd, for two nodes with a quorum device: when the last node takes an
+ * extra vote, and how normal voting is restored. Each decision depends only on the present state,
+ * so a daemon that was killed between two steps continues correctly. Pure.
+ *
+ * Two partitions are never quorate at once, for these reasons:
+ * - The extra vote is taken only while the peer is shut down or fenced.
+ * - With wait_for_all, the peer gets no quorum after a restart until it has seen this node.
+ * - Once the peer has seen the extra vote it expects four votes, and can have only two by itself.
+ */
+#ifndef RELEVO_EXTRA_VOTE_H
+#define RELEVO_EXTRA_VOTE_H
+
+#include <stdbool.h>
+
+/* Two nodes and the quorum device have one vote each. */
+#define NORMAL_VOTES 3
+
+struct vote_state {
+	/* From corosync's votequorum. */
+	unsigned own_votes;
+	unsigned peer_votes;   /* 0: the peer is not a member */
+	unsigned device_votes; /* what the quorum device's vote counts */
+	unsigned expected_votes;
+	bool quorate;
+	bool has_device_vote; /* qnetd votes for this node */
+	bool waits_for_all;   /* wait_for_all withholds quorum */
+
+	bool peer_is_down; /* Pacemaker has shut the peer down or fenced it */
+	bool is_last_node; /* on disk: this node has run alone, and has not seen the peer since */
+};
+
+enum vote_action {
+	VOTE_KEEP,
+	VOTE_RECORD_LAST_NODE,
+	VOTE_FORGET_LAST_NODE,
+	VOTE_CANCEL_WAIT, /* for all nodes */
+	VOTE_TAKE_EXTRA,
+	VOTE_RETURN_EXTRA,
+	VOTE_SUSPEND_DEVICE, /* its vote counts 0 */
+	VOTE_RESTORE_DEVICE,
+	VOTE_RESTORE_EXPECTED,
+};
+
+/* True if the next action depends on `peer_is_down`, which costs a call to Pacemaker. */
+bool extra_vote_needs_peer_state(const struct vote_state *state);
+
+/* The next action. The caller carries it out, reads the state again, and repeats. */
+enum vote_action extra_vote_next(const struct vote_state *state);
+
+#endif

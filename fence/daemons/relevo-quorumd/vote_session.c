@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* vote_session: by libvotequorum and libcmap. None of the changes outlives corosync. */
+#include "vote_session.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/cleanup.h"
+
+cs_error_t vote_session_open(struct vote_session *ret)
+{
+	votequorum_callbacks_t callbacks = { 0 };
+	struct vote_session session = { .fd = -1 };
+	cs_error_t error = votequorum_initialize(&session.votequorum, &callbacks);
+
+	if (error != CS_OK)
+		return error;
+	error = cmap_initialize(&session.cmap);
+	if (error != CS_OK) {
+		votequorum_finalize(session.votequorum);
+		return error;
+	}
+	error = votequorum_trackstart(session.votequorum, 0, CS_TRACK_CHANGES);
+	if (error == CS_OK)
+		error = votequorum_fd_get(session.votequorum, &session.fd);
+	if (error == CS_OK)
+		*ret = session;
+	else
+		vote_session_close(&session);
+	return error;
+}
+
+void vote_session_close(struct vote_session *session)
+{
+	cmap_finalize(session->cmap);
+	votequorum_finalize(session->votequorum);
+	session->fd = -1;
+}
+
+/* Reads a number that corosync.conf need not have; `value` keeps its default then. */
+static cs_error_t read_optional(cmap_handle_t cmap, const char *key, uint32_t *value)
+{
+	cs_error_t error = cmap_get_uint32(cmap, key, value);
+
+	return error == CS_ERR_NOT_EXIST ? CS_OK : error;
+}
+
+/* Finds the peer. `ret_is_pair`: the node list has two nodes, and every vote counts one. */
+static cs_error_t read_node_list(struct vote_session *session, bool *ret_is_pair)
+{
+	uint32_t id[3] = { 0 }, votes[3] = { 1, 1, 0 };
+	cs_error_t error = read_optional(session->cmap, "quorum.device.votes", &votes[2]);
+	char key[CMAP_KEYNAME_MAXLEN];
+
+	for (int i = 0; i < 3 && error == CS_OK; i++) {
+		snprintf(key, sizeof(key), "nodelist.node.%d.nodeid", i);
+		error = read_optional(session->cmap, key, &id[i]);
+	}
+	for (int i = 0; i < 2 && error == CS_OK; i++) {
+		snprintf(key, sizeof(key), "nodelist.node.%d.quorum_votes", i);
+		error = read_optional(session->cmap, key, &votes[i]);
+	}
+	session->peer_id = id[0] == session->own_id ? id[1] : id[0];
+	*ret_is_pair = id[0] && id[1] && !id[2] && votes[0] == 1 && votes[1] == 1 && votes[2] == 1;
+	return error;
+}
+
+/*
+ * corosync reads wait_for_all only when it starts. The flag tells what this node's corosync does
+ * now, and the key what the peer's will do after its next start.
+ */
+static cs_error_t check_configuration(
+	struct vote_session *session, const struct votequorum_info *own, const char **ret_why)
+{
+	uint8_t waits_for_all = 0;
+	bool is_pair = false;
+	cs_error_t error = read_node_list(session, &is_pair);
+
+	if (error == CS_OK)
+		error = cmap_get_uint8(session->cmap, "quorum.wait_for_all", &waits_for_all);
+	*ret_why = NULL;
+	if (!is_pair)
+		*ret_why = "the cluster is not two nodes and a quorum device with one vote each";
+	else if (!waits_for_all || !(own->flags & VOTEQUORUM_INFO_WAIT_FOR_ALL))
+		*ret_why = "corosync runs without wait_for_all";
+	return error == CS_ERR_NOT_EXIST ? CS_OK : error;
+}
+
+cs_error_t vote_session_read(
+	struct vote_session *session, struct vote_state *ret, const char **ret_unsupported)
+{
+	struct votequorum_info own, peer = { 0 };
+	uint8_t waits_for_all = 0;
+	cs_error_t error = votequorum_dispatch(session->votequorum, CS_DISPATCH_ALL);
+
+	if (error == CS_OK)
+		error = votequorum_getinfo(session->votequorum, 0, &own); /* 0: this node */
+	if (error != CS_OK)
+		return error;
+	session->own_id = own.node_id;
+	error = check_configuration(session, &own, ret_unsupported);
+	if (error != CS_OK || *ret_unsupported)
+		return error;
+	error = cmap_get_uint8(
+		session->cmap, "runtime.votequorum.wait_for_all_status", &waits_for_all);
+	if (error == CS_OK)
+		error = votequorum_getinfo(session->votequorum, session->peer_id, &peer);
+	if (error != CS_OK && error != CS_ERR_NOT_EXIST)
+		return error;
+	*ret = (struct vote_state){
+		.own_votes = own.node_votes,
+		.peer_votes = peer.node_state == VOTEQUORUM_NODESTATE_MEMBER ? peer.node_votes : 0,
+		.device_votes = own.qdevice_votes,
+		.expected_votes = own.highest_expected,
+		.quorate = own.flags & VOTEQUORUM_INFO_QUORATE,
+		.has_device_vote = own.flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE,
+		.waits_for_all = waits_for_all,
+	};
+	return CS_OK;
+}
+
+cs_error_t vote_session_change(struct vote_session *session, enum vote_action action)
+{
+	votequorum_handle_t handle = session->votequorum;
+
+	switch (action) {
+	case VOTE_CANCEL_WAIT:
+		return cmap_set_uint8(session->cmap, "quorum.cancel_wait_for_all", 1);
+	case VOTE_TAKE_EXTRA:
+		return votequorum_setvotes(handle, session->own_id, 2);
+	case VOTE_RETURN_EXTRA:
+		return votequorum_setvotes(handle, session->own_id, 1);
+	case VOTE_SUSPEND_DEVICE:
+		return votequorum_setvotes(handle, VOTEQUORUM_QDEVICE_NODEID, 0);
+	case VOTE_RESTORE_DEVICE:
+		return votequorum_setvotes(handle, VOTEQUORUM_QDEVICE_NODEID, 1);
+	case VOTE_RESTORE_EXPECTED:
+		return votequorum_setexpected(handle, NORMAL_VOTES);
+	case VOTE_KEEP:
+	case VOTE_RECORD_LAST_NODE:
+	case VOTE_FORGET_LAST_NODE:
+		break;
+	}
+	return CS_ERR_INVALID_PARAM;
+}
