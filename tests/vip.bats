@@ -109,6 +109,21 @@ has() { # ADDRESS/LENGTH [LINK]
 	reason_has "no link here has the network of"
 }
 
+@test "without nic single IPv6 addresses all go to the same link of a multipath default route" {
+	ip link add uplink type veth peer name uplink1
+	ip link set uplink1 up
+	ip link set uplink up
+	ip -6 route add default nexthop via fe80::1 dev uplink nexthop via fe80::1 dev eth0
+	for host in {1..24}; do # the kernel's own choice follows a hash of the address
+		export OCF_RESKEY_ip=fd99::$host/128
+		OCF_RESKEY_nodad=true OCF_RESKEY_arp_count=0 "$VIP" start
+		has "$OCF_RESKEY_ip" eth0
+		"$VIP" stop
+	done
+	ip -6 route del default
+	ip link del uplink
+}
+
 @test "without nic the network of the address tells the link, though another route leads there" {
 	ip link add lan type veth peer name lan1
 	ip link set lan1 up

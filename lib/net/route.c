@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/fib_rules.h>
+#include <net/if.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -17,6 +18,9 @@
 
 /* After the rule for the table `local`, and before all others. */
 #define RULE_PRIORITY 99
+
+/* RTA_NH_ID, which the headers of Linux before 5.3 lack. */
+#define ATTR_NEXTHOP_ID 30
 
 /* Reads the first link of a route that goes over several. */
 static void read_first_hop(const struct nlattr *attr, struct route *route)
@@ -53,6 +57,89 @@ static int read_route(const struct nlmsghdr *message, void *data)
 	return MNL_CB_OK;
 }
 
+/* A next hop of an IPv6 multipath route. */
+struct hop {
+	int index;
+	struct prefix gateway;
+};
+
+static struct hop read_ipv6_hop(const struct rtnexthop *entry)
+{
+	struct hop hop = { .index = entry->rtnh_ifindex, .gateway.family = AF_INET6 };
+	const struct nlattr *attr = (const struct nlattr *)RTNH_DATA(entry);
+	int length = entry->rtnh_len - (int)sizeof(*entry);
+
+	for (; mnl_attr_ok(attr, length);
+		length -= MNL_ALIGN(attr->nla_len), attr = mnl_attr_next(attr))
+		if (mnl_attr_get_type(attr) == RTA_GATEWAY &&
+			mnl_attr_get_payload_len(attr) == sizeof(hop.gateway.bytes))
+			memcpy(hop.gateway.bytes, mnl_attr_get_payload(attr),
+				sizeof(hop.gateway.bytes));
+	return hop;
+}
+
+/*
+ * Orders next hops by gateway address, because that identifies a network whatever a node calls its
+ * link. A link-local address identifies no network, so the link's name decides between two of them.
+ */
+static int compare_hops(const struct hop *a, const struct hop *b)
+{
+	char name_a[IF_NAMESIZE], name_b[IF_NAMESIZE];
+	int order = memcmp(a->gateway.bytes, b->gateway.bytes, sizeof(a->gateway.bytes));
+
+	if (order != 0 && !(prefix_link_local(&a->gateway) && prefix_link_local(&b->gateway)))
+		return order;
+	if (!if_indextoname((unsigned)a->index, name_a))
+		return 1; /* the link was just deleted */
+	if (!if_indextoname((unsigned)b->index, name_b))
+		return -1;
+	return strcmp(name_a, name_b);
+}
+
+/* Sets the route's link to that of the lowest next hop in RTA_MULTIPATH that is not dead. */
+static void choose_ipv6_hop(const struct nlattr *attr, struct route *route)
+{
+	const struct rtnexthop *entry = mnl_attr_get_payload(attr);
+	int rest = mnl_attr_get_payload_len(attr);
+	struct hop best = { 0 };
+
+	for (; rest >= (int)sizeof(*entry) && RTNH_OK(entry, rest);
+		rest -= RTNH_ALIGN(entry->rtnh_len), entry = RTNH_NEXT(entry)) {
+		struct hop hop = read_ipv6_hop(entry);
+
+		if (entry->rtnh_flags & RTNH_F_DEAD)
+			continue;
+		if (!best.index || compare_hops(&hop, &best) < 0)
+			best = hop;
+	}
+	if (best.index)
+		route->index = best.index;
+}
+
+/*
+ * Reads the answer to a lookup with RTM_F_FIB_MATCH. An IPv4 route and a nexthop group list their
+ * next hops in the configured order. Any other IPv6 multipath route is a ring of sibling routes,
+ * each with a gateway, and the list starts at the sibling that the flow hash selected
+ * (fib6_select_path() and rt6_fill_node() in net/ipv6/route.c). That hash is seeded at each boot.
+ */
+static int read_matched_route(const struct nlmsghdr *message, void *data)
+{
+	const struct rtmsg *info = mnl_nlmsg_get_payload(message);
+	const struct nlattr *attr, *hops = NULL;
+	bool is_group = false;
+
+	read_route(message, data);
+	mnl_attr_for_each (attr, message, sizeof(*info)) {
+		if (mnl_attr_get_type(attr) == RTA_MULTIPATH)
+			hops = attr;
+		if (mnl_attr_get_type(attr) == ATTR_NEXTHOP_ID)
+			is_group = true;
+	}
+	if (hops && info->rtm_family == AF_INET6 && !is_group)
+		choose_ipv6_hop(hops, data);
+	return MNL_CB_OK;
+}
+
 int route_find(struct netlink *netlink, const struct prefix *address, struct route *ret)
 {
 	union netlink_request request;
@@ -64,7 +151,7 @@ int route_find(struct netlink *netlink, const struct prefix *address, struct rou
 	info->rtm_dst_len = (unsigned char)prefix_bits(address->family);
 	info->rtm_flags = RTM_F_FIB_MATCH; /* answer with the route of the table */
 	mnl_attr_put(&request.header, RTA_DST, prefix_size(address->family), address->bytes);
-	r = netlink_ask(netlink, &request.header, read_route, &route);
+	r = netlink_ask(netlink, &request.header, read_matched_route, &route);
 	if (r < 0)
 		return r;
 	if (route.type == RTN_BROADCAST)

@@ -10,7 +10,7 @@
 #include "prefix.h"
 
 struct route {
-	int index;    /* of its link, or of the first of several */
+	int index;    /* of its link; route_find() says which of several */
 	int length;   /* of its network; 0: the default route */
 	int type;     /* RTN_* of linux/rtnetlink.h */
 	bool gateway; /* its network is behind a gateway, and not on the link itself */
@@ -19,6 +19,10 @@ struct route {
 /*
  * Finds the route to `address` by all rules and tables. 0, -ENETUNREACH, -EINVAL if it is a
  * broadcast address of this node's networks, or another -errno.
+ *
+ * The link of a multipath route does not depend on the kernel's flow hash. For IPv4 and for a
+ * nexthop group it is that of the first next hop. Otherwise it is that of the live next hop with
+ * the lowest gateway address; among link-local gateways, the link whose name sorts first.
  */
 int route_find(struct netlink *netlink, const struct prefix *address, struct route *ret);
 

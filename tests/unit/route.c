@@ -113,6 +113,72 @@ static void ipv6(struct netlink *netlink)
 	behind(netlink, "2001:db8:1::50", false);
 }
 
+/*
+ * Adds a multipath route with these next hops, and checks that 64 of its addresses all resolve to
+ * `link`. The kernel hashes the destination, so a single address could be right by chance.
+ */
+static void check_multipath(struct netlink *netlink, int family, const char *hops, const char *link)
+{
+	const char *network = family == AF_INET ? "100.64.0.0/24" : "2001:db8:64::/48";
+	struct prefix address = prefix_of(network);
+	int wrong = 0;
+
+	ok(shell("ip route add %s %s", network, hops), "a route with %s", hops);
+	for (uint8_t host = 1; host <= 64; host++) {
+		struct route route;
+
+		address.bytes[prefix_size(family) - 1] = host;
+		wrong += route_find(netlink, &address, &route) < 0 ||
+			 route.index != (int)if_nametoindex(link);
+	}
+	ok(wrong == 0, "... leads over %s for all addresses (%d do not)", link, wrong);
+	ok(shell("ip route del %s", network), "... and is deleted");
+}
+
+/* The order of the links by name differs from their order by index and by gateway address. */
+static void multipath(struct netlink *netlink)
+{
+	ok(shell("ip link add name west type veth peer name wire && ip link set dev wire up && "
+		 "ip link add name east type veth peer name cable && ip link set dev cable up && "
+		 "ip link set dev west up && ip addr add 2001:db8:a::1/64 dev west nodad && "
+		 "ip link set dev east up && ip addr add 2001:db8:b::1/64 dev east nodad"),
+		"two more links");
+	check_multipath(netlink, AF_INET6,
+		"nexthop via 2001:db8:a::9 dev west nexthop via 2001:db8:b::9 dev east", "west");
+	check_multipath(netlink, AF_INET6,
+		"nexthop via 2001:db8:b::9 dev east nexthop via 2001:db8:a::9 dev west", "west");
+	check_multipath(netlink, AF_INET6,
+		"nexthop via 2001:db8:b::9 dev east nexthop via 2001:db8::9 dev eth0 "
+		"nexthop via 2001:db8:a::9 dev west",
+		"eth0");
+	check_multipath(netlink, AF_INET6,
+		"nexthop via fe80::1 dev west nexthop via fe80::1 dev east", "east");
+	check_multipath(netlink, AF_INET6,
+		"nexthop via fe80::1 dev west nexthop via fe80::2 dev east", "east");
+	check_multipath(netlink, AF_INET6,
+		"nexthop via fe80::1 dev east nexthop via 2001:db8:a::9 dev west", "west");
+
+	/* These are ordered lists, and their first next hop counts. */
+	check_multipath(netlink, AF_INET,
+		"nexthop via 198.51.100.9 dev other nexthop via 10.77.0.9 dev eth0", "other");
+	check_multipath(netlink, AF_INET,
+		"nexthop via 10.77.0.9 dev eth0 nexthop via 198.51.100.9 dev other", "eth0");
+	ok(shell("echo 1 >/proc/sys/net/ipv4/nexthop_compat_mode && "
+		 "ip nexthop add id 1 via 2001:db8:a::9 dev west && "
+		 "ip nexthop add id 2 via 2001:db8:b::9 dev east && "
+		 "ip nexthop add id 12 group 1/2 && ip nexthop add id 21 group 2/1"),
+		"nexthop groups");
+	check_multipath(netlink, AF_INET6, "nhid 12", "west");
+	check_multipath(netlink, AF_INET6, "nhid 21", "east");
+
+	ok(shell("ip route add 2001:db8:65::/48 "
+		 "nexthop via 2001:db8:a::9 dev west nexthop via 2001:db8:b::9 dev east && "
+		 "ip link set dev west down"),
+		"the link of the preferred next hop goes down");
+	found(netlink, "2001:db8:65::9", "east", 48);
+	ok(shell("ip link del west && ip link del east"), "the links are deleted");
+}
+
 /* The gateway of a link must be this, or with NULL there is none. */
 static void gateway(struct netlink *netlink, int family, const char *link, const char *wanted)
 {
@@ -193,6 +259,7 @@ int main(void)
 	ok(shell("ip -6 addr flush dev eth0 scope global"), "eth0 as it was");
 	ipv4(&netlink);
 	ipv6(&netlink);
+	multipath(&netlink);
 	protocols(&netlink);
 	same(route_flush(AF_INET), 0, "IPv4's routes are flushed");
 	same(route_flush(AF_INET6), 0, "IPv6's too");
