@@ -242,7 +242,6 @@ lab-guest lab-uml: lab-%:
 # What a change is likely to break; with ONLY=NAME one suite, whole.
 check: deps-$(if $(filter page docs-% relevo-hosts relevo-join,$(ONLY)),night,check)
 	@$(MAKE) --no-print-directory $(parallel) lab-guest lab-uml all fakes explore
-	$(if $(ONLY),@[ -f tests/$(ONLY).bats ] && ! grep -qE '^\# (lab|in): xen|kind xen' tests/$(ONLY).bats || tests/lab/dom0)
 	@tests/run $(if $(ONLY),--only $(ONLY))
 
 check-all: deps-night

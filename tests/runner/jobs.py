@@ -13,9 +13,10 @@ from suites import ROOT, Suite
 from tally import Outcome, Tally
 
 LAB = ROOT / "tests/lab/lab"
+DOM0 = ROOT / "tests/lab/dom0"
 LONGEST = ("mirror", "migrate", "relevo-join", "relevo-drill", "balancer", "domain", "fence-pill", "fence-domain",
            "relevo-hosts", "relevo-change", "ringd", "relevo-add", "domain-service", "fence-peer", "vip",
-           "domain-states")
+           "domain-states", "domain-xen-smoke")
 GCC, SANITIZED = "build", "build/sanitized"
 # One build for the sanitizers and for the fuzzer's eyes. What runs for hours is worth an optimizer's time.
 SANITIZERS = ("-g1 {} -fno-omit-frame-pointer -fno-sanitize-recover=undefined -Werror "
@@ -65,6 +66,12 @@ def in_node(build: str, *words: command.Word, kind: str = "ns") -> list[command.
 
 def suite(item: Suite, build: str, without: tuple[str, ...], **variables: str) -> Outcome:
     """without: the tags of tests that are left out."""
+    image_seconds = 0.0
+    if item.kind == "xen":  # built here and not by make, so that other suites run meanwhile
+        image = command.run(f"{item.name}: dom0", [DOM0])
+        if image.code:
+            return image
+        image_seconds = image.seconds
     words: list[command.Word] = ["bats", "--tap", "--timing"]
     if without:
         words += ["--filter-tags", ",".join(f"!{tag}" for tag in without)]
@@ -73,7 +80,8 @@ def suite(item: Suite, build: str, without: tuple[str, ...], **variables: str) -
         words = in_node(build, *words, kind=item.node)
     if weight(item) == HEAVY:  # its hosts need the CPU to keep their own time
         words = ["nice", "-n", "-5", *words]
-    return command.run(item.name, words, tap=True, **variables)
+    outcome = command.run(item.name, words, tap=True, **variables)
+    return outcome._replace(seconds=outcome.seconds + image_seconds)
 
 
 def in_shared_lab(items: list[Suite], without: tuple[str, ...]) -> list[Outcome]:
@@ -90,7 +98,7 @@ def in_shared_lab(items: list[Suite], without: tuple[str, ...]) -> list[Outcome]
 
 
 def weight(item: Suite) -> int:
-    return HEAVY if item.kind in ("uml", "xen") else LIGHT
+    return HEAVY if item.kind in ("uml", "xen") and not item.mark("light") else LIGHT
 
 
 def add_suites(room: Room, items: list[Suite], build: str = GCC,

@@ -4,6 +4,7 @@
     lab: ns | uml | xen it makes a lab of that kind
     shares: a lab       ... or gets the one, made clean, that all who say so have in turn
     alone: WHY          beside no other
+    light: WHY          of kind uml or xen, but scheduled like a suite in namespaces (room.py)
     night: WHY          in check-all only; for a single test: # bats test_tags=night
     soak: WHY           too long for that, too: make soak ONLY=NAME
 Tests that check-fast has no time for have the tag slow."""
