@@ -1250,11 +1250,12 @@ placed() { # LIST: of the worker's only thread that serves
 	echo 64 >$flows
 	before=$(cat $queue)
 	serve_both
-	export OCF_RESKEY_cpus=0 OCF_RESKEY_nic=steered0
+	# The mask depends on the topology: on this machine CPUs 0 and 1 may be threads of one core.
+	export OCF_RESKEY_cpus=0 OCF_RESKEY_nic=steered0 HWLOC_SYNTHETIC="core:2 pu:1"
 	$BALANCER start
 	placed 0
 	[ "$(cat $flows)" = 0 ]
-	[ "$(nproc)" = 1 ] || [ "$(tr -d '0,\n' <$queue)" = 2 ] || fail "$(cat $queue)"
+	[ "$(tr -d '0,\n' <$queue)" = 2 ] || fail "$(cat $queue)"
 	$BALANCER reload
 	placed 0
 	OCF_RESKEY_cpus=1 $BALANCER reload-agent

@@ -107,6 +107,10 @@ pins() { # [NAME]: the CPUs of each vCPU
 	virsh -c "${OCF_RESKEY_hypervisor-$URI}" vcpupin "${1-guest}" | awk 'NR > 2 && NF {print $2}' | xargs
 }
 
+online_cpus() {
+	cat /sys/devices/system/cpu/online
+}
+
 emulator() {
 	virsh -c "${OCF_RESKEY_hypervisor-$URI}" emulatorpin guest | awk '/\*:/ {print $2}'
 }
@@ -313,8 +317,8 @@ logged() { # WORDS
 	grep -q '^CPU 0/.*: 1$' "$BATS_TEST_TMPDIR/threads" || fail "$(cat "$BATS_TEST_TMPDIR/threads")"
 	grep -q '^CPU 1/.*: 0$' "$BATS_TEST_TMPDIR/threads" || fail "$(cat "$BATS_TEST_TMPDIR/threads")"
 	OCF_RESKEY_cpus=off run -0 "$DOMAIN" reload-agent
-	[ "$(pins)" = "0-1 0-1" ]
-	OCF_RESKEY_cpus=1,9 refused 1 reload-agent "CPU 9 of cpus=1,9 is not online here"
+	[ "$(pins)" = "$(online_cpus) $(online_cpus)" ]
+	OCF_RESKEY_cpus=1,511 refused 1 reload-agent "CPU 511 of cpus=1,511 is not online here"
 }
 
 @test "auto gives two guests different cores, also when they start at once; a third has no room" {
@@ -333,7 +337,7 @@ logged() { # WORDS
 	[[ "$(pins guest) $(pins other)" =~ ^(0 1|1 0)$ ]] || fail "$(pins guest), $(pins other)"
 	before=$(pins guest)
 	start third
-	[ "$(pins third)" = 0-1 ]
+	[ "$(pins third)" = "$(online_cpus)" ]
 	logged "third.*runs without the memory, vcpus or cpus of its parameters: this node has fewer than 1 CPUs"
 	run -0 "$DOMAIN" reload-agent
 	[ "$(pins guest)" = "$before" ]
