@@ -529,6 +529,9 @@ int main(void)
 		return skip_rest("a network of its own needs root");
 	shell("for key in all default eth0; do"
 	      " echo 1 >/proc/sys/net/ipv4/conf/$key/rp_filter; done");
+	/* A new network namespace inherits these from the machine. */
+	shell("for key in all default eth0; do cd /proc/sys/net/ipv4/conf/$key &&"
+	      " echo 0 >arp_ignore && echo 0 >arp_announce; done");
 	same(netlink_open(&netlink, 0, &deadline), 0, "the kernel is there");
 	eth0 = link_called("eth0");
 	parents();
