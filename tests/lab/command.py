@@ -189,6 +189,7 @@ def build_parser():
 
 
 def main():
+    os.umask(0o022)  # test hosts do not inherit the caller's: other users run programs there
     options = build_parser().parse_args()
     if options.verb is None:
         complain("what to do is missing (lab --help)", USAGE)
