@@ -113,7 +113,7 @@ static void stop_power(struct world *world, int i)
 	leave(world, i);
 	each_mirror(world, i, setup->nine ? nine_lose_power : lose_mirror);
 	node->off = true;
-	node->ring = node->proof = node->silent = node->deaf = 0;
+	node->ring = node->stale = node->proof = node->silent = node->deaf = 0;
 	memset(node->cib.seen, 0, sizeof(node->cib.seen));
 	memset(node->cib.fenced, 0, sizeof(node->cib.fenced));
 }
@@ -281,8 +281,21 @@ static bool lose_token(struct world *world, int i)
 	if (node->ring != RING_SILENT)
 		return missed;
 	node->ring = RING_OUT;
+	node->stale = !setup->nine && node->cib.seen[!i] == SEEN_MEMBER;
 	if (node->cib.seen[!i] == SEEN_MEMBER)
 		node->cib.seen[!i] = SEEN_LOST;
+	return true;
+}
+
+/*
+ * The DC writes each lost node and have-quorum in separate updates (peer_update_callback() and
+ * crm_update_quorum()). The worst order is assumed: the peer first, everything else here.
+ */
+static bool record_quorum_loss(struct world *world, int i)
+{
+	if (!world->node[i].stale)
+		return false;
+	world->node[i].stale = false;
 	return true;
 }
 
@@ -300,7 +313,7 @@ static bool enter_ring(struct world *world, int i)
 	if (!setup->nine && !each_mirror(world, i, has_booted))
 		return false;
 
-	if (node->off || node->ring != RING_OUT || node->cut ||
+	if (node->off || node->ring != RING_OUT || node->stale || node->cut ||
 		(world->line && is_in_ring(world, !i)) || world->cib.seen[i] == SEEN_MEMBER)
 		return false;
 	node->ring = RING_IN;
@@ -399,6 +412,8 @@ const struct event cluster_events[] = {
 	{ "confirm", "a person has seen that @ is off, and types stonith_admin --confirm", confirm,
 		.kind = REPAIR },
 	{ "missed", "the cluster misses @", lose_token, .kind = HASTE },
+	{ "inquorate", "the CIB on @ records the loss of quorum", record_quorum_loss,
+		.kind = HASTE },
 	{ "enter", "@ is in the ring, and has quorum", enter_ring, .kind = STEP },
 	{ "join", "@ joins the cluster, and the mirror is up there", join, .kind = STEP },
 	{ "fence", "@ is fenced", fence, .kind = STEP },

@@ -9,10 +9,49 @@
 
 #include "world.h"
 
-/* confirm_quorum() of helper_constraint.c. With qnetd's vote the node may be its whole ring. */
-static bool token_returns(const struct world *world, int i)
+/* The DC writes have-quorum after a node has joined it. A node that is cut off keeps it a while. */
+static bool cib_claims_quorum(const struct world *world, int i)
 {
-	return world->node[i].ring != RING_SILENT || setup->qnetd || mutant == MUTANT_ROUND;
+	const struct node *node = &world->node[i];
+
+	return node->ring == RING_SILENT || node->stale || mutant == MUTANT_QUORUM ||
+	       (is_member(world, i) && is_quorate(world, i));
+}
+
+/* has_majority() of fence_view_xml.c. A stale CIB is assumed to list the quorum node as a member.
+ */
+static bool cib_claims_majority(struct world *world, int i)
+{
+	const struct node *node = &world->node[i];
+
+	if (cib_of(world, i)->seen[!i] == SEEN_MEMBER)
+		return true;
+	if (setup->qnetd)
+		return false;
+	return is_member(world, i) ? !world->voteless : node->ring == RING_SILENT || node->stale;
+}
+
+/*
+ * What corosync answers after a token round. A node that is cut off gets the answer in its new
+ * membership. With qnetd the last node is the whole membership, so its token returns at once.
+ */
+static bool corosync_has_quorum(struct world *world, int i)
+{
+	if (world->node[i].ring == RING_SILENT)
+		return setup->qnetd && cib_of(world, i)->seen[!i] != SEEN_MEMBER;
+	return is_quorate(world, i);
+}
+
+/* confirm_quorum() of helper_constraint.c: true if the helper asks corosync. */
+static bool needs_token_round(const struct fence_cluster *seen)
+{
+	if (mutant == MUTANT_ROUND || mutant == MUTANT_QUORUM)
+		return false;
+	if (seen->state == PEER_DOWN || seen->state == PEER_BACK)
+		return seen->ban == BAN_PEER;
+	if (mutant == MUTANT_ROUND_LOST || (mutant == MUTANT_ROUND_FIRST && seen->ban != BAN_PEER))
+		return false;
+	return seen->state == PEER_LOST && seen->majority;
 }
 
 /* What the helper `constraint` reads from the cluster, with the history where it is asked for. */
@@ -30,19 +69,16 @@ static struct fence_cluster look(struct world *world, int i)
 	else
 		seen.state = there ? PEER_MOVING : PEER_LOST;
 	seen.ban = !cib->only ? BAN_NONE : cib->only == 1 + i ? BAN_PEER : BAN_US;
-	/* have-quorum is written by the DC, after a node has joined it */
-	seen.quorate =
-		is_quorate(world, i) && (is_member(world, i) || world->node[i].ring == RING_SILENT);
+	seen.majority = cib_claims_majority(world, i);
 	seen.fenced = cib->fenced[!i] &&
 		      (seen.state == PEER_BACK ||
 			      (seen.state == PEER_DOWN && (behind || seen.ban != BAN_NONE)));
-	seen.informed = (!setup->qnetd && !world->voteless) ||
-			(cib->seen[0] == SEEN_MEMBER && cib->seen[1] == SEEN_MEMBER) ||
-			world->node[i].met || mutant == MUTANT_INFORMED;
-	if (!token_returns(world, i) && seen.ban == BAN_PEER &&
-		(seen.state == PEER_DOWN || seen.state == PEER_BACK))
-		seen.quorate = false;
-	if (mutant == MUTANT_QUORUM)
+	seen.informed = seen.majority || world->node[i].met || mutant == MUTANT_INFORMED;
+	if (mutant == MUTANT_MAJORITY)
+		seen.majority = true;
+	seen.quorate = cib_claims_quorum(world, i) &&
+		       (!needs_token_round(&seen) || corosync_has_quorum(world, i));
+	if (mutant == MUTANT_VERDICT)
 		seen.quorate = true;
 	if (mutant == MUTANT_LOST && seen.state == PEER_LOST)
 		seen.state = PEER_DOWN;
@@ -52,6 +88,8 @@ static struct fence_cluster look(struct world *world, int i)
 		seen.ban = BAN_PEER;
 	seen.coming = world->node[i].journal == JOURNAL_TARGET && mutant != MUTANT_COMING;
 	seen.leaving = world->node[i].journal == JOURNAL_SOURCE && mutant != MUTANT_LEAVING;
+	if (mutant == MUTANT_MIGRATION && seen.state == PEER_LOST)
+		seen.coming = seen.leaving = false;
 	if (mutant == MUTANT_NOT_FENCED)
 		seen.fenced = true;
 	return seen;
@@ -60,10 +98,15 @@ static struct fence_cluster look(struct world *world, int i)
 static void read_disks(const struct world *world, int i, struct fence_answer *ret)
 {
 	const struct fence_course *course = &world->node[i].fence.course;
+	bool peer_is_lost = world->cib.seen[!i] == SEEN_LOST;
 
 	ret->gone = !world->node[i].up || fence_disks(drbd_shown(world, i), -1, &ret->disks) < 0;
 	ret->failed = ret->gone;
 	ret->disks.sole = !world->node[i].parted;
+	if (mutant == MUTANT_SOLE && peer_is_lost)
+		ret->disks.sole = true;
+	if (mutant == MUTANT_PROMOTION && peer_is_lost)
+		ret->disks.frozen = true;
 	if (mutant == MUTANT_OLD_DISKS && course->fresh)
 		ret->disks = course->facts.disks;
 	if (mutant == MUTANT_DATA)
@@ -79,15 +122,15 @@ static bool peer_answers(const struct world *world, int i)
 }
 
 /*
- * The constraint, by the helper's verbs "place", "replace" and "remove". Without quorum it changes
- * nothing.
+ * The constraint, by the helper's verbs "place", "replace" and "remove". It changes nothing unless
+ * the CIB claims quorum, and asks corosync only afterwards.
  */
 static bool exclude_peer(struct world *world, int i)
 {
 	uint8_t only = cib_of(world, i)->only;
 	bool replaces = world->node[i].fence.course.facts.cluster.ban == BAN_US;
 
-	if (!look(world, i).quorate || (only == 2 - i && !replaces))
+	if (!cib_claims_quorum(world, i) || (only == 2 - i && !replaces))
 		return false;
 	world->node[i].placed = true;
 	if (only != 1 + i) {
@@ -101,7 +144,7 @@ static bool readmit_peer(struct world *world, int i)
 {
 	uint8_t only = cib_of(world, i)->only;
 
-	if (!look(world, i).quorate)
+	if (!cib_claims_quorum(world, i))
 		return false;
 	if (only == 1 + i) {
 		set_only(world, i, 0);

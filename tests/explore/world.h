@@ -59,6 +59,7 @@ enum journal { JOURNAL_NONE, JOURNAL_SOURCE, JOURNAL_TARGET };
 struct node {
 	uint8_t off, dark; /* dark: its fence device does not answer */
 	uint8_t cut, ring; /* cut: its line to the ring; enum reach */
+	uint8_t stale;     /* corosync has lost quorum, and its CIB still claims it */
 	uint8_t proof;     /* when it left the ring the other one was fenced */
 	uint8_t silent;    /* its ringd does not run */
 	uint8_t deaf;      /* its controller does not answer */
@@ -216,7 +217,14 @@ void break_promise(enum promise promise);
 enum mutant {
 	MUTANT_NONE,
 	MUTANT_QUORUM,      /* fence-peer: the partition has no quorum */
+	MUTANT_VERDICT,     /* ... the same for the verdict only: the helper still checks the CIB */
 	MUTANT_ROUND,       /* ... or has yet to miss the token */
+	MUTANT_ROUND_LOST,  /* ... the same, only if the peer is lost and not fenced */
+	MUTANT_ROUND_FIRST, /* ... the same, only before the constraint is placed */
+	MUTANT_MAJORITY,    /* ... qnetd's vote is not a node that stores the constraint */
+	MUTANT_SOLE,        /* ... the lost peer may have been primary, too */
+	MUTANT_MIGRATION,   /* ... a live migration to or from the lost peer is under way */
+	MUTANT_PROMOTION,   /* ... a promotion waits for the lost peer, not frozen I/O */
 	MUTANT_LOST,        /* ... the peer is lost and not fenced */
 	MUTANT_ANSWER,      /* ... the peer's controller does not answer */
 	MUTANT_AGAINST_US,  /* ... the peer has gone on without this node */
