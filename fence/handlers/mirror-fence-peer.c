@@ -120,6 +120,7 @@ static void look(const char *verb, struct fence_answer *ret)
 		.quorate = view.quorate,
 		.majority = view.majority,
 		.stonith = view.stonith,
+		.watchdog = view.watchdog,
 		.fenced = was_just_fenced(view.fenced),
 		.informed = is_informed(&view),
 		.coming = window_is_coming(resource, of),

@@ -173,7 +173,9 @@ static void against_us(void)
 	is(facts, FENCE_FAILED, "... nor if it was only shut down");
 	facts.cluster.state = PEER_MEMBER;
 	is(facts, FENCE_PLACE, "an old constraint of a peer that answers: replace it");
-	facts.answers = false;
+	facts.cluster.watchdog = true;
+	is(facts, FENCE_FAILED, "... not with watchdog fencing: this node may have stalled");
+	facts.cluster.watchdog = facts.answers = false;
 	is(facts, FENCE_FAILED, "... not of one that does not");
 	facts = good(PEER_MEMBER);
 	facts.cluster.ban = BAN_STRANGE;

@@ -108,13 +108,17 @@ static enum fence_verdict judge_data(
  * True if the peer's constraint is of an earlier time, and the peer has not gone on since: it was
  * fenced, or it answers, so that this node's constraint will count for it. Otherwise a peer that
  * had been primary beside this node, or was promoted by a person, may have written.
+ *
+ * With watchdog fencing no constraint counts as old. This node may have stalled and missed its
+ * reset while the peer took over. If it rejoins before the handler first reads the CIB, the
+ * constraint of that failover looks like an old one.
  */
 static bool is_overtaken(const struct fence_facts *facts)
 {
 	const struct fence_cluster *cluster = &facts->cluster;
 
 	return cluster->ban == BAN_US && facts->old && facts->disks.frozen && !cluster->coming &&
-	       cluster->quorate &&
+	       cluster->quorate && !cluster->watchdog &&
 	       ((cluster->state == PEER_DOWN && cluster->fenced) ||
 		       (cluster->state == PEER_MEMBER && facts->answers));
 }

@@ -116,6 +116,7 @@ struct fence_cluster {
 	bool quorate;
 	bool majority; /* more than half of the nodes are here, and each keeps a copy of the CIB */
 	bool stonith;  /* the cluster fences nodes */
+	bool watchdog; /* ... by waiting for a watchdog if no device works, which proves no reset */
 	bool fenced;   /* the peer was fenced with success since its connection was lost */
 	bool coming;   /* a guest is migrating here from the peer */
 	bool leaving;  /* ... from here to the peer: it may have arrived */
