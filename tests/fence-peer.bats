@@ -386,8 +386,10 @@ changes() { # of the configuration, since write_cib
 	[ "$(changes)" = 1 ] # b has it, too
 	write_cib_without_c
 	sed -i '/<nodes>/s|<node id="2" uname="b"/>||' "$CIB_file"
+	late --create "grep -o ' epoch=\"[0-9]*' $CIB_file >$BATS_TEST_TMPDIR/before"
 	run -0 ask place a c a
 	[ "$(changes)" = 2 ]
+	grep -qx ' epoch="2' "$BATS_TEST_TMPDIR/before" # only the creation is saved to disk
 	run -0 ask place a c a
 	[ "$(changes)" = 2 ]
 }

@@ -71,6 +71,12 @@ static void read_history(void)
 		request.view.fenced = fence_history_read(text, size, request.view.peer);
 }
 
+/* True from the peer's shutdown or fencing until it has joined again. */
+static bool is_peer_down(void)
+{
+	return request.view.state == PEER_DOWN || request.view.state == PEER_BACK;
+}
+
 /*
  * A constraint against a peer that does not answer lets this node write alone, so the other nodes
  * must have it. A node that was cut off while it placed the constraint has the only copy, and its
@@ -82,12 +88,11 @@ static void confirm_quorum(void)
 {
 	const char *const fields[] = { "round", NULL };
 	struct fence_view *view = &request.view;
-	bool is_down = view->state == PEER_DOWN || view->state == PEER_BACK;
 	bool is_outvoted = view->state == PEER_LOST && view->majority;
 	struct answer answer;
 	int r;
 
-	if (!view->quorate || !(is_outvoted || (is_down && view->ban == BAN_PEER)))
+	if (!view->quorate || !(is_outvoted || (is_peer_down() && view->ban == BAN_PEER)))
 		return;
 	r = helper_ask("quorum", fields, NULL, &request.deadline, &answer);
 	if (r != -ENOTCONN || !getenv("CIB_file"))
@@ -154,18 +159,19 @@ static int delete_own(const char *part)
  * Where a quorum device votes, nobody else may have this part's configuration. A peer that was cut
  * off may have placed a constraint of its own in its last moment, and when both are back the one
  * with more changes counts. So who goes on without a peer that is down makes one more.
+ * That comes first, because Pacemaker saves the epoch only with a change of the configuration.
  */
 static int create_constraint(void)
 {
 	auto_free char *text = fence_constraint_write(&request.view, &request.names);
-	int r = text ? run_program((const char *[]){ "cibadmin", "--create", "--scope",
-					   "constraints", "--xml-text", text, NULL },
-			       NULL, NULL)
-		     : -ENOMEM;
+	const char *argv[] = { "cibadmin", "--create", "--scope", "constraints", "--xml-text", text,
+		NULL };
 
-	if (r == 0 && request.view.state == PEER_DOWN && !request.view.majority)
+	if (!text)
+		return -ENOMEM;
+	if (is_peer_down() && !request.view.majority)
 		run_program((const char *[]){ "cibadmin", "--bump", NULL }, NULL, NULL);
-	return r;
+	return run_program(argv, NULL, NULL);
 }
 
 /* Deletes the exception that lets the peer be promoted, unless it is this node's as well. */
