@@ -82,17 +82,20 @@ static bool is_peer_down(void)
  * must have it. A node that was cut off while it placed the constraint has the only copy, and its
  * CIB still claims quorum. Once the token has been round again, all members have what was sent
  * before. Against a peer that is not fenced yet the same check comes before the constraint, too:
- * the peer may be the one with quorum. A CIB in a file needs no corosync.
+ * the peer may be the one with quorum. A removal is confirmed as well, because the handler records
+ * it and does not try again. A CIB in a file needs no corosync.
  */
 static void confirm_quorum(void)
 {
 	const char *const fields[] = { "round", NULL };
 	struct fence_view *view = &request.view;
 	bool is_outvoted = view->state == PEER_LOST && view->majority;
+	bool is_removal = strcmp(request.verb, "remove") == 0;
 	struct answer answer;
 	int r;
 
-	if (!view->quorate || !(is_outvoted || (is_peer_down() && view->ban == BAN_PEER)))
+	if (!view->quorate ||
+		!(is_outvoted || is_removal || (is_peer_down() && view->ban == BAN_PEER)))
 		return;
 	r = helper_ask("quorum", fields, NULL, &request.deadline, &answer);
 	if (r != -ENOTCONN || !getenv("CIB_file"))
