@@ -16,35 +16,53 @@ bool extra_vote_needs_peer_state(const struct vote_state *state)
  */
 static enum vote_action next_with_peer(const struct vote_state *state)
 {
-	bool expects_too_many = state->expected_votes > NORMAL_VOTES;
+	bool expects_too_many =
+		state->expected_votes > NORMAL_VOTES || state->quorum > NORMAL_QUORUM;
 
 	if (state->is_last_node)
 		return VOTE_FORGET_LAST_NODE;
-	if (state->waits_for_all)
+	if (expects_too_many && state->own_votes == 1 && state->peer_votes == 1)
+		return VOTE_RESTORE_EXPECTED;
+	if (!state->quorate)
 		return VOTE_CANCEL_WAIT; /* corosync would wait for the quorum device, too */
 	if (state->own_votes > 1) {
+		if (state->peer_votes > 1)
+			return VOTE_RETURN_EXTRA; /* the peer's extra vote keeps the quorum */
 		if (state->device_votes > 0)
 			return VOTE_SUSPEND_DEVICE;
 		return expects_too_many ? VOTE_RESTORE_EXPECTED : VOTE_RETURN_EXTRA;
 	}
 	if (state->peer_votes > 1)
 		return VOTE_KEEP; /* the peer's daemon restores normal voting */
-	if (expects_too_many)
-		return VOTE_RESTORE_EXPECTED;
 	return state->device_votes == 0 ? VOTE_RESTORE_DEVICE : VOTE_KEEP;
 }
 
+/*
+ * corosync waits again at once unless the node is quorate. Cancelling also resets the votes to
+ * those of corosync.conf, without which corosync-qdevice does not start.
+ */
+static bool cancelling_helps(const struct vote_state *state)
+{
+	return state->has_device_vote || state->own_votes > 1 || state->device_votes == 0;
+}
+
+/*
+ * The extra vote comes before the record. A peer that joins a node with the extra vote cannot
+ * continue alone until the record is removed, so the two nodes are not both the last one.
+ */
 static enum vote_action next_alone(const struct vote_state *state)
 {
 	if (state->waits_for_all)
-		return state->is_last_node ? VOTE_CANCEL_WAIT : VOTE_KEEP;
+		return state->is_last_node && cancelling_helps(state) ? VOTE_CANCEL_WAIT
+								      : VOTE_KEEP;
 	if (state->device_votes == 0)
 		return VOTE_RESTORE_DEVICE;
 	if (state->quorate && state->expected_votes > NORMAL_VOTES)
 		return VOTE_RESTORE_EXPECTED;
-	if (!extra_vote_needs_peer_state(state) || !state->peer_is_down)
-		return VOTE_KEEP;
-	return state->is_last_node ? VOTE_TAKE_EXTRA : VOTE_RECORD_LAST_NODE;
+	if (state->own_votes > 1)
+		return state->quorate && !state->is_last_node ? VOTE_RECORD_LAST_NODE : VOTE_KEEP;
+	return extra_vote_needs_peer_state(state) && state->peer_is_down ? VOTE_TAKE_EXTRA
+									 : VOTE_KEEP;
 }
 
 enum vote_action extra_vote_next(const struct vote_state *state)

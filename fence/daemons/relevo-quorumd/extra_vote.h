@@ -7,7 +7,12 @@
  * Two partitions are never quorate at once, for these reasons:
  * - The extra vote is taken only while the peer is shut down or fenced.
  * - With wait_for_all, the peer gets no quorum after a restart until it has seen this node.
+ *   That needs quorum.expected_votes: 3, or else a node and the quorum device count as all.
  * - Once the peer has seen the extra vote it expects four votes, and can have only two by itself.
+ * tests/unit/extra_vote.c has the exceptions, which need three faults.
+ *
+ * With ffsplit, corosync-qdevice exits when the peer returns, and does not start until all votes
+ * are 1 again. systemd must therefore restart it without a limit.
  */
 #ifndef RELEVO_EXTRA_VOTE_H
 #define RELEVO_EXTRA_VOTE_H
@@ -15,7 +20,8 @@
 #include <stdbool.h>
 
 /* Two nodes and the quorum device have one vote each. */
-#define NORMAL_VOTES 3
+#define NORMAL_VOTES  3
+#define NORMAL_QUORUM 2
 
 struct vote_state {
 	/* From corosync's votequorum. */
@@ -23,6 +29,7 @@ struct vote_state {
 	unsigned peer_votes;   /* 0: the peer is not a member */
 	unsigned device_votes; /* what the quorum device's vote counts */
 	unsigned expected_votes;
+	unsigned quorum; /* votes needed; it can stay high after the expected votes have fallen */
 	bool quorate;
 	bool has_device_vote; /* qnetd votes for this node */
 	bool waits_for_all;   /* wait_for_all withholds quorum */

@@ -112,6 +112,7 @@ cs_error_t vote_session_read(
 		.peer_votes = peer.node_state == VOTEQUORUM_NODESTATE_MEMBER ? peer.node_votes : 0,
 		.device_votes = own.qdevice_votes,
 		.expected_votes = own.highest_expected,
+		.quorum = own.quorum,
 		.quorate = own.flags & VOTEQUORUM_INFO_QUORATE,
 		.has_device_vote = own.flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE,
 		.waits_for_all = waits_for_all,
