@@ -85,12 +85,12 @@ whole_life() { # ROLE
 @test "a node that another has gone on without learns it before it asks DRBD, whoever that is" {
 	write_cib pacemaker-3.9
 	run -0 ask look b "" b
-	[[ $output == "ok ms $ID - - "*" 0 0" ]]
+	[[ $output == "ok ms $ID - - "*" 0 0 0" ]]
 	run -0 ask place a b a
 	run -0 ask look b "" b
-	[[ $output == "ok ms $ID - a "*" 3 0" ]]
+	[[ $output == "ok ms $ID - a "*" 3 0 0" ]]
 	run -0 ask look a "" a
-	[[ $output == "ok ms $ID - a "*" 1 0" ]]
+	[[ $output == "ok ms $ID - a "*" 1 0 0" ]]
 }
 
 # A cibadmin that finds the CIB changed at the last moment: runs WORDS before the first such VERB.
@@ -115,16 +115,16 @@ write_cib_without_c() {
 	write_cib_without_c
 	fence_twice "2026-11-21 11:40:25Z" "2026-11-21 12:40:25Z"
 	run -0 ask place a c a
-	[[ $output == "ok "*" 1795264825" ]]
+	[[ $output == "ok "*" 1795264825 0" ]]
 }
 
 @test "a fencing is looked for only when the verdict depends on it" {
 	write_cib_without_c
 	fence_twice "2026-11-21 11:40:25Z" "2026-11-21 12:40:25Z"
 	run -0 ask look a c a
-	[[ $output == "ok "*" 0" ]]
+	[[ $output == "ok "*" 0 0" ]]
 	run -0 eval "printf '%s\n' look r0 a c a 30000 '' '' '' '' '' '' 1 | $HELPER"
-	[[ $output == "ok "*" 1795264825" ]]
+	[[ $output == "ok "*" 1795264825 0" ]]
 }
 
 @test "a constraint that is another's at the last moment is neither removed nor replaced" {
@@ -394,9 +394,15 @@ changes() { # of the configuration, since write_cib
 	[ "$(changes)" = 2 ]
 }
 
+# a has no majority of the nodes, as with a quorum device.
+write_cib_without_b() {
+	write_cib pacemaker-3.9
+	sed -i '/<nodes>/s|<node id="2" uname="b"/>||' "$CIB_file"
+}
+
 # c is lost, and its fencing needs longer than the handler's time: a second level, or a person's --confirm.
 @test "while I/O is frozen the handler goes on after its time, until the peer is fenced" {
-	write_cib pacemaker-3.9
+	write_cib_without_b
 	call_handler c --timeout 1 >"$BATS_TEST_TMPDIR/said" 2>&1 3>&- &
 	until_true 20 grep -q "I/O is frozen until .* 'c': the peer is lost and not fenced yet" "$BATS_TEST_TMPDIR/said"
 	run ! grep -q "$ID" "$CIB_file"
@@ -416,7 +422,7 @@ changes() { # of the configuration, since write_cib
 
 @test "it ends when a person has resumed the I/O, and when the mirror is down" {
 	for last in "SUSPENDED=no fake_disks DUnknown" "fake drbdsetup <<<'echo exists -'"; do
-		write_cib pacemaker-3.9
+		write_cib_without_b
 		fake_disks DUnknown
 		call_handler c --timeout 1 >"$BATS_TEST_TMPDIR/said" 2>&1 3>&- &
 		until_true 20 grep -q "I/O is frozen until" "$BATS_TEST_TMPDIR/said"
@@ -430,7 +436,7 @@ changes() { # of the configuration, since write_cib
 
 # drbdadm ends with its handler's parent, after cmd-timeout-long.
 @test "a handler whose caller is gone has I/O go on itself" {
-	write_cib pacemaker-3.9
+	write_cib_without_b
 	fake drbdadm <<<'echo "$*" >"${0%/*}/../resumed"'
 	call_handler c --timeout 1 >"$BATS_TEST_TMPDIR/said" 2>&1 3>&- &
 	until_true 20 grep -q "I/O is frozen until" "$BATS_TEST_TMPDIR/said"
