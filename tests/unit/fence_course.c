@@ -150,6 +150,9 @@ static void unfenced(void)
 	facts.cluster.leaving = true;
 	is(facts, FENCE_WAIT, "... not during a live migration");
 	facts = outvoted();
+	facts.disks.here = DRBD_DISKLESS;
+	is(facts, FENCE_WAIT, "... not without an UpToDate disk of its own");
+	facts = outvoted();
 	facts.disks.primary = facts.disks.frozen = false;
 	is(facts, FENCE_WAIT, "a promotion always waits for the fencing");
 }
