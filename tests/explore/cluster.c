@@ -10,7 +10,7 @@
 
 #include "world.h"
 
-static bool is_in_ring(const struct world *world, int i)
+bool is_in_ring(const struct world *world, int i)
 {
 	return !world->node[i].off && world->node[i].ring == RING_IN;
 }
@@ -27,11 +27,14 @@ bool is_member(const struct world *world, int i)
 static bool has_quorum(const struct world *world)
 {
 	const uint8_t *seen = world->cib.seen;
+	bool has_a = is_in_ring(world, 0) || seen[0] == SEEN_MEMBER;
+	bool has_b = is_in_ring(world, 1) || seen[1] == SEEN_MEMBER;
 
+	if (setup->watchdog && setup->qnetd)
+		return has_a == has_b ? has_a : is_quorate_alone(world, has_a ? 0 : 1);
 	if (world->voteless)
 		return seen[0] == SEEN_MEMBER && seen[1] == SEEN_MEMBER;
-	return is_in_ring(world, 0) || is_in_ring(world, 1) || seen[0] == SEEN_MEMBER ||
-	       seen[1] == SEEN_MEMBER;
+	return has_a || has_b;
 }
 
 bool is_quorate(const struct world *world, int i)
@@ -53,7 +56,9 @@ void set_only(struct world *world, int i, int only)
 	struct cib *cib = cib_of(world, i);
 
 	cib->only = (uint8_t)only;
-	cib->epoch += only && setup->qnetd && cib->seen[!i] == SEEN_DOWN ? 2 : 1;
+	cib->epoch += only && setup->qnetd && cib->seen[!i] == SEEN_DOWN && mutant != MUTANT_EPOCH
+			      ? 2
+			      : 1;
 	world->node[0].tried = world->node[1].tried = 0;
 }
 
@@ -85,15 +90,20 @@ static void leave(struct world *world, int i)
 	world->cib = (struct cib){ .seen = { SEEN_LOST, SEEN_LOST } };
 }
 
+void abort_migration(struct world *world, int i)
+{
+	if (world->moving == 1 + i) {
+		world->moving = 0;
+		world->stops = 3;
+	}
+}
+
 /* What is left of a mirror, and of all that runs, when the power goes. */
 static bool lose_mirror(struct world *world, int i)
 {
 	struct node *node = &world->node[i], old;
 
-	if (world->moving == 1 + i) {
-		world->moving = 0;
-		world->stops = 3;
-	}
+	abort_migration(world, i);
 	drbd_lose_power(node);
 	old = *node;
 	memset(&node->up, 0, sizeof(*node) - offsetof(struct node, up));
@@ -106,12 +116,13 @@ static bool lose_mirror(struct world *world, int i)
 	return true;
 }
 
-static void stop_power(struct world *world, int i)
+void stop_power(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
 
 	leave(world, i);
 	each_mirror(world, i, setup->nine ? nine_lose_power : lose_mirror);
+	watchdog_lose_power(node);
 	node->off = true;
 	node->ring = node->stale = node->proof = node->silent = node->deaf = 0;
 	memset(node->cib.seen, 0, sizeof(node->cib.seen));
@@ -153,7 +164,7 @@ static bool cut_site_power(struct world *world, int i)
 }
 
 /* The node is cut off; a member does not know at once. */
-static void drop_out(struct world *world, int i)
+void drop_out(struct world *world, int i)
 {
 	bool member = is_member(world, i);
 
@@ -161,11 +172,12 @@ static void drop_out(struct world *world, int i)
 	world->node[i].ring = member ? RING_SILENT : RING_OUT;
 }
 
-static bool cut_ring(struct world *world, int i)
+bool cut_ring(struct world *world, int i)
 {
 	if (world->node[i].cut || !is_in_ring(world, i))
 		return false;
-	drop_out(world, i);
+	if (!world->node[i].watchdog.extra_vote)
+		drop_out(world, i);
 	world->node[i].cut = true;
 	return true;
 }
@@ -253,7 +265,7 @@ static bool wake_controller(struct world *world, int i)
 	return true;
 }
 
-static void take_as_fenced(struct world *world, int i)
+void take_as_fenced(struct world *world, int i)
 {
 	world->cib.seen[i] = SEEN_DOWN;
 	world->cib.fenced[i] = true;
@@ -264,7 +276,7 @@ static void take_as_fenced(struct world *world, int i)
 static bool confirm(struct world *world, int i)
 {
 	if (!world->node[i].off || !world->node[i].dark || world->cib.seen[i] != SEEN_LOST ||
-		!has_witness(world, i))
+		!has_witness(world, i) || setup->watchdog)
 		return false;
 	take_as_fenced(world, i);
 	return true;
@@ -278,7 +290,7 @@ static bool lose_token(struct world *world, int i)
 
 	if (missed)
 		world->cib.seen[i] = SEEN_LOST;
-	if (node->ring != RING_SILENT)
+	if (node->ring != RING_SILENT || is_stalled(world, i))
 		return missed;
 	node->ring = RING_OUT;
 	node->stale = !setup->nine && node->cib.seen[!i] == SEEN_MEMBER;
@@ -302,23 +314,7 @@ static bool record_quorum_loss(struct world *world, int i)
 /* A boot takes longer than DRBD needs to notice the loss. */
 static bool has_booted(struct world *world, int i)
 {
-	return world->node[i].up || !world->node[!i].link;
-}
-
-/* The node is in the ring again, or the third vote goes to it. */
-static bool enter_ring(struct world *world, int i)
-{
-	struct node *node = &world->node[i];
-
-	if (!setup->nine && !each_mirror(world, i, has_booted))
-		return false;
-
-	if (node->off || node->ring != RING_OUT || node->stale || node->cut ||
-		(world->line && is_in_ring(world, !i)) || world->cib.seen[i] == SEEN_MEMBER)
-		return false;
-	node->ring = RING_IN;
-	world->proven[i] = world->clean[i] = false;
-	return true;
+	return world->node[i].up || !world->node[!i].link || is_stalled(world, !i);
 }
 
 static bool join(struct world *world, int i)
@@ -328,6 +324,8 @@ static bool join(struct world *world, int i)
 
 	if (!is_in_ring(world, i) || cib->seen[i] == SEEN_MEMBER)
 		return false;
+	if (node->watchdog.awaited)
+		return false; /* SBD_DELAY_START */
 	if (!has_witness(world, i)) {
 		*cib = (struct cib){ 0 };
 		take_constraints(cib, &node->cib);
@@ -342,9 +340,37 @@ static bool join(struct world *world, int i)
 	return true;
 }
 
+/* The node is in the ring again, or the third vote goes to it. */
+static bool enter_ring(struct world *world, int i)
+{
+	struct node *node = &world->node[i];
+
+	if (!setup->nine && !each_mirror(world, i, has_booted))
+		return false;
+
+	if (node->off || node->ring != RING_OUT || node->stale || node->cut ||
+		((world->line || world->node[!i].cut) && is_in_ring(world, !i)) ||
+		world->cib.seen[i] == SEEN_MEMBER)
+		return false;
+	if (!watchdog_allows_entry(world, i))
+		return false;
+	node->ring = RING_IN;
+	world->proven[i] = world->clean[i] = false;
+	return !watchdog_joins_at_once(world, i) || join(world, i);
+}
+
+bool can_request_fencing(const struct world *world, int i)
+{
+	return has_witness(world, i) && has_quorum(world);
+}
+
 bool can_fence(const struct world *world, int i)
 {
-	return !world->node[i].dark && has_witness(world, i) && has_quorum(world);
+	const struct node *node = &world->node[i];
+	bool is_isolated = setup->watchdog && world->line && (node->cut || world->node[!i].cut);
+
+	return !node->dark && !is_isolated && !node->watchdog.awaited &&
+	       can_request_fencing(world, i);
 }
 
 void take_off(struct world *world, int i)

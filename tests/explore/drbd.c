@@ -35,7 +35,7 @@ bool drbd_reaches_peer(const struct world *world, int i)
 {
 	const struct node *other = &world->node[!i];
 
-	return !world->link && !other->off && other->up && other->link;
+	return !world->link && !other->off && other->up && other->link && !is_stalled(world, !i);
 }
 
 /* conn_try_outdate_peer(); by highest_fencing_policy() no handler for a node that has no data. */
@@ -72,7 +72,8 @@ bool drbd_notice_loss(struct world *world, int i)
 	bool lost[2];
 
 	for (i = 0; i < 2; i++)
-		lost[i] = world->node[i].link && !drbd_reaches_peer(world, i);
+		lost[i] = world->node[i].link && !drbd_reaches_peer(world, i) &&
+			  !is_stalled(world, i);
 	for (i = 0; i < 2; i++)
 		if (lost[i])
 			lose_peer(world, i);
@@ -215,7 +216,8 @@ static bool can_connect(const struct world *world, int i)
 {
 	const struct node *node = &world->node[i];
 
-	return !node->off && node->up && !node->link && !node->alone && !node->fence.promotes;
+	return !node->off && node->up && !node->link && !node->alone && !node->fence.promotes &&
+	       !is_stalled(world, i);
 }
 
 bool drbd_is_connecting(const struct world *world)

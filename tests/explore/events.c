@@ -11,15 +11,17 @@ static const struct {
 	const struct event *events;
 	bool mirrors;     /* of each mirror */
 	bool eight, nine; /* with this version of DRBD */
+	bool watchdog;    /* only with watchdog fencing */
 } tables[] = {
-	{ drbd_events, true, true, false },
-	{ guest_events, true, true, false },
-	{ handler_events, true, true, false },
-	{ move_events, true, true, false },
-	{ cluster_events, false, true, true },
-	{ ring_events, false, true, false },
-	{ nine_events, false, false, true },
-	{ three_events, false, false, true },
+	{ drbd_events, true, true, false, false },
+	{ guest_events, true, true, false, false },
+	{ handler_events, true, true, false, false },
+	{ move_events, true, true, false, false },
+	{ cluster_events, false, true, true, false },
+	{ ring_events, false, true, false, false },
+	{ watchdog_events, false, true, false, true },
+	{ nine_events, false, false, true, false },
+	{ three_events, false, false, true, false },
 };
 
 static void swap(void *a, void *b, size_t size)
@@ -107,27 +109,38 @@ bool each_mirror(struct world *world, int i, bool (*call)(struct world *world, i
 	return all;
 }
 
+static bool uses_table(size_t at)
+{
+	if (tables[at].watchdog)
+		return setup->watchdog;
+	return setup->nine ? tables[at].nine : tables[at].eight;
+}
+
 static int find_chances(struct chance chances[ROOM])
 {
 	int count = 0;
 
 	for (size_t at = 0; at < sizeof(tables) / sizeof(*tables); at++)
-		for (const struct event *event = tables[at].events;
-			event->happen && (setup->nine ? tables[at].nine : tables[at].eight);
-			event++)
-			for (int i = 0; i < (event->common ? 1 : 2); i++)
-				for (int k = 0; k <= (tables[at].mirrors && has_two_mirrors()); k++)
-					chances[count++] =
-						(struct chance){ event, (uint8_t)i, (uint8_t)k };
+		for (const struct event *event = tables[at].events; event->happen && uses_table(at);
+			event++) {
+			bool local = tables[at].mirrors && !event->common && !event->remote;
+
+			for (uint8_t i = 0; i < (event->common ? 1 : 2); i++)
+				for (uint8_t k = 0; k <= (tables[at].mirrors && has_two_mirrors());
+					k++)
+					chances[count++] = (struct chance){ event, i, k, local };
+		}
 	return count;
 }
 
 const struct chance *chance_at(int number)
 {
-	static struct chance chances[3][ROOM];
-	static int counts[3];
-	const int kind = setup->nine ? 2 : has_two_mirrors();
+	static struct chance chances[4][ROOM];
+	static int counts[4];
+	int kind = setup->nine ? 2 : has_two_mirrors();
 
+	if (setup->watchdog)
+		kind = 3; /* always with one mirror */
 	if (!counts[kind])
 		counts[kind] = find_chances(chances[kind]);
 	return number < counts[kind] ? &chances[kind][number] : NULL;
@@ -135,6 +148,8 @@ const struct chance *chance_at(int number)
 
 bool chance_happens(struct world *world, const struct chance *chance)
 {
+	if (chance->local && world->node[chance->node].watchdog.stalled)
+		return false;
 	if (chance->mirror)
 		turn_mirrors(world);
 	if (!chance->event->happen(world, chance->node))
@@ -142,6 +157,8 @@ bool chance_happens(struct world *world, const struct chance *chance)
 	if (chance->mirror)
 		turn_mirrors(world);
 	each_mirror(world, chance->event->retries, setup->nine ? end_event_of_three : end_event);
+	if (setup->watchdog)
+		watchdog_follow_quorum(world);
 	forget(world);
 	return true;
 }

@@ -95,6 +95,78 @@ static const struct setup setups[] = {
 		.night = 3,
 	},
 	{
+		.name = "watchdog",
+		.words = "a plain clone with watchdog fencing and a quorum node",
+		.consumer = true,
+		.votes = true,
+		.watchdog = true,
+		.faults = 3,
+		.limits = 1 << OLD_CONSTRAINT,
+	},
+	{
+		.name = "watchdog-promotable",
+		.words = "a promotable clone with watchdog fencing and a quorum node",
+		.votes = true,
+		.watchdog = true,
+		.faults = 2,
+		.night = 3,
+	},
+	{
+		.name = "watchdog-moves",
+		.words = "live migration with watchdog fencing and a quorum node",
+		.consumer = true,
+		.moves = true,
+		.votes = true,
+		.watchdog = true,
+		.faults = 2,
+		.night = 3,
+		.limits = 1 << OLD_CONSTRAINT,
+	},
+	{
+		.name = "watchdog-qnetd",
+		.words = "a plain clone with watchdog fencing and qnetd",
+		.consumer = true,
+		.qnetd = true,
+		.votes = true,
+		.watchdog = true,
+		.faults = 3,
+		.limits = 1 << OLD_CONSTRAINT,
+	},
+	{
+		.name = "watchdog-qnetd-promotable",
+		.words = "a promotable clone with watchdog fencing and qnetd",
+		.qnetd = true,
+		.votes = true,
+		.watchdog = true,
+		.faults = 2,
+		.night = 3,
+	},
+	{
+		.name = "watchdog-qnetd-moves",
+		.words = "live migration with watchdog fencing and qnetd",
+		.consumer = true,
+		.moves = true,
+		.qnetd = true,
+		.votes = true,
+		.watchdog = true,
+		.faults = 2,
+		.night = 3,
+		.limits = 1 << OLD_CONSTRAINT,
+	},
+	{
+		.name = "watchdog-qnetd-unguarded",
+		.words =
+			"watchdog fencing and qnetd, where a node that missed its reset becomes quorate alone",
+		.consumer = true,
+		.qnetd = true,
+		.votes = true,
+		.watchdog = true,
+		.unguarded = true,
+		.faults = 2,
+		.night = 3,
+		.limits = 1 << OLD_CONSTRAINT | 1 << OLD_COPY | 1 << SPLIT_BRAIN | 1 << TWO_WRITERS,
+	},
+	{
 		.name = "three",
 		.words = "DRBD 9 with its quorum, and a tiebreaker that can be lost",
 		.votes = true,
@@ -133,7 +205,8 @@ const struct setup *setup = setups;
 
 /*
  * Checks that are taken out in turn, what that breaks, and with how many faults. Where nothing
- * breaks (KEPT) another check holds; the words say what this one is for.
+ * breaks (KEPT) another check holds; the words say what this one is for. If a known story has the
+ * same name, only that story is searched, which is quicker.
  */
 static const struct mutation {
 	const char *name, *words;
@@ -149,15 +222,24 @@ static const struct mutation {
 	{ "round-lost", "fence-peer resumes I/O before the fencing without asking corosync",
 		MUTANT_ROUND_LOST, "consumer", 2, OLD_COPY },
 	{ "round-first", "fence-peer asks corosync only after it has placed its constraint",
-		MUTANT_ROUND_FIRST, "consumer", 2, KEPT },
+		MUTANT_ROUND_FIRST, "consumer", 2, GUEST_FROZEN },
 	{ "majority", "fence-peer resumes I/O before the fencing by qnetd's vote", MUTANT_MAJORITY,
 		"consumer-qnetd", 2, OLD_COPY },
-	{ "sole", "fence-peer resumes I/O before the fencing of a peer that was primary, too",
-		MUTANT_SOLE, "moves", 2, KEPT },
-	{ "migration", "fence-peer resumes I/O before the fencing during a live migration",
-		MUTANT_MIGRATION, "moves", 2, KEPT },
 	{ "promotion", "fence-peer allows a promotion before the fencing", MUTANT_PROMOTION,
-		"consumer", 2, KEPT },
+		"consumer", 1, GUEST_DOWN },
+	{ "no-majority", "fence-peer always waits for the fencing", MUTANT_NO_MAJORITY, "watchdog",
+		1, WAITS_FOR_FENCING },
+	{ "overtaken",
+		"fence-peer replaces the peer's constraint although this node may have stalled",
+		MUTANT_OVERTAKEN, "watchdog", 2, TWO_WRITERS },
+	{ "no-level", "the watchdog is not a fencing level", MUTANT_NO_LEVEL, "watchdog", 1,
+		NO_FAILOVER },
+	{ "wait-for-all", "corosync grants quorum again to a node that has not seen its peer",
+		MUTANT_WAIT_FOR_ALL, "watchdog-qnetd", 0, OLD_COPY },
+	{ "epoch", "with qnetd fence-peer does not increment the CIB's epoch", MUTANT_EPOCH,
+		"consumer-qnetd", 2, OLD_COPY },
+	{ "round-remove", "unfence-peer does not ask corosync after removing its constraint",
+		MUTANT_ROUND_REMOVE, "sites", 1, CONSTRAINT_LEFT },
 	{ "round", "fence-peer does not wait until the others have its constraint", MUTANT_ROUND,
 		"consumer", 4, OLD_COPY },
 	{ "lost", "fence-peer takes a lost peer for one that is off", MUTANT_LOST, "consumer-qnetd",
@@ -206,6 +288,12 @@ static const struct mutation {
 	{ "ring-twice", "ringd asks all hosts only once", MUTANT_RING_TWICE, "ring", 2,
 		CALLED_OFF },
 
+	{ "sole",
+		"fence-peer resumes I/O before the fencing of a second primary: the migration's record forbids that, too",
+		MUTANT_SOLE, "moves", 2, KEPT },
+	{ "migration",
+		"fence-peer resumes I/O before the fencing during a live migration: the primary is not the only one then",
+		MUTANT_MIGRATION, "moves", 2, KEPT },
 	{ "ring-quorum",
 		"ringd does not look at the quorum: a guest starts elsewhere once this host is fenced",
 		MUTANT_RING_QUORUM, "ring", 1, KEPT },
@@ -253,8 +341,46 @@ static const struct known {
 		"consumer", "link link-mended move:a ring:a" },
 	{ "old-configuration", "of two sites with qnetd the one returns first that was off longer",
 		"consumer-qnetd", "power:b power:a power-back:b" },
+	{ "round-first", "a node is cut off for a moment, and then loses its power", "consumer",
+		"line:a line-mended power:a" },
+	{ "promotion", "a node is lost while a promotion asks about it", "consumer",
+		"shutdown:a link power-back:a power:b power-back:b" },
+	{ "wait-for-all",
+		"a site is cut off and not reset, and the other one fails after the failover",
+		"watchdog-qnetd", "line:b no-reset:b power:a" },
+	{ "epoch", "each node places a constraint in its own CIB", "consumer-qnetd",
+		"link ring:a power:b power-back:a power-back:b ring-mended:a" },
+	{ "round-remove", "a node is cut off while it removes its constraint", "sites",
+		"link link-mended line:a line-mended" },
 	{ 0 },
 };
+
+/* Sequences of three faults that break a promise, as docs/mirrors.md describes them. */
+static const struct limit {
+	struct known story;
+	enum promise breaks;
+} limits[] = {
+	{ { "woken",
+		  "with qnetd a node wakes without a reset after its peer has taken over and failed",
+		  "watchdog-qnetd-unguarded", "stall:b power:a wake:b no-reset:b" },
+		OLD_COPY },
+	{ { "rejoined",
+		  "with qnetd a node returns without a reset, and its peer fails before it has the CIB",
+		  "watchdog-qnetd-unguarded", "line:b no-reset:b line-mended power:a" },
+		OLD_COPY },
+	{ { 0 }, KEPT },
+};
+
+static const struct known *find_known(const char *name)
+{
+	for (const struct known *at = stories; at->name; at++)
+		if (strcmp(at->name, name) == 0)
+			return at;
+	for (const struct limit *at = limits; at->breaks; at++)
+		if (strcmp(at->story.name, name) == 0)
+			return &at->story;
+	return NULL;
+}
 
 static const struct setup *find_setup(const char *name)
 {
@@ -311,15 +437,40 @@ static void try_setup(const struct options *options)
 	write_result(&result, true);
 }
 
+/* A bit for each promise. */
+static unsigned collect_broken(const struct result *result)
+{
+	unsigned broken = 0;
+
+	for (int i = 0; result->broken[i]; i++)
+		broken |= 1U << result->broken[i];
+	return broken;
+}
+
+/* Two faults keep all promises, and three break only those that the manual names. */
+static void try_limited_setup(const struct options *options)
+{
+	struct options two = *options;
+	struct result result;
+	bool as_described;
+
+	two.faults = 2;
+	try_setup(&two);
+	result = search(options);
+	as_described = collect_broken(&result) == setup->limits;
+	ok(as_described && result.complete,
+		"%s: every order of %d faults breaks only the promises that the manual names",
+		setup->name, options->faults);
+	write_result(&result, !as_described);
+}
+
 /* Nothing but what the manual says of four faults. */
 static void try_four(void)
 {
 	const struct options options = { .faults = 4, .bytes = CHECK_ALL_BYTES };
 	struct result result = search(&options);
-	unsigned broken = 0;
+	unsigned broken = collect_broken(&result);
 
-	for (int i = 0; result.broken[i]; i++)
-		broken |= 1U << result.broken[i];
 	ok(broken == setup->outages && result.complete,
 		"%s: every order of 4 faults loses nothing, and has %s", setup->name,
 		setup->outages ? "the outages that the manual names" : "no outage");
@@ -328,7 +479,10 @@ static void try_four(void)
 
 static void try_mutation(const struct mutation *mutation)
 {
-	const struct options options = { .faults = mutation->faults, .first = true };
+	const struct known *known = find_known(mutation->name);
+	const struct options options = {
+		.faults = mutation->faults, .story = known ? known->events : NULL, .first = true
+	};
 	struct result result;
 	bool found;
 
@@ -353,6 +507,19 @@ static void try_story(const struct known *known)
 	write_result(&result, true);
 }
 
+static void try_limit(const struct limit *limit)
+{
+	const struct options options = { .story = limit->story.events };
+	struct result result;
+	bool found;
+
+	setup = find_setup(limit->story.setup);
+	result = search(&options);
+	found = collect_broken(&result) >> limit->breaks & 1;
+	ok(found, "known limit: %s: %s", limit->story.words, promise_words(limit->breaks));
+	write_result(&result, !found);
+}
+
 static void check_setup(const struct setup *at, bool all)
 {
 	struct options options = { .faults = all && at->night ? at->night : at->faults,
@@ -360,7 +527,9 @@ static void check_setup(const struct setup *at, bool all)
 		.shows = isatty(STDERR_FILENO) };
 
 	setup = at;
-	if (options.faults)
+	if (at->limits && options.faults > 2)
+		try_limited_setup(&options);
+	else if (options.faults)
 		try_setup(&options);
 	options.faults = at->calm;
 	options.calm = true;
@@ -376,6 +545,8 @@ static int check(bool all)
 		check_setup(at, all);
 	for (const struct known *at = stories; at->name; at++)
 		try_story(at);
+	for (const struct limit *at = limits; at->breaks; at++)
+		try_limit(at);
 	for (const struct mutation *at = mutations; at->name; at++)
 		try_mutation(at);
 	return done();
@@ -416,6 +587,8 @@ static int list(void)
 		printf("  %-18s %s\n", at->name, at->words);
 	puts("faults (!), repairs (+) and what follows (-), at the node '@', 'a' in \"power:a\":");
 	list_events(setups);
+	puts("... and with watchdog fencing:");
+	list_events(find_setup("watchdog"));
 	puts("... instead of all but the cluster's with --setup three:");
 	list_events(find_setup("three"));
 	puts("checks that can be taken out:");
@@ -424,6 +597,9 @@ static int list(void)
 	puts("known stories:");
 	for (const struct known *at = stories; at->name; at++)
 		printf("  %-18s %s\n", at->name, at->words);
+	puts("known limits, which --story tells:");
+	for (const struct limit *at = limits; at->breaks; at++)
+		printf("  %-18s %s\n", at->story.name, at->story.words);
 	return 0;
 }
 
@@ -495,12 +671,12 @@ static const char *check_event(const char *name)
 /* The faults and repairs of a known story, or those that are named. */
 static const char *find_story(const char *text)
 {
-	for (const struct known *at = stories; at->name; at++)
-		if (strcmp(at->name, text) == 0) {
-			setup = find_setup(at->setup);
-			return at->events;
-		}
-	return text;
+	const struct known *known = find_known(text);
+
+	if (!known)
+		return text;
+	setup = find_setup(known->setup);
+	return known->events;
 }
 
 static enum mutant find_mutant(const char *name)

@@ -16,8 +16,11 @@ bool start_mirror(struct world *world, int i)
 
 	if (!is_member(world, i) || !is_quorate(world, i) || world->node[i].up)
 		return false;
+	if (world->cib.seen[!i] == SEEN_LOST)
+		return false; /* order_start_vs_fencing() */
 	/* A boot takes longer than DRBD needs to notice the loss. */
-	if (other->link || (has_two_mirrors() && ASIDE(world, !i, link) && !ASIDE(world, i, up)))
+	if ((other->link && !is_stalled(world, !i)) ||
+		(has_two_mirrors() && ASIDE(world, !i, link) && !ASIDE(world, i, up)))
 		return false;
 	drbd_attach(world, i);
 	if (!setup->consumer && !other->split)
@@ -345,7 +348,7 @@ static bool stop_all(struct world *world, int i)
 	struct node *node = &world->node[i];
 
 	if (is_quorate(world, i) || !node->up || is_held(world, i) || is_starting(world, i) ||
-		node->works)
+		node->works || setup->watchdog)
 		return false;
 	stop_guest(world, i);
 	drbd_take_down(world, i);
@@ -386,7 +389,8 @@ static bool fence_hung(struct world *world, int i)
 		return false; /* a stop has minutes, and the handler is about to go on */
 	if (node->journal == JOURNAL_SOURCE && !node->fresh && !(node->tried & TRIED_SWEEP))
 		return false; /* ... or ringd closes the window that it waits for */
-	if (world->link && is_member(world, !i) && !node->deaf && !world->node[!i].deaf)
+	if (world->link && is_member(world, !i) && !node->deaf && !world->node[!i].deaf &&
+		!has_broken_watchdog(world))
 		break_promise(HEALTHY_FENCED);
 	take_off(world, i);
 	return true;

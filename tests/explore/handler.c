@@ -69,13 +69,14 @@ static struct fence_cluster look(struct world *world, int i)
 	else
 		seen.state = there ? PEER_MOVING : PEER_LOST;
 	seen.ban = !cib->only ? BAN_NONE : cib->only == 1 + i ? BAN_PEER : BAN_US;
+	seen.watchdog = setup->watchdog && mutant != MUTANT_OVERTAKEN;
 	seen.majority = cib_claims_majority(world, i);
 	seen.fenced = cib->fenced[!i] &&
 		      (seen.state == PEER_BACK ||
 			      (seen.state == PEER_DOWN && (behind || seen.ban != BAN_NONE)));
 	seen.informed = seen.majority || world->node[i].met || mutant == MUTANT_INFORMED;
-	if (mutant == MUTANT_MAJORITY)
-		seen.majority = true;
+	if (mutant == MUTANT_MAJORITY || mutant == MUTANT_NO_MAJORITY)
+		seen.majority = mutant == MUTANT_MAJORITY;
 	seen.quorate = cib_claims_quorum(world, i) &&
 		       (!needs_token_round(&seen) || corosync_has_quorum(world, i));
 	if (mutant == MUTANT_VERDICT)
@@ -216,8 +217,11 @@ static bool run_unfence(struct world *world, int i)
 		return false;
 	node->unfence = false;
 	if (node->disk == DRBD_UPTODATE && node->pdsk == DRBD_UPTODATE && look(world, i).quorate) {
+		bool asks = cib_of(world, i)->only == 1 + i && mutant != MUTANT_ROUND_REMOVE;
+
 		readmit_peer(world, i);
-		node->placed = false;
+		if (!asks || corosync_has_quorum(world, i))
+			node->placed = false;
 	}
 	return true;
 }

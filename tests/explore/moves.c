@@ -24,11 +24,13 @@ static void begin_work(struct node *node, enum window_job job)
 
 static bool order_move(struct world *world, int i)
 {
-	struct node *node = &world->node[i];
+	struct node *node = &world->node[i], *target = &world->node[!i];
 
 	if (!setup->moves || !both_in_ring(world) || !node->guest || node->frozen ||
 		world->moving || world->stops || node->works)
 		return false;
+	if (target->promotion.asked && !target->promotion.wish.two_wanted)
+		return false; /* Pacemaker waits for the start that it has ordered there */
 	world->moving = (uint8_t)(1 + i);
 	begin_work(node, WINDOW_MOVE);
 	return true;
@@ -160,7 +162,10 @@ static void end_work(struct world *world, int i)
 
 	node->works = node->gone = 0;
 	memset(&node->window, 0, sizeof(node->window));
-	if (job == WINDOW_MOVE) {
+	if (job == WINDOW_MOVE && world->moving != 1 + i) {
+		node->fresh =
+			false; /* Pacemaker considers this node fenced, and ignores the result */
+	} else if (job == WINDOW_MOVE) {
 		node->fresh = false;
 		world->moving = 0;
 		world->stops = gone ? (uint8_t)(1 << i) : 3;
@@ -254,7 +259,7 @@ static bool arrive(struct world *world, int i)
 	struct node *source = &world->node[i], *target = &world->node[!i];
 
 	if (!is_migrating(source) || !target->primary || world->line || source->frozen ||
-		!source->link || !source->guest)
+		!source->link || !source->guest || is_stalled(world, !i))
 		return false;
 	if (target->disk != DRBD_UPTODATE)
 		break_promise(MOVED_TO_OLD);
@@ -292,8 +297,7 @@ static bool kill_move(struct world *world, int i)
 		return false;
 	node->works = node->fresh = false;
 	memset(&node->window, 0, sizeof(node->window));
-	world->moving = 0;
-	world->stops = 3;
+	abort_migration(world, i);
 	return true;
 }
 
@@ -301,9 +305,9 @@ static bool kill_move(struct world *world, int i)
 static bool stop_first(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
+	bool hangs = (node->guest && node->frozen) || node->holds || node->fence.promotes;
 
-	if (!(world->stops >> i & 1) || (node->guest && node->frozen) || node->holds ||
-		node->fence.promotes)
+	if (!(world->stops >> i & 1) || (hangs && is_member(world, i)))
 		return false;
 	if (!is_member(world, i) && world->cib.seen[i] != SEEN_DOWN)
 		return false;
@@ -344,7 +348,8 @@ const struct event move_events[] = {
 	{ "window-late", "@ has waited long enough to open or close the window", end_window_step,
 		.kind = CLOCK },
 	{ "kill", "the agent that moves the guest from @ is killed", kill_move, .kind = FAULT },
-	{ "stop-first", "pacemaker has the guest stopped on @", stop_first, .kind = STEP },
+	{ "stop-first", "pacemaker has the guest stopped on @", stop_first, .kind = STEP,
+		.remote = true },
 	{ "expire", "the time of the window on @ is over", expire, .kind = CLOCK },
 	{ "sweep", "ringd on @ closes the window", sweep, .kind = STEP },
 	{ 0 },

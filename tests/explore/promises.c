@@ -7,6 +7,8 @@
 
 #include "search.h"
 
+#define EPOCH_GAP 4
+
 static const char *const words[PROMISES] = {
 	[LOST_WRITE] = "an acknowledged write is lost: a resync overwrites it",
 	[OLD_COPY] = "an old copy is promoted: the other one has newer data",
@@ -23,6 +25,11 @@ static const char *const words[PROMISES] = {
 	[CALLED_OFF] = "fence_ring calls a guest off that runs",
 	[VOTER_USED] = "the guest starts at the tiebreaker, which has no data",
 	[FENCED_IN_VAIN] = "a node is fenced, though no other one can take its guest over",
+	[WAITS_FOR_FENCING] =
+		"the guest's I/O waits for the fencing, although a quorum node could store the constraint",
+	[NO_FAILOVER] = "a lost site does not fail over without a person",
+	[OLD_CONSTRAINT] =
+		"the guest's I/O stays frozen, because an old constraint might be a new one",
 	[GUEST_FROZEN] =
 		"the guest's I/O stays frozen, though this node has the data and may go on",
 	[ARRIVAL_FROZEN] = "the link was cut just when the guest arrived, and its I/O stays frozen",
@@ -81,6 +88,8 @@ void begin_world(struct world *world)
 {
 	memset(world, 0, sizeof(*world));
 	begin_mirror(world, 0);
+	if (setup->watchdog)
+		watchdog_follow_quorum(world);
 	if (!has_two_mirrors())
 		return;
 	turn_mirrors(world);
@@ -90,26 +99,38 @@ void begin_world(struct world *world)
 
 static bool writes(const struct node *node)
 {
-	return !node->off && node->guest && node->primary && !node->frozen;
+	return !node->off && node->guest && node->primary && !node->frozen &&
+	       !node->watchdog.stalled;
 }
 
-/* Of the epochs only the order counts. */
+/* Not on a connection that the peer has dropped (protocol C), nor alone without UpToDate data. */
+static bool completes_writes(const struct node *node, const struct node *peer)
+{
+	return writes(node) && (node->link ? peer->link != LINK_NONE : node->disk == DRBD_UPTODATE);
+}
+
+/*
+ * Only the distances between the epochs count, and only up to EPOCH_GAP. Their order alone is not
+ * enough: two partitions that have each made two changes must end in a tie.
+ */
 void forget(struct world *world)
 {
 	uint8_t *epochs[] = { &world->cib.epoch, &world->node[0].cib.epoch,
 		&world->node[1].cib.epoch, &world->third.epoch };
 	bool counts[] = { true, !is_member(world, 0), !is_member(world, 1), world->voteless };
-	uint8_t ranks[4] = { 0 };
+	unsigned present = 0; /* a bit for each epoch */
 
 	for (int i = 0; i < 4; i++)
-		for (uint8_t epoch = 0; counts[i] && epoch < *epochs[i]; epoch++)
-			for (int j = 0; j < 4; j++)
-				if (counts[j] && *epochs[j] == epoch) {
-					ranks[i]++;
-					break;
-				}
-	for (int i = 0; i < 4; i++)
-		*epochs[i] = ranks[i];
+		present |= counts[i] ? 1U << *epochs[i] : 0;
+	for (int i = 0; i < 4; i++) {
+		uint8_t reduced = 0;
+
+		for (int epoch = 0, gap = EPOCH_GAP; counts[i] && epoch < *epochs[i]; epoch++) {
+			gap = present >> epoch & 1 ? 0 : gap + 1;
+			reduced += gap < EPOCH_GAP;
+		}
+		*epochs[i] = reduced;
+	}
 }
 
 bool end_event(struct world *world, int retries)
@@ -118,7 +139,7 @@ bool end_event(struct world *world, int retries)
 
 	if (!retries)
 		a->tried = b->tried = 0;
-	if (writes(a) && writes(b))
+	if (completes_writes(a, b) && completes_writes(b, a))
 		break_promise(TWO_WRITERS);
 	for (int i = 0; i < 2; i++)
 		if (writes(&world->node[i]) && !world->node[i].link &&
@@ -132,14 +153,15 @@ bool end_event(struct world *world, int retries)
 static bool is_whole(const struct world *world)
 {
 	for (int i = 0; i < 2; i++)
-		if (world->node[i].off || world->node[i].cut || world->node[i].deaf)
+		if (world->node[i].off || world->node[i].cut || world->node[i].deaf ||
+			is_stalled(world, i))
 			return false;
 	return !world->link && !world->line && !world->voteless;
 }
 
 static bool has_guest(const struct node *node)
 {
-	return node->guest && !node->frozen;
+	return node->guest && !node->frozen && !node->watchdog.stalled;
 }
 
 /* Of a guest that should run, on this node or none. */
@@ -172,9 +194,28 @@ static bool may_go_on(const struct world *world, int i)
 	const struct node *node = &world->node[i], *other = &world->node[!i];
 	bool allowed = world->cib.only == 2 - i;
 
-	return is_member(world, i) && is_quorate(world, i) && other->off &&
-	       world->cib.seen[!i] == SEEN_DOWN && !other->newer && node->disk == DRBD_UPTODATE &&
-	       (node->frozen || !allowed);
+	return is_member(world, i) && is_quorate(world, i) &&
+	       (other->off || is_stalled(world, !i)) && world->cib.seen[!i] == SEEN_DOWN &&
+	       !other->newer && node->disk == DRBD_UPTODATE && (node->frozen || !allowed);
+}
+
+/* With watchdog fencing every lost node gets fenced, and one fault never ends the guest. */
+static bool needs_person(const struct world *world)
+{
+	for (int i = 0; i < 2; i++)
+		if (is_member(world, i) && is_quorate(world, i) && world->cib.seen[!i] == SEEN_LOST)
+			return true;
+	return is_first_fault(world) && !has_guest(&world->node[0]) && !has_guest(&world->node[1]);
+}
+
+/* With watchdog fencing is_overtaken() in fence_course.c replaces no constraint. */
+static bool is_frozen_by_old_constraint(const struct world *world)
+{
+	for (int i = 0; i < 2; i++)
+		if (is_member(world, i) && world->node[i].frozen && !world->node[i].parted &&
+			world->cib.only == 2 - i && !world->node[!i].newer)
+			return true;
+	return false;
 }
 
 static enum promise judge_mirror(const struct world *world)
@@ -183,6 +224,12 @@ static enum promise judge_mirror(const struct world *world)
 
 	if (node[0].split || node[1].split)
 		return KEPT; /* a person has to choose */
+	if (has_broken_watchdog(world))
+		return KEPT;
+	if (setup->watchdog && needs_person(world))
+		return NO_FAILOVER;
+	if (setup->watchdog && is_frozen_by_old_constraint(world))
+		return OLD_CONSTRAINT;
 	if (is_whole(world))
 		return judge_whole(world);
 	for (int i = 0; i < 2; i++)

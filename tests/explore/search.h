@@ -43,6 +43,7 @@ struct result search(const struct options *options);
 struct chance {
 	const struct event *event;
 	uint8_t node, mirror;
+	bool local; /* it needs the node to run */
 };
 
 /* By their number; NULL behind the last one. */

@@ -44,6 +44,8 @@ static void write_node(const struct world *world, int i)
 		bool holds;
 		const char *words;
 	} rest[] = {
+		{ node->watchdog.stalled, "stalled" },
+		{ node->watchdog.extra_vote, "has the extra vote" },
 		{ node->alone, "StandAlone" },
 		{ node->guest, "has the guest" },
 		{ node->frozen, "its I/O is frozen" },

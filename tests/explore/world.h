@@ -5,9 +5,9 @@
  * what does not matter any more is set to 0, so that they often are the same.
  *
  * What can happen is in the tables of events at the end of drbd.c, cluster.c, guests.c,
- * handler.c, moves.c and ringd.c, whose functions name the source of their rules. What must never
- * be is a promise. With DRBD 9 and three nodes drbd9.c and three.c take the place of all but
- * cluster.c.
+ * handler.c, moves.c, ringd.c and watchdog.c, whose functions name the source of their rules. What
+ * must never be is a promise. With DRBD 9 and three nodes drbd9.c and three.c take the place of all
+ * but cluster.c.
  */
 #ifndef RELEVO_EXPLORE_WORLD_H
 #define RELEVO_EXPLORE_WORLD_H
@@ -56,6 +56,21 @@ enum tried { TRIED_START = 1, TRIED_CONNECT = 2, TRIED_SWEEP = 4 };
 
 enum journal { JOURNAL_NONE, JOURNAL_SOURCE, JOURNAL_TARGET };
 
+/* A node in a set-up with watchdog fencing. */
+struct watchdog {
+	bool had_quorum : 1; /* since it booted, so it resets itself without quorum */
+	bool broken : 1;     /* nothing resets it */
+	bool awaited : 1;    /* Pacemaker waits for its watchdog */
+	bool overdue : 1;    /* it has lost quorum or is considered fenced, and is not reset yet */
+	bool stalled : 1;    /* nothing runs on it */
+	bool woken : 1;      /* it has been outside the membership since a stall */
+
+	/* With qnetd. */
+	bool waits_for_all : 1; /* corosync grants no quorum until it has seen the peer */
+	bool last_node : 1;     /* relevo-quorumd's file exists, which cancels that wait */
+	bool extra_vote : 1;
+};
+
 struct node {
 	uint8_t off, dark; /* dark: its fence device does not answer */
 	uint8_t cut, ring; /* cut: its line to the ring; enum reach */
@@ -63,7 +78,8 @@ struct node {
 	uint8_t proof;     /* when it left the ring the other one was fenced */
 	uint8_t silent;    /* its ringd does not run */
 	uint8_t deaf;      /* its controller does not answer */
-	struct cib cib;    /* its own copy, while it is not in the part with the third vote */
+	struct watchdog watchdog;
+	struct cib cib; /* its own copy, while it is not in the part with the third vote */
 
 	/* From here on of one mirror, and of the guest on it. */
 	uint8_t up, primary, disk, pdsk; /* DRBD's: enum drbd_disk */
@@ -167,11 +183,14 @@ struct setup {
 	bool bare;  /* ... and without the handler's constraint */
 	bool nine;  /* DRBD 9 with its quorum, and c has no disk and only votes */
 	bool guide; /* ... which knows less of who is out of sight, as in DRBD's User's Guide */
-	int faults; /* to try in every order; 0: none */
-	int night;  /* ... instead in `make check-all` */
-	int calm;   /* ... and there one at a time, too */
-	bool four;  /* ... and four in every order: docs/mirrors.md, "What four faults can do" */
+	bool watchdog;  /* the second fencing level, and no-quorum-policy=suicide */
+	bool unguarded; /* ... with the two orders of is_guarded() in watchdog.c */
+	int faults;     /* to try in every order; 0: none */
+	int night;      /* ... instead in `make check-all` */
+	int calm;       /* ... and there one at a time, too */
+	bool four; /* ... and four in every order: docs/mirrors.md, "What four faults can do" */
 	unsigned outages; /* ... which break these promises, a bit for each */
+	unsigned limits;  /* the promises that three faults break, as the same section describes */
 };
 extern const struct setup *setup;
 
@@ -184,6 +203,12 @@ static inline bool has_two_mirrors(void)
 static inline bool is_first_fault(const struct world *world)
 {
 	return world->faults + world->told < 2;
+}
+
+/* Then only the data are promised to be safe. */
+static inline bool has_broken_watchdog(const struct world *world)
+{
+	return world->node[0].watchdog.broken || world->node[1].watchdog.broken;
 }
 
 /* What the manual promises. */
@@ -202,6 +227,9 @@ enum promise {
 	CALLED_OFF,
 	VOTER_USED,
 	FENCED_IN_VAIN,
+	WAITS_FOR_FENCING,
+	NO_FAILOVER,
+	OLD_CONSTRAINT,
 	GUEST_FROZEN,
 	ARRIVAL_FROZEN,
 	GUEST_DOWN,
@@ -221,39 +249,45 @@ enum mutant {
 	MUTANT_ROUND,       /* ... or has yet to miss the token */
 	MUTANT_ROUND_LOST,  /* ... the same, only if the peer is lost and not fenced */
 	MUTANT_ROUND_FIRST, /* ... the same, only before the constraint is placed */
-	MUTANT_MAJORITY,    /* ... qnetd's vote is not a node that stores the constraint */
-	MUTANT_SOLE,        /* ... the lost peer may have been primary, too */
-	MUTANT_MIGRATION,   /* ... a live migration to or from the lost peer is under way */
-	MUTANT_PROMOTION,   /* ... a promotion waits for the lost peer, not frozen I/O */
-	MUTANT_LOST,        /* ... the peer is lost and not fenced */
-	MUTANT_ANSWER,      /* ... the peer's controller does not answer */
-	MUTANT_AGAINST_US,  /* ... the peer has gone on without this node */
-	MUTANT_NOT_FENCED,  /* ... the peer was shut down, not fenced */
-	MUTANT_DATA,        /* ... this node's disk is not good enough */
-	MUTANT_OLD_DISKS,   /* ... who is UpToDate may have changed since the cluster was asked */
-	MUTANT_CONNECTED,   /* ... the peer is connected again */
-	MUTANT_NO_PLACE,    /* ... there is no constraint yet */
-	MUTANT_INFORMED,    /* ... the peer's constraint may not be known here */
-	MUTANT_GATE_QUORUM, /* gate: the partition has no quorum */
-	MUTANT_COMING,      /* ... a guest is on its way here */
-	MUTANT_LEAVING,     /* ... or from here */
-	MUTANT_TOGETHER,    /* start: another mirror of the guest cannot be promoted here */
-	MUTANT_ORDER,       /* ... or needs the peer's data, and is not the first one */
-	MUTANT_UNDECIDED,   /* ... or may change while the first one's promotion waits */
-	MUTANT_WINDOW_DATA, /* window: a disk is not UpToDate */
-	MUTANT_WINDOW_LINK, /* ... there is no connection, or I/O is frozen */
-	MUTANT_WINDOW_HOLD, /* ... something else than the guest has the mirror open */
-	MUTANT_RING_QUORUM, /* ringd: the partition has no quorum */
-	MUTANT_RING_PROOF,  /* ... a lost host was not fenced */
-	MUTANT_RING_ANSWER, /* ... a host does not answer */
-	MUTANT_RING_MOVING, /* ... the guest is being migrated */
-	MUTANT_RING_TWICE,  /* ... the hosts answer one after the other */
-	MUTANT_GATE_SPLIT,  /* gate: there is a split brain */
-	MUTANT_NINE_GATE,   /* ... DRBD has no quorum */
-	MUTANT_NINE_SCORE,  /* score: the same */
-	MUTANT_ALONE,       /* ... no other node has one */
-	MUTANT_RIVAL,       /* ... another node's may be an old one */
-	MUTANT_VOTER,       /* both: a node has no disk on purpose */
+	MUTANT_ROUND_REMOVE, /* ... the same, only after the constraint is removed */
+	MUTANT_MAJORITY,     /* ... qnetd's vote is not a node that stores the constraint */
+	MUTANT_EPOCH,        /* ... the peer's CIB may have a change of its own */
+	MUTANT_SOLE,         /* ... the lost peer may have been primary, too */
+	MUTANT_MIGRATION,    /* ... a live migration to or from the lost peer is under way */
+	MUTANT_PROMOTION,    /* ... a promotion waits for the lost peer, not frozen I/O */
+	MUTANT_LOST,         /* ... the peer is lost and not fenced */
+	MUTANT_ANSWER,       /* ... the peer's controller does not answer */
+	MUTANT_AGAINST_US,   /* ... the peer has gone on without this node */
+	MUTANT_NOT_FENCED,   /* ... the peer was shut down, not fenced */
+	MUTANT_DATA,         /* ... this node's disk is not good enough */
+	MUTANT_OLD_DISKS,    /* ... who is UpToDate may have changed since the cluster was asked */
+	MUTANT_CONNECTED,    /* ... the peer is connected again */
+	MUTANT_NO_PLACE,     /* ... there is no constraint yet */
+	MUTANT_INFORMED,     /* ... the peer's constraint may not be known here */
+	MUTANT_GATE_QUORUM,  /* gate: the partition has no quorum */
+	MUTANT_COMING,       /* ... a guest is on its way here */
+	MUTANT_LEAVING,      /* ... or from here */
+	MUTANT_TOGETHER,     /* start: another mirror of the guest cannot be promoted here */
+	MUTANT_ORDER,        /* ... or needs the peer's data, and is not the first one */
+	MUTANT_UNDECIDED,    /* ... or may change while the first one's promotion waits */
+	MUTANT_WINDOW_DATA,  /* window: a disk is not UpToDate */
+	MUTANT_WINDOW_LINK,  /* ... there is no connection, or I/O is frozen */
+	MUTANT_WINDOW_HOLD,  /* ... something else than the guest has the mirror open */
+	MUTANT_RING_QUORUM,  /* ringd: the partition has no quorum */
+	MUTANT_RING_PROOF,   /* ... a lost host was not fenced */
+	MUTANT_RING_ANSWER,  /* ... a host does not answer */
+	MUTANT_RING_MOVING,  /* ... the guest is being migrated */
+	MUTANT_RING_TWICE,   /* ... the hosts answer one after the other */
+	MUTANT_GATE_SPLIT,   /* gate: there is a split brain */
+	MUTANT_NINE_GATE,    /* ... DRBD has no quorum */
+	MUTANT_NINE_SCORE,   /* score: the same */
+	MUTANT_ALONE,        /* ... no other node has one */
+	MUTANT_RIVAL,        /* ... another node's may be an old one */
+	MUTANT_VOTER,        /* both: a node has no disk on purpose */
+	MUTANT_NO_MAJORITY,  /* fence-peer: a majority of the nodes stores the constraint */
+	MUTANT_OVERTAKEN,    /* ... the cluster has watchdog fencing */
+	MUTANT_NO_LEVEL,     /* configuration: the watchdog is the second fencing level */
+	MUTANT_WAIT_FOR_ALL, /* ... corosync has wait_for_all */
 	MUTANTS,
 };
 extern enum mutant mutant;
@@ -275,9 +309,10 @@ struct event {
 	bool (*happen)(struct world *world, int i);
 	enum kind kind;
 	bool common;  /* not of a node */
+	bool remote;  /* of a mirror's events: it also happens while the node is stalled */
 	bool retries; /* changes nothing for what was tried in vain: enum tried */
 };
-extern const struct event cluster_events[], ring_events[];
+extern const struct event cluster_events[], ring_events[], watchdog_events[];
 /* Of each mirror, and the guest on it. */
 extern const struct event drbd_events[], guest_events[], handler_events[], move_events[];
 /* Instead of these, of a mirror with three nodes. */
@@ -323,14 +358,35 @@ bool drbd_reaches_peer(const struct world *world, int i);
 bool drbd_is_connecting(const struct world *world);
 
 /* cluster.c */
+bool is_in_ring(const struct world *world, int i);
 bool is_member(const struct world *world, int i);
 bool is_quorate(const struct world *world, int i);
 /* The configuration that this node sees. */
 struct cib *cib_of(struct world *world, int i);
 /* Changes the handlers' constraint there. */
 void set_only(struct world *world, int i, int only);
+/* True if a quorate partition without this node could fence it, given a device that works. */
+bool can_request_fencing(const struct world *world, int i);
 bool can_fence(const struct world *world, int i);
 void take_off(struct world *world, int i);
+void take_as_fenced(struct world *world, int i);
+void stop_power(struct world *world, int i);
+void drop_out(struct world *world, int i);
+bool cut_ring(struct world *world, int i);
+/* Pacemaker gives up a live migration from this node. */
+void abort_migration(struct world *world, int i);
+
+/* watchdog.c */
+bool is_stalled(const struct world *world, int i);
+/* With qnetd: true if this node is quorate in a membership without the peer. */
+bool is_quorate_alone(const struct world *world, int i);
+/* False if the node is reset before it can enter a membership. */
+bool watchdog_allows_entry(const struct world *world, int i);
+/* True if the node gets the peer's CIB in the moment that it enters the membership. */
+bool watchdog_joins_at_once(const struct world *world, int i);
+void watchdog_lose_power(struct node *node);
+/* After each event. */
+void watchdog_follow_quorum(struct world *world);
 
 /* guests.c: pacemaker starts the mirror here. */
 bool start_mirror(struct world *world, int i);
