@@ -41,7 +41,8 @@ static const char description[] =
 	"With watchdog fencing a node resets itself when it loses quorum. In a cluster of two nodes "
 	"and a quorum device, " NAME " gives this node a second vote while Pacemaker reports the "
 	"other node as shut down or fenced, so that an outage of qnetd does not reset it. It restores "
-	"normal voting when the other node returns. It needs wait_for_all in corosync.conf, and "
+	"normal voting when the other node returns. It needs wait_for_all and expected_votes in "
+	"corosync.conf, and "
 	"cancels that wait on the node that ran last. It runs in the foreground; "
 	"relevo join --watchdog enables its service.";
 

@@ -72,10 +72,13 @@ static cs_error_t read_node_list(struct vote_session *session, bool *ret_is_pair
 static cs_error_t check_configuration(
 	struct vote_session *session, const struct votequorum_info *own, const char **ret_why)
 {
+	uint32_t expected = 0;
 	uint8_t waits_for_all = 0;
 	bool is_pair = false;
 	cs_error_t error = read_node_list(session, &is_pair);
 
+	if (error == CS_OK)
+		error = read_optional(session->cmap, "quorum.expected_votes", &expected);
 	if (error == CS_OK)
 		error = cmap_get_uint8(session->cmap, "quorum.wait_for_all", &waits_for_all);
 	*ret_why = NULL;
@@ -83,6 +86,8 @@ static cs_error_t check_configuration(
 		*ret_why = "the cluster is not two nodes and a quorum device with one vote each";
 	else if (!waits_for_all || !(own->flags & VOTEQUORUM_INFO_WAIT_FOR_ALL))
 		*ret_why = "corosync runs without wait_for_all";
+	else if (expected != NORMAL_VOTES)
+		*ret_why = "corosync.conf lacks expected_votes: 3";
 	return error == CS_ERR_NOT_EXIST ? CS_OK : error;
 }
 
@@ -105,7 +110,10 @@ cs_error_t vote_session_read(
 		session->cmap, "runtime.votequorum.wait_for_all_status", &waits_for_all);
 	if (error == CS_OK)
 		error = votequorum_getinfo(session->votequorum, session->peer_id, &peer);
-	if (error != CS_OK && error != CS_ERR_NOT_EXIST)
+	/* For a node that corosync has not seen yet, its answer is uninitialized. */
+	if (error == CS_ERR_NOT_EXIST)
+		peer = (struct votequorum_info){ 0 };
+	else if (error != CS_OK)
 		return error;
 	*ret = (struct vote_state){
 		.own_votes = own.node_votes,
