@@ -257,11 +257,13 @@ void metadata_see_also(const char *self, FILE *to)
 {
 	static const char *const pages[] = { "ocf_relevo_vip(7)", "ocf_relevo_domain(7)",
 		"ocf_relevo_mirror(7)", "ocf_relevo_balancer(7)", "fence_ipmi(8)",
-		"fence_domain(8)", "fence_pill(8)", "fence_ring(8)", "ringd(8)", "relevo(8)" };
+		"fence_domain(8)", "fence_pill(8)", "fence_ring(8)", "ringd(8)",
+		"relevo-quorumd(8)", "relevo(8)" };
 
 	fputs(".SH SEE ALSO\n", to);
 	for (size_t i = 0; i < sizeof(pages) / sizeof(*pages); i++)
-		if (strncmp(pages[i], self, strcspn(pages[i], "(")) != 0)
+		if (strcspn(pages[i], "(") != strlen(self) ||
+			strncmp(pages[i], self, strlen(self)) != 0)
 			fprintf(to, "%s,\n", pages[i]);
 	fputs("and the manual in /usr/share/doc/relevo\n", to);
 }
