@@ -250,11 +250,15 @@ char *corosync_conf_finish(char *text)
 {
 	struct ring_host hosts[3];
 	char value[256], version[32];
-	bool alone = corosync_conf_hosts(text, hosts, 3) == 2 &&
-		     !corosync_conf_get(text, "quorum.device.model", value);
+	bool is_pair = corosync_conf_hosts(text, hosts, 3) == 2;
+	bool has_device = corosync_conf_get(text, "quorum.device.model", value);
 
-	text = corosync_conf_set(text, "quorum.two_node", alone ? "1" : NULL);
-	text = corosync_conf_set(text, "quorum.expected_votes", NULL); /* the list has them */
+	text = corosync_conf_set(text, "quorum.two_node", is_pair && !has_device ? "1" : NULL);
+	/* The node list has the expected votes. Only a pair with a device may need to state them.
+	 */
+	corosync_conf_get(text, "quorum.expected_votes", value);
+	if (!is_pair || !has_device || strcmp(value, "3") != 0)
+		text = corosync_conf_set(text, "quorum.expected_votes", NULL);
 	if (corosync_conf_get(text, "totem.config_version", value)) {
 		snprintf(version, sizeof(version), "%lld", atoll(value) + 1);
 		text = corosync_conf_set(text, "totem.config_version", version);

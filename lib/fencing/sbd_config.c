@@ -146,16 +146,59 @@ long sbd_config_watchdog(void)
 	return ms / 1000;
 }
 
+long sbd_config_start_delay(void)
+{
+	char text[64];
+	const char *value = find("SBD_DELAY_START", text, sizeof(text));
+	bool delays = false;
+	long ms = 0;
+
+	if (value && value_bool(value, &delays) == 0)
+		return delays ? 2 * sbd_config_watchdog() : 0;
+	if (value)
+		value_duration(value, 1000, &ms);
+	return ms / 1000;
+}
+
+/* What follows an option such as "-I" in SBD_OPTS, without blanks before it; or NULL. */
+static const char *find_option(const char *option, char *text, size_t size)
+{
+	const char *options = find("SBD_OPTS", text, size);
+
+	for (const char *at = options; at && (at = strstr(at, option)); at++)
+		if (at == options || at[-1] == ' ')
+			return at + 2 + strspn(at + 2, " ");
+	return NULL;
+}
+
 long sbd_config_disk_timeout(void)
 {
 	char text[1024];
-	const char *options = find("SBD_OPTS", text, sizeof(text));
-	const char *at = options ? strstr(options, "-I") : NULL;
+	const char *value = find_option("-I", text, sizeof(text));
 	long seconds = DISK_TIMEOUT;
 
-	if (at && (at == options || at[-1] == ' '))
-		sscanf(at + 2, " %ld", &seconds);
+	if (value)
+		sscanf(value, "%ld", &seconds);
 	return seconds < 0 ? DISK_TIMEOUT : seconds;
+}
+
+void sbd_config_node(char *name, size_t size)
+{
+	char text[1024];
+	const char *value = find_option("-n", text, sizeof(text));
+
+	if (value)
+		snprintf(name, size, "%.*s", (int)strcspn(value, " "), value);
+	else if (gethostname(name, size) < 0)
+		*name = '\0';
+}
+
+bool sbd_config_lacks_watchdog(void)
+{
+	char text[1024];
+	const char *device = find("SBD_WATCHDOG_DEV", text, sizeof(text));
+
+	return device && strcmp(device, "/dev/null") == 0;
 }
 
 const char *sbd_config_marked(void)

@@ -23,6 +23,15 @@ bool sbd_config_heeds_pacemaker(void);
  */
 long sbd_config_watchdog(void);
 
+/* Seconds for which an sbd without disks delays its start. */
+long sbd_config_start_delay(void);
+
+/* The node whose state sbd watches: -n in SBD_OPTS, or else the host's name. */
+void sbd_config_node(char *name, size_t size);
+
+/* True if sbd is told to use no watchdog. */
+bool sbd_config_lacks_watchdog(void);
+
 /* Seconds for which sbd waits for a disk that does not answer (-I in SBD_OPTS). */
 long sbd_config_disk_timeout(void);
 
