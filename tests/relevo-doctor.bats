@@ -125,6 +125,8 @@ without() { # ID OF A CONSTRAINT
 	property stonith-watchdog-timeout 0s
 	finds fence-device "no fence device is for node 'a'"
 	property stonith-watchdog-timeout 30s
+	finds watchdog-policy "no-quorum-policy is stop"
+	property no-quorum-policy suicide
 	run -0 doctor
 	cibadmin --create --scope resources --xml-text '<primitive id="watchdog" class="stonith" type="fence_watchdog"/>'
 	run -0 doctor

@@ -18,9 +18,11 @@
 #include "base/json.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cib/constraints.h"
 #include "cluster.h"
 #include "doctor.h"
 #include "drbd/cib_nodes.h"
+#include "fencing_time.h"
 #include "verb.h"
 
 #define CIB_MAX (64 << 20)
@@ -143,6 +145,77 @@ static void print_place(const struct doctor *doctor, FILE *to)
 	}
 }
 
+/* True if the cluster has services, and none of them may run on the node. */
+static bool only_votes(const xmlNode *cib, const char *node)
+{
+	bool has_services = false;
+
+	cib_each_primitive (resource, cib) {
+		if (cib_is_agent(resource, fence_agents))
+			continue;
+		if (constraints_allow(resource, node))
+			return false;
+		has_services = true;
+	}
+	return has_services;
+}
+
+/* Until the slowest host of services is fenced, in ms; or FENCING_NEEDS_PERSON. */
+static long slowest_fencing(const struct doctor *doctor, enum failure failure)
+{
+	struct fencing_context context = { 0 };
+	long ms = 0;
+
+	if (doctor->facts)
+		context = (struct fencing_context){ doctor->facts->corosync_conf,
+			doctor->facts->watchdog };
+	cib_each_node (node, doctor->cib)
+		if (!only_votes(doctor->cib, xml_get(node, "uname")))
+			ms = fencing_time_of_both(
+				ms, fencing_time(doctor->cib, xml_get(node, "uname"), failure,
+					    &context));
+	return ms;
+}
+
+static bool has_failover(const struct doctor *doctor)
+{
+	const xmlNode *first = cib_next_node(doctor->cib, NULL);
+
+	return first && cib_next_node(doctor->cib, first) && cib_fences_nodes(doctor->cib);
+}
+
+static void print_failover(const struct doctor *doctor, FILE *to)
+{
+	static const char *const failures[] = { "If a host fails", "If a site is lost" };
+	const char *conf = doctor->facts ? doctor->facts->corosync_conf : NULL;
+	char command[REASON_MAX];
+
+	for (enum failure failure = 0; failure < FAILURES && has_failover(doctor); failure++) {
+		long ms = slowest_fencing(doctor, failure);
+
+		if (ms != FENCING_NEEDS_PERSON) {
+			fprintf(to, "%s, its services begin to start elsewhere %ld s after %s.\n",
+				failures[failure], (ms + 999) / 1000,
+				conf ? "the failure" : "that is detected");
+			continue;
+		}
+		fencing_watchdog_command(doctor->cib, conf, command, sizeof(command));
+		fputs(failures[failure], to);
+		print_text(to, ", failover needs a person. To change that, ", command);
+	}
+}
+
+static json_t *failover_json(const struct doctor *doctor, enum failure failure)
+{
+	long ms = slowest_fencing(doctor, failure);
+	bool is_known = doctor->facts && doctor->facts->corosync_conf;
+
+	if (!has_failover(doctor))
+		return json_null();
+	return json_pack("{s:b, s:o}", "needs_person", ms == FENCING_NEEDS_PERSON,
+		"fenced_milliseconds", is_known && ms >= 0 ? json_integer(ms) : json_null());
+}
+
 static void report_text(const struct doctor *doctor, FILE *to)
 {
 	for (int severity = SEVERITY_ERROR; severity >= SEVERITY_NOTICE; severity--)
@@ -160,6 +233,7 @@ static void report_text(const struct doctor *doctor, FILE *to)
 			report_count(doctor, SEVERITY_NOTICE));
 	else
 		fputs("No mistakes found.\n", to);
+	print_failover(doctor, to);
 	print_place(doctor, to);
 }
 
@@ -185,11 +259,13 @@ static void report_json(const struct doctor *doctor, FILE *to)
 		json_array_append_new(gaps, to_json(doctor->facts->gap[i]));
 	if (doctor->unseen)
 		json_array_append_new(gaps, to_json(doctor->unseen));
-	all = json_pack("{s:o, s:o, s:i, s:i, s:i, s:o}", "node",
+	all = json_pack("{s:o, s:o, s:i, s:i, s:i, s:o, s:o, s:o}", "node",
 		to_json(doctor->facts ? doctor->facts->node : NULL), "findings", findings, "errors",
 		report_count(doctor, SEVERITY_ERROR), "warnings",
 		report_count(doctor, SEVERITY_WARNING), "notices",
-		report_count(doctor, SEVERITY_NOTICE), "not_checked", gaps);
+		report_count(doctor, SEVERITY_NOTICE), "not_checked", gaps, "host_failure",
+		failover_json(doctor, FAILURE_HOST), "site_loss",
+		failover_json(doctor, FAILURE_SITE));
 	if (!all || json_dumpf(all, to, JSON_INDENT(2)) < 0)
 		err(VERB_REFUSED, "relevo");
 	fputc('\n', to);

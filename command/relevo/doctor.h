@@ -96,11 +96,17 @@ struct doctor_facts {
 	const char *node; /* this one, as pacemaker calls it */
 	time_t now;
 	enum known clock_is_set, two_node, ringd_runs, sbd_runs;
+	enum known quorumd_runs;
+	enum known has_softdog; /* it is the watchdog that relevo has chosen for sbd */
+	char sbd_node[256];     /* the node that sbd takes this one for; "": not known */
+	bool sbd_lacks_watchdog;
+	char *corosync_conf;     /* NULL if it cannot be read */
 	enum known cib_is_saved; /* on this node's disk, as the cluster has it */
 	enum known encrypted;    /* what corosync sends to other nodes */
 	/* Seconds; 0: not known. */
 	long watchdog; /* after which sbd's watchdog resets a node */
-	long pill;     /* after which a poison pill has worked (msgwait on sbd's disks) */
+	long sbd_start_delay;
+	long pill; /* after which a poison pill has worked (msgwait on sbd's disks) */
 	/*
 	 * <config> of drbdadm dump-xml, or NULL. Its attribute `file` is where it is from, "" for
 	 * DRBD's default. Those of other files are further elements <config> in it.
@@ -203,10 +209,18 @@ void check_fence_device(struct doctor *doctor);
 void check_fence_target(struct doctor *doctor);
 void check_fence_race(struct doctor *doctor);
 void check_fence_test(struct doctor *doctor);
-void check_watchdog(struct doctor *doctor);
 void check_sbd(struct doctor *doctor);
 void check_pill_time(struct doctor *doctor);
 void check_quorum_policy(struct doctor *doctor);
+
+/* doctor_watchdog.c */
+void check_watchdog(struct doctor *doctor);
+void check_watchdog_idle(struct doctor *doctor);
+void check_watchdog_policy(struct doctor *doctor);
+void check_watchdog_reset(struct doctor *doctor);
+void check_watchdog_margin(struct doctor *doctor);
+void check_watchdog_level(struct doctor *doctor);
+void check_softdog(struct doctor *doctor);
 
 /* doctor_recovery.c */
 void check_maintenance(struct doctor *doctor);

@@ -60,6 +60,50 @@ const struct doctor_check doctor_checks[] = {
 		check_watchdog,
 	},
 	{
+		"watchdog-idle",
+		SEVERITY_ERROR,
+		"The cluster relies on an sbd that would not reset this node.",
+		"If the node hangs, its guests start elsewhere while they still run here.",
+		check_watchdog_idle,
+	},
+	{
+		"watchdog-policy",
+		SEVERITY_ERROR,
+		"With watchdog fencing, a node that loses quorum does not reset itself at once.",
+		"sbd learns of the lost quorum only after an election, which can outlast the wait.",
+		check_watchdog_policy,
+	},
+	{
+		"watchdog-reset",
+		SEVERITY_ERROR,
+		"The quorum settings make sbd reset healthy hosts.",
+		"sbd stops feeding the watchdog when it distrusts or loses quorum, also on the host that "
+		"should take over.",
+		check_watchdog_reset,
+	},
+	{
+		"watchdog-level",
+		SEVERITY_WARNING,
+		"The fencing of a lost site does not reach the watchdog.",
+		"Its VMs start nowhere until a person confirms that the site is off.",
+		check_watchdog_level,
+	},
+	{
+		"watchdog-margin",
+		SEVERITY_WARNING,
+		"Watchdog fencing has too little margin.",
+		"Load, a quick reboot or a short outage of qnetd can take a healthy host out of the cluster.",
+		check_watchdog_margin,
+	},
+	{
+		"softdog",
+		SEVERITY_NOTICE,
+		"Watchdog fencing relies on a timer of the kernel.",
+		"A kernel that hangs is not reset. Its data stay safe, but it may wake up with an address "
+		"that has moved.",
+		check_softdog,
+	},
+	{
 		"sbd",
 		SEVERITY_ERROR,
 		"sbd does not run on a node that is fenced by it.",

@@ -10,11 +10,9 @@
 #include "cib/cib.h"
 #include "cib/constraints.h"
 #include "cib/fence_devices.h"
+#include "cib/fence_levels.h"
 #include "doctor.h"
 #include "look.h"
-
-/* fence_ring fences guests alone, which may be remote nodes. */
-#define FOR_GUESTS "fence_ring"
 
 /* The next device that is not stopped. */
 static const xmlNode *next_device(const struct doctor *doctor, const xmlNode *device)
@@ -155,7 +153,7 @@ void check_fence_device(struct doctor *doctor)
 	if (!cib_fences_nodes(doctor->cib))
 		return;
 	cib_each_node (node, doctor->cib)
-		check_target(doctor, xml_get(node, "uname"), FOR_GUESTS);
+		check_target(doctor, xml_get(node, "uname"), FENCE_FOR_GUESTS);
 	/* A guest of the cluster that is a node (remote-node=) is fenced by its resource. */
 	while ((remote = cib_next_primitive(doctor->cib, remote)))
 		if (cib_is_agent(remote, remote_agents) && !fence_device_is_stopped(remote))
@@ -178,53 +176,16 @@ void check_fence_target(struct doctor *doctor)
 	}
 }
 
-/* What pacemaker reads of a time, in whole seconds: "5", "5s" or "PT5S". */
-static long read_seconds(const char *text)
-{
-	long ms = 0, number;
-	char unit;
-
-	if (sscanf(text, "PT%ld%c", &number, &unit) == 2)
-		return unit == 'M' ? number * 60 : number;
-	return value_duration(text, 1000, &ms) < 0 ? 0 : ms / 1000;
-}
-
-/*
- * pcmk_delay_base for a node: a time, or "a:5s;b:0s". Before pacemaker 3.0.2 the first name counts
- * that the node's begins with.
- */
-static long read_base(const xmlNode *device, const char *node)
-{
-	const char *text = cib_parameter(device, "pcmk_delay_base");
-	bool whole = cib_knows_new_names(xmlDocGetRootElement(device->doc));
-
-	if (!strchr(text, ':'))
-		return read_seconds(text);
-	while (*(text += strspn(text, "; \t"))) {
-		size_t word = strcspn(text, "; \t"), name = strcspn(text, ":");
-		char value[32];
-
-		if (name && name + 1 < word && strncasecmp(text, node, name) == 0 &&
-			(!whole || !node[name])) {
-			snprintf(value, sizeof(value), "%.*s", (int)(word - name - 1),
-				text + name + 1);
-			return read_seconds(value);
-		}
-		text += word;
-	}
-	return 0;
-}
-
 /* How long a device waits before it fences a node, in seconds; -1 if that is not always as long. */
 static long find_delay(const xmlNode *device, const char *node)
 {
-	long base = read_base(device, node);
-	long most = read_seconds(cib_parameter(device, "pcmk_delay_max"));
+	long base = fence_device_base_delay(device, node);
+	long most = fence_seconds(cib_parameter(device, "pcmk_delay_max"));
 
 	/* With one second between them pacemaker 2.1 always takes the shorter. */
-	if (most > base + 1 || read_seconds(cib_parameter(device, "role_delay")))
+	if (most > base + 1 || fence_seconds(cib_parameter(device, "role_delay")))
 		return -1;
-	return (most && most < base ? most : base) + read_seconds(cib_parameter(device, "delay"));
+	return (most && most < base ? most : base) + fence_seconds(cib_parameter(device, "delay"));
 }
 
 static const xmlNode *next_for(const struct doctor *doctor, const xmlNode *device, const char *node)
@@ -285,7 +246,7 @@ void check_fence_race(struct doctor *doctor)
 	const xmlNode *node = cib_next_node(doctor->cib, NULL), *device;
 	const char *one = xml_get(node, "uname");
 	const char *other = node ? xml_get(cib_next_node(doctor->cib, node), "uname") : "";
-	bool by_priority = read_seconds(cib_property(doctor->cib, "priority-fencing-delay")) > 0;
+	bool by_priority = fence_seconds(cib_property(doctor->cib, "priority-fencing-delay")) > 0;
 	long delay;
 
 	if (!doctor->facts || doctor->facts->two_node != KNOWN_YES ||
@@ -316,6 +277,17 @@ static bool was_fenced(const xmlNode *history, const char *node)
 	return false;
 }
 
+/* The fencer's history does not tell a device's success from the watchdog's wait. A drill does. */
+static bool is_tested(const struct doctor *doctor, const xmlNode *history, const xmlNode *node)
+{
+	const char *name = xml_get(node, "uname");
+
+	if (!fence_has_watchdog(doctor->cib, name))
+		return was_fenced(history, name);
+	return !next_for(doctor, NULL, name) ||
+	       cib_option(node, "instance_attributes", FENCE_DEVICE_TESTED);
+}
+
 /* The fencer of a node that has just joined learns what the others know within half a minute. */
 static bool is_newcomer(const struct doctor *doctor)
 {
@@ -337,7 +309,7 @@ void check_fence_test(struct doctor *doctor)
 	cib_each_node (node, doctor->cib) {
 		size_t used = strlen(names);
 
-		if (was_fenced(history, xml_get(node, "uname")))
+		if (is_tested(doctor, history, node))
 			continue;
 		first = first ? first : xml_get(node, "uname");
 		snprintf(names + used, sizeof(names) - used, "%s%s", used ? ", " : "",
@@ -366,23 +338,6 @@ void check_quorum_policy(struct doctor *doctor)
 		doctor, "crm_attribute", "--name", "no-quorum-policy", "--update", "stop", NULL);
 }
 
-void check_watchdog(struct doctor *doctor)
-{
-	const char *name = *cib_property(doctor->cib, "fencing-watchdog-timeout")
-				   ? "fencing-watchdog-timeout"
-				   : "stonith-watchdog-timeout";
-	long least = doctor->facts ? 2 * doctor->facts->watchdog : 0, ms = 0;
-	char value[32];
-
-	/* A negative one is pacemaker's word for twice the watchdog's. */
-	if (value_duration(cib_property(doctor->cib, name), 1000, &ms) < 0 || ms <= 0 ||
-		ms >= least * 1000)
-		return;
-	doctor_find(doctor, "%s is %ld s, and sbd's watchdog needs %ld s", name, ms / 1000, least);
-	snprintf(value, sizeof(value), "%lds", least);
-	doctor_command(doctor, "crm_attribute", "--name", name, "--update", value, NULL);
-}
-
 void check_sbd(struct doctor *doctor)
 {
 	const xmlNode *device = next_device(doctor, NULL);
@@ -392,7 +347,7 @@ void check_sbd(struct doctor *doctor)
 	while (device && !(cib_is_agent(device, pill_agents) &&
 				 fence_device_is_for(device, doctor->facts->node)))
 		device = next_device(doctor, device);
-	if (!device && !fence_has_watchdog(doctor->cib, doctor->facts->node))
+	if (!device && !fence_runs_watchdog(doctor->cib, doctor->facts->node))
 		return;
 	doctor_find(doctor, "sbd does not run on '%s', which is fenced by it", doctor->facts->node);
 	doctor_advise(doctor, "sbd starts with the cluster: start that anew on this node, too");
@@ -401,9 +356,8 @@ void check_sbd(struct doctor *doctor)
 
 void check_pill_time(struct doctor *doctor)
 {
-	const char *name = *cib_property(doctor->cib, "fencing-timeout") ? "fencing-timeout"
-									 : "stonith-timeout";
-	long pill = doctor->facts ? doctor->facts->pill : 0, ms = 60000;
+	const char *name = fence_timeout_option(doctor->cib);
+	long pill = doctor->facts ? doctor->facts->pill : 0, ms = FENCE_TIMEOUT_MS;
 	const xmlNode *device = next_device(doctor, NULL);
 	const char *own; /* what the device has counts before the cluster's */
 	char value[32];

@@ -16,6 +16,8 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cib/constraints.h"
+#include "cib/fence_devices.h"
+#include "corosync_conf.h"
 #include "doctor.h"
 #include "drbd/mirror_tools.h"
 #include "fencing/sbd_config.h"
@@ -26,7 +28,6 @@
 #include "verb.h"
 
 #define CONFIG_MAX (16 << 20)
-#define COROSYNC   "/etc/corosync/corosync.conf"
 #define SAVED      "/var/lib/pacemaker/cib/cib.xml"
 /* ms in which pacemaker has written a change, and between two looks at that */
 #define SAVE_TIME     2000
@@ -189,30 +190,16 @@ static void gather_cuts(
 	}
 }
 
-/* True if corosync.conf gives two nodes a quorum each: "two_node: 1". */
-static bool says_two_node(const char *text)
-{
-	for (const char *at = text; (at = strstr(at, "two_node")); at++) {
-		const char *begin = at;
-
-		while (begin > text && (begin[-1] == ' ' || begin[-1] == '\t'))
-			begin--;
-		at += strlen("two_node");
-		at += strspn(at, " \t:");
-		if ((begin == text || begin[-1] == '\n') && *at == '1')
-			return true;
-	}
-	return false;
-}
-
 static void gather_quorum(struct doctor_facts *facts, const struct deadline *deadline)
 {
-	auto_free char *text = NULL;
-	char why[256];
+	char why[256], value[256];
 	size_t size;
 
-	if (doctor_read_file(COROSYNC, deadline, CONFIG_MAX, &text, &size, why, sizeof(why)) == 0)
-		facts->two_node = says_two_node(text) ? KNOWN_YES : KNOWN_NO;
+	if (doctor_read_file(COROSYNC_CONF, deadline, CONFIG_MAX, &facts->corosync_conf, &size, why,
+		    sizeof(why)) < 0)
+		return;
+	corosync_conf_get(facts->corosync_conf, "quorum.two_node", value);
+	facts->two_node = atoi(value) == 1 ? KNOWN_YES : KNOWN_NO;
 }
 
 /*
@@ -272,25 +259,44 @@ static void gather_ringd(struct doctor_facts *facts, const struct deadline *dead
 		facts->ringd_runs = KNOWN_NO;
 }
 
-/* sbd's processes are called "sbd: inquisitor" and "sbd: watcher: ...". */
-static bool is_sbd(pid_t pid, const char *cmdline, size_t size, const void *data)
+/* `data` is the program's name. sbd's processes are called "sbd: inquisitor" and the like. */
+static bool is_program(pid_t pid, const char *cmdline, size_t size, const void *data)
 {
 	const char *end = memchr(cmdline, '\0', size);
 	const char *slash = end ? memrchr(cmdline, '/', strcspn(cmdline, ":")) : NULL;
 	const char *name = slash ? slash + 1 : cmdline;
 
 	(void)pid;
-	(void)data;
-	return end && (strcmp(name, "sbd") == 0 || strncmp(name, "sbd:", 4) == 0);
+	return end && strcspn(name, ":") == strlen(data) && strncmp(name, data, strlen(data)) == 0;
 }
 
-static void gather_sbd(struct doctor_facts *facts)
+static enum known find_program(const char *name)
 {
 	struct process process;
-	int r = process_find(is_sbd, NULL, &process);
+	int r = process_find(is_program, name, &process);
 
-	if (r >= 0)
-		facts->sbd_runs = r ? KNOWN_YES : KNOWN_NO;
+	if (r < 0)
+		return KNOWN_NOT;
+	return r ? KNOWN_YES : KNOWN_NO;
+}
+
+static void gather_sbd(
+	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
+{
+	const char *const argv[] = { RELEVO_LIBEXEC "/watchdog-host", "device", NULL };
+	struct child child = { .argv = argv };
+
+	facts->watchdog = sbd_config_watchdog();
+	facts->sbd_start_delay = sbd_config_start_delay();
+	facts->sbd_runs = find_program("sbd");
+	if (!fence_runs_watchdog(cib, facts->node))
+		return;
+	sbd_config_node(facts->sbd_node, sizeof(facts->sbd_node));
+	facts->sbd_lacks_watchdog = sbd_config_lacks_watchdog();
+	facts->quorumd_runs = find_program("relevo-quorumd");
+	if (child_run(&child, deadline) == 0 && child.status == 0)
+		facts->has_softdog =
+			strncmp(child.output, "softdog", 7) == 0 ? KNOWN_YES : KNOWN_NO;
 }
 
 /* A time that fence_pill prints of its disks: "Timeout (msgwait)  : 10". */
@@ -545,8 +551,7 @@ void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *
 	gather_clock(ret);
 	gather_links(ret, cib, &half);
 	gather_quorum(ret, &half);
-	ret->watchdog = sbd_config_watchdog();
-	gather_sbd(ret);
+	gather_sbd(ret, cib, &half);
 	gather_pill(ret, cib, &half);
 	gather_ringd(ret, &half);
 	/* They may be on a network's file system that hangs. */
@@ -584,4 +589,5 @@ void doctor_release(struct doctor_facts *facts)
 	free(facts->agent);
 	free(facts->copy);
 	free(facts->gap);
+	free(facts->corosync_conf);
 }

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/value.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cib/constraints.h"
@@ -101,6 +102,65 @@ const xmlNode *fence_device_find(
 		*ret_idle = device;
 	}
 	return NULL;
+}
+
+long fence_seconds(const char *text)
+{
+	long ms = 0, number;
+	char unit;
+
+	if (sscanf(text, "PT%ld%c", &number, &unit) == 2)
+		return unit == 'M' ? number * 60 : number;
+	return value_duration(text, 1000, &ms) < 0 ? 0 : ms / 1000;
+}
+
+/*
+ * pcmk_delay_base for a node: a time, or "a:5s;b:0s". Before pacemaker 3.0.2 the first name counts
+ * that the node's begins with.
+ */
+long fence_device_base_delay(const xmlNode *device, const char *node)
+{
+	const char *text = cib_parameter(device, "pcmk_delay_base");
+	bool whole = cib_knows_new_names(xmlDocGetRootElement(device->doc));
+
+	if (!strchr(text, ':'))
+		return fence_seconds(text);
+	while (*(text += strspn(text, "; \t"))) {
+		size_t word = strcspn(text, "; \t"), name = strcspn(text, ":");
+		char value[32];
+
+		if (name && name + 1 < word && strncasecmp(text, node, name) == 0 &&
+			(!whole || !node[name])) {
+			snprintf(value, sizeof(value), "%.*s", (int)(word - name - 1),
+				text + name + 1);
+			return fence_seconds(value);
+		}
+		text += word;
+	}
+	return 0;
+}
+
+bool fence_device_is_own(const xmlNode *device)
+{
+	static const char *const own[] = { "stonith:fence_ipmi", "stonith:fence_domain",
+		"stonith:fence_pill", "stonith:fence_ring", NULL };
+
+	return cib_is_agent(device, own);
+}
+
+bool fence_uses_pills(const xmlNode *cib)
+{
+	const xmlNode *device = NULL;
+
+	while ((device = fence_device_next(cib, device)))
+		if (cib_is_agent(device, pill_agents))
+			return true;
+	return false;
+}
+
+bool fence_is_diskless(const xmlNode *cib)
+{
+	return fence_watchdog_wait(cib) != 0 && !fence_uses_pills(cib);
 }
 
 bool fence_runs_watchdog(const xmlNode *cib, const char *node)

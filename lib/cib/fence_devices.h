@@ -13,6 +13,9 @@
 /* The agent that fences only guests, which may be remote nodes. */
 #define FENCE_FOR_GUESTS "fence_ring"
 
+/* A node attribute: when relevo drill cut last saw a fence device switch the node off. */
+#define FENCE_DEVICE_TESTED "relevo-fence-device-tested"
+
 /* The first device (NULL), or the one after `last`, also a stopped one; NULL at the end. */
 const xmlNode *fence_device_next(const xmlNode *cib, const xmlNode *last);
 
@@ -30,6 +33,12 @@ bool fence_device_is_for(const xmlNode *device, const char *node);
 const xmlNode *fence_device_find(
 	const xmlNode *cib, const char *node, const char *useless, const xmlNode **ret_idle);
 
+/* What pacemaker reads of a time, in whole seconds: "5", "5s" or "PT5S". */
+long fence_seconds(const char *text);
+
+/* The device's pcmk_delay_base for a node, in seconds. */
+long fence_device_base_delay(const xmlNode *device, const char *node);
+
 /* True if the cluster expects diskless sbd on the node. */
 bool fence_runs_watchdog(const xmlNode *cib, const char *node);
 
@@ -42,5 +51,14 @@ bool fence_has_watchdog(const xmlNode *cib, const char *node);
  */
 int fence_devices_missing(
 	const char *text, size_t size, const char *useless, char *host, size_t host_size);
+
+/* True if its agent is one of relevo's. */
+bool fence_device_is_own(const xmlNode *device);
+
+/* True if a fence device writes poison pills, which needs sbd with disks. */
+bool fence_uses_pills(const xmlNode *cib);
+
+/* True if the cluster has watchdog fencing by an sbd without disks. */
+bool fence_is_diskless(const xmlNode *cib);
 
 #endif

@@ -88,6 +88,11 @@ bool fence_level_has_device(const xmlNode *level, const char *id)
 	return false;
 }
 
+const char *fence_timeout_option(const xmlNode *cib)
+{
+	return *cib_property(cib, "fencing-timeout") ? "fencing-timeout" : "stonith-timeout";
+}
+
 const char *fence_watchdog_option(const xmlNode *cib)
 {
 	return *cib_property(cib, "fencing-watchdog-timeout") ? "fencing-watchdog-timeout"

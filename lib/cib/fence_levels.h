@@ -23,6 +23,10 @@ const xmlNode *fence_level_next(const xmlNode *cib, const char *node, const xmlN
 
 bool fence_level_has_device(const xmlNode *level, const char *id);
 
+/* The name of the cluster option that limits a fencing, and Pacemaker's default for it. */
+const char *fence_timeout_option(const xmlNode *cib);
+#define FENCE_TIMEOUT_MS 60000
+
 /* The name of the cluster option with the watchdog wait: the one that is set, or the older one. */
 const char *fence_watchdog_option(const xmlNode *cib);
 
