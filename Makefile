@@ -56,6 +56,7 @@ completions := $(patsubst $(B)/fence/%,$(B)/completions/%,$(fences)) \
 	$(patsubst $(B)/daemons/%,$(B)/completions/%,$(daemons)) \
 	$(patsubst $(B)/command/%,$(B)/completions/%,$(commands))
 services := $(wildcard lib/systemd/*.service lib/systemd/*.socket)
+scripts := $(patsubst lib/scripts/%.sh,$(B)/helpers/%,$(wildcard lib/scripts/*.sh))
 shared  := $(wildcard lib/prometheus/*)
 # Each program's own parts, in the folder of its name, and the rooms of lib/.
 parts   := $(filter-out lib/helpers/helper_%,$(wildcard agents/*/*.c fence/fence_*/*.c fence/*/*/*.c command/*/*.c \
@@ -72,7 +73,7 @@ sources  = $(shell find agents fence command lib tests -name '*.[ch]')
 
 all: stage
 
-installed := $(agents) $(fences) $(daemons) $(commands) $(helpers) $(handlers) $(pages) $(fence_pages) $(completions)
+installed := $(agents) $(fences) $(daemons) $(commands) $(helpers) $(scripts) $(handlers) $(pages) $(fence_pages) $(completions)
 programs: $(installed)
 units: $(units)
 fuzzers: $(fuzzers)
@@ -97,6 +98,9 @@ $(agents) $(fences) $(daemons) $(helpers) $(handlers) $(commands) $(units):
 	@mkdir -p $(@D)
 	$(say)LINK $@
 	$(quiet)$(CC) $(CFLAGS) $(LDFLAGS) -o $@ $^ $(LDLIBS)
+
+$(scripts): $(B)/helpers/%: lib/scripts/%.sh
+	$(quiet)install -D -m 755 $< $@
 
 $(B)/explore: $(explorer) $(B)/lib.a
 	$(say)LINK $@
@@ -188,7 +192,7 @@ install: programs lib/systemd/relevo.conf $(services) $(shared)
 		'$(DESTDIR)$(share)'
 	install -m 755 $(agents) '$(DESTDIR)$(ocf)'
 	install -m 755 $(fences) $(daemons) $(commands) '$(DESTDIR)$(sbin)'
-	install -m 755 $(helpers) '$(DESTDIR)$(libexec)'
+	install -m 755 $(helpers) $(scripts) '$(DESTDIR)$(libexec)'
 	install -m 755 $(handlers) '$(DESTDIR)$(drbd)'
 	install -m 644 $(pages) '$(DESTDIR)$(man)/man7'
 	install -m 644 $(fence_pages) '$(DESTDIR)$(man)/man8'

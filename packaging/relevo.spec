@@ -30,6 +30,7 @@ Recommends: relevo-libvirt = %{version}-%{release}
 Suggests: drbd-utils
 Suggests: haproxy
 Suggests: relevo-ringd = %{version}-%{release}
+Suggests: sbd
 %{?systemd_requires}
 
 %description
@@ -80,13 +81,13 @@ for package in relevo relevo-libvirt relevo-ringd; do
 done
 
 %post
-%{?systemd_post:%systemd_post relevo-metrics.socket}
+%{?systemd_post:%systemd_post relevo-metrics.socket relevo-quorumd.service}
 
 %preun
-%{?systemd_preun:%systemd_preun relevo-metrics.socket}
+%{?systemd_preun:%systemd_preun relevo-metrics.socket relevo-quorumd.service}
 
 %postun
-%{?systemd_postun_with_restart:%systemd_postun_with_restart relevo-metrics.socket}
+%{?systemd_postun_with_restart:%systemd_postun_with_restart relevo-metrics.socket relevo-quorumd.service}
 
 %post ringd
 %{?systemd_post:%systemd_post ringd.service}

@@ -88,6 +88,7 @@ note_services() {
 	systemctl --root=/ enable relevo-metrics.socket
 	dpkg --remove "${PACKAGES[@]}"
 	grep -qx "relevo-metrics.socket stop" /run/services
+	grep -qx "relevo-quorumd.service stop" /run/services
 	[ -d /run/relevo ]
 	dpkg --purge "${PACKAGES[@]}"
 	rm -r /run/systemd
@@ -158,7 +159,7 @@ write_old_compiler() { # FILE
 	rpmspec --parse "$HERE/packaging/relevo.spec" >"$BATS_TEST_TMPDIR/parsed"
 	run -1 grep -n '%{' "$BATS_TEST_TMPDIR/parsed"
 	rpmspec --parse --define 'systemd_preun() stops %*' "$HERE/packaging/relevo.spec" | grep -A1 '^%preun' |
-		diff - <(printf '%s\n' %preun 'stops relevo-metrics.socket' -- '%preun ringd' 'stops ringd.service')
+		diff - <(printf '%s\n' %preun 'stops relevo-metrics.socket relevo-quorumd.service' -- '%preun ringd' 'stops ringd.service')
 	diff <(sed -n 's/^PKGS := //p' "$HERE/Makefile" | tr ' ' '\n' | sort) \
 		<(rpmspec -q --buildrequires "$HERE/packaging/relevo.spec" | sed -n 's/^pkgconfig(\(.*\))$/\1/p' | sort)
 	write_old_compiler "$BATS_TEST_TMPDIR/cc"
