@@ -36,11 +36,9 @@ lab() {
 	timeout 400 "$LAB" --state "$STATE" "$@"
 }
 
-# /dev/nbd0 is the disk of both, /run/own its own. The first watchdog of these kernels ends nothing by
-# itself: there is none until softdog is loaded.
+# /dev/nbd0 is the disk of both, /run/own its own.
 make_host() { # NODE
 	make_bare "$1"
-	lab run "$1" ln -sf watchdog1 /dev/watchdog
 	lab run "$1" truncate -s 4M /run/own
 	lab run "$1" python3 - $NETWORK.200 nbd0 <"$BATS_TEST_DIRNAME/nbd.py"
 	until_true 30 lab run "$1" grep -qx 8192 /sys/block/nbd0/size

@@ -118,13 +118,13 @@ sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))" "$@"
 }
 
 @test "a person is asked for BMCs; their password is not shown, and kept nowhere if nothing is done" {
-	run -2 answer "$NETWORK.21\n" '\n' 'pass-w0rd\n' "$NETWORK.22\n" '\n' '\n' "$NETWORK.23\n" '\n' '\n' 'n\n'
+	run -2 answer 'n\n' "$NETWORK.21\n" '\n' 'pass-w0rd\n' "$NETWORK.22\n" '\n' '\n' "$NETWORK.23\n" '\n' '\n' 'n\n'
 	[[ $output == *"BMC of b, its address"*"password [the same]"*"/etc/hosts"*"is fenced by fence_ipmi"*"Begin?"*"nothing was done"* ]] ||
 		fail "$output"
 	[[ $output != *pass-w0rd* ]]
-	run -2 answer "$NETWORK.21\n" '\n' 'wrong\n' "$NETWORK.21\n" '\n' 'pass-w0rd\n' '\n'
+	run -2 answer 'n\n' "$NETWORK.21\n" '\n' 'wrong\n' "$NETWORK.21\n" '\n' 'pass-w0rd\n' '\n'
 	[[ $output == *"the fence device of 'a' fails"*"BMC of a"*"BMC of b"*"prove that 'b' is off"* ]] || fail "$output"
-	run -130 answer "$NETWORK.21\n" '\n' 'pass-w0rd\n' "$NETWORK.22\n" '\n' '\x03'
+	run -130 answer 'n\n' "$NETWORK.21\n" '\n' 'pass-w0rd\n' "$NETWORK.22\n" '\n' '\x03'
 	run ! lab run a sh -c 'ls /run/relevo | grep bmc'
 }
 

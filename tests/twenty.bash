@@ -37,7 +37,8 @@ prepare() { # NODE...
 		make_bare "$node"
 		files "$STATE/log/$node/clone/tests/demo/$EXAMPLE"
 		lab run "$node" sh -c "echo 'common { disk { c-plan-ahead 0; resync-rate 100M; c-min-rate 0; }
-			net { ping-timeout 20; } }' >/etc/drbd.d/global_common.conf; (umask 077; echo pass-w0rd >/etc/bmc)"
+			}' >/etc/drbd.d/global_common.conf; (umask 077; echo pass-w0rd >/etc/bmc)
+			mkdir -p /etc/modprobe.d; echo options softdog soft_panic=1 >/etc/modprobe.d/lab.conf"
 	done
 }
 
@@ -60,7 +61,7 @@ lose() { # NODE
 
 # Of a lab's host only /var/log and its volumes outlast a power cut. These two keep what its system disk would.
 save_system() { # NODE
-	lab run "$1" tar -C / -cf /var/log/system.tar etc/{corosync,drbd.d,hosts,libvirt,pki,relevo} \
+	lab run "$1" tar -C / -cf /var/log/system.tar etc/{corosync,default/sbd,drbd.d,hosts,libvirt,modprobe.d,pki,relevo,systemd/system} \
 		var/lib/{enabled-units,libvirt/images,pacemaker/cib} </dev/null
 }
 

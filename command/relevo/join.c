@@ -14,6 +14,7 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cib/constraints.h"
+#include "cib/fence_devices.h"
 #include "join.h"
 #include "net/prefix.h"
 
@@ -59,6 +60,27 @@ static const struct param rows[] = {
 		.summary =
 			"Disks that both sites see, with commas between: sbd fences by them and the hosts' "
 			"watchdogs.",
+	},
+	{
+		.name = "watchdog",
+		.flag = &join_wanted.watchdog,
+		.fallback = "false",
+		.summary =
+			"Add watchdog fencing (sbd without disks), so that a site that is lost with its BMC "
+			"fails over. It needs a third vote. A host that stalls or loses quorum resets itself.",
+	},
+	{
+		.name = "no-watchdog",
+		.flag = &join_wanted.no_watchdog,
+		.fallback = "false",
+		.summary = "Remove watchdog fencing, or do without it.",
+	},
+	{
+		.name = "watchdog-timeout",
+		.ms = &join_wanted.watchdog_timeout,
+		.summary =
+			"Like --watchdog, for hosts that may stall longer than 10s. Each second adds two to "
+			"the failover of a lost site.",
 	},
 	{
 		.name = "is-off",
@@ -163,10 +185,14 @@ static void take_ring(struct join *join)
 
 		while (host < end && strcmp(host->name, ring[i].name) != 0)
 			host++;
-		if (host == end && (!grows || join->count == PLAN_HOSTS))
+		if (host == end &&
+			(!(grows || join->watchdog.is_chosen) || join->count == PLAN_HOSTS))
 			continue;
-		if (host == end)
+		if (host == end) {
 			host = add_host(join, plan_text(&join->plan, "%s", ring[i].name));
+			host->is_site =
+				grows; /* for the watchdog alone it gets nothing of a site */
+		}
 		host->ring = ring[i];
 		host->was_known = true;
 	}
@@ -221,9 +247,11 @@ static enum verb_code look_at_hosts(struct join *join)
 		join->may_run = !node || !xml_is(node, "unclean", "false");
 		if (join->may_run && !join_wanted.is_off)
 			return verb_refuse(0,
-				plan_text(&join->plan,
-					"stonith_admin --fence %s; or --is-off, if you have seen it",
-					host->name),
+				fence_has_watchdog(xmlDocGetRootElement(join->cib), host->name)
+					? "wait until its watchdog has fenced it: relevo status"
+					: plan_text(&join->plan,
+						  "stonith_admin --fence %s; or --is-off, if you have seen it",
+						  host->name),
 				"nothing was done: the cluster cannot know that '%s' is off",
 				host->name);
 	}
@@ -261,10 +289,21 @@ static void describe(struct join *join)
 			"all");
 	join_describe_disks(join);
 	join_describe_fencing(join);
+	join_describe_watchdog(join);
 	if (join->is_fresh && !join->vote)
 		printf("Without a third vote (--vote) %s wins when the two lose sight of each other, and "
 		       "the other one is switched off.\n",
 			join->self);
+}
+
+static enum verb_code find_hosts(struct join *join)
+{
+	take_ring(join);
+	if (!join->is_fresh)
+		return look_at_hosts(join);
+	for (int i = 0; i < join->count; i++)
+		join->host[i].is_new = join->host[i].in_ring;
+	return VERB_DONE;
 }
 
 static enum verb_code prepare(struct join *join, const struct deadline *deadline)
@@ -272,15 +311,17 @@ static enum verb_code prepare(struct join *join, const struct deadline *deadline
 	enum verb_code code = join->is_fresh ? VERB_DONE : read_cluster(join, deadline);
 
 	if (code == VERB_DONE)
-		take_ring(join);
-	if (code == VERB_DONE && !join->is_fresh)
-		code = look_at_hosts(join);
-	for (int i = 0; i < join->count && join->is_fresh; i++)
-		join->host[i].is_new = join->host[i].in_ring;
+		code = find_hosts(join);
+	if (code == VERB_DONE)
+		code = join_choose_watchdog(join);
+	if (code == VERB_DONE && join->watchdog.is_chosen) /* then all nodes are concerned */
+		code = find_hosts(join);
 	if (code == VERB_DONE)
 		code = join_read_hosts(join, deadline);
 	if (code == VERB_DONE)
 		code = join_write_ring(join);
+	if (code == VERB_DONE)
+		code = join_check_watchdog(join);
 	if (code == VERB_DONE)
 		code = join_check_disks(join);
 	return code == VERB_DONE ? join_check_fencing(join) : code;
@@ -300,16 +341,21 @@ static void plan_confirm(struct join *join)
 	plan_type(&join->plan, join->self, "stonith_admin --confirm %s", name)->final = true;
 }
 
-static void make_plan(struct join *join)
+static enum verb_code make_plan(struct join *join)
 {
+	join->plan.hosts = join_names(join, JOIN_ALL);
 	if (join->may_run)
 		plan_confirm(join);
 	join_plan_names(join);
 	join_plan_fencing_files(join);
 	join_plan_ground(join);
 	join_plan_disks(join);
+	join_plan_watchdog_before(join);
 	join_plan_ring(join);
 	join_plan_fencing(join);
+	/* A drill may cut the power next, and an empty password file would outlast it. */
+	plan_type(&join->plan, join->plan.hosts, "sync --file-system /etc");
+	return join_plan_watchdog_after(join);
 }
 
 static enum verb_code name_hosts(struct join *join, const char *other)
@@ -362,7 +408,7 @@ static void tell_way_home(const struct join *join)
 }
 
 /* A device that answers may still fail to switch. That costs least while nothing runs there. */
-static void tell_end(const struct join *join)
+static void tell_end(struct join *join)
 {
 	const char *name = join->there->name;
 
@@ -379,6 +425,11 @@ static void tell_end(const struct join *join)
 	}
 	if (join->is_dead)
 		tell_way_home(join);
+	if (join->watchdog.is_chosen && join->watchdog.change.wanted)
+		verb_say("cluster",
+			"to try watchdog fencing: relevo drill watchdog %s --really, then relevo drill blackout %s --really",
+			name, name);
+	join_warn_of_site_loss(join);
 }
 
 static enum verb_code run(char *const operands[], const struct deadline *deadline)
@@ -394,14 +445,16 @@ static enum verb_code run(char *const operands[], const struct deadline *deadlin
 	code = name_hosts(&join, operands[0]);
 	if (code == VERB_DONE)
 		code = prepare(&join, deadline);
+	if (code == VERB_DONE)
+		code = make_plan(&join);
 	if (code == VERB_DONE) {
-		join.plan.hosts = join_names(&join, JOIN_ALL);
-		make_plan(&join);
 		if (!plan_wanted.print)
 			describe(&join);
 		code = plan_begin(&join.plan);
 		if (code == VERB_DONE && !plan_wanted.print)
 			tell_end(&join);
+		if (code == VERB_FOUND && join.watchdog.restarts)
+			watchdog_warn_unfinished();
 	}
 	join_forget_fencing();
 	plan_free(&join.plan);
@@ -420,7 +473,7 @@ const struct verb verb_join = {
 	.least = 1,
 	.most = 1,
 	.summary = "Make a cluster with another host, or replace one that died",
-	.text = "Type it on the first host, or on one that lives. Root there must be able to log in to the others by ssh, and all have the packages. It makes the ring and the third vote, sets pacemaker's options, gives libvirt certificates for live migrations, and tries each fence device. A host that the cluster knows, which is off and comes back empty, gets all from the one that lives; its mirrors are filled while the guests run. So are those of a host in the cluster whose disks are new, and those that have lost a half by relevo leave. A ring that crm or pcs has made is only extended. Before that it says what will be, and asks. After an interruption the same command goes on.",
+	.text = "Type it on the first host, or on one that lives. Root there must be able to log in to the others by ssh, and all have the packages. It makes the ring and the third vote, sets pacemaker's options, gives libvirt certificates for live migrations, and tries each fence device. With --watchdog it adds watchdog fencing, also to a running cluster: resources keep running while Pacemaker restarts. A host that the cluster knows, which is off and comes back empty, gets all from the one that lives; its mirrors are filled while the guests run. So are those of a host in the cluster whose disks are new, and those that have lost a half by relevo leave. A ring that crm or pcs has made is only extended. Before that it says what will be, and asks. After an interruption the same command goes on.",
 	.options = rows,
 	.run = run,
 };

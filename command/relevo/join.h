@@ -8,6 +8,7 @@
 #include "cluster.h"
 #include "corosync_conf.h"
 #include "plan.h"
+#include "watchdog_plan.h"
 
 /*
  * corosync.conf begins with one of these lines until all of its hosts are in the ring: a new one,
@@ -36,7 +37,8 @@
 struct join_wanted {
 	const char *vote, *overwrite;
 	const char *bmc, *bmc_user, *bmc_password, *fence, *disk;
-	bool is_off;
+	bool is_off, watchdog, no_watchdog;
+	long watchdog_timeout; /* ms; 0: not given */
 };
 extern struct join_wanted join_wanted;
 
@@ -50,6 +52,14 @@ struct join_host {
 	bool is_new;                  /* it is not in the ring yet, or died and comes back empty */
 	bool is_site;                 /* it runs guests */
 	bool was_known;               /* the ring had it before */
+};
+
+struct join_watchdog {
+	struct watchdog_change change;
+	bool was_on;
+	bool is_chosen;        /* this command sets it up or removes it; else it stays as it is */
+	bool changes_corosync; /* corosync.conf changes for it */
+	bool restarts;         /* Pacemaker restarts on all hosts, in maintenance mode */
 };
 
 struct join {
@@ -67,6 +77,7 @@ struct join {
 	char *old, *conf;                      /* corosync.conf here, and as it will be */
 	bool changes;                          /* that is another one */
 	xmlDoc *cib, *monitor;                 /* NULL if it is fresh */
+	struct join_watchdog watchdog;
 	struct plan plan;
 };
 
@@ -116,10 +127,29 @@ const char *join_give_half(
 enum verb_code join_check_fencing(struct join *join);
 void join_describe_fencing(const struct join *join);
 
-/* True if the host comes, and sbd has to end it when it is lost. */
+/* True if this command sets up sbd on the host. */
 bool join_needs_sbd(const struct join *join, const struct join_host *host);
 void join_plan_fencing_files(struct join *join);
 void join_plan_fencing(struct join *join);
 void join_forget_fencing(void);
+
+/* The fence devices that this command adds, as a <cib>. */
+const char *join_write_devices(struct join *join);
+bool join_adds_devices(void);
+
+/* Decides on watchdog fencing: by the options, by the cluster's present state, or by a question. */
+enum verb_code join_choose_watchdog(struct join *join);
+
+/* Returns the new corosync.conf with the settings that sbd needs. Frees `conf`. */
+char *join_fit_corosync(struct join *join, char *conf);
+
+/* Refuses hosts that cannot run sbd, and finds out whether Pacemaker has to restart. */
+enum verb_code join_check_watchdog(struct join *join);
+void join_describe_watchdog(struct join *join);
+void join_warn_of_site_loss(struct join *join);
+
+/* The steps before the cluster's membership changes, and those after the fence devices are in. */
+void join_plan_watchdog_before(struct join *join);
+enum verb_code join_plan_watchdog_after(struct join *join);
 
 #endif

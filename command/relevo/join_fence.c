@@ -318,22 +318,30 @@ bool join_needs_sbd(const struct join *join, const struct join_host *host)
 {
 	const xmlNode *cib = join->cib ? xmlDocGetRootElement(join->cib) : NULL, *device = NULL;
 
+	if (join->watchdog.is_chosen)
+		return join->watchdog.change.wanted && host->in_ring;
 	if (!host->in_ring || !host->is_new || !cib)
 		return join_wanted.disk && host->is_site;
 	while ((device = fence_device_next(cib, device)))
 		if (cib_is_agent(device, pill_agents) && fence_device_is_for(device, host->name))
 			return true;
-	return fence_has_watchdog(cib, host->name);
+	return fence_runs_watchdog(cib, host->name);
 }
 
-/* True if the host has one by now, or already: that of a cluster, or sbd's disks. */
-static bool is_covered(const struct join *join, const struct join_host *host)
+static bool has_watchdog(const struct join *join, const struct join_host *host)
+{
+	if (join->watchdog.is_chosen)
+		return join->watchdog.change.wanted;
+	return join->cib && fence_has_watchdog(xmlDocGetRootElement(join->cib), host->name);
+}
+
+/* True if the host has a fence device by now, or already: that of a cluster, or sbd's disks. */
+static bool has_device(const struct join *join, const struct join_host *host)
 {
 	const xmlNode *cib = join->cib ? xmlDocGetRootElement(join->cib) : NULL, *idle = NULL;
 
 	if (!host->in_ring || find_device(host->name) || (join_wanted.disk && host->is_site) ||
-		(cib && (fence_device_find(cib, host->name, "fence_ring", &idle) ||
-				fence_has_watchdog(cib, host->name))))
+		(cib && fence_device_find(cib, host->name, FENCE_FOR_GUESTS, &idle)))
 		return true;
 	/* That of a host which was alone has waited for one that can use it. */
 	return idle && host != join->there && !fence_device_is_stopped(idle) &&
@@ -385,8 +393,8 @@ static enum verb_code refuse_uncovered(struct join *join, const struct join_host
 	const char *name = host->name;
 
 	return verb_refuse(0,
-		plan_text(&join->plan, "--bmc=%s:ADDRESS, --fence='%s: AGENT ...', or %s", name,
-			name,
+		plan_text(&join->plan,
+			"--bmc=%s:ADDRESS, --fence='%s: AGENT ...', --watchdog, or %s", name, name,
 			host == join->vote
 				? plan_text(&join->plan, "--vote=qnetd:%s, which needs none", name)
 				: "--disk=DISK for sbd"),
@@ -412,9 +420,11 @@ enum verb_code join_check_fencing(struct join *join)
 	for (int i = 0; i < join->count && code == VERB_DONE; i++) {
 		const struct join_host *host = &join->host[i];
 
-		if (!is_covered(join, host) && may_ask)
+		/* A BMC fences sooner than the watchdog, so a host that comes is asked for one. */
+		if (may_ask && !has_device(join, host) &&
+			(!has_watchdog(join, host) || !host->was_known))
 			code = ask_until_it_answers(join, host->name);
-		if (code == VERB_DONE && !is_covered(join, host))
+		if (code == VERB_DONE && !has_device(join, host) && !has_watchdog(join, host))
 			code = refuse_uncovered(join, host);
 	}
 	if (code == VERB_DONE)
@@ -436,41 +446,17 @@ static void print_address(const struct fence_device *device)
 	putchar('\n');
 }
 
-/* A watchdog that the kernel itself plays ends with it. */
-static void warn_of_softdog(const struct join *join)
-{
-	size_t size;
-
-	for (int i = 0; i < join->count; i++)
-		if (join->host[i].is_site && *host_part(join->host[i].said, "softdog", &size) &&
-			size)
-			printf("  %-8s has no watchdog but softdog: if its kernel hangs, it is not ended\n",
-				join->host[i].name);
-}
-
 void join_describe_fencing(const struct join *join)
 {
-	bool bmc = false;
-
 	for (int i = 0; i < fencing.count; i++) {
 		const struct fence_device *device = &fencing.device[i];
 
-		bmc = bmc || strcmp(device->agent, "fence_ipmi") == 0;
 		printf("  %-8s is fenced by %s, which answers", device->target, device->agent);
 		print_address(device);
 	}
 	if (join_wanted.disk)
-		warn_of_softdog(join);
-	if (join_wanted.disk)
 		printf("  %-8s are fenced by sbd on %s, and their watchdogs\n",
 			join_names((struct join *)join, JOIN_SITES), join_wanted.disk);
-	if (fencing.count || join_wanted.disk)
-		printf("A lost host is certainly off before its guests start elsewhere%s.\n",
-			bmc ? ". If a whole site has no power, its BMC is silent, and somebody has "
-			      "to confirm it: stonith_admin --confirm HOST"
-			: join_wanted.disk ? ", also without power: its watchdog ends it if it "
-					     "cannot read the disk"
-					   : "");
 }
 
 /* The files with passwords here; the other hosts get them with the rest. */
@@ -531,8 +517,12 @@ static void print_device(FILE *to, struct join *join, const struct fence_device 
 	fputs("</instance_attributes></primitive>\n", to);
 }
 
-/* What the cluster gets, as text. */
-static const char *write_devices(struct join *join)
+bool join_adds_devices(void)
+{
+	return fencing.count > 0;
+}
+
+const char *join_write_devices(struct join *join)
 {
 	auto_free char *text = NULL;
 	size_t size;
@@ -605,7 +595,11 @@ void join_plan_fencing(struct join *join)
 	}
 	if (fencing.count || join_wanted.disk)
 		plan_type(&join->plan, join->self, "cibadmin --modify --allow-create --xml-pipe")
-			->input = write_devices(join);
+			->input = join_write_devices(join);
+	if (join->is_dead && join->watchdog.was_on) /* it may have another BMC */
+		plan_type(&join->plan, join->self,
+			"crm_attribute --node %s --name " FENCE_DEVICE_TESTED " --delete",
+			plan_word(&join->plan, join->there->name));
 	/* Without it nothing is certain, and without devices a lost host would stop all. */
 	plan_type(&join->plan, join->self, "crm_attribute --name stonith-enabled --update true");
 }

@@ -76,11 +76,6 @@ static void plan_copies(struct join *join)
 	}
 }
 
-#define SBD_ON                                                                                     \
-	"[ -e /dev/watchdog ] || { modprobe softdog; "                                             \
-	"echo softdog >/etc/modules-load.d/softdog.conf; }\n"                                      \
-	"systemctl enable --quiet sbd"
-
 /* A host that comes into a cluster whose hosts are ended by sbd: it has it as the one here. */
 static void plan_same_sbd(struct join *join)
 {
@@ -93,7 +88,8 @@ static void plan_same_sbd(struct join *join)
 			"for file in /etc/default/sbd /etc/sysconfig/sbd; do "
 			"[ ! -e $file ] || scp -pq $file %s:$file; done",
 			name);
-		plan_type(&join->plan, name, SBD_ON);
+		watchdog_plan_names(&join->plan, name);
+		plan_type(&join->plan, name, WATCHDOG_HOST " enable")->waits = true;
 	}
 }
 
@@ -110,9 +106,10 @@ static void plan_sbd(struct join *join)
 		"echo 'it has another disk there, or none (/dev/disk/by-id has names that hold on both)' >&2; exit 1; }",
 		disks)
 		->title = "both sites see the same disks";
+	watchdog_plan_names(plan, join_names(join, JOIN_SITES));
 	plan_type(plan, join_names(join, JOIN_SITES),
 		"printf 'SBD_DEVICE=\"%%s\"\\nSBD_DELAY_START=yes\\n' \"$(echo %s | tr , ';')\" "
-		">>/etc/default/sbd\n" SBD_ON,
+		">>/etc/default/sbd\n" WATCHDOG_HOST " enable",
 		disks)
 		->done = "grep -q '^SBD_DEVICE=.*/' /etc/default/sbd && "
 			 "systemctl is-enabled --quiet sbd";
@@ -142,7 +139,7 @@ void join_plan_ground(struct join *join)
 
 	if (join_wanted.disk)
 		plan_sbd(join);
-	else
+	else if (!join->watchdog.is_chosen)
 		plan_same_sbd(join);
 	plan_passwords(join);
 	plan_certificate(join);

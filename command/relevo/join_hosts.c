@@ -33,7 +33,7 @@ static const char question[] =
 	"printf '\\1resources\\n'; grep -c '<primitive ' " JOIN_CIB " 2>/dev/null || :\n"
 	"printf '\\1runs\\n'; pgrep -x pacemakerd || :\n"
 	"printf '\\1numbers\\n'; ! pgrep -x pacemakerd >/dev/null || timeout 9 crm_node --list 2>/dev/null || :\n"
-	"printf '\\1softdog\\n'; [ -e /dev/watchdog ] && ! grep -qs '^softdog ' /proc/modules || echo yes\n"
+	"printf '\\1watchdog\\n'; ! command -v sbd >/dev/null || " WATCHDOG_HOST " facts || :\n"
 	/* A libvirtd that has just started asks a qemu without a machine what it can do. */
 	"printf '\\1guests\\n'; { pgrep -a '^qemu-(sy|kv)' | grep -v ' -machine none,' || :\n"
 	"timeout 9 xl list 2>/dev/null | sed 1,2d\n"

@@ -161,7 +161,8 @@ enum verb_code join_write_ring(struct join *join)
 			       plan_text(&join->plan, "first relevo join %s, then with --vote",
 				       join->there->name),
 			       "nothing was done: one vote comes at a time");
-	if (join->changes)
+	text = join_fit_corosync(join, text);
+	if (join->changes || join->watchdog.changes_corosync)
 		text = corosync_conf_finish(text);
 	if (asprintf(&marked, "%s%s%s%s",
 		    join->is_fresh ? JOIN_FRESH
@@ -326,8 +327,9 @@ void join_plan_ring(struct join *join)
 	struct plan *plan = &join->plan;
 	const char *new = join_names(join, JOIN_NEW), *old = join_names(join, JOIN_OLD);
 	const char *ring = join_names(join, JOIN_RING);
-	bool grows = (join->changes || join->is_resumed) && *old;
-	bool is_few = grows && *new; /* until they are there it may have no quorum */
+	bool in_maintenance = join->watchdog.restarts; /* then nothing stops without quorum */
+	bool grows = (join->changes || join->is_resumed || in_maintenance) && *old;
+	bool is_few = grows && *new && !in_maintenance; /* it may have no quorum until they come */
 
 	if (join->is_fresh)
 		plan_type(plan, join->self, "corosync-keygen")->done =
@@ -348,7 +350,8 @@ void join_plan_ring(struct join *join)
 	if (grows) {
 		plan_type(plan, old, TAKE_CONF);
 		plan_type(plan, join->self, "corosync-cfgtool -R")->title =
-			"the ring learns of its new hosts";
+			join->changes || join->is_resumed ? "the ring learns of its new hosts"
+							  : NULL;
 	}
 	if (*new)
 		plan_start(join, new);
@@ -357,11 +360,11 @@ void join_plan_ring(struct join *join)
 			"systemctl enable --quiet corosync-qdevice\nsystemctl %s corosync-qdevice",
 			join->by_qnetd && join->changes ? "restart" : "start");
 	plan_wait(join);
-	if (*join_names(join, JOIN_SBD))
+	if (*join_names(join, JOIN_SBD) && !in_maintenance)
 		plan_type(plan, join_names(join, JOIN_SBD),
 			"systemctl is-active --quiet sbd || {\n"
 			"echo 'sbd does not run, which ends this host when it is lost' >&2; exit 1; }");
-	if (is_few || join->is_resumed)
+	if (is_few || (join->is_resumed && !in_maintenance))
 		plan_policy(join, false);
 	plan_options(join);
 	/* A mark that stayed would be believed when a host dies. This host's goes last. */

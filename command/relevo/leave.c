@@ -14,12 +14,15 @@
 #include "cib/cib.h"
 #include "cib/constraints.h"
 #include "cib/fence_devices.h"
+#include "cib/fence_levels.h"
 #include "cluster.h"
 #include "corosync_conf.h"
 #include "drill.h"
 #include "guests.h"
 #include "join.h"
 #include "plan.h"
+#include "watchdog_levels.h"
+#include "watchdog_plan.h"
 
 #define CONF_MAX   (1 << 20)
 #define REACH_MS   15000
@@ -48,10 +51,13 @@ struct leave {
 	bool online;                /* it is in the ring */
 	bool reached;               /* and lets root in */
 	bool is_vote;               /* it is no node, and gives the third vote by qnetd */
+	bool is_gone;      /* an interrupted call has removed it, and left the watchdog suspended */
+	bool has_watchdog; /* watchdog fencing is on, and is suspended meanwhile */
+	struct watchdog_change watchdog;
 	struct plan plan;
 };
 
-static bool is_wiped;
+static bool is_wiped, no_watchdog;
 
 static const struct param rows[] = {
 	{
@@ -60,6 +66,13 @@ static const struct param rows[] = {
 		.fallback = "false",
 		.summary =
 			"The host is off, and its disks are wiped or unplugged: it cannot boot as it was.",
+	},
+	{
+		.name = "no-watchdog",
+		.flag = &no_watchdog,
+		.fallback = "false",
+		.summary =
+			"Remove watchdog fencing, too. Two hosts cannot keep it without a third vote.",
 	},
 	PLAN_OPTIONS,
 	{ .more = verb_common },
@@ -102,7 +115,8 @@ static enum verb_code find_rest(struct leave *leave, const struct deadline *dead
 		verb_add_name(hint, "there are ", ring[i].name);
 		known = known || strcmp(ring[i].name, leave->name) == 0;
 	}
-	if (!known)
+	leave->is_gone = !known && watchdog_pending(xmlDocGetRootElement(leave->cib)) >= 0;
+	if (!known && !leave->is_gone)
 		return verb_refuse(0, hint, "the cluster knows no host '%s'", leave->name);
 	for (int i = 0; i < count; i++) {
 		if (!*ring[i].name)
@@ -349,6 +363,64 @@ static enum verb_code reach(struct leave *leave)
 	return VERB_DONE;
 }
 
+static enum verb_code check_host(struct leave *leave, const struct deadline *deadline)
+{
+	enum verb_code code = check(leave, deadline);
+
+	if (code == VERB_DONE)
+		code = reach(leave);
+	return code == VERB_DONE && !leave->is_vote ? check_mirrors(leave) : code;
+}
+
+/* corosync.conf for the hosts that stay. A last host needs no third vote. */
+static const char *write_ring(struct leave *leave)
+{
+	char *conf = strdup(leave->conf);
+	const char *kept;
+
+	if (leave->has_watchdog)
+		conf = watchdog_remove_from_corosync(conf);
+	conf = corosync_conf_remove(conf, leave->name);
+	if (leave->ring.number) /* it may have no name there */
+		conf = corosync_conf_remove_number(conf, leave->ring.number);
+	if (leave->count == 1 || leave->is_vote)
+		conf = corosync_conf_cut(conf, "quorum.device");
+	leave->watchdog.timeouts =
+		watchdog_timeouts(watchdog_kept_timeout(xmlDocGetRootElement(leave->cib)), conf);
+	if (leave->watchdog.wanted)
+		conf = watchdog_add_to_corosync(conf, &leave->watchdog.timeouts);
+	conf = corosync_conf_finish(conf);
+	kept = plan_text(&leave->plan, "%s", conf);
+	free(conf);
+	return kept;
+}
+
+/* Decides what becomes of watchdog fencing, and refuses what would reset or expose a host. */
+static enum verb_code check_watchdog(struct leave *leave)
+{
+	const xmlNode *cib = xmlDocGetRootElement(leave->cib), *idle;
+	long pending = watchdog_pending(cib);
+
+	leave->has_watchdog = pending >= 0 || fence_is_diskless(cib);
+	leave->watchdog.wanted = leave->has_watchdog && pending != 0 && !no_watchdog;
+	leave->watchdog.hosts = leave->rest;
+	leave->watchdog.conf = write_ring(leave);
+	if (!leave->has_watchdog)
+		return VERB_DONE;
+	if (leave->watchdog.wanted && !watchdog_suits_quorum(leave->watchdog.conf))
+		return verb_refuse(0, "add another third vote first, or add --no-watchdog",
+			"nothing was done: without '%s', watchdog fencing would reset one host whenever the other is off",
+			leave->name);
+	for (int i = 0; i < leave->count && !leave->watchdog.wanted; i++)
+		if (!fence_device_find(cib, leave->host[i], FENCE_FOR_GUESTS, &idle))
+			return verb_refuse(0,
+				"add a fence device first, or replace the host by relevo join",
+				"nothing was done: only its watchdog can fence '%s'",
+				leave->host[i]);
+	watchdog_levels_remove(leave->cib); /* as the cluster will have it */
+	return watchdog_check_maintenance(cib);
+}
+
 /* The plan */
 
 static struct plan_step *type(struct leave *leave, const char *hosts, const char *line)
@@ -368,6 +440,9 @@ static void plan_own(struct leave *leave)
 			"! systemctl cat $unit >/dev/null 2>&1 || systemctl disable --quiet --now $unit; done\n"
 			"rm -f /etc/corosync/authkey " COROSYNC_CONF " /var/lib/pacemaker/cib/*")
 			->title = "it leaves the ring";
+	if (leave->reached && leave->has_watchdog)
+		type(leave, leave->name,
+			WATCHDOG_HOST " disable\n" WATCHDOG_HOST " disable-quorumd");
 }
 
 /* While all is as it was: the mirrors are still whole, and their files can be changed. */
@@ -434,32 +509,25 @@ static const char thaw[] =
 	" --delete";
 
 /*
- * A last host needs no third vote: it would have no quorum without that. So its device ends when
- * corosync does not count it any more; where several stay, they have quorum without it. All is
- * written and read again also if the file here is new: a call may have been cut off after that.
+ * A last host would have no quorum without the third vote. So its device ends when corosync does
+ * not count it any more; where several stay, they have quorum without it. All is written and read
+ * again also if the file here is new: a call may have been cut off after that.
  */
 static void plan_ring(struct leave *leave)
 {
-	char *conf = corosync_conf_remove(strdup(leave->conf), leave->name);
 	char value[256];
 
-	if (corosync_conf_get(conf, "quorum.device.model", value))
+	/* While the watchdog is suspended, maintenance mode keeps the services running. */
+	if (corosync_conf_get(leave->conf, "quorum.device.model", value) && !leave->has_watchdog)
 		type(leave, leave->self, freeze);
-	if (leave->ring.number) /* it may have no name there */
-		conf = corosync_conf_remove_number(conf, leave->ring.number);
 	if (leave->is_vote && leave->count > 1)
 		type(leave, leave->rest, END_VOTE);
-	if (leave->count == 1 || leave->is_vote)
-		conf = corosync_conf_cut(conf, "quorum.device");
-	conf = corosync_conf_finish(conf);
-	type(leave, leave->rest, "cat >" COROSYNC_CONF ".new")->input =
-		plan_text(&leave->plan, "%s", conf);
+	type(leave, leave->rest, "cat >" COROSYNC_CONF ".new")->input = leave->watchdog.conf;
 	type(leave, leave->rest, "mv " COROSYNC_CONF ".new " COROSYNC_CONF);
 	type(leave, leave->self, "corosync-cfgtool -R >/dev/null")->title = "the others forget it";
 	if (leave->count == 1)
 		type(leave, leave->self, END_VOTE);
 	type(leave, leave->self, thaw);
-	free(conf);
 }
 
 /* Takes the host out of a device's list: "a b c", or as a map "a:1;b:2,3;c:4". */
@@ -595,20 +663,25 @@ static void plan_node(struct leave *leave, const char *name)
 		->waits = true;
 }
 
-static bool make_plan(struct leave *leave)
+/* Sets watchdog fencing up for the hosts that stay, or finishes its removal. */
+static bool plan_watchdog(struct leave *leave)
+{
+	xmlNode *cib = xmlDocGetRootElement(leave->cib);
+
+	if (!leave->has_watchdog)
+		return true;
+	watchdog_plan_resume(&leave->plan, &leave->watchdog);
+	if (leave->watchdog.wanted &&
+		watchdog_plan_arm(&leave->plan, &leave->watchdog, cib) != VERB_DONE)
+		return false;
+	watchdog_plan_end(&leave->plan);
+	return true;
+}
+
+static void plan_removal(struct leave *leave)
 {
 	const char *name = plan_word(&leave->plan, leave->name);
 
-	if (!leave->is_vote) {
-		plan_tries(leave);
-		plan_own(leave);
-		plan_mirrors(leave);
-	}
-	plan_ring(leave);
-	if (!plan_devices(leave))
-		return false;
-	if (leave->is_vote)
-		return true;
 	plan_constraints(leave);
 	type(leave, leave->rest,
 		plan_text(&leave->plan,
@@ -622,7 +695,27 @@ static bool make_plan(struct leave *leave)
 			name));
 	/* The last one, as the same command goes on by what pacemaker knows. */
 	plan_node(leave, name);
-	return true;
+}
+
+static bool make_plan(struct leave *leave)
+{
+	if (leave->is_gone) {
+		watchdog_plan_suspend(&leave->plan, &leave->watchdog, leave->rest);
+		return plan_watchdog(leave);
+	}
+	if (!leave->is_vote) {
+		plan_tries(leave);
+		plan_own(leave);
+		plan_mirrors(leave);
+	}
+	if (leave->has_watchdog)
+		watchdog_plan_suspend(&leave->plan, &leave->watchdog, leave->rest);
+	plan_ring(leave);
+	if (!plan_devices(leave))
+		return false;
+	if (!leave->is_vote)
+		plan_removal(leave);
+	return plan_watchdog(leave);
 }
 
 static void describe(const struct leave *leave)
@@ -635,11 +728,14 @@ static void describe(const struct leave *leave)
 						: ", ",
 			leave->host[i]);
 	puts(leave->count == 1 ? " goes on alone, and nothing takes over from it." : " go on.");
-	for (int i = 0; i < leave->count && !leave->is_vote; i++)
+	for (int i = 0; i < leave->count && !leave->is_vote && !leave->is_gone; i++)
 		if (*leave->halves[i].names)
 			printf("These mirrors are on %s alone then, until relevo join gives them another host:%s\n",
 				leave->host[i], leave->halves[i].names);
-	if (!leave->reached && !leave->is_vote)
+	if (leave->has_watchdog)
+		printf("Watchdog fencing %s. Pacemaker restarts on each host; resources keep running.\n",
+			leave->watchdog.wanted ? "is suspended meanwhile" : "is removed");
+	if (!leave->reached && !leave->is_vote && !leave->is_gone)
 		printf("It is off, and must not boot again with its disks as they are.\n");
 }
 
@@ -673,12 +769,10 @@ static enum verb_code run(char *const operands[], const struct deadline *deadlin
 	leave.plan = (struct plan){ .verb = "leave", .guest = "cluster", .self = leave.self };
 	if (code == VERB_DONE)
 		code = find_rest(&leave, deadline);
+	if (code == VERB_DONE && !leave.is_gone)
+		code = check_host(&leave, deadline);
 	if (code == VERB_DONE)
-		code = check(&leave, deadline);
-	if (code == VERB_DONE)
-		code = reach(&leave);
-	if (code == VERB_DONE && !leave.is_vote)
-		code = check_mirrors(&leave);
+		code = check_watchdog(&leave);
 	leave.plan.hosts = leave.rest;
 	if (code == VERB_DONE && !make_plan(&leave))
 		code = VERB_REFUSED;
@@ -689,6 +783,8 @@ static enum verb_code run(char *const operands[], const struct deadline *deadlin
 		if (code == VERB_DONE && !plan_wanted.print)
 			verb_say("cluster", "%s has left%s", leave.name,
 				leave.is_vote ? "" : ". Its disks still have the cluster's keys");
+		if (code == VERB_FOUND && leave.has_watchdog)
+			watchdog_warn_unfinished();
 	}
 	plan_free(&leave.plan);
 	xmlFreeDoc(leave.cib);

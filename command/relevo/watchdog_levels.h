@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * What watchdog fencing adds to the CIB: each node's fence devices as the first fencing levels, the
+ * watchdog as the last one, and options by which a silent device delays nothing twice. Every
+ * element has an id that begins with "relevo-watchdog-". Pure, by libxml2.
+ */
+#ifndef RELEVO_WATCHDOG_LEVELS_H
+#define RELEVO_WATCHDOG_LEVELS_H
+
+#include <libxml/tree.h>
+#include <stdbool.h>
+
+/* True if the CIB has such levels. */
+bool watchdog_levels_exist(const xmlNode *cib);
+
+/* Removes those elements from a CIB, as `watchdog-cluster disarm` does in the cluster. */
+void watchdog_levels_remove(xmlDoc *cib);
+
+/*
+ * The input of `cibadmin --modify --allow-create` that adds them for these nodes ("a b c"), for
+ * free(). The CIB must not have them. NULL if a node has no free level.
+ */
+char *watchdog_levels_write(const xmlNode *cib, const char *nodes);
+
+#endif
