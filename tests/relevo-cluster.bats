@@ -59,9 +59,9 @@ row() { # WORDS AS grep -E HAS THEM
 	for node in a b c; do
 		run lab run $node relevo status
 		[ "$status" = 1 ] || fail "$output"
-		row '^web +group +a .* moves to b in [1-9][0-9]? s$'
-		row '^base +Dummy +a .* moves to b in [1-9][0-9]? s$'
-		row '^copies +Stateful +a .* moves to b in [1-9][0-9]? s$'
+		row '^web +group +a .* moves to b in [1-9][0-9]? s +needs a person$'
+		row '^base +Dummy +a .* moves to b in [1-9][0-9]? s +needs a person$'
+		row '^copies +Stateful +a .* moves to b in [1-9][0-9]? s +needs a person$'
 		row '^here +Dummy +a .* would NOT start$'
 		row '^! a: if it failed now, here would not run: no other node may run it now$'
 	done

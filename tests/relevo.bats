@@ -192,20 +192,20 @@ refused() { # WORDS COMMAND...
 	run -0 relevo status
 	[[ $output == *"No problems."* ]] || fail "$output"
 	grep -qE '^c +online, runs nothing$' <<<"$output"
-	grep -qE '^g1 +guest +a .* good +moves to b in 1 s$' <<<"$output"
-	grep -qE '^g3 +guest +b .* good +moves to a in 1 s$' <<<"$output"
-	grep -qE '^balancers +balancer +a, b .* goes on$' <<<"$output"
+	grep -qE '^g1 +guest +a .* good +moves to b in 3 s +needs a person$' <<<"$output"
+	grep -qE '^g3 +guest +b .* good +moves to a in 3 s +needs a person$' <<<"$output"
+	grep -qE '^balancers +balancer +a, b .* goes on +goes on$' <<<"$output"
 	run ! grep -E 'room-|fence-|m1' <<<"$output"
 }
 
-@test "status says why a move has no seconds, and that old connections end by themselves" {
+@test "status says when the seconds leave out the start, and that old connections end by themselves" {
 	run -0 relevo status
-	[[ $output != *"without seconds"* && $output != *"Those connections"* ]] || fail "$output"
+	[[ $output != *"leaves out the start"* && $output != *"Those connections"* ]] || fail "$output"
 	sed -i '/operation_key="g1_start_0"/s/operation="start"/operation="migrate_from"/' cib.xml
 	$CIB attribute cib.xml b relevo-leaving-vip1 "2 $((EPOCHSECONDS + 600))"
 	run -0 relevo status
-	grep -qE '^g1 +guest +a .* good +moves to b$' <<<"$output" || fail "$output"
-	[[ $output == *"(A move without seconds works all the same"* ]] || fail "$output"
+	grep -qE '^g1 +guest +a .* good +moves to b in 3\+ s +needs a person$' <<<"$output" || fail "$output"
+	[[ $output == *"(A + leaves out the start"* ]] || fail "$output"
 	[[ $output == *"(2 connections still on b)"*"(Those connections were open before"* ]] || fail "$output"
 }
 
@@ -220,7 +220,7 @@ refused() { # WORDS COMMAND...
 		tree.write("cib.xml")
 	END
 	run -1 relevo status
-	grep -qE '^g1 +guest +a .* 40.2% +would NOT start$' <<<"$output" || fail "$output"
+	grep -qE '^g1 +guest +a .* 40.2% +would NOT start +would NOT start$' <<<"$output" || fail "$output"
 	[[ $output == *"! a: if it failed now, g1 would not run: mirror r1 on b is 40.2% synchronised"* ]]
 	[[ $output == *"! m1: is degraded on b: mirror 'r1' is being synchronised"* ]]
 	[ "$(service g2 "one['if_site_fails']['a']['result']")" = moves ]
@@ -439,7 +439,9 @@ watched() { # TIMES
 	relevo metrics >metrics
 	run -0 promtool check metrics <metrics
 	[ -z "$output" ] || fail "$output"
-	grep -q '^relevo_service_survives_site_loss{service="g1",site="a"} 1$' metrics
+	grep -q '^relevo_service_survives_host_failure{service="g1",node="a"} 1$' metrics
+	grep -q '^relevo_service_survives_site_loss{service="g1",site="a"} 0$' metrics
+	grep -q '^relevo_site_loss_needs_person{site="a"} 1$' metrics
 	run -0 promtool check rules "$ROOT/lib/prometheus/relevo-alerts.yml"
 	python3 - "$ROOT/lib/prometheus/relevo-dashboard.json" >rules.yml <<-'END'
 		import json, sys
@@ -549,7 +551,8 @@ complaints() { # FILE
 	[ -z "$output" ] || fail "$output"
 	[ "$(stat -c %s page.html)" -lt 40000 ]
 	grep -q '<title>✔ All is well' page.html
-	grep -q '<summary>If a fails now: 3 move to b within 1' page.html
+	grep -q '<summary>If a fails now: 3 move to b within 3' page.html
+	grep -q 'If the whole site is lost.*failover needs a person.*relevo join b --watchdog' page.html
 	refused "--json and --html exclude each other" relevo status --html --json
 }
 

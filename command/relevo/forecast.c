@@ -250,15 +250,42 @@ static long graph_served_after(struct graph *graph, const char *primitive)
 	return last;
 }
 
-bool forecast_quorate(const xmlNode *cib, const struct votes *votes, const char *site)
+bool forecast_fails(const xmlNode *node, const char *site, const char *host)
+{
+	return strcmp(cib_site(node), site) == 0 && (!host || xml_is(node, "uname", host));
+}
+
+bool forecast_quorate(
+	const xmlNode *cib, const struct votes *votes, const char *site, const char *host)
 {
 	long lost[VOTES_NODES];
 	int count = 0;
 
 	cib_each_node (node, cib)
-		if (strcmp(cib_site(node), site) == 0 && count < VOTES_NODES)
+		if (forecast_fails(node, site, host) && count < VOTES_NODES)
 			lost[count++] = atol(xml_get(node, "id"));
 	return votes->total ? votes_suffice(votes, lost, count) : picture_is_quorate(cib);
+}
+
+bool forecast_needs_person(const struct forecast_site *site, enum failure failure)
+{
+	return site->fenced_ms[failure] == FENCING_NEEDS_PERSON;
+}
+
+long forecast_downtime(const struct forecast_site *site, int service, enum failure failure)
+{
+	const struct forecast *one = &site->result[service];
+
+	if (one->kind != FORECAST_MOVES || forecast_needs_person(site, failure))
+		return -1;
+	return site->fenced_ms[failure] + (one->ms > 0 ? one->ms : 0);
+}
+
+static node_set failing_nodes(const struct picture *picture, const struct forecast_site *site)
+{
+	int host = site->host ? picture_find(picture, site->host) : -1;
+
+	return host < 0 ? picture_site(picture, site->site) : 1ULL << host;
 }
 
 static int first_of(node_set set)
@@ -340,13 +367,12 @@ static int find_idle(const struct picture *picture, node_set lost)
 static bool is_unclean(
 	const struct picture *picture, const struct forecast_site *site, const struct graph *graph)
 {
-	node_set fenced = graph_fenced(graph, picture);
+	node_set unfenced = failing_nodes(picture, site) & ~graph_fenced(graph, picture);
 
 	for (int i = 0; picture->fencing && i < picture->nodes; i++) {
 		enum node_state state = picture->node[i].state;
 
-		if (strcmp(picture->node[i].site, site->site) == 0 && !(fenced >> i & 1) &&
-			state != NODE_OFF && state != NODE_JOINING)
+		if (unfenced >> i & 1 && state != NODE_OFF && state != NODE_JOINING)
 			return true;
 	}
 	return false;
@@ -384,7 +410,7 @@ __attribute__((format(printf, 3, 4))) static void blame(
 static void explain_end(const struct picture *picture, const struct forecast_site *site,
 	const struct picture_service *service, const struct graph *graph, struct forecast *ret)
 {
-	node_set lost = picture_site(picture, site->site);
+	node_set lost = failing_nodes(picture, site);
 	enum node_state state;
 	int idle;
 
@@ -434,7 +460,7 @@ static bool has_booth(const struct picture_service *service)
 static void make_one(const struct picture *picture, const struct forecast_site *site,
 	const struct picture_service *service, struct graph *graph, struct forecast *ret)
 {
-	node_set lost = picture_site(picture, site->site);
+	node_set lost = failing_nodes(picture, site);
 	node_set arrived;
 
 	*ret = (struct forecast){ .ms = -1 };

@@ -10,11 +10,15 @@
 #include <string.h>
 
 #include "base/cleanup.h"
+#include "base/file.h"
 #include "base/xml.h"
 #include "cluster.h"
+#include "corosync_conf.h"
+#include "fencing/sbd_config.h"
 #include "look.h"
 #include "ring/ring_ask.h"
 
+#define CONF_MAX  (1 << 20)
 #define LEFT_PART 3 /* of the time, for the scheduler, or to show the rest of what is known */
 #define SIDE_PART 3 /* of the time, for who tells only a part */
 
@@ -104,10 +108,22 @@ static int read_sources(
 	return 0;
 }
 
-/* The sites where something runs, by what their nodes have reported. */
-static int find_sites(const struct look *look, const xmlNode *cib, struct trial trials[LOOK_SITES])
+static bool has_neighbour(const xmlNode *cib, const xmlNode *node)
 {
-	int count = 0;
+	cib_each_node (other, cib)
+		if (other != node && strcmp(cib_site(other), cib_site(node)) == 0)
+			return true;
+	return false;
+}
+
+/*
+ * The sites where something runs, by what their nodes have reported; then each such host that is
+ * not a whole site.
+ */
+static int find_trials(
+	const struct look *look, const xmlNode *cib, struct trial trials[LOOK_TRIALS])
+{
+	int count = 0, hosts = 0;
 
 	cib_each_node (node, cib) {
 		const char *site = cib_site(node);
@@ -116,18 +132,25 @@ static int find_sites(const struct look *look, const xmlNode *cib, struct trial 
 		for (int i = 0; i < count; i++)
 			known = known || strcmp(trials[i].site, site) == 0;
 		if (!known && history_runs(cib, xml_get(node, "uname")))
-			trials[count++] = (struct trial){
-				.site = site,
-				.quorate = forecast_quorate(cib, &look->votes, site),
-			};
+			trials[count++].site = site;
 	}
-	return count;
+	cib_each_node (node, cib) {
+		const char *name = xml_get(node, "uname");
+
+		if (hosts < LOOK_SITES && has_neighbour(cib, node) && history_runs(cib, name))
+			trials[count + hosts++] =
+				(struct trial){ .site = cib_site(node), .host = name };
+	}
+	for (int i = 0; i < count + hosts; i++)
+		trials[i].quorate =
+			forecast_quorate(cib, &look->votes, trials[i].site, trials[i].host);
+	return count + hosts;
 }
 
 /* Keeps what the scheduler said of a site, if it did. */
 static void take_trial(struct look *look, const struct trial *trial, struct cluster_call *call)
 {
-	struct forecast_site *site = &look->site[look->sites];
+	struct forecast_site *site;
 	xmlDoc *said = NULL, *graph;
 	bool answered = cluster_parse(call, &said) == 0;
 
@@ -136,13 +159,14 @@ static void take_trial(struct look *look, const struct trial *trial, struct clus
 		return;
 	graph = answered && trial->graph ? xml_read_bare(trial->graph, strlen(trial->graph)) : NULL;
 	keep(look, graph);
+	site = trial->host ? &look->host[look->hosts++] : &look->site[look->sites++];
 	*site = (struct forecast_site){
 		.site = trial->site,
+		.host = trial->host,
 		.quorate = trial->quorate,
 		.graph = graph ? xmlDocGetRootElement(graph) : NULL,
 		.unanswered = !answered,
 	};
-	look->sites++;
 }
 
 /* Asks the scheduler about all sites. 0 if it said what there is now, or -errno. */
@@ -150,13 +174,13 @@ static int run_trials(
 	struct look *look, const char *text, const struct deadline *deadline, char why[REASON_MAX])
 {
 	const xmlNode *cib = xmlDocGetRootElement(look->documents[0]);
-	auto_free struct trial *trials = calloc(LOOK_SITES, sizeof(*trials));
-	struct cluster_call calls[LOOK_SITES];
-	int count = trials ? find_sites(look, cib, trials) : 0;
+	auto_free struct trial *trials = calloc(LOOK_TRIALS, sizeof(*trials));
+	struct cluster_call calls[LOOK_TRIALS];
+	int count = trials ? find_trials(look, cib, trials) : 0;
 
 	if (!trials)
 		return -ENOMEM;
-	look->sites = 0;
+	look->sites = look->hosts = 0;
 	if (count == 0)
 		count = 1; /* what there is now */
 	scheduler_try(trials, calls, count, cib, text, deadline);
@@ -171,16 +195,55 @@ static int run_trials(
 	return calls[0].error ? calls[0].error : -EIO;
 }
 
+static int make_forecast(
+	struct look *look, struct forecast_site *site, const struct fencing_context *context)
+{
+	const struct picture *picture = &look->picture;
+
+	cib_each_node (node, picture->cib) {
+		if (!forecast_fails(node, site->site, site->host))
+			continue;
+		for (enum failure failure = 0; failure < FAILURES; failure++)
+			site->fenced_ms[failure] = fencing_time_of_both(site->fenced_ms[failure],
+				fencing_time(
+					picture->cib, xml_get(node, "uname"), failure, context));
+	}
+	site->result = calloc((size_t)picture->services + 1, sizeof(*site->result));
+	return site->result ? forecast_make(picture, site) : -ENOMEM;
+}
+
 static int make_forecasts(struct look *look)
 {
-	for (int i = 0; i < look->sites; i++) {
-		struct forecast_site *site = &look->site[i];
+	struct fencing_context context = { 0 };
+	size_t size;
+	int r = 0;
 
-		site->result = calloc((size_t)look->picture.services + 1, sizeof(*site->result));
-		if (!site->result || forecast_make(&look->picture, site) < 0)
-			return -ENOMEM;
+	if (!cluster_from_file()) {
+		look->corosync_conf = file_text(COROSYNC_CONF, CONF_MAX, &size);
+		context = (struct fencing_context){ look->corosync_conf, sbd_config_watchdog() };
 	}
-	return 0;
+	for (int i = 0; i < look->sites && r == 0; i++)
+		r = make_forecast(look, &look->site[i], &context);
+	for (int i = 0; i < look->hosts && r == 0; i++)
+		r = make_forecast(look, &look->host[i], &context);
+	return r;
+}
+
+const struct forecast_site *look_forecast(const struct look *look, int node, enum failure failure)
+{
+	const struct picture_node *failing = &look->picture.node[node];
+
+	if (failure == FAILURE_HOST &&
+		picture_site(&look->picture, failing->site) != 1ULL << node) {
+		for (int i = 0; i < look->hosts; i++)
+			if (strcmp(look->host[i].host, failing->name) == 0)
+				return &look->host[i];
+		return NULL;
+	}
+	for (int i = 0; i < look->sites; i++)
+		if (strcmp(look->site[i].site, failing->site) == 0)
+			return &look->site[i];
+	return NULL;
 }
 
 int look_take(struct look *ret, const struct deadline *deadline, char why[REASON_MAX])
@@ -208,6 +271,9 @@ void look_free(struct look *look)
 	picture_free(&look->picture);
 	for (int i = 0; i < look->sites; i++)
 		free(look->site[i].result);
+	for (int i = 0; i < look->hosts; i++)
+		free(look->host[i].result);
+	free(look->corosync_conf);
 	for (int i = 0; i < look->document_count; i++)
 		xmlFreeDoc(look->documents[i]);
 	free(look->fencings);

@@ -14,6 +14,7 @@
 #include "base/log.h"
 #include "cib/cib.h"
 #include "cluster.h"
+#include "fencing_time.h"
 
 /* Votes: who is in corosync's ring, and whether the rest has quorum without some of them. Pure. */
 
@@ -244,17 +245,33 @@ struct forecast {
 	int blamed; /* the node that another one cannot do without */
 };
 
-/* What is known of the failure of one site. */
+/* What is known of the failure of one site, or of one host of a site that has several. */
 struct forecast_site {
 	const char *site;
-	bool quorate;            /* the others keep quorum */
-	const xmlNode *graph;    /* the <transition_graph>; NULL: not known */
-	bool unanswered;         /* the scheduler has failed, or had no time */
-	struct forecast *result; /* for each service of the picture */
+	const char *host;         /* the only node that fails; NULL: all of the site */
+	bool quorate;             /* the others keep quorum */
+	const xmlNode *graph;     /* the <transition_graph>; NULL: not known */
+	bool unanswered;          /* the scheduler has failed, or had no time */
+	struct forecast *result;  /* for each service of the picture */
+	long fenced_ms[FAILURES]; /* from the failure until all of them are fenced: fencing_time()
+				   */
 };
 
-/* True if the other nodes have quorum without the site; as now, if the votes are not known. */
-bool forecast_quorate(const xmlNode *cib, const struct votes *votes, const char *site);
+/* True if the CIB's <node> is in the site, and is that host unless `host` is NULL. */
+bool forecast_fails(const xmlNode *node, const char *site, const char *host);
+
+/* True if the other nodes have quorum without those; as now, if the votes are not known. */
+bool forecast_quorate(
+	const xmlNode *cib, const struct votes *votes, const char *site, const char *host);
+
+/* True if services cannot move after such a failure until a person has confirmed it. */
+bool forecast_needs_person(const struct forecast_site *site, enum failure failure);
+
+/*
+ * Milliseconds from such a failure until a service that moves has started elsewhere. A start whose
+ * duration is not known counts as none. -1: the service does not move, or not without a person.
+ */
+long forecast_downtime(const struct forecast_site *site, int service, enum failure failure);
 
 /* Fills the results; there must be room for each of the picture's services. 0 or -ENOMEM. */
 int forecast_make(const struct picture *picture, struct forecast_site *site);
@@ -267,9 +284,10 @@ int forecast_make(const struct picture *picture, struct forecast_site *site);
 #define TRIAL_OPTION_MAX 320 /* bytes of an option with a node's name */
 #define TRIAL_KEY_MAX    65  /* bytes of a question's name, with its end */
 
-/* One question. All but the first two are filled by scheduler_try(). */
+/* One question. All but the first three are filled by scheduler_try(). */
 struct trial {
 	const char *site; /* that fails; NULL: none */
+	const char *host; /* the only node of it that fails; NULL: all */
 	bool quorate;     /* the others keep quorum */
 	char *graph;      /* text: the <transition_graph> after the failure; NULL: not known */
 
@@ -303,15 +321,17 @@ char *scheduler_skip_validation(const char *text, const xmlNode *cib);
  * slowest.
  */
 
-#define LOOK_SITES 16 /* that are tried */
+#define LOOK_SITES  16 /* that are tried, and as many hosts of sites that have several */
+#define LOOK_TRIALS (2 * LOOK_SITES)
 
 struct look {
 	struct picture picture;
 	struct votes votes; /* total is 0 if corosync did not say */
-	struct forecast_site site[LOOK_SITES];
-	int sites;
-	char *ring; /* what ringd says of itself, in JSON; NULL: none runs here */
-	xmlDoc *documents[2 + 2 * LOOK_SITES];
+	struct forecast_site site[LOOK_SITES], host[LOOK_SITES];
+	int sites, hosts;
+	char *corosync_conf; /* NULL: it cannot be read, or the CIB is from a file */
+	char *ring;          /* what ringd says of itself, in JSON; NULL: none runs here */
+	xmlDoc *documents[2 + 2 * LOOK_TRIALS];
 	int document_count;
 	char *fencings;
 	bool fencer_hangs, corosync_hangs; /* they did not answer in time */
@@ -323,6 +343,9 @@ struct look {
  */
 int look_take(struct look *ret, const struct deadline *deadline, char why[REASON_MAX]);
 void look_free(struct look *look);
+
+/* The forecast for such a failure of a node of the picture; NULL if there is none. */
+const struct forecast_site *look_forecast(const struct look *look, int node, enum failure failure);
 
 /* Gives the nodes in `votes` their names, which pacemaker has told if it answers. */
 void look_name_ring(struct look *look, const struct deadline *deadline);

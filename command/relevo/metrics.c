@@ -157,20 +157,81 @@ static void show_since(const struct view *view)
 		sample(view, LABELS("service", service->name), (double)service->since);
 }
 
-static void show_survival(const struct view *view)
+/* Whether each service would run after such a failure of the site or node `name`. */
+static void sample_survival(const struct view *view, const struct forecast_site *site,
+	enum failure failure, const char *name)
 {
-	for (int site = 0; site < view->look->sites; site++)
-		for (int i = 0; i < view->picture->services; i++) {
-			const struct forecast_site *one = &view->look->site[site];
+	for (int i = 0; i < view->picture->services; i++) {
+		enum forecast_kind kind = site->result[i].kind;
+		bool waits = kind == FORECAST_MOVES && forecast_needs_person(site, failure);
 
-			/* Whether another cluster takes it with its ticket is not known here. */
-			if (one->result[i].kind != FORECAST_NONE &&
-				one->result[i].kind != FORECAST_LEAVES)
-				sample(view,
-					LABELS("service", view->picture->service[i].name, "site",
-						one->site),
-					one->result[i].kind != FORECAST_ENDS);
-		}
+		/* Whether another cluster takes it with its ticket is not known here. */
+		if (kind != FORECAST_NONE && kind != FORECAST_LEAVES)
+			sample(view,
+				LABELS("service", view->picture->service[i].name,
+					failure == FAILURE_SITE ? "site" : "node", name),
+				kind != FORECAST_ENDS && !waits);
+	}
+}
+
+static void sample_downtime(const struct view *view, const struct forecast_site *site,
+	enum failure failure, const char *name)
+{
+	for (int i = 0; i < view->picture->services && view->look->corosync_conf; i++) {
+		long ms = forecast_downtime(site, i, failure);
+
+		if (ms >= 0)
+			sample(view,
+				LABELS("service", view->picture->service[i].name,
+					failure == FAILURE_SITE ? "site" : "node", name),
+				(double)ms / 1000);
+	}
+}
+
+typedef void forecast_sampler(const struct view *view, const struct forecast_site *site,
+	enum failure failure, const char *name);
+
+static void sample_sites(const struct view *view, forecast_sampler *sampler)
+{
+	for (int i = 0; i < view->look->sites; i++)
+		sampler(view, &view->look->site[i], FAILURE_SITE, view->look->site[i].site);
+}
+
+static void sample_hosts(const struct view *view, forecast_sampler *sampler)
+{
+	for (int i = 0; i < view->picture->nodes; i++) {
+		const struct forecast_site *host = look_forecast(view->look, i, FAILURE_HOST);
+
+		if (host)
+			sampler(view, host, FAILURE_HOST, view->picture->node[i].name);
+	}
+}
+
+static void show_site_survival(const struct view *view)
+{
+	sample_sites(view, sample_survival);
+}
+
+static void show_host_survival(const struct view *view)
+{
+	sample_hosts(view, sample_survival);
+}
+
+static void show_site_downtime(const struct view *view)
+{
+	sample_sites(view, sample_downtime);
+}
+
+static void show_host_downtime(const struct view *view)
+{
+	sample_hosts(view, sample_downtime);
+}
+
+static void show_needs_person(const struct view *view)
+{
+	for (int i = 0; i < view->look->sites; i++)
+		sample(view, LABELS("site", view->look->site[i].site),
+			forecast_needs_person(&view->look->site[i], FAILURE_SITE));
 }
 
 static void show_takeovers(const struct view *view)
@@ -295,7 +356,20 @@ static const struct {
 	{ "relevo_service_start_timestamp_seconds", "gauge",
 		"Since when the service runs where it is.", show_since },
 	{ "relevo_service_survives_site_loss", "gauge",
-		"Whether the service would run if the site failed now.", show_survival },
+		"Whether the service would run without a person if the site were lost now, with its fence devices.",
+		show_site_survival },
+	{ "relevo_service_survives_host_failure", "gauge",
+		"Whether the service would run if the node failed now, and its fence device answered.",
+		show_host_survival },
+	{ "relevo_site_loss_needs_person", "gauge",
+		"Whether nothing could fence the site if it were lost with its fence devices.",
+		show_needs_person },
+	{ "relevo_service_site_loss_downtime_seconds", "gauge",
+		"Expected time from the loss of the site until the service has started elsewhere.",
+		show_site_downtime },
+	{ "relevo_service_host_failure_downtime_seconds", "gauge",
+		"Expected time from the failure of the node until the service has started elsewhere.",
+		show_host_downtime },
 	{ "relevo_service_takeover_seconds", "gauge",
 		"How long the service would take to start elsewhere once the site is fenced.",
 		show_takeovers },

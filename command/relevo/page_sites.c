@@ -148,8 +148,9 @@ static void put_services(const struct picture *picture, node_set nodes, long lon
 /* What the failure of a site would do to the services that it concerns. */
 struct outcome {
 	int moves, ends, leaves, stays;
-	node_set to; /* where they move */
-	long ms;     /* until the last one that moves serves again; -1: not known */
+	node_set to;  /* where they move */
+	long ms;      /* from the fencing until the last one that moves has started */
+	bool untimed; /* the duration of a start is not known */
 };
 
 static bool is_concerned(const struct look *look, const struct forecast_site *site, int service)
@@ -175,7 +176,8 @@ static struct outcome count_outcome(const struct look *look, const struct foreca
 		all.leaves += one->kind == FORECAST_LEAVES;
 		all.stays += one->kind == FORECAST_STAYS;
 		all.to |= one->kind == FORECAST_MOVES ? one->on : 0;
-		if (one->kind == FORECAST_MOVES && all.ms >= 0 && (one->ms < 0 || one->ms > all.ms))
+		all.untimed |= one->kind == FORECAST_MOVES && one->ms < 0;
+		if (one->kind == FORECAST_MOVES && one->ms > all.ms)
 			all.ms = one->ms;
 	}
 	return all;
@@ -192,13 +194,16 @@ static void put_targets(const struct picture *picture, node_set nodes, FILE *to)
 }
 
 static void put_forecast(
-	const struct picture *picture, const char *name, const struct forecast *one, FILE *to)
+	const struct picture *picture, const struct forecast_site *site, int service, FILE *to)
 {
+	const struct forecast *one = &site->result[service];
+	const char *name = picture->service[service].name;
+	long ms = forecast_downtime(site, service, FAILURE_HOST);
 	char nodes[CELL], time[32] = "";
 
 	status_nodes(picture, one->on, nodes, sizeof(nodes));
-	if (one->ms >= 0)
-		snprintf(time, sizeof(time), " in %ld s", one->ms / 1000 + 1);
+	if (ms >= 0)
+		snprintf(time, sizeof(time), " in %ld%s s", ms / 1000 + 1, one->ms < 0 ? "+" : "");
 	if (one->kind == FORECAST_ENDS)
 		page_put(to, "<li class=\"ends\"><b>%s</b> \u2716 would not run: %s</li>\n", name,
 			one->reason);
@@ -214,13 +219,39 @@ static void put_forecast(
 	}
 }
 
-static void put_summary(
-	const struct picture *picture, const struct outcome *all, const char *site, FILE *to)
+static void put_downtime(
+	const struct forecast_site *site, const struct outcome *all, enum failure failure, FILE *to)
 {
-	bool lost = are_lost(picture, picture_site(picture, site));
+	page_put(to, " within %d%s\u00a0s", (int)((site->fenced_ms[failure] + all->ms) / 1000 + 1),
+		all->untimed ? "+" : "");
+}
+
+/* The summary assumes that the fence devices answer. This line assumes that they do not. */
+static void put_site_loss(const struct look *look, const struct forecast_site *site,
+	const struct outcome *all, FILE *to)
+{
+	char command[REASON_MAX];
+
+	page_put(to, "<p class=\"advice\">If the whole site is lost, with its fence devices: ");
+	if (forecast_needs_person(site, FAILURE_SITE)) {
+		fencing_watchdog_command(
+			look->picture.cib, look->corosync_conf, command, sizeof(command));
+		page_put(to, "<strong>failover needs a person.</strong> To change that, %s",
+			command);
+	} else {
+		page_put(to, "failover without a person");
+		put_downtime(site, all, FAILURE_SITE, to);
+	}
+	page_put(to, "</p>\n");
+}
+
+static void put_summary(const struct picture *picture, const struct outcome *all,
+	const struct forecast_site *site, FILE *to)
+{
+	bool lost = are_lost(picture, picture_site(picture, site->site));
 	char names[CELL];
 
-	page_put(to, "<summary>%s %s %s: ", lost ? "Once" : "If", site,
+	page_put(to, "<summary>%s %s %s: ", lost ? "Once" : "If", site->site,
 		lost ? "is fenced" : "fails now");
 	if (all->ends)
 		page_put(to, "<strong>\u2716 %d would not run</strong>%s", all->ends,
@@ -232,8 +263,8 @@ static void put_summary(
 		status_nodes(picture, all->to, names, sizeof(names));
 		page_put(to, " to %s", names);
 	}
-	if (all->moves && all->ms >= 0)
-		page_put(to, " within %d\u00a0s", (int)(all->ms / 1000 + 1));
+	if (all->moves && !lost && !forecast_needs_person(site, FAILURE_HOST))
+		put_downtime(site, all, FAILURE_HOST, to);
 	if (!all->ends && !all->moves && !all->leaves)
 		page_put(to, "all goes on");
 	page_put(to, "</summary>\n");
@@ -256,18 +287,18 @@ static void put_what_if(const struct look *look, int number, FILE *to)
 	if (site->unanswered || !(all.moves + all.ends + all.leaves + all.stays))
 		return;
 	page_put(to, "<details class=\"if\" id=\"if-%d\" name=\"if\">\n", number);
-	put_summary(&look->picture, &all, name, to);
+	put_summary(&look->picture, &all, site, to);
 	page_put(to, "<ul>\n");
 	for (size_t i = 0; i < ARRAY_SIZE(order); i++)
 		for (int j = 0; j < look->picture.services; j++)
 			if (site->result[j].kind == order[i] && is_concerned(look, site, j))
-				put_forecast(&look->picture, look->picture.service[j].name,
-					&site->result[j], to);
+				put_forecast(&look->picture, site, j, to);
 	page_put(to, "</ul>\n");
-	if (all.moves && all.ms >= 0)
-		page_put(to,
-			"<p class=\"advice\">Seconds count from when the site is fenced, by how long each start took last.</p>\n");
+	if (all.moves)
+		page_put(to, "<p class=\"advice\">%s.</p>\n", status_seconds_note(look));
 	page_put(to, "</details>\n");
+	if (all.moves && !are_lost(&look->picture, picture_site(&look->picture, name)))
+		put_site_loss(look, site, &all, to);
 }
 
 static void put_site(const struct look *look, int number, long long now, FILE *to)

@@ -13,9 +13,11 @@
 #include "base/state.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cib/fence_devices.h"
 #include "doctor.h"
 #include "look.h"
 #include "status.h"
+#include "watchdog_plan.h"
 
 #define NAMED 6 /* services of a problem that several have */
 
@@ -92,6 +94,13 @@ static void find_in_cluster(struct finder *finder)
 		tell(finder, "",
 			"fencing is off: what runs at a site that is lost may be started a second time");
 	}
+	if (watchdog_pending(picture->cib) >= 0) {
+		advise(finder,
+			"If no relevo join or relevo leave is at work, run the one that was interrupted again.",
+			NULL);
+		tell(finder, "",
+			"a change of watchdog fencing has not finished: nothing fails over until it has");
+	}
 	if (finder->look->fencer_hangs) {
 		advise(finder, "Its log on this node may say why.", "journalctl", "--unit",
 			"pacemaker", "--since", "-15min", NULL);
@@ -142,7 +151,13 @@ static void find_only_copies(struct finder *finder, int node)
 /* Who has no quorum must not fence those who may have it. */
 static void advise_lost(struct finder *finder, const char *node)
 {
-	if (finder->look->picture.quorate)
+	const struct picture *picture = &finder->look->picture;
+
+	if (picture->quorate && fence_has_watchdog(picture->cib, node))
+		advise(finder,
+			"Wait. If no fence device can reach the node, the cluster waits for its watchdog, and then starts its services elsewhere. This shows how far the fencing is.",
+			"stonith_admin", "--history", node, NULL);
+	else if (picture->quorate)
 		advise(finder,
 			"What ran there starts elsewhere once the node is certainly off. This fences it again. If its whole site has no power, no device can answer: then see for yourself that it is off, and only then tell the cluster so, by stonith_admin --confirm and its name.",
 			"stonith_admin", "--reboot", node, NULL);

@@ -194,7 +194,7 @@ static struct cluster_call prepare(struct trial *trial, const xmlNode *cib, cons
 	}
 	for (const xmlNode *node = cib_next_node(cib, NULL);
 		trial->site && node && fails < PICTURE_NODES; node = cib_next_node(cib, node))
-		if (strcmp(cib_site(node), trial->site) == 0) {
+		if (forecast_fails(node, trial->site, trial->host)) {
 			snprintf(trial->fail[fails], TRIAL_OPTION_MAX, "--node-fail=%s",
 				xml_get(node, "uname"));
 			trial->argv[count++] = trial->fail[fails++];

@@ -16,14 +16,16 @@
 #include "base/cleanup.h"
 #include "base/file.h"
 #include "base/state.h"
+#include "cib/fence_devices.h"
 #include "cluster.h"
 #include "drill.h"
 #include "look.h"
 #include "ring/ring_ask.h"
 #include "status.h"
 #include "verb.h"
+#include "watchdog_timeouts.h"
 
-#define COLUMNS 6
+#define COLUMNS 7
 
 typedef char row[COLUMNS][CELL];
 
@@ -158,40 +160,51 @@ void status_mirror(const struct picture *picture, const struct picture_service *
 							    : "NOT UP");
 }
 
-static void show_move(const struct picture *picture, const struct forecast *forecast, char *cell)
+/* The forecast for such a failure where the service runs: the worst, if it runs on several nodes.
+ */
+static const struct forecast_site *find_worst(
+	const struct look *look, int service, enum failure failure)
 {
-	char nodes[CELL / 2];
+	const struct forecast_site *worst = NULL;
 
-	status_nodes(picture, forecast->on, nodes, sizeof(nodes));
-	if (forecast->ms < 0)
-		snprintf(cell, CELL, "moves to %s", nodes);
-	else
-		snprintf(cell, CELL, "moves to %s in %ld s", nodes, forecast->ms / 1000 + 1);
-}
+	for (int i = 0; i < look->picture.nodes; i++) {
+		const struct forecast_site *one = look_forecast(look, i, failure);
 
-/* What happens if a site fails that has the service: the worst, if several have it. */
-static void show_forecast(const struct look *look, int service, char *cell)
-{
-	const struct picture *picture = &look->picture;
-	const struct forecast *worst = NULL;
-
-	for (int i = 0; i < look->sites; i++) {
-		const struct forecast *one = &look->site[i].result[service];
-
-		if (picture->service[service].on & picture_site(picture, look->site[i].site) &&
-			(!worst || one->kind > worst->kind))
+		if (one && look->picture.service[service].on >> i & 1 &&
+			(!worst || one->result[service].kind > worst->result[service].kind))
 			worst = one;
 	}
-	if (!worst || worst->kind == FORECAST_NONE)
-		return;
-	if (worst->kind == FORECAST_LEAVES)
-		snprintf(cell, CELL, "goes with %.200s", worst->reason);
-	else if (worst->kind == FORECAST_ENDS)
+	return worst;
+}
+
+static void show_forecast(const struct look *look, int service, enum failure failure, char *cell)
+{
+	const struct forecast_site *site = find_worst(look, service, failure);
+	const struct forecast *one = site ? &site->result[service] : NULL;
+	char nodes[CELL / 2];
+
+	switch (one ? one->kind : FORECAST_NONE) {
+	case FORECAST_NONE:
+		break;
+	case FORECAST_LEAVES:
+		snprintf(cell, CELL, "goes with %.200s", one->reason);
+		break;
+	case FORECAST_ENDS:
 		snprintf(cell, CELL, "would NOT start");
-	else if (worst->kind == FORECAST_STAYS)
+		break;
+	case FORECAST_STAYS:
 		snprintf(cell, CELL, "goes on");
-	else
-		show_move(picture, worst, cell);
+		break;
+	case FORECAST_MOVES:
+		status_nodes(&look->picture, one->on, nodes, sizeof(nodes));
+		if (forecast_needs_person(site, failure))
+			snprintf(cell, CELL, "needs a person");
+		else
+			snprintf(cell, CELL, "moves to %s in %ld%s s", nodes,
+				forecast_downtime(site, service, failure) / 1000 + 1,
+				one->ms < 0 ? "+" : "");
+		break;
+	}
 }
 
 void status_place(const struct picture *picture, const struct picture_service *service, char *cell)
@@ -230,7 +243,7 @@ bool status_is_below(const struct picture *picture, int service)
 static void show_services(const struct look *look, long long now, FILE *to)
 {
 	static const char *const titles[COLUMNS] = { "SERVICE", "WHAT", "RUNS ON", "FOR", "MIRROR",
-		"IF THAT SITE FAILS" };
+		"IF ITS HOST FAILS", "IF ITS SITE IS LOST" };
 	const struct picture *picture = &look->picture;
 	auto_free row *rows = calloc((size_t)picture->services + 1, sizeof(*rows));
 	int count = 1;
@@ -252,7 +265,8 @@ static void show_services(const struct look *look, long long now, FILE *to)
 		else if (service->since && service->on)
 			status_age(now - service->since, (*cells)[3], CELL);
 		status_mirror(picture, service, (*cells)[4]);
-		show_forecast(look, i, (*cells)[5]);
+		show_forecast(look, i, FAILURE_HOST, (*cells)[5]);
+		show_forecast(look, i, FAILURE_SITE, (*cells)[6]);
 	}
 	if (rows)
 		print_table(rows, count, to);
@@ -277,7 +291,12 @@ static void show_next_steps(const struct picture *picture, FILE *to)
 		char name[CELL];
 
 		plain_format(name, sizeof(name), node->name);
-		if (node->state == NODE_LOST)
+		if (node->state == NODE_LOST && fence_has_watchdog(picture->cib, node->name))
+			fprintf(to,
+				"(Wait for the fencing. If no device can reach %s, the cluster waits for its watchdog, "
+				"and then fails over by itself.)\n",
+				name);
+		else if (node->state == NODE_LOST)
 			fprintf(to,
 				"(Wait for the fencing. Only if stonith_admin --history %s says that it failed, and you have "
 				"seen that the node is off, type: stonith_admin --confirm %s)\n",
@@ -288,6 +307,18 @@ static void show_next_steps(const struct picture *picture, FILE *to)
 				"good, install it anew, and type: relevo join %s)\n",
 				name, name);
 	}
+}
+
+/* With wait_for_all a node that starts alone cannot know whether the other one runs. */
+static void show_wait_for_all(const struct look *look, FILE *to)
+{
+	const char *conf = look->corosync_conf;
+
+	if (!look->picture.quorate && conf && watchdog_needs_quorumd(conf) &&
+		watchdog_waits_for_all(conf))
+		fputs("(This node waits for the other one, or for qnetd if it ran last. Only if you have seen that "
+		      "the other node is off and stays off, run: corosync-cmapctl -s quorum.cancel_wait_for_all u8 1)\n",
+			to);
 }
 
 /* Pacemaker has a node do only a few things at once. */
@@ -387,25 +418,41 @@ static void show_outages(const json_t *ledger, long long now, FILE *to)
 	}
 }
 
-/* What the seconds in the last column mean, and why some are missing. */
+const char *status_seconds_note(const struct look *look)
+{
+	return look->corosync_conf
+		       ? "Seconds are estimates of detection, fencing, and how long each start took last"
+		       : "Seconds are estimates of fencing and of how long each start took last, without detection";
+}
+
+/* What the seconds in the last two columns mean, and what would spare the person. */
 static void show_forecast_notes(const struct look *look, FILE *to)
 {
-	bool timed = false, untimed = false;
+	bool moves = false, untimed = false, needs_person = false;
+	char command[REASON_MAX];
 
 	for (int i = 0; i < look->sites; i++)
 		for (int j = 0; j < look->picture.services; j++) {
 			const struct forecast *one = &look->site[i].result[j];
 
-			timed |= one->ms >= 0;
-			untimed |= one->kind == FORECAST_MOVES && one->ms < 0 &&
-				   !status_is_below(&look->picture, j);
+			if (one->kind != FORECAST_MOVES || status_is_below(&look->picture, j))
+				continue;
+			moves = true;
+			untimed |= one->ms < 0;
+			needs_person |= forecast_needs_person(&look->site[i], FAILURE_SITE);
 		}
-	if (timed && look->picture.fencing)
-		fputs("(Seconds count from when the site is fenced, by how long each start took last. A guest then has to boot.)\n",
-			to);
+	if (moves)
+		fprintf(to, "(%s. A guest then has to boot.)\n", status_seconds_note(look));
 	if (untimed)
-		fputs("(A move without seconds works all the same: pacemaker remembers no start to go by, as after a live migration or a refresh.)\n",
+		fputs("(A + leaves out the start: pacemaker remembers none to go by, as after a live migration or a refresh.)\n",
 			to);
+	if (!needs_person)
+		return;
+	fencing_watchdog_command(look->picture.cib, look->corosync_conf, command, sizeof(command));
+	fputs("(A site that is lost with its fence devices does not fail over until a person confirms it. To change that, ",
+		to);
+	plain_print(to, command);
+	fputs(")\n", to);
 }
 
 static void show_connections_note(const struct picture *picture, FILE *to)
@@ -441,6 +488,7 @@ static int status_text(const struct look *look, const json_t *ledger, long long 
 		fputs("No problems.\n", to);
 	show_queue(&look->picture, to);
 	show_next_steps(&look->picture, to);
+	show_wait_for_all(look, to);
 	show_split(&look->picture, to);
 	show_way_home(&look->picture, now, to);
 	show_outages(ledger, now, to);
@@ -570,7 +618,8 @@ static json_t *mirrors_json(const struct picture *picture, const struct picture_
 	return mirrors;
 }
 
-static json_t *forecasts_json(const struct look *look, int service)
+static json_t *forecast_json(const struct look *look, const struct forecast_site *site, int service,
+	enum failure failure)
 {
 	static const char *const words[] = {
 		[FORECAST_NONE] = "unknown",
@@ -579,18 +628,38 @@ static json_t *forecasts_json(const struct look *look, int service)
 		[FORECAST_LEAVES] = "leaves",
 		[FORECAST_ENDS] = "ends",
 	};
+	const struct forecast *one = &site->result[service];
+	long downtime = forecast_downtime(site, service, failure);
+
+	return json_pack("{s:s, s:o, s:o, s:s?, s:b, s:o}", "result", words[one->kind], "nodes",
+		names_json(&look->picture, one->on), "milliseconds", number(one->ms, one->ms >= 0),
+		"reason", *one->reason ? one->reason : NULL, "needs_person",
+		one->kind == FORECAST_MOVES && forecast_needs_person(site, failure),
+		"downtime_milliseconds", number(downtime, downtime >= 0 && look->corosync_conf));
+}
+
+static json_t *site_forecasts_json(const struct look *look, int service)
+{
 	json_t *sites = json_object();
 
-	for (int i = 0; i < look->sites; i++) {
-		const struct forecast *one = &look->site[i].result[service];
-
+	for (int i = 0; i < look->sites; i++)
 		json_object_set_new(sites, look->site[i].site,
-			json_pack("{s:s, s:o, s:o, s:s?}", "result", words[one->kind], "nodes",
-				names_json(&look->picture, one->on), "milliseconds",
-				number(one->ms, one->ms >= 0), "reason",
-				*one->reason ? one->reason : NULL));
-	}
+			forecast_json(look, &look->site[i], service, FAILURE_SITE));
 	return sites;
+}
+
+static json_t *host_forecasts_json(const struct look *look, int service)
+{
+	json_t *hosts = json_object();
+
+	for (int i = 0; i < look->picture.nodes; i++) {
+		const struct forecast_site *host = look_forecast(look, i, FAILURE_HOST);
+
+		if (host)
+			json_object_set_new(hosts, look->picture.node[i].name,
+				forecast_json(look, host, service, FAILURE_HOST));
+	}
+	return hosts;
 }
 
 /* The nodes on which connections of the address are still open after a planned move. */
@@ -617,7 +686,7 @@ static json_t *services_json(const struct look *look, const json_t *ledger, long
 
 		json_array_append_new(services,
 			json_pack("{s:s, s:s, s:b, s:b, s:b, s:o, s:o, s:o, s:o, s:o, s:o, s:o, "
-				  "s:o, s:s?, s:s?}",
+				  "s:o, s:o, s:s?, s:s?}",
 				"name", one->name, "kind", picture_kind(one), "clone", one->clone,
 				"wanted", one->wanted, "managed", one->managed, "nodes",
 				names_json(picture, one->on), "copies",
@@ -626,7 +695,8 @@ static json_t *services_json(const struct look *look, const json_t *ledger, long
 				left_json(picture, one), "since",
 				number(one->since, one->since > 0), "mirrors",
 				mirrors_json(picture, one), "if_site_fails",
-				forecasts_json(look, i), "outage_seconds",
+				site_forecasts_json(look, i), "if_host_fails",
+				host_forecasts_json(look, i), "outage_seconds",
 				ledger_months(ledger, one->name, now), "ticket", one->ticket,
 				"home", one->home));
 	}
@@ -780,7 +850,8 @@ const struct verb verb_status = {
 	.operands = "",
 	.summary = "Show sites and services, and what would happen if a site failed now",
 	.text = "For each service it shows where it runs and for how long, how its mirror is, and "
-		"where it would run if its site failed, or why it would not. Pacemaker's scheduler "
+		"where it would run and after how long if its host failed, and if its whole site were "
+		"lost with the fence devices there; or why it would not. Pacemaker's scheduler "
 		"answers that from the cluster's present state; nothing is changed. Nodes with the "
 		"same node attribute \"site\" are one site; a node without it is a site of its own.",
 	.options = options,

@@ -124,6 +124,9 @@ void status_mirror(
 /* True for a mirror that a service on top of it shows already. */
 bool status_is_below(const struct picture *picture, int service);
 
+/* What the seconds of a forecast include, a sentence without its full stop. */
+const char *status_seconds_note(const struct look *look);
+
 /* What can be seen without pacemaker: corosync's ring, and the guests by ringd's list. */
 void status_rest(struct look *look, const struct deadline *deadline, FILE *to);
 

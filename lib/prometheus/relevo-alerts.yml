@@ -11,11 +11,25 @@ groups:
         annotations:
           summary: "{{ $labels.service }} runs nowhere"
       - alert: ServiceWouldNotSurvive
-        expr: min by (service, site) (relevo_service_survives_site_loss) == 0
+        expr: >-
+          min by (service, site) (relevo_service_survives_site_loss) == 0
+          unless on (site) relevo_site_loss_needs_person == 1
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.service }} would not start if {{ $labels.site }} failed now; relevo status says why"
+      - alert: ServiceWouldNotSurviveItsHost
+        expr: min by (service, node) (relevo_service_survives_host_failure) == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.service }} would not start if {{ $labels.node }} failed now; relevo status says why"
+      - alert: SiteLossNeedsPerson
+        expr: max by (site) (relevo_site_loss_needs_person) == 1
+        for: 10m
+        labels: {severity: info}
+        annotations:
+          summary: "If site {{ $labels.site }} is lost, failover waits for a person; relevo join --watchdog changes that"
       - alert: ClusterWithoutFencing
         expr: min(relevo_cluster_fencing_enabled) == 0
         for: 10m

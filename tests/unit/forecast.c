@@ -324,15 +324,17 @@ static void test_votes(void)
 		.node = { { .id = 1, .votes = 1 }, { .id = 2, .votes = 1 },
 			{ .id = 3, .votes = 1 } } };
 
-	ok(forecast_quorate(cib, &votes, "a"), "two of three votes are enough");
+	ok(forecast_quorate(cib, &votes, "a", NULL), "two of three votes are enough");
 	votes.total = votes.expected = 2;
-	ok(!forecast_quorate(cib, &votes, "a"), "without the arbitrator they are not");
+	ok(!forecast_quorate(cib, &votes, "a", NULL), "without the arbitrator they are not");
 	votes.tie = 2;
-	ok(forecast_quorate(cib, &votes, "a"), "half of them are, with the node that breaks ties");
+	ok(forecast_quorate(cib, &votes, "a", NULL),
+		"half of them are, with the node that breaks ties");
 	votes.tie = 1;
-	ok(!forecast_quorate(cib, &votes, "a"), "... and only with that one");
+	ok(!forecast_quorate(cib, &votes, "a", NULL), "... and only with that one");
 	votes = (struct votes){ 0 };
-	ok(forecast_quorate(cib, &votes, "a"), "if corosync does not tell, it stays as it is");
+	ok(forecast_quorate(cib, &votes, "a", NULL),
+		"if corosync does not tell, it stays as it is");
 }
 
 int main(void)
