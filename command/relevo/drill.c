@@ -32,7 +32,8 @@ static const struct param rows[] = {
 		.name = "really",
 		.flag = &options.really,
 		.fallback = "false",
-		.summary = "For cut: yes, cut that node's power.",
+		.summary =
+			"For cut, watchdog and blackout: yes, cut that node's power or reset it.",
 	},
 	{
 		.name = "limit",
@@ -121,10 +122,13 @@ static enum verb_code choose_cut(struct drill_run *run)
 	if (strcmp(name, run->record->from) == 0)
 		return verb_refuse(0, "run it on another node", "this is '%s'", name);
 	if (!options.really)
-		return verb_refuse(0, "add --really if that is what you want",
-			"this cuts the power of '%s'", name);
-	run->cut = name;
-	return VERB_DONE;
+		return verb_refuse(0, "add --really if that is what you want", "this %s '%s'",
+			run->fault ? "resets" : "cuts the power of", name);
+	if (run->fault && run->fault->empties_first)
+		run->lease.nodes[0] = name;
+	else
+		run->cut = name;
+	return run->fault ? run->fault->check(run) : VERB_DONE;
 }
 
 static enum verb_code choose_move(struct drill_run *run)
@@ -158,8 +162,15 @@ static enum verb_code choose_move(struct drill_run *run)
 static const struct kind {
 	const char *name;
 	enum verb_code (*choose)(struct drill_run *run);
-} kinds[] = { { "move", choose_move }, { "site", drill_choose_site }, { "cut", choose_cut },
-	{ 0 } };
+	const struct drill_fault *fault;
+} kinds[] = {
+	{ "move", choose_move, NULL },
+	{ "site", drill_choose_site, NULL },
+	{ "cut", choose_cut, NULL },
+	{ "watchdog", choose_cut, &drill_stall },
+	{ "blackout", choose_cut, &drill_blackout },
+	{ 0 },
+};
 
 /* True if a service that goes elsewhere would stay there: nothing outweighs that stickiness. */
 static bool is_stuck(const struct drill_service *service, const xmlDoc *document)
@@ -203,7 +214,7 @@ static enum verb_code foresee(struct drill_run *run)
 				"'%s' would not come back: its resource-stickiness is INFINITY",
 				service->id);
 	}
-	if (!changes && !run->cut)
+	if (!changes && !run->cut && !run->fault)
 		return verb_refuse(0, NULL, "nothing would move: nothing runs there that can");
 	return VERB_DONE;
 }
@@ -225,11 +236,12 @@ static enum verb_code guard(const struct drill_run *run, const xmlDoc *monitor)
 	if (drained)
 		return verb_refuse(0, "relevo drain --end brings its services back",
 			"not now: '%s' is drained", xml_get(drained, "node"));
-	if (run->cut) {
-		drill_guard_quorum(run->cib, run->cut, run->patience, &problems);
+	if (run->cut || run->fault)
+		drill_guard_quorum(run->cib, run->record->name, run->patience, &problems);
+	/* The drills of the watchdog need no fence device. */
+	if (run->cut && !run->fault)
 		drill_guard_fencing(monitor, run->cib, self, run->cut, run->patience, &problems);
-	}
-	for (int i = 0; run->lease.nodes[i]; i++)
+	for (int i = 0; run->lease.nodes[i] && !run->fault; i++)
 		drill_guard_fencing(
 			monitor, run->cib, self, run->lease.nodes[i], run->patience, &problems);
 	return problems.count ? drill_refuse(&problems) : VERB_DONE;
@@ -252,6 +264,7 @@ static enum verb_code prepare(
 	run->cib = cib;
 	drill_list(view, &record->services);
 	cluster_own_name(record->from, deadline);
+	run->fault = kind->fault;
 	code = kind->choose(run);
 	if (code == VERB_DONE)
 		code = guard(run, monitor);
@@ -323,7 +336,11 @@ static void describe(const struct drill_run *run)
 	const struct drill_record *record = run->record;
 
 	drill_say(run->says, "drill %s %s:", record->what, record->name);
-	if (run->cut)
+	if (run->fault)
+		drill_say(run->says,
+			"  node %s %s; all that runs there outside of the cluster ends",
+			record->name, run->fault->warning);
+	else if (run->cut)
 		drill_say(run->says,
 			"  node %s loses its power, and so does all that runs there outside of the cluster",
 			run->cut);
@@ -378,8 +395,9 @@ static enum verb_code run_drill(char *const operands[], const struct deadline *d
 	while (kind->name && strcasecmp(kind->name, operands[0]) != 0)
 		kind++;
 	if (!kind->name)
-		return verb_refuse(
-			0, "move RESOURCE, site NAME or cut NODE", "'%s' is no drill", operands[0]);
+		return verb_refuse(0,
+			"move RESOURCE, site NAME, cut NODE, watchdog NODE or blackout NODE",
+			"'%s' is no drill", operands[0]);
 	if (cluster_from_file())
 		return verb_refuse(0, "unset CIB_file CIB_shadow",
 			"a drill needs the running cluster, and pacemaker's tools are set to a file");
@@ -410,13 +428,15 @@ static enum verb_code run_drill(char *const operands[], const struct deadline *d
 
 const struct verb verb_drill = {
 	.name = "drill",
-	.operands = "move|site|cut NAME",
+	.operands = "move|site|cut|watchdog|blackout NAME",
 	.least = 2,
 	.most = 2,
 	.summary = "Rehearse a failure on the real cluster, and move everything back",
 	.text = "drill move RESOURCE has a resource run on another node for a moment. "
 		"drill site NAME empties a node, or all nodes whose attribute site is NAME. "
 		"drill cut NODE has the cluster fence a node. "
+		"drill watchdog NODE empties a node and proves that its watchdog device resets it. "
+		"drill blackout NODE rehearses the loss of a site: it cuts a node off and makes its fence devices unreachable, so that only watchdog fencing is left. "
 		"It refuses while the cluster could not bear a failure, names who will notice, and asks. "
 		"It measures how long the addresses were silent, compares that with the last such drill, and writes a report and a picture. "
 		"All that it changes has an end: if this command or its node dies, the cluster moves everything back by itself.",

@@ -243,6 +243,8 @@ struct drill_record {
 	long long returned; /* they have to come back */
 	long long home;     /* all have */
 
+	long reset_ms; /* how long the node's watchdog took to reset it; 0: not measured */
+
 	char problem[REASON_MAX]; /* the first thing that went wrong; "": nothing */
 	struct drill_services services;
 	struct drill_client client;
@@ -318,14 +320,33 @@ void drill_picture(const struct drill_record *record, FILE *to);
 
 /* A run is the part of a drill that changes the cluster, and leads it back whatever happens. */
 
+struct drill_run;
+
+/* A way to make a node fail other than by its fence device. */
+struct drill_fault {
+	const char *warning;                            /* follows "node NAME" */
+	bool empties_first;                             /* its services leave before it fails */
+	enum verb_code (*check)(struct drill_run *run); /* refuses; changes nothing */
+	int (*inject)(struct drill_run *run);           /* until the node is fenced; 0 or -errno */
+	void (*verify)(struct drill_run *run);          /* when the node is back */
+};
+
+/* Stops sbd on an empty node, so that only the watchdog device can reset it. */
+extern const struct drill_fault drill_stall;
+
+/* Cuts a node off and makes its fence devices unreachable, as the loss of its site would. */
+extern const struct drill_fault drill_blackout;
+
 struct drill_run {
 	struct drill_record *record;
-	struct drill_lease lease; /* its times are set by the run */
-	const char *cut;          /* the node that is fenced, or NULL */
-	const xmlDoc *cib;        /* the configuration before */
-	long limit;               /* ms that each of its two ways may take */
-	long patience;            /* ms for an answer of the cluster */
-	FILE *says;               /* where it tells what it does */
+	struct drill_lease lease;        /* its times are set by the run */
+	const char *cut;                 /* the node that is fenced, or NULL */
+	const struct drill_fault *fault; /* or NULL */
+	bool was_missed;                 /* the cluster has noticed that the node failed */
+	const xmlDoc *cib;               /* the configuration before */
+	long limit;                      /* ms that each of its two ways may take */
+	long patience;                   /* ms for an answer of the cluster */
+	FILE *says;                      /* where it tells what it does */
 
 	time_t home;             /* from when on the cluster moves everything back by itself */
 	long long looked;        /* when the cluster was last asked for its state */
@@ -360,6 +381,13 @@ void drill_name_service(const struct drill_service *service, FILE *to);
  * why has been told, if not all have; after a signal, too.
  */
 bool drill_run_away(struct drill_run *run);
+
+/* Notes a problem for the report, and prints it. */
+void drill_run_blame(struct drill_run *run, const char *format, ...)
+	__attribute__((format(printf, 2, 3)));
+
+/* Waits until the cluster has lost the record's node and fenced it. 0, or -errno after a blame. */
+int drill_run_await_fencing(struct drill_run *run);
 
 /* Waits until nodes and mirrors are fit. 0; -EINTR and the like. */
 int drill_run_fit(struct drill_run *run);

@@ -14,6 +14,7 @@
 #include "cib/cib.h"
 #include "cib/constraints.h"
 #include "cib/fence_devices.h"
+#include "cib/fence_levels.h"
 #include "cib/pacemaker.h"
 #include "cluster.h"
 #include "drill.h"
@@ -299,7 +300,8 @@ void drill_guard_fencing(const xmlDoc *monitor, const xmlDoc *cib, const char *s
 			NULL };
 		struct pacemaker_call query = { .argv = argv };
 
-		if (strstr(line, "device") && strstr(line, "found"))
+		if ((strstr(line, "device") && strstr(line, "found")) ||
+			strcmp(argv[2], FENCE_WATCHDOG) == 0)
 			continue;
 		found++;
 		deadline = deadline_in(patience);
@@ -307,7 +309,8 @@ void drill_guard_fencing(const xmlDoc *monitor, const xmlDoc *cib, const char *s
 			add(ret, "fence device '%s' of '%s' does not answer: %s", argv[2], node,
 				query.said);
 	}
-	if (!found && !has_device_elsewhere(monitor, cib, self, node))
+	if (!found && !has_device_elsewhere(monitor, cib, self, node) &&
+		!fence_has_watchdog(xmlDocGetRootElement(cib), node))
 		add(ret, "no fence device can fence '%s'", node);
 }
 

@@ -175,10 +175,12 @@ json_t *drill_report_json(const struct drill_record *record)
 
 	gmtime_r(&record->begun, &tm);
 	strftime(begun, sizeof(begun), "%Y-%m-%dT%H:%M:%SZ", &tm);
-	return json_pack("{s:b, s:s, s:s, s:s, s:s, s:s*, s:o, s:o, s:o, s:o, s:o, s:o}", "ok",
-		!*record->problem, "drill", record->what, "name", record->name, "begun", begun,
-		"seen_from", record->from, "problem", *record->problem ? record->problem : NULL,
-		"fenced_s", seconds(record->asked, record->fenced), "started_s",
+	return json_pack("{s:b, s:s, s:s, s:s, s:s, s:s*, s:o*, s:o, s:o, s:o, s:o, s:o, s:o}",
+		"ok", !*record->problem, "drill", record->what, "name", record->name, "begun",
+		begun, "seen_from", record->from, "problem",
+		*record->problem ? record->problem : NULL, "reset_s",
+		record->reset_ms ? seconds(1, 1 + record->reset_ms) : NULL, "fenced_s",
+		seconds(record->asked, record->fenced), "started_s",
 		seconds(record->asked, record->started), "away_s",
 		seconds(record->asked, record->away), "back_s",
 		seconds(record->returned, record->home), "services", list_services(record),
@@ -284,6 +286,9 @@ void drill_report_print(const json_t *report, const json_t *last, FILE *to)
 		json_member(report, "seen_from"),
 		json_is_true(json_object_get(report, "ok")) ? "ok"
 							    : json_member(report, "problem"));
+	if (json_is_number(json_object_get(report, "reset_s")))
+		drill_say(to, "  its watchdog reset it after %s",
+			compare(report, last, "reset_s", away));
 	for (size_t i = 0; i < json_array_size(services); i++)
 		print_service(json_array_get(services, i), to);
 	if (json_array_size(services) || !json_is_number(json_object_get(report, "fenced_s"))) {

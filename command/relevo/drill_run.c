@@ -19,6 +19,8 @@
 #include "base/deadline.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cib/fence_devices.h"
+#include "cib/fence_levels.h"
 #include "cib/pacemaker.h"
 #include "cluster.h"
 #include "drill.h"
@@ -105,9 +107,7 @@ static void catch_signals(void)
 	signal(SIGPIPE, SIG_IGN);
 }
 
-/* Notes the first problem, and says it. */
-__attribute__((format(printf, 2, 3))) static void blame(
-	struct drill_run *run, const char *format, ...)
+void drill_run_blame(struct drill_run *run, const char *format, ...)
 {
 	char line[REASON_MAX];
 	va_list args;
@@ -215,11 +215,12 @@ static int are_served(struct drill_run *run)
 		const struct drill_target *target = &client->targets[i];
 
 		if (drill_client_lacks(target) && target->error)
-			blame(run,
+			drill_run_blame(run,
 				"%s answers with the error %d, though the cluster has nothing more to do",
 				target->name, target->error);
 		else if (drill_client_lacks(target))
-			blame(run, "%s does not answer, though the cluster has nothing more to do",
+			drill_run_blame(run,
+				"%s does not answer, though the cluster has nothing more to do",
 				target->name);
 	}
 	return -ENOTCONN;
@@ -287,6 +288,12 @@ static bool has_moved(const struct drill_services *services)
 	return any;
 }
 
+/* While the fenced node rejoins, Pacemaker starts nothing, and looks idle. */
+static bool blocks_starts(const struct drill_run *run, const xmlDoc *view)
+{
+	return run->cut && xml_is(drill_node(view, run->cut), "pending", "true");
+}
+
 /* All that had to go has left. */
 static int is_away(struct drill_run *run, const xmlDoc *view)
 {
@@ -294,7 +301,7 @@ static int is_away(struct drill_run *run, const xmlDoc *view)
 
 	if (!run->record->started && has_moved(services))
 		run->record->started = deadline_now();
-	if (!drill_is_idle(view))
+	if (!drill_is_idle(view) || blocks_starts(run, view))
 		return 0;
 	for (int i = 0; i < services->count; i++)
 		if (drill_is_expected(&services->each[i]))
@@ -392,7 +399,7 @@ static int write_lease(struct drill_run *run, int attempts, int allowed)
 		poll(NULL, 0, 5 * PAUSE_MS);
 	}
 	if (r < 0)
-		blame(run, "cannot change the cluster's configuration: %s", why);
+		drill_run_blame(run, "cannot change the cluster's configuration: %s", why);
 	else
 		run->home = run->lease.home;
 	return r;
@@ -412,26 +419,80 @@ static int is_cut(struct drill_run *run, const xmlDoc *view)
 	return look_at_fencing(run->fencing);
 }
 
-/* Fences the node, and waits for that: it cannot be called back. 0 or -errno. */
-static int cut(struct drill_run *run)
+static int is_fenced(struct drill_run *run, const xmlDoc *view)
 {
-	struct drill_services *services = &run->record->services;
+	const xmlNode *node = drill_node(view, run->record->name);
+	bool is_unclean = xml_is(node, "unclean", "true");
+
+	run->was_missed |= is_unclean || xml_is(node, "online", "false");
+	return run->was_missed && !is_unclean;
+}
+
+int drill_run_await_fencing(struct drill_run *run)
+{
+	int r = look_until(run, is_fenced, INT_MAX);
+
+	if (r < 0)
+		drill_run_blame(run, "the cluster has not fenced '%s' (relevo status may say why)",
+			run->record->name);
+	return r;
+}
+
+/* The fencer reports a watchdog's wait as a success, too. Only the time tells them apart. */
+static void judge_device(struct drill_run *run, long took_ms)
+{
+	const xmlNode *cib = xmlDocGetRootElement(run->cib), *idle;
+	struct deadline deadline = deadline_in(run->patience);
+	char when[24];
+	const char *const argv[] = { "crm_attribute", "--node", run->cut, "--name",
+		FENCE_DEVICE_TESTED, "--update", when, NULL };
+	struct pacemaker_call call = { .argv = argv };
+	bool has_watchdog = fence_has_watchdog(cib, run->cut);
+	long wait_s = fence_watchdog_wait(cib);
+
+	if (has_watchdog && !fence_device_find(cib, run->cut, FENCE_FOR_GUESTS, &idle)) {
+		drill_say(run->says, "The cluster has fenced %s by its watchdog.", run->cut);
+	} else if (has_watchdog && wait_s > 0 && took_ms >= 1000 * wait_s) {
+		drill_run_blame(run,
+			"the fencing of '%s' took %ld s, so its watchdog may have done it and not its fence device",
+			run->cut, took_ms / 1000);
+	} else {
+		drill_say(run->says, "The fence device of %s works: the cluster has fenced it.",
+			run->cut);
+		snprintf(when, sizeof(when), "%lld", (long long)time(NULL));
+		if (has_watchdog)
+			pacemaker_run(&call, &deadline, NULL);
+	}
+}
+
+/* Fences the node, and waits for that: it cannot be called back. 0 or -errno. */
+static int fence_node(struct drill_run *run)
+{
 	struct deadline deadline = deadline_in(run->limit);
+	long long began = deadline_now();
 	int r;
 
 	run->fencing = start_fencing(run->cut, &deadline);
 	r = run->fencing < 0 ? (int)run->fencing : look_until(run, is_cut, INT_MAX);
 	if (r < 0) {
-		blame(run, "cannot fence '%s' (stonith_admin --history '%s' may say why)", run->cut,
-			run->cut);
+		drill_run_blame(run, "cannot fence '%s' (stonith_admin --history '%s' may say why)",
+			run->cut, run->cut);
 		return r;
 	}
 	run->record->fenced = deadline_now();
-	drill_say(run->says, "The fence device of %s works: the cluster has fenced it.", run->cut);
-	/* It may be back so soon that nobody saw it empty. */
-	for (int i = 0; i < services->count; i++)
-		services->each[i].left |= strcmp(services->each[i].home, run->cut) == 0;
+	judge_device(run, (long)(run->record->fenced - began));
 	return 0;
+}
+
+static int cut(struct drill_run *run)
+{
+	struct drill_services *services = &run->record->services;
+	int r = run->fault ? run->fault->inject(run) : fence_node(run);
+
+	/* It may be back so soon that nobody saw it empty. */
+	for (int i = 0; i < services->count && r == 0; i++)
+		services->each[i].left |= strcmp(services->each[i].home, run->cut) == 0;
+	return r;
 }
 
 static const char *explain(int r)
@@ -454,13 +515,13 @@ static void go_there(struct drill_run *run)
 		const struct drill_service *service = &record->services.each[i];
 
 		if (*service->to && service->change != DRILL_PARTLY && !*drill_place(service))
-			blame(run, "'%s' runs nowhere: it did not start on '%s'", service->id,
-				service->to);
+			drill_run_blame(run, "'%s' runs nowhere: it did not start on '%s'",
+				service->id, service->to);
 	}
 	if (r == 0)
 		record->away = deadline_now();
 	else if (!*record->problem)
-		blame(run, "the way there ends early: %s", explain(r));
+		drill_run_blame(run, "the way there ends early: %s", explain(r));
 }
 
 /* Services that nobody had foreseen may have moved, too: they move back with the others. */
@@ -500,10 +561,11 @@ static void end(struct drill_run *run)
 	if (drill_lease_end(&run->lease, run->cib, &deadline, why) < 0) {
 		run->lease.end = run->lease.away + 1;
 		write_lease(run, 1, stops);
-		blame(run, "cannot remove the drill's constraints, which have ended: %s", why);
+		drill_run_blame(
+			run, "cannot remove the drill's constraints, which have ended: %s", why);
 	}
 	if (look_until(run, is_placed, stops) < 0)
-		blame(run, "services have left again, now that nothing holds them");
+		drill_run_blame(run, "services have left again, now that nothing holds them");
 }
 
 /* When it leaves the rest to the cluster. */
@@ -513,7 +575,8 @@ static void leave(struct drill_run *run, int r)
 
 	if (run->home > time(NULL))
 		strftime(from, sizeof(from), "%H:%M:%S", localtime(&run->home));
-	blame(run, "not all is back yet: %s (the cluster moves it back by itself, from %s on)",
+	drill_run_blame(run,
+		"not all is back yet: %s (the cluster moves it back by itself, from %s on)",
 		explain(r), from);
 }
 
@@ -639,20 +702,20 @@ bool drill_run_move(struct drill_run *run)
 		return false;
 	r = see_move_through(run);
 	if (r < 0) {
-		blame(run, "not all has arrived yet: %s (the cluster goes on by itself)",
+		drill_run_blame(run, "not all has arrived yet: %s (the cluster goes on by itself)",
 			explain(r));
 		return false;
 	}
 	deadline = deadline_in(run->patience);
 	if (drill_lease_end(&run->lease, run->cib, &deadline, why) < 0)
-		blame(run, "cannot remove the move's constraints, which end by themselves: %s",
-			why);
+		drill_run_blame(run,
+			"cannot remove the move's constraints, which end by themselves: %s", why);
 	look_until(run, is_at_rest, stops); /* what had made room may go back */
 	for (int i = 0; i < services->count; i++) {
 		const struct drill_service *service = &services->each[i];
 
 		if (service->change != DRILL_STAYS_THERE && !drill_is_home(service))
-			blame(run, "'%s' did not start on '%s' (relevo status says why)",
+			drill_run_blame(run, "'%s' did not start on '%s' (relevo status says why)",
 				service->id, service->home);
 	}
 	return !*run->record->problem;
@@ -668,7 +731,7 @@ static void blame_surprises(struct drill_run *run)
 
 		if (service->change == DRILL_STAYS_THERE && service->kind != DRILL_CLONE &&
 			*service->home && service->left)
-			blame(run,
+			drill_run_blame(run,
 				"'%s' was to stay on '%s', and did not (pacemaker's log says why)",
 				service->id, service->home);
 	}
@@ -687,6 +750,8 @@ bool drill_run(struct drill_run *run)
 		return false;
 	if (r == 0)
 		go_there(run);
+	if (run->fault && run->fault->empties_first && !*record->problem)
+		run->fault->inject(run);
 	blame_surprises(run);
 	if (drill_any_leaves(&record->services))
 		drill_say(run->says, "%sThe way back begins.",
@@ -695,6 +760,8 @@ bool drill_run(struct drill_run *run)
 	r = go_back(run);
 	if (r == 0)
 		record->home = deadline_now();
+	if (r == 0 && run->fault && run->was_missed)
+		run->fault->verify(run);
 	if (r == 0 || r == -ENOTCONN)
 		end(run);
 	else
