@@ -387,15 +387,22 @@ static void write_sections(FILE *to, const xmlNode *model)
 	}
 }
 
+/*
+ * A disk waits until DRBD misses its peer, which takes up to 20 s by default. timeout must be below
+ * ping-int, and with this ko-count a slow disk of the peer keeps its default of 42 s.
+ */
+static const char timeouts[] =
+	"\t\tping-int 2;\n\t\tping-timeout 20;\n\t\ttimeout 15;\n\t\tko-count 28;\n";
+
 /* As the examples have it; with DRBD 9 the policy is the connection's. */
 static void write_defaults(FILE *to, const char *module)
 {
 	fprintf(to,
-		"\tnet {\n%s\t\tprotocol C;\n%s\t}\n%s"
+		"\tnet {\n%s\t\tprotocol C;\n%s%s\t}\n%s"
 		"\thandlers {\n"
 		"\t\tfence-peer \"/usr/lib/drbd/mirror-fence-peer fence-peer\";\n"
 		"\t\tunfence-peer \"/usr/lib/drbd/mirror-fence-peer unfence-peer\";\n\t}\n",
-		secret, atoi(module) >= 9 ? "\t\tfencing resource-and-stonith;\n" : "",
+		secret, timeouts, atoi(module) >= 9 ? "\t\tfencing resource-and-stonith;\n" : "",
 		atoi(module) >= 9 ? "" : "\tdisk {\n\t\tfencing resource-and-stonith;\n\t}\n");
 }
 

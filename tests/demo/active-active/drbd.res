@@ -2,11 +2,12 @@
 # sight the handler decides who may write. Two primaries are not allowed here: the guest's agent does
 # that for the moment of a live migration. DRBD refuses the file until its shared-secret is
 # what `openssl rand -hex 24` prints: the same on both sites, and in no other cluster.
+# With ping-int and the timeouts DRBD misses a lost peer within 6 s, and not 20 s.
 resource r1 {
 	device /dev/drbd1;
 	disk /dev/vg/r1;
 	meta-disk internal;
-	net { protocol C; cram-hmac-alg sha256; shared-secret <SECRET>; }
+	net { protocol C; ping-int 2; ping-timeout 20; timeout 15; ko-count 28; cram-hmac-alg sha256; shared-secret <SECRET>; }
 	disk { fencing resource-and-stonith; }
 	handlers {
 		fence-peer "/usr/lib/drbd/mirror-fence-peer fence-peer";
@@ -19,7 +20,7 @@ resource r2 {
 	device /dev/drbd2;
 	disk /dev/vg/r2;
 	meta-disk internal;
-	net { protocol C; cram-hmac-alg sha256; shared-secret <SECRET>; }
+	net { protocol C; ping-int 2; ping-timeout 20; timeout 15; ko-count 28; cram-hmac-alg sha256; shared-secret <SECRET>; }
 	disk { fencing resource-and-stonith; }
 	handlers {
 		fence-peer "/usr/lib/drbd/mirror-fence-peer fence-peer";
@@ -32,7 +33,7 @@ resource r3 {
 	device /dev/drbd3;
 	disk /dev/vg/r3;
 	meta-disk internal;
-	net { protocol C; cram-hmac-alg sha256; shared-secret <SECRET>; }
+	net { protocol C; ping-int 2; ping-timeout 20; timeout 15; ko-count 28; cram-hmac-alg sha256; shared-secret <SECRET>; }
 	disk { fencing resource-and-stonith; }
 	handlers {
 		fence-peer "/usr/lib/drbd/mirror-fence-peer fence-peer";
@@ -45,7 +46,7 @@ resource r4 {
 	device /dev/drbd4;
 	disk /dev/vg/r4;
 	meta-disk internal;
-	net { protocol C; cram-hmac-alg sha256; shared-secret <SECRET>; }
+	net { protocol C; ping-int 2; ping-timeout 20; timeout 15; ko-count 28; cram-hmac-alg sha256; shared-secret <SECRET>; }
 	disk { fencing resource-and-stonith; }
 	handlers {
 		fence-peer "/usr/lib/drbd/mirror-fence-peer fence-peer";
