@@ -14,6 +14,7 @@ NAMES = {  # in the order in which they are played
     "live_move": "its address and g1 move home to site a, live, while clients download through it",
     "ring_cut": "the sites lose sight of each other on the ring, the arbitrator sees both",
     "replication_cut": "the mirrors' link is cut",
+    "site_lost": "the whole of site a is lost, and its BMC with it",
 }
 CUT = "power cut"
 SLOWEST = 120  # seconds: a guest that boots, or a mirror that catches up
@@ -34,6 +35,8 @@ class Acts(Sites):
     def play(self, name, figures):
         """One act; `figures` keeps what was measured, also of one that fails."""
         self.step(f"act {list(self.names).index(name) + 1} of {len(self.names)}: {self.names[name]}")
+        if name == "site_lost":  # so that each site has a guest
+            self.move_all_home()
         places = self.places()
         self.begin()
         acked, lost, first = self.ledger.acked(), len(self.ledger.lost), len(self.events)
@@ -99,8 +102,17 @@ class Acts(Sites):
         return self.all_serve() and all(place == site for place in self.places().values())
 
     def was_fenced(self, site, since):
-        """Somebody asked the power switch again, and only pacemaker's fencing does."""
-        return pacemaker.fenced(self.lab, ARBITRATOR, site) and site in self.switched_off(since)
+        """Somebody asked its BMC or the power switch again, and only pacemaker's fencing does."""
+        return pacemaker.fenced(self.lab, ARBITRATOR, site) and (
+            self.bmcs.has_switched_on(site) or site in self.switched_off(since))
+
+    def without_power(self) -> list[str]:
+        """The nodes that were switched off, or have reset themselves."""
+        return [node for node in self.lab.config["nodes"] if not self.lab.is_on(node)]
+
+    def lose_services(self, site: str) -> None:
+        for name, place in self.place.items():
+            self.place[name] = None if place == site else place
 
     # -- the acts ----------------------------------------------------------------------------
 
@@ -108,8 +120,7 @@ class Acts(Sites):
         boots = self.boots()
         self.lab.kill("a")
         dark = time.time()
-        for name, place in self.place.items():
-            self.place[name] = None if place == "a" else place
+        self.lose_services("a")
         self.event("a", "off", CUT)
         self.wait(lambda: self.all_at("b"), SLOWEST, "all served by site b")
         self.records_go_on()
@@ -129,6 +140,12 @@ class Acts(Sites):
         self.wait(lambda: self.places()[thing] == home, SLOWEST, f"{thing} at site {home}")
         self.take_back(thing)
 
+    def move_all_home(self) -> None:
+        for thing, place in self.places().items():
+            if place != HOMES[thing]:
+                self.move_home(thing)
+        self.await_whole(SLOWEST)
+
     def live_move(self):
         boots, windows, first = self.boots(), len(self.primaries.windows), len(self.events)
         downloads = self.watch_connections(lambda: [self.move_home(thing)
@@ -146,22 +163,20 @@ class Acts(Sites):
                     if action["resource"] in DISKS]}
 
     def ring_cut(self):
-        boots, since = self.boots(), time.time()
+        boots = self.boots()
         self.part_sites()
         self.event("c", "cut", "a and b do not hear each other")
-        self.wait(lambda: self.switched_off(since), 60, "one of the sites is fenced", every=0.2)
-        loser = self.switched_off(since)[0]
-        self.event(loser, "off", f"site {loser} is switched off")
-        for name, place in self.place.items():
-            self.place[name] = None if place == loser else place
+        self.wait(self.without_power, 60, "one of the sites is fenced", every=0.2)
+        loser = self.without_power()[0]
+        self.event(loser, "off", f"site {loser} is off")
+        self.lose_services(loser)
         self.wait(lambda: self.all_at(other(loser)), SLOWEST, "all served by one site")
         stayed = [guest for guest, site in GUESTS.items() if site == other(loser)]
-        survived = self.lab.is_on(other(loser))
+        is_only_one = self.without_power() == [loser]
         self.join_sites()
         self.power_on(loser)
         self.await_whole(SLOWEST)
-        offs = set(self.switched_off(since))
-        return {"one_site_fenced": offs == {loser} and survived,
+        return {"one_site_fenced": is_only_one and not self.without_power(),
                 "other_guest_ran_on": all(self.boots()[guest] == boots[guest]
                                           for guest in stayed)}
 
@@ -179,6 +194,31 @@ class Acts(Sites):
         self.await_whole(SLOWEST)
         return {"guests_ran_on": self.boots() == boots,
                 "nobody_fenced": not self.switched_off(since)}
+
+    def site_lost(self) -> dict[str, bool]:
+        boots = self.boots()
+        self.bmcs.lose("a")
+        self.lab.kill("a")
+        self.lose_services("a")
+        self.event("a", "off", f"{CUT}, and the BMC is silent")
+        self.wait(lambda: self.serves("g1") and self.boots()["g1"] != boots["g1"], SLOWEST,
+                  "g1 served by site b", every=0.2)
+        self.wait(lambda: self.all_at("b"), SLOWEST, "all served by site b")
+        self.records_go_on()
+        self.counted = {"survivor_pause_s": self.write_pause("g3", self.zero)}
+        self.screen.say(f"  the disk of g3, at site b, stood still for "
+                        f"{self.counted['survivor_pause_s']:.1f} s")
+        return {"fenced_by_watchdog": pacemaker.fenced(self.lab, ARBITRATOR, "a")
+                and not self.bmcs.has_switched_on("a"),
+                "other_guest_ran_on": self.boots()["g3"] == boots["g3"],
+                "nobody_else_reset": self.without_power() == ["a"]}
+
+    def restore_site(self) -> None:
+        """After the last act, for whoever wants to try the cluster."""
+        self.step("site a has power again")
+        self.bmcs.restore("a")
+        self.power_on("a")
+        self.await_whole(SLOWEST)
 
 
 def play(acts, figures):

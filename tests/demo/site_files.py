@@ -47,9 +47,9 @@ def write(lab):
     return install(lab, "cluster.crm")
 
 
-def versions(lab):
+def versions(lab, node="a"):
     """What the demo ran on, for the report; null where a program does not say."""
     programs = {"corosync": ["corosync", "-v"], "pacemaker": ["pacemakerd", "--version"],
                 "libvirt": ["libvirtd", "--version"], "haproxy": ["haproxy", "-v"],
                 "qemu": ["qemu-system-x86_64", "--version"]}
-    return {f"{name}_version": pacemaker.version(lab, "a", argv) for name, argv in programs.items()}
+    return {f"{name}_version": pacemaker.version(lab, node, argv) for name, argv in programs.items()}

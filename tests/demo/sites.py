@@ -11,6 +11,7 @@ from typing import Callable
 import answers
 import pacemaker
 import sites_files
+import watchdog
 from client import Client
 from downloads import Downloads
 from events import Watch
@@ -28,9 +29,11 @@ CONSTRAINT = "drbd-fence-by-handler-"
 NOWHERE = "02:00:00:00:00:fe"  # no card has this address
 
 
-def make_lab(**options):
-    """A lab for them; options: its name, place, network, token and the size of the disks."""
+def make_lab(with_watchdog=False, **options):
+    """A lab for them; options: its name, place, network, token and the size of the disks. With the
+    watchdog it has the fencing of relevo join --watchdog; without, the lab's power switch."""
     return Lab(kind="uml", plain=(ARBITRATOR,), disks=len(DISKS), memory_mib=768,
+               sbd=watchdog.sbd_settings(options["token_ms"]) if with_watchdog else None,
                die_with_parent=True, **options)
 
 
@@ -48,6 +51,7 @@ class Sites:
         self.ledger, self.taken = Ledger(GUESTS), dict.fromkeys(GUESTS, 0)
         self.step_name, self.zero = "start", begun
         self.events, self.booting = [], set()
+        self.bmcs = watchdog.Bmcs(lab)  # they run only in a lab with sbd
         self.place = {}  # guest or address: site, as the logs tell
 
     # -- what is shown -----------------------------------------------------------------------
@@ -227,6 +231,16 @@ class Sites:
         return round(max((b - max(a, since - 5) for a, b in zip(times, times[1:]) if b > since),
                          default=0), 3)
 
+    def write_pause(self, guest: str, since: float) -> float:
+        """The longest time since then for which the guest's records stood still, in seconds."""
+        first_heard: dict[str, float] = {}
+        for answer in list(self.clients[guest].answers):
+            if answer["kind"] == "http" and answer["ok"]:
+                first_heard.setdefault(answer["body"], answer["t"])
+        times = [*sorted(first_heard.values()), time.time()]
+        longest = max((b - a for a, b in zip(times, times[1:]) if b > since), default=0)
+        return round(max(0, longest - sites_files.PAUSE_S), 3)
+
     # -- what is done to them ----------------------------------------------------------------
 
     def tell(self, node, *argv):
@@ -239,7 +253,7 @@ class Sites:
     def start_ringd(self, site):
         self.tell(site, "sh", "-c",
                   "setsid ringd --multicast=false >/var/log/ringd 2>&1 </dev/null &")
-        self.wait(lambda: "joined, quorate" in (self.says(site, "ringd --status") or ""), 60,
+        self.wait(lambda: "joined, quorate" in (self.says(site, "ringd --status") or ""), 120,
                   f"ringd on {site}")
 
     def tell_sites(self, script):
@@ -290,6 +304,7 @@ class Sites:
     def power_on(self, site):
         self.booting.add(site)
         self.lab.on(site)
+        self.bmcs.leave_firmware(site)
         self.event(site, "on", f"site {site} is powered on")
         self.prepare(site)
         self.start_ringd(site)
@@ -312,6 +327,8 @@ class Sites:
         self.lab.up()
         self.is_ours = True
         sites_files.write(self.lab, self.protocol)
+        if self.lab.config["sbd"]:
+            self.bmcs.install()
         for site in SITES:
             self.prepare(site)
         self.step("the mirrors are made")
@@ -351,5 +368,6 @@ class Sites:
             self.primaries.close()
         for client in self.clients.values():
             client.stop()
+        self.bmcs.close()
         if self.is_ours:
             self.lab.down()

@@ -2,8 +2,8 @@
 """The files that the two sites of acts.py read: the example in active-active/, made to fit the lab.
 
 The lab has two guests of the four, one for each site: emulated under a kernel that is a process,
-a guest needs half a minute to boot, and four would take the two cores from each other. Its fence
-device is the lab's power switch, its libvirtd has no certificates, and its guests no balloon. Its
+a guest needs half a minute to boot, and four would take the two cores from each other. A lab
+without sbd is fenced by its power switch. Its libvirtd has no certificates, and its guests no balloon. Its
 nodes are always busy, which must not make pacemaker start one thing after the other.
 """
 import os
@@ -11,6 +11,7 @@ import re
 import secrets
 
 import guest
+import watchdog
 import wire
 
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -28,11 +29,11 @@ AGENTS = {**dict.fromkeys(GUESTS, "relevo:domain"), **dict.fromkeys(DISKS, "rele
           **dict.fromkeys(ADDRESSES, "relevo:vip"), "balancer": "relevo:balancer"}
 
 LEFT_OUT = re.compile(r"(node|property|primitive|clone|order|colocation|location) "
-                      r"([grm][24]\b|room-|fence-)|node |#")
+                      r"([grm][24]\b|room-)|node |#")
 MEMORY = re.compile(r" memory=1024M| params 1: rule .* memory=2048M| utilization host_memory=\d+"
                     r"| placement-strategy=\w+")
-# A dead peer is noticed before pacemaker has it fenced, and a resync takes the link that it has.
-NET = "net {{ protocol {}; ping-int 2; ping-timeout 20; timeout 15; connect-int 3;"
+# A resync begins soon, and takes the link that it has.
+NET = "net {{ protocol {}; connect-int 3;"
 DISK = "disk { c-plan-ahead 0; resync-rate 100M; c-min-rate 0; "
 
 
@@ -49,6 +50,10 @@ def cluster(lab):
     lines = [MEMORY.sub("", line) for line in example("cluster.crm").splitlines()
              if line and not LEFT_OUT.match(line)]
     text = "\n".join(lines) + "\n"
+    if lab.config["sbd"]:
+        text = watchdog.add_levels(text)
+    else:
+        text = re.sub(r"(?m)^(primitive|location) fence-.*\n", "", text)
     text = text.replace("migration_transport=tls", f"drbdconf={FOLDER}/drbd.conf "
                         "migration_transport=tcp")
     text = text.replace("role_by=consumer", f"role_by=consumer drbdconf={FOLDER}/drbd.conf")

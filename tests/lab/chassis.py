@@ -4,10 +4,12 @@
 ipmi_sim's chassis control (chassis.py NODE get power, chassis.py NODE set power 0), and as libvirt's
 hook for a qemu that stands for a node (chassis.py hook NODE started|stopped ...).
 While the lab's folder has a file slow-NODE, a chassis takes the command to switch, and does it as
-many seconds later as the file says; if the file is gone by then, never."""
+many seconds later as the file says; if the file is gone by then, never. While it has a file
+slow-firmware, a node that is switched on counts as on, but does not boot: in-firmware-NODE says so."""
 import os
 import sys
 import time
+from pathlib import Path
 
 import power
 
@@ -55,9 +57,13 @@ def switch(verb, node):
 
 
 def control(node, verb, *words):
+    in_firmware = Path(LAB, f"in-firmware-{node}")
     if verb == "get":
-        print(f"power:{int(ask('status', node) == 'on')}")
+        print(f"power:{int(in_firmware.exists() or ask('status', node) == 'on')}")
+    elif words == ("power", "1") and Path(LAB, "slow-firmware").exists():
+        in_firmware.touch()
     elif words[:1] == ("power",):
+        in_firmware.unlink(missing_ok=True)
         switch("on" if words[1] == "1" else "off", node)
 
 

@@ -9,6 +9,7 @@ import time
 from pathlib import Path
 
 import power
+import sbd
 import tree
 import wire
 
@@ -107,18 +108,22 @@ def cib_xml(config):
         "pcmk_host_check": "static-list",
         "socket": f"{tree.LAB}/{power.SOCKET}",
     }
+    device = f"""<primitive id="{FENCING}" class="stonith" type="fence_lab">
+<instance_attributes id="{FENCING}-params">
+{pairs(FENCING + "-params", fencing)}
+</instance_attributes>
+<operations><op id="{FENCING}-monitor" name="monitor" interval="3600s" timeout="20s"/></operations>
+</primitive>"""
+    if config.get("sbd"):
+        device = ""
+        del options["stonith-action"]
     return f"""<cib crm_feature_set="{feature_set()}" validate-with="{schema()}" epoch="1"
  num_updates="0" admin_epoch="0"><configuration>
 <crm_config><cluster_property_set id="cib-bootstrap-options">
 {pairs("cib-bootstrap-options", options)}
 </cluster_property_set></crm_config>
 <nodes/>
-<resources><primitive id="{FENCING}" class="stonith" type="fence_lab">
-<instance_attributes id="{FENCING}-params">
-{pairs(FENCING + "-params", fencing)}
-</instance_attributes>
-<operations><op id="{FENCING}-monitor" name="monitor" interval="3600s" timeout="20s"/></operations>
-</primitive></resources>
+<resources>{device}</resources>
 <constraints/>
 </configuration><status/></cib>
 """
@@ -129,7 +134,7 @@ def configure(config):
         file.write(corosync_conf(config))
     path = "/var/lib/pacemaker/cib/cib.xml"
     with open(path, "w") as file:
-        file.write(cib_xml(config))
+        file.write(sbd.KEPT_CIB.read_text() if sbd.KEPT_CIB.exists() else cib_xml(config))
     os.chmod(path, 0o600)
     os.chown(path, *tree.owner_ids("hacluster"))
 
@@ -168,7 +173,11 @@ def await_members(config):
 
 def start(config):
     """Doesn't return: the process becomes pacemakerd."""
+    if config.get("sbd"):
+        sbd.await_uptime(config["sbd"])
     subprocess.run(["corosync"], check=True)
     await_members(config)
     os.environ.update(DAEMON_ENVIRONMENT)
+    if config.get("sbd"):
+        os.environ.update(sbd.start())
     os.execvp("pacemakerd", ["pacemakerd"])

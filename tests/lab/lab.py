@@ -72,7 +72,7 @@ class Lab:
                  nodes=("a", "b", "c"), token_ms=300, transition_delay_ms=50, stage=None,
                  plain=None, haresources=(), cluster=None, consensus_ms=None, disks=0,
                  disk_mib=64, memory_mib=512, die_with_parent=False, stonith=False, alone=(),
-                 volumes=False, with_ssh=False):
+                 volumes=False, with_ssh=False, sbd=None):
         """plain: nodes without libvirtd, by default the last of three (the arbitrator).
         haresources: lines for heartbeat, which then runs in place of corosync and pacemaker.
         stonith: whether heartbeat has one, the power switch.
@@ -82,7 +82,8 @@ class Lab:
         with_ssh: root gets from each node into the others by ssh.
         Of kind uml only: disks: how many each node has, /dev/vda and so on, and their size;
         volumes: the last of them is LVM's, a volume group `vg`; memory_mib: a node's; none has
-        libvirtd, if plain doesn't say otherwise."""
+        libvirtd, if plain doesn't say otherwise; sbd: settings of a diskless sbd on each node, and
+        the cluster then begins without a fence device."""
         if plain is None:
             plain = nodes if kind == "uml" else nodes[2:3] if len(nodes) == 3 else ()
         self.path = Path(state or REPOSITORY / "build" / "lab" / name).resolve()
@@ -107,6 +108,7 @@ class Lab:
             "volumes": volumes,
             "ssh": with_ssh,
             "memory_mib": memory_mib,
+            "sbd": sbd,
         }
         self._check()
         self.kind = importlib.import_module(kind)
@@ -144,6 +146,8 @@ class Lab:
             self._check_haresource(line)
         if config["disks"] and config["kind"] != "uml":
             raise LabError(f"nodes of kind '{config['kind']}' have no disks (--kind uml)", 2)
+        if config["sbd"] and config["kind"] != "uml":
+            raise LabError("sbd resets its node, which needs a kernel of its own (--kind uml)", 2)
         if config["volumes"] and not config["disks"]:
             raise LabError("a volume group needs a disk (--disks 1)", 2)
         if config["ssh"] and config["kind"] == "xen":

@@ -15,6 +15,7 @@ import kernel
 import machine
 import node
 import power
+import sbd
 import ssh
 import tree
 import uml_host
@@ -108,6 +109,8 @@ def main():
     node.start("the gate", lambda: gate.serve(*ways))
     if config["cluster"]:
         node.start("the cluster", lambda: node.stack(config).start(config))
+    if config["sbd"]:
+        node.start("the copy of the CIB", sbd.keep_cib)
     if name not in config["plain"]:
         node.start("libvirtd", hypervisor.start)
         node.start("libvirtd's first answer", hypervisor.warm_up)
