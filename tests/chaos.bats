@@ -119,32 +119,18 @@ file window-g1
 rule table ip x" ]
 }
 
-@test "a site is fenced without need if nothing had taken it from its cluster" {
-	mkdir "$BATS_TEST_TMPDIR/lab"
-	cat >"$BATS_TEST_TMPDIR/lab/power.log" <<-END
-		100.0 off a OK 0.1
-		101.0 off a OK 0.0
-		110.0 on a OK 9.0
-		200.0 off a OK 0.1
-		300.0 off b ERROR 0.1
-		400.0 off b OK 0.1
-	END
+@test "a node is fenced or reset without need if nothing had taken it or its quorum away" {
 	run -0 python "
-import pathlib
 import chaos, harm
 from plan import Step
-class Lab:
-    path = pathlib.Path('$BATS_TEST_TMPDIR/lab')
-site = chaos.Chaos(Lab(), None, 0, None)
+site = chaos.Chaos(None, None, 0, None)
 for kind, where, begin, said in (('corosync_killed', 'a', 99, ''), ('libvirtd_killed', 'a', 198, ''),
-                                 ('agent_killed', 'b', 399, 'domain stop killed')):
+                                 ('agent_killed', 'b', 399, 'domain stop killed'),
+                                 ('site_lost', 'a', 599, ''), ('site_lost', 'a', 799, ''), ('vote_lost', 'c', 799, '')):
     step = Step(0, kind, where, '', 0, 0)
     site.history.append([harm.KINDS[kind], step, begin, begin, said])
-for when, node in site.fencings():
-    print(when, node, site.excused(when, node))"
-	[ "$output" = "100.0 a True
-200.0 a False
-400.0 b True" ]
+print(*(site.excused(*end) for end in ((100, 'a'), (200, 'a'), (400, 'b'), (600, 'b'), (800, 'b'))))"
+	[ "$output" = "True False True False True" ]
 }
 
 @test "a folder is full until the fault ends, and an agent at work is killed" {

@@ -19,7 +19,7 @@ HEALTHY_S = 180
 SETTLED_S = 12  # longer than a monitor's interval
 GRACE_S = 60  # a site may be fenced so long after its fault has ended
 REBOOT_S = 3  # a site that was fenced has its power again after that
-INSIST_S = 90  # an administrator tries a command so long
+INSIST_S = 180  # an administrator tries a command so long
 ORDER_S = 200  # a command that is still at work then is ended
 END_S = 5
 
@@ -28,7 +28,7 @@ KEEPER = """again() { while :; do "$@"; sleep 1; done; }
 after() { until pid=$(pgrep -x "$1"); do sleep 1; done; tail --pid="$pid" -f /dev/null; sleep 1; }
 (again ringd --multicast=false >>/var/log/ringd 2>&1) &
 (after libvirtd; again libvirtd --listen) &
-(after pacemakerd; export PCMK_logfacility=none
+(after pacemakerd; set -a; . /etc/default/sbd; PCMK_logfacility=none
 until pgrep -x corosync || corosync; pacemakerd || [ $? = 100 ]; do sleep 1; done) &"""
 MOVING = "ls /run/relevo | grep -E 'leaving|passing'; ip rule | grep 7199; true"
 STATE = """cat /proc/drbd; ringd --status | head -n 4; timeout 20 virsh list --all
@@ -43,7 +43,8 @@ class Chaos(Sites):
         self.due, self.running = [], {}  # (when, kind, step) to end; {step: process}
         self.history = []  # [kind, step, begin, end, what it said]
         self.witnesses, self.fresh = [], {}
-        self.power_read, self.has_power = 0, dict.fromkeys((*SITES, ARBITRATOR), True)
+        self.has_power = dict.fromkeys((*SITES, ARBITRATOR), True)
+        self.ends = []  # (when, who) was switched off or has reset itself, since the last judgement
 
     # -- what harm and orders use ---------------------------------------------------------------
 
@@ -104,46 +105,42 @@ class Chaos(Sites):
     def start_ringd(self, site):
         self.tell(site, "sh", "-c", f"({KEEPER}) >/dev/null 2>&1 </dev/null")
 
-    def give_power(self, site):
+    def give_power(self, node):
         try:
             time.sleep(REBOOT_S)
-            if site not in self.held_off:
-                self.lab.on(site)
-                self.prepare(site)
-                self.start_ringd(site)
+            if node in self.held_off:
+                return
+            self.lab.on(node)
+            self.bmcs.leave_firmware(node)
+            if node in SITES:
+                self.prepare(node)
+                self.start_ringd(node)
         except (LabError, ClusterError, OSError) as why:
-            self.event(site, "dark", f"no power yet: {why}")
+            self.event(node, "dark", f"no power yet: {why}")
 
     def tend_power(self):
-        """Whoever was fenced boots again, as with stonith-action=reboot."""
-        for site in SITES:
-            at_work = self.powering.get(site)
-            if site in self.held_off or self.lab.is_on(site) or at_work and at_work.is_alive():
+        """Whoever was fenced, or has reset itself, boots again."""
+        for node, had_power in self.has_power.items():
+            self.has_power[node] = self.lab.is_on(node)
+            if had_power and not self.has_power[node]:
+                self.ends.append((time.time(), node))
+            at_work = self.powering.get(node)
+            if node in self.held_off or self.has_power[node] or at_work and at_work.is_alive():
                 continue
-            self.event(site, "on", f"site {site} gets its power again")
-            self.powering[site] = threading.Thread(target=self.give_power, args=(site,), daemon=True)
-            self.powering[site].start()
+            self.event(node, "on", f"{node} gets its power again")
+            self.powering[node] = threading.Thread(target=self.give_power, args=(node,), daemon=True)
+            self.powering[node].start()
 
-    def fencings(self):
-        """(when, who) lost its power that it had, since the last call."""
-        with open(self.lab.path / "power.log") as log:
-            log.seek(self.power_read)
-            lines = log.readlines()
-            self.power_read = log.tell()
-        for when, verb, node, answer, *_ in map(str.split, lines):
-            if answer != "OK" or verb not in ("on", "off"):
-                continue
-            if verb == "off" and self.has_power[node]:
-                yield float(when), node
-            self.has_power[node] = verb == "on"
+    def was_harmed(self, when: float, node: str) -> bool:
+        """Whether somebody lost the node, or had its agent's stop killed, at about that time."""
+        return any(step.where == node and begin - 1 <= when <= (end or when) + GRACE_S and (
+            kind.fences or " stop" in said or " demote" in said)
+            for kind, step, begin, end, said in self.history)
 
     def excused(self, when, node):
-        """Whether somebody lost the site, or had its agent's stop killed, at about that time."""
-        for kind, step, begin, end, said in self.history:
-            if step.where == node and begin - 1 <= when <= (end or when) + GRACE_S and (
-                    kind.fences or " stop" in said or " demote" in said):
-                return True
-        return False
+        """A node also resets itself when it has lost both others, and so its quorum."""
+        return self.was_harmed(when, node) or all(
+            self.was_harmed(when, peer) for peer in self.has_power if peer != node)
 
     def missing(self):
         for site in SITES:
@@ -249,9 +246,11 @@ class Chaos(Sites):
         return None
 
     def judge(self):
-        for when, node in list(self.fencings()):
+        self.tend_power()
+        ends, self.ends = self.ends, []
+        for when, node in ends:
             if not self.excused(when, node):
-                self.promises.break_("no_needless_fencing", f"{node} was fenced", when)
+                self.promises.break_("no_needless_fencing", f"{node} was fenced or reset", when)
         agree = self.read_disks()
         for when, node, mirror, _ in self.primaries.doubles:
             self.promises.break_("one_primary", f"{mirror} became primary on {node} too", when)
@@ -281,7 +280,6 @@ class Chaos(Sites):
         self.witnesses = [Owners(self.lab, self.promises), Copies(self.lab, SITES, self.promises)]
         for site in SITES:
             self.fresh[site] = self.says(site, leftovers.LIST) or ""
-        list(self.fencings())
 
     def close(self):
         for witness in self.witnesses:

@@ -4,7 +4,7 @@ is the business of chaos.py."""
 from dataclasses import dataclass
 from typing import Callable
 
-from sites_files import GUESTS, SITES, uuid
+from sites_files import ARBITRATOR, GUESTS, SITES, uuid
 
 PACEMAKER = ("pacemakerd", *(f"pacemaker-{name}" for name in (
     "based", "fenced", "execd", "attrd", "schedulerd", "controld")))
@@ -36,6 +36,11 @@ SLOW = f"""trap 'pkill -CONT -f ^{DISKS}' EXIT
 while read -r -t 0.05 _ || [ $? -gt 128 ]; do
 pkill -STOP -f ^{DISKS}; sleep 0.3; pkill -CONT -f ^{DISKS}
 done"""
+
+
+# The kernel stands still, and softdog with it, until the standard input ends.
+STALL = """trap 'pkill -CONT -x linux.uml' EXIT
+pkill -STOP -x linux.uml; read -r _"""
 
 
 @dataclass(frozen=True)
@@ -86,6 +91,22 @@ def heal_link(chaos, step):
     chaos.lab.heal(step.where, step.part)
 
 
+def without_bmc(begin: Callable, end: Callable) -> tuple[Callable, Callable]:
+    """The same fault for the whole site: only the watchdog can fence it."""
+    def begin_both(chaos, step):
+        chaos.bmcs.lose(step.where)
+        begin(chaos, step)
+
+    def end_both(chaos, step):
+        chaos.bmcs.restore(step.where)
+        end(chaos, step)
+    return begin_both, end_both
+
+
+def stall(chaos, step):
+    chaos.outside(step, ["bash", "-c", STALL])
+
+
 def fill(*places):
     """No byte more fits in there."""
     def begin(chaos, step):
@@ -125,12 +146,17 @@ def end_other(chaos, step):
 
 
 REPLACED = "disk_replaced"
-STOPPED_S, CUT_S, FULL_S = (3, 40), (5, 40), (10, 40)
+STOPPED_S, CUT_S, FULL_S, LOST_S = (3, 40), (5, 40), (10, 40), (5, 70)
 KINDS = {
     "power_cut": Kind(cut_power, give_power, lasts=CUT_S, fences=True),
     "ring_cut": Kind(cut_link, heal_link, parts=("ring",), lasts=CUT_S, fences=True),
     "replication_cut": Kind(cut_link, heal_link, parts=("replication",), lasts=CUT_S),
     "both_cut": Kind(cut_link, heal_link, lasts=CUT_S, fences=True),
+    "site_lost": Kind(*without_bmc(cut_power, give_power), lasts=LOST_S, fences=True),
+    "site_cut_off": Kind(*without_bmc(cut_link, heal_link), lasts=LOST_S, fences=True),
+    "site_stalled": Kind(*without_bmc(stall, end_other), lasts=LOST_S, fences=True),
+    "vote_lost": Kind(*without_bmc(cut_power, give_power), places=(ARBITRATOR,), lasts=CUT_S,
+                      fences=True),
     **{f"{name}_killed": Kind(signal_daemon("KILL"), parts=parts, fences=name in FENCED_FOR)
        for name, parts in DAEMONS.items()},
     **{f"{name}_stopped": Kind(signal_daemon("STOP"), signal_daemon("CONT"), parts=parts,

@@ -50,7 +50,7 @@ class Hour:
         self.labs += 1
         lab = make_lab(name=self.options.name, state=self.options.state,
                        network=self.options.network, token_ms=rounds.TOKEN_MS,
-                       disk_mib=rounds.DISK_MIB)
+                       disk_mib=rounds.DISK_MIB, with_watchdog=True)
         self.chaos = Chaos(lab, Screen(self.log), time.time(), self.promises)
         self.chaos.set_up()
 

@@ -8,7 +8,7 @@ PROMISES = {
     "guest_once": "a guest runs once",
     "one_primary": "a mirror has one primary outside the window of a live move",
     "no_record_lost": "what a guest has had acknowledged is on its disk",
-    "no_needless_fencing": "a site is fenced only if it was lost to its cluster",
+    "no_needless_fencing": "a node is fenced or reset only if it was lost to its cluster",
     "connections_kept": "a planned move cuts and changes no open connection",
     "healthy": "everything runs again soon after the last fault, without a hand",
     "nothing_left": "no process, descriptor, state file or rule stays behind",

@@ -27,6 +27,7 @@ class Story:
     """What is played: a kind of Acts, its rounds, and what of them goes into the report."""
     name, network = None, None
     acts = None
+    with_watchdog = False
     figures = ()  # (act, figure)
 
     def begin(self, seed):
@@ -86,7 +87,7 @@ def soak(story, options, count, minutes, path):
     drawn = story.begin(options.seed)
     with open(Path(path).with_name(f"{story.name}.log"), "w") as log:
         lab = make_lab(name=options.name, state=options.state, network=options.network,
-                       token_ms=TOKEN_MS, disk_mib=DISK_MIB)
+                       token_ms=TOKEN_MS, disk_mib=DISK_MIB, with_watchdog=story.with_watchdog)
         acts, goes_on = story.acts(lab, Screen(log), time.time()), True
         try:
             acts.set_up()

@@ -11,8 +11,8 @@ case ${1-} in
 start)
 	alive && exit 0
 	run=$(uname -n).$(cut -c1-8 /proc/sys/kernel/random/boot_id).$$
-	setsid /usr/libexec/relevo/writer "${OCF_RESKEY_device:-/dev/drbd0}" /var/log/acked "$run" \
-		"${OCF_RESKEY_pause:-5}" \
+	setsid /usr/libexec/relevo/writer "${OCF_RESKEY_device:-/dev/drbd0}" \
+		"${OCF_RESKEY_report:-/var/log/acked}" "$run" "${OCF_RESKEY_pause:-5}" \
 		</dev/null >/dev/null 2>>/var/log/writer &
 	echo $! >"$pidfile"
 	exit 0
@@ -42,6 +42,11 @@ meta-data)
 		<longdesc lang="en">The mirror.</longdesc>
 		<shortdesc lang="en">The mirror.</shortdesc>
 		<content type="string" default="/dev/drbd0"/>
+		</parameter>
+		<parameter name="report">
+		<longdesc lang="en">The file that lists the acknowledged records.</longdesc>
+		<shortdesc lang="en">The file that lists the acknowledged records.</shortdesc>
+		<content type="string" default="/var/log/acked"/>
 		</parameter>
 		<parameter name="pause">
 		<longdesc lang="en">Between two records, in ms.</longdesc>
