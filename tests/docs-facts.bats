@@ -262,6 +262,20 @@ figures_of_relevo() {
 	says metrics "at most $(after PerSource= <$socket) connections at a time, all together $(after MaxConnections= <$socket)"
 }
 
+figures_of_watchdog() {
+	local at=command/relevo
+	local least=$(const $at/watchdog_timeouts.h WATCHDOG_LEAST_S)
+	says README "stalls for $least s"
+	says two-sites "stalls for $least s"
+	says watchdog "stalls for $least s"
+	says watchdog "W, $least s by default"
+	says watchdog "($least to $(const $at/watchdog_timeouts.h WATCHDOG_MOST_S) s)"
+	says watchdog "Pacemaker waits $((2 * least)) s"
+	says watchdog "stays silent for $(const $at/watchdog_timeouts.c SILENT_BMC_S) s"
+	says watchdog "the pause is up to $((2 * $(/lib/drbd/drbdsetup-84 xml-help connect | after '"ping-int".*?<default>'))) s"
+	says relevo "assumed to take $(const $at/fencing_time.c SWITCH_MS 1000) s"
+}
+
 port_of() { # DAEMON
 	ss -Hlnptu | grep "\"${1:0:15}\"" | grep -oP ':\K\d+(?= )' | head -n 1
 }
@@ -366,6 +380,7 @@ figures_of_measurements() {
 	says takeover-time "by that trace a start took…with them"
 	says README "It takes five to ten minutes"
 	says README "[less than a second]"
+	says README "at the other site within a minute"
 	says development "\`make check-fast\` | in a minute"
 	says live-moves "waits for a second or three"
 	says takeover-time "Pacemaker 2.1 pauses for a second"
@@ -375,7 +390,7 @@ figures_of_measurements() {
 
 @test "each figure is that of its source" {
 	start_daemons
-	for part in of_{agents,relevo,ports,others,tests,examples,measurements} in_words; do
+	for part in of_{agents,relevo,watchdog,ports,others,tests,examples,measurements} in_words; do
 		figures_$part
 	done >"$BATS_TEST_TMPDIR/said"
 	run -0 stated figures <"$BATS_TEST_TMPDIR/said"
