@@ -70,8 +70,9 @@ setup_file() {
 		run ! on $node pgrep -x 'sbd|relevo-quorumd'
 		run ! on $node sh -c 'grep wait_for_all /etc/corosync/corosync.conf || corosync-quorumtool -s | grep WaitForAll'
 	done
-	lab cut $C
 	on $B systemctl stop pacemaker corosync
+	writes $A 2
+	lab cut $C
 	until_true 30 eval '! on $A ip -o addr | grep -qF "$ADDRESS/"'
 	on $A crm_mon -1 | grep 'WITHOUT quorum'
 	[ "$(wc -l <"$STATE/ends")" = "$ended" ]
