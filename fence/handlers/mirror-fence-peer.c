@@ -62,7 +62,7 @@ static struct {
 	char peer[DRBD_NAME_MAX]; /* as the cluster calls it */
 	time_t began;
 	long long start; /* the same as an instant */
-} fence = { .inquiry.lock = -1, .poll.lock = -1 };
+} fence = { .inquiry.lock = -1, .poll = { .lock = -1, .turn = -1 } };
 
 /* Writes a message to the log, and to standard error for a person who called. --quiet: no news. */
 __attribute__((format(printf, 2, 3))) static void report(int priority, const char *format, ...)
@@ -209,6 +209,7 @@ static enum fence_verdict judge_peer(struct fence_course *course, const char **r
 
 	fence.all = fence.inquiry.deadline;
 	while ((step = fence_course_next(course, &answer, ret_why)) != FENCE_END) {
+		shared_poll_take_turn(&fence.poll, course);
 		/* The last questions come when the time is over, and need some, too. */
 		fence.inquiry.deadline =
 			deadline_left(&fence.all) > LAST_TIME ? fence.all : deadline_in(LAST_TIME);

@@ -9,8 +9,9 @@
 #include "base/cleanup.h"
 #include "base/state.h"
 
-/* A sleeping handler looks by itself after this time, in case the one that polls is stuck. */
+/* A waiting handler goes on after these times, in case the one with the lock is stuck. */
 #define LONGEST_SLEEP_MS 30000
+#define LONGEST_QUEUE_MS 60000
 
 /* True if frozen I/O waits for the peer's node, and not for anything about this one resource. */
 static bool waits_for_node(const struct fence_course *course)
@@ -33,8 +34,10 @@ bool shared_poll_wait(struct shared_poll *poll, const struct fence_course *cours
 		return false;
 	snprintf(name, sizeof(name), "peer-poll-%s", peer);
 	lock = state_lock(name, &deadline);
-	if (lock >= 0)
-		*poll = (struct shared_poll){ .lock = lock, .seen = course->facts.cluster };
+	if (lock >= 0) {
+		poll->lock = lock;
+		poll->seen = course->facts.cluster;
+	}
 	if (lock != -ETIMEDOUT)
 		return false;
 	deadline = deadline_in(LONGEST_SLEEP_MS);
@@ -52,4 +55,14 @@ void shared_poll_update(struct shared_poll *poll, const struct fence_course *cou
 
 	if (poll->lock >= 0 && !(is_same && waits_for_node(course)))
 		close(steal_fd(&poll->lock));
+}
+
+void shared_poll_take_turn(struct shared_poll *poll, const struct fence_course *course)
+{
+	struct deadline deadline = deadline_in(LONGEST_QUEUE_MS);
+
+	if (course->step == FENCE_LOOK && course->frozen && poll->turn < 0)
+		poll->turn = state_lock("handler-turn", &deadline);
+	if ((course->step == FENCE_REST || course->step == FENCE_ASK_PEER) && poll->turn >= 0)
+		close(steal_fd(&poll->turn));
 }

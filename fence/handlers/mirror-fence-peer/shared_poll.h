@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * When a node is lost, DRBD starts one handler for each resource, and all of them wait for the same
- * fencing. Only one of them polls the cluster, and the others sleep until it sees a change.
- * Otherwise twenty handlers would load Pacemaker just when sbd needs it to answer quickly.
+ * fencing. They access the CIB one at a time. Only one of them polls the cluster, and the others
+ * sleep until it sees a change. Otherwise twenty handlers would load Pacemaker just when sbd needs
+ * it to answer quickly.
  */
 #ifndef RELEVO_SHARED_POLL_H
 #define RELEVO_SHARED_POLL_H
@@ -11,6 +12,7 @@
 
 struct shared_poll {
 	int lock;                  /* held while this handler polls for all; otherwise -1 */
+	int turn;                  /* held while it reads or changes the CIB; otherwise -1 */
 	struct fence_cluster seen; /* what the cluster reported when the lock was taken */
 };
 
@@ -23,5 +25,11 @@ bool shared_poll_wait(
 
 /* Called before each step. Wakes the other handlers if what they wait for has changed. */
 void shared_poll_update(struct shared_poll *poll, const struct fence_course *course);
+
+/*
+ * Called before each step. With frozen I/O, waits until no other handler reads or changes the CIB.
+ * A promotion does not wait, because its time is limited.
+ */
+void shared_poll_take_turn(struct shared_poll *poll, const struct fence_course *course);
 
 #endif
