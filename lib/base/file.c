@@ -17,8 +17,9 @@
 #include "cleanup.h"
 #include "file.h"
 
-#define LINKS_MOST    40 /* on the way, as in the kernel */
-#define LOCK_INTERVAL 50 /* ms */
+#define LINKS_MOST    40  /* on the way, as in the kernel */
+#define LOCK_INTERVAL 50  /* ms between two attempts, at first */
+#define LOCK_LONGEST  500 /* it grows to about this, so that many waiting processes cost little */
 
 ssize_t file_read(const char *path, char *text, size_t size)
 {
@@ -397,12 +398,13 @@ int file_lock(const char *path, const struct deadline *deadline)
 
 	if (fd < 0)
 		return fd;
-	while (flock(fd, LOCK_EX | LOCK_NB) < 0) {
+	for (long ms = LOCK_INTERVAL; flock(fd, LOCK_EX | LOCK_NB) < 0;
+		ms += ms < LOCK_LONGEST ? ms / 10 : 0) {
 		int error = errno;
 
 		if (error != EWOULDBLOCK || deadline_left(deadline) == 0)
 			return error == EWOULDBLOCK ? -ETIMEDOUT : -error;
-		deadline_pause(deadline, LOCK_INTERVAL);
+		deadline_pause(deadline, ms);
 	}
 	return steal_fd(&fd);
 }
