@@ -23,6 +23,11 @@ fenced_at() { # NODE: when the last wait for its watchdog has ended, in ms
 	grep -ah "Self-fencing.* by $1 .*assumed complete" "$STATE"/log/*/messages | tr -d . | cut -d' ' -f1 | sort -n | tail -n 1
 }
 
+# The handlers take turns, so a slow host may not finish all of them before the fencing.
+first_resumed() { # NODE: prints the resource
+	grep -aoPm 1 'mirror-fence-peer\(\K\w+(?=\).* returns 4 )' "$STATE/log/$1/messages"
+}
+
 all_run_on() { # NODE
 	[ "$(on "$1" crm_mon -1 </dev/null | grep -c "vm-.*Started $1")" = 20 ]
 }
@@ -52,14 +57,16 @@ all_run_on() { # NODE
 	began=$(now)
 	lose_bmc $A
 	power_off $A
-	until_true 40 eval 'grep -qa "Waiting 20s for $A to self-fence" "$STATE"/log/*/messages'
-	writes $B 2
+	until_true 40 first_resumed $B
+	run -0 on $B drbdsetup status "$(first_resumed $B)"
+	[[ $output == *role:Primary* && $output != *suspended* ]] || fail "$output"
 	[ -z "$(fenced_at $A)" ] || fail "the survivor has waited for the fencing"
-	run ! runs_on vm-1 $B
+	[ "$(records $B 1)" = 0 ]
 	writes $B 1
-	note "failover: $(($(now) - began)) ms; pause of the surviving writer: $(longest_pause) ms"
+	note "failover: $(($(now) - began)) ms"
+	writes $B 2
 	until_true 60 all_run_on $B
-	note "all 20 run after $(($(now) - began)) ms"
+	note "all 20 run after $(($(now) - began)) ms; pause of the surviving writer: $(longest_pause) ms"
 	lost_no_record $A $B 1
 	restore_bmc $A
 	power_on $A
