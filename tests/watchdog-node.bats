@@ -83,7 +83,9 @@ all_run_on() { # NODE
 	until_true 60 has_ended $B 1
 	run ! runs_on vm-2 $A
 	writes $A 2
-	note "reset after $(($(last_end $B) - began)) ms, failover after $(($(now) - began)) ms, pause $(longest_pause) ms"
+	note "reset after $(($(last_end $B) - began)) ms, failover after $(($(now) - began)) ms"
+	writes $A 1
+	note "pause of the surviving writer: $(longest_pause) ms"
 	[ "$(fenced_at $B)" -gt "$(last_end $B)" ]
 	lost_no_record $B $A 2
 	restore_bmc $B

@@ -62,7 +62,7 @@ static struct {
 	char peer[DRBD_NAME_MAX]; /* as the cluster calls it */
 	time_t began;
 	long long start; /* the same as an instant */
-} fence = { .inquiry.lock = -1, .poll = { .lock = -1, .turn = -1 } };
+} fence = { .inquiry.lock = -1 };
 
 /* Writes a message to the log, and to standard error for a person who called. --quiet: no news. */
 __attribute__((format(printf, 2, 3))) static void report(int priority, const char *format, ...)
@@ -208,6 +208,7 @@ static enum fence_verdict judge_peer(struct fence_course *course, const char **r
 	enum fence_step step;
 
 	fence.all = fence.inquiry.deadline;
+	fence.poll = shared_poll_new();
 	while ((step = fence_course_next(course, &answer, ret_why)) != FENCE_END) {
 		shared_poll_take_turn(&fence.poll, course);
 		/* The last questions come when the time is over, and need some, too. */

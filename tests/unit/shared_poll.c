@@ -38,14 +38,14 @@ static bool wakes_within(int fd, int ms)
 }
 
 /* A second handler. The descriptor becomes readable when it may access the CIB. */
-static int start_reader(const struct shared_poll *first, bool frozen)
+static int start_reader(const struct shared_poll *first, int queue, bool frozen)
 {
 	int ends[2];
 
 	if (pipe(ends) < 0)
 		return -1;
 	if (fork() == 0) {
-		struct shared_poll second = { .lock = -1, .turn = -1 };
+		struct shared_poll second = { .lock = -1, .queue = queue, .turn = -1 };
 
 		close(first->turn);
 		shared_poll_take_turn(
@@ -63,8 +63,9 @@ static void test_turns(enum fence_step last, const char *name)
 	int reader;
 
 	shared_poll_take_turn(&first, &course);
-	ok(wakes_within(start_reader(&first, false), 20000), "a promotion does not wait");
-	reader = start_reader(&first, true);
+	ok(wakes_within(start_reader(&first, 0, false), 20000), "a promotion does not wait");
+	ok(wakes_within(start_reader(&first, 1, true), 20000), "nor does one of another queue");
+	reader = start_reader(&first, 0, true);
 	course.step = FENCE_EXCLUDE;
 	shared_poll_take_turn(&first, &course);
 	ok(!wakes_within(reader, 500), "frozen I/O waits while the first handler changes the CIB");

@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <sys/sysinfo.h>
 #include <unistd.h>
 
 #include "base/cleanup.h"
@@ -12,6 +13,11 @@
 /* A waiting handler goes on after these times, in case the one with the lock is stuck. */
 #define LONGEST_SLEEP_MS 30000
 #define LONGEST_QUEUE_MS 60000
+
+struct shared_poll shared_poll_new(void)
+{
+	return (struct shared_poll){ .lock = -1, .queue = getpid() % get_nprocs(), .turn = -1 };
+}
 
 /* True if frozen I/O waits for the peer's node, and not for anything about this one resource. */
 static bool waits_for_node(const struct fence_course *course)
@@ -60,9 +66,11 @@ void shared_poll_update(struct shared_poll *poll, const struct fence_course *cou
 void shared_poll_take_turn(struct shared_poll *poll, const struct fence_course *course)
 {
 	struct deadline deadline = deadline_in(LONGEST_QUEUE_MS);
+	char name[32];
 
+	snprintf(name, sizeof(name), "handler-queue-%d", poll->queue);
 	if (course->step == FENCE_LOOK && course->frozen && poll->turn < 0)
-		poll->turn = state_lock("handler-turn", &deadline);
+		poll->turn = state_lock(name, &deadline);
 	if ((course->step == FENCE_REST || course->step == FENCE_ASK_PEER) && poll->turn >= 0)
 		close(steal_fd(&poll->turn));
 }
