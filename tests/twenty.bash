@@ -46,7 +46,7 @@ set_up() { # NAME
 	export STATE=$BATS_FILE_TMPDIR/state
 	"$BATS_TEST_DIRNAME/lab/guest" cloud
 	lab --name "$1" --network $NETWORK --kind uml --no-cluster --plain c --ssh --disks 1 --disk-mib 200 \
-		--volumes --memory 800 up
+		--volumes --memory 1024 up
 	prepare a b c
 	make_bmc a 21
 	make_bmc b 22

@@ -32,7 +32,7 @@ NOWHERE = "02:00:00:00:00:fe"  # no card has this address
 def make_lab(with_watchdog=False, **options):
     """A lab for them; options: its name, place, network, token and the size of the disks. With the
     watchdog it has the fencing of relevo join --watchdog; without, the lab's power switch."""
-    return Lab(kind="uml", plain=(ARBITRATOR,), disks=len(DISKS), memory_mib=768,
+    return Lab(kind="uml", plain=(ARBITRATOR,), disks=len(DISKS), memory_mib=1024,
                sbd=watchdog.sbd_settings(options["token_ms"]) if with_watchdog else None,
                die_with_parent=True, **options)
 
