@@ -238,13 +238,25 @@ void check_clock(struct doctor *doctor)
 	}
 }
 
+/*
+ * crm_mon shows "<3.15.1" for a node without the attribute #feature-set, which Pacemaker 3.0 can
+ * lose in a restart. No node can be older than the DC, whose feature set is that of the CIB.
+ */
+static const char *read_feature_set(const struct doctor *doctor, const xmlNode *node)
+{
+	const char *version = xml_get(node, "feature_set");
+	const char *least = xml_get(doctor->cib, "crm_feature_set");
+
+	return *version == '<' && strverscmp(least, version + 1) >= 0 ? "" : version;
+}
+
 void check_versions(struct doctor *doctor)
 {
 	const xmlNode *first = xml_child(xml_child(doctor->monitor, "nodes"), "node");
-	const char *version = xml_get(first, "feature_set");
+	const char *version = read_feature_set(doctor, first);
 
 	for (const xmlNode *node = first; node; node = xml_next(node, "node")) {
-		const char *other = xml_get(node, "feature_set");
+		const char *other = read_feature_set(doctor, node);
 
 		if (!*version || !*other || strcmp(version, other) == 0 ||
 			xml_is(node, "online", "false"))

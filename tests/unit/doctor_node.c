@@ -105,6 +105,13 @@ static void test_versions(void)
 	same_text(says(check_versions),
 		"pacemaker on 'a' and on 'b' is not the same version (feature set 3.16.1 and 3.19.0)",
 		"two versions");
+	monitor = "<pacemaker-result><nodes><node name='a' feature_set='3.20.0'/>"
+		  "<node name='b' feature_set='&lt;3.15.1'/></nodes></pacemaker-result>";
+	cluster = "<cib crm_feature_set='3.20.0'/>";
+	same_text(says(check_versions), "", "a node has lost the attribute");
+	cluster = "<cib crm_feature_set='3.7.1'/>";
+	ok(*says(check_versions), "a node is too old to have it");
+	cluster = CIB;
 }
 
 static void test_paths(void)
