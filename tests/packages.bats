@@ -88,7 +88,7 @@ note_services() {
 	systemctl --root=/ enable relevo-metrics.socket
 	dpkg --remove "${PACKAGES[@]}"
 	grep -qx "relevo-metrics.socket stop" /run/services
-	grep -qx "relevo-quorumd.service stop" /run/services
+	grep -q "invoke stop .*relevo-quorumd.service" "$BATS_TEST_TMPDIR/relevo/DEBIAN/prerm"
 	[ -d /run/relevo ]
 	dpkg --purge "${PACKAGES[@]}"
 	rm -r /run/systemd
