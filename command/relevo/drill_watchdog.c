@@ -168,9 +168,8 @@ static enum verb_code check_blackout(struct drill_run *run)
 	while (code == VERB_DONE && (device = fence_device_next(cib, device))) {
 		const char *id = xml_get(device, "id"), *address = find_address(device);
 
-		if (!fence_device_is_for(device, run->record->name) ||
-			fence_device_is_stopped(device) ||
-			xml_is(cib_agent(device), "type", FENCE_FOR_GUESTS))
+		if (!fence_device_is_for_host(device, run->record->name) ||
+			fence_device_is_stopped(device))
 			continue;
 		if (!address)
 			return verb_refuse(0, "stop that device for the drill",

@@ -73,8 +73,7 @@ static long silence_ms(const xmlNode *cib, const xmlNode *device)
 static bool try_device(struct attempt *attempt, const xmlNode *device)
 {
 	if (!device || fence_device_is_stopped(device) ||
-		!fence_device_is_for(device, attempt->node) ||
-		xml_is(cib_agent(device), "type", FENCE_FOR_GUESTS))
+		!fence_device_is_for_host(device, attempt->node))
 		return false;
 	attempt->ms += delay_ms(device, attempt->node);
 	if (cib_is_agent(device, pill_agents)) {

@@ -154,12 +154,6 @@ static bool add_level(xmlNode *topology, const char *node, int index, const char
 	return index <= FENCE_LEVEL_MAX;
 }
 
-static bool fences_host(const xmlNode *device, const char *node)
-{
-	return fence_device_is_for(device, node) &&
-	       !xml_is(cib_agent(device), "type", FENCE_FOR_GUESTS);
-}
-
 /* Without a topology any one device may fence a node, so each becomes a level of its own. */
 static bool add_node(xmlNode *update, xmlNode *topology, const xmlNode *cib, const char *node)
 {
@@ -169,7 +163,7 @@ static bool add_node(xmlNode *update, xmlNode *topology, const xmlNode *cib, con
 	while ((level = fence_level_next(cib, node, last)))
 		last = level;
 	while ((device = fence_device_next(cib, device))) {
-		if (!fences_host(device, node))
+		if (!fence_device_is_for_host(device, node))
 			continue;
 		add_device_options(update, device);
 		if (!last)

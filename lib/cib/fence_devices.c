@@ -140,6 +140,12 @@ long fence_device_base_delay(const xmlNode *device, const char *node)
 	return 0;
 }
 
+bool fence_device_is_for_host(const xmlNode *device, const char *node)
+{
+	return fence_device_is_for(device, node) &&
+	       !xml_is(cib_agent(device), "type", FENCE_FOR_GUESTS);
+}
+
 bool fence_device_is_own(const xmlNode *device)
 {
 	static const char *const own[] = { "stonith:fence_ipmi", "stonith:fence_domain",

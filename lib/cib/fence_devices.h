@@ -52,6 +52,9 @@ bool fence_has_watchdog(const xmlNode *cib, const char *node);
 int fence_devices_missing(
 	const char *text, size_t size, const char *useless, char *host, size_t host_size);
 
+/* As fence_device_is_for(), but false for a device that fences only guests. */
+bool fence_device_is_for_host(const xmlNode *device, const char *node);
+
 /* True if its agent is one of relevo's. */
 bool fence_device_is_own(const xmlNode *device);
 
