@@ -457,6 +457,14 @@ watched() { # TIMES
 	done
 }
 
+@test "metrics: with watchdog fencing a service survives the loss of its site" {
+	crm_attribute --name stonith-watchdog-timeout --update 20s
+	as_cluster
+	relevo metrics >metrics
+	grep -q '^relevo_service_survives_site_loss{service="g1",site="a"} 1$' metrics
+	grep -q '^relevo_site_loss_needs_person{site="a"} 0$' metrics
+}
+
 @test "metrics: an alert if pacemaker answers on no node, or nobody does" {
 	cp "$ROOT/lib/prometheus/relevo-alerts.yml" .
 	cat >tests.yml <<-'END'
