@@ -30,7 +30,7 @@ PKGS := libmnl libvirt libxml-2.0 hwloc libquorum libvotequorum libcmap libcpg l
 # Who names the libraries by hand needs no pkg-config.
 by_hand := $(filter command environment,$(origin LDLIBS))
 
-override CFLAGS  += -std=gnu11 -D_GNU_SOURCE -iquote lib -iquote . -iquote $(B)/texts -MMD -MP $(WARN)
+override CFLAGS  += -std=gnu11 -D_GNU_SOURCE -iquote lib -iquote . -iquote command/relevo -iquote $(B)/texts -MMD -MP $(WARN)
 # An agent of others may still name a header without its room: "agent.h" for "ocf/agent.h".
 override CFLAGS  += $(addprefix -idirafter ,$(sort $(dir $(wildcard lib/*/*.h))))
 override CFLAGS  += -DRELEVO_VERSION='"$(VERSION)"' -DRELEVO_LIBEXEC='"$(libexec)"'
@@ -59,11 +59,11 @@ services := $(wildcard lib/systemd/*.service lib/systemd/*.socket)
 scripts := $(patsubst lib/scripts/%.sh,$(B)/helpers/%,$(wildcard lib/scripts/*.sh))
 shared  := $(wildcard lib/prometheus/*)
 # Each program's own parts, in the folder of its name, and the rooms of lib/.
-parts   := $(filter-out lib/helpers/helper_%,$(wildcard agents/*/*.c fence/fence_*/*.c fence/*/*/*.c command/*/*.c \
-	lib/*/*.c lib/helpers/*/*.c))
+parts   := $(filter-out lib/helpers/helper_%,$(wildcard agents/*/*.c fence/fence_*/*.c fence/*/*/*.c \
+	command/*/*/*.c command/*/*/*/*.c lib/*/*.c lib/helpers/*/*.c))
 objects := $(patsubst %.c,$(B)/obj/%.o,$(parts))
 # What a program has in it as it stands here, such as a page's style: "NAME.css.h" is it as a string of C.
-texts   := $(patsubst %,$(B)/texts/%.h,$(wildcard command/*/*.css command/*/*.js))
+texts   := $(patsubst %,$(B)/texts/%.h,$(wildcard command/*/*/*.css command/*/*/*.js))
 sources  = $(shell find agents fence command lib tests -name '*.[ch]')
 
 .PHONY: all help programs units fuzzers fakes explore install stage deps-build deps-deb deps-demo deps-check deps-night deps-bench deps \

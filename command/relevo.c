@@ -7,29 +7,34 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/child.h"
 #include "base/cleanup.h"
+#include "base/deadline.h"
+#include "cli/message.h"
+#include "cli/subcommand.h"
 #include "fencing/fencing.h"
 #include "ocf/metadata.h"
-#include "relevo/verb.h"
+#include "ocf/param.h"
+#include "verbs/subcommands.h"
 
 #define HELP_HINT "relevo --help lists the verbs"
 
-static const struct verb *const verbs[] = {
-	&verb_status,
-	&verb_doctor,
-	&verb_drill,
-	&verb_move,
-	&verb_drain,
-	&verb_join,
-	&verb_leave,
-	&verb_metrics,
-	&verb_backup,
-	&verb_restore,
-	&verb_add,
-	&verb_change,
-	&verb_remove,
+static const struct subcommand *const verbs[] = {
+	&status_subcommand,
+	&doctor_subcommand,
+	&drill_subcommand,
+	&move_subcommand,
+	&drain_subcommand,
+	&join_subcommand,
+	&leave_subcommand,
+	&metrics_subcommand,
+	&backup_subcommand,
+	&restore_subcommand,
+	&add_subcommand,
+	&change_subcommand,
+	&remove_subcommand,
 	NULL,
 };
 
@@ -46,7 +51,7 @@ static const char examples[] =
 	"relevo move --home\nrelevo drain a\nrelevo add g5 --image=debian-12.qcow2 --size=20G\n"
 	"relevo change g5 vda=+10G\nrelevo backup g5 /srv/backups";
 
-static const struct param *first_option(const struct verb *verb)
+static const struct param *first_option(const struct subcommand *verb)
 {
 	return verb->options->name ? verb->options : verb->options->more;
 }
@@ -55,12 +60,12 @@ static void print_help(FILE *to)
 {
 	fputs("usage: relevo VERB [OPTION ...]\nShows, checks and changes a cluster with two sites.\n",
 		to);
-	for (const struct verb *const *verb = verbs; *verb; verb++)
+	for (const struct subcommand *const *verb = verbs; *verb; verb++)
 		fprintf(to, "  %-8s %s\n", (*verb)->name, (*verb)->summary);
 	fputs("relevo VERB --help lists the options of a verb.\n", to);
 }
 
-static void print_verb_help(const struct verb *verb, FILE *to)
+static void print_verb_help(const struct subcommand *verb, FILE *to)
 {
 	fprintf(to, "usage: relevo %s%s%s [OPTION ...]\n%s.\n", verb->name,
 		*verb->operands ? " " : "", verb->operands, verb->summary);
@@ -80,13 +85,13 @@ static void print_manual(FILE *to)
 
 	metadata_head(&head, to);
 	fputs(".SH VERBS\n", to);
-	for (const struct verb *const *verb = verbs; *verb; verb++) {
+	for (const struct subcommand *const *verb = verbs; *verb; verb++) {
 		fprintf(to, ".SS %s %s\n", (*verb)->name, (*verb)->operands);
 		markup(to, markup_troff, "", (*verb)->summary, ". ", (*verb)->text, "\n", NULL);
 		option_list_man((*verb)->options, to);
 	}
 	fputs(".SH OPTIONS OF ALL VERBS\n", to);
-	option_list_man(verb_common, to);
+	option_list_man(common_options, to);
 	markup(to, markup_troff, ".SH EXIT STATUS\n", codes, "\n", NULL);
 	metadata_examples(examples, to);
 	metadata_see_also("relevo", to);
@@ -98,10 +103,10 @@ static void print_completion(FILE *to)
 	      "\tlocal word=${COMP_WORDS[COMP_CWORD]} words=\n"
 	      "\tcase $COMP_CWORD:${COMP_WORDS[1]} in\n\t1:*) words='",
 		to);
-	for (const struct verb *const *verb = verbs; *verb; verb++)
+	for (const struct subcommand *const *verb = verbs; *verb; verb++)
 		fprintf(to, "%s ", (*verb)->name);
 	fputs("--help --version' ;;\n", to);
-	for (const struct verb *const *verb = verbs; *verb; verb++) {
+	for (const struct subcommand *const *verb = verbs; *verb; verb++) {
 		fprintf(to, "\t*:%s) words='", (*verb)->name);
 		for (const struct param *row = first_option(*verb); row->name;
 			row = param_next(row)) {
@@ -117,9 +122,9 @@ static void print_completion(FILE *to)
 		to);
 }
 
-static const struct verb *find_verb(const char *name)
+static const struct subcommand *find_verb(const char *name)
 {
-	for (const struct verb *const *verb = verbs; *verb; verb++)
+	for (const struct subcommand *const *verb = verbs; *verb; verb++)
 		if (strcasecmp((*verb)->name, name) == 0)
 			return *verb;
 	return NULL;
@@ -142,21 +147,21 @@ static int run_alone(const char *word)
 }
 
 /* The verb's rows and the common ones in one table, as the reader of a command line wants them. */
-static const struct param *join_rows(const struct verb *verb)
+static const struct param *join_rows(const struct subcommand *verb)
 {
 	static struct param rows[FENCING_ROWS];
 	int count = 0;
 
 	for (const struct param *row = verb->options; row->name && count < FENCING_ROWS - 1; row++)
 		rows[count++] = *row;
-	for (const struct param *row = verb_common; row->name && count < FENCING_ROWS - 1; row++)
+	for (const struct param *row = common_options; row->name && count < FENCING_ROWS - 1; row++)
 		rows[count++] = *row;
 	return rows;
 }
 
 /* Reads the options. The operands are what is left of `argv`, from *ret_operands on. */
-static enum verb_code read_options(
-	const struct verb *verb, int argc, char **argv, char ***ret_operands)
+static enum exit_code read_options(
+	const struct subcommand *verb, int argc, char **argv, char ***ret_operands)
 {
 	static struct fencing_input input;
 	struct param_fault fault;
@@ -167,37 +172,37 @@ static enum verb_code read_options(
 	input.rows = join_rows(verb);
 	input.operands = argv + argc;
 	if (fencing_take_arguments(&input, argc, argv, problem, sizeof(problem)) < 0)
-		return verb_refuse(0, hint, "%s", problem);
+		return cli_error(0, hint, "%s", problem);
 	if (input.empty)
-		return verb_refuse(0, "give one, or leave out the option",
-			"option '%s' has no value", input.empty);
+		return cli_error(0, "give one, or leave out the option", "option '%s' has no value",
+			input.empty);
 	param_load_from(input.rows, fencing_value, &input, &fault);
 	if (fault.code)
-		return verb_refuse(0, *fault.hint ? fault.hint : NULL, "%s", fault.text);
-	if (verb_wanted.timeout == 0)
-		return verb_refuse(0, "10s, say", "--timeout=0 leaves the cluster no time");
+		return cli_error(0, *fault.hint ? fault.hint : NULL, "%s", fault.text);
+	if (cli_options.timeout == 0)
+		return cli_error(0, "10s, say", "--timeout=0 leaves the cluster no time");
 	count = (int)(argv + argc - input.operands);
-	if (!verb_wanted.help && (count < verb->least || count > verb->most))
-		return verb_refuse(0, hint, "%s takes %s, not %d operand%s", verb->name,
+	if (!cli_options.help && (count < verb->least || count > verb->most))
+		return cli_error(0, hint, "%s takes %s, not %d operand%s", verb->name,
 			*verb->operands ? verb->operands : "options alone", count,
 			count == 1 ? "" : "s");
 	*ret_operands = input.operands;
-	return VERB_DONE;
+	return EXIT_OK;
 }
 
-static enum verb_code run_verb(const struct verb *verb, int argc, char **argv)
+static enum exit_code run_verb(const struct subcommand *verb, int argc, char **argv)
 {
 	struct deadline deadline;
 	char **operands;
-	enum verb_code code = read_options(verb, argc, argv, &operands);
+	enum exit_code code = read_options(verb, argc, argv, &operands);
 
-	if (code != VERB_DONE)
+	if (code != EXIT_OK)
 		return code;
-	if (verb_wanted.help) {
+	if (cli_options.help) {
 		print_verb_help(verb, stdout);
-		return VERB_DONE;
+		return EXIT_OK;
 	}
-	deadline = deadline_in(verb_wanted.timeout);
+	deadline = deadline_in(cli_options.timeout);
 	return verb->run(operands, &deadline);
 }
 
@@ -215,21 +220,21 @@ static void extend_path(void)
 
 int main(int argc, char **argv)
 {
-	const struct verb *verb;
+	const struct subcommand *verb;
 	int code;
 
 	extend_path();
 	if (argc < 2) {
 		print_help(stderr);
-		return VERB_REFUSED;
+		return EXIT_REFUSED;
 	}
 	code = run_alone(argv[1]);
 	if (code != 0) {
 		verb = find_verb(argv[1]);
 		code = verb ? (int)run_verb(verb, argc - 1, argv + 1)
-			    : (int)verb_refuse(0, HELP_HINT, "'%s' is no verb", argv[1]);
+			    : (int)cli_error(0, HELP_HINT, "'%s' is no verb", argv[1]);
 	}
 	if (fflush(stdout) != 0 || ferror(stdout))
-		return verb_refuse(errno, NULL, "cannot write");
+		return cli_error(errno, NULL, "cannot write");
 	return code;
 }

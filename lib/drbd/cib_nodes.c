@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/host_name.h"
 #include "base/xml.h"
 #include "cib_nodes.h"
 #include "drbd.h"
@@ -40,7 +41,7 @@ const xmlNode *cib_find_node(const xmlNode *cib, const char *name, const xmlNode
 		node = skip(xml_next(node, "node"), except)) {
 		if (strcasecmp(xml_get(node, "uname"), name) == 0)
 			return node;
-		if (drbd_is_same_host(xml_get(node, "uname"), name)) {
+		if (host_name_matches(xml_get(node, "uname"), name)) {
 			found = node;
 			count++;
 		}
@@ -54,7 +55,7 @@ bool cib_is_remote(const xmlNode *cib, const char *name)
 
 	for (const xmlNode *node = xml_child(nodes, "node"); node; node = xml_next(node, "node"))
 		if (strcmp(xml_get(node, "type"), "remote") == 0 &&
-			drbd_is_same_host(xml_get(node, "uname"), name))
+			host_name_matches(xml_get(node, "uname"), name))
 			return true;
 	return false;
 }
@@ -73,7 +74,7 @@ static bool is_one_of(const xmlNode *node, const char *hosts)
 	int length = 0;
 
 	for (; sscanf(hosts, " %127s%n", host, &length) == 1; hosts += length)
-		if (drbd_is_same_host(host, name))
+		if (host_name_matches(host, name))
 			return true;
 	return false;
 }

@@ -7,6 +7,7 @@
 #include <strings.h>
 
 #include "base/cleanup.h"
+#include "base/host_name.h"
 #include "drbd.h"
 
 static const char *const disks[] = {
@@ -113,16 +114,6 @@ const char *drbd_object(const struct drbd *drbd, const struct drbd_peer *peer, c
 	return text;
 }
 
-bool drbd_is_same_host(const char *a, const char *b)
-{
-	size_t length = strcspn(a, ".");
-
-	if (strcasecmp(a, b) == 0)
-		return true;
-	return length && length == strcspn(b, ".") && strncasecmp(a, b, length) == 0 &&
-	       (!a[length] || !b[length]);
-}
-
 const struct drbd_peer *drbd_find_peer(const struct drbd *drbd, const char *node)
 {
 	const struct drbd_peer *only = NULL;
@@ -131,7 +122,7 @@ const struct drbd_peer *drbd_find_peer(const struct drbd *drbd, const char *node
 	for (int i = 0; i < drbd->peers; i++) {
 		const struct drbd_peer *peer = &drbd->peer[i];
 
-		if (drbd_is_same_host(peer->name, node))
+		if (host_name_matches(peer->name, node))
 			return peer;
 		if (!peer->client) {
 			only = peer;

@@ -121,9 +121,6 @@ const struct drbd_peer *drbd_primary_peer(const struct drbd *drbd);
 const char *drbd_object(const struct drbd *drbd, const struct drbd_peer *peer, const char *resource,
 	char text[2 * DRBD_NAME_MAX]);
 
-/* True if two names are the same in any case, or one is the other without its domain. */
-bool drbd_is_same_host(const char *a, const char *b);
-
 /*
  * The peer on this node, which a cluster may call "alpha" where DRBD says "alpha.example.org". If
  * no name fits, the only peer with a copy of the data; or NULL.

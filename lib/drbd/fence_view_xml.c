@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/host_name.h"
 #include "base/value.h"
 #include "base/xml.h"
 #include "cib/cib.h"
@@ -118,7 +119,7 @@ static bool is_peer_implied(const struct reader *reader)
 
 	sscanf(reader->question->allowed, "%127s", host);
 	return reader->question->one_peer && *host &&
-	       !drbd_is_same_host(host, xml_get(reader->node, "uname")) &&
+	       !host_name_matches(host, xml_get(reader->node, "uname")) &&
 	       (!most || strcmp(most, "1") != 0);
 }
 

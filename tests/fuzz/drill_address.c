@@ -1,25 +1,27 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* drill_address: any haproxy.cfg gives a port or none, any list addresses that can be asked or a
  * complaint. */
-#include "command/relevo/drill_client.c"
+#include "command/relevo/relocate/probe.c"
+
+#include "command/relevo/relocate/probe.h"
 #include "input.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	static struct drill_client client;
+	static struct probe client;
 	struct prefix address;
 	char *text = input_text(data, size), bad[80];
 	int port;
 
 	MUST(prefix_parse("192.0.2.1", &address) == 0);
-	port = drill_address_port(text, &address);
+	port = probe_find_port(text, &address);
 	MUST(port >= 0 && port <= 65535);
 
 	if (!client.targets)
-		MUST(drill_client_open(&client) == 0);
+		MUST(probe_open(&client) == 0);
 	client.count = 0;
-	drill_address_add(text, &client, bad);
-	MUST(client.count <= DRILL_TARGETS);
+	probe_add_list(text, &client, bad);
+	MUST(client.count <= PROBE_TARGETS);
 	for (int i = 0; i < client.count; i++)
 		MUST(client.targets[i].port >= 0 && client.targets[i].port <= 65535);
 	free(text);

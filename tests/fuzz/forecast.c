@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* forecast: a CIB, what the scheduler said, and its graph, with a zero between them. */
+#include "command/relevo/cluster/forecast.h"
 #include "base/cleanup.h"
 #include "base/xml.h"
-#include "command/relevo/look.h"
+#include "command/relevo/cluster/cluster_state.h"
 #include "input.h"
 
 /* The document in the next part of the input, or NULL. */
@@ -24,9 +25,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	const char *text = (const char *)data, *end = text + size;
 	xmlDoc *cib = next(&text, end), *status = next(&text, end), *graph = next(&text, end);
-	struct picture picture;
+	struct cluster_state picture;
 
-	MUST(picture_make(&picture, root(cib), root(status), "") == 0);
+	MUST(cluster_state_read(&picture, root(cib), root(status), "") == 0);
 	if (picture.nodes) {
 		struct forecast_site site = {
 			.site = picture.site[0],
@@ -38,7 +39,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		MUST(forecast_make(&picture, &site) == 0);
 		free(site.result);
 	}
-	picture_free(&picture);
+	cluster_state_free(&picture);
 	xmlFreeDoc(cib);
 	xmlFreeDoc(status);
 	xmlFreeDoc(graph);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* plain: whatever a name is, a terminal gets no control character, and knows its width. */
+#include "command/relevo/cli/plain.h"
 #include "base/cleanup.h"
-#include "command/relevo/verb.h"
 #include "input.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

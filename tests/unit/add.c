@@ -7,8 +7,17 @@
 #include "base/cleanup.h"
 #include "base/xml.h"
 #include "cib/cib.h"
-#include "command/relevo/add.h"
-#include "command/relevo/change.h"
+#include "command/relevo/cli/message.h"
+#include "command/relevo/guest/drbd_create.h"
+#include "command/relevo/guest/guest.h"
+#include "command/relevo/guest/guest_parts.h"
+#include "command/relevo/guest/guest_read.h"
+#include "command/relevo/remote/host_facts.h"
+#include "command/relevo/remote/plan.h"
+#include "command/relevo/verbs/add/add_cluster.h"
+#include "command/relevo/verbs/add/add_context.h"
+#include "command/relevo/verbs/change/change.h"
+#include "command/relevo/verbs/change/change_context.h"
 #include "plan_text.h"
 #include "tap.h"
 
@@ -55,7 +64,7 @@ static void add_facts(struct guest *guest, const char *name, const char *volumes
 	if (asprintf(&text, format, volumes, name, room, name) < 0)
 		exit(1);
 	guest->hosts[i] = name;
-	guest->said[i] = strdup("");
+	guest->reply[i] = strdup("");
 	host_facts_parse(&guest->facts[i], name, text);
 }
 
@@ -69,9 +78,9 @@ static void make_hosts(struct guest *guest, const char *name, const char *volume
 	add_facts(guest, "b", volumes, room);
 }
 
-static struct new_mirror new_mirror(const char *name)
+static struct new_drbd new_mirror(const char *name)
 {
-	return (struct new_mirror){ .name = name, .size = 20LL << 30, .host = { 0, 1 } };
+	return (struct new_drbd){ .name = name, .size = 20LL << 30, .host = { 0, 1 } };
 }
 
 static void test_numbers(void)
@@ -82,11 +91,11 @@ static void test_numbers(void)
 	} cases[] = { { "g5", 5, 7785 }, { "web", 2, 7782 }, { "g6", 2, 7782 }, { "g7", 7, 7788 } };
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		struct new_mirror mirror = new_mirror(cases[i].name);
+		struct new_drbd mirror = new_mirror(cases[i].name);
 		struct guest guest;
 
 		make_hosts(&guest, cases[i].name, "", 100LL << 30);
-		same(mirror_place(&mirror, &guest), VERB_DONE, cases[i].name);
+		same(drbd_allocate(&mirror, &guest), EXIT_OK, cases[i].name);
 		same(mirror.minor, cases[i].minor, "its device is free on both hosts");
 		same(mirror.port, cases[i].port, "and its port");
 		same_text(mirror.address[1], "192.0.2.2", "by the address of the others");
@@ -94,46 +103,46 @@ static void test_numbers(void)
 	}
 }
 
-static enum verb_code place_as(const char *name, const char *volumes, long long room)
+static enum exit_code place_as(const char *name, const char *volumes, long long room)
 {
-	struct new_mirror mirror = new_mirror(name);
+	struct new_drbd mirror = new_mirror(name);
 	struct guest guest;
-	enum verb_code code;
+	enum exit_code code;
 
 	make_hosts(&guest, name, volumes, room);
-	code = mirror_place(&mirror, &guest);
+	code = drbd_allocate(&mirror, &guest);
 	guest_free(&guest);
 	return code;
 }
 
-static enum verb_code place(const char *volumes, long long room)
+static enum exit_code place(const char *volumes, long long room)
 {
 	return place_as("g5", volumes, room);
 }
 
 static void test_refuses(void)
 {
-	same(place("", 20LL << 30), VERB_REFUSED, "no room for DRBD's own data on b");
-	same(place("", (20LL << 30) + (36 << 20)), VERB_DONE, "just enough");
-	same(place("  /dev/vg/g5|vg|4194304|\n", 100LL << 30), VERB_REFUSED,
+	same(place("", 20LL << 30), EXIT_REFUSED, "no room for DRBD's own data on b");
+	same(place("", (20LL << 30) + (36 << 20)), EXIT_OK, "just enough");
+	same(place("  /dev/vg/g5|vg|4194304|\n", 100LL << 30), EXIT_REFUSED,
 		"a volume of a person");
-	same(place("  /dev/vg/g5|vg|4194304|relevo.g5\n", 100LL << 30), VERB_DONE,
+	same(place("  /dev/vg/g5|vg|4194304|relevo.g5\n", 100LL << 30), EXIT_OK,
 		"one of an unfinished call");
-	same(place("  /dev/vg/g5|vg|21474836480|relevo.g5\n", 36 << 20), VERB_DONE,
+	same(place("  /dev/vg/g5|vg|21474836480|relevo.g5\n", 36 << 20), EXIT_OK,
 		"whose room is free again");
-	same(place_as("common", "", 100LL << 30), VERB_REFUSED,
+	same(place_as("common", "", 100LL << 30), EXIT_REFUSED,
 		"a name whose file has the mirrors of others");
 }
 
 static void test_resumes(void)
 {
 	static const char volumes[] = "  /dev/vg/r6|vg|4194304|relevo.r6\n";
-	struct new_mirror mirror = new_mirror("r6");
+	struct new_drbd mirror = new_mirror("r6");
 	struct guest guest = { .name = "r6", .self = "a", .all = "a b" };
 
 	add_facts(&guest, "a", volumes, 100LL << 30);
 	add_facts(&guest, "b", volumes, 100LL << 30);
-	same(mirror_place(&mirror, &guest), VERB_DONE,
+	same(drbd_allocate(&mirror, &guest), EXIT_OK,
 		"a mirror that is half made can be made again");
 	same(mirror.minor, 6, "with the same device, though it is up");
 	same(mirror.port, 7786, "and the same port");
@@ -142,14 +151,14 @@ static void test_resumes(void)
 
 static void test_mirror(void)
 {
-	struct new_mirror mirror = new_mirror("g5");
+	struct new_drbd mirror = new_mirror("g5");
 	struct plan plan = { .guest = "g5", .self = "a" };
 	auto_free char *text = NULL;
 	struct guest guest;
 
 	make_hosts(&guest, "g5", "", 100LL << 30);
-	mirror_place(&mirror, &guest);
-	mirror_plan_make(&plan, &guest, &mirror);
+	drbd_allocate(&mirror, &guest);
+	drbd_plan_create(&plan, &guest, &mirror);
 	text = print_plan(&plan);
 	ok(strstr(text, "lvcreate --quiet --yes --addtag relevo.g5 --size 20G --name g5 vg\n"),
 		"volumes have the tag of an unfinished guest");
@@ -168,7 +177,7 @@ static void test_mirror(void)
 /* A volume that is there already becomes a half as it is, and nothing ever removes it. */
 static void test_taken(void)
 {
-	struct new_mirror mirror = new_mirror("web");
+	struct new_drbd mirror = new_mirror("web");
 	struct plan plan = { .guest = "web", .self = "a" };
 	const char *undo = "";
 	auto_free char *text = NULL;
@@ -176,9 +185,9 @@ static void test_taken(void)
 
 	make_hosts(&guest, "web", "", 100LL << 30);
 	mirror.taken = "/dev/vg/old";
-	same(mirror_place(&mirror, &guest), VERB_DONE, "a volume becomes a mirror");
-	mirror_plan_make(&plan, &guest, &mirror);
-	mirror_plan_sync(&plan, &mirror, "b");
+	same(drbd_allocate(&mirror, &guest), EXIT_OK, "a volume becomes a mirror");
+	drbd_plan_create(&plan, &guest, &mirror);
+	drbd_plan_sync(&plan, &mirror, "b");
 	for (const struct plan_step *step = plan.steps; step; step = step->next)
 		undo = plan_text(&plan, "%s%s", undo, step->undo ? step->undo : "");
 	ok(!strstr(undo, "lvremove --quiet --yes /dev/vg/old") &&
@@ -208,16 +217,16 @@ static char *write_cluster(const char *name, const char *like)
 		.others = 1,
 		.memory = 2LL << 30,
 		.vcpus = 2 };
-	enum verb_code code;
+	enum exit_code code;
 
-	add_wanted.like = like;
+	add_options.like = like;
 	make_hosts(&add.guest, name, "", 1);
 	add.mirror = new_mirror(name);
 	add.model = add_find_model(xmlDocGetRootElement(add.guest.cib), like);
 	code = add_write_cluster(&add);
 	guest_free(&add.guest);
 	plan_free(&add.plan);
-	if (code == VERB_DONE)
+	if (code == EXIT_OK)
 		return add.cluster;
 	free(add.cluster);
 	return NULL;
@@ -256,8 +265,8 @@ static char *add_disk(const char *fixed)
 	struct change change = { .news = fopen("/dev/null", "w") };
 	struct guest *guest = &change.guest;
 	auto_free char *text = NULL;
-	struct change_wish wish;
-	enum verb_code code;
+	struct change_request wish;
+	enum exit_code code;
 
 	make_hosts(guest, "g1", "", 100LL << 30);
 	xmlFreeDoc(guest->cib);
@@ -276,13 +285,13 @@ static char *add_disk(const char *fixed)
 	guest->text = strdup(file);
 	guest->asked = guest->count;
 	guest_find_parts(guest);
-	change_read("disk=+1G", &wish);
+	change_parse("disk=+1G", &wish);
 	code = change_plan(&change, &wish);
 	fclose(change.news);
 	free(change.text);
 	plan_free(&change.plan);
 	guest_free(guest);
-	if (code == VERB_DONE)
+	if (code == EXIT_OK)
 		return print_plan(&change.early);
 	plan_free(&change.early);
 	return NULL;

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "command/relevo/corosync_conf.h"
+#include "command/relevo/cluster/corosync_conf.h"
 #include "tap.h"
 
 /* As crmsh writes it, with an editor's ends of lines in one place. */
@@ -18,13 +18,13 @@ static const char crm[] = "# Please read the corosync.conf.5 manual page\n"
 			  "nodelist {\n\tnode {\n\t\tring0_addr: 192.0.2.1\n\t\tname: kvm1\n"
 			  "\t\tnodeid: 1\n\t}\n}\n";
 
-static const struct ring_host second = {
+static const struct corosync_node second = {
 	.name = "kvm2", .number = 2, .address = { "192.0.2.2" }, .links = 1
 };
 
 static void test_reads(void)
 {
-	struct ring_host hosts[4];
+	struct corosync_node hosts[4];
 	char value[256];
 
 	same(corosync_conf_hosts(crm, hosts, 4), 1, "the hosts are counted");
@@ -38,7 +38,7 @@ static void test_reads(void)
 
 static void test_extends(void)
 {
-	struct ring_host hosts[4];
+	struct corosync_node hosts[4];
 	char value[256];
 	char *text = corosync_conf_finish(corosync_conf_add(strdup(crm), &second));
 

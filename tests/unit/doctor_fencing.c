@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* doctor_fencing: who has a head start when two nodes fence each other, and who needs a device. */
+#include "command/relevo/verbs/doctor/doctor_fencing.h"
 #include "base/cleanup.h"
 #include "base/xml.h"
-#include "command/relevo/doctor.h"
+#include "command/relevo/verbs/doctor/doctor_facts.h"
+#include "command/relevo/verbs/doctor/doctor_findings.h"
 #include "tap.h"
 
 #define PAIR(name, value) "<nvpair id='x' name='" name "' value='" value "'/>"

@@ -1,9 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* doctor_node: checks of what connects the nodes, with facts as they would come from a node. */
+#include "command/relevo/verbs/doctor/doctor_links.c"
+
 #include <errno.h>
 
 #include "base/xml.h"
-#include "command/relevo/doctor_links.c"
+#include "command/relevo/verbs/doctor/doctor_drbd.h"
+#include "command/relevo/verbs/doctor/doctor_facts.h"
+#include "command/relevo/verbs/doctor/doctor_fencing.h"
+#include "command/relevo/verbs/doctor/doctor_findings.h"
+#include "command/relevo/verbs/doctor/doctor_mirrors.h"
+#include "command/relevo/verbs/doctor/doctor_node.h"
+#include "command/relevo/verbs/doctor/doctor_watchdog.h"
 #include "net/connection.h"
 #include "tap.h"
 

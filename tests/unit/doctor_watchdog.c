@@ -3,8 +3,10 @@
 #include <stdlib.h>
 
 #include "base/cleanup.h"
-#include "command/relevo/doctor.h"
-#include "command/relevo/watchdog_timeouts.h"
+#include "command/relevo/cluster/watchdog_timeouts.h"
+#include "command/relevo/verbs/doctor/doctor_facts.h"
+#include "command/relevo/verbs/doctor/doctor_findings.h"
+#include "command/relevo/verbs/doctor/doctor_watchdog.h"
 #include "fencing_cib.h"
 #include "tap.h"
 

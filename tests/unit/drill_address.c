@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* drill_address: the port of an address in HAProxy's words, and lists that people type. */
+#include "command/relevo/relocate/probe.c"
+
 #include <errno.h>
 
 #include "base/cleanup.h"
-#include "command/relevo/drill_client.c"
+#include "command/relevo/relocate/probe.h"
 #include "tap.h"
 
 static struct prefix parse(const char *text)
@@ -37,7 +39,7 @@ static void ports(void)
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		struct prefix address = parse(rows[i].address);
 
-		same(drill_address_port(rows[i].text, &address), rows[i].port, rows[i].text);
+		same(probe_find_port(rows[i].text, &address), rows[i].port, rows[i].text);
 	}
 }
 
@@ -60,11 +62,11 @@ static void lists(void)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		struct drill_client client;
+		struct probe client;
 		char bad[80];
 
-		drill_client_open(&client);
-		same(drill_address_add(rows[i].list, &client, bad), rows[i].result, rows[i].list);
+		probe_open(&client);
+		same(probe_add_list(rows[i].list, &client, bad), rows[i].result, rows[i].list);
 		same(client.count, rows[i].count, "... so many");
 		same_text(client.count ? client.targets[client.count - 1].name : "", rows[i].last,
 			"... the last one");
@@ -73,22 +75,22 @@ static void lists(void)
 
 static void test_silences(void)
 {
-	struct drill_target target = {
+	struct probe_target target = {
 		.answered = 9000, .silences = { { 1000, 3000 } }, .count = 1
 	};
 
-	same(drill_silent(&target, 0, 2500), 1500,
+	same(probe_downtime(&target, 0, 2500), 1500,
 		"a silence is divided where the way back begins");
-	same(drill_silent(&target, 2500, 9000), 500, "... and counted once");
-	same(drill_silent(&target, 10000, 12000), 2000, "... also one that has not ended");
-	same(drill_longest(&target, 9050), 2000, "the longest of them");
-	same(drill_longest(&target, 12000), 3000, "... may be that one");
+	same(probe_downtime(&target, 2500, 9000), 500, "... and counted once");
+	same(probe_downtime(&target, 10000, 12000), 2000, "... also one that has not ended");
+	same(probe_longest_outage(&target, 9050), 2000, "the longest of them");
+	same(probe_longest_outage(&target, 12000), 3000, "... may be that one");
 }
 
 /* What a target is like after a server has sent this. */
-static struct drill_target hear(const char *answer)
+static struct probe_target hear(const char *answer)
 {
-	struct drill_target target = { .http = true, .error = 500 };
+	struct probe_target target = { .http = true, .error = 500 };
 	int ends[2];
 
 	socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends);
@@ -102,7 +104,7 @@ static struct drill_target hear(const char *answer)
 
 static void test_errors(void)
 {
-	struct drill_target bad = hear("HTTP/1.1 503 Service Unavailable\r\n"),
+	struct probe_target bad = hear("HTTP/1.1 503 Service Unavailable\r\n"),
 			    good = hear("HTTP/1.1 404 Not Found\r\n");
 
 	ok(bad.error == 503 && !bad.answered, "a server's error is no answer, and is kept");
@@ -111,7 +113,7 @@ static void test_errors(void)
 
 static void test_sparing(void)
 {
-	static struct drill_target slow, other;
+	static struct probe_target slow, other;
 	static struct asker asker = { .count = 2,
 		.polled = { { .events = POLLIN }, { .events = POLLIN } },
 		.attempts = { { &slow, 1000 }, { &slow, 1025 } } };
@@ -125,7 +127,7 @@ static void test_sparing(void)
 
 static void test_rest(void)
 {
-	static struct drill_target target;
+	static struct probe_target target;
 	static struct asker asker;
 
 	grant_rest(&target, 60, 1000);
@@ -133,8 +135,8 @@ static void test_rest(void)
 	grant_rest(&target, 50, 2000);
 	ok(is_spared(&asker, &target, 2199), "the second one does");
 	ok(!is_spared(&asker, &target, 2200), "... of four times what it took");
-	same(drill_longest(&target, 2250), 0, "a rest is no silence");
-	same(drill_longest(&target, 3000), 800, "... which counts from its end");
+	same(probe_longest_outage(&target, 2250), 0, "a rest is no silence");
+	same(probe_longest_outage(&target, 3000), 800, "... which counts from its end");
 	grant_rest(&target, 900, 4000);
 	grant_rest(&target, 900, 5000);
 	ok(!is_spared(&asker, &target, 5400), "no rest is longer than 0.4 s");

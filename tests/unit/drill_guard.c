@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* drill_guard: what crm_mon and the CIB say of a cluster that could not bear a failure. */
-#include "command/relevo/drill_guard.c"
+/* health_check: what crm_mon and the CIB say of a cluster that could not bear a failure. */
+#include "command/relevo/relocate/health_checks.c"
+
 #include "base/cleanup.h"
 #include "base/xml.h"
+#include "command/relevo/cluster/votes.h"
+#include "command/relevo/relocate/health_checks.h"
 #include "tap.h"
 
 #define NODE(more) "<node name='a' online='true' " more "/>"
@@ -107,7 +110,7 @@ static void test_votes(void)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cuts); i++) {
-		struct drill_problems found = { .count = 0 };
+		struct health_problems found = { .count = 0 };
 		struct votes votes;
 		xmlDoc *cib = read_text(
 			"<cib><configuration><crm_config><cluster_property_set><nvpair "
@@ -116,7 +119,7 @@ static void test_votes(void)
 			cuts[i].policy);
 
 		votes_read(&votes, cuts[i].votes);
-		drill_guard_votes(&votes, cib, cuts[i].node, &found);
+		health_check_votes(&votes, cib, cuts[i].node, &found);
 		same(found.count, cuts[i].problems, cuts[i].votes);
 		xmlFreeDoc(cib);
 	}
@@ -157,7 +160,7 @@ int main(void)
 	test_votes();
 	test_device_elsewhere();
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		struct drill_problems found = { .count = 0 }, back = { .count = 0 };
+		struct health_problems found = { .count = 0 }, back = { .count = 0 };
 		xmlDoc *monitor = read_text(
 			"<pacemaker-result><summary><current_dc with_quorum='%s'/>"
 			"<cluster_options %s/></summary><nodes>%s</nodes><resources>%s</resources>"
@@ -169,8 +172,8 @@ int main(void)
 			"type='mirror'/></clone><primitive id='db' type='pgsql'/></resources></configuration><status>%s</status></cib>",
 			rows[i].status);
 
-		drill_guard(monitor, cib, &found);
-		drill_guard_return(monitor, cib, &back);
+		health_check(monitor, cib, &found);
+		health_check_failback(monitor, cib, &back);
 		same_text(found.count ? found.lines[0] : "", rows[i].problem, "what is said");
 		same(found.count, rows[i].count, "... and no more");
 		same(back.count, rows[i].back, "... and for the way back");

@@ -1,27 +1,28 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* drill_lease: what a drill writes into a configuration, and that all of it ends. */
+/* timed_constraints: what a drill writes into a configuration, and that all of it ends. */
 #include "base/child.h"
 #include "base/cleanup.h"
 #include "base/file.h"
 #include "base/xml.h"
-#include "command/relevo/drill.h"
+#include "command/relevo/relocate/service_moves.h"
+#include "command/relevo/relocate/timed_constraints.h"
 #include "tap.h"
 
 #define CIB                                                                                        \
 	"<cib><configuration><nodes><node id='1' uname='a'/><node id='2' uname='b'/></nodes>"      \
 	"<constraints/></configuration></cib>"
 
-static struct drill_service services[] = {
-	{ .id = "ip", .top = "g", .home = "a", .change = DRILL_RESTART },
-	{ .id = "web", .top = "g", .home = "a", .change = DRILL_RESTART },
-	{ .id = "job", .top = "job", .home = "a", .change = DRILL_LIVE },
+static struct service_move services[] = {
+	{ .id = "ip", .top = "g", .home = "a", .change = MOVE_RESTART },
+	{ .id = "web", .top = "g", .home = "a", .change = MOVE_RESTART },
+	{ .id = "job", .top = "job", .home = "a", .change = MOVE_LIVE },
 	{ .id = "other", .top = "other", .home = "b" },
-	{ .id = "idle", .top = "idle", .home = "", .change = DRILL_RESTART },
-	{ .id = "m1", .top = "m1", .kind = DRILL_CLONE, .home = "a b", .change = DRILL_PARTLY },
-	{ .id = "m1", .top = "m1", .kind = DRILL_PROMOTED, .home = "a", .change = DRILL_RESTART },
+	{ .id = "idle", .top = "idle", .home = "", .change = MOVE_RESTART },
+	{ .id = "m1", .top = "m1", .kind = MOVE_CLONE, .home = "a b", .change = MOVE_PARTLY },
+	{ .id = "m1", .top = "m1", .kind = MOVE_PROMOTED, .home = "a", .change = MOVE_RESTART },
 };
 
-static const struct drill_services all = { .each = services, .count = ARRAY_SIZE(services) };
+static const struct service_moves all = { .each = services, .count = ARRAY_SIZE(services) };
 
 static int count(const char *text, const char *word)
 {
@@ -35,15 +36,15 @@ static int count(const char *text, const char *word)
 }
 
 /* The configuration with a lease, as text; `found` is when it ends. */
-static char *write_lease(const struct drill_lease *lease, time_t *found)
+static char *write_lease(const struct timed_constraints *lease, time_t *found)
 {
 	xmlDoc *cib = xml_read(CIB, strlen(CIB));
 	xmlChar *text;
 
-	same(drill_lease_found(cib), 0, "there is none at first");
-	drill_lease_add(lease, &all, cib);
+	same(timed_constraints_expiry(cib), 0, "there is none at first");
+	timed_constraints_add(lease, &all, cib);
 	xmlDocDumpMemory(cib, &text, &(int){ 0 });
-	*found = drill_lease_found(cib);
+	*found = timed_constraints_expiry(cib);
 	xmlFreeDoc(cib);
 	return (char *)text;
 }
@@ -65,8 +66,10 @@ static char *read_cib(const char *path)
 
 static void in_a_cib(void)
 {
-	static const struct drill_services one = { .each = &services[2], .count = 1 };
-	struct drill_lease lease = { .nodes = { "a" }, .away = 1000, .home = 2000, .end = 3000 };
+	static const struct service_moves one = { .each = &services[2], .count = 1 };
+	struct timed_constraints lease = {
+		.nodes = { "a" }, .away = 1000, .home = 2000, .end = 3000
+	};
 	struct deadline deadline = deadline_start(60000);
 	char path[] = "/tmp/drill_lease.XXXXXX", why[REASON_MAX] = "";
 	int fd = mkstemp(path);
@@ -76,7 +79,8 @@ static void in_a_cib(void)
 	ok(write(fd, FILE_CIB, strlen(FILE_CIB)) > 0 && close(fd) == 0, "a file is the CIB");
 	setenv("CIB_file", path, 1);
 	for (int i = 0; i < 2; i++) {
-		same(drill_lease_write(&lease, &one, cib, &deadline, why), 0, "cibadmin takes it");
+		same(timed_constraints_write(&lease, &one, cib, &deadline, why), 0,
+			"cibadmin takes it");
 		same_text(why, "", "... without a complaint");
 		text = read_cib(path);
 		same(count(text, "<rsc_location "), 2, "... a constraint is added");
@@ -85,12 +89,12 @@ static void in_a_cib(void)
 		free(text);
 		lease.end += 500;
 	}
-	same(drill_lease_end(&lease, cib, &deadline, why), 0, "it is removed");
+	same(timed_constraints_remove(&lease, cib, &deadline, why), 0, "it is removed");
 	text = read_cib(path);
 	same(count(text, "drill"), 0, "... without a trace");
 	same(count(text, "<rsc_location "), 1, "... and nothing else is");
 	free(text);
-	same(drill_lease_end(&lease, cib, &deadline, why), 0, "what is gone is removed");
+	same(timed_constraints_remove(&lease, cib, &deadline, why), 0, "what is gone is removed");
 	xmlFreeDoc(cib);
 	unlink(path);
 }
@@ -98,7 +102,9 @@ static void in_a_cib(void)
 int main(void)
 {
 	char program[PATH_MAX];
-	struct drill_lease lease = { .nodes = { "a" }, .away = 1000, .home = 2000, .end = 3000 };
+	struct timed_constraints lease = {
+		.nodes = { "a" }, .away = 1000, .home = 2000, .end = 3000
+	};
 	time_t found;
 	char *text = write_lease(&lease, &found);
 

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* drill_picture: no words of a drill's picture leave it or lie over others, and names stay text. */
+/* drill_svg_print: no words of a drill's picture leave it or lie over others, and names stay text.
+ */
 #include <libxml/parser.h>
 #include <stdlib.h>
 
 #include "base/cleanup.h"
-#include "command/relevo/drill.h"
+#include "command/relevo/relocate/probe.h"
+#include "command/relevo/relocate/relocation_record.h"
+#include "command/relevo/relocate/service_moves.h"
+#include "command/relevo/report/drill_svg.h"
 #include "tap.h"
 
 #define IPV6   "[2001:db8:1234:5678:9abc:def0:1234:5678]:80"
@@ -60,19 +64,19 @@ static bool has(const struct words *all, int count, const char *text)
 static char *draw(const char *service, int addresses)
 {
 	long long now = deadline_now(), asked = now - 7000;
-	struct drill_service services[] = {
+	struct service_move services[] = {
 		{ .id = service,
 			.home = "a",
-			.change = DRILL_RESTART,
+			.change = MOVE_RESTART,
 			.stay_count = 3,
 			.stays = { { 0, "a" }, { asked + 100, "" }, { asked + 400, "b" } } },
 		{ .id = "g1",
 			.home = "a",
-			.change = DRILL_LIVE,
+			.change = MOVE_LIVE,
 			.stay_count = 2,
 			.stays = { { 0, "a" }, { asked + 1300, "b" } } },
 	};
-	struct drill_target targets[] = {
+	struct probe_target targets[] = {
 		{ .name = "192.0.2.100:80", .answered = now },
 		{ .name = IPV6,
 			.answered = now,
@@ -80,7 +84,7 @@ static char *draw(const char *service, int addresses)
 			.silences = { { asked + 100, asked + 370 }, { asked + 600, asked + 840 },
 				{ asked + 3200, asked + 3390 } } },
 	};
-	struct drill_record record = { .what = "site",
+	struct relocation_record record = { .what = "site",
 		.name = "a",
 		.asked = asked,
 		.returned = asked + 3400,
@@ -90,7 +94,7 @@ static char *draw(const char *service, int addresses)
 	size_t size;
 	FILE *to = open_memstream(&text, &size);
 
-	drill_picture(&record, to);
+	drill_svg_print(&record, to);
 	fclose(to);
 	return text;
 }

@@ -5,16 +5,19 @@
 #include <sys/stat.h>
 
 #include "base/file.h"
-#include "command/relevo/drill.h"
+#include "command/relevo/relocate/probe.h"
+#include "command/relevo/relocate/relocation_record.h"
+#include "command/relevo/relocate/service_moves.h"
+#include "command/relevo/report/drill_report.h"
 #include "private.h"
 #include "tap.h"
 
 #define FOLDER "/run/home/drills/new"
 #define REPORT FOLDER "/move-g1.2026-12-20T15-04-27Z"
 
-static struct drill_record record = { .what = "move", .name = "g1", .begun = 1797779067 };
+static struct relocation_record record = { .what = "move", .name = "g1", .begun = 1797779067 };
 
-static const char *print_report(const struct drill_record *of, char text[1024])
+static const char *print_report(const struct relocation_record *of, char text[1024])
 {
 	FILE *to = fmemopen(text, 1024, "w");
 	json_t *report = drill_report_json(of);
@@ -28,23 +31,23 @@ static const char *print_report(const struct drill_record *of, char text[1024])
 /* A service is said to have been where it was seen, and not where it was to go. */
 static void test_places(void)
 {
-	static struct drill_service each[] = {
+	static struct service_move each[] = {
 		{ .id = "g1",
 			.home = "a",
 			.to = "b",
-			.change = DRILL_RESTART,
+			.change = MOVE_RESTART,
 			.stay_count = 3,
 			.stays = { { 0, "a" }, { 1, "" }, { 2, "a" } } },
 		{ .id = "g2",
 			.home = "a",
 			.to = "b",
-			.change = DRILL_RESTART,
+			.change = MOVE_RESTART,
 			.stay_count = 4,
 			.stays = { { 0, "a" }, { 1, "a c" }, { 2, "c" }, { 3, "a" } } },
 	};
 	char text[1024] = "";
 
-	record.services = (struct drill_services){ .each = each, .count = 2 };
+	record.services = (struct service_moves){ .each = each, .count = 2 };
 	print_report(&record, text);
 	ok(strstr(text, "g1 ran on no other node than a, and is back"), "one that never arrived");
 	ok(strstr(text, "g2 went from a to c, and is back"), "one that went to another node");
@@ -52,7 +55,7 @@ static void test_places(void)
 
 static const char *print_cut(long long away, char text[1024])
 {
-	struct drill_record cut = { .what = "cut",
+	struct relocation_record cut = { .what = "cut",
 		.name = "a",
 		.services = record.services,
 		.asked = 1000,
@@ -77,9 +80,9 @@ static void test_takeover(void)
 
 static const char *print_silences(int count, char text[1024])
 {
-	static struct drill_target target = { .name = "192.0.2.1:80",
+	static struct probe_target target = { .name = "192.0.2.1:80",
 		.silences = { { 1000, 1500 }, { 2000, 2200 }, { 3000, 3200 } } };
-	struct drill_record cut = { .what = "cut",
+	struct relocation_record cut = { .what = "cut",
 		.name = "a",
 		.asked = 1000,
 		.fenced = 13000,
@@ -102,7 +105,7 @@ static void test_silences(void)
 		"a node that ran nothing is only fenced");
 }
 
-static bool is_compared(const struct drill_record *now, const struct drill_record *before)
+static bool is_compared(const struct relocation_record *now, const struct relocation_record *before)
 {
 	json_t *report = drill_report_json(before), *last;
 	char path[PATH_MAX];
@@ -118,14 +121,14 @@ static bool is_compared(const struct drill_record *now, const struct drill_recor
 
 static void test_comparison(void)
 {
-	static struct drill_service stays[] = {
-		{ .id = "g1", .home = "b", .change = DRILL_STAYS_THERE },
-		{ .id = "r1", .home = "a b", .change = DRILL_PARTLY },
+	static struct service_move stays[] = {
+		{ .id = "g1", .home = "b", .change = MOVE_NONE },
+		{ .id = "r1", .home = "a b", .change = MOVE_PARTLY },
 	};
-	struct drill_record full = { .what = "cut", .name = "a", .services = record.services };
-	struct drill_record empty = { .what = "cut", .name = "a" };
+	struct relocation_record full = { .what = "cut", .name = "a", .services = record.services };
+	struct relocation_record empty = { .what = "cut", .name = "a" };
 
-	empty.services = (struct drill_services){ .each = stays, .count = 2 };
+	empty.services = (struct service_moves){ .each = stays, .count = 2 };
 	ok(is_compared(&full, &full), "a drill is compared with the last");
 	ok(is_compared(&empty, &empty), "... also that of an empty node");
 	ok(!is_compared(&full, &empty) && !is_compared(&empty, &full),

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* drill_run: how often a drill looks at the cluster. */
-#include "command/relevo/drill_run.c"
+/* relocate_round_trip: how often a drill looks at the cluster. */
+#include "command/relevo/relocate/relocate.c"
 
 #include "tap.h"
 

@@ -2,7 +2,7 @@
 /* drill_view: what crm_simulate says of a promoted instance, in the words of each pacemaker. */
 #include "base/cleanup.h"
 #include "base/xml.h"
-#include "command/relevo/drill.h"
+#include "command/relevo/relocate/service_moves.h"
 #include "tap.h"
 
 #define VIEW(role, actions)                                                                        \
@@ -15,26 +15,26 @@
 
 static const struct {
 	const char *view;
-	enum drill_change change;
+	enum move_change change;
 	const char *to;
 } rows[] = {
-	{ VIEW("Promoted", ""), DRILL_STAYS_THERE, "" },
-	{ VIEW("Promoted", DEMOTE("Promoted")), DRILL_STOP, "" },
-	{ VIEW("Promoted", DEMOTE("Promoted") PROMOTE("Unpromoted")), DRILL_RESTART, "b" },
-	{ VIEW("Master", DEMOTE("Master")), DRILL_STOP, "" },
-	{ VIEW("Master", DEMOTE("Master") PROMOTE("Slave")), DRILL_RESTART, "b" },
+	{ VIEW("Promoted", ""), MOVE_NONE, "" },
+	{ VIEW("Promoted", DEMOTE("Promoted")), MOVE_STOP, "" },
+	{ VIEW("Promoted", DEMOTE("Promoted") PROMOTE("Unpromoted")), MOVE_RESTART, "b" },
+	{ VIEW("Master", DEMOTE("Master")), MOVE_STOP, "" },
+	{ VIEW("Master", DEMOTE("Master") PROMOTE("Slave")), MOVE_RESTART, "b" },
 };
 
 int main(void)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		struct drill_services services;
+		struct service_moves services;
 		xmlDoc *view = xml_read(rows[i].view, strlen(rows[i].view));
 
-		drill_list(view, &services);
+		service_moves_begin(view, &services);
 		same(services.count, 2, "a clone and its promoted instance");
 		same_text(services.each[1].home, "a", "... which is on a");
-		drill_foresee(&services, view);
+		service_moves_predict(&services, view);
 		same(services.each[1].change, rows[i].change, "... and what becomes of it");
 		same_text(services.each[1].to, rows[i].to, "... where");
 		free(services.each);

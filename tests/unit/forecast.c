@@ -6,8 +6,12 @@
 #include <stdlib.h>
 
 #include "base/xml.h"
-#include "command/relevo/look.h"
-#include "command/relevo/status.h"
+#include "command/relevo/cluster/cluster_state.h"
+#include "command/relevo/cluster/forecast.h"
+#include "command/relevo/cluster/history.h"
+#include "command/relevo/cluster/replica_state.h"
+#include "command/relevo/cluster/votes.h"
+#include "command/relevo/report/status_format.h"
 #include "tap.h"
 
 #define OP(operation, code, time, took, rest)                                                      \
@@ -82,7 +86,7 @@ static xmlNode *root(const char *text)
 	return xmlDocGetRootElement(xml_read(text, strlen(text)));
 }
 
-static struct picture picture;
+static struct cluster_state picture;
 static struct forecast result[8];
 
 /* What happens to the services of this cluster when a is lost. */
@@ -95,8 +99,8 @@ static void predict(const char *cib, const char *after, bool quorate)
 		.result = result,
 	};
 
-	picture_free(&picture);
-	same(picture_make(&picture, root(cib), root(now), ""), 0, "a picture");
+	cluster_state_free(&picture);
+	same(cluster_state_read(&picture, root(cib), root(now), ""), 0, "a picture");
 	same(forecast_make(&picture, &site), 0, "a forecast");
 }
 
@@ -108,12 +112,12 @@ static void ends(const char *reason, const char *what)
 
 static void test_picture(void)
 {
-	const struct picture_service *guest = &picture.service[0], *web = &picture.service[2];
+	const struct cluster_service *guest = &picture.service[0], *web = &picture.service[2];
 
 	same(picture.nodes, 3, "three nodes");
 	same(picture.services, 3, "three services, as a fence device is none");
-	same_text(picture_kind(guest), "guest", "a guest");
-	same_text(picture_kind(web), "group", "a group");
+	same_text(service_kind_name(guest), "guest", "a guest");
+	same_text(service_kind_name(web), "group", "a group");
 	same(guest->on, 1, "it runs on a");
 	same(guest->since, 1000, "since it was started");
 	same(web->since, 1200, "a group, since its last part was started");
@@ -133,8 +137,8 @@ static void test_stops(void)
 				 "name='b'/></resource></resources></cluster_status>";
 	struct forecast_site site = { .site = "a", .quorate = true, .result = result };
 
-	picture_free(&picture);
-	picture_make(&picture, root(CIB("", GOOD_B)), root(both), "");
+	cluster_state_free(&picture);
+	cluster_state_read(&picture, root(CIB("", GOOD_B)), root(both), "");
 	site.graph = root(nothing);
 	forecast_make(&picture, &site);
 	same(result[0].kind, FORECAST_STAYS, "what runs at the other site, too, stays");
@@ -151,8 +155,8 @@ static void test_only_copy(void)
 	site.graph =
 		root(GRAPH(SYNAPSE("<crm_event id='1' operation='stonith' on_node='b'/>", "")));
 	for (int only = 0; only < 2; only++) {
-		picture_free(&picture);
-		picture_make(&picture,
+		cluster_state_free(&picture);
+		cluster_state_read(&picture,
 			root(only ? CIB("", NODE_STATE(
 						    "b", "", PAIR("mirror-data-only-copy", "yes")))
 				  : CIB("", GOOD_B)),
@@ -176,8 +180,8 @@ static void test_lost_peer(void)
 		.site = "a", .quorate = true, .graph = root(then), .result = result
 	};
 
-	picture_free(&picture);
-	picture_make(&picture,
+	cluster_state_free(&picture);
+	cluster_state_read(&picture,
 		root(CIB("",
 			NODE_STATE("b",
 				HISTORY("r1",
@@ -202,8 +206,8 @@ static void has_fault(const char *cib, bool a_lost, const char *wanted, const ch
 		"a") LEAF("r1", "Started", "b") "</clone></resources></cluster_status>";
 	char words[100];
 
-	picture_free(&picture);
-	picture_make(&picture, root(cib), root(a_lost ? lost : now), "");
+	cluster_state_free(&picture);
+	cluster_state_read(&picture, root(cib), root(a_lost ? lost : now), "");
 	picture_copy_fault(&picture, 0, 1, words, sizeof(words));
 	same_text(words, wanted, what);
 }
@@ -222,16 +226,16 @@ static void test_sole_copy(void)
 	xmlNode *pair = xmlNewChild(pairs, NULL, BAD_CAST "nvpair", NULL);
 	char cell[CELL];
 
-	picture_free(&picture);
-	picture_make(&picture, root(one), root(now), "");
+	cluster_state_free(&picture);
+	cluster_state_read(&picture, root(one), root(now), "");
 	status_mirror(&picture, &picture.service[0], cell);
 	same_text(cell, "ONE COPY",
 		"the only good copy is not called bad while the other is not there yet");
 	xmlSetProp(pair, BAD_CAST "name", BAD_CAST "mirror-data-only-copy");
 	xmlSetProp(pair, BAD_CAST "value", BAD_CAST "yes");
-	picture_free(&picture);
-	picture_make(&picture, both, root(now), "");
-	same(picture_sole_copy(&picture, 0), -1,
+	cluster_state_free(&picture);
+	cluster_state_read(&picture, both, root(now), "");
+	same(last_good_replica_undisputed(&picture, 0), -1,
 		"of two that call themselves so, none is believed");
 }
 
@@ -268,8 +272,8 @@ static void test_remote(void)
 		"type='remote'/></nodes><resources>" LEAF(
 			"guest", "Started", "far") "</resources></cluster_status>";
 
-	picture_free(&picture);
-	picture_make(&picture, root(CIB("", GOOD_B)), root(there), "");
+	cluster_state_free(&picture);
+	cluster_state_read(&picture, root(CIB("", GOOD_B)), root(there), "");
 	same(picture.service[0].on, 2, "a service runs on a remote node");
 }
 
@@ -290,8 +294,8 @@ static void test_ticket(const char *cib, enum forecast_kind kind, bool away, con
 					   "a") "</group></resources></cluster_status>";
 	struct forecast_site site = { .site = "a", .graph = root(nothing), .result = result };
 
-	picture_free(&picture);
-	picture_make(&picture, root(cib), root(here), "");
+	cluster_state_free(&picture);
+	cluster_state_read(&picture, root(cib), root(here), "");
 	forecast_make(&picture, &site);
 	same(result[0].kind, kind, what);
 	same(picture.service[0].away, away, away ? "it has no ticket" : "it may run");

@@ -7,7 +7,18 @@
 #include "base/cleanup.h"
 #include "base/xml.h"
 #include "cib/cib.h"
-#include "command/relevo/change.h"
+#include "command/relevo/cli/message.h"
+#include "command/relevo/cluster/cib_remove.h"
+#include "command/relevo/guest/guest.h"
+#include "command/relevo/guest/guest_parts.h"
+#include "command/relevo/guest/guest_read.h"
+#include "command/relevo/guest/guest_users.h"
+#include "command/relevo/remote/host_facts.h"
+#include "command/relevo/remote/plan.h"
+#include "command/relevo/verbs/change/change.h"
+#include "command/relevo/verbs/change/change_context.h"
+#include "command/relevo/verbs/remove.h"
+#include "command/relevo/verbs/subcommands.h"
 #include "plan_text.h"
 #include "tap.h"
 
@@ -48,7 +59,7 @@ static void test_cut(void)
 	static const char path[] = "/cib/configuration/constraints/";
 	xmlDoc *document = xml_read(cib_text, strlen(cib_text));
 	char why[REASON_MAX] = "", line[512];
-	auto_free char *patch = guest_cib_cut(xmlDocGetRootElement(document), ids, why);
+	auto_free char *patch = cib_removal_patch(xmlDocGetRootElement(document), ids, why);
 
 	ok(strstr(patch,
 		   "\"delete\" path=\"/cib/configuration/resources/group[@id='pair']/primitive[@id='g5']\"/>"),
@@ -75,7 +86,8 @@ static void test_cut_borrowed(void)
 	xmlDoc *document = xml_read(text, strlen(text));
 	char why[REASON_MAX] = "";
 
-	ok(!guest_cib_cut(xmlDocGetRootElement(document), ids, why), "what others borrow stays");
+	ok(!cib_removal_patch(xmlDocGetRootElement(document), ids, why),
+		"what others borrow stays");
 	same_text(why, "'g2' of the cluster's configuration takes its operations from 'ops'",
 		"and they are named");
 	xmlFreeDoc(document);
@@ -94,7 +106,7 @@ static void add_host(
 		"<host name='b'><volume vnr='0'><device minor='5'>/dev/drbd5</device>"
 		"<disk>/dev/vg/r5</disk><meta-disk>internal</meta-disk></volume></host>"
 		"</resource></config>";
-	static const char said[] =
+	static const char reply[] =
 		"\1file\n%s\1job\nJob type:  None\n\1disks\n Target   Capacity\n vda  1073741824  1\n"
 		"\1bridges\n/sys/class/net/br1/bridge\n\1running\n%s\1defined\ng5\n\1other /etc/relevo/g1.xml\n%s"
 		"\1/etc/drbd.d/all.res\nresource r1 { device /dev/drbd1; }\n"
@@ -105,7 +117,7 @@ static void add_host(
 	guest->asked = guest->count;
 	guest->hosts[i] = name;
 	if (asprintf(&text, format, size, tags, name, state) < 0 ||
-		asprintf(&guest->said[i], said, guest_text, i ? "" : guest_text, other_text) < 0)
+		asprintf(&guest->reply[i], reply, guest_text, i ? "" : guest_text, other_text) < 0)
 		exit(1);
 	host_facts_parse(&guest->facts[i], name, text);
 }
@@ -148,7 +160,7 @@ static void test_remove(void)
 	auto_free char *text = NULL;
 
 	make_guest(&guest, "", 1077936128, good);
-	same(remove_plan(&plan, &guest), VERB_DONE, "a guest made by hand can go");
+	same(remove_plan(&plan, &guest), EXIT_OK, "a guest made by hand can go");
 	text = print_plan(&plan);
 	ok(strstr(text, "# on a and b\nlvchange --quiet --addtag relevo.g5.going /dev/vg/r5\n"),
 		"its volumes are marked first");
@@ -174,12 +186,12 @@ static void test_remove_two(void)
 	auto_free char *text = NULL;
 
 	make_guest(&guest, "", 1077936128, good);
-	for (int i = 0, halves = guest.halves; i < halves; i++) {
-		struct guest_half *half = &guest.half[guest.halves++];
+	for (int i = 0, replicas = guest.replicas; i < replicas; i++) {
+		struct drbd_replica *replica = &guest.replica[guest.replicas++];
 
-		*half = guest.half[i];
-		strcpy(half->mirror, "r1");
-		half->line = 1;
+		*replica = guest.replica[i];
+		strcpy(replica->mirror, "r1");
+		replica->line = 1;
 	}
 	strcpy(guest.mirror[guest.mirrors++], "r1");
 	remove_plan(&plan, &guest);
@@ -199,9 +211,9 @@ static void test_remove_running(void)
 
 	make_guest(&guest, "", 1077936128, good);
 	guest.primitive = NULL;
-	free(guest.said[1]);
-	guest.said[1] = strdup("\1running\n<domain type='kvm' id='3'>\n</domain>\n");
-	same(remove_plan(&plan, &guest), VERB_REFUSED,
+	free(guest.reply[1]);
+	guest.reply[1] = strdup("\1running\n<domain type='kvm' id='3'>\n</domain>\n");
+	same(remove_plan(&plan, &guest), EXIT_REFUSED,
 		"a guest that runs outside of the cluster keeps its disk");
 	plan_free(&plan);
 	guest_free(&guest);
@@ -214,7 +226,7 @@ static void test_remove_taken(void)
 	auto_free char *text = NULL;
 
 	make_guest(&guest, "relevo.g5:taken", 1077936128, good);
-	same(remove_plan(&plan, &guest), VERB_DONE, "an adoption that was cut off can go");
+	same(remove_plan(&plan, &guest), EXIT_OK, "an adoption that was cut off can go");
 	text = print_plan(&plan);
 	ok(strstr(text, "# on b\nlvremove --quiet --yes /dev/vg/r5\n"), "with the new half");
 	ok(!strstr(text, "# on a and b\nlvremove"), "the volume that was there before stays");
@@ -237,10 +249,10 @@ static void test_remove_meta(void)
 	struct guest guest = { .name = "g5", .mirror = { "r5" }, .mirrors = 1, .count = 1 };
 
 	guest.hosts[0] = "a";
-	guest.said[0] = strdup("");
+	guest.reply[0] = strdup("");
 	host_facts_parse(&guest.facts[0], "a", text);
 	guest_find_parts(&guest);
-	same(guest.halves, 1, "a mirror has its data on a volume that others use");
+	same(guest.replicas, 1, "a mirror has its data on a volume that others use");
 	ok(guest_has_volume(&guest, 0, &guest.facts[0].volume[0]), "its disk is its own");
 	ok(!guest_has_volume(&guest, 0, &guest.facts[0].volume[1]), "not that of the other one");
 	ok(!guest_has_volume(&guest, 0, &guest.facts[0].volume[2]), "nor what they share");
@@ -250,7 +262,7 @@ static void test_remove_meta(void)
 /* What `relevo remove g5 --keep-disk` would type, for free(); NULL: it refuses. */
 static char *keep(const char *tags, const char *state)
 {
-	const struct param *row = verb_remove.options;
+	const struct param *row = remove_subcommand.options;
 	struct plan plan = { .guest = "g5", .self = "a", .hosts = "a b" };
 	struct guest guest;
 	char *text = NULL;
@@ -259,7 +271,7 @@ static char *keep(const char *tags, const char *state)
 		row++;
 	*row->flag = true;
 	make_guest(&guest, tags, 1077936128, state);
-	if (remove_plan(&plan, &guest) == VERB_DONE)
+	if (remove_plan(&plan, &guest) == EXIT_OK)
 		text = print_plan(&plan);
 	else
 		plan_free(&plan);
@@ -270,13 +282,13 @@ static char *keep(const char *tags, const char *state)
 
 static void test_remove_keep(void)
 {
-	auto_free char *whole = keep("", good), *half = keep("", lost);
+	auto_free char *whole = keep("", good), *replica = keep("", lost);
 	auto_free char *again = keep("relevo.g5.kept", lost);
 
 	ok(whole && strstr(whole, "# on b\nlvremove --quiet --yes /dev/vg/r5\n") &&
 			!strstr(whole, "# on a\nlvremove"),
 		"a disk can stay where its guest runs");
-	ok(!half, "but not half of a mirror that may lack data");
+	ok(!replica, "but not half of a mirror that may lack data");
 	ok(again, "an earlier call that was cut off has taken the mirror down");
 }
 
@@ -284,21 +296,22 @@ static void test_remove_shared(void)
 {
 	struct guest guest;
 	struct plan plan = { .guest = "g5", .self = "a", .hosts = "a b" };
-	char *said;
+	char *reply;
 
 	make_guest(&guest, "", 1077936128, good);
-	said = guest.said[1];
-	guest.said[1] = NULL;
-	if (asprintf(&guest.said[1],
+	reply = guest.reply[1];
+	guest.reply[1] = NULL;
+	if (asprintf(&guest.reply[1],
 		    "%s\1other /etc/libvirt/qemu/x.xml\n"
 		    "<domain><name>x</name><devices><disk><source dev='/dev/drbd/by-res/r5/0'/></disk>"
 		    "</devices></domain>",
-		    said) < 0)
+		    reply) < 0)
 		exit(1);
-	same_text(guest_find_rival(&guest), "x", "another guest on one of the hosts has its disk");
-	same(remove_plan(&plan, &guest), VERB_REFUSED, "then it stays");
+	same_text(guest_find_disk_user(&guest), "x",
+		"another guest on one of the hosts has its disk");
+	same(remove_plan(&plan, &guest), EXIT_REFUSED, "then it stays");
 	same_text(plan.steps ? "something" : "nothing", "nothing", "and nothing would be typed");
-	free(said);
+	free(reply);
 	guest_free(&guest);
 }
 
@@ -309,11 +322,11 @@ static void test_remove_snapshot(void)
 
 	for (int thin = 0; thin < 2; thin++) {
 		struct host_facts facts;
-		auto_free char *said = NULL;
+		auto_free char *reply = NULL;
 
-		if (asprintf(&said, text, thin ? "pool" : "") < 0)
+		if (asprintf(&reply, text, thin ? "pool" : "") < 0)
 			exit(1);
-		host_facts_parse(&facts, "a", said);
+		host_facts_parse(&facts, "a", reply);
 		same(host_find_snapshot(&facts, &facts.volume[0]) == &facts.volume[1], !thin,
 			thin ? "a thin snapshot stays without its origin" : "another one does not");
 		host_facts_free(&facts, 1);
@@ -324,12 +337,12 @@ static void test_remove_snapshot(void)
 static char *change(const char *word, const char *tags, long long size, const char *state)
 {
 	struct change change = { 0 };
-	struct change_wish wish;
+	struct change_request wish;
 	char *text = NULL;
 
 	make_guest(&change.guest, tags, size, state);
 	change.news = fopen("/dev/null", "w");
-	if (change_read(word, &wish) == VERB_DONE && change_plan(&change, &wish) == VERB_DONE)
+	if (change_parse(word, &wish) == EXIT_OK && change_plan(&change, &wish) == EXIT_OK)
 		text = print_plan(&change.plan);
 	else
 		plan_free(&change.plan);
@@ -379,11 +392,11 @@ static void test_shrink(void)
 {
 	struct change change = { .news = fopen("/dev/null", "w") };
 	const char *undo = "";
-	struct change_wish wish;
+	struct change_request wish;
 
 	make_guest(&change.guest, "", 1077936128, good);
-	change_read("vda=+1G", &wish);
-	same(change_plan(&change, &wish), VERB_DONE, "a disk can grow");
+	change_parse("vda=+1G", &wish);
+	same(change_plan(&change, &wish), EXIT_OK, "a disk can grow");
 	for (const struct plan_step *step = change.plan.steps; step; step = step->next)
 		undo = plan_text(&change.plan, "%s%s\n", undo, step->undo ? step->undo : "");
 	ok(strstr(undo, "\n[ \"$(cat /sys/block/drbd5/size)\" != 2097152 ] || "
@@ -434,17 +447,17 @@ static void test_add_disk(void)
 	struct change change = { .news = fopen("/dev/null", "w") };
 	struct guest *guest = &change.guest;
 	const struct plan_step *look;
-	struct change_wish wish;
+	struct change_request wish;
 
 	make_guest(guest, "", 1077936128, good);
 	xmlFreeDoc(guest->xml);
 	free(guest->text);
 	guest->xml = xml_read(text, strlen(text));
 	guest->text = strdup(text);
-	guest->disks = guest->mirrors = guest->halves = 0;
+	guest->disks = guest->mirrors = guest->replicas = 0;
 	guest_find_parts(guest);
-	change_read("disk=+1G", &wish);
-	same(change_plan(&change, &wish), VERB_DONE, "a disk that is a file can be added");
+	change_parse("disk=+1G", &wish);
+	same(change_plan(&change, &wish), EXIT_OK, "a disk that is a file can be added");
 	look = change.early.steps;
 	ok(look && strstr(look->line, "qemu-img compare") && !look->undo,
 		"what is there already under its name is looked at first, and never removed");
@@ -477,12 +490,12 @@ static void test_words(void)
 {
 	static const char *const wrong[] = { "vda", "=", "vda=", "vda=+", "vda=ten", "memory=+1G",
 		"vcpus=0", "vcpus=two", "net=br1", "net=+", "vda=12" };
-	struct change_wish wish;
+	struct change_request wish;
 
 	for (size_t i = 0; i < sizeof(wrong) / sizeof(*wrong); i++)
-		same(change_read(wrong[i], &wish), VERB_REFUSED, wrong[i]);
-	same(change_read("vdb=-", &wish) == VERB_DONE && wish.kind == CHANGE_DROP_DISK, 1, "vdb=-");
-	same(change_read("vda@vg2", &wish) == VERB_DONE && wish.kind == CHANGE_MOVE, 1, "vda@vg2");
+		same(change_parse(wrong[i], &wish), EXIT_REFUSED, wrong[i]);
+	same(change_parse("vdb=-", &wish) == EXIT_OK && wish.kind == CHANGE_DROP_DISK, 1, "vdb=-");
+	same(change_parse("vda@vg2", &wish) == EXIT_OK && wish.kind == CHANGE_MOVE, 1, "vda@vg2");
 }
 
 int main(void)

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* history: when a result that was degraded no longer counts. */
+#include "command/relevo/cluster/history.h"
 #include "base/cleanup.h"
 #include "base/xml.h"
-#include "command/relevo/look.h"
 #include "tap.h"
 
 #define RESULT(operation, interval, code, time, call)                                              \

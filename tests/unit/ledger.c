@@ -3,7 +3,8 @@
 #include <stdlib.h>
 
 #include "base/xml.h"
-#include "command/relevo/status.h"
+#include "command/relevo/cluster/cluster_state.h"
+#include "command/relevo/report/outage_log.h"
 #include "tap.h"
 
 static json_t *ledger;
@@ -14,7 +15,7 @@ static bool a_is_lost; /* and waits to be fenced */
 static void look(long long now, const char *at, const char *role, const char *a, const char *b)
 {
 	char cib[2048], status[1024], place[256] = "";
-	struct picture picture;
+	struct cluster_state picture;
 
 	snprintf(cib, sizeof(cib),
 		"<cib><configuration><nodes><node uname='a'/><node uname='b'/></nodes><resources>"
@@ -33,10 +34,10 @@ static void look(long long now, const char *at, const char *role, const char *a,
 		"<cluster_status><nodes><node name='a' online='true' unclean='%s'/><node name='b' "
 		"online='true'/></nodes><resources>%s</resources></cluster_status>",
 		a_is_lost ? "true" : "false", place);
-	picture_make(&picture, xmlDocGetRootElement(xml_read(cib, strlen(cib))),
+	cluster_state_read(&picture, xmlDocGetRootElement(xml_read(cib, strlen(cib))),
 		xmlDocGetRootElement(xml_read(status, strlen(status))), "");
-	ledger_take(ledger, &picture, now);
-	picture_free(&picture);
+	outage_log_update(ledger, &picture, now);
+	cluster_state_free(&picture);
 }
 
 #define OP(operation, time, took)                                                                  \
@@ -47,7 +48,7 @@ static void look(long long now, const char *at, const char *role, const char *a,
 static void is(
 	long long now, long long outages, long long failovers, double seconds, const char *what)
 {
-	struct ledger_service web = ledger_read(ledger, "web", now);
+	struct outage_totals web = outage_log_totals(ledger, "web", now);
 
 	same(web.outages, outages, what);
 	same(web.failovers, failovers, "failovers");
@@ -57,7 +58,7 @@ static void is(
 
 static void in_month(long long now, const char *month, double seconds, const char *what)
 {
-	json_t *months = ledger_months(ledger, "web", now);
+	json_t *months = outage_log_months(ledger, "web", now);
 
 	same((long long)(json_number_value(json_object_get(months, month)) * 1000),
 		(long long)(seconds * 1000), what);
@@ -97,7 +98,7 @@ static void test_months(void)
 /* When the outages of the last day were: "FROM-UNTIL " of each, after `begin`. */
 static void recent(long long now, long long begin, const char *wanted, const char *what)
 {
-	json_t *outages = ledger_recent(ledger, "web", now), *one;
+	json_t *outages = outage_log_recent(ledger, "web", now), *one;
 	char text[256] = "";
 	size_t i;
 
@@ -131,12 +132,12 @@ static void test_clock(void)
 {
 	ledger = json_object();
 	look(5000, "a", STARTED, OP("start", "4000", "900"), "");
-	ledger_shift(ledger, -3600);
+	outage_log_shift(ledger, -3600);
 	look(1430, "a", STARTED, OP("start", "4000", "900"), "");
 	look(1460, "a", STARTED, OP("start", "4000", "900"), "");
 	is(1460, 0, 0, 0, "set back, so that it was started in the future: no outage");
 	look(1490, "", STARTED, "", "");
-	ledger_shift(ledger, JANUARY);
+	outage_log_shift(ledger, JANUARY);
 	is(JANUARY + 1500, 1, 0, 40, "set forward by years during an outage");
 	look(JANUARY + 1500, "a", STARTED, OP("start", "1798763090", "1000"), "");
 	is(JANUARY + 1500, 1, 0, 31, "which goes on from there");
@@ -190,7 +191,7 @@ static void look_at_fencer(long long now, const char *fenced)
 	static const char cib[] = "<cib><configuration/></cib>";
 	static const char status[] =
 		"<cluster_status><nodes><node name='a'/></nodes></cluster_status>";
-	struct picture picture;
+	struct cluster_state picture;
 	char history[512] = "";
 
 	if (fenced)
@@ -199,10 +200,10 @@ static void look_at_fencer(long long now, const char *fenced)
 			*fenced ? "<fence_event action='reboot' target='a' status='success' completed='"
 				: "",
 			fenced, *fenced ? "'/>" : "");
-	picture_make(&picture, xmlDocGetRootElement(xml_read(cib, strlen(cib))),
+	cluster_state_read(&picture, xmlDocGetRootElement(xml_read(cib, strlen(cib))),
 		xmlDocGetRootElement(xml_read(status, strlen(status))), history);
-	ledger_take(ledger, &picture, now);
-	picture_free(&picture);
+	outage_log_update(ledger, &picture, now);
+	cluster_state_free(&picture);
 }
 
 static void test_fencings(void)
@@ -210,19 +211,21 @@ static void test_fencings(void)
 	ledger = json_object();
 	look_at_fencer(DECEMBER + 10, NULL);
 	look_at_fencer(DECEMBER + 20, "2026-12-01 00:00:05Z");
-	same(ledger_fencings(ledger, "a"), 0, "one before the first look may have been counted");
+	same(outage_log_fencings(ledger, "a"), 0,
+		"one before the first look may have been counted");
 	look_at_fencer(DECEMBER + 100, "2026-12-01 00:01:30Z");
-	same(ledger_fencings(ledger, "a"), 1, "a fencing");
+	same(outage_log_fencings(ledger, "a"), 1, "a fencing");
 	look_at_fencer(DECEMBER + 110, NULL);
 	look_at_fencer(DECEMBER + 120, "2026-12-01 00:01:30Z");
-	same(ledger_fencings(ledger, "a"), 1, "the fencer was silent for a moment: the same one");
+	same(outage_log_fencings(ledger, "a"), 1,
+		"the fencer was silent for a moment: the same one");
 	look_at_fencer(DECEMBER + 130, "");
 	look_at_fencer(DECEMBER + 140, "2026-12-01 00:01:30Z");
-	same(ledger_fencings(ledger, "a"), 1,
+	same(outage_log_fencings(ledger, "a"), 1,
 		"it had started anew, and had its history from a peer");
 	look_at_fencer(DECEMBER + 150, "");
 	look_at_fencer(DECEMBER + 200, "2026-12-01 00:03:10Z");
-	same(ledger_fencings(ledger, "a"), 2, "another one, after its history was cleaned up");
+	same(outage_log_fencings(ledger, "a"), 2, "another one, after its history was cleaned up");
 	json_decref(ledger);
 }
 
@@ -250,11 +253,11 @@ static void test_stopped(void)
 static void look_without(long long now)
 {
 	static const char cib[] = "<cib><configuration><resources/></configuration></cib>";
-	struct picture picture;
+	struct cluster_state picture;
 
-	picture_make(&picture, xmlDocGetRootElement(xml_read(cib, strlen(cib))), NULL, "");
-	ledger_take(ledger, &picture, now);
-	picture_free(&picture);
+	cluster_state_read(&picture, xmlDocGetRootElement(xml_read(cib, strlen(cib))), NULL, "");
+	outage_log_update(ledger, &picture, now);
+	cluster_state_free(&picture);
 }
 
 static void test_removed(void)
@@ -279,12 +282,12 @@ static void test_old(void)
 		"\"failovers\": 1.0, \"seconds\": 7.5, \"last\": 3.0}}, \"nodes\": {}}";
 
 	ledger = json_loads(text, 0, NULL);
-	ledger_adopt(ledger, DECEMBER + 10, DECEMBER + DAY);
+	outage_log_migrate(ledger, DECEMBER + 10, DECEMBER + DAY);
 	is(DECEMBER + DAY, 2, 1, 7.5, "the counters go on");
 	in_month(DECEMBER + DAY, "2026-12", 7.5, "it was booted this month");
 	json_decref(ledger);
 	ledger = json_loads(text, 0, NULL);
-	ledger_adopt(ledger, DECEMBER - 10, DECEMBER + DAY);
+	outage_log_migrate(ledger, DECEMBER - 10, DECEMBER + DAY);
 	is(DECEMBER + DAY, 2, 1, 7.5, "the counters go on, too");
 	in_month(DECEMBER + DAY, "2026-12", 0, "it was booted before: nobody knows which month");
 	json_decref(ledger);
@@ -310,7 +313,7 @@ int main(void)
 	is(110, 0, 0, 0, "it goes on");
 	look(130, "b", STARTED, OP("stop", "115", "200"), OP("start", "118", "1500"));
 	is(130, 1, 1, 4.5, "it was stopped on a, and started on b");
-	same((long long)ledger_read(ledger, "web", 130).last, 4, "the last outage");
+	same((long long)outage_log_totals(ledger, "web", 130).last, 4, "the last outage");
 	look(140, "a", STARTED, OP("migrate_from", "135", "300"), OP("stop", "136", "10"));
 	is(140, 1, 1, 4.5, "a live move is no outage");
 	look(150, "", STARTED, "", "");

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* metrics_http: requests as Prometheus, curl and others send them, in parts, and as none should. */
-#include "command/relevo/metrics.c"
+#include <string.h>
+
+#include "command/relevo/report/http_server.h"
 #include "tap.h"
 
-static struct request request;
+static struct http_request request;
 
 static void is(const char *text, int status, const char *what)
 {
-	same(metrics_http_parse(text, strlen(text), &request), status, what);
+	same(http_request_parse(text, strlen(text), &request), status, what);
 }
 
 #define SCRAPER                                                                                    \
@@ -36,7 +38,7 @@ static void test_page(void)
 
 int main(void)
 {
-	static char large[METRICS_REQUEST_MAX];
+	static char large[HTTP_REQUEST_MAX];
 
 	is("GET /metrics HTTP/1.1\r\nHost: a:9641\r\nAccept: text/plain\r\n\r\n", 200, "a scrape");
 	is("GET /metrics?collect=all HTTP/1.1\r\n\r\n", 200, "with a query");
@@ -48,13 +50,13 @@ int main(void)
 	is("GET /metrics HTTP/2\r\n\r\n", 400, "another HTTP");
 	is("GET /metrics\r\n\r\n", 400, "no HTTP");
 	is("\r\n\r\n", 400, "an empty line");
-	same(metrics_http_parse("HEAD /metrics HTTP/1.1\r\n\r\n", 26, &request), 200, "HEAD");
+	same(http_request_parse("HEAD /metrics HTTP/1.1\r\n\r\n", 26, &request), 200, "HEAD");
 	ok(request.head, "is known as such");
 	memset(large, 'x', sizeof(large));
-	same(metrics_http_parse(large, sizeof(large), &request), 431, "a request without an end");
+	same(http_request_parse(large, sizeof(large), &request), 431, "a request without an end");
 	memcpy(large + sizeof(large) - 4, "\r\n\r\n", 4);
-	same(metrics_http_parse(large, sizeof(large), &request), 400, "a line without an end");
-	same(metrics_http_parse("GET /\0 HTTP/1.1\r\n\r\n", 19, &request), 400,
+	same(http_request_parse(large, sizeof(large), &request), 400, "a line without an end");
+	same(http_request_parse("GET /\0 HTTP/1.1\r\n\r\n", 19, &request), 400,
 		"a line with a zero");
 	test_page();
 	return done();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* plain: names that would move a terminal's cursor, turn its lines, or are no text at all. */
-#include "command/relevo/verb.h"
+#include "command/relevo/cli/plain.h"
 #include "tap.h"
 
 static void shows(const char *text, const char *wanted, const char *what)

@@ -15,7 +15,9 @@
 
 #include "base/cleanup.h"
 #include "base/file.h"
-#include "command/relevo/change.h"
+#include "command/relevo/cli/message.h"
+#include "command/relevo/remote/plan.h"
+#include "command/relevo/verbs/change/change_disk.h"
 #include "tap.h"
 
 static char folder[] = "/tmp/plan-XXXXXX";
@@ -61,18 +63,18 @@ static void test_types(void)
 	plan_type(&plan, "b", "echo %s >>file", plan_word(&plan, "a 'word' of $HOME"));
 	step = plan_type(&plan, "a b", "echo again >>file");
 	step->done = "grep -q word file";
-	same(plan_run(&plan), VERB_DONE, "all lines are typed");
+	same(plan_run(&plan), EXIT_OK, "all lines are typed");
 	same_text(content("file"), "it's $HOME\nagain", "here one was not done yet");
 	same_text(content("b/file"), "it's $HOME\na 'word' of $HOME", "there it was");
 	plan_free(&plan);
 }
 
 /* A plan whose third line fails. */
-static enum verb_code run_failing(bool resumes)
+static enum exit_code run_failing(bool resumes)
 {
 	struct plan plan = new_plan();
 	struct plan_step *step = plan_type(&plan, "a b", "touch one");
-	enum verb_code code;
+	enum exit_code code;
 
 	plan.resumes = resumes;
 	step->done = "[ -e one ]";
@@ -91,7 +93,7 @@ static enum verb_code run_failing(bool resumes)
 static void test_takes_back(void)
 {
 	unlink("undone");
-	same(run_failing(false), VERB_FOUND, "a line fails on b");
+	same(run_failing(false), EXIT_PROBLEM, "a line fails on b");
 	same_text(content("undone"), "three\ntwo\none",
 		"all before it is taken back, the last first");
 	same_text(content("b/undone"), "three\none", "and so on b, where half of it may be");
@@ -114,14 +116,14 @@ static void test_final(void)
 	step->undo = "echo first >>undone";
 	step = plan_type(&plan, "a b", "[ $(basename $PWD) != b ]; touch gone");
 	step->final = true;
-	same(plan_run(&plan), VERB_FOUND, "a line that cannot be undone fails on b");
+	same(plan_run(&plan), EXIT_PROBLEM, "a line that cannot be undone fails on b");
 	same_text(content("undone"), "(none)", "then nothing before it is taken back");
 	plan_free(&plan);
 	plan = new_plan();
 	plan_type(&plan, "a", "touch first")->undo = "echo first >>undone";
 	step = plan_type(&plan, "a", "false");
 	step->final = step->whole = true;
-	same(plan_run(&plan), VERB_FOUND, "one that fails changes nothing");
+	same(plan_run(&plan), EXIT_PROBLEM, "one that fails changes nothing");
 	same_text(content("undone"), "first", "then what was before it is taken back");
 	plan_free(&plan);
 }
@@ -136,7 +138,7 @@ static void test_holds(void)
 	step->undo = "false";
 	step->holds = true;
 	plan_type(&plan, "a", "false")->undo = "touch later";
-	same(plan_run(&plan), VERB_FOUND, "what uses the disk cannot be taken back");
+	same(plan_run(&plan), EXIT_PROBLEM, "what uses the disk cannot be taken back");
 	same_text(content("disk"), "", "then the disk stays");
 	same_text(content("later"), "", "and what came after it is taken back");
 	plan_free(&plan);
@@ -179,7 +181,7 @@ static void test_lost_host(void)
 
 	plan.hosts = "a gone";
 	plan_type(&plan, "a", "touch never");
-	same(plan_run(&plan), VERB_REFUSED, "a host that does not answer ends it before the begin");
+	same(plan_run(&plan), EXIT_REFUSED, "a host that does not answer ends it before the begin");
 	same_text(content("never"), "(none)", "nothing was typed");
 	plan_free(&plan);
 }
@@ -209,16 +211,16 @@ static void test_signal(void)
 	int status;
 
 	plan_type(&plan, "a b", "true");
-	same(plan_run(&plan), VERB_REFUSED, "another plan for the guest is refused meanwhile");
+	same(plan_run(&plan), EXIT_REFUSED, "another plan for the guest is refused meanwhile");
 	kill(pid, SIGINT);
 	waitpid(pid, &status, 0);
-	same(WEXITSTATUS(status), VERB_FOUND, "a signal ends a long line");
+	same(WEXITSTATUS(status), EXIT_PROBLEM, "a signal ends a long line");
 	same_text(content("b/begun"), "(none)", "and what it did is taken back");
 	unlink("b/back");
 	pid = start_long();
 	kill(pid, SIGKILL);
 	waitpid(pid, &status, 0);
-	same(plan_run(&plan), VERB_DONE, "after SIGKILL the next plan ends what still runs");
+	same(plan_run(&plan), EXIT_OK, "after SIGKILL the next plan ends what still runs");
 	same_text(content("b/late"), "(none)", "so that it does nothing later");
 	plan_free(&plan);
 }
@@ -238,7 +240,7 @@ static void test_waits(void)
 	file_write("looks", "", 0, 0644);
 	plan_type(&plan, "a", "%s", change_await(&plan, "r1/0"))->waits = true;
 	dup2(log, 2);
-	same(plan_run(&plan), VERB_DONE, "it waits until a mirror is good");
+	same(plan_run(&plan), EXIT_OK, "it waits until a mirror is good");
 	dup2(old, 2);
 	close(log);
 	close(old);

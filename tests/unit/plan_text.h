@@ -5,7 +5,7 @@
 
 #include <stdio.h>
 
-#include "command/relevo/plan.h"
+#include "command/relevo/remote/plan.h"
 
 /* Frees the plan; the text is for free(). */
 static inline char *print_plan(struct plan *plan)

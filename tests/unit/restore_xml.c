@@ -3,7 +3,7 @@
 #include <errno.h>
 
 #include "base/cleanup.h"
-#include "command/relevo/backup.h"
+#include "command/relevo/guest/guest_xml.h"
 #include "tap.h"
 
 #define UUID "5c1f3e9a-6a4b-4f0e-9a52-0d5d8c1a7b01"
@@ -22,9 +22,9 @@ static bool has(const char *text, const char *words)
 	return strstr(text, words) != NULL;
 }
 
-static void changes(struct restore_xml *guest)
+static void changes(struct guest_xml *guest)
 {
-	auto_free char *same_guest = restore_xml_write(xml, strlen(xml), guest, false);
+	auto_free char *same_guest = guest_xml_write(xml, strlen(xml), guest, false);
 	auto_free char *copy = NULL;
 
 	ok(has(same_guest, "<source dev=\"/dev/drbd1\"/>"), "in its place, it has its disk");
@@ -32,12 +32,12 @@ static void changes(struct restore_xml *guest)
 		"... its address and its UUID");
 	ok(!has(same_guest, "<genid>" UUID), "... but Windows sees that time has gone back");
 	strcpy(guest->name, "a&b");
-	restore_xml_new_uuid(guest->uuid);
+	guest_new_uuid(guest->uuid);
 	strcpy(guest->firmware.variables, "/v/a&b_VARS.fd");
 	strcpy(guest->disks[0].place, "/srv/a'b.qcow2");
 	strcpy(guest->disks[0].format, "qcow2");
 	guest->disks[0].block = false;
-	copy = restore_xml_write(xml, strlen(xml), guest, true);
+	copy = guest_xml_write(xml, strlen(xml), guest, true);
 	ok(has(copy, "<name>a&amp;b</name>"), "beside it, it has another name");
 	ok(!has(copy, UUID) && has(copy, guest->uuid), "... UUID");
 	ok(!has(copy, "77:00:70") && has(copy, "<mac address=\"52:54:00:"), "... and address");
@@ -79,7 +79,7 @@ static void renews(void)
 		{ "<devices><tpm><backend type='emulator'><source type='file' path='/t'/></backend></tpm></devices>",
 			"<source type=\"file\" path=\"/t/copy\"/>", "a TPM in a file" },
 	};
-	static struct restore_xml guest;
+	static struct guest_xml guest;
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		char text[1024], after[512];
@@ -88,8 +88,8 @@ static void renews(void)
 
 		snprintf(text, sizeof(text),
 			"<domain><name>web</name><uuid>" UUID "</uuid>%s</domain>", rows[i].before);
-		same(restore_xml_read(text, strlen(text), &guest), 0, rows[i].what);
-		restore_xml_new_uuid(guest.uuid);
+		same(guest_xml_read(text, strlen(text), &guest), 0, rows[i].what);
+		guest_new_uuid(guest.uuid);
 		strcpy(guest.disks[0].place, "/srv/copy");
 		strcpy(guest.disks[0].format, "raw");
 		guest.disks[0].block = false;
@@ -97,7 +97,7 @@ static void renews(void)
 			strcpy(guest.firmware.tpm, "/t/copy");
 		else
 			guest.firmware.kind = DOMAIN_TPM_LIBVIRTS;
-		copy = restore_xml_write(text, strlen(text), &guest, true);
+		copy = guest_xml_write(text, strlen(text), &guest, true);
 		new = strstr(rows[i].after, "NEW");
 		snprintf(after, sizeof(after), "%.*s%s%s",
 			new ? (int)(new - rows[i].after) : (int)strlen(rows[i].after),
@@ -108,19 +108,19 @@ static void renews(void)
 
 int main(void)
 {
-	static struct restore_xml guest;
+	static struct guest_xml guest;
 	char one[37], two[37];
 
-	same(restore_xml_read("<pool/>", 7, &guest), -EBADMSG, "no domain is refused");
-	same(restore_xml_read(xml, strlen(xml), &guest), 0, "a domain");
+	same(guest_xml_read("<pool/>", 7, &guest), -EBADMSG, "no domain is refused");
+	same(guest_xml_read(xml, strlen(xml), &guest), 0, "a domain");
 	same(guest.count, 2, "... with two disks");
 	same_text(guest.disks[0].place, "/dev/drbd1", "... one on a device");
 	ok(guest.disks[0].block, "... which is none of files");
 	same_text(guest.disks[1].place, "", "... and one elsewhere");
 	same_text(guest.firmware.variables, "/v/web_VARS.fd", "... with variables of UEFI");
 	same_text(guest.firmware.tpm, "/var/lib/libvirt/swtpm/" UUID, "... and a TPM");
-	restore_xml_new_uuid(one);
-	restore_xml_new_uuid(two);
+	guest_new_uuid(one);
+	guest_new_uuid(two);
 	ok(strlen(one) == 36 && one[14] == '4' && strcmp(one, two) != 0, "UUIDs differ");
 	changes(&guest);
 	renews();

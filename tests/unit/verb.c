@@ -2,34 +2,34 @@
 /* verb: a list of names for a hint, which stays in its bytes. */
 #include <string.h>
 
-#include "command/relevo/verb.h"
+#include "command/relevo/cli/message.h"
 #include "tap.h"
 
 int main(void)
 {
 	struct {
-		char list[VERB_LIST_MAX];
+		char list[NAME_LIST_MAX];
 		char after[8];
 	} hint = { "", "after" };
-	char name[VERB_LIST_MAX + 1];
+	char name[NAME_LIST_MAX + 1];
 
-	verb_add_name(hint.list, "there are ", "a");
+	name_list_add(hint.list, "there are ", "a");
 	same_text(hint.list, "there are a", "one name");
-	verb_add_name(hint.list, "there are ", "b");
+	name_list_add(hint.list, "there are ", "b");
 	same_text(hint.list, "there are a, b", "two");
 	for (size_t length = 1; length < sizeof(name); length++) {
 		memset(name, 'x', length);
 		name[length] = '\0';
 		hint.list[0] = '\0';
 		for (int i = 0; i < 3; i++)
-			verb_add_name(hint.list, "there are ", name);
-		if (strlen(hint.list) >= VERB_LIST_MAX || strcmp(hint.after, "after") != 0)
+			name_list_add(hint.list, "there are ", name);
+		if (strlen(hint.list) >= NAME_LIST_MAX || strcmp(hint.after, "after") != 0)
 			break;
 	}
-	same((long)strlen(name), VERB_LIST_MAX, "names of any length leave what is behind alone");
+	same((long)strlen(name), NAME_LIST_MAX, "names of any length leave what is behind alone");
 	hint.list[0] = '\0';
 	for (int i = 0; i < 100; i++)
-		verb_add_name(hint.list, "it has ", "vda");
+		name_list_add(hint.list, "it has ", "vda");
 	same_text(hint.list + strlen(hint.list) - 9, ", vda ...",
 		"what has no room is left out, and dots tell so");
 	return done();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* votes: what the helper of that name answers, and whether the rest has quorum. */
-#include "command/relevo/look.h"
+#include "command/relevo/cluster/votes.h"
 #include "tap.h"
 
 int main(void)

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* watchdog_levels: the watchdog comes last, whatever fencing the administrator has. */
-#include "command/relevo/watchdog_levels.h"
-
 #include <stdlib.h>
 
 #include "base/cleanup.h"
 #include "cib/cib.h"
 #include "cib/fence_levels.h"
+#include "command/relevo/cluster/watchdog_levels.h"
 #include "fencing_cib.h"
 #include "tap.h"
 

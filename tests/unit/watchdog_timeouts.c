@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* watchdog_timeouts: the relations that sbd, qnetd and Pacemaker need, and corosync.conf. */
-#include "command/relevo/watchdog_timeouts.h"
-
 #include <stdlib.h>
 
 #include "base/cleanup.h"
-#include "command/relevo/corosync_conf.h"
+#include "command/relevo/cluster/watchdog_timeouts.h"
 #include "fencing_cib.h"
 #include "tap.h"
 

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/host_name.h"
 #include "drbd/drbd.h"
 #include "handler.h"
 
@@ -360,7 +361,7 @@ static bool is_listed(const char *keepers, const char *host)
 
 	snprintf(list, sizeof(list), "%s", keepers);
 	while ((name = strsep(&rest, ",")))
-		if (drbd_is_same_host(name, host))
+		if (host_name_matches(name, host))
 			return true;
 	return false;
 }

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* arena: a list of blocks that is never freed. */
+#include "cli/arena.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+
+struct block {
+	struct block *next;
+	long double data[]; /* for its alignment */
+};
+
+/* Keeps all blocks reachable, so that a leak checker reports only real leaks. */
+static struct block *blocks;
+
+void *arena_alloc(size_t size)
+{
+	struct block *block = calloc(1, sizeof(*block) + size);
+
+	if (!block)
+		abort();
+	block->next = blocks;
+	blocks = block;
+	return block->data;
+}
+
+const char *arena_printf(const char *format, ...)
+{
+	auto_free char *text = NULL;
+	va_list args;
+	int length;
+
+	va_start(args, format);
+	length = vasprintf(&text, format, args);
+	va_end(args);
+	if (length < 0)
+		abort();
+	return memcpy(arena_alloc((size_t)length + 1), text, (size_t)length);
+}

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* format: sizes and ages in the units that people read. */
+#include "cli/format.h"
+
+#include <stdio.h>
+
+#include "base/cleanup.h"
+
+const char *format_bytes(char ret[24], long long bytes)
+{
+	static const char *const units[] = { "bytes", "KiB", "MiB", "GiB", "TiB" };
+	double size = (double)bytes;
+	int unit = 0;
+
+	for (; size >= 1024 && unit < 4; unit++)
+		size /= 1024;
+	snprintf(ret, 24, "%.*f %s", size < 10 && size - (int)size >= 0.05 ? 1 : 0, size,
+		units[unit]);
+	return ret;
+}
+
+char *format_age(long long seconds, char *text, size_t size)
+{
+	static const struct {
+		long long seconds;
+		const char *unit, *below;
+		long long next;
+	} units[] = {
+		{ 86400, "d", "h", 3600 },
+		{ 3600, "h", "min", 60 },
+		{ 60, "min", NULL, 0 },
+		{ 1, "s", NULL, 0 },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(units); i++) {
+		long long rest;
+
+		if (seconds < units[i].seconds)
+			continue;
+		rest = units[i].next ? seconds % units[i].seconds / units[i].next : 0;
+		if (rest)
+			snprintf(text, size, "%lld %s %lld %s", seconds / units[i].seconds,
+				units[i].unit, rest, units[i].below);
+		else
+			snprintf(text, size, "%lld %s", seconds / units[i].seconds, units[i].unit);
+		return text;
+	}
+	snprintf(text, size, "0 s");
+	return text;
+}

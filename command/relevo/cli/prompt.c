@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* prompt: asks for confirmation on the terminal. */
+#include "cli/prompt.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "cli/message.h"
+
+enum exit_code cli_confirm(bool yes, const char *word, FILE *says)
+{
+	char answer[256] = "";
+
+	fflush(says);
+	if (yes)
+		return EXIT_OK;
+	if (!isatty(STDIN_FILENO))
+		return cli_error(0, "add --yes to begin without a question",
+			"nobody can be asked: standard input is no terminal");
+	if (word)
+		fprintf(says, "Type %s to begin: ", word);
+	else
+		fputs("Begin? [y/N] ", says);
+	fflush(says);
+	if (!fgets(answer, sizeof(answer), stdin))
+		*answer = '\0';
+	answer[strcspn(answer, "\r\n")] = '\0';
+	if (word ? strcmp(answer, word) == 0 : *answer == 'y' || *answer == 'Y')
+		return EXIT_OK;
+	return cli_error(0, NULL, "nothing was done");
+}

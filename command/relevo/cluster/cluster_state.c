@@ -1,0 +1,621 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * picture: who is in the cluster, what runs where, and on which mirrors. Names are from the
+ * configuration, places from the scheduler's view of the status. Tickets let several clusters share
+ * a service: it runs where its ticket is, and booth or an administrator gives that to another one.
+ */
+#include "cluster/cluster_state.h"
+
+#include <errno.h>
+#include <libxml/tree.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include <time.h>
+
+#include "base/cleanup.h"
+#include "base/host_name.h"
+#include "base/value.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cib/constraints.h"
+#include "cluster/history.h"
+#include "drbd/fence_view.h"
+#include "net/connection.h"
+
+static void read_mirrors(struct cluster_state *picture)
+{
+	for (int i = 0; i < picture->services; i++) {
+		const struct cluster_service *service = &picture->service[i];
+		const xmlNode *primitive = cib_next_part(service->resource, NULL);
+		const char *name = cib_parameter(primitive, "drbd_resource");
+
+		if (service->kind != KIND_MIRROR)
+			continue;
+		picture->mirror[picture->mirrors++] = (struct cluster_drbd){
+			.service = i,
+			.resource = *name ? name : service->name,
+			.primitive = primitive,
+		};
+	}
+}
+
+static void link_mirror(struct cluster_state *picture, int service, int mirror)
+{
+	struct cluster_service *one = &picture->service[service];
+
+	for (int i = 0; i < one->mirrors; i++)
+		if (one->mirror[i] == mirror)
+			return;
+	if (one->mirrors < SERVICE_MIRRORS)
+		one->mirror[one->mirrors++] = mirror;
+}
+
+/* The service with this id, or a part of this id; -1: none. */
+static int find_service(const struct cluster_state *picture, const char *id)
+{
+	for (int i = 0; *id && i < picture->services; i++)
+		if (cib_has(picture->service[i].resource, id))
+			return i;
+	return -1;
+}
+
+/* The mirror that a service is; -1: it is none. */
+static int find_mirror(const struct cluster_state *picture, int service)
+{
+	for (int i = 0; i < picture->mirrors; i++)
+		if (picture->mirror[i].service == service)
+			return i;
+	return -1;
+}
+
+/* Links the services of a colocation to each mirror in it. */
+static void read_colocation(struct cluster_state *picture, const xmlNode *constraint)
+{
+	int found[32] = { find_service(picture, xml_get(constraint, "rsc")),
+		find_service(picture, xml_get(constraint, "with-rsc")) };
+	int count = 2;
+
+	xml_each (set, constraint, "resource_set")
+		for (const xmlNode *one = xml_child(set, "resource_ref");
+			one && count < (int)ARRAY_SIZE(found); one = xml_next(one, "resource_ref"))
+			found[count++] = find_service(picture, xml_get(one, "id"));
+	for (int i = 0; i < count; i++) {
+		int mirror = found[i] < 0 ? -1 : find_mirror(picture, found[i]);
+
+		for (int j = 0; mirror >= 0 && j < count; j++)
+			if (found[j] >= 0 && find_mirror(picture, found[j]) < 0)
+				link_mirror(picture, found[j], mirror);
+	}
+}
+
+/* Of a guest, its parameter "mirrors" has DRBD's names. */
+static void read_guest(struct cluster_state *picture, int service)
+{
+	const xmlNode *resource = picture->service[service].resource;
+
+	cib_each_part (part, resource) {
+		const char *names = cib_parameter(part, "mirrors");
+
+		for (int i = 0; i < picture->mirrors; i++)
+			if (value_has_word(names, picture->mirror[i].resource,
+				    strlen(picture->mirror[i].resource)))
+				link_mirror(picture, service, i);
+	}
+}
+
+static void link_mirrors(struct cluster_state *picture)
+{
+	const xmlNode *constraints =
+		xml_child(xml_child(picture->cib, "configuration"), "constraints");
+
+	for (int i = 0; i < picture->mirrors; i++)
+		link_mirror(picture, picture->mirror[i].service, i);
+	for (int i = 0; i < picture->services; i++)
+		read_guest(picture, i);
+	xml_each (one, constraints, "rsc_colocation")
+		if (*xml_get(one, "score") != '-')
+			read_colocation(picture, one);
+}
+
+static bool names(const xmlNode *constraint, const xmlNode *resource)
+{
+	if (cib_has(resource, xml_get(constraint, "rsc")))
+		return true;
+	xml_each (set, constraint, "resource_set")
+		xml_each (one, set, "resource_ref")
+			if (cib_has(resource, xml_get(one, "id")))
+				return true;
+	return false;
+}
+
+/* One that is in standby is as good as none. */
+static bool is_here(const xmlNode *cib, const char *ticket)
+{
+	const xmlNode *state =
+		xml_child(xml_child(xml_child(cib, "status"), "tickets"), "ticket_state");
+
+	while (state && !xml_is(state, "id", ticket))
+		state = xml_next(state, "ticket_state");
+	return cib_is_true(xml_get(state, "granted")) && !cib_is_true(xml_get(state, "standby"));
+}
+
+/*
+ * The ticket that a resource needs, or one in it, and whether this cluster has it; of several one
+ * that it has not. NULL: it needs none.
+ */
+static const char *find_ticket(const xmlNode *cib, const xmlNode *resource, bool *ret_here)
+{
+	const xmlNode *constraint =
+		xml_child(xml_child(cib_configuration(cib), "constraints"), "rsc_ticket");
+	const char *found = NULL;
+
+	*ret_here = true;
+	for (; constraint && *ret_here; constraint = xml_next(constraint, "rsc_ticket"))
+		if (names(constraint, resource)) {
+			found = xml_get(constraint, "ticket");
+			*ret_here = is_here(cib, found);
+		}
+	return found;
+}
+
+static void find_tickets(struct cluster_state *picture)
+{
+	for (int i = 0; i < picture->services; i++) {
+		struct cluster_service *service = &picture->service[i];
+		bool here;
+
+		service->ticket = find_ticket(picture->cib, service->resource, &here);
+		service->away = !here;
+		for (int j = 0; j < service->mirrors && !service->away; j++) {
+			int below = picture->mirror[service->mirror[j]].service;
+			const char *ticket =
+				find_ticket(picture->cib, picture->service[below].resource, &here);
+
+			service->ticket = ticket ? ticket : service->ticket;
+			service->away = !here;
+		}
+	}
+}
+
+/* For cluster_state_read(): the mirrors, and the tickets, of the services that it has found. */
+static void read_drbd_resources(struct cluster_state *picture)
+{
+	read_mirrors(picture);
+	link_mirrors(picture);
+	find_tickets(picture);
+}
+
+/* Agents of pacemaker's that serve nobody: they tell the cluster something of a node. */
+static const char *const helpers[] = { "attribute", "ping", "pingd", "ifspeed", "SysInfo",
+	"ClusterMon", "HealthCPU", "HealthIOWait", "HealthSMART", "controld", NULL };
+
+const char *service_kind_name(const struct cluster_service *service)
+{
+	static const char *const words[] = {
+		[KIND_GUEST] = "guest",
+		[KIND_ADDRESS] = "address",
+		[KIND_MIRROR] = "mirror",
+		[KIND_BALANCER] = "balancer",
+		[KIND_GROUP] = "group",
+	};
+
+	return service->kind == KIND_OTHER ? service->agent : words[service->kind];
+}
+
+const char *node_state_name(enum node_state state)
+{
+	static const char *const words[] = {
+		[NODE_ONLINE] = "online",
+		[NODE_STANDBY] = "standby",
+		[NODE_MAINTENANCE] = "maintenance",
+		[NODE_JOINING] = "joining",
+		[NODE_OFF] = "off",
+		[NODE_LOST] = "lost",
+	};
+
+	return words[state];
+}
+
+int cluster_node_number(const struct cluster_state *picture, const char *name)
+{
+	for (int i = 0; i < picture->nodes; i++)
+		if (host_name_equal(picture->node[i].name, name))
+			return i;
+	return -1;
+}
+
+int service_failback_node(
+	const struct cluster_state *picture, const struct cluster_service *service)
+{
+	int home = service->home ? cluster_node_number(picture, service->home) : -1;
+
+	if (home < 0 || !service->on || service->lost || !service->managed)
+		return -1;
+	return service->on >> home & 1 ? -1 : home;
+}
+
+node_set cluster_site_nodes(const struct cluster_state *picture, const char *site)
+{
+	node_set set = 0;
+
+	for (int i = 0; i < picture->nodes; i++)
+		if (strcmp(picture->node[i].site, site) == 0)
+			set |= 1ULL << i;
+	return set;
+}
+
+/* Places */
+
+struct places {
+	node_set all;      /* where all of it runs */
+	node_set some;     /* where a part of it does */
+	node_set promoted; /* where it has that role */
+};
+
+static struct places leaf_places(const struct cluster_state *picture, const xmlNode *leaf)
+{
+	struct places places = { 0 };
+	bool promoted = cib_is_promoted(leaf);
+
+	if (!xml_is(leaf, "active", "true") || xml_is(leaf, "failed", "true"))
+		return places;
+	xml_each (node, leaf, "node") {
+		int number = cluster_node_number(picture, xml_get(node, "name"));
+
+		if (number >= 0)
+			places.all |= 1ULL << number;
+	}
+	places.some = places.all;
+	places.promoted = promoted ? places.all : 0;
+	return places;
+}
+
+/*
+ * A bundle's replica: its container, address and connection are on a node, and the service is on
+ * the guest node that has the connection's name.
+ */
+static struct places replica_places(const struct cluster_state *picture, const xmlNode *replica)
+{
+	struct places places = { 0 };
+	node_set guests = 0;
+	bool whole = true;
+
+	xml_each (child, replica, NULL) {
+		struct places part = leaf_places(picture, child);
+		int guest = cluster_node_number(picture, xml_get(child, "id"));
+
+		guests |= guest < 0 ? 0 : 1ULL << guest;
+		places.some |= part.some;
+		places.promoted |= part.promoted;
+		whole = whole && part.some;
+	}
+	places.all = whole ? places.some & guests : 0;
+	return places;
+}
+
+static struct places find_places(const struct cluster_state *picture, const xmlNode *element)
+{
+	bool together = xml_named(element, "group");
+	struct places places = { .all = together ? ~0ULL : 0 };
+
+	if (xml_named(element, "resource"))
+		return leaf_places(picture, element);
+	if (xml_named(element, "replica"))
+		return replica_places(picture, element);
+	xml_each (child, element, NULL) {
+		struct places part = find_places(picture, child);
+
+		places.all = together ? places.all & part.all : places.all | part.all;
+		places.some |= part.some;
+		places.promoted |= part.promoted;
+	}
+	places.all &= places.some;
+	return places;
+}
+
+static const xmlNode *find_status(const struct cluster_state *picture, const char *id)
+{
+	const xmlNode *element = xml_child(xml_child(picture->status, "resources"), NULL);
+
+	while (element && !xml_is(element, "id", id))
+		element = xml_next(element, NULL);
+	return element;
+}
+
+static bool is_starting(const xmlNode *element)
+{
+	xml_each (child, element, NULL)
+		if (is_starting(child))
+			return true;
+	return xml_is(element, "role", "Starting");
+}
+
+/* Where the service runs, and where else a copy of it. */
+static void read_places(struct cluster_service *service, const struct cluster_state *picture)
+{
+	const xmlNode *element = find_status(picture, service->name);
+	struct places places = { 0 };
+
+	if (element)
+		places = find_places(picture, element);
+	service->promotable = xml_is(element, "multi_state", "true");
+	service->on = service->promotable ? places.promoted : places.all;
+	service->copies = places.some & ~service->on;
+	service->starting = !service->clone && is_starting(element);
+	service->lost = service->on;
+	for (int i = 0; i < picture->nodes; i++)
+		if (service->on >> i & 1 && picture->node[i].state != NODE_LOST)
+			service->lost = false;
+}
+
+/* Those of a primitive in the element, with its numbered copies. */
+static struct places find_part(
+	const struct cluster_state *picture, const xmlNode *element, const char *primitive)
+{
+	size_t length = strlen(primitive);
+	const char *id = xml_get(element, "id");
+	struct places places = { 0 };
+
+	if (xml_named(element, "resource"))
+		return strncmp(id, primitive, length) == 0 && (!id[length] || id[length] == ':')
+			       ? leaf_places(picture, element)
+			       : places;
+	xml_each (child, element, NULL) {
+		struct places part = find_part(picture, child, primitive);
+
+		places.all |= part.all;
+		places.promoted |= part.promoted;
+	}
+	return places;
+}
+
+node_set service_part_nodes(const struct cluster_state *picture,
+	const struct cluster_service *service, const char *primitive, bool promoted)
+{
+	struct places places = find_part(picture, find_status(picture, service->name), primitive);
+
+	return promoted ? places.promoted : places.all;
+}
+
+long service_open_connections(
+	const struct cluster_state *picture, const struct cluster_service *service, int node)
+{
+	long count = 0;
+
+	for (const xmlNode *part = cib_next_part(service->resource, NULL); part;
+		part = cib_next_part(service->resource, part)) {
+		char name[256];
+		long left;
+
+		snprintf(name, sizeof(name), CONNECTION_LEFT "%s", xml_get(part, "id"));
+		left = connection_left(
+			history_attribute(picture->cib, picture->node[node].name, name),
+			time(NULL));
+		count += left > 0 ? left : 0;
+	}
+	return count;
+}
+
+/* Nodes */
+
+static enum node_state read_state(const xmlNode *node)
+{
+	if (xml_is(node, "unclean", "true"))
+		return NODE_LOST;
+	if (xml_is(node, "pending", "true") || xml_is(node, "shutdown", "true"))
+		return NODE_JOINING;
+	if (!xml_is(node, "online", "true"))
+		return NODE_OFF;
+	if (xml_is(node, "maintenance", "true"))
+		return NODE_MAINTENANCE;
+	if (xml_is(node, "standby", "true") || xml_is(node, "standby_onfail", "true"))
+		return NODE_STANDBY;
+	return NODE_ONLINE;
+}
+
+bool cluster_is_quorate(const xmlNode *cib)
+{
+	return xml_is(cib, "have-quorum", "1") || xml_is(cib, "have-quorum", "true");
+}
+
+static const char *find_site(const xmlNode *cib, const char *name)
+{
+	const xmlNode *node = cib_next_node(cib, NULL);
+
+	while (node && !xml_is(node, "uname", name))
+		node = cib_next_node(cib, node);
+	return node ? cib_site(node) : name;
+}
+
+static void add_site(struct cluster_state *picture, const char *site)
+{
+	for (int i = 0; i < picture->sites; i++)
+		if (strcmp(picture->site[i], site) == 0)
+			return;
+	picture->site[picture->sites++] = site;
+}
+
+/* Remote nodes, too: services may run there. */
+static void read_nodes(struct cluster_state *picture, const char *fencings)
+{
+	const xmlNode *node = xml_child(xml_child(picture->status, "nodes"), "node");
+
+	for (; node && picture->nodes < CLUSTER_NODES_MAX; node = xml_next(node, "node")) {
+		const char *name = xml_get(node, "name");
+
+		picture->node[picture->nodes++] = (struct cluster_node){
+			.name = name,
+			.site = find_site(picture->cib, name),
+			.id = atol(xml_get(node, "id")),
+			.state = read_state(node),
+			.fenced = *fencings ? fence_history_read(fencings, strlen(fencings), name)
+					    : 0,
+		};
+		add_site(picture, picture->node[picture->nodes - 1].site);
+	}
+}
+
+/* Services */
+
+static long long find_since(
+	const struct cluster_state *picture, const struct cluster_service *service)
+{
+	bool spread = service->clone && (service->on & (service->on - 1));
+	long long found = 0;
+
+	for (int i = 0; i < picture->nodes; i++) {
+		long long since = 0;
+
+		for (const xmlNode *part = cib_next_part(service->resource, NULL);
+			part && service->on >> i & 1;
+			part = cib_next_part(service->resource, part)) {
+			long long when = history_since(
+				picture->cib, picture->node[i].name, xml_get(part, "id"));
+
+			since = when > since ? when : since;
+		}
+		if (since && (!found || (spread ? since < found : since > found)))
+			found = since;
+	}
+	return found;
+}
+
+static node_set find_degraded(
+	const struct cluster_state *picture, const struct cluster_service *service)
+{
+	node_set degraded = 0;
+
+	for (int i = 0; i < picture->nodes; i++)
+		for (const xmlNode *part = cib_next_part(service->resource, NULL);
+			part && (service->on | service->copies) >> i & 1;
+			part = cib_next_part(service->resource, part))
+			if (history_degraded(
+				    picture->cib, picture->node[i].name, xml_get(part, "id"), NULL))
+				degraded |= 1ULL << i;
+	return degraded;
+}
+
+static bool is_service(const xmlNode *agent)
+{
+	if (!agent || xml_is(agent, "class", "stonith"))
+		return false;
+	for (int i = 0; helpers[i]; i++)
+		if (xml_is(agent, "provider", "pacemaker") && xml_is(agent, "type", helpers[i]))
+			return false;
+	return true;
+}
+
+/*
+ * True if an administrator wants it to run, and of a promotable clone an instance promoted: pcs
+ * stops what is in a group or clone, and not the whole.
+ */
+static bool is_wanted(const xmlNode *resource)
+{
+	cib_each_part (part, resource) {
+		const char *role = cib_meta(part, "target-role");
+		const xmlNode *clone = cib_clone(part);
+		bool demoted =
+			role && clone && cib_is_promotable(clone) &&
+			(strcasecmp(role, "Unpromoted") == 0 || strcasecmp(role, "Slave") == 0);
+
+		if (!demoted && (!role || strcasecmp(role, "Stopped") != 0))
+			return true;
+	}
+	return false;
+}
+
+/* False if the cluster leaves a member of a group alone, or all instances of a clone. */
+static bool is_managed(const xmlNode *status)
+{
+	bool together = xml_named(status, "group") || xml_named(status, "replica");
+	const xmlNode *child = xml_named(status, "resource") ? NULL : xml_child(status, NULL);
+
+	if (xml_is(status, "managed", "false"))
+		return false;
+	if (!child)
+		return true;
+	for (; child; child = xml_next(child, NULL))
+		if (is_managed(child) != together)
+			return !together;
+	return together;
+}
+
+/* False for what is no service, such as a fence device. */
+static bool describe_service(
+	const struct cluster_state *picture, const xmlNode *resource, struct cluster_service *ret)
+{
+	const xmlNode *first = cib_next_part(resource, NULL);
+	const xmlNode *agent = first ? cib_agent(first) : NULL;
+	bool group = first && cib_next_part(resource, first);
+
+	if (!is_service(agent))
+		return false;
+	*ret = (struct cluster_service){
+		.name = xml_get(resource, "id"),
+		.resource = resource,
+		.kind = group ? KIND_GROUP : cib_kind(first),
+		.agent = group ? "" : xml_get(agent, "type"),
+		.clone = xml_named(resource, "clone") || xml_named(resource, "master"),
+		.home = constraints_home(resource),
+		.wanted = is_wanted(resource),
+		.managed = is_managed(find_status(picture, xml_get(resource, "id"))),
+	};
+	read_places(ret, picture);
+	ret->since = find_since(picture, ret);
+	ret->degraded = find_degraded(picture, ret);
+	return true;
+}
+
+static int read_services(struct cluster_state *picture)
+{
+	const xmlNode *resources = xml_child(xml_child(picture->cib, "configuration"), "resources");
+	size_t count = 0;
+
+	xml_each (one, resources, NULL)
+		count++;
+	picture->service = calloc(count + 1, sizeof(*picture->service));
+	picture->mirror = calloc(count + 1, sizeof(*picture->mirror));
+	if (!picture->service || !picture->mirror)
+		return -ENOMEM;
+	xml_each (one, resources, NULL) {
+		struct cluster_service *service = &picture->service[picture->services];
+
+		if (xml_named(one, "template") || !describe_service(picture, one, service))
+			continue;
+		picture->services++;
+		for (int i = 0; i < picture->nodes; i++)
+			if ((service->on | service->copies) >> i & 1)
+				picture->node[i].runs = true;
+	}
+	return 0;
+}
+
+int cluster_state_read(
+	struct cluster_state *ret, const xmlNode *cib, const xmlNode *status, const char *fencings)
+{
+	int r;
+
+	*ret = (struct cluster_state){
+		.cib = cib,
+		.status = status,
+		.quorate = cluster_is_quorate(cib),
+		.fencing = cib_fences_nodes(cib),
+		.has_history = *fencings,
+	};
+	read_nodes(ret, fencings);
+	r = read_services(ret);
+	if (r < 0)
+		return r;
+	read_drbd_resources(ret);
+	return 0;
+}
+
+void cluster_state_free(struct cluster_state *picture)
+{
+	free(picture->service);
+	free(picture->mirror);
+	picture->service = NULL;
+	picture->mirror = NULL;
+}

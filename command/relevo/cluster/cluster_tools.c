@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* cluster: calls several of pacemaker's tools at once, and tells a person why one has failed. */
+#include "cluster/cluster_tools.h"
+
+#include <errno.h>
+#include <grp.h>
+#include <libxml/tree.h>
+#include <pthread.h>
+#include <signal.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/utsname.h>
+#include <unistd.h>
+
+#include "base/deadline.h"
+#include "base/host_name.h"
+#include "base/log.h"
+#include "base/xml.h"
+#include "cib/pacemaker.h"
+
+static const char *const commands[][6] = {
+	[CLUSTER_CIB] = { PACEMAKER_CIB },
+	[CLUSTER_MONITOR] = { "crm_mon", "--one-shot", "--output-as=xml" },
+	[CLUSTER_FENCINGS] = { PACEMAKER_FENCINGS("*") },
+};
+
+/* Pacemaker does not answer all users: it looks to them as if it did not run. */
+static bool may_ask(void)
+{
+	const struct group *group = getgrnam("haclient");
+
+	return geteuid() == 0 || !group || group_member(group->gr_gid);
+}
+
+static int explain_failure(enum pacemaker_end end, struct cluster_call *call)
+{
+	const char *file = getenv("CIB_file"), *variable = cluster_from_file();
+
+	if (variable && strcmp(call->argv[0], "cibadmin") == 0) {
+		snprintf(call->why, REASON_MAX,
+			"%s is set, and '%s' %s (unset %s asks the cluster)", variable,
+			getenv(variable),
+			!file || access(file, R_OK) < 0 ? "cannot be read" : "is no CIB", variable);
+		return -ENOTCONN;
+	}
+	if (end == PACEMAKER_AWAY) {
+		snprintf(call->why, REASON_MAX, "%s",
+			may_ask()
+				? "pacemaker does not run here"
+				: "pacemaker does not run here, or not for this user: only root and the group haclient may ask");
+		return -ENOTCONN;
+	}
+	return 0;
+}
+
+static int make_call(struct cluster_call *call, const struct deadline *deadline)
+{
+	struct pacemaker_call tool = { .argv = call->argv, .input = call->input, .light = true };
+	int r = pacemaker_run(&tool, deadline, &call->text);
+
+	if (r == -ENOENT || r == -EACCES) {
+		snprintf(call->why, REASON_MAX, "pacemaker is not installed here (there is no %s)",
+			call->argv[0]);
+		return -ENOENT;
+	}
+	if (r != PACEMAKER_DONE)
+		memcpy(call->why, tool.why, REASON_MAX);
+	if (r < 0)
+		return r;
+	call->size = tool.size;
+	call->status = tool.status;
+	return r == PACEMAKER_DONE ? 0 : explain_failure(r, call);
+}
+
+void cluster_at_once(void *(*work)(void *job), void *jobs, size_t size, int count)
+{
+	struct sigaction ignore = { .sa_handler = SIG_IGN }, old;
+	pthread_t threads[CLUSTER_AT_ONCE];
+	bool started[CLUSTER_AT_ONCE];
+
+	/* child_run() does that as well, but one would give it back while another needs it. */
+	sigaction(SIGPIPE, &ignore, &old);
+	for (int i = 0; i < count; i++) {
+		void *job = (char *)jobs + (size_t)i * size;
+
+		/* The last one needs no thread. */
+		started[i] = i < count - 1 && pthread_create(&threads[i], NULL, work, job) == 0;
+		if (!started[i])
+			work(job);
+	}
+	for (int i = 0; i < count; i++)
+		if (started[i])
+			pthread_join(threads[i], NULL);
+	sigaction(SIGPIPE, &old, NULL);
+}
+
+struct job {
+	struct cluster_call *call;
+	const struct deadline *deadline;
+};
+
+static void *run_job(void *data)
+{
+	struct job *job = data;
+	struct deadline deadline = *job->deadline;
+
+	if (job->call->most)
+		deadline = deadline_slice(job->deadline, job->call->most);
+	job->call->error = make_call(job->call, &deadline);
+	return NULL;
+}
+
+void cluster_call_all(struct cluster_call calls[], int count, const struct deadline *deadline)
+{
+	struct job jobs[CLUSTER_AT_ONCE];
+
+	/* Pacemaker's tools start GnuTLS themselves where they need it: for remote clusters. */
+	setenv("GNUTLS_NO_IMPLICIT_INIT", "1", 1);
+	for (int next = 0; next < count;) {
+		int some = 0;
+
+		for (; next < count && some < CLUSTER_AT_ONCE; next++)
+			if (!calls[next].text)
+				jobs[some++] = (struct job){ &calls[next], deadline };
+		cluster_at_once(run_job, jobs, sizeof(*jobs), some);
+	}
+}
+
+const char *cluster_from_file(void)
+{
+	return getenv("CIB_file") ? "CIB_file" : getenv("CIB_shadow") ? "CIB_shadow" : NULL;
+}
+
+void cluster_own_name(char name[CLUSTER_NAME_MAX], const struct deadline *deadline)
+{
+	struct utsname host;
+
+	if (pacemaker_own_name(name, CLUSTER_NAME_MAX, deadline))
+		return;
+	uname(&host);
+	snprintf(name, CLUSTER_NAME_MAX, "%s", host.nodename);
+}
+
+struct cluster_call cluster_call_for(enum cluster_document which)
+{
+	return (struct cluster_call){ .argv = commands[which] };
+}
+
+int cluster_parse(struct cluster_call *call, xmlDoc **ret)
+{
+	if (call->error)
+		return call->error;
+	if (call->status)
+		return -EIO;
+	*ret = xml_read_bare(call->text, call->size);
+	if (*ret)
+		return 0;
+	/* Before 2.1 the scheduler knows no --output-as: it prints nothing, and ends with 0. */
+	if (call->size == 0)
+		snprintf(call->why, REASON_MAX, "this needs pacemaker 2.1 or newer");
+	else
+		snprintf(call->why, REASON_MAX, "%s printed no XML", call->argv[0]);
+	return -EBADMSG;
+}
+
+int cluster_read(enum cluster_document which, const struct deadline *deadline, xmlDoc **ret,
+	char why[REASON_MAX])
+{
+	struct cluster_call call = cluster_call_for(which);
+	int r;
+
+	cluster_call_all(&call, 1, deadline);
+	r = cluster_parse(&call, ret);
+	if (r < 0)
+		snprintf(why, REASON_MAX, "%s", call.why);
+	free(call.text);
+	return r;
+}
+
+const char *cluster_hint(int error)
+{
+	return (error == -ENOENT || error == -ENOTCONN) && !cluster_from_file()
+		       ? "run it on a node of the cluster"
+		       : NULL;
+}
+
+const xmlNode *monitor_find_node(const xmlDoc *monitor, const char *name)
+{
+	const xmlNode *root = monitor ? xmlDocGetRootElement(monitor) : NULL;
+
+	xml_each (node, xml_child(root, "nodes"), "node")
+		if (host_name_equal(xml_get(node, "name"), name))
+			return node;
+	return NULL;
+}
+
+int cluster_run_cibadmin(const char *input, const char *const argv[],
+	const struct deadline *deadline, char why[REASON_MAX])
+{
+	struct cluster_call call = { .argv = argv, .input = input };
+
+	cluster_call_all(&call, 1, deadline);
+	free(call.text);
+	if (call.error == 0 && call.status == 0)
+		return 0;
+	snprintf(why, REASON_MAX, "%s", call.why);
+	return call.error ? call.error : -EIO;
+}

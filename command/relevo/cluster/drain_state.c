@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* drain_state: finds the constraints of a drained node in the CIB. */
+#include "cluster/drain_state.h"
+
+#include <libxml/tree.h>
+#include <string.h>
+
+#include "base/xml.h"
+
+const xmlNode *drain_next_constraint(const xmlDoc *cib, const xmlNode *last)
+{
+	const xmlNode *configuration = xml_child(xmlDocGetRootElement(cib), "configuration");
+	const xmlNode *next =
+		last ? xml_next(last, "rsc_location")
+		     : xml_child(xml_child(configuration, "constraints"), "rsc_location");
+
+	while (next &&
+		strncmp(xml_get(next, "id"), DRAIN_HOME_PREFIX, strlen(DRAIN_HOME_PREFIX)) != 0)
+		next = xml_next(next, "rsc_location");
+	return next;
+}

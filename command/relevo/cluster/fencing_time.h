@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * How long it takes from a failure until the node is fenced, for two kinds of failure. When a host
+ * fails, its fence device answers. When a site is lost, its BMCs and power switches are lost with
+ * it, and only the watchdog or a poison pill can fence its hosts. Pure, by libxml2.
+ */
+#ifndef RELEVO_FENCING_TIME_H
+#define RELEVO_FENCING_TIME_H
+
+#include <libxml/tree.h>
+#include <stddef.h>
+
+enum failure { FAILURE_HOST, FAILURE_SITE, FAILURES };
+
+/* The time of a failure after which nothing fences the node until a person confirms it. */
+#define FENCING_NEEDS_PERSON (-1)
+
+/* What the CIB does not tell. */
+struct fencing_context {
+	const char *conf; /* corosync.conf; NULL: the time of detection is unknown, and left out */
+	long watchdog_s;  /* sbd's watchdog timeout; 0: its default */
+};
+
+/* Milliseconds from the failure until the node is fenced, or FENCING_NEEDS_PERSON. */
+long fencing_time(const xmlNode *cib, const char *node, enum failure failure,
+	const struct fencing_context *context);
+
+/* The time of two nodes that fail together. */
+long fencing_time_of_both(long one, long other);
+
+/* The command that adds watchdog fencing, with the host to run it on. */
+void fencing_watchdog_command(const xmlNode *cib, const char *conf, char *text, size_t size);
+
+#endif

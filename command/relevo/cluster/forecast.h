@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Predicts what happens to each service if a site or host fails now. The scheduler says where the
+ * service would run, the operation history says how long that takes, and a replica that is not
+ * UpToDate blocks the start. Pure.
+ */
+#ifndef RELEVO_FORECAST_H
+#define RELEVO_FORECAST_H
+
+#include <libxml/tree.h>
+#include <stdbool.h>
+
+#include "cluster/cluster_state.h"
+#include "cluster/fencing_time.h"
+#include "cluster/votes.h"
+
+enum forecast_kind {
+	FORECAST_NONE,  /* it does not run now, or the scheduler was not asked */
+	FORECAST_STAYS, /* also where only a copy of it is lost */
+	FORECAST_MOVES,
+	FORECAST_LEAVES, /* the whole cluster is lost, and another can get the service's ticket */
+	FORECAST_ENDS,   /* it would run nowhere */
+};
+
+/* What a service ends by. */
+enum forecast_cause {
+	CAUSE_OTHER,
+	CAUSE_QUORUM,
+	CAUSE_MAINTENANCE, /* of the whole cluster */
+	CAUSE_FENCING,
+	CAUSE_MIRROR,
+	CAUSE_STANDBY, /* of `blamed`, as is the next one */
+	CAUSE_NODE_MAINTENANCE,
+};
+
+struct forecast {
+	enum forecast_kind kind;
+	node_set on;      /* where it runs then */
+	long ms;          /* from the end of fencing until it serves there; -1: not known */
+	char reason[256]; /* why it ends, or "ticket NAME" */
+	enum forecast_cause cause;
+	int blamed; /* the node that another one cannot do without */
+};
+
+/* What is known of the failure of one site, or of one host of a site that has several. */
+struct forecast_site {
+	const char *site;
+	const char *host;         /* the only node that fails; NULL: all of the site */
+	bool quorate;             /* the others keep quorum */
+	const xmlNode *graph;     /* the <transition_graph>; NULL: not known */
+	bool unanswered;          /* the scheduler has failed, or had no time */
+	struct forecast *result;  /* for each service of the picture */
+	long fenced_ms[FAILURES]; /* from the failure until all of them are fenced: fencing_time()
+				   */
+};
+
+/* True if the CIB's <node> is in the site, and is that host unless `host` is NULL. */
+bool forecast_fails(const xmlNode *node, const char *site, const char *host);
+
+/* True if the other nodes have quorum without those; as now, if the votes are not known. */
+bool forecast_quorate(
+	const xmlNode *cib, const struct votes *votes, const char *site, const char *host);
+
+/* True if services cannot move after such a failure until a person has confirmed it. */
+bool forecast_needs_person(const struct forecast_site *site, enum failure failure);
+
+/*
+ * Milliseconds from such a failure until a service that moves has started elsewhere. A start whose
+ * duration is not known counts as none. -1: the service does not move, or not without a person.
+ */
+long forecast_downtime(const struct forecast_site *site, int service, enum failure failure);
+
+/* Fills the results; there must be room for each of the picture's services. 0 or -ENOMEM. */
+int forecast_make(const struct cluster_state *picture, struct forecast_site *site);
+
+#endif

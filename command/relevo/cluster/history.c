@@ -1,0 +1,327 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * history: what the nodes have reported of their resources. The copies of an anonymous clone are
+ * under the resource's name, others end in ":N".
+ */
+#include "cluster/history.h"
+
+#include <libxml/tree.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/xml.h"
+#include "cib/cib.h"
+
+const xmlNode *history_node(const xmlNode *cib, const char *node)
+{
+	const xmlNode *state = xml_child(xml_child(cib, "status"), "node_state");
+
+	while (state && !xml_is(state, "uname", node))
+		state = xml_next(state, "node_state");
+	return state;
+}
+
+const char *history_attribute(const xmlNode *cib, const char *node, const char *name)
+{
+	return cib_option(xml_child(history_node(cib, node), "transient_attributes"),
+		"instance_attributes", name);
+}
+
+/* True if an id is that of the resource, or of a numbered copy. */
+static bool is_of(const xmlNode *entry, const char *resource)
+{
+	const char *id = xml_get(entry, "id");
+	size_t length = strlen(resource);
+
+	return strncmp(id, resource, length) == 0 && (!id[length] || id[length] == ':');
+}
+
+static const xmlNode *first_entry(const xmlNode *state)
+{
+	return xml_child(xml_child(xml_child(state, "lrm"), "lrm_resources"), "lrm_resource");
+}
+
+/* The entry of a resource after `last`, or the first one with NULL. */
+static const xmlNode *next_entry(const xmlNode *state, const char *resource, const xmlNode *last)
+{
+	const xmlNode *entry = last ? xml_next(last, "lrm_resource") : first_entry(state);
+
+	while (entry && !is_of(entry, resource))
+		entry = xml_next(entry, "lrm_resource");
+	return entry;
+}
+
+static bool is_action(const xmlNode *record, const char *const names[])
+{
+	for (; *names; names++)
+		if (xml_is(record, "operation", *names))
+			return true;
+	return false;
+}
+
+/* 0 success, 8 promoted, 190 and 191 the same but degraded. */
+static bool found_running(const xmlNode *record)
+{
+	const char *code = xml_get(record, "rc-code");
+
+	return strcmp(code, "0") == 0 || strcmp(code, "8") == 0 || strcmp(code, "190") == 0 ||
+	       strcmp(code, "191") == 0;
+}
+
+static bool is_degraded(const xmlNode *record)
+{
+	return xml_is(record, "rc-code", "190") || xml_is(record, "rc-code", "191");
+}
+
+static long long time_of(const xmlNode *record)
+{
+	return atoll(xml_get(record, "last-rc-change"));
+}
+
+static long long entry_since(const xmlNode *entry)
+{
+	static const char *const begins[] = { "start", "promote", "migrate_from", NULL };
+	static const char *const looks[] = { "monitor", "reload", "reload-agent", NULL };
+	long long begun = 0, seen = 0;
+
+	xml_each (record, entry, "lrm_rsc_op") {
+		long long when = time_of(record);
+
+		if (is_action(record, begins) && xml_is(record, "op-status", "-1"))
+			return 0; /* it is on its way, and the rest is of an earlier time here */
+		if (!found_running(record) || when <= 0)
+			continue;
+		if (is_action(record, begins) && when > begun)
+			begun = when;
+		if (is_action(record, looks) && (!seen || when < seen))
+			seen = when;
+	}
+	return begun ? begun : seen;
+}
+
+long long history_since(const xmlNode *cib, const char *node, const char *resource)
+{
+	const xmlNode *state = history_node(cib, node);
+	long long last = 0;
+
+	for (const xmlNode *entry = next_entry(state, resource, NULL); entry;
+		entry = next_entry(state, resource, entry)) {
+		long long since = entry_since(entry);
+
+		if (since > last)
+			last = since;
+	}
+	return last;
+}
+
+/* The last record of an action of the resource that ended well, or NULL. */
+static const xmlNode *find_record(const xmlNode *state, const char *resource, const char *action)
+{
+	const xmlNode *found = NULL;
+
+	for (const xmlNode *entry = next_entry(state, resource, NULL); entry;
+		entry = next_entry(state, resource, entry))
+		xml_each (record, entry, "lrm_rsc_op")
+			if (xml_is(record, "operation", action) && xml_is(record, "rc-code", "0") &&
+				(!found || time_of(record) > time_of(found)))
+				found = record;
+	return found;
+}
+
+long long history_begun(const xmlNode *cib, const char *node, const char *resource)
+{
+	const xmlNode *state = history_node(cib, node);
+	const xmlNode *started = find_record(state, resource, "start");
+	const xmlNode *promoted = find_record(state, resource, "promote");
+
+	if (!started || (promoted && time_of(promoted) > time_of(started)))
+		started = promoted;
+	return started ? time_of(started) : 0;
+}
+
+long long history_oldest(const xmlNode *cib, const char *node)
+{
+	const xmlNode *state = xml_child(xml_child(cib, "status"), "node_state");
+	long long oldest = 0;
+
+	for (; state; state = xml_next(state, "node_state"))
+		for (const xmlNode *entry = first_entry(state);
+			entry && (!node || xml_is(state, "uname", node));
+			entry = xml_next(entry, "lrm_resource"))
+			xml_each (record, entry, "lrm_rsc_op")
+				if (time_of(record) > 0 && (!oldest || time_of(record) < oldest))
+					oldest = time_of(record);
+	return oldest;
+}
+
+bool history_came_live(const xmlNode *cib, const char *node, const char *resource)
+{
+	const xmlNode *state = history_node(cib, node);
+	const xmlNode *came = find_record(state, resource, "migrate_from");
+	const xmlNode *started = find_record(state, resource, "start");
+
+	return came && (!started || time_of(came) >= time_of(started));
+}
+
+long long history_stopped(const xmlNode *cib, const char *node, const char *resource)
+{
+	const xmlNode *record = find_record(history_node(cib, node), resource, "stop");
+
+	return record ? time_of(record) : 0;
+}
+
+static long duration_of(const xmlNode *record)
+{
+	const char *text = record ? xml_get(record, "exec-time") : "";
+
+	return *text ? atol(text) : -1;
+}
+
+long history_duration(
+	const xmlNode *cib, const char *node, const char *resource, const char *action)
+{
+	long longest = duration_of(find_record(history_node(cib, node), resource, action));
+
+	if (longest >= 0)
+		return longest;
+	xml_each (state, xml_child(cib, "status"), "node_state") {
+		long duration = duration_of(find_record(state, resource, action));
+
+		if (duration > longest)
+			longest = duration;
+	}
+	return longest;
+}
+
+/* Pacemaker numbers a node's actions. */
+static bool is_newer(const xmlNode *record, const xmlNode *other)
+{
+	long long apart = time_of(record) - time_of(other);
+
+	return apart > 0 ||
+	       (apart == 0 && atol(xml_get(record, "call-id")) > atol(xml_get(other, "call-id")));
+}
+
+/*
+ * True if a monitor looks at what another one did: it is the same, or that was the probe, after
+ * which the recurring ones go on. Two recurring ones may look at different depths.
+ */
+static bool looks_again(const xmlNode *record, const xmlNode *other)
+{
+	return xml_is(record, "operation", xml_get(other, "operation")) &&
+	       (xml_is(other, "interval", "0") ||
+		       strcmp(xml_get(record, "interval"), xml_get(other, "interval")) == 0);
+}
+
+/*
+ * True if the resource was started, stopped or given another role after the record, or a monitor
+ * then found it well: pacemaker keeps a copy of the last result that was not.
+ */
+static bool is_outdated(const xmlNode *entry, const xmlNode *record)
+{
+	static const char *const changes[] = { "start", "stop", "promote", "demote", NULL };
+
+	xml_each (other, entry, "lrm_rsc_op")
+		if (is_newer(other, record) &&
+			(is_action(other, changes) ||
+				(looks_again(other, record) && !is_degraded(other))))
+			return true;
+	return false;
+}
+
+/* Pacemaker keeps the first reason of a monitor that stays degraded. A mirror tells the others. */
+static const char *find_later_reason(const xmlNode *cib, const char *node, const char *resource)
+{
+	const xmlNode *primitive = cib_find_primitive(cib, resource);
+	char name[256];
+
+	if (!primitive || cib_kind(primitive) != KIND_MIRROR)
+		return NULL;
+	snprintf(name, sizeof(name), "mirror-%.200s-problem",
+		cib_parameter(primitive, "drbd_resource"));
+	return history_attribute(cib, node, name);
+}
+
+const char *history_degraded(
+	const xmlNode *cib, const char *node, const char *resource, long long *ret_since)
+{
+	const xmlNode *state = history_node(cib, node), *found = NULL;
+	const char *later;
+
+	for (const xmlNode *entry = next_entry(state, resource, NULL); entry;
+		entry = next_entry(state, resource, entry))
+		xml_each (record, entry, "lrm_rsc_op")
+			if (is_degraded(record) && !is_outdated(entry, record) &&
+				(!found || is_newer(record, found)))
+				found = record;
+	if (!found)
+		return NULL;
+	if (ret_since)
+		*ret_since = time_of(found);
+	later = find_later_reason(cib, node, resource);
+	return later ? later : xml_get(found, "exit-reason");
+}
+
+const char *history_reword(const char *reason, char *text, size_t size)
+{
+	static const char lost[] = "has lost 'peer'";
+	const char *at = strstr(reason, lost);
+
+	if (!at)
+		return reason;
+	snprintf(text, size, "%.*shas lost its other half%s", (int)(at - reason), reason,
+		at + strlen(lost));
+	return text;
+}
+
+/* pacemaker keeps the last failure of a resource in a record of its own, NAME_last_failure_0. */
+static bool is_failure(const xmlNode *record)
+{
+	static const char suffix[] = "_last_failure_0";
+	const char *id = xml_get(record, "id"), *target = xml_get(record, "transition-key");
+	size_t length = strlen(id);
+	int wanted = 0;
+
+	if (length < strlen(suffix) || strcmp(id + length - strlen(suffix), suffix) != 0 ||
+		is_degraded(record))
+		return false;
+	/* After a cleanup pacemaker probes what runs, and expects that it does not. */
+	if (xml_is(record, "operation", "monitor") && xml_is(record, "interval", "0") &&
+		found_running(record))
+		return false;
+	/* ACTION:TRANSITION:EXIT CODE:UUID; a probe may want 7. */
+	sscanf(target, "%*d:%*d:%d", &wanted);
+	return atoi(xml_get(record, "rc-code")) != wanted || atoi(xml_get(record, "op-status")) > 1;
+}
+
+const xmlNode *history_next_failure(const xmlNode *node_state, const xmlNode *last)
+{
+	const xmlNode *entry = last ? last->parent : first_entry(node_state);
+	const xmlNode *record =
+		last ? xml_next(last, "lrm_rsc_op") : xml_child(entry, "lrm_rsc_op");
+
+	while (entry && !(record && is_failure(record))) {
+		if (record)
+			record = xml_next(record, "lrm_rsc_op");
+		if (record)
+			continue;
+		entry = xml_next(entry, "lrm_resource");
+		record = xml_child(entry, "lrm_rsc_op");
+	}
+	return entry ? record : NULL;
+}
+
+bool history_runs(const xmlNode *cib, const char *node)
+{
+	static const char *const begins[] = { "start", "promote", "demote", "migrate_from",
+		"monitor", NULL };
+
+	for (const xmlNode *entry = first_entry(history_node(cib, node)); entry;
+		entry = xml_next(entry, "lrm_resource"))
+		xml_each (record, entry, "lrm_rsc_op")
+			if (!xml_is(entry, "class", "stonith") && is_action(record, begins) &&
+				found_running(record))
+				return true;
+	return false;
+}

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* watchdog_state: reads the state of watchdog fencing from the CIB. */
+#include <libxml/tree.h>
+
+#include "base/value.h"
+#include "cib/cib.h"
+#include "cib/fence_levels.h"
+#include "cli/message.h"
+#include "cluster/watchdog_timeouts.h"
+#include "fencing/sbd_config.h"
+#include "remote/watchdog_plan.h"
+
+long watchdog_pending(const xmlNode *cib)
+{
+	long seconds;
+
+	if (value_integer(cib_property(cib, "relevo-watchdog-pending"), &seconds) < 0 ||
+		seconds < 0)
+		return -1;
+	return seconds;
+}
+
+long watchdog_kept_timeout(const xmlNode *cib)
+{
+	long seconds = watchdog_pending(cib);
+
+	if (seconds <= 0 && fence_watchdog_wait(cib) != 0)
+		seconds = sbd_config_watchdog();
+	return seconds > WATCHDOG_LEAST_S ? seconds : WATCHDOG_LEAST_S;
+}
+
+enum exit_code watchdog_check_maintenance(const xmlNode *cib)
+{
+	if (!cib_is_true(cib_property(cib, "maintenance-mode")) || watchdog_pending(cib) >= 0)
+		return EXIT_OK;
+	return cli_error(0, "end it first: crm_attribute --name maintenance-mode --delete",
+		"nothing was done: the cluster is in maintenance mode, and a change of watchdog fencing would end it");
+}

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* DRBD's configuration as `drbdadm dump-xml` prints it. A NULL configuration is empty. Pure. */
+#ifndef RELEVO_DRBD_CONFIG_H
+#define RELEVO_DRBD_CONFIG_H
+
+#include <libxml/tree.h>
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "remote/host_facts.h"
+
+/* The <resource> after `last`, or the first with NULL. Nested <config> elements are other files. */
+const xmlNode *drbd_config_next(const xmlDoc *config, const xmlNode *last);
+
+#define drbd_config_each(resource, config)                                                         \
+	for (const xmlNode *resource = drbd_config_next(config, NULL); resource;                   \
+		resource = drbd_config_next(config, resource))
+
+/* The <resource> with this name, or NULL. */
+const xmlNode *drbd_config_find(const xmlDoc *config, const char *name);
+
+/* The <host> of a resource or connection, or NULL. */
+const xmlNode *drbd_config_host(const xmlNode *resource, const char *host);
+
+/* The same by either name of a host: its uname or its name in the cluster. */
+const xmlNode *drbd_config_own_host(const xmlNode *resource, const struct host_facts *facts);
+
+/* True if `path` names the DRBD device of this <volume>, or `minor` (-1: unknown) is its minor. */
+bool drbd_volume_is_device(const xmlNode *volume, const char *path, int minor);
+
+/* The <volume> on a host that is this DRBD device, or NULL. */
+const xmlNode *drbd_config_device(
+	const xmlDoc *config, const char *host, const char *path, int minor);
+
+/* The <volume> on a host whose backing disk is `path`, or NULL. */
+const xmlNode *drbd_config_backing(const xmlDoc *config, const char *host, const char *path);
+
+/* The name of the resource to which a <volume> belongs. */
+const char *drbd_volume_resource(const xmlNode *volume);
+
+#endif

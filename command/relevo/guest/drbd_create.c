@@ -1,0 +1,575 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * new_mirror: makes a mirror on two hosts. DRBD's own data is on a small volume beside the disk, so
+ * nothing moves when that grows. The options are those of the mirrors that the hosts have already.
+ */
+#include "guest/drbd_create.h"
+
+#include <libxml/tree.h>
+#include <netdb.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#include "base/cleanup.h"
+#include "base/value.h"
+#include "base/xml.h"
+#include "cli/format.h"
+#include "cli/message.h"
+#include "guest/drbd_config.h"
+#include "guest/guest.h"
+#include "guest/guest_parts.h"
+#include "remote/host_facts.h"
+#include "remote/plan.h"
+#include "remote/volume.h"
+
+#define MINORS     1000
+#define FIRST_PORT 7780         /* that of minor 0 in the examples */
+#define META_EACH  (32LL << 20) /* bytes of bitmap for each TiB of disk */
+#define META_MORE  (4 << 20)    /* for some KiB beside it */
+
+/* DRBD's own data, with room for a disk that grows to twice its size, at least to 1 TiB. */
+static long long meta_size(const struct new_drbd *mirror)
+{
+	return (((2 * mirror->size - 1) >> 40) + 1) * META_EACH + META_MORE;
+}
+
+/* The tag of its volumes until it is whole. */
+static const char *write_tag(
+	struct plan *plan, const struct guest *guest, const struct new_drbd *mirror)
+{
+	auto_free char *tag = guest_tag(guest->name);
+
+	return plan_text(plan, "%s%s", tag, mirror->mark ? mirror->mark : "");
+}
+
+/* True for a volume that an unfinished call has left. */
+static bool is_left_over(
+	const struct new_drbd *mirror, const struct guest *guest, const struct host_volume *volume)
+{
+	return guest_has_tag(guest, volume, mirror->mark ? mirror->mark : "");
+}
+
+static const xmlNode *first_resource(const struct host_facts *facts)
+{
+	return drbd_config_next(facts->drbd, NULL);
+}
+
+/* A mirror that both hosts have, that of the wanted name if there is one. */
+static void find_model(struct new_drbd *mirror, const struct guest *guest)
+{
+	const struct host_facts *here = &guest->facts[mirror->host[0]];
+	const struct host_facts *there = &guest->facts[mirror->host[1]];
+
+	for (const xmlNode *resource = first_resource(here); resource;
+		resource = xml_next(resource, "resource")) {
+		if (xml_is(resource, "name", mirror->name) ||
+			!drbd_config_own_host(resource, here) ||
+			!drbd_config_own_host(resource, there))
+			continue;
+		if (!mirror->model ||
+			(mirror->like && value_has_word(mirror->like, xml_get(resource, "name"),
+						 strlen(xml_get(resource, "name")))))
+			mirror->model = resource;
+	}
+}
+
+/* The address of the host in the model; DRBD 9 may have it in the connection alone. */
+static const xmlNode *model_address(const xmlNode *model, const struct host_facts *facts)
+{
+	const xmlNode *side = drbd_config_own_host(model, facts),
+		      *address = xml_child(side, "address");
+
+	return address ? address
+		       : xml_child(drbd_config_own_host(xml_child(model, "connection"), facts),
+				 "address");
+}
+
+/* By the name that the cluster has for the host, if there is no mirror to learn it from. */
+static void look_up(const char *host, char ret[64])
+{
+	const struct addrinfo hints = { .ai_socktype = SOCK_STREAM };
+	struct addrinfo *found = NULL;
+
+	*ret = '\0';
+	if (getaddrinfo(host, NULL, &hints, &found) != 0)
+		return;
+	getnameinfo(found->ai_addr, found->ai_addrlen, ret, 64, NULL, 0, NI_NUMERICHOST);
+	freeaddrinfo(found);
+}
+
+static enum exit_code find_addresses(struct new_drbd *mirror, const struct guest *guest)
+{
+	for (int i = 0; i < 2; i++) {
+		const struct host_facts *facts = &guest->facts[mirror->host[i]];
+		char *address = mirror->address[i];
+
+		if (mirror->model)
+			xml_copy_text(address, 64, model_address(mirror->model, facts));
+		else
+			look_up(facts->host, address);
+		if (!*address || strncmp(address, "127.", 4) == 0 || strcmp(address, "::1") == 0)
+			return cli_error(0, "give it one in /etc/hosts, on both hosts",
+				"the name '%s' leads to no address for a mirror", facts->host);
+	}
+	return EXIT_OK;
+}
+
+/* True if something listens on the port. */
+static bool is_listened(const char *ports, int port)
+{
+	unsigned local, state;
+
+	for (; *ports; ports += strcspn(ports, "\n"), ports += *ports != '\0')
+		if (sscanf(ports, " %*d: %*[0-9A-F]:%X %*[0-9A-F]:%*X %X", &local, &state) == 2 &&
+			(int)local == port && state == 0x0a)
+			return true;
+	return false;
+}
+
+/* True if the kernel has a mirror with this minor, be it of 8.4 or of 9. */
+static bool is_up(const char *states, int minor)
+{
+	char word[32];
+
+	snprintf(word, sizeof(word), "\n%2d: cs:", minor);
+	if (strstr(states, word))
+		return true;
+	snprintf(word, sizeof(word), " minor:%d ", minor);
+	return strstr(states, word);
+}
+
+static bool has_minor(const xmlNode *resource, int minor)
+{
+	char number[16];
+
+	snprintf(number, sizeof(number), "%d", minor);
+	for (const xmlNode *side = xml_child(resource, "host"); side; side = xml_next(side, "host"))
+		for (const xmlNode *volume = xml_child(side, "volume"); volume;
+			volume = xml_next(volume, "volume"))
+			if (xml_is(xml_child(volume, "device"), "minor", number))
+				return true;
+	return false;
+}
+
+static bool has_port(const xmlNode *resource, int port)
+{
+	char number[16];
+
+	snprintf(number, sizeof(number), "%d", port);
+	for (const xmlNode *side = xml_child(resource, "host"); side; side = xml_next(side, "host"))
+		if (xml_is(xml_child(side, "address"), "port", number))
+			return true;
+	return false;
+}
+
+/*
+ * True if neither host has it, in DRBD's files or in use. What an unfinished call has left, under
+ * the same name, will be gone.
+ */
+static bool is_free(const struct new_drbd *mirror, const struct guest *guest, int number,
+	bool (*has)(const xmlNode *resource, int number))
+{
+	for (int i = 0; i < 2; i++) {
+		const struct host_facts *facts = &guest->facts[mirror->host[i]];
+		bool own = false;
+
+		for (const xmlNode *resource = first_resource(facts); resource;
+			resource = xml_next(resource, "resource"))
+			if (has(resource, number) && !xml_is(resource, "name", mirror->name))
+				return false;
+			else if (has(resource, number))
+				own = true;
+		if (!own && (has == has_minor ? is_up(facts->states, number)
+					      : is_listened(facts->ports, number)))
+			return false;
+	}
+	return true;
+}
+
+/* g5 gets /dev/drbd5 and port 7785 if it can. */
+static enum exit_code find_numbers(struct new_drbd *mirror, const struct guest *guest)
+{
+	const char *digits = mirror->name + strlen(mirror->name);
+	int minor = 1, port;
+
+	while (digits > mirror->name && digits[-1] >= '0' && digits[-1] <= '9')
+		digits--;
+	if (*digits && strlen(digits) < 4 && is_free(mirror, guest, atoi(digits), has_minor))
+		minor = atoi(digits);
+	while (minor < MINORS && !is_free(mirror, guest, minor, has_minor))
+		minor++;
+	port = FIRST_PORT + minor;
+	while (port < FIRST_PORT + 2 * MINORS && !is_free(mirror, guest, port, has_port))
+		port++;
+	if (minor == MINORS || port == FIRST_PORT + 2 * MINORS)
+		return cli_error(0, NULL, "there is no free number for another mirror");
+	mirror->minor = minor;
+	mirror->port = port;
+	return EXIT_OK;
+}
+
+/* The group in which the other mirrors are, or the only one that both hosts have. */
+static enum exit_code find_group(struct new_drbd *mirror, const struct guest *guest)
+{
+	const struct host_facts *here = &guest->facts[mirror->host[0]];
+	const struct host_facts *there = &guest->facts[mirror->host[1]];
+	const xmlNode *volume = xml_child(drbd_config_own_host(mirror->model, here), "volume");
+	const struct host_volume *model;
+	char list[NAME_LIST_MAX] = "", path[256];
+	int count = 0;
+
+	xml_copy_text(path, sizeof(path), xml_child(volume, "disk"));
+	model = host_find_volume(here, path);
+	if (!mirror->group && model && host_find_group(there, model->group))
+		mirror->group = model->group;
+	if (mirror->group)
+		return EXIT_OK;
+	for (int i = 0; i < here->groups; i++)
+		if (host_find_group(there, here->group[i].name)) {
+			mirror->group = here->group[i].name;
+			name_list_add(list, "there are ", mirror->group);
+			count++;
+		}
+	if (count == 1)
+		return EXIT_OK;
+	return cli_error(0, count ? list : "vgcreate makes one, --volume-group=NAME names it",
+		count ? "say in which volume group, with --volume-group=NAME"
+		      : "'%s' and '%s' have no volume group of the same name",
+		here->host, there->host);
+}
+
+/* Room for both volumes, in whole extents; those of an unfinished call will be gone. */
+static enum exit_code check_room(
+	const struct new_drbd *mirror, const struct guest *guest, const struct host_facts *facts)
+{
+	const struct host_group *group = host_find_group(facts, mirror->group);
+	bool taken = mirror->taken && facts == &guest->facts[mirror->host[0]];
+	long long need, room;
+	char size[24], path[256];
+
+	if (!group)
+		return cli_error(0, "--volume-group=NAME names another one",
+			"there is no volume group '%s' on '%s'", mirror->group, facts->host);
+	need = taken ? 0 : (mirror->size + group->extent - 1) / group->extent * group->extent;
+	need += (meta_size(mirror) + group->extent - 1) / group->extent * group->extent;
+	room = group->room;
+	for (int i = 0; i < facts->volumes; i++) {
+		const struct host_volume *volume = &facts->volume[i];
+		bool own = is_left_over(mirror, guest, volume);
+
+		if (own && strcmp(volume->group, mirror->group) == 0)
+			room += volume->size;
+		for (int end = taken; end < 2; end++) {
+			snprintf(path, sizeof(path), "/dev/%s/%s%s", mirror->group, mirror->name,
+				end ? ".md" : "");
+			if (!own && volume_same(volume->path, path))
+				return cli_error(0, "lvrename or lvremove it, or take another name",
+					"there is a volume '%s' on '%s'", path, facts->host);
+		}
+	}
+	if (need <= room)
+		return EXIT_OK;
+	return cli_error(0, "a smaller size, or vgextend", "the volume group '%s' on '%s' lacks %s",
+		mirror->group, facts->host, format_bytes(size, need - room));
+}
+
+/* Another mirror in the file that this one is to get, "/etc/drbd.d/NAME.res", or NULL. */
+static const xmlNode *find_tenant(const struct new_drbd *mirror, const struct host_facts *facts)
+{
+	const xmlNode *resource = first_resource(facts);
+	auto_free char *place = NULL;
+
+	if (asprintf(&place, "/etc/drbd.d/%s.res:", mirror->name) < 0)
+		abort();
+	while (resource &&
+		(xml_is(resource, "name", mirror->name) ||
+			strncmp(xml_get(resource, "conf-file-line"), place, strlen(place)) != 0))
+		resource = xml_next(resource, "resource");
+	return resource;
+}
+
+/* DRBD's files can be read, and have none of this name but that of an unfinished call. */
+static enum exit_code check_name(
+	const struct new_drbd *mirror, const struct guest *guest, const struct host_facts *facts)
+{
+	const xmlNode *resource = first_resource(facts), *tenant = find_tenant(mirror, facts);
+	char path[256];
+
+	if (!*facts->module)
+		return cli_error(0, "install drbd-utils, and a kernel that has the module",
+			"there is no DRBD on '%s'", facts->host);
+	if (!facts->drbd)
+		return cli_error(0, "drbdadm dump-xml says there why",
+			"DRBD's configuration on '%s' cannot be read", facts->host);
+	if (tenant)
+		return cli_error(0, "take another name, or rename that file",
+			"'/etc/drbd.d/%s.res' on '%s' has the mirror '%s'", mirror->name,
+			facts->host, xml_get(tenant, "name"));
+	while (resource && !xml_is(resource, "name", mirror->name))
+		resource = xml_next(resource, "resource");
+	xml_copy_text(path, sizeof(path),
+		xml_child(xml_child(drbd_config_own_host(resource, facts), "volume"), "disk"));
+	if (!resource || is_left_over(mirror, guest, host_find_volume(facts, path)) ||
+		guest_has_tag(guest, host_find_volume(facts, path), GUEST_TAKEN))
+		return EXIT_OK;
+	return cli_error(0, "take another name", "there is a mirror '%s' on '%s'", mirror->name,
+		facts->host);
+}
+
+enum exit_code drbd_allocate(struct new_drbd *mirror, const struct guest *guest)
+{
+	enum exit_code code = EXIT_OK;
+
+	for (int i = 0; i < 2 && code == EXIT_OK; i++)
+		code = check_name(mirror, guest, &guest->facts[mirror->host[i]]);
+	if (code != EXIT_OK)
+		return code;
+	find_model(mirror, guest);
+	code = find_group(mirror, guest);
+	for (int i = 0; i < 2 && code == EXIT_OK; i++)
+		code = check_room(mirror, guest, &guest->facts[mirror->host[i]]);
+	if (code == EXIT_OK)
+		code = find_addresses(mirror, guest);
+	return code == EXIT_OK ? find_numbers(mirror, guest) : code;
+}
+
+/* A value of DRBD's files, in a text that the shell expands. */
+static void write_value(FILE *to, const char *value)
+{
+	static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+				    "0123456789-_./";
+	bool quoted = !*value || value[strspn(value, plain)];
+
+	fputs(quoted ? " \"" : " ", to);
+	for (; *value; value++) {
+		if (*value == '"')
+			fputs("\\\\", to);
+		else if (strchr("\\$`", *value))
+			fputc('\\', to);
+		fputc(*value, to);
+	}
+	fputs(quoted ? "\"" : "", to);
+}
+
+/* Made by the shell on the host that writes the file, so that nobody else sees it. */
+static const char secret[] = "\t\tcram-hmac-alg sha256;\n\t\tshared-secret "
+			     "$(od -An -N24 -tx1 /dev/urandom | tr -d ' \\n');\n";
+
+/* Sections as the model has them, but the secret, which is this mirror's own. */
+static void write_sections(FILE *to, const xmlNode *model)
+{
+	const xmlNode *net = xml_child(model, "section");
+
+	while (net && !xml_is(net, "name", "net"))
+		net = xml_next(net, "section");
+	if (!net)
+		fprintf(to, "\tnet {\n%s\t}\n", secret);
+	for (const xmlNode *section = xml_child(model, "section"); section;
+		section = xml_next(section, "section")) {
+		const xmlNode *option = xml_child(section, "option");
+
+		fprintf(to, "\t%s {\n%s", xml_get(section, "name"),
+			xml_is(section, "name", "net") ? secret : "");
+		for (; option; option = xml_next(option, "option")) {
+			const char *name = xml_get(option, "name");
+
+			if (strcmp(name, "shared-secret") == 0 ||
+				strcmp(name, "cram-hmac-alg") == 0)
+				continue;
+			fprintf(to, "\t\t%s", name);
+			if (xmlHasProp((xmlNode *)option, (const xmlChar *)"value"))
+				write_value(to, xml_get(option, "value"));
+			fputs(";\n", to);
+		}
+		fputs("\t}\n", to);
+	}
+}
+
+/*
+ * A disk waits until DRBD misses its peer, which takes up to 20 s by default. timeout must be below
+ * ping-int, and with this ko-count a slow disk of the peer keeps its default of 42 s.
+ */
+static const char timeouts[] =
+	"\t\tping-int 2;\n\t\tping-timeout 20;\n\t\ttimeout 15;\n\t\tko-count 28;\n";
+
+/* As the examples have it; with DRBD 9 the policy is the connection's. */
+static void write_defaults(FILE *to, const char *module)
+{
+	fprintf(to,
+		"\tnet {\n%s\t\tprotocol C;\n%s%s\t}\n%s"
+		"\thandlers {\n"
+		"\t\tfence-peer \"/usr/lib/drbd/mirror-fence-peer fence-peer\";\n"
+		"\t\tunfence-peer \"/usr/lib/drbd/mirror-fence-peer unfence-peer\";\n\t}\n",
+		secret, timeouts, atoi(module) >= 9 ? "\t\tfencing resource-and-stonith;\n" : "",
+		atoi(module) >= 9 ? "" : "\tdisk {\n\t\tfencing resource-and-stonith;\n\t}\n");
+}
+
+/*
+ * The line that writes DRBD's file. The shell there makes the secret while it does, so that nobody
+ * sees it: not in a plan that is printed, nor in a process's arguments.
+ */
+static const char *write_resource(
+	struct plan *plan, const struct guest *guest, const struct new_drbd *mirror)
+{
+	auto_free char *text = NULL;
+	size_t size;
+	FILE *to = open_memstream(&text, &size);
+
+	if (!to)
+		abort();
+	fprintf(to,
+		"(umask 077; cat >/etc/drbd.d/%s.new) <<END\nresource %s {\n\tdevice /dev/drbd%d;\n"
+		"\tmeta-disk /dev/%s/%s.md;\n",
+		mirror->name, mirror->name, mirror->minor, mirror->group, mirror->name);
+	if (!mirror->taken)
+		fprintf(to, "\tdisk /dev/%s/%s;\n", mirror->group, mirror->name);
+	if (mirror->model)
+		write_sections(to, mirror->model);
+	else
+		write_defaults(to, guest->facts[mirror->host[0]].module);
+	for (int i = 0; i < 2; i++) {
+		const struct host_facts *facts = &guest->facts[mirror->host[i]];
+		bool six = strchr(mirror->address[i], ':');
+
+		fprintf(to, "\ton %s { ", facts->name);
+		if (mirror->taken && i == 0)
+			fprintf(to, "disk %s; ", mirror->taken);
+		else if (mirror->taken)
+			fprintf(to, "disk /dev/%s/%s; ", mirror->group, mirror->name);
+		fprintf(to, "address %s%s%s:%d; }\n", six ? "ipv6 [" : "", mirror->address[i],
+			six ? "]" : "", mirror->port);
+	}
+	fputs("}\nEND", to);
+	fclose(to);
+	return plan_text(plan, "%s", text);
+}
+
+/*
+ * A file that DRBD cannot read, or that has a number of another one, keeps drbdadm from all mirrors
+ * of the host: then it must go, though drbdadm cannot take this mirror down.
+ */
+const char *mirror_clean_line(
+	struct plan *plan, const struct guest *guest, const struct new_drbd *mirror)
+{
+	const char *tag = write_tag(plan, guest, mirror);
+
+	return plan_text(plan,
+		"rm -f /etc/drbd.d/%s.new\n"
+		"if [ ! -s /etc/drbd.d/%s.res ]; then :; elif drbdadm sh-nop; then drbdadm down %s\n"
+		"else drbdsetup down %s || :; fi\nrm -f /etc/drbd.d/%s.res\n"
+		"lvs --noheadings -o lv_path @%s | xargs -r lvremove --quiet --yes",
+		mirror->name, mirror->name, mirror->name, mirror->name, mirror->name, tag);
+}
+
+/* "20G", as people type it; LVM makes whole extents of it. */
+static const char *lvm_size(struct plan *plan, long long bytes)
+{
+	return bytes % (1 << 30) == 0 ? plan_text(plan, "%lldG", bytes >> 30)
+				      : plan_text(plan, "%lldM", (bytes + (1 << 20) - 1) >> 20);
+}
+
+/* The two hosts as a plan names them. */
+static const char *both(struct plan *plan, const struct guest *guest, const struct new_drbd *mirror)
+{
+	return plan_text(
+		plan, "%s %s", guest->hosts[mirror->host[0]], guest->hosts[mirror->host[1]]);
+}
+
+/* The volumes on some hosts; `disk`: not only that for DRBD's own data. */
+static void plan_new_volumes(struct plan *plan, const struct guest *guest,
+	const struct new_drbd *mirror, const char *hosts, bool disk)
+{
+	const char *tag = write_tag(plan, guest, mirror);
+	const char *name = mirror->name, *line = "";
+	struct plan_step *step;
+
+	if (disk)
+		line = plan_text(plan,
+			"lvcreate --quiet --yes --addtag %s --size %s --name %s %s\n", tag,
+			lvm_size(plan, mirror->size), name, mirror->group);
+	/* LVM does not flush the disk on which it has noted the volumes. */
+	step = plan_type(plan, hosts,
+		"%slvcreate --quiet --yes --addtag %s --size %s --name %s.md %s\nsync /dev/%s/%s.md",
+		line, tag, lvm_size(plan, meta_size(mirror)), name, mirror->group, mirror->group,
+		name);
+	step->undo = mirror_clean_line(plan, guest, mirror);
+	if (mirror->empty)
+		plan_type(plan, hosts, "blkdiscard --zeroout /dev/%s/%s", mirror->group, name)
+			->title = plan_text(plan, "%s is filled with zeroes", name);
+}
+
+/* relevo remove leaves the volume alone until its guest runs on it again. */
+static void plan_taken_volume(struct plan *plan, const struct guest *guest,
+	const struct new_drbd *mirror, const char *host)
+{
+	auto_free char *tag = guest_tag(guest->name);
+	struct plan_step *step = plan_type(
+		plan, host, "lvchange --quiet --addtag %s%s %s", tag, GUEST_TAKEN, mirror->taken);
+
+	step->undo = plan_text(
+		plan, "lvchange --quiet --deltag %s%s %s", tag, GUEST_TAKEN, mirror->taken);
+}
+
+/*
+ * Calls two new halves alike. DRBD 8.4 learns the peer's new generation (UUID) only when it
+ * connects, and takes the one that it knows at the end of a resync to here: with that of a new
+ * disk, the first failover would end in a split brain.
+ */
+static const char *write_alike(struct plan *plan, const char *name)
+{
+	return plan_text(plan,
+		"drbdadm new-current-uuid --clear-bitmap %s/0\n"
+		"drbdadm disconnect %s\ndrbdadm connect %s\ntimeout 60 drbdadm wait-connect %s",
+		name, name, name, name);
+}
+
+void drbd_plan_create(struct plan *plan, const struct guest *guest, const struct new_drbd *mirror)
+{
+	const char *hosts = both(plan, guest, mirror), *name = mirror->name;
+	const char *first = guest->hosts[mirror->host[0]], *second = guest->hosts[mirror->host[1]];
+	struct plan_step *step;
+
+	if (mirror->taken) {
+		plan_taken_volume(plan, guest, mirror, first);
+		plan_new_volumes(plan, guest, mirror, first, false);
+		plan_new_volumes(plan, guest, mirror, second, true);
+	} else {
+		plan_new_volumes(plan, guest, mirror, hosts, true);
+	}
+	/*
+	 * Half of a file that DRBD reads would keep it from all of its mirrors, as would a number
+	 * that another call has given to a mirror meanwhile.
+	 */
+	plan_type(plan, first, "%s\nscp -pq /etc/drbd.d/%s.new %s:/etc/drbd.d/",
+		write_resource(plan, guest, mirror), name, second);
+	plan_type(plan, hosts,
+		"drbdadm --config-to-test /etc/drbd.d/%s.new sh-nop\n"
+		"mv /etc/drbd.d/%s.new /etc/drbd.d/%s.res\ndrbdadm create-md --force %s\ndrbdadm up %s",
+		name, name, name, name, name);
+	step = plan_type(plan, first,
+		"timeout 60 drbdadm wait-connect %s || {\n"
+		"echo 'it does not: is the port open in the firewalls of both hosts?' >&2\nexit 1; }\n%s",
+		name,
+		mirror->taken ? plan_text(plan, "drbdadm primary --force %s\ndrbdadm secondary %s",
+					name, name)
+			      : write_alike(plan, name));
+	step->title = plan_text(plan, "its mirror connects, by TCP port %d", mirror->port);
+}
+
+void drbd_plan_sync(struct plan *plan, const struct new_drbd *mirror, const char *host)
+{
+	if (!mirror->taken) /* else that goes on already */
+		plan_type(plan, host, "drbdadm invalidate %s", mirror->name);
+}
+
+void drbd_plan_finish(struct plan *plan, const struct guest *guest, const struct new_drbd *mirror)
+{
+	const char *tag = write_tag(plan, guest, mirror);
+
+	plan_type(plan, both(plan, guest, mirror),
+		"for t in %s %s" GUEST_TAKEN
+		"; do lvs --noheadings -o lv_path @$t | xargs -r lvchange --quiet --deltag $t; done",
+		tag, tag);
+}

@@ -1,0 +1,402 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * guest_parts: what belongs to a guest, from the cluster's configuration, its file, DRBD's and
+ * LVM's. Nothing else keeps a list of it, so a guest that was made by hand is as good as any.
+ */
+#include "guest/guest_parts.h"
+
+#include <libxml/tree.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "base/host_name.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "drbd/drbd.h"
+#include "guest/drbd_config.h"
+#include "guest/guest.h"
+#include "remote/host_facts.h"
+#include "remote/volume.h"
+
+const xmlNode *guest_find_drbd_volume(const struct guest *guest, const char *path)
+{
+	for (int i = 0; i < guest->count; i++) {
+		const struct host_facts *facts = &guest->facts[i];
+
+		drbd_config_each (resource, facts->drbd)
+			xml_each (volume, drbd_config_own_host(resource, facts), "volume")
+				if (drbd_volume_is_device(volume, path, -1))
+					return volume;
+	}
+	return NULL;
+}
+
+static void add_mirror(struct guest *guest, const char *name)
+{
+	for (int i = 0; i < guest->mirrors; i++)
+		if (strcmp(guest->mirror[i], name) == 0)
+			return;
+	if (guest->mirrors < GUEST_MIRRORS)
+		snprintf(guest->mirror[guest->mirrors++], DRBD_NAME_MAX, "%s", name);
+}
+
+/* "g5-vdb.raw" and "g5.log" were made for g5. */
+bool guest_is_own(const struct guest *guest, const char *path)
+{
+	const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
+	size_t length = strlen(guest->domain);
+
+	return strncmp(name, guest->domain, length) == 0 && name[length] &&
+	       strchr(".-_", name[length]);
+}
+
+/* The CD that relevo add makes: "debian-12.iso" has the name of a guest, too, but is anybody's. */
+static bool is_seed(const struct guest *guest, const char *path)
+{
+	const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
+	size_t length = strlen(guest->domain);
+
+	return strncmp(name, guest->domain, length) == 0 && strcmp(name + length, "-seed.iso") == 0;
+}
+
+static void read_disk(struct guest *guest, const xmlNode *element)
+{
+	const xmlNode *source = xml_child(element, "source"), *volume;
+	const char *path = xml_get(source, "dev"), *device = xml_get(element, "device");
+	struct guest_disk *disk = &guest->disk[guest->disks];
+
+	if (!*path)
+		path = xml_get(source, "file");
+	if (guest->disks == GUEST_DISKS)
+		return;
+	guest->disks++;
+	snprintf(
+		disk->name, sizeof(disk->name), "%s", xml_get(xml_child(element, "target"), "dev"));
+	snprintf(disk->path, sizeof(disk->path), "%s", path);
+	disk->cd = strcmp(device, "cdrom") == 0 || strcmp(device, "floppy") == 0 ||
+		   xml_child(element, "readonly");
+	disk->own = disk->cd && is_seed(guest, path);
+	disk->place = *xml_get(source, "file") && strncmp(path, "/dev/", 5) != 0 ? GUEST_IN_FILE
+										 : GUEST_ELSEWHERE;
+	volume = guest_find_drbd_volume(guest, path);
+	if (volume) {
+		disk->place = GUEST_ON_MIRROR;
+		disk->number = atoi(xml_get(volume, "vnr"));
+		snprintf(disk->mirror, sizeof(disk->mirror), "%s",
+			xml_get(volume->parent->parent, "name"));
+		add_mirror(guest, disk->mirror);
+	}
+	for (int i = 0; i < guest->count && !volume; i++)
+		if (host_find_volume(&guest->facts[i], path))
+			disk->place = GUEST_ON_VOLUME;
+}
+
+bool guest_has_tag(const struct guest *guest, const struct host_volume *volume, const char *end)
+{
+	auto_free char *tag = guest_tag(guest->name);
+	auto_free char *tags = strdup(volume ? volume->tags : "");
+	char *rest = tags, *word;
+
+	while ((word = strsep(&rest, ",")))
+		if (strncmp(word, tag, strlen(tag)) == 0 && strcmp(word + strlen(tag), end) == 0)
+			return true;
+	return false;
+}
+
+char *guest_disk_under_way(
+	const struct guest *guest, const struct host_volume *volume, const char *end)
+{
+	auto_free char *tag = guest_tag(guest->name);
+	auto_free char *tags = strdup(volume ? volume->tags : "");
+	char *rest = tags, *word, disk[32];
+
+	while ((word = strsep(&rest, ",")))
+		if (strncmp(word, tag, strlen(tag)) == 0 &&
+			sscanf(word + strlen(tag), ".%31[a-z0-9]", disk) == 1 &&
+			strcmp(word + strlen(tag) + 1 + strlen(disk), end) == 0)
+			return strdup(disk);
+	return NULL;
+}
+
+/* True for a volume that is the guest's though its file may not name the disk. */
+static bool is_marked(const struct guest *guest, const struct host_volume *volume)
+{
+	auto_free char *comes = guest_disk_under_way(guest, volume, GUEST_COMES);
+	auto_free char *goes = guest_disk_under_way(guest, volume, GUEST_GOES);
+
+	return comes || goes || guest_has_tag(guest, volume, "") ||
+	       guest_has_tag(guest, volume, GUEST_GOING);
+}
+
+char *guest_tag(const char *name)
+{
+	char *tag;
+
+	if (asprintf(&tag, GUEST_TAG "%s", name) < 0)
+		abort();
+	for (char *c = tag; *c; c++)
+		if (!strchr("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_+.-",
+			    *c))
+			*c = '_';
+	return tag;
+}
+
+static void read_replica(struct guest *guest, const struct host_facts *host, const xmlNode *volume)
+{
+	const xmlNode *resource = volume->parent->parent;
+	struct drbd_replica replica = {
+		.host = host,
+		.number = atoi(xml_get(volume, "vnr")),
+		.minor = atoi(xml_get(xml_child(volume, "device"), "minor")),
+	};
+
+	snprintf(replica.mirror, sizeof(replica.mirror), "%s", xml_get(resource, "name"));
+	xml_copy_text(replica.backing, sizeof(replica.backing), xml_child(volume, "disk"));
+	xml_copy_text(replica.meta, sizeof(replica.meta), xml_child(volume, "meta-disk"));
+	if (strcmp(replica.meta, "internal") == 0)
+		*replica.meta = '\0';
+	if (strcmp(replica.backing, "none") == 0)
+		*replica.backing = '\0';
+	sscanf(xml_get(resource, "conf-file-line"), "%255[^:]:%d", replica.file, &replica.line);
+	if (guest->replicas < GUEST_REPLICAS)
+		guest->replica[guest->replicas++] = replica;
+}
+
+/* Calls `visit` for each <volume> that a host's DRBD configuration gives to that host. */
+static void each_replica(struct guest *guest, const struct host_facts *host,
+	void (*visit)(struct guest *guest, const struct host_facts *host, const xmlNode *volume))
+{
+	drbd_config_each (resource, host->drbd)
+		xml_each (volume, drbd_config_own_host(resource, host), "volume")
+			visit(guest, host, volume);
+}
+
+static void take_tagged(struct guest *guest, const struct host_facts *host, const xmlNode *volume)
+{
+	const struct host_volume *below;
+	char backing[256];
+
+	xml_copy_text(backing, sizeof(backing), xml_child(volume, "disk"));
+	below = host_find_volume(host, backing);
+	if (below && is_marked(guest, below))
+		add_mirror(guest, xml_get(volume->parent->parent, "name"));
+}
+
+static void take_own(struct guest *guest, const struct host_facts *host, const xmlNode *volume)
+{
+	for (int i = 0; i < guest->mirrors; i++)
+		if (xml_is(volume->parent->parent, "name", guest->mirror[i]))
+			read_replica(guest, host, volume);
+}
+
+void guest_find_parts(struct guest *guest)
+{
+	const xmlNode *devices =
+		guest->xml ? xml_child(xmlDocGetRootElement(guest->xml), "devices") : NULL;
+	const char *list = guest->primitive ? cib_parameter(guest->primitive, "mirrors") : "";
+	char name[DRBD_NAME_MAX];
+	int length;
+
+	for (const xmlNode *disk = xml_child(devices, "disk"); disk; disk = xml_next(disk, "disk"))
+		read_disk(guest, disk);
+	for (; sscanf(list, " %127s%n", name, &length) == 1; list += length)
+		add_mirror(guest, name);
+	for (int i = 0; i < guest->count; i++)
+		each_replica(guest, &guest->facts[i], take_tagged);
+	for (int i = 0; i < guest->count; i++)
+		each_replica(guest, &guest->facts[i], take_own);
+}
+
+const xmlNode *guest_mirror_primitive(const struct guest *guest, const char *mirror)
+{
+	const xmlNode *cib = xmlDocGetRootElement(guest->cib), *node = NULL;
+
+	while ((node = cib_next_primitive(cib, node)))
+		if (cib_is_agent(node, mirror_agents) &&
+			strcmp(cib_parameter(node, "drbd_resource"), mirror) == 0)
+			return node;
+	return NULL;
+}
+
+bool guest_is_unfinished(const struct guest *guest)
+{
+	for (int i = 0; i < guest->count; i++) {
+		size_t size;
+		const char *text = host_part(guest->reply[i], "file", &size);
+
+		if (memmem(text, size, GUEST_UNFINISHED, strlen(GUEST_UNFINISHED)))
+			return true;
+		for (int j = 0; j < guest->facts[i].volumes; j++)
+			if (guest_has_tag(guest, &guest->facts[i].volume[j], "") ||
+				guest_has_tag(guest, &guest->facts[i].volume[j], GUEST_TAKEN))
+				return true;
+	}
+	return false;
+}
+
+/* True if another VM's resource keeps its metadata there too: "meta-disk /dev/vg/meta[3]". */
+static bool has_other_metadata(const struct guest *guest, int host, const char *path)
+{
+	drbd_config_each (resource, guest->facts[host].drbd) {
+		bool own = false;
+
+		for (int i = 0; i < guest->mirrors; i++)
+			own = own || xml_is(resource, "name", guest->mirror[i]);
+		xml_each (volume, drbd_config_own_host(resource, &guest->facts[host]), "volume") {
+			char meta[PATH_MAX];
+
+			xml_copy_text(meta, sizeof(meta), xml_child(volume, "meta-disk"));
+			if (!own && volume_same(meta, path))
+				return true;
+		}
+	}
+	return false;
+}
+
+bool guest_has_volume(const struct guest *guest, int host, const struct host_volume *volume)
+{
+	if (is_marked(guest, volume) || guest_has_tag(guest, volume, GUEST_KEPT))
+		return true;
+	for (int i = 0; i < guest->replicas; i++)
+		if (guest->replica[i].host == &guest->facts[host] &&
+			(volume_same(guest->replica[i].backing, volume->path) ||
+				(volume_same(guest->replica[i].meta, volume->path) &&
+					!has_other_metadata(guest, host, volume->path))))
+			return true;
+	for (int i = 0; i < guest->disks; i++)
+		if (guest->disk[i].place == GUEST_ON_VOLUME &&
+			volume_same(guest->disk[i].path, volume->path))
+			return true;
+	return false;
+}
+
+/* The state of a mirror on one host. False if it is not up there. */
+static bool read_state(const struct guest *guest, const struct host_facts *host, const char *mirror,
+	struct drbd *ret)
+{
+	int minors[DRBD_VOLUMES], count = 0;
+
+	for (int i = 0; i < guest->replicas && count < DRBD_VOLUMES; i++)
+		if (guest->replica[i].host == host && strcmp(guest->replica[i].mirror, mirror) == 0)
+			minors[count++] = guest->replica[i].minor;
+	return drbd_parse_proc(host->states, minors, count, ret) == 1 ||
+	       drbd_parse_events(host->states, mirror, ret) == 1;
+}
+
+const char *guest_mirror_trouble(const struct guest *guest, const char *mirror)
+{
+	static char why[256];
+
+	for (int i = 0; i < guest->replicas; i++) {
+		const struct drbd_replica *replica = &guest->replica[i];
+		struct drbd drbd;
+
+		if (strcmp(replica->mirror, mirror) != 0)
+			continue;
+		*why = '\0';
+		if (!read_state(guest, replica->host, mirror, &drbd))
+			snprintf(why, sizeof(why), "is not up on '%s'", replica->host->host);
+		else if (!drbd_is_connected(&drbd))
+			snprintf(why, sizeof(why), "is not connected on '%s'", replica->host->host);
+		else if (*replica->backing && drbd.disk != DRBD_UPTODATE)
+			snprintf(why, sizeof(why), "is %s on '%s'", drbd_disk_name(drbd.disk),
+				replica->host->host);
+		if (*why)
+			return why;
+	}
+	return NULL;
+}
+
+const char *guest_job(const struct guest *guest, int host)
+{
+	static char name[64];
+	size_t size;
+	const char *text = host_part(guest->reply[host], "job", &size);
+	const char *at = memmem(text, size, "Operation:", 10);
+
+	return at && sscanf(at, "Operation: %63[^\n\1]", name) == 1 ? name : "";
+}
+
+bool guest_has_bridge(const struct guest *guest, int host, const char *name)
+{
+	size_t size;
+	const char *list = host_part(guest->reply[host], "bridges", &size);
+	auto_free char *line = NULL;
+
+	if (asprintf(&line, "/sys/class/net/%s/bridge\n", name) < 0)
+		abort();
+	return memmem(list, size, line, strlen(line));
+}
+
+bool guest_is_defined(const struct guest *guest, int host)
+{
+	size_t size;
+	const char *text = host_part(guest->reply[host], "defined", &size);
+	auto_free char *copy = strndup(text, size);
+	char *rest = copy, *line;
+
+	while ((line = strsep(&rest, "\n")))
+		if (strcmp(line, guest->domain) == 0)
+			return true;
+	return false;
+}
+
+bool guest_has_one_file(const struct guest *guest)
+{
+	size_t first, size;
+	const char *one = guest->count ? host_part(guest->reply[0], "file", &first) : "";
+
+	for (int i = 1; i < guest->count; i++) {
+		const char *other = host_part(guest->reply[i], "file", &size);
+
+		if (size != first || memcmp(one, other, size) != 0)
+			return false;
+	}
+	return true;
+}
+
+int guest_host_number(const struct guest *guest, const char *host)
+{
+	for (int i = 0; i < guest->count; i++)
+		if (host_name_equal(guest->hosts[i], host))
+			return i;
+	return -1;
+}
+
+long long guest_disk_size(const struct guest *guest, const struct guest_disk *disk)
+{
+	int host = guest_host_number(guest, guest->on);
+	size_t size;
+	const char *part = host < 0 ? "" : host_part(guest->reply[host], "disks", &size);
+	auto_free char *copy = strndup(part, host < 0 ? 0 : size);
+	char *rest = copy, *line, name[32];
+	long long bytes;
+
+	while ((line = strsep(&rest, "\n")))
+		if (sscanf(line, " %31s %lld", name, &bytes) == 2 && strcmp(name, disk->name) == 0)
+			return bytes;
+	return 0;
+}
+
+const struct guest_disk *guest_find_disk(const struct guest *guest, const char *name)
+{
+	for (int i = 0; i < guest->disks; i++)
+		if (strcmp(guest->disk[i].name, name) == 0)
+			return &guest->disk[i];
+	return NULL;
+}
+
+char *guest_running(const struct guest *guest)
+{
+	for (int i = 0; i < guest->count; i++) {
+		size_t size;
+		const char *text = host_part(guest->reply[i], "running", &size);
+
+		if (size && host_name_equal(guest->hosts[i], guest->on))
+			return strndup(text, size);
+	}
+	return NULL;
+}

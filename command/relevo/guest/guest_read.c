@@ -1,0 +1,355 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * guest_read: asks the cluster for a guest, and each host that may run it for its file, those of
+ * other guests, and what the host has.
+ */
+#include "guest/guest_read.h"
+
+#include <errno.h>
+#include <libxml/tree.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "base/deadline.h"
+#include "base/host_name.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cib/constraints.h"
+#include "cli/arena.h"
+#include "cli/message.h"
+#include "cluster/cluster_tools.h"
+#include "guest/guest.h"
+#include "guest/guest_parts.h"
+#include "libvirt/virt_xml.h"
+#include "remote/host_facts.h"
+#include "remote/plan.h"
+#include "remote/ssh.h"
+
+#define DEFAULT_FILE "/etc/relevo/%s.xml"
+
+/* The next guest in the cluster after `node` (NULL: the first) whose file is called NAME.xml. */
+static const xmlNode *next_by_file(const xmlNode *cib, const xmlNode *node, const char *name)
+{
+	auto_free char *end = NULL;
+
+	if (asprintf(&end, "/%s.xml", name) < 0)
+		abort();
+	while ((node = cib_next_primitive(cib, node))) {
+		const char *file = cib_parameter(node, "config");
+
+		if (cib_kind(node) == KIND_GUEST && strlen(file) > strlen(end) &&
+			strcmp(file + strlen(file) - strlen(end), end) == 0)
+			break;
+	}
+	return node;
+}
+
+/* The guest's resource: of this id, or whose file has the guest's name. */
+static const xmlNode *find_primitive(const xmlNode *cib, const char *name)
+{
+	const xmlNode *node = cib_find_primitive(cib, name);
+
+	return node && cib_kind(node) == KIND_GUEST ? node : next_by_file(cib, NULL, name);
+}
+
+/* True if some guest may run on the node; also if there is none. */
+static bool has_guests(const xmlNode *cib, const char *node)
+{
+	const xmlNode *primitive = NULL;
+	bool any = false;
+
+	while ((primitive = cib_next_primitive(cib, primitive))) {
+		if (cib_kind(primitive) != KIND_GUEST)
+			continue;
+		if (!constraints_forbid(primitive, node))
+			return true;
+		any = true;
+	}
+	return !any;
+}
+
+/* True if a list such as "a,b" has this host. */
+static bool is_listed(const char *list, const char *host)
+{
+	for (; *list; list += strcspn(list, ", "), list += strspn(list, ", "))
+		if (host_name_equal(arena_printf("%.*s", (int)strcspn(list, ", "), list), host))
+			return true;
+	return false;
+}
+
+static void add_host(struct guest *guest, const char *name)
+{
+	guest->hosts[guest->count++] = name;
+	if (*guest->all)
+		strcat(guest->all, " ");
+	strncat(guest->all, name, CLUSTER_NAME_MAX - 2);
+}
+
+/* Leaves out hosts that say that no libvirt runs there, as one that only votes. */
+static void keep_hypervisors(struct guest *guest, const struct deadline *deadline)
+{
+	struct host_call calls[PLAN_HOSTS];
+	int count = guest->count;
+
+	for (int i = 0; i < count; i++)
+		calls[i] = (struct host_call){ .host = guest->hosts[i],
+			.line = "virsh -c qemu:///system uri >/dev/null 2>&1 || echo none" };
+	host_call_all(guest->self, calls, count, deadline);
+	guest->count = 0;
+	*guest->all = '\0';
+	for (int i = 0; i < count; i++) {
+		if (strcmp(calls[i].text, "none\n") != 0)
+			add_host(guest, calls[i].host);
+		free(calls[i].text);
+	}
+}
+
+/* Whose place a new guest gets, and the hosts that its caller has named. */
+static void find_hosts(struct guest *guest, const char *like, const char *hosts)
+{
+	const xmlNode *cib = xmlDocGetRootElement(guest->cib), *node = NULL;
+	const xmlNode *model =
+		guest->primitive || !like ? guest->primitive : find_primitive(cib, like);
+
+	while ((node = cib_next_node(cib, node)) && guest->count < PLAN_HOSTS) {
+		const char *name = xml_get(node, "uname");
+
+		if (hosts       ? !is_listed(hosts, name)
+			: model ? constraints_forbid(model, name)
+				: !has_guests(cib, name))
+			continue;
+		add_host(guest, name);
+	}
+}
+
+/* Where crm_mon shows the resource as active, and whether it is on its way. */
+static void find_place(struct guest *guest, const xmlNode *parent)
+{
+	for (const xmlNode *node = xml_child(parent, NULL); node; node = xml_next(node, NULL)) {
+		find_place(guest, node);
+		if (xml_named(node, "resource") && xml_is(node, "id", guest->id) &&
+			xml_is(node, "active", "true"))
+			snprintf(guest->on, sizeof(guest->on), "%s",
+				xml_get(xml_child(node, "node"), "name"));
+	}
+}
+
+static void read_xml(struct guest *guest, int host)
+{
+	size_t size;
+	const char *text = host_part(guest->reply[host], "file", &size), *why;
+	struct domain_xml domain;
+
+	if (guest->xml || domain_xml_parse(text, size, &domain, &why) < 0)
+		return;
+	guest->xml = xml_read(text, size);
+	guest->text = strndup(text, size);
+	guest->source = host;
+	snprintf(guest->domain, sizeof(guest->domain), "%s", domain.name);
+	snprintf(guest->uuid, sizeof(guest->uuid), "%s", domain.uuid);
+}
+
+/* The copy where the guest runs counts, else the first that there is. */
+static void read_file(struct guest *guest)
+{
+	for (int first = 1; first >= 0; first--)
+		for (int i = 0; i < guest->count; i++)
+			if (!first || host_name_equal(guest->hosts[i], guest->on))
+				read_xml(guest, i);
+	if (!*guest->domain)
+		snprintf(guest->domain, sizeof(guest->domain), "%s", guest->name);
+}
+
+/* The line that asks a host for the guest's file, those of others, and DRBD's. */
+static char *write_question(const struct guest *guest)
+{
+	const xmlNode *cib = xmlDocGetRootElement(guest->cib), *node = NULL;
+	struct plan words = { 0 };
+	const char *others = "", *domain = plan_word(&words, guest->name);
+	const char *uri = plan_word(&words, guest->uri);
+	char *line;
+
+	while ((node = cib_next_primitive(cib, node)))
+		if (node != guest->primitive && cib_kind(node) == KIND_GUEST &&
+			*cib_parameter(node, "config"))
+			others = plan_text(&words, "%s %s", others,
+				plan_word(&words, cib_parameter(node, "config")));
+	if (asprintf(&line,
+		    "printf '\\1file\\n'; cat %s 2>/dev/null || :\n"
+		    "printf '\\1bridges\\n'; ls -d /sys/class/net/*/bridge 2>/dev/null || :\n"
+		    "printf '\\1job\\n'; timeout 20 virsh -c %s domjobinfo %s 2>/dev/null || :\n"
+		    "printf '\\1disks\\n'; timeout 20 virsh -c %s domblkinfo %s --all 2>/dev/null || :\n"
+		    "printf '\\1running\\n'; timeout 20 virsh -c %s dumpxml %s 2>/dev/null || :\n"
+		    "printf '\\1defined\\n'; timeout 20 virsh -c %s list --all --name --persistent 2>/dev/null || :\n"
+		    "for f in%s /etc/libvirt/qemu/*.xml; do printf '\\1other %%s\\n' \"$f\"; cat \"$f\" 2>/dev/null || :; done\n"
+		    "for f in $(drbdadm dump-xml 2>/dev/null | sed -n 's/.*conf-file-line=\"\\([^:]*\\):.*/\\1/p' | sort -u); do\n"
+		    "printf '\\1%%s\\n' \"$f\"; cat \"$f\"; done\n",
+		    plan_word(&words, guest->file), uri, domain, uri, domain, uri, domain, uri,
+		    others) < 0)
+		abort();
+	plan_free(&words);
+	return line;
+}
+
+/*
+ * Other hosts may have guests that use the same storage. Who does not answer is no reason to
+ * refuse: it may have nothing but the cluster's programs.
+ */
+static void ask_others(struct guest *guest, const char *line)
+{
+	const xmlNode *root = xmlDocGetRootElement(guest->monitor), *cib;
+	const xmlNode *node = xml_child(xml_child(root, "nodes"), "node");
+	struct host_call calls[PLAN_HOSTS] = { 0 };
+	struct deadline deadline = deadline_in(20000);
+	int count = 0;
+
+	cib = xmlDocGetRootElement(guest->cib);
+	for (; node && guest->count + count < PLAN_HOSTS; node = xml_next(node, "node"))
+		if (guest_host_number(guest, xml_get(node, "name")) < 0 &&
+			xml_is(node, "online", "true") && has_guests(cib, xml_get(node, "name")))
+			calls[count++] = (struct host_call){
+				.host = xml_get(node, "name"),
+				.line = line,
+			};
+	host_call_all(guest->self, calls, count, &deadline);
+	for (int i = 0; i < count; i++) {
+		if (calls[i].status != 0)
+			guest->silent = calls[i].host;
+		guest->hosts[guest->asked] = calls[i].host;
+		guest->reply[guest->asked++] = calls[i].text;
+	}
+}
+
+static enum exit_code ask_hosts(struct guest *guest, bool new)
+{
+	auto_free char *line = write_question(guest);
+	struct host_call calls[PLAN_HOSTS] = { 0 };
+	enum exit_code code =
+		host_facts_read(guest->facts, guest->self, guest->hosts, guest->count);
+
+	if (code == EXIT_OK)
+		code = host_ask_all(calls, guest->self, guest->hosts, guest->count, line);
+	for (int i = 0; i < guest->count; i++) {
+		size_t size;
+
+		guest->reply[i] = calls[i].text;
+		if (code == EXIT_OK && host_name_equal(guest->hosts[i], guest->on) &&
+			!*host_part(guest->reply[i], "running", &size))
+			code = cli_error(0, "is it overloaded, or stopped?",
+				"libvirt on '%s' does not tell of '%s'", guest->on, guest->name);
+	}
+	guest->asked = guest->count;
+	if (code == EXIT_OK && !new)
+		ask_others(guest, line);
+	return code;
+}
+
+/* A host that is away would come back with its part of the guest as it was. */
+static enum exit_code check_nodes(const struct guest *guest)
+{
+	const xmlNode *root = xmlDocGetRootElement(guest->monitor);
+	const xmlNode *node = xml_child(xml_child(root, "nodes"), "node");
+
+	if (!xml_is(xml_child(xml_child(root, "summary"), "current_dc"), "with_quorum", "true"))
+		return cli_error(0, "try again when it has", "the cluster has no quorum");
+	for (; node; node = xml_next(node, "node"))
+		for (int i = 0; i < guest->count; i++)
+			if (xml_is(node, "name", guest->hosts[i]) &&
+				!(xml_is(node, "online", "true") &&
+					xml_is(node, "unclean", "false")))
+				return cli_error(0, "try again when it is back",
+					"'%s' is missing: it would come back with its part of '%s' as it is now",
+					guest->hosts[i], guest->name);
+	return EXIT_OK;
+}
+
+static enum exit_code read_cluster(
+	struct guest *guest, const char *like, const char *hosts, const struct deadline *deadline)
+{
+	struct cluster_call calls[] = { cluster_call_for(CLUSTER_CIB),
+		cluster_call_for(CLUSTER_MONITOR) };
+	const xmlNode *cib;
+	int r;
+
+	cluster_call_all(calls, 2, deadline);
+	r = cluster_parse(&calls[0], &guest->cib);
+	if (r == 0)
+		r = cluster_parse(&calls[1], &guest->monitor);
+	free(calls[0].text);
+	free(calls[1].text);
+	if (r < 0)
+		return cli_error(0, r == -ETIMEDOUT ? "--timeout=60s gives it more time" : NULL,
+			"%s", *calls[0].why ? calls[0].why : calls[1].why);
+	cluster_own_name(guest->self, deadline);
+	cib = xmlDocGetRootElement(guest->cib);
+	guest->primitive = find_primitive(cib, guest->name);
+	guest->id = guest->primitive ? xml_get(guest->primitive, "id") : guest->name;
+	if (strcmp(guest->id, guest->name) != 0 && next_by_file(cib, guest->primitive, guest->name))
+		return cli_error(0, "take the name that the cluster has for it",
+			"there are several guests with a file '%s.xml'", guest->name);
+	snprintf(guest->file, sizeof(guest->file), DEFAULT_FILE, guest->name);
+	snprintf(guest->uri, sizeof(guest->uri), "qemu:///system");
+	if (guest->primitive && *cib_parameter(guest->primitive, "config"))
+		snprintf(guest->file, sizeof(guest->file), "%s",
+			cib_parameter(guest->primitive, "config"));
+	if (guest->primitive && *cib_parameter(guest->primitive, "hypervisor"))
+		snprintf(guest->uri, sizeof(guest->uri), "%s",
+			cib_parameter(guest->primitive, "hypervisor"));
+	find_hosts(guest, like, hosts);
+	find_place(guest, xmlDocGetRootElement(guest->monitor));
+	return check_nodes(guest);
+}
+
+static enum exit_code read_guest(struct guest *ret, const char *name, const char *like,
+	const char *hosts, bool new, const struct deadline *deadline)
+{
+	enum exit_code code;
+
+	*ret = (struct guest){ .name = name };
+	/* It is a part of lines of shell. */
+	if (!*name || strpbrk(name, "/ \t\r\n'\"\\$`;&|<>()[]{}*?#~!") || *name == '-' ||
+		*name == '.' || strlen(name) > 200)
+		return cli_error(0, "take the name that the cluster has for it",
+			"'%s' cannot be a guest's name", name);
+	code = read_cluster(ret, like, hosts, deadline);
+	if (code == EXIT_OK && new && !hosts && ret->count > 2)
+		keep_hypervisors(ret, deadline);
+	if (code == EXIT_OK && new && ret->count != 2)
+		code = cli_error(0, "--hosts=a,b, say, names two nodes of the cluster",
+			"'%s' needs two hosts, and not %d", name, ret->count);
+	if (code == EXIT_OK)
+		code = ask_hosts(ret, new);
+	if (code != EXIT_OK)
+		return code;
+	read_file(ret);
+	guest_find_parts(ret);
+	return EXIT_OK;
+}
+
+enum exit_code guest_read(struct guest *ret, const char *name, const struct deadline *deadline)
+{
+	return read_guest(ret, name, NULL, NULL, false, deadline);
+}
+
+enum exit_code guest_read_new(struct guest *ret, const char *name, const char *like,
+	const char *hosts, const struct deadline *deadline)
+{
+	return read_guest(ret, name, like, hosts, true, deadline);
+}
+
+void guest_free(struct guest *guest)
+{
+	host_facts_free(guest->facts, guest->count);
+	for (int i = 0; i < guest->asked; i++)
+		free(guest->reply[i]);
+	free(guest->text);
+	if (guest->xml)
+		xmlFreeDoc(guest->xml);
+	if (guest->cib)
+		xmlFreeDoc(guest->cib);
+	if (guest->monitor)
+		xmlFreeDoc(guest->monitor);
+}

@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * image: copies a disk to an image or back, and says whether a backup is still as it was written.
+ * It runs qemu-img and sha256sum, and reads what they print.
+ */
+#include "guest/image.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <jansson.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/child.h"
+#include "base/cleanup.h"
+#include "base/deadline.h"
+#include "base/file.h"
+#include "base/json.h"
+#include "base/log.h"
+#include "cli/progress.h"
+
+#define ARGUMENTS_MAX 128
+#define SUMS_MAX      (1 << 20)
+
+/* A disk may be as large and as slow as it likes. */
+#define FOREVER (1LL << 40)
+
+const char *image_missing_program(void)
+{
+	char path[PATH_MAX];
+
+	if (program_find("qemu-img", path) < 0)
+		return "qemu-img (install the package qemu-utils)";
+	return program_find("sha256sum", path) < 0 ? "sha256sum (install the package coreutils)"
+						   : NULL;
+}
+
+/* 0, or -errno and the reason: 128 + a signal if it was ended. */
+static int explain(int r, const struct child *child, const char *program, char why[REASON_MAX])
+{
+	size_t length = strlen(program);
+	const char *reply = child->error;
+
+	if (r < 0)
+		snprintf(why, REASON_MAX, "%s cannot be run: %s", program, strerror(-r));
+	if (r < 0 || child->status == 0)
+		return r;
+	if (strncmp(reply, program, length) == 0 && strncmp(reply + length, ": ", 2) == 0)
+		reply += length + 2;
+	snprintf(why, REASON_MAX, "%s", reply);
+	if (!*reply)
+		snprintf(why, REASON_MAX, "%s ended with %d", program, child->status);
+	return -EIO;
+}
+
+int image_copy(const char *what, const char *const arguments[], char why[REASON_MAX])
+{
+	struct progress progress = { .what = what, .since = deadline_now() };
+	const char *argv[ARGUMENTS_MAX] = { "qemu-img", "convert", "-p" };
+	struct child child = { .argv = argv, .take = progress_parse, .data = &progress };
+	struct deadline deadline = deadline_in(FOREVER);
+	int r;
+
+	for (int i = 0; arguments[i] && i < ARGUMENTS_MAX - 4; i++)
+		argv[i + 3] = arguments[i];
+	r = child_run(&child, &deadline);
+	r = explain(r, &child, "qemu-img", why);
+	if (r < 0 && isatty(STDERR_FILENO) && progress.next > 0 && progress.next <= 100)
+		fputc('\n', stderr);
+	return r;
+}
+
+long long image_size(const char *path, char why[REASON_MAX])
+{
+	const char *argv[] = { "qemu-img", "info", "--output=json", path, NULL };
+	struct child child = { .argv = argv };
+	struct deadline deadline = deadline_in(FOREVER);
+	json_auto_t *info = NULL;
+	const json_t *size;
+	int r = child_run(&child, &deadline);
+
+	r = explain(r, &child, "qemu-img", why);
+	if (r < 0)
+		return r;
+	info = json_read(child.output);
+	size = json_object_get(info, "virtual-size");
+	if (!json_is_number(size) || json_number_value(size) < 0 ||
+		json_number_value(size) >= 0x1p62) {
+		snprintf(why, REASON_MAX, "qemu-img does not say how large '%s' is", path);
+		return -EIO;
+	}
+	return (long long)json_number_value(size);
+}
+
+/* Runs sha256sum in the folder. */
+static int run_sums(const char *folder, const char *const argv[], char **ret_text, size_t *ret_size,
+	char why[REASON_MAX])
+{
+	struct child child = { .argv = argv };
+	struct deadline deadline = deadline_in(FOREVER);
+	auto_close int before = open(".", O_PATH | O_DIRECTORY | O_CLOEXEC);
+	int r = chdir(folder) < 0 ? -errno : 0;
+
+	if (r == 0)
+		r = child_capture(&child, &deadline, SUMS_MAX, ret_text, ret_size);
+	if (before >= 0 && fchdir(before) < 0 && r == 0)
+		r = -errno;
+	return explain(r, &child, "sha256sum", why);
+}
+
+int image_write_sums(const char *folder, char why[REASON_MAX])
+{
+	const char *argv[ARGUMENTS_MAX] = { "sha256sum", "--" };
+	struct dirent **names = NULL;
+	int count = scandir(folder, &names, NULL, alphasort), used = 2, r;
+	auto_free char *text = NULL;
+	char path[PATH_MAX];
+	size_t size;
+
+	r = count < 0 ? -errno : 0;
+	for (int i = 0; i < count; i++)
+		if (names[i]->d_name[0] != '.' && used < ARGUMENTS_MAX - 1)
+			argv[used++] = names[i]->d_name;
+	if (r == 0)
+		r = run_sums(folder, argv, &text, &size, why);
+	else
+		snprintf(why, REASON_MAX, "%s", strerror(-r));
+	for (int i = 0; i < count; i++)
+		free(names[i]);
+	free(names);
+	if (r < 0)
+		return r;
+	snprintf(path, sizeof(path), "%s/" IMAGE_SUMS, folder);
+	r = file_write(path, text, size, 0600);
+	if (r < 0)
+		snprintf(why, REASON_MAX, "%s", strerror(-r));
+	return r;
+}
+
+int image_check_sums(const char *folder, char why[REASON_MAX])
+{
+	const char *argv[] = { "sha256sum", "--check", "--quiet", "--strict", IMAGE_SUMS, NULL };
+	auto_free char *text = NULL;
+	size_t size = 0;
+	int r = run_sums(folder, argv, &text, &size, why);
+
+	if (r != -EIO)
+		return r;
+	if (size) /* "vda.qcow2: FAILED"; what it says elsewhere is how many */
+		snprintf(why, REASON_MAX, "%.*s", (int)strcspn(text, "\n"), text);
+	return -EBADMSG;
+}

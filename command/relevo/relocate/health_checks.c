@@ -1,0 +1,365 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * health_check: what makes it unwise to move services now. There is a row for each attribute of
+ * crm_mon's XML that has to have a certain value.
+ */
+#include "relocate/health_checks.h"
+
+#include <libxml/tree.h>
+#include <stdarg.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/cleanup.h"
+#include "base/deadline.h"
+#include "base/log.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cib/constraints.h"
+#include "cib/fence_devices.h"
+#include "cib/fence_levels.h"
+#include "cib/pacemaker.h"
+#include "cli/message.h"
+#include "cluster/cluster_tools.h"
+#include "cluster/history.h"
+#include "cluster/votes.h"
+#include "ocf/ocf.h"
+
+/* The least promotion score of a mirror whose data is up to date, and whose peer's is known. */
+#define MIRROR_WHOLE 9999
+
+struct rule {
+	const char *attribute, *bad, *words; /* of a node or resource they follow its name */
+};
+
+static const struct rule options[] = {
+	{ "stonith-enabled", "false",
+		"fencing is off (relevo doctor shows the command that turns it on)" },
+	{ "maintenance-mode", "true", "the cluster is in maintenance (maintenance-mode=false)" },
+	{ "stop-all-resources", "true", "all resources are to stop (stop-all-resources=false)" },
+	{ 0 },
+};
+
+static const struct rule nodes[] = {
+	{ "online", "false", "is missing: it is offline" },
+	{ "unclean", "true", "is unclean: it waits to be fenced" },
+	{ "pending", "true", "is not ready yet" },
+	{ "maintenance", "true", "is in maintenance" },
+	{ "standby", "true", "is on standby" },
+	{ "standby_onfail", "true", "is on standby after a failure" },
+	{ 0 },
+};
+
+static const struct rule resources[] = {
+	{ "failed", "true", "has failed" },
+	{ "blocked", "true", "is blocked" },
+	{ "managed", "false", "is not managed by the cluster" },
+	{ 0 },
+};
+
+__attribute__((format(printf, 2, 3))) static void add(
+	struct health_problems *to, const char *format, ...)
+{
+	va_list args;
+
+	if (to->count < HEALTH_PROBLEMS) {
+		va_start(args, format);
+		reason_format(to->lines[to->count], REASON_MAX, 0, NULL, format, args);
+		va_end(args);
+		for (int i = 0; i < to->count; i++)
+			if (strcmp(to->lines[i], to->lines[to->count]) == 0)
+				return;
+	}
+	to->count++;
+}
+
+/* The words of the first rule that the element breaks; NULL if it breaks none. */
+static const char *find_broken(const xmlNode *element, const struct rule *rule)
+{
+	while (rule->attribute && !xml_is(element, rule->attribute, rule->bad))
+		rule++;
+	return rule->words;
+}
+
+static void check_options(const xmlNode *element, struct health_problems *ret)
+{
+	const char *words = find_broken(element, options);
+
+	if (words)
+		add(ret, "%s", words);
+}
+
+/* `kind` is "node" or "resource". */
+static void check(const xmlNode *element, const struct rule *rules, const char *kind,
+	const char *name, struct health_problems *ret)
+{
+	const char *words = find_broken(element, rules);
+
+	if (words)
+		add(ret, "%s '%s' %s", kind, name, words);
+}
+
+static void check_nodes(const xmlNode *root, struct health_problems *ret)
+{
+	xml_each (node, xml_child(root, "nodes"), "node")
+		check(node, nodes, "node", xml_get(node, "name"), ret);
+}
+
+static void check_resources(const xmlNode *parent, struct health_problems *ret)
+{
+	xml_each (each, parent, NULL) {
+		if (xml_named(each, "resource") && !xml_is(each, "orphaned", "true"))
+			check(each, resources, "resource", xml_get(each, "id"), ret);
+		else
+			check_resources(each, ret);
+	}
+}
+
+/*
+ * A resource that was degraded does not fail, so pacemaker lists that until a cleanup, also when
+ * its monitor has long found it whole again. The key is RESOURCE_monitor_INTERVAL.
+ */
+static void check_degraded(const xmlNode *failure, const xmlNode *cib, struct health_problems *ret)
+{
+	const char *node = xml_get(failure, "node"), *reason = xml_get(failure, "exitreason");
+	const char *key = xml_get(failure, "op_key"), *end = strstr(key, "_monitor_");
+	char name[256], text[REASON_MAX];
+
+	snprintf(name, sizeof(name), "%.*s", end ? (int)(end - key) : (int)strlen(key), key);
+	if (history_node(cib, node))
+		reason = history_degraded(cib, node, name, NULL);
+	if (reason)
+		add(ret, "'%s' is degraded on '%s'%s%s", name, node, *reason ? ": " : "",
+			history_reword(reason, text, sizeof(text)));
+}
+
+/* As the agent wrote it: the XML of crm_mon 2.1 has it escaped twice. */
+static const char *find_reason(const xmlNode *failure, const xmlNode *cib)
+{
+	const xmlNode *state = history_node(cib, xml_get(failure, "node")), *record = NULL;
+
+	while ((record = history_next_failure(state, record)))
+		if (xml_is(record, "operation_key", xml_get(failure, "op_key")))
+			return xml_get(record, "exit-reason");
+	return xml_get(failure, "exitreason");
+}
+
+static void check_failures(const xmlNode *root, const xmlDoc *document, bool only_degraded,
+	struct health_problems *ret)
+{
+	const xmlNode *cib = xmlDocGetRootElement(document);
+
+	xml_each (each, xml_child(root, "failures"), "failure") {
+		int code = atoi(xml_get(each, "exitcode"));
+		const char *reason = find_reason(each, cib);
+
+		if (code == OCF_DEGRADED || code == OCF_DEGRADED_PROMOTED)
+			check_degraded(each, cib, ret);
+		else if (!only_degraded)
+			add(ret, "%s on '%s' returned '%s'%s%s (crm_resource --cleanup forgets it)",
+				xml_get(each, "op_key"), xml_get(each, "node"),
+				xml_get(each, "exitstatus"), *reason ? ": " : "", reason);
+	}
+}
+
+/* The newest fencing of each node comes first. */
+static void check_history(const xmlNode *root, struct health_problems *ret)
+{
+	const xmlNode *history = xml_child(root, "fence_history");
+
+	xml_each (each, history, "fence_event") {
+		const xmlNode *before = xml_child(history, "fence_event");
+
+		while (before != each && !xml_is(before, "target", xml_get(each, "target")))
+			before = xml_next(before, "fence_event");
+		if (before == each && xml_is(each, "status", "failed"))
+			add(ret,
+				"the last fencing of '%s' failed (mend it, then stonith_admin --history '%s' --cleanup)",
+				xml_get(each, "target"), xml_get(each, "target"));
+	}
+}
+
+/* The length of RESOURCE in an attribute mirror-RESOURCE-KIND; 0: it is another one. */
+static int is_about(const char *attribute, const char *kind)
+{
+	size_t length = strlen(attribute), tail = strlen(kind);
+
+	return strncmp(attribute, "mirror-", 7) == 0 && length > 7 + tail &&
+			       strcmp(attribute + length - tail, kind) == 0
+		       ? (int)(length - 7 - tail)
+		       : 0;
+}
+
+/* DRBD's agents give a node a promotion score by its data, and say how far a resync is. */
+static void check_mirror(const xmlNode *pair, const char *node, struct health_problems *ret)
+{
+	const char *name = xml_get(pair, "name");
+	int length = is_about(name, "-resync");
+
+	if (length)
+		add(ret, "mirror '%.*s' is not up to date: '%s' synchronises it (%s)", length,
+			name + 7, node, xml_get(pair, "value"));
+	length = is_about(name, "-only-copy");
+	if (length)
+		add(ret, "%.*s's only good copy is on '%s'", length, name + 7, node);
+}
+
+/* True for a mirror, which has DRBD's usual four scores. */
+static bool is_mirror(const xmlNode *cib, const char *id)
+{
+	const xmlNode *primitive = cib_find_primitive(cib, id);
+
+	return primitive && cib_kind(primitive) == KIND_MIRROR;
+}
+
+static void check_status(const xmlDoc *cib, struct health_problems *ret)
+{
+	const xmlNode *root = xmlDocGetRootElement(cib);
+
+	xml_each (state, xml_child(root, "status"), "node_state") {
+		const xmlNode *set =
+			xml_child(xml_child(state, "transient_attributes"), "instance_attributes");
+
+		xml_each (pair, set, "nvpair") {
+			const char *name = xml_get(pair, "name");
+
+			check_mirror(pair, xml_get(state, "uname"), ret);
+			if (strncmp(name, "master-", 7) == 0 && is_mirror(root, name + 7) &&
+				atol(xml_get(pair, "value")) < MIRROR_WHOLE)
+				add(ret, "mirror '%s' is not up to date on '%s'", name + 7,
+					xml_get(state, "uname"));
+		}
+	}
+}
+
+void health_check(const xmlDoc *monitor, const xmlDoc *cib, struct health_problems *ret)
+{
+	const xmlNode *root = xmlDocGetRootElement(monitor);
+	const xmlNode *summary = xml_child(root, "summary");
+
+	if (!xml_is(xml_child(summary, "current_dc"), "with_quorum", "true"))
+		add(ret, "the cluster has no quorum");
+	check_options(xml_child(summary, "cluster_options"), ret);
+	check_nodes(root, ret);
+	check_failures(root, cib, false, ret);
+	check_resources(xml_child(root, "resources"), ret);
+	check_history(root, ret);
+	check_status(cib, ret);
+}
+
+void health_check_failback(const xmlDoc *monitor, const xmlDoc *cib, struct health_problems *ret)
+{
+	const xmlNode *root = xmlDocGetRootElement(monitor);
+
+	check_nodes(root, ret);
+	check_failures(root, cib, true, ret);
+	check_status(cib, ret);
+}
+
+/* True if the resource runs on another node than this. */
+static bool runs_elsewhere(const xmlNode *parent, const char *id, const char *node)
+{
+	xml_each (each, parent, NULL) {
+		const xmlNode *place = xml_is(each, "id", id) ? xml_child(each, "node") : NULL;
+
+		if (place ? !xml_is(place, "name", node) : runs_elsewhere(each, id, node))
+			return true;
+	}
+	return false;
+}
+
+/*
+ * The fencer on `self` does not know a device that is kept off that node, as its own should be.
+ * Where it runs it has answered, or its monitor would have failed.
+ */
+static bool has_device_elsewhere(
+	const xmlDoc *monitor, const xmlDoc *cib, const char *self, const char *node)
+{
+	const xmlNode *all = xml_child(xmlDocGetRootElement(monitor), "resources"), *device = NULL;
+
+	while ((device = fence_device_next(xmlDocGetRootElement(cib), device)))
+		if (fence_device_is_for(device, node) && constraints_forbid(device, self) &&
+			runs_elsewhere(all, xml_get(device, "id"), node))
+			return true;
+	return false;
+}
+
+void health_check_fencing(const xmlDoc *monitor, const xmlDoc *cib, const char *self,
+	const char *node, long patience, struct health_problems *ret)
+{
+	const char *words[] = { "stonith_admin", "--list", node, NULL };
+	struct pacemaker_call list = { .argv = words };
+	struct deadline deadline = deadline_in(patience);
+	auto_free char *devices = NULL;
+	char *rest = NULL;
+	int found = 0;
+
+	if (pacemaker_run(&list, &deadline, &devices) < 0) {
+		add(ret, "pacemaker's fencer does not answer");
+		return;
+	}
+	for (char *line = strtok_r(devices, "\n", &rest); line;
+		line = strtok_r(NULL, "\n", &rest)) {
+		const char *argv[] = { "stonith_admin", "--query", line + strspn(line, " *"),
+			NULL };
+		struct pacemaker_call query = { .argv = argv };
+
+		if ((strstr(line, "device") && strstr(line, "found")) ||
+			strcmp(argv[2], FENCE_WATCHDOG) == 0)
+			continue;
+		found++;
+		deadline = deadline_in(patience);
+		if (pacemaker_run(&query, &deadline, NULL) != PACEMAKER_DONE)
+			add(ret, "fence device '%s' of '%s' does not answer: %s", argv[2], node,
+				query.said);
+	}
+	if (!found && !has_device_elsewhere(monitor, cib, self, node) &&
+		!fence_has_watchdog(xmlDocGetRootElement(cib), node))
+		add(ret, "no fence device can fence '%s'", node);
+}
+
+/* Pure: whether the others have quorum without the node. */
+static void health_check_votes(const struct votes *votes, const xmlDoc *document, const char *name,
+	struct health_problems *ret)
+{
+	const xmlNode *cib = xmlDocGetRootElement(document), *node = cib_next_node(cib, NULL);
+	const char *policy = cib_property(cib, "no-quorum-policy");
+	long id;
+
+	while (node && !xml_is(node, "uname", name))
+		node = cib_next_node(cib, node);
+	id = atol(xml_get(node, "id"));
+	if (votes_suffice(votes, &id, 1) || strcasecmp(policy, "ignore") == 0)
+		return;
+	add(ret, "without node '%s' the others have no quorum: all services would stop", name);
+}
+
+void health_check_quorum(
+	const xmlDoc *cib, const char *node, long patience, struct health_problems *ret)
+{
+	static const char *const helper[] = { RELEVO_LIBEXEC "/votes", NULL };
+	struct cluster_call call = { .argv = helper };
+	struct deadline deadline = deadline_in(patience);
+	struct votes votes;
+
+	cluster_call_all(&call, 1, &deadline);
+	if (call.text && votes_read(&votes, call.text))
+		health_check_votes(&votes, cib, node, ret);
+	else
+		add(ret,
+			"nobody knows whether the others have quorum without node '%s': corosync does not tell its votes",
+			node);
+	free(call.text);
+}
+
+enum exit_code health_refuse(const struct health_problems *problems)
+{
+	for (int i = 0; i < problems->count && i < HEALTH_PROBLEMS; i++)
+		cli_error(0, NULL, "not now: %s", problems->lines[i]);
+	if (problems->count > HEALTH_PROBLEMS)
+		cli_error(0, NULL, "and %d more", problems->count - HEALTH_PROBLEMS);
+	return EXIT_REFUSED;
+}

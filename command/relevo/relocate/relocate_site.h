@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Resolves the site or node that a relocation names. */
+#ifndef RELEVO_RELOCATE_SITE_H
+#define RELEVO_RELOCATE_SITE_H
+
+#include "cli/message.h"
+#include "relocate/relocate.h"
+
+/* Finds the nodes of the lease: the site or node that the record names. */
+enum exit_code relocate_choose_site(struct relocation *run);
+
+#endif

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* volume: the only place where the paths of disks are compared. */
+#include "remote/volume.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define MAPPER "/dev/mapper/"
+
+/*
+ * Copies one name out of a device-mapper name, in which LVM doubles each hyphen. Returns the
+ * position of the single hyphen or the end that follows it, or NULL if the name does not fit.
+ */
+static const char *copy_unescaped(const char *text, char *ret, size_t size)
+{
+	size_t used = 0;
+
+	while (*text && (*text != '-' || text[1] == '-')) {
+		if (used + 1 == size)
+			return NULL;
+		ret[used++] = *text;
+		text += *text == '-' ? 2 : 1;
+	}
+	ret[used] = '\0';
+	return used ? text : NULL;
+}
+
+bool volume_parse(const char *path, struct volume_id *ret)
+{
+	const char *rest;
+	int end = 0;
+
+	if (strncmp(path, MAPPER, strlen(MAPPER)) != 0)
+		return sscanf(path, "/dev/%127[^/]/%127[^/]%n", ret->group, ret->name, &end) == 2 &&
+		       !path[end];
+	rest = copy_unescaped(path + strlen(MAPPER), ret->group, sizeof(ret->group));
+	if (!rest || !*rest)
+		return false;
+	rest = copy_unescaped(rest + 1, ret->name, sizeof(ret->name));
+	return rest && !*rest;
+}
+
+bool volume_same(const char *one, const char *other)
+{
+	struct volume_id first, second;
+
+	if (strcmp(one, other) == 0)
+		return *one != '\0';
+	return volume_parse(one, &first) && volume_parse(other, &second) &&
+	       strcmp(first.group, second.group) == 0 && strcmp(first.name, second.name) == 0;
+}

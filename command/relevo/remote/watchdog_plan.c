@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* watchdog_plan: no step is rolled back. After an interruption the same command resumes. */
+#include "remote/watchdog_plan.h"
+
+#include <libxml/tree.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "base/value.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cib/fence_levels.h"
+#include "cli/message.h"
+#include "cluster/corosync_conf.h"
+#include "cluster/watchdog_levels.h"
+#include "cluster/watchdog_timeouts.h"
+#include "remote/plan.h"
+
+#define WATCHDOG_CLUSTER RELEVO_LIBEXEC "/watchdog-cluster"
+
+/* Takes the first word off a list of hosts. NULL at its end. */
+static const char *next_host(struct plan *plan, const char **hosts)
+{
+	const char *begin = *hosts + strspn(*hosts, " ");
+
+	*hosts = begin + strcspn(begin, " ");
+	return *begin ? plan_text(plan, "%.*s", (int)(*hosts - begin), begin) : NULL;
+}
+
+/* One host after the other, so that the cluster keeps its status and its fencing history. */
+static void plan_in_turn(struct plan *plan, const char *hosts, const char *step, const char *title)
+{
+	for (const char *host; (host = next_host(plan, &hosts));) {
+		struct plan_step *added = plan_type(plan, host, WATCHDOG_HOST " %s", step);
+
+		added->title = plan_text(plan, "%s: %s", host, title);
+		added->waits = true;
+	}
+}
+
+void watchdog_plan_names(struct plan *plan, const char *hosts)
+{
+	for (const char *host; (host = next_host(plan, &hosts));)
+		plan_type(plan, host, WATCHDOG_HOST " name %s", plan_word(plan, host));
+}
+
+void watchdog_plan_suspend(
+	struct plan *plan, const struct watchdog_change *change, const char *hosts)
+{
+	struct plan_step *step;
+
+	plan_type(plan, hosts, WATCHDOG_HOST " can-stop");
+	step = plan_type(plan, plan->self, WATCHDOG_CLUSTER " begin %ld",
+		change->wanted ? change->timeouts.watchdog_s : 0);
+	step->title = "maintenance mode begins: resources keep running";
+	step->final = true;
+	plan_type(plan, plan->self, WATCHDOG_CLUSTER " disarm");
+	plan_in_turn(plan, hosts, "stop-sbd", "stopping sbd if it runs");
+}
+
+static void plan_settings(
+	struct plan *plan, const struct watchdog_change *change, const char *hosts)
+{
+	plan_type(plan, hosts, WATCHDOG_HOST " set SBD_WATCHDOG_TIMEOUT=%ld SBD_PACEMAKER=yes",
+		change->timeouts.watchdog_s);
+	watchdog_plan_names(plan, hosts);
+}
+
+void watchdog_plan_quorumd(struct plan *plan, const char *conf, const char *hosts)
+{
+	if (watchdog_needs_quorumd(conf))
+		plan_type(plan, hosts, WATCHDOG_HOST " enable-quorumd");
+}
+
+void watchdog_plan_prepare(
+	struct plan *plan, const struct watchdog_change *change, const char *hosts)
+{
+	plan_settings(plan, change, hosts);
+	plan_type(plan, hosts, WATCHDOG_HOST " enable")->waits = true;
+	watchdog_plan_quorumd(plan, change->conf, hosts);
+}
+
+/* Without the vote, the loss of one host would reset the other. */
+static void plan_await_vote(struct plan *plan, const struct watchdog_change *change)
+{
+	if (corosync_conf_has_qdevice(change->conf))
+		plan_type(plan, change->hosts, WATCHDOG_HOST " await-vote")->title =
+			"qnetd votes for each host";
+}
+
+void watchdog_plan_resume(struct plan *plan, const struct watchdog_change *change)
+{
+	if (change->wanted && watchdog_needs_quorumd(change->conf))
+		watchdog_plan_quorumd(plan, change->conf, change->hosts);
+	else
+		plan_type(plan, change->hosts, WATCHDOG_HOST " disable-quorumd");
+	if (corosync_conf_has_qdevice(change->conf)) {
+		plan_type(plan, change->hosts, "systemctl restart corosync-qdevice");
+		plan_in_turn(plan, change->hosts, "restart-corosync",
+			"restarting corosync if wait_for_all has changed");
+	}
+	if (change->wanted) {
+		plan_await_vote(plan, change);
+		plan_settings(plan, change, change->hosts);
+		plan_in_turn(plan, change->hosts, "start-sbd", "restarting Pacemaker with sbd");
+	}
+	plan_type(plan, plan->self, WATCHDOG_CLUSTER " settle")->title =
+		"checking that no resource would move";
+}
+
+static void plan_fencing_timeout(struct plan *plan, const xmlNode *cib, long least_s)
+{
+	const char *name = fence_timeout_option(cib);
+	long ms = FENCE_TIMEOUT_MS;
+
+	value_duration(cib_property(cib, name), 1000, &ms);
+	if (ms < least_s * 1000)
+		plan_type(plan, plan->self, "crm_attribute --name %s --update %lds", name, least_s);
+}
+
+static enum exit_code refuse_full_topology(void)
+{
+	return cli_error(0, "remove a level or a fence device",
+		"nothing was done: a node uses all %d fencing levels, and the watchdog needs one",
+		FENCE_LEVEL_MAX);
+}
+
+enum exit_code watchdog_plan_levels(struct plan *plan, const xmlNode *cib)
+{
+	auto_free char *levels = NULL;
+	const char *nodes = "";
+
+	cib_each_node (node, cib)
+		nodes = plan_text(plan, "%s %s", nodes, xml_get(node, "uname"));
+	levels = watchdog_levels_write(cib, nodes);
+	if (!levels)
+		return refuse_full_topology();
+	plan_type(plan, plan->self, WATCHDOG_CLUSTER " levels")->input =
+		plan_text(plan, "%s", levels);
+	return EXIT_OK;
+}
+
+enum exit_code watchdog_plan_arm(
+	struct plan *plan, const struct watchdog_change *change, const xmlNode *cib)
+{
+	auto_free char *levels = watchdog_levels_write(cib, change->hosts);
+	struct plan_step *step;
+
+	if (!levels)
+		return refuse_full_topology();
+	plan_await_vote(plan, change);
+	/* Pacemaker exits on a node without sbd as soon as the wait is set. */
+	plan_type(plan, change->hosts,
+		"systemctl is-active --quiet sbd || { echo 'sbd does not run' >&2; exit 1; }");
+	plan_type(plan, change->hosts, WATCHDOG_HOST " set SBD_DELAY_START=%ld",
+		change->timeouts.start_delay_s);
+	plan_fencing_timeout(plan, cib, change->timeouts.fencing_timeout_s);
+	step = plan_type(plan, plan->self, WATCHDOG_CLUSTER " arm %lds", change->timeouts.wait_s);
+	step->title = "the watchdog becomes the last fencing level";
+	step->input = plan_text(plan, "%s", levels);
+	return EXIT_OK;
+}
+
+void watchdog_plan_end(struct plan *plan)
+{
+	plan_type(plan, plan->self, WATCHDOG_CLUSTER " end")->title = "maintenance mode ends";
+}
+
+void watchdog_warn_unfinished(void)
+{
+	cli_report("cluster",
+		"it may be in maintenance mode, without failover, until the same command has finished");
+}

@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * The steps by which join and leave add and remove watchdog fencing in a running cluster. Resources
+ * keep running, in maintenance mode, while Pacemaker restarts on one host after the other.
+ *
+ * A change of the votes can cost quorum for a moment, which would reset all hosts. So it goes
+ * between watchdog_plan_suspend() and watchdog_plan_resume(). The scripts are in lib/scripts/.
+ */
+#ifndef RELEVO_WATCHDOG_PLAN_H
+#define RELEVO_WATCHDOG_PLAN_H
+
+#include <libxml/tree.h>
+#include <stdbool.h>
+
+#include "cli/message.h"
+#include "cluster/watchdog_timeouts.h"
+#include "remote/plan.h"
+
+#define WATCHDOG_HOST RELEVO_LIBEXEC "/watchdog-host"
+
+/* Watchdog fencing as it is to be. */
+struct watchdog_change {
+	bool wanted;
+	struct watchdog_timeouts timeouts;
+	const char *hosts; /* all nodes afterwards, "a b c" */
+	const char *conf;  /* corosync.conf afterwards */
+};
+
+/*
+ * The watchdog timeout that an interrupted change was to set: 0 if it was to remove watchdog
+ * fencing, -1 if no change was interrupted.
+ */
+long watchdog_pending(const xmlNode *cib);
+
+/* The timeout that a cluster with watchdog fencing keeps across a change. */
+long watchdog_kept_timeout(const xmlNode *cib);
+
+/* Refuses in a maintenance mode of the administrator, which the change would end. */
+enum exit_code watchdog_check_maintenance(const xmlNode *cib);
+
+/* Begins maintenance mode, and stops sbd on the hosts that are in the cluster now. */
+void watchdog_plan_suspend(
+	struct plan *plan, const struct watchdog_change *change, const char *hosts);
+
+/* For hosts on which the cluster has yet to start: sbd starts with it. */
+void watchdog_plan_prepare(
+	struct plan *plan, const struct watchdog_change *change, const char *hosts);
+
+/* Tells the sbd of each host, also one with disks, the host's name in the cluster. */
+void watchdog_plan_names(struct plan *plan, const char *hosts);
+
+/* Enables relevo-quorumd on these hosts if the cluster needs it. */
+void watchdog_plan_quorumd(struct plan *plan, const char *conf, const char *hosts);
+
+/* Restarts what must learn of the change, with sbd if it is wanted. corosync.conf is in place. */
+void watchdog_plan_resume(struct plan *plan, const struct watchdog_change *change);
+
+/*
+ * Has Pacemaker rely on the watchdogs. `cib` has all fence devices, and nothing of
+ * watchdog_levels.h. Refuses a topology without a free level.
+ */
+enum exit_code watchdog_plan_arm(
+	struct plan *plan, const struct watchdog_change *change, const xmlNode *cib);
+
+/* Writes only the levels again, so that they have a new fence device. `cib` is as above. */
+enum exit_code watchdog_plan_levels(struct plan *plan, const xmlNode *cib);
+
+/* Ends maintenance mode. */
+void watchdog_plan_end(struct plan *plan);
+
+/* After a plan with these steps has failed. */
+void watchdog_warn_unfinished(void);
+
+#endif

@@ -1,0 +1,354 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * dashboard_print_history: what the ledger knows of the last day and of each month, and the last
+ * drill of this node. The drill's picture is an image in the page: whatever its file has in it
+ * stays one.
+ */
+#include "report/dashboard_history.h"
+
+#include <jansson.h>
+#include <limits.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/cleanup.h"
+#include "base/file.h"
+#include "base/state.h"
+#include "cli/quote.h"
+#include "cluster/cluster_state.h"
+#include "report/drill_report.h"
+#include "report/html.h"
+#include "report/outage_log.h"
+#include "report/status_format.h"
+
+#define DAY         86400
+#define TOGETHER    120 /* seconds: what begins so soon after another outage is told with it */
+#define THINNEST    720 /* seconds of the day's line, so that a short outage is seen */
+#define TOLD        8   /* events of the day, and names in each */
+#define REPORT_MOST (512 << 10)
+
+/* What happened to a service, or a node. */
+enum event_kind { EVENT_OUTAGE, EVENT_DOUBT, EVENT_FENCED };
+
+static const struct {
+	const char *name, *words;
+} kinds[] = {
+	[EVENT_OUTAGE] = { "outage", "down for" },
+	[EVENT_DOUBT] = { "doubt", "may be down since then" },
+	[EVENT_FENCED] = { "fenced", "had to be fenced" },
+};
+
+struct event {
+	double begin, end;
+	const char *about;
+	enum event_kind kind;
+};
+
+struct day {
+	struct event *all;
+	int count, room;
+};
+
+static void add_event(struct day *day, const struct event *one)
+{
+	if (day->count == day->room) {
+		int room = 2 * day->room + 64;
+		struct event *more = realloc(day->all, (size_t)room * sizeof(*more));
+
+		if (!more)
+			return;
+		day->all = more;
+		day->room = room;
+	}
+	day->all[day->count++] = *one;
+}
+
+static int compare_begins(const void *one, const void *other)
+{
+	double apart = ((const struct event *)one)->begin - ((const struct event *)other)->begin;
+
+	return (apart > 0) - (apart < 0);
+}
+
+/* Those of which only the first moment is known: a node was fenced, or lost with what it ran. */
+static void add_moments(
+	struct day *day, const struct cluster_state *picture, const json_t *ledger, double now)
+{
+	for (int i = 0; i < picture->nodes; i++) {
+		double when = (double)picture->node[i].fenced;
+
+		if (when > now - DAY)
+			add_event(day,
+				&(struct event){ when, when, picture->node[i].name, EVENT_FENCED });
+	}
+	for (int i = 0; ledger && i < picture->services; i++) {
+		double seen = outage_log_last_seen(ledger, picture->service[i].name);
+
+		if (picture->service[i].lost && !status_is_below(picture, i))
+			add_event(day, &(struct event){ seen > 0 ? seen : now, now,
+					       picture->service[i].name, EVENT_DOUBT });
+	}
+}
+
+/* All of the last day, the first one first. */
+static struct day read_day(const struct cluster_state *picture, const json_t *ledger, long long now)
+{
+	struct day day = { 0 };
+	const char *name;
+	json_t *entry;
+
+	json_object_foreach (json_object_get(ledger, "services"), name, entry) {
+		json_t *recent = outage_log_recent(ledger, name, now), *one;
+		size_t i;
+
+		json_array_foreach (recent, i, one) {
+			add_event(&day, &(struct event){ json_number_value(json_array_get(one, 0)),
+						json_number_value(json_array_get(one, 1)), name,
+						EVENT_OUTAGE });
+		}
+		json_decref(recent);
+	}
+	add_moments(&day, picture, ledger, (double)now);
+	if (day.count)
+		qsort(day.all, (size_t)day.count, sizeof(*day.all), compare_begins);
+	return day;
+}
+
+/*
+ * A part of the line that is as long as the day, by seconds since its begin. An outage is higher
+ * than the rest, for who sees no red.
+ */
+static void put_part(FILE *to, const char *kind, bool high, double from, double until)
+{
+	from = from < 0 ? 0 : from;
+	if (until - from < THINNEST)
+		until = from + THINNEST;
+	if (until > DAY) {
+		from -= until - DAY;
+		until = DAY;
+	}
+	fprintf(to, "<rect class=\"%s\" x=\"%.0f\" width=\"%.0f\" y=\"%d\" height=\"%d\"/>", kind,
+		from, until - from, high ? 0 : 3, high ? 10 : 4);
+}
+
+static void put_line(const struct day *day, long long began, long long now, FILE *to)
+{
+	double begin = (double)(now - DAY);
+	int outages = 0;
+
+	for (int i = 0; i < day->count; i++)
+		outages += day->all[i].kind == EVENT_OUTAGE;
+	fprintf(to,
+		"<svg class=\"day\" viewBox=\"0 0 %d 10\" preserveAspectRatio=\"none\" role=\"img\" "
+		"aria-label=\"%d outages in 24 hours\">",
+		DAY, outages);
+	put_part(to, "unknown", false, 0, DAY);
+	put_part(to, "up", false, (double)began - begin, DAY);
+	for (int i = 0; i < day->count; i++)
+		if (day->all[i].kind != EVENT_FENCED)
+			put_part(to, kinds[day->all[i].kind].name, true, day->all[i].begin - begin,
+				day->all[i].end - begin);
+	fputs("</svg>\n<p class=\"hours\"><span>24 hours ago</span> <span>12 hours ago</span> "
+	      "<span>now</span></p>\n",
+		to);
+}
+
+/* Tells an event, and those of its kind that belong to it; the number of the next one. */
+static int put_event(const struct day *day, int first, FILE *to)
+{
+	const struct event *one = &day->all[first];
+	char time[PROBLEM_TIME_MAX];
+	double longest = 0;
+	int i = first;
+
+	html_printf(to, "<li class=\"%s\">%s ", kinds[one->kind].name,
+		problem_time((time_t)one->begin, time));
+	for (; i < day->count && day->all[i].kind == one->kind &&
+		day->all[i].begin - one->begin <= TOGETHER;
+		i++) {
+		double seconds = day->all[i].end - day->all[i].begin;
+
+		longest = seconds > longest ? seconds : longest;
+		if (i - first < TOLD)
+			html_printf(to, "%s<b>%s</b>", i > first ? ", " : "", day->all[i].about);
+	}
+	if (i - first > TOLD)
+		html_printf(to, " and %d more", i - first - TOLD);
+	html_printf(to, " %s", kinds[one->kind].words);
+	if (one->kind == EVENT_OUTAGE)
+		html_printf(to, "%s %d s", i - first > 1 ? " up to" : "", (int)(longest + 0.999));
+	html_printf(to, "</li>\n");
+	return i;
+}
+
+static void put_day(
+	const struct cluster_state *picture, const json_t *ledger, long long now, FILE *to)
+{
+	struct day day = read_day(picture, ledger, now);
+
+	html_printf(to, "<h3>The last 24 hours</h3>\n");
+	if (ledger)
+		put_line(&day, outage_log_began(ledger), now, to);
+	if (day.count)
+		html_printf(to, "<ul class=\"events\">\n");
+	else if (ledger)
+		html_printf(to, "<p>No outage.</p>\n");
+	for (int i = 0; i < day.count;)
+		i = put_event(&day, i, to);
+	if (day.count)
+		html_printf(to, "</ul>\n");
+	free(day.all);
+}
+
+/* A service's seconds in each month, this one first. */
+struct downtime {
+	const char *service;
+	double seconds[MONTHS];
+};
+
+static int read_months(const json_t *ledger, long long now, struct downtime **ret)
+{
+	json_t *services = json_object_get(ledger, "services"), *entry;
+	struct downtime *all = calloc(json_object_size(services) + 1, sizeof(*all));
+	const char *name;
+	int count = 0;
+
+	*ret = all;
+	json_object_foreach (services, name, entry) {
+		json_t *months = all ? outage_log_months(ledger, name, now) : NULL;
+		char month[MONTH_MAX];
+
+		if (!all)
+			break;
+		all[count].service = name;
+		for (int back = 0; back < MONTHS; back++)
+			all[count].seconds[back] = json_number_value(
+				json_object_get(months, month_name((double)now, back, month)));
+		count++;
+		json_decref(months);
+	}
+	return count;
+}
+
+/* The one that was down longest in a month, and is counted no more; -1: none was. */
+static int take_longest(struct downtime *all, int count, int back, double *ret_seconds)
+{
+	int found = -1;
+
+	for (int i = 0; i < count; i++)
+		if (all[i].seconds[back] > 0 &&
+			(found < 0 || all[i].seconds[back] > all[found].seconds[back]))
+			found = i;
+	if (found < 0)
+		return -1;
+	*ret_seconds = all[found].seconds[back];
+	all[found].seconds[back] = 0;
+	return found;
+}
+
+static void put_month(
+	struct downtime *all, int count, int back, const char *month, double most, FILE *to)
+{
+	double seconds = 0, longest = 0;
+	int told = 0, left = 0;
+
+	html_printf(to, "<tr><th scope=\"row\">%s</th><td>", month);
+	for (int i; (i = take_longest(all, count, back, &seconds)) >= 0;) {
+		longest = longest > 0 ? longest : seconds;
+		if (told < TOLD)
+			html_printf(to, "%s%s %d s", told++ ? ", " : "", all[i].service,
+				(int)(seconds + 0.999));
+		else
+			left++;
+	}
+	if (left)
+		html_printf(to, " and %d more", left);
+	if (!told)
+		html_printf(to, "nothing");
+	else
+		fprintf(to,
+			"<svg viewBox=\"0 0 100 4\" preserveAspectRatio=\"none\" aria-hidden=\"true\">"
+			"<rect class=\"outage\" width=\"%.1f\" height=\"4\"/></svg>",
+			100 * longest / most);
+	html_printf(to, "</td></tr>\n");
+}
+
+static void put_months(const json_t *ledger, long long now, FILE *to)
+{
+	auto_free struct downtime *all = NULL;
+	int count = read_months(ledger, now, &all);
+	char month[MONTH_MAX], first[MONTH_MAX], day[PROBLEM_TIME_MAX];
+	double most = 1;
+
+	for (int i = 0; i < count; i++)
+		for (int back = 0; back < MONTHS; back++)
+			if (all[i].seconds[back] > most)
+				most = all[i].seconds[back];
+	month_name((double)outage_log_began(ledger), 0, first);
+	html_printf(to, "<h3>Down by month</h3>\n<table>\n");
+	for (int back = 0; back < MONTHS; back++)
+		if (strcmp(month_name((double)now, back, month), first) >= 0)
+			put_month(all, count, back, month, most, to);
+	html_printf(to, "</table>\n<p class=\"advice\">Counted since %s.</p>\n",
+		problem_time((time_t)outage_log_began(ledger), day));
+}
+
+/* What a file of the last drill has; NULL: it cannot be read. */
+static char *read_part(const char *report, const char *end, size_t *ret_size)
+{
+	char path[PATH_MAX + 8];
+
+	snprintf(path, sizeof(path), "%s%s", report, end);
+	return file_text_of_others(path, REPORT_MOST, ret_size);
+}
+
+static void put_drill(const struct cluster_state *picture, FILE *to)
+{
+	char path[PATH_MAX];
+	size_t text_size = 0, size = 0;
+	bool found = drill_report_newest(DRILL_FOLDER, "", path);
+	auto_free char *text = found ? read_part(path, ".txt", &text_size) : NULL;
+	auto_free char *drawn = found ? read_part(path, ".svg", &size) : NULL;
+
+	html_printf(to, "<h3>The last drill</h3>\n");
+	if (found && !text) {
+		html_printf(to, "<p>Its report is %s.txt, for root on this node.</p>\n", path);
+		return;
+	}
+	if (!text) {
+		auto_free char *site = shell_quote(picture->sites ? picture->site[0] : "NAME");
+
+		html_printf(to,
+			"<p>None was begun on this node. This rehearses the loss of a site, and brings all back again:</p>\n"
+			"<pre class=\"run\">relevo drill site %s</pre>\n",
+			site);
+		return;
+	}
+	if (drawn) {
+		html_printf(to,
+			"<div class=\"drill\" tabindex=\"0\"><img alt=\"Where each service was, and when clients had no answer\" src=\"data:image/svg+xml;base64,");
+		html_put_base64(to, drawn, size);
+		html_printf(to, "\"></div>\n");
+	}
+	html_printf(to, "<pre>");
+	html_put_lines(to, text);
+	html_printf(to, "</pre>\n");
+}
+
+void dashboard_print_history(
+	const struct cluster_state *picture, const json_t *ledger, long long now, FILE *to)
+{
+	html_printf(to, "<section class=\"past\">\n<h2>What was</h2>\n");
+	put_day(picture, ledger, now, to);
+	if (ledger)
+		put_months(ledger, now, to);
+	else
+		html_printf(to,
+			"<p>Outages are counted on a node where this page, or its metrics, are asked for regularly:</p>\n"
+			"<pre class=\"run\">systemctl enable --now relevo-metrics.socket</pre>\n");
+	put_drill(picture, to);
+	html_printf(to, "</section>\n");
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* html: writes HTML in which all inserted text is escaped. */
+#include "report/html.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "cli/plain.h"
+#include "ocf/metadata.h"
+
+static void put_text(FILE *to, const char *text)
+{
+	size_t size = 4 * strlen(text) + 1;
+	auto_free char *shown = malloc(size);
+
+	if (shown)
+		markup_xml(to, plain_format(shown, size, text));
+}
+
+void html_printf(FILE *to, const char *format, ...)
+{
+	va_list args;
+
+	va_start(args, format);
+	for (; *format; format++) {
+		if (*format != '%')
+			fputc(*format, to);
+		else if (*++format == 's')
+			put_text(to, va_arg(args, const char *));
+		else if (*format == 'd')
+			fprintf(to, "%d", va_arg(args, int));
+	}
+	va_end(args);
+}
+
+void html_put_lines(FILE *to, const char *text)
+{
+	while (*text) {
+		size_t length = strcspn(text, "\n");
+		auto_free char *line = strndup(text, length);
+
+		if (line)
+			put_text(to, line);
+		text += length;
+		if (*text)
+			fputc(*text++, to);
+	}
+}
+
+void html_put_base64(FILE *to, const void *data, size_t size)
+{
+	static const char digits[] =
+		"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+	const unsigned char *bytes = data;
+
+	for (size_t i = 0; i < size; i += 3) {
+		unsigned bits = 0;
+
+		for (size_t j = i; j < i + 3; j++)
+			bits = bits << 8 | (j < size ? bytes[j] : 0);
+		for (size_t j = 0; j < 4; j++)
+			fputc(i + j > size ? '=' : digits[bits >> (18 - 6 * j) & 63], to);
+	}
+}

@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* A minimal HTTP server for one request on a connected socket. */
+#ifndef RELEVO_HTTP_SERVER_H
+#define RELEVO_HTTP_SERVER_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "base/deadline.h"
+
+#define HTTP_REQUEST_MAX (16 * 1024)
+
+/* What a client wants. */
+struct http_request {
+	bool head; /* not the text itself */
+	bool page; /* not the metrics */
+};
+
+/*
+ * Reads a request. 0: more of it must come; 200 for GET or HEAD of the metrics or the page, else
+ * the status that refuses it. Pure.
+ */
+int http_request_parse(const char *text, size_t size, struct http_request *ret);
+
+/* Reads a request from `fd`: its status as above, or -errno. */
+int http_request_read(int fd, const struct deadline *deadline, struct http_request *ret);
+
+/* Answers: `body` for 200, else the status' own words. 0 or -errno. */
+int http_respond(int fd, int status, const struct http_request *request, const char *body,
+	size_t size, const struct deadline *deadline);
+
+#endif

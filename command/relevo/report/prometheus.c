@@ -1,0 +1,416 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* prometheus: the metrics in Prometheus' text format. */
+#include "report/prometheus.h"
+
+#include <jansson.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "cli/plain.h"
+#include "cluster/cluster_query.h"
+#include "cluster/cluster_state.h"
+#include "cluster/fencing_time.h"
+#include "cluster/forecast.h"
+#include "cluster/replica_state.h"
+#include "report/outage_log.h"
+#include "report/problems.h"
+
+struct view {
+	const struct cluster_query *look;
+	const struct cluster_state *picture;
+	const json_t *ledger;
+	long long now;
+	const char *metric; /* whose samples are printed */
+	FILE *to;
+};
+
+/* A label's value; a name's control characters are shown as \xNN. */
+static void print_label(FILE *to, const char *name, const char *value)
+{
+	auto_free char *shown = malloc(4 * strlen(value) + 1);
+
+	fprintf(to, "%s=\"", name);
+	for (const char *at = shown ? plain_format(shown, 4 * strlen(value) + 1, value) : ""; *at;
+		at++) {
+		if (*at == '"' || *at == '\\')
+			fputc('\\', to);
+		fputc(*at, to);
+	}
+	fputc('"', to);
+}
+
+/* `labels` are names and values in turn; a name that is NULL ends them. */
+static void sample(const struct view *view, const char *const labels[], double value)
+{
+	fputs(view->metric, view->to);
+	for (int i = 0; labels[i]; i += 2) {
+		fputc(i ? ',' : '{', view->to);
+		print_label(view->to, labels[i], labels[i + 1]);
+	}
+	fprintf(view->to, "%s %.15g\n", labels[0] ? "}" : "", value);
+}
+
+#define LABELS(...) ((const char *const[]){ __VA_ARGS__ __VA_OPT__(, ) NULL })
+
+static void show_up(const struct view *view)
+{
+	sample(view, LABELS(), 1);
+}
+
+static void show_quorate(const struct view *view)
+{
+	sample(view, LABELS(), view->picture->quorate);
+}
+
+static void show_fencing(const struct view *view)
+{
+	sample(view, LABELS(), view->picture->fencing);
+}
+
+static void ignore_problem(void *data, const struct problem *problem)
+{
+	(void)data;
+	(void)problem;
+}
+
+static void show_problems(const struct view *view)
+{
+	sample(view, LABELS(), problems_find(view->look, ignore_problem, NULL));
+}
+
+static void show_node_states(const struct view *view)
+{
+	for (int i = 0; i < view->picture->nodes; i++) {
+		const struct cluster_node *node = &view->picture->node[i];
+
+		for (enum node_state state = NODE_ONLINE; state <= NODE_LOST; state++)
+			sample(view,
+				LABELS("node", node->name, "site", node->site, "state",
+					node_state_name(state)),
+				node->state == state);
+	}
+}
+
+static void show_fenced(const struct view *view)
+{
+	for (int i = 0; i < view->picture->nodes; i++)
+		if (view->picture->node[i].fenced)
+			sample(view, LABELS("node", view->picture->node[i].name),
+				(double)view->picture->node[i].fenced);
+}
+
+static void show_fencings(const struct view *view)
+{
+	for (int i = 0; view->ledger && i < view->picture->nodes; i++)
+		sample(view, LABELS("node", view->picture->node[i].name),
+			(double)outage_log_fencings(view->ledger, view->picture->node[i].name));
+}
+
+#define EACH_SERVICE(view, service)                                                                \
+	for (const struct cluster_service *service = (view)->picture->service;                     \
+		service < (view)->picture->service + (view)->picture->services; service++)
+
+static void show_service_up(const struct view *view)
+{
+	EACH_SERVICE(view, service)
+	sample(view, LABELS("service", service->name, "kind", service_kind_name(service)),
+		service->on && !service->lost);
+}
+
+static void show_wanted(const struct view *view)
+{
+	EACH_SERVICE(view, service)
+	sample(view, LABELS("service", service->name), service->wanted);
+}
+
+static void show_degraded(const struct view *view)
+{
+	EACH_SERVICE(view, service)
+	sample(view, LABELS("service", service->name), service->degraded != 0);
+}
+
+static void show_places(const struct view *view)
+{
+	EACH_SERVICE(view, service)
+	for (int i = 0; i < view->picture->nodes; i++)
+		if ((service->on | service->copies) >> i & 1)
+			sample(view,
+				LABELS("service", service->name, "node",
+					view->picture->node[i].name),
+				service->on >> i & 1);
+}
+
+static void show_since(const struct view *view)
+{
+	EACH_SERVICE(view, service)
+	if (service->on && service->since)
+		sample(view, LABELS("service", service->name), (double)service->since);
+}
+
+/* Whether each service would run after such a failure of the site or node `name`. */
+static void sample_survival(const struct view *view, const struct forecast_site *site,
+	enum failure failure, const char *name)
+{
+	for (int i = 0; i < view->picture->services; i++) {
+		enum forecast_kind kind = site->result[i].kind;
+		bool waits = kind == FORECAST_MOVES && forecast_needs_person(site, failure);
+
+		/* Whether another cluster takes it with its ticket is not known here. */
+		if (kind != FORECAST_NONE && kind != FORECAST_LEAVES)
+			sample(view,
+				LABELS("service", view->picture->service[i].name,
+					failure == FAILURE_SITE ? "site" : "node", name),
+				kind != FORECAST_ENDS && !waits);
+	}
+}
+
+static void sample_downtime(const struct view *view, const struct forecast_site *site,
+	enum failure failure, const char *name)
+{
+	for (int i = 0; i < view->picture->services && view->look->corosync_conf; i++) {
+		long ms = forecast_downtime(site, i, failure);
+
+		if (ms >= 0)
+			sample(view,
+				LABELS("service", view->picture->service[i].name,
+					failure == FAILURE_SITE ? "site" : "node", name),
+				(double)ms / 1000);
+	}
+}
+
+typedef void forecast_sampler(const struct view *view, const struct forecast_site *site,
+	enum failure failure, const char *name);
+
+static void sample_sites(const struct view *view, forecast_sampler *sampler)
+{
+	for (int i = 0; i < view->look->sites; i++)
+		sampler(view, &view->look->site[i], FAILURE_SITE, view->look->site[i].site);
+}
+
+static void sample_hosts(const struct view *view, forecast_sampler *sampler)
+{
+	for (int i = 0; i < view->picture->nodes; i++) {
+		const struct forecast_site *host =
+			cluster_query_forecast(view->look, i, FAILURE_HOST);
+
+		if (host)
+			sampler(view, host, FAILURE_HOST, view->picture->node[i].name);
+	}
+}
+
+static void show_site_survival(const struct view *view)
+{
+	sample_sites(view, sample_survival);
+}
+
+static void show_host_survival(const struct view *view)
+{
+	sample_hosts(view, sample_survival);
+}
+
+static void show_site_downtime(const struct view *view)
+{
+	sample_sites(view, sample_downtime);
+}
+
+static void show_host_downtime(const struct view *view)
+{
+	sample_hosts(view, sample_downtime);
+}
+
+static void show_needs_person(const struct view *view)
+{
+	for (int i = 0; i < view->look->sites; i++)
+		sample(view, LABELS("site", view->look->site[i].site),
+			forecast_needs_person(&view->look->site[i], FAILURE_SITE));
+}
+
+static void show_takeovers(const struct view *view)
+{
+	for (int site = 0; site < view->look->sites; site++)
+		for (int i = 0; i < view->picture->services; i++) {
+			const struct forecast_site *one = &view->look->site[site];
+
+			if (one->result[i].ms >= 0)
+				sample(view,
+					LABELS("service", view->picture->service[i].name, "site",
+						one->site),
+					(double)one->result[i].ms / 1000);
+		}
+}
+
+static void show_copies(const struct view *view)
+{
+	for (int mirror = 0; mirror < view->picture->mirrors; mirror++) {
+		const struct cluster_drbd *one = &view->picture->mirror[mirror];
+		const struct cluster_service *service = &view->picture->service[one->service];
+
+		for (int i = 0; i < view->picture->nodes; i++) {
+			char words[256];
+
+			if (!((service->on | service->copies) >> i & 1))
+				continue;
+			picture_copy_problem(view->picture, mirror, i, words, sizeof(words));
+			sample(view,
+				LABELS("mirror", one->resource, "node",
+					view->picture->node[i].name),
+				!*words);
+		}
+	}
+}
+
+static void show_resyncs(const struct view *view)
+{
+	for (int i = 0; i < view->picture->mirrors; i++) {
+		const char *resync = replica_resync_progress(view->picture, i);
+
+		if (resync)
+			sample(view, LABELS("mirror", view->picture->mirror[i].resource),
+				atof(resync) / 100);
+	}
+}
+
+static struct outage_totals counted(const struct view *view, const struct cluster_service *service)
+{
+	return outage_log_totals(view->ledger, service->name, view->now);
+}
+
+static void show_outages(const struct view *view)
+{
+	EACH_SERVICE(view, service)
+	if (view->ledger)
+		sample(view, LABELS("service", service->name),
+			(double)counted(view, service).outages);
+}
+
+static void show_failovers(const struct view *view)
+{
+	EACH_SERVICE(view, service)
+	if (view->ledger)
+		sample(view, LABELS("service", service->name),
+			(double)counted(view, service).failovers);
+}
+
+static void show_outage_seconds(const struct view *view)
+{
+	EACH_SERVICE(view, service)
+	if (view->ledger)
+		sample(view, LABELS("service", service->name), counted(view, service).seconds);
+}
+
+static void show_months(const struct view *view)
+{
+	EACH_SERVICE(view, service)
+	{
+		json_t *months = outage_log_months(view->ledger, service->name, view->now);
+		const char *month;
+		json_t *seconds;
+
+		json_object_foreach (months, month, seconds) {
+			sample(view, LABELS("service", service->name, "month", month),
+				json_number_value(seconds));
+		}
+		json_decref(months);
+	}
+}
+
+static void show_last_outage(const struct view *view)
+{
+	EACH_SERVICE(view, service)
+	if (view->ledger && counted(view, service).last >= 0)
+		sample(view, LABELS("service", service->name), counted(view, service).last);
+}
+
+static const struct {
+	const char *name, *type, *help;
+	void (*show)(const struct view *view);
+} families[] = {
+	{ "relevo_cluster_up", "gauge", "Whether pacemaker answers on this node.", show_up },
+	{ "relevo_cluster_quorate", "gauge", "Whether this part of the cluster has quorum.",
+		show_quorate },
+	{ "relevo_cluster_fencing_enabled", "gauge", "Whether the cluster fences lost nodes.",
+		show_fencing },
+	{ "relevo_cluster_problems", "gauge", "Problems that relevo status lists.", show_problems },
+	{ "relevo_node_state", "gauge", "1 for the state that a node is in, 0 for the others.",
+		show_node_states },
+	{ "relevo_node_fenced_timestamp_seconds", "gauge", "When the node was last fenced.",
+		show_fenced },
+	{ "relevo_node_fencings_total", "counter", "Times that the node was fenced.",
+		show_fencings },
+	{ "relevo_service_up", "gauge", "Whether the service runs somewhere.", show_service_up },
+	{ "relevo_service_wanted", "gauge", "0 if an administrator has stopped the service.",
+		show_wanted },
+	{ "relevo_service_degraded", "gauge",
+		"Whether the service runs, but its agent has found a problem.", show_degraded },
+	{ "relevo_service_node", "gauge", "1 where the service runs, 0 where a copy stands by.",
+		show_places },
+	{ "relevo_service_start_timestamp_seconds", "gauge",
+		"Since when the service runs where it is.", show_since },
+	{ "relevo_service_survives_site_loss", "gauge",
+		"Whether the service would run without a person if the site were lost now, with its fence devices.",
+		show_site_survival },
+	{ "relevo_service_survives_host_failure", "gauge",
+		"Whether the service would run if the node failed now, and its fence device answered.",
+		show_host_survival },
+	{ "relevo_site_loss_needs_person", "gauge",
+		"Whether nothing could fence the site if it were lost with its fence devices.",
+		show_needs_person },
+	{ "relevo_service_site_loss_downtime_seconds", "gauge",
+		"Expected time from the loss of the site until the service has started elsewhere.",
+		show_site_downtime },
+	{ "relevo_service_host_failure_downtime_seconds", "gauge",
+		"Expected time from the failure of the node until the service has started elsewhere.",
+		show_host_downtime },
+	{ "relevo_service_takeover_seconds", "gauge",
+		"How long the service would take to start elsewhere once the site is fenced.",
+		show_takeovers },
+	{ "relevo_service_outages_total", "counter", "Times that the service was down.",
+		show_outages },
+	{ "relevo_service_failovers_total", "counter",
+		"Times that the service was down and came back on another node.", show_failovers },
+	{ "relevo_service_outage_seconds_total", "counter", "How long the service was down.",
+		show_outage_seconds },
+	{ "relevo_service_month_outage_seconds", "gauge",
+		"How long the service was down in a calendar month.", show_months },
+	{ "relevo_service_last_outage_seconds", "gauge",
+		"How long the last outage was that has ended.", show_last_outage },
+	{ "relevo_mirror_copy_good", "gauge",
+		"Whether the node's copy of the mirror could take over.", show_copies },
+	{ "relevo_mirror_resync_ratio", "gauge", "How much of the mirror is synchronised.",
+		show_resyncs },
+};
+
+static void print_head(size_t metric, FILE *to)
+{
+	fprintf(to, "# HELP %s %s\n# TYPE %s %s\n", families[metric].name, families[metric].help,
+		families[metric].name, families[metric].type);
+}
+
+/* A metric without a sample is left out. */
+void prometheus_print(
+	const struct cluster_query *look, const json_t *ledger, long long now, FILE *to)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(families); i++) {
+		auto_free char *text = NULL;
+		size_t size = 0;
+		struct view view = { look, &look->picture, ledger, now, families[i].name,
+			open_memstream(&text, &size) };
+
+		if (!view.to)
+			continue;
+		families[i].show(&view);
+		if (fclose(view.to) != 0 || !size)
+			continue;
+		print_head(i, to);
+		fputs(text, to);
+	}
+}
+
+void prometheus_print_down(FILE *to)
+{
+	print_head(0, to);
+	fprintf(to, "%s 0\n", families[0].name);
+}

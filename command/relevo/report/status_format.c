@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* status_format: the texts that `relevo status` and the dashboard share. */
+#include "report/status_format.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "base/deadline.h"
+#include "base/log.h"
+#include "cli/plain.h"
+#include "cluster/cluster_query.h"
+#include "cluster/cluster_state.h"
+#include "cluster/replica_state.h"
+#include "cluster/votes.h"
+#include "ring/ring_ask.h"
+
+void status_nodes(const struct cluster_state *picture, node_set set, char *text, size_t size)
+{
+	size_t used = 0;
+
+	*text = '\0';
+	for (int i = 0; i < picture->nodes && used < size; i++)
+		if (set >> i & 1)
+			used += (size_t)snprintf(text + used, size - used, "%s%s", used ? ", " : "",
+				picture->node[i].name);
+}
+
+void status_mirror(
+	const struct cluster_state *picture, const struct cluster_service *service, char *cell)
+{
+	bool alone = false;
+	int copies = 0;
+
+	*cell = '\0';
+	for (int i = 0; i < service->mirrors; i++) {
+		int mirror = service->mirror[i];
+		const struct cluster_service *own =
+			&picture->service[picture->mirror[mirror].service];
+		const char *resync = replica_resync_progress(picture, mirror);
+		int only = last_good_replica_undisputed(picture, mirror);
+
+		if (resync) {
+			snprintf(cell, CELL, "%.*s", (int)strcspn(resync, " "), resync);
+			return;
+		}
+		for (int node = 0; node < picture->nodes; node++) {
+			char words[64];
+
+			if (!((own->on | own->copies) >> node & 1) ||
+				picture->node[node].state == NODE_LOST)
+				continue;
+			copies++;
+			picture_copy_fault(picture, mirror, node, words, sizeof(words));
+			alone |= *words &&
+				 node == only; /* it misses the others, and is good itself */
+			if (*words && node != only) {
+				snprintf(
+					cell, CELL, "NOT good on %.128s", picture->node[node].name);
+				return;
+			}
+		}
+	}
+	if (service->mirrors)
+		snprintf(cell, CELL, "%s",
+			copies > service->mirrors && !alone ? "good"
+			: copies                            ? "ONE COPY"
+							    : "NOT UP");
+}
+
+void status_place(
+	const struct cluster_state *picture, const struct cluster_service *service, char *cell)
+{
+	status_nodes(picture, service->on, cell, CELL);
+	if (service->lost)
+		strncat(cell, " (lost)", CELL - strlen(cell) - 1);
+	for (int i = 0; i < picture->nodes; i++) {
+		long left = service_open_connections(picture, service, i);
+		size_t used = strlen(cell);
+
+		if (!service->lost && service->on >> i & 1 && picture->node[i].state == NODE_LOST)
+			snprintf(cell + used, CELL - used, " (%.64s is lost)",
+				picture->node[i].name);
+		else if (left > 0)
+			snprintf(cell + used, CELL - used, " (%ld connection%s still on %.64s)",
+				left, left == 1 ? "" : "s", picture->node[i].name);
+	}
+	if (!service->on)
+		snprintf(cell, CELL, "%s",
+			!service->wanted  ? "(stopped)"
+			: service->away   ? "(no ticket)"
+			: service->copies ? "IN PART"
+					  : "NOWHERE");
+}
+
+bool status_is_below(const struct cluster_state *picture, int service)
+{
+	for (int i = 0; i < picture->services; i++)
+		for (int j = 0; i != service && j < picture->service[i].mirrors; j++)
+			if (picture->mirror[picture->service[i].mirror[j]].service == service)
+				return true;
+	return false;
+}
+
+const char *status_seconds_note(const struct cluster_query *look)
+{
+	return look->corosync_conf
+		       ? "Seconds are estimates of detection, fencing, and how long each start took last"
+		       : "Seconds are estimates of fencing and of how long each start took last, without detection";
+}
+
+/*
+ * Prints what can be seen without pacemaker: corosync's ring, and the guests by ringd's list, or
+ * NULL.
+ */
+static void status_text_rest(const struct votes *votes, const char *guests, FILE *to)
+{
+	for (int i = 0; i < votes->count; i++) {
+		plain_pad(to, votes->node[i].name, 16);
+		fputs(" in the ring, by corosync\n", to);
+	}
+	while (guests && *guests) {
+		size_t length = strcspn(guests, "\n");
+		char name[129] = "", state[16] = "", host[129] = "";
+
+		if (sscanf(guests, "%128[^\t\n]\t%*[^\t\n]\t%15[^\t\n]\t%128[^\t\n]", name, state,
+			    host) == 3 &&
+			(strcmp(state, "on") == 0 || strcmp(state, "moving") == 0)) {
+			plain_pad(to, name, 16);
+			fprintf(to, " runs on ");
+			plain_print(to, host);
+			fputs(", by ringd\n", to);
+		}
+		guests += length + (guests[length] == '\n');
+	}
+}
+
+void status_rest(struct cluster_query *look, const struct deadline *deadline, FILE *to)
+{
+	char why[REASON_MAX];
+	auto_free char *guests = NULL;
+
+	if (look->ring)
+		guests = ring_ask("list", "", deadline, why, sizeof(why));
+	cluster_query_name_members(look, deadline);
+	status_text_rest(&look->votes, guests, to);
+}

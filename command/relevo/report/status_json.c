@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* status_json: the output of `relevo status --json`. */
+#include "report/status_json.h"
+
+#include <errno.h>
+#include <jansson.h>
+#include <stdbool.h>
+#include <stdio.h>
+
+#include "cluster/cluster_query.h"
+#include "cluster/cluster_state.h"
+#include "cluster/fencing_time.h"
+#include "cluster/forecast.h"
+#include "cluster/replica_state.h"
+#include "report/outage_log.h"
+#include "report/problems.h"
+
+static json_t *names_json(const struct cluster_state *picture, node_set set)
+{
+	json_t *names = json_array();
+
+	for (int i = 0; i < picture->nodes; i++)
+		if (set >> i & 1)
+			json_array_append_new(names, json_string(picture->node[i].name));
+	return names;
+}
+
+/* A time or a duration that may not be known. */
+static json_t *number(long long value, bool known)
+{
+	return known ? json_integer(value) : json_null();
+}
+
+static json_t *nodes_json(const struct cluster_state *picture)
+{
+	json_t *nodes = json_array();
+
+	for (int i = 0; i < picture->nodes; i++) {
+		const struct cluster_node *node = &picture->node[i];
+
+		json_array_append_new(nodes,
+			json_pack("{s:s, s:s, s:s, s:b, s:o}", "name", node->name, "site",
+				node->site, "state", node_state_name(node->state), "runs_services",
+				node->runs, "fenced", number(node->fenced, node->fenced > 0)));
+	}
+	return nodes;
+}
+
+static json_t *mirrors_json(
+	const struct cluster_state *picture, const struct cluster_service *service)
+{
+	json_t *mirrors = json_array();
+
+	for (int i = 0; i < service->mirrors; i++) {
+		int mirror = service->mirror[i];
+		const struct cluster_service *own =
+			&picture->service[picture->mirror[mirror].service];
+		const char *resync = replica_resync_progress(picture, mirror);
+		json_t *good = json_array(), *bad = json_object();
+
+		for (int node = 0; node < picture->nodes; node++) {
+			char words[256];
+
+			if (!((own->on | own->copies) >> node & 1))
+				continue;
+			picture_copy_problem(picture, mirror, node, words, sizeof(words));
+			if (*words)
+				json_object_set_new(
+					bad, picture->node[node].name, json_string(words));
+			else
+				json_array_append_new(good, json_string(picture->node[node].name));
+		}
+		json_array_append_new(mirrors,
+			json_pack("{s:s, s:o, s:o, s:s?}", "name", picture->mirror[mirror].resource,
+				"good", good, "problems", bad, "resync", resync));
+	}
+	return mirrors;
+}
+
+static json_t *forecast_json(const struct cluster_query *look, const struct forecast_site *site,
+	int service, enum failure failure)
+{
+	static const char *const words[] = {
+		[FORECAST_NONE] = "unknown",
+		[FORECAST_STAYS] = "stays",
+		[FORECAST_MOVES] = "moves",
+		[FORECAST_LEAVES] = "leaves",
+		[FORECAST_ENDS] = "ends",
+	};
+	const struct forecast *one = &site->result[service];
+	long downtime = forecast_downtime(site, service, failure);
+
+	return json_pack("{s:s, s:o, s:o, s:s?, s:b, s:o}", "result", words[one->kind], "nodes",
+		names_json(&look->picture, one->on), "milliseconds", number(one->ms, one->ms >= 0),
+		"reason", *one->reason ? one->reason : NULL, "needs_person",
+		one->kind == FORECAST_MOVES && forecast_needs_person(site, failure),
+		"downtime_milliseconds", number(downtime, downtime >= 0 && look->corosync_conf));
+}
+
+static json_t *site_forecasts_json(const struct cluster_query *look, int service)
+{
+	json_t *sites = json_object();
+
+	for (int i = 0; i < look->sites; i++)
+		json_object_set_new(sites, look->site[i].site,
+			forecast_json(look, &look->site[i], service, FAILURE_SITE));
+	return sites;
+}
+
+static json_t *host_forecasts_json(const struct cluster_query *look, int service)
+{
+	json_t *hosts = json_object();
+
+	for (int i = 0; i < look->picture.nodes; i++) {
+		const struct forecast_site *host = cluster_query_forecast(look, i, FAILURE_HOST);
+
+		if (host)
+			json_object_set_new(hosts, look->picture.node[i].name,
+				forecast_json(look, host, service, FAILURE_HOST));
+	}
+	return hosts;
+}
+
+/* The nodes on which connections of the address are still open after a planned move. */
+static json_t *left_json(const struct cluster_state *picture, const struct cluster_service *service)
+{
+	json_t *nodes = json_object();
+
+	for (int i = 0; i < picture->nodes; i++) {
+		long left = service_open_connections(picture, service, i);
+
+		if (left > 0)
+			json_object_set_new(nodes, picture->node[i].name, json_integer(left));
+	}
+	return nodes;
+}
+
+static json_t *services_json(const struct cluster_query *look, const json_t *ledger, long long now)
+{
+	const struct cluster_state *picture = &look->picture;
+	json_t *services = json_array();
+
+	for (int i = 0; i < picture->services; i++) {
+		const struct cluster_service *one = &picture->service[i];
+
+		json_array_append_new(services,
+			json_pack("{s:s, s:s, s:b, s:b, s:b, s:o, s:o, s:o, s:o, s:o, s:o, s:o, "
+				  "s:o, s:o, s:s?, s:s?}",
+				"name", one->name, "kind", service_kind_name(one), "clone",
+				one->clone, "wanted", one->wanted, "managed", one->managed, "nodes",
+				names_json(picture, one->on), "copies",
+				names_json(picture, one->copies), "degraded",
+				names_json(picture, one->degraded), "connections_left",
+				left_json(picture, one), "since",
+				number(one->since, one->since > 0), "mirrors",
+				mirrors_json(picture, one), "if_site_fails",
+				site_forecasts_json(look, i), "if_host_fails",
+				host_forecasts_json(look, i), "outage_seconds",
+				outage_log_months(ledger, one->name, now), "ticket", one->ticket,
+				"home", one->home));
+	}
+	return services;
+}
+
+static void take_problem(void *data, const struct problem *problem)
+{
+	json_array_append_new(data,
+		json_pack("{s:s, s:s, s:s, s:s}", "about", problem->about, "text", problem->text,
+			"advice", problem->advice, "command", problem->command));
+}
+
+int status_print_json(
+	const struct cluster_query *look, const json_t *ledger, long long now, FILE *to)
+{
+	json_t *problems = json_array();
+	int count = problems_find(look, take_problem, problems);
+	json_t *all = json_pack("{s:I, s:b, s:b, s:o, s:o, s:o, s:o}", "time", (json_int_t)now,
+		"quorate", look->picture.quorate, "fencing", look->picture.fencing,
+		"outages_counted_since", number(outage_log_began(ledger), ledger != NULL), "nodes",
+		nodes_json(&look->picture), "services", services_json(look, ledger, now),
+		"problems", problems);
+
+	if (!all || json_dumpf(all, to, JSON_COMPACT) < 0)
+		count = -ENOMEM;
+	fputc('\n', to);
+	json_decref(all);
+	return count;
+}

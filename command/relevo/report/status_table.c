@@ -1,0 +1,375 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* status_table: the output of `relevo status` for people. */
+#include "report/status_table.h"
+
+#include <jansson.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/cleanup.h"
+#include "base/log.h"
+#include "base/state.h"
+#include "cib/fence_devices.h"
+#include "cli/format.h"
+#include "cli/plain.h"
+#include "cluster/cluster_query.h"
+#include "cluster/cluster_state.h"
+#include "cluster/drain_state.h"
+#include "cluster/fencing_time.h"
+#include "cluster/forecast.h"
+#include "cluster/replica_state.h"
+#include "cluster/watchdog_timeouts.h"
+#include "relocate/timed_constraints.h"
+#include "report/outage_log.h"
+#include "report/problems.h"
+#include "report/status_format.h"
+
+#define COLUMNS 7
+
+typedef char row[COLUMNS][CELL];
+
+/* Prints the rows below one another; an empty column is left out. */
+static void print_table(row *rows, int count, FILE *to)
+{
+	int width[COLUMNS] = { 0 };
+
+	for (int column = 0; column < COLUMNS; column++) {
+		for (int i = 1; i < count; i++)
+			if (plain_width(rows[i][column]) > width[column])
+				width[column] = plain_width(rows[i][column]);
+		if (width[column] && plain_width(rows[0][column]) > width[column])
+			width[column] = plain_width(rows[0][column]);
+	}
+	for (int i = 0; i < count; i++) {
+		int blanks = 0;
+
+		for (int column = 0; column < COLUMNS; column++) {
+			if (!width[column])
+				continue;
+			if (*rows[i][column]) {
+				fprintf(to, "%*s", blanks, "");
+				plain_print(to, rows[i][column]);
+				blanks = 0;
+			}
+			blanks += width[column] - plain_width(rows[i][column]) + 2;
+		}
+		fputc('\n', to);
+	}
+}
+
+static void show_nodes(const struct cluster_state *picture, long long now, FILE *to)
+{
+	row rows[CLUSTER_NODES_MAX + 1] = { { "NODE", "SITE", "STATE", "FENCED" } };
+	char age[64];
+
+	for (int i = 0; i < picture->nodes; i++) {
+		const struct cluster_node *node = &picture->node[i];
+
+		snprintf(rows[i + 1][0], CELL, "%s", node->name);
+		if (strcmp(node->name, node->site) != 0)
+			snprintf(rows[i + 1][1], CELL, "%s", node->site);
+		snprintf(rows[i + 1][2], CELL, "%s%s", node_state_name(node->state),
+			node->state == NODE_ONLINE && !node->runs ? ", runs nothing" : "");
+		if (node->fenced)
+			snprintf(rows[i + 1][3], CELL, "%s ago",
+				format_age(now - node->fenced, age, sizeof(age)));
+	}
+	print_table(rows, picture->nodes + 1, to);
+}
+
+/* The forecast for such a failure where the service runs: the worst, if it runs on several nodes.
+ */
+static const struct forecast_site *find_worst(
+	const struct cluster_query *look, int service, enum failure failure)
+{
+	const struct forecast_site *worst = NULL;
+
+	for (int i = 0; i < look->picture.nodes; i++) {
+		const struct forecast_site *one = cluster_query_forecast(look, i, failure);
+
+		if (one && look->picture.service[service].on >> i & 1 &&
+			(!worst || one->result[service].kind > worst->result[service].kind))
+			worst = one;
+	}
+	return worst;
+}
+
+static void show_forecast(
+	const struct cluster_query *look, int service, enum failure failure, char *cell)
+{
+	const struct forecast_site *site = find_worst(look, service, failure);
+	const struct forecast *one = site ? &site->result[service] : NULL;
+	char nodes[CELL / 2];
+
+	switch (one ? one->kind : FORECAST_NONE) {
+	case FORECAST_NONE:
+		break;
+	case FORECAST_LEAVES:
+		snprintf(cell, CELL, "goes with %.200s", one->reason);
+		break;
+	case FORECAST_ENDS:
+		snprintf(cell, CELL, "would NOT start");
+		break;
+	case FORECAST_STAYS:
+		snprintf(cell, CELL, "goes on");
+		break;
+	case FORECAST_MOVES:
+		status_nodes(&look->picture, one->on, nodes, sizeof(nodes));
+		if (forecast_needs_person(site, failure))
+			snprintf(cell, CELL, "needs a person");
+		else
+			snprintf(cell, CELL, "moves to %s in %ld%s s", nodes,
+				forecast_downtime(site, service, failure) / 1000 + 1,
+				one->ms < 0 ? "+" : "");
+		break;
+	}
+}
+
+static void show_services(const struct cluster_query *look, long long now, FILE *to)
+{
+	static const char *const titles[COLUMNS] = { "SERVICE", "WHAT", "RUNS ON", "FOR", "MIRROR",
+		"IF ITS HOST FAILS", "IF ITS SITE IS LOST" };
+	const struct cluster_state *picture = &look->picture;
+	auto_free row *rows = calloc((size_t)picture->services + 1, sizeof(*rows));
+	int count = 1;
+
+	for (int i = 0; rows && i < COLUMNS; i++)
+		snprintf(rows[0][i], CELL, "%s", titles[i]);
+	for (int i = 0; rows && i < picture->services; i++) {
+		const struct cluster_service *service = &picture->service[i];
+		row *cells = &rows[count];
+
+		if (status_is_below(picture, i))
+			continue;
+		count++;
+		snprintf((*cells)[0], CELL, "%s", service->name);
+		snprintf((*cells)[1], CELL, "%s", service_kind_name(service));
+		status_place(picture, service, (*cells)[2]);
+		if (service->starting)
+			snprintf((*cells)[3], CELL, "starting");
+		else if (service->since && service->on)
+			format_age(now - service->since, (*cells)[3], CELL);
+		status_mirror(picture, service, (*cells)[4]);
+		show_forecast(look, i, FAILURE_HOST, (*cells)[5]);
+		show_forecast(look, i, FAILURE_SITE, (*cells)[6]);
+	}
+	if (rows)
+		print_table(rows, count, to);
+}
+
+static void print_problem(void *data, const struct problem *problem)
+{
+	FILE *to = data;
+
+	fputs("! ", to);
+	plain_print(to, problem->about);
+	fputs(*problem->about ? ": " : "", to);
+	plain_print(to, problem->text);
+	fputc('\n', to);
+}
+
+/* What comes next for a node that was lost. Who has no quorum must do none of that. */
+static void show_next_steps(const struct cluster_state *picture, FILE *to)
+{
+	for (int i = 0; i < picture->nodes && picture->quorate; i++) {
+		const struct cluster_node *node = &picture->node[i];
+		char name[CELL];
+
+		plain_format(name, sizeof(name), node->name);
+		if (node->state == NODE_LOST && fence_has_watchdog(picture->cib, node->name))
+			fprintf(to,
+				"(Wait for the fencing. If no device can reach %s, the cluster waits for its watchdog, "
+				"and then fails over by itself.)\n",
+				name);
+		else if (node->state == NODE_LOST)
+			fprintf(to,
+				"(Wait for the fencing. Only if stonith_admin --history %s says that it failed, and you have "
+				"seen that the node is off, type: stonith_admin --confirm %s)\n",
+				name, name);
+		else if (node->state == NODE_OFF && node->fenced)
+			fprintf(to,
+				"(%s is off, and the others go on without it. Switch it on again; if it is gone for "
+				"good, install it anew, and type: relevo join %s)\n",
+				name, name);
+	}
+}
+
+/* With wait_for_all a node that starts alone cannot know whether the other one runs. */
+static void show_wait_for_all(const struct cluster_query *look, FILE *to)
+{
+	const char *conf = look->corosync_conf;
+
+	if (!look->picture.quorate && conf && watchdog_needs_quorumd(conf) &&
+		watchdog_waits_for_all(conf))
+		fputs("(This node waits for the other one, or for qnetd if it ran last. Only if you have seen that "
+		      "the other node is off and stays off, run: corosync-cmapctl -s quorum.cancel_wait_for_all u8 1)\n",
+			to);
+}
+
+/* Pacemaker has a node do only a few things at once. */
+static void show_queue(const struct cluster_state *picture, FILE *to)
+{
+	bool waits = false, works = false;
+
+	for (int i = 0; i < picture->services; i++) {
+		const struct cluster_service *service = &picture->service[i];
+
+		waits |= service->wanted && !service->on && !service->away;
+		works |= service->starting;
+	}
+	if (waits && works)
+		fputs("(The cluster is starting services. What does not run yet may be waiting for its turn: look again in a minute.)\n",
+			to);
+}
+
+/* The agents' reasons speak of "here", each of its own node. */
+static void show_split(const struct cluster_state *picture, FILE *to)
+{
+	for (int i = 0; i < picture->mirrors; i++)
+		for (int node = 0; node < picture->nodes; node++) {
+			char words[256], name[CELL];
+
+			picture_copy_problem(picture, i, node, words, sizeof(words));
+			if (!strstr(words, "split brain"))
+				continue;
+			fprintf(to,
+				"(The halves of %s have different data. \"Here\" is the node that its line names. Give up "
+				"the half where the service did not run last; after that type: crm_resource --cleanup)\n",
+				plain_format(name, sizeof(name), picture->mirror[i].resource));
+			break;
+		}
+}
+
+/* What could go home now. A drain and a drill bring back by themselves what they have moved. */
+static void show_way_home(const struct cluster_state *picture, long long now, FILE *to)
+{
+	int count = 0;
+
+	if (drain_next_constraint(picture->cib->doc, NULL) ||
+		timed_constraints_expiry(picture->cib->doc) > now)
+		return;
+	for (int i = 0; i < picture->services && picture->quorate; i++) {
+		const struct cluster_service *service = &picture->service[i];
+		int home = service_failback_node(picture, service);
+
+		if (home < 0 || picture->node[home].state != NODE_ONLINE)
+			continue;
+		fputs(count++ ? ", " : "(Away from home: ", to);
+		plain_print(to, service->name);
+		fputs(" belongs on ", to);
+		plain_print(to, service->home);
+	}
+	if (count)
+		fprintf(to, ". To bring %s back, type: relevo move --home)\n",
+			count > 1 ? "them" : "it");
+}
+
+/* "web 45 s, db 12 s", with what the cluster has had in that month and has no more. */
+static void show_month(const json_t *ledger, const char *month, long long now, FILE *to)
+{
+	const char *name, *before = " ";
+	json_t *entry;
+
+	json_object_foreach (json_object_get(ledger, "services"), name, entry) {
+		json_t *months = outage_log_months(ledger, name, now);
+		double seconds = json_number_value(json_object_get(months, month));
+
+		if (seconds > 0) {
+			fputs(before, to);
+			plain_print(to, name);
+			fprintf(to, " %lld s", (long long)(seconds + 0.999));
+			before = ", ";
+		}
+		json_decref(months);
+	}
+	fputs(*before == ' ' ? " nothing\n" : "\n", to);
+}
+
+/* This month's outages, and the last one's, as far back as they were counted. */
+static void show_outages(const json_t *ledger, long long now, FILE *to)
+{
+	char month[MONTH_MAX], first[MONTH_MAX], day[PROBLEM_TIME_MAX];
+	long long began = outage_log_began(ledger);
+
+	month_name((double)began, 0, first);
+	for (int back = 0; began && back < 2; back++) {
+		month_name((double)now, back, month);
+		if (strcmp(month, first) > 0)
+			fprintf(to, "Down in %s:", month);
+		else if (strcmp(month, first) == 0)
+			fprintf(to, "Down since %.10s:", problem_time((time_t)began, day));
+		else
+			return;
+		show_month(ledger, month, now, to);
+	}
+}
+
+/* What the seconds in the last two columns mean, and what would spare the person. */
+static void show_forecast_notes(const struct cluster_query *look, FILE *to)
+{
+	bool moves = false, untimed = false, needs_person = false;
+	char command[REASON_MAX];
+
+	for (int i = 0; i < look->sites; i++)
+		for (int j = 0; j < look->picture.services; j++) {
+			const struct forecast *one = &look->site[i].result[j];
+
+			if (one->kind != FORECAST_MOVES || status_is_below(&look->picture, j))
+				continue;
+			moves = true;
+			untimed |= one->ms < 0;
+			needs_person |= forecast_needs_person(&look->site[i], FAILURE_SITE);
+		}
+	if (moves)
+		fprintf(to, "(%s. A guest then has to boot.)\n", status_seconds_note(look));
+	if (untimed)
+		fputs("(A + leaves out the start: pacemaker remembers none to go by, as after a live migration or a refresh.)\n",
+			to);
+	if (!needs_person)
+		return;
+	fencing_watchdog_command(look->picture.cib, look->corosync_conf, command, sizeof(command));
+	fputs("(A site that is lost with its fence devices does not fail over until a person confirms it. To change that, ",
+		to);
+	plain_print(to, command);
+	fputs(")\n", to);
+}
+
+static void show_connections_note(const struct cluster_state *picture, FILE *to)
+{
+	long left = 0;
+
+	for (int i = 0; i < picture->services; i++)
+		for (int node = 0; node < picture->nodes; node++)
+			left += service_open_connections(picture, &picture->service[i], node);
+	if (left)
+		fputs("(Those connections were open before their address moved. They end by themselves, after its handover at the latest.)\n",
+			to);
+}
+
+int status_print_table(
+	const struct cluster_query *look, const json_t *ledger, long long now, FILE *to)
+{
+	int count;
+
+	show_nodes(&look->picture, now, to);
+	if (look->picture.services) {
+		fputc('\n', to);
+		show_services(look, now, to);
+	}
+	show_forecast_notes(look, to);
+	show_connections_note(&look->picture, to);
+	fputc('\n', to);
+	count = problems_find(look, print_problem, to);
+	if (!count)
+		fputs("No problems.\n", to);
+	show_queue(&look->picture, to);
+	show_next_steps(&look->picture, to);
+	show_wait_for_all(look, to);
+	show_split(&look->picture, to);
+	show_way_home(&look->picture, now, to);
+	show_outages(ledger, now, to);
+	return count;
+}

@@ -1,0 +1,221 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * add_disk: the disk of a new guest, on a mirror of its own or as a file in a folder that both
+ * hosts share.
+ */
+#include "verbs/add/add_disk.h"
+
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "base/host_name.h"
+#include "cli/format.h"
+#include "cli/message.h"
+#include "guest/drbd_create.h"
+#include "guest/guest.h"
+#include "guest/guest_parts.h"
+#include "remote/host_facts.h"
+#include "remote/plan.h"
+#include "remote/ssh.h"
+#include "remote/volume.h"
+#include "verbs/add/add_context.h"
+#include "verbs/add/add_source.h"
+
+/* File systems that several hosts have at once, as stat(1) calls them. */
+static const char *const shared[] = { "nfs", "nfs4", "ceph", "fuseblk", "fuse", "ocfs2", "gfs2",
+	"gfs/gfs2", "smb2", "cifs", "lustre", "gpfs", "v9fs", "afs" };
+
+static const char *next_line(const char *text, char ret[256])
+{
+	size_t length = strcspn(text, "\n\1");
+
+	snprintf(ret, 256, "%.*s", (int)length, text);
+	return text + length + (text[length] == '\n');
+}
+
+/* True if an earlier call that was cut off has made this file: its guest's own file names it. */
+static bool is_left_over(const struct guest *guest, const char *path)
+{
+	bool named = false;
+
+	for (int i = 0; i < guest->disks; i++)
+		named = named || volume_same(guest->disk[i].path, path);
+	return named && guest_is_unfinished(guest);
+}
+
+/* What one host says of the folder: its kind, the free bytes, and a file that is in the way. */
+static enum exit_code check_folder(const struct add *add, const struct host_call *call)
+{
+	char kind[256], room[256], file[256], free[24];
+	const char *rest = next_line(next_line(call->text, kind), room);
+	bool good = false;
+
+	next_line(rest, file);
+	if (!*kind)
+		return cli_error(0, "mount it there", "there is no folder '%s' on '%s'",
+			add_options.folder, call->host);
+	for (size_t i = 0; i < ARRAY_SIZE(shared); i++)
+		good = good || strcmp(kind, shared[i]) == 0;
+	if (!good)
+		return cli_error(0, "without --folder it gets a mirror",
+			"'%s' on '%s' is no folder that hosts share, but on a disk of its own (%s)",
+			add_options.folder, call->host, kind);
+	if (*file && !is_left_over(&add->guest, add->disk))
+		return cli_error(
+			0, "take another name, or remove it", "there is a file '%s'", file);
+	if (atoll(room) < add->mirror.size && add_options.iso == NULL)
+		cli_report(add->name, "'%s' has %s free, which is less than its disk may take",
+			add_options.folder, format_bytes(free, atoll(room)));
+	return EXIT_OK;
+}
+
+static enum exit_code place_file(struct add *add)
+{
+	const char *const names[] = { add->home, add->away };
+	struct plan *plan = &add->plan;
+	struct host_call calls[PLAN_HOSTS] = { 0 };
+	const char *folder = plan_word(plan, add_options.folder);
+	enum exit_code code;
+
+	add->disk = plan_text(plan, "%s/%s.qcow2", add_options.folder, add->name);
+	code = host_ask_all(calls, add->guest.self, names, 2,
+		plan_text(plan,
+			"if [ -d %s ]; then stat -f -c %%T %s; df --output=avail -B1 %s | tail -1; ls %s 2>/dev/null || :; fi",
+			folder, folder, folder, plan_word(plan, add->disk)));
+	for (int i = 0; i < 2; i++) {
+		if (code == EXIT_OK)
+			code = check_folder(add, &calls[i]);
+		free(calls[i].text);
+	}
+	return code;
+}
+
+/* A volume of this host becomes its half of the mirror as it is. */
+static void take_volume(struct add *add)
+{
+	const struct host_facts *here = &add->guest.facts[add->mirror.host[0]];
+	const struct host_volume *volume =
+		add_options.adopt ? host_find_volume(here, add->old_disk) : NULL;
+
+	if (!volume)
+		return;
+	add->mirror.taken = volume->path;
+	add->mirror.size = volume->size;
+	if (!add->mirror.group)
+		add->mirror.group = volume->group;
+}
+
+enum exit_code add_place_disk(struct add *add)
+{
+	enum exit_code code;
+
+	if (add_options.folder)
+		return place_file(add);
+	take_volume(add);
+	if (add->mirror.taken && !host_name_equal(add->home, add->guest.self))
+		return cli_error(0, "move it later, when both halves are equal",
+			"'%s' must be at home on '%s', where its volume is", add->name,
+			add->guest.self);
+	code = drbd_allocate(&add->mirror, &add->guest);
+	add->disk = plan_text(&add->plan, "/dev/drbd%d", add->mirror.minor);
+	return code;
+}
+
+const char *add_clean_line(struct add *add)
+{
+	return add_options.folder
+		       ? plan_text(&add->plan, "rm -f %s", plan_word(&add->plan, add->disk))
+		       : mirror_clean_line(&add->plan, &add->guest, &add->mirror);
+}
+
+void add_plan_disk(struct add *add)
+{
+	if (add->mirror.taken) /* DRBD takes no volume that is in use */
+		add_plan_source(add);
+	if (!add_options.folder)
+		drbd_plan_create(&add->plan, &add->guest, &add->mirror);
+}
+
+static void plan_file(struct add *add)
+{
+	struct plan *plan = &add->plan;
+	const char *disk = plan_word(plan, add->disk);
+	const char *source = add_options.iso ? NULL : add_plan_source(add);
+	struct plan_step *step;
+
+	if (source) {
+		step = plan_type(plan, add->guest.self,
+			"qemu-img convert -p -O qcow2 %s %s\nqemu-img resize -q %s %lld", source,
+			disk, disk, add->mirror.size);
+		step->title = add_is_taken() ? "its disk is copied" : "its image is copied";
+		step->percent = true;
+	} else {
+		step = plan_type(plan, add->guest.self, "qemu-img create -q -f qcow2 %s %lld", disk,
+			add->mirror.size);
+	}
+	step->undo = add_clean_line(add);
+	add_plan_close(add);
+}
+
+/* The image goes to both halves; what lies beyond it is made equal while the guest runs. */
+void add_plan_content(struct add *add)
+{
+	const char *name = add->mirror.name;
+	struct plan_step *step;
+
+	if (add_options.folder) {
+		plan_file(add);
+		return;
+	}
+	if (!add_options.iso && !add->mirror.taken) {
+		const char *source = add_plan_source(add);
+
+		step = plan_type(&add->plan, add->guest.self,
+			"drbdadm primary %s\nqemu-img convert -p -n -O raw %s %s\n"
+			"drbdadm secondary %s",
+			name, source, add->disk, name);
+		step->title = add_is_taken() ? "its disk is copied" : "its image is copied";
+		step->percent = true;
+		add_plan_close(add);
+	}
+	drbd_plan_sync(&add->plan, &add->mirror, add->away);
+}
+
+void add_plan_end(struct add *add)
+{
+	plan_type(&add->plan, add->guest.all, "sed -i '/^%s$/d' %s", GUEST_UNFINISHED,
+		add->guest.file);
+	if (!add_options.folder)
+		drbd_plan_finish(&add->plan, &add->guest, &add->mirror);
+}
+
+void add_describe_disk(const struct add *add, int width)
+{
+	const struct guest *guest = &add->guest;
+	const struct new_drbd *mirror = &add->mirror;
+	char size[24], room[2][24], both[256];
+
+	if (add_options.folder) {
+		printf("%s will be a guest of %s and %s, and run on %s:\n  %-*s  %s, up to %s\n",
+			add->name, guest->hosts[0], guest->hosts[1], add->home, width, "shared",
+			add->disk, format_bytes(size, mirror->size));
+		return;
+	}
+	snprintf(both, sizeof(both), "%s, %s", guest->hosts[0], guest->hosts[1]);
+	for (int i = 0; i < 2; i++)
+		format_bytes(room[i], host_find_group(&guest->facts[i], mirror->group)->room);
+	printf("%s will be a guest on a mirror of %s and %s, and run on %s:\n", add->name,
+		guest->hosts[0], guest->hosts[1], add->home);
+	if (mirror->taken)
+		printf("  %-*s  %s, %s, as it is\n", width, add->home, mirror->taken,
+			format_bytes(size, mirror->size));
+	printf("  %-*s  volume %s/%s, %s (free: %s on %s, %s on %s)\n", width,
+		mirror->taken ? add->away : both, mirror->group, mirror->name,
+		format_bytes(size, mirror->size), room[0], guest->hosts[0], room[1],
+		guest->hosts[1]);
+	printf("  %-*s  mirror %s: /dev/drbd%d, TCP port %d\n", width, both, mirror->name,
+		mirror->minor, mirror->port);
+}

@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * add_seed: the CD from which cloud-init in the guest learns its name, keys and address, in the
+ * format of its source NoCloud (volume "cidata"). Keys are in its meta-data, so that --user-data
+ * stays as it was written.
+ */
+#include "verbs/add/add_seed.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#include "base/cleanup.h"
+#include "base/file.h"
+#include "base/host_name.h"
+#include "base/value.h"
+#include "cli/message.h"
+#include "net/prefix.h"
+#include "remote/plan.h"
+#include "verbs/add/add_context.h"
+
+/* libvirt's AppArmor profile lets no guest read below /etc. */
+#define IMAGES "/var/lib/libvirt/images"
+
+#define KEYS_MAX      65536
+#define USER_DATA_MAX (1 << 20)
+
+/* Lines of a file of public keys, without comments; "" for a line that is none. */
+static const char *next_key(char **rest)
+{
+	char *line;
+
+	while ((line = strsep(rest, "\r\n"))) {
+		line += strspn(line, " \t");
+		if (*line && *line != '#')
+			return line;
+	}
+	return NULL;
+}
+
+static char *read_keys(void)
+{
+	size_t size, mark;
+	char *text = file_text(add_options.key, KEYS_MAX, &size);
+
+	if (!text)
+		return NULL;
+	mark = value_byte_order_mark(text, size);
+	memmove(text, text + mark, size - mark + 1);
+	return text;
+}
+
+static enum exit_code check_keys(void)
+{
+	auto_free char *text = read_keys();
+	char *rest = text;
+	const char *key;
+	int count = 0;
+
+	if (!text)
+		return cli_error(errno, NULL, "cannot read '%s'", add_options.key);
+	if (strstr(text, "PRIVATE KEY"))
+		return cli_error(0, "the public one ends with .pub", "'%s' is a private key",
+			add_options.key);
+	for (; (key = next_key(&rest)); count++)
+		if (!strstr(key, "ssh-") && !strstr(key, "ecdsa-"))
+			return cli_error(0, "ssh-keygen makes one, in a file that ends with .pub",
+				"'%s' has a line that is no public key of ssh", add_options.key);
+	return count ? EXIT_OK : cli_error(0, NULL, "there is no key in '%s'", add_options.key);
+}
+
+enum exit_code add_check_seed(void)
+{
+	enum exit_code code = add_options.key ? check_keys() : EXIT_OK;
+	const struct prefix *address = &add_options.address, *gateway = &add_options.gateway;
+	const char *wrong = address->family ? prefix_unusable(address) : NULL;
+	auto_free char *data = NULL;
+	size_t size;
+
+	if (code != EXIT_OK)
+		return code;
+	if (add_options.user_data) {
+		data = file_text(add_options.user_data, USER_DATA_MAX, &size);
+		if (!data)
+			return cli_error(errno, NULL, "cannot read '%s'", add_options.user_data);
+	}
+	if (wrong)
+		return cli_error(0, NULL, "--address %s", wrong);
+	if (address->family && address->length == PREFIX_NO_LENGTH)
+		return cli_error(
+			0, "192.0.2.155/24, say", "--address has no length of its network");
+	if (gateway->family && (!address->family || !prefix_contains(address, gateway)))
+		return cli_error(0, NULL, "--gateway is not in the network of --address");
+	return EXIT_OK;
+}
+
+bool add_has_seed(void)
+{
+	return add_options.image;
+}
+
+const char *add_seed_path(struct add *add)
+{
+	return plan_text(&add->plan, IMAGES "/%s-seed.iso", add->name);
+}
+
+/* A host's name has no underscore and no dot. */
+static const char *write_identity(struct add *add)
+{
+	const char *text = plan_text(&add->plan, "instance-id: %s\nlocal-hostname: ", add->uuid);
+	auto_free char *keys = add_options.key ? read_keys() : NULL;
+	char *rest = keys;
+	const char *key;
+
+	for (const char *c = add->name; *c; c++)
+		text = plan_text(&add->plan, "%s%c", text, strchr("_.", *c) ? '-' : *c);
+	text = plan_text(&add->plan, "%s\n%s", text, keys ? "public-keys:\n" : "");
+	while (keys && (key = next_key(&rest))) {
+		text = plan_text(&add->plan, "%s  - '", text);
+		for (; *key; key++)
+			text = plan_text(&add->plan, *key == '\'' ? "%s''" : "%s%c", text, *key);
+		text = plan_text(&add->plan, "%s'\n", text);
+	}
+	return text;
+}
+
+/* The servers that this host asks, but for one of its own. */
+static const char *write_resolvers(struct plan *plan)
+{
+	size_t size;
+	auto_free char *text = file_text("/etc/resolv.conf", KEYS_MAX, &size);
+	const char *list = "";
+	char *rest = text, *line, server[64];
+
+	while (text && (line = strsep(&rest, "\n"))) {
+		struct prefix address;
+
+		if (sscanf(line, "nameserver %63s", server) == 1 &&
+			prefix_parse(server, &address) == 0 && !prefix_loopback(&address))
+			list = plan_text(plan, "%s%s%s", list, *list ? ", " : "", server);
+	}
+	return *list ? plan_text(plan, "        dns_nameservers: [%s]\n", list) : "";
+}
+
+static const char *write_network(struct add *add)
+{
+	char address[PREFIX_TEXT_MAX], gateway[PREFIX_TEXT_MAX];
+	bool six = add_options.address.family == AF_INET6;
+	const char *text = plan_text(&add->plan,
+		"version: 1\nconfig:\n  - type: physical\n    name: eth0\n    mac_address: '%s'\n"
+		"    subnets:\n      - type: static%s\n        address: %s\n",
+		add->mac, six ? "6" : "", prefix_format(&add_options.address, address));
+
+	if (add_options.gateway.family)
+		text = plan_text(&add->plan, "%s        gateway: %s\n", text,
+			prefix_format(&add_options.gateway, gateway));
+	return plan_text(&add->plan, "%s%s", text, write_resolvers(&add->plan));
+}
+
+/* It may hold passwords: libvirt gives it to the user of its guests, and nobody else reads it. */
+void add_plan_seed(struct add *add)
+{
+	struct plan *plan = &add->plan;
+	const char *self = add->guest.self, *folder = plan_text(plan, IMAGES "/%s-seed", add->name);
+	const char *other = host_name_equal(add->home, self) ? add->away : add->home;
+	struct plan_step *step;
+
+	step = plan_type(plan, self, "mkdir -p -m 700 %s\ncat >%s/meta-data", folder, folder);
+	step->input = write_identity(add);
+	if (add_options.user_data) /* as Windows saves it, too */
+		plan_type(plan, self, "sed '1s/^\\xef\\xbb\\xbf//; s/\\r$//' %s >%s/user-data",
+			plan_word(plan, add_options.user_data), folder);
+	else
+		plan_type(plan, self, "echo '#cloud-config' >%s/user-data", folder);
+	if (add_options.address.family) {
+		step = plan_type(plan, self, "cat >%s/network-config", folder);
+		step->input = write_network(add);
+	}
+	plan_type(plan, self,
+		"(umask 077; xorrisofs -quiet -o %s.iso -V cidata -r -J %s)\nrm -r %s\nscp -pq %s.iso %s:" IMAGES
+		"/",
+		folder, folder, folder, folder, other);
+}

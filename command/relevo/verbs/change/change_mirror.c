@@ -1,0 +1,485 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * change_mirror: gives a guest another disk on a mirror of its own, or takes one away, while it
+ * runs. Its agent has the mirror before the guest's file names the disk, and until after it does
+ * not: so the guest can start on either host at every moment. A tag of the volumes names the disk
+ * meanwhile.
+ */
+#include "verbs/change/change_mirror.h"
+
+#include <libxml/tree.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "base/host_name.h"
+#include "base/log.h"
+#include "base/value.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cli/format.h"
+#include "cli/message.h"
+#include "cluster/cib_remove.h"
+#include "drbd/drbd.h"
+#include "guest/drbd_create.h"
+#include "guest/drbd_edit.h"
+#include "guest/guest.h"
+#include "guest/guest_parts.h"
+#include "guest/guest_steps.h"
+#include "remote/host_facts.h"
+#include "remote/plan.h"
+#include "remote/volume.h"
+#include "verbs/change/change_context.h"
+
+#define TEXT(text) ((const xmlChar *)(text))
+
+#define SETTLE "crm_resource --wait --timeout=300"
+
+/* A list of words without one of them, or with it at its end. */
+static const char *change_list(struct plan *plan, const char *list, const char *name, bool with)
+{
+	const char *ret = "";
+	char word[DRBD_NAME_MAX];
+	int length;
+
+	for (; sscanf(list, " %127s%n", word, &length) == 1; list += length)
+		if (strcmp(word, name) != 0)
+			ret = plan_text(plan, "%s%s%s", ret, *ret ? " " : "", word);
+	return with ? plan_text(plan, "%s%s%s", ret, *ret ? " " : "", name) : ret;
+}
+
+/* One at a time: numbers and lists of a second one would be those of the first. */
+static enum exit_code check_only(struct change *change, const struct guest_disk *disk)
+{
+	const struct guest *guest = &change->guest;
+	const char *list = cib_parameter(guest->primitive, "mirrors");
+
+	if (change->has_mirror)
+		return cli_error(0, "one call for each",
+			"a call adds or removes one disk on a mirror, not several");
+	if (disk && !value_has_word(list, disk->mirror, strlen(disk->mirror)))
+		return cli_error(0, "its mirrors= must name them",
+			"the agent of '%s' does not know the mirror '%s' below '%s'", guest->name,
+			disk->mirror, disk->name);
+	change->has_mirror = true;
+	return change_check_agent(guest, "mirrors");
+}
+
+/* Gives the guest's resource another list of mirrors, which its agent takes while it runs. */
+static void plan_list(struct plan *plan, const struct guest *guest, const char *name, bool with)
+{
+	const char *now = cib_parameter(guest->primitive, "mirrors");
+	const char *list = change_list(plan, now, name, with);
+	const char *old = change_list(plan, now, name, !with);
+	const char *what =
+		plan_text(plan, "crm_resource --quiet --resource %s", plan_word(plan, guest->id));
+	const char *change =
+		*list ? plan_text(plan, "%s --set-parameter mirrors --parameter-value %s", what,
+				plan_word(plan, list))
+		      : plan_text(plan, "%s --delete-parameter mirrors", what);
+	struct plan_step *step = plan_type(plan, guest->self, "%s\n" SETTLE, change);
+
+	step->undo = plan_text(plan, "%s --set-parameter mirrors --parameter-value %s\n" SETTLE,
+		what, plan_word(plan, old));
+	step->holds = true;
+}
+
+/* "g5-vdb-mirrors" for "g5-mirrors", "g1-vdb-m1" for "m1". */
+static const char *new_id(
+	struct plan *plan, const struct guest *guest, const char *mirror, const char *old)
+{
+	size_t length = strlen(guest->id);
+	bool own = strncmp(old, guest->id, length) == 0 && old[length] == '-';
+
+	return plan_text(plan, "%s-%s", mirror, own ? old + length + 1 : old);
+}
+
+/* Gives all parts of a copied resource names of their own, and no state of the moment. */
+static void make_own(
+	struct plan *plan, const struct guest *guest, const char *mirror, xmlNode *node)
+{
+	static const char *const state[] = { "target-role", "is-managed", "maintenance" };
+
+	if (*xml_get(node, "id"))
+		xmlSetProp(
+			node, TEXT("id"), TEXT(new_id(plan, guest, mirror, xml_get(node, "id"))));
+	if (xml_is(node, "name", "drbd_resource"))
+		xmlSetProp(node, TEXT("value"), TEXT(mirror));
+	for (xmlNode *child = xml_child(node, NULL), *next; child; child = next) {
+		bool goes = false;
+
+		next = xml_next(child, NULL);
+		for (size_t i = 0; i < ARRAY_SIZE(state); i++)
+			goes = goes ||
+			       (xml_named(child, "nvpair") && xml_is(child, "name", state[i]));
+		if (goes) {
+			xmlUnlinkNode(child);
+			xmlFreeNode(child);
+		} else {
+			make_own(plan, guest, mirror, child);
+		}
+	}
+}
+
+/* Keeps the mirror off the nodes that have no half of it. */
+static const char *write_bans(struct plan *plan, const struct guest *guest,
+	const struct new_drbd *mirror, const char *clone)
+{
+	const xmlNode *cib = xmlDocGetRootElement(guest->cib), *node = NULL;
+	const char *text = "";
+
+	while ((node = cib_next_node(cib, node))) {
+		const char *name = xml_get(node, "uname");
+
+		if (!host_name_equal(name, guest->hosts[mirror->host[0]]) &&
+			!host_name_equal(name, guest->hosts[mirror->host[1]]))
+			text = plan_text(plan,
+				"%s<rsc_location id=\"%s-not-on-%s\" rsc=\"%s\" node=\"%s\" score=\"-INFINITY\""
+				" resource-discovery=\"never\"/>",
+				text, clone, name, clone, name);
+	}
+	return text;
+}
+
+/* The cluster gets the mirror, and starts it on both hosts: there it is up already. */
+static void plan_clone(struct change *change, const struct new_drbd *mirror, const xmlNode *model,
+	const char *clone)
+{
+	const struct guest *guest = &change->guest;
+	struct plan *plan = &change->early;
+	xmlNode *copy = xmlDocCopyNode((xmlNode *)model, model->doc, 1);
+	struct plan_step *step =
+		plan_type(plan, guest->self, "cibadmin --modify --allow-create --xml-pipe");
+
+	make_own(plan, guest, mirror->name, copy);
+	step->title = "the cluster takes its mirror";
+	step->input = plan_text(plan,
+		"<configuration><resources>%s</resources><constraints>%s</constraints></configuration>\n",
+		change_dump_element(plan, copy), write_bans(plan, guest, mirror, clone));
+	step->undo = plan_text(plan,
+		"cibadmin --query --xpath \"//*[@id='%s']\" >/dev/null 2>&1 || exit 0\n"
+		"! drbdadm role %s 2>/dev/null | grep -q Primary || {\n"
+		"echo 'the guest has it still, maybe on its other host' >&2; exit 1; }\n"
+		"crm_resource --resource %s --meta --set-parameter target-role --parameter-value Stopped\n" SETTLE
+		"\ncibadmin --delete-all --force --xpath \"//*[@id='%s']|//rsc_location[@rsc='%s']\"",
+		clone, mirror->name, clone, clone, clone);
+	step->holds = true;
+	xmlFreeNode(copy);
+	plan_type(plan, guest->self,
+		SETTLE
+		"\n[ $(crm_resource --resource %s --locate 2>/dev/null | grep -c 'is running') = 2 ] || {\n"
+		"echo 'the cluster does not start it on both hosts' >&2; exit 1; }",
+		clone);
+}
+
+/* Ties the guest to it, and has the guest's agent make it primary. */
+static void plan_cluster(struct change *change, const struct new_drbd *mirror, const xmlNode *model)
+{
+	const struct guest *guest = &change->guest;
+	struct plan *plan = &change->early;
+	const char *clone = new_id(plan, guest, mirror->name, xml_get(model, "id"));
+	struct plan_step *step;
+
+	plan_clone(change, mirror, model, clone);
+	step = plan_type(plan, guest->self, "cibadmin --modify --allow-create --xml-pipe");
+	step->input = plan_text(plan,
+		"<constraints><rsc_order id=\"%s-after-%s\" kind=\"Mandatory\" first=\"%s\" then=\"%s\"/>"
+		"<rsc_colocation id=\"%s-on-%s\" score=\"INFINITY\" rsc=\"%s\" with-rsc=\"%s\"/></constraints>\n",
+		guest->id, clone, clone, guest->id, guest->id, clone, guest->id, clone);
+	step->undo = plan_text(plan,
+		"cibadmin --delete-all --force --xpath \"//rsc_order[@first='%s']|//rsc_colocation[@with-rsc='%s']\"",
+		clone, clone);
+	step->holds = true;
+	plan_list(plan, guest, mirror->name, true);
+	if (*guest->on)
+		plan_type(plan, guest->on,
+			"timeout 30 sh -c 'until drbdadm role %s | grep -q ^Primary; do sleep 0.2; done' || {\n"
+			"echo \"the guest's agent does not make its mirror primary: journalctl -t domain says why\" >&2\n"
+			"exit 1; }",
+			mirror->name)
+			->follows = true;
+}
+
+/* The two hosts that have the guest's first disk; this one is the first of them if it is one. */
+static enum exit_code find_hosts(const struct guest *guest, int ret[2])
+{
+	const struct guest_disk *first = guest->disk;
+	int count = 0;
+
+	for (int i = 0; i < guest->replicas; i++) {
+		const struct drbd_replica *replica = &guest->replica[i];
+
+		if (strcmp(replica->mirror, first->mirror) != 0 ||
+			replica->number != first->number || !*replica->backing)
+			continue;
+		if (count < 2)
+			ret[count] = (int)(replica->host - guest->facts);
+		count++;
+	}
+	if (count == 2 && host_name_equal(guest->hosts[ret[1]], guest->self)) {
+		ret[1] = ret[0];
+		ret[0] = guest_host_number(guest, guest->self);
+	}
+	return count == 2
+		       ? EXIT_OK
+		       : cli_error(0, NULL,
+				 "relevo makes mirrors of two hosts, and '%s' has %d with its data",
+				 first->mirror, count);
+}
+
+/* The disk of an earlier call that was cut off, for free(); or NULL. */
+static char *find_under_way(const struct guest *guest, const char *end)
+{
+	char *found = NULL;
+
+	for (int i = 0; i < guest->count; i++)
+		for (int j = 0; j < guest->facts[i].volumes && !found; j++)
+			found = guest_disk_under_way(guest, &guest->facts[i].volume[j], end);
+	return found;
+}
+
+/* The cluster has the mirror of an earlier call: another size must not be taken for that one. */
+static enum exit_code check_resumed(const struct guest *guest, const struct new_drbd *mirror)
+{
+	for (int i = 0; i < guest->replicas; i++) {
+		const struct drbd_replica *replica = &guest->replica[i];
+		const struct host_volume *volume =
+			host_find_volume(replica->host, replica->backing);
+		const struct host_group *group =
+			volume ? host_find_group(replica->host, volume->group) : NULL;
+		char size[24];
+
+		if (group && strcmp(replica->mirror, mirror->name) == 0 &&
+			(volume->size < mirror->size ||
+				volume->size - mirror->size >= group->extent))
+			return cli_error(0, NULL,
+				"an earlier call that adds a disk of %s was cut off: relevo change %s disk=+%lldM ends it",
+				format_bytes(size, volume->size), guest->name, volume->size >> 20);
+	}
+	return EXIT_OK;
+}
+
+/* Makes the mirror, unless an earlier call got as far as to give it to the cluster. */
+static enum exit_code plan_new(
+	struct change *change, struct new_drbd *mirror, const xmlNode *model, bool unfinished)
+{
+	const struct guest *guest = &change->guest;
+	struct plan *plan = &change->early;
+	const char *id = new_id(plan, guest, mirror->name, xml_get(model, "id"));
+	enum exit_code code = EXIT_OK;
+
+	for (int i = 0; i < guest->replicas; i++)
+		if (strcmp(guest->replica[i].mirror, mirror->name) == 0)
+			mirror->minor = guest->replica[i].minor;
+	if (!cib_find_primitive(xmlDocGetRootElement(guest->cib), id)) {
+		code = drbd_allocate(mirror, guest);
+		if (code != EXIT_OK)
+			return code;
+		if (unfinished)
+			plan_type(plan, guest->all, "%s", mirror_clean_line(plan, guest, mirror))
+				->title = "what an earlier call has left is removed";
+		drbd_plan_create(plan, guest, mirror);
+	} else if (!unfinished) {
+		code = cli_error(0, "rename or remove it", "the cluster has a '%s' already", id);
+	} else {
+		code = check_resumed(guest, mirror);
+	}
+	if (code == EXIT_OK)
+		plan_cluster(change, mirror, cib_clone(model));
+	return code;
+}
+
+enum exit_code change_add_mirror(
+	struct change *change, long long size, char ret_disk[32], const char **ret_path)
+{
+	const struct guest *guest = &change->guest;
+	const xmlNode *primitive = guest_mirror_primitive(guest, guest->disk->mirror);
+	auto_free char *under_way = find_under_way(guest, GUEST_COMES);
+	struct new_drbd mirror = { .empty = true, .size = size, .like = guest->disk->mirror };
+	enum exit_code code = check_only(change, guest->disk);
+
+	if (under_way)
+		snprintf(ret_disk, 32, "%s", under_way);
+	mirror.name = plan_text(&change->early, "%s-%s", guest->id, ret_disk);
+	mirror.mark = plan_text(&change->early, ".%s" GUEST_COMES, ret_disk);
+	if (code == EXIT_OK && !(primitive && cib_clone(primitive)))
+		code = cli_error(0, "docs/live-moves.md has an example",
+			"the cluster has no clone of the mirror '%s'", guest->disk->mirror);
+	if (code == EXIT_OK)
+		code = find_hosts(guest, mirror.host);
+	if (code == EXIT_OK)
+		code = plan_new(change, &mirror, primitive, under_way);
+	*ret_path = plan_text(&change->early, "/dev/drbd%d", mirror.minor);
+	change->made = mirror;
+	return code;
+}
+
+void change_end_mirror(struct change *change)
+{
+	if (change->made.name)
+		drbd_plan_finish(&change->plan, &change->guest, &change->made);
+}
+
+/* The volumes of the mirror on a host, or what is left of them, with a blank before each. */
+static const char *list_volumes(struct plan *plan, const struct guest *guest, int host,
+	const char *mirror, const char *disk)
+{
+	const struct host_facts *facts = &guest->facts[host];
+	const char *list = "";
+
+	for (int i = 0; i < facts->volumes; i++) {
+		const struct host_volume *volume = &facts->volume[i];
+		auto_free char *marked = guest_disk_under_way(guest, volume, GUEST_GOES);
+		bool own = marked && strcmp(marked, disk) == 0;
+
+		for (int j = 0; j < guest->replicas; j++)
+			own = own ||
+			      (guest->replica[j].host == facts &&
+				      strcmp(guest->replica[j].mirror, mirror) == 0 &&
+				      (volume_same(guest->replica[j].backing, volume->path) ||
+					      volume_same(guest->replica[j].meta, volume->path)));
+		if (own && guest_has_volume(guest, host, volume))
+			list = plan_text(plan, "%s %s", list, plan_word(plan, volume->path));
+	}
+	return list;
+}
+
+/* LVM removes snapshots with their volume, and DRBD a mirror with all of its disks. */
+static enum exit_code check_drop(const struct guest *guest, const char *mirror, const char *disk)
+{
+	for (int i = 0; i < guest->disks; i++)
+		if (strcmp(guest->disk[i].mirror, mirror) == 0 &&
+			strcmp(guest->disk[i].name, disk) != 0)
+			return cli_error(0, NULL, "the mirror '%s' of '%s' has '%s', too", mirror,
+				disk, guest->disk[i].name);
+	for (int i = 0; i < guest->replicas; i++) {
+		const struct drbd_replica *replica = &guest->replica[i];
+		const struct host_volume *volume =
+			host_find_volume(replica->host, replica->backing);
+
+		if (strcmp(replica->mirror, mirror) == 0 && volume &&
+			host_find_snapshot(replica->host, volume))
+			return cli_error(0, "lvremove it first, if nobody needs it",
+				"'%s' on '%s' would be lost, as it is a snapshot of '%s'",
+				host_find_snapshot(replica->host, volume)->path,
+				replica->host->host, disk);
+	}
+	return EXIT_OK;
+}
+
+/* Takes it out of the cluster, which brings it down. From here on there is no way back. */
+static enum exit_code plan_leave(struct change *change, const char *mirror)
+{
+	const struct guest *guest = &change->guest;
+	struct plan *plan = &change->plan;
+	const xmlNode *primitive = guest_mirror_primitive(guest, mirror);
+	const char *ids[] = { primitive ? xml_get(primitive, "id") : "", NULL };
+	auto_free char *patch = NULL;
+	char why[REASON_MAX];
+	struct plan_step *step;
+
+	if (!primitive)
+		return EXIT_OK;
+	patch = cib_removal_patch(xmlDocGetRootElement(guest->cib), ids, why);
+	if (!patch)
+		return cli_error(0, "give it its own first", "'%s' stays: %s", mirror, why);
+	step = plan_type(plan, guest->self, "cibadmin --patch --xml-pipe");
+	step->input = plan_text(plan, "%s", patch);
+	step->title = "its mirror goes";
+	step->final = true;
+	plan_type(plan, guest->self, SETTLE);
+	return EXIT_OK;
+}
+
+/* The host's part of it. */
+static void plan_rest(struct change *change, const char *mirror, const char *disk)
+{
+	const struct guest *guest = &change->guest;
+	struct plan *plan = &change->plan;
+	struct guest_lines lines = { 0 };
+
+	for (int i = 0; i < guest->count; i++) {
+		const char *volumes = list_volumes(plan, guest, i, mirror, disk);
+		const char *line = remove_mirror_line(plan, guest, i, mirror);
+
+		if (*mirror)
+			line = guest_join(plan, line,
+				plan_text(plan, "rm -f%s",
+					remove_mirror_states(plan, guest, mirror)));
+		if (*volumes)
+			line = guest_join(plan, line,
+				plan_text(plan,
+					"lvremove --quiet --yes%s\nsync $(pvs --noheadings -o pv_name)",
+					volumes));
+		lines.line[i] = *line ? line : NULL;
+	}
+	guest_type_each(plan, guest, &lines, NULL, true);
+}
+
+static void plan_marks(struct change *change, const char *mirror, const char *disk)
+{
+	const struct guest *guest = &change->guest;
+	struct plan *plan = &change->early;
+	auto_free char *tag = guest_tag(guest->name);
+	struct guest_lines lines = { 0 };
+
+	for (int i = 0; i < guest->count; i++) {
+		const char *volumes = list_volumes(plan, guest, i, mirror, disk);
+
+		if (!*volumes)
+			continue;
+		lines.line[i] = plan_text(plan, "lvchange --quiet --addtag %s.%s" GUEST_GOES "%s",
+			tag, disk, volumes);
+		lines.undo[i] = plan_text(plan, "lvchange --quiet --deltag %s.%s" GUEST_GOES "%s",
+			tag, disk, volumes);
+	}
+	guest_type_each(plan, guest, &lines, NULL, false);
+}
+
+const char *change_find_going(const struct guest *guest, const char *disk)
+{
+	for (int i = 0; i < guest->replicas; i++) {
+		const struct drbd_replica *replica = &guest->replica[i];
+		auto_free char *marked = guest_disk_under_way(
+			guest, host_find_volume(replica->host, replica->backing), GUEST_GOES);
+
+		if (marked && strcmp(marked, disk) == 0)
+			return replica->mirror;
+	}
+	for (int i = 0; i < guest->count; i++)
+		for (int j = 0; j < guest->facts[i].volumes; j++) {
+			auto_free char *marked =
+				guest_disk_under_way(guest, &guest->facts[i].volume[j], GUEST_GOES);
+
+			if (marked && strcmp(marked, disk) == 0)
+				return ""; /* DRBD has forgotten it already */
+		}
+	return NULL;
+}
+
+enum exit_code change_drop_mirror(struct change *change, const char *mirror, const char *disk)
+{
+	const struct guest *guest = &change->guest;
+	struct plan *plan = &change->plan;
+	const char *list = cib_parameter(guest->primitive, "mirrors");
+	const struct guest_disk *there = guest_find_disk(guest, disk);
+	enum exit_code code = check_only(change, there);
+
+	if (code == EXIT_OK)
+		code = check_drop(guest, mirror, disk);
+	if (code != EXIT_OK)
+		return code;
+	plan_marks(change, mirror, disk);
+	if (*mirror && value_has_word(list, mirror, strlen(mirror)))
+		plan_list(plan, guest, mirror, false);
+	if (*mirror)
+		plan_type(plan, guest->all,
+			"! drbdadm role %s 2>/dev/null | grep -q ^Primary || {\n"
+			"echo 'something has it open still, or the agent leaves it primary' >&2; exit 1; }",
+			plan_word(plan, mirror));
+	code = plan_leave(change, mirror);
+	if (code == EXIT_OK)
+		plan_rest(change, mirror, disk);
+	return code;
+}

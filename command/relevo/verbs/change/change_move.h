@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Moves a disk to another volume group. */
+#ifndef RELEVO_CHANGE_MOVE_H
+#define RELEVO_CHANGE_MOVE_H
+
+#include "cli/message.h"
+#include "verbs/change/change_context.h"
+
+/* Each adds to the plan what its wishes need, or refuses. */
+enum exit_code change_move(struct change *change, const struct change_request *wish);
+
+#endif

@@ -1,0 +1,473 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * relevo doctor: finds mistakes in a cluster's configuration before a failover does. It reads the
+ * CIB, gathers the facts of this node, runs all checks, and prints the findings, the worst first.
+ */
+#include <err.h>
+#include <jansson.h>
+#include <libxml/tree.h>
+#include <limits.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/cleanup.h"
+#include "base/deadline.h"
+#include "base/json.h"
+#include "base/log.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cib/constraints.h"
+#include "cli/message.h"
+#include "cli/plain.h"
+#include "cli/subcommand.h"
+#include "cluster/cluster_tools.h"
+#include "cluster/fencing_time.h"
+#include "drbd/cib_nodes.h"
+#include "ocf/param.h"
+#include "verbs/doctor/doctor_checks.h"
+#include "verbs/doctor/doctor_facts.h"
+#include "verbs/doctor/doctor_files.h"
+#include "verbs/doctor/doctor_findings.h"
+#include "verbs/doctor/doctor_gather.h"
+#include "verbs/subcommands.h"
+
+#define CIB_MAX (64 << 20)
+
+/* The names of the severities, as enum severity has them; ends with NULL. */
+static const char *const severity_names[] = {
+	[SEVERITY_NOTICE] = "notice",
+	[SEVERITY_WARNING] = "warning",
+	[SEVERITY_ERROR] = "error",
+	NULL,
+};
+
+static struct {
+	const char *cib, *skip;
+	int least;
+	bool json, list;
+} wanted;
+
+static const struct param options[] = {
+	{
+		.name = "cib",
+		.str = &wanted.cib,
+		.summary = "Check the configuration in this file (a CIB in XML), and not the "
+			   "cluster's.",
+	},
+	{
+		.name = "skip",
+		.str = &wanted.skip,
+		.fallback = "",
+		.summary = "Names of checks to leave out, with commas between.",
+	},
+	{
+		.name = "least",
+		.choice = &wanted.least,
+		.choices = severity_names,
+		.fallback = "notice",
+		.summary =
+			"From which severity on a finding makes the exit code 1: notice, warning "
+			"or error.",
+	},
+	{
+		.name = "json",
+		.flag = &wanted.json,
+		.fallback = "false",
+		.summary = "Print JSON.",
+	},
+	{
+		.name = "list",
+		.flag = &wanted.list,
+		.fallback = "false",
+		.summary = "List the checks and end.",
+	},
+	{ .more = common_options },
+};
+
+/* How many findings there are of this severity. */
+static int report_count(const struct doctor *doctor, enum severity severity)
+{
+	int count = 0;
+
+	for (int i = 0; i < doctor->count; i++)
+		count += doctor->findings[i].check->severity == severity;
+	return count;
+}
+
+/* A line of text that others may have written. */
+static void print_text(FILE *to, const char *before, const char *text)
+{
+	fputs(before, to);
+	plain_print(to, text);
+	fputc('\n', to);
+}
+
+/* The nodes of the configuration but this one, with ", " between; for free(). */
+static char *list_others(const struct doctor *doctor)
+{
+	char *text = NULL;
+	size_t size;
+	FILE *to = open_memstream(&text, &size);
+	const char *comma = "";
+
+	if (!to)
+		err(EXIT_REFUSED, "relevo");
+	cib_each_node (node, doctor->cib) {
+		if (doctor->facts && xml_is(node, "uname", doctor->facts->node))
+			continue;
+		fprintf(to, "%s%s", comma, xml_get(node, "uname"));
+		comma = ", ";
+	}
+	if (fclose(to) != 0)
+		err(EXIT_REFUSED, "relevo");
+	return text;
+}
+
+static void print_finding(const struct finding *finding, FILE *to)
+{
+	fprintf(to, "%s (%s)", severity_names[finding->check->severity], finding->check->name);
+	print_text(to, ": ", finding->what);
+	print_text(to, "  why:  ", finding->check->why);
+	if (finding->mend)
+		print_text(to, "  mend: ", finding->mend);
+	if (finding->command)
+		print_text(to, "  run:  ", finding->command);
+	fputc('\n', to);
+}
+
+static void print_place(const struct doctor *doctor, FILE *to)
+{
+	auto_free char *others = list_others(doctor);
+
+	if (!doctor->facts)
+		print_text(to,
+			"Only the configuration was checked. Files, disks and interfaces are checked on "
+			"its nodes: ",
+			others);
+	else if (*others) {
+		fprintf(to, "Files, disks and interfaces were checked on '%s' only. ",
+			doctor->facts->node);
+		print_text(to, "Run it there, too: ", others);
+	}
+}
+
+/* True if the cluster has services, and none of them may run on the node. */
+static bool only_votes(const xmlNode *cib, const char *node)
+{
+	bool has_services = false;
+
+	cib_each_primitive (resource, cib) {
+		if (cib_is_agent(resource, fence_agents))
+			continue;
+		if (constraints_allow(resource, node))
+			return false;
+		has_services = true;
+	}
+	return has_services;
+}
+
+/* Until the slowest host of services is fenced, in ms; or FENCING_NEEDS_PERSON. */
+static long slowest_fencing(const struct doctor *doctor, enum failure failure)
+{
+	struct fencing_context context = { 0 };
+	long ms = 0;
+
+	if (doctor->facts)
+		context = (struct fencing_context){ doctor->facts->corosync_conf,
+			doctor->facts->watchdog };
+	cib_each_node (node, doctor->cib)
+		if (!only_votes(doctor->cib, xml_get(node, "uname")))
+			ms = fencing_time_of_both(
+				ms, fencing_time(doctor->cib, xml_get(node, "uname"), failure,
+					    &context));
+	return ms;
+}
+
+static bool has_failover(const struct doctor *doctor)
+{
+	const xmlNode *first = cib_next_node(doctor->cib, NULL);
+
+	return first && cib_next_node(doctor->cib, first) && cib_fences_nodes(doctor->cib);
+}
+
+static void print_failover(const struct doctor *doctor, FILE *to)
+{
+	static const char *const failures[] = { "If a host fails", "If a site is lost" };
+	const char *conf = doctor->facts ? doctor->facts->corosync_conf : NULL;
+	char command[REASON_MAX];
+
+	for (enum failure failure = 0; failure < FAILURES && has_failover(doctor); failure++) {
+		long ms = slowest_fencing(doctor, failure);
+
+		if (ms != FENCING_NEEDS_PERSON) {
+			fprintf(to, "%s, its services begin to start elsewhere %ld s after %s.\n",
+				failures[failure], (ms + 999) / 1000,
+				conf ? "the failure" : "that is detected");
+			continue;
+		}
+		fencing_watchdog_command(doctor->cib, conf, command, sizeof(command));
+		fputs(failures[failure], to);
+		print_text(to, ", failover needs a person. To change that, ", command);
+	}
+}
+
+static json_t *failover_json(const struct doctor *doctor, enum failure failure)
+{
+	long ms = slowest_fencing(doctor, failure);
+	bool is_known = doctor->facts && doctor->facts->corosync_conf;
+
+	if (!has_failover(doctor))
+		return json_null();
+	return json_pack("{s:b, s:o}", "needs_person", ms == FENCING_NEEDS_PERSON,
+		"fenced_milliseconds", is_known && ms >= 0 ? json_integer(ms) : json_null());
+}
+
+static void report_text(const struct doctor *doctor, FILE *to)
+{
+	for (int severity = SEVERITY_ERROR; severity >= SEVERITY_NOTICE; severity--)
+		for (int i = 0; i < doctor->count; i++)
+			if ((int)doctor->findings[i].check->severity == severity)
+				print_finding(&doctor->findings[i], to);
+	for (int i = 0; doctor->facts && i < doctor->facts->gaps; i++)
+		print_text(to, "not checked: ", doctor->facts->gap[i]);
+	if (doctor->unseen)
+		print_text(to, "not checked: the other nodes: ", doctor->unseen);
+	if (doctor->count)
+		fprintf(to, "Errors: %d, warnings: %d, notices: %d.\n",
+			report_count(doctor, SEVERITY_ERROR),
+			report_count(doctor, SEVERITY_WARNING),
+			report_count(doctor, SEVERITY_NOTICE));
+	else
+		fputs("No mistakes found.\n", to);
+	print_failover(doctor, to);
+	print_place(doctor, to);
+}
+
+static json_t *to_json(const char *text)
+{
+	return text ? json_text(text) : json_null();
+}
+
+static void report_json(const struct doctor *doctor, FILE *to)
+{
+	json_t *findings = json_array(), *gaps = json_array(), *all;
+
+	for (int i = 0; i < doctor->count; i++) {
+		const struct finding *finding = &doctor->findings[i];
+
+		json_array_append_new(findings,
+			json_pack("{s:s, s:s, s:o, s:s, s:o, s:o}", "check", finding->check->name,
+				"severity", severity_names[finding->check->severity], "what",
+				to_json(finding->what), "why", finding->check->why, "mend",
+				to_json(finding->mend), "command", to_json(finding->command)));
+	}
+	for (int i = 0; doctor->facts && i < doctor->facts->gaps; i++)
+		json_array_append_new(gaps, to_json(doctor->facts->gap[i]));
+	if (doctor->unseen)
+		json_array_append_new(gaps, to_json(doctor->unseen));
+	all = json_pack("{s:o, s:o, s:i, s:i, s:i, s:o, s:o, s:o}", "node",
+		to_json(doctor->facts ? doctor->facts->node : NULL), "findings", findings, "errors",
+		report_count(doctor, SEVERITY_ERROR), "warnings",
+		report_count(doctor, SEVERITY_WARNING), "notices",
+		report_count(doctor, SEVERITY_NOTICE), "not_checked", gaps, "host_failure",
+		failover_json(doctor, FAILURE_HOST), "site_loss",
+		failover_json(doctor, FAILURE_SITE));
+	if (!all || json_dumpf(all, to, JSON_INDENT(2)) < 0)
+		err(EXIT_REFUSED, "relevo");
+	fputc('\n', to);
+	json_decref(all);
+}
+
+/* Lists all checks. */
+static void report_checks(FILE *to)
+{
+	for (const struct doctor_check *check = doctor_checks; check->name; check++)
+		fprintf(to, "%-20s %-8s %s\n", check->name, severity_names[check->severity],
+			check->summary);
+}
+
+/* Why a text is no CIB, as far as its first bytes tell. */
+static const char *guess_format(const char *text, size_t size)
+{
+	if (size >= 3 && memcmp(text, "BZh", 3) == 0)
+		return "it is compressed: bunzip2 first";
+	if (memmem(text, size, "primitive ", 10) && !memchr(text, '<', size))
+		return "crm's format: load it with CIB_file=new.xml crm configure load update FILE, "
+		       "and check new.xml";
+	return "cibadmin --query prints one";
+}
+
+/* Makes a <cib> of a <configuration> that was saved alone. */
+static xmlNode *wrap(xmlDoc *document)
+{
+	xmlNode *root = xmlDocGetRootElement(document), *cib;
+
+	if (!xml_named(root, "configuration"))
+		return xml_named(root, "cib") ? root : NULL;
+	cib = xmlNewDocNode(document, NULL, (const xmlChar *)"cib", NULL);
+	if (!cib)
+		return NULL;
+	xmlDocSetRootElement(document, cib);
+	xmlAddChild(cib, root);
+	return cib;
+}
+
+static enum exit_code read_saved(const char *path, const struct deadline *deadline, xmlDoc **ret)
+{
+	auto_free char *text = NULL;
+	char why[REASON_MAX];
+	size_t size;
+
+	if (doctor_read_file(path, deadline, CIB_MAX, &text, &size, why, sizeof(why)) < 0)
+		return cli_error(0, NULL, "cannot read the configuration: %s", why);
+	*ret = xml_read(text, size);
+	if (*ret && wrap(*ret) && xml_child(xmlDocGetRootElement(*ret), "configuration"))
+		return EXIT_OK;
+	return cli_error(0, guess_format(text, size), "'%s' is no CIB in XML", path);
+}
+
+static enum exit_code read_cluster(const struct deadline *deadline, xmlDoc **ret)
+{
+	char why[REASON_MAX];
+
+	if (cluster_read(CLUSTER_CIB, deadline, ret, why) == 0)
+		return EXIT_OK;
+	return cli_error(0, "--cib=FILE checks a configuration without a cluster",
+		"cannot read the cluster's configuration: %s", why);
+}
+
+/* This node's name in the CIB, by the cluster or by the host's; NULL if it is none of its nodes. */
+static const char *find_node(const xmlNode *cib, bool live, const struct deadline *deadline)
+{
+	char name[CLUSTER_NAME_MAX];
+	const xmlNode *node;
+
+	if (live)
+		cluster_own_name(name, deadline);
+	else if (gethostname(name, sizeof(name)) < 0)
+		return NULL;
+	node = cib_find_node(cib, name, NULL);
+	return node ? xml_get(node, "uname") : NULL;
+}
+
+/* True if nobody but root and the caller can have written the file or put it there. */
+static bool is_own(const char *path)
+{
+	char name[PATH_MAX], *slash;
+	struct stat status;
+
+	if (!realpath(path, name))
+		return false;
+	do {
+		if (stat(*name ? name : "/", &status) < 0 ||
+			(status.st_uid != 0 && status.st_uid != geteuid()) ||
+			((status.st_mode & (S_IWGRP | S_IWOTH)) && !(status.st_mode & S_ISVTX)))
+			return false;
+		slash = strrchr(name, '/');
+		if (slash)
+			*slash = '\0';
+	} while (slash);
+	return true;
+}
+
+/* Why no agent may run with the parameters of this configuration, or NULL. */
+static const char *find_stranger(void)
+{
+	const char *path = wanted.cib ? wanted.cib : getenv("CIB_file");
+
+	if (geteuid() != 0)
+		return "what the agents say: only root may run them";
+	return !path || is_own(path)
+		       ? NULL
+		       : "what the agents say: others than you can change that file, and they would "
+			 "run with its parameters";
+}
+
+static enum exit_code judge(const struct doctor *doctor)
+{
+	int count = 0;
+
+	for (int severity = wanted.least; severity <= SEVERITY_ERROR; severity++)
+		count += report_count(doctor, (enum severity)severity);
+	return count ? EXIT_PROBLEM : EXIT_OK;
+}
+
+static enum exit_code examine(xmlDoc *document, const struct deadline *deadline)
+{
+	struct doctor doctor = { .cib = xmlDocGetRootElement(document), .file = wanted.cib };
+	const char *variable = wanted.cib ? NULL : cluster_from_file();
+	bool live = !wanted.cib && !variable;
+	const char *node = find_node(doctor.cib, live, deadline);
+	/* A fencer that hangs, and crm_mon with it, leaves time for what only this node knows. */
+	struct doctor_facts facts;
+	xmlDoc *monitor = NULL;
+	char why[REASON_MAX];
+	enum exit_code code;
+
+	rules_forget_ended(xmlDocGetRootElement(document), time(NULL));
+	if (live &&
+		cluster_read(CLUSTER_MONITOR, deadline_within_part(deadline, 2), &monitor, why) < 0)
+		doctor.unseen = why;
+	if (variable) {
+		snprintf(why, sizeof(why), "%s is set, so all this is from a file", variable);
+		doctor.unseen = why;
+	}
+	if (monitor)
+		doctor.monitor = xmlDocGetRootElement(monitor);
+	if (node) {
+		doctor_gather(&facts, doctor.cib, doctor.monitor, node, find_stranger(), deadline);
+		doctor.facts = &facts;
+	}
+	doctor_run(&doctor, wanted.skip);
+	if (wanted.json)
+		report_json(&doctor, stdout);
+	else
+		report_text(&doctor, stdout);
+	code = judge(&doctor);
+	doctor_forget(&doctor);
+	if (node)
+		doctor_release(&facts);
+	if (monitor)
+		xmlFreeDoc(monitor);
+	return code;
+}
+
+static enum exit_code run(char *const operands[], const struct deadline *deadline)
+{
+	const char *unknown = doctor_unknown(wanted.skip);
+	xmlDoc *document = NULL;
+	enum exit_code code;
+
+	(void)operands;
+	if (unknown)
+		return cli_error(
+			0, "relevo doctor --list has their names", "'%s' is no check", unknown);
+	if (wanted.list) {
+		report_checks(stdout);
+		return EXIT_OK;
+	}
+	code = wanted.cib ? read_saved(wanted.cib, deadline, &document)
+			  : read_cluster(deadline, &document);
+	if (code == EXIT_OK)
+		code = examine(document, deadline);
+	if (document)
+		xmlFreeDoc(document);
+	return code;
+}
+
+const struct subcommand doctor_subcommand = {
+	.name = "doctor",
+	.operands = "",
+	.summary = "Find mistakes in the cluster's configuration",
+	.text = "Each finding says what is wrong, why it hurts, and the command that mends it. "
+		"It changes nothing itself. What only a node knows, such as its files and "
+		"interfaces, is checked on the node where it is called. With --cib the commands "
+		"change that file.",
+	.options = options,
+	.run = run,
+};

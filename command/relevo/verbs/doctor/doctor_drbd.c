@@ -1,0 +1,351 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * doctor_drbd: whether DRBD keeps the data safe while a mirror has lost its peer. drbdadm(8) prints
+ * what a resource has itself and, in <common>, what all of them have unless they say otherwise.
+ */
+#include "verbs/doctor/doctor_drbd.h"
+
+#include <err.h>
+#include <libxml/tree.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "base/host_name.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cib/constraints.h"
+#include "cli/message.h"
+#include "cli/quote.h"
+#include "guest/drbd_config.h"
+#include "guest/drbd_edit.h"
+#include "verbs/doctor/doctor_facts.h"
+#include "verbs/doctor/doctor_findings.h"
+
+#define HANDLER "/usr/lib/drbd/mirror-fence-peer"
+/* The secret in the example of drbd.conf(5). */
+#define KNOWN_SECRET "FooFunFactory"
+
+static const xmlNode *find_section(const xmlNode *owner, const char *name)
+{
+	const xmlNode *section = xml_child(owner, "section");
+
+	while (section && !xml_is(section, "name", name))
+		section = xml_next(section, "section");
+	return section;
+}
+
+static const char *own_option(const xmlNode *owner, const char *section, const char *name)
+{
+	const xmlNode *option = xml_child(find_section(owner, section), "option");
+
+	while (option && !xml_is(option, "name", name))
+		option = xml_next(option, "option");
+	return xml_get(option, "value");
+}
+
+/* An option of a resource, of one of its connections, or of all; "" if it is not given. */
+static const char *drbd_config_option(
+	const xmlNode *resource, const char *section, const char *name)
+{
+	const char *value = own_option(resource, section, name);
+
+	for (const xmlNode *connection = xml_child(resource, "connection"); connection && !*value;
+		connection = xml_next(connection, "connection"))
+		value = own_option(connection, section, name);
+	return *value || !resource
+		       ? value
+		       : own_option(xml_child(resource->parent, "common"), section, name);
+}
+
+/* Calls `each` for all mirrors that this node may have and DRBD knows. */
+static void each_mirror(struct doctor *doctor,
+	void (*each)(struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource))
+{
+	const xmlNode *node = cib_next_primitive(doctor->cib, NULL);
+
+	for (; doctor->facts && doctor->facts->drbd && node;
+		node = cib_next_primitive(doctor->cib, node)) {
+		const xmlNode *resource =
+			drbd_config_find(doctor->facts->drbd, cib_parameter(node, "drbd_resource"));
+
+		if (cib_is_agent(node, mirror_agents) &&
+			constraints_allow(node, doctor->facts->node))
+			each(doctor, node, resource);
+	}
+}
+
+static void find_unknown(struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource)
+{
+	const char *name = cib_parameter(mirror, "drbd_resource");
+
+	if (drbd_config_host(resource, doctor->facts->node))
+		return;
+	doctor_find(doctor,
+		"DRBD's configuration on '%s' has no resource '%s'%s, which mirror '%s' needs",
+		doctor->facts->node, name, resource ? " for this node" : "", xml_get(mirror, "id"));
+	doctor_advise(doctor, "copy its file in /etc/drbd.d from a node that has it");
+}
+
+/* How drbdadm is called for a configuration, for free(). */
+static char *write_drbdadm(const char *file)
+{
+	auto_free char *quoted = shell_quote(file);
+	char *text = NULL;
+
+	if (asprintf(&text, *file ? "drbdadm -c %s" : "drbdadm", quoted) < 0)
+		err(EXIT_REFUSED, "relevo");
+	return text;
+}
+
+void check_drbd_resource(struct doctor *doctor)
+{
+	if (doctor->facts && *doctor->facts->drbd_problem) {
+		auto_free char *drbdadm = write_drbdadm(doctor->facts->drbd_file);
+
+		doctor_find(doctor, "drbdadm cannot read DRBD's configuration on '%s': %s",
+			doctor->facts->node, doctor->facts->drbd_problem);
+		doctor_advise(doctor, "mend what it names; `%s dump` reads all of it", drbdadm);
+	}
+	each_mirror(doctor, find_unknown);
+}
+
+struct option {
+	const char *name, *value;
+};
+
+/*
+ * Prints the command that sets options of a section in the file that has the resource: in the place
+ * of the old value, at the begin of the section, or as a new section after the resource's first
+ * line. `options` ends with an empty one.
+ */
+static void set_options(struct doctor *doctor, const xmlNode *resource, const char *section,
+	const struct option *options)
+{
+	const char *place = xml_get(resource, "conf-file-line"), *line = strrchr(place, ':');
+	auto_free char *path = line ? strndup(place, (size_t)(line - place)) : NULL;
+	auto_free char *quoted = path ? shell_quote(path) : NULL;
+	auto_free char *name = shell_quote(xml_get(resource, "name"));
+	auto_free char *drbdadm = write_drbdadm(xml_get(resource->parent, "file"));
+	auto_free char *edits = NULL;
+	bool has_section = find_section(resource, section) != NULL;
+	size_t size;
+	FILE *to;
+
+	if (!quoted || !(to = open_memstream(&edits, &size)))
+		return;
+	if (!has_section)
+		fprintf(to, " -e '%sa %s {", line + 1, section);
+	for (; options->name; options++)
+		if (!has_section)
+			fprintf(to, " %s %s;", options->name, options->value);
+		else if (*own_option(resource, section, options->name))
+			fprintf(to, " -e '%s,/^}/s|\\b%s *[^;]*;|%s %s;|'", line + 1, options->name,
+				options->name, options->value);
+		else
+			fprintf(to, " -e '%s,/^}/s|\\b%s *{|& %s %s;|'", line + 1, section,
+				options->name, options->value);
+	if (!has_section)
+		fputs(" }'", to);
+	if (fclose(to) != 0)
+		err(EXIT_REFUSED, "relevo");
+	doctor_advise(doctor, "on each node of the mirror, or copy the file from here");
+	doctor_shell(doctor, "sed -i%s %s && %s adjust %s", edits, quoted, drbdadm, name);
+}
+
+/* DRBD 9 has the policy in the section net, 8.4 in disk. */
+static const char *policy_section(const xmlNode *resource)
+{
+	return xml_child(resource, "connection") ? "net" : "disk";
+}
+
+static bool has_policy(const xmlNode *resource)
+{
+	const char *policy = drbd_config_option(resource, policy_section(resource), "fencing");
+
+	return *policy && strcmp(policy, "dont-care") != 0;
+}
+
+static bool has_quorum(const xmlNode *resource)
+{
+	const char *quorum = drbd_config_option(resource, "options", "quorum");
+
+	return *quorum && strcmp(quorum, "off") != 0;
+}
+
+static void find_careless(struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource)
+{
+	(void)mirror;
+	if (!resource || has_policy(resource) || has_quorum(resource))
+		return;
+	doctor_find(doctor, "DRBD resource '%s' has neither a fencing policy nor a quorum",
+		xml_get(resource, "name"));
+	set_options(doctor, resource, policy_section(resource),
+		(struct option[]){ { "fencing", "resource-and-stonith" }, { 0 } });
+}
+
+void check_drbd_fencing(struct doctor *doctor)
+{
+	each_mirror(doctor, find_careless);
+}
+
+/* True if a handler calls this program, whatever its folder. */
+static bool calls(const char *handler, const char *program)
+{
+	size_t length = strcspn(handler, " ");
+	const char *slash = memrchr(handler, '/', length);
+	const char *name = slash ? slash + 1 : handler;
+
+	return strncmp(name, program, strlen(program)) == 0;
+}
+
+static void find_handler(struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource)
+{
+	const char *const ours[] = { "ocf:relevo:mirror", NULL };
+	const char *fence = drbd_config_option(resource, "handlers", "fence-peer");
+	const char *unfence = drbd_config_option(resource, "handlers", "unfence-peer");
+	const char *name = xml_get(resource, "name");
+
+	if (!resource || has_quorum(resource) ||
+		(*fence && (!cib_is_agent(mirror, ours) ||
+				   (calls(fence, "mirror-fence-peer") &&
+					   calls(unfence, "mirror-fence-peer")))))
+		return;
+	if (!*fence)
+		doctor_find(doctor, "DRBD resource '%s' has no fence-peer handler", name);
+	else if (!calls(fence, "mirror-fence-peer"))
+		doctor_find(doctor, "DRBD resource '%s' has another fence-peer handler: %s", name,
+			fence);
+	else
+		doctor_find(doctor,
+			"DRBD resource '%s' has no unfence-peer handler of the same kind", name);
+	set_options(doctor, resource, "handlers",
+		(struct option[]){ { "fence-peer", "\"" HANDLER " fence-peer\"" },
+			{ "unfence-peer", "\"" HANDLER " unfence-peer\"" }, { 0 } });
+}
+
+void check_drbd_handler(struct doctor *doctor)
+{
+	each_mirror(doctor, find_handler);
+}
+
+static void find_two_primaries(
+	struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource)
+{
+	const char *value = drbd_config_option(resource, "net", "allow-two-primaries");
+
+	if (!*value || strcmp(value, "no") == 0 || cib_is_promotable(cib_clone(mirror)))
+		return;
+	doctor_find(doctor, "DRBD resource '%s' always allows two primaries",
+		xml_get(resource, "name"));
+	set_options(doctor, resource, "net",
+		(struct option[]){ { "allow-two-primaries", "no" }, { 0 } });
+}
+
+void check_drbd_primaries(struct doctor *doctor)
+{
+	each_mirror(doctor, find_two_primaries);
+}
+
+static void find_secret(struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource)
+{
+	const char *secret = drbd_config_option(resource, "net", "shared-secret");
+	const char *name = xml_get(resource, "name");
+
+	(void)mirror;
+	if (*secret && !*drbd_config_option(resource, "net", "cram-hmac-alg")) {
+		doctor_find(doctor,
+			"DRBD resource '%s' has a shared-secret, but no cram-hmac-alg that uses it",
+			name);
+		set_options(doctor, resource, "net",
+			(struct option[]){ { "cram-hmac-alg", "sha256" }, { 0 } });
+	} else if (strcmp(secret, KNOWN_SECRET) == 0) {
+		doctor_find(
+			doctor, "DRBD resource '%s' has the shared-secret of DRBD's manual", name);
+		doctor_advise(doctor,
+			"replace it by what `openssl rand -hex 24` prints, the same on each node of "
+			"the mirror, and type `drbdadm adjust` there");
+	}
+}
+
+void check_drbd_secret(struct doctor *doctor)
+{
+	each_mirror(doctor, find_secret);
+}
+
+/* The part of a resource for the peer; DRBD 8.4 does not name that, and has only one. */
+static const xmlNode *find_peer(
+	const struct doctor *doctor, const xmlNode *resource, const char *peer)
+{
+	const xmlNode *host = drbd_config_host(resource, peer);
+
+	if (host)
+		return host;
+	host = xml_child(resource, "host");
+	while (host && host_name_matches(xml_get(host, "name"), doctor->facts->node))
+		host = xml_next(host, "host");
+	return host;
+}
+
+static bool is_online(const struct doctor *doctor, const char *name)
+{
+	const xmlNode *node = xml_child(xml_child(doctor->monitor, "nodes"), "node");
+
+	while (node && !host_name_matches(xml_get(node, "name"), name))
+		node = xml_next(node, "node");
+	return node && xml_is(node, "online", "true") && !xml_is(node, "standby", "true");
+}
+
+void check_drbd_connection(struct doctor *doctor)
+{
+	for (int i = 0; doctor->facts && i < doctor->facts->cuts; i++) {
+		const struct doctor_cut *cut = &doctor->facts->cut[i];
+		const xmlNode *peer = find_peer(
+			doctor, drbd_config_find(doctor->facts->drbd, cut->resource), cut->peer);
+		auto_free char *name = shell_quote(cut->resource);
+		auto_free char *drbdadm = write_drbdadm(cut->file);
+
+		if (xml_is(peer, "name", DRBD_VACANT_HOST)) {
+			doctor_find(doctor,
+				"DRBD resource '%s' has no second half: its host has left",
+				cut->resource);
+			doctor_advise(doctor, "`relevo join HOST`, typed here, gives it a new one");
+		}
+		if (!peer || !is_online(doctor, xml_get(peer, "name")))
+			continue;
+		doctor_find(doctor, "DRBD resource '%s' has no connection with '%s': %s",
+			cut->resource, xml_get(peer, "name"), cut->state);
+		if (strcmp(cut->state, "StandAlone") == 0)
+			doctor_shell(doctor, "%s connect %s", drbdadm, name);
+		else
+			doctor_advise(doctor,
+				"let its TCP port %s through the firewalls of both nodes, or see why it is "
+				"not up on '%s'",
+				xml_get(xml_child(peer, "address"), "port"), xml_get(peer, "name"));
+	}
+}
+
+/* A connection that begins anew has the half filled, which a primary cannot be. */
+void check_drbd_generation(struct doctor *doctor)
+{
+	for (int i = 0; doctor->facts && i < doctor->facts->halves; i++) {
+		const struct doctor_half *half = &doctor->facts->half[i];
+		auto_free char *name = shell_quote(half->resource);
+		auto_free char *drbdadm = write_drbdadm(half->file);
+
+		doctor_find(doctor, "DRBD resource '%s' has the UUID of a new disk on '%s'",
+			half->resource, doctor->facts->node);
+		if (half->primary) {
+			doctor_advise(doctor,
+				"move what uses it to the other node (`relevo move`), "
+				"and type `relevo doctor` here again");
+			continue;
+		}
+		doctor_advise(doctor,
+			"the command has this half filled anew; until then the other one "
+			"is the only good copy");
+		doctor_shell(
+			doctor, "%s disconnect %s && %s connect %s", drbdadm, name, drbdadm, name);
+	}
+}

@@ -1,0 +1,387 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* doctor_fencing: whether a lost node is certainly off before its services start elsewhere. */
+#include "verbs/doctor/doctor_fencing.h"
+
+#include <libxml/tree.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/cleanup.h"
+#include "base/value.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cib/constraints.h"
+#include "cib/fence_devices.h"
+#include "cib/fence_levels.h"
+#include "cluster/history.h"
+#include "verbs/doctor/doctor_facts.h"
+#include "verbs/doctor/doctor_findings.h"
+
+/* The next device that is not stopped. */
+static const xmlNode *next_device(const struct doctor *doctor, const xmlNode *device)
+{
+	do
+		device = fence_device_next(doctor->cib, device);
+	while (device && fence_device_is_stopped(device));
+	return device;
+}
+
+/* The only node that a device is for; NULL if there are more. */
+static const char *only_target(const struct doctor *doctor, const xmlNode *device)
+{
+	const char *found = NULL;
+
+	cib_each_node (node, doctor->cib) {
+		if (!fence_device_is_for(device, xml_get(node, "uname")))
+			continue;
+		if (found)
+			return NULL;
+		found = xml_get(node, "uname");
+	}
+	return found;
+}
+
+void check_fencing_off(struct doctor *doctor)
+{
+	const char *name = *cib_property(doctor->cib, "fencing-enabled") ? "fencing-enabled"
+									 : "stonith-enabled";
+
+	if (cib_fences_nodes(doctor->cib))
+		return;
+	doctor_find(doctor, "fencing is off (%s=%s)", name, cib_property(doctor->cib, name));
+	doctor_command(doctor, "crm_attribute", "--name", name, "--update", "true", NULL);
+}
+
+/* Reports a node for which there is a device, but none that works. */
+static void find_idle(struct doctor *doctor, const xmlNode *device, const char *target)
+{
+	const char *id = xml_get(device, "id");
+
+	if (fence_device_is_stopped(device)) {
+		doctor_find(doctor, "fence device '%s' for node '%s' is stopped", id, target);
+		doctor_command(doctor, "crm_resource", "--resource", id, "--meta",
+			"--set-parameter", "target-role", "--parameter-value", "Started", NULL);
+		return;
+	}
+	doctor_find(doctor, "no other node may use fence device '%s' for node '%s'", id, target);
+	doctor_advise(doctor, "see the location constraints of '%s'", id);
+}
+
+/* The device whose pcmk_host_map has the node after a comma, which begins no node, or NULL. */
+static const xmlNode *find_comma(const struct doctor *doctor, const char *name)
+{
+	const xmlNode *device = NULL;
+
+	while ((device = fence_device_next(doctor->cib, device))) {
+		const char *map = cib_parameter(device, "pcmk_host_map");
+
+		while ((map = strchr(map, ','))) {
+			map += 1 + strspn(map + 1, " ");
+			if (strncasecmp(map, name, strlen(name)) == 0 && map[strlen(name)] &&
+				strchr(":=", map[strlen(name)]))
+				return device;
+		}
+	}
+	return NULL;
+}
+
+/* True for one node under two names: "kvm1" and "kvm1.example.com". */
+static bool differs_by_domain(const char *one, size_t length, const char *other)
+{
+	size_t first = strcspn(one, "."), second = strcspn(other, ".");
+
+	if (first > length)
+		first = length;
+	return first && first == second && strncasecmp(one, other, first) == 0 &&
+	       (first == length) != (other[second] == '\0');
+}
+
+/* Advises what to write in the device that has the node with a domain, or without. */
+static bool explain_domain(struct doctor *doctor, const char *name)
+{
+	const char *const lists[] = { "pcmk_host_list", "pcmk_host_map" };
+	const xmlNode *device = NULL;
+
+	while ((device = fence_device_next(doctor->cib, device)))
+		for (size_t i = 0; i < ARRAY_SIZE(lists); i++) {
+			const char *at = cib_parameter(device, lists[i]);
+
+			while (*(at += strspn(at, " \t\r\n,;"))) {
+				size_t length = strcspn(at, " \t\r\n,;:=");
+
+				if (differs_by_domain(at, length, name)) {
+					doctor_advise(doctor,
+						"write '%s' in %s of '%s', as the cluster calls it, not '%.*s'",
+						name, lists[i], xml_get(device, "id"), (int)length,
+						at);
+					return true;
+				}
+				at += length;
+				if (*at == ':' || *at == '=') /* then the ports */
+					at += strcspn(at, " \t\r\n;");
+			}
+		}
+	return false;
+}
+
+/* Reports a node that nothing can fence; devices of the type `useless` do not count. */
+static void check_target(struct doctor *doctor, const char *name, const char *useless)
+{
+	const xmlNode *idle, *comma;
+
+	if (fence_has_watchdog(doctor->cib, name) ||
+		fence_device_find(doctor->cib, name, useless, &idle))
+		return;
+	if (idle) {
+		find_idle(doctor, idle, name);
+		return;
+	}
+	doctor_find(doctor, "no fence device is for node '%s'", name);
+	comma = find_comma(doctor, name);
+	if (comma)
+		doctor_advise(doctor,
+			"write ';' between the nodes in pcmk_host_map of '%s': a comma is between the "
+			"ports of one",
+			xml_get(comma, "id"));
+	else if (!explain_domain(doctor, name))
+		doctor_advise(doctor,
+			"add one: fence_ipmi for a BMC, fence_pill for shared disks, fence_domain for nodes "
+			"that are guests; each has a manual page");
+}
+
+void check_fence_device(struct doctor *doctor)
+{
+	const xmlNode *remote = NULL;
+
+	if (!cib_fences_nodes(doctor->cib))
+		return;
+	cib_each_node (node, doctor->cib)
+		check_target(doctor, xml_get(node, "uname"), FENCE_FOR_GUESTS);
+	/* A guest of the cluster that is a node (remote-node=) is fenced by its resource. */
+	while ((remote = cib_next_primitive(doctor->cib, remote)))
+		if (cib_is_agent(remote, remote_agents) && !fence_device_is_stopped(remote))
+			check_target(doctor, xml_get(remote, "id"), "");
+}
+
+void check_fence_target(struct doctor *doctor)
+{
+	for (const xmlNode *device = next_device(doctor, NULL); device;
+		device = next_device(doctor, device)) {
+		const char *node = only_target(doctor, device), *id = xml_get(device, "id");
+
+		if (!node || !cib_next_node(doctor->cib, cib_next_node(doctor->cib, NULL)) ||
+			!constraints_allow(device, node))
+			continue;
+		doctor_find(
+			doctor, "fence device '%s' may run on its own target, node '%s'", id, node);
+		doctor_command(
+			doctor, "crm_resource", "--resource", id, "--ban", "--node", node, NULL);
+	}
+}
+
+/* How long a device waits before it fences a node, in seconds; -1 if that is not always as long. */
+static long find_delay(const xmlNode *device, const char *node)
+{
+	long base = fence_device_base_delay(device, node);
+	long most = fence_seconds(cib_parameter(device, "pcmk_delay_max"));
+
+	/* With one second between them pacemaker 2.1 always takes the shorter. */
+	if (most > base + 1 || fence_seconds(cib_parameter(device, "role_delay")))
+		return -1;
+	return (most && most < base ? most : base) + fence_seconds(cib_parameter(device, "delay"));
+}
+
+static const xmlNode *next_for(const struct doctor *doctor, const xmlNode *device, const char *node)
+{
+	do
+		device = next_device(doctor, device);
+	while (device && !fence_device_is_for(device, node));
+	return device;
+}
+
+/* True if the devices give one of the nodes a head start when each fences the other. */
+static bool has_head_start(const struct doctor *doctor, const char *one, const char *other)
+{
+	const xmlNode *first = next_for(doctor, NULL, one), *second = next_for(doctor, NULL, other);
+
+	while (first && second) {
+		long delay = find_delay(first, one);
+
+		if (delay < 0 || delay != find_delay(second, other))
+			return true;
+		first = next_for(doctor, first, one);
+		second = next_for(doctor, second, other);
+	}
+	return false;
+}
+
+/*
+ * True if one node can be worth more than the other to priority-fencing-delay: by a resource with a
+ * priority that does not run on both alike.
+ */
+static bool has_priorities(const xmlNode *cib)
+{
+	cib_each_primitive (node, cib) {
+		const xmlNode *clone = cib_clone(node);
+		const char *copies = clone ? cib_meta(clone, "clone-max") : NULL;
+
+		if (cib_score(cib_meta(node, "priority")) &&
+			(!clone || cib_is_promotable(clone) || (copies && atoi(copies) == 1)))
+			return true;
+	}
+	return false;
+}
+
+/* Prints the command that gives the node of this device a head start. */
+static void give_head_start(struct doctor *doctor, const xmlNode *device, long delay)
+{
+	bool random = !only_target(doctor, device) || *cib_parameter(device, "pcmk_delay_max");
+	char value[32];
+
+	snprintf(value, sizeof(value), "%lds", delay + 5);
+	doctor_command(doctor, "crm_resource", "--resource", xml_get(device, "id"),
+		"--set-parameter", random ? "pcmk_delay_max" : "pcmk_delay_base",
+		"--parameter-value", value, NULL);
+}
+
+void check_fence_race(struct doctor *doctor)
+{
+	const xmlNode *node = cib_next_node(doctor->cib, NULL), *device;
+	const char *one = xml_get(node, "uname");
+	const char *other = node ? xml_get(cib_next_node(doctor->cib, node), "uname") : "";
+	bool by_priority = fence_seconds(cib_property(doctor->cib, "priority-fencing-delay")) > 0;
+	long delay;
+
+	if (!doctor->facts || doctor->facts->two_node != KNOWN_YES ||
+		(by_priority && has_priorities(doctor->cib)) || has_head_start(doctor, one, other))
+		return;
+	device = next_for(doctor, NULL, one);
+	if (!device)
+		device = next_device(doctor, NULL);
+	if (!device)
+		return;
+	delay = find_delay(device, one);
+	doctor_find(doctor, "two nodes without a third vote, and %s",
+		by_priority
+			? "priority-fencing-delay has no effect: no resource that runs on one of "
+			  "them has a priority"
+		: delay ? "fencing has the same delay for both"
+			: "no fence device has a delay");
+	give_head_start(doctor, device, delay);
+}
+
+/* True if pacemaker remembers that it has switched this node off. */
+static bool was_fenced(const xmlNode *history, const char *node)
+{
+	xml_each (event, history, "fence_event")
+		if (xml_is(event, "target", node) && xml_is(event, "status", "success") &&
+			!xml_is(event, "action", "on"))
+			return true;
+	return false;
+}
+
+/* The fencer's history does not tell a device's success from the watchdog's wait. A drill does. */
+static bool is_tested(const struct doctor *doctor, const xmlNode *history, const xmlNode *node)
+{
+	const char *name = xml_get(node, "uname");
+
+	if (!fence_has_watchdog(doctor->cib, name))
+		return was_fenced(history, name);
+	return !next_for(doctor, NULL, name) ||
+	       cib_option(node, "instance_attributes", FENCE_DEVICE_TESTED);
+}
+
+/* The fencer of a node that has just joined learns what the others know within half a minute. */
+static bool is_newcomer(const struct doctor *doctor)
+{
+	long long own = doctor->facts ? history_oldest(doctor->cib, doctor->facts->node) : 0;
+
+	return own && doctor->facts->now - own < 60 && own - history_oldest(doctor->cib, NULL) > 15;
+}
+
+void check_fence_test(struct doctor *doctor)
+{
+	const xmlNode *history = xml_child(doctor->monitor, "fence_history");
+	const char *first = NULL;
+	char names[512] = "";
+
+	/* Without a history there was no fencing; with a status, pacemaker could not be asked. */
+	if (!doctor->monitor || !next_device(doctor, NULL) || is_newcomer(doctor) ||
+		(*xml_get(history, "status") && !xml_is(history, "status", "0")))
+		return;
+	cib_each_node (node, doctor->cib) {
+		size_t used = strlen(names);
+
+		if (is_tested(doctor, history, node))
+			continue;
+		first = first ? first : xml_get(node, "uname");
+		snprintf(names + used, sizeof(names) - used, "%s%s", used ? ", " : "",
+			xml_get(node, "uname"));
+	}
+	if (!first)
+		return;
+	doctor_find(doctor, "nobody has tried since the cluster started whether fencing works: %s",
+		names);
+	doctor_advise(doctor,
+		"choose an hour for each: the command has the cluster reboot '%s', asks before, and says "
+		"what that did%s",
+		first,
+		doctor->facts && strcmp(first, doctor->facts->node) == 0
+			? ". Type it on another node"
+			: "");
+	doctor_command(doctor, "relevo", "drill", "cut", first, "--really", NULL);
+}
+
+void check_quorum_policy(struct doctor *doctor)
+{
+	if (strcasecmp(cib_property(doctor->cib, "no-quorum-policy"), "ignore") != 0)
+		return;
+	doctor_find(doctor, "no-quorum-policy is ignore");
+	doctor_command(
+		doctor, "crm_attribute", "--name", "no-quorum-policy", "--update", "stop", NULL);
+}
+
+void check_sbd(struct doctor *doctor)
+{
+	const xmlNode *device = next_device(doctor, NULL);
+
+	if (!doctor->facts || doctor->facts->sbd_runs != KNOWN_NO || !cib_fences_nodes(doctor->cib))
+		return;
+	while (device && !(cib_is_agent(device, pill_agents) &&
+				 fence_device_is_for(device, doctor->facts->node)))
+		device = next_device(doctor, device);
+	if (!device && !fence_runs_watchdog(doctor->cib, doctor->facts->node))
+		return;
+	doctor_find(doctor, "sbd does not run on '%s', which is fenced by it", doctor->facts->node);
+	doctor_advise(doctor, "sbd starts with the cluster: start that anew on this node, too");
+	doctor_shell(doctor, "systemctl enable sbd");
+}
+
+void check_pill_time(struct doctor *doctor)
+{
+	const char *name = fence_timeout_option(doctor->cib);
+	long pill = doctor->facts ? doctor->facts->pill : 0, ms = FENCE_TIMEOUT_MS;
+	const xmlNode *device = next_device(doctor, NULL);
+	const char *own; /* what the device has counts before the cluster's */
+	char value[32];
+
+	while (device && !cib_is_agent(device, pill_agents))
+		device = next_device(doctor, device);
+	own = device ? cib_parameter(device, "pcmk_reboot_timeout") : "";
+	if (*own)
+		name = "pcmk_reboot_timeout";
+	value_duration(*own ? own : cib_property(doctor->cib, name), 1000, &ms);
+	if (ms > pill * 1000)
+		return;
+	doctor_find(doctor, "%s is %ld s, and a poison pill has worked after %ld s", name,
+		ms / 1000, pill);
+	snprintf(value, sizeof(value), "%lds", pill + pill / 5 + 10);
+	if (*own)
+		doctor_command(doctor, "crm_resource", "--resource", xml_get(device, "id"),
+			"--set-parameter", name, "--parameter-value", value, NULL);
+	else
+		doctor_command(doctor, "crm_attribute", "--name", name, "--update", value, NULL);
+}

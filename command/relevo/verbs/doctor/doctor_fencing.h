@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Checks of fencing and quorum. */
+#ifndef RELEVO_DOCTOR_FENCING_H
+#define RELEVO_DOCTOR_FENCING_H
+
+#include "verbs/doctor/doctor_findings.h"
+
+void check_fencing_off(struct doctor *doctor);
+void check_fence_device(struct doctor *doctor);
+void check_fence_target(struct doctor *doctor);
+void check_fence_race(struct doctor *doctor);
+void check_fence_test(struct doctor *doctor);
+void check_sbd(struct doctor *doctor);
+void check_pill_time(struct doctor *doctor);
+void check_quorum_policy(struct doctor *doctor);
+
+#endif

@@ -1,0 +1,312 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * doctor_files: reads the files that describe guests, as libvirt and xl do before they start one,
+ * and finds out on what their disks are.
+ */
+#include "verbs/doctor/doctor_files.h"
+
+#include <errno.h>
+#include <libxml/tree.h>
+#include <limits.h>
+#include <linux/magic.h>
+#include <mntent.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+#include <sys/vfs.h>
+#include <unistd.h>
+
+#include "base/child.h"
+#include "base/cleanup.h"
+#include "base/deadline.h"
+#include "base/parallel.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cib/constraints.h"
+#include "cli/quote.h"
+#include "drbd/drbd.h"
+#include "guest/xl_config.h"
+#include "libvirt/virt_xml.h"
+#include "verbs/doctor/doctor_facts.h"
+
+/* File systems that several hosts see, and that linux/magic.h of 5.10 lacks (statfs(2)). */
+#define CEPH   0x00c36400
+#define CIFS   0xff534d42
+#define FUSE   0x65735546
+#define GFS2   0x01161970
+#define GPFS   0x47504653
+#define LUSTRE 0x0bd00bd0
+#define SMB2   0xfe534d42
+
+int doctor_read_file(const char *path, const struct deadline *deadline, size_t most, char **ret,
+	size_t *ret_size, char *why, size_t why_size)
+{
+	char input[64];
+	const char *argv[] = { "cat", "--", path, NULL };
+	struct child child = { .argv = argv };
+	const char *error;
+	int r;
+
+	/* The child has a standard input of its own. */
+	snprintf(input, sizeof(input), "/proc/%d/fd/0", (int)getpid());
+	if (strcmp(path, "-") == 0 || strcmp(path, "/dev/stdin") == 0)
+		argv[2] = input;
+	r = child_capture(&child, deadline, most, ret, ret_size);
+	if (r < 0) {
+		snprintf(why, why_size, "%s: %s", path, strerror(-r));
+		return r;
+	}
+	if (child.status == 0)
+		return 0;
+	free(*ret);
+	*ret = NULL;
+	/* "cat: PATH: why" */
+	error = strstr(child.error, ": ");
+	snprintf(why, why_size, "%s", error ? error + 2 : child.error);
+	return -EIO;
+}
+
+static void add_disk(struct doctor_guest *guest, const char *path, size_t length)
+{
+	struct doctor_disk *disk = &guest->disk[guest->disks];
+
+	if (guest->disks == ARRAY_SIZE(guest->disk) || !length || length >= sizeof(disk->path))
+		return;
+	memcpy(disk->path, path, length);
+	disk->path[length] = '\0';
+	disk->minor = -1;
+	guest->disks++;
+}
+
+/* The disks that the guest may write to and that no other guest is to have. */
+static void read_xml_disks(struct doctor_guest *guest)
+{
+	const xmlNode *devices = xml_child(xmlDocGetRootElement(guest->xml), "devices");
+	const xmlNode *disk = xml_child(devices, "disk");
+
+	for (; disk; disk = xml_next(disk, "disk")) {
+		const xmlNode *source = xml_child(disk, "source");
+		const char *path = xml_get(source, "dev"), *device = xml_get(disk, "device");
+
+		if (!*path)
+			path = xml_get(source, "file");
+		if (*path == '/' && !xml_child(disk, "readonly") && !xml_child(disk, "shareable") &&
+			strcmp(device, "cdrom") != 0 && strcmp(device, "floppy") != 0)
+			add_disk(guest, path, strlen(path));
+	}
+}
+
+static void read_xl_disks(struct doctor_guest *guest, const char *text, size_t size)
+{
+	char paths[4096];
+
+	if (domain_disks_parse(text, size, paths, sizeof(paths)) < 0)
+		return;
+	for (const char *at = paths; *at; at += strspn(at, "\t")) {
+		size_t length = strcspn(at, "\t");
+
+		add_disk(guest, at, length);
+		at += length;
+	}
+}
+
+/* Looks for what libvirt, or Xen's own service xendomains, starts at boot. */
+static void find_autostart(struct doctor_guest *guest, const char *name)
+{
+	const char *slash = strrchr(guest->file, '/');
+	const struct {
+		const char *folder, *name, *suffix, *command;
+	} rows[] = {
+		{ "/etc/libvirt/qemu/autostart", name, ".xml",
+			"virsh --connect=qemu:///system autostart --disable" },
+		{ "/etc/libvirt/libxl/autostart", name, ".xml",
+			"virsh --connect=xen:///system autostart --disable" },
+		{ "/etc/xen/auto", slash ? slash + 1 : guest->file, "", "rm" },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		bool removes = !*rows[i].suffix;
+		auto_free char *quoted = shell_quote(rows[i].name);
+		char path[PATH_MAX];
+
+		snprintf(path, sizeof(path), "%s/%s%s", rows[i].folder, rows[i].name,
+			rows[i].suffix);
+		if (!*rows[i].name || strchr(rows[i].name, '/') || guest->autostart ||
+			access(path, F_OK) < 0)
+			continue;
+		if (asprintf(&guest->autostart, "%s %s%s%s", rows[i].command,
+			    removes ? rows[i].folder : "", removes ? "/" : "", quoted) < 0)
+			guest->autostart = NULL;
+	}
+}
+
+/* Reads what describes the guest. NULL, or why it describes none. */
+static const char *read_description(struct doctor_guest *guest, const char *text, size_t size)
+{
+	static char words[XL_CONFIG_WHY];
+	struct domain_xml domain;
+	struct xl_config xl;
+	const char *why;
+
+	if (xl_config_is(text, size)) {
+		if (xl_config_parse(text, size, &xl, words) < 0)
+			return words;
+		snprintf(guest->uuid, sizeof(guest->uuid), "%s", xl.uuid);
+		find_autostart(guest, xl.name);
+		read_xl_disks(guest, text, size);
+		return NULL;
+	}
+	if (domain_xml_parse(text, size, &domain, &why) < 0)
+		return why;
+	snprintf(guest->uuid, sizeof(guest->uuid), "%s", domain.uuid);
+	find_autostart(guest, domain.name);
+	guest->xml = xml_read(text, size);
+	if (guest->xml)
+		read_xml_disks(guest);
+	return NULL;
+}
+
+int doctor_read_guest(struct doctor_guest *guest, const struct deadline *deadline)
+{
+	auto_free char *text = NULL;
+	const char *why;
+	size_t size;
+	int r = doctor_read_file(guest->file, deadline, DOMAIN_XML_MAX, &text, &size,
+		guest->problem, sizeof(guest->problem));
+
+	if (r < 0)
+		return r == -EIO && geteuid() == 0 ? 0 : r;
+	why = read_description(guest, text, size);
+	if (why)
+		snprintf(guest->problem, sizeof(guest->problem), "%s: %s", guest->file, why);
+	return 0;
+}
+
+static bool is_network(const char *path)
+{
+	static const long kinds[] = { NFS_SUPER_MAGIC, SMB_SUPER_MAGIC, OCFS2_SUPER_MAGIC,
+		AFS_SUPER_MAGIC, V9FS_MAGIC, CEPH, CIFS, FUSE, GFS2, GPFS, LUSTRE, SMB2 };
+	struct statfs system;
+
+	if (statfs(path, &system) < 0)
+		return false;
+	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
+		if ((unsigned)system.f_type == (unsigned)kinds[i])
+			return true;
+	return false;
+}
+
+/* What a process of its own finds out of a guest's disks. */
+struct place {
+	bool seen, shared;
+	int minor;
+};
+struct places {
+	struct place disk[ARRAY_SIZE(((struct doctor_guest *)0)->disk)];
+};
+
+/* What inspect() reads: parallel_run() gives it no more than a number. */
+static struct doctor_guest *inspected;
+
+static void inspect(int number, void *result)
+{
+	const struct doctor_guest *guest = &inspected[number];
+	struct places *places = result;
+
+	for (int i = 0; i < guest->disks; i++) {
+		struct place *place = &places->disk[i];
+		struct stat status;
+		dev_t device;
+
+		if (stat(guest->disk[i].path, &status) < 0)
+			continue;
+		device = S_ISBLK(status.st_mode) ? status.st_rdev : status.st_dev;
+		place->seen = true;
+		place->minor = major(device) == DRBD_MAJOR ? (int)minor(device) : -1;
+		place->shared = S_ISREG(status.st_mode) && is_network(guest->disk[i].path);
+	}
+}
+
+void doctor_inspect_disks(struct doctor_guest *guests, int count, const struct deadline *deadline)
+{
+	struct places places[PARALLEL_MAX];
+
+	for (int first = 0; first < count; first += PARALLEL_MAX) {
+		int part = count - first < PARALLEL_MAX ? count - first : PARALLEL_MAX;
+
+		inspected = guests + first;
+		memset(places, 0, sizeof(places));
+		parallel_run(inspect, part, places, sizeof(*places), deadline);
+		for (int i = 0; i < part; i++)
+			for (int disk = 0; disk < inspected[i].disks; disk++) {
+				const struct place *place = &places[i].disk[disk];
+
+				inspected[i].disk[disk].shared = place->shared;
+				inspected[i].disk[disk].minor = place->seen ? place->minor : -1;
+			}
+	}
+}
+
+static bool is_mounted(const char *folder)
+{
+	size_t length = strlen(folder);
+	FILE *mounts = setmntent("/proc/self/mounts", "r");
+	struct mntent *mount;
+	bool found = false;
+
+	while (length > 1 && folder[length - 1] == '/')
+		length--;
+	while (mounts && !found && (mount = getmntent(mounts)))
+		found = strlen(mount->mnt_dir) == length &&
+			memcmp(mount->mnt_dir, folder, length) == 0;
+	if (mounts)
+		endmntent(mounts);
+	return found;
+}
+
+static bool is_below(const char *path, const char *folder)
+{
+	size_t length = strlen(folder);
+
+	while (length && folder[length - 1] == '/')
+		length--;
+	return strncmp(path, folder, length) == 0 && path[length] == '/';
+}
+
+const xmlNode *doctor_find_unmounted(const xmlNode *cib, const xmlNode *resource, const char *path)
+{
+	const xmlNode *node = cib_next_primitive(cib, NULL);
+
+	for (; node; node = cib_next_primitive(cib, node)) {
+		const char *folder = cib_parameter(node, "directory");
+
+		if (cib_is_agent(node, mount_agents) && node != resource &&
+			(!path || is_below(path, folder)) && !is_mounted(folder) &&
+			constraints_need(resource, node))
+			return node;
+	}
+	return NULL;
+}
+
+void doctor_place_disks(struct doctor_guest *guest, const xmlNode *cib)
+{
+	const xmlNode *resource = cib_find_primitive(cib, guest->resource);
+
+	for (int i = 0; i < guest->disks; i++) {
+		struct doctor_disk *disk = &guest->disk[i];
+		const xmlNode *mount = doctor_find_unmounted(cib, resource, disk->path);
+		const char *device = mount ? cib_parameter(mount, "device") : "";
+		struct stat status;
+
+		if (!mount)
+			continue;
+		if (stat(device, &status) == 0 && S_ISBLK(status.st_mode) &&
+			major(status.st_rdev) == DRBD_MAJOR)
+			disk->minor = (int)minor(status.st_rdev);
+		else if (sscanf(device, "/dev/drbd%d", &disk->minor) != 1)
+			disk->shared = true; /* nobody can tell here */
+	}
+}

@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * A finding is a mistake in the configuration, with its consequence and its remedy. A check is
+ * pure: it sees only the CIB and this node's facts.
+ */
+#ifndef RELEVO_DOCTOR_FINDINGS_H
+#define RELEVO_DOCTOR_FINDINGS_H
+
+#include <libxml/tree.h>
+#include <stdio.h>
+
+#include "verbs/doctor/doctor_facts.h"
+
+enum severity {
+	SEVERITY_NOTICE,  /* works, but not as well as it could */
+	SEVERITY_WARNING, /* a failover takes longer, or leaves something behind */
+	SEVERITY_ERROR,   /* data is at risk, or a service will not start elsewhere */
+};
+
+struct doctor;
+
+/* A check reports what it finds. It reads nothing but what struct doctor has. */
+struct doctor_check {
+	const char *name;
+	enum severity severity;
+	const char *summary; /* what it finds, for the list of checks */
+	const char *why;
+	void (*run)(struct doctor *doctor);
+};
+
+struct finding {
+	const struct doctor_check *check;
+	char *what, *mend, *command; /* `mend` and `command` may be NULL */
+};
+
+struct doctor {
+	const xmlNode *cib;               /* <cib> */
+	const xmlNode *monitor;           /* <pacemaker-result> of crm_mon, or NULL */
+	const struct doctor_facts *facts; /* of this node, or NULL */
+	const char *unseen;               /* why crm_mon says nothing of the nodes, or NULL */
+	const char *file;                 /* where the CIB is from; NULL: the cluster */
+	const struct doctor_check *check; /* which runs now */
+	struct finding *findings;
+	int count;
+};
+
+/* Makes room for one more element of an array, all zero, or ends the program. */
+void *doctor_add(void *array, int *count, size_t size);
+
+/* Adds a finding of the check that runs. */
+void doctor_find(struct doctor *doctor, const char *format, ...)
+	__attribute__((format(printf, 2, 3)));
+
+/* Says in words how to mend the last finding. */
+void doctor_advise(struct doctor *doctor, const char *format, ...)
+	__attribute__((format(printf, 2, 3)));
+
+/*
+ * Gives the last finding its command: words that are quoted for a shell where they need it, up to
+ * NULL. A tool of pacemaker's changes the file if the CIB is from one.
+ */
+void doctor_command(struct doctor *doctor, ...) __attribute__((sentinel));
+
+/* The same as a line for the shell. */
+void doctor_shell(struct doctor *doctor, const char *format, ...)
+	__attribute__((format(printf, 2, 3)));
+
+/* Frees all findings. */
+void doctor_forget(struct doctor *doctor);
+
+#endif

@@ -1,0 +1,608 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * doctor_gather: the facts of this node, from its files, the kernel and the programs of the
+ * cluster. Each has its own slice of the time, and is unknown if that does not do.
+ */
+#include "verbs/doctor/doctor_gather.h"
+
+#include <errno.h>
+#include <libxml/tree.h>
+#include <poll.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/timex.h>
+#include <sys/types.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/child.h"
+#include "base/cleanup.h"
+#include "base/deadline.h"
+#include "base/log.h"
+#include "base/parallel.h"
+#include "base/process.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cib/constraints.h"
+#include "cib/fence_devices.h"
+#include "cluster/corosync_conf.h"
+#include "drbd/drbd.h"
+#include "drbd/mirror_tools.h"
+#include "fencing/sbd_config.h"
+#include "guest/guest_migrate.h"
+#include "net/stream.h"
+#include "remote/plan.h"
+#include "remote/ssh.h"
+#include "ring/ring_ask.h"
+#include "verbs/doctor/doctor_facts.h"
+#include "verbs/doctor/doctor_files.h"
+#include "verbs/doctor/doctor_findings.h"
+#include "verbs/doctor/doctor_links.h"
+#include "verbs/doctor/doctor_validate.h"
+
+#define CONFIG_MAX (16 << 20)
+#define SAVED      "/var/lib/pacemaker/cib/cib.xml"
+/* ms in which pacemaker has written a change, and between two looks at that */
+#define SAVE_TIME     2000
+#define SAVE_INTERVAL 100
+#define DATA_PORT     49152 /* the first port for a guest that moves in */
+#define PORT_TIMEOUT  2000
+#define COPY_TIMEOUT  3000
+
+static void add_gap(struct doctor_facts *facts, const char *text)
+{
+	facts->gap = doctor_add(facts->gap, &facts->gaps, sizeof(*facts->gap));
+	snprintf(facts->gap[facts->gaps - 1], sizeof(*facts->gap), "%s", text);
+}
+
+/* The next primitive of these agents that this node may run. */
+static const xmlNode *next_here(const struct doctor_facts *facts, const xmlNode *cib,
+	const xmlNode *node, const char *const agents[])
+{
+	do
+		node = cib_next_primitive(cib, node);
+	while (node && !(cib_is_agent(node, agents) && constraints_allow(node, facts->node)));
+	return node;
+}
+
+static void gather_guests(
+	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
+{
+	const xmlNode *node = NULL;
+
+	while ((node = next_here(facts, cib, node, guest_agents))) {
+		const char *file = cib_parameter(node, "config");
+		struct doctor_guest *guest;
+
+		if (!*file)
+			file = cib_parameter(node, "xmfile");
+		if (!*file || doctor_find_unmounted(cib, node, file))
+			continue;
+		facts->guest = doctor_add(facts->guest, &facts->guests, sizeof(*guest));
+		guest = &facts->guest[facts->guests - 1];
+		guest->resource = xml_get(node, "id");
+		guest->file = file;
+		if (doctor_read_guest(guest, deadline) < 0) {
+			add_gap(facts, guest->problem);
+			facts->guests--;
+		}
+	}
+	doctor_inspect_disks(facts->guest, facts->guests, deadline);
+	for (int i = 0; i < facts->guests; i++)
+		doctor_place_disks(&facts->guest[i], cib);
+}
+
+/* Adds DRBD's configuration in this file, or with "" the one that it has by default. */
+static void add_drbd(struct doctor_facts *facts, const char *file, const struct deadline *deadline)
+{
+	const char *const usual[] = { "drbdadm", "dump-xml", NULL };
+	const char *const named[] = { "drbdadm", "-c", file, "dump-xml", NULL };
+	struct child child = { .argv = *file ? named : usual };
+	auto_free char *text = NULL;
+	xmlDoc *document;
+	xmlNode *root;
+	size_t size;
+	int r = child_capture(&child, deadline, CONFIG_MAX, &text, &size);
+
+	if (r < 0 && r != -ENOENT)
+		add_gap(facts, "DRBD's configuration: drbdadm does not end");
+	if (r == -ENOENT || (r == 0 && child.status)) {
+		snprintf(facts->drbd_problem, sizeof(facts->drbd_problem), "%s",
+			r < 0 ? "drbdadm is not installed" : child.first);
+		facts->drbd_file = file;
+	}
+	document = r == 0 && !child.status ? xml_read(text, size) : NULL;
+	if (!document)
+		return;
+	root = xmlDocGetRootElement(document);
+	xmlSetProp(root, (const xmlChar *)"file", (const xmlChar *)file);
+	if (!facts->drbd) {
+		facts->drbd = document;
+		return;
+	}
+	xmlAddChild(xmlDocGetRootElement(facts->drbd), xmlDocCopyNode(root, facts->drbd, 1));
+	xmlFreeDoc(document);
+}
+
+/* DRBD's configuration, in each file that a mirror names. */
+static void gather_drbd(
+	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
+{
+	const xmlNode *mirror = NULL;
+
+	while ((mirror = next_here(facts, cib, mirror, mirror_agents))) {
+		const char *file = cib_parameter(mirror, "drbdconf");
+		const xmlNode *other = next_here(facts, cib, NULL, mirror_agents);
+
+		while (other != mirror && strcmp(cib_parameter(other, "drbdconf"), file) != 0)
+			other = next_here(facts, cib, other, mirror_agents);
+		if (other == mirror)
+			add_drbd(facts, file, deadline);
+	}
+}
+
+/* UUID_JUST_CREATED of DRBD 8.4; the lowest bit is the role. */
+static bool has_no_generation(int minor, const struct deadline *deadline)
+{
+	char number[16];
+	const char *const argv[] = { "drbdsetup", "get-gi", number, NULL };
+	struct child child = { .argv = argv };
+	auto_free char *text = NULL;
+	size_t size;
+
+	snprintf(number, sizeof(number), "%d", minor);
+	return child_capture(&child, deadline, 4096, &text, &size) == 0 && !child.status &&
+	       (strtoull(text, NULL, 16) | 1) == 5;
+}
+
+static void gather_half(struct doctor_facts *facts, const struct mirror *mirror, const char *file,
+	const struct deadline *deadline)
+{
+	const struct drbd *drbd = &mirror->drbd;
+
+	if (drbd->disk != DRBD_UPTODATE || drbd->peers != 1 ||
+		strcmp(drbd->peer[0].name, "peer") != 0)
+		return;
+	for (int i = 0; i < drbd->volumes; i++) {
+		if (!has_no_generation(drbd->minors[i], deadline))
+			continue;
+		facts->half = doctor_add(facts->half, &facts->halves, sizeof(*facts->half));
+		facts->half[facts->halves - 1] =
+			(struct doctor_half){ mirror->resource, file, drbd->role == DRBD_PRIMARY };
+		return;
+	}
+}
+
+/* The connections that the mirrors on this node should have, and have not; and their halves. */
+static void gather_cuts(
+	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
+{
+	const xmlNode *node = NULL;
+
+	while ((node = next_here(facts, cib, node, mirror_agents))) {
+		const char *config = cib_parameter(node, "drbdconf");
+		struct mirror mirror = {
+			.resource = cib_parameter(node, "drbd_resource"),
+			.config = *config ? config : "/etc/drbd.conf",
+		};
+
+		if (!*mirror.resource || mirror_look(&mirror, true, deadline) != 1)
+			continue;
+		gather_half(facts, &mirror, config, deadline);
+		for (int i = 0; i < mirror.drbd.peers; i++) {
+			const struct drbd_peer *peer = &mirror.drbd.peer[i];
+			struct doctor_cut cut = { .resource = mirror.resource, .file = config };
+
+			if (peer->connection == DRBD_CONNECTED)
+				continue;
+			snprintf(cut.peer, sizeof(cut.peer), "%s", peer->name);
+			snprintf(cut.state, sizeof(cut.state), "%s", peer->state);
+			facts->cut = doctor_add(facts->cut, &facts->cuts, sizeof(cut));
+			facts->cut[facts->cuts - 1] = cut;
+		}
+	}
+}
+
+static void gather_quorum(struct doctor_facts *facts, const struct deadline *deadline)
+{
+	char why[256], value[256];
+	size_t size;
+
+	if (doctor_read_file(COROSYNC_CONF, deadline, CONFIG_MAX, &facts->corosync_conf, &size, why,
+		    sizeof(why)) < 0)
+		return;
+	corosync_conf_get(facts->corosync_conf, "quorum.two_node", value);
+	facts->two_node = atoi(value) == 1 ? KNOWN_YES : KNOWN_NO;
+}
+
+/*
+ * True if the saved configuration is as new as the cluster's. Pacemaker counts each change; a
+ * number that was only raised (cibadmin --bump) is not saved. cib-last-written is no help: in the
+ * file it is the time of the writing.
+ */
+static bool is_as_new(const xmlNode *saved, const xmlNode *cib)
+{
+	long age = atol(xml_get(cib, "admin_epoch")) - atol(xml_get(saved, "admin_epoch"));
+
+	return age < 0 ||
+	       (age == 0 && atol(xml_get(saved, "epoch")) >= atol(xml_get(cib, "epoch"))) ||
+	       xml_same(cib_configuration(saved), cib_configuration(cib));
+}
+
+static void gather_saved(
+	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
+{
+	struct deadline writing = deadline_slice(deadline, SAVE_TIME);
+	char why[256];
+
+	do {
+		auto_free char *text = NULL;
+		size_t size;
+		xmlDoc *saved;
+
+		if (doctor_read_file(SAVED, deadline, CONFIG_MAX, &text, &size, why, sizeof(why)) <
+			0)
+			return;
+		saved = xml_read(text, size);
+		facts->cib_is_saved =
+			saved && is_as_new(xmlDocGetRootElement(saved), cib) ? KNOWN_YES : KNOWN_NO;
+		xmlFreeDoc(saved);
+	} while (facts->cib_is_saved == KNOWN_NO && deadline_left(&writing) > 0 &&
+		 poll(NULL, 0, SAVE_INTERVAL) == 0);
+}
+
+static void gather_clock(struct doctor_facts *facts)
+{
+	struct timex clock = { 0 };
+
+	if (adjtimex(&clock) >= 0)
+		facts->clock_is_set = clock.status & STA_UNSYNC ? KNOWN_NO : KNOWN_YES;
+	facts->now = time(NULL);
+}
+
+static void gather_ringd(struct doctor_facts *facts, const struct deadline *deadline)
+{
+	char why[256];
+	auto_free char *answer =
+		ring_ask("show", "", deadline_within_part(deadline, 4), why, sizeof(why));
+
+	if (answer)
+		facts->ringd_runs = KNOWN_YES;
+	else if (errno == ENOENT || errno == ECONNREFUSED)
+		facts->ringd_runs = KNOWN_NO;
+}
+
+/* `data` is the program's name. sbd's processes are called "sbd: inquisitor" and the like. */
+static bool is_program(pid_t pid, const char *cmdline, size_t size, const void *data)
+{
+	const char *end = memchr(cmdline, '\0', size);
+	const char *slash = end ? memrchr(cmdline, '/', strcspn(cmdline, ":")) : NULL;
+	const char *name = slash ? slash + 1 : cmdline;
+
+	(void)pid;
+	return end && strcspn(name, ":") == strlen(data) && strncmp(name, data, strlen(data)) == 0;
+}
+
+static enum known find_program(const char *name)
+{
+	struct process process;
+	int r = process_find(is_program, name, &process);
+
+	if (r < 0)
+		return KNOWN_NOT;
+	return r ? KNOWN_YES : KNOWN_NO;
+}
+
+static void gather_sbd(
+	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
+{
+	const char *const argv[] = { RELEVO_LIBEXEC "/watchdog-host", "device", NULL };
+	struct child child = { .argv = argv };
+
+	facts->watchdog = sbd_config_watchdog();
+	facts->sbd_start_delay = sbd_config_start_delay();
+	facts->sbd_runs = find_program("sbd");
+	if (!fence_runs_watchdog(cib, facts->node))
+		return;
+	sbd_config_node(facts->sbd_node, sizeof(facts->sbd_node));
+	facts->sbd_lacks_watchdog = sbd_config_lacks_watchdog();
+	facts->quorumd_runs = find_program("relevo-quorumd");
+	if (child_run(&child, deadline) == 0 && child.status == 0)
+		facts->has_softdog =
+			strncmp(child.output, "softdog", 7) == 0 ? KNOWN_YES : KNOWN_NO;
+}
+
+/* A time that fence_pill prints of its disks: "Timeout (msgwait)  : 10". */
+static long read_time(const char *text, const char *key)
+{
+	const char *at = strstr(text, key);
+
+	at = at ? strchr(at, ':') : NULL;
+	return at ? strtol(at + 1, NULL, 10) : 0;
+}
+
+/*
+ * How long the first device for poison pills waits: for msgwait or, if that is too short, until the
+ * watchdog has reset a node that does not see its disks.
+ */
+static void gather_pill(
+	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
+{
+	const xmlNode *device = cib_next_primitive(cib, NULL);
+	const char *disks;
+	long least;
+	const char *argv[] = { "fence_pill", "dump", NULL, NULL, NULL };
+	struct child child = { .argv = argv };
+
+	while (device && !cib_is_agent(device, pill_agents))
+		device = cib_next_primitive(cib, device);
+	if (!device)
+		return;
+	disks = cib_parameter(device, "devices");
+	if (*disks) {
+		argv[1] = "-d";
+		argv[2] = disks;
+		argv[3] = "dump";
+	}
+	if (child_run(&child, deadline) < 0)
+		return;
+	facts->pill = read_time(child.output, "(msgwait)");
+	least = read_time(child.output, "(watchdog)") + read_time(child.output, "(loop)") +
+		sbd_config_disk_timeout();
+	if (facts->pill && facts->pill < least)
+		facts->pill = least;
+}
+
+static void add_port(struct doctor_facts *facts, const char *node, int port)
+{
+	for (int i = 0; i < facts->ports; i++)
+		if (facts->port[i].port == port && strcmp(facts->port[i].node, node) == 0)
+			return;
+	facts->port = doctor_add(facts->port, &facts->ports, sizeof(*facts->port));
+	facts->port[facts->ports - 1] = (struct doctor_port){ .node = node, .port = port };
+}
+
+/*
+ * The ports that a live migration to a node needs. Nothing is known of a migration that has an
+ * address, a port or a URI of its own: the agent tries those before it moves.
+ */
+static void add_ports(struct doctor_facts *facts, const xmlNode *guest, const char *node)
+{
+	const char *const own[] = { "node_ip_attribute", "migration_network_suffix", "remoteuri",
+		"migrateuri", "migrateport", "migrate_options", "migration_uri" };
+	const char *hypervisor = cib_parameter(guest, "hypervisor");
+	struct migrate_uri_parts parts = {
+		.hypervisor = *hypervisor ? hypervisor : "qemu:///system",
+		.target = node,
+		.transport = cib_parameter(guest, "migration_transport"),
+	};
+	char uri[MIGRATE_URI_MAX];
+	int port;
+
+	for (size_t i = 0; i < ARRAY_SIZE(own); i++)
+		if (*cib_parameter(guest, own[i]))
+			return;
+	if (migrate_uri_remote(&parts, uri, sizeof(uri)) < 0)
+		return;
+	port = migrate_uri_control_port(uri);
+	if (port)
+		add_port(facts, node, port);
+	if (strncmp(parts.hypervisor, "qemu", 4) == 0 && !migrate_has_place())
+		add_port(facts, node, DATA_PORT);
+}
+
+/* The ports that a live migration of the guest to any other node needs. */
+static void add_targets(struct doctor_facts *facts, const xmlNode *guest, const xmlNode *monitor)
+{
+	const xmlNode *node = xml_child(xml_child(monitor, "nodes"), "node");
+
+	if (!cib_is_true(cib_meta(guest, "allow-migrate")))
+		return;
+	for (; node; node = xml_next(node, "node"))
+		if (xml_is(node, "online", "true") && xml_is(node, "type", "member") &&
+			!xml_is(node, "name", facts->node) &&
+			constraints_allow(guest, xml_get(node, "name")))
+			add_ports(facts, guest, xml_get(node, "name"));
+}
+
+/* What try_port() reads: parallel_run() gives it no more than a number. */
+static struct {
+	const struct doctor_port *ports;
+	const struct deadline *deadline;
+} trial;
+
+static void try_port(int number, void *result)
+{
+	const struct doctor_port *port = &trial.ports[number];
+	int r = reach_tcp(port->node, port->port, deadline_within(trial.deadline, PORT_TIMEOUT));
+
+	/* What has no address is found under another name, and is not a matter of ports. */
+	*(int *)result = r == -ENOENT ? 0 : -r;
+}
+
+static void gather_ports(struct doctor_facts *facts, const xmlNode *cib, const xmlNode *monitor,
+	const struct deadline *deadline)
+{
+	const xmlNode *guest = NULL;
+	int errors[PARALLEL_MAX] = { 0 };
+
+	while ((guest = next_here(facts, cib, guest, guest_agents)))
+		add_targets(facts, guest, monitor);
+	if (facts->ports > PARALLEL_MAX)
+		facts->ports = PARALLEL_MAX;
+	trial.ports = facts->port;
+	trial.deadline = deadline;
+	if (facts->ports)
+		parallel_run(try_port, facts->ports, errors, sizeof(*errors), deadline);
+	for (int i = 0; i < facts->ports; i++)
+		facts->port[i].error = errors[i];
+}
+
+/* The checksums of the guests' files on some nodes, for those that let root in without a question.
+ */
+static void ask_for_sums(const struct doctor_facts *facts, struct host_call calls[], int count,
+	const struct deadline *deadline)
+{
+	struct deadline slice = deadline_slice(deadline, COPY_TIMEOUT);
+	struct plan words = { 0 };
+	const char *line = "sha256sum --";
+
+	for (int i = 0; i < facts->guests; i++)
+		line = plan_text(&words, "%s %s", line, plan_word(&words, facts->guest[i].file));
+	line = plan_text(&words, "%s 2>/dev/null || :", line);
+	for (int i = 0; i < count; i++)
+		calls[i].line = line;
+	host_call_all(facts->node, calls, count, &slice);
+	for (int i = 0; i < count; i++)
+		if (strcmp(calls[i].host, facts->node) != 0)
+			ssh_disconnect(facts->node, calls[i].host);
+	plan_free(&words);
+}
+
+/* The sum of a file in what sha256sum says, "SUM  FILE"; "" if it has none. */
+static const char *find_sum(const char *text, const char *file, size_t *ret_size)
+{
+	const char *at = text;
+
+	while ((at = strstr(at, file)) && !(at - text >= 66 && at[strlen(file)] == '\n'))
+		at++;
+	*ret_size = at ? 64 : 0;
+	return at ? at - 66 : "";
+}
+
+static void compare_copies(struct doctor_facts *facts, const xmlNode *cib,
+	const struct host_call *here, const struct host_call *there)
+{
+	for (int i = 0; i < facts->guests; i++) {
+		const struct doctor_guest *guest = &facts->guest[i];
+		size_t size, other;
+		const char *sum = find_sum(here->text, guest->file, &size);
+		const char *its = find_sum(there->text, guest->file, &other);
+
+		if (!size || (size == other && memcmp(sum, its, size) == 0) ||
+			!constraints_allow(cib_find_primitive(cib, guest->resource), there->host))
+			continue;
+		facts->copy = doctor_add(facts->copy, &facts->copies, sizeof(*facts->copy));
+		facts->copy[facts->copies - 1] = (struct doctor_copy){
+			.resource = guest->resource,
+			.file = guest->file,
+			.node = there->host,
+			.missing = !other,
+		};
+	}
+}
+
+/* Who is not root, or cannot log in to a node, learns nothing of its files here. */
+static void gather_copies(struct doctor_facts *facts, const xmlNode *cib, const xmlNode *monitor,
+	const struct deadline *deadline)
+{
+	const xmlNode *node = xml_child(xml_child(monitor, "nodes"), "node");
+	struct host_call calls[PLAN_HOSTS] = { { .host = facts->node } };
+	int count = 1;
+
+	for (; node && count < PLAN_HOSTS; node = xml_next(node, "node"))
+		if (xml_is(node, "online", "true") && xml_is(node, "type", "member") &&
+			!xml_is(node, "name", facts->node))
+			calls[count++].host = xml_get(node, "name");
+	if (geteuid() != 0 || !facts->guests || count == 1)
+		return;
+	ask_for_sums(facts, calls, count, deadline);
+	for (int i = 1; i < count; i++)
+		if (calls[0].status == 0 && calls[i].status == 0)
+			compare_copies(facts, cib, &calls[0], &calls[i]);
+	for (int i = 0; i < count; i++)
+		free(calls[i].text);
+}
+
+static void gather_links(
+	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
+{
+	const xmlNode *node = NULL;
+
+	while ((node = next_here(facts, cib, node, address_agents))) {
+		struct doctor_link link = { .resource = xml_get(node, "id") };
+		const char *ip = cib_parameter(node, "ip");
+
+		if (!*ip)
+			ip = cib_parameter(node, "ipv6addr");
+		if (!doctor_look_up_link(cib_parameter(node, "nic"), ip, deadline, &link) ||
+			(link.missing && doctor_makes_link(cib, node)))
+			continue;
+		facts->link = doctor_add(facts->link, &facts->links, sizeof(link));
+		facts->link[facts->links - 1] = link;
+	}
+}
+
+static void gather_agents(
+	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
+{
+	const xmlNode *node = NULL;
+
+	while ((node = cib_next_primitive(cib, node))) {
+		if (!constraints_allow(node, facts->node) || !doctor_may_ask(node, facts->node))
+			continue;
+		facts->agent = doctor_add(facts->agent, &facts->agents, sizeof(*facts->agent));
+		facts->agent[facts->agents - 1].primitive = node;
+	}
+	doctor_ask_agents(facts->agent, facts->agents, facts->node, deadline);
+	for (int i = 0; i < facts->agents; i++) {
+		char text[REASON_MAX];
+
+		snprintf(text, sizeof(text), "the parameters of '%s': its agent does not answer",
+			xml_get(facts->agent[i].primitive, "id"));
+		if (facts->agent[i].silent)
+			add_gap(facts, text);
+	}
+}
+
+void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *monitor,
+	const char *node, const char *stranger, const struct deadline *deadline)
+{
+	struct deadline half = deadline_part(deadline, 2), files;
+
+	*ret = (struct doctor_facts){ .node = node };
+	gather_clock(ret);
+	gather_links(ret, cib, &half);
+	gather_quorum(ret, &half);
+	gather_sbd(ret, cib, &half);
+	gather_pill(ret, cib, &half);
+	gather_ringd(ret, &half);
+	/* They may be on a network's file system that hangs. */
+	files = deadline_part(&half, 2);
+	gather_guests(ret, cib, &files);
+	gather_drbd(ret, cib, &half);
+	if (stranger)
+		add_gap(ret, stranger);
+	else
+		gather_agents(ret, cib, &half);
+	if (!monitor)
+		return;
+	gather_saved(ret, cib, &half);
+	gather_cuts(ret, cib, &half);
+	doctor_gather_paths(ret, &half);
+	gather_copies(ret, cib, monitor, deadline);
+	gather_ports(ret, cib, monitor, deadline);
+}
+
+void doctor_release(struct doctor_facts *facts)
+{
+	for (int i = 0; i < facts->guests; i++) {
+		free(facts->guest[i].autostart);
+		if (facts->guest[i].xml)
+			xmlFreeDoc(facts->guest[i].xml);
+	}
+	if (facts->drbd)
+		xmlFreeDoc(facts->drbd);
+	free(facts->guest);
+	free(facts->link);
+	free(facts->path);
+	free(facts->port);
+	free(facts->cut);
+	free(facts->half);
+	free(facts->agent);
+	free(facts->copy);
+	free(facts->gap);
+	free(facts->corosync_conf);
+}

@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* doctor_guests: whether the files of the guests on this node fit the mirrors and each other. */
+#include "verbs/doctor/doctor_guests.h"
+
+#include <libxml/tree.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/cleanup.h"
+#include "base/value.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cli/quote.h"
+#include "drbd/drbd.h"
+#include "guest/drbd_config.h"
+#include "verbs/doctor/doctor_facts.h"
+#include "verbs/doctor/doctor_findings.h"
+#include "verbs/doctor/doctor_mirrors.h"
+
+static const xmlNode *find_resource(const struct doctor *doctor, const char *id)
+{
+	const xmlNode *node = cib_next_primitive(doctor->cib, NULL);
+
+	while (node && !xml_is(node, "id", id))
+		node = cib_next_primitive(doctor->cib, node);
+	return node;
+}
+
+static bool has_mirrors(const struct doctor *doctor)
+{
+	const xmlNode *node = cib_next_primitive(doctor->cib, NULL);
+
+	while (node && !cib_is_agent(node, mirror_agents))
+		node = cib_next_primitive(doctor->cib, node);
+	return node != NULL;
+}
+
+/* A disk that is on no mirror, or on one that the guest does not name. */
+static void check_disk(
+	struct doctor *doctor, const struct doctor_guest *guest, const struct doctor_disk *disk)
+{
+	const xmlNode *resource = find_resource(doctor, guest->resource);
+	const char *mirrors = cib_parameter(resource, "mirrors");
+	char name[DRBD_NAME_MAX], list[4096];
+
+	if (!mirror_of_disk(doctor, disk, name)) {
+		if (disk->shared ||
+			drbd_config_backing(doctor->facts->drbd, doctor->facts->node, disk->path))
+			return;
+		doctor_find(doctor, "no mirror covers disk '%s' of guest '%s'", disk->path,
+			guest->resource);
+		doctor_advise(doctor,
+			"put it on a mirror; if all nodes see the same disk there, leave this check "
+			"out with --skip");
+		return;
+	}
+	if (!*mirrors || value_has_word(mirrors, name, strlen(name)))
+		return;
+	doctor_find(doctor,
+		"guest '%s' has a disk on mirror '%s', which its parameter mirrors lacks",
+		guest->resource, name);
+	snprintf(list, sizeof(list), "%s %s", mirrors, name);
+	doctor_command(doctor, "crm_resource", "--resource", guest->resource, "--set-parameter",
+		"mirrors", "--parameter-value", list, NULL);
+}
+
+void check_guest_disks(struct doctor *doctor)
+{
+	for (int i = 0; doctor->facts && doctor->facts->drbd && has_mirrors(doctor) &&
+			i < doctor->facts->guests;
+		i++) {
+		const struct doctor_guest *guest = &doctor->facts->guest[i];
+
+		for (int disk = 0; disk < guest->disks; disk++)
+			check_disk(doctor, guest, &guest->disk[disk]);
+	}
+}
+
+/* Reports a disk that is the device below a mirror. */
+static void find_below(
+	struct doctor *doctor, const struct doctor_guest *guest, const struct doctor_disk *disk)
+{
+	const xmlNode *volume =
+		drbd_config_backing(doctor->facts->drbd, doctor->facts->node, disk->path);
+	auto_free char *path = shell_quote(disk->path), *file = shell_quote(guest->file);
+
+	if (!volume)
+		return;
+	doctor_find(doctor, "guest '%s' writes to '%s', on which mirror '%s' keeps its data",
+		guest->resource, disk->path, xml_get(volume->parent->parent, "name"));
+	doctor_advise(doctor, "on each node, while the guest is stopped");
+	if (strcmp(path, disk->path) == 0)
+		doctor_shell(doctor, "sed -i 's|%s\\b|/dev/drbd%s|' %s", path,
+			xml_get(xml_child(volume, "device"), "minor"), file);
+}
+
+void check_disk_below(struct doctor *doctor)
+{
+	for (int i = 0; doctor->facts && i < doctor->facts->guests; i++) {
+		const struct doctor_guest *guest = &doctor->facts->guest[i];
+
+		for (int disk = 0; disk < guest->disks; disk++)
+			find_below(doctor, guest, &guest->disk[disk]);
+	}
+}
+
+void check_guest_file(struct doctor *doctor)
+{
+	for (int i = 0; doctor->facts && i < doctor->facts->guests; i++) {
+		const struct doctor_guest *guest = &doctor->facts->guest[i];
+
+		if (!*guest->problem)
+			continue;
+		doctor_find(doctor, "guest '%s' cannot start on '%s': %s", guest->resource,
+			doctor->facts->node, guest->problem);
+		doctor_advise(doctor, "copy '%s' from a node that has it", guest->file);
+	}
+}
+
+void check_guest_copies(struct doctor *doctor)
+{
+	for (int i = 0; doctor->facts && i < doctor->facts->copies; i++) {
+		const struct doctor_copy *copy = &doctor->facts->copy[i];
+
+		doctor_find(doctor, "'%s' of guest '%s' %s '%s'", copy->file, copy->resource,
+			copy->missing ? "is missing on" : "is another one on", copy->node);
+		doctor_advise(doctor, "copy the right one to the other node");
+	}
+}
+
+/* True if two guests have a network card with one address; that is then in `ret`. */
+static bool share_card(const xmlDoc *one, const xmlDoc *other, const char **ret)
+{
+	const xmlNode *devices = one ? xml_child(xmlDocGetRootElement(one), "devices") : NULL;
+
+	xml_each (card, devices, "interface") {
+		const xmlNode *others =
+			other ? xml_child(xmlDocGetRootElement(other), "devices") : NULL;
+
+		*ret = xml_get(xml_child(card, "mac"), "address");
+		for (const xmlNode *second = xml_child(others, "interface"); second && **ret;
+			second = xml_next(second, "interface"))
+			if (strcasecmp(xml_get(xml_child(second, "mac"), "address"), *ret) == 0)
+				return true;
+	}
+	return false;
+}
+
+static bool share_disk(
+	const struct doctor_guest *one, const struct doctor_guest *other, const char **ret)
+{
+	for (int i = 0; i < one->disks; i++)
+		for (int j = 0; j < other->disks; j++)
+			if (strcmp(one->disk[i].path, other->disk[j].path) == 0) {
+				*ret = one->disk[i].path;
+				return true;
+			}
+	return false;
+}
+
+/* Prints the command that gives a guest a MAC address made of its name. */
+static void set_card(struct doctor *doctor, const struct doctor_guest *guest, const char *old)
+{
+	auto_free char *file = shell_quote(guest->file);
+	unsigned hash = 5381;
+
+	for (const char *at = guest->resource; *at; at++)
+		hash = hash * 33 + (unsigned char)*at;
+	if (!old[strspn(old, "0123456789abcdefABCDEF:")])
+		doctor_shell(doctor, "sed -i 's/%s/52:54:00:%02x:%02x:%02x/' %s", old,
+			hash >> 16 & 255, hash >> 8 & 255, hash & 255, file);
+}
+
+static void compare(
+	struct doctor *doctor, const struct doctor_guest *one, const struct doctor_guest *other)
+{
+	auto_free char *file = shell_quote(other->file);
+	const char *same;
+
+	if (*one->uuid && strcmp(one->uuid, other->uuid) == 0) {
+		doctor_find(doctor, "guests '%s' and '%s' have one UUID, %s", one->resource,
+			other->resource, one->uuid);
+		doctor_advise(doctor,
+			"while '%s' is stopped; then copy the file to the other nodes",
+			other->resource);
+		doctor_shell(doctor,
+			"sed -i \"s|<uuid>.*</uuid>|<uuid>$(cat /proc/sys/kernel/random/uuid)</uuid>|\" %s",
+			file);
+	}
+	if (share_disk(one, other, &same)) {
+		doctor_find(doctor, "guests '%s' and '%s' both write to '%s'", one->resource,
+			other->resource, same);
+		doctor_advise(doctor, "give '%s' a disk of its own in '%s'", other->resource,
+			other->file);
+	}
+	if (share_card(one->xml, other->xml, &same)) {
+		doctor_find(doctor, "guests '%s' and '%s' have one MAC address, %s", one->resource,
+			other->resource, same);
+		doctor_advise(doctor,
+			"while '%s' is stopped; then copy the file to the other nodes",
+			other->resource);
+		set_card(doctor, other, same);
+	}
+}
+
+void check_guest_twins(struct doctor *doctor)
+{
+	for (int i = 0; doctor->facts && i < doctor->facts->guests; i++)
+		for (int j = i + 1; j < doctor->facts->guests; j++)
+			compare(doctor, &doctor->facts->guest[i], &doctor->facts->guest[j]);
+}
+
+void check_autostart(struct doctor *doctor)
+{
+	for (int i = 0; doctor->facts && i < doctor->facts->guests; i++) {
+		const struct doctor_guest *guest = &doctor->facts->guest[i];
+
+		if (!guest->autostart)
+			continue;
+		doctor_find(doctor, "'%s' is also started when '%s' boots, without the cluster",
+			guest->resource, doctor->facts->node);
+		doctor_shell(doctor, "%s", guest->autostart);
+	}
+}
+
+/* True if another check says more of what keeps the resource from this node. */
+static bool is_explained(const struct doctor_facts *facts, const char *resource)
+{
+	for (int i = 0; i < facts->guests; i++)
+		if (*facts->guest[i].problem && strcmp(facts->guest[i].resource, resource) == 0)
+			return true;
+	for (int i = 0; i < facts->links; i++)
+		if (*facts->link[i].problem && strcmp(facts->link[i].resource, resource) == 0)
+			return true;
+	return false;
+}
+
+void check_agents(struct doctor *doctor)
+{
+	for (int i = 0; doctor->facts && i < doctor->facts->agents; i++) {
+		const struct doctor_agent *agent = &doctor->facts->agent[i];
+		const char *id = xml_get(agent->primitive, "id");
+
+		if (!*agent->problem || is_explained(doctor->facts, id))
+			continue;
+		doctor_find(doctor, "'%s' cannot start on '%s': %s", id, doctor->facts->node,
+			agent->problem);
+		doctor_advise(
+			doctor, "see its parameters: crm_resource --resource %s --query-xml", id);
+	}
+}

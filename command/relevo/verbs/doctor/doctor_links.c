@@ -1,0 +1,311 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * doctor_links: the network of this node: the interfaces of virtual IPs, and corosync's paths
+ * to the other nodes. It asks the kernel by netlink, and reads what systemd-networkd and
+ * NetworkManager have written of a link below /run, and their configuration.
+ */
+#include "verbs/doctor/doctor_links.h"
+
+#include <glob.h>
+#include <libxml/tree.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+
+#include "base/child.h"
+#include "base/cleanup.h"
+#include "base/deadline.h"
+#include "base/file.h"
+#include "base/value.h"
+#include "cib/cib.h"
+#include "cib/constraints.h"
+#include "net/address.h"
+#include "net/link.h"
+#include "net/netlink.h"
+#include "net/prefix.h"
+#include "net/route.h"
+#include "verbs/doctor/doctor_facts.h"
+#include "verbs/doctor/doctor_findings.h"
+
+#define MAP_MAX   (16 << 20) /* of what corosync-cmapctl(8) prints (cmap_keys(7)) */
+#define FILE_MAX  (1 << 20)
+#define VALUE     128
+#define SYSTEMD   "{/etc,/run,/usr/local/lib,/usr/lib,/lib}/systemd/"
+#define FILES_OF  "/run/systemd/netif/links/%d"
+#define DEVICE_OF "/run/NetworkManager/devices/%d"
+#define MANAGER   "{/etc,/run,/usr/lib}/NetworkManager/{NetworkManager.conf,conf.d/*.conf}"
+
+/* What knet says of a node's path to itself. */
+#define LOOPBACK_MTU 65535
+
+/* The last value of a setting in an INI file's sections that begin so; false if it has none. */
+static bool read_setting(const char *path, const char *section, const char *name, char value[VALUE])
+{
+	size_t size, length = strlen(name);
+	auto_free char *text = file_text(path, FILE_MAX, &size);
+	bool inside = !*section, found = false;
+	char *rest;
+
+	for (char *line = text ? strtok_r(text + value_byte_order_mark(text, size), "\r\n", &rest)
+			       : NULL;
+		line; line = strtok_r(NULL, "\r\n", &rest)) {
+		const char *at = line + strspn(line, " \t");
+
+		if (*at == '[')
+			inside = strncmp(at + 1, section, strlen(section)) == 0;
+		if (!inside || strncmp(at, name, length) != 0)
+			continue;
+		at += length + strspn(at + length, " \t");
+		if (*at != '=')
+			continue;
+		at += 1 + strspn(at + 1, " \t\"");
+		snprintf(value, VALUE, "%.*s", (int)strcspn(at, " \t\""), at);
+		found = true;
+	}
+	return found;
+}
+
+/* The same of several files, of which the one with the last name counts, whatever its folder. */
+static bool read_settings(
+	const char *pattern, const char *section, const char *name, char value[VALUE])
+{
+	const char *last = "";
+	glob_t files;
+
+	if (glob(pattern, GLOB_BRACE, NULL, &files) != 0)
+		return false;
+	for (size_t i = 0; i < files.gl_pathc; i++) {
+		const char *base = strrchr(files.gl_pathv[i], '/') + 1;
+		char one[VALUE];
+
+		if (strcmp(base, last) <= 0 || !read_setting(files.gl_pathv[i], section, name, one))
+			continue;
+		snprintf(value, VALUE, "%s", one);
+		last = base;
+	}
+	if (*last)
+		last = "found"; /* it was a part of `files` */
+	globfree(&files);
+	return *last;
+}
+
+/* True if networkd leaves addresses of others alone on a link with this .network file. */
+static bool networkd_keeps(const char *path)
+{
+	char pattern[512], value[VALUE] = "";
+	bool keeps = false;
+
+	snprintf(pattern, sizeof(pattern), SYSTEMD "network/%s.d/*.conf", strrchr(path, '/') + 1);
+	if (!read_settings(pattern, "Network]", "KeepConfiguration", value) &&
+		!read_setting(path, "Network]", "KeepConfiguration", value) &&
+		!read_settings(SYSTEMD "networkd.conf{,.d/*.conf}", "Network]", "KeepConfiguration",
+			value) &&
+		/* its older name */
+		!read_settings(pattern, "DHCP", "CriticalConnection", value))
+		read_setting(path, "DHCP", "CriticalConnection", value);
+	return strcmp(value, "static") == 0 || (value_bool(value, &keeps) == 0 && keeps);
+}
+
+/* True if NetworkManager leaves a link's addresses alone while it has no carrier. */
+static bool manager_keeps(const char *link)
+{
+	bool keeps = false;
+	glob_t files;
+
+	if (glob(MANAGER, GLOB_BRACE, NULL, &files) != 0)
+		return false;
+	for (size_t i = 0; i < files.gl_pathc && !keeps; i++) {
+		char value[VALUE] = "", device[VALUE] = "*";
+		bool flag = true;
+
+		if (!read_setting(files.gl_pathv[i], "", "ignore-carrier", value) &&
+			!read_setting(files.gl_pathv[i], "main", "ignore-carrier", value) &&
+			!read_setting(files.gl_pathv[i], "device", "ignore-carrier", value))
+			continue;
+		read_setting(files.gl_pathv[i], "device", "match-device", device);
+		/* [main] has a list of devices, [device] a yes */
+		value_bool(value, &flag);
+		keeps = flag && *value && (strchr(device, '*') || strstr(device, link)) &&
+			(value_bool(value, &flag) == 0 || strchr(value, '*') ||
+				strstr(value, link));
+	}
+	globfree(&files);
+	return keeps;
+}
+
+/* Finds out who removes an address from the link that is not his own. */
+static void find_manager(const struct link *link, struct doctor_link *ret)
+{
+	char state[64], value[VALUE];
+
+	snprintf(state, sizeof(state), FILES_OF, link->index);
+	if (read_setting(state, "", "NETWORK_FILE", value) && *value == '/' &&
+		!networkd_keeps(value)) {
+		ret->manager = MANAGER_NETWORKD;
+		snprintf(ret->file, sizeof(ret->file), "%s", strrchr(value, '/') + 1);
+	}
+	snprintf(state, sizeof(state), DEVICE_OF, link->index);
+	if (read_setting(state, "device", "managed", value) && strcmp(value, "true") == 0 &&
+		!manager_keeps(link->name))
+		ret->manager = MANAGER_NETWORK_MANAGER;
+}
+
+/* The interface that has the address's network, if there is one. */
+static bool find_other(struct netlink *netlink, const char *ip, struct link *ret)
+{
+	struct prefix prefix;
+	struct address address;
+
+	return prefix_parse(ip, &prefix) == 0 &&
+	       address_neighbour(netlink, &prefix, &address) == 1 &&
+	       link_get(netlink, NULL, address.index, ret) == 0;
+}
+
+bool doctor_look_up_link(
+	const char *nic, const char *ip, const struct deadline *deadline, struct doctor_link *ret)
+{
+	auto_netlink struct netlink netlink = { 0 };
+	const char *problem;
+	struct link link;
+	int r;
+
+	snprintf(ret->name, sizeof(ret->name), "%.*s", (int)strcspn(nic, ":"), nic);
+	if (netlink_open(&netlink, 0, deadline) < 0)
+		return false;
+	if (!*ret->name) {
+		if (!find_other(&netlink, ip, &link))
+			return false;
+		snprintf(ret->name, sizeof(ret->name), "%s", link.name);
+		find_manager(&link, ret);
+		return true;
+	}
+	r = link_get(&netlink, ret->name, 0, &link);
+	if (r == -ENODEV) {
+		ret->missing = true;
+		snprintf(ret->problem, sizeof(ret->problem), "is missing");
+		if (find_other(&netlink, ip, &link))
+			snprintf(ret->other, sizeof(ret->other), "%s", link.name);
+	} else if (r == 0) {
+		problem = link_problem(&link);
+		if (problem)
+			snprintf(ret->problem, sizeof(ret->problem), "%s", problem);
+		find_manager(&link, ret);
+	}
+	return r == 0 || r == -ENODEV;
+}
+
+bool doctor_makes_link(const xmlNode *cib, const xmlNode *address)
+{
+	const xmlNode *node = cib_next_primitive(cib, NULL);
+
+	while (node && !(cib_is_agent(node, link_agents) && node != address &&
+			       constraints_need(address, node)))
+		node = cib_next_primitive(cib, node);
+	return node != NULL;
+}
+
+/*
+ * Pure: adds what a line "stats.knet.nodeX.linkY.NAME (TYPE) = N" says to a path: its numbers, and
+ * whether it is cut. True once the line with its MTU came, which is after that; false for any other
+ * line, and for the path of a node to itself.
+ */
+static bool doctor_read_path(const char *line, struct doctor_path *path)
+{
+	char name[32];
+	int node, link, value;
+
+	if (sscanf(line, "stats.knet.node%d.link%d.%31s (%*[^)]) = %d", &node, &link, name,
+		    &value) != 4)
+		return false;
+	if (strcmp(name, "connected") == 0)
+		*path = (struct doctor_path){ .node = node, .link = link, .cut = !value };
+	if (strcmp(name, "mtu") != 0 || path->node != node || path->link != link)
+		return false;
+	path->mtu = value;
+	return value != LOOPBACK_MTU;
+}
+
+/*
+ * Pure: the address of a path's node in corosync's configuration map, which has lines
+ * "runtime.members.X.ip (str) = r(0) ip(192.0.2.1) r(1) ip(198.51.100.1)". False if it has none.
+ */
+static bool doctor_path_address(
+	const char *map, const struct doctor_path *path, char *address, size_t size)
+{
+	char key[64], mark[32];
+	const char *at, *end;
+
+	snprintf(key, sizeof(key), "runtime.members.%d.ip ", path->node);
+	snprintf(mark, sizeof(mark), "r(%d) ip(", path->link);
+	at = strstr(map, key);
+	end = at ? strchrnul(at, '\n') : NULL;
+	at = at ? memmem(at, (size_t)(end - at), mark, strlen(mark)) : NULL;
+	if (!at)
+		return false;
+	at += strlen(mark);
+	snprintf(address, size, "%.*s", (int)strcspn(at, ")\n"), at);
+	return true;
+}
+
+/*
+ * Pure: whether corosync signs and encrypts what it sends, by the count of such packets, or by its
+ * transport in the configuration map: only knet can.
+ */
+static enum known doctor_is_encrypted(const char *stats, const char *map)
+{
+	static const char count[] = "stats.knet.handle.tx_crypt_packets (u64) = ";
+	const char *at = strstr(stats, count);
+
+	if (at)
+		return at[strlen(count)] == '0' ? KNOWN_NO : KNOWN_YES;
+	return strstr(map, "totem.transport (str) = udp") ? KNOWN_NO : KNOWN_NOT;
+}
+
+/* The MTU of this node's interface to an address; 0: not known. */
+static int doctor_own_mtu(const char *address, const struct deadline *deadline)
+{
+	auto_netlink struct netlink netlink = { 0 };
+	auto_close int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	struct ifreq request = { 0 };
+	struct prefix prefix;
+	struct route route;
+
+	if (fd < 0 || prefix_parse(address, &prefix) < 0 ||
+		netlink_open(&netlink, 0, deadline) < 0 ||
+		route_find(&netlink, &prefix, &route) < 0 ||
+		!if_indextoname((unsigned)route.index, request.ifr_name) ||
+		ioctl(fd, SIOCGIFMTU, &request) < 0)
+		return 0;
+	return request.ifr_mtu;
+}
+
+/* What corosync-cmapctl prints, for free(); NULL if corosync does not run. */
+static char *read_map(const char *map, const struct deadline *deadline)
+{
+	const char *argv[] = { "corosync-cmapctl", "-m", map, NULL };
+	struct child child = { .argv = argv };
+	char *text = NULL;
+	size_t size;
+
+	return child_capture(&child, deadline, MAP_MAX, &text, &size) < 0 ? NULL : text;
+}
+
+void doctor_gather_paths(struct doctor_facts *facts, const struct deadline *deadline)
+{
+	auto_free char *stats = read_map("stats", deadline), *map = read_map("icmap", deadline);
+	struct doctor_path path = { 0 };
+	char *rest, address[64];
+
+	if (stats && map)
+		facts->encrypted = doctor_is_encrypted(stats, map);
+	for (char *line = stats && map ? strtok_r(stats, "\n", &rest) : NULL; line;
+		line = strtok_r(NULL, "\n", &rest)) {
+		if (!doctor_read_path(line, &path))
+			continue;
+		if (doctor_path_address(map, &path, address, sizeof(address)))
+			path.own_mtu = doctor_own_mtu(address, deadline);
+		facts->path = doctor_add(facts->path, &facts->paths, sizeof(path));
+		facts->path[facts->paths - 1] = path;
+	}
+}

@@ -1,0 +1,364 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* doctor_mirrors: whether each guest starts after its mirrors, where they are, and may move. */
+#include "verbs/doctor/doctor_mirrors.h"
+
+#include <libxml/tree.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cib/constraints.h"
+#include "cluster/history.h"
+#include "drbd/drbd.h"
+#include "guest/drbd_config.h"
+#include "verbs/doctor/doctor_facts.h"
+#include "verbs/doctor/doctor_findings.h"
+
+/* The schema from which a promoted resource is called so. */
+#define PROMOTED_MAJOR 3
+#define PROMOTED_MINOR 7
+
+/* The primitive that starts a DRBD resource, or NULL. */
+static const xmlNode *mirror_find(const struct doctor *doctor, const char *name)
+{
+	const xmlNode *node = cib_next_primitive(doctor->cib, NULL);
+
+	while (node && !(cib_is_agent(node, mirror_agents) &&
+			       strcmp(cib_parameter(node, "drbd_resource"), name) == 0))
+		node = cib_next_primitive(doctor->cib, node);
+	return node;
+}
+
+bool mirror_of_disk(
+	const struct doctor *doctor, const struct doctor_disk *disk, char ret[DRBD_NAME_MAX])
+{
+	const xmlNode *volume;
+
+	if (sscanf(disk->path, "/dev/drbd/by-res/%127[^/]", ret) == 1)
+		return true;
+	volume = drbd_config_device(
+		doctor->facts->drbd, doctor->facts->node, disk->path, disk->minor);
+	if (volume)
+		snprintf(ret, DRBD_NAME_MAX, "%s", drbd_volume_resource(volume));
+	return volume != NULL;
+}
+
+/* The guest as this node has it, or NULL. */
+static const struct doctor_guest *find_guest(const struct doctor *doctor, const xmlNode *guest)
+{
+	for (int i = 0; doctor->facts && i < doctor->facts->guests; i++)
+		if (xml_is(guest, "id", doctor->facts->guest[i].resource))
+			return &doctor->facts->guest[i];
+	return NULL;
+}
+
+/*
+ * Calls `each` once for every mirror that a guest's parameter `mirrors` names, or that is below one
+ * of its disks on this node. `mirror` is its primitive, or NULL.
+ */
+static void mirror_each(struct doctor *doctor, const xmlNode *guest,
+	void (*each)(struct doctor *doctor, const xmlNode *guest, const char *name,
+		const xmlNode *mirror))
+{
+	const char *list = cib_parameter(guest, "mirrors");
+	const struct doctor_guest *here = find_guest(doctor, guest);
+	char seen[16][DRBD_NAME_MAX];
+	int count = 0, length;
+
+	for (const char *at = list; count < 16 && sscanf(at, " %127s%n", seen[count], &length) == 1;
+		at += length)
+		count++;
+	for (int i = 0; here && count < 16 && i < here->disks; i++) {
+		int known = 0;
+
+		if (!mirror_of_disk(doctor, &here->disk[i], seen[count]))
+			continue;
+		while (strcmp(seen[known], seen[count]) != 0)
+			known++;
+		count += known == count;
+	}
+	for (int i = 0; i < count; i++)
+		each(doctor, guest, seen[i], mirror_find(doctor, seen[i]));
+}
+
+/* The same for all guests. */
+static void mirror_each_guest(
+	struct doctor *doctor, void (*each)(struct doctor *doctor, const xmlNode *guest,
+				       const char *name, const xmlNode *mirror))
+{
+	cib_each_primitive (node, doctor->cib)
+		if (cib_is_agent(node, guest_agents))
+			mirror_each(doctor, node, each);
+}
+
+static void find_missing(
+	struct doctor *doctor, const xmlNode *guest, const char *name, const xmlNode *mirror)
+{
+	if (mirror)
+		return;
+	doctor_find(doctor,
+		"guest '%s' needs the DRBD resource '%s', which no resource of the cluster starts",
+		xml_get(guest, "id"), name);
+	doctor_advise(doctor,
+		"add a resource ocf:relevo:mirror with drbd_resource=%s and role_by=consumer in a clone",
+		name);
+}
+
+void check_mirror_resource(struct doctor *doctor)
+{
+	mirror_each_guest(doctor, find_missing);
+}
+
+/* "Promoted", or the word for it that an older schema of the CIB has. */
+static const char *promoted_word(const struct doctor *doctor)
+{
+	int major = PROMOTED_MAJOR, minor = PROMOTED_MINOR;
+
+	sscanf(xml_get(doctor->cib, "validate-with"), "pacemaker-%d.%d", &major, &minor);
+	return major > PROMOTED_MAJOR || (major == PROMOTED_MAJOR && minor >= PROMOTED_MINOR)
+		       ? "Promoted"
+		       : "Master";
+}
+
+static const char *top_id(const xmlNode *resource)
+{
+	return xml_get(cib_top(resource), "id");
+}
+
+static void find_unordered(
+	struct doctor *doctor, const xmlNode *guest, const char *name, const xmlNode *mirror)
+{
+	char xml[1024];
+
+	(void)name;
+	if (!mirror || constraints_order(mirror, guest))
+		return;
+	doctor_find(doctor, "guest '%s' does not wait for its mirror '%s'", xml_get(guest, "id"),
+		top_id(mirror));
+	snprintf(xml, sizeof(xml),
+		"<rsc_order id=\"%s-waits-for-%s\" first=\"%s\" then=\"%s\" kind=\"Mandatory\"%s/>",
+		top_id(guest), top_id(mirror), top_id(mirror), top_id(guest),
+		cib_is_promotable(cib_clone(mirror))
+			? " first-action=\"promote\" then-action=\"start\""
+			: "");
+	doctor_command(
+		doctor, "cibadmin", "--create", "--scope", "constraints", "--xml-text", xml, NULL);
+}
+
+void check_mirror_order(struct doctor *doctor)
+{
+	mirror_each_guest(doctor, find_unordered);
+}
+
+static void find_apart(
+	struct doctor *doctor, const xmlNode *guest, const char *name, const xmlNode *mirror)
+{
+	char xml[1024], role[64] = "";
+
+	(void)name;
+	if (!mirror || constraints_join(guest, mirror))
+		return;
+	doctor_find(doctor, "guest '%s' may run where its mirror '%s' does not",
+		xml_get(guest, "id"), top_id(mirror));
+	if (cib_is_promotable(cib_clone(mirror)))
+		snprintf(role, sizeof(role), " with-rsc-role=\"%s\"", promoted_word(doctor));
+	snprintf(xml, sizeof(xml),
+		"<rsc_colocation id=\"%s-is-with-%s\" rsc=\"%s\" with-rsc=\"%s\"%s score=\"INFINITY\"/>",
+		top_id(guest), top_id(mirror), top_id(guest), top_id(mirror), role);
+	doctor_command(
+		doctor, "cibadmin", "--create", "--scope", "constraints", "--xml-text", xml, NULL);
+}
+
+void check_mirror_colocation(struct doctor *doctor)
+{
+	mirror_each_guest(doctor, find_apart);
+}
+
+/* The promotable clone of a mirror with this id, or NULL. */
+static const xmlNode *find_promotable(const struct doctor *doctor, const char *id)
+{
+	const xmlNode *node = cib_next_primitive(doctor->cib, NULL);
+
+	for (; node; node = cib_next_primitive(doctor->cib, node)) {
+		const xmlNode *clone = cib_clone(node);
+
+		if (xml_is(clone, "id", id) && cib_is_agent(node, mirror_agents) &&
+			cib_is_promotable(clone))
+			return clone;
+	}
+	return NULL;
+}
+
+/* Reports a constraint that has no `name`; the command gives it this value. */
+static void find_without(
+	struct doctor *doctor, const xmlNode *constraint, const char *name, const char *value)
+{
+	char xml[512];
+
+	doctor_find(doctor, "constraint '%s' also holds for a mirror that is not promoted",
+		xml_get(constraint, "id"));
+	snprintf(xml, sizeof(xml), "<%s id=\"%s\" %s=\"%s\"/>", (const char *)constraint->name,
+		xml_get(constraint, "id"), name, value);
+	doctor_command(doctor, "cibadmin", "--modify", "--xml-text", xml, NULL);
+}
+
+void check_promoted_role(struct doctor *doctor)
+{
+	const xmlNode *constraints = xml_child(cib_configuration(doctor->cib), "constraints");
+
+	xml_each (node, constraints, "rsc_order")
+		if (find_promotable(doctor, xml_get(node, "first")) &&
+			!*xml_get(node, "first-action"))
+			find_without(doctor, node, "first-action", "promote");
+	xml_each (node, constraints, "rsc_colocation")
+		if (find_promotable(doctor, xml_get(node, "with-rsc")) &&
+			!*xml_get(node, "with-rsc-role") && *xml_get(node, "score") != '-')
+			find_without(doctor, node, "with-rsc-role", promoted_word(doctor));
+}
+
+static void find_wrong_clone(
+	struct doctor *doctor, const xmlNode *guest, const char *name, const xmlNode *mirror)
+{
+	const xmlNode *clone = mirror ? cib_clone(mirror) : NULL;
+	const char *id = xml_get(guest, "id");
+
+	(void)name;
+	if (!mirror || !*cib_parameter(guest, "mirrors"))
+		return;
+	if (cib_is_promotable(clone)) {
+		doctor_find(doctor, "guest '%s' promotes its mirror, and so does the clone '%s'",
+			id, xml_get(clone, "id"));
+		doctor_command(doctor, "crm_resource", "--resource", xml_get(clone, "id"), "--meta",
+			"--set-parameter", "promotable", "--parameter-value", "false", NULL);
+	}
+	if (strcmp(cib_parameter(mirror, "role_by"), "consumer") != 0) {
+		doctor_find(doctor,
+			"guest '%s' promotes its mirror '%s', which has no role_by=consumer", id,
+			xml_get(mirror, "id"));
+		doctor_command(doctor, "crm_resource", "--resource", xml_get(mirror, "id"),
+			"--set-parameter", "role_by", "--parameter-value", "consumer", NULL);
+	}
+}
+
+void check_mirror_clone(struct doctor *doctor)
+{
+	const xmlNode *node = NULL;
+
+	mirror_each_guest(doctor, find_wrong_clone);
+	while ((node = cib_next_primitive(doctor->cib, node))) {
+		const char *id = xml_get(node, "id");
+
+		if (!cib_is_agent(node, mirror_agents) || cib_clone(node))
+			continue;
+		doctor_find(doctor, "mirror '%s' is in no clone, and so on one node alone", id);
+		doctor_advise(doctor,
+			"pcs resource promotable %s notify=true clone-max=2; or: crm configure clone %s-clone %s meta "
+			"promotable=true notify=true clone-max=2",
+			id, id, id);
+	}
+}
+
+/* True if a promotable clone may have two promoted instances at any time. */
+static bool has_two_primaries(const xmlNode *clone)
+{
+	const char *most = cib_meta(clone, "promoted-max");
+
+	if (!most)
+		most = cib_meta(clone, "master-max");
+	return most && strcmp(most, "2") == 0;
+}
+
+/* The first promotable mirror that the guest must be with, or NULL. */
+static const xmlNode *find_single_primary(const struct doctor *doctor, const xmlNode *guest)
+{
+	const xmlNode *node = cib_next_primitive(doctor->cib, NULL);
+
+	for (; node; node = cib_next_primitive(doctor->cib, node))
+		if (cib_is_agent(node, mirror_agents) && cib_is_promotable(cib_clone(node)) &&
+			!has_two_primaries(cib_clone(node)) && constraints_join(guest, node))
+			return node;
+	return NULL;
+}
+
+void check_live_move(struct doctor *doctor)
+{
+	cib_each_primitive (guest, doctor->cib) {
+		const char *id = xml_get(guest, "id");
+		const xmlNode *mirror;
+
+		if (!cib_is_agent(guest, guest_agents) || *cib_parameter(guest, "mirrors") ||
+			!cib_is_true(cib_meta(guest, "allow-migrate")))
+			continue;
+		mirror = find_single_primary(doctor, guest);
+		if (!mirror)
+			continue;
+		doctor_find(doctor,
+			"guest '%s' has allow-migrate, and its mirror '%s' one primary at a time",
+			id, top_id(mirror));
+		doctor_advise(doctor,
+			"give '%s' the parameter mirrors=%s, and the mirror role_by=consumer in a plain "
+			"clone; the command only ends the attempts",
+			id, cib_parameter(mirror, "drbd_resource"));
+		doctor_command(doctor, "crm_resource", "--resource", id, "--meta",
+			"--set-parameter", "allow-migrate", "--parameter-value", "false", NULL);
+	}
+}
+
+/* True if no node of the cluster is missing. */
+static bool all_online(const xmlNode *monitor)
+{
+	const xmlNode *node = xml_child(xml_child(monitor, "nodes"), "node");
+
+	if (!node)
+		return false;
+	while (node && !xml_is(node, "online", "false"))
+		node = xml_next(node, "node");
+	return !node;
+}
+
+void check_left_fence(struct doctor *doctor)
+{
+	const xmlNode *node = NULL,
+		      *constraints = xml_child(cib_configuration(doctor->cib), "constraints");
+
+	while (all_online(doctor->monitor) && (node = cib_next_primitive(doctor->cib, node))) {
+		const char *name = cib_parameter(node, "drbd_resource");
+		const xmlNode *location = xml_child(constraints, "rsc_location");
+		char id[64 + DRBD_NAME_MAX];
+
+		snprintf(id, sizeof(id), "drbd-fence-by-handler-%s-", name);
+		while (location && strncmp(xml_get(location, "id"), id, strlen(id)) != 0)
+			location = xml_next(location, "rsc_location");
+		if (!location || !cib_is_agent(node, mirror_agents))
+			continue;
+		doctor_find(doctor, "mirror '%s' may not be promoted everywhere (%s)",
+			xml_get(node, "id"), xml_get(location, "id"));
+		doctor_advise(doctor, "the command says which node has old data, and why");
+		doctor_shell(doctor, "/usr/lib/drbd/mirror-fence-peer --explain %s", name);
+	}
+}
+
+/* As relevo's agent tells it in an attribute of the node. */
+void check_only_copy(struct doctor *doctor)
+{
+	for (const xmlNode *mirror = cib_next_primitive(doctor->cib, NULL);
+		mirror && all_online(doctor->monitor);
+		mirror = cib_next_primitive(doctor->cib, mirror)) {
+		const char *resource = cib_parameter(mirror, "drbd_resource");
+		const xmlNode *node = NULL;
+		char name[64 + DRBD_NAME_MAX];
+
+		snprintf(name, sizeof(name), "mirror-%.127s-only-copy", resource);
+		while (cib_is_agent(mirror, mirror_agents) &&
+			(node = cib_next_node(doctor->cib, node))) {
+			if (!history_attribute(doctor->cib, xml_get(node, "uname"), name))
+				continue;
+			doctor_find(doctor, "%s's only good copy is on '%s'", resource,
+				xml_get(node, "uname"));
+			doctor_advise(doctor,
+				"leave '%s' on until another node has it: relevo status says how far it is",
+				xml_get(node, "uname"));
+		}
+	}
+}

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Checks of the resources and constraints of DRBD resources. */
+#ifndef RELEVO_DOCTOR_MIRRORS_H
+#define RELEVO_DOCTOR_MIRRORS_H
+
+#include <stdbool.h>
+
+#include "drbd/drbd.h"
+#include "verbs/doctor/doctor_facts.h"
+#include "verbs/doctor/doctor_findings.h"
+
+void check_mirror_resource(struct doctor *doctor);
+void check_mirror_order(struct doctor *doctor);
+void check_mirror_colocation(struct doctor *doctor);
+void check_promoted_role(struct doctor *doctor);
+void check_mirror_clone(struct doctor *doctor);
+void check_live_move(struct doctor *doctor);
+void check_left_fence(struct doctor *doctor);
+void check_only_copy(struct doctor *doctor);
+
+/* The name of the DRBD resource that a guest's disk is on, by its device; false: on none. */
+bool mirror_of_disk(
+	const struct doctor *doctor, const struct doctor_disk *disk, char ret[DRBD_NAME_MAX]);
+
+#endif

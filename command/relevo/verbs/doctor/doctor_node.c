@@ -1,0 +1,310 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* doctor_node: whether this node, and what connects it with the others, is fit for the services. */
+#include "verbs/doctor/doctor_node.h"
+
+#include <libxml/tree.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/cleanup.h"
+#include "base/value.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cib/constraints.h"
+#include "cli/quote.h"
+#include "cluster/history.h"
+#include "net/connection.h"
+#include "verbs/doctor/doctor_facts.h"
+#include "verbs/doctor/doctor_findings.h"
+
+/* The most that IP, UDP, knet and its encryption add to the data of a packet. */
+#define HEADERS 200
+
+/* So far may a clock be ahead, in seconds, before anybody notices. */
+#define AHEAD 5
+
+/* What needs no quotes in a command, nor in a file's name. */
+#define PLAIN "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.-"
+
+/* The ports from which qemu takes one for a guest that moves in (libvirt's qemu.conf). */
+#define MOVE_FIRST 49152
+#define MOVE_LAST  49215
+
+void check_address_link(struct doctor *doctor)
+{
+	for (int i = 0; doctor->facts && i < doctor->facts->links; i++) {
+		const struct doctor_link *link = &doctor->facts->link[i];
+		auto_free char *name = shell_quote(link->name);
+
+		if (!*link->problem)
+			continue;
+		doctor_find(doctor, "interface '%s' of address '%s' %s on '%s'", link->name,
+			link->resource, link->problem, doctor->facts->node);
+		if (!link->missing) {
+			doctor_shell(doctor, "ip link set %s up", name);
+		} else if (*link->other) {
+			doctor_advise(doctor,
+				"'%s' has that network here; the command gives it the second name until "
+				"the next boot",
+				link->other);
+			doctor_shell(doctor, "ip link property add dev %s altname %s", link->other,
+				name);
+		} else {
+			doctor_advise(doctor, "create it, as on the other nodes");
+		}
+	}
+}
+
+/* Says what keeps the address of a link that has a manager of its own. */
+static void keep_address(struct doctor *doctor, const struct doctor_link *link)
+{
+	if (link->manager == MANAGER_NETWORKD) {
+		auto_free char *folder = shell_quote(link->file);
+
+		doctor_advise(doctor,
+			"KeepConfiguration=static for the link, also where netplan has written '%s'. It "
+			"counts from systemd-networkd's next start on",
+			link->file);
+		doctor_shell(doctor,
+			"mkdir -p /etc/systemd/network/%s.d && printf '[Network]\\nKeepConfiguration=static\\n' "
+			">/etc/systemd/network/%s.d/relevo.conf",
+			folder, folder);
+		return;
+	}
+	doctor_advise(doctor,
+		"ignore-carrier=yes in a section [device] for the link (NetworkManager.conf); then: "
+		"nmcli general reload");
+	if (!link->name[strspn(link->name, PLAIN)])
+		doctor_shell(doctor,
+			"printf '[device-%s]\\nmatch-device=interface-name:%s\\nignore-carrier=yes\\n' "
+			">/etc/NetworkManager/conf.d/relevo-%s.conf",
+			link->name, link->name, link->name);
+}
+
+void check_address_removed(struct doctor *doctor)
+{
+	for (int i = 0; doctor->facts && i < doctor->facts->links; i++) {
+		const struct doctor_link *link = &doctor->facts->link[i];
+		bool known = link->manager == MANAGER_NONE;
+
+		for (int j = 0; j < i && !known; j++)
+			known = strcmp(doctor->facts->link[j].name, link->name) == 0;
+		if (known)
+			continue;
+		doctor_find(doctor, "%s removes address '%s' from '%s' on '%s'",
+			link->manager == MANAGER_NETWORKD
+				? "each start of systemd-networkd, as by an update,"
+				: "NetworkManager, when the link has no carrier for some seconds,",
+			link->resource, link->name, doctor->facts->node);
+		keep_address(doctor, link);
+	}
+}
+
+void check_address_left(struct doctor *doctor)
+{
+	for (const xmlNode *address = cib_next_primitive(doctor->cib, NULL); address;
+		address = cib_next_primitive(doctor->cib, address)) {
+		const xmlNode *node = NULL;
+		char name[256];
+
+		snprintf(name, sizeof(name), CONNECTION_LEFT "%s", xml_get(address, "id"));
+		while ((node = cib_next_node(doctor->cib, node))) {
+			const char *node_name = xml_get(node, "uname");
+			const char *value = history_attribute(doctor->cib, node_name, name);
+			long left = connection_left(value, time(NULL));
+
+			if (left > 0) {
+				doctor_find(doctor,
+					"%ld connections to '%s' are still open on '%s'", left,
+					xml_get(address, "id"), node_name);
+				doctor_advise(
+					doctor, "leave '%s' on until they have ended", node_name);
+			} else if (left < 0) {
+				doctor_find(doctor,
+					"what a move of '%s' has left on '%s' was never removed",
+					xml_get(address, "id"), node_name);
+				doctor_command(doctor, "crm_resource", "--refresh", "--resource",
+					xml_get(address, "id"), "--node", node_name, NULL);
+			}
+		}
+	}
+}
+
+/* The name of the node with corosync's number, which is its id in the CIB. */
+static const char *name_of(const struct doctor *doctor, int number)
+{
+	const xmlNode *node = xml_child(xml_child(cib_configuration(doctor->cib), "nodes"), "node");
+
+	while (node && atoi(xml_get(node, "id")) != number)
+		node = xml_next(node, "node");
+	return xml_get(node, "uname");
+}
+
+void check_ring(struct doctor *doctor)
+{
+	const xmlNode *node = xml_child(xml_child(doctor->monitor, "nodes"), "node");
+
+	for (; doctor->facts && node; node = xml_next(node, "node"))
+		for (int i = 0; i < doctor->facts->paths; i++) {
+			const struct doctor_path *path = &doctor->facts->path[i];
+
+			if (!path->cut || path->node != atoi(xml_get(node, "id")) ||
+				!xml_is(node, "online", "true"))
+				continue;
+			doctor_find(doctor, "corosync on '%s' does not reach '%s' by link %d",
+				doctor->facts->node, xml_get(node, "name"), path->link);
+			doctor_advise(doctor,
+				"look for the cable, the interface, or a firewall that closes UDP ports "
+				"5405 and up; corosync-cfgtool -s shows all links");
+		}
+}
+
+void check_mtu(struct doctor *doctor)
+{
+	for (int i = 0; doctor->facts && i < doctor->facts->paths; i++) {
+		const struct doctor_path *path = &doctor->facts->path[i];
+
+		if (path->cut || path->mtu + HEADERS >= path->own_mtu)
+			continue;
+		doctor_find(doctor,
+			"'%s' sends packets of up to %d bytes, and '%s' gets at most %d bytes of data in "
+			"one (link %d)",
+			doctor->facts->node, path->own_mtu, name_of(doctor, path->node), path->mtu,
+			path->link);
+		doctor_advise(doctor,
+			"give all interfaces and switches between them one MTU; ip link shows it");
+	}
+}
+
+void check_encryption(struct doctor *doctor)
+{
+	const xmlNode *node = xml_child(xml_child(cib_configuration(doctor->cib), "nodes"), "node");
+
+	if (!doctor->facts || doctor->facts->encrypted != KNOWN_NO || !xml_next(node, "node"))
+		return;
+	doctor_find(doctor, "corosync on '%s' sends its messages unsigned and in clear",
+		doctor->facts->node);
+	doctor_advise(doctor,
+		"corosync-keygen on one node; copy its /etc/corosync/authkey to the others, and write "
+		"'crypto_cipher: aes256' and 'crypto_hash: sha256' into 'totem' of each corosync.conf, "
+		"whose transport is knet; then once");
+	doctor_shell(doctor, "corosync-cfgtool -R");
+}
+
+void check_saved(struct doctor *doctor)
+{
+	if (!doctor->facts || doctor->facts->cib_is_saved != KNOWN_NO)
+		return;
+	doctor_find(doctor, "pacemaker on '%s' no longer saves the cluster's configuration",
+		doctor->facts->node);
+	doctor_advise(doctor, "make room in /var/lib/pacemaker, then there");
+	/* SIGPIPE has it write again, from the next change of the configuration on. */
+	doctor_shell(doctor,
+		"pkill -PIPE -x pacemaker-based && sleep 1 && crm_attribute --name save --update now "
+		"&& crm_attribute --name save --delete");
+}
+
+/* The latest time that a node has written into its history, by its own clock. */
+static long latest_result(const xmlNode *state)
+{
+	const xmlNode *resource =
+		xml_child(xml_child(xml_child(state, "lrm"), "lrm_resources"), "lrm_resource");
+	long latest = 0, time;
+
+	for (; resource; resource = xml_next(resource, "lrm_resource"))
+		xml_each (result, resource, "lrm_rsc_op")
+			if (value_integer(xml_get(result, "last-rc-change"), &time) == 0 &&
+				time > latest)
+				latest = time;
+	return latest;
+}
+
+void check_clock(struct doctor *doctor)
+{
+	const xmlNode *state = xml_child(xml_child(doctor->cib, "status"), "node_state");
+
+	if (!doctor->facts)
+		return;
+	if (doctor->facts->clock_is_set == KNOWN_NO) {
+		doctor_find(doctor, "nothing keeps the clock of '%s' right", doctor->facts->node);
+		doctor_advise(doctor, "with chrony or systemd-timesyncd installed");
+		doctor_shell(doctor, "timedatectl set-ntp true");
+	}
+	for (; state && !doctor->file; state = xml_next(state, "node_state")) {
+		long ahead = latest_result(state) - (long)doctor->facts->now;
+
+		if (ahead <= AHEAD)
+			continue;
+		doctor_find(doctor, "the clock of '%s' is at least %ld s ahead of that of '%s'",
+			xml_get(state, "uname"), ahead, doctor->facts->node);
+		doctor_advise(doctor, "on both nodes");
+		doctor_shell(doctor, "timedatectl set-ntp true");
+	}
+}
+
+/*
+ * crm_mon shows "<3.15.1" for a node without the attribute #feature-set, which Pacemaker 3.0 can
+ * lose in a restart. No node can be older than the DC, whose feature set is that of the CIB.
+ */
+static const char *read_feature_set(const struct doctor *doctor, const xmlNode *node)
+{
+	const char *version = xml_get(node, "feature_set");
+	const char *least = xml_get(doctor->cib, "crm_feature_set");
+
+	return *version == '<' && strverscmp(least, version + 1) >= 0 ? "" : version;
+}
+
+void check_versions(struct doctor *doctor)
+{
+	const xmlNode *first = xml_child(xml_child(doctor->monitor, "nodes"), "node");
+	const char *version = read_feature_set(doctor, first);
+
+	for (const xmlNode *node = first; node; node = xml_next(node, "node")) {
+		const char *other = read_feature_set(doctor, node);
+
+		if (!*version || !*other || strcmp(version, other) == 0 ||
+			xml_is(node, "online", "false"))
+			continue;
+		doctor_find(doctor,
+			"pacemaker on '%s' and on '%s' is not the same version (feature set %s and %s)",
+			xml_get(first, "name"), xml_get(node, "name"), version, other);
+		doctor_advise(doctor, "update the older one");
+	}
+}
+
+void check_ports(struct doctor *doctor)
+{
+	for (int i = 0; doctor->facts && i < doctor->facts->ports; i++) {
+		const struct doctor_port *port = &doctor->facts->port[i];
+
+		if (!port->error)
+			continue;
+		doctor_find(doctor, "'%s' does not answer '%s' on TCP port %d: %s", port->node,
+			doctor->facts->node, port->port, strerror(port->error));
+		if (port->port == MOVE_FIRST)
+			doctor_advise(doctor, "let TCP ports %d to %d through the firewall of '%s'",
+				MOVE_FIRST, MOVE_LAST, port->node);
+		else
+			doctor_advise(doctor, "let TCP port %d through the firewall of '%s'",
+				port->port, port->node);
+	}
+}
+
+void check_ringd(struct doctor *doctor)
+{
+	const xmlNode *guest = cib_next_primitive(doctor->cib, NULL);
+
+	if (!doctor->facts || doctor->facts->ringd_runs != KNOWN_NO)
+		return;
+	while (guest && !(cib_is_agent(guest, guest_agents) && *cib_parameter(guest, "mirrors") &&
+				cib_is_true(cib_meta(guest, "allow-migrate")) &&
+				constraints_allow(guest, doctor->facts->node)))
+		guest = cib_next_primitive(doctor->cib, guest);
+	if (!guest)
+		return;
+	doctor_find(doctor, "ringd does not run on '%s'", doctor->facts->node);
+	doctor_shell(doctor, "systemctl enable --now ringd");
+}

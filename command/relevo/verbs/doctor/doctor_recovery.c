@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* doctor_recovery: whether pacemaker may and can do what it has to when something fails. */
+#include "verbs/doctor/doctor_recovery.h"
+
+#include <err.h>
+#include <libxml/tree.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "base/value.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cli/message.h"
+#include "cluster/drain_state.h"
+#include "verbs/doctor/doctor_findings.h"
+
+/* As long as the agents' own metadata advises. */
+#define GUEST_STOP 90000
+
+void check_maintenance(struct doctor *doctor)
+{
+	if (!cib_is_true(cib_property(doctor->cib, "maintenance-mode")))
+		return;
+	doctor_find(doctor, "maintenance-mode is on");
+	doctor_command(
+		doctor, "crm_attribute", "--name", "maintenance-mode", "--update", "false", NULL);
+}
+
+/* True if a resource's failures are forgotten some day, or somebody has said that they are not. */
+static bool forgets_failures(const xmlNode *resource)
+{
+	return cib_meta(resource, "failure-timeout") != NULL;
+}
+
+static bool has_threshold(const xmlNode *resource)
+{
+	long threshold = cib_score(cib_meta(resource, "migration-threshold"));
+
+	return threshold > 0 && threshold < CIB_INFINITY;
+}
+
+/* So many names are enough to know what is meant. */
+#define NAMES 12
+
+/* The resources that keep their failures, and have a threshold or not; "" for none; for free(). */
+static char *list_unforgiving(const struct doctor *doctor, bool threshold)
+{
+	char *text = NULL;
+	size_t size;
+	FILE *to = open_memstream(&text, &size);
+	int count = 0;
+
+	if (!to)
+		err(EXIT_REFUSED, "relevo");
+	cib_each_primitive (node, doctor->cib) {
+		if (forgets_failures(node) || has_threshold(node) != threshold)
+			continue;
+		if (count++ < NAMES)
+			fprintf(to, "%s%s", count > 1 ? ", " : "", xml_get(node, "id"));
+	}
+	if (count > NAMES)
+		fprintf(to, " and %d more", count - NAMES);
+	if (fclose(to) != 0)
+		err(EXIT_REFUSED, "relevo");
+	return text;
+}
+
+/* Prints the command for it. crm_attribute of pacemaker 2.1.5 cannot write to rsc_defaults. */
+static void forget_failures(struct doctor *doctor)
+{
+	const xmlNode *defaults = xml_child(cib_configuration(doctor->cib), "rsc_defaults");
+	const char *set = xml_get(xml_child(defaults, "meta_attributes"), "id");
+	char xml[512];
+
+	if (!*set)
+		set = "rsc-options";
+	snprintf(xml, sizeof(xml),
+		"<rsc_defaults><meta_attributes id=\"%s\"><nvpair id=\"%s-failure-timeout\" "
+		"name=\"failure-timeout\" value=\"180s\"/></meta_attributes></rsc_defaults>",
+		set, set);
+	doctor_command(
+		doctor, "cibadmin", "--modify", "--scope", "rsc_defaults", "--xml-text", xml, NULL);
+}
+
+void check_migration_threshold(struct doctor *doctor)
+{
+	auto_free char *names = list_unforgiving(doctor, true);
+
+	if (!*names)
+		return;
+	doctor_find(doctor, "migration-threshold without failure-timeout: %s", names);
+	forget_failures(doctor);
+}
+
+void check_start_failure(struct doctor *doctor)
+{
+	const char *fatal = cib_property(doctor->cib, "start-failure-is-fatal");
+	auto_free char *names = list_unforgiving(doctor, false);
+
+	if (!*names || (*fatal && !cib_is_true(fatal)))
+		return;
+	doctor_find(doctor, "nothing clears a failed start: %s", names);
+	forget_failures(doctor);
+}
+
+void check_left_move(struct doctor *doctor)
+{
+	const xmlNode *constraints = xml_child(cib_configuration(doctor->cib), "constraints");
+	const xmlNode *location = xml_child(constraints, "rsc_location");
+	const xmlNode *drained = drain_next_constraint(doctor->cib->doc, NULL);
+
+	if (drained) {
+		doctor_find(doctor, "'%s' is drained, and its services run elsewhere",
+			xml_get(drained, "node"));
+		doctor_command(doctor, "relevo", "drain", xml_get(drained, "node"), "--end", NULL);
+	}
+	for (; location; location = xml_next(location, "rsc_location")) {
+		const char *id = xml_get(location, "id"), *name = xml_get(location, "rsc");
+		const xmlNode *resource = cib_next_primitive(doctor->cib, NULL);
+
+		while (resource && !xml_is(resource, "id", name))
+			resource = cib_next_primitive(doctor->cib, resource);
+		if ((strncmp(id, "cli-prefer-", 11) != 0 && strncmp(id, "cli-ban-", 8) != 0) ||
+			!*name || (resource && cib_is_agent(resource, fence_agents)))
+			continue;
+		doctor_find(doctor, "a move of '%s' by hand is still in force (%s)", name, id);
+		doctor_command(doctor, "crm_resource", "--resource", name, "--clear", NULL);
+	}
+}
+
+/*
+ * Prints the command that gives an action this timeout. An action without an <op> gets one; it has
+ * the id that crmsh and pcs would give it.
+ */
+static void set_timeout(
+	struct doctor *doctor, const xmlNode *primitive, const char *action, long seconds)
+{
+	const xmlNode *operation = cib_operation(primitive, action);
+	const char *id = xml_get(primitive, "id");
+	char xml[1024];
+
+	if (operation)
+		snprintf(xml, sizeof(xml), "<op id=\"%s\" timeout=\"%lds\"/>",
+			xml_get(operation, "id"), seconds);
+	else
+		snprintf(xml, sizeof(xml),
+			"<primitive id=\"%s\"><operations><op id=\"%s-%s-0s\" name=\"%s\" "
+			"interval=\"0s\" timeout=\"%lds\"/></operations></primitive>",
+			id, id, action, action, seconds);
+	doctor_command(doctor, "cibadmin", "--modify", "--xml-text", xml, NULL);
+}
+
+/* How long a guest may take to shut down before stop ends it by force, in ms; 0: not given. */
+static long shutdown_time(const xmlNode *guest)
+{
+	const char *text = cib_parameter(guest, "shutdown_timeout");
+	long ms = 0;
+
+	value_duration(text, 1000, &ms);
+	return ms;
+}
+
+/* True if stop ends the guest at once, as somebody wants it. */
+static bool is_killed(const xmlNode *guest)
+{
+	return cib_is_true(cib_parameter(guest, "force_stop")) ||
+	       strcmp(cib_parameter(guest, "shutdown_timeout"), "0") == 0;
+}
+
+void check_guest_stop(struct doctor *doctor)
+{
+	cib_each_primitive (guest, doctor->cib) {
+		long stop = cib_timeout(guest, "stop"), shutdown = shutdown_time(guest);
+		/* Of its timeout the agent keeps a fifth, and no more than 15 s, to end by force.
+		 */
+		long usable = stop - (stop / 5 < 15000 ? stop / 5 : 15000);
+		const char *id = xml_get(guest, "id");
+
+		if (!cib_is_agent(guest, guest_agents) || is_killed(guest) ||
+			(shutdown ? usable >= shutdown : stop >= GUEST_STOP))
+			continue;
+		if (shutdown)
+			doctor_find(doctor,
+				"guest '%s' may take %ld s to shut down, and stop has %ld s", id,
+				shutdown / 1000, stop / 1000);
+		else
+			doctor_find(doctor, "guest '%s' has %ld s for stop", id, stop / 1000);
+		set_timeout(doctor, guest, "stop", shutdown ? shutdown / 1000 * 5 / 4 + 15 : 120);
+	}
+}
+
+/* Actions that take long, and the least that their agents advise, in seconds. */
+static const struct advice {
+	const char *const *agents;
+	const char *action;
+	long seconds;
+	bool moves; /* only for a guest that may move live */
+} advised[] = {
+	{ guest_agents, "start", 90, false },
+	{ guest_agents, "migrate_to", 120, true },
+	{ guest_agents, "migrate_from", 60, true },
+	{ mirror_agents, "start", 240, false },
+	{ mirror_agents, "stop", 100, false },
+	{ 0 },
+};
+
+void check_timeouts(struct doctor *doctor)
+{
+	cib_each_primitive (node, doctor->cib)
+		for (const struct advice *advice = advised; advice->agents; advice++) {
+			long ms = cib_timeout(node, advice->action);
+
+			if (!cib_is_agent(node, advice->agents) || ms >= advice->seconds * 1000 ||
+				(advice->moves && !cib_is_true(cib_meta(node, "allow-migrate"))))
+				continue;
+			doctor_find(doctor, "%s of '%s' has %ld s, and its agent advises %ld s",
+				advice->action, xml_get(node, "id"), ms / 1000, advice->seconds);
+			set_timeout(doctor, node, advice->action, advice->seconds);
+		}
+}

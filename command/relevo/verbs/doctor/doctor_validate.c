@@ -1,0 +1,257 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * doctor_validate: has each resource's agent check its parameters. It runs in a process of its own,
+ * with the environment that pacemaker's executor would give it. Fence agents have their options on
+ * standard input.
+ */
+#include "verbs/doctor/doctor_validate.h"
+
+#include <errno.h>
+#include <libxml/tree.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/child.h"
+#include "base/cleanup.h"
+#include "base/deadline.h"
+#include "base/parallel.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cib/constraints.h"
+#include "verbs/doctor/doctor_facts.h"
+#include "verbs/doctor/doctor_files.h"
+#include "verbs/doctor/doctor_links.h"
+
+#define AGENT_TIMEOUT 20000
+#define END_TIME      1000 /* ms to end an agent that hangs, and what it has started */
+#define UNIMPLEMENTED 3    /* OCF's code for an action that an agent does not know */
+
+/* Ours, which do not reach for a node then. fence_ring asks what the check fence-device knows. */
+static const char *const fence_programs[] = { "stonith:fence_ipmi", "stonith:fence_domain",
+	"stonith:fence_pill", NULL };
+
+static struct {
+	const struct doctor_agent *agents;
+	const char *node;
+	const struct deadline *deadline;
+} asked;
+
+/* True for a name that leads into no other folder. */
+static bool is_file_name(const char *name)
+{
+	return *name && *name != '.' && !strchr(name, '/');
+}
+
+static enum rule_holds holds_on(const xmlNode *set, const char *node)
+{
+	const xmlNode *rule = xml_child(set, "rule");
+
+	return rule ? rule_holds(rule, &(struct rule_subject){ .node = node }) : RULE_HOLDS;
+}
+
+static bool is_decided(const xmlNode *owner, const char *node)
+{
+	const xmlNode *set = xml_child(owner, "instance_attributes");
+
+	while (set && holds_on(set, node) != RULE_MAY_HOLD)
+		set = xml_next(set, "instance_attributes");
+	return !set;
+}
+
+/* True if the agent can judge here: the storage that the resource needs first is on this node. */
+static bool can_judge(const xmlNode *cib, const xmlNode *resource)
+{
+	/* A guest's agent looks at no disk. A mirror's device is there once it has been started. */
+	bool needs_device = cib_kind(resource) != KIND_GUEST;
+	const xmlNode *node = cib_next_primitive(cib, NULL);
+
+	for (; node; node = cib_next_primitive(cib, node))
+		if (node != resource &&
+			(cib_is_agent(node, storage_agents) ||
+				(needs_device && cib_is_agent(node, mirror_agents))) &&
+			constraints_order(node, resource))
+			return false;
+	return !doctor_makes_link(cib, resource) && !doctor_find_unmounted(cib, resource, NULL);
+}
+
+bool doctor_may_ask(const xmlNode *primitive, const char *node)
+{
+	const xmlNode *agent = cib_agent(primitive);
+
+	/* Pacemaker itself does what ocf:pacemaker:remote stands for. */
+	if (xml_named(cib_top(primitive), "bundle") || cib_is_agent(primitive, remote_agents) ||
+		!is_decided(primitive, node) || !is_decided(agent, node) ||
+		!is_file_name(xml_get(agent, "type")) ||
+		!can_judge(xmlDocGetRootElement(primitive->doc), primitive))
+		return false;
+	return xml_is(agent, "class", "ocf") ? is_file_name(xml_get(agent, "provider"))
+					     : cib_is_agent(primitive, fence_programs);
+}
+
+static bool counts(const xmlNode *set, const void *node)
+{
+	return holds_on(set, node) == RULE_HOLDS;
+}
+
+/* A parameter of the resource that is asked about now. */
+static const char *read_parameter(const xmlNode *primitive, const char *name)
+{
+	const char *value =
+		cib_option_where(primitive, "instance_attributes", name, counts, asked.node);
+
+	if (!value)
+		value = cib_option_where(
+			cib_agent(primitive), "instance_attributes", name, counts, asked.node);
+	return value;
+}
+
+static void set_parameter(const char *name, void *data)
+{
+	const char *value = read_parameter(data, name);
+	char variable[256];
+
+	snprintf(variable, sizeof(variable), "OCF_RESKEY_%s", name);
+	if (value)
+		setenv(variable, value, 1);
+}
+
+/* What an agent is told of the clone that it is in. */
+static void set_clone(const xmlNode *clone)
+{
+	static const char *const rows[][2] = {
+		{ "clone-max", "OCF_RESKEY_CRM_meta_clone_max" },
+		{ "clone-node-max", "OCF_RESKEY_CRM_meta_clone_node_max" },
+		{ "globally-unique", "OCF_RESKEY_CRM_meta_globally_unique" },
+		{ "notify", "OCF_RESKEY_CRM_meta_notify" },
+	};
+
+	setenv("OCF_RESKEY_CRM_meta_clone", "0", 1);
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		const char *value = cib_meta(clone, rows[i][0]);
+
+		if (value)
+			setenv(rows[i][1], value, 1);
+	}
+}
+
+static void set_environment(const xmlNode *primitive)
+{
+	const xmlNode *agent = cib_agent(primitive), *clone = cib_clone(primitive);
+	const xmlNode *cib = xmlDocGetRootElement(primitive->doc);
+
+	setenv("OCF_ROOT", "/usr/lib/ocf", 0);
+	setenv("OCF_RA_VERSION_MAJOR", "1", 1);
+	setenv("OCF_RA_VERSION_MINOR", "1", 1);
+	setenv("OCF_CHECK_LEVEL", "10", 1);
+	setenv("OCF_RESOURCE_INSTANCE", xml_get(primitive, "id"), 1);
+	setenv("OCF_RESOURCE_PROVIDER", xml_get(agent, "provider"), 1);
+	setenv("OCF_RESOURCE_TYPE", xml_get(agent, "type"), 1);
+	setenv("OCF_RESKEY_CRM_meta_timeout", "20000", 1);
+	setenv("OCF_RESKEY_crm_feature_set", xml_get(cib, "crm_feature_set"), 1);
+	if (clone)
+		set_clone(clone);
+	cib_each_option(agent, "instance_attributes", set_parameter, (void *)primitive);
+	cib_each_option(primitive, "instance_attributes", set_parameter, (void *)primitive);
+}
+
+struct text {
+	const xmlNode *primitive;
+	FILE *to;
+};
+
+/* Pacemaker ignores a device's own action, under both of its names: it would fence the node here.
+ */
+static void write_option(const char *name, void *data)
+{
+	const struct text *text = data;
+	const char *value = read_parameter(text->primitive, name);
+	bool acts = strcasecmp(name, "action") == 0 || strcasecmp(name, "option") == 0;
+
+	if (value && !acts && !strchr(value, '\n') && !strchr(name, '\n'))
+		fprintf(text->to, "%s=%s\n", name, value);
+}
+
+/* What a fence agent reads; for free(). */
+static char *write_options(const xmlNode *primitive)
+{
+	char *options = NULL;
+	size_t size;
+	struct text text = { primitive, open_memstream(&options, &size) };
+
+	if (!text.to)
+		return NULL;
+	cib_each_option(cib_agent(primitive), "instance_attributes", write_option, &text);
+	cib_each_option(primitive, "instance_attributes", write_option, &text);
+	fputs("action=validate-all\n", text.to); /* the last one counts */
+	return fclose(text.to) == 0 ? options : NULL;
+}
+
+/* The last reason that an agent gave, or else its last line. */
+static void copy_reason(const struct child *child, char *ret, size_t size)
+{
+	static const char mark[] = "ocf-exit-reason:";
+	const char *reason = NULL;
+
+	for (const char *at = child->errors; (at = strstr(at, mark)); at += strlen(mark))
+		reason = at + strlen(mark);
+	if (!reason)
+		reason = child->error;
+	if (*reason)
+		snprintf(ret, size, "%.*s", (int)strcspn(reason, "\n"), reason);
+	else
+		snprintf(ret, size, "validate-all ended with %d", child->status);
+}
+
+static void ask(int number, void *result)
+{
+	struct doctor_agent *agent = result;
+	const xmlNode *primitive = asked.agents[number].primitive, *type = cib_agent(primitive);
+	bool fences = xml_is(type, "class", "stonith");
+	auto_free char *options = fences ? write_options(primitive) : NULL;
+	char path[PATH_MAX];
+	const char *argv[] = { path, fences ? NULL : "validate-all", NULL };
+	struct child child = { .argv = argv, .input = options };
+	int r;
+
+	if (fences) {
+		snprintf(path, sizeof(path), "/usr/sbin/%s", xml_get(type, "type"));
+	} else {
+		set_environment(primitive);
+		snprintf(path, sizeof(path), "%s/resource.d/%s/%s", getenv("OCF_ROOT"),
+			xml_get(type, "provider"), xml_get(type, "type"));
+	}
+	r = child_run(&child, deadline_within(asked.deadline, AGENT_TIMEOUT));
+	if (r == -ENOENT)
+		snprintf(agent->problem, sizeof(agent->problem),
+			"its agent is not installed (there is no %.200s)", path);
+	else if (r == 0 && child.status && (fences || child.status != UNIMPLEMENTED))
+		copy_reason(&child, agent->problem, sizeof(agent->problem));
+	agent->silent = r < 0 && r != -ENOENT;
+}
+
+void doctor_ask_agents(
+	struct doctor_agent *agents, int count, const char *node, const struct deadline *deadline)
+{
+	static const char *const guards[PARALLEL_MAX];
+	struct doctor_agent answers[PARALLEL_MAX];
+	int errors[PARALLEL_MAX], left = deadline_left(deadline);
+	struct deadline work =
+		deadline_slice(deadline, left > 2 * END_TIME ? left - END_TIME : left / 2);
+
+	for (int first = 0; first < count; first += PARALLEL_MAX) {
+		int some = count - first < PARALLEL_MAX ? count - first : PARALLEL_MAX;
+
+		asked.agents = agents + first;
+		asked.node = node;
+		asked.deadline = &work;
+		parallel_guarded(ask, some, answers, sizeof(*answers), guards, errors, deadline);
+		for (int i = 0; i < some; i++) {
+			answers[i].primitive = agents[first + i].primitive;
+			answers[i].silent |= errors[i] < 0;
+			agents[first + i] = answers[i];
+		}
+	}
+}

@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * doctor_watchdog: whether watchdog fencing resets a lost host in time, and spares a healthy one.
+ * The right values are those of watchdog_timeouts(), which relevo join sets.
+ */
+#include "verbs/doctor/doctor_watchdog.h"
+
+#include <stdbool.h>
+#include <stdio.h>
+#include <strings.h>
+
+#include "base/log.h"
+#include "base/value.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cib/fence_devices.h"
+#include "cib/fence_levels.h"
+#include "cluster/fencing_time.h"
+#include "cluster/watchdog_timeouts.h"
+#include "verbs/doctor/doctor_facts.h"
+#include "verbs/doctor/doctor_findings.h"
+
+static const char *corosync_conf(const struct doctor *doctor)
+{
+	return doctor->facts ? doctor->facts->corosync_conf : NULL;
+}
+
+/* The timeouts that go with this node's watchdog. False if that is not known. */
+static bool find_timeouts(const struct doctor *doctor, struct watchdog_timeouts *ret)
+{
+	const char *conf = corosync_conf(doctor);
+
+	if (!doctor->facts || !doctor->facts->watchdog)
+		return false;
+	*ret = watchdog_timeouts(doctor->facts->watchdog, conf ? conf : "");
+	return true;
+}
+
+static bool relies_on_watchdog(const struct doctor *doctor)
+{
+	return fence_is_diskless(doctor->cib);
+}
+
+static void advise_join(struct doctor *doctor)
+{
+	char command[REASON_MAX];
+
+	fencing_watchdog_command(doctor->cib, corosync_conf(doctor), command, sizeof(command));
+	doctor_advise(doctor, "%s", command);
+}
+
+void check_watchdog(struct doctor *doctor)
+{
+	const char *name = fence_watchdog_option(doctor->cib);
+	long wait_s = fence_watchdog_wait(doctor->cib);
+	struct watchdog_timeouts right;
+	char value[32];
+
+	/* A negative one is pacemaker's word for twice the watchdog's. */
+	if (!find_timeouts(doctor, &right) || wait_s <= 0 || wait_s >= right.wait_s)
+		return;
+	doctor_find(
+		doctor, "%s is %ld s, and sbd's watchdog needs %ld s", name, wait_s, right.wait_s);
+	snprintf(value, sizeof(value), "%lds", right.wait_s);
+	doctor_command(doctor, "crm_attribute", "--name", name, "--update", value, NULL);
+}
+
+void check_watchdog_idle(struct doctor *doctor)
+{
+	const struct doctor_facts *facts = doctor->facts;
+
+	if (!facts || !relies_on_watchdog(doctor) || !fence_runs_watchdog(doctor->cib, facts->node))
+		return;
+	if (*facts->sbd_node && strcasecmp(facts->sbd_node, facts->node) != 0)
+		doctor_find(doctor, "sbd watches node '%s', and this one is '%s'", facts->sbd_node,
+			facts->node);
+	else if (facts->sbd_lacks_watchdog)
+		doctor_find(doctor, "SBD_WATCHDOG_DEV is /dev/null on '%s'", facts->node);
+	else
+		return;
+	advise_join(doctor);
+}
+
+void check_watchdog_policy(struct doctor *doctor)
+{
+	const char *policy = cib_property(doctor->cib, "no-quorum-policy");
+
+	if (!relies_on_watchdog(doctor) || strcasecmp(policy, "suicide") == 0 ||
+		strcasecmp(policy, "fence") == 0)
+		return;
+	doctor_find(doctor, "no-quorum-policy is %s", *policy ? policy : "stop");
+	advise_join(doctor);
+}
+
+/* sbd distrusts a quorum device that is slower than its watchdog, with disks as well. */
+static void check_qdevice(struct doctor *doctor, const struct watchdog_timeouts *right)
+{
+	long timeout_ms, sync_ms;
+
+	if (!watchdog_read_qdevice(corosync_conf(doctor), &timeout_ms, &sync_ms))
+		return;
+	if (sync_ms / 1000 > right->watchdog_s)
+		doctor_find(doctor,
+			"the quorum device's sync_timeout is %ld ms, and sbd's watchdog has only %ld s",
+			sync_ms, right->watchdog_s);
+	else if (relies_on_watchdog(doctor) && timeout_ms * 12 / 10 >= sync_ms)
+		doctor_find(doctor,
+			"qnetd drops a lost host after %ld ms, and the survivor waits only %ld ms for the vote",
+			timeout_ms * 12 / 10, sync_ms);
+	else
+		return;
+	doctor_advise(doctor,
+		"set timeout: %ld and sync_timeout: %ld in quorum.device of corosync.conf on all hosts, "
+		"run corosync-cfgtool -R, and restart corosync-qdevice on each",
+		right->qdevice_ms, right->qdevice_sync_ms);
+}
+
+void check_watchdog_reset(struct doctor *doctor)
+{
+	struct watchdog_timeouts right;
+
+	if (!corosync_conf(doctor) || !find_timeouts(doctor, &right))
+		return;
+	if (relies_on_watchdog(doctor) || doctor->facts->sbd_runs == KNOWN_YES)
+		check_qdevice(doctor, &right);
+	if (relies_on_watchdog(doctor) && !watchdog_suits_quorum(corosync_conf(doctor))) {
+		doctor_find(doctor, "two hosts have watchdog fencing and no third vote");
+		advise_join(doctor);
+	}
+}
+
+void check_watchdog_margin(struct doctor *doctor)
+{
+	const struct doctor_facts *facts = doctor->facts;
+	const char *conf = corosync_conf(doctor);
+	struct watchdog_timeouts right;
+
+	if (!relies_on_watchdog(doctor) || !find_timeouts(doctor, &right))
+		return;
+	if (right.watchdog_s < WATCHDOG_LEAST_S) {
+		doctor_find(doctor, "sbd's watchdog timeout is %ld s, and a busy host needs %d s",
+			right.watchdog_s, WATCHDOG_LEAST_S);
+		advise_join(doctor);
+	}
+	if (facts->sbd_start_delay < right.start_delay_s) {
+		doctor_find(doctor,
+			"SBD_DELAY_START is %ld s, and the fencing of this host can take %ld s",
+			facts->sbd_start_delay, right.start_delay_s);
+		advise_join(doctor);
+	}
+	if (conf && watchdog_needs_quorumd(conf) &&
+		(facts->quorumd_runs == KNOWN_NO || !watchdog_waits_for_all(conf))) {
+		doctor_find(doctor,
+			"without %s, '%s' resets itself if qnetd is unreachable while the other host is off",
+			watchdog_waits_for_all(conf) ? "relevo-quorumd" : "wait_for_all",
+			facts->node);
+		advise_join(doctor);
+	}
+}
+
+void check_watchdog_level(struct doctor *doctor)
+{
+	const char *name = fence_timeout_option(doctor->cib);
+	struct watchdog_timeouts right;
+	long ms = FENCE_TIMEOUT_MS;
+
+	cib_each_node (node, doctor->cib) {
+		const char *host = xml_get(node, "uname");
+
+		if (!relies_on_watchdog(doctor) || !fence_runs_watchdog(doctor->cib, host) ||
+			fence_has_watchdog(doctor->cib, host))
+			continue;
+		doctor_find(doctor, "no fencing level of node '%s' has the watchdog", host);
+		advise_join(doctor);
+	}
+	value_duration(cib_property(doctor->cib, name), 1000, &ms);
+	if (relies_on_watchdog(doctor) && find_timeouts(doctor, &right) &&
+		ms < right.fencing_timeout_s * 1000) {
+		doctor_find(doctor,
+			"%s is %ld s, and the watchdog needs %ld s after a device that hangs", name,
+			ms / 1000, right.fencing_timeout_s);
+		advise_join(doctor);
+	}
+}
+
+void check_softdog(struct doctor *doctor)
+{
+	if (!relies_on_watchdog(doctor) || !doctor->facts ||
+		doctor->facts->has_softdog != KNOWN_YES)
+		return;
+	doctor_find(doctor, "sbd on '%s' uses softdog", doctor->facts->node);
+	doctor_advise(doctor,
+		"enable the hardware watchdog in the firmware; sbd uses it from the next boot on");
+}

@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Rolling upgrade of the hosts. */
+#ifndef RELEVO_DRAIN_UPGRADE_H
+#define RELEVO_DRAIN_UPGRADE_H
+
+#include "base/deadline.h"
+#include "cli/message.h"
+
+/* Upgrades all hosts, or those of one name or site: drain_upgrade.c. */
+enum exit_code drain_upgrade(const char *name, const struct deadline *deadline);
+
+#endif

@@ -1,0 +1,393 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * drill: rehearses a failure on the real cluster. It refuses unless the cluster could bear one,
+ * asks, moves services away, measures what clients see, and leads all back.
+ */
+#include <errno.h>
+#include <jansson.h>
+#include <libxml/tree.h>
+#include <limits.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+#include <time.h>
+
+#include "base/deadline.h"
+#include "base/log.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cli/message.h"
+#include "cli/prompt.h"
+#include "cli/subcommand.h"
+#include "cluster/cluster_tools.h"
+#include "cluster/drain_state.h"
+#include "ocf/param.h"
+#include "relocate/health_checks.h"
+#include "relocate/probe.h"
+#include "relocate/relocate.h"
+#include "relocate/relocate_site.h"
+#include "relocate/relocation_record.h"
+#include "relocate/service_moves.h"
+#include "relocate/timed_constraints.h"
+#include "report/drill_report.h"
+#include "verbs/drill/drill_watchdog.h"
+#include "verbs/subcommands.h"
+
+static struct {
+	bool yes, really, json;
+	long port, limit;
+	const char *addresses, *folder;
+} options;
+
+static const struct param rows[] = {
+	{
+		.name = "yes",
+		.letter = 'y',
+		.flag = &options.yes,
+		.fallback = "false",
+		.summary = "Begin without a question.",
+	},
+	{
+		.name = "really",
+		.flag = &options.really,
+		.fallback = "false",
+		.summary =
+			"For cut, watchdog and blackout: yes, cut that node's power or reset it.",
+	},
+	{
+		.name = "limit",
+		.ms = &options.limit,
+		.max = 86400000,
+		.fallback = "10m",
+		.summary =
+			"How long the way there may take, and the way back. After that the cluster moves everything back by itself.",
+	},
+	{
+		.name = "address",
+		.str = &options.addresses,
+		.summary =
+			"More addresses to ask than those of the cluster's resources, as ADDRESS or ADDRESS:PORT, with commas between them.",
+	},
+	{
+		.name = "port",
+		.num = &options.port,
+		.min = 0,
+		.max = 65535,
+		.fallback = "0",
+		.summary =
+			"The TCP port to ask at the resources' addresses. 0: that of the cluster's balancer, if its configuration is on this node.",
+	},
+	{
+		.name = "folder",
+		.path = &options.folder,
+		.fallback = DRILL_FOLDER,
+		.summary = "Where reports are kept, and the last one is found.",
+	},
+	{
+		.name = "json",
+		.flag = &options.json,
+		.fallback = "false",
+		.summary = "Print the report as JSON.",
+	},
+	{ .more = common_options },
+};
+
+static enum exit_code choose_cut(struct relocation *run)
+{
+	const xmlDoc *view = run->record->services.document;
+	const char *name = run->record->name;
+	char hint[NAME_LIST_MAX] = "";
+
+	if (!scheduler_find_node(view, name)) {
+		for (const xmlNode *node = scheduler_find_node(view, NULL); node;
+			node = xml_next(node, "node"))
+			name_list_add(hint, "there are ", xml_get(node, "name"));
+		return cli_error(0, hint, "'%s' is no node", name);
+	}
+	if (strcmp(name, run->record->from) == 0)
+		return cli_error(0, "run it on another node", "this is '%s'", name);
+	if (!options.really)
+		return cli_error(0, "add --really if that is what you want", "this %s '%s'",
+			run->fault ? "resets" : "cuts the power of", name);
+	if (run->fault && run->fault->empties_first)
+		run->lease.nodes[0] = name;
+	else
+		run->cut = name;
+	return run->fault ? run->fault->check(run) : EXIT_OK;
+}
+
+static enum exit_code choose_move(struct relocation *run)
+{
+	const struct service_moves *services = &run->record->services;
+	const struct service_move *found = NULL;
+	const char *name = run->record->name;
+	char hint[NAME_LIST_MAX] = "";
+
+	for (int i = 0; i < services->count; i++) {
+		if (services->each[i].kind != MOVE_CLONE)
+			name_list_add(hint, "there are ", services->each[i].id);
+		if (strcmp(services->each[i].id, name) == 0 ||
+			strcmp(services->each[i].top, name) == 0)
+			found = &services->each[i];
+	}
+	if (!found)
+		return cli_error(0, *hint ? hint : NULL, "'%s' is no resource that can move", name);
+	if (found->kind == MOVE_CLONE)
+		return cli_error(0, "drill site NODE takes it from one of them",
+			"'%s' runs on several nodes at once", name);
+	if (!*found->home || strchr(found->home, ' '))
+		return cli_error(0, NULL, "'%s' does not run on one node", name);
+	run->lease.banned = found->top;
+	run->lease.promoted = found->kind == MOVE_PROMOTED;
+	run->lease.nodes[0] = found->home;
+	return EXIT_OK;
+}
+
+static const struct kind {
+	const char *name;
+	enum exit_code (*choose)(struct relocation *run);
+	const struct relocation_fault *fault;
+} kinds[] = {
+	{ "move", choose_move, NULL },
+	{ "site", relocate_choose_site, NULL },
+	{ "cut", choose_cut, NULL },
+	{ "watchdog", choose_cut, &drill_stall },
+	{ "blackout", choose_cut, &drill_blackout },
+	{ 0 },
+};
+
+/* True if a service that goes elsewhere would stay there: nothing outweighs that stickiness. */
+static bool is_stuck(const struct service_move *service, const xmlDoc *document)
+{
+	const xmlNode *primitive = cib_find_primitive(xmlDocGetRootElement(document), service->id);
+	const char *score = primitive ? cib_meta(primitive, "resource-stickiness") : NULL;
+
+	if (service->kind != MOVE_PRIMITIVE || !*service->to ||
+		strcmp(service->to, service->home) == 0)
+		return false;
+	return cib_score(score) == CIB_INFINITY;
+}
+
+/* Asks the cluster's scheduler what will happen. */
+static enum exit_code foresee(struct relocation *run)
+{
+	struct deadline deadline = deadline_in(run->patience);
+	struct service_moves *services = &run->record->services;
+	xmlDoc *cib = xmlCopyDoc((xmlDoc *)run->cib, 1), *view = NULL;
+	char why[REASON_MAX];
+	int r, changes = 0;
+
+	relocate_set_times(run);
+	timed_constraints_add(&run->lease, services, cib);
+	r = scheduler_ask(cib, run->cut, &deadline, &view, why);
+	xmlFreeDoc(cib);
+	if (r < 0)
+		return cli_error(0, NULL, "cannot foresee what would happen: %s", why);
+	service_moves_predict(services, view);
+	xmlFreeDoc(view);
+	for (int i = 0; i < services->count; i++) {
+		const struct service_move *service = &services->each[i];
+
+		changes += service->change != MOVE_NONE;
+		if (run->lease.banned && service->change == MOVE_STOP &&
+			strcmp(service->top, run->lease.banned) == 0)
+			return cli_error(0, "crm_simulate --live-check --show-scores says why",
+				"'%s' would stop: no other node may run it", service->id);
+		if (is_stuck(service, run->cib))
+			return cli_error(0, "set it to 1000, which holds the service, too",
+				"'%s' would not come back: its resource-stickiness is INFINITY",
+				service->id);
+	}
+	if (!changes && !run->cut && !run->fault)
+		return cli_error(0, NULL, "nothing would move: nothing runs there that can");
+	return EXIT_OK;
+}
+
+/* What speaks against a drill now, of the nodes too that it concerns. */
+static enum exit_code guard(const struct relocation *run, const xmlDoc *monitor)
+{
+	struct health_problems problems = { .count = 0 };
+	time_t lease = timed_constraints_expiry(run->cib);
+	const xmlNode *drained = drain_next_constraint(run->cib, NULL);
+	const char *self = run->record->from;
+
+	health_check(monitor, run->cib, &problems);
+	if (!problems.count && !scheduler_is_idle(run->record->services.document))
+		return cli_error(
+			0, "crm_resource --wait waits for that", "not now: the cluster is at work");
+	if (lease > time(NULL))
+		return cli_error(0, NULL, RELOCATE_BUSY, (long)(lease - time(NULL)));
+	if (drained)
+		return cli_error(0, "relevo drain --end brings its services back",
+			"not now: '%s' is drained", xml_get(drained, "node"));
+	if (run->cut || run->fault)
+		health_check_quorum(run->cib, run->record->name, run->patience, &problems);
+	/* The drills of the watchdog need no fence device. */
+	if (run->cut && !run->fault)
+		health_check_fencing(monitor, run->cib, self, run->cut, run->patience, &problems);
+	for (int i = 0; run->lease.nodes[i] && !run->fault; i++)
+		health_check_fencing(
+			monitor, run->cib, self, run->lease.nodes[i], run->patience, &problems);
+	return problems.count ? health_refuse(&problems) : EXIT_OK;
+}
+
+/* Reads the cluster, and finds out what the drill would do to it. */
+static enum exit_code prepare(
+	struct relocation *run, const struct kind *kind, const struct deadline *deadline)
+{
+	struct relocation_record *record = run->record;
+	xmlDoc *cib = NULL, *monitor = NULL, *view = NULL;
+	char why[REASON_MAX];
+	enum exit_code code;
+	int r;
+
+	if ((r = cluster_read(CLUSTER_CIB, deadline, &cib, why)) < 0 ||
+		(r = cluster_read(CLUSTER_MONITOR, deadline, &monitor, why)) < 0 ||
+		(r = scheduler_ask(NULL, NULL, deadline, &view, why)) < 0)
+		return cli_error(0, cluster_hint(r), "%s", why);
+	run->cib = cib;
+	service_moves_begin(view, &record->services);
+	cluster_own_name(record->from, deadline);
+	run->fault = kind->fault;
+	code = kind->choose(run);
+	if (code == EXIT_OK)
+		code = guard(run, monitor);
+	xmlFreeDoc(monitor);
+	return code == EXIT_OK ? foresee(run) : code;
+}
+
+static enum exit_code find_clients(const struct relocation *run)
+{
+	struct probe *client = &run->record->client;
+	char bad[80];
+	int r = probe_open(client);
+
+	if (r < 0)
+		return cli_error(-r, NULL, "no memory for the client");
+	probe_add_resources(run->cib, options.port, client);
+	r = options.addresses ? probe_add_list(options.addresses, client, bad) : 0;
+	if (r == -ENOSPC)
+		return cli_error(0, NULL, "%d addresses are the most", PROBE_TARGETS);
+	if (r < 0)
+		return cli_error(0, "ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT",
+			"'%s' is no address that can be asked", bad);
+	probe_try_targets(client);
+	return EXIT_OK;
+}
+
+/* Who will notice. */
+static void describe(const struct relocation *run)
+{
+	const struct relocation_record *record = run->record;
+
+	cli_print_line(run->says, "drill %s %s:", record->what, record->name);
+	if (run->fault)
+		cli_print_line(run->says,
+			"  node %s %s; all that runs there outside of the cluster ends",
+			record->name, run->fault->warning);
+	else if (run->cut)
+		cli_print_line(run->says,
+			"  node %s loses its power, and so does all that runs there outside of the cluster",
+			run->cut);
+	for (int i = 0; i < record->services.count; i++)
+		move_describe(&record->services.each[i], run->says);
+	for (int i = 0; i < record->client.count; i++)
+		cli_print_line(run->says, "  clients of %s %s", record->client.targets[i].name,
+			record->client.targets[i].answered
+				? "may notice"
+				: "are not measured: it does not answer here (--port names an open one)");
+	if (!service_moves_any_leaves(&record->services))
+		return;
+	if (!record->client.count)
+		cli_print_line(
+			run->says, "  no address is known to measure (give one with --address)");
+	cli_print_line(run->says, "Then everything moves back to where it is now.");
+}
+
+static enum exit_code report(const struct relocation_record *record)
+{
+	json_t *last = drill_report_last(options.folder, record), *now = drill_report_json(record);
+	char path[PATH_MAX];
+	int r = drill_report_save(options.folder, record, now, last, path);
+
+	if (options.json) {
+		json_dumpf(now, stdout, DRILL_JSON);
+		putchar('\n');
+	} else {
+		drill_report_print(now, last, stdout);
+	}
+	if (r < 0)
+		cli_error(-r, NULL, "cannot write the report '%s'", path);
+	else if (!options.json)
+		cli_print_line(
+			stdout, "%s.svg is the picture, .json and .txt are the report", path);
+	json_decref(last);
+	json_decref(now);
+	return r < 0 || *record->problem ? EXIT_PROBLEM : EXIT_OK;
+}
+
+static enum exit_code run_drill(char *const operands[], const struct deadline *deadline)
+{
+	static struct relocation_record record;
+	struct relocation run = {
+		.record = &record,
+		.limit = options.limit,
+		.patience = deadline_left(deadline),
+		.says = options.json ? stderr : stdout,
+	};
+	const struct kind *kind = kinds;
+	enum exit_code code;
+	int r;
+
+	while (kind->name && strcasecmp(kind->name, operands[0]) != 0)
+		kind++;
+	if (!kind->name)
+		return cli_error(0,
+			"move RESOURCE, site NAME, cut NODE, watchdog NODE or blackout NODE",
+			"'%s' is no drill", operands[0]);
+	if (cluster_from_file())
+		return cli_error(0, "unset CIB_file CIB_shadow",
+			"a drill needs the running cluster, and pacemaker's tools are set to a file");
+	if (options.limit < RELOCATE_LIMIT_MIN)
+		return cli_error(0, NULL, "--limit is %d s at least", RELOCATE_LIMIT_MIN / 1000);
+	record.what = kind->name;
+	record.name = operands[1];
+	r = drill_report_prepare(options.folder);
+	if (r < 0)
+		return cli_error(-r, "name another one with --folder",
+			"cannot keep a report in '%s'", options.folder);
+	code = prepare(&run, kind, deadline);
+	if (code == EXIT_OK)
+		code = find_clients(&run);
+	if (code == EXIT_OK) {
+		describe(&run);
+		code = cli_confirm(options.yes, NULL, run.says);
+	}
+	if (code != EXIT_OK)
+		return code;
+	r = probe_start(&record.client);
+	if (r < 0)
+		return cli_error(-r, NULL, "cannot start the client");
+	code = relocate_round_trip(&run) ? report(&record) : EXIT_REFUSED;
+	probe_stop(&record.client);
+	return code;
+}
+
+const struct subcommand drill_subcommand = {
+	.name = "drill",
+	.operands = "move|site|cut|watchdog|blackout NAME",
+	.least = 2,
+	.most = 2,
+	.summary = "Rehearse a failure on the real cluster, and move everything back",
+	.text = "drill move RESOURCE has a resource run on another node for a moment. "
+		"drill site NAME empties a node, or all nodes whose attribute site is NAME. "
+		"drill cut NODE has the cluster fence a node. "
+		"drill watchdog NODE empties a node and proves that its watchdog device resets it. "
+		"drill blackout NODE rehearses the loss of a site: it cuts a node off and makes its fence devices unreachable, so that only watchdog fencing is left. "
+		"It refuses while the cluster could not bear a failure, names who will notice, and asks. "
+		"It measures how long the addresses were silent, compares that with the last such drill, and writes a report and a picture. "
+		"All that it changes has an end: if this command or its node dies, the cluster moves everything back by itself.",
+	.options = rows,
+	.run = run_drill,
+};

@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Creates the backing disks that a joining host lacks. */
+#ifndef RELEVO_JOIN_DISKS_H
+#define RELEVO_JOIN_DISKS_H
+
+#include "cli/message.h"
+#include "verbs/join/join_context.h"
+
+/* The volumes that the host lacks: checks that there is room for them, and adds what makes them. */
+enum exit_code join_check_disks(struct join *join);
+void join_describe_disks(const struct join *join);
+void join_plan_disks(struct join *join);
+
+#endif

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Finds, tests and configures a fence device for each host. */
+#ifndef RELEVO_JOIN_FENCE_H
+#define RELEVO_JOIN_FENCE_H
+
+#include <stdbool.h>
+
+#include "cli/message.h"
+#include "verbs/join/join_context.h"
+
+/*
+ * Finds a fence device for each host, by options, questions or in the cluster, and tries it from
+ * here. Adds what brings them into the cluster, and tries them from there.
+ */
+enum exit_code join_check_fencing(struct join *join);
+void join_describe_fencing(const struct join *join);
+
+/* True if this command sets up sbd on the host. */
+void join_plan_fencing_files(struct join *join);
+void join_plan_fencing(struct join *join);
+void join_forget_fencing(void);
+
+/* The fence devices that this command adds, as a <cib>. */
+const char *join_write_devices(struct join *join);
+bool join_adds_devices(void);
+
+#endif

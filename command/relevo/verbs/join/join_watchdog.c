@@ -1,0 +1,386 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * join_watchdog: whether the cluster gets watchdog fencing, keeps it or loses it, and whether the
+ * hosts are fit for it. The steps themselves are those of watchdog_plan.h.
+ */
+#include "verbs/join/join_watchdog.h"
+
+#include <libxml/tree.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include <unistd.h>
+
+#include "base/cleanup.h"
+#include "base/host_name.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cib/fence_devices.h"
+#include "cli/message.h"
+#include "cluster/corosync_conf.h"
+#include "cluster/watchdog_levels.h"
+#include "cluster/watchdog_timeouts.h"
+#include "fencing/sbd_config.h"
+#include "remote/host_facts.h"
+#include "remote/plan.h"
+#include "remote/watchdog_plan.h"
+#include "verbs/join/join_context.h"
+#include "verbs/join/join_fence.h"
+
+static const xmlNode *cib_root(const struct join *join)
+{
+	return join->cib ? xmlDocGetRootElement(join->cib) : NULL;
+}
+
+static bool uses_sbd_disks(const struct join *join)
+{
+	return join_options.disk || (join->cib && fence_uses_pills(cib_root(join)));
+}
+
+/* pacemaker-remoted exits on a node without sbd, unless a fence_watchdog device leaves it out. */
+static const char *find_remote_node(const struct join *join)
+{
+	const xmlNode *cib = cib_root(join), *resource = NULL;
+	const char *name = NULL;
+
+	while (cib && (resource = cib_next_primitive(cib, resource))) {
+		if (cib_is_agent(resource, watchdog_agents))
+			return NULL;
+		if (cib_is_agent(resource, remote_agents))
+			name = xml_get(resource, "id");
+	}
+	return name;
+}
+
+static bool has_third_vote(const struct join *join)
+{
+	struct corosync_node ring[3];
+	int nodes = join->is_fresh ? 0 : corosync_conf_hosts(join->old, ring, 3);
+
+	for (int i = 0; i < join->count; i++)
+		nodes += join->host[i].in_ring && !join->host[i].was_known;
+	return nodes >= 3 || join->has_qnetd;
+}
+
+/* True if corosync on the host that comes is a member, whatever its Pacemaker does. */
+static bool is_in_ring(const struct join *join)
+{
+	for (const xmlNode *state = xml_child(xml_child(cib_root(join), "status"), "node_state");
+		state; state = xml_next(state, "node_state"))
+		if (xml_is(state, "uname", join->there->name))
+			return cib_node_has_state(state, "in_ccm", "true");
+	return false;
+}
+
+static bool ask_for_watchdog(void)
+{
+	char answer[64];
+
+	puts("Watchdog fencing lets a lost site fail over without a person, although its BMC is lost, too.\n"
+	     "The cost: a host that stalls for 10 s or loses quorum resets itself.");
+	for (;;) {
+		fputs("Add watchdog fencing? [Y/n] ", stdout);
+		fflush(stdout);
+		if (!fgets(answer, sizeof(answer), stdin))
+			return false;
+		answer[strcspn(answer, "\r\n")] = '\0';
+		if (!*answer || strcasecmp(answer, "y") == 0 || strcasecmp(answer, "yes") == 0)
+			return true;
+		if (strcasecmp(answer, "n") == 0 || strcasecmp(answer, "no") == 0)
+			return false;
+	}
+}
+
+static enum exit_code check_options(const struct join *join)
+{
+	long ms = join_options.watchdog_timeout;
+	bool adds = join_options.watchdog || ms;
+
+	if (adds && join_options.no_watchdog)
+		return cli_error(0, "choose one", "--no-watchdog contradicts --watchdog%s",
+			join_options.watchdog ? "" : "-timeout");
+	if (ms && (ms % 1000 || ms < WATCHDOG_LEAST_S * 1000 || ms > WATCHDOG_MOST_S * 1000))
+		return cli_error(0, "a shorter one resets healthy hosts under load",
+			"--watchdog-timeout takes whole seconds from %d to %d", WATCHDOG_LEAST_S,
+			WATCHDOG_MOST_S);
+	if (adds && uses_sbd_disks(join))
+		return cli_error(0, "leave out --watchdog",
+			"nothing was done: sbd fences by shared disks here, which needs no BMC either");
+	return EXIT_OK;
+}
+
+enum exit_code join_choose_watchdog(struct join *join)
+{
+	struct join_watchdog *state = &join->watchdog;
+	long pending = join->cib ? watchdog_pending(cib_root(join)) : -1;
+	bool may_ask = !plan_options.yes && !plan_options.print && isatty(STDIN_FILENO);
+	bool is_on = join->cib && fence_is_diskless(cib_root(join));
+	enum exit_code code = check_options(join);
+
+	if (code != EXIT_OK || uses_sbd_disks(join))
+		return code;
+	if (pending >= 0 && join->is_dead && is_in_ring(join))
+		return cli_error(0, "wait a minute, or type there: systemctl start pacemaker",
+			"nothing was done: an interrupted change has stopped Pacemaker on '%s'",
+			join->there->name);
+	state->was_on = is_on;
+	state->is_chosen = true;
+	if (join_options.watchdog || join_options.watchdog_timeout || join_options.no_watchdog) {
+		state->change.wanted = !join_options.no_watchdog;
+	} else if (pending >= 0) {
+		state->change.wanted = pending > 0;
+	} else if (!is_on && may_ask && !join->is_dead && has_third_vote(join)) {
+		state->change.wanted = state->is_chosen = ask_for_watchdog();
+	} else {
+		/* A new fence device changes the levels, and every node needs its password. */
+		state->change.wanted = is_on;
+		state->is_chosen = is_on && (join_options.bmc || join_options.fence) &&
+				   watchdog_levels_exist(cib_root(join));
+	}
+	/* Replacing a host must not need the third node as well. */
+	if (join->is_dead && pending < 0 && state->change.wanted == is_on &&
+		!join_options.watchdog_timeout)
+		state->is_chosen = false;
+	if (state->change.wanted && !has_third_vote(join))
+		return cli_error(0,
+			is_on ? "add --vote=c or --vote=qnetd:c, or --no-watchdog"
+			      : "add --vote=c or --vote=qnetd:c",
+			"nothing was done: watchdog fencing needs a third vote, or the surviving host would reset itself");
+	if (state->change.wanted && !is_on && find_remote_node(join))
+		return cli_error(0,
+			"first add a stonith:fence_watchdog device 'watchdog' whose pcmk_host_list has only the hosts",
+			"nothing was done: remote node '%s' would need sbd, too",
+			find_remote_node(join));
+	return EXIT_OK;
+}
+
+char *join_fit_corosync(struct join *join, char *conf)
+{
+	struct join_watchdog *state = &join->watchdog;
+	struct watchdog_change *change = &state->change;
+	auto_free char *before = strdup(conf);
+	long seconds = join_options.watchdog_timeout / 1000;
+
+	if (uses_sbd_disks(join) && join->changes) {
+		seconds = join_options.disk ? SBD_DEFAULT_S : sbd_config_watchdog();
+		change->timeouts = watchdog_timeouts(seconds ? seconds : SBD_DEFAULT_S, conf);
+		return watchdog_fit_qdevice(conf, &change->timeouts);
+	}
+	state->is_chosen =
+		state->is_chosen || (state->was_on && (join->changes || join->is_resumed));
+	if (!state->is_chosen)
+		return conf;
+	if (!seconds)
+		seconds = join->cib ? watchdog_kept_timeout(cib_root(join)) : WATCHDOG_LEAST_S;
+	change->timeouts = watchdog_timeouts(seconds, conf);
+	if (state->was_on && watchdog_needs_quorumd(join->old) && !watchdog_needs_quorumd(conf))
+		conf = corosync_conf_set(conf, "quorum.wait_for_all", NULL);
+	if (change->wanted)
+		conf = watchdog_add_to_corosync(conf, &change->timeouts);
+	else if (state->was_on || join->is_fresh || watchdog_pending(cib_root(join)) >= 0)
+		conf = watchdog_remove_from_corosync(conf);
+	state->changes_corosync = strcmp(before, conf) != 0;
+	return conf;
+}
+
+/* A line of `watchdog-host facts`, or "". */
+static const char *read_fact(struct join *join, const struct join_host *host, const char *key)
+{
+	size_t size, length = strlen(key);
+	const char *line = host_part(host->reply, "watchdog", &size), *end = line + size;
+
+	for (; line < end; line += strcspn(line, "\n") + 1)
+		if (strncmp(line, key, length) == 0 && line[length] == '=')
+			return plan_text(&join->plan, "%.*s", (int)strcspn(line + length + 1, "\n"),
+				line + length + 1);
+	return "";
+}
+
+static bool is_fact(struct join *join, const struct join_host *host, const char *key)
+{
+	return strcmp(read_fact(join, host, key), "yes") == 0;
+}
+
+static enum exit_code check_host(struct join *join, const struct join_host *host)
+{
+	const char *holder = read_fact(join, host, "holder");
+
+	if (strncmp(read_fact(join, host, "device"), "none", 4) == 0)
+		return cli_error(0, "enable one in the firmware, or use a kernel with softdog",
+			"nothing was done: '%s' has no watchdog", host->name);
+	if (*holder)
+		return cli_error(0,
+			strcmp(holder, "systemd") == 0
+				? "set RuntimeWatchdogSec=0 in system.conf, then systemctl daemon-reexec"
+				: "stop and disable that program",
+			"nothing was done: %s uses the watchdog of '%s', and sbd needs it", holder,
+			host->name);
+	if (is_fact(join, host, "disks"))
+		return cli_error(0, "remove SBD_DEVICE from sbd's configuration there",
+			"nothing was done: sbd on '%s' is configured with shared disks",
+			host->name);
+	if (!host->is_new && !join->changes && !join->is_resumed &&
+		corosync_conf_has_qdevice(join->old) && !is_fact(join, host, "device_vote"))
+		return cli_error(0, "corosync-qdevice-tool -s there shows why",
+			"nothing was done: qnetd does not vote for '%s', which would reset itself when the other host fails",
+			host->name);
+	return EXIT_OK;
+}
+
+/* True if the host's daemons run as they are wanted. */
+static bool runs_as_wanted(struct join *join, const struct join_host *host)
+{
+	const struct watchdog_change *change = &join->watchdog.change;
+
+	if (!change->wanted)
+		return !is_fact(join, host, "enabled") && !is_fact(join, host, "running");
+	return !host->is_new && is_fact(join, host, "enabled") && is_fact(join, host, "prepared") &&
+	       is_fact(join, host, "running") &&
+	       host_name_equal(read_fact(join, host, "name"), host->name) &&
+	       atol(read_fact(join, host, "timeout")) == change->timeouts.watchdog_s &&
+	       (!watchdog_needs_quorumd(join->conf) || is_fact(join, host, "wait_for_all"));
+}
+
+enum exit_code join_check_watchdog(struct join *join)
+{
+	struct join_watchdog *state = &join->watchdog;
+	bool wanted = state->change.wanted;
+	enum exit_code code = EXIT_OK;
+
+	state->change.conf = join->conf;
+	state->change.hosts = join_names(join, JOIN_RING);
+	state->restarts =
+		state->is_chosen && !join->is_fresh &&
+		(state->changes_corosync || watchdog_pending(cib_root(join)) >= 0 ||
+			(state->was_on && (!wanted || join->changes || join->is_resumed)));
+	for (int i = 0; i < join->count && code == EXIT_OK; i++) {
+		const struct join_host *host = &join->host[i];
+
+		if (!host->in_ring)
+			continue;
+		if (state->is_chosen && !join->is_fresh && !runs_as_wanted(join, host))
+			state->restarts = true;
+		if (wanted && (state->is_chosen || host->is_new))
+			code = check_host(join, host);
+	}
+	for (int i = 0; i < join->count && code == EXIT_OK; i++) {
+		const struct join_host *host = &join->host[i];
+		bool is_needed = join_needs_sbd(join, host) || (state->restarts && host->in_ring);
+
+		if (is_needed && !*read_fact(join, host, "version"))
+			return cli_error(0, "upgrade the package relevo there",
+				"nothing was done: relevo on '%s' is too old to set up sbd",
+				host->name);
+	}
+	if (code == EXIT_OK && state->restarts)
+		code = watchdog_check_maintenance(cib_root(join));
+	return code;
+}
+
+static void describe_devices(struct join *join)
+{
+	for (int i = 0; i < join->count; i++) {
+		const struct join_host *host = &join->host[i];
+		const char *device = read_fact(join, host, "device");
+
+		if (!join_needs_sbd(join, host))
+			continue;
+		if (strncmp(device, "softdog", 7) == 0)
+			printf("  %-8s has no watchdog but softdog, which cannot reset a kernel that hangs\n",
+				host->name);
+		else
+			printf("  %-8s has the watchdog %s\n", host->name,
+				device + strcspn(device, " ") + (strchr(device, ' ') != NULL));
+	}
+}
+
+void join_describe_watchdog(struct join *join)
+{
+	const struct join_watchdog *state = &join->watchdog;
+	const struct watchdog_timeouts *timeouts = &state->change.timeouts;
+
+	describe_devices(join);
+	if (join_options.disk)
+		puts("A lost host needs no person, also without power: its watchdog ends it if it cannot read the disk.");
+	if (state->is_chosen && state->change.wanted)
+		printf("Watchdog fencing: a lost host that no fence device can reach counts as off after %ld s.\n"
+		       "A host that stalls for %ld s or loses quorum resets itself.\n",
+			timeouts->wait_s, timeouts->watchdog_s);
+	else if (state->was_on && !state->change.wanted)
+		puts("Watchdog fencing is removed.");
+	if (state->restarts)
+		puts("Pacemaker restarts on each host. Resources keep running, but do not fail over meanwhile.");
+}
+
+void join_warn_of_site_loss(struct join *join)
+{
+	const char *vote = has_third_vote(join) ? "" : " --vote=qnetd:HOST";
+
+	if (join->watchdog.change.wanted || uses_sbd_disks(join) || join_options.no_watchdog)
+		return;
+	cli_report("warning",
+		"if a site is lost with its fence device, failover waits for a person (relevo join %s%s --watchdog changes that)",
+		join->there->name, vote);
+}
+
+void join_plan_watchdog_before(struct join *join)
+{
+	const struct join_watchdog *state = &join->watchdog;
+	const char *new = join_names(join, JOIN_NEW);
+	struct plan *plan = &join->plan;
+
+	/* Debian's package enables sbd, which would reset the host whenever it lacks quorum. */
+	for (int i = 0; i < join->count && (state->restarts || !state->change.wanted); i++) {
+		const struct join_host *host = &join->host[i];
+
+		if (host->is_new && is_fact(join, host, "enabled") &&
+			!is_fact(join, host, "disks") && !uses_sbd_disks(join))
+			plan_type(plan, host->name, WATCHDOG_HOST " disable");
+	}
+	if (state->restarts)
+		watchdog_plan_suspend(plan, &state->change, join_names(join, JOIN_OLD));
+	else if (state->change.wanted && join->is_fresh)
+		watchdog_plan_prepare(plan, &state->change, new);
+	else if (state->change.wanted && *new &&is_fact(join, join->here, "wait_for_all"))
+		watchdog_plan_quorumd(plan, join->conf, new);
+}
+
+/* The CIB with the fence devices that this command adds, for xmlFreeDoc(). */
+static xmlDoc *foresee_cib(struct join *join)
+{
+	const char *text = join_write_devices(join);
+	xmlDoc *added = xml_read(text, strlen(text)), *cib;
+	xmlNode *resources;
+
+	if (!join->cib)
+		return added;
+	cib = xmlCopyDoc(join->cib, 1);
+	watchdog_levels_remove(cib);
+	resources = xml_child(cib_configuration(xmlDocGetRootElement(cib)), "resources");
+	cib_each_primitive (device, xmlDocGetRootElement(added))
+		if (!cib_find_primitive(xmlDocGetRootElement(cib), xml_get(device, "id")))
+			xmlAddChild(resources, xmlDocCopyNode((xmlNode *)device, cib, 1));
+	xmlFreeDoc(added);
+	return cib;
+}
+
+enum exit_code join_plan_watchdog_after(struct join *join)
+{
+	const struct join_watchdog *state = &join->watchdog;
+	xmlDoc *cib = foresee_cib(join);
+	enum exit_code code = EXIT_OK;
+
+	if (state->restarts)
+		watchdog_plan_resume(&join->plan, &state->change);
+	if (state->is_chosen && state->change.wanted)
+		code = watchdog_plan_arm(&join->plan, &state->change, xmlDocGetRootElement(cib));
+	else if (state->change.wanted && join_adds_devices() &&
+		 watchdog_levels_exist(cib_root(join)))
+		code = watchdog_plan_levels(&join->plan, xmlDocGetRootElement(cib));
+	xmlFreeDoc(cib);
+	if (state->restarts)
+		watchdog_plan_end(&join->plan);
+	return code;
+}

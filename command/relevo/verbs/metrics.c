@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * relevo metrics: the state of the cluster for Prometheus, as a text, a file or an HTTP answer; and
+ * over HTTP the page for browsers, too. A row for each metric has the function that prints its
+ * samples. Of an HTTP request it looks at the first line; what a client says of itself does not
+ * matter.
+ */
+#include <errno.h>
+#include <jansson.h>
+#include <signal.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/cleanup.h"
+#include "base/deadline.h"
+#include "base/file.h"
+#include "base/log.h"
+#include "base/state.h"
+#include "cli/message.h"
+#include "cli/output_file.h"
+#include "cli/subcommand.h"
+#include "cluster/cluster_query.h"
+#include "ocf/param.h"
+#include "report/dashboard.h"
+#include "report/http_server.h"
+#include "report/outage_log.h"
+#include "report/prometheus.h"
+#include "verbs/subcommands.h"
+
+#define CLIENT_MS      5000  /* for a client to send its request, or to read the answer */
+#define PAGE_CLIENT_MS 30000 /* for a telephone far from anywhere to read the page */
+
+/* The last page, for who asks within so many seconds. */
+#define SHARED    4
+#define PAGE      STATE_DIR "/page.html"
+#define PAGE_LOCK STATE_DIR "/page.lock"
+
+static struct {
+	const char *output;
+	bool http;
+} metrics;
+
+static const struct param options[] = {
+	{
+		.name = "output",
+		.letter = 'o',
+		.str = &metrics.output,
+		.summary =
+			"Write them to this file, whole or not at all: for node_exporter's textfile "
+			"collector, NAME.prom in its folder.",
+	},
+	{
+		.name = "http",
+		.flag = &metrics.http,
+		.fallback = "false",
+		.summary = "Answer an HTTP request that comes on standard input, as "
+			   "relevo-metrics.socket has it.",
+	},
+	{ .more = common_options },
+};
+
+/* Prints the metrics. 0, or -errno if the cluster did not answer. */
+static int collect(FILE *to, const struct deadline *deadline)
+{
+	struct cluster_query look;
+	char why[REASON_MAX];
+	long long now = time(NULL);
+	int r = cluster_query_run(&look, deadline, why);
+
+	if (r == 0) {
+		json_t *ledger = outage_log_record(&look.picture, now, deadline);
+
+		prometheus_print(&look, ledger, now, to);
+		json_decref(ledger);
+	} else {
+		prometheus_print_down(to);
+		cli_error(0, NULL, "%s", why);
+	}
+	cluster_query_free(&look);
+	return r;
+}
+
+/* Prints the page of a new look, which counts outages as the metrics do. */
+static void look_for_page(const char *before, const struct deadline *deadline, FILE *to)
+{
+	struct cluster_query look;
+	char why[REASON_MAX];
+	long long now = time(NULL);
+
+	if (cluster_query_run(&look, deadline, why) == 0) {
+		json_t *ledger = outage_log_record(&look.picture, now, deadline);
+
+		dashboard_print(&look, ledger, now, to);
+		json_decref(ledger);
+	} else {
+		dashboard_print_down(&look, why, before, deadline, to);
+		cli_error(0, NULL, "%s", why);
+	}
+	cluster_query_free(&look);
+}
+
+/* True if another request has looked just now. */
+static bool is_fresh(void)
+{
+	struct stat status;
+	long long age = stat(PAGE, &status) < 0 ? -1 : time(NULL) - status.st_mtim.tv_sec;
+
+	return age >= 0 && age < SHARED;
+}
+
+/*
+ * The page, as text for free(), or NULL. However many ask, there is one look at a time, and all who
+ * came meanwhile have its page.
+ */
+static char *share_page(const struct deadline *deadline, size_t *ret_size)
+{
+	int r = state_make_folder();
+	auto_close int locked = r < 0 ? r : file_lock(PAGE_LOCK, deadline);
+	char *before = file_text(PAGE, DASHBOARD_MAX, ret_size), *text = NULL;
+	struct deadline mine = deadline_in(cli_options.timeout);
+	FILE *to;
+
+	if (before && (locked == -ETIMEDOUT || is_fresh()))
+		return before;
+	to = open_memstream(&text, ret_size);
+	if (to)
+		look_for_page(before, &mine, to);
+	free(before);
+	if (!to || fclose(to) != 0)
+		return NULL;
+	if (locked >= 0)
+		file_write(PAGE, text, *ret_size, 0600);
+	return text;
+}
+
+/* Reads the request first: who asks for something else costs the cluster nothing. */
+static enum exit_code answer(const struct deadline *deadline)
+{
+	struct deadline client = deadline_slice(deadline, CLIENT_MS);
+	auto_free char *text = NULL;
+	size_t size = 0;
+	struct http_request request;
+	int status = http_request_read(STDIN_FILENO, &client, &request), r;
+
+	signal(SIGPIPE, SIG_IGN);
+	if (status == 200 && request.page) {
+		text = share_page(deadline, &size);
+		status = text ? 200 : 503;
+	} else if (status == 200) {
+		FILE *to = open_memstream(&text, &size);
+
+		if (to)
+			collect(to, deadline);
+		if (!to || fclose(to) != 0)
+			status = 503;
+	}
+	if (status < 0)
+		return cli_error(-status, NULL, "no HTTP request came");
+	client = deadline_in(request.page ? PAGE_CLIENT_MS : CLIENT_MS);
+	r = http_respond(STDOUT_FILENO, status, &request, text, size, &client);
+	return r < 0 ? EXIT_PROBLEM : EXIT_OK;
+}
+
+static enum exit_code run(char *const operands[], const struct deadline *deadline)
+{
+	auto_free char *text = NULL;
+	size_t size = 0;
+	FILE *to;
+	int r;
+
+	(void)operands;
+	if (metrics.http)
+		return answer(deadline);
+	to = open_memstream(&text, &size);
+	r = to ? collect(to, deadline) : -ENOMEM;
+	if (!to || fclose(to) != 0)
+		return cli_error(ENOMEM, NULL, "cannot make the metrics");
+	if (!metrics.output)
+		fwrite(text, 1, size, stdout);
+	else if (output_file_write(metrics.output, text, size) != EXIT_OK)
+		return EXIT_REFUSED;
+	if (r == -ENOENT || r == -ENOTCONN)
+		return EXIT_REFUSED;
+	return r < 0 ? EXIT_PROBLEM : EXIT_OK;
+}
+
+const struct subcommand metrics_subcommand = {
+	.name = "metrics",
+	.operands = "",
+	.summary = "Print the cluster's state for Prometheus",
+	.text = "Each node answers for the whole cluster. Outages and fencings are counted from look to "
+		"look, in /var/lib/relevo/metrics.json; relevo status shows those of this month and "
+		"the last. If the cluster does not answer, relevo_cluster_up is 0 and the other "
+		"metrics are missing. Over HTTP a browser gets the page of relevo status --html.",
+	.options = options,
+	.run = run,
+};

@@ -1,0 +1,235 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * restore_use: whether anybody uses the guest that is to be restored: the cluster, by the
+ * parameters of its resources in the CIB and by crm_mon, or libvirt on this node.
+ */
+#include "verbs/restore/restore_use.h"
+
+#include <errno.h>
+#include <libxml/tree.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/cleanup.h"
+#include "base/deadline.h"
+#include "base/file.h"
+#include "base/helper.h"
+#include "base/log.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cli/message.h"
+#include "cluster/cluster_tools.h"
+#include "guest/guest_xml.h"
+#include "libvirt/virt_xml.h"
+#include "verbs/restore/restore_context.h"
+
+/* The cluster's resource that runs a guest. */
+struct cluster_guest {
+	char resource[256]; /* "" if none of the cluster's resources is this guest */
+	bool stopped;       /* the cluster runs it nowhere, and will not start it by itself */
+};
+
+static bool runs_guest(const xmlNode *primitive, const char *guest)
+{
+	const char *name = cib_parameter(primitive, "name"), *why;
+	const char *path = cib_parameter(primitive, "config");
+	struct domain_xml domain;
+	auto_free char *text = NULL;
+	size_t size;
+
+	if (!*path)
+		path = cib_parameter(primitive, "xmfile");
+	if (*name)
+		return strcmp(name, guest) == 0;
+	text = *path ? file_text(path, DOMAIN_XML_MAX, &size) : NULL;
+	if (!text || domain_xml_parse(text, size, &domain, &why) < 0)
+		return xml_is(primitive, "id", guest);
+	return strcmp(domain.name, guest) == 0;
+}
+
+/* The cluster does not run it, and neither will it start it by itself. */
+static bool rests(const xmlNode *resource)
+{
+	return xml_is(resource, "active", "false") &&
+	       (strcasecmp(xml_get(resource, "target_role"), "Stopped") == 0 ||
+		       xml_is(resource, "managed", "false"));
+}
+
+/* How many of crm_mon's resources have this name and, if `resting`, rest. */
+static int count_resources(const xmlNode *parent, const char *name, bool resting)
+{
+	int count = 0;
+
+	xml_each (node, parent, NULL) {
+		count += count_resources(node, name, resting);
+		if (xml_named(node, "resource") && xml_is(node, "id", name))
+			count += !resting || rests(node);
+	}
+	return count;
+}
+
+/*
+ * Finds the resource that runs a guest, by the guest's name. 0; -ENOENT, no pacemaker is installed
+ * here, or another -errno and the reason. A resource's file that this node lacks tells no name: the
+ * resource's own then counts as the guest's.
+ */
+static int find_resource(const char *guest, const struct deadline *deadline,
+	struct cluster_guest *ret, char why[REASON_MAX])
+{
+	const xmlNode *cib, *found = NULL;
+	xmlDoc *document;
+	int count;
+	int r = cluster_read(CLUSTER_CIB, deadline, &document, why);
+
+	if (r < 0)
+		return r;
+	cib = xmlDocGetRootElement(document);
+	do
+		found = cib_next_primitive(cib, found);
+	while (found && !(cib_kind(found) == KIND_GUEST && runs_guest(found, guest)));
+	snprintf(ret->resource, sizeof(ret->resource), "%s", found ? xml_get(found, "id") : "");
+	xmlFreeDoc(document);
+	ret->stopped = true;
+	if (!*ret->resource)
+		return 0;
+	r = cluster_read(CLUSTER_MONITOR, deadline, &document, why);
+	if (r < 0)
+		return r;
+	count = count_resources(xmlDocGetRootElement(document), ret->resource, false);
+	ret->stopped = count && count == count_resources(xmlDocGetRootElement(document),
+						 ret->resource, true);
+	xmlFreeDoc(document);
+	return 0;
+}
+
+/* The guest must not run here, and no cluster may start it while its disks are written. */
+static enum exit_code check_stopped(struct restore *restore, const struct deadline *deadline)
+{
+	const char *name = restore->guest.name;
+	const char *fields[] = { "look", "qemu:///system", "", name, NULL };
+	struct cluster_guest found = { .stopped = true };
+	struct deadline half = deadline_part(deadline, 2); /* libvirt needs some, too */
+	char why[REASON_MAX];
+	struct answer answer;
+	int r = find_resource(name, &half, &found, why);
+
+	/* The cluster may run it elsewhere, on the same disks, and start it a second time. */
+	if (r < 0 && (*found.resource || (r == -ETIMEDOUT && !restore->second)))
+		return cli_error(0, "wait until it answers, or stop it on this node",
+			"pacemaker does not say whether the cluster runs guest '%s': %s", name,
+			why);
+	if (r < 0 && r != -ENOENT && !restore->second && !restore->warned)
+		cli_report(name, "nobody can say whether it runs on another node: %s", why);
+	restore->warned = true;
+	restore->clustered = *found.resource;
+	snprintf(restore->resource, sizeof(restore->resource), "%s", found.resource);
+	if (!found.stopped) {
+		snprintf(why, sizeof(why),
+			"stop it first: crm_resource --resource %s --meta --set-parameter target-role --parameter-value Stopped",
+			found.resource);
+		return cli_error(0, why, "the cluster runs guest '%s'", name);
+	}
+	r = helper_ask("backup", fields, NULL, deadline, &answer);
+	if (r < 0)
+		return cli_error(
+			0, NULL, "cannot ask libvirt for guest '%s': %s", name, answer.text);
+	if (strcmp(answer.text, "running") == 0)
+		return cli_error(0, "shut it down, or restore it under another --name",
+			"guest '%s' runs", name);
+	if (restore->second && (strcmp(answer.text, "absent") != 0 || restore->clustered))
+		return cli_error(0, "choose another --name", "there is a guest '%s' already", name);
+	return EXIT_OK;
+}
+
+/* Finds libvirt's guest with that UUID, or without one of that name; both are "" if it has none. */
+static enum exit_code identify(const char *uuid, const char *name, const struct deadline *deadline,
+	struct answer *answer, const char **ret_name, const char **ret_uuid)
+{
+	const char *fields[] = { "identify", "qemu:///system", uuid, name, NULL };
+	char *tab;
+
+	if (helper_ask("virt", fields, NULL, deadline, answer) < 0)
+		return cli_error(0, NULL, "cannot ask libvirt for guest '%s': %s",
+			*name ? name : uuid, answer->text);
+	tab = strchr(answer->text, '\t');
+	*ret_name = tab ? answer->text : "";
+	*ret_uuid = tab ? tab + 1 : "";
+	if (tab)
+		*tab = '\0';
+	return EXIT_OK;
+}
+
+/* libvirt would refuse to define the guest, when its disks are written already. */
+static enum exit_code check_identity(const struct restore *restore, const struct deadline *deadline)
+{
+	static const char hint[] = "undefine that one, or restore it under another --name";
+	const struct guest_xml *guest = &restore->guest;
+	const char *name, *uuid;
+	struct answer answer;
+	enum exit_code code;
+
+	if (restore->clustered)
+		return EXIT_OK;
+	code = identify("", guest->name, deadline, &answer, &name, &uuid);
+	if (code == EXIT_OK && *uuid && strcasecmp(uuid, guest->uuid) != 0)
+		return cli_error(0, hint,
+			"cannot restore guest '%s': libvirt has another guest of this name, with UUID %s",
+			guest->name, uuid);
+	if (code == EXIT_OK)
+		code = identify(guest->uuid, "", deadline, &answer, &name, &uuid);
+	if (code == EXIT_OK && *name && strcmp(name, guest->name) != 0)
+		return cli_error(0, hint,
+			"cannot restore guest '%s': libvirt has a guest '%s' with the same UUID",
+			guest->name, name);
+	return code;
+}
+
+/* Where a list "vda=PLACE" with tabs between has the disk; NULL: nowhere. Its tabs become ends. */
+static const char *place_in(char *list, const char *disk)
+{
+	size_t length = strlen(disk);
+	char *item;
+
+	while ((item = strsep(&list, "\t")))
+		if (strncmp(item, disk, length) == 0 && item[length] == '=')
+			return item + length + 1;
+	return NULL;
+}
+
+/* Its next start would be with an old disk, if somebody only wanted to look into that. */
+static enum exit_code check_moves(const struct restore *restore, const struct deadline *deadline)
+{
+	const struct guest_xml *guest = &restore->guest;
+	const char *fields[] = { "disks", "qemu:///system", guest->uuid, guest->name, NULL };
+	struct answer answer, list;
+
+	if (restore->clustered || restore->second || restore->replace)
+		return EXIT_OK;
+	if (helper_ask("backup", fields, NULL, deadline, &answer) < 0)
+		return cli_error(
+			0, NULL, "cannot ask libvirt for guest '%s': %s", guest->name, answer.text);
+	for (int i = 0; i < guest->count; i++) {
+		const struct guest_xml_disk *disk = &guest->disks[i];
+		const char *now;
+
+		list = answer;
+		now = place_in(list.text, disk->name);
+		if (now && strcmp(now, disk->place) != 0)
+			return cli_error(0,
+				"--name=NAME restores a second guest, --replace changes this one",
+				"guest '%s' has its disk '%s' at '%s', and not at '%s'",
+				guest->name, disk->name, now, disk->place);
+	}
+	return EXIT_OK;
+}
+
+enum exit_code restore_check_use(struct restore *restore, const struct deadline *deadline)
+{
+	enum exit_code code = check_stopped(restore, deadline);
+
+	if (code == EXIT_OK)
+		code = check_identity(restore, deadline);
+	return code == EXIT_OK ? check_moves(restore, deadline) : code;
+}

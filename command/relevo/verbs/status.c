@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * relevo status: one screen with sites, services, and what would happen if a site failed now; or
+ * the same in JSON, whose text jansson makes, so that no name can break it.
+ */
+#include <errno.h>
+#include <jansson.h>
+#include <limits.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/cleanup.h"
+#include "base/deadline.h"
+#include "base/file.h"
+#include "base/log.h"
+#include "cli/message.h"
+#include "cli/output_file.h"
+#include "cli/plain.h"
+#include "cli/subcommand.h"
+#include "cluster/cluster_query.h"
+#include "cluster/cluster_tools.h"
+#include "ocf/param.h"
+#include "report/dashboard.h"
+#include "report/outage_log.h"
+#include "report/status_format.h"
+#include "report/status_json.h"
+#include "report/status_table.h"
+#include "verbs/subcommands.h"
+
+#define PAUSE 2 /* seconds between two looks */
+
+static struct {
+	bool json, html, watch;
+	const char *output;
+} status;
+
+static const struct param options[] = {
+	{
+		.name = "json",
+		.flag = &status.json,
+		.fallback = "false",
+		.summary = "Print it as one JSON object on a line.",
+	},
+	{
+		.name = "html",
+		.flag = &status.html,
+		.fallback = "false",
+		.summary = "Print it as a page for a browser, in one file.",
+	},
+	{
+		.name = "output",
+		.letter = 'o',
+		.str = &status.output,
+		.summary = "Write it to this file, whole or not at all.",
+	},
+	{
+		.name = "watch",
+		.letter = 'w',
+		.flag = &status.watch,
+		.fallback = "false",
+		.summary = "Look again every 2 seconds, until it is interrupted.",
+	},
+	{ .more = common_options },
+};
+
+/* A page keeps what the file before it has shown. */
+static void show_page_down(
+	struct cluster_query *look, const char *why, const struct deadline *deadline, FILE *to)
+{
+	size_t size;
+	auto_free char *before =
+		status.output ? file_text_of_others(status.output, DASHBOARD_MAX, &size) : NULL;
+
+	dashboard_print_down(look, why, before, deadline, to);
+}
+
+static int show_text(const struct cluster_query *look, const json_t *ledger, FILE *to)
+{
+	int problems = status_print_table(look, ledger, time(NULL), to);
+	const char *variable = cluster_from_file();
+	char line[PATH_MAX];
+
+	if (variable)
+		fprintf(to, "(All this is from the %s '%s', as %s is set.)\n",
+			strcmp(variable, "CIB_file") == 0 ? "file" : "shadow CIB",
+			plain_format(line, sizeof(line), getenv(variable)), variable);
+	return problems;
+}
+
+static enum exit_code look_once(FILE *to, const struct deadline *deadline)
+{
+	struct cluster_query look;
+	char why[REASON_MAX], line[REASON_MAX];
+	int r = cluster_query_run(&look, deadline, why);
+	bool none = r == -ENOENT || r == -ENOTCONN;
+	json_t *ledger = r == 0 ? outage_log_load() : NULL;
+	int problems = 0;
+
+	if (r == 0 && status.html)
+		problems = dashboard_print(&look, ledger, time(NULL), to);
+	else if (r == 0 && status.json)
+		problems = status_print_json(&look, ledger, time(NULL), to);
+	else if (r == 0)
+		problems = show_text(&look, ledger, to);
+	else if (status.watch && !status.json && !status.html)
+		/* the screen is cleared between two looks */
+		fprintf(to, "relevo: %s\n", plain_format(line, sizeof(line), why));
+	else
+		cli_error(0, cluster_hint(r), "%s", why);
+	if (r < 0 && status.html)
+		show_page_down(&look, why, deadline, to);
+	else if (r < 0 && !none && !status.json)
+		status_rest(&look, deadline, to);
+	json_decref(ledger);
+	cluster_query_free(&look);
+	if (none)
+		return EXIT_REFUSED;
+	return r < 0 || problems ? EXIT_PROBLEM : EXIT_OK;
+}
+
+/* What was there before, on a screen or in a file, stays until the next look is done. */
+static enum exit_code look_again(long long timeout)
+{
+	struct deadline deadline = deadline_in(timeout);
+	auto_free char *text = NULL;
+	size_t size = 0;
+	FILE *to = open_memstream(&text, &size);
+	enum exit_code code;
+
+	if (!to)
+		return cli_error(ENOMEM, NULL, "cannot show the cluster");
+	code = look_once(to, &deadline);
+	if (fclose(to) != 0)
+		return cli_error(ENOMEM, NULL, "cannot show the cluster");
+	if (status.output)
+		return output_file_write(status.output, text, size) == EXIT_OK ? code
+									       : EXIT_REFUSED;
+	if (status.watch && isatty(STDOUT_FILENO))
+		fputs("\033[H\033[J", stdout);
+	fwrite(text, 1, size, stdout);
+	return code;
+}
+
+static enum exit_code run(char *const operands[], const struct deadline *deadline)
+{
+	long long timeout = deadline->work - deadline_now();
+	enum exit_code code;
+
+	(void)operands;
+	if (status.json && status.html)
+		return cli_error(0, "choose one", "--json and --html exclude each other");
+	do {
+		code = look_again(timeout);
+	} while (status.watch && fflush(stdout) == 0 && sleep(PAUSE) == 0);
+	return status.watch ? EXIT_PROBLEM : code;
+}
+
+const struct subcommand status_subcommand = {
+	.name = "status",
+	.operands = "",
+	.summary = "Show sites and services, and what would happen if a site failed now",
+	.text = "For each service it shows where it runs and for how long, how its mirror is, and "
+		"where it would run and after how long if its host failed, and if its whole site were "
+		"lost with the fence devices there; or why it would not. Pacemaker's scheduler "
+		"answers that from the cluster's present state; nothing is changed. Nodes with the "
+		"same node attribute \"site\" are one site; a node without it is a site of its own.",
+	.options = options,
+	.run = run,
+};
