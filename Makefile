@@ -63,7 +63,8 @@ parts   := $(filter-out lib/helpers/helper_%,$(wildcard agents/*/*.c fence/fence
 	command/*/*/*.c command/*/*/*/*.c lib/*/*.c lib/helpers/*/*.c))
 objects := $(patsubst %.c,$(B)/obj/%.o,$(parts))
 # What a program has in it as it stands here, such as a page's style: "NAME.css.h" is it as a string of C.
-texts   := $(patsubst %,$(B)/texts/%.h,$(wildcard command/*/*/*.css command/*/*/*.js))
+texts   := $(patsubst %,$(B)/texts/%.h,$(wildcard command/*/*/*.css command/*/*/*.js \
+	command/*/*/scripts/*.sh command/*/*/*.bash))
 sources  = $(shell find agents fence command lib tests -name '*.[ch]')
 
 .PHONY: all help programs units fuzzers fakes explore install stage deps-build deps-deb deps-demo deps-check deps-night deps-bench deps \
@@ -145,7 +146,7 @@ $(B)/obj/%.o: %.c $(B)/flags | $(texts)
 
 $(texts): $(B)/texts/%.h: %
 	@mkdir -p $(@D)
-	$(quiet)sed 's/["\\]/\\&/g; s/.*/"&\\n"/' $< >$@
+	$(quiet)sed 's/["\\?]/\\&/g; s/.*/"&\\n"/' $< >$@
 
 $(B)/man/ocf_relevo_%.7: $(B)/agents/%
 	@mkdir -p $(@D)

@@ -97,29 +97,26 @@ static void print_manual(FILE *to)
 	metadata_see_also("relevo", to);
 }
 
+static const char completion_script[] =
+#include "command/relevo/cli/completion.bash.h"
+	;
+
 static void print_completion(FILE *to)
 {
-	fputs("# bash completion for relevo\n_relevo_relevo()\n{\n"
-	      "\tlocal word=${COMP_WORDS[COMP_CWORD]} words=\n"
-	      "\tcase $COMP_CWORD:${COMP_WORDS[1]} in\n\t1:*) words='",
-		to);
+	fputs("declare -gA _relevo_words=([-]='", to);
 	for (const struct subcommand *const *verb = verbs; *verb; verb++)
 		fprintf(to, "%s ", (*verb)->name);
-	fputs("--help --version' ;;\n", to);
+	fputs("--help --version'\n", to);
 	for (const struct subcommand *const *verb = verbs; *verb; verb++) {
-		fprintf(to, "\t*:%s) words='", (*verb)->name);
+		fprintf(to, "\t[%s]='", (*verb)->name);
 		for (const struct param *row = first_option(*verb); row->name;
 			row = param_next(row)) {
 			markup_option(to, 0, row->name);
 			fputs(row->flag ? " " : "= ", to);
 		}
-		fputs("' ;;\n", to);
+		fputs("'\n", to);
 	}
-	fputs("\tesac\n\tCOMPREPLY=($(compgen -W \"$words\" -- \"$word\"))\n"
-	      "\t[[ -n ${COMPREPLY[0]} || $COMP_CWORD = 1 ]] || compopt -o default\n"
-	      "\t[[ ${COMPREPLY[0]} != *= ]] || compopt -o nospace\n"
-	      "}\ncomplete -F _relevo_relevo relevo\n",
-		to);
+	fprintf(to, ")\n%s", completion_script);
 }
 
 static const struct subcommand *find_verb(const char *name)

@@ -8,7 +8,7 @@ prepare_cuts() {
 	for name in sh ssh; do
 		cat >"$folder/$name" <<-END
 			#!/bin/bash
-			if [[ "\$*" == *"lock=/run/lock/relevo-"* ]]; then
+			if [[ "\$*" == *"relevo_run_step "* ]]; then
 				echo >>/run/cut
 				((\$(wc -l </run/cut) <= CUT)) || { kill -KILL \$PPID; exit 1; }
 			fi

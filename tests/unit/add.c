@@ -7,6 +7,7 @@
 #include "base/cleanup.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "command/relevo/cli/arena.h"
 #include "command/relevo/cli/message.h"
 #include "command/relevo/guest/drbd_create.h"
 #include "command/relevo/guest/guest.h"
@@ -152,7 +153,7 @@ static void test_resumes(void)
 static void test_mirror(void)
 {
 	struct new_drbd mirror = new_mirror("g5");
-	struct plan plan = { .guest = "g5", .self = "a" };
+	struct plan plan = { .subject = "g5", .self = "a" };
 	auto_free char *text = NULL;
 	struct guest guest;
 
@@ -165,7 +166,7 @@ static void test_mirror(void)
 	ok(strstr(text, "--size 36M --name g5.md vg\n"), "DRBD's data has a volume of its own");
 	ok(strstr(text, "\t\tprotocol C;\n") && !strstr(text, "others"),
 		"it has the others' options, and not their secret");
-	ok(strstr(text, "fence-peer \"/bin/x \\\\\"\\$a\\\\\"\";"),
+	ok(strstr(text, "fence-peer \"/bin/x \\\"$a\\\"\";") && strstr(text, "g5.new <<'END'\n"),
 		"the shell expands none of them");
 	ok(strstr(text, "\ton b { address 192.0.2.2:7785; }\n"), "and an address on each host");
 	ok(strstr(text,
@@ -178,7 +179,7 @@ static void test_mirror(void)
 static void test_taken(void)
 {
 	struct new_drbd mirror = new_mirror("web");
-	struct plan plan = { .guest = "web", .self = "a" };
+	struct plan plan = { .subject = "web", .self = "a" };
 	const char *undo = "";
 	auto_free char *text = NULL;
 	struct guest guest;
@@ -189,9 +190,9 @@ static void test_taken(void)
 	drbd_plan_create(&plan, &guest, &mirror);
 	drbd_plan_sync(&plan, &mirror, "b");
 	for (const struct plan_step *step = plan.steps; step; step = step->next)
-		undo = plan_text(&plan, "%s%s", undo, step->undo ? step->undo : "");
+		undo = arena_printf("%s%s", undo, step->undo.text ? step->undo.text : "");
 	ok(!strstr(undo, "lvremove --quiet --yes /dev/vg/old") &&
-			strstr(undo, "lvs --noheadings -o lv_path @relevo.web |"),
+			strstr(undo, "relevo_remove_tagged_volumes relevo.web"),
 		"only volumes with the tag of new ones are removed");
 	text = print_plan(&plan);
 	ok(strstr(text, "lvchange --quiet --addtag relevo.web:taken /dev/vg/old\n"),
@@ -225,7 +226,6 @@ static char *write_cluster(const char *name, const char *like)
 	add.model = add_find_model(xmlDocGetRootElement(add.guest.cib), like);
 	code = add_write_cluster(&add);
 	guest_free(&add.guest);
-	plan_free(&add.plan);
 	if (code == EXIT_OK)
 		return add.cluster;
 	free(add.cluster);
@@ -289,11 +289,9 @@ static char *add_disk(const char *fixed)
 	code = change_plan(&change, &wish);
 	fclose(change.news);
 	free(change.text);
-	plan_free(&change.plan);
 	guest_free(guest);
 	if (code == EXIT_OK)
 		return print_plan(&change.early);
-	plan_free(&change.early);
 	return NULL;
 }
 

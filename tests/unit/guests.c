@@ -7,6 +7,7 @@
 #include "base/cleanup.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "command/relevo/cli/arena.h"
 #include "command/relevo/cli/message.h"
 #include "command/relevo/cluster/cib_remove.h"
 #include "command/relevo/guest/guest.h"
@@ -156,7 +157,7 @@ static const char lost[] =
 static void test_remove(void)
 {
 	struct guest guest;
-	struct plan plan = { .guest = "g5", .self = "a", .hosts = "a b" };
+	struct plan plan = { .subject = "g5", .self = "a", .hosts = "a b" };
 	auto_free char *text = NULL;
 
 	make_guest(&guest, "", 1077936128, good);
@@ -164,16 +165,14 @@ static void test_remove(void)
 	text = print_plan(&plan);
 	ok(strstr(text, "# on a and b\nlvchange --quiet --addtag relevo.g5.going /dev/vg/r5\n"),
 		"its volumes are marked first");
-	ok(strstr(text, "drbdadm down r5\nsed -n 2p /etc/drbd.d/all.res | grep -qw r5\n"
-			"sed -i 2,5d /etc/drbd.d/all.res\n"),
+	ok(strstr(text, "drbdadm down r5\nrelevo_drbd_remove_lines r5 /etc/drbd.d/all.res 2 5\n"),
 		"of a file with several resources only its own goes");
 	ok(strstr(text, "lvremove --quiet --yes /dev/vg/r5\n"), "its volumes go");
 	ok(!strstr(text, "r1"), "those of others stay");
-	ok(strstr(text, " /run/relevo/unfenced-r5 "),
+	ok(strstr(text, "\nrelevo_drbd_remove_state r5 r5\n"),
 		"and what DRBD's handler noted of its mirror");
 	ok(!strstr(text, "swtpm"), "a guest without a UUID has no TPM, and others keep theirs");
-	ok(strstr(text,
-		   "rm -f /etc/relevo/g5.xml /etc/relevo/g5.xml.*new\n# on a\ncibadmin --patch"),
+	ok(strstr(text, "relevo_remove_replaced /etc/relevo/g5.xml\n# on a\ncibadmin --patch"),
 		"what names the rest goes last");
 	guest_free(&guest);
 }
@@ -182,7 +181,7 @@ static void test_remove(void)
 static void test_remove_two(void)
 {
 	struct guest guest;
-	struct plan plan = { .guest = "g5", .self = "a", .hosts = "a b" };
+	struct plan plan = { .subject = "g5", .self = "a", .hosts = "a b" };
 	auto_free char *text = NULL;
 
 	make_guest(&guest, "", 1077936128, good);
@@ -196,10 +195,10 @@ static void test_remove_two(void)
 	strcpy(guest.mirror[guest.mirrors++], "r1");
 	remove_plan(&plan, &guest);
 	text = print_plan(&plan);
-	ok(strstr(text, "sed -i 2,5d /etc/drbd.d/all.res\ndrbdadm down r1\n"),
+	ok(strstr(text, "all.res 2 5\ndrbdadm down r1\n"),
 		"of two mirrors in one file the later one goes first, or the lines are others");
-	ok(strstr(text, "sed -i 1,2d /etc/drbd.d/all.res\n") ||
-			strstr(text, "sed -i 1,1d /etc/drbd.d/all.res\n"),
+	ok(strstr(text, "r1 /etc/drbd.d/all.res 1 2\n") ||
+			strstr(text, "r1 /etc/drbd.d/all.res 1 1\n"),
 		"then the other one");
 	guest_free(&guest);
 }
@@ -207,7 +206,7 @@ static void test_remove_two(void)
 static void test_remove_running(void)
 {
 	struct guest guest;
-	struct plan plan = { .guest = "g5", .self = "a", .hosts = "a b" };
+	struct plan plan = { .subject = "g5", .self = "a", .hosts = "a b" };
 
 	make_guest(&guest, "", 1077936128, good);
 	guest.primitive = NULL;
@@ -215,14 +214,13 @@ static void test_remove_running(void)
 	guest.reply[1] = strdup("\1running\n<domain type='kvm' id='3'>\n</domain>\n");
 	same(remove_plan(&plan, &guest), EXIT_REFUSED,
 		"a guest that runs outside of the cluster keeps its disk");
-	plan_free(&plan);
 	guest_free(&guest);
 }
 
 static void test_remove_taken(void)
 {
 	struct guest guest;
-	struct plan plan = { .guest = "g5", .self = "a", .hosts = "a b" };
+	struct plan plan = { .subject = "g5", .self = "a", .hosts = "a b" };
 	auto_free char *text = NULL;
 
 	make_guest(&guest, "relevo.g5:taken", 1077936128, good);
@@ -263,7 +261,7 @@ static void test_remove_meta(void)
 static char *keep(const char *tags, const char *state)
 {
 	const struct param *row = remove_subcommand.options;
-	struct plan plan = { .guest = "g5", .self = "a", .hosts = "a b" };
+	struct plan plan = { .subject = "g5", .self = "a", .hosts = "a b" };
 	struct guest guest;
 	char *text = NULL;
 
@@ -273,8 +271,6 @@ static char *keep(const char *tags, const char *state)
 	make_guest(&guest, tags, 1077936128, state);
 	if (remove_plan(&plan, &guest) == EXIT_OK)
 		text = print_plan(&plan);
-	else
-		plan_free(&plan);
 	*row->flag = false;
 	guest_free(&guest);
 	return text;
@@ -295,7 +291,7 @@ static void test_remove_keep(void)
 static void test_remove_shared(void)
 {
 	struct guest guest;
-	struct plan plan = { .guest = "g5", .self = "a", .hosts = "a b" };
+	struct plan plan = { .subject = "g5", .self = "a", .hosts = "a b" };
 	char *reply;
 
 	make_guest(&guest, "", 1077936128, good);
@@ -344,8 +340,6 @@ static char *change(const char *word, const char *tags, long long size, const ch
 	change.news = fopen("/dev/null", "w");
 	if (change_parse(word, &wish) == EXIT_OK && change_plan(&change, &wish) == EXIT_OK)
 		text = print_plan(&change.plan);
-	else
-		plan_free(&change.plan);
 	fclose(change.news);
 	free(change.text);
 	guest_free(&change.guest);
@@ -374,7 +368,7 @@ static void test_grow(void)
 			   "sync /dev/vg/r5\n# on a\ndrbdadm resize r5/0\n"),
 		"both volumes grow, then the mirror where the guest runs");
 	ok(again && strstr(again, "# on b\nlvextend --quiet --size 2151677952b") &&
-			strstr(again, "-ge 2147483648"),
+			strstr(again, "relevo_drbd_await_size /dev/drbd5 2147483648"),
 		"the same command again goes on with the same aim");
 	ok(late && strstr(late, "drbdadm resize") && strstr(late, "--deltag"),
 		"also if the guest has the new size already, and whole extents of LVM's");
@@ -398,12 +392,10 @@ static void test_shrink(void)
 	change_parse("vda=+1G", &wish);
 	same(change_plan(&change, &wish), EXIT_OK, "a disk can grow");
 	for (const struct plan_step *step = change.plan.steps; step; step = step->next)
-		undo = plan_text(&change.plan, "%s%s\n", undo, step->undo ? step->undo : "");
-	ok(strstr(undo, "\n[ \"$(cat /sys/block/drbd5/size)\" != 2097152 ] || "
-			"lvreduce --quiet --force --size 1077936128b /dev/vg/r5\n"),
+		undo = arena_printf("%s%s\n", undo, step->undo.text ? step->undo.text : "");
+	ok(strstr(undo, "\nrelevo_shrink_unused_volume /dev/vg/r5 1077936128 5 2097152\n"),
 		"its volume only gets smaller again below a mirror that has not grown");
 	fclose(change.news);
-	plan_free(&change.plan);
 	guest_free(&change.guest);
 }
 
@@ -433,7 +425,7 @@ static void test_card(void)
 	auto_free char *in = change("net=+br1", "", 1077936128, good);
 	auto_free char *out = change("net=-52:54:00:00:00:05", "", 1077936128, good);
 
-	ok(in && strstr(in, "# on a\necho '<interface type=\"bridge\"><source bridge=\"br1\"/>"),
+	ok(in && strstr(in, "'<interface type=\"bridge\"><source bridge=\"br1\"/>"),
 		"a card is plugged into the running guest");
 	ok(!out, "one that it has not cannot be pulled");
 }
@@ -459,13 +451,12 @@ static void test_add_disk(void)
 	change_parse("disk=+1G", &wish);
 	same(change_plan(&change, &wish), EXIT_OK, "a disk that is a file can be added");
 	look = change.early.steps;
-	ok(look && strstr(look->line, "qemu-img compare") && !look->undo,
+	ok(look && strstr(look->run.text, "relevo_check_image_empty") && !look->undo.text,
 		"what is there already under its name is looked at first, and never removed");
-	same_text(look ? look->next->undo : "", "rm -f /srv/g5-vdb.raw", "only the new one is");
+	same_text(
+		look ? look->next->undo.text : "", "rm -f /srv/g5-vdb.raw", "only the new one is");
 	fclose(change.news);
 	free(change.text);
-	plan_free(&change.early);
-	plan_free(&change.plan);
 	guest_free(guest);
 }
 

@@ -15,9 +15,12 @@
 
 #include "base/cleanup.h"
 #include "base/file.h"
+#include "command/relevo/cli/arena.h"
 #include "command/relevo/cli/message.h"
 #include "command/relevo/remote/plan.h"
-#include "command/relevo/verbs/change/change_disk.h"
+#include "command/relevo/remote/plan_run.h"
+#include "command/relevo/remote/shell.h"
+#include "command/relevo/remote/ssh.h"
 #include "tap.h"
 
 static char folder[] = "/tmp/plan-XXXXXX";
@@ -26,7 +29,9 @@ static const char ssh[] =
 	"#!/bin/sh\n"
 	"while case $1 in -O*) exit ;; -o* | --) ;; *) false ;; esac; do shift; done\n"
 	"[ \"$1\" != gone ] || { echo 'no route to host' >&2; exit 255; }\n"
-	"cd \"$1\" && shift && eval \"$(echo \"$*\" | sed 's|/run/lock/||g')\"\n";
+	"[ ! -e banner ] || { cat banner; cat banner >&2; }\n"
+	"[ \"$1\" != locked ] || exit 0\n"
+	"cd \"$1\" && shift && eval \"$(printf %s \"$*\" | sed 's|/run/lock/||g')\"\n";
 
 static void prepare(void)
 {
@@ -39,9 +44,15 @@ static void prepare(void)
 	setenv("PATH", path, 1);
 }
 
+/* Shell text as it stands, which the product itself cannot build. */
+static struct commands script(const char *text)
+{
+	return (struct commands){ text };
+}
+
 static struct plan new_plan(void)
 {
-	return (struct plan){ .verb = "test", .guest = "unit-plan", .self = "a", .hosts = "a b" };
+	return (struct plan){ .subject = "unit-plan", .self = "a", .hosts = "a b" };
 }
 
 /* What is in the file, without its last line's end. */
@@ -57,36 +68,34 @@ static const char *content(const char *path)
 static void test_types(void)
 {
 	struct plan plan = new_plan();
-	struct plan_step *step = plan_type(&plan, "a b", "cat >file");
+	struct plan_step *step = plan_add_commands(&plan, "a b", script("cat >file"));
 
 	step->input = "it's $HOME\n";
-	plan_type(&plan, "b", "echo %s >>file", plan_word(&plan, "a 'word' of $HOME"));
-	step = plan_type(&plan, "a b", "echo again >>file");
-	step->done = "grep -q word file";
+	plan_add_step(&plan, "b", "sh -c %s sh %s", "echo \"$1\" >>file", "a 'word' of $HOME");
+	step = plan_add_commands(&plan, "a b", script("echo again >>file"));
+	step->done = script("grep -q word file");
 	same(plan_run(&plan), EXIT_OK, "all lines are typed");
 	same_text(content("file"), "it's $HOME\nagain", "here one was not done yet");
 	same_text(content("b/file"), "it's $HOME\na 'word' of $HOME", "there it was");
-	plan_free(&plan);
 }
 
 /* A plan whose third line fails. */
 static enum exit_code run_failing(bool resumes)
 {
 	struct plan plan = new_plan();
-	struct plan_step *step = plan_type(&plan, "a b", "touch one");
+	struct plan_step *step = plan_add_commands(&plan, "a b", script("touch one"));
 	enum exit_code code;
 
 	plan.resumes = resumes;
-	step->done = "[ -e one ]";
-	step->undo = "rm -f one; echo one >>undone";
-	step = plan_type(&plan, "a", "touch two");
-	step->undo = "rm -f two; echo two >>undone";
-	step = plan_type(&plan, "a b", "[ $(basename $PWD) != b ]; touch three");
-	step->undo = "rm -f three; echo three >>undone";
-	step = plan_type(&plan, "a", "touch four");
-	step->undo = "echo four >>undone";
+	step->done = script("[ -e one ]");
+	step->undo = script("rm -f one; echo one >>undone");
+	step = plan_add_commands(&plan, "a", script("touch two"));
+	step->undo = script("rm -f two; echo two >>undone");
+	step = plan_add_commands(&plan, "a b", script("[ $(basename $PWD) != b ]; touch three"));
+	step->undo = script("rm -f three; echo three >>undone");
+	step = plan_add_commands(&plan, "a", script("touch four"));
+	step->undo = script("echo four >>undone");
 	code = plan_run(&plan);
-	plan_free(&plan);
 	return code;
 }
 
@@ -110,38 +119,35 @@ static void test_takes_back(void)
 static void test_final(void)
 {
 	struct plan plan = new_plan();
-	struct plan_step *step = plan_type(&plan, "a b", "touch first");
+	struct plan_step *step = plan_add_commands(&plan, "a b", script("touch first"));
 
 	unlink("undone");
-	step->undo = "echo first >>undone";
-	step = plan_type(&plan, "a b", "[ $(basename $PWD) != b ]; touch gone");
-	step->final = true;
+	step->undo = script("echo first >>undone");
+	step = plan_add_commands(&plan, "a b", script("[ $(basename $PWD) != b ]; touch gone"));
+	step->no_rollback = true;
 	same(plan_run(&plan), EXIT_PROBLEM, "a line that cannot be undone fails on b");
 	same_text(content("undone"), "(none)", "then nothing before it is taken back");
-	plan_free(&plan);
 	plan = new_plan();
-	plan_type(&plan, "a", "touch first")->undo = "echo first >>undone";
-	step = plan_type(&plan, "a", "false");
-	step->final = step->whole = true;
+	plan_add_commands(&plan, "a", script("touch first"))->undo = script("echo first >>undone");
+	step = plan_add_commands(&plan, "a", script("false"));
+	step->no_rollback = step->atomic = true;
 	same(plan_run(&plan), EXIT_PROBLEM, "one that fails changes nothing");
 	same_text(content("undone"), "first", "then what was before it is taken back");
-	plan_free(&plan);
 }
 
 static void test_holds(void)
 {
 	struct plan plan = new_plan();
-	struct plan_step *step = plan_type(&plan, "a", "touch disk");
+	struct plan_step *step = plan_add_commands(&plan, "a", script("touch disk"));
 
-	step->undo = "rm disk";
-	step = plan_type(&plan, "a", "touch user");
-	step->undo = "false";
-	step->holds = true;
-	plan_type(&plan, "a", "false")->undo = "touch later";
+	step->undo = script("rm disk");
+	step = plan_add_commands(&plan, "a", script("touch user"));
+	step->undo = script("false");
+	step->undo_required = true;
+	plan_add_commands(&plan, "a", script("false"))->undo = script("touch later");
 	same(plan_run(&plan), EXIT_PROBLEM, "what uses the disk cannot be taken back");
 	same_text(content("disk"), "", "then the disk stays");
 	same_text(content("later"), "", "and what came after it is taken back");
-	plan_free(&plan);
 }
 
 /* Where the guest runs is in the file `place`. */
@@ -150,14 +156,14 @@ static void run_following(const char *move, const char *end)
 	struct plan plan = new_plan();
 	struct plan_step *step;
 
-	plan.locate = "cat place";
-	plan_type(&plan, "a", "rm -f told b/told; printf '%s' >place", move);
-	step = plan_type(&plan, "a", "echo typed >>told");
-	step->undo = "echo undone >>told";
-	step->follows = true;
-	plan_type(&plan, "a", "%s", end);
+	plan.locate = script("cat place");
+	plan_add_commands(
+		&plan, "a", script(arena_printf("rm -f told b/told; printf '%s' >place", move)));
+	step = plan_add_commands(&plan, "a", script("echo typed >>told"));
+	step->undo = script("echo undone >>told");
+	step->follows_guest = true;
+	plan_add_commands(&plan, "a", script(end));
 	plan_run(&plan);
-	plan_free(&plan);
 }
 
 static void test_follows(void)
@@ -180,10 +186,9 @@ static void test_lost_host(void)
 	struct plan plan = new_plan();
 
 	plan.hosts = "a gone";
-	plan_type(&plan, "a", "touch never");
+	plan_add_commands(&plan, "a", script("touch never"));
 	same(plan_run(&plan), EXIT_REFUSED, "a host that does not answer ends it before the begin");
 	same_text(content("never"), "(none)", "nothing was typed");
-	plan_free(&plan);
 }
 
 /* A plan in a process of its own, which has begun its long line. */
@@ -194,9 +199,9 @@ static pid_t start_long(void)
 	if (pid == 0) {
 		struct plan plan = new_plan();
 		struct plan_step *step =
-			plan_type(&plan, "b", "touch begun; sleep 100; touch late");
+			plan_add_commands(&plan, "b", script("touch begun; sleep 100; touch late"));
 
-		step->undo = "rm begun; touch back";
+		step->undo = script("rm begun; touch back");
 		_exit(plan_run(&plan));
 	}
 	while (access("b/begun", F_OK) < 0)
@@ -210,7 +215,7 @@ static void test_signal(void)
 	pid_t pid = start_long();
 	int status;
 
-	plan_type(&plan, "a b", "true");
+	plan_add_commands(&plan, "a b", script("true"));
 	same(plan_run(&plan), EXIT_REFUSED, "another plan for the guest is refused meanwhile");
 	kill(pid, SIGINT);
 	waitpid(pid, &status, 0);
@@ -222,7 +227,6 @@ static void test_signal(void)
 	waitpid(pid, &status, 0);
 	same(plan_run(&plan), EXIT_OK, "after SIGKILL the next plan ends what still runs");
 	same_text(content("b/late"), "(none)", "so that it does nothing later");
-	plan_free(&plan);
 }
 
 /* DRBD's state is that of a file, and gets good after seven looks, between which nobody sleeps. */
@@ -238,7 +242,7 @@ static void test_waits(void)
 	file_write("drbdadm", drbdadm, strlen(drbdadm), 0755);
 	file_write("sleep", sleeps, strlen(sleeps), 0755);
 	file_write("looks", "", 0, 0644);
-	plan_type(&plan, "a", "%s", change_await(&plan, "r1/0"))->waits = true;
+	plan_add_step(&plan, "a", "relevo_drbd_await_sync r1/0")->shows_output = true;
 	dup2(log, 2);
 	same(plan_run(&plan), EXIT_OK, "it waits until a mirror is good");
 	dup2(old, 2);
@@ -247,7 +251,6 @@ static void test_waits(void)
 	unlink("sleep");
 	ok(strstr(content("said"), "unit-plan: its mirror has lost the other host"),
 		"and says once what it waits for");
-	plan_free(&plan);
 }
 
 static void test_print(void)
@@ -257,14 +260,45 @@ static void test_print(void)
 	size_t size;
 	FILE *to = open_memstream(&text, &size);
 
-	plan_type(&plan, "a b", "one");
-	plan_type(&plan, "a b", "cat >file")->input = "1\n";
-	plan_type(&plan, "b", "two");
+	plan_add_commands(&plan, "a b", script("one"));
+	plan_add_commands(&plan, "a b", script("cat >file"))->input = "1\n";
+	plan_add_commands(&plan, "b", script("two"));
 	plan_print(&plan, to);
 	fclose(to);
 	same_text(text, "# on a and b\none\ncat >file <<'END'\n1\nEND\n# on b\ntwo\n",
 		"the lines for who types them");
-	plan_free(&plan);
+}
+
+static void test_print_runs(void)
+{
+	static const char text[] = "notes\nEND\ntouch ran\nEND2\n";
+	struct plan plan = new_plan();
+	FILE *to = fopen("printed", "w");
+
+	plan_add_step(&plan, "a", "relevo_replace_private %s", "a file")->input = text;
+	plan_print(&plan, to);
+	fclose(to);
+	free(host_run("a", "a", shell_command("sh printed"), 10000, NULL));
+	same_text(content("a file"), "notes\nEND\ntouch ran\nEND2",
+		"a printed plan runs, with the functions that it needs");
+	same_text(content("ran"), "(none)", "and no line of its input is taken for a command");
+}
+
+static void test_banner(void)
+{
+	static const char banner[] = "Welcome to b <<relevo-rep\n1234 no line end";
+	auto_free char *reply = NULL;
+	char why[REASON_MAX] = "";
+
+	file_write("banner", banner, strlen(banner), 0644);
+	reply = host_run("a", "b", shell_command("echo 42"), 10000, why);
+	same_text(reply, "42\n", "a login banner is not part of the reply");
+	ok(!host_run("a", "b", shell_command("false"), 10000, why), "a command fails silently");
+	same_text(why, "it does not say why", "and the banner is not taken for the reason");
+	ok(!host_run("a", "locked", shell_command("true"), 10000, why) &&
+			strstr(why, "does not run commands"),
+		"a login that runs nothing is a failure, even with exit code 0");
+	unlink("banner");
 }
 
 int main(void)
@@ -279,6 +313,8 @@ int main(void)
 	test_signal();
 	test_waits();
 	test_print();
+	test_print_runs();
+	test_banner();
 	same(system("cd / && rm -r \"$OLDPWD\""), 0, "the folder is removed");
 	return done();
 }

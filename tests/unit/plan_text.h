@@ -4,19 +4,26 @@
 #define RELEVO_PLAN_TEXT_H
 
 #include <stdio.h>
+#include <string.h>
 
 #include "command/relevo/remote/plan.h"
 
-/* Frees the plan; the text is for free(). */
-static inline char *print_plan(struct plan *plan)
+/* The printed plan without the definitions of shell functions, for free(). */
+static inline char *print_plan(const struct plan *plan)
 {
-	char *text;
+	char *text, *head;
 	size_t size;
 	FILE *to = open_memstream(&text, &size);
 
 	plan_print(plan, to);
 	fclose(to);
-	plan_free(plan);
+	while ((head = strstr(text, "() (\n"))) {
+		const char *rest = strstr(head, "\n)\n") + strlen("\n)\n");
+
+		while (head[-1] != '\n')
+			head--;
+		memmove(head, rest, strlen(rest) + 1);
+	}
 	return text;
 }
 

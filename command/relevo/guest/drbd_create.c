@@ -15,6 +15,7 @@
 #include "base/cleanup.h"
 #include "base/value.h"
 #include "base/xml.h"
+#include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/message.h"
 #include "guest/drbd_config.h"
@@ -22,6 +23,7 @@
 #include "guest/guest_parts.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
+#include "remote/shell.h"
 #include "remote/volume.h"
 
 #define MINORS     1000
@@ -36,12 +38,11 @@ static long long meta_size(const struct new_drbd *mirror)
 }
 
 /* The tag of its volumes until it is whole. */
-static const char *write_tag(
-	struct plan *plan, const struct guest *guest, const struct new_drbd *mirror)
+static const char *unfinished_tag(const struct guest *guest, const struct new_drbd *mirror)
 {
 	auto_free char *tag = guest_tag(guest->name);
 
-	return plan_text(plan, "%s%s", tag, mirror->mark ? mirror->mark : "");
+	return arena_printf("%s%s", tag, mirror->mark ? mirror->mark : "");
 }
 
 /* True for a volume that an unfinished call has left. */
@@ -335,7 +336,7 @@ enum exit_code drbd_allocate(struct new_drbd *mirror, const struct guest *guest)
 	return code == EXIT_OK ? find_numbers(mirror, guest) : code;
 }
 
-/* A value of DRBD's files, in a text that the shell expands. */
+/* A value in the syntax of drbd.conf. */
 static void write_value(FILE *to, const char *value)
 {
 	static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
@@ -345,17 +346,14 @@ static void write_value(FILE *to, const char *value)
 	fputs(quoted ? " \"" : " ", to);
 	for (; *value; value++) {
 		if (*value == '"')
-			fputs("\\\\", to);
-		else if (strchr("\\$`", *value))
 			fputc('\\', to);
 		fputc(*value, to);
 	}
 	fputs(quoted ? "\"" : "", to);
 }
 
-/* Made by the shell on the host that writes the file, so that nobody else sees it. */
-static const char secret[] = "\t\tcram-hmac-alg sha256;\n\t\tshared-secret "
-			     "$(od -An -N24 -tx1 /dev/urandom | tr -d ' \\n');\n";
+/* relevo_drbd_write_file replaces the placeholder on the host. */
+static const char secret[] = "\t\tcram-hmac-alg sha256;\n\t\tshared-secret @SECRET@;\n";
 
 /* Sections as the model has them, but the secret, which is this mirror's own. */
 static void write_sections(FILE *to, const xmlNode *model)
@@ -406,12 +404,8 @@ static void write_defaults(FILE *to, const char *module)
 		atoi(module) >= 9 ? "" : "\tdisk {\n\t\tfencing resource-and-stonith;\n\t}\n");
 }
 
-/*
- * The line that writes DRBD's file. The shell there makes the secret while it does, so that nobody
- * sees it: not in a plan that is printed, nor in a process's arguments.
- */
-static const char *write_resource(
-	struct plan *plan, const struct guest *guest, const struct new_drbd *mirror)
+/* The text of the resource's file. */
+static const char *write_resource(const struct guest *guest, const struct new_drbd *mirror)
 {
 	auto_free char *text = NULL;
 	size_t size;
@@ -420,9 +414,9 @@ static const char *write_resource(
 	if (!to)
 		abort();
 	fprintf(to,
-		"(umask 077; cat >/etc/drbd.d/%s.new) <<END\nresource %s {\n\tdevice /dev/drbd%d;\n"
+		"resource %s {\n\tdevice /dev/drbd%d;\n"
 		"\tmeta-disk /dev/%s/%s.md;\n",
-		mirror->name, mirror->name, mirror->minor, mirror->group, mirror->name);
+		mirror->name, mirror->minor, mirror->group, mirror->name);
 	if (!mirror->taken)
 		fprintf(to, "\tdisk /dev/%s/%s;\n", mirror->group, mirror->name);
 	if (mirror->model)
@@ -441,63 +435,51 @@ static const char *write_resource(
 		fprintf(to, "address %s%s%s:%d; }\n", six ? "ipv6 [" : "", mirror->address[i],
 			six ? "]" : "", mirror->port);
 	}
-	fputs("}\nEND", to);
+	fputs("}\n", to);
 	fclose(to);
-	return plan_text(plan, "%s", text);
+	return arena_printf("%s", text);
 }
 
-/*
- * A file that DRBD cannot read, or that has a number of another one, keeps drbdadm from all mirrors
- * of the host: then it must go, though drbdadm cannot take this mirror down.
- */
-const char *mirror_clean_line(
-	struct plan *plan, const struct guest *guest, const struct new_drbd *mirror)
+struct commands drbd_remove_unfinished(const struct guest *guest, const struct new_drbd *mirror)
 {
-	const char *tag = write_tag(plan, guest, mirror);
+	struct commands commands = shell_command("relevo_drbd_remove_unfinished %s", mirror->name);
 
-	return plan_text(plan,
-		"rm -f /etc/drbd.d/%s.new\n"
-		"if [ ! -s /etc/drbd.d/%s.res ]; then :; elif drbdadm sh-nop; then drbdadm down %s\n"
-		"else drbdsetup down %s || :; fi\nrm -f /etc/drbd.d/%s.res\n"
-		"lvs --noheadings -o lv_path @%s | xargs -r lvremove --quiet --yes",
-		mirror->name, mirror->name, mirror->name, mirror->name, mirror->name, tag);
+	shell_add(&commands, "relevo_remove_tagged_volumes %s", unfinished_tag(guest, mirror));
+	return commands;
 }
 
 /* "20G", as people type it; LVM makes whole extents of it. */
-static const char *lvm_size(struct plan *plan, long long bytes)
+static const char *lvm_size(long long bytes)
 {
-	return bytes % (1 << 30) == 0 ? plan_text(plan, "%lldG", bytes >> 30)
-				      : plan_text(plan, "%lldM", (bytes + (1 << 20) - 1) >> 20);
+	return bytes % (1 << 30) == 0 ? arena_printf("%lldG", bytes >> 30)
+				      : arena_printf("%lldM", (bytes + (1 << 20) - 1) >> 20);
 }
 
 /* The two hosts as a plan names them. */
-static const char *both(struct plan *plan, const struct guest *guest, const struct new_drbd *mirror)
+static const char *both_hosts(const struct guest *guest, const struct new_drbd *mirror)
 {
-	return plan_text(
-		plan, "%s %s", guest->hosts[mirror->host[0]], guest->hosts[mirror->host[1]]);
+	return arena_printf("%s %s", guest->hosts[mirror->host[0]], guest->hosts[mirror->host[1]]);
 }
 
-/* The volumes on some hosts; `disk`: not only that for DRBD's own data. */
+/* Creates the metadata volume on some hosts, and the data volume too if `with_data`. */
 static void plan_new_volumes(struct plan *plan, const struct guest *guest,
-	const struct new_drbd *mirror, const char *hosts, bool disk)
+	const struct new_drbd *mirror, const char *hosts, bool with_data)
 {
-	const char *tag = write_tag(plan, guest, mirror);
-	const char *name = mirror->name, *line = "";
-	struct plan_step *step;
+	const char *tag = unfinished_tag(guest, mirror), *name = mirror->name,
+		   *group = mirror->group;
+	struct commands create = { 0 };
 
-	if (disk)
-		line = plan_text(plan,
-			"lvcreate --quiet --yes --addtag %s --size %s --name %s %s\n", tag,
-			lvm_size(plan, mirror->size), name, mirror->group);
-	/* LVM does not flush the disk on which it has noted the volumes. */
-	step = plan_type(plan, hosts,
-		"%slvcreate --quiet --yes --addtag %s --size %s --name %s.md %s\nsync /dev/%s/%s.md",
-		line, tag, lvm_size(plan, meta_size(mirror)), name, mirror->group, mirror->group,
-		name);
-	step->undo = mirror_clean_line(plan, guest, mirror);
+	if (with_data)
+		shell_add(&create, "lvcreate --quiet --yes --addtag %s --size %s --name %s %s", tag,
+			lvm_size(mirror->size), name, group);
+	shell_add(&create, "lvcreate --quiet --yes --addtag %s --size %s --name %s.md %s", tag,
+		lvm_size(meta_size(mirror)), name, group);
+	/* LVM does not flush the disk to which it has written its metadata. */
+	shell_add(&create, "sync /dev/%s/%s.md", group, name);
+	plan_add_commands(plan, hosts, create)->undo = drbd_remove_unfinished(guest, mirror);
 	if (mirror->empty)
-		plan_type(plan, hosts, "blkdiscard --zeroout /dev/%s/%s", mirror->group, name)
-			->title = plan_text(plan, "%s is filled with zeroes", name);
+		plan_add_step(plan, hosts, "blkdiscard --zeroout /dev/%s/%s", group, name)->title =
+			arena_printf("%s is filled with zeroes", name);
 }
 
 /* relevo remove leaves the volume alone until its guest runs on it again. */
@@ -505,29 +487,29 @@ static void plan_taken_volume(struct plan *plan, const struct guest *guest,
 	const struct new_drbd *mirror, const char *host)
 {
 	auto_free char *tag = guest_tag(guest->name);
-	struct plan_step *step = plan_type(
+	struct plan_step *step = plan_add_step(
 		plan, host, "lvchange --quiet --addtag %s%s %s", tag, GUEST_TAKEN, mirror->taken);
 
-	step->undo = plan_text(
-		plan, "lvchange --quiet --deltag %s%s %s", tag, GUEST_TAKEN, mirror->taken);
+	step->undo =
+		shell_command("lvchange --quiet --deltag %s%s %s", tag, GUEST_TAKEN, mirror->taken);
 }
 
 /*
- * Calls two new halves alike. DRBD 8.4 learns the peer's new generation (UUID) only when it
- * connects, and takes the one that it knows at the end of a resync to here: with that of a new
- * disk, the first failover would end in a split brain.
+ * Skips the initial sync. DRBD 8.4 learns the peer's new UUID only when it connects. Without the
+ * reconnect, a later resync would adopt the UUID of a new disk, and the first failover would end in
+ * a split brain.
  */
-static const char *write_alike(struct plan *plan, const char *name)
+static void skip_initial_sync(struct commands *commands, const char *name)
 {
-	return plan_text(plan,
-		"drbdadm new-current-uuid --clear-bitmap %s/0\n"
-		"drbdadm disconnect %s\ndrbdadm connect %s\ntimeout 60 drbdadm wait-connect %s",
-		name, name, name, name);
+	shell_add(commands, "drbdadm new-current-uuid --clear-bitmap %s/0", name);
+	shell_add(commands, "drbdadm disconnect %s", name);
+	shell_add(commands, "drbdadm connect %s", name);
+	shell_add(commands, "timeout 60 drbdadm wait-connect %s", name);
 }
 
 void drbd_plan_create(struct plan *plan, const struct guest *guest, const struct new_drbd *mirror)
 {
-	const char *hosts = both(plan, guest, mirror), *name = mirror->name;
+	const char *hosts = both_hosts(guest, mirror), *name = mirror->name;
 	const char *first = guest->hosts[mirror->host[0]], *second = guest->hosts[mirror->host[1]];
 	struct plan_step *step;
 
@@ -538,38 +520,37 @@ void drbd_plan_create(struct plan *plan, const struct guest *guest, const struct
 	} else {
 		plan_new_volumes(plan, guest, mirror, hosts, true);
 	}
-	/*
-	 * Half of a file that DRBD reads would keep it from all of its mirrors, as would a number
-	 * that another call has given to a mirror meanwhile.
-	 */
-	plan_type(plan, first, "%s\nscp -pq /etc/drbd.d/%s.new %s:/etc/drbd.d/",
-		write_resource(plan, guest, mirror), name, second);
-	plan_type(plan, hosts,
-		"drbdadm --config-to-test /etc/drbd.d/%s.new sh-nop\n"
-		"mv /etc/drbd.d/%s.new /etc/drbd.d/%s.res\ndrbdadm create-md --force %s\ndrbdadm up %s",
-		name, name, name, name, name);
-	step = plan_type(plan, first,
-		"timeout 60 drbdadm wait-connect %s || {\n"
-		"echo 'it does not: is the port open in the firewalls of both hosts?' >&2\nexit 1; }\n%s",
-		name,
-		mirror->taken ? plan_text(plan, "drbdadm primary --force %s\ndrbdadm secondary %s",
-					name, name)
-			      : write_alike(plan, name));
-	step->title = plan_text(plan, "its mirror connects, by TCP port %d", mirror->port);
+	/* An incomplete file, or a minor that was taken meanwhile, would block all resources of a
+	 * host. */
+	step = plan_add_step(plan, first, "relevo_drbd_write_file /etc/drbd.d/%s.new", name);
+	step->input = write_resource(guest, mirror);
+	plan_add_step(plan, first, "scp -pq /etc/drbd.d/%s.new %s:/etc/drbd.d/", name, second);
+	step = plan_add_step(
+		plan, hosts, "drbdadm --config-to-test /etc/drbd.d/%s.new sh-nop", name);
+	shell_add(&step->run, "mv /etc/drbd.d/%s.new /etc/drbd.d/%s.res", name, name);
+	shell_add(&step->run, "drbdadm create-md --force %s", name);
+	shell_add(&step->run, "drbdadm up %s", name);
+
+	step = plan_add_step(plan, first, "relevo_drbd_await_connection %s", name);
+	if (mirror->taken) {
+		shell_add(&step->run, "drbdadm primary --force %s", name);
+		shell_add(&step->run, "drbdadm secondary %s", name);
+	} else {
+		skip_initial_sync(&step->run, name);
+	}
+	step->title = arena_printf("its mirror connects, by TCP port %d", mirror->port);
 }
 
 void drbd_plan_sync(struct plan *plan, const struct new_drbd *mirror, const char *host)
 {
 	if (!mirror->taken) /* else that goes on already */
-		plan_type(plan, host, "drbdadm invalidate %s", mirror->name);
+		plan_add_step(plan, host, "drbdadm invalidate %s", mirror->name);
 }
 
 void drbd_plan_finish(struct plan *plan, const struct guest *guest, const struct new_drbd *mirror)
 {
-	const char *tag = write_tag(plan, guest, mirror);
+	const char *tag = unfinished_tag(guest, mirror);
 
-	plan_type(plan, both(plan, guest, mirror),
-		"for t in %s %s" GUEST_TAKEN
-		"; do lvs --noheadings -o lv_path @$t | xargs -r lvchange --quiet --deltag $t; done",
-		tag, tag);
+	plan_add_step(
+		plan, both_hosts(guest, mirror), "relevo_remove_tags %s %s" GUEST_TAKEN, tag, tag);
 }

@@ -9,6 +9,7 @@
 #include "cli/message.h"
 #include "guest/guest.h"
 #include "remote/plan.h"
+#include "remote/shell.h"
 
 /* A mirror that is to be made, on two hosts of a guest. */
 struct new_drbd {
@@ -28,7 +29,7 @@ struct new_drbd {
 
 /*
  * Fills the rest in. Refuses what either host has already, and too little room. What an unfinished
- * call has left (GUEST_TAG) does not count: mirror_clean_line() takes it away.
+ * call has left (GUEST_TAG) does not count: drbd_remove_unfinished() takes it away.
  */
 enum exit_code drbd_allocate(struct new_drbd *mirror, const struct guest *guest);
 
@@ -42,8 +43,7 @@ void drbd_plan_create(struct plan *plan, const struct guest *guest, const struct
 void drbd_plan_sync(struct plan *plan, const struct new_drbd *mirror, const char *host);
 void drbd_plan_finish(struct plan *plan, const struct guest *guest, const struct new_drbd *mirror);
 
-/* What takes all of an unfinished one away on a host, also if there is nothing. */
-const char *mirror_clean_line(
-	struct plan *plan, const struct guest *guest, const struct new_drbd *mirror);
+/* Commands that remove whatever exists of an unfinished resource on a host. */
+struct commands drbd_remove_unfinished(const struct guest *guest, const struct new_drbd *mirror);
 
 #endif

@@ -7,13 +7,14 @@
 #include <string.h>
 
 #include "base/xml.h"
+#include "cli/arena.h"
 #include "guest/guest.h"
 #include "guest/guest_parts.h"
-#include "remote/host_facts.h"
-#include "remote/plan.h"
+#include "remote/reply.h"
+#include "remote/shell.h"
 
-/* The lines of its file that a resource has, for sed: "5,17". */
-static const char *find_lines(struct plan *plan, const xmlNode *resource, char ret_file[256])
+/* The file of a resource, and the range of its lines for sed: "5,17". */
+static const char *find_lines(const xmlNode *resource, char ret_file[256])
 {
 	int first = 1, last = 0, line;
 	char file[256];
@@ -23,52 +24,40 @@ static const char *find_lines(struct plan *plan, const xmlNode *resource, char r
 		if (sscanf(xml_get(other, "conf-file-line"), "%255[^:]:%d", file, &line) == 2 &&
 			strcmp(file, ret_file) == 0 && line > first && (!last || line <= last))
 			last = line - 1;
-	return last ? plan_text(plan, "%d,%d", first, last) : plan_text(plan, "%d,\\$", first);
+	return last ? arena_printf("%d,%d", first, last) : arena_printf("%d,$", first);
 }
 
-/* "192.0.2.2:7781", as sed and grep look for it. */
-static const char *write_address(struct plan *plan, const xmlNode *element, const char *address)
+static const char *format_endpoint(const char *address, const char *port)
 {
-	const char *port = xml_get(element, "port");
-
-	return strchr(address, ':') ? plan_text(plan, "\\[%s]:%s", address, port)
-				    : plan_text(plan, "%s:%s", address, port);
+	return strchr(address, ':') ? arena_printf("[%s]:%s", address, port)
+				    : arena_printf("%s:%s", address, port);
 }
 
-/*
- * DRBD 8.4 lets in who knows the secret, from any address: a host that has left must not know it.
- * The shell there makes the new one, so that nobody sees it.
- */
-static const char new_secret[] = "s/(shared-secret\\s+)(\"[^\"]*\"|[^;]*)/\\1$(od -An -N24 -tx1 "
-				 "/dev/urandom | tr -d ' \\n')/\n";
-
-const char *join_give_half(struct plan *plan, const xmlNode *replica, const char *host,
-	const char *address, bool tries)
+struct commands drbd_replace_peer(
+	const xmlNode *peer, const char *host, const char *address, bool dry_run)
 {
-	const xmlNode *element = xml_child(replica, "address");
-	const char *name = xml_get(replica->parent, "name"), *secret = host ? "" : new_secret;
+	const xmlNode *endpoint = xml_child(peer, "address");
+	const char *port = xml_get(endpoint, "port");
+	/* DRBD 8.4 accepts a peer that knows the secret from any address, so a removed host must
+	 * not. */
+	const char *secret = host ? "keep-secret" : "new-secret";
 	char file[256] = "", old[256];
-	const char *lines = find_lines(plan, replica->parent, file), *line;
+	const char *lines = find_lines(peer->parent, file);
+	struct commands commands;
 
-	xml_copy_text(old, sizeof(old), element);
+	xml_copy_text(old, sizeof(old), endpoint);
 	if (!host) {
 		host = DRBD_VACANT_HOST;
 		address = strchr(old, ':') ? "::1" : "127.0.0.1";
 	}
-	address = write_address(plan, element, address);
-	line = plan_text(plan,
-		"file=%s\ncp -p $file $file.new\nsed -Ef - $file >$file.new <<END\n"
-		"%s{\ns/\\bon\\s+\"?%s\"?(\\s|\\{|\\$)/on %s\\1/\ns/%s%s\\b/%s/\n%s}\nEND\n"
-		"[ $(drbdadm -c $file.new dump %s | grep -c -e '^ *on %s {' -e 'address.* %s;') = 2 ] || {\n"
-		"rm $file.new; echo \"mirror '%s' needs lines of its own in $file, with 'on %s {'\" >&2; exit 1; }\n",
-		plan_word(plan, file), lines, xml_get(replica, "name"), host,
-		strchr(old, ':') ? "" : "\\b", write_address(plan, element, old), address, secret,
-		name, host, address, name, xml_get(replica, "name"));
-	/* A number that another mirror has would keep drbdadm from all of them. */
-	return plan_text(plan, "%s%s", line,
-		tries ? "rm $file.new\n"
-		      : "cp -p $file $file.old\nsync $file.new\nmv $file.new $file\n"
-			"drbdadm sh-nop || { mv $file.old $file; exit 1; }\nrm $file.old\n");
+	commands = shell_command("relevo_drbd_draft_peer %s %s %s %s %s %s %s %s", file, lines,
+		xml_get(peer->parent, "name"), xml_get(peer, "name"), format_endpoint(old, port),
+		host, format_endpoint(address, port), secret);
+	if (dry_run)
+		shell_add(&commands, "rm %s.new", file);
+	else
+		shell_add(&commands, "relevo_drbd_install_draft %s", file);
+	return commands;
 }
 
 /* The end of the braces that open from `at` on, outside of comments and quotes. */
@@ -107,7 +96,7 @@ static bool is_empty(const char *at, const char *end)
 int guest_resource_end(const struct guest *guest, int host, const char *file, int line)
 {
 	size_t size;
-	const char *text = host_part(guest->reply[host], file, &size), *end = text + size;
+	const char *text = reply_part(guest->reply[host], file, &size), *end = text + size;
 	const char *begin = text, *after;
 	int last = line;
 
@@ -126,35 +115,31 @@ int guest_resource_end(const struct guest *guest, int host, const char *file, in
 	return last;
 }
 
-const char *remove_mirror_line(
-	struct plan *plan, const struct guest *guest, int host, const char *mirror)
+struct commands drbd_remove_resource(const struct guest *guest, int host, const char *resource)
 {
-	const char *name = plan_word(plan, mirror);
+	struct commands commands = { 0 };
 
-	for (int i = 0; i < guest->replicas; i++) {
+	for (int i = 0; i < guest->replicas && !commands.text; i++) {
 		const struct drbd_replica *replica = &guest->replica[i];
-		const char *file = plan_word(plan, replica->file);
 		int last;
 
-		if (replica->host != &guest->facts[host] || strcmp(replica->mirror, mirror) != 0)
+		if (replica->host != &guest->facts[host] || strcmp(replica->mirror, resource) != 0)
 			continue;
 		last = guest_resource_end(guest, host, replica->file, replica->line);
-		return last ? plan_text(plan,
-				      "drbdadm down %s\nsed -n %dp %s | grep -qw %s\nsed -i %d,%dd %s",
-				      name, replica->line, file, name, replica->line, last, file)
-			    : plan_text(plan, "drbdadm down %s\nrm %s", name, file);
+		shell_add(&commands, "drbdadm down %s", resource);
+		if (last)
+			shell_add(&commands, "relevo_drbd_remove_lines %s %s %d %d", resource,
+				replica->file, replica->line, last);
+		else
+			shell_add(&commands, "rm %s", replica->file);
 	}
-	return "";
+	return commands;
 }
 
-const char *remove_mirror_states(struct plan *plan, const struct guest *guest, const char *mirror)
+struct commands drbd_remove_state(const struct guest *guest, const char *resource)
 {
-	const xmlNode *primitive = guest_mirror_primitive(guest, mirror);
-	const char *name = plan_word(plan, mirror);
-	const char *id = primitive ? plan_word(plan, xml_get(primitive, "id")) : name;
+	const xmlNode *primitive = guest_mirror_primitive(guest, resource);
 
-	return plan_text(plan,
-		" /run/relevo/mirror-%s /run/relevo/mirror-%s[.:]* /run/relevo/mirror-of-%s.lock"
-		" /run/relevo/fence-%s.lock /run/relevo/unfenced-%s /run/relevo/unfencing-%s.lock",
-		id, id, name, name, name, name);
+	return shell_command("relevo_drbd_remove_state %s %s", resource,
+		primitive ? xml_get(primitive, "id") : resource);
 }

@@ -7,7 +7,7 @@
 #include <stdbool.h>
 
 #include "guest/guest.h"
-#include "remote/plan.h"
+#include "remote/shell.h"
 
 /*
  * The last line of a DRBD resource that begins in this line of a host's file; 0: the file has
@@ -15,12 +15,11 @@
  */
 int guest_resource_end(const struct guest *guest, int host, const char *file, int line);
 
-/* The line that takes a mirror out of DRBD, and of the file that has it on this host; or "". */
-const char *remove_mirror_line(
-	struct plan *plan, const struct guest *guest, int host, const char *mirror);
+/* Commands that take a resource down and remove it from a host's file, if that host has it. */
+struct commands drbd_remove_resource(const struct guest *guest, int host, const char *resource);
 
-/* What the agents keep of a mirror in files, with a blank before each. */
-const char *remove_mirror_states(struct plan *plan, const struct guest *guest, const char *mirror);
+/* The command that removes the agents' state files of a resource. */
+struct commands drbd_remove_state(const struct guest *guest, const char *resource);
 
 /*
  * DRBD 8.4 brings up no mirror with one host. So a half whose host has left stays in its file under
@@ -29,10 +28,10 @@ const char *remove_mirror_states(struct plan *plan, const struct guest *guest, c
 #define DRBD_VACANT_HOST "relevo-vacant"
 
 /*
- * The line that gives a mirror's half (<host> in drbdadm dump-xml) to another host in DRBD's file,
- * or to nobody (NULL for host and address). `tries`: it only fails if that cannot be done.
+ * Commands that give a replica (<host> in drbdadm dump-xml) to another host. With NULL for the
+ * host and the address, the replica becomes vacant. A dry run only fails if the edit would.
  */
-const char *join_give_half(struct plan *plan, const xmlNode *replica, const char *host,
-	const char *address, bool tries);
+struct commands drbd_replace_peer(
+	const xmlNode *peer, const char *host, const char *address, bool dry_run);
 
 #endif

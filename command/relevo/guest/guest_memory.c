@@ -16,7 +16,7 @@
 #include "cli/message.h"
 #include "guest/guest.h"
 #include "libvirt/virt_xml.h"
-#include "remote/host_facts.h"
+#include "remote/reply.h"
 
 #define MIB (1LL << 20)
 
@@ -50,7 +50,7 @@ long long guest_counted_memory(const struct guest *guest, int host, const xmlNod
 		value_size(value, 1, &bytes);
 		return bytes;
 	}
-	begin = host_part(guest->reply[host],
+	begin = reply_part(guest->reply[host],
 		arena_printf("other %s", cib_parameter(primitive, "config")), &size);
 	xml = strndup(begin, size);
 	return guest_defined_memory(xml);

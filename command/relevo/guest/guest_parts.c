@@ -19,6 +19,7 @@
 #include "guest/drbd_config.h"
 #include "guest/guest.h"
 #include "remote/host_facts.h"
+#include "remote/reply.h"
 #include "remote/volume.h"
 
 const xmlNode *guest_find_drbd_volume(const struct guest *guest, const char *path)
@@ -225,7 +226,7 @@ bool guest_is_unfinished(const struct guest *guest)
 {
 	for (int i = 0; i < guest->count; i++) {
 		size_t size;
-		const char *text = host_part(guest->reply[i], "file", &size);
+		const char *text = reply_part(guest->reply[i], "file", &size);
 
 		if (memmem(text, size, GUEST_UNFINISHED, strlen(GUEST_UNFINISHED)))
 			return true;
@@ -314,7 +315,7 @@ const char *guest_job(const struct guest *guest, int host)
 {
 	static char name[64];
 	size_t size;
-	const char *text = host_part(guest->reply[host], "job", &size);
+	const char *text = reply_part(guest->reply[host], "job", &size);
 	const char *at = memmem(text, size, "Operation:", 10);
 
 	return at && sscanf(at, "Operation: %63[^\n\1]", name) == 1 ? name : "";
@@ -323,7 +324,7 @@ const char *guest_job(const struct guest *guest, int host)
 bool guest_has_bridge(const struct guest *guest, int host, const char *name)
 {
 	size_t size;
-	const char *list = host_part(guest->reply[host], "bridges", &size);
+	const char *list = reply_part(guest->reply[host], "bridges", &size);
 	auto_free char *line = NULL;
 
 	if (asprintf(&line, "/sys/class/net/%s/bridge\n", name) < 0)
@@ -334,7 +335,7 @@ bool guest_has_bridge(const struct guest *guest, int host, const char *name)
 bool guest_is_defined(const struct guest *guest, int host)
 {
 	size_t size;
-	const char *text = host_part(guest->reply[host], "defined", &size);
+	const char *text = reply_part(guest->reply[host], "defined", &size);
 	auto_free char *copy = strndup(text, size);
 	char *rest = copy, *line;
 
@@ -347,10 +348,10 @@ bool guest_is_defined(const struct guest *guest, int host)
 bool guest_has_one_file(const struct guest *guest)
 {
 	size_t first, size;
-	const char *one = guest->count ? host_part(guest->reply[0], "file", &first) : "";
+	const char *one = guest->count ? reply_part(guest->reply[0], "file", &first) : "";
 
 	for (int i = 1; i < guest->count; i++) {
-		const char *other = host_part(guest->reply[i], "file", &size);
+		const char *other = reply_part(guest->reply[i], "file", &size);
 
 		if (size != first || memcmp(one, other, size) != 0)
 			return false;
@@ -370,7 +371,7 @@ long long guest_disk_size(const struct guest *guest, const struct guest_disk *di
 {
 	int host = guest_host_number(guest, guest->on);
 	size_t size;
-	const char *part = host < 0 ? "" : host_part(guest->reply[host], "disks", &size);
+	const char *part = host < 0 ? "" : reply_part(guest->reply[host], "disks", &size);
 	auto_free char *copy = strndup(part, host < 0 ? 0 : size);
 	char *rest = copy, *line, name[32];
 	long long bytes;
@@ -393,7 +394,7 @@ char *guest_running(const struct guest *guest)
 {
 	for (int i = 0; i < guest->count; i++) {
 		size_t size;
-		const char *text = host_part(guest->reply[i], "running", &size);
+		const char *text = reply_part(guest->reply[i], "running", &size);
 
 		if (size && host_name_equal(guest->hosts[i], guest->on))
 			return strndup(text, size);

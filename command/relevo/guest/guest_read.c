@@ -20,12 +20,14 @@
 #include "cib/constraints.h"
 #include "cli/arena.h"
 #include "cli/message.h"
+#include "cli/words.h"
 #include "cluster/cluster_tools.h"
 #include "guest/guest.h"
 #include "guest/guest_parts.h"
 #include "libvirt/virt_xml.h"
 #include "remote/host_facts.h"
-#include "remote/plan.h"
+#include "remote/reply.h"
+#include "remote/shell.h"
 #include "remote/ssh.h"
 
 #define DEFAULT_FILE "/etc/relevo/%s.xml"
@@ -96,7 +98,7 @@ static void keep_hypervisors(struct guest *guest, const struct deadline *deadlin
 
 	for (int i = 0; i < count; i++)
 		calls[i] = (struct host_call){ .host = guest->hosts[i],
-			.line = "virsh -c qemu:///system uri >/dev/null 2>&1 || echo none" };
+			.commands = shell_command("relevo_probe_libvirt") };
 	host_call_all(guest->self, calls, count, deadline);
 	guest->count = 0;
 	*guest->all = '\0';
@@ -140,7 +142,7 @@ static void find_place(struct guest *guest, const xmlNode *parent)
 static void read_xml(struct guest *guest, int host)
 {
 	size_t size;
-	const char *text = host_part(guest->reply[host], "file", &size), *why;
+	const char *text = reply_part(guest->reply[host], "file", &size), *why;
 	struct domain_xml domain;
 
 	if (guest->xml || domain_xml_parse(text, size, &domain, &why) < 0)
@@ -163,42 +165,24 @@ static void read_file(struct guest *guest)
 		snprintf(guest->domain, sizeof(guest->domain), "%s", guest->name);
 }
 
-/* The line that asks a host for the guest's file, those of others, and DRBD's. */
-static char *write_question(const struct guest *guest)
+/* The command that prints the VM's state, the definitions of all VMs, and DRBD's files. */
+static struct commands facts_command(const struct guest *guest)
 {
-	const xmlNode *cib = xmlDocGetRootElement(guest->cib), *node = NULL;
-	struct plan words = { 0 };
-	const char *others = "", *domain = plan_word(&words, guest->name);
-	const char *uri = plan_word(&words, guest->uri);
-	char *line;
+	struct words others = { 0 };
 
-	while ((node = cib_next_primitive(cib, node)))
-		if (node != guest->primitive && cib_kind(node) == KIND_GUEST &&
-			*cib_parameter(node, "config"))
-			others = plan_text(&words, "%s %s", others,
-				plan_word(&words, cib_parameter(node, "config")));
-	if (asprintf(&line,
-		    "printf '\\1file\\n'; cat %s 2>/dev/null || :\n"
-		    "printf '\\1bridges\\n'; ls -d /sys/class/net/*/bridge 2>/dev/null || :\n"
-		    "printf '\\1job\\n'; timeout 20 virsh -c %s domjobinfo %s 2>/dev/null || :\n"
-		    "printf '\\1disks\\n'; timeout 20 virsh -c %s domblkinfo %s --all 2>/dev/null || :\n"
-		    "printf '\\1running\\n'; timeout 20 virsh -c %s dumpxml %s 2>/dev/null || :\n"
-		    "printf '\\1defined\\n'; timeout 20 virsh -c %s list --all --name --persistent 2>/dev/null || :\n"
-		    "for f in%s /etc/libvirt/qemu/*.xml; do printf '\\1other %%s\\n' \"$f\"; cat \"$f\" 2>/dev/null || :; done\n"
-		    "for f in $(drbdadm dump-xml 2>/dev/null | sed -n 's/.*conf-file-line=\"\\([^:]*\\):.*/\\1/p' | sort -u); do\n"
-		    "printf '\\1%%s\\n' \"$f\"; cat \"$f\"; done\n",
-		    plan_word(&words, guest->file), uri, domain, uri, domain, uri, domain, uri,
-		    others) < 0)
-		abort();
-	plan_free(&words);
-	return line;
+	cib_each_primitive (other, xmlDocGetRootElement(guest->cib))
+		if (other != guest->primitive && cib_kind(other) == KIND_GUEST &&
+			*cib_parameter(other, "config"))
+			words_add(&others, cib_parameter(other, "config"));
+	return shell_command(
+		"relevo_guest_facts %s %s %s %p", guest->file, guest->uri, guest->name, &others);
 }
 
 /*
  * Other hosts may have guests that use the same storage. Who does not answer is no reason to
  * refuse: it may have nothing but the cluster's programs.
  */
-static void ask_others(struct guest *guest, const char *line)
+static void ask_others(struct guest *guest, struct commands query)
 {
 	const xmlNode *root = xmlDocGetRootElement(guest->monitor), *cib;
 	const xmlNode *node = xml_child(xml_child(root, "nodes"), "node");
@@ -212,7 +196,7 @@ static void ask_others(struct guest *guest, const char *line)
 			xml_is(node, "online", "true") && has_guests(cib, xml_get(node, "name")))
 			calls[count++] = (struct host_call){
 				.host = xml_get(node, "name"),
-				.line = line,
+				.commands = query,
 			};
 	host_call_all(guest->self, calls, count, &deadline);
 	for (int i = 0; i < count; i++) {
@@ -225,25 +209,25 @@ static void ask_others(struct guest *guest, const char *line)
 
 static enum exit_code ask_hosts(struct guest *guest, bool new)
 {
-	auto_free char *line = write_question(guest);
+	struct commands query = facts_command(guest);
 	struct host_call calls[PLAN_HOSTS] = { 0 };
 	enum exit_code code =
 		host_facts_read(guest->facts, guest->self, guest->hosts, guest->count);
 
 	if (code == EXIT_OK)
-		code = host_ask_all(calls, guest->self, guest->hosts, guest->count, line);
+		code = host_ask_all(calls, guest->self, guest->hosts, guest->count, query);
 	for (int i = 0; i < guest->count; i++) {
 		size_t size;
 
 		guest->reply[i] = calls[i].text;
 		if (code == EXIT_OK && host_name_equal(guest->hosts[i], guest->on) &&
-			!*host_part(guest->reply[i], "running", &size))
+			!*reply_part(guest->reply[i], "running", &size))
 			code = cli_error(0, "is it overloaded, or stopped?",
 				"libvirt on '%s' does not tell of '%s'", guest->on, guest->name);
 	}
 	guest->asked = guest->count;
 	if (code == EXIT_OK && !new)
-		ask_others(guest, line);
+		ask_others(guest, query);
 	return code;
 }
 
@@ -309,7 +293,7 @@ static enum exit_code read_guest(struct guest *ret, const char *name, const char
 	enum exit_code code;
 
 	*ret = (struct guest){ .name = name };
-	/* It is a part of lines of shell. */
+	/* The name becomes part of paths and XPath expressions. */
 	if (!*name || strpbrk(name, "/ \t\r\n'\"\\$`;&|<>()[]{}*?#~!") || *name == '-' ||
 		*name == '.' || strlen(name) > 200)
 		return cli_error(0, "take the name that the cluster has for it",

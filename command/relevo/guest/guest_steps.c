@@ -1,75 +1,73 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* guest_steps: adds commands that differ from host to host to a plan. */
+/* guest_steps: groups the hosts that get the same commands or text. */
 #include "guest/guest_steps.h"
 
 #include <stdio.h>
 #include <string.h>
 
+#include "cli/arena.h"
 #include "cli/plain.h"
 #include "guest/guest.h"
 #include "remote/plan.h"
+#include "remote/ssh.h"
 
-static bool is_same(const char *one, const char *other)
+/* The hosts whose key equals that of `host`, as a list; NULL if an earlier host has that key. */
+static const char *group_hosts(const struct guest *guest, const char *const keys[PLAN_HOSTS],
+	int host, const char *separator)
 {
-	return one == other || (one && other && strcmp(one, other) == 0);
-}
+	const char *hosts = guest->hosts[host];
 
-const char *guest_group(
-	struct plan *plan, const struct guest *guest, const struct guest_lines *lines, int host)
-{
-	const char *line = lines->line[host], *hosts = guest->hosts[host];
-
-	for (int i = 0; i < guest->count && line; i++) {
-		bool same = is_same(lines->line[i], line) &&
-			    is_same(lines->undo[i], lines->undo[host]) &&
-			    is_same(lines->old[i], lines->old[host]);
-
-		if (same && i < host)
-			return NULL;
-		if (same && i > host)
-			hosts = plan_text(plan, "%s %s", hosts, guest->hosts[i]);
-	}
-	return line ? hosts : NULL;
-}
-
-void guest_type_each(struct plan *plan, const struct guest *guest, const struct guest_lines *lines,
-	const char *title, bool final)
-{
+	if (!keys[host])
+		return NULL;
 	for (int i = 0; i < guest->count; i++) {
-		const char *hosts = guest_group(plan, guest, lines, i);
+		if (i == host || !keys[i] || strcmp(keys[i], keys[host]) != 0)
+			continue;
+		if (i < host)
+			return NULL;
+		hosts = arena_printf("%s%s%s", hosts, separator, guest->hosts[i]);
+	}
+	return hosts;
+}
+
+static const char *or_empty(const char *text)
+{
+	return text ? text : "";
+}
+
+void guest_plan_steps(struct plan *plan, const struct guest *guest, const struct guest_steps *steps,
+	const char *title, bool no_rollback)
+{
+	const char *keys[PLAN_HOSTS] = { NULL };
+
+	for (int i = 0; i < guest->count; i++)
+		if (steps->run[i].text)
+			keys[i] = arena_printf("%s\1%s\1%s", steps->run[i].text,
+				or_empty(steps->undo[i].text), or_empty(steps->undo_input[i]));
+	for (int i = 0; i < guest->count; i++) {
+		const char *hosts = group_hosts(guest, keys, i, " ");
 		struct plan_step *step;
 
 		if (!hosts)
 			continue;
-		step = plan_type(plan, hosts, "%s", lines->line[i]);
+		step = plan_add_commands(plan, hosts, steps->run[i]);
 		step->title = title;
-		step->input = lines->input;
-		step->done = lines->done;
-		step->undo = lines->undo[i];
-		step->old = lines->old[i];
-		step->final = final;
+		step->input = steps->input;
+		step->undo = steps->undo[i];
+		step->undo_input = steps->undo_input[i];
+		step->no_rollback = no_rollback;
 		title = NULL;
 	}
 }
 
-void guest_print_each(struct plan *plan, const struct guest *guest, const struct guest_lines *lines)
+void guest_print_lines(const struct guest *guest, const char *const lines[PLAN_HOSTS])
 {
 	for (int i = 0; i < guest->count; i++) {
-		const char *hosts = guest_group(plan, guest, lines, i);
-		int width = 0;
+		const char *hosts = group_hosts(guest, lines, i, ", ");
 
 		if (!hosts)
 			continue;
-		fputs("  ", stdout);
-		for (; *hosts; hosts++)
-			width += printf(*hosts == ' ' ? ", " : "%c", *hosts);
-		printf("%*s", width < 8 ? 8 - width : 1, "");
-		plain_print(stdout, lines->line[i]);
+		printf("  %-7s ", hosts);
+		plain_print(stdout, lines[i]);
 		putchar('\n');
 	}
-}
-
-const char *guest_join(struct plan *plan, const char *before, const char *after)
-{
-	return plan_text(plan, "%s%s%s", before, *before && *after ? "\n" : "", after);
 }

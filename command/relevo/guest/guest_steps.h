@@ -7,28 +7,21 @@
 
 #include "guest/guest.h"
 #include "remote/plan.h"
+#include "remote/shell.h"
 #include "remote/ssh.h"
 
-/* A line for each host, or NULL. */
-struct guest_lines {
-	const char *line[PLAN_HOSTS], *undo[PLAN_HOSTS];
-	const char *old[PLAN_HOSTS]; /* what `undo` reads, or NULL */
-	const char *input, *done;    /* the same for all, or NULL */
+/* Indexed by the number of the VM's host. A host without `run` gets no step. */
+struct guest_steps {
+	struct commands run[PLAN_HOSTS], undo[PLAN_HOSTS];
+	const char *undo_input[PLAN_HOSTS];
+	const char *input; /* the same for all hosts, or NULL */
 };
 
-/* The hosts that have the same line as this one, "a b"; NULL: none, or one before it has it. */
-const char *guest_group(
-	struct plan *plan, const struct guest *guest, const struct guest_lines *lines, int host);
+/* Adds the steps to a plan. Hosts with equal commands share one step. */
+void guest_plan_steps(struct plan *plan, const struct guest *guest, const struct guest_steps *steps,
+	const char *title, bool no_rollback);
 
-/* Adds the lines to the plan, those that are the same as one step. */
-void guest_type_each(struct plan *plan, const struct guest *guest, const struct guest_lines *lines,
-	const char *title, bool final);
-
-/* The same on standard output: "  a, b     LINE". */
-void guest_print_each(
-	struct plan *plan, const struct guest *guest, const struct guest_lines *lines);
-
-/* Two texts with a line end between, unless one is "". */
-const char *guest_join(struct plan *plan, const char *before, const char *after);
+/* Prints a line (or NULL) for each host, equal lines only once: "  a, b     LINE". */
+void guest_print_lines(const struct guest *guest, const char *const lines[PLAN_HOSTS]);
 
 #endif

@@ -4,7 +4,6 @@
 
 #include <libxml/tree.h>
 #include <stdbool.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -12,18 +11,20 @@
 #include "base/value.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cli/arena.h"
 #include "cli/message.h"
+#include "cli/words.h"
 #include "guest/guest.h"
 #include "guest/guest_parts.h"
-#include "remote/host_facts.h"
-#include "remote/plan.h"
+#include "remote/reply.h"
+#include "remote/shell.h"
 #include "remote/ssh.h"
 #include "remote/volume.h"
 
 /* The next part "other" that a host has said, from `*at` on; NULL after the last. */
 static xmlDoc *next_other(const char **at, size_t *size)
 {
-	while (*(*at = host_part(*at, "other", size))) {
+	while (*(*at = reply_part(*at, "other", size))) {
 		xmlDoc *document = xml_read(*at, *size);
 
 		*at += *size;
@@ -106,29 +107,29 @@ const char *guest_find_disk_user(const struct guest *guest)
 	return NULL;
 }
 
-/* Adds the calls that look below the disks of other guests, as a host's files have them. */
-static const char *list_others(struct plan *plan, const struct guest *guest, const char *reply)
+/* Commands that print the other VMs of a host whose images are based on one of `files`. */
+static struct commands overlay_query(
+	const struct guest *guest, const char *reply, const struct words *files)
 {
-	const char *lines = "";
+	struct commands query = { 0 };
 	xmlDoc *other;
 	size_t size;
 
 	while ((other = next_other(&reply, &size))) {
 		const xmlNode *root = xmlDocGetRootElement(other);
-		const xmlNode *disk = xml_child(xml_child(root, "devices"), "disk");
 		char name[256];
 
 		xml_copy_text(name, sizeof(name), xml_child(root, "name"));
-		for (; disk && strcmp(name, guest->domain) != 0; disk = xml_next(disk, "disk")) {
-			const char *file = xml_get(xml_child(disk, "source"), "file");
+		xml_each (disk, xml_child(root, "devices"), "disk") {
+			const char *image = xml_get(xml_child(disk, "source"), "file");
 
-			if (*file)
-				lines = plan_text(plan, "%slook %s %s\n", lines,
-					plan_word(plan, name), plan_word(plan, file));
+			if (*image && strcmp(name, guest->domain) != 0)
+				shell_add(&query, "relevo_print_if_based_on %s %s %p", name, image,
+					files);
 		}
 		xmlFreeDoc(other);
 	}
-	return lines;
+	return query;
 }
 
 static void say_silent(const struct guest *guest, const char *host)
@@ -140,34 +141,28 @@ const char *guest_find_overlay_user(const struct guest *guest)
 {
 	struct deadline deadline = deadline_in(60000);
 	struct host_call calls[PLAN_HOSTS] = { 0 };
-	struct plan words = { 0 };
-	const char *own = "";
-	static char name[256];
+	struct words files = { 0 };
+	const char *found = NULL;
 
-	*name = '\0';
 	if (guest->silent)
 		say_silent(guest, guest->silent);
 	for (int i = 0; i < guest->disks; i++)
 		if (guest->disk[i].place == GUEST_IN_FILE && !guest->disk[i].cd)
-			own = plan_text(
-				&words, "%s %s", own, plan_word(&words, guest->disk[i].path));
-	for (int i = 0; i < guest->asked; i++)
-		calls[i] = (struct host_call){
-			.host = guest->hosts[i],
-			.line = plan_text(&words,
-				"look() { qemu-img info -U --backing-chain \"$2\" 2>/dev/null | sed -n 's/^image: //p' |\n"
-				"while read -r f; do for o in%s; do if [ \"$f\" -ef \"$o\" ]; then echo \"$1\"; fi; done; done; }\n%s",
-				own, list_others(&words, guest, guest->reply[i])),
-		};
-	if (*own)
-		host_call_all(guest->self, calls, guest->asked, &deadline);
+			words_add(&files, guest->disk[i].path);
+	if (!files.count)
+		return NULL;
 	for (int i = 0; i < guest->asked; i++) {
-		if (*own && calls[i].status != 0)
+		calls[i].host = guest->hosts[i];
+		calls[i].commands = overlay_query(guest, guest->reply[i], &files);
+	}
+	host_call_all(guest->self, calls, guest->asked, &deadline);
+	for (int i = 0; i < guest->asked; i++) {
+		if (calls[i].status != 0)
 			say_silent(guest, calls[i].host);
-		if (calls[i].text && !*name)
-			sscanf(calls[i].text, "%255[^\n]", name);
+		if (*calls[i].text && !found)
+			found = arena_printf(
+				"%.*s", (int)strcspn(calls[i].text, "\n"), calls[i].text);
 		free(calls[i].text);
 	}
-	plan_free(&words);
-	return *name ? name : NULL;
+	return found;
 }

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/*
- * host_facts: what each host has, by one line of shell that all are asked at once. What it says is
- * in parts, each of which begins with a control character and its name.
- */
+/* host_facts: parses the reply of relevo_host_facts in scripts/facts.sh. */
 #include "remote/host_facts.h"
 
 #include <libxml/tree.h>
@@ -14,42 +11,10 @@
 #include "base/deadline.h"
 #include "base/xml.h"
 #include "cli/message.h"
+#include "remote/reply.h"
+#include "remote/shell.h"
 #include "remote/ssh.h"
 #include "remote/volume.h"
-
-#define COLUMNS " --noheadings --nosuffix --units b --separator '|'\n"
-
-/*
- * What is installed must answer: a volume or a mirror that is not seen would be forgotten. Some
- * hosts only vote, and have neither LVM nor DRBD.
- */
-static const char question[] =
-	"printf '\\1volumes\\n'; ! command -v lvs >/dev/null || lvs -o lv_path,vg_name,lv_size,lv_tags,origin,pool_lv" COLUMNS
-	"printf '\\1groups\\n'; ! command -v vgs >/dev/null || vgs -o vg_name,vg_uuid,vg_free,vg_extent_size" COLUMNS
-	"printf '\\1memory\\n'; cat /proc/meminfo\n"
-	"printf '\\1states\\n'; cat /proc/drbd 2>/dev/null || :\n"
-	"grep -q '^version: 8' /proc/drbd 2>/dev/null || drbdsetup events2 --now --statistics 2>/dev/null || :\n"
-	"printf '\\1module\\n'; modinfo -F version drbd 2>/dev/null || :\n"
-	"printf '\\1name\\n'; uname -n\n"
-	"printf '\\1ports\\n'; cat /proc/net/tcp /proc/net/tcp6 2>/dev/null || :\n"
-	"printf '\\1drbd\\n'; ! command -v drbdadm >/dev/null || drbdadm dump-xml\n";
-
-const char *host_part(const char *text, const char *name, size_t *ret_size)
-{
-	size_t length = strlen(name);
-
-	while ((text = strchr(text, '\1'))) {
-		text++;
-		if (strncmp(text, name, length) == 0 && strchr(" \n", text[length])) {
-			text += strcspn(text, "\n");
-			text += *text == '\n';
-			*ret_size = strcspn(text, "\1");
-			return text;
-		}
-	}
-	*ret_size = 0;
-	return "";
-}
 
 /* Cuts the next field off a line. */
 static const char *take_field(char **line)
@@ -103,7 +68,7 @@ static void each_line(struct host_facts *facts, const char *text, const char *pa
 	void (*take)(struct host_facts *facts, char *line))
 {
 	size_t size;
-	const char *begin = host_part(text, part, &size);
+	const char *begin = reply_part(text, part, &size);
 	auto_free char *copy = strndup(begin, size);
 	char *rest = copy, *line;
 
@@ -131,14 +96,14 @@ void host_facts_parse(struct host_facts *ret, const char *host, const char *text
 	each_line(ret, text, "volumes", read_volume);
 	each_line(ret, text, "groups", read_group);
 	each_line(ret, text, "memory", read_memory);
-	part = host_part(text, "states", &size);
+	part = reply_part(text, "states", &size);
 	ret->states = strndup(part, size);
-	part = host_part(text, "ports", &size);
+	part = reply_part(text, "ports", &size);
 	ret->ports = strndup(part, size);
-	sscanf(host_part(text, "name", &size), "%255[^\n\1]", ret->name);
+	sscanf(reply_part(text, "name", &size), "%255[^\n\1]", ret->name);
 	if (sscanf(ret->states, "version: %31s", ret->module) != 1)
-		sscanf(host_part(text, "module", &size), "%31[^\n\1]", ret->module);
-	part = host_part(text, "drbd", &size);
+		sscanf(reply_part(text, "module", &size), "%31[^\n\1]", ret->module);
+	part = reply_part(text, "drbd", &size);
 	ret->drbd = xml_read(part, size);
 }
 
@@ -146,7 +111,8 @@ enum exit_code host_facts_read(
 	struct host_facts ret[], const char *self, const char *const hosts[], int count)
 {
 	struct host_call calls[PLAN_HOSTS] = { 0 };
-	enum exit_code code = host_ask_all(calls, self, hosts, count, question);
+	enum exit_code code =
+		host_ask_all(calls, self, hosts, count, shell_command("relevo_host_facts"));
 
 	for (int i = 0; i < count; i++) {
 		if (code == EXIT_OK)
@@ -157,13 +123,13 @@ enum exit_code host_facts_read(
 }
 
 enum exit_code host_ask_all(struct host_call calls[], const char *self, const char *const hosts[],
-	int count, const char *line)
+	int count, struct commands commands)
 {
 	struct deadline deadline = deadline_in(60000);
 	enum exit_code code = EXIT_OK;
 
 	for (int i = 0; i < count; i++)
-		calls[i] = (struct host_call){ .host = hosts[i], .line = line };
+		calls[i] = (struct host_call){ .host = hosts[i], .commands = commands };
 	host_call_all(self, calls, count, &deadline);
 	for (int i = 0; i < count && code == EXIT_OK; i++)
 		if (calls[i].status != 0)

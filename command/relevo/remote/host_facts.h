@@ -4,9 +4,9 @@
 #define RELEVO_HOST_FACTS_H
 
 #include <libxml/tree.h>
-#include <stddef.h>
 
 #include "cli/message.h"
+#include "remote/shell.h"
 #include "remote/ssh.h"
 
 /* A logical volume on one host. */
@@ -38,15 +38,9 @@ struct host_facts {
 	int volumes, groups;
 };
 
-/*
- * Asks some hosts a line of shell at once, as host_call_all(); the texts are the caller's to free.
- * EXIT_OK, or what did not work has been told.
- */
+/* Runs the same query on several hosts, and reports a failure. The caller frees the replies. */
 enum exit_code host_ask_all(struct host_call calls[], const char *self, const char *const hosts[],
-	int count, const char *line);
-
-/* What such a line has said after "\1NAME\n" or "\1NAME MORE\n", up to the next \1. */
-const char *host_part(const char *text, const char *name, size_t *ret_size);
+	int count, struct commands commands);
 
 /* Reads what some hosts have. The same; parse() is its pure part. */
 enum exit_code host_facts_read(

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * A plan is the list of steps by which a subcommand changes the hosts. It can be printed or run. A
- * step may know whether it is already done and how to undo it, so an interrupted command can be
- * repeated, and a failed command is rolled back.
+ * A plan is the list of steps by which a subcommand changes the hosts. It can be printed, or run
+ * (plan_run.h). A step may know whether it is already done and how to undo it. So an interrupted
+ * command can be repeated, and a failed command is rolled back.
  */
 #ifndef RELEVO_PLAN_H
 #define RELEVO_PLAN_H
@@ -10,86 +10,47 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-#include "cli/message.h"
+#include "remote/shell.h"
 
 struct plan_step {
-	const char *hosts; /* "a b": typed on all at once */
-	const char *title; /* for people, "the image is copied"; or NULL: it takes no time */
-	const char *line;
-	const char *input; /* a text that ends with the end of a line, or NULL */
-	const char *done;  /* a line that succeeds where it need not be typed any more, or NULL */
-	const char *undo;  /* takes back all or half of it, also if there is nothing; or NULL */
-	const char *old;   /* what `undo` reads, or NULL */
-	bool percent;      /* it says how far it is as qemu-img does, "(12.50/100%)" */
-	bool waits;        /* it prints lines for people: what it waits for */
-	bool final;        /* from it on nothing is taken back: the same command goes on */
-	bool whole;        /* if it fails by itself it has changed nothing */
-	bool holds;        /* unless it is taken back, what was made before it may be in use */
-	bool follows; /* it is for the host that has the guest by then, if that is another one */
+	const char *hosts; /* "a b": it runs on all of them in parallel */
+	const char *title; /* reported when it starts; NULL for a quick step */
+	struct commands run;
+	const char *input;    /* for the last command of `run`, ending in a newline; or NULL */
+	struct commands done; /* one command that succeeds if the step is not needed */
+	struct commands undo; /* must also work after part of the step, or none of it */
+	const char *undo_input;
 
-	unsigned typed, found; /* on which hosts, by bits: it was typed, or was done already */
+	bool shows_progress; /* it prints progress as qemu-img does */
+	bool shows_output;   /* its output is shown to the user */
+	bool no_rollback;    /* point of no return: resume, do not roll back */
+	bool atomic;         /* it needs no undo after a non-zero exit */
+	bool undo_required;  /* if its undo fails, the rollback stops */
+	bool follows_guest;  /* it runs on the host that has the VM by then */
+
+	unsigned ran_on, skipped_on; /* a bit for each of `hosts` */
 	struct plan_step *next;
 };
 
 struct plan {
-	const char *verb, *guest; /* "add", "g5" */
-	const char *self;         /* this node's name */
-	const char *hosts;        /* all that it is about, "a b" */
-
-	const char *locate;  /* a line that prints where the guest runs, for steps that follow it */
-	const char *confirm; /* the word by which a person agrees; NULL: y */
-
-	/* What is found done is of an earlier call that was cut off, and is taken back with the
-	 * rest. */
-	bool resumes;
-	const char
-		*again; /* what takes away the rest if this cannot, "relevo remove g5"; or NULL */
-
+	const char *subject; /* the VM's name, or "cluster": names the lock, and begins messages */
+	const char *self;    /* this node */
+	const char *hosts;   /* all that it concerns, "a b" */
+	struct commands locate; /* prints the VM's host, for `follows_guest` */
+	const char *confirm;    /* what the user types to agree; NULL: y */
+	bool resumes; /* skipped steps were done by an interrupted run, and are rolled back too */
+	const char *cleanup_hint; /* what to do if the rollback fails, or NULL */
 	struct plan_step *steps, **end;
-	struct plan_text *texts;
 };
 
-/* Texts that live as long as the plan. */
-const char *plan_text(struct plan *plan, const char *format, ...)
-	__attribute__((format(printf, 2, 3)));
+/* Appends a step with these commands. The caller sets its other fields. */
+struct plan_step *plan_add_commands(struct plan *plan, const char *hosts, struct commands commands);
 
-/* The same as one word of shell, quoted if it must be. */
-const char *plan_word(struct plan *plan, const char *text);
-
-/* Adds a line; what else is known of it is set in what this returns. */
-struct plan_step *plan_type(struct plan *plan, const char *hosts, const char *format, ...)
+/* The same with one command, as shell_command() builds it. */
+struct plan_step *plan_add_step(struct plan *plan, const char *hosts, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
 
-/* The lines for who wants to type them: each host's below "# on a and b". */
+/* Prints the steps in sections such as "# on a and b". A section can be pasted into a shell. */
 void plan_print(const struct plan *plan, FILE *to);
-
-/* Types all. What fails, or a signal, takes back what was typed; EXIT_PROBLEM then. */
-enum exit_code plan_run(struct plan *plan);
-
-void plan_free(struct plan *plan);
-
-/* The options of each verb that has a plan, for its table. */
-struct plan_options {
-	bool yes, print;
-};
-extern struct plan_options plan_options;
-#define PLAN_OPTIONS                                                                               \
-	{                                                                                          \
-		.name = "yes",                                                                     \
-		.letter = 'y',                                                                     \
-		.flag = &plan_options.yes,                                                         \
-		.fallback = "false",                                                               \
-		.summary = "Begin without a question.",                                            \
-	},                                                                                         \
-	{                                                                                          \
-		.name = "print", .flag = &plan_options.print, .fallback = "false",                 \
-		.summary = "Print what would be typed on each host, and change nothing.",          \
-	}
-
-/*
- * Prints the lines (--print), or asks "Begin?", which --yes answers, and runs the plan. The verb
- * has told before what will be.
- */
-enum exit_code plan_execute(struct plan *plan);
 
 #endif

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * host: a line of shell on this host or another one. ssh keeps a connection for some seconds, as a
- * plan has many lines and each new one would cost a handshake.
+ * ssh: connections persist for some seconds, because a plan has many steps and each would otherwise
+ * cost a handshake.
  */
 #include "remote/ssh.h"
 
@@ -19,16 +19,20 @@
 #include "base/host_name.h"
 #include "base/log.h"
 #include "base/state.h"
+#include "cli/arena.h"
+#include "cli/quote.h"
+#include "cli/words.h"
 #include "cluster/cluster_tools.h"
+#include "remote/script_library.h"
+#include "remote/shell.h"
 
-#define OUTPUT_MAX (16 << 20)
+#define REPLY_MAX (16 << 20)
 
-/* ssh's own exit code, if it did not come to the line. */
+/* The exit code of ssh itself. */
 #define SSH_FAILED 255
 
-/* The line's words are English, whoever calls; LVM minds descriptors that it does not know. */
-static const char begin[] = "PATH=$PATH:" PROGRAM_FOLDERS " LC_ALL=C LVM_SUPPRESS_FD_WARNINGS=1\n"
-			    "export PATH LC_ALL LVM_SUPPRESS_FD_WARNINGS\nset -e\n";
+/* Precedes a reply on both outputs. Its first character occurs only once in it. */
+#define MARKER "<relevo-reply>"
 
 /* A host that dies is noticed after 15 s. */
 #define SSH_OPTIONS                                                                                \
@@ -36,97 +40,108 @@ static const char begin[] = "PATH=$PATH:" PROGRAM_FOLDERS " LC_ALL=C LVM_SUPPRES
 		"-oServerAliveCountMax=3", "-oControlMaster=auto", "-oControlPersist=20",          \
 		"-oControlPath=" STATE_DIR "/ssh-%C"
 
-/* `text` between quotes, for free(); NULL: no memory. */
-static char *quote(const char *text)
-{
-	char *ret = malloc(4 * strlen(text) + 3), *to = ret;
+struct job {
+	struct host_call *call;
+	const struct deadline *deadline;
+	const char *program;
+	bool is_local;
+	size_t matched; /* bytes of the marker's line that were seen */
+	FILE *reply;
+};
 
-	if (!ret)
-		return NULL;
-	*to++ = '\'';
-	for (; *text; text++)
-		if (*text == '\'')
-			to = stpcpy(to, "'\\''");
-		else
-			*to++ = *text;
-	strcpy(to, "'");
-	return ret;
+static bool reply_has_begun(const struct job *job)
+{
+	return job->matched == strlen(MARKER "\n");
 }
 
-static void explain(struct host_call *call, const struct child *child, bool here)
+static void take_output(void *data, const char *bytes, size_t size)
 {
-	const char *said = *child->error ? child->error : "it does not say why";
+	static const char marker[] = MARKER "\n";
+	struct job *job = data;
 
-	call->status = child->status;
-	if (!here && child->status == SSH_FAILED) {
-		call->status = -1;
+	for (; size && !reply_has_begun(job); bytes++, size--)
+		job->matched =
+			*bytes == marker[job->matched] ? job->matched + 1 : *bytes == *marker;
+	if (size && job->call->take)
+		job->call->take(job->call->data, bytes, size);
+	else if (ftell(job->reply) <= REPLY_MAX)
+		fwrite(bytes, 1, size, job->reply);
+}
+
+static void explain_exit(const struct job *job, const struct child *child)
+{
+	struct host_call *call = job->call;
+	bool is_silent = !*child->error || strcmp(child->error, MARKER) == 0;
+	const char *error = is_silent ? "it does not say why" : child->error;
+
+	if (!job->is_local && child->status == SSH_FAILED) {
 		snprintf(call->why, REASON_MAX,
 			"cannot log in to '%s' by ssh: %s ('ssh %s true' must work without a question)",
-			call->host, said, call->host);
-	} else if (child->status) {
-		snprintf(call->why, REASON_MAX, "%s", said);
+			call->host, error, call->host);
+	} else if (!reply_has_begun(job)) {
+		snprintf(call->why, REASON_MAX,
+			"'%s' does not run commands: %s ('ssh %s uname' must work)", call->host,
+			error, call->host);
+	} else {
+		call->status = child->status;
+		if (child->status)
+			snprintf(call->why, REASON_MAX, "%s", error);
 	}
 }
 
-static int run(
-	struct host_call *call, const char *script, bool here, const struct deadline *deadline)
+static int run_shell(struct job *job)
 {
-	auto_free char *quoted = here ? NULL : quote(script);
-	auto_free char *remote = NULL;
+	auto_free char *program = shell_quote(job->program), *marker = shell_quote(MARKER),
+		       *remote = NULL;
 	char path[PATH_MAX];
-	const char *const local[] = { path, "-c", script, NULL };
-	const char *far[] = { path, SSH_OPTIONS, "--", call->host, NULL, NULL };
+	const char *const sh[] = { path, "-c", job->program, "sh", MARKER, NULL };
+	const char *ssh[] = { path, SSH_OPTIONS, "--", job->call->host, NULL, NULL };
 	struct child child = {
-		.argv = here ? local : far,
-		.input = call->input,
-		.stop = call->stop,
-		.take = call->take,
-		.data = call->data,
+		.argv = job->is_local ? sh : ssh,
+		.input = job->call->input,
+		.stop = job->call->stop,
+		.take = take_output,
+		.data = job,
 	};
-	int r = program_find(here ? "sh" : "ssh", path);
+	int r = program_find(job->is_local ? "sh" : "ssh", path);
 
-	if (r == 0 && !here && (!quoted || asprintf(&remote, "exec sh -c %s", quoted) < 0))
-		r = -ENOMEM;
-	far[ARRAY_SIZE(far) - 2] = remote;
-	if (r == 0)
-		r = child_capture(&child, deadline, OUTPUT_MAX, &call->text, &call->size);
-	if (r == 0)
-		explain(call, &child, here);
-	return r;
+	if (r < 0)
+		return r;
+	if (asprintf(&remote, "exec sh -c %s sh %s", program, marker) < 0)
+		abort();
+	ssh[ARRAY_SIZE(ssh) - 2] = remote;
+	r = child_run(&child, job->deadline);
+	if (r < 0)
+		return r;
+	if (ftell(job->reply) > REPLY_MAX)
+		return -EFBIG;
+	explain_exit(job, &child);
+	return 0;
 }
-
-static void make_call(const char *self, struct host_call *call, const struct deadline *deadline)
-{
-	bool here = host_name_equal(call->host, self);
-	auto_free char *script = NULL;
-	int r = asprintf(&script, "%s%s", begin, call->line) < 0 ? -ENOMEM : 0;
-
-	call->status = -1;
-	*call->why = '\0';
-	call->text = NULL;
-	call->size = 0;
-	if (r == 0)
-		r = run(call, script, here, deadline);
-	if (r == -ENOENT)
-		snprintf(call->why, REASON_MAX, "there is no ssh here (install openssh-client)");
-	else if (r < 0)
-		snprintf(call->why, REASON_MAX, "%s",
-			r == -ECANCELED ? "it was ended" : strerror(-r));
-	if (!call->text)
-		call->text = strdup("");
-}
-
-struct job {
-	const char *self;
-	struct host_call *call;
-	const struct deadline *deadline;
-};
 
 static void *run_job(void *data)
 {
 	struct job *job = data;
+	struct host_call *call = job->call;
+	int r;
 
-	make_call(job->self, job->call, job->deadline);
+	call->status = -1;
+	*call->why = '\0';
+	job->reply = open_memstream(&call->text, &call->size);
+	if (!job->reply)
+		abort();
+	r = run_shell(job);
+	if (fclose(job->reply) != 0)
+		abort();
+	if (r == 0)
+		return NULL;
+	*call->text = '\0';
+	call->size = 0;
+	if (r == -ENOENT)
+		snprintf(call->why, REASON_MAX, "there is no ssh here (install openssh-client)");
+	else
+		snprintf(call->why, REASON_MAX, "%s",
+			r == -ECANCELED ? "it was ended" : strerror(-r));
 	return NULL;
 }
 
@@ -135,26 +150,48 @@ void host_call_all(
 {
 	struct job jobs[PLAN_HOSTS];
 
-	mkdir(STATE_DIR, 0700); /* for ssh's connection */
+	mkdir(STATE_DIR, 0700); /* for ssh's control sockets */
 	count = count < PLAN_HOSTS ? count : PLAN_HOSTS;
 	for (int i = 0; i < count; i++)
-		jobs[i] = (struct job){ .self = self, .call = &calls[i], .deadline = deadline };
+		jobs[i] = (struct job){
+			.call = &calls[i],
+			.deadline = deadline,
+			.program = arena_printf(
+				"%s%s", script_preamble, shell_program(calls[i].commands)),
+			.is_local = host_name_equal(calls[i].host, self),
+		};
 	cluster_at_once(run_job, jobs, sizeof(*jobs), count);
+}
+
+char *host_run(const char *self, const char *host, struct commands commands, long timeout_ms,
+	char why[REASON_MAX])
+{
+	struct deadline deadline = deadline_in(timeout_ms);
+	struct host_call call = { .host = host, .commands = commands };
+
+	host_call_all(self, &call, 1, &deadline);
+	if (call.status == 0)
+		return call.text;
+	if (why)
+		memcpy(why, call.why, REASON_MAX);
+	free(call.text);
+	return NULL;
 }
 
 void ssh_disconnect(const char *self, const char *hosts)
 {
+	const struct words *names = words_split(hosts);
 	struct deadline deadline = deadline_in(2000);
-	char path[PATH_MAX], name[256];
-	const char *const argv[] = { path, SSH_OPTIONS, "-Oexit", "--", name, NULL };
-	struct child child = { .argv = argv };
+	char path[PATH_MAX];
 
 	if (program_find("ssh", path) < 0)
 		return;
-	while (sscanf(hosts, " %255s", name) == 1) {
-		hosts += strspn(hosts, " ");
-		hosts += strcspn(hosts, " ");
-		if (!host_name_equal(name, self))
+	for (int i = 0; i < names->count; i++) {
+		const char *const argv[] = { path, SSH_OPTIONS, "-Oexit", "--", names->word[i],
+			NULL };
+		struct child child = { .argv = argv };
+
+		if (!host_name_equal(names->word[i], self))
 			child_run(&child, &deadline);
 	}
 }

@@ -7,34 +7,37 @@
 
 #include "base/deadline.h"
 #include "base/log.h"
+#include "remote/shell.h"
 
-#define PLAN_HOSTS 8
+#define PLAN_HOSTS 8 /* that one call addresses */
 
-/* A line of shell on one host. */
 struct host_call {
-	const char *host;  /* its name in the cluster, by which ssh finds it */
-	const char *line;  /* may be several, of which the first that fails ends it */
-	const char *input; /* what it reads, or NULL */
-	int stop;          /* as that of struct child */
-
-	/* Gets its standard output piece by piece; NULL: it comes to `text`. */
+	const char *host; /* its name in the cluster, by which ssh finds it */
+	struct commands commands;
+	const char *input; /* standard input, or NULL */
+	int stop;          /* as in struct child */
+	/* Receives the reply piece by piece. NULL: the reply is collected in `text`. */
 	void (*take)(void *data, const char *bytes, size_t size);
 	void *data;
 
-	int status; /* its exit code; -1: it did not run, or not to its end */
+	int status; /* the exit code; -1: the commands did not run, or not to their end */
 	char why[REASON_MAX];
-	char *text; /* what it said, for free(); never NULL after the call */
+	char *text; /* the reply, for free(); never NULL after the call */
 	size_t size;
 };
 
 /*
- * Runs all at once and waits for them: on the host called `self` by sh, on others by ssh as the
- * user has set that up, which asks nothing.
+ * Makes the calls in parallel and waits for them. `self` is this host's name. ssh runs with the
+ * user's configuration, and never prompts. What a login script prints is not part of the reply.
  */
 void host_call_all(
 	const char *self, struct host_call calls[], int count, const struct deadline *deadline);
 
-/* Ends the connections that ssh keeps open between two calls. */
+/* Makes one call. Returns the reply for free(), or NULL and the reason. `why` may be NULL. */
+char *host_run(const char *self, const char *host, struct commands commands, long timeout_ms,
+	char why[REASON_MAX]);
+
+/* Closes the connections that ssh keeps open between calls. `hosts` is a list such as "a b". */
 void ssh_disconnect(const char *self, const char *hosts);
 
 #endif

@@ -3,14 +3,15 @@
 #include "remote/watchdog_plan.h"
 
 #include <libxml/tree.h>
-#include <string.h>
 
 #include "base/cleanup.h"
 #include "base/value.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cib/fence_levels.h"
+#include "cli/arena.h"
 #include "cli/message.h"
+#include "cli/words.h"
 #include "cluster/corosync_conf.h"
 #include "cluster/watchdog_levels.h"
 #include "cluster/watchdog_timeouts.h"
@@ -18,30 +19,27 @@
 
 #define WATCHDOG_CLUSTER RELEVO_LIBEXEC "/watchdog-cluster"
 
-/* Takes the first word off a list of hosts. NULL at its end. */
-static const char *next_host(struct plan *plan, const char **hosts)
-{
-	const char *begin = *hosts + strspn(*hosts, " ");
-
-	*hosts = begin + strcspn(begin, " ");
-	return *begin ? plan_text(plan, "%.*s", (int)(*hosts - begin), begin) : NULL;
-}
-
 /* One host after the other, so that the cluster keeps its status and its fencing history. */
-static void plan_in_turn(struct plan *plan, const char *hosts, const char *step, const char *title)
+static void plan_in_turn(
+	struct plan *plan, const char *hosts, const char *action, const char *title)
 {
-	for (const char *host; (host = next_host(plan, &hosts));) {
-		struct plan_step *added = plan_type(plan, host, WATCHDOG_HOST " %s", step);
+	const struct words *names = words_split(hosts);
 
-		added->title = plan_text(plan, "%s: %s", host, title);
-		added->waits = true;
+	for (int i = 0; i < names->count; i++) {
+		struct plan_step *step =
+			plan_add_step(plan, names->word[i], WATCHDOG_HOST " %s", action);
+
+		step->title = arena_printf("%s: %s", names->word[i], title);
+		step->shows_output = true;
 	}
 }
 
 void watchdog_plan_names(struct plan *plan, const char *hosts)
 {
-	for (const char *host; (host = next_host(plan, &hosts));)
-		plan_type(plan, host, WATCHDOG_HOST " name %s", plan_word(plan, host));
+	const struct words *names = words_split(hosts);
+
+	for (int i = 0; i < names->count; i++)
+		plan_add_step(plan, names->word[i], WATCHDOG_HOST " name %s", names->word[i]);
 }
 
 void watchdog_plan_suspend(
@@ -49,19 +47,19 @@ void watchdog_plan_suspend(
 {
 	struct plan_step *step;
 
-	plan_type(plan, hosts, WATCHDOG_HOST " can-stop");
-	step = plan_type(plan, plan->self, WATCHDOG_CLUSTER " begin %ld",
+	plan_add_step(plan, hosts, WATCHDOG_HOST " can-stop");
+	step = plan_add_step(plan, plan->self, WATCHDOG_CLUSTER " begin %ld",
 		change->wanted ? change->timeouts.watchdog_s : 0);
 	step->title = "maintenance mode begins: resources keep running";
-	step->final = true;
-	plan_type(plan, plan->self, WATCHDOG_CLUSTER " disarm");
+	step->no_rollback = true;
+	plan_add_step(plan, plan->self, WATCHDOG_CLUSTER " disarm");
 	plan_in_turn(plan, hosts, "stop-sbd", "stopping sbd if it runs");
 }
 
 static void plan_settings(
 	struct plan *plan, const struct watchdog_change *change, const char *hosts)
 {
-	plan_type(plan, hosts, WATCHDOG_HOST " set SBD_WATCHDOG_TIMEOUT=%ld SBD_PACEMAKER=yes",
+	plan_add_step(plan, hosts, WATCHDOG_HOST " set SBD_WATCHDOG_TIMEOUT=%ld SBD_PACEMAKER=yes",
 		change->timeouts.watchdog_s);
 	watchdog_plan_names(plan, hosts);
 }
@@ -69,14 +67,14 @@ static void plan_settings(
 void watchdog_plan_quorumd(struct plan *plan, const char *conf, const char *hosts)
 {
 	if (watchdog_needs_quorumd(conf))
-		plan_type(plan, hosts, WATCHDOG_HOST " enable-quorumd");
+		plan_add_step(plan, hosts, WATCHDOG_HOST " enable-quorumd");
 }
 
 void watchdog_plan_prepare(
 	struct plan *plan, const struct watchdog_change *change, const char *hosts)
 {
 	plan_settings(plan, change, hosts);
-	plan_type(plan, hosts, WATCHDOG_HOST " enable")->waits = true;
+	plan_add_step(plan, hosts, WATCHDOG_HOST " enable")->shows_output = true;
 	watchdog_plan_quorumd(plan, change->conf, hosts);
 }
 
@@ -84,7 +82,7 @@ void watchdog_plan_prepare(
 static void plan_await_vote(struct plan *plan, const struct watchdog_change *change)
 {
 	if (corosync_conf_has_qdevice(change->conf))
-		plan_type(plan, change->hosts, WATCHDOG_HOST " await-vote")->title =
+		plan_add_step(plan, change->hosts, WATCHDOG_HOST " await-vote")->title =
 			"qnetd votes for each host";
 }
 
@@ -93,9 +91,9 @@ void watchdog_plan_resume(struct plan *plan, const struct watchdog_change *chang
 	if (change->wanted && watchdog_needs_quorumd(change->conf))
 		watchdog_plan_quorumd(plan, change->conf, change->hosts);
 	else
-		plan_type(plan, change->hosts, WATCHDOG_HOST " disable-quorumd");
+		plan_add_step(plan, change->hosts, WATCHDOG_HOST " disable-quorumd");
 	if (corosync_conf_has_qdevice(change->conf)) {
-		plan_type(plan, change->hosts, "systemctl restart corosync-qdevice");
+		plan_add_step(plan, change->hosts, "systemctl restart corosync-qdevice");
 		plan_in_turn(plan, change->hosts, "restart-corosync",
 			"restarting corosync if wait_for_all has changed");
 	}
@@ -104,7 +102,7 @@ void watchdog_plan_resume(struct plan *plan, const struct watchdog_change *chang
 		plan_settings(plan, change, change->hosts);
 		plan_in_turn(plan, change->hosts, "start-sbd", "restarting Pacemaker with sbd");
 	}
-	plan_type(plan, plan->self, WATCHDOG_CLUSTER " settle")->title =
+	plan_add_step(plan, plan->self, WATCHDOG_CLUSTER " settle")->title =
 		"checking that no resource would move";
 }
 
@@ -115,7 +113,8 @@ static void plan_fencing_timeout(struct plan *plan, const xmlNode *cib, long lea
 
 	value_duration(cib_property(cib, name), 1000, &ms);
 	if (ms < least_s * 1000)
-		plan_type(plan, plan->self, "crm_attribute --name %s --update %lds", name, least_s);
+		plan_add_step(
+			plan, plan->self, "crm_attribute --name %s --update %lds", name, least_s);
 }
 
 static enum exit_code refuse_full_topology(void)
@@ -131,12 +130,12 @@ enum exit_code watchdog_plan_levels(struct plan *plan, const xmlNode *cib)
 	const char *nodes = "";
 
 	cib_each_node (node, cib)
-		nodes = plan_text(plan, "%s %s", nodes, xml_get(node, "uname"));
+		nodes = arena_printf("%s %s", nodes, xml_get(node, "uname"));
 	levels = watchdog_levels_write(cib, nodes);
 	if (!levels)
 		return refuse_full_topology();
-	plan_type(plan, plan->self, WATCHDOG_CLUSTER " levels")->input =
-		plan_text(plan, "%s", levels);
+	plan_add_step(plan, plan->self, WATCHDOG_CLUSTER " levels")->input =
+		arena_printf("%s", levels);
 	return EXIT_OK;
 }
 
@@ -150,20 +149,20 @@ enum exit_code watchdog_plan_arm(
 		return refuse_full_topology();
 	plan_await_vote(plan, change);
 	/* Pacemaker exits on a node without sbd as soon as the wait is set. */
-	plan_type(plan, change->hosts,
-		"systemctl is-active --quiet sbd || { echo 'sbd does not run' >&2; exit 1; }");
-	plan_type(plan, change->hosts, WATCHDOG_HOST " set SBD_DELAY_START=%ld",
+	plan_add_step(plan, change->hosts, "relevo_check_sbd");
+	plan_add_step(plan, change->hosts, WATCHDOG_HOST " set SBD_DELAY_START=%ld",
 		change->timeouts.start_delay_s);
 	plan_fencing_timeout(plan, cib, change->timeouts.fencing_timeout_s);
-	step = plan_type(plan, plan->self, WATCHDOG_CLUSTER " arm %lds", change->timeouts.wait_s);
+	step = plan_add_step(
+		plan, plan->self, WATCHDOG_CLUSTER " arm %lds", change->timeouts.wait_s);
 	step->title = "the watchdog becomes the last fencing level";
-	step->input = plan_text(plan, "%s", levels);
+	step->input = arena_printf("%s", levels);
 	return EXIT_OK;
 }
 
 void watchdog_plan_end(struct plan *plan)
 {
-	plan_type(plan, plan->self, WATCHDOG_CLUSTER " end")->title = "maintenance mode ends";
+	plan_add_step(plan, plan->self, WATCHDOG_CLUSTER " end")->title = "maintenance mode ends";
 }
 
 void watchdog_warn_unfinished(void)

@@ -19,8 +19,10 @@
 #include "cib/cib.h"
 #include "cib/constraints.h"
 #include "cib/fence_devices.h"
+#include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/subcommand.h"
+#include "cli/words.h"
 #include "cluster/cib_remove.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/corosync_conf.h"
@@ -33,6 +35,8 @@
 #include "relocate/service_moves.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
+#include "remote/plan_run.h"
+#include "remote/shell.h"
 #include "remote/ssh.h"
 #include "remote/watchdog_plan.h"
 #include "verbs/subcommands.h"
@@ -40,11 +44,12 @@
 #define REACH_MS   15000
 #define DEVICE_MAX 64
 
-/* The mirrors that a host shares with the one that leaves; names have a blank before each. */
-struct halves {
-	const char *names;
-	const char *alone;       /* these, and those that have lost their other half before */
-	const char *try, *leave; /* lines that see whether their files can be changed, and do it */
+/* The DRBD resources that a remaining host shares with the leaving host. */
+struct shared_resources {
+	struct words names;
+	struct words alone; /* the same, and those that lost their peer earlier */
+	struct commands test_edit,
+		edit; /* make the leaving host's replicas vacant in DRBD's files */
 };
 
 struct leave {
@@ -54,11 +59,11 @@ struct leave {
 	char *conf;       /* corosync.conf as it is here */
 	const char *rest; /* who stays, "a c" */
 	const char *host[PLAN_HOSTS];
-	struct halves halves[PLAN_HOSTS];
+	struct shared_resources shared[PLAN_HOSTS];
 	int count;
 	struct corosync_node ring; /* its addresses */
 	char uname[256];           /* what it calls itself, if it was reached */
-	const char *bans;          /* XPaths of what DRBD's handler has placed against it */
+	struct words bans;         /* XPaths of the fence-peer handler's constraints against it */
 	char site[PLACE_MAX];      /* one of them that has services, or "" */
 	bool online;               /* it is in the ring */
 	bool reached;              /* and lets root in */
@@ -119,7 +124,7 @@ static enum exit_code find_rest(struct leave *leave, const struct deadline *dead
 	if (node)
 		leave->name = xml_get(node, "name"); /* as the cluster spells it */
 	leave->online = xml_is(node, "online", "true");
-	leave->rest = leave->bans = "";
+	leave->rest = "";
 	leave->is_vote = !node && gives_vote(leave, deadline);
 	known = node || leave->is_vote;
 	if (count > PLAN_HOSTS)
@@ -146,9 +151,9 @@ static enum exit_code find_rest(struct leave *leave, const struct deadline *dead
 			return cli_error(0, "start it; or take it out first",
 				"nothing was done: '%s' is off, and would not learn of it",
 				ring[i].name);
-		leave->host[leave->count++] = plan_text(&leave->plan, "%s", ring[i].name);
-		leave->rest = plan_text(
-			&leave->plan, "%s%s%s", leave->rest, *leave->rest ? " " : "", ring[i].name);
+		leave->host[leave->count++] = arena_printf("%s", ring[i].name);
+		leave->rest =
+			arena_printf("%s%s%s", leave->rest, *leave->rest ? " " : "", ring[i].name);
 	}
 	return EXIT_OK;
 }
@@ -181,7 +186,7 @@ static enum exit_code check_services(struct leave *leave, const struct deadline 
 				"nothing was done: '%s' could run nowhere without '%s'",
 				service->id, leave->name);
 		if (host_name_equal(service->home, leave->name))
-			return cli_error(0, plan_text(&leave->plan, "relevo drain %s", leave->name),
+			return cli_error(0, arena_printf("relevo drain %s", leave->name),
 				"nothing was done: '%s' runs on '%s'", service->id, leave->name);
 		if (*service->home)
 			snprintf(leave->site, sizeof(leave->site), "%s", service->home);
@@ -211,20 +216,19 @@ static enum exit_code check_ban(struct leave *leave, const char *mirror)
 	cib_each_primitive (one, cib)
 		if (cib_is_agent(one, mirror_agents) &&
 			strcmp(cib_parameter(one, "drbd_resource"), mirror) == 0)
-			id = plan_text(&leave->plan, "drbd-fence-by-handler-%s-%s", mirror,
+			id = arena_printf("drbd-fence-by-handler-%s-%s", mirror,
 				xml_get(cib_clone(one), "id"));
 	xml_each (ban, xml_child(cib_configuration(cib), "constraints"), "rsc_location")
 		xml_each (keeper, xml_child(ban, "rule"), "expression")
 			if (xml_is(ban, "id", id) && xml_is(keeper, "value", leave->name))
 				return cli_error(0,
-					plan_text(&leave->plan,
+					arena_printf(
 						"let it connect first; only if they are lost: crm configure delete %s",
 						id),
 					"nothing was done: the newest data of mirror '%s' are on '%s'",
 					mirror, leave->name);
 	if (*id)
-		leave->bans = plan_text(
-			&leave->plan, "%s \"//constraints/*[@id='%s']\"", leave->bans, id);
+		words_add(&leave->bans, arena_printf("//constraints/*[@id='%s']", id));
 	return EXIT_OK;
 }
 
@@ -232,8 +236,8 @@ static enum exit_code check_ban(struct leave *leave, const char *mirror)
 static enum exit_code check_mirror(
 	struct leave *leave, const struct host_facts facts[], int host, const xmlNode *resource)
 {
-	const char *name = xml_get(resource, "name");
-	struct halves *halves = &leave->halves[host];
+	const char *name = arena_printf("%s", xml_get(resource, "name"));
+	struct shared_resources *shared = &leave->shared[host];
 	const xmlNode *leaving = NULL;
 	bool is_here = false, stays = false, is_alone = false;
 	int count = 0;
@@ -256,48 +260,39 @@ static enum exit_code check_mirror(
 			name, leave->name);
 	if (leaving && is_here && (count != 2 || atoi(facts[host].module) >= 9))
 		return cli_error(0,
-			plan_text(&leave->plan,
+			arena_printf(
 				"on the others: take it out of that file, drbdadm adjust %s, drbdsetup forget-peer %s NODE-ID",
 				name, name),
 			"nothing was done: mirror '%s' of DRBD 9 has a part on '%s'", name,
 			leave->name);
 	if (!is_here || !(leaving || is_alone))
 		return EXIT_OK;
-	halves->alone = plan_text(&leave->plan, "%s %s", halves->alone, name);
-	if (!leaving)
-		return check_ban(leave, name);
-	halves->names = plan_text(&leave->plan, "%s %s", halves->names, name);
-	halves->try = plan_text(&leave->plan, "%s%s", halves->try,
-		join_give_half(&leave->plan, leaving, NULL, NULL, true));
-	halves->leave = plan_text(&leave->plan, "%s%s", halves->leave,
-		join_give_half(&leave->plan, leaving, NULL, NULL, false));
+	words_add(&shared->alone, name);
+	if (leaving) {
+		words_add(&shared->names, name);
+		shell_append(&shared->test_edit, drbd_replace_peer(leaving, NULL, NULL, true));
+		shell_append(&shared->edit, drbd_replace_peer(leaving, NULL, NULL, false));
+	}
 	return check_ban(leave, name);
 }
 
-/* Fails for a mirror whose half there is not whole. */
-static const char *write_whole(struct leave *leave, const char *names)
+/* The command that fails unless all shared resources are UpToDate on a remaining host. */
+static struct commands uptodate_check(const struct leave *leave, int host)
 {
-	return plan_text(&leave->plan,
-		"for r in%s; do\n"
-		"[ \"$(drbdadm dstate $r 2>/dev/null | cut -d/ -f1 | sort -u)\" = UpToDate ] || {\n"
-		"echo \"mirror '$r' is not UpToDate, its good data may be on %s alone\" >&2; exit 1; }; done\n",
-		names, leave->name);
+	return shell_command(
+		"relevo_drbd_check_uptodate %s %p", leave->name, &leave->shared[host].names);
 }
 
-static enum exit_code check_whole(struct leave *leave, int host)
+static enum exit_code check_uptodate(const struct leave *leave, int host)
 {
-	struct deadline deadline = deadline_in(REACH_MS * 4);
-	struct host_call call = {
-		.host = leave->host[host],
-		.line = write_whole(leave, leave->halves[host].names),
-	};
+	char why[REASON_MAX];
+	auto_free char *reply = host_run(
+		leave->self, leave->host[host], uptodate_check(leave, host), 4L * REACH_MS, why);
 
-	host_call_all(leave->self, &call, 1, &deadline);
-	free(call.text);
-	return call.status == 0
-		       ? EXIT_OK
-		       : cli_error(0, "start it, or wait: drbdadm status says how far it is",
-				 "nothing was done: on %s: %s", call.host, call.why);
+	if (reply)
+		return EXIT_OK;
+	return cli_error(0, "start it, or wait: drbdadm status says how far it is",
+		"nothing was done: on %s: %s", leave->host[host], why);
 }
 
 /* The halves that stay are the only ones afterwards. */
@@ -309,12 +304,11 @@ static enum exit_code check_mirrors(struct leave *leave)
 	for (int i = 0; i < leave->count && code == EXIT_OK; i++) {
 		const xmlNode *root = facts[i].drbd ? xmlDocGetRootElement(facts[i].drbd) : NULL;
 
-		leave->halves[i] = (struct halves){ "", "", "", "" };
 		xml_each (resource, root, "resource")
 			if (code == EXIT_OK)
 				code = check_mirror(leave, facts, i, resource);
-		if (code == EXIT_OK && *leave->halves[i].names)
-			code = check_whole(leave, i);
+		if (code == EXIT_OK && leave->shared[i].names.count)
+			code = check_uptodate(leave, i);
 	}
 	host_facts_free(facts, leave->count);
 	return code;
@@ -330,8 +324,7 @@ static enum exit_code check(struct leave *leave, const struct deadline *deadline
 	if (leave->is_vote)
 		return EXIT_OK;
 	if (node && !leave->online && !xml_is(node, "unclean", "false"))
-		return cli_error(0,
-			plan_text(&leave->plan, "stonith_admin --fence %s", leave->name),
+		return cli_error(0, arena_printf("stonith_admin --fence %s", leave->name),
 			"nothing was done: the cluster cannot know that '%s' is off", leave->name);
 	if (drained && !xml_is(drained, "node", leave->name))
 		return cli_error(0, "relevo drain --end brings back what was there",
@@ -362,7 +355,7 @@ static bool may_win(const struct leave *leave)
 static enum exit_code reach(struct leave *leave)
 {
 	struct deadline deadline = deadline_in(REACH_MS);
-	struct host_call call = { .host = leave->name, .line = "uname -n" };
+	struct host_call call = { .host = leave->name, .commands = shell_command("uname -n") };
 
 	host_call_all(leave->self, &call, 1, &deadline);
 	leave->reached = call.status == 0;
@@ -405,7 +398,7 @@ static const char *write_ring(struct leave *leave)
 	if (leave->watchdog.wanted)
 		conf = watchdog_add_to_corosync(conf, &leave->watchdog.timeouts);
 	conf = corosync_conf_finish(conf);
-	kept = plan_text(&leave->plan, "%s", conf);
+	kept = arena_printf("%s", conf);
 	free(conf);
 	return kept;
 }
@@ -438,109 +431,88 @@ static enum exit_code check_watchdog(struct leave *leave)
 
 /* The plan */
 
-static struct plan_step *type(struct leave *leave, const char *hosts, const char *line)
+/* No step of a leave is rolled back. */
+static struct plan_step *add_step(struct leave *leave, const char *hosts, struct commands commands)
 {
-	struct plan_step *step = plan_type(&leave->plan, hosts, "%s", line);
+	struct plan_step *step = plan_add_commands(&leave->plan, hosts, commands);
 
-	step->final = true;
+	step->no_rollback = true;
 	return step;
 }
 
-/* The host itself forgets the ring, or it would look for it when it boots. */
-static void plan_own(struct leave *leave)
+static void plan_leaving_host(struct leave *leave)
 {
-	if (leave->reached)
-		type(leave, leave->name,
-			"for unit in pacemaker ringd corosync-qdevice corosync; do\n"
-			"! systemctl cat $unit >/dev/null 2>&1 || systemctl disable --quiet --now $unit; done\n"
-			"rm -f /etc/corosync/authkey " COROSYNC_CONF " /var/lib/pacemaker/cib/*")
-			->title = "it leaves the ring";
-	if (leave->reached && leave->has_watchdog)
-		type(leave, leave->name,
-			WATCHDOG_HOST " disable\n" WATCHDOG_HOST " disable-quorumd");
+	if (!leave->reached)
+		return;
+	add_step(leave, leave->name, shell_command("relevo_forget_cluster"))->title =
+		"it leaves the ring";
+	if (leave->has_watchdog) {
+		add_step(leave, leave->name, shell_command(WATCHDOG_HOST " disable"));
+		add_step(leave, leave->name, shell_command(WATCHDOG_HOST " disable-quorumd"));
+	}
 }
 
-/* While all is as it was: the mirrors are still whole, and their files can be changed. */
-static void plan_tries(struct leave *leave)
+/* Before the first change: the replicas are still UpToDate, and their files can be edited. */
+static void plan_prechecks(struct leave *leave)
 {
 	for (int i = 0; i < leave->count; i++) {
-		const struct halves *halves = &leave->halves[i];
+		struct plan_step *step;
 
-		if (*halves->names)
-			plan_type(&leave->plan, leave->host[i],
-				"%s%s:", write_whole(leave, halves->names), halves->try)
-				->title = "the mirrors can do without it";
+		if (!leave->shared[i].names.count)
+			continue;
+		step = plan_add_commands(&leave->plan, leave->host[i], uptodate_check(leave, i));
+		shell_append(&step->run, leave->shared[i].test_edit);
+		step->title = "the mirrors can do without it";
 	}
 }
 
 /*
- * A half that has noted its peer as Outdated is UpToDate after each start, and is promoted without
- * a question to DRBD's handler, which would look for that peer in the cluster. A primary has noted
- * it when the peer went; another one does at a promotion, while the cluster still knows the host.
+ * A replica that has recorded its peer as Outdated is UpToDate after each start. It is promoted
+ * without a call of the fence-peer handler, which would look for that peer in the cluster. So the
+ * peer is outdated now, while the cluster still knows it.
  */
 static void plan_mirrors(struct leave *leave)
 {
 	for (int i = 0; i < leave->count; i++) {
-		const struct halves *halves = &leave->halves[i];
+		const struct shared_resources *shared = &leave->shared[i];
 
-		if (*halves->names)
-			type(leave, leave->host[i],
-				plan_text(&leave->plan,
-					"%sfor r in%s; do\n"
-					"case $(drbdadm cstate $r | sort -u) in Connected | Sync*) drbdadm disconnect $r ;; esac\n"
-					"case $(drbdadm role $r) in Secondary*)\n"
-					"drbdadm primary $r; drbdadm secondary $r ;; esac; done\n%s:",
-					write_whole(leave, halves->names), halves->names,
-					halves->leave))
-				->title = "its halves of the mirrors are given up";
-		if (*halves->alone) /* the agent may connect it just then */
-			type(leave, leave->host[i],
-				plan_text(&leave->plan,
-					"for r in%s; do ! drbdadm role $r >/dev/null 2>&1 ||\n"
-					"drbdadm adjust $r || drbdadm adjust $r; done",
-					halves->alone));
+		if (shared->names.count) {
+			struct plan_step *step =
+				add_step(leave, leave->host[i], uptodate_check(leave, i));
+
+			shell_add(&step->run, "relevo_drbd_outdate_peer %p", &shared->names);
+			shell_append(&step->run, shared->edit);
+			step->title = "its halves of the mirrors are given up";
+		}
+		if (shared->alone.count)
+			add_step(leave, leave->host[i],
+				shell_command("relevo_drbd_adjust %p", &shared->alone));
 	}
 }
 
-#define END_VOTE                                                                                   \
-	"! systemctl cat corosync-qdevice >/dev/null 2>&1 || "                                     \
-	"systemctl disable --quiet --now corosync-qdevice"
-
 /*
- * corosync takes away a host's vote and qnetd's one after the other, and has no quorum between.
- * Services run on through that; the option that a person had set is kept beside it meanwhile.
+ * Corosync removes a host's vote and qnetd's vote one after the other, and has no quorum in
+ * between. A last host needs its quorum device until Corosync no longer counts that vote. The file
+ * is written and reloaded even if it is already new here, because an interrupted run may have
+ * stopped there.
  */
-#define POLICY "crm_attribute --quiet --name no-quorum-policy"
-#define KEPT   "crm_attribute --quiet --name relevo-leave-policy"
-
-static const char freeze[] =
-	KEPT " --query >/dev/null 2>&1 || " KEPT " --update $(" POLICY " --query --default stop)\n"
-	     "[ $(" POLICY " --query --default stop) = ignore ] || " POLICY " --update freeze";
-
-static const char thaw[] =
-	"old=$(" KEPT " --query 2>/dev/null) || exit 0\n"
-	"timeout 60 sh -c 'until [ \"$(crm_node --quorum)\" = 1 ]; do sleep 1; done' || {\n"
-	"echo 'the hosts that stay have no quorum' >&2; exit 1; }\n" POLICY " --update $old\n" KEPT
-	" --delete";
-
-/*
- * A last host would have no quorum without the third vote. So its device ends when corosync does
- * not count it any more; where several stay, they have quorum without it. All is written and read
- * again also if the file here is new: a call may have been cut off after that.
- */
-static void plan_ring(struct leave *leave)
+static void plan_corosync(struct leave *leave)
 {
+	struct commands stop_qdevice = shell_command("relevo_disable_units corosync-qdevice");
+
 	/* While the watchdog is suspended, maintenance mode keeps the services running. */
 	if (corosync_conf_has_qdevice(leave->conf) && !leave->has_watchdog)
-		type(leave, leave->self, freeze);
+		add_step(leave, leave->self, shell_command("relevo_freeze_without_quorum"));
 	if (leave->is_vote && leave->count > 1)
-		type(leave, leave->rest, END_VOTE);
-	type(leave, leave->rest, "cat >" COROSYNC_CONF ".new")->input = leave->watchdog.conf;
-	type(leave, leave->rest, "mv " COROSYNC_CONF ".new " COROSYNC_CONF);
-	type(leave, leave->self, "corosync-cfgtool -R >/dev/null")->title = "the others forget it";
+		add_step(leave, leave->rest, stop_qdevice);
+	add_step(leave, leave->rest, shell_command("relevo_write_file " COROSYNC_CONF ".new"))
+		->input = leave->watchdog.conf;
+	add_step(leave, leave->rest, shell_command("mv " COROSYNC_CONF ".new " COROSYNC_CONF));
+	add_step(leave, leave->self, shell_command("corosync-cfgtool -R"))->title =
+		"the others forget it";
 	if (leave->count == 1)
-		type(leave, leave->self, END_VOTE);
-	type(leave, leave->self, thaw);
+		add_step(leave, leave->self, stop_qdevice);
+	add_step(leave, leave->self, shell_command("relevo_restore_quorum_policy"));
 }
 
 /* Takes the host out of a device's list: "a b c", or as a map "a:1;b:2,3;c:4". */
@@ -557,15 +529,13 @@ static void plan_list(
 			(size == length || strchr(":=", list[length])))
 			found = true;
 		else
-			kept = plan_text(
-				&leave->plan, "%s%s%.*s", kept, *kept ? ";" : "", (int)size, list);
+			kept = arena_printf("%s%s%.*s", kept, *kept ? ";" : "", (int)size, list);
 	}
 	if (found && *kept)
-		type(leave, leave->self,
-			plan_text(&leave->plan,
-				"crm_resource --resource %s --set-parameter %s --parameter-value %s >/dev/null",
-				plan_word(&leave->plan, xml_get(device, "id")), name,
-				plan_word(&leave->plan, kept)));
+		add_step(leave, leave->self,
+			shell_command(
+				"crm_resource --resource %s --set-parameter %s --parameter-value %s",
+				xml_get(device, "id"), name, kept));
 }
 
 /* True if the device is for this host, and for no other one. */
@@ -603,11 +573,9 @@ static void plan_delay(struct leave *leave)
 	if (!found)
 		return;
 	own = is_own(leave, found, site);
-	type(leave, leave->self,
-		plan_text(&leave->plan,
-			"crm_resource --resource %s --set-parameter %s --parameter-value 5s >/dev/null",
-			plan_word(&leave->plan, xml_get(found, "id")),
-			own ? "pcmk_delay_base" : "pcmk_delay_max"));
+	add_step(leave, leave->self,
+		shell_command("crm_resource --resource %s --set-parameter %s --parameter-value 5s",
+			xml_get(found, "id"), own ? "pcmk_delay_base" : "pcmk_delay_max"));
 }
 
 /* Its fence devices go, and others no longer name it. False: it has been told why not. */
@@ -635,44 +603,26 @@ static bool plan_devices(struct leave *leave)
 		cli_error(0, "give it its own first", "nothing was done: %s", why);
 		return false;
 	}
-	type(leave, leave->self, "cibadmin --patch --xml-pipe")->input =
-		plan_text(&leave->plan, "%s", patch);
+	add_step(leave, leave->self, shell_command("cibadmin --patch --xml-pipe"))->input =
+		arena_printf("%s", patch);
 	return true;
 }
 
-/* What else of the configuration is about it alone. */
+/* Deletes the constraints and fencing levels that concern only the leaving host. */
 static void plan_constraints(struct leave *leave)
 {
 	const char *name = leave->name;
-	const char *drain = drain_next_constraint(leave->cib, NULL)
-				    ? " \"//constraints/*[starts-with(@id,'relevo-drain-')]\""
-				    : "";
+	struct words xpaths = leave->bans;
 
-	type(leave, leave->self,
-		plan_text(&leave->plan,
-			"for path in%s%s \"//constraints/*[@node='%s']\" \\\n"
-			"\"//constraints/*[count(rule)=1 and count(rule/*)=1 and rule/expression"
-			"[@attribute='#uname' and @operation='eq' and @value='%s']]\" \\\n"
-			"\"//fencing-topology/fencing-level[@target='%s']\"; do\n"
-			"! cibadmin --query --xpath \"$path\" >/dev/null 2>&1 ||\n"
-			"cibadmin --delete-all --force --xpath \"$path\"; done",
-			drain, leave->bans, name, name, name));
-}
-
-/*
- * crm_node of pacemaker 2.0.5 to 2.1.6 may hang up before the controller has read its request,
- * which then puts the node back at the next change of the ring. It reads in time if it has the CPU
- * first.
- */
-static void plan_node(struct leave *leave, const char *name)
-{
-	type(leave, leave->self,
-		plan_text(&leave->plan,
-			"for try in $(seq 20); do chrt --idle 0 crm_node --force --remove %s >/dev/null\n"
-			"crm_node --list | grep -qF ' '%s' ' || exit 0; done\n"
-			"echo pacemaker may list %s again, until it is restarted: type the same command then",
-			name, name, name))
-		->waits = true;
+	if (drain_next_constraint(leave->cib, NULL))
+		words_add(&xpaths, "//constraints/*[starts-with(@id,'" DRAIN_PREFIX "')]");
+	words_add(&xpaths, arena_printf("//constraints/*[@node='%s']", name));
+	words_add(&xpaths,
+		arena_printf("//constraints/*[count(rule)=1 and count(rule/*)=1 and rule/expression"
+			     "[@attribute='#uname' and @operation='eq' and @value='%s']]",
+			name));
+	words_add(&xpaths, arena_printf("//fencing-topology/fencing-level[@target='%s']", name));
+	add_step(leave, leave->self, shell_command("relevo_cib_delete %p", &xpaths));
 }
 
 /* Sets watchdog fencing up for the hosts that stay, or finishes its removal. */
@@ -692,21 +642,15 @@ static bool plan_watchdog(struct leave *leave)
 
 static void plan_removal(struct leave *leave)
 {
-	const char *name = plan_word(&leave->plan, leave->name);
+	const char *name = leave->name;
 
 	plan_constraints(leave);
-	type(leave, leave->rest,
-		plan_text(&leave->plan,
-			"cibadmin --query --scope resources | grep -qF /etc/relevo/bmc-%s'\"' ||\n"
-			"rm -f /etc/relevo/bmc-%s",
-			name, name));
-	type(leave, leave->rest,
-		plan_text(&leave->plan,
-			"! ringd --status >/dev/null 2>&1 || said=$(ringd --forget %s 2>&1) ||\n"
-			"case $said in *'no lost host'*) ;; *) echo \"$said\" >&2; exit 1 ;; esac",
-			name));
-	/* The last one, as the same command goes on by what pacemaker knows. */
-	plan_node(leave, name);
+	add_step(leave, leave->rest,
+		shell_command("relevo_remove_unused_password /etc/relevo/bmc-%s", name));
+	add_step(leave, leave->rest, shell_command("relevo_ringd_forget %s", name));
+	/* Remove the node last, because a repeated command looks it up in the CIB. */
+	add_step(leave, leave->self, shell_command("relevo_forget_node %s", name))->shows_output =
+		true;
 }
 
 static bool make_plan(struct leave *leave)
@@ -716,13 +660,13 @@ static bool make_plan(struct leave *leave)
 		return plan_watchdog(leave);
 	}
 	if (!leave->is_vote) {
-		plan_tries(leave);
-		plan_own(leave);
+		plan_prechecks(leave);
+		plan_leaving_host(leave);
 		plan_mirrors(leave);
 	}
 	if (leave->has_watchdog)
 		watchdog_plan_suspend(&leave->plan, &leave->watchdog, leave->rest);
-	plan_ring(leave);
+	plan_corosync(leave);
 	if (!plan_devices(leave))
 		return false;
 	if (!leave->is_vote)
@@ -740,10 +684,17 @@ static void describe(const struct leave *leave)
 						: ", ",
 			leave->host[i]);
 	puts(leave->count == 1 ? " goes on alone, and nothing takes over from it." : " go on.");
-	for (int i = 0; i < leave->count && !leave->is_vote && !leave->is_gone; i++)
-		if (*leave->halves[i].names)
-			printf("These mirrors are on %s alone then, until relevo join gives them another host:%s\n",
-				leave->host[i], leave->halves[i].names);
+	for (int i = 0; i < leave->count; i++) {
+		const struct words *names = &leave->shared[i].names;
+
+		if (!names->count)
+			continue;
+		printf("These mirrors are on %s alone then, until relevo join gives them another host:",
+			leave->host[i]);
+		for (int j = 0; j < names->count; j++)
+			printf(" %s", names->word[j]);
+		putchar('\n');
+	}
 	if (leave->has_watchdog)
 		printf("Watchdog fencing %s. Pacemaker restarts on each host; resources keep running.\n",
 			leave->watchdog.wanted ? "is suspended meanwhile" : "is removed");
@@ -776,7 +727,7 @@ static enum exit_code run(char *const operands[], const struct deadline *deadlin
 			"it needs the running cluster, and pacemaker's tools are set to a file");
 	leave.name = operands[0];
 	code = read_all(&leave, deadline);
-	leave.plan = (struct plan){ .verb = "leave", .guest = "cluster", .self = leave.self };
+	leave.plan = (struct plan){ .subject = "cluster", .self = leave.self };
 	if (code == EXIT_OK)
 		code = find_rest(&leave, deadline);
 	if (code == EXIT_OK && !leave.is_gone)
@@ -796,7 +747,6 @@ static enum exit_code run(char *const operands[], const struct deadline *deadlin
 		if (code == EXIT_PROBLEM && leave.has_watchdog)
 			watchdog_warn_unfinished();
 	}
-	plan_free(&leave.plan);
 	xmlFreeDoc(leave.cib);
 	xmlFreeDoc(leave.monitor);
 	free(leave.conf);

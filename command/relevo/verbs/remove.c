@@ -18,9 +18,11 @@
 #include "base/log.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/message.h"
 #include "cli/subcommand.h"
+#include "cli/words.h"
 #include "cluster/cib_remove.h"
 #include "guest/drbd_edit.h"
 #include "guest/guest.h"
@@ -32,6 +34,10 @@
 #include "ocf/param.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
+#include "remote/plan_run.h"
+#include "remote/reply.h"
+#include "remote/shell.h"
+#include "remote/ssh.h"
 #include "remote/volume.h"
 #include "verbs/subcommands.h"
 
@@ -98,11 +104,11 @@ static bool stays_here(const struct guest *guest, int host, const struct host_vo
 	       guest_has_tag(guest, volume, GUEST_TAKEN);
 }
 
-/* The paths of the guest's volumes on a host that stay, or go, with a blank before each. */
-static const char *list_volumes(struct plan *plan, const struct guest *guest, int host, bool stay)
+/* The VM's volumes on a host that are kept (`stay`), or removed. */
+static struct words list_volumes(const struct guest *guest, int host, bool stay)
 {
 	const struct host_facts *facts = &guest->facts[host];
-	const char *list = "";
+	struct words list = { 0 };
 
 	for (int i = 0; i < facts->volumes; i++) {
 		const struct host_volume *volume = &facts->volume[i];
@@ -110,40 +116,32 @@ static const char *list_volumes(struct plan *plan, const struct guest *guest, in
 
 		if (stays == stay && guest_has_volume(guest, host, volume) &&
 			!is_seen_before(guest, host, volume->group))
-			list = plan_text(plan, "%s %s", list, plan_word(plan, volume->path));
+			words_add(&list, volume->path);
 	}
 	return list;
 }
 
-/* Marks the volumes, so that they are found when what names them is gone. */
+static void add_tag(struct guest_steps *steps, int host, const char *tag, struct words volumes)
+{
+	if (!volumes.count)
+		return;
+	shell_add(&steps->run[host], "lvchange --quiet --addtag %s %p", tag, &volumes);
+	shell_add(&steps->undo[host], "lvchange --quiet --deltag %s %p", tag, &volumes);
+}
+
+/* Tags the volumes, so that they are found after the files that name them are gone. */
 static void plan_tags(struct plan *plan, const struct guest *guest)
 {
-	struct guest_lines lines = { 0 };
+	struct guest_steps steps = { 0 };
 	auto_free char *tag = guest_tag(guest->name);
 
 	for (int i = 0; i < guest->count; i++) {
-		const char *go = list_volumes(plan, guest, i, false);
-		const char *stay = list_volumes(plan, guest, i, true);
-		const char *line = "", *undo = "";
-
-		if (*go) {
-			line = plan_text(
-				plan, "lvchange --quiet --addtag %s" GUEST_GOING "%s", tag, go);
-			undo = plan_text(
-				plan, "lvchange --quiet --deltag %s" GUEST_GOING "%s", tag, go);
-		}
-		if (*stay) {
-			line = guest_join(plan, line,
-				plan_text(plan, "lvchange --quiet --addtag %s" GUEST_KEPT "%s", tag,
-					stay));
-			undo = guest_join(plan, undo,
-				plan_text(plan, "lvchange --quiet --deltag %s" GUEST_KEPT "%s", tag,
-					stay));
-		}
-		lines.line[i] = *line ? line : NULL;
-		lines.undo[i] = undo;
+		add_tag(&steps, i, arena_printf("%s" GUEST_GOING, tag),
+			list_volumes(guest, i, false));
+		add_tag(&steps, i, arena_printf("%s" GUEST_KEPT, tag),
+			list_volumes(guest, i, true));
 	}
-	guest_type_each(plan, guest, &lines, NULL, false);
+	guest_plan_steps(plan, guest, &steps, NULL, false);
 }
 
 /* True if the cluster remembers a failure of the resource, which would outlive it. */
@@ -161,18 +159,19 @@ static bool has_failed(const xmlNode *node, const char *id)
 	return false;
 }
 
-/* What an option of the resource was, as the line that brings it back. */
-static const char *restore_role(struct plan *plan, const xmlNode *resource)
-{
-	const char *value = cib_option(resource, "meta_attributes", "target-role");
-	const char *id = plan_word(plan, xml_get(resource, "id"));
+#define SET_ROLE                                                                                   \
+	"crm_resource --resource %s --meta --set-parameter target-role --parameter-value %s"
 
-	return value ? plan_text(plan,
-			       "crm_resource --resource %s --meta --set-parameter target-role --parameter-value %s",
-			       id, plan_word(plan, value))
-		     : plan_text(plan,
-			       "crm_resource --resource %s --meta --delete-parameter target-role",
-			       id);
+/* The command that restores the present target-role of a resource. */
+static struct commands restore_role(const xmlNode *resource)
+{
+	const char *role = cib_option(resource, "meta_attributes", "target-role"),
+		   *id = xml_get(resource, "id");
+
+	if (role)
+		return shell_command(SET_ROLE, id, role);
+	return shell_command(
+		"crm_resource --resource %s --meta --delete-parameter target-role", id);
 }
 
 /* The guest's resource (0), and those of its mirrors with the clone around them; or NULL. */
@@ -187,31 +186,30 @@ static const xmlNode *find_resource(const struct guest *guest, int number)
 static void plan_stop(struct plan *plan, const struct guest *guest)
 {
 	const xmlNode *status = xml_child(xmlDocGetRootElement(guest->cib), "status");
-	const char *line = "", *undo = "", *clean = "";
+	struct commands cleanup = { 0 };
 	struct plan_step *step;
 
-	for (int i = 0; i <= guest->mirrors && guest->primitive; i++) {
+	if (!guest->primitive)
+		return;
+	step = plan_add_commands(plan, guest->self, (struct commands){ 0 });
+	step->title = "it stops";
+	for (int i = 0; i <= guest->mirrors; i++) {
 		const xmlNode *resource = find_resource(guest, i);
-		const char *id = plan_word(plan, xml_get(resource, "id"));
+		const char *id = xml_get(resource, "id");
+		struct commands undo;
 
 		if (!resource)
 			continue;
-		line = plan_text(plan,
-			"%scrm_resource --resource %s --meta --set-parameter target-role --parameter-value Stopped\n",
-			line, id);
-		undo = guest_join(plan, restore_role(plan, resource), undo);
+		shell_add(&step->run, SET_ROLE, id, "Stopped");
+		undo = restore_role(resource);
+		shell_append(&undo, step->undo);
+		step->undo = undo;
 		if (has_failed(status, xml_get(cib_next_part(resource, NULL), "id")))
-			clean = plan_text(plan, "%scrm_resource --quiet --cleanup --resource %s\n",
-				clean, id);
+			shell_add(&cleanup, "crm_resource --quiet --cleanup --resource %s", id);
 	}
-	if (!*line)
-		return;
-	step = plan_type(plan, guest->self,
-		"%scrm_resource --wait --timeout=600\n%s"
-		"if crm_resource --resource %s --locate 2>/dev/null | grep 'is running' >&2; then exit 1; fi",
-		line, clean, plan_word(plan, guest->id));
-	step->title = "it stops";
-	step->undo = undo;
+	shell_add(&step->run, "crm_resource --wait --timeout=600");
+	shell_append(&step->run, cleanup);
+	shell_add(&step->run, "relevo_check_stopped %s", guest->id);
 }
 
 /* The line on which a mirror begins in its file on this host; 0: it has none. */
@@ -227,11 +225,9 @@ static int line_of(const struct guest *guest, int host, const char *mirror)
 /* From the end of a file to its begin: what goes does not move what is before it. */
 static void plan_mirrors(struct plan *plan, const struct guest *guest)
 {
-	struct guest_lines lines = { 0 };
+	struct guest_steps lines = { 0 };
 
 	for (int i = 0; i < guest->count; i++) {
-		const char *line = "";
-
 		for (int before = INT_MAX, next; before > 0; before = next) {
 			next = 0;
 			for (int j = 0; j < guest->mirrors; j++) {
@@ -241,38 +237,33 @@ static void plan_mirrors(struct plan *plan, const struct guest *guest)
 			}
 			for (int j = 0; j < guest->mirrors && next; j++)
 				if (line_of(guest, i, guest->mirror[j]) == next)
-					line = guest_join(plan, line,
-						remove_mirror_line(
-							plan, guest, i, guest->mirror[j]));
+					shell_append(&lines.run[i],
+						drbd_remove_resource(guest, i, guest->mirror[j]));
 		}
-		lines.line[i] = *line ? line : NULL;
 	}
-	guest_type_each(plan, guest, &lines, "its disks go", true);
+	guest_plan_steps(plan, guest, &lines, "its disks go", true);
 }
 
-/* LVM does not flush the disk on which it has written that they are gone. */
 static void plan_volumes(struct plan *plan, const struct guest *guest)
 {
-	struct guest_lines lines = { 0 };
+	struct guest_steps steps = { 0 };
 	auto_free char *tag = guest_tag(guest->name);
 
 	for (int i = 0; i < guest->count; i++) {
-		const char *go = list_volumes(plan, guest, i, false);
-		const char *stay = list_volumes(plan, guest, i, true), *line = "";
+		struct words removed = list_volumes(guest, i, false),
+			     kept = list_volumes(guest, i, true);
 
-		if (*go)
-			line = plan_text(plan, "lvremove --quiet --yes%s", go);
-		if (*stay)
-			line = guest_join(plan, line,
-				plan_text(plan,
-					"lvchange --quiet --deltag %s --deltag %s" GUEST_KEPT
-					" --deltag %s" GUEST_TAKEN "%s",
-					tag, tag, tag, stay));
-		if (*line)
-			lines.line[i] =
-				guest_join(plan, line, "sync $(pvs --noheadings -o pv_name)");
+		if (removed.count)
+			shell_add(&steps.run[i], "lvremove --quiet --yes %p", &removed);
+		if (kept.count)
+			shell_add(&steps.run[i],
+				"lvchange --quiet --deltag %s --deltag %s" GUEST_KEPT
+				" --deltag %s" GUEST_TAKEN " %p",
+				tag, tag, tag, &kept);
+		if (removed.count || kept.count)
+			shell_add(&steps.run[i], "relevo_flush_lvm");
 	}
-	guest_type_each(plan, guest, &lines, NULL, true);
+	guest_plan_steps(plan, guest, &steps, NULL, true);
 }
 
 /* True for a disk that is a file of the guest's own. */
@@ -281,63 +272,28 @@ static bool goes(const struct guest_disk *disk)
 	return disk->place == GUEST_IN_FILE && !options.keep && (!disk->cd || disk->own);
 }
 
-/* The files of its serial ports and their logs, if they have its name. */
-static const char *list_logs(struct plan *plan, const struct guest *guest)
+/* The files that the definition names and that belong to the VM: logs, images, UEFI variables. */
+static struct words list_files(const struct guest *guest)
 {
-	const xmlNode *devices =
-		guest->xml ? xml_child(xmlDocGetRootElement(guest->xml), "devices") : NULL;
-	const char *list = "";
-
-	for (const xmlNode *device = xml_child(devices, NULL); device;
-		device = xml_next(device, NULL)) {
-		const char *path = xml_is(device, "type", "file") && !xml_named(device, "disk")
-					   ? xml_get(xml_child(device, "source"), "path")
-					   : xml_get(xml_child(device, "log"), "file");
-
-		if (*path && guest_is_own(guest, path))
-			list = plan_text(plan, "%s %s", list, plan_word(plan, path));
-	}
-	return list;
-}
-
-/* What libvirt has of the guest under its name, UUID or in the XML: paths with blanks before. */
-static const char *list_files(struct plan *plan, const struct guest *guest)
-{
-	const char *name = plan_word(plan, guest->domain), *list = list_logs(plan, guest);
+	const xmlNode *root = guest->xml ? xmlDocGetRootElement(guest->xml) : NULL;
 	auto_free char *text = guest->xml ? xml_write(guest->xml) : strdup("");
 	struct domain_firmware firmware;
+	struct words files = { 0 };
 
+	xml_each (device, xml_child(root, "devices"), NULL) {
+		const char *path = xml_get(xml_child(device, "log"), "file");
+
+		if (xml_is(device, "type", "file") && !xml_named(device, "disk"))
+			path = xml_get(xml_child(device, "source"), "path");
+		if (*path && guest_is_own(guest, path))
+			words_add(&files, path);
+	}
 	for (int i = 0; i < guest->disks; i++)
 		if (goes(&guest->disk[i]))
-			list = plan_text(plan, "%s %s", list, plan_word(plan, guest->disk[i].path));
+			words_add(&files, guest->disk[i].path);
 	if (domain_firmware_parse(text, strlen(text), &firmware) == 0 && *firmware.variables)
-		list = plan_text(plan, "%s %s", list, plan_word(plan, firmware.variables));
-	return plan_text(plan,
-		"%s /var/lib/libvirt/qemu/nvram/%s_VARS.fd /var/lib/libvirt/qemu/save/%s.save*"
-		" /var/log/libvirt/qemu/%s.log*",
-		list, name, name, name);
-}
-
-/* libvirt's folder with its TPM. One that the XML names may have more in it, and stays. */
-static const char *remove_tpm(struct plan *plan, const struct guest *guest)
-{
-	return strlen(guest->uuid) == 36
-		       ? plan_text(plan, "rm -rf " DOMAIN_TPM_FOLDER "/%s", guest->uuid)
-		       : "";
-}
-
-/* The state that the agents keep of the guest and of its mirrors. */
-static const char *list_states(struct plan *plan, const struct guest *guest)
-{
-	const char *id = plan_word(plan, guest->id);
-	const char *list = plan_text(plan,
-		" /run/relevo/domain-%s /run/relevo/domain-%s.utilization /run/relevo/domain-%s.lock",
-		id, id, id);
-
-	for (int i = 0; i < guest->mirrors; i++)
-		list = plan_text(
-			plan, "%s%s", list, remove_mirror_states(plan, guest, guest->mirror[i]));
-	return list;
+		words_add(&files, arena_printf("%s", firmware.variables));
+	return files;
 }
 
 /*
@@ -349,31 +305,34 @@ static bool is_defined(const struct guest *guest, int host)
 {
 	size_t size;
 
-	host_part(guest->reply[host], "file", &size);
+	reply_part(guest->reply[host], "file", &size);
 	return size && guest_is_defined(guest, host) && !guest_is_unfinished(guest);
 }
 
-/* The guest's file is the last: it names the others. */
+/* The definition is removed last, because it names the other files. */
 static void plan_files(struct plan *plan, const struct guest *guest)
 {
-	struct guest_lines lines = { 0 };
-	const char *domain = plan_word(plan, guest->domain);
-	const char *file =
-		plan_word(plan, guest->file); /* and half of one that was being written */
+	struct words files = list_files(guest);
+	struct guest_steps steps = { 0 };
+	struct commands common = { 0 };
 
+	/* A TPM directory that the definition names may contain other data, and is kept. */
+	if (strlen(guest->uuid) == 36)
+		shell_add(&common, "rm -rf " DOMAIN_TPM_FOLDER "/%s", guest->uuid);
+	if (files.count)
+		shell_add(&common, "rm -f %p", &files);
+	shell_add(&common, "relevo_remove_guest_state %s %s", guest->domain, guest->id);
+	for (int i = 0; i < guest->mirrors; i++)
+		shell_append(&common, drbd_remove_state(guest, guest->mirror[i]));
+	shell_add(&common, "relevo_remove_replaced %s", guest->file);
 	for (int i = 0; i < guest->count; i++) {
-		const char *line = "";
-
 		if (is_defined(guest, i))
-			line = plan_text(plan,
+			shell_add(&steps.run[i],
 				"virsh -c %s undefine %s --nvram --managed-save --snapshots-metadata --checkpoints-metadata",
-				plan_word(plan, guest->uri), domain);
-		line = guest_join(plan, line, remove_tpm(plan, guest));
-		lines.line[i] = guest_join(plan, line,
-			plan_text(plan, "rm -f%s%s\nrm -f %s %s.*new", list_files(plan, guest),
-				list_states(plan, guest), file, file));
+				guest->uri, guest->domain);
+		shell_append(&steps.run[i], common);
 	}
-	guest_type_each(plan, guest, &lines, NULL, true);
+	guest_plan_steps(plan, guest, &steps, NULL, true);
 }
 
 /* Takes the guest and its mirrors out of the cluster. False if that cannot be; it has been told. */
@@ -398,20 +357,20 @@ static bool plan_cluster(struct plan *plan, const struct guest *guest)
 	}
 	if (!*patch)
 		return true;
-	step = plan_type(plan, guest->self, "cibadmin --patch --xml-pipe");
-	step->input = plan_text(plan, "%s", patch);
-	step->final = true;
+	step = plan_add_step(plan, guest->self, "cibadmin --patch --xml-pipe");
+	step->input = arena_printf("%s", patch);
+	step->no_rollback = true;
 	return true;
 }
 
 /* The locks of this plan, which nobody needs any more. */
 static void plan_locks(struct plan *plan, const struct guest *guest)
 {
-	const char *name = plan_word(plan, guest->name);
+	const char *name = guest->name;
 
-	plan_type(
+	plan_add_step(
 		plan, guest->all, "rm -f /run/lock/relevo-%s /run/lock/relevo-%s.line", name, name)
-		->final = true;
+		->no_rollback = true;
 }
 
 /*
@@ -454,7 +413,7 @@ static enum exit_code check_snapshots(const struct guest *guest, int host)
 static bool runs_alone(const struct guest *guest, int host)
 {
 	size_t size;
-	const char *text = host_part(guest->reply[host], "running", &size);
+	const char *text = reply_part(guest->reply[host], "running", &size);
 	const char *end = size ? memchr(text, '>', size) : NULL;
 
 	return end && !guest->primitive && !guest_is_unfinished(guest) &&
@@ -510,7 +469,7 @@ static enum exit_code check(const struct guest *guest)
 }
 
 /* The guest's volumes on a host, with their sizes. */
-static const char *describe_volumes(struct plan *plan, const struct guest *guest, int host)
+static const char *describe_volumes(const struct guest *guest, int host)
 {
 	const struct host_facts *facts = &guest->facts[host];
 	const char *line = "";
@@ -521,9 +480,8 @@ static const char *describe_volumes(struct plan *plan, const struct guest *guest
 		bool stays = stays_here(guest, host, volume);
 
 		if (guest_has_volume(guest, host, volume))
-			line = plan_text(plan, "%s%s%s (%s%s)", line, *line ? ", " : "",
-				volume->path, format_bytes(size, volume->size),
-				stays ? ", which stays" : "");
+			line = arena_printf("%s%s%s (%s%s)", line, *line ? ", " : "", volume->path,
+				format_bytes(size, volume->size), stays ? ", which stays" : "");
 	}
 	return line;
 }
@@ -541,9 +499,9 @@ static const char *find_taken(const struct guest *guest, const char **ret_host)
 }
 
 /* Says what goes, and how large it is. */
-static void describe(struct plan *plan, const struct guest *guest)
+static void describe(const struct guest *guest)
 {
-	struct guest_lines lines = { 0 }, files = { 0 };
+	const char *lines[PLAN_HOSTS] = { NULL }, *files[PLAN_HOSTS] = { NULL };
 	const char *list = guest->file, *host, *taken = find_taken(guest, &host);
 	char size[24];
 
@@ -555,20 +513,19 @@ static void describe(struct plan *plan, const struct guest *guest)
 		long long bytes = guest_disk_size(guest, disk);
 
 		if (goes(disk))
-			list = plan_text(plan, bytes ? "%s, %s (%s)" : "%s, %s", list, disk->path,
+			list = arena_printf(bytes ? "%s, %s (%s)" : "%s, %s", list, disk->path,
 				format_bytes(size, bytes));
 		else if (disk->place == GUEST_ELSEWHERE && *disk->path)
-			list = plan_text(
-				plan, "%s; %s stays, as it is no volume", list, disk->path);
+			list = arena_printf("%s; %s stays, as it is no volume", list, disk->path);
 	}
 	for (int i = 0; i < guest->count; i++) {
-		const char *line = describe_volumes(plan, guest, i);
+		const char *line = describe_volumes(guest, i);
 
-		lines.line[i] = *line ? line : NULL;
-		files.line[i] = list;
+		lines[i] = *line ? line : NULL;
+		files[i] = list;
 	}
-	guest_print_each(plan, guest, &lines);
-	guest_print_each(plan, guest, &files);
+	guest_print_lines(guest, lines);
+	guest_print_lines(guest, files);
 	if (taken)
 		printf("%s was being adopted: its old disk %s stays, with what was written since, and on %s"
 		       " 'virsh start %s' starts it from there.\n",
@@ -597,8 +554,7 @@ static enum exit_code run(char *const operands[], const struct deadline *deadlin
 	static struct guest guest;
 	enum exit_code code = guest_read(&guest, operands[0], deadline);
 	struct plan plan = {
-		.verb = "remove",
-		.guest = operands[0],
+		.subject = operands[0],
 		.self = guest.self,
 		.hosts = guest.all,
 		.confirm = operands[0],
@@ -608,12 +564,11 @@ static enum exit_code run(char *const operands[], const struct deadline *deadlin
 		code = remove_plan(&plan, &guest);
 	if (code == EXIT_OK) {
 		if (!plan_options.print)
-			describe(&plan, &guest);
+			describe(&guest);
 		code = plan_execute(&plan);
 		if (code == EXIT_OK && !plan_options.print)
 			cli_report(guest.name, "removed");
 	}
-	plan_free(&plan);
 	guest_free(&guest);
 	return code;
 }

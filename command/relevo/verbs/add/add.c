@@ -20,9 +20,11 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cib/constraints.h"
+#include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/message.h"
 #include "cli/subcommand.h"
+#include "cli/words.h"
 #include "cluster/cluster_tools.h"
 #include "drbd/drbd.h"
 #include "guest/drbd_create.h"
@@ -35,6 +37,9 @@
 #include "ocf/param.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
+#include "remote/plan_run.h"
+#include "remote/reply.h"
+#include "remote/shell.h"
 #include "remote/ssh.h"
 #include "verbs/add/add_cluster.h"
 #include "verbs/add/add_context.h"
@@ -260,7 +265,7 @@ static enum exit_code check_free(const struct guest *guest)
 		auto_free char *element = NULL;
 		size_t size;
 
-		host_part(reply, "file", &size);
+		reply_part(reply, "file", &size);
 		if (size && !guest_is_unfinished(guest))
 			return cli_error(0, "take another name, or remove it",
 				"there is a file '%s' on '%s'", guest->file, guest->hosts[i]);
@@ -268,7 +273,7 @@ static enum exit_code check_free(const struct guest *guest)
 			continue;
 		if (asprintf(&element, "<name>%s</name>", guest->name) < 0)
 			abort();
-		for (const char *at = reply; *(at = host_part(at, "other", &size)); at += size)
+		for (const char *at = reply; *(at = reply_part(at, "other", &size)); at += size)
 			if (memmem(at, size, element, strlen(element)))
 				return cli_error(0, "take another name",
 					"libvirt on '%s' has a guest '%s'", guest->hosts[i],
@@ -287,24 +292,19 @@ static bool is_home_of(const struct add *add, const char *node)
 	return home && host_name_equal(home, node);
 }
 
-/* The host from whose CD the guest is installed must have that. */
+/* The host on which the VM is installed must have the ISO. */
 static enum exit_code check_cd(const struct add *add)
 {
-	struct host_call call = { .host = add->home };
-	struct deadline deadline = deadline_in(20000);
-	struct plan words = { 0 };
-	int status;
+	auto_free char *reply = NULL;
 
 	if (!add_options.iso)
 		return EXIT_OK;
-	call.line = plan_text(&words, "[ -r %s ]", plan_word(&words, add_options.iso));
-	host_call_all(add->guest.self, &call, 1, &deadline);
-	status = call.status;
-	free(call.text);
-	plan_free(&words);
-	return status == 0 ? EXIT_OK
-			   : cli_error(0, "copy it there, or take another --home",
-				     "there is no '%s' on '%s'", add_options.iso, add->home);
+	reply = host_run(add->guest.self, add->home, shell_command("test -r %s", add_options.iso),
+		20000, NULL);
+	if (reply)
+		return EXIT_OK;
+	return cli_error(0, "copy it there, or take another --home", "there is no '%s' on '%s'",
+		add_options.iso, add->home);
 }
 
 /*
@@ -362,7 +362,7 @@ static enum exit_code choose_sizes(struct add *add)
 	} else {
 		if (asprintf(&part, "other %s", cib_parameter(add->model, "config")) < 0)
 			abort();
-		text = host_part(add->guest.reply[0], part, &length);
+		text = reply_part(add->guest.reply[0], part, &length);
 	}
 	if (domain_size_parse(text, length, &size) < 0)
 		return cli_error(0, NULL, "cannot read the file of '%s' on '%s'",
@@ -420,42 +420,27 @@ static enum exit_code prepare(struct add *add)
 	return code == EXIT_OK ? add_write_cluster(add) : code;
 }
 
-/* What takes the guest out of the cluster again, also if it is not in it. */
-static const char *write_leave(struct add *add)
+static struct commands remove_from_cluster(const struct add *add)
 {
-	struct plan *plan = &add->plan;
-	const char *mirrors = add_options.folder ? "" : plan_text(plan, " %s-mirrors", add->name);
+	struct words resources = { 0 };
 
-	return plan_text(plan,
-		"cibadmin --query >/dev/null\n"
-		"cibadmin --query --xpath \"//primitive[@id='%s']\" >/dev/null 2>&1 || exit 0\n"
-		"for r in %s%s; do\n"
-		"crm_resource --resource $r --meta --set-parameter target-role --parameter-value Stopped\n"
-		"crm_resource --wait --timeout=300\ncrm_resource --resource $r --cleanup\ndone\n"
-		"cibadmin --delete-all --force --xpath \"%s\"",
-		add->name, add->name, mirrors, add->forget);
-}
-
-/* The cluster's own words, if it has tried in vain. */
-static const char *write_wait(struct add *add)
-{
-	return plan_text(&add->plan,
-		"crm_resource --wait --timeout=600\n"
-		"crm_resource --resource %s --locate 2>&1 | grep 'is running' || {\n"
-		"echo 'the cluster starts it nowhere' >&2\n"
-		"crm_mon --one-shot --exclude=all --include=failures | grep '%s' >&2; exit 1; }",
-		add->name, add->name);
+	words_add(&resources, add->name);
+	if (!add_options.folder)
+		words_add(&resources, arena_printf("%s-mirrors", add->name));
+	return shell_command("relevo_remove_new_guest %s %p", add->forget, &resources);
 }
 
 /* The end of it. Once the guest runs, and has new data, nothing that fails takes it away again. */
 static void plan_start(struct add *add)
 {
-	struct plan_step *step = plan_type(&add->plan, add->guest.self, "%s", write_wait(add));
+	struct plan_step *step =
+		plan_add_step(&add->plan, add->guest.self, "crm_resource --wait --timeout=600");
 
+	shell_add(&step->run, "relevo_check_started %s", add->name);
 	step->title = "it starts";
 	add_plan_release(add);
 	add_plan_end(add);
-	step->next->final = true;
+	step->next->no_rollback = true;
 }
 
 /*
@@ -466,28 +451,30 @@ static void make_plan(struct add *add)
 {
 	struct plan *plan = &add->plan;
 	const char *both = add->guest.all, *seed = add_seed_path(add);
-	const char *files = plan_text(
-		plan, "rm -rf %s %s %.*s", add->guest.file, seed, (int)strlen(seed) - 4, seed);
+	const char *seed_directory =
+		arena_printf("%.*s", (int)(strlen(seed) - strlen(".iso")), seed);
+	struct commands remove_files =
+		shell_command("rm -rf %s %s %s", add->guest.file, seed, seed_directory);
 	struct plan_step *step;
 
 	if (guest_is_unfinished(&add->guest)) {
-		step = plan_type(plan, both, "%s\n%s", add_clean_line(add), files);
+		step = plan_add_commands(plan, both, add_remove_disk(add));
+		shell_append(&step->run, remove_files);
 		step->title = "what an earlier call has left is removed";
 	}
 	add_plan_disk(add);
-	step = plan_type(plan, both,
-		"mkdir -p /etc/relevo /var/lib/libvirt/images\n(umask 077; cat >%s)",
-		add->guest.file);
+	step = plan_add_step(plan, both, "mkdir -p /etc/relevo /var/lib/libvirt/images");
+	shell_add(&step->run, "relevo_write_private %s", add->guest.file);
 	step->input = add->text;
-	step->undo = files;
+	step->undo = remove_files;
 	if (add_has_seed())
 		add_plan_seed(add);
 	add_plan_content(add);
-	plan_type(plan, both, "sync"); /* a power cut could still take the files away */
-	step = plan_type(plan, add->guest.self, "cibadmin --modify --allow-create --xml-pipe");
+	plan_add_step(plan, both, "sync"); /* a power cut could still take the files away */
+	step = plan_add_step(plan, add->guest.self, "cibadmin --modify --allow-create --xml-pipe");
 	step->input = add->cluster;
-	step->undo = write_leave(add);
-	step->holds = true; /* the guest may still run, on either host */
+	step->undo = remove_from_cluster(add);
+	step->undo_required = true; /* the guest may still run, on either host */
 	plan_start(add);
 }
 
@@ -562,18 +549,12 @@ static void describe(const struct add *add)
 /* Where it runs, which is not at home if that has failed meanwhile. */
 static void tell_place(const struct add *add, const char *more)
 {
-	struct host_call call = { .host = add->guest.self };
-	struct deadline deadline = deadline_in(20000);
-	auto_free char *line = NULL;
+	auto_free char *reply = host_run(add->guest.self, add->guest.self,
+		shell_command("crm_resource --resource %s --locate", add->name), 20000, NULL);
 	const char *old = add->old_disk && !add->mirror.taken ? add->old_disk : "";
 	char on[CLUSTER_NAME_MAX] = "";
-	const char *at;
+	const char *at = reply ? strstr(reply, "running on: ") : NULL;
 
-	if (asprintf(&line, "crm_resource --resource %s --locate", add->name) < 0)
-		abort();
-	call.line = line;
-	host_call_all(add->guest.self, &call, 1, &deadline);
-	at = strstr(call.text, "running on: ");
 	if (at)
 		sscanf(at, "running on: %71s", on);
 	if (add_options.adopt)
@@ -582,7 +563,6 @@ static void tell_place(const struct add *add, const char *more)
 	else
 		cli_report(add->name, "runs%s%s%s. To undo: relevo remove %s", *on ? " on " : "",
 			on, more, add->name);
-	free(call.text);
 }
 
 /* And how far the other half is. */
@@ -637,12 +617,11 @@ static enum exit_code run(char *const operands[], const struct deadline *deadlin
 		.host = { 0, 1 },
 	};
 	add.plan = (struct plan){
-		.verb = "add",
-		.guest = add.name,
+		.subject = add.name,
 		.self = add.guest.self,
 		.hosts = add.guest.all,
 	};
-	add.plan.again = plan_text(&add.plan,
+	add.plan.cleanup_hint = arena_printf(
 		add_options.adopt ? "the same command goes on" : "relevo remove %s", add.name);
 	if (code == EXIT_OK && add.guest.primitive) {
 		code = finish(&add);
@@ -654,8 +633,6 @@ static enum exit_code run(char *const operands[], const struct deadline *deadlin
 		if (code == EXIT_OK && !plan_options.print)
 			tell_end(&add);
 	}
-	plan_free(&add.plan);
-	plan_free(&add.words);
 	free(add.taken);
 	free(add.text);
 	free(add.cluster);

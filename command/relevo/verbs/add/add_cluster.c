@@ -15,8 +15,8 @@
 #include "base/cleanup.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cli/arena.h"
 #include "cli/message.h"
-#include "remote/plan.h"
 #include "verbs/add/add_context.h"
 
 #define TEXT(text) ((const xmlChar *)(text))
@@ -335,14 +335,14 @@ static const char *find_clash(const xmlNode *node, const xmlNode *cib)
 }
 
 /* "//primitive[@id='g5']|//rsc_location[@id='g5-home']", for cibadmin. */
-static const char *write_expression(struct plan *plan, const xmlNode *configuration)
+static const char *write_expression(const xmlNode *configuration)
 {
 	const char *all = "";
 
 	for (const xmlNode *part = xml_child(configuration, NULL); part;
 		part = xml_next(part, NULL))
 		for (const xmlNode *node = xml_child(part, NULL); node; node = xml_next(node, NULL))
-			all = plan_text(plan, "%s%s//%s[@id='%s']", all, *all ? "|" : "",
+			all = arena_printf("%s%s//%s[@id='%s']", all, *all ? "|" : "",
 				(const char *)node->name, xml_get(node, "id"));
 	return all;
 }
@@ -397,8 +397,8 @@ enum exit_code add_write_cluster(struct add *add)
 	const char *clash;
 
 	names.new[0] = add->name;
-	names.new[1] = plan_text(&add->plan, "%s-mirror", add->name);
-	names.new[2] = plan_text(&add->plan, "%s-mirrors", add->name);
+	names.new[1] = arena_printf("%s-mirror", add->name);
+	names.new[2] = arena_printf("%s-mirrors", add->name);
 	xmlDocSetRootElement(document, root);
 	write_parts(add, &names, root, cib_find_primitive(xmlDocGetRootElement(example), "g"));
 	clash = find_clash(root, cib_configuration(cib));
@@ -406,7 +406,7 @@ enum exit_code add_write_cluster(struct add *add)
 		cli_error(0, "take another name", "the cluster's configuration has '%s' already",
 			clash);
 	add->cluster = print_element(root);
-	add->forget = write_expression(&add->plan, root);
+	add->forget = write_expression(root);
 	xmlFreeDoc(document);
 	xmlFreeDoc(example);
 	return clash ? EXIT_REFUSED : EXIT_OK;

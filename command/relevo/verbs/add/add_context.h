@@ -11,6 +11,7 @@
 #include "guest/guest.h"
 #include "net/prefix.h"
 #include "remote/plan.h"
+#include "remote/shell.h"
 
 /* The options, as they are typed. */
 struct add_options {
@@ -45,8 +46,7 @@ struct add {
 	const char *old_disk, *old_format;
 	long long old_size;
 	bool was_on, was_autostarted;
-	const char *close; /* what ends the reading of its disk, or NULL */
-	struct plan words; /* texts that last as long as this */
+	struct commands close; /* close the tunnel to its disk, if there is one */
 };
 
 /* True if it is a guest that libvirt has already, here or elsewhere. */

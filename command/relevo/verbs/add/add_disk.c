@@ -12,13 +12,16 @@
 
 #include "base/cleanup.h"
 #include "base/host_name.h"
+#include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/message.h"
+#include "cli/words.h"
 #include "guest/drbd_create.h"
 #include "guest/guest.h"
 #include "guest/guest_parts.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
+#include "remote/shell.h"
 #include "remote/ssh.h"
 #include "remote/volume.h"
 #include "verbs/add/add_context.h"
@@ -75,16 +78,12 @@ static enum exit_code check_folder(const struct add *add, const struct host_call
 static enum exit_code place_file(struct add *add)
 {
 	const char *const names[] = { add->home, add->away };
-	struct plan *plan = &add->plan;
 	struct host_call calls[PLAN_HOSTS] = { 0 };
-	const char *folder = plan_word(plan, add_options.folder);
 	enum exit_code code;
 
-	add->disk = plan_text(plan, "%s/%s.qcow2", add_options.folder, add->name);
+	add->disk = arena_printf("%s/%s.qcow2", add_options.folder, add->name);
 	code = host_ask_all(calls, add->guest.self, names, 2,
-		plan_text(plan,
-			"if [ -d %s ]; then stat -f -c %%T %s; df --output=avail -B1 %s | tail -1; ls %s 2>/dev/null || :; fi",
-			folder, folder, folder, plan_word(plan, add->disk)));
+		shell_command("relevo_directory_facts %s %s", add_options.folder, add->disk));
 	for (int i = 0; i < 2; i++) {
 		if (code == EXIT_OK)
 			code = check_folder(add, &calls[i]);
@@ -120,15 +119,15 @@ enum exit_code add_place_disk(struct add *add)
 			"'%s' must be at home on '%s', where its volume is", add->name,
 			add->guest.self);
 	code = drbd_allocate(&add->mirror, &add->guest);
-	add->disk = plan_text(&add->plan, "/dev/drbd%d", add->mirror.minor);
+	add->disk = arena_printf("/dev/drbd%d", add->mirror.minor);
 	return code;
 }
 
-const char *add_clean_line(struct add *add)
+struct commands add_remove_disk(const struct add *add)
 {
-	return add_options.folder
-		       ? plan_text(&add->plan, "rm -f %s", plan_word(&add->plan, add->disk))
-		       : mirror_clean_line(&add->plan, &add->guest, &add->mirror);
+	if (add_options.folder)
+		return shell_command("rm -f %s", add->disk);
+	return drbd_remove_unfinished(&add->guest, &add->mirror);
 }
 
 void add_plan_disk(struct add *add)
@@ -142,21 +141,21 @@ void add_plan_disk(struct add *add)
 static void plan_file(struct add *add)
 {
 	struct plan *plan = &add->plan;
-	const char *disk = plan_word(plan, add->disk);
-	const char *source = add_options.iso ? NULL : add_plan_source(add);
+	const char *disk = add->disk;
+	const struct words *source = add_options.iso ? NULL : add_plan_source(add);
 	struct plan_step *step;
 
 	if (source) {
-		step = plan_type(plan, add->guest.self,
-			"qemu-img convert -p -O qcow2 %s %s\nqemu-img resize -q %s %lld", source,
-			disk, disk, add->mirror.size);
+		step = plan_add_step(
+			plan, add->guest.self, "qemu-img convert -p -O qcow2 %p %s", source, disk);
+		shell_add(&step->run, "qemu-img resize -q %s %lld", disk, add->mirror.size);
 		step->title = add_is_taken() ? "its disk is copied" : "its image is copied";
-		step->percent = true;
+		step->shows_progress = true;
 	} else {
-		step = plan_type(plan, add->guest.self, "qemu-img create -q -f qcow2 %s %lld", disk,
-			add->mirror.size);
+		step = plan_add_step(plan, add->guest.self, "qemu-img create -q -f qcow2 %s %lld",
+			disk, add->mirror.size);
 	}
-	step->undo = add_clean_line(add);
+	step->undo = add_remove_disk(add);
 	add_plan_close(add);
 }
 
@@ -171,14 +170,13 @@ void add_plan_content(struct add *add)
 		return;
 	}
 	if (!add_options.iso && !add->mirror.taken) {
-		const char *source = add_plan_source(add);
+		const struct words *source = add_plan_source(add);
 
-		step = plan_type(&add->plan, add->guest.self,
-			"drbdadm primary %s\nqemu-img convert -p -n -O raw %s %s\n"
-			"drbdadm secondary %s",
-			name, source, add->disk, name);
+		step = plan_add_step(&add->plan, add->guest.self, "drbdadm primary %s", name);
+		shell_add(&step->run, "qemu-img convert -p -n -O raw %p %s", source, add->disk);
+		shell_add(&step->run, "drbdadm secondary %s", name);
 		step->title = add_is_taken() ? "its disk is copied" : "its image is copied";
-		step->percent = true;
+		step->shows_progress = true;
 		add_plan_close(add);
 	}
 	drbd_plan_sync(&add->plan, &add->mirror, add->away);
@@ -186,7 +184,7 @@ void add_plan_content(struct add *add)
 
 void add_plan_end(struct add *add)
 {
-	plan_type(&add->plan, add->guest.all, "sed -i '/^%s$/d' %s", GUEST_UNFINISHED,
+	plan_add_step(&add->plan, add->guest.all, "relevo_delete_line %s %s", GUEST_UNFINISHED,
 		add->guest.file);
 	if (!add_options.folder)
 		drbd_plan_finish(&add->plan, &add->guest, &add->mirror);

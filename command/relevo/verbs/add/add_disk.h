@@ -4,13 +4,14 @@
 #define RELEVO_ADD_DISK_H
 
 #include "cli/message.h"
+#include "remote/shell.h"
 #include "verbs/add/add_context.h"
 
 /* Finds a place for its disk, or refuses. */
 enum exit_code add_place_disk(struct add *add);
 
-/* What takes its disk away again, also if there is none. */
-const char *add_clean_line(struct add *add);
+/* Commands that remove the disk, if it exists. */
+struct commands add_remove_disk(const struct add *add);
 
 /* Adds what makes the disk, what fills it, and what says at the end that it is whole. */
 void add_plan_disk(struct add *add);

@@ -16,9 +16,11 @@
 #include "base/file.h"
 #include "base/host_name.h"
 #include "base/value.h"
+#include "cli/arena.h"
 #include "cli/message.h"
 #include "net/prefix.h"
 #include "remote/plan.h"
+#include "remote/shell.h"
 #include "verbs/add/add_context.h"
 
 /* libvirt's AppArmor profile lets no guest read below /etc. */
@@ -103,31 +105,31 @@ bool add_has_seed(void)
 
 const char *add_seed_path(struct add *add)
 {
-	return plan_text(&add->plan, IMAGES "/%s-seed.iso", add->name);
+	return arena_printf(IMAGES "/%s-seed.iso", add->name);
 }
 
 /* A host's name has no underscore and no dot. */
 static const char *write_identity(struct add *add)
 {
-	const char *text = plan_text(&add->plan, "instance-id: %s\nlocal-hostname: ", add->uuid);
+	const char *text = arena_printf("instance-id: %s\nlocal-hostname: ", add->uuid);
 	auto_free char *keys = add_options.key ? read_keys() : NULL;
 	char *rest = keys;
 	const char *key;
 
 	for (const char *c = add->name; *c; c++)
-		text = plan_text(&add->plan, "%s%c", text, strchr("_.", *c) ? '-' : *c);
-	text = plan_text(&add->plan, "%s\n%s", text, keys ? "public-keys:\n" : "");
+		text = arena_printf("%s%c", text, strchr("_.", *c) ? '-' : *c);
+	text = arena_printf("%s\n%s", text, keys ? "public-keys:\n" : "");
 	while (keys && (key = next_key(&rest))) {
-		text = plan_text(&add->plan, "%s  - '", text);
+		text = arena_printf("%s  - '", text);
 		for (; *key; key++)
-			text = plan_text(&add->plan, *key == '\'' ? "%s''" : "%s%c", text, *key);
-		text = plan_text(&add->plan, "%s'\n", text);
+			text = arena_printf(*key == '\'' ? "%s''" : "%s%c", text, *key);
+		text = arena_printf("%s'\n", text);
 	}
 	return text;
 }
 
 /* The servers that this host asks, but for one of its own. */
-static const char *write_resolvers(struct plan *plan)
+static const char *write_resolvers(void)
 {
 	size_t size;
 	auto_free char *text = file_text("/etc/resolv.conf", KEYS_MAX, &size);
@@ -139,47 +141,46 @@ static const char *write_resolvers(struct plan *plan)
 
 		if (sscanf(line, "nameserver %63s", server) == 1 &&
 			prefix_parse(server, &address) == 0 && !prefix_loopback(&address))
-			list = plan_text(plan, "%s%s%s", list, *list ? ", " : "", server);
+			list = arena_printf("%s%s%s", list, *list ? ", " : "", server);
 	}
-	return *list ? plan_text(plan, "        dns_nameservers: [%s]\n", list) : "";
+	return *list ? arena_printf("        dns_nameservers: [%s]\n", list) : "";
 }
 
 static const char *write_network(struct add *add)
 {
 	char address[PREFIX_TEXT_MAX], gateway[PREFIX_TEXT_MAX];
 	bool six = add_options.address.family == AF_INET6;
-	const char *text = plan_text(&add->plan,
+	const char *text = arena_printf(
 		"version: 1\nconfig:\n  - type: physical\n    name: eth0\n    mac_address: '%s'\n"
 		"    subnets:\n      - type: static%s\n        address: %s\n",
 		add->mac, six ? "6" : "", prefix_format(&add_options.address, address));
 
 	if (add_options.gateway.family)
-		text = plan_text(&add->plan, "%s        gateway: %s\n", text,
+		text = arena_printf("%s        gateway: %s\n", text,
 			prefix_format(&add_options.gateway, gateway));
-	return plan_text(&add->plan, "%s%s", text, write_resolvers(&add->plan));
+	return arena_printf("%s%s", text, write_resolvers());
 }
 
 /* It may hold passwords: libvirt gives it to the user of its guests, and nobody else reads it. */
 void add_plan_seed(struct add *add)
 {
 	struct plan *plan = &add->plan;
-	const char *self = add->guest.self, *folder = plan_text(plan, IMAGES "/%s-seed", add->name);
+	const char *self = add->guest.self, *folder = arena_printf(IMAGES "/%s-seed", add->name);
 	const char *other = host_name_equal(add->home, self) ? add->away : add->home;
 	struct plan_step *step;
 
-	step = plan_type(plan, self, "mkdir -p -m 700 %s\ncat >%s/meta-data", folder, folder);
+	step = plan_add_step(plan, self, "mkdir -p -m 700 %s", folder);
+	shell_add(&step->run, "relevo_write_file %s/meta-data", folder);
 	step->input = write_identity(add);
-	if (add_options.user_data) /* as Windows saves it, too */
-		plan_type(plan, self, "sed '1s/^\\xef\\xbb\\xbf//; s/\\r$//' %s >%s/user-data",
-			plan_word(plan, add_options.user_data), folder);
+	if (add_options.user_data)
+		plan_add_step(plan, self, "relevo_copy_user_data %s %s/user-data",
+			add_options.user_data, folder);
 	else
-		plan_type(plan, self, "echo '#cloud-config' >%s/user-data", folder);
-	if (add_options.address.family) {
-		step = plan_type(plan, self, "cat >%s/network-config", folder);
-		step->input = write_network(add);
-	}
-	plan_type(plan, self,
-		"(umask 077; xorrisofs -quiet -o %s.iso -V cidata -r -J %s)\nrm -r %s\nscp -pq %s.iso %s:" IMAGES
-		"/",
-		folder, folder, folder, folder, other);
+		plan_add_step(plan, self, "relevo_write_file %s/user-data", folder)->input =
+			"#cloud-config\n";
+	if (add_options.address.family)
+		plan_add_step(plan, self, "relevo_write_file %s/network-config", folder)->input =
+			write_network(add);
+	step = plan_add_step(plan, self, "relevo_pack_seed %s", folder);
+	shell_add(&step->run, "scp -pq %s.iso %s:" IMAGES "/", folder, other);
 }

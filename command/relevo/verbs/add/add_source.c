@@ -15,26 +15,31 @@
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/xml.h"
+#include "cli/arena.h"
 #include "cli/message.h"
-#include "remote/host_facts.h"
+#include "cli/words.h"
 #include "remote/plan.h"
+#include "remote/reply.h"
+#include "remote/shell.h"
 #include "remote/ssh.h"
 #include "verbs/add/add_context.h"
 
 #define HERE "qemu:///system"
 
-/* "root@kvm1" of "qemu+ssh://root@kvm1/system", with "-p 22 " before if it has a port; or NULL. */
-static const char *write_login(struct plan *plan)
+/* The arguments of ssh for --from: "-p", "22", "root@kvm1". NULL if the URI does not use ssh. */
+static const struct words *ssh_arguments(void)
 {
 	const char *begin = strstr(add_options.from, "+ssh://");
-	const char *host = begin ? begin + 7 : "";
+	const char *host = begin ? begin + strlen("+ssh://") : "";
 	int length = (int)strcspn(host, "/:"), port = 0;
+	struct words *arguments;
 
 	if (!length || *host == '-')
 		return NULL;
 	sscanf(host + length, ":%d", &port);
-	host = plan_word(plan, plan_text(plan, "%.*s", length, host));
-	return port ? plan_text(plan, "-p %d %s", port, host) : host;
+	arguments = words_split(port ? arena_printf("-p %d", port) : "");
+	words_add(arguments, arena_printf("%.*s", length, host));
+	return arguments;
 }
 
 /* The only disk that it has; NULL: it has none, or more than one. */
@@ -78,7 +83,7 @@ static long long find_capacity(const char *text, size_t size, const char *target
 static enum exit_code read_taken(struct add *add, const char *reply)
 {
 	size_t size;
-	const char *text = host_part(reply, "xml", &size);
+	const char *text = reply_part(reply, "xml", &size);
 	xmlDoc *document = xml_read_bare(text, size);
 	const xmlNode *root = document ? xmlDocGetRootElement(document) : NULL;
 	const xmlNode *disk = find_only_disk(xml_child(root, "devices"));
@@ -97,10 +102,10 @@ static enum exit_code read_taken(struct add *add, const char *reply)
 		code = refuse_taken(add->name, "UEFI variables");
 	else if (xml_child(xml_child(root, "devices"), "tpm"))
 		code = refuse_taken(add->name, "a TPM");
-	add->old_disk = plan_text(&add->words, "%s", path);
-	add->old_format = plan_word(&add->words, *format ? format : "raw");
+	add->old_disk = arena_printf("%s", path);
+	add->old_format = arena_printf("%s", *format ? format : "raw");
 	add->taken = strndup(text, size);
-	text = host_part(reply, "disks", &size);
+	text = reply_part(reply, "disks", &size);
 	add->old_size = find_capacity(text, size, xml_get(xml_child(disk, "target"), "dev"));
 	xmlFreeDoc(document);
 	return code;
@@ -118,26 +123,21 @@ enum exit_code add_read_source(struct add *add)
 {
 	struct host_call call = { .host = HERE };
 	struct deadline deadline = deadline_in(60000);
-	const char *name = plan_word(&add->words, add->name), *state;
-	const char *uri = plan_word(&add->words, add_options.from ? add_options.from : HERE);
+	const char *state;
+	const char *uri = add_options.from ? add_options.from : HERE;
 	enum exit_code code;
 	char snapshot[256];
 	size_t size;
 
-	if (add_options.from && !write_login(&add->words))
+	if (add_options.from && !ssh_arguments())
 		return cli_error(0, "qemu+ssh://kvm1/system, say", "--from takes a libvirt by ssh");
-	call.line = plan_text(&add->words,
-		"printf '\\1xml\\n'; virsh -c %s dumpxml --inactive --security-info %s\n"
-		"printf '\\1state\\n'; virsh -c %s domstate %s\nvirsh -c %s dominfo %s\n"
-		"printf '\\1disks\\n'; virsh -c %s domblkinfo %s --all\n"
-		"printf '\\1snapshots\\n'; virsh -c %s snapshot-list %s --name",
-		uri, name, uri, name, uri, name, uri, name, uri, name);
+	call.commands = shell_command("relevo_source_facts %s %s", uri, add->name);
 	host_call_all(HERE, &call, 1, &deadline);
 	if (call.status != 0) {
 		free(call.text);
 		return cli_error(0, NULL, "cannot take '%s' over: %s", add->name, call.why);
 	}
-	state = host_part(call.text, "state", &size);
+	state = reply_part(call.text, "state", &size);
 	add->was_on = strncmp(state, "shut off", 8) != 0;
 	add->was_autostarted = memmem(state, size, "enable\n", 7);
 	code = is_saved(state)
@@ -146,7 +146,7 @@ enum exit_code add_read_source(struct add *add)
 				 add->name)
 		       : read_taken(add, call.text);
 	if (code == EXIT_OK && add_options.adopt &&
-		sscanf(host_part(call.text, "snapshots", &size), " %255s", snapshot) == 1)
+		sscanf(reply_part(call.text, "snapshots", &size), " %255s", snapshot) == 1)
 		code = cli_error(0, "virsh snapshot-delete removes one",
 			"'%s' has the snapshot '%s', which its new disk would not have", add->name,
 			snapshot);
@@ -161,72 +161,67 @@ enum exit_code add_read_source(struct add *add)
 	return code;
 }
 
-/* The disk of another host is read by a tunnel between two sockets. */
-static const char *plan_tunnel(struct add *add)
+/* Exports the disk of the other host by NBD, through a tunnel between two Unix sockets. */
+static void plan_tunnel(struct add *add)
 {
-	struct plan *plan = &add->plan;
-	const char *login = write_login(plan), *name = add->name, *self = add->guest.self;
-	const char *end = plan_text(plan,
-		"ssh -S /run/%s.ssh -O exit %s 2>/dev/null || :\n"
-		"ssh %s 'kill $(cat /run/%s.nbd.pid) 2>/dev/null; rm -f /run/%s.nbd*' || :\n"
-		"rm -f /run/%s.nbd",
-		name, login, login, name, name, name);
-	const char *serve = plan_text(plan,
+	const struct words *login = ssh_arguments();
+	const char *name = add->name;
+	struct commands export = shell_command(
 		"qemu-nbd --fork --pid-file=/run/%s.nbd.pid --read-only --format=%s --socket=/run/%s.nbd %s",
-		name, add->old_format, name, plan_word(plan, add->old_disk));
-	struct plan_step *step = plan_type(plan, self,
-		"%s\nssh %s %s\nssh -fNM -S /run/%s.ssh -L /run/%s.nbd:/run/%s.nbd %s >/dev/null 2>&1",
-		end, login, plan_word(plan, serve), name, name, name, login);
-
-	step->title = "its disk is opened";
-	step->undo = end;
-	add->close = end;
-	return plan_text(plan, "-f raw 'nbd+unix:///?socket=/run/%s.nbd'", name);
-}
-
-const char *add_plan_source(struct add *add)
-{
-	struct plan *plan = &add->plan;
-	const char *name = plan_word(plan, add->name);
+		name, add->old_format, name, add->old_disk);
+	const char *stop = shell_program(shell_command("relevo_stop_export %s", name));
 	struct plan_step *step;
 
-	if (add_options.from)
-		return plan_tunnel(add);
-	if (!add_options.adopt)
-		return plan_word(plan, add_options.image);
+	add->close = shell_command("relevo_close_tunnel %s %s %p", name, stop, login);
+	step = plan_add_commands(&add->plan, add->guest.self, add->close);
+	shell_add(&step->run, "relevo_open_tunnel %s %s %p", name, export.text, login);
+	step->title = "its disk is opened";
+	step->undo = add->close;
+}
+
+static void plan_shutdown(struct add *add)
+{
+	struct plan_step *step;
+
 	if (add->was_autostarted) {
-		step = plan_type(
-			plan, add->guest.self, "virsh -c " HERE " autostart --disable %s", name);
-		step->undo = plan_text(plan, "virsh -c " HERE " autostart %s", name);
+		step = plan_add_step(&add->plan, add->guest.self,
+			"virsh -c " HERE " autostart --disable %s", add->name);
+		step->undo = shell_command("virsh -c " HERE " autostart %s", add->name);
 	}
 	if (add->was_on) {
-		step = plan_type(plan, add->guest.self,
-			"timeout --foreground 300 sh -c 'until virsh -c " HERE
-			" domstate %s | grep -q \"shut off\"; do"
-			" virsh -c " HERE " shutdown %s; sleep 3; done'",
-			name, name);
+		step = plan_add_step(&add->plan, add->guest.self, "relevo_shut_down %s", add->name);
 		step->title = "it shuts down";
-		step->undo = plan_text(plan,
-			"timeout --foreground 180 sh -c 'until virsh -c " HERE
-			" domstate %s | grep -q \"shut off\"; do sleep 1; done' || {\n"
-			"echo 'it still runs, but may yet shut down: virsh start starts it then' >&2\n"
-			"exit 1; }\nvirsh -c " HERE " start %s",
-			name, name);
+		step->undo = shell_command("relevo_start_again %s", add->name);
 	}
-	return plan_text(plan, "-f %s %s", add->old_format, plan_word(plan, add->old_disk));
+}
+
+const struct words *add_plan_source(struct add *add)
+{
+	struct words *source = arena_alloc(sizeof(*source));
+
+	if (add_options.from) {
+		plan_tunnel(add);
+		source = words_split("-f raw");
+		words_add(source, arena_printf("nbd+unix:///?socket=/run/%s.nbd", add->name));
+	} else if (add_options.adopt) {
+		plan_shutdown(add);
+		words_add(source, "-f");
+		words_add(source, add->old_format);
+		words_add(source, add->old_disk);
+	} else {
+		words_add(source, add_options.image);
+	}
+	return source;
 }
 
 void add_plan_close(struct add *add)
 {
-	if (add->close)
-		plan_type(&add->plan, add->guest.self, "%s", add->close);
+	if (add->close.text)
+		plan_add_commands(&add->plan, add->guest.self, add->close);
 }
 
 void add_plan_release(struct add *add)
 {
 	if (add_options.adopt)
-		plan_type(&add->plan, add->guest.self,
-			"if virsh -c " HERE " list --all --persistent --name | grep -qx %s; then"
-			" virsh -c " HERE " undefine %s; fi",
-			plan_word(&add->plan, add->name), plan_word(&add->plan, add->name));
+		plan_add_step(&add->plan, add->guest.self, "relevo_undefine %s", add->name);
 }

@@ -4,13 +4,14 @@
 #define RELEVO_ADD_SOURCE_H
 
 #include "cli/message.h"
+#include "cli/words.h"
 #include "verbs/add/add_context.h"
 
 /* Reads that guest, and refuses one that cannot be taken over. */
 enum exit_code add_read_source(struct add *add);
 
-/* Adds what makes the image or old disk ready to be read; the words that name it to qemu-img. */
-const char *add_plan_source(struct add *add);
+/* Plans the steps that make the image or old disk readable. Returns the arguments for qemu-img. */
+const struct words *add_plan_source(struct add *add);
 
 /* Adds what ends the reading of it. */
 void add_plan_close(struct add *add);

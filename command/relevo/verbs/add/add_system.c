@@ -23,6 +23,8 @@
 #include "guest/guest_parts.h"
 #include "guest/guest_xml.h"
 #include "remote/host_facts.h"
+#include "remote/reply.h"
+#include "remote/shell.h"
 #include "remote/ssh.h"
 #include "verbs/add/add_context.h"
 #include "verbs/add/add_seed.h"
@@ -34,10 +36,6 @@
 
 #define PRINT_TIMEOUT 120000
 #define PRINTED_MAX   (1 << 20)
-
-/* What the two hosts have for guests. */
-static const char question[] =
-	"printf '\\1machine\\n'; virsh -c qemu:///system domcapabilities --machine q35 || :\n";
 
 struct two_hosts {
 	struct host_call calls[PLAN_HOSTS];
@@ -75,7 +73,7 @@ static void find_others_bridge(const struct add *add, char ret[64])
 	*ret = '\0';
 	if (asprintf(&part, "other %s", file) < 0)
 		abort();
-	text = host_part(add->guest.reply[0], part, &size);
+	text = reply_part(add->guest.reply[0], part, &size);
 	document = xml_read(text, size);
 	if (!document)
 		return;
@@ -92,7 +90,7 @@ static enum exit_code find_bridge(struct add *add)
 {
 	const struct guest *guest = &add->guest;
 	size_t size;
-	const char *list = host_part(guest->reply[0], "bridges", &size);
+	const char *list = reply_part(guest->reply[0], "bridges", &size);
 
 	if (add_options.bridge)
 		snprintf(add->bridge, sizeof(add->bridge), "%s", add_options.bridge);
@@ -218,10 +216,9 @@ static char *print_cpu(xmlDoc *able)
 /* The CPU that both hosts can give a guest, as libvirt finds it; NULL: it does not. */
 static xmlDoc *find_common_cpu(const char *models)
 {
-	static const char line[] =
-		"f=$(mktemp)\ncat >$f\n"
-		"virsh -c qemu:///system hypervisor-cpu-baseline $f || { rm $f; exit 1; }\nrm $f";
-	struct host_call call = { .host = "here", .line = line, .input = models };
+	struct host_call call = {
+		.host = "here", .commands = shell_command("relevo_cpu_baseline"), .input = models
+	};
 	struct deadline deadline = deadline_in(PRINT_TIMEOUT);
 	xmlDoc *found;
 
@@ -371,7 +368,7 @@ static xmlDoc *copy_definition(struct add *add)
 
 	if (asprintf(&part, "other %s", file) < 0)
 		abort();
-	text = host_part(add->guest.reply[0], part, &size);
+	text = reply_part(add->guest.reply[0], part, &size);
 	if (guest_xml_read(text, size, &guest) < 0) {
 		cli_error(0, NULL, "cannot read '%s', the file of '%s'", file, add_options.like);
 		return NULL;
@@ -459,16 +456,13 @@ enum exit_code add_write_system(struct add *add)
 {
 	const char *const names[] = { add->home, add->away };
 	struct two_hosts hosts = { 0 };
-	enum exit_code code = host_ask_all(hosts.calls, add->guest.self, names, 2, question);
+	enum exit_code code = host_ask_all(hosts.calls, add->guest.self, names, 2,
+		shell_command("relevo_domain_capabilities"));
 
 	guest_new_uuid(add->uuid);
 	find_mac(add);
-	for (int i = 0; i < 2 && code == EXIT_OK; i++) {
-		size_t size;
-		const char *text = host_part(hosts.calls[i].text, "machine", &size);
-
-		hosts.able[i] = xml_read_bare(text, size);
-	}
+	for (int i = 0; i < 2 && code == EXIT_OK; i++)
+		hosts.able[i] = xml_read_bare(hosts.calls[i].text, hosts.calls[i].size);
 	if (code == EXIT_OK && !add_options.like && !add->taken)
 		code = find_bridge(add);
 	if (code == EXIT_OK)

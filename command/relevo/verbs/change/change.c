@@ -13,6 +13,7 @@
 
 #include "base/deadline.h"
 #include "base/value.h"
+#include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/subcommand.h"
 #include "guest/guest.h"
@@ -20,8 +21,10 @@
 #include "guest/guest_read.h"
 #include "guest/guest_steps.h"
 #include "ocf/param.h"
-#include "remote/host_facts.h"
 #include "remote/plan.h"
+#include "remote/plan_run.h"
+#include "remote/reply.h"
+#include "remote/shell.h"
 #include "verbs/change/change_context.h"
 #include "verbs/change/change_device.h"
 #include "verbs/change/change_disk.h"
@@ -138,37 +141,32 @@ static enum exit_code check(const struct guest *guest)
 }
 
 /*
- * Writes the new file on all hosts, whole or not at all. The copy that was read is the last: while
- * another one is old, the same command finds its work undone.
+ * Replaces the VM's definition on all hosts. The copy that was read is replaced last, so that a
+ * repeated command finds work to do as long as any copy is old.
  */
 static void plan_file(struct change *change)
 {
 	const struct guest *guest = &change->guest;
-	struct plan *plan = &change->plan;
-	const char *file = plan_word(plan, guest->file);
-	/* Its folder may be one that the hosts share. */
-	const char *new = plan_text(plan, "%s.$(uname -n).new", file);
-	struct guest_lines lines = { 0 }, last;
+	struct commands replace = shell_command("relevo_replace_private %s", guest->file);
+	size_t length = strlen(change->text);
+	bool ends_line = length && change->text[length - 1] == '\n';
+	struct guest_steps others = { .input = arena_printf(
+					      "%s%s", change->text, ends_line ? "" : "\n") };
+	struct guest_steps source = others;
 
-	lines.input = guest_join(plan, change->text, "");
-	if (!*lines.input || lines.input[strlen(lines.input) - 1] != '\n')
-		lines.input = plan_text(plan, "%s\n", lines.input);
 	for (int i = 0; i < guest->count; i++) {
+		struct guest_steps *steps = i == guest->source ? &source : &others;
 		size_t size;
-		const char *old = host_part(guest->reply[i], "file", &size);
+		const char *old = reply_part(guest->reply[i], "file", &size);
 
-		lines.line[i] = plan_text(
-			plan, "{ umask 077; cat >%s; sync %s; mv %s %s; }", new, new, new, file);
-		/* It may have passwords, which nobody is to see among a process's arguments. */
-		lines.old[i] = size ? plan_text(plan, "%.*s", (int)size, old) : NULL;
-		lines.undo[i] = plan_text(plan,
-			size ? "(umask 077; cat >%s)\nmv %s %s" : "rm -f %s %s %s", new, new, file);
+		steps->run[i] = replace;
+		steps->undo[i] =
+			size ? replace : shell_command("relevo_remove_replaced %s", guest->file);
+		/* The file may contain passwords, so it is input and never an argument. */
+		steps->undo_input[i] = size ? arena_printf("%.*s", (int)size, old) : NULL;
 	}
-	last = lines;
-	for (int i = 0; i < guest->count; i++)
-		(i == guest->source ? &lines : &last)->line[i] = NULL;
-	guest_type_each(plan, guest, &lines, NULL, false);
-	guest_type_each(plan, guest, &last, NULL, false);
+	guest_plan_steps(&change->plan, guest, &others, NULL, false);
+	guest_plan_steps(&change->plan, guest, &source, NULL, false);
 }
 
 /*
@@ -263,23 +261,19 @@ static enum exit_code run(char *const operands[], const struct deadline *deadlin
 		return code;
 	code = guest_read(&change.guest, operands[0], deadline);
 	change.plan = (struct plan){
-		.verb = "change",
-		.guest = operands[0],
+		.subject = operands[0],
 		.self = change.guest.self,
 		.hosts = change.guest.all,
 	};
 	if (code == EXIT_OK) {
-		change.plan.locate =
-			plan_text(&change.plan, "crm_resource --quiet --locate --resource %s",
-				plan_word(&change.plan, change.guest.id));
+		change.plan.locate = shell_command(
+			"crm_resource --quiet --locate --resource %s", change.guest.id);
 		code = plan_all(&change, wishes, count, news);
 	}
 	if (code == EXIT_OK)
 		code = begin(&change, news, count);
 	for (int i = 0; i < count; i++)
 		free(news[i]);
-	plan_free(&change.plan);
-	plan_free(&change.early);
 	free(change.text);
 	guest_free(&change.guest);
 	return code;

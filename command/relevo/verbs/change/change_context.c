@@ -11,10 +11,10 @@
 #include "base/log.h"
 #include "base/value.h"
 #include "base/xml.h"
+#include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/plain.h"
 #include "guest/guest.h"
-#include "remote/plan.h"
 
 void change_describe(struct change *change, const char *what, const char *format, ...)
 {
@@ -29,22 +29,22 @@ void change_describe(struct change *change, const char *what, const char *format
 	fputc('\n', change->news);
 }
 
-const char *change_format_transition(struct change *change, const char *old, const char *new)
+const char *change_format_transition(const char *old, const char *new)
 {
 	const char *unit = strchr(old, ' '), *other = strchr(new, ' ');
 
 	return unit && other && strcmp(unit, other) == 0
-		       ? plan_text(&change->plan, "%.*s -> %s", (int)(unit - old), old, new)
-		       : plan_text(&change->plan, "%s -> %s", old, new);
+		       ? arena_printf("%.*s -> %s", (int)(unit - old), old, new)
+		       : arena_printf("%s -> %s", old, new);
 }
 
-const char *change_dump_element(struct plan *plan, xmlNode *element)
+const char *change_dump_element(xmlNode *element)
 {
 	xmlBuffer *buffer = xmlBufferCreate();
 	const char *text;
 
 	xmlNodeDump(buffer, element->doc, element, 0, 0);
-	text = plan_text(plan, "%s", (const char *)xmlBufferContent(buffer));
+	text = arena_printf("%s", (const char *)xmlBufferContent(buffer));
 	xmlBufferFree(buffer);
 	return text;
 }

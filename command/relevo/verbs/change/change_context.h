@@ -46,7 +46,7 @@ void change_describe(struct change *change, const char *what, const char *format
 	__attribute__((format(printf, 3, 4)));
 
 /* "20 -> 30 GiB" */
-const char *change_format_transition(struct change *change, const char *old, const char *new);
+const char *change_format_transition(const char *old, const char *new);
 
 /*
  * Refuses if pacemaker would start the running guest anew for another value of this parameter. It
@@ -56,6 +56,6 @@ const char *change_format_transition(struct change *change, const char *old, con
 enum exit_code change_check_agent(const struct guest *guest, const char *name);
 
 /* An element of XML as one line. */
-const char *change_dump_element(struct plan *plan, xmlNode *element);
+const char *change_dump_element(xmlNode *element);
 
 #endif

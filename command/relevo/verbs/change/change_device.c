@@ -15,19 +15,20 @@
 
 #include "base/cleanup.h"
 #include "base/xml.h"
+#include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/message.h"
+#include "cli/words.h"
 #include "guest/guest.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_users.h"
-#include "remote/host_facts.h"
 #include "remote/plan.h"
+#include "remote/reply.h"
+#include "remote/shell.h"
 #include "verbs/change/change_context.h"
 #include "verbs/change/change_mirror.h"
 
 #define TEXT(text) ((const xmlChar *)(text))
-
-#define PLUG "echo %s | virsh -c %s %s-device %s /dev/stdin --live >/dev/null"
 
 /* The card with this address, or NULL. */
 static xmlNode *find_card(const xmlDoc *document, const char *address)
@@ -51,7 +52,7 @@ static bool is_left(
 
 	for (int i = 0; i < guest->count && !found; i++) {
 		size_t size;
-		const char *text = host_part(guest->reply[i], "file", &size);
+		const char *text = reply_part(guest->reply[i], "file", &size);
 		xmlDoc *copy = i != guest->source ? xml_read(text, size) : NULL;
 
 		found = copy && find(copy, name);
@@ -96,43 +97,35 @@ static xmlNode *add_card(const xmlDoc *document, const char *bridge, const char 
 	return card;
 }
 
-/* A guest that boots or is paused gives nothing up, though libvirt says so at once. */
-static const char *pull(
-	struct plan *plan, const char *element, const char *uri, const char *name, const char *mark)
-{
-	const char *look = plan_text(plan, "virsh -c %s dumpxml %s | grep -qF %s", uri, name, mark);
-
-	return plan_text(plan,
-		PLUG "\nfor try in $(seq 60); do %s || break; sleep 0.5; done\n"
-		     "! %s || { echo 'the guest has not given it up, and still may' >&2; false; }",
-		element, uri, "detach", name, look, look);
-}
-
-/*
- * Plugs it into the running guest, or pulls it. `mark` is in libvirt's XML of a guest that has it:
- * what was not done need not be taken back.
- */
-static void plan_plug(
-	struct change *change, struct plan *plan, const char *element, const char *mark, bool in)
+/* Hot-plugs or unplugs a device. `mark` occurs in the XML of a running VM that has the device. */
+static void plan_plug(struct change *change, struct plan *plan, const char *element,
+	const char *mark, bool attach)
 {
 	const struct guest *guest = &change->guest;
-	const char *uri = plan_word(plan, guest->uri), *name = plan_word(plan, guest->domain);
-	const char *sign = plan_word(plan, mark);
-	const char *has = plan_text(plan, "virsh -c %s dumpxml %s | grep -qF %s", uri, name, sign);
-	const char *plug, *unplug;
+	struct words device = { 0 };
 	struct plan_step *step;
 
 	if (!*guest->on)
 		return;
-	element = plan_word(plan, element);
-	plug = plan_text(plan, PLUG, element, uri, "attach", name);
-	unplug = pull(plan, element, uri, name, sign);
-	step = plan_type(plan, guest->on, "%s", in ? plug : unplug);
-	step->title = plan_text(plan, in ? "it gets %s" : "it gives up %s", mark);
-	step->done = in ? has : NULL; /* it was started anew meanwhile, from its new file */
-	step->undo = plan_text(plan, "%s%s || exit 0\n%s", in ? "" : "! ", has, in ? unplug : plug);
-	step->follows = true;
-	step->holds = true; /* what is below a disk that the guest still has stays */
+	words_add(&device, guest->uri);
+	words_add(&device, guest->domain);
+	words_add(&device, mark);
+	words_add(&device, element);
+	if (attach) {
+		step = plan_add_step(plan, guest->on, "relevo_attach_device %p", &device);
+		step->title = arena_printf("it gets %s", mark);
+		/* The VM may have been restarted meanwhile, from its new definition. */
+		step->done = shell_command(
+			"relevo_has_device %s %s %s", guest->uri, guest->domain, mark);
+		step->undo = shell_command("relevo_detach_if_present %p", &device);
+	} else {
+		step = plan_add_step(plan, guest->on, "relevo_detach_device %p", &device);
+		step->title = arena_printf("it gives up %s", mark);
+		step->undo = shell_command("relevo_attach_device %p", &device);
+	}
+	step->follows_guest = true;
+	step->undo_required =
+		true; /* the storage below a disk must stay while the VM has the disk */
 }
 
 /*
@@ -163,7 +156,7 @@ static void plug_in(struct change *change, xmlDoc *file, const xmlDoc *running, 
 	change_describe(change, "net", "a card %s on %s, %s",
 		xml_get(xml_child(card, "mac"), "address"), bridge,
 		running ? "now" : "at its next start");
-	plan_plug(change, &change->plan, change_dump_element(&change->plan, card),
+	plan_plug(change, &change->plan, change_dump_element(card),
 		xml_get(xml_child(card, "mac"), "address"), true);
 }
 
@@ -179,7 +172,7 @@ static bool pull_out(
 	change_describe(change, "net", "no card %s any more, %s", address,
 		running ? "now" : "at its next start");
 	if (plugged)
-		plan_plug(change, &change->plan, change_dump_element(&change->plan, plugged),
+		plan_plug(change, &change->plan, change_dump_element(plugged),
 			xml_get(xml_child(plugged, "mac"), "address"), false);
 	if (card) {
 		xmlUnlinkNode(card);
@@ -288,17 +281,14 @@ static xmlNode *copy_disk(
 static struct plan_step *plan_image(struct change *change, const xmlNode *disk, long long size)
 {
 	struct plan *plan = &change->early;
-	const char *path = plan_word(plan, xml_get(xml_child(disk, "source"), "file"));
+	const char *path = xml_get(xml_child(disk, "source"), "file");
 	const char *kind = xml_get(xml_child(disk, "driver"), "type");
-	const char *format = plan_word(plan, *kind ? kind : "raw");
+	const char *format = *kind ? kind : "raw";
 	const char *host = *change->guest.on ? change->guest.on : change->guest.self;
 
-	plan_type(plan, host,
-		"[ ! -s %s ] || qemu-img compare -q -f raw -F %s /dev/null %s || {\n"
-		"echo 'there is a disk with data already: move it away, or remove it' >&2; exit 1; }",
-		path, format, path)
-		->title = plan_text(plan, "looking at %s", path);
-	return plan_type(plan, host, "qemu-img create -q -f %s %s %lld", format, path, size);
+	plan_add_step(plan, host, "relevo_check_image_empty %s %s", path, format)->title =
+		arena_printf("looking at %s", path);
+	return plan_add_step(plan, host, "qemu-img create -q -f %s %s %lld", format, path, size);
 }
 
 /* Beside the first one: in the same folder, or on a mirror of its own. */
@@ -318,14 +308,13 @@ static enum exit_code make_disk(
 			return code;
 		*ret = find_disk(file, name, path); /* which an earlier call has written */
 	} else {
-		path = plan_text(&change->plan, "%.*s%s-%s%s", (int)(slash - first->path + 1),
-			first->path, guest->domain, name, dot && dot > slash ? dot : "");
+		path = arena_printf("%.*s%s-%s%s", (int)(slash - first->path + 1), first->path,
+			guest->domain, name, dot && dot > slash ? dot : "");
 	}
 	if (!*ret)
 		*ret = copy_disk(file, first, name, path);
 	if (first->place == GUEST_IN_FILE)
-		plan_image(change, *ret, wish->amount)->undo =
-			plan_text(&change->early, "rm -f %s", plan_word(&change->early, path));
+		plan_image(change, *ret, wish->amount)->undo = shell_command("rm -f %s", path);
 	return EXIT_OK;
 }
 
@@ -355,8 +344,8 @@ static enum exit_code add_disk(struct change *change, const struct change_reques
 		running ? "now" : "at its next start",
 		first->place == GUEST_IN_FILE ? "" : "a mirror as that of the first one, ", path);
 	if (!running || !find_disk(running, NULL, path))
-		plan_plug(change, &change->plan, change_dump_element(&change->plan, disk),
-			plan_text(&change->plan, "%s", path), true);
+		plan_plug(change, &change->plan, change_dump_element(disk),
+			arena_printf("%s", path), true);
 	change_end_mirror(change);
 	return EXIT_OK;
 }
@@ -365,9 +354,8 @@ static enum exit_code add_disk(struct change *change, const struct change_reques
 static void drop_file(struct change *change, const struct guest_disk *disk)
 {
 	if (!disk->cd || disk->own)
-		plan_type(&change->early, change->guest.all, "rm -f %s",
-			plan_word(&change->early, disk->path))
-			->final = true;
+		plan_add_step(&change->early, change->guest.all, "rm -f %s", disk->path)
+			->no_rollback = true;
 }
 
 /* The mirror below a disk that is to go, or NULL. Of an unfinished call there may be only volumes.
@@ -387,7 +375,7 @@ static void ask_for(struct change *change, const char *name)
 	const char *before = change->plan.confirm;
 
 	change->plan.confirm =
-		plan_text(&change->plan, "%s%s%s", before ? before : "", before ? " " : "", name);
+		arena_printf("%s%s%s", before ? before : "", before ? " " : "", name);
 }
 
 static enum exit_code drop_disk(struct change *change, const struct change_request *wish,
@@ -423,8 +411,7 @@ static enum exit_code drop_disk(struct change *change, const struct change_reque
 		format_bytes(size, guest_disk_size(guest, disk)), disk->path);
 	plugged = running ? find_disk(running, NULL, disk->path) : NULL;
 	if (plugged)
-		plan_plug(change, &change->early, change_dump_element(&change->early, plugged),
-			disk->path, false);
+		plan_plug(change, &change->early, change_dump_element(plugged), disk->path, false);
 	if (!mirror)
 		drop_file(change, disk);
 	xmlUnlinkNode(element);

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "base/cleanup.h"
+#include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/message.h"
 #include "guest/guest.h"
@@ -18,6 +19,7 @@
 #include "guest/guest_steps.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
+#include "remote/shell.h"
 #include "remote/ssh.h"
 #include "verbs/change/change_context.h"
 
@@ -154,6 +156,14 @@ static enum exit_code find_growths(const struct guest *guest, const struct guest
 	return code;
 }
 
+static struct commands extend_volume(const char *path, long long size)
+{
+	struct commands commands = shell_command("lvextend --quiet --size %lldb %s", size, path);
+
+	shell_add(&commands, "sync %s", path);
+	return commands;
+}
+
 /*
  * A volume gets smaller again only while its mirror has the size `now`: what another call, or a
  * person, has made of it since this one was planned may be in use by the guest.
@@ -161,38 +171,26 @@ static enum exit_code find_growths(const struct guest *guest, const struct guest
 static void plan_volumes(struct change *change, const struct growth growths[], int count,
 	const char *tag, long long now)
 {
-	struct guest_lines tags = { 0 }, sizes = { 0 };
+	struct guest_steps tags = { 0 }, sizes = { 0 };
 	struct plan *plan = &change->plan;
 
 	for (int i = 0; i < count; i++) {
 		const struct growth *growth = &growths[i];
-		const char *path = plan_word(plan, growth->volume->path);
+		const char *path = growth->volume->path;
 
-		tags.line[growth->host] =
-			plan_text(plan, "lvchange --quiet --addtag %s %s", tag, path);
+		tags.run[growth->host] =
+			shell_command("lvchange --quiet --addtag %s %s", tag, path);
 		tags.undo[growth->host] =
-			plan_text(plan, "lvchange --quiet --deltag %s %s", tag, path);
+			shell_command("lvchange --quiet --deltag %s %s", tag, path);
 		if (growth->size <= growth->volume->size)
 			continue;
-		sizes.line[growth->host] = plan_text(plan,
-			"lvextend --quiet --size %lldb %s\nsync %s", growth->size, path, path);
-		sizes.undo[growth->host] = plan_text(plan,
-			"[ \"$(cat /sys/block/drbd%d/size)\" != %lld ] || lvreduce --quiet --force --size %lldb %s",
-			growth->minor, now / 512, growth->volume->size, path);
+		sizes.run[growth->host] = extend_volume(path, growth->size);
+		sizes.undo[growth->host] =
+			shell_command("relevo_shrink_unused_volume %s %lld %d %lld", path,
+				growth->volume->size, growth->minor, now / 512);
 	}
-	guest_type_each(plan, &change->guest, &tags, NULL, false);
-	guest_type_each(plan, &change->guest, &sizes, NULL, false);
-}
-
-const char *change_await(struct plan *plan, const char *mirror)
-{
-	return plan_text(plan,
-		"n=0\nuntil drbdadm dstate %s | grep -Eqx 'UpToDate(/Diskless)*/UpToDate(/(UpToDate|Diskless))*'; do\n"
-		"if drbdadm cstate %s | grep -Eq 'StandAlone|Unconnected|Connecting|WFConnection'; then n=$((n + 1)); else n=0; fi\n"
-		"if [ $n = 5 ]; then echo 'its mirror has lost the other host, and this waits until both are connected'"
-		"' (drbdadm status). Ctrl-C ends it; the same command then goes on'; fi\n"
-		"sleep 1\ndone",
-		mirror, mirror);
+	guest_plan_steps(plan, &change->guest, &tags, NULL, false);
+	guest_plan_steps(plan, &change->guest, &sizes, NULL, false);
 }
 
 /* The mirror takes the room, and qemu tells the guest; then the tags go. */
@@ -201,25 +199,22 @@ static void plan_mirror(struct change *change, const struct guest_disk *disk, lo
 {
 	struct guest *guest = &change->guest;
 	struct plan *plan = &change->plan;
-	const char *device = plan_word(plan, disk->path);
-	struct guest_lines tags = { 0 };
-	const char *mirror = plan_word(plan, plan_text(plan, "%s/%d", disk->mirror, disk->number));
-	struct plan_step *step = plan_type(plan, guest->on,
-		"drbdadm resize %s\n"
-		"until [ $(blockdev --getsize64 %s) -ge %lld ]; do sleep 0.2; done\n"
-		"%s",
-		mirror, device, aim, change_await(plan, mirror));
+	const char *device = disk->path;
+	struct guest_steps tags = { 0 };
+	const char *mirror = arena_printf("%s/%d", disk->mirror, disk->number);
+	struct plan_step *step = plan_add_step(plan, guest->on, "drbdadm resize %s", mirror);
 
-	step->title = plan_text(plan, "%s grows, and its new part is synchronised", disk->name);
-	step->waits = step->final = step->follows = true;
-	plan_type(plan, guest->on,
-		"virsh -c %s blockresize %s %s $(blockdev --getsize64 %s)B >/dev/null",
-		plan_word(plan, guest->uri), plan_word(plan, guest->domain), disk->name, device)
-		->follows = true;
+	shell_add(&step->run, "relevo_drbd_await_size %s %lld", device, aim);
+	shell_add(&step->run, "relevo_drbd_await_sync %s", mirror);
+	step->title = arena_printf("%s grows, and its new part is synchronised", disk->name);
+	step->shows_output = step->no_rollback = step->follows_guest = true;
+	plan_add_step(plan, guest->on, "relevo_announce_size %s %s %s %s", guest->uri,
+		guest->domain, disk->name, device)
+		->follows_guest = true;
 	for (int i = 0; i < count; i++)
-		tags.line[growths[i].host] = plan_text(plan, "lvchange --quiet --deltag %s %s", tag,
-			plan_word(plan, growths[i].volume->path));
-	guest_type_each(plan, guest, &tags, NULL, true);
+		tags.run[growths[i].host] = shell_command(
+			"lvchange --quiet --deltag %s %s", tag, growths[i].volume->path);
+	guest_plan_steps(plan, guest, &tags, NULL, true);
 }
 
 /*
@@ -288,18 +283,15 @@ static enum exit_code grow_plain(
 		growth.volume = host_find_volume(&guest->facts[host], disk->path);
 		code = growth.volume ? check_room(guest, &growth, aim) : EXIT_REFUSED;
 		if (code == EXIT_OK && growth.size > growth.volume->size)
-			plan_type(plan, guest->on, "lvextend --quiet --size %lldb %s\nsync %s",
-				growth.size, plan_word(plan, disk->path),
-				plan_word(plan, disk->path))
-				->final = true;
+			plan_add_commands(plan, guest->on, extend_volume(disk->path, growth.size))
+				->no_rollback = true;
 	}
 	if (code != EXIT_OK)
 		return code;
-	step = plan_type(plan, guest->on, "virsh -c %s blockresize %s %s %lldB >/dev/null",
-		plan_word(plan, guest->uri), plan_word(plan, guest->domain), disk->name,
-		growth.volume ? growth.size : aim);
-	step->title = plan_text(plan, "%s grows", disk->name);
-	step->final = step->whole = step->follows = true;
+	step = plan_add_step(plan, guest->on, "virsh -c %s blockresize %s %s %lldB", guest->uri,
+		guest->domain, disk->name, growth.volume ? growth.size : aim);
+	step->title = arena_printf("%s grows", disk->name);
+	step->no_rollback = step->atomic = step->follows_guest = true;
 	return EXIT_OK;
 }
 
@@ -328,7 +320,7 @@ enum exit_code change_disk_size(struct change *change, const struct change_reque
 		return EXIT_OK;
 	}
 	change_describe(change, disk->name, "%s now. It cannot be made smaller again.",
-		change_format_transition(change, format_bytes(old, now), format_bytes(new, aim)));
+		change_format_transition(format_bytes(old, now), format_bytes(new, aim)));
 	return disk->place == GUEST_ON_MIRROR ? grow_mirror(change, wish, disk, aim)
 					      : grow_plain(change, disk, aim);
 }

@@ -18,8 +18,10 @@
 #include "base/value.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/message.h"
+#include "cli/words.h"
 #include "cluster/cib_remove.h"
 #include "drbd/drbd.h"
 #include "guest/drbd_create.h"
@@ -29,15 +31,18 @@
 #include "guest/guest_steps.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
+#include "remote/shell.h"
 #include "remote/volume.h"
 #include "verbs/change/change_context.h"
 
 #define TEXT(text) ((const xmlChar *)(text))
 
 #define SETTLE "crm_resource --wait --timeout=300"
+#define SET_MIRRORS                                                                                \
+	"crm_resource --quiet --resource %s --set-parameter mirrors --parameter-value %s"
 
 /* A list of words without one of them, or with it at its end. */
-static const char *change_list(struct plan *plan, const char *list, const char *name, bool with)
+static const char *change_list(const char *list, const char *name, bool with)
 {
 	const char *ret = "";
 	char word[DRBD_NAME_MAX];
@@ -45,8 +50,8 @@ static const char *change_list(struct plan *plan, const char *list, const char *
 
 	for (; sscanf(list, " %127s%n", word, &length) == 1; list += length)
 		if (strcmp(word, name) != 0)
-			ret = plan_text(plan, "%s%s%s", ret, *ret ? " " : "", word);
-	return with ? plan_text(plan, "%s%s%s", ret, *ret ? " " : "", name) : ret;
+			ret = arena_printf("%s%s%s", ret, *ret ? " " : "", word);
+	return with ? arena_printf("%s%s%s", ret, *ret ? " " : "", name) : ret;
 }
 
 /* One at a time: numbers and lists of a second one would be those of the first. */
@@ -66,44 +71,40 @@ static enum exit_code check_only(struct change *change, const struct guest_disk 
 	return change_check_agent(guest, "mirrors");
 }
 
-/* Gives the guest's resource another list of mirrors, which its agent takes while it runs. */
+/* Sets the parameter `mirrors`, which the agent of a running VM reloads. */
 static void plan_list(struct plan *plan, const struct guest *guest, const char *name, bool with)
 {
 	const char *now = cib_parameter(guest->primitive, "mirrors");
-	const char *list = change_list(plan, now, name, with);
-	const char *old = change_list(plan, now, name, !with);
-	const char *what =
-		plan_text(plan, "crm_resource --quiet --resource %s", plan_word(plan, guest->id));
-	const char *change =
-		*list ? plan_text(plan, "%s --set-parameter mirrors --parameter-value %s", what,
-				plan_word(plan, list))
-		      : plan_text(plan, "%s --delete-parameter mirrors", what);
-	struct plan_step *step = plan_type(plan, guest->self, "%s\n" SETTLE, change);
+	const char *list = change_list(now, name, with);
+	struct plan_step *step;
 
-	step->undo = plan_text(plan, "%s --set-parameter mirrors --parameter-value %s\n" SETTLE,
-		what, plan_word(plan, old));
-	step->holds = true;
+	if (*list)
+		step = plan_add_step(plan, guest->self, SET_MIRRORS, guest->id, list);
+	else
+		step = plan_add_step(plan, guest->self,
+			"crm_resource --quiet --resource %s --delete-parameter mirrors", guest->id);
+	shell_add(&step->run, SETTLE);
+	step->undo = shell_command(SET_MIRRORS, guest->id, change_list(now, name, !with));
+	shell_add(&step->undo, SETTLE);
+	step->undo_required = true;
 }
 
 /* "g5-vdb-mirrors" for "g5-mirrors", "g1-vdb-m1" for "m1". */
-static const char *new_id(
-	struct plan *plan, const struct guest *guest, const char *mirror, const char *old)
+static const char *new_id(const struct guest *guest, const char *mirror, const char *old)
 {
 	size_t length = strlen(guest->id);
 	bool own = strncmp(old, guest->id, length) == 0 && old[length] == '-';
 
-	return plan_text(plan, "%s-%s", mirror, own ? old + length + 1 : old);
+	return arena_printf("%s-%s", mirror, own ? old + length + 1 : old);
 }
 
 /* Gives all parts of a copied resource names of their own, and no state of the moment. */
-static void make_own(
-	struct plan *plan, const struct guest *guest, const char *mirror, xmlNode *node)
+static void make_own(const struct guest *guest, const char *mirror, xmlNode *node)
 {
 	static const char *const state[] = { "target-role", "is-managed", "maintenance" };
 
 	if (*xml_get(node, "id"))
-		xmlSetProp(
-			node, TEXT("id"), TEXT(new_id(plan, guest, mirror, xml_get(node, "id"))));
+		xmlSetProp(node, TEXT("id"), TEXT(new_id(guest, mirror, xml_get(node, "id"))));
 	if (xml_is(node, "name", "drbd_resource"))
 		xmlSetProp(node, TEXT("value"), TEXT(mirror));
 	for (xmlNode *child = xml_child(node, NULL), *next; child; child = next) {
@@ -117,14 +118,14 @@ static void make_own(
 			xmlUnlinkNode(child);
 			xmlFreeNode(child);
 		} else {
-			make_own(plan, guest, mirror, child);
+			make_own(guest, mirror, child);
 		}
 	}
 }
 
 /* Keeps the mirror off the nodes that have no half of it. */
-static const char *write_bans(struct plan *plan, const struct guest *guest,
-	const struct new_drbd *mirror, const char *clone)
+static const char *write_bans(
+	const struct guest *guest, const struct new_drbd *mirror, const char *clone)
 {
 	const xmlNode *cib = xmlDocGetRootElement(guest->cib), *node = NULL;
 	const char *text = "";
@@ -134,7 +135,7 @@ static const char *write_bans(struct plan *plan, const struct guest *guest,
 
 		if (!host_name_equal(name, guest->hosts[mirror->host[0]]) &&
 			!host_name_equal(name, guest->hosts[mirror->host[1]]))
-			text = plan_text(plan,
+			text = arena_printf(
 				"%s<rsc_location id=\"%s-not-on-%s\" rsc=\"%s\" node=\"%s\" score=\"-INFINITY\""
 				" resource-discovery=\"never\"/>",
 				text, clone, name, clone, name);
@@ -150,27 +151,18 @@ static void plan_clone(struct change *change, const struct new_drbd *mirror, con
 	struct plan *plan = &change->early;
 	xmlNode *copy = xmlDocCopyNode((xmlNode *)model, model->doc, 1);
 	struct plan_step *step =
-		plan_type(plan, guest->self, "cibadmin --modify --allow-create --xml-pipe");
+		plan_add_step(plan, guest->self, "cibadmin --modify --allow-create --xml-pipe");
 
-	make_own(plan, guest, mirror->name, copy);
+	make_own(guest, mirror->name, copy);
 	step->title = "the cluster takes its mirror";
-	step->input = plan_text(plan,
+	step->input = arena_printf(
 		"<configuration><resources>%s</resources><constraints>%s</constraints></configuration>\n",
-		change_dump_element(plan, copy), write_bans(plan, guest, mirror, clone));
-	step->undo = plan_text(plan,
-		"cibadmin --query --xpath \"//*[@id='%s']\" >/dev/null 2>&1 || exit 0\n"
-		"! drbdadm role %s 2>/dev/null | grep -q Primary || {\n"
-		"echo 'the guest has it still, maybe on its other host' >&2; exit 1; }\n"
-		"crm_resource --resource %s --meta --set-parameter target-role --parameter-value Stopped\n" SETTLE
-		"\ncibadmin --delete-all --force --xpath \"//*[@id='%s']|//rsc_location[@rsc='%s']\"",
-		clone, mirror->name, clone, clone, clone);
-	step->holds = true;
+		change_dump_element(copy), write_bans(guest, mirror, clone));
+	step->undo = shell_command("relevo_remove_new_clone %s %s", clone, mirror->name);
+	step->undo_required = true;
 	xmlFreeNode(copy);
-	plan_type(plan, guest->self,
-		SETTLE
-		"\n[ $(crm_resource --resource %s --locate 2>/dev/null | grep -c 'is running') = 2 ] || {\n"
-		"echo 'the cluster does not start it on both hosts' >&2; exit 1; }",
-		clone);
+	step = plan_add_step(plan, guest->self, SETTLE);
+	shell_add(&step->run, "relevo_check_started_twice %s", clone);
 }
 
 /* Ties the guest to it, and has the guest's agent make it primary. */
@@ -178,27 +170,23 @@ static void plan_cluster(struct change *change, const struct new_drbd *mirror, c
 {
 	const struct guest *guest = &change->guest;
 	struct plan *plan = &change->early;
-	const char *clone = new_id(plan, guest, mirror->name, xml_get(model, "id"));
+	const char *clone = new_id(guest, mirror->name, xml_get(model, "id"));
 	struct plan_step *step;
 
 	plan_clone(change, mirror, model, clone);
-	step = plan_type(plan, guest->self, "cibadmin --modify --allow-create --xml-pipe");
-	step->input = plan_text(plan,
+	step = plan_add_step(plan, guest->self, "cibadmin --modify --allow-create --xml-pipe");
+	step->input = arena_printf(
 		"<constraints><rsc_order id=\"%s-after-%s\" kind=\"Mandatory\" first=\"%s\" then=\"%s\"/>"
 		"<rsc_colocation id=\"%s-on-%s\" score=\"INFINITY\" rsc=\"%s\" with-rsc=\"%s\"/></constraints>\n",
 		guest->id, clone, clone, guest->id, guest->id, clone, guest->id, clone);
-	step->undo = plan_text(plan,
-		"cibadmin --delete-all --force --xpath \"//rsc_order[@first='%s']|//rsc_colocation[@with-rsc='%s']\"",
+	step->undo = shell_command(
+		"cibadmin --delete-all --force --xpath //rsc_order[@first='%s']|//rsc_colocation[@with-rsc='%s']",
 		clone, clone);
-	step->holds = true;
+	step->undo_required = true;
 	plan_list(plan, guest, mirror->name, true);
 	if (*guest->on)
-		plan_type(plan, guest->on,
-			"timeout 30 sh -c 'until drbdadm role %s | grep -q ^Primary; do sleep 0.2; done' || {\n"
-			"echo \"the guest's agent does not make its mirror primary: journalctl -t domain says why\" >&2\n"
-			"exit 1; }",
-			mirror->name)
-			->follows = true;
+		plan_add_step(plan, guest->on, "relevo_drbd_await_primary %s", mirror->name)
+			->follows_guest = true;
 }
 
 /* The two hosts that have the guest's first disk; this one is the first of them if it is one. */
@@ -266,7 +254,7 @@ static enum exit_code plan_new(
 {
 	const struct guest *guest = &change->guest;
 	struct plan *plan = &change->early;
-	const char *id = new_id(plan, guest, mirror->name, xml_get(model, "id"));
+	const char *id = new_id(guest, mirror->name, xml_get(model, "id"));
 	enum exit_code code = EXIT_OK;
 
 	for (int i = 0; i < guest->replicas; i++)
@@ -277,7 +265,7 @@ static enum exit_code plan_new(
 		if (code != EXIT_OK)
 			return code;
 		if (unfinished)
-			plan_type(plan, guest->all, "%s", mirror_clean_line(plan, guest, mirror))
+			plan_add_commands(plan, guest->all, drbd_remove_unfinished(guest, mirror))
 				->title = "what an earlier call has left is removed";
 		drbd_plan_create(plan, guest, mirror);
 	} else if (!unfinished) {
@@ -301,8 +289,8 @@ enum exit_code change_add_mirror(
 
 	if (under_way)
 		snprintf(ret_disk, 32, "%s", under_way);
-	mirror.name = plan_text(&change->early, "%s-%s", guest->id, ret_disk);
-	mirror.mark = plan_text(&change->early, ".%s" GUEST_COMES, ret_disk);
+	mirror.name = arena_printf("%s-%s", guest->id, ret_disk);
+	mirror.mark = arena_printf(".%s" GUEST_COMES, ret_disk);
 	if (code == EXIT_OK && !(primitive && cib_clone(primitive)))
 		code = cli_error(0, "docs/live-moves.md has an example",
 			"the cluster has no clone of the mirror '%s'", guest->disk->mirror);
@@ -310,7 +298,7 @@ enum exit_code change_add_mirror(
 		code = find_hosts(guest, mirror.host);
 	if (code == EXIT_OK)
 		code = plan_new(change, &mirror, primitive, under_way);
-	*ret_path = plan_text(&change->early, "/dev/drbd%d", mirror.minor);
+	*ret_path = arena_printf("/dev/drbd%d", mirror.minor);
 	change->made = mirror;
 	return code;
 }
@@ -321,12 +309,12 @@ void change_end_mirror(struct change *change)
 		drbd_plan_finish(&change->plan, &change->guest, &change->made);
 }
 
-/* The volumes of the mirror on a host, or what is left of them, with a blank before each. */
-static const char *list_volumes(struct plan *plan, const struct guest *guest, int host,
-	const char *mirror, const char *disk)
+/* The remaining volumes of a disk's DRBD resource on a host. */
+static struct words list_volumes(
+	const struct guest *guest, int host, const char *mirror, const char *disk)
 {
 	const struct host_facts *facts = &guest->facts[host];
-	const char *list = "";
+	struct words list = { 0 };
 
 	for (int i = 0; i < facts->volumes; i++) {
 		const struct host_volume *volume = &facts->volume[i];
@@ -340,7 +328,7 @@ static const char *list_volumes(struct plan *plan, const struct guest *guest, in
 				      (volume_same(guest->replica[j].backing, volume->path) ||
 					      volume_same(guest->replica[j].meta, volume->path)));
 		if (own && guest_has_volume(guest, host, volume))
-			list = plan_text(plan, "%s %s", list, plan_word(plan, volume->path));
+			words_add(&list, volume->path);
 	}
 	return list;
 }
@@ -384,57 +372,52 @@ static enum exit_code plan_leave(struct change *change, const char *mirror)
 	patch = cib_removal_patch(xmlDocGetRootElement(guest->cib), ids, why);
 	if (!patch)
 		return cli_error(0, "give it its own first", "'%s' stays: %s", mirror, why);
-	step = plan_type(plan, guest->self, "cibadmin --patch --xml-pipe");
-	step->input = plan_text(plan, "%s", patch);
+	step = plan_add_step(plan, guest->self, "cibadmin --patch --xml-pipe");
+	step->input = arena_printf("%s", patch);
 	step->title = "its mirror goes";
-	step->final = true;
-	plan_type(plan, guest->self, SETTLE);
+	step->no_rollback = true;
+	plan_add_step(plan, guest->self, SETTLE);
 	return EXIT_OK;
 }
 
-/* The host's part of it. */
+/* Removes the DRBD resource and its volumes from each host. */
 static void plan_rest(struct change *change, const char *mirror, const char *disk)
 {
 	const struct guest *guest = &change->guest;
-	struct plan *plan = &change->plan;
-	struct guest_lines lines = { 0 };
+	struct guest_steps steps = { 0 };
 
 	for (int i = 0; i < guest->count; i++) {
-		const char *volumes = list_volumes(plan, guest, i, mirror, disk);
-		const char *line = remove_mirror_line(plan, guest, i, mirror);
+		struct words volumes = list_volumes(guest, i, mirror, disk);
 
+		steps.run[i] = drbd_remove_resource(guest, i, mirror);
 		if (*mirror)
-			line = guest_join(plan, line,
-				plan_text(plan, "rm -f%s",
-					remove_mirror_states(plan, guest, mirror)));
-		if (*volumes)
-			line = guest_join(plan, line,
-				plan_text(plan,
-					"lvremove --quiet --yes%s\nsync $(pvs --noheadings -o pv_name)",
-					volumes));
-		lines.line[i] = *line ? line : NULL;
+			shell_append(&steps.run[i], drbd_remove_state(guest, mirror));
+		if (volumes.count) {
+			shell_add(&steps.run[i], "lvremove --quiet --yes %p", &volumes);
+			shell_add(&steps.run[i], "relevo_flush_lvm");
+		}
 	}
-	guest_type_each(plan, guest, &lines, NULL, true);
+	guest_plan_steps(&change->plan, guest, &steps, NULL, true);
 }
 
+/* Tags the volumes, so that a repeated command finds them. */
 static void plan_marks(struct change *change, const char *mirror, const char *disk)
 {
 	const struct guest *guest = &change->guest;
-	struct plan *plan = &change->early;
 	auto_free char *tag = guest_tag(guest->name);
-	struct guest_lines lines = { 0 };
+	struct guest_steps steps = { 0 };
 
 	for (int i = 0; i < guest->count; i++) {
-		const char *volumes = list_volumes(plan, guest, i, mirror, disk);
+		struct words volumes = list_volumes(guest, i, mirror, disk);
 
-		if (!*volumes)
+		if (!volumes.count)
 			continue;
-		lines.line[i] = plan_text(plan, "lvchange --quiet --addtag %s.%s" GUEST_GOES "%s",
-			tag, disk, volumes);
-		lines.undo[i] = plan_text(plan, "lvchange --quiet --deltag %s.%s" GUEST_GOES "%s",
-			tag, disk, volumes);
+		steps.run[i] = shell_command(
+			"lvchange --quiet --addtag %s.%s" GUEST_GOES " %p", tag, disk, &volumes);
+		steps.undo[i] = shell_command(
+			"lvchange --quiet --deltag %s.%s" GUEST_GOES " %p", tag, disk, &volumes);
 	}
-	guest_type_each(plan, guest, &lines, NULL, false);
+	guest_plan_steps(&change->early, guest, &steps, NULL, false);
 }
 
 const char *change_find_going(const struct guest *guest, const char *disk)
@@ -474,10 +457,7 @@ enum exit_code change_drop_mirror(struct change *change, const char *mirror, con
 	if (*mirror && value_has_word(list, mirror, strlen(mirror)))
 		plan_list(plan, guest, mirror, false);
 	if (*mirror)
-		plan_type(plan, guest->all,
-			"! drbdadm role %s 2>/dev/null | grep -q ^Primary || {\n"
-			"echo 'something has it open still, or the agent leaves it primary' >&2; exit 1; }",
-			plan_word(plan, mirror));
+		plan_add_step(plan, guest->all, "relevo_drbd_check_secondary %s", mirror);
 	code = plan_leave(change, mirror);
 	if (code == EXIT_OK)
 		plan_rest(change, mirror, disk);

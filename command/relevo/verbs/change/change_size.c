@@ -16,6 +16,7 @@
 #include "base/value.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/message.h"
 #include "guest/guest.h"
@@ -23,6 +24,7 @@
 #include "guest/guest_parts.h"
 #include "libvirt/virt_xml.h"
 #include "remote/plan.h"
+#include "remote/shell.h"
 #include "verbs/change/change_context.h"
 
 #define MIB (1LL << 20)
@@ -141,23 +143,26 @@ static void tell_failover(struct change *change, long long wanted)
 			format_bytes(text, least), guest_memory_rest(guest, poorest, least));
 }
 
-/* Sets, or with NULL deletes, a parameter; and how that is taken back. */
+#define SET_PARAMETER                                                                              \
+	"crm_resource --quiet --resource %s --set-name %s --set-parameter %s --parameter-value %s"
+#define SET_UTILIZATION                                                                            \
+	"crm_resource --quiet --resource %s --utilization --set-parameter %s --parameter-value"
+
+/* Sets a parameter, or deletes it if `value` is NULL. */
 static void plan_setting(struct change *change, const struct setting *setting, const char *value)
 {
-	struct plan *plan = &change->plan;
-	const char *what = plan_text(plan, "crm_resource --quiet --resource %s --set-name %s",
-		plan_word(plan, change->guest.id),
-		plan_word(plan, xml_get(setting->pair->parent, "id")));
+	const char *id = change->guest.id, *set = xml_get(setting->pair->parent, "id");
 	const char *name = xml_get(setting->pair, "name");
-	struct plan_step *step;
+	struct commands commands;
 
 	if (value)
-		step = plan_type(plan, change->guest.self,
-			"%s --set-parameter %s --parameter-value %s", what, name, value);
+		commands = shell_command(SET_PARAMETER, id, set, name, value);
 	else
-		step = plan_type(plan, change->guest.self, "%s --delete-parameter %s", what, name);
-	step->undo = plan_text(plan, "%s --set-parameter %s --parameter-value %s", what, name,
-		plan_word(plan, xml_get(setting->pair, "value")));
+		commands = shell_command(
+			"crm_resource --quiet --resource %s --set-name %s --delete-parameter %s",
+			id, set, name);
+	plan_add_commands(&change->plan, change->guest.self, commands)->undo =
+		shell_command(SET_PARAMETER, id, set, name, xml_get(setting->pair, "value"));
 }
 
 /* What pacemaker counts when it places guests, unless the agent itself writes that. */
@@ -166,18 +171,16 @@ static void plan_utilization(
 {
 	const struct guest *guest = &change->guest;
 	const char *old = cib_option(guest->primitive, "utilization", quantity->utilization);
-	const char *line = plan_text(&change->plan,
-		"crm_resource --quiet --resource %s --utilization --set-parameter %s --parameter-value",
-		plan_word(&change->plan, guest->id), quantity->utilization);
 	char name[64];
 	bool automatic;
 
 	snprintf(name, sizeof(name), "autoset_utilization_%s", quantity->utilization);
 	if (!old || value_bool(cib_parameter(guest->primitive, name), &automatic) < 0 || automatic)
 		return;
-	plan_type(&change->plan, guest->self, "%s %lld", line,
-		quantity == &memory ? wanted / MIB : wanted)
-		->undo = plan_text(&change->plan, "%s %s", line, plan_word(&change->plan, old));
+	plan_add_step(&change->plan, guest->self, SET_UTILIZATION " %lld", guest->id,
+		quantity->utilization, quantity == &memory ? wanted / MIB : wanted)
+		->undo =
+		shell_command(SET_UTILIZATION " %s", guest->id, quantity->utilization, old);
 }
 
 /* Has libvirt give it to the running guest. */
@@ -185,15 +188,13 @@ static void plan_live(
 	struct change *change, const struct quantity *quantity, long long now, long long wanted)
 {
 	struct guest *guest = &change->guest;
-	const char *line = plan_text(&change->plan, "virsh -c %s %s %s --live",
-		plan_word(&change->plan, guest->uri), quantity->command,
-		plan_word(&change->plan, guest->domain));
-	struct plan_step *step;
+	struct plan_step *step =
+		plan_add_step(&change->plan, guest->on, "virsh -c %s %s %s --live %lld", guest->uri,
+			quantity->command, guest->domain, wanted / quantity->unit);
 
-	step = plan_type(
-		&change->plan, guest->on, "%s %lld >/dev/null", line, wanted / quantity->unit);
-	step->undo = plan_text(&change->plan, "%s %lld", line, now / quantity->unit);
-	step->follows = true;
+	step->undo = shell_command("virsh -c %s %s %s --live %lld", guest->uri, quantity->command,
+		guest->domain, now / quantity->unit);
+	step->follows_guest = true;
 }
 
 /* Gives elements that were added a line of their own, for those who read the file. */
@@ -262,7 +263,7 @@ static void plan_size(struct change *change, const struct quantity *quantity,
 	long long most = find_most(xml, quantity);
 	bool running = xml, fits = !running || wanted <= most;
 	char old[24], new[24], limit[24];
-	const char *words, *value = plan_text(&change->plan, quantity == &memory ? "%lldM" : "%lld",
+	const char *words, *value = arena_printf(quantity == &memory ? "%lldM" : "%lld",
 				   quantity == &memory ? wanted / MIB : wanted);
 
 	write_amount(old, quantity, now);
@@ -276,7 +277,7 @@ static void plan_size(struct change *change, const struct quantity *quantity,
 		plan_setting(change, setting, NULL);
 	if (!setting->rule)
 		plan_utilization(change, quantity, wanted);
-	words = change_format_transition(change, old, new);
+	words = change_format_transition(old, new);
 	if (fits)
 		change_describe(change, quantity->name, "%s %s", words,
 			running ? "now" : "at its next start");

@@ -27,13 +27,14 @@
 #include "cib/cib.h"
 #include "cib/constraints.h"
 #include "cib/fence_devices.h"
+#include "cli/words.h"
 #include "cluster/corosync_conf.h"
 #include "drbd/drbd.h"
 #include "drbd/mirror_tools.h"
 #include "fencing/sbd_config.h"
 #include "guest/guest_migrate.h"
 #include "net/stream.h"
-#include "remote/plan.h"
+#include "remote/shell.h"
 #include "remote/ssh.h"
 #include "ring/ring_ask.h"
 #include "verbs/doctor/doctor_facts.h"
@@ -446,19 +447,16 @@ static void ask_for_sums(const struct doctor_facts *facts, struct host_call call
 	const struct deadline *deadline)
 {
 	struct deadline slice = deadline_slice(deadline, COPY_TIMEOUT);
-	struct plan words = { 0 };
-	const char *line = "sha256sum --";
+	struct words files = { 0 };
 
 	for (int i = 0; i < facts->guests; i++)
-		line = plan_text(&words, "%s %s", line, plan_word(&words, facts->guest[i].file));
-	line = plan_text(&words, "%s 2>/dev/null || :", line);
+		words_add(&files, facts->guest[i].file);
 	for (int i = 0; i < count; i++)
-		calls[i].line = line;
+		calls[i].commands = shell_command("relevo_checksums %p", &files);
 	host_call_all(facts->node, calls, count, &slice);
 	for (int i = 0; i < count; i++)
 		if (strcmp(calls[i].host, facts->node) != 0)
 			ssh_disconnect(facts->node, calls[i].host);
-	plan_free(&words);
 }
 
 /* The sum of a file in what sha256sum says, "SUM  FILE"; "" if it has none. */

@@ -24,9 +24,11 @@
 #include "base/log.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/prompt.h"
 #include "cli/subcommand.h"
+#include "cli/words.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/corosync_conf.h"
 #include "cluster/drain_state.h"
@@ -34,6 +36,7 @@
 #include "relocate/health_checks.h"
 #include "relocate/relocate.h"
 #include "remote/plan.h"
+#include "remote/shell.h"
 #include "remote/ssh.h"
 #include "verbs/drain/drain_host.h"
 
@@ -54,75 +57,16 @@
 #define PAUSE_MS  1000
 #define REBOOT_MS 60000 /* after which a restart that was to come is typed again */
 
-/* Without it zypper ends with 7 while another one runs. */
-#define AWAIT_ZYPPER "export ZYPP_LOCK_TIMEOUT=200\n"
-
+/* The commands that download and install upgrades. */
 static const struct manager {
 	const char *name, *fetch, *upgrade;
 } managers[] = {
-	{
-		"apt-get",
-		"apt-get -qqy --with-new-pkgs --download-only upgrade",
-		"export DEBIAN_FRONTEND=noninteractive NEEDRESTART_MODE=l\n"
-		"upgrade() { apt-get -y --with-new-pkgs -o DPkg::Lock::Timeout=600"
-		" -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold upgrade; }\n"
-		"upgrade || { dpkg --force-confdef --force-confold --configure -a && upgrade; }",
-	},
-	{
-		"dnf",
-		"dnf -qy upgrade --downloadonly",
-		"dnf -y upgrade",
-	},
-	{
-		"zypper",
-		AWAIT_ZYPPER "zypper -qn update --auto-agree-with-licenses --download-only",
-		/* 102: a restart is due; 103: zypper itself is new, and has more to do */
-		AWAIT_ZYPPER "upgrade() { zypper -n update --auto-agree-with-licenses\n"
-			     "case $? in 0 | 102) ;; 103) upgrade ;; *) return 1 ;; esac; }\n"
-			     "upgrade",
-	},
+	{ "apt-get", "apt-get -qqy --with-new-pkgs --download-only upgrade", "relevo_apt_upgrade" },
+	{ "dnf", "dnf -qy upgrade --downloadonly", "dnf -y upgrade" },
+	{ "zypper", "relevo_zypper -qn update --auto-agree-with-licenses --download-only",
+		"relevo_zypper_upgrade" },
 	{ 0 },
 };
-
-/*
- * apt-get itself waits for dpkg's lock alone. What a timer of the distribution has begun is over
- * after some minutes; what goes on is told by apt-get.
- */
-#define AWAIT_APT                                                                                  \
-	"for file in /var/lib/apt/lists/lock /var/cache/apt/archives/lock; do\n"                   \
-	"  inode=$(stat -c %i $file 2>/dev/null || echo none)\n"                                   \
-	"  for second in $(seq 100); do\n"                                                         \
-	"    grep -q \":$inode \" /proc/locks || break\n"                                          \
-	"    sleep 1\n"                                                                            \
-	"  done\n"                                                                                 \
-	"done\n"
-
-/* Says "apt-get 12": what upgrades this host, and how many packages. */
-static const char count[] =
-	"if command -v apt-get >/dev/null; then\n" AWAIT_APT "  apt-get -qq update\n"
-	"  echo apt-get $(apt-get -qqs --with-new-pkgs upgrade | grep -c '^Inst ')\n"
-	"elif command -v dnf >/dev/null; then\n"
-	"  list=$(dnf -qy --refresh check-update) || [ $? = 100 ] # there are some\n"
-	"  echo dnf $(echo \"$list\" | sed '/^Obsoleting/,$d' | grep -c '^[^ ]*\\.')\n"
-	"elif command -v zypper >/dev/null; then\n"
-	"  " AWAIT_ZYPPER "  zypper -qn refresh >&2\n"
-	"  list=$(zypper -qn list-updates)\n"
-	"  echo zypper $(echo \"$list\" | grep -c '^v ')\n"
-	"else\n"
-	"  echo none 0\n"
-	"fi\n";
-
-/*
- * True on a host that must restart: its distribution says so, a kernel or a module of it is newer
- * than the last start, or a service runs whose code was replaced. Only some have a tool for that.
- * People's sessions do not count, as that of ssh by which this is typed.
- */
-#define IS_DUE                                                                                     \
-	"[ -e /run/reboot-required ] || [ -e /run/reboot-needed ] ||\n"                            \
-	"  find /boot /lib/modules/ \\( -name 'vmlinu*' -o -name '*.ko*' \\)"                      \
-	" -newerct \"@$(sed -n 's/^btime //p' /proc/stat)\" 2>/dev/null | grep -q . ||\n"          \
-	"  grep -Els 'r-xp .* /(usr|lib|lib64|bin|sbin)/.* \\(deleted\\)$' /proc/[0-9]*/maps |\n"  \
-	"  sed 's/maps$/cgroup/' | xargs -r grep -Ls user.slice | grep -q ."
 
 enum state { DONE, WANTED, RESTARTS };
 static const char *const states[] = { "done", "wanted", "restarts" };
@@ -142,9 +86,9 @@ struct upgrade {
 	struct host host[HOSTS];
 	int count;
 	char self[CLUSTER_NAME_MAX];
-	char cluster[256]; /* its name, by which qnetd knows it */
-	bool resumes;      /* some hosts were done by an earlier call */
-	struct plan texts;
+	char cluster[256];    /* its name, by which qnetd knows it */
+	struct plan *printed; /* with --print: gets the steps, and nothing is run */
+	bool resumes;         /* some hosts were done by an earlier call */
 };
 
 /* Hosts */
@@ -228,77 +172,48 @@ static struct host *next_host(struct upgrade *upgrade)
 
 /* Lines on hosts */
 
-/* What the line says on the host, for free(); or NULL, and `why` has the reason. */
-static char *type(const struct upgrade *upgrade, const char *host, const char *line, long most,
-	char why[REASON_MAX])
+/* Runs commands on a host and reports a failure; or only adds them to the printed plan. */
+static enum exit_code run_step(const struct upgrade *upgrade, const char *host,
+	struct commands commands, long timeout_ms, const char *failure)
 {
-	struct deadline deadline = deadline_in(most);
-	struct host_call call = { .host = host, .line = line };
-
-	host_call_all(upgrade->self, &call, 1, &deadline);
-	snprintf(why, REASON_MAX, "%s", call.why);
-	if (call.status == 0)
-		return call.text;
-	free(call.text);
-	return NULL;
-}
-
-/* The same where only its success counts; what went wrong is told. */
-static enum exit_code must(const struct upgrade *upgrade, const char *host, const char *line,
-	long most, const char *what)
-{
+	auto_free char *reply = NULL;
 	char why[REASON_MAX];
-	auto_free char *text = type(upgrade, host, line, most, why);
 
-	return text ? EXIT_OK
-		    : (cli_error(0, "the same command goes on", "%s: %s: %s", host, what, why),
-			      EXIT_PROBLEM);
+	if (upgrade->printed) {
+		plan_add_commands(upgrade->printed, host, commands);
+		return EXIT_OK;
+	}
+	reply = host_run(upgrade->self, host, commands, timeout_ms, why);
+	if (reply)
+		return EXIT_OK;
+	cli_error(0, "the same command goes on", "%s: %s: %s", host, failure, why);
+	return EXIT_PROBLEM;
 }
 
+/* Records in the CIB what is left to do on a node, so that any host can resume. */
 static enum exit_code set_mark(struct upgrade *upgrade, struct host *host, enum state state)
 {
-	const char *name = plan_word(&upgrade->texts, host->name);
+	struct commands command =
+		shell_command("crm_attribute --quiet --node %s --name " MARK " --update %s",
+			host->name, states[state]);
 
 	host->state = state;
-	if (host->outside)
+	if (host->outside || upgrade->printed)
 		return EXIT_OK;
-	return must(upgrade, upgrade->self,
-		state == DONE
-			? plan_text(&upgrade->texts,
-				  "crm_attribute --quiet --node %s --name " MARK " --delete", name)
-			: plan_text(&upgrade->texts,
-				  "crm_attribute --quiet --node %s --name " MARK " --update %s",
-				  name, states[state]),
-		cli_options.timeout, "the cluster takes no change");
+	if (state == DONE)
+		command = shell_command(
+			"crm_attribute --quiet --node %s --name " MARK " --delete", host->name);
+	return run_step(upgrade, upgrade->self, command, cli_options.timeout,
+		"the cluster takes no change");
 }
 
-/*
- * Fails where a host would come back without its services: pacemaker does not start at boot, or the
- * newest kernel, which boots next, has no module of DRBD, or one of another generation.
- */
-static const char may_restart[] =
-	"! command -v systemctl >/dev/null || systemctl --quiet is-enabled pacemaker || {\n"
-	"  echo \"pacemaker would not start, type 'systemctl enable pacemaker'\" >&2; exit 1; }\n"
-	"kernel=$(ls /boot | sed -n 's/^vmlinuz-\\([0-9]\\)/\\1/p' | sort -V | tail -n 1)\n"
-	"[ -n \"$kernel\" ] && old=$(cat /sys/module/drbd/version 2>/dev/null) || exit 0\n"
-	"new=$(modinfo -k $kernel -F version drbd 2>/dev/null) || :\n"
-	"[ \"${new%%.*}\" = \"${old%%.*}\" ] || {\n"
-	"  echo \"kernel $kernel needs a module of DRBD ${old%%.*} first\" >&2; exit 1; }";
-
-/* Begins to restart: the mark that this ends has to be there before the one that remembers it. */
+/* Sets the transient attribute, which the reboot clears, before the permanent one. */
 static enum exit_code mark_restart(struct upgrade *upgrade, struct host *host)
 {
-	const char *line = plan_text(&upgrade->texts,
-		"crm_attribute --quiet --node %s --name " MARK_NOW " --lifetime reboot --update 1\n"
-		"until cibadmin --query --local --scope status | grep -q 'name=\"" MARK_NOW
-		"\"'; do sleep 0.2; done",
-		plan_word(&upgrade->texts, host->name));
-	enum exit_code code =
-		must(upgrade, host->name, may_restart, LOOK_MS, "it does not restart");
+	enum exit_code code = run_step(upgrade, upgrade->self,
+		shell_command("relevo_set_transient %s " MARK_NOW, host->name), cli_options.timeout,
+		"the cluster takes no change");
 
-	if (code == EXIT_OK)
-		code = must(upgrade, upgrade->self, line, cli_options.timeout,
-			"the cluster takes no change");
 	return code == EXIT_OK ? set_mark(upgrade, host, RESTARTS) : code;
 }
 
@@ -312,27 +227,19 @@ static const struct manager *find_manager(const struct host *host)
 	return manager;
 }
 
-/* The words that upgrade a host; NULL: nobody knows any. */
+/* The shell program that upgrades a host, or NULL if none is known. */
 static const char *find_command(const struct host *host)
 {
-	return *drain_options.command ? drain_options.command : find_manager(host)->upgrade;
+	const char *command = find_manager(host)->upgrade;
+
+	if (*drain_options.command)
+		return drain_options.command;
+	return command ? shell_program(shell_command("%p", words_split(command))) : NULL;
 }
 
 static const char *find_fetch(const struct host *host)
 {
 	return *drain_options.command ? NULL : find_manager(host)->fetch;
-}
-
-/*
- * The line for that. It ends by itself if this process or its connection does, as half a package
- * helps nobody; the next call waits for it.
- */
-static const char *write_line(struct upgrade *upgrade, const struct host *host)
-{
-	return plan_text(&upgrade->texts,
-		"flock " LOCK ".line setsid --wait sh -c %s </dev/null >" LOG
-		" 2>&1 || { tail -n 1 " LOG " >&2; exit 1; }",
-		plan_word(&upgrade->texts, find_command(host)));
 }
 
 /* What there is to do */
@@ -348,10 +255,14 @@ static void read_look(struct host *host, const char *text)
 /* Asks each host, unless it restarts. Those that are not meant only say whether they are at it. */
 static enum exit_code look(struct upgrade *upgrade)
 {
-	static const char free_lock[] = "flock -n " LOCK " true || { echo busy; exit; }\n";
-	const char *full = plan_text(&upgrade->texts, "%s%sif " IS_DUE "; then echo due; fi",
-		free_lock, *drain_options.command ? "echo own 1\n" : count);
+	struct commands lock_query = shell_command("relevo_check_upgrade_lock " LOCK),
+			full_query = lock_query;
 
+	if (*drain_options.command)
+		shell_add(&full_query, "echo own 1");
+	else
+		shell_add(&full_query, "relevo_count_upgrades");
+	shell_add(&full_query, "relevo_print_if_reboot_due");
 	for (int from = 0; from < upgrade->count; from += PLAN_HOSTS) {
 		struct deadline deadline = deadline_in(LOOK_MS);
 		struct host_call calls[PLAN_HOSTS] = { 0 };
@@ -363,7 +274,7 @@ static enum exit_code look(struct upgrade *upgrade)
 			if (host->state != RESTARTS)
 				calls[some++] = (struct host_call){
 					.host = host->name,
-					.line = host->chosen ? full : free_lock,
+					.commands = host->chosen ? full_query : lock_query,
 				};
 		}
 		host_call_all(upgrade->self, calls, some, &deadline);
@@ -401,12 +312,10 @@ static enum exit_code look(struct upgrade *upgrade)
  */
 static bool must_stay(struct upgrade *upgrade, struct host *host)
 {
-	const char *line = plan_text(&upgrade->texts,
-		"list=$(corosync-qnetd-tool -l) || [ $? = 3 ] # it does not run\n"
-		"echo \"$list\" | sed -n 's/^Cluster \"\\(.*\\)\":$/\\1/p' | grep -vxF -e %s || :",
-		plan_word(&upgrade->texts, upgrade->cluster));
 	char why[REASON_MAX];
-	auto_free char *others = type(upgrade, host->name, line, cli_options.timeout, why);
+	auto_free char *others = host_run(upgrade->self, host->name,
+		shell_command("relevo_qnetd_other_clusters %s", upgrade->cluster),
+		cli_options.timeout, why);
 
 	if (others && !*others)
 		return false;
@@ -511,32 +420,6 @@ static enum exit_code describe(struct upgrade *upgrade)
 	return code;
 }
 
-/* The same as lines, for those who want to type them. */
-static void print(struct upgrade *upgrade)
-{
-	struct plan *plan = &upgrade->texts;
-	const char *other = upgrade->self;
-
-	for (struct host *host; (host = next_host(upgrade)); host->state = DONE) {
-		const char *name = plan_word(plan, host->name);
-
-		for (int i = 0; i < upgrade->count && host_name_equal(other, host->name); i++)
-			other = upgrade->host[i].name;
-		if (host->state == WANTED) {
-			if (find_fetch(host))
-				plan_type(plan, host->name, "%s", find_fetch(host));
-			if (!host->outside)
-				plan_type(plan, other, "relevo drain %s --yes", name);
-			plan_type(plan, host->name, "%s", find_command(host));
-			plan_type(plan, host->name, "if %s; then reboot; fi", IS_DUE);
-		}
-		if (!host->outside)
-			plan_type(plan, other, "relevo drain %s --end # when it is back", name);
-		other = upgrade->self;
-	}
-	plan_print(plan, stdout);
-}
-
 /* One host */
 
 /* True once it is in the ring again after its restart. */
@@ -562,12 +445,12 @@ static enum exit_code await_return(
 {
 	long long end = deadline_now() + drain_options.limit;
 	long long next = deadline_now() + (typed ? REBOOT_MS : 0);
-	char why[REASON_MAX];
 
 	cli_print_line(stdout, "Waiting: %s restarts", host->name);
 	while (!is_back(host->name)) {
 		if (next && deadline_now() >= next) {
-			free(type(upgrade, host->name, "reboot", cli_options.timeout, why));
+			free(host_run(upgrade->self, host->name, shell_command("reboot"),
+				cli_options.timeout, NULL));
 			next = 0; /* if that has failed, it is late */
 		}
 		if (deadline_now() > end) {
@@ -584,137 +467,195 @@ static enum exit_code await_return(
 /* Has another host wait for this one, and bring back what was here. */
 static enum exit_code hand_over(struct upgrade *upgrade, struct host *host)
 {
-	const char *command = plan_word(&upgrade->texts, drain_options.command);
-	const char *line = plan_text(&upgrade->texts,
-		"setsid --fork relevo drain --upgrade --yes --limit=%lds%s%s </dev/null >>" LOG
-		" 2>&1",
-		drain_options.limit / 1000, *drain_options.command ? " --command=" : "",
-		*drain_options.command ? command : "");
+	struct words *resume = words_split("relevo drain --upgrade --yes");
 	char why[REASON_MAX] = "there is none";
 
+	words_add(resume, arena_printf("--limit=%lds", drain_options.limit / 1000));
+	if (*drain_options.command)
+		words_add(resume, arena_printf("--command=%s", drain_options.command));
 	for (int i = 0; i < upgrade->count; i++) {
 		const char *other = upgrade->host[i].name;
-		auto_free char *said =
-			host_name_equal(other, upgrade->self) || upgrade->host[i].outside
-				? NULL
-				: type(upgrade, other, line, PAUSE_MS * 20, why);
+		auto_free char *reply = NULL;
 
-		if (!said)
+		if (host_name_equal(other, upgrade->self) || upgrade->host[i].outside)
+			continue;
+		reply = host_run(upgrade->self, other,
+			shell_command("relevo_run_detached " LOG " %p", resume), 20L * PAUSE_MS,
+			why);
+		if (!reply)
 			continue;
 		cli_print_line(stdout,
 			"%s restarts now. %s goes on meanwhile, and writes to " LOG
 			" there; relevo status shows when all is home.",
 			host->name, other);
-		return must(upgrade, host->name, "reboot", cli_options.timeout, "reboot");
+		return run_step(upgrade, host->name, shell_command("reboot"), cli_options.timeout,
+			"reboot");
 	}
 	cli_error(0, "the same command on another host goes on",
 		"'%s' does not restart, as no other host can wait for it: %s", host->name, why);
 	return EXIT_PROBLEM;
 }
 
-/* Restarts a host, and waits for it. *ret_left: it is this one, and another one goes on. */
-static enum exit_code restart(struct upgrade *upgrade, struct host *host, bool *ret_left)
+/* Reboots a node and waits for it. *ret_left: it is this node, and another one resumes. */
+static enum exit_code reboot_node(struct upgrade *upgrade, struct host *host, bool *ret_left)
 {
-	bool typed = host->state == RESTARTS;
-	enum exit_code code = EXIT_OK;
+	bool was_requested = host->state == RESTARTS;
+	enum exit_code code = was_requested ? EXIT_OK : mark_restart(upgrade, host);
 
-	if (typed && is_back(host->name))
-		return EXIT_OK;
-	if (!typed)
-		code = check_quorum(host->name);
-	if (!typed && code == EXIT_OK)
-		code = mark_restart(upgrade, host);
-	if (code != EXIT_OK)
+	if (code != EXIT_OK || (was_requested && is_back(host->name)))
 		return code;
 	*ret_left = host_name_equal(host->name, upgrade->self);
-	return *ret_left ? hand_over(upgrade, host) : await_return(upgrade, host, typed);
+	return *ret_left ? hand_over(upgrade, host) : await_return(upgrade, host, was_requested);
 }
 
-/* New packages for a host. They are fetched before, as it is to be empty for a short time. */
-static enum exit_code renew(struct upgrade *upgrade, struct host *host)
+/* Reboots the host of qnetd. No site may be drained until qnetd votes again. */
+static enum exit_code reboot_qnetd_host(const struct upgrade *upgrade, const struct host *host)
 {
-	const char *fetch = find_fetch(host);
-	enum exit_code code = EXIT_OK;
-	char why[REASON_MAX];
+	struct commands is_rebooted = shell_command("test ! -e " MARK_FILE);
+	long long end = deadline_now() + drain_options.limit;
+	struct health_problems problems;
 
-	if (fetch)
-		code = must(upgrade, host->name,
-			plan_text(&upgrade->texts, "flock " LOCK ".line true\n%s%s", AWAIT_APT,
-				fetch),
-			FETCH_MS, "its packages are not fetched");
-	if (code == EXIT_OK && !host->outside)
-		code = drain_host(host->name, DRAIN_EMPTY);
+	if (run_step(upgrade, host->name, shell_command("touch " MARK_FILE), REBOOT_MS,
+		    "no restart") != EXIT_OK)
+		return EXIT_PROBLEM;
+	free(host_run(
+		upgrade->self, host->name, shell_command("reboot"), cli_options.timeout, NULL));
+	cli_print_line(stdout, "Waiting: %s restarts", host->name);
+	do {
+		auto_free char *reply = NULL;
+
+		poll(NULL, 0, PAUSE_MS);
+		reply = host_run(upgrade->self, host->name, is_rebooted, REBOOT_MS, NULL);
+		if (!reply)
+			continue;
+		find_problems(NULL, &problems);
+		if (!problems.count)
+			return EXIT_OK;
+	} while (deadline_now() < end);
+	cli_error(0, "the same command goes on", "'%s' does not vote again", host->name);
+	return EXIT_PROBLEM;
+}
+
+/* The steps for one host. With --print, each adds its commands to the printed plan. */
+
+/* Downloads come first, so that the host is drained only for a short time. */
+static enum exit_code fetch_packages(const struct upgrade *upgrade, const struct host *host)
+{
+	struct commands commands = shell_command("flock " LOCK ".line true");
+
+	if (!find_fetch(host))
+		return EXIT_OK;
+	shell_add(&commands, "relevo_await_apt");
+	shell_add(&commands, "%p", words_split(find_fetch(host)));
+	return run_step(upgrade, host->name, commands, FETCH_MS, "its packages are not fetched");
+}
+
+/* A host that stays up while `host` reboots. */
+static const char *find_other_host(const struct upgrade *upgrade, const struct host *host)
+{
+	const char *other = upgrade->self;
+
+	for (int i = 0; i < upgrade->count && host_name_equal(other, host->name); i++)
+		other = upgrade->host[i].name;
+	return other;
+}
+
+/* Drains a node (DRAIN_EMPTY), or brings its services back (DRAIN_RETURN). */
+static enum exit_code move_services(
+	const struct upgrade *upgrade, const struct host *host, enum drain_part part)
+{
+	enum exit_code code;
+
+	if (host->outside)
+		return EXIT_OK;
+	if (upgrade->printed) {
+		plan_add_step(upgrade->printed, find_other_host(upgrade, host),
+			"relevo drain %s %s", host->name, part == DRAIN_EMPTY ? "--yes" : "--end");
+		return EXIT_OK;
+	}
+	code = drain_host(host->name, part);
 	if (!relocate_release_signals() && code == EXIT_OK)
 		code = EXIT_PROBLEM;
-	if (code != EXIT_OK)
-		return code;
-	cli_print_line(stdout, "%s gets its packages", host->name);
-	code = must(upgrade, host->name, write_line(upgrade, host), FETCH_MS,
-		"its packages are not upgraded (" LOG " there says more)");
-	if (code == EXIT_OK) {
-		auto_free char *due =
-			type(upgrade, host->name, "if " IS_DUE "; then echo due; fi", LOOK_MS, why);
-
-		host->due = !due || *due;
-	}
 	return code;
 }
 
-/* The host of the third vote has nothing to lose, but no site may be away before it votes again. */
-static enum exit_code do_vote(struct upgrade *upgrade, struct host *host)
+static enum exit_code install_packages(const struct upgrade *upgrade, const struct host *host)
 {
-	long long end = deadline_now() + drain_options.limit;
-	enum exit_code code;
-	struct health_problems problems;
-	char why[REASON_MAX];
-	char *said = NULL;
+	if (!upgrade->printed)
+		cli_print_line(stdout, "%s gets its packages", host->name);
+	return run_step(upgrade, host->name,
+		shell_command("relevo_run_upgrade " LOCK ".line " LOG " %s", find_command(host)),
+		FETCH_MS, "its packages are not upgraded (" LOG " there says more)");
+}
 
-	if (must_stay(upgrade, host))
+static enum exit_code reboot_if_due(struct upgrade *upgrade, struct host *host, bool *ret_left)
+{
+	struct commands precheck =
+		host->outside ? (struct commands){ 0 } : shell_command("relevo_check_reboot");
+	auto_free char *due = NULL;
+	enum exit_code code;
+
+	if (upgrade->printed) {
+		shell_add(&precheck, "reboot");
+		plan_add_step(
+			upgrade->printed, host->name, "relevo_if_reboot_due %s", precheck.text);
 		return EXIT_OK;
-	code = check_quorum(NULL);
+	}
+	due = host_run(upgrade->self, host->name, shell_command("relevo_print_if_reboot_due"),
+		LOOK_MS, NULL);
+	if (due && !*due)
+		return EXIT_OK;
+	if (host->outside)
+		return reboot_qnetd_host(upgrade, host);
+	code = check_quorum(host->name);
 	if (code == EXIT_OK)
-		code = renew(upgrade, host);
-	if (code != EXIT_OK || !host->due)
-		return code == EXIT_OK ? set_mark(upgrade, host, DONE) : code;
-	code = must(upgrade, host->name, "touch " MARK_FILE, REBOOT_MS, "no restart");
-	if (code != EXIT_OK)
+		code = run_step(upgrade, host->name, precheck, LOOK_MS, "it does not restart");
+	return code == EXIT_OK ? reboot_node(upgrade, host, ret_left) : code;
+}
+
+static enum exit_code run_all_steps(struct upgrade *upgrade, struct host *host, bool *ret_left)
+{
+	enum exit_code code = fetch_packages(upgrade, host);
+
+	if (code == EXIT_OK)
+		code = move_services(upgrade, host, DRAIN_EMPTY);
+	if (code == EXIT_OK)
+		code = install_packages(upgrade, host);
+	return code == EXIT_OK ? reboot_if_due(upgrade, host, ret_left) : code;
+}
+
+static enum exit_code upgrade_host(struct upgrade *upgrade, struct host *host, bool *ret_left)
+{
+	bool is_idle = !host->packages && !host->due && !host->drained;
+	enum exit_code code = EXIT_OK;
+
+	if (host->state == WANTED &&
+		is_idle) /* a run was interrupted just before it recorded that */
+		return set_mark(upgrade, host, DONE);
+	if (host->outside && !upgrade->printed) {
+		if (must_stay(upgrade, host))
+			return EXIT_OK;
+		code = check_quorum(NULL);
+	}
+	if (code == EXIT_OK && host->state == WANTED)
+		code = run_all_steps(upgrade, host, ret_left);
+	else if (code == EXIT_OK && !upgrade->printed)
+		code = reboot_node(upgrade, host, ret_left);
+	if (code != EXIT_OK || *ret_left)
 		return code;
-	free(type(upgrade, host->name, "reboot", cli_options.timeout, why));
-	cli_print_line(stdout, "Waiting: %s restarts", host->name);
-	do {
-		poll(NULL, 0, PAUSE_MS);
-		free(said);
-		said = type(upgrade, host->name, "[ ! -e " MARK_FILE " ]", REBOOT_MS, why);
-		if (said)
-			find_problems(NULL, &problems);
-	} while ((!said || problems.count) && deadline_now() < end);
-	if (!said || problems.count)
-		code = (cli_error(0, "the same command goes on", "'%s' does not vote again",
-				host->name),
-			EXIT_PROBLEM);
-	free(said);
+	code = move_services(upgrade, host, DRAIN_RETURN);
 	return code == EXIT_OK ? set_mark(upgrade, host, DONE) : code;
 }
 
-static enum exit_code do_host(struct upgrade *upgrade, struct host *host, bool *ret_left)
+static enum exit_code print_upgrade(struct upgrade *upgrade)
 {
-	bool idle = !host->packages && !host->due && !host->drained;
-	enum exit_code code = EXIT_OK;
+	bool left = false;
 
-	if (host->state == WANTED && idle) /* a call was cut off just before it noted that */
-		return set_mark(upgrade, host, DONE);
-	if (host->outside)
-		return do_vote(upgrade, host);
-	if (host->state == WANTED)
-		code = renew(upgrade, host);
-	if (code == EXIT_OK && (host->due || host->state == RESTARTS))
-		code = restart(upgrade, host, ret_left);
-	if (code != EXIT_OK || *ret_left)
-		return code;
-	code = drain_host(host->name, DRAIN_RETURN);
-	if (!relocate_release_signals() && code == EXIT_OK)
-		code = EXIT_PROBLEM;
-	return code == EXIT_OK ? set_mark(upgrade, host, DONE) : code;
+	upgrade->printed = arena_alloc(sizeof(*upgrade->printed));
+	for (struct host *host; (host = next_host(upgrade));)
+		upgrade_host(upgrade, host, &left);
+	plan_print(upgrade->printed, stdout);
+	return EXIT_OK;
 }
 
 /* Says where it has stopped, and what goes on. */
@@ -745,7 +686,7 @@ static enum exit_code do_all(struct upgrade *upgrade)
 		if (upgrade->host[i].chosen && upgrade->host[i].state == WANTED)
 			code = set_mark(upgrade, &upgrade->host[i], WANTED);
 	for (struct host *host; code == EXIT_OK && !left && (host = next_host(upgrade));) {
-		code = do_host(upgrade, host, &left);
+		code = upgrade_host(upgrade, host, &left);
 		if (code != EXIT_OK)
 			tell_rest(host);
 	}
@@ -792,7 +733,7 @@ enum exit_code drain_upgrade(const char *name, const struct deadline *deadline)
 	if (code != EXIT_OK || !next_host(&upgrade))
 		return code;
 	if (drain_options.print)
-		return print(&upgrade), EXIT_OK;
+		return print_upgrade(&upgrade);
 	code = describe(&upgrade);
 	if (code == EXIT_OK)
 		code = cli_confirm(drain_options.yes, NULL, stdout);

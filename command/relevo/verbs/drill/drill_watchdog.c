@@ -18,12 +18,13 @@
 #include "cib/fence_devices.h"
 #include "cib/fence_levels.h"
 #include "cli/message.h"
+#include "cli/words.h"
 #include "cluster/corosync_conf.h"
 #include "cluster/fencing_time.h"
 #include "cluster/watchdog_timeouts.h"
 #include "fencing/sbd_config.h"
 #include "relocate/relocate.h"
-#include "remote/plan.h"
+#include "remote/shell.h"
 #include "remote/ssh.h"
 
 #define SCRIPT   RELEVO_LIBEXEC "/watchdog-drill"
@@ -31,28 +32,19 @@
 #define SLACK_MS 2000 /* sbd feeds the watchdog once a second, and the lines take their time */
 
 static struct {
-	struct plan texts;   /* only its strings are used */
-	char boot_id[40];    /* of the node before the drill */
-	const char *hidden;  /* the addresses of its fence devices, as words of shell */
-	const char *cleanup; /* commands that clear the failed monitors of those devices */
-} drill = { .hidden = "", .cleanup = ":" };
+	char boot_id[40];        /* of the node before the drill */
+	struct words hidden;     /* the addresses of the node's fence devices */
+	struct commands cleanup; /* clear the failed monitors of those devices */
+} drill;
 
-/* Runs a line on one host. Its output, for free(); or NULL, and the reason in `why`. */
-static char *call_host(const struct relocation *run, const char *host, const char *line, char *why)
+static char *call_host(
+	const struct relocation *run, const char *host, struct commands commands, char *why)
 {
-	struct deadline deadline = deadline_in(CALL_MS);
-	struct host_call call = { .host = host, .line = line };
-
-	host_call_all(run->record->from, &call, 1, &deadline);
-	if (call.status == 0)
-		return call.text;
-	memcpy(why, call.why, REASON_MAX);
-	free(call.text);
-	return NULL;
+	return host_run(run->record->from, host, commands, CALL_MS, why);
 }
 
 /* Runs a line on each node but the one that is drilled. False, and the reason in `why`. */
-static bool call_others(const struct relocation *run, const char *line, char *why)
+static bool call_others(const struct relocation *run, struct commands commands, char *why)
 {
 	bool succeeded = true;
 
@@ -62,7 +54,7 @@ static bool call_others(const struct relocation *run, const char *line, char *wh
 
 		if (strcmp(name, run->record->name) == 0)
 			continue;
-		output = call_host(run, name, line, why);
+		output = call_host(run, name, commands, why);
 		succeeded = succeeded && output;
 	}
 	return succeeded;
@@ -79,7 +71,7 @@ static enum exit_code check_node(struct relocation *run)
 		fencing_watchdog_command(cib, NULL, why, sizeof(why));
 		return cli_error(0, why, "'%s' has no watchdog fencing", name);
 	}
-	state = call_host(run, name, SCRIPT " state", why);
+	state = call_host(run, name, shell_command(SCRIPT " state"), why);
 	if (!state)
 		return cli_error(0, NULL, "nothing was done: %s", why);
 	sscanf(state, "%39s", drill.boot_id);
@@ -90,7 +82,7 @@ static void verify_reset(struct relocation *run)
 {
 	const char *name = run->record->name;
 	char why[REASON_MAX];
-	auto_free char *state = call_host(run, name, SCRIPT " state", why);
+	auto_free char *state = call_host(run, name, shell_command(SCRIPT " state"), why);
 
 	if (!state)
 		relocate_record_problem(run, "cannot tell whether '%s' was reset: %s", name, why);
@@ -127,9 +119,10 @@ static int stall_sbd(struct relocation *run)
 	struct deadline deadline = deadline_in(WATCHDOG_MOST_S * 1000 + CALL_MS);
 	struct stall stall = { 0 };
 	struct lines lines = { .take = take_stall_line, .data = &stall };
-	struct host_call call = {
-		.host = name, .line = SCRIPT " stall", .take = lines_add, .data = &lines
-	};
+	struct host_call call = { .host = name,
+		.commands = shell_command(SCRIPT " stall"),
+		.take = lines_add,
+		.data = &lines };
 	long took;
 
 	cli_print_line(run->says, "Stopping sbd on %s: its watchdog must reset it.", name);
@@ -168,7 +161,6 @@ static const char *find_address(const xmlNode *device)
 static enum exit_code check_blackout(struct relocation *run)
 {
 	const xmlNode *cib = xmlDocGetRootElement(run->cib), *device = NULL;
-	struct plan *texts = &drill.texts;
 	enum exit_code code = check_node(run);
 	char why[REASON_MAX];
 
@@ -182,12 +174,11 @@ static enum exit_code check_blackout(struct relocation *run)
 			return cli_error(0, "stop that device for the drill",
 				"cannot make fence device '%s' unreachable: it has no parameter ip",
 				id);
-		drill.hidden = plan_text(texts, "%s %s", drill.hidden, plan_word(texts, address));
-		drill.cleanup = plan_text(texts, "%s\ncrm_resource --cleanup --resource %s",
-			drill.cleanup, plan_word(texts, id));
+		words_add(&drill.hidden, address);
+		shell_add(&drill.cleanup, "crm_resource --cleanup --resource %s", id);
 	}
 	if (code == EXIT_OK &&
-		!call_others(run, plan_text(texts, SCRIPT " can-hide%s", drill.hidden), why))
+		!call_others(run, shell_command(SCRIPT " can-hide %p", &drill.hidden), why))
 		return cli_error(0, NULL, "nothing was done: %s", why);
 	return code;
 }
@@ -207,15 +198,14 @@ static int cut_off(struct relocation *run)
 {
 	const char *name = run->record->name;
 	long failover_s = earliest_failover_s(xmlDocGetRootElement(run->cib));
-	struct plan *texts = &drill.texts;
 	auto_free char *output = NULL;
 	char why[REASON_MAX];
 	int r = -EIO;
 
-	if (call_others(run, plan_text(texts, SCRIPT " hide %ld%s", failover_s + 120, drill.hidden),
+	if (call_others(run, shell_command(SCRIPT " hide %ld %p", failover_s + 120, &drill.hidden),
 		    why))
 		output = call_host(
-			run, name, plan_text(texts, SCRIPT " isolate %ld", failover_s - 1), why);
+			run, name, shell_command(SCRIPT " isolate %ld", failover_s - 1), why);
 	if (output) {
 		run->record->asked = deadline_now();
 		cli_print_line(
@@ -228,7 +218,7 @@ static int cut_off(struct relocation *run)
 		run->record->fenced = deadline_now();
 		cli_print_line(run->says, "The cluster has fenced %s by its watchdog.", name);
 	}
-	if (!call_others(run, plan_text(texts, SCRIPT " unhide%s", drill.hidden), why))
+	if (!call_others(run, shell_command(SCRIPT " unhide %p", &drill.hidden), why))
 		relocate_record_problem(
 			run, "the fence devices stay unreachable for two minutes: %s", why);
 	return r;

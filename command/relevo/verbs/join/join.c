@@ -29,6 +29,7 @@
 #include "net/prefix.h"
 #include "ocf/param.h"
 #include "remote/plan.h"
+#include "remote/plan_run.h"
 #include "remote/ssh.h"
 #include "remote/watchdog_plan.h"
 #include "verbs/join/join_context.h"
@@ -193,7 +194,7 @@ static void take_ring(struct join *join)
 			(!(grows || join->watchdog.is_chosen) || join->count == PLAN_HOSTS))
 			continue;
 		if (host == end) {
-			host = add_host(join, plan_text(&join->plan, "%s", ring[i].name));
+			host = add_host(join, arena_printf("%s", ring[i].name));
 			host->is_site =
 				grows; /* for the watchdog alone it gets nothing of a site */
 		}
@@ -210,8 +211,7 @@ static bool was_added(const struct join *join, const char *name)
 	auto_free char *names = NULL;
 
 	if (!join->is_resumed || join->is_fresh ||
-		cib_find_primitive(xmlDocGetRootElement(join->cib),
-			plan_text((struct plan *)&join->plan, "fence-%s", name)))
+		cib_find_primitive(xmlDocGetRootElement(join->cib), arena_printf("fence-%s", name)))
 		return false; /* it got its fence device last */
 	names = strndup(join->old + length, strcspn(join->old + length, "\n"));
 	return value_has_word(names, name, strlen(name));
@@ -244,8 +244,7 @@ static enum exit_code look_at_hosts(struct join *join)
 			continue;
 		if (host != join->there)
 			return cli_error(0,
-				plan_text(&join->plan, "relevo join %s takes it in again",
-					host->name),
+				arena_printf("relevo join %s takes it in again", host->name),
 				"nothing was done: '%s' is off, and part of the cluster",
 				host->name);
 		join->is_dead = true;
@@ -254,7 +253,7 @@ static enum exit_code look_at_hosts(struct join *join)
 			return cli_error(0,
 				fence_has_watchdog(xmlDocGetRootElement(join->cib), host->name)
 					? "wait until its watchdog has fenced it: relevo status"
-					: plan_text(&join->plan,
+					: arena_printf(
 						  "stonith_admin --fence %s; or --is-off, if you have seen it",
 						  host->name),
 				"nothing was done: the cluster cannot know that '%s' is off",
@@ -337,13 +336,10 @@ static void plan_confirm(struct join *join)
 {
 	const char *name = join->there->name;
 
-	plan_type(&join->plan, name,
-		"! pgrep -x pacemakerd >/dev/null || "
-		"! grep -qE '_addr:[[:blank:]]*%s[[:blank:]]*$' " COROSYNC_CONF " || {\n"
-		"echo 'pacemaker runs there, in this ring' >&2; exit 1; }",
-		join->here->ring.address[0])
-		->title = plan_text(&join->plan, "%s does not run as it was", name);
-	plan_type(&join->plan, join->self, "stonith_admin --confirm %s", name)->final = true;
+	plan_add_step(&join->plan, name, "relevo_check_not_member %s", join->here->ring.address[0])
+		->title = arena_printf("%s does not run as it was", name);
+	plan_add_step(&join->plan, join->self, "stonith_admin --confirm %s", name)->no_rollback =
+		true;
 }
 
 static enum exit_code make_plan(struct join *join)
@@ -359,7 +355,7 @@ static enum exit_code make_plan(struct join *join)
 	join_plan_corosync(join);
 	join_plan_fencing(join);
 	/* A drill may cut the power next, and an empty password file would outlast it. */
-	plan_type(&join->plan, join->plan.hosts, "sync --file-system /etc");
+	plan_add_step(&join->plan, join->plan.hosts, "sync --file-system /etc");
 	return join_plan_watchdog_after(join);
 }
 
@@ -448,7 +444,7 @@ static enum exit_code run(char *const operands[], const struct deadline *deadlin
 		return cli_error(0, "unset CIB_file CIB_shadow",
 			"it needs the running cluster, and pacemaker's tools are set to a file");
 	read_own(&join, deadline);
-	join.plan = (struct plan){ .verb = "join", .guest = "cluster", .self = join.self };
+	join.plan = (struct plan){ .subject = "cluster", .self = join.self };
 	code = name_hosts(&join, operands[0]);
 	if (code == EXIT_OK)
 		code = prepare(&join, deadline);
@@ -464,7 +460,6 @@ static enum exit_code run(char *const operands[], const struct deadline *deadlin
 			watchdog_warn_unfinished();
 	}
 	join_forget_fencing();
-	plan_free(&join.plan);
 	for (int i = 0; i < join.count; i++)
 		free(join.host[i].reply);
 	xmlFreeDoc(join.cib);

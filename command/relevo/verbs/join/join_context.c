@@ -6,7 +6,7 @@
 
 #include "cib/cib.h"
 #include "cib/fence_devices.h"
-#include "remote/plan.h"
+#include "cli/arena.h"
 
 struct join_options join_options;
 
@@ -39,8 +39,7 @@ const char *join_names(struct join *join, enum join_set set)
 					       : join_needs_sbd(join, host);
 
 		if (in)
-			names = plan_text(
-				&join->plan, "%s%s%s", names, *names ? " " : "", host->name);
+			names = arena_printf("%s%s%s", names, *names ? " " : "", host->name);
 	}
 	return names;
 }

@@ -19,12 +19,8 @@
 #define JOIN_FRESH "# unfinished: relevo join\n"
 #define JOIN_ADDED "# unfinished: relevo join "
 
-/* The same file on its way, and a line that succeeds where the ring runs with it. */
+/* The new corosync.conf until the join has finished. */
 #define JOIN_CONF COROSYNC_CONF ".new"
-#define JOIN_RUNS                                                                                  \
-	"[ -s " JOIN_CONF " ] && [ \"$(grep -v '^#' " JOIN_CONF                                    \
-	")\" = \"$(grep -v '^#' " COROSYNC_CONF                                                    \
-	")\" ] && systemctl is-active --quiet corosync && systemctl is-active --quiet pacemaker"
 
 /* The configuration of a cluster that runs or ran here, as pacemaker keeps it. */
 #define JOIN_CIB "/var/lib/pacemaker/cib/cib.xml"
@@ -40,7 +36,7 @@ extern struct join_options join_options;
 
 struct join_host {
 	const char *name; /* in the cluster, and by which ssh finds it */
-	char *reply;      /* what it says of itself, in parts; for host_part() */
+	char *reply;      /* what it says of itself, in parts; for reply_part() */
 	char uname[256], canonical[256];
 	char reached[256], from[256]; /* the addresses of both ends of ssh's connection */
 	struct corosync_node ring;    /* its addresses */

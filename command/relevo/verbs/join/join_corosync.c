@@ -15,24 +15,19 @@
 #include "base/host_name.h"
 #include "base/value.h"
 #include "cib/cib.h"
+#include "cli/arena.h"
 #include "cli/message.h"
+#include "cli/words.h"
 #include "cluster/corosync_conf.h"
 #include "net/prefix.h"
-#include "remote/host_facts.h"
 #include "remote/plan.h"
+#include "remote/reply.h"
+#include "remote/shell.h"
 #include "remote/ssh.h"
 #include "verbs/join/join_context.h"
 #include "verbs/join/join_watchdog.h"
 
-/* A power cut leaves the old file or the new one. */
-#define TAKE_CONF                                                                                  \
-	"cp " JOIN_CONF " " COROSYNC_CONF "~\nsync " COROSYNC_CONF "~\n"                           \
-	"mv " COROSYNC_CONF "~ " COROSYNC_CONF "\n"
-
 #define NUMBERS 256 /* of hosts in the ring, among which one is looked for */
-
-#define QDEVICE "/etc/corosync/qdevice/net/nssdb"
-#define QNETD   "/etc/corosync/qnetd/nssdb"
 
 /* An option that nobody has set. "none" is what the distribution's file says of encryption. */
 static char *set_option(char *text, const char *key, const char *value)
@@ -75,7 +70,8 @@ static int weigh_number(const struct join *join, const char *conf, const char *n
 			return -1;
 	for (int i = 0; i < join->count; i++) {
 		size_t size;
-		const char *at = host_part(join->host[i].reply, "numbers", &size), *end = at + size;
+		const char *at = reply_part(join->host[i].reply, "numbers", &size),
+			   *end = at + size;
 
 		if (!join->host[i].in_ring || join->host[i].is_new)
 			continue;
@@ -138,8 +134,7 @@ enum exit_code join_write_corosync_conf(struct join *join)
 
 	if (join->is_resumed) { /* the hosts that an earlier call has added */
 		if (!join->is_fresh)
-			added = plan_text(&join->plan, "%.*s",
-				(int)(strcspn(old, "\n") - strlen(JOIN_ADDED)),
+			added = arena_printf("%.*s", (int)(strcspn(old, "\n") - strlen(JOIN_ADDED)),
 				old + strlen(JOIN_ADDED));
 		old += strcspn(old, "\n") + 1;
 	}
@@ -155,7 +150,7 @@ enum exit_code join_write_corosync_conf(struct join *join)
 		snprintf(host->ring.name, sizeof(host->ring.name), "%s", host->name);
 		host->ring.number = find_number(join, text, host->name);
 		text = corosync_conf_add(text, &host->ring);
-		added = plan_text(&join->plan, "%s%s%s", added, *added ? " " : "", host->name);
+		added = arena_printf("%s%s%s", added, *added ? " " : "", host->name);
 		join->changes = true;
 	}
 	if (join->by_qnetd && (!corosync_conf_get(text, "quorum.device.net.host", value) ||
@@ -167,11 +162,10 @@ enum exit_code join_write_corosync_conf(struct join *join)
 		join->changes = true;
 	}
 	if (join->changes && join->is_dead) /* the one that lives would lose its quorum */
-		return free(text),
-		       cli_error(0,
-			       plan_text(&join->plan, "first relevo join %s, then with --vote",
-				       join->there->name),
-			       "nothing was done: one vote comes at a time");
+		return free(text), cli_error(0,
+					   arena_printf("first relevo join %s, then with --vote",
+						   join->there->name),
+					   "nothing was done: one vote comes at a time");
 	text = join_fit_corosync(join, text);
 	if (join->changes || join->watchdog.changes_corosync)
 		text = corosync_conf_finish(text);
@@ -187,7 +181,7 @@ enum exit_code join_write_corosync_conf(struct join *join)
 }
 
 /* "192.0.2.2 b.example.org b": all names of a host, as it has them itself. */
-static const char *hosts_line(struct join *join, const struct join_host *host)
+static const char *hosts_line(const struct join_host *host)
 {
 	const char *names[] = { host->canonical, host->uname, host->name };
 	const char *line = host->ring.address[0];
@@ -200,123 +194,106 @@ static const char *hosts_line(struct join *join, const struct join_host *host)
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
 		if (*names[i] && strncmp(names[i], "localhost", 9) != 0 &&
 			!value_has_word(line, names[i], strlen(names[i])))
-			line = plan_text(&join->plan, "%s %s", line, names[i]);
+			line = arena_printf("%s %s", line, names[i]);
 	return line;
 }
 
-/*
- * libvirt has live migrations look for a host by the name that it gives to itself, and that is
- * 127.0.1.1 by Debian's line for it. cloud-init may write the file anew at each boot, from its
- * template.
- */
+/* A live migration finds a host by the name that the host gives itself, so all must agree on it. */
 void join_plan_names(struct join *join)
 {
-	const char *lines = "", *asked = join_names(join, JOIN_ALL);
-	struct corosync_node ring[PLAN_HOSTS];
-	int count = corosync_conf_hosts(join->conf, ring, PLAN_HOSTS);
+	const char *asked = join_names(join, JOIN_ALL);
+	struct corosync_node nodes[PLAN_HOSTS];
+	int count = corosync_conf_hosts(join->conf, nodes, PLAN_HOSTS);
+	struct words lines = { 0 };
+	struct plan_step *step;
 	struct prefix prefix;
 
 	for (int i = 0; i < join->count; i++) {
-		const char *line = hosts_line(join, &join->host[i]);
+		const char *line = hosts_line(&join->host[i]);
 
 		if (strchr(line, ' '))
-			lines = plan_text(
-				&join->plan, "%s %s", lines, plan_word(&join->plan, line));
+			words_add(&lines, line);
 	}
-	for (int i = 0; i < count; i++) /* those that nobody had to ask */
-		if (*ring[i].name && prefix_parse(ring[i].address[0], &prefix) == 0 &&
-			!value_has_word(asked, ring[i].name, strlen(ring[i].name)))
-			lines = plan_text(
-				&join->plan, "%s '%s %s'", lines, ring[i].address[0], ring[i].name);
-	plan_type(&join->plan, join_names(join, JOIN_RING),
-		"files=\"/etc/hosts $(ls /etc/cloud/templates/hosts.*.tmpl 2>/dev/null || :)\"\n"
-		"sed -i '/^127\\.0\\.1\\.1[[:blank:]]/d' $files\n"
-		"for line in%s; do\n"
-		"for name in ${line#* }; do getent ahosts $name | grep -qF \"${line%%%% *} \" || {\n"
-		"echo \"$line\" | tee -a $files >/dev/null; break; }; done; done\n"
-		"timedatectl set-ntp true 2>/dev/null || :",
-		lines)
-		->final = true; /* nothing of all this is taken back */
+	for (int i = 0; i < count; i++) /* the nodes that were not queried */
+		if (*nodes[i].name && prefix_parse(nodes[i].address[0], &prefix) == 0 &&
+			!value_has_word(asked, nodes[i].name, strlen(nodes[i].name)))
+			words_add(
+				&lines, arena_printf("%s %s", nodes[i].address[0], nodes[i].name));
+	step = plan_add_step(
+		&join->plan, join_names(join, JOIN_RING), "relevo_add_host_names %p", &lines);
+	shell_add(&step->run, "relevo_enable_ntp");
+	step->no_rollback = true;
 }
 
-/* What qnetd knows the cluster by. Others may use the same qnetd. */
+/* qnetd knows a cluster by its certificate. Other clusters may use the same qnetd. */
 static void plan_certificates(struct join *join)
 {
-	struct plan *plan = &join->plan;
-	const char *vote = join->vote->name;
-	char name[256];
-	struct plan_step *step;
+	struct plan_step *step =
+		plan_add_step(&join->plan, join->vote->name, "relevo_qnetd_set_up");
+	struct commands sign;
+	char cluster[256];
 
-	corosync_conf_get(join->conf, "totem.cluster_name", name);
-	step = plan_type(plan, vote,
-		"[ -e " QNETD "/qnetd-cacert.crt ] || corosync-qnetd-certutil -i\n"
-		"corosync-qnetd-tool -l 2>/dev/null | grep -q Cluster || {\n"
-		"echo 'COROSYNC_QNETD_OPTIONS=\"-s req\"' >>/etc/default/corosync-qnetd\n"
-		"systemctl enable --quiet corosync-qnetd; systemctl restart corosync-qnetd; }");
-	step->done = "grep -q '^COROSYNC_QNETD_OPTIONS=\"-s req\"' /etc/default/corosync-qnetd && "
-		     "systemctl is-active --quiet corosync-qnetd";
-	step = plan_type(plan, join->self,
-		"rm -rf " QDEVICE "\nscp -q %s:" QNETD "/qnetd-cacert.crt /run/relevo/\n"
-		"corosync-qdevice-net-certutil -i -c /run/relevo/qnetd-cacert.crt\n"
-		"corosync-qdevice-net-certutil -r -n %s\n"
-		"scp -q " QDEVICE "/qdevice-net-node.crq %s:" QNETD "/\n"
-		"ssh -n %s corosync-qnetd-certutil -s -c " QNETD "/qdevice-net-node.crq -n %s\n"
-		"scp -q %s:" QNETD "/cluster-%s.crt " QDEVICE "/\n"
-		"corosync-qdevice-net-certutil -M -c " QDEVICE "/cluster-%s.crt",
-		vote, name, vote, vote, name, vote, name, name);
+	step->done = shell_command("relevo_qnetd_is_ready");
+	corosync_conf_get(join->conf, "totem.cluster_name", cluster);
+	sign = shell_command(
+		"corosync-qnetd-certutil -s -c /etc/corosync/qnetd/nssdb/qdevice-net-node.crq -n %s",
+		cluster);
+	step = plan_add_step(&join->plan, join->self, "relevo_qdevice_get_certificate %s %s %s",
+		join->vote->name, cluster, sign.text);
 	step->title = "qnetd knows the cluster by a certificate";
-	step->done = plan_text(plan,
-		"[ -e " QDEVICE "/qdevice-net-node.p12 ] && grep -qs 'host: %s$' " COROSYNC_CONF
-		" " JOIN_CONF,
-		join->vote->ring.address[0]);
+	step->done =
+		shell_command("relevo_qdevice_has_certificate %s", join->vote->ring.address[0]);
 }
 
-/*
- * A host that comes has nothing of another cluster, and gets all from the others. What pacemaker
- * had there is kept, and a new cluster is never made where one has resources.
- */
 static void plan_start(struct join *join, const char *hosts)
 {
-	struct plan_step *step = plan_type(&join->plan, hosts,
-		"! grep -qs '<primitive ' " JOIN_CIB " || %s\n"
-		"systemctl stop pacemaker corosync\nrm -f /var/lib/pacemaker/cib/*\n" TAKE_CONF
-		"sync\n"
-		"systemctl enable --quiet corosync pacemaker\nsystemctl start corosync pacemaker",
-		join->is_fresh ? "{ echo 'its cluster has resources by now' >&2; exit 1; }"
-			       : "{ rm -rf /var/lib/pacemaker/cib.old; "
-				 "cp -a /var/lib/pacemaker/cib /var/lib/pacemaker/cib.old; }");
+	struct plan_step *step = plan_add_step(
+		&join->plan, hosts, "relevo_start_cluster %s", join->is_fresh ? "new" : "existing");
 
 	step->title = "corosync and pacemaker start";
-	step->done = JOIN_RUNS;
+	step->done = shell_command("relevo_runs_new_conf");
 }
 
 static void plan_wait(struct join *join)
 {
-	struct plan_step *step = plan_type(&join->plan, join->self,
-		"for host in %s; do\n"
-		"timeout 180 sh -c 'until crm_mon -1 --output-as=xml 2>/dev/null | "
-		"grep -q \"<node name=\\\"$0\\\" .*online=\\\"true\\\" .*pending=\\\"false\\\"\"; "
-		"do sleep 1; done' $host || {\n"
-		"echo \"$host does not: is UDP port 5405 open in the firewalls of all hosts?\" >&2; "
-		"exit 1; }; done",
-		join_names(join, JOIN_RING));
+	const struct words *nodes = words_split(join_names(join, JOIN_RING));
 
-	step->title = "the hosts see each other";
+	plan_add_step(&join->plan, join->self, "relevo_await_online %p", nodes)->title =
+		"the hosts see each other";
 }
 
-/* What the examples have, where nobody has set it. How an old ring recovers is not changed. */
+/* Sets the options of the examples that nobody has set. An existing cluster keeps its defaults. */
 static void plan_cluster_options(struct join *join)
 {
-	plan_type(&join->plan, join->self,
-		"set_new() { crm_attribute --type $1 --name $2 --query --quiet >/dev/null 2>&1 || "
-		"crm_attribute --type $1 --name $2 --update $3; }\n"
-		"set_new crm_config no-quorum-policy stop\n"
-		"set_new crm_config start-failure-is-fatal false\n"
-		"set_new crm_config transition-delay 50ms%s",
-		join->is_fresh ? "\nset_new rsc_defaults resource-stickiness 200\n"
-				 "set_new rsc_defaults migration-threshold 3\n"
-				 "set_new rsc_defaults failure-timeout 180s"
-			       : "");
+	struct commands commands =
+		shell_command("relevo_set_default crm_config no-quorum-policy stop");
+
+	shell_add(&commands, "relevo_set_default crm_config start-failure-is-fatal false");
+	shell_add(&commands, "relevo_set_default crm_config transition-delay 50ms");
+	if (join->is_fresh) {
+		shell_add(&commands, "relevo_set_default rsc_defaults resource-stickiness 200");
+		shell_add(&commands, "relevo_set_default rsc_defaults migration-threshold 3");
+		shell_add(&commands, "relevo_set_default rsc_defaults failure-timeout 180s");
+	}
+	plan_add_commands(&join->plan, join->self, commands);
+}
+
+static void plan_qdevice(struct join *join, const char *hosts)
+{
+	struct plan_step *step =
+		plan_add_step(&join->plan, hosts, "systemctl enable --quiet corosync-qdevice");
+
+	shell_add(&step->run, "systemctl %s corosync-qdevice",
+		join->by_qnetd && join->changes ? "restart" : "start");
+}
+
+/* Clears the marker, or replacing a node would resume this join. */
+static void plan_finish(struct join *join, const char *hosts)
+{
+	struct plan_step *step = plan_add_step(&join->plan, hosts,
+		"relevo_delete_line %s " COROSYNC_CONF, "# unfinished: relevo join.*");
+
+	shell_add(&step->run, "rm -f " JOIN_CONF " /etc/relevo/joining");
 }
 
 /*
@@ -329,7 +306,7 @@ static void plan_policy(struct join *join, bool begins)
 	bool is_left = join->is_resumed && strcmp(old, "freeze") == 0;
 	const char *policy = !*old || strcmp(old, "ignore") == 0 || is_left ? "stop" : old;
 
-	plan_type(&join->plan, join->self, "crm_attribute --name no-quorum-policy --update %s",
+	plan_add_step(&join->plan, join->self, "crm_attribute --name no-quorum-policy --update %s",
 		begins ? "freeze" : policy);
 }
 
@@ -343,44 +320,36 @@ void join_plan_corosync(struct join *join)
 	bool is_few = grows && *new && !in_maintenance; /* it may have no quorum until they come */
 
 	if (join->is_fresh)
-		plan_type(plan, join->self, "corosync-keygen")->done =
-			"[ -s /etc/corosync/authkey ]";
+		plan_add_step(plan, join->self, "corosync-keygen")->done =
+			shell_command("test -s /etc/corosync/authkey");
 	if (join->by_qnetd)
 		plan_certificates(join);
 	if (*new || grows)
-		plan_type(plan, ring, "cat >" JOIN_CONF)->input = join->conf;
+		plan_add_step(plan, ring, "relevo_write_file " JOIN_CONF)->input = join->conf;
 	for (int i = 0; i < join->count; i++)
 		if ((join->host[i].is_new || join->by_qnetd) && join->host[i].in_ring &&
 			&join->host[i] != join->here)
-			plan_type(plan, join->self,
-				"scp -rpq $(ls -d /etc/corosync/authkey /etc/corosync/qdevice "
-				"/etc/corosync/uidgid.d 2>/dev/null) %s:/etc/corosync/",
+			plan_add_step(plan, join->self,
+				"relevo_copy_existing %s /etc/corosync /etc/corosync/authkey /etc/corosync/qdevice /etc/corosync/uidgid.d",
 				join->host[i].name);
 	if (is_few)
 		plan_policy(join, true);
 	if (grows) {
-		plan_type(plan, old, TAKE_CONF);
-		plan_type(plan, join->self, "corosync-cfgtool -R")->title =
+		plan_add_step(plan, old, "relevo_install_corosync_conf");
+		plan_add_step(plan, join->self, "corosync-cfgtool -R")->title =
 			join->changes || join->is_resumed ? "the ring learns of its new hosts"
 							  : NULL;
 	}
 	if (*new)
 		plan_start(join, new);
 	if (join->has_qnetd)
-		plan_type(plan, ring,
-			"systemctl enable --quiet corosync-qdevice\nsystemctl %s corosync-qdevice",
-			join->by_qnetd && join->changes ? "restart" : "start");
+		plan_qdevice(join, ring);
 	plan_wait(join);
 	if (*join_names(join, JOIN_SBD) && !in_maintenance)
-		plan_type(plan, join_names(join, JOIN_SBD),
-			"systemctl is-active --quiet sbd || {\n"
-			"echo 'sbd does not run, which ends this host when it is lost' >&2; exit 1; }");
+		plan_add_step(plan, join_names(join, JOIN_SBD), "relevo_check_sbd");
 	if (is_few || (join->is_resumed && !in_maintenance))
 		plan_policy(join, false);
 	plan_cluster_options(join);
-	/* A mark that stayed would be believed when a host dies. This host's goes last. */
-	for (int i = 0; i < 2; i++)
-		plan_type(plan, i ? join->self : join_names(join, JOIN_OTHERS),
-			"sed -i '/^# unfinished: relevo join/d' " COROSYNC_CONF "\nrm -f " JOIN_CONF
-			" /etc/relevo/joining");
+	plan_finish(join, join_names(join, JOIN_OTHERS));
+	plan_finish(join, join->self);
 }

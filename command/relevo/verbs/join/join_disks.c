@@ -17,13 +17,17 @@
 #include "base/value.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/message.h"
+#include "cli/words.h"
 #include "cluster/corosync_conf.h"
 #include "drbd/drbd.h"
 #include "guest/drbd_edit.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
+#include "remote/reply.h"
+#include "remote/shell.h"
 #include "remote/ssh.h"
 #include "remote/volume.h"
 #include "verbs/join/join_context.h"
@@ -53,15 +57,16 @@ static struct {
 	const char *attached; /* have a disk there */
 	const char *stale;    /* are not good here */
 
-	const char *given; /* the lines that give it vacant halves */
-	const char *kept;  /* a disk there that holds something, and is not in use; or NULL */
-} lost = { .shared = "", .attached = "", .stale = "", .given = "" };
+	struct commands given; /* give it the vacant replicas */
+	const char *kept;      /* a disk there that holds something, and is not in use; or NULL */
+} lost = { .shared = "", .attached = "", .stale = "" };
 
 static bool is_in(const char *names, const char *name)
 {
 	return value_has_word(names, name, strlen(name));
 }
 
+/* The name must be exact, because drbdadm compares it with the host's uname. */
 static const xmlNode *side_of(const xmlNode *resource, const char *name)
 {
 	const xmlNode *side = xml_child(resource, "host");
@@ -132,8 +137,7 @@ static enum exit_code check_name(const struct join *join, const xmlNode *config)
 	if (!found)
 		return EXIT_OK;
 	return cli_error(0,
-		plan_text((struct plan *)&join->plan,
-			"if it was '%s': hostnamectl set-hostname %s, there", found, found),
+		arena_printf("if it was '%s': hostnamectl set-hostname %s, there", found, found),
 		"nothing was done: '%s' calls itself '%s', and no mirror knows that name",
 		join->there->name, join->there->uname);
 }
@@ -148,8 +152,7 @@ static enum exit_code take_vacant(struct join *join, const xmlNode *replica, con
 		return cli_error(0, "set up that link there first",
 			"'%s' has no address in the network of %s, by which mirror '%s' is reached",
 			join->there->name, own, xml_get(replica->parent, "name"));
-	lost.given = plan_text(&join->plan, "%s%s", lost.given,
-		join_give_half(&join->plan, replica, join->there->uname, address, false));
+	shell_append(&lost.given, drbd_replace_peer(replica, join->there->uname, address, false));
 	return EXIT_OK;
 }
 
@@ -168,7 +171,7 @@ static enum exit_code find_disks(struct join *join, const xmlNode *resource)
 		code = take_vacant(join, there, own);
 	if (code != EXIT_OK || !here || !there)
 		return code;
-	lost.shared = plan_text(&join->plan, "%s %s", lost.shared, name);
+	lost.shared = arena_printf("%s %s", lost.shared, name);
 	xml_each (volume, there, "volume") {
 		while (here && !xml_is(here, "vnr", xml_get(volume, "vnr")))
 			here = xml_next(here, "volume");
@@ -178,54 +181,36 @@ static enum exit_code find_disks(struct join *join, const xmlNode *resource)
 	return EXIT_OK;
 }
 
-/* A line that names the mirrors whose disks on a host are in another state than these. */
-static const char *ask_states(struct join *join, const char *states)
-{
-	return plan_text(&join->plan,
-		"for r in%s; do case $(drbdadm dstate $r 2>/dev/null | cut -d/ -f1 | sort -u) in\n"
-		"%s) ;; *) printf ' %%s' $r ;; esac; done",
-		lost.shared, states);
-}
-
 /* What fills the new disks must be whole: else the only good half may be on an old one. */
 static enum exit_code check_state(struct join *join, const char *name)
 {
 	if (!is_in(lost.stale, name))
 		return EXIT_OK;
 	return cli_error(0,
-		plan_text(&join->plan,
+		arena_printf(
 			"look at drbdadm dstate %s; only if those are lost: drbdadm primary --force %s",
 			name, name),
 		"nothing was done: mirror '%s' is not UpToDate here, the good data may be on disks of '%s'",
 		name, join->there->name);
 }
 
-/*
- * Asks both hosts for the sizes, and the one that comes for what is there: wipefs knows partitions,
- * LVM, file systems and, at the end of a disk, DRBD's data; what it does not know begins at the
- * start.
- */
+/* Asks both hosts for the sizes and states of the disks, and the joining host for their content. */
 static enum exit_code measure(struct join *join)
 {
-	const char *here = "for d in", *there = here;
+	const struct words *resources = words_split(lost.shared);
+	struct words here = { 0 }, there = { 0 };
 	struct host_call calls[2] = { { .host = join->self }, { .host = join->there->name } };
 	struct deadline deadline = deadline_in(60000);
 	const char *at[2];
 
 	for (int i = 0; i < lost.count; i++) {
-		here = plan_text(&join->plan, "%s %s", here, lost.disk[i].model);
-		there = plan_text(&join->plan, "%s %s", there, lost.disk[i].path);
+		words_add(&here, lost.disk[i].model);
+		words_add(&there, lost.disk[i].path);
 	}
-	calls[0].line = plan_text(&join->plan, "%s; do blockdev --getsize64 $d; done\n%s", here,
-		ask_states(join, "UpToDate"));
-	calls[1].line = plan_text(&join->plan,
-		"%s; do [ -b $d ] || { echo 0; continue; }\n"
-		"what=$(wipefs --no-act --noheadings --output TYPE $d | head -1)\n"
-		"! grep -qsxF $d " BEGUN " || what=\n"
-		"[ -n \"$what\" ] || grep -qsxF $d " BEGUN " || "
-		"cmp -sn 1048576 $d /dev/zero || what=data\n"
-		"echo $(blockdev --getsize64 $d) $what; done\n%s",
-		there, ask_states(join, "'' | Diskless | Unconfigured"));
+	shell_add(&calls[0].commands, "relevo_disk_sizes %p", &here);
+	shell_add(&calls[0].commands, "relevo_drbd_list_stale %p", resources);
+	shell_add(&calls[1].commands, "relevo_inspect_disks " BEGUN " %p", &there);
+	shell_add(&calls[1].commands, "relevo_drbd_list_attached %p", resources);
 	host_call_all(join->self, calls, 2, &deadline);
 	at[0] = calls[0].text;
 	at[1] = calls[1].text;
@@ -235,8 +220,8 @@ static enum exit_code measure(struct join *join)
 		for (int j = 0; j < 2; j++)
 			at[j] += strcspn(at[j], "\n") + (strchr(at[j], '\n') != NULL);
 	}
-	lost.stale = plan_text(&join->plan, "%s", at[0]);
-	lost.attached = plan_text(&join->plan, "%s", at[1]);
+	lost.stale = arena_printf("%s", at[0]);
+	lost.attached = arena_printf("%s", at[1]);
 	for (int i = 0; i < 2; i++) {
 		free(calls[i].text);
 		if (calls[i].status != 0)
@@ -283,7 +268,7 @@ static bool is_lacking(struct join *join, const char *name)
 			held = disk->path;
 	}
 	if (held && !lost.kept)
-		lost.kept = plan_text(&join->plan, "%s", held);
+		lost.kept = arena_printf("%s", held);
 	return !held;
 }
 
@@ -321,12 +306,13 @@ static enum exit_code check_disk(const struct join *join, struct lost_disk *disk
 {
 	const struct host_volume *model = host_find_volume(&lost.facts[0], disk->model);
 	const struct host_facts *facts = &lost.facts[1];
-	char group[128], size[24];
+	struct volume_id volume = { .group = "" };
+	const char *group = volume.group;
+	char size[24];
 
 	if (disk->old && *disk->holds && !is_named(disk->path))
 		return cli_error(0,
-			plan_text((struct plan *)&join->plan,
-				"if all on it may be lost: --overwrite=%s", disk->path),
+			arena_printf("if all on it may be lost: --overwrite=%s", disk->path),
 			"'%s' on '%s' holds something (%s)", disk->path, join->there->name,
 			disk->holds);
 	if (disk->old && disk->old < disk->size)
@@ -334,7 +320,7 @@ static enum exit_code check_disk(const struct join *join, struct lost_disk *disk
 			join->there->name, format_bytes(size, disk->size));
 	if (disk->old)
 		return EXIT_OK;
-	disk->is_volume = sscanf(disk->path, "/dev/%127[^/]/", group) == 1 && model;
+	disk->is_volume = volume_parse(disk->path, &volume) && model;
 	for (int i = 0; i < facts->groups && i < GROUPS && disk->is_volume; i++)
 		if (strcmp(facts->group[i].name, group) == 0) {
 			need[i] += disk->size;
@@ -349,7 +335,7 @@ static enum exit_code check_disk(const struct join *join, struct lost_disk *disk
 	if (!disk->is_volume)
 		return cli_error(0, "it needs the disks that it had", "there is no '%s' on '%s'",
 			disk->path, join->there->name);
-	return cli_error(0, plan_text((struct plan *)&join->plan, "there: vgcreate %s DISK", group),
+	return cli_error(0, arena_printf("there: vgcreate %s DISK", group),
 		"there is no volume group '%s' on '%s'", group, join->there->name);
 }
 
@@ -392,7 +378,7 @@ enum exit_code join_check_disks(struct join *join)
 			"nothing was done: '%s' has no guests and mirrors to give to '%s'",
 			join->self, join->there->name);
 	join->lacks_files = join->is_dead;
-	host_part(join->here->reply, "peers", &size);
+	reply_part(join->here->reply, "peers", &size);
 	if (join->is_fresh || !join->there->is_site || !(join->is_dead || size))
 		return EXIT_OK;
 	code = host_facts_read(lost.facts, join->self, hosts, 2);
@@ -423,64 +409,55 @@ void join_describe_disks(const struct join *join)
 			join->there->name, lost.kept);
 }
 
-/* A host that is in the cluster has tried its mirrors without their disks. */
-static void plan_attach(struct join *join, const char *resources)
+/* Creates the disks and DRBD's metadata on the joining host. Returns their resources. */
+static struct words plan_volumes(struct join *join)
 {
-	plan_type(&join->plan, join->there->name,
-		"for r in%s; do ! drbdadm role $r >/dev/null 2>&1 || drbdadm adjust $r; done",
-		resources);
-	plan_type(&join->plan, join->self, "crm_resource --cleanup --node %s", join->there->name);
-}
-
-/* Returns the mirrors that get new disks. */
-static const char *plan_volumes(struct join *join)
-{
-	const char *lines = "", *resources = "", *host = join->there->name;
-	struct plan *plan = &join->plan;
-	struct plan_step *step;
+	struct plan_step *step =
+		plan_add_commands(&join->plan, join->there->name, (struct commands){ 0 });
+	struct words resources = { 0 };
 
 	for (int i = 0; i < lost.count; i++) {
 		const struct lost_disk *disk = &lost.disk[i];
-		char group[128], name[128];
+		struct volume_id volume;
 
-		lines = plan_text(plan, "%secho %s >>" BEGUN "\n", lines, disk->path);
-		if (disk->is_volume && sscanf(disk->path, "/dev/%127[^/]/%127s", group, name) == 2)
-			lines = plan_text(plan,
-				"%s[ -b %s ] || lvcreate --quiet --yes --wipesignatures y --size %lldb "
-				"--name %s %s\n",
-				lines, disk->path, disk->size, name, group);
-		if (!is_in(resources, disk->resource))
-			resources = plan_text(plan, "%s %s", resources, disk->resource);
+		shell_add(&step->run, "relevo_claim_disk " BEGUN " %s", disk->path);
+		if (disk->is_volume && volume_parse(disk->path, &volume))
+			shell_add(&step->run,
+				"relevo_ensure_volume %s --wipesignatures y --size %lldb --name %s %s",
+				disk->path, disk->size, volume.name, volume.group);
+		if (!words_contain(&resources, disk->resource))
+			words_add(&resources, disk->resource);
 	}
-	/*
-	 * Only here: what DRBD knows on the host that lives says that its half is the good one.
-	 */
-	step = plan_type(
-		plan, host, "%ssync\nmodprobe drbd\ndrbdadm create-md --force%s", lines, resources);
-	step->title = plan_text(plan, "%s gets empty disks for the mirrors", host);
-	step->done = join->there->is_new ? JOIN_RUNS : NULL;
+	shell_add(&step->run, "sync");
+	shell_add(&step->run, "modprobe drbd");
+	/* The surviving host keeps its metadata, which makes it the sync source. */
+	shell_add(&step->run, "drbdadm create-md --force %p", &resources);
+	step->title = arena_printf("%s gets empty disks for the mirrors", join->there->name);
+	if (join->there->is_new)
+		step->done = shell_command("relevo_runs_new_conf");
 	return resources;
 }
 
-/* This host's files name the other one last: until then the same command finds its halves vacant.
- */
+/* This host's files are edited last, so that a repeated command still finds the vacant replicas. */
 void join_plan_disks(struct join *join)
 {
-	const char *resources = NULL;
+	struct plan *plan = &join->plan;
+	const char *host = join->there->name;
+	struct words resources = { 0 };
 
-	if (*lost.given)
-		plan_type(&join->plan, join->there->name, "%s:", lost.given);
+	if (lost.given.text)
+		plan_add_commands(plan, host, lost.given);
 	if (lost.count)
 		resources = plan_volumes(join);
-	if (*lost.given)
-		plan_type(&join->plan, join->self, "%s:", lost.given)->title =
-			plan_text(&join->plan, "the mirrors learn that %s has their second half",
-				join->there->name);
-	if (*lost.shared) /* the agent may connect it just then */
-		plan_type(&join->plan, join->self,
-			"for r in%s; do ! drbdsetup show $r | grep -qE ' (127.0.0.1|.::1.):' ||\n"
-			"drbdadm adjust $r || drbdadm adjust $r; done",
-			lost.shared);
-	if (resources && !join->there->is_new)
-		plan_attach(join, resources);
+	if (lost.given.text)
+		plan_add_commands(plan, join->self, lost.given)->title =
+			arena_printf("the mirrors learn that %s has their second half", host);
+	if (*lost.shared)
+		plan_add_step(
+			plan, join->self, "relevo_drbd_adjust_vacant %p", words_split(lost.shared));
+	/* A host that is in the cluster has already tried to start the resources without disks. */
+	if (resources.count && !join->there->is_new) {
+		plan_add_step(plan, host, "relevo_drbd_adjust %p", &resources);
+		plan_add_step(plan, join->self, "crm_resource --cleanup --node %s", host);
+	}
 }

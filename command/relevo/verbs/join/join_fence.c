@@ -28,8 +28,10 @@
 #include "cib/cib.h"
 #include "cib/constraints.h"
 #include "cib/fence_devices.h"
+#include "cli/arena.h"
 #include "cli/message.h"
 #include "remote/plan.h"
+#include "remote/plan_run.h"
 #include "remote/ssh.h"
 #include "verbs/join/join_context.h"
 
@@ -74,17 +76,15 @@ static bool are_params(const char *text)
 }
 
 /* A BMC; its password is in a file of the same place on all hosts. */
-static void add_bmc(struct join *join, const char *target, const char *address, const char *user,
-	const char *source)
+static void add_bmc(const char *target, const char *address, const char *user, const char *source)
 {
 	struct fence_device *device = &fencing.device[fencing.count++];
 
 	*device = (struct fence_device){
 		.target = target,
 		.agent = "fence_ipmi",
-		.params =
-			plan_text(&join->plan, "ip=%s username=%s password_file=/etc/relevo/bmc-%s",
-				address, user, target),
+		.params = arena_printf("ip=%s username=%s password_file=/etc/relevo/bmc-%s",
+			address, user, target),
 	};
 	snprintf(device->source, sizeof(device->source), "%s", source);
 }
@@ -94,10 +94,9 @@ static enum exit_code read_list(
 	struct join *join, const char *option, const char *list, const char *marks)
 {
 	while (list && *(list += strspn(list, marks))) {
-		const char *entry = plan_text(&join->plan, "%.*s", (int)strcspn(list, marks), list);
+		const char *entry = arena_printf("%.*s", (int)strcspn(list, marks), list);
 		const char *colon = strchr(entry, ':'), *value = colon ? colon + 1 : "";
-		const char *name =
-			plan_text(&join->plan, "%.*s", (int)(colon ? colon - entry : 0), entry);
+		const char *name = arena_printf("%.*s", (int)(colon ? colon - entry : 0), entry);
 		const char *target = find_target(join, name + strspn(name, " "));
 
 		list += strlen(entry);
@@ -106,7 +105,7 @@ static enum exit_code read_list(
 			return cli_error(0, "HOST:..., once for each host of the cluster",
 				"--%s has '%s'", option, entry);
 		if (strcmp(option, "bmc") == 0) {
-			add_bmc(join, target, value, join_options.bmc_user,
+			add_bmc(target, value, join_options.bmc_user,
 				join_options.bmc_password ? join_options.bmc_password : "");
 			continue;
 		}
@@ -115,7 +114,7 @@ static enum exit_code read_list(
 				"--%s has '%s'", option, entry);
 		fencing.device[fencing.count++] = (struct fence_device){
 			.target = target,
-			.agent = plan_text(&join->plan, "%.*s", (int)strcspn(value, " "), value),
+			.agent = arena_printf("%.*s", (int)strcspn(value, " "), value),
 			.params = value + strcspn(value, " "),
 		};
 	}
@@ -157,17 +156,15 @@ static void ask(const char *question, bool secret, char ret[256])
 }
 
 /* What only a person knows. */
-static enum exit_code ask_person(struct join *join, const char *target)
+static enum exit_code ask_person(const char *target)
 {
 	static char user[256], password[256];
 	char address[256], answer[256], source[PATH_MAX];
 
-	ask(plan_text(&join->plan, "BMC of %s, its address (empty: it has none): ", target), false,
-		address);
+	ask(arena_printf("BMC of %s, its address (empty: it has none): ", target), false, address);
 	if (!*address)
 		return EXIT_OK;
-	ask(plan_text(&join->plan, "  user [%s]: ", *user ? user : join_options.bmc_user), false,
-		answer);
+	ask(arena_printf("  user [%s]: ", *user ? user : join_options.bmc_user), false, answer);
 	if (*answer || !*user)
 		snprintf(user, sizeof(user), "%s", *answer ? answer : join_options.bmc_user);
 	ask(*password ? "  password [the same]: " : "  password: ", true, answer);
@@ -175,7 +172,7 @@ static enum exit_code ask_person(struct join *join, const char *target)
 		snprintf(password, sizeof(password), "%s", answer);
 	snprintf(source, sizeof(source), TYPED "-%s", target);
 	mkdir(STATE_DIR, 0700);
-	add_bmc(join, target, address, user, source);
+	add_bmc(target, address, user, source);
 	if (file_write(source, password, strlen(password), 0600) < 0)
 		return cli_error(errno, NULL, "cannot write '%s'", source);
 	return EXIT_OK;
@@ -201,46 +198,45 @@ static const char *hide(const char *name, size_t length, const char *value)
 }
 
 /* The port that a pcmk_host_map has for a host, else the host's name. */
-static const char *find_port(struct join *join, const char *at, const char *name)
+static const char *find_port(const char *at, const char *name)
 {
 	size_t length = strlen(name);
 
 	for (; *(at += strspn(at, " \t;")); at += strcspn(at, " \t;"))
 		if (strncasecmp(at, name, length) == 0 && at[length] && strchr(":=", at[length]))
-			return plan_text(&join->plan, "%.*s",
-				(int)strcspn(at + length + 1, " \t;,"), at + length + 1);
+			return arena_printf(
+				"%.*s", (int)strcspn(at + length + 1, " \t;,"), at + length + 1);
 	return name;
 }
 
 /* The value of a parameter that was typed, or "". */
-static const char *find_value(
-	struct join *join, const struct fence_device *device, const char *name)
+static const char *find_value(const struct fence_device *device, const char *name)
 {
 	size_t length = strlen(name);
 
 	for (const char *at = device->params; *(at += strspn(at, " ")); at += strcspn(at, " "))
 		if (strncmp(at, name, length) == 0 && at[length] == '=')
-			return plan_text(&join->plan, "%.*s", (int)strcspn(at + length + 1, " "),
-				at + length + 1);
+			return arena_printf(
+				"%.*s", (int)strcspn(at + length + 1, " "), at + length + 1);
 	return "";
 }
 
 /* What the device gets on its standard input; its password from the file here, or on all hosts. */
-static const char *write_input(struct join *join, const struct fence_device *device, bool is_here)
+static const char *write_input(const struct fence_device *device, bool is_here)
 {
-	const char *text = plan_text(&join->plan, "action=status\nport=%s\n",
-		find_port(join, find_value(join, device, "pcmk_host_map"), device->target));
+	const char *text = arena_printf("action=status\nport=%s\n",
+		find_port(find_value(device, "pcmk_host_map"), device->target));
 	const char *at = device->params;
 
 	while (*(at += strspn(at, " "))) {
-		const char *pair = plan_text(&join->plan, "%.*s", (int)strcspn(at, " "), at);
+		const char *pair = arena_printf("%.*s", (int)strcspn(at, " "), at);
 		size_t name = strcspn(pair, "=");
 
 		at += strlen(pair);
 		if (is_here && *device->source && strncmp(pair, "password_file=", 14) == 0)
-			text = plan_text(&join->plan, "%spassword_file=%s\n", text, device->source);
+			text = arena_printf("%spassword_file=%s\n", text, device->source);
 		else if (strncmp(pair, "pcmk_", 5) != 0)
-			text = plan_text(&join->plan, "%s%.*s=%s\n", text, (int)name, pair,
+			text = arena_printf("%s%.*s=%s\n", text, (int)name, pair,
 				is_here ? pair + name + 1 : hide(pair, name, pair + name + 1));
 	}
 	return text;
@@ -270,7 +266,6 @@ static enum exit_code try_device(
 
 /* What a device of the cluster is asked, as the fencer does it. */
 struct known_input {
-	struct join *join;
 	const xmlNode *device;
 	const char *text;
 };
@@ -280,8 +275,8 @@ static void add_known(const char *name, void *data)
 	struct known_input *input = data;
 
 	if (strncmp(name, "pcmk_", 5) != 0 && strcmp(name, "action") != 0)
-		input->text = plan_text(&input->join->plan, "%s%s=%s\n", input->text, name,
-			cib_parameter(input->device, name));
+		input->text = arena_printf(
+			"%s%s=%s\n", input->text, name, cib_parameter(input->device, name));
 }
 
 /*
@@ -292,13 +287,13 @@ static enum exit_code try_known(struct join *join)
 {
 	const xmlNode *cib = xmlDocGetRootElement(join->cib), *device = NULL;
 	const char *name = join->there->name;
-	const char *own = plan_text(&join->plan, "fence-%s", name);
+	const char *own = arena_printf("fence-%s", name);
 	enum exit_code code = EXIT_OK;
 
 	while (code == EXIT_OK && (device = fence_device_next(cib, device))) {
 		const char *id = xml_get(device, "id"), *type = xml_get(cib_agent(device), "type");
 		bool is_own = strcmp(id, own) == 0;
-		struct known_input input = { .join = join, .device = device };
+		struct known_input input = { .device = device };
 
 		if (!fence_device_is_for(device, name) || fence_device_is_stopped(device) ||
 			cib_is_agent(device, pill_agents) ||
@@ -306,8 +301,8 @@ static enum exit_code try_known(struct join *join)
 			constraints_forbid(device, join->self) || strchr(type, '/') ||
 			strcmp(type, "fence_ring") == 0 || (is_own && find_device(name)))
 			continue;
-		input.text = plan_text(&join->plan, "action=status\nport=%s\n",
-			find_port(join, cib_parameter(device, "pcmk_host_map"), name));
+		input.text = arena_printf("action=status\nport=%s\n",
+			find_port(cib_parameter(device, "pcmk_host_map"), name));
 		cib_each_option(device, "instance_attributes", add_known, &input);
 		if (cib_agent(device) != device)
 			cib_each_option(
@@ -315,10 +310,9 @@ static enum exit_code try_known(struct join *join)
 		code = try_device(&(struct fence_device){ .target = name, .agent = type },
 			input.text,
 			is_own && strcmp(type, "fence_ipmi") == 0
-				? plan_text(&join->plan, "another BMC: --bmc=%s:ADDRESS", name)
-				: plan_text(&join->plan,
-					  "if it has another one: crm_resource --resource %s "
-					  "--set-parameter ip --parameter-value ADDRESS",
+				? arena_printf("another BMC: --bmc=%s:ADDRESS", name)
+				: arena_printf("if it has another one: crm_resource --resource %s "
+					       "--set-parameter ip --parameter-value ADDRESS",
 					  id));
 	}
 	return code;
@@ -345,23 +339,21 @@ static bool has_device(const struct join *join, const struct join_host *host)
 }
 
 /* What a device switches, if its parameters say that; else "". */
-static const char *find_switch(struct join *join, const struct fence_device *device)
+static const char *find_switch(const struct fence_device *device)
 {
 	if (strcmp(device->agent, "fence_ipmi") == 0 && *device->source)
-		return find_value(join, device, "ip");
-	return *find_value(join, device, "port") || *find_value(join, device, "plug")
-		       ? device->params
-		       : "";
+		return find_value(device, "ip");
+	return *find_value(device, "port") || *find_value(device, "plug") ? device->params : "";
 }
 
 /* It would answer for both, and switch off the wrong one. */
-static enum exit_code check_twins(struct join *join)
+static enum exit_code check_twins(void)
 {
 	for (int i = 0; i < fencing.count; i++)
 		for (int j = 0; j < i; j++) {
-			const char *one = find_switch(join, &fencing.device[i]);
+			const char *one = find_switch(&fencing.device[i]);
 
-			if (*one && strcmp(one, find_switch(join, &fencing.device[j])) == 0)
+			if (*one && strcmp(one, find_switch(&fencing.device[j])) == 0)
 				return cli_error(0, "each needs its own address or outlet",
 					"nothing was done: '%s' and '%s' have the same fence device",
 					fencing.device[j].target, fencing.device[i].target);
@@ -370,14 +362,14 @@ static enum exit_code check_twins(struct join *join)
 }
 
 /* A typing error costs the questions for one BMC. An empty address ends that. */
-static enum exit_code ask_until_it_answers(struct join *join, const char *target)
+static enum exit_code ask_until_it_answers(const char *target)
 {
 	const int known = fencing.count;
 	const struct fence_device *device = &fencing.device[known];
 	enum exit_code code;
 
-	while ((code = ask_person(join, target)) == EXIT_OK && fencing.count > known &&
-		try_device(device, write_input(join, device, true), NULL) != EXIT_OK) {
+	while ((code = ask_person(target)) == EXIT_OK && fencing.count > known &&
+		try_device(device, write_input(device, true), NULL) != EXIT_OK) {
 		file_remove(device->source);
 		fencing.count = known;
 	}
@@ -389,11 +381,10 @@ static enum exit_code refuse_uncovered(struct join *join, const struct join_host
 	const char *name = host->name;
 
 	return cli_error(0,
-		plan_text(&join->plan,
-			"--bmc=%s:ADDRESS, --fence='%s: AGENT ...', --watchdog, or %s", name, name,
-			host == join->vote
-				? plan_text(&join->plan, "--vote=qnetd:%s, which needs none", name)
-				: "--disk=DISK for sbd"),
+		arena_printf("--bmc=%s:ADDRESS, --fence='%s: AGENT ...', --watchdog, or %s", name,
+			name,
+			host == join->vote ? arena_printf("--vote=qnetd:%s, which needs none", name)
+					   : "--disk=DISK for sbd"),
 		"nothing can prove that '%s' is off: its fence device is missing", name);
 }
 
@@ -419,15 +410,14 @@ enum exit_code join_check_fencing(struct join *join)
 		/* A BMC fences sooner than the watchdog, so a host that comes is asked for one. */
 		if (may_ask && !has_device(join, host) &&
 			(!has_watchdog(join, host) || !host->was_known))
-			code = ask_until_it_answers(join, host->name);
+			code = ask_until_it_answers(host->name);
 		if (code == EXIT_OK && !has_device(join, host) && !has_watchdog(join, host))
 			code = refuse_uncovered(join, host);
 	}
 	if (code == EXIT_OK)
-		code = check_twins(join);
+		code = check_twins();
 	for (int i = 0; i < fencing.count && code == EXIT_OK; i++)
-		code = try_device(
-			&fencing.device[i], write_input(join, &fencing.device[i], true), NULL);
+		code = try_device(&fencing.device[i], write_input(&fencing.device[i], true), NULL);
 	if (code == EXIT_OK && join->is_dead)
 		code = try_known(join);
 	return code;
@@ -465,9 +455,8 @@ void join_plan_fencing_files(struct join *join)
 
 		if (!*device->source)
 			continue;
-		plan_type(plan, join->self,
-			"mkdir -p /etc/relevo\ninstall -m 600 %s /etc/relevo/bmc-%s",
-			plan_word(plan, device->source), device->target);
+		plan_add_step(plan, join->self, "install -D -m 600 %s /etc/relevo/bmc-%s",
+			device->source, device->target);
 	}
 }
 
@@ -493,20 +482,20 @@ static void print_begin(FILE *to, const char *id, const char *agent)
 static void print_device(FILE *to, struct join *join, const struct fence_device *device)
 {
 	const char *at = device->params;
-	const char *id = plan_text(&join->plan, "fence-%s", device->target);
+	const char *id = arena_printf("fence-%s", device->target);
 
 	print_begin(to, id, device->agent);
 	while (*(at += strspn(at, " "))) {
-		const char *pair = plan_text(&join->plan, "%.*s", (int)strcspn(at, " "), at);
+		const char *pair = arena_printf("%.*s", (int)strcspn(at, " "), at);
 		size_t name = strcspn(pair, "=");
 
 		at += strlen(pair);
-		print_pair(to, id, plan_text(&join->plan, "%.*s", (int)name, pair),
+		print_pair(to, id, arena_printf("%.*s", (int)name, pair),
 			hide(pair, name, pair + name + 1));
 	}
 	print_pair(to, id, "pcmk_host_list", device->target);
 	/* Else the fencer adds port=HOST, which is the same to the agent: the last one counts. */
-	if (*find_value(join, device, "plug") && !*find_value(join, device, "pcmk_host_argument"))
+	if (*find_value(device, "plug") && !*find_value(device, "pcmk_host_argument"))
 		print_pair(to, id, "pcmk_host_argument", "plug");
 	if (join->is_fresh && !join->vote && device->target == join->here->name)
 		print_pair(to, id, "pcmk_delay_base", "5s");
@@ -535,8 +524,7 @@ const char *join_write_devices(struct join *join)
 		print_pair(to, "fence-disks", "pcmk_host_list", join_names(join, JOIN_SITES));
 		if (!join->vote)
 			print_pair(to, "fence-disks", "pcmk_delay_base",
-				plan_text(
-					&join->plan, "%s:5s;%s:0s", join->self, join->there->name));
+				arena_printf("%s:5s;%s:0s", join->self, join->there->name));
 		fputs("</instance_attributes></primitive>\n", to);
 	}
 	fputs("</resources><constraints>\n", to);
@@ -550,7 +538,7 @@ const char *join_write_devices(struct join *join)
 	}
 	fputs("</constraints></configuration></cib>\n", to);
 	fclose(to);
-	return plan_text(&join->plan, "%s", text);
+	return arena_printf("%s", text);
 }
 
 /* The hosts that have to fence this one. */
@@ -560,8 +548,8 @@ static const char *others(struct join *join, const char *target)
 
 	for (int i = 0; i < join->count; i++)
 		if (join->host[i].in_ring && !host_name_equal(join->host[i].name, target))
-			names = plan_text(&join->plan, "%s%s%s", names, *names ? " " : "",
-				join->host[i].name);
+			names = arena_printf(
+				"%s%s%s", names, *names ? " " : "", join->host[i].name);
 	return names;
 }
 
@@ -571,9 +559,9 @@ static void plan_try_pills(struct join *join)
 	const char *const names[] = { join->self, join->there->name };
 
 	for (int i = 0; i < 2; i++)
-		plan_type(&join->plan, names[!i], "fence_pill -d %s message %s test",
-			plan_word(&join->plan, join_options.disk), names[i])
-			->title = plan_text(&join->plan, "sbd on %s reads the disks", names[i]);
+		plan_add_step(&join->plan, names[!i], "fence_pill -d %s message %s test",
+			join_options.disk, names[i])
+			->title = arena_printf("sbd on %s reads the disks", names[i]);
 }
 
 void join_plan_fencing(struct join *join)
@@ -582,20 +570,22 @@ void join_plan_fencing(struct join *join)
 		plan_try_pills(join);
 	for (int i = 0; i < fencing.count; i++) {
 		const struct fence_device *device = &fencing.device[i];
-		struct plan_step *step =
-			plan_type(&join->plan, others(join, device->target), "%s", device->agent);
+		struct plan_step *step = plan_add_step(
+			&join->plan, others(join, device->target), "%s", device->agent);
 
-		step->input = write_input(join, device, false);
-		step->title = plan_text(
-			&join->plan, "the fence device of %s answers all others", device->target);
+		step->input = write_input(device, false);
+		step->title =
+			arena_printf("the fence device of %s answers all others", device->target);
 	}
 	if (fencing.count || join_options.disk)
-		plan_type(&join->plan, join->self, "cibadmin --modify --allow-create --xml-pipe")
+		plan_add_step(
+			&join->plan, join->self, "cibadmin --modify --allow-create --xml-pipe")
 			->input = join_write_devices(join);
 	if (join->is_dead && join->watchdog.was_on) /* it may have another BMC */
-		plan_type(&join->plan, join->self,
+		plan_add_step(&join->plan, join->self,
 			"crm_attribute --node %s --name " FENCE_DEVICE_TESTED " --delete",
-			plan_word(&join->plan, join->there->name));
+			join->there->name);
 	/* Without it nothing is certain, and without devices a lost host would stop all. */
-	plan_type(&join->plan, join->self, "crm_attribute --name stonith-enabled --update true");
+	plan_add_step(
+		&join->plan, join->self, "crm_attribute --name stonith-enabled --update true");
 }

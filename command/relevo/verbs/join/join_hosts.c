@@ -12,11 +12,13 @@
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/host_name.h"
+#include "cli/arena.h"
 #include "cli/message.h"
 #include "cluster/corosync_conf.h"
 #include "net/prefix.h"
 #include "remote/host_facts.h"
-#include "remote/plan.h"
+#include "remote/reply.h"
+#include "remote/shell.h"
 #include "remote/ssh.h"
 #include "remote/watchdog_plan.h"
 #include "verbs/join/join_context.h"
@@ -32,29 +34,11 @@
 #define FOR_QNETD   "corosync-qnetd:corosync-qnetd "
 #define FOR_SBD     "sbd:sbd "
 
-static const char question[] =
-	"printf '\\1uname\\n'; uname -n\n"
-	"printf '\\1canonical\\n'; hostname -f 2>/dev/null || uname -n\n"
-	"printf '\\1from\\n'; echo $SSH_CONNECTION\n"
-	"printf '\\1addresses\\n'; ip -o addr show scope global | grep -v ' virbr' || :\n"
-	"printf '\\1ring\\n'; cat " COROSYNC_CONF " 2>/dev/null || :\n"
-	"printf '\\1peers\\n'; grep -ohsE '\\bon +[^ {]+' /etc/drbd.conf /etc/drbd.d/*.res || :\n"
-	"printf '\\1resources\\n'; grep -c '<primitive ' " JOIN_CIB " 2>/dev/null || :\n"
-	"printf '\\1runs\\n'; pgrep -x pacemakerd || :\n"
-	"printf '\\1numbers\\n'; ! pgrep -x pacemakerd >/dev/null || timeout 9 crm_node --list 2>/dev/null || :\n"
-	"printf '\\1watchdog\\n'; ! command -v sbd >/dev/null || " WATCHDOG_HOST " facts || :\n"
-	/* A libvirtd that has just started asks a qemu without a machine what it can do. */
-	"printf '\\1guests\\n'; { pgrep -a '^qemu-(sy|kv)' | grep -v ' -machine none,' || :\n"
-	"timeout 9 xl list 2>/dev/null | sed 1,2d\n"
-	"drbdsetup status 2>/dev/null | grep '^[^ ].*role:Primary'; } | wc -l\n"
-	"printf '\\1lacks\\n'; for p in " FOR_RING FOR_SITE FOR_QDEVICE FOR_QNETD FOR_SBD
-	"; do command -v ${p%%:*} >/dev/null || echo $p; done\n";
-
 /* The first line of what a host has said in a part. */
 static void copy_line(const struct join_host *host, const char *name, char *ret, size_t size)
 {
 	size_t length;
-	const char *part = host_part(host->reply, name, &length);
+	const char *part = reply_part(host->reply, name, &length);
 
 	snprintf(ret, size, "%.*s", (int)strcspn(part, "\n\1"), length ? part : "");
 }
@@ -76,13 +60,13 @@ static bool is_lonely(const char *conf)
 static bool is_site(const struct join *join, const struct join_host *host)
 {
 	size_t size;
-	const char *part = host_part(host->reply, "lacks", &size);
+	const char *part = reply_part(host->reply, "lacks", &size);
 	const char *lacks = memmem(part, size, "libvirtd:", 9);
 	auto_free char *word = NULL;
 
 	if (!host->was_known || !host->is_site || !lacks)
 		return host->is_site;
-	part = host_part(join->here->reply, "peers", &size);
+	part = reply_part(join->here->reply, "peers", &size);
 	if (asprintf(&word, "on %s\n", host->uname) < 0)
 		abort();
 	return memmem(part, size, word, strlen(word));
@@ -92,7 +76,7 @@ static enum exit_code check_packages(const struct join *join, const struct join_
 {
 	char list[NAME_LIST_MAX] = "", word[128];
 	size_t size;
-	const char *part = host_part(host->reply, "lacks", &size), *end = part + size;
+	const char *part = reply_part(host->reply, "lacks", &size), *end = part + size;
 	const char *wanted = !host->in_ring    ? FOR_QNETD
 			     : !host->is_site  ? FOR_RING
 			     : join->has_qnetd ? FOR_RING FOR_SITE FOR_QDEVICE
@@ -118,7 +102,7 @@ static enum exit_code check_packages(const struct join *join, const struct join_
 bool join_has_address(const struct join_host *host, const char *address)
 {
 	size_t size;
-	const char *part = host_part(host->reply, "addresses", &size);
+	const char *part = reply_part(host->reply, "addresses", &size);
 	auto_free char *word = NULL;
 	struct prefix prefix;
 
@@ -134,7 +118,7 @@ static bool has_this_ring(const struct join *join, const struct join_host *host)
 {
 	struct corosync_node hosts[PLAN_HOSTS];
 	size_t size;
-	const char *part = host_part(host->reply, "ring", &size);
+	const char *part = reply_part(host->reply, "ring", &size);
 	auto_free char *conf = strndup(part, size);
 	int count = corosync_conf_hosts(conf, hosts, PLAN_HOSTS);
 
@@ -185,7 +169,7 @@ static bool is_begun(const struct join *join, const char *conf)
 static enum exit_code check_ring(const struct join *join, const struct join_host *host)
 {
 	size_t size;
-	const char *part = host_part(host->reply, "ring", &size);
+	const char *part = reply_part(host->reply, "ring", &size);
 	auto_free char *conf = strndup(part, size);
 	char resources[32];
 	bool lonely = is_lonely(conf);
@@ -201,8 +185,7 @@ static enum exit_code check_ring(const struct join *join, const struct join_host
 	if (atoi(resources) > 0 ? join->is_fresh || lonely
 				: join->is_fresh && !lonely && !is_begun(join, conf))
 		return cli_error(0,
-			plan_text((struct plan *)&join->plan,
-				"if '%s' lives, type it there: relevo join %s", host->name,
+			arena_printf("if '%s' lives, type it there: relevo join %s", host->name,
 				join->self),
 			"nothing was done: '%s' is in a cluster of its own", host->name);
 	if (!lonely && !has_this_ring(join, host))
@@ -227,7 +210,7 @@ static bool read_address(const char *at, char ret[64])
 static bool find_address(const struct join_host *host, const struct prefix *network, char ret[256])
 {
 	size_t size;
-	const char *part = host_part(host->reply, "addresses", &size), *end = part + size;
+	const char *part = reply_part(host->reply, "addresses", &size), *end = part + size;
 	struct prefix prefix;
 	char text[64];
 
@@ -247,7 +230,7 @@ static bool find_address(const struct join_host *host, const struct prefix *netw
 static bool find_network(const struct join *join, int skip, struct prefix *ret)
 {
 	size_t size;
-	const char *part = host_part(join->here->reply, "addresses", &size), *end = part + size;
+	const char *part = reply_part(join->here->reply, "addresses", &size), *end = part + size;
 	char text[64], own[256], other[256];
 
 	for (; part < end; part += strcspn(part, "\n") + 1) {
@@ -280,7 +263,7 @@ static bool find_beside(
 bool join_find_peer(const struct join *join, const char *own, char ret[256])
 {
 	size_t size;
-	const char *part = host_part(join->here->reply, "addresses", &size), *end = part + size;
+	const char *part = reply_part(join->here->reply, "addresses", &size), *end = part + size;
 	struct prefix network, address;
 	char text[64];
 
@@ -410,7 +393,9 @@ enum exit_code join_read_hosts(struct join *join, const struct deadline *deadlin
 	(void)deadline; /* a host that is far away may take longer than the cluster here */
 	for (int i = 0; i < join->count; i++)
 		hosts[i] = join->host[i].name;
-	code = host_ask_all(calls, join->self, hosts, join->count, question);
+	code = host_ask_all(calls, join->self, hosts, join->count,
+		shell_command("relevo_join_facts " JOIN_CIB " " WATCHDOG_HOST
+			      " " FOR_RING FOR_SITE FOR_QDEVICE FOR_QNETD FOR_SBD));
 	for (int i = 0; i < join->count; i++) {
 		struct join_host *host = &join->host[i];
 

@@ -18,13 +18,15 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cib/fence_devices.h"
+#include "cli/arena.h"
 #include "cli/message.h"
 #include "cluster/corosync_conf.h"
 #include "cluster/watchdog_levels.h"
 #include "cluster/watchdog_timeouts.h"
 #include "fencing/sbd_config.h"
-#include "remote/host_facts.h"
 #include "remote/plan.h"
+#include "remote/plan_run.h"
+#include "remote/reply.h"
 #include "remote/watchdog_plan.h"
 #include "verbs/join/join_context.h"
 #include "verbs/join/join_fence.h"
@@ -186,28 +188,28 @@ char *join_fit_corosync(struct join *join, char *conf)
 }
 
 /* A line of `watchdog-host facts`, or "". */
-static const char *read_fact(struct join *join, const struct join_host *host, const char *key)
+static const char *read_fact(const struct join_host *host, const char *key)
 {
 	size_t size, length = strlen(key);
-	const char *line = host_part(host->reply, "watchdog", &size), *end = line + size;
+	const char *line = reply_part(host->reply, "watchdog", &size), *end = line + size;
 
 	for (; line < end; line += strcspn(line, "\n") + 1)
 		if (strncmp(line, key, length) == 0 && line[length] == '=')
-			return plan_text(&join->plan, "%.*s", (int)strcspn(line + length + 1, "\n"),
-				line + length + 1);
+			return arena_printf(
+				"%.*s", (int)strcspn(line + length + 1, "\n"), line + length + 1);
 	return "";
 }
 
-static bool is_fact(struct join *join, const struct join_host *host, const char *key)
+static bool is_fact(const struct join_host *host, const char *key)
 {
-	return strcmp(read_fact(join, host, key), "yes") == 0;
+	return strcmp(read_fact(host, key), "yes") == 0;
 }
 
 static enum exit_code check_host(struct join *join, const struct join_host *host)
 {
-	const char *holder = read_fact(join, host, "holder");
+	const char *holder = read_fact(host, "holder");
 
-	if (strncmp(read_fact(join, host, "device"), "none", 4) == 0)
+	if (strncmp(read_fact(host, "device"), "none", 4) == 0)
 		return cli_error(0, "enable one in the firmware, or use a kernel with softdog",
 			"nothing was done: '%s' has no watchdog", host->name);
 	if (*holder)
@@ -217,12 +219,12 @@ static enum exit_code check_host(struct join *join, const struct join_host *host
 				: "stop and disable that program",
 			"nothing was done: %s uses the watchdog of '%s', and sbd needs it", holder,
 			host->name);
-	if (is_fact(join, host, "disks"))
+	if (is_fact(host, "disks"))
 		return cli_error(0, "remove SBD_DEVICE from sbd's configuration there",
 			"nothing was done: sbd on '%s' is configured with shared disks",
 			host->name);
 	if (!host->is_new && !join->changes && !join->is_resumed &&
-		corosync_conf_has_qdevice(join->old) && !is_fact(join, host, "device_vote"))
+		corosync_conf_has_qdevice(join->old) && !is_fact(host, "device_vote"))
 		return cli_error(0, "corosync-qdevice-tool -s there shows why",
 			"nothing was done: qnetd does not vote for '%s', which would reset itself when the other host fails",
 			host->name);
@@ -235,12 +237,11 @@ static bool runs_as_wanted(struct join *join, const struct join_host *host)
 	const struct watchdog_change *change = &join->watchdog.change;
 
 	if (!change->wanted)
-		return !is_fact(join, host, "enabled") && !is_fact(join, host, "running");
-	return !host->is_new && is_fact(join, host, "enabled") && is_fact(join, host, "prepared") &&
-	       is_fact(join, host, "running") &&
-	       host_name_equal(read_fact(join, host, "name"), host->name) &&
-	       atol(read_fact(join, host, "timeout")) == change->timeouts.watchdog_s &&
-	       (!watchdog_needs_quorumd(join->conf) || is_fact(join, host, "wait_for_all"));
+		return !is_fact(host, "enabled") && !is_fact(host, "running");
+	return !host->is_new && is_fact(host, "enabled") && is_fact(host, "prepared") &&
+	       is_fact(host, "running") && host_name_equal(read_fact(host, "name"), host->name) &&
+	       atol(read_fact(host, "timeout")) == change->timeouts.watchdog_s &&
+	       (!watchdog_needs_quorumd(join->conf) || is_fact(host, "wait_for_all"));
 }
 
 enum exit_code join_check_watchdog(struct join *join)
@@ -269,7 +270,7 @@ enum exit_code join_check_watchdog(struct join *join)
 		const struct join_host *host = &join->host[i];
 		bool is_needed = join_needs_sbd(join, host) || (state->restarts && host->in_ring);
 
-		if (is_needed && !*read_fact(join, host, "version"))
+		if (is_needed && !*read_fact(host, "version"))
 			return cli_error(0, "upgrade the package relevo there",
 				"nothing was done: relevo on '%s' is too old to set up sbd",
 				host->name);
@@ -283,7 +284,7 @@ static void describe_devices(struct join *join)
 {
 	for (int i = 0; i < join->count; i++) {
 		const struct join_host *host = &join->host[i];
-		const char *device = read_fact(join, host, "device");
+		const char *device = read_fact(host, "device");
 
 		if (!join_needs_sbd(join, host))
 			continue;
@@ -335,15 +336,15 @@ void join_plan_watchdog_before(struct join *join)
 	for (int i = 0; i < join->count && (state->restarts || !state->change.wanted); i++) {
 		const struct join_host *host = &join->host[i];
 
-		if (host->is_new && is_fact(join, host, "enabled") &&
-			!is_fact(join, host, "disks") && !uses_sbd_disks(join))
-			plan_type(plan, host->name, WATCHDOG_HOST " disable");
+		if (host->is_new && is_fact(host, "enabled") && !is_fact(host, "disks") &&
+			!uses_sbd_disks(join))
+			plan_add_step(plan, host->name, WATCHDOG_HOST " disable");
 	}
 	if (state->restarts)
 		watchdog_plan_suspend(plan, &state->change, join_names(join, JOIN_OLD));
 	else if (state->change.wanted && join->is_fresh)
 		watchdog_plan_prepare(plan, &state->change, new);
-	else if (state->change.wanted && *new &&is_fact(join, join->here, "wait_for_all"))
+	else if (state->change.wanted && *new &&is_fact(join->here, "wait_for_all"))
 		watchdog_plan_quorumd(plan, join->conf, new);
 }
 
@@ -369,7 +370,7 @@ static xmlDoc *foresee_cib(struct join *join)
 enum exit_code join_plan_watchdog_after(struct join *join)
 {
 	const struct join_watchdog *state = &join->watchdog;
-	xmlDoc *cib = foresee_cib(join);
+	xmlDoc *cib = state->change.wanted ? foresee_cib(join) : NULL;
 	enum exit_code code = EXIT_OK;
 
 	if (state->restarts)

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* words: a list doubles its capacity whenever its length reaches a power of two. */
+#include "cli/words.h"
+
+#include <string.h>
+
+#include "cli/arena.h"
+
+void words_add(struct words *list, const char *word)
+{
+	size_t count = (size_t)list->count;
+
+	if ((count & (count - 1)) == 0) {
+		const char **longer = arena_alloc((count ? 2 * count : 1) * sizeof(*longer));
+
+		for (size_t i = 0; i < count; i++)
+			longer[i] = list->word[i];
+		list->word = longer;
+	}
+	list->word[list->count++] = word;
+}
+
+bool words_contain(const struct words *list, const char *word)
+{
+	for (int i = 0; i < list->count; i++)
+		if (strcmp(list->word[i], word) == 0)
+			return true;
+	return false;
+}
+
+struct words *words_split(const char *text)
+{
+	struct words *list = arena_alloc(sizeof(*list));
+
+	while (*(text += strspn(text, " "))) {
+		int length = (int)strcspn(text, " ");
+
+		words_add(list, arena_printf("%.*s", length, text));
+		text += length;
+	}
+	return list;
+}

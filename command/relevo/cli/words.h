@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* A list of strings in the arena. A zeroed list is empty. */
+#ifndef RELEVO_WORDS_H
+#define RELEVO_WORDS_H
+
+#include <stdbool.h>
+
+struct words {
+	const char **word;
+	int count;
+};
+
+/* Appends a word, which must live as long as the list. */
+void words_add(struct words *list, const char *word);
+
+bool words_contain(const struct words *list, const char *word);
+
+/* The words of a text such as "a b c". */
+struct words *words_split(const char *text);
+
+#endif

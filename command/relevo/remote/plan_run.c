@@ -1,0 +1,310 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * plan_run: runs the steps in order, and undoes them in reverse order after a failure or a signal.
+ */
+#include "remote/plan_run.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+#include "base/child.h"
+#include "base/cleanup.h"
+#include "base/deadline.h"
+#include "base/host_name.h"
+#include "base/value.h"
+#include "cli/arena.h"
+#include "cli/message.h"
+#include "cli/progress.h"
+#include "cli/prompt.h"
+#include "cli/words.h"
+#include "remote/plan.h"
+#include "remote/shell.h"
+#include "remote/ssh.h"
+
+/* Timeouts in ms. */
+#define FOREVER    (1LL << 40)
+#define QUERY_MS   60000
+#define UNDO_MS    600000 /* a VM may have to stop */
+#define CONFIRM_MS 600000 /* after which the facts behind a plan are too old */
+
+#define LOCKS "/run/lock/relevo-"
+
+/* The exit code of a step that was already done. */
+#define SKIPPED 99
+
+struct plan_options plan_options;
+
+/* The write end of a pipe. A signal makes the pipe readable, which ends the running step. */
+static int alarm_end = -1;
+
+static void raise_alarm(int number)
+{
+	int saved = errno;
+
+	(void)number;
+	(void)!write(alarm_end, "", 1);
+	errno = saved;
+}
+
+/* The same commands for several hosts. */
+struct host_batch {
+	struct host_call calls[PLAN_HOSTS];
+	int count;
+};
+
+static void prepare_batch(const char *hosts, struct commands commands, struct host_batch *ret)
+{
+	const struct words *names = words_split(hosts);
+
+	for (ret->count = 0; ret->count < names->count && ret->count < PLAN_HOSTS; ret->count++)
+		ret->calls[ret->count] =
+			(struct host_call){ .host = names->word[ret->count], .commands = commands };
+}
+
+static struct commands wrap_step(const struct plan *plan, struct commands done, struct commands run)
+{
+	return shell_command("relevo_run_step " LOCKS "%s.line %d %s %s", plan->subject, SKIPPED,
+		done.text ? done.text : "false", run.text);
+}
+
+/* The VM may have moved, because an earlier step can take an hour. */
+static void follow_guest(const struct plan *plan, struct plan_step *step)
+{
+	auto_free char *reply = NULL;
+	size_t length;
+
+	if (!step->follows_guest)
+		return;
+	reply = host_run(plan->self, plan->self, plan->locate, QUERY_MS, NULL);
+	if (!reply)
+		return;
+	length = strcspn(reply, "\n");
+	if (length + 1 == strlen(reply) && value_has_word(plan->hosts, reply, length))
+		step->hosts = arena_printf("%.*s", (int)length, reply);
+}
+
+static void report_line(void *subject, const char *line)
+{
+	cli_report(subject, "%s", line);
+}
+
+/* Returns 0, or reports the first failure and returns -1. */
+static int run_step(struct plan *plan, struct plan_step *step, int stop)
+{
+	struct deadline deadline = deadline_in(FOREVER);
+	struct progress progress = { .what = plan->subject, .since = deadline_now() };
+	struct lines lines[PLAN_HOSTS] = { 0 };
+	struct host_batch batch;
+	int r = 0;
+
+	follow_guest(plan, step);
+	prepare_batch(step->hosts, wrap_step(plan, step->done, step->run), &batch);
+	if (step->title)
+		cli_report(plan->subject, "%s", step->title);
+	for (int i = 0; i < batch.count; i++) {
+		batch.calls[i].input = step->input;
+		batch.calls[i].stop = stop;
+		if (step->shows_progress) {
+			batch.calls[i].take = progress_parse;
+			batch.calls[i].data = &progress;
+		} else if (step->shows_output) {
+			lines[i] = (struct lines){ .take = report_line,
+				.data = (void *)plan->subject };
+			batch.calls[i].take = lines_add;
+			batch.calls[i].data = &lines[i];
+		}
+	}
+	step->ran_on = (1U << batch.count) - 1;
+	host_call_all(plan->self, batch.calls, batch.count, &deadline);
+	for (int i = 0; i < batch.count; i++) {
+		struct host_call *call = &batch.calls[i];
+
+		free(call->text);
+		if (call->status == SKIPPED) {
+			step->ran_on &= ~(1U << i);
+			step->skipped_on |= 1U << i;
+		} else if (call->status != 0) {
+			if (step->atomic && call->status > 0)
+				step->ran_on &= ~(1U << i);
+			if (r == 0)
+				cli_error(0, NULL, "%s on %s: %s",
+					step->title ? step->title : step->run.text, call->host,
+					call->why);
+			r = -1;
+		}
+	}
+	return r;
+}
+
+/* Reports a failure, and returns false. */
+static bool undo_step(struct plan *plan, struct plan_step *step)
+{
+	struct deadline deadline = deadline_in(UNDO_MS);
+	unsigned on = step->ran_on | (plan->resumes ? step->skipped_on : 0);
+	struct host_batch batch;
+	int count = 0;
+	bool clean = true;
+
+	if (!on || !step->undo.text)
+		return true;
+	follow_guest(plan, step);
+	prepare_batch(step->hosts, wrap_step(plan, (struct commands){ 0 }, step->undo), &batch);
+	for (int i = 0; i < batch.count; i++) {
+		batch.calls[i].input = step->undo_input;
+		if (on & 1U << i)
+			batch.calls[count++] = batch.calls[i];
+	}
+	host_call_all(plan->self, batch.calls, count, &deadline);
+	for (int i = 0; i < count; i++) {
+		free(batch.calls[i].text);
+		if (batch.calls[i].status == 0)
+			continue;
+		cli_error(0, plan->cleanup_hint, "not taken back on %s: %s: %s",
+			batch.calls[i].host, step->title ? step->title : step->run.text,
+			batch.calls[i].why);
+		clean = false;
+	}
+	return clean;
+}
+
+/* Undoes the steps from `last` back to the first, or until a required undo fails. */
+static bool roll_back(struct plan *plan, struct plan_step *last)
+{
+	bool clean = true;
+
+	for (;;) {
+		struct plan_step *before = plan->steps;
+
+		clean = undo_step(plan, last) && clean;
+		if (last == plan->steps || (last->undo_required && !clean))
+			return clean;
+		while (before->next != last)
+			before = before->next;
+		last = before;
+	}
+}
+
+/* True if a step up to `last` has passed the point of no return. */
+static bool is_irreversible(const struct plan *plan, const struct plan_step *last)
+{
+	const struct plan_step *step = plan->steps;
+
+	while (step != last && !(step->no_rollback && (step->ran_on | step->skipped_on)))
+		step = step->next;
+	return step->no_rollback && (step->ran_on | step->skipped_on);
+}
+
+static void abort_plan(struct plan *plan, struct plan_step *last)
+{
+	if (is_irreversible(plan, last)) {
+		cli_report(plan->subject, "not finished; the same command goes on from here");
+		return;
+	}
+	cli_report(plan->subject, "taking back what was done ...");
+	if (roll_back(plan, last))
+		cli_report(plan->subject, "all is as it was before");
+}
+
+static void watch_signals(void (*handler)(int))
+{
+	const struct sigaction action = { .sa_handler = handler, .sa_flags = SA_RESTART };
+
+	sigaction(SIGINT, &action, NULL);
+	sigaction(SIGTERM, &action, NULL);
+	sigaction(SIGHUP, &action, NULL);
+	signal(SIGPIPE, SIG_IGN);
+}
+
+/*
+ * Only one command may change a subject at a time. It holds the lock on its own host, and checks
+ * that the lock is free on the others. Returns a descriptor, or reports why not and returns -1.
+ */
+static int take_lock(const struct plan *plan)
+{
+	struct deadline deadline = deadline_in(QUERY_MS);
+	char path[PATH_MAX];
+	const char *busy = NULL, *why = NULL;
+	struct host_batch batch;
+	int fd;
+
+	snprintf(path, sizeof(path), LOCKS "%s", plan->subject);
+	fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+	if (fd < 0) {
+		cli_error(errno, "only root may change a guest",
+			"nothing was done: cannot open the lock '%s'", path);
+		return -1;
+	}
+	if (flock(fd, LOCK_EX | LOCK_NB) < 0)
+		busy = plan->self;
+	prepare_batch(plan->hosts, shell_command("flock -n %s true", path), &batch);
+	for (int i = 0; i < batch.count; i++)
+		if (host_name_equal(batch.calls[i].host, plan->self))
+			batch.calls[i].commands = shell_command("true");
+	host_call_all(plan->self, batch.calls, batch.count, &deadline);
+	for (int i = 0; i < batch.count; i++) {
+		free(batch.calls[i].text);
+		if (batch.calls[i].status < 0)
+			why = batch.calls[i].why;
+		else if (batch.calls[i].status > 0)
+			busy = batch.calls[i].host;
+	}
+	if (why)
+		cli_error(0, NULL, "nothing was done: %s", why);
+	else if (busy)
+		cli_error(0, "wait for it", "nothing was done: another relevo changes '%s' on %s",
+			plan->subject, busy);
+	if (why || busy)
+		close(steal_fd(&fd));
+	return fd;
+}
+
+enum exit_code plan_run(struct plan *plan)
+{
+	struct plan_step *step = plan->steps;
+	enum exit_code code = EXIT_OK;
+	auto_close int lock = take_lock(plan);
+	int ends[2];
+
+	if (lock < 0)
+		return EXIT_REFUSED;
+	if (pipe2(ends, O_CLOEXEC) < 0)
+		return cli_error(errno, NULL, "nothing was done");
+	alarm_end = ends[1];
+	watch_signals(raise_alarm);
+	while (step && run_step(plan, step, ends[0]) == 0)
+		step = step->next;
+	watch_signals(SIG_IGN);
+	if (step) {
+		abort_plan(plan, step);
+		code = EXIT_PROBLEM;
+	}
+	ssh_disconnect(plan->self, plan->hosts);
+	watch_signals(SIG_DFL);
+	close(ends[0]);
+	close(ends[1]);
+	return code;
+}
+
+enum exit_code plan_execute(struct plan *plan)
+{
+	long long since = deadline_now();
+	enum exit_code code;
+
+	if (plan_options.print) {
+		plan_print(plan, stdout);
+		return EXIT_OK;
+	}
+	code = cli_confirm(plan_options.yes, plan->confirm, stdout);
+	if (code == EXIT_OK && deadline_now() - since > CONFIRM_MS)
+		return cli_error(0, "type the command again",
+			"nothing was done: all this was looked at %lld minutes ago",
+			(deadline_now() - since) / 60000);
+	return code == EXIT_OK ? plan_run(plan) : code;
+}

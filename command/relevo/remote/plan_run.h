@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Runs a plan, and rolls it back if it fails. */
+#ifndef RELEVO_PLAN_RUN_H
+#define RELEVO_PLAN_RUN_H
+
+#include <stdbool.h>
+
+#include "cli/message.h"
+#include "remote/plan.h"
+
+/* The options of each subcommand that has a plan. */
+struct plan_options {
+	bool yes, print;
+};
+extern struct plan_options plan_options;
+#define PLAN_OPTIONS                                                                               \
+	{                                                                                          \
+		.name = "yes",                                                                     \
+		.letter = 'y',                                                                     \
+		.flag = &plan_options.yes,                                                         \
+		.fallback = "false",                                                               \
+		.summary = "Begin without a question.",                                            \
+	},                                                                                         \
+	{                                                                                          \
+		.name = "print", .flag = &plan_options.print, .fallback = "false",                 \
+		.summary = "Print what would be typed on each host, and change nothing.",          \
+	}
+
+/* Runs all steps. After a failure or a signal it rolls back, and returns EXIT_PROBLEM. */
+enum exit_code plan_run(struct plan *plan);
+
+/* Prints the plan (--print), or asks for confirmation (unless --yes) and runs it. */
+enum exit_code plan_execute(struct plan *plan);
+
+#endif

@@ -1,0 +1,215 @@
+#!/bin/sh
+# SPDX-License-Identifier: GPL-2.0-or-later
+# DRBD resources and their configuration files.
+#
+# Shared secrets are generated on the host and pass only through shell builtins. So they appear
+# neither in a printed plan nor in the arguments of a process.
+
+relevo_drbd_secret() (
+	od -An -N24 -tx1 /dev/urandom | tr -d ' \n'
+)
+
+# FILE: stores standard input, with a new secret in place of @SECRET@.
+relevo_drbd_write_file() (
+	secret=$(relevo_drbd_secret)
+	while IFS= read -r line; do
+		case $line in
+		*'shared-secret @SECRET@;') line="${line%@SECRET@;}$secret;" ;;
+		esac
+		printf '%s\n' "$line"
+	done | relevo_write_private "$1"
+)
+
+# RESOURCE: removes a resource that was being created, if it exists.
+# A file that drbdadm cannot parse blocks all resources of the host, so it is removed in any case.
+relevo_drbd_remove_unfinished() (
+	rm -f "/etc/drbd.d/$1.new"
+	if [ -s "/etc/drbd.d/$1.res" ]; then
+		if drbdadm sh-nop; then
+			drbdadm down "$1"
+		else
+			drbdsetup down "$1" || :
+		fi
+	fi
+	rm -f "/etc/drbd.d/$1.res"
+)
+
+# RESOURCE FILE FIRST_LINE LAST_LINE: removes a resource from a file that has others too.
+relevo_drbd_remove_lines() (
+	sed -n "$3p" "$2" | grep -qw "$1"
+	sed -i "$3,$4d" "$2"
+)
+
+# RESOURCE INSTANCE: removes what the agents keep about a resource.
+relevo_drbd_remove_state() (
+	cd /run/relevo 2>/dev/null || exit 0
+	rm -f "mirror-$2" "mirror-$2"[.:]* "mirror-of-$1.lock" "fence-$1.lock" "unfenced-$1" "unfencing-$1.lock"
+)
+
+# RESOURCE
+relevo_drbd_await_connection() (
+	timeout 60 drbdadm wait-connect "$1" ||
+		relevo_fail 'it does not: is the port open in the firewalls of both hosts?'
+)
+
+# RESOURCE
+relevo_drbd_await_primary() (
+	relevo_await 30 0.2 relevo_drbd_is_primary "$1" ||
+		relevo_fail "the guest's agent does not make its mirror primary: journalctl -t domain says why"
+)
+
+# RESOURCE
+relevo_drbd_is_primary() (
+	drbdadm role "$1" 2>/dev/null | grep -q ^Primary
+)
+
+# RESOURCE
+relevo_drbd_check_secondary() (
+	! relevo_drbd_is_primary "$1" || relevo_fail 'something has it open still, or the agent leaves it primary'
+)
+
+# DEVICE BYTES
+relevo_drbd_await_size() (
+	until [ "$(blockdev --getsize64 "$1")" -ge "$2" ]; do
+		sleep 0.2
+	done
+)
+
+# RESOURCE: waits until all replicas are UpToDate, and reports a lost peer.
+relevo_drbd_await_sync() (
+	seconds=0
+	until drbdadm dstate "$1" | grep -Eqx 'UpToDate(/Diskless)*/UpToDate(/(UpToDate|Diskless))*'; do
+		if drbdadm cstate "$1" | grep -Eq 'StandAlone|Unconnected|Connecting|WFConnection'; then
+			seconds=$((seconds + 1))
+		else
+			seconds=0
+		fi
+		if [ $seconds = 5 ]; then
+			echo 'its mirror has lost the other host, and this waits until both are connected' \
+				'(drbdadm status). Ctrl-C ends it; the same command then goes on'
+		fi
+		sleep 1
+	done
+)
+
+# RESOURCE: the states of its local disks, each state once.
+relevo_drbd_disk_state() (
+	drbdadm dstate "$1" 2>/dev/null | cut -d/ -f1 | sort -u
+)
+
+# RESOURCE...: prints those that are not UpToDate on this host.
+relevo_drbd_list_stale() (
+	for resource; do
+		[ "$(relevo_drbd_disk_state "$resource")" = UpToDate ] || printf ' %s' "$resource"
+	done
+)
+
+# RESOURCE...: prints those that have a disk on this host.
+relevo_drbd_list_attached() (
+	for resource; do
+		case $(relevo_drbd_disk_state "$resource") in
+		'' | Diskless | Unconfigured) ;;
+		*) printf ' %s' "$resource" ;;
+		esac
+	done
+)
+
+# PEER RESOURCE...
+relevo_drbd_check_uptodate() (
+	peer=$1
+	shift
+	for resource; do
+		[ "$(relevo_drbd_disk_state "$resource")" = UpToDate ] ||
+			relevo_fail "mirror '$resource' is not UpToDate, its good data may be on $peer alone"
+	done
+)
+
+# RESOURCE...: disconnects them, and has DRBD record the peer as Outdated. A secondary does that
+# only when it is promoted.
+relevo_drbd_outdate_peer() (
+	for resource; do
+		case $(drbdadm cstate "$resource" | sort -u) in
+		Connected | Sync*) drbdadm disconnect "$resource" ;;
+		esac
+		case $(drbdadm role "$resource") in
+		Secondary*)
+			drbdadm primary "$resource"
+			drbdadm secondary "$resource"
+			;;
+		esac
+	done
+)
+
+# RESOURCE...: applies the configuration to those that are up. The first attempt can fail, because
+# the agent may be connecting the resource at that moment.
+relevo_drbd_adjust() (
+	for resource; do
+		drbdadm role "$resource" >/dev/null 2>&1 || continue
+		drbdadm adjust "$resource" || drbdadm adjust "$resource"
+	done
+)
+
+# RESOURCE...: the same for those that still use the placeholder address of a vacant peer.
+relevo_drbd_adjust_vacant() (
+	for resource; do
+		if drbdsetup show "$resource" | grep -qE ' (127.0.0.1|.::1.):'; then
+			relevo_drbd_adjust "$resource"
+		fi
+	done
+)
+
+# VOLUME DISK: succeeds if the DRBD volume is attached to this backing disk.
+relevo_drbd_uses_disk() (
+	drbdadm sh-ll-dev "$1" | grep -qxF "$2" && ! drbdadm dstate "$1" | grep -q ^Diskless
+)
+
+# VOLUME FILE DISK OLD NEW [OLD NEW]: replaces paths in FILE, and attaches the volume to DISK.
+relevo_drbd_switch_disk() (
+	volume=$1 file=$2 disk=$3 edits=
+	shift 3
+	while [ $# -gt 0 ]; do
+		edits="${edits}s|$1\\([;\" ]\\)|$2\\1|;"
+		shift 2
+	done
+	drbdadm dstate "$volume" | grep -q ^Diskless || drbdadm detach "$volume"
+	sed -i "$edits" "$file"
+	if ! drbdadm sh-ll-dev "$volume" | grep -qxF "$disk"; then
+		drbdadm attach "$volume"
+		relevo_fail 'the file with the mirror does not name its disk as LVM does'
+	fi
+	drbdadm create-md --force "$volume"
+	drbdadm attach "$volume"
+)
+
+# FILE LINES RESOURCE OLD_HOST OLD_ADDRESS HOST ADDRESS keep-secret|new-secret
+# Writes FILE.new, in which another host has the replica of OLD_HOST. LINES is the resource's range
+# for sed, and addresses include their port.
+relevo_drbd_draft_peer() (
+	file=$1 lines=$2 resource=$3 old_host=$4 old_address=$5 host=$6 address=$7
+	case $old_address in \[*) old_pattern="\\$old_address" ;; *) old_pattern="\\b$old_address" ;; esac
+	case $address in \[*) pattern="\\$address" ;; *) pattern=$address ;; esac
+	secret=
+	[ "$8" = keep-secret ] || secret="s/(shared-secret\\s+)(\"[^\"]*\"|[^;]*)/\\1$(relevo_drbd_secret)/"
+	cp -p "$file" "$file.new"
+	printf '%s\n' "$lines{" \
+		"s/\\bon\\s+\"?$old_host\"?(\\s|\\{|\$)/on $host\\1/" \
+		"s/$old_pattern\\b/$address/" \
+		"$secret" '}' | sed -Ef - "$file" >"$file.new"
+	found=$(drbdadm -c "$file.new" dump "$resource" | grep -c -e "^ *on $host {" -e "address.* $pattern;" || :)
+	if [ "$found" != 2 ]; then
+		rm "$file.new"
+		relevo_fail "mirror '$resource' needs lines of its own in $file, with 'on $old_host {'"
+	fi
+)
+
+# FILE: replaces it by FILE.new, unless drbdadm then rejects the configuration.
+relevo_drbd_install_draft() (
+	cp -p "$1" "$1.old"
+	sync "$1.new"
+	mv "$1.new" "$1"
+	if ! drbdadm sh-nop; then
+		mv "$1.old" "$1"
+		exit 1
+	fi
+	rm "$1.old"
+)

@@ -1,0 +1,116 @@
+#!/bin/sh
+# SPDX-License-Identifier: GPL-2.0-or-later
+# Queries that change nothing. Most replies consist of parts: see reply_part().
+
+# A tool that is installed must answer, because a volume that is not seen would be forgotten.
+# A quorum node may have neither LVM nor DRBD.
+relevo_host_facts() (
+	set -- --noheadings --nosuffix --units b --separator '|'
+	relevo_part volumes
+	! command -v lvs >/dev/null || lvs -o lv_path,vg_name,lv_size,lv_tags,origin,pool_lv "$@"
+	relevo_part groups
+	! command -v vgs >/dev/null || vgs -o vg_name,vg_uuid,vg_free,vg_extent_size "$@"
+	relevo_part memory
+	cat /proc/meminfo
+	relevo_part states
+	cat /proc/drbd 2>/dev/null || :
+	grep -q '^version: 8' /proc/drbd 2>/dev/null || drbdsetup events2 --now --statistics 2>/dev/null || :
+	relevo_part module
+	modinfo -F version drbd 2>/dev/null || :
+	relevo_part name
+	uname -n
+	relevo_part ports
+	cat /proc/net/tcp /proc/net/tcp6 2>/dev/null || :
+	relevo_part drbd
+	! command -v drbdadm >/dev/null || drbdadm dump-xml
+)
+
+# FILE URI DOMAIN OTHER_FILE...: one VM, the definitions of the other VMs, and DRBD's files.
+relevo_guest_facts() (
+	file=$1 uri=$2 domain=$3
+	shift 3
+	relevo_part file
+	cat "$file" 2>/dev/null || :
+	relevo_part bridges
+	ls -d /sys/class/net/*/bridge 2>/dev/null || :
+	relevo_part job
+	timeout 20 virsh -c "$uri" domjobinfo "$domain" 2>/dev/null || :
+	relevo_part disks
+	timeout 20 virsh -c "$uri" domblkinfo "$domain" --all 2>/dev/null || :
+	relevo_part running
+	timeout 20 virsh -c "$uri" dumpxml "$domain" 2>/dev/null || :
+	relevo_part defined
+	timeout 20 virsh -c "$uri" list --all --name --persistent 2>/dev/null || :
+	for file in "$@" /etc/libvirt/qemu/*.xml; do
+		relevo_part other "$file"
+		cat "$file" 2>/dev/null || :
+	done
+	drbdadm dump-xml 2>/dev/null | sed -n 's/.*conf-file-line="\([^:]*\):.*/\1/p' | sort -u |
+		while read -r file; do
+			relevo_part "$file"
+			cat "$file"
+		done
+)
+
+# URI DOMAIN: a VM that is about to be taken over.
+relevo_source_facts() (
+	relevo_part xml
+	virsh -c "$1" dumpxml --inactive --security-info "$2"
+	relevo_part state
+	virsh -c "$1" domstate "$2"
+	virsh -c "$1" dominfo "$2"
+	relevo_part disks
+	virsh -c "$1" domblkinfo "$2" --all
+	relevo_part snapshots
+	virsh -c "$1" snapshot-list "$2" --name
+)
+
+# DIRECTORY FILE: the type of the file system, its free bytes, and FILE if it exists.
+relevo_directory_facts() (
+	[ -d "$1" ] || exit 0
+	stat -f -c %T "$1"
+	df --output=avail -B1 "$1" | tail -1
+	ls "$2" 2>/dev/null || :
+)
+
+# CIB_FILE WATCHDOG_SCRIPT PROGRAM:PACKAGE...: a host of relevo join.
+relevo_join_facts() (
+	cib=$1 watchdog=$2
+	shift 2
+	relevo_part uname
+	uname -n
+	relevo_part canonical
+	hostname -f 2>/dev/null || uname -n
+	relevo_part from
+	echo "$SSH_CONNECTION"
+	relevo_part addresses
+	ip -o addr show scope global | grep -v ' virbr' || :
+	relevo_part ring
+	cat /etc/corosync/corosync.conf 2>/dev/null || :
+	relevo_part peers
+	grep -ohsE '\bon +[^ {]+' /etc/drbd.conf /etc/drbd.d/*.res || :
+	relevo_part resources
+	grep -c '<primitive ' "$cib" 2>/dev/null || :
+	relevo_part runs
+	pgrep -x pacemakerd || :
+	relevo_part numbers
+	! pgrep -x pacemakerd >/dev/null || timeout 9 crm_node --list 2>/dev/null || :
+	relevo_part watchdog
+	! command -v sbd >/dev/null || "$watchdog" facts || :
+	relevo_part guests
+	{
+		# A libvirtd that has just started probes qemu with a process that has no machine.
+		pgrep -a '^qemu-(sy|kv)' | grep -v ' -machine none,' || :
+		timeout 9 xl list 2>/dev/null | sed 1,2d
+		drbdsetup status 2>/dev/null | grep '^[^ ].*role:Primary'
+	} | wc -l
+	relevo_part lacks
+	for entry; do
+		command -v "${entry%%:*}" >/dev/null || echo "$entry"
+	done
+)
+
+# FILE...: the checksums of those that exist.
+relevo_checksums() (
+	sha256sum -- "$@" 2>/dev/null || :
+)

@@ -1,0 +1,152 @@
+#!/bin/sh
+# SPDX-License-Identifier: GPL-2.0-or-later
+# VMs, their images and their cloud-init seeds.
+
+# Prints "none" on a host where libvirt does not run.
+relevo_probe_libvirt() (
+	virsh -c qemu:///system uri >/dev/null 2>&1 || echo none
+)
+
+relevo_domain_capabilities() (
+	virsh -c qemu:///system domcapabilities --machine q35 || :
+)
+
+# Prints the CPU that all CPUs on standard input can provide.
+relevo_cpu_baseline() (
+	file=$(mktemp)
+	trap 'rm "$file"' EXIT
+	cat >"$file"
+	virsh -c qemu:///system hypervisor-cpu-baseline "$file"
+)
+
+# URI DOMAIN TEXT: succeeds if the XML of the running VM contains the text.
+relevo_has_device() (
+	virsh -c "$1" dumpxml "$2" | grep -qF "$3"
+)
+
+# URI DOMAIN TEXT XML: hot-plugs a device, unless the VM has it.
+relevo_attach_device() (
+	! relevo_has_device "$1" "$2" "$3" || exit 0
+	printf '%s\n' "$4" | virsh -c "$1" attach-device "$2" /dev/stdin --live >/dev/null
+)
+
+# URI DOMAIN TEXT XML: unplugs a device. libvirt reports success at once, even if the VM is paused
+# or booting and releases nothing.
+relevo_detach_device() (
+	printf '%s\n' "$4" | virsh -c "$1" detach-device "$2" /dev/stdin --live >/dev/null
+	for _ in $(seq 60); do
+		relevo_has_device "$1" "$2" "$3" || exit 0
+		sleep 0.5
+	done
+	! relevo_has_device "$1" "$2" "$3" || relevo_fail 'the guest has not given it up, and still may'
+)
+
+# URI DOMAIN TEXT XML: the same if the VM has the device.
+relevo_detach_if_present() (
+	relevo_has_device "$1" "$2" "$3" || exit 0
+	relevo_detach_device "$@"
+)
+
+# URI DOMAIN TARGET DEVICE: tells qemu the present size of a block device.
+relevo_announce_size() (
+	virsh -c "$1" blockresize "$2" "$3" "$(blockdev --getsize64 "$4")B" >/dev/null
+)
+
+# FILE FORMAT: fails if the image exists and has data.
+relevo_check_image_empty() (
+	[ ! -s "$1" ] || qemu-img compare -q -f raw -F "$2" /dev/null "$1" ||
+		relevo_fail 'there is a disk with data already: move it away, or remove it'
+)
+
+# NAME IMAGE FILE...: prints NAME if one of the files is in the backing chain of the image.
+relevo_print_if_based_on() (
+	name=$1 image=$2
+	shift 2
+	qemu-img info -U --backing-chain "$image" 2>/dev/null | sed -n 's/^image: //p' |
+		while read -r layer; do
+			for file; do
+				# shellcheck disable=SC3013 # dash, bash and busybox have -ef
+				if [ "$layer" -ef "$file" ]; then echo "$name"; fi
+			done
+		done
+)
+
+# DOMAIN
+relevo_is_shut_off() (
+	timeout --foreground 60 virsh -c qemu:///system domstate "$1" | grep -q 'shut off'
+)
+
+# DOMAIN: succeeds if the VM is off, and otherwise asks it to shut down.
+relevo_request_shutdown() (
+	! relevo_is_shut_off "$1" || exit 0
+	timeout --foreground 60 virsh -c qemu:///system shutdown "$1"
+	exit 1
+)
+
+# DOMAIN: repeats the request, because a VM that is booting ignores it.
+relevo_shut_down() (
+	relevo_await 300 3 relevo_request_shutdown "$1"
+)
+
+# DOMAIN: reverts relevo_shut_down.
+relevo_start_again() (
+	relevo_await 180 1 relevo_is_shut_off "$1" ||
+		relevo_fail 'it still runs, but may yet shut down: virsh start starts it then'
+	virsh -c qemu:///system start "$1"
+)
+
+# DOMAIN
+relevo_undefine() (
+	if virsh -c qemu:///system list --all --persistent --name | grep -qxF "$1"; then
+		virsh -c qemu:///system undefine "$1"
+	fi
+)
+
+# DOMAIN INSTANCE: removes what libvirt and the agent keep under the VM's name.
+relevo_remove_guest_state() (
+	rm -f "/var/lib/libvirt/qemu/nvram/$1_VARS.fd" "/var/lib/libvirt/qemu/save/$1.save"* \
+		"/var/log/libvirt/qemu/$1.log"* \
+		"/run/relevo/domain-$2" "/run/relevo/domain-$2.utilization" "/run/relevo/domain-$2.lock"
+)
+
+# LINE FILE
+relevo_delete_line() (
+	sed -i "/^$1\$/d" "$2"
+)
+
+# NAME: on the source host of --from, ends the export of relevo_open_tunnel.
+relevo_stop_export() (
+	kill "$(cat "/run/$1.nbd.pid")" 2>/dev/null || :
+	rm -f "/run/$1.nbd"*
+)
+
+# NAME STOP SSH_ARGUMENT...: closes the tunnel, and runs the program STOP on the source host.
+relevo_close_tunnel() (
+	name=$1 stop=$2
+	shift 2
+	ssh -S "/run/$name.ssh" -O exit "$@" 2>/dev/null || :
+	# shellcheck disable=SC2029 # the caller has quoted it for the remote shell
+	ssh "$@" "$stop" || :
+	rm -f "/run/$name.nbd"
+)
+
+# NAME EXPORT SSH_ARGUMENT...: runs the program EXPORT on the source host, and forwards its socket.
+relevo_open_tunnel() (
+	name=$1 export=$2
+	shift 2
+	# shellcheck disable=SC2029 # the caller has quoted it for the remote shell
+	ssh "$@" "$export"
+	ssh -fNM -S "/run/$name.ssh" -L "/run/$name.nbd:/run/$name.nbd" "$@" >/dev/null 2>&1
+)
+
+# SOURCE TARGET: copies user-data without the byte order mark and carriage returns of Windows.
+relevo_copy_user_data() (
+	sed '1s/^\xef\xbb\xbf//; s/\r$//' "$1" >"$2"
+)
+
+# DIRECTORY: packs it into DIRECTORY.iso, which may contain passwords.
+relevo_pack_seed() (
+	umask 077
+	xorrisofs -quiet -o "$1.iso" -V cidata -r -J "$1"
+	rm -r "$1"
+)

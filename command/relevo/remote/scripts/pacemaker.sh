@@ -1,0 +1,130 @@
+#!/bin/sh
+# SPDX-License-Identifier: GPL-2.0-or-later
+# Pacemaker's resources, options and nodes.
+
+# RESOURCE: prints a line for each node that runs it, and fails if there is none.
+relevo_locate() (
+	crm_resource --resource "$1" --locate 2>/dev/null | grep 'is running'
+)
+
+# RESOURCE
+relevo_check_started() (
+	! relevo_locate "$1" || exit 0
+	echo 'the cluster starts it nowhere' >&2
+	crm_mon --one-shot --exclude=all --include=failures | grep -F "$1" >&2
+	exit 1
+)
+
+# CLONE
+relevo_check_started_twice() (
+	[ "$(relevo_locate "$1" | wc -l)" = 2 ] || relevo_fail 'the cluster does not start it on both hosts'
+)
+
+# RESOURCE
+relevo_check_stopped() (
+	! relevo_locate "$1" >&2
+)
+
+# XPATH
+relevo_cib_has() (
+	cibadmin --query --xpath "$1" >/dev/null 2>&1
+)
+
+# XPATH...: deletes the matching elements, if there are any.
+relevo_cib_delete() (
+	for xpath; do
+		! relevo_cib_has "$xpath" || cibadmin --delete-all --force --xpath "$xpath"
+	done
+)
+
+# RESOURCE
+relevo_stop_resource() (
+	crm_resource --resource "$1" --meta --set-parameter target-role --parameter-value Stopped
+	crm_resource --wait --timeout=300
+)
+
+# XPATH RESOURCE...: stops and deletes a new VM, the first resource, if the CIB has it.
+relevo_remove_new_guest() (
+	xpath=$1
+	shift
+	cibadmin --query >/dev/null
+	relevo_cib_has "//primitive[@id='$1']" || exit 0
+	for resource; do
+		relevo_stop_resource "$resource"
+		crm_resource --resource "$resource" --cleanup
+	done
+	cibadmin --delete-all --force --xpath "$xpath"
+)
+
+# CLONE DRBD_RESOURCE: stops and deletes the clone of a new DRBD resource, if the CIB has it.
+relevo_remove_new_clone() (
+	relevo_cib_has "//*[@id='$1']" || exit 0
+	! drbdadm role "$2" 2>/dev/null | grep -q Primary ||
+		relevo_fail 'the guest has it still, maybe on its other host'
+	relevo_stop_resource "$1"
+	cibadmin --delete-all --force --xpath "//*[@id='$1']|//rsc_location[@rsc='$1']"
+)
+
+# SECTION NAME VALUE: sets an option that nobody has set.
+relevo_set_default() (
+	crm_attribute --type "$1" --name "$2" --query --quiet >/dev/null 2>&1 ||
+		crm_attribute --type "$1" --name "$2" --update "$3"
+)
+
+# NODE
+relevo_is_online() (
+	timeout --foreground 60 crm_mon -1 --output-as=xml 2>/dev/null |
+		grep -q "<node name=\"$1\" .*online=\"true\" .*pending=\"false\""
+)
+
+# NODE...
+relevo_await_online() (
+	for node; do
+		relevo_await 180 1 relevo_is_online "$node" ||
+			relevo_fail "$node does not: is UDP port 5405 open in the firewalls of all hosts?"
+	done
+)
+
+# NODE NAME: sets a transient attribute, and waits until the CIB has it.
+relevo_set_transient() (
+	crm_attribute --quiet --node "$1" --name "$2" --lifetime reboot --update 1
+	until cibadmin --query --local --scope status | grep -q "name=\"$2\""; do
+		sleep 0.2
+	done
+)
+
+# Keeps services running while quorum is lost. The administrator's policy is saved in the CIB.
+relevo_freeze_without_quorum() (
+	policy=$(crm_attribute --quiet --name no-quorum-policy --query --default stop)
+	crm_attribute --quiet --name relevo-leave-policy --query >/dev/null 2>&1 ||
+		crm_attribute --quiet --name relevo-leave-policy --update "$policy"
+	[ "$policy" = ignore ] || crm_attribute --quiet --name no-quorum-policy --update freeze
+)
+
+relevo_is_quorate() (
+	timeout --foreground 60 crm_node --quorum | grep -qx 1
+)
+
+# Reverts relevo_freeze_without_quorum, once the cluster has quorum again.
+relevo_restore_quorum_policy() (
+	policy=$(crm_attribute --quiet --name relevo-leave-policy --query 2>/dev/null) || exit 0
+	relevo_await 60 1 relevo_is_quorate || relevo_fail 'the hosts that stay have no quorum'
+	crm_attribute --quiet --name no-quorum-policy --update "$policy"
+	crm_attribute --quiet --name relevo-leave-policy --delete
+)
+
+# NODE
+# crm_node of Pacemaker 2.0.5 to 2.1.6 may disconnect before the controller has read the request.
+# The controller reads it in time if crm_node has the lowest priority.
+relevo_forget_node() (
+	for _ in $(seq 20); do
+		chrt --idle 0 crm_node --force --remove "$1" >/dev/null
+		crm_node --list | grep -qF " $1 " || exit 0
+	done
+	echo "pacemaker may list $1 again, until it is restarted: type the same command then"
+)
+
+# FILE: removes a password file that no fence device uses.
+relevo_remove_unused_password() (
+	cibadmin --query --scope resources | grep -qF "$1\"" || rm -f "$1"
+)

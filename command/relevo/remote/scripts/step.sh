@@ -1,0 +1,76 @@
+#!/bin/sh
+# SPDX-License-Identifier: GPL-2.0-or-later
+# The frame around each step of a plan, and helpers for all scripts.
+#
+# Every function in this directory is a subshell that runs under `set -e`, and gets its values as
+# arguments. A host receives only the functions that a command uses: see ../shell.h.
+
+# MESSAGE
+relevo_fail() (
+	printf '%s\n' "$1" >&2
+	exit 1
+)
+
+# NAME [DETAIL]: begins a part of a reply. See reply_part().
+relevo_part() (
+	printf '\1%s\n' "$*"
+)
+
+# LOCK SKIPPED_STATUS DONE COMMANDS: runs COMMANDS unless DONE succeeds.
+# A step can outlive an interrupted run. It holds LOCK, which names its process group, so that the
+# next step can end it.
+relevo_run_step() (
+	exec 9<>"$1"
+	flock -n 9 || {
+		kill -- "-$(cat "$1")" || :
+		flock -w 30 9
+	}
+	echo $$ >"$1"
+	if (eval "$3") </dev/null >/dev/null 2>&1; then
+		exit "$2"
+	fi
+	eval "$4" 9>&-
+)
+
+# FILE: stores standard input.
+relevo_write_file() (
+	cat >"$1"
+)
+
+# FILE: the same, for root's eyes only.
+relevo_write_private() (
+	umask 077
+	cat >"$1"
+)
+
+# FILE: replaces it atomically. The hosts may share its directory.
+relevo_replace_private() (
+	new=$1.$(uname -n).new
+	relevo_write_private "$new"
+	sync "$new"
+	mv "$new" "$1"
+)
+
+# FILE: removes it, and what an interrupted relevo_replace_private has left.
+relevo_remove_replaced() (
+	rm -f "$1" "$1".*new
+)
+
+# HOST DIRECTORY PATH...: copies those of the paths that exist.
+relevo_copy_existing() (
+	target=$1:$2/
+	shift 2
+	for path; do
+		[ ! -e "$path" ] || scp -rpq "$path" "$target"
+	done
+)
+
+# SECONDS INTERVAL COMMAND...: repeats the command until it succeeds, or fails after SECONDS.
+relevo_await() (
+	end=$(($(cut -d. -f1 /proc/uptime) + $1)) interval=$2
+	shift 2
+	until "$@"; do
+		[ "$(cut -d. -f1 /proc/uptime)" -lt "$end" ] || exit 1
+		sleep "$interval"
+	done
+)

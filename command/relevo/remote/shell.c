@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* shell: builds quoted command lines. */
+#include "remote/shell.h"
+
+#include <stdarg.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "cli/arena.h"
+#include "cli/quote.h"
+#include "cli/words.h"
+#include "remote/script_library.h"
+
+static void put_word(FILE *line, const char *word)
+{
+	auto_free char *quoted = shell_quote(word);
+
+	fprintf(line, "%s%s", ftell(line) ? " " : "", quoted);
+}
+
+static bool skip_prefix(const char **text, const char *prefix)
+{
+	bool found = strncmp(*text, prefix, strlen(prefix)) == 0;
+
+	if (found)
+		*text += strlen(prefix);
+	return found;
+}
+
+/* Expands the next word of a format, for free(). */
+static char *expand_word(const char **format, va_list *args)
+{
+	char *word = NULL;
+	size_t size;
+	FILE *to = open_memstream(&word, &size);
+
+	if (!to)
+		abort();
+	while (**format && **format != ' ') {
+		if (skip_prefix(format, "%s"))
+			fputs(va_arg(*args, const char *), to);
+		else if (skip_prefix(format, "%d"))
+			fprintf(to, "%d", va_arg(*args, int));
+		else if (skip_prefix(format, "%ld"))
+			fprintf(to, "%ld", va_arg(*args, long));
+		else if (skip_prefix(format, "%lld"))
+			fprintf(to, "%lld", va_arg(*args, long long));
+		else if (**format == '%')
+			abort(); /* a mistake in the program */
+		else
+			fputc(*(*format)++, to);
+	}
+	if (fclose(to) != 0)
+		abort();
+	return word;
+}
+
+struct commands shell_vcommand(const char *format, va_list args)
+{
+	auto_free char *text = NULL;
+	size_t size;
+	FILE *line = open_memstream(&text, &size);
+	va_list rest;
+
+	if (!line)
+		abort();
+	va_copy(rest, args);
+	while (*(format += strspn(format, " "))) {
+		if (skip_prefix(&format, "%p")) {
+			const struct words *list = va_arg(rest, const struct words *);
+
+			for (int i = 0; i < list->count; i++)
+				put_word(line, list->word[i]);
+		} else {
+			auto_free char *word = expand_word(&format, &rest);
+
+			put_word(line, word);
+		}
+	}
+	va_end(rest);
+	if (fclose(line) != 0)
+		abort();
+	return (struct commands){ arena_printf("%s", text) };
+}
+
+struct commands shell_command(const char *format, ...)
+{
+	struct commands command;
+	va_list args;
+
+	va_start(args, format);
+	command = shell_vcommand(format, args);
+	va_end(args);
+	return command;
+}
+
+void shell_append(struct commands *list, struct commands more)
+{
+	if (!list->text)
+		*list = more;
+	else if (more.text)
+		list->text = arena_printf("%s\n%s", list->text, more.text);
+}
+
+void shell_add(struct commands *list, const char *format, ...)
+{
+	va_list args;
+
+	va_start(args, format);
+	shell_append(list, shell_vcommand(format, args));
+	va_end(args);
+}
+
+const char *shell_program(struct commands commands)
+{
+	struct words defined = { 0 };
+
+	if (!commands.text)
+		return "";
+	return arena_printf("%s%s", script_definitions(commands.text, &defined), commands.text);
+}
