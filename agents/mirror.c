@@ -298,6 +298,8 @@ static struct mirror_verdict publish_state(bool always, bool *ret_is_new)
 	if (!*verdict.words || (had_problem && r > 0))
 		mirror_set_problem(call.state, &mirror,
 			*verdict.words ? mirror_reason(&mirror, &record, reason) : NULL);
+	if (!*verdict.codes || r > 0)
+		mirror_set_state(call.state, &mirror, *verdict.codes ? verdict.codes : NULL);
 	unfence(&verdict, was_whole);
 	return verdict;
 }
@@ -720,6 +722,7 @@ static enum ocf stop(void)
 		outdate();
 	agent_forget(&call);
 	mirror_set_problem(call.state, &mirror, NULL);
+	mirror_set_state(call.state, &mirror, NULL);
 	if (left)
 		leave_up();
 	else

@@ -429,6 +429,7 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 	until_true 30 eval 'lab run b relevo status --timeout=60s | grep "has its I/O suspended"'
 	lab run b drbdsetup resume-io 0
 	until_true 30 eval 'lab run b relevo status --timeout=60s | grep "degraded on b: .* has lost its other half"'
+	until_true 30 eval 'lab run b attrd_updater --name mirror-r0-state --query | grep "value=.1 peer-lost:peer"'
 	run -1 lab run b relevo status --timeout=60s
 	[[ $output == *"ONE COPY"*"(a is off"*"relevo join a)"* ]] || fail "$output"
 	lab on a
@@ -436,6 +437,7 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 	until_true 60 says a 'ro:.*Secondary\|ro:Primary'
 	until_true 60 has_role b Unpromoted '[ab]'
 	until_true 30 eval '! cluster_says b mirror-r0-problem'
+	until_true 30 eval '! lab run b attrd_updater --name mirror-r0-state --query | grep peer-lost'
 	run lab run b sh -c 'crm_mon -1 | grep returned | grep -vi degraded'
 	[ -z "$output" ] || fail "$output"
 }

@@ -504,6 +504,13 @@ void mirror_set_problem(const char *name, struct mirror *mirror, const char *rea
 	set_note(name, mirror, &note, reason);
 }
 
+void mirror_set_state(const char *name, struct mirror *mirror, const char *codes)
+{
+	static const struct note note = { "state", "state", "codes", NULL };
+
+	set_note(name, mirror, &note, codes);
+}
+
 bool mirror_is_of_cluster(const char *resource)
 {
 	const char *argv[] = { "crm_resource", "--resource", resource, "--query-xml", NULL };

@@ -80,6 +80,7 @@ void mirror_judge_anothers(struct mirror_verdict *verdict)
 		"was made primary by somebody else, not by the cluster%s%.140s",
 		*verdict->words ? "; " : "", verdict->words);
 	snprintf(verdict->words, sizeof(verdict->words), "%s", words);
+	replica_codes_add(verdict->codes, REPLICA_FOREIGN_PRIMARY, NULL);
 	verdict->code = OCF_DEGRADED;
 }
 

@@ -158,6 +158,9 @@ void mirror_set_only_copy(const char *name, struct mirror *mirror);
  */
 void mirror_set_problem(const char *name, struct mirror *mirror, const char *reason);
 
+/* Sets mirror-RESOURCE-state to a list of replica_codes.h, or with NULL removes it. */
+void mirror_set_state(const char *name, struct mirror *mirror, const char *codes);
+
 /*
  * True if the cluster's configuration has a resource of this name, also if the cluster cannot be
  * asked. The record of one that was renamed or deleted stays until a reboot.

@@ -11,14 +11,16 @@
 
 #include "mirror_tools.h"
 #include "ocf/ocf.h"
+#include "replica_codes.h"
 
 #define MIRROR_WORDS_MAX 200
 
 /* The exit code of monitor, and what is wrong. What it is made of is pure. */
 struct mirror_verdict {
-	enum ocf code;                /* 0, 8, 9, 190 or 191 */
-	char words[MIRROR_WORDS_MAX]; /* to follow "mirror 'NAME' "; "" if nothing is wrong */
-	bool alone;                   /* a peer is StandAlone: DRBD will not connect to it itself */
+	enum ocf code;                 /* 0, 8, 9, 190 or 191 */
+	char words[MIRROR_WORDS_MAX];  /* to follow "mirror 'NAME' "; "" if nothing is wrong */
+	char codes[REPLICA_CODES_MAX]; /* the same for programs */
+	bool alone; /* a peer is StandAlone: DRBD will not connect to it itself */
 };
 
 /*

@@ -11,13 +11,14 @@
 #include "mirror_record.h"
 
 /* Adds a problem to those that are there. One that does not fit is left out whole. */
-__attribute__((format(printf, 2, 3))) static void add(
-	struct mirror_verdict *verdict, const char *format, ...)
+__attribute__((format(printf, 4, 5))) static void add(struct mirror_verdict *verdict,
+	enum replica_condition condition, const char *peer, const char *format, ...)
 {
 	char problem[sizeof(verdict->words)];
 	size_t used = strlen(verdict->words);
 	va_list args;
 
+	replica_codes_add(verdict->codes, condition, peer);
 	va_start(args, format);
 	vsnprintf(problem, sizeof(problem), format, args);
 	va_end(args);
@@ -58,7 +59,7 @@ static void describe_suspension(struct mirror_verdict *verdict, const struct drb
 		if (drbd->suspension >> i & 1)
 			snprintf(why + strlen(why), sizeof(why) - strlen(why), "%s%s",
 				*why ? ", " : ": ", words[i]);
-	add(verdict, "has its I/O suspended%s", why);
+	add(verdict, REPLICA_SUSPENDED, NULL, "has its I/O suspended%s", why);
 }
 
 static void describe_disk(struct mirror_verdict *verdict, const struct drbd *drbd)
@@ -66,29 +67,32 @@ static void describe_disk(struct mirror_verdict *verdict, const struct drbd *drb
 	const struct drbd_peer *source = find_sync_source(drbd);
 
 	if (source)
-		add(verdict, "is being synchronised: %.23s", source->state);
+		add(verdict, REPLICA_SYNC_TARGET, NULL, "is being synchronised: %.23s",
+			source->state);
 	else
-		add(verdict, "has a disk that is %s", drbd_disk_name(drbd->disk));
+		add(verdict, REPLICA_BAD_DISK, NULL, "has a disk that is %s",
+			drbd_disk_name(drbd->disk));
 }
 
 /* What is wrong with this node's own part. */
 static void describe_node(struct mirror_verdict *verdict, const struct drbd *drbd, unsigned split)
 {
 	if (drbd->peers == 1 && has_split(drbd, split))
-		add(verdict, "is in a split brain");
+		add(verdict, REPLICA_SPLIT_BRAIN, NULL, "is in a split brain");
 	else if (drbd->fails_io)
-		add(verdict, "was demoted by force, and fails all I/O until nobody has it open");
+		add(verdict, REPLICA_FAILS_IO, NULL,
+			"was demoted by force, and fails all I/O until nobody has it open");
 	else if (drbd->no_quorum)
-		add(verdict, "has lost DRBD's quorum%s",
+		add(verdict, REPLICA_NO_QUORUM, NULL, "has lost DRBD's quorum%s",
 			drbd->suspension & DRBD_SUSPENDED_QUORUM ? ", and its I/O waits" : "");
 	else if (drbd->suspended)
 		describe_suspension(verdict, drbd);
 	else if (!drbd->volumes)
-		add(verdict, "has no volume");
+		add(verdict, REPLICA_NO_VOLUME, NULL, "has no volume");
 	else if (drbd->disk != DRBD_UPTODATE && !drbd->client)
 		describe_disk(verdict, drbd);
 	if (drbd->mixed)
-		add(verdict, "has a volume that is not primary");
+		add(verdict, REPLICA_MIXED_ROLES, NULL, "has a volume that is not primary");
 }
 
 /* A node that only votes is no part of a resync between others. */
@@ -101,14 +105,17 @@ static void describe_peer(struct mirror_verdict *verdict, const struct drbd *drb
 	const struct drbd_peer *peer, unsigned split)
 {
 	if (mirror_is_split(peer, split))
-		add(verdict, "is in a split brain with '%.60s'", peer->name);
+		add(verdict, REPLICA_SPLIT_BRAIN, peer->name, "is in a split brain with '%.60s'",
+			peer->name);
 	else if (peer->connection != DRBD_CONNECTED)
-		add(verdict, "has lost '%.60s': %s", peer->name,
+		add(verdict, REPLICA_PEER_LOST, peer->name, "has lost '%.60s': %s", peer->name,
 			peer->connection == DRBD_STANDALONE ? "StandAlone" : "not connected");
 	else if (peer->source || (peer->target && drbd->disk == DRBD_UPTODATE))
-		add(verdict, "synchronises '%.60s': %.23s", peer->name, peer->state);
+		add(verdict, REPLICA_SYNC_SOURCE, peer->name, "synchronises '%.60s': %.23s",
+			peer->name, peer->state);
 	else if (!peer->target && peer->disk != DRBD_UPTODATE && !peer->client && minds_disks(drbd))
-		add(verdict, "has a peer '%.60s' with a disk that is %s", peer->name,
+		add(verdict, REPLICA_PEER_BAD_DISK, peer->name,
+			"has a peer '%.60s' with a disk that is %s", peer->name,
 			drbd_disk_name(peer->disk));
 }
 
@@ -129,6 +136,7 @@ struct mirror_verdict mirror_verdict(const struct drbd *drbd, unsigned split)
 		verdict.code = primary ? OCF_RUNNING_PROMOTED : OCF_SUCCESS;
 	if (primary && !drbd_has_data(drbd)) {
 		verdict.code = OCF_FAILED_PROMOTED;
+		replica_codes_add(verdict.codes, REPLICA_BAD_DISK, NULL);
 		snprintf(verdict.words, sizeof(verdict.words),
 			"has no UpToDate disk, here (%s) or on a peer", drbd_disk_name(drbd->disk));
 	}

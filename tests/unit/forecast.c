@@ -204,12 +204,12 @@ static void has_fault(const char *cib, bool a_lost, const char *wanted, const ch
 	static const char lost[] = "<cluster_status>" NODES(
 		"online='false' unclean='true'") "<resources><clone id='m1'>" LEAF("r1", "Started",
 		"a") LEAF("r1", "Started", "b") "</clone></resources></cluster_status>";
-	char words[100];
+	struct replica_state replica;
 
 	cluster_state_free(&picture);
 	cluster_state_read(&picture, root(cib), root(a_lost ? lost : now), "");
-	picture_copy_fault(&picture, 0, 1, words, sizeof(words));
-	same_text(words, wanted, what);
+	replica = replica_state(&picture, 0, 1);
+	same_text(replica.blocks_failover ? replica.problem : "", wanted, what);
 }
 
 /* Both have the mirror up, and b says that it has lost a. */
@@ -237,6 +237,32 @@ static void test_sole_copy(void)
 	cluster_state_read(&picture, both, root(now), "");
 	same(last_good_replica_undisputed(&picture, 0), -1,
 		"of two that call themselves so, none is believed");
+}
+
+#define B_DEGRADED(words, pairs)                                                                   \
+	CIB("", NODE_STATE("b", HISTORY("r1", DEGRADED("980", words)),                             \
+			pairs PAIR("master-r1", "10000")))
+#define CODES(list)      PAIR("mirror-data-state", list)
+#define RESYNC_AND_SPLIT "synchronises 'a': SyncSource; is in a split brain with 'c'"
+
+static void test_codes(void)
+{
+	has_fault(B_DEGRADED(RESYNC_AND_SPLIT, ""), false, RESYNC_AND_SPLIT,
+		"an old agent's split brain counts, also after another clause");
+	ok(replica_state(&picture, 0, 1).is_split_brain, "and is recognized as one");
+	has_fault(B_DEGRADED("has lost 'a': not connected; has lost 'b': StandAlone", ""), true,
+		"has lost 'a': not connected; has lost 'b': StandAlone",
+		"a dead peer does not excuse the loss of a live one");
+	has_fault(B_DEGRADED("any wording", CODES("1 sync-source:a")), false, "",
+		"the codes decide, and the wording does not");
+	has_fault(B_DEGRADED("synchronises 'a'", CODES("1 sync-source:a split-brain:c")), false,
+		"synchronises 'a'", "also if Pacemaker has truncated the reason");
+	has_fault(B_DEGRADED("any wording", CODES("1 suspended peer-lost:a")), true, "",
+		"a replica that waits for the fencing of its peer can take over");
+	has_fault(B_DEGRADED("any wording", CODES("1 future-code")), true, "any wording",
+		"an unknown code blocks a failover");
+	has_fault(B_DEGRADED("any wording", CODES("2 sync-source:a")), true, "any wording",
+		"and so does an unknown version");
 }
 
 static void test_reasons(void)
@@ -385,6 +411,7 @@ int main(void)
 	test_only_copy();
 	test_lost_peer();
 	test_reasons();
+	test_codes();
 	test_sole_copy();
 	test_remote();
 	test_tickets();

@@ -131,8 +131,8 @@ static bool has_neighbour(const xmlNode *cib, const xmlNode *node)
  * The sites where something runs, by what their nodes have reported; then each such host that is
  * not a whole site.
  */
-static int find_trials(const struct cluster_query *look, const xmlNode *cib,
-	struct trial trials[QUERY_SIMULATIONS_MAX])
+static int choose_simulations(const struct cluster_query *look, const xmlNode *cib,
+	struct simulation simulations[QUERY_SIMULATIONS_MAX])
 {
 	int count = 0, hosts = 0;
 
@@ -141,65 +141,68 @@ static int find_trials(const struct cluster_query *look, const xmlNode *cib,
 		bool known = count == QUERY_SITES_MAX;
 
 		for (int i = 0; i < count; i++)
-			known = known || strcmp(trials[i].site, site) == 0;
+			known = known || strcmp(simulations[i].site, site) == 0;
 		if (!known && history_runs(cib, xml_get(node, "uname")))
-			trials[count++].site = site;
+			simulations[count++].site = site;
 	}
 	cib_each_node (node, cib) {
 		const char *name = xml_get(node, "uname");
 
 		if (hosts < QUERY_SITES_MAX && has_neighbour(cib, node) && history_runs(cib, name))
-			trials[count + hosts++] =
-				(struct trial){ .site = cib_site(node), .host = name };
+			simulations[count + hosts++] =
+				(struct simulation){ .site = cib_site(node), .host = name };
 	}
 	for (int i = 0; i < count + hosts; i++)
-		trials[i].quorate =
-			forecast_quorate(cib, &look->votes, trials[i].site, trials[i].host);
+		simulations[i].quorate = forecast_quorate(
+			cib, &look->votes, simulations[i].site, simulations[i].host);
 	return count + hosts;
 }
 
 /* Keeps what the scheduler said of a site, if it did. */
-static void take_trial(
-	struct cluster_query *look, const struct trial *trial, struct cluster_call *call)
+static void take_simulation(
+	struct cluster_query *look, const struct simulation *simulation, struct cluster_call *call)
 {
 	struct forecast_site *site;
 	xmlDoc *said = NULL, *graph;
 	bool answered = cluster_parse(call, &said) == 0;
 
 	keep(look, said);
-	if (!trial->site)
+	if (!simulation->site)
 		return;
-	graph = answered && trial->graph ? xml_read_bare(trial->graph, strlen(trial->graph)) : NULL;
+	graph = answered && simulation->graph
+			? xml_read_bare(simulation->graph, strlen(simulation->graph))
+			: NULL;
 	keep(look, graph);
-	site = trial->host ? &look->host[look->hosts++] : &look->site[look->sites++];
+	site = simulation->host ? &look->host[look->hosts++] : &look->site[look->sites++];
 	*site = (struct forecast_site){
-		.site = trial->site,
-		.host = trial->host,
-		.quorate = trial->quorate,
+		.site = simulation->site,
+		.host = simulation->host,
+		.quorate = simulation->quorate,
 		.graph = graph ? xmlDocGetRootElement(graph) : NULL,
 		.unanswered = !answered,
 	};
 }
 
 /* Asks the scheduler about all sites. 0 if it said what there is now, or -errno. */
-static int run_trials(struct cluster_query *look, const char *text, const struct deadline *deadline,
-	char why[REASON_MAX])
+static int run_simulations(struct cluster_query *look, const char *text,
+	const struct deadline *deadline, char why[REASON_MAX])
 {
 	const xmlNode *cib = xmlDocGetRootElement(look->documents[0]);
-	auto_free struct trial *trials = calloc(QUERY_SIMULATIONS_MAX, sizeof(*trials));
+	auto_free struct simulation *simulations =
+		calloc(QUERY_SIMULATIONS_MAX, sizeof(*simulations));
 	struct cluster_call calls[QUERY_SIMULATIONS_MAX];
-	int count = trials ? find_trials(look, cib, trials) : 0;
+	int count = simulations ? choose_simulations(look, cib, simulations) : 0;
 
-	if (!trials)
+	if (!simulations)
 		return -ENOMEM;
 	look->sites = look->hosts = 0;
 	if (count == 0)
 		count = 1; /* what there is now */
-	scheduler_try(trials, calls, count, cib, text, deadline);
+	scheduler_simulate_all(simulations, calls, count, cib, text, deadline);
 	for (int i = 0; i < count; i++) {
-		take_trial(look, &trials[i], &calls[i]);
+		take_simulation(look, &simulations[i], &calls[i]);
 		free(calls[i].text);
-		trial_free(&trials[i]);
+		simulation_free(&simulations[i]);
 	}
 	if (look->document_count > 1)
 		return 0;
@@ -269,13 +272,12 @@ int cluster_query_run(
 	if (r == 0)
 		quick = scheduler_skip_validation(text, xmlDocGetRootElement(ret->documents[0]));
 	if (r == 0)
-		r = run_trials(ret, quick ? quick : text, deadline, why);
+		r = run_simulations(ret, quick ? quick : text, deadline, why);
 	if (r == -EIO && quick)
-		r = run_trials(ret, text, deadline, why);
+		r = run_simulations(ret, text, deadline, why);
 	if (r == 0)
 		r = cluster_state_read(&ret->picture, xmlDocGetRootElement(ret->documents[0]),
-			xml_child(xmlDocGetRootElement(ret->documents[1]), "cluster_status"),
-			ret->fencings ? ret->fencings : "");
+			scheduler_status(ret->documents[1]), ret->fencings ? ret->fencings : "");
 	return r < 0 ? r : make_forecasts(ret);
 }
 

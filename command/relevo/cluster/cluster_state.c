@@ -21,6 +21,7 @@
 #include "cib/cib.h"
 #include "cib/constraints.h"
 #include "cluster/history.h"
+#include "cluster/resource_status.h"
 #include "drbd/fence_view.h"
 #include "net/connection.h"
 
@@ -246,75 +247,6 @@ node_set cluster_site_nodes(const struct cluster_state *picture, const char *sit
 	return set;
 }
 
-/* Places */
-
-struct places {
-	node_set all;      /* where all of it runs */
-	node_set some;     /* where a part of it does */
-	node_set promoted; /* where it has that role */
-};
-
-static struct places leaf_places(const struct cluster_state *picture, const xmlNode *leaf)
-{
-	struct places places = { 0 };
-	bool promoted = cib_is_promoted(leaf);
-
-	if (!xml_is(leaf, "active", "true") || xml_is(leaf, "failed", "true"))
-		return places;
-	xml_each (node, leaf, "node") {
-		int number = cluster_node_number(picture, xml_get(node, "name"));
-
-		if (number >= 0)
-			places.all |= 1ULL << number;
-	}
-	places.some = places.all;
-	places.promoted = promoted ? places.all : 0;
-	return places;
-}
-
-/*
- * A bundle's replica: its container, address and connection are on a node, and the service is on
- * the guest node that has the connection's name.
- */
-static struct places replica_places(const struct cluster_state *picture, const xmlNode *replica)
-{
-	struct places places = { 0 };
-	node_set guests = 0;
-	bool whole = true;
-
-	xml_each (child, replica, NULL) {
-		struct places part = leaf_places(picture, child);
-		int guest = cluster_node_number(picture, xml_get(child, "id"));
-
-		guests |= guest < 0 ? 0 : 1ULL << guest;
-		places.some |= part.some;
-		places.promoted |= part.promoted;
-		whole = whole && part.some;
-	}
-	places.all = whole ? places.some & guests : 0;
-	return places;
-}
-
-static struct places find_places(const struct cluster_state *picture, const xmlNode *element)
-{
-	bool together = xml_named(element, "group");
-	struct places places = { .all = together ? ~0ULL : 0 };
-
-	if (xml_named(element, "resource"))
-		return leaf_places(picture, element);
-	if (xml_named(element, "replica"))
-		return replica_places(picture, element);
-	xml_each (child, element, NULL) {
-		struct places part = find_places(picture, child);
-
-		places.all = together ? places.all & part.all : places.all | part.all;
-		places.some |= part.some;
-		places.promoted |= part.promoted;
-	}
-	places.all &= places.some;
-	return places;
-}
-
 static const xmlNode *find_status(const struct cluster_state *picture, const char *id)
 {
 	const xmlNode *element = xml_child(xml_child(picture->status, "resources"), NULL);
@@ -324,57 +256,29 @@ static const xmlNode *find_status(const struct cluster_state *picture, const cha
 	return element;
 }
 
-static bool is_starting(const xmlNode *element)
-{
-	xml_each (child, element, NULL)
-		if (is_starting(child))
-			return true;
-	return xml_is(element, "role", "Starting");
-}
-
 /* Where the service runs, and where else a copy of it. */
 static void read_places(struct cluster_service *service, const struct cluster_state *picture)
 {
 	const xmlNode *element = find_status(picture, service->name);
-	struct places places = { 0 };
+	struct resource_places places = { 0 };
 
 	if (element)
-		places = find_places(picture, element);
+		places = status_places(picture->status, element);
 	service->promotable = xml_is(element, "multi_state", "true");
 	service->on = service->promotable ? places.promoted : places.all;
 	service->copies = places.some & ~service->on;
-	service->starting = !service->clone && is_starting(element);
+	service->starting = !service->clone && status_is_starting(element);
 	service->lost = service->on;
 	for (int i = 0; i < picture->nodes; i++)
 		if (service->on >> i & 1 && picture->node[i].state != NODE_LOST)
 			service->lost = false;
 }
 
-/* Those of a primitive in the element, with its numbered copies. */
-static struct places find_part(
-	const struct cluster_state *picture, const xmlNode *element, const char *primitive)
-{
-	size_t length = strlen(primitive);
-	const char *id = xml_get(element, "id");
-	struct places places = { 0 };
-
-	if (xml_named(element, "resource"))
-		return strncmp(id, primitive, length) == 0 && (!id[length] || id[length] == ':')
-			       ? leaf_places(picture, element)
-			       : places;
-	xml_each (child, element, NULL) {
-		struct places part = find_part(picture, child, primitive);
-
-		places.all |= part.all;
-		places.promoted |= part.promoted;
-	}
-	return places;
-}
-
 node_set service_part_nodes(const struct cluster_state *picture,
 	const struct cluster_service *service, const char *primitive, bool promoted)
 {
-	struct places places = find_part(picture, find_status(picture, service->name), primitive);
+	struct resource_places places =
+		status_part_places(picture->status, find_status(picture, service->name), primitive);
 
 	return promoted ? places.promoted : places.all;
 }
@@ -526,22 +430,6 @@ static bool is_wanted(const xmlNode *resource)
 	return false;
 }
 
-/* False if the cluster leaves a member of a group alone, or all instances of a clone. */
-static bool is_managed(const xmlNode *status)
-{
-	bool together = xml_named(status, "group") || xml_named(status, "replica");
-	const xmlNode *child = xml_named(status, "resource") ? NULL : xml_child(status, NULL);
-
-	if (xml_is(status, "managed", "false"))
-		return false;
-	if (!child)
-		return true;
-	for (; child; child = xml_next(child, NULL))
-		if (is_managed(child) != together)
-			return !together;
-	return together;
-}
-
 /* False for what is no service, such as a fence device. */
 static bool describe_service(
 	const struct cluster_state *picture, const xmlNode *resource, struct cluster_service *ret)
@@ -560,7 +448,7 @@ static bool describe_service(
 		.clone = xml_named(resource, "clone") || xml_named(resource, "master"),
 		.home = constraints_home(resource),
 		.wanted = is_wanted(resource),
-		.managed = is_managed(find_status(picture, xml_get(resource, "id"))),
+		.managed = status_is_managed(find_status(picture, xml_get(resource, "id"))),
 	};
 	read_places(ret, picture);
 	ret->since = find_since(picture, ret);

@@ -11,12 +11,9 @@
 #include <stdbool.h>
 
 #include "cib/cib.h"
+#include "cluster/resource_status.h"
 
-#define CLUSTER_NODES_MAX 64
-#define SERVICE_MIRRORS   8
-
-/* Some of the nodes: a bit for each. */
-typedef unsigned long long node_set;
+#define SERVICE_MIRRORS 8
 
 enum node_state {
 	NODE_ONLINE,

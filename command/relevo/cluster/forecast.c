@@ -19,6 +19,7 @@
 #include "cluster/fencing_time.h"
 #include "cluster/history.h"
 #include "cluster/replica_state.h"
+#include "cluster/resource_status.h"
 #include "cluster/votes.h"
 
 #define ID_MAX 1000000
@@ -272,10 +273,9 @@ static bool blame_mirror(const struct cluster_state *picture, const struct clust
 	for (int i = 0; i < service->mirrors; i++) {
 		const char *name = picture->mirror[service->mirror[i]].resource;
 		const char *resync = replica_resync_progress(picture, service->mirror[i]);
-		char words[100];
+		struct replica_state replica = replica_state(picture, service->mirror[i], node);
 
-		picture_copy_fault(picture, service->mirror[i], node, words, sizeof(words));
-		if (!*words)
+		if (!replica.blocks_failover)
 			continue;
 		ret->cause = CAUSE_MIRROR;
 		ret->blamed = node;
@@ -284,8 +284,8 @@ static bool blame_mirror(const struct cluster_state *picture, const struct clust
 				"mirror %.60s on %.60s is %.*s synchronised", name,
 				picture->node[node].name, (int)strcspn(resync, " "), resync);
 		else
-			snprintf(ret->reason, sizeof(ret->reason), "mirror %.60s on %.60s %s", name,
-				picture->node[node].name, words);
+			snprintf(ret->reason, sizeof(ret->reason), "mirror %.60s on %.60s %.99s",
+				name, picture->node[node].name, replica.problem);
 		return true;
 	}
 	return false;

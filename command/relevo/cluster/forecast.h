@@ -12,6 +12,7 @@
 
 #include "cluster/cluster_state.h"
 #include "cluster/fencing_time.h"
+#include "cluster/resource_status.h"
 #include "cluster/votes.h"
 
 enum forecast_kind {

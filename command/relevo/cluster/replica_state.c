@@ -2,20 +2,20 @@
 /* replica_state: decides whether a DRBD replica can take over. */
 #include "cluster/replica_state.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "base/cleanup.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cluster/cluster_state.h"
 #include "cluster/history.h"
+#include "cluster/resource_status.h"
+#include "drbd/replica_codes.h"
 
 /* The default of adjust_master_score, and which of its four numbers a node with good data has. */
 #define SCORES "5 10 1000 10000"
 #define ALONE  2
-
-#define FROZEN "has its I/O suspended" /* as the agent says it */
 
 /* The lowest promotion score of a node whose own data are good. */
 static long least_score(const struct cluster_drbd *mirror)
@@ -30,18 +30,45 @@ static long least_score(const struct cluster_drbd *mirror)
 	return numbers[ALONE];
 }
 
-/*
- * What the agent's reason says between the mirror's name, which a long one lacks, and the time: "is
- * being synchronised".
- */
-static void copy_words(const char *reason, char *words, size_t size)
+/* The agent's reason without the resource's name and the time: "is being synchronised". */
+static void copy_description(const char *reason, char *ret, size_t size)
 {
 	const char *begin = strncmp(reason, "mirror '", 8) == 0 ? strstr(reason, "' ") : NULL;
 	const char *end;
 
 	begin = begin ? begin + 2 : reason;
 	end = strstr(begin, " since ");
-	snprintf(words, size, "%.*s", end ? (int)(end - begin) : (int)strlen(begin), begin);
+	snprintf(ret, size, "%.*s", end ? (int)(end - begin) : (int)strlen(begin), begin);
+}
+
+/*
+ * Agents up to 0.19.0 publish no codes. This is the only function that interprets the wording of
+ * their reasons, which are clauses separated by "; ".
+ */
+static void translate_old_reason(const char *description, char ret[REPLICA_CODES_MAX])
+{
+	static const struct {
+		const char *beginning;
+		enum replica_condition condition;
+	} clauses[] = {
+		{ "is in a split brain", REPLICA_SPLIT_BRAIN },
+		{ "has its I/O suspended", REPLICA_SUSPENDED },
+		{ "has lost '", REPLICA_PEER_LOST },
+		{ "synchronises ", REPLICA_SYNC_SOURCE },
+		{ "has a peer ", REPLICA_PEER_BAD_DISK },
+	};
+
+	*ret = '\0';
+	for (const char *at = description; *at; at += strcspn(at, ";"), at += strspn(at, "; ")) {
+		enum replica_condition condition = REPLICA_UNKNOWN;
+		char peer[REPLICA_PEER_MAX];
+
+		for (size_t i = 0; i < ARRAY_SIZE(clauses); i++)
+			if (strncmp(at, clauses[i].beginning, strlen(clauses[i].beginning)) == 0)
+				condition = clauses[i].condition;
+		replica_codes_add(
+			ret, condition, sscanf(at, "%*[^';]'%127[^' ]", peer) == 1 ? peer : NULL);
+	}
 }
 
 /* True if the score of a node that has such scores says that its data are not good. */
@@ -60,61 +87,98 @@ static bool has_low_score(
 	return !score || cib_score(score) < least_score(mirror);
 }
 
-void picture_copy_problem(
-	const struct cluster_state *picture, int mirror, int node, char *words, size_t size)
-{
-	const struct cluster_drbd *one = &picture->mirror[mirror];
-	const struct cluster_service *service = &picture->service[one->service];
-	const char *reason = history_degraded(
-		picture->cib, picture->node[node].name, xml_get(one->primitive, "id"), NULL);
-
-	*words = '\0';
-	if (!((service->on | service->copies) >> node & 1)) {
-		snprintf(words, size, "does not run");
-		return;
-	}
-	if (reason)
-		copy_words(reason, words, size);
-	/* These are the other node's. */
-	if (strncmp(words, "synchronises ", 13) == 0 || strncmp(words, "has a peer ", 11) == 0)
-		*words = '\0';
-	if (!*words && has_low_score(picture, one, node))
-		snprintf(words, size, "is not up to date");
-}
-
 /*
- * True if the copy lacks only a node that has left the cluster: nothing was written there since, as
- * DRBD lets none write that has lost its peer and cannot fence it. DRBD 8.4 calls its only peer
- * 'peer', and I/O that waits for a fencing names none: that is gone if the mirror is up on no other
- * node of the cluster.
+ * True if a peer has left the cluster. Nothing was written there since, because DRBD blocks I/O on
+ * a node that has lost its peer and cannot fence it. DRBD 8.4 calls its only peer "peer", and
+ * suspended I/O names none. That peer has left if the resource is up on no other member.
  */
-static bool has_lost_dead_peer(
-	const struct cluster_state *picture, int mirror, int node, const char *words)
+static bool is_peer_gone(
+	const struct cluster_state *cluster, int mirror, int node, const char *peer)
 {
-	const struct cluster_service *service = &picture->service[picture->mirror[mirror].service];
+	const struct cluster_service *service = &cluster->service[cluster->mirror[mirror].service];
+	int number = cluster_node_number(cluster, peer);
 	node_set gone = 0;
-	char name[128] = "peer";
-	int peer;
 
-	if (sscanf(words, "has lost '%127[^']'", name) != 1 &&
-		strncmp(words, FROZEN, strlen(FROZEN)) != 0)
-		return false;
-	for (int i = 0; i < picture->nodes; i++)
-		if (picture->node[i].state == NODE_LOST || picture->node[i].state == NODE_OFF)
+	for (int i = 0; i < cluster->nodes; i++)
+		if (cluster->node[i].state == NODE_LOST || cluster->node[i].state == NODE_OFF)
 			gone |= 1ULL << i;
-	peer = cluster_node_number(picture, name);
-	if (peer >= 0)
-		return gone >> peer & 1;
-	return strcmp(name, "peer") == 0 &&
-	       !((service->on | service->copies) & ~gone & ~(1ULL << node));
+	if (number >= 0)
+		return gone >> number & 1;
+	if (*peer && strcmp(peer, "peer") != 0)
+		return false;
+	return !((service->on | service->copies) & ~gone & ~(1ULL << node));
 }
 
-void picture_copy_fault(
-	const struct cluster_state *picture, int mirror, int node, char *words, size_t size)
+static void judge_code(const struct cluster_state *cluster, int mirror, int node,
+	const struct replica_code *code, struct replica_state *state)
 {
-	picture_copy_problem(picture, mirror, node, words, size);
-	if (has_lost_dead_peer(picture, mirror, node, words))
-		*words = '\0';
+	switch (code->condition) {
+	case REPLICA_SYNC_SOURCE:
+	case REPLICA_PEER_BAD_DISK:
+		return; /* a problem of the peer's replica */
+	case REPLICA_PEER_LOST:
+	case REPLICA_SUSPENDED:
+		state->blocks_failover |= !is_peer_gone(cluster, mirror, node, code->peer);
+		break;
+	case REPLICA_SPLIT_BRAIN:
+		state->is_split_brain = state->blocks_failover = true;
+		break;
+	default:
+		state->blocks_failover = true;
+		break;
+	}
+	state->has_problem = true;
+}
+
+static struct replica_state unusable(const char *problem)
+{
+	struct replica_state state = { .has_problem = true, .blocks_failover = true };
+
+	snprintf(state.problem, sizeof(state.problem), "%s", problem);
+	return state;
+}
+
+/* The codes count only while a monitor reports the replica as degraded. */
+static struct replica_state read_codes(const struct cluster_state *cluster, int mirror, int node)
+{
+	const struct cluster_drbd *drbd = &cluster->mirror[mirror];
+	const char *host = cluster->node[node].name, *codes;
+	const char *reason =
+		history_degraded(cluster->cib, host, xml_get(drbd->primitive, "id"), NULL);
+	char attribute[256], translated[REPLICA_CODES_MAX];
+	struct replica_state state = { 0 };
+	struct replica_code code;
+
+	if (!reason)
+		return state;
+	copy_description(reason, state.problem, sizeof(state.problem));
+	snprintf(attribute, sizeof(attribute), "mirror-%.200s-state", drbd->resource);
+	codes = history_attribute(cluster->cib, host, attribute);
+	if (!codes || !*codes) {
+		translate_old_reason(state.problem, translated);
+		codes = translated;
+	}
+	for (size_t position = 0; replica_codes_next(codes, &position, &code);)
+		judge_code(cluster, mirror, node, &code, &state);
+	if (!state.has_problem)
+		*state.problem = '\0';
+	else if (!*state.problem)
+		snprintf(state.problem, sizeof(state.problem), "is degraded");
+	return state;
+}
+
+struct replica_state replica_state(const struct cluster_state *cluster, int mirror, int node)
+{
+	const struct cluster_drbd *drbd = &cluster->mirror[mirror];
+	const struct cluster_service *service = &cluster->service[drbd->service];
+	struct replica_state state;
+
+	if (!((service->on | service->copies) >> node & 1))
+		return unusable("does not run");
+	state = read_codes(cluster, mirror, node);
+	if (!state.has_problem && has_low_score(cluster, drbd, node))
+		return unusable("is not up to date");
+	return state;
 }
 
 /* The first node with the attribute mirror-RESOURCE-KIND, and its value; or -1 and NULL. */

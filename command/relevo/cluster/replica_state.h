@@ -3,21 +3,18 @@
 #ifndef RELEVO_REPLICA_STATE_H
 #define RELEVO_REPLICA_STATE_H
 
-#include <stddef.h>
+#include <stdbool.h>
 
 #include "cluster/cluster_state.h"
 
-/*
- * Why a node's copy of a mirror cannot take over, as words to follow "it"; "" if it can, as far as
- * is known.
- */
-void picture_copy_problem(
-	const struct cluster_state *picture, int mirror, int node, char *words, size_t size);
+struct replica_state {
+	bool has_problem;     /* false: it is UpToDate and connected, as far as is known */
+	bool blocks_failover; /* the problem is more than a peer that is lost or off */
+	bool is_split_brain;
+	char problem[256]; /* for people, to follow "it"; "" if there is none */
+};
 
-/* The same, but "" if it lacks only a node that is lost or off, and takes over once that is sure.
- */
-void picture_copy_fault(
-	const struct cluster_state *picture, int mirror, int node, char *words, size_t size);
+struct replica_state replica_state(const struct cluster_state *cluster, int mirror, int node);
 
 /* How far a resync of the mirror has come, as DRBD's agent tells it ("66.7% finish 0:00:09"). */
 const char *replica_resync_progress(const struct cluster_state *picture, int mirror);

@@ -25,19 +25,21 @@
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/file.h"
+#include "base/host_name.h"
+#include "base/log.h"
 #include "base/sha256.h"
 #include "base/state.h"
 #include "base/xml.h"
 #include "cib/cib.h"
-#include "cluster/cluster_state.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/forecast.h"
+#include "cluster/resource_status.h"
 
 #define ANSWERS_FILE STATE_DIR "/forecast.json"
 #define ANSWERS_MAX  (16 << 20)
 #define VERSION      1
 #define ANSWER_LASTS 60 /* seconds */
-#define GRAPH_MAX    (64 << 20)
+#define OUTPUT_MAX   (64 << 20)
 #define SAVE         "--save-"
 
 static long long now(void)
@@ -72,7 +74,7 @@ static void take_program(struct sha256 *hash, const char *name)
  * with `without`.
  */
 static void name_question(
-	const struct cluster_call *call, const char *without, char ret_key[TRIAL_KEY_MAX])
+	const struct cluster_call *call, const char *without, char ret_key[SIMULATION_KEY_MAX])
 {
 	uint8_t digest[SHA256_SIZE];
 	struct sha256 hash;
@@ -149,16 +151,63 @@ static void save_answers(const json_t *answers)
 	json_decref(file);
 }
 
-/* Adds a file that the scheduler writes by a path, and that is gone when both have closed it. */
-static int add_file(struct trial *trial, int count, const char *option, struct trial_file *ret)
+enum simulation_depth {
+	SIMULATE_STATUS,  /* the present state */
+	SIMULATE_ACTIONS, /* and the actions of the next transition */
+	SIMULATE_OUTCOME, /* and the state after them, which takes as long again */
+};
+
+/* Has crm_simulate write to a file in memory, which disappears with both processes. */
+static void add_file(struct simulation *simulation, const char *option, struct simulation_file *ret)
 {
 	ret->fd = memfd_create("relevo", MFD_CLOEXEC);
 	if (ret->fd < 0)
-		return count;
+		return;
 	snprintf(ret->option, sizeof(ret->option), "%s/proc/%d/fd/%d", option, (int)getpid(),
 		ret->fd);
-	trial->argv[count++] = ret->option;
-	return count;
+	simulation->argv[simulation->argc++] = ret->option;
+}
+
+/* NULL if crm_simulate has written nothing. */
+static char *read_file(const struct simulation_file *file, size_t *ret_size)
+{
+	char *text =
+		file->fd < 0 ? NULL : file_text(strchr(file->option, '/'), OUTPUT_MAX, ret_size);
+
+	if (text && *ret_size)
+		return text;
+	free(text);
+	*ret_size = 0;
+	return NULL;
+}
+
+/* Begins the command line. Without `cib`, crm_simulate reads the live cluster. */
+static struct cluster_call begin_call(
+	struct simulation *simulation, const char *cib, enum simulation_depth depth)
+{
+	simulation->argc = simulation->failing = 0;
+	simulation->saved.fd = -1;
+	simulation->argv[simulation->argc++] = "crm_simulate";
+	simulation->argv[simulation->argc++] = cib ? "--xml-pipe" : "--live-check";
+	simulation->argv[simulation->argc++] = "--output-as=xml";
+	/* Otherwise it creates a file in Pacemaker's directory, and leaves it there if it is
+	 * killed. */
+	add_file(simulation, SAVE "output=", &simulation->cib);
+	if (depth != SIMULATE_STATUS)
+		simulation->argv[simulation->argc++] =
+			depth == SIMULATE_ACTIONS ? "--run" : "--simulate";
+	return (struct cluster_call){ .argv = simulation->argv, .input = cib };
+}
+
+static void add_failure(struct simulation *simulation, const char *node)
+{
+	char *option;
+
+	if (simulation->failing == CLUSTER_NODES_MAX)
+		return;
+	option = simulation->fail[simulation->failing++];
+	snprintf(option, SIMULATION_OPTION_MAX, "--node-fail=%s", node);
+	simulation->argv[simulation->argc++] = option;
 }
 
 /*
@@ -181,48 +230,24 @@ static void remove_old_copies(void)
 		closedir(folder);
 }
 
-static struct cluster_call prepare(struct trial *trial, const xmlNode *cib, const char *text)
+static struct cluster_call prepare_forecast(
+	struct simulation *simulation, const xmlNode *cib, const char *text)
 {
-	int count = 0, fails = 0;
+	struct cluster_call call =
+		begin_call(simulation, text, simulation->site ? SIMULATE_ACTIONS : SIMULATE_STATUS);
 
-	trial->saved.fd = -1;
-	trial->argv[count++] = "crm_simulate";
-	trial->argv[count++] = "--xml-pipe";
-	trial->argv[count++] = "--output-as=xml";
-	/* Else it makes one in pacemaker's own folder, and leaves it there when it is killed. */
-	count = add_file(trial, count, SAVE "output=", &trial->cib);
-	if (trial->site) {
-		/* With --simulate it would also show the end, which takes as long again. */
-		trial->argv[count++] = "--run";
-		if (!trial->quorate)
-			trial->argv[count++] = "--quorum=0";
-		count = add_file(trial, count, SAVE "graph=", &trial->saved);
-	}
-	for (const xmlNode *node = cib_next_node(cib, NULL);
-		trial->site && node && fails < CLUSTER_NODES_MAX; node = cib_next_node(cib, node))
-		if (forecast_fails(node, trial->site, trial->host)) {
-			snprintf(trial->fail[fails], TRIAL_OPTION_MAX, "--node-fail=%s",
-				xml_get(node, "uname"));
-			trial->argv[count++] = trial->fail[fails++];
-		}
-	return (struct cluster_call){ .argv = trial->argv, .input = text };
+	if (!simulation->site)
+		return call;
+	if (!simulation->quorate)
+		simulation->argv[simulation->argc++] = "--quorum=0";
+	add_file(simulation, SAVE "graph=", &simulation->saved);
+	cib_each_node (node, cib)
+		if (forecast_fails(node, simulation->site, simulation->host))
+			add_failure(simulation, xml_get(node, "uname"));
+	return call;
 }
 
-/* NULL if the scheduler has written none. */
-static char *read_graph(const struct trial *trial)
-{
-	size_t size;
-	char *text = trial->saved.fd < 0
-			     ? NULL
-			     : file_text(strchr(trial->saved.option, '/'), GRAPH_MAX, &size);
-
-	if (text && size)
-		return text;
-	free(text);
-	return NULL;
-}
-
-void scheduler_try(struct trial trials[], struct cluster_call calls[], int count,
+void scheduler_simulate_all(struct simulation simulations[], struct cluster_call calls[], int count,
 	const xmlNode *cib, const char *text, const struct deadline *deadline)
 {
 	json_t *answers = load_answers();
@@ -230,21 +255,21 @@ void scheduler_try(struct trial trials[], struct cluster_call calls[], int count
 
 	remove_old_copies();
 	for (int i = 0; i < count; i++) {
-		calls[i] = prepare(&trials[i], cib, text);
-		name_question(&calls[i], SAVE, trials[i].key);
-		find_answer(answers, trials[i].key, &calls[i].text, &trials[i].graph);
+		calls[i] = prepare_forecast(&simulations[i], cib, text);
+		name_question(&calls[i], SAVE, simulations[i].key);
+		find_answer(answers, simulations[i].key, &calls[i].text, &simulations[i].graph);
 		calls[i].size = calls[i].text ? strlen(calls[i].text) : 0;
 	}
 	cluster_call_all(calls, count, deadline);
 	for (int i = 0; i < count; i++) {
-		struct trial *trial = &trials[i];
+		struct simulation *simulation = &simulations[i];
 
-		if (trial->graph || calls[i].error || calls[i].status)
+		if (simulation->graph || calls[i].error || calls[i].status)
 			continue;
-		trial->graph = read_graph(trial);
-		if (!trial->graph)
+		simulation->graph = read_file(&simulation->saved, &(size_t){ 0 });
+		if (!simulation->graph)
 			continue;
-		add_answer(answers, trial->key, calls[i].text, trial->graph);
+		add_answer(answers, simulation->key, calls[i].text, simulation->graph);
 		learned = true;
 	}
 	if (learned)
@@ -252,13 +277,97 @@ void scheduler_try(struct trial trials[], struct cluster_call calls[], int count
 	json_decref(answers);
 }
 
-void trial_free(struct trial *trial)
+void simulation_free(struct simulation *simulation)
 {
-	free(trial->graph);
-	if (trial->cib.fd >= 0)
-		close(trial->cib.fd);
-	if (trial->saved.fd >= 0)
-		close(trial->saved.fd);
+	free(simulation->graph);
+	if (simulation->cib.fd >= 0)
+		close(simulation->cib.fd);
+	if (simulation->saved.fd >= 0)
+		close(simulation->saved.fd);
+}
+
+/* One uncached run. `ret` is what crm_simulate prints, or with `wants_cib` the CIB that it saves.
+ */
+static int simulate_once(xmlDoc *cib, const char *failing, bool wants_cib,
+	const struct deadline *deadline, xmlDoc **ret, char why[REASON_MAX])
+{
+	struct simulation simulation = { 0 };
+	struct cluster_call call;
+	xmlChar *input = NULL;
+	int r;
+
+	if (cib)
+		xmlDocDumpMemory(cib, &input, &(int){ 0 });
+	call = begin_call(&simulation, (const char *)input,
+		failing || wants_cib ? SIMULATE_OUTCOME : SIMULATE_ACTIONS);
+	if (failing)
+		add_failure(&simulation, failing);
+	cluster_call_all(&call, 1, deadline);
+	xmlFree(input);
+	if (wants_cib) {
+		free(call.text);
+		call.text = read_file(&simulation.cib, &call.size);
+	}
+	r = cluster_parse(&call, ret);
+	if (r < 0)
+		snprintf(why, REASON_MAX, "%s", call.why);
+	free(call.text);
+	simulation_free(&simulation);
+	return r;
+}
+
+int scheduler_ask(xmlDoc *cib, const char *failing, const struct deadline *deadline, xmlDoc **ret,
+	char why[REASON_MAX])
+{
+	int r = simulate_once(cib, failing, false, deadline, ret, why);
+
+	if (r < 0 || scheduler_status(*ret))
+		return r;
+	xmlFreeDoc(*ret);
+	*ret = NULL;
+	snprintf(why, REASON_MAX, "crm_simulate does not tell the cluster's state");
+	return -EBADMSG;
+}
+
+int scheduler_final_cib(
+	xmlDoc *cib, const struct deadline *deadline, xmlDoc **ret, char why[REASON_MAX])
+{
+	return simulate_once(cib, NULL, true, deadline, ret, why);
+}
+
+const xmlNode *scheduler_status(const xmlDoc *reply)
+{
+	return xml_child(xmlDocGetRootElement(reply), "cluster_status");
+}
+
+/* With --simulate, <actions> is nested in another <actions>. */
+const xmlNode *scheduler_next_action(const xmlDoc *reply, const xmlNode *last)
+{
+	const xmlNode *actions = xml_child(xmlDocGetRootElement(reply), "actions");
+	const xmlNode *next =
+		last ? xml_next(last, "rsc_action") : xml_child(actions, "rsc_action");
+
+	return next || last ? next : xml_child(xml_child(actions, "actions"), "rsc_action");
+}
+
+bool scheduler_is_idle(const xmlDoc *reply)
+{
+	const xmlNode *action = NULL;
+
+	if (status_is_changing(xml_child(scheduler_status(reply), "resources")))
+		return false;
+	while ((action = scheduler_next_action(reply, action)))
+		if (!xml_is(action, "blocked", "true")) /* a blocked action never runs */
+			return false;
+	return !xml_child(xml_child(xmlDocGetRootElement(reply), "actions"), "node_action");
+}
+
+const xmlNode *scheduler_find_node(const xmlDoc *reply, const char *name)
+{
+	xml_each (node, xml_child(scheduler_status(reply), "nodes"), "node")
+		if (!name || host_name_equal(xml_get(node, "name"), name))
+			return node;
+	return NULL;
 }
 
 char *scheduler_skip_validation(const char *text, const xmlNode *cib)

@@ -7,35 +7,50 @@
 #include <stdbool.h>
 
 #include "base/deadline.h"
-#include "cluster/cluster_state.h"
+#include "base/log.h"
 #include "cluster/cluster_tools.h"
+#include "cluster/resource_status.h"
 
-#define TRIAL_OPTION_MAX 320 /* bytes of an option with a node's name */
-#define TRIAL_KEY_MAX    65  /* bytes of a question's name, with its end */
+#define SIMULATION_OPTION_MAX 320 /* bytes of an option with a node's name */
+#define SIMULATION_KEY_MAX    65  /* bytes of a question's name, with its end */
 
-/* One question. All but the first three are filled by scheduler_try(). */
-struct trial {
+/* One run of crm_simulate. The caller sets the first three fields. */
+struct simulation {
 	const char *site; /* that fails; NULL: none */
-	const char *host; /* the only node of it that fails; NULL: all */
-	bool quorate;     /* the others keep quorum */
-	char *graph;      /* text: the <transition_graph> after the failure; NULL: not known */
+	const char *host; /* the only node of the site that fails; NULL: all */
+	bool quorate;     /* the other nodes keep quorum */
 
-	char key[TRIAL_KEY_MAX];
-	char fail[CLUSTER_NODES_MAX][TRIAL_OPTION_MAX];
+	char *graph; /* the <transition_graph> after the failure, as text; NULL: not known */
+	char key[SIMULATION_KEY_MAX];
+	char fail[CLUSTER_NODES_MAX][SIMULATION_OPTION_MAX];
 	const char *argv[CLUSTER_NODES_MAX + 8];
-	struct trial_file {
-		char option[64]; /* that names it to the scheduler */
+	int argc, failing;
+	struct simulation_file {
+		char option[64]; /* that names it to crm_simulate */
 		int fd;          /* -1: none */
-	} cib, saved;            /* in memory: its copy of the CIB, and the graph */
+	} cib, saved;            /* in memory: the scheduler's copy of the CIB, and the graph */
 };
 
 /*
- * Asks all questions at once, about a CIB and the same as text. Each call has what it said of the
- * present, for cluster_parse(), and its text is the caller's. Then trial_free().
+ * Runs the simulations in parallel on a CIB, which `text` holds too. Replies of the last minute are
+ * reused. Each call receives the present state for cluster_parse(); the caller frees its text, and
+ * calls simulation_free().
  */
-void scheduler_try(struct trial trials[], struct cluster_call calls[], int count,
+void scheduler_simulate_all(struct simulation simulations[], struct cluster_call calls[], int count,
 	const xmlNode *cib, const char *text, const struct deadline *deadline);
-void trial_free(struct trial *trial);
+void simulation_free(struct simulation *simulation);
+
+/*
+ * The state and the next actions for a CIB, or for the live cluster (NULL). `failing` is a node
+ * that is assumed lost, or NULL. The document is for xmlFreeDoc(). Returns 0, or -errno and a
+ * reason.
+ */
+int scheduler_ask(xmlDoc *cib, const char *failing, const struct deadline *deadline, xmlDoc **ret,
+	char why[REASON_MAX]);
+
+/* The same, but `ret` is the <cib> after all actions. */
+int scheduler_final_cib(
+	xmlDoc *cib, const struct deadline *deadline, xmlDoc **ret, char why[REASON_MAX]);
 
 /*
  * The CIB's text, but not to be validated: pacemaker did that when it took it, and that is half of
@@ -43,5 +58,17 @@ void trial_free(struct trial *trial);
  * and configurations of schemas before 3 must be converted; or no memory.
  */
 char *scheduler_skip_validation(const char *text, const xmlNode *cib);
+
+/* The <cluster_status> of a reply, for resource_status.h; or NULL. */
+const xmlNode *scheduler_status(const xmlDoc *reply);
+
+/* The <rsc_action> after `last`, or the first with NULL. */
+const xmlNode *scheduler_next_action(const xmlDoc *reply, const xmlNode *last);
+
+/* True if the cluster has nothing left to do. */
+bool scheduler_is_idle(const xmlDoc *reply);
+
+/* The <node> with this name, or the first with NULL; NULL if there is none. */
+const xmlNode *scheduler_find_node(const xmlDoc *reply, const char *name);
 
 #endif

@@ -250,13 +250,19 @@ void health_check(const xmlDoc *monitor, const xmlDoc *cib, struct health_proble
 	check_status(cib, ret);
 }
 
-void health_check_failback(const xmlDoc *monitor, const xmlDoc *cib, struct health_problems *ret)
+enum health_obstacle health_check_failback(
+	const xmlDoc *monitor, const xmlDoc *cib, struct health_problems *ret)
 {
 	const xmlNode *root = xmlDocGetRootElement(monitor);
 
 	check_nodes(root, ret);
+	if (ret->count)
+		return OBSTACLE_NODE;
 	check_failures(root, cib, true, ret);
+	if (ret->count)
+		return OBSTACLE_DEGRADED;
 	check_status(cib, ret);
+	return ret->count ? OBSTACLE_REPLICA : OBSTACLE_NONE;
 }
 
 /* True if the resource runs on another node than this. */

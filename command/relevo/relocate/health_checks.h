@@ -18,8 +18,11 @@ struct health_problems {
 /* Pure: nodes, options and resources of crm_mon's document, and mirrors by the CIB's status. */
 void health_check(const xmlDoc *monitor, const xmlDoc *cib, struct health_problems *ret);
 
-/* Pure: the part of it that services have to wait for before they come back: nodes and mirrors. */
-void health_check_failback(const xmlDoc *monitor, const xmlDoc *cib, struct health_problems *ret);
+enum health_obstacle { OBSTACLE_NONE, OBSTACLE_NODE, OBSTACLE_DEGRADED, OBSTACLE_REPLICA };
+
+/* The first kind of problem that a failback must wait for. Its problems go to `ret`. Pure. */
+enum health_obstacle health_check_failback(
+	const xmlDoc *monitor, const xmlDoc *cib, struct health_problems *ret);
 
 /*
  * Whether pacemaker has a fence device for the node, and it answers; each may take `patience` ms.

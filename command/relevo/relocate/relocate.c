@@ -30,6 +30,7 @@
 #include "cli/message.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/history.h"
+#include "cluster/scheduler.h"
 #include "net/connection.h"
 #include "relocate/health_checks.h"
 #include "relocate/probe.h"
@@ -321,9 +322,9 @@ static int is_away(struct relocation *run, const xmlDoc *view)
 }
 
 /* Says once what is waited for; that a mirror is degraded only if that lasts. */
-static void wait_for(struct relocation *run, const char *problem)
+static void wait_for(struct relocation *run, enum health_obstacle obstacle, const char *problem)
 {
-	if (!run->mirrors_since && strncmp(problem, "node '", 6) != 0) {
+	if (!run->mirrors_since && obstacle != OBSTACLE_NODE) {
 		cli_print_line(run->says, "Services move back when their mirrors have caught up.");
 		run->mirrors_since = deadline_now();
 	}
@@ -331,7 +332,7 @@ static void wait_for(struct relocation *run, const char *problem)
 		snprintf(run->waits, sizeof(run->waits), "%s", problem);
 		run->has_said = false;
 	}
-	if (run->has_said || (strstr(problem, "is degraded") &&
+	if (run->has_said || (obstacle == OBSTACLE_DEGRADED &&
 				     deadline_now() - run->mirrors_since < DEGRADED_MS))
 		return;
 	cli_print_line(run->says, "Waiting: %s", problem);
@@ -348,10 +349,12 @@ static int is_fit(struct relocation *run, const xmlDoc *view)
 	bool known = cluster_read(CLUSTER_MONITOR, &deadline, &monitor, why) == 0 &&
 		     cluster_read(CLUSTER_CIB, &deadline, &cib, why) == 0;
 
-	if (known)
-		health_check_failback(monitor, cib, &problems);
-	if (problems.count)
-		wait_for(run, problems.lines[0]);
+	if (known) {
+		enum health_obstacle obstacle = health_check_failback(monitor, cib, &problems);
+
+		if (obstacle != OBSTACLE_NONE)
+			wait_for(run, obstacle, problems.lines[0]);
+	}
 	xmlFreeDoc(monitor);
 	xmlFreeDoc(cib);
 	return known && !problems.count && scheduler_is_idle(view);

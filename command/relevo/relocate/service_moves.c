@@ -1,179 +1,27 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/*
- * drill_view: what the scheduler would do in a drill. It reads <cluster_status> and <actions> of
- * crm_simulate's XML (pacemaker 2.1 on).
- */
+/* service_moves: compares the scheduler's replies before and during a relocation. */
 #include "relocate/service_moves.h"
 
-#include <errno.h>
 #include <libxml/tree.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <unistd.h>
 
-#include "base/cleanup.h"
-#include "base/deadline.h"
-#include "base/file.h"
-#include "base/log.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/message.h"
-#include "cluster/cluster_tools.h"
+#include "cluster/resource_status.h"
+#include "cluster/scheduler.h"
 
-#define CIB_MOST (64 << 20) /* bytes */
-
-int scheduler_ask(xmlDoc *cib, const char *failing, const struct deadline *deadline, xmlDoc **ret,
-	char why[REASON_MAX])
-{
-	const char *argv[] = { "crm_simulate", failing ? "--simulate" : "--run", "--output-as=xml",
-		cib ? "--xml-pipe" : "--live-check", failing ? "--node-fail" : NULL, failing,
-		NULL };
-	struct cluster_call call = { .argv = argv };
-	xmlChar *input = NULL;
-	int r;
-
-	if (cib)
-		xmlDocDumpMemory(cib, &input, &(int){ 0 });
-	call.input = (const char *)input;
-	cluster_call_all(&call, 1, deadline);
-	xmlFree(input);
-	r = cluster_parse(&call, ret);
-	free(call.text);
-	if (r < 0) {
-		snprintf(why, REASON_MAX, "%s", call.why);
-		return r;
-	}
-	if (xml_child(xmlDocGetRootElement(*ret), "cluster_status"))
-		return 0;
-	xmlFreeDoc(*ret);
-	*ret = NULL;
-	snprintf(why, REASON_MAX, "crm_simulate does not tell the cluster's state");
-	return -EBADMSG;
-}
-
-int scheduler_final_cib(
-	xmlDoc *cib, const struct deadline *deadline, xmlDoc **ret, char why[REASON_MAX])
-{
-	auto_close int fd = memfd_create("relevo", MFD_CLOEXEC);
-	char option[64];
-	const char *argv[] = { "crm_simulate", "--simulate", "--quiet", "--xml-pipe", option,
-		NULL };
-	struct cluster_call call = { .argv = argv };
-	xmlChar *input = NULL;
-	int r;
-
-	snprintf(option, sizeof(option), "--save-output=/proc/%d/fd/%d", (int)getpid(), fd);
-	xmlDocDumpMemory(cib, &input, &(int){ 0 });
-	call.input = (const char *)input;
-	cluster_call_all(&call, 1, deadline);
-	xmlFree(input);
-	free(call.text);
-	call.text = file_text(strchr(option, '/'), CIB_MOST, &call.size);
-	call.size = call.text ? call.size : 0;
-	r = cluster_parse(&call, ret);
-	free(call.text);
-	if (r < 0)
-		snprintf(why, REASON_MAX, "%s", call.why);
-	return r;
-}
-
-static const xmlNode *part(const xmlDoc *view, const char *name)
-{
-	return xml_child(xml_child(xmlDocGetRootElement(view), "cluster_status"), name);
-}
-
-/* crm_simulate --simulate has <actions> once more inside of the first. */
-static const xmlNode *next_action(const xmlNode *actions, const xmlNode *last)
-{
-	const xmlNode *next =
-		last ? xml_next(last, "rsc_action") : xml_child(actions, "rsc_action");
-
-	return next || last ? next : xml_child(xml_child(actions, "actions"), "rsc_action");
-}
-
-static const xmlNode *actions_of(const xmlDoc *view)
-{
-	return xml_child(xmlDocGetRootElement(view), "actions");
-}
-
-/* "Starting", "Migrating": for what is under way, the scheduler plans nothing. */
-static bool is_changing(const xmlNode *element)
-{
-	const char *role = xml_get(element, "role");
-	size_t length = strlen(role);
-
-	if (length > 3 && strcmp(role + length - 3, "ing") == 0)
-		return true;
-	xml_each (child, element, NULL)
-		if (is_changing(child))
-			return true;
-	return false;
-}
-
-bool scheduler_is_idle(const xmlDoc *view)
-{
-	const xmlNode *action = NULL;
-
-	if (is_changing(part(view, "resources")))
-		return false;
-
-	/* A blocked one is never done. */
-	while ((action = next_action(actions_of(view), action)))
-		if (!xml_is(action, "blocked", "true"))
-			return false;
-	return !xml_child(actions_of(view), "node_action");
-}
-
-const xmlNode *scheduler_find_node(const xmlDoc *view, const char *name)
-{
-	const xmlNode *node = xml_child(part(view, "nodes"), "node");
-
-	while (node && name && !xml_is(node, "name", name))
-		node = xml_next(node, "node");
-	return node;
-}
-
-/* True if an instance below the element is active on the node. */
-static bool runs_on(const xmlNode *element, enum move_kind kind, const char *name)
-{
-	if (xml_named(element, "resource")) {
-		if (!xml_is(element, "active", "true") || xml_is(element, "role", "Starting") ||
-			(kind == MOVE_PROMOTED && !cib_is_promoted(element)))
-			return false;
-		xml_each (node, element, "node")
-			if (xml_is(node, "name", name))
-				return true;
-		return false;
-	}
-	xml_each (child, element, NULL)
-		if (runs_on(child, kind, name))
-			return true;
-	return false;
-}
-
+/* The nodes on which a service has started, as "a b". */
 static void read_place(
 	const xmlDoc *view, const xmlNode *element, enum move_kind kind, char place[PLACE_MAX])
 {
-	size_t used = 0;
+	const xmlNode *status = scheduler_status(view);
+	struct resource_places places = status_places(status, element);
 
-	place[0] = '\0';
-	for (const xmlNode *node = xml_child(part(view, "nodes"), "node"); node && element;
-		node = xml_next(node, "node"))
-		if (runs_on(element, kind, xml_get(node, "name")) && used < PLACE_MAX)
-			used += (size_t)snprintf(place + used, PLACE_MAX - used, "%s%s",
-				used ? " " : "", xml_get(node, "name"));
-}
-
-static const xmlNode *find_element(const xmlNode *parent, const char *id)
-{
-	const xmlNode *found = NULL;
-
-	for (const xmlNode *child = xml_child(parent, NULL); child && !found;
-		child = xml_next(child, NULL))
-		found = xml_is(child, "id", id) ? child : find_element(child, id);
-	return found;
+	status_format_nodes(status,
+		kind == MOVE_PROMOTED ? places.started_promoted : places.started, place, PLACE_MAX);
 }
 
 static void add_service(
@@ -218,10 +66,10 @@ void service_moves_begin(xmlDoc *view, struct service_moves *ret)
 	int most;
 
 	*ret = (struct service_moves){ .document = view };
-	most = add_services(ret, part(view, "resources"), NULL);
+	most = add_services(ret, xml_child(scheduler_status(view), "resources"), NULL);
 	ret->each = calloc((size_t)most + 1, sizeof(*ret->each));
 	if (ret->each)
-		add_services(ret, part(view, "resources"), NULL);
+		add_services(ret, xml_child(scheduler_status(view), "resources"), NULL);
 }
 
 void service_moves_free(struct service_moves *services)
@@ -238,7 +86,7 @@ static bool concerns(const struct service_move *service, const char *name)
 
 	snprintf(plain, sizeof(plain), "%.*s", (int)strcspn(name, ":"), name);
 	return strcmp(service->id, name) == 0 || strcmp(service->id, plain) == 0 ||
-	       (service->kind != MOVE_PRIMITIVE && find_element(service->element, plain));
+	       (service->kind != MOVE_PRIMITIVE && status_find_resource(service->element, plain));
 }
 
 static enum move_change change_of(const struct service_move *service, const xmlNode *action)
@@ -266,7 +114,7 @@ void service_moves_predict(struct service_moves *services, const xmlDoc *view)
 {
 	const xmlNode *action = NULL;
 
-	while ((action = next_action(actions_of(view), action)))
+	while ((action = scheduler_next_action(view, action)))
 		for (int i = 0; i < services->count; i++) {
 			struct service_move *service = &services->each[i];
 			enum move_change change;
@@ -283,13 +131,14 @@ void service_moves_predict(struct service_moves *services, const xmlDoc *view)
 
 void service_moves_update(struct service_moves *services, const xmlDoc *view, long long then)
 {
-	const xmlNode *resources = part(view, "resources");
+	const xmlNode *resources = xml_child(scheduler_status(view), "resources");
 
 	for (int i = 0; i < services->count; i++) {
 		struct service_move *service = &services->each[i];
 		char place[PLACE_MAX];
 
-		read_place(view, find_element(resources, service->id), service->kind, place);
+		read_place(
+			view, status_find_resource(resources, service->id), service->kind, place);
 		service->left |= strcmp(place, service->home) != 0;
 		if (service->stay_count && strcmp(place, move_current_place(service)) == 0)
 			continue;

@@ -10,9 +10,6 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-#include "base/deadline.h"
-#include "base/log.h"
-
 #define PLACE_MAX 128
 #define STAYS_MAX 24
 
@@ -45,24 +42,6 @@ struct service_moves {
 	int count;
 	xmlDoc *document;
 };
-
-/*
- * Asks the scheduler about the configuration in `cib`, or that of now (NULL); `failing` is a node
- * whose loss it assumes, or NULL. The document is for xmlFreeDoc(). 0 or -errno, and a line in
- * `why`.
- */
-int scheduler_ask(xmlDoc *cib, const char *failing, const struct deadline *deadline, xmlDoc **ret,
-	char why[REASON_MAX]);
-
-/* The same of a configuration, but `ret` is that with the state when all is done: a <cib>. */
-int scheduler_final_cib(
-	xmlDoc *cib, const struct deadline *deadline, xmlDoc **ret, char why[REASON_MAX]);
-
-/* True if the cluster has nothing left to do. */
-bool scheduler_is_idle(const xmlDoc *view);
-
-/* The node's element, or NULL; without a name the first one's. */
-const xmlNode *scheduler_find_node(const xmlDoc *view, const char *name);
 
 /* All services but the fence devices, where they are now. Takes the document. */
 void service_moves_begin(xmlDoc *view, struct service_moves *ret);

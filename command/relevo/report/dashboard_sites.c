@@ -23,6 +23,7 @@
 #include "cluster/fencing_time.h"
 #include "cluster/forecast.h"
 #include "cluster/replica_state.h"
+#include "cluster/resource_status.h"
 #include "cluster/votes.h"
 #include "report/html.h"
 #include "report/status_format.h"
@@ -111,8 +112,8 @@ static void put_service(const struct cluster_state *picture, const struct cluste
 {
 	bool lost = are_lost(picture, service->on & nodes), cares = service->degraded & nodes;
 	char place[CELL], mirror[CELL], age[64];
+	bool is_redundant = status_mirror(picture, service, mirror);
 
-	status_mirror(picture, service, mirror);
 	status_nodes(picture, service->on & nodes, place, sizeof(place));
 	html_printf(to, "<li class=\"%s\"><b>%s%s</b>",
 		lost                         ? "down"
@@ -130,7 +131,7 @@ static void put_service(const struct cluster_state *picture, const struct cluste
 			html_printf(to, ", may run or not");
 		else if (service->since)
 			html_printf(to, ", %s", format_age(now - service->since, age, sizeof(age)));
-		if (!lost && *mirror && strcmp(mirror, "good") != 0)
+		if (!lost && !is_redundant)
 			html_printf(to, ", mirror %s", mirror);
 		if (!service->managed)
 			html_printf(to, ", unmanaged");
@@ -352,13 +353,14 @@ static void put_mirror(const struct cluster_state *picture, int mirror, const ch
 	if (resync)
 		fprintf(to, "<progress max=\"100\" value=\"%.1f\"></progress>", atof(resync));
 	for (int i = 0; i < picture->nodes; i++) {
-		char words[256];
+		struct replica_state replica;
 
 		if (!((own->on | own->copies) >> i & 1))
 			continue;
-		picture_copy_fault(picture, mirror, i, words, sizeof(words));
-		if (*words)
-			html_printf(to, "<small>%s %s</small>", picture->node[i].name, words);
+		replica = replica_state(picture, mirror, i);
+		if (replica.blocks_failover)
+			html_printf(
+				to, "<small>%s %s</small>", picture->node[i].name, replica.problem);
 	}
 	html_printf(to, "</li>\n");
 }
@@ -374,8 +376,7 @@ static void put_mirrors(const struct cluster_state *picture, FILE *to)
 	for (int i = 0; i < picture->mirrors; i++) {
 		char state[CELL];
 
-		status_mirror(picture, &picture->service[picture->mirror[i].service], state);
-		if (strcmp(state, "good") != 0)
+		if (!status_mirror(picture, &picture->service[picture->mirror[i].service], state))
 			put_mirror(picture, i, state, to);
 		else if (good++ < NAMES)
 			html_printf(to, "<li class=\"well\"><b>%s</b> \u21c4 good</li>\n",

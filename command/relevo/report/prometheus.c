@@ -249,15 +249,12 @@ static void show_copies(const struct view *view)
 		const struct cluster_service *service = &view->picture->service[one->service];
 
 		for (int i = 0; i < view->picture->nodes; i++) {
-			char words[256];
-
 			if (!((service->on | service->copies) >> i & 1))
 				continue;
-			picture_copy_problem(view->picture, mirror, i, words, sizeof(words));
 			sample(view,
 				LABELS("mirror", one->resource, "node",
 					view->picture->node[i].name),
-				!*words);
+				!replica_state(view->picture, mirror, i).has_problem);
 		}
 	}
 }

@@ -12,6 +12,7 @@
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/replica_state.h"
+#include "cluster/resource_status.h"
 #include "cluster/votes.h"
 #include "ring/ring_ask.h"
 
@@ -26,7 +27,7 @@ void status_nodes(const struct cluster_state *picture, node_set set, char *text,
 				picture->node[i].name);
 }
 
-void status_mirror(
+bool status_mirror(
 	const struct cluster_state *picture, const struct cluster_service *service, char *cell)
 {
 	bool alone = false;
@@ -42,30 +43,33 @@ void status_mirror(
 
 		if (resync) {
 			snprintf(cell, CELL, "%.*s", (int)strcspn(resync, " "), resync);
-			return;
+			return false;
 		}
 		for (int node = 0; node < picture->nodes; node++) {
-			char words[64];
+			bool blocks;
 
 			if (!((own->on | own->copies) >> node & 1) ||
 				picture->node[node].state == NODE_LOST)
 				continue;
 			copies++;
-			picture_copy_fault(picture, mirror, node, words, sizeof(words));
-			alone |= *words &&
+			blocks = replica_state(picture, mirror, node).blocks_failover;
+			alone |= blocks &&
 				 node == only; /* it misses the others, and is good itself */
-			if (*words && node != only) {
+			if (blocks && node != only) {
 				snprintf(
 					cell, CELL, "NOT good on %.128s", picture->node[node].name);
-				return;
+				return false;
 			}
 		}
 	}
-	if (service->mirrors)
-		snprintf(cell, CELL, "%s",
-			copies > service->mirrors && !alone ? "good"
-			: copies                            ? "ONE COPY"
-							    : "NOT UP");
+	if (!service->mirrors)
+		return true;
+	if (copies > service->mirrors && !alone) {
+		snprintf(cell, CELL, "good");
+		return true;
+	}
+	snprintf(cell, CELL, "%s", copies ? "ONE COPY" : "NOT UP");
+	return false;
 }
 
 void status_place(

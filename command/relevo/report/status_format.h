@@ -9,6 +9,7 @@
 #include "base/deadline.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
+#include "cluster/resource_status.h"
 
 #define CELL 256
 
@@ -19,8 +20,11 @@ void status_nodes(const struct cluster_state *picture, node_set set, char *text,
 void status_place(
 	const struct cluster_state *picture, const struct cluster_service *service, char *cell);
 
-/* How the mirrors below a service are, in a word or two; "" if it has none. */
-void status_mirror(
+/*
+ * Describes the DRBD resources below a service in a word or two; "" if it has none. Returns false
+ * if they lack redundancy.
+ */
+bool status_mirror(
 	const struct cluster_state *picture, const struct cluster_service *service, char *cell);
 
 /* True for a mirror that a service on top of it shows already. */

@@ -12,6 +12,7 @@
 #include "cluster/fencing_time.h"
 #include "cluster/forecast.h"
 #include "cluster/replica_state.h"
+#include "cluster/resource_status.h"
 #include "report/outage_log.h"
 #include "report/problems.h"
 
@@ -59,14 +60,14 @@ static json_t *mirrors_json(
 		json_t *good = json_array(), *bad = json_object();
 
 		for (int node = 0; node < picture->nodes; node++) {
-			char words[256];
+			struct replica_state replica;
 
 			if (!((own->on | own->copies) >> node & 1))
 				continue;
-			picture_copy_problem(picture, mirror, node, words, sizeof(words));
-			if (*words)
-				json_object_set_new(
-					bad, picture->node[node].name, json_string(words));
+			replica = replica_state(picture, mirror, node);
+			if (replica.has_problem)
+				json_object_set_new(bad, picture->node[node].name,
+					json_string(replica.problem));
 			else
 				json_array_append_new(good, json_string(picture->node[node].name));
 		}

@@ -21,6 +21,7 @@
 #include "cluster/fencing_time.h"
 #include "cluster/forecast.h"
 #include "cluster/replica_state.h"
+#include "cluster/resource_status.h"
 #include "cluster/watchdog_timeouts.h"
 #include "relocate/timed_constraints.h"
 #include "report/outage_log.h"
@@ -230,10 +231,9 @@ static void show_split(const struct cluster_state *picture, FILE *to)
 {
 	for (int i = 0; i < picture->mirrors; i++)
 		for (int node = 0; node < picture->nodes; node++) {
-			char words[256], name[CELL];
+			char name[CELL];
 
-			picture_copy_problem(picture, i, node, words, sizeof(words));
-			if (!strstr(words, "split brain"))
+			if (!replica_state(picture, i, node).is_split_brain)
 				continue;
 			fprintf(to,
 				"(The halves of %s have different data. \"Here\" is the node that its line names. Give up "

@@ -27,6 +27,7 @@
 #include "cluster/cluster_tools.h"
 #include "cluster/corosync_conf.h"
 #include "cluster/drain_state.h"
+#include "cluster/scheduler.h"
 #include "cluster/watchdog_levels.h"
 #include "cluster/watchdog_timeouts.h"
 #include "guest/drbd_edit.h"

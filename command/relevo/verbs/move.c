@@ -27,6 +27,7 @@
 #include "cluster/drain_state.h"
 #include "cluster/history.h"
 #include "cluster/replica_state.h"
+#include "cluster/scheduler.h"
 #include "ocf/param.h"
 #include "relocate/relocate.h"
 #include "relocate/relocation_record.h"
@@ -272,21 +273,21 @@ static enum lack find_lack(const struct cluster_state *picture,
 	for (int i = 0; i < service->mirrors; i++) {
 		int mirror = service->mirror[i], only = last_good_replica(picture, mirror);
 		const char *resync = replica_resync_progress(picture, mirror);
-		char problem[256];
+		struct replica_state replica = replica_state(picture, mirror, node);
 
-		picture_copy_fault(picture, mirror, node, problem, sizeof(problem));
 		if (resync)
-			snprintf(problem, sizeof(problem), "is %.*s synchronised",
+			snprintf(replica.problem, sizeof(replica.problem), "is %.*s synchronised",
 				(int)strcspn(resync, " "), resync);
-		else if (!*problem && only >= 0 && only != node)
-			snprintf(problem, sizeof(problem), "is not up to date");
-		if (!*problem)
+		else if (!replica.blocks_failover && only >= 0 && only != node)
+			snprintf(replica.problem, sizeof(replica.problem), "is not up to date");
+		else if (!replica.blocks_failover)
 			continue;
 		snprintf(words, REASON_MAX, "mirror %.60s on %.60s %.200s",
-			picture->mirror[mirror].resource, picture->node[node].name, problem);
-		return strstr(problem, "split brain") ? LACK_SPLIT
-		       : resync                       ? LACK_RESYNC
-						      : LACK_FAULT;
+			picture->mirror[mirror].resource, picture->node[node].name,
+			replica.problem);
+		if (resync)
+			return LACK_RESYNC;
+		return replica.is_split_brain ? LACK_SPLIT : LACK_FAULT;
 	}
 	return LACK_NONE;
 }

@@ -24,6 +24,7 @@
 #include "cluster/cluster_tools.h"
 #include "cluster/drain_state.h"
 #include "cluster/history.h"
+#include "cluster/scheduler.h"
 #include "relocate/health_checks.h"
 #include "relocate/relocate.h"
 #include "relocate/relocate_site.h"

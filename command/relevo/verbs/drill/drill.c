@@ -22,6 +22,7 @@
 #include "cli/subcommand.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/drain_state.h"
+#include "cluster/scheduler.h"
 #include "ocf/param.h"
 #include "relocate/health_checks.h"
 #include "relocate/probe.h"

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* resource_status: the only reader of the resources in <cluster_status>. */
+#include "cluster/resource_status.h"
+
+#include <libxml/tree.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/host_name.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+
+static int node_number(const xmlNode *status, const char *name)
+{
+	int number = 0;
+
+	xml_each (node, xml_child(status, "nodes"), "node") {
+		if (host_name_equal(xml_get(node, "name"), name))
+			return number;
+		if (++number == CLUSTER_NODES_MAX)
+			break;
+	}
+	return -1;
+}
+
+void status_format_nodes(const xmlNode *status, node_set nodes, char *text, size_t size)
+{
+	size_t used = 0;
+
+	*text = '\0';
+	xml_each (node, xml_child(status, "nodes"), "node") {
+		if (nodes & 1 && used < size)
+			used += (size_t)snprintf(text + used, size - used, "%s%s", used ? " " : "",
+				xml_get(node, "name"));
+		nodes >>= 1;
+	}
+}
+
+const xmlNode *status_find_resource(const xmlNode *parent, const char *id)
+{
+	xml_each (child, parent, NULL) {
+		const xmlNode *found =
+			xml_is(child, "id", id) ? child : status_find_resource(child, id);
+
+		if (found)
+			return found;
+	}
+	return NULL;
+}
+
+static struct resource_places leaf_places(const xmlNode *status, const xmlNode *leaf)
+{
+	struct resource_places places = { 0 };
+	node_set active = 0;
+
+	if (!xml_is(leaf, "active", "true"))
+		return places;
+	xml_each (node, leaf, "node") {
+		int number = node_number(status, xml_get(node, "name"));
+
+		if (number >= 0)
+			active |= 1ULL << number;
+	}
+	if (!xml_is(leaf, "failed", "true"))
+		places.all = places.some = active;
+	if (!xml_is(leaf, "role", "Starting"))
+		places.started = active;
+	if (cib_is_promoted(leaf)) {
+		places.promoted = places.all;
+		places.started_promoted = places.started;
+	}
+	return places;
+}
+
+/* Adds all sets but `all`, whose meaning depends on the kind of the parent. */
+static void add_places(struct resource_places *sum, struct resource_places part)
+{
+	sum->some |= part.some;
+	sum->promoted |= part.promoted;
+	sum->started |= part.started;
+	sum->started_promoted |= part.started_promoted;
+}
+
+/*
+ * A bundle's replica: its container, address and connection are on a node, and the service is on
+ * the guest node that has the connection's name.
+ */
+static struct resource_places replica_places(const xmlNode *status, const xmlNode *replica)
+{
+	struct resource_places places = { 0 };
+	node_set guests = 0;
+	bool whole = true;
+
+	xml_each (child, replica, NULL) {
+		struct resource_places part = leaf_places(status, child);
+		int guest = node_number(status, xml_get(child, "id"));
+
+		guests |= guest < 0 ? 0 : 1ULL << guest;
+		add_places(&places, part);
+		whole = whole && part.some;
+	}
+	places.all = whole ? places.some & guests : 0;
+	return places;
+}
+
+struct resource_places status_places(const xmlNode *status, const xmlNode *element)
+{
+	bool together = xml_named(element, "group");
+	struct resource_places places = { .all = together ? ~0ULL : 0 };
+
+	if (xml_named(element, "resource"))
+		return leaf_places(status, element);
+	if (xml_named(element, "replica"))
+		return replica_places(status, element);
+	xml_each (child, element, NULL) {
+		struct resource_places part = status_places(status, child);
+
+		places.all = together ? places.all & part.all : places.all | part.all;
+		add_places(&places, part);
+	}
+	places.all &= places.some;
+	return places;
+}
+
+struct resource_places status_part_places(
+	const xmlNode *status, const xmlNode *element, const char *primitive)
+{
+	size_t length = strlen(primitive);
+	const char *id = xml_get(element, "id");
+	struct resource_places places = { 0 };
+
+	if (xml_named(element, "resource"))
+		return strncmp(id, primitive, length) == 0 && (!id[length] || id[length] == ':')
+			       ? leaf_places(status, element)
+			       : places;
+	xml_each (child, element, NULL) {
+		struct resource_places part = status_part_places(status, child, primitive);
+
+		places.all |= part.all;
+		places.promoted |= part.promoted;
+	}
+	return places;
+}
+
+bool status_is_starting(const xmlNode *element)
+{
+	xml_each (child, element, NULL)
+		if (status_is_starting(child))
+			return true;
+	return xml_is(element, "role", "Starting");
+}
+
+bool status_is_managed(const xmlNode *element)
+{
+	bool together = xml_named(element, "group") || xml_named(element, "replica");
+	const xmlNode *child = xml_named(element, "resource") ? NULL : xml_child(element, NULL);
+
+	if (xml_is(element, "managed", "false"))
+		return false;
+	if (!child)
+		return true;
+	for (; child; child = xml_next(child, NULL))
+		if (status_is_managed(child) != together)
+			return !together;
+	return together;
+}
+
+bool status_is_changing(const xmlNode *element)
+{
+	const char *role = xml_get(element, "role");
+	size_t length = strlen(role);
+
+	if (length > 3 && strcmp(role + length - 3, "ing") == 0)
+		return true;
+	xml_each (child, element, NULL)
+		if (status_is_changing(child))
+			return true;
+	return false;
+}

@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Where resources run, according to the <cluster_status> of Pacemaker's scheduler. Pure. */
+#ifndef RELEVO_RESOURCE_STATUS_H
+#define RELEVO_RESOURCE_STATUS_H
+
+#include <libxml/tree.h>
+#include <stdbool.h>
+#include <stddef.h>
+
+#define CLUSTER_NODES_MAX 64
+
+/* A bit for each node, in the order of the status. */
+typedef unsigned long long node_set;
+
+struct resource_places {
+	/* Failed instances do not count in these. */
+	node_set all;  /* every member runs there */
+	node_set some; /* a member runs there */
+	node_set promoted;
+	/* Failed instances count in these, and starting instances do not. */
+	node_set started, started_promoted;
+};
+
+/* The element with this id anywhere below `parent`, or NULL. */
+const xmlNode *status_find_resource(const xmlNode *parent, const char *id);
+
+/* Writes the names of some nodes: "a b". */
+void status_format_nodes(const xmlNode *status, node_set nodes, char *text, size_t size);
+
+/* True if a resource in the element has a role such as Starting or Migrating. */
+bool status_is_changing(const xmlNode *element);
+
+/* The places of a primitive, group, clone or bundle; none for NULL. */
+struct resource_places status_places(const xmlNode *status, const xmlNode *element);
+
+/* Those of a primitive in the element, with its numbered copies. */
+struct resource_places status_part_places(
+	const xmlNode *status, const xmlNode *element, const char *primitive);
+
+bool status_is_starting(const xmlNode *element);
+
+/* False if the cluster leaves a member of a group alone, or all instances of a clone. */
+bool status_is_managed(const xmlNode *element);
+
+#endif
