@@ -123,7 +123,7 @@ $(B)/obj/tests/%.part: $(B)/obj/tests/%.o
 $(B)/units: $(call parts_of,unit)
 $(B)/fuzzers: $(call parts_of,fuzz)
 $(B)/fuzzers: private override CFLAGS += -DFUZZ -fsanitize=fuzzer
-$(B)/units $(B)/fuzzers: tests/parts.c $(B)/lib.a
+$(B)/units $(B)/fuzzers: tests/support/parts.c $(B)/lib.a
 	$(say)LINK $@
 	$(quiet)$(CC) $(CFLAGS) '-DPARTS=$(patsubst %.part,PART(%),$(notdir $(filter %.part,$^)))' \
 		$(LDFLAGS) -o $@ $(filter %.c,$^) $(filter %.part,$^) $(B)/lib.a $(LDLIBS) -ldl -lpthread
@@ -244,8 +244,9 @@ demo: deps-demo
 lab-guest lab-uml: lab-%:
 	@tests/lab/$*
 
-# What a change is likely to break; with ONLY=NAME one suite, whole.
-check: deps-$(if $(filter page docs-% relevo-hosts relevo-join,$(ONLY)),night,check)
+# What a change is likely to break; with ONLY=NAME one suite, whole. A suite that was renamed
+# (tests/runner/suites.py) is listed here under both names.
+check: deps-$(if $(filter dashboard page docs-% relevo-hosts relevo-join,$(ONLY)),night,check)
 	@$(MAKE) --no-print-directory $(parallel) lab-guest lab-uml all fakes explore
 	@tests/run $(if $(ONLY),--only $(ONLY))
 

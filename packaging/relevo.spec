@@ -75,6 +75,7 @@ export CFLAGS="${CFLAGS:-%{optflags}}" LDFLAGS="${LDFLAGS:-%{?build_ldflags}}"
 make install DESTDIR=%{buildroot} %{places}
 mkdir examples
 cp -r $(cat packaging/debian/relevo.examples) examples
+rm -r docs/examples
 for package in relevo relevo-libvirt relevo-ringd; do
 	# The manual's pages are compressed later.
 	packaging/files %{buildroot} $package %{_libexecdir}/relevo | sed 's|^|/|; s|^%{_mandir}/.*|&*|' >$package.files

@@ -27,7 +27,7 @@ MANY, IDLE_SECONDS, FLOOD_RATE, FLOOD_SECONDS = 1000, 20, 10000, 60
 
 def shell(words):
     """In a shell that knows how to make a BMC (bmc.bash)."""
-    subprocess.run(["bash", "-c", f". {calls.ROOT}/tests/bmc.bash; {words}"], check=True,
+    subprocess.run(["bash", "-c", f". {calls.ROOT}/tests/support/bmc.bash; {words}"], check=True,
                    stdin=subprocess.DEVNULL)
 
 

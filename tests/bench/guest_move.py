@@ -15,7 +15,7 @@ import domain
 import migration
 import standstill
 
-VISITORS = Path(__file__).resolve().parent.parent / "visitors.py"
+VISITORS = Path(__file__).resolve().parent.parent / "support/visitors.py"
 RUNS = 8
 RATE = 8  # a second: while it stands still, no more come than an emulated guest lets wait
 PEER = f"{calls.AGENTS}/heartbeat/VirtualDomain"

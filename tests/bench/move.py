@@ -12,7 +12,7 @@ import vrrp
 from failover import FAILURES
 from listener import NoAnswer
 
-VISITORS = Path(__file__).resolve().parent.parent / "visitors.py"
+VISITORS = Path(__file__).resolve().parent.parent / "support/visitors.py"
 RUNS = 20
 # New connections a second. A kernel that is a process answers no thousand: they would pile up.
 RATES = {"ns": 1000, "uml": 200}

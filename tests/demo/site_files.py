@@ -1,16 +1,17 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The files that the demo's nodes read, made from the examples beside this one: only paths and fence devices
+"""The files that the demo's nodes read, made from the examples in docs/examples: only paths and fence devices
 change, and that libvirt has no certificates here.
 
 Nodes see the lab's folder at /run/lab, where an administrator would have /etc/relevo.
 """
 import os
 import re
+from pathlib import Path
 
 import guest
 import pacemaker
 
-HERE = os.path.dirname(os.path.abspath(__file__))
+EXAMPLES = Path(__file__).resolve().parents[2] / "docs/examples"
 NETWORK = "192.0.2"  # the lab's network is the one that the examples name
 ADDRESS = "192.0.2.100"
 GUEST_ADDRESS = "192.0.2.150"
@@ -19,7 +20,7 @@ EXAMPLE_FOLDER, LAB_FOLDER = "/etc/relevo", "/run/lab"
 
 def install(lab, name):
     """An example's copy in the lab's folder, whose fence device is the lab's; gives its path in a node."""
-    with open(os.path.join(HERE, name)) as example:
+    with open(EXAMPLES / name) as example:
         text = example.read().replace(EXAMPLE_FOLDER, LAB_FOLDER).replace("transport=tls", "transport=tcp")
     text = re.sub(r"(?m)^(primitive|location) fence-.*\n", "", text)
     with open(lab.path / name, "w") as copy:

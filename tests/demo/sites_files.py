@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The files that the two sites of acts.py read: the example in active-active/, made to fit the lab.
+"""The files that the two sites of acts.py read: the example in docs/examples/active-active/, made to fit the lab.
 
 The lab has two guests of the four, one for each site: emulated under a kernel that is a process,
 a guest needs half a minute to boot, and four would take the two cores from each other. A lab
@@ -15,7 +15,7 @@ import watchdog
 import wire
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-EXAMPLE = os.path.join(HERE, "active-active")
+EXAMPLE = os.path.join(HERE, "../../docs/examples/active-active")
 EXAMPLE_NETWORK = "192.0.2."
 PAUSE_S = 1  # between a guest's records
 FOLDER = "/var/log"  # of a node: it outlives a power cut

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The fencing of the demo: a BMC for each node, then its watchdog. These are the settings that
-`relevo join --watchdog` writes; tests/relevo-watchdog.bats compares them."""
+`relevo join --watchdog` writes; tests/command/relevo-watchdog.bats compares them."""
 from __future__ import annotations
 
 import math
@@ -49,7 +49,7 @@ class Bmcs:
             address = f"{self.lab.config['network']}.{number}"
             folder = self.lab.path / f"bmc-{node}"
             subprocess.run(["bash", "-ec", '. "$0"; write_bmc "$@"; sed -i s/\\"admin\\"/\\"cluster\\"/ "$1/lan.conf"',
-                            TESTS / "bmc.bash", folder, address, "623",
+                            TESTS / "support/bmc.bash", folder, address, "623",
                             f"python3 -S -E -B {TESTS}/lab/chassis.py {node}"], check=True)
             self.lab.run("client", ["ip", "addr", "add", f"{address}/24", "dev", "br0"], check=True)
             for reader in self.lab.config["nodes"]:

@@ -25,7 +25,7 @@ UNIT_SECONDS = 300
 SHARES = 4  # nodes that units or fuzz targets are spread over
 CORPUS = ROOT / "build/corpus"  # what fuzzing has found of use, from one run to the next
 
-# Runs parts of a program (tests/parts.c) one after the other; what each said is between two lines of ours.
+# Runs parts of a program (tests/support/parts.c) one after the other; what each said is between two lines of ours.
 IN_TURN = """
 program=$1 seconds=$2
 shift 2

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""suites: the files tests/*.bats. The head of each says, in lines of a word and a colon, how it runs:
+"""suites: the .bats files below tests/. A suite's name is its file's stem, whatever the directory.
+The head of each says, in lines of a word and a colon, how it runs:
     in: node | uml      in a throw-away node of the lab, of that kind (node: of namespaces)
     lab: ns | uml | xen it makes a lab of that kind
     shares: a lab       ... or gets the one, made clean, that all who say so have in turn
@@ -17,6 +18,20 @@ TESTS = Path(__file__).resolve().parent.parent
 ROOT = TESTS.parent
 KINDS = ("ns", "uml", "xen")
 HEAD = 600  # characters
+# Former names, which ONLY= still accepts.
+RENAMED = {
+    "chaos": "soak-sites",
+    "configurations": "examples",
+    "drain": "standby",
+    "move": "vip-replace",
+    "page": "dashboard",
+    "ring": "ringd-cluster",
+    "roles": "acls",
+    "room": "guest-memory",
+    "twenty": "tutorial",
+    "twenty-passive": "tutorial-passive",
+    "window": "mirror-dual-primary",
+}
 
 
 class Suite:
@@ -42,5 +57,10 @@ class Suite:
         return kind in (self.lab, self.node)
 
 
-def all_suites() -> dict[str, Suite]:
-    return {path.stem: Suite(path) for path in sorted(TESTS.glob("*.bats"))}
+def all_suites(tests: Path = TESTS) -> dict[str, Suite]:
+    suites: dict[str, Suite] = {}
+    for path in sorted(tests.rglob("*.bats"), key=lambda path: path.name):
+        if path.stem in suites:
+            raise ValueError(f"two suites have one name: {suites[path.stem].path} and {path}")
+        suites[path.stem] = Suite(path)
+    return suites

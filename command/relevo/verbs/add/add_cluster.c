@@ -23,7 +23,7 @@
 
 #define OP(id, name, rest) "<op id='" id "-" name "' name='" name "' " rest "/>"
 
-/* tests/demo/active-active/cluster.crm has the same for g1. */
+/* docs/examples/active-active/cluster.crm has the same for g1. */
 static const char examples[] =
 	"<cib><configuration><resources>"
 	"<clone id='m'><meta_attributes id='m-meta'>"

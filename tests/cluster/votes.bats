@@ -1,0 +1,44 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: GPL-2.0-or-later
+# lab: ns
+# night: a lab of its own for one answer of a helper
+# votes: what corosync's own settings say of a ring that falls apart in halves.
+load ../support/node.bash
+
+setup_file() {
+	begin_lab --name votes --network 10.129.0 --nodes a,b --plain a,b
+}
+
+teardown_file() {
+	lab down
+}
+
+lab() {
+	timeout 60 "$TESTS/lab/lab" --state "$STATE" "$@"
+}
+
+votes() {
+	lab run a /usr/libexec/relevo/votes </dev/null
+}
+
+# The votes once corosync has begun anew on both nodes. Pacemaker ends first: it would fence.
+votes_with() { # WHICH NODE BREAKS TIES
+	local node
+	for node in a b; do
+		lab run $node sh -c 'kill -KILL $(pgrep -x pacemakerd)' || true
+	done
+	for node in a b; do
+		lab run $node sed -i "/two_node\|auto_tie_breaker/d; s/provider: .*/&\n\tauto_tie_breaker: 1\n\tauto_tie_breaker_node: $1/" \
+			/etc/corosync/corosync.conf
+		lab run $node sh -c 'kill -KILL $(pgrep -x corosync)'
+		until_true 20 lab run $node corosync
+	done
+	until_true 30 eval '[[ $(votes) == "ok 2 2 "*" "* ]]'
+	votes
+}
+
+@test "the node that breaks ties is the one that corosync has" {
+	[[ $(votes_with lowest) == *" expected:2 tie:1" ]]
+	[[ $(votes_with highest) == *" tie:2" ]]
+	[[ $(votes_with "7 2 1") == *" tie:2" ]]
+}

@@ -1,0 +1,171 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: GPL-2.0-or-later
+# lab: ns
+# relevo-add: `relevo add` makes a guest from a cloud image, which serves under its address. A call that
+# was killed is made again, one that fails leaves nothing. Here its disk is a file in a folder that both
+# hosts share; relevo-change.bats has one on a mirror.
+load ../support/node.bash
+load ../support/cut.bash
+
+LAB=$TESTS/lab/lab
+NETWORK=10.153.0
+IMAGE=$TESTS/../build/guest/cloud.qcow2
+
+setup_file() {
+	export STATE=$BATS_FILE_TMPDIR/state
+	"$TESTS/lab/guest" cloud
+	lab --name relevoadd --network $NETWORK --ssh --plain "" --token 1000 up
+	lab wait-online
+	mkdir "$STATE/shared"
+	# This machine's kernel has no file system of the network.
+	printf '#!/bin/sh\necho nfs\n' >"$STATE/stat"
+	chmod 755 "$STATE/stat"
+	for node in a b; do
+		lab run $node mount --bind "$(realpath "$STATE")/stat" /usr/bin/stat
+	done
+	define a mine # until its turn comes its system has booted, and hears of a shutdown
+	lab run a virsh start mine
+	lab run a virsh autostart mine
+}
+
+teardown_file() {
+	lab down
+}
+
+lab() {
+	timeout 300 "$LAB" --state "$STATE" "$@"
+}
+
+# The words for a guest, for a shell in node a.
+words() { # NAME ADDRESS
+	echo "relevo add $1 --image=$IMAGE --size=48M --memory=128M --vcpus=1 --system=linux2016 --home=b" \
+		"--address=$NETWORK.$2/24 $(place)"
+}
+
+place() {
+	echo "--hosts=a,b --folder=$(realpath "$STATE")/shared --yes"
+}
+
+# A guest that libvirt has on a node, outside of the cluster.
+define() { # NODE NAME
+	qemu-img convert -O qcow2 "$IMAGE" "$STATE/$2.qcow2"
+	cat >"$STATE/log/$1/$2.xml" <<-XML
+		<domain type='qemu'><name>$2</name><memory unit='MiB'>128</memory>
+		<os><type arch='x86_64' machine='pc'>hvm</type></os><features><acpi/></features><devices>
+		<disk type='file'><driver name='qemu' type='qcow2'/><source file='$(realpath "$STATE")/$2.qcow2'/>
+		<target dev='vda' bus='virtio'/></disk>
+		<interface type='bridge'><source bridge='br0'/><model type='virtio'/></interface>
+		</devices></domain>
+	XML
+	lab run "$1" virsh define "/var/log/$2.xml"
+	sha256sum "$STATE/$2.qcow2" >"$STATE/$2.sum"
+}
+
+runs() { # NAME NODE
+	lab run "$2" virsh list --name | grep -qx "$1"
+}
+
+page() { # ADDRESS PATH
+	lab run client curl -sfm 2 "http://$NETWORK.$1/$2"
+}
+
+serves() { # NAME ADDRESS
+	[[ $(page "$2") = "guest $1 boot"* ]]
+}
+
+has_size() { # NAME ADDRESS BYTES
+	[ "$(page "$2" disk)" = "$1 $3" ]
+}
+
+# Fails if something of the guest is left on either host.
+gone() { # NAME
+	for node in a b; do
+		run lab run $node sh -c "ls /etc/relevo /var/lib/libvirt/images $(realpath "$STATE")/shared
+			virsh list --all --name; cibadmin --query --scope configuration"
+		[[ ! $output =~ $1 ]] || fail "$node: $output"
+	done
+}
+
+type_words() { # NAME ADDRESS
+	# shellcheck disable=SC2046 # a list
+	lab run a $(words "$@")
+}
+
+@test "a guest from an image runs at home, is who its seed says, and has its size" {
+	run -0 type_words g5 155
+	[[ $output = *"g5 runs without KVM"* ]] || fail "$output"
+	until_true 90 serves g5 155
+	until_true 30 has_size g5 155 $((48 << 20))
+	run -0 lab run a crm_resource --resource g5 --locate
+	[[ $output = *"running on: b"* ]] || fail "$output"
+	run -0 lab run b head -1 /etc/relevo/g5.xml
+	[[ $output = "<domain"* ]] || fail "$output"
+	run -2 type_words g5 155
+	[[ $output = *"there is a guest 'g5'"* ]] || fail "$output"
+}
+
+# As g5 is; ended again and again before it is whole.
+come_and_go() { # STEP
+	serves g5 155 || type_words g5 155
+	prepare_cuts
+	until_whole "$1" "$(words g7 157 | cut -d' ' -f2-)" --like=g5
+	until_true 90 serves g7 157
+	[ "$(page 157 seed/meta-data | grep -c 'local-hostname: g7')" = 1 ]
+	until_whole "$1" remove g7 --yes
+	gone g7
+	serves g5 155
+}
+
+@test "another one as that is, though its calls were killed, and nothing of it after a removal" {
+	come_and_go 4
+}
+
+# bats test_tags=night
+@test "the same, killed before each single line" {
+	come_and_go 1
+}
+
+@test "a guest of another host comes as it was, and stays there untouched" {
+	define c old
+	# shellcheck disable=SC2046
+	lab run a relevo add old --from=qemu+ssh://c/system --home=b $(place)
+	runs old b
+	sha256sum --check "$STATE/old.sum"
+	run -0 lab run c virsh domstate old
+	[[ $output = "shut off"* ]] || fail "$output"
+	qemu-img compare -U "$STATE/old.qcow2" "$STATE/shared/old.qcow2"
+	run ! lab run c sh -c 'ls /run/old.*'
+	[ "$(lab run c virsh dumpxml old | grep -E '<uuid|<mac')" = "$(lab run b virsh dumpxml old | grep -E '<uuid|<mac')" ]
+}
+
+@test "a guest of this host is adopted while it runs, and starts again if that fails" {
+	mkdir "$STATE/shared/mine.qcow2" # in the way of its new disk
+	run lab run a sh -c "relevo add mine --adopt --home=a $(place)"
+	[ "$status" != 0 ] || fail "$output"
+	rmdir "$STATE/shared/mine.qcow2"
+	runs mine a
+	# shellcheck disable=SC2046
+	lab run a relevo add mine --adopt --home=a $(place)
+	runs mine a
+	run -0 lab run a virsh list --all --persistent --name
+	[[ ! $output =~ mine ]] || fail "$output"
+	[ -e "$STATE/mine.qcow2" ]
+}
+
+@test "a guest with snapshots is not adopted without them" {
+	define a kept
+	lab run a virsh snapshot-create-as kept first
+	# shellcheck disable=SC2046
+	run -2 lab run a relevo add kept --adopt --home=a $(place)
+	[[ $output = *"'kept' has the snapshot 'first'"* ]] || fail "$output"
+}
+
+@test "a guest that the cluster does not start leaves nothing, and it says so" {
+	for node in a b; do
+		lab run a crm_attribute --node $node --name standby --update on
+	done
+	run type_words g8 158
+	[ "$status" = 1 ] || fail "$status: $output"
+	[[ $output = *"it starts on a: the cluster starts it nowhere"*"all is as it was before"* ]] || fail "$output"
+	gone g8
+}

@@ -1,0 +1,599 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: GPL-2.0-or-later
+# in: node
+# relevo-doctor: makes each mistake in a configuration that is shipped, sees it found, types the command that
+# the finding names, and sees it mended; and finds nothing in the shipped ones. No cluster runs here.
+load ../support/node.bash
+
+DEMO=$EXAMPLES
+CIB="python3 -B $TESTS/support/cib.py"
+DEVICE='<primitive id="fencing" class="stonith" type="fence_ipmi"/>'
+
+setup_file() {
+	cd "$BATS_FILE_TMPDIR"
+	load_crm active-passive/cluster a b
+	cp active-passive_cluster.xml good.xml
+}
+
+setup() {
+	cd "$BATS_FILE_TMPDIR"
+	hostname elsewhere
+	cp good.xml cib.xml
+	export CIB_file=$PWD/cib.xml
+}
+
+# An example as crm reads it, in a cluster that has fencing.
+load_crm() { # EXAMPLE NODE...
+	local file=$PWD/${1/\//_}.xml
+	$CIB empty "${@:2}" >"$file"
+	grep -q stonith: "$DEMO/$1.crm" ||
+		CIB_file=$file cibadmin --create --scope resources --xml-text "$DEVICE"
+	CIB_file=$file crm configure load update "$DEMO/$1.crm"
+}
+
+# A default of all resources.
+default() { # NAME VALUE
+	cibadmin --modify --scope rsc_defaults --xml-text "<rsc_defaults><meta_attributes id='rsc-options'>
+		<nvpair id='rsc-options-$1' name='$1' value='$2'/></meta_attributes></rsc_defaults>"
+}
+no_default() { # NAME
+	cibadmin --delete --xpath "//rsc_defaults//nvpair[@name='$1']"
+}
+
+doctor() {
+	relevo doctor --cib="$CIB_file" "$@"
+}
+
+# What the last findings say to run is run as it stands, until there are none.
+mend() {
+	for _ in 1 2 3; do
+		sed -n 's/^  run:  //p' <<<"$output" >mend.sh
+		[ -s mend.sh ] || fail "no command in: $output"
+		sh -e mend.sh
+		run doctor
+		[ "$status" != 0 ] || return 0
+	done
+	fail "after three rounds still: $output"
+}
+
+finds() { # CHECK WORDS
+	run -1 doctor
+	[[ $output == *" ($1): $2"* ]] || fail "no '$1: $2' in: $output"
+}
+
+# Found, and nothing else; and mended by its command.
+finds_alone() { # CHECK WORDS
+	finds "$@"
+	[ "$(grep -c '^  why: ' <<<"$output")" = 1 ] || fail "more than that: $output"
+	mend
+}
+
+parameter() { # RESOURCE NAME VALUE
+	crm_resource --resource "$1" --set-parameter "$2" --parameter-value "$3"
+}
+
+meta() { # RESOURCE NAME VALUE
+	crm_resource --resource "$1" --meta --set-parameter "$2" --parameter-value "$3"
+}
+
+property() { # NAME VALUE
+	crm_attribute --name "$1" --update "$2"
+}
+
+without() { # ID OF A CONSTRAINT
+	cibadmin --delete --xpath "//*[@id='$1']"
+}
+
+@test "nothing is wrong with the shipped configurations" {
+	run -0 doctor
+	[[ $output == "No mistakes found."* ]]
+	load_crm active-active/cluster a b c
+	load_crm zones/zones intranet1 intranet2 office1 office2 dmz1 dmz2
+	load_crm cluster a b c
+	load_crm balancers a b c
+	load_crm balancer-pair a b c
+	for file in active-active_cluster zones_zones cluster balancers balancer-pair; do
+		run -0 relevo doctor --cib=$file.xml
+		[[ $output == "No mistakes found."* ]]
+	done
+}
+
+@test "fencing: off, without a device, on its own target; quorum ignored; maintenance" {
+	property stonith-enabled false
+	finds_alone fencing-off "fencing is off (stonith-enabled=false)"
+	without fence-b-elsewhere
+	finds_alone fence-target "fence device 'fence-b' may run on its own target, node 'b'"
+	property no-quorum-policy ignore
+	finds_alone quorum-policy "no-quorum-policy is ignore"
+	property maintenance-mode true
+	finds_alone maintenance "maintenance-mode is on"
+	meta fence-b target-role Stopped
+	finds_alone fence-device "fence device 'fence-b' for node 'b' is stopped"
+	crm_resource --resource fence-b --ban --node a
+	finds fence-device "no other node may use fence device 'fence-b' for node 'b'"
+	crm_resource --resource fence-b --clear
+	without fence-b
+	finds fence-device "no fence device is for node 'b'"
+}
+
+@test "fencing: a watchdog with a time is enough, one with 0s is none" {
+	for device in fence-a fence-b; do
+		without "$device-elsewhere"
+		without "$device"
+	done
+	property have-watchdog true
+	property stonith-watchdog-timeout 0s
+	finds fence-device "no fence device is for node 'a'"
+	property stonith-watchdog-timeout 30s
+	finds watchdog-policy "no-quorum-policy is stop"
+	property no-quorum-policy suicide
+	run -0 doctor
+	cibadmin --create --scope resources --xml-text '<primitive id="watchdog" class="stonith" type="fence_watchdog"/>'
+	run -0 doctor
+	parameter watchdog pcmk_host_list a
+	finds fence-device "no fence device is for node 'b'"
+	[[ $output != *"for node 'a'"* ]]
+}
+
+@test "failures that are never forgotten, and a move that is still in force" {
+	no_default failure-timeout
+	no_default migration-threshold
+	property start-failure-is-fatal true
+	finds_alone start-failure "nothing clears a failed start: g1, g2"
+	no_default failure-timeout
+	default migration-threshold 3
+	finds_alone migration-threshold "migration-threshold without failure-timeout: g1, g2"
+	crm_resource --resource g1 --ban --node a
+	finds_alone left-move "a move of 'g1' by hand is still in force (cli-ban-g1-on-a)"
+	crm_resource --resource g1 --ban --node a --lifetime PT1H
+	finds left-move "a move of 'g1' by hand is still in force (cli-ban-g1-on-a)"
+	sed -i 's/ end="20/ end="19/' cib.xml
+	run -0 doctor
+	cibadmin --create --scope constraints --xml-text \
+		'<rsc_location id="relevo-drain-home-g1" rsc="g1" node="a" score="0"/>'
+	finds left-move "'a' is drained, and its services run elsewhere"
+}
+
+@test "time: a guest that is killed while it shuts down, a move that is cut off" {
+	parameter g1 shutdown_timeout 150s
+	finds_alone guest-stop "guest 'g1' may take 150 s to shut down, and stop has 120 s"
+	cibadmin --delete --xpath "//primitive[@id='g2']/operations/op[@name='stop']"
+	finds_alone guest-stop "guest 'g2' has 20 s for stop"
+	cibadmin --delete --xpath "//primitive[@id='g2']/operations/op[@name='migrate_to']"
+	finds_alone timeout "migrate_to of 'g2' has 20 s, and its agent advises 120 s"
+}
+
+@test "a guest and its mirror: missing, not waited for, elsewhere, promoted by two" {
+	without g1-after-m1
+	finds_alone mirror-order "guest 'g1' does not wait for its mirror 'm1'"
+	without g1-on-m1
+	finds_alone mirror-colocation "guest 'g1' may run where its mirror 'm1' does not"
+	parameter r1 role_by cluster
+	finds_alone mirror-clone "guest 'g1' promotes its mirror 'r1', which has no role_by=consumer"
+	cibadmin --create --scope resources --xml-text "<primitive id='plain' class='ocf' provider='linbit' type='drbd'/>"
+	finds mirror-clone "mirror 'plain' is in no clone, and so on one node alone"
+	parameter g1 mirrors "r1 r3"
+	finds mirror-resource "guest 'g1' needs the DRBD resource 'r3', which no resource of the cluster starts"
+}
+
+@test "a promotable mirror: constraints without its role, and a guest that cannot move live" {
+	crm_resource --resource g1 --delete-parameter mirrors
+	crm_resource --resource r1 --delete-parameter role_by
+	meta m1 promotable true
+	finds mirror-role "constraint 'g1-after-m1' also holds for a mirror that is not promoted"
+	finds mirror-role "constraint 'g1-on-m1' also holds for a mirror that is not promoted"
+	finds live-move "guest 'g1' has allow-migrate, and its mirror 'm1' one primary at a time"
+	mend
+	run -0 cibadmin --query --xpath "//rsc_colocation[@id='g1-on-m1']"
+	[[ $output == *'with-rsc-role="Promoted"'* ]]
+}
+
+@test "files as people save them, and those that are none" {
+	cp cib.xml "it's mine.xml"
+	CIB_file="$PWD/it's mine.xml" property stonith-enabled false
+	sed -i '1s/^/\xef\xbb\xbf/; s/$/\r/' "it's mine.xml"
+	run -1 relevo doctor --cib="it's mine.xml"
+	[[ $output == *"CIB_file='it'\''s mine.xml' crm_attribute"* ]]
+	cibadmin --query --scope configuration >part.xml
+	run -0 relevo doctor --cib=part.xml
+	for input in - /dev/stdin; do
+		run relevo doctor --cib=$input < <(cat part.xml)
+		[ "$status" = 0 ] || fail "$output"
+	done
+	run -2 relevo doctor --cib="$DEMO/cluster.crm"
+	[[ $output == *"is no CIB in XML (crm's format: load it with CIB_file=new.xml"* ]]
+	bzip2 -k part.xml
+	run -2 relevo doctor --cib=part.xml.bz2
+	[[ $output == *"it is compressed: bunzip2 first"* ]]
+	for file in none.xml /dev/null .; do
+		run -2 relevo doctor --cib=$file
+		[ "${#lines[@]}" = 1 ]
+	done
+	unset CIB_file
+	mkdir -p slow
+	printf '#!/bin/sh\nexec sleep 60\n' >slow/cibadmin
+	chmod 755 slow/cibadmin
+	began=$SECONDS
+	PATH=$PWD/slow:$PATH run -2 relevo doctor --timeout=1s
+	[[ $output == *"cibadmin: Connection timed out"* ]]
+	((SECONDS - began < 8))
+	run -2 relevo doctor
+	[[ $output == "relevo: cannot read the cluster's configuration: pacemaker does not run here"* ]]
+}
+
+interface() { # NAME
+	ip link add "$1" type veth peer name "$1-far"
+	ip link set "$1" up
+	ip link set "$1-far" up
+}
+
+# What node 'a' of active/passive has: DRBD's configuration, the guests' files, the address's interface.
+a_node() {
+	hostname a
+	rm -f /etc/corosync/corosync.conf
+	ip address replace 192.0.2.1/24 dev lo
+	[ -e /proc/sys/net/ipv4/conf/br0 ] || interface br0
+	export DRBD_DRIVER_VERSION_OVERRIDE=${1-8.4.11}
+	sed 's/<SECRET>/of-this-test/' "$DEMO/active-passive/drbd.res" >r.res
+	for i in 1 2; do
+		sed "s/>g1</>g$i</; s/b01</b0$i</; s/drbd1/drbd$i/; s/:97'/:9$i'/" \
+			"$DEMO/active-active/g1.xml" >"g$i.xml"
+		parameter r$i drbdconf "$PWD/r.res"
+		parameter g$i config "$PWD/g$i.xml"
+	done
+	install -m 600 /dev/stdin bmc-b <<<password
+	parameter fence-b password_file "$PWD/bmc-b"
+	printf '%s\n' 'defaults' ' mode tcp' ' timeout connect 1s' ' timeout client 1s' ' timeout server 1s' \
+		'listen web' ' bind 127.0.0.1:8080' ' server one 127.0.0.1:8081' >haproxy.cfg
+	parameter balancer config "$PWD/haproxy.cfg"
+}
+
+# Beside what the machine below has or lacks.
+on_node() { # finds|finds_alone CHECK WORDS
+	doctor() {
+		relevo doctor --cib="$CIB_file" --skip=clock,ringd
+	}
+	"$@"
+}
+
+@test "DRBD: no policy, no handler, another handler, always two primaries, an unknown mirror" {
+	a_node
+	on_node true
+	run -0 doctor
+	[[ $output == "No mistakes found."*"checked on 'a' only. Run it there, too: b" ]]
+	sed -i '0,/disk { fencing.*/s///' r.res
+	finds drbd-fencing "DRBD resource 'r1' has neither a fencing policy nor a quorum"
+	edit
+	sed -i '0,/mirror-fence-peer fence-peer/s//crm-fence-peer.sh/' r.res
+	finds drbd-handler "DRBD resource 'r1' has another fence-peer handler: /usr/lib/drbd/crm-fence-peer.sh"
+	edit
+	sed -i '/^resource r1/,/^}/{ /handlers {/,/}/d }' r.res
+	finds drbd-handler "DRBD resource 'r1' has no fence-peer handler"
+	edit
+	sed -i '0,/protocol C;/s//protocol C; allow-two-primaries;/' r.res
+	finds drbd-primaries "DRBD resource 'r1' always allows two primaries"
+	edit
+	sed -i '0,/cram-hmac-alg sha256;/s///' r.res
+	finds drbd-secret "DRBD resource 'r1' has a shared-secret, but no cram-hmac-alg that uses it"
+	edit
+	sed -i '0,/of-this-test/s//"FooFunFactory"/' r.res
+	finds drbd-secret "DRBD resource 'r1' has the shared-secret of DRBD's manual"
+	sed -i 's/"FooFunFactory"/<SECRET>/' r.res
+	finds drbd-resource "drbdadm cannot read DRBD's configuration on 'a': $PWD/r.res:"
+	sed -i 's/<SECRET>/of-this-test/' r.res
+	# A file of its own for the second mirror, with other common options.
+	sed -n '/^resource r2/,/^}/p' r.res >"second one.res"
+	sed -i '/^resource r2/,/^}/d' r.res
+	finds drbd-resource "DRBD's configuration on 'a' has no resource 'r2', which mirror 'r2' needs"
+	parameter r2 drbdconf "$PWD/second one.res"
+	run -0 doctor
+	sed -i '0,/disk { fencing.*/s///' "second one.res"
+	finds drbd-fencing "DRBD resource 'r2' has neither a fencing policy nor a quorum"
+	[[ $output == *" && drbdadm -c '$PWD/second one.res' adjust r2"* ]] || fail "$output"
+	parameter r2 drbdconf "$PWD/r.res"
+	finds drbd-resource "DRBD's configuration on 'a' has no resource 'r2', which mirror 'r2' needs"
+	echo '}' >>r.res
+	finds drbd-resource "drbdadm cannot read DRBD's configuration on 'a': "
+}
+
+# The command changes the file, but no DRBD runs here that drbdadm could adjust.
+edit() {
+	sed -n "s|^  run:  \(.*\) && drbdadm -c $PWD/r.res adjust r1\$|\1|p" <<<"$output" >mend.sh
+	[ -s mend.sh ] || fail "no command in: $output"
+	sh -e mend.sh
+	run -0 doctor
+}
+
+@test "DRBD 9 has the policy elsewhere" {
+	a_node 9.1.7
+	sed -i 's/disk { fencing.*//; s/on a {/& node-id 0;/; s/on b {/& node-id 1;/' r.res
+	on_node finds drbd-fencing "DRBD resource 'r2' has neither a fencing policy nor a quorum"
+	sed -n 's/^  run:  \(.*\) && drbdadm -c .* adjust r[12]$/\1/p' <<<"$output" >mend.sh
+	sh -e mend.sh
+	run -0 doctor
+	[ "$(grep -c 'net { fencing resource-and-stonith;' r.res)" = 2 ]
+}
+
+@test "guests: a missing file, a disk on no mirror, below one, or of another guest, twins" {
+	a_node
+	on_node true
+	sed -i 's/drbd2/vg\/r2/' g2.xml
+	finds_alone disk-below "guest 'g2' writes to '/dev/vg/r2', on which mirror 'r2' keeps its data"
+	sed -i 's/b02</b01</' g2.xml
+	finds_alone guest-twin "guests 'g1' and 'g2' have one UUID, 7d2f6c11-9a0b-4b7e-8c52-3a5d8c1a7b01"
+	sed -i "s/<mac .*/<mac address='52:54:00:00:02:91'\/>/" g2.xml
+	finds_alone guest-twin "guests 'g1' and 'g2' have one MAC address, 52:54:00:00:02:91"
+	sed -i "s,</disk>,&<disk type='file'><source file='/srv/more.img'/><target dev='vdb'/></disk>," g2.xml
+	finds guest-disk "no mirror covers disk '/srv/more.img' of guest 'g2'"
+	sed -i "s,/srv/more.img,/dev/drbd1," g2.xml
+	finds guest-twin "guests 'g1' and 'g2' both write to '/dev/drbd1'"
+	finds guest-disk "guest 'g2' has a disk on mirror 'r1', which its parameter mirrors lacks"
+	rm g2.xml
+	finds guest-file "guest 'g2' cannot start on 'a': "
+}
+
+@test "a guest's file that hangs leaves time for the other checks" {
+	a_node
+	on_node true
+	sed -i '0,/disk { fencing.*/s///' r.res
+	mkdir -p hangs
+	printf '#!/bin/sh\ncase $2 in */g1.xml) exec sleep 60 ;; esac\nexec %s "$@"\n' "$(command -v cat)" >hangs/cat
+	chmod 755 hangs/cat
+	PATH=$PWD/hangs:$PATH finds drbd-fencing "DRBD resource 'r1' has neither a fencing policy nor a quorum"
+	[[ $output == *"not checked: $PWD/g1.xml: Connection timed out"* ]] || fail "$output"
+}
+
+@test "an address's interface: down, missing, or under another name; two nodes that race; ringd" {
+	a_node
+	on_node true
+	ip link set br0 down
+	finds_alone address-link "interface 'br0' of address 'vip' is down on 'a'"
+	ip link del br0
+	finds address-link "interface 'br0' of address 'vip' is missing on 'a'"
+	interface eth7
+	ip address add 192.0.2.1/24 dev eth7
+	finds_alone address-link "interface 'br0' of address 'vip' is missing on 'a'"
+	ip link del eth7
+	interface br0
+	printf 'quorum {\n\tprovider: corosync_votequorum\n\ttwo_node: 1\n}\n' >/etc/corosync/corosync.conf
+	finds_alone fence-race "two nodes without a third vote, and no fence device has a delay"
+	cibadmin --create --scope resources --xml-text '<primitive id="pill" class="stonith" type="fence_pill"/>'
+	run -1 doctor
+	[[ $output == *"(sbd): sbd does not run on 'a', which is fenced by it"* ]]
+	(exec -a "sbd: inquisitor" sleep 60) 3>&- &
+	until_true 5 grep -q '^sbd: inq' /proc/$!/cmdline
+	finds agent "'pill' cannot start on 'a': fence_pill: "
+	truncate -s 1M disk
+	fence_pill -d "$PWD/disk" -4 90 create
+	parameter pill devices "$PWD/disk"
+	finds_alone pill-time "stonith-timeout is 60 s, and a poison pill has worked after 90 s"
+	printf 'SBD_WATCHDOG_TIMEOUT="30"\r\n' >/etc/default/sbd
+	property stonith-watchdog-timeout 20s
+	finds_alone watchdog "stonith-watchdog-timeout is 20 s, and sbd's watchdog needs 60 s"
+	rm /etc/default/sbd
+	parameter pill pcmk_reboot_timeout 80s
+	finds_alone pill-time "pcmk_reboot_timeout is 80 s, and a poison pill has worked after 90 s"
+	property stonith-timeout 60s
+	run -0 doctor
+	kill $!
+	run -1 relevo doctor --cib="$CIB_file" --skip=clock
+	[[ $output == *"(ringd): ringd does not run on 'a'"*"  run:  systemctl enable --now ringd"* ]]
+}
+
+@test "an interface that the cluster makes before the address is not missing here" {
+	a_node
+	on_node true
+	parameter vip nic br0.90
+	finds address-link "interface 'br0.90' of address 'vip' is missing on 'a'"
+	cibadmin --create --scope resources --xml-text "<primitive id='vlan' class='ocf' provider='heartbeat' type='iface-vlan'>
+		<instance_attributes id='vlan-i'><nvpair id='vlan-l' name='vlan_interface' value='br0'/><nvpair id='vlan-n'
+		name='vlan_id' value='90'/></instance_attributes></primitive>"
+	finds address-link "interface 'br0.90' of address 'vip' is missing on 'a'"
+	cibadmin --create --scope constraints --xml-text '<rsc_colocation id="vlan-with" rsc="vip" with-rsc="vlan" score="INFINITY"/>'
+	run -0 doctor
+	without vlan-with
+	cibadmin --create --scope constraints --xml-text '<rsc_order id="vlan-first" first="vlan" then="vip"/>'
+	run -0 doctor
+	# What is there is looked at all the same.
+	ip link add br0.90 type veth peer name far90
+	finds address-link "interface 'br0.90' of address 'vip' is down on 'a'"
+	ip link del br0.90
+}
+
+# An agent whose validate-all says with which parameters it was called, and does what `does` says.
+agent() { # NAME
+	export OCF_ROOT=$PWD/ocf
+	mkdir -p "$OCF_ROOT/resource.d/test"
+	ln -sfn /usr/lib/ocf/resource.d/{relevo,pacemaker} "$OCF_ROOT/resource.d"
+	cat >"$OCF_ROOT/resource.d/test/$1" <<-'END'
+		#!/bin/sh
+		echo "$1 of $OCF_RESOURCE_INSTANCE at $OCF_CHECK_LEVEL" >>"${0%/ocf/*}/asked"
+		eval "$OCF_RESKEY_does"
+	END
+	chmod 755 "$OCF_ROOT/resource.d/test/$1"
+}
+
+primitive() { # ID TYPE DOES
+	cibadmin --create --scope resources --xml-text "<primitive id='$1' class='ocf' provider='test' type='$2'>
+		<instance_attributes id='$1-i'><nvpair id='$1-does' name='does' value='$3'/></instance_attributes></primitive>"
+}
+
+@test "agents that do not accept their parameters here: their own reason, in the time that there is" {
+	a_node
+	on_node true
+	agent app
+	primitive fine app "exit 0"
+	primitive old app "exit 3"
+	# Its agent is only a name: pacemaker itself does the work.
+	cibadmin --create --scope resources --xml-text '<primitive id="far" class="ocf" provider="pacemaker" type="remote">
+		<meta_attributes id="far-m"><nvpair id="far-r" name="target-role" value="Stopped"/></meta_attributes></primitive>'
+	run -0 doctor
+	[[ $(sort asked) == "validate-all of fine at 10"$'\n'"validate-all of old at 10" ]] || fail "$(cat asked)"
+	primitive wrong app 'echo line; echo "ocf-exit-reason:no user web" &gt;&amp;2; echo more &gt;&amp;2; exit 5'
+	finds agent "'wrong' cannot start on 'a': no user web"
+	primitive absent none ""
+	finds agent "'absent' cannot start on 'a': its agent is not installed"
+	parameter vip ip 192.0.2.300
+	finds agent "'vip' cannot start on 'a': parameter 'ip' is '192.0.2.300'"
+	rm asked
+	cibadmin --create --scope constraints --xml-text '<rsc_location id="not-here" rsc="wrong" node="A" score="-INFINITY"/>'
+	cibadmin --delete --xpath "//primitive[@id='absent']"
+	parameter vip ip 192.0.2.100
+	run -0 doctor
+	! grep wrong asked || fail "it may not run here"
+	primitive hangs app "sleep 4711; exit 0"
+	began=$SECONDS
+	run -0 doctor --timeout=4s
+	[[ $output == *"not checked: the parameters of 'hangs': its agent does not answer"* ]] || fail "$output"
+	((SECONDS - began < 15))
+	! pgrep -xf "sleep 4711" || fail "it left something"
+	rm asked
+	chmod 666 cib.xml
+	run -0 doctor
+	[[ $output == *"not checked: what the agents say: others than you can change that file"* ]] || fail "$output"
+	[ ! -e asked ]
+}
+
+# Pacemaker ignores the parameter, which many guides set.
+@test "a fence device with an action of its own is asked, and fences nobody" {
+	a_node
+	on_node true
+	truncate -s 1M pills
+	fence_pill -d "$PWD/pills" -1 1 -4 2 create
+	fence_pill -d "$PWD/pills" allocate b
+	cibadmin --create --scope resources --xml-text '<primitive id="pill" class="stonith" type="fence_pill"/>'
+	parameter pill devices "$PWD/pills"
+	parameter pill port b
+	for name in action option Action; do
+		parameter pill $name off
+		doctor --timeout=10s || true
+		run -0 fence_pill -d "$PWD/pills" list
+		[[ $output == *b*clear* ]] || fail "$name: $output"
+	done
+}
+
+@test "a file system that the cluster mounts elsewhere: its files are not missing here" {
+	a_node
+	on_node true
+	mkdir -p guests
+	mv g2.xml guests
+	parameter g2 config "$PWD/guests/g2.xml"
+	cibadmin --create --scope resources --xml-text "<primitive id='fs' class='ocf' provider='heartbeat' type='Filesystem'>
+		<instance_attributes id='fs-i'><nvpair id='fs-d' name='device' value='/dev/drbd2'/><nvpair id='fs-p'
+		name='directory' value='$PWD/guests/'/><nvpair id='fs-t' name='fstype' value='ext4'/></instance_attributes></primitive>"
+	mv guests/g2.xml saved.xml
+	finds guest-file "guest 'g2' cannot start on 'a'"
+	cibadmin --create --scope constraints --xml-text '<rsc_colocation id="fs-with" rsc="g2" with-rsc="fs" score="INFINITY"/>'
+	run -0 doctor
+	without fs-with
+	cibadmin --create --scope constraints --xml-text '<rsc_order id="fs-first" first="fs" then="g2"/>'
+	cibadmin --create --scope constraints --xml-text '<rsc_order id="fs-later" first="m2" then="fs"/>'
+	run -0 doctor
+	mount -t tmpfs guests guests
+	finds guest-file "guest 'g2' cannot start on 'a'"
+	umount -l guests
+	# The guest's file is here, and only its disk is there.
+	sed "s,dev='/dev/drbd2',file='$PWD/guests/disk'," saved.xml >g2.xml
+	grep -q guests/disk g2.xml
+	parameter g2 config "$PWD/g2.xml"
+	run -0 doctor
+	parameter fs device /dev/vg/guests
+	run -0 doctor
+	without fs-first
+	finds guest-disk "no mirror covers disk '$PWD/guests/disk' of guest 'g2'"
+}
+
+@test "a guest that libvirt or Xen also starts by itself" {
+	a_node
+	on_node true
+	mkdir -p /etc/libvirt/qemu/autostart
+	ln -s /nowhere /etc/libvirt/qemu/autostart/g3.xml
+	run -0 doctor
+	touch /etc/libvirt/qemu/autostart/g2.xml
+	finds autostart "'g2' is also started when 'a' boots, without the cluster"
+	[[ $output == *"run:  virsh --connect=qemu:///system autostart --disable g2"* ]] || fail "$output"
+	rm -r /etc/libvirt/qemu/autostart
+	mkdir -p /etc/xen/auto
+	touch /etc/xen/auto/g1.xml
+	finds_alone autostart "'g1' is also started when 'a' boots, without the cluster"
+	[ ! -e /etc/xen/auto/g1.xml ]
+}
+
+# Until it has configured br0, or given up.
+networkd() {
+	/lib/systemd/systemd-networkd >networkd.out 2>&1 3>&- &
+	daemon=$!
+	until_true 10 grep -qs ADMIN_STATE=configured "/run/systemd/netif/links/$index"
+}
+again() {
+	kill $daemon
+	wait $daemon || true
+	rm -f /run/systemd/netif/links/*
+	networkd
+}
+
+@test "systemd-networkd removes the address at each start, until the command has run" {
+	a_node
+	on_node true
+	index=$(ip -o link show dev br0 | cut -d: -f1)
+	mkdir -p /run/systemd/network /run/systemd/netif/{links,leases} /run/udev/data
+	chown -R systemd-network /run/systemd/netif
+	printf '[Match]\nName=br0\n[Network]\nAddress=192.0.2.7/24\nLinkLocalAddressing=no\nIPv6AcceptRA=no\n' \
+		>/run/systemd/network/10-netplan-br0.network
+	printf 'I:1000000\nG:systemd\nQ:systemd\nV:1\n' >"/run/udev/data/n$index" # as udev writes it
+	networkd
+	ip address add 192.0.2.100/24 dev br0
+	again
+	[[ $(ip address show dev br0) != *192.0.2.100* ]] || fail "$(cat networkd.out)"
+	finds_alone address-removed "each start of systemd-networkd, as by an update, removes address 'vip' from 'br0' on 'a'"
+	ip address add 192.0.2.100/24 dev br0
+	again
+	[[ $(ip address show dev br0) == *192.0.2.100* ]] || fail "$(cat networkd.out)"
+	folder=/etc/systemd/network/10-netplan-br0.network.d
+	printf '[Network]\r\nKeepConfiguration = dhcp\r\n' >$folder/zz.conf
+	finds address-removed "each start of systemd-networkd"
+	printf '[DHCP]\nCriticalConnection=yes\n' >$folder/relevo.conf
+	rm $folder/zz.conf
+	run -0 doctor
+	rm -r $folder
+	kill $daemon
+	wait $daemon || true
+	rm -f /run/systemd/netif/links/*
+	# NetworkManager, by what it writes of each link
+	mkdir -p /run/NetworkManager/devices /etc/NetworkManager/conf.d
+	printf '[device]\nmanaged=true\n' >"/run/NetworkManager/devices/$index"
+	printf '[device-x]\nmatch-device=interface-name:eth9\nignore-carrier=yes\n' >/etc/NetworkManager/conf.d/x.conf
+	finds_alone address-removed "NetworkManager, when the link has no carrier for some seconds, removes address 'vip' from 'br0'"
+	rm /etc/NetworkManager/conf.d/relevo-br0.conf
+	printf '[main]\nignore-carrier=*\n' >/etc/NetworkManager/conf.d/00-server.conf
+	run -0 doctor
+	rm -r /run/NetworkManager
+}
+
+@test "a file that CIB_file names is not taken for the cluster" {
+	hostname a
+	mkdir -p /var/lib/pacemaker/cib
+	cp good.xml /var/lib/pacemaker/cib/cib.xml
+	property maintenance-mode false
+	run relevo doctor
+	[[ $output == *"not checked: the other nodes: CIB_file is set, so all this is from a file"* ]] || fail "$output"
+	[[ $output != *"(unsaved)"* ]] || fail "$output"
+}
+
+@test "exit code by severity, checks that are left out, JSON" {
+	without fence-b-elsewhere
+	run -1 doctor
+	run -0 doctor --least=error
+	run -0 doctor --skip=fence-target,mtu
+	run -2 doctor --skip=fence-targets
+	[[ $output == *"'fence-targets' is no check (relevo doctor --list has their names)"* ]]
+	sed -i $'s/id="fence-b"/id="fence-b\u009b31m"/' cib.xml
+	run -1 doctor
+	[[ $output == *"fence device 'fence-b\\xc2\\x9b31m'"* ]]
+	run -1 doctor --json
+	python3 -c 'import json, sys
+found = json.load(sys.stdin)
+finding, = found["findings"]
+assert (finding["check"], finding["severity"]) == ("fence-target", "warning"), finding
+assert "fence-b\u009b31m" in finding["what"] and found["warnings"] == 1, found' <<<"$output"
+}

@@ -1,0 +1,345 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: GPL-2.0-or-later
+# lab: ns
+# relevo-join: `relevo join` makes a cluster of hosts as the installer leaves them, goes on after a call that
+# was cut off, takes in again a host that died and comes back empty, and extends rings that crm and
+# pcs have made. join-sbd has hosts without BMCs that share a disk.
+load ../support/node.bash
+load ../support/bare.bash
+
+LAB=$TESTS/lab/lab
+NETWORK=10.154.0
+
+setup_file() {
+	export STATE=$BATS_FILE_TMPDIR/state
+	lab --name relevojoin --network $NETWORK --no-cluster --ssh up
+	make_hosts
+	make_bmc a 21
+	make_bmc b 22
+	make_bmc c 23
+}
+
+teardown_file() {
+	lab down
+}
+
+lab() {
+	timeout 400 "$LAB" --state "$STATE" "$@"
+}
+
+make_host() { # NODE: it has two networks
+	make_bare "$1"
+	lab run "$1" ip addr add 10.155.0.$(($(printf '%d' "'$1") - 96))/24 dev br0
+}
+
+make_hosts() {
+	for node in a b c; do
+		make_host $node
+	done
+	lab run a sh -c '(umask 077; echo pass-w0rd >/etc/bmc)'
+}
+
+install_anew() {
+	for node in a b c; do lab kill $node; done
+	for node in a b c; do lab on $node; done
+	make_hosts
+}
+
+BMCS="--bmc=a:$NETWORK.21,b:$NETWORK.22,c:$NETWORK.23 --bmc-password-file=/etc/bmc --yes"
+
+join() { # WORDS
+	# shellcheck disable=SC2086 # a list of words
+	lab run a relevo join "$@" $BMCS
+}
+
+# Kills a call on a as soon as it says these words, or sends it another SIGNAL.
+cut_off() { # WORDS VERB...
+	lab run a sh -c "relevo ${*:2} 2>/var/log/said & left=4000; until grep -q '$1' /var/log/said; do
+		left=\$((left - 1)); [ \$left != 0 ] || { cat /var/log/said; exit 1; }; sleep 0.02; done; kill -${SIGNAL-KILL} \$!"
+}
+
+online() { # NODE "NAMES"
+	lab run "$1" crm_mon -1 | grep -qF "Online: [ $2 ]"
+}
+
+pids() { # NODE
+	lab run "$1" pgrep -x 'corosync|pacemakerd|libvirtd|ringd' | xargs
+}
+
+# Nothing is left to mend but what this machine lacks, and a real power cut.
+is_sound() { # NODE [,CHECK TO LEAVE OUT]
+	run lab run "$1" relevo doctor --skip="clock,fence-test${2-}"
+	[[ $output == "No mistakes found."* ]] || fail "$output"
+}
+
+refused() { # WORDS VERB...
+	# shellcheck disable=SC2086
+	run -2 lab run a relevo "${@:2}"
+	[[ $output == *"$1"* ]] || fail "$output"
+}
+
+@test "what is missing or wrong is named, and nothing is done" {
+	refused "its fence device is missing (--bmc=a:ADDRESS" join b --vote=c --yes
+	refused "or --vote=qnetd:c, which needs none" join b --vote=c --bmc=a:$NETWORK.21,b:$NETWORK.22 --bmc-password-file=/etc/bmc --yes
+	refused "the password of the BMCs is missing" join b --vote=c --bmc=a:$NETWORK.21 --yes
+	refused "'d' does not say what it has: cannot log in" join d --yes
+	refused "cannot join itself" join a --yes
+	refused "by its name alone" join root@b --yes
+	refused "by its name alone" join b --vote=qnetd: --yes
+	refused "'a' and 'b' have the same fence device" join b --bmc=a:$NETWORK.21,b:$NETWORK.21 --bmc-password-file=/etc/bmc --yes
+	refused "'a' and 'b' have the same fence device" join b --fence="a: fence_apc ip=$NETWORK.200 port=1; b: fence_apc ip=$NETWORK.200 port=1" --yes
+	lab run a sh -c 'echo wrong >/etc/wrong'
+	refused "the fence device of 'a' fails" join b --bmc=a:$NETWORK.21,b:$NETWORK.22 --bmc-password-file=/etc/wrong --yes
+	for node in a b c; do
+		lab run $node grep -q '^127.0.1.1' /etc/hosts
+		lab run $node test ! -e /etc/relevo -a ! -e /etc/corosync/authkey
+	done
+}
+
+# A person at a terminal on a: gives an answer to each question as it comes, and prints all that was said.
+answer() { # ANSWER...
+	lab run a python3 -c "
+import os, pty, sys, termios
+answers = sys.argv[1:]
+pid, terminal = pty.fork()
+if not pid:
+    os.execvp('relevo', ['relevo', 'join', 'b', '--vote=c'])
+said = b''
+while True:
+    try:
+        piece = os.read(terminal, 4096)
+    except OSError:
+        break
+    said += piece
+    if answers and said.endswith((b'none): ', b']: ', b'  password: ', b'] ')):
+        os.write(terminal, answers.pop(0).encode().decode('unicode_escape').encode())
+print(said.decode())
+sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))" "$@"
+}
+
+@test "a person is asked for BMCs; their password is not shown, and kept nowhere if nothing is done" {
+	run -2 answer 'n\n' "$NETWORK.21\n" '\n' 'pass-w0rd\n' "$NETWORK.22\n" '\n' '\n' "$NETWORK.23\n" '\n' '\n' 'n\n'
+	[[ $output == *"BMC of b, its address"*"password [the same]"*"/etc/hosts"*"is fenced by fence_ipmi"*"Begin?"*"nothing was done"* ]] ||
+		fail "$output"
+	[[ $output != *pass-w0rd* ]]
+	run -2 answer 'n\n' "$NETWORK.21\n" '\n' 'wrong\n' "$NETWORK.21\n" '\n' 'pass-w0rd\n' '\n'
+	[[ $output == *"the fence device of 'a' fails"*"BMC of a"*"BMC of b"*"prove that 'b' is off"* ]] || fail "$output"
+	run -130 answer 'n\n' "$NETWORK.21\n" '\n' 'pass-w0rd\n' "$NETWORK.22\n" '\n' '\x03'
+	run ! lab run a sh -c 'ls /run/relevo | grep bmc'
+}
+
+@test "cut off at each of its steps, the same command goes on" {
+	lab run b sh -c 'mkdir -p /etc/cloud/templates; echo 127.0.1.1 {{fqdn}} >/etc/cloud/templates/hosts.debian.tmpl'
+	for words in "a certificate" "pacemaker start" "see each other" "device of b answers"; do
+		# shellcheck disable=SC2086
+		cut_off "$words" join b --vote=c $BMCS
+	done
+	join b --vote=c
+	[[ $(lab run b cat /etc/cloud/templates/hosts.debian.tmpl) == "$NETWORK.1 "*a* ]]
+	for node in a b c; do
+		online $node "a b c"
+		is_sound $node
+		run ! lab run $node grep -r unfinished /etc/corosync
+		run -0 lab run $node corosync-cfgtool -s
+		[ "$(grep -c '[[:blank:]]connected' <<<"$output")" = 4 ] || fail "$output"
+	done
+}
+
+@test "a drill is not refused on the node that it empties, whose fencer does not know its device" {
+	lab run a cibadmin --create --scope resources --xml-text '<primitive id="job" class="ocf" provider="pacemaker" type="Dummy"/>'
+	lab run a crm_resource --wait
+	node=$(lab run a crm_resource --quiet --locate --resource job)
+	run -2 lab run "$node" relevo drill site "$node" --folder=/var/log/drills </dev/null
+	lab run a cibadmin --delete --xml-text '<primitive id="job"/>'
+	[[ $output == *"job stops on $node and starts on"* ]] || fail "$output"
+}
+
+@test "typed again it restarts nothing, also if the first call never came to its end" {
+	before="$(pids a) $(pids b) $(pids c)"
+	lab run a sed -i '1i # unfinished: relevo join' /etc/corosync/corosync.conf
+	join b --vote=c
+	[ "$(pids a) $(pids b) $(pids c)" = "$before" ]
+	run ! lab run a grep unfinished /etc/corosync/corosync.conf
+}
+
+@test "a host that died is refused until it is off, and comes back empty, though the call was killed" {
+	lab run a cibadmin --create --scope resources --xml-text '<primitive id="work" class="ocf" provider="pacemaker" type="Dummy"/>'
+	lab run a sh -c 'mkdir -p /etc/relevo; echo kept >/etc/relevo/notes'
+	lab run a crm_resource --resource fence-b --set-parameter pcmk_delay_base --parameter-value 20s
+	lab run b sh -c "kill -STOP \$(pgrep -x corosync)"
+	until_true 20 lab run a sh -c 'crm_mon -1 | grep -q "b: UNCLEAN"'
+	refused "the cluster cannot know that 'b' is off" join b --yes
+	refused "pacemaker runs there, in this ring" join b --is-off --yes
+	lab kill b
+	until_true 90 lab run a sh -c 'crm_mon -1 | grep -q "OFFLINE: . b"'
+	until_true 30 lab run b true
+	make_host b
+	run -2 lab run b relevo join $NETWORK.1 --yes # from the host that is empty: the cluster would be lost
+	[[ $output == *"is in a cluster of its own"*"type it there"* ]] || fail "$output"
+	refused "one vote comes at a time" join b --vote=qnetd:c --yes
+	for machine in none pc; do # the first is how libvirtd asks what qemu can do
+		lab run b qemu-system-x86_64 -S -nodefaults -display none -machine $machine,accel=tcg -daemonize \
+			-pidfile /run/$machine.pid </dev/null 3>&-
+	done
+	refused "'b' is not off, 1 guests or mirrors are in use there" join b --yes
+	lab run b pkill --pidfile /run/pc.pid
+	until_true 10 lab run b test ! -e /run/pc.pid
+	lab run a sh -c 'cat >/etc/drbd.d/r0.res' <<-END
+		resource r0 {
+			device /dev/drbd0;
+			disk /dev/vg/r0;
+			meta-disk internal;
+			on a { address $NETWORK.1:7000; }
+			on b.example.org { address $NETWORK.2:7000; }
+		}
+	END
+	refused "no mirror knows that name" join b --yes
+	lab run a rm /etc/drbd.d/r0.res
+	cut_off "pacemaker start" join b --yes
+	run -0 lab run a relevo join b --yes
+	[[ $output == *"try the fencing of the new host: relevo drill cut b --really"* ]] || fail "$output"
+	online b "a b c"
+	is_sound b
+	[ "$(lab run b cat /etc/relevo/notes)" = kept ]
+	run -0 lab run a crm_mon -1
+	[[ $output != *Failed* ]] || fail "$output"
+}
+
+sockets() {
+	echo "join b --vote=qnetd:c --yes --fence='a: fence_lab socket=/run/lab/power.sock; b: fence_lab socket=/run/lab/power.sock'"
+}
+
+@test "a ring that crm has made is extended while it works, with qnetd and switched sockets" {
+	install_anew
+	lab run b hostname kvm2
+	lab run a sh -ec "systemctl stop pacemaker corosync; rm /var/lib/pacemaker/cib/* /etc/corosync/corosync.conf
+		PYTHONPATH=/usr/lib/python3/dist-packages python3 -c 'from crmsh import corosync
+corosync.create_configuration(ringXaddr=[\"$NETWORK.1\"], mcastport=[5405], transport=\"knet\")'
+		corosync-keygen; systemctl start corosync pacemaker"
+	until_true 60 online a a
+	lab run a crm_attribute --name stonith-enabled --update false
+	lab run a cibadmin --create --scope resources --xml-text '<primitive id="work" class="ocf" provider="pacemaker" type="Dummy"/>'
+	until_true 30 lab run a sh -c 'crm_mon -1 | grep -q "work.*Started a"'
+	before=$(lab run a sh -c "pgrep -x 'corosync|pacemakerd'; stat -c '%i %z' /run/Dummy-work.state")
+	lab run a sed -i 's/^quorum {/&\n\tlast_man_standing: 1/' /etc/corosync/corosync.conf
+	run -2 lab run a sh -c "relevo $(sockets)"
+	[[ $output == *"no qnetd beside its option last_man_standing"* ]] || fail "$output"
+	lab run a sed -i /last_man_standing/d /etc/corosync/corosync.conf
+	run -0 lab run a sh -c "relevo $(sockets | sed 's/power.sock/& passwd=s3cret/g') --print"
+	[[ $output == *PASSWORD* && $output != *s3cret* ]] || fail "$output"
+	for words in "learns of its new hosts" "pacemaker start" ""; do
+		if [ -n "$words" ]; then cut_off "$words" "$(sockets)"; else lab run a sh -c "relevo $(sockets)"; fi
+	done
+	online b "a b"
+	now=$(lab run a sh -c "pgrep -x 'corosync|pacemakerd'; stat -c '%i %z' /run/Dummy-work.state")
+	[ "$now" = "$before" ] || fail "before: $before; now: $now"
+	run -0 lab run b corosync-quorumtool -s
+	[[ $output == *"Flags:"*"Quorate Qdevice"* ]] || fail "$output"
+	is_sound b ,encryption # crm's ring has none, and stays as it is
+}
+
+# bats test_tags=night
+@test "a host leaves that ring, also the one that has no name there, and comes again under another name" {
+	lab run a crm_standby --update on
+	until_true 30 lab run b sh -c 'crm_mon -1 | grep -q "work.*Started b"'
+	lab run b relevo leave a --yes
+	run -0 lab run b cibadmin --query --scope crm_config
+	[[ $output == *'"no-quorum-policy" value="stop"'* && $output != *relevo-* ]] || fail "$output"
+	run -1 lab run b sh -c "cibadmin --query --scope configuration | grep '\"a\"' || grep -w $NETWORK.1 /etc/corosync/corosync.conf"
+	lab run b sh -c 'corosync-quorumtool -s && crm_mon -1 | grep -q "work.*Started b"'
+	lab run a sh -c "hostname d; sed -i '/ a\$/d' /etc/hosts"
+	lab run b sh -c "sed -i '/ a\$/d' /etc/hosts; echo $NETWORK.1 d >>/etc/hosts"
+	lab run b sh -c '(umask 077; echo pass-w0rd >/etc/bmc)'
+	lab run b relevo join d --vote=qnetd:c --bmc=d:$NETWORK.21 --bmc-password-file=/etc/bmc --yes
+	online a "b d"
+	run -1 lab run b sh -c '{ crm_node --list; crm_mon -1 | grep OFFLINE; } | grep -w a'
+	run -0 lab run a corosync-quorumtool -s
+	[[ $output == *"Total votes:      3"*"Quorate Qdevice"* ]] || fail "$output"
+}
+
+# The lab's nodes lose all with their power. This one gets back what a disk would have, and boots from that.
+cut_power() { # NODE
+	lab run "$1" sh -c 'pkill -STOP -x "relevo|corosync|pacemaker-based"; cd /; tar -cf - $(ls -d etc/bmc etc/corosync \
+		etc/hosts etc/libvirt/libvirtd.conf etc/pki etc/relevo var/lib/pacemaker var/lib/enabled-units 2>/dev/null)' >"$STATE/disk.tar"
+	lab kill "$1"
+	lab on "$1"
+	TOKEN=1000 make_host "$1" # which starts no ring
+	lab run "$1" tar -C / -xpf - <"$STATE/disk.tar"
+	lab run "$1" sh -c '! grep -qx libvirtd-tls.socket /var/lib/enabled-units || systemctl restart libvirtd
+		systemctl start corosync pacemaker'
+}
+
+# bats test_tags=night
+@test "after a closed terminal, and a power cut here or there, the same command goes on" {
+	install_anew
+	# shellcheck disable=SC2086
+	SIGNAL=HUP cut_off "a certificate" join b --vote=c $BMCS
+	until_true 10 lab run a grep -q "the same command goes on" /var/log/said
+	for cut in "a pacemaker start" "b see each other" "a device of b answers"; do
+		# shellcheck disable=SC2086
+		SIGNAL=STOP cut_off "${cut#* }" join b --vote=c $BMCS </dev/null >/dev/null 3>&-
+		cut_power "${cut%% *}"
+		lab run a sh -c 'pkill -KILL -x relevo || :'
+	done
+	until_true 60 online a "a b c"
+	join b --vote=c
+	for node in a b c; do
+		online $node "a b c"
+		is_sound $node
+	done
+}
+
+# A switched socket that the stock fence_apc speaks with: a has its outlet 1, b 2, c 3.
+outlets() {
+	local apc="fence_apc ip=$NETWORK.200 username=apc password_script=/etc/apc"
+	echo "--fence=a: $apc port=1; b: $apc plug=2; c: $apc pcmk_host_map=c:3"
+}
+
+is_fenced() { # NODE: by its outlet, and by no other one
+	: >"$STATE/switched"
+	lab run a stonith_admin --fence "$1"
+	[ "$(cat "$STATE/switched")" = "off $1" ] || fail "$(cat "$STATE/switched")"
+	lab status | grep -q "^$1 off "
+}
+
+# bats test_tags=night
+@test "a ring of two that pcs has made gets a third vote and switched sockets, and loses and replaces a host" {
+	install_anew
+	lab run client setsid -f python3 -B "$(realpath "$TESTS")/lab/outlets.py" a b c </dev/null >"$STATE/outlets" 2>&1 3>&-
+	for node in a b c; do
+		lab run $node sh -c 'printf "#!/bin/sh\necho pass-w0rd\n" >/etc/apc; chmod 700 /etc/apc'
+	done
+	for node in a b; do # pcs has names in its ring
+		lab run $node sh -ec "systemctl stop pacemaker corosync; rm -f /var/lib/pacemaker/cib/*
+			printf '%s\n' '127.0.0.1 localhost' '$NETWORK.1 a' '$NETWORK.2 b' '$NETWORK.3 c' >/etc/hosts
+			pcs cluster setup mine a addr=a b addr=b totem token=1000 --corosync_conf /etc/corosync/corosync.conf --overwrite"
+	done
+	lab run a sh -ec 'corosync-keygen; scp -p /etc/corosync/authkey b:/etc/corosync/'
+	for node in a b; do lab run $node systemctl enable --now corosync pacemaker; done
+	until_true 60 online a "a b"
+	lab run a sh -ec 'pcs property set stonith-enabled=false; pcs resource create work ocf:pacemaker:Dummy meta resource-stickiness=9
+		pcs constraint location work prefers a'
+	until_true 30 lab run a sh -c 'crm_mon -1 | grep -q "work.*Started a"'
+	before=$(lab run a sh -c "pgrep -x 'corosync|pacemakerd'; stat -c '%i %z' /run/Dummy-work.state")
+	refused "the fence device of 'b' fails" join b --vote=c --yes "$(outlets | sed s/plug=2/plug=7/)"
+	lab run a relevo join b --vote=c --yes "$(outlets)"
+	online c "a b c"
+	is_sound c
+	run -0 lab run c pcs cluster config
+	[[ $output == *"Cluster Name: mine"*"c:"*"$NETWORK.3"* && $output != *two_node* ]] || fail "$output"
+
+	is_fenced b
+	lab on b
+	make_host b
+	lab run b sh -c 'printf "#!/bin/sh\necho pass-w0rd\n" >/etc/apc; chmod 700 /etc/apc'
+	lab run a relevo join b --yes
+	online b "a b c"
+	is_sound b
+
+	is_fenced c
+	lab run a relevo leave c --yes
+	run -0 lab run b pcs status
+	[[ $output == *"2 nodes configured"* && $output != *fence-c* ]] || fail "$output"
+	now=$(lab run a sh -c "pgrep -x 'corosync|pacemakerd'; stat -c '%i %z' /run/Dummy-work.state")
+	[ "$now" = "$before" ] || fail "before: $before; now: $now"
+}

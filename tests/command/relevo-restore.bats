@@ -1,0 +1,319 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: GPL-2.0-or-later
+# in: node
+# relevo-restore: where `relevo restore` writes the disks of a backup, and where not. With a real libvirtd,
+# and a backup as `relevo backup` makes it; relevo-backup.bats has both with a guest that runs.
+load ../support/node.bash
+load ../support/guests.bash
+
+setup_file() {
+	start_libvirtd
+}
+
+teardown_file() {
+	kill -KILL "$(cat $FILES/driver.pid)" || true
+}
+
+setup() {
+	export OCF_RESKEY_config=$BATS_TEST_TMPDIR/guest.xml
+	disk=$BATS_TEST_TMPDIR/disk
+	backup=$BATS_TEST_TMPDIR/guest-20261220T104230Z
+	guest_with $IDLE "<interface type='user'><mac address='52:54:00:77:00:70'/></interface>"
+	mkdir "$backup"
+	qemu-img convert -f raw -O qcow2 -c "$disk" "$backup/hda.qcow2"
+	cp "$OCF_RESKEY_config" "$backup"
+	(cd "$backup" && sha256sum -- * >SHA256SUMS)
+}
+
+teardown() {
+	local name
+	for name in $(virsh list --all --name); do
+		virsh undefine "$name" --keep-nvram
+	done
+	! mountpoint -q "$BATS_TEST_TMPDIR/mount" || umount "$BATS_TEST_TMPDIR/mount" # frees the disk
+	losetup -j "$disk.device" | cut -d: -f1 | xargs -r -n 1 losetup -d
+}
+
+sum_backup() {
+	(cd "$backup" && rm -f SHA256SUMS && sha256sum -- * >SHA256SUMS)
+}
+
+# Changes its XML.
+change_backup() { # FROM TO
+	python3 - "$backup/guest.xml" "$@" <<-'PY'
+		import pathlib, sys
+		file = pathlib.Path(sys.argv[1])
+		text = file.read_text()
+		assert sys.argv[2] in text, text
+		file.write_text(text.replace(sys.argv[2], sys.argv[3], 1))
+	PY
+	sum_backup
+}
+
+refused() { # WORDS ARGUMENT...
+	run --separate-stderr -2 relevo restore "${@:2}"
+	[[ ${stderr##*$'\n'} = *"$1"* ]] || fail "${*:2}: $stderr"
+}
+
+@test "a file is overwritten only with --replace, and keeps its mode" {
+	cp "$disk" "$disk.before"
+	echo other >"$disk"
+	chmod 640 "$disk"
+	refused "'$disk': it exists (--replace overwrites it)" "$backup"
+	run -0 relevo restore "$backup" --replace --stopped
+	cmp "$disk" "$disk.before"
+	[ "$(stat -c %a "$disk")" = 640 ]
+	virsh dumpxml guest | grep -q "<uuid>$UUID<"
+}
+
+@test "a new disk is for nobody else to read" {
+	mkdir "$BATS_TEST_TMPDIR/disks"
+	run -0 relevo restore "$backup" --name=copy --disks="$BATS_TEST_TMPDIR/disks" --stopped
+	[ "$(stat -c %a "$BATS_TEST_TMPDIR/disks/copy-hda.qcow2")" = 600 ]
+}
+
+@test "no disk is written of a guest that libvirt would not define" {
+	sed "s/$UUID/${UUID%1}2/" "$OCF_RESKEY_config" >"$BATS_TEST_TMPDIR/other.xml"
+	virsh define "$BATS_TEST_TMPDIR/other.xml"
+	echo other >"$disk"
+	refused "cannot restore guest 'guest': libvirt has another guest of this name, with UUID ${UUID%1}2 (undefine that" \
+		"$backup" --replace --stopped
+	virsh undefine guest
+	sed "s/<name>guest</<name>other</" "$OCF_RESKEY_config" >"$BATS_TEST_TMPDIR/other.xml"
+	virsh define "$BATS_TEST_TMPDIR/other.xml"
+	refused "libvirt has a guest 'other' with the same UUID" "$backup" --replace --stopped
+	[ "$(cat "$disk")" = other ]
+}
+
+# Of large disks that would come out after hours.
+@test "what libvirt would refuse is found before a disk is written, and what it need not refuse is changed" {
+	local disks=$BATS_TEST_TMPDIR/disks
+	mkdir "$disks"
+	change_backup "<name>" "<sysinfo type='smbios'><system><entry name='uuid'>$UUID</entry></system></sysinfo><name>"
+	mv "$backup/hda.qcow2" "$backup/sda.qcow2"
+	change_backup "<target dev='hda' bus='ide'/>" "<target dev='sda' bus='scsi'/><shareable/>"
+	run -0 relevo restore "$backup" --name=copy --disks="$disks" --stopped
+	cmp "$disk" "$disks/copy-sda.raw"
+	change_backup "<shareable/>" ""
+	change_backup "<disk type='file'" "<disk type='block' device='lun' rawio='yes'"
+	change_backup "<source file='$disk'/>" "<source dev='/dev/sdx'/>"
+	run -0 relevo restore "$backup" --name=other --disks="$disks" --stopped
+	rm "$disks"/*
+	change_backup "machine='pc'" "machine='pdp-11'"
+	refused "libvirt would not define guest 'third': " "$backup" --name=third --disks="$disks" --stopped
+	refused "libvirt would not start guest 'third': " "$backup" --name=third --disks="$disks"
+	[ -z "$(ls "$disks")" ]
+	run -0 virsh list --all --name
+	[ "$(sort <<<"$output" | xargs)" = "copy other" ] || fail "$output"
+}
+
+@test "a guest that could not start here is restored only with --stopped" {
+	change_backup "<interface type='user'>" "<interface type='bridge'><source bridge='br-none'/>"
+	refused "libvirt would not start guest 'guest': there is no bridge 'br-none' (--stopped restores it" \
+		"$backup" --replace
+	change_backup "<interface type='bridge'><source bridge='br-none'/>" "<interface type='network'><source network='lan'/>"
+	refused "libvirt would not start guest 'guest': libvirt has no network 'lan' (--stopped" \
+		"$backup" --replace
+	change_backup "</os>" "<kernel>/boot/none</kernel></os>"
+	refused "guest 'guest' cannot start here: there is no '/boot/none' (its kernel) (--stopped" "$backup" --replace
+	run -0 relevo restore "$backup" --replace --stopped
+}
+
+# Of a guest of libvirt 10.10 or newer. An older relevo looks into guest.xml, and refuses what it finds there.
+@test "a TPM goes to the place that the XML names, and a second guest has one of its own" {
+	local place=$BATS_TEST_TMPDIR/tpm
+	change_backup "</devices>" "<tpm model='tpm-tis'><backend type='emulator' version='2.0'>\
+		<source type='dir' path='$place'/></backend></tpm></devices>"
+	mv "$backup/guest.xml" "$backup/domain.xml"
+	echo "no XML" >"$backup/guest.xml"
+	echo state >"$backup/tpm2-00.permall"
+	sum_backup
+	run -0 relevo restore "$backup" --replace --stopped
+	cmp "$backup/tpm2-00.permall" "$place/tpm2-00.permall"
+	run -0 relevo restore "$backup" --name=copy --disks="$BATS_TEST_TMPDIR" --stopped
+	cmp "$backup/tpm2-00.permall" \
+		"/var/lib/libvirt/swtpm/$(virsh domuuid copy | head -n 1)/tpm2/tpm2-00.permall"
+	rm -r "$place"
+	mv "$backup/tpm2-00.permall" "$backup/tpm-state"
+	sed -i "s/type=.dir. path/type='file' path/" "$backup/domain.xml"
+	sum_backup
+	run -0 relevo restore "$backup" --replace --stopped
+	cmp "$backup/tpm-state" "$place"
+	run -0 relevo restore "$backup" --name=other --disks="$BATS_TEST_TMPDIR" --stopped
+	cmp "$backup/tpm-state" "$BATS_TEST_TMPDIR/other_TPM"
+	sed -i "s|$place|/nowhere/tpm|" "$backup/domain.xml"
+	refused "cannot write '/nowhere/tpm': No such file or directory (create it, or mount" "$backup" --replace --stopped
+}
+
+# So somebody looks into an old disk: today's guest stays as it is.
+@test "UEFI variables and a TPM that exist are overwritten only with --replace" {
+	local variables=$BATS_TEST_TMPDIR/guest_VARS.fd tpm=/var/lib/libvirt/swtpm/$UUID/tpm2/tpm2-00.permall
+	truncate -s 256K "$BATS_TEST_TMPDIR/code"
+	change_backup "</os>" "<loader readonly='yes' type='pflash'>$BATS_TEST_TMPDIR/code</loader><nvram>$variables</nvram></os>"
+	change_backup "</devices>" "<tpm model='tpm-tis'><backend type='emulator' version='2.0'/></tpm></devices>"
+	echo before >"$backup/nvram"
+	echo before >"$backup/tpm2-00.permall"
+	sum_backup
+	mkdir -p "${tpm%/*}"
+	echo today >"$variables"
+	echo today >"$tpm"
+	refused "cannot restore the UEFI variables to '$variables': it exists (--replace overwrites it, --name=NAME restores" \
+		"$backup" hda="$disk.old" --stopped
+	cp "$backup/nvram" "$variables" # which needs no change
+	refused "cannot restore the TPM to '$tpm': it exists (--replace" "$backup" hda="$disk.old" --stopped
+	[ "$(cat "$tpm")" = today ]
+	[ ! -e "$disk.old" ]
+	run -0 relevo restore "$backup" --name=copy hda="$disk.copy" --stopped
+	[ "$(cat "$BATS_TEST_TMPDIR/copy_VARS.fd" "$tpm")" = before$'\n'today ]
+	run -0 relevo restore "$backup" hda="$disk.old" --stopped --replace
+	[ "$(cat "$variables" "$tpm")" = before$'\n'before ]
+	rm -r "${tpm%/*/*}"
+}
+
+@test "a guest that libvirt has gets a disk elsewhere only with --replace" {
+	virsh define "$OCF_RESKEY_config"
+	refused "guest 'guest' has its disk 'hda' at '$disk', and not at '$disk.old' (--name=NAME restores" \
+		"$backup" hda="$disk.old" --stopped
+	[ ! -e "$disk.old" ]
+	mv "$disk" "$disk.lost"
+	run -0 relevo restore "$backup" --stopped
+	cmp "$disk" "$disk.lost"
+	run -0 relevo restore "$backup" hda="$disk.old" --stopped --replace
+	virsh dumpxml guest | grep -q "<source file='$disk.old'"
+}
+
+@test "in another user's folder no link of his is followed" {
+	local folder=$BATS_TEST_TMPDIR/theirs
+	mkdir "$folder"
+	echo precious >"$BATS_TEST_TMPDIR/precious"
+	ln -s ../precious "$folder/copy-hda.qcow2.unfinished"
+	ln -s .. "$folder/up"
+	chown -hR nobody "$folder"
+	run -0 relevo restore "$backup" --name=copy --disks="$folder" --stopped
+	qemu-img compare "$disk" "$folder/copy-hda.qcow2"
+	refused "'$folder/up/other-hda.qcow2': a link there is not root's alone" \
+		"$backup" --name=other --disks="$folder/up" --stopped
+	[ "$(cat "$BATS_TEST_TMPDIR/precious")" = precious ]
+}
+
+# There it runs, in a cluster; no cluster runs here.
+@test "whether the guest is stopped is not asked of a file that CIB_file names" {
+	export CIB_file=$BATS_TEST_TMPDIR/cib.xml
+	python3 -B "$TESTS/support/cib.py" empty a >"$CIB_file"
+	cibadmin --create --scope resources --xml-text \
+		"<primitive id='guest' class='ocf' provider='relevo' type='domain'/>"
+	run -0 relevo restore "$backup" --replace --stopped
+	[[ $output != *crm_resource* ]] || fail "$output"
+}
+
+@test "while pacemaker hangs, no disk is written of a guest that it may run" {
+	mkdir "$BATS_TEST_TMPDIR/bin"
+	printf '#!/bin/sh\nexec sleep 60\n' >"$BATS_TEST_TMPDIR/bin/cibadmin"
+	chmod 755 "$BATS_TEST_TMPDIR/bin/cibadmin"
+	cp "$disk" "$disk.before"
+	PATH=$BATS_TEST_TMPDIR/bin:$PATH refused "whether the cluster runs guest 'guest': cibadmin: Connection timed out" \
+		"$backup" --replace --stopped --timeout=2s
+	cmp "$disk" "$disk.before"
+	PATH=$BATS_TEST_TMPDIR/bin:$PATH run -0 relevo restore "$backup" --name=copy --stopped --timeout=2s \
+		--disks="$BATS_TEST_TMPDIR"
+}
+
+@test "a second guest has files, a UUID and addresses of its own, and takes no name that is used" {
+	refused "there is no place for disk 'hda' (--disks=FOLDER" "$backup" --name=copy
+	run -0 relevo restore "$backup" --name=copy --stopped --disks="$BATS_TEST_TMPDIR"
+	qemu-img compare "$disk" "$BATS_TEST_TMPDIR/copy-hda.qcow2"
+	virsh dumpxml copy >"$BATS_TEST_TMPDIR/copy.xml"
+	grep -q "<source file='$BATS_TEST_TMPDIR/copy-hda.qcow2'" "$BATS_TEST_TMPDIR/copy.xml"
+	run -1 grep -E "$UUID|52:54:00:77:00:70" "$BATS_TEST_TMPDIR/copy.xml"
+	refused "there is a guest 'copy' already" "$backup" --name=copy --disks="$BATS_TEST_TMPDIR"
+}
+
+# qemu-img is the real one, but slow.
+@test "a restore that is ended leaves no half disk, and the old one as it was" {
+	local restore code=0
+	mkdir "$BATS_TEST_TMPDIR/bin"
+	cat >"$BATS_TEST_TMPDIR/bin/qemu-img" <<-END
+		#!/bin/sh
+		[ "\$1" != convert ] || set -- "\$@" -r 1M
+		exec $(command -v qemu-img) "\$@"
+	END
+	chmod 755 "$BATS_TEST_TMPDIR/bin/qemu-img"
+	head -c 16M /dev/urandom >"$disk"
+	qemu-img convert -f raw -O qcow2 "$disk" "$backup/hda.qcow2"
+	(cd "$backup" && sha256sum hda.qcow2 guest.xml >SHA256SUMS)
+	echo other >"$disk"
+	PATH=$BATS_TEST_TMPDIR/bin:$PATH relevo restore "$backup" --replace --stopped 3>&- &
+	restore=$!
+	until_true 20 test -e "$disk.unfinished"
+	kill $restore
+	wait $restore || code=$?
+	[ $code = 143 ] || fail "$code"
+	[ ! -e "$disk.unfinished" ]
+	[ "$(cat "$disk")" = other ]
+}
+
+@test "a block device is written if it is named, large enough, and nobody uses it" {
+	local device
+	truncate -s 512K "$disk.device"
+	device=$(losetup -f --show "$disk.device") || skip "no loop device can be had here"
+	refused "'$device': it has 524288 bytes, and the disk 1048576" "$backup" --name=copy hda="$device"
+	head -c 2M /dev/urandom >"$disk.device"
+	losetup -c "$device"
+	sleep 60 3>&- <"$device" &
+	refused "'$device': process $! (sleep) uses it" "$backup" --name=copy hda="$device"
+	kill $!
+	wait $! || true
+	run -0 relevo restore "$backup" --name=copy --stopped hda="$device"
+	cmp -n 1048576 "$disk" "$device"
+	virsh dumpxml copy | grep -q "<source dev='$device'"
+	mkfs.ext4 -q "$device"
+	mkdir "$BATS_TEST_TMPDIR/mount"
+	mount "$device" "$BATS_TEST_TMPDIR/mount"
+	refused "the mount '$BATS_TEST_TMPDIR/mount' uses it" "$backup" --name=other hda="$device"
+}
+
+# For a large disk that takes an hour, in which the guest may have been started.
+@test "what has changed while checksums were compared is not overwritten" {
+	rm "$disk"
+	mkdir "$BATS_TEST_TMPDIR/bin"
+	printf '#!/bin/sh\necho new >%s\nexec %s "$@"\n' "$disk" "$(command -v sha256sum)" \
+		>"$BATS_TEST_TMPDIR/bin/sha256sum"
+	chmod 755 "$BATS_TEST_TMPDIR/bin/sha256sum"
+	PATH=$BATS_TEST_TMPDIR/bin:$PATH refused "'$disk': it exists" "$backup" --stopped
+	[ "$(cat "$disk")" = new ]
+}
+
+@test "two disks do not go to one place" {
+	python3 - "$backup/guest.xml" <<-'END'
+		import copy, sys, xml.etree.ElementTree as xml
+		tree = xml.parse(sys.argv[1])
+		devices = tree.find("devices")
+		other = copy.deepcopy(devices.find("disk"))
+		other.find("target").set("dev", "hdb")
+		devices.append(other)
+		tree.write(sys.argv[1])
+	END
+	cp "$backup/hda.qcow2" "$backup/hdb.qcow2"
+	(cd "$backup" && sha256sum -- *.xml *.qcow2 >SHA256SUMS)
+	ln -s "$disk" "$disk.link"
+	refused "disks 'hda' and 'hdb' would both go to '$disk.new'" "$backup" --stopped hda="$disk.new" hdb="$disk.new"
+	refused "disks 'hda' and 'hdb' would both go to '$disk.link'" "$backup" --replace hda="$disk" hdb="$disk.link"
+}
+
+@test "what is no whole backup is not restored, nor to places that are none" {
+	cp -r "$backup" "$backup.unfinished"
+	refused "is not whole" "$backup.unfinished"
+	refused "cannot read the backup '/nowhere': No such file" /nowhere
+	refused "is no backup: cannot read" /var/log
+	refused "'$backup.unfinished' is one folder too many (name one" "$backup" "$backup.unfinished"
+	refused "'hda=x' is not DISK=PLACE with an absolute path" "$backup" hda=x
+	refused "the backup has no disk for 'HDA=/x' (it has hda)" "$backup" HDA=/x
+	refused "'/dev/null': it is no file" "$backup" hda=/dev/null
+	refused "there is no such folder" "$backup" --name=copy --disks=/nowhere
+	refused "'a/b' cannot be a guest's name" "$backup" --name=a/b
+	echo more >>"$backup/hda.qcow2"
+	refused "is damaged: hda.qcow2: FAILED" "$backup" --replace
+	rm "$backup/hda.qcow2"
+	refused "is damaged: hda.qcow2: FAILED" "$backup" --replace
+	[ -z "$(virsh list --all --name)" ]
+}

@@ -1,0 +1,398 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: GPL-2.0-or-later
+# in: node
+# docs-facts: each command, option, path, name and figure of the manual is compared with what has it: a
+# program's help, a file, a constant. statements.py finds them all, so a new one fails until it is held here.
+load ../support/node.bash
+
+setup_file() {
+	is_throw_away || fail "this starts daemons: tests/lab/lab once bats $BATS_TEST_FILENAME"
+}
+
+setup() {
+	cd "$TESTS/.."
+	export DRBD_DRIVER_VERSION_OVERRIDE=9.2.16
+}
+
+stated() { # KIND
+	python3 -B "$TESTS/support/statements.py" "$1"
+}
+
+# Commands
+
+# The shell's own words, and a line of crm's and one of DRBD's that look like commands.
+NO_PROGRAM='for|location|fence-peer'
+# What test hosts lack, or nobody should ask; and what the pages on development have one build first.
+NOT_ASKED='semanage|subscription-manager|wget|man|reboot|build/(unit|sanitized)/.*'
+OF_THE_NIGHT='dnf|zypper'
+
+help_of() { # PROGRAM VERB
+	case $1:$2 in
+	relevo:-) relevo status --help ;;
+	relevo:*) relevo "$2" --help ;;
+	mirror-fence-peer:*) /usr/lib/drbd/$1 --help ;;
+	virsh:*) virsh help "$2" && virsh --help ;;
+	drbdadm:*) drbdadm help "$2" | sed -n '/^USAGE: drbdadm [a-z]/,$p' ;;
+	drbdsetup:*) drbdsetup help "$2" ;;
+	crm:*) # its help takes ten seconds
+		grep -oP "(def do_|command\.(name|alias)\(.*?')\K\w+" "/usr/lib/python3/dist-packages/crmsh/ui_${2% *}.py" | sed "s/^/${2% *} /"
+		;;
+	curl:*) curl --help all ;;
+	crm_mon:* | crm_resource:* | crm_attribute:* | stonith_admin:*) "$1" --help-all ;;
+	openssl:*) openssl "$2" -help 2>&1 | grep -v '^Invalid command' ;;
+	git:*) git "$2" -h 2>&1 | grep -v 'is not a git command' ;;
+	apt-get:*) apt-get --help && grep -aoE -- '--allow-[a-z-]+' /usr/lib/*/libapt-private.so.*.0 && echo -y ;;
+	dnf:config-manager) echo "$2 --set-enabled" ;; # a plugin of RHEL's
+	dnf:*) dnf "$2" --help ;;
+	zypper:*) zypper --help && zypper help "$2" ;;
+	rpmspec:*) rpmspec --help && rpm --help ;;
+	corosync-*:* | fence_virt:* | haproxy:* | ping:*) "$1" -h ;;
+	ssh:* | scp:* | ssh-keygen:*) "$1" -? ;;
+	*) "$1" --help ;;
+	esac </dev/null 2>&1 || true
+}
+
+# One letter may stand among others, in the help (-46Aa) and on the page (-1rf).
+has_option() { # HELP OPTION
+	local letter
+	grep -qE -- "(^|[^a-zA-Z-])$2([^a-zA-Z-]|\$)" "$1" && return
+	[[ $2 != --* ]] || return 1
+	for letter in $(grep -o '[[:alnum:]]' <<<"$2"); do
+		grep -qE -- "(^|[ [|,])-($letter\b|[[:alnum:]]*${letter}[[:alnum:]]*\])" "$1" || return 1
+	done
+}
+
+# Prints what is wrong with the commands on standard input.
+check_commands() {
+	local program verb option help
+	while IFS=$'\t' read -r program verb option; do
+		[[ ! $program =~ ^($NO_PROGRAM|$NOT_ASKED)$ ]] || continue
+		PATH=$PATH:/usr/lib/drbd type "$program" >/dev/null 2>&1 || { echo "no program $program"; continue; }
+		[ "$verb$option" != -- ] || continue
+		help=$BATS_TEST_TMPDIR/${program//\//_}.$verb
+		[ -e "$help" ] || help_of "$program" "$verb" >"$help"
+		[ "$verb" = - ] || grep -v '^error:\|^relevo:' "$help" | grep -qwF -- "$verb" || echo "$program has no verb $verb"
+		[[ $option = - || $option = --help && -s $help ]] || has_option "$help" "$option" || echo "$program $verb has no option $option"
+	done | sort -u
+}
+
+@test "each command is there, with its verb and its options" {
+	stated commands | grep -vE "^($OF_THE_NIGHT)	" >"$BATS_TEST_TMPDIR/commands"
+	[ "$(wc -l <"$BATS_TEST_TMPDIR/commands")" -gt 300 ]
+	run -0 check_commands <"$BATS_TEST_TMPDIR/commands"
+	[ -z "$output" ] || fail "$output"
+}
+
+# bats test_tags=night
+@test "... also those of RHEL and SUSE" {
+	run -0 check_commands < <(stated commands | grep -E "^($OF_THE_NIGHT)	" || echo none)
+	[ -z "$output" ] || fail "$output"
+}
+
+@test "a wrong program, verb or option is found" {
+	run -0 check_commands < <(printf '%s\t%s\t%s\n' crm_resorce - - crm_resource - --clean crm_mon - -1Z \
+		virsh undefined - drbdadm promote - relevo ad - crm 'node stand' - relevo drain --really)
+	[ "${#lines[@]}" = 8 ] || fail "$output"
+}
+
+@test "each option that stands alone is one of a program that the pages speak of" {
+	local verb all=$BATS_TEST_TMPDIR/all
+	{
+		for verb in $(stated commands | awk -F '\t' '$1 == "relevo" && $2 != "-" { print $2 }' | uniq); do
+			relevo "$verb" --help
+		done
+		ringd --help && tests/lab/lab --help && build/explore --help && crm_resource --help-all && virsh help migrate
+		/usr/lib/drbd/mirror-fence-peer --help && cat /usr/lib/drbd/crm-fence-peer.9.sh
+	} >"$all"
+	for option in $(stated options); do
+		has_option "$all" "$option" || fail "nothing has $option"
+	done
+}
+
+# Paths and names
+
+# All that is built or shipped, and the programs of others that the pages tell of.
+write_known() { # FILE
+	find agents command fence lib packaging Makefile docs/examples tests/{demo,explore,deps} -type f ! -name "*.pyc" -exec cat {} + >"$1"
+	cat /usr/lib/pacemaker/pacemaker-{controld,fenced} /usr/sbin/{corosync,haproxy,boothd,lvm} /sbin/drbd{adm,setup} \
+		/usr/lib/*/libpe_status.so.* /usr/lib/*/libvirt.so.0 /usr/lib/*/libvirt/connection-driver/libvirt_driver_qemu.so |
+		strings -n 3 >>"$1"
+}
+
+# What the reader makes himself: by a block that a test types, or under a name of his choice.
+is_readers() { # PATH
+	grep -qF -- "$1" "$BATS_TEST_TMPDIR"/sh/* ||
+		[[ $1 =~ ^/etc/(relevo/[a-z0-9]+\.xml|drbd\.d/[a-z0-9]+\.res|haproxy/(page\.pem|web\.env)|xen/mail\.cfg)$ ]] ||
+		[[ $1 =~ ^/etc/(NetworkManager/conf|systemd/network/.*network)\.d/relevo\.conf$ ]]
+}
+
+is_path() { # PATH KNOWN
+	local example=${1#/usr/share/doc/relevo/examples}
+	case $1 in
+	/usr/share/doc/relevo/changelog.gz) grep -q 'dh_installchangelogs.*CHANGES.md' packaging/debian/rules ;;
+	/usr/share/doc/relevo/examples*) [ -e "docs/examples$example" ] ;;
+	/etc/network/interfaces | /etc/booth/authkey) ;; # docs-typed.bats and tickets.bats use them
+	/run/relevo/window-NAME) grep -qF '"window-' "$2" ;;
+	*/NAME_VARS.fd | */g5-seed.iso | */UUID | */drills/* | */NAME.c) is_path "${1%/*}" "$2" ;;
+	*) [ -e "$1" ] || [ -e "$1.bats" ] || grep -qF -- "$1" "$2" || is_readers "$1" ;;
+	esac
+}
+
+@test "each path is there, or known to the program that uses it" {
+	mkdir "$BATS_TEST_TMPDIR/sh"
+	python3 -B tests/support/pages.py blocks sh "$BATS_TEST_TMPDIR/sh"
+	write_known "$BATS_TEST_TMPDIR/known"
+	run -0 stated paths
+	((${#lines[@]} > 100))
+	for path in "${lines[@]}"; do
+		is_path "$path" "$BATS_TEST_TMPDIR/known" || wrong+=" $path"
+	done
+	[ -z "${wrong-}" ] || fail "nothing has$wrong"
+	run ! is_path /etc/relevo/ring.conf "$BATS_TEST_TMPDIR/known"
+}
+
+is_name() { # NAME KNOWN
+	case $1 in
+	CONFIG_* | *_t | NetworkManager-config-server | linux-image-amd64) ;; # of what no test host has
+	g1-vdb) grep -qF "g5-vdb" tests/command/relevo-change-cut.bats ;;
+	ring1_addr) grep -qF 'ring%u_addr' "$2" ;;
+	_*) grep -qE "\"(relevo_)?[a-z_]+$1\"" "$2" ;;
+	mirror-r[0-9]-*) grep -qE "[\"-]${1#mirror-r?-}\"" "$2" ;;
+	drbd-fence-by-handler-*) grep -qF '"drbd-fence-by-handler' "$2" ;;
+	ringd-window) grep -qF 'PR_SET_NAME, "ringd-"' "$2" ;;
+	*) is_suite "$1" || type "$1" >/dev/null 2>&1 || type "${1}3" >/dev/null 2>&1 ;;
+	esac
+}
+
+@test "each single word that is set as code is in a program, an example or a page's block" {
+	local known=$BATS_TEST_TMPDIR/known
+	write_known "$known"
+	sed -n '/^```./,/^```$/p' docs/*.md >>"$known"
+	grep -ho '`fencing_topology [^`]*' docs/*.md >>"$known"
+	stated names >"$BATS_TEST_TMPDIR/names"
+	[ "$(wc -l <"$BATS_TEST_TMPDIR/names")" -gt 250 ]
+	for name in $(tr -cs 'A-Za-z0-9_-' '\n' <"$known" | sort -u | comm -13 - <(sort "$BATS_TEST_TMPDIR/names")); do
+		is_name "$name" "$known" || wrong+=" $name"
+	done
+	[ -z "${wrong-}" ] || fail "nothing has$wrong"
+}
+
+# Figures
+
+# The value of a constant of C, Python or JavaScript, divided by a unit.
+const() { # FILE NAME [UNIT]
+	local value
+	value=$(sed -nE "s/^(#define +$2 +|(const )?$2 = )([^/#,;]+).*/\3/p" "$1" | tr -d UL)
+	echo $((${value:?$1 has no $2} / ${3-1}))
+}
+
+# The number that follows some words.
+after() { # WORDS; the text on standard input
+	tr -s '\n\t ' ' ' | grep -oP -- "$1\D*\K\d+" | head -n 1
+}
+
+says() { # PAGE WORDS
+	printf '%s\t%s\n' "$@"
+}
+
+# A time as the manual spells it out; in ms if it has no such words, which no page has then.
+spelt() { # MS
+	local -A words=([500]="half a second" [1000]="a second" [60000]="a minute" [120000]="two minutes"
+		[180000]="three minutes" [3600000]="an hour" [604800000]="a week")
+	echo "${words[$1]-$1 ms}"
+}
+
+figures_in_words() {
+	local at=command/relevo
+	says README "(more above $([ "$(after 'return \(\(\(' <$at/new_mirror.c)" = 2 ] && echo half) a TiB)"
+	says development "\`MINUTES=60 SEED=7\` repeats $(spelt $((60 * 60000)))"
+	says maintenance "it waits $(spelt "$(const $at/drill_run.c FIT_MS)") at most"
+	says maintenance "\`drain=60s\`…then have $(spelt 60000) to end"
+	says mirrors "written once $(spelt "$(const agents/mirror/mirror_attributes.c PROGRESS_PAUSE)")"
+	says mirrors "A promotion waits $(spelt "$(const fence/handlers/mirror-fence-peer.c PROMOTE_TIME)") at most"
+	says mirrors "not called degraded for $(spelt "$(const agents/mirror/mirror_settings.c TAKEOVER)000")"
+	says relevo "or once $(spelt "$(const $at/scheduler.c ANSWER_LASTS)000")"
+	says replace-an-agent "the wait fails after $(spelt "$(after 'wait --timeout=' <docs/replace-an-agent.md)000")"
+	says ringd "at most $(spelt "$(const fence/daemons/ringd/ring_table.c MISSED)000") before"
+	says takeover-time "back every $(spelt "$(after failure-timeout= <docs/examples/cluster.crm)000")"
+	says takeover-time "noticed after $(spelt "$(after 'knet_ping_timeout:' <docs/takeover-time.md)")"
+	says virtual-ip "\`handover\` ($(spelt "$($AGENTS/vip --help | after ' handover How')000"))"
+	says virtual-ip "which takes $(spelt "$(const lib/net/announce.c LISTEN_MS)")"
+}
+
+figures_of_agents() {
+	local moves=lib/helpers/migrate/virt_migration.c ipmi=lib/fencing/ipmi.h
+	local reason=$(const lib/ocf/ocf.c CLUSTER_REASON_MAX)
+	says development "pacemaker keeps $reason bytes"
+	says trouble "the $reason bytes that pacemaker keeps"
+	says guests "is left ($(const lib/base/deadline.c RESERVE_MAX 1000) s at most)"
+	says live-moves "allows $(const $moves FIRST_DOWNTIME) ms for these changes at first, $(const $moves SECOND_DOWNTIME) ms"
+	says live-moves "the $(const $moves DEFAULT_DOWNTIME) ms of qemu"
+	says virtual-ip "its \`drain\`, $($AGENTS/balancer --help | after ' drain How') s"
+	says virtual-ip "rules for table $(const lib/net/route.h ROUTE_TABLE)"
+	says mirrors "and at least $(const fence/handlers/mirror-fence-peer.c TOOLS_TIME 1000) s"
+	says mirrors "$(after TimeoutStopSec= <lib/systemd/relevo-mirrors.service) minutes at most (\`TimeoutStopSec\`"
+	says fencing "At most $(const $ipmi IPMI_PASSWORD_MAX) bytes, …) $(const $ipmi IPMI_1_5_PASSWORD_MAX), and a user name of at most $(const $ipmi IPMI_USERNAME_MAX)"
+	says fencing "\`dump_wait\` ($(fence_ipmi --help | after --dump-wait) s)"
+	says fencing "waits $(const lib/fencing/fencing_power.c ON_PATIENCE 1000) s for the power"
+	says fencing "one loop, and $(const fence/fence_pill/pill_verbs.c IO_SECONDS) s"
+	says ringd "less than $(const fence/daemons/ringd.c KEY_LEAST) bytes"
+	says ringd "up to $(const fence/daemons/ringd/ring_address.c MOST), again"
+	says ringd "the last $(sed -E 's/...$/,&/' <<<$(($(const fence/daemons/ringd/xvm.c ROWS) * $(const fence/daemons/ringd/xvm.c MOST)))) until"
+}
+
+figures_of_relevo() {
+	local at=command/relevo socket=lib/systemd/relevo-metrics.socket
+	says README "and $(($(const $at/new_mirror.c META_EACH) + $(const $at/new_mirror.c META_MORE) >> 20)) MiB for DRBD's own data"
+	says README "and $(($(after 'define HOST_NEEDS' <$at/change_size.c) >> 10)) GiB more"
+	says drill "$((1000 / $(const $at/drill_client.c INTERVAL))) times a second"
+	says drill "up to 0.$(const $at/drill_client.c REST_MOST 100) s earlier"
+	says drill "silence of 0.$(const $at/drill.h DRILL_SILENCE_MS 100) s"
+	says drill "\`--limit\` ($(relevo drill --help | after --limit=) minutes)"
+	says daily-tasks "\`--limit\` ($(relevo move --help | after --limit=) minutes)"
+	says maintenance "\`--limit\` ($(relevo drain --help | after --limit=) minutes)"
+	says relevo "\`--timeout\`, $(relevo status --help | after --timeout=) seconds"
+	says relevo "again every $(const $at/status.c PAUSE) seconds"
+	says relevo "has $(const $at/status.h MONTHS) months"
+	says page "anew every $(const $at/status.c PAUSE) seconds"
+	says page "itself every $(const $at/page.js EVERY) seconds"
+	says page "at most every $(const $at/metrics.c SHARED) seconds"
+	says page "the last $(const $at/page_past.c DAY 3600) hours"
+	says metrics "more than $(const $at/ledger.c RECENT 60) minutes before"
+	says metrics "at most $(after PerSource= <$socket) connections at a time, all together $(after MaxConnections= <$socket)"
+}
+
+figures_of_watchdog() {
+	local at=command/relevo
+	local least=$(const $at/watchdog_timeouts.h WATCHDOG_LEAST_S)
+	says README "stalls for $least s"
+	says two-sites "stalls for $least s"
+	says watchdog "stalls for $least s"
+	says watchdog "W, $least s by default"
+	says watchdog "($least to $(const $at/watchdog_timeouts.h WATCHDOG_MOST_S) s)"
+	says watchdog "Pacemaker waits $((2 * least)) s"
+	says watchdog "stays silent for $(const $at/watchdog_timeouts.c SILENT_BMC_S) s"
+	says watchdog "the pause is up to $((2 * $(/lib/drbd/drbdsetup-84 xml-help connect | after '"ping-int".*?<default>'))) s"
+	says relevo "assumed to take $(const $at/fencing_time.c SWITCH_MS 1000) s"
+}
+
+port_of() { # DAEMON
+	ss -Hlnptu | grep "\"${1:0:15}\"" | grep -oP ':\K\d+(?= )' | head -n 1
+}
+
+# A ring of three nodes, of which this is the first, and a qnetd.
+start_daemons() {
+	ip address add 192.0.2.1/24 dev eth0
+	sed '/token_coefficient\|consensus\|crypto_/d' docs/examples/active-active/corosync.conf >/etc/corosync/corosync.conf
+	mkdir -p /run/corosync-qnetd
+	corosync 3>&- 4>&-
+	corosync-qnetd -s off 3>&- 4>&-
+	until_true 20 eval '[[ $(port_of corosync) && $(port_of corosync-qnetd) ]] && corosync-cmapctl >/dev/null'
+}
+
+teardown() {
+	pkill -KILL corosync || true # this node has no other
+}
+
+figures_of_ports() {
+	local doctor=command/relevo/doctor_node.c page=$(grep ^Listen lib/systemd/relevo-metrics.socket | after =)
+	local moves="$(const $doctor MOVE_FIRST) to $(const $doctor MOVE_LAST)" first=$(const command/relevo/new_mirror.c FIRST_PORT)
+	local ring=$(port_of corosync) qnetd=$(port_of corosync-qnetd) tls=$(after '"\+tls:' <lib/guest/guest_migrate.c)
+	says by-hand "TCP port $qnetd of c"
+	says examples "TCP port $qnetd;"
+	says two-sites "UDP $ring (corosync), and TCP $(getent services ssh | after ssh) (ssh), $qnetd (qnetd), one port for each mirror from $first on, $tls and $moves"
+	says two-sites "on UDP port $(fence_ipmi --help | after --ipport=)"
+	says two-sites "on port $(after 'bind [0-9.]+:' <docs/examples/active-active/haproxy.cfg):"
+	says by-hand "UDP port $ring is closed"
+	says by-hand "TCP port $tls is closed. … ports $moves"
+	says by-hand "UDP port $(after ListenPort <docs/by-hand.md) is closed"
+	says by-hand "TCP ports $(grep -oP ':\K\d+(?=;)' docs/examples/active-active/drbd.res | sed -n '1s/$/ to/p; $p' | xargs)"
+	says security "(UDP $ring)"
+	says security "(TCP $first and up)"
+	says security "(TCP $tls)"
+	says security "(TCP $moves)"
+	says security "TCP port $(ringd --help | after --ipport=), open only"
+	says security "TCP port $page, if"
+	says metrics "at port $page"
+	says relevo "TCP port ${moves%% *} and"
+}
+
+totem() { # KEY
+	corosync-cmapctl -g "$1" | after =
+}
+
+# How many KiB of a volume DRBD keeps for itself.
+kept_by_drbd() { # MIB
+	truncate -s "$1M" "$BATS_TEST_TMPDIR/$1"
+	drbdmeta --force - v08 "$BATS_TEST_TMPDIR/$1" internal create-md >/dev/null 2>&1
+	echo $((($1 << 10) - $(drbdmeta --force - v08 "$BATS_TEST_TMPDIR/$1" internal dump-md 2>&1 | after bm_offset) / 1024))
+}
+
+figures_of_others() {
+	local token=$(totem runtime.config.totem.token) volume=$(after 'lvcreate -L' <docs/by-hand.md)
+	local each=$((($(kept_by_drbd $((2 * volume))) - $(kept_by_drbd "$volume")) / (volume >> 10)))
+	says takeover-time "adds $((token - $(totem totem.token))) ms to the token"
+	says takeover-time "1.$(($(totem runtime.config.totem.consensus) * 10 / token - 10)) times the token"
+	says by-hand "each of $((volume - ($(kept_by_drbd "$volume") + 1023) / 1024 >> 10)) GiB at most"
+	says by-hand "$each KiB for each GiB, and 1 MiB. For $((volume >> 10)) GiB that fits into LVM's next $((volume % 1024)) MiB"
+	says by-hand "packets of $(($(after 'ping -c 3 -M do -s' <docs/by-hand.md) + 28 + 60)) bytes" # ICMP, and WireGuard's own
+	says maintenance "a shutdown after $(/usr/lib/pacemaker/pacemaker-controld metadata | after '"shutdown-escalation".*?default=') minutes"
+	says replace-an-agent "not after $(after 'SECONDS <' </usr/lib/ocf/resource.d/linbit/drbd) s"
+}
+
+figures_of_tests() {
+	says development "more than $(const tests/runner/style.py LONGEST_FUNCTION) lines"
+	says development "$(after 'LONG_FUZZ = .*?max_total_time=1.*?time=' <tests/run) s of fuzzing"
+	says development "within $(const tests/soak/chaos.py HEALTHY_S 60) minutes"
+	says development "one of about $(($(sed -n "/<<-'C'/,/^\tC\$/p" tests/agents/new-agent.bats | wc -l) / 20 * 20)) lines"
+	says replace-an-agent "every $(after 'ping -n -i 0\.' <tests/agents/vip/vip-replace.bats | sed 's/^0//')0 ms"
+	says takeover-time "\`start\` ($(after 'op start timeout=' <docs/examples/cluster.crm) s for a guest)"
+}
+
+# Those that only repeat what an example beside them has, or what the reader is asked for.
+figures_of_examples() {
+	says daily-tasks "\`vda=+10G\` does not add another 10 GiB"
+	says fencing "\`role_delay=10\`: a node waits 10 s"
+	says drill "Waiting: 4 connections"
+	says development "in 72 characters"
+	says tickets "(here $(after 'op stop timeout=' <docs/tickets.md) and $(($(after 'acquire-after =' <docs/tickets.md) - $(after 'op stop timeout=' <docs/tickets.md))) s)"
+	says by-hand "A check may need a minute"
+	says drill "much longer than a second"
+	says takeover-time "whether it takes 3 ms or 3 s"
+}
+
+# No test compares a time. Each stands with the command that measures it, and that is there.
+figures_of_measurements() {
+	local name
+	for name in $(grep -ohP 'make bench ONLY=\K\w+' README.md docs/*.md); do
+		grep -qE "^[A-Z_, ]+ = .*\"$name\"" tests/bench/bench || fail "no bench $name"
+	done
+	says balancer "By \`make bench ONLY=balancer\`…keepalived fences nobody"
+	says by-hand "By \`make bench ONLY=link\`…without the tunnel"
+	says live-moves "By \`make bench ONLY=move\`…This works for"
+	says ringd "By \`make bench ONLY=fence\`…if another host is asked"
+	says virtual-ip "By \`make bench ONLY=move\`…The service must run"
+	says takeover-time "the fence device + about…\`make bench ONLY=failover\`…Your network may"
+	says takeover-time "By \`top\` an idle…at 100."
+	says takeover-time "Below 200 ms it cannot keep its pace"
+	says takeover-time "By \`corosync-quorumtool -m\`…s. |"
+	says takeover-time "the election adds…\`make bench ONLY=failover\`"
+	says takeover-time "by that trace a start took…with them"
+	says README "It takes five to ten minutes"
+	says README "[less than a second]"
+	says README "at the other site within a minute"
+	says development "\`make check-fast\` | in a minute"
+	says live-moves "waits for a second or three"
+	says takeover-time "Pacemaker 2.1 pauses for a second"
+	says virtual-ip "silent for half a second, …By \`make bench ONLY=move\`"
+	says development "\`make check\` | in…minutes on"
+}
+
+@test "each figure is that of its source" {
+	start_daemons
+	for part in of_{agents,relevo,watchdog,ports,others,tests,examples,measurements} in_words; do
+		figures_$part
+	done >"$BATS_TEST_TMPDIR/said"
+	run -0 stated figures <"$BATS_TEST_TMPDIR/said"
+	[ -z "$output" ] || fail "$output"
+}

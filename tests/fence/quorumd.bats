@@ -1,0 +1,117 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: GPL-2.0-or-later
+# lab: ns
+# quorumd: relevo-quorumd with corosync, qdevice, qnetd and Pacemaker. Without sbd a lost quorum resets
+# nothing, so the tests count how often it is lost. watchdog-qnetd has the same with sbd.
+load ../support/node.bash
+
+LAB=$TESTS/lab/lab
+NETWORK=10.125.1
+MARK=/var/lib/corosync/relevo-last-node
+
+lab() {
+	timeout 90 "$LAB" --state "$STATE" "$@"
+}
+
+# corosync-qdevice is restarted, as its unit has it.
+start_ring() { # NODE
+	lab run "$1" sh -c 'corosync && mkdir -p /run/corosync-qdevice && setsid -f flock -n /run/qdevice.lock \
+		sh -c "while :; do corosync-qdevice -f; sleep 1; done" >>/var/log/qdevice 2>&1' </dev/null
+}
+
+start() { # NODE DAEMON
+	lab run "$1" sh -c "PCMK_logfacility=none setsid -f $2 >>/var/log/$2 2>&1" </dev/null
+}
+
+stop() { # NODE DAEMON
+	lab run "$1" sh -c "pkill -x $2; while pgrep -x $2 >/dev/null; do sleep 0.1; done"
+}
+
+setup_file() {
+	export STATE=$BATS_FILE_TMPDIR/state
+	lab --name quorumd --network $NETWORK --no-cluster --plain a,b,c up
+	lab run c sh -c 'mkdir /run/corosync-qnetd && corosync-qnetd -s off'
+	for node in a b; do
+		sed "s,192\.0\.2\.,$NETWORK.,; /crypto_/d; s,tls: required,tls: off,
+			s,^\tdevice {,\twait_for_all: 1\n\texpected_votes: 3\n&\n\t\ttimeout: 2000\n\t\tsync_timeout: 4000,
+			s,to_syslog: yes,to_logfile: yes\n\tlogfile: /var/log/corosync/log," \
+			"$EXAMPLES/active-passive/corosync.conf" | lab run $node sh -c 'cat >/etc/corosync/corosync.conf'
+		start_ring $node
+		start $node relevo-quorumd
+		start $node pacemakerd
+	done
+	until_true 30 lab run a crm_attribute --name dc-deadtime --update 3s
+	until_true 60 eval 'lab run a crm_mon -1 | grep -q "Online: . a b "'
+}
+
+teardown_file() {
+	lab down
+}
+
+votes() { # NODE TOTAL EXPECTED Yes|No
+	local told
+	told=$(lab run "$1" corosync-quorumtool -s || true)
+	grep -q "^Total votes: *$2\$" <<<"$told" && grep -q "^Expected votes: *$3\$" <<<"$told" &&
+		grep -q "^Quorate: *$4\$" <<<"$told"
+}
+
+losses() { # NODE
+	grep -c 'non-primary component' "$STATE/log/$1/corosync/log" || true
+}
+
+@test "a host that is lost and not fenced gives the other no extra vote" {
+	until_true 30 votes a 3 3 Yes
+	lab cut b
+	until_true 30 votes a 2 3 Yes
+	until_true 30 eval 'lab run a crm_mon -1 | grep -q "b: UNCLEAN"'
+	lab cut c
+	until_true 30 votes a 1 3 No
+	lab run a test ! -e $MARK
+	lab heal c
+	lab heal b
+	until_true 60 votes a 3 3 Yes
+	until_true 60 eval 'lab run a crm_mon -1 | grep -q "Online: . a b "'
+}
+
+@test "while one host is shut down, the other keeps quorum without qnetd, and without the daemon" {
+	before=$(losses a)
+	stop b pacemakerd
+	stop b corosync
+	until_true 30 eval 'lab run a corosync-quorumtool -s | grep -qE "^ +1 +2 .*\(local\)"'
+	until_true 30 lab run a test -e $MARK
+	lab run a pkill -KILL -x relevo-quorumd
+	lab cut c
+	until_true 30 eval 'lab run a corosync-quorumtool -s | grep -q "NV.*(local)"'
+	votes a 2 3 Yes
+	[ "$(losses a)" = "$before" ]
+}
+
+@test "the host that was shut down gets no quorum from qnetd while the last one is cut off" {
+	lab cut a
+	lab heal c
+	start_ring b
+	until_true 30 eval 'lab run b corosync-quorumtool -s | grep -q "A,V,.*(local)"'
+	votes b 2 3 No
+	votes a 2 3 Yes
+}
+
+@test "normal voting is restored when it returns, without a loss of quorum" {
+	before=$(losses a)
+	lab heal a
+	start a relevo-quorumd
+	for node in a b; do
+		until_true 30 votes $node 3 3 Yes
+	done
+	until_true 10 lab run a test ! -e $MARK
+	[ "$(losses a)" = "$before" ]
+}
+
+@test "the last host gets quorum alone after a crash" {
+	stop b pacemakerd
+	stop b corosync
+	until_true 30 lab run a test -e $MARK
+	lab run a pkill -KILL 'corosync$|pacemaker'
+	start_ring a
+	until_true 30 votes a 2 3 Yes
+	lab run a test -e $MARK
+}

@@ -1,0 +1,121 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+# node: what bats files share, most of them run in a throw-away node (lab once).
+bats_require_minimum_version 1.5.0
+load "${BASH_SOURCE[0]%/*}/paths.bash"
+
+AGENTS=/usr/lib/ocf/resource.d/relevo
+# That of a lab which suites share (begin_lab), and of any that sets no other: each has a switch of its own.
+NETWORK=${NETWORK-10.77.0}
+
+# Nodes have no system bus. crm_resource of pacemaker 3 takes that for its own mistake, and aborts.
+export DBUS_FATAL_WARNINGS=0
+
+# libvirt can copy the disks of a guest that runs since 7.2.
+has_backups() {
+	printf '%s\n' 7.2 "$(virsh --version)" | sort --version-sort --check=quiet
+}
+
+# True in the throw-away node of `lab once`, where a suite may change and end whatever it finds.
+is_throw_away() {
+	[ "$(uname -n)" = once ]
+}
+
+# Fails a test with words.
+fail() {
+	echo "$*" >&2
+	return 1
+}
+
+# The last line on standard error was the reason and has these words; nothing was said twice.
+reason_has() {
+	local count=0 line
+	while read -r line; do
+		[[ $line != ocf-exit-reason:* ]] || count=$((count + 1))
+	done <<<"$stderr"
+	[ "$count" = 1 ] || fail "$count reason lines: $stderr"
+	[[ ${stderr##*$'\n'} == ocf-exit-reason:*"$1"* ]] || fail "no '$1' in the last line of: $stderr"
+}
+
+# What `run --separate-stderr` sets of a command that says nothing else, at a tenth of its cost: for tests
+# that call a program thousands of times.
+complaint() { # COMMAND...
+	status=0
+	stderr=$("$@" 2>&1 >/dev/null) || status=$?
+}
+
+# The words on standard input, one a line, that are no whole word of a file.
+missing_in() { # FILE
+	sort -u | comm -23 - <(tr -cs 'A-Za-z0-9_' '\n' <"$1" | sort -u)
+}
+
+# Waits until a command succeeds: until_true SECONDS COMMAND...; SECONDS are for a quiet machine, a
+# busy one has four times as long. Between two looks it sleeps for PAUSE and for as long as a look took:
+# what is waited for needs the CPU, too.
+until_true() {
+	local end=$((SECONDS + 4 * $1)) began took
+	shift
+	began=${EPOCHREALTIME/[.,]/}
+	until "$@"; do
+		((SECONDS < end)) || fail "still not: $*" || return 1
+		took=$((${EPOCHREALTIME/[.,]/} - began))
+		printf -v took '%d.%06d' $((took / 1000000)) $((took % 1000000))
+		sleep "${PAUSE-0.05}" "$took"
+		began=${EPOCHREALTIME/[.,]/}
+	done
+}
+
+# A lab of the suite's own, or the one that the runner has up for several.
+begin_lab() { # OPTIONS OF lab up
+	export STATE=${SHARED_LAB:-$BATS_FILE_TMPDIR/state}
+	[ -n "${SHARED_LAB-}" ] || lab --network "$NETWORK" "$@" up
+}
+
+# Ends what the suite has left running there, too, or bats would wait for it.
+end_lab() {
+	if [ -n "${SHARED_LAB-}" ]; then lab reset; else lab down; fi
+}
+
+# Pacemaker forgets what it did with a resource a moment after that has left the configuration.
+is_forgotten() { # RESOURCE
+	local cib
+	cib=$(lab run a cibadmin --query) && [[ $cib != *"$1"* ]]
+}
+
+# Runs a shell's command here whose ssh and scp lead into the nodes of a lab (LAB, STATE, NETWORK), by
+# name or as NETWORK.3 to c; they need no keys.
+by_ssh() { # COMMAND
+	local bin=$BATS_FILE_TMPDIR/bin
+	mkdir -p "$bin"
+	cat >"$bin/ssh" <<-END
+		#!/bin/bash
+		host=\${1#root@}
+		[ \$host != $NETWORK.3 ] || host=c
+		exec timeout 60 "$LAB" --state "$STATE" run \$host sh -c "\${*:2}"
+	END
+	cat >"$bin/scp" <<-'END'
+		#!/bin/bash
+		case $1 in
+		*:*) ssh "${1%%:*}" "cat '${1#*:}'" >"$2" ;;
+		*) ssh "${2%%:*}" "cat >'${2#*:}'" <"$1" ;;
+		esac
+	END
+	chmod 755 "$bin/ssh" "$bin/scp"
+	PATH=$bin:$PATH timeout 120 sh -ec "$1"
+}
+
+# A stonith_admin as that of pacemaker 2.1: unless it is verbose it shows the oldest success alone.
+fence_twice() { # FIRST SECOND
+	mkdir -p "$BATS_TEST_TMPDIR/bin"
+	cat >"$BATS_TEST_TMPDIR/bin/stonith_admin" <<-END
+		#!/bin/sh
+		event() {
+			echo "<fence_event action='off' target='c' status='success' completed='\$1'/>"
+		}
+		echo "<pacemaker-result><list name='Fencing history'>"
+		case "\$*" in *--verbose*) event "$2" ;; esac
+		event "$1"
+		echo "</list></pacemaker-result>"
+	END
+	chmod 755 "$BATS_TEST_TMPDIR/bin/stonith_admin"
+	PATH=$BATS_TEST_TMPDIR/bin:$PATH
+}
