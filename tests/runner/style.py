@@ -10,6 +10,7 @@ from typing import Iterator
 import command
 import house
 import reasons
+import shell_scripts
 from suites import ROOT
 from tally import Outcome
 
@@ -80,8 +81,13 @@ def results() -> Iterator[tuple[str, str]]:
         yield done.name, done.output or f"exit {done.code}" if done.code else ""
     yield "sizes", "\n".join(sizes())
     yield "rooms", "\n".join(house.complaints(ROOT))
-    yield "rooms of one program", "\n".join(house.lodgers(
-        ROOT / "build/obj", [str(path.relative_to(ROOT)) for path in c_files(*SOURCES) if path.suffix == ".c"]))
+    sources = [str(path.relative_to(ROOT)) for path in c_files(*SOURCES) if path.suffix == ".c"]
+    yield "rooms of one program", "\n".join(house.lodgers(ROOT / "build/obj", sources))
+    needs, _ = house.calls(ROOT / "build/obj", sources)
+    yield "layers, by symbols", "\n".join(house.calls_up(needs))
+    yield "call cycles", "\n".join(house.call_cycles(needs))
+    yield "functions of remote scripts", "\n".join(shell_scripts.function_complaints(ROOT))
+    yield "shell programs in C strings", "\n".join(shell_scripts.programs_in_strings(ROOT))
     yield "reasons", "\n".join(reasons.complaints(ROOT))
     yield "gcc's warnings", "\n".join(warnings("build"))
     yield "licence lines", "\n".join(name for name in files if name.endswith(LICENSED) and

@@ -1,0 +1,157 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: GPL-2.0-or-later
+# style: each check of `make style` on the command's structure, on a small tree that breaks its rule.
+load ../support/node.bash
+
+C=command/relevo
+
+setup() {
+	cd "$BATS_TEST_TMPDIR"
+}
+
+write_file() { # PATH LINE...
+	mkdir -p "$(dirname "$1")"
+	printf '%s\n' "${@:2}" >"$1"
+}
+
+# A compiled source with a function of the file's name that calls other functions.
+write_object() { # SOURCE [FUNCTION...]
+	local name body=
+	for name in "${@:2}"; do
+		body+="void $name(void); $name(); "
+	done
+	write_file "$1" "void $(basename "$1" .c)(void) { $body}"
+	cc -c -o "${1%c}o" "$1"
+}
+
+# Runs a check on the tree in this directory.
+check() { # EXPRESSION
+	run -0 env PYTHONPATH="$TESTS/runner" python3 -Bc "
+import house, pathlib, shell_scripts
+root = pathlib.Path('.')
+sources = sorted(map(str, root.rglob('*.c')))
+for complaint in $1:
+    print(complaint)"
+}
+
+complaints_are() { # LINE...
+	diff <(printf '%s\n' "$@" | sort) <(sort <<<"$output")
+}
+
+@test "a layer includes only the layers below it, and no subcommand includes another" {
+	write_file lib/base/text.h
+	write_file $C/cli/message.h '#include "base/text.h"'
+	write_file $C/report/table.h '#include "cli/message.h"'
+	write_file $C/verbs/subcommands.h '#include "cli/message.h"'
+	write_file $C/verbs/add/add_disk.h
+	write_file $C/verbs/add/add.c '#include "add_disk.h"' '#include "verbs/subcommands.h"' '#include "report/table.h"'
+	write_file $C/verbs/move.h
+	write_file $C/verbs/move.c '#include "verbs/move.h"'
+	write_file command/relevo.c '#include "verbs/subcommands.h"'
+	check 'house.complaints(root)'
+	complaints_are
+
+	write_file $C/guest/image.c '#include "report/table.h"' '#include "../verbs/subcommands.h"'
+	write_file $C/verbs/drain.c '#include "move.h"' '#include "verbs/add/add_disk.h"'
+	write_file $C/misc/tools.c
+	check 'house.complaints(root)'
+	complaints_are "$C/guest/image.c includes $C/report/table.h, which is above the layer guest" \
+		"$C/guest/image.c includes $C/verbs/subcommands.h, which is above the layer guest" \
+		"$C/verbs/drain.c includes $C/verbs/move.h, which belongs to the subcommand move" \
+		"$C/verbs/drain.c includes $C/verbs/add/add_disk.h, which belongs to the subcommand add" \
+		"$C/misc/tools.c is in none of the layers verbs, report, relocate, guest, remote, cluster, cli"
+}
+
+@test "the symbols show a call upward or into another subcommand that no include shows" {
+	write_object lib/base/text.c
+	write_object $C/cli/message.c text
+	write_object $C/verbs/add/add_disk.c message
+	write_object $C/verbs/add/add.c add_disk
+	write_object command/relevo.c add
+	check 'house.calls_up(house.calls(root, sources)[0])'
+	complaints_are
+
+	write_object $C/remote/plan.c add relevo
+	write_object $C/verbs/move.c add_disk
+	write_object lib/base/log.c message
+	check 'house.calls_up(house.calls(root, sources)[0])'
+	complaints_are "$C/remote/plan.c uses add of $C/verbs/add/add.c, which is above the layer remote" \
+		"$C/remote/plan.c uses relevo of command/relevo.c, which is above the layer remote" \
+		"$C/verbs/move.c uses add_disk of $C/verbs/add/add_disk.c, which belongs to the subcommand add" \
+		"lib/base/log.c uses message of $C/cli/message.c, which is not below it"
+}
+
+@test "every call cycle is reported with its symbols, and a diamond is no cycle" {
+	write_object agents/vip/top.c left right
+	write_object agents/vip/left.c bottom
+	write_object agents/vip/right.c bottom
+	write_object agents/vip/bottom.c
+	check 'house.call_cycles(house.calls(root, sources)[0])'
+	complaints_are
+
+	write_object agents/vip/bottom.c left
+	write_object lib/net/one.c two
+	write_object lib/net/two.c three
+	write_object lib/net/three.c one
+	check 'house.call_cycles(house.calls(root, sources)[0])'
+	complaints_are "call cycle between agents/vip/bottom.c, agents/vip/left.c:" \
+		"  agents/vip/bottom.c uses left of agents/vip/left.c" \
+		"  agents/vip/left.c uses bottom of agents/vip/bottom.c" \
+		"call cycle between lib/net/one.c, lib/net/three.c, lib/net/two.c:" \
+		"  lib/net/one.c uses two of lib/net/two.c" \
+		"  lib/net/two.c uses three of lib/net/three.c" \
+		"  lib/net/three.c uses one of lib/net/one.c"
+}
+
+@test "a directory may have 25 C files, but not 26" {
+	mkdir -p lib/base
+	touch lib/base/part{1..25}.{c,h}
+	check 'house.complaints(root)'
+	complaints_are
+	touch lib/base/part26.c
+	check 'house.complaints(root)'
+	complaints_are "lib/base has 26 C files, more than 25"
+}
+
+@test "each function of a remote script is used, and each that is called is defined" {
+	local script=$C/remote/scripts/lvm.sh
+	write_file $script '#!/bin/sh' 'relevo_fail() (' '	exit 1' ')' 'relevo_grow() (' '	lvextend "$1" || relevo_fail' ')'
+	write_file $C/verbs/change.c 'plan_add_step(plan, host,' '	"relevo_" "grow %s", volume);' 'puts("relevo_a_metric 1");'
+	check 'shell_scripts.function_complaints(root)'
+	complaints_are
+
+	printf '%s\n' '# unlike relevo_gro' 'relevo_gro() (' '	relevo_inner' ')' 'relevo_inner() (' '	relevo_gro' ')' >>$script
+	write_file $C/remote/scripts/more.sh 'relevo_fail() (' '	exit 2' ')'
+	write_file $C/verbs/add.c '/* "relevo_gro" */' 'shell_command("relevo_grwo %s", volume);'
+	check 'shell_scripts.function_complaints(root)'
+	complaints_are "$script: relevo_gro is not used" "$script: relevo_inner is not used" \
+		"$C/verbs/add.c:2: no script defines relevo_grwo" \
+		"$C/remote/scripts/more.sh does not begin with #!/bin/sh, so shellcheck does not check it" \
+		"$C/remote/scripts/more.sh: relevo_fail is also defined in $script"
+}
+
+@test "a multi-line shell program in a C string is found, and other strings are accepted" {
+	mkdir -p $C/verbs
+	cat >$C/verbs/good.c <<-'END'
+		/* "for r in 1 2; do\necho $r\ndone" */
+		const char quote = '"', *help = "Moves a service; then it waits.\n"
+			"What to do if it is not done:\nrelevo move g1 b\n";
+		const char *xml = "<domain>\n<name>%s</name>\n</domain>\n";
+		const char *drbd = "resource %s {\n\tdisk %s;\n}\n";
+		#define FIRST "test -e /a || exit\n" /* a comment */
+		#define SECOND /* another */ "test -e /b\n"
+		plan_add_step(plan, host, "systemctl is-active --quiet %s || "
+			"systemctl start %s", unit, unit);
+	END
+	cat >$C/verbs/bad.c <<-'END'
+		const char *loop = "for r in %s; do\ndrbdadm down $r\ndone";
+		const char *joined = "lvs " VOLUME " >/dev/null\n" /* why */
+			"lvremove " VOLUME;
+		const char *wrapped = "if test -e /a; then rm /a; "
+			"else touch /a; fi";
+		plan_add_step(plan, host, "drbdadm down r0\nlvremove vg/r0");
+	END
+	check 'shell_scripts.programs_in_strings(root)'
+	output=$(cut -d' ' -f1 <<<"$output")
+	complaints_are $C/verbs/bad.c:{1,2,4,6}:
+}
