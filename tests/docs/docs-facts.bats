@@ -342,6 +342,7 @@ figures_of_others() {
 
 figures_of_tests() {
 	says development "more than $(const tests/runner/style.py LONGEST_FUNCTION) lines"
+	says development "more than $(const tests/runner/house.py MOST_SOURCES) C files"
 	says development "$(after 'LONG_FUZZ = .*?max_total_time=1.*?time=' <tests/run) s of fuzzing"
 	says development "within $(const tests/soak/chaos.py HEALTHY_S 60) minutes"
 	says development "one of about $(($(sed -n "/<<-'C'/,/^\tC\$/p" tests/agents/new-agent.bats | wc -l) / 20 * 20)) lines"

@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: GPL-2.0-or-later
-# style: each check of `make style` on the command's structure, on a small tree that breaks its rule.
+# style-checks: the checks of `make style` for layers, cycles, shell code and clang-tidy, each on a small tree that
+# breaks its rule.
 load ../support/node.bash
 
 C=command/relevo
@@ -27,7 +28,7 @@ write_object() { # SOURCE [FUNCTION...]
 # Runs a check on the tree in this directory.
 check() { # EXPRESSION
 	run -0 env PYTHONPATH="$TESTS/runner" python3 -Bc "
-import house, pathlib, shell_scripts
+import house, pathlib, shell_scripts, tidy
 root = pathlib.Path('.')
 sources = sorted(map(str, root.rglob('*.c')))
 for complaint in $1:
@@ -154,4 +155,73 @@ complaints_are() { # LINE...
 	check 'shell_scripts.programs_in_strings(root)'
 	output=$(cut -d' ' -f1 <<<"$output")
 	complaints_are $C/verbs/bad.c:{1,2,4,6}:
+}
+
+EXEMPT=tests/runner/tidy-exempt
+
+# Writes the list, and sets DIGEST to that of its first column.
+exempt() { # LINE...
+	write_file $EXEMPT '# a comment' "$@"
+	check '[tidy.digest(tidy.read_exemptions(root))]'
+	DIGEST=$output
+}
+
+commit_all() {
+	git add --all
+	git -c user.name=test -c user.email=test@example.org -c commit.gpgsign=false commit --quiet --message=test
+}
+
+@test "clang-tidy fails a new source, header or test, and skips exempt files" {
+	local bad='int size(char *text) { return sizeof(sizeof(text)); }'
+	cp "$TESTS/../.clang-tidy" .
+	write_file build/flags "cc -O2 -std=gnu11 -iquote lib -MMD -DVERSION='\"1\"' -Wl,--as-needed 2>said"
+	write_file lib/base/old.h "$bad"
+	write_file lib/base/moved.c "$bad"
+	write_file agents/good.c '#include "base/old.h"' 'const char *version = VERSION;'
+	exempt lib/base/old.h 'lib/old.c lib/base/moved.c' 'lib/base/retired.c -'
+	check 'tidy.findings(root)'
+	complaints_are
+
+	write_file lib/base/retired.c "$bad"
+	write_file lib/base/new.h "$bad"
+	write_file tests/unit/null.c 'int main(void) { int *none = 0; return *none; }'
+	write_file agents/number.c '#include <stdlib.h>' 'int number(char *text) { return atoi(text); }'
+	check 'tidy.findings(root)'
+	output=$(sed -nE 's/.*\/([a-z]+\.[ch]):.* error: .*\[([^],]+).*/\1 \2/p' <<<"$output")
+	complaints_are {retired.c,new.h}' bugprone-sizeof-expression' 'number.c cert-err34-c' \
+		'null.c clang-analyzer-core.NullDereference'
+}
+
+@test "without git, an added exemption and one of a missing file are refused" {
+	write_file lib/old.c
+	write_file lib/new.c
+	exempt lib/old.c lib/gone.c
+	check "tidy.exemption_complaints(root, '$DIGEST')"
+	[[ ${#lines[@]} = 1 && $output == *"lib/gone.c does not exist"* ]] || fail "$output"
+	sed -i 's,lib/gone.c,& -,' $EXEMPT
+	check "tidy.exemption_complaints(root, '$DIGEST')"
+	complaints_are
+	echo lib/new.c >>$EXEMPT
+	check "tidy.exemption_complaints(root, '$DIGEST')"
+	[[ $output == *"the first column has changed"* ]] || fail "$output"
+}
+
+@test "the update follows a move and ends the exemption of a removed file, which cannot be restored" {
+	git init --quiet
+	write_file lib/old.c 'int moved;'
+	write_file lib/gone.c 'static const char *removed = "entirely";'
+	exempt lib/gone.c lib/old.c
+	commit_all
+	git mv lib/old.c lib/moved.c
+	git rm --quiet lib/gone.c
+	write_file lib/new.c 'void fresh(void);'
+	commit_all
+	check 'tidy.update_exemptions(root)'
+	diff $EXEMPT <(printf '%s\n' '# a comment' 'lib/gone.c -' 'lib/old.c lib/moved.c')
+	commit_all
+	check "tidy.exemption_complaints(root, '$DIGEST')"
+	complaints_are
+	sed -i 's, -$, lib/new.c,' $EXEMPT
+	check "tidy.exemption_complaints(root, '$DIGEST')"
+	[[ $output == *"lib/gone.c had ended, and cannot be restored" ]] || fail "$output"
 }
