@@ -14,6 +14,7 @@
 #include <time.h>
 
 #include "base/deadline.h"
+#include "base/host_name.h"
 #include "base/log.h"
 #include "base/xml.h"
 #include "cib/cib.h"
@@ -98,15 +99,19 @@ static enum exit_code choose_cut(struct relocation *run)
 {
 	const xmlDoc *view = run->record->services.document;
 	const char *name = run->record->name;
+	const xmlNode *found = scheduler_find_node(view, name);
 	char hint[NAME_LIST_MAX] = "";
 
-	if (!scheduler_find_node(view, name)) {
+	if (!found) {
 		for (const xmlNode *node = scheduler_find_node(view, NULL); node;
 			node = xml_next(node, "node"))
 			name_list_add(hint, "there are ", xml_get(node, "name"));
 		return cli_error(0, hint, "'%s' is no node", name);
 	}
-	if (strcmp(name, run->record->from) == 0)
+	/* Use the cluster's spelling, because the quorum check and the standby compare it exactly.
+	 */
+	name = run->record->name = xml_get(found, "name");
+	if (host_name_equal(name, run->record->from))
 		return cli_error(0, "run it on another node", "this is '%s'", name);
 	if (!options.really)
 		return cli_error(0, "add --really if that is what you want", "this %s '%s'",
