@@ -257,6 +257,25 @@ static void test_remove_meta(void)
 	guest_free(&guest);
 }
 
+/* Other VMs may use a volume that this VM only reads. */
+static void test_remove_read_only(void)
+{
+	static const char facts[] =
+		"\1volumes\n  /dev/vg/g5|vg|4194304|\n  /dev/vg/iso|vg|4194304|\n";
+	static const char xml[] =
+		"<domain><name>g5</name><devices>"
+		"<disk device='disk'><source dev='/dev/mapper/vg-g5'/></disk>"
+		"<disk device='cdrom'><source dev='/dev/mapper/vg-iso'/></disk></devices></domain>";
+	struct guest guest = { .name = "g5", .domain = "g5", .count = 1, .hosts = { "a" } };
+
+	guest.xml = xml_read(xml, strlen(xml));
+	host_facts_parse(&guest.facts[0], "a", facts);
+	guest_find_parts(&guest);
+	ok(guest_has_volume(&guest, 0, &guest.facts[0].volume[0]), "a VM owns its disk's volume");
+	ok(!guest_has_volume(&guest, 0, &guest.facts[0].volume[1]), "but not that of its CD");
+	guest_free(&guest);
+}
+
 /* What `relevo remove g5 --keep-disk` would type, for free(); NULL: it refuses. */
 static char *keep(const char *tags, const char *state)
 {
@@ -498,6 +517,7 @@ int main(void)
 	test_remove_running();
 	test_remove_taken();
 	test_remove_meta();
+	test_remove_read_only();
 	test_remove_keep();
 	test_remove_shared();
 	test_remove_snapshot();

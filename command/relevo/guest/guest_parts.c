@@ -268,7 +268,7 @@ bool guest_has_volume(const struct guest *guest, int host, const struct host_vol
 					!has_other_metadata(guest, host, volume->path))))
 			return true;
 	for (int i = 0; i < guest->disks; i++)
-		if (guest->disk[i].place == GUEST_ON_VOLUME &&
+		if (guest->disk[i].place == GUEST_ON_VOLUME && !guest->disk[i].cd &&
 			volume_same(guest->disk[i].path, volume->path))
 			return true;
 	return false;
