@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * relevo: a person's command. `relevo VERB` shows, checks or rehearses the cluster that this node
- * belongs to. Each verb is a file in relevo/.
+ * relevo: the administrator's command. It parses the command line and runs one of the subcommands
+ * in relevo/verbs/.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -21,7 +21,7 @@
 
 #define HELP_HINT "relevo --help lists the verbs"
 
-static const struct subcommand *const verbs[] = {
+static const struct subcommand *const subcommands[] = {
 	&status_subcommand,
 	&doctor_subcommand,
 	&drill_subcommand,
@@ -43,33 +43,34 @@ static const char description[] =
 	"It works on any node of the cluster, as root or as a user whom the cluster lets in (group haclient). "
 	"No verb changes anything unless its description says so.";
 
-static const char codes[] = "0: all is well. 1: the verb found a problem, or could not finish. "
-			    "2: it did nothing, as the call is wrong or no cluster runs here.";
+static const char exit_codes[] =
+	"0: all is well. 1: the verb found a problem, or could not finish. "
+	"2: it did nothing, as the call is wrong or no cluster runs here.";
 
 static const char examples[] =
 	"relevo status --watch\nrelevo doctor --least=warning\nrelevo drill site a --port=80\n"
 	"relevo move --home\nrelevo drain a\nrelevo add g5 --image=debian-12.qcow2 --size=20G\n"
 	"relevo change g5 vda=+10G\nrelevo backup g5 /srv/backups";
 
-static const struct param *first_option(const struct subcommand *verb)
+static const struct param *first_option(const struct subcommand *subcommand)
 {
-	return verb->options->name ? verb->options : verb->options->more;
+	return subcommand->options->name ? subcommand->options : subcommand->options->more;
 }
 
 static void print_help(FILE *to)
 {
 	fputs("usage: relevo VERB [OPTION ...]\nShows, checks and changes a cluster with two sites.\n",
 		to);
-	for (const struct subcommand *const *verb = verbs; *verb; verb++)
-		fprintf(to, "  %-8s %s\n", (*verb)->name, (*verb)->summary);
+	for (const struct subcommand *const *subcommand = subcommands; *subcommand; subcommand++)
+		fprintf(to, "  %-8s %s\n", (*subcommand)->name, (*subcommand)->summary);
 	fputs("relevo VERB --help lists the options of a verb.\n", to);
 }
 
-static void print_verb_help(const struct subcommand *verb, FILE *to)
+static void print_subcommand_help(const struct subcommand *subcommand, FILE *to)
 {
-	fprintf(to, "usage: relevo %s%s%s [OPTION ...]\n%s.\n", verb->name,
-		*verb->operands ? " " : "", verb->operands, verb->summary);
-	option_list_help(first_option(verb), to);
+	fprintf(to, "usage: relevo %s%s%s [OPTION ...]\n%s.\n", subcommand->name,
+		*subcommand->operands ? " " : "", subcommand->operands, subcommand->summary);
+	option_list_help(first_option(subcommand), to);
 }
 
 static void print_manual(FILE *to)
@@ -85,14 +86,15 @@ static void print_manual(FILE *to)
 
 	metadata_head(&head, to);
 	fputs(".SH VERBS\n", to);
-	for (const struct subcommand *const *verb = verbs; *verb; verb++) {
-		fprintf(to, ".SS %s %s\n", (*verb)->name, (*verb)->operands);
-		markup(to, markup_troff, "", (*verb)->summary, ". ", (*verb)->text, "\n", NULL);
-		option_list_man((*verb)->options, to);
+	for (const struct subcommand *const *subcommand = subcommands; *subcommand; subcommand++) {
+		fprintf(to, ".SS %s %s\n", (*subcommand)->name, (*subcommand)->operands);
+		markup(to, markup_troff, "", (*subcommand)->summary, ". ", (*subcommand)->text,
+			"\n", NULL);
+		option_list_man((*subcommand)->options, to);
 	}
 	fputs(".SH OPTIONS OF ALL VERBS\n", to);
 	option_list_man(common_options, to);
-	markup(to, markup_troff, ".SH EXIT STATUS\n", codes, "\n", NULL);
+	markup(to, markup_troff, ".SH EXIT STATUS\n", exit_codes, "\n", NULL);
 	metadata_examples(examples, to);
 	metadata_see_also("relevo", to);
 }
@@ -104,12 +106,12 @@ static const char completion_script[] =
 static void print_completion(FILE *to)
 {
 	fputs("declare -gA _relevo_words=([-]='", to);
-	for (const struct subcommand *const *verb = verbs; *verb; verb++)
-		fprintf(to, "%s ", (*verb)->name);
+	for (const struct subcommand *const *subcommand = subcommands; *subcommand; subcommand++)
+		fprintf(to, "%s ", (*subcommand)->name);
 	fputs("--help --version'\n", to);
-	for (const struct subcommand *const *verb = verbs; *verb; verb++) {
-		fprintf(to, "\t[%s]='", (*verb)->name);
-		for (const struct param *row = first_option(*verb); row->name;
+	for (const struct subcommand *const *subcommand = subcommands; *subcommand; subcommand++) {
+		fprintf(to, "\t[%s]='", (*subcommand)->name);
+		for (const struct param *row = first_option(*subcommand); row->name;
 			row = param_next(row)) {
 			markup_option(to, 0, row->name);
 			fputs(row->flag ? " " : "= ", to);
@@ -119,16 +121,18 @@ static void print_completion(FILE *to)
 	fprintf(to, ")\n%s", completion_script);
 }
 
-static const struct subcommand *find_verb(const char *name)
+static const struct subcommand *find_subcommand(const char *name)
 {
-	for (const struct subcommand *const *verb = verbs; *verb; verb++)
-		if (strcasecmp((*verb)->name, name) == 0)
-			return *verb;
+	for (const struct subcommand *const *subcommand = subcommands; *subcommand; subcommand++)
+		if (strcasecmp((*subcommand)->name, name) == 0)
+			return *subcommand;
 	return NULL;
 }
 
-/* Options that stand alone, before any verb. 1 if `word` is none. */
-static int run_alone(const char *word)
+/*
+ * Handles an option that is given instead of a subcommand. Returns 1 if `word` is no such option.
+ */
+static int run_global_option(const char *word)
 {
 	if (strcmp(word, "--help") == 0 || strcmp(word, "-h") == 0 || strcmp(word, "help") == 0)
 		print_help(stdout);
@@ -143,30 +147,31 @@ static int run_alone(const char *word)
 	return 0;
 }
 
-/* The verb's rows and the common ones in one table, as the reader of a command line wants them. */
-static const struct param *join_rows(const struct subcommand *verb)
+/* The option parser needs the subcommand's options and the common options in one table. */
+static const struct param *merge_option_tables(const struct subcommand *subcommand)
 {
 	static struct param rows[FENCING_ROWS];
 	int count = 0;
 
-	for (const struct param *row = verb->options; row->name && count < FENCING_ROWS - 1; row++)
+	for (const struct param *row = subcommand->options; row->name && count < FENCING_ROWS - 1;
+		row++)
 		rows[count++] = *row;
 	for (const struct param *row = common_options; row->name && count < FENCING_ROWS - 1; row++)
 		rows[count++] = *row;
 	return rows;
 }
 
-/* Reads the options. The operands are what is left of `argv`, from *ret_operands on. */
+/* Parses the options. *ret_operands points to the remaining arguments in `argv`. */
 static enum exit_code read_options(
-	const struct subcommand *verb, int argc, char **argv, char ***ret_operands)
+	const struct subcommand *subcommand, int argc, char **argv, char ***ret_operands)
 {
 	static struct fencing_input input;
 	struct param_fault fault;
 	char problem[128], hint[64];
 	int count;
 
-	snprintf(hint, sizeof(hint), "relevo %s --help lists the options", verb->name);
-	input.rows = join_rows(verb);
+	snprintf(hint, sizeof(hint), "relevo %s --help lists the options", subcommand->name);
+	input.rows = merge_option_tables(subcommand);
 	input.operands = argv + argc;
 	if (fencing_take_arguments(&input, argc, argv, problem, sizeof(problem)) < 0)
 		return cli_error(0, hint, "%s", problem);
@@ -179,45 +184,45 @@ static enum exit_code read_options(
 	if (cli_options.timeout == 0)
 		return cli_error(0, "10s, say", "--timeout=0 leaves the cluster no time");
 	count = (int)(argv + argc - input.operands);
-	if (!cli_options.help && (count < verb->least || count > verb->most))
-		return cli_error(0, hint, "%s takes %s, not %d operand%s", verb->name,
-			*verb->operands ? verb->operands : "options alone", count,
+	if (!cli_options.help && (count < subcommand->least || count > subcommand->most))
+		return cli_error(0, hint, "%s takes %s, not %d operand%s", subcommand->name,
+			*subcommand->operands ? subcommand->operands : "options alone", count,
 			count == 1 ? "" : "s");
 	*ret_operands = input.operands;
 	return EXIT_OK;
 }
 
-static enum exit_code run_verb(const struct subcommand *verb, int argc, char **argv)
+static enum exit_code run_subcommand(const struct subcommand *subcommand, int argc, char **argv)
 {
 	struct deadline deadline;
 	char **operands;
-	enum exit_code code = read_options(verb, argc, argv, &operands);
+	enum exit_code code = read_options(subcommand, argc, argv, &operands);
 
 	if (code != EXIT_OK)
 		return code;
 	if (cli_options.help) {
-		print_verb_help(verb, stdout);
+		print_subcommand_help(subcommand, stdout);
 		return EXIT_OK;
 	}
 	deadline = deadline_in(cli_options.timeout);
-	return verb->run(operands, &deadline);
+	return subcommand->run(operands, &deadline);
 }
 
-/* cron's PATH, and on Debian that of users, have no folder of the cluster's programs. */
+/* The PATH of cron, and of ordinary users on Debian, lacks the directories of the cluster tools. */
 static void extend_path(void)
 {
 	const char *path = getenv("PATH");
-	auto_free char *longer = NULL;
+	auto_free char *extended = NULL;
 
 	if (!path || !*path)
 		setenv("PATH", PROGRAM_FOLDERS, 1);
-	else if (asprintf(&longer, "%s:" PROGRAM_FOLDERS, path) >= 0)
-		setenv("PATH", longer, 1);
+	else if (asprintf(&extended, "%s:" PROGRAM_FOLDERS, path) >= 0)
+		setenv("PATH", extended, 1);
 }
 
 int main(int argc, char **argv)
 {
-	const struct subcommand *verb;
+	const struct subcommand *subcommand;
 	int code;
 
 	extend_path();
@@ -225,11 +230,11 @@ int main(int argc, char **argv)
 		print_help(stderr);
 		return EXIT_REFUSED;
 	}
-	code = run_alone(argv[1]);
+	code = run_global_option(argv[1]);
 	if (code != 0) {
-		verb = find_verb(argv[1]);
-		code = verb ? (int)run_verb(verb, argc - 1, argv + 1)
-			    : (int)cli_error(0, HELP_HINT, "'%s' is no verb", argv[1]);
+		subcommand = find_subcommand(argv[1]);
+		code = subcommand ? (int)run_subcommand(subcommand, argc - 1, argv + 1)
+				  : (int)cli_error(0, HELP_HINT, "'%s' is no verb", argv[1]);
 	}
 	if (fflush(stdout) != 0 || ferror(stdout))
 		return cli_error(errno, NULL, "cannot write");

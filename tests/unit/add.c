@@ -185,7 +185,7 @@ static void test_taken(void)
 	struct guest guest;
 
 	make_hosts(&guest, "web", "", 100LL << 30);
-	mirror.taken = "/dev/vg/old";
+	mirror.adopted = "/dev/vg/old";
 	same(drbd_allocate(&mirror, &guest), EXIT_OK, "a volume becomes a mirror");
 	drbd_plan_create(&plan, &guest, &mirror);
 	drbd_plan_sync(&plan, &mirror, "b");
@@ -213,9 +213,9 @@ static char *write_cluster(const char *name, const char *like)
 {
 	struct add add = { .name = name,
 		.home = "b",
-		.away = "a",
-		.other = { "c" },
-		.others = 1,
+		.peer = "a",
+		.excluded = { "c" },
+		.excluded_count = 1,
 		.memory = 2LL << 30,
 		.vcpus = 2 };
 	enum exit_code code;
@@ -227,8 +227,8 @@ static char *write_cluster(const char *name, const char *like)
 	code = add_write_cluster(&add);
 	guest_free(&add.guest);
 	if (code == EXIT_OK)
-		return add.cluster;
-	free(add.cluster);
+		return add.cib_xml;
+	free(add.cib_xml);
 	return NULL;
 }
 
@@ -262,7 +262,7 @@ static char *add_disk(const char *fixed)
 	static const char file[] =
 		"<domain><name>g1</name><devices><disk type='block' device='disk'>"
 		"<source dev='/dev/drbd1'/><target dev='vda'/></disk></devices></domain>";
-	struct change change = { .news = fopen("/dev/null", "w") };
+	struct change change = { .summary = fopen("/dev/null", "w") };
 	struct guest *guest = &change.guest;
 	auto_free char *text = NULL;
 	struct change_request wish;
@@ -283,12 +283,12 @@ static char *add_disk(const char *fixed)
 	strcpy(guest->on, "a");
 	guest->xml = xml_read(file, strlen(file));
 	guest->text = strdup(file);
-	guest->asked = guest->count;
+	guest->queried = guest->count;
 	guest_find_parts(guest);
 	change_parse("disk=+1G", &wish);
 	code = change_plan(&change, &wish);
-	fclose(change.news);
-	free(change.text);
+	fclose(change.summary);
+	free(change.definition);
 	guest_free(guest);
 	if (code == EXIT_OK)
 		return print_plan(&change.early);

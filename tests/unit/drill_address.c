@@ -95,7 +95,7 @@ static struct probe_target hear(const char *answer)
 
 	socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends);
 	send(ends[1], answer, strlen(answer), 0);
-	go_on(&(struct pollfd){ .fd = ends[0], .events = POLLIN },
+	advance_attempt(&(struct pollfd){ .fd = ends[0], .events = POLLIN },
 		&(struct attempt){ &target, deadline_now() });
 	close(ends[0]);
 	close(ends[1]);
@@ -114,41 +114,43 @@ static void test_errors(void)
 static void test_sparing(void)
 {
 	static struct probe_target slow, other;
-	static struct asker asker = { .count = 2,
+	static struct prober prober = { .count = 2,
 		.polled = { { .events = POLLIN }, { .events = POLLIN } },
 		.attempts = { { &slow, 1000 }, { &slow, 1025 } } };
 
-	ok(is_spared(&asker, &slow, 1050), "a server that is at two pages gets no third at once");
-	ok(!is_spared(&asker, &slow, 1025 + SPARING), "... but later: it may have lost them");
-	ok(!is_spared(&asker, &other, 1050), "... and another one is asked as before");
-	asker.polled[1].events = POLLOUT;
-	ok(!is_spared(&asker, &slow, 1050), "connections that reach nobody are no load");
+	ok(should_back_off(&prober, &slow, 1050),
+		"a server that is at two pages gets no third at once");
+	ok(!should_back_off(&prober, &slow, 1025 + BACKOFF_MS),
+		"... but later: it may have lost them");
+	ok(!should_back_off(&prober, &other, 1050), "... and another one is asked as before");
+	prober.polled[1].events = POLLOUT;
+	ok(!should_back_off(&prober, &slow, 1050), "connections that reach nobody are no load");
 }
 
 static void test_rest(void)
 {
 	static struct probe_target target;
-	static struct asker asker;
+	static struct prober prober;
 
-	grant_rest(&target, 60, 1000);
-	ok(!is_spared(&asker, &target, 1000), "one slow page earns no rest");
-	grant_rest(&target, 50, 2000);
-	ok(is_spared(&asker, &target, 2199), "the second one does");
-	ok(!is_spared(&asker, &target, 2200), "... of four times what it took");
+	pause_target(&target, 60, 1000);
+	ok(!should_back_off(&prober, &target, 1000), "one slow page earns no rest");
+	pause_target(&target, 50, 2000);
+	ok(should_back_off(&prober, &target, 2199), "the second one does");
+	ok(!should_back_off(&prober, &target, 2200), "... of four times what it took");
 	same(probe_longest_outage(&target, 2250), 0, "a rest is no silence");
 	same(probe_longest_outage(&target, 3000), 800, "... which counts from its end");
-	grant_rest(&target, 900, 4000);
-	grant_rest(&target, 900, 5000);
-	ok(!is_spared(&asker, &target, 5400), "no rest is longer than 0.4 s");
+	pause_target(&target, 900, 4000);
+	pause_target(&target, 900, 5000);
+	ok(!should_back_off(&prober, &target, 5400), "no rest is longer than 0.4 s");
 }
 
 /* For poll(2) a time below 0 is for ever. */
 static void test_late(void)
 {
-	static struct asker asker;
+	static struct prober prober;
 
 	alarm(10);
-	look(&asker, deadline_now() - 5);
+	poll_attempts(&prober, deadline_now() - 5);
 	ok(alarm(0) > 0, "a client that is late does not wait");
 }
 

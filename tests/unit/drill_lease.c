@@ -68,7 +68,7 @@ static void in_a_cib(void)
 {
 	static const struct service_moves one = { .each = &services[2], .count = 1 };
 	struct timed_constraints lease = {
-		.nodes = { "a" }, .away = 1000, .home = 2000, .end = 3000
+		.nodes = { "a" }, .away_until = 1000, .failback_from = 2000, .failback_until = 3000
 	};
 	struct deadline deadline = deadline_start(60000);
 	char path[] = "/tmp/drill_lease.XXXXXX", why[REASON_MAX] = "";
@@ -87,7 +87,7 @@ static void in_a_cib(void)
 		same(count(text, "name=\"standby\""), 1, "... and a standby");
 		same(count(text, i ? "00:58:20Z" : "00:50:00Z"), 1, "... with its end");
 		free(text);
-		lease.end += 500;
+		lease.failback_until += 500;
 	}
 	same(timed_constraints_remove(&lease, cib, &deadline, why), 0, "it is removed");
 	text = read_cib(path);
@@ -103,7 +103,7 @@ int main(void)
 {
 	char program[PATH_MAX];
 	struct timed_constraints lease = {
-		.nodes = { "a" }, .away = 1000, .home = 2000, .end = 3000
+		.nodes = { "a" }, .away_until = 1000, .failback_from = 2000, .failback_until = 3000
 	};
 	time_t found;
 	char *text = write_lease(&lease, &found);

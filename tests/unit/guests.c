@@ -115,7 +115,7 @@ static void add_host(
 	auto_free char *text = NULL;
 	int i = guest->count++;
 
-	guest->asked = guest->count;
+	guest->queried = guest->count;
 	guest->hosts[i] = name;
 	if (asprintf(&text, format, size, tags, name, state) < 0 ||
 		asprintf(&guest->reply[i], reply, guest_text, i ? "" : guest_text, other_text) < 0)
@@ -356,11 +356,11 @@ static char *change(const char *word, const char *tags, long long size, const ch
 	char *text = NULL;
 
 	make_guest(&change.guest, tags, size, state);
-	change.news = fopen("/dev/null", "w");
+	change.summary = fopen("/dev/null", "w");
 	if (change_parse(word, &wish) == EXIT_OK && change_plan(&change, &wish) == EXIT_OK)
 		text = print_plan(&change.plan);
-	fclose(change.news);
-	free(change.text);
+	fclose(change.summary);
+	free(change.definition);
 	guest_free(&change.guest);
 	return text;
 }
@@ -403,7 +403,7 @@ static void test_grow(void)
 /* Another call may have made the disk larger between the question and its answer. */
 static void test_shrink(void)
 {
-	struct change change = { .news = fopen("/dev/null", "w") };
+	struct change change = { .summary = fopen("/dev/null", "w") };
 	const char *undo = "";
 	struct change_request wish;
 
@@ -414,7 +414,7 @@ static void test_shrink(void)
 		undo = arena_printf("%s%s\n", undo, step->undo.text ? step->undo.text : "");
 	ok(strstr(undo, "\nrelevo_shrink_unused_volume /dev/vg/r5 1077936128 5 2097152\n"),
 		"its volume only gets smaller again below a mirror that has not grown");
-	fclose(change.news);
+	fclose(change.summary);
 	guest_free(&change.guest);
 }
 
@@ -455,7 +455,7 @@ static void test_add_disk(void)
 	static const char text[] =
 		"<domain type='kvm'><name>g5</name><devices><disk type='file' device='disk'>"
 		"<source file='/srv/g5.raw'/><target dev='vda'/></disk></devices></domain>";
-	struct change change = { .news = fopen("/dev/null", "w") };
+	struct change change = { .summary = fopen("/dev/null", "w") };
 	struct guest *guest = &change.guest;
 	const struct plan_step *look;
 	struct change_request wish;
@@ -474,8 +474,8 @@ static void test_add_disk(void)
 		"what is there already under its name is looked at first, and never removed");
 	same_text(
 		look ? look->next->undo.text : "", "rm -f /srv/g5-vdb.raw", "only the new one is");
-	fclose(change.news);
-	free(change.text);
+	fclose(change.summary);
+	free(change.definition);
 	guest_free(guest);
 }
 
@@ -504,7 +504,8 @@ static void test_words(void)
 
 	for (size_t i = 0; i < sizeof(wrong) / sizeof(*wrong); i++)
 		same(change_parse(wrong[i], &wish), EXIT_REFUSED, wrong[i]);
-	same(change_parse("vdb=-", &wish) == EXIT_OK && wish.kind == CHANGE_DROP_DISK, 1, "vdb=-");
+	same(change_parse("vdb=-", &wish) == EXIT_OK && wish.kind == CHANGE_REMOVE_DISK, 1,
+		"vdb=-");
 	same(change_parse("vda@vg2", &wish) == EXIT_OK && wish.kind == CHANGE_MOVE, 1, "vda@vg2");
 }
 

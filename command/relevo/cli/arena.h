@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Memory that lives until the command exits, for the strings and lists of which a plan is built.
- * Allocation cannot fail: the command aborts without memory. Not for threads, nor for loops that
- * run without an end.
+ * Memory that lives until the command exits, for the strings and lists of a plan. Allocation cannot
+ * fail: the command aborts if it runs out of memory. The arena is not thread-safe, and must not be
+ * used in endless loops.
  */
 #ifndef RELEVO_ARENA_H
 #define RELEVO_ARENA_H

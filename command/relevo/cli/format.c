@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* format: sizes and ages in the units that people read. */
+/* format: sizes and durations in human-readable units. */
 #include "cli/format.h"
 
 #include <stdio.h>
@@ -23,8 +23,8 @@ char *format_age(long long seconds, char *text, size_t size)
 {
 	static const struct {
 		long long seconds;
-		const char *unit, *below;
-		long long next;
+		const char *unit, *subunit;
+		long long subunit_seconds;
 	} units[] = {
 		{ 86400, "d", "h", 3600 },
 		{ 3600, "h", "min", 60 },
@@ -37,10 +37,12 @@ char *format_age(long long seconds, char *text, size_t size)
 
 		if (seconds < units[i].seconds)
 			continue;
-		rest = units[i].next ? seconds % units[i].seconds / units[i].next : 0;
+		rest = units[i].subunit_seconds
+			       ? seconds % units[i].seconds / units[i].subunit_seconds
+			       : 0;
 		if (rest)
 			snprintf(text, size, "%lld %s %lld %s", seconds / units[i].seconds,
-				units[i].unit, rest, units[i].below);
+				units[i].unit, rest, units[i].subunit);
 		else
 			snprintf(text, size, "%lld %s", seconds / units[i].seconds, units[i].unit);
 		return text;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * verb: the options of all verbs, and what they say in the same way. Texts of others are made
- * harmless character by character, by UTF-8 (RFC 3629).
+ * message: prints errors and progress messages. Names from the cluster are untrusted, so all text
+ * goes through plain_print().
  */
 #include "cli/message.h"
 
@@ -26,7 +26,7 @@ enum exit_code cli_error(int errnum, const char *hint, const char *format, ...)
 	return EXIT_REFUSED;
 }
 
-void cli_report(const char *guest, const char *format, ...)
+void cli_report(const char *subject, const char *format, ...)
 {
 	char line[REASON_MAX];
 	va_list args;
@@ -34,24 +34,24 @@ void cli_report(const char *guest, const char *format, ...)
 	va_start(args, format);
 	vsnprintf(line, sizeof(line), format, args);
 	va_end(args);
-	plain_print(stderr, guest);
+	plain_print(stderr, subject);
 	fputs(": ", stderr);
 	plain_print(stderr, line);
 	fputc('\n', stderr);
 }
 
-void name_list_add(char list[NAME_LIST_MAX], const char *begin, const char *name)
+void name_list_add(char list[NAME_LIST_MAX], const char *prefix, const char *name)
 {
-	static const char more[] = " ...";
+	static const char ellipsis[] = " ...";
 	size_t used = strlen(list);
-	const char *before = used ? ", " : begin;
+	const char *separator = used ? ", " : prefix;
 
-	if (used >= strlen(more) && strcmp(list + used - strlen(more), more) == 0)
+	if (used >= strlen(ellipsis) && strcmp(list + used - strlen(ellipsis), ellipsis) == 0)
 		return;
-	if (used + strlen(before) + strlen(name) + sizeof(more) <= NAME_LIST_MAX)
-		snprintf(list + used, NAME_LIST_MAX - used, "%s%s", before, name);
+	if (used + strlen(separator) + strlen(name) + sizeof(ellipsis) <= NAME_LIST_MAX)
+		snprintf(list + used, NAME_LIST_MAX - used, "%s%s", separator, name);
 	else if (used)
-		strcat(list, more);
+		strcat(list, ellipsis);
 }
 
 void cli_print_line(FILE *to, const char *format, ...)

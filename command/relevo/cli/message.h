@@ -5,28 +5,31 @@
 
 #include <stdio.h>
 
-/* Exit codes. What a verb finds or could not finish is EXIT_PROBLEM. */
 enum exit_code {
 	EXIT_OK,
-	EXIT_PROBLEM, /* it did its work, and something is not as it should be */
-	EXIT_REFUSED, /* nothing was done: a wrong call, or no cluster here */
+	EXIT_PROBLEM, /* the subcommand found a problem, or could not finish */
+	EXIT_REFUSED, /* nothing was done: wrong usage, or no cluster runs here */
 };
 
 /*
- * Prints "relevo: WHAT: WHY (HINT)" on standard error, with what others have named made harmless;
- * returns EXIT_REFUSED.
+ * Prints "relevo: WHAT: WHY (HINT)" on standard error, with control characters escaped. Returns
+ * EXIT_REFUSED.
  */
 enum exit_code cli_error(int errnum, const char *hint, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
 
-/* Adds a name to a list for a hint, "there are a, b"; `begin` stands before the first. */
+/*
+ * Appends a name to a list for a hint, such as "there are a, b". `prefix` precedes the first name.
+ */
 #define NAME_LIST_MAX 200
-void name_list_add(char list[NAME_LIST_MAX], const char *begin, const char *name);
+void name_list_add(char list[NAME_LIST_MAX], const char *prefix, const char *name);
 
-/* Prints "GUEST: TEXT" on standard error while a verb works; what others have named is harmless. */
-void cli_report(const char *guest, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/*
+ * Prints the progress message "SUBJECT: TEXT" on standard error, with control characters escaped.
+ */
+void cli_report(const char *subject, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
-/* Prints a line in which control characters of foreign names are blanks. */
+/* Prints and flushes one line. Control characters in its arguments are replaced by spaces. */
 void cli_print_line(FILE *to, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 #endif

@@ -10,10 +10,10 @@
 
 enum exit_code output_file_write(const char *path, const char *text, size_t size)
 {
-	struct stat seen;
+	struct stat info;
 	int r = file_write(path, text, size, 0644);
 
-	if (r == -EINVAL && stat(path, &seen) == 0 && S_ISDIR(seen.st_mode))
+	if (r == -EINVAL && stat(path, &info) == 0 && S_ISDIR(info.st_mode))
 		r = -EISDIR;
 	return r < 0 ? cli_error(-r, r == -ELOOP ? FILE_LINK_HINT : NULL, "cannot write '%s'", path)
 		     : EXIT_OK;

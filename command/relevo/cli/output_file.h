@@ -7,7 +7,7 @@
 
 #include "cli/message.h"
 
-/* Puts a text into a file, whole or not at all; what is wrong has been told. */
+/* Writes a file atomically, and reports a failure. */
 enum exit_code output_file_write(const char *path, const char *text, size_t size);
 
 #endif

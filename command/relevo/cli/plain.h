@@ -8,16 +8,16 @@
 
 #include <stdio.h>
 
-/* Writes `text` into `line`, cut to fit at a whole character, and returns `line`. */
+/* Escapes `text` into `line`, truncated at a character boundary. Returns `line`. */
 char *plain_format(char *line, size_t size, const char *text);
 
-/* Prints `text`. */
+/* Prints the escaped text. */
 void plain_print(FILE *to, const char *text);
 
-/* The columns that the plain text takes, if each of its characters is one wide. */
+/* The width of the escaped text, assuming that each character takes one column. */
 int plain_width(const char *text);
 
-/* Prints `text` and blanks up to `width` columns. */
+/* Prints the escaped text, padded with spaces to `width` columns. */
 void plain_pad(FILE *to, const char *text, int width);
 
 #endif

@@ -10,15 +10,15 @@
 #include "base/deadline.h"
 #include "cli/plain.h"
 
-/* Without a terminal there is a line for each of so many per cent. */
-#define STEP 10
+/* Without a terminal, a line is printed each time the progress grows by this many percent. */
+#define PERCENT_STEP 10
 
-static void say_progress(struct progress *progress, int percent)
+static void print_progress(struct progress *progress, int percent)
 {
 	bool terminal = isatty(STDERR_FILENO);
-	long long left =
+	long long left_ms =
 		percent ? (deadline_now() - progress->since) * (100 - percent) / percent : 0;
-	int next = terminal ? percent + 1 : (percent / STEP + 1) * STEP;
+	int next = terminal ? percent + 1 : (percent / PERCENT_STEP + 1) * PERCENT_STEP;
 
 	if (percent < progress->next)
 		return;
@@ -26,13 +26,13 @@ static void say_progress(struct progress *progress, int percent)
 	fputs(terminal ? "\r\033[K" : "", stderr);
 	plain_print(stderr, progress->what);
 	fprintf(stderr, ": %d %%", percent);
-	if (percent < 100 && left >= 60000)
-		fprintf(stderr, ", about %lld min left", (left + 30000) / 60000);
+	if (percent < 100 && left_ms >= 60000)
+		fprintf(stderr, ", about %lld min left", (left_ms + 30000) / 60000);
 	if (!terminal || percent == 100)
 		fputc('\n', stderr);
 }
 
-/* It prints "    (12.50/100%)" and a return, again and again. */
+/* qemu-img separates its progress reports by carriage returns. Only the last report counts. */
 void progress_parse(void *data, const char *bytes, size_t size)
 {
 	char text[64];
@@ -43,5 +43,5 @@ void progress_parse(void *data, const char *bytes, size_t size)
 		return;
 	snprintf(text, sizeof(text), "%.*s", (int)(bytes + size - begin), begin);
 	if (sscanf(text, "(%d.%*d/100", &percent) == 1)
-		say_progress(data, percent);
+		print_progress(data, percent);
 }

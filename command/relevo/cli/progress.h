@@ -5,15 +5,14 @@
 
 #include <stddef.h>
 
-/* How far a long work is; `data` of progress_parse(). */
+/* The `data` of progress_parse(). */
 struct progress {
 	const char *what;
-	long long since; /* deadline_now() when it began */
-	int next;        /* per cent that are told next */
+	long long since; /* deadline_now() at the start of the copy */
+	int next;        /* the next percentage to report */
 };
 
-/* Takes what qemu-img prints, "    (12.50/100%)" again and again, and tells it on standard error.
- */
+/* Parses the progress output of qemu-img, "    (12.50/100%)", and reports it on standard error. */
 void progress_parse(void *data, const char *bytes, size_t size);
 
 #endif

@@ -8,21 +8,21 @@
 
 #include "cli/message.h"
 
-enum exit_code cli_confirm(bool yes, const char *word, FILE *says)
+enum exit_code cli_confirm(bool yes, const char *word, FILE *output)
 {
 	char answer[256] = "";
 
-	fflush(says);
+	fflush(output);
 	if (yes)
 		return EXIT_OK;
 	if (!isatty(STDIN_FILENO))
 		return cli_error(0, "add --yes to begin without a question",
 			"nobody can be asked: standard input is no terminal");
 	if (word)
-		fprintf(says, "Type %s to begin: ", word);
+		fprintf(output, "Type %s to begin: ", word);
 	else
-		fputs("Begin? [y/N] ", says);
-	fflush(says);
+		fputs("Begin? [y/N] ", output);
+	fflush(output);
 	if (!fgets(answer, sizeof(answer), stdin))
 		*answer = '\0';
 	answer[strcspn(answer, "\r\n")] = '\0';

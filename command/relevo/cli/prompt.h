@@ -8,7 +8,7 @@
 
 #include "cli/message.h"
 
-/* Asks "Begin?", or for a word (NULL: y), unless `yes`. EXIT_OK: go on. */
-enum exit_code cli_confirm(bool yes, const char *word, FILE *says);
+/* Prompts for `word` (NULL: y), unless `yes` is set. Returns EXIT_OK if the user agrees. */
+enum exit_code cli_confirm(bool yes, const char *word, FILE *output);
 
 #endif

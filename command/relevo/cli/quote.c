@@ -5,7 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PLAIN "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:=,+@%"
+#define UNQUOTED_CHARACTERS                                                                        \
+	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:=,+@%"
 
 char *shell_quote(const char *word)
 {
@@ -13,7 +14,7 @@ char *shell_quote(const char *word)
 
 	if (!text)
 		abort();
-	if (*word && !word[strspn(word, PLAIN)]) {
+	if (*word && !word[strspn(word, UNQUOTED_CHARACTERS)]) {
 		stpcpy(text, word);
 		return text;
 	}

@@ -3,7 +3,7 @@
 #ifndef RELEVO_QUOTE_H
 #define RELEVO_QUOTE_H
 
-/* Writes a word as a shell reads it back; for free(). */
+/* Quotes a word if the shell requires it. The caller frees the result. */
 char *shell_quote(const char *word);
 
 #endif

@@ -15,16 +15,16 @@
 struct subcommand {
 	const char *name;
 	const char *operands; /* as in the synopsis, "GUEST FOLDER"; "" for none */
-	int least, most;      /* how many there are */
-	const char *summary;  /* a line, without a full stop */
-	const char *text;     /* more of it, for the manual page */
-	/* Its own options; the empty row at the end leads to common_options. */
+	int least, most;      /* the minimum and maximum number of operands */
+	const char *summary;  /* one line, without a full stop */
+	const char *text;     /* the description in the manual page */
+	/* The subcommand's own options. The last row links to common_options. */
 	const struct param *options;
 	/* Returns the exit code. `operands` ends with NULL; `deadline` is that of --timeout. */
 	enum exit_code (*run)(char *const operands[], const struct deadline *deadline);
 };
 
-/* The options that all verbs have, and what they are set to. */
+/* The values of the options that all subcommands accept. */
 struct cli_options {
 	long timeout; /* ms */
 	bool help;

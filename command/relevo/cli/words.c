@@ -11,11 +11,11 @@ void words_add(struct words *list, const char *word)
 	size_t count = (size_t)list->count;
 
 	if ((count & (count - 1)) == 0) {
-		const char **longer = arena_alloc((count ? 2 * count : 1) * sizeof(*longer));
+		const char **larger = arena_alloc((count ? 2 * count : 1) * sizeof(*larger));
 
 		for (size_t i = 0; i < count; i++)
-			longer[i] = list->word[i];
-		list->word = longer;
+			larger[i] = list->word[i];
+		list->word = larger;
 	}
 	list->word[list->count++] = word;
 }

@@ -15,7 +15,7 @@ void words_add(struct words *list, const char *word);
 
 bool words_contain(const struct words *list, const char *word);
 
-/* The words of a text such as "a b c". */
+/* Splits a text such as "a b c" at its spaces. */
 struct words *words_split(const char *text);
 
 #endif

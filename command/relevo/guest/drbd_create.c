@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * new_mirror: makes a mirror on two hosts. DRBD's own data is on a small volume beside the disk, so
- * nothing moves when that grows. The options are those of the mirrors that the hosts have already.
+ * drbd_create: creates a DRBD resource on two hosts. Its metadata is on a small separate volume, so
+ * it does not move when the disk grows. Options are copied from an existing resource of these
+ * hosts.
  */
 #include "guest/drbd_create.h"
 
@@ -26,30 +27,30 @@
 #include "remote/shell.h"
 #include "remote/volume.h"
 
-#define MINORS     1000
-#define FIRST_PORT 7780         /* that of minor 0 in the examples */
-#define META_EACH  (32LL << 20) /* bytes of bitmap for each TiB of disk */
-#define META_MORE  (4 << 20)    /* for some KiB beside it */
+#define MINOR_LIMIT      1000
+#define FIRST_PORT       7780         /* the port of minor 0 in the examples */
+#define METADATA_PER_TIB (32LL << 20) /* bytes of bitmap for each TiB of disk */
+#define METADATA_EXTRA   (4 << 20)    /* for the few KiB besides the bitmap */
 
-/* DRBD's own data, with room for a disk that grows to twice its size, at least to 1 TiB. */
-static long long meta_size(const struct new_drbd *mirror)
+/* Leaves room for the disk to grow to twice its size, and at least to 1 TiB. */
+static long long metadata_size(const struct new_drbd *mirror)
 {
-	return (((2 * mirror->size - 1) >> 40) + 1) * META_EACH + META_MORE;
+	return (((2 * mirror->size - 1) >> 40) + 1) * METADATA_PER_TIB + METADATA_EXTRA;
 }
 
-/* The tag of its volumes until it is whole. */
+/* The LVM tag of the volumes until the resource is complete. */
 static const char *unfinished_tag(const struct guest *guest, const struct new_drbd *mirror)
 {
 	auto_free char *tag = guest_tag(guest->name);
 
-	return arena_printf("%s%s", tag, mirror->mark ? mirror->mark : "");
+	return arena_printf("%s%s", tag, mirror->tag_suffix ? mirror->tag_suffix : "");
 }
 
-/* True for a volume that an unfinished call has left. */
-static bool is_left_over(
+/* True for a volume that an interrupted run has left behind. */
+static bool is_leftover(
 	const struct new_drbd *mirror, const struct guest *guest, const struct host_volume *volume)
 {
-	return guest_has_tag(guest, volume, mirror->mark ? mirror->mark : "");
+	return guest_has_tag(guest, volume, mirror->tag_suffix ? mirror->tag_suffix : "");
 }
 
 static const xmlNode *first_resource(const struct host_facts *facts)
@@ -57,17 +58,17 @@ static const xmlNode *first_resource(const struct host_facts *facts)
 	return drbd_config_next(facts->drbd, NULL);
 }
 
-/* A mirror that both hosts have, that of the wanted name if there is one. */
+/* Finds a resource that both hosts have, preferably one of those in `like`. */
 static void find_model(struct new_drbd *mirror, const struct guest *guest)
 {
-	const struct host_facts *here = &guest->facts[mirror->host[0]];
-	const struct host_facts *there = &guest->facts[mirror->host[1]];
+	const struct host_facts *first_host = &guest->facts[mirror->host[0]];
+	const struct host_facts *second_host = &guest->facts[mirror->host[1]];
 
-	for (const xmlNode *resource = first_resource(here); resource;
+	for (const xmlNode *resource = first_resource(first_host); resource;
 		resource = xml_next(resource, "resource")) {
 		if (xml_is(resource, "name", mirror->name) ||
-			!drbd_config_own_host(resource, here) ||
-			!drbd_config_own_host(resource, there))
+			!drbd_config_own_host(resource, first_host) ||
+			!drbd_config_own_host(resource, second_host))
 			continue;
 		if (!mirror->model ||
 			(mirror->like && value_has_word(mirror->like, xml_get(resource, "name"),
@@ -76,19 +77,19 @@ static void find_model(struct new_drbd *mirror, const struct guest *guest)
 	}
 }
 
-/* The address of the host in the model; DRBD 9 may have it in the connection alone. */
+/* The host's <address> in the model resource. DRBD 9 may have it only in the <connection>. */
 static const xmlNode *model_address(const xmlNode *model, const struct host_facts *facts)
 {
-	const xmlNode *side = drbd_config_own_host(model, facts),
-		      *address = xml_child(side, "address");
+	const xmlNode *host_section = drbd_config_own_host(model, facts),
+		      *address = xml_child(host_section, "address");
 
 	return address ? address
 		       : xml_child(drbd_config_own_host(xml_child(model, "connection"), facts),
 				 "address");
 }
 
-/* By the name that the cluster has for the host, if there is no mirror to learn it from. */
-static void look_up(const char *host, char ret[64])
+/* Resolves the node name, for hosts that have no resource from which to copy an address. */
+static void resolve_address(const char *host, char ret[64])
 {
 	const struct addrinfo hints = { .ai_socktype = SOCK_STREAM };
 	struct addrinfo *found = NULL;
@@ -109,7 +110,7 @@ static enum exit_code find_addresses(struct new_drbd *mirror, const struct guest
 		if (mirror->model)
 			xml_copy_text(address, 64, model_address(mirror->model, facts));
 		else
-			look_up(facts->host, address);
+			resolve_address(facts->host, address);
 		if (!*address || strncmp(address, "127.", 4) == 0 || strcmp(address, "::1") == 0)
 			return cli_error(0, "give it one in /etc/hosts, on both hosts",
 				"the name '%s' leads to no address for a mirror", facts->host);
@@ -117,8 +118,8 @@ static enum exit_code find_addresses(struct new_drbd *mirror, const struct guest
 	return EXIT_OK;
 }
 
-/* True if something listens on the port. */
-static bool is_listened(const char *ports, int port)
+/* True if a TCP socket listens on the port. */
+static bool is_port_in_use(const char *ports, int port)
 {
 	unsigned local, state;
 
@@ -129,8 +130,8 @@ static bool is_listened(const char *ports, int port)
 	return false;
 }
 
-/* True if the kernel has a mirror with this minor, be it of 8.4 or of 9. */
-static bool is_up(const char *states, int minor)
+/* True if DRBD 8.4 or 9 has a device with this minor in the kernel. */
+static bool is_minor_in_use(const char *states, int minor)
 {
 	char word[32];
 
@@ -146,8 +147,9 @@ static bool has_minor(const xmlNode *resource, int minor)
 	char number[16];
 
 	snprintf(number, sizeof(number), "%d", minor);
-	for (const xmlNode *side = xml_child(resource, "host"); side; side = xml_next(side, "host"))
-		for (const xmlNode *volume = xml_child(side, "volume"); volume;
+	for (const xmlNode *host_section = xml_child(resource, "host"); host_section;
+		host_section = xml_next(host_section, "host"))
+		for (const xmlNode *volume = xml_child(host_section, "volume"); volume;
 			volume = xml_next(volume, "volume"))
 			if (xml_is(xml_child(volume, "device"), "minor", number))
 				return true;
@@ -159,18 +161,19 @@ static bool has_port(const xmlNode *resource, int port)
 	char number[16];
 
 	snprintf(number, sizeof(number), "%d", port);
-	for (const xmlNode *side = xml_child(resource, "host"); side; side = xml_next(side, "host"))
-		if (xml_is(xml_child(side, "address"), "port", number))
+	for (const xmlNode *host_section = xml_child(resource, "host"); host_section;
+		host_section = xml_next(host_section, "host"))
+		if (xml_is(xml_child(host_section, "address"), "port", number))
 			return true;
 	return false;
 }
 
 /*
- * True if neither host has it, in DRBD's files or in use. What an unfinished call has left, under
- * the same name, will be gone.
+ * True if a minor or port is neither configured nor in use on either host. A resource with the new
+ * name does not count, because it is a leftover of an interrupted run and will be removed.
  */
-static bool is_free(const struct new_drbd *mirror, const struct guest *guest, int number,
-	bool (*has)(const xmlNode *resource, int number))
+static bool is_number_free(const struct new_drbd *mirror, const struct guest *guest, int number,
+	bool (*has_number)(const xmlNode *resource, int number))
 {
 	for (int i = 0; i < 2; i++) {
 		const struct host_facts *facts = &guest->facts[mirror->host[i]];
@@ -178,58 +181,60 @@ static bool is_free(const struct new_drbd *mirror, const struct guest *guest, in
 
 		for (const xmlNode *resource = first_resource(facts); resource;
 			resource = xml_next(resource, "resource"))
-			if (has(resource, number) && !xml_is(resource, "name", mirror->name))
+			if (has_number(resource, number) && !xml_is(resource, "name", mirror->name))
 				return false;
-			else if (has(resource, number))
+			else if (has_number(resource, number))
 				own = true;
-		if (!own && (has == has_minor ? is_up(facts->states, number)
-					      : is_listened(facts->ports, number)))
+		if (!own && (has_number == has_minor ? is_minor_in_use(facts->states, number)
+						     : is_port_in_use(facts->ports, number)))
 			return false;
 	}
 	return true;
 }
 
-/* g5 gets /dev/drbd5 and port 7785 if it can. */
-static enum exit_code find_numbers(struct new_drbd *mirror, const struct guest *guest)
+/* Prefers /dev/drbd5 and port 7785 for the name g5. */
+static enum exit_code choose_minor_and_port(struct new_drbd *mirror, const struct guest *guest)
 {
 	const char *digits = mirror->name + strlen(mirror->name);
 	int minor = 1, port;
 
 	while (digits > mirror->name && digits[-1] >= '0' && digits[-1] <= '9')
 		digits--;
-	if (*digits && strlen(digits) < 4 && is_free(mirror, guest, atoi(digits), has_minor))
+	if (*digits && strlen(digits) < 4 && is_number_free(mirror, guest, atoi(digits), has_minor))
 		minor = atoi(digits);
-	while (minor < MINORS && !is_free(mirror, guest, minor, has_minor))
+	while (minor < MINOR_LIMIT && !is_number_free(mirror, guest, minor, has_minor))
 		minor++;
 	port = FIRST_PORT + minor;
-	while (port < FIRST_PORT + 2 * MINORS && !is_free(mirror, guest, port, has_port))
+	while (port < FIRST_PORT + 2 * MINOR_LIMIT &&
+		!is_number_free(mirror, guest, port, has_port))
 		port++;
-	if (minor == MINORS || port == FIRST_PORT + 2 * MINORS)
+	if (minor == MINOR_LIMIT || port == FIRST_PORT + 2 * MINOR_LIMIT)
 		return cli_error(0, NULL, "there is no free number for another mirror");
 	mirror->minor = minor;
 	mirror->port = port;
 	return EXIT_OK;
 }
 
-/* The group in which the other mirrors are, or the only one that both hosts have. */
-static enum exit_code find_group(struct new_drbd *mirror, const struct guest *guest)
+/* Chooses the volume group of the model resource, or else the only one that both hosts have. */
+static enum exit_code choose_volume_group(struct new_drbd *mirror, const struct guest *guest)
 {
-	const struct host_facts *here = &guest->facts[mirror->host[0]];
-	const struct host_facts *there = &guest->facts[mirror->host[1]];
-	const xmlNode *volume = xml_child(drbd_config_own_host(mirror->model, here), "volume");
+	const struct host_facts *first_host = &guest->facts[mirror->host[0]];
+	const struct host_facts *second_host = &guest->facts[mirror->host[1]];
+	const xmlNode *volume =
+		xml_child(drbd_config_own_host(mirror->model, first_host), "volume");
 	const struct host_volume *model;
 	char list[NAME_LIST_MAX] = "", path[256];
 	int count = 0;
 
 	xml_copy_text(path, sizeof(path), xml_child(volume, "disk"));
-	model = host_find_volume(here, path);
-	if (!mirror->group && model && host_find_group(there, model->group))
+	model = host_find_volume(first_host, path);
+	if (!mirror->group && model && host_find_group(second_host, model->group))
 		mirror->group = model->group;
 	if (mirror->group)
 		return EXIT_OK;
-	for (int i = 0; i < here->groups; i++)
-		if (host_find_group(there, here->group[i].name)) {
-			mirror->group = here->group[i].name;
+	for (int i = 0; i < first_host->groups; i++)
+		if (host_find_group(second_host, first_host->group[i].name)) {
+			mirror->group = first_host->group[i].name;
 			name_list_add(list, "there are ", mirror->group);
 			count++;
 		}
@@ -238,64 +243,66 @@ static enum exit_code find_group(struct new_drbd *mirror, const struct guest *gu
 	return cli_error(0, count ? list : "vgcreate makes one, --volume-group=NAME names it",
 		count ? "say in which volume group, with --volume-group=NAME"
 		      : "'%s' and '%s' have no volume group of the same name",
-		here->host, there->host);
+		first_host->host, second_host->host);
 }
 
-/* Room for both volumes, in whole extents; those of an unfinished call will be gone. */
-static enum exit_code check_room(
+/* Both volumes must fit, in whole extents. Leftovers of an interrupted run count as free space. */
+static enum exit_code check_free_space(
 	const struct new_drbd *mirror, const struct guest *guest, const struct host_facts *facts)
 {
 	const struct host_group *group = host_find_group(facts, mirror->group);
-	bool taken = mirror->taken && facts == &guest->facts[mirror->host[0]];
-	long long need, room;
+	bool adopted = mirror->adopted && facts == &guest->facts[mirror->host[0]];
+	long long needed, available;
 	char size[24], path[256];
 
 	if (!group)
 		return cli_error(0, "--volume-group=NAME names another one",
 			"there is no volume group '%s' on '%s'", mirror->group, facts->host);
-	need = taken ? 0 : (mirror->size + group->extent - 1) / group->extent * group->extent;
-	need += (meta_size(mirror) + group->extent - 1) / group->extent * group->extent;
-	room = group->room;
+	needed = adopted ? 0 : (mirror->size + group->extent - 1) / group->extent * group->extent;
+	needed += (metadata_size(mirror) + group->extent - 1) / group->extent * group->extent;
+	available = group->free_bytes;
 	for (int i = 0; i < facts->volumes; i++) {
 		const struct host_volume *volume = &facts->volume[i];
-		bool own = is_left_over(mirror, guest, volume);
+		bool left_over = is_leftover(mirror, guest, volume);
 
-		if (own && strcmp(volume->group, mirror->group) == 0)
-			room += volume->size;
-		for (int end = taken; end < 2; end++) {
+		if (left_over && strcmp(volume->group, mirror->group) == 0)
+			available += volume->size;
+		for (int is_metadata = adopted; is_metadata < 2; is_metadata++) {
 			snprintf(path, sizeof(path), "/dev/%s/%s%s", mirror->group, mirror->name,
-				end ? ".md" : "");
-			if (!own && volume_same(volume->path, path))
+				is_metadata ? ".md" : "");
+			if (!left_over && volume_same(volume->path, path))
 				return cli_error(0, "lvrename or lvremove it, or take another name",
 					"there is a volume '%s' on '%s'", path, facts->host);
 		}
 	}
-	if (need <= room)
+	if (needed <= available)
 		return EXIT_OK;
 	return cli_error(0, "a smaller size, or vgextend", "the volume group '%s' on '%s' lacks %s",
-		mirror->group, facts->host, format_bytes(size, need - room));
+		mirror->group, facts->host, format_bytes(size, needed - available));
 }
 
-/* Another mirror in the file that this one is to get, "/etc/drbd.d/NAME.res", or NULL. */
-static const xmlNode *find_tenant(const struct new_drbd *mirror, const struct host_facts *facts)
+/* Finds another resource in the new resource's file, /etc/drbd.d/NAME.res, or returns NULL. */
+static const xmlNode *find_other_resource_in_file(
+	const struct new_drbd *mirror, const struct host_facts *facts)
 {
 	const xmlNode *resource = first_resource(facts);
-	auto_free char *place = NULL;
+	auto_free char *location = NULL;
 
-	if (asprintf(&place, "/etc/drbd.d/%s.res:", mirror->name) < 0)
+	if (asprintf(&location, "/etc/drbd.d/%s.res:", mirror->name) < 0)
 		abort();
-	while (resource &&
-		(xml_is(resource, "name", mirror->name) ||
-			strncmp(xml_get(resource, "conf-file-line"), place, strlen(place)) != 0))
+	while (resource && (xml_is(resource, "name", mirror->name) ||
+				   strncmp(xml_get(resource, "conf-file-line"), location,
+					   strlen(location)) != 0))
 		resource = xml_next(resource, "resource");
 	return resource;
 }
 
-/* DRBD's files can be read, and have none of this name but that of an unfinished call. */
+/* DRBD's configuration must be readable, and may have the name only from an interrupted run. */
 static enum exit_code check_name(
 	const struct new_drbd *mirror, const struct guest *guest, const struct host_facts *facts)
 {
-	const xmlNode *resource = first_resource(facts), *tenant = find_tenant(mirror, facts);
+	const xmlNode *resource = first_resource(facts),
+		      *other = find_other_resource_in_file(mirror, facts);
 	char path[256];
 
 	if (!*facts->module)
@@ -304,16 +311,16 @@ static enum exit_code check_name(
 	if (!facts->drbd)
 		return cli_error(0, "drbdadm dump-xml says there why",
 			"DRBD's configuration on '%s' cannot be read", facts->host);
-	if (tenant)
+	if (other)
 		return cli_error(0, "take another name, or rename that file",
 			"'/etc/drbd.d/%s.res' on '%s' has the mirror '%s'", mirror->name,
-			facts->host, xml_get(tenant, "name"));
+			facts->host, xml_get(other, "name"));
 	while (resource && !xml_is(resource, "name", mirror->name))
 		resource = xml_next(resource, "resource");
 	xml_copy_text(path, sizeof(path),
 		xml_child(xml_child(drbd_config_own_host(resource, facts), "volume"), "disk"));
-	if (!resource || is_left_over(mirror, guest, host_find_volume(facts, path)) ||
-		guest_has_tag(guest, host_find_volume(facts, path), GUEST_TAKEN))
+	if (!resource || is_leftover(mirror, guest, host_find_volume(facts, path)) ||
+		guest_has_tag(guest, host_find_volume(facts, path), GUEST_TAG_ADOPTED))
 		return EXIT_OK;
 	return cli_error(0, "take another name", "there is a mirror '%s' on '%s'", mirror->name,
 		facts->host);
@@ -328,15 +335,15 @@ enum exit_code drbd_allocate(struct new_drbd *mirror, const struct guest *guest)
 	if (code != EXIT_OK)
 		return code;
 	find_model(mirror, guest);
-	code = find_group(mirror, guest);
+	code = choose_volume_group(mirror, guest);
 	for (int i = 0; i < 2 && code == EXIT_OK; i++)
-		code = check_room(mirror, guest, &guest->facts[mirror->host[i]]);
+		code = check_free_space(mirror, guest, &guest->facts[mirror->host[i]]);
 	if (code == EXIT_OK)
 		code = find_addresses(mirror, guest);
-	return code == EXIT_OK ? find_numbers(mirror, guest) : code;
+	return code == EXIT_OK ? choose_minor_and_port(mirror, guest) : code;
 }
 
-/* A value in the syntax of drbd.conf. */
+/* Writes a value in the syntax of drbd.conf. */
 static void write_value(FILE *to, const char *value)
 {
 	static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
@@ -353,9 +360,9 @@ static void write_value(FILE *to, const char *value)
 }
 
 /* relevo_drbd_write_file replaces the placeholder on the host. */
-static const char secret[] = "\t\tcram-hmac-alg sha256;\n\t\tshared-secret @SECRET@;\n";
+static const char secret_options[] = "\t\tcram-hmac-alg sha256;\n\t\tshared-secret @SECRET@;\n";
 
-/* Sections as the model has them, but the secret, which is this mirror's own. */
+/* Copies the sections of the model resource, except that each resource gets its own secret. */
 static void write_sections(FILE *to, const xmlNode *model)
 {
 	const xmlNode *net = xml_child(model, "section");
@@ -363,13 +370,13 @@ static void write_sections(FILE *to, const xmlNode *model)
 	while (net && !xml_is(net, "name", "net"))
 		net = xml_next(net, "section");
 	if (!net)
-		fprintf(to, "\tnet {\n%s\t}\n", secret);
+		fprintf(to, "\tnet {\n%s\t}\n", secret_options);
 	for (const xmlNode *section = xml_child(model, "section"); section;
 		section = xml_next(section, "section")) {
 		const xmlNode *option = xml_child(section, "option");
 
 		fprintf(to, "\t%s {\n%s", xml_get(section, "name"),
-			xml_is(section, "name", "net") ? secret : "");
+			xml_is(section, "name", "net") ? secret_options : "");
 		for (; option; option = xml_next(option, "option")) {
 			const char *name = xml_get(option, "name");
 
@@ -386,13 +393,13 @@ static void write_sections(FILE *to, const xmlNode *model)
 }
 
 /*
- * A disk waits until DRBD misses its peer, which takes up to 20 s by default. timeout must be below
- * ping-int, and with this ko-count a slow disk of the peer keeps its default of 42 s.
+ * I/O is suspended until DRBD detects a lost peer, which takes up to 20 s by default. timeout must
+ * be below ping-int. This ko-count keeps the default limit of 42 s for a slow disk on the peer.
  */
-static const char timeouts[] =
+static const char timeout_options[] =
 	"\t\tping-int 2;\n\t\tping-timeout 20;\n\t\ttimeout 15;\n\t\tko-count 28;\n";
 
-/* As the examples have it; with DRBD 9 the policy is the connection's. */
+/* Writes the options of the examples. DRBD 9 has the fencing policy in the net section. */
 static void write_defaults(FILE *to, const char *module)
 {
 	fprintf(to,
@@ -400,7 +407,8 @@ static void write_defaults(FILE *to, const char *module)
 		"\thandlers {\n"
 		"\t\tfence-peer \"/usr/lib/drbd/mirror-fence-peer fence-peer\";\n"
 		"\t\tunfence-peer \"/usr/lib/drbd/mirror-fence-peer unfence-peer\";\n\t}\n",
-		secret, timeouts, atoi(module) >= 9 ? "\t\tfencing resource-and-stonith;\n" : "",
+		secret_options, timeout_options,
+		atoi(module) >= 9 ? "\t\tfencing resource-and-stonith;\n" : "",
 		atoi(module) >= 9 ? "" : "\tdisk {\n\t\tfencing resource-and-stonith;\n\t}\n");
 }
 
@@ -417,7 +425,7 @@ static const char *write_resource(const struct guest *guest, const struct new_dr
 		"resource %s {\n\tdevice /dev/drbd%d;\n"
 		"\tmeta-disk /dev/%s/%s.md;\n",
 		mirror->name, mirror->minor, mirror->group, mirror->name);
-	if (!mirror->taken)
+	if (!mirror->adopted)
 		fprintf(to, "\tdisk /dev/%s/%s;\n", mirror->group, mirror->name);
 	if (mirror->model)
 		write_sections(to, mirror->model);
@@ -425,15 +433,15 @@ static const char *write_resource(const struct guest *guest, const struct new_dr
 		write_defaults(to, guest->facts[mirror->host[0]].module);
 	for (int i = 0; i < 2; i++) {
 		const struct host_facts *facts = &guest->facts[mirror->host[i]];
-		bool six = strchr(mirror->address[i], ':');
+		bool is_ipv6 = strchr(mirror->address[i], ':');
 
 		fprintf(to, "\ton %s { ", facts->name);
-		if (mirror->taken && i == 0)
-			fprintf(to, "disk %s; ", mirror->taken);
-		else if (mirror->taken)
+		if (mirror->adopted && i == 0)
+			fprintf(to, "disk %s; ", mirror->adopted);
+		else if (mirror->adopted)
 			fprintf(to, "disk /dev/%s/%s; ", mirror->group, mirror->name);
-		fprintf(to, "address %s%s%s:%d; }\n", six ? "ipv6 [" : "", mirror->address[i],
-			six ? "]" : "", mirror->port);
+		fprintf(to, "address %s%s%s:%d; }\n", is_ipv6 ? "ipv6 [" : "", mirror->address[i],
+			is_ipv6 ? "]" : "", mirror->port);
 	}
 	fputs("}\n", to);
 	fclose(to);
@@ -448,14 +456,13 @@ struct commands drbd_remove_unfinished(const struct guest *guest, const struct n
 	return commands;
 }
 
-/* "20G", as people type it; LVM makes whole extents of it. */
+/* Formats a size such as "20G". LVM rounds it up to whole extents. */
 static const char *lvm_size(long long bytes)
 {
 	return bytes % (1 << 30) == 0 ? arena_printf("%lldG", bytes >> 30)
 				      : arena_printf("%lldM", (bytes + (1 << 20) - 1) >> 20);
 }
 
-/* The two hosts as a plan names them. */
 static const char *both_hosts(const struct guest *guest, const struct new_drbd *mirror)
 {
 	return arena_printf("%s %s", guest->hosts[mirror->host[0]], guest->hosts[mirror->host[1]]);
@@ -473,25 +480,25 @@ static void plan_new_volumes(struct plan *plan, const struct guest *guest,
 		shell_add(&create, "lvcreate --quiet --yes --addtag %s --size %s --name %s %s", tag,
 			lvm_size(mirror->size), name, group);
 	shell_add(&create, "lvcreate --quiet --yes --addtag %s --size %s --name %s.md %s", tag,
-		lvm_size(meta_size(mirror)), name, group);
+		lvm_size(metadata_size(mirror)), name, group);
 	/* LVM does not flush the disk to which it has written its metadata. */
 	shell_add(&create, "sync /dev/%s/%s.md", group, name);
 	plan_add_commands(plan, hosts, create)->undo = drbd_remove_unfinished(guest, mirror);
-	if (mirror->empty)
+	if (mirror->zeroed)
 		plan_add_step(plan, hosts, "blkdiscard --zeroout /dev/%s/%s", group, name)->title =
 			arena_printf("%s is filled with zeroes", name);
 }
 
-/* relevo remove leaves the volume alone until its guest runs on it again. */
-static void plan_taken_volume(struct plan *plan, const struct guest *guest,
+/* The tag keeps `relevo remove` from deleting the volume until the VM runs on it again. */
+static void plan_adopted_volume(struct plan *plan, const struct guest *guest,
 	const struct new_drbd *mirror, const char *host)
 {
 	auto_free char *tag = guest_tag(guest->name);
-	struct plan_step *step = plan_add_step(
-		plan, host, "lvchange --quiet --addtag %s%s %s", tag, GUEST_TAKEN, mirror->taken);
+	struct plan_step *step = plan_add_step(plan, host, "lvchange --quiet --addtag %s%s %s", tag,
+		GUEST_TAG_ADOPTED, mirror->adopted);
 
-	step->undo =
-		shell_command("lvchange --quiet --deltag %s%s %s", tag, GUEST_TAKEN, mirror->taken);
+	step->undo = shell_command(
+		"lvchange --quiet --deltag %s%s %s", tag, GUEST_TAG_ADOPTED, mirror->adopted);
 }
 
 /*
@@ -513,15 +520,17 @@ void drbd_plan_create(struct plan *plan, const struct guest *guest, const struct
 	const char *first = guest->hosts[mirror->host[0]], *second = guest->hosts[mirror->host[1]];
 	struct plan_step *step;
 
-	if (mirror->taken) {
-		plan_taken_volume(plan, guest, mirror, first);
+	if (mirror->adopted) {
+		plan_adopted_volume(plan, guest, mirror, first);
 		plan_new_volumes(plan, guest, mirror, first, false);
 		plan_new_volumes(plan, guest, mirror, second, true);
 	} else {
 		plan_new_volumes(plan, guest, mirror, hosts, true);
 	}
-	/* An incomplete file, or a minor that was taken meanwhile, would block all resources of a
-	 * host. */
+	/*
+	 * The file is tested first, because an incomplete file, or a minor that was taken
+	 * meanwhile, would block all resources of a host.
+	 */
 	step = plan_add_step(plan, first, "relevo_drbd_write_file /etc/drbd.d/%s.new", name);
 	step->input = write_resource(guest, mirror);
 	plan_add_step(plan, first, "scp -pq /etc/drbd.d/%s.new %s:/etc/drbd.d/", name, second);
@@ -532,7 +541,7 @@ void drbd_plan_create(struct plan *plan, const struct guest *guest, const struct
 	shell_add(&step->run, "drbdadm up %s", name);
 
 	step = plan_add_step(plan, first, "relevo_drbd_await_connection %s", name);
-	if (mirror->taken) {
+	if (mirror->adopted) {
 		shell_add(&step->run, "drbdadm primary --force %s", name);
 		shell_add(&step->run, "drbdadm secondary %s", name);
 	} else {
@@ -543,7 +552,7 @@ void drbd_plan_create(struct plan *plan, const struct guest *guest, const struct
 
 void drbd_plan_sync(struct plan *plan, const struct new_drbd *mirror, const char *host)
 {
-	if (!mirror->taken) /* else that goes on already */
+	if (!mirror->adopted) /* an adopted volume is already being synchronized */
 		plan_add_step(plan, host, "drbdadm invalidate %s", mirror->name);
 }
 
@@ -551,6 +560,6 @@ void drbd_plan_finish(struct plan *plan, const struct guest *guest, const struct
 {
 	const char *tag = unfinished_tag(guest, mirror);
 
-	plan_add_step(
-		plan, both_hosts(guest, mirror), "relevo_remove_tags %s %s" GUEST_TAKEN, tag, tag);
+	plan_add_step(plan, both_hosts(guest, mirror), "relevo_remove_tags %s %s" GUEST_TAG_ADOPTED,
+		tag, tag);
 }

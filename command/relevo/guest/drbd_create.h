@@ -11,35 +11,36 @@
 #include "remote/plan.h"
 #include "remote/shell.h"
 
-/* A mirror that is to be made, on two hosts of a guest. */
+/* A DRBD resource to create on two of a VM's hosts. */
 struct new_drbd {
-	const char *name;  /* DRBD's resource and the volumes, NAME and NAME.md */
-	const char *group; /* LVM's; NULL: that of the other mirrors, or the only one */
-	const char *like;  /* mirrors, of which one has the options that it gets; NULL: any */
-	const char
-		*taken;   /* a volume of the first host, which is its half there; NULL: a new one */
-	const char *mark; /* end of its volumes' tag while it is made, ".vdb.comes"; NULL: "" */
-	bool empty;       /* all of it is zeroes at first, so that the halves are equal */
-	long long size;   /* bytes */
-	int host[2];      /* numbers of the guest's hosts */
-	int minor, port;  /* free on both */
-	const xmlNode *model; /* an existing mirror of these hosts, in dump-xml; or NULL */
+	const char *name;    /* of the resource, and of its volumes NAME and NAME.md */
+	const char *group;   /* the volume group; NULL: that of other resources, or the only one */
+	const char *like;    /* resources from which to copy the options; NULL: any */
+	const char *adopted; /* an existing backing volume on the first host, or NULL */
+	const char *tag_suffix; /* of the volumes' tag during creation, ".vdb.comes"; or NULL */
+	bool zeroed;            /* fill both volumes with zeroes, so that the replicas are equal */
+	long long size;         /* bytes */
+	int host[2];            /* indexes into the VM's hosts */
+	int minor, port;        /* unused on both hosts */
+	const xmlNode *model;   /* an existing <resource> of these hosts, or NULL */
 	char address[2][64];
 };
 
 /*
- * Fills the rest in. Refuses what either host has already, and too little room. What an unfinished
- * call has left (GUEST_TAG) does not count: drbd_remove_unfinished() takes it away.
+ * Fills in the remaining fields. Refuses a name that either host already uses, and a volume group
+ * without enough free space. Leftovers of an interrupted run (GUEST_TAG) are ignored, because
+ * drbd_remove_unfinished() removes them.
  */
 enum exit_code drbd_allocate(struct new_drbd *mirror, const struct guest *guest);
 
 /*
- * Adds what makes it: volumes, DRBD's file, and both halves connected, which are called equal and
- * are not. Its volumes keep LVM's tag until drbd_plan_finish().
+ * Plans the volumes, the configuration file and the connection. The initial sync is skipped, so
+ * both replicas are UpToDate although their data differs. The volumes keep their LVM tag until
+ * drbd_plan_finish().
  */
 void drbd_plan_create(struct plan *plan, const struct guest *guest, const struct new_drbd *mirror);
 
-/* Adds what has this host's half become equal to the other one's, while that is in use. */
+/* Plans a full resync of this host's replica, which runs while the peer's replica is in use. */
 void drbd_plan_sync(struct plan *plan, const struct new_drbd *mirror, const char *host);
 void drbd_plan_finish(struct plan *plan, const struct guest *guest, const struct new_drbd *mirror);
 

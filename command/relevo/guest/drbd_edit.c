@@ -38,8 +38,10 @@ struct commands drbd_replace_peer(
 {
 	const xmlNode *endpoint = xml_child(peer, "address");
 	const char *port = xml_get(endpoint, "port");
-	/* DRBD 8.4 accepts a peer that knows the secret from any address, so a removed host must
-	 * not. */
+	/*
+	 * DRBD 8.4 accepts a peer that knows the secret, from any address. So the secret changes
+	 * when a host is removed.
+	 */
 	const char *secret = host ? "keep-secret" : "new-secret";
 	char file[256] = "", old[256];
 	const char *lines = find_lines(peer->parent, file);
@@ -60,28 +62,28 @@ struct commands drbd_replace_peer(
 	return commands;
 }
 
-/* The end of the braces that open from `at` on, outside of comments and quotes. */
-static const char *skip_block(const char *at, const char *end)
+/* Skips to the end of the next block in braces, ignoring comments and quoted strings. */
+static const char *skip_block(const char *position, const char *end)
 {
 	int depth = 0;
 
-	for (; at < end; at++) {
-		if (*at == '#')
-			while (at + 1 < end && at[1] != '\n')
-				at++;
-		else if (*at == '"')
-			while (at + 1 < end && *++at != '"')
+	for (; position < end; position++) {
+		if (*position == '#')
+			while (position + 1 < end && position[1] != '\n')
+				position++;
+		else if (*position == '"')
+			while (position + 1 < end && *++position != '"')
 				;
-		else if (*at == '{')
+		else if (*position == '{')
 			depth++;
-		else if (*at == '}' && --depth == 0)
-			return at + 1;
+		else if (*position == '}' && --depth == 0)
+			return position + 1;
 	}
-	return at;
+	return position;
 }
 
-/* True if there is nothing but blanks and comments. */
-static bool is_empty(const char *at, const char *end)
+/* True if the text has only white space and comments. */
+static bool has_only_comments(const char *at, const char *end)
 {
 	while (at < end && (strchr(" \t\r\n", *at) || *at == '#')) {
 		if (*at == '#')
@@ -93,7 +95,7 @@ static bool is_empty(const char *at, const char *end)
 	return at >= end;
 }
 
-int guest_resource_end(const struct guest *guest, int host, const char *file, int line)
+int drbd_resource_last_line(const struct guest *guest, int host, const char *file, int line)
 {
 	size_t size;
 	const char *text = reply_part(guest->reply[host], file, &size), *end = text + size;
@@ -108,7 +110,7 @@ int guest_resource_end(const struct guest *guest, int host, const char *file, in
 		begin = next ? next + 1 : end;
 	}
 	after = skip_block(begin, end);
-	if (is_empty(text, begin) && is_empty(after, end))
+	if (has_only_comments(text, begin) && has_only_comments(after, end))
 		return 0;
 	for (const char *at = begin; at < after; at++)
 		last += *at == '\n';
@@ -125,7 +127,7 @@ struct commands drbd_remove_resource(const struct guest *guest, int host, const 
 
 		if (replica->host != &guest->facts[host] || strcmp(replica->mirror, resource) != 0)
 			continue;
-		last = guest_resource_end(guest, host, replica->file, replica->line);
+		last = drbd_resource_last_line(guest, host, replica->file, replica->line);
 		shell_add(&commands, "drbdadm down %s", resource);
 		if (last)
 			shell_add(&commands, "relevo_drbd_remove_lines %s %s %d %d", resource,

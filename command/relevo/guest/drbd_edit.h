@@ -10,10 +10,10 @@
 #include "remote/shell.h"
 
 /*
- * The last line of a DRBD resource that begins in this line of a host's file; 0: the file has
- * nothing else; -1: it was not read.
+ * The last line of the DRBD resource that begins at `line` of a host's file. Returns 0 if the file
+ * contains nothing else, and -1 if the file was not read.
  */
-int guest_resource_end(const struct guest *guest, int host, const char *file, int line);
+int drbd_resource_last_line(const struct guest *guest, int host, const char *file, int line);
 
 /* Commands that take a resource down and remove it from a host's file, if that host has it. */
 struct commands drbd_remove_resource(const struct guest *guest, int host, const char *resource);
@@ -22,8 +22,8 @@ struct commands drbd_remove_resource(const struct guest *guest, int host, const 
 struct commands drbd_remove_state(const struct guest *guest, const char *resource);
 
 /*
- * DRBD 8.4 brings up no mirror with one host. So a half whose host has left stays in its file under
- * this name, at an address where nobody answers, until another host comes.
+ * DRBD 8.4 cannot bring up a resource with only one host. So the replica of a removed host stays in
+ * the file under this name, with an unreachable address, until another host joins.
  */
 #define DRBD_VACANT_HOST "relevo-vacant"
 

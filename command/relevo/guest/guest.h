@@ -14,17 +14,17 @@
 #include "remote/host_facts.h"
 #include "remote/ssh.h"
 
-/* LVM's tag of the volumes of a guest that is not whole yet: "relevo.g5". */
+/* The prefix of a VM's LVM tags. The plain tag, "relevo.g5", marks a volume of an unfinished VM. */
 #define GUEST_TAG "relevo."
-/* The end of that of one that goes with its guest, and of one that stays then. */
-#define GUEST_GOING ".going"
-#define GUEST_KEPT  ".kept"
-#define GUEST_TAKEN ":taken" /* of one that was there before, and becomes half a mirror */
-/* After the name of a disk: it is being added, or removed: "relevo.g5.vdb.comes". */
-#define GUEST_COMES ".comes"
-#define GUEST_GOES  ".goes"
+/* Suffixes during `relevo remove`, for volumes that are removed and for those that are kept. */
+#define GUEST_TAG_REMOVING ".going"
+#define GUEST_TAG_KEPT     ".kept"
+#define GUEST_TAG_ADOPTED  ":taken" /* an existing volume that becomes a replica */
+/* Suffixes after the name of a disk that is being added or removed: "relevo.g5.vdb.comes". */
+#define GUEST_TAG_ADDING_DISK   ".comes"
+#define GUEST_TAG_REMOVING_DISK ".goes"
 
-/* A guest's file has this line until relevo add has done all. */
+/* The VM's definition contains this line until `relevo add` has finished. */
 #define GUEST_UNFINISHED "<!-- unfinished: relevo add -->"
 
 #define GUEST_DISKS    64
@@ -34,45 +34,44 @@
 enum guest_place { GUEST_ON_MIRROR, GUEST_ON_VOLUME, GUEST_IN_FILE, GUEST_ELSEWHERE };
 
 struct guest_disk {
-	char name[32]; /* in the guest, "vda" */
+	char name[32]; /* the target device, "vda" */
 	char path[512];
 	enum guest_place place;
-	char mirror[DRBD_NAME_MAX]; /* DRBD's resource, and the number of the volume in it */
+	char mirror[DRBD_NAME_MAX]; /* the DRBD resource; `number` is the volume in it */
 	int number;
-	bool cd;  /* or another disk that the guest only reads */
-	bool own; /* one that was made for this guest: its seed */
+	bool read_only; /* a CD, a floppy, or a disk with <readonly/> */
+	bool own;       /* the cloud-init seed that was made for this VM */
 };
 
-/* One volume of a mirror on one host. */
+/* One volume of a DRBD resource on one host. */
 struct drbd_replica {
 	const struct host_facts *host;
 	char mirror[DRBD_NAME_MAX];
 	int number, minor;
-	char backing[256],
-		meta[256]; /* devices; "" for none, and for DRBD's data inside the disk */
-	char file[256];    /* which has the resource there, and its line */
+	char backing[256], meta[256]; /* devices; "" if diskless, or for internal metadata */
+	char file[256];               /* the resource's configuration file; it begins at `line` */
 	int line;
 };
 
 struct guest {
-	const char *name; /* as the caller says */
+	const char *name; /* as the user gave it */
 	char self[CLUSTER_NAME_MAX];
 	xmlDoc *cib, *monitor;
-	const xmlNode *primitive; /* NULL: the cluster has none of it */
-	const char *id;           /* the primitive's, or the guest's name */
-	char file[512], uri[128]; /* that describes it, and libvirt's */
+	const xmlNode *primitive; /* NULL if the VM is not in the CIB */
+	const char *id;           /* the primitive's id, or else the VM's name */
+	char file[512], uri[128]; /* the path of the definition, and libvirt's URI */
 
-	const char *hosts[PLAN_HOSTS]; /* that may run it; then others that run guests */
+	const char *hosts[PLAN_HOSTS]; /* those that may run this VM, then other VM hosts */
 	struct host_facts facts[PLAN_HOSTS];
-	char *reply[PLAN_HOSTS]; /* what they say of this guest and the others, in parts */
-	int count, asked;        /* those that may run it, and all that were asked */
-	const char *silent;      /* one of the others that has not answered, or NULL */
-	char all[PLAN_HOSTS * CLUSTER_NAME_MAX]; /* "a b" */
+	char *reply[PLAN_HOSTS]; /* each host's reply to relevo_guest_facts */
+	int count, queried;      /* hosts that may run this VM, and all that were queried */
+	const char *unreachable; /* another VM host that did not answer, or NULL */
+	char all[PLAN_HOSTS * CLUSTER_NAME_MAX]; /* the hosts that may run this VM, "a b" */
 
-	char on[CLUSTER_NAME_MAX]; /* where it runs, or "" */
-	xmlDoc *xml;               /* its file; NULL: none is left */
-	char *text;                /* the same as it stands */
-	int source;                /* the host whose copy that is */
+	char on[CLUSTER_NAME_MAX]; /* the host that runs the VM, or "" */
+	xmlDoc *xml;               /* the definition; NULL if no host has it */
+	char *text;                /* the definition as text */
+	int source;                /* the host from which the definition was read */
 	char domain[256], uuid[37];
 	struct guest_disk disk[GUEST_DISKS];
 	char mirror[GUEST_MIRRORS][DRBD_NAME_MAX];

@@ -20,8 +20,8 @@
 
 #define MIB (1LL << 20)
 
-/* What a host should keep for the cluster, libvirt and the qemu processes. */
-#define HOST_NEEDS (1024 * MIB)
+/* The memory that a host should keep for the cluster, libvirt and the qemu processes. */
+#define HOST_RESERVE (1024 * MIB)
 
 long long guest_defined_memory(const char *xml)
 {
@@ -56,22 +56,22 @@ long long guest_counted_memory(const struct guest *guest, int host, const xmlNod
 	return guest_defined_memory(xml);
 }
 
-/* The memory that a host has for guests: what pacemaker counts, or all. */
-static long long find_memory(const struct guest *guest, int host)
+/* The host's memory for VMs: its utilization attribute in Pacemaker, or else its total memory. */
+static long long find_memory_capacity(const struct guest *guest, int host)
 {
 	const xmlNode *cib = xmlDocGetRootElement(guest->cib), *node = cib_next_node(cib, NULL);
-	const char *counted;
+	const char *utilization;
 
 	while (node && !xml_is(node, "uname", guest->hosts[host]))
 		node = cib_next_node(cib, node);
-	counted = cib_option(node, "utilization", "host_memory");
-	return counted ? atoll(counted) * MIB : guest->facts[host].memory;
+	utilization = cib_option(node, "utilization", "host_memory");
+	return utilization ? atoll(utilization) * MIB : guest->facts[host].memory;
 }
 
 long long guest_memory_left(const struct guest *guest, int host, long long wanted)
 {
 	const xmlNode *cib = xmlDocGetRootElement(guest->cib), *node = NULL;
-	long long left = find_memory(guest, host) - wanted;
+	long long left = find_memory_capacity(guest, host) - wanted;
 
 	while ((node = cib_next_primitive(cib, node)))
 		if (node != guest->primitive && cib_kind(node) == KIND_GUEST &&
@@ -80,24 +80,25 @@ long long guest_memory_left(const struct guest *guest, int host, long long wante
 	return left;
 }
 
-const char *guest_memory_rest(const struct guest *guest, int host, long long left)
+const char *guest_memory_remark(const struct guest *guest, int host, long long left)
 {
-	if (find_memory(guest, host) != guest->facts[host].memory) /* its own is not counted */
+	/* The utilization attribute already excludes the host's own needs. */
+	if (find_memory_capacity(guest, host) != guest->facts[host].memory)
 		return "";
-	return left < HOST_NEEDS
+	return left < HOST_RESERVE
 		       ? " for itself and qemu, which is little: its kernel may end guests"
 		       : " for itself and qemu";
 }
 
 enum exit_code guest_check_memory(const struct guest *guest, long long wanted)
 {
-	char need[24], has[24];
+	char needed[24], total[24];
 
 	for (int i = 0; i < guest->count; i++)
 		if (guest->facts[i].memory < wanted)
 			return cli_error(0, "take less",
 				"'%s' has %s of memory, and '%s' is to have %s", guest->hosts[i],
-				format_bytes(has, guest->facts[i].memory), guest->name,
-				format_bytes(need, wanted));
+				format_bytes(total, guest->facts[i].memory), guest->name,
+				format_bytes(needed, wanted));
 	return EXIT_OK;
 }

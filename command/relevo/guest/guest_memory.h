@@ -14,15 +14,15 @@ long long guest_defined_memory(const char *xml);
 /* The bytes that a VM needs at least: its utilization, its parameter, or its definition. */
 long long guest_counted_memory(const struct guest *guest, int host, const xmlNode *primitive);
 
-/* Bytes of memory that a host has left if it runs all guests that it may, and this one with
- * `wanted`.
- */
+/* The bytes of memory left on a host that runs all VMs allowed there, this one with `wanted`. */
 long long guest_memory_left(const struct guest *guest, int host, long long wanted);
 
-/* Words to follow that figure: what the host needs it for, and whether that is enough. */
-const char *guest_memory_rest(const struct guest *guest, int host, long long left);
+/*
+ * The text to print after that figure: what the host needs the memory for, and whether it suffices.
+ */
+const char *guest_memory_remark(const struct guest *guest, int host, long long left);
 
-/* Refuses more memory than one of its hosts has at all. */
+/* Refuses an amount that exceeds the total memory of one of the VM's hosts. */
 enum exit_code guest_check_memory(const struct guest *guest, long long wanted);
 
 #endif

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * guest_parts: what belongs to a guest, from the cluster's configuration, its file, DRBD's and
- * LVM's. Nothing else keeps a list of it, so a guest that was made by hand is as good as any.
+ * guest_parts: derives a VM's parts from the CIB, its definition, DRBD's configuration and LVM.
+ * relevo keeps no inventory, so a VM that was created by hand is treated like any other.
  */
 #include "guest/guest_parts.h"
 
@@ -44,8 +44,7 @@ static void add_mirror(struct guest *guest, const char *name)
 		snprintf(guest->mirror[guest->mirrors++], DRBD_NAME_MAX, "%s", name);
 }
 
-/* "g5-vdb.raw" and "g5.log" were made for g5. */
-bool guest_is_own(const struct guest *guest, const char *path)
+bool guest_owns_file(const struct guest *guest, const char *path)
 {
 	const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
 	size_t length = strlen(guest->domain);
@@ -54,7 +53,10 @@ bool guest_is_own(const struct guest *guest, const char *path)
 	       strchr(".-_", name[length]);
 }
 
-/* The CD that relevo add makes: "debian-12.iso" has the name of a guest, too, but is anybody's. */
+/*
+ * True for the ISO that `relevo add` creates. The VM's name alone proves nothing, because a shared
+ * ISO such as "debian-12.iso" may begin with it too.
+ */
 static bool is_seed(const struct guest *guest, const char *path)
 {
 	const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
@@ -77,9 +79,9 @@ static void read_disk(struct guest *guest, const xmlNode *element)
 	snprintf(
 		disk->name, sizeof(disk->name), "%s", xml_get(xml_child(element, "target"), "dev"));
 	snprintf(disk->path, sizeof(disk->path), "%s", path);
-	disk->cd = strcmp(device, "cdrom") == 0 || strcmp(device, "floppy") == 0 ||
-		   xml_child(element, "readonly");
-	disk->own = disk->cd && is_seed(guest, path);
+	disk->read_only = strcmp(device, "cdrom") == 0 || strcmp(device, "floppy") == 0 ||
+			  xml_child(element, "readonly");
+	disk->own = disk->read_only && is_seed(guest, path);
 	disk->place = *xml_get(source, "file") && strncmp(path, "/dev/", 5) != 0 ? GUEST_IN_FILE
 										 : GUEST_ELSEWHERE;
 	volume = guest_find_drbd_volume(guest, path);
@@ -95,20 +97,20 @@ static void read_disk(struct guest *guest, const xmlNode *element)
 			disk->place = GUEST_ON_VOLUME;
 }
 
-bool guest_has_tag(const struct guest *guest, const struct host_volume *volume, const char *end)
+bool guest_has_tag(const struct guest *guest, const struct host_volume *volume, const char *suffix)
 {
 	auto_free char *tag = guest_tag(guest->name);
 	auto_free char *tags = strdup(volume ? volume->tags : "");
 	char *rest = tags, *word;
 
 	while ((word = strsep(&rest, ",")))
-		if (strncmp(word, tag, strlen(tag)) == 0 && strcmp(word + strlen(tag), end) == 0)
+		if (strncmp(word, tag, strlen(tag)) == 0 && strcmp(word + strlen(tag), suffix) == 0)
 			return true;
 	return false;
 }
 
-char *guest_disk_under_way(
-	const struct guest *guest, const struct host_volume *volume, const char *end)
+char *guest_pending_disk(
+	const struct guest *guest, const struct host_volume *volume, const char *suffix)
 {
 	auto_free char *tag = guest_tag(guest->name);
 	auto_free char *tags = strdup(volume ? volume->tags : "");
@@ -117,19 +119,19 @@ char *guest_disk_under_way(
 	while ((word = strsep(&rest, ",")))
 		if (strncmp(word, tag, strlen(tag)) == 0 &&
 			sscanf(word + strlen(tag), ".%31[a-z0-9]", disk) == 1 &&
-			strcmp(word + strlen(tag) + 1 + strlen(disk), end) == 0)
+			strcmp(word + strlen(tag) + 1 + strlen(disk), suffix) == 0)
 			return strdup(disk);
 	return NULL;
 }
 
-/* True for a volume that is the guest's though its file may not name the disk. */
-static bool is_marked(const struct guest *guest, const struct host_volume *volume)
+/* True if a tag assigns the volume to the VM, even though the definition may not name the disk. */
+static bool is_tagged(const struct guest *guest, const struct host_volume *volume)
 {
-	auto_free char *comes = guest_disk_under_way(guest, volume, GUEST_COMES);
-	auto_free char *goes = guest_disk_under_way(guest, volume, GUEST_GOES);
+	auto_free char *adding = guest_pending_disk(guest, volume, GUEST_TAG_ADDING_DISK);
+	auto_free char *removing = guest_pending_disk(guest, volume, GUEST_TAG_REMOVING_DISK);
 
-	return comes || goes || guest_has_tag(guest, volume, "") ||
-	       guest_has_tag(guest, volume, GUEST_GOING);
+	return adding || removing || guest_has_tag(guest, volume, "") ||
+	       guest_has_tag(guest, volume, GUEST_TAG_REMOVING);
 }
 
 char *guest_tag(const char *name)
@@ -167,7 +169,7 @@ static void read_replica(struct guest *guest, const struct host_facts *host, con
 }
 
 /* Calls `visit` for each <volume> that a host's DRBD configuration gives to that host. */
-static void each_replica(struct guest *guest, const struct host_facts *host,
+static void visit_replicas(struct guest *guest, const struct host_facts *host,
 	void (*visit)(struct guest *guest, const struct host_facts *host, const xmlNode *volume))
 {
 	drbd_config_each (resource, host->drbd)
@@ -175,18 +177,20 @@ static void each_replica(struct guest *guest, const struct host_facts *host,
 			visit(guest, host, volume);
 }
 
-static void take_tagged(struct guest *guest, const struct host_facts *host, const xmlNode *volume)
+static void add_tagged_mirror(
+	struct guest *guest, const struct host_facts *host, const xmlNode *volume)
 {
-	const struct host_volume *below;
+	const struct host_volume *backing_volume;
 	char backing[256];
 
 	xml_copy_text(backing, sizeof(backing), xml_child(volume, "disk"));
-	below = host_find_volume(host, backing);
-	if (below && is_marked(guest, below))
+	backing_volume = host_find_volume(host, backing);
+	if (backing_volume && is_tagged(guest, backing_volume))
 		add_mirror(guest, xml_get(volume->parent->parent, "name"));
 }
 
-static void take_own(struct guest *guest, const struct host_facts *host, const xmlNode *volume)
+static void add_own_replica(
+	struct guest *guest, const struct host_facts *host, const xmlNode *volume)
 {
 	for (int i = 0; i < guest->mirrors; i++)
 		if (xml_is(volume->parent->parent, "name", guest->mirror[i]))
@@ -206,9 +210,9 @@ void guest_find_parts(struct guest *guest)
 	for (; sscanf(list, " %127s%n", name, &length) == 1; list += length)
 		add_mirror(guest, name);
 	for (int i = 0; i < guest->count; i++)
-		each_replica(guest, &guest->facts[i], take_tagged);
+		visit_replicas(guest, &guest->facts[i], add_tagged_mirror);
 	for (int i = 0; i < guest->count; i++)
-		each_replica(guest, &guest->facts[i], take_own);
+		visit_replicas(guest, &guest->facts[i], add_own_replica);
 }
 
 const xmlNode *guest_mirror_primitive(const struct guest *guest, const char *mirror)
@@ -232,7 +236,7 @@ bool guest_is_unfinished(const struct guest *guest)
 			return true;
 		for (int j = 0; j < guest->facts[i].volumes; j++)
 			if (guest_has_tag(guest, &guest->facts[i].volume[j], "") ||
-				guest_has_tag(guest, &guest->facts[i].volume[j], GUEST_TAKEN))
+				guest_has_tag(guest, &guest->facts[i].volume[j], GUEST_TAG_ADOPTED))
 				return true;
 	}
 	return false;
@@ -259,7 +263,7 @@ static bool has_other_metadata(const struct guest *guest, int host, const char *
 
 bool guest_has_volume(const struct guest *guest, int host, const struct host_volume *volume)
 {
-	if (is_marked(guest, volume) || guest_has_tag(guest, volume, GUEST_KEPT))
+	if (is_tagged(guest, volume) || guest_has_tag(guest, volume, GUEST_TAG_KEPT))
 		return true;
 	for (int i = 0; i < guest->replicas; i++)
 		if (guest->replica[i].host == &guest->facts[host] &&
@@ -268,15 +272,15 @@ bool guest_has_volume(const struct guest *guest, int host, const struct host_vol
 					!has_other_metadata(guest, host, volume->path))))
 			return true;
 	for (int i = 0; i < guest->disks; i++)
-		if (guest->disk[i].place == GUEST_ON_VOLUME && !guest->disk[i].cd &&
+		if (guest->disk[i].place == GUEST_ON_VOLUME && !guest->disk[i].read_only &&
 			volume_same(guest->disk[i].path, volume->path))
 			return true;
 	return false;
 }
 
-/* The state of a mirror on one host. False if it is not up there. */
-static bool read_state(const struct guest *guest, const struct host_facts *host, const char *mirror,
-	struct drbd *ret)
+/* Reads the state of a DRBD resource on one host. Returns false if it is not up there. */
+static bool read_drbd_state(const struct guest *guest, const struct host_facts *host,
+	const char *mirror, struct drbd *ret)
 {
 	int minors[DRBD_VOLUMES], count = 0;
 
@@ -287,7 +291,7 @@ static bool read_state(const struct guest *guest, const struct host_facts *host,
 	       drbd_parse_events(host->states, mirror, ret) == 1;
 }
 
-const char *guest_mirror_trouble(const struct guest *guest, const char *mirror)
+const char *guest_mirror_problem(const struct guest *guest, const char *mirror)
 {
 	static char why[256];
 
@@ -298,7 +302,7 @@ const char *guest_mirror_trouble(const struct guest *guest, const char *mirror)
 		if (strcmp(replica->mirror, mirror) != 0)
 			continue;
 		*why = '\0';
-		if (!read_state(guest, replica->host, mirror, &drbd))
+		if (!read_drbd_state(guest, replica->host, mirror, &drbd))
 			snprintf(why, sizeof(why), "is not up on '%s'", replica->host->host);
 		else if (!drbd_is_connected(&drbd))
 			snprintf(why, sizeof(why), "is not connected on '%s'", replica->host->host);
@@ -345,7 +349,7 @@ bool guest_is_defined(const struct guest *guest, int host)
 	return false;
 }
 
-bool guest_has_one_file(const struct guest *guest)
+bool guest_definitions_match(const struct guest *guest)
 {
 	size_t first, size;
 	const char *one = guest->count ? reply_part(guest->reply[0], "file", &first) : "";
@@ -390,7 +394,7 @@ const struct guest_disk *guest_find_disk(const struct guest *guest, const char *
 	return NULL;
 }
 
-char *guest_running(const struct guest *guest)
+char *guest_running_xml(const struct guest *guest)
 {
 	for (int i = 0; i < guest->count; i++) {
 		size_t size;

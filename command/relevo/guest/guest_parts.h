@@ -9,57 +9,56 @@
 #include "guest/guest.h"
 #include "remote/host_facts.h"
 
-/* The pure part: finds disks and mirrors in what was read. */
+/* Fills in the disks, DRBD resources and replicas from the data that guest_read() has collected. */
 void guest_find_parts(struct guest *guest);
 
-/* The primitive of the cluster that starts a mirror, or NULL. */
+/* The primitive that manages a DRBD resource, or NULL. */
 const xmlNode *guest_mirror_primitive(const struct guest *guest, const char *mirror);
 
-/* LVM's tag for its volumes, for free(); and whether a volume (NULL: none) has it with this end. */
+/* The VM's LVM tag, which the caller frees; and whether a volume (or NULL) has it with a suffix. */
 char *guest_tag(const char *name);
-bool guest_has_tag(const struct guest *guest, const struct host_volume *volume, const char *end);
+bool guest_has_tag(const struct guest *guest, const struct host_volume *volume, const char *suffix);
 
 /*
- * The disk that is being added (GUEST_COMES) or removed (GUEST_GOES) with this volume, by its tag;
- * for free(), or NULL.
+ * The name of the disk that a volume's tag marks as being added or removed, according to `suffix`.
+ * Returns NULL without such a tag. The caller frees the name.
  */
-char *guest_disk_under_way(
-	const struct guest *guest, const struct host_volume *volume, const char *end);
+char *guest_pending_disk(
+	const struct guest *guest, const struct host_volume *volume, const char *suffix);
 
-/* True if a call of relevo add was cut off: what libvirt has of that name is not to go with it. */
+/* True if `relevo add` was interrupted. A libvirt domain of that name must then not be removed. */
 bool guest_is_unfinished(const struct guest *guest);
 
-/* True if a volume on the host of this number belongs to the guest. */
+/* True if a volume on the host with this index belongs to the VM. */
 bool guest_has_volume(const struct guest *guest, int host, const struct host_volume *volume);
 
-/* The number of a host by its name, or -1. */
+/* The index of a host, or -1. */
 int guest_host_number(const struct guest *guest, const char *host);
 
-/* libvirt's XML of the running guest, for free(); NULL: it does not run. */
-char *guest_running(const struct guest *guest);
+/* The live XML of the VM, or NULL if it does not run. The caller frees it. */
+char *guest_running_xml(const struct guest *guest);
 
-/* The disk that the guest calls so, or NULL. */
+/* The disk with this target name, or NULL. */
 const struct guest_disk *guest_find_disk(const struct guest *guest, const char *name);
 
-/* The bytes that the running guest sees, as `virsh domblkinfo --all` lists them; 0: not known. */
+/* The disk's capacity in bytes, from `virsh domblkinfo --all`; 0 if it is unknown. */
 long long guest_disk_size(const struct guest *guest, const struct guest_disk *disk);
 
-/* True for a file that was made for this guest by its name, "g5-vdb.raw". */
-bool guest_is_own(const struct guest *guest, const char *path);
+/* True if a file is named after the VM, as "g5-vdb.raw" and "g5.log" are after g5. */
+bool guest_owns_file(const struct guest *guest, const char *path);
 
-/* Why a mirror's data is not good on all hosts that have a part of it, or NULL. */
-const char *guest_mirror_trouble(const struct guest *guest, const char *mirror);
+/* Why a DRBD resource is not connected and UpToDate on all of its hosts, or NULL. */
+const char *guest_mirror_problem(const struct guest *guest, const char *mirror);
 
-/* True if the guest's file is the same on all hosts. */
-bool guest_has_one_file(const struct guest *guest);
+/* True if the VM's definition is the same on all hosts. */
+bool guest_definitions_match(const struct guest *guest);
 
-/* What libvirt does with the guest on a host, "Backup"; "" for nothing. */
+/* The libvirt job that is active for the VM on a host, such as "Backup", or "". */
 const char *guest_job(const struct guest *guest, int host);
 
-/* True if the host has this bridge. */
 bool guest_has_bridge(const struct guest *guest, int host, const char *name);
 
-/* True if libvirt on that host has a definition of it. */
+/* True if the VM is a persistent libvirt domain on the host. */
 bool guest_is_defined(const struct guest *guest, int host);
 
 /* The <volume> whose DRBD device is `path` on any of the VM's hosts, or NULL. */

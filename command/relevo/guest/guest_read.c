@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * guest_read: asks the cluster for a guest, and each host that may run it for its file, those of
- * other guests, and what the host has.
+ * guest_read: looks up a VM in the CIB. Then it queries each host that may run the VM for its
+ * facts, the VM's definition, and the definitions of the other VMs.
  */
 #include "guest/guest_read.h"
 
@@ -32,24 +32,24 @@
 
 #define DEFAULT_FILE "/etc/relevo/%s.xml"
 
-/* The next guest in the cluster after `node` (NULL: the first) whose file is called NAME.xml. */
+/* The next VM resource after `node` (NULL: the first) whose definition is called NAME.xml. */
 static const xmlNode *next_by_file(const xmlNode *cib, const xmlNode *node, const char *name)
 {
-	auto_free char *end = NULL;
+	auto_free char *suffix = NULL;
 
-	if (asprintf(&end, "/%s.xml", name) < 0)
+	if (asprintf(&suffix, "/%s.xml", name) < 0)
 		abort();
 	while ((node = cib_next_primitive(cib, node))) {
 		const char *file = cib_parameter(node, "config");
 
-		if (cib_kind(node) == KIND_GUEST && strlen(file) > strlen(end) &&
-			strcmp(file + strlen(file) - strlen(end), end) == 0)
+		if (cib_kind(node) == KIND_GUEST && strlen(file) > strlen(suffix) &&
+			strcmp(file + strlen(file) - strlen(suffix), suffix) == 0)
 			break;
 	}
 	return node;
 }
 
-/* The guest's resource: of this id, or whose file has the guest's name. */
+/* Finds the VM's resource by its id, or else by the file name of its definition. */
 static const xmlNode *find_primitive(const xmlNode *cib, const char *name)
 {
 	const xmlNode *node = cib_find_primitive(cib, name);
@@ -57,8 +57,8 @@ static const xmlNode *find_primitive(const xmlNode *cib, const char *name)
 	return node && cib_kind(node) == KIND_GUEST ? node : next_by_file(cib, NULL, name);
 }
 
-/* True if some guest may run on the node; also if there is none. */
-static bool has_guests(const xmlNode *cib, const char *node)
+/* True if some VM may run on the node, or if the cluster has no VMs. */
+static bool may_run_guests(const xmlNode *cib, const char *node)
 {
 	const xmlNode *primitive = NULL;
 	bool any = false;
@@ -90,7 +90,7 @@ static void add_host(struct guest *guest, const char *name)
 	strncat(guest->all, name, CLUSTER_NAME_MAX - 2);
 }
 
-/* Leaves out hosts that say that no libvirt runs there, as one that only votes. */
+/* Drops the hosts on which libvirt does not run, such as a quorum node. */
 static void keep_hypervisors(struct guest *guest, const struct deadline *deadline)
 {
 	struct host_call calls[PLAN_HOSTS];
@@ -109,7 +109,7 @@ static void keep_hypervisors(struct guest *guest, const struct deadline *deadlin
 	}
 }
 
-/* Whose place a new guest gets, and the hosts that its caller has named. */
+/* Chooses the listed hosts, or else those that may run this VM, the VM `like`, or any VM. */
 static void find_hosts(struct guest *guest, const char *like, const char *hosts)
 {
 	const xmlNode *cib = xmlDocGetRootElement(guest->cib), *node = NULL;
@@ -121,17 +121,17 @@ static void find_hosts(struct guest *guest, const char *like, const char *hosts)
 
 		if (hosts       ? !is_listed(hosts, name)
 			: model ? constraints_forbid(model, name)
-				: !has_guests(cib, name))
+				: !may_run_guests(cib, name))
 			continue;
 		add_host(guest, name);
 	}
 }
 
-/* Where crm_mon shows the resource as active, and whether it is on its way. */
-static void find_place(struct guest *guest, const xmlNode *parent)
+/* Finds the node on which crm_mon shows the resource as active. */
+static void find_current_host(struct guest *guest, const xmlNode *parent)
 {
 	for (const xmlNode *node = xml_child(parent, NULL); node; node = xml_next(node, NULL)) {
-		find_place(guest, node);
+		find_current_host(guest, node);
 		if (xml_named(node, "resource") && xml_is(node, "id", guest->id) &&
 			xml_is(node, "active", "true"))
 			snprintf(guest->on, sizeof(guest->on), "%s",
@@ -154,8 +154,8 @@ static void read_xml(struct guest *guest, int host)
 	snprintf(guest->uuid, sizeof(guest->uuid), "%s", domain.uuid);
 }
 
-/* The copy where the guest runs counts, else the first that there is. */
-static void read_file(struct guest *guest)
+/* Prefers the definition on the host that runs the VM, and otherwise takes the first one found. */
+static void read_definition(struct guest *guest)
 {
 	for (int first = 1; first >= 0; first--)
 		for (int i = 0; i < guest->count; i++)
@@ -179,10 +179,10 @@ static struct commands facts_command(const struct guest *guest)
 }
 
 /*
- * Other hosts may have guests that use the same storage. Who does not answer is no reason to
- * refuse: it may have nothing but the cluster's programs.
+ * VMs on other hosts may use the same storage. A host that does not answer is no reason to refuse,
+ * because it may have nothing but the cluster software.
  */
-static void ask_others(struct guest *guest, struct commands query)
+static void query_other_hosts(struct guest *guest, struct commands query)
 {
 	const xmlNode *root = xmlDocGetRootElement(guest->monitor), *cib;
 	const xmlNode *node = xml_child(xml_child(root, "nodes"), "node");
@@ -193,7 +193,8 @@ static void ask_others(struct guest *guest, struct commands query)
 	cib = xmlDocGetRootElement(guest->cib);
 	for (; node && guest->count + count < PLAN_HOSTS; node = xml_next(node, "node"))
 		if (guest_host_number(guest, xml_get(node, "name")) < 0 &&
-			xml_is(node, "online", "true") && has_guests(cib, xml_get(node, "name")))
+			xml_is(node, "online", "true") &&
+			may_run_guests(cib, xml_get(node, "name")))
 			calls[count++] = (struct host_call){
 				.host = xml_get(node, "name"),
 				.commands = query,
@@ -201,13 +202,13 @@ static void ask_others(struct guest *guest, struct commands query)
 	host_call_all(guest->self, calls, count, &deadline);
 	for (int i = 0; i < count; i++) {
 		if (calls[i].status != 0)
-			guest->silent = calls[i].host;
-		guest->hosts[guest->asked] = calls[i].host;
-		guest->reply[guest->asked++] = calls[i].text;
+			guest->unreachable = calls[i].host;
+		guest->hosts[guest->queried] = calls[i].host;
+		guest->reply[guest->queried++] = calls[i].text;
 	}
 }
 
-static enum exit_code ask_hosts(struct guest *guest, bool new)
+static enum exit_code query_hosts(struct guest *guest, bool is_new)
 {
 	struct commands query = facts_command(guest);
 	struct host_call calls[PLAN_HOSTS] = { 0 };
@@ -225,13 +226,13 @@ static enum exit_code ask_hosts(struct guest *guest, bool new)
 			code = cli_error(0, "is it overloaded, or stopped?",
 				"libvirt on '%s' does not tell of '%s'", guest->on, guest->name);
 	}
-	guest->asked = guest->count;
-	if (code == EXIT_OK && !new)
-		ask_others(guest, query);
+	guest->queried = guest->count;
+	if (code == EXIT_OK && !is_new)
+		query_other_hosts(guest, query);
 	return code;
 }
 
-/* A host that is away would come back with its part of the guest as it was. */
+/* All of the VM's hosts must be online, because a missing host would return with outdated parts. */
 static enum exit_code check_nodes(const struct guest *guest)
 {
 	const xmlNode *root = xmlDocGetRootElement(guest->monitor);
@@ -283,12 +284,12 @@ static enum exit_code read_cluster(
 		snprintf(guest->uri, sizeof(guest->uri), "%s",
 			cib_parameter(guest->primitive, "hypervisor"));
 	find_hosts(guest, like, hosts);
-	find_place(guest, xmlDocGetRootElement(guest->monitor));
+	find_current_host(guest, xmlDocGetRootElement(guest->monitor));
 	return check_nodes(guest);
 }
 
 static enum exit_code read_guest(struct guest *ret, const char *name, const char *like,
-	const char *hosts, bool new, const struct deadline *deadline)
+	const char *hosts, bool is_new, const struct deadline *deadline)
 {
 	enum exit_code code;
 
@@ -299,16 +300,16 @@ static enum exit_code read_guest(struct guest *ret, const char *name, const char
 		return cli_error(0, "take the name that the cluster has for it",
 			"'%s' cannot be a guest's name", name);
 	code = read_cluster(ret, like, hosts, deadline);
-	if (code == EXIT_OK && new && !hosts && ret->count > 2)
+	if (code == EXIT_OK && is_new && !hosts && ret->count > 2)
 		keep_hypervisors(ret, deadline);
-	if (code == EXIT_OK && new && ret->count != 2)
+	if (code == EXIT_OK && is_new && ret->count != 2)
 		code = cli_error(0, "--hosts=a,b, say, names two nodes of the cluster",
 			"'%s' needs two hosts, and not %d", name, ret->count);
 	if (code == EXIT_OK)
-		code = ask_hosts(ret, new);
+		code = query_hosts(ret, is_new);
 	if (code != EXIT_OK)
 		return code;
-	read_file(ret);
+	read_definition(ret);
 	guest_find_parts(ret);
 	return EXIT_OK;
 }
@@ -327,7 +328,7 @@ enum exit_code guest_read_new(struct guest *ret, const char *name, const char *l
 void guest_free(struct guest *guest)
 {
 	host_facts_free(guest->facts, guest->count);
-	for (int i = 0; i < guest->asked; i++)
+	for (int i = 0; i < guest->queried; i++)
 		free(guest->reply[i]);
 	free(guest->text);
 	if (guest->xml)

@@ -8,15 +8,16 @@
 #include "guest/guest.h"
 
 /*
- * Reads all of it, for guest_free(). EXIT_OK, also if there is no such guest any more but a part
- * of it; or what was told.
+ * Reads a VM, and reports a failure. It also succeeds if only parts of the VM remain. The caller
+ * calls guest_free().
  */
 enum exit_code guest_read(struct guest *ret, const char *name, const struct deadline *deadline);
 void guest_free(struct guest *guest);
 
 /*
- * The same for a guest that is to be made on two hosts: those in `hosts` ("a,b"), else those that
- * may run the guest `like`, else those that may run any (NULL for either) and have libvirt.
+ * The same for a VM that will be created on two hosts. These are `hosts` ("a,b"); or else the hosts
+ * that may run the VM `like`; or else the hosts with libvirt that may run any VM. `hosts` and
+ * `like` may be NULL.
  */
 enum exit_code guest_read_new(struct guest *ret, const char *name, const char *like,
 	const char *hosts, const struct deadline *deadline);

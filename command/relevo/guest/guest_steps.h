@@ -10,7 +10,7 @@
 #include "remote/shell.h"
 #include "remote/ssh.h"
 
-/* Indexed by the number of the VM's host. A host without `run` gets no step. */
+/* Indexed like the VM's hosts. A host without `run` gets no step. */
 struct guest_steps {
 	struct commands run[PLAN_HOSTS], undo[PLAN_HOSTS];
 	const char *undo_input[PLAN_HOSTS];

@@ -21,8 +21,8 @@
 #include "remote/ssh.h"
 #include "remote/volume.h"
 
-/* The next part "other" that a host has said, from `*at` on; NULL after the last. */
-static xmlDoc *next_other(const char **at, size_t *size)
+/* Parses the next part "other" of a host's reply, from `*at` on. Returns NULL after the last. */
+static xmlDoc *next_other_definition(const char **at, size_t *size)
 {
 	while (*(*at = reply_part(*at, "other", size))) {
 		xmlDoc *document = xml_read(*at, *size);
@@ -34,8 +34,8 @@ static xmlDoc *next_other(const char **at, size_t *size)
 	return NULL;
 }
 
-/* True if one of the guest's disks, or a mirror below one, is at this path, too. */
-static bool has_path(const struct guest *guest, const char *path)
+/* True if the path names one of the VM's disks, or a DRBD device or backing disk below one. */
+static bool is_guest_disk(const struct guest *guest, const char *path)
 {
 	const xmlNode *volume = guest_find_drbd_volume(guest, path);
 
@@ -44,7 +44,7 @@ static bool has_path(const struct guest *guest, const char *path)
 			return true;
 	for (int i = 0; i < guest->disks; i++)
 		if (volume_same(guest->disk[i].path, path) &&
-			(!guest->disk[i].cd || guest->disk[i].own))
+			(!guest->disk[i].read_only || guest->disk[i].own))
 			return true;
 	for (int i = 0; i < guest->replicas; i++)
 		if (volume_same(guest->replica[i].backing, path))
@@ -52,14 +52,14 @@ static bool has_path(const struct guest *guest, const char *path)
 	return false;
 }
 
-/* The name of another guest in a host's files that has one of this guest's disks. */
+/* Finds another VM on a host that uses one of this VM's disks, and returns its name in `ret`. */
 static bool find_other_guest(const struct guest *guest, const char *reply, char ret[256])
 {
 	bool found = false;
 	xmlDoc *other;
 	size_t size;
 
-	while (!found && (other = next_other(&reply, &size))) {
+	while (!found && (other = next_other_definition(&reply, &size))) {
 		const xmlNode *root = xmlDocGetRootElement(other);
 		const xmlNode *disk = xml_child(xml_child(root, "devices"), "disk");
 
@@ -68,16 +68,16 @@ static bool find_other_guest(const struct guest *guest, const char *reply, char 
 			disk = xml_next(disk, "disk")) {
 			const xmlNode *source = xml_child(disk, "source");
 
-			found = has_path(guest, xml_get(source, "dev")) ||
-				has_path(guest, xml_get(source, "file"));
+			found = is_guest_disk(guest, xml_get(source, "dev")) ||
+				is_guest_disk(guest, xml_get(source, "file"));
 		}
 		xmlFreeDoc(other);
 	}
 	return found;
 }
 
-/* True if a parameter of the resource names a disk or a mirror of the guest. */
-static bool names_part(const struct guest *guest, const xmlNode *primitive)
+/* True if a parameter of the resource names one of the VM's disks or DRBD resources. */
+static bool refers_to_guest_disk(const struct guest *guest, const xmlNode *primitive)
 {
 	const char *list = cib_parameter(primitive, "mirrors");
 	const xmlNode *set = xml_child(primitive, "instance_attributes");
@@ -88,7 +88,7 @@ static bool names_part(const struct guest *guest, const xmlNode *primitive)
 	for (; set; set = xml_next(set, "instance_attributes"))
 		for (const xmlNode *pair = xml_child(set, "nvpair"); pair;
 			pair = xml_next(pair, "nvpair"))
-			if (has_path(guest, xml_get(pair, "value")))
+			if (is_guest_disk(guest, xml_get(pair, "value")))
 				return true;
 	return false;
 }
@@ -99,9 +99,9 @@ const char *guest_find_disk_user(const struct guest *guest)
 	static char name[256];
 
 	while ((node = cib_next_primitive(cib, node)))
-		if (node != guest->primitive && names_part(guest, node))
+		if (node != guest->primitive && refers_to_guest_disk(guest, node))
 			return xml_get(node, "id");
-	for (int i = 0; i < guest->asked; i++)
+	for (int i = 0; i < guest->queried; i++)
 		if (find_other_guest(guest, guest->reply[i], name))
 			return name;
 	return NULL;
@@ -115,7 +115,7 @@ static struct commands overlay_query(
 	xmlDoc *other;
 	size_t size;
 
-	while ((other = next_other(&reply, &size))) {
+	while ((other = next_other_definition(&reply, &size))) {
 		const xmlNode *root = xmlDocGetRootElement(other);
 		char name[256];
 
@@ -132,7 +132,7 @@ static struct commands overlay_query(
 	return query;
 }
 
-static void say_silent(const struct guest *guest, const char *host)
+static void report_unreachable(const struct guest *guest, const char *host)
 {
 	cli_report(guest->name, "'%s' does not say whether its guests use the same disks", host);
 }
@@ -144,21 +144,21 @@ const char *guest_find_overlay_user(const struct guest *guest)
 	struct words files = { 0 };
 	const char *found = NULL;
 
-	if (guest->silent)
-		say_silent(guest, guest->silent);
+	if (guest->unreachable)
+		report_unreachable(guest, guest->unreachable);
 	for (int i = 0; i < guest->disks; i++)
-		if (guest->disk[i].place == GUEST_IN_FILE && !guest->disk[i].cd)
+		if (guest->disk[i].place == GUEST_IN_FILE && !guest->disk[i].read_only)
 			words_add(&files, guest->disk[i].path);
 	if (!files.count)
 		return NULL;
-	for (int i = 0; i < guest->asked; i++) {
+	for (int i = 0; i < guest->queried; i++) {
 		calls[i].host = guest->hosts[i];
 		calls[i].commands = overlay_query(guest, guest->reply[i], &files);
 	}
-	host_call_all(guest->self, calls, guest->asked, &deadline);
-	for (int i = 0; i < guest->asked; i++) {
+	host_call_all(guest->self, calls, guest->queried, &deadline);
+	for (int i = 0; i < guest->queried; i++) {
 		if (calls[i].status != 0)
-			say_silent(guest, calls[i].host);
+			report_unreachable(guest, calls[i].host);
 		if (*calls[i].text && !found)
 			found = arena_printf(
 				"%.*s", (int)strcspn(calls[i].text, "\n"), calls[i].text);

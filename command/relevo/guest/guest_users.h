@@ -5,12 +5,11 @@
 
 #include "guest/guest.h"
 
-/* Who else uses a disk or mirror of the guest; NULL: nobody. It lasts until the next call. */
+/* Another VM or resource that uses one of the VM's disks, or NULL. Valid until the next call. */
 const char *guest_find_disk_user(const struct guest *guest);
 
 /*
- * The same for one whose own disk has one of the guest's files below it: qemu's backing file. Asks
- * the hosts.
+ * Another VM whose image has one of this VM's files as a backing file, or NULL. Queries the hosts.
  */
 const char *guest_find_overlay_user(const struct guest *guest);
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* restore_xml: reads and changes a domain (libvirt.org/formatdomain.html) by libxml2. */
+/* guest_xml: reads and edits domain XML (libvirt.org/formatdomain.html) with libxml2. */
 #include "guest/guest_xml.h"
 
 #include <errno.h>
@@ -50,8 +50,8 @@ int guest_xml_read(const char *text, size_t size, struct guest_xml *ret)
 	return 0;
 }
 
-/* Random bytes; that they are missing cannot happen once a system has booted. */
-static void make_random(unsigned char *bytes, size_t size)
+/* getrandom() does not keep failing once the system has booted. */
+static void fill_random(unsigned char *bytes, size_t size)
 {
 	while (getrandom(bytes, size, 0) != (ssize_t)size)
 		;
@@ -61,7 +61,7 @@ void guest_new_uuid(char ret[37])
 {
 	unsigned char bytes[16];
 
-	make_random(bytes, sizeof(bytes));
+	fill_random(bytes, sizeof(bytes));
 	bytes[6] = (bytes[6] & 0x0f) | 0x40; /* version 4, RFC 9562 */
 	bytes[8] = (bytes[8] & 0x3f) | 0x80;
 	for (int i = 0, at = 0; i < 16; i++)
@@ -69,7 +69,7 @@ void guest_new_uuid(char ret[37])
 			bytes[i]);
 }
 
-static void remove_all(xmlNode *parent, const char *name)
+static void remove_children(xmlNode *parent, const char *name)
 {
 	xmlNode *node;
 
@@ -79,15 +79,15 @@ static void remove_all(xmlNode *parent, const char *name)
 	}
 }
 
-/* Sets the text of an element, which is made if there is none. */
+/* Sets the text of a child element, which is created if it is missing. */
 static void set_text(xmlNode *parent, const char *name, const char *text)
 {
-	remove_all(parent, name);
+	remove_children(parent, name);
 	xmlNewTextChild(parent, NULL, TEXT(name), TEXT(text));
 }
 
-/* Its attributes stay: newer libvirt has the format of the file there. */
-static void move_variables(xmlNode *nvram, const char *path)
+/* Keeps the attributes, because newer libvirt stores the file's format there. */
+static void set_nvram_path(xmlNode *nvram, const char *path)
 {
 	xmlNode *source = xml_child(nvram, "source");
 	xmlChar *text;
@@ -101,23 +101,23 @@ static void move_variables(xmlNode *nvram, const char *path)
 	xmlFree(text);
 }
 
-/* 52:54:00 is what libvirt and qemu begin those of their guests with. */
-static void renew_card(xmlNode *card)
+/* 52:54:00 is the MAC prefix of libvirt and qemu. */
+static void renew_nic(xmlNode *nic)
 {
 	unsigned char bytes[3];
 	char address[18];
 	xmlNode *mac, *link;
 
-	make_random(bytes, sizeof(bytes));
+	fill_random(bytes, sizeof(bytes));
 	snprintf(address, sizeof(address), "52:54:00:%02x:%02x:%02x", bytes[0], bytes[1], bytes[2]);
-	remove_all(card, "target"); /* the name of the host's end */
-	remove_all(card, "mac");
-	mac = xmlNewChild(card, NULL, TEXT("mac"), NULL);
+	remove_children(nic, "target"); /* the name of the tap device on the host */
+	remove_children(nic, "mac");
+	mac = xmlNewChild(nic, NULL, TEXT("mac"), NULL);
 	xmlSetProp(mac, TEXT("address"), TEXT(address));
-	if (xml_is(card, "type", "hostdev"))
+	if (xml_is(nic, "type", "hostdev"))
 		return;
-	remove_all(card, "link");
-	link = xmlNewChild(card, NULL, TEXT("link"), NULL);
+	remove_children(nic, "link");
+	link = xmlNewChild(nic, NULL, TEXT("link"), NULL);
 	xmlSetProp(link, TEXT("state"), TEXT("down"));
 }
 
@@ -127,8 +127,8 @@ static void remove_attribute(xmlNode *node, const char *name)
 		xmlUnsetProp(node, TEXT(name));
 }
 
-/* SCSI commands reach only the LUN that it was; elsewhere libvirt refuses it, or qemu does. */
-static void make_disk(xmlNode *disk)
+/* SCSI passthrough works only with the original LUN. libvirt or qemu refuses it elsewhere. */
+static void convert_lun_to_disk(xmlNode *disk)
 {
 	if (!xml_is(disk, "device", "lun"))
 		return;
@@ -137,28 +137,28 @@ static void make_disk(xmlNode *disk)
 	remove_attribute(disk, "sgio");
 }
 
-/* The place may be of another kind than before, so that nothing of the old one is kept. */
-static void write_disk(xmlNode *disk, const struct guest_xml_disk *now)
+/* The new source may be of another type, so nothing of the old source is kept. */
+static void write_disk(xmlNode *disk, const struct guest_xml_disk *target)
 {
 	static const char *const old[] = { "source", "backingStore", "mirror", "auth" };
 	xmlNode *driver = xml_child(disk, "driver"), *source = xml_child(disk, "source");
 
-	if (!now->block || !xml_is(source, "dev", now->place))
-		make_disk(disk);
+	if (!target->block || !xml_is(source, "dev", target->place))
+		convert_lun_to_disk(disk);
 	for (size_t i = 0; i < sizeof(old) / sizeof(*old); i++)
-		remove_all(disk, old[i]);
+		remove_children(disk, old[i]);
 	if (!driver) {
 		driver = xmlNewChild(disk, NULL, TEXT("driver"), NULL);
 		xmlSetProp(driver, TEXT("name"), TEXT("qemu"));
 	}
-	xmlSetProp(driver, TEXT("type"), TEXT(now->format));
-	if (strcmp(now->format, "qcow2") != 0) {
-		remove_all(driver, "metadata_cache");
+	xmlSetProp(driver, TEXT("type"), TEXT(target->format));
+	if (strcmp(target->format, "qcow2") != 0) {
+		remove_children(driver, "metadata_cache");
 		remove_attribute(driver, "discard_no_unref");
 	}
-	xmlSetProp(disk, TEXT("type"), TEXT(now->block ? "block" : "file"));
+	xmlSetProp(disk, TEXT("type"), TEXT(target->block ? "block" : "file"));
 	source = xmlNewChild(disk, NULL, TEXT("source"), NULL);
-	xmlSetProp(source, TEXT(now->block ? "dev" : "file"), TEXT(now->place));
+	xmlSetProp(source, TEXT(target->block ? "dev" : "file"), TEXT(target->place));
 }
 
 static void write_disks(xmlNode *devices, const struct guest_xml *guest)
@@ -172,61 +172,60 @@ static void write_disks(xmlNode *devices, const struct guest_xml *guest)
 	}
 }
 
-/* An emulated TPM whose place the XML names; libvirt finds the others by the guest's UUID. */
-static void move_tpm(xmlNode *tpm, const struct domain_firmware *firmware)
+/* Only for an emulated TPM with an explicit path. libvirt finds the others by the VM's UUID. */
+static void set_tpm_path(xmlNode *tpm, const struct domain_firmware *firmware)
 {
 	xmlNode *backend = xml_child(tpm, "backend"), *source = xml_child(backend, "source");
 
 	if (!source || !xml_is(backend, "type", "emulator"))
 		return;
 	if (firmware->kind == DOMAIN_TPM_LIBVIRTS)
-		remove_all(backend, "source");
+		remove_children(backend, "source");
 	else
 		xmlSetProp(source, TEXT("path"), TEXT(firmware->tpm));
 }
 
-/* libvirt chooses the ports. */
-static void free_ports(xmlNode *console)
+static void use_automatic_ports(xmlNode *graphics)
 {
-	if (!*xml_get(console, "port") && !*xml_get(console, "tlsPort"))
+	if (!*xml_get(graphics, "port") && !*xml_get(graphics, "tlsPort"))
 		return;
-	remove_attribute(console, "port");
-	remove_attribute(console, "tlsPort");
-	xmlSetProp(console, TEXT("autoport"), TEXT("yes"));
-	if (*xml_get(console, "websocket"))
-		xmlSetProp(console, TEXT("websocket"), TEXT("-1"));
+	remove_attribute(graphics, "port");
+	remove_attribute(graphics, "tlsPort");
+	xmlSetProp(graphics, TEXT("autoport"), TEXT("yes"));
+	if (*xml_get(graphics, "websocket"))
+		xmlSetProp(graphics, TEXT("websocket"), TEXT("-1"));
 }
 
-/* libvirt chooses the socket on the host, by which the first guest's agent would be cut off. */
-static void free_socket(xmlNode *channel)
+/* libvirt chooses the socket, because reusing it would disconnect the original's guest agent. */
+static void use_automatic_socket(xmlNode *channel)
 {
 	if (xml_is(channel, "type", "unix") &&
 		xml_is(xml_child(channel, "target"), "type", "virtio") &&
 		xml_is(xml_child(channel, "source"), "mode", "bind"))
-		remove_all(channel, "source");
+		remove_children(channel, "source");
 }
 
-/* What only one of two guests can have. */
+/* Changes the device settings that two VMs cannot share. */
 static void renew_devices(xmlNode *devices, const struct domain_firmware *firmware)
 {
 	for (xmlNode *device = xml_child(devices, NULL); device; device = xml_next(device, NULL))
 		if (xml_named(device, "interface"))
-			renew_card(device);
+			renew_nic(device);
 		else if (xml_named(device, "tpm"))
-			move_tpm(device, firmware);
+			set_tpm_path(device, firmware);
 		else if (xml_named(device, "graphics"))
-			free_ports(device);
+			use_automatic_ports(device);
 		else if (xml_named(device, "channel"))
-			free_socket(device);
+			use_automatic_socket(device);
 }
 
-/* libvirt refuses a guest whose board shows another UUID than its own. */
-static void write_board(const xmlNode *domain, const char *uuid)
+/* libvirt refuses a domain whose SMBIOS UUID differs from its own. */
+static void write_sysinfo_uuid(const xmlNode *domain, const char *uuid)
 {
-	const xmlNode *board = xml_child(domain, "sysinfo");
+	const xmlNode *sysinfo = xml_child(domain, "sysinfo");
 
-	for (; board; board = xml_next(board, "sysinfo")) {
-		xmlNode *entry = xml_child(xml_child(board, "system"), "entry");
+	for (; sysinfo; sysinfo = xml_next(sysinfo, "sysinfo")) {
+		xmlNode *entry = xml_child(xml_child(sysinfo, "system"), "entry");
 
 		for (; entry; entry = xml_next(entry, "entry"))
 			if (xml_is(entry, "name", "uuid"))
@@ -234,7 +233,7 @@ static void write_board(const xmlNode *domain, const char *uuid)
 	}
 }
 
-char *guest_xml_write(const char *text, size_t size, const struct guest_xml *guest, bool second)
+char *guest_xml_write(const char *text, size_t size, const struct guest_xml *guest, bool is_copy)
 {
 	xmlDoc *document = xml_read(text, size);
 	xmlNode *root = xmlDocGetRootElement(document), *devices = xml_child(root, "devices");
@@ -249,10 +248,10 @@ char *guest_xml_write(const char *text, size_t size, const struct guest_xml *gue
 		guest_new_uuid(id);
 		set_text(root, "genid", id);
 	}
-	write_board(root, guest->uuid);
+	write_sysinfo_uuid(root, guest->uuid);
 	if (*guest->firmware.variables && xml_child(os, "nvram"))
-		move_variables(xml_child(os, "nvram"), guest->firmware.variables);
-	if (second)
+		set_nvram_path(xml_child(os, "nvram"), guest->firmware.variables);
+	if (is_copy)
 		renew_devices(devices, &guest->firmware);
 	write_disks(devices, guest);
 	xmlDocDumpMemory(document, &changed, &length);

@@ -12,13 +12,12 @@
 #define GUEST_XML_DISKS 64
 
 struct guest_xml_disk {
-	char name[32];        /* in the guest, "vda" */
-	char place[PATH_MAX]; /* a file or a block device; "" for storage that is neither */
+	char name[32];        /* the target device, "vda" */
+	char place[PATH_MAX]; /* a file or a block device; "" for other storage */
 	char format[16];      /* "raw", "qcow2" ... */
 	bool block;
-	bool shareable; /* other guests may write to it, too, which libvirt allows for "raw" alone
-			 */
-	bool named;     /* the caller has named the place */
+	bool shareable;     /* other VMs may write to it; libvirt allows that only for "raw" */
+	bool explicit_path; /* the user has given `place` */
 };
 
 struct guest_xml {
@@ -28,19 +27,19 @@ struct guest_xml {
 	int count;
 };
 
-/* Reads all of it, CDs among the disks. 0 or -EBADMSG. */
+/* Parses a definition. CDs count as disks. Returns 0 or -EBADMSG. */
 int guest_xml_read(const char *text, size_t size, struct guest_xml *ret);
 
 /*
- * The same XML with what `guest` says of name, UUID, firmware and disks. If `second`, it is of a
- * guest beside the first: its network cards get new addresses, and are unplugged, as its system has
- * the IP addresses of the first; and libvirt chooses what only one of them can have, as the port of
- * its console. The ID by which Windows sees that its disks are of an earlier time (genid) is always
- * a new one. For free(); NULL: no memory.
+ * Rewrites the XML with the name, UUID, firmware and disks of `guest`. With `is_copy`, the VM will
+ * run next to the original: its NICs get new MAC addresses and their links are down, because it has
+ * the original's IP addresses; and libvirt chooses exclusive resources such as the console port.
+ * The generation ID (genid), by which Windows detects a restore, is always renewed. The caller
+ * frees the result, which is NULL without memory.
  */
-char *guest_xml_write(const char *text, size_t size, const struct guest_xml *guest, bool second);
+char *guest_xml_write(const char *text, size_t size, const struct guest_xml *guest, bool is_copy);
 
-/* A new UUID, at random. */
+/* Generates a random UUID. */
 void guest_new_uuid(char ret[37]);
 
 #endif

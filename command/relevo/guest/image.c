@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/*
- * image: copies a disk to an image or back, and says whether a backup is still as it was written.
- * It runs qemu-img and sha256sum, and reads what they print.
- */
+/* image: runs qemu-img to copy and measure images, and sha256sum to verify a backup. */
 #include "guest/image.h"
 
 #include <dirent.h>
@@ -26,7 +23,7 @@
 #define ARGUMENTS_MAX 128
 #define SUMS_MAX      (1 << 20)
 
-/* A disk may be as large and as slow as it likes. */
+/* There is no time limit, because a disk may be arbitrarily large or slow. */
 #define FOREVER (1LL << 40)
 
 const char *image_missing_program(void)
@@ -39,8 +36,9 @@ const char *image_missing_program(void)
 						   : NULL;
 }
 
-/* 0, or -errno and the reason: 128 + a signal if it was ended. */
-static int explain(int r, const struct child *child, const char *program, char why[REASON_MAX])
+/* Returns 0, or -errno and the reason. A child that was killed has the status 128 + signal. */
+static int explain_failure(
+	int r, const struct child *child, const char *program, char why[REASON_MAX])
 {
 	size_t length = strlen(program);
 	const char *reply = child->error;
@@ -57,9 +55,9 @@ static int explain(int r, const struct child *child, const char *program, char w
 	return -EIO;
 }
 
-int image_copy(const char *what, const char *const arguments[], char why[REASON_MAX])
+int image_copy(const char *label, const char *const arguments[], char why[REASON_MAX])
 {
-	struct progress progress = { .what = what, .since = deadline_now() };
+	struct progress progress = { .what = label, .since = deadline_now() };
 	const char *argv[ARGUMENTS_MAX] = { "qemu-img", "convert", "-p" };
 	struct child child = { .argv = argv, .take = progress_parse, .data = &progress };
 	struct deadline deadline = deadline_in(FOREVER);
@@ -68,7 +66,7 @@ int image_copy(const char *what, const char *const arguments[], char why[REASON_
 	for (int i = 0; arguments[i] && i < ARGUMENTS_MAX - 4; i++)
 		argv[i + 3] = arguments[i];
 	r = child_run(&child, &deadline);
-	r = explain(r, &child, "qemu-img", why);
+	r = explain_failure(r, &child, "qemu-img", why);
 	if (r < 0 && isatty(STDERR_FILENO) && progress.next > 0 && progress.next <= 100)
 		fputc('\n', stderr);
 	return r;
@@ -83,7 +81,7 @@ long long image_size(const char *path, char why[REASON_MAX])
 	const json_t *size;
 	int r = child_run(&child, &deadline);
 
-	r = explain(r, &child, "qemu-img", why);
+	r = explain_failure(r, &child, "qemu-img", why);
 	if (r < 0)
 		return r;
 	info = json_read(child.output);
@@ -96,27 +94,26 @@ long long image_size(const char *path, char why[REASON_MAX])
 	return (long long)json_number_value(size);
 }
 
-/* Runs sha256sum in the folder. */
-static int run_sums(const char *folder, const char *const argv[], char **ret_text, size_t *ret_size,
-	char why[REASON_MAX])
+static int run_sha256sum(const char *directory, const char *const argv[], char **ret_text,
+	size_t *ret_size, char why[REASON_MAX])
 {
 	struct child child = { .argv = argv };
 	struct deadline deadline = deadline_in(FOREVER);
-	auto_close int before = open(".", O_PATH | O_DIRECTORY | O_CLOEXEC);
-	int r = chdir(folder) < 0 ? -errno : 0;
+	auto_close int old_directory = open(".", O_PATH | O_DIRECTORY | O_CLOEXEC);
+	int r = chdir(directory) < 0 ? -errno : 0;
 
 	if (r == 0)
 		r = child_capture(&child, &deadline, SUMS_MAX, ret_text, ret_size);
-	if (before >= 0 && fchdir(before) < 0 && r == 0)
+	if (old_directory >= 0 && fchdir(old_directory) < 0 && r == 0)
 		r = -errno;
-	return explain(r, &child, "sha256sum", why);
+	return explain_failure(r, &child, "sha256sum", why);
 }
 
-int image_write_sums(const char *folder, char why[REASON_MAX])
+int image_write_sums(const char *directory, char why[REASON_MAX])
 {
 	const char *argv[ARGUMENTS_MAX] = { "sha256sum", "--" };
 	struct dirent **names = NULL;
-	int count = scandir(folder, &names, NULL, alphasort), used = 2, r;
+	int count = scandir(directory, &names, NULL, alphasort), used = 2, r;
 	auto_free char *text = NULL;
 	char path[PATH_MAX];
 	size_t size;
@@ -126,7 +123,7 @@ int image_write_sums(const char *folder, char why[REASON_MAX])
 		if (names[i]->d_name[0] != '.' && used < ARGUMENTS_MAX - 1)
 			argv[used++] = names[i]->d_name;
 	if (r == 0)
-		r = run_sums(folder, argv, &text, &size, why);
+		r = run_sha256sum(directory, argv, &text, &size, why);
 	else
 		snprintf(why, REASON_MAX, "%s", strerror(-r));
 	for (int i = 0; i < count; i++)
@@ -134,23 +131,23 @@ int image_write_sums(const char *folder, char why[REASON_MAX])
 	free(names);
 	if (r < 0)
 		return r;
-	snprintf(path, sizeof(path), "%s/" IMAGE_SUMS, folder);
+	snprintf(path, sizeof(path), "%s/" IMAGE_SUMS, directory);
 	r = file_write(path, text, size, 0600);
 	if (r < 0)
 		snprintf(why, REASON_MAX, "%s", strerror(-r));
 	return r;
 }
 
-int image_check_sums(const char *folder, char why[REASON_MAX])
+int image_check_sums(const char *directory, char why[REASON_MAX])
 {
 	const char *argv[] = { "sha256sum", "--check", "--quiet", "--strict", IMAGE_SUMS, NULL };
 	auto_free char *text = NULL;
 	size_t size = 0;
-	int r = run_sums(folder, argv, &text, &size, why);
+	int r = run_sha256sum(directory, argv, &text, &size, why);
 
 	if (r != -EIO)
 		return r;
-	if (size) /* "vda.qcow2: FAILED"; what it says elsewhere is how many */
+	if (size) /* "vda.qcow2: FAILED"; standard error has only the count */
 		snprintf(why, REASON_MAX, "%.*s", (int)strcspn(text, "\n"), text);
 	return -EBADMSG;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Disk images and their checksums. qemu-img and sha256sum run as children that end with this
+ * Disk images and their checksums. qemu-img and sha256sum run as child processes that die with this
  * process.
  */
 #ifndef RELEVO_IMAGE_H
@@ -8,28 +8,31 @@
 
 #include "base/log.h"
 
-/* The file with the checksums, which `sha256sum --check` reads, too. */
+/* The checksum file, in the format of `sha256sum --check`. */
 #define IMAGE_SUMS "SHA256SUMS"
 
-/* The programs that are missing here, for a message; NULL if all are there. */
+/* Names a required program that is missing, for a message. NULL if all are installed. */
 const char *image_missing_program(void);
 
 /*
- * Runs `qemu-img convert` with these arguments (they end with NULL), and says on standard error how
- * far `what` is. 0, or -EIO and its words in `why`.
+ * Runs `qemu-img convert` with NULL-terminated arguments, and reports the progress under `label` on
+ * standard error. Returns 0, or -EIO and qemu-img's message in `why`.
  */
-int image_copy(const char *what, const char *const arguments[], char why[REASON_MAX]);
+int image_copy(const char *label, const char *const arguments[], char why[REASON_MAX]);
 
-/* The size of the disk in an image, in bytes, or -EIO and why. */
+/* Returns the virtual size of an image in bytes, or -EIO and the reason. */
 long long image_size(const char *path, char why[REASON_MAX]);
 
-/* Writes the checksums of the other files in the folder. 0 or -errno, and why. */
-int image_write_sums(const char *folder, char why[REASON_MAX]);
+/* Writes the checksums of all other files in the directory. Returns 0, or -errno and the reason. */
+int image_write_sums(const char *directory, char why[REASON_MAX]);
 
-/* Compares them. 0, -EBADMSG if a file is missing or another one, or -errno; and why. */
-int image_check_sums(const char *folder, char why[REASON_MAX]);
+/*
+ * Verifies the checksums. Returns 0, or -errno and the reason: -EBADMSG for a missing or changed
+ * file.
+ */
+int image_check_sums(const char *directory, char why[REASON_MAX]);
 
-/* The end of the name of a folder in which a backup is not whole. */
+/* The suffix of a directory that holds an incomplete backup. */
 #define BACKUP_UNFINISHED ".unfinished"
 
 #endif

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * health_check: what makes it unwise to move services now. There is a row for each attribute of
- * crm_mon's XML that has to have a certain value.
+ * health_checks: finds the reasons why it is unsafe to move services now. The rule tables list the
+ * attribute values in crm_mon's XML that indicate a problem.
  */
 #include "relocate/health_checks.h"
 
@@ -28,14 +28,15 @@
 #include "cluster/votes.h"
 #include "ocf/ocf.h"
 
-/* The least promotion score of a mirror whose data is up to date, and whose peer's is known. */
-#define MIRROR_WHOLE 9999
+/* The lowest promotion score of a replica that is UpToDate, and whose peer's state is known. */
+#define SCORE_UPTODATE 9999
 
 struct rule {
-	const char *attribute, *bad, *words; /* of a node or resource they follow its name */
+	const char *attribute, *bad_value,
+		*message; /* `message` follows the node's or resource's name */
 };
 
-static const struct rule options[] = {
+static const struct rule option_rules[] = {
 	{ "stonith-enabled", "false",
 		"fencing is off (relevo doctor shows the command that turns it on)" },
 	{ "maintenance-mode", "true", "the cluster is in maintenance (maintenance-mode=false)" },
@@ -43,7 +44,7 @@ static const struct rule options[] = {
 	{ 0 },
 };
 
-static const struct rule nodes[] = {
+static const struct rule node_rules[] = {
 	{ "online", "false", "is missing: it is offline" },
 	{ "unclean", "true", "is unclean: it waits to be fenced" },
 	{ "pending", "true", "is not ready yet" },
@@ -53,74 +54,75 @@ static const struct rule nodes[] = {
 	{ 0 },
 };
 
-static const struct rule resources[] = {
+static const struct rule resource_rules[] = {
 	{ "failed", "true", "has failed" },
 	{ "blocked", "true", "is blocked" },
 	{ "managed", "false", "is not managed by the cluster" },
 	{ 0 },
 };
 
-__attribute__((format(printf, 2, 3))) static void add(
-	struct health_problems *to, const char *format, ...)
+__attribute__((format(printf, 2, 3))) static void add_problem(
+	struct health_problems *problems, const char *format, ...)
 {
 	va_list args;
 
-	if (to->count < HEALTH_PROBLEMS) {
+	if (problems->count < HEALTH_PROBLEMS) {
 		va_start(args, format);
-		reason_format(to->lines[to->count], REASON_MAX, 0, NULL, format, args);
+		reason_format(problems->lines[problems->count], REASON_MAX, 0, NULL, format, args);
 		va_end(args);
-		for (int i = 0; i < to->count; i++)
-			if (strcmp(to->lines[i], to->lines[to->count]) == 0)
+		for (int i = 0; i < problems->count; i++)
+			if (strcmp(problems->lines[i], problems->lines[problems->count]) == 0)
 				return;
 	}
-	to->count++;
+	problems->count++;
 }
 
-/* The words of the first rule that the element breaks; NULL if it breaks none. */
-static const char *find_broken(const xmlNode *element, const struct rule *rule)
+/* The message of the first rule that the element violates, or NULL. */
+static const char *find_violation(const xmlNode *element, const struct rule *rule)
 {
-	while (rule->attribute && !xml_is(element, rule->attribute, rule->bad))
+	while (rule->attribute && !xml_is(element, rule->attribute, rule->bad_value))
 		rule++;
-	return rule->words;
+	return rule->message;
 }
 
 static void check_options(const xmlNode *element, struct health_problems *ret)
 {
-	const char *words = find_broken(element, options);
+	const char *message = find_violation(element, option_rules);
 
-	if (words)
-		add(ret, "%s", words);
+	if (message)
+		add_problem(ret, "%s", message);
 }
 
 /* `kind` is "node" or "resource". */
-static void check(const xmlNode *element, const struct rule *rules, const char *kind,
+static void check_element(const xmlNode *element, const struct rule *rules, const char *kind,
 	const char *name, struct health_problems *ret)
 {
-	const char *words = find_broken(element, rules);
+	const char *message = find_violation(element, rules);
 
-	if (words)
-		add(ret, "%s '%s' %s", kind, name, words);
+	if (message)
+		add_problem(ret, "%s '%s' %s", kind, name, message);
 }
 
 static void check_nodes(const xmlNode *root, struct health_problems *ret)
 {
 	xml_each (node, xml_child(root, "nodes"), "node")
-		check(node, nodes, "node", xml_get(node, "name"), ret);
+		check_element(node, node_rules, "node", xml_get(node, "name"), ret);
 }
 
 static void check_resources(const xmlNode *parent, struct health_problems *ret)
 {
-	xml_each (each, parent, NULL) {
-		if (xml_named(each, "resource") && !xml_is(each, "orphaned", "true"))
-			check(each, resources, "resource", xml_get(each, "id"), ret);
+	xml_each (element, parent, NULL) {
+		if (xml_named(element, "resource") && !xml_is(element, "orphaned", "true"))
+			check_element(
+				element, resource_rules, "resource", xml_get(element, "id"), ret);
 		else
-			check_resources(each, ret);
+			check_resources(element, ret);
 	}
 }
 
 /*
- * A resource that was degraded does not fail, so pacemaker lists that until a cleanup, also when
- * its monitor has long found it whole again. The key is RESOURCE_monitor_INTERVAL.
+ * A degraded result is no failure, so Pacemaker lists it until a cleanup, even after later monitors
+ * have succeeded. The operation key is RESOURCE_monitor_INTERVAL.
  */
 static void check_degraded(const xmlNode *failure, const xmlNode *cib, struct health_problems *ret)
 {
@@ -132,11 +134,11 @@ static void check_degraded(const xmlNode *failure, const xmlNode *cib, struct he
 	if (history_node(cib, node))
 		reason = history_degraded(cib, node, name, NULL);
 	if (reason)
-		add(ret, "'%s' is degraded on '%s'%s%s", name, node, *reason ? ": " : "",
+		add_problem(ret, "'%s' is degraded on '%s'%s%s", name, node, *reason ? ": " : "",
 			history_reword(reason, text, sizeof(text)));
 }
 
-/* As the agent wrote it: the XML of crm_mon 2.1 has it escaped twice. */
+/* Takes the exit reason from the CIB, because crm_mon 2.1 escapes it twice in its XML. */
 static const char *find_reason(const xmlNode *failure, const xmlNode *cib)
 {
 	const xmlNode *state = history_node(cib, xml_get(failure, "node")), *record = NULL;
@@ -152,38 +154,39 @@ static void check_failures(const xmlNode *root, const xmlDoc *document, bool onl
 {
 	const xmlNode *cib = xmlDocGetRootElement(document);
 
-	xml_each (each, xml_child(root, "failures"), "failure") {
-		int code = atoi(xml_get(each, "exitcode"));
-		const char *reason = find_reason(each, cib);
+	xml_each (element, xml_child(root, "failures"), "failure") {
+		int code = atoi(xml_get(element, "exitcode"));
+		const char *reason = find_reason(element, cib);
 
 		if (code == OCF_DEGRADED || code == OCF_DEGRADED_PROMOTED)
-			check_degraded(each, cib, ret);
+			check_degraded(element, cib, ret);
 		else if (!only_degraded)
-			add(ret, "%s on '%s' returned '%s'%s%s (crm_resource --cleanup forgets it)",
-				xml_get(each, "op_key"), xml_get(each, "node"),
-				xml_get(each, "exitstatus"), *reason ? ": " : "", reason);
+			add_problem(ret,
+				"%s on '%s' returned '%s'%s%s (crm_resource --cleanup forgets it)",
+				xml_get(element, "op_key"), xml_get(element, "node"),
+				xml_get(element, "exitstatus"), *reason ? ": " : "", reason);
 	}
 }
 
-/* The newest fencing of each node comes first. */
-static void check_history(const xmlNode *root, struct health_problems *ret)
+/* Only the newest fencing of each node counts, and crm_mon lists it first. */
+static void check_fence_history(const xmlNode *root, struct health_problems *ret)
 {
 	const xmlNode *history = xml_child(root, "fence_history");
 
-	xml_each (each, history, "fence_event") {
-		const xmlNode *before = xml_child(history, "fence_event");
+	xml_each (element, history, "fence_event") {
+		const xmlNode *newest = xml_child(history, "fence_event");
 
-		while (before != each && !xml_is(before, "target", xml_get(each, "target")))
-			before = xml_next(before, "fence_event");
-		if (before == each && xml_is(each, "status", "failed"))
-			add(ret,
+		while (newest != element && !xml_is(newest, "target", xml_get(element, "target")))
+			newest = xml_next(newest, "fence_event");
+		if (newest == element && xml_is(element, "status", "failed"))
+			add_problem(ret,
 				"the last fencing of '%s' failed (mend it, then stonith_admin --history '%s' --cleanup)",
-				xml_get(each, "target"), xml_get(each, "target"));
+				xml_get(element, "target"), xml_get(element, "target"));
 	}
 }
 
-/* The length of RESOURCE in an attribute mirror-RESOURCE-KIND; 0: it is another one. */
-static int is_about(const char *attribute, const char *kind)
+/* The length of RESOURCE in an attribute named mirror-RESOURCE-KIND, or 0 for any other name. */
+static int match_mirror_attribute(const char *attribute, const char *kind)
 {
 	size_t length = strlen(attribute), tail = strlen(kind);
 
@@ -193,21 +196,22 @@ static int is_about(const char *attribute, const char *kind)
 		       : 0;
 }
 
-/* DRBD's agents give a node a promotion score by its data, and say how far a resync is. */
-static void check_mirror(const xmlNode *pair, const char *node, struct health_problems *ret)
+/* The DRBD agent publishes a running resync and the last UpToDate replica as node attributes. */
+static void check_mirror_attribute(
+	const xmlNode *pair, const char *node, struct health_problems *ret)
 {
 	const char *name = xml_get(pair, "name");
-	int length = is_about(name, "-resync");
+	int length = match_mirror_attribute(name, "-resync");
 
 	if (length)
-		add(ret, "mirror '%.*s' is not up to date: '%s' synchronises it (%s)", length,
-			name + 7, node, xml_get(pair, "value"));
-	length = is_about(name, "-only-copy");
+		add_problem(ret, "mirror '%.*s' is not up to date: '%s' synchronises it (%s)",
+			length, name + 7, node, xml_get(pair, "value"));
+	length = match_mirror_attribute(name, "-only-copy");
 	if (length)
-		add(ret, "%.*s's only good copy is on '%s'", length, name + 7, node);
+		add_problem(ret, "%.*s's only good copy is on '%s'", length, name + 7, node);
 }
 
-/* True for a mirror, which has DRBD's usual four scores. */
+/* True for a DRBD resource, whose promotion score has one of the four usual values. */
 static bool is_mirror(const xmlNode *cib, const char *id)
 {
 	const xmlNode *primitive = cib_find_primitive(cib, id);
@@ -226,10 +230,10 @@ static void check_status(const xmlDoc *cib, struct health_problems *ret)
 		xml_each (pair, set, "nvpair") {
 			const char *name = xml_get(pair, "name");
 
-			check_mirror(pair, xml_get(state, "uname"), ret);
+			check_mirror_attribute(pair, xml_get(state, "uname"), ret);
 			if (strncmp(name, "master-", 7) == 0 && is_mirror(root, name + 7) &&
-				atol(xml_get(pair, "value")) < MIRROR_WHOLE)
-				add(ret, "mirror '%s' is not up to date on '%s'", name + 7,
+				atol(xml_get(pair, "value")) < SCORE_UPTODATE)
+				add_problem(ret, "mirror '%s' is not up to date on '%s'", name + 7,
 					xml_get(state, "uname"));
 		}
 	}
@@ -241,12 +245,12 @@ void health_check(const xmlDoc *monitor, const xmlDoc *cib, struct health_proble
 	const xmlNode *summary = xml_child(root, "summary");
 
 	if (!xml_is(xml_child(summary, "current_dc"), "with_quorum", "true"))
-		add(ret, "the cluster has no quorum");
+		add_problem(ret, "the cluster has no quorum");
 	check_options(xml_child(summary, "cluster_options"), ret);
 	check_nodes(root, ret);
 	check_failures(root, cib, false, ret);
 	check_resources(xml_child(root, "resources"), ret);
-	check_history(root, ret);
+	check_fence_history(root, ret);
 	check_status(cib, ret);
 }
 
@@ -265,21 +269,23 @@ enum health_obstacle health_check_failback(
 	return ret->count ? OBSTACLE_REPLICA : OBSTACLE_NONE;
 }
 
-/* True if the resource runs on another node than this. */
+/* True if the resource runs on a node other than `node`. */
 static bool runs_elsewhere(const xmlNode *parent, const char *id, const char *node)
 {
-	xml_each (each, parent, NULL) {
-		const xmlNode *place = xml_is(each, "id", id) ? xml_child(each, "node") : NULL;
+	xml_each (element, parent, NULL) {
+		const xmlNode *node_element =
+			xml_is(element, "id", id) ? xml_child(element, "node") : NULL;
 
-		if (place ? !xml_is(place, "name", node) : runs_elsewhere(each, id, node))
+		if (node_element ? !xml_is(node_element, "name", node)
+				 : runs_elsewhere(element, id, node))
 			return true;
 	}
 	return false;
 }
 
 /*
- * The fencer on `self` does not know a device that is kept off that node, as its own should be.
- * Where it runs it has answered, or its monitor would have failed.
+ * The fencer on `self` does not list a device that is banned from `self`, as a node's own device
+ * should be. Such a device has answered where it runs, or its monitor would have failed.
  */
 static bool has_device_elsewhere(
 	const xmlDoc *monitor, const xmlDoc *cib, const char *self, const char *node)
@@ -294,17 +300,17 @@ static bool has_device_elsewhere(
 }
 
 void health_check_fencing(const xmlDoc *monitor, const xmlDoc *cib, const char *self,
-	const char *node, long patience, struct health_problems *ret)
+	const char *node, long timeout_ms, struct health_problems *ret)
 {
-	const char *words[] = { "stonith_admin", "--list", node, NULL };
-	struct pacemaker_call list = { .argv = words };
-	struct deadline deadline = deadline_in(patience);
+	const char *list_argv[] = { "stonith_admin", "--list", node, NULL };
+	struct pacemaker_call list = { .argv = list_argv };
+	struct deadline deadline = deadline_in(timeout_ms);
 	auto_free char *devices = NULL;
 	char *rest = NULL;
 	int found = 0;
 
 	if (pacemaker_run(&list, &deadline, &devices) < 0) {
-		add(ret, "pacemaker's fencer does not answer");
+		add_problem(ret, "pacemaker's fencer does not answer");
 		return;
 	}
 	for (char *line = strtok_r(devices, "\n", &rest); line;
@@ -317,17 +323,17 @@ void health_check_fencing(const xmlDoc *monitor, const xmlDoc *cib, const char *
 			strcmp(argv[2], FENCE_WATCHDOG) == 0)
 			continue;
 		found++;
-		deadline = deadline_in(patience);
+		deadline = deadline_in(timeout_ms);
 		if (pacemaker_run(&query, &deadline, NULL) != PACEMAKER_DONE)
-			add(ret, "fence device '%s' of '%s' does not answer: %s", argv[2], node,
-				query.said);
+			add_problem(ret, "fence device '%s' of '%s' does not answer: %s", argv[2],
+				node, query.said);
 	}
 	if (!found && !has_device_elsewhere(monitor, cib, self, node) &&
 		!fence_has_watchdog(xmlDocGetRootElement(cib), node))
-		add(ret, "no fence device can fence '%s'", node);
+		add_problem(ret, "no fence device can fence '%s'", node);
 }
 
-/* Pure: whether the others have quorum without the node. */
+/* Checks that the other nodes keep quorum without the node. Pure. */
 static void health_check_votes(const struct votes *votes, const xmlDoc *document, const char *name,
 	struct health_problems *ret)
 {
@@ -340,22 +346,23 @@ static void health_check_votes(const struct votes *votes, const xmlDoc *document
 	id = atol(xml_get(node, "id"));
 	if (votes_suffice(votes, &id, 1) || strcasecmp(policy, "ignore") == 0)
 		return;
-	add(ret, "without node '%s' the others have no quorum: all services would stop", name);
+	add_problem(
+		ret, "without node '%s' the others have no quorum: all services would stop", name);
 }
 
 void health_check_quorum(
-	const xmlDoc *cib, const char *node, long patience, struct health_problems *ret)
+	const xmlDoc *cib, const char *node, long timeout_ms, struct health_problems *ret)
 {
 	static const char *const helper[] = { RELEVO_LIBEXEC "/votes", NULL };
 	struct cluster_call call = { .argv = helper };
-	struct deadline deadline = deadline_in(patience);
+	struct deadline deadline = deadline_in(timeout_ms);
 	struct votes votes;
 
 	cluster_call_all(&call, 1, &deadline);
 	if (call.text && votes_read(&votes, call.text))
 		health_check_votes(&votes, cib, node, ret);
 	else
-		add(ret,
+		add_problem(ret,
 			"nobody knows whether the others have quorum without node '%s': corosync does not tell its votes",
 			node);
 	free(call.text);

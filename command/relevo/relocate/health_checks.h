@@ -12,10 +12,10 @@
 
 struct health_problems {
 	char lines[HEALTH_PROBLEMS][REASON_MAX];
-	int count; /* may be more than there are lines */
+	int count; /* may exceed the number of lines */
 };
 
-/* Pure: nodes, options and resources of crm_mon's document, and mirrors by the CIB's status. */
+/* Checks the nodes, options and resources in crm_mon's XML, and DRBD in the CIB's status. Pure. */
 void health_check(const xmlDoc *monitor, const xmlDoc *cib, struct health_problems *ret);
 
 enum health_obstacle { OBSTACLE_NONE, OBSTACLE_NODE, OBSTACLE_DEGRADED, OBSTACLE_REPLICA };
@@ -25,17 +25,17 @@ enum health_obstacle health_check_failback(
 	const xmlDoc *monitor, const xmlDoc *cib, struct health_problems *ret);
 
 /*
- * Whether pacemaker has a fence device for the node, and it answers; each may take `patience` ms.
- * `self` is the node that asks.
+ * Checks that Pacemaker has a fence device for the node, and that the device answers. Each call may
+ * take `timeout_ms`. `self` is this node.
  */
 void health_check_fencing(const xmlDoc *monitor, const xmlDoc *cib, const char *self,
-	const char *node, long patience, struct health_problems *ret);
+	const char *node, long timeout_ms, struct health_problems *ret);
 
-/* The same by what corosync says now, if it answers within `patience` ms. */
+/* Checks that the other nodes keep quorum without the node, by Corosync's present votes. */
 void health_check_quorum(
-	const xmlDoc *cib, const char *node, long patience, struct health_problems *ret);
+	const xmlDoc *cib, const char *node, long timeout_ms, struct health_problems *ret);
 
-/* Tells all problems; EXIT_REFUSED. */
+/* Reports all problems, and returns EXIT_REFUSED. */
 enum exit_code health_refuse(const struct health_problems *problems);
 
 #endif

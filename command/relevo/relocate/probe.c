@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * probe: which addresses clients use, and a client that asks them. It begins a connection to
- * each every 25 ms, whatever became of those before, so that the first moment at which an address
- * answers again is seen. Addresses are those of the cluster's resources (vip, IPaddr, IPaddr2 and
- * IPv6addr), with the port of a `bind` line of HAProxy, or such as a person names.
+ * probe: finds the service addresses and probes them. It opens a connection to each address every
+ * 25 ms, without waiting for earlier attempts, to see the first moment at which the address answers
+ * again. The addresses are those of the cluster's resources (vip, IPaddr, IPaddr2 and IPv6addr),
+ * with the port of a `bind` line of HAProxy, or those that the user names.
  */
 #include "relocate/probe.h"
 
@@ -33,57 +33,61 @@
 #include "net/service.h"
 #include "net/stream.h"
 
-#define INTERVAL          25
-#define WAITING           2   /* pages that a server is at; then it is slow, and is spared: */
-#define SPARING           75  /* less than a silence, which it must not make itself */
-#define REST_PER_PAGE     4   /* a server rests so many times as long as a page has taken it, */
-#define REST_MOST         400 /* ... as an outage that begins meanwhile is seen late */
-#define PATIENCE          1000
-#define STEADY            1000
-#define OUTAGE            500 /* a busy host or network may be silent for less at any time */
-#define ATTEMPTS          (PATIENCE / INTERVAL + 2)
+#define INTERVAL_MS 25
+/* With this many pending requests a server is slow, and is probed less. */
+#define PENDING_MAX 2
+/* The interval for a slow server. It is too short to be recorded as an outage. */
+#define BACKOFF_MS 75
+/* After a response, pause for this multiple of the response time. */
+#define PAUSE_FACTOR 4
+/* The pause is limited, because it delays the detection of an outage. */
+#define PAUSE_MAX_MS      400
+#define TIMEOUT_MS        1000
+#define STEADY_MS         1000
+#define DOWN_MS           500 /* a busy host or network may cause shorter gaps at any time */
+#define ATTEMPTS          (TIMEOUT_MS / INTERVAL_MS + 2)
 #define SLOTS             (PROBE_TARGETS * ATTEMPTS)
 #define CONFIGURATION_MAX (1 << 20)
 
-/* Attempts that are under way, in the slots of poll(2). */
+/* A connection attempt in progress. It has the same index as its entry for poll(2). */
 struct attempt {
 	struct probe_target *target;
-	long long begun;
+	long long started;
 };
 
-struct asker {
-	struct probe *client;
+struct prober {
+	struct probe *probe;
 	struct pollfd polled[SLOTS];
 	struct attempt attempts[SLOTS];
 	int count;
 };
 
-int probe_open(struct probe *client)
+int probe_open(struct probe *probe)
 {
 	void *shared = mmap(NULL, sizeof(struct probe_target) * PROBE_TARGETS,
 		PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 
-	*client = (struct probe){ .targets = shared == MAP_FAILED ? NULL : shared };
-	return client->targets ? 0 : -errno;
+	*probe = (struct probe){ .targets = shared == MAP_FAILED ? NULL : shared };
+	return probe->targets ? 0 : -errno;
 }
 
 /*
- * Names a target, unless it is there already. 0; -EEXIST; -ENOSPC, there are too many; or -EINVAL
- * when `port` is no port.
+ * Adds a target. Returns 0, -EEXIST for a duplicate, -ENOSPC if the list is full, or -EINVAL for an
+ * invalid port.
  */
-static int probe_add_target(struct probe *client, const struct prefix *address, long port)
+static int probe_add_target(struct probe *probe, const struct prefix *address, long port)
 {
 	struct prefix plain = *address;
-	struct probe_target *target = &client->targets[client->count];
+	struct probe_target *target = &probe->targets[probe->count];
 	char text[PREFIX_TEXT_MAX];
 
 	if (port < 0 || port > 65535)
 		return -EINVAL;
-	for (int i = 0; i < client->count; i++)
-		if (prefix_same_address(&client->targets[i].address, address) &&
-			client->targets[i].port == port)
+	for (int i = 0; i < probe->count; i++)
+		if (prefix_same_address(&probe->targets[i].address, address) &&
+			probe->targets[i].port == port)
 			return -EEXIST;
-	if (client->count == PROBE_TARGETS)
+	if (probe->count == PROBE_TARGETS)
 		return -ENOSPC;
 	plain.length = PREFIX_NO_LENGTH;
 	target->address = plain;
@@ -94,30 +98,30 @@ static int probe_add_target(struct probe *client, const struct prefix *address, 
 	else
 		snprintf(target->name, sizeof(target->name),
 			plain.family == AF_INET6 ? "[%s]:%ld" : "%s:%ld", text, port);
-	client->count++;
+	probe->count++;
 	return 0;
 }
 
 static socklen_t socket_address(const struct probe_target *target, struct sockaddr_storage *ret)
 {
-	/* Where no port is known it is one on which hardly anybody listens. */
+	/* Without a known port, use the discard port, on which hardly any host listens. */
 	in_port_t port = htons((uint16_t)(target->port ? target->port : 9));
-	struct sockaddr_in6 *six = (struct sockaddr_in6 *)ret;
-	struct sockaddr_in *four = (struct sockaddr_in *)ret;
+	struct sockaddr_in6 *ipv6 = (struct sockaddr_in6 *)ret;
+	struct sockaddr_in *ipv4 = (struct sockaddr_in *)ret;
 
 	memset(ret, 0, sizeof(*ret));
 	ret->ss_family = (sa_family_t)target->address.family;
 	if (ret->ss_family == AF_INET6) {
-		six->sin6_port = port;
-		memcpy(&six->sin6_addr, target->address.bytes, 16);
-		return sizeof(*six);
+		ipv6->sin6_port = port;
+		memcpy(&ipv6->sin6_addr, target->address.bytes, 16);
+		return sizeof(*ipv6);
 	}
-	four->sin_port = port;
-	memcpy(&four->sin_addr, target->address.bytes, 4);
-	return sizeof(*four);
+	ipv4->sin_port = port;
+	memcpy(&ipv4->sin_addr, target->address.bytes, 4);
+	return sizeof(*ipv4);
 }
 
-/* Asks for a page. True if what answers speaks HTTP. */
+/* Sends a request, and returns true if the server speaks HTTP. */
 static bool speaks_http(const struct probe_target *target, int fd, const struct deadline *deadline)
 {
 	char request[256], answer[16];
@@ -130,11 +134,11 @@ static bool speaks_http(const struct probe_target *target, int fd, const struct 
 	       memcmp(answer, "HTTP/1.", 7) == 0;
 }
 
-void probe_try_targets(struct probe *client)
+void probe_try_targets(struct probe *probe)
 {
-	for (int i = 0; i < client->count; i++) {
-		struct probe_target *target = &client->targets[i];
-		struct deadline deadline = deadline_in(PATIENCE);
+	for (int i = 0; i < probe->count; i++) {
+		struct probe_target *target = &probe->targets[i];
+		struct deadline deadline = deadline_in(TIMEOUT_MS);
 		struct sockaddr_storage to;
 		socklen_t size = socket_address(target, &to);
 		auto_close int fd = tcp_connect_to((struct sockaddr *)&to, size, &deadline);
@@ -146,7 +150,7 @@ void probe_try_targets(struct probe *client)
 	}
 }
 
-static void note_answer(struct probe_target *target)
+static void record_answer(struct probe_target *target)
 {
 	long long now = deadline_now(), last = target->answered;
 
@@ -158,18 +162,18 @@ static void note_answer(struct probe_target *target)
 		__atomic_store_n(&target->answered, now, __ATOMIC_RELEASE);
 }
 
-/* One slow page may be the move's doing; two say that they are much work for the server. */
-static void grant_rest(struct probe_target *target, long took, long long now)
+/* Uses the faster of the last two responses, because the move itself may have delayed one. */
+static void pause_target(struct probe_target *target, long took, long long now)
 {
-	long rest = REST_PER_PAGE * (took < target->took ? took : target->took);
-	long long end = now + (rest < REST_MOST ? rest : REST_MOST);
+	long pause = PAUSE_FACTOR * (took < target->took ? took : target->took);
+	long long end = now + (pause < PAUSE_MAX_MS ? pause : PAUSE_MAX_MS);
 
 	target->took = took;
 	if (end > target->answered)
 		__atomic_store_n(&target->answered, end, __ATOMIC_RELEASE);
 }
 
-static void begin(struct asker *asker, struct probe_target *target)
+static void start_attempt(struct prober *prober, struct probe_target *target)
 {
 	struct sockaddr_storage to;
 	socklen_t size = socket_address(target, &to);
@@ -177,23 +181,23 @@ static void begin(struct asker *asker, struct probe_target *target)
 
 	if (fd < 0)
 		return;
-	if (asker->count == SLOTS ||
+	if (prober->count == SLOTS ||
 		(connect(fd, (struct sockaddr *)&to, size) < 0 && errno != EINPROGRESS)) {
 		if (errno == ECONNREFUSED && !target->port)
-			note_answer(target);
+			record_answer(target);
 		close(fd);
 		return;
 	}
-	asker->polled[asker->count] = (struct pollfd){ fd, POLLOUT, 0 };
-	asker->attempts[asker->count++] = (struct attempt){ target, deadline_now() };
+	prober->polled[prober->count] = (struct pollfd){ fd, POLLOUT, 0 };
+	prober->attempts[prober->count++] = (struct attempt){ target, deadline_now() };
 }
 
-/* Goes on with an attempt whose descriptor is ready. True if it has ended. */
-static bool go_on(struct pollfd *polled, const struct attempt *attempt)
+/* Advances an attempt whose descriptor is ready. Returns true if the attempt has ended. */
+static bool advance_attempt(struct pollfd *polled, const struct attempt *attempt)
 {
 	struct probe_target *target = attempt->target;
 	char text[512] = "", host[PREFIX_TEXT_MAX];
-	int problem = 0, size;
+	int error = 0, size;
 
 	if (polled->events == POLLIN) {
 		if (recv(polled->fd, text, sizeof(text) - 1, 0) < 12 ||
@@ -202,127 +206,130 @@ static bool go_on(struct pollfd *polled, const struct attempt *attempt)
 		target->error = text[9] < '5' ? 0 : atoi(text + 9);
 		if (text[9] >= '5')
 			return true;
-		note_answer(target);
-		grant_rest(target, (long)(deadline_now() - attempt->begun), deadline_now());
+		record_answer(target);
+		pause_target(target, (long)(deadline_now() - attempt->started), deadline_now());
 		return true;
 	}
-	getsockopt(polled->fd, SOL_SOCKET, SO_ERROR, &problem, &(socklen_t){ sizeof(problem) });
-	if (!problem && target->http) {
+	getsockopt(polled->fd, SOL_SOCKET, SO_ERROR, &error, &(socklen_t){ sizeof(error) });
+	if (!error && target->http) {
 		size = http_request(text, sizeof(text), prefix_format(&target->address, host), "/");
 		polled->events = POLLIN;
 		return size <= 0 || send(polled->fd, text, (size_t)size, MSG_NOSIGNAL) != size;
 	}
-	if (!problem || (problem == ECONNREFUSED && !target->port))
-		note_answer(target);
+	if (!error || (error == ECONNREFUSED && !target->port))
+		record_answer(target);
 	return true;
 }
 
-/* Waits until an attempt is ready or the next ones are due, and goes on with all. */
-static void look(struct asker *asker, long long due)
+/* Waits until an attempt is ready or the next round is due, and advances all attempts. */
+static void poll_attempts(struct prober *prober, long long due)
 {
 	long long now;
 
-	poll(asker->polled, (nfds_t)asker->count, deadline_left(&(struct deadline){ .work = due }));
+	poll(prober->polled, (nfds_t)prober->count,
+		deadline_left(&(struct deadline){ .work = due }));
 	now = deadline_now();
-	for (int i = asker->count - 1; i >= 0; i--) {
-		struct attempt *attempt = &asker->attempts[i];
-		bool ready = asker->polled[i].revents;
+	for (int i = prober->count - 1; i >= 0; i--) {
+		struct attempt *attempt = &prober->attempts[i];
+		bool ready = prober->polled[i].revents;
 
-		if (ready ? !go_on(&asker->polled[i], attempt) : now - attempt->begun < PATIENCE)
+		if (ready ? !advance_attempt(&prober->polled[i], attempt)
+			  : now - attempt->started < TIMEOUT_MS)
 			continue;
-		close(asker->polled[i].fd);
-		asker->count--;
-		asker->polled[i] = asker->polled[asker->count];
-		asker->attempts[i] = asker->attempts[asker->count];
+		close(prober->polled[i].fd);
+		prober->count--;
+		prober->polled[i] = prober->polled[prober->count];
+		prober->attempts[i] = prober->attempts[prober->count];
 	}
 }
 
-/* A drill must not be what overloads a guest. */
-static bool is_spared(const struct asker *asker, const struct probe_target *target, long long now)
+/* The probe must not overload a VM. */
+static bool should_back_off(
+	const struct prober *prober, const struct probe_target *target, long long now)
 {
 	bool is_recent = false;
 	int waiting = 0;
 
-	for (int i = 0; i < asker->count; i++)
-		if (asker->attempts[i].target == target) {
-			waiting += asker->polled[i].events == POLLIN;
-			is_recent |= now - asker->attempts[i].begun < SPARING;
+	for (int i = 0; i < prober->count; i++)
+		if (prober->attempts[i].target == target) {
+			waiting += prober->polled[i].events == POLLIN;
+			is_recent |= now - prober->attempts[i].started < BACKOFF_MS;
 		}
-	return now < target->answered || (waiting >= WAITING && is_recent);
+	return now < target->answered || (waiting >= PENDING_MAX && is_recent);
 }
 
-static _Noreturn void ask(struct probe *client)
+static _Noreturn void run_probe(struct probe *probe)
 {
-	static struct asker asker;
+	static struct prober prober;
 	long long due = deadline_now();
 
-	asker.client = client;
+	prober.probe = probe;
 	while (true) {
-		for (int i = 0; i < client->count; i++)
-			if (client->targets[i].answered &&
-				!is_spared(&asker, &client->targets[i], deadline_now()))
-				begin(&asker, &client->targets[i]);
-		due = due + INTERVAL > deadline_now() ? due + INTERVAL : deadline_now();
+		for (int i = 0; i < probe->count; i++)
+			if (probe->targets[i].answered &&
+				!should_back_off(&prober, &probe->targets[i], deadline_now()))
+				start_attempt(&prober, &probe->targets[i]);
+		due = due + INTERVAL_MS > deadline_now() ? due + INTERVAL_MS : deadline_now();
 		do
-			look(&asker, due);
+			poll_attempts(&prober, due);
 		while (deadline_now() < due);
 	}
 }
 
-int probe_start(struct probe *client)
+int probe_start(struct probe *probe)
 {
 	pid_t parent = getpid();
 
-	for (int i = 0; i < client->count; i++)
-		if (client->targets[i].answered)
-			client->targets[i].answered = deadline_now();
-	client->pid = fork();
-	if (client->pid < 0)
+	for (int i = 0; i < probe->count; i++)
+		if (probe->targets[i].answered)
+			probe->targets[i].answered = deadline_now();
+	probe->pid = fork();
+	if (probe->pid < 0)
 		return -errno;
-	if (client->pid > 0)
+	if (probe->pid > 0)
 		return 0;
-	/* Ctrl-C is for the drill, which still needs this process then. */
+	/* Leave the process group, because the parent still needs this process after Ctrl-C. */
 	setpgid(0, 0);
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
 	if (getppid() != parent)
 		_exit(0);
-	ask(client);
+	run_probe(probe);
 }
 
-void probe_stop(struct probe *client)
+void probe_stop(struct probe *probe)
 {
-	if (client->pid <= 0)
+	if (probe->pid <= 0)
 		return;
-	kill(client->pid, SIGKILL);
-	waitpid(client->pid, NULL, 0);
-	client->pid = 0;
+	kill(probe->pid, SIGKILL);
+	waitpid(probe->pid, NULL, 0);
+	probe->pid = 0;
 }
 
 bool probe_is_down(const struct probe_target *target)
 {
 	long long answered = __atomic_load_n(&target->answered, __ATOMIC_ACQUIRE);
 
-	return answered && deadline_now() - answered >= OUTAGE;
+	return answered && deadline_now() - answered >= DOWN_MS;
 }
 
-bool probe_is_steady(const struct probe *client)
+bool probe_is_steady(const struct probe *probe)
 {
-	for (int i = 0; i < client->count; i++) {
-		const struct probe_target *target = &client->targets[i];
+	for (int i = 0; i < probe->count; i++) {
+		const struct probe_target *target = &probe->targets[i];
 		int count = __atomic_load_n(&target->count, __ATOMIC_ACQUIRE);
 		const struct probe_outage *last = &target->silences[count ? count - 1 : 0];
 
 		if (probe_is_down(target) ||
-			(last->to - last->from >= OUTAGE && deadline_now() - last->to < STEADY))
+			(last->to - last->from >= DOWN_MS && deadline_now() - last->to < STEADY_MS))
 			return false;
 	}
 	return true;
 }
 
-static long long overlap(struct probe_outage silence, long long from, long long to)
+static long long overlap(struct probe_outage outage, long long from, long long to)
 {
-	long long begin = silence.from > from ? silence.from : from;
-	long long end = silence.to < to ? silence.to : to;
+	long long begin = outage.from > from ? outage.from : from;
+	long long end = outage.to < to ? outage.to : to;
 
 	return end > begin ? end - begin : 0;
 }
@@ -348,16 +355,16 @@ int probe_count_outages(const struct probe_target *target, long long now)
 long probe_longest_outage(const struct probe_target *target, long long now)
 {
 	int count = __atomic_load_n(&target->count, __ATOMIC_ACQUIRE);
-	long long most = target->answered ? now - target->answered : 0;
+	long long longest = target->answered ? now - target->answered : 0;
 
 	for (int i = 0; i < count; i++)
-		if (target->silences[i].to - target->silences[i].from > most)
-			most = target->silences[i].to - target->silences[i].from;
-	return most < PROBE_OUTAGE_MIN_MS ? 0 : (long)most;
+		if (target->silences[i].to - target->silences[i].from > longest)
+			longest = target->silences[i].to - target->silences[i].from;
+	return longest < PROBE_OUTAGE_MIN_MS ? 0 : (long)longest;
 }
 
-/* The configuration of the cluster's balancer, the last one; NULL: it has none. */
-static const char *find_configuration(const xmlNode *cib)
+/* The configuration file of the cluster's last load balancer, or NULL if it has none. */
+static const char *find_haproxy_config(const xmlNode *cib)
 {
 	const char *path = NULL;
 
@@ -373,7 +380,7 @@ static const char *find_configuration(const xmlNode *cib)
 	return path;
 }
 
-/* Finds the address that a primitive manages; false if it is another resource. */
+/* Reads the IP address that a primitive manages. Returns false for other resources. */
 static bool read_address(const xmlNode *primitive, struct prefix *ret)
 {
 	const char *text = cib_parameter(primitive, "ip");
@@ -383,7 +390,7 @@ static bool read_address(const xmlNode *primitive, struct prefix *ret)
 	return cib_kind(primitive) == KIND_ADDRESS && prefix_parse(text, ret) == 0;
 }
 
-/* The port of one of the addresses in "192.0.2.1:80,:8080,[::]:80", if it is `address` or any. */
+/* The port of the entry in "192.0.2.1:80,:8080,[::]:80" that is `address` or a wildcard, or 0. */
 static int match_bind(char *words, const struct prefix *address)
 {
 	char *rest = words, *word;
@@ -396,7 +403,7 @@ static int match_bind(char *words, const struct prefix *address)
 		if (!colon)
 			continue;
 		*colon++ = '\0';
-		colon[strcspn(colon, "-")] = '\0'; /* a range: its first */
+		colon[strcspn(colon, "-")] = '\0'; /* use the first port of a range */
 		if (value_integer(colon, &port) < 0 || port < 1 || port > 65535)
 			continue;
 		word += strspn(word, "[");
@@ -410,7 +417,7 @@ static int match_bind(char *words, const struct prefix *address)
 	return 0;
 }
 
-/* Pure: the port on which a haproxy.cfg listens for this address; 0: none. */
+/* The port on which a haproxy.cfg listens for this address, or 0. Pure. */
 static int probe_find_port(const char *configuration, const struct prefix *address)
 {
 	int found = 0;
@@ -427,21 +434,21 @@ static int probe_find_port(const char *configuration, const struct prefix *addre
 	return found;
 }
 
-void probe_add_resources(const xmlDoc *document, long port, struct probe *client)
+void probe_add_resources(const xmlDoc *document, long port, struct probe *probe)
 {
 	const xmlNode *cib = xmlDocGetRootElement(document);
-	const char *path = find_configuration(cib);
+	const char *path = find_haproxy_config(cib);
 	auto_free char *text = path ? file_text(path, CONFIGURATION_MAX, &(size_t){ 0 }) : NULL;
 	struct prefix address;
 
 	cib_each_primitive (primitive, cib)
 		if (read_address(primitive, &address))
-			probe_add_target(client, &address,
+			probe_add_target(probe, &address,
 				port || !text ? port : probe_find_port(text, &address));
 }
 
-/* "192.0.2.1", "192.0.2.1:80", "2001:db8::1" or "[2001:db8::1]:80". */
-static int parse_word(const char *word, struct prefix *address, long *port)
+/* Parses "192.0.2.1", "192.0.2.1:80", "2001:db8::1" or "[2001:db8::1]:80". */
+static int parse_endpoint(const char *word, struct prefix *address, long *port)
 {
 	char text[80];
 	char *colon;
@@ -461,7 +468,7 @@ static int parse_word(const char *word, struct prefix *address, long *port)
 	return strchr(text, ':') ? -EINVAL : prefix_parse(text, address);
 }
 
-int probe_add_list(const char *list, struct probe *client, char ret_bad[80])
+int probe_add_list(const char *list, struct probe *probe, char ret_bad[80])
 {
 	while (*(list += strspn(list, ", "))) {
 		struct prefix address;
@@ -469,9 +476,9 @@ int probe_add_list(const char *list, struct probe *client, char ret_bad[80])
 		int r;
 
 		snprintf(ret_bad, 80, "%.*s", (int)strcspn(list, ", "), list);
-		r = parse_word(ret_bad, &address, &port);
+		r = parse_endpoint(ret_bad, &address, &port);
 		if (r == 0)
-			r = probe_add_target(client, &address, port);
+			r = probe_add_target(probe, &address, port);
 		if (r < 0 && r != -EEXIST)
 			return r;
 		list += strcspn(list, ", ");

@@ -15,68 +15,68 @@
 #define PROBE_TARGETS 16
 #define PROBE_OUTAGES 1024
 
-/* Shorter ones are not noted: a busy host is as silent. */
+/* Shorter gaps are not recorded, because a busy host causes them too. */
 #define PROBE_OUTAGE_MIN_MS 100
 
-/* Between two good answers; ms of CLOCK_MONOTONIC. */
+/* The time between two successful answers, in ms of CLOCK_MONOTONIC. */
 struct probe_outage {
 	long long from, to;
 };
 
 struct probe_target {
-	char name[80]; /* as it is shown, "192.0.2.100:80" */
+	char name[80]; /* for display, "192.0.2.100:80" */
 	struct prefix address;
-	int port;  /* 0: none is known, and a refused connection is an answer, too */
-	bool http; /* an answer is a page whose status is below 500 */
+	int port;  /* 0: unknown, and a refused connection counts as an answer */
+	bool http; /* an answer is an HTTP response with a status below 500 */
 
-	long long answered; /* the last time, or when its rest ends; 0: never */
-	long took;          /* ms, for its last answer */
-	int error;          /* the status from 500 on that it has sent since, or 0 */
+	long long answered; /* the last answer, or the end of the pause after it; 0: never */
+	long took;          /* the duration of the last answer, in ms */
+	int error;          /* an HTTP status of 500 or more since the last answer, or 0 */
 	struct probe_outage silences[PROBE_OUTAGES];
 	int count;
 };
 
 struct probe {
-	struct probe_target *targets; /* shared with its process */
+	struct probe_target *targets; /* shared with the child process */
 	int count;
 	pid_t pid;
 };
 
-/* Room for the targets, before it starts. 0 or -errno. */
-int probe_open(struct probe *client);
+/* Allocates the targets. Returns 0 or -errno. */
+int probe_open(struct probe *probe);
 
-/* Finds out which targets speak HTTP, and which answer at all: `answered` is 0 of the others. */
-void probe_try_targets(struct probe *client);
+/* Detects which targets speak HTTP. Sets `answered` to 0 for those that do not answer at all. */
+void probe_try_targets(struct probe *probe);
 
-/* Begins to ask. 0 or -errno. */
-int probe_start(struct probe *client);
-void probe_stop(struct probe *client);
+/* Starts the child process. Returns 0 or -errno. */
+int probe_start(struct probe *probe);
+void probe_stop(struct probe *probe);
 
-/* True if all targets that had answered before have done so for a second without a pause. */
-bool probe_is_steady(const struct probe *client);
+/* True if all targets that ever answered have now answered for a second without an outage. */
+bool probe_is_steady(const struct probe *probe);
 
-/* True if a target had answered before, and does not now. */
+/* True if a target has answered before, but does not answer now. */
 bool probe_is_down(const struct probe_target *target);
 
-/* How long it was silent between two instants, in ms; the last silence may go on. */
+/* The target's downtime between two times, in ms, including an outage that has not ended. */
 long probe_downtime(const struct probe_target *target, long long from, long long to);
 
-/* How many silences it has had; the last one may go on. */
+/* The number of outages, including one that has not ended. */
 int probe_count_outages(const struct probe_target *target, long long now);
 
-/* The longest of all its silences, in ms. */
+/* The longest outage, in ms. */
 long probe_longest_outage(const struct probe_target *target, long long now);
 
 /*
- * Adds the addresses of all resources that are one. `port` is what is asked there; 0: the port of a
- * balancer of the cluster, if this node has its configuration, else none.
+ * Adds the addresses of all IP address resources. With `port` 0, uses the port of the cluster's
+ * load balancer if this node has its configuration, and otherwise no port.
  */
-void probe_add_resources(const xmlDoc *cib, long port, struct probe *client);
+void probe_add_resources(const xmlDoc *cib, long port, struct probe *probe);
 
 /*
- * Adds a list such as "192.0.2.150:80 [2001:db8::1]:443,192.0.2.7". 0, or -errno and in `ret_bad`
- * the word that is wrong.
+ * Adds a list such as "192.0.2.150:80 [2001:db8::1]:443,192.0.2.7". Returns 0, or -errno and the
+ * invalid word in `ret_bad`.
  */
-int probe_add_list(const char *list, struct probe *client, char ret_bad[80]);
+int probe_add_list(const char *list, struct probe *probe, char ret_bad[80]);
 
 #endif

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * relocate_round_trip: moves the services away, by a lease or by fencing, and moves them back. It
- * looks at the cluster up to five times a second, until a step is done or takes too long.
+ * relocate: moves services away, by timed constraints or by fencing, and moves them back. It polls
+ * the cluster up to five times a second, until a phase is complete or times out.
  */
 #include "relocate/relocate.h"
 
@@ -38,27 +38,30 @@
 #include "relocate/service_moves.h"
 #include "relocate/timed_constraints.h"
 
-#define PAUSE_MS  200
-#define SERVED_MS 30000
-#define ATTEMPTS  30
+#define PAUSE_MS       200
+#define CLIENT_WAIT_MS 30000
+#define WRITE_ATTEMPTS 30
 
-/* Looks take about a tenth of a CPU: guests that boot or move need the rest. */
+/* Polling takes about a tenth of a CPU, because booting and migrating VMs need the rest. */
 #define PAUSE_PER_CPU 9
-#define PAUSE_MOST_MS 3000
+#define PAUSE_MAX_MS  3000
 
-/* How long mirrors may have to catch up, if nobody hurries. */
-#define FIT_MS 604800000L
+/* How long a failback waits for DRBD to resynchronize, unless it is interrupted. */
+#define HEALTH_WAIT_MS 604800000L
 
-/* So long a mirror is degraded after its node is back, until a monitor has looked again. */
+/* How long a DRBD resource stays degraded after its node has returned, until the next monitor. */
 #define DEGRADED_MS 30000
 
-/* That they are late is said no more often. */
-#define LATE_MS 60000
+/* The minimum interval between two reports that the wait is overdue. */
+#define LATE_REPORT_MS 60000
 
-/* The clocks of nodes may differ by so much: what begins now began then. */
-#define CLOCKS_S 60
+/* The clocks of the nodes may differ by this much, so a rule that starts now is backdated by it. */
+#define CLOCK_SKEW_S 60
 
-/* Has pacemaker's fencer power-cycle the node, within the deadline. A process, or -errno. */
+/*
+ * Starts a process that has the fencer reboot the node within the deadline. Returns its pid or
+ * -errno.
+ */
 static pid_t start_fencing(const char *node, const struct deadline *deadline)
 {
 	char path[PATH_MAX], seconds[16];
@@ -73,15 +76,15 @@ static pid_t start_fencing(const char *node, const struct deadline *deadline)
 	pid = fork();
 	if (pid != 0)
 		return pid < 0 ? -errno : pid;
-	setpgid(0, 0); /* Ctrl-C does not end a fencing that has begun */
+	setpgid(0, 0); /* Ctrl-C must not abort a fencing in progress */
 	_exit(pacemaker_run(&call, deadline, NULL) != PACEMAKER_DONE);
 }
 
 /*
- * 1 once that has succeeded, 0 while it goes on, -EIO when it has failed. Once it has ended only
- * the first call tells.
+ * Returns 1 if the fencing has succeeded, 0 while it runs, and -EIO if it has failed. Only the
+ * first call after its end returns the result.
  */
-static int look_at_fencing(pid_t pid)
+static int poll_fencing(pid_t pid)
 {
 	int status;
 	pid_t ended = waitpid(pid, &status, WNOHANG);
@@ -91,12 +94,12 @@ static int look_at_fencing(pid_t pid)
 	return ended == pid && WIFEXITED(status) && WEXITSTATUS(status) == 0 ? 1 : -EIO;
 }
 
-static volatile sig_atomic_t stops;
+static volatile sig_atomic_t signal_count;
 
-static void count_stop(int number)
+static void count_signal(int number)
 {
 	(void)number;
-	stops++;
+	signal_count++;
 }
 
 bool relocate_release_signals(void)
@@ -104,21 +107,21 @@ bool relocate_release_signals(void)
 	signal(SIGINT, SIG_DFL);
 	signal(SIGTERM, SIG_DFL);
 	signal(SIGHUP, SIG_DFL);
-	return stops == 0;
+	return signal_count == 0;
 }
 
 static void catch_signals(void)
 {
-	struct sigaction action = { .sa_handler = count_stop };
+	struct sigaction action = { .sa_handler = count_signal };
 
 	sigaction(SIGINT, &action, NULL);
 	sigaction(SIGTERM, &action, NULL);
 	sigaction(SIGHUP, &action, NULL);
-	/* Who reads what it says may be gone; the cluster still has to be led back. */
+	/* The reader of the output may exit, but the services must still fail back. */
 	signal(SIGPIPE, SIG_IGN);
 }
 
-void relocate_record_problem(struct relocation *run, const char *format, ...)
+void relocate_record_problem(struct relocation *relocation, const char *format, ...)
 {
 	char line[REASON_MAX];
 	va_list args;
@@ -126,13 +129,13 @@ void relocate_record_problem(struct relocation *run, const char *format, ...)
 	va_start(args, format);
 	reason_format(line, sizeof(line), 0, NULL, format, args);
 	va_end(args);
-	if (!*run->record->problem)
-		memcpy(run->record->problem, line, sizeof(line));
+	if (!*relocation->record->problem)
+		memcpy(relocation->record->problem, line, sizeof(line));
 	cli_error(0, NULL, "%s", line);
 }
 
-/* The CPU time of all programs that this one has run, in ms. */
-static long long cpu_of_children(void)
+/* The CPU time of all finished child processes, in ms. */
+static long long children_cpu_ms(void)
 {
 	struct rusage usage = { 0 };
 
@@ -141,107 +144,112 @@ static long long cpu_of_children(void)
 	       (usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1000;
 }
 
-/* Pure: the pause after a look that has taken so much CPU time, both in ms. */
+/* The pause after a poll that has used this much CPU time, both in ms. Pure. */
 static int pause_after(long long cpu)
 {
 	long long pause = cpu * PAUSE_PER_CPU;
 
-	return pause < PAUSE_MS ? PAUSE_MS : pause > PAUSE_MOST_MS ? PAUSE_MOST_MS : (int)pause;
+	return pause < PAUSE_MS ? PAUSE_MS : pause > PAUSE_MAX_MS ? PAUSE_MAX_MS : (int)pause;
 }
 
-/* A step looks at the cluster and returns 1 when it is done, 0 when not, -errno when it never is.
+/*
+ * Examines the scheduler's reply. Returns 1 if the condition holds, 0 if not yet, -errno if never.
  */
-typedef int step(struct relocation *run, const xmlDoc *view);
+typedef int poll_condition(struct relocation *relocation, const xmlDoc *reply);
 
 /*
- * Looks until a step is done. 0; -EINTR after more than `allowed` signals; -ETIMEDOUT; or what the
- * step returned. A cluster that does not answer may elect a new controller: it is asked again.
+ * Polls until a condition holds. Returns 0, -EINTR after more than `allowed_signals`, -ETIMEDOUT,
+ * or the condition's error. A cluster that does not answer is asked again, because it may be
+ * electing a DC.
  */
-static int look_until(struct relocation *run, step *is_done, int allowed)
+static int poll_until(struct relocation *relocation, poll_condition *is_done, int allowed_signals)
 {
-	long long end = deadline_now() + run->limit;
+	long long end = deadline_now() + relocation->limit_ms;
 
 	while (true) {
-		struct deadline deadline = deadline_in(run->patience);
-		long long now = deadline_now(), cpu = cpu_of_children();
+		struct deadline deadline = deadline_in(relocation->timeout_ms);
+		long long now = deadline_now(), cpu = children_cpu_ms();
 		char why[REASON_MAX];
-		xmlDoc *view = NULL;
+		xmlDoc *reply = NULL;
 		int r = 0;
 
-		if (scheduler_ask(NULL, NULL, &deadline, &view, why) == 0) {
-			/* What is new has happened since the last look. */
-			service_moves_update(&run->record->services, view, (run->looked + now) / 2);
-			run->looked = now;
-			r = is_done(run, view);
-			xmlFreeDoc(view);
+		if (scheduler_ask(NULL, NULL, &deadline, &reply, why) == 0) {
+			/* Date each change midway between the last poll and this one. */
+			service_moves_update(&relocation->record->services, reply,
+				(relocation->last_poll + now) / 2);
+			relocation->last_poll = now;
+			r = is_done(relocation, reply);
+			xmlFreeDoc(reply);
 		}
 		if (r != 0)
 			return r < 0 ? r : 0;
-		if (stops > allowed)
+		if (signal_count > allowed_signals)
 			return -EINTR;
 		if (deadline_now() > end)
 			return -ETIMEDOUT;
-		poll(NULL, 0, pause_after(cpu_of_children() - cpu));
+		poll(NULL, 0, pause_after(children_cpu_ms() - cpu));
 	}
 }
 
-/* True if a guest was started anew: its start has ended long before it has booted. */
-static bool has_booting_guest(const struct relocation *run)
+/* True if a VM was restarted. Its start operation ends long before it has booted. */
+static bool has_booting_guest(const struct relocation *relocation)
 {
-	const struct service_moves *services = &run->record->services;
+	const struct service_moves *services = &relocation->record->services;
 
 	for (int i = 0; i < services->count; i++) {
-		const xmlNode *one =
-			cib_find_primitive(xmlDocGetRootElement(run->cib), services->each[i].id);
+		const xmlNode *primitive = cib_find_primitive(
+			xmlDocGetRootElement(relocation->cib), services->each[i].id);
 
-		if (one && cib_kind(one) == KIND_GUEST && services->each[i].change == MOVE_RESTART)
+		if (primitive && cib_kind(primitive) == KIND_GUEST &&
+			services->each[i].change == MOVE_RESTART)
 			return true;
 	}
 	return false;
 }
 
 /*
- * Whether the clients are served, now that the cluster has nothing more to do: 1, 0 not yet, or
- * -ENOTCONN: one has waited for too long.
+ * Checks the clients once the cluster is idle. Returns 1 if all are served, 0 if not yet, and
+ * -ENOTCONN if an address has been down for too long.
  */
-static int are_served(struct relocation *run)
+static int are_clients_served(struct relocation *relocation)
 {
-	const struct probe *client = &run->record->client;
+	const struct probe *probe = &relocation->record->client;
 
-	if (probe_is_steady(client))
+	if (probe_is_steady(probe))
 		return 1;
-	if (!run->rest)
-		run->rest = deadline_now();
-	if (deadline_now() - run->rest < SERVED_MS)
+	if (!relocation->idle_since)
+		relocation->idle_since = deadline_now();
+	if (deadline_now() - relocation->idle_since < CLIENT_WAIT_MS)
 		return 0;
-	if (has_booting_guest(run) && deadline_now() - run->rest < run->limit / 2) {
-		if (!run->boots)
-			cli_print_line(run->says,
+	if (has_booting_guest(relocation) &&
+		deadline_now() - relocation->idle_since < relocation->limit_ms / 2) {
+		if (!relocation->boot_reported)
+			cli_print_line(relocation->output,
 				"Waiting: guests boot, for %ld s at most (half of --limit)",
-				run->limit / 2000);
-		run->boots = true;
+				relocation->limit_ms / 2000);
+		relocation->boot_reported = true;
 		return 0;
 	}
-	for (int i = 0; i < client->count; i++) {
-		const struct probe_target *target = &client->targets[i];
+	for (int i = 0; i < probe->count; i++) {
+		const struct probe_target *target = &probe->targets[i];
 
 		if (probe_is_down(target) && target->error)
-			relocate_record_problem(run,
+			relocate_record_problem(relocation,
 				"%s answers with the error %d, though the cluster has nothing more to do",
 				target->name, target->error);
 		else if (probe_is_down(target))
-			relocate_record_problem(run,
+			relocate_record_problem(relocation,
 				"%s does not answer, though the cluster has nothing more to do",
 				target->name);
 	}
 	return -ENOTCONN;
 }
 
-/* How many connections are open on nodes that their address has left. */
-static long count_left(const struct relocation *run)
+/* Counts the connections that are still open on the nodes that their address has left. */
+static long count_old_connections(const struct relocation *relocation)
 {
-	const struct service_moves *services = &run->record->services;
-	struct deadline deadline = deadline_in(run->patience);
+	const struct service_moves *services = &relocation->record->services;
+	struct deadline deadline = deadline_in(relocation->timeout_ms);
 	char why[REASON_MAX], name[256];
 	xmlDoc *cib = NULL;
 	long count = 0;
@@ -254,9 +262,10 @@ static long count_left(const struct relocation *run)
 		snprintf(name, sizeof(name), CONNECTION_LEFT "%s", services->each[i].id);
 		while (services->each[i].change == MOVE_LIVE &&
 			(node = cib_next_node(root, node))) {
-			const char *left = history_attribute(root, xml_get(node, "uname"), name);
+			const char *attribute =
+				history_attribute(root, xml_get(node, "uname"), name);
 
-			long open = connection_left(left, time(NULL));
+			long open = connection_left(attribute, time(NULL));
 
 			count += open > 0 ? open : 0;
 		}
@@ -266,23 +275,26 @@ static long count_left(const struct relocation *run)
 }
 
 /*
- * True while connections have time to end that were open before an address moved. The way back may
- * keep what is left then, but not if the service there has ended.
+ * True while connections from before the move of an address still have time to finish. The failback
+ * may preserve the remaining connections, but not if the service on that node has stopped.
  */
-static bool has_left(struct relocation *run)
+static bool awaits_old_connections(struct relocation *relocation)
 {
-	long left = count_left(run);
+	long count = count_old_connections(relocation);
 
-	if (left > 0 && !run->since) {
-		run->since = deadline_now();
-		cli_print_line(run->says,
-			"Waiting: %ld %s open before an address moved may still end", left,
-			left == 1 ? "connection that was" : "connections that were");
+	if (count > 0 && !relocation->connections_since) {
+		relocation->connections_since = deadline_now();
+		cli_print_line(relocation->output,
+			"Waiting: %ld %s open before an address moved may still end", count,
+			count == 1 ? "connection that was" : "connections that were");
 	}
-	return left > 0 && deadline_now() - run->since < run->limit / 2;
+	return count > 0 &&
+	       deadline_now() - relocation->connections_since < relocation->limit_ms / 2;
 }
 
-/* True if services were to run elsewhere, and all do. A fenced node may be back before that. */
+/*
+ * True if services were to move, and all of them run elsewhere. A fenced node may return earlier.
+ */
 static bool has_moved(const struct service_moves *services)
 {
 	bool any = false;
@@ -301,48 +313,54 @@ static bool has_moved(const struct service_moves *services)
 }
 
 /* While the fenced node rejoins, Pacemaker starts nothing, and looks idle. */
-static bool blocks_starts(const struct relocation *run, const xmlDoc *view)
+static bool blocks_starts(const struct relocation *relocation, const xmlDoc *reply)
 {
-	return run->cut && xml_is(scheduler_find_node(view, run->cut), "pending", "true");
+	return relocation->fence_target &&
+	       xml_is(scheduler_find_node(reply, relocation->fence_target), "pending", "true");
 }
 
-/* All that had to go has left. */
-static int is_away(struct relocation *run, const xmlDoc *view)
+/* Holds once all services that had to leave have left, and their clients are served. */
+static int is_away(struct relocation *relocation, const xmlDoc *reply)
 {
-	const struct service_moves *services = &run->record->services;
+	const struct service_moves *services = &relocation->record->services;
 
-	if (!run->record->started && has_moved(services))
-		run->record->started = deadline_now();
-	if (!scheduler_is_idle(view) || blocks_starts(run, view))
+	if (!relocation->record->started && has_moved(services))
+		relocation->record->started = deadline_now();
+	if (!scheduler_is_idle(reply) || blocks_starts(relocation, reply))
 		return 0;
 	for (int i = 0; i < services->count; i++)
 		if (move_is_pending(&services->each[i]))
 			return 0;
-	return has_left(run) ? 0 : are_served(run);
+	return awaits_old_connections(relocation) ? 0 : are_clients_served(relocation);
 }
 
-/* Says once what is waited for; that a mirror is degraded only if that lasts. */
-static void wait_for(struct relocation *run, enum health_obstacle obstacle, const char *problem)
+/*
+ * Reports each reason for waiting once. A degraded DRBD resource is reported only if it stays so.
+ */
+static void report_wait(
+	struct relocation *relocation, enum health_obstacle obstacle, const char *problem)
 {
-	if (!run->mirrors_since && obstacle != OBSTACLE_NODE) {
-		cli_print_line(run->says, "Services move back when their mirrors have caught up.");
-		run->mirrors_since = deadline_now();
+	if (!relocation->resync_since && obstacle != OBSTACLE_NODE) {
+		cli_print_line(relocation->output,
+			"Services move back when their mirrors have caught up.");
+		relocation->resync_since = deadline_now();
 	}
-	if (strcmp(run->waits, problem) != 0) {
-		snprintf(run->waits, sizeof(run->waits), "%s", problem);
-		run->has_said = false;
+	if (strcmp(relocation->waiting_for, problem) != 0) {
+		snprintf(relocation->waiting_for, sizeof(relocation->waiting_for), "%s", problem);
+		relocation->wait_reported = false;
 	}
-	if (run->has_said || (obstacle == OBSTACLE_DEGRADED &&
-				     deadline_now() - run->mirrors_since < DEGRADED_MS))
+	if (relocation->wait_reported ||
+		(obstacle == OBSTACLE_DEGRADED &&
+			deadline_now() - relocation->resync_since < DEGRADED_MS))
 		return;
-	cli_print_line(run->says, "Waiting: %s", problem);
-	run->has_said = true;
+	cli_print_line(relocation->output, "Waiting: %s", problem);
+	relocation->wait_reported = true;
 }
 
-/* Nodes and mirrors are such that services may come back. */
-static int is_fit(struct relocation *run, const xmlDoc *view)
+/* Holds once nodes and DRBD resources are healthy enough for the failback. */
+static int is_ready_for_failback(struct relocation *relocation, const xmlDoc *reply)
 {
-	struct deadline deadline = deadline_in(run->patience);
+	struct deadline deadline = deadline_in(relocation->timeout_ms);
 	struct health_problems problems = { .count = 0 };
 	xmlDoc *monitor = NULL, *cib = NULL;
 	char why[REASON_MAX];
@@ -353,19 +371,19 @@ static int is_fit(struct relocation *run, const xmlDoc *view)
 		enum health_obstacle obstacle = health_check_failback(monitor, cib, &problems);
 
 		if (obstacle != OBSTACLE_NONE)
-			wait_for(run, obstacle, problems.lines[0]);
+			report_wait(relocation, obstacle, problems.lines[0]);
 	}
 	xmlFreeDoc(monitor);
 	xmlFreeDoc(cib);
-	return known && !problems.count && scheduler_is_idle(view);
+	return known && !problems.count && scheduler_is_idle(reply);
 }
 
-/* All is where it was, and the cluster leaves it there. */
-static int is_placed(struct relocation *run, const xmlDoc *view)
+/* Holds once all services are on their original nodes, and the cluster is idle. */
+static int is_placed(struct relocation *relocation, const xmlDoc *reply)
 {
-	const struct service_moves *services = &run->record->services;
+	const struct service_moves *services = &relocation->record->services;
 
-	if (!scheduler_is_idle(view))
+	if (!scheduler_is_idle(reply))
 		return 0;
 	for (int i = 0; i < services->count; i++)
 		if (!move_is_home(&services->each[i]))
@@ -373,145 +391,156 @@ static int is_placed(struct relocation *run, const xmlDoc *view)
 	return 1;
 }
 
-static int is_home(struct relocation *run, const xmlDoc *view)
+static int is_failback_complete(struct relocation *relocation, const xmlDoc *reply)
 {
-	return is_placed(run, view) ? are_served(run) : 0;
+	return is_placed(relocation, reply) ? are_clients_served(relocation) : 0;
 }
 
-void relocate_set_times(struct relocation *run)
+void relocate_set_times(struct relocation *relocation)
 {
-	long seconds = run->limit / 1000 + 1;
+	long seconds = relocation->limit_ms / 1000 + 1;
 
-	run->lease.away = time(NULL) + seconds;
-	/* Without this process, mirrors have a while to catch up before the guests come back. */
-	run->lease.home = run->lease.away + (run->lease.banned ? 0 : seconds / 4);
-	run->lease.end = run->lease.home + seconds;
+	relocation->constraints.away_until = time(NULL) + seconds;
+	/* If this process dies, DRBD gets some time to resynchronize before the VMs fail back. */
+	relocation->constraints.failback_from = relocation->constraints.away_until +
+						(relocation->constraints.banned ? 0 : seconds / 4);
+	relocation->constraints.failback_until = relocation->constraints.failback_from + seconds;
 }
 
-void relocate_set_failback_times(struct relocation *run)
+void relocate_set_failback_times(struct relocation *relocation)
 {
-	relocate_set_times(run);
-	run->lease.home = run->lease.away = time(NULL) - CLOCKS_S;
+	relocate_set_times(relocation);
+	relocation->constraints.failback_from = relocation->constraints.away_until =
+		time(NULL) - CLOCK_SKEW_S;
 }
 
 /*
- * The cluster takes no changes while it elects a controller, as after a power cut. No more attempts
- * are made after more than `allowed` signals.
+ * Retries, because the CIB accepts no changes during a DC election, as after a power failure. Gives
+ * up after more than `allowed_signals`.
  */
-static int write_lease(struct relocation *run, int attempts, int allowed)
+static int write_constraints(struct relocation *relocation, int attempts, int allowed_signals)
 {
-	const struct service_moves *services = &run->record->services;
+	const struct service_moves *services = &relocation->record->services;
 	char why[REASON_MAX];
 	int r;
 
 	while (true) {
-		struct deadline deadline = deadline_in(run->patience);
+		struct deadline deadline = deadline_in(relocation->timeout_ms);
 
-		r = timed_constraints_write(&run->lease, services, run->cib, &deadline, why);
-		if (r == 0 || --attempts <= 0 || stops > allowed)
+		r = timed_constraints_write(
+			&relocation->constraints, services, relocation->cib, &deadline, why);
+		if (r == 0 || --attempts <= 0 || signal_count > allowed_signals)
 			break;
 		poll(NULL, 0, 5 * PAUSE_MS);
 	}
 	if (r < 0)
-		relocate_record_problem(run, "cannot change the cluster's configuration: %s", why);
+		relocate_record_problem(
+			relocation, "cannot change the cluster's configuration: %s", why);
 	else
-		run->home = run->lease.home;
+		relocation->failback_time = relocation->constraints.failback_from;
 	return r;
 }
 
-/* 0; -EINTR after more than `allowed` signals; -ECOMM: pacemaker has not taken it. */
-static int renew_lease(struct relocation *run, int allowed)
+/* Returns 0, -EINTR after more than `allowed_signals`, or -ECOMM if the CIB refused the change. */
+static int renew_constraints(struct relocation *relocation, int allowed_signals)
 {
-	if (write_lease(run, ATTEMPTS, allowed) == 0)
+	if (write_constraints(relocation, WRITE_ATTEMPTS, allowed_signals) == 0)
 		return 0;
-	return stops > allowed ? -EINTR : -ECOMM;
+	return signal_count > allowed_signals ? -EINTR : -ECOMM;
 }
 
-static int is_cut(struct relocation *run, const xmlDoc *view)
+static int is_fencing_done(struct relocation *relocation, const xmlDoc *reply)
 {
-	(void)view;
-	return look_at_fencing(run->fencing);
+	(void)reply;
+	return poll_fencing(relocation->fencing_pid);
 }
 
-static int is_fenced(struct relocation *run, const xmlDoc *view)
+static int is_fenced(struct relocation *relocation, const xmlDoc *reply)
 {
-	const xmlNode *node = scheduler_find_node(view, run->record->name);
+	const xmlNode *node = scheduler_find_node(reply, relocation->record->name);
 	bool is_unclean = xml_is(node, "unclean", "true");
 
-	run->was_missed |= is_unclean || xml_is(node, "online", "false");
-	return run->was_missed && !is_unclean;
+	relocation->failure_seen |= is_unclean || xml_is(node, "online", "false");
+	return relocation->failure_seen && !is_unclean;
 }
 
-int relocate_await_fencing(struct relocation *run)
+int relocate_await_fencing(struct relocation *relocation)
 {
-	int r = look_until(run, is_fenced, INT_MAX);
+	int r = poll_until(relocation, is_fenced, INT_MAX);
 
 	if (r < 0)
-		relocate_record_problem(run,
+		relocate_record_problem(relocation,
 			"the cluster has not fenced '%s' (relevo status may say why)",
-			run->record->name);
+			relocation->record->name);
 	return r;
 }
 
-/* The fencer reports a watchdog's wait as a success, too. Only the time tells them apart. */
-static void judge_device(struct relocation *run, long took_ms)
+/*
+ * The fencer also reports the watchdog's timeout as a success. Only the duration tells them apart.
+ */
+static void report_fence_device(struct relocation *relocation, long took_ms)
 {
-	const xmlNode *cib = xmlDocGetRootElement(run->cib), *idle;
-	struct deadline deadline = deadline_in(run->patience);
+	const xmlNode *cib = xmlDocGetRootElement(relocation->cib), *idle;
+	struct deadline deadline = deadline_in(relocation->timeout_ms);
 	char when[24];
-	const char *const argv[] = { "crm_attribute", "--node", run->cut, "--name",
+	const char *const argv[] = { "crm_attribute", "--node", relocation->fence_target, "--name",
 		FENCE_DEVICE_TESTED, "--update", when, NULL };
 	struct pacemaker_call call = { .argv = argv };
-	bool has_watchdog = fence_has_watchdog(cib, run->cut);
+	bool has_watchdog = fence_has_watchdog(cib, relocation->fence_target);
 	long wait_s = fence_watchdog_wait(cib);
 
-	if (has_watchdog && !fence_device_find(cib, run->cut, FENCE_FOR_GUESTS, &idle)) {
-		cli_print_line(run->says, "The cluster has fenced %s by its watchdog.", run->cut);
+	if (has_watchdog &&
+		!fence_device_find(cib, relocation->fence_target, FENCE_FOR_GUESTS, &idle)) {
+		cli_print_line(relocation->output, "The cluster has fenced %s by its watchdog.",
+			relocation->fence_target);
 	} else if (has_watchdog && wait_s > 0 && took_ms >= 1000 * wait_s) {
-		relocate_record_problem(run,
+		relocate_record_problem(relocation,
 			"the fencing of '%s' took %ld s, so its watchdog may have done it and not its fence device",
-			run->cut, took_ms / 1000);
+			relocation->fence_target, took_ms / 1000);
 	} else {
-		cli_print_line(run->says,
-			"The fence device of %s works: the cluster has fenced it.", run->cut);
+		cli_print_line(relocation->output,
+			"The fence device of %s works: the cluster has fenced it.",
+			relocation->fence_target);
 		snprintf(when, sizeof(when), "%lld", (long long)time(NULL));
 		if (has_watchdog)
 			pacemaker_run(&call, &deadline, NULL);
 	}
 }
 
-/* Fences the node, and waits for that: it cannot be called back. 0 or -errno. */
-static int fence_node(struct relocation *run)
+/* Fences the node and waits for the result, because fencing cannot be cancelled. 0 or -errno. */
+static int fence_node(struct relocation *relocation)
 {
-	struct deadline deadline = deadline_in(run->limit);
+	struct deadline deadline = deadline_in(relocation->limit_ms);
 	long long began = deadline_now();
 	int r;
 
-	run->fencing = start_fencing(run->cut, &deadline);
-	r = run->fencing < 0 ? (int)run->fencing : look_until(run, is_cut, INT_MAX);
+	relocation->fencing_pid = start_fencing(relocation->fence_target, &deadline);
+	r = relocation->fencing_pid < 0 ? (int)relocation->fencing_pid
+					: poll_until(relocation, is_fencing_done, INT_MAX);
 	if (r < 0) {
-		relocate_record_problem(run,
-			"cannot fence '%s' (stonith_admin --history '%s' may say why)", run->cut,
-			run->cut);
+		relocate_record_problem(relocation,
+			"cannot fence '%s' (stonith_admin --history '%s' may say why)",
+			relocation->fence_target, relocation->fence_target);
 		return r;
 	}
-	run->record->fenced = deadline_now();
-	judge_device(run, (long)(run->record->fenced - began));
+	relocation->record->fenced = deadline_now();
+	report_fence_device(relocation, (long)(relocation->record->fenced - began));
 	return 0;
 }
 
-static int cut(struct relocation *run)
+static int fail_node(struct relocation *relocation)
 {
-	struct service_moves *services = &run->record->services;
-	int r = run->fault ? run->fault->inject(run) : fence_node(run);
+	struct service_moves *services = &relocation->record->services;
+	int r = relocation->fault ? relocation->fault->inject(relocation) : fence_node(relocation);
 
-	/* It may be back so soon that nobody saw it empty. */
+	/* The node may return so quickly that no poll sees it empty. */
 	for (int i = 0; i < services->count && r == 0; i++)
-		services->each[i].left |= strcmp(services->each[i].home, run->cut) == 0;
+		services->each[i].left |=
+			strcmp(services->each[i].home, relocation->fence_target) == 0;
 	return r;
 }
 
-static const char *explain(int r)
+static const char *explain_error(int r)
 {
 	return r == -EINTR       ? "interrupted"
 	       : r == -ETIMEDOUT ? "it took longer than --limit"
@@ -520,27 +549,29 @@ static const char *explain(int r)
 				 : strerror(-r);
 }
 
-static void go_there(struct relocation *run)
+static void await_failover(struct relocation *relocation)
 {
-	struct relocation_record *record = run->record;
-	int r = run->cut ? cut(run) : 0;
+	struct relocation_record *record = relocation->record;
+	int r = relocation->fence_target ? fail_node(relocation) : 0;
 
 	if (r == 0)
-		r = look_until(run, is_away, 0);
+		r = poll_until(relocation, is_away, 0);
 	for (int i = 0; i < record->services.count && r == 0; i++) {
 		const struct service_move *service = &record->services.each[i];
 
 		if (*service->to && service->change != MOVE_PARTLY && !*move_current_place(service))
-			relocate_record_problem(run, "'%s' runs nowhere: it did not start on '%s'",
-				service->id, service->to);
+			relocate_record_problem(relocation,
+				"'%s' runs nowhere: it did not start on '%s'", service->id,
+				service->to);
 	}
 	if (r == 0)
 		record->away = deadline_now();
 	else if (!*record->problem)
-		relocate_record_problem(run, "the way there ends early: %s", explain(r));
+		relocate_record_problem(
+			relocation, "the way there ends early: %s", explain_error(r));
 }
 
-/* Services that nobody had foreseen may have moved, too: they move back with the others. */
+/* Services that have moved unexpectedly fail back with the others. */
 static void add_displaced(struct service_moves *services)
 {
 	for (int i = 0; i < services->count; i++)
@@ -548,74 +579,77 @@ static void add_displaced(struct service_moves *services)
 			services->each[i].change = MOVE_RESTART;
 }
 
-/* Nodes may serve again; then, when nodes and mirrors are fit, services move back. */
-static int go_back(struct relocation *run)
+/* Allows the nodes to run services again, waits until they are healthy, and fails back. */
+static int run_failback(struct relocation *relocation)
 {
-	int before = stops, r;
+	int earlier_signals = signal_count, r;
 
-	run->rest = 0;
-	relocate_set_times(run);
-	run->lease.away = time(NULL) - CLOCKS_S;
-	r = renew_lease(run, before);
+	relocation->idle_since = 0;
+	relocate_set_times(relocation);
+	relocation->constraints.away_until = time(NULL) - CLOCK_SKEW_S;
+	r = renew_constraints(relocation, earlier_signals);
 	if (r == 0)
-		r = look_until(run, is_fit, before);
+		r = poll_until(relocation, is_ready_for_failback, earlier_signals);
 	if (r < 0)
 		return r;
-	add_displaced(&run->record->services);
-	run->lease.home = run->lease.away;
-	r = renew_lease(run, before);
-	return r < 0 ? r : look_until(run, is_home, before);
+	add_displaced(&relocation->record->services);
+	relocation->constraints.failback_from = relocation->constraints.away_until;
+	r = renew_constraints(relocation, earlier_signals);
+	return r < 0 ? r : poll_until(relocation, is_failback_complete, earlier_signals);
 }
 
-/* Removes what the drill has written, and sees that all stays where it is then. */
-static void end(struct relocation *run)
+/* Removes the constraints, and checks that the services stay where they are. */
+static void finish_relocation(struct relocation *relocation)
 {
-	struct deadline deadline = deadline_in(run->patience);
+	struct deadline deadline = deadline_in(relocation->timeout_ms);
 	char why[REASON_MAX];
 
-	if (timed_constraints_remove(&run->lease, run->cib, &deadline, why) < 0) {
-		run->lease.end = run->lease.away + 1;
-		write_lease(run, 1, stops);
-		relocate_record_problem(
-			run, "cannot remove the drill's constraints, which have ended: %s", why);
+	if (timed_constraints_remove(&relocation->constraints, relocation->cib, &deadline, why) <
+		0) {
+		relocation->constraints.failback_until = relocation->constraints.away_until + 1;
+		write_constraints(relocation, 1, signal_count);
+		relocate_record_problem(relocation,
+			"cannot remove the drill's constraints, which have ended: %s", why);
 	}
-	if (look_until(run, is_placed, stops) < 0)
+	if (poll_until(relocation, is_placed, signal_count) < 0)
 		relocate_record_problem(
-			run, "services have left again, now that nothing holds them");
+			relocation, "services have left again, now that nothing holds them");
 }
 
-/* When it leaves the rest to the cluster. */
-static void leave(struct relocation *run, int r)
+/* Reports that the cluster will finish the failback by itself. */
+static void leave_to_cluster(struct relocation *relocation, int r)
 {
 	char from[32] = "now";
 
-	if (run->home > time(NULL))
-		strftime(from, sizeof(from), "%H:%M:%S", localtime(&run->home));
-	relocate_record_problem(run,
+	if (relocation->failback_time > time(NULL))
+		strftime(from, sizeof(from), "%H:%M:%S", localtime(&relocation->failback_time));
+	relocate_record_problem(relocation,
 		"not all is back yet: %s (the cluster moves it back by itself, from %s on)",
-		explain(r), from);
+		explain_error(r), from);
 }
 
-/* Where all is before the cluster is told anything. */
-static void begin(struct relocation *run)
+/* Records where the services are before the first change. */
+static void begin_relocation(struct relocation *relocation)
 {
-	struct relocation_record *record = run->record;
+	struct relocation_record *record = relocation->record;
 
 	catch_signals();
 	record->begun = time(NULL);
-	record->asked = run->looked = deadline_now();
+	record->asked = relocation->last_poll = deadline_now();
 	service_moves_update(&record->services, record->services.document, record->asked);
 }
 
-bool relocate_away(struct relocation *run)
+bool relocate_away(struct relocation *relocation)
 {
-	begin(run);
-	go_there(run);
-	return run->record->away && !*run->record->problem;
+	begin_relocation(relocation);
+	await_failover(relocation);
+	return relocation->record->away && !*relocation->record->problem;
 }
 
-/* What nobody moves back is where it belongs: on a node that has come back, too, as a clone is. */
-static void note_places(struct service_moves *services)
+/*
+ * A service that is not moved back is accepted where it is now, such as a clone on a returned node.
+ */
+static void accept_current_places(struct service_moves *services)
 {
 	for (int i = 0; i < services->count; i++) {
 		struct service_move *service = &services->each[i];
@@ -625,163 +659,175 @@ static void note_places(struct service_moves *services)
 	}
 }
 
-/* A large mirror may take longer than any limit: it waits on, and says so each time that is over.
+/*
+ * A large resync may outlast any limit. So this keeps waiting, and reports each time the limit
+ * passes.
  */
-int relocate_await_health(struct relocation *run)
+int relocate_await_health(struct relocation *relocation)
 {
 	long long since = deadline_now(), next = since;
 	int r;
 
-	begin(run);
-	while ((r = look_until(run, is_fit, 0)) == -ETIMEDOUT && deadline_now() - since < FIT_MS) {
+	begin_relocation(relocation);
+	while ((r = poll_until(relocation, is_ready_for_failback, 0)) == -ETIMEDOUT &&
+		deadline_now() - since < HEALTH_WAIT_MS) {
 		if (deadline_now() < next)
 			continue;
-		next = deadline_now() + LATE_MS;
-		cli_print_line(run->says,
+		next = deadline_now() + LATE_REPORT_MS;
+		cli_print_line(relocation->output,
 			"Late after %lld s: %s. Nothing comes back to %s, and no other host is emptied, "
 			"before that is over. It waits on; after Ctrl-C the same command goes on.",
 			(deadline_now() - since) / 1000,
-			*run->waits ? run->waits : "the cluster is not at rest", run->record->name);
+			*relocation->waiting_for ? relocation->waiting_for
+						 : "the cluster is not at rest",
+			relocation->record->name);
 	}
 	return r;
 }
 
-int relocate_fail_back(struct relocation *run, int (*release)(struct relocation *run))
+int relocate_fail_back(struct relocation *relocation, int (*release)(struct relocation *relocation))
 {
-	int r = relocate_await_health(run);
+	int r = relocate_await_health(relocation);
 
 	if (r < 0)
 		return r;
-	note_places(&run->record->services);
-	relocate_set_failback_times(run);
-	r = renew_lease(run, 0);
+	accept_current_places(&relocation->record->services);
+	relocate_set_failback_times(relocation);
+	r = renew_constraints(relocation, 0);
 	if (r == 0)
-		r = release(run);
+		r = release(relocation);
 	if (r < 0)
 		return r;
-	r = look_until(run, is_home, 0);
+	r = poll_until(relocation, is_failback_complete, 0);
 	if (r == 0 || r == -ENOTCONN) {
-		end(run);
+		finish_relocation(relocation);
 		return 0;
 	}
-	leave(run, r);
+	leave_to_cluster(relocation, r);
 	return -EINPROGRESS;
 }
 
-/* The scheduler knows of the lease at once: when it has nothing left to do, that is all. */
-static int is_at_rest(struct relocation *run, const xmlDoc *view)
+/* The scheduler sees new constraints immediately, so an idle cluster has finished the move. */
+static int is_cluster_idle(struct relocation *relocation, const xmlDoc *reply)
 {
-	(void)run;
-	return scheduler_is_idle(view);
+	(void)relocation;
+	return scheduler_is_idle(reply);
 }
 
-/* Pacemaker restarts a guest that loses its reason to move while it moves live. */
-static int see_move_through(struct relocation *run)
+/*
+ * Keeps waiting after a signal, because Pacemaker restarts a VM whose constraint disappears during
+ * its live migration.
+ */
+static int await_move(struct relocation *relocation)
 {
-	int r = look_until(run, is_at_rest, 0);
+	int r = poll_until(relocation, is_cluster_idle, 0);
 
 	if (r != -EINTR)
 		return r;
-	cli_print_line(run->says, "A move that has begun is not called back. "
-				  "Press Ctrl-C again to leave the rest to the cluster.");
-	return look_until(run, is_at_rest, 1);
+	cli_print_line(relocation->output, "A move that has begun is not called back. "
+					   "Press Ctrl-C again to leave the rest to the cluster.");
+	return poll_until(relocation, is_cluster_idle, 1);
 }
 
-/* The lease must outlast each live migration, however short the limit is. */
-static void extend_lease(struct relocation *run)
+/* The constraints must outlast each live migration, however short the limit is. */
+static void extend_for_migrations(struct relocation *relocation)
 {
-	const struct service_moves *services = &run->record->services;
+	const struct service_moves *services = &relocation->record->services;
 
 	for (int i = 0; i < services->count; i++) {
-		const xmlNode *one =
-			cib_find_primitive(xmlDocGetRootElement(run->cib), services->each[i].id);
+		const xmlNode *primitive = cib_find_primitive(
+			xmlDocGetRootElement(relocation->cib), services->each[i].id);
 
-		if (one && services->each[i].change != MOVE_NONE)
-			run->lease.end += (cib_timeout(one, "migrate_to") +
-						  cib_timeout(one, "migrate_from")) /
-					  1000;
+		if (primitive && services->each[i].change != MOVE_NONE)
+			relocation->constraints.failback_until +=
+				(cib_timeout(primitive, "migrate_to") +
+					cib_timeout(primitive, "migrate_from")) /
+				1000;
 	}
 }
 
-bool relocate_move(struct relocation *run)
+bool relocate_move(struct relocation *relocation)
 {
-	const struct service_moves *services = &run->record->services;
+	const struct service_moves *services = &relocation->record->services;
 	struct deadline deadline;
 	char why[REASON_MAX];
 	int r;
 
-	begin(run);
-	relocate_set_failback_times(run);
-	extend_lease(run);
-	r = write_lease(run, 1, 0);
-	if (r < 0 && r != -ETIMEDOUT) /* then it may have been written */
+	begin_relocation(relocation);
+	relocate_set_failback_times(relocation);
+	extend_for_migrations(relocation);
+	r = write_constraints(relocation, 1, 0);
+	if (r < 0 && r != -ETIMEDOUT) /* after a timeout they may have been written */
 		return false;
-	r = see_move_through(run);
+	r = await_move(relocation);
 	if (r < 0) {
-		relocate_record_problem(run,
-			"not all has arrived yet: %s (the cluster goes on by itself)", explain(r));
+		relocate_record_problem(relocation,
+			"not all has arrived yet: %s (the cluster goes on by itself)",
+			explain_error(r));
 		return false;
 	}
-	deadline = deadline_in(run->patience);
-	if (timed_constraints_remove(&run->lease, run->cib, &deadline, why) < 0)
-		relocate_record_problem(run,
+	deadline = deadline_in(relocation->timeout_ms);
+	if (timed_constraints_remove(&relocation->constraints, relocation->cib, &deadline, why) < 0)
+		relocate_record_problem(relocation,
 			"cannot remove the move's constraints, which end by themselves: %s", why);
-	look_until(run, is_at_rest, stops); /* what had made room may go back */
+	poll_until(
+		relocation, is_cluster_idle, signal_count); /* displaced services may move back */
 	for (int i = 0; i < services->count; i++) {
 		const struct service_move *service = &services->each[i];
 
 		if (service->change != MOVE_NONE && !move_is_home(service))
-			relocate_record_problem(run,
+			relocate_record_problem(relocation,
 				"'%s' did not start on '%s' (relevo status says why)", service->id,
 				service->home);
 	}
-	return !*run->record->problem;
+	return !*relocation->record->problem;
 }
 
-/* What the drill has said nothing of must have run on. */
-static void blame_surprises(struct relocation *run)
+/* Services that were not predicted to move must have kept running. */
+static void report_unexpected_moves(struct relocation *relocation)
 {
-	const struct service_moves *services = &run->record->services;
+	const struct service_moves *services = &relocation->record->services;
 
 	for (int i = 0; i < services->count; i++) {
 		const struct service_move *service = &services->each[i];
 
 		if (service->change == MOVE_NONE && service->kind != MOVE_CLONE && *service->home &&
 			service->left)
-			relocate_record_problem(run,
+			relocate_record_problem(relocation,
 				"'%s' was to stay on '%s', and did not (pacemaker's log says why)",
 				service->id, service->home);
 	}
 }
 
-bool relocate_round_trip(struct relocation *run)
+bool relocate_round_trip(struct relocation *relocation)
 {
-	struct relocation_record *record = run->record;
+	struct relocation_record *record = relocation->record;
 	int r;
 
-	relocate_set_times(run);
-	run->home = run->lease.home; /* also if nobody knows whether it was written */
-	begin(run);
-	r = write_lease(run, 1, 0);
+	relocate_set_times(relocation);
+	relocation->failback_time =
+		relocation->constraints.failback_from; /* even if the write times out */
+	begin_relocation(relocation);
+	r = write_constraints(relocation, 1, 0);
 	if (r < 0 && r != -ETIMEDOUT)
 		return false;
 	if (r == 0)
-		go_there(run);
-	if (run->fault && run->fault->empties_first && !*record->problem)
-		run->fault->inject(run);
-	blame_surprises(run);
+		await_failover(relocation);
+	if (relocation->fault && relocation->fault->drains_first && !*record->problem)
+		relocation->fault->inject(relocation);
+	report_unexpected_moves(relocation);
 	if (service_moves_any_leaves(&record->services))
-		cli_print_line(run->says, "%sThe way back begins.",
+		cli_print_line(relocation->output, "%sThe way back begins.",
 			record->away && has_moved(&record->services) ? "All is elsewhere. " : "");
-	record->returned = run->looked = deadline_now();
-	r = go_back(run);
+	record->returned = relocation->last_poll = deadline_now();
+	r = run_failback(relocation);
 	if (r == 0)
 		record->home = deadline_now();
-	if (r == 0 && run->fault && run->was_missed)
-		run->fault->verify(run);
+	if (r == 0 && relocation->fault && relocation->failure_seen)
+		relocation->fault->verify(relocation);
 	if (r == 0 || r == -ENOTCONN)
-		end(run);
+		finish_relocation(relocation);
 	else
-		leave(run, r);
+		leave_to_cluster(relocation, r);
 	return true;
 }

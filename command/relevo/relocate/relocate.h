@@ -21,79 +21,84 @@ struct relocation;
 
 /* A way to make a node fail other than by its fence device. */
 struct relocation_fault {
-	const char *warning;                             /* follows "node NAME" */
-	bool empties_first;                              /* its services leave before it fails */
-	enum exit_code (*check)(struct relocation *run); /* refuses; changes nothing */
-	int (*inject)(struct relocation *run);           /* until the node is fenced; 0 or -errno */
-	void (*verify)(struct relocation *run);          /* when the node is back */
+	const char *warning; /* follows "node NAME" */
+	bool drains_first;   /* the node is drained before it fails */
+	enum exit_code (*check)(struct relocation *relocation); /* may refuse; changes nothing */
+	int (*inject)(struct relocation *relocation);  /* waits for the fencing; 0 or -errno */
+	void (*verify)(struct relocation *relocation); /* after the node has returned */
 };
 
 struct relocation {
 	struct relocation_record *record;
-	struct timed_constraints lease;       /* its times are set by the run */
-	const char *cut;                      /* the node that is fenced, or NULL */
+	struct timed_constraints constraints; /* the relocation sets their times */
+	const char *fence_target;             /* the node that is fenced, or NULL */
 	const struct relocation_fault *fault; /* or NULL */
-	bool was_missed;                      /* the cluster has noticed that the node failed */
-	const xmlDoc *cib;                    /* the configuration before */
-	long limit;                           /* ms that each of its two ways may take */
-	long patience;                        /* ms for an answer of the cluster */
-	FILE *says;                           /* where it tells what it does */
+	bool failure_seen;                    /* the cluster has noticed that the node failed */
+	const xmlDoc *cib;                    /* the CIB before the relocation */
+	long limit_ms;                        /* for the failover, and again for the failback */
+	long timeout_ms;                      /* for each query of the cluster */
+	FILE *output;                         /* for progress messages */
 
-	time_t home;             /* from when on the cluster moves everything back by itself */
-	long long looked;        /* when the cluster was last asked for its state */
-	pid_t fencing;           /* of `cut`, while it goes on */
-	long long since;         /* when old connections were first seen; 0: none were */
-	long long rest;          /* since when the cluster has had nothing to do; 0: it has */
-	bool boots;              /* it has said that it waits for guests to boot */
-	long long mirrors_since; /* when it began to wait for mirrors; 0: it has not */
-	char waits[REASON_MAX];  /* what it waits for */
-	bool has_said;           /* ... and it has said so */
+	time_t failback_time;         /* when the cluster starts to fail back by itself */
+	long long last_poll;          /* when the cluster's state was last read */
+	pid_t fencing_pid;            /* the process that fences `fence_target` */
+	long long connections_since;  /* when old connections were first seen, or 0 */
+	long long idle_since;         /* since when the cluster has been idle, or 0 */
+	bool boot_reported;           /* the wait for booting VMs was reported */
+	long long resync_since;       /* when the wait for DRBD began, or 0 */
+	char waiting_for[REASON_MAX]; /* the problem that delays the failback */
+	bool wait_reported;           /* that problem was reported */
 };
 
-/* Sets the times of a lease that begins now: its services may be away for `limit` ms. */
-void relocate_set_times(struct relocation *run);
+/* Sets the times of constraints that begin now, and keep the services away for `limit_ms`. */
+void relocate_set_times(struct relocation *relocation);
 
-/* The same of one by which they go home at once. */
-void relocate_set_failback_times(struct relocation *run);
+/* Sets the times of constraints that fail the services back immediately. */
+void relocate_set_failback_times(struct relocation *relocation);
 
 /*
- * The way there alone: the cluster has been told, and this waits until all have left. False, and
- * why has been told, if not all have; after a signal, too.
+ * Waits until all services have left, after the caller has written the constraints. Reports a
+ * failure or a signal, and returns false.
  */
-bool relocate_away(struct relocation *run);
+bool relocate_away(struct relocation *relocation);
 
-/* Notes a problem for the report, and prints it. */
-void relocate_record_problem(struct relocation *run, const char *format, ...)
+/* Records a problem for the report, and prints it. */
+void relocate_record_problem(struct relocation *relocation, const char *format, ...)
 	__attribute__((format(printf, 2, 3)));
 
-/* Waits until the cluster has lost the record's node and fenced it. 0, or -errno after a blame. */
-int relocate_await_fencing(struct relocation *run);
+/*
+ * Waits until the cluster has lost and fenced the record's node. Returns 0, or records the problem
+ * and returns -errno.
+ */
+int relocate_await_fencing(struct relocation *relocation);
 
-/* Waits until nodes and mirrors are fit. 0; -EINTR and the like. */
-int relocate_await_health(struct relocation *run);
+/* Waits until nodes and DRBD resources are healthy. Returns 0 or -errno, such as -EINTR. */
+int relocate_await_health(struct relocation *relocation);
 
-/* Signals end the process again, as before a run. False: one has come meanwhile. */
+/* Restores the default signal handlers. Returns false if a signal has arrived meanwhile. */
 bool relocate_release_signals(void);
 
 /*
- * The way home alone, for services whose home is elsewhere than they are: waits until nodes and
- * mirrors are fit, leads them home, and has `release` remove what keeps them away. 0; -EINTR and
- * the like, and nothing was changed; -EINPROGRESS, the cluster goes on by itself.
+ * Fails back the services that are not on their `home`. Waits for healthy nodes and DRBD resources,
+ * writes the failback constraints, and calls `release` to remove the constraints that keep the
+ * services away. Returns 0; -EINPROGRESS if the cluster finishes by itself; or another -errno, such
+ * as -EINTR, if nothing was changed.
  */
-int relocate_fail_back(struct relocation *run, int (*release)(struct relocation *run));
+int relocate_fail_back(
+	struct relocation *relocation, int (*release)(struct relocation *relocation));
 
 /*
- * Leads those services to their `home` that have a change, whatever that does to the others, and
- * removes the lease. A second signal leaves all that to the cluster. False, and why has been told,
- * if not all have arrived.
+ * Moves each service that has a change to its `home`, whatever that does to other services, and
+ * removes the constraints. A second signal leaves the rest to the cluster. Reports a failure, and
+ * returns false, if not all services have arrived.
  */
-bool relocate_move(struct relocation *run);
+bool relocate_move(struct relocation *relocation);
 
 /*
- * Goes there and back. SIGINT, SIGTERM and SIGHUP end the way there; another one, while it leads
- * all back, leaves that to the cluster. What went wrong is in the record. False if it may not
- * change the cluster, and has not.
+ * Fails over and back. SIGINT, SIGTERM and SIGHUP end the failover early. Another signal, during
+ * the failback, leaves the rest to the cluster. Problems are stored in the record. Returns false if
+ * the CIB refused the constraints, so that nothing was changed.
  */
-bool relocate_round_trip(struct relocation *run);
+bool relocate_round_trip(struct relocation *relocation);
 
 #endif

@@ -11,10 +11,11 @@
 #include "relocate/relocate.h"
 #include "relocate/timed_constraints.h"
 
-enum exit_code relocate_choose_site(struct relocation *run)
+enum exit_code relocate_choose_site(struct relocation *relocation)
 {
-	const char *name = run->record->name;
-	const xmlNode *configuration = xml_child(xmlDocGetRootElement(run->cib), "configuration");
+	const char *name = relocation->record->name;
+	const xmlNode *configuration =
+		xml_child(xmlDocGetRootElement(relocation->cib), "configuration");
 	char hint[NAME_LIST_MAX] = "";
 	int count = 0, all = 0;
 
@@ -26,7 +27,7 @@ enum exit_code relocate_choose_site(struct relocation *run)
 			if ((by_name ? xml_is(node, "uname", name)
 				     : strcmp(cib_site(node), name) == 0) &&
 				count < RELOCATE_NODES - 1)
-				run->lease.nodes[count++] = xml_get(node, "uname");
+				relocation->constraints.nodes[count++] = xml_get(node, "uname");
 		}
 	if (!count)
 		return cli_error(0, hint, "'%s' is no node, and no node has the attribute site=%s",

@@ -6,7 +6,7 @@
 #include "cli/message.h"
 #include "relocate/relocate.h"
 
-/* Finds the nodes of the lease: the site or node that the record names. */
-enum exit_code relocate_choose_site(struct relocation *run);
+/* Sets the nodes to drain, from the site or node that the record names. */
+enum exit_code relocate_choose_site(struct relocation *relocation);
 
 #endif

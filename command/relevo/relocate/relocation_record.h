@@ -12,20 +12,20 @@
 
 struct relocation_record {
 	const char *what, *name;     /* "move", "g1" */
-	char from[CLUSTER_NAME_MAX]; /* the node whose view the clients are */
+	char from[CLUSTER_NAME_MAX]; /* the node that runs the probe */
 	time_t begun;
 
-	/* Of CLOCK_MONOTONIC in ms; 0: it did not come to that. */
-	long long asked;    /* the services have to leave */
-	long long fenced;   /* the node of a cut is off */
-	long long started;  /* all run elsewhere */
-	long long away;     /* ... and they are served */
-	long long returned; /* they have to come back */
-	long long home;     /* all have */
+	/* Times of CLOCK_MONOTONIC in ms; 0 if the phase was not reached. */
+	long long asked;    /* the failover was requested */
+	long long fenced;   /* the target node was fenced */
+	long long started;  /* all services run elsewhere */
+	long long away;     /* their clients are served again */
+	long long returned; /* the failback was requested */
+	long long home;     /* the failback was complete */
 
 	long reset_ms; /* how long the node's watchdog took to reset it; 0: not measured */
 
-	char problem[REASON_MAX]; /* the first thing that went wrong; "": nothing */
+	char problem[REASON_MAX]; /* the first problem, or "" */
 	struct service_moves services;
 	struct probe client;
 };

@@ -15,9 +15,9 @@
 
 /* The nodes on which a service has started, as "a b". */
 static void read_place(
-	const xmlDoc *view, const xmlNode *element, enum move_kind kind, char place[PLACE_MAX])
+	const xmlDoc *reply, const xmlNode *element, enum move_kind kind, char place[PLACE_MAX])
 {
-	const xmlNode *status = scheduler_status(view);
+	const xmlNode *status = scheduler_status(reply);
 	struct resource_places places = status_places(status, element);
 
 	status_format_nodes(status,
@@ -38,38 +38,38 @@ static void add_service(
 	read_place(to->document, element, kind, service->home);
 }
 
-/* Adds what is below; with no room yet, counts it. */
+/* Adds the services below `parent`. Before the array is allocated, only returns an upper bound. */
 static int add_services(struct service_moves *to, const xmlNode *parent, const xmlNode *top)
 {
 	int count = 0;
 
-	xml_each (each, parent, NULL) {
-		if (xml_named(each, "group")) {
-			count += add_services(to, each, each);
+	xml_each (child, parent, NULL) {
+		if (xml_named(child, "group")) {
+			count += add_services(to, child, child);
 			continue;
 		}
-		if (strncmp(xml_get(each, "resource_agent"), "stonith:", 8) == 0)
+		if (strncmp(xml_get(child, "resource_agent"), "stonith:", 8) == 0)
 			continue;
 		count += 2;
 		if (!to->each)
 			continue;
-		add_service(to, each, top ? top : each,
-			xml_named(each, "resource") ? MOVE_PRIMITIVE : MOVE_CLONE);
-		if (xml_is(each, "multi_state", "true"))
-			add_service(to, each, each, MOVE_PROMOTED);
+		add_service(to, child, top ? top : child,
+			xml_named(child, "resource") ? MOVE_PRIMITIVE : MOVE_CLONE);
+		if (xml_is(child, "multi_state", "true"))
+			add_service(to, child, child, MOVE_PROMOTED);
 	}
 	return count;
 }
 
-void service_moves_begin(xmlDoc *view, struct service_moves *ret)
+void service_moves_begin(xmlDoc *reply, struct service_moves *ret)
 {
-	int most;
+	int capacity;
 
-	*ret = (struct service_moves){ .document = view };
-	most = add_services(ret, xml_child(scheduler_status(view), "resources"), NULL);
-	ret->each = calloc((size_t)most + 1, sizeof(*ret->each));
+	*ret = (struct service_moves){ .document = reply };
+	capacity = add_services(ret, xml_child(scheduler_status(reply), "resources"), NULL);
+	ret->each = calloc((size_t)capacity + 1, sizeof(*ret->each));
 	if (ret->each)
-		add_services(ret, xml_child(scheduler_status(view), "resources"), NULL);
+		add_services(ret, xml_child(scheduler_status(reply), "resources"), NULL);
 }
 
 void service_moves_free(struct service_moves *services)
@@ -79,8 +79,8 @@ void service_moves_free(struct service_moves *services)
 	*services = (struct service_moves){ 0 };
 }
 
-/* The name in an action is that of an instance, as "r1:0". */
-static bool concerns(const struct service_move *service, const char *name)
+/* An action may name a clone instance, such as "r1:0". */
+static bool is_named_by(const struct service_move *service, const char *name)
 {
 	char plain[256];
 
@@ -89,7 +89,7 @@ static bool concerns(const struct service_move *service, const char *name)
 	       (service->kind != MOVE_PRIMITIVE && status_find_resource(service->element, plain));
 }
 
-static enum move_change change_of(const struct service_move *service, const xmlNode *action)
+static enum move_change classify_action(const struct service_move *service, const xmlNode *action)
 {
 	if (service->kind == MOVE_CLONE)
 		return MOVE_PARTLY;
@@ -102,49 +102,49 @@ static enum move_change change_of(const struct service_move *service, const xmlN
 	return xml_is(action, "action", "stop") ? MOVE_STOP : MOVE_RESTART;
 }
 
-/* Where an action leads: "dest" of a move, "source" of a promotion, "node" of a start. */
-static const char *destination(const xmlNode *action)
+/* The target node: "dest" for a move, "source" for a promotion, and "node" for a start. */
+static const char *find_destination(const xmlNode *action)
 {
 	if (*xml_get(action, "dest"))
 		return xml_get(action, "dest");
 	return *xml_get(action, "source") ? xml_get(action, "source") : xml_get(action, "node");
 }
 
-void service_moves_predict(struct service_moves *services, const xmlDoc *view)
+void service_moves_predict(struct service_moves *services, const xmlDoc *reply)
 {
 	const xmlNode *action = NULL;
 
-	while ((action = scheduler_next_action(view, action)))
+	while ((action = scheduler_next_action(reply, action)))
 		for (int i = 0; i < services->count; i++) {
 			struct service_move *service = &services->each[i];
 			enum move_change change;
 
-			if (!*service->home || !concerns(service, xml_get(action, "resource")))
+			if (!*service->home || !is_named_by(service, xml_get(action, "resource")))
 				continue;
-			change = change_of(service, action);
+			change = classify_action(service, action);
 			if (change != MOVE_NONE && change != service->change)
 				snprintf(service->to, sizeof(service->to), "%s",
-					change == MOVE_STOP ? "" : destination(action));
+					change == MOVE_STOP ? "" : find_destination(action));
 			service->change = change;
 		}
 }
 
-void service_moves_update(struct service_moves *services, const xmlDoc *view, long long then)
+void service_moves_update(struct service_moves *services, const xmlDoc *reply, long long when)
 {
-	const xmlNode *resources = xml_child(scheduler_status(view), "resources");
+	const xmlNode *resources = xml_child(scheduler_status(reply), "resources");
 
 	for (int i = 0; i < services->count; i++) {
 		struct service_move *service = &services->each[i];
 		char place[PLACE_MAX];
 
 		read_place(
-			view, status_find_resource(resources, service->id), service->kind, place);
+			reply, status_find_resource(resources, service->id), service->kind, place);
 		service->left |= strcmp(place, service->home) != 0;
 		if (service->stay_count && strcmp(place, move_current_place(service)) == 0)
 			continue;
 		if (service->stay_count < STAYS_MAX)
 			service->stay_count++;
-		service->stays[service->stay_count - 1].since = then;
+		service->stays[service->stay_count - 1].since = when;
 		memcpy(service->stays[service->stay_count - 1].place, place, sizeof(place));
 	}
 }
@@ -160,7 +160,7 @@ bool move_is_pending(const struct service_move *service)
 	       strcmp(service->to, service->home) != 0;
 }
 
-/* While it moves live, pacemaker has it on both nodes. */
+/* During a live migration, Pacemaker lists the service on both nodes. */
 const char *move_first_destination(const struct service_move *service)
 {
 	for (int i = 0; i < service->stay_count; i++) {

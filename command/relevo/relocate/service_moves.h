@@ -18,21 +18,21 @@ enum move_kind { MOVE_PRIMITIVE, MOVE_CLONE, MOVE_PROMOTED };
 /* What the cluster will do to a service. */
 enum move_change { MOVE_NONE, MOVE_LIVE, MOVE_RESTART, MOVE_STOP, MOVE_PARTLY };
 
-/* A stay is how long a service was in one place. It ends where the next one begins. */
+/* The time that a service spent in one place. It ends when the next stay begins. */
 struct service_stay {
 	long long since;       /* ms of CLOCK_MONOTONIC */
-	char place[PLACE_MAX]; /* its nodes, as "a" or "a b"; "": none */
+	char place[PLACE_MAX]; /* its nodes, "a" or "a b"; "" if it is stopped */
 };
 
 struct service_move {
-	const xmlNode *element; /* in the document of the begin, which has the texts, too */
+	const xmlNode *element; /* in `document`, which also owns the strings */
 	const char *id;
-	const char *top; /* whose location is also its own: its group, or itself */
+	const char *top; /* its group, or else its own id: what constraints refer to */
 	enum move_kind kind;
-	char home[PLACE_MAX]; /* where it was before */
+	char home[PLACE_MAX]; /* where it ran before the relocation */
 	enum move_change change;
 	char to[PLACE_MAX];
-	bool left; /* was seen elsewhere, or nowhere, since it was to go */
+	bool left; /* it was seen elsewhere, or stopped, since the relocation began */
 	struct service_stay stays[STAYS_MAX];
 	int stay_count;
 };
@@ -43,35 +43,37 @@ struct service_moves {
 	xmlDoc *document;
 };
 
-/* All services but the fence devices, where they are now. Takes the document. */
-void service_moves_begin(xmlDoc *view, struct service_moves *ret);
+/*
+ * Lists all services except fence devices, with their present nodes. Takes ownership of the reply.
+ */
+void service_moves_begin(xmlDoc *reply, struct service_moves *ret);
 void service_moves_free(struct service_moves *services);
 
-/* Notes what the view of an assumed configuration says that happens to each. */
-void service_moves_predict(struct service_moves *services, const xmlDoc *view);
+/* Records what would happen to each service, from the scheduler's reply for a modified CIB. */
+void service_moves_predict(struct service_moves *services, const xmlDoc *reply);
 
-/* Notes where each is. Who has changed its place did so about `then`, in ms of CLOCK_MONOTONIC. */
-void service_moves_update(struct service_moves *services, const xmlDoc *view, long long then);
+/* Records where each service runs. A change is dated `when`, in ms of CLOCK_MONOTONIC. */
+void service_moves_update(struct service_moves *services, const xmlDoc *reply, long long when);
 
-/* Where it was seen last. */
+/* Where the service was last seen. */
 const char *move_current_place(const struct service_move *service);
 
-/* True if it was to go elsewhere, or to stop, and has not yet. */
+/* True if the service is to move or stop, and has not done so yet. */
 bool move_is_pending(const struct service_move *service);
 
-/* The first other node than its home where it was seen to run; NULL: there was none. */
+/* The first node other than `home` on which the service was seen running, or NULL. */
 const char *move_first_destination(const struct service_move *service);
 
-/* True if it is where it was at the begin. */
+/* True if the service is where it was before the relocation. */
 bool move_is_home(const struct service_move *service);
 
-/* True if it moves or stops; a clone that only loses an instance does not. */
+/* True if the service moves or stops. A clone that only loses an instance does not. */
 bool move_leaves(const struct service_move *service);
 
-/* True if one of them does. */
+/* True if any service moves or stops. */
 bool service_moves_any_leaves(const struct service_moves *services);
 
-/* Tells what will happen to a service, if anything will. */
+/* Prints what will happen to a service, if anything. */
 void move_describe(const struct service_move *service, FILE *to);
 
 #endif

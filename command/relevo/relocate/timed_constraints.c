@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * timed_constraints: a node's standby under a rule, and location constraints with one (Pacemaker
- * Explained, "Rules"). What has an id that begins with PREFIX is the drill's.
+ * timed_constraints: standby attributes and location constraints with date rules (Pacemaker
+ * Explained, "Rules"). All elements whose id begins with PREFIX belong to a relocation.
  */
 #include "relocate/timed_constraints.h"
 
@@ -19,8 +19,8 @@
 
 #define PREFIX "relevo-drill-"
 
-/* A child element with an id, and attributes: names and values, up to NULL. */
-static xmlNode *add(xmlNode *parent, const char *name, const char *id, ...)
+/* Adds a child element with an id and further attributes: names and values, ending with NULL. */
+static xmlNode *add_element(xmlNode *parent, const char *name, const char *id, ...)
 {
 	xmlNode *child = xmlNewChild(parent, NULL, (const xmlChar *)name, NULL);
 	const char *attribute;
@@ -35,7 +35,7 @@ static xmlNode *add(xmlNode *parent, const char *name, const char *id, ...)
 	return child;
 }
 
-static const char *instant(time_t time, char text[32])
+static const char *format_time(time_t time, char text[32])
 {
 	struct tm tm;
 
@@ -44,19 +44,21 @@ static const char *instant(time_t time, char text[32])
 	return text;
 }
 
-/* A rule that holds from `from` (0: always) until `until`. Before schema 3.9 each has a score. */
+/*
+ * Adds a rule that holds from `from` (0: always) until `until`. Schemas before 3.9 require a score.
+ */
 static xmlNode *add_rule(xmlNode *to, const char *id, const char *score, time_t from, time_t until)
 {
 	char begin[32], end[32], name[64];
-	xmlNode *rule = add(to, "rule", id, "boolean-op", "and", "score", score, NULL);
+	xmlNode *rule = add_element(to, "rule", id, "boolean-op", "and", "score", score, NULL);
 
 	snprintf(name, sizeof(name), "%s-time", id);
 	if (from)
-		add(rule, "date_expression", name, "operation", "in_range", "start",
-			instant(from, begin), "end", instant(until, end), NULL);
+		add_element(rule, "date_expression", name, "operation", "in_range", "start",
+			format_time(from, begin), "end", format_time(until, end), NULL);
 	else
-		add(rule, "date_expression", name, "operation", "lt", "end", instant(until, end),
-			NULL);
+		add_element(rule, "date_expression", name, "operation", "lt", "end",
+			format_time(until, end), NULL);
 	return rule;
 }
 
@@ -70,15 +72,15 @@ static void add_standby(xmlNode *nodes, const char *name, int number, time_t unt
 	if (!node)
 		return;
 	snprintf(id, sizeof(id), PREFIX "standby-%d", number);
-	/* Before all that "crm node online" may have left. */
-	set = add(node, "instance_attributes", id, "score", "INFINITY", NULL);
+	/* The score overrides a standby=off that "crm node online" may have left. */
+	set = add_element(node, "instance_attributes", id, "score", "INFINITY", NULL);
 	snprintf(id, sizeof(id), "drill-standby-%d", number);
 	add_rule(set, id, "INFINITY", 0, until);
 	snprintf(id, sizeof(id), "drill-standby-%d-value", number);
-	add(set, "nvpair", id, "name", "standby", "value", "on", NULL);
+	add_element(set, "nvpair", id, "name", "standby", "value", "on", NULL);
 }
 
-/* `role`: "Promoted", if only that counts, or NULL. */
+/* `role` is "Promoted" to constrain only that role, or NULL. */
 static void add_location(xmlNode *constraints, const char *what, int number, const char *resource,
 	const char *node, const char *role, const char *score, time_t from, time_t until)
 {
@@ -86,17 +88,18 @@ static void add_location(xmlNode *constraints, const char *what, int number, con
 	char id[64];
 
 	snprintf(id, sizeof(id), PREFIX "%s-%d", what, number);
-	constraint = add(constraints, "rsc_location", id, "rsc", resource, NULL);
+	constraint = add_element(constraints, "rsc_location", id, "rsc", resource, NULL);
 	snprintf(id, sizeof(id), "drill-%s-%d", what, number);
 	rule = add_rule(constraint, id, score, from, until);
 	if (role)
 		xmlNewProp(rule, (const xmlChar *)"role", (const xmlChar *)role);
 	snprintf(id, sizeof(id), "drill-%s-%d-node", what, number);
-	add(rule, "expression", id, "attribute", "#uname", "operation", "eq", "value", node, NULL);
+	add_element(rule, "expression", id, "attribute", "#uname", "operation", "eq", "value", node,
+		NULL);
 }
 
-/* True if the one before, of the same group, has led it home already. */
-static bool is_led(const struct service_moves *services, int number)
+/* True if the preceding member of the same group already has the failback constraint. */
+static bool shares_group_constraint(const struct service_moves *services, int number)
 {
 	const struct service_move *service = &services->each[number];
 
@@ -107,38 +110,40 @@ static bool is_led(const struct service_moves *services, int number)
 }
 
 void timed_constraints_add(
-	const struct timed_constraints *lease, const struct service_moves *services, xmlDoc *cib)
+	const struct timed_constraints *timed, const struct service_moves *services, xmlDoc *cib)
 {
 	const xmlNode *configuration = xml_child(xmlDocGetRootElement(cib), "configuration");
 	xmlNode *constraints = xml_child(configuration, "constraints");
 
-	for (int i = 0; lease->nodes[i]; i++)
-		if (lease->banned)
-			add_location(constraints, "away", i, lease->banned, lease->nodes[i],
-				lease->promoted ? "Promoted" : NULL, "-INFINITY", 0, lease->away);
+	for (int i = 0; timed->nodes[i]; i++)
+		if (timed->banned)
+			add_location(constraints, "away", i, timed->banned, timed->nodes[i],
+				timed->promoted ? "Promoted" : NULL, "-INFINITY", 0,
+				timed->away_until);
 		else
-			add_standby(
-				xml_child(configuration, "nodes"), lease->nodes[i], i, lease->away);
+			add_standby(xml_child(configuration, "nodes"), timed->nodes[i], i,
+				timed->away_until);
 	for (int i = 0; i < services->count; i++) {
 		const struct service_move *service = &services->each[i];
 
 		if (service->change == MOVE_NONE || service->kind == MOVE_CLONE ||
-			!*service->home || strchr(service->home, ' ') || is_led(services, i))
+			!*service->home || strchr(service->home, ' ') ||
+			shares_group_constraint(services, i))
 			continue;
 		add_location(constraints, "home", i, service->top, service->home,
-			service->kind == MOVE_PROMOTED ? "Promoted" : NULL, "INFINITY", lease->home,
-			lease->end);
+			service->kind == MOVE_PROMOTED ? "Promoted" : NULL, "INFINITY",
+			timed->failback_from, timed->failback_until);
 	}
 }
 
 void remove_by_id_prefix(xmlNode *parent, const char *prefix)
 {
-	for (xmlNode *each = xml_child(parent, NULL), *next; each; each = next) {
-		next = xml_next(each, NULL);
-		if (strncmp(xml_get(each, "id"), prefix, strlen(prefix)) != 0)
+	for (xmlNode *child = xml_child(parent, NULL), *next; child; child = next) {
+		next = xml_next(child, NULL);
+		if (strncmp(xml_get(child, "id"), prefix, strlen(prefix)) != 0)
 			continue;
-		xmlUnlinkNode(each);
-		xmlFreeNode(each);
+		xmlUnlinkNode(child);
+		xmlFreeNode(child);
 	}
 }
 
@@ -149,42 +154,43 @@ void timed_constraints_strip(xmlDoc *cib)
 	remove_by_id_prefix(xml_child(configuration, "constraints"), PREFIX);
 }
 
-/* Nodes of the configuration, without what they have, and no constraints. */
-static xmlDoc *make_frame(const xmlDoc *cib)
+/* Builds a CIB with only the nodes' ids and names, and an empty constraints section. */
+static xmlDoc *make_skeleton(const xmlDoc *cib)
 {
 	const xmlNode *old = xml_child(xmlDocGetRootElement(cib), "configuration");
-	xmlDoc *frame = xmlNewDoc((const xmlChar *)"1.0");
+	xmlDoc *skeleton = xmlNewDoc((const xmlChar *)"1.0");
 	xmlNode *root = xmlNewNode(NULL, (const xmlChar *)"cib");
 	xmlNode *configuration = xmlNewChild(root, NULL, (const xmlChar *)"configuration", NULL);
 	xmlNode *nodes = xmlNewChild(configuration, NULL, (const xmlChar *)"nodes", NULL);
 
-	xmlDocSetRootElement(frame, root);
+	xmlDocSetRootElement(skeleton, root);
 	xmlNewChild(configuration, NULL, (const xmlChar *)"constraints", NULL);
 	xml_each (node, xml_child(old, "nodes"), "node")
-		add(nodes, "node", xml_get(node, "id"), "uname", xml_get(node, "uname"), NULL);
-	return frame;
+		add_element(
+			nodes, "node", xml_get(node, "id"), "uname", xml_get(node, "uname"), NULL);
+	return skeleton;
 }
 
-int timed_constraints_write(const struct timed_constraints *lease,
+int timed_constraints_write(const struct timed_constraints *timed,
 	const struct service_moves *services, const xmlDoc *cib, const struct deadline *deadline,
 	char why[REASON_MAX])
 {
 	static const char *const modify[] = { "cibadmin", "--modify", "--allow-create",
 		"--xml-pipe", NULL };
-	xmlDoc *frame = make_frame(cib);
-	xmlNode *root = xmlDocGetRootElement(frame);
+	xmlDoc *skeleton = make_skeleton(cib);
+	xmlNode *root = xmlDocGetRootElement(skeleton);
 	xmlBuffer *text = xmlBufferCreate();
 	int r;
 
-	timed_constraints_add(lease, services, frame);
-	xmlNodeDump(text, frame, xml_child(root, "configuration"), 0, 0);
+	timed_constraints_add(timed, services, skeleton);
+	xmlNodeDump(text, skeleton, xml_child(root, "configuration"), 0, 0);
 	r = cluster_run_cibadmin((const char *)xmlBufferContent(text), modify, deadline, why);
 	xmlBufferFree(text);
-	xmlFreeDoc(frame);
+	xmlFreeDoc(skeleton);
 	return r;
 }
 
-/* The latest end of a rule below the element. */
+/* The latest end time of all rules below the element. */
 static time_t latest_end(const xmlNode *element)
 {
 	time_t latest = 0, found;
@@ -199,34 +205,37 @@ static time_t latest_end(const xmlNode *element)
 	return latest;
 }
 
-static time_t find_lease(const xmlNode *element)
+static time_t find_expiry(const xmlNode *element)
 {
 	time_t latest = 0, found;
 
 	if (strncmp(xml_get(element, "id"), PREFIX, strlen(PREFIX)) == 0)
 		return latest_end(element);
 	xml_each (child, element, NULL) {
-		found = find_lease(child);
+		found = find_expiry(child);
 		latest = found > latest ? found : latest;
 	}
 	return latest;
 }
 
-/* True if a drill that was cut off has left a standby, which may have ended. */
+/* True if an interrupted relocation has left a standby attribute, even an expired one. */
 static bool has_standby(const xmlDoc *cib)
 {
 	const xmlNode *configuration = xml_child(xmlDocGetRootElement(cib), "configuration");
 
 	xml_each (node, xml_child(configuration, "nodes"), "node")
-		if (find_lease(node))
+		if (find_expiry(node))
 			return true;
 	return false;
 }
 
-int timed_constraints_remove(const struct timed_constraints *lease, const xmlDoc *cib,
+int timed_constraints_remove(const struct timed_constraints *timed, const xmlDoc *cib,
 	const struct deadline *deadline, char why[REASON_MAX])
 {
-	/* Whole paths: with an ACL for constraints alone, a search through all is denied. */
+	/*
+	 * Use absolute paths, because an ACL for only the constraints denies a search of the whole
+	 * CIB.
+	 */
 	static const char *const constraints[] = { "cibadmin", "--delete-all", "--force", "--xpath",
 		"/cib/configuration/constraints/rsc_location[starts-with(@id,'" PREFIX "')]",
 		NULL };
@@ -235,12 +244,12 @@ int timed_constraints_remove(const struct timed_constraints *lease, const xmlDoc
 		NULL };
 	int r = cluster_run_cibadmin(NULL, constraints, deadline, why);
 
-	if (r < 0 || ((lease->banned || !lease->nodes[0]) && !has_standby(cib)))
+	if (r < 0 || ((timed->banned || !timed->nodes[0]) && !has_standby(cib)))
 		return r;
 	return cluster_run_cibadmin(NULL, standbys, deadline, why);
 }
 
 time_t timed_constraints_expiry(const xmlDoc *cib)
 {
-	return find_lease(xml_child(xmlDocGetRootElement(cib), "configuration"));
+	return find_expiry(xml_child(xmlDocGetRootElement(cib), "configuration"));
 }

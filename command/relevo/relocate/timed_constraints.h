@@ -20,33 +20,36 @@
 #define RELOCATE_BUSY      "not now: a drill or a move is under way, or was cut off and ends in %ld s"
 
 struct timed_constraints {
-	const char *banned;                /* the resource that has to leave `nodes`; or NULL: */
-	bool promoted;                     /* only its promoted instance does */
-	const char *nodes[RELOCATE_NODES]; /* these are on standby; ends with NULL */
-	time_t away;                       /* until then */
-	time_t home, end;                  /* in between the services move back */
+	const char *banned; /* the resource that must leave `nodes`; NULL: they go on standby */
+	bool promoted;      /* only its promoted instance must leave */
+	const char *nodes[RELOCATE_NODES];    /* ends with NULL */
+	time_t away_until;                    /* the end of the ban or standby */
+	time_t failback_from, failback_until; /* the period of the failback */
 };
 
-/* Adds it to a configuration, <cib>. Only services that `leave` move back. */
+/* Adds the constraints to a <cib>. Only services that have a change get a failback constraint. */
 void timed_constraints_add(
-	const struct timed_constraints *lease, const struct service_moves *services, xmlDoc *cib);
+	const struct timed_constraints *timed, const struct service_moves *services, xmlDoc *cib);
 
-/* Takes out the children whose id begins so. */
+/* Removes the child elements whose id begins with the prefix. */
 void remove_by_id_prefix(xmlNode *parent, const char *prefix);
 
-/* Takes the constraints of all leases out of a configuration. */
+/* Removes the location constraints of all relocations from a CIB document. */
 void timed_constraints_strip(xmlDoc *cib);
 
-/* Writes it into the cluster's configuration, in place of the one before. 0 or -errno and `why`. */
-int timed_constraints_write(const struct timed_constraints *lease,
+/*
+ * Writes the constraints to the live CIB, replacing the earlier version. Returns 0, or -errno and
+ * `why`.
+ */
+int timed_constraints_write(const struct timed_constraints *timed,
 	const struct service_moves *services, const xmlDoc *cib, const struct deadline *deadline,
 	char why[REASON_MAX]);
 
-/* Removes what a drill has written, and what others had left in the configuration `cib` before. */
-int timed_constraints_remove(const struct timed_constraints *lease, const xmlDoc *cib,
+/* Removes this relocation's constraints from the live CIB, and any leftovers that `cib` shows. */
+int timed_constraints_remove(const struct timed_constraints *timed, const xmlDoc *cib,
 	const struct deadline *deadline, char why[REASON_MAX]);
 
-/* When the lease of a drill in this configuration ends; 0: there is none. */
+/* When the last relocation constraint in this CIB expires, or 0 if there is none. */
 time_t timed_constraints_expiry(const xmlDoc *cib);
 
 #endif

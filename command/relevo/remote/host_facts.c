@@ -16,15 +16,15 @@
 #include "remote/ssh.h"
 #include "remote/volume.h"
 
-/* Cuts the next field off a line. */
-static const char *take_field(char **line)
+/* Splits the next field off a line of lvs or vgs. */
+static const char *next_field(char **line)
 {
 	const char *field = strsep(line, "|");
 
 	return field ? field + strspn(field, " ") : "";
 }
 
-static void *add_row(void *rows, int *count, size_t size)
+static void *append_row(void *rows, int *count, size_t size)
 {
 	rows = reallocarray(rows, (size_t)*count + 1, size);
 	if (!rows)
@@ -36,19 +36,19 @@ static void *add_row(void *rows, int *count, size_t size)
 
 static void read_volume(struct host_facts *facts, char *line)
 {
-	const char *path = take_field(&line);
+	const char *path = next_field(&line);
 	struct host_volume *volume;
 
-	if (!*path) /* a pool, which is no device */
+	if (!*path) /* a pool has no device */
 		return;
-	facts->volume = add_row(facts->volume, &facts->volumes, sizeof(*volume));
+	facts->volume = append_row(facts->volume, &facts->volumes, sizeof(*volume));
 	volume = &facts->volume[facts->volumes - 1];
 	snprintf(volume->path, sizeof(volume->path), "%s", path);
-	snprintf(volume->group, sizeof(volume->group), "%s", take_field(&line));
-	volume->size = atoll(take_field(&line));
-	snprintf(volume->tags, sizeof(volume->tags), "%s", take_field(&line));
-	snprintf(volume->origin, sizeof(volume->origin), "%s", take_field(&line));
-	if (*take_field(&line)) /* one of a thin pool outlives what it was made of */
+	snprintf(volume->group, sizeof(volume->group), "%s", next_field(&line));
+	volume->size = atoll(next_field(&line));
+	snprintf(volume->tags, sizeof(volume->tags), "%s", next_field(&line));
+	snprintf(volume->origin, sizeof(volume->origin), "%s", next_field(&line));
+	if (*next_field(&line)) /* a thin snapshot outlives its origin */
 		*volume->origin = '\0';
 }
 
@@ -56,16 +56,16 @@ static void read_group(struct host_facts *facts, char *line)
 {
 	struct host_group *group;
 
-	facts->group = add_row(facts->group, &facts->groups, sizeof(*group));
+	facts->group = append_row(facts->group, &facts->groups, sizeof(*group));
 	group = &facts->group[facts->groups - 1];
-	snprintf(group->name, sizeof(group->name), "%s", take_field(&line));
-	snprintf(group->uuid, sizeof(group->uuid), "%s", take_field(&line));
-	group->room = atoll(take_field(&line));
-	group->extent = atoll(take_field(&line));
+	snprintf(group->name, sizeof(group->name), "%s", next_field(&line));
+	snprintf(group->uuid, sizeof(group->uuid), "%s", next_field(&line));
+	group->free_bytes = atoll(next_field(&line));
+	group->extent = atoll(next_field(&line));
 }
 
-static void each_line(struct host_facts *facts, const char *text, const char *part,
-	void (*take)(struct host_facts *facts, char *line))
+static void parse_lines(struct host_facts *facts, const char *text, const char *part,
+	void (*parse_line)(struct host_facts *facts, char *line))
 {
 	size_t size;
 	const char *begin = reply_part(text, part, &size);
@@ -74,7 +74,7 @@ static void each_line(struct host_facts *facts, const char *text, const char *pa
 
 	while ((line = strsep(&rest, "\n")))
 		if (*line)
-			take(facts, line);
+			parse_line(facts, line);
 }
 
 static void read_memory(struct host_facts *facts, char *line)
@@ -84,7 +84,7 @@ static void read_memory(struct host_facts *facts, char *line)
 	if (sscanf(line, "MemTotal: %lld", &size) == 1)
 		facts->memory = size << 10;
 	if (sscanf(line, "MemAvailable: %lld", &size) == 1)
-		facts->spare = size << 10;
+		facts->free_memory = size << 10;
 }
 
 void host_facts_parse(struct host_facts *ret, const char *host, const char *text)
@@ -93,9 +93,9 @@ void host_facts_parse(struct host_facts *ret, const char *host, const char *text
 	size_t size;
 
 	*ret = (struct host_facts){ .host = host };
-	each_line(ret, text, "volumes", read_volume);
-	each_line(ret, text, "groups", read_group);
-	each_line(ret, text, "memory", read_memory);
+	parse_lines(ret, text, "volumes", read_volume);
+	parse_lines(ret, text, "groups", read_group);
+	parse_lines(ret, text, "memory", read_memory);
 	part = reply_part(text, "states", &size);
 	ret->states = strndup(part, size);
 	part = reply_part(text, "ports", &size);
@@ -160,11 +160,11 @@ const struct host_volume *host_find_volume(const struct host_facts *facts, const
 }
 
 const struct host_volume *host_find_snapshot(
-	const struct host_facts *facts, const struct host_volume *of)
+	const struct host_facts *facts, const struct host_volume *origin)
 {
 	for (int i = 0; i < facts->volumes; i++)
-		if (strcmp(facts->volume[i].group, of->group) == 0 &&
-			strcmp(facts->volume[i].origin, strrchr(of->path, '/') + 1) == 0)
+		if (strcmp(facts->volume[i].group, origin->group) == 0 &&
+			strcmp(facts->volume[i].origin, strrchr(origin->path, '/') + 1) == 0)
 			return &facts->volume[i];
 	return NULL;
 }

@@ -13,26 +13,25 @@
 struct host_volume {
 	char path[256]; /* "/dev/vg/g5" */
 	char group[128];
-	char tags[256];   /* with commas between */
-	char origin[128]; /* the volume of which it is a snapshot, and with which it goes; or "" */
+	char tags[256];   /* separated by commas */
+	char origin[128]; /* if it is a snapshot that is removed with its origin, else "" */
 	long long size;   /* bytes */
 };
 
 /* A volume group on one host. */
 struct host_group {
-	char name[128], uuid[64]; /* hosts that share the storage see the same UUID */
-	long long room, extent;   /* bytes */
+	char name[128], uuid[64];     /* hosts that share the storage see the same UUID */
+	long long free_bytes, extent; /* bytes */
 };
 
-/* What a host has. */
 struct host_facts {
-	const char *host;        /* its name in the cluster */
-	xmlDoc *drbd;            /* <config> of drbdadm dump-xml; NULL: it has none */
-	char *states;            /* /proc/drbd, or what drbdsetup events2 --now says; or "" */
-	char *ports;             /* /proc/net/tcp and tcp6 */
-	char name[256];          /* that it has itself, which DRBD's files use */
-	char module[32];         /* DRBD's version in the kernel, "8.4.11"; or "" */
-	long long memory, spare; /* bytes: all, and what is free for guests now */
+	const char *host; /* its name in the cluster */
+	xmlDoc *drbd;     /* <config> of drbdadm dump-xml, or NULL */
+	char *states;     /* /proc/drbd, the output of drbdsetup events2 --now, or "" */
+	char *ports;      /* /proc/net/tcp and tcp6 */
+	char name[256];   /* the host's uname, which DRBD's configuration uses */
+	char module[32];  /* the version of DRBD's kernel module, "8.4.11", or "" */
+	long long memory, free_memory; /* bytes: MemTotal and MemAvailable */
 	struct host_volume *volume;
 	struct host_group *group;
 	int volumes, groups;
@@ -42,7 +41,9 @@ struct host_facts {
 enum exit_code host_ask_all(struct host_call calls[], const char *self, const char *const hosts[],
 	int count, struct commands commands);
 
-/* Reads what some hosts have. The same; parse() is its pure part. */
+/*
+ * Queries several hosts, and reports a failure. host_facts_parse() parses one reply, and is pure.
+ */
 enum exit_code host_facts_read(
 	struct host_facts ret[], const char *self, const char *const hosts[], int count);
 void host_facts_parse(struct host_facts *ret, const char *host, const char *text);
@@ -52,8 +53,8 @@ void host_facts_free(struct host_facts facts[], int count);
 const struct host_volume *host_find_volume(const struct host_facts *facts, const char *path);
 const struct host_group *host_find_group(const struct host_facts *facts, const char *name);
 
-/* A snapshot that would go with the volume, or NULL. */
+/* Finds a snapshot that lvremove would remove together with the volume, or returns NULL. */
 const struct host_volume *host_find_snapshot(
-	const struct host_facts *facts, const struct host_volume *of);
+	const struct host_facts *facts, const struct host_volume *origin);
 
 #endif

@@ -29,7 +29,7 @@
 #include "remote/ssh.h"
 
 /* Timeouts in ms. */
-#define FOREVER    (1LL << 40)
+#define FOREVER_MS (1LL << 40)
 #define QUERY_MS   60000
 #define UNDO_MS    600000 /* a VM may have to stop */
 #define CONFIRM_MS 600000 /* after which the facts behind a plan are too old */
@@ -42,14 +42,14 @@
 struct plan_options plan_options;
 
 /* The write end of a pipe. A signal makes the pipe readable, which ends the running step. */
-static int alarm_end = -1;
+static int signal_pipe = -1;
 
-static void raise_alarm(int number)
+static void note_signal(int number)
 {
 	int saved = errno;
 
 	(void)number;
-	(void)!write(alarm_end, "", 1);
+	(void)!write(signal_pipe, "", 1);
 	errno = saved;
 }
 
@@ -98,7 +98,7 @@ static void report_line(void *subject, const char *line)
 /* Returns 0, or reports the first failure and returns -1. */
 static int run_step(struct plan *plan, struct plan_step *step, int stop)
 {
-	struct deadline deadline = deadline_in(FOREVER);
+	struct deadline deadline = deadline_in(FOREVER_MS);
 	struct progress progress = { .what = plan->subject, .since = deadline_now() };
 	struct lines lines[PLAN_HOSTS] = { 0 };
 	struct host_batch batch;
@@ -212,7 +212,7 @@ static void abort_plan(struct plan *plan, struct plan_step *last)
 		cli_report(plan->subject, "all is as it was before");
 }
 
-static void watch_signals(void (*handler)(int))
+static void set_signal_handler(void (*handler)(int))
 {
 	const struct sigaction action = { .sa_handler = handler, .sa_flags = SA_RESTART };
 
@@ -226,7 +226,7 @@ static void watch_signals(void (*handler)(int))
  * Only one command may change a subject at a time. It holds the lock on its own host, and checks
  * that the lock is free on the others. Returns a descriptor, or reports why not and returns -1.
  */
-static int take_lock(const struct plan *plan)
+static int acquire_lock(const struct plan *plan)
 {
 	struct deadline deadline = deadline_in(QUERY_MS);
 	char path[PATH_MAX];
@@ -269,24 +269,24 @@ enum exit_code plan_run(struct plan *plan)
 {
 	struct plan_step *step = plan->steps;
 	enum exit_code code = EXIT_OK;
-	auto_close int lock = take_lock(plan);
+	auto_close int lock = acquire_lock(plan);
 	int ends[2];
 
 	if (lock < 0)
 		return EXIT_REFUSED;
 	if (pipe2(ends, O_CLOEXEC) < 0)
 		return cli_error(errno, NULL, "nothing was done");
-	alarm_end = ends[1];
-	watch_signals(raise_alarm);
+	signal_pipe = ends[1];
+	set_signal_handler(note_signal);
 	while (step && run_step(plan, step, ends[0]) == 0)
 		step = step->next;
-	watch_signals(SIG_IGN);
+	set_signal_handler(SIG_IGN);
 	if (step) {
 		abort_plan(plan, step);
 		code = EXIT_PROBLEM;
 	}
 	ssh_disconnect(plan->self, plan->hosts);
-	watch_signals(SIG_DFL);
+	set_signal_handler(SIG_DFL);
 	close(ends[0]);
 	close(ends[1]);
 	return code;

@@ -54,7 +54,7 @@ static bool reply_has_begun(const struct job *job)
 	return job->matched == strlen(MARKER "\n");
 }
 
-static void take_output(void *data, const char *bytes, size_t size)
+static void receive_output(void *data, const char *bytes, size_t size)
 {
 	static const char marker[] = MARKER "\n";
 	struct job *job = data;
@@ -100,7 +100,7 @@ static int run_shell(struct job *job)
 		.argv = job->is_local ? sh : ssh,
 		.input = job->call->input,
 		.stop = job->call->stop,
-		.take = take_output,
+		.take = receive_output,
 		.data = job,
 	};
 	int r = program_find(job->is_local ? "sh" : "ssh", path);

@@ -20,7 +20,7 @@
 #define WATCHDOG_CLUSTER RELEVO_LIBEXEC "/watchdog-cluster"
 
 /* One host after the other, so that the cluster keeps its status and its fencing history. */
-static void plan_in_turn(
+static void plan_host_by_host(
 	struct plan *plan, const char *hosts, const char *action, const char *title)
 {
 	const struct words *names = words_split(hosts);
@@ -53,7 +53,7 @@ void watchdog_plan_suspend(
 	step->title = "maintenance mode begins: resources keep running";
 	step->no_rollback = true;
 	plan_add_step(plan, plan->self, WATCHDOG_CLUSTER " disarm");
-	plan_in_turn(plan, hosts, "stop-sbd", "stopping sbd if it runs");
+	plan_host_by_host(plan, hosts, "stop-sbd", "stopping sbd if it runs");
 }
 
 static void plan_settings(
@@ -78,7 +78,7 @@ void watchdog_plan_prepare(
 	watchdog_plan_quorumd(plan, change->conf, hosts);
 }
 
-/* Without the vote, the loss of one host would reset the other. */
+/* Without qnetd's vote, the loss of one host would reset the other. */
 static void plan_await_vote(struct plan *plan, const struct watchdog_change *change)
 {
 	if (corosync_conf_has_qdevice(change->conf))
@@ -94,27 +94,28 @@ void watchdog_plan_resume(struct plan *plan, const struct watchdog_change *chang
 		plan_add_step(plan, change->hosts, WATCHDOG_HOST " disable-quorumd");
 	if (corosync_conf_has_qdevice(change->conf)) {
 		plan_add_step(plan, change->hosts, "systemctl restart corosync-qdevice");
-		plan_in_turn(plan, change->hosts, "restart-corosync",
+		plan_host_by_host(plan, change->hosts, "restart-corosync",
 			"restarting corosync if wait_for_all has changed");
 	}
 	if (change->wanted) {
 		plan_await_vote(plan, change);
 		plan_settings(plan, change, change->hosts);
-		plan_in_turn(plan, change->hosts, "start-sbd", "restarting Pacemaker with sbd");
+		plan_host_by_host(
+			plan, change->hosts, "start-sbd", "restarting Pacemaker with sbd");
 	}
 	plan_add_step(plan, plan->self, WATCHDOG_CLUSTER " settle")->title =
 		"checking that no resource would move";
 }
 
-static void plan_fencing_timeout(struct plan *plan, const xmlNode *cib, long least_s)
+static void plan_fencing_timeout(struct plan *plan, const xmlNode *cib, long minimum_s)
 {
 	const char *name = fence_timeout_option(cib);
 	long ms = FENCE_TIMEOUT_MS;
 
 	value_duration(cib_property(cib, name), 1000, &ms);
-	if (ms < least_s * 1000)
+	if (ms < minimum_s * 1000)
 		plan_add_step(
-			plan, plan->self, "crm_attribute --name %s --update %lds", name, least_s);
+			plan, plan->self, "crm_attribute --name %s --update %lds", name, minimum_s);
 }
 
 static enum exit_code refuse_full_topology(void)
@@ -148,7 +149,7 @@ enum exit_code watchdog_plan_arm(
 	if (!levels)
 		return refuse_full_topology();
 	plan_await_vote(plan, change);
-	/* Pacemaker exits on a node without sbd as soon as the wait is set. */
+	/* Once stonith-watchdog-timeout is set, Pacemaker exits on a node without sbd. */
 	plan_add_step(plan, change->hosts, "relevo_check_sbd");
 	plan_add_step(plan, change->hosts, WATCHDOG_HOST " set SBD_DELAY_START=%ld",
 		change->timeouts.start_delay_s);

@@ -18,7 +18,7 @@
 
 #define WATCHDOG_HOST RELEVO_LIBEXEC "/watchdog-host"
 
-/* Watchdog fencing as it is to be. */
+/* The target state of watchdog fencing. */
 struct watchdog_change {
 	bool wanted;
 	struct watchdog_timeouts timeouts;
@@ -35,40 +35,42 @@ long watchdog_pending(const xmlNode *cib);
 /* The timeout that a cluster with watchdog fencing keeps across a change. */
 long watchdog_kept_timeout(const xmlNode *cib);
 
-/* Refuses in a maintenance mode of the administrator, which the change would end. */
+/* Refuses if the administrator has set maintenance mode, because the change would clear it. */
 enum exit_code watchdog_check_maintenance(const xmlNode *cib);
 
 /* Begins maintenance mode, and stops sbd on the hosts that are in the cluster now. */
 void watchdog_plan_suspend(
 	struct plan *plan, const struct watchdog_change *change, const char *hosts);
 
-/* For hosts on which the cluster has yet to start: sbd starts with it. */
+/* Configures sbd on hosts that have not started the cluster yet. sbd then starts with Corosync. */
 void watchdog_plan_prepare(
 	struct plan *plan, const struct watchdog_change *change, const char *hosts);
 
-/* Tells the sbd of each host, also one with disks, the host's name in the cluster. */
+/* Sets each host's node name in its sbd configuration. This also applies to sbd with disks. */
 void watchdog_plan_names(struct plan *plan, const char *hosts);
 
 /* Enables relevo-quorumd on these hosts if the cluster needs it. */
 void watchdog_plan_quorumd(struct plan *plan, const char *conf, const char *hosts);
 
-/* Restarts what must learn of the change, with sbd if it is wanted. corosync.conf is in place. */
+/*
+ * Restarts the affected daemons, with sbd if it is wanted. The new corosync.conf must be in place.
+ */
 void watchdog_plan_resume(struct plan *plan, const struct watchdog_change *change);
 
 /*
- * Has Pacemaker rely on the watchdogs. `cib` has all fence devices, and nothing of
- * watchdog_levels.h. Refuses a topology without a free level.
+ * Makes Pacemaker rely on the watchdogs. `cib` must contain all fence devices, and none of the
+ * levels that watchdog_levels.h writes. Refuses a fencing topology without a free level.
  */
 enum exit_code watchdog_plan_arm(
 	struct plan *plan, const struct watchdog_change *change, const xmlNode *cib);
 
-/* Writes only the levels again, so that they have a new fence device. `cib` is as above. */
+/* Rewrites only the fencing levels, to include a new fence device. `cib` is as above. */
 enum exit_code watchdog_plan_levels(struct plan *plan, const xmlNode *cib);
 
 /* Ends maintenance mode. */
 void watchdog_plan_end(struct plan *plan);
 
-/* After a plan with these steps has failed. */
+/* Warns that a failed plan may have left the cluster in maintenance mode. */
 void watchdog_warn_unfinished(void);
 
 #endif

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * relevo backup: copies the disks of a running guest as they are at one moment. libvirt lets qemu
- * serve them (the helper backup), and qemu-img copies them. A process of its own, the guard, cleans
- * up: it reads the phases from a pipe, whose end is the end of the backup's process.
+ * relevo backup: makes a point-in-time copy of a running VM's disks. The helper `backup` has
+ * libvirt export the disks from qemu, and qemu-img copies them. A separate process, the guard,
+ * cleans up. It reads the backup's phases from a pipe, which closes when the backup process exits.
  */
 #include <dirent.h>
 #include <errno.h>
@@ -37,60 +37,59 @@
 #include "verbs/subcommands.h"
 
 /*
- * The guard of a backup is a process that waits until the backup's own process has ended, however
- * that was (SIGKILL, too), and then ends libvirt's job and removes the unfinished files. Meanwhile
- * it ends the job before there is no room left for what the guest overwrites: qemu would then fail
- * the guest's writes (on-cbw-error of its blockdev-backup). And it thaws a guest whose agent has
- * not answered when it was to do so.
+ * The guard waits until the backup process has exited, even by SIGKILL, and then ends libvirt's job
+ * and removes the unfinished files. Meanwhile it ends the job before the scratch space for
+ * overwritten blocks is full, because qemu would then fail the VM's writes (on-cbw-error of
+ * blockdev-backup). It also thaws a VM whose guest agent did not answer the request to thaw.
  */
 
-/* How far the backup is: so much has to be cleaned up. */
+/* The phase of the backup determines what has to be cleaned up. */
 enum backup_phase {
-	BACKUP_FILES = 'f',  /* there is a folder */
-	BACKUP_FREEZE = 'z', /* the guest may be frozen, and libvirt has a job */
+	BACKUP_FILES = 'f',  /* the directory exists */
+	BACKUP_FREEZE = 'z', /* the VM may be frozen, and libvirt has a job */
 	BACKUP_READ = 'r',   /* libvirt has a job */
-	BACKUP_DONE = 'd',   /* nothing */
+	BACKUP_DONE = 'd',   /* nothing to clean up */
 };
 
-/* What both processes see. */
+/* Memory that both processes share. */
 struct backup_scratch {
-	char folder[PATH_MAX]; /* for what the guest overwrites */
-	volatile bool full;    /* the job was ended for that */
-	volatile bool frozen;  /* the guest may still be so while it is copied */
+	char directory[PATH_MAX]; /* holds the blocks that the VM overwrites */
+	volatile bool full;       /* the job was ended for lack of space */
+	volatile bool frozen;     /* the VM may still be frozen during the copy */
 };
 
 struct backup_guard {
 	const char *guest;
-	char folder[PATH_MAX]; /* that is not finished; others may be able to move it */
-	int target, inside;    /* the folder that has it, and itself */
-	int lock;              /* without which others take it for left behind */
+	char directory[PATH_MAX];    /* the unfinished backup; other users may be able to move it */
+	int target_fd, directory_fd; /* the parent directory, and that directory */
+	int lock; /* without it, other backups take the directory for a leftover */
 	struct backup_scratch *scratch;
 	enum backup_phase phase;
 	int pipe;
 	pid_t pid;
 };
 
-#define LOCK   ".lock"
-#define FOLDER (O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)
+#define LOCK            ".lock"
+#define DIRECTORY_FLAGS (O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)
 
-/* libvirt and a guest's agent may need some time, also to refuse. In ms. */
-#define END_TIMEOUT 60000
+/* libvirt and the guest agent may be slow, even to refuse. */
+#define END_TIMEOUT_MS 60000
 
-/* So many bytes stay free, or a tenth of a small file system; looked at every so many ms. */
-#define ROOM          (1ULL << 30)
-#define ROOM_INTERVAL 200
+/* Keep this many bytes free, or a tenth of a small file system. Check at this interval. */
+#define RESERVE_BYTES (1ULL << 30)
+#define POLL_MS       200
 
-/* Every how many looks a guest is thawed that may be frozen. */
-#define THAW_LOOKS 10
+/* Try to thaw a VM that may be frozen once in this many polls. */
+#define THAW_POLLS 10
 
 /*
- * Ends libvirt's reading of the guest. 0; -ENOENT, the guest does not run here any more; -ENODATA,
- * it had been ended by others; another -errno, and the reason in `ret`.
+ * Ends libvirt's backup job. Returns 0; -ENOENT if the VM no longer runs here; -ENODATA if someone
+ * else has ended the job; or another -errno and the reason in `ret`.
  */
 static int backup_guard_end_job(const char *guest, bool thaw, struct answer *ret)
 {
 	const char *fields[] = { "end", "qemu:///system", "", guest, thaw ? "thaw" : "", NULL };
-	struct deadline deadline = deadline_start(END_TIMEOUT);
+	struct deadline deadline = deadline_start(END_TIMEOUT_MS);
 	int r = helper_ask("backup", fields, NULL, &deadline, ret);
 
 	if (r < 0)
@@ -100,22 +99,22 @@ static int backup_guard_end_job(const char *guest, bool thaw, struct answer *ret
 						: 0;
 }
 
-static const char *name_of(const char *path)
+static const char *base_name(const char *path)
 {
 	return strrchr(path, '/') + 1;
 }
 
-/* Removes an open folder, which has that name if nobody has changed it, and what is in it. */
-static void remove_folder(int target, const char *name, int inside)
+/* Removes the files in an open directory, and then the directory, unless it was renamed. */
+static void remove_directory(int target_fd, const char *name, int directory_fd)
 {
-	DIR *folder = fdopendir(openat(inside, ".", FOLDER));
+	DIR *directory = fdopendir(openat(directory_fd, ".", DIRECTORY_FLAGS));
 	const struct dirent *entry;
 
-	while (folder && (entry = readdir(folder)))
-		unlinkat(inside, entry->d_name, 0); /* not the folders "." and ".." */
-	if (folder)
-		closedir(folder);
-	unlinkat(target, name, AT_REMOVEDIR);
+	while (directory && (entry = readdir(directory)))
+		unlinkat(directory_fd, entry->d_name, 0); /* fails harmlessly for "." and ".." */
+	if (directory)
+		closedir(directory);
+	unlinkat(target_fd, name, AT_REMOVEDIR);
 }
 
 static void clean_up(const struct backup_guard *guard)
@@ -127,10 +126,10 @@ static void clean_up(const struct backup_guard *guard)
 	if (guard->phase != BACKUP_FILES)
 		backup_guard_end_job(guard->guest,
 			guard->phase == BACKUP_FREEZE || guard->scratch->frozen, &answer);
-	remove_folder(guard->target, name_of(guard->folder), guard->inside);
+	remove_directory(guard->target_fd, base_name(guard->directory), guard->directory_fd);
 }
 
-/* A terminal's Ctrl-C and a service manager's SIGTERM are for the backup. */
+/* Ctrl-C and a service manager's SIGTERM are meant for the backup process, not for the guard. */
 static void ignore_signals(void)
 {
 	static const int ignored[] = { SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGPIPE };
@@ -139,63 +138,64 @@ static void ignore_signals(void)
 		signal(ignored[i], SIG_IGN);
 }
 
-/* Nobody must wait for the guard who reads what the backup prints. */
+/* A reader of the backup's output must not have to wait for the guard. */
 static void close_output(void)
 {
-	auto_close int nothing = open("/dev/null", O_RDWR | O_CLOEXEC);
+	auto_close int null_fd = open("/dev/null", O_RDWR | O_CLOEXEC);
 
-	for (int fd = 0; nothing >= 0 && fd < 3; fd++)
-		dup2(nothing, fd);
+	for (int fd = 0; null_fd >= 0 && fd < 3; fd++)
+		dup2(null_fd, fd);
 }
 
-/* True if less is free than a guest writes before its backup has ended. */
-static bool is_full(const char *folder)
+/* True if the free space is below the reserve, which the VM may use up while the job ends. */
+static bool is_full(const char *directory)
 {
-	struct statvfs room;
+	struct statvfs info;
 	unsigned long long reserve;
 
-	if (statvfs(folder, &room) < 0)
+	if (statvfs(directory, &info) < 0)
 		return false;
-	reserve = (unsigned long long)room.f_blocks * room.f_frsize / 10;
-	return (unsigned long long)room.f_bavail * room.f_frsize <
-	       (reserve < ROOM ? reserve : ROOM);
+	reserve = (unsigned long long)info.f_blocks * info.f_frsize / 10;
+	return (unsigned long long)info.f_bavail * info.f_frsize <
+	       (reserve < RESERVE_BYTES ? reserve : RESERVE_BYTES);
 }
 
-static void look_at_room(const struct backup_guard *guard)
+static void check_scratch_space(const struct backup_guard *guard)
 {
 	struct answer answer;
 
-	if (guard->phase != BACKUP_READ || guard->scratch->full || !is_full(guard->scratch->folder))
+	if (guard->phase != BACKUP_READ || guard->scratch->full ||
+		!is_full(guard->scratch->directory))
 		return;
 	guard->scratch->full = true;
 	backup_guard_end_job(guard->guest, false, &answer);
 }
 
-static void thaw(const struct backup_guard *guard)
+static void thaw_guest(const struct backup_guard *guard)
 {
 	const char *fields[] = { "thaw", "qemu:///system", "", guard->guest, NULL };
-	struct deadline deadline = deadline_start(END_TIMEOUT);
+	struct deadline deadline = deadline_start(END_TIMEOUT_MS);
 	struct answer answer;
 
 	if (helper_ask("backup", fields, NULL, &deadline, &answer) == 0)
 		guard->scratch->frozen = false;
 }
 
-static _Noreturn void keep_guard(struct backup_guard *guard, int from)
+static _Noreturn void run_guard(struct backup_guard *guard, int pipe_fd)
 {
-	struct pollfd polled = { .fd = from, .events = POLLIN };
-	int looks = 0;
+	struct pollfd polled = { .fd = pipe_fd, .events = POLLIN };
+	int polls = 0;
 	char phase;
 
 	setsid();
 	ignore_signals();
 	close_output();
 	for (;;) {
-		if (poll(&polled, 1, ROOM_INTERVAL) == 0) {
-			look_at_room(guard);
-			if (guard->scratch->frozen && ++looks % THAW_LOOKS == 0)
-				thaw(guard);
-		} else if (read(from, &phase, 1) == 1) {
+		if (poll(&polled, 1, POLL_MS) == 0) {
+			check_scratch_space(guard);
+			if (guard->scratch->frozen && ++polls % THAW_POLLS == 0)
+				thaw_guest(guard);
+		} else if (read(pipe_fd, &phase, 1) == 1) {
 			guard->phase = (enum backup_phase)phase;
 		} else {
 			break;
@@ -205,7 +205,6 @@ static _Noreturn void keep_guard(struct backup_guard *guard, int from)
 	_exit(0);
 }
 
-/* Starts the guard. 0 or -errno. */
 static int backup_guard_start(struct backup_guard *guard)
 {
 	int ends[2];
@@ -215,30 +214,30 @@ static int backup_guard_start(struct backup_guard *guard)
 		MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	if (guard->scratch == MAP_FAILED)
 		return -errno;
-	signal(SIGPIPE, SIG_IGN); /* a guard that was killed does not end the backup */
+	signal(SIGPIPE, SIG_IGN); /* the backup continues if the guard is killed */
 	if (pipe2(ends, O_CLOEXEC) < 0)
 		return -errno;
 	guard->pid = fork();
 	if (guard->pid == 0) {
 		close(ends[1]);
-		keep_guard(guard, ends[0]);
+		run_guard(guard, ends[0]);
 	}
 	close(ends[0]);
 	guard->pipe = ends[1];
 	return guard->pid < 0 ? -errno : 0;
 }
 
-/* The backup has come so far. */
-static void backup_guard_note(struct backup_guard *guard, enum backup_phase phase)
+/* Tells the guard about a new phase. */
+static void backup_guard_set_phase(struct backup_guard *guard, enum backup_phase phase)
 {
 	char byte = (char)phase;
 
 	guard->phase = phase;
 	if (write(guard->pipe, &byte, 1) < 0)
-		return; /* it was killed; backup_guard_end() sees that */
+		return; /* the guard was killed; backup_guard_end() notices that */
 }
 
-/* Cleans up what the last phase left, and waits until that is done. */
+/* Has the guard clean up after the last phase, and waits for it. */
 static void backup_guard_end(struct backup_guard *guard)
 {
 	int status = 0;
@@ -248,7 +247,7 @@ static void backup_guard_end(struct backup_guard *guard)
 		clean_up(guard);
 }
 
-/* GUEST-TIME.unfinished, where TIME has no '-': another guest may be called GUEST-2. */
+/* Matches GUEST-TIME.unfinished. TIME has no '-', because another VM may be called GUEST-2. */
 static bool is_leftover(const char *name, const char *guest)
 {
 	size_t length = strlen(guest);
@@ -260,94 +259,100 @@ static bool is_leftover(const char *name, const char *guest)
 }
 
 /*
- * Removes a folder of this name if it is a killed backup: it has a lock, which no process holds, as
- * no finished one has, and is of the same owner as those that this process makes.
+ * Removes the directory if a killed backup has left it: it has a lock file, which a finished backup
+ * does not; no process holds the lock; and it has the same owner as this process's own directory.
  */
 static void remove_leftover(const struct backup_guard *guard, const char *name)
 {
-	auto_close int inside = openat(guard->target, name, FOLDER), lock = -1;
-	struct stat its, ours;
+	auto_close int directory_fd = openat(guard->target_fd, name, DIRECTORY_FLAGS), lock = -1;
+	struct stat other, ours;
 
-	if (inside < 0 || fstat(inside, &its) < 0 || fstat(guard->inside, &ours) < 0 ||
-		its.st_uid != ours.st_uid)
+	if (directory_fd < 0 || fstat(directory_fd, &other) < 0 ||
+		fstat(guard->directory_fd, &ours) < 0 || other.st_uid != ours.st_uid)
 		return;
-	lock = openat(inside, LOCK, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
+	lock = openat(directory_fd, LOCK, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
 	if (lock >= 0 && flock(lock, LOCK_EX | LOCK_NB) == 0)
-		remove_folder(guard->target, name, inside);
+		remove_directory(guard->target_fd, name, directory_fd);
 	else if (lock < 0)
-		unlinkat(guard->target, name, AT_REMOVEDIR); /* it was killed at once */
+		unlinkat(guard->target_fd, name,
+			AT_REMOVEDIR); /* killed before it created the lock */
 }
 
 static void remove_leftovers(const struct backup_guard *guard)
 {
-	DIR *list = fdopendir(openat(guard->target, ".", FOLDER));
+	DIR *list = fdopendir(openat(guard->target_fd, ".", DIRECTORY_FLAGS));
 	const struct dirent *entry;
 
 	while (list && (entry = readdir(list)))
 		if (is_leftover(entry->d_name, guard->guest) &&
-			strcmp(entry->d_name, name_of(guard->folder)) != 0)
+			strcmp(entry->d_name, base_name(guard->directory)) != 0)
 			remove_leftover(guard, entry->d_name);
 	if (list)
 		closedir(list);
 }
 
 /*
- * Where others may write, the new folder may have become another one before it is open: what this
- * process makes in its own has the same owner, and there is no finished backup. On a file system of
- * the network the owner need not be this user.
+ * If other users may write to the parent, they may replace the new directory before it is opened.
+ * So check that the lock file just created has the directory's owner, and that the directory holds
+ * no finished backup. On a network file system the owner need not be this user.
  */
-static int check_folder(int inside, int lock)
+static int check_directory(int directory_fd, int lock)
 {
-	struct stat folder, file;
+	struct stat directory, file;
 
-	if (fstat(inside, &folder) < 0 || fstat(lock, &file) < 0)
+	if (fstat(directory_fd, &directory) < 0 || fstat(lock, &file) < 0)
 		return -errno;
-	return folder.st_uid == file.st_uid && faccessat(inside, IMAGE_SUMS, F_OK, 0) < 0 ? 0
-											  : -EPERM;
+	return directory.st_uid == file.st_uid && faccessat(directory_fd, IMAGE_SUMS, F_OK, 0) < 0
+		       ? 0
+		       : -EPERM;
 }
 
 /*
- * Makes and opens `folder`, and removes those beside it that a killed backup of this guest has
- * left. 0 or -errno.
+ * Creates and opens the directory, and removes those that killed backups of this VM have left next
+ * to it. Returns 0 or -errno.
  */
-static int backup_guard_make_folder(struct backup_guard *guard)
+static int backup_guard_make_directory(struct backup_guard *guard)
 {
-	const char *name = name_of(guard->folder);
+	const char *name = base_name(guard->directory);
 	int r;
 
-	if (mkdirat(guard->target, name, 0700) < 0)
+	if (mkdirat(guard->target_fd, name, 0700) < 0)
 		return -errno;
-	guard->inside = openat(guard->target, name, FOLDER);
-	if (guard->inside < 0)
+	guard->directory_fd = openat(guard->target_fd, name, DIRECTORY_FLAGS);
+	if (guard->directory_fd < 0)
 		return -errno;
-	guard->lock = openat(
-		guard->inside, LOCK, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
-	r = guard->lock < 0 ? -errno : check_folder(guard->inside, guard->lock);
+	guard->lock = openat(guard->directory_fd, LOCK,
+		O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
+	r = guard->lock < 0 ? -errno : check_directory(guard->directory_fd, guard->lock);
 	if (r < 0)
 		return r;
-	/* Some file systems of the network have no locks; what is left behind there stays. */
+	/* Some network file systems have no locks. Leftovers there are not removed. */
 	flock(guard->lock, LOCK_EX | LOCK_NB);
 	remove_leftovers(guard);
 	return 0;
 }
 
-/* Takes the end off the folder's name: from then on it is a backup, and its path `ret`. -errno. */
-static int backup_guard_finish_folder(struct backup_guard *guard, char ret[PATH_MAX])
+/*
+ * Removes the suffix of the directory, which completes the backup. Returns 0 and the path, or
+ * -errno.
+ */
+static int backup_guard_finish_directory(struct backup_guard *guard, char ret[PATH_MAX])
 {
-	snprintf(ret, PATH_MAX, "%.*s", (int)(strrchr(guard->folder, '.') - guard->folder),
-		guard->folder);
-	if (unlinkat(guard->inside, LOCK, 0) < 0 || fsync(guard->inside) < 0)
+	snprintf(ret, PATH_MAX, "%.*s", (int)(strrchr(guard->directory, '.') - guard->directory),
+		guard->directory);
+	if (unlinkat(guard->directory_fd, LOCK, 0) < 0 || fsync(guard->directory_fd) < 0)
 		return -errno;
-	if (renameat(guard->target, name_of(guard->folder), guard->target, name_of(ret)) < 0)
+	if (renameat(guard->target_fd, base_name(guard->directory), guard->target_fd,
+		    base_name(ret)) < 0)
 		return -errno;
-	backup_guard_note(guard, BACKUP_DONE);
-	return fsync(guard->target) < 0 ? -errno : 0;
+	backup_guard_set_phase(guard, BACKUP_DONE);
+	return fsync(guard->target_fd) < 0 ? -errno : 0;
 }
 
-/* What a freeze of the guest and the begin may take, in ms. */
-#define BEGIN_TIMEOUT 150000
+/* The time allowed to freeze the VM and begin the job. */
+#define BEGIN_TIMEOUT_MS 150000
 
-/* What the copying leaves to the guests: as nice(1). */
+/* The niceness of the copy, which leaves the CPU to the VMs. */
 #define NICE 10
 
 static struct {
@@ -386,18 +391,18 @@ static const struct param rows[] = {
 
 struct backup {
 	const char *guest;
-	char target[PATH_MAX - 64]; /* the folder for backups */
+	char target[PATH_MAX - 64]; /* the directory for backups */
 	struct backup_guard guard;
-	struct answer begun; /* what the helper says of the disks; its tabs become ends */
+	struct answer job; /* the helper's reply to "begin", with NULs in place of tabs */
 };
 
 /* The next "key=value" with this key after `at` (NULL: from the start); NULL after the last. */
 static const char *next_value(const struct backup *backup, const char *key, const char *at)
 {
-	const char *end = backup->begun.text + sizeof(backup->begun.text);
+	const char *end = backup->job.text + sizeof(backup->job.text);
 	size_t length = strlen(key);
 
-	for (at = at ? at + strlen(at) + 1 : backup->begun.text; at < end && *at;
+	for (at = at ? at + strlen(at) + 1 : backup->job.text; at < end && *at;
 		at += strlen(at) + 1)
 		if (strncmp(at, key, length) == 0 && at[length] == '=')
 			return at;
@@ -409,7 +414,7 @@ static const char *value_of(const char *item)
 	return item ? strchr(item, '=') + 1 : "";
 }
 
-/* Each item of the answer gets its own end, and the last one two. */
+/* Terminates each item of the answer with a NUL, and the last item with two. */
 static void split_answer(struct answer *answer)
 {
 	size_t length = strlen(answer->text);
@@ -420,36 +425,36 @@ static void split_answer(struct answer *answer)
 			*c = '\0';
 }
 
-static enum exit_code check_call(struct backup *backup, const char *folder)
+static enum exit_code check_arguments(struct backup *backup, const char *directory)
 {
 	const char *missing = image_missing_program();
-	int *target = &backup->guard.target;
+	int *target_fd = &backup->guard.target_fd;
 	char path[PATH_MAX + 1];
 
 	if (!*backup->guest || strchr(backup->guest, '/'))
 		return cli_error(
 			0, "virsh list shows the names", "'%s' is no guest's name", backup->guest);
-	if (!realpath(folder, path))
+	if (!realpath(directory, path))
 		return cli_error(errno, "create it, or mount what belongs there",
-			"cannot use the folder '%s'", folder);
+			"cannot use the folder '%s'", directory);
 	if (strlen(path) >= sizeof(backup->target))
-		return cli_error(ENAMETOOLONG, NULL, "cannot use the folder '%s'", folder);
+		return cli_error(ENAMETOOLONG, NULL, "cannot use the folder '%s'", directory);
 	strcpy(backup->target, path);
-	snprintf(path, sizeof(path), "%s/", folder);
-	*target = file_open(path, O_RDONLY | O_DIRECTORY, 0);
-	if (*target == -ENOTDIR)
-		return cli_error(ENOTDIR, NULL, "cannot use '%s'", folder);
-	if (*target < 0)
-		return cli_error(-*target, *target == -ELOOP ? FILE_LINK_HINT : NULL,
-			"cannot use the folder '%s'", folder);
-	if (faccessat(*target, ".", W_OK, 0) < 0)
-		return cli_error(errno, NULL, "cannot write to the folder '%s'", folder);
+	snprintf(path, sizeof(path), "%s/", directory);
+	*target_fd = file_open(path, O_RDONLY | O_DIRECTORY, 0);
+	if (*target_fd == -ENOTDIR)
+		return cli_error(ENOTDIR, NULL, "cannot use '%s'", directory);
+	if (*target_fd < 0)
+		return cli_error(-*target_fd, *target_fd == -ELOOP ? FILE_LINK_HINT : NULL,
+			"cannot use the folder '%s'", directory);
+	if (faccessat(*target_fd, ".", W_OK, 0) < 0)
+		return cli_error(errno, NULL, "cannot write to the folder '%s'", directory);
 	if (missing)
 		return cli_error(0, NULL, "there is no %s", missing);
 	return EXIT_OK;
 }
 
-/* Whether the guest runs here: before anything is created. */
+/* Checks that the VM runs here, before anything is created. */
 static enum exit_code check_guest(const struct backup *backup, const struct deadline *deadline)
 {
 	const char *fields[] = { "look", "qemu:///system", "", backup->guest, NULL };
@@ -466,11 +471,12 @@ static enum exit_code check_guest(const struct backup *backup, const struct dead
 	return EXIT_OK;
 }
 
-/* Sets the name of a new folder, GUEST-20261220T104230Z.unfinished. 0, or -EEXIST if it is taken.
+/*
+ * Names the directory like GUEST-20261220T104230Z.unfinished. Returns 0, or -EEXIST if it is taken.
  */
-static int name_folder(struct backup *backup)
+static int name_directory(struct backup *backup)
 {
-	char *name = backup->guard.folder, stamp[32];
+	char *name = backup->guard.directory, stamp[32];
 	time_t now = time(NULL);
 	struct tm parts;
 	int length;
@@ -486,21 +492,21 @@ static int name_folder(struct backup *backup)
 }
 
 /*
- * Creates the folder, and goes there: programs that are called write to it by names alone, whatever
- * others make of its path. 0 or -errno.
+ * Creates the directory and changes into it. Child processes then write by relative names, even if
+ * another user changes its path. Returns 0 or -errno.
  */
-static int make_folder(struct backup *backup)
+static int make_directory(struct backup *backup)
 {
 	int r;
 
-	while ((r = name_folder(backup)) == -EEXIST)
-		poll(NULL, 0, 100); /* the last backup is of this second */
+	while ((r = name_directory(backup)) == -EEXIST)
+		poll(NULL, 0, 100); /* the last backup began in the same second */
 	if (r == 0)
-		r = backup_guard_make_folder(&backup->guard);
-	return r == 0 && fchdir(backup->guard.inside) < 0 ? -errno : r;
+		r = backup_guard_make_directory(&backup->guard);
+	return r == 0 && fchdir(backup->guard.directory_fd) < 0 ? -errno : r;
 }
 
-static void say_what_it_is(const struct backup *backup)
+static void report_consistency(const struct backup *backup)
 {
 	const char *item = NULL;
 
@@ -523,33 +529,35 @@ static void say_what_it_is(const struct backup *backup)
 			backup->guest);
 }
 
-static enum exit_code begin(struct backup *backup)
+static enum exit_code begin_job(struct backup *backup)
 {
 	const char *fields[] = { "begin", "qemu:///system", "", backup->guest, ".",
 		options.scratch ? options.scratch : "", NULL };
-	struct deadline deadline = deadline_start(BEGIN_TIMEOUT);
+	struct deadline deadline = deadline_start(BEGIN_TIMEOUT_MS);
 	int r;
 
-	backup_guard_note(&backup->guard, BACKUP_FREEZE);
-	r = helper_ask("backup", fields, NULL, &deadline, &backup->begun);
-	if (r < 0 || !strchr(backup->begun.text, '=')) {
+	backup_guard_set_phase(&backup->guard, BACKUP_FREEZE);
+	r = helper_ask("backup", fields, NULL, &deadline, &backup->job);
+	if (r < 0 || !strchr(backup->job.text, '=')) {
 		cli_error(0, NULL, "cannot back up guest '%s': %s", backup->guest,
-			r < 0 ? backup->begun.text : "it has just stopped");
+			r < 0 ? backup->job.text : "it has just stopped");
 		return EXIT_PROBLEM;
 	}
-	split_answer(&backup->begun);
-	snprintf(backup->guard.scratch->folder, PATH_MAX, "%s",
+	split_answer(&backup->job);
+	snprintf(backup->guard.scratch->directory, PATH_MAX, "%s",
 		value_of(next_value(backup, "scratch", NULL)));
-	backup_guard_note(&backup->guard, BACKUP_READ);
+	backup_guard_set_phase(&backup->guard, BACKUP_READ);
 	backup->guard.scratch->frozen = next_value(backup, "hangs", NULL);
-	say_what_it_is(backup);
+	report_consistency(backup);
 	return EXIT_OK;
 }
 
-/* Why libvirt's job is not what it should be, or `words`: qemu's own do not say who has ended it.
+/*
+ * Explains why libvirt's job has failed, or returns `fallback`. qemu's message does not name the
+ * cause.
  */
-static const char *find_why(
-	const struct backup *backup, int r, const struct answer *answer, const char *words)
+static const char *explain_failure(
+	const struct backup *backup, int r, const struct answer *answer, const char *fallback)
 {
 	if (backup->guard.scratch->full)
 		return "what the guest has overwritten meanwhile takes too much room (name a folder with more of it by --scratch)";
@@ -557,10 +565,10 @@ static const char *find_why(
 		return "the guest was stopped, or has moved to another node";
 	if (r == -ENODATA)
 		return "it was ended by a migration of the guest, or by hand";
-	return r < 0 ? answer->text : words;
+	return r < 0 ? answer->text : fallback;
 }
 
-/* A guest that is being stopped outlives its job for a moment. */
+/* A VM that is being stopped outlives its job for a moment. */
 static bool is_gone_soon(const char *guest)
 {
 	struct answer answer;
@@ -569,7 +577,8 @@ static bool is_gone_soon(const char *guest)
 	return backup_guard_end_job(guest, false, &answer) == -ENOENT;
 }
 
-static enum exit_code give_up(const struct backup *backup, const char *disk, const char *words)
+static enum exit_code abort_copy(
+	const struct backup *backup, const char *disk, const char *fallback)
 {
 	struct answer answer;
 	int r = backup_guard_end_job(backup->guest, false, &answer);
@@ -577,11 +586,11 @@ static enum exit_code give_up(const struct backup *backup, const char *disk, con
 	if (r != -ENOENT && r != -ETIMEDOUT && is_gone_soon(backup->guest))
 		r = -ENOENT;
 	cli_error(0, NULL, "cannot copy disk '%s' of guest '%s': %s", disk, backup->guest,
-		find_why(backup, r, &answer, words));
+		explain_failure(backup, r, &answer, fallback));
 	return EXIT_PROBLEM;
 }
 
-/* The options of qemu-img know "," as their end; ",," is one in a value. */
+/* A comma ends an option of qemu-img, and ",," is a literal comma. */
 static void escape_commas(const char *text, char *ret, size_t size)
 {
 	size_t used = 0;
@@ -596,7 +605,7 @@ static void escape_commas(const char *text, char *ret, size_t size)
 
 static enum exit_code copy_disk(const struct backup *backup, const char *disk)
 {
-	char socket[PATH_MAX], from[PATH_MAX + 128], to[PATH_MAX + 64], rate[32], what[300],
+	char socket[PATH_MAX], from[PATH_MAX + 128], to[PATH_MAX + 64], rate[32], label[300],
 		type[64], why[REASON_MAX];
 	const char *arguments[16] = { "-W", "-m", "8", "-O", "qcow2" };
 	int count = 5;
@@ -607,7 +616,7 @@ static enum exit_code copy_disk(const struct backup *backup, const char *disk)
 	snprintf(to, sizeof(to), "./%s.qcow2", disk);
 	snprintf(rate, sizeof(rate), "%lld", options.rate);
 	snprintf(type, sizeof(type), "compression_type=%s", compressions[options.compress]);
-	snprintf(what, sizeof(what), "%s: disk %s", backup->guest, disk);
+	snprintf(label, sizeof(label), "%s: disk %s", backup->guest, disk);
 	if (options.rate) {
 		arguments[count++] = "-r";
 		arguments[count++] = rate;
@@ -620,12 +629,12 @@ static enum exit_code copy_disk(const struct backup *backup, const char *disk)
 	arguments[count++] = "--image-opts";
 	arguments[count++] = from;
 	arguments[count] = to;
-	return image_copy(what, arguments, why) == 0 ? EXIT_OK : give_up(backup, disk, why);
+	return image_copy(label, arguments, why) == 0 ? EXIT_OK : abort_copy(backup, disk, why);
 }
 
 static enum exit_code copy_disks(struct backup *backup)
 {
-	enum exit_code code = begin(backup);
+	enum exit_code code = begin_job(backup);
 	const char *item = NULL;
 	struct answer answer;
 	int r;
@@ -635,16 +644,16 @@ static enum exit_code copy_disks(struct backup *backup)
 		code = copy_disk(backup, value_of(item));
 	if (code != EXIT_OK)
 		return code;
-	/* Only libvirt knows whether all that was read was of one moment. */
+	/* Only libvirt knows whether the copy was consistent to its end. */
 	r = backup_guard_end_job(backup->guest, backup->guard.scratch->frozen, &answer);
 	if (r == 0 || r == -ENODATA)
 		return EXIT_OK;
 	cli_error(0, NULL, "the backup of guest '%s' is not whole: %s", backup->guest,
-		find_why(backup, r, &answer, ""));
+		explain_failure(backup, r, &answer, ""));
 	return EXIT_PROBLEM;
 }
 
-/* Brings the images to disk. 0 or -errno. */
+/* Flushes the images to disk. Returns 0 or -errno. */
 static int sync_images(const struct backup *backup)
 {
 	const char *item = NULL;
@@ -673,7 +682,7 @@ static enum exit_code take_backup(struct backup *backup)
 	if (r == 0)
 		r = image_write_sums(".", why);
 	if (r == 0)
-		r = backup_guard_finish_folder(&backup->guard, path);
+		r = backup_guard_finish_directory(&backup->guard, path);
 	if (r == 0) {
 		puts(path);
 		return EXIT_OK;
@@ -683,13 +692,13 @@ static enum exit_code take_backup(struct backup *backup)
 	return EXIT_PROBLEM;
 }
 
-static enum exit_code run(char *const operands[], const struct deadline *deadline)
+static enum exit_code run_backup(char *const operands[], const struct deadline *deadline)
 {
 	struct backup backup = { .guest = operands[0], .guard.guest = operands[0] };
 	struct deadline now = deadline_slice(deadline, 0);
-	auto_close int one = -1;
+	auto_close int lock = -1;
 	char name[300];
-	enum exit_code code = check_call(&backup, operands[1]);
+	enum exit_code code = check_arguments(&backup, operands[1]);
 	int r;
 
 	if (code == EXIT_OK)
@@ -697,15 +706,16 @@ static enum exit_code run(char *const operands[], const struct deadline *deadlin
 	if (code != EXIT_OK)
 		return code;
 	snprintf(name, sizeof(name), "backup-%s", backup.guest);
-	one = state_lock(name, &now);
-	if (one < 0)
-		return one == -ETIMEDOUT
+	lock = state_lock(name, &now);
+	if (lock < 0)
+		return lock == -ETIMEDOUT
 			       ? cli_error(0, NULL, "guest '%s' is being backed up already",
 					 backup.guest)
-			       : cli_error(-one, NULL, "cannot lock '" STATE_DIR "/%s.lock'", name);
-	r = make_folder(&backup);
+			       : cli_error(
+					 -lock, NULL, "cannot lock '" STATE_DIR "/%s.lock'", name);
+	r = make_directory(&backup);
 	if (r < 0)
-		return cli_error(-r, NULL, "cannot create '%s'", backup.guard.folder);
+		return cli_error(-r, NULL, "cannot create '%s'", backup.guard.directory);
 	r = backup_guard_start(&backup.guard);
 	if (r < 0)
 		return cli_error(-r, NULL, "cannot start a process");
@@ -722,5 +732,5 @@ const struct subcommand backup_subcommand = {
 	.summary = "Copy the disks of a guest that runs on this node",
 	.text = "The copy is of one moment. It is in a new folder in FOLDER, whose path is printed at the end, with an image for each disk, the guest's XML, UEFI variables and emulated TPM, and their checksums. What else the guest uses is named. The guest goes on meanwhile. If it has a guest agent, its file systems are frozen for that moment. If the guest is stopped or moves, the backup ends, and nothing is left of it. relevo restore brings it back.",
 	.options = rows,
-	.run = run,
+	.run = run_backup,
 };

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * leave: takes a host out of the cluster for good, with all that the others remember of it. It is
- * empty before, or off; each of its lines may be typed twice, so what was cut off goes on.
+ * relevo leave: removes a host from the cluster permanently, with everything that the other hosts
+ * have recorded about it. The host must be drained or off. Each step can be repeated, so the same
+ * command resumes an interrupted run.
  */
 #include <errno.h>
 #include <libxml/tree.h>
@@ -42,13 +43,13 @@
 #include "remote/watchdog_plan.h"
 #include "verbs/subcommands.h"
 
-#define REACH_MS   15000
-#define DEVICE_MAX 64
+#define SSH_TIMEOUT_MS 15000
+#define DEVICE_MAX     64
 
 /* The DRBD resources that a remaining host shares with the leaving host. */
 struct shared_resources {
 	struct words names;
-	struct words alone; /* the same, and those that lost their peer earlier */
+	struct words without_peer; /* the same, and those that lost their peer earlier */
 	struct commands test_edit,
 		edit; /* make the leaving host's replicas vacant in DRBD's files */
 };
@@ -57,19 +58,19 @@ struct leave {
 	const char *name;
 	char self[CLUSTER_NAME_MAX];
 	xmlDoc *cib, *monitor;
-	char *conf;       /* corosync.conf as it is here */
-	const char *rest; /* who stays, "a c" */
+	char *conf;            /* this host's corosync.conf */
+	const char *remaining; /* the remaining hosts, "a c" */
 	const char *host[PLAN_HOSTS];
 	struct shared_resources shared[PLAN_HOSTS];
 	int count;
-	struct corosync_node ring; /* its addresses */
-	char uname[256];           /* what it calls itself, if it was reached */
-	struct words bans;         /* XPaths of the fence-peer handler's constraints against it */
-	char site[PLACE_MAX];      /* one of them that has services, or "" */
-	bool online;               /* it is in the ring */
-	bool reached;              /* and lets root in */
-	bool is_vote;              /* it is no node, and gives the third vote by qnetd */
-	bool is_gone;      /* an interrupted call has removed it, and left the watchdog suspended */
+	struct corosync_node corosync_node; /* the leaving host's entry in corosync.conf */
+	char uname[256];                    /* its uname, if it is reachable */
+	struct words bans;           /* XPaths of the fence-peer handler's constraints against it */
+	char active_site[PLACE_MAX]; /* a remaining host that runs services, or "" */
+	bool online;                 /* the leaving host is a cluster member */
+	bool is_reachable;           /* root can log in to it */
+	bool is_qnetd;               /* it is no node, but the host of qnetd */
+	bool is_removed;   /* an interrupted run has removed it, and left the watchdog suspended */
 	bool has_watchdog; /* watchdog fencing is on, and is suspended meanwhile */
 	struct watchdog_change watchdog;
 	struct plan plan;
@@ -96,8 +97,10 @@ static const struct param rows[] = {
 	{ .more = common_options },
 };
 
-/* Whether it gives the third vote; corosync may still count that when its file has it no more. */
-static bool gives_vote(const struct leave *leave, const struct deadline *deadline)
+/*
+ * True if the leaving host runs qnetd. Corosync may still use it after corosync.conf has changed.
+ */
+static bool is_qnetd_host(const struct leave *leave, const struct deadline *deadline)
 {
 	static const char *const argv[] = { "corosync-cmapctl", "-g", "quorum.device.net.host",
 		NULL };
@@ -113,11 +116,11 @@ static bool gives_vote(const struct leave *leave, const struct deadline *deadlin
 	return host_name_equal(value, leave->name);
 }
 
-/* Who stays. All of them have to learn of it. */
-static enum exit_code find_rest(struct leave *leave, const struct deadline *deadline)
+/* Finds the remaining hosts. All must be online, because each has to learn of the change. */
+static enum exit_code find_remaining_hosts(struct leave *leave, const struct deadline *deadline)
 {
-	struct corosync_node ring[PLAN_HOSTS + 1];
-	int count = corosync_conf_hosts(leave->conf, ring, PLAN_HOSTS + 1);
+	struct corosync_node nodes[PLAN_HOSTS + 1];
+	int count = corosync_conf_hosts(leave->conf, nodes, PLAN_HOSTS + 1);
 	const xmlNode *node = monitor_find_node(leave->monitor, leave->name);
 	char hint[NAME_LIST_MAX] = "";
 	bool known;
@@ -125,63 +128,64 @@ static enum exit_code find_rest(struct leave *leave, const struct deadline *dead
 	if (node)
 		leave->name = xml_get(node, "name"); /* as the cluster spells it */
 	leave->online = xml_is(node, "online", "true");
-	leave->rest = "";
-	leave->is_vote = !node && gives_vote(leave, deadline);
-	known = node || leave->is_vote;
+	leave->remaining = "";
+	leave->is_qnetd = !node && is_qnetd_host(leave, deadline);
+	known = node || leave->is_qnetd;
 	if (count > PLAN_HOSTS)
 		return cli_error(0, NULL, "a cluster of more than %d hosts", PLAN_HOSTS);
-	corosync_nodes_name(ring, count, leave->cib);
+	corosync_nodes_name(nodes, count, leave->cib);
 	for (int i = 0; i < count; i++) {
-		name_list_add(hint, "there are ", ring[i].name);
-		known = known || host_name_equal(ring[i].name, leave->name);
+		name_list_add(hint, "there are ", nodes[i].name);
+		known = known || host_name_equal(nodes[i].name, leave->name);
 	}
-	leave->is_gone = !known && watchdog_pending(xmlDocGetRootElement(leave->cib)) >= 0;
-	if (!known && !leave->is_gone)
+	leave->is_removed = !known && watchdog_pending(xmlDocGetRootElement(leave->cib)) >= 0;
+	if (!known && !leave->is_removed)
 		return cli_error(0, hint, "the cluster knows no host '%s'", leave->name);
 	for (int i = 0; i < count; i++) {
-		if (!*ring[i].name)
+		if (!*nodes[i].name)
 			return cli_error(0, "give each node there its name, on all hosts",
 				"nothing was done: '" COROSYNC_CONF "' does not name its nodes");
-		if (host_name_equal(ring[i].name, leave->name)) {
-			leave->ring = ring[i];
+		if (host_name_equal(nodes[i].name, leave->name)) {
+			leave->corosync_node = nodes[i];
 			if (!node)
-				leave->name = leave->ring.name;
+				leave->name = leave->corosync_node.name;
 			continue;
 		}
-		if (!xml_is(monitor_find_node(leave->monitor, ring[i].name), "online", "true"))
+		if (!xml_is(monitor_find_node(leave->monitor, nodes[i].name), "online", "true"))
 			return cli_error(0, "start it; or take it out first",
 				"nothing was done: '%s' is off, and would not learn of it",
-				ring[i].name);
-		leave->host[leave->count++] = arena_printf("%s", ring[i].name);
-		leave->rest =
-			arena_printf("%s%s%s", leave->rest, *leave->rest ? " " : "", ring[i].name);
+				nodes[i].name);
+		leave->host[leave->count++] = arena_printf("%s", nodes[i].name);
+		leave->remaining = arena_printf(
+			"%s%s%s", leave->remaining, *leave->remaining ? " " : "", nodes[i].name);
 	}
 	return EXIT_OK;
 }
 
-/* What keeps it here */
+/* Checks */
 
-/* What runs there and not on others, too; or what nobody else could run. */
+/* Refuses while the host runs a resource other than a clone, or if one could run nowhere else. */
 static enum exit_code check_services(struct leave *leave, const struct deadline *deadline)
 {
 	const xmlNode *cib = xmlDocGetRootElement(leave->cib);
 	struct service_moves services;
 	char why[REASON_MAX];
-	xmlDoc *view;
+	xmlDoc *reply;
 
-	if (scheduler_ask(NULL, NULL, deadline, &view, why) < 0)
+	if (scheduler_ask(NULL, NULL, deadline, &reply, why) < 0)
 		return cli_error(0, NULL, "%s", why);
-	service_moves_begin(view, &services);
+	service_moves_begin(reply, &services);
 	for (int i = 0; i < services.count; i++) {
 		const struct service_move *service = &services.each[i];
 		const xmlNode *primitive = cib_find_primitive(cib, service->id);
-		bool others = !primitive;
+		bool has_other_node = !primitive;
 
 		if (service->kind == MOVE_CLONE)
 			continue;
 		for (int j = 0; j < leave->count; j++)
-			others = others || constraints_allow(primitive, leave->host[j]);
-		if (!others)
+			has_other_node =
+				has_other_node || constraints_allow(primitive, leave->host[j]);
+		if (!has_other_node)
 			return cli_error(0,
 				"let another one run it (crm configure edit), or relevo remove it",
 				"nothing was done: '%s' could run nowhere without '%s'",
@@ -190,38 +194,42 @@ static enum exit_code check_services(struct leave *leave, const struct deadline 
 			return cli_error(0, arena_printf("relevo drain %s", leave->name),
 				"nothing was done: '%s' runs on '%s'", service->id, leave->name);
 		if (*service->home)
-			snprintf(leave->site, sizeof(leave->site), "%s", service->home);
+			snprintf(leave->active_site, sizeof(leave->active_site), "%s",
+				service->home);
 	}
 	free(services.each);
-	xmlFreeDoc(view);
+	xmlFreeDoc(reply);
 	return EXIT_OK;
 }
 
-/* True for the half of the one that leaves, which DRBD may know by another name. */
-static bool is_leaving(const struct leave *leave, const xmlNode *half)
+/* True for the replica of the leaving host, which DRBD may know by another name. */
+static bool is_leaving(const struct leave *leave, const xmlNode *replica)
 {
-	const char *name = xml_get(half, "name");
+	const char *name = xml_get(replica, "name");
 
-	for (int i = 0; i < leave->ring.links; i++)
-		if (xml_has_text(xml_child(half, "address"), leave->ring.address[i]))
+	for (int i = 0; i < leave->corosync_node.links; i++)
+		if (xml_has_text(xml_child(replica, "address"), leave->corosync_node.address[i]))
 			return true;
-	return host_name_matches(name, leave->name) || xml_is(half, "name", leave->uname);
+	return host_name_matches(name, leave->name) || xml_is(replica, "name", leave->uname);
 }
 
-/* Notes the constraint of DRBD's handler, and refuses if the host has gone on alone by it. */
-static enum exit_code check_ban(struct leave *leave, const char *mirror)
+/*
+ * Records the fence-peer handler's constraint for deletion. Refuses if the constraint shows that
+ * the leaving host has the newest data.
+ */
+static enum exit_code check_fence_constraint(struct leave *leave, const char *mirror)
 {
 	const xmlNode *cib = xmlDocGetRootElement(leave->cib);
 	const char *id = "";
 
-	cib_each_primitive (one, cib)
-		if (cib_is_agent(one, mirror_agents) &&
-			strcmp(cib_parameter(one, "drbd_resource"), mirror) == 0)
+	cib_each_primitive (primitive, cib)
+		if (cib_is_agent(primitive, mirror_agents) &&
+			strcmp(cib_parameter(primitive, "drbd_resource"), mirror) == 0)
 			id = arena_printf("drbd-fence-by-handler-%s-%s", mirror,
-				xml_get(cib_clone(one), "id"));
+				xml_get(cib_clone(primitive), "id"));
 	xml_each (ban, xml_child(cib_configuration(cib), "constraints"), "rsc_location")
-		xml_each (keeper, xml_child(ban, "rule"), "expression")
-			if (xml_is(ban, "id", id) && xml_is(keeper, "value", leave->name))
+		xml_each (expression, xml_child(ban, "rule"), "expression")
+			if (xml_is(ban, "id", id) && xml_is(expression, "value", leave->name))
 				return cli_error(0,
 					arena_printf(
 						"let it connect first; only if they are lost: crm configure delete %s",
@@ -233,48 +241,48 @@ static enum exit_code check_ban(struct leave *leave, const char *mirror)
 	return EXIT_OK;
 }
 
-/* A mirror in the files of a host that stays. */
+/* Checks one DRBD resource in the configuration of a remaining host. */
 static enum exit_code check_mirror(
 	struct leave *leave, const struct host_facts facts[], int host, const xmlNode *resource)
 {
 	const char *name = arena_printf("%s", xml_get(resource, "name"));
 	struct shared_resources *shared = &leave->shared[host];
 	const xmlNode *leaving = NULL;
-	bool is_here = false, stays = false, is_alone = false;
+	bool has_local_replica = false, has_remaining_replica = false, has_vacant_peer = false;
 	int count = 0;
 
-	xml_each (half, resource, "host") {
+	xml_each (replica, resource, "host") {
 		bool is_staying = false;
 
 		for (int i = 0; i < leave->count; i++)
-			is_staying |= xml_is(half, "name", facts[i].name);
-		if (!is_staying && is_leaving(leave, half))
-			leaving = half;
-		stays |= is_staying;
-		is_here |= xml_is(half, "name", facts[host].name);
-		is_alone |= xml_is(half, "name", DRBD_VACANT_HOST);
+			is_staying |= xml_is(replica, "name", facts[i].name);
+		if (!is_staying && is_leaving(leave, replica))
+			leaving = replica;
+		has_remaining_replica |= is_staying;
+		has_local_replica |= xml_is(replica, "name", facts[host].name);
+		has_vacant_peer |= xml_is(replica, "name", DRBD_VACANT_HOST);
 		count++;
 	}
-	if (leaving && !stays)
+	if (leaving && !has_remaining_replica)
 		return cli_error(0, "relevo remove takes a guest away",
 			"nothing was done: mirror '%s' has a half on '%s', and none on a host that stays",
 			name, leave->name);
-	if (leaving && is_here && (count != 2 || atoi(facts[host].module) >= 9))
+	if (leaving && has_local_replica && (count != 2 || atoi(facts[host].module) >= 9))
 		return cli_error(0,
 			arena_printf(
 				"on the others: take it out of that file, drbdadm adjust %s, drbdsetup forget-peer %s NODE-ID",
 				name, name),
 			"nothing was done: mirror '%s' of DRBD 9 has a part on '%s'", name,
 			leave->name);
-	if (!is_here || !(leaving || is_alone))
+	if (!has_local_replica || !(leaving || has_vacant_peer))
 		return EXIT_OK;
-	words_add(&shared->alone, name);
+	words_add(&shared->without_peer, name);
 	if (leaving) {
 		words_add(&shared->names, name);
 		shell_append(&shared->test_edit, drbd_replace_peer(leaving, NULL, NULL, true));
 		shell_append(&shared->edit, drbd_replace_peer(leaving, NULL, NULL, false));
 	}
-	return check_ban(leave, name);
+	return check_fence_constraint(leave, name);
 }
 
 /* The command that fails unless all shared resources are UpToDate on a remaining host. */
@@ -287,8 +295,8 @@ static struct commands uptodate_check(const struct leave *leave, int host)
 static enum exit_code check_uptodate(const struct leave *leave, int host)
 {
 	char why[REASON_MAX];
-	auto_free char *reply = host_run(
-		leave->self, leave->host[host], uptodate_check(leave, host), 4L * REACH_MS, why);
+	auto_free char *reply = host_run(leave->self, leave->host[host],
+		uptodate_check(leave, host), 4L * SSH_TIMEOUT_MS, why);
 
 	if (reply)
 		return EXIT_OK;
@@ -296,7 +304,7 @@ static enum exit_code check_uptodate(const struct leave *leave, int host)
 		"nothing was done: on %s: %s", leave->host[host], why);
 }
 
-/* The halves that stay are the only ones afterwards. */
+/* The remaining replicas must be UpToDate, because they will be the only ones. */
 static enum exit_code check_mirrors(struct leave *leave)
 {
 	struct host_facts facts[PLAN_HOSTS] = { 0 };
@@ -315,14 +323,14 @@ static enum exit_code check_mirrors(struct leave *leave)
 	return code;
 }
 
-/* Refuses what would cost the others a service, their quorum, or data. */
-static enum exit_code check(struct leave *leave, const struct deadline *deadline)
+/* Refuses if the remaining hosts would lose a service, their quorum, or data. */
+static enum exit_code check_cluster(struct leave *leave, const struct deadline *deadline)
 {
 	struct health_problems problems = { .count = 0 };
 	const xmlNode *node = monitor_find_node(leave->monitor, leave->name),
 		      *drained = drain_next_constraint(leave->cib, NULL);
 
-	if (leave->is_vote)
+	if (leave->is_qnetd)
 		return EXIT_OK;
 	if (node && !leave->online && !xml_is(node, "unclean", "false"))
 		return cli_error(0, arena_printf("stonith_admin --fence %s", leave->name),
@@ -338,73 +346,77 @@ static enum exit_code check(struct leave *leave, const struct deadline *deadline
 }
 
 /*
- * True if it would have quorum alone when it boots as it was: qnetd gives it the vote that the last
- * other host no longer asks for. It would fence that one then. By ffsplit that is one vote, which
- * is not enough where several stay.
+ * True if the host could gain quorum alone if it booted with its old configuration. qnetd would
+ * give it the vote that the last remaining host no longer requests, and it would then fence that
+ * host. With ffsplit that is one vote, which is not enough if several hosts remain.
  */
-static bool may_win(const struct leave *leave)
+static bool may_gain_quorum(const struct leave *leave)
 {
 	char value[256];
 
-	if (leave->is_vote || !corosync_conf_has_qdevice(leave->conf))
+	if (leave->is_qnetd || !corosync_conf_has_qdevice(leave->conf))
 		return false;
 	corosync_conf_get(leave->conf, "quorum.device.net.algorithm", value);
 	return leave->count == 1 || strcmp(value, "ffsplit") != 0;
 }
 
-/* Whether root gets in there; without that the host has to be off. */
-static enum exit_code reach(struct leave *leave)
+/* Tests whether root can log in to the host. If not, the host must be off. */
+static enum exit_code probe_leaving_host(struct leave *leave)
 {
-	struct deadline deadline = deadline_in(REACH_MS);
+	struct deadline deadline = deadline_in(SSH_TIMEOUT_MS);
 	struct host_call call = { .host = leave->name, .commands = shell_command("uname -n") };
 
 	host_call_all(leave->self, &call, 1, &deadline);
-	leave->reached = call.status == 0;
-	if (leave->reached)
+	leave->is_reachable = call.status == 0;
+	if (leave->is_reachable)
 		sscanf(call.text, "%255s", leave->uname);
 	free(call.text);
-	if (leave->online && !leave->reached)
+	if (leave->online && !leave->is_reachable)
 		return cli_error(0, NULL, "nothing was done: %s", call.why);
-	if (!leave->reached && !is_wiped && may_win(leave))
+	if (!leave->is_reachable && !is_wiped && may_gain_quorum(leave))
 		return cli_error(0, "wipe or unplug its disks, then --is-wiped",
 			"nothing was done: '%s' is off; if it boots as it was, the third vote lets it switch off %s",
-			leave->name, leave->rest);
+			leave->name, leave->remaining);
 	return EXIT_OK;
 }
 
 static enum exit_code check_host(struct leave *leave, const struct deadline *deadline)
 {
-	enum exit_code code = check(leave, deadline);
+	enum exit_code code = check_cluster(leave, deadline);
 
 	if (code == EXIT_OK)
-		code = reach(leave);
-	return code == EXIT_OK && !leave->is_vote ? check_mirrors(leave) : code;
+		code = probe_leaving_host(leave);
+	return code == EXIT_OK && !leave->is_qnetd ? check_mirrors(leave) : code;
 }
 
-/* corosync.conf for the hosts that stay. A last host needs no third vote. */
-static const char *write_ring(struct leave *leave)
+/* Builds corosync.conf for the remaining hosts. A single host needs no quorum device. */
+static const char *write_corosync_conf(struct leave *leave)
 {
 	char *conf = strdup(leave->conf);
-	const char *kept;
+	const char *copy;
 
 	if (leave->has_watchdog)
 		conf = watchdog_remove_from_corosync(conf);
-	conf = corosync_conf_remove(conf, *leave->ring.name ? leave->ring.name : leave->name);
-	if (leave->ring.number) /* it may have no name there */
-		conf = corosync_conf_remove_number(conf, leave->ring.number);
-	if (leave->count == 1 || leave->is_vote)
+	conf = corosync_conf_remove(
+		conf, *leave->corosync_node.name ? leave->corosync_node.name : leave->name);
+	if (leave->corosync_node.number) /* its entry may have no name */
+		conf = corosync_conf_remove_number(conf, leave->corosync_node.number);
+	if (leave->count == 1 || leave->is_qnetd)
 		conf = corosync_conf_cut(conf, "quorum.device");
 	leave->watchdog.timeouts =
 		watchdog_timeouts(watchdog_kept_timeout(xmlDocGetRootElement(leave->cib)), conf);
 	if (leave->watchdog.wanted)
 		conf = watchdog_add_to_corosync(conf, &leave->watchdog.timeouts);
 	conf = corosync_conf_finish(conf);
-	kept = arena_printf("%s", conf);
+	copy = arena_printf("%s", conf);
 	free(conf);
-	return kept;
+	return copy;
 }
 
-/* Decides what becomes of watchdog fencing, and refuses what would reset or expose a host. */
+/*
+ * Decides whether watchdog fencing stays, and refuses a change that would reset a host or leave one
+ * without fencing.
+ */
 static enum exit_code check_watchdog(struct leave *leave)
 {
 	const xmlNode *cib = xmlDocGetRootElement(leave->cib), *idle;
@@ -412,8 +424,8 @@ static enum exit_code check_watchdog(struct leave *leave)
 
 	leave->has_watchdog = pending >= 0 || fence_is_diskless(cib);
 	leave->watchdog.wanted = leave->has_watchdog && pending != 0 && !no_watchdog;
-	leave->watchdog.hosts = leave->rest;
-	leave->watchdog.conf = write_ring(leave);
+	leave->watchdog.hosts = leave->remaining;
+	leave->watchdog.conf = write_corosync_conf(leave);
 	if (!leave->has_watchdog)
 		return EXIT_OK;
 	if (leave->watchdog.wanted && !watchdog_suits_quorum(leave->watchdog.conf))
@@ -426,7 +438,7 @@ static enum exit_code check_watchdog(struct leave *leave)
 				"add a fence device first, or replace the host by relevo join",
 				"nothing was done: only its watchdog can fence '%s'",
 				leave->host[i]);
-	watchdog_levels_remove(leave->cib); /* as the cluster will have it */
+	watchdog_levels_remove(leave->cib); /* as the CIB will be by then */
 	return watchdog_check_maintenance(cib);
 }
 
@@ -443,7 +455,7 @@ static struct plan_step *add_step(struct leave *leave, const char *hosts, struct
 
 static void plan_leaving_host(struct leave *leave)
 {
-	if (!leave->reached)
+	if (!leave->is_reachable)
 		return;
 	add_step(leave, leave->name, shell_command("relevo_forget_cluster"))->title =
 		"it leaves the ring";
@@ -485,9 +497,9 @@ static void plan_mirrors(struct leave *leave)
 			shell_append(&step->run, shared->edit);
 			step->title = "its halves of the mirrors are given up";
 		}
-		if (shared->alone.count)
+		if (shared->without_peer.count)
 			add_step(leave, leave->host[i],
-				shell_command("relevo_drbd_adjust %p", &shared->alone));
+				shell_command("relevo_drbd_adjust %p", &shared->without_peer));
 	}
 }
 
@@ -504,11 +516,11 @@ static void plan_corosync(struct leave *leave)
 	/* While the watchdog is suspended, maintenance mode keeps the services running. */
 	if (corosync_conf_has_qdevice(leave->conf) && !leave->has_watchdog)
 		add_step(leave, leave->self, shell_command("relevo_freeze_without_quorum"));
-	if (leave->is_vote && leave->count > 1)
-		add_step(leave, leave->rest, stop_qdevice);
-	add_step(leave, leave->rest, shell_command("relevo_write_file " COROSYNC_CONF ".new"))
+	if (leave->is_qnetd && leave->count > 1)
+		add_step(leave, leave->remaining, stop_qdevice);
+	add_step(leave, leave->remaining, shell_command("relevo_write_file " COROSYNC_CONF ".new"))
 		->input = leave->watchdog.conf;
-	add_step(leave, leave->rest, shell_command("mv " COROSYNC_CONF ".new " COROSYNC_CONF));
+	add_step(leave, leave->remaining, shell_command("mv " COROSYNC_CONF ".new " COROSYNC_CONF));
 	add_step(leave, leave->self, shell_command("corosync-cfgtool -R"))->title =
 		"the others forget it";
 	if (leave->count == 1)
@@ -516,8 +528,8 @@ static void plan_corosync(struct leave *leave)
 	add_step(leave, leave->self, shell_command("relevo_restore_quorum_policy"));
 }
 
-/* Takes the host out of a device's list: "a b c", or as a map "a:1;b:2,3;c:4". */
-static void plan_list(
+/* Removes the host from a fence device's list, "a b c", or from its map, "a:1;b:2,3;c:4". */
+static void plan_host_list(
 	struct leave *leave, const xmlNode *device, const char *name, const char *separators)
 {
 	const char *list = cib_parameter(device, name), *kept = "";
@@ -539,48 +551,53 @@ static void plan_list(
 				xml_get(device, "id"), name, kept));
 }
 
-/* True if the device is for this host, and for no other one. */
-static bool is_own(const struct leave *leave, const xmlNode *device, const char *name)
+/* True if the device fences this host and no other. */
+static bool fences_only(const struct leave *leave, const xmlNode *device, const char *name)
 {
-	bool others =
+	bool fences_others =
 		!host_name_equal(name, leave->name) && fence_device_is_for(device, leave->name);
 
 	for (int i = 0; i < leave->count; i++)
-		others = others || (!host_name_equal(leave->host[i], name) &&
-					   fence_device_is_for(device, leave->host[i]));
-	return fence_device_is_for(device, name) && !others;
+		fences_others =
+			fences_others || (!host_name_equal(leave->host[i], name) &&
+						 fence_device_is_for(device, leave->host[i]));
+	return fence_device_is_for(device, name) && !fences_others;
 }
 
 /*
- * Two hosts without a third vote fence each other when they lose sight: the one with services gets
- * a head start, unless somebody has seen to that.
+ * Two nodes without a quorum device fence each other when they lose contact. Delays the fencing of
+ * the node that runs services, unless a delay is already configured.
  */
-static void plan_delay(struct leave *leave)
+static void plan_fencing_delay(struct leave *leave)
 {
 	const xmlNode *cib = xmlDocGetRootElement(leave->cib), *device = NULL, *found = NULL;
-	const char *site = *leave->site ? leave->site : leave->self;
-	bool own;
+	const char *site = *leave->active_site ? leave->active_site : leave->self;
+	bool is_exclusive;
 
-	if (leave->count != 2 || (!leave->is_vote && corosync_conf_has_qdevice(leave->conf)) ||
+	if (leave->count != 2 || (!leave->is_qnetd && corosync_conf_has_qdevice(leave->conf)) ||
 		*cib_property(cib, "priority-fencing-delay"))
 		return;
 	while ((device = fence_device_next(cib, device))) {
 		if (*cib_parameter(device, "pcmk_delay_base") ||
 			*cib_parameter(device, "pcmk_delay_max"))
 			return;
-		if (fence_device_is_for(device, site) && (!found || is_own(leave, device, site)))
+		if (fence_device_is_for(device, site) &&
+			(!found || fences_only(leave, device, site)))
 			found = device;
 	}
 	if (!found)
 		return;
-	own = is_own(leave, found, site);
+	is_exclusive = fences_only(leave, found, site);
 	add_step(leave, leave->self,
 		shell_command("crm_resource --resource %s --set-parameter %s --parameter-value 5s",
-			xml_get(found, "id"), own ? "pcmk_delay_base" : "pcmk_delay_max"));
+			xml_get(found, "id"), is_exclusive ? "pcmk_delay_base" : "pcmk_delay_max"));
 }
 
-/* Its fence devices go, and others no longer name it. False: it has been told why not. */
-static bool plan_devices(struct leave *leave)
+/*
+ * Deletes the host's own fence devices, and removes it from the lists of shared devices. Reports a
+ * failure, and returns false.
+ */
+static bool plan_fence_devices(struct leave *leave)
 {
 	const xmlNode *cib = xmlDocGetRootElement(leave->cib), *device = NULL;
 	const char *ids[DEVICE_MAX + 1] = { NULL };
@@ -589,14 +606,14 @@ static bool plan_devices(struct leave *leave)
 	int count = 0;
 
 	while ((device = fence_device_next(cib, device))) {
-		if (is_own(leave, device, leave->name) && count < DEVICE_MAX) {
+		if (fences_only(leave, device, leave->name) && count < DEVICE_MAX) {
 			ids[count++] = xml_get(device, "id");
 			continue;
 		}
-		plan_list(leave, device, "pcmk_host_list", " ,;\t");
-		plan_list(leave, device, "pcmk_host_map", " ;\t");
+		plan_host_list(leave, device, "pcmk_host_list", " ,;\t");
+		plan_host_list(leave, device, "pcmk_host_map", " ;\t");
 	}
-	plan_delay(leave);
+	plan_fencing_delay(leave);
 	if (!count)
 		return true;
 	patch = cib_removal_patch(cib, ids, why);
@@ -646,9 +663,9 @@ static void plan_removal(struct leave *leave)
 	const char *name = leave->name;
 
 	plan_constraints(leave);
-	add_step(leave, leave->rest,
+	add_step(leave, leave->remaining,
 		shell_command("relevo_remove_unused_password /etc/relevo/bmc-%s", name));
-	add_step(leave, leave->rest, shell_command("relevo_ringd_forget %s", name));
+	add_step(leave, leave->remaining, shell_command("relevo_ringd_forget %s", name));
 	/* Remove the node last, because a repeated command looks it up in the CIB. */
 	add_step(leave, leave->self, shell_command("relevo_forget_node %s", name))->shows_output =
 		true;
@@ -656,26 +673,26 @@ static void plan_removal(struct leave *leave)
 
 static bool make_plan(struct leave *leave)
 {
-	if (leave->is_gone) {
-		watchdog_plan_suspend(&leave->plan, &leave->watchdog, leave->rest);
+	if (leave->is_removed) {
+		watchdog_plan_suspend(&leave->plan, &leave->watchdog, leave->remaining);
 		return plan_watchdog(leave);
 	}
-	if (!leave->is_vote) {
+	if (!leave->is_qnetd) {
 		plan_prechecks(leave);
 		plan_leaving_host(leave);
 		plan_mirrors(leave);
 	}
 	if (leave->has_watchdog)
-		watchdog_plan_suspend(&leave->plan, &leave->watchdog, leave->rest);
+		watchdog_plan_suspend(&leave->plan, &leave->watchdog, leave->remaining);
 	plan_corosync(leave);
-	if (!plan_devices(leave))
+	if (!plan_fence_devices(leave))
 		return false;
-	if (!leave->is_vote)
+	if (!leave->is_qnetd)
 		plan_removal(leave);
 	return plan_watchdog(leave);
 }
 
-static void describe(const struct leave *leave)
+static void describe_plan(const struct leave *leave)
 {
 	printf("%s leaves the cluster for good. ", leave->name);
 	for (int i = 0; i < leave->count; i++)
@@ -699,11 +716,11 @@ static void describe(const struct leave *leave)
 	if (leave->has_watchdog)
 		printf("Watchdog fencing %s. Pacemaker restarts on each host; resources keep running.\n",
 			leave->watchdog.wanted ? "is suspended meanwhile" : "is removed");
-	if (!leave->reached && !leave->is_vote && !leave->is_gone)
+	if (!leave->is_reachable && !leave->is_qnetd && !leave->is_removed)
 		printf("It is off, and must not boot again with its disks as they are.\n");
 }
 
-static enum exit_code read_all(struct leave *leave, const struct deadline *deadline)
+static enum exit_code read_cluster(struct leave *leave, const struct deadline *deadline)
 {
 	char why[REASON_MAX];
 	int r;
@@ -718,7 +735,7 @@ static enum exit_code read_all(struct leave *leave, const struct deadline *deadl
 	return leave->conf ? EXIT_OK : cli_error(errno, NULL, "cannot read '" COROSYNC_CONF "'");
 }
 
-static enum exit_code run(char *const operands[], const struct deadline *deadline)
+static enum exit_code run_leave(char *const operands[], const struct deadline *deadline)
 {
 	static struct leave leave;
 	enum exit_code code;
@@ -727,24 +744,24 @@ static enum exit_code run(char *const operands[], const struct deadline *deadlin
 		return cli_error(0, "unset CIB_file CIB_shadow",
 			"it needs the running cluster, and pacemaker's tools are set to a file");
 	leave.name = operands[0];
-	code = read_all(&leave, deadline);
+	code = read_cluster(&leave, deadline);
 	leave.plan = (struct plan){ .subject = "cluster", .self = leave.self };
 	if (code == EXIT_OK)
-		code = find_rest(&leave, deadline);
-	if (code == EXIT_OK && !leave.is_gone)
+		code = find_remaining_hosts(&leave, deadline);
+	if (code == EXIT_OK && !leave.is_removed)
 		code = check_host(&leave, deadline);
 	if (code == EXIT_OK)
 		code = check_watchdog(&leave);
-	leave.plan.hosts = leave.rest;
+	leave.plan.hosts = leave.remaining;
 	if (code == EXIT_OK && !make_plan(&leave))
 		code = EXIT_REFUSED;
 	if (code == EXIT_OK) {
 		if (!plan_options.print)
-			describe(&leave);
+			describe_plan(&leave);
 		code = plan_execute(&leave.plan);
 		if (code == EXIT_OK && !plan_options.print)
 			cli_report("cluster", "%s has left%s", leave.name,
-				leave.is_vote ? "" : ". Its disks still have the cluster's keys");
+				leave.is_qnetd ? "" : ". Its disks still have the cluster's keys");
 		if (code == EXIT_PROBLEM && leave.has_watchdog)
 			watchdog_warn_unfinished();
 	}
@@ -762,5 +779,5 @@ const struct subcommand leave_subcommand = {
 	.summary = "Take a host out of the cluster for good",
 	.text = "The host is empty (relevo drain) or off. The others forget it: the ring, pacemaker's node with its constraints and fence devices, and ringd. A mirror that had a half there goes on with the other one, which must be UpToDate, until relevo join gives it a new host. The host of corosync-qnetd leaves, too, by the name or address that corosync.conf has. Type it on a host that stays. Before that it says what will be, and asks. After an interruption the same command goes on.",
 	.options = rows,
-	.run = run,
+	.run = run_leave,
 };

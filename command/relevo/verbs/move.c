@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * move: has a service run on another node from now on, or all at their homes. What draws it there
- * is a lease as a drill's, so no constraint stays behind that would move it again after a failure.
+ * relevo move: moves a service to another node, or all services to their preferred nodes. It uses
+ * timed constraints, so no constraint stays behind that would move the service again after a
+ * failure.
  */
 #include <errno.h>
 #include <libxml/tree.h>
@@ -35,10 +36,10 @@
 #include "relocate/timed_constraints.h"
 #include "verbs/subcommands.h"
 
-#define LOOK_MS 2000
+#define POLL_MS 2000
 
-/* So much more stickiness than its home draws is advised. */
-#define STICKY 100
+/* The suggested resource-stickiness exceeds the preferred node's score by this much. */
+#define STICKINESS_MARGIN 100
 
 static struct {
 	bool home, yes;
@@ -72,15 +73,15 @@ static const struct param rows[] = {
 };
 
 struct move {
-	const char *name, *node; /* as they were typed, or NULL */
-	struct cluster_query look;
-	int *goal; /* for each service of the picture its node; -1: it stays */
-	int count; /* of those that go */
+	const char *name, *node; /* as the user gave them, or NULL */
+	struct cluster_query query;
+	int *target; /* the target node of each service in `query`; -1: it stays */
+	int count;   /* of the services that move */
 
-	struct relocation_record record; /* its services are aimed at their goals */
+	struct relocation_record record; /* `home` of its services is their target */
 	struct relocation run;
-	struct service_moves during; /* what the cluster will do to each */
-	char *plan;                  /* ... in words */
+	struct service_moves predicted; /* what the cluster will do to each service */
+	char *description;              /* the same as text */
 };
 
 static bool is_movable(const struct cluster_service *service)
@@ -89,56 +90,55 @@ static bool is_movable(const struct cluster_service *service)
 }
 
 /* A node that is joining is worth waiting for. */
-static bool may_serve(const struct cluster_state *picture, int node)
+static bool is_available_node(const struct cluster_state *state, int node)
 {
-	return picture->node[node].state == NODE_ONLINE ||
-	       picture->node[node].state == NODE_JOINING;
+	return state->node[node].state == NODE_ONLINE || state->node[node].state == NODE_JOINING;
 }
 
-/* The node that was named, or the service's home; -1: there is none. */
-static int find_goal(const struct move *move, const struct cluster_service *service)
+/* The node that the user named, or else the service's preferred node; -1 if there is none. */
+static int find_target(const struct move *move, const struct cluster_service *service)
 {
 	const char *name = move->node ? move->node : service->home;
 
-	return name ? cluster_node_number(&move->look.picture, name) : -1;
+	return name ? cluster_node_number(&move->query.picture, name) : -1;
 }
 
 static enum exit_code refuse_node(const struct move *move)
 {
-	const struct cluster_state *picture = &move->look.picture;
+	const struct cluster_state *state = &move->query.picture;
 	char hint[NAME_LIST_MAX] = "";
 
-	for (int i = 0; i < picture->nodes; i++)
-		name_list_add(hint, "there are ", picture->node[i].name);
+	for (int i = 0; i < state->nodes; i++)
+		name_list_add(hint, "there are ", state->node[i].name);
 	return cli_error(0, hint, "'%s' is no node", move->node);
 }
 
-/* The service, or a mirror below it, if that may not run on the node; else NULL. */
+/* Names the service or its DRBD resource if that is banned from the node; otherwise NULL. */
 static const char *find_banned(
-	const struct cluster_state *picture, const struct cluster_service *service, int node)
+	const struct cluster_state *state, const struct cluster_service *service, int node)
 {
-	const char *name = picture->node[node].name;
+	const char *name = state->node[node].name;
 
 	for (int i = 0; i < service->mirrors; i++) {
-		const struct cluster_service *own =
-			&picture->service[picture->mirror[service->mirror[i]].service];
+		const struct cluster_service *clone =
+			&state->service[state->mirror[service->mirror[i]].service];
 
-		if (constraints_forbid(own->resource, name))
-			return own->name;
+		if (constraints_forbid(clone->resource, name))
+			return clone->name;
 	}
 	return constraints_forbid(service->resource, name) ? service->name : NULL;
 }
 
 static enum exit_code choose_named(struct move *move, int number)
 {
-	const struct cluster_state *picture = &move->look.picture;
-	const struct cluster_service *service = &picture->service[number];
-	int goal = find_goal(move, service);
+	const struct cluster_state *state = &move->query.picture;
+	const struct cluster_service *service = &state->service[number];
+	int target = find_target(move, service);
 
 	if (!is_movable(service))
 		return cli_error(0, "relevo drain NODE empties one",
 			"'%s' runs on several nodes at once", service->name);
-	if (goal < 0)
+	if (target < 0)
 		return move->node
 			       ? refuse_node(move)
 			       : cli_error(0, "name a node in place of --home",
@@ -146,68 +146,68 @@ static enum exit_code choose_named(struct move *move, int number)
 					 service->name);
 	if (!service->on || service->lost)
 		return cli_error(0, "relevo status says why", "'%s' does not run", service->name);
-	if (service->on >> goal & 1)
+	if (service->on >> target & 1)
 		return EXIT_OK;
 	if (!service->managed)
 		return cli_error(0, "end the maintenance first",
 			"'%s' is not managed by the cluster", service->name);
-	if (find_banned(picture, service, goal))
+	if (find_banned(state, service, target))
 		return cli_error(0, "crm_resource --constraints --resource NAME lists why",
-			"'%s' may not run on '%s'", find_banned(picture, service, goal),
-			picture->node[goal].name);
-	if (!may_serve(picture, goal))
+			"'%s' may not run on '%s'", find_banned(state, service, target),
+			state->node[target].name);
+	if (!is_available_node(state, target))
 		return cli_error(0, NULL, "not now: '%s' is not online (%s)",
-			picture->node[goal].name, node_state_name(picture->node[goal].state));
-	move->goal[number] = goal;
+			state->node[target].name, node_state_name(state->node[target].state));
+	move->target[number] = target;
 	move->count++;
 	return EXIT_OK;
 }
 
 static enum exit_code choose_one(struct move *move)
 {
-	const struct cluster_state *picture = &move->look.picture;
+	const struct cluster_state *state = &move->query.picture;
 	char hint[NAME_LIST_MAX] = "";
 
-	for (int i = 0; i < picture->services; i++) {
-		if (cib_has(picture->service[i].resource, move->name))
+	for (int i = 0; i < state->services; i++) {
+		if (cib_has(state->service[i].resource, move->name))
 			return choose_named(move, i);
-		if (is_movable(&picture->service[i]))
-			name_list_add(hint, "there are ", picture->service[i].name);
+		if (is_movable(&state->service[i]))
+			name_list_add(hint, "there are ", state->service[i].name);
 	}
 	return cli_error(0, *hint ? hint : NULL, "'%s' is no service", move->name);
 }
 
 static void choose_all(struct move *move)
 {
-	const struct cluster_state *picture = &move->look.picture;
+	const struct cluster_state *state = &move->query.picture;
 
-	for (int i = 0; i < picture->services; i++) {
-		int goal = service_failback_node(picture, &picture->service[i]);
+	for (int i = 0; i < state->services; i++) {
+		int target = service_failback_node(state, &state->service[i]);
 
-		if (goal >= 0 && may_serve(picture, goal)) {
-			move->goal[i] = goal;
+		if (target >= 0 && is_available_node(state, target)) {
+			move->target[i] = target;
 			move->count++;
 		}
 	}
 }
 
-/* Names those that cannot go home. Their number. */
-static int tell_left_out(const struct move *move)
+/* Reports the services that cannot fail back, and returns their number. */
+static int report_skipped(const struct move *move)
 {
-	const struct cluster_state *picture = &move->look.picture;
+	const struct cluster_state *state = &move->query.picture;
 	int count = 0;
 
-	for (int i = 0; i < picture->services && !move->name; i++) {
-		const struct cluster_service *service = &picture->service[i];
-		int home = service_failback_node(picture, service);
+	for (int i = 0; i < state->services && !move->name; i++) {
+		const struct cluster_service *service = &state->service[i];
+		int home = service_failback_node(state, service);
 
 		if (service->home && service->wanted && !service->away &&
 			(!service->on || service->lost))
 			cli_error(0, "relevo status says why", "'%s' does not run", service->name);
-		else if (home >= 0 && move->goal[i] < 0)
+		else if (home >= 0 && move->target[i] < 0)
 			cli_error(0, "type this again when it is",
 				"'%s' stays: its home '%s' is not online, but %s", service->name,
-				service->home, node_state_name(picture->node[home].state));
+				service->home, node_state_name(state->node[home].state));
 		else
 			continue;
 		count++;
@@ -215,243 +215,248 @@ static int tell_left_out(const struct move *move)
 	return count;
 }
 
-/* What others have asked of the cluster comes first. */
-static enum exit_code guard(const struct cluster_state *picture)
+/* Refuses without quorum, and while a drain, a drill or another move is in progress. */
+static enum exit_code check_cluster(const struct cluster_state *state)
 {
-	const xmlNode *drained = drain_next_constraint(picture->cib->doc, NULL);
-	long left = (long)(timed_constraints_expiry(picture->cib->doc) - time(NULL));
+	const xmlNode *drained = drain_next_constraint(state->cib->doc, NULL);
+	long busy_s = (long)(timed_constraints_expiry(state->cib->doc) - time(NULL));
 
-	if (!picture->quorate)
+	if (!state->quorate)
 		return cli_error(0, NULL, "not now: the cluster has no quorum");
 	if (drained)
 		return cli_error(0, "relevo drain NODE --end brings its services back",
 			"not now: '%s' is drained", xml_get(drained, "node"));
-	if (left > 0)
-		return cli_error(0, NULL, RELOCATE_BUSY, left);
+	if (busy_s > 0)
+		return cli_error(0, NULL, RELOCATE_BUSY, busy_s);
 	return EXIT_OK;
 }
 
-/* Looks at the cluster anew, and finds what has to go where. */
-static enum exit_code choose(struct move *move)
+/* Reads the cluster's state again, and chooses the target of each service. */
+static enum exit_code choose_targets(struct move *move)
 {
 	struct deadline deadline = deadline_in(cli_options.timeout);
-	const struct cluster_state *picture = &move->look.picture;
+	const struct cluster_state *state = &move->query.picture;
 	enum exit_code code = EXIT_OK;
 	char why[REASON_MAX];
 	int r;
 
-	cluster_query_free(&move->look);
-	r = cluster_query_run(&move->look, &deadline, why);
+	cluster_query_free(&move->query);
+	r = cluster_query_run(&move->query, &deadline, why);
 	if (r < 0)
 		return cli_error(0, cluster_hint(r), "%s", why);
-	free(move->goal);
-	move->goal = malloc(((size_t)picture->services + 1) * sizeof(*move->goal));
-	if (!move->goal)
+	free(move->target);
+	move->target = malloc(((size_t)state->services + 1) * sizeof(*move->target));
+	if (!move->target)
 		return cli_error(ENOMEM, NULL, "cannot look at the cluster");
-	for (int i = 0; i < picture->services; i++)
-		move->goal[i] = -1;
+	for (int i = 0; i < state->services; i++)
+		move->target[i] = -1;
 	move->count = 0;
 	if (move->name)
 		code = choose_one(move);
 	else
 		choose_all(move);
-	return code == EXIT_OK && move->count ? guard(picture) : code;
+	return code == EXIT_OK && move->count ? check_cluster(state) : code;
 }
 
-/* Of several the last one here counts. */
-enum lack { LACK_NONE, LACK_FAULT, LACK_RESYNC, LACK_SPLIT };
+/* In ascending order of precedence. */
+enum move_delay { DELAY_NONE, DELAY_FAULT, DELAY_RESYNC, DELAY_SPLIT_BRAIN };
 
-/* Says what a mirror of the service lacks on the node. */
-static enum lack find_lack(const struct cluster_state *picture,
-	const struct cluster_service *service, int node, char words[REASON_MAX])
+/* Finds why the node, or one of the service's replicas on it, is not ready. */
+static enum move_delay find_service_delay(const struct cluster_state *state,
+	const struct cluster_service *service, int node, char reason[REASON_MAX])
 {
-	if (picture->node[node].state != NODE_ONLINE) {
-		snprintf(words, REASON_MAX, "%.60s is joining the cluster",
-			picture->node[node].name);
-		return LACK_FAULT;
+	if (state->node[node].state != NODE_ONLINE) {
+		snprintf(
+			reason, REASON_MAX, "%.60s is joining the cluster", state->node[node].name);
+		return DELAY_FAULT;
 	}
 	for (int i = 0; i < service->mirrors; i++) {
-		int mirror = service->mirror[i], only = last_good_replica(picture, mirror);
-		const char *resync = replica_resync_progress(picture, mirror);
-		struct replica_state replica = replica_state(picture, mirror, node);
+		int mirror = service->mirror[i], last_good = last_good_replica(state, mirror);
+		const char *resync = replica_resync_progress(state, mirror);
+		struct replica_state replica = replica_state(state, mirror, node);
 
 		if (resync)
 			snprintf(replica.problem, sizeof(replica.problem), "is %.*s synchronised",
 				(int)strcspn(resync, " "), resync);
-		else if (!replica.blocks_failover && only >= 0 && only != node)
+		else if (!replica.blocks_failover && last_good >= 0 && last_good != node)
 			snprintf(replica.problem, sizeof(replica.problem), "is not up to date");
 		else if (!replica.blocks_failover)
 			continue;
-		snprintf(words, REASON_MAX, "mirror %.60s on %.60s %.200s",
-			picture->mirror[mirror].resource, picture->node[node].name,
-			replica.problem);
+		snprintf(reason, REASON_MAX, "mirror %.60s on %.60s %.200s",
+			state->mirror[mirror].resource, state->node[node].name, replica.problem);
 		if (resync)
-			return LACK_RESYNC;
-		return replica.is_split_brain ? LACK_SPLIT : LACK_FAULT;
+			return DELAY_RESYNC;
+		return replica.is_split_brain ? DELAY_SPLIT_BRAIN : DELAY_FAULT;
 	}
-	return LACK_NONE;
+	return DELAY_NONE;
 }
 
-/* What keeps the services from moving now. */
-static enum lack find_delay(const struct move *move, char words[REASON_MAX])
+/* Finds why the services cannot move now. */
+static enum move_delay find_delay(const struct move *move, char reason[REASON_MAX])
 {
-	const struct cluster_state *picture = &move->look.picture;
-	enum lack found = LACK_NONE;
+	const struct cluster_state *state = &move->query.picture;
+	enum move_delay found = DELAY_NONE;
 
-	for (int i = 0; i < picture->services; i++) {
-		char own[REASON_MAX];
-		enum lack lack = move->goal[i] < 0 ? LACK_NONE
-						   : find_lack(picture, &picture->service[i],
-							     move->goal[i], own);
+	for (int i = 0; i < state->services; i++) {
+		char service_reason[REASON_MAX];
+		enum move_delay delay = move->target[i] < 0
+						? DELAY_NONE
+						: find_service_delay(state, &state->service[i],
+							  move->target[i], service_reason);
 
-		if (lack > found) {
-			found = lack;
-			memcpy(words, own, sizeof(own));
+		if (delay > found) {
+			found = delay;
+			memcpy(reason, service_reason, sizeof(service_reason));
 		}
 	}
 	if (found || scheduler_is_idle(move->record.services.document))
 		return found;
-	snprintf(words, REASON_MAX, "the cluster is at work");
-	return LACK_FAULT;
+	snprintf(reason, REASON_MAX, "the cluster is at work");
+	return DELAY_FAULT;
 }
 
-/* Asks the scheduler, and notes in `ret` where all is and what it would do. For
- * service_moves_free(). */
-static int foresee(xmlDoc *cib, struct service_moves *ret, char why[REASON_MAX])
+/*
+ * Records the present and predicted place of each service. The caller calls service_moves_free().
+ */
+static int predict_moves(xmlDoc *cib, struct service_moves *ret, char why[REASON_MAX])
 {
 	struct deadline deadline = deadline_in(cli_options.timeout);
-	xmlDoc *view = NULL;
-	int r = scheduler_ask(cib, NULL, &deadline, &view, why);
+	xmlDoc *reply = NULL;
+	int r = scheduler_ask(cib, NULL, &deadline, &reply, why);
 
 	if (r < 0)
 		return r;
 	service_moves_free(ret);
-	service_moves_begin(view, ret);
-	service_moves_predict(ret, view);
+	service_moves_begin(reply, ret);
+	service_moves_predict(ret, reply);
 	return 0;
 }
 
 /*
- * Until the services can move, or none has to. A resync may take hours, all else has --limit.
- * Nothing has changed meanwhile, so any signal may end this.
+ * Waits until the services can move, or none has to. A resync may take hours; every other wait is
+ * limited by --limit. Nothing has been changed yet, so a signal may end the process.
  */
-static enum exit_code await(struct move *move)
+static enum exit_code await_readiness(struct move *move)
 {
-	char words[REASON_MAX], said[REASON_MAX] = "";
+	char reason[REASON_MAX], reported[REASON_MAX] = "";
 	long long end = deadline_now() + options.limit;
 	enum exit_code code;
 
-	/* What is restarting now may be away from home afterwards. */
-	while ((code = choose(move)) == EXIT_OK && (move->count || !move->name)) {
-		int r = foresee(NULL, &move->record.services, words);
-		enum lack lack = r < 0 ? LACK_FAULT : find_delay(move, words);
+	/* A service that is restarting now may end up away from its preferred node. */
+	while ((code = choose_targets(move)) == EXIT_OK && (move->count || !move->name)) {
+		int r = predict_moves(NULL, &move->record.services, reason);
+		enum move_delay delay = r < 0 ? DELAY_FAULT : find_delay(move, reason);
 
-		if (!lack)
+		if (!delay)
 			break;
-		if (lack == LACK_RESYNC)
+		if (delay == DELAY_RESYNC)
 			end = deadline_now() + options.limit;
-		if (lack == LACK_SPLIT || deadline_now() > end)
+		if (delay == DELAY_SPLIT_BRAIN || deadline_now() > end)
 			return cli_error(
-				0, "relevo status says more", "nothing was moved: %s", words);
-		if (!*said)
+				0, "relevo status says more", "nothing was moved: %s", reason);
+		if (!*reported)
 			cli_print_line(stdout,
 				"Services move once the cluster is at rest, and their mirrors "
 				"have caught up. Until then Ctrl-C changes nothing.");
-		if (strcmp(words, said) != 0)
-			cli_print_line(stdout, "Waiting: %s", words);
-		memcpy(said, words, sizeof(said));
-		poll(NULL, 0, LOOK_MS);
+		if (strcmp(reason, reported) != 0)
+			cli_print_line(stdout, "Waiting: %s", reason);
+		memcpy(reported, reason, sizeof(reported));
+		poll(NULL, 0, POLL_MS);
 	}
 	return code;
 }
 
-/* The node that a service of the scheduler's view has to go to, or NULL. */
-static const char *goal_of(const struct move *move, const struct service_move *service)
+/* The target node of a service in the scheduler's reply, or NULL. */
+static const char *find_target_name(const struct move *move, const struct service_move *service)
 {
-	const struct cluster_state *picture = &move->look.picture;
+	const struct cluster_state *state = &move->query.picture;
 
-	for (int i = 0; i < picture->services && service->kind != MOVE_CLONE; i++)
-		if (move->goal[i] >= 0 && strcmp(picture->service[i].name, service->top) == 0)
-			return picture->node[move->goal[i]].name;
+	for (int i = 0; i < state->services && service->kind != MOVE_CLONE; i++)
+		if (move->target[i] >= 0 && strcmp(state->service[i].name, service->top) == 0)
+			return state->node[move->target[i]].name;
 	return NULL;
 }
 
-/* For the lease, which leads each service that has a change to its `home`. */
-static void aim(const struct move *move, struct service_moves *services)
+/*
+ * The timed constraints move each service that has a change to its `home`, so set that to the
+ * target.
+ */
+static void set_targets(const struct move *move, struct service_moves *services)
 {
 	for (int i = 0; i < services->count; i++) {
 		struct service_move *service = &services->each[i];
-		const char *goal = *service->home ? goal_of(move, service) : NULL;
+		const char *target = *service->home ? find_target_name(move, service) : NULL;
 
-		service->change = goal ? MOVE_RESTART : MOVE_NONE;
-		if (goal)
-			snprintf(service->home, sizeof(service->home), "%s", goal);
+		service->change = target ? MOVE_RESTART : MOVE_NONE;
+		if (target)
+			snprintf(service->home, sizeof(service->home), "%s", target);
 	}
 }
 
-static bool misses(const struct service_move *service, const char *goal)
+static bool misses_target(const struct service_move *service, const char *target)
 {
-	return *service->home && strcmp(service->home, goal) != 0;
+	return *service->home && strcmp(service->home, target) != 0;
 }
 
 /*
- * Why a service would not get to its goal, or not stay there. What draws it away is its home, or
- * pacemaker's wish to spread all over the nodes.
+ * Explains why a service would not reach its target or stay there. It is drawn away by its
+ * preferred node, or by Pacemaker's balancing of resources across the nodes.
  */
-static enum exit_code refuse_goal(
-	const struct move *move, const struct service_move *service, const char *goal)
+static enum exit_code refuse_target(
+	const struct move *move, const struct service_move *service, const char *target)
 {
-	const xmlNode *primitive = cib_find_primitive(move->look.picture.cib, service->id);
+	const xmlNode *primitive = cib_find_primitive(move->query.picture.cib, service->id);
 	long score = primitive ? constraints_home_score(primitive) : 0;
 	char hint[REASON_MAX];
 
-	if (score + STICKY >= CIB_INFINITY && strcmp(constraints_home(primitive), goal) != 0)
+	if (score + STICKINESS_MARGIN >= CIB_INFINITY &&
+		strcmp(constraints_home(primitive), target) != 0)
 		return cli_error(0, "give its location constraint a lower score",
 			"'%s' cannot stay on '%s': nothing outweighs its wish for '%s'",
-			service->top, goal, constraints_home(primitive));
-	if (misses(service, goal))
+			service->top, target, constraints_home(primitive));
+	if (misses_target(service, target))
 		return cli_error(0,
 			"crm_resource --clear --resource NAME ends an earlier move; "
 			"crm_simulate --live-check --show-scores has other reasons",
-			"the cluster would not take '%s' to '%s'", service->top, goal);
+			"the cluster would not take '%s' to '%s'", service->top, target);
 	snprintf(hint, sizeof(hint),
 		"this holds it: crm_resource --resource %s --meta --set-parameter resource-stickiness --parameter-value %ld",
-		service->top, score + STICKY);
+		service->top, score + STICKINESS_MARGIN);
 	return cli_error(0, hint,
 		"'%s' would leave '%s' again at once: its resource-stickiness is too low",
-		service->top, goal);
+		service->top, target);
 }
 
-/* `after` is the cluster when the lease has done its work, and is gone. */
+/* `after` is the predicted state once the move is complete and its constraints are removed. */
 static enum exit_code check_outcome(const struct move *move, const struct service_moves *after)
 {
 	for (int i = 0; i < after->count; i++) {
 		const struct service_move *service = &after->each[i];
-		const char *goal = goal_of(move, service);
+		const char *target = find_target_name(move, service);
 
-		if (goal && (misses(service, goal) || service->change != MOVE_NONE))
-			return refuse_goal(move, service, goal);
+		if (target && (misses_target(service, target) || service->change != MOVE_NONE))
+			return refuse_target(move, service, target);
 	}
 	return EXIT_OK;
 }
 
-/* A live migration needs both halves of each mirror, and a guest that is well. */
-static void describe_doubt(
-	const struct cluster_state *picture, const struct service_move *live, FILE *to)
+/* A live migration needs both replicas of each DRBD resource, and a VM that is not degraded. */
+static void describe_migration_risk(
+	const struct cluster_state *state, const struct service_move *live, FILE *to)
 {
-	int node = cluster_node_number(picture, live->home);
-	char words[REASON_MAX] = "it is degraded";
+	int node = cluster_node_number(state, live->home);
+	char reason[REASON_MAX] = "it is degraded";
 
-	for (int i = 0; i < picture->services && node >= 0; i++) {
-		const struct cluster_service *service = &picture->service[i];
+	for (int i = 0; i < state->services && node >= 0; i++) {
+		const struct cluster_service *service = &state->service[i];
 
 		if (strcmp(service->name, live->top) == 0 &&
-			(find_lack(picture, service, node, words) || service->degraded))
-			cli_print_line(to, "    or it stops and starts, as %s", words);
+			(find_service_delay(state, service, node, reason) || service->degraded))
+			cli_print_line(to, "    or it stops and starts, as %s", reason);
 	}
 }
 
-static void describe(const struct move *move, const struct service_moves *services, FILE *to)
+static void describe_moves(const struct move *move, const struct service_moves *services, FILE *to)
 {
 	for (int i = 0; i < services->count; i++) {
 		const struct service_move *service = &services->each[i];
@@ -461,57 +466,60 @@ static void describe(const struct move *move, const struct service_moves *servic
 		else if (service->change != MOVE_PARTLY)
 			move_describe(service, to);
 		if (service->change == MOVE_LIVE)
-			describe_doubt(&move->look.picture, service, to);
+			describe_migration_risk(&move->query.picture, service, to);
 	}
 }
 
-/* Finds out what the cluster would do for the lease, and after it. */
+/* Predicts what the cluster will do with the constraints, and after their removal. */
 static enum exit_code make_plan(struct move *move)
 {
 	struct deadline deadline = deadline_in(cli_options.timeout);
-	xmlDoc *cib = xmlCopyDoc(move->look.picture.cib->doc, 1), *done = NULL;
+	xmlDoc *cib = xmlCopyDoc(move->query.picture.cib->doc, 1), *final_cib = NULL;
 	struct service_moves after = { 0 };
 	char why[REASON_MAX] = "no memory";
 	size_t size;
-	FILE *to = open_memstream(&move->plan, &size);
+	FILE *to = open_memstream(&move->description, &size);
 	enum exit_code code;
 
-	aim(move, &move->record.services);
+	set_targets(move, &move->record.services);
 	relocate_set_failback_times(&move->run);
 	timed_constraints_strip(cib);
-	timed_constraints_add(&move->run.lease, &move->record.services, cib);
-	if (to && scheduler_final_cib(cib, &deadline, &done, why) == 0)
-		timed_constraints_strip(done);
-	if (!done || foresee(cib, &move->during, why) < 0 || foresee(done, &after, why) < 0)
+	timed_constraints_add(&move->run.constraints, &move->record.services, cib);
+	if (to && scheduler_final_cib(cib, &deadline, &final_cib, why) == 0)
+		timed_constraints_strip(final_cib);
+	if (!final_cib || predict_moves(cib, &move->predicted, why) < 0 ||
+		predict_moves(final_cib, &after, why) < 0)
 		code = cli_error(0, NULL, "cannot foresee what would happen: %s", why);
 	else
 		code = check_outcome(move, &after);
 	if (code == EXIT_OK) {
-		describe(move, &move->during, to);
-		describe(move, &after, to);
+		describe_moves(move, &move->predicted, to);
+		describe_moves(move, &after, to);
 	}
 	if (to)
 		fclose(to);
 	service_moves_free(&after);
-	xmlFreeDoc(done);
+	xmlFreeDoc(final_cib);
 	xmlFreeDoc(cib);
 	return code;
 }
 
-/* An answer may come hours after its question: it counts if the plan is still the same then. */
-static enum exit_code agree(struct move *move)
+/*
+ * The user may answer hours after the prompt. The answer counts only if the plan is still the same.
+ */
+static enum exit_code confirm_plan(struct move *move)
 {
 	enum exit_code code;
 
-	while ((code = await(move)) == EXIT_OK && move->count) {
-		auto_free char *agreed = move->plan;
+	while ((code = await_readiness(move)) == EXIT_OK && move->count) {
+		auto_free char *confirmed = move->description;
 
-		move->plan = NULL;
+		move->description = NULL;
 		code = make_plan(move);
-		if (code != EXIT_OK || (agreed && strcmp(agreed, move->plan) == 0))
+		if (code != EXIT_OK || (confirmed && strcmp(confirmed, move->description) == 0))
 			break;
-		printf("%s:\n%s", agreed ? "The cluster has changed meanwhile. Now" : "move",
-			move->plan);
+		printf("%s:\n%s", confirmed ? "The cluster has changed meanwhile. Now" : "move",
+			move->description);
 		fflush(stdout);
 		code = cli_confirm(options.yes, NULL, stdout);
 		if (code != EXIT_OK || options.yes)
@@ -520,50 +528,50 @@ static enum exit_code agree(struct move *move)
 	return code;
 }
 
-/* Pacemaker stops and starts what it could not move live, and calls that no failure of the move. */
-static enum exit_code tell_arrivals(const struct move *move)
+/* If a live migration fails, Pacemaker stops and starts the VM, and the move still succeeds. */
+static enum exit_code report_arrivals(const struct move *move)
 {
 	struct deadline deadline = deadline_in(cli_options.timeout);
-	const struct cluster_state *picture = &move->look.picture;
+	const struct cluster_state *state = &move->query.picture;
 	enum exit_code code = EXIT_OK;
 	char why[REASON_MAX];
 	xmlDoc *cib = NULL;
 
-	for (int i = 0; i < picture->services; i++)
-		if (move->goal[i] >= 0)
-			cli_print_line(stdout, "%s runs on %s.", picture->service[i].name,
-				picture->node[move->goal[i]].name);
+	for (int i = 0; i < state->services; i++)
+		if (move->target[i] >= 0)
+			cli_print_line(stdout, "%s runs on %s.", state->service[i].name,
+				state->node[move->target[i]].name);
 	if (cluster_read(CLUSTER_CIB, &deadline, &cib, why) < 0)
 		return cli_error(0, NULL, "cannot see how it went: %s", why), EXIT_PROBLEM;
-	for (int i = 0; i < move->during.count; i++) {
-		const struct service_move *one = &move->during.each[i];
+	for (int i = 0; i < move->predicted.count; i++) {
+		const struct service_move *service = &move->predicted.each[i];
 
-		if (one->change != MOVE_LIVE ||
-			history_came_live(xmlDocGetRootElement(cib), one->to, one->id))
+		if (service->change != MOVE_LIVE ||
+			history_came_live(xmlDocGetRootElement(cib), service->to, service->id))
 			continue;
 		cli_error(0, "relevo status says why",
-			"'%s' could not move live: it was stopped, and started anew", one->id);
+			"'%s' could not move live: it was stopped, and started anew", service->id);
 		code = EXIT_PROBLEM;
 	}
 	xmlFreeDoc(cib);
 	return code;
 }
 
-static enum exit_code carry_out(struct move *move)
+static enum exit_code execute_move(struct move *move)
 {
-	enum exit_code code = agree(move);
-	int left_out = code == EXIT_OK ? tell_left_out(move) : 0;
+	enum exit_code code = confirm_plan(move);
+	int skipped = code == EXIT_OK ? report_skipped(move) : 0;
 
 	if (code != EXIT_OK)
 		return code;
-	move->run.cib = move->look.picture.cib->doc;
+	move->run.cib = move->query.picture.cib->doc;
 	if (move->count)
-		code = relocate_move(&move->run) ? tell_arrivals(move) : EXIT_PROBLEM;
+		code = relocate_move(&move->run) ? report_arrivals(move) : EXIT_PROBLEM;
 	else if (move->name)
 		cli_print_line(stdout, "%s is there already.", move->name);
-	else if (!left_out)
+	else if (!skipped)
 		cli_print_line(stdout, "Nothing is away from its home.");
-	return left_out ? EXIT_PROBLEM : code;
+	return skipped ? EXIT_PROBLEM : code;
 }
 
 static enum exit_code run_move(char *const operands[], const struct deadline *deadline)
@@ -584,16 +592,16 @@ static enum exit_code run_move(char *const operands[], const struct deadline *de
 		return cli_error(0, NULL, "--limit is %d s at least", RELOCATE_LIMIT_MIN / 1000);
 	move.run = (struct relocation){
 		.record = &move.record,
-		.limit = options.limit,
-		.patience = cli_options.timeout,
-		.says = stdout,
+		.limit_ms = options.limit,
+		.timeout_ms = cli_options.timeout,
+		.output = stdout,
 	};
-	code = carry_out(&move);
+	code = execute_move(&move);
 	service_moves_free(&move.record.services);
-	service_moves_free(&move.during);
-	cluster_query_free(&move.look);
-	free(move.goal);
-	free(move.plan);
+	service_moves_free(&move.predicted);
+	cluster_query_free(&move.query);
+	free(move.target);
+	free(move.description);
 	return code;
 }
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * remove: takes a guest away with all that belongs to it. What leads to a part goes after it: the
- * cluster's entries, which name the guest's file, which names its disks, are the last. So a call
- * that was cut off can be made again.
+ * relevo remove: removes a VM and everything that belongs to it. Objects are deleted before their
+ * references: the disks, then the definition that names them, then the CIB entries. So a repeated
+ * command finds what an interrupted run has left.
  */
 #include "verbs/remove.h"
 
@@ -56,26 +56,26 @@ static const struct param rows[] = {
 	{ .more = common_options },
 };
 
-/* Which host keeps the volumes, also if an earlier call was cut off; -1: none. */
-static int find_keeper(const struct guest *guest)
+/* The host that keeps its volumes, which an interrupted run may already have chosen; or -1. */
+static int find_keeping_host(const struct guest *guest)
 {
-	const char *place = *guest->on ? guest->on : guest->self;
+	const char *preferred = *guest->on ? guest->on : guest->self;
 	int found = 0;
 
 	if (!options.keep)
 		return -1;
 	for (int i = 0; i < guest->count; i++)
-		if (host_name_equal(guest->hosts[i], place))
+		if (host_name_equal(guest->hosts[i], preferred))
 			found = i;
 	for (int i = 0; i < guest->count; i++)
 		for (int j = 0; j < guest->facts[i].volumes; j++)
-			if (guest_has_tag(guest, &guest->facts[i].volume[j], GUEST_KEPT))
+			if (guest_has_tag(guest, &guest->facts[i].volume[j], GUEST_TAG_KEPT))
 				found = i;
 	return found;
 }
 
-/* True for a volume of storage that a host before this one sees, too. */
-static bool is_seen_before(const struct guest *guest, int host, const char *name)
+/* True for a volume group on shared storage that an earlier host in the list sees too. */
+static bool is_shared_with_earlier_host(const struct guest *guest, int host, const char *name)
 {
 	const struct host_group *group = host_find_group(&guest->facts[host], name);
 
@@ -88,8 +88,8 @@ static bool is_seen_before(const struct guest *guest, int host, const char *name
 	return false;
 }
 
-/* True for a volume that has only DRBD's own data. */
-static bool is_meta(const struct guest *guest, const char *path)
+/* True for a volume that holds only DRBD metadata. */
+static bool is_metadata_volume(const struct guest *guest, const char *path)
 {
 	for (int i = 0; i < guest->replicas; i++)
 		if (volume_same(guest->replica[i].meta, path))
@@ -97,25 +97,25 @@ static bool is_meta(const struct guest *guest, const char *path)
 	return false;
 }
 
-/* True for one that stays: with --keep-disk, or as it was there before an unfinished adoption. */
-static bool stays_here(const struct guest *guest, int host, const struct host_volume *volume)
+/* A volume is kept with --keep-disk, or if it existed before an unfinished --adopt. */
+static bool is_volume_kept(const struct guest *guest, int host, const struct host_volume *volume)
 {
-	return (host == find_keeper(guest) && !is_meta(guest, volume->path)) ||
-	       guest_has_tag(guest, volume, GUEST_TAKEN);
+	return (host == find_keeping_host(guest) && !is_metadata_volume(guest, volume->path)) ||
+	       guest_has_tag(guest, volume, GUEST_TAG_ADOPTED);
 }
 
-/* The VM's volumes on a host that are kept (`stay`), or removed. */
-static struct words list_volumes(const struct guest *guest, int host, bool stay)
+/* The VM's volumes on a host that are kept, or those that are removed. */
+static struct words list_volumes(const struct guest *guest, int host, bool kept)
 {
 	const struct host_facts *facts = &guest->facts[host];
 	struct words list = { 0 };
 
 	for (int i = 0; i < facts->volumes; i++) {
 		const struct host_volume *volume = &facts->volume[i];
-		bool stays = stays_here(guest, host, volume);
+		bool is_kept = is_volume_kept(guest, host, volume);
 
-		if (stays == stay && guest_has_volume(guest, host, volume) &&
-			!is_seen_before(guest, host, volume->group))
+		if (is_kept == kept && guest_has_volume(guest, host, volume) &&
+			!is_shared_with_earlier_host(guest, host, volume->group))
 			words_add(&list, volume->path);
 	}
 	return list;
@@ -136,16 +136,16 @@ static void plan_tags(struct plan *plan, const struct guest *guest)
 	auto_free char *tag = guest_tag(guest->name);
 
 	for (int i = 0; i < guest->count; i++) {
-		add_tag(&steps, i, arena_printf("%s" GUEST_GOING, tag),
+		add_tag(&steps, i, arena_printf("%s" GUEST_TAG_REMOVING, tag),
 			list_volumes(guest, i, false));
-		add_tag(&steps, i, arena_printf("%s" GUEST_KEPT, tag),
+		add_tag(&steps, i, arena_printf("%s" GUEST_TAG_KEPT, tag),
 			list_volumes(guest, i, true));
 	}
 	guest_plan_steps(plan, guest, &steps, NULL, false);
 }
 
-/* True if the cluster remembers a failure of the resource, which would outlive it. */
-static bool has_failed(const xmlNode *node, const char *id)
+/* True if the resource has a fail count, which would outlive the resource. */
+static bool has_fail_count(const xmlNode *node, const char *id)
 {
 	const char *name = xml_get(node, "name");
 	size_t length = strlen(id);
@@ -154,7 +154,7 @@ static bool has_failed(const xmlNode *node, const char *id)
 		strchr("#", name[11 + length]))
 		return true;
 	for (const xmlNode *child = xml_child(node, NULL); child; child = xml_next(child, NULL))
-		if (has_failed(child, id))
+		if (has_fail_count(child, id))
 			return true;
 	return false;
 }
@@ -174,7 +174,9 @@ static struct commands restore_role(const xmlNode *resource)
 		"crm_resource --resource %s --meta --delete-parameter target-role", id);
 }
 
-/* The guest's resource (0), and those of its mirrors with the clone around them; or NULL. */
+/*
+ * Number 0 is the VM's resource, and the others are its DRBD resources with their clones; or NULL.
+ */
 static const xmlNode *find_resource(const struct guest *guest, int number)
 {
 	const xmlNode *found = number ? guest_mirror_primitive(guest, guest->mirror[number - 1])
@@ -204,7 +206,7 @@ static void plan_stop(struct plan *plan, const struct guest *guest)
 		undo = restore_role(resource);
 		shell_append(&undo, step->undo);
 		step->undo = undo;
-		if (has_failed(status, xml_get(cib_next_part(resource, NULL), "id")))
+		if (has_fail_count(status, xml_get(cib_next_part(resource, NULL), "id")))
 			shell_add(&cleanup, "crm_resource --quiet --cleanup --resource %s", id);
 	}
 	shell_add(&step->run, "crm_resource --wait --timeout=600");
@@ -212,8 +214,8 @@ static void plan_stop(struct plan *plan, const struct guest *guest)
 	shell_add(&step->run, "relevo_check_stopped %s", guest->id);
 }
 
-/* The line on which a mirror begins in its file on this host; 0: it has none. */
-static int line_of(const struct guest *guest, int host, const char *mirror)
+/* The line at which a DRBD resource begins in its file on this host, or 0. */
+static int find_resource_line(const struct guest *guest, int host, const char *mirror)
 {
 	for (int i = 0; i < guest->replicas; i++)
 		if (guest->replica[i].host == &guest->facts[host] &&
@@ -222,26 +224,26 @@ static int line_of(const struct guest *guest, int host, const char *mirror)
 	return 0;
 }
 
-/* From the end of a file to its begin: what goes does not move what is before it. */
+/* Removes the last resource of a file first, so that the line numbers of the others stay valid. */
 static void plan_mirrors(struct plan *plan, const struct guest *guest)
 {
-	struct guest_steps lines = { 0 };
+	struct guest_steps steps = { 0 };
 
 	for (int i = 0; i < guest->count; i++) {
 		for (int before = INT_MAX, next; before > 0; before = next) {
 			next = 0;
 			for (int j = 0; j < guest->mirrors; j++) {
-				int at = line_of(guest, i, guest->mirror[j]);
+				int at = find_resource_line(guest, i, guest->mirror[j]);
 
 				next = at < before && at > next ? at : next;
 			}
 			for (int j = 0; j < guest->mirrors && next; j++)
-				if (line_of(guest, i, guest->mirror[j]) == next)
-					shell_append(&lines.run[i],
+				if (find_resource_line(guest, i, guest->mirror[j]) == next)
+					shell_append(&steps.run[i],
 						drbd_remove_resource(guest, i, guest->mirror[j]));
 		}
 	}
-	guest_plan_steps(plan, guest, &lines, "its disks go", true);
+	guest_plan_steps(plan, guest, &steps, "its disks go", true);
 }
 
 static void plan_volumes(struct plan *plan, const struct guest *guest)
@@ -257,8 +259,8 @@ static void plan_volumes(struct plan *plan, const struct guest *guest)
 			shell_add(&steps.run[i], "lvremove --quiet --yes %p", &removed);
 		if (kept.count)
 			shell_add(&steps.run[i],
-				"lvchange --quiet --deltag %s --deltag %s" GUEST_KEPT
-				" --deltag %s" GUEST_TAKEN " %p",
+				"lvchange --quiet --deltag %s --deltag %s" GUEST_TAG_KEPT
+				" --deltag %s" GUEST_TAG_ADOPTED " %p",
 				tag, tag, tag, &kept);
 		if (removed.count || kept.count)
 			shell_add(&steps.run[i], "relevo_flush_lvm");
@@ -266,10 +268,10 @@ static void plan_volumes(struct plan *plan, const struct guest *guest)
 	guest_plan_steps(plan, guest, &steps, NULL, true);
 }
 
-/* True for a disk that is a file of the guest's own. */
-static bool goes(const struct guest_disk *disk)
+/* True for an image that belongs to the VM and is not kept. */
+static bool is_image_removed(const struct guest_disk *disk)
 {
-	return disk->place == GUEST_IN_FILE && !options.keep && (!disk->cd || disk->own);
+	return disk->place == GUEST_IN_FILE && !options.keep && (!disk->read_only || disk->own);
 }
 
 /* The files that the definition names and that belong to the VM: logs, images, UEFI variables. */
@@ -285,11 +287,11 @@ static struct words list_files(const struct guest *guest)
 
 		if (xml_is(device, "type", "file") && !xml_named(device, "disk"))
 			path = xml_get(xml_child(device, "source"), "path");
-		if (*path && guest_is_own(guest, path))
+		if (*path && guest_owns_file(guest, path))
 			words_add(&files, path);
 	}
 	for (int i = 0; i < guest->disks; i++)
-		if (goes(&guest->disk[i]))
+		if (is_image_removed(&guest->disk[i]))
 			words_add(&files, guest->disk[i].path);
 	if (domain_firmware_parse(text, strlen(text), &firmware) == 0 && *firmware.variables)
 		words_add(&files, arena_printf("%s", firmware.variables));
@@ -297,11 +299,11 @@ static struct words list_files(const struct guest *guest)
 }
 
 /*
- * True if libvirt on a host has a definition of the guest that goes with it. After an adoption that
- * was cut off there is that of the old guest, which stays; and where the guest's file is gone, an
- * earlier call has been there.
+ * True if a host has a persistent libvirt domain to remove. After an interrupted --adopt, the
+ * domain is the original VM, which stays. Where the definition file is gone, an earlier run has
+ * already undefined the domain.
  */
-static bool is_defined(const struct guest *guest, int host)
+static bool must_undefine(const struct guest *guest, int host)
 {
 	size_t size;
 
@@ -326,7 +328,7 @@ static void plan_files(struct plan *plan, const struct guest *guest)
 		shell_append(&common, drbd_remove_state(guest, guest->mirror[i]));
 	shell_add(&common, "relevo_remove_replaced %s", guest->file);
 	for (int i = 0; i < guest->count; i++) {
-		if (is_defined(guest, i))
+		if (must_undefine(guest, i))
 			shell_add(&steps.run[i],
 				"virsh -c %s undefine %s --nvram --managed-save --snapshots-metadata --checkpoints-metadata",
 				guest->uri, guest->domain);
@@ -335,7 +337,7 @@ static void plan_files(struct plan *plan, const struct guest *guest)
 	guest_plan_steps(plan, guest, &steps, NULL, true);
 }
 
-/* Takes the guest and its mirrors out of the cluster. False if that cannot be; it has been told. */
+/* Removes the VM and its DRBD resources from the CIB. Reports a failure, and returns false. */
 static bool plan_cluster(struct plan *plan, const struct guest *guest)
 {
 	const char *ids[GUEST_MIRRORS + 2] = { guest->id };
@@ -363,7 +365,7 @@ static bool plan_cluster(struct plan *plan, const struct guest *guest)
 	return true;
 }
 
-/* The locks of this plan, which nobody needs any more. */
+/* Removes this plan's own lock files. */
 static void plan_locks(struct plan *plan, const struct guest *guest)
 {
 	const char *name = guest->name;
@@ -374,24 +376,24 @@ static void plan_locks(struct plan *plan, const struct guest *guest)
 }
 
 /*
- * The half that --keep-disk leaves must have all data, as the other one goes. An earlier call that
- * was cut off has seen to that, and may have taken the mirror down.
+ * The replica that --keep-disk leaves must be UpToDate, because the other one is removed. An
+ * interrupted run has already checked that, and may have taken the resource down.
  */
-static const char *find_bad_mirror(const struct guest *guest, const char **ret_trouble)
+static const char *find_degraded_mirror(const struct guest *guest, const char **ret_problem)
 {
 	for (int i = 0; i < guest->count; i++)
 		for (int j = 0; j < guest->facts[i].volumes; j++)
-			if (guest_has_tag(guest, &guest->facts[i].volume[j], GUEST_KEPT))
+			if (guest_has_tag(guest, &guest->facts[i].volume[j], GUEST_TAG_KEPT))
 				return NULL;
 	for (int i = 0; i < guest->mirrors && options.keep; i++) {
-		*ret_trouble = guest_mirror_trouble(guest, guest->mirror[i]);
-		if (*ret_trouble)
+		*ret_problem = guest_mirror_problem(guest, guest->mirror[i]);
+		if (*ret_problem)
 			return guest->mirror[i];
 	}
 	return NULL;
 }
 
-/* LVM removes a volume's snapshots with it: one may be somebody's copy. */
+/* LVM removes a volume's snapshots with it, and a snapshot may be someone's backup. */
 static enum exit_code check_snapshots(const struct guest *guest, int host)
 {
 	const struct host_facts *facts = &guest->facts[host];
@@ -401,7 +403,7 @@ static enum exit_code check_snapshots(const struct guest *guest, int host)
 		const struct host_volume *snapshot = host_find_snapshot(facts, volume);
 
 		if (snapshot && guest_has_volume(guest, host, volume) &&
-			!stays_here(guest, host, volume))
+			!is_volume_kept(guest, host, volume))
 			return cli_error(0, "lvremove it first, if nobody needs it",
 				"'%s' stays: '%s' on '%s' would be lost, as it is a snapshot of its disk",
 				guest->name, snapshot->path, facts->host);
@@ -409,8 +411,8 @@ static enum exit_code check_snapshots(const struct guest *guest, int host)
 	return EXIT_OK;
 }
 
-/* True if libvirt runs it on a host though the cluster does not know it. */
-static bool runs_alone(const struct guest *guest, int host)
+/* True if libvirt runs the VM on a host although the CIB has no resource for it. */
+static bool runs_outside_cluster(const struct guest *guest, int host)
 {
 	size_t size;
 	const char *text = reply_part(guest->reply[host], "running", &size);
@@ -420,55 +422,56 @@ static bool runs_alone(const struct guest *guest, int host)
 	       memmem(text, (size_t)(end - text), " id='", 5);
 }
 
-/* Refuses what must not lose its disk, or cannot. */
-static enum exit_code check(const struct guest *guest)
+/* Refuses a VM whose disks must not or cannot be removed. */
+static enum exit_code check_removal(const struct guest *guest)
 {
-	const char *rival = guest_find_disk_user(guest), *trouble;
-	const char *heir = options.keep ? NULL : guest_find_overlay_user(guest);
-	const char *bad = find_bad_mirror(guest, &trouble);
-	bool any = guest->primitive || guest->xml || guest->replicas;
+	const char *disk_user = guest_find_disk_user(guest), *problem;
+	const char *overlay_user = options.keep ? NULL : guest_find_overlay_user(guest);
+	const char *degraded = find_degraded_mirror(guest, &problem);
+	bool exists = guest->primitive || guest->xml || guest->replicas;
 
 	for (int i = 0; i < guest->count; i++) {
 		const char *job = guest_job(guest, i);
 
 		for (int j = 0; j < guest->facts[i].volumes; j++)
-			any = any || guest_has_volume(guest, i, &guest->facts[i].volume[j]);
+			exists = exists || guest_has_volume(guest, i, &guest->facts[i].volume[j]);
 		if (*job)
 			return cli_error(0, "try again when that has ended",
 				"'%s' stays: on '%s' it has a job (%s)", guest->name,
 				guest->hosts[i], job);
-		if (runs_alone(guest, i))
+		if (runs_outside_cluster(guest, i))
 			return cli_error(0, "virsh shutdown stops it",
 				"'%s' stays: it runs on '%s', outside of the cluster", guest->name,
 				guest->hosts[i]);
 		if (check_snapshots(guest, i) != EXIT_OK)
 			return EXIT_REFUSED;
 	}
-	if (!any)
+	if (!exists)
 		return cli_error(
 			0, "relevo status lists them", "there is no guest '%s'", guest->name);
 	for (int i = 0; i < guest->replicas; i++) {
 		const struct drbd_replica *replica = &guest->replica[i];
 
-		if (guest_resource_end(guest, (int)(replica->host - guest->facts), replica->file,
-			    replica->line) < 0)
+		if (drbd_resource_last_line(guest, (int)(replica->host - guest->facts),
+			    replica->file, replica->line) < 0)
 			return cli_error(0, NULL, "'%s' stays: cannot read '%s' on '%s'",
 				guest->name, replica->file, replica->host->host);
 	}
-	if (rival)
+	if (disk_user)
 		return cli_error(0, "remove that first, or give it a disk of its own",
-			"'%s' stays: '%s' uses its disk, too", guest->name, rival);
-	if (heir)
+			"'%s' stays: '%s' uses its disk, too", guest->name, disk_user);
+	if (overlay_user)
 		return cli_error(0, "remove that first, or qemu-img rebase its disk",
-			"'%s' stays: the disk of '%s' is based on its disk", guest->name, heir);
-	if (bad)
+			"'%s' stays: the disk of '%s' is based on its disk", guest->name,
+			overlay_user);
+	if (degraded)
 		return cli_error(0, "try again when it is up and good on all sites",
 			"'%s' stays: which half to keep is not certain, as mirror '%s' %s",
-			guest->name, bad, trouble);
+			guest->name, degraded, problem);
 	return EXIT_OK;
 }
 
-/* The guest's volumes on a host, with their sizes. */
+/* Lists the VM's volumes on a host, with their sizes. */
 static const char *describe_volumes(const struct guest *guest, int host)
 {
 	const struct host_facts *facts = &guest->facts[host];
@@ -477,42 +480,42 @@ static const char *describe_volumes(const struct guest *guest, int host)
 
 	for (int i = 0; i < facts->volumes; i++) {
 		const struct host_volume *volume = &facts->volume[i];
-		bool stays = stays_here(guest, host, volume);
+		bool is_kept = is_volume_kept(guest, host, volume);
 
 		if (guest_has_volume(guest, host, volume))
 			line = arena_printf("%s%s%s (%s%s)", line, *line ? ", " : "", volume->path,
-				format_bytes(size, volume->size), stays ? ", which stays" : "");
+				format_bytes(size, volume->size), is_kept ? ", which stays" : "");
 	}
 	return line;
 }
 
-/* The volume that was there before relevo add --adopt, or NULL. */
-static const char *find_taken(const struct guest *guest, const char **ret_host)
+/* The volume that existed before `relevo add --adopt`, or NULL. */
+static const char *find_adopted_volume(const struct guest *guest, const char **ret_host)
 {
 	for (int i = 0; i < guest->count; i++)
 		for (int j = 0; j < guest->facts[i].volumes; j++)
-			if (guest_has_tag(guest, &guest->facts[i].volume[j], GUEST_TAKEN)) {
+			if (guest_has_tag(guest, &guest->facts[i].volume[j], GUEST_TAG_ADOPTED)) {
 				*ret_host = guest->hosts[i];
 				return guest->facts[i].volume[j].path;
 			}
 	return NULL;
 }
 
-/* Says what goes, and how large it is. */
-static void describe(const struct guest *guest)
+/* Prints what will be removed, with sizes. */
+static void describe_plan(const struct guest *guest)
 {
 	const char *lines[PLAN_HOSTS] = { NULL }, *files[PLAN_HOSTS] = { NULL };
-	const char *list = guest->file, *host, *taken = find_taken(guest, &host);
+	const char *list = guest->file, *host, *adopted = find_adopted_volume(guest, &host);
 	char size[24];
 
 	printf("%s %s%s. This removes it for good%s.\n", guest->name,
 		*guest->on ? "runs on " : "does not run", guest->on,
-		options.keep || taken ? "; its disks stay" : ": its data cannot be had back");
+		options.keep || adopted ? "; its disks stay" : ": its data cannot be had back");
 	for (int i = 0; i < guest->disks; i++) {
 		const struct guest_disk *disk = &guest->disk[i];
 		long long bytes = guest_disk_size(guest, disk);
 
-		if (goes(disk))
+		if (is_image_removed(disk))
 			list = arena_printf(bytes ? "%s, %s (%s)" : "%s, %s", list, disk->path,
 				format_bytes(size, bytes));
 		else if (disk->place == GUEST_ELSEWHERE && *disk->path)
@@ -526,15 +529,15 @@ static void describe(const struct guest *guest)
 	}
 	guest_print_lines(guest, lines);
 	guest_print_lines(guest, files);
-	if (taken)
+	if (adopted)
 		printf("%s was being adopted: its old disk %s stays, with what was written since, and on %s"
 		       " 'virsh start %s' starts it from there.\n",
-			guest->name, taken, host, guest->domain);
+			guest->name, adopted, host, guest->domain);
 }
 
 enum exit_code remove_plan(struct plan *plan, const struct guest *guest)
 {
-	enum exit_code code = check(guest);
+	enum exit_code code = check_removal(guest);
 
 	if (code != EXIT_OK)
 		return code;
@@ -549,7 +552,7 @@ enum exit_code remove_plan(struct plan *plan, const struct guest *guest)
 	return EXIT_OK;
 }
 
-static enum exit_code run(char *const operands[], const struct deadline *deadline)
+static enum exit_code run_remove(char *const operands[], const struct deadline *deadline)
 {
 	static struct guest guest;
 	enum exit_code code = guest_read(&guest, operands[0], deadline);
@@ -564,7 +567,7 @@ static enum exit_code run(char *const operands[], const struct deadline *deadlin
 		code = remove_plan(&plan, &guest);
 	if (code == EXIT_OK) {
 		if (!plan_options.print)
-			describe(&guest);
+			describe_plan(&guest);
 		code = plan_execute(&plan);
 		if (code == EXIT_OK && !plan_options.print)
 			cli_report(guest.name, "removed");
@@ -581,5 +584,5 @@ const struct subcommand remove_subcommand = {
 	.summary = "Remove a guest with its disks",
 	.text = "It stops the guest, and takes away what belongs to it on all hosts: its entries in the cluster, its mirrors and volumes, its file and what libvirt keeps of it. Before that it says what goes, and asks for the guest's name. A guest that was made by hand is removed as well, and what is left of one whose relevo add was cut off. After an interruption the same command goes on.",
 	.options = rows,
-	.run = run,
+	.run = run_remove,
 };

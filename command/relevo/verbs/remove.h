@@ -7,7 +7,7 @@
 #include "guest/guest.h"
 #include "remote/plan.h"
 
-/* The plan that takes a guest away; or why that must not be has been told. */
+/* Plans the removal of a VM, or reports why it must not be removed. */
 enum exit_code remove_plan(struct plan *plan, const struct guest *guest);
 
 #endif

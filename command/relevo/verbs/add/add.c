@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * add: makes a guest on a mirror of two hosts. All is looked at before the first change. LVM's tag
- * on its volumes says until the end that it is unfinished: the same command then begins anew, and
- * removes what there is of it before.
+ * relevo add: creates a VM on a DRBD resource of two hosts. All checks run before the first change.
+ * An LVM tag marks the volumes as unfinished until the last step, so a repeated command removes the
+ * leftovers and starts again.
  */
 #include <errno.h>
 #include <libxml/tree.h>
@@ -138,7 +138,7 @@ static const struct param rows[] = {
 	},
 	{
 		.name = "folder",
-		.path = &add_options.folder,
+		.path = &add_options.directory,
 		.summary =
 			"In place of a mirror: a folder that both hosts share, in which its disk is a file.",
 	},
@@ -157,35 +157,39 @@ static const struct param rows[] = {
 	{ .more = common_options },
 };
 
-#define NAME_LENGTH 50
+#define NAME_LENGTH_MAX 50
 
-/* What LVM, DRBD, pacemaker and libvirt take alike (lvm(8), drbd.conf(5), XML's NCName). */
+/*
+ * The name must be valid for LVM, DRBD, Pacemaker and libvirt (lvm(8), drbd.conf(5), XML's NCName).
+ */
 static enum exit_code check_guest_name(const char *name)
 {
 	static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 	static const char others[] = "0123456789-_.";
-	static const char *const kept[] = { "_cdata", "_cmeta", "_corig", "_cvol", "_mimage",
+	static const char *const reserved[] = { "_cdata", "_cmeta", "_corig", "_cvol", "_mimage",
 		"_mlog", "_pmspare", "_rimage", "_rmeta", "_tdata", "_tmeta", "_vdata", "_vorigin",
 		"_wcorig" };
-	bool good = *name && strchr(letters, *name) && strcmp(name, "all") != 0 &&
-		    strncmp(name, "snapshot", 8) != 0 && strncmp(name, "pvmove", 6) != 0 &&
-		    strlen(name) <= NAME_LENGTH;
+	bool valid = *name && strchr(letters, *name) && strcmp(name, "all") != 0 &&
+		     strncmp(name, "snapshot", 8) != 0 && strncmp(name, "pvmove", 6) != 0 &&
+		     strlen(name) <= NAME_LENGTH_MAX;
 
 	for (const char *c = name; *c; c++)
-		good = good && (strchr(letters, *c) || strchr(others, *c));
-	for (size_t i = 0; i < ARRAY_SIZE(kept); i++)
-		good = good && !strstr(name, kept[i]);
-	if (good)
+		valid = valid && (strchr(letters, *c) || strchr(others, *c));
+	for (size_t i = 0; i < ARRAY_SIZE(reserved); i++)
+		valid = valid && !strstr(name, reserved[i]);
+	if (valid)
 		return EXIT_OK;
 	return cli_error(0, "a letter, then at most 49 letters, digits, '-', '_' and '.'",
 		"'%s' cannot be the name of a guest, its volume and its mirror", name);
 }
 
-/* What is no image, but is often taken for one, as qemu-img reads anything as a raw disk. */
-static enum exit_code check_kind(const char *path)
+/*
+ * Refuses files that are often mistaken for images, because qemu-img reads anything as a raw disk.
+ */
+static enum exit_code check_image_format(const char *path)
 {
 	static const struct {
-		const char *magic, *what, *hint;
+		const char *magic, *description, *hint;
 	} kinds[] = {
 		{ "\xfd"
 		  "7zXZ",
@@ -199,14 +203,14 @@ static enum exit_code check_kind(const char *path)
 	char text[16] = "";
 
 	if (file_read(path, text, sizeof(text) - 1) < 0)
-		return EXIT_OK; /* a device; qemu-img says what is wrong with others */
+		return EXIT_OK; /* a device; qemu-img reports other errors */
 	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
 		if (strncmp(text, kinds[i].magic, strlen(kinds[i].magic)) == 0)
-			return cli_error(0, kinds[i].hint, "'%s' %s", path, kinds[i].what);
+			return cli_error(0, kinds[i].hint, "'%s' %s", path, kinds[i].description);
 	return EXIT_OK;
 }
 
-/* The disk's size, which has room for the image. */
+/* The disk must be large enough for the image. Its size defaults to that of the image. */
 static enum exit_code check_image(void)
 {
 	const char *missing = image_missing_program();
@@ -217,7 +221,7 @@ static enum exit_code check_image(void)
 		return cli_error(0, NULL, "there is no %s", missing);
 	if (!strchr(add_options.image, ':') && access(add_options.image, R_OK) < 0)
 		return cli_error(errno, NULL, "cannot read the image '%s'", add_options.image);
-	if (check_kind(add_options.image) != EXIT_OK)
+	if (check_image_format(add_options.image) != EXIT_OK)
 		return EXIT_REFUSED;
 	size = image_size(add_options.image, why);
 	if (size < 0)
@@ -231,8 +235,7 @@ static enum exit_code check_image(void)
 		format_bytes(other, add_options.size));
 }
 
-/* Checks the name and the options; the size may become that of the image. */
-static enum exit_code check_wanted(const char *name)
+static enum exit_code check_options(const char *name)
 {
 	enum exit_code code = check_guest_name(name);
 
@@ -241,7 +244,7 @@ static enum exit_code check_wanted(const char *name)
 	if (!!add_options.image + !!add_options.iso + !!add_options.from + add_options.adopt != 1)
 		return cli_error(0, "one of --image, --iso, --from and --adopt",
 			"it must be clear where the system of '%s' comes from", name);
-	if (add_is_taken() && add_options.like)
+	if (add_is_import() && add_options.like)
 		return cli_error(0, "leave --like out", "'%s' stays as it is", name);
 	if (add_options.memory && add_options.memory < 1 << 20)
 		return cli_error(0, "2G, say", "--memory is too small for a guest");
@@ -255,10 +258,10 @@ static enum exit_code check_wanted(const char *name)
 	return code == EXIT_OK ? add_check_seed() : code;
 }
 
-#define MEMORY (1LL << 30) /* if nobody says how much */
+#define DEFAULT_MEMORY (1LL << 30) /* without --memory and --like */
 
-/* Refuses what either host has of this name. */
-static enum exit_code check_free(const struct guest *guest)
+/* Refuses a name for which either host already has a definition or a libvirt domain. */
+static enum exit_code check_name_unused(const struct guest *guest)
 {
 	for (int i = 0; i < guest->count; i++) {
 		const char *reply = guest->reply[i];
@@ -282,8 +285,8 @@ static enum exit_code check_free(const struct guest *guest)
 	return EXIT_OK;
 }
 
-/* True if the guest of --like is at home on this node. */
-static bool is_home_of(const struct add *add, const char *node)
+/* True if this node is the preferred node of the VM that --like names. */
+static bool is_home_of_model(const struct add *add, const char *node)
 {
 	const xmlNode *cib = xmlDocGetRootElement(add->guest.cib);
 	const xmlNode *like = add_options.like ? cib_find_primitive(cib, add_options.like) : NULL;
@@ -293,7 +296,7 @@ static bool is_home_of(const struct add *add, const char *node)
 }
 
 /* The host on which the VM is installed must have the ISO. */
-static enum exit_code check_cd(const struct add *add)
+static enum exit_code check_iso(const struct add *add)
 {
 	auto_free char *reply = NULL;
 
@@ -308,13 +311,13 @@ static enum exit_code check_cd(const struct add *add)
 }
 
 /*
- * Home is as --home says, or --like, or where the CD is, or more memory is free. The image is on
- * this host.
+ * Chooses the preferred node: by --home, else as for --like, else the host with the ISO, else the
+ * host with more free memory. This host must be one of the two, because it has the image.
  */
 static enum exit_code choose_home(struct add *add)
 {
 	const struct guest *guest = &add->guest;
-	int home = guest->facts[1].spare > guest->facts[0].spare, self = -1;
+	int home = guest->facts[1].free_memory > guest->facts[0].free_memory, self = -1;
 	const char *wanted = add_options.home;
 
 	for (int i = 0; i < 2; i++) {
@@ -325,7 +328,7 @@ static enum exit_code choose_home(struct add *add)
 		home = self;
 	for (int i = 0; i < 2; i++)
 		if (wanted ? host_name_equal(guest->hosts[i], wanted)
-			   : is_home_of(add, guest->hosts[i]))
+			   : is_home_of_model(add, guest->hosts[i]))
 			home = i;
 	if (self < 0)
 		return cli_error(0, "type it there",
@@ -335,13 +338,13 @@ static enum exit_code choose_home(struct add *add)
 		return cli_error(0, NULL, "--home is '%s', and its disk will be on '%s' and '%s'",
 			wanted, guest->hosts[0], guest->hosts[1]);
 	add->home = guest->hosts[home];
-	add->away = guest->hosts[!home];
+	add->peer = guest->hosts[!home];
 	add->mirror.host[0] = self;
 	add->mirror.host[1] = !self;
-	return check_cd(add);
+	return check_iso(add);
 }
 
-/* Memory and CPUs that were not given are as in the file of --like. */
+/* Memory and vCPUs default to the definition of the model or of the imported VM. */
 static enum exit_code choose_sizes(struct add *add)
 {
 	struct domain_size size = { 0 };
@@ -349,15 +352,15 @@ static enum exit_code choose_sizes(struct add *add)
 	const char *text;
 	size_t length;
 
-	add->memory = add_options.memory ? add_options.memory : MEMORY;
+	add->memory = add_options.memory ? add_options.memory : DEFAULT_MEMORY;
 	add->vcpus = add_options.vcpus ? add_options.vcpus : 2;
-	if (!add_options.like && !add->taken)
+	if (!add_options.like && !add->source_xml)
 		return EXIT_OK;
-	if (!add->model && !add->taken)
+	if (!add->model && !add->source_xml)
 		return cli_error(0, "relevo status lists them",
 			"the cluster has no guest '%s' of ocf:relevo:domain", add_options.like);
-	if (add->taken) {
-		text = add->taken;
+	if (add->source_xml) {
+		text = add->source_xml;
 		length = strlen(text);
 	} else {
 		if (asprintf(&part, "other %s", cib_parameter(add->model, "config")) < 0)
@@ -366,7 +369,7 @@ static enum exit_code choose_sizes(struct add *add)
 	}
 	if (domain_size_parse(text, length, &size) < 0)
 		return cli_error(0, NULL, "cannot read the file of '%s' on '%s'",
-			add->taken ? add->name : add_options.like, add->guest.hosts[0]);
+			add->source_xml ? add->name : add_options.like, add->guest.hosts[0]);
 	if (!add_options.memory)
 		add->memory = size.memory << 20;
 	if (!add_options.vcpus)
@@ -374,22 +377,23 @@ static enum exit_code choose_sizes(struct add *add)
 	return EXIT_OK;
 }
 
-static void find_others(struct add *add)
+static void find_excluded_nodes(struct add *add)
 {
 	const xmlNode *cib = xmlDocGetRootElement(add->guest.cib), *node = NULL;
 
-	while ((node = cib_next_node(cib, node)) && add->others < (int)ARRAY_SIZE(add->other)) {
+	while ((node = cib_next_node(cib, node)) &&
+		add->excluded_count < (int)ARRAY_SIZE(add->excluded)) {
 		const char *name = xml_get(node, "uname");
 
-		if (!host_name_equal(name, add->home) && !host_name_equal(name, add->away))
-			add->other[add->others++] = name;
+		if (!host_name_equal(name, add->home) && !host_name_equal(name, add->peer))
+			add->excluded[add->excluded_count++] = name;
 	}
 }
 
-/* Chooses its home, model and sizes; refuses a name that a host has already. */
-static enum exit_code choose_place(struct add *add)
+/* Chooses the preferred node, the model and the sizes. Refuses a name that is in use. */
+static enum exit_code choose_placement(struct add *add)
 {
-	enum exit_code code = check_free(&add->guest);
+	enum exit_code code = check_name_unused(&add->guest);
 
 	add->model = add_find_model(xmlDocGetRootElement(add->guest.cib), add_options.like);
 	if (add->model && add_options.like)
@@ -401,22 +405,22 @@ static enum exit_code choose_place(struct add *add)
 	if (code == EXIT_OK)
 		code = guest_check_memory(&add->guest, add->memory);
 	if (code == EXIT_OK)
-		find_others(add);
+		find_excluded_nodes(add);
 	return code;
 }
 
-/* Looks at everything, so that nothing has to be refused once something was changed. */
-static enum exit_code prepare(struct add *add)
+/* Runs all checks, so that nothing has to be refused after the first change. */
+static enum exit_code prepare_add(struct add *add)
 {
-	enum exit_code code = add_is_taken() ? add_read_source(add) : EXIT_OK;
+	enum exit_code code = add_is_import() ? add_read_source(add) : EXIT_OK;
 
 	add->mirror.size = add_options.size;
 	if (code == EXIT_OK)
-		code = choose_place(add);
+		code = choose_placement(add);
 	if (code == EXIT_OK)
 		code = add_place_disk(add);
 	if (code == EXIT_OK)
-		code = add_write_system(add);
+		code = add_write_definition(add);
 	return code == EXIT_OK ? add_write_cluster(add) : code;
 }
 
@@ -425,12 +429,12 @@ static struct commands remove_from_cluster(const struct add *add)
 	struct words resources = { 0 };
 
 	words_add(&resources, add->name);
-	if (!add_options.folder)
+	if (!add_options.directory)
 		words_add(&resources, arena_printf("%s-mirrors", add->name));
-	return shell_command("relevo_remove_new_guest %s %p", add->forget, &resources);
+	return shell_command("relevo_remove_new_guest %s %p", add->cib_xpath, &resources);
 }
 
-/* The end of it. Once the guest runs, and has new data, nothing that fails takes it away again. */
+/* The last steps. Once the VM runs and has written data, a failure no longer rolls it back. */
 static void plan_start(struct add *add)
 {
 	struct plan_step *step =
@@ -444,13 +448,13 @@ static void plan_start(struct add *add)
 }
 
 /*
- * The guest's file names its disk, so that relevo remove finds it, and has a mark until the end.
- * Its volumes come before: they have a mark of their own.
+ * The definition names the disk, so that `relevo remove` finds it, and is marked as unfinished
+ * until the end. The volumes are created before the definition, and have their own tag.
  */
 static void make_plan(struct add *add)
 {
 	struct plan *plan = &add->plan;
-	const char *both = add->guest.all, *seed = add_seed_path(add);
+	const char *both_hosts = add->guest.all, *seed = add_seed_path(add);
 	const char *seed_directory =
 		arena_printf("%.*s", (int)(strlen(seed) - strlen(".iso")), seed);
 	struct commands remove_files =
@@ -458,133 +462,135 @@ static void make_plan(struct add *add)
 	struct plan_step *step;
 
 	if (guest_is_unfinished(&add->guest)) {
-		step = plan_add_commands(plan, both, add_remove_disk(add));
+		step = plan_add_commands(plan, both_hosts, add_remove_disk(add));
 		shell_append(&step->run, remove_files);
 		step->title = "what an earlier call has left is removed";
 	}
 	add_plan_disk(add);
-	step = plan_add_step(plan, both, "mkdir -p /etc/relevo /var/lib/libvirt/images");
+	step = plan_add_step(plan, both_hosts, "mkdir -p /etc/relevo /var/lib/libvirt/images");
 	shell_add(&step->run, "relevo_write_private %s", add->guest.file);
-	step->input = add->text;
+	step->input = add->definition;
 	step->undo = remove_files;
 	if (add_has_seed())
 		add_plan_seed(add);
 	add_plan_content(add);
-	plan_add_step(plan, both, "sync"); /* a power cut could still take the files away */
+	plan_add_step(
+		plan, both_hosts, "sync"); /* otherwise a power failure could lose the files */
 	step = plan_add_step(plan, add->guest.self, "cibadmin --modify --allow-create --xml-pipe");
-	step->input = add->cluster;
+	step->input = add->cib_xml;
 	step->undo = remove_from_cluster(add);
-	step->undo_required = true; /* the guest may still run, on either host */
+	step->undo_required = true; /* the VM may still run, on either host */
 	plan_start(add);
 }
 
-/* Which host, with all guests, would have the least memory left, and how much. */
+/* Prints how much memory the tighter host would have left if it ran all VMs. */
 static void describe_memory(const struct add *add)
 {
-	const char *counted = add_options.like && !add_options.memory
-				      ? cib_option(add->model, "utilization", "host_memory")
-				      : NULL;
-	long long left[2], need = counted ? atoll(counted) << 20 : add->memory;
-	int least, home = host_name_equal(add->guest.hosts[1], add->home);
+	const char *utilization = add_options.like && !add_options.memory
+					  ? cib_option(add->model, "utilization", "host_memory")
+					  : NULL;
+	long long left[2], needed = utilization ? atoll(utilization) << 20 : add->memory;
+	int tightest, home = host_name_equal(add->guest.hosts[1], add->home);
 	char size[24];
 
-	if (add->guest.facts[home].spare < add->memory && !add->was_on)
+	if (add->guest.facts[home].free_memory < add->memory && !add->was_running)
 		printf("'%s' has only %s of memory free now: its kernel may end another guest for this one.\n",
-			add->home, format_bytes(size, add->guest.facts[home].spare));
+			add->home, format_bytes(size, add->guest.facts[home].free_memory));
 	for (int i = 0; i < 2; i++)
-		left[i] = guest_memory_left(&add->guest, i, need);
-	least = left[1] < left[0];
-	if (left[least] < 0)
+		left[i] = guest_memory_left(&add->guest, i, needed);
+	tightest = left[1] < left[0];
+	if (left[tightest] < 0)
 		printf("If a site fails, '%s' lacks %s of memory for all guests.\n",
-			add->guest.hosts[least], format_bytes(size, -left[least]));
+			add->guest.hosts[tightest], format_bytes(size, -left[tightest]));
 	else
 		printf("If a site fails, the other has %s of memory left%s.\n",
-			format_bytes(size, left[least]),
-			guest_memory_rest(&add->guest, least, left[least]));
+			format_bytes(size, left[tightest]),
+			guest_memory_remark(&add->guest, tightest, left[tightest]));
 }
 
-/* As on a host whose firmware has the CPU's virtualisation switched off. */
+/* True without KVM, as on a host whose firmware has hardware virtualization disabled. */
 static bool is_emulated(const struct add *add)
 {
-	xmlDoc *file = xml_read_bare(add->text, strlen(add->text));
+	xmlDoc *file = xml_read_bare(add->definition, strlen(add->definition));
 	bool emulated = file && xml_is(xmlDocGetRootElement(file), "type", "qemu");
 
 	xmlFreeDoc(file);
 	return emulated;
 }
 
-static void describe(const struct add *add)
+static void describe_plan(const struct add *add)
 {
 	const struct guest *guest = &add->guest;
-	char size[24], both[256];
+	char size[24], both_hosts[256];
 	int width;
 
-	snprintf(both, sizeof(both), "%s, %s", guest->hosts[0], guest->hosts[1]);
-	width = (int)strlen(both) < 7 ? 7 : (int)strlen(both);
+	snprintf(both_hosts, sizeof(both_hosts), "%s, %s", guest->hosts[0], guest->hosts[1]);
+	width = (int)strlen(both_hosts) < 7 ? 7 : (int)strlen(both_hosts);
 	add_describe_disk(add, width);
-	printf("  %-*s  %s: %s of memory, %ld CPU%s%s%s\n", width, both, guest->file,
+	printf("  %-*s  %s: %s of memory, %ld CPU%s%s%s\n", width, both_hosts, guest->file,
 		format_bytes(size, add->memory), add->vcpus, add->vcpus == 1 ? "" : "s",
 		add_options.like ? ", else as " : "", add_options.like ? add_options.like : "");
 	printf("  %-*s  %s%s%s%s\n", width, "cluster", add->name,
-		add_options.folder ? "" : " and its mirror",
+		add_options.directory ? "" : " and its mirror",
 		add->model ? ", with the options of " : "",
 		add->model ? xml_get(add->model, "id") : "");
 	describe_memory(add);
-	if (!add_options.folder)
+	if (!add_options.directory)
 		printf("%s's half of the mirror is filled while %s runs; until then %s depends on %s alone.\n",
-			add->away, add->name, add->name, add->home);
+			add->peer, add->name, add->name, add->home);
 	if (is_emulated(add))
 		printf("%s runs without KVM: it is slow, and with qemu before 9.0 a live migration can crash it.\n"
 		       "Switch on virtualisation in the hosts' firmware first. Or have it stop and start in place of that, afterwards:\n"
 		       "  crm_resource --resource %s --meta --set-parameter allow-migrate --parameter-value false\n",
 			add->name, add->name);
-	if (add->was_on)
+	if (add->was_running)
 		printf("%s is shut down%s.\n", add->name,
-			add->mirror.taken ? ", and starts again at once"
-					  : ", and off while its disk is copied");
+			add->mirror.adopted ? ", and starts again at once"
+					    : ", and off while its disk is copied");
 	if (guest_is_unfinished(guest))
 		puts("An earlier call was cut off: what it has left is removed first.");
 }
 
-/* Where it runs, which is not at home if that has failed meanwhile. */
-static void tell_place(const struct add *add, const char *more)
+/* The VM does not run on its preferred node if that node has failed meanwhile. */
+static void report_location(const struct add *add, const char *suffix)
 {
 	auto_free char *reply = host_run(add->guest.self, add->guest.self,
 		shell_command("crm_resource --resource %s --locate", add->name), 20000, NULL);
-	const char *old = add->old_disk && !add->mirror.taken ? add->old_disk : "";
+	const char *old = add->old_disk && !add->mirror.adopted ? add->old_disk : "";
 	char on[CLUSTER_NAME_MAX] = "";
 	const char *at = reply ? strstr(reply, "running on: ") : NULL;
 
 	if (at)
 		sscanf(at, "running on: %71s", on);
 	if (add_options.adopt)
-		cli_report(add->name, "runs%s%s%s%s%s", *on ? " on " : "", on, more,
+		cli_report(add->name, "runs%s%s%s%s%s", *on ? " on " : "", on, suffix,
 			*old ? ". Its old disk is left, and it needs that no more: " : "", old);
 	else
 		cli_report(add->name, "runs%s%s%s. To undo: relevo remove %s", *on ? " on " : "",
-			on, more, add->name);
+			on, suffix, add->name);
 }
 
-/* And how far the other half is. */
-static void tell_end(const struct add *add)
+/* Reports where the VM runs, and the progress of the resync. */
+static void report_result(const struct add *add)
 {
 	const char *const hosts[] = { add->home };
 	struct host_facts facts[1] = { 0 };
 	struct drbd drbd = { 0 };
-	char more[300] = "";
+	char suffix[300] = "";
 
-	if (!add_options.folder && host_facts_read(facts, add->guest.self, hosts, 1) == EXIT_OK &&
+	if (!add_options.directory &&
+		host_facts_read(facts, add->guest.self, hosts, 1) == EXIT_OK &&
 		(drbd_parse_proc(facts->states, &add->mirror.minor, 1, &drbd) == 1 ||
 			drbd_parse_events(facts->states, add->mirror.name, &drbd) == 1) &&
 		drbd.resync.known)
-		snprintf(more, sizeof(more), "; %d %% of its disk are equal on %s",
-			drbd.resync.permille / 10, add->away);
-	tell_place(add, more);
+		snprintf(suffix, sizeof(suffix), "; %d %% of its disk are equal on %s",
+			drbd.resync.permille / 10, add->peer);
+	report_location(add, suffix);
 	host_facts_free(facts, 1);
 }
 
-/* The cluster has it, but the tag was not taken off its volumes. */
-static enum exit_code finish(struct add *add)
+/* Finishes an interrupted run: the VM is in the CIB, but its volumes still have their tag. */
+static enum exit_code resume_add(struct add *add)
 {
 	const struct guest *guest = &add->guest;
 	enum exit_code code;
@@ -597,14 +603,14 @@ static enum exit_code finish(struct add *add)
 			add->name);
 	code = plan_execute(&add->plan);
 	if (code == EXIT_OK && !plan_options.print)
-		tell_place(add, "");
+		report_location(add, "");
 	return code;
 }
 
-static enum exit_code run(char *const operands[], const struct deadline *deadline)
+static enum exit_code run_add(char *const operands[], const struct deadline *deadline)
 {
 	static struct add add;
-	enum exit_code code = check_wanted(operands[0]);
+	enum exit_code code = check_options(operands[0]);
 
 	add.name = operands[0];
 	if (code != EXIT_OK)
@@ -624,18 +630,18 @@ static enum exit_code run(char *const operands[], const struct deadline *deadlin
 	add.plan.cleanup_hint = arena_printf(
 		add_options.adopt ? "the same command goes on" : "relevo remove %s", add.name);
 	if (code == EXIT_OK && add.guest.primitive) {
-		code = finish(&add);
-	} else if (code == EXIT_OK && (code = prepare(&add)) == EXIT_OK) {
+		code = resume_add(&add);
+	} else if (code == EXIT_OK && (code = prepare_add(&add)) == EXIT_OK) {
 		make_plan(&add);
 		if (!plan_options.print)
-			describe(&add);
+			describe_plan(&add);
 		code = plan_execute(&add.plan);
 		if (code == EXIT_OK && !plan_options.print)
-			tell_end(&add);
+			report_result(&add);
 	}
-	free(add.taken);
-	free(add.text);
-	free(add.cluster);
+	free(add.source_xml);
+	free(add.definition);
+	free(add.cib_xml);
 	guest_free(&add.guest);
 	return code;
 }
@@ -648,5 +654,5 @@ const struct subcommand add_subcommand = {
 	.summary = "Add a guest on a mirror of two hosts",
 	.text = "It makes a volume on both hosts, a mirror of them, the guest's file and its entries in the cluster, and waits until the guest runs. Before that it says what will be, and asks. Type it on one of the two hosts, where the image is; root there must be able to log in to the other one by ssh. The two halves of the mirror become equal while the guest runs. What fails is taken back; after a power cut the same command begins anew.",
 	.options = rows,
-	.run = run,
+	.run = run_add,
 };

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * add_cluster: what the cluster's configuration gets for a new guest: copies of what another guest
- * on a mirror has, under its own names, so that operations, options and rules are those that the
- * administrator has chosen. The first guest gets those of the examples.
+ * add_cluster: builds the CIB entries of a new VM by copying and renaming those of another VM on
+ * DRBD. So the new VM has the operations, options and rules that the administrator has chosen. The
+ * first VM gets those of the examples.
  */
 #include "verbs/add/add_cluster.h"
 
@@ -24,7 +24,7 @@
 #define OP(id, name, rest) "<op id='" id "-" name "' name='" name "' " rest "/>"
 
 /* docs/examples/active-active/cluster.crm has the same for g1. */
-static const char examples[] =
+static const char example_cib[] =
 	"<cib><configuration><resources>"
 	"<clone id='m'><meta_attributes id='m-meta'>"
 	"<nvpair id='m-clone-max' name='clone-max' value='2'/>"
@@ -58,13 +58,15 @@ static const char examples[] =
 									  "<rsc_colocation id='g-on-m' score='INFINITY' rsc='g' with-rsc='m'/>"
 									  "</constraints></configuration></cib>";
 
-/* What has one name in the model and another one here: the guest, its mirror, and their clone. */
+/*
+ * The ids in the model and in the copy: of the VM, of its DRBD primitive, and of that one's clone.
+ */
 struct names {
 	const char *old[3], *new[3];
 	const char *guest;
 };
 
-static const xmlNode *mirror_of(const xmlNode *primitive)
+static const xmlNode *find_mirror_primitive(const xmlNode *primitive)
 {
 	const xmlNode *cib = xmlDocGetRootElement(primitive->doc), *node = NULL;
 	const char *list = cib_parameter(primitive, "mirrors");
@@ -87,12 +89,13 @@ const xmlNode *add_find_model(const xmlNode *cib, const char *like)
 	while ((node = cib_next_primitive(cib, node)))
 		if (cib_kind(node) == KIND_GUEST &&
 			strcmp(xml_get(node, "provider"), "relevo") == 0 &&
-			(like ? xml_is(node, "id", like) : add_options.folder || mirror_of(node)))
+			(like ? xml_is(node, "id", like)
+			      : add_options.directory || find_mirror_primitive(node)))
 			return node;
 	return NULL;
 }
 
-static const char *new_name(const struct names *names, const char *old)
+static const char *map_name(const struct names *names, const char *old)
 {
 	for (int i = 0; i < 3 && *old; i++)
 		if (names->old[i] && strcmp(old, names->old[i]) == 0)
@@ -100,7 +103,7 @@ static const char *new_name(const struct names *names, const char *old)
 	return NULL;
 }
 
-/* "g1-after-m1" becomes "g5-after-g5-mirrors"; what names nothing of it gets its name before. */
+/* "g1-after-m1" becomes "g5-after-g5-mirrors". Any other id gets the VM's name as a prefix. */
 static void rename_id(const struct names *names, xmlNode *node)
 {
 	const char *old = xml_get(node, "id");
@@ -114,7 +117,7 @@ static void rename_id(const struct names *names, xmlNode *node)
 	while (*old) {
 		size_t length = strcspn(old, "-");
 		auto_free char *word = strndup(old, length);
-		const char *name = new_name(names, word);
+		const char *name = map_name(names, word);
 
 		fputs(name ? name : word, to);
 		named = named || name;
@@ -132,27 +135,27 @@ static void rename_id(const struct names *names, xmlNode *node)
 	xmlSetProp(node, TEXT("id"), TEXT(id));
 }
 
-static void rename_all(const struct names *names, xmlNode *node)
+static void rename_tree(const struct names *names, xmlNode *node)
 {
 	static const char *const references[] = { "rsc", "with-rsc", "first", "then" };
 
 	if (*xml_get(node, "id"))
 		rename_id(names, node);
 	for (size_t i = 0; i < ARRAY_SIZE(references); i++) {
-		const char *name = new_name(names, xml_get(node, references[i]));
+		const char *name = map_name(names, xml_get(node, references[i]));
 
 		if (name && *xml_get(node, references[i]))
 			xmlSetProp(node, TEXT(references[i]), TEXT(name));
 	}
 	for (xmlNode *child = xml_child(node, NULL); child; child = xml_next(child, NULL))
-		rename_all(names, child);
+		rename_tree(names, child);
 }
 
 static xmlNode *copy_element(const struct names *names, const xmlNode *node, xmlNode *parent)
 {
 	xmlNode *copy = xmlAddChild(parent, xmlDocCopyNode((xmlNode *)node, parent->doc, 1));
 
-	rename_all(names, copy);
+	rename_tree(names, copy);
 	return copy;
 }
 
@@ -162,8 +165,9 @@ static void remove_element(xmlNode *node)
 	xmlFreeNode(node);
 }
 
-/* Removes the pairs of these names from all sets of a kind; `rules`: and the sets with a rule. */
-static void remove_pairs(xmlNode *resource, const char *sets, const char *const list[], bool rules)
+/* Removes the named nvpairs from all sets of a type. `with_rules` also removes sets with a rule. */
+static void remove_nvpairs(
+	xmlNode *resource, const char *sets, const char *const list[], bool with_rules)
 {
 	for (xmlNode *set = xml_child(resource, sets), *next; set; set = next) {
 		next = xml_next(set, sets);
@@ -175,13 +179,13 @@ static void remove_pairs(xmlNode *resource, const char *sets, const char *const 
 					break;
 				}
 		}
-		if (rules && xml_child(set, "rule"))
+		if (with_rules && xml_child(set, "rule"))
 			remove_element(set);
 	}
 }
 
-/* Sets a parameter wherever the resource has it. */
-static void set_pair(xmlNode *resource, const char *sets, const char *name, const char *value)
+/* Sets an nvpair in each set that already has it. */
+static void set_nvpair(xmlNode *resource, const char *sets, const char *name, const char *value)
 {
 	for (xmlNode *set = xml_child(resource, sets); set; set = xml_next(set, sets))
 		for (xmlNode *pair = xml_child(set, "nvpair"); pair;
@@ -190,23 +194,23 @@ static void set_pair(xmlNode *resource, const char *sets, const char *name, cons
 				xmlSetProp(pair, TEXT("value"), TEXT(value));
 }
 
-/* What a person has set for the other one for a while. */
-static void forget_state(xmlNode *resource)
+/* Removes the meta attributes that the administrator has set temporarily on the model. */
+static void clear_admin_state(xmlNode *resource)
 {
 	static const char *const state[] = { "target-role", "is-managed", "maintenance", NULL };
 
-	remove_pairs(resource, "meta_attributes", state, false);
+	remove_nvpairs(resource, "meta_attributes", state, false);
 }
 
-/* The mirrors below it: a model on shared storage has none. */
+/* Sets the parameter `mirrors`. A model on shared storage does not have it. */
 static void set_mirror(xmlNode *guest, const char *mirror)
 {
 	static const char *const mirrors[] = { "mirrors", NULL };
 	xmlNode *set = xml_child(guest, "instance_attributes"), *pair;
 	auto_free char *id = NULL;
 
-	remove_pairs(guest, "instance_attributes", mirrors, false);
-	if (add_options.folder || asprintf(&id, "%s-mirrors", xml_get(set, "id")) < 0)
+	remove_nvpairs(guest, "instance_attributes", mirrors, false);
+	if (add_options.directory || asprintf(&id, "%s-mirrors", xml_get(set, "id")) < 0)
 		return;
 	pair = xmlNewChild(set, NULL, TEXT("nvpair"), NULL);
 	xmlSetProp(pair, TEXT("id"), TEXT(id));
@@ -221,17 +225,17 @@ static void write_guest(
 	xmlNode *copy = copy_element(names, model, resources);
 	char number[32];
 
-	forget_state(copy);
-	set_pair(copy, "instance_attributes", "config", add->guest.file);
+	clear_admin_state(copy);
+	set_nvpair(copy, "instance_attributes", "config", add->guest.file);
 	set_mirror(copy, add->mirror.name);
 	if (add_options.like && !add_options.memory && !add_options.vcpus)
 		return;
-	remove_pairs(copy, "instance_attributes", sizes, true);
+	remove_nvpairs(copy, "instance_attributes", sizes, true);
 	snprintf(number, sizeof(number), "%lld", add->memory >> 20);
-	set_pair(copy, "utilization", "host_memory", number);
-	set_pair(copy, "utilization", "hv_memory", number);
+	set_nvpair(copy, "utilization", "host_memory", number);
+	set_nvpair(copy, "utilization", "hv_memory", number);
 	snprintf(number, sizeof(number), "%ld", add->vcpus);
-	set_pair(copy, "utilization", "cpu", number);
+	set_nvpair(copy, "utilization", "cpu", number);
 }
 
 static void write_mirror(
@@ -239,19 +243,19 @@ static void write_mirror(
 {
 	xmlNode *copy = copy_element(names, clone, resources);
 
-	forget_state(copy);
-	forget_state(xml_child(copy, "primitive"));
-	set_pair(xml_child(copy, "primitive"), "instance_attributes", "drbd_resource",
+	clear_admin_state(copy);
+	clear_admin_state(xml_child(copy, "primitive"));
+	set_nvpair(xml_child(copy, "primitive"), "instance_attributes", "drbd_resource",
 		add->mirror.name);
 }
 
-static xmlNode *write_location(xmlNode *constraints, const char *resource, const char *end,
+static xmlNode *write_location(xmlNode *constraints, const char *resource, const char *suffix,
 	const char *node, const char *score)
 {
 	xmlNode *location = xmlNewChild(constraints, NULL, TEXT("rsc_location"), NULL);
 	auto_free char *id = NULL;
 
-	if (asprintf(&id, "%s-%s", resource, end) < 0)
+	if (asprintf(&id, "%s-%s", resource, suffix) < 0)
 		abort();
 	xmlSetProp(location, TEXT("id"), TEXT(id));
 	xmlSetProp(location, TEXT("rsc"), TEXT(resource));
@@ -260,24 +264,25 @@ static xmlNode *write_location(xmlNode *constraints, const char *resource, const
 	return location;
 }
 
-/* How many ends of a constraint are the model's, and how many are there. */
-static void count_ends(
+/* Counts the resources that a constraint refers to: those of the model, and all. */
+static void count_references(
 	const struct names *names, const xmlNode *constraint, int *ret_own, int *ret_all)
 {
-	static const char *const ends[] = { "rsc", "with-rsc", "first", "then" };
+	static const char *const attributes[] = { "rsc", "with-rsc", "first", "then" };
 
 	*ret_own = *ret_all = 0;
-	for (size_t i = 0; i < ARRAY_SIZE(ends); i++) {
-		const char *end = xml_get(constraint, ends[i]);
+	for (size_t i = 0; i < ARRAY_SIZE(attributes); i++) {
+		const char *reference = xml_get(constraint, attributes[i]);
 
-		*ret_all += *end != '\0';
-		*ret_own += *end && new_name(names, end);
+		*ret_all += *reference != '\0';
+		*ret_own += *reference && map_name(names, reference);
 	}
 }
 
 /*
- * What ties the model's own parts, with --like also what ties it to others. Where it runs is said
- * anew, and what commands and DRBD's handler have placed is of the moment.
+ * Copies the constraints between the model's own resources, and with --like also those with other
+ * resources. Node preferences are written again later. Constraints of crm_resource and of the
+ * fence-peer handler are temporary, and are not copied.
  */
 static void copy_constraints(const struct names *names, const xmlNode *model, xmlNode *constraints)
 {
@@ -288,27 +293,29 @@ static void copy_constraints(const struct names *names, const xmlNode *model, xm
 		const char *id = xml_get(node, "id");
 		int own, all;
 
-		count_ends(names, node, &own, &all);
-		if (!own || (own < all && !add_options.like) || (own > 1 && add_options.folder) ||
-			*xml_get(node, "node") || strncmp(id, "cli-", 4) == 0 ||
+		count_references(names, node, &own, &all);
+		if (!own || (own < all && !add_options.like) ||
+			(own > 1 && add_options.directory) || *xml_get(node, "node") ||
+			strncmp(id, "cli-", 4) == 0 ||
 			strncmp(id, "drbd-fence-by-handler", 21) == 0)
 			continue;
 		copy_element(names, node, constraints);
 	}
 }
 
-static void write_places(struct add *add, const struct names *names, xmlNode *constraints)
+static void write_locations(struct add *add, const struct names *names, xmlNode *constraints)
 {
 	write_location(constraints, add->name, "home", add->home, "100");
-	for (int i = 0; i < add->others; i++)
-		for (int j = 0; j < (add_options.folder ? 1 : 3); j += 2) { /* it, and the clone */
-			auto_free char *end = NULL;
+	for (int i = 0; i < add->excluded_count; i++)
+		for (int j = 0; j < (add_options.directory ? 1 : 3);
+			j += 2) { /* the VM and clone */
+			auto_free char *suffix = NULL;
 			xmlNode *location;
 
-			if (asprintf(&end, "not-on-%s", add->other[i]) < 0)
+			if (asprintf(&suffix, "not-on-%s", add->excluded[i]) < 0)
 				abort();
 			location = write_location(
-				constraints, names->new[j], end, add->other[i], "-INFINITY");
+				constraints, names->new[j], suffix, add->excluded[i], "-INFINITY");
 			xmlSetProp(location, TEXT("resource-discovery"), TEXT("never"));
 		}
 }
@@ -323,19 +330,19 @@ static bool has_id(const xmlNode *node, const char *id)
 	return false;
 }
 
-/* The first id that the cluster has already, or NULL. */
-static const char *find_clash(const xmlNode *node, const xmlNode *cib)
+/* The first id that the CIB already has, or NULL. */
+static const char *find_duplicate_id(const xmlNode *node, const xmlNode *cib)
 {
 	const char *id = xml_get(node, "id"), *found = *id && has_id(cib, id) ? id : NULL;
 
 	for (const xmlNode *child = xml_child(node, NULL); child && !found;
 		child = xml_next(child, NULL))
-		found = find_clash(child, cib);
+		found = find_duplicate_id(child, cib);
 	return found;
 }
 
-/* "//primitive[@id='g5']|//rsc_location[@id='g5-home']", for cibadmin. */
-static const char *write_expression(const xmlNode *configuration)
+/* Returns an XPath for cibadmin, such as "//primitive[@id='g5']|//rsc_location[@id='g5-home']". */
+static const char *write_xpath(const xmlNode *configuration)
 {
 	const char *all = "";
 
@@ -347,7 +354,7 @@ static const char *write_expression(const xmlNode *configuration)
 	return all;
 }
 
-static char *print_element(const xmlNode *node)
+static char *dump_element(const xmlNode *node)
 {
 	xmlBuffer *buffer = xmlBufferCreate();
 	char *text;
@@ -359,55 +366,58 @@ static char *print_element(const xmlNode *node)
 	return text;
 }
 
-static void name_model(struct names *names, const xmlNode *model, const xmlNode *mirror)
+static void set_model_names(struct names *names, const xmlNode *model, const xmlNode *mirror)
 {
 	names->old[0] = xml_get(model, "id");
 	names->old[1] = mirror ? xml_get(mirror, "id") : NULL;
 	names->old[2] = mirror ? xml_get(cib_clone(mirror), "id") : NULL;
 }
 
-/* Copies the parts; what the model lacks is that of the examples. */
-static void write_parts(struct add *add, struct names *names, xmlNode *root, const xmlNode *first)
+/* Copies the model's entries. Those that the model lacks come from the example. */
+static void write_configuration(
+	struct add *add, struct names *names, xmlNode *root, const xmlNode *example)
 {
 	xmlNode *resources = xmlNewChild(root, NULL, TEXT("resources"), NULL);
 	xmlNode *constraints = xmlNewChild(root, NULL, TEXT("constraints"), NULL);
-	const xmlNode *model = add->model ? add->model : first, *mirror = mirror_of(model);
+	const xmlNode *model = add->model ? add->model : example,
+		      *mirror = find_mirror_primitive(model);
 
-	name_model(names, model, mirror);
-	if (!add_options.folder && mirror)
+	set_model_names(names, model, mirror);
+	if (!add_options.directory && mirror)
 		write_mirror(add, names, cib_clone(mirror), resources);
 	write_guest(add, names, model, resources);
 	copy_constraints(names, model, constraints);
-	if (!add_options.folder && !mirror) {
-		mirror = mirror_of(first);
-		name_model(names, first, mirror);
+	if (!add_options.directory && !mirror) {
+		mirror = find_mirror_primitive(example);
+		set_model_names(names, example, mirror);
 		write_mirror(add, names, cib_clone(mirror), resources);
-		copy_constraints(names, first, constraints);
+		copy_constraints(names, example, constraints);
 	}
-	write_places(add, names, constraints);
+	write_locations(add, names, constraints);
 }
 
 enum exit_code add_write_cluster(struct add *add)
 {
 	const xmlNode *cib = xmlDocGetRootElement(add->guest.cib);
-	xmlDoc *example = xml_read_bare(examples, strlen(examples));
+	xmlDoc *example = xml_read_bare(example_cib, strlen(example_cib));
 	xmlDoc *document = xmlNewDoc(TEXT("1.0"));
 	xmlNode *root = xmlNewNode(NULL, TEXT("configuration"));
 	struct names names = { .guest = add->name };
-	const char *clash;
+	const char *duplicate;
 
 	names.new[0] = add->name;
 	names.new[1] = arena_printf("%s-mirror", add->name);
 	names.new[2] = arena_printf("%s-mirrors", add->name);
 	xmlDocSetRootElement(document, root);
-	write_parts(add, &names, root, cib_find_primitive(xmlDocGetRootElement(example), "g"));
-	clash = find_clash(root, cib_configuration(cib));
-	if (clash)
+	write_configuration(
+		add, &names, root, cib_find_primitive(xmlDocGetRootElement(example), "g"));
+	duplicate = find_duplicate_id(root, cib_configuration(cib));
+	if (duplicate)
 		cli_error(0, "take another name", "the cluster's configuration has '%s' already",
-			clash);
-	add->cluster = print_element(root);
-	add->forget = write_expression(root);
+			duplicate);
+	add->cib_xml = dump_element(root);
+	add->cib_xpath = write_xpath(root);
 	xmlFreeDoc(document);
 	xmlFreeDoc(example);
-	return clash ? EXIT_REFUSED : EXIT_OK;
+	return duplicate ? EXIT_REFUSED : EXIT_OK;
 }

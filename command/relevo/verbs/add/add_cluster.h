@@ -9,12 +9,12 @@
 #include "verbs/add/add_context.h"
 
 /*
- * Writes what the cluster gets: guest, mirror, and what ties them, as the model has it. Refuses an
- * id that the cluster has already.
+ * Builds the CIB entries of the VM and its DRBD resource, and the constraints between them, from
+ * the model. Refuses an id that the CIB already has.
  */
 enum exit_code add_write_cluster(struct add *add);
 
-/* The guest that --like names, or the first one on a mirror; NULL: there is none. */
+/* The VM that --like names, or else the first VM on DRBD. NULL if there is none. */
 const xmlNode *add_find_model(const xmlNode *cib, const char *like);
 
 #endif

@@ -4,7 +4,7 @@
 
 struct add_options add_options;
 
-bool add_is_taken(void)
+bool add_is_import(void)
 {
 	return add_options.from || add_options.adopt;
 }

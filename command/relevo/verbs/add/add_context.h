@@ -13,12 +13,11 @@
 #include "remote/plan.h"
 #include "remote/shell.h"
 
-/* The options, as they are typed. */
 struct add_options {
 	const char *image, *iso, *from, *like, *key, *user_data;
 	bool adopt;
-	const char *home, *hosts, *group, *folder, *bridge, *system;
-	long long size, memory; /* bytes; 0: as the image or the other guest has it */
+	const char *home, *hosts, *group, *directory, *bridge, *system;
+	long long size, memory; /* bytes; 0: as the image or the model has it */
 	long vcpus;             /* 0: likewise */
 	struct prefix address, gateway;
 };
@@ -28,28 +27,28 @@ struct add {
 	const char *name;
 	struct guest guest;
 	struct plan plan;
-	struct new_drbd mirror;  /* unless it has a file in a folder */
-	const char *disk;        /* "/dev/drbd5", "/srv/guests/g5.qcow2" */
-	const char *home, *away; /* where it runs, and the other host */
-	const char *other[64];   /* nodes of the cluster that do not have it */
-	int others;
-	const xmlNode *model; /* the guest whose options it has; NULL: those of the examples */
+	struct new_drbd mirror;   /* unused with --folder */
+	const char *disk;         /* "/dev/drbd5", "/srv/guests/g5.qcow2" */
+	const char *home, *peer;  /* the preferred node, and the other host */
+	const char *excluded[64]; /* the nodes that cannot run the VM */
+	int excluded_count;
+	const xmlNode *model; /* the VM whose options are copied; NULL: the example */
 	long long memory;     /* bytes */
 	long vcpus;
 	char uuid[37], mac[18], bridge[64];
-	char *text;         /* the guest's file */
-	char *cluster;      /* what the cluster's configuration gets */
-	const char *forget; /* the expression that finds all of that again */
+	char *definition;      /* the domain XML */
+	char *cib_xml;         /* the new CIB entries */
+	const char *cib_xpath; /* matches all of these entries */
 
-	/* Of a guest that is taken over: its definition, its disk, and what it was before. */
-	char *taken;
+	/* Of an imported VM: its definition, its disk, and its previous state. */
+	char *source_xml;
 	const char *old_disk, *old_format;
 	long long old_size;
-	bool was_on, was_autostarted;
-	struct commands close; /* close the tunnel to its disk, if there is one */
+	bool was_running, was_autostarted;
+	struct commands close_tunnel; /* empty if there is no tunnel to the disk */
 };
 
-/* True if it is a guest that libvirt has already, here or elsewhere. */
-bool add_is_taken(void);
+/* True if the VM is imported from libvirt, on this host or another one. */
+bool add_is_import(void);
 
 #endif

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/*
- * add_disk: the disk of a new guest, on a mirror of its own or as a file in a folder that both
- * hosts share.
- */
+/* add_disk: the disk of a new VM, on its own DRBD resource or as an image in a shared directory. */
 #include "verbs/add/add_disk.h"
 
 #include <stdbool.h>
@@ -27,9 +24,9 @@
 #include "verbs/add/add_context.h"
 #include "verbs/add/add_source.h"
 
-/* File systems that several hosts have at once, as stat(1) calls them. */
-static const char *const shared[] = { "nfs", "nfs4", "ceph", "fuseblk", "fuse", "ocfs2", "gfs2",
-	"gfs/gfs2", "smb2", "cifs", "lustre", "gpfs", "v9fs", "afs" };
+/* Network and cluster file systems, by their names in stat(1). */
+static const char *const shared_file_systems[] = { "nfs", "nfs4", "ceph", "fuseblk", "fuse",
+	"ocfs2", "gfs2", "gfs/gfs2", "smb2", "cifs", "lustre", "gpfs", "v9fs", "afs" };
 
 static const char *next_line(const char *text, char ret[256])
 {
@@ -39,8 +36,8 @@ static const char *next_line(const char *text, char ret[256])
 	return text + length + (text[length] == '\n');
 }
 
-/* True if an earlier call that was cut off has made this file: its guest's own file names it. */
-static bool is_left_over(const struct guest *guest, const char *path)
+/* True if an interrupted run has created this file: the unfinished definition names it. */
+static bool is_leftover(const struct guest *guest, const char *path)
 {
 	bool named = false;
 
@@ -49,59 +46,61 @@ static bool is_left_over(const struct guest *guest, const char *path)
 	return named && guest_is_unfinished(guest);
 }
 
-/* What one host says of the folder: its kind, the free bytes, and a file that is in the way. */
-static enum exit_code check_folder(const struct add *add, const struct host_call *call)
+/*
+ * Checks a host's reply about the directory: the file system type, free bytes and an existing file.
+ */
+static enum exit_code check_directory(const struct add *add, const struct host_call *call)
 {
-	char kind[256], room[256], file[256], free[24];
-	const char *rest = next_line(next_line(call->text, kind), room);
-	bool good = false;
+	char type[256], available[256], file[256], free[24];
+	const char *rest = next_line(next_line(call->text, type), available);
+	bool is_shared = false;
 
 	next_line(rest, file);
-	if (!*kind)
+	if (!*type)
 		return cli_error(0, "mount it there", "there is no folder '%s' on '%s'",
-			add_options.folder, call->host);
-	for (size_t i = 0; i < ARRAY_SIZE(shared); i++)
-		good = good || strcmp(kind, shared[i]) == 0;
-	if (!good)
+			add_options.directory, call->host);
+	for (size_t i = 0; i < ARRAY_SIZE(shared_file_systems); i++)
+		is_shared = is_shared || strcmp(type, shared_file_systems[i]) == 0;
+	if (!is_shared)
 		return cli_error(0, "without --folder it gets a mirror",
 			"'%s' on '%s' is no folder that hosts share, but on a disk of its own (%s)",
-			add_options.folder, call->host, kind);
-	if (*file && !is_left_over(&add->guest, add->disk))
+			add_options.directory, call->host, type);
+	if (*file && !is_leftover(&add->guest, add->disk))
 		return cli_error(
 			0, "take another name, or remove it", "there is a file '%s'", file);
-	if (atoll(room) < add->mirror.size && add_options.iso == NULL)
+	if (atoll(available) < add->mirror.size && add_options.iso == NULL)
 		cli_report(add->name, "'%s' has %s free, which is less than its disk may take",
-			add_options.folder, format_bytes(free, atoll(room)));
+			add_options.directory, format_bytes(free, atoll(available)));
 	return EXIT_OK;
 }
 
-static enum exit_code place_file(struct add *add)
+static enum exit_code place_image(struct add *add)
 {
-	const char *const names[] = { add->home, add->away };
+	const char *const names[] = { add->home, add->peer };
 	struct host_call calls[PLAN_HOSTS] = { 0 };
 	enum exit_code code;
 
-	add->disk = arena_printf("%s/%s.qcow2", add_options.folder, add->name);
+	add->disk = arena_printf("%s/%s.qcow2", add_options.directory, add->name);
 	code = host_ask_all(calls, add->guest.self, names, 2,
-		shell_command("relevo_directory_facts %s %s", add_options.folder, add->disk));
+		shell_command("relevo_directory_facts %s %s", add_options.directory, add->disk));
 	for (int i = 0; i < 2; i++) {
 		if (code == EXIT_OK)
-			code = check_folder(add, &calls[i]);
+			code = check_directory(add, &calls[i]);
 		free(calls[i].text);
 	}
 	return code;
 }
 
-/* A volume of this host becomes its half of the mirror as it is. */
-static void take_volume(struct add *add)
+/* With --adopt, an existing volume of this host becomes the backing disk of its replica. */
+static void adopt_volume(struct add *add)
 {
-	const struct host_facts *here = &add->guest.facts[add->mirror.host[0]];
+	const struct host_facts *local = &add->guest.facts[add->mirror.host[0]];
 	const struct host_volume *volume =
-		add_options.adopt ? host_find_volume(here, add->old_disk) : NULL;
+		add_options.adopt ? host_find_volume(local, add->old_disk) : NULL;
 
 	if (!volume)
 		return;
-	add->mirror.taken = volume->path;
+	add->mirror.adopted = volume->path;
 	add->mirror.size = volume->size;
 	if (!add->mirror.group)
 		add->mirror.group = volume->group;
@@ -111,10 +110,10 @@ enum exit_code add_place_disk(struct add *add)
 {
 	enum exit_code code;
 
-	if (add_options.folder)
-		return place_file(add);
-	take_volume(add);
-	if (add->mirror.taken && !host_name_equal(add->home, add->guest.self))
+	if (add_options.directory)
+		return place_image(add);
+	adopt_volume(add);
+	if (add->mirror.adopted && !host_name_equal(add->home, add->guest.self))
 		return cli_error(0, "move it later, when both halves are equal",
 			"'%s' must be at home on '%s', where its volume is", add->name,
 			add->guest.self);
@@ -125,20 +124,20 @@ enum exit_code add_place_disk(struct add *add)
 
 struct commands add_remove_disk(const struct add *add)
 {
-	if (add_options.folder)
+	if (add_options.directory)
 		return shell_command("rm -f %s", add->disk);
 	return drbd_remove_unfinished(&add->guest, &add->mirror);
 }
 
 void add_plan_disk(struct add *add)
 {
-	if (add->mirror.taken) /* DRBD takes no volume that is in use */
+	if (add->mirror.adopted) /* DRBD cannot attach a volume that is in use */
 		add_plan_source(add);
-	if (!add_options.folder)
+	if (!add_options.directory)
 		drbd_plan_create(&add->plan, &add->guest, &add->mirror);
 }
 
-static void plan_file(struct add *add)
+static void plan_image(struct add *add)
 {
 	struct plan *plan = &add->plan;
 	const char *disk = add->disk;
@@ -149,7 +148,7 @@ static void plan_file(struct add *add)
 		step = plan_add_step(
 			plan, add->guest.self, "qemu-img convert -p -O qcow2 %p %s", source, disk);
 		shell_add(&step->run, "qemu-img resize -q %s %lld", disk, add->mirror.size);
-		step->title = add_is_taken() ? "its disk is copied" : "its image is copied";
+		step->title = add_is_import() ? "its disk is copied" : "its image is copied";
 		step->shows_progress = true;
 	} else {
 		step = plan_add_step(plan, add->guest.self, "qemu-img create -q -f qcow2 %s %lld",
@@ -159,34 +158,34 @@ static void plan_file(struct add *add)
 	add_plan_close(add);
 }
 
-/* The image goes to both halves; what lies beyond it is made equal while the guest runs. */
+/* The image is written to both replicas. The rest of the disk is synchronized while the VM runs. */
 void add_plan_content(struct add *add)
 {
 	const char *name = add->mirror.name;
 	struct plan_step *step;
 
-	if (add_options.folder) {
-		plan_file(add);
+	if (add_options.directory) {
+		plan_image(add);
 		return;
 	}
-	if (!add_options.iso && !add->mirror.taken) {
+	if (!add_options.iso && !add->mirror.adopted) {
 		const struct words *source = add_plan_source(add);
 
 		step = plan_add_step(&add->plan, add->guest.self, "drbdadm primary %s", name);
 		shell_add(&step->run, "qemu-img convert -p -n -O raw %p %s", source, add->disk);
 		shell_add(&step->run, "drbdadm secondary %s", name);
-		step->title = add_is_taken() ? "its disk is copied" : "its image is copied";
+		step->title = add_is_import() ? "its disk is copied" : "its image is copied";
 		step->shows_progress = true;
 		add_plan_close(add);
 	}
-	drbd_plan_sync(&add->plan, &add->mirror, add->away);
+	drbd_plan_sync(&add->plan, &add->mirror, add->peer);
 }
 
 void add_plan_end(struct add *add)
 {
 	plan_add_step(&add->plan, add->guest.all, "relevo_delete_line %s %s", GUEST_UNFINISHED,
 		add->guest.file);
-	if (!add_options.folder)
+	if (!add_options.directory)
 		drbd_plan_finish(&add->plan, &add->guest, &add->mirror);
 }
 
@@ -194,26 +193,27 @@ void add_describe_disk(const struct add *add, int width)
 {
 	const struct guest *guest = &add->guest;
 	const struct new_drbd *mirror = &add->mirror;
-	char size[24], room[2][24], both[256];
+	char size[24], available[2][24], both_hosts[256];
 
-	if (add_options.folder) {
+	if (add_options.directory) {
 		printf("%s will be a guest of %s and %s, and run on %s:\n  %-*s  %s, up to %s\n",
 			add->name, guest->hosts[0], guest->hosts[1], add->home, width, "shared",
 			add->disk, format_bytes(size, mirror->size));
 		return;
 	}
-	snprintf(both, sizeof(both), "%s, %s", guest->hosts[0], guest->hosts[1]);
+	snprintf(both_hosts, sizeof(both_hosts), "%s, %s", guest->hosts[0], guest->hosts[1]);
 	for (int i = 0; i < 2; i++)
-		format_bytes(room[i], host_find_group(&guest->facts[i], mirror->group)->room);
+		format_bytes(
+			available[i], host_find_group(&guest->facts[i], mirror->group)->free_bytes);
 	printf("%s will be a guest on a mirror of %s and %s, and run on %s:\n", add->name,
 		guest->hosts[0], guest->hosts[1], add->home);
-	if (mirror->taken)
-		printf("  %-*s  %s, %s, as it is\n", width, add->home, mirror->taken,
+	if (mirror->adopted)
+		printf("  %-*s  %s, %s, as it is\n", width, add->home, mirror->adopted,
 			format_bytes(size, mirror->size));
 	printf("  %-*s  volume %s/%s, %s (free: %s on %s, %s on %s)\n", width,
-		mirror->taken ? add->away : both, mirror->group, mirror->name,
-		format_bytes(size, mirror->size), room[0], guest->hosts[0], room[1],
+		mirror->adopted ? add->peer : both_hosts, mirror->group, mirror->name,
+		format_bytes(size, mirror->size), available[0], guest->hosts[0], available[1],
 		guest->hosts[1]);
-	printf("  %-*s  mirror %s: /dev/drbd%d, TCP port %d\n", width, both, mirror->name,
+	printf("  %-*s  mirror %s: /dev/drbd%d, TCP port %d\n", width, both_hosts, mirror->name,
 		mirror->minor, mirror->port);
 }

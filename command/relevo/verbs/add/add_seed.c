@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * add_seed: the CD from which cloud-init in the guest learns its name, keys and address, in the
- * format of its source NoCloud (volume "cidata"). Keys are in its meta-data, so that --user-data
- * stays as it was written.
+ * add_seed: the ISO from which cloud-init reads the VM's host name, keys and address, in the format
+ * of the NoCloud data source (volume "cidata"). The keys go into meta-data, so that --user-data is
+ * passed unchanged.
  */
 #include "verbs/add/add_seed.h"
 
@@ -23,13 +23,13 @@
 #include "remote/shell.h"
 #include "verbs/add/add_context.h"
 
-/* libvirt's AppArmor profile lets no guest read below /etc. */
-#define IMAGES "/var/lib/libvirt/images"
+/* libvirt's AppArmor profile does not let a VM read below /etc. */
+#define IMAGE_DIRECTORY "/var/lib/libvirt/images"
 
 #define KEYS_MAX      65536
 #define USER_DATA_MAX (1 << 20)
 
-/* Lines of a file of public keys, without comments; "" for a line that is none. */
+/* The next line of a public key file that is neither empty nor a comment, or NULL. */
 static const char *next_key(char **rest)
 {
 	char *line;
@@ -44,13 +44,13 @@ static const char *next_key(char **rest)
 
 static char *read_keys(void)
 {
-	size_t size, mark;
+	size_t size, bom_size;
 	char *text = file_text(add_options.key, KEYS_MAX, &size);
 
 	if (!text)
 		return NULL;
-	mark = value_byte_order_mark(text, size);
-	memmove(text, text + mark, size - mark + 1);
+	bom_size = value_byte_order_mark(text, size);
+	memmove(text, text + bom_size, size - bom_size + 1);
 	return text;
 }
 
@@ -77,7 +77,7 @@ enum exit_code add_check_seed(void)
 {
 	enum exit_code code = add_options.key ? check_keys() : EXIT_OK;
 	const struct prefix *address = &add_options.address, *gateway = &add_options.gateway;
-	const char *wrong = address->family ? prefix_unusable(address) : NULL;
+	const char *problem = address->family ? prefix_unusable(address) : NULL;
 	auto_free char *data = NULL;
 	size_t size;
 
@@ -88,8 +88,8 @@ enum exit_code add_check_seed(void)
 		if (!data)
 			return cli_error(errno, NULL, "cannot read '%s'", add_options.user_data);
 	}
-	if (wrong)
-		return cli_error(0, NULL, "--address %s", wrong);
+	if (problem)
+		return cli_error(0, NULL, "--address %s", problem);
 	if (address->family && address->length == PREFIX_NO_LENGTH)
 		return cli_error(
 			0, "192.0.2.155/24, say", "--address has no length of its network");
@@ -105,11 +105,11 @@ bool add_has_seed(void)
 
 const char *add_seed_path(struct add *add)
 {
-	return arena_printf(IMAGES "/%s-seed.iso", add->name);
+	return arena_printf(IMAGE_DIRECTORY "/%s-seed.iso", add->name);
 }
 
-/* A host's name has no underscore and no dot. */
-static const char *write_identity(struct add *add)
+/* Underscores and dots in the VM's name become hyphens, because a host name cannot have them. */
+static const char *write_meta_data(struct add *add)
 {
 	const char *text = arena_printf("instance-id: %s\nlocal-hostname: ", add->uuid);
 	auto_free char *keys = add_options.key ? read_keys() : NULL;
@@ -128,7 +128,7 @@ static const char *write_identity(struct add *add)
 	return text;
 }
 
-/* The servers that this host asks, but for one of its own. */
+/* The name servers of this host, except those on a loopback address. */
 static const char *write_resolvers(void)
 {
 	size_t size;
@@ -146,14 +146,14 @@ static const char *write_resolvers(void)
 	return *list ? arena_printf("        dns_nameservers: [%s]\n", list) : "";
 }
 
-static const char *write_network(struct add *add)
+static const char *write_network_config(struct add *add)
 {
 	char address[PREFIX_TEXT_MAX], gateway[PREFIX_TEXT_MAX];
-	bool six = add_options.address.family == AF_INET6;
+	bool is_ipv6 = add_options.address.family == AF_INET6;
 	const char *text = arena_printf(
 		"version: 1\nconfig:\n  - type: physical\n    name: eth0\n    mac_address: '%s'\n"
 		"    subnets:\n      - type: static%s\n        address: %s\n",
-		add->mac, six ? "6" : "", prefix_format(&add_options.address, address));
+		add->mac, is_ipv6 ? "6" : "", prefix_format(&add_options.address, address));
 
 	if (add_options.gateway.family)
 		text = arena_printf("%s        gateway: %s\n", text,
@@ -161,26 +161,27 @@ static const char *write_network(struct add *add)
 	return arena_printf("%s%s", text, write_resolvers());
 }
 
-/* It may hold passwords: libvirt gives it to the user of its guests, and nobody else reads it. */
+/* The seed may contain passwords. Only root can read it until libvirt gives it to qemu's user. */
 void add_plan_seed(struct add *add)
 {
 	struct plan *plan = &add->plan;
-	const char *self = add->guest.self, *folder = arena_printf(IMAGES "/%s-seed", add->name);
-	const char *other = host_name_equal(add->home, self) ? add->away : add->home;
+	const char *self = add->guest.self,
+		   *directory = arena_printf(IMAGE_DIRECTORY "/%s-seed", add->name);
+	const char *other = host_name_equal(add->home, self) ? add->peer : add->home;
 	struct plan_step *step;
 
-	step = plan_add_step(plan, self, "mkdir -p -m 700 %s", folder);
-	shell_add(&step->run, "relevo_write_file %s/meta-data", folder);
-	step->input = write_identity(add);
+	step = plan_add_step(plan, self, "mkdir -p -m 700 %s", directory);
+	shell_add(&step->run, "relevo_write_file %s/meta-data", directory);
+	step->input = write_meta_data(add);
 	if (add_options.user_data)
 		plan_add_step(plan, self, "relevo_copy_user_data %s %s/user-data",
-			add_options.user_data, folder);
+			add_options.user_data, directory);
 	else
-		plan_add_step(plan, self, "relevo_write_file %s/user-data", folder)->input =
+		plan_add_step(plan, self, "relevo_write_file %s/user-data", directory)->input =
 			"#cloud-config\n";
 	if (add_options.address.family)
-		plan_add_step(plan, self, "relevo_write_file %s/network-config", folder)->input =
-			write_network(add);
-	step = plan_add_step(plan, self, "relevo_pack_seed %s", folder);
-	shell_add(&step->run, "scp -pq %s.iso %s:" IMAGES "/", folder, other);
+		plan_add_step(plan, self, "relevo_write_file %s/network-config", directory)->input =
+			write_network_config(add);
+	step = plan_add_step(plan, self, "relevo_pack_seed %s", directory);
+	shell_add(&step->run, "scp -pq %s.iso %s:" IMAGE_DIRECTORY "/", directory, other);
 }

@@ -8,10 +8,10 @@
 #include "cli/message.h"
 #include "verbs/add/add_context.h"
 
-/* Reads --key, --user-data and the addresses. */
+/* Checks --key, --user-data, --address and --gateway. */
 enum exit_code add_check_seed(void);
 
-/* Adds the CD from which cloud-init learns who the guest is; it needs one unless it has an ISO. */
+/* The seed is an ISO from which cloud-init reads the VM's identity. Only --image needs one. */
 bool add_has_seed(void);
 const char *add_seed_path(struct add *add);
 void add_plan_seed(struct add *add);

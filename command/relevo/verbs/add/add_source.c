@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * add_source: takes a guest that libvirt has: from another host, where it is off, or from this one,
- * where it is shut down for the copy. Its disk there is only read, and its definition stays until
- * the new guest runs.
+ * add_source: imports a libvirt domain from another host, where it must be off, or from this host,
+ * where it is shut down for the copy. The source disk is only read, and the old definition stays
+ * until the new VM runs.
  */
 #include "verbs/add/add_source.h"
 
@@ -24,7 +24,7 @@
 #include "remote/ssh.h"
 #include "verbs/add/add_context.h"
 
-#define HERE "qemu:///system"
+#define LOCAL_URI "qemu:///system"
 
 /* The arguments of ssh for --from: "-p", "22", "root@kvm1". NULL if the URI does not use ssh. */
 static const struct words *ssh_arguments(void)
@@ -42,7 +42,7 @@ static const struct words *ssh_arguments(void)
 	return arguments;
 }
 
-/* The only disk that it has; NULL: it has none, or more than one. */
+/* The VM's only disk. NULL if it has none, or more than one. */
 static const xmlNode *find_only_disk(const xmlNode *devices)
 {
 	const xmlNode *found = NULL;
@@ -60,13 +60,13 @@ static const xmlNode *find_only_disk(const xmlNode *devices)
 	return found;
 }
 
-static enum exit_code refuse_taken(const char *name, const char *why)
+static enum exit_code refuse_import(const char *name, const char *why)
 {
 	return cli_error(0, "relevo backup copies it, and relevo restore makes another one of that",
 		"'%s' cannot be taken over: it has %s", name, why);
 }
 
-/* The line of virsh domblkinfo --all for the disk. */
+/* Finds a disk's capacity in the output of virsh domblkinfo --all. */
 static long long find_capacity(const char *text, size_t size, const char *target)
 {
 	auto_free char *copy = strndup(text, size);
@@ -79,8 +79,8 @@ static long long find_capacity(const char *text, size_t size, const char *target
 	return 0;
 }
 
-/* Notes what it is made of. */
-static enum exit_code read_taken(struct add *add, const char *reply)
+/* Records the definition and the disk of the source VM. */
+static enum exit_code parse_source(struct add *add, const char *reply)
 {
 	size_t size;
 	const char *text = reply_part(reply, "xml", &size);
@@ -96,23 +96,23 @@ static enum exit_code read_taken(struct add *add, const char *reply)
 	if (!root)
 		code = cli_error(0, NULL, "libvirt does not say what '%s' is", add->name);
 	else if (!disk || !*path)
-		code = refuse_taken(add->name, "not one disk, which is a file or a device");
+		code = refuse_import(add->name, "not one disk, which is a file or a device");
 	else if (xml_child(xml_child(root, "os"), "nvram") ||
 		 xml_is(xml_child(root, "os"), "firmware", "efi"))
-		code = refuse_taken(add->name, "UEFI variables");
+		code = refuse_import(add->name, "UEFI variables");
 	else if (xml_child(xml_child(root, "devices"), "tpm"))
-		code = refuse_taken(add->name, "a TPM");
+		code = refuse_import(add->name, "a TPM");
 	add->old_disk = arena_printf("%s", path);
 	add->old_format = arena_printf("%s", *format ? format : "raw");
-	add->taken = strndup(text, size);
+	add->source_xml = strndup(text, size);
 	text = reply_part(reply, "disks", &size);
 	add->old_size = find_capacity(text, size, xml_get(xml_child(disk, "target"), "dev"));
 	xmlFreeDoc(document);
 	return code;
 }
 
-/* True if libvirt has the guest's memory in a file: its disk alone is then not all of it. */
-static bool is_saved(const char *state)
+/* True if the VM has a managed save image. Its disk alone is then not its complete state. */
+static bool has_managed_save(const char *state)
 {
 	const char *word = strstr(state, "Managed save:");
 
@@ -121,10 +121,10 @@ static bool is_saved(const char *state)
 
 enum exit_code add_read_source(struct add *add)
 {
-	struct host_call call = { .host = HERE };
+	struct host_call call = { .host = LOCAL_URI };
 	struct deadline deadline = deadline_in(60000);
 	const char *state;
-	const char *uri = add_options.from ? add_options.from : HERE;
+	const char *uri = add_options.from ? add_options.from : LOCAL_URI;
 	enum exit_code code;
 	char snapshot[256];
 	size_t size;
@@ -132,26 +132,26 @@ enum exit_code add_read_source(struct add *add)
 	if (add_options.from && !ssh_arguments())
 		return cli_error(0, "qemu+ssh://kvm1/system, say", "--from takes a libvirt by ssh");
 	call.commands = shell_command("relevo_source_facts %s %s", uri, add->name);
-	host_call_all(HERE, &call, 1, &deadline);
+	host_call_all(LOCAL_URI, &call, 1, &deadline);
 	if (call.status != 0) {
 		free(call.text);
 		return cli_error(0, NULL, "cannot take '%s' over: %s", add->name, call.why);
 	}
 	state = reply_part(call.text, "state", &size);
-	add->was_on = strncmp(state, "shut off", 8) != 0;
+	add->was_running = strncmp(state, "shut off", 8) != 0;
 	add->was_autostarted = memmem(state, size, "enable\n", 7);
-	code = is_saved(state)
+	code = has_managed_save(state)
 		       ? cli_error(0, "virsh start, then virsh shutdown",
 				 "'%s' sleeps: its memory is saved, and belongs to its disk",
 				 add->name)
-		       : read_taken(add, call.text);
+		       : parse_source(add, call.text);
 	if (code == EXIT_OK && add_options.adopt &&
 		sscanf(reply_part(call.text, "snapshots", &size), " %255s", snapshot) == 1)
 		code = cli_error(0, "virsh snapshot-delete removes one",
 			"'%s' has the snapshot '%s', which its new disk would not have", add->name,
 			snapshot);
 	free(call.text);
-	if (code == EXIT_OK && add_options.from && add->was_on)
+	if (code == EXIT_OK && add_options.from && add->was_running)
 		return cli_error(0, "virsh shutdown there, and wait until it is off",
 			"'%s' still runs at '%s'", add->name, add_options.from);
 	if (code == EXIT_OK && add_options.size && add_options.size < add->old_size)
@@ -172,11 +172,11 @@ static void plan_tunnel(struct add *add)
 	const char *stop = shell_program(shell_command("relevo_stop_export %s", name));
 	struct plan_step *step;
 
-	add->close = shell_command("relevo_close_tunnel %s %s %p", name, stop, login);
-	step = plan_add_commands(&add->plan, add->guest.self, add->close);
+	add->close_tunnel = shell_command("relevo_close_tunnel %s %s %p", name, stop, login);
+	step = plan_add_commands(&add->plan, add->guest.self, add->close_tunnel);
 	shell_add(&step->run, "relevo_open_tunnel %s %s %p", name, export.text, login);
 	step->title = "its disk is opened";
-	step->undo = add->close;
+	step->undo = add->close_tunnel;
 }
 
 static void plan_shutdown(struct add *add)
@@ -185,10 +185,10 @@ static void plan_shutdown(struct add *add)
 
 	if (add->was_autostarted) {
 		step = plan_add_step(&add->plan, add->guest.self,
-			"virsh -c " HERE " autostart --disable %s", add->name);
-		step->undo = shell_command("virsh -c " HERE " autostart %s", add->name);
+			"virsh -c " LOCAL_URI " autostart --disable %s", add->name);
+		step->undo = shell_command("virsh -c " LOCAL_URI " autostart %s", add->name);
 	}
-	if (add->was_on) {
+	if (add->was_running) {
 		step = plan_add_step(&add->plan, add->guest.self, "relevo_shut_down %s", add->name);
 		step->title = "it shuts down";
 		step->undo = shell_command("relevo_start_again %s", add->name);
@@ -216,8 +216,8 @@ const struct words *add_plan_source(struct add *add)
 
 void add_plan_close(struct add *add)
 {
-	if (add->close.text)
-		plan_add_commands(&add->plan, add->guest.self, add->close);
+	if (add->close_tunnel.text)
+		plan_add_commands(&add->plan, add->guest.self, add->close_tunnel);
 }
 
 void add_plan_release(struct add *add)

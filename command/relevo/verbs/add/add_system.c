@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * add_system: the guest's file. virt-install knows which devices suit a system, and only prints
- * them: it gets no disk, as it would make pools in libvirt for one. Then the guest gets its mirror,
- * and a machine and CPU that both hosts have, so that it can move live.
+ * add_system: builds the domain XML. virt-install chooses the devices for an operating system, and
+ * only prints them. It gets no disk, because it would create storage pools for one. The disk is
+ * added afterwards, with a machine type and a CPU that both hosts support, for live migration.
  */
 #include "verbs/add/add_system.h"
 
@@ -31,15 +31,15 @@
 
 #define TEXT(text) ((const xmlChar *)(text))
 
-/* The devices that any Linux of our days knows. */
-#define ANY_LINUX "linux2022"
+/* Selects the devices that any current Linux supports. */
+#define DEFAULT_OSINFO "linux2022"
 
-#define PRINT_TIMEOUT 120000
-#define PRINTED_MAX   (1 << 20)
+#define TOOL_TIMEOUT_MS 120000
+#define OUTPUT_MAX      (1 << 20)
 
-struct two_hosts {
+struct host_capabilities {
 	struct host_call calls[PLAN_HOSTS];
-	xmlDoc *able[2]; /* <domainCapabilities> */
+	xmlDoc *capabilities[2]; /* <domainCapabilities> */
 };
 
 static void remove_nodes(xmlNode *parent, const char *name)
@@ -61,8 +61,8 @@ static xmlNode *new_element(
 	return node;
 }
 
-/* The bridge of another guest's first card. */
-static void find_others_bridge(const struct add *add, char ret[64])
+/* The bridge of the model's first NIC. */
+static void find_model_bridge(const struct add *add, char ret[64])
 {
 	const char *file = add->model ? cib_parameter(add->model, "config") : "";
 	auto_free char *part = NULL;
@@ -85,8 +85,8 @@ static void find_others_bridge(const struct add *add, char ret[64])
 	xmlFreeDoc(document);
 }
 
-/* The one that is wanted, else that of the other guests, else the first that both hosts have. */
-static enum exit_code find_bridge(struct add *add)
+/* Chooses --bridge, or else the model's bridge, or else the first bridge that both hosts have. */
+static enum exit_code choose_bridge(struct add *add)
 {
 	const struct guest *guest = &add->guest;
 	size_t size;
@@ -95,7 +95,7 @@ static enum exit_code find_bridge(struct add *add)
 	if (add_options.bridge)
 		snprintf(add->bridge, sizeof(add->bridge), "%s", add_options.bridge);
 	else
-		find_others_bridge(add, add->bridge);
+		find_model_bridge(add, add->bridge);
 	while (!*add->bridge &&
 		sscanf(list, " /sys/class/net/%63[^/\1]/bridge", add->bridge) == 1) {
 		list += strcspn(list, "\n");
@@ -110,32 +110,32 @@ static enum exit_code find_bridge(struct add *add)
 	return EXIT_OK;
 }
 
-/* Any number that no guest of the two hosts has. */
-static void find_mac(struct add *add)
+/* Chooses a random MAC address that no VM on the two hosts has. */
+static void choose_mac(struct add *add)
 {
-	bool taken = true;
+	bool in_use = true;
 
-	while (taken) {
+	while (in_use) {
 		char id[37];
 
 		guest_new_uuid(id);
 		snprintf(add->mac, sizeof(add->mac), "52:54:00:%.2s:%.2s:%.2s", id, id + 2, id + 4);
-		taken = false;
+		in_use = false;
 		for (int i = 0; i < add->guest.count; i++)
-			taken = taken || strcasestr(add->guest.reply[i], add->mac);
+			in_use = in_use || strcasestr(add->guest.reply[i], add->mac);
 	}
 }
 
-/* Runs virt-install, which says what it would define. NULL, and why has been told. */
-static xmlDoc *print_definition(const struct add *add)
+/* Returns the definition that virt-install would create. Reports a failure, and returns NULL. */
+static xmlDoc *run_virt_install(const struct add *add)
 {
-	char path[PATH_MAX], name[300], memory[32], vcpus[32], card[128];
+	char path[PATH_MAX], name[300], memory[32], vcpus[32], nic[128];
 	const char *const argv[] = { path, "--connect", "qemu:///system", "--print-xml", "1",
 		"--import", "--disk", "none", "--check", "all=off", "--graphics", "vnc", "--osinfo",
-		add_options.system ? add_options.system : ANY_LINUX, "--name", name, "--uuid",
-		add->uuid, "--memory", memory, "--vcpus", vcpus, "--network", card, NULL };
+		add_options.system ? add_options.system : DEFAULT_OSINFO, "--name", name, "--uuid",
+		add->uuid, "--memory", memory, "--vcpus", vcpus, "--network", nic, NULL };
 	struct child child = { .argv = argv };
-	struct deadline deadline = deadline_in(PRINT_TIMEOUT);
+	struct deadline deadline = deadline_in(TOOL_TIMEOUT_MS);
 	auto_free char *text = NULL;
 	const char *why = child.error;
 	xmlDoc *document = NULL;
@@ -149,8 +149,8 @@ static xmlDoc *print_definition(const struct add *add)
 	snprintf(name, sizeof(name), "%s", add->name);
 	snprintf(memory, sizeof(memory), "%lld", add->memory >> 20);
 	snprintf(vcpus, sizeof(vcpus), "%ld", add->vcpus);
-	snprintf(card, sizeof(card), "bridge=%s,mac=%s", add->bridge, add->mac);
-	r = child_capture(&child, &deadline, PRINTED_MAX, &text, &size);
+	snprintf(nic, sizeof(nic), "bridge=%s,mac=%s", add->bridge, add->mac);
+	r = child_capture(&child, &deadline, OUTPUT_MAX, &text, &size);
 	if (r == 0 && child.status == 0)
 		document = xml_read_bare(text, size);
 	if (strncmp(why, "ERROR ", 6) == 0)
@@ -162,7 +162,7 @@ static xmlDoc *print_definition(const struct add *add)
 }
 
 /* Compares "pc-q35-7.2" and "pc-q35-10.0" by their numbers. */
-static bool is_older(const char *one, const char *other)
+static bool is_older_machine(const char *one, const char *other)
 {
 	int major[2] = { 0 }, minor[2] = { 0 };
 
@@ -171,24 +171,24 @@ static bool is_older(const char *one, const char *other)
 	return major[0] < major[1] || (major[0] == major[1] && minor[0] < minor[1]);
 }
 
-/* Each host calls its newest machine q35: the guest gets the older of the two. */
-static void choose_machine(xmlNode *domain, const struct two_hosts *hosts)
+/* "q35" is an alias for each host's newest machine type. The VM gets the older of the two. */
+static void choose_machine(xmlNode *domain, const struct host_capabilities *hosts)
 {
 	xmlNode *type = xml_child(xml_child(domain, "os"), "type");
 	const char *chosen = NULL;
 	xmlChar *names[2];
 
 	for (int i = 0; i < 2; i++) {
-		const xmlNode *root = xmlDocGetRootElement(hosts->able[i]);
+		const xmlNode *root = xmlDocGetRootElement(hosts->capabilities[i]);
 
 		names[i] = root ? xmlNodeGetContent(xml_child(root, "machine")) : NULL;
-		if (names[i] && (!chosen || is_older((char *)names[i], chosen)))
+		if (names[i] && (!chosen || is_older_machine((char *)names[i], chosen)))
 			chosen = (char *)names[i];
 	}
 	if (chosen && xml_is(type, "machine", "q35")) {
 		xmlSetProp(type, TEXT("machine"), TEXT(chosen));
 	} else if (chosen && strncmp(xml_get(type, "machine"), "pc-i440fx-", 10) == 0) {
-		char older[64]; /* its versions are qemu's, too */
+		char older[64]; /* i440fx has the same version numbers */
 
 		snprintf(older, sizeof(older), "pc-i440fx%s", strrchr(chosen, '-'));
 		xmlSetProp(type, TEXT("machine"), TEXT(older));
@@ -197,29 +197,30 @@ static void choose_machine(xmlNode *domain, const struct two_hosts *hosts)
 	xmlFree(names[1]);
 }
 
-/* What libvirt calls host-model there: <model> and <feature>, for xmlFree(). */
-static char *print_cpu(xmlDoc *able)
+/* Returns a host's host-model CPU, with its <model> and <feature> elements. The caller frees it. */
+static char *dump_host_model(xmlDoc *capabilities)
 {
-	const xmlNode *mode = xml_child(xml_child(xmlDocGetRootElement(able), "cpu"), "mode");
+	const xmlNode *mode =
+		xml_child(xml_child(xmlDocGetRootElement(capabilities), "cpu"), "mode");
 	xmlBuffer *buffer = xmlBufferCreate();
 	char *text;
 
 	while (mode && !xml_is(mode, "name", "host-model"))
 		mode = xml_next(mode, "mode");
 	if (mode)
-		xmlNodeDump(buffer, able, (xmlNode *)mode, 0, 0);
+		xmlNodeDump(buffer, capabilities, (xmlNode *)mode, 0, 0);
 	text = strdup((const char *)xmlBufferContent(buffer));
 	xmlBufferFree(buffer);
 	return text;
 }
 
-/* The CPU that both hosts can give a guest, as libvirt finds it; NULL: it does not. */
-static xmlDoc *find_common_cpu(const char *models)
+/* The baseline CPU of both hosts, or NULL if libvirt finds none. */
+static xmlDoc *find_baseline_cpu(const char *models)
 {
 	struct host_call call = {
 		.host = "here", .commands = shell_command("relevo_cpu_baseline"), .input = models
 	};
-	struct deadline deadline = deadline_in(PRINT_TIMEOUT);
+	struct deadline deadline = deadline_in(TOOL_TIMEOUT_MS);
 	xmlDoc *found;
 
 	host_call_all("here", &call, 1, &deadline);
@@ -228,58 +229,64 @@ static xmlDoc *find_common_cpu(const char *models)
 	return found;
 }
 
-/* A guest that moves live takes its CPU along. An emulated one is the same everywhere. */
-static void choose_cpu(xmlNode *domain, const struct two_hosts *hosts)
+/*
+ * Live migration needs a CPU that both hosts can provide. An emulated CPU is the same everywhere.
+ */
+static void choose_cpu(xmlNode *domain, const struct host_capabilities *hosts)
 {
-	auto_free char *here = hosts->able[0] ? print_cpu(hosts->able[0]) : strdup("");
-	auto_free char *there = hosts->able[1] ? print_cpu(hosts->able[1]) : strdup("");
+	auto_free char *first_cpu =
+		hosts->capabilities[0] ? dump_host_model(hosts->capabilities[0]) : strdup("");
+	auto_free char *second_cpu =
+		hosts->capabilities[1] ? dump_host_model(hosts->capabilities[1]) : strdup("");
 	auto_free char *models = NULL;
-	xmlDoc *common;
+	xmlDoc *baseline;
 
-	if (strcmp(here, there) == 0 && *here && !xml_is(domain, "type", "qemu"))
+	if (strcmp(first_cpu, second_cpu) == 0 && *first_cpu && !xml_is(domain, "type", "qemu"))
 		return;
 	remove_nodes(domain, "cpu");
-	if (xml_is(domain, "type", "qemu") || !*here || !*there)
+	if (xml_is(domain, "type", "qemu") || !*first_cpu || !*second_cpu)
 		return;
-	if (asprintf(&models, "<all>\n%s\n%s\n</all>\n", here, there) < 0)
+	if (asprintf(&models, "<all>\n%s\n%s\n</all>\n", first_cpu, second_cpu) < 0)
 		abort();
-	common = find_common_cpu(models);
-	if (common)
-		xmlAddChild(domain, xmlDocCopyNode(xmlDocGetRootElement(common), domain->doc, 1));
-	xmlFreeDoc(common);
+	baseline = find_baseline_cpu(models);
+	if (baseline)
+		xmlAddChild(domain, xmlDocCopyNode(xmlDocGetRootElement(baseline), domain->doc, 1));
+	xmlFreeDoc(baseline);
 }
 
-/* IDE and SATA are for systems that have no virtio, as the card shows that was chosen for them. */
-static const char *disk_bus(const xmlNode *domain)
+/*
+ * A NIC other than virtio shows that the operating system has no virtio drivers, so it gets SATA.
+ */
+static const char *choose_disk_bus(const xmlNode *domain)
 {
-	const xmlNode *card = xml_child(xml_child(domain, "devices"), "interface");
+	const xmlNode *nic = xml_child(xml_child(domain, "devices"), "interface");
 
-	return !card || xml_is(xml_child(card, "model"), "type", "virtio") ? "virtio" : "sata";
+	return !nic || xml_is(xml_child(nic, "model"), "type", "virtio") ? "virtio" : "sata";
 }
 
-/* The device, or with `cd` the file of a CD. */
+/* Adds a <disk> for a block device, an image or an ISO. */
 static void write_drive(
-	xmlNode *devices, const char *path, const char *name, const char *bus, bool cd)
+	xmlNode *devices, const char *path, const char *name, const char *bus, bool is_cdrom)
 {
 	bool file = strncmp(path, "/dev/", 5) != 0;
 	xmlNode *disk = new_element(devices, "disk", "type", file ? "file" : "block"), *part;
 
-	xmlSetProp(disk, TEXT("device"), TEXT(cd ? "cdrom" : "disk"));
+	xmlSetProp(disk, TEXT("device"), TEXT(is_cdrom ? "cdrom" : "disk"));
 	part = new_element(disk, "driver", "name", "qemu");
-	xmlSetProp(part, TEXT("type"), TEXT(file && !cd ? "qcow2" : "raw"));
-	if (!cd)
+	xmlSetProp(part, TEXT("type"), TEXT(file && !is_cdrom ? "qcow2" : "raw"));
+	if (!is_cdrom)
 		xmlSetProp(part, TEXT("cache"), TEXT("none"));
 	part = new_element(disk, "source", file ? "file" : "dev", path);
-	if (cd) /* a guest starts also where the file is missing */
+	if (is_cdrom) /* the VM also starts on a host that lacks the file */
 		xmlSetProp(part, TEXT("startupPolicy"), TEXT("optional"));
 	part = new_element(disk, "target", "dev", name);
 	xmlSetProp(part, TEXT("bus"), TEXT(bus));
-	if (cd)
+	if (is_cdrom)
 		new_element(disk, "readonly", NULL, NULL);
 }
 
-/* An empty disk does not boot, so that the CD is the next; once it has a system it is the first. */
-static void write_boot(xmlNode *domain)
+/* The disk boots first. While it is empty, the firmware falls back to the CD. */
+static void write_boot_order(xmlNode *domain)
 {
 	xmlNode *os = xml_child(domain, "os");
 
@@ -289,7 +296,7 @@ static void write_boot(xmlNode *domain)
 		new_element(os, "boot", "dev", "cdrom");
 }
 
-/* The name and the bus under which its system knows the disk; for free(). */
+/* The target name and the bus of the imported disk. The caller frees the name. */
 static char *find_old_target(const xmlNode *devices, const char **ret_bus)
 {
 	static const char *const buses[] = { "ide", "sata", "scsi", "usb", "virtio" };
@@ -306,14 +313,14 @@ static char *find_old_target(const xmlNode *devices, const char **ret_bus)
 static void write_disk_devices(struct add *add, xmlNode *domain)
 {
 	xmlNode *devices = xml_child(domain, "devices");
-	const char *bus = disk_bus(domain);
-	auto_free char *old = add->taken ? find_old_target(devices, &bus) : NULL;
+	const char *bus = choose_disk_bus(domain);
+	auto_free char *old = add->source_xml ? find_old_target(devices, &bus) : NULL;
 
 	remove_nodes(devices, "disk");
 	remove_nodes(devices, "emulator"); /* each host has its own */
 	write_drive(devices, add->disk, old ? old : *bus == 'v' ? "vda" : "sda", bus, false);
 	if (add_has_seed() && *bus == 'v') {
-		/* The kernels of many cloud images know neither IDE nor SATA. */
+		/* The kernels of many cloud images support neither IDE nor SATA. */
 		xmlSetProp(new_element(devices, "controller", "type", "scsi"), TEXT("model"),
 			TEXT("virtio-scsi"));
 		write_drive(devices, add_seed_path(add), "sda", "scsi", true);
@@ -324,8 +331,8 @@ static void write_disk_devices(struct add *add, xmlNode *domain)
 		write_drive(devices, add_options.iso, "sdc", "sata", true);
 }
 
-/* What the agent relies on. */
-static void write_events(xmlNode *domain)
+/* The resource agent relies on these actions. */
+static void write_lifecycle_actions(xmlNode *domain)
 {
 	static const char *const events[][2] = { { "on_poweroff", "destroy" },
 		{ "on_reboot", "restart" }, { "on_crash", "destroy" } };
@@ -336,8 +343,8 @@ static void write_events(xmlNode *domain)
 	}
 }
 
-/* Its name is where people look for it; and what stands above all is about the other guest. */
-static void put_first(xmlNode *domain)
+/* Moves the name and the UUID to the top, and drops leading comments, which are about the model. */
+static void move_name_first(xmlNode *domain)
 {
 	static const char *const names[] = { "uuid", "name" };
 
@@ -355,14 +362,14 @@ static void put_first(xmlNode *domain)
 	}
 }
 
-/* Another guest's file, with a name, UUID and addresses of its own. */
+/* Copies the model's definition, with a new name, UUID and MAC addresses. */
 static xmlDoc *copy_definition(struct add *add)
 {
 	const char *file = cib_parameter(add->model, "config");
 	auto_free char *part = NULL, *copy = NULL;
 	struct guest_xml guest;
 	const char *text;
-	xmlNode *card;
+	xmlNode *nic;
 	xmlDoc *document;
 	size_t size;
 
@@ -381,28 +388,27 @@ static xmlDoc *copy_definition(struct add *add)
 	document = copy ? xml_read_bare(copy, strlen(copy)) : NULL;
 	if (!document)
 		abort();
-	put_first(xmlDocGetRootElement(document));
-	card = xml_child(xml_child(xmlDocGetRootElement(document), "devices"), "interface");
-	if (card)
-		xmlSetProp(xml_child(card, "mac"), TEXT("address"), TEXT(add->mac));
-	for (; card; card = xml_next(card, "interface"))
-		remove_nodes(card, "link"); /* which is down for a restored guest */
+	move_name_first(xmlDocGetRootElement(document));
+	nic = xml_child(xml_child(xmlDocGetRootElement(document), "devices"), "interface");
+	if (nic)
+		xmlSetProp(xml_child(nic, "mac"), TEXT("address"), TEXT(add->mac));
+	for (; nic; nic = xml_next(nic, "interface"))
+		remove_nodes(nic, "link"); /* guest_xml_write() has set it down */
 	return document;
 }
 
-/* The definition of a guest that is taken over: it keeps its UUID and addresses. */
-static xmlDoc *read_definition(struct add *add)
+/* An imported VM keeps its UUID and MAC addresses. */
+static xmlDoc *import_definition(struct add *add)
 {
-	xmlDoc *document = xml_read_bare(add->taken, strlen(add->taken));
-	xmlNode *card =
-		xml_child(xml_child(xmlDocGetRootElement(document), "devices"), "interface");
+	xmlDoc *document = xml_read_bare(add->source_xml, strlen(add->source_xml));
+	xmlNode *nic = xml_child(xml_child(xmlDocGetRootElement(document), "devices"), "interface");
 
-	for (; card; card = xml_next(card, "interface"))
-		remove_nodes(card, "target"); /* the name of the host's end */
+	for (; nic; nic = xml_next(nic, "interface"))
+		remove_nodes(nic, "target"); /* the name of the tap device on the host */
 	return document;
 }
 
-/* The sizes that were given, or those of the other guest. */
+/* Applies --memory and --vcpus. Otherwise the copied values stay. */
 static void write_sizes(struct add *add, xmlNode *domain)
 {
 	char number[32];
@@ -423,54 +429,55 @@ static void write_sizes(struct add *add, xmlNode *domain)
 	}
 }
 
-static enum exit_code write_definition(struct add *add, const struct two_hosts *hosts)
+static enum exit_code write_definition(struct add *add, const struct host_capabilities *hosts)
 {
-	xmlDoc *document = add->taken         ? read_definition(add)
+	xmlDoc *document = add->source_xml    ? import_definition(add)
 			   : add_options.like ? copy_definition(add)
-					      : print_definition(add);
+					      : run_virt_install(add);
 	xmlNode *domain = document ? xmlDocGetRootElement(document) : NULL;
 	xmlChar *text = NULL;
 	int size;
 
 	if (!document)
 		return EXIT_REFUSED;
-	if (add_options.like || add->taken) {
+	if (add_options.like || add->source_xml) {
 		write_sizes(add, domain);
 	} else {
 		choose_machine(domain, hosts);
 		choose_cpu(domain, hosts);
-		write_events(domain);
+		write_lifecycle_actions(domain);
 	}
 	write_disk_devices(add, domain);
-	write_boot(domain);
+	write_boot_order(domain);
 	xmlDocDumpFormatMemory(document, &text, &size, 1);
-	/* Without the line <?xml ...?>, as people write these files. */
-	if (asprintf(&add->text, "%s\n%s", GUEST_UNFINISHED, strchr((char *)text, '\n') + 1) < 0)
+	/* Omit the XML declaration, as handwritten definitions do. */
+	if (asprintf(&add->definition, "%s\n%s", GUEST_UNFINISHED, strchr((char *)text, '\n') + 1) <
+		0)
 		abort();
 	xmlFree(text);
 	xmlFreeDoc(document);
 	return EXIT_OK;
 }
 
-enum exit_code add_write_system(struct add *add)
+enum exit_code add_write_definition(struct add *add)
 {
-	const char *const names[] = { add->home, add->away };
-	struct two_hosts hosts = { 0 };
+	const char *const names[] = { add->home, add->peer };
+	struct host_capabilities hosts = { 0 };
 	enum exit_code code = host_ask_all(hosts.calls, add->guest.self, names, 2,
 		shell_command("relevo_domain_capabilities"));
 
 	guest_new_uuid(add->uuid);
-	find_mac(add);
+	choose_mac(add);
 	for (int i = 0; i < 2 && code == EXIT_OK; i++)
-		hosts.able[i] = xml_read_bare(hosts.calls[i].text, hosts.calls[i].size);
-	if (code == EXIT_OK && !add_options.like && !add->taken)
-		code = find_bridge(add);
+		hosts.capabilities[i] = xml_read_bare(hosts.calls[i].text, hosts.calls[i].size);
+	if (code == EXIT_OK && !add_options.like && !add->source_xml)
+		code = choose_bridge(add);
 	if (code == EXIT_OK)
 		code = write_definition(add, &hosts);
 	for (int i = 0; i < 2; i++) {
 		free(hosts.calls[i].text);
-		if (hosts.able[i])
-			xmlFreeDoc(hosts.able[i]);
+		if (hosts.capabilities[i])
+			xmlFreeDoc(hosts.capabilities[i]);
 	}
 	return code;
 }

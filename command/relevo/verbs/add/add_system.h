@@ -7,9 +7,9 @@
 #include "verbs/add/add_context.h"
 
 /*
- * Writes the guest's file as virt-install would, or as that of --like is, with its own disk, name
- * and addresses. What the other host lacks, or does otherwise, is left out.
+ * Builds the domain XML with virt-install, or from that of --like, with the VM's own disk, name and
+ * addresses. Features that the two hosts do not have in common are left out.
  */
-enum exit_code add_write_system(struct add *add);
+enum exit_code add_write_definition(struct add *add);
 
 #endif

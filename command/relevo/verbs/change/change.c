@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * change: gives a guest other sizes and devices. What is wanted is read first, then all of it is
- * checked, so that a call does all or nothing.
+ * relevo change: changes the sizes and devices of a VM. All requests are parsed and checked before
+ * the first change, so that either all or none of them are applied.
  */
 #include "verbs/change/change.h"
 
@@ -32,7 +32,7 @@
 #include "verbs/change/change_size.h"
 #include "verbs/subcommands.h"
 
-#define WISHES 32
+#define REQUESTS_MAX 32
 
 #define EXAMPLES "vda=+10G, memory=4G, vcpus=2, net=+br1"
 
@@ -41,18 +41,18 @@ static const struct param rows[] = {
 	{ .more = common_options },
 };
 
-static enum exit_code read_amount(const char *word, const char *text, struct change_request *ret)
+static enum exit_code parse_size(const char *word, const char *text, struct change_request *ret)
 {
-	ret->more = *text == '+';
-	if (ret->more && ret->kind == CHANGE_MEMORY)
+	ret->relative = *text == '+';
+	if (ret->relative && ret->kind == CHANGE_MEMORY)
 		return cli_error(0, "memory=4G", "'%s' does not say how much it is to have", word);
-	if (value_size(text + ret->more, 1, &ret->amount) == 0 && ret->amount >= 1 << 20)
+	if (value_size(text + ret->relative, 1, &ret->amount) == 0 && ret->amount >= 1 << 20)
 		return EXIT_OK;
 	return cli_error(0, "a size is written 10G, or +10G for so much more",
 		"'%s' has no size that makes sense", word);
 }
 
-static enum exit_code read_number(const char *word, const char *text, struct change_request *ret)
+static enum exit_code parse_vcpus(const char *word, const char *text, struct change_request *ret)
 {
 	long number;
 
@@ -62,11 +62,11 @@ static enum exit_code read_number(const char *word, const char *text, struct cha
 	return EXIT_OK;
 }
 
-/* net=+br1 and net=-52:54:00:12:34:56 */
-static enum exit_code read_card(const char *word, const char *text, struct change_request *ret)
+/* Parses net=+br1 and net=-52:54:00:12:34:56. */
+static enum exit_code parse_nic(const char *word, const char *text, struct change_request *ret)
 {
-	ret->kind = *text == '-' ? CHANGE_DROP_CARD : CHANGE_ADD_CARD;
-	ret->place = text + 1;
+	ret->kind = *text == '-' ? CHANGE_REMOVE_NIC : CHANGE_ADD_NIC;
+	ret->argument = text + 1;
 	if ((*text == '-' || *text == '+') && text[1] && value_text(text) == 0)
 		return EXIT_OK;
 	return cli_error(0, "net=+br1 adds one to that bridge, net=-MAC removes one",
@@ -78,52 +78,52 @@ enum exit_code change_parse(const char *word, struct change_request *ret)
 	size_t length = strcspn(word, "=@");
 	const char *value = word + length + 1;
 
-	*ret = (struct change_request){ .kind = CHANGE_SIZE };
+	*ret = (struct change_request){ .kind = CHANGE_DISK_SIZE };
 	if (!length || length >= sizeof(ret->disk) || !word[length] || !*value)
 		return cli_error(0, EXAMPLES, "'%s' is no change", word);
 	snprintf(ret->disk, sizeof(ret->disk), "%.*s", (int)length, word);
 	if (word[length] == '@') {
 		ret->kind = CHANGE_MOVE;
-		ret->place = value;
+		ret->argument = value;
 		return EXIT_OK;
 	}
 	if (strcasecmp(ret->disk, "net") == 0)
-		return read_card(word, value, ret);
+		return parse_nic(word, value, ret);
 	if (strcasecmp(ret->disk, "vcpus") == 0 || strcasecmp(ret->disk, "cpus") == 0) {
 		ret->kind = CHANGE_CPUS;
-		return read_number(word, value, ret);
+		return parse_vcpus(word, value, ret);
 	}
 	if (strcasecmp(ret->disk, "memory") == 0)
 		ret->kind = CHANGE_MEMORY;
 	if (strcasecmp(ret->disk, "disk") == 0)
 		ret->kind = CHANGE_ADD_DISK;
-	if (strcmp(value, "-") == 0 && ret->kind == CHANGE_SIZE) {
-		ret->kind = CHANGE_DROP_DISK;
+	if (strcmp(value, "-") == 0 && ret->kind == CHANGE_DISK_SIZE) {
+		ret->kind = CHANGE_REMOVE_DISK;
 		return EXIT_OK;
 	}
-	return read_amount(word, value, ret);
+	return parse_size(word, value, ret);
 }
 
-enum exit_code change_plan(struct change *change, const struct change_request *wish)
+enum exit_code change_plan(struct change *change, const struct change_request *request)
 {
-	switch (wish->kind) {
-	case CHANGE_SIZE:
-		return change_disk_size(change, wish);
+	switch (request->kind) {
+	case CHANGE_DISK_SIZE:
+		return change_disk_size(change, request);
 	case CHANGE_MOVE:
-		return change_move(change, wish);
+		return change_move(change, request);
 	case CHANGE_MEMORY:
 	case CHANGE_CPUS:
-		return change_size(change, wish);
-	case CHANGE_ADD_CARD:
-	case CHANGE_DROP_CARD:
-		return change_card(change, wish);
+		return change_size(change, request);
+	case CHANGE_ADD_NIC:
+	case CHANGE_REMOVE_NIC:
+		return change_nic(change, request);
 	default:
-		return change_disks(change, wish);
+		return change_disks(change, request);
 	}
 }
 
-/* Nothing may move or copy the guest meanwhile, and there must be one file to change. */
-static enum exit_code check(const struct guest *guest)
+/* The VM must have a definition, and no libvirt job such as a migration or a backup. */
+static enum exit_code check_guest(const struct guest *guest)
 {
 	if (!guest->primitive)
 		return cli_error(0, "relevo status lists them", "the cluster has no guest '%s'",
@@ -144,14 +144,14 @@ static enum exit_code check(const struct guest *guest)
  * Replaces the VM's definition on all hosts. The copy that was read is replaced last, so that a
  * repeated command finds work to do as long as any copy is old.
  */
-static void plan_file(struct change *change)
+static void plan_definition(struct change *change)
 {
 	const struct guest *guest = &change->guest;
 	struct commands replace = shell_command("relevo_replace_private %s", guest->file);
-	size_t length = strlen(change->text);
-	bool ends_line = length && change->text[length - 1] == '\n';
+	size_t length = strlen(change->definition);
+	bool ends_line = length && change->definition[length - 1] == '\n';
 	struct guest_steps others = { .input = arena_printf(
-					      "%s%s", change->text, ends_line ? "" : "\n") };
+					      "%s%s", change->definition, ends_line ? "" : "\n") };
 	struct guest_steps source = others;
 
 	for (int i = 0; i < guest->count; i++) {
@@ -170,10 +170,10 @@ static void plan_file(struct change *change)
 }
 
 /*
- * Puts what must come first before the rest, and between them the file: so a call that was cut off
- * is seen to be unfinished.
+ * Puts the early steps first, then the new definition, then the other steps. In this order, a
+ * repeated command can tell that an earlier run was interrupted.
  */
-static void put_in_order(struct change *change)
+static void order_steps(struct change *change)
 {
 	struct plan *plan = &change->plan;
 	struct plan_step *rest = plan->steps;
@@ -181,8 +181,8 @@ static void put_in_order(struct change *change)
 	plan->steps = change->early.steps;
 	plan->end = change->early.end;
 	change->early.steps = NULL;
-	if (change->text)
-		plan_file(change);
+	if (change->definition)
+		plan_definition(change);
 	if (!plan->end)
 		plan->end = &plan->steps;
 	*plan->end = rest;
@@ -190,54 +190,54 @@ static void put_in_order(struct change *change)
 		plan->end = &(*plan->end)->next;
 }
 
-static void tell_guest(const struct guest *guest)
+static void describe_guest(const struct guest *guest)
 {
-	const char *trouble = NULL;
+	const char *problem = NULL;
 
 	printf("%s %s%s", guest->name, *guest->on ? "runs on " : "does not run", guest->on);
-	for (int i = 0; i < guest->mirrors && !trouble; i++) {
-		trouble = guest_mirror_trouble(guest, guest->mirror[i]);
-		if (trouble)
-			printf("; its mirror %s %s", guest->mirror[i], trouble);
+	for (int i = 0; i < guest->mirrors && !problem; i++) {
+		problem = guest_mirror_problem(guest, guest->mirror[i]);
+		if (problem)
+			printf("; its mirror %s %s", guest->mirror[i], problem);
 	}
-	if (guest->mirrors && !trouble)
+	if (guest->mirrors && !problem)
 		printf("; its mirror%s good on both sites", guest->mirrors > 1 ? "s are" : " is");
 	puts(".");
 }
 
-/* What cannot be undone comes last, but is told in the caller's order. */
-static enum exit_code plan_all(
-	struct change *change, const struct change_request wishes[], int count, char *news[])
+/* Irreversible changes are planned last, but described in the order of the command line. */
+static enum exit_code plan_requests(
+	struct change *change, const struct change_request requests[], int count, char *summaries[])
 {
-	enum exit_code code = check(&change->guest);
+	enum exit_code code = check_guest(&change->guest);
 
-	for (int final = 0; final < 2; final++) {
+	for (int irreversible = 0; irreversible < 2; irreversible++) {
 		for (int i = 0; i < count && code == EXIT_OK; i++) {
 			size_t size;
 
-			if ((wishes[i].kind == CHANGE_SIZE || wishes[i].kind == CHANGE_MOVE) !=
-				final)
+			if ((requests[i].kind == CHANGE_DISK_SIZE ||
+				    requests[i].kind == CHANGE_MOVE) != irreversible)
 				continue;
-			change->news = open_memstream(&news[i], &size);
-			if (!change->news)
+			change->summary = open_memstream(&summaries[i], &size);
+			if (!change->summary)
 				abort();
-			code = change_plan(change, &wishes[i]);
-			fclose(change->news);
+			code = change_plan(change, &requests[i]);
+			fclose(change->summary);
 		}
-		if (!final && code == EXIT_OK)
-			put_in_order(change);
+		if (!irreversible && code == EXIT_OK)
+			order_steps(change);
 	}
 	return code;
 }
 
-static enum exit_code begin(struct change *change, char *const news[], int count)
+static enum exit_code execute_plan(struct change *change, char *const summaries[], int count)
 {
 	enum exit_code code;
 
 	if (!plan_options.print) {
-		tell_guest(&change->guest);
+		describe_guest(&change->guest);
 		for (int i = 0; i < count; i++)
-			fputs(news[i], stdout);
+			fputs(summaries[i], stdout);
 	}
 	if (!change->plan.steps)
 		return EXIT_OK;
@@ -247,16 +247,16 @@ static enum exit_code begin(struct change *change, char *const news[], int count
 	return code;
 }
 
-static enum exit_code run(char *const operands[], const struct deadline *deadline)
+static enum exit_code run_change(char *const operands[], const struct deadline *deadline)
 {
 	static struct change change;
-	struct change_request wishes[WISHES];
-	char *news[WISHES] = { NULL };
+	struct change_request requests[REQUESTS_MAX];
+	char *summaries[REQUESTS_MAX] = { NULL };
 	enum exit_code code = EXIT_OK;
 	int count = 0;
 
 	for (; operands[count + 1] && code == EXIT_OK; count++)
-		code = change_parse(operands[count + 1], &wishes[count]);
+		code = change_parse(operands[count + 1], &requests[count]);
 	if (code != EXIT_OK)
 		return code;
 	code = guest_read(&change.guest, operands[0], deadline);
@@ -268,13 +268,13 @@ static enum exit_code run(char *const operands[], const struct deadline *deadlin
 	if (code == EXIT_OK) {
 		change.plan.locate = shell_command(
 			"crm_resource --quiet --locate --resource %s", change.guest.id);
-		code = plan_all(&change, wishes, count, news);
+		code = plan_requests(&change, requests, count, summaries);
 	}
 	if (code == EXIT_OK)
-		code = begin(&change, news, count);
+		code = execute_plan(&change, summaries, count);
 	for (int i = 0; i < count; i++)
-		free(news[i]);
-	free(change.text);
+		free(summaries[i]);
+	free(change.definition);
 	guest_free(&change.guest);
 	return code;
 }
@@ -283,9 +283,9 @@ const struct subcommand change_subcommand = {
 	.name = "change",
 	.operands = "GUEST CHANGE ...",
 	.least = 2,
-	.most = 1 + WISHES,
+	.most = 1 + REQUESTS_MAX,
 	.summary = "Change a guest's disks, memory, CPUs and network cards",
 	.text = "vda=+10G makes a disk larger, while the guest runs. memory=4G and vcpus=4 count at once if the guest can take them, else from its next start; it says which. net=+br1 adds a network card, and net=- with a MAC address removes one. vda@fast moves a disk on a mirror to the volume group fast. disk=+20G adds a disk, and vdb=- removes one. The guest's file is then the same on all nodes. If the call is cut off, the same command goes on.",
 	.options = rows,
-	.run = run,
+	.run = run_change,
 };

@@ -6,10 +6,10 @@
 #include "cli/message.h"
 #include "verbs/change/change_context.h"
 
-/* Reads what a person types. EXIT_OK, or what is wrong has been told. Pure but for that. */
+/* Parses one CHANGE operand, and reports a syntax error. It has no other side effects. */
 enum exit_code change_parse(const char *word, struct change_request *ret);
 
-/* Adds to the plan what a wish needs, but for the guest's file; or why not has been told. */
-enum exit_code change_plan(struct change *change, const struct change_request *wish);
+/* Plans a request, except for writing the definition. Reports why it refuses. */
+enum exit_code change_plan(struct change *change, const struct change_request *request);
 
 #endif

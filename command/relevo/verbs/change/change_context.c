@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* change_context: what the parts of `relevo change` share. */
+/* change_context: helpers for all parts of `relevo change`. */
 #include "verbs/change/change_context.h"
 
 #include <libxml/tree.h>
@@ -24,9 +24,9 @@ void change_describe(struct change *change, const char *what, const char *format
 	va_start(args, format);
 	vsnprintf(line, sizeof(line), format, args);
 	va_end(args);
-	fprintf(change->news, "  %-7s ", what);
-	plain_print(change->news, line);
-	fputc('\n', change->news);
+	fprintf(change->summary, "  %-7s ", what);
+	plain_print(change->summary, line);
+	fputc('\n', change->summary);
 }
 
 const char *change_format_transition(const char *old, const char *new)
@@ -49,39 +49,40 @@ const char *change_dump_element(xmlNode *element)
 	return text;
 }
 
-/* What the cluster remembers of how the guest came to where it runs. */
-struct history {
-	int last;   /* the number of the last call for that */
-	bool fixed; /* by one of its records a change of the parameter needs a restart */
+/* The operation history of how the VM arrived on its present node. */
+struct start_record {
+	int call_id;        /* of the last such operation */
+	bool needs_restart; /* by one of its records, changing the parameter restarts the VM */
 };
 
-static void read_history(
-	const struct guest *guest, const xmlNode *node, const char *name, struct history *ret)
+static void read_start_record(
+	const struct guest *guest, const xmlNode *node, const char *name, struct start_record *ret)
 {
-	const char *fixed = xml_get(node, "op-force-restart");
+	const char *restart_parameters = xml_get(node, "op-force-restart");
 	int call = atoi(xml_get(node, "call-id"));
 
 	if ((xml_named(node, "node_state") && !xml_is(node, "uname", guest->on)) ||
 		(xml_named(node, "lrm_resource") && !xml_is(node, "id", guest->id)))
 		return;
 	if (xml_named(node, "lrm_rsc_op") && xml_is(node, "interval", "0") &&
-		xml_is(node, "rc-code", "0") && call >= ret->last) {
-		ret->fixed = (call == ret->last && ret->fixed) || !*fixed ||
-			     value_has_word(fixed, name, strlen(name));
-		ret->last = call;
+		xml_is(node, "rc-code", "0") && call >= ret->call_id) {
+		ret->needs_restart = (call == ret->call_id && ret->needs_restart) ||
+				     !*restart_parameters ||
+				     value_has_word(restart_parameters, name, strlen(name));
+		ret->call_id = call;
 	}
 	for (const xmlNode *child = xml_child(node, NULL); child; child = xml_next(child, NULL))
-		read_history(guest, child, name, ret);
+		read_start_record(guest, child, name, ret);
 }
 
 enum exit_code change_check_agent(const struct guest *guest, const char *name)
 {
 	const xmlNode *status = xml_child(xmlDocGetRootElement(guest->cib), "status");
-	struct history history = { 0 };
+	struct start_record record = { 0 };
 
 	if (*guest->on && status)
-		read_history(guest, status, name, &history);
-	if (!history.fixed)
+		read_start_record(guest, status, name, &record);
+	if (!record.needs_restart)
 		return EXIT_OK;
 	return cli_error(0, "move it to its other host once, live",
 		"'%s' would be started anew: since an update or a crm_resource --refresh the cluster does not know that its agent can change '%s'",

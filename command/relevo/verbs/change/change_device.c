@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/*
- * change_device: adds and removes a guest's network cards and disks, in its own file and in the
- * running guest.
- */
+/* change_device: adds and removes NICs and disks, in the definition and in the running VM. */
 #include "verbs/change/change_device.h"
 
 #include <libxml/tree.h>
@@ -30,22 +27,22 @@
 
 #define TEXT(text) ((const xmlChar *)(text))
 
-/* The card with this address, or NULL. */
-static xmlNode *find_card(const xmlDoc *document, const char *address)
+/* The <interface> with this MAC address, or NULL. */
+static xmlNode *find_nic(const xmlDoc *document, const char *address)
 {
 	const xmlNode *devices = xml_child(xmlDocGetRootElement(document), "devices");
-	xmlNode *card = xml_child(devices, "interface");
+	xmlNode *nic = xml_child(devices, "interface");
 
-	while (card && strcasecmp(xml_get(xml_child(card, "mac"), "address"), address) != 0)
-		card = xml_next(card, "interface");
-	return card;
+	while (nic && strcasecmp(xml_get(xml_child(nic, "mac"), "address"), address) != 0)
+		nic = xml_next(nic, "interface");
+	return nic;
 }
 
 /*
- * True if some host's copy of the guest's file has the device. A call that took it away was cut off
- * between the hosts then, and the guest has gone to one that has the new file.
+ * True if another host's copy of the definition still has the device. Then a run that removed the
+ * device was interrupted between two hosts, and the VM has moved to a host with the new definition.
  */
-static bool is_left(
+static bool is_in_other_definition(
 	const struct guest *guest, xmlNode *(*find)(const xmlDoc *, const char *), const char *name)
 {
 	bool found = false;
@@ -61,8 +58,8 @@ static bool is_left(
 	return found;
 }
 
-/* 52:54:00 is what libvirt and qemu begin those of their guests with. */
-static void new_address(char ret[18])
+/* 52:54:00 is the MAC prefix of libvirt and qemu. */
+static void generate_mac(char ret[18])
 {
 	unsigned char bytes[3];
 
@@ -79,26 +76,26 @@ static xmlNode *add_element(xmlNode *parent, const char *name, const char *key, 
 	return element;
 }
 
-/* A card on a bridge, of the same model as the guest's first one. */
-static xmlNode *add_card(const xmlDoc *document, const char *bridge, const char *address)
+/* Adds a NIC on a bridge, with the same model as the VM's first NIC. */
+static xmlNode *add_nic(const xmlDoc *document, const char *bridge, const char *address)
 {
 	xmlNode *devices = xml_child(xmlDocGetRootElement(document), "devices");
 	const xmlNode *first = xml_child(devices, "interface");
 	const char *model = xml_get(xml_child(first, "model"), "type");
-	xmlNode *card = xmlNewNode(NULL, TEXT("interface"));
+	xmlNode *nic = xmlNewNode(NULL, TEXT("interface"));
 
-	xmlSetProp(card, TEXT("type"), TEXT("bridge"));
-	add_element(card, "source", "bridge", bridge);
-	add_element(card, "mac", "address", address);
-	add_element(card, "model", "type", *model ? model : "virtio");
+	xmlSetProp(nic, TEXT("type"), TEXT("bridge"));
+	add_element(nic, "source", "bridge", bridge);
+	add_element(nic, "mac", "address", address);
+	add_element(nic, "model", "type", *model ? model : "virtio");
 	xmlAddChild(devices, xmlNewText(TEXT("  ")));
-	xmlAddChild(devices, card);
+	xmlAddChild(devices, nic);
 	xmlAddChild(devices, xmlNewText(TEXT("\n  ")));
-	return card;
+	return nic;
 }
 
 /* Hot-plugs or unplugs a device. `mark` occurs in the XML of a running VM that has the device. */
-static void plan_plug(struct change *change, struct plan *plan, const char *element,
+static void plan_hotplug(struct change *change, struct plan *plan, const char *element,
 	const char *mark, bool attach)
 {
 	const struct guest *guest = &change->guest;
@@ -129,88 +126,91 @@ static void plan_plug(struct change *change, struct plan *plan, const char *elem
 }
 
 /*
- * A card of the file on this bridge that the running guest lacks: an earlier call was cut off
- * before it was plugged in. NULL: there is none.
+ * Finds a NIC on this bridge that the definition has and the running VM lacks, because a run was
+ * interrupted before the hot-plug. Returns NULL if there is none.
  */
-static xmlNode *find_unplugged(const xmlDoc *file, const xmlDoc *running, const char *bridge)
+static xmlNode *find_unplugged_nic(
+	const xmlDoc *definition, const xmlDoc *running, const char *bridge)
 {
-	const xmlNode *devices = xml_child(xmlDocGetRootElement(file), "devices");
-	xmlNode *card = running ? xml_child(devices, "interface") : NULL;
+	const xmlNode *devices = xml_child(xmlDocGetRootElement(definition), "devices");
+	xmlNode *nic = running ? xml_child(devices, "interface") : NULL;
 
-	while (card && !(xml_is(xml_child(card, "source"), "bridge", bridge) &&
-			       *xml_get(xml_child(card, "mac"), "address") &&
-			       !find_card(running, xml_get(xml_child(card, "mac"), "address"))))
-		card = xml_next(card, "interface");
-	return card;
+	while (nic && !(xml_is(xml_child(nic, "source"), "bridge", bridge) &&
+			      *xml_get(xml_child(nic, "mac"), "address") &&
+			      !find_nic(running, xml_get(xml_child(nic, "mac"), "address"))))
+		nic = xml_next(nic, "interface");
+	return nic;
 }
 
-static void plug_in(struct change *change, xmlDoc *file, const xmlDoc *running, const char *bridge)
+static void attach_nic(
+	struct change *change, xmlDoc *definition, const xmlDoc *running, const char *bridge)
 {
-	xmlNode *card = find_unplugged(file, running, bridge);
+	xmlNode *nic = find_unplugged_nic(definition, running, bridge);
 	char address[18];
 
-	if (!card) {
-		new_address(address);
-		card = add_card(file, bridge, address);
+	if (!nic) {
+		generate_mac(address);
+		nic = add_nic(definition, bridge, address);
 	}
 	change_describe(change, "net", "a card %s on %s, %s",
-		xml_get(xml_child(card, "mac"), "address"), bridge,
+		xml_get(xml_child(nic, "mac"), "address"), bridge,
 		running ? "now" : "at its next start");
-	plan_plug(change, &change->plan, change_dump_element(card),
-		xml_get(xml_child(card, "mac"), "address"), true);
+	plan_hotplug(change, &change->plan, change_dump_element(nic),
+		xml_get(xml_child(nic, "mac"), "address"), true);
 }
 
-/* False if neither a host's file nor the running guest has it. */
-static bool pull_out(
-	struct change *change, const xmlDoc *file, const xmlDoc *running, const char *address)
+/* Returns false if neither a definition on any host nor the running VM has the NIC. */
+static bool detach_nic(
+	struct change *change, const xmlDoc *definition, const xmlDoc *running, const char *address)
 {
-	xmlNode *card = find_card(file, address);
-	xmlNode *plugged = running ? find_card(running, address) : NULL;
+	xmlNode *nic = find_nic(definition, address);
+	xmlNode *plugged = running ? find_nic(running, address) : NULL;
 
-	if (!card && !plugged && !is_left(&change->guest, find_card, address))
+	if (!nic && !plugged && !is_in_other_definition(&change->guest, find_nic, address))
 		return false;
 	change_describe(change, "net", "no card %s any more, %s", address,
 		running ? "now" : "at its next start");
 	if (plugged)
-		plan_plug(change, &change->plan, change_dump_element(plugged),
+		plan_hotplug(change, &change->plan, change_dump_element(plugged),
 			xml_get(xml_child(plugged, "mac"), "address"), false);
-	if (card) {
-		xmlUnlinkNode(card);
-		xmlFreeNode(card);
+	if (nic) {
+		xmlUnlinkNode(nic);
+		xmlFreeNode(nic);
 	}
 	return true;
 }
 
-enum exit_code change_card(struct change *change, const struct change_request *wish)
+enum exit_code change_nic(struct change *change, const struct change_request *request)
 {
 	const struct guest *guest = &change->guest;
-	const char *old = change->text ? change->text : guest->text;
-	auto_free char *xml = guest_running(guest);
-	xmlDoc *file = xml_read(old, strlen(old));
+	const char *old = change->definition ? change->definition : guest->text;
+	auto_free char *xml = guest_running_xml(guest);
+	xmlDoc *definition = xml_read(old, strlen(old));
 	xmlDoc *running = xml ? xml_read(xml, strlen(xml)) : NULL;
 	bool found = true;
 
-	for (int i = 0; i < guest->count && wish->kind == CHANGE_ADD_CARD; i++)
-		if (!guest_has_bridge(guest, i, wish->place)) {
-			xmlFreeDoc(file);
+	for (int i = 0; i < guest->count && request->kind == CHANGE_ADD_NIC; i++)
+		if (!guest_has_bridge(guest, i, request->argument)) {
+			xmlFreeDoc(definition);
 			xmlFreeDoc(running);
 			return cli_error(0, "take one that all of its hosts have",
-				"there is no bridge '%s' on '%s'", wish->place, guest->hosts[i]);
+				"there is no bridge '%s' on '%s'", request->argument,
+				guest->hosts[i]);
 		}
-	if (wish->kind == CHANGE_ADD_CARD)
-		plug_in(change, file, running, wish->place);
+	if (request->kind == CHANGE_ADD_NIC)
+		attach_nic(change, definition, running, request->argument);
 	else
-		found = pull_out(change, file, running, wish->place);
-	free(change->text);
-	change->text = found ? xml_write(file) : NULL;
-	xmlFreeDoc(file);
+		found = detach_nic(change, definition, running, request->argument);
+	free(change->definition);
+	change->definition = found ? xml_write(definition) : NULL;
+	xmlFreeDoc(definition);
 	xmlFreeDoc(running);
 	return found ? EXIT_OK
 		     : cli_error(0, "the addresses are in its file",
-			       "'%s' has no network card '%s'", guest->name, wish->place);
+			       "'%s' has no network card '%s'", guest->name, request->argument);
 }
 
-/* The disk with this name in the guest (NULL: any) and this source (NULL: any), or NULL. */
+/* The <disk> with this target name (NULL: any) and this source (NULL: any), or NULL. */
 static xmlNode *find_disk(const xmlDoc *document, const char *name, const char *path)
 {
 	const xmlNode *devices = xml_child(xmlDocGetRootElement(document), "devices");
@@ -228,40 +228,41 @@ static xmlNode *find_target(const xmlDoc *document, const char *name)
 	return find_disk(document, name, NULL);
 }
 
-/* A disk of the guest's own that it has not got yet, as an earlier call was cut off; or NULL. */
-static xmlNode *find_half_added(
-	const struct guest *guest, const xmlDoc *file, const xmlDoc *running)
+/* Finds an image of the VM that an interrupted run has not hot-plugged yet, or returns NULL. */
+static xmlNode *find_unplugged_disk(
+	const struct guest *guest, const xmlDoc *definition, const xmlDoc *running)
 {
 	for (int i = 1; running && i < guest->disks; i++) {
 		const struct guest_disk *disk = &guest->disk[i];
 
-		if (disk->place == GUEST_IN_FILE && !disk->cd && guest_is_own(guest, disk->path) &&
-			!find_disk(running, NULL, disk->path))
-			return find_disk(file, disk->name, NULL);
+		if (disk->place == GUEST_IN_FILE && !disk->read_only &&
+			guest_owns_file(guest, disk->path) && !find_disk(running, NULL, disk->path))
+			return find_disk(definition, disk->name, NULL);
 	}
 	return NULL;
 }
 
-/* "vdb" beside "vda", or the next that is free. */
-static void find_free_name(const xmlDoc *file, const struct guest_disk *first, char ret[32])
+/* Chooses "vdb" after "vda", or the next unused name. */
+static void find_free_name(const xmlDoc *definition, const struct guest_disk *first, char ret[32])
 {
 	size_t last = strlen(first->name) - 1;
 
 	memcpy(ret, first->name, sizeof(first->name));
-	for (ret[last] = 'b'; ret[last] < 'z' && find_disk(file, ret, NULL); ret[last]++)
+	for (ret[last] = 'b'; ret[last] < 'z' && find_disk(definition, ret, NULL); ret[last]++)
 		;
 }
 
-/* Another disk as the first one is. */
+/* Adds a <disk> with the same settings as the first disk. */
 static xmlNode *copy_disk(
-	xmlDoc *file, const struct guest_disk *first, const char *name, const char *path)
+	xmlDoc *definition, const struct guest_disk *first, const char *name, const char *path)
 {
-	static const char *const own[] = { "address", "alias", "boot", "serial", "wwn",
+	static const char *const unique_elements[] = { "address", "alias", "boot", "serial", "wwn",
 		"backingStore" };
-	xmlNode *model = find_disk(file, first->name, NULL), *disk = xmlCopyNode(model, 1), *part;
+	xmlNode *model = find_disk(definition, first->name, NULL), *disk = xmlCopyNode(model, 1),
+		*part;
 
-	for (size_t i = 0; i < ARRAY_SIZE(own); i++)
-		while ((part = xml_child(disk, own[i]))) {
+	for (size_t i = 0; i < ARRAY_SIZE(unique_elements); i++)
+		while ((part = xml_child(disk, unique_elements[i]))) {
 			xmlUnlinkNode(part);
 			xmlFreeNode(part);
 		}
@@ -274,9 +275,9 @@ static xmlNode *copy_disk(
 }
 
 /*
- * The file of a new disk is made before the guest's own file names it. So an earlier call may have
- * left one, which is empty, and gets the size that is wanted now. Any other one is somebody's:
- * nothing may take it, or take it back.
+ * A new image is created before the definition names it. So an interrupted run may have left an
+ * empty one, which is created again with the requested size. An image with data belongs to someone
+ * else, and must be neither overwritten nor removed by a rollback.
  */
 static struct plan_step *plan_image(struct change *change, const xmlNode *disk, long long size)
 {
@@ -291,74 +292,75 @@ static struct plan_step *plan_image(struct change *change, const xmlNode *disk, 
 	return plan_add_step(plan, host, "qemu-img create -q -f %s %s %lld", format, path, size);
 }
 
-/* Beside the first one: in the same folder, or on a mirror of its own. */
-static enum exit_code make_disk(
-	struct change *change, const struct change_request *wish, xmlDoc *file, xmlNode **ret)
+/* The new disk is stored like the first one: in the same directory, or on its own DRBD resource. */
+static enum exit_code create_disk(struct change *change, const struct change_request *request,
+	xmlDoc *definition, xmlNode **ret)
 {
 	const struct guest *guest = &change->guest;
 	const struct guest_disk *first = guest->disk;
 	const char *dot = strrchr(first->path, '.'), *slash = strrchr(first->path, '/'), *path;
 	char name[32];
 
-	find_free_name(file, first, name);
+	find_free_name(definition, first, name);
 	if (first->place == GUEST_ON_MIRROR) {
-		enum exit_code code = change_add_mirror(change, wish->amount, name, &path);
+		enum exit_code code = change_add_mirror(change, request->amount, name, &path);
 
 		if (code != EXIT_OK)
 			return code;
-		*ret = find_disk(file, name, path); /* which an earlier call has written */
+		*ret = find_disk(definition, name, path); /* from an interrupted run */
 	} else {
 		path = arena_printf("%.*s%s-%s%s", (int)(slash - first->path + 1), first->path,
 			guest->domain, name, dot && dot > slash ? dot : "");
 	}
 	if (!*ret)
-		*ret = copy_disk(file, first, name, path);
+		*ret = copy_disk(definition, first, name, path);
 	if (first->place == GUEST_IN_FILE)
-		plan_image(change, *ret, wish->amount)->undo = shell_command("rm -f %s", path);
+		plan_image(change, *ret, request->amount)->undo = shell_command("rm -f %s", path);
 	return EXIT_OK;
 }
 
-static enum exit_code add_disk(struct change *change, const struct change_request *wish,
-	xmlDoc *file, const xmlDoc *running)
+static enum exit_code add_disk(struct change *change, const struct change_request *request,
+	xmlDoc *definition, const xmlDoc *running)
 {
 	const struct guest *guest = &change->guest;
 	const struct guest_disk *first = guest->disk;
-	xmlNode *disk = find_half_added(guest, file, running);
+	xmlNode *disk = find_unplugged_disk(guest, definition, running);
 	enum exit_code code = EXIT_OK;
 	const char *path;
 	char size[24];
 
-	if (!guest->disks || first->cd ||
+	if (!guest->disks || first->read_only ||
 		(first->place != GUEST_IN_FILE && first->place != GUEST_ON_MIRROR))
 		return cli_error(0, "for one whose disks are on mirrors, or files, it does",
 			"relevo adds no disk to '%s'", guest->name);
 	if (disk)
-		plan_image(change, disk, wish->amount);
+		plan_image(change, disk, request->amount);
 	else
-		code = make_disk(change, wish, file, &disk);
+		code = create_disk(change, request, definition, &disk);
 	if (code != EXIT_OK)
 		return code;
 	path = xml_get(xml_child(disk, "source"), first->place == GUEST_IN_FILE ? "file" : "dev");
 	change_describe(change, xml_get(xml_child(disk, "target"), "dev"),
-		"a new disk of %s, %s: %s%s", format_bytes(size, wish->amount),
+		"a new disk of %s, %s: %s%s", format_bytes(size, request->amount),
 		running ? "now" : "at its next start",
 		first->place == GUEST_IN_FILE ? "" : "a mirror as that of the first one, ", path);
 	if (!running || !find_disk(running, NULL, path))
-		plan_plug(change, &change->plan, change_dump_element(disk),
+		plan_hotplug(change, &change->plan, change_dump_element(disk),
 			arena_printf("%s", path), true);
-	change_end_mirror(change);
+	change_finish_mirror(change);
 	return EXIT_OK;
 }
 
-/* Its file goes before the guest's own file forgets it: so the same command can go on. */
-static void drop_file(struct change *change, const struct guest_disk *disk)
+/* The image is removed while the definition still names it, so that a repeated command finds it. */
+static void plan_image_removal(struct change *change, const struct guest_disk *disk)
 {
-	if (!disk->cd || disk->own)
+	if (!disk->read_only || disk->own)
 		plan_add_step(&change->early, change->guest.all, "rm -f %s", disk->path)
 			->no_rollback = true;
 }
 
-/* The mirror below a disk that is to go, or NULL. Of an unfinished call there may be only volumes.
+/*
+ * The DRBD resource below a disk, or NULL. After an interrupted run only its volumes may be left.
  */
 static const char *find_mirror(const struct guest *guest, const char *name)
 {
@@ -366,11 +368,11 @@ static const char *find_mirror(const struct guest *guest, const char *name)
 
 	if (disk)
 		return disk->place == GUEST_ON_MIRROR ? disk->mirror : NULL;
-	return change_find_going(guest, name);
+	return change_find_pending_removal(guest, name);
 }
 
-/* What a person types to agree has the names of all that go. */
-static void ask_for(struct change *change, const char *name)
+/* To confirm, the user must type the names of all disks that are removed. */
+static void require_confirmation(struct change *change, const char *name)
 {
 	const char *before = change->plan.confirm;
 
@@ -378,60 +380,62 @@ static void ask_for(struct change *change, const char *name)
 		arena_printf("%s%s%s", before ? before : "", before ? " " : "", name);
 }
 
-static enum exit_code drop_disk(struct change *change, const struct change_request *wish,
-	xmlDoc *file, const xmlDoc *running)
+static enum exit_code remove_disk(struct change *change, const struct change_request *request,
+	xmlDoc *definition, const xmlDoc *running)
 {
 	const struct guest *guest = &change->guest;
-	const struct guest_disk *disk = guest_find_disk(guest, wish->disk);
-	const char *mirror = find_mirror(guest, wish->disk), *rival = guest_find_disk_user(guest);
-	const char *heir = guest_find_overlay_user(guest);
-	xmlNode *element = find_disk(file, wish->disk, NULL), *plugged;
+	const struct guest_disk *disk = guest_find_disk(guest, request->disk);
+	const char *mirror = find_mirror(guest, request->disk),
+		   *disk_user = guest_find_disk_user(guest);
+	const char *overlay_user = guest_find_overlay_user(guest);
+	xmlNode *element = find_disk(definition, request->disk, NULL), *plugged;
 	enum exit_code code = EXIT_OK;
 	char size[24];
 
 	if (disk ? !element || disk == guest->disk || (!mirror && disk->place != GUEST_IN_FILE)
-		 : !mirror && !is_left(guest, find_target, wish->disk))
+		 : !mirror && !is_in_other_definition(guest, find_target, request->disk))
 		return cli_error(0, "only one on a mirror or in a file, and not the first",
-			"'%s' has no disk '%s' that relevo removes", guest->name, wish->disk);
-	if (rival)
-		return cli_error(0, NULL, "'%s' uses a disk of '%s', too", rival, guest->name);
-	if (heir)
+			"'%s' has no disk '%s' that relevo removes", guest->name, request->disk);
+	if (disk_user)
+		return cli_error(0, NULL, "'%s' uses a disk of '%s', too", disk_user, guest->name);
+	if (overlay_user)
 		return cli_error(0, "qemu-img rebase that one first",
-			"the disk of '%s' is based on one of '%s'", heir, guest->name);
+			"the disk of '%s' is based on one of '%s'", overlay_user, guest->name);
 	if (mirror)
-		code = change_drop_mirror(change, mirror, wish->disk);
+		code = change_remove_mirror(change, mirror, request->disk);
 	if (code != EXIT_OK)
 		return code;
-	ask_for(change, wish->disk);
+	require_confirmation(change, request->disk);
 	if (!disk) {
-		change_describe(change, wish->disk, "what an earlier call has left of it goes");
+		change_describe(change, request->disk, "what an earlier call has left of it goes");
 		return EXIT_OK;
 	}
 	change_describe(change, disk->name, "goes with %s, and cannot be had back: %s",
 		format_bytes(size, guest_disk_size(guest, disk)), disk->path);
 	plugged = running ? find_disk(running, NULL, disk->path) : NULL;
 	if (plugged)
-		plan_plug(change, &change->early, change_dump_element(plugged), disk->path, false);
+		plan_hotplug(
+			change, &change->early, change_dump_element(plugged), disk->path, false);
 	if (!mirror)
-		drop_file(change, disk);
+		plan_image_removal(change, disk);
 	xmlUnlinkNode(element);
 	xmlFreeNode(element);
 	return EXIT_OK;
 }
 
-enum exit_code change_disks(struct change *change, const struct change_request *wish)
+enum exit_code change_disks(struct change *change, const struct change_request *request)
 {
-	const char *old = change->text ? change->text : change->guest.text;
-	auto_free char *xml = guest_running(&change->guest);
-	xmlDoc *file = xml_read(old, strlen(old));
+	const char *old = change->definition ? change->definition : change->guest.text;
+	auto_free char *xml = guest_running_xml(&change->guest);
+	xmlDoc *definition = xml_read(old, strlen(old));
 	xmlDoc *running = xml ? xml_read(xml, strlen(xml)) : NULL;
-	enum exit_code code = wish->kind == CHANGE_ADD_DISK
-				      ? add_disk(change, wish, file, running)
-				      : drop_disk(change, wish, file, running);
+	enum exit_code code = request->kind == CHANGE_ADD_DISK
+				      ? add_disk(change, request, definition, running)
+				      : remove_disk(change, request, definition, running);
 
-	free(change->text);
-	change->text = code == EXIT_OK ? xml_write(file) : NULL;
-	xmlFreeDoc(file);
+	free(change->definition);
+	change->definition = code == EXIT_OK ? xml_write(definition) : NULL;
+	xmlFreeDoc(definition);
 	xmlFreeDoc(running);
 	return code;
 }

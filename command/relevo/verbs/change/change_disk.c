@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * change_disk: makes a disk larger while its guest runs. What the size is to be is a tag of the
- * volumes until all have it, so that "+10G" typed again after an interruption adds it once.
+ * change_disk: grows a disk while its VM runs. An LVM tag records the target size until all volumes
+ * have it, so that repeating "+10G" after an interruption adds the space only once.
  */
 #include "verbs/change/change_disk.h"
 
@@ -25,66 +25,71 @@
 
 #define GIB (1LL << 30)
 
-/* A mirror keeps 32 KiB for each GiB and 1 MiB at most, at the end of its volume. */
-static long long with_meta(long long size)
+/* Internal DRBD metadata takes 32 KiB per GiB, plus at most 1 MiB, at the end of the volume. */
+static long long add_metadata_size(long long size)
 {
 	return size + (size + GIB - 1) / GIB * (32 << 10) + (1 << 20);
 }
 
-/* What an earlier call that was cut off wanted of this disk. False: there was none. */
-static bool find_aim(const struct guest *guest, const struct change_request *wish,
-	long long *ret_by, long long *ret_to)
+/* Finds the increment and the target size of an interrupted resize. Returns false without one. */
+static bool find_pending_resize(const struct guest *guest, const struct change_request *request,
+	long long *ret_increment, long long *ret_target)
 {
-	auto_free char *tag = guest_tag(guest->name), *begin = NULL;
+	auto_free char *tag = guest_tag(guest->name), *prefix = NULL;
 
-	if (asprintf(&begin, "%s.%s.by-", tag, wish->disk) < 0)
+	if (asprintf(&prefix, "%s.%s.by-", tag, request->disk) < 0)
 		abort();
 	for (int i = 0; i < guest->count; i++)
 		for (int j = 0; j < guest->facts[i].volumes; j++) {
-			const char *at = strstr(guest->facts[i].volume[j].tags, begin);
+			const char *at = strstr(guest->facts[i].volume[j].tags, prefix);
 
-			if (at && sscanf(at + strlen(begin), "%lld.to-%lld", ret_by, ret_to) == 2)
+			if (at && sscanf(at + strlen(prefix), "%lld.to-%lld", ret_increment,
+					  ret_target) == 2)
 				return true;
 		}
 	return false;
 }
 
 /*
- * The tag by which a growth is known: by how much, and what it comes to. That of an earlier call
- * stays the same, however this one says it, so that it goes at the end.
+ * The tag that records a resize: its increment and target size. The tag of an interrupted run is
+ * reused, however this request is written, so that the last step removes it.
  */
-static char *write_aim(const struct guest *guest, const struct change_request *wish, long long aim)
+static char *format_resize_tag(
+	const struct guest *guest, const struct change_request *request, long long target)
 {
-	long long by = wish->more ? wish->amount : 0;
+	long long increment = request->relative ? request->amount : 0;
 	auto_free char *tag = guest_tag(guest->name);
 	char *ret;
 
-	find_aim(guest, wish, &by, &aim);
-	if (asprintf(&ret, "%s.%s.by-%lld.to-%lld", tag, wish->disk, by, aim) < 0)
+	find_pending_resize(guest, request, &increment, &target);
+	if (asprintf(&ret, "%s.%s.by-%lld.to-%lld", tag, request->disk, increment, target) < 0)
 		abort();
 	return ret;
 }
 
-/* The size that the disk is to have, or what is wrong has been told. */
-static enum exit_code choose_aim(
-	const struct guest *guest, const struct change_request *wish, long long now, long long *ret)
+/* Determines the disk's new size, or reports why it cannot. */
+static enum exit_code choose_target_size(const struct guest *guest,
+	const struct change_request *request, long long current, long long *ret)
 {
 	char old[24], new[24];
-	long long by, to;
+	long long increment, pending_target;
 
-	*ret = wish->more ? now + wish->amount : wish->amount;
-	if (find_aim(guest, wish, &by, &to)) {
-		if (wish->more ? by != wish->amount : to != wish->amount)
+	*ret = request->relative ? current + request->amount : request->amount;
+	if (find_pending_resize(guest, request, &increment, &pending_target)) {
+		if (request->relative ? increment != request->amount
+				      : pending_target != request->amount)
 			return cli_error(0, NULL,
 				"an earlier change of '%s' to %s was cut off: relevo change %s %s=%lld ends it",
-				wish->disk, format_bytes(new, to), guest->name, wish->disk, to);
-		*ret = to; /* or a little less than it has by now: LVM has whole extents */
+				request->disk, format_bytes(new, pending_target), guest->name,
+				request->disk, pending_target);
+		*ret = pending_target; /* may be below the present size, because LVM rounds to
+					  extents */
 		return EXIT_OK;
 	}
-	if (*ret < now)
+	if (*ret < current)
 		return cli_error(0, "what is in it would be cut off",
-			"'%s' has %s and cannot be made smaller", wish->disk,
-			format_bytes(old, now));
+			"'%s' has %s and cannot be made smaller", request->disk,
+			format_bytes(old, current));
 	return EXIT_OK;
 }
 
@@ -92,12 +97,13 @@ static enum exit_code choose_aim(
 struct growth {
 	int host;
 	const struct host_volume *volume;
-	long long size; /* bytes that it is to have, whole extents */
-	int minor;      /* of the mirror's device there */
+	long long size; /* the new size in bytes, rounded to whole extents */
+	int minor;      /* of the DRBD device on that host */
 };
 
-/* Is there room for it? */
-static enum exit_code check_room(const struct guest *guest, struct growth *growth, long long size)
+/* Rounds the size to whole extents, and checks that the volume group has the space. */
+static enum exit_code check_free_space(
+	const struct guest *guest, struct growth *growth, long long size)
 {
 	const struct host_facts *facts = &guest->facts[growth->host];
 	const struct host_group *group = host_find_group(facts, growth->volume->group);
@@ -106,18 +112,18 @@ static enum exit_code check_room(const struct guest *guest, struct growth *growt
 	char text[24];
 
 	growth->size = (size + extent - 1) / extent * extent;
-	missing = growth->size - growth->volume->size - (group ? group->room : 0);
+	missing = growth->size - growth->volume->size - (group ? group->free_bytes : 0);
 	if (missing <= 0)
 		return EXIT_OK;
 	return cli_error(0, "vgextend gives it another disk", "volume group '%s' on '%s' lacks %s",
 		growth->volume->group, facts->host, format_bytes(text, missing));
 }
 
-/* DRBD's data on a volume of its own must have room for that of a larger disk. */
-static enum exit_code check_meta(const struct drbd_replica *replica, long long aim)
+/* An external metadata volume must be large enough for the grown disk. */
+static enum exit_code check_metadata_space(const struct drbd_replica *replica, long long target)
 {
 	const struct host_volume *meta = host_find_volume(replica->host, replica->meta);
-	long long needed = with_meta(aim) - aim;
+	long long needed = add_metadata_size(target) - target;
 	char text[24];
 
 	if (!meta || meta->size >= needed)
@@ -127,9 +133,9 @@ static enum exit_code check_meta(const struct drbd_replica *replica, long long a
 		replica->meta, replica->host->host, format_bytes(text, needed));
 }
 
-/* The volumes of all hosts under a disk, or one that is no volume has been told. */
+/* Finds the disk's backing volumes on all hosts. Refuses a backing disk that is no LVM volume. */
 static enum exit_code find_growths(const struct guest *guest, const struct guest_disk *disk,
-	long long aim, struct growth growths[PLAN_HOSTS], int *ret_count)
+	long long target, struct growth growths[PLAN_HOSTS], int *ret_count)
 {
 	enum exit_code code = EXIT_OK;
 
@@ -148,9 +154,10 @@ static enum exit_code find_growths(const struct guest *guest, const struct guest
 			return cli_error(0, "make it larger by hand, then: drbdadm resize",
 				"'%s' on '%s' is no volume of LVM's", replica->backing,
 				replica->host->host);
-		code = check_room(guest, growth, *replica->meta ? aim : with_meta(aim));
+		code = check_free_space(
+			guest, growth, *replica->meta ? target : add_metadata_size(target));
 		if (code == EXIT_OK)
-			code = check_meta(replica, aim);
+			code = check_metadata_space(replica, target);
 		++*ret_count;
 	}
 	return code;
@@ -165,11 +172,11 @@ static struct commands extend_volume(const char *path, long long size)
 }
 
 /*
- * A volume gets smaller again only while its mirror has the size `now`: what another call, or a
- * person, has made of it since this one was planned may be in use by the guest.
+ * The rollback shrinks a volume only while its DRBD device still has the size `current`. If another
+ * command or the administrator has grown it since, the VM may already use the new space.
  */
 static void plan_volumes(struct change *change, const struct growth growths[], int count,
-	const char *tag, long long now)
+	const char *tag, long long current)
 {
 	struct guest_steps tags = { 0 }, sizes = { 0 };
 	struct plan *plan = &change->plan;
@@ -187,14 +194,14 @@ static void plan_volumes(struct change *change, const struct growth growths[], i
 		sizes.run[growth->host] = extend_volume(path, growth->size);
 		sizes.undo[growth->host] =
 			shell_command("relevo_shrink_unused_volume %s %lld %d %lld", path,
-				growth->volume->size, growth->minor, now / 512);
+				growth->volume->size, growth->minor, current / 512);
 	}
 	guest_plan_steps(plan, &change->guest, &tags, NULL, false);
 	guest_plan_steps(plan, &change->guest, &sizes, NULL, false);
 }
 
-/* The mirror takes the room, and qemu tells the guest; then the tags go. */
-static void plan_mirror(struct change *change, const struct guest_disk *disk, long long aim,
+/* Resizes the DRBD device, notifies the VM through qemu, and removes the tags. */
+static void plan_mirror(struct change *change, const struct guest_disk *disk, long long target,
 	const struct growth growths[], int count, const char *tag)
 {
 	struct guest *guest = &change->guest;
@@ -204,7 +211,7 @@ static void plan_mirror(struct change *change, const struct guest_disk *disk, lo
 	const char *mirror = arena_printf("%s/%d", disk->mirror, disk->number);
 	struct plan_step *step = plan_add_step(plan, guest->on, "drbdadm resize %s", mirror);
 
-	shell_add(&step->run, "relevo_drbd_await_size %s %lld", device, aim);
+	shell_add(&step->run, "relevo_drbd_await_size %s %lld", device, target);
 	shell_add(&step->run, "relevo_drbd_await_sync %s", mirror);
 	step->title = arena_printf("%s grows, and its new part is synchronised", disk->name);
 	step->shows_output = step->no_rollback = step->follows_guest = true;
@@ -218,10 +225,10 @@ static void plan_mirror(struct change *change, const struct guest_disk *disk, lo
 }
 
 /*
- * DRBD 9.1.19 to 9.1.23 and 9.2.8 to 9.2.14 do not write the log of a disk's activity anew where it
- * moves to with the end of the disk: at the next power cut the disk is lost for the mirror.
+ * DRBD 9.1.19 to 9.1.23 and 9.2.8 to 9.2.14 do not rewrite the activity log when it moves with the
+ * end of the disk. The replica is then lost at the next power failure.
  */
-static bool loses_grown(const char *module)
+static bool has_resize_bug(const char *module)
 {
 	int minor, patch;
 
@@ -229,14 +236,14 @@ static bool loses_grown(const char *module)
 	       ((minor == 1 && patch >= 19) || (minor == 2 && patch >= 8 && patch <= 14));
 }
 
-/* Refuses what such a version would lose. */
-static enum exit_code check_version(const struct guest *guest, const struct guest_disk *disk)
+/* Refuses to resize internal metadata with one of these versions. */
+static enum exit_code check_drbd_version(const struct guest *guest, const struct guest_disk *disk)
 {
 	for (int i = 0; i < guest->replicas; i++) {
 		const struct drbd_replica *replica = &guest->replica[i];
 
 		if (strcmp(replica->mirror, disk->mirror) == 0 && !*replica->meta &&
-			loses_grown(replica->host->module))
+			has_resize_bug(replica->host->module))
 			return cli_error(0, "update it to 9.2.15 or newer",
 				"DRBD %s on '%s' loses a grown disk at the next power cut",
 				replica->host->module, replica->host->host);
@@ -244,33 +251,33 @@ static enum exit_code check_version(const struct guest *guest, const struct gues
 	return EXIT_OK;
 }
 
-static enum exit_code grow_mirror(struct change *change, const struct change_request *wish,
-	const struct guest_disk *disk, long long aim)
+static enum exit_code grow_mirror(struct change *change, const struct change_request *request,
+	const struct guest_disk *disk, long long target)
 {
-	const char *trouble = guest_mirror_trouble(&change->guest, disk->mirror);
+	const char *problem = guest_mirror_problem(&change->guest, disk->mirror);
 	struct growth growths[PLAN_HOSTS];
-	auto_free char *tag = write_aim(&change->guest, wish, aim);
+	auto_free char *tag = format_resize_tag(&change->guest, request, target);
 	enum exit_code code;
-	long long by, to;
+	long long increment, pending_target;
 	int count;
 
-	/* The part by which an unfinished call has made it larger may still be synchronised. */
-	if (trouble && !find_aim(&change->guest, wish, &by, &to))
+	/* After an interrupted run, the new part of the disk may still be synchronizing. */
+	if (problem && !find_pending_resize(&change->guest, request, &increment, &pending_target))
 		return cli_error(0, "try again when it is good on all sites", "mirror '%s' %s",
-			disk->mirror, trouble);
-	code = check_version(&change->guest, disk);
+			disk->mirror, problem);
+	code = check_drbd_version(&change->guest, disk);
 	if (code == EXIT_OK)
-		code = find_growths(&change->guest, disk, aim, growths, &count);
+		code = find_growths(&change->guest, disk, target, growths, &count);
 	if (code != EXIT_OK)
 		return code;
 	plan_volumes(change, growths, count, tag, guest_disk_size(&change->guest, disk));
-	plan_mirror(change, disk, aim, growths, count, tag);
+	plan_mirror(change, disk, target, growths, count, tag);
 	return EXIT_OK;
 }
 
-/* A file, or a volume without a mirror, is one for all hosts. */
-static enum exit_code grow_plain(
-	struct change *change, const struct guest_disk *disk, long long aim)
+/* An image, or a volume without DRBD, exists only once for all hosts. */
+static enum exit_code grow_shared_disk(
+	struct change *change, const struct guest_disk *disk, long long target)
 {
 	struct guest *guest = &change->guest;
 	int host = guest_host_number(guest, guest->on);
@@ -281,7 +288,7 @@ static enum exit_code grow_plain(
 
 	if (disk->place == GUEST_ON_VOLUME) {
 		growth.volume = host_find_volume(&guest->facts[host], disk->path);
-		code = growth.volume ? check_room(guest, &growth, aim) : EXIT_REFUSED;
+		code = growth.volume ? check_free_space(guest, &growth, target) : EXIT_REFUSED;
 		if (code == EXIT_OK && growth.size > growth.volume->size)
 			plan_add_commands(plan, guest->on, extend_volume(disk->path, growth.size))
 				->no_rollback = true;
@@ -289,38 +296,39 @@ static enum exit_code grow_plain(
 	if (code != EXIT_OK)
 		return code;
 	step = plan_add_step(plan, guest->on, "virsh -c %s blockresize %s %s %lldB", guest->uri,
-		guest->domain, disk->name, growth.volume ? growth.size : aim);
+		guest->domain, disk->name, growth.volume ? growth.size : target);
 	step->title = arena_printf("%s grows", disk->name);
 	step->no_rollback = step->atomic = step->follows_guest = true;
 	return EXIT_OK;
 }
 
-enum exit_code change_disk_size(struct change *change, const struct change_request *wish)
+enum exit_code change_disk_size(struct change *change, const struct change_request *request)
 {
 	const struct guest *guest = &change->guest;
-	const struct guest_disk *disk = guest_find_disk(guest, wish->disk);
+	const struct guest_disk *disk = guest_find_disk(guest, request->disk);
 	char list[NAME_LIST_MAX] = "", old[24], new[24];
 	enum exit_code code;
-	long long now, aim, by, to;
+	long long current, target, increment, pending_target;
 
 	for (int i = 0; i < guest->disks; i++)
 		name_list_add(list, "it has ", guest->disk[i].name);
-	if (!disk || disk->cd || disk->place == GUEST_ELSEWHERE)
+	if (!disk || disk->read_only || disk->place == GUEST_ELSEWHERE)
 		return cli_error(
-			0, list, "'%s' has no disk '%s' that can grow", guest->name, wish->disk);
-	now = guest_disk_size(guest, disk);
-	if (!*guest->on || !now)
+			0, list, "'%s' has no disk '%s' that can grow", guest->name, request->disk);
+	current = guest_disk_size(guest, disk);
+	if (!*guest->on || !current)
 		return cli_error(0, "start it first",
 			"a disk grows while its guest runs, and '%s' does not", guest->name);
-	code = choose_aim(guest, wish, now, &aim);
+	code = choose_target_size(guest, request, current, &target);
 	if (code != EXIT_OK)
 		return code;
-	if (aim == now && !find_aim(guest, wish, &by, &to)) {
-		change_describe(change, disk->name, "has %s already", format_bytes(old, now));
+	if (target == current &&
+		!find_pending_resize(guest, request, &increment, &pending_target)) {
+		change_describe(change, disk->name, "has %s already", format_bytes(old, current));
 		return EXIT_OK;
 	}
 	change_describe(change, disk->name, "%s now. It cannot be made smaller again.",
-		change_format_transition(format_bytes(old, now), format_bytes(new, aim)));
-	return disk->place == GUEST_ON_MIRROR ? grow_mirror(change, wish, disk, aim)
-					      : grow_plain(change, disk, aim);
+		change_format_transition(format_bytes(old, current), format_bytes(new, target)));
+	return disk->place == GUEST_ON_MIRROR ? grow_mirror(change, request, disk, target)
+					      : grow_shared_disk(change, disk, target);
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * change_mirror: gives a guest another disk on a mirror of its own, or takes one away, while it
- * runs. Its agent has the mirror before the guest's file names the disk, and until after it does
- * not: so the guest can start on either host at every moment. A tag of the volumes names the disk
- * meanwhile.
+ * change_mirror: adds or removes a disk on its own DRBD resource while the VM runs. The agent
+ * manages the resource before the definition names the disk, and until the definition no longer
+ * does. So the VM can start on either host at any moment. Meanwhile an LVM tag on the volumes names
+ * the disk.
  */
 #include "verbs/change/change_mirror.h"
 
@@ -37,12 +37,12 @@
 
 #define TEXT(text) ((const xmlChar *)(text))
 
-#define SETTLE "crm_resource --wait --timeout=300"
+#define WAIT_FOR_CLUSTER "crm_resource --wait --timeout=300"
 #define SET_MIRRORS                                                                                \
 	"crm_resource --quiet --resource %s --set-parameter mirrors --parameter-value %s"
 
-/* A list of words without one of them, or with it at its end. */
-static const char *change_list(const char *list, const char *name, bool with)
+/* Removes a name from a list of words, and appends it again if `include` is set. */
+static const char *edit_list(const char *list, const char *name, bool include)
 {
 	const char *ret = "";
 	char word[DRBD_NAME_MAX];
@@ -51,31 +51,35 @@ static const char *change_list(const char *list, const char *name, bool with)
 	for (; sscanf(list, " %127s%n", word, &length) == 1; list += length)
 		if (strcmp(word, name) != 0)
 			ret = arena_printf("%s%s%s", ret, *ret ? " " : "", word);
-	return with ? arena_printf("%s%s%s", ret, *ret ? " " : "", name) : ret;
+	return include ? arena_printf("%s%s%s", ret, *ret ? " " : "", name) : ret;
 }
 
-/* One at a time: numbers and lists of a second one would be those of the first. */
-static enum exit_code check_only(struct change *change, const struct guest_disk *disk)
+/*
+ * Allows one such change per command, because a second would be planned from the same minors, ports
+ * and lists as the first.
+ */
+static enum exit_code check_single_change(struct change *change, const struct guest_disk *disk)
 {
 	const struct guest *guest = &change->guest;
 	const char *list = cib_parameter(guest->primitive, "mirrors");
 
-	if (change->has_mirror)
+	if (change->changes_mirror)
 		return cli_error(0, "one call for each",
 			"a call adds or removes one disk on a mirror, not several");
 	if (disk && !value_has_word(list, disk->mirror, strlen(disk->mirror)))
 		return cli_error(0, "its mirrors= must name them",
 			"the agent of '%s' does not know the mirror '%s' below '%s'", guest->name,
 			disk->mirror, disk->name);
-	change->has_mirror = true;
+	change->changes_mirror = true;
 	return change_check_agent(guest, "mirrors");
 }
 
 /* Sets the parameter `mirrors`, which the agent of a running VM reloads. */
-static void plan_list(struct plan *plan, const struct guest *guest, const char *name, bool with)
+static void plan_mirrors_parameter(
+	struct plan *plan, const struct guest *guest, const char *name, bool include)
 {
-	const char *now = cib_parameter(guest->primitive, "mirrors");
-	const char *list = change_list(now, name, with);
+	const char *current = cib_parameter(guest->primitive, "mirrors");
+	const char *list = edit_list(current, name, include);
 	struct plan_step *step;
 
 	if (*list)
@@ -83,14 +87,14 @@ static void plan_list(struct plan *plan, const struct guest *guest, const char *
 	else
 		step = plan_add_step(plan, guest->self,
 			"crm_resource --quiet --resource %s --delete-parameter mirrors", guest->id);
-	shell_add(&step->run, SETTLE);
-	step->undo = shell_command(SET_MIRRORS, guest->id, change_list(now, name, !with));
-	shell_add(&step->undo, SETTLE);
+	shell_add(&step->run, WAIT_FOR_CLUSTER);
+	step->undo = shell_command(SET_MIRRORS, guest->id, edit_list(current, name, !include));
+	shell_add(&step->undo, WAIT_FOR_CLUSTER);
 	step->undo_required = true;
 }
 
-/* "g5-vdb-mirrors" for "g5-mirrors", "g1-vdb-m1" for "m1". */
-static const char *new_id(const struct guest *guest, const char *mirror, const char *old)
+/* Derives "g5-vdb-mirrors" from "g5-mirrors", and "g1-vdb-m1" from "m1". */
+static const char *derive_id(const struct guest *guest, const char *mirror, const char *old)
 {
 	size_t length = strlen(guest->id);
 	bool own = strncmp(old, guest->id, length) == 0 && old[length] == '-';
@@ -98,32 +102,32 @@ static const char *new_id(const struct guest *guest, const char *mirror, const c
 	return arena_printf("%s-%s", mirror, own ? old + length + 1 : old);
 }
 
-/* Gives all parts of a copied resource names of their own, and no state of the moment. */
-static void make_own(const struct guest *guest, const char *mirror, xmlNode *node)
+/* Gives all elements of a copied resource new ids, and drops temporary meta attributes. */
+static void adapt_copy(const struct guest *guest, const char *mirror, xmlNode *node)
 {
 	static const char *const state[] = { "target-role", "is-managed", "maintenance" };
 
 	if (*xml_get(node, "id"))
-		xmlSetProp(node, TEXT("id"), TEXT(new_id(guest, mirror, xml_get(node, "id"))));
+		xmlSetProp(node, TEXT("id"), TEXT(derive_id(guest, mirror, xml_get(node, "id"))));
 	if (xml_is(node, "name", "drbd_resource"))
 		xmlSetProp(node, TEXT("value"), TEXT(mirror));
 	for (xmlNode *child = xml_child(node, NULL), *next; child; child = next) {
-		bool goes = false;
+		bool is_state = false;
 
 		next = xml_next(child, NULL);
 		for (size_t i = 0; i < ARRAY_SIZE(state); i++)
-			goes = goes ||
-			       (xml_named(child, "nvpair") && xml_is(child, "name", state[i]));
-		if (goes) {
+			is_state = is_state ||
+				   (xml_named(child, "nvpair") && xml_is(child, "name", state[i]));
+		if (is_state) {
 			xmlUnlinkNode(child);
 			xmlFreeNode(child);
 		} else {
-			make_own(guest, mirror, child);
+			adapt_copy(guest, mirror, child);
 		}
 	}
 }
 
-/* Keeps the mirror off the nodes that have no half of it. */
+/* Bans the clone from the nodes that have no replica. */
 static const char *write_bans(
 	const struct guest *guest, const struct new_drbd *mirror, const char *clone)
 {
@@ -143,7 +147,7 @@ static const char *write_bans(
 	return text;
 }
 
-/* The cluster gets the mirror, and starts it on both hosts: there it is up already. */
+/* Adds the clone to the CIB. Pacemaker starts it on both hosts, where DRBD is already up. */
 static void plan_clone(struct change *change, const struct new_drbd *mirror, const xmlNode *model,
 	const char *clone)
 {
@@ -153,7 +157,7 @@ static void plan_clone(struct change *change, const struct new_drbd *mirror, con
 	struct plan_step *step =
 		plan_add_step(plan, guest->self, "cibadmin --modify --allow-create --xml-pipe");
 
-	make_own(guest, mirror->name, copy);
+	adapt_copy(guest, mirror->name, copy);
 	step->title = "the cluster takes its mirror";
 	step->input = arena_printf(
 		"<configuration><resources>%s</resources><constraints>%s</constraints></configuration>\n",
@@ -161,16 +165,16 @@ static void plan_clone(struct change *change, const struct new_drbd *mirror, con
 	step->undo = shell_command("relevo_remove_new_clone %s %s", clone, mirror->name);
 	step->undo_required = true;
 	xmlFreeNode(copy);
-	step = plan_add_step(plan, guest->self, SETTLE);
+	step = plan_add_step(plan, guest->self, WAIT_FOR_CLUSTER);
 	shell_add(&step->run, "relevo_check_started_twice %s", clone);
 }
 
-/* Ties the guest to it, and has the guest's agent make it primary. */
+/* Adds the order and colocation constraints, and has the VM's agent promote the resource. */
 static void plan_cluster(struct change *change, const struct new_drbd *mirror, const xmlNode *model)
 {
 	const struct guest *guest = &change->guest;
 	struct plan *plan = &change->early;
-	const char *clone = new_id(guest, mirror->name, xml_get(model, "id"));
+	const char *clone = derive_id(guest, mirror->name, xml_get(model, "id"));
 	struct plan_step *step;
 
 	plan_clone(change, mirror, model, clone);
@@ -183,13 +187,13 @@ static void plan_cluster(struct change *change, const struct new_drbd *mirror, c
 		"cibadmin --delete-all --force --xpath //rsc_order[@first='%s']|//rsc_colocation[@with-rsc='%s']",
 		clone, clone);
 	step->undo_required = true;
-	plan_list(plan, guest, mirror->name, true);
+	plan_mirrors_parameter(plan, guest, mirror->name, true);
 	if (*guest->on)
 		plan_add_step(plan, guest->on, "relevo_drbd_await_primary %s", mirror->name)
 			->follows_guest = true;
 }
 
-/* The two hosts that have the guest's first disk; this one is the first of them if it is one. */
+/* Finds the two hosts that have the VM's first disk. This host comes first if it is one of them. */
 static enum exit_code find_hosts(const struct guest *guest, int ret[2])
 {
 	const struct guest_disk *first = guest->disk;
@@ -216,18 +220,20 @@ static enum exit_code find_hosts(const struct guest *guest, int ret[2])
 				 first->mirror, count);
 }
 
-/* The disk of an earlier call that was cut off, for free(); or NULL. */
-static char *find_under_way(const struct guest *guest, const char *end)
+/* The name of the disk of an interrupted run, or NULL. The caller frees it. */
+static char *find_pending_disk(const struct guest *guest, const char *suffix)
 {
 	char *found = NULL;
 
 	for (int i = 0; i < guest->count; i++)
 		for (int j = 0; j < guest->facts[i].volumes && !found; j++)
-			found = guest_disk_under_way(guest, &guest->facts[i].volume[j], end);
+			found = guest_pending_disk(guest, &guest->facts[i].volume[j], suffix);
 	return found;
 }
 
-/* The cluster has the mirror of an earlier call: another size must not be taken for that one. */
+/*
+ * The CIB has the resource of an interrupted run. A request with another size must not resume it.
+ */
 static enum exit_code check_resumed(const struct guest *guest, const struct new_drbd *mirror)
 {
 	for (int i = 0; i < guest->replicas; i++) {
@@ -248,13 +254,13 @@ static enum exit_code check_resumed(const struct guest *guest, const struct new_
 	return EXIT_OK;
 }
 
-/* Makes the mirror, unless an earlier call got as far as to give it to the cluster. */
-static enum exit_code plan_new(
+/* Creates the DRBD resource, unless an interrupted run has already added it to the CIB. */
+static enum exit_code plan_new_mirror(
 	struct change *change, struct new_drbd *mirror, const xmlNode *model, bool unfinished)
 {
 	const struct guest *guest = &change->guest;
 	struct plan *plan = &change->early;
-	const char *id = new_id(guest, mirror->name, xml_get(model, "id"));
+	const char *id = derive_id(guest, mirror->name, xml_get(model, "id"));
 	enum exit_code code = EXIT_OK;
 
 	for (int i = 0; i < guest->replicas; i++)
@@ -283,30 +289,30 @@ enum exit_code change_add_mirror(
 {
 	const struct guest *guest = &change->guest;
 	const xmlNode *primitive = guest_mirror_primitive(guest, guest->disk->mirror);
-	auto_free char *under_way = find_under_way(guest, GUEST_COMES);
-	struct new_drbd mirror = { .empty = true, .size = size, .like = guest->disk->mirror };
-	enum exit_code code = check_only(change, guest->disk);
+	auto_free char *pending = find_pending_disk(guest, GUEST_TAG_ADDING_DISK);
+	struct new_drbd mirror = { .zeroed = true, .size = size, .like = guest->disk->mirror };
+	enum exit_code code = check_single_change(change, guest->disk);
 
-	if (under_way)
-		snprintf(ret_disk, 32, "%s", under_way);
+	if (pending)
+		snprintf(ret_disk, 32, "%s", pending);
 	mirror.name = arena_printf("%s-%s", guest->id, ret_disk);
-	mirror.mark = arena_printf(".%s" GUEST_COMES, ret_disk);
+	mirror.tag_suffix = arena_printf(".%s" GUEST_TAG_ADDING_DISK, ret_disk);
 	if (code == EXIT_OK && !(primitive && cib_clone(primitive)))
 		code = cli_error(0, "docs/live-moves.md has an example",
 			"the cluster has no clone of the mirror '%s'", guest->disk->mirror);
 	if (code == EXIT_OK)
 		code = find_hosts(guest, mirror.host);
 	if (code == EXIT_OK)
-		code = plan_new(change, &mirror, primitive, under_way);
+		code = plan_new_mirror(change, &mirror, primitive, pending);
 	*ret_path = arena_printf("/dev/drbd%d", mirror.minor);
-	change->made = mirror;
+	change->new_mirror = mirror;
 	return code;
 }
 
-void change_end_mirror(struct change *change)
+void change_finish_mirror(struct change *change)
 {
-	if (change->made.name)
-		drbd_plan_finish(&change->plan, &change->guest, &change->made);
+	if (change->new_mirror.name)
+		drbd_plan_finish(&change->plan, &change->guest, &change->new_mirror);
 }
 
 /* The remaining volumes of a disk's DRBD resource on a host. */
@@ -318,8 +324,9 @@ static struct words list_volumes(
 
 	for (int i = 0; i < facts->volumes; i++) {
 		const struct host_volume *volume = &facts->volume[i];
-		auto_free char *marked = guest_disk_under_way(guest, volume, GUEST_GOES);
-		bool own = marked && strcmp(marked, disk) == 0;
+		auto_free char *tagged_disk =
+			guest_pending_disk(guest, volume, GUEST_TAG_REMOVING_DISK);
+		bool own = tagged_disk && strcmp(tagged_disk, disk) == 0;
 
 		for (int j = 0; j < guest->replicas; j++)
 			own = own ||
@@ -333,8 +340,10 @@ static struct words list_volumes(
 	return list;
 }
 
-/* LVM removes snapshots with their volume, and DRBD a mirror with all of its disks. */
-static enum exit_code check_drop(const struct guest *guest, const char *mirror, const char *disk)
+/*
+ * LVM removes snapshots with their origin, and a DRBD resource is removed with all of its volumes.
+ */
+static enum exit_code check_removal(const struct guest *guest, const char *mirror, const char *disk)
 {
 	for (int i = 0; i < guest->disks; i++)
 		if (strcmp(guest->disk[i].mirror, mirror) == 0 &&
@@ -356,8 +365,8 @@ static enum exit_code check_drop(const struct guest *guest, const char *mirror, 
 	return EXIT_OK;
 }
 
-/* Takes it out of the cluster, which brings it down. From here on there is no way back. */
-static enum exit_code plan_leave(struct change *change, const char *mirror)
+/* Removes the resource from the CIB, which takes it down. This is the point of no return. */
+static enum exit_code plan_cib_removal(struct change *change, const char *mirror)
 {
 	const struct guest *guest = &change->guest;
 	struct plan *plan = &change->plan;
@@ -376,12 +385,12 @@ static enum exit_code plan_leave(struct change *change, const char *mirror)
 	step->input = arena_printf("%s", patch);
 	step->title = "its mirror goes";
 	step->no_rollback = true;
-	plan_add_step(plan, guest->self, SETTLE);
+	plan_add_step(plan, guest->self, WAIT_FOR_CLUSTER);
 	return EXIT_OK;
 }
 
 /* Removes the DRBD resource and its volumes from each host. */
-static void plan_rest(struct change *change, const char *mirror, const char *disk)
+static void plan_storage_removal(struct change *change, const char *mirror, const char *disk)
 {
 	const struct guest *guest = &change->guest;
 	struct guest_steps steps = { 0 };
@@ -401,7 +410,7 @@ static void plan_rest(struct change *change, const char *mirror, const char *dis
 }
 
 /* Tags the volumes, so that a repeated command finds them. */
-static void plan_marks(struct change *change, const char *mirror, const char *disk)
+static void plan_tags(struct change *change, const char *mirror, const char *disk)
 {
 	const struct guest *guest = &change->guest;
 	auto_free char *tag = guest_tag(guest->name);
@@ -413,53 +422,55 @@ static void plan_marks(struct change *change, const char *mirror, const char *di
 		if (!volumes.count)
 			continue;
 		steps.run[i] = shell_command(
-			"lvchange --quiet --addtag %s.%s" GUEST_GOES " %p", tag, disk, &volumes);
+			"lvchange --quiet --addtag %s.%s" GUEST_TAG_REMOVING_DISK " %p", tag, disk,
+			&volumes);
 		steps.undo[i] = shell_command(
-			"lvchange --quiet --deltag %s.%s" GUEST_GOES " %p", tag, disk, &volumes);
+			"lvchange --quiet --deltag %s.%s" GUEST_TAG_REMOVING_DISK " %p", tag, disk,
+			&volumes);
 	}
 	guest_plan_steps(&change->early, guest, &steps, NULL, false);
 }
 
-const char *change_find_going(const struct guest *guest, const char *disk)
+const char *change_find_pending_removal(const struct guest *guest, const char *disk)
 {
 	for (int i = 0; i < guest->replicas; i++) {
 		const struct drbd_replica *replica = &guest->replica[i];
-		auto_free char *marked = guest_disk_under_way(
-			guest, host_find_volume(replica->host, replica->backing), GUEST_GOES);
+		auto_free char *tagged_disk = guest_pending_disk(guest,
+			host_find_volume(replica->host, replica->backing), GUEST_TAG_REMOVING_DISK);
 
-		if (marked && strcmp(marked, disk) == 0)
+		if (tagged_disk && strcmp(tagged_disk, disk) == 0)
 			return replica->mirror;
 	}
 	for (int i = 0; i < guest->count; i++)
 		for (int j = 0; j < guest->facts[i].volumes; j++) {
-			auto_free char *marked =
-				guest_disk_under_way(guest, &guest->facts[i].volume[j], GUEST_GOES);
+			auto_free char *tagged_disk = guest_pending_disk(
+				guest, &guest->facts[i].volume[j], GUEST_TAG_REMOVING_DISK);
 
-			if (marked && strcmp(marked, disk) == 0)
-				return ""; /* DRBD has forgotten it already */
+			if (tagged_disk && strcmp(tagged_disk, disk) == 0)
+				return ""; /* the DRBD resource is already removed */
 		}
 	return NULL;
 }
 
-enum exit_code change_drop_mirror(struct change *change, const char *mirror, const char *disk)
+enum exit_code change_remove_mirror(struct change *change, const char *mirror, const char *disk)
 {
 	const struct guest *guest = &change->guest;
 	struct plan *plan = &change->plan;
 	const char *list = cib_parameter(guest->primitive, "mirrors");
-	const struct guest_disk *there = guest_find_disk(guest, disk);
-	enum exit_code code = check_only(change, there);
+	const struct guest_disk *existing = guest_find_disk(guest, disk);
+	enum exit_code code = check_single_change(change, existing);
 
 	if (code == EXIT_OK)
-		code = check_drop(guest, mirror, disk);
+		code = check_removal(guest, mirror, disk);
 	if (code != EXIT_OK)
 		return code;
-	plan_marks(change, mirror, disk);
+	plan_tags(change, mirror, disk);
 	if (*mirror && value_has_word(list, mirror, strlen(mirror)))
-		plan_list(plan, guest, mirror, false);
+		plan_mirrors_parameter(plan, guest, mirror, false);
 	if (*mirror)
 		plan_add_step(plan, guest->all, "relevo_drbd_check_secondary %s", mirror);
-	code = plan_leave(change, mirror);
+	code = plan_cib_removal(change, mirror);
 	if (code == EXIT_OK)
-		plan_rest(change, mirror, disk);
+		plan_storage_removal(change, mirror, disk);
 	return code;
 }

@@ -8,18 +8,18 @@
 #include "verbs/change/change_context.h"
 
 /*
- * Adds to the plan what gives the guest's agent an empty mirror for another disk. `ret_disk` is its
- * name, which becomes that of an earlier call that was cut off; `ret_path` is the device. What is
- * to come once the guest has the disk is for change_end_mirror().
+ * Plans an empty DRBD resource for a new disk, and passes it to the VM's agent. `ret_disk` holds
+ * the disk's name, and is replaced by the name that an interrupted run used. `ret_path` gets the
+ * device. change_finish_mirror() plans the steps that follow the hot-plug.
  */
 enum exit_code change_add_mirror(
 	struct change *change, long long size, char ret_disk[32], const char **ret_path);
-void change_end_mirror(struct change *change);
+void change_finish_mirror(struct change *change);
 
-/* Adds what takes away a disk's mirror, once the guest has given the disk up. */
-enum exit_code change_drop_mirror(struct change *change, const char *mirror, const char *disk);
+/* Plans the removal of a disk's DRBD resource, after the VM has released the disk. */
+enum exit_code change_remove_mirror(struct change *change, const char *mirror, const char *disk);
 
-/* The mirror of a disk whose removal was cut off; "": only volumes are left of it; or NULL. */
-const char *change_find_going(const struct guest *guest, const char *disk);
+/* The DRBD resource of a disk whose removal was interrupted; "" if only volumes remain; or NULL. */
+const char *change_find_pending_removal(const struct guest *guest, const char *disk);
 
 #endif

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * change_move: moves a mirrored disk to another volume group while its guest runs: first where the
- * guest does not run, then where it does. Each host's half is left behind, and a new one is filled
- * by the other host. A tag of the old volume says where it is moving to, until it is gone.
+ * change_move: moves a disk on DRBD to another volume group while its VM runs, first on the
+ * Secondary and then on the Primary. Each host gets new volumes, which its peer resynchronizes. An
+ * LVM tag marks the old volumes until they are removed.
  */
 #include "verbs/change/change_move.h"
 
@@ -23,46 +23,49 @@
 #include "remote/volume.h"
 #include "verbs/change/change_context.h"
 
-/* A volume of one host's half: where it is, and where it goes. */
-struct move {
-	const struct host_volume *old; /* NULL: it is there already */
+/* One volume of a replica, with its old and new location. */
+struct volume_move {
+	const struct host_volume *old; /* NULL if the volume is already in the target group */
 	const char *configured;        /* its path as DRBD's file spells it */
-	const char *path;              /* the new one */
+	const char *path;              /* the new path */
 };
 
 /* "/dev/vg-ssd/r1" for "/dev/vg/r1"; NULL if the path is not that of a volume. */
-static const char *new_path(const char *path, const char *group)
+static const char *path_in_group(const char *path, const char *group)
 {
 	struct volume_id volume;
 
 	return volume_parse(path, &volume) ? arena_printf("/dev/%s/%s", group, volume.name) : NULL;
 }
 
-/* The volume that a half leaves: the one that it has, or after an interruption one with the tag. */
-static const struct host_volume *find_old(
-	const struct host_facts *facts, const char *now, const char *path, const char *tag)
+/* The volume to leave: the configured one, or after an interruption the one with the tag. */
+static const struct host_volume *find_old_volume(
+	const struct host_facts *facts, const char *configured, const char *path, const char *tag)
 {
 	for (int i = 0; i < facts->volumes; i++)
 		if (strcmp(strrchr(facts->volume[i].path, '/'), strrchr(path, '/')) == 0 &&
 			!volume_same(facts->volume[i].path, path) &&
 			strstr(facts->volume[i].tags, tag))
 			return &facts->volume[i];
-	return volume_same(now, path) ? NULL : host_find_volume(facts, now);
+	return volume_same(configured, path) ? NULL : host_find_volume(facts, configured);
 }
 
-static enum exit_code plan_volume(const struct change_request *wish, const struct host_facts *facts,
-	const char *now, const char *tag, struct move *ret)
+static enum exit_code prepare_volume_move(const struct change_request *request,
+	const struct host_facts *facts, const char *configured, const char *tag,
+	struct volume_move *ret)
 {
-	const struct host_group *group = host_find_group(facts, wish->place);
+	const struct host_group *group = host_find_group(facts, request->argument);
 	char text[24];
 
-	*ret = (struct move){ .configured = now, .path = new_path(now, wish->place) };
+	*ret = (struct volume_move){ .configured = configured,
+		.path = path_in_group(configured, request->argument) };
 	if (!group)
 		return cli_error(0, "vgcreate makes one", "there is no volume group '%s' on '%s'",
-			wish->place, facts->host);
+			request->argument, facts->host);
 	if (!ret->path)
-		return cli_error(0, NULL, "'%s' on '%s' is no volume of LVM's", now, facts->host);
-	ret->old = find_old(facts, now, ret->path, tag);
+		return cli_error(
+			0, NULL, "'%s' on '%s' is no volume of LVM's", configured, facts->host);
+	ret->old = find_old_volume(facts, configured, ret->path, tag);
 	if (ret->old && host_find_snapshot(facts, ret->old))
 		return cli_error(0, "lvremove it first, if nobody needs it",
 			"'%s' on '%s' would be lost, as it is a snapshot of '%s'",
@@ -72,16 +75,16 @@ static enum exit_code plan_volume(const struct change_request *wish, const struc
 	if (host_find_volume(facts, ret->path))
 		return cli_error(0, "lvrename or lvremove it", "there is a volume '%s' on '%s'",
 			ret->path, facts->host);
-	if (ret->old->size > group->room)
+	if (ret->old->size > group->free_bytes)
 		return cli_error(0, "vgextend gives it another disk",
-			"volume group '%s' on '%s' lacks %s", wish->place, facts->host,
-			format_bytes(text, ret->old->size - group->room));
+			"volume group '%s' on '%s' lacks %s", request->argument, facts->host,
+			format_bytes(text, ret->old->size - group->free_bytes));
 	return EXIT_OK;
 }
 
 /* Extends a step so that it creates the new volume, unless an interrupted run has done so. */
-static void add_volume(
-	struct plan_step *step, const struct move *move, const char *group, const char *tag)
+static void plan_new_volume(
+	struct plan_step *step, const struct volume_move *move, const char *group, const char *tag)
 {
 	shell_add(&step->run, "lvchange --quiet --addtag %s %s", tag, move->old->path);
 	shell_add(&step->run,
@@ -96,8 +99,8 @@ static void add_volume(
  * Moves one replica: DRBD switches to new volumes, the peer resynchronizes them, and then the old
  * volumes are removed. Each step can be repeated.
  */
-static void plan_replica(struct change *change, const struct change_request *wish,
-	const struct drbd_replica *replica, const struct move moves[2], const char *tag)
+static void plan_replica(struct change *change, const struct change_request *request,
+	const struct drbd_replica *replica, const struct volume_move moves[2], const char *tag)
 {
 	struct plan *plan = &change->plan;
 	const char *host = replica->host->host, *disk = moves[0].path;
@@ -108,7 +111,7 @@ static void plan_replica(struct change *change, const struct change_request *wis
 	for (int i = 0; i < 2; i++) {
 		if (!moves[i].old)
 			continue;
-		add_volume(step, &moves[i], wish->place, tag);
+		plan_new_volume(step, &moves[i], request->argument, tag);
 		if (strstr(moves[i].old->tags, tag))
 			step->no_rollback = true; /* the new volumes may already have data */
 		words_add(&replacements, moves[i].configured);
@@ -121,66 +124,69 @@ static void plan_replica(struct change *change, const struct change_request *wis
 	step->no_rollback = true;
 
 	step = plan_add_step(plan, host, "relevo_drbd_await_sync %s", volume);
-	step->title = arena_printf("%s is filled anew on %s", wish->disk, host);
+	step->title = arena_printf("%s is filled anew on %s", request->disk, host);
 	step->shows_output = true;
 	step = plan_add_step(plan, host, "lvremove --quiet --yes %p", &old_volumes);
 	shell_add(&step->run, "sync %s", disk);
 }
 
-/* True if the half was to move, also if it has arrived. */
-static enum exit_code move_replica(struct change *change, const struct change_request *wish,
+/*
+ * Plans the move of a replica if it needs one. Sets *unfinished if that resumes an interrupted run.
+ */
+static enum exit_code move_replica(struct change *change, const struct change_request *request,
 	const struct drbd_replica *replica, const char *tag, bool *unfinished)
 {
 	const struct host_volume *meta = host_find_volume(replica->host, replica->meta);
 	int host = (int)(replica->host - change->guest.facts);
-	struct move moves[2] = { 0 };
-	enum exit_code code = plan_volume(wish, replica->host, replica->backing, tag, &moves[0]);
+	struct volume_move moves[2] = { 0 };
+	enum exit_code code =
+		prepare_volume_move(request, replica->host, replica->backing, tag, &moves[0]);
 
 	if (code == EXIT_OK && meta && !guest_has_volume(&change->guest, host, meta))
 		return cli_error(0, "give this one a volume of its own for it first",
 			"'%s' on '%s' has DRBD's data of other mirrors, too", replica->meta,
 			replica->host->host);
 	if (code == EXIT_OK && *replica->meta)
-		code = plan_volume(wish, replica->host, replica->meta, tag, &moves[1]);
+		code = prepare_volume_move(request, replica->host, replica->meta, tag, &moves[1]);
 	if (code != EXIT_OK || (!moves[0].old && !moves[1].old))
 		return code;
 	for (int i = 0; i < 2; i++)
 		*unfinished = *unfinished || (moves[i].old && strstr(moves[i].old->tags, tag));
-	plan_replica(change, wish, replica, moves, tag);
+	plan_replica(change, request, replica, moves, tag);
 	return EXIT_OK;
 }
 
-enum exit_code change_move(struct change *change, const struct change_request *wish)
+enum exit_code change_move(struct change *change, const struct change_request *request)
 {
 	const struct guest *guest = &change->guest;
-	const struct guest_disk *disk = guest_find_disk(guest, wish->disk);
-	auto_free char *own = guest_tag(guest->name);
-	const char *tag = arena_printf("%s.%s.moves", own, wish->disk), *trouble;
+	const struct guest_disk *disk = guest_find_disk(guest, request->disk);
+	auto_free char *base_tag = guest_tag(guest->name);
+	const char *tag = arena_printf("%s.%s.moves", base_tag, request->disk), *problem;
 	const struct plan_step *before = change->plan.steps;
 	enum exit_code code = EXIT_OK;
 	bool unfinished = false;
 
 	if (!disk || disk->place != GUEST_ON_MIRROR)
 		return cli_error(
-			0, NULL, "'%s' has no disk '%s' on a mirror", guest->name, wish->disk);
+			0, NULL, "'%s' has no disk '%s' on a mirror", guest->name, request->disk);
 	for (int i = 0; i < 2 * guest->replicas && code == EXIT_OK; i++) {
 		const struct drbd_replica *replica = &guest->replica[i % guest->replicas];
-		bool here = host_name_equal(replica->host->host, guest->on);
+		bool runs_guest = host_name_equal(replica->host->host, guest->on);
 
 		if (strcmp(replica->mirror, disk->mirror) == 0 && replica->number == disk->number &&
-			*replica->backing && here == (i >= guest->replicas))
-			code = move_replica(change, wish, replica, tag, &unfinished);
+			*replica->backing && runs_guest == (i >= guest->replicas))
+			code = move_replica(change, request, replica, tag, &unfinished);
 	}
 	if (code != EXIT_OK)
 		return code;
-	trouble = guest_mirror_trouble(guest, disk->mirror);
-	if (trouble && !unfinished)
+	problem = guest_mirror_problem(guest, disk->mirror);
+	if (problem && !unfinished)
 		return cli_error(0, "try again when it is good on all sites", "mirror '%s' %s",
-			disk->mirror, trouble);
+			disk->mirror, problem);
 	change_describe(change, disk->name,
 		change->plan.steps == before
 			? "is on %s already"
 			: "moves to %s now, one site after the other. Until each is filled, the other one has the only good copy.",
-		wish->place);
+		request->argument);
 	return EXIT_OK;
 }

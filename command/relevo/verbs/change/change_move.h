@@ -6,7 +6,7 @@
 #include "cli/message.h"
 #include "verbs/change/change_context.h"
 
-/* Each adds to the plan what its wishes need, or refuses. */
-enum exit_code change_move(struct change *change, const struct change_request *wish);
+/* Plans the request, or refuses it. */
+enum exit_code change_move(struct change *change, const struct change_request *request);
 
 #endif

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * change_size: gives a guest other memory, or another number of CPUs. What a running guest can take
- * at most was decided when it started. Beyond that the agent would restart it, so it gets the rest
- * at its next start: from its file, and no parameter may say otherwise then.
+ * change_size: changes a VM's memory or number of vCPUs. The maximum for a running VM is fixed when
+ * it starts, and the agent would restart it to exceed that. So a larger amount goes into the
+ * definition for the next start, and no resource parameter may override it.
  */
 #include "verbs/change/change_size.h"
 
@@ -31,9 +31,9 @@
 
 #define TEXT(text) ((const xmlChar *)(text))
 
-#define PLAIN_CPUS 255 /* QEMU_MAX_VCPUS_WITHOUT_EIM of libvirt */
+#define MAX_CPUS_WITHOUT_IOMMU 255 /* QEMU_MAX_VCPUS_WITHOUT_EIM of libvirt */
 
-/* Memory or CPUs: their names, and the unit that libvirt's commands count. */
+/* Memory or vCPUs: the parameter, virsh command and utilization attribute, and virsh's unit. */
 struct quantity {
 	const char *name, *command, *utilization;
 	long long unit;
@@ -42,11 +42,11 @@ struct quantity {
 static const struct quantity memory = { "memory", "setmem", "host_memory", 1024 };
 static const struct quantity cpus = { "vcpus", "setvcpus", "cpu", 1 };
 
-/* The parameter in the CIB: the largest value of it, and whether a rule decides on it. */
+/* The resource parameter in the CIB: its largest value, and whether a rule selects the value. */
 struct setting {
-	const xmlNode *pair;
+	const xmlNode *nvpair;
 	long long value;
-	bool rule;
+	bool has_rule;
 };
 
 static long long read_value(const struct quantity *quantity, const char *text)
@@ -72,22 +72,22 @@ static struct setting find_setting(const xmlNode *primitive, const struct quanti
 			pair = xml_next(pair, "nvpair");
 		if (!pair)
 			continue;
-		found.rule = found.rule || xml_child(set, "rule") || found.pair;
-		if (!found.pair || read_value(quantity, xml_get(pair, "value")) > found.value)
-			found.pair = pair;
-		found.value = read_value(quantity, xml_get(found.pair, "value"));
+		found.has_rule = found.has_rule || xml_child(set, "rule") || found.nvpair;
+		if (!found.nvpair || read_value(quantity, xml_get(pair, "value")) > found.value)
+			found.nvpair = pair;
+		found.value = read_value(quantity, xml_get(found.nvpair, "value"));
 	}
 	return found;
 }
 
-/* What it has at most: of its vCPUs some may be unplugged. */
-static long long find_most(const char *running, const struct quantity *quantity)
+/* The maximum of the running VM. Some of its vCPUs may be unplugged. */
+static long long find_live_maximum(const char *running, const struct quantity *quantity)
 {
 	struct domain_size size = { 0 };
 	const xmlNode *element;
 	xmlChar *content;
 	xmlDoc *document;
-	long long most;
+	long long maximum;
 
 	if (!running || domain_size_parse(running, strlen(running), &size) < 0)
 		return 0;
@@ -96,14 +96,13 @@ static long long find_most(const char *running, const struct quantity *quantity)
 	document = xml_read(running, strlen(running));
 	element = xml_child(xmlDocGetRootElement(document), "vcpu");
 	content = element ? xmlNodeGetContent(element) : NULL;
-	most = content ? atoll((const char *)content) : 1;
+	maximum = content ? atoll((const char *)content) : 1;
 	xmlFree(content);
 	xmlFreeDoc(document);
-	return most;
+	return maximum;
 }
 
-/* What the VM's definition says. */
-static long long find_in_file(const char *text, const struct quantity *quantity)
+static long long find_defined_amount(const char *text, const struct quantity *quantity)
 {
 	struct domain_size size = { 0 };
 
@@ -112,20 +111,20 @@ static long long find_in_file(const char *text, const struct quantity *quantity)
 	return domain_size_parse(text, strlen(text), &size) < 0 ? 0 : size.cpus;
 }
 
-/* Says whether each site could still run all guests; relevo add says the same. */
-static void tell_failover(struct change *change, long long wanted)
+/* Prints whether each site could still run all VMs, as `relevo add` does. */
+static void describe_failover_memory(struct change *change, long long wanted)
 {
 	const struct guest *guest = &change->guest;
 	long long least = 0, best = 0;
 	char text[24];
-	int poorest = -1;
+	int tightest = -1;
 
 	for (int i = 0; i < guest->count; i++) {
 		long long left = guest_memory_left(guest, i, wanted);
 
-		if (poorest < 0 || left < least) {
+		if (tightest < 0 || left < least) {
 			least = left;
-			poorest = i;
+			tightest = i;
 		}
 		if (i == 0 || left > best)
 			best = left;
@@ -136,11 +135,11 @@ static void tell_failover(struct change *change, long long wanted)
 			format_bytes(text, -best));
 	else if (least < 0)
 		change_describe(change, "", "'%s' cannot run all guests alone then: it lacks %s",
-			guest->hosts[poorest], format_bytes(text, -least));
+			guest->hosts[tightest], format_bytes(text, -least));
 	else
 		change_describe(change, "",
 			"if a site fails, the other one has %s of memory left%s",
-			format_bytes(text, least), guest_memory_rest(guest, poorest, least));
+			format_bytes(text, least), guest_memory_remark(guest, tightest, least));
 }
 
 #define SET_PARAMETER                                                                              \
@@ -151,8 +150,8 @@ static void tell_failover(struct change *change, long long wanted)
 /* Sets a parameter, or deletes it if `value` is NULL. */
 static void plan_setting(struct change *change, const struct setting *setting, const char *value)
 {
-	const char *id = change->guest.id, *set = xml_get(setting->pair->parent, "id");
-	const char *name = xml_get(setting->pair, "name");
+	const char *id = change->guest.id, *set = xml_get(setting->nvpair->parent, "id");
+	const char *name = xml_get(setting->nvpair, "name");
 	struct commands commands;
 
 	if (value)
@@ -162,10 +161,12 @@ static void plan_setting(struct change *change, const struct setting *setting, c
 			"crm_resource --quiet --resource %s --set-name %s --delete-parameter %s",
 			id, set, name);
 	plan_add_commands(&change->plan, change->guest.self, commands)->undo =
-		shell_command(SET_PARAMETER, id, set, name, xml_get(setting->pair, "value"));
+		shell_command(SET_PARAMETER, id, set, name, xml_get(setting->nvpair, "value"));
 }
 
-/* What pacemaker counts when it places guests, unless the agent itself writes that. */
+/*
+ * Updates the utilization attribute by which Pacemaker places VMs, unless the agent maintains it.
+ */
 static void plan_utilization(
 	struct change *change, const struct quantity *quantity, long long wanted)
 {
@@ -183,9 +184,9 @@ static void plan_utilization(
 		shell_command(SET_UTILIZATION " %s", guest->id, quantity->utilization, old);
 }
 
-/* Has libvirt give it to the running guest. */
-static void plan_live(
-	struct change *change, const struct quantity *quantity, long long now, long long wanted)
+/* Applies the amount to the running VM through libvirt. */
+static void plan_live_change(
+	struct change *change, const struct quantity *quantity, long long current, long long wanted)
 {
 	struct guest *guest = &change->guest;
 	struct plan_step *step =
@@ -193,11 +194,11 @@ static void plan_live(
 			quantity->command, guest->domain, wanted / quantity->unit);
 
 	step->undo = shell_command("virsh -c %s %s %s --live %lld", guest->uri, quantity->command,
-		guest->domain, now / quantity->unit);
+		guest->domain, current / quantity->unit);
 	step->follows_guest = true;
 }
 
-/* Gives elements that were added a line of their own, for those who read the file. */
+/* Puts each added element on its own line, to keep the file readable. */
 static void break_lines(xmlNode *domain)
 {
 	for (xmlNode *node = xml_child(domain, NULL); node; node = xml_next(node, NULL)) {
@@ -214,8 +215,8 @@ static void break_lines(xmlNode *domain)
 		xmlAddChild(domain, xmlNewText(TEXT("\n")));
 }
 
-/* Only the first <currentMemory> is where people look for it, below <memory>. */
-static char *tidy(const char *text)
+/* Moves a newly added <currentMemory> to its usual place below <memory>. */
+static char *format_definition(const char *text)
 {
 	xmlDoc *document = xml_read(text, strlen(text));
 	xmlNode *domain = xmlDocGetRootElement(document);
@@ -230,24 +231,24 @@ static char *tidy(const char *text)
 	return ret;
 }
 
-/* The guest's file with the new size, for all nodes. */
-static enum exit_code change_file(
+/* Writes the new amount into the definition that all hosts will get. */
+static enum exit_code change_definition(
 	struct change *change, const struct quantity *quantity, long long wanted)
 {
-	const char *text = change->text ? change->text : change->guest.text, *why;
+	const char *text = change->definition ? change->definition : change->guest.text, *why;
 	bool is_memory = quantity == &memory;
 	char *changed;
 
 	if (domain_size_change(text, strlen(text), is_memory ? wanted / 1024 : 0,
 		    is_memory ? 0 : (long)wanted, &changed, &why) < 0)
 		return cli_error(0, NULL, "cannot change '%s': %s", change->guest.file, why);
-	free(change->text);
-	change->text = tidy(changed);
+	free(change->definition);
+	change->definition = format_definition(changed);
 	free(changed);
 	return EXIT_OK;
 }
 
-static const char *write_amount(char ret[24], const struct quantity *quantity, long long amount)
+static const char *format_amount(char ret[24], const struct quantity *quantity, long long amount)
 {
 	if (quantity == &memory)
 		return format_bytes(ret, amount);
@@ -255,99 +256,101 @@ static const char *write_amount(char ret[24], const struct quantity *quantity, l
 	return ret;
 }
 
-/* When it counts, in words and in the plan. */
+/* Plans the change, and describes when it takes effect. */
 static void plan_size(struct change *change, const struct quantity *quantity,
-	const struct setting *setting, long long now, long long wanted)
+	const struct setting *setting, long long current, long long wanted)
 {
-	auto_free char *xml = guest_running(&change->guest);
-	long long most = find_most(xml, quantity);
-	bool running = xml, fits = !running || wanted <= most;
+	auto_free char *xml = guest_running_xml(&change->guest);
+	long long maximum = find_live_maximum(xml, quantity);
+	bool running = xml, fits = !running || wanted <= maximum;
 	char old[24], new[24], limit[24];
-	const char *words, *value = arena_printf(quantity == &memory ? "%lldM" : "%lld",
-				   quantity == &memory ? wanted / MIB : wanted);
+	const char *transition, *value = arena_printf(quantity == &memory ? "%lldM" : "%lld",
+					quantity == &memory ? wanted / MIB : wanted);
 
-	write_amount(old, quantity, now);
-	write_amount(new, quantity, wanted);
-	write_amount(limit, quantity, most);
-	if (fits && setting->pair)
+	format_amount(old, quantity, current);
+	format_amount(new, quantity, wanted);
+	format_amount(limit, quantity, maximum);
+	if (fits && setting->nvpair)
 		plan_setting(change, setting, value);
 	else if (fits && running)
-		plan_live(change, quantity, now, wanted);
-	else if (!fits && setting->pair && !setting->rule)
+		plan_live_change(change, quantity, current, wanted);
+	else if (!fits && setting->nvpair && !setting->has_rule)
 		plan_setting(change, setting, NULL);
-	if (!setting->rule)
+	if (!setting->has_rule)
 		plan_utilization(change, quantity, wanted);
-	words = change_format_transition(old, new);
+	transition = change_format_transition(old, new);
 	if (fits)
-		change_describe(change, quantity->name, "%s %s", words,
+		change_describe(change, quantity->name, "%s %s", transition,
 			running ? "now" : "at its next start");
-	else if (setting->rule)
+	else if (setting->has_rule)
 		change_describe(change, quantity->name,
 			"%s once it was started anew and you type this again: it was started with %s at the most, and a rule in the cluster says when it has how much",
-			words, limit);
+			transition, limit);
 	else
 		change_describe(change, quantity->name,
-			"%s at its next start: it was started with %s at the most", words, limit);
+			"%s at its next start: it was started with %s at the most", transition,
+			limit);
 }
 
 /*
- * True if nothing is left to do: an earlier call may have been cut off between the nodes, or before
- * the running guest heard of it.
+ * True if nothing is left to do. A run may have been interrupted between two hosts, or before it
+ * changed the running VM.
  */
 static bool is_done(const struct guest *guest, const struct quantity *quantity,
 	const struct setting *setting, long long wanted)
 {
-	auto_free char *xml = guest_running(guest);
+	auto_free char *xml = guest_running_xml(guest);
 
-	if (!guest_has_one_file(guest))
+	if (!guest_definitions_match(guest))
 		return false;
-	if (setting->pair || !xml || wanted > find_most(xml, quantity))
+	if (setting->nvpair || !xml || wanted > find_live_maximum(xml, quantity))
 		return true;
-	return find_in_file(xml, quantity) == wanted;
+	return find_defined_amount(xml, quantity) == wanted;
 }
 
-/* qemu would refuse more at the guest's next start, which may be a failover. */
+/* qemu would refuse too many vCPUs at the VM's next start, which may be a failover. */
 static enum exit_code check_cpus(const struct guest *guest, long long wanted)
 {
 	const xmlNode *domain = xmlDocGetRootElement(guest->xml);
 
-	if (wanted <= PLAIN_CPUS || xml_is(domain, "type", "xen") ||
+	if (wanted <= MAX_CPUS_WITHOUT_IOMMU || xml_is(domain, "type", "xen") ||
 		xml_child(xml_child(domain, "devices"), "iommu"))
 		return EXIT_OK;
 	return cli_error(0, "take fewer, or give it an <iommu> in its file",
 		"'%s' could not start with %lld CPUs: more than %d need an IOMMU", guest->name,
-		wanted, PLAIN_CPUS);
+		wanted, MAX_CPUS_WITHOUT_IOMMU);
 }
 
-enum exit_code change_size(struct change *change, const struct change_request *wish)
+enum exit_code change_size(struct change *change, const struct change_request *request)
 {
-	const struct quantity *quantity = wish->kind == CHANGE_MEMORY ? &memory : &cpus;
+	const struct quantity *quantity = request->kind == CHANGE_MEMORY ? &memory : &cpus;
 	const struct guest *guest = &change->guest;
 	struct setting setting = find_setting(guest->primitive, quantity);
-	long long in_file = find_in_file(guest->text, quantity), wanted = wish->amount;
-	long long now = setting.pair ? setting.value : in_file;
+	long long defined = find_defined_amount(guest->text, quantity), wanted = request->amount;
+	long long current = setting.nvpair ? setting.value : defined;
 	enum exit_code code = EXIT_OK;
 	char text[24];
 
-	if (wanted == now && is_done(guest, quantity, &setting, wanted)) {
+	if (wanted == current && is_done(guest, quantity, &setting, wanted)) {
 		change_describe(change, quantity->name, "has %s already",
-			write_amount(text, quantity, now));
+			format_amount(text, quantity, current));
 		return EXIT_OK;
 	}
-	if (wanted > now)
+	if (wanted > current)
 		code = quantity == &memory ? guest_check_memory(guest, wanted)
 					   : check_cpus(guest, wanted);
-	if (code == EXIT_OK && setting.pair)
+	if (code == EXIT_OK && setting.nvpair)
 		code = change_check_agent(guest, quantity->name);
 	if (code != EXIT_OK)
 		return code;
-	if (wanted > in_file || !setting.pair || !guest_has_one_file(guest))
-		code = change_file(change, quantity, wanted);
+	if (wanted > defined || !setting.nvpair || !guest_definitions_match(guest))
+		code = change_definition(change, quantity, wanted);
 	if (code != EXIT_OK)
 		return code;
-	plan_size(change, quantity, &setting, now, wanted);
-	if (quantity == &memory && wanted > now)
-		tell_failover(change,
-			setting.rule ? guest_counted_memory(guest, 0, guest->primitive) : wanted);
+	plan_size(change, quantity, &setting, current, wanted);
+	if (quantity == &memory && wanted > current)
+		describe_failover_memory(
+			change, setting.has_rule ? guest_counted_memory(guest, 0, guest->primitive)
+						 : wanted);
 	return code;
 }

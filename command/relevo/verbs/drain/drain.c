@@ -70,7 +70,7 @@ static enum exit_code run_drain(char *const operands[], const struct deadline *d
 	if (!operands[0])
 		return cli_error(0, "relevo status lists them",
 			"which host or site? Or --upgrade, for one after the other");
-	return drain_host(operands[0], drain_options.end ? DRAIN_HOME : DRAIN_ASK);
+	return drain_host(operands[0], drain_options.end ? DRAIN_END : DRAIN_CONFIRM);
 }
 
 const struct subcommand drain_subcommand = {

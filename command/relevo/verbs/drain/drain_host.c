@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * drain: empties a host or a site for somebody's work on it, and brings back what was there when
- * that is done. What was where stands in the constraints that keep services away meanwhile. These
- * are weaker than a failure: if the other nodes are lost, the drained one serves again.
+ * drain_host: drains a host or a site for maintenance, and fails its services back afterwards. The
+ * constraints that keep the services away also record where they were. They are only preferences:
+ * if the other nodes are lost, the drained node runs services again.
  */
 #include "verbs/drain/drain_host.h"
 
@@ -33,18 +33,18 @@
 #include "relocate/timed_constraints.h"
 
 /*
- * Stronger than all that a person sets but INFINITY, which is 1000000. It draws to another node and
- * keeps from none, as with a negative score a service may not run there at all.
+ * These scores outweigh all others except INFINITY, which is 1000000. They attract a service to
+ * another node, because a negative score would ban it from the drained node completely.
  */
-#define PULL      "999999"
-#define LESS_PULL "999998"
+#define TARGET_SCORE   "999999"
+#define FALLBACK_SCORE "999998"
 
 struct drain_options drain_options;
 
-static bool is_chosen(const struct relocation *run, const char *node)
+static bool is_drained_node(const struct relocation *relocation, const char *node)
 {
-	for (int i = 0; run->lease.nodes[i]; i++)
-		if (host_name_equal(run->lease.nodes[i], node))
+	for (int i = 0; relocation->constraints.nodes[i]; i++)
+		if (host_name_equal(relocation->constraints.nodes[i], node))
 			return true;
 	return false;
 }
@@ -65,8 +65,8 @@ static void add_constraint(xmlNode *constraints, const struct service_move *serv
 		xmlNewProp(child, (const xmlChar *)"role", (const xmlChar *)"Promoted");
 }
 
-/* Of a group the first one stands for all. */
-static bool is_first(const struct service_moves *services, int number)
+/* The first member of a group represents the group. */
+static bool is_first_of_group(const struct service_moves *services, int number)
 {
 	const struct service_move *service = &services->each[number];
 
@@ -75,40 +75,43 @@ static bool is_first(const struct service_moves *services, int number)
 	       !*services->each[number - 1].home;
 }
 
-/* True for what is on the run's nodes, and not on others, too. */
-static bool concerns(const struct relocation *run, int number)
+/* True for a service that runs on the drained nodes and is no clone. */
+static bool must_leave(const struct relocation *relocation, int number)
 {
-	const struct service_moves *services = &run->record->services;
+	const struct service_moves *services = &relocation->record->services;
 
 	return services->each[number].kind != MOVE_CLONE &&
-	       is_chosen(run, services->each[number].home) && is_first(services, number);
+	       is_drained_node(relocation, services->each[number].home) &&
+	       is_first_of_group(services, number);
 }
 
-/* Forbids the run's nodes to all that is there: where would that go? */
-static void add_bans(const struct relocation *run, xmlNode *constraints)
+/* Bans all services from the drained nodes, to let the scheduler show where they would go. */
+static void add_bans(const struct relocation *relocation, xmlNode *constraints)
 {
-	const struct service_moves *services = &run->record->services;
+	const struct service_moves *services = &relocation->record->services;
 
 	for (int i = 0; i < services->count; i++)
-		for (int j = 0; run->lease.nodes[j] && concerns(run, i); j++)
-			add_constraint(constraints, &services->each[i], run->lease.nodes[j],
-				run->lease.nodes[j], "-INFINITY");
+		for (int j = 0; relocation->constraints.nodes[j] && must_leave(relocation, i); j++)
+			add_constraint(constraints, &services->each[i],
+				relocation->constraints.nodes[j], relocation->constraints.nodes[j],
+				"-INFINITY");
 }
 
 /*
- * Draws a service to where it would go, and less to the other nodes that stay: these come before
- * the drained one if that fails, too. With symmetric-cluster=false a score would allow it a node.
+ * Makes a service prefer its target, and then the other remaining nodes, so that these rank above
+ * the drained node if the target fails. With symmetric-cluster=false only the target gets a score,
+ * because a score would allow the service on a node.
  */
-static void add_pulls(const struct relocation *run, xmlNode *constraints,
+static void add_preferences(const struct relocation *relocation, xmlNode *constraints,
 	const struct service_move *service, const char *to)
 {
-	const xmlNode *cib = xmlDocGetRootElement(run->cib);
+	const xmlNode *cib = xmlDocGetRootElement(relocation->cib);
 	const xmlNode *resource = cib_find_primitive(cib, service->id);
 	const char *symmetric = cib_property(cib, "symmetric-cluster");
 	char prefix[64];
 	int count = 0;
 
-	add_constraint(constraints, service, DRAIN_AWAY_PREFIX, to, PULL);
+	add_constraint(constraints, service, DRAIN_AWAY_PREFIX, to, TARGET_SCORE);
 	if (!resource || (*symmetric && !cib_is_true(symmetric)))
 		return;
 	for (const xmlNode *node = cib_next_node(cib, NULL); node;
@@ -116,43 +119,43 @@ static void add_pulls(const struct relocation *run, xmlNode *constraints,
 		const char *name = xml_get(node, "uname");
 
 		snprintf(prefix, sizeof(prefix), DRAIN_AWAY_PREFIX "%d-", ++count);
-		if (!host_name_equal(name, to) && !is_chosen(run, name) &&
+		if (!host_name_equal(name, to) && !is_drained_node(relocation, name) &&
 			constraints_allow(resource, name))
-			add_constraint(constraints, service, prefix, name, LESS_PULL);
+			add_constraint(constraints, service, prefix, name, FALLBACK_SCORE);
 	}
 }
 
-/* Notes where what leaves was, and holds what is elsewhere: the empty node would draw it. */
-static void add_constraints(const struct relocation *run, xmlNode *constraints)
+/* Records where each leaving service was. Pins the others, which the empty node would attract. */
+static void add_constraints(const struct relocation *relocation, xmlNode *constraints)
 {
-	const struct service_moves *services = &run->record->services;
+	const struct service_moves *services = &relocation->record->services;
 
 	for (int i = 0; i < services->count; i++) {
 		const struct service_move *service = &services->each[i];
-		bool leaves = concerns(run, i);
+		bool leaves = must_leave(relocation, i);
 		const char *to = leaves ? service->to : service->home;
 
-		if (service->kind == MOVE_CLONE || !is_first(services, i) || !*to ||
-			strchr(to, ' ') || is_chosen(run, to))
+		if (service->kind == MOVE_CLONE || !is_first_of_group(services, i) || !*to ||
+			strchr(to, ' ') || is_drained_node(relocation, to))
 			continue;
 		if (leaves)
 			add_constraint(constraints, service, DRAIN_HOME_PREFIX, service->home, "0");
-		add_pulls(run, constraints, service, to);
+		add_preferences(relocation, constraints, service, to);
 	}
 }
 
-static int write_constraints(const struct relocation *run, char why[REASON_MAX])
+static int write_constraints(const struct relocation *relocation, char why[REASON_MAX])
 {
 	static const char *const argv[] = { "cibadmin", "--modify", "--allow-create", "--scope",
 		"constraints", "--xml-pipe", NULL };
-	struct deadline deadline = deadline_in(run->patience);
+	struct deadline deadline = deadline_in(relocation->timeout_ms);
 	xmlDoc *document = xmlNewDoc((const xmlChar *)"1.0");
 	xmlNode *root = xmlNewNode(NULL, (const xmlChar *)"constraints");
 	xmlChar *text;
 	int r;
 
 	xmlDocSetRootElement(document, root);
-	add_constraints(run, root);
+	add_constraints(relocation, root);
 	xmlDocDumpMemory(document, &text, &(int){ 0 });
 	r = cluster_run_cibadmin((const char *)text, argv, &deadline, why);
 	xmlFree(text);
@@ -160,13 +163,12 @@ static int write_constraints(const struct relocation *run, char why[REASON_MAX])
 	return r;
 }
 
-/* Nothing draws the services elsewhere any more. */
-static int remove_constraints(struct relocation *run)
+static int remove_constraints(struct relocation *relocation)
 {
 	static const char *const argv[] = { "cibadmin", "--delete-all", "--force", "--xpath",
 		"/cib/configuration/constraints/rsc_location[starts-with(@id,'" DRAIN_PREFIX "')]",
 		NULL };
-	struct deadline deadline = deadline_in(run->patience);
+	struct deadline deadline = deadline_in(relocation->timeout_ms);
 	char why[REASON_MAX];
 	int r = cluster_run_cibadmin(NULL, argv, &deadline, why);
 
@@ -175,131 +177,138 @@ static int remove_constraints(struct relocation *run)
 	return r;
 }
 
-/* True if the element is of a resource or of anything else on one of the run's nodes. */
-static bool is_there(const struct relocation *run, const xmlNode *element)
+/* True if the element describes a drained node, or a resource or event on one. */
+static bool is_on_drained_node(const struct relocation *relocation, const xmlNode *element)
 {
 	const xmlNode *node = xml_named(element, "resource") ? xml_child(element, "node") : element;
 
-	if (xml_named(element, "current_dc")) /* which also says whether there is a quorum */
+	if (xml_named(element, "current_dc")) /* it also holds the quorum state */
 		return false;
-	return is_chosen(run, xml_get(node, "name")) || is_chosen(run, xml_get(node, "node")) ||
-	       is_chosen(run, xml_get(node, "target"));
+	return is_drained_node(relocation, xml_get(node, "name")) ||
+	       is_drained_node(relocation, xml_get(node, "node")) ||
+	       is_drained_node(relocation, xml_get(node, "target"));
 }
 
-/* What is kept of a node's attributes: that it has the only good copy of a mirror. */
-static bool is_light(const xmlNode *element)
+/* The only node attribute that still counts is the one that marks the last UpToDate replica. */
+static bool is_ignorable_attribute(const xmlNode *element)
 {
 	const char *end = strrchr(xml_get(element, "name"), '-');
 
 	return xml_named(element, "nvpair") && (!end || strcmp(end, "-copy") != 0);
 }
 
-/* Takes away what concerns the run's nodes alone: who empties a host may know that it is ill. */
-static void forget(const struct relocation *run, xmlNode *element, bool inside)
+/* Removes the state that concerns only the drained nodes, because a faulty host may be drained. */
+static void strip_drained_nodes(const struct relocation *relocation, xmlNode *element, bool inside)
 {
 	for (xmlNode *child = xml_child(element, NULL), *next; child; child = next) {
 		next = xml_next(child, NULL);
-		if (is_there(run, child) || (inside && is_light(child))) {
+		if (is_on_drained_node(relocation, child) ||
+			(inside && is_ignorable_attribute(child))) {
 			xmlUnlinkNode(child);
 			xmlFreeNode(child);
 		} else {
-			forget(run, child, inside || is_chosen(run, xml_get(child, "uname")));
+			strip_drained_nodes(relocation, child,
+				inside || is_drained_node(relocation, xml_get(child, "uname")));
 		}
 	}
 }
 
-/* What speaks against it: a cluster that would not bear it, a mirror that is good here alone. */
-static enum exit_code guard(const struct relocation *run, const xmlDoc *monitor)
+/* Refuses if the other nodes are unhealthy, or a drained node has the last UpToDate replica. */
+static enum exit_code check_health(const struct relocation *relocation, const xmlDoc *monitor)
 {
 	struct health_problems problems = { .count = 0 };
-	const xmlNode *other = drain_next_constraint(run->cib, NULL);
-	xmlDoc *seen, *cib;
+	const xmlNode *other = drain_next_constraint(relocation->cib, NULL);
+	xmlDoc *monitor_copy, *cib;
 
-	if (other && !is_chosen(run, xml_get(other, "node")))
+	if (other && !is_drained_node(relocation, xml_get(other, "node")))
 		return cli_error(0, "relevo drain --end brings back what was there",
 			"not now: '%s' is drained", xml_get(other, "node"));
-	seen = xmlCopyDoc((xmlDoc *)monitor, 1);
-	cib = xmlCopyDoc((xmlDoc *)run->cib, 1);
-	forget(run, xmlDocGetRootElement(seen), false);
-	forget(run, xml_child(xmlDocGetRootElement(cib), "status"), false);
-	health_check(seen, cib, &problems);
-	xmlFreeDoc(seen);
+	monitor_copy = xmlCopyDoc((xmlDoc *)monitor, 1);
+	cib = xmlCopyDoc((xmlDoc *)relocation->cib, 1);
+	strip_drained_nodes(relocation, xmlDocGetRootElement(monitor_copy), false);
+	strip_drained_nodes(relocation, xml_child(xmlDocGetRootElement(cib), "status"), false);
+	health_check(monitor_copy, cib, &problems);
+	xmlFreeDoc(monitor_copy);
 	xmlFreeDoc(cib);
-	if (timed_constraints_expiry(run->cib) > time(NULL))
+	if (timed_constraints_expiry(relocation->cib) > time(NULL))
 		return cli_error(0, NULL, RELOCATE_BUSY,
-			(long)(timed_constraints_expiry(run->cib) - time(NULL)));
+			(long)(timed_constraints_expiry(relocation->cib) - time(NULL)));
 	return problems.count ? health_refuse(&problems) : EXIT_OK;
 }
 
-/* Asks the scheduler what will happen with other constraints of a drain. */
-static enum exit_code ask_scheduler(
-	struct relocation *run, void (*add)(const struct relocation *run, xmlNode *constraints))
+/* Asks the scheduler what would happen with the constraints that `add` adds. */
+static enum exit_code simulate_drain(struct relocation *relocation,
+	void (*add)(const struct relocation *relocation, xmlNode *constraints))
 {
-	struct service_moves *services = &run->record->services;
-	struct deadline deadline = deadline_in(run->patience);
-	xmlDoc *cib = xmlCopyDoc((xmlDoc *)run->cib, 1), *view = NULL;
+	struct service_moves *services = &relocation->record->services;
+	struct deadline deadline = deadline_in(relocation->timeout_ms);
+	xmlDoc *cib = xmlCopyDoc((xmlDoc *)relocation->cib, 1), *reply = NULL;
 	const xmlNode *configuration = xml_child(xmlDocGetRootElement(cib), "configuration");
 	xmlNode *constraints = xml_child(configuration, "constraints");
 	char why[REASON_MAX];
 	int r;
 
-	remove_by_id_prefix(
-		constraints, DRAIN_PREFIX); /* what an earlier call has added is added anew */
-	add(run, constraints);
-	r = scheduler_ask(cib, NULL, &deadline, &view, why);
+	remove_by_id_prefix(constraints, DRAIN_PREFIX); /* replace those of an earlier run */
+	add(relocation, constraints);
+	r = scheduler_ask(cib, NULL, &deadline, &reply, why);
 	xmlFreeDoc(cib);
 	if (r < 0)
 		return cli_error(0, NULL, "cannot foresee what would happen: %s", why);
 	for (int i = 0; i < services->count; i++)
 		services->each[i].change = MOVE_NONE;
-	service_moves_predict(services, view);
-	xmlFreeDoc(view);
+	service_moves_predict(services, reply);
+	xmlFreeDoc(reply);
 	return EXIT_OK;
 }
 
-/* What cannot go elsewhere stays, and does not stop: so the second answer is what will happen. */
-static enum exit_code foresee(struct relocation *run)
+/*
+ * The first simulation finds the targets. The second shows what will happen, because a service
+ * without a target stays and does not stop.
+ */
+static enum exit_code predict_moves(struct relocation *relocation)
 {
-	enum exit_code code = ask_scheduler(run, add_bans);
+	enum exit_code code = simulate_drain(relocation, add_bans);
 
-	return code == EXIT_OK ? ask_scheduler(run, add_constraints) : code;
+	return code == EXIT_OK ? simulate_drain(relocation, add_constraints) : code;
 }
 
-/* How long a service takes to stop and to start, in ms, by what it took before. */
-static long pause_of(const struct relocation *run, const struct service_move *service)
+/* Estimates the time to stop and start a service, in ms, from the operation history. */
+static long estimate_downtime(
+	const struct relocation *relocation, const struct service_move *service)
 {
-	const xmlNode *cib = xmlDocGetRootElement(run->cib);
+	const xmlNode *cib = xmlDocGetRootElement(relocation->cib);
 	long stop = history_duration(cib, service->home, service->id, "stop");
 	long start = history_duration(cib, service->to, service->id, "start");
 
 	return (stop > 0 ? stop : 0) + (start > 0 ? start : 0);
 }
 
-static void describe(const struct relocation *run)
+static void describe_moves(const struct relocation *relocation)
 {
-	const struct service_moves *services = &run->record->services;
-	long pause = 0; /* of a group, up to here */
+	const struct service_moves *services = &relocation->record->services;
+	long downtime = 0; /* the sum for the current group */
 
 	for (int i = 0; i < services->count; i++) {
 		const struct service_move *service = &services->each[i];
 
 		move_describe(service, stdout);
 		if (service->change == MOVE_NONE && service->kind == MOVE_PRIMITIVE &&
-			is_chosen(run, service->home))
+			is_drained_node(relocation, service->home))
 			cli_print_line(stdout, "  %s stays: no other node may run it", service->id);
-		pause += service->change == MOVE_RESTART ? pause_of(run, service) : 0;
-		if (i + 1 < services->count && !is_first(services, i + 1))
+		downtime += service->change == MOVE_RESTART ? estimate_downtime(relocation, service)
+							    : 0;
+		if (i + 1 < services->count && !is_first_of_group(services, i + 1))
 			continue;
-		if (pause)
+		if (downtime)
 			cli_print_line(stdout, "    clients of %s wait for about %.1f s",
-				service->top, (double)pause / 1000);
-		pause = 0;
+				service->top, (double)downtime / 1000);
+		downtime = 0;
 	}
 }
 
-static bool is_empty(const struct relocation *run)
+static bool moves_nothing(const struct relocation *relocation)
 {
-	const struct service_moves *services = &run->record->services;
+	const struct service_moves *services = &relocation->record->services;
 
 	for (int i = 0; i < services->count; i++)
 		if (services->each[i].change != MOVE_NONE)
@@ -307,85 +316,87 @@ static bool is_empty(const struct relocation *run)
 	return true;
 }
 
-/* Tells what will happen, and asks. */
-static enum exit_code ask(const struct relocation *run, enum drain_part part)
+/* Describes the moves, and prompts for confirmation. */
+static enum exit_code confirm_drain(const struct relocation *relocation, enum drain_action action)
 {
-	const char *name = run->record->name;
+	const char *name = relocation->record->name;
 
-	if (part == DRAIN_ASK)
+	if (action == DRAIN_CONFIRM)
 		cli_print_line(stdout, "drain %s:", name);
-	describe(run);
-	if (is_empty(run))
+	describe_moves(relocation);
+	if (moves_nothing(relocation))
 		cli_print_line(stdout, "nothing runs on %s that could go elsewhere", name);
-	if (is_empty(run))
+	if (moves_nothing(relocation))
 		return EXIT_OK;
-	if (part != DRAIN_ASK)
+	if (action != DRAIN_CONFIRM)
 		return EXIT_OK;
 	cli_print_line(stdout, "Until %s is back, all depends on the others.", name);
 	return cli_confirm(drain_options.yes, NULL, stdout);
 }
 
-static enum exit_code empty(struct relocation *run, enum drain_part part)
+static enum exit_code drain_nodes(struct relocation *relocation, enum drain_action action)
 {
-	const char *name = run->record->name;
-	enum exit_code code = foresee(run);
+	const char *name = relocation->record->name;
+	enum exit_code code = predict_moves(relocation);
 	char why[REASON_MAX];
 
-	if (code == EXIT_OK && part != DRAIN_EMPTY)
-		code = ask(run, part);
-	if (code != EXIT_OK || part == DRAIN_FORESEE || is_empty(run))
+	if (code == EXIT_OK && action != DRAIN_START)
+		code = confirm_drain(relocation, action);
+	if (code != EXIT_OK || action == DRAIN_PREVIEW || moves_nothing(relocation))
 		return code;
-	if (write_constraints(run, why) < 0)
+	if (write_constraints(relocation, why) < 0)
 		return cli_error(0, NULL, "cannot change the cluster's configuration: %s", why);
-	run->limit = drain_options.limit;
-	if (!relocate_away(run))
+	relocation->limit_ms = drain_options.limit;
+	if (!relocate_away(relocation))
 		return cli_error(0, "the same command goes on, --end brings all back",
 			       "%s is not empty", name),
 		       EXIT_PROBLEM;
 	cli_print_line(stdout, "%s is empty after %.0f s.%s%s%s", name,
-		(double)(run->record->away - run->record->asked) / 1000,
-		part == DRAIN_ASK ? " When its work is done: relevo drain " : "",
-		part == DRAIN_ASK ? name : "", part == DRAIN_ASK ? " --end" : "");
+		(double)(relocation->record->away - relocation->record->asked) / 1000,
+		action == DRAIN_CONFIRM ? " When its work is done: relevo drain " : "",
+		action == DRAIN_CONFIRM ? name : "", action == DRAIN_CONFIRM ? " --end" : "");
 	return EXIT_OK;
 }
 
-/* Sets where each service was when its node was drained. False: nothing was. */
-static bool find_homes(struct relocation *run)
+/* Sets each service's `home` to its node before the drain. Returns false if nothing was drained. */
+static bool find_original_nodes(struct relocation *relocation)
 {
-	struct service_moves *services = &run->record->services;
+	struct service_moves *services = &relocation->record->services;
 	bool found = false;
 
-	for (const xmlNode *each = drain_next_constraint(run->cib, NULL); each;
-		each = drain_next_constraint(run->cib, each)) {
-		bool promoted = *xml_get(each, "role");
+	for (const xmlNode *constraint = drain_next_constraint(relocation->cib, NULL); constraint;
+		constraint = drain_next_constraint(relocation->cib, constraint)) {
+		bool promoted = *xml_get(constraint, "role");
 
-		if (!is_chosen(run, xml_get(each, "node")))
+		if (!is_drained_node(relocation, xml_get(constraint, "node")))
 			continue;
 		found = true;
 		for (int i = 0; i < services->count; i++) {
 			struct service_move *service = &services->each[i];
 
-			if (!xml_is(each, "rsc", service->top) ||
+			if (!xml_is(constraint, "rsc", service->top) ||
 				service->kind != (promoted ? MOVE_PROMOTED : MOVE_PRIMITIVE))
 				continue;
-			snprintf(service->home, sizeof(service->home), "%s", xml_get(each, "node"));
+			snprintf(service->home, sizeof(service->home), "%s",
+				xml_get(constraint, "node"));
 			service->change = MOVE_RESTART;
 		}
 	}
 	return found;
 }
 
-static enum exit_code lead_home(struct relocation *run, enum drain_part part)
+static enum exit_code end_drain(struct relocation *relocation, enum drain_action action)
 {
-	const char *name = run->record->name;
-	bool drained = find_homes(run);
+	const char *name = relocation->record->name;
+	bool drained = find_original_nodes(relocation);
 	int r;
 
-	if (!drained && part == DRAIN_HOME) {
+	if (!drained && action == DRAIN_END) {
 		cli_print_line(stdout, "%s is not drained", name);
 		return EXIT_OK;
 	}
-	r = drained ? relocate_fail_back(run, remove_constraints) : relocate_await_health(run);
+	r = drained ? relocate_fail_back(relocation, remove_constraints)
+		    : relocate_await_health(relocation);
 	if (r == -EINPROGRESS)
 		return EXIT_PROBLEM;
 	if (r < 0)
@@ -393,31 +404,31 @@ static enum exit_code lead_home(struct relocation *run, enum drain_part part)
 			       r == -EINTR ? "interrupted" : strerror(-r)),
 		       EXIT_PROBLEM;
 	cli_print_line(stdout, drained ? "All is home on %s." : "%s is back.", name);
-	return *run->record->problem ? EXIT_PROBLEM : EXIT_OK;
+	return *relocation->record->problem ? EXIT_PROBLEM : EXIT_OK;
 }
 
-/* What is to be done, now that the cluster has been read. */
-static enum exit_code do_part(struct relocation *run, const xmlDoc *monitor, enum drain_part part)
+static enum exit_code run_action(
+	struct relocation *relocation, const xmlDoc *monitor, enum drain_action action)
 {
-	enum exit_code code = relocate_choose_site(run);
+	enum exit_code code = relocate_choose_site(relocation);
 
-	if (code != EXIT_OK || part >= DRAIN_HOME)
-		return code == EXIT_OK ? lead_home(run, part) : code;
-	code = guard(run, monitor);
-	return code == EXIT_OK ? empty(run, part) : code;
+	if (code != EXIT_OK || action >= DRAIN_END)
+		return code == EXIT_OK ? end_drain(relocation, action) : code;
+	code = check_health(relocation, monitor);
+	return code == EXIT_OK ? drain_nodes(relocation, action) : code;
 }
 
-enum exit_code drain_host(const char *name, enum drain_part part)
+enum exit_code drain_host(const char *name, enum drain_action action)
 {
 	struct deadline deadline = deadline_in(cli_options.timeout);
 	static struct relocation_record record;
-	struct relocation run = {
+	struct relocation relocation = {
 		.record = &record,
-		.limit = drain_options.limit,
-		.patience = cli_options.timeout,
-		.says = stdout,
+		.limit_ms = drain_options.limit,
+		.timeout_ms = cli_options.timeout,
+		.output = stdout,
 	};
-	xmlDoc *cib = NULL, *monitor = NULL, *view = NULL;
+	xmlDoc *cib = NULL, *monitor = NULL, *reply = NULL;
 	char why[REASON_MAX];
 	enum exit_code code;
 	int r;
@@ -425,12 +436,12 @@ enum exit_code drain_host(const char *name, enum drain_part part)
 	record = (struct relocation_record){ .what = "drain", .name = name };
 	if ((r = cluster_read(CLUSTER_CIB, &deadline, &cib, why)) < 0 ||
 		(r = cluster_read(CLUSTER_MONITOR, &deadline, &monitor, why)) < 0 ||
-		(r = scheduler_ask(NULL, NULL, &deadline, &view, why)) < 0) {
+		(r = scheduler_ask(NULL, NULL, &deadline, &reply, why)) < 0) {
 		code = cli_error(0, cluster_hint(r), "%s", why);
 	} else {
-		run.cib = cib;
-		service_moves_begin(view, &record.services);
-		code = do_part(&run, monitor, part);
+		relocation.cib = cib;
+		service_moves_begin(reply, &record.services);
+		code = run_action(&relocation, monitor, action);
 		service_moves_free(&record.services);
 	}
 	xmlFreeDoc(monitor);

@@ -9,20 +9,20 @@
 
 struct drain_options {
 	bool yes, end, upgrade, print;
-	long limit; /* ms that services may take to leave, or to come home */
+	long limit; /* ms that draining or failing back may take */
 	const char *command;
 };
 extern struct drain_options drain_options;
 
-enum drain_part {
-	DRAIN_FORESEE, /* tells who will notice, or why it must not be */
-	DRAIN_ASK,     /* the same, asks, and empties the host */
-	DRAIN_EMPTY,   /* does so without a word on what moves */
-	DRAIN_HOME,    /* waits until nodes and mirrors are good, and brings back what was there */
-	DRAIN_RETURN,  /* the same, and waits for these also if nothing was there */
+enum drain_action {
+	DRAIN_PREVIEW, /* prints the effect on services, or why it is unsafe */
+	DRAIN_CONFIRM, /* the same, then prompts and drains the host */
+	DRAIN_START,   /* drains the host without a description */
+	DRAIN_END,     /* waits for healthy nodes and replicas, and fails back */
+	DRAIN_RETURN,  /* the same, but waits even if the host was not drained */
 };
 
-/* One part for a host or a site. What went wrong has been told. */
-enum exit_code drain_host(const char *name, enum drain_part part);
+/* Performs one action on a host or a site, and reports a failure. */
+enum exit_code drain_host(const char *name, enum drain_action action);
 
 #endif

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * drain_upgrade: new packages for one host after the other. Each is emptied before, restarted if it
- * must be, and has its services and good mirrors again before the next one. Nothing here has to
- * live that long: an attribute of each node says in the cluster's configuration what is left to do,
- * and any host goes on from there. So the host on which it was typed is the last one, and leaves
- * its own restart to another.
+ * drain_upgrade: the rolling upgrade. Each host is drained, upgraded, and rebooted if necessary. It
+ * gets its services and UpToDate replicas back before the next host begins. No process has to live
+ * that long: a node attribute in the CIB records what is left to do, and any host can resume. So
+ * the host that runs the command comes last, and hands its own reboot over to another host.
  */
 #include "verbs/drain/drain_upgrade.h"
 
@@ -40,22 +39,22 @@
 #include "remote/ssh.h"
 #include "verbs/drain/drain_host.h"
 
-#define HOSTS 32
+#define HOSTS_MAX 32
 
-/* What is left to do on a node; and while it restarts, what its pacemaker forgets by that. */
-#define MARK     "relevo-upgrade"
-#define MARK_NOW "relevo-restart"
+/* Node attributes: the permanent one has the state, and the reboot clears the transient one. */
+#define STATE_ATTRIBUTE  "relevo-upgrade"
+#define REBOOT_ATTRIBUTE "relevo-restart"
 
-/* The same on a host that is in no cluster: a file that does not outlive a restart. */
-#define MARK_FILE "/run/relevo-restart"
+/* The host of qnetd has no node attributes, so it gets a file that the reboot removes. */
+#define REBOOT_FILE "/run/relevo-restart"
 
 #define LOCK "/run/lock/relevo-upgrade"
 #define LOG  "/var/log/relevo-upgrade.log"
 
-#define LOOK_MS   300000 /* for lists of packages from a slow mirror */
+#define QUERY_MS  300000 /* package lists may come from a slow server */
 #define FETCH_MS  7200000
 #define PAUSE_MS  1000
-#define REBOOT_MS 60000 /* after which a restart that was to come is typed again */
+#define REBOOT_MS 60000 /* after this time, a reboot that was requested earlier is repeated */
 
 /* The commands that download and install upgrades. */
 static const struct manager {
@@ -68,51 +67,51 @@ static const struct manager {
 	{ 0 },
 };
 
-enum state { DONE, WANTED, RESTARTS };
-static const char *const states[] = { "done", "wanted", "restarts" };
+enum upgrade_state { STATE_DONE, STATE_PENDING, STATE_REBOOTING };
+static const char *const state_names[] = { "done", "wanted", "restarts" };
 
 struct host {
 	char name[CLUSTER_NAME_MAX];
-	enum state state;
-	bool outside; /* it is no node of the cluster, and gives the third vote by qnetd */
-	bool chosen;  /* the caller means this one */
-	bool drained; /* it is what was under way */
+	enum upgrade_state state;
+	bool is_qnetd; /* it is no cluster node, but the host of qnetd */
+	bool selected; /* this command upgrades it */
+	bool drained;  /* an interrupted run has drained it */
 	char manager[16];
 	int packages;
-	bool due; /* it must restart */
+	bool needs_reboot;
 };
 
 struct upgrade {
-	struct host host[HOSTS];
+	struct host host[HOSTS_MAX];
 	int count;
 	char self[CLUSTER_NAME_MAX];
-	char cluster[256];    /* its name, by which qnetd knows it */
+	char cluster[256];    /* the name by which qnetd knows the cluster */
 	struct plan *printed; /* with --print: gets the steps, and nothing is run */
-	bool resumes;         /* some hosts were done by an earlier call */
+	bool resumes;         /* an earlier run has already upgraded some hosts */
 };
 
-/* Hosts */
-
-static enum state read_state(const xmlNode *node)
+static enum upgrade_state read_state(const xmlNode *node)
 {
-	const char *text = cib_option(node, "instance_attributes", MARK);
+	const char *text = cib_option(node, "instance_attributes", STATE_ATTRIBUTE);
 
-	return !text ? DONE : strcmp(text, states[RESTARTS]) == 0 ? RESTARTS : WANTED;
+	return !text                                             ? STATE_DONE
+	       : strcmp(text, state_names[STATE_REBOOTING]) == 0 ? STATE_REBOOTING
+								 : STATE_PENDING;
 }
 
-/* Without a name all are meant, also the one that has qnetd. */
-static void add_vote(struct upgrade *upgrade)
+/* Without a name, all hosts are upgraded, including the host of qnetd. */
+static void add_qnetd_host(struct upgrade *upgrade)
 {
 	struct host *host = &upgrade->host[upgrade->count];
 	char value[256];
 	auto_free char *conf = corosync_conf_load();
 
-	if (!conf || upgrade->count == HOSTS ||
+	if (!conf || upgrade->count == HOSTS_MAX ||
 		!corosync_conf_get(conf, "quorum.device.net.host", value))
 		return;
 	snprintf(host->name, sizeof(host->name), "%.*s", (int)sizeof(host->name) - 1, value);
 	corosync_conf_get(conf, "totem.cluster_name", upgrade->cluster);
-	host->outside = host->chosen = true;
+	host->is_qnetd = host->selected = true;
 	upgrade->count++;
 }
 
@@ -125,30 +124,32 @@ static enum exit_code find_hosts(struct upgrade *upgrade, const char *name, cons
 	cib_each_node (node, xmlDocGetRootElement(cib)) {
 		struct host *host = &upgrade->host[upgrade->count];
 
-		if (upgrade->count == HOSTS)
-			return cli_error(0, NULL, "a cluster of more than %d hosts", HOSTS);
+		if (upgrade->count == HOSTS_MAX)
+			return cli_error(0, NULL, "a cluster of more than %d hosts", HOSTS_MAX);
 		upgrade->count++;
 		snprintf(host->name, sizeof(host->name), "%s", xml_get(node, "uname"));
 		host->state = read_state(node);
 		host->drained = drained && xml_is(drained, "node", host->name);
-		host->chosen = !name || host_name_equal(host->name, name) ||
-			       strcmp(cib_site(node), name) == 0;
-		found = found || host->chosen;
-		upgrade->resumes = upgrade->resumes || (host->chosen && host->state != DONE);
+		host->selected = !name || host_name_equal(host->name, name) ||
+				 strcmp(cib_site(node), name) == 0;
+		found = found || host->selected;
+		upgrade->resumes =
+			upgrade->resumes || (host->selected && host->state != STATE_DONE);
 		name_list_add(hint, "there are ", host->name);
 	}
 	if (drained && !upgrade->resumes && !drain_options.end)
 		return cli_error(0, "relevo drain --end brings back what was there",
 			"not now: '%s' is drained", xml_get(drained, "node"));
-	/* What was begun goes on with what is left. */
+	/* An interrupted upgrade resumes with only the remaining hosts. */
 	for (int i = 0; i < upgrade->count && upgrade->resumes && !drain_options.end; i++)
-		upgrade->host[i].chosen = upgrade->host[i].chosen && upgrade->host[i].state != DONE;
+		upgrade->host[i].selected =
+			upgrade->host[i].selected && upgrade->host[i].state != STATE_DONE;
 	if (!name && !drain_options.end && !(upgrade->resumes && *drain_options.command))
-		add_vote(upgrade);
+		add_qnetd_host(upgrade);
 	return found ? EXIT_OK : cli_error(0, hint, "'%s' is no host and no site", name);
 }
 
-/* The next one: what was under way, then the others, and the own host last; NULL: none is left. */
+/* The next host, or NULL: first an interrupted one, then the others, and this host last. */
 static struct host *next_host(struct upgrade *upgrade)
 {
 	struct host *next = NULL;
@@ -156,21 +157,19 @@ static struct host *next_host(struct upgrade *upgrade)
 
 	for (int i = 0; i < upgrade->count; i++) {
 		struct host *host = &upgrade->host[i];
-		int rank = host->state == RESTARTS                       ? 5
+		int rank = host->state == STATE_REBOOTING                ? 5
 			   : host->drained                               ? 4
-			   : host->outside                               ? 3
+			   : host->is_qnetd                              ? 3
 			   : !host_name_equal(host->name, upgrade->self) ? 2
 									 : 1;
 
-		if (host->chosen && host->state != DONE && rank > best) {
+		if (host->selected && host->state != STATE_DONE && rank > best) {
 			next = host;
 			best = rank;
 		}
 	}
 	return next;
 }
-
-/* Lines on hosts */
 
 /* Runs commands on a host and reports a failure; or only adds them to the printed plan. */
 static enum exit_code run_step(const struct upgrade *upgrade, const char *host,
@@ -191,33 +190,35 @@ static enum exit_code run_step(const struct upgrade *upgrade, const char *host,
 }
 
 /* Records in the CIB what is left to do on a node, so that any host can resume. */
-static enum exit_code set_mark(struct upgrade *upgrade, struct host *host, enum state state)
+static enum exit_code set_state(
+	struct upgrade *upgrade, struct host *host, enum upgrade_state state)
 {
-	struct commands command =
-		shell_command("crm_attribute --quiet --node %s --name " MARK " --update %s",
-			host->name, states[state]);
+	struct commands command = shell_command(
+		"crm_attribute --quiet --node %s --name " STATE_ATTRIBUTE " --update %s",
+		host->name, state_names[state]);
 
 	host->state = state;
-	if (host->outside || upgrade->printed)
+	if (host->is_qnetd || upgrade->printed)
 		return EXIT_OK;
-	if (state == DONE)
-		command = shell_command(
-			"crm_attribute --quiet --node %s --name " MARK " --delete", host->name);
+	if (state == STATE_DONE)
+		command = shell_command("crm_attribute --quiet --node %s --name " STATE_ATTRIBUTE
+					" --delete",
+			host->name);
 	return run_step(upgrade, upgrade->self, command, cli_options.timeout,
 		"the cluster takes no change");
 }
 
 /* Sets the transient attribute, which the reboot clears, before the permanent one. */
-static enum exit_code mark_restart(struct upgrade *upgrade, struct host *host)
+static enum exit_code record_reboot(struct upgrade *upgrade, struct host *host)
 {
 	enum exit_code code = run_step(upgrade, upgrade->self,
-		shell_command("relevo_set_transient %s " MARK_NOW, host->name), cli_options.timeout,
-		"the cluster takes no change");
+		shell_command("relevo_set_transient %s " REBOOT_ATTRIBUTE, host->name),
+		cli_options.timeout, "the cluster takes no change");
 
-	return code == EXIT_OK ? set_mark(upgrade, host, RESTARTS) : code;
+	return code == EXIT_OK ? set_state(upgrade, host, STATE_REBOOTING) : code;
 }
 
-/* What upgrades the host; the last one, which has no words, if nothing known does. */
+/* The host's package manager, or the empty last row if it is unknown. */
 static const struct manager *find_manager(const struct host *host)
 {
 	const struct manager *manager = managers;
@@ -242,18 +243,16 @@ static const char *find_fetch(const struct host *host)
 	return *drain_options.command ? NULL : find_manager(host)->fetch;
 }
 
-/* What there is to do */
-
-static void read_look(struct host *host, const char *text)
+static void parse_reply(struct host *host, const char *text)
 {
 	char due[8] = "";
 
 	sscanf(text, "%15s %d %7s", host->manager, &host->packages, due);
-	host->due = *due;
+	host->needs_reboot = *due;
 }
 
-/* Asks each host, unless it restarts. Those that are not meant only say whether they are at it. */
-static enum exit_code look(struct upgrade *upgrade)
+/* Queries each host that is not rebooting. An unselected host only checks for another upgrade. */
+static enum exit_code query_hosts(struct upgrade *upgrade)
 {
 	struct commands lock_query = shell_command("relevo_check_upgrade_lock " LOCK),
 			full_query = lock_query;
@@ -264,21 +263,21 @@ static enum exit_code look(struct upgrade *upgrade)
 		shell_add(&full_query, "relevo_count_upgrades");
 	shell_add(&full_query, "relevo_print_if_reboot_due");
 	for (int from = 0; from < upgrade->count; from += PLAN_HOSTS) {
-		struct deadline deadline = deadline_in(LOOK_MS);
+		struct deadline deadline = deadline_in(QUERY_MS);
 		struct host_call calls[PLAN_HOSTS] = { 0 };
-		int some = 0;
+		int call_count = 0;
 
 		for (int i = from; i < upgrade->count && i < from + PLAN_HOSTS; i++) {
 			const struct host *host = &upgrade->host[i];
 
-			if (host->state != RESTARTS)
-				calls[some++] = (struct host_call){
+			if (host->state != STATE_REBOOTING)
+				calls[call_count++] = (struct host_call){
 					.host = host->name,
-					.commands = host->chosen ? full_query : lock_query,
+					.commands = host->selected ? full_query : lock_query,
 				};
 		}
-		host_call_all(upgrade->self, calls, some, &deadline);
-		for (int i = from, next = 0; next < some; i++) {
+		host_call_all(upgrade->self, calls, call_count, &deadline);
+		for (int i = from, next = 0; next < call_count; i++) {
 			struct host *host = &upgrade->host[i];
 			const struct host_call *call = &calls[next];
 
@@ -289,17 +288,17 @@ static enum exit_code look(struct upgrade *upgrade)
 				return cli_error(0, "wait for it",
 					"nothing was done: another relevo upgrades, on %s",
 					host->name);
-			if (call->status != 0 && host->outside) {
+			if (call->status != 0 && host->is_qnetd) {
 				cli_print_line(stdout,
 					"%s, which has the third vote, stays as it is: %s",
 					host->name, call->why);
-				host->chosen = false;
+				host->selected = false;
 			}
-			if (call->status != 0 && host->chosen)
+			if (call->status != 0 && host->selected)
 				return cli_error(0, NULL,
 					"nothing was done: '%s' does not say what it has: %s",
 					host->name, call->why);
-			read_look(host, call->text);
+			parse_reply(host, call->text);
 			free(call->text);
 		}
 	}
@@ -307,10 +306,10 @@ static enum exit_code look(struct upgrade *upgrade)
 }
 
 /*
- * Whether the host of qnetd stays as it is, and says why. Other clusters may have their third vote
- * from there, too: where one of two hosts is off, the other one would stop all without it.
+ * Skips the host of qnetd if it also serves another cluster, and prints why. If one of that
+ * cluster's two nodes is off, the other would stop all resources without qnetd's vote.
  */
-static bool must_stay(struct upgrade *upgrade, struct host *host)
+static bool skip_shared_qnetd(struct upgrade *upgrade, struct host *host)
 {
 	char why[REASON_MAX];
 	auto_free char *others = host_run(upgrade->self, host->name,
@@ -324,37 +323,35 @@ static bool must_stay(struct upgrade *upgrade, struct host *host)
 			"the cluster '%.*s' has its vote from there, too (upgrade it while all hosts of both are up)",
 			(int)strcspn(others, "\n"), others);
 	cli_print_line(stdout, "%s, which has the third vote, stays as it is: %s", host->name, why);
-	host->chosen = false;
+	host->selected = false;
 	return true;
 }
 
-/* Notes which hosts are to be done: those that an earlier call has left, else all with new
- * packages.
- */
-static enum exit_code choose(struct upgrade *upgrade)
+/* Selects the hosts that an earlier run has left, or else all hosts with pending upgrades. */
+static enum exit_code select_hosts(struct upgrade *upgrade)
 {
 	for (int i = 0; i < upgrade->count; i++) {
 		struct host *host = &upgrade->host[i];
 
-		if (!host->chosen || (upgrade->resumes && !host->outside))
+		if (!host->selected || (upgrade->resumes && !host->is_qnetd))
 			continue;
-		if (!host->packages && !host->due)
+		if (!host->packages && !host->needs_reboot)
 			cli_print_line(stdout, "%s: nothing is new", host->name);
-		else if (!host->outside || !must_stay(upgrade, host))
-			host->state = WANTED;
+		else if (!host->is_qnetd || !skip_shared_qnetd(upgrade, host))
+			host->state = STATE_PENDING;
 	}
 	for (int i = 0; i < upgrade->count; i++) {
 		const struct host *host = &upgrade->host[i];
 
-		if (host->chosen && host->state == WANTED && !find_command(host))
+		if (host->selected && host->state == STATE_PENDING && !find_command(host))
 			return cli_error(0, "--command=... says what does",
 				"'%s' has no apt-get, dnf or zypper that upgrades it", host->name);
 	}
 	return EXIT_OK;
 }
 
-/* Whether the others have quorum without it; without a name, without each of them. */
-static void find_problems(const char *name, struct health_problems *ret)
+/* Checks that the other nodes keep quorum without this node; without a name, for each node. */
+static void find_quorum_problems(const char *name, struct health_problems *ret)
 {
 	struct deadline deadline = deadline_in(cli_options.timeout);
 	xmlDoc *cib = NULL;
@@ -374,7 +371,7 @@ static enum exit_code check_quorum(const char *name)
 {
 	struct health_problems problems;
 
-	find_problems(name, &problems);
+	find_quorum_problems(name, &problems);
 	return problems.count ? health_refuse(&problems) : EXIT_OK;
 }
 
@@ -382,7 +379,7 @@ static void describe_host(const struct host *host)
 {
 	char packages[32] = "";
 
-	if (host->state == RESTARTS) {
+	if (host->state == STATE_REBOOTING) {
 		cli_print_line(stdout, "%s: restarts, and gets back what was there", host->name);
 		return;
 	}
@@ -392,25 +389,27 @@ static void describe_host(const struct host *host)
 		snprintf(packages, sizeof(packages), "%d package%s", host->packages,
 			host->packages == 1 ? "" : "s");
 	cli_print_line(stdout, "%s%s: %s%s%s", host->name,
-		host->outside ? ", which has the third vote" : "", packages,
-		*packages && host->due ? ", and " : "", host->due ? "a restart is due" : "");
+		host->is_qnetd ? ", which has the third vote" : "", packages,
+		*packages && host->needs_reboot ? ", and " : "",
+		host->needs_reboot ? "a restart is due" : "");
 }
 
-/* Tells who will notice, host by host; or why it must not be. */
-static enum exit_code describe(struct upgrade *upgrade)
+/* Describes the effect on services host by host, or reports why the upgrade is unsafe. */
+static enum exit_code describe_upgrade(struct upgrade *upgrade)
 {
-	struct upgrade left = *upgrade;
-	const struct host *first = next_host(&left);
-	bool under_way = first && (first->state == RESTARTS || first->drained);
+	struct upgrade remaining = *upgrade;
+	const struct host *first = next_host(&remaining);
+	bool is_resuming = first && (first->state == STATE_REBOOTING || first->drained);
 	enum exit_code code = EXIT_OK;
 
-	for (struct host *host; code == EXIT_OK && (host = next_host(&left)); host->state = DONE) {
+	for (struct host *host; code == EXIT_OK && (host = next_host(&remaining));
+		host->state = STATE_DONE) {
 		describe_host(host);
-		if (under_way || host->outside)
+		if (is_resuming || host->is_qnetd)
 			continue;
 		code = check_quorum(host->name);
 		if (code == EXIT_OK)
-			code = drain_host(host->name, DRAIN_FORESEE);
+			code = drain_host(host->name, DRAIN_PREVIEW);
 	}
 	if (code == EXIT_OK)
 		puts("One after the other: each is emptied, restarts if its packages ask for that, and gets "
@@ -420,10 +419,8 @@ static enum exit_code describe(struct upgrade *upgrade)
 	return code;
 }
 
-/* One host */
-
-/* True once it is in the ring again after its restart. */
-static bool is_back(const char *name)
+/* True once the node has rebooted and is online again. */
+static bool has_rejoined(const char *name)
 {
 	struct deadline deadline = deadline_in(cli_options.timeout);
 	xmlDoc *cib = NULL, *monitor = NULL;
@@ -432,26 +429,28 @@ static bool is_back(const char *name)
 
 	if (cluster_read(CLUSTER_CIB, &deadline, &cib, why) == 0 &&
 		cluster_read(CLUSTER_MONITOR, &deadline, &monitor, why) == 0 &&
-		!history_attribute(xmlDocGetRootElement(cib), name, MARK_NOW))
+		!history_attribute(xmlDocGetRootElement(cib), name, REBOOT_ATTRIBUTE))
 		back = xml_is(monitor_find_node(monitor, name), "online", "true");
 	xmlFreeDoc(cib);
 	xmlFreeDoc(monitor);
 	return back;
 }
 
-/* `typed`: somebody has typed the restart already. */
+/*
+ * Reboots a node and waits for it. With `was_requested`, another run has already sent the reboot.
+ */
 static enum exit_code await_return(
-	const struct upgrade *upgrade, const struct host *host, bool typed)
+	const struct upgrade *upgrade, const struct host *host, bool was_requested)
 {
 	long long end = deadline_now() + drain_options.limit;
-	long long next = deadline_now() + (typed ? REBOOT_MS : 0);
+	long long next = deadline_now() + (was_requested ? REBOOT_MS : 0);
 
 	cli_print_line(stdout, "Waiting: %s restarts", host->name);
-	while (!is_back(host->name)) {
+	while (!has_rejoined(host->name)) {
 		if (next && deadline_now() >= next) {
 			free(host_run(upgrade->self, host->name, shell_command("reboot"),
 				cli_options.timeout, NULL));
-			next = 0; /* if that has failed, it is late */
+			next = 0; /* if it has failed, the wait times out */
 		}
 		if (deadline_now() > end) {
 			cli_error(0, "look at its console; the same command goes on",
@@ -464,7 +463,7 @@ static enum exit_code await_return(
 	return EXIT_OK;
 }
 
-/* Has another host wait for this one, and bring back what was here. */
+/* Starts the command on another host, which waits for this host's reboot and fails back. */
 static enum exit_code hand_over(struct upgrade *upgrade, struct host *host)
 {
 	struct words *resume = words_split("relevo drain --upgrade --yes");
@@ -477,7 +476,7 @@ static enum exit_code hand_over(struct upgrade *upgrade, struct host *host)
 		const char *other = upgrade->host[i].name;
 		auto_free char *reply = NULL;
 
-		if (host_name_equal(other, upgrade->self) || upgrade->host[i].outside)
+		if (host_name_equal(other, upgrade->self) || upgrade->host[i].is_qnetd)
 			continue;
 		reply = host_run(upgrade->self, other,
 			shell_command("relevo_run_detached " LOG " %p", resume), 20L * PAUSE_MS,
@@ -496,26 +495,27 @@ static enum exit_code hand_over(struct upgrade *upgrade, struct host *host)
 	return EXIT_PROBLEM;
 }
 
-/* Reboots a node and waits for it. *ret_left: it is this node, and another one resumes. */
-static enum exit_code reboot_node(struct upgrade *upgrade, struct host *host, bool *ret_left)
+/* Reboots a node and waits for it. *ret_handed_over: it is this node, and another one resumes. */
+static enum exit_code reboot_node(struct upgrade *upgrade, struct host *host, bool *ret_handed_over)
 {
-	bool was_requested = host->state == RESTARTS;
-	enum exit_code code = was_requested ? EXIT_OK : mark_restart(upgrade, host);
+	bool was_requested = host->state == STATE_REBOOTING;
+	enum exit_code code = was_requested ? EXIT_OK : record_reboot(upgrade, host);
 
-	if (code != EXIT_OK || (was_requested && is_back(host->name)))
+	if (code != EXIT_OK || (was_requested && has_rejoined(host->name)))
 		return code;
-	*ret_left = host_name_equal(host->name, upgrade->self);
-	return *ret_left ? hand_over(upgrade, host) : await_return(upgrade, host, was_requested);
+	*ret_handed_over = host_name_equal(host->name, upgrade->self);
+	return *ret_handed_over ? hand_over(upgrade, host)
+				: await_return(upgrade, host, was_requested);
 }
 
 /* Reboots the host of qnetd. No site may be drained until qnetd votes again. */
 static enum exit_code reboot_qnetd_host(const struct upgrade *upgrade, const struct host *host)
 {
-	struct commands is_rebooted = shell_command("test ! -e " MARK_FILE);
+	struct commands is_rebooted = shell_command("test ! -e " REBOOT_FILE);
 	long long end = deadline_now() + drain_options.limit;
 	struct health_problems problems;
 
-	if (run_step(upgrade, host->name, shell_command("touch " MARK_FILE), REBOOT_MS,
+	if (run_step(upgrade, host->name, shell_command("touch " REBOOT_FILE), REBOOT_MS,
 		    "no restart") != EXIT_OK)
 		return EXIT_PROBLEM;
 	free(host_run(
@@ -528,7 +528,7 @@ static enum exit_code reboot_qnetd_host(const struct upgrade *upgrade, const str
 		reply = host_run(upgrade->self, host->name, is_rebooted, REBOOT_MS, NULL);
 		if (!reply)
 			continue;
-		find_problems(NULL, &problems);
+		find_quorum_problems(NULL, &problems);
 		if (!problems.count)
 			return EXIT_OK;
 	} while (deadline_now() < end);
@@ -560,20 +560,21 @@ static const char *find_other_host(const struct upgrade *upgrade, const struct h
 	return other;
 }
 
-/* Drains a node (DRAIN_EMPTY), or brings its services back (DRAIN_RETURN). */
+/* Drains a node (DRAIN_START), or fails its services back (DRAIN_RETURN). */
 static enum exit_code move_services(
-	const struct upgrade *upgrade, const struct host *host, enum drain_part part)
+	const struct upgrade *upgrade, const struct host *host, enum drain_action action)
 {
 	enum exit_code code;
 
-	if (host->outside)
+	if (host->is_qnetd)
 		return EXIT_OK;
 	if (upgrade->printed) {
 		plan_add_step(upgrade->printed, find_other_host(upgrade, host),
-			"relevo drain %s %s", host->name, part == DRAIN_EMPTY ? "--yes" : "--end");
+			"relevo drain %s %s", host->name,
+			action == DRAIN_START ? "--yes" : "--end");
 		return EXIT_OK;
 	}
-	code = drain_host(host->name, part);
+	code = drain_host(host->name, action);
 	if (!relocate_release_signals() && code == EXIT_OK)
 		code = EXIT_PROBLEM;
 	return code;
@@ -588,10 +589,11 @@ static enum exit_code install_packages(const struct upgrade *upgrade, const stru
 		FETCH_MS, "its packages are not upgraded (" LOG " there says more)");
 }
 
-static enum exit_code reboot_if_due(struct upgrade *upgrade, struct host *host, bool *ret_left)
+static enum exit_code reboot_if_due(
+	struct upgrade *upgrade, struct host *host, bool *ret_handed_over)
 {
 	struct commands precheck =
-		host->outside ? (struct commands){ 0 } : shell_command("relevo_check_reboot");
+		host->is_qnetd ? (struct commands){ 0 } : shell_command("relevo_check_reboot");
 	auto_free char *due = NULL;
 	enum exit_code code;
 
@@ -602,64 +604,66 @@ static enum exit_code reboot_if_due(struct upgrade *upgrade, struct host *host, 
 		return EXIT_OK;
 	}
 	due = host_run(upgrade->self, host->name, shell_command("relevo_print_if_reboot_due"),
-		LOOK_MS, NULL);
+		QUERY_MS, NULL);
 	if (due && !*due)
 		return EXIT_OK;
-	if (host->outside)
+	if (host->is_qnetd)
 		return reboot_qnetd_host(upgrade, host);
 	code = check_quorum(host->name);
 	if (code == EXIT_OK)
-		code = run_step(upgrade, host->name, precheck, LOOK_MS, "it does not restart");
-	return code == EXIT_OK ? reboot_node(upgrade, host, ret_left) : code;
+		code = run_step(upgrade, host->name, precheck, QUERY_MS, "it does not restart");
+	return code == EXIT_OK ? reboot_node(upgrade, host, ret_handed_over) : code;
 }
 
-static enum exit_code run_all_steps(struct upgrade *upgrade, struct host *host, bool *ret_left)
+static enum exit_code run_all_steps(
+	struct upgrade *upgrade, struct host *host, bool *ret_handed_over)
 {
 	enum exit_code code = fetch_packages(upgrade, host);
 
 	if (code == EXIT_OK)
-		code = move_services(upgrade, host, DRAIN_EMPTY);
+		code = move_services(upgrade, host, DRAIN_START);
 	if (code == EXIT_OK)
 		code = install_packages(upgrade, host);
-	return code == EXIT_OK ? reboot_if_due(upgrade, host, ret_left) : code;
+	return code == EXIT_OK ? reboot_if_due(upgrade, host, ret_handed_over) : code;
 }
 
-static enum exit_code upgrade_host(struct upgrade *upgrade, struct host *host, bool *ret_left)
+static enum exit_code upgrade_host(
+	struct upgrade *upgrade, struct host *host, bool *ret_handed_over)
 {
-	bool is_idle = !host->packages && !host->due && !host->drained;
+	bool is_idle = !host->packages && !host->needs_reboot && !host->drained;
 	enum exit_code code = EXIT_OK;
 
-	if (host->state == WANTED &&
+	if (host->state == STATE_PENDING &&
 		is_idle) /* a run was interrupted just before it recorded that */
-		return set_mark(upgrade, host, DONE);
-	if (host->outside && !upgrade->printed) {
-		if (must_stay(upgrade, host))
+		return set_state(upgrade, host, STATE_DONE);
+	if (host->is_qnetd && !upgrade->printed) {
+		if (skip_shared_qnetd(upgrade, host))
 			return EXIT_OK;
 		code = check_quorum(NULL);
 	}
-	if (code == EXIT_OK && host->state == WANTED)
-		code = run_all_steps(upgrade, host, ret_left);
+	if (code == EXIT_OK && host->state == STATE_PENDING)
+		code = run_all_steps(upgrade, host, ret_handed_over);
 	else if (code == EXIT_OK && !upgrade->printed)
-		code = reboot_node(upgrade, host, ret_left);
-	if (code != EXIT_OK || *ret_left)
+		code = reboot_node(upgrade, host, ret_handed_over);
+	if (code != EXIT_OK || *ret_handed_over)
 		return code;
 	code = move_services(upgrade, host, DRAIN_RETURN);
-	return code == EXIT_OK ? set_mark(upgrade, host, DONE) : code;
+	return code == EXIT_OK ? set_state(upgrade, host, STATE_DONE) : code;
 }
 
 static enum exit_code print_upgrade(struct upgrade *upgrade)
 {
-	bool left = false;
+	bool handed_over = false;
 
 	upgrade->printed = arena_alloc(sizeof(*upgrade->printed));
 	for (struct host *host; (host = next_host(upgrade));)
-		upgrade_host(upgrade, host, &left);
+		upgrade_host(upgrade, host, &handed_over);
 	plan_print(upgrade->printed, stdout);
 	return EXIT_OK;
 }
 
-/* Says where it has stopped, and what goes on. */
-static void tell_rest(const struct host *host)
+/* Prints where the upgrade has stopped, and how to resume it. */
+static void report_stop(const struct host *host)
 {
 	struct deadline deadline = deadline_in(cli_options.timeout);
 	char why[REASON_MAX];
@@ -673,40 +677,40 @@ static void tell_rest(const struct host *host)
 	xmlFreeDoc(cib);
 }
 
-static enum exit_code do_all(struct upgrade *upgrade)
+static enum exit_code upgrade_all_hosts(struct upgrade *upgrade)
 {
 	auto_close int lock = open(LOCK, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
 	enum exit_code code = EXIT_OK;
-	bool left = false;
+	bool handed_over = false;
 
 	if (lock < 0 || flock(lock, LOCK_EX | LOCK_NB) < 0)
 		return cli_error(errno, "only root may upgrade hosts, and one call at a time",
 			"nothing was done: cannot lock '" LOCK "'");
 	for (int i = 0; i < upgrade->count && code == EXIT_OK; i++)
-		if (upgrade->host[i].chosen && upgrade->host[i].state == WANTED)
-			code = set_mark(upgrade, &upgrade->host[i], WANTED);
-	for (struct host *host; code == EXIT_OK && !left && (host = next_host(upgrade));) {
-		code = upgrade_host(upgrade, host, &left);
+		if (upgrade->host[i].selected && upgrade->host[i].state == STATE_PENDING)
+			code = set_state(upgrade, &upgrade->host[i], STATE_PENDING);
+	for (struct host *host; code == EXIT_OK && !handed_over && (host = next_host(upgrade));) {
+		code = upgrade_host(upgrade, host, &handed_over);
 		if (code != EXIT_OK)
-			tell_rest(host);
+			report_stop(host);
 	}
-	if (code == EXIT_OK && !left)
+	if (code == EXIT_OK && !handed_over)
 		cli_print_line(stdout, "All hosts are done.");
 	return code == EXIT_OK ? EXIT_OK : EXIT_PROBLEM;
 }
 
-/* Leads all home, and forgets what was left to do. */
-static enum exit_code give_up(struct upgrade *upgrade)
+/* Fails all services back, and clears the recorded state. */
+static enum exit_code abandon_upgrade(struct upgrade *upgrade)
 {
 	enum exit_code code = EXIT_OK;
 
 	for (int i = 0; i < upgrade->count && code == EXIT_OK; i++) {
 		struct host *host = &upgrade->host[i];
 
-		if (host->chosen && host->drained)
-			code = drain_host(host->name, DRAIN_HOME);
-		if (code == EXIT_OK && host->chosen && host->state != DONE)
-			code = set_mark(upgrade, host, DONE);
+		if (host->selected && host->drained)
+			code = drain_host(host->name, DRAIN_END);
+		if (code == EXIT_OK && host->selected && host->state != STATE_DONE)
+			code = set_state(upgrade, host, STATE_DONE);
 	}
 	return code;
 }
@@ -725,17 +729,17 @@ enum exit_code drain_upgrade(const char *name, const struct deadline *deadline)
 	code = find_hosts(&upgrade, name, cib);
 	xmlFreeDoc(cib);
 	if (code == EXIT_OK && drain_options.end)
-		return give_up(&upgrade);
+		return abandon_upgrade(&upgrade);
 	if (code == EXIT_OK)
-		code = look(&upgrade);
+		code = query_hosts(&upgrade);
 	if (code == EXIT_OK)
-		code = choose(&upgrade);
+		code = select_hosts(&upgrade);
 	if (code != EXIT_OK || !next_host(&upgrade))
 		return code;
 	if (drain_options.print)
 		return print_upgrade(&upgrade);
-	code = describe(&upgrade);
+	code = describe_upgrade(&upgrade);
 	if (code == EXIT_OK)
 		code = cli_confirm(drain_options.yes, NULL, stdout);
-	return code == EXIT_OK ? do_all(&upgrade) : code;
+	return code == EXIT_OK ? upgrade_all_hosts(&upgrade) : code;
 }

@@ -6,7 +6,6 @@
 #include "base/deadline.h"
 #include "cli/message.h"
 
-/* Upgrades all hosts, or those of one name or site: drain_upgrade.c. */
 enum exit_code drain_upgrade(const char *name, const struct deadline *deadline);
 
 #endif

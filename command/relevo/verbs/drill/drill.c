@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * drill: rehearses a failure on the real cluster. It refuses unless the cluster could bear one,
- * asks, moves services away, measures what clients see, and leads all back.
+ * relevo drill: rehearses a failure on the real cluster. It refuses unless the cluster could
+ * tolerate the failure, and prompts. Then it moves services away, measures the clients' downtime,
+ * and fails back.
  */
 #include <errno.h>
 #include <jansson.h>
@@ -39,7 +40,7 @@
 static struct {
 	bool yes, really, json;
 	long port, limit;
-	const char *addresses, *folder;
+	const char *addresses, *directory;
 } options;
 
 static const struct param rows[] = {
@@ -82,7 +83,7 @@ static const struct param rows[] = {
 	},
 	{
 		.name = "folder",
-		.path = &options.folder,
+		.path = &options.directory,
 		.fallback = DRILL_FOLDER,
 		.summary = "Where reports are kept, and the last one is found.",
 	},
@@ -95,39 +96,39 @@ static const struct param rows[] = {
 	{ .more = common_options },
 };
 
-static enum exit_code choose_cut(struct relocation *run)
+static enum exit_code choose_node_to_fence(struct relocation *relocation)
 {
-	const xmlDoc *view = run->record->services.document;
-	const char *name = run->record->name;
-	const xmlNode *found = scheduler_find_node(view, name);
+	const xmlDoc *reply = relocation->record->services.document;
+	const char *name = relocation->record->name;
+	const xmlNode *found = scheduler_find_node(reply, name);
 	char hint[NAME_LIST_MAX] = "";
 
 	if (!found) {
-		for (const xmlNode *node = scheduler_find_node(view, NULL); node;
+		for (const xmlNode *node = scheduler_find_node(reply, NULL); node;
 			node = xml_next(node, "node"))
 			name_list_add(hint, "there are ", xml_get(node, "name"));
 		return cli_error(0, hint, "'%s' is no node", name);
 	}
 	/* Use the cluster's spelling, because the quorum check and the standby compare it exactly.
 	 */
-	name = run->record->name = xml_get(found, "name");
-	if (host_name_equal(name, run->record->from))
+	name = relocation->record->name = xml_get(found, "name");
+	if (host_name_equal(name, relocation->record->from))
 		return cli_error(0, "run it on another node", "this is '%s'", name);
 	if (!options.really)
 		return cli_error(0, "add --really if that is what you want", "this %s '%s'",
-			run->fault ? "resets" : "cuts the power of", name);
-	if (run->fault && run->fault->empties_first)
-		run->lease.nodes[0] = name;
+			relocation->fault ? "resets" : "cuts the power of", name);
+	if (relocation->fault && relocation->fault->drains_first)
+		relocation->constraints.nodes[0] = name;
 	else
-		run->cut = name;
-	return run->fault ? run->fault->check(run) : EXIT_OK;
+		relocation->fence_target = name;
+	return relocation->fault ? relocation->fault->check(relocation) : EXIT_OK;
 }
 
-static enum exit_code choose_move(struct relocation *run)
+static enum exit_code choose_move(struct relocation *relocation)
 {
-	const struct service_moves *services = &run->record->services;
+	const struct service_moves *services = &relocation->record->services;
 	const struct service_move *found = NULL;
-	const char *name = run->record->name;
+	const char *name = relocation->record->name;
 	char hint[NAME_LIST_MAX] = "";
 
 	for (int i = 0; i < services->count; i++) {
@@ -144,27 +145,27 @@ static enum exit_code choose_move(struct relocation *run)
 			"'%s' runs on several nodes at once", name);
 	if (!*found->home || strchr(found->home, ' '))
 		return cli_error(0, NULL, "'%s' does not run on one node", name);
-	run->lease.banned = found->top;
-	run->lease.promoted = found->kind == MOVE_PROMOTED;
-	run->lease.nodes[0] = found->home;
+	relocation->constraints.banned = found->top;
+	relocation->constraints.promoted = found->kind == MOVE_PROMOTED;
+	relocation->constraints.nodes[0] = found->home;
 	return EXIT_OK;
 }
 
-static const struct kind {
+static const struct drill_kind {
 	const char *name;
-	enum exit_code (*choose)(struct relocation *run);
+	enum exit_code (*choose)(struct relocation *relocation);
 	const struct relocation_fault *fault;
 } kinds[] = {
 	{ "move", choose_move, NULL },
 	{ "site", relocate_choose_site, NULL },
-	{ "cut", choose_cut, NULL },
-	{ "watchdog", choose_cut, &drill_stall },
-	{ "blackout", choose_cut, &drill_blackout },
+	{ "cut", choose_node_to_fence, NULL },
+	{ "watchdog", choose_node_to_fence, &drill_stall },
+	{ "blackout", choose_node_to_fence, &drill_blackout },
 	{ 0 },
 };
 
-/* True if a service that goes elsewhere would stay there: nothing outweighs that stickiness. */
-static bool is_stuck(const struct service_move *service, const xmlDoc *document)
+/* True if a service would not fail back, because its resource-stickiness is INFINITY. */
+static bool is_infinitely_sticky(const struct service_move *service, const xmlDoc *document)
 {
 	const xmlNode *primitive = cib_find_primitive(xmlDocGetRootElement(document), service->id);
 	const char *score = primitive ? cib_meta(primitive, "resource-stickiness") : NULL;
@@ -175,147 +176,151 @@ static bool is_stuck(const struct service_move *service, const xmlDoc *document)
 	return cib_score(score) == CIB_INFINITY;
 }
 
-/* Asks the cluster's scheduler what will happen. */
-static enum exit_code foresee(struct relocation *run)
+/* Asks the scheduler what the drill would do. */
+static enum exit_code predict_moves(struct relocation *relocation)
 {
-	struct deadline deadline = deadline_in(run->patience);
-	struct service_moves *services = &run->record->services;
-	xmlDoc *cib = xmlCopyDoc((xmlDoc *)run->cib, 1), *view = NULL;
+	struct deadline deadline = deadline_in(relocation->timeout_ms);
+	struct service_moves *services = &relocation->record->services;
+	xmlDoc *cib = xmlCopyDoc((xmlDoc *)relocation->cib, 1), *reply = NULL;
 	char why[REASON_MAX];
 	int r, changes = 0;
 
-	relocate_set_times(run);
-	timed_constraints_add(&run->lease, services, cib);
-	r = scheduler_ask(cib, run->cut, &deadline, &view, why);
+	relocate_set_times(relocation);
+	timed_constraints_add(&relocation->constraints, services, cib);
+	r = scheduler_ask(cib, relocation->fence_target, &deadline, &reply, why);
 	xmlFreeDoc(cib);
 	if (r < 0)
 		return cli_error(0, NULL, "cannot foresee what would happen: %s", why);
-	service_moves_predict(services, view);
-	xmlFreeDoc(view);
+	service_moves_predict(services, reply);
+	xmlFreeDoc(reply);
 	for (int i = 0; i < services->count; i++) {
 		const struct service_move *service = &services->each[i];
 
 		changes += service->change != MOVE_NONE;
-		if (run->lease.banned && service->change == MOVE_STOP &&
-			strcmp(service->top, run->lease.banned) == 0)
+		if (relocation->constraints.banned && service->change == MOVE_STOP &&
+			strcmp(service->top, relocation->constraints.banned) == 0)
 			return cli_error(0, "crm_simulate --live-check --show-scores says why",
 				"'%s' would stop: no other node may run it", service->id);
-		if (is_stuck(service, run->cib))
+		if (is_infinitely_sticky(service, relocation->cib))
 			return cli_error(0, "set it to 1000, which holds the service, too",
 				"'%s' would not come back: its resource-stickiness is INFINITY",
 				service->id);
 	}
-	if (!changes && !run->cut && !run->fault)
+	if (!changes && !relocation->fence_target && !relocation->fault)
 		return cli_error(0, NULL, "nothing would move: nothing runs there that can");
 	return EXIT_OK;
 }
 
-/* What speaks against a drill now, of the nodes too that it concerns. */
-static enum exit_code guard(const struct relocation *run, const xmlDoc *monitor)
+/* Refuses if the cluster is unhealthy or busy, or if the affected nodes cannot be fenced safely. */
+static enum exit_code check_health(const struct relocation *relocation, const xmlDoc *monitor)
 {
 	struct health_problems problems = { .count = 0 };
-	time_t lease = timed_constraints_expiry(run->cib);
-	const xmlNode *drained = drain_next_constraint(run->cib, NULL);
-	const char *self = run->record->from;
+	time_t expiry = timed_constraints_expiry(relocation->cib);
+	const xmlNode *drained = drain_next_constraint(relocation->cib, NULL);
+	const char *self = relocation->record->from;
 
-	health_check(monitor, run->cib, &problems);
-	if (!problems.count && !scheduler_is_idle(run->record->services.document))
+	health_check(monitor, relocation->cib, &problems);
+	if (!problems.count && !scheduler_is_idle(relocation->record->services.document))
 		return cli_error(
 			0, "crm_resource --wait waits for that", "not now: the cluster is at work");
-	if (lease > time(NULL))
-		return cli_error(0, NULL, RELOCATE_BUSY, (long)(lease - time(NULL)));
+	if (expiry > time(NULL))
+		return cli_error(0, NULL, RELOCATE_BUSY, (long)(expiry - time(NULL)));
 	if (drained)
 		return cli_error(0, "relevo drain --end brings its services back",
 			"not now: '%s' is drained", xml_get(drained, "node"));
-	if (run->cut || run->fault)
-		health_check_quorum(run->cib, run->record->name, run->patience, &problems);
+	if (relocation->fence_target || relocation->fault)
+		health_check_quorum(relocation->cib, relocation->record->name,
+			relocation->timeout_ms, &problems);
 	/* The drills of the watchdog need no fence device. */
-	if (run->cut && !run->fault)
-		health_check_fencing(monitor, run->cib, self, run->cut, run->patience, &problems);
-	for (int i = 0; run->lease.nodes[i] && !run->fault; i++)
-		health_check_fencing(
-			monitor, run->cib, self, run->lease.nodes[i], run->patience, &problems);
+	if (relocation->fence_target && !relocation->fault)
+		health_check_fencing(monitor, relocation->cib, self, relocation->fence_target,
+			relocation->timeout_ms, &problems);
+	for (int i = 0; relocation->constraints.nodes[i] && !relocation->fault; i++)
+		health_check_fencing(monitor, relocation->cib, self,
+			relocation->constraints.nodes[i], relocation->timeout_ms, &problems);
 	return problems.count ? health_refuse(&problems) : EXIT_OK;
 }
 
 /* Reads the cluster, and finds out what the drill would do to it. */
-static enum exit_code prepare(
-	struct relocation *run, const struct kind *kind, const struct deadline *deadline)
+static enum exit_code prepare_drill(struct relocation *relocation, const struct drill_kind *kind,
+	const struct deadline *deadline)
 {
-	struct relocation_record *record = run->record;
-	xmlDoc *cib = NULL, *monitor = NULL, *view = NULL;
+	struct relocation_record *record = relocation->record;
+	xmlDoc *cib = NULL, *monitor = NULL, *reply = NULL;
 	char why[REASON_MAX];
 	enum exit_code code;
 	int r;
 
 	if ((r = cluster_read(CLUSTER_CIB, deadline, &cib, why)) < 0 ||
 		(r = cluster_read(CLUSTER_MONITOR, deadline, &monitor, why)) < 0 ||
-		(r = scheduler_ask(NULL, NULL, deadline, &view, why)) < 0)
+		(r = scheduler_ask(NULL, NULL, deadline, &reply, why)) < 0)
 		return cli_error(0, cluster_hint(r), "%s", why);
-	run->cib = cib;
-	service_moves_begin(view, &record->services);
+	relocation->cib = cib;
+	service_moves_begin(reply, &record->services);
 	cluster_own_name(record->from, deadline);
-	run->fault = kind->fault;
-	code = kind->choose(run);
+	relocation->fault = kind->fault;
+	code = kind->choose(relocation);
 	if (code == EXIT_OK)
-		code = guard(run, monitor);
+		code = check_health(relocation, monitor);
 	xmlFreeDoc(monitor);
-	return code == EXIT_OK ? foresee(run) : code;
+	return code == EXIT_OK ? predict_moves(relocation) : code;
 }
 
-static enum exit_code find_clients(const struct relocation *run)
+static enum exit_code set_up_probe(const struct relocation *relocation)
 {
-	struct probe *client = &run->record->client;
+	struct probe *probe = &relocation->record->client;
 	char bad[80];
-	int r = probe_open(client);
+	int r = probe_open(probe);
 
 	if (r < 0)
 		return cli_error(-r, NULL, "no memory for the client");
-	probe_add_resources(run->cib, options.port, client);
-	r = options.addresses ? probe_add_list(options.addresses, client, bad) : 0;
+	probe_add_resources(relocation->cib, options.port, probe);
+	r = options.addresses ? probe_add_list(options.addresses, probe, bad) : 0;
 	if (r == -ENOSPC)
 		return cli_error(0, NULL, "%d addresses are the most", PROBE_TARGETS);
 	if (r < 0)
 		return cli_error(0, "ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT",
 			"'%s' is no address that can be asked", bad);
-	probe_try_targets(client);
+	probe_try_targets(probe);
 	return EXIT_OK;
 }
 
-/* Who will notice. */
-static void describe(const struct relocation *run)
+/* Prints which services and clients will be affected. */
+static void describe_drill(const struct relocation *relocation)
 {
-	const struct relocation_record *record = run->record;
+	const struct relocation_record *record = relocation->record;
 
-	cli_print_line(run->says, "drill %s %s:", record->what, record->name);
-	if (run->fault)
-		cli_print_line(run->says,
+	cli_print_line(relocation->output, "drill %s %s:", record->what, record->name);
+	if (relocation->fault)
+		cli_print_line(relocation->output,
 			"  node %s %s; all that runs there outside of the cluster ends",
-			record->name, run->fault->warning);
-	else if (run->cut)
-		cli_print_line(run->says,
+			record->name, relocation->fault->warning);
+	else if (relocation->fence_target)
+		cli_print_line(relocation->output,
 			"  node %s loses its power, and so does all that runs there outside of the cluster",
-			run->cut);
+			relocation->fence_target);
 	for (int i = 0; i < record->services.count; i++)
-		move_describe(&record->services.each[i], run->says);
+		move_describe(&record->services.each[i], relocation->output);
 	for (int i = 0; i < record->client.count; i++)
-		cli_print_line(run->says, "  clients of %s %s", record->client.targets[i].name,
+		cli_print_line(relocation->output, "  clients of %s %s",
+			record->client.targets[i].name,
 			record->client.targets[i].answered
 				? "may notice"
 				: "are not measured: it does not answer here (--port names an open one)");
 	if (!service_moves_any_leaves(&record->services))
 		return;
 	if (!record->client.count)
-		cli_print_line(
-			run->says, "  no address is known to measure (give one with --address)");
-	cli_print_line(run->says, "Then everything moves back to where it is now.");
+		cli_print_line(relocation->output,
+			"  no address is known to measure (give one with --address)");
+	cli_print_line(relocation->output, "Then everything moves back to where it is now.");
 }
 
-static enum exit_code report(const struct relocation_record *record)
+static enum exit_code write_report(const struct relocation_record *record)
 {
-	json_t *last = drill_report_last(options.folder, record), *now = drill_report_json(record);
+	json_t *last = drill_report_last(options.directory, record),
+	       *now = drill_report_json(record);
 	char path[PATH_MAX];
-	int r = drill_report_save(options.folder, record, now, last, path);
+	int r = drill_report_save(options.directory, record, now, last, path);
 
 	if (options.json) {
 		json_dumpf(now, stdout, DRILL_JSON);
@@ -336,13 +341,13 @@ static enum exit_code report(const struct relocation_record *record)
 static enum exit_code run_drill(char *const operands[], const struct deadline *deadline)
 {
 	static struct relocation_record record;
-	struct relocation run = {
+	struct relocation relocation = {
 		.record = &record,
-		.limit = options.limit,
-		.patience = deadline_left(deadline),
-		.says = options.json ? stderr : stdout,
+		.limit_ms = options.limit,
+		.timeout_ms = deadline_left(deadline),
+		.output = options.json ? stderr : stdout,
 	};
-	const struct kind *kind = kinds;
+	const struct drill_kind *kind = kinds;
 	enum exit_code code;
 	int r;
 
@@ -359,23 +364,23 @@ static enum exit_code run_drill(char *const operands[], const struct deadline *d
 		return cli_error(0, NULL, "--limit is %d s at least", RELOCATE_LIMIT_MIN / 1000);
 	record.what = kind->name;
 	record.name = operands[1];
-	r = drill_report_prepare(options.folder);
+	r = drill_report_prepare(options.directory);
 	if (r < 0)
 		return cli_error(-r, "name another one with --folder",
-			"cannot keep a report in '%s'", options.folder);
-	code = prepare(&run, kind, deadline);
+			"cannot keep a report in '%s'", options.directory);
+	code = prepare_drill(&relocation, kind, deadline);
 	if (code == EXIT_OK)
-		code = find_clients(&run);
+		code = set_up_probe(&relocation);
 	if (code == EXIT_OK) {
-		describe(&run);
-		code = cli_confirm(options.yes, NULL, run.says);
+		describe_drill(&relocation);
+		code = cli_confirm(options.yes, NULL, relocation.output);
 	}
 	if (code != EXIT_OK)
 		return code;
 	r = probe_start(&record.client);
 	if (r < 0)
 		return cli_error(-r, NULL, "cannot start the client");
-	code = relocate_round_trip(&run) ? report(&record) : EXIT_REFUSED;
+	code = relocate_round_trip(&relocation) ? write_report(&record) : EXIT_REFUSED;
 	probe_stop(&record.client);
 	return code;
 }

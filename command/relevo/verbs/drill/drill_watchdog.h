@@ -5,10 +5,10 @@
 
 #include "relocate/relocate.h"
 
-/* Stops sbd on an empty node, so that only the watchdog device can reset it. */
+/* Stops sbd on a drained node, so that only the watchdog device can reset it. */
 extern const struct relocation_fault drill_stall;
 
-/* Cuts a node off and makes its fence devices unreachable, as the loss of its site would. */
+/* Isolates a node and makes its fence devices unreachable, as the loss of its site would. */
 extern const struct relocation_fault drill_blackout;
 
 #endif

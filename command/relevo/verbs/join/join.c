@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * join: makes a cluster of this host and another one, adds one, or takes one in again that died and
- * is empty. All of it can be typed twice: what was cut off goes on.
+ * relevo join: creates a cluster of this host and another, adds a host, or replaces a dead host by
+ * a newly installed one. Each step can be repeated, so the same command resumes an interrupted run.
  */
 #include <errno.h>
 #include <libxml/tree.h>
@@ -120,8 +120,8 @@ static const struct param rows[] = {
 	{ .more = common_options },
 };
 
-/* True if the cluster here has resources, or nobody can tell: it is never made anew. */
-static bool has_services(void)
+/* True if the local CIB has resources, or cannot be read. Such a cluster is never created again. */
+static bool has_resources(void)
 {
 	size_t size;
 	auto_free char *cib = file_text(JOIN_CIB, CIB_MAX, &size);
@@ -129,26 +129,30 @@ static bool has_services(void)
 	return cib ? strstr(cib, "<primitive ") != NULL : errno != ENOENT;
 }
 
-/* This host's name and the ring that it has: NULL conf for none but that of the distribution. */
-static void read_own(struct join *join, const struct deadline *deadline)
+/* Reads this host's name and corosync.conf. The distribution's default file is no cluster. */
+static void read_local_conf(struct join *join, const struct deadline *deadline)
 {
 	struct corosync_node hosts[PLAN_HOSTS];
 	struct prefix prefix;
 	struct utsname host;
 	int count;
 
-	join->old = corosync_conf_load();
-	if (!join->old)
-		join->old = strdup("");
-	if (strncmp(join->old, JOIN_FRESH, strlen(JOIN_FRESH)) == 0 && has_services())
-		memmove(join->old, join->old + strlen(JOIN_FRESH),
-			strlen(join->old + strlen(JOIN_FRESH)) + 1); /* it was finished by hand */
-	count = corosync_conf_hosts(join->old, hosts, PLAN_HOSTS);
-	join->is_resumed = strncmp(join->old, JOIN_ADDED, strlen(JOIN_ADDED) - 1) == 0;
-	join->is_fresh =
-		strncmp(join->old, JOIN_FRESH, strlen(JOIN_FRESH)) == 0 || count == 0 ||
+	join->old_conf = corosync_conf_load();
+	if (!join->old_conf)
+		join->old_conf = strdup("");
+	if (strncmp(join->old_conf, JOIN_MARKER_NEW, strlen(JOIN_MARKER_NEW)) == 0 &&
+		has_resources())
+		memmove(join->old_conf, join->old_conf + strlen(JOIN_MARKER_NEW),
+			strlen(join->old_conf + strlen(JOIN_MARKER_NEW)) +
+				1); /* finished by hand */
+	count = corosync_conf_hosts(join->old_conf, hosts, PLAN_HOSTS);
+	join->is_resumed =
+		strncmp(join->old_conf, JOIN_MARKER_ADDED, strlen(JOIN_MARKER_ADDED) - 1) == 0;
+	join->is_new_cluster =
+		strncmp(join->old_conf, JOIN_MARKER_NEW, strlen(JOIN_MARKER_NEW)) == 0 ||
+		count == 0 ||
 		(prefix_parse(hosts[0].address[0], &prefix) == 0 && prefix_loopback(&prefix));
-	if (!join->is_fresh) {
+	if (!join->is_new_cluster) {
 		cluster_own_name(join->self, deadline);
 		return;
 	}
@@ -161,59 +165,61 @@ static struct join_host *add_host(struct join *join, const char *name)
 {
 	struct join_host *host = &join->host[join->count++];
 
-	*host = (struct join_host){ .name = name, .in_ring = true, .is_site = true };
+	*host = (struct join_host){ .name = name, .is_node = true, .runs_guests = true };
 	return host;
 }
 
-static bool has_host(const struct corosync_node ring[], int count, const char *name)
+static bool has_host(const struct corosync_node nodes[], int count, const char *name)
 {
 	for (int i = 0; i < count; i++)
-		if (host_name_equal(ring[i].name, name))
+		if (host_name_equal(nodes[i].name, name))
 			return true;
 	return false;
 }
 
-/* The hosts that the ring has; those that this is not about matter only if it changes. */
-static void take_ring(struct join *join)
+/* Adds the existing nodes. Nodes that were not named matter only if the configuration changes. */
+static void add_existing_nodes(struct join *join)
 {
-	struct corosync_node ring[PLAN_HOSTS];
-	int count = join->is_fresh ? 0 : corosync_conf_hosts(join->old, ring, PLAN_HOSTS);
-	bool had_vote = count && corosync_conf_has_qdevice(join->old), grows;
+	struct corosync_node nodes[PLAN_HOSTS];
+	int count =
+		join->is_new_cluster ? 0 : corosync_conf_hosts(join->old_conf, nodes, PLAN_HOSTS);
+	bool had_qdevice = count && corosync_conf_has_qdevice(join->old_conf), grows;
 
-	corosync_nodes_name(ring, count, join->cib);
-	join->has_qnetd = join->by_qnetd || had_vote;
-	grows = join->is_resumed || !has_host(ring, count, join->there->name) ||
-		(join->by_qnetd ? !had_vote
-				: join->vote && !has_host(ring, count, join->vote->name));
+	corosync_nodes_name(nodes, count, join->cib);
+	join->has_qnetd = join->by_qnetd || had_qdevice;
+	grows = join->is_resumed || !has_host(nodes, count, join->joining->name) ||
+		(join->by_qnetd ? !had_qdevice
+				: join->quorum_host &&
+					  !has_host(nodes, count, join->quorum_host->name));
 	for (int i = 0; i < count; i++) {
 		struct join_host *host = join->host, *end = host + join->count;
 
-		while (host < end && !host_name_equal(host->name, ring[i].name))
+		while (host < end && !host_name_equal(host->name, nodes[i].name))
 			host++;
 		if (host == end &&
 			(!(grows || join->watchdog.is_chosen) || join->count == PLAN_HOSTS))
 			continue;
 		if (host == end) {
-			host = add_host(join, arena_printf("%s", ring[i].name));
-			host->is_site =
-				grows; /* for the watchdog alone it gets nothing of a site */
+			host = add_host(join, arena_printf("%s", nodes[i].name));
+			host->runs_guests =
+				grows; /* a change of the watchdog alone sets up nothing for VMs */
 		}
-		host->name = arena_printf("%s", ring[i].name); /* as the cluster spells it */
-		host->ring = ring[i];
-		host->was_known = true;
+		host->name = arena_printf("%s", nodes[i].name); /* as the cluster spells it */
+		host->corosync = nodes[i];
+		host->was_member = true;
 	}
 }
 
-/* True if a call that was cut off was adding this host. */
+/* True if an interrupted run was adding this host. */
 static bool was_added(const struct join *join, const char *name)
 {
-	size_t length = strlen(JOIN_ADDED);
+	size_t length = strlen(JOIN_MARKER_ADDED);
 	auto_free char *names = NULL;
 
-	if (!join->is_resumed || join->is_fresh ||
+	if (!join->is_resumed || join->is_new_cluster ||
 		cib_find_primitive(xmlDocGetRootElement(join->cib), arena_printf("fence-%s", name)))
-		return false; /* it got its fence device last */
-	names = strndup(join->old + length, strcspn(join->old + length, "\n"));
+		return false; /* its fence device is the last step */
+	names = strndup(join->old_conf + length, strcspn(join->old_conf + length, "\n"));
 	return value_has_word(names, name, strlen(name));
 }
 
@@ -227,29 +233,29 @@ static enum exit_code read_cluster(struct join *join, const struct deadline *dea
 	return cli_error(0, "systemctl start corosync pacemaker", "nothing was done: %s", why);
 }
 
-/* Who of them is there, and whether the one that comes may still run as it was. */
-static enum exit_code look_at_hosts(struct join *join)
+/* Finds out which nodes are online, and whether the host to be replaced may still be running. */
+static enum exit_code check_membership(struct join *join)
 {
 	for (int i = 0; i < join->count; i++) {
 		struct join_host *host = &join->host[i];
 		const xmlNode *node = monitor_find_node(join->monitor, host->name);
 		bool online = xml_is(node, "online", "true");
 
-		if (host == join->here && !online)
+		if (host == join->local && !online)
 			return cli_error(0, "type it again when crm_mon -1 shows it online",
 				"nothing was done: the cluster has not come together on '%s' yet",
 				host->name);
-		host->is_new = host->in_ring && !online;
-		if (!host->is_new || !host->was_known || was_added(join, host->name))
+		host->is_new = host->is_node && !online;
+		if (!host->is_new || !host->was_member || was_added(join, host->name))
 			continue;
-		if (host != join->there)
+		if (host != join->joining)
 			return cli_error(0,
 				arena_printf("relevo join %s takes it in again", host->name),
 				"nothing was done: '%s' is off, and part of the cluster",
 				host->name);
-		join->is_dead = true;
-		join->may_run = !node || !xml_is(node, "unclean", "false");
-		if (join->may_run && !join_options.is_off)
+		join->is_replacement = true;
+		join->needs_confirmation = !node || !xml_is(node, "unclean", "false");
+		if (join->needs_confirmation && !join_options.is_off)
 			return cli_error(0,
 				fence_has_watchdog(xmlDocGetRootElement(join->cib), host->name)
 					? "wait until its watchdog has fenced it: relevo status"
@@ -262,39 +268,39 @@ static enum exit_code look_at_hosts(struct join *join)
 	return EXIT_OK;
 }
 
-static void describe(struct join *join)
+static void describe_plan(struct join *join)
 {
-	const struct join_host *there = join->there;
+	const struct join_host *joining = join->joining;
 
-	if (join->is_fresh)
-		printf("These hosts will be a cluster: %s\n", join_names(join, JOIN_RING));
-	else if (join->is_dead)
-		printf("The cluster knows %s, which is off%s. It comes back empty:\n", there->name,
-			join->may_run ? ", as you say" : "");
-	else if (there->is_new)
-		printf("%s comes into the cluster of %s:\n", there->name,
-			join_names(join, JOIN_OLD));
+	if (join->is_new_cluster)
+		printf("These hosts will be a cluster: %s\n", join_names(join, JOIN_NODES));
+	else if (join->is_replacement)
+		printf("The cluster knows %s, which is off%s. It comes back empty:\n",
+			joining->name, join->needs_confirmation ? ", as you say" : "");
+	else if (joining->is_new)
+		printf("%s comes into the cluster of %s:\n", joining->name,
+			join_names(join, JOIN_EXISTING));
 	else
-		printf("%s is in the cluster. What is missing is made:\n", there->name);
+		printf("%s is in the cluster. What is missing is made:\n", joining->name);
 	for (int i = 0; i < join->count; i++) {
 		const struct join_host *host = &join->host[i];
 
-		if (!host->is_new && !(host == join->vote && join->by_qnetd))
+		if (!host->is_new && !(host == join->quorum_host && join->by_qnetd))
 			continue;
-		printf("  %-8s %s%s%s: %s\n", host->name, host->ring.address[0],
-			host->ring.links > 1 ? ", and for the ring's second link " : "",
-			host->ring.links > 1 ? host->ring.address[1] : "",
-			host->is_site   ? "runs guests"
-			: host->in_ring ? "has a vote, and no guest"
-					: "gives the third vote, by qnetd");
+		printf("  %-8s %s%s%s: %s\n", host->name, host->corosync.address[0],
+			host->corosync.links > 1 ? ", and for the ring's second link " : "",
+			host->corosync.links > 1 ? host->corosync.address[1] : "",
+			host->runs_guests ? "runs guests"
+			: host->is_node   ? "has a vote, and no guest"
+					  : "gives the third vote, by qnetd");
 	}
-	if (join->is_fresh || there->is_new)
+	if (join->is_new_cluster || joining->is_new)
 		printf("  %-8s have each other's names in /etc/hosts, and no line for 127.0.1.1\n",
 			"all");
 	join_describe_disks(join);
 	join_describe_fencing(join);
 	join_describe_watchdog(join);
-	if (join->is_fresh && !join->vote)
+	if (join->is_new_cluster && !join->quorum_host)
 		printf("Without a third vote (--vote) %s wins when the two lose sight of each other, and "
 		       "the other one is switched off.\n",
 			join->self);
@@ -302,23 +308,23 @@ static void describe(struct join *join)
 
 static enum exit_code find_hosts(struct join *join)
 {
-	take_ring(join);
-	if (!join->is_fresh)
-		return look_at_hosts(join);
+	add_existing_nodes(join);
+	if (!join->is_new_cluster)
+		return check_membership(join);
 	for (int i = 0; i < join->count; i++)
-		join->host[i].is_new = join->host[i].in_ring;
+		join->host[i].is_new = join->host[i].is_node;
 	return EXIT_OK;
 }
 
-static enum exit_code prepare(struct join *join, const struct deadline *deadline)
+static enum exit_code prepare_join(struct join *join, const struct deadline *deadline)
 {
-	enum exit_code code = join->is_fresh ? EXIT_OK : read_cluster(join, deadline);
+	enum exit_code code = join->is_new_cluster ? EXIT_OK : read_cluster(join, deadline);
 
 	if (code == EXIT_OK)
 		code = find_hosts(join);
 	if (code == EXIT_OK)
 		code = join_choose_watchdog(join);
-	if (code == EXIT_OK && join->watchdog.is_chosen) /* then all nodes are concerned */
+	if (code == EXIT_OK && join->watchdog.is_chosen) /* that concerns all nodes */
 		code = find_hosts(join);
 	if (code == EXIT_OK)
 		code = join_read_hosts(join, deadline);
@@ -331,12 +337,16 @@ static enum exit_code prepare(struct join *join, const struct deadline *deadline
 	return code == EXIT_OK ? join_check_fencing(join) : code;
 }
 
-/* Somebody has seen that it is off. It is asked once more, as guests start elsewhere then. */
-static void plan_confirm(struct join *join)
+/*
+ * The administrator has seen that the host is off. Check once more, because confirming the fencing
+ * starts its VMs elsewhere.
+ */
+static void plan_confirm_fencing(struct join *join)
 {
-	const char *name = join->there->name;
+	const char *name = join->joining->name;
 
-	plan_add_step(&join->plan, name, "relevo_check_not_member %s", join->here->ring.address[0])
+	plan_add_step(
+		&join->plan, name, "relevo_check_not_member %s", join->local->corosync.address[0])
 		->title = arena_printf("%s does not run as it was", name);
 	plan_add_step(&join->plan, join->self, "stonith_admin --confirm %s", name)->no_rollback =
 		true;
@@ -345,8 +355,8 @@ static void plan_confirm(struct join *join)
 static enum exit_code make_plan(struct join *join)
 {
 	join->plan.hosts = join_names(join, JOIN_ALL);
-	if (join->may_run)
-		plan_confirm(join);
+	if (join->needs_confirmation)
+		plan_confirm_fencing(join);
 	join_plan_names(join);
 	join_plan_fencing_files(join);
 	join_plan_services(join);
@@ -354,12 +364,12 @@ static enum exit_code make_plan(struct join *join)
 	join_plan_watchdog_before(join);
 	join_plan_corosync(join);
 	join_plan_fencing(join);
-	/* A drill may cut the power next, and an empty password file would outlast it. */
+	/* A drill may cut the power next, which would leave an empty password file. */
 	plan_add_step(&join->plan, join->plan.hosts, "sync --file-system /etc");
 	return join_plan_watchdog_after(join);
 }
 
-static enum exit_code name_hosts(struct join *join, const char *other)
+static enum exit_code add_named_hosts(struct join *join, const char *other)
 {
 	const char *vote = join_options.vote;
 
@@ -370,12 +380,12 @@ static enum exit_code name_hosts(struct join *join, const char *other)
 			"a host is named by its name alone, without a user");
 	add_host(join, join->self);
 	add_host(join, other);
-	join->here = &join->host[0];
-	join->there = &join->host[1];
+	join->local = &join->host[0];
+	join->joining = &join->host[1];
 	if (vote) {
-		join->vote = add_host(join, vote);
-		join->vote->is_site = false;
-		join->vote->in_ring = !join->by_qnetd;
+		join->quorum_host = add_host(join, vote);
+		join->quorum_host->runs_guests = false;
+		join->quorum_host->is_node = !join->by_qnetd;
 	}
 	if (host_name_equal(other, join->self) || (vote && host_name_equal(vote, other)) ||
 		(vote && host_name_equal(vote, join->self)))
@@ -385,19 +395,19 @@ static enum exit_code name_hosts(struct join *join, const char *other)
 	return EXIT_OK;
 }
 
-/* What would rather run on the host that was replaced stays where it has gone. */
-static void tell_way_home(const struct join *join)
+/* Resources that prefer the replaced host do not fail back by themselves. */
+static void report_failback(const struct join *join)
 {
-	const char *host = join->there->name;
+	const char *host = join->joining->name;
 	char names[NAME_LIST_MAX] = "";
 	bool mirrors = false;
 
-	cib_each_primitive (one, xmlDocGetRootElement(join->cib)) {
-		const char *home = constraints_home(one);
+	cib_each_primitive (primitive, xmlDocGetRootElement(join->cib)) {
+		const char *home = constraints_home(primitive);
 
-		mirrors |= cib_kind(one) == KIND_MIRROR;
-		if (home && host_name_equal(home, host) && !cib_is_agent(one, fence_agents))
-			name_list_add(names, "", xml_get(one, "id"));
+		mirrors |= cib_kind(primitive) == KIND_MIRROR;
+		if (home && host_name_equal(home, host) && !cib_is_agent(primitive, fence_agents))
+			name_list_add(names, "", xml_get(primitive, "id"));
 	}
 	if (mirrors)
 		cli_report("cluster", "mirrors on %s start now, and are then filled", host);
@@ -410,24 +420,28 @@ static void tell_way_home(const struct join *join)
 			names, mirrors ? "waits for the mirrors, and " : "");
 }
 
-/* A device that answers may still fail to switch. That costs least while nothing runs there. */
-static void tell_end(struct join *join)
+/*
+ * A fence device that answers may still fail to cut the power. Suggest testing it now, while the
+ * host runs nothing.
+ */
+static void report_result(struct join *join)
 {
-	const char *name = join->there->name;
+	const char *name = join->joining->name;
 
 	for (int i = 0; i < join->count; i++)
-		if (&join->host[i] == join->there || (join->is_fresh && join->host[i].in_ring))
+		if (&join->host[i] == join->joining ||
+			(join->is_new_cluster && join->host[i].is_node))
 			cli_report("cluster", "%s is in it", join->host[i].name);
 	for (int i = 0; i < join->count; i++) {
 		const struct join_host *host = &join->host[i];
 
-		if (join->is_fresh && host->in_ring)
+		if (join->is_new_cluster && host->is_node)
 			cli_report("cluster",
 				"to try the fencing of '%s', shut down its guests, and type on '%s': relevo drill cut %s --really",
-				host->name, host == join->here ? name : join->self, host->name);
+				host->name, host == join->local ? name : join->self, host->name);
 	}
-	if (join->is_dead)
-		tell_way_home(join);
+	if (join->is_replacement)
+		report_failback(join);
 	if (join->watchdog.is_chosen && join->watchdog.change.wanted)
 		cli_report("cluster",
 			"to try watchdog fencing: relevo drill watchdog %s --really, then relevo drill blackout %s --really",
@@ -435,7 +449,7 @@ static void tell_end(struct join *join)
 	join_warn_of_site_loss(join);
 }
 
-static enum exit_code run(char *const operands[], const struct deadline *deadline)
+static enum exit_code run_join(char *const operands[], const struct deadline *deadline)
 {
 	static struct join join;
 	enum exit_code code;
@@ -443,28 +457,28 @@ static enum exit_code run(char *const operands[], const struct deadline *deadlin
 	if (cluster_from_file())
 		return cli_error(0, "unset CIB_file CIB_shadow",
 			"it needs the running cluster, and pacemaker's tools are set to a file");
-	read_own(&join, deadline);
+	read_local_conf(&join, deadline);
 	join.plan = (struct plan){ .subject = "cluster", .self = join.self };
-	code = name_hosts(&join, operands[0]);
+	code = add_named_hosts(&join, operands[0]);
 	if (code == EXIT_OK)
-		code = prepare(&join, deadline);
+		code = prepare_join(&join, deadline);
 	if (code == EXIT_OK)
 		code = make_plan(&join);
 	if (code == EXIT_OK) {
 		if (!plan_options.print)
-			describe(&join);
+			describe_plan(&join);
 		code = plan_execute(&join.plan);
 		if (code == EXIT_OK && !plan_options.print)
-			tell_end(&join);
+			report_result(&join);
 		if (code == EXIT_PROBLEM && join.watchdog.restarts)
 			watchdog_warn_unfinished();
 	}
-	join_forget_fencing();
+	join_remove_typed_passwords();
 	for (int i = 0; i < join.count; i++)
 		free(join.host[i].reply);
 	xmlFreeDoc(join.cib);
 	xmlFreeDoc(join.monitor);
-	free(join.old);
+	free(join.old_conf);
 	free(join.conf);
 	return code;
 }
@@ -477,5 +491,5 @@ const struct subcommand join_subcommand = {
 	.summary = "Make a cluster with another host, or replace one that died",
 	.text = "Type it on the first host, or on one that lives. Root there must be able to log in to the others by ssh, and all have the packages. It makes the ring and the third vote, sets pacemaker's options, gives libvirt certificates for live migrations, and tries each fence device. With --watchdog it adds watchdog fencing, also to a running cluster: resources keep running while Pacemaker restarts. A host that the cluster knows, which is off and comes back empty, gets all from the one that lives; its mirrors are filled while the guests run. So are those of a host in the cluster whose disks are new, and those that have lost a half by relevo leave. A ring that crm or pcs has made is only extended. Before that it says what will be, and asks. After an interruption the same command goes on.",
 	.options = rows,
-	.run = run,
+	.run = run_join,
 };

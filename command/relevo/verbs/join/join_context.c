@@ -15,9 +15,9 @@ bool join_needs_sbd(const struct join *join, const struct join_host *host)
 	const xmlNode *cib = join->cib ? xmlDocGetRootElement(join->cib) : NULL, *device = NULL;
 
 	if (join->watchdog.is_chosen)
-		return join->watchdog.change.wanted && host->in_ring;
-	if (!host->in_ring || !host->is_new || !cib)
-		return join_options.disk && host->is_site;
+		return join->watchdog.change.wanted && host->is_node;
+	if (!host->is_node || !host->is_new || !cib)
+		return join_options.disk && host->runs_guests;
 	while ((device = fence_device_next(cib, device)))
 		if (cib_is_agent(device, pill_agents) && fence_device_is_for(device, host->name))
 			return true;
@@ -30,13 +30,13 @@ const char *join_names(struct join *join, enum join_set set)
 
 	for (int i = 0; i < join->count; i++) {
 		const struct join_host *host = &join->host[i];
-		bool in = set == JOIN_ALL      ? true
-			  : set == JOIN_RING   ? host->in_ring
-			  : set == JOIN_OTHERS ? host->in_ring && host != join->here
-			  : set == JOIN_NEW    ? host->in_ring && host->is_new
-			  : set == JOIN_OLD    ? host->in_ring && !host->is_new
-			  : set == JOIN_SITES  ? host->is_site
-					       : join_needs_sbd(join, host);
+		bool in = set == JOIN_ALL        ? true
+			  : set == JOIN_NODES    ? host->is_node
+			  : set == JOIN_OTHERS   ? host->is_node && host != join->local
+			  : set == JOIN_NEW      ? host->is_node && host->is_new
+			  : set == JOIN_EXISTING ? host->is_node && !host->is_new
+			  : set == JOIN_SITES    ? host->runs_guests
+						 : join_needs_sbd(join, host);
 
 		if (in)
 			names = arena_printf("%s%s%s", names, *names ? " " : "", host->name);

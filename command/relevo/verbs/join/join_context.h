@@ -13,19 +13,18 @@
 #include "remote/watchdog_plan.h"
 
 /*
- * corosync.conf begins with one of these lines until all of its hosts are in the ring: a new one,
- * or one that hosts are added to, whose names follow.
+ * corosync.conf begins with one of these markers until all of its nodes are members. The first
+ * marks a new cluster. The second is followed by the names of the hosts that are being added.
  */
-#define JOIN_FRESH "# unfinished: relevo join\n"
-#define JOIN_ADDED "# unfinished: relevo join "
+#define JOIN_MARKER_NEW   "# unfinished: relevo join\n"
+#define JOIN_MARKER_ADDED "# unfinished: relevo join "
 
 /* The new corosync.conf until the join has finished. */
 #define JOIN_CONF COROSYNC_CONF ".new"
 
-/* The configuration of a cluster that runs or ran here, as pacemaker keeps it. */
+/* Pacemaker's CIB on disk, if a cluster runs or has run on the host. */
 #define JOIN_CIB "/var/lib/pacemaker/cib/cib.xml"
 
-/* The options, as they are typed. */
 struct join_options {
 	const char *vote, *overwrite;
 	const char *bmc, *bmc_user, *bmc_password, *fence, *disk;
@@ -35,15 +34,16 @@ struct join_options {
 extern struct join_options join_options;
 
 struct join_host {
-	const char *name; /* in the cluster, and by which ssh finds it */
-	char *reply;      /* what it says of itself, in parts; for reply_part() */
+	const char *name; /* the node name, by which ssh finds the host */
+	char *reply;      /* the reply to relevo_join_facts */
 	char uname[256], canonical[256];
-	char reached[256], from[256]; /* the addresses of both ends of ssh's connection */
-	struct corosync_node ring;    /* its addresses */
-	bool in_ring;                 /* it is, or will be, a node of the cluster */
-	bool is_new;                  /* it is not in the ring yet, or died and comes back empty */
-	bool is_site;                 /* it runs guests */
-	bool was_known;               /* the ring had it before */
+	/* The host's own address in the ssh connection, and the address from which we connected. */
+	char ssh_address[256], ssh_source[256];
+	struct corosync_node corosync; /* its entry in corosync.conf */
+	bool is_node;                  /* it is, or will be, a node of the cluster */
+	bool is_new;                   /* it is not a member yet, or replaces a dead host */
+	bool runs_guests;
+	bool was_member; /* the old corosync.conf lists it */
 };
 
 struct join_watchdog {
@@ -58,24 +58,26 @@ struct join {
 	struct join_host host[PLAN_HOSTS];
 	int count;
 	char self[CLUSTER_NAME_MAX];
-	struct join_host *here, *there, *vote; /* this one, the one that comes, and c or NULL */
-	bool by_qnetd;                         /* c is in no cluster */
-	bool has_qnetd;                        /* the ring has such a vote already, or will */
-	bool is_fresh;                         /* there is no ring yet */
-	bool is_resumed;                       /* or one that an earlier call has begun */
-	bool is_dead;                          /* the cluster knows the one that comes */
-	bool may_run;                          /* and somebody says that it is off */
-	bool lacks_files;                      /* it has not those of the mirrors and guests */
-	char *old, *conf;                      /* corosync.conf here, and as it will be */
-	bool changes;                          /* that is another one */
-	xmlDoc *cib, *monitor;                 /* NULL if it is fresh */
+	/* This host, the host that joins, and the host of --vote or NULL. */
+	struct join_host *local, *joining, *quorum_host;
+	bool by_qnetd;       /* the host of --vote runs qnetd, and is no node */
+	bool has_qnetd;      /* the cluster has a quorum device, or will have one */
+	bool is_new_cluster; /* there is no cluster yet */
+	bool is_resumed;     /* an interrupted run has begun the change */
+	bool is_replacement; /* the cluster already knows the joining host */
+	/* The old host was not fenced: only --is-off says that it is off. */
+	bool needs_confirmation;
+	bool lacks_files;      /* the joining host lacks the files of DRBD and the VMs */
+	char *old_conf, *conf; /* this host's corosync.conf, and the new one */
+	bool changes_votes;    /* the new one adds a node or a quorum device */
+	xmlDoc *cib, *monitor; /* NULL for a new cluster */
 	struct join_watchdog watchdog;
 	struct plan plan;
 };
 
-enum join_set { JOIN_RING, JOIN_OTHERS, JOIN_NEW, JOIN_OLD, JOIN_SITES, JOIN_SBD, JOIN_ALL };
+enum join_set { JOIN_NODES, JOIN_OTHERS, JOIN_NEW, JOIN_EXISTING, JOIN_SITES, JOIN_SBD, JOIN_ALL };
 
-/* The names of some hosts, "a b", or "" for none. */
+/* The names of a set of hosts, such as "a b", or "". */
 const char *join_names(struct join *join, enum join_set set);
 
 /* True if this command sets up sbd on the host. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * join_ring: corosync and pacemaker on all hosts. A new ring is what the examples have; one that
- * was made otherwise is only extended.
+ * join_corosync: configures and starts Corosync and Pacemaker on all hosts. A new cluster gets the
+ * settings of the examples. An existing cluster is only extended.
  */
 #include "verbs/join/join_corosync.h"
 
@@ -27,10 +27,12 @@
 #include "verbs/join/join_context.h"
 #include "verbs/join/join_watchdog.h"
 
-#define NUMBERS 256 /* of hosts in the ring, among which one is looked for */
+#define NODE_ID_MAX 256 /* the highest node ID that is considered */
 
-/* An option that nobody has set. "none" is what the distribution's file says of encryption. */
-static char *set_option(char *text, const char *key, const char *value)
+/*
+ * Sets an option unless it is set. "none" and "debian" are the defaults in the distribution's file.
+ */
+static char *set_default(char *text, const char *key, const char *value)
 {
 	char old[256];
 
@@ -40,7 +42,7 @@ static char *set_option(char *text, const char *key, const char *value)
 	return corosync_conf_set(text, key, value);
 }
 
-static char *write_fresh(const char *old)
+static char *write_new_conf(const char *old)
 {
 	static const char *const options[][2] = { { "totem.version", "2" },
 		{ "totem.cluster_name", "sites" }, { "totem.transport", "knet" },
@@ -50,19 +52,19 @@ static char *write_fresh(const char *old)
 	char *text = corosync_conf_cut(strdup(old), "nodelist.node");
 
 	for (size_t i = 0; i < ARRAY_SIZE(options); i++)
-		text = set_option(text, options[i][0], options[i][1]);
+		text = set_default(text, options[i][0], options[i][1]);
 	return text;
 }
 
 /*
- * How well a number suits a host: 1 if it had that, -1 if another one has or had it, else 0.
- * Pacemaker's controller may remember both of a host that has left, also after crm_node
- * --remove, and never lets in one that has only the name or the number of that.
+ * Rates a node ID for a host: 1 if the host had it, -1 if another host has or had it, else 0.
+ * Pacemaker's controller may remember the name and the ID of a removed node, even after crm_node
+ * --remove, and then never admits a node that matches only one of them.
  */
-static int weigh_number(const struct join *join, const char *conf, const char *name, int number)
+static int rate_node_id(const struct join *join, const char *conf, const char *name, int number)
 {
 	struct corosync_node hosts[PLAN_HOSTS];
-	int count = corosync_conf_hosts(conf, hosts, PLAN_HOSTS), weight = 0, id;
+	int count = corosync_conf_hosts(conf, hosts, PLAN_HOSTS), rating = 0, id;
 	char known[256];
 
 	for (int i = 0; i < count; i++)
@@ -73,33 +75,33 @@ static int weigh_number(const struct join *join, const char *conf, const char *n
 		const char *at = reply_part(join->host[i].reply, "numbers", &size),
 			   *end = at + size;
 
-		if (!join->host[i].in_ring || join->host[i].is_new)
+		if (!join->host[i].is_node || join->host[i].is_new)
 			continue;
 		for (; at < end; at += strcspn(at, "\n") + 1)
-			if (sscanf(at, "%d %255s", &id, known) == 2 && id == number && weight >= 0)
-				weight = host_name_equal(known, name) ? 1 : -1;
+			if (sscanf(at, "%d %255s", &id, known) == 2 && id == number && rating >= 0)
+				rating = host_name_equal(known, name) ? 1 : -1;
 	}
-	return weight;
+	return rating;
 }
 
-/* The number that the host had, or the least one that nobody has. */
-static int find_number(const struct join *join, const char *conf, const char *name)
+/* The node ID that the host had before, or else the lowest unused one. */
+static int choose_node_id(const struct join *join, const char *conf, const char *name)
 {
 	int found = 0;
 
-	for (int number = NUMBERS; number > 0; number--) {
-		int weight = weigh_number(join, conf, name, number);
+	for (int number = NODE_ID_MAX; number > 0; number--) {
+		int rating = rate_node_id(join, conf, name, number);
 
-		if (weight > 0)
+		if (rating > 0)
 			return number;
-		if (weight == 0)
+		if (rating == 0)
 			found = number;
 	}
 	return found;
 }
 
-/* True if corosync would refuse a third vote by qnetd, at its next start; it has been told. */
-static bool forbids_vote(const char *text)
+/* True if Corosync would refuse a quorum device at its next start. Reports the reason. */
+static bool forbids_qdevice(const char *text)
 {
 	static const char *const options[] = { "last_man_standing", "auto_tie_breaker",
 		"allow_downscale" };
@@ -116,7 +118,7 @@ static bool forbids_vote(const char *text)
 	return false;
 }
 
-static char *add_vote(char *text, const char *address)
+static char *add_qdevice(char *text, const char *address)
 {
 	text = corosync_conf_cut(text, "quorum.device");
 	text = corosync_conf_set(text, "quorum.device.model", "net");
@@ -128,67 +130,69 @@ static char *add_vote(char *text, const char *address)
 
 enum exit_code join_write_corosync_conf(struct join *join)
 {
-	const char *old = join->old, *added = "";
+	const char *old = join->old_conf, *added = "";
 	char *text, *marked;
 	char value[256];
 
-	if (join->is_resumed) { /* the hosts that an earlier call has added */
-		if (!join->is_fresh)
-			added = arena_printf("%.*s", (int)(strcspn(old, "\n") - strlen(JOIN_ADDED)),
-				old + strlen(JOIN_ADDED));
+	if (join->is_resumed) { /* keep the hosts that an earlier run has added */
+		if (!join->is_new_cluster)
+			added = arena_printf("%.*s",
+				(int)(strcspn(old, "\n") - strlen(JOIN_MARKER_ADDED)),
+				old + strlen(JOIN_MARKER_ADDED));
 		old += strcspn(old, "\n") + 1;
 	}
-	text = join->is_fresh ? write_fresh(old) : strdup(old);
+	text = join->is_new_cluster ? write_new_conf(old) : strdup(old);
 	for (int i = 0; i < join->count; i++) {
 		struct join_host *host = &join->host[i];
 
-		if (!host->in_ring || host->was_known)
+		if (!host->is_node || host->was_member)
 			continue;
-		if (!*host->ring.address[0])
+		if (!*host->corosync.address[0])
 			return free(text), cli_error(0, "give it one in /etc/hosts",
 						   "'%s' has no address for the ring", host->name);
-		snprintf(host->ring.name, sizeof(host->ring.name), "%s", host->name);
-		host->ring.number = find_number(join, text, host->name);
-		text = corosync_conf_add(text, &host->ring);
+		snprintf(host->corosync.name, sizeof(host->corosync.name), "%s", host->name);
+		host->corosync.number = choose_node_id(join, text, host->name);
+		text = corosync_conf_add(text, &host->corosync);
 		added = arena_printf("%s%s%s", added, *added ? " " : "", host->name);
-		join->changes = true;
+		join->changes_votes = true;
 	}
 	if (join->by_qnetd && (!corosync_conf_get(text, "quorum.device.net.host", value) ||
-				      strcmp(value, join->vote->ring.address[0]) != 0)) {
-		if (forbids_vote(text))
+				      strcmp(value, join->quorum_host->corosync.address[0]) != 0)) {
+		if (forbids_qdevice(text))
 			return free(text), EXIT_REFUSED;
-		text = add_vote(text, join->vote->ring.address[0]);
+		text = add_qdevice(text, join->quorum_host->corosync.address[0]);
 		added = *added ? added : "--vote";
-		join->changes = true;
+		join->changes_votes = true;
 	}
-	if (join->changes && join->is_dead) /* the one that lives would lose its quorum */
+	if (join->changes_votes && join->is_replacement) /* the survivor would lose quorum */
 		return free(text), cli_error(0,
 					   arena_printf("first relevo join %s, then with --vote",
-						   join->there->name),
+						   join->joining->name),
 					   "nothing was done: one vote comes at a time");
-	text = join_fit_corosync(join, text);
-	if (join->changes || join->watchdog.changes_corosync)
+	text = join_adjust_corosync_conf(join, text);
+	if (join->changes_votes || join->watchdog.changes_corosync)
 		text = corosync_conf_finish(text);
 	if (asprintf(&marked, "%s%s%s%s",
-		    join->is_fresh ? JOIN_FRESH
-		    : *added       ? JOIN_ADDED
-				   : "",
-		    join->is_fresh ? "" : added, join->is_fresh || !*added ? "" : "\n", text) < 0)
+		    join->is_new_cluster ? JOIN_MARKER_NEW
+		    : *added             ? JOIN_MARKER_ADDED
+					 : "",
+		    join->is_new_cluster ? "" : added, join->is_new_cluster || !*added ? "" : "\n",
+		    text) < 0)
 		abort();
 	free(text);
 	join->conf = marked;
 	return EXIT_OK;
 }
 
-/* "192.0.2.2 b.example.org b": all names of a host, as it has them itself. */
-static const char *hosts_line(const struct join_host *host)
+/* A line for /etc/hosts with all names of a host, such as "192.0.2.2 b.example.org b". */
+static const char *format_hosts_line(const struct join_host *host)
 {
 	const char *names[] = { host->canonical, host->uname, host->name };
-	const char *line = host->ring.address[0];
+	const char *line = host->corosync.address[0];
 	struct prefix prefix;
 
-	if (prefix_parse(line, &prefix) < 0) /* pcs has names in the ring */
-		line = host->reached;
+	if (prefix_parse(line, &prefix) < 0) /* pcs writes names instead of addresses */
+		line = host->ssh_address;
 	if (!*line)
 		return "";
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
@@ -201,7 +205,7 @@ static const char *hosts_line(const struct join_host *host)
 /* A live migration finds a host by the name that the host gives itself, so all must agree on it. */
 void join_plan_names(struct join *join)
 {
-	const char *asked = join_names(join, JOIN_ALL);
+	const char *queried = join_names(join, JOIN_ALL);
 	struct corosync_node nodes[PLAN_HOSTS];
 	int count = corosync_conf_hosts(join->conf, nodes, PLAN_HOSTS);
 	struct words lines = { 0 };
@@ -209,18 +213,18 @@ void join_plan_names(struct join *join)
 	struct prefix prefix;
 
 	for (int i = 0; i < join->count; i++) {
-		const char *line = hosts_line(&join->host[i]);
+		const char *line = format_hosts_line(&join->host[i]);
 
 		if (strchr(line, ' '))
 			words_add(&lines, line);
 	}
 	for (int i = 0; i < count; i++) /* the nodes that were not queried */
 		if (*nodes[i].name && prefix_parse(nodes[i].address[0], &prefix) == 0 &&
-			!value_has_word(asked, nodes[i].name, strlen(nodes[i].name)))
+			!value_has_word(queried, nodes[i].name, strlen(nodes[i].name)))
 			words_add(
 				&lines, arena_printf("%s %s", nodes[i].address[0], nodes[i].name));
 	step = plan_add_step(
-		&join->plan, join_names(join, JOIN_RING), "relevo_add_host_names %p", &lines);
+		&join->plan, join_names(join, JOIN_NODES), "relevo_add_host_names %p", &lines);
 	shell_add(&step->run, "relevo_enable_ntp");
 	step->no_rollback = true;
 }
@@ -229,7 +233,7 @@ void join_plan_names(struct join *join)
 static void plan_certificates(struct join *join)
 {
 	struct plan_step *step =
-		plan_add_step(&join->plan, join->vote->name, "relevo_qnetd_set_up");
+		plan_add_step(&join->plan, join->quorum_host->name, "relevo_qnetd_set_up");
 	struct commands sign;
 	char cluster[256];
 
@@ -239,24 +243,24 @@ static void plan_certificates(struct join *join)
 		"corosync-qnetd-certutil -s -c /etc/corosync/qnetd/nssdb/qdevice-net-node.crq -n %s",
 		cluster);
 	step = plan_add_step(&join->plan, join->self, "relevo_qdevice_get_certificate %s %s %s",
-		join->vote->name, cluster, sign.text);
+		join->quorum_host->name, cluster, sign.text);
 	step->title = "qnetd knows the cluster by a certificate";
-	step->done =
-		shell_command("relevo_qdevice_has_certificate %s", join->vote->ring.address[0]);
+	step->done = shell_command(
+		"relevo_qdevice_has_certificate %s", join->quorum_host->corosync.address[0]);
 }
 
 static void plan_start(struct join *join, const char *hosts)
 {
-	struct plan_step *step = plan_add_step(
-		&join->plan, hosts, "relevo_start_cluster %s", join->is_fresh ? "new" : "existing");
+	struct plan_step *step = plan_add_step(&join->plan, hosts, "relevo_start_cluster %s",
+		join->is_new_cluster ? "new" : "existing");
 
 	step->title = "corosync and pacemaker start";
 	step->done = shell_command("relevo_runs_new_conf");
 }
 
-static void plan_wait(struct join *join)
+static void plan_await_online(struct join *join)
 {
-	const struct words *nodes = words_split(join_names(join, JOIN_RING));
+	const struct words *nodes = words_split(join_names(join, JOIN_NODES));
 
 	plan_add_step(&join->plan, join->self, "relevo_await_online %p", nodes)->title =
 		"the hosts see each other";
@@ -270,7 +274,7 @@ static void plan_cluster_options(struct join *join)
 
 	shell_add(&commands, "relevo_set_default crm_config start-failure-is-fatal false");
 	shell_add(&commands, "relevo_set_default crm_config transition-delay 50ms");
-	if (join->is_fresh) {
+	if (join->is_new_cluster) {
 		shell_add(&commands, "relevo_set_default rsc_defaults resource-stickiness 200");
 		shell_add(&commands, "relevo_set_default rsc_defaults migration-threshold 3");
 		shell_add(&commands, "relevo_set_default rsc_defaults failure-timeout 180s");
@@ -284,7 +288,7 @@ static void plan_qdevice(struct join *join, const char *hosts)
 		plan_add_step(&join->plan, hosts, "systemctl enable --quiet corosync-qdevice");
 
 	shell_add(&step->run, "systemctl %s corosync-qdevice",
-		join->by_qnetd && join->changes ? "restart" : "start");
+		join->by_qnetd && join->changes_votes ? "restart" : "start");
 }
 
 /* Clears the marker, or replacing a node would resume this join. */
@@ -297,58 +301,59 @@ static void plan_finish(struct join *join, const char *hosts)
 }
 
 /*
- * A cluster that gets more votes than it has left over has no quorum until they are there: its
- * services run on meanwhile.
+ * When the expected votes grow, the cluster may lack quorum until the new nodes arrive. Its
+ * resources keep running meanwhile with no-quorum-policy=freeze.
  */
-static void plan_policy(struct join *join, bool begins)
+static void plan_quorum_policy(struct join *join, bool freeze)
 {
 	const char *old = cib_property(xmlDocGetRootElement(join->cib), "no-quorum-policy");
-	bool is_left = join->is_resumed && strcmp(old, "freeze") == 0;
-	const char *policy = !*old || strcmp(old, "ignore") == 0 || is_left ? "stop" : old;
+	bool is_leftover = join->is_resumed && strcmp(old, "freeze") == 0;
+	const char *policy = !*old || strcmp(old, "ignore") == 0 || is_leftover ? "stop" : old;
 
 	plan_add_step(&join->plan, join->self, "crm_attribute --name no-quorum-policy --update %s",
-		begins ? "freeze" : policy);
+		freeze ? "freeze" : policy);
 }
 
 void join_plan_corosync(struct join *join)
 {
 	struct plan *plan = &join->plan;
-	const char *new = join_names(join, JOIN_NEW), *old = join_names(join, JOIN_OLD);
-	const char *ring = join_names(join, JOIN_RING);
+	const char *new_nodes = join_names(join, JOIN_NEW),
+		   *old_nodes = join_names(join, JOIN_EXISTING);
+	const char *nodes = join_names(join, JOIN_NODES);
 	bool in_maintenance = join->watchdog.restarts; /* then nothing stops without quorum */
-	bool grows = (join->changes || join->is_resumed || in_maintenance) && *old;
-	bool is_few = grows && *new && !in_maintenance; /* it may have no quorum until they come */
+	bool grows = (join->changes_votes || join->is_resumed || in_maintenance) && *old_nodes;
+	bool may_lose_quorum = grows && *new_nodes && !in_maintenance;
 
-	if (join->is_fresh)
+	if (join->is_new_cluster)
 		plan_add_step(plan, join->self, "corosync-keygen")->done =
 			shell_command("test -s /etc/corosync/authkey");
 	if (join->by_qnetd)
 		plan_certificates(join);
-	if (*new || grows)
-		plan_add_step(plan, ring, "relevo_write_file " JOIN_CONF)->input = join->conf;
+	if (*new_nodes || grows)
+		plan_add_step(plan, nodes, "relevo_write_file " JOIN_CONF)->input = join->conf;
 	for (int i = 0; i < join->count; i++)
-		if ((join->host[i].is_new || join->by_qnetd) && join->host[i].in_ring &&
-			&join->host[i] != join->here)
+		if ((join->host[i].is_new || join->by_qnetd) && join->host[i].is_node &&
+			&join->host[i] != join->local)
 			plan_add_step(plan, join->self,
 				"relevo_copy_existing %s /etc/corosync /etc/corosync/authkey /etc/corosync/qdevice /etc/corosync/uidgid.d",
 				join->host[i].name);
-	if (is_few)
-		plan_policy(join, true);
+	if (may_lose_quorum)
+		plan_quorum_policy(join, true);
 	if (grows) {
-		plan_add_step(plan, old, "relevo_install_corosync_conf");
+		plan_add_step(plan, old_nodes, "relevo_install_corosync_conf");
 		plan_add_step(plan, join->self, "corosync-cfgtool -R")->title =
-			join->changes || join->is_resumed ? "the ring learns of its new hosts"
-							  : NULL;
+			join->changes_votes || join->is_resumed ? "the ring learns of its new hosts"
+								: NULL;
 	}
-	if (*new)
-		plan_start(join, new);
+	if (*new_nodes)
+		plan_start(join, new_nodes);
 	if (join->has_qnetd)
-		plan_qdevice(join, ring);
-	plan_wait(join);
+		plan_qdevice(join, nodes);
+	plan_await_online(join);
 	if (*join_names(join, JOIN_SBD) && !in_maintenance)
 		plan_add_step(plan, join_names(join, JOIN_SBD), "relevo_check_sbd");
-	if (is_few || (join->is_resumed && !in_maintenance))
-		plan_policy(join, false);
+	if (may_lose_quorum || (join->is_resumed && !in_maintenance))
+		plan_quorum_policy(join, false);
 	plan_cluster_options(join);
 	plan_finish(join, join_names(join, JOIN_OTHERS));
 	plan_finish(join, join->self);

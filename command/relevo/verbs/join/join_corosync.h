@@ -6,10 +6,10 @@
 #include "cli/message.h"
 #include "verbs/join/join_context.h"
 
-/* Writes the new corosync.conf. */
+/* Builds the new corosync.conf. */
 enum exit_code join_write_corosync_conf(struct join *join);
 
-/* Adds what makes names and addresses one on all hosts, and what makes or extends the ring. */
+/* Plan the entries in /etc/hosts, and the steps that create or extend the Corosync cluster. */
 void join_plan_names(struct join *join);
 void join_plan_corosync(struct join *join);
 

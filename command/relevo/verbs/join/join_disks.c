@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * join_disks: the disks below the mirrors of a host that comes back empty, has lost its disks, or
- * takes the place of one that has left. They get the size that they have on the host that lives,
- * whose data then fills them.
+ * join_disks: creates the backing disks of a host that was reinstalled, has lost its disks, or
+ * replaces a removed host. They get the sizes that they have on the surviving host, which is the
+ * sync source.
  */
 #include "verbs/join/join_disks.h"
 
@@ -33,195 +33,201 @@
 #include "verbs/join/join_context.h"
 #include "verbs/join/join_hosts.h"
 
-#define DISKS  128
-#define GROUPS 64
+#define DISKS_MAX  128
+#define GROUPS_MAX 64
 
-/* Names those that a call which was cut off had begun to fill. */
-#define BEGUN "/etc/relevo/joining"
+/* Lists the disks that an interrupted run has begun to overwrite. */
+#define CLAIMED_DISKS "/etc/relevo/joining"
 
-struct lost_disk {
-	char resource[DRBD_NAME_MAX], path[256], model[256]; /* there, and on this host */
-	long long size, old; /* here, and what is there; 0: nothing */
-	char holds[64];      /* what is on it, or "" */
-	bool is_volume;      /* LVM makes it */
-	bool is_vacant;      /* its half is nobody's so far */
+struct backing_disk {
+	/* `path` is on the joining host, and `local_path` is the same disk on this host. */
+	char resource[DRBD_NAME_MAX], path[256], local_path[256];
+	long long size, present_size; /* bytes here, and on the joining host; 0: it is missing */
+	char content[64];             /* the type of its present content, or "" */
+	bool is_volume;               /* it is created with lvcreate */
+	bool is_vacant;               /* its replica belongs to no host yet */
 };
 
 static struct {
-	struct lost_disk disk[DISKS];
+	struct backing_disk disk[DISKS_MAX];
 	int count;
-	struct host_facts facts[2]; /* here, there */
+	struct host_facts facts[2]; /* of this host and the joining host */
 
-	/* Names of mirrors, with a blank before each. */
-	const char *shared;   /* of both hosts, now or afterwards */
-	const char *attached; /* have a disk there */
-	const char *stale;    /* are not good here */
+	/* Lists of DRBD resources, with a space before each name. */
+	const char *shared;   /* on both hosts, now or after the join */
+	const char *attached; /* with a disk on the joining host */
+	const char *stale;    /* not UpToDate on this host */
 
-	struct commands given; /* give it the vacant replicas */
-	const char *kept;      /* a disk there that holds something, and is not in use; or NULL */
-} lost = { .shared = "", .attached = "", .stale = "" };
+	struct commands assign_vacant; /* give the vacant replicas to the joining host */
+	const char *kept_disk; /* an unused disk of the joining host that has data, or NULL */
+} storage = { .shared = "", .attached = "", .stale = "" };
 
-static bool is_in(const char *names, const char *name)
+static bool has_name(const char *names, const char *name)
 {
 	return value_has_word(names, name, strlen(name));
 }
 
 /* The name must be exact, because drbdadm compares it with the host's uname. */
-static const xmlNode *side_of(const xmlNode *resource, const char *name)
+static const xmlNode *find_host_section(const xmlNode *resource, const char *name)
 {
-	const xmlNode *side = xml_child(resource, "host");
+	const xmlNode *section = xml_child(resource, "host");
 
-	while (side && !xml_is(side, "name", name))
-		side = xml_next(side, "host");
-	return side;
+	while (section && !xml_is(section, "name", name))
+		section = xml_next(section, "host");
+	return section;
 }
 
-/* A disk is there once, also if several mirrors have DRBD's data on it. */
-static void add_disk(const char *resource, const xmlNode *there, const xmlNode *here)
+/* Lists each disk once, even if several resources keep their metadata on it. */
+static void add_disk(const char *resource, const xmlNode *remote, const xmlNode *local)
 {
-	struct lost_disk *disk = &lost.disk[lost.count];
+	struct backing_disk *disk = &storage.disk[storage.count];
 
-	xml_copy_text(disk->path, sizeof(disk->path), there);
-	xml_copy_text(disk->model, sizeof(disk->model), here);
+	xml_copy_text(disk->path, sizeof(disk->path), remote);
+	xml_copy_text(disk->local_path, sizeof(disk->local_path), local);
 	snprintf(disk->resource, sizeof(disk->resource), "%s", resource);
-	disk->is_vacant = there && xml_is(there->parent->parent, "name", DRBD_VACANT_HOST);
-	if (*disk->path != '/' || lost.count == DISKS - 1)
+	disk->is_vacant = remote && xml_is(remote->parent->parent, "name", DRBD_VACANT_HOST);
+	if (*disk->path != '/' || storage.count == DISKS_MAX - 1)
 		return;
-	for (int i = 0; i < lost.count; i++)
-		if (volume_same(lost.disk[i].path, disk->path))
+	for (int i = 0; i < storage.count; i++)
+		if (volume_same(storage.disk[i].path, disk->path))
 			return;
-	lost.count++;
+	storage.count++;
 }
 
-/* A mirror's address may be that of a link of its own, which somebody has set up. */
+/* The resource may use a dedicated replication link, which the administrator has to set up. */
 static enum exit_code check_address(const struct join *join, const xmlNode *resource)
 {
 	char address[256];
 
 	xml_copy_text(address, sizeof(address),
-		xml_child(side_of(resource, join->there->uname), "address"));
-	if (!*address || join_has_address(join->there, address))
+		xml_child(find_host_section(resource, join->joining->uname), "address"));
+	if (!*address || join_has_address(join->joining, address))
 		return EXIT_OK;
 	return cli_error(0, "set up that link there first",
-		"'%s' lacks the address %s, by which its mirrors are reached", join->there->name,
+		"'%s' lacks the address %s, by which its mirrors are reached", join->joining->name,
 		address);
 }
 
 /* True if DRBD's name for a host is that of a node other than the joining one. */
-static bool is_other(const struct join *join, const char *name)
+static bool is_other_node(const struct join *join, const char *name)
 {
 	struct corosync_node nodes[PLAN_HOSTS];
-	int count = corosync_conf_hosts(join->old, nodes, PLAN_HOSTS);
+	int count = corosync_conf_hosts(join->old_conf, nodes, PLAN_HOSTS);
 
-	if (host_name_equal(name, join->here->uname) || strcmp(name, DRBD_VACANT_HOST) == 0)
+	if (host_name_equal(name, join->local->uname) || strcmp(name, DRBD_VACANT_HOST) == 0)
 		return true;
 	for (int i = 0; i < count; i++)
-		if (!host_name_equal(nodes[i].name, join->there->name) &&
+		if (!host_name_equal(nodes[i].name, join->joining->name) &&
 			host_name_matches(nodes[i].name, name))
 			return true;
 	return false;
 }
 
-/* DRBD finds a host's half by the name that it gives to itself, which was typed anew there. */
+/* DRBD finds a host's section by its uname, which may be mistyped after a reinstallation. */
 static enum exit_code check_name(const struct join *join, const xmlNode *config)
 {
 	const char *found = NULL;
 
 	xml_each (resource, config, "resource") {
-		if (side_of(resource, join->there->uname))
+		if (find_host_section(resource, join->joining->uname))
 			return EXIT_OK;
-		xml_each (side, resource, "host")
-			if (!is_other(join, xml_get(side, "name")))
-				found = xml_get(side, "name");
+		xml_each (section, resource, "host")
+			if (!is_other_node(join, xml_get(section, "name")))
+				found = xml_get(section, "name");
 	}
 	if (!found)
 		return EXIT_OK;
 	return cli_error(0,
 		arena_printf("if it was '%s': hostnamectl set-hostname %s, there", found, found),
 		"nothing was done: '%s' calls itself '%s', and no mirror knows that name",
-		join->there->name, join->there->uname);
+		join->joining->name, join->joining->uname);
 }
 
-/* The half that a host has left behind becomes that of the one that comes. */
-static enum exit_code take_vacant(struct join *join, const xmlNode *replica, const xmlNode *here)
+/* Gives the vacant replica of a removed host to the joining host. */
+static enum exit_code assign_vacant_replica(
+	struct join *join, const xmlNode *replica, const xmlNode *local)
 {
-	char own[256], address[256];
+	char local_address[256], address[256];
 
-	xml_copy_text(own, sizeof(own), xml_child(here, "address"));
-	if (!join_find_peer(join, own, address))
+	xml_copy_text(local_address, sizeof(local_address), xml_child(local, "address"));
+	if (!join_find_peer_address(join, local_address, address))
 		return cli_error(0, "set up that link there first",
 			"'%s' has no address in the network of %s, by which mirror '%s' is reached",
-			join->there->name, own, xml_get(replica->parent, "name"));
-	shell_append(&lost.given, drbd_replace_peer(replica, join->there->uname, address, false));
+			join->joining->name, local_address, xml_get(replica->parent, "name"));
+	shell_append(&storage.assign_vacant,
+		drbd_replace_peer(replica, join->joining->uname, address, false));
 	return EXIT_OK;
 }
 
 static enum exit_code find_disks(struct join *join, const xmlNode *resource)
 {
-	const xmlNode *there = side_of(resource, join->there->uname);
-	const xmlNode *own = side_of(resource, join->here->uname), *here = xml_child(own, "volume");
+	const xmlNode *remote = find_host_section(resource, join->joining->uname);
+	const xmlNode *local_section = find_host_section(resource, join->local->uname),
+		      *local = xml_child(local_section, "volume");
 	const char *name = xml_get(resource, "name");
-	enum exit_code code = join->is_dead ? check_address(join, resource) : EXIT_OK;
+	enum exit_code code = join->is_replacement ? check_address(join, resource) : EXIT_OK;
 
-	if (code == EXIT_OK && there && !here && join->is_dead)
+	if (code == EXIT_OK && remote && !local && join->is_replacement)
 		return cli_error(0, "type it on the host that has the other half",
 			"nothing was done: mirror '%s' of '%s' has no half here", name,
-			join->there->name);
-	if (code == EXIT_OK && here && !there && (there = side_of(resource, DRBD_VACANT_HOST)))
-		code = take_vacant(join, there, own);
-	if (code != EXIT_OK || !here || !there)
+			join->joining->name);
+	if (code == EXIT_OK && local && !remote &&
+		(remote = find_host_section(resource, DRBD_VACANT_HOST)))
+		code = assign_vacant_replica(join, remote, local_section);
+	if (code != EXIT_OK || !local || !remote)
 		return code;
-	lost.shared = arena_printf("%s %s", lost.shared, name);
-	xml_each (volume, there, "volume") {
-		while (here && !xml_is(here, "vnr", xml_get(volume, "vnr")))
-			here = xml_next(here, "volume");
-		add_disk(name, xml_child(volume, "disk"), xml_child(here, "disk"));
-		add_disk(name, xml_child(volume, "meta-disk"), xml_child(here, "meta-disk"));
+	storage.shared = arena_printf("%s %s", storage.shared, name);
+	xml_each (volume, remote, "volume") {
+		while (local && !xml_is(local, "vnr", xml_get(volume, "vnr")))
+			local = xml_next(local, "volume");
+		add_disk(name, xml_child(volume, "disk"), xml_child(local, "disk"));
+		add_disk(name, xml_child(volume, "meta-disk"), xml_child(local, "meta-disk"));
 	}
 	return EXIT_OK;
 }
 
-/* What fills the new disks must be whole: else the only good half may be on an old one. */
-static enum exit_code check_state(struct join *join, const char *name)
+/* The sync source must be UpToDate. Otherwise the only current data may be on an old disk. */
+static enum exit_code check_sync_source(struct join *join, const char *name)
 {
-	if (!is_in(lost.stale, name))
+	if (!has_name(storage.stale, name))
 		return EXIT_OK;
 	return cli_error(0,
 		arena_printf(
 			"look at drbdadm dstate %s; only if those are lost: drbdadm primary --force %s",
 			name, name),
 		"nothing was done: mirror '%s' is not UpToDate here, the good data may be on disks of '%s'",
-		name, join->there->name);
+		name, join->joining->name);
 }
 
 /* Asks both hosts for the sizes and states of the disks, and the joining host for their content. */
-static enum exit_code measure(struct join *join)
+static enum exit_code inspect_disks(struct join *join)
 {
-	const struct words *resources = words_split(lost.shared);
-	struct words here = { 0 }, there = { 0 };
-	struct host_call calls[2] = { { .host = join->self }, { .host = join->there->name } };
+	const struct words *resources = words_split(storage.shared);
+	struct words local = { 0 }, remote = { 0 };
+	struct host_call calls[2] = { { .host = join->self }, { .host = join->joining->name } };
 	struct deadline deadline = deadline_in(60000);
 	const char *at[2];
 
-	for (int i = 0; i < lost.count; i++) {
-		words_add(&here, lost.disk[i].model);
-		words_add(&there, lost.disk[i].path);
+	for (int i = 0; i < storage.count; i++) {
+		words_add(&local, storage.disk[i].local_path);
+		words_add(&remote, storage.disk[i].path);
 	}
-	shell_add(&calls[0].commands, "relevo_disk_sizes %p", &here);
+	shell_add(&calls[0].commands, "relevo_disk_sizes %p", &local);
 	shell_add(&calls[0].commands, "relevo_drbd_list_stale %p", resources);
-	shell_add(&calls[1].commands, "relevo_inspect_disks " BEGUN " %p", &there);
+	shell_add(&calls[1].commands, "relevo_inspect_disks " CLAIMED_DISKS " %p", &remote);
 	shell_add(&calls[1].commands, "relevo_drbd_list_attached %p", resources);
 	host_call_all(join->self, calls, 2, &deadline);
 	at[0] = calls[0].text;
 	at[1] = calls[1].text;
-	for (int i = 0; i < lost.count; i++) {
-		sscanf(at[0], "%lld", &lost.disk[i].size);
-		sscanf(at[1], "%lld%*1[ ]%63[^\n]", &lost.disk[i].old, lost.disk[i].holds);
+	for (int i = 0; i < storage.count; i++) {
+		sscanf(at[0], "%lld", &storage.disk[i].size);
+		sscanf(at[1], "%lld%*1[ ]%63[^\n]", &storage.disk[i].present_size,
+			storage.disk[i].content);
 		for (int j = 0; j < 2; j++)
 			at[j] += strcspn(at[j], "\n") + (strchr(at[j], '\n') != NULL);
 	}
-	lost.stale = arena_printf("%s", at[0]);
-	lost.attached = arena_printf("%s", at[1]);
+	storage.stale = arena_printf("%s", at[0]);
+	storage.attached = arena_printf("%s", at[1]);
 	for (int i = 0; i < 2; i++) {
 		free(calls[i].text);
 		if (calls[i].status != 0)
@@ -232,8 +238,8 @@ static enum exit_code measure(struct join *join)
 	return EXIT_OK;
 }
 
-/* True if --overwrite names it. */
-static bool is_named(const char *path)
+/* True if --overwrite names the disk. */
+static bool may_overwrite(const char *path)
 {
 	const char *list = join_options.overwrite, *at = list;
 
@@ -248,144 +254,146 @@ static bool is_named(const char *path)
 }
 
 /*
- * True if a mirror is to get new disks there. A host that has not died keeps what it has, unless
- * somebody names it.
+ * True if a resource gets new disks on the joining host. A host that is not being replaced keeps
+ * its data, unless --overwrite names the disk.
  */
-static bool is_lacking(struct join *join, const char *name)
+static bool needs_new_disks(struct join *join, const char *name)
 {
-	const char *held = NULL;
+	const char *occupied = NULL;
 
-	if (!join->is_dead && is_in(lost.attached, name))
+	if (!join->is_replacement && has_name(storage.attached, name))
 		return false;
-	for (int i = 0; i < lost.count; i++) {
-		const struct lost_disk *disk = &lost.disk[i];
+	for (int i = 0; i < storage.count; i++) {
+		const struct backing_disk *disk = &storage.disk[i];
 
 		if (strcmp(disk->resource, name) != 0)
 			continue;
-		if (join->is_dead || disk->is_vacant || is_named(disk->path))
+		if (join->is_replacement || disk->is_vacant || may_overwrite(disk->path))
 			return true;
-		if (*disk->holds)
-			held = disk->path;
+		if (*disk->content)
+			occupied = disk->path;
 	}
-	if (held && !lost.kept)
-		lost.kept = arena_printf("%s", held);
-	return !held;
+	if (occupied && !storage.kept_disk)
+		storage.kept_disk = arena_printf("%s", occupied);
+	return !occupied;
 }
 
-/* True if DRBD there has a half of this mirror for that host. */
-static bool is_known(const struct join *join, const char *name)
+/* True if the joining host's own DRBD configuration gives it a replica of this resource. */
+static bool is_configured_on_joining_host(const struct join *join, const char *name)
 {
-	const xmlDoc *config = lost.facts[1].drbd;
+	const xmlDoc *config = storage.facts[1].drbd;
 
 	xml_each (resource, config ? xmlDocGetRootElement(config) : NULL, "resource")
 		if (xml_is(resource, "name", name))
-			return side_of(resource, join->there->uname);
+			return find_host_section(resource, join->joining->uname);
 	return false;
 }
 
-/* Forgets the disks that stay as they are. */
-static void keep_lacking(struct join *join)
+/* Drops the disks that stay as they are from the list. */
+static void drop_intact_disks(struct join *join)
 {
-	bool lacks[DISKS];
+	bool lacks[DISKS_MAX];
 	int count = 0;
 
-	for (int i = 0; i < lost.count; i++)
-		lacks[i] = is_lacking(join, lost.disk[i].resource);
-	for (int i = 0; i < lost.count; i++) {
+	for (int i = 0; i < storage.count; i++)
+		lacks[i] = needs_new_disks(join, storage.disk[i].resource);
+	for (int i = 0; i < storage.count; i++) {
 		if (!lacks[i])
 			continue;
-		join->lacks_files |=
-			lost.disk[i].is_vacant || !is_known(join, lost.disk[i].resource);
-		lost.disk[count++] = lost.disk[i];
+		join->lacks_files |= storage.disk[i].is_vacant ||
+				     !is_configured_on_joining_host(join, storage.disk[i].resource);
+		storage.disk[count++] = storage.disk[i];
 	}
-	lost.count = count;
+	storage.count = count;
 }
 
-/* What is there must be large enough and empty; what is not can be made only by LVM. */
-static enum exit_code check_disk(const struct join *join, struct lost_disk *disk, long long need[])
+/* An existing disk must be large enough and empty. A missing disk can be created only by LVM. */
+static enum exit_code check_disk(
+	const struct join *join, struct backing_disk *disk, long long needed[])
 {
-	const struct host_volume *model = host_find_volume(&lost.facts[0], disk->model);
-	const struct host_facts *facts = &lost.facts[1];
+	const struct host_volume *local_volume =
+		host_find_volume(&storage.facts[0], disk->local_path);
+	const struct host_facts *facts = &storage.facts[1];
 	struct volume_id volume = { .group = "" };
 	const char *group = volume.group;
 	char size[24];
 
-	if (disk->old && *disk->holds && !is_named(disk->path))
+	if (disk->present_size && *disk->content && !may_overwrite(disk->path))
 		return cli_error(0,
 			arena_printf("if all on it may be lost: --overwrite=%s", disk->path),
-			"'%s' on '%s' holds something (%s)", disk->path, join->there->name,
-			disk->holds);
-	if (disk->old && disk->old < disk->size)
+			"'%s' on '%s' holds something (%s)", disk->path, join->joining->name,
+			disk->content);
+	if (disk->present_size && disk->present_size < disk->size)
 		return cli_error(0, NULL, "'%s' on '%s' is too small: it needs %s", disk->path,
-			join->there->name, format_bytes(size, disk->size));
-	if (disk->old)
+			join->joining->name, format_bytes(size, disk->size));
+	if (disk->present_size)
 		return EXIT_OK;
-	disk->is_volume = volume_parse(disk->path, &volume) && model;
-	for (int i = 0; i < facts->groups && i < GROUPS && disk->is_volume; i++)
+	disk->is_volume = volume_parse(disk->path, &volume) && local_volume;
+	for (int i = 0; i < facts->groups && i < GROUPS_MAX && disk->is_volume; i++)
 		if (strcmp(facts->group[i].name, group) == 0) {
-			need[i] += disk->size;
-			return need[i] <= facts->group[i].room
+			needed[i] += disk->size;
+			return needed[i] <= facts->group[i].free_bytes
 				       ? EXIT_OK
 				       : cli_error(0, "vgextend, there",
 						 "the volume group '%s' on '%s' lacks %s", group,
-						 join->there->name,
-						 format_bytes(
-							 size, need[i] - facts->group[i].room));
+						 join->joining->name,
+						 format_bytes(size,
+							 needed[i] - facts->group[i].free_bytes));
 		}
 	if (!disk->is_volume)
 		return cli_error(0, "it needs the disks that it had", "there is no '%s' on '%s'",
-			disk->path, join->there->name);
+			disk->path, join->joining->name);
 	return cli_error(0, arena_printf("there: vgcreate %s DISK", group),
-		"there is no volume group '%s' on '%s'", group, join->there->name);
+		"there is no volume group '%s' on '%s'", group, join->joining->name);
 }
 
-/* True if the cluster has guests, which a host without any knows nothing of. */
+/* True if the cluster has VMs or DRBD resources. A quorum node does not have their files. */
 static bool has_guests(const struct join *join)
 {
-	cib_each_primitive (one, xmlDocGetRootElement(join->cib))
-		if (cib_kind(one) == KIND_GUEST || cib_kind(one) == KIND_MIRROR)
+	cib_each_primitive (primitive, xmlDocGetRootElement(join->cib))
+		if (cib_kind(primitive) == KIND_GUEST || cib_kind(primitive) == KIND_MIRROR)
 			return true;
 	return false;
 }
 
 static enum exit_code check_mirrors(struct join *join, const xmlNode *config)
 {
-	enum exit_code code = join->is_dead ? check_name(join, config) : EXIT_OK;
-	long long need[GROUPS] = { 0 };
+	enum exit_code code = join->is_replacement ? check_name(join, config) : EXIT_OK;
+	long long needed[GROUPS_MAX] = { 0 };
 
 	xml_each (resource, config, "resource")
 		if (code == EXIT_OK)
 			code = find_disks(join, resource);
-	if (code == EXIT_OK && lost.count)
-		code = measure(join);
+	if (code == EXIT_OK && storage.count)
+		code = inspect_disks(join);
 	if (code == EXIT_OK)
-		keep_lacking(join);
-	for (int i = 0; i < lost.count && code == EXIT_OK; i++)
-		code = check_state(join, lost.disk[i].resource);
-	for (int i = 0; i < lost.count && code == EXIT_OK; i++)
-		code = check_disk(join, &lost.disk[i], need);
+		drop_intact_disks(join);
+	for (int i = 0; i < storage.count && code == EXIT_OK; i++)
+		code = check_sync_source(join, storage.disk[i].resource);
+	for (int i = 0; i < storage.count && code == EXIT_OK; i++)
+		code = check_disk(join, &storage.disk[i], needed);
 	return code;
 }
 
 enum exit_code join_check_disks(struct join *join)
 {
-	const char *const hosts[] = { join->self, join->there->name };
+	const char *const hosts[] = { join->self, join->joining->name };
 	enum exit_code code;
 	size_t size;
 
-	if (join->is_dead && !join->here->is_site && has_guests(join))
+	if (join->is_replacement && !join->local->runs_guests && has_guests(join))
 		return cli_error(0, "type it on one that has",
 			"nothing was done: '%s' has no guests and mirrors to give to '%s'",
-			join->self, join->there->name);
-	join->lacks_files = join->is_dead;
-	reply_part(join->here->reply, "peers", &size);
-	if (join->is_fresh || !join->there->is_site || !(join->is_dead || size))
+			join->self, join->joining->name);
+	join->lacks_files = join->is_replacement;
+	reply_part(join->local->reply, "peers", &size);
+	if (join->is_new_cluster || !join->joining->runs_guests || !(join->is_replacement || size))
 		return EXIT_OK;
-	code = host_facts_read(lost.facts, join->self, hosts, 2);
+	code = host_facts_read(storage.facts, join->self, hosts, 2);
 	if (code == EXIT_OK)
-		code = check_mirrors(
-			join, lost.facts[0].drbd ? xmlDocGetRootElement(lost.facts[0].drbd) : NULL);
-	host_facts_free(lost.facts, 2);
+		code = check_mirrors(join,
+			storage.facts[0].drbd ? xmlDocGetRootElement(storage.facts[0].drbd) : NULL);
+	host_facts_free(storage.facts, 2);
 	return code;
 }
 
@@ -395,32 +403,33 @@ void join_describe_disks(const struct join *join)
 	int mirrors = 0;
 	char size[24];
 
-	for (int i = 0; i < lost.count; i++) {
-		sum += lost.disk[i].size;
-		mirrors += i == 0 || strcmp(lost.disk[i].resource, lost.disk[i - 1].resource) != 0;
+	for (int i = 0; i < storage.count; i++) {
+		sum += storage.disk[i].size;
+		mirrors += i == 0 ||
+			   strcmp(storage.disk[i].resource, storage.disk[i - 1].resource) != 0;
 	}
 	if (mirrors)
 		printf("  %-8s %d mirror%s (%s with DRBD's own data), which %s fills while the guests run\n",
-			join->there->name, mirrors, mirrors == 1 ? "" : "s",
+			join->joining->name, mirrors, mirrors == 1 ? "" : "s",
 			format_bytes(size, sum), join->self);
-	if (lost.kept)
+	if (storage.kept_disk)
 		printf("  %-8s keeps what is on %s, which its mirror does not use now (--overwrite "
 		       "fills it anew)\n",
-			join->there->name, lost.kept);
+			join->joining->name, storage.kept_disk);
 }
 
 /* Creates the disks and DRBD's metadata on the joining host. Returns their resources. */
 static struct words plan_volumes(struct join *join)
 {
 	struct plan_step *step =
-		plan_add_commands(&join->plan, join->there->name, (struct commands){ 0 });
+		plan_add_commands(&join->plan, join->joining->name, (struct commands){ 0 });
 	struct words resources = { 0 };
 
-	for (int i = 0; i < lost.count; i++) {
-		const struct lost_disk *disk = &lost.disk[i];
+	for (int i = 0; i < storage.count; i++) {
+		const struct backing_disk *disk = &storage.disk[i];
 		struct volume_id volume;
 
-		shell_add(&step->run, "relevo_claim_disk " BEGUN " %s", disk->path);
+		shell_add(&step->run, "relevo_claim_disk " CLAIMED_DISKS " %s", disk->path);
 		if (disk->is_volume && volume_parse(disk->path, &volume))
 			shell_add(&step->run,
 				"relevo_ensure_volume %s --wipesignatures y --size %lldb --name %s %s",
@@ -432,8 +441,8 @@ static struct words plan_volumes(struct join *join)
 	shell_add(&step->run, "modprobe drbd");
 	/* The surviving host keeps its metadata, which makes it the sync source. */
 	shell_add(&step->run, "drbdadm create-md --force %p", &resources);
-	step->title = arena_printf("%s gets empty disks for the mirrors", join->there->name);
-	if (join->there->is_new)
+	step->title = arena_printf("%s gets empty disks for the mirrors", join->joining->name);
+	if (join->joining->is_new)
 		step->done = shell_command("relevo_runs_new_conf");
 	return resources;
 }
@@ -442,21 +451,21 @@ static struct words plan_volumes(struct join *join)
 void join_plan_disks(struct join *join)
 {
 	struct plan *plan = &join->plan;
-	const char *host = join->there->name;
+	const char *host = join->joining->name;
 	struct words resources = { 0 };
 
-	if (lost.given.text)
-		plan_add_commands(plan, host, lost.given);
-	if (lost.count)
+	if (storage.assign_vacant.text)
+		plan_add_commands(plan, host, storage.assign_vacant);
+	if (storage.count)
 		resources = plan_volumes(join);
-	if (lost.given.text)
-		plan_add_commands(plan, join->self, lost.given)->title =
+	if (storage.assign_vacant.text)
+		plan_add_commands(plan, join->self, storage.assign_vacant)->title =
 			arena_printf("the mirrors learn that %s has their second half", host);
-	if (*lost.shared)
-		plan_add_step(
-			plan, join->self, "relevo_drbd_adjust_vacant %p", words_split(lost.shared));
+	if (*storage.shared)
+		plan_add_step(plan, join->self, "relevo_drbd_adjust_vacant %p",
+			words_split(storage.shared));
 	/* A host that is in the cluster has already tried to start the resources without disks. */
-	if (resources.count && !join->there->is_new) {
+	if (resources.count && !join->joining->is_new) {
 		plan_add_step(plan, host, "relevo_drbd_adjust %p", &resources);
 		plan_add_step(plan, join->self, "crm_resource --cleanup --node %s", host);
 	}

@@ -6,7 +6,9 @@
 #include "cli/message.h"
 #include "verbs/join/join_context.h"
 
-/* The volumes that the host lacks: checks that there is room for them, and adds what makes them. */
+/*
+ * Find the backing disks that the host lacks and check the space, describe them, and create them.
+ */
 enum exit_code join_check_disks(struct join *join);
 void join_describe_disks(const struct join *join);
 void join_plan_disks(struct join *join);

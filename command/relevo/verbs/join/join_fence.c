@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * join_fence: a fence device for each host: by options, by questions, or one that the cluster has.
- * Each is asked for its host's power, first from here and then from all hosts that may need it.
+ * join_fence: finds a fence device for each host, in the options, by prompting or in the CIB. Each
+ * device is asked for the power status, first from this host and then from all hosts that may use
+ * it.
  */
 #include "verbs/join/join_fence.h"
 
@@ -35,19 +36,19 @@
 #include "remote/ssh.h"
 #include "verbs/join/join_context.h"
 
-/* Where a password lies that was typed, until the hosts have it. */
-#define TYPED STATE_DIR "/join-bmc"
+/* Holds a password that the user has typed, until it is installed on the hosts. */
+#define TYPED_PASSWORD STATE_DIR "/join-bmc"
 
 struct fence_device {
 	const char *target, *agent, *params; /* "ip=192.0.2.21 username=cluster" */
-	char source[PATH_MAX];               /* the file with its password here, or "" */
+	char password_file[PATH_MAX];        /* on this host, or "" */
 };
 
 static struct {
 	struct fence_device device[PLAN_HOSTS];
 	int count;
-	struct termios terminal; /* as it was */
-	volatile bool is_silent;
+	struct termios terminal; /* the settings before the prompt */
+	volatile bool echo_is_off;
 } fencing;
 
 static struct fence_device *find_device(const char *target)
@@ -58,16 +59,16 @@ static struct fence_device *find_device(const char *target)
 	return NULL;
 }
 
-/* The name in the cluster of a host that an option names, or NULL. */
+/* The node name of a host that an option names, or NULL. */
 static const char *find_target(const struct join *join, const char *name)
 {
 	for (int i = 0; i < join->count; i++)
-		if (join->host[i].in_ring && host_name_equal(join->host[i].name, name))
+		if (join->host[i].is_node && host_name_equal(join->host[i].name, name))
 			return join->host[i].name;
 	return NULL;
 }
 
-/* True for "ip=192.0.2.9 port=1". */
+/* True for a list of parameters such as "ip=192.0.2.9 port=1". */
 static bool are_params(const char *text)
 {
 	while (*(text += strspn(text, " ")) && text[strcspn(text, " =")] == '=')
@@ -75,8 +76,9 @@ static bool are_params(const char *text)
 	return !*text;
 }
 
-/* A BMC; its password is in a file of the same place on all hosts. */
-static void add_bmc(const char *target, const char *address, const char *user, const char *source)
+/* Adds a BMC. Its password file has the same path on all hosts. */
+static void add_bmc(
+	const char *target, const char *address, const char *user, const char *password_file)
 {
 	struct fence_device *device = &fencing.device[fencing.count++];
 
@@ -86,15 +88,15 @@ static void add_bmc(const char *target, const char *address, const char *user, c
 		.params = arena_printf("ip=%s username=%s password_file=/etc/relevo/bmc-%s",
 			address, user, target),
 	};
-	snprintf(device->source, sizeof(device->source), "%s", source);
+	snprintf(device->password_file, sizeof(device->password_file), "%s", password_file);
 }
 
-/* "a:192.0.2.21,b:192.0.2.22", and "a: fence_apc ip=192.0.2.9 port=1; b: ..." */
-static enum exit_code read_list(
-	struct join *join, const char *option, const char *list, const char *marks)
+/* Parses "a:192.0.2.21,b:192.0.2.22" and "a: fence_apc ip=192.0.2.9 port=1; b: ...". */
+static enum exit_code parse_device_list(
+	struct join *join, const char *option, const char *list, const char *separators)
 {
-	while (list && *(list += strspn(list, marks))) {
-		const char *entry = arena_printf("%.*s", (int)strcspn(list, marks), list);
+	while (list && *(list += strspn(list, separators))) {
+		const char *entry = arena_printf("%.*s", (int)strcspn(list, separators), list);
 		const char *colon = strchr(entry, ':'), *value = colon ? colon + 1 : "";
 		const char *name = arena_printf("%.*s", (int)(colon ? colon - entry : 0), entry);
 		const char *target = find_target(join, name + strspn(name, " "));
@@ -121,28 +123,29 @@ static enum exit_code read_list(
 	return EXIT_OK;
 }
 
-/* Who ends it at a question gets the terminal back as it was, and no password stays. */
-static void leave(int number)
+/* A signal during a prompt restores the terminal, and removes the typed passwords. */
+static void abort_prompt(int number)
 {
-	if (fencing.is_silent)
+	if (fencing.echo_is_off)
 		tcsetattr(STDIN_FILENO, TCSANOW, &fencing.terminal);
 	for (int i = 0; i < fencing.count; i++)
-		if (strncmp(fencing.device[i].source, TYPED, strlen(TYPED)) == 0)
-			unlink(fencing.device[i].source);
+		if (strncmp(fencing.device[i].password_file, TYPED_PASSWORD,
+			    strlen(TYPED_PASSWORD)) == 0)
+			unlink(fencing.device[i].password_file);
 	_exit(128 + number);
 }
 
-/* A line that a person types; without an echo for a password. */
-static void ask(const char *question, bool secret, char ret[256])
+/* Reads a line from the terminal, without echo if it is a secret. */
+static void prompt_line(const char *question, bool secret, char ret[256])
 {
-	struct termios silent;
+	struct termios no_echo;
 
 	tcgetattr(STDIN_FILENO, &fencing.terminal);
-	silent = fencing.terminal;
-	silent.c_lflag &= (tcflag_t)~ECHO;
-	fencing.is_silent = secret;
+	no_echo = fencing.terminal;
+	no_echo.c_lflag &= (tcflag_t)~ECHO;
+	fencing.echo_is_off = secret;
 	if (secret)
-		tcsetattr(STDIN_FILENO, TCSAFLUSH, &silent);
+		tcsetattr(STDIN_FILENO, TCSAFLUSH, &no_echo);
 	fputs(question, stdout);
 	fflush(stdout);
 	if (!fgets(ret, 256, stdin))
@@ -151,45 +154,47 @@ static void ask(const char *question, bool secret, char ret[256])
 		tcsetattr(STDIN_FILENO, TCSAFLUSH, &fencing.terminal);
 		putchar('\n');
 	}
-	fencing.is_silent = false;
+	fencing.echo_is_off = false;
 	ret[strcspn(ret, "\r\n")] = '\0';
 }
 
-/* What only a person knows. */
-static enum exit_code ask_person(const char *target)
+/* Prompts for the address, user and password of a host's BMC. */
+static enum exit_code prompt_for_bmc(const char *target)
 {
 	static char user[256], password[256];
-	char address[256], answer[256], source[PATH_MAX];
+	char address[256], answer[256], password_file[PATH_MAX];
 
-	ask(arena_printf("BMC of %s, its address (empty: it has none): ", target), false, address);
+	prompt_line(arena_printf("BMC of %s, its address (empty: it has none): ", target), false,
+		address);
 	if (!*address)
 		return EXIT_OK;
-	ask(arena_printf("  user [%s]: ", *user ? user : join_options.bmc_user), false, answer);
+	prompt_line(
+		arena_printf("  user [%s]: ", *user ? user : join_options.bmc_user), false, answer);
 	if (*answer || !*user)
 		snprintf(user, sizeof(user), "%s", *answer ? answer : join_options.bmc_user);
-	ask(*password ? "  password [the same]: " : "  password: ", true, answer);
+	prompt_line(*password ? "  password [the same]: " : "  password: ", true, answer);
 	if (*answer)
 		snprintf(password, sizeof(password), "%s", answer);
-	snprintf(source, sizeof(source), TYPED "-%s", target);
+	snprintf(password_file, sizeof(password_file), TYPED_PASSWORD "-%s", target);
 	mkdir(STATE_DIR, 0700);
-	add_bmc(target, address, user, source);
-	if (file_write(source, password, strlen(password), 0600) < 0)
-		return cli_error(errno, NULL, "cannot write '%s'", source);
+	add_bmc(target, address, user, password_file);
+	if (file_write(password_file, password, strlen(password), 0600) < 0)
+		return cli_error(errno, NULL, "cannot write '%s'", password_file);
 	return EXIT_OK;
 }
 
-void join_forget_fencing(void)
+void join_remove_typed_passwords(void)
 {
 	glob_t found = { 0 };
 
-	if (glob(TYPED "-*", 0, NULL, &found) == 0)
+	if (glob(TYPED_PASSWORD "-*", 0, NULL, &found) == 0)
 		for (size_t i = 0; i < found.gl_pathc; i++)
 			file_remove(found.gl_pathv[i]);
 	globfree(&found);
 }
 
-/* With --print the lines are for the eyes of others, too. */
-static const char *hide(const char *name, size_t length, const char *value)
+/* The output of --print must not contain passwords, because others may see it. */
+static const char *mask_secret(const char *name, size_t length, const char *value)
 {
 	bool is_secret = (length >= 6 && strncmp(name + length - 6, "passwd", 6) == 0) ||
 			 (length >= 8 && strncmp(name + length - 8, "password", 8) == 0);
@@ -209,7 +214,7 @@ static const char *find_port(const char *at, const char *name)
 	return name;
 }
 
-/* The value of a parameter that was typed, or "". */
+/* The value of a parameter that the user has given, or "". */
 static const char *find_value(const struct fence_device *device, const char *name)
 {
 	size_t length = strlen(name);
@@ -221,8 +226,8 @@ static const char *find_value(const struct fence_device *device, const char *nam
 	return "";
 }
 
-/* What the device gets on its standard input; its password from the file here, or on all hosts. */
-static const char *write_input(const struct fence_device *device, bool is_here)
+/* The fence agent's standard input. `is_local` uses the password file that is not installed yet. */
+static const char *write_input(const struct fence_device *device, bool is_local)
 {
 	const char *text = arena_printf("action=status\nport=%s\n",
 		find_port(find_value(device, "pcmk_host_map"), device->target));
@@ -233,16 +238,17 @@ static const char *write_input(const struct fence_device *device, bool is_here)
 		size_t name = strcspn(pair, "=");
 
 		at += strlen(pair);
-		if (is_here && *device->source && strncmp(pair, "password_file=", 14) == 0)
-			text = arena_printf("%spassword_file=%s\n", text, device->source);
+		if (is_local && *device->password_file && strncmp(pair, "password_file=", 14) == 0)
+			text = arena_printf("%spassword_file=%s\n", text, device->password_file);
 		else if (strncmp(pair, "pcmk_", 5) != 0)
 			text = arena_printf("%s%.*s=%s\n", text, (int)name, pair,
-				is_here ? pair + name + 1 : hide(pair, name, pair + name + 1));
+				is_local ? pair + name + 1
+					 : mask_secret(pair, name, pair + name + 1));
 	}
 	return text;
 }
 
-static enum exit_code try_device(
+static enum exit_code test_device(
 	const struct fence_device *device, const char *input, const char *hint)
 {
 	const char *const argv[] = { device->agent, NULL };
@@ -264,15 +270,15 @@ static enum exit_code try_device(
 	return EXIT_OK;
 }
 
-/* What a device of the cluster is asked, as the fencer does it. */
-struct known_input {
+/* The standard input for a device in the CIB, as the fencer would write it. */
+struct agent_input {
 	const xmlNode *device;
 	const char *text;
 };
 
-static void add_known(const char *name, void *data)
+static void add_agent_option(const char *name, void *data)
 {
-	struct known_input *input = data;
+	struct agent_input *input = data;
 
 	if (strncmp(name, "pcmk_", 5) != 0 && strcmp(name, "action") != 0)
 		input->text = arena_printf(
@@ -280,36 +286,36 @@ static void add_known(const char *name, void *data)
 }
 
 /*
- * A host that comes back may have another BMC than before, and that of the old machine would say
- * for ever that it is off. This one has just answered, so its devices must say that it is on.
+ * A replacement host may have another BMC, and the old machine's BMC would always report it as off.
+ * The host has just answered by ssh, so its devices must report it as on.
  */
-static enum exit_code try_known(struct join *join)
+static enum exit_code test_existing_devices(struct join *join)
 {
 	const xmlNode *cib = xmlDocGetRootElement(join->cib), *device = NULL;
-	const char *name = join->there->name;
-	const char *own = arena_printf("fence-%s", name);
+	const char *name = join->joining->name;
+	const char *own_id = arena_printf("fence-%s", name);
 	enum exit_code code = EXIT_OK;
 
 	while (code == EXIT_OK && (device = fence_device_next(cib, device))) {
 		const char *id = xml_get(device, "id"), *type = xml_get(cib_agent(device), "type");
-		bool is_own = strcmp(id, own) == 0;
-		struct known_input input = { .device = device };
+		bool has_own_id = strcmp(id, own_id) == 0;
+		struct agent_input input = { .device = device };
 
 		if (!fence_device_is_for(device, name) || fence_device_is_stopped(device) ||
 			cib_is_agent(device, pill_agents) ||
 			cib_is_agent(device, watchdog_agents) ||
 			constraints_forbid(device, join->self) || strchr(type, '/') ||
-			strcmp(type, "fence_ring") == 0 || (is_own && find_device(name)))
+			strcmp(type, "fence_ring") == 0 || (has_own_id && find_device(name)))
 			continue;
 		input.text = arena_printf("action=status\nport=%s\n",
 			find_port(cib_parameter(device, "pcmk_host_map"), name));
-		cib_each_option(device, "instance_attributes", add_known, &input);
+		cib_each_option(device, "instance_attributes", add_agent_option, &input);
 		if (cib_agent(device) != device)
 			cib_each_option(
-				cib_agent(device), "instance_attributes", add_known, &input);
-		code = try_device(&(struct fence_device){ .target = name, .agent = type },
+				cib_agent(device), "instance_attributes", add_agent_option, &input);
+		code = test_device(&(struct fence_device){ .target = name, .agent = type },
 			input.text,
-			is_own && strcmp(type, "fence_ipmi") == 0
+			has_own_id && strcmp(type, "fence_ipmi") == 0
 				? arena_printf("another BMC: --bmc=%s:ADDRESS", name)
 				: arena_printf("if it has another one: crm_resource --resource %s "
 					       "--set-parameter ip --parameter-value ADDRESS",
@@ -325,35 +331,38 @@ static bool has_watchdog(const struct join *join, const struct join_host *host)
 	return join->cib && fence_has_watchdog(xmlDocGetRootElement(join->cib), host->name);
 }
 
-/* True if the host has a fence device by now, or already: that of a cluster, or sbd's disks. */
+/* True if the host has a fence device: a new one, one in the CIB, or sbd with disks. */
 static bool has_device(const struct join *join, const struct join_host *host)
 {
 	const xmlNode *cib = join->cib ? xmlDocGetRootElement(join->cib) : NULL, *idle = NULL;
 
-	if (!host->in_ring || find_device(host->name) || (join_options.disk && host->is_site) ||
+	if (!host->is_node || find_device(host->name) || (join_options.disk && host->runs_guests) ||
 		(cib && fence_device_find(cib, host->name, FENCE_FOR_GUESTS, &idle)))
 		return true;
-	/* That of a host which was alone has waited for one that can use it. */
-	return idle && host != join->there && !fence_device_is_stopped(idle) &&
-	       constraints_allow(idle, join->there->name);
+	/* The device of a single node is idle until another node joins that can run it. */
+	return idle && host != join->joining && !fence_device_is_stopped(idle) &&
+	       constraints_allow(idle, join->joining->name);
 }
 
-/* What a device switches, if its parameters say that; else "". */
-static const char *find_switch(const struct fence_device *device)
+/* Identifies what a device powers off, if its parameters show that; otherwise "". */
+static const char *find_outlet(const struct fence_device *device)
 {
-	if (strcmp(device->agent, "fence_ipmi") == 0 && *device->source)
+	if (strcmp(device->agent, "fence_ipmi") == 0 && *device->password_file)
 		return find_value(device, "ip");
 	return *find_value(device, "port") || *find_value(device, "plug") ? device->params : "";
 }
 
-/* It would answer for both, and switch off the wrong one. */
-static enum exit_code check_twins(void)
+/*
+ * Two hosts must not have the same device, because it would answer for both and fence the wrong
+ * one.
+ */
+static enum exit_code check_duplicate_devices(void)
 {
 	for (int i = 0; i < fencing.count; i++)
 		for (int j = 0; j < i; j++) {
-			const char *one = find_switch(&fencing.device[i]);
+			const char *outlet = find_outlet(&fencing.device[i]);
 
-			if (*one && strcmp(one, find_switch(&fencing.device[j])) == 0)
+			if (*outlet && strcmp(outlet, find_outlet(&fencing.device[j])) == 0)
 				return cli_error(0, "each needs its own address or outlet",
 					"nothing was done: '%s' and '%s' have the same fence device",
 					fencing.device[j].target, fencing.device[i].target);
@@ -361,69 +370,73 @@ static enum exit_code check_twins(void)
 	return EXIT_OK;
 }
 
-/* A typing error costs the questions for one BMC. An empty address ends that. */
-static enum exit_code ask_until_it_answers(const char *target)
+/* After a typing error, only this BMC is asked for again. An empty address ends the loop. */
+static enum exit_code prompt_until_bmc_answers(const char *target)
 {
-	const int known = fencing.count;
-	const struct fence_device *device = &fencing.device[known];
+	const int old_count = fencing.count;
+	const struct fence_device *device = &fencing.device[old_count];
 	enum exit_code code;
 
-	while ((code = ask_person(target)) == EXIT_OK && fencing.count > known &&
-		try_device(device, write_input(device, true), NULL) != EXIT_OK) {
-		file_remove(device->source);
-		fencing.count = known;
+	while ((code = prompt_for_bmc(target)) == EXIT_OK && fencing.count > old_count &&
+		test_device(device, write_input(device, true), NULL) != EXIT_OK) {
+		file_remove(device->password_file);
+		fencing.count = old_count;
 	}
 	return code;
 }
 
-static enum exit_code refuse_uncovered(struct join *join, const struct join_host *host)
+static enum exit_code refuse_missing_device(struct join *join, const struct join_host *host)
 {
 	const char *name = host->name;
 
 	return cli_error(0,
 		arena_printf("--bmc=%s:ADDRESS, --fence='%s: AGENT ...', --watchdog, or %s", name,
 			name,
-			host == join->vote ? arena_printf("--vote=qnetd:%s, which needs none", name)
-					   : "--disk=DISK for sbd"),
+			host == join->quorum_host
+				? arena_printf("--vote=qnetd:%s, which needs none", name)
+				: "--disk=DISK for sbd"),
 		"nothing can prove that '%s' is off: its fence device is missing", name);
 }
 
 enum exit_code join_check_fencing(struct join *join)
 {
-	enum exit_code code = read_list(join, "bmc", join_options.bmc, ",");
+	enum exit_code code = parse_device_list(join, "bmc", join_options.bmc, ",");
 	bool may_ask = !plan_options.yes && !plan_options.print && isatty(STDIN_FILENO);
 
-	join_forget_fencing(); /* what a call has left that was killed */
+	join_remove_typed_passwords(); /* those of a run that was killed */
 	for (int i = 0; i < 3 && may_ask; i++)
-		signal((int[]){ SIGINT, SIGTERM, SIGHUP }[i], leave);
+		signal((int[]){ SIGINT, SIGTERM, SIGHUP }[i], abort_prompt);
 	if (code == EXIT_OK)
-		code = read_list(join, "fence", join_options.fence, ";");
+		code = parse_device_list(join, "fence", join_options.fence, ";");
 	if (code == EXIT_OK && join_options.bmc && !join_options.bmc_password)
 		return cli_error(
 			0, "--bmc-password-file=FILE", "the password of the BMCs is missing");
-	if (code == EXIT_OK && join_options.disk && !join->is_fresh)
+	if (code == EXIT_OK && join_options.disk && !join->is_new_cluster)
 		return cli_error(0, "the page on fencing has the lines",
 			"sbd cannot begin while the cluster runs");
 	for (int i = 0; i < join->count && code == EXIT_OK; i++) {
 		const struct join_host *host = &join->host[i];
 
-		/* A BMC fences sooner than the watchdog, so a host that comes is asked for one. */
+		/*
+		 * A BMC fences faster than the watchdog, so prompt for the BMC of a new host in any
+		 * case.
+		 */
 		if (may_ask && !has_device(join, host) &&
-			(!has_watchdog(join, host) || !host->was_known))
-			code = ask_until_it_answers(host->name);
+			(!has_watchdog(join, host) || !host->was_member))
+			code = prompt_until_bmc_answers(host->name);
 		if (code == EXIT_OK && !has_device(join, host) && !has_watchdog(join, host))
-			code = refuse_uncovered(join, host);
+			code = refuse_missing_device(join, host);
 	}
 	if (code == EXIT_OK)
-		code = check_twins();
+		code = check_duplicate_devices();
 	for (int i = 0; i < fencing.count && code == EXIT_OK; i++)
-		code = try_device(&fencing.device[i], write_input(&fencing.device[i], true), NULL);
-	if (code == EXIT_OK && join->is_dead)
-		code = try_known(join);
+		code = test_device(&fencing.device[i], write_input(&fencing.device[i], true), NULL);
+	if (code == EXIT_OK && join->is_replacement)
+		code = test_existing_devices(join);
 	return code;
 }
 
-/* " (ip=192.0.2.9)", the only parameter that is shown: others may be secret. */
+/* Prints only the address, " (ip=192.0.2.9)", because other parameters may be secret. */
 static void print_address(const struct fence_device *device)
 {
 	for (const char *at = device->params; *(at += strspn(at, " ")); at += strcspn(at, " "))
@@ -445,7 +458,7 @@ void join_describe_fencing(const struct join *join)
 			join_names((struct join *)join, JOIN_SITES), join_options.disk);
 }
 
-/* The files with passwords here; the other hosts get them with the rest. */
+/* Installs the password files on this host. The other hosts get them with the remaining files. */
 void join_plan_fencing_files(struct join *join)
 {
 	struct plan *plan = &join->plan;
@@ -453,23 +466,23 @@ void join_plan_fencing_files(struct join *join)
 	for (int i = 0; i < fencing.count; i++) {
 		const struct fence_device *device = &fencing.device[i];
 
-		if (!*device->source)
+		if (!*device->password_file)
 			continue;
 		plan_add_step(plan, join->self, "install -D -m 600 %s /etc/relevo/bmc-%s",
-			device->source, device->target);
+			device->password_file, device->target);
 	}
 }
 
-static void print_pair(FILE *to, const char *id, const char *name, const char *value)
+static void print_nvpair(FILE *to, const char *id, const char *name, const char *value)
 {
-	xmlChar *safe = xmlEncodeSpecialChars(NULL, (const xmlChar *)value);
+	xmlChar *escaped = xmlEncodeSpecialChars(NULL, (const xmlChar *)value);
 
 	fprintf(to, "<nvpair id=\"%s-%s\" name=\"%s\" value=\"%s\"/>\n", id, name, name,
-		(const char *)safe);
-	xmlFree(safe);
+		(const char *)escaped);
+	xmlFree(escaped);
 }
 
-static void print_begin(FILE *to, const char *id, const char *agent)
+static void print_primitive_start(FILE *to, const char *id, const char *agent)
 {
 	fprintf(to,
 		"<primitive id=\"%s\" class=\"stonith\" type=\"%s\"><operations>"
@@ -478,27 +491,30 @@ static void print_begin(FILE *to, const char *id, const char *agent)
 		id, agent, id, id);
 }
 
-/* As the examples have it. Without a third vote one of two must win when each fences the other. */
+/* Prints the device as in the examples. Without a third vote, a delay decides the fencing race. */
 static void print_device(FILE *to, struct join *join, const struct fence_device *device)
 {
 	const char *at = device->params;
 	const char *id = arena_printf("fence-%s", device->target);
 
-	print_begin(to, id, device->agent);
+	print_primitive_start(to, id, device->agent);
 	while (*(at += strspn(at, " "))) {
 		const char *pair = arena_printf("%.*s", (int)strcspn(at, " "), at);
 		size_t name = strcspn(pair, "=");
 
 		at += strlen(pair);
-		print_pair(to, id, arena_printf("%.*s", (int)name, pair),
-			hide(pair, name, pair + name + 1));
+		print_nvpair(to, id, arena_printf("%.*s", (int)name, pair),
+			mask_secret(pair, name, pair + name + 1));
 	}
-	print_pair(to, id, "pcmk_host_list", device->target);
-	/* Else the fencer adds port=HOST, which is the same to the agent: the last one counts. */
+	print_nvpair(to, id, "pcmk_host_list", device->target);
+	/*
+	 * Otherwise the fencer adds port=HOST. The agent treats port as plug, and the last one
+	 * wins.
+	 */
 	if (*find_value(device, "plug") && !*find_value(device, "pcmk_host_argument"))
-		print_pair(to, id, "pcmk_host_argument", "plug");
-	if (join->is_fresh && !join->vote && device->target == join->here->name)
-		print_pair(to, id, "pcmk_delay_base", "5s");
+		print_nvpair(to, id, "pcmk_host_argument", "plug");
+	if (join->is_new_cluster && !join->quorum_host && device->target == join->local->name)
+		print_nvpair(to, id, "pcmk_delay_base", "5s");
 	fputs("</instance_attributes></primitive>\n", to);
 }
 
@@ -519,12 +535,12 @@ const char *join_write_devices(struct join *join)
 	for (int i = 0; i < fencing.count; i++)
 		print_device(to, join, &fencing.device[i]);
 	if (join_options.disk) {
-		print_begin(to, "fence-disks", "fence_pill");
-		print_pair(to, "fence-disks", "devices", join_options.disk);
-		print_pair(to, "fence-disks", "pcmk_host_list", join_names(join, JOIN_SITES));
-		if (!join->vote)
-			print_pair(to, "fence-disks", "pcmk_delay_base",
-				arena_printf("%s:5s;%s:0s", join->self, join->there->name));
+		print_primitive_start(to, "fence-disks", "fence_pill");
+		print_nvpair(to, "fence-disks", "devices", join_options.disk);
+		print_nvpair(to, "fence-disks", "pcmk_host_list", join_names(join, JOIN_SITES));
+		if (!join->quorum_host)
+			print_nvpair(to, "fence-disks", "pcmk_delay_base",
+				arena_printf("%s:5s;%s:0s", join->self, join->joining->name));
 		fputs("</instance_attributes></primitive>\n", to);
 	}
 	fputs("</resources><constraints>\n", to);
@@ -541,22 +557,22 @@ const char *join_write_devices(struct join *join)
 	return arena_printf("%s", text);
 }
 
-/* The hosts that have to fence this one. */
-static const char *others(struct join *join, const char *target)
+/* The nodes that may have to fence the target. */
+static const char *list_other_nodes(struct join *join, const char *target)
 {
 	const char *names = "";
 
 	for (int i = 0; i < join->count; i++)
-		if (join->host[i].in_ring && !host_name_equal(join->host[i].name, target))
+		if (join->host[i].is_node && !host_name_equal(join->host[i].name, target))
 			names = arena_printf(
 				"%s%s%s", names, *names ? " " : "", join->host[i].name);
 	return names;
 }
 
-/* Each site has a message put into the other one's slot, which its sbd must take. */
-static void plan_try_pills(struct join *join)
+/* Each site writes a test message into the other's slot, which the other's sbd must read. */
+static void plan_sbd_test(struct join *join)
 {
-	const char *const names[] = { join->self, join->there->name };
+	const char *const names[] = { join->self, join->joining->name };
 
 	for (int i = 0; i < 2; i++)
 		plan_add_step(&join->plan, names[!i], "fence_pill -d %s message %s test",
@@ -567,11 +583,11 @@ static void plan_try_pills(struct join *join)
 void join_plan_fencing(struct join *join)
 {
 	if (join_options.disk)
-		plan_try_pills(join);
+		plan_sbd_test(join);
 	for (int i = 0; i < fencing.count; i++) {
 		const struct fence_device *device = &fencing.device[i];
 		struct plan_step *step = plan_add_step(
-			&join->plan, others(join, device->target), "%s", device->agent);
+			&join->plan, list_other_nodes(join, device->target), "%s", device->agent);
 
 		step->input = write_input(device, false);
 		step->title =
@@ -581,11 +597,14 @@ void join_plan_fencing(struct join *join)
 		plan_add_step(
 			&join->plan, join->self, "cibadmin --modify --allow-create --xml-pipe")
 			->input = join_write_devices(join);
-	if (join->is_dead && join->watchdog.was_on) /* it may have another BMC */
+	if (join->is_replacement && join->watchdog.was_on) /* it may have another BMC */
 		plan_add_step(&join->plan, join->self,
 			"crm_attribute --node %s --name " FENCE_DEVICE_TESTED " --delete",
-			join->there->name);
-	/* Without it nothing is certain, and without devices a lost host would stop all. */
+			join->joining->name);
+	/*
+	 * Fencing is essential, but is enabled last because without devices a lost node blocks
+	 * everything.
+	 */
 	plan_add_step(
 		&join->plan, join->self, "crm_attribute --name stonith-enabled --update true");
 }

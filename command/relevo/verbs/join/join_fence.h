@@ -9,16 +9,19 @@
 #include "verbs/join/join_context.h"
 
 /*
- * Finds a fence device for each host, by options, questions or in the cluster, and tries it from
- * here. Adds what brings them into the cluster, and tries them from there.
+ * Finds a fence device for each host, in the options, by prompting or in the CIB, and tests it from
+ * this host.
  */
 enum exit_code join_check_fencing(struct join *join);
 void join_describe_fencing(const struct join *join);
 
-/* True if this command sets up sbd on the host. */
+/*
+ * Plan the password files, and the steps that test the devices from all nodes and add them to the
+ * CIB.
+ */
 void join_plan_fencing_files(struct join *join);
 void join_plan_fencing(struct join *join);
-void join_forget_fencing(void);
+void join_remove_typed_passwords(void);
 
 /* The fence devices that this command adds, as a <cib>. */
 const char *join_write_devices(struct join *join);

@@ -9,13 +9,13 @@
 #include "cli/message.h"
 #include "verbs/join/join_context.h"
 
-/* Asks all hosts what they are. Refuses what cannot be a part of this cluster. */
+/* Queries all hosts, and refuses a host that cannot be part of this cluster. */
 enum exit_code join_read_hosts(struct join *join, const struct deadline *deadline);
 
-/* True if the host has this address, or if that is a name. */
+/* True if the host has this address, or if the address is a host name. */
 bool join_has_address(const struct join_host *host, const char *address);
 
-/* The address of the one that comes, in the network of one that this host has; false: none. */
-bool join_find_peer(const struct join *join, const char *own, char ret[256]);
+/* Finds the joining host's address in the same network as this host's address `own`. */
+bool join_find_peer_address(const struct join *join, const char *own, char ret[256]);
 
 #endif

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * join_ground: what a site needs to run guests, and to take them live from the other one: libvirt's
- * certificates and ringd. A host that comes back empty gets all files of the one that lives.
+ * join_services: sets up what a host needs to run and live-migrate VMs: libvirt's certificates,
+ * ringd and sbd. A replacement host gets all files from the surviving host.
  */
 #include "verbs/join/join_services.h"
 
@@ -25,7 +25,7 @@ static void plan_certificate(struct join *join)
 	for (int i = 0; i < join->count; i++) {
 		const struct join_host *host = &join->host[i];
 
-		if (!host->is_site)
+		if (!host->runs_guests)
 			continue;
 		words_add(&names, host->name);
 		words_add(&names, host->uname);
@@ -36,7 +36,7 @@ static void plan_certificate(struct join *join)
 	step->done = shell_command("relevo_certificate_covers %p", &names);
 }
 
-static void plan_copies(struct join *join)
+static void plan_file_copies(struct join *join)
 {
 	struct plan *plan = &join->plan;
 
@@ -44,11 +44,11 @@ static void plan_copies(struct join *join)
 		const char *name = join->host[i].name;
 		struct plan_step *step;
 
-		if (!join->host[i].is_site || &join->host[i] == join->here)
+		if (!join->host[i].runs_guests || &join->host[i] == join->local)
 			continue;
 		plan_add_step(plan, name, "mkdir -p /etc/pki");
 		plan_add_step(plan, join->self, "scp -rpq /etc/pki/CA " PKI " %s:/etc/pki/", name);
-		if (!join->lacks_files || &join->host[i] != join->there)
+		if (!join->lacks_files || &join->host[i] != join->joining)
 			continue;
 		step = plan_add_step(plan, join->self,
 			"relevo_copy_existing %s /etc /etc/relevo /etc/drbd.d /etc/drbd.conf /etc/pacemaker",
@@ -58,8 +58,8 @@ static void plan_copies(struct join *join)
 	}
 }
 
-/* A host that comes into a cluster whose hosts are ended by sbd: it has it as the one here. */
-static void plan_same_sbd(struct join *join)
+/* A host that joins a cluster with sbd gets this host's sbd configuration. */
+static void plan_sbd_copy(struct join *join)
 {
 	for (int i = 0; i < join->count; i++) {
 		const char *name = join->host[i].name;
@@ -83,7 +83,7 @@ static void plan_sbd(struct join *join)
 	struct plan_step *step = plan_add_step(plan, join->self, "fence_pill -d %s create", disks);
 
 	step->done = shell_command("fence_pill -d %s dump", disks);
-	step = plan_add_step(plan, join->there->name, "relevo_check_sbd_disks %s", disks);
+	step = plan_add_step(plan, join->joining->name, "relevo_check_sbd_disks %s", disks);
 	step->title = "both sites see the same disks";
 	watchdog_plan_names(plan, sites);
 	step = plan_add_step(plan, sites, "relevo_configure_sbd_disks %s", disks);
@@ -97,7 +97,7 @@ static void plan_passwords(struct join *join)
 	for (int i = 0; i < join->count; i++) {
 		const char *name = join->host[i].name;
 
-		if (!join->host[i].in_ring || &join->host[i] == join->here)
+		if (!join->host[i].is_node || &join->host[i] == join->local)
 			continue;
 		plan_add_step(&join->plan, name, "mkdir -p /etc/relevo");
 		plan_add_step(&join->plan, join->self, "relevo_copy_bmc_passwords %s", name);
@@ -113,17 +113,17 @@ void join_plan_services(struct join *join)
 	if (join_options.disk)
 		plan_sbd(join);
 	else if (!join->watchdog.is_chosen)
-		plan_same_sbd(join);
+		plan_sbd_copy(join);
 	plan_passwords(join);
 	plan_certificate(join);
-	plan_copies(join);
+	plan_file_copies(join);
 	step = plan_add_step(plan, sites, "systemctl enable --quiet libvirtd-tls.socket");
 	shell_add(&step->run, "systemctl stop libvirtd.socket libvirtd");
 	shell_add(&step->run, "systemctl start libvirtd-tls.socket libvirtd");
 	step->done = shell_command("systemctl is-active --quiet libvirtd-tls.socket");
-	if (join->there->is_site && join->there->is_new)
-		plan_add_step(
-			plan, join->there->name, "relevo_reload_certificate %s", join->there->name);
+	if (join->joining->runs_guests && join->joining->is_new)
+		plan_add_step(plan, join->joining->name, "relevo_reload_certificate %s",
+			join->joining->name);
 	plan_add_step(plan, sites, "relevo_check_libvirt %p", words_split(sites));
 	plan_add_step(plan, sites, "relevo_start_ringd");
 }

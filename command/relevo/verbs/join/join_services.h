@@ -5,7 +5,7 @@
 
 #include "verbs/join/join_context.h"
 
-/* Adds what a site needs to run guests and to take them from the other one. */
+/* Plans the services that a host needs to run VMs and to receive them by live migration. */
 void join_plan_services(struct join *join);
 
 #endif

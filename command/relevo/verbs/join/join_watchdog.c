@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * join_watchdog: whether the cluster gets watchdog fencing, keeps it or loses it, and whether the
- * hosts are fit for it. The steps themselves are those of watchdog_plan.h.
+ * join_watchdog: decides whether the cluster gets, keeps or loses watchdog fencing, and checks that
+ * the hosts support it. The steps are in remote/watchdog_plan.h.
  */
 #include "verbs/join/join_watchdog.h"
 
@@ -58,25 +58,25 @@ static const char *find_remote_node(const struct join *join)
 
 static bool has_third_vote(const struct join *join)
 {
-	struct corosync_node ring[3];
-	int nodes = join->is_fresh ? 0 : corosync_conf_hosts(join->old, ring, 3);
+	struct corosync_node listed[3];
+	int nodes = join->is_new_cluster ? 0 : corosync_conf_hosts(join->old_conf, listed, 3);
 
 	for (int i = 0; i < join->count; i++)
-		nodes += join->host[i].in_ring && !join->host[i].was_known;
+		nodes += join->host[i].is_node && !join->host[i].was_member;
 	return nodes >= 3 || join->has_qnetd;
 }
 
-/* True if corosync on the host that comes is a member, whatever its Pacemaker does. */
-static bool is_in_ring(const struct join *join)
+/* True if Corosync on the joining host is a member, even if its Pacemaker is stopped. */
+static bool is_corosync_member(const struct join *join)
 {
 	for (const xmlNode *state = xml_child(xml_child(cib_root(join), "status"), "node_state");
 		state; state = xml_next(state, "node_state"))
-		if (xml_is(state, "uname", join->there->name))
+		if (xml_is(state, "uname", join->joining->name))
 			return cib_node_has_state(state, "in_ccm", "true");
 	return false;
 }
 
-static bool ask_for_watchdog(void)
+static bool prompt_for_watchdog(void)
 {
 	char answer[64];
 
@@ -123,18 +123,18 @@ enum exit_code join_choose_watchdog(struct join *join)
 
 	if (code != EXIT_OK || uses_sbd_disks(join))
 		return code;
-	if (pending >= 0 && join->is_dead && is_in_ring(join))
+	if (pending >= 0 && join->is_replacement && is_corosync_member(join))
 		return cli_error(0, "wait a minute, or type there: systemctl start pacemaker",
 			"nothing was done: an interrupted change has stopped Pacemaker on '%s'",
-			join->there->name);
+			join->joining->name);
 	state->was_on = is_on;
 	state->is_chosen = true;
 	if (join_options.watchdog || join_options.watchdog_timeout || join_options.no_watchdog) {
 		state->change.wanted = !join_options.no_watchdog;
 	} else if (pending >= 0) {
 		state->change.wanted = pending > 0;
-	} else if (!is_on && may_ask && !join->is_dead && has_third_vote(join)) {
-		state->change.wanted = state->is_chosen = ask_for_watchdog();
+	} else if (!is_on && may_ask && !join->is_replacement && has_third_vote(join)) {
+		state->change.wanted = state->is_chosen = prompt_for_watchdog();
 	} else {
 		/* A new fence device changes the levels, and every node needs its password. */
 		state->change.wanted = is_on;
@@ -142,7 +142,7 @@ enum exit_code join_choose_watchdog(struct join *join)
 				   watchdog_levels_exist(cib_root(join));
 	}
 	/* Replacing a host must not need the third node as well. */
-	if (join->is_dead && pending < 0 && state->change.wanted == is_on &&
+	if (join->is_replacement && pending < 0 && state->change.wanted == is_on &&
 		!join_options.watchdog_timeout)
 		state->is_chosen = false;
 	if (state->change.wanted && !has_third_vote(join))
@@ -158,30 +158,31 @@ enum exit_code join_choose_watchdog(struct join *join)
 	return EXIT_OK;
 }
 
-char *join_fit_corosync(struct join *join, char *conf)
+char *join_adjust_corosync_conf(struct join *join, char *conf)
 {
 	struct join_watchdog *state = &join->watchdog;
 	struct watchdog_change *change = &state->change;
 	auto_free char *before = strdup(conf);
 	long seconds = join_options.watchdog_timeout / 1000;
 
-	if (uses_sbd_disks(join) && join->changes) {
+	if (uses_sbd_disks(join) && join->changes_votes) {
 		seconds = join_options.disk ? SBD_DEFAULT_S : sbd_config_watchdog();
 		change->timeouts = watchdog_timeouts(seconds ? seconds : SBD_DEFAULT_S, conf);
 		return watchdog_fit_qdevice(conf, &change->timeouts);
 	}
 	state->is_chosen =
-		state->is_chosen || (state->was_on && (join->changes || join->is_resumed));
+		state->is_chosen || (state->was_on && (join->changes_votes || join->is_resumed));
 	if (!state->is_chosen)
 		return conf;
 	if (!seconds)
 		seconds = join->cib ? watchdog_kept_timeout(cib_root(join)) : WATCHDOG_LEAST_S;
 	change->timeouts = watchdog_timeouts(seconds, conf);
-	if (state->was_on && watchdog_needs_quorumd(join->old) && !watchdog_needs_quorumd(conf))
+	if (state->was_on && watchdog_needs_quorumd(join->old_conf) &&
+		!watchdog_needs_quorumd(conf))
 		conf = corosync_conf_set(conf, "quorum.wait_for_all", NULL);
 	if (change->wanted)
 		conf = watchdog_add_to_corosync(conf, &change->timeouts);
-	else if (state->was_on || join->is_fresh || watchdog_pending(cib_root(join)) >= 0)
+	else if (state->was_on || join->is_new_cluster || watchdog_pending(cib_root(join)) >= 0)
 		conf = watchdog_remove_from_corosync(conf);
 	state->changes_corosync = strcmp(before, conf) != 0;
 	return conf;
@@ -223,15 +224,15 @@ static enum exit_code check_host(struct join *join, const struct join_host *host
 		return cli_error(0, "remove SBD_DEVICE from sbd's configuration there",
 			"nothing was done: sbd on '%s' is configured with shared disks",
 			host->name);
-	if (!host->is_new && !join->changes && !join->is_resumed &&
-		corosync_conf_has_qdevice(join->old) && !is_fact(host, "device_vote"))
+	if (!host->is_new && !join->changes_votes && !join->is_resumed &&
+		corosync_conf_has_qdevice(join->old_conf) && !is_fact(host, "device_vote"))
 		return cli_error(0, "corosync-qdevice-tool -s there shows why",
 			"nothing was done: qnetd does not vote for '%s', which would reset itself when the other host fails",
 			host->name);
 	return EXIT_OK;
 }
 
-/* True if the host's daemons run as they are wanted. */
+/* True if the host's daemons already run with the wanted configuration. */
 static bool runs_as_wanted(struct join *join, const struct join_host *host)
 {
 	const struct watchdog_change *change = &join->watchdog.change;
@@ -251,24 +252,24 @@ enum exit_code join_check_watchdog(struct join *join)
 	enum exit_code code = EXIT_OK;
 
 	state->change.conf = join->conf;
-	state->change.hosts = join_names(join, JOIN_RING);
+	state->change.hosts = join_names(join, JOIN_NODES);
 	state->restarts =
-		state->is_chosen && !join->is_fresh &&
+		state->is_chosen && !join->is_new_cluster &&
 		(state->changes_corosync || watchdog_pending(cib_root(join)) >= 0 ||
-			(state->was_on && (!wanted || join->changes || join->is_resumed)));
+			(state->was_on && (!wanted || join->changes_votes || join->is_resumed)));
 	for (int i = 0; i < join->count && code == EXIT_OK; i++) {
 		const struct join_host *host = &join->host[i];
 
-		if (!host->in_ring)
+		if (!host->is_node)
 			continue;
-		if (state->is_chosen && !join->is_fresh && !runs_as_wanted(join, host))
+		if (state->is_chosen && !join->is_new_cluster && !runs_as_wanted(join, host))
 			state->restarts = true;
 		if (wanted && (state->is_chosen || host->is_new))
 			code = check_host(join, host);
 	}
 	for (int i = 0; i < join->count && code == EXIT_OK; i++) {
 		const struct join_host *host = &join->host[i];
-		bool is_needed = join_needs_sbd(join, host) || (state->restarts && host->in_ring);
+		bool is_needed = join_needs_sbd(join, host) || (state->restarts && host->is_node);
 
 		if (is_needed && !*read_fact(host, "version"))
 			return cli_error(0, "upgrade the package relevo there",
@@ -323,7 +324,7 @@ void join_warn_of_site_loss(struct join *join)
 		return;
 	cli_report("warning",
 		"if a site is lost with its fence device, failover waits for a person (relevo join %s%s --watchdog changes that)",
-		join->there->name, vote);
+		join->joining->name, vote);
 }
 
 void join_plan_watchdog_before(struct join *join)
@@ -341,15 +342,15 @@ void join_plan_watchdog_before(struct join *join)
 			plan_add_step(plan, host->name, WATCHDOG_HOST " disable");
 	}
 	if (state->restarts)
-		watchdog_plan_suspend(plan, &state->change, join_names(join, JOIN_OLD));
-	else if (state->change.wanted && join->is_fresh)
+		watchdog_plan_suspend(plan, &state->change, join_names(join, JOIN_EXISTING));
+	else if (state->change.wanted && join->is_new_cluster)
 		watchdog_plan_prepare(plan, &state->change, new);
-	else if (state->change.wanted && *new &&is_fact(join->here, "wait_for_all"))
+	else if (state->change.wanted && *new &&is_fact(join->local, "wait_for_all"))
 		watchdog_plan_quorumd(plan, join->conf, new);
 }
 
 /* The CIB with the fence devices that this command adds, for xmlFreeDoc(). */
-static xmlDoc *foresee_cib(struct join *join)
+static xmlDoc *build_future_cib(struct join *join)
 {
 	const char *text = join_write_devices(join);
 	xmlDoc *added = xml_read(text, strlen(text)), *cib;
@@ -370,7 +371,7 @@ static xmlDoc *foresee_cib(struct join *join)
 enum exit_code join_plan_watchdog_after(struct join *join)
 {
 	const struct join_watchdog *state = &join->watchdog;
-	xmlDoc *cib = state->change.wanted ? foresee_cib(join) : NULL;
+	xmlDoc *cib = state->change.wanted ? build_future_cib(join) : NULL;
 	enum exit_code code = EXIT_OK;
 
 	if (state->restarts)

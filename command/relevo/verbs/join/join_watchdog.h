@@ -10,14 +10,14 @@
 enum exit_code join_choose_watchdog(struct join *join);
 
 /* Returns the new corosync.conf with the settings that sbd needs. Frees `conf`. */
-char *join_fit_corosync(struct join *join, char *conf);
+char *join_adjust_corosync_conf(struct join *join, char *conf);
 
 /* Refuses hosts that cannot run sbd, and finds out whether Pacemaker has to restart. */
 enum exit_code join_check_watchdog(struct join *join);
 void join_describe_watchdog(struct join *join);
 void join_warn_of_site_loss(struct join *join);
 
-/* The steps before the cluster's membership changes, and those after the fence devices are in. */
+/* The steps before the membership changes, and those after the fence devices are configured. */
 void join_plan_watchdog_before(struct join *join);
 enum exit_code join_plan_watchdog_after(struct join *join);
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * relevo restore: writes the disks of a backup to their places, and starts the guest: in its place,
- * or under another name beside the one that it was taken from.
+ * relevo restore: writes the disks of a backup to their targets, and starts the VM. The VM either
+ * replaces the original, or runs next to it under another name.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -30,7 +30,7 @@
 #include "verbs/restore/restore_use.h"
 #include "verbs/subcommands.h"
 
-#define START_TIMEOUT 60000
+#define START_TIMEOUT_MS 60000
 
 static struct {
 	const char *name, *disks;
@@ -67,10 +67,10 @@ static const struct param rows[] = {
 
 static void name_image(const struct restore *restore, const char *disk, char ret[PATH_MAX + 64])
 {
-	snprintf(ret, PATH_MAX + 64, "%s/%s.qcow2", restore->folder, disk);
+	snprintf(ret, PATH_MAX + 64, "%s/%s.qcow2", restore->directory, disk);
 }
 
-static enum exit_code read_backup(struct restore *restore, const char *folder)
+static enum exit_code read_backup(struct restore *restore, const char *directory)
 {
 	const char *missing = image_missing_program(), *end;
 	char path[PATH_MAX + 64];
@@ -78,19 +78,19 @@ static enum exit_code read_backup(struct restore *restore, const char *folder)
 
 	if (missing)
 		return cli_error(0, NULL, "there is no %s", missing);
-	if (!realpath(folder, restore->folder))
-		return cli_error(errno, NULL, "cannot read the backup '%s'", folder);
-	end = strrchr(restore->folder, '.');
+	if (!realpath(directory, restore->directory))
+		return cli_error(errno, NULL, "cannot read the backup '%s'", directory);
+	end = strrchr(restore->directory, '.');
 	if (end && strcmp(end, BACKUP_UNFINISHED) == 0)
-		return cli_error(0, "take another one", "the backup '%s' is not whole", folder);
-	/* domain.xml: if the XML names the place of a TPM, which an older relevo would not find. */
-	snprintf(path, sizeof(path), "%s/domain.xml", restore->folder);
+		return cli_error(0, "take another one", "the backup '%s' is not whole", directory);
+	/* The file is domain.xml if it names a TPM path, which an older relevo would not find. */
+	snprintf(path, sizeof(path), "%s/domain.xml", restore->directory);
 	if (access(path, F_OK) < 0)
-		snprintf(path, sizeof(path), "%s/guest.xml", restore->folder);
+		snprintf(path, sizeof(path), "%s/guest.xml", restore->directory);
 	restore->text = file_text(path, DOMAIN_XML_MAX, &restore->size);
 	if (!restore->text)
 		return cli_error(errno, "name the folder that relevo backup has printed",
-			"'%s' is no backup: cannot read '%s'", folder, path);
+			"'%s' is no backup: cannot read '%s'", directory, path);
 	if (guest_xml_read(restore->text, restore->size, &restore->guest) < 0)
 		return cli_error(0, NULL, "'%s' is not the XML of a guest", path);
 	for (int i = 0; i < restore->guest.count; i++) {
@@ -111,7 +111,7 @@ static struct guest_xml_disk *find_disk(struct restore *restore, const char *wor
 	return NULL;
 }
 
-/* Names those that there are. */
+/* The hint lists the disks that the backup has. */
 static enum exit_code refuse_disk(const struct restore *restore, const char *word)
 {
 	char hint[NAME_LIST_MAX] = "";
@@ -121,15 +121,15 @@ static enum exit_code refuse_disk(const struct restore *restore, const char *wor
 	return cli_error(0, *hint ? hint : NULL, "the backup has no disk for '%s'", word);
 }
 
-/* Reads "vda=/dev/vg/copy". */
-static enum exit_code take_place(struct restore *restore, const char *word)
+/* Parses an operand such as "vda=/dev/vg/copy". */
+static enum exit_code parse_disk_place(struct restore *restore, const char *word)
 {
 	const char *place = strchr(word, '=');
 	struct guest_xml_disk *disk =
 		place ? find_disk(restore, word, (size_t)(place - word)) : NULL;
-	struct stat seen;
+	struct stat info;
 
-	if (!place && stat(word, &seen) == 0 && S_ISDIR(seen.st_mode))
+	if (!place && stat(word, &info) == 0 && S_ISDIR(info.st_mode))
 		return cli_error(0, "name one: each is the guest at another moment",
 			"'%s' is one folder too many", word);
 	if (!place || place[1] != '/' || strlen(place) > PATH_MAX)
@@ -138,14 +138,14 @@ static enum exit_code take_place(struct restore *restore, const char *word)
 	if (!disk)
 		return refuse_disk(restore, word);
 	snprintf(disk->place, sizeof(disk->place), "%s", place + 1);
-	disk->named = true;
-	disk->block = stat(disk->place, &seen) == 0 && S_ISBLK(seen.st_mode);
+	disk->explicit_path = true;
+	disk->block = stat(disk->place, &info) == 0 && S_ISBLK(info.st_mode);
 	if (disk->block || strcmp(disk->format, "qcow2") != 0)
 		snprintf(disk->format, sizeof(disk->format), "raw");
 	return EXIT_OK;
 }
 
-static bool is_one_place(const struct guest_xml_disk *one, const struct guest_xml_disk *other)
+static bool is_same_place(const struct guest_xml_disk *one, const struct guest_xml_disk *other)
 {
 	struct stat first, second;
 
@@ -158,8 +158,8 @@ static bool is_one_place(const struct guest_xml_disk *one, const struct guest_xm
 		       : first.st_dev == second.st_dev && first.st_ino == second.st_ino;
 }
 
-/* Each disk needs a place, and none that another one has. */
-static enum exit_code compare_places(const struct guest_xml *guest)
+/* Each disk needs a target, and no two disks may have the same one. */
+static enum exit_code check_distinct_places(const struct guest_xml *guest)
 {
 	for (int i = 0; i < guest->count; i++) {
 		const struct guest_xml_disk *disk = &guest->disks[i];
@@ -168,7 +168,7 @@ static enum exit_code compare_places(const struct guest_xml *guest)
 			return cli_error(0, "--disks=FOLDER, or DISK=PLACE for each",
 				"there is no place for disk '%s'", disk->name);
 		for (int j = 0; j < i; j++)
-			if (is_one_place(&guest->disks[j], disk))
+			if (is_same_place(&guest->disks[j], disk))
 				return cli_error(0, NULL,
 					"disks '%s' and '%s' would both go to '%s'",
 					guest->disks[j].name, disk->name, disk->place);
@@ -176,7 +176,7 @@ static enum exit_code compare_places(const struct guest_xml *guest)
 	return EXIT_OK;
 }
 
-/* All disks go to files in the folder, unless one has a place of its own; or to where they were. */
+/* A disk goes to its own PLACE, or else into the directory of --disks, or else where it was. */
 static enum exit_code place_disks(struct restore *restore, char *const words[])
 {
 	enum exit_code code = EXIT_OK;
@@ -193,34 +193,34 @@ static enum exit_code place_disks(struct restore *restore, char *const words[])
 				    disk->format) >= (int)sizeof(disk->place))
 				return cli_error(
 					ENAMETOOLONG, NULL, "cannot use '%s'", options.disks);
-		} else if (restore->second) {
+		} else if (restore->is_copy) {
 			*disk->place = '\0';
 		}
 	}
 	while (code == EXIT_OK && *words)
-		code = take_place(restore, *words++);
-	return code == EXIT_OK ? compare_places(&restore->guest) : code;
+		code = parse_disk_place(restore, *words++);
+	return code == EXIT_OK ? check_distinct_places(&restore->guest) : code;
 }
 
-/* Beside what the first guest has, with another name; "" stays. */
-static void name_beside(char *path, size_t size, const char *name, const char *end)
+/* Replaces the file name in a path, and keeps the directory. An empty path stays empty. */
+static void rename_file(char *path, size_t size, const char *name, const char *suffix)
 {
 	char *slash = strrchr(path, '/');
 
 	if (slash)
-		snprintf(slash + 1, size - (size_t)(slash + 1 - path), "%s%s", name, end);
+		snprintf(slash + 1, size - (size_t)(slash + 1 - path), "%s%s", name, suffix);
 }
 
-/* Gives a guest beside the first one all that must differ. */
-static void name_second(struct guest_xml *guest, const char *name)
+/* Gives a copy of a VM its own name, UUID and firmware files. */
+static void rename_copy(struct guest_xml *guest, const char *name)
 {
 	struct domain_firmware *firmware = &guest->firmware;
 
 	snprintf(guest->name, sizeof(guest->name), "%s", name);
 	guest_new_uuid(guest->uuid);
-	name_beside(firmware->variables, sizeof(firmware->variables), name, "_VARS.fd");
+	rename_file(firmware->variables, sizeof(firmware->variables), name, "_VARS.fd");
 	if (firmware->kind == DOMAIN_TPM_FILE) {
-		name_beside(firmware->tpm, sizeof(firmware->tpm), name, "_TPM");
+		rename_file(firmware->tpm, sizeof(firmware->tpm), name, "_TPM");
 	} else if (*firmware->tpm) {
 		firmware->kind = DOMAIN_TPM_LIBVIRTS;
 		snprintf(
@@ -236,23 +236,22 @@ static enum exit_code name_guest(struct restore *restore)
 		return EXIT_OK;
 	if (strchr(options.name, '/') || strlen(options.name) >= sizeof(guest->name) - 16)
 		return cli_error(0, NULL, "'%s' cannot be a guest's name", options.name);
-	restore->second = true;
-	name_second(guest, options.name);
+	restore->is_copy = true;
+	rename_copy(guest, options.name);
 	return EXIT_OK;
 }
 
 /*
- * Passes the XML of a guest to the helper, in a file that is the caller's for a moment. 0, or
- * -errno and why.
+ * Passes a VM's XML to the helper in a private temporary file. Returns 0, or -errno and the reason.
  */
-static int pass_xml(const struct restore *restore, const char *verb, const struct guest_xml *guest,
-	bool second, bool start, struct answer *answer)
+static int call_helper_with_xml(const struct restore *restore, const char *action,
+	const struct guest_xml *guest, bool is_copy, bool start, struct answer *answer)
 {
-	auto_free char *text = guest_xml_write(restore->text, restore->size, guest, second);
+	auto_free char *text = guest_xml_write(restore->text, restore->size, guest, is_copy);
 	char path[] = "/run/relevo-restore.XXXXXX";
-	const char *fields[] = { verb, "qemu:///system", "", guest->name, path,
+	const char *fields[] = { action, "qemu:///system", "", guest->name, path,
 		start ? "start" : "", NULL };
-	struct deadline deadline = deadline_start(START_TIMEOUT);
+	struct deadline deadline = deadline_start(START_TIMEOUT_MS);
 	auto_close int fd = text ? mkostemp(path, O_CLOEXEC) : -1;
 	int r = fd < 0 ? -errno : file_write(path, text, strlen(text), 0600);
 
@@ -269,7 +268,8 @@ struct missing {
 	char what[64], path[PATH_MAX];
 };
 
-/* Notes the first file that the guest needs to start, and that neither the host nor the backup has.
+/*
+ * Records the first file that the VM needs to start, and that neither the host nor the backup has.
  */
 static void find_missing(const struct domain_rest *rest, void *data)
 {
@@ -281,7 +281,7 @@ static void find_missing(const struct domain_rest *rest, void *data)
 	snprintf(missing->path, sizeof(missing->path), "%s", rest->path);
 }
 
-/* A guest that cannot start here can be defined all the same, for somebody to change it. */
+/* A VM that cannot start here may still be defined, so that the administrator can edit it. */
 static enum exit_code check_definition(const struct restore *restore)
 {
 	static struct guest_xml other;
@@ -291,14 +291,14 @@ static enum exit_code check_definition(const struct restore *restore)
 
 	guest_new_uuid(name + strlen(name));
 	other = restore->guest;
-	name_second(&other, name);
-	r = pass_xml(restore, "try", &other, true, false, &answer);
+	rename_copy(&other, name);
+	r = call_helper_with_xml(restore, "try", &other, true, false, &answer);
 	return r == 0 ? EXIT_OK
 		      : cli_error(0, NULL, "libvirt would not define guest '%s': %s",
 				restore->guest.name, answer.text);
 }
 
-/* All that libvirt would refuse is found before the first disk is written. */
+/* Finds everything that libvirt would refuse before the first disk is written. */
 static enum exit_code check_start(const struct restore *restore)
 {
 	static const char hint[] = "--stopped restores it without a start";
@@ -306,14 +306,15 @@ static enum exit_code check_start(const struct restore *restore)
 	struct missing missing = { .what = "" };
 	struct answer answer;
 
-	if (restore->clustered)
+	if (restore->is_clustered)
 		return EXIT_OK;
 	if (!options.stopped)
 		domain_backup_rest(restore->text, restore->size, find_missing, &missing);
 	if (*missing.what)
 		return cli_error(0, hint, "guest '%s' cannot start here: there is no '%s' (its %s)",
 			name, missing.path, missing.what);
-	if (pass_xml(restore, "check", &restore->guest, restore->second, true, &answer) == 0)
+	if (call_helper_with_xml(
+		    restore, "check", &restore->guest, restore->is_copy, true, &answer) == 0)
 		return EXIT_OK;
 	return options.stopped ? check_definition(restore)
 			       : cli_error(0, hint, "libvirt would not start guest '%s': %s", name,
@@ -335,10 +336,10 @@ static enum exit_code check_places(struct restore *restore)
 	return EXIT_OK;
 }
 
-/* Nothing uses the guest's disks, nor the places that they go to. */
-static enum exit_code check_use(struct restore *restore, long patience)
+/* Checks that nothing uses the VM or the targets of its disks. */
+static enum exit_code check_preconditions(struct restore *restore, long timeout_ms)
 {
-	struct deadline deadline = deadline_in(patience);
+	struct deadline deadline = deadline_in(timeout_ms);
 	enum exit_code code = restore_check_use(restore, &deadline);
 
 	if (code == EXIT_OK)
@@ -348,37 +349,37 @@ static enum exit_code check_use(struct restore *restore, long patience)
 	return code == EXIT_OK ? check_places(restore) : code;
 }
 
-/* That is as much to read as the images are large, so it comes after all other checks. */
-static enum exit_code check_sums(const struct restore *restore)
+/* This reads all images completely, so it comes after the other checks. */
+static enum exit_code verify_checksums(const struct restore *restore)
 {
 	char why[REASON_MAX];
 
 	cli_report(restore->guest.name, "comparing checksums");
-	if (image_check_sums(restore->folder, why) == 0)
+	if (image_check_sums(restore->directory, why) == 0)
 		return EXIT_OK;
 	return cli_error(
-		0, "take another one", "the backup '%s' is damaged: %s", restore->folder, why);
+		0, "take another one", "the backup '%s' is damaged: %s", restore->directory, why);
 }
 
-/* Writes all disks before one of them takes the place of what was there. */
+/* Writes all disks before any of them replaces an existing file. */
 static enum exit_code write_disks(struct restore *restore)
 {
 	const struct guest_xml *guest = &restore->guest;
-	char image[PATH_MAX + 64], what[320], why[REASON_MAX];
-	sigset_t all, before;
+	char image[PATH_MAX + 64], label[320], why[REASON_MAX];
+	sigset_t all, old_mask;
 	int r = 0, i;
 
-	restore_place_catch();
+	restore_place_catch_signals();
 	for (i = 0; r == 0 && i < guest->count; i++) {
 		name_image(restore, guest->disks[i].name, image);
-		snprintf(what, sizeof(what), "%s: disk %s", guest->name, guest->disks[i].name);
-		r = restore_place_write(&guest->disks[i], image, what, why);
+		snprintf(label, sizeof(label), "%s: disk %s", guest->name, guest->disks[i].name);
+		r = restore_place_write(&guest->disks[i], image, label, why);
 	}
 	if (r < 0)
 		cli_error(0, NULL, "cannot write '%s': %s", guest->disks[i - 1].place, why);
-	/* Either all disks are the backup's, or none. */
+	/* Block signals, so that either all disks are replaced or none. */
 	sigfillset(&all);
-	sigprocmask(SIG_SETMASK, &all, &before);
+	sigprocmask(SIG_SETMASK, &all, &old_mask);
 	for (int j = 0; j < i; j++) {
 		int ended = restore_place_end(&guest->disks[j], r == 0, restore->replace);
 
@@ -387,7 +388,7 @@ static enum exit_code write_disks(struct restore *restore)
 			cli_error(-r, NULL, "cannot write '%s'", guest->disks[j].place);
 		}
 	}
-	sigprocmask(SIG_SETMASK, &before, NULL);
+	sigprocmask(SIG_SETMASK, &old_mask, NULL);
 	return r < 0 ? EXIT_PROBLEM : EXIT_OK;
 }
 
@@ -395,26 +396,26 @@ static enum exit_code define_guest(const struct restore *restore)
 {
 	struct answer answer;
 
-	if (pass_xml(restore, "define", &restore->guest, restore->second, !options.stopped,
-		    &answer) == 0)
+	if (call_helper_with_xml(restore, "define", &restore->guest, restore->is_copy,
+		    !options.stopped, &answer) == 0)
 		return EXIT_OK;
 	cli_error(0, "its disks are restored", "cannot %s guest '%s': %s",
 		options.stopped ? "define" : "start", restore->guest.name, answer.text);
 	return EXIT_PROBLEM;
 }
 
-static enum exit_code bring_up(const struct restore *restore)
+static enum exit_code finish_restore(const struct restore *restore)
 {
 	enum exit_code code = restore_write_firmware(restore);
 
 	if (code != EXIT_OK)
 		return code;
-	if (!restore->clustered) {
+	if (!restore->is_clustered) {
 		code = define_guest(restore);
 		if (code == EXIT_OK)
 			cli_report(restore->guest.name, "restored%s%s",
 				options.stopped ? "" : ", and runs",
-				restore->second
+				restore->is_copy
 					? "; its network cards are unplugged (virsh domif-setlink plugs one in)"
 					: "");
 		return code;
@@ -426,14 +427,14 @@ static enum exit_code bring_up(const struct restore *restore)
 	return EXIT_OK;
 }
 
-static enum exit_code run(char *const operands[], const struct deadline *deadline)
+static enum exit_code run_restore(char *const operands[], const struct deadline *deadline)
 {
 	static struct restore restore;
-	long patience = deadline_left(deadline);
+	long timeout_ms = deadline_left(deadline);
 	enum exit_code code = read_backup(&restore, operands[0]);
 
 	restore.replace = options.replace;
-	/* Whether the guest is stopped is for the running cluster to say, not for a file. */
+	/* Only the live cluster can tell whether the VM is stopped, not a CIB file. */
 	unsetenv("CIB_file");
 	unsetenv("CIB_shadow");
 	if (code == EXIT_OK)
@@ -441,16 +442,16 @@ static enum exit_code run(char *const operands[], const struct deadline *deadlin
 	if (code == EXIT_OK)
 		code = place_disks(&restore, operands + 1);
 	if (code == EXIT_OK)
-		code = check_use(&restore, patience);
+		code = check_preconditions(&restore, timeout_ms);
 	if (code == EXIT_OK)
-		code = check_sums(&restore);
-	/* Of large disks that took an hour, in which somebody may have started the guest. */
+		code = verify_checksums(&restore);
+	/* Check again, because someone may have started the VM while large images were verified. */
 	if (code == EXIT_OK)
-		code = check_use(&restore, patience);
+		code = check_preconditions(&restore, timeout_ms);
 	if (code == EXIT_OK)
 		code = write_disks(&restore);
 	if (code == EXIT_OK)
-		code = bring_up(&restore);
+		code = finish_restore(&restore);
 	free(restore.text);
 	return code;
 }
@@ -463,5 +464,5 @@ const struct subcommand restore_subcommand = {
 	.summary = "Bring a guest back from a backup of relevo backup",
 	.text = "BACKUP is the folder that relevo backup has printed. The guest is restored in its place, or with --name beside the one that it was taken from. A disk goes to PLACE, which is a file or a block device, else to the folder of --disks, else to where it was. No disk is written that something uses. Then the guest is defined in libvirt and started, unless a cluster's resource runs it: the cluster then starts it.",
 	.options = rows,
-	.run = run,
+	.run = run_restore,
 };

@@ -9,17 +9,16 @@
 
 #include "guest/guest_xml.h"
 
-/* A restore: the backup that is read, and the guest that is made of it. */
 struct restore {
-	char folder[PATH_MAX];
-	char *text; /* the XML of the backup */
+	char directory[PATH_MAX];
+	char *text; /* the domain XML in the backup */
 	size_t size;
-	struct guest_xml guest; /* as it will be */
-	bool replace;           /* overwrite what the guest has now */
-	bool second;            /* beside the one that was backed up */
-	bool clustered;         /* a cluster's resource runs it */
+	struct guest_xml guest; /* the VM as it will be restored */
+	bool replace;           /* overwrite the VM's present data */
+	bool is_copy;           /* it will exist next to the original VM */
+	bool is_clustered;      /* a cluster resource runs it */
 	char resource[256];
-	bool warned; /* what is not known of the guest has been said */
+	bool warned; /* the warning about its unknown state was printed */
 };
 
 #endif

@@ -14,31 +14,32 @@
 #include "verbs/restore/restore_context.h"
 
 /*
- * Can the disk be written there? Refuses a place that something uses, a device that is too small
- * for the image, and unless `replace` a file that exists, or a device that the caller has not
- * named. 0 or -errno, and why.
+ * Checks that a disk can be written to its target. Refuses a target that is in use, and a device
+ * that is too small for the image. Without `replace`, it also refuses an existing file, and a
+ * device that the user has not named. Returns 0, or -errno and the reason.
  */
 int restore_place_check(
 	const struct guest_xml_disk *disk, const char *image, bool replace, char why[REASON_MAX]);
 
-/* From here on, a signal that ends this process removes what is written and not in place yet. */
-void restore_place_catch(void);
+/* From now on, a fatal signal removes the temporary files. */
+void restore_place_catch_signals(void);
 
-/* Writes the image: to a device, or beside the file under another name. 0 or -errno, and why. */
-int restore_place_write(const struct guest_xml_disk *disk, const char *image, const char *what,
+/*
+ * Writes the image to the device, or to a temporary file next to the target. 0, or -errno and why.
+ */
+int restore_place_write(const struct guest_xml_disk *disk, const char *image, const char *label,
 	char why[REASON_MAX]);
 
 /*
- * Puts what was written in the file's place (`keep`), or removes it. 0 or -errno: -EEXIST if
- * something is there now, unless `replace`.
+ * Renames the temporary file to the target (`keep`), or removes it. Returns 0 or -errno: without
+ * `replace`, -EEXIST if the target exists by now.
  */
 int restore_place_end(const struct guest_xml_disk *disk, bool keep, bool replace);
 
-/* Refuses what the guest's firmware keeps (UEFI variables, TPM) if it cannot be put in its place.
- */
+/* Refuses if the UEFI variables or the TPM state cannot be written to their places. */
 enum exit_code restore_check_firmware(const struct restore *restore);
 
-/* Puts it there. */
+/* Writes the UEFI variables and the TPM state. */
 enum exit_code restore_write_firmware(const struct restore *restore);
 
 #endif

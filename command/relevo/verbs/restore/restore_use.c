@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * restore_use: whether anybody uses the guest that is to be restored: the cluster, by the
- * parameters of its resources in the CIB and by crm_mon, or libvirt on this node.
+ * restore_use: checks whether the VM to restore is in use: in the cluster, according to the CIB and
+ * crm_mon, or in libvirt on this node.
  */
 #include "verbs/restore/restore_use.h"
 
@@ -25,9 +25,9 @@
 #include "libvirt/virt_xml.h"
 #include "verbs/restore/restore_context.h"
 
-/* The cluster's resource that runs a guest. */
+/* The cluster resource that runs a VM. */
 struct cluster_guest {
-	char resource[256]; /* "" if none of the cluster's resources is this guest */
+	char resource[256]; /* "" if no resource runs this VM */
 	bool stopped;       /* the cluster runs it nowhere, and will not start it by itself */
 };
 
@@ -49,31 +49,31 @@ static bool runs_guest(const xmlNode *primitive, const char *guest)
 	return strcmp(domain.name, guest) == 0;
 }
 
-/* The cluster does not run it, and neither will it start it by itself. */
-static bool rests(const xmlNode *resource)
+/* True if the resource is not active, and the cluster will not start it by itself. */
+static bool stays_stopped(const xmlNode *resource)
 {
 	return xml_is(resource, "active", "false") &&
 	       (strcasecmp(xml_get(resource, "target_role"), "Stopped") == 0 ||
 		       xml_is(resource, "managed", "false"));
 }
 
-/* How many of crm_mon's resources have this name and, if `resting`, rest. */
-static int count_resources(const xmlNode *parent, const char *name, bool resting)
+/* Counts crm_mon's resources with this id; with `only_stopped`, only those that stay stopped. */
+static int count_resources(const xmlNode *parent, const char *name, bool only_stopped)
 {
 	int count = 0;
 
 	xml_each (node, parent, NULL) {
-		count += count_resources(node, name, resting);
+		count += count_resources(node, name, only_stopped);
 		if (xml_named(node, "resource") && xml_is(node, "id", name))
-			count += !resting || rests(node);
+			count += !only_stopped || stays_stopped(node);
 	}
 	return count;
 }
 
 /*
- * Finds the resource that runs a guest, by the guest's name. 0; -ENOENT, no pacemaker is installed
- * here, or another -errno and the reason. A resource's file that this node lacks tells no name: the
- * resource's own then counts as the guest's.
+ * Finds the resource that runs a VM, by the VM's name. Returns 0, -ENOENT if Pacemaker is not
+ * installed, or another -errno and the reason. If this node lacks a resource's definition, the
+ * resource's id counts as the VM's name.
  */
 static int find_resource(const char *guest, const struct deadline *deadline,
 	struct cluster_guest *ret, char why[REASON_MAX])
@@ -104,26 +104,26 @@ static int find_resource(const char *guest, const struct deadline *deadline,
 	return 0;
 }
 
-/* The guest must not run here, and no cluster may start it while its disks are written. */
+/* The VM must not run here, and no cluster may start it while its disks are written. */
 static enum exit_code check_stopped(struct restore *restore, const struct deadline *deadline)
 {
 	const char *name = restore->guest.name;
 	const char *fields[] = { "look", "qemu:///system", "", name, NULL };
 	struct cluster_guest found = { .stopped = true };
-	struct deadline half = deadline_part(deadline, 2); /* libvirt needs some, too */
+	struct deadline cluster_deadline = deadline_part(deadline, 2); /* leave time for libvirt */
 	char why[REASON_MAX];
 	struct answer answer;
-	int r = find_resource(name, &half, &found, why);
+	int r = find_resource(name, &cluster_deadline, &found, why);
 
 	/* The cluster may run it elsewhere, on the same disks, and start it a second time. */
-	if (r < 0 && (*found.resource || (r == -ETIMEDOUT && !restore->second)))
+	if (r < 0 && (*found.resource || (r == -ETIMEDOUT && !restore->is_copy)))
 		return cli_error(0, "wait until it answers, or stop it on this node",
 			"pacemaker does not say whether the cluster runs guest '%s': %s", name,
 			why);
-	if (r < 0 && r != -ENOENT && !restore->second && !restore->warned)
+	if (r < 0 && r != -ENOENT && !restore->is_copy && !restore->warned)
 		cli_report(name, "nobody can say whether it runs on another node: %s", why);
 	restore->warned = true;
-	restore->clustered = *found.resource;
+	restore->is_clustered = *found.resource;
 	snprintf(restore->resource, sizeof(restore->resource), "%s", found.resource);
 	if (!found.stopped) {
 		snprintf(why, sizeof(why),
@@ -138,14 +138,17 @@ static enum exit_code check_stopped(struct restore *restore, const struct deadli
 	if (strcmp(answer.text, "running") == 0)
 		return cli_error(0, "shut it down, or restore it under another --name",
 			"guest '%s' runs", name);
-	if (restore->second && (strcmp(answer.text, "absent") != 0 || restore->clustered))
+	if (restore->is_copy && (strcmp(answer.text, "absent") != 0 || restore->is_clustered))
 		return cli_error(0, "choose another --name", "there is a guest '%s' already", name);
 	return EXIT_OK;
 }
 
-/* Finds libvirt's guest with that UUID, or without one of that name; both are "" if it has none. */
-static enum exit_code identify(const char *uuid, const char *name, const struct deadline *deadline,
-	struct answer *answer, const char **ret_name, const char **ret_uuid)
+/*
+ * Finds a libvirt domain by UUID, or by name if `uuid` is empty. Both results are "" without one.
+ */
+static enum exit_code identify_domain(const char *uuid, const char *name,
+	const struct deadline *deadline, struct answer *answer, const char **ret_name,
+	const char **ret_uuid)
 {
 	const char *fields[] = { "identify", "qemu:///system", uuid, name, NULL };
 	char *tab;
@@ -161,7 +164,7 @@ static enum exit_code identify(const char *uuid, const char *name, const struct 
 	return EXIT_OK;
 }
 
-/* libvirt would refuse to define the guest, when its disks are written already. */
+/* Without this check, libvirt would refuse the definition only after the disks were written. */
 static enum exit_code check_identity(const struct restore *restore, const struct deadline *deadline)
 {
 	static const char hint[] = "undefine that one, or restore it under another --name";
@@ -170,15 +173,15 @@ static enum exit_code check_identity(const struct restore *restore, const struct
 	struct answer answer;
 	enum exit_code code;
 
-	if (restore->clustered)
+	if (restore->is_clustered)
 		return EXIT_OK;
-	code = identify("", guest->name, deadline, &answer, &name, &uuid);
+	code = identify_domain("", guest->name, deadline, &answer, &name, &uuid);
 	if (code == EXIT_OK && *uuid && strcasecmp(uuid, guest->uuid) != 0)
 		return cli_error(0, hint,
 			"cannot restore guest '%s': libvirt has another guest of this name, with UUID %s",
 			guest->name, uuid);
 	if (code == EXIT_OK)
-		code = identify(guest->uuid, "", deadline, &answer, &name, &uuid);
+		code = identify_domain(guest->uuid, "", deadline, &answer, &name, &uuid);
 	if (code == EXIT_OK && *name && strcmp(name, guest->name) != 0)
 		return cli_error(0, hint,
 			"cannot restore guest '%s': libvirt has a guest '%s' with the same UUID",
@@ -186,8 +189,8 @@ static enum exit_code check_identity(const struct restore *restore, const struct
 	return code;
 }
 
-/* Where a list "vda=PLACE" with tabs between has the disk; NULL: nowhere. Its tabs become ends. */
-static const char *place_in(char *list, const char *disk)
+/* Finds a disk's path in a tab-separated list of "vda=PATH", or returns NULL. Modifies the list. */
+static const char *find_disk_path(char *list, const char *disk)
 {
 	size_t length = strlen(disk);
 	char *item;
@@ -198,29 +201,33 @@ static const char *place_in(char *list, const char *disk)
 	return NULL;
 }
 
-/* Its next start would be with an old disk, if somebody only wanted to look into that. */
-static enum exit_code check_moves(const struct restore *restore, const struct deadline *deadline)
+/*
+ * Refuses new paths for an existing VM, which would otherwise next start from the restored disks
+ * although the user only wanted to inspect them.
+ */
+static enum exit_code check_disk_paths(
+	const struct restore *restore, const struct deadline *deadline)
 {
 	const struct guest_xml *guest = &restore->guest;
 	const char *fields[] = { "disks", "qemu:///system", guest->uuid, guest->name, NULL };
 	struct answer answer, list;
 
-	if (restore->clustered || restore->second || restore->replace)
+	if (restore->is_clustered || restore->is_copy || restore->replace)
 		return EXIT_OK;
 	if (helper_ask("backup", fields, NULL, deadline, &answer) < 0)
 		return cli_error(
 			0, NULL, "cannot ask libvirt for guest '%s': %s", guest->name, answer.text);
 	for (int i = 0; i < guest->count; i++) {
 		const struct guest_xml_disk *disk = &guest->disks[i];
-		const char *now;
+		const char *current;
 
 		list = answer;
-		now = place_in(list.text, disk->name);
-		if (now && strcmp(now, disk->place) != 0)
+		current = find_disk_path(list.text, disk->name);
+		if (current && strcmp(current, disk->place) != 0)
 			return cli_error(0,
 				"--name=NAME restores a second guest, --replace changes this one",
 				"guest '%s' has its disk '%s' at '%s', and not at '%s'",
-				guest->name, disk->name, now, disk->place);
+				guest->name, disk->name, current, disk->place);
 	}
 	return EXIT_OK;
 }
@@ -231,5 +238,5 @@ enum exit_code restore_check_use(struct restore *restore, const struct deadline 
 
 	if (code == EXIT_OK)
 		code = check_identity(restore, deadline);
-	return code == EXIT_OK ? check_moves(restore, deadline) : code;
+	return code == EXIT_OK ? check_disk_paths(restore, deadline) : code;
 }

@@ -8,8 +8,8 @@
 #include "verbs/restore/restore_context.h"
 
 /*
- * Refuses a guest that runs, here or in the cluster, whose name or UUID libvirt has given to
- * another one, or whose disks are elsewhere now. Notes the cluster's resource.
+ * Refuses if the VM runs here or in the cluster, if libvirt has given its name or UUID to another
+ * domain, or if its disks have moved. Records the VM's cluster resource.
  */
 enum exit_code restore_check_use(struct restore *restore, const struct deadline *deadline);
 
