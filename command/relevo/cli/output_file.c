@@ -15,6 +15,8 @@ enum exit_code output_file_write(const char *path, const char *text, size_t size
 
 	if (r == -EINVAL && stat(path, &info) == 0 && S_ISDIR(info.st_mode))
 		r = -EISDIR;
-	return r < 0 ? cli_error(-r, r == -ELOOP ? FILE_LINK_HINT : NULL, "cannot write '%s'", path)
-		     : EXIT_OK;
+	if (r < 0)
+		return cli_error(
+			-r, r == -ELOOP ? FILE_LINK_HINT : NULL, "cannot write '%s'", path);
+	return EXIT_OK;
 }

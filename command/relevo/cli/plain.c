@@ -8,17 +8,27 @@
 
 #define ESCAPE_MAX 17 /* \xNN for each of four bytes, and a NUL */
 
+/* The length of the UTF-8 sequence that begins with this byte, or 0 if none does. */
+static int sequence_length(unsigned char first)
+{
+	if (first < 0x80)
+		return 1;
+	if ((first & 0xe0) == 0xc0)
+		return 2;
+	if ((first & 0xf0) == 0xe0)
+		return 3;
+	if ((first & 0xf8) == 0xf0)
+		return 4;
+	return 0;
+}
+
 /*
  * Decodes the first UTF-8 character of `text`. Returns its length in bytes, or 0 if it is invalid.
  */
 static int read_character(const unsigned char *text, unsigned *ret_code)
 {
 	static const unsigned minimum[] = { 0, 0, 0x80, 0x800, 0x10000 };
-	int length = *text < 0x80             ? 1
-		     : (*text & 0xe0) == 0xc0 ? 2
-		     : (*text & 0xf0) == 0xe0 ? 3
-		     : (*text & 0xf8) == 0xf0 ? 4
-					      : 0;
+	int length = sequence_length(*text);
 	unsigned code = length == 1 ? *text : *text & (0x7fU >> length);
 
 	for (int i = 1; i < length; i++) {

@@ -118,12 +118,16 @@ static void find_hosts(struct guest *guest, const char *like, const char *hosts)
 
 	while ((node = cib_next_node(cib, node)) && guest->count < PLAN_HOSTS) {
 		const char *name = xml_get(node, "uname");
+		bool is_chosen;
 
-		if (hosts       ? !is_listed(hosts, name)
-			: model ? constraints_forbid(model, name)
-				: !may_run_guests(cib, name))
-			continue;
-		add_host(guest, name);
+		if (hosts)
+			is_chosen = is_listed(hosts, name);
+		else if (model)
+			is_chosen = !constraints_forbid(model, name);
+		else
+			is_chosen = may_run_guests(cib, name);
+		if (is_chosen)
+			add_host(guest, name);
 	}
 }
 

@@ -149,7 +149,9 @@ static int pause_after(long long cpu)
 {
 	long long pause = cpu * PAUSE_PER_CPU;
 
-	return pause < PAUSE_MS ? PAUSE_MS : pause > PAUSE_MAX_MS ? PAUSE_MAX_MS : (int)pause;
+	if (pause < PAUSE_MS)
+		return PAUSE_MS;
+	return pause > PAUSE_MAX_MS ? PAUSE_MAX_MS : (int)pause;
 }
 
 /*
@@ -542,11 +544,18 @@ static int fail_node(struct relocation *relocation)
 
 static const char *explain_error(int r)
 {
-	return r == -EINTR       ? "interrupted"
-	       : r == -ETIMEDOUT ? "it took longer than --limit"
-	       : r == -ENOTCONN  ? "clients are not served"
-	       : r == -ECOMM     ? "pacemaker took no change"
-				 : strerror(-r);
+	switch (r) {
+	case -EINTR:
+		return "interrupted";
+	case -ETIMEDOUT:
+		return "it took longer than --limit";
+	case -ENOTCONN:
+		return "clients are not served";
+	case -ECOMM:
+		return "pacemaker took no change";
+	default:
+		return strerror(-r);
+	}
 }
 
 static void await_failover(struct relocation *relocation)

@@ -94,9 +94,9 @@ static int backup_guard_end_job(const char *guest, bool thaw, struct answer *ret
 
 	if (r < 0)
 		return r;
-	return strcmp(ret->text, "absent") == 0 ? -ENOENT
-	       : strcmp(ret->text, "none") == 0 ? -ENODATA
-						: 0;
+	if (strcmp(ret->text, "absent") == 0)
+		return -ENOENT;
+	return strcmp(ret->text, "none") == 0 ? -ENODATA : 0;
 }
 
 static const char *base_name(const char *path)

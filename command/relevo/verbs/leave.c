@@ -695,12 +695,11 @@ static bool make_plan(struct leave *leave)
 static void describe_plan(const struct leave *leave)
 {
 	printf("%s leaves the cluster for good. ", leave->name);
-	for (int i = 0; i < leave->count; i++)
-		printf("%s%s",
-			i == 0                  ? ""
-			: i == leave->count - 1 ? " and "
-						: ", ",
-			leave->host[i]);
+	for (int i = 0; i < leave->count; i++) {
+		const char *separator = i == leave->count - 1 ? " and " : ", ";
+
+		printf("%s%s", i == 0 ? "" : separator, leave->host[i]);
+	}
 	puts(leave->count == 1 ? " goes on alone, and nothing takes over from it." : " go on.");
 	for (int i = 0; i < leave->count; i++) {
 		const struct words *names = &leave->shared[i].names;

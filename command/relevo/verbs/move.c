@@ -541,8 +541,10 @@ static enum exit_code report_arrivals(const struct move *move)
 		if (move->target[i] >= 0)
 			cli_print_line(stdout, "%s runs on %s.", state->service[i].name,
 				state->node[move->target[i]].name);
-	if (cluster_read(CLUSTER_CIB, &deadline, &cib, why) < 0)
-		return cli_error(0, NULL, "cannot see how it went: %s", why), EXIT_PROBLEM;
+	if (cluster_read(CLUSTER_CIB, &deadline, &cib, why) < 0) {
+		cli_error(0, NULL, "cannot see how it went: %s", why);
+		return EXIT_PROBLEM;
+	}
 	for (int i = 0; i < move->predicted.count; i++) {
 		const struct service_move *service = &move->predicted.each[i];
 

@@ -315,10 +315,11 @@ static void write_disk_devices(struct add *add, xmlNode *domain)
 	xmlNode *devices = xml_child(domain, "devices");
 	const char *bus = choose_disk_bus(domain);
 	auto_free char *old = add->source_xml ? find_old_target(devices, &bus) : NULL;
+	const char *default_target = *bus == 'v' ? "vda" : "sda";
 
 	remove_nodes(devices, "disk");
 	remove_nodes(devices, "emulator"); /* each host has its own */
-	write_drive(devices, add->disk, old ? old : *bus == 'v' ? "vda" : "sda", bus, false);
+	write_drive(devices, add->disk, old ? old : default_target, bus, false);
 	if (add_has_seed() && *bus == 'v') {
 		/* The kernels of many cloud images support neither IDE nor SATA. */
 		xmlSetProp(new_element(devices, "controller", "type", "scsi"), TEXT("model"),
@@ -429,11 +430,18 @@ static void write_sizes(struct add *add, xmlNode *domain)
 	}
 }
 
+static xmlDoc *load_base_definition(struct add *add)
+{
+	if (add->source_xml)
+		return import_definition(add);
+	if (add_options.like)
+		return copy_definition(add);
+	return run_virt_install(add);
+}
+
 static enum exit_code write_definition(struct add *add, const struct host_capabilities *hosts)
 {
-	xmlDoc *document = add->source_xml    ? import_definition(add)
-			   : add_options.like ? copy_definition(add)
-					      : run_virt_install(add);
+	xmlDoc *document = load_base_definition(add);
 	xmlNode *domain = document ? xmlDocGetRootElement(document) : NULL;
 	xmlChar *text = NULL;
 	int size;

@@ -51,7 +51,9 @@ static const char *edit_list(const char *list, const char *name, bool include)
 	for (; sscanf(list, " %127s%n", word, &length) == 1; list += length)
 		if (strcmp(word, name) != 0)
 			ret = arena_printf("%s%s%s", ret, *ret ? " " : "", word);
-	return include ? arena_printf("%s%s%s", ret, *ret ? " " : "", name) : ret;
+	if (include)
+		ret = arena_printf("%s%s%s", ret, *ret ? " " : "", name);
+	return ret;
 }
 
 /*

@@ -347,10 +347,11 @@ static enum exit_code drain_nodes(struct relocation *relocation, enum drain_acti
 	if (write_constraints(relocation, why) < 0)
 		return cli_error(0, NULL, "cannot change the cluster's configuration: %s", why);
 	relocation->limit_ms = drain_options.limit;
-	if (!relocate_away(relocation))
-		return cli_error(0, "the same command goes on, --end brings all back",
-			       "%s is not empty", name),
-		       EXIT_PROBLEM;
+	if (!relocate_away(relocation)) {
+		cli_error(0, "the same command goes on, --end brings all back", "%s is not empty",
+			name);
+		return EXIT_PROBLEM;
+	}
 	cli_print_line(stdout, "%s is empty after %.0f s.%s%s%s", name,
 		(double)(relocation->record->away - relocation->record->asked) / 1000,
 		action == DRAIN_CONFIRM ? " When its work is done: relevo drain " : "",
@@ -399,10 +400,11 @@ static enum exit_code end_drain(struct relocation *relocation, enum drain_action
 		    : relocate_await_health(relocation);
 	if (r == -EINPROGRESS)
 		return EXIT_PROBLEM;
-	if (r < 0)
-		return cli_error(0, "the same command goes on", "%s is still drained: %s", name,
-			       r == -EINTR ? "interrupted" : strerror(-r)),
-		       EXIT_PROBLEM;
+	if (r < 0) {
+		cli_error(0, "the same command goes on", "%s is still drained: %s", name,
+			r == -EINTR ? "interrupted" : strerror(-r));
+		return EXIT_PROBLEM;
+	}
 	cli_print_line(stdout, drained ? "All is home on %s." : "%s is back.", name);
 	return *relocation->record->problem ? EXIT_PROBLEM : EXIT_OK;
 }

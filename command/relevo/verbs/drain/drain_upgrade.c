@@ -94,9 +94,9 @@ static enum upgrade_state read_state(const xmlNode *node)
 {
 	const char *text = cib_option(node, "instance_attributes", STATE_ATTRIBUTE);
 
-	return !text                                             ? STATE_DONE
-	       : strcmp(text, state_names[STATE_REBOOTING]) == 0 ? STATE_REBOOTING
-								 : STATE_PENDING;
+	if (!text)
+		return STATE_DONE;
+	return strcmp(text, state_names[STATE_REBOOTING]) == 0 ? STATE_REBOOTING : STATE_PENDING;
 }
 
 /* Without a name, all hosts are upgraded, including the host of qnetd. */
@@ -149,7 +149,19 @@ static enum exit_code find_hosts(struct upgrade *upgrade, const char *name, cons
 	return found ? EXIT_OK : cli_error(0, hint, "'%s' is no host and no site", name);
 }
 
-/* The next host, or NULL: first an interrupted one, then the others, and this host last. */
+/* An interrupted host comes first, then the host of qnetd, the other nodes, and this node last. */
+static int rank_host(const struct upgrade *upgrade, const struct host *host)
+{
+	if (host->state == STATE_REBOOTING)
+		return 5;
+	if (host->drained)
+		return 4;
+	if (host->is_qnetd)
+		return 3;
+	return host_name_equal(host->name, upgrade->self) ? 1 : 2;
+}
+
+/* The remaining host with the highest rank, or NULL. */
 static struct host *next_host(struct upgrade *upgrade)
 {
 	struct host *next = NULL;
@@ -157,11 +169,7 @@ static struct host *next_host(struct upgrade *upgrade)
 
 	for (int i = 0; i < upgrade->count; i++) {
 		struct host *host = &upgrade->host[i];
-		int rank = host->state == STATE_REBOOTING                ? 5
-			   : host->drained                               ? 4
-			   : host->is_qnetd                              ? 3
-			   : !host_name_equal(host->name, upgrade->self) ? 2
-									 : 1;
+		int rank = rank_host(upgrade, host);
 
 		if (host->selected && host->state != STATE_DONE && rank > best) {
 			next = host;

@@ -268,6 +268,13 @@ static enum exit_code check_membership(struct join *join)
 	return EXIT_OK;
 }
 
+static const char *describe_role(const struct join_host *host)
+{
+	if (host->runs_guests)
+		return "runs guests";
+	return host->is_node ? "has a vote, and no guest" : "gives the third vote, by qnetd";
+}
+
 static void describe_plan(struct join *join)
 {
 	const struct join_host *joining = join->joining;
@@ -290,9 +297,7 @@ static void describe_plan(struct join *join)
 		printf("  %-8s %s%s%s: %s\n", host->name, host->corosync.address[0],
 			host->corosync.links > 1 ? ", and for the ring's second link " : "",
 			host->corosync.links > 1 ? host->corosync.address[1] : "",
-			host->runs_guests ? "runs guests"
-			: host->is_node   ? "has a vote, and no guest"
-					  : "gives the third vote, by qnetd");
+			describe_role(host));
 	}
 	if (join->is_new_cluster || joining->is_new)
 		printf("  %-8s have each other's names in /etc/hosts, and no line for 127.0.1.1\n",

@@ -24,21 +24,35 @@ bool join_needs_sbd(const struct join *join, const struct join_host *host)
 	return fence_runs_watchdog(cib, host->name);
 }
 
+static bool is_in_set(const struct join *join, const struct join_host *host, enum join_set set)
+{
+	switch (set) {
+	case JOIN_NODES:
+		return host->is_node;
+	case JOIN_OTHERS:
+		return host->is_node && host != join->local;
+	case JOIN_NEW:
+		return host->is_node && host->is_new;
+	case JOIN_EXISTING:
+		return host->is_node && !host->is_new;
+	case JOIN_SITES:
+		return host->runs_guests;
+	case JOIN_SBD:
+		return join_needs_sbd(join, host);
+	case JOIN_ALL:
+		break;
+	}
+	return true;
+}
+
 const char *join_names(struct join *join, enum join_set set)
 {
 	const char *names = "";
 
 	for (int i = 0; i < join->count; i++) {
 		const struct join_host *host = &join->host[i];
-		bool in = set == JOIN_ALL        ? true
-			  : set == JOIN_NODES    ? host->is_node
-			  : set == JOIN_OTHERS   ? host->is_node && host != join->local
-			  : set == JOIN_NEW      ? host->is_node && host->is_new
-			  : set == JOIN_EXISTING ? host->is_node && !host->is_new
-			  : set == JOIN_SITES    ? host->runs_guests
-						 : join_needs_sbd(join, host);
 
-		if (in)
+		if (is_in_set(join, host, set))
 			names = arena_printf("%s%s%s", names, *names ? " " : "", host->name);
 	}
 	return names;

@@ -128,10 +128,25 @@ static char *add_qdevice(char *text, const char *address)
 	return corosync_conf_set(text, "quorum.device.net.tls", "required");
 }
 
+/* Marks corosync.conf as unfinished if the cluster is new or grows. The caller frees the result. */
+static char *prepend_marker(const struct join *join, const char *conf, const char *added)
+{
+	const char *marker = "";
+	char *marked;
+
+	if (join->is_new_cluster)
+		marker = JOIN_MARKER_NEW;
+	else if (*added)
+		marker = arena_printf(JOIN_MARKER_ADDED "%s\n", added);
+	if (asprintf(&marked, "%s%s", marker, conf) < 0)
+		abort();
+	return marked;
+}
+
 enum exit_code join_write_corosync_conf(struct join *join)
 {
 	const char *old = join->old_conf, *added = "";
-	char *text, *marked;
+	auto_free char *text = NULL;
 	char value[256];
 
 	if (join->is_resumed) { /* keep the hosts that an earlier run has added */
@@ -148,8 +163,8 @@ enum exit_code join_write_corosync_conf(struct join *join)
 		if (!host->is_node || host->was_member)
 			continue;
 		if (!*host->corosync.address[0])
-			return free(text), cli_error(0, "give it one in /etc/hosts",
-						   "'%s' has no address for the ring", host->name);
+			return cli_error(0, "give it one in /etc/hosts",
+				"'%s' has no address for the ring", host->name);
 		snprintf(host->corosync.name, sizeof(host->corosync.name), "%s", host->name);
 		host->corosync.number = choose_node_id(join, text, host->name);
 		text = corosync_conf_add(text, &host->corosync);
@@ -159,28 +174,19 @@ enum exit_code join_write_corosync_conf(struct join *join)
 	if (join->by_qnetd && (!corosync_conf_get(text, "quorum.device.net.host", value) ||
 				      strcmp(value, join->quorum_host->corosync.address[0]) != 0)) {
 		if (forbids_qdevice(text))
-			return free(text), EXIT_REFUSED;
+			return EXIT_REFUSED;
 		text = add_qdevice(text, join->quorum_host->corosync.address[0]);
 		added = *added ? added : "--vote";
 		join->changes_votes = true;
 	}
 	if (join->changes_votes && join->is_replacement) /* the survivor would lose quorum */
-		return free(text), cli_error(0,
-					   arena_printf("first relevo join %s, then with --vote",
-						   join->joining->name),
-					   "nothing was done: one vote comes at a time");
+		return cli_error(0,
+			arena_printf("first relevo join %s, then with --vote", join->joining->name),
+			"nothing was done: one vote comes at a time");
 	text = join_adjust_corosync_conf(join, text);
 	if (join->changes_votes || join->watchdog.changes_corosync)
 		text = corosync_conf_finish(text);
-	if (asprintf(&marked, "%s%s%s%s",
-		    join->is_new_cluster ? JOIN_MARKER_NEW
-		    : *added             ? JOIN_MARKER_ADDED
-					 : "",
-		    join->is_new_cluster ? "" : added, join->is_new_cluster || !*added ? "" : "\n",
-		    text) < 0)
-		abort();
-	free(text);
-	join->conf = marked;
+	join->conf = prepend_marker(join, text, added);
 	return EXIT_OK;
 }
 

@@ -74,15 +74,21 @@ static bool can_run_guests(const struct join *join, const struct join_host *host
 	return memmem(part, size, word, strlen(word));
 }
 
+static const char *list_required_programs(const struct join *join, const struct join_host *host)
+{
+	if (!host->is_node)
+		return FOR_QNETD;
+	if (!host->runs_guests)
+		return FOR_NODE;
+	return join->has_qnetd ? FOR_NODE FOR_VM_HOST FOR_QDEVICE : FOR_NODE FOR_VM_HOST;
+}
+
 static enum exit_code check_packages(const struct join *join, const struct join_host *host)
 {
 	char list[NAME_LIST_MAX] = "", word[128];
 	size_t size;
 	const char *part = reply_part(host->reply, "lacks", &size), *end = part + size;
-	const char *wanted = !host->is_node       ? FOR_QNETD
-			     : !host->runs_guests ? FOR_NODE
-			     : join->has_qnetd    ? FOR_NODE FOR_VM_HOST FOR_QDEVICE
-						  : FOR_NODE FOR_VM_HOST;
+	const char *wanted = list_required_programs(join, host);
 
 	for (; part < end && sscanf(part, "%127s", word) == 1; part += strcspn(part, "\n") + 1) {
 		char *package = strchr(word, ':');

@@ -343,8 +343,10 @@ int restore_place_end(const struct guest_xml_disk *disk, bool keep, bool replace
 		place++;
 	if (place->fd < 0)
 		return 0; /* it could not be opened, which was reported */
-	if (keep)
-		r = disk->block ? fsync(place->fd) < 0 ? -errno : 0 : put_in_place(place, replace);
+	if (keep && disk->block)
+		r = fsync(place->fd) < 0 ? -errno : 0;
+	else if (keep)
+		r = put_in_place(place, replace);
 	if (!disk->block && (!keep || r < 0))
 		unlinkat(place->directory, place->temporary, 0);
 	close(place->fd);
