@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* xml: short names for what libxml2 has long ones for. */
 #include <libxml/parser.h>
+#include <libxml/parserInternals.h>
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
@@ -13,14 +14,39 @@ static void silence(void *context, const char *format, ...)
 	(void)format;
 }
 
+struct input {
+	const char *text;
+	size_t size;
+};
+
+static int read_input(void *context, char *buffer, int capacity)
+{
+	struct input *input = context;
+	size_t size = input->size < (size_t)capacity ? input->size : (size_t)capacity;
+
+	memcpy(buffer, input->text, size);
+	input->text += size;
+	input->size -= size;
+	return (int)size;
+}
+
+/*
+ * libxml2 rejects an input buffer above XML_MAX_LOOKUP_LIMIT (10 MB), so a larger document is fed
+ * to it in pieces. XML_PARSE_HUGE would also lift the limits on nesting and on entity expansion,
+ * which protect against hostile input and bound the depth of our recursive functions.
+ */
 static xmlDoc *parse(const char *text, size_t size, int more)
 {
+	int options = XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING |
+		      XML_PARSE_NOCDATA | more;
+	struct input input = { text, size };
+
 	xmlSetGenericErrorFunc(NULL, silence);
 	if (size > INT_MAX)
 		return NULL;
-	return xmlReadMemory(text, (int)size, NULL, NULL,
-		XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING | XML_PARSE_NOCDATA |
-			more);
+	if (size >= XML_MAX_LOOKUP_LIMIT)
+		return xmlReadIO(read_input, NULL, &input, NULL, NULL, options);
+	return xmlReadMemory(text, (int)size, NULL, NULL, options);
 }
 
 xmlDoc *xml_read(const char *text, size_t size)

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* xml: what is a document, and what is found in it. */
 #include "base/xml.h"
+
+#include <stdlib.h>
+
 #include "tap.h"
 
 static bool is_same(const char *text)
@@ -23,6 +26,43 @@ static void test_same(void)
 	ok(!is_same("<a><b m='1' n='2'/><d/></a>"), "an element less");
 	ok(!is_same("<a><b m='1' n='2'><c/></b><d/><d/></a>"), "... or more");
 	ok(!is_same("<a><b m='1' n='2'><c/></b><e/></a>"), "another name");
+}
+
+/* Parses `head`, 11 MB of a CIB's status section, `depth` nested elements, and `tail`. */
+static xmlDoc *read_large(const char *head, int depth, const char *tail)
+{
+	char *text = NULL;
+	size_t size;
+	FILE *to = open_memstream(&text, &size);
+	xmlDoc *document;
+
+	fprintf(to, "%s<cib>", head);
+	for (int i = 0; i < 45000; i++)
+		fprintf(to, "<node_state id='%d' uname='%0220d'/>\n", i, 0);
+	fprintf(to, "<last uname='%0600d' join='down'/>", 0); /* as long as an operation's record */
+	for (int i = 0; i < 2 * depth; i++)
+		fputs(i < depth ? "<a>" : "</a>", to);
+	fprintf(to, "%s</cib>", tail);
+	fclose(to);
+	document = xml_read_bare(text, size);
+	free(text);
+	return document;
+}
+
+static void test_large(void)
+{
+	xmlDoc *document = read_large("", 0, "");
+	xmlNode *root = document ? xmlDocGetRootElement(document) : NULL;
+	char entities[1024] = "<!DOCTYPE cib [<!ENTITY e0 'xxxxxxxxxx'>";
+
+	ok(xml_is(xml_child(root, "last"), "join", "down") && xmlChildElementCount(root) == 45001,
+		"a CIB above 10 MB is read to its end");
+	xmlFreeDoc(document);
+	ok(!read_large("", 5000, ""), "... with the limit on nesting");
+	for (int i = 0; i < 30; i++)
+		snprintf(entities + strlen(entities), sizeof(entities) - strlen(entities),
+			"<!ENTITY e%d '&e%d;&e%d;'>%s", i + 1, i, i, i == 29 ? "]>" : "");
+	ok(!read_large(entities, 0, "<b c='&e30;'/>"), "... and the limit on entities");
 }
 
 int main(void)
@@ -58,5 +98,6 @@ int main(void)
 	ok(!xml_read("<a>", 3) && !xml_read("", 0), "half a document is none");
 	xmlFreeDoc(document);
 	test_same();
+	test_large();
 	return done();
 }

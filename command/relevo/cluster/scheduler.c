@@ -140,13 +140,14 @@ static void add_answer(json_t *answers, const char *key, const char *said, const
 			"{s:I, s:s, s:s}", "at", (json_int_t)now(), "said", said, "graph", graph));
 }
 
-/* Writes them, if this user may. */
+/* Writes them, if this user may and load_answers() would accept their size. */
 static void save_answers(const json_t *answers)
 {
 	json_t *file = json_pack("{s:i, s:O}", "version", VERSION, "answers", answers);
 	auto_free char *text = json_dumps(file, JSON_COMPACT);
 
-	if (text && state_make_folder() == 0 && access(STATE_DIR, W_OK) == 0)
+	if (text && strlen(text) <= ANSWERS_MAX && state_make_folder() == 0 &&
+		access(STATE_DIR, W_OK) == 0)
 		file_write(ANSWERS_FILE, text, strlen(text), 0600);
 	json_decref(file);
 }
