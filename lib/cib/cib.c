@@ -14,6 +14,7 @@
 #include "base/cleanup.h"
 #include "base/value.h"
 #include "base/xml.h"
+#include "base/xml_index.h"
 #include "cib/cib.h"
 
 const xmlNode *cib_configuration(const xmlNode *cib)
@@ -95,11 +96,12 @@ const xmlNode *cib_next_primitive(const xmlNode *cib, const xmlNode *last)
 
 const xmlNode *cib_find_primitive(const xmlNode *cib, const char *id)
 {
-	const xmlNode *primitive = cib_next_primitive(cib, NULL);
+	static const struct xml_index by_id = { .next = cib_next_primitive };
 
-	while (primitive && !xml_is(primitive, "id", id))
-		primitive = cib_next_primitive(cib, primitive);
-	return primitive;
+	xml_each_candidate (primitive, &by_id, cib, id)
+		if (xml_is(primitive, "id", id))
+			return primitive;
+	return NULL;
 }
 
 bool cib_is_promoted(const xmlNode *shown)
@@ -118,17 +120,34 @@ bool cib_has(const xmlNode *resource, const char *id)
 	return false;
 }
 
+static void add_member_ids(struct xml_keys *keys, const xmlNode *resource)
+{
+	xml_keys_add(keys, xml_get(resource, "id"));
+	if (is_container(resource))
+		xml_each (child, resource, NULL)
+			add_member_ids(keys, child);
+}
+
+const xmlNode *cib_find_top(const xmlNode *cib, const char *id)
+{
+	static const struct xml_index by_member = { .add_keys = add_member_ids };
+	const xmlNode *resources = xml_child(cib_configuration(cib), "resources");
+
+	xml_each_candidate (top, &by_member, resources, id)
+		if (cib_has(top, id))
+			return top;
+	return NULL;
+}
+
 /* The template of a primitive, or NULL. */
 static const xmlNode *find_template(const xmlNode *primitive)
 {
 	const xmlNode *cib = xmlDocGetRootElement(primitive->doc);
 	const char *id = xml_get(primitive, "template");
-	const xmlNode *template =
-		*id ? xml_child(xml_child(cib_configuration(cib), "resources"), "template") : NULL;
 
-	while (template && !xml_is(template, "id", id))
-		template = xml_next(template, "template");
-	return template;
+	if (!*id)
+		return NULL;
+	return xml_child_by_id(xml_child(cib_configuration(cib), "resources"), "template", id);
 }
 
 const xmlNode *cib_agent(const xmlNode *primitive)
@@ -183,6 +202,31 @@ bool cib_is_agent(const xmlNode *primitive, const char *const agents[])
 	return false;
 }
 
+/* Adds the names that cib_is_agent() accepts for a primitive. */
+static void add_agent_names(struct xml_keys *keys, const xmlNode *primitive)
+{
+	const xmlNode *agent = cib_agent(primitive);
+	const char *class = xml_get(agent, "class"), *provider = xml_get(agent, "provider");
+	char name[256];
+
+	snprintf(name, sizeof(name), "%s:%s%s%s", class, provider, *provider ? ":" : "",
+		xml_get(agent, "type"));
+	xml_keys_add(keys, class);
+	xml_keys_add(keys, name);
+}
+
+const xmlNode *cib_next_of_agent(
+	const xmlNode *cib, const char *const agents[], const xmlNode *last)
+{
+	static const struct xml_index by_agent = { .next = cib_next_primitive,
+		.add_keys = add_agent_names };
+
+	do
+		last = xml_lookup_any(&by_agent, cib, agents, last);
+	while (last && !cib_is_agent(last, agents));
+	return last;
+}
+
 const char *cib_parameter(const xmlNode *primitive, const char *name)
 {
 	const char *value = cib_option(primitive, "instance_attributes", name);
@@ -190,6 +234,24 @@ const char *cib_parameter(const xmlNode *primitive, const char *name)
 	if (!value)
 		value = cib_option(find_template(primitive), "instance_attributes", name);
 	return value ? value : "";
+}
+
+static void add_drbd_resource(struct xml_keys *keys, const xmlNode *primitive)
+{
+	if (cib_is_agent(primitive, mirror_agents))
+		xml_keys_add(keys, cib_parameter(primitive, "drbd_resource"));
+}
+
+const xmlNode *cib_find_mirror(const xmlNode *cib, const char *drbd_resource)
+{
+	static const struct xml_index by_name = { .next = cib_next_primitive,
+		.add_keys = add_drbd_resource };
+
+	xml_each_candidate (primitive, &by_name, cib, drbd_resource)
+		if (cib_is_agent(primitive, mirror_agents) &&
+			strcmp(cib_parameter(primitive, "drbd_resource"), drbd_resource) == 0)
+			return primitive;
+	return NULL;
 }
 
 /* False for a set of defaults that is surely not for this subject. */
@@ -287,28 +349,12 @@ bool cib_is_promotable(const xmlNode *clone)
 #define RENAMED_MINOR 20
 #define RENAMED_PATCH 5
 
-/* The element after `node` in the order of the document, or NULL. */
-static const xmlNode *next_element(const xmlNode *node)
-{
-	const xmlNode *next = xml_child(node, NULL);
-
-	while (!next && node && node->type == XML_ELEMENT_NODE) {
-		next = xml_next(node, NULL);
-		node = node->parent;
-	}
-	return next;
-}
-
 /* The element itself or, if it has an id-ref, the one that this names; NULL if there is none. */
 static const xmlNode *follow_reference(const xmlNode *node)
 {
 	const char *id = xml_get(node, "id-ref");
-	const xmlNode *other = *id ? xmlDocGetRootElement(node->doc) : node;
 
-	while (*id && other &&
-		!(xml_named(other, (const char *)node->name) && xml_is(other, "id", id)))
-		other = next_element(other);
-	return other;
+	return *id ? xml_element_by_id(node->doc, (const char *)node->name, id) : node;
 }
 
 long cib_score(const char *text)
@@ -331,10 +377,29 @@ static long read_priority(const xmlNode *set)
 							  : cib_score(xml_get(set, "score"));
 }
 
+static void add_option_name(struct xml_keys *keys, const xmlNode *pair)
+{
+	const char *name = xml_get(pair, "name");
+
+	xml_keys_add(keys, *name ? name : xml_get(follow_reference(pair), "name"));
+}
+
+/* Only a node's transient attributes grow with the number of resources, and are worth an index. */
+static const xmlNode *next_pair(const xmlNode *set, const char *name, const xmlNode *last)
+{
+	static const struct xml_index by_name = { .child_name = "nvpair",
+		.add_keys = add_option_name };
+
+	if (xml_named(set->parent, "transient_attributes"))
+		return xml_lookup(&by_name, set, name, last);
+	return last ? xml_next(last, "nvpair") : xml_child(set, "nvpair");
+}
+
 /* The first value of an option in one set, or NULL. */
 static const char *read_set(const xmlNode *set, const char *name)
 {
-	xml_each (pair, set, "nvpair") {
+	for (const xmlNode *pair = next_pair(set, name, NULL); pair;
+		pair = next_pair(set, name, pair)) {
 		const xmlNode *target = follow_reference(pair);
 
 		if (target && (xml_is(pair, "name", name) ||

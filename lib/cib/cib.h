@@ -65,6 +65,20 @@ const xmlNode *cib_next_part(const xmlNode *resource, const xmlNode *last);
 /* The primitive with that id, or NULL. */
 const xmlNode *cib_find_primitive(const xmlNode *cib, const char *id);
 
+/* The top-level resource that has this id or contains a resource with it; or NULL. */
+const xmlNode *cib_find_top(const xmlNode *cib, const char *id);
+
+/* The first primitive that manages the DRBD resource with this name, or NULL. */
+const xmlNode *cib_find_mirror(const xmlNode *cib, const char *drbd_resource);
+
+/* The next primitive after `last` (NULL: the first) for which cib_is_agent() is true. */
+const xmlNode *cib_next_of_agent(
+	const xmlNode *cib, const char *const agents[], const xmlNode *last);
+
+#define cib_each_of_agent(primitive, cib, agents)                                                  \
+	for (const xmlNode *primitive = cib_next_of_agent(cib, agents, NULL); primitive;           \
+		primitive = cib_next_of_agent(cib, agents, primitive))
+
 /* True if this is the id of the resource, or of one in it. */
 bool cib_has(const xmlNode *resource, const char *id);
 

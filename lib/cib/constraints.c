@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/xml.h"
+#include "base/xml_index.h"
 #include "cib/cib.h"
 #include "cib/constraints.h"
 
@@ -48,12 +49,61 @@ static const struct tie colocation = { "rsc_colocation", "rsc", "with-rsc", is_m
 /* The outermost group or clone, or the resource, with this id; or NULL. */
 static const xmlNode *find_top(const xmlNode *constraint, const char *id)
 {
-	const xmlNode *cib = xmlDocGetRootElement(constraint->doc);
-	const xmlNode *top = xml_child(xml_child(cib_configuration(cib), "resources"), NULL);
+	return cib_find_top(xmlDocGetRootElement(constraint->doc), id);
+}
 
-	while (top && !cib_has(top, id))
-		top = xml_next(top, NULL);
-	return top;
+/* Constraints are indexed by the top-level resources that they refer to. */
+static void add_reference(struct xml_keys *keys, const xmlNode *element, const char *attribute)
+{
+	const char *id = xml_get(element, attribute);
+	const xmlNode *top = *id ? find_top(element, id) : NULL;
+
+	if (top)
+		xml_keys_add(keys, xml_get(top, "id"));
+}
+
+static void add_set_members(struct xml_keys *keys, const xmlNode *constraint)
+{
+	xml_each (set, constraint, "resource_set")
+		xml_each (member, set, "resource_ref")
+			add_reference(keys, member, "id");
+}
+
+static void add_subjects(struct xml_keys *keys, const xmlNode *constraint)
+{
+	if (*xml_get(constraint, "rsc-pattern"))
+		xml_keys_add(keys, NULL);
+	add_reference(keys, constraint, "rsc");
+	add_reference(keys, constraint, "first");
+	add_set_members(keys, constraint);
+}
+
+const xmlNode *constraints_next(const xmlNode *resource, const char *name, const xmlNode *last)
+{
+	static const struct xml_index by_subject = { .add_keys = add_subjects };
+	const xmlNode *constraints = constraints_of(resource);
+	const char *id = xml_get(cib_top(resource), "id");
+
+	do
+		last = xml_lookup(&by_subject, constraints, id, last);
+	while (last && !xml_named(last, name));
+	return last;
+}
+
+static void add_dependents(struct xml_keys *keys, const xmlNode *constraint)
+{
+	add_reference(keys, constraint, "then");
+	add_set_members(keys, constraint);
+}
+
+bool constraints_may_wait(const xmlNode *resource)
+{
+	static const struct xml_index by_dependent = { .child_name = "rsc_order",
+		.add_keys = add_dependents };
+	const xmlNode *top = cib_top(resource);
+
+	return cib_next_part(top, NULL) != resource ||
+	       xml_lookup(&by_dependent, constraints_of(top), xml_get(top, "id"), NULL);
 }
 
 static bool leads(const struct tie *tie, const xmlNode *from, const xmlNode *to, int steps);
@@ -90,9 +140,7 @@ static bool sets_lead(const struct tie *tie, const xmlNode *constraint, const xm
 
 static bool leads(const struct tie *tie, const xmlNode *from, const xmlNode *to, int steps)
 {
-	const xmlNode *constraint = xml_child(constraints_of(from), tie->element);
-
-	for (; constraint; constraint = xml_next(constraint, tie->element)) {
+	constraints_each (constraint, from, tie->element) {
 		if (!tie->counts(constraint))
 			continue;
 		if (sets_lead(tie, constraint, from, to, steps))
@@ -173,10 +221,9 @@ static bool may_run(const xmlNode *resource, const char *node, enum rule_holds a
 {
 	const xmlNode *cib = xmlDocGetRootElement(resource->doc);
 	const char *symmetric = cib_property(cib, "symmetric-cluster");
-	const xmlNode *location = xml_child(constraints_of(resource), "rsc_location");
 	bool allowed = !*symmetric || cib_is_true(symmetric);
 
-	for (; location; location = xml_next(location, "rsc_location")) {
+	constraints_each (location, resource, "rsc_location") {
 		const xmlNode *rule = xml_child(location, "rule");
 		const char *score = xml_get(rule ? rule : location, "score");
 		enum rule_holds holds = strcasecmp(xml_get(location, "node"), node) == 0
@@ -230,7 +277,7 @@ static long liking(const xmlNode *top, const char *node)
 {
 	long sum = 0;
 
-	xml_each (location, constraints_of(top), "rsc_location") {
+	constraints_each (location, top, "rsc_location") {
 		if (strcasecmp(xml_get(location, "node"), node) != 0 || !is_wish(location, top))
 			continue;
 		if (score_of(location) == -CIB_INFINITY)
@@ -259,7 +306,7 @@ const char *constraints_home(const xmlNode *resource)
 	if (xml_named(top, "bundle") ||
 		((xml_named(top, "clone") || xml_named(top, "master")) && !cib_is_promotable(top)))
 		return NULL;
-	xml_each (location, constraints_of(top), "rsc_location") {
+	constraints_each (location, top, "rsc_location") {
 		const char *node = xml_get(location, "node");
 		long score =
 			score_of(location) > 0 && is_wish(location, top) ? liking(top, node) : 0;

@@ -6,6 +6,19 @@
 #include <libxml/tree.h>
 #include <stdbool.h>
 
+/*
+ * The next constraint called `name` after `last` (NULL: the first) that may apply to the resource's
+ * top-level resource: by `rsc`, `first`, a resource set or a pattern. The caller checks if it does.
+ */
+const xmlNode *constraints_next(const xmlNode *resource, const char *name, const xmlNode *last);
+
+#define constraints_each(constraint, resource, name)                                               \
+	for (const xmlNode *constraint = constraints_next(resource, name, NULL); constraint;       \
+		constraint = constraints_next(resource, name, constraint))
+
+/* False if constraints_order(other, resource) is false for every other resource. */
+bool constraints_may_wait(const xmlNode *resource);
+
 /* True if `then` must wait for `first`, also by way of resources between them. */
 bool constraints_order(const xmlNode *first, const xmlNode *then);
 

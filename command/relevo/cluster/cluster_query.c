@@ -17,6 +17,7 @@
 #include "base/host_name.h"
 #include "base/log.h"
 #include "base/xml.h"
+#include "base/xml_index.h"
 #include "cib/cib.h"
 #include "cluster/cluster_state.h"
 #include "cluster/cluster_tools.h"
@@ -34,6 +35,7 @@
 
 static xmlDoc *keep(struct cluster_query *look, xmlDoc *document)
 {
+	xml_freeze(document);
 	if (document)
 		look->documents[look->document_count++] = document;
 	return document;
@@ -290,7 +292,7 @@ void cluster_query_free(struct cluster_query *look)
 		free(look->host[i].result);
 	free(look->corosync_conf);
 	for (int i = 0; i < look->document_count; i++)
-		xmlFreeDoc(look->documents[i]);
+		xml_free_frozen(look->documents[i]);
 	free(look->fencings);
 	free(look->ring);
 	*look = (struct cluster_query){ 0 };

@@ -26,7 +26,7 @@ struct cluster_query {
 	int sites, hosts;
 	char *corosync_conf; /* NULL: it cannot be read, or the CIB is from a file */
 	char *ring;          /* what ringd says of itself, in JSON; NULL: none runs here */
-	xmlDoc *documents[2 + 2 * QUERY_SIMULATIONS_MAX];
+	xmlDoc *documents[2 + 2 * QUERY_SIMULATIONS_MAX]; /* frozen: see xml_freeze() */
 	int document_count;
 	char *fencings;
 	bool fencer_hangs, corosync_hangs; /* they did not answer in time */

@@ -16,8 +16,10 @@
 
 #include "base/cleanup.h"
 #include "base/host_name.h"
+#include "base/key_table.h"
 #include "base/value.h"
 #include "base/xml.h"
+#include "base/xml_index.h"
 #include "cib/cib.h"
 #include "cib/constraints.h"
 #include "cluster/history.h"
@@ -28,12 +30,13 @@
 static void read_mirrors(struct cluster_state *picture)
 {
 	for (int i = 0; i < picture->services; i++) {
-		const struct cluster_service *service = &picture->service[i];
+		struct cluster_service *service = &picture->service[i];
 		const xmlNode *primitive = cib_next_part(service->resource, NULL);
 		const char *name = cib_parameter(primitive, "drbd_resource");
 
 		if (service->kind != KIND_MIRROR)
 			continue;
+		service->drbd = picture->mirrors;
 		picture->mirror[picture->mirrors++] = (struct cluster_drbd){
 			.service = i,
 			.resource = *name ? name : service->name,
@@ -49,26 +52,27 @@ static void link_mirror(struct cluster_state *picture, int service, int mirror)
 	for (int i = 0; i < one->mirrors; i++)
 		if (one->mirror[i] == mirror)
 			return;
-	if (one->mirrors < SERVICE_MIRRORS)
-		one->mirror[one->mirrors++] = mirror;
+	if (one->mirrors == SERVICE_MIRRORS)
+		return;
+	one->mirror[one->mirrors++] = mirror;
+	if (picture->mirror[mirror].service != service)
+		picture->service[picture->mirror[mirror].service].is_below = true;
+}
+
+int cluster_service_number(const struct cluster_state *picture, const char *name)
+{
+	key_table_each (i, picture->services_by_name, name, picture->services)
+		if (strcmp(picture->service[i].name, name) == 0)
+			return i;
+	return -1;
 }
 
 /* The service with this id, or a part of this id; -1: none. */
 static int find_service(const struct cluster_state *picture, const char *id)
 {
-	for (int i = 0; *id && i < picture->services; i++)
-		if (cib_has(picture->service[i].resource, id))
-			return i;
-	return -1;
-}
+	const xmlNode *top = cib_find_top(picture->cib, id);
 
-/* The mirror that a service is; -1: it is none. */
-static int find_mirror(const struct cluster_state *picture, int service)
-{
-	for (int i = 0; i < picture->mirrors; i++)
-		if (picture->mirror[i].service == service)
-			return i;
-	return -1;
+	return top ? cluster_service_number(picture, xml_get(top, "id")) : -1;
 }
 
 /* Links the services of a colocation to each mirror in it. */
@@ -83,23 +87,40 @@ static void read_colocation(struct cluster_state *picture, const xmlNode *constr
 			one && count < (int)ARRAY_SIZE(found); one = xml_next(one, "resource_ref"))
 			found[count++] = find_service(picture, xml_get(one, "id"));
 	for (int i = 0; i < count; i++) {
-		int mirror = found[i] < 0 ? -1 : find_mirror(picture, found[i]);
+		int mirror = found[i] < 0 ? -1 : picture->service[found[i]].drbd;
 
 		for (int j = 0; mirror >= 0 && j < count; j++)
-			if (found[j] >= 0 && find_mirror(picture, found[j]) < 0)
+			if (found[j] >= 0 && picture->service[found[j]].drbd < 0)
 				link_mirror(picture, found[j], mirror);
 	}
 }
 
+/* The first candidate after `after` for any name in a space-separated list. */
+static int next_listed(const struct key_table *table, const char *list, int after)
+{
+	int first = KEY_TABLE_END;
+
+	while (*(list += strspn(list, " "))) {
+		size_t length = strcspn(list, " ");
+		int position = key_table_next_prefix(table, list, length, after);
+
+		if (position < first)
+			first = position;
+		list += length;
+	}
+	return first;
+}
+
 /* Of a guest, its parameter "mirrors" has DRBD's names. */
-static void read_guest(struct cluster_state *picture, int service)
+static void read_guest(struct cluster_state *picture, const struct key_table *by_name, int service)
 {
 	const xmlNode *resource = picture->service[service].resource;
 
 	cib_each_part (part, resource) {
 		const char *names = cib_parameter(part, "mirrors");
 
-		for (int i = 0; i < picture->mirrors; i++)
+		for (int i = next_listed(by_name, names, -1); i < picture->mirrors;
+			i = next_listed(by_name, names, i))
 			if (value_has_word(names, picture->mirror[i].resource,
 				    strlen(picture->mirror[i].resource)))
 				link_mirror(picture, service, i);
@@ -110,11 +131,15 @@ static void link_mirrors(struct cluster_state *picture)
 {
 	const xmlNode *constraints =
 		xml_child(xml_child(picture->cib, "configuration"), "constraints");
+	struct key_table *by_name = key_table_new(picture->mirrors);
 
-	for (int i = 0; i < picture->mirrors; i++)
+	for (int i = 0; i < picture->mirrors; i++) {
+		key_table_add(by_name, picture->mirror[i].resource, i);
 		link_mirror(picture, picture->mirror[i].service, i);
+	}
 	for (int i = 0; i < picture->services; i++)
-		read_guest(picture, i);
+		read_guest(picture, by_name, i);
+	key_table_free(by_name);
 	xml_each (one, constraints, "rsc_colocation")
 		if (*xml_get(one, "score") != '-')
 			read_colocation(picture, one);
@@ -134,11 +159,9 @@ static bool names(const xmlNode *constraint, const xmlNode *resource)
 /* One that is in standby is as good as none. */
 static bool is_here(const xmlNode *cib, const char *ticket)
 {
-	const xmlNode *state =
-		xml_child(xml_child(xml_child(cib, "status"), "tickets"), "ticket_state");
+	const xmlNode *state = xml_child_by_id(
+		xml_child(xml_child(cib, "status"), "tickets"), "ticket_state", ticket);
 
-	while (state && !xml_is(state, "id", ticket))
-		state = xml_next(state, "ticket_state");
 	return cib_is_true(xml_get(state, "granted")) && !cib_is_true(xml_get(state, "standby"));
 }
 
@@ -148,13 +171,11 @@ static bool is_here(const xmlNode *cib, const char *ticket)
  */
 static const char *find_ticket(const xmlNode *cib, const xmlNode *resource, bool *ret_here)
 {
-	const xmlNode *constraint =
-		xml_child(xml_child(cib_configuration(cib), "constraints"), "rsc_ticket");
 	const char *found = NULL;
 
 	*ret_here = true;
-	for (; constraint && *ret_here; constraint = xml_next(constraint, "rsc_ticket"))
-		if (names(constraint, resource)) {
+	constraints_each (constraint, resource, "rsc_ticket")
+		if (*ret_here && names(constraint, resource)) {
 			found = xml_get(constraint, "ticket");
 			*ret_here = is_here(cib, found);
 		}
@@ -249,11 +270,7 @@ node_set cluster_site_nodes(const struct cluster_state *picture, const char *sit
 
 static const xmlNode *find_status(const struct cluster_state *picture, const char *id)
 {
-	const xmlNode *element = xml_child(xml_child(picture->status, "resources"), NULL);
-
-	while (element && !xml_is(element, "id", id))
-		element = xml_next(element, NULL);
-	return element;
+	return xml_child_by_id(xml_child(picture->status, "resources"), NULL, id);
 }
 
 /* Where the service runs, and where else a copy of it. */
@@ -443,6 +460,7 @@ static bool describe_service(
 	*ret = (struct cluster_service){
 		.name = xml_get(resource, "id"),
 		.resource = resource,
+		.drbd = -1,
 		.kind = group ? KIND_GROUP : cib_kind(first),
 		.agent = group ? "" : xml_get(agent, "type"),
 		.clone = xml_named(resource, "clone") || xml_named(resource, "master"),
@@ -467,12 +485,13 @@ static int read_services(struct cluster_state *picture)
 	picture->mirror = calloc(count + 1, sizeof(*picture->mirror));
 	if (!picture->service || !picture->mirror)
 		return -ENOMEM;
+	picture->services_by_name = key_table_new((int)count);
 	xml_each (one, resources, NULL) {
 		struct cluster_service *service = &picture->service[picture->services];
 
 		if (xml_named(one, "template") || !describe_service(picture, one, service))
 			continue;
-		picture->services++;
+		key_table_add(picture->services_by_name, service->name, picture->services++);
 		for (int i = 0; i < picture->nodes; i++)
 			if ((service->on | service->copies) >> i & 1)
 				picture->node[i].runs = true;
@@ -491,6 +510,7 @@ int cluster_state_read(
 		.quorate = cluster_is_quorate(cib),
 		.fencing = cib_fences_nodes(cib),
 		.has_history = *fencings,
+		.oldest_operation = history_oldest(cib, NULL),
 	};
 	read_nodes(ret, fencings);
 	r = read_services(ret);
@@ -504,6 +524,8 @@ void cluster_state_free(struct cluster_state *picture)
 {
 	free(picture->service);
 	free(picture->mirror);
+	key_table_free(picture->services_by_name);
+	picture->services_by_name = NULL;
 	picture->service = NULL;
 	picture->mirror = NULL;
 }

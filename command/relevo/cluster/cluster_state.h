@@ -10,6 +10,7 @@
 #include <libxml/tree.h>
 #include <stdbool.h>
 
+#include "base/key_table.h"
 #include "cib/cib.h"
 #include "cluster/resource_status.h"
 
@@ -37,6 +38,8 @@ struct cluster_service {
 	const xmlNode *resource; /* in the CIB's configuration */
 	enum cib_kind kind;
 	const char *agent; /* its type: "Filesystem"; of a group "" */
+	int drbd;          /* its number among the DRBD resources; -1: it is none */
+	bool is_below;     /* it is a DRBD resource that another service uses */
 	bool clone;
 	bool promotable;
 	bool wanted;       /* not stopped by the administrator */
@@ -66,6 +69,8 @@ struct cluster_state {
 	const char *site[CLUSTER_NODES_MAX];
 	struct cluster_service *service;
 	struct cluster_drbd *mirror;
+	struct key_table *services_by_name;
+	long long oldest_operation; /* history_oldest() of all nodes */
 	bool quorate, fencing;
 	bool has_history; /* the fencer has said whom it has fenced */
 };
@@ -94,6 +99,9 @@ int service_failback_node(
 
 /* The nodes of a site. */
 node_set cluster_site_nodes(const struct cluster_state *picture, const char *site);
+
+/* The number of a service by its name, or -1. */
+int cluster_service_number(const struct cluster_state *picture, const char *name);
 
 /* The number of a node by its name, or -1. */
 int cluster_node_number(const struct cluster_state *picture, const char *name);

@@ -13,6 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/key_table.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cluster/cluster_state.h"
@@ -37,6 +38,8 @@ struct action {
 struct graph {
 	long count; /* one more than the highest id */
 	struct action *actions;
+	struct key_table *by_resource; /* the ids of resource actions */
+	node_set fenced;               /* the nodes that would be fenced */
 };
 
 static const xmlNode *action_of(const xmlNode *synapse)
@@ -75,6 +78,21 @@ static long find_duration(const xmlNode *action, const xmlNode *cib)
 	return history_duration(cib, xml_get(action, "on_node"), resource_of(action), operation);
 }
 
+/* An action of a clone instance, NAME:N, is also found by NAME. */
+static void index_actions(struct graph *graph)
+{
+	graph->by_resource = key_table_new((int)graph->count);
+	for (int id = 0; id < graph->count; id++) {
+		const char *name = resource_of(graph->actions[id].xml);
+
+		if (!xml_named(graph->actions[id].xml, "rsc_op"))
+			continue;
+		for (const char *end = strchr(name, ':'); end; end = strchr(end + 1, ':'))
+			key_table_add_prefix(graph->by_resource, name, (size_t)(end - name), id);
+		key_table_add(graph->by_resource, name, id);
+	}
+}
+
 /* Reads a <transition_graph>; durations are those in the CIB. NULL: no memory. */
 static struct graph *graph_read(const xmlNode *graph, const xmlNode *cib)
 {
@@ -100,13 +118,16 @@ static struct graph *graph_read(const xmlNode *graph, const xmlNode *cib)
 				.end = -1,
 			};
 	}
+	index_actions(ret);
 	return ret;
 }
 
 static void graph_free(struct graph *graph)
 {
-	if (graph)
-		free(graph->actions);
+	if (!graph)
+		return;
+	key_table_free(graph->by_resource);
+	free(graph->actions);
 	free(graph);
 }
 
@@ -145,9 +166,9 @@ static node_set graph_places(const struct graph *graph, const struct cluster_sta
 	static const char *const stop[] = { "stop", NULL };
 	static const char *const promote[] = { "promote", NULL };
 	static const char *const demote[] = { "demote", "stop", NULL };
-	node_set begun = 0, ended = graph_fenced(graph, picture);
+	node_set begun = 0, ended = graph->fenced;
 
-	for (long id = 0; id < graph->count; id++) {
+	key_table_each (id, graph->by_resource, primitive, graph->count) {
 		const xmlNode *action = graph->actions[id].xml;
 
 		if (!xml_named(action, "rsc_op") || !is_of(action, primitive))
@@ -188,7 +209,7 @@ static long graph_served_after(struct graph *graph, const char *primitive)
 {
 	long last = 0;
 
-	for (long id = 0; id < graph->count; id++) {
+	key_table_each (id, graph->by_resource, primitive, graph->count) {
 		const struct action *action = &graph->actions[id];
 		long end;
 
@@ -323,7 +344,7 @@ static int find_idle(const struct cluster_state *picture, node_set lost)
 static bool is_unclean(const struct cluster_state *picture, const struct forecast_site *site,
 	const struct graph *graph)
 {
-	node_set unfenced = failing_nodes(picture, site) & ~graph_fenced(graph, picture);
+	node_set unfenced = failing_nodes(picture, site) & ~graph->fenced;
 
 	for (int i = 0; picture->fencing && i < picture->nodes; i++) {
 		enum node_state state = picture->node[i].state;
@@ -454,6 +475,8 @@ int forecast_make(const struct cluster_state *picture, struct forecast_site *sit
 
 	if (site->graph && !graph)
 		return -ENOMEM;
+	if (graph)
+		graph->fenced = graph_fenced(graph, picture);
 	for (int i = 0; i < picture->services; i++)
 		make_one(picture, site, &picture->service[i], graph, &site->result[i]);
 	graph_free(graph);

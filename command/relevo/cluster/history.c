@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "base/xml.h"
+#include "base/xml_index.h"
 #include "cib/cib.h"
 
 const xmlNode *history_node(const xmlNode *cib, const char *node)
@@ -37,19 +38,31 @@ static bool is_of(const xmlNode *entry, const char *resource)
 	return strncmp(id, resource, length) == 0 && (!id[length] || id[length] == ':');
 }
 
+static void add_entry_names(struct xml_keys *keys, const xmlNode *entry)
+{
+	xml_keys_add_prefixes(keys, xml_get(entry, "id"), ':');
+}
+
+static const xmlNode *get_entries(const xmlNode *state)
+{
+	return xml_child(xml_child(state, "lrm"), "lrm_resources");
+}
+
 static const xmlNode *first_entry(const xmlNode *state)
 {
-	return xml_child(xml_child(xml_child(state, "lrm"), "lrm_resources"), "lrm_resource");
+	return xml_child(get_entries(state), "lrm_resource");
 }
 
 /* The entry of a resource after `last`, or the first one with NULL. */
 static const xmlNode *next_entry(const xmlNode *state, const char *resource, const xmlNode *last)
 {
-	const xmlNode *entry = last ? xml_next(last, "lrm_resource") : first_entry(state);
+	static const struct xml_index by_resource = { .child_name = "lrm_resource",
+		.add_keys = add_entry_names };
 
-	while (entry && !is_of(entry, resource))
-		entry = xml_next(entry, "lrm_resource");
-	return entry;
+	do
+		last = xml_lookup(&by_resource, get_entries(state), resource, last);
+	while (last && !is_of(last, resource));
+	return last;
 }
 
 static bool is_action(const xmlNode *record, const char *const names[])

@@ -10,6 +10,7 @@
 
 #include "base/host_name.h"
 #include "base/xml.h"
+#include "base/xml_index.h"
 #include "drbd/drbd.h"
 #include "remote/host_facts.h"
 #include "remote/volume.h"
@@ -27,9 +28,26 @@ const xmlNode *drbd_config_next(const xmlDoc *config, const xmlNode *last)
 	return next;
 }
 
+static const xmlNode *get_root(const xmlDoc *config)
+{
+	return config ? xmlDocGetRootElement(config) : NULL;
+}
+
+static const xmlNode *next_resource(const xmlNode *root, const xmlNode *last)
+{
+	return drbd_config_next(root->doc, last);
+}
+
+static void add_name(struct xml_keys *keys, const xmlNode *resource)
+{
+	xml_keys_add(keys, xml_get(resource, "name"));
+}
+
 const xmlNode *drbd_config_find(const xmlDoc *config, const char *name)
 {
-	drbd_config_each (resource, config)
+	static const struct xml_index by_name = { .next = next_resource, .add_keys = add_name };
+
+	xml_each_candidate (resource, &by_name, get_root(config), name)
 		if (xml_is(resource, "name", name))
 			return resource;
 	return NULL;
@@ -71,19 +89,75 @@ bool drbd_volume_is_device(const xmlNode *volume, const char *path, int minor)
 	return xml_has_text(device, path);
 }
 
+/* Adds everything that drbd_volume_is_device() compares: the name, minor numbers and paths. */
+static void add_devices(struct xml_keys *keys, const xmlNode *resource)
+{
+	add_name(keys, resource);
+	xml_each (host, resource, "host")
+		xml_each (volume, host, "volume") {
+			const xmlNode *device = xml_child(volume, "device");
+			char key[PATH_MAX];
+
+			snprintf(key, sizeof(key), "%d", atoi(xml_get(device, "minor")));
+			xml_keys_add(keys, key);
+			xml_copy_text(key, sizeof(key), device);
+			xml_keys_add(keys, key);
+		}
+}
+
 const xmlNode *drbd_config_device(
 	const xmlDoc *config, const char *host, const char *path, int minor)
 {
-	drbd_config_each (resource, config)
+	static const struct xml_index by_device = { .next = next_resource,
+		.add_keys = add_devices };
+	char minor_key[16], path_key[DRBD_NAME_MAX] = "";
+	const char *const keys[] = { path, minor_key, path_key, NULL };
+	const xmlNode *resource = NULL;
+	int number;
+
+	snprintf(minor_key, sizeof(minor_key), "%d", minor);
+	if (sscanf(path, "/dev/drbd%d", &number) == 1)
+		snprintf(path_key, sizeof(path_key), "%d", number);
+	else
+		sscanf(path, "/dev/drbd/by-res/%127[^/]", path_key);
+	while ((resource = xml_lookup_any(&by_device, get_root(config), keys, resource)))
 		xml_each (volume, drbd_config_host(resource, host), "volume")
 			if (drbd_volume_is_device(volume, path, minor))
 				return volume;
 	return NULL;
 }
 
+/* Paths for which volume_same() is true have the same key. */
+static void format_disk_key(const char *path, char ret[PATH_MAX])
+{
+	struct volume_id volume;
+
+	if (volume_parse(path, &volume))
+		snprintf(ret, PATH_MAX, "%s/%s", volume.group, volume.name);
+	else
+		snprintf(ret, PATH_MAX, "%s", path);
+}
+
+static void add_backing_disks(struct xml_keys *keys, const xmlNode *resource)
+{
+	xml_each (host, resource, "host")
+		xml_each (volume, host, "volume") {
+			char path[PATH_MAX], key[PATH_MAX];
+
+			xml_copy_text(path, sizeof(path), xml_child(volume, "disk"));
+			format_disk_key(path, key);
+			xml_keys_add(keys, key);
+		}
+}
+
 const xmlNode *drbd_config_backing(const xmlDoc *config, const char *host, const char *path)
 {
-	drbd_config_each (resource, config) {
+	static const struct xml_index by_disk = { .next = next_resource,
+		.add_keys = add_backing_disks };
+	char key[PATH_MAX];
+
+	format_disk_key(path, key);
+	xml_each_candidate (resource, &by_disk, get_root(config), key) {
 		xml_each (volume, drbd_config_host(resource, host), "volume") {
 			char backing[PATH_MAX];
 

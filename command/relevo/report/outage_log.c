@@ -353,7 +353,7 @@ static double find_begin(const json_t *entry, const struct cluster_state *pictur
 	 * no older records.
 	 */
 	if (end - seen <= RECENT || json_object_get(entry, "lost") ||
-		(double)history_oldest(picture->cib, NULL) > seen)
+		(double)picture->oldest_operation > seen)
 		return seen;
 	return fenced > seen && fenced < end ? fenced : end;
 }
@@ -485,11 +485,8 @@ static void forget(json_t *services, const struct cluster_state *picture, double
 	month_name(now, 1, last);
 	json_object_foreach_safe (services, next, name, entry) {
 		const json_t *months = json_object_get(entry, "months");
-		bool found = false;
 
-		for (int i = 0; i < picture->services && !found; i++)
-			found = strcmp(picture->service[i].name, name) == 0;
-		if (found)
+		if (cluster_service_number(picture, name) >= 0)
 			continue;
 		rest(entry, now);
 		if (!json_object_get(months, this) && !json_object_get(months, last))

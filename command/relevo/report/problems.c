@@ -15,6 +15,7 @@
 #include <time.h>
 
 #include "base/cleanup.h"
+#include "base/key_table.h"
 #include "base/state.h"
 #include "base/xml.h"
 #include "cib/cib.h"
@@ -233,15 +234,11 @@ static void advise_degraded(
 {
 	const struct cluster_state *picture = &finder->look->picture;
 	const char *host = picture->node[node].name;
-	int mirror = 0;
 
-	while (mirror < picture->mirrors &&
-		&picture->service[picture->mirror[mirror].service] != service)
-		mirror++;
-	if (mirror == picture->mirrors)
+	if (service->drbd < 0)
 		advise(finder, "This shows what its agent finds.", "ssh", host, "crm_resource",
 			"--force-check", "-V", "--resource", id, NULL);
-	else if (replica_resync_progress(picture, mirror))
+	else if (replica_resync_progress(picture, service->drbd))
 		advise(finder, catches_up, "ssh", host, "drbdadm", "status", NULL);
 	else
 		advise(finder,
@@ -385,14 +382,14 @@ static void find_failures(struct finder *finder)
  * The services that would end for the same reason as `first`, "g1, g2 and 3 more". A guest stands
  * for its mirror.
  */
-static void name_ended(const struct cluster_query *look, const struct forecast *result, int first,
-	char *names, size_t size)
+static void name_ended(const struct cluster_query *look, const struct forecast *result,
+	const struct key_table *by_reason, int first, char *names, size_t size)
 {
 	const struct cluster_state *picture = &look->picture;
 	int count = 0;
 	size_t used = 0;
 
-	for (int i = first; i < picture->services; i++) {
+	key_table_each (i, by_reason, result[first].reason, picture->services) {
 		if (result[i].kind != FORECAST_ENDS || status_is_below(picture, i) ||
 			strcmp(result[i].reason, result[first].reason) != 0)
 			continue;
@@ -407,9 +404,9 @@ static void name_ended(const struct cluster_query *look, const struct forecast *
 }
 
 /* True if an earlier service ends for that reason, too: it has been told with that. */
-static bool is_told(const struct forecast *result, int service)
+static bool is_told(const struct forecast *result, const struct key_table *by_reason, int service)
 {
-	for (int i = 0; i < service; i++)
+	key_table_each (i, by_reason, result[service].reason, service)
 		if (result[i].kind == FORECAST_ENDS &&
 			strcmp(result[i].reason, result[service].reason) == 0)
 			return true;
@@ -455,19 +452,24 @@ static void find_in_forecasts(struct finder *finder)
 
 	for (int site = 0; site < look->sites; site++) {
 		const struct forecast *result = look->site[site].result;
+		struct key_table *by_reason = key_table_new(look->picture.services);
 		char names[PROBLEM_MAX / 2];
 
+		for (int i = 0; i < look->picture.services; i++)
+			if (result[i].kind == FORECAST_ENDS)
+				key_table_add(by_reason, result[i].reason, i);
 		if (look->site[site].unanswered)
 			tell(finder, look->site[site].site,
 				"what happens if it fails is not known: pacemaker's scheduler did not answer");
 		for (int i = 0; i < look->picture.services; i++) {
-			if (result[i].kind != FORECAST_ENDS || is_told(result, i))
+			if (result[i].kind != FORECAST_ENDS || is_told(result, by_reason, i))
 				continue;
-			name_ended(look, result, i, names, sizeof(names));
+			name_ended(look, result, by_reason, i, names, sizeof(names));
 			advise_end(finder, look->picture.service[i].name, &result[i]);
 			tell(finder, look->site[site].site,
 				"if it failed now, %s would not run: %s", names, result[i].reason);
 		}
+		key_table_free(by_reason);
 	}
 }
 

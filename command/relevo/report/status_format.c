@@ -99,11 +99,7 @@ void status_place(
 
 bool status_is_below(const struct cluster_state *picture, int service)
 {
-	for (int i = 0; i < picture->services; i++)
-		for (int j = 0; i != service && j < picture->service[i].mirrors; j++)
-			if (picture->mirror[picture->service[i].mirror[j]].service == service)
-				return true;
-	return false;
+	return picture->service[service].is_below;
 }
 
 const char *status_seconds_note(const struct cluster_query *look)

@@ -20,6 +20,7 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/xml.h"
+#include "base/xml_index.h"
 #include "cib/cib.h"
 #include "cib/constraints.h"
 #include "cli/message.h"
@@ -410,6 +411,7 @@ static enum exit_code examine(xmlDoc *document, const struct deadline *deadline)
 	enum exit_code code;
 
 	rules_forget_ended(xmlDocGetRootElement(document), time(NULL));
+	xml_freeze(document);
 	if (live &&
 		cluster_read(CLUSTER_MONITOR, deadline_within_part(deadline, 2), &monitor, why) < 0)
 		doctor.unseen = why;
@@ -455,8 +457,7 @@ static enum exit_code run(char *const operands[], const struct deadline *deadlin
 			  : read_cluster(deadline, &document);
 	if (code == EXIT_OK)
 		code = examine(document, deadline);
-	if (document)
-		xmlFreeDoc(document);
+	xml_free_frozen(document);
 	return code;
 }
 

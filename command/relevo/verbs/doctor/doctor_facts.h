@@ -11,6 +11,7 @@
 #include <stdbool.h>
 #include <time.h>
 
+#include "base/key_table.h"
 #include "base/log.h"
 #include "drbd/drbd.h"
 #include "net/link.h"
@@ -113,6 +114,7 @@ struct doctor_facts {
 	const char *drbd_file;  /* which one, or "" */
 	int guests, links, paths, ports, cuts, halves, agents, copies;
 	struct doctor_guest *guest;
+	struct key_table *guests_by_resource;
 	struct doctor_link *link;
 	struct doctor_path *path;
 	struct doctor_port *port;

@@ -22,7 +22,6 @@
 #include "base/child.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
-#include "base/parallel.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cib/constraints.h"
@@ -31,6 +30,7 @@
 #include "guest/xl_config.h"
 #include "libvirt/virt_xml.h"
 #include "verbs/doctor/doctor_facts.h"
+#include "verbs/doctor/doctor_jobs.h"
 
 /* File systems that several hosts see, and that linux/magic.h of 5.10 lacks (statfs(2)). */
 #define CEPH   0x00c36400
@@ -46,7 +46,7 @@ int doctor_read_file(const char *path, const struct deadline *deadline, size_t m
 {
 	char input[64];
 	const char *argv[] = { "cat", "--", path, NULL };
-	struct child child = { .argv = argv };
+	struct child child = { .argv = argv, .light = true };
 	const char *error;
 	int r;
 
@@ -208,12 +208,9 @@ struct places {
 	struct place disk[ARRAY_SIZE(((struct doctor_guest *)0)->disk)];
 };
 
-/* What inspect() reads: parallel_run() gives it no more than a number. */
-static struct doctor_guest *inspected;
-
-static void inspect(int number, void *result)
+static void inspect(const void *guests, int number, void *result)
 {
-	const struct doctor_guest *guest = &inspected[number];
+	const struct doctor_guest *guest = (const struct doctor_guest *)guests + number;
 	struct places *places = result;
 
 	for (int i = 0; i < guest->disks; i++) {
@@ -232,22 +229,16 @@ static void inspect(int number, void *result)
 
 void doctor_inspect_disks(struct doctor_guest *guests, int count, const struct deadline *deadline)
 {
-	struct places places[PARALLEL_MAX];
+	auto_free struct places *places =
+		doctor_run_jobs(inspect, guests, count, sizeof(*places), deadline);
 
-	for (int first = 0; first < count; first += PARALLEL_MAX) {
-		int part = count - first < PARALLEL_MAX ? count - first : PARALLEL_MAX;
+	for (int i = 0; i < count; i++)
+		for (int disk = 0; disk < guests[i].disks; disk++) {
+			const struct place *place = &places[i].disk[disk];
 
-		inspected = guests + first;
-		memset(places, 0, sizeof(places));
-		parallel_run(inspect, part, places, sizeof(*places), deadline);
-		for (int i = 0; i < part; i++)
-			for (int disk = 0; disk < inspected[i].disks; disk++) {
-				const struct place *place = &places[i].disk[disk];
-
-				inspected[i].disk[disk].shared = place->shared;
-				inspected[i].disk[disk].minor = place->seen ? place->minor : -1;
-			}
-	}
+			guests[i].disk[disk].shared = place->shared;
+			guests[i].disk[disk].minor = place->seen ? place->minor : -1;
+		}
 }
 
 static bool is_mounted(const char *folder)
@@ -278,13 +269,10 @@ static bool is_below(const char *path, const char *folder)
 
 const xmlNode *doctor_find_unmounted(const xmlNode *cib, const xmlNode *resource, const char *path)
 {
-	const xmlNode *node = cib_next_primitive(cib, NULL);
-
-	for (; node; node = cib_next_primitive(cib, node)) {
+	cib_each_of_agent (node, cib, mount_agents) {
 		const char *folder = cib_parameter(node, "directory");
 
-		if (cib_is_agent(node, mount_agents) && node != resource &&
-			(!path || is_below(path, folder)) && !is_mounted(folder) &&
+		if (node != resource && (!path || is_below(path, folder)) && !is_mounted(folder) &&
 			constraints_need(resource, node))
 			return node;
 	}

@@ -20,10 +20,12 @@
 #include "base/child.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
+#include "base/key_table.h"
 #include "base/log.h"
 #include "base/parallel.h"
 #include "base/process.h"
 #include "base/xml.h"
+#include "base/xml_index.h"
 #include "cib/cib.h"
 #include "cib/constraints.h"
 #include "cib/fence_devices.h"
@@ -51,6 +53,8 @@
 #define DATA_PORT     49152 /* the first port for a guest that moves in */
 #define PORT_TIMEOUT  2000
 #define COPY_TIMEOUT  3000
+#define SUM_LENGTH    64               /* of a SHA-256 digest in hexadecimal */
+#define SUM_COLUMN    (SUM_LENGTH + 2) /* the digest and the separator before the file name */
 
 static void add_gap(struct doctor_facts *facts, const char *text)
 {
@@ -63,8 +67,8 @@ static const xmlNode *next_here(const struct doctor_facts *facts, const xmlNode 
 	const xmlNode *node, const char *const agents[])
 {
 	do
-		node = cib_next_primitive(cib, node);
-	while (node && !(cib_is_agent(node, agents) && constraints_allow(node, facts->node)));
+		node = cib_next_of_agent(cib, agents, node);
+	while (node && !constraints_allow(node, facts->node));
 	return node;
 }
 
@@ -91,8 +95,11 @@ static void gather_guests(
 		}
 	}
 	doctor_inspect_disks(facts->guest, facts->guests, deadline);
-	for (int i = 0; i < facts->guests; i++)
+	facts->guests_by_resource = key_table_new(facts->guests);
+	for (int i = 0; i < facts->guests; i++) {
+		key_table_add(facts->guests_by_resource, facts->guest[i].resource, i);
 		doctor_place_disks(&facts->guest[i], cib);
+	}
 }
 
 /* Adds DRBD's configuration in this file, or with "" the one that it has by default. */
@@ -142,6 +149,7 @@ static void gather_drbd(
 		if (other == mirror)
 			add_drbd(facts, file, deadline);
 	}
+	xml_freeze(facts->drbd);
 }
 
 /* UUID_JUST_CREATED of DRBD 8.4; the lowest bit is the role. */
@@ -459,27 +467,45 @@ static void ask_for_sums(const struct doctor_facts *facts, struct host_call call
 			ssh_disconnect(facts->node, calls[i].host);
 }
 
-/* The sum of a file in what sha256sum says, "SUM  FILE"; "" if it has none. */
-static const char *find_sum(const char *text, const char *file, size_t *ret_size)
+/* Indexes the lines that sha256sum prints, "SUM  FILE", by file. A position is a line's offset. */
+static struct key_table *index_sums(const char *text, int count)
 {
-	const char *at = text;
+	struct key_table *table = key_table_new(count);
 
-	while ((at = strstr(at, file)) && !(at - text >= 66 && at[strlen(file)] == '\n'))
-		at++;
-	*ret_size = at ? 64 : 0;
-	return at ? at - 66 : "";
+	for (const char *line = text, *end; (end = strchr(line, '\n')); line = end + 1)
+		if (end - line > SUM_COLUMN)
+			key_table_add_prefix(table, line + SUM_COLUMN,
+				(size_t)(end - line - SUM_COLUMN), (int)(line - text));
+	return table;
+}
+
+/* The checksum of a file in the output of sha256sum, or NULL. */
+static const char *find_sum(
+	const struct host_call *call, const struct key_table *lines, const char *file)
+{
+	size_t length = strlen(file);
+
+	key_table_each (offset, lines, file, (int)call->size - SUM_COLUMN) {
+		const char *name = call->text + offset + SUM_COLUMN;
+
+		if (strncmp(name, file, length) == 0 && name[length] == '\n')
+			return call->text + offset;
+	}
+	return NULL;
 }
 
 static void compare_copies(struct doctor_facts *facts, const xmlNode *cib,
 	const struct host_call *here, const struct host_call *there)
 {
+	struct key_table *local_lines = index_sums(here->text, facts->guests);
+	struct key_table *remote_lines = index_sums(there->text, facts->guests);
+
 	for (int i = 0; i < facts->guests; i++) {
 		const struct doctor_guest *guest = &facts->guest[i];
-		size_t size, other;
-		const char *sum = find_sum(here->text, guest->file, &size);
-		const char *its = find_sum(there->text, guest->file, &other);
+		const char *local = find_sum(here, local_lines, guest->file);
+		const char *remote = find_sum(there, remote_lines, guest->file);
 
-		if (!size || (size == other && memcmp(sum, its, size) == 0) ||
+		if (!local || (remote && memcmp(local, remote, SUM_LENGTH) == 0) ||
 			!constraints_allow(cib_find_primitive(cib, guest->resource), there->host))
 			continue;
 		facts->copy = doctor_add(facts->copy, &facts->copies, sizeof(*facts->copy));
@@ -487,9 +513,11 @@ static void compare_copies(struct doctor_facts *facts, const xmlNode *cib,
 			.resource = guest->resource,
 			.file = guest->file,
 			.node = there->host,
-			.missing = !other,
+			.missing = !remote,
 		};
 	}
+	key_table_free(local_lines);
+	key_table_free(remote_lines);
 }
 
 /* Who is not root, or cannot log in to a node, learns nothing of its files here. */
@@ -591,8 +619,8 @@ void doctor_release(struct doctor_facts *facts)
 		if (facts->guest[i].xml)
 			xmlFreeDoc(facts->guest[i].xml);
 	}
-	if (facts->drbd)
-		xmlFreeDoc(facts->drbd);
+	xml_free_frozen(facts->drbd);
+	key_table_free(facts->guests_by_resource);
 	free(facts->guest);
 	free(facts->link);
 	free(facts->path);

@@ -9,6 +9,7 @@
 #include <strings.h>
 
 #include "base/cleanup.h"
+#include "base/key_table.h"
 #include "base/value.h"
 #include "base/xml.h"
 #include "cib/cib.h"
@@ -19,29 +20,16 @@
 #include "verbs/doctor/doctor_findings.h"
 #include "verbs/doctor/doctor_mirrors.h"
 
-static const xmlNode *find_resource(const struct doctor *doctor, const char *id)
-{
-	const xmlNode *node = cib_next_primitive(doctor->cib, NULL);
-
-	while (node && !xml_is(node, "id", id))
-		node = cib_next_primitive(doctor->cib, node);
-	return node;
-}
-
 static bool has_mirrors(const struct doctor *doctor)
 {
-	const xmlNode *node = cib_next_primitive(doctor->cib, NULL);
-
-	while (node && !cib_is_agent(node, mirror_agents))
-		node = cib_next_primitive(doctor->cib, node);
-	return node != NULL;
+	return cib_next_of_agent(doctor->cib, mirror_agents, NULL) != NULL;
 }
 
 /* A disk that is on no mirror, or on one that the guest does not name. */
 static void check_disk(
 	struct doctor *doctor, const struct doctor_guest *guest, const struct doctor_disk *disk)
 {
-	const xmlNode *resource = find_resource(doctor, guest->resource);
+	const xmlNode *resource = cib_find_primitive(doctor->cib, guest->resource);
 	const char *mirrors = cib_parameter(resource, "mirrors");
 	char name[DRBD_NAME_MAX], list[4096];
 
@@ -205,11 +193,74 @@ static void compare(
 	}
 }
 
+/* Calls `visit` with each value that no two guests may share. */
+static void each_unique_value(
+	const struct doctor_guest *guest, void (*visit)(const char *value, void *data), void *data)
+{
+	const xmlNode *root = guest->xml ? xmlDocGetRootElement(guest->xml) : NULL;
+
+	if (*guest->uuid)
+		visit(guest->uuid, data);
+	for (int i = 0; i < guest->disks; i++)
+		visit(guest->disk[i].path, data);
+	xml_each (interface, xml_child(root, "devices"), "interface") {
+		const char *address = xml_get(xml_child(interface, "mac"), "address");
+
+		if (*address)
+			visit(address, data);
+	}
+}
+
+struct twin_search {
+	struct key_table *table;
+	int position; /* the guest that is added, or after which the search continues */
+	int next;     /* the first candidate after `position` */
+};
+
+static void add_value(const char *value, void *data)
+{
+	const struct twin_search *search = data;
+
+	key_table_add(search->table, value, search->position);
+}
+
+static void look_up_value(const char *value, void *data)
+{
+	struct twin_search *search = data;
+	int next = key_table_next(search->table, value, search->position);
+
+	if (next < search->next)
+		search->next = next;
+}
+
+/* The first guest after position `after` that may share a value with this guest. */
+static int next_twin(struct key_table *table, const struct doctor_guest *guest, int after)
+{
+	struct twin_search search = { .table = table, .position = after, .next = KEY_TABLE_END };
+
+	each_unique_value(guest, look_up_value, &search);
+	return search.next;
+}
+
 void check_guest_twins(struct doctor *doctor)
 {
-	for (int i = 0; doctor->facts && i < doctor->facts->guests; i++)
-		for (int j = i + 1; j < doctor->facts->guests; j++)
-			compare(doctor, &doctor->facts->guest[i], &doctor->facts->guest[j]);
+	const struct doctor_facts *facts = doctor->facts;
+	struct key_table *table;
+
+	if (!facts)
+		return;
+	table = key_table_new(3 * facts->guests);
+	for (int i = 0; i < facts->guests; i++)
+		each_unique_value(&facts->guest[i], add_value,
+			&(struct twin_search){ .table = table, .position = i });
+	for (int i = 0; i < facts->guests; i++) {
+		const struct doctor_guest *guest = &facts->guest[i];
+
+		for (int j = next_twin(table, guest, i); j < facts->guests;
+			j = next_twin(table, guest, j))
+			compare(doctor, guest, &facts->guest[j]);
+	}
+	key_table_free(table);
 }
 
 void check_autostart(struct doctor *doctor)
@@ -228,7 +279,7 @@ void check_autostart(struct doctor *doctor)
 /* True if another check says more of what keeps the resource from this node. */
 static bool is_explained(const struct doctor_facts *facts, const char *resource)
 {
-	for (int i = 0; i < facts->guests; i++)
+	key_table_each (i, facts->guests_by_resource, resource, facts->guests)
 		if (*facts->guest[i].problem && strcmp(facts->guest[i].resource, resource) == 0)
 			return true;
 	for (int i = 0; i < facts->links; i++)

@@ -197,12 +197,10 @@ bool doctor_look_up_link(
 
 bool doctor_makes_link(const xmlNode *cib, const xmlNode *address)
 {
-	const xmlNode *node = cib_next_primitive(cib, NULL);
-
-	while (node && !(cib_is_agent(node, link_agents) && node != address &&
-			       constraints_need(address, node)))
-		node = cib_next_primitive(cib, node);
-	return node != NULL;
+	cib_each_of_agent (link, cib, link_agents)
+		if (link != address && constraints_need(address, link))
+			return true;
+	return false;
 }
 
 /*

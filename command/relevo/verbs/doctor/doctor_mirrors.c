@@ -6,7 +6,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/key_table.h"
 #include "base/xml.h"
+#include "base/xml_index.h"
 #include "cib/cib.h"
 #include "cib/constraints.h"
 #include "cluster/history.h"
@@ -18,17 +20,6 @@
 /* The schema from which a promoted resource is called so. */
 #define PROMOTED_MAJOR 3
 #define PROMOTED_MINOR 7
-
-/* The primitive that starts a DRBD resource, or NULL. */
-static const xmlNode *mirror_find(const struct doctor *doctor, const char *name)
-{
-	const xmlNode *node = cib_next_primitive(doctor->cib, NULL);
-
-	while (node && !(cib_is_agent(node, mirror_agents) &&
-			       strcmp(cib_parameter(node, "drbd_resource"), name) == 0))
-		node = cib_next_primitive(doctor->cib, node);
-	return node;
-}
 
 bool mirror_of_disk(
 	const struct doctor *doctor, const struct doctor_disk *disk, char ret[DRBD_NAME_MAX])
@@ -47,7 +38,10 @@ bool mirror_of_disk(
 /* The guest as this node has it, or NULL. */
 static const struct doctor_guest *find_guest(const struct doctor *doctor, const xmlNode *guest)
 {
-	for (int i = 0; doctor->facts && i < doctor->facts->guests; i++)
+	if (!doctor->facts)
+		return NULL;
+	key_table_each (
+		i, doctor->facts->guests_by_resource, xml_get(guest, "id"), doctor->facts->guests)
 		if (xml_is(guest, "id", doctor->facts->guest[i].resource))
 			return &doctor->facts->guest[i];
 	return NULL;
@@ -79,7 +73,7 @@ static void mirror_each(struct doctor *doctor, const xmlNode *guest,
 		count += known == count;
 	}
 	for (int i = 0; i < count; i++)
-		each(doctor, guest, seen[i], mirror_find(doctor, seen[i]));
+		each(doctor, guest, seen[i], cib_find_mirror(doctor->cib, seen[i]));
 }
 
 /* The same for all guests. */
@@ -178,9 +172,9 @@ void check_mirror_colocation(struct doctor *doctor)
 /* The promotable clone of a mirror with this id, or NULL. */
 static const xmlNode *find_promotable(const struct doctor *doctor, const char *id)
 {
-	const xmlNode *node = cib_next_primitive(doctor->cib, NULL);
+	const xmlNode *top = cib_find_top(doctor->cib, id);
 
-	for (; node; node = cib_next_primitive(doctor->cib, node)) {
+	cib_each_part (node, top) {
 		const xmlNode *clone = cib_clone(node);
 
 		if (xml_is(clone, "id", id) && cib_is_agent(node, mirror_agents) &&
@@ -272,11 +266,9 @@ static bool has_two_primaries(const xmlNode *clone)
 /* The first promotable mirror that the guest must be with, or NULL. */
 static const xmlNode *find_single_primary(const struct doctor *doctor, const xmlNode *guest)
 {
-	const xmlNode *node = cib_next_primitive(doctor->cib, NULL);
-
-	for (; node; node = cib_next_primitive(doctor->cib, node))
-		if (cib_is_agent(node, mirror_agents) && cib_is_promotable(cib_clone(node)) &&
-			!has_two_primaries(cib_clone(node)) && constraints_join(guest, node))
+	cib_each_of_agent (node, doctor->cib, mirror_agents)
+		if (cib_is_promotable(cib_clone(node)) && !has_two_primaries(cib_clone(node)) &&
+			constraints_join(guest, node))
 			return node;
 	return NULL;
 }
@@ -317,20 +309,38 @@ static bool all_online(const xmlNode *monitor)
 	return !node;
 }
 
+static void add_id_prefixes(struct xml_keys *keys, const xmlNode *location)
+{
+	xml_keys_add_prefixes(keys, xml_get(location, "id"), '-');
+}
+
+/* The constraint that the fence-peer handler has placed for a DRBD resource, or NULL. */
+static const xmlNode *find_fence_constraint(const xmlNode *cib, const char *resource)
+{
+	static const struct xml_index by_prefix = { .child_name = "rsc_location",
+		.add_keys = add_id_prefixes };
+	const xmlNode *constraints = xml_child(cib_configuration(cib), "constraints");
+	char prefix[64 + DRBD_NAME_MAX];
+
+	snprintf(prefix, sizeof(prefix), "drbd-fence-by-handler-%s", resource);
+	xml_each_candidate (location, &by_prefix, constraints, prefix) {
+		const char *id = xml_get(location, "id");
+
+		if (strncmp(id, prefix, strlen(prefix)) == 0 && id[strlen(prefix)] == '-')
+			return location;
+	}
+	return NULL;
+}
+
 void check_left_fence(struct doctor *doctor)
 {
-	const xmlNode *node = NULL,
-		      *constraints = xml_child(cib_configuration(doctor->cib), "constraints");
-
-	while (all_online(doctor->monitor) && (node = cib_next_primitive(doctor->cib, node))) {
+	if (!all_online(doctor->monitor))
+		return;
+	cib_each_of_agent (node, doctor->cib, mirror_agents) {
 		const char *name = cib_parameter(node, "drbd_resource");
-		const xmlNode *location = xml_child(constraints, "rsc_location");
-		char id[64 + DRBD_NAME_MAX];
+		const xmlNode *location = find_fence_constraint(doctor->cib, name);
 
-		snprintf(id, sizeof(id), "drbd-fence-by-handler-%s-", name);
-		while (location && strncmp(xml_get(location, "id"), id, strlen(id)) != 0)
-			location = xml_next(location, "rsc_location");
-		if (!location || !cib_is_agent(node, mirror_agents))
+		if (!location)
 			continue;
 		doctor_find(doctor, "mirror '%s' may not be promoted everywhere (%s)",
 			xml_get(node, "id"), xml_get(location, "id"));

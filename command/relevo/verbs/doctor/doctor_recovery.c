@@ -118,10 +118,8 @@ void check_left_move(struct doctor *doctor)
 	}
 	for (; location; location = xml_next(location, "rsc_location")) {
 		const char *id = xml_get(location, "id"), *name = xml_get(location, "rsc");
-		const xmlNode *resource = cib_next_primitive(doctor->cib, NULL);
+		const xmlNode *resource = cib_find_primitive(doctor->cib, name);
 
-		while (resource && !xml_is(resource, "id", name))
-			resource = cib_next_primitive(doctor->cib, resource);
 		if ((strncmp(id, "cli-prefer-", 11) != 0 && strncmp(id, "cli-ban-", 8) != 0) ||
 			!*name || (resource && cib_is_agent(resource, fence_agents)))
 			continue;

@@ -6,6 +6,7 @@
  */
 #include "verbs/doctor/doctor_validate.h"
 
+#include <err.h>
 #include <errno.h>
 #include <libxml/tree.h>
 #include <limits.h>
@@ -17,12 +18,13 @@
 #include "base/child.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
-#include "base/parallel.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cib/constraints.h"
+#include "cli/message.h"
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_files.h"
+#include "verbs/doctor/doctor_jobs.h"
 #include "verbs/doctor/doctor_links.h"
 
 #define AGENT_TIMEOUT 20000
@@ -34,8 +36,8 @@ static const char *const fence_programs[] = { "stonith:fence_ipmi", "stonith:fen
 	"stonith:fence_pill", NULL };
 
 static struct {
-	const struct doctor_agent *agents;
 	const char *node;
+	char **environment; /* relevo's own */
 	const struct deadline *deadline;
 } asked;
 
@@ -61,19 +63,26 @@ static bool is_decided(const xmlNode *owner, const char *node)
 	return !set;
 }
 
+static bool starts_after_agent(
+	const xmlNode *cib, const xmlNode *resource, const char *const agents[])
+{
+	if (!constraints_may_wait(resource))
+		return false;
+	cib_each_of_agent (other, cib, agents)
+		if (other != resource && constraints_order(other, resource))
+			return true;
+	return false;
+}
+
 /* True if the agent can judge here: the storage that the resource needs first is on this node. */
 static bool can_judge(const xmlNode *cib, const xmlNode *resource)
 {
 	/* A guest's agent looks at no disk. A mirror's device is there once it has been started. */
 	bool needs_device = cib_kind(resource) != KIND_GUEST;
-	const xmlNode *node = cib_next_primitive(cib, NULL);
 
-	for (; node; node = cib_next_primitive(cib, node))
-		if (node != resource &&
-			(cib_is_agent(node, storage_agents) ||
-				(needs_device && cib_is_agent(node, mirror_agents))) &&
-			constraints_order(node, resource))
-			return false;
+	if (starts_after_agent(cib, resource, storage_agents) ||
+		(needs_device && starts_after_agent(cib, resource, mirror_agents)))
+		return false;
 	return !doctor_makes_link(cib, resource) && !doctor_find_unmounted(cib, resource, NULL);
 }
 
@@ -205,17 +214,44 @@ static void copy_reason(const struct child *child, char *ret, size_t size)
 		snprintf(ret, size, "validate-all ended with %d", child->status);
 }
 
-static void ask(int number, void *result)
+/* Removes the variables that were set for the previous resource. */
+static void reset_environment(void)
+{
+	clearenv();
+	for (char **variable = asked.environment; *variable; variable++)
+		putenv(*variable);
+}
+
+/* A copy of the array of variables, which setenv() would modify; for free(). */
+static char **copy_environment(void)
+{
+	size_t count = 0;
+	char **copy;
+
+	while (environ && environ[count])
+		count++;
+	copy = calloc(count + 1, sizeof(*copy));
+	if (!copy)
+		err(EXIT_REFUSED, "relevo");
+	for (size_t i = 0; i < count; i++)
+		copy[i] = environ[i];
+	return copy;
+}
+
+static void ask(const void *agents, int number, void *result)
 {
 	struct doctor_agent *agent = result;
-	const xmlNode *primitive = asked.agents[number].primitive, *type = cib_agent(primitive);
+	const xmlNode *primitive = ((const struct doctor_agent *)agents)[number].primitive,
+		      *type = cib_agent(primitive);
 	bool fences = xml_is(type, "class", "stonith");
 	auto_free char *options = fences ? write_options(primitive) : NULL;
 	char path[PATH_MAX];
 	const char *argv[] = { path, fences ? NULL : "validate-all", NULL };
-	struct child child = { .argv = argv, .input = options };
+	struct child child = { .argv = argv, .input = options, .light = true };
 	int r;
 
+	reset_environment();
+	agent->primitive = primitive;
 	if (fences) {
 		snprintf(path, sizeof(path), "/usr/sbin/%s", xml_get(type, "type"));
 	} else {
@@ -235,23 +271,20 @@ static void ask(int number, void *result)
 void doctor_ask_agents(
 	struct doctor_agent *agents, int count, const char *node, const struct deadline *deadline)
 {
-	static const char *const guards[PARALLEL_MAX];
-	struct doctor_agent answers[PARALLEL_MAX];
-	int errors[PARALLEL_MAX], left = deadline_left(deadline);
+	int left = deadline_left(deadline);
 	struct deadline work =
 		deadline_slice(deadline, left > 2 * END_TIME ? left - END_TIME : left / 2);
+	auto_free char **environment = copy_environment();
+	auto_free struct doctor_agent *answers = NULL;
 
-	for (int first = 0; first < count; first += PARALLEL_MAX) {
-		int some = count - first < PARALLEL_MAX ? count - first : PARALLEL_MAX;
-
-		asked.agents = agents + first;
-		asked.node = node;
-		asked.deadline = &work;
-		parallel_guarded(ask, some, answers, sizeof(*answers), guards, errors, deadline);
-		for (int i = 0; i < some; i++) {
-			answers[i].primitive = agents[first + i].primitive;
-			answers[i].silent |= errors[i] < 0;
-			agents[first + i] = answers[i];
-		}
+	asked.node = node;
+	asked.environment = environment;
+	asked.deadline = &work;
+	answers = doctor_run_jobs(ask, agents, count, sizeof(*answers), deadline);
+	for (int i = 0; i < count; i++) {
+		if (answers[i].primitive)
+			agents[i] = answers[i];
+		else
+			agents[i].silent = true;
 	}
 }
