@@ -207,18 +207,18 @@ static void test_cuts(void)
 
 static void test_generation(void)
 {
-	static struct doctor_half half = { .resource = "r1", .file = "" };
+	static struct doctor_new_replica half = { .resource = "r1", .file = "" };
 
 	same_text(says(check_drbd_generation), "", "halves that have a generation");
-	facts.half = &half;
-	facts.halves = 1;
+	facts.new_replica = &half;
+	facts.new_replicas = 1;
 	same_text(says(check_drbd_generation),
 		"DRBD resource 'r1' has the UUID of a new disk on 'a'", "one that has none");
 	same_text(command, "drbdadm disconnect r1 && drbdadm connect r1", "... connects anew");
 	half.primary = true;
 	says(check_drbd_generation);
 	same_text(command, "", "... but not as a primary, which would split the brain");
-	facts.halves = 0;
+	facts.new_replicas = 0;
 }
 
 static void test_newcomer(void)

@@ -20,20 +20,20 @@ static void is(const char *text, int status, const char *what)
 static void test_page(void)
 {
 	is("GET / HTTP/1.1\r\nHost: a\r\nAccept: text/html,*/*;q=0.8\r\n\r\n", 200, "a browser");
-	ok(request.page, "gets the page");
+	ok(request.wants_dashboard, "gets the page");
 	is("GET /?x=1 HTTP/1.1\r\n\r\n", 200, "who does not say what he takes");
-	ok(!request.page, "gets the metrics, as before there was a page");
+	ok(!request.wants_dashboard, "gets the metrics, as before there was a page");
 	is("GET /metrics HTTP/1.1\r\nAccept: text/html\r\n\r\n", 200, "a browser at /metrics");
-	ok(!request.page, "gets the metrics");
+	ok(!request.wants_dashboard, "gets the metrics");
 	is("GET / HTTP/1.1\r\n" SCRAPER "\r\n", 200, "a Prometheus that was set to /");
-	ok(!request.page, "still gets the metrics there");
+	ok(!request.wants_dashboard, "still gets the metrics there");
 	is("GET / HTTP/1.1\naccept:text/plain\n\n", 200, "in other letters");
-	ok(!request.page, "the same");
+	ok(!request.wants_dashboard, "the same");
 	is("GET / HTTP/1.1\r\nAccept: text/html\r\n\r\nAccept: text/plain\r\n", 200,
 		"what follows the headers");
-	ok(request.page, "does not count");
+	ok(request.wants_dashboard, "does not count");
 	is("HEAD / HTTP/1.1\r\nAccept: text/html\r\n\r\n", 200, "HEAD of the page");
-	ok(request.page && request.head, "is known as such");
+	ok(request.wants_dashboard && request.head, "is known as such");
 }
 
 int main(void)

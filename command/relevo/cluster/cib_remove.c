@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * guest_cib: takes resources out of the cluster's configuration, with all that names them. What is
- * to go is unlinked from a copy, and each step of that written down as cibadmin --patch reads it
- * (format 2 of crm_diff(8)): all of it happens, or nothing.
+ * cib_remove: removes resources from the CIB, with every reference to them. Elements are unlinked
+ * from a copy, and each step is recorded as a patch for cibadmin --patch (format 2 of crm_diff(8)),
+ * which is applied atomically.
  */
 #include "cluster/cib_remove.h"
 
@@ -20,29 +20,29 @@
 
 #define TEXT(text) ((const xmlChar *)(text))
 
-struct cut {
+struct removal {
 	xmlNode *cib;   /* the copy */
 	xmlNode *patch; /* <diff> */
-	char *gone;     /* ids, each between two line ends */
+	char *gone;     /* the deleted ids, each between two newlines */
 };
 
-static void note_gone(struct cut *cut, const char *id)
+static void mark_deleted(struct removal *removal, const char *id)
 {
 	char *longer;
 
-	if (asprintf(&longer, "%s%s\n", cut->gone, id) < 0)
+	if (asprintf(&longer, "%s%s\n", removal->gone, id) < 0)
 		abort();
-	free(cut->gone);
-	cut->gone = longer;
+	free(removal->gone);
+	removal->gone = longer;
 }
 
-static bool is_gone(const struct cut *cut, const char *id)
+static bool is_deleted(const struct removal *removal, const char *id)
 {
 	auto_free char *line = NULL;
 
 	if (asprintf(&line, "\n%s\n", id) < 0)
 		abort();
-	return *id && strstr(cut->gone, line);
+	return *id && strstr(removal->gone, line);
 }
 
 /* "/cib/configuration/resources/primitive[@id='g5']", for free(). */
@@ -59,9 +59,9 @@ static char *write_path(const xmlNode *node)
 	return path;
 }
 
-static xmlNode *write_change(struct cut *cut, const xmlNode *node, const char *operation)
+static xmlNode *write_change(struct removal *removal, const xmlNode *node, const char *operation)
 {
-	xmlNode *change = xmlNewChild(cut->patch, NULL, TEXT("change"), NULL);
+	xmlNode *change = xmlNewChild(removal->patch, NULL, TEXT("change"), NULL);
 	auto_free char *path = write_path(node);
 
 	xmlSetProp(change, TEXT("operation"), TEXT(operation));
@@ -69,16 +69,17 @@ static xmlNode *write_change(struct cut *cut, const xmlNode *node, const char *o
 	return change;
 }
 
-static void delete (struct cut *cut, xmlNode *node)
+static void delete (struct removal *removal, xmlNode *node)
 {
-	write_change(cut, node, "delete");
+	write_change(removal, node, "delete");
 	xmlUnlinkNode(node);
 	xmlFreeNode(node);
 }
 
-static void set_attribute(struct cut *cut, xmlNode *node, const char *name, const char *value)
+static void set_attribute(
+	struct removal *removal, xmlNode *node, const char *name, const char *value)
 {
-	xmlNode *change = write_change(cut, node, "modify"), *part;
+	xmlNode *change = write_change(removal, node, "modify"), *part;
 
 	xmlSetProp(node, TEXT(name), TEXT(value));
 	part = xmlNewChild(change, NULL, TEXT("change-list"), NULL);
@@ -109,57 +110,57 @@ static bool has_only(const xmlNode *parent, const xmlNode *only)
 	return is_resource(parent);
 }
 
-/* Deletes a resource, with the group or clone around it that would be empty. */
-static void delete_resource(struct cut *cut, const char *id)
+/* Deletes a resource, and its group or clone if that would become empty. */
+static void delete_resource(struct removal *removal, const char *id)
 {
-	xmlNode *node = (xmlNode *)cib_find_primitive(cut->cib, id);
+	xmlNode *node = (xmlNode *)cib_find_primitive(removal->cib, id);
 
 	if (!node)
 		return;
-	note_gone(cut, id);
+	mark_deleted(removal, id);
 	for (; has_only(node->parent, node); node = node->parent)
-		note_gone(cut, xml_get(node->parent, "id"));
-	delete (cut, node);
+		mark_deleted(removal, xml_get(node->parent, "id"));
+	delete (removal, node);
 }
 
-/* Takes the references out of a set, a tag or a role; how many others it has left. */
+/* Deletes the references from a set, tag or role. Returns how many references remain. */
 static int delete_references(
-	struct cut *cut, xmlNode *owner, const char *element, const char *attribute)
+	struct removal *removal, xmlNode *owner, const char *element, const char *attribute)
 {
 	int left = 0;
 
 	for (xmlNode *child = xml_child(owner, element), *next; child; child = next) {
 		next = xml_next(child, element);
-		if (is_gone(cut, xml_get(child, attribute)))
-			delete (cut, child);
+		if (is_deleted(removal, xml_get(child, attribute)))
+			delete (removal, child);
 		else
 			left++;
 	}
 	return left;
 }
 
-static void trim_tags(struct cut *cut, xmlNode *configuration)
+static void trim_tags(struct removal *removal, xmlNode *configuration)
 {
 	for (xmlNode *tag = xml_child(xml_child(configuration, "tags"), "tag"), *next; tag;
 		tag = next) {
 		next = xml_next(tag, "tag");
-		if (delete_references(cut, tag, "obj_ref", "id") > 0)
+		if (delete_references(removal, tag, "obj_ref", "id") > 0)
 			continue;
-		note_gone(cut, xml_get(tag, "id"));
-		delete (cut, tag);
+		mark_deleted(removal, xml_get(tag, "id"));
+		delete (removal, tag);
 	}
 }
 
-/* True if a regular expression, which may match a part, matches any resource that stays. */
-static bool matches_others(const struct cut *cut, const char *pattern)
+/* True if a regular expression matches any part of the id of a remaining resource. */
+static bool matches_others(const struct removal *removal, const char *pattern)
 {
-	const xmlNode *resources = xml_child(cib_configuration(cut->cib), "resources");
+	const xmlNode *resources = xml_child(cib_configuration(removal->cib), "resources");
 	const xmlNode *node = xml_child(resources, NULL);
 	bool found = false;
 	regex_t regex;
 
 	if (regcomp(&regex, pattern, REG_EXTENDED | REG_NOSUB) != 0)
-		return true; /* nobody can tell */
+		return true; /* an invalid pattern may match anything */
 	while (node && !found) {
 		const xmlNode *next = xml_child(node, NULL);
 
@@ -174,10 +175,10 @@ static bool matches_others(const struct cut *cut, const char *pattern)
 	return found;
 }
 
-/* True if it matches one that goes. */
-static bool matches_gone(const struct cut *cut, const char *pattern)
+/* True if the regular expression matches a deleted resource. */
+static bool matches_deleted(const struct removal *removal, const char *pattern)
 {
-	auto_free char *names = strdup(cut->gone);
+	auto_free char *names = strdup(removal->gone);
 	char *rest = names, *name;
 	bool found = false;
 	regex_t regex;
@@ -191,10 +192,11 @@ static bool matches_gone(const struct cut *cut, const char *pattern)
 }
 
 /*
- * Takes the names that go out of "^(g1|g5|m[1-5])$" or "g1|g5": alternatives that match nothing
- * else. One as m[1-5] stays, as it names nobody once m5 is gone. For free(); "" if none is left.
+ * Removes the alternatives of "^(g1|g5|m[1-5])$" or "g1|g5" that are only names of deleted
+ * resources. An alternative such as m[1-5] stays. Returns the pattern for free(); "" if no
+ * alternative remains.
  */
-static char *trim_pattern(const struct cut *cut, const char *pattern)
+static char *trim_pattern(const struct removal *removal, const char *pattern)
 {
 	size_t length = strlen(pattern), begin = 0, end = length;
 	auto_free char *list = NULL;
@@ -214,7 +216,7 @@ static char *trim_pattern(const struct cut *cut, const char *pattern)
 
 		if (asprintf(&whole, begin ? "^(%s)$" : "%s", word) < 0)
 			abort();
-		if (matches_gone(cut, whole) && !matches_others(cut, whole))
+		if (matches_deleted(removal, whole) && !matches_others(removal, whole))
 			continue;
 		strcat(strcat(kept, any ? "|" : ""), word);
 		any = true;
@@ -223,37 +225,37 @@ static char *trim_pattern(const struct cut *cut, const char *pattern)
 	return any ? kept : strcpy(kept, "");
 }
 
-/* False if it has sets, and those that are left do not tie anything. */
-static bool trim_sets(struct cut *cut, xmlNode *constraint)
+/* False if the constraint has sets, and the remaining sets no longer relate any resources. */
+static bool trim_sets(struct removal *removal, xmlNode *constraint)
 {
 	bool pair = xml_named(constraint, "rsc_order") || xml_named(constraint, "rsc_colocation");
-	const xmlNode *last = cut->patch->last;
+	const xmlNode *last = removal->patch->last;
 	int left = 0;
 
 	for (xmlNode *set = xml_child(constraint, "resource_set"), *next; set; set = next) {
-		int some = delete_references(cut, set, "resource_ref", "id");
+		int some = delete_references(removal, set, "resource_ref", "id");
 
 		next = xml_next(set, "resource_set");
 		left += some;
 		if (!some)
-			delete (cut, set);
+			delete (removal, set);
 	}
-	return last == cut->patch->last || left > pair;
+	return last == removal->patch->last || left > pair;
 }
 
-static void trim_constraint(struct cut *cut, xmlNode *constraint)
+static void trim_constraint(struct removal *removal, xmlNode *constraint)
 {
 	static const char *const names[] = { "rsc", "with-rsc", "first", "then" };
 	const char *pattern = xml_get(constraint, "rsc-pattern");
-	auto_free char *trimmed = trim_pattern(cut, pattern);
+	auto_free char *trimmed = trim_pattern(removal, pattern);
 	bool useful = *trimmed || !*pattern;
 
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
-		useful = useful && !is_gone(cut, xml_get(constraint, names[i]));
-	if (!useful || !trim_sets(cut, constraint))
-		delete (cut, constraint);
+		useful = useful && !is_deleted(removal, xml_get(constraint, names[i]));
+	if (!useful || !trim_sets(removal, constraint))
+		delete (removal, constraint);
 	else if (strcmp(pattern, trimmed) != 0)
-		set_attribute(cut, constraint, "rsc-pattern", trimmed);
+		set_attribute(removal, constraint, "rsc-pattern", trimmed);
 }
 
 static const xmlNode *find_id(const xmlNode *node, const char *id)
@@ -266,15 +268,15 @@ static const xmlNode *find_id(const xmlNode *node, const char *id)
 	return found;
 }
 
-/* An element that takes its content from one that is gone (id-ref), or NULL. */
-static const xmlNode *find_borrower(const struct cut *cut, const xmlNode *node)
+/* An element whose id-ref refers to a deleted element, or NULL. */
+static const xmlNode *find_dangling_reference(const struct removal *removal, const xmlNode *node)
 {
 	const char *source = xml_get(node, "id-ref");
-	const xmlNode *found = *source && !find_id(cut->cib, source) ? node : NULL;
+	const xmlNode *found = *source && !find_id(removal->cib, source) ? node : NULL;
 
 	for (const xmlNode *child = xml_child(node, NULL); child && !found;
 		child = xml_next(child, NULL))
-		found = find_borrower(cut, child);
+		found = find_dangling_reference(removal, child);
 	return found;
 }
 
@@ -294,45 +296,45 @@ static char *print_patch(xmlNode *patch)
 	return ret;
 }
 
-static void cut_out(struct cut *cut, const char *const ids[])
+static void remove_resources(struct removal *removal, const char *const ids[])
 {
-	xmlNode *configuration = xml_child(cut->cib, "configuration");
+	xmlNode *configuration = xml_child(removal->cib, "configuration");
 	xmlNode *role = xml_child(xml_child(configuration, "acls"), "acl_role");
 	xmlNode *constraint = xml_child(xml_child(configuration, "constraints"), NULL);
 
 	for (; *ids; ids++)
-		delete_resource(cut, *ids);
-	trim_tags(cut, configuration);
+		delete_resource(removal, *ids);
+	trim_tags(removal, configuration);
 	for (; role; role = xml_next(role, "acl_role"))
-		delete_references(cut, role, "acl_permission", "reference");
+		delete_references(removal, role, "acl_permission", "reference");
 	for (xmlNode *next; constraint; constraint = next) {
 		next = xml_next(constraint, NULL);
-		trim_constraint(cut, constraint);
+		trim_constraint(removal, constraint);
 	}
 }
 
 char *cib_removal_patch(const xmlNode *cib, const char *const ids[], char why[REASON_MAX])
 {
 	xmlDoc *copy = xmlCopyDoc(cib->doc, 1), *patch = xmlNewDoc(TEXT("1.0"));
-	struct cut cut = { .gone = strdup("\n") };
+	struct removal removal = { .gone = strdup("\n") };
 	const xmlNode *borrower;
 	char *ret = NULL;
 
-	if (!copy || !patch || !cut.gone)
+	if (!copy || !patch || !removal.gone)
 		abort();
-	cut.cib = xmlDocGetRootElement(copy);
-	cut.patch = xmlNewNode(NULL, TEXT("diff"));
-	xmlDocSetRootElement(patch, cut.patch);
-	cut_out(&cut, ids);
-	borrower = find_borrower(&cut, xml_child(cut.cib, "configuration"));
+	removal.cib = xmlDocGetRootElement(copy);
+	removal.patch = xmlNewNode(NULL, TEXT("diff"));
+	xmlDocSetRootElement(patch, removal.patch);
+	remove_resources(&removal, ids);
+	borrower = find_dangling_reference(&removal, xml_child(removal.cib, "configuration"));
 	if (borrower)
 		snprintf(why, REASON_MAX,
 			"'%s' of the cluster's configuration takes its %s from '%s'",
 			xml_get(borrower->parent, "id"), (const char *)borrower->name,
 			xml_get(borrower, "id-ref"));
 	else
-		ret = cut.patch->children ? print_patch(cut.patch) : strdup("");
-	free(cut.gone);
+		ret = removal.patch->children ? print_patch(removal.patch) : strdup("");
+	free(removal.gone);
 	xmlFreeDoc(patch);
 	xmlFreeDoc(copy);
 	return ret;

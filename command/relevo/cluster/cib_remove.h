@@ -8,9 +8,10 @@
 #include "base/log.h"
 
 /*
- * The patch for `cibadmin --patch` that takes these resources (up to NULL) out of the CIB, and all
- * that names them; where something names others, too, only their part. For free(); "" if there is
- * nothing. NULL and why: others are made of their parts. Pure.
+ * The patch for `cibadmin --patch` that removes these resources (up to NULL) and all references to
+ * them. An element that also refers to other resources is only trimmed. Returns the patch for
+ * free(), or "" if nothing changes. Returns NULL and a reason if other resources reuse their parts.
+ * Pure.
  */
 char *cib_removal_patch(const xmlNode *cib, const char *const ids[], char why[REASON_MAX]);
 

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/*
- * look: looks at the cluster. It asks for the CIB first, and then the scheduler once for each site,
- * all with that same CIB.
- */
+/* cluster_query: reads the CIB, and then runs the scheduler on that CIB once for each site. */
 #include "cluster/cluster_query.h"
 
 #include <errno.h>
@@ -30,50 +27,51 @@
 #include "fencing/sbd_config.h"
 #include "ring/ring_ask.h"
 
-#define LEFT_PART 3 /* of the time, for the scheduler, or to show the rest of what is known */
-#define SIDE_PART 3 /* of the time, for who tells only a part */
+#define RESERVE_DIVISOR                                                                            \
+	3 /* this fraction of the time is reserved for the scheduler and the output */
+#define OPTIONAL_DIVISOR 3 /* optional sources get this fraction of the time */
 
-static xmlDoc *keep(struct cluster_query *look, xmlDoc *document)
+static xmlDoc *keep_document(struct cluster_query *query, xmlDoc *document)
 {
 	xml_freeze(document);
 	if (document)
-		look->documents[look->document_count++] = document;
+		query->documents[query->document_count++] = document;
 	return document;
 }
 
 static const char *const votes_helper[] = { RELEVO_LIBEXEC "/votes", NULL };
 
-static void take_votes(struct cluster_query *look, struct cluster_call *call)
+static void store_votes(struct cluster_query *query, struct cluster_call *call)
 {
 	if (call->text)
-		votes_read(&look->votes, call->text);
+		votes_read(&query->votes, call->text);
 	free(call->text);
-	look->corosync_hangs = call->error == -ETIMEDOUT;
+	query->corosync_hangs = call->error == -ETIMEDOUT;
 }
 
-void cluster_query_name_members(struct cluster_query *look, const struct deadline *deadline)
+void cluster_query_name_members(struct cluster_query *query, const struct deadline *deadline)
 {
 	struct cluster_call call = { .argv = votes_helper, .input = "names\n" };
 
-	if (look->corosync_hangs)
+	if (query->corosync_hangs)
 		return;
 	cluster_call_all(&call, 1, deadline);
-	take_votes(look, &call);
+	store_votes(query, &call);
 }
 
-/* What only adds to the picture: the votes, and the fencer's history. */
-static void take_sides(
-	struct cluster_query *look, struct cluster_call *votes, struct cluster_call *fencings)
+/* Stores the optional information: the votes and the fencing history. */
+static void store_votes_and_fencings(
+	struct cluster_query *query, struct cluster_call *votes, struct cluster_call *fencings)
 {
-	take_votes(look, votes);
-	look->fencer_hangs = fencings->error == -ETIMEDOUT;
+	store_votes(query, votes);
+	query->fencer_hangs = fencings->error == -ETIMEDOUT;
 	if (fencings->error == 0 && fencings->status == 0)
-		look->fencings = fencings->text;
+		query->fencings = fencings->text;
 	else
 		free(fencings->text);
 }
 
-/* What ringd says of itself, while others are asked. */
+/* The request for ringd's status, which runs in parallel with Pacemaker's tools. */
 struct ring_call {
 	struct deadline deadline;
 	char *answer;
@@ -89,8 +87,8 @@ static void *call_ring(void *data)
 }
 
 /* The CIB, the fencer's history, the votes, and ringd. */
-static int read_sources(struct cluster_query *look, const struct deadline *deadline, char **ret_cib,
-	char why[REASON_MAX])
+static int read_sources(struct cluster_query *query, const struct deadline *deadline,
+	char **ret_cib, char why[REASON_MAX])
 {
 	struct cluster_call calls[] = {
 		{ .argv = votes_helper },
@@ -98,30 +96,30 @@ static int read_sources(struct cluster_query *look, const struct deadline *deadl
 		cluster_call_for(CLUSTER_CIB),
 	};
 	int left = deadline_left(deadline);
-	struct deadline early = deadline_slice(deadline, left - left / LEFT_PART);
-	struct ring_call ring = { .deadline = deadline_part(deadline, SIDE_PART) };
+	struct deadline early = deadline_slice(deadline, left - left / RESERVE_DIVISOR);
+	struct ring_call ring = { .deadline = deadline_part(deadline, OPTIONAL_DIVISOR) };
 	pthread_t thread;
 	xmlDoc *cib = NULL;
 	int r = pthread_create(&thread, NULL, call_ring, &ring);
 
-	calls[0].most = calls[1].most = left / SIDE_PART;
+	calls[0].most = calls[1].most = left / OPTIONAL_DIVISOR;
 	cluster_call_all(calls, ARRAY_SIZE(calls), &early);
 	if (r == 0)
 		pthread_join(thread, NULL);
-	look->ring = ring.answer;
-	take_sides(look, &calls[0], &calls[1]);
+	query->ring = ring.answer;
+	store_votes_and_fencings(query, &calls[0], &calls[1]);
 	r = cluster_parse(&calls[2], &cib);
 	if (r < 0) {
 		snprintf(why, REASON_MAX, "%s", calls[2].why);
 		free(calls[2].text);
 		return r;
 	}
-	keep(look, cib);
+	keep_document(query, cib);
 	*ret_cib = calls[2].text;
 	return 0;
 }
 
-static bool has_neighbour(const xmlNode *cib, const xmlNode *node)
+static bool shares_site(const xmlNode *cib, const xmlNode *node)
 {
 	cib_each_node (other, cib)
 		if (other != node && strcmp(cib_site(other), cib_site(node)) == 0)
@@ -130,10 +128,10 @@ static bool has_neighbour(const xmlNode *cib, const xmlNode *node)
 }
 
 /*
- * The sites where something runs, by what their nodes have reported; then each such host that is
- * not a whole site.
+ * Chooses the failures to simulate: each site that runs a resource according to the operation
+ * history, and then each such host that shares its site with another.
  */
-static int choose_simulations(const struct cluster_query *look, const xmlNode *cib,
+static int choose_simulations(const struct cluster_query *query, const xmlNode *cib,
 	struct simulation simulations[QUERY_SIMULATIONS_MAX])
 {
 	int count = 0, hosts = 0;
@@ -150,32 +148,32 @@ static int choose_simulations(const struct cluster_query *look, const xmlNode *c
 	cib_each_node (node, cib) {
 		const char *name = xml_get(node, "uname");
 
-		if (hosts < QUERY_SITES_MAX && has_neighbour(cib, node) && history_runs(cib, name))
+		if (hosts < QUERY_SITES_MAX && shares_site(cib, node) && history_runs(cib, name))
 			simulations[count + hosts++] =
 				(struct simulation){ .site = cib_site(node), .host = name };
 	}
 	for (int i = 0; i < count + hosts; i++)
 		simulations[i].quorate = forecast_quorate(
-			cib, &look->votes, simulations[i].site, simulations[i].host);
+			cib, &query->votes, simulations[i].site, simulations[i].host);
 	return count + hosts;
 }
 
-/* Keeps what the scheduler said of a site, if it did. */
-static void take_simulation(
-	struct cluster_query *look, const struct simulation *simulation, struct cluster_call *call)
+/* Stores the scheduler's result for a site, if there is one. */
+static void store_simulation(
+	struct cluster_query *query, const struct simulation *simulation, struct cluster_call *call)
 {
 	struct forecast_site *site;
 	xmlDoc *said = NULL, *graph;
 	bool answered = cluster_parse(call, &said) == 0;
 
-	keep(look, said);
+	keep_document(query, said);
 	if (!simulation->site)
 		return;
 	graph = answered && simulation->graph
 			? xml_read_bare(simulation->graph, strlen(simulation->graph))
 			: NULL;
-	keep(look, graph);
-	site = simulation->host ? &look->host[look->hosts++] : &look->site[look->sites++];
+	keep_document(query, graph);
+	site = simulation->host ? &query->host[query->hosts++] : &query->site[query->sites++];
 	*site = (struct forecast_site){
 		.site = simulation->site,
 		.host = simulation->host,
@@ -185,81 +183,81 @@ static void take_simulation(
 	};
 }
 
-/* Asks the scheduler about all sites. 0 if it said what there is now, or -errno. */
-static int run_simulations(struct cluster_query *look, const char *text,
+/* Simulates all failures. Returns 0 if the scheduler reported the current state, or -errno. */
+static int run_simulations(struct cluster_query *query, const char *text,
 	const struct deadline *deadline, char why[REASON_MAX])
 {
-	const xmlNode *cib = xmlDocGetRootElement(look->documents[0]);
+	const xmlNode *cib = xmlDocGetRootElement(query->documents[0]);
 	auto_free struct simulation *simulations =
 		calloc(QUERY_SIMULATIONS_MAX, sizeof(*simulations));
 	struct cluster_call calls[QUERY_SIMULATIONS_MAX];
-	int count = simulations ? choose_simulations(look, cib, simulations) : 0;
+	int count = simulations ? choose_simulations(query, cib, simulations) : 0;
 
 	if (!simulations)
 		return -ENOMEM;
-	look->sites = look->hosts = 0;
+	query->sites = query->hosts = 0;
 	if (count == 0)
-		count = 1; /* what there is now */
+		count = 1; /* only the current state */
 	scheduler_simulate_all(simulations, calls, count, cib, text, deadline);
 	for (int i = 0; i < count; i++) {
-		take_simulation(look, &simulations[i], &calls[i]);
+		store_simulation(query, &simulations[i], &calls[i]);
 		free(calls[i].text);
 		simulation_free(&simulations[i]);
 	}
-	if (look->document_count > 1)
+	if (query->document_count > 1)
 		return 0;
 	snprintf(why, REASON_MAX, "%s", calls[0].why);
 	return calls[0].error ? calls[0].error : -EIO;
 }
 
-static int make_forecast(struct cluster_query *look, struct forecast_site *site,
+static int make_forecast(struct cluster_query *query, struct forecast_site *site,
 	const struct fencing_context *context)
 {
-	const struct cluster_state *picture = &look->picture;
+	const struct cluster_state *cluster = &query->picture;
 
-	cib_each_node (node, picture->cib) {
+	cib_each_node (node, cluster->cib) {
 		if (!forecast_fails(node, site->site, site->host))
 			continue;
 		for (enum failure failure = 0; failure < FAILURES; failure++)
 			site->fenced_ms[failure] = fencing_time_of_both(site->fenced_ms[failure],
 				fencing_time(
-					picture->cib, xml_get(node, "uname"), failure, context));
+					cluster->cib, xml_get(node, "uname"), failure, context));
 	}
-	site->result = calloc((size_t)picture->services + 1, sizeof(*site->result));
-	return site->result ? forecast_make(picture, site) : -ENOMEM;
+	site->result = calloc((size_t)cluster->services + 1, sizeof(*site->result));
+	return site->result ? forecast_make(cluster, site) : -ENOMEM;
 }
 
-static int make_forecasts(struct cluster_query *look)
+static int make_forecasts(struct cluster_query *query)
 {
 	struct fencing_context context = { 0 };
 	int r = 0;
 
 	if (!cluster_from_file()) {
-		look->corosync_conf = corosync_conf_load();
-		context = (struct fencing_context){ look->corosync_conf, sbd_config_watchdog() };
+		query->corosync_conf = corosync_conf_load();
+		context = (struct fencing_context){ query->corosync_conf, sbd_config_watchdog() };
 	}
-	for (int i = 0; i < look->sites && r == 0; i++)
-		r = make_forecast(look, &look->site[i], &context);
-	for (int i = 0; i < look->hosts && r == 0; i++)
-		r = make_forecast(look, &look->host[i], &context);
+	for (int i = 0; i < query->sites && r == 0; i++)
+		r = make_forecast(query, &query->site[i], &context);
+	for (int i = 0; i < query->hosts && r == 0; i++)
+		r = make_forecast(query, &query->host[i], &context);
 	return r;
 }
 
 const struct forecast_site *cluster_query_forecast(
-	const struct cluster_query *look, int node, enum failure failure)
+	const struct cluster_query *query, int node, enum failure failure)
 {
-	const struct cluster_node *failing = &look->picture.node[node];
+	const struct cluster_node *failing = &query->picture.node[node];
 
 	if (failure == FAILURE_HOST &&
-		cluster_site_nodes(&look->picture, failing->site) != 1ULL << node) {
-		for (int i = 0; i < look->hosts; i++)
-			if (host_name_equal(look->host[i].host, failing->name))
-				return &look->host[i];
+		cluster_site_nodes(&query->picture, failing->site) != 1ULL << node) {
+		for (int i = 0; i < query->hosts; i++)
+			if (host_name_equal(query->host[i].host, failing->name))
+				return &query->host[i];
 		return NULL;
 	}
-	for (int i = 0; i < look->sites; i++)
-		if (strcmp(look->site[i].site, failing->site) == 0)
-			return &look->site[i];
+	for (int i = 0; i < query->sites; i++)
+		if (strcmp(query->site[i].site, failing->site) == 0)
+			return &query->site[i];
 	return NULL;
 }
 
@@ -283,17 +281,17 @@ int cluster_query_run(
 	return r < 0 ? r : make_forecasts(ret);
 }
 
-void cluster_query_free(struct cluster_query *look)
+void cluster_query_free(struct cluster_query *query)
 {
-	cluster_state_free(&look->picture);
-	for (int i = 0; i < look->sites; i++)
-		free(look->site[i].result);
-	for (int i = 0; i < look->hosts; i++)
-		free(look->host[i].result);
-	free(look->corosync_conf);
-	for (int i = 0; i < look->document_count; i++)
-		xml_free_frozen(look->documents[i]);
-	free(look->fencings);
-	free(look->ring);
-	*look = (struct cluster_query){ 0 };
+	cluster_state_free(&query->picture);
+	for (int i = 0; i < query->sites; i++)
+		free(query->site[i].result);
+	for (int i = 0; i < query->hosts; i++)
+		free(query->host[i].result);
+	free(query->corosync_conf);
+	for (int i = 0; i < query->document_count; i++)
+		xml_free_frozen(query->documents[i]);
+	free(query->fencings);
+	free(query->ring);
+	*query = (struct cluster_query){ 0 };
 }

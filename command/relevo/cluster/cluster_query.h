@@ -16,16 +16,16 @@
 #include "cluster/forecast.h"
 #include "cluster/votes.h"
 
-#define QUERY_SITES_MAX       16 /* that are tried, and as many hosts of sites that have several */
+#define QUERY_SITES_MAX       16 /* simulated sites, and as many hosts of multi-host sites */
 #define QUERY_SIMULATIONS_MAX (2 * QUERY_SITES_MAX)
 
 struct cluster_query {
 	struct cluster_state picture;
-	struct votes votes; /* total is 0 if corosync did not say */
+	struct votes votes; /* total is 0 if Corosync did not answer */
 	struct forecast_site site[QUERY_SITES_MAX], host[QUERY_SITES_MAX];
 	int sites, hosts;
 	char *corosync_conf; /* NULL: it cannot be read, or the CIB is from a file */
-	char *ring;          /* what ringd says of itself, in JSON; NULL: none runs here */
+	char *ring;          /* ringd's status in JSON; NULL: it does not run here */
 	xmlDoc *documents[2 + 2 * QUERY_SIMULATIONS_MAX]; /* frozen: see xml_freeze() */
 	int document_count;
 	char *fencings;
@@ -33,18 +33,18 @@ struct cluster_query {
 };
 
 /*
- * Looks, for cluster_query_free(). 0 or -errno as cluster_read(), and a line in `why`; then `votes`
- * and `ring` may be known all the same.
+ * Runs the query; the result is for cluster_query_free(). Returns 0, or -errno as cluster_read()
+ * and a reason in `why`. `votes` and `ring` may be valid even after an error.
  */
 int cluster_query_run(
 	struct cluster_query *ret, const struct deadline *deadline, char why[REASON_MAX]);
-void cluster_query_free(struct cluster_query *look);
+void cluster_query_free(struct cluster_query *query);
 
-/* The forecast for such a failure of a node of the picture; NULL if there is none. */
+/* The forecast for this kind of failure of a node, or NULL. */
 const struct forecast_site *cluster_query_forecast(
-	const struct cluster_query *look, int node, enum failure failure);
+	const struct cluster_query *query, int node, enum failure failure);
 
-/* Gives the nodes in `votes` their names, which pacemaker has told if it answers. */
-void cluster_query_name_members(struct cluster_query *look, const struct deadline *deadline);
+/* Fills in the node names in `votes`, for use when Pacemaker does not answer. */
+void cluster_query_name_members(struct cluster_query *query, const struct deadline *deadline);
 
 #endif

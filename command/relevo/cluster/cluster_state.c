@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * picture: who is in the cluster, what runs where, and on which mirrors. Names are from the
- * configuration, places from the scheduler's view of the status. Tickets let several clusters share
- * a service: it runs where its ticket is, and booth or an administrator gives that to another one.
+ * cluster_state: finds the nodes, the services, where they run, and their DRBD resources. Names
+ * come from the configuration, and locations from the scheduler. Tickets let several clusters share
+ * a service: it runs in the cluster to which booth or an administrator has granted its ticket.
  */
 #include "cluster/cluster_state.h"
 
@@ -27,17 +27,17 @@
 #include "drbd/fence_view.h"
 #include "net/connection.h"
 
-static void read_mirrors(struct cluster_state *picture)
+static void read_mirrors(struct cluster_state *cluster)
 {
-	for (int i = 0; i < picture->services; i++) {
-		struct cluster_service *service = &picture->service[i];
+	for (int i = 0; i < cluster->services; i++) {
+		struct cluster_service *service = &cluster->service[i];
 		const xmlNode *primitive = cib_next_part(service->resource, NULL);
 		const char *name = cib_parameter(primitive, "drbd_resource");
 
 		if (service->kind != KIND_MIRROR)
 			continue;
-		service->drbd = picture->mirrors;
-		picture->mirror[picture->mirrors++] = (struct cluster_drbd){
+		service->drbd = cluster->mirrors;
+		cluster->mirror[cluster->mirrors++] = (struct cluster_drbd){
 			.service = i,
 			.resource = *name ? name : service->name,
 			.primitive = primitive,
@@ -45,9 +45,9 @@ static void read_mirrors(struct cluster_state *picture)
 	}
 }
 
-static void link_mirror(struct cluster_state *picture, int service, int mirror)
+static void link_mirror(struct cluster_state *cluster, int service, int mirror)
 {
-	struct cluster_service *one = &picture->service[service];
+	struct cluster_service *one = &cluster->service[service];
 
 	for (int i = 0; i < one->mirrors; i++)
 		if (one->mirror[i] == mirror)
@@ -55,43 +55,43 @@ static void link_mirror(struct cluster_state *picture, int service, int mirror)
 	if (one->mirrors == SERVICE_MIRRORS)
 		return;
 	one->mirror[one->mirrors++] = mirror;
-	if (picture->mirror[mirror].service != service)
-		picture->service[picture->mirror[mirror].service].is_below = true;
+	if (cluster->mirror[mirror].service != service)
+		cluster->service[cluster->mirror[mirror].service].is_below = true;
 }
 
-int cluster_service_number(const struct cluster_state *picture, const char *name)
+int cluster_service_number(const struct cluster_state *cluster, const char *name)
 {
-	key_table_each (i, picture->services_by_name, name, picture->services)
-		if (strcmp(picture->service[i].name, name) == 0)
+	key_table_each (i, cluster->services_by_name, name, cluster->services)
+		if (strcmp(cluster->service[i].name, name) == 0)
 			return i;
 	return -1;
 }
 
-/* The service with this id, or a part of this id; -1: none. */
-static int find_service(const struct cluster_state *picture, const char *id)
+/* The number of the service that has this id or contains a resource with it, or -1. */
+static int find_service(const struct cluster_state *cluster, const char *id)
 {
-	const xmlNode *top = cib_find_top(picture->cib, id);
+	const xmlNode *top = cib_find_top(cluster->cib, id);
 
-	return top ? cluster_service_number(picture, xml_get(top, "id")) : -1;
+	return top ? cluster_service_number(cluster, xml_get(top, "id")) : -1;
 }
 
 /* Links the services of a colocation to each mirror in it. */
-static void read_colocation(struct cluster_state *picture, const xmlNode *constraint)
+static void read_colocation(struct cluster_state *cluster, const xmlNode *constraint)
 {
-	int found[32] = { find_service(picture, xml_get(constraint, "rsc")),
-		find_service(picture, xml_get(constraint, "with-rsc")) };
+	int found[32] = { find_service(cluster, xml_get(constraint, "rsc")),
+		find_service(cluster, xml_get(constraint, "with-rsc")) };
 	int count = 2;
 
 	xml_each (set, constraint, "resource_set")
 		for (const xmlNode *one = xml_child(set, "resource_ref");
 			one && count < (int)ARRAY_SIZE(found); one = xml_next(one, "resource_ref"))
-			found[count++] = find_service(picture, xml_get(one, "id"));
+			found[count++] = find_service(cluster, xml_get(one, "id"));
 	for (int i = 0; i < count; i++) {
-		int mirror = found[i] < 0 ? -1 : picture->service[found[i]].drbd;
+		int mirror = found[i] < 0 ? -1 : cluster->service[found[i]].drbd;
 
 		for (int j = 0; mirror >= 0 && j < count; j++)
-			if (found[j] >= 0 && picture->service[found[j]].drbd < 0)
-				link_mirror(picture, found[j], mirror);
+			if (found[j] >= 0 && cluster->service[found[j]].drbd < 0)
+				link_mirror(cluster, found[j], mirror);
 	}
 }
 
@@ -111,38 +111,39 @@ static int next_listed(const struct key_table *table, const char *list, int afte
 	return first;
 }
 
-/* Of a guest, its parameter "mirrors" has DRBD's names. */
-static void read_guest(struct cluster_state *picture, const struct key_table *by_name, int service)
+/* A VM's parameter "mirrors" lists the names of its DRBD resources. */
+static void link_named_mirrors(
+	struct cluster_state *cluster, const struct key_table *by_name, int service)
 {
-	const xmlNode *resource = picture->service[service].resource;
+	const xmlNode *resource = cluster->service[service].resource;
 
 	cib_each_part (part, resource) {
 		const char *names = cib_parameter(part, "mirrors");
 
-		for (int i = next_listed(by_name, names, -1); i < picture->mirrors;
+		for (int i = next_listed(by_name, names, -1); i < cluster->mirrors;
 			i = next_listed(by_name, names, i))
-			if (value_has_word(names, picture->mirror[i].resource,
-				    strlen(picture->mirror[i].resource)))
-				link_mirror(picture, service, i);
+			if (value_has_word(names, cluster->mirror[i].resource,
+				    strlen(cluster->mirror[i].resource)))
+				link_mirror(cluster, service, i);
 	}
 }
 
-static void link_mirrors(struct cluster_state *picture)
+static void link_mirrors(struct cluster_state *cluster)
 {
 	const xmlNode *constraints =
-		xml_child(xml_child(picture->cib, "configuration"), "constraints");
-	struct key_table *by_name = key_table_new(picture->mirrors);
+		xml_child(xml_child(cluster->cib, "configuration"), "constraints");
+	struct key_table *by_name = key_table_new(cluster->mirrors);
 
-	for (int i = 0; i < picture->mirrors; i++) {
-		key_table_add(by_name, picture->mirror[i].resource, i);
-		link_mirror(picture, picture->mirror[i].service, i);
+	for (int i = 0; i < cluster->mirrors; i++) {
+		key_table_add(by_name, cluster->mirror[i].resource, i);
+		link_mirror(cluster, cluster->mirror[i].service, i);
 	}
-	for (int i = 0; i < picture->services; i++)
-		read_guest(picture, by_name, i);
+	for (int i = 0; i < cluster->services; i++)
+		link_named_mirrors(cluster, by_name, i);
 	key_table_free(by_name);
 	xml_each (one, constraints, "rsc_colocation")
 		if (*xml_get(one, "score") != '-')
-			read_colocation(picture, one);
+			read_colocation(cluster, one);
 }
 
 static bool names(const xmlNode *constraint, const xmlNode *resource)
@@ -156,8 +157,8 @@ static bool names(const xmlNode *constraint, const xmlNode *resource)
 	return false;
 }
 
-/* One that is in standby is as good as none. */
-static bool is_here(const xmlNode *cib, const char *ticket)
+/* A ticket in standby counts as not granted. */
+static bool is_ticket_granted(const xmlNode *cib, const char *ticket)
 {
 	const xmlNode *state = xml_child_by_id(
 		xml_child(xml_child(cib, "status"), "tickets"), "ticket_state", ticket);
@@ -166,8 +167,8 @@ static bool is_here(const xmlNode *cib, const char *ticket)
 }
 
 /*
- * The ticket that a resource needs, or one in it, and whether this cluster has it; of several one
- * that it has not. NULL: it needs none.
+ * The ticket that a resource or one of its members depends on, or NULL; and whether it is granted.
+ * Of several tickets, one that is not granted is preferred.
  */
 static const char *find_ticket(const xmlNode *cib, const xmlNode *resource, bool *ret_here)
 {
@@ -177,23 +178,23 @@ static const char *find_ticket(const xmlNode *cib, const xmlNode *resource, bool
 	constraints_each (constraint, resource, "rsc_ticket")
 		if (*ret_here && names(constraint, resource)) {
 			found = xml_get(constraint, "ticket");
-			*ret_here = is_here(cib, found);
+			*ret_here = is_ticket_granted(cib, found);
 		}
 	return found;
 }
 
-static void find_tickets(struct cluster_state *picture)
+static void find_tickets(struct cluster_state *cluster)
 {
-	for (int i = 0; i < picture->services; i++) {
-		struct cluster_service *service = &picture->service[i];
+	for (int i = 0; i < cluster->services; i++) {
+		struct cluster_service *service = &cluster->service[i];
 		bool here;
 
-		service->ticket = find_ticket(picture->cib, service->resource, &here);
+		service->ticket = find_ticket(cluster->cib, service->resource, &here);
 		service->away = !here;
 		for (int j = 0; j < service->mirrors && !service->away; j++) {
-			int below = picture->mirror[service->mirror[j]].service;
+			int below = cluster->mirror[service->mirror[j]].service;
 			const char *ticket =
-				find_ticket(picture->cib, picture->service[below].resource, &here);
+				find_ticket(cluster->cib, cluster->service[below].resource, &here);
 
 			service->ticket = ticket ? ticket : service->ticket;
 			service->away = !here;
@@ -201,16 +202,16 @@ static void find_tickets(struct cluster_state *picture)
 	}
 }
 
-/* For cluster_state_read(): the mirrors, and the tickets, of the services that it has found. */
-static void read_drbd_resources(struct cluster_state *picture)
+/* Adds the DRBD resources and tickets of the services. */
+static void read_drbd_resources(struct cluster_state *cluster)
 {
-	read_mirrors(picture);
-	link_mirrors(picture);
-	find_tickets(picture);
+	read_mirrors(cluster);
+	link_mirrors(cluster);
+	find_tickets(cluster);
 }
 
-/* Agents of pacemaker's that serve nobody: they tell the cluster something of a node. */
-static const char *const helpers[] = { "attribute", "ping", "pingd", "ifspeed", "SysInfo",
+/* Pacemaker's agents that only report on a node, and provide no service. */
+static const char *const monitoring_agents[] = { "attribute", "ping", "pingd", "ifspeed", "SysInfo",
 	"ClusterMon", "HealthCPU", "HealthIOWait", "HealthSMART", "controld", NULL };
 
 const char *service_kind_name(const struct cluster_service *service)
@@ -240,68 +241,68 @@ const char *node_state_name(enum node_state state)
 	return words[state];
 }
 
-int cluster_node_number(const struct cluster_state *picture, const char *name)
+int cluster_node_number(const struct cluster_state *cluster, const char *name)
 {
-	for (int i = 0; i < picture->nodes; i++)
-		if (host_name_equal(picture->node[i].name, name))
+	for (int i = 0; i < cluster->nodes; i++)
+		if (host_name_equal(cluster->node[i].name, name))
 			return i;
 	return -1;
 }
 
 int service_failback_node(
-	const struct cluster_state *picture, const struct cluster_service *service)
+	const struct cluster_state *cluster, const struct cluster_service *service)
 {
-	int home = service->home ? cluster_node_number(picture, service->home) : -1;
+	int home = service->home ? cluster_node_number(cluster, service->home) : -1;
 
 	if (home < 0 || !service->on || service->lost || !service->managed)
 		return -1;
 	return service->on >> home & 1 ? -1 : home;
 }
 
-node_set cluster_site_nodes(const struct cluster_state *picture, const char *site)
+node_set cluster_site_nodes(const struct cluster_state *cluster, const char *site)
 {
 	node_set set = 0;
 
-	for (int i = 0; i < picture->nodes; i++)
-		if (strcmp(picture->node[i].site, site) == 0)
+	for (int i = 0; i < cluster->nodes; i++)
+		if (strcmp(cluster->node[i].site, site) == 0)
 			set |= 1ULL << i;
 	return set;
 }
 
-static const xmlNode *find_status(const struct cluster_state *picture, const char *id)
+static const xmlNode *find_status(const struct cluster_state *cluster, const char *id)
 {
-	return xml_child_by_id(xml_child(picture->status, "resources"), NULL, id);
+	return xml_child_by_id(xml_child(cluster->status, "resources"), NULL, id);
 }
 
-/* Where the service runs, and where else a copy of it. */
-static void read_places(struct cluster_service *service, const struct cluster_state *picture)
+/* Finds where the service is active, and where its other instances run. */
+static void read_locations(struct cluster_service *service, const struct cluster_state *cluster)
 {
-	const xmlNode *element = find_status(picture, service->name);
+	const xmlNode *element = find_status(cluster, service->name);
 	struct resource_places places = { 0 };
 
 	if (element)
-		places = status_places(picture->status, element);
+		places = status_places(cluster->status, element);
 	service->promotable = xml_is(element, "multi_state", "true");
 	service->on = service->promotable ? places.promoted : places.all;
 	service->copies = places.some & ~service->on;
 	service->starting = !service->clone && status_is_starting(element);
 	service->lost = service->on;
-	for (int i = 0; i < picture->nodes; i++)
-		if (service->on >> i & 1 && picture->node[i].state != NODE_LOST)
+	for (int i = 0; i < cluster->nodes; i++)
+		if (service->on >> i & 1 && cluster->node[i].state != NODE_LOST)
 			service->lost = false;
 }
 
-node_set service_part_nodes(const struct cluster_state *picture,
+node_set service_part_nodes(const struct cluster_state *cluster,
 	const struct cluster_service *service, const char *primitive, bool promoted)
 {
 	struct resource_places places =
-		status_part_places(picture->status, find_status(picture, service->name), primitive);
+		status_part_places(cluster->status, find_status(cluster, service->name), primitive);
 
 	return promoted ? places.promoted : places.all;
 }
 
 long service_open_connections(
-	const struct cluster_state *picture, const struct cluster_service *service, int node)
+	const struct cluster_state *cluster, const struct cluster_service *service, int node)
 {
 	long count = 0;
 
@@ -312,7 +313,7 @@ long service_open_connections(
 
 		snprintf(name, sizeof(name), CONNECTION_LEFT "%s", xml_get(part, "id"));
 		left = connection_left(
-			history_attribute(picture->cib, picture->node[node].name, name),
+			history_attribute(cluster->cib, cluster->node[node].name, name),
 			time(NULL));
 		count += left > 0 ? left : 0;
 	}
@@ -350,50 +351,50 @@ static const char *find_site(const xmlNode *cib, const char *name)
 	return node ? cib_site(node) : name;
 }
 
-static void add_site(struct cluster_state *picture, const char *site)
+static void add_site(struct cluster_state *cluster, const char *site)
 {
-	for (int i = 0; i < picture->sites; i++)
-		if (strcmp(picture->site[i], site) == 0)
+	for (int i = 0; i < cluster->sites; i++)
+		if (strcmp(cluster->site[i], site) == 0)
 			return;
-	picture->site[picture->sites++] = site;
+	cluster->site[cluster->sites++] = site;
 }
 
-/* Remote nodes, too: services may run there. */
-static void read_nodes(struct cluster_state *picture, const char *fencings)
+/* Includes remote nodes, because services may run there. */
+static void read_nodes(struct cluster_state *cluster, const char *fencings)
 {
-	const xmlNode *node = xml_child(xml_child(picture->status, "nodes"), "node");
+	const xmlNode *node = xml_child(xml_child(cluster->status, "nodes"), "node");
 
-	for (; node && picture->nodes < CLUSTER_NODES_MAX; node = xml_next(node, "node")) {
+	for (; node && cluster->nodes < CLUSTER_NODES_MAX; node = xml_next(node, "node")) {
 		const char *name = xml_get(node, "name");
 
-		picture->node[picture->nodes++] = (struct cluster_node){
+		cluster->node[cluster->nodes++] = (struct cluster_node){
 			.name = name,
-			.site = find_site(picture->cib, name),
+			.site = find_site(cluster->cib, name),
 			.id = atol(xml_get(node, "id")),
 			.state = read_state(node),
 			.fenced = *fencings ? fence_history_read(fencings, strlen(fencings), name)
 					    : 0,
 		};
-		add_site(picture, picture->node[picture->nodes - 1].site);
+		add_site(cluster, cluster->node[cluster->nodes - 1].site);
 	}
 }
 
 /* Services */
 
-static long long find_since(
-	const struct cluster_state *picture, const struct cluster_service *service)
+static long long find_start_time(
+	const struct cluster_state *cluster, const struct cluster_service *service)
 {
 	bool spread = service->clone && (service->on & (service->on - 1));
 	long long found = 0;
 
-	for (int i = 0; i < picture->nodes; i++) {
+	for (int i = 0; i < cluster->nodes; i++) {
 		long long since = 0;
 
 		for (const xmlNode *part = cib_next_part(service->resource, NULL);
 			part && service->on >> i & 1;
 			part = cib_next_part(service->resource, part)) {
 			long long when = history_since(
-				picture->cib, picture->node[i].name, xml_get(part, "id"));
+				cluster->cib, cluster->node[i].name, xml_get(part, "id"));
 
 			since = when > since ? when : since;
 		}
@@ -404,16 +405,16 @@ static long long find_since(
 }
 
 static node_set find_degraded(
-	const struct cluster_state *picture, const struct cluster_service *service)
+	const struct cluster_state *cluster, const struct cluster_service *service)
 {
 	node_set degraded = 0;
 
-	for (int i = 0; i < picture->nodes; i++)
+	for (int i = 0; i < cluster->nodes; i++)
 		for (const xmlNode *part = cib_next_part(service->resource, NULL);
 			part && (service->on | service->copies) >> i & 1;
 			part = cib_next_part(service->resource, part))
 			if (history_degraded(
-				    picture->cib, picture->node[i].name, xml_get(part, "id"), NULL))
+				    cluster->cib, cluster->node[i].name, xml_get(part, "id"), NULL))
 				degraded |= 1ULL << i;
 	return degraded;
 }
@@ -422,15 +423,16 @@ static bool is_service(const xmlNode *agent)
 {
 	if (!agent || xml_is(agent, "class", "stonith"))
 		return false;
-	for (int i = 0; helpers[i]; i++)
-		if (xml_is(agent, "provider", "pacemaker") && xml_is(agent, "type", helpers[i]))
+	for (int i = 0; monitoring_agents[i]; i++)
+		if (xml_is(agent, "provider", "pacemaker") &&
+			xml_is(agent, "type", monitoring_agents[i]))
 			return false;
 	return true;
 }
 
 /*
- * True if an administrator wants it to run, and of a promotable clone an instance promoted: pcs
- * stops what is in a group or clone, and not the whole.
+ * True if target-role lets the resource run, and a promotable clone be promoted. The primitives are
+ * checked because pcs disables the members of a group or clone, not the parent.
  */
 static bool is_wanted(const xmlNode *resource)
 {
@@ -447,9 +449,9 @@ static bool is_wanted(const xmlNode *resource)
 	return false;
 }
 
-/* False for what is no service, such as a fence device. */
+/* False for a resource that is not a service, such as a fence device. */
 static bool describe_service(
-	const struct cluster_state *picture, const xmlNode *resource, struct cluster_service *ret)
+	const struct cluster_state *cluster, const xmlNode *resource, struct cluster_service *ret)
 {
 	const xmlNode *first = cib_next_part(resource, NULL);
 	const xmlNode *agent = first ? cib_agent(first) : NULL;
@@ -466,35 +468,35 @@ static bool describe_service(
 		.clone = xml_named(resource, "clone") || xml_named(resource, "master"),
 		.home = constraints_home(resource),
 		.wanted = is_wanted(resource),
-		.managed = status_is_managed(find_status(picture, xml_get(resource, "id"))),
+		.managed = status_is_managed(find_status(cluster, xml_get(resource, "id"))),
 	};
-	read_places(ret, picture);
-	ret->since = find_since(picture, ret);
-	ret->degraded = find_degraded(picture, ret);
+	read_locations(ret, cluster);
+	ret->since = find_start_time(cluster, ret);
+	ret->degraded = find_degraded(cluster, ret);
 	return true;
 }
 
-static int read_services(struct cluster_state *picture)
+static int read_services(struct cluster_state *cluster)
 {
-	const xmlNode *resources = xml_child(xml_child(picture->cib, "configuration"), "resources");
+	const xmlNode *resources = xml_child(xml_child(cluster->cib, "configuration"), "resources");
 	size_t count = 0;
 
 	xml_each (one, resources, NULL)
 		count++;
-	picture->service = calloc(count + 1, sizeof(*picture->service));
-	picture->mirror = calloc(count + 1, sizeof(*picture->mirror));
-	if (!picture->service || !picture->mirror)
+	cluster->service = calloc(count + 1, sizeof(*cluster->service));
+	cluster->mirror = calloc(count + 1, sizeof(*cluster->mirror));
+	if (!cluster->service || !cluster->mirror)
 		return -ENOMEM;
-	picture->services_by_name = key_table_new((int)count);
+	cluster->services_by_name = key_table_new((int)count);
 	xml_each (one, resources, NULL) {
-		struct cluster_service *service = &picture->service[picture->services];
+		struct cluster_service *service = &cluster->service[cluster->services];
 
-		if (xml_named(one, "template") || !describe_service(picture, one, service))
+		if (xml_named(one, "template") || !describe_service(cluster, one, service))
 			continue;
-		key_table_add(picture->services_by_name, service->name, picture->services++);
-		for (int i = 0; i < picture->nodes; i++)
+		key_table_add(cluster->services_by_name, service->name, cluster->services++);
+		for (int i = 0; i < cluster->nodes; i++)
 			if ((service->on | service->copies) >> i & 1)
-				picture->node[i].runs = true;
+				cluster->node[i].runs = true;
 	}
 	return 0;
 }
@@ -520,12 +522,12 @@ int cluster_state_read(
 	return 0;
 }
 
-void cluster_state_free(struct cluster_state *picture)
+void cluster_state_free(struct cluster_state *cluster)
 {
-	free(picture->service);
-	free(picture->mirror);
-	key_table_free(picture->services_by_name);
-	picture->services_by_name = NULL;
-	picture->service = NULL;
-	picture->mirror = NULL;
+	free(cluster->service);
+	free(cluster->mirror);
+	key_table_free(cluster->services_by_name);
+	cluster->services_by_name = NULL;
+	cluster->service = NULL;
+	cluster->mirror = NULL;
 }

@@ -20,8 +20,8 @@ enum node_state {
 	NODE_ONLINE,
 	NODE_STANDBY,
 	NODE_MAINTENANCE,
-	NODE_JOINING, /* in the ring, but not yet, or no more, in the cluster */
-	NODE_OFF,     /* it has left the cluster in order, or was fenced */
+	NODE_JOINING, /* a Corosync member that is joining or leaving Pacemaker */
+	NODE_OFF,     /* it was shut down cleanly, or fenced */
 	NODE_LOST,    /* it may still run, and must be fenced */
 };
 
@@ -29,7 +29,7 @@ struct cluster_node {
 	const char *name, *site;
 	long id;
 	enum node_state state;
-	bool runs;        /* a service, or a copy of one */
+	bool runs;        /* it runs a service or a clone instance */
 	long long fenced; /* when it was last fenced; 0: not known to have been */
 };
 
@@ -38,26 +38,26 @@ struct cluster_service {
 	const xmlNode *resource; /* in the CIB's configuration */
 	enum cib_kind kind;
 	const char *agent; /* its type: "Filesystem"; of a group "" */
-	int drbd;          /* its number among the DRBD resources; -1: it is none */
+	int drbd;          /* its number among the DRBD resources, or -1 */
 	bool is_below;     /* it is a DRBD resource that another service uses */
 	bool clone;
 	bool promotable;
 	bool wanted;       /* not stopped by the administrator */
-	bool managed;      /* the cluster looks after it */
-	node_set on;       /* where it serves: of a promotable clone where it is promoted */
-	bool lost;         /* all nodes of `on` are: it may run there, or not */
-	bool starting;     /* its start there has not ended */
-	node_set copies;   /* where else a copy of it runs */
-	long long since;   /* when it began to serve there, in seconds of time(2); 0: not known */
-	node_set degraded; /* where a monitor says so: history_degraded() */
-	int mirrors, mirror[SERVICE_MIRRORS]; /* below it: numbers of the picture's */
-	const char *ticket;                   /* that it or a mirror below it needs; NULL: none */
-	const char *home;                     /* the node that it prefers; NULL: none */
-	bool away;                            /* this cluster has not that ticket */
+	bool managed;      /* Pacemaker manages it */
+	node_set on;       /* where it is active; for a promotable clone, promoted */
+	bool lost;         /* all nodes of `on` are lost, so it may or may not run */
+	bool starting;     /* its start is pending */
+	node_set copies;   /* where its other instances run */
+	long long since;   /* when it became active, as time(2); 0: unknown */
+	node_set degraded; /* where a monitor reports it as degraded */
+	int mirrors, mirror[SERVICE_MIRRORS]; /* indexes into cluster_state.mirror */
+	const char *ticket; /* needed by it or by one of its DRBD resources; or NULL */
+	const char *home;   /* the node that it prefers; NULL: none */
+	bool away;          /* that ticket is not granted to this cluster */
 };
 
 struct cluster_drbd {
-	int service;          /* which of the picture's it is */
+	int service;          /* index into cluster_state.service */
 	const char *resource; /* DRBD's name */
 	const xmlNode *primitive;
 };
@@ -72,39 +72,39 @@ struct cluster_state {
 	struct key_table *services_by_name;
 	long long oldest_operation; /* history_oldest() of all nodes */
 	bool quorate, fencing;
-	bool has_history; /* the fencer has said whom it has fenced */
+	bool has_history; /* the fencing history is available */
 };
 
 /*
- * Makes the picture of a <cib> and a <cluster_status>, for cluster_state_free(). `fencings` is what
- * stonith_admin printed of the fencer's history, or "". 0 or -errno.
+ * Builds the state from a <cib> and a <cluster_status>, for cluster_state_free(). `fencings` is the
+ * fencing history as stonith_admin prints it, or "". Returns 0 or -errno.
  */
 int cluster_state_read(
 	struct cluster_state *ret, const xmlNode *cib, const xmlNode *status, const char *fencings);
-void cluster_state_free(struct cluster_state *picture);
+void cluster_state_free(struct cluster_state *cluster);
 
 /* Where the service's primitive of this id runs, or with `promoted` has that role. */
-node_set service_part_nodes(const struct cluster_state *picture,
+node_set service_part_nodes(const struct cluster_state *cluster,
 	const struct cluster_service *service, const char *primitive, bool promoted);
 
 bool cluster_is_quorate(const xmlNode *cib);
 
 /* How many connections of an address are open on a node that it has left by a planned move. */
 long service_open_connections(
-	const struct cluster_state *picture, const struct cluster_service *service, int node);
+	const struct cluster_state *cluster, const struct cluster_service *service, int node);
 
-/* The number of its home, if a service that the cluster looks after runs elsewhere; else -1. */
+/* The number of the preferred node, if a managed service runs elsewhere; otherwise -1. */
 int service_failback_node(
-	const struct cluster_state *picture, const struct cluster_service *service);
+	const struct cluster_state *cluster, const struct cluster_service *service);
 
 /* The nodes of a site. */
-node_set cluster_site_nodes(const struct cluster_state *picture, const char *site);
+node_set cluster_site_nodes(const struct cluster_state *cluster, const char *site);
 
 /* The number of a service by its name, or -1. */
-int cluster_service_number(const struct cluster_state *picture, const char *name);
+int cluster_service_number(const struct cluster_state *cluster, const char *name);
 
 /* The number of a node by its name, or -1. */
-int cluster_node_number(const struct cluster_state *picture, const char *name);
+int cluster_node_number(const struct cluster_state *cluster, const char *name);
 
 const char *service_kind_name(const struct cluster_service *service);
 const char *node_state_name(enum node_state state);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* cluster: calls several of pacemaker's tools at once, and tells a person why one has failed. */
+/* cluster_tools: runs several of Pacemaker's tools in parallel, and explains their failures. */
 #include "cluster/cluster_tools.h"
 
 #include <errno.h>
@@ -26,8 +26,8 @@ static const char *const commands[][6] = {
 	[CLUSTER_FENCINGS] = { PACEMAKER_FENCINGS("*") },
 };
 
-/* Pacemaker does not answer all users: it looks to them as if it did not run. */
-static bool may_ask(void)
+/* To a user without access, Pacemaker appears not to be running. */
+static bool has_cluster_access(void)
 {
 	const struct group *group = getgrnam("haclient");
 
@@ -47,7 +47,7 @@ static int explain_failure(enum pacemaker_end end, struct cluster_call *call)
 	}
 	if (end == PACEMAKER_AWAY) {
 		snprintf(call->why, REASON_MAX, "%s",
-			may_ask()
+			has_cluster_access()
 				? "pacemaker does not run here"
 				: "pacemaker does not run here, or not for this user: only root and the group haclient may ask");
 		return -ENOTCONN;
@@ -80,7 +80,9 @@ void cluster_at_once(void *(*work)(void *job), void *jobs, size_t size, int coun
 	pthread_t threads[CLUSTER_AT_ONCE];
 	bool started[CLUSTER_AT_ONCE];
 
-	/* child_run() does that as well, but one would give it back while another needs it. */
+	/*
+	 * child_run() ignores SIGPIPE too, but one thread would restore it too early for another.
+	 */
 	sigaction(SIGPIPE, &ignore, &old);
 	for (int i = 0; i < count; i++) {
 		void *job = (char *)jobs + (size_t)i * size;
@@ -116,7 +118,7 @@ void cluster_call_all(struct cluster_call calls[], int count, const struct deadl
 {
 	struct job jobs[CLUSTER_AT_ONCE];
 
-	/* Pacemaker's tools start GnuTLS themselves where they need it: for remote clusters. */
+	/* Pacemaker's tools initialize GnuTLS themselves when they connect to a remote cluster. */
 	setenv("GNUTLS_NO_IMPLICIT_INIT", "1", 1);
 	for (int next = 0; next < count;) {
 		int some = 0;
@@ -157,7 +159,10 @@ int cluster_parse(struct cluster_call *call, xmlDoc **ret)
 	*ret = xml_read_bare(call->text, call->size);
 	if (*ret)
 		return 0;
-	/* Before 2.1 the scheduler knows no --output-as: it prints nothing, and ends with 0. */
+	/*
+	 * Before Pacemaker 2.1, crm_simulate has no --output-as: it prints nothing and exits with
+	 * 0.
+	 */
 	if (call->size == 0)
 		snprintf(call->why, REASON_MAX, "this needs pacemaker 2.1 or newer");
 	else

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * corosync_conf: reads and changes corosync.conf line by line, as corosync's own reader does it: a
- * line opens a section, ends one, or has a key and its value.
+ * corosync_conf: reads and edits corosync.conf line by line, like Corosync's parser: a line opens a
+ * section, closes one, or has a key and its value.
  */
 #include "cluster/corosync_conf.h"
 
@@ -26,7 +26,7 @@ struct conf_line {
 	char key[64], value[256];
 };
 
-/* Copies a text without the blanks around it. */
+/* Copies a string without the surrounding white space. */
 static void copy_trimmed(char *ret, size_t size, const char *begin, const char *end)
 {
 	while (begin < end && isspace((unsigned char)*begin))
@@ -75,7 +75,7 @@ static bool next_line(const char *text, struct conf_line *line)
 	return true;
 }
 
-static void take_pair(struct corosync_node *host, const struct conf_line *line)
+static void parse_pair(struct corosync_node *host, const struct conf_line *line)
 {
 	int number;
 	char rest;
@@ -102,13 +102,13 @@ int corosync_conf_hosts(const char *text, struct corosync_node ret[], int most)
 		if (line.kind == LINE_OPENS && count < most)
 			ret[count++] = (struct corosync_node){ 0 };
 		else if (line.kind == LINE_PAIR && count)
-			take_pair(&ret[count - 1], &line);
+			parse_pair(&ret[count - 1], &line);
 	}
 	return count;
 }
 
-/* The section and the last word of a path. */
-static const char *split(const char *key, char section[PATH_LENGTH])
+/* Splits a path into its section and its last component. */
+static const char *split_path(const char *key, char section[PATH_LENGTH])
 {
 	const char *dot = strrchr(key, '.');
 
@@ -119,7 +119,7 @@ static const char *split(const char *key, char section[PATH_LENGTH])
 static bool find_pair(const char *text, const char *key, struct conf_line *line)
 {
 	char section[PATH_LENGTH];
-	const char *word = split(key, section);
+	const char *word = split_path(key, section);
 
 	*line = (struct conf_line){ 0 };
 	while (next_line(text, line))
@@ -152,8 +152,8 @@ char *corosync_conf_load(void)
 	return file_text(COROSYNC_CONF, COROSYNC_CONF_MAX, &size);
 }
 
-/* The text with other words from `begin` to `end`. */
-static char *put(char *text, const char *begin, const char *end, const char *words)
+/* Replaces the text from `begin` to `end`. */
+static char *replace_range(char *text, const char *begin, const char *end, const char *words)
 {
 	char *ret;
 
@@ -174,24 +174,24 @@ static const char *indent(const char *section)
 	return tabs + (depth < 6 ? 6 - depth : 0);
 }
 
-/* Puts lines before the end of a section, which is made if there is none. */
-static char *put_into(char *text, const char *section, const char *lines)
+/* Inserts lines at the end of a section, which is created if necessary. */
+static char *insert_into_section(char *text, const char *section, const char *lines)
 {
 	struct conf_line line = { 0 };
 	char parent[PATH_LENGTH], *made;
-	const char *name = split(section, parent);
+	const char *name = split_path(section, parent);
 
 	while (next_line(text, &line))
 		if (line.kind == LINE_CLOSES && strcmp(line.path, section) == 0)
-			return put(text, line.begin, line.begin, lines);
+			return replace_range(text, line.begin, line.begin, lines);
 	if (asprintf(&made, "%s%s {\n%s%s}\n", indent(parent), name, lines, indent(parent)) < 0)
 		abort();
 	if (*parent) {
-		text = put_into(text, parent, made);
+		text = insert_into_section(text, parent, made);
 	} else {
 		const char *end = text + strlen(text);
 
-		text = put(text, end, end, made);
+		text = replace_range(text, end, end, made);
 	}
 	free(made);
 	return text;
@@ -200,15 +200,15 @@ static char *put_into(char *text, const char *section, const char *lines)
 char *corosync_conf_set(char *text, const char *key, const char *value)
 {
 	char section[PATH_LENGTH], words[512];
-	const char *word = split(key, section);
+	const char *word = split_path(key, section);
 	struct conf_line line;
 	bool found = find_pair(text, key, &line);
 
 	if (value)
 		snprintf(words, sizeof(words), "%s%s: %s\n", indent(section), word, value);
 	if (found)
-		return put(text, line.begin, line.end, value ? words : "");
-	return value ? put_into(text, section, words) : text;
+		return replace_range(text, line.begin, line.end, value ? words : "");
+	return value ? insert_into_section(text, section, words) : text;
 }
 
 char *corosync_conf_add(char *text, const struct corosync_node *host)
@@ -221,11 +221,11 @@ char *corosync_conf_add(char *text, const struct corosync_node *host)
 		used += snprintf(words + used, sizeof(words) - (size_t)used,
 			"\t\tring%d_addr: %s\n", i, host->address[i]);
 	snprintf(words + used, sizeof(words) - (size_t)used, "\t}\n");
-	return put_into(text, "nodelist", words);
+	return insert_into_section(text, "nodelist", words);
 }
 
-/* Takes out the sections of this path in which a host has the name; NULL: all of them. */
-static char *cut(char *text, const char *section, const char *key, const char *value)
+/* Removes the sections at this path that describe the named host; with NULL, all of them. */
+static char *remove_sections(char *text, const char *section, const char *key, const char *value)
 {
 	struct conf_line line = { 0 };
 	const char *begin = NULL;
@@ -240,7 +240,7 @@ static char *cut(char *text, const char *section, const char *key, const char *v
 		} else if (line.kind == LINE_PAIR && key && strcmp(line.key, key) == 0) {
 			is_wanted = strcmp(line.value, value) == 0;
 		} else if (line.kind == LINE_CLOSES && is_wanted && begin) {
-			text = put(text, begin, line.end, "");
+			text = replace_range(text, begin, line.end, "");
 			line = (struct conf_line){ 0 };
 		}
 	}
@@ -249,7 +249,7 @@ static char *cut(char *text, const char *section, const char *key, const char *v
 
 char *corosync_conf_remove(char *text, const char *name)
 {
-	return cut(text, "nodelist.node", "name", name);
+	return remove_sections(text, "nodelist.node", "name", name);
 }
 
 char *corosync_conf_remove_number(char *text, int number)
@@ -257,12 +257,12 @@ char *corosync_conf_remove_number(char *text, int number)
 	char value[16];
 
 	snprintf(value, sizeof(value), "%d", number);
-	return cut(text, "nodelist.node", "nodeid", value);
+	return remove_sections(text, "nodelist.node", "nodeid", value);
 }
 
 char *corosync_conf_cut(char *text, const char *section)
 {
-	return cut(text, section, NULL, NULL);
+	return remove_sections(text, section, NULL, NULL);
 }
 
 char *corosync_conf_finish(char *text)

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * corosync.conf as text: what it says, and the same with a change. Comments, and what others have
- * set, stay as they are. Pure. Each function that takes `text` as char * frees it, and what it
- * returns is for free().
+ * Reads and edits the text of corosync.conf. Comments and unrelated settings are preserved. Pure. A
+ * function that takes `text` as char * frees it, and its result is for free().
  */
 #ifndef RELEVO_COROSYNC_CONF_H
 #define RELEVO_COROSYNC_CONF_H
@@ -13,7 +12,7 @@
 #define COROSYNC_CONF  "/etc/corosync/corosync.conf"
 #define COROSYNC_LINKS 8
 
-/* A host of the ring. */
+/* A node in the node list. */
 struct corosync_node {
 	char name[256]; /* "": corosync has only its addresses */
 	int number;     /* nodeid */
@@ -38,21 +37,21 @@ bool corosync_conf_get(const char *text, const char *key, char ret[256]);
 /* Sets a key, whose sections are made if they are missing; NULL removes it. */
 char *corosync_conf_set(char *text, const char *key, const char *value);
 
-/* Adds a host to the list of nodes, or takes out the one of this name or number. */
+/* Adds a node to the node list, or removes the node with this name or id. */
 char *corosync_conf_add(char *text, const struct corosync_node *host);
 char *corosync_conf_remove(char *text, const char *name);
 char *corosync_conf_remove_number(char *text, int number);
 
-/* Takes out all sections of this path, "quorum.device". */
+/* Removes all sections at this path, such as "quorum.device". */
 char *corosync_conf_cut(char *text, const char *section);
 
 /*
- * To be called after hosts or the third vote have changed: two hosts without a third vote need
- * two_node, others must not have it, and a file that counts its versions has a new one.
+ * Call this after changing nodes or the quorum device. It sets two_node exactly for two nodes
+ * without a quorum device, and increments config_version if the file has one.
  */
 char *corosync_conf_finish(char *text);
 
-/* crm's ring has only addresses: its hosts get the names that pacemaker has for them. */
+/* crmsh lists nodes by address only. This gives them their names from Pacemaker. */
 void corosync_nodes_name(struct corosync_node ring[], int count, const xmlDoc *cib);
 
 #endif

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * forecast: what becomes of each service if a site fails: first what pacemaker would do, by the
- * graph of its transition, then what it cannot know: the data on the other side. Whether the rest
- * has quorum is judged as corosync does.
+ * forecast: predicts what happens to each service if a site fails. The transition graph shows what
+ * Pacemaker would do. The state of the surviving DRBD replicas, which Pacemaker does not know, is
+ * checked afterwards. Quorum is computed as in Corosync.
  */
 #include "cluster/forecast.h"
 
@@ -26,13 +26,13 @@
 #define ID_MAX 1000000
 
 /*
- * The graph of a transition: what pacemaker would do, and what each action waits for. A synapse has
- * one action, and the actions that it waits for as its inputs.
+ * A transition graph lists the actions that Pacemaker would run. Each synapse has one action, and
+ * as its inputs the actions that must complete first.
  */
 struct action {
 	const xmlNode *synapse, *xml;
 	long duration; /* ms; -1: not known */
-	long end;      /* ms after the begin; -1: not computed yet, -2: being computed */
+	long end;      /* ms since the start; -1: not computed yet, -2: being computed */
 };
 
 struct graph {
@@ -59,8 +59,8 @@ static const char *resource_of(const xmlNode *action)
 	return xml_get(xml_child(action, "primitive"), "id");
 }
 
-/* True for the primitive, and for a numbered copy of it. */
-static bool is_of(const xmlNode *action, const char *primitive)
+/* True for an action of the primitive or of one of its clone instances. */
+static bool is_instance_of(const xmlNode *action, const char *primitive)
 {
 	const char *id = resource_of(action);
 	size_t length = strlen(primitive);
@@ -72,7 +72,7 @@ static long find_duration(const xmlNode *action, const xmlNode *cib)
 {
 	const char *operation = xml_get(action, "operation");
 
-	/* What begins to recur is not waited for. */
+	/* Nothing waits for a recurring monitor. */
 	if (!xml_named(action, "rsc_op") || strcmp(operation, "monitor") == 0)
 		return 0;
 	return history_duration(cib, xml_get(action, "on_node"), resource_of(action), operation);
@@ -133,33 +133,33 @@ static void graph_free(struct graph *graph)
 
 /* The node of an action, if it is one of these operations. */
 static node_set node_of(
-	const xmlNode *action, const struct cluster_state *picture, const char *const operations[])
+	const xmlNode *action, const struct cluster_state *cluster, const char *const operations[])
 {
 	int node = -1;
 
 	for (; *operations && node < 0; operations++)
 		if (xml_is(action, "operation", *operations))
-			node = cluster_node_number(picture, xml_get(action, "on_node"));
+			node = cluster_node_number(cluster, xml_get(action, "on_node"));
 	return node < 0 ? 0 : 1ULL << node;
 }
 
 /* The nodes that would be fenced. */
-static node_set graph_fenced(const struct graph *graph, const struct cluster_state *picture)
+static node_set graph_fenced(const struct graph *graph, const struct cluster_state *cluster)
 {
 	static const char *const fencing[] = { "stonith", NULL };
 	node_set fenced = 0;
 
 	for (long id = 0; id < graph->count; id++)
 		if (graph->actions[id].xml)
-			fenced |= node_of(graph->actions[id].xml, picture, fencing);
+			fenced |= node_of(graph->actions[id].xml, cluster, fencing);
 	return fenced;
 }
 
 /*
- * Where the primitive runs, or with `promoted` has that role, when all is done that would be; `now`
- * is where it does before.
+ * Where the primitive runs, or with `promoted` is promoted, after the transition. `now` is where it
+ * does so before.
  */
-static node_set graph_places(const struct graph *graph, const struct cluster_state *picture,
+static node_set graph_final_nodes(const struct graph *graph, const struct cluster_state *cluster,
 	const char *primitive, bool promoted, node_set now)
 {
 	static const char *const start[] = { "start", "migrate_from", NULL };
@@ -171,16 +171,19 @@ static node_set graph_places(const struct graph *graph, const struct cluster_sta
 	key_table_each (id, graph->by_resource, primitive, graph->count) {
 		const xmlNode *action = graph->actions[id].xml;
 
-		if (!xml_named(action, "rsc_op") || !is_of(action, primitive))
+		if (!xml_named(action, "rsc_op") || !is_instance_of(action, primitive))
 			continue;
-		begun |= node_of(action, picture, promoted ? promote : start);
-		ended |= node_of(action, picture, promoted ? demote : stop);
+		begun |= node_of(action, cluster, promoted ? promote : start);
+		ended |= node_of(action, cluster, promoted ? demote : stop);
 	}
 	/* Where both happen it is a restart. */
 	return (now & ~ended) | begun;
 }
 
-/* When an action has ended. One that is not in the graph has been done; a circle cannot be. */
+/*
+ * When an action completes. An action outside the graph is already complete, and a cycle is
+ * ignored.
+ */
 static long find_end(struct graph *graph, long id)
 {
 	struct action *action = id >= 0 && id < graph->count ? &graph->actions[id] : NULL;
@@ -202,10 +205,10 @@ static long find_end(struct graph *graph, long id)
 }
 
 /*
- * Milliseconds from the begin until the primitive has been started or promoted on all nodes where
- * it will be; 0: it is nowhere. -1: how long that takes is not known.
+ * Milliseconds until the primitive has been started or promoted on all its target nodes; 0 if it
+ * has no such action, -1 if a duration is unknown.
  */
-static long graph_served_after(struct graph *graph, const char *primitive)
+static long graph_start_duration(struct graph *graph, const char *primitive)
 {
 	long last = 0;
 
@@ -259,25 +262,25 @@ long forecast_downtime(const struct forecast_site *site, int service, enum failu
 	return site->fenced_ms[failure] + (one->ms > 0 ? one->ms : 0);
 }
 
-static node_set failing_nodes(const struct cluster_state *picture, const struct forecast_site *site)
+static node_set failing_nodes(const struct cluster_state *cluster, const struct forecast_site *site)
 {
-	int host = site->host ? cluster_node_number(picture, site->host) : -1;
+	int host = site->host ? cluster_node_number(cluster, site->host) : -1;
 
-	return host < 0 ? cluster_site_nodes(picture, site->site) : 1ULL << host;
+	return host < 0 ? cluster_site_nodes(cluster, site->site) : 1ULL << host;
 }
 
-static int first_of(node_set set)
+static int first_node(node_set set)
 {
 	return set ? __builtin_ctzll(set) : -1;
 }
 
-/* The time until the last part of a service serves. */
-static long find_time(const struct cluster_service *service, struct graph *graph)
+/* The time until the last member of a service has started. */
+static long find_start_duration(const struct cluster_service *service, struct graph *graph)
 {
 	long last = 0;
 
 	cib_each_part (part, service->resource) {
-		long served = graph_served_after(graph, xml_get(part, "id"));
+		long served = graph_start_duration(graph, xml_get(part, "id"));
 
 		if (served < 0)
 			return -1;
@@ -287,14 +290,14 @@ static long find_time(const struct cluster_service *service, struct graph *graph
 	return last;
 }
 
-/* Looks for a mirror below the service whose copy on `node` is not good. */
-static bool blame_mirror(const struct cluster_state *picture, const struct cluster_service *service,
-	int node, struct forecast *ret)
+/* Looks for a DRBD resource of the service whose replica on `node` blocks a failover. */
+static bool find_blocking_replica(const struct cluster_state *cluster,
+	const struct cluster_service *service, int node, struct forecast *ret)
 {
 	for (int i = 0; i < service->mirrors; i++) {
-		const char *name = picture->mirror[service->mirror[i]].resource;
-		const char *resync = replica_resync_progress(picture, service->mirror[i]);
-		struct replica_state replica = replica_state(picture, service->mirror[i], node);
+		const char *name = cluster->mirror[service->mirror[i]].resource;
+		const char *resync = replica_resync_progress(cluster, service->mirror[i]);
+		struct replica_state replica = replica_state(cluster, service->mirror[i], node);
 
 		if (!replica.blocks_failover)
 			continue;
@@ -303,51 +306,51 @@ static bool blame_mirror(const struct cluster_state *picture, const struct clust
 		if (resync)
 			snprintf(ret->reason, sizeof(ret->reason),
 				"mirror %.60s on %.60s is %.*s synchronised", name,
-				picture->node[node].name, (int)strcspn(resync, " "), resync);
+				cluster->node[node].name, (int)strcspn(resync, " "), resync);
 		else
 			snprintf(ret->reason, sizeof(ret->reason), "mirror %.60s on %.60s %.99s",
-				name, picture->node[node].name, replica.problem);
+				name, cluster->node[node].name, replica.problem);
 		return true;
 	}
 	return false;
 }
 
-/* Looks for a mirror below the service whose data would be lost with these nodes. */
-static bool loses_data(const struct cluster_state *picture, const struct cluster_service *service,
+/* Looks for a DRBD resource of the service whose only UpToDate replica is on a lost node. */
+static bool loses_data(const struct cluster_state *cluster, const struct cluster_service *service,
 	node_set lost, struct forecast *ret)
 {
 	for (int i = 0; i < service->mirrors; i++) {
-		int node = last_good_replica(picture, service->mirror[i]);
+		int node = last_good_replica(cluster, service->mirror[i]);
 
 		if (node < 0 || !(lost >> node & 1))
 			continue;
 		ret->cause = CAUSE_MIRROR;
 		ret->blamed = node;
 		snprintf(ret->reason, sizeof(ret->reason), "%.60s's only good copy is on %.60s",
-			picture->mirror[service->mirror[i]].resource, picture->node[node].name);
+			cluster->mirror[service->mirror[i]].resource, cluster->node[node].name);
 		return true;
 	}
 	return false;
 }
 
-/* A node that is left and could run a service, but for what an administrator has set; or -1. */
-static int find_idle(const struct cluster_state *picture, node_set lost)
+/* A surviving node that is in standby or maintenance mode, or -1. */
+static int find_unavailable_node(const struct cluster_state *cluster, node_set lost)
 {
-	for (int i = 0; i < picture->nodes; i++)
-		if (!(lost >> i & 1) && (picture->node[i].state == NODE_STANDBY ||
-						picture->node[i].state == NODE_MAINTENANCE))
+	for (int i = 0; i < cluster->nodes; i++)
+		if (!(lost >> i & 1) && (cluster->node[i].state == NODE_STANDBY ||
+						cluster->node[i].state == NODE_MAINTENANCE))
 			return i;
 	return -1;
 }
 
 /* True if a node of the site would have to be fenced, and would not be. */
-static bool is_unclean(const struct cluster_state *picture, const struct forecast_site *site,
+static bool is_unclean(const struct cluster_state *cluster, const struct forecast_site *site,
 	const struct graph *graph)
 {
-	node_set unfenced = failing_nodes(picture, site) & ~graph->fenced;
+	node_set unfenced = failing_nodes(cluster, site) & ~graph->fenced;
 
-	for (int i = 0; picture->fencing && i < picture->nodes; i++) {
-		enum node_state state = picture->node[i].state;
+	for (int i = 0; cluster->fencing && i < cluster->nodes; i++) {
+		enum node_state state = cluster->node[i].state;
 
 		if (unfenced >> i & 1 && state != NODE_OFF && state != NODE_JOINING)
 			return true;
@@ -355,8 +358,8 @@ static bool is_unclean(const struct cluster_state *picture, const struct forecas
 	return false;
 }
 
-/* Where the service runs when all is done that pacemaker would do. */
-static node_set find_places(const struct cluster_state *picture,
+/* Where the service runs after the transition. */
+static node_set find_final_nodes(const struct cluster_state *cluster,
 	const struct cluster_service *service, const struct graph *graph)
 {
 	bool promoted = service->promotable;
@@ -364,15 +367,15 @@ static node_set find_places(const struct cluster_state *picture,
 
 	cib_each_part (part, service->resource) {
 		const char *id = xml_get(part, "id");
-		node_set places = graph_places(graph, picture, id, promoted,
-			service_part_nodes(picture, service, id, promoted));
+		node_set places = graph_final_nodes(graph, cluster, id, promoted,
+			service_part_nodes(cluster, service, id, promoted));
 
 		all = promoted ? all | places : all & places;
 	}
 	return all;
 }
 
-__attribute__((format(printf, 3, 4))) static void blame(
+__attribute__((format(printf, 3, 4))) static void set_cause(
 	struct forecast *ret, enum forecast_cause cause, const char *format, ...)
 {
 	va_list args;
@@ -383,47 +386,47 @@ __attribute__((format(printf, 3, 4))) static void blame(
 	va_end(args);
 }
 
-/* Why pacemaker would start the service nowhere, the widest reason first. */
-static void explain_end(const struct cluster_state *picture, const struct forecast_site *site,
+/* Finds why Pacemaker would start the service nowhere. Cluster-wide causes come first. */
+static void explain_outage(const struct cluster_state *cluster, const struct forecast_site *site,
 	const struct cluster_service *service, const struct graph *graph, struct forecast *ret)
 {
-	node_set lost = failing_nodes(picture, site);
+	node_set lost = failing_nodes(cluster, site);
 	enum node_state state;
 	int idle;
 
 	if (!site->quorate) {
-		blame(ret, CAUSE_QUORUM, "no quorum without %.60s", site->site);
+		set_cause(ret, CAUSE_QUORUM, "no quorum without %.60s", site->site);
 		return;
 	}
-	if (cib_is_true(cib_property(picture->cib, "maintenance-mode"))) {
-		blame(ret, CAUSE_MAINTENANCE, "the cluster is in maintenance mode");
+	if (cib_is_true(cib_property(cluster->cib, "maintenance-mode"))) {
+		set_cause(ret, CAUSE_MAINTENANCE, "the cluster is in maintenance mode");
 		return;
 	}
-	if (is_unclean(picture, site, graph)) {
-		blame(ret, CAUSE_FENCING, "nothing can fence %.60s", site->site);
+	if (is_unclean(cluster, site, graph)) {
+		set_cause(ret, CAUSE_FENCING, "nothing can fence %.60s", site->site);
 		return;
 	}
-	for (int i = 0; i < picture->nodes; i++)
-		if (!(lost >> i & 1) && picture->node[i].state == NODE_ONLINE &&
-			picture->node[i].runs && blame_mirror(picture, service, i, ret))
+	for (int i = 0; i < cluster->nodes; i++)
+		if (!(lost >> i & 1) && cluster->node[i].state == NODE_ONLINE &&
+			cluster->node[i].runs && find_blocking_replica(cluster, service, i, ret))
 			return;
-	idle = find_idle(picture, lost);
+	idle = find_unavailable_node(cluster, lost);
 	if (idle < 0) {
-		blame(ret, CAUSE_OTHER, "no other node may run it now");
+		set_cause(ret, CAUSE_OTHER, "no other node may run it now");
 		return;
 	}
 	ret->blamed = idle;
-	state = picture->node[idle].state;
-	blame(ret, state == NODE_STANDBY ? CAUSE_STANDBY : CAUSE_NODE_MAINTENANCE, "%.60s is in %s",
-		picture->node[idle].name, node_state_name(state));
+	state = cluster->node[idle].state;
+	set_cause(ret, state == NODE_STANDBY ? CAUSE_STANDBY : CAUSE_NODE_MAINTENANCE,
+		"%.60s is in %s", cluster->node[idle].name, node_state_name(state));
 }
 
-static bool is_whole(const struct cluster_state *picture, node_set lost)
+static bool is_whole_cluster(const struct cluster_state *cluster, node_set lost)
 {
-	return picture->nodes > 0 && !(~lost & ~0ULL >> (CLUSTER_NODES_MAX - picture->nodes));
+	return cluster->nodes > 0 && !(~lost & ~0ULL >> (CLUSTER_NODES_MAX - cluster->nodes));
 }
 
-/* What carries the tickets of a site, and has no other place. */
+/* True for the booth daemon of a site, which cannot run anywhere else. */
 static bool has_booth(const struct cluster_service *service)
 {
 	static const char *const booth[] = { "ocf:pacemaker:booth-site", NULL };
@@ -434,51 +437,51 @@ static bool has_booth(const struct cluster_service *service)
 	return false;
 }
 
-static void make_one(const struct cluster_state *picture, const struct forecast_site *site,
+static void forecast_service(const struct cluster_state *cluster, const struct forecast_site *site,
 	const struct cluster_service *service, struct graph *graph, struct forecast *ret)
 {
-	node_set lost = failing_nodes(picture, site);
+	node_set lost = failing_nodes(cluster, site);
 	node_set arrived;
 
 	*ret = (struct forecast){ .ms = -1 };
-	if (is_whole(picture, lost) && has_booth(service))
+	if (is_whole_cluster(cluster, lost) && has_booth(service))
 		return;
-	if (service->on && service->ticket && is_whole(picture, lost)) {
+	if (service->on && service->ticket && is_whole_cluster(cluster, lost)) {
 		ret->kind = FORECAST_LEAVES;
 		snprintf(ret->reason, sizeof(ret->reason), "ticket %.200s", service->ticket);
 		return;
 	}
 	if (!graph || !service->on)
 		return;
-	ret->on = find_places(picture, service, graph) & ~lost;
+	ret->on = find_final_nodes(cluster, service, graph) & ~lost;
 	arrived = ret->on & ~service->on;
 	if (!ret->on) {
 		ret->kind = FORECAST_ENDS;
-		explain_end(picture, site, service, graph, ret);
-	} else if (loses_data(picture, service, lost, ret)) {
+		explain_outage(cluster, site, service, graph, ret);
+	} else if (loses_data(cluster, service, lost, ret)) {
 		ret->kind = FORECAST_ENDS;
 		ret->on = 0;
 	} else if (service->on & ~lost & ret->on) {
 		ret->kind = FORECAST_STAYS;
-	} else if (blame_mirror(picture, service, first_of(arrived), ret)) {
+	} else if (find_blocking_replica(cluster, service, first_node(arrived), ret)) {
 		ret->kind = FORECAST_ENDS;
 		ret->on = 0;
 	} else {
 		ret->kind = FORECAST_MOVES;
-		ret->ms = find_time(service, graph);
+		ret->ms = find_start_duration(service, graph);
 	}
 }
 
-int forecast_make(const struct cluster_state *picture, struct forecast_site *site)
+int forecast_make(const struct cluster_state *cluster, struct forecast_site *site)
 {
-	struct graph *graph = site->graph ? graph_read(site->graph, picture->cib) : NULL;
+	struct graph *graph = site->graph ? graph_read(site->graph, cluster->cib) : NULL;
 
 	if (site->graph && !graph)
 		return -ENOMEM;
 	if (graph)
-		graph->fenced = graph_fenced(graph, picture);
-	for (int i = 0; i < picture->services; i++)
-		make_one(picture, site, &picture->service[i], graph, &site->result[i]);
+		graph->fenced = graph_fenced(graph, cluster);
+	for (int i = 0; i < cluster->services; i++)
+		forecast_service(cluster, site, &cluster->service[i], graph, &site->result[i]);
 	graph_free(graph);
 	return 0;
 }

@@ -17,13 +17,13 @@
 
 enum forecast_kind {
 	FORECAST_NONE,  /* it does not run now, or the scheduler was not asked */
-	FORECAST_STAYS, /* also where only a copy of it is lost */
+	FORECAST_STAYS, /* also if only one of its instances is lost */
 	FORECAST_MOVES,
 	FORECAST_LEAVES, /* the whole cluster is lost, and another can get the service's ticket */
 	FORECAST_ENDS,   /* it would run nowhere */
 };
 
-/* What a service ends by. */
+/* Why a service would run nowhere. */
 enum forecast_cause {
 	CAUSE_OTHER,
 	CAUSE_QUORUM,
@@ -40,7 +40,7 @@ struct forecast {
 	long ms;          /* from the end of fencing until it serves there; -1: not known */
 	char reason[256]; /* why it ends, or "ticket NAME" */
 	enum forecast_cause cause;
-	int blamed; /* the node that another one cannot do without */
+	int blamed; /* the node to which the cause applies */
 };
 
 /* What is known of the failure of one site, or of one host of a site that has several. */
@@ -49,16 +49,15 @@ struct forecast_site {
 	const char *host;         /* the only node that fails; NULL: all of the site */
 	bool quorate;             /* the others keep quorum */
 	const xmlNode *graph;     /* the <transition_graph>; NULL: not known */
-	bool unanswered;          /* the scheduler has failed, or had no time */
-	struct forecast *result;  /* for each service of the picture */
-	long fenced_ms[FAILURES]; /* from the failure until all of them are fenced: fencing_time()
-				   */
+	bool unanswered;          /* the scheduler failed or timed out */
+	struct forecast *result;  /* one for each service */
+	long fenced_ms[FAILURES]; /* from the failure until all are fenced */
 };
 
 /* True if the CIB's <node> is in the site, and is that host unless `host` is NULL. */
 bool forecast_fails(const xmlNode *node, const char *site, const char *host);
 
-/* True if the other nodes have quorum without those; as now, if the votes are not known. */
+/* True if the other nodes keep quorum. If the votes are unknown, the current quorum is assumed. */
 bool forecast_quorate(
 	const xmlNode *cib, const struct votes *votes, const char *site, const char *host);
 
@@ -71,7 +70,7 @@ bool forecast_needs_person(const struct forecast_site *site, enum failure failur
  */
 long forecast_downtime(const struct forecast_site *site, int service, enum failure failure);
 
-/* Fills the results; there must be room for each of the picture's services. 0 or -ENOMEM. */
-int forecast_make(const struct cluster_state *picture, struct forecast_site *site);
+/* Fills `site->result`, which must have room for all services. Returns 0 or -ENOMEM. */
+int forecast_make(const struct cluster_state *cluster, struct forecast_site *site);
 
 #endif

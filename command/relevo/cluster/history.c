@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * history: what the nodes have reported of their resources. The copies of an anonymous clone are
- * under the resource's name, others end in ":N".
+ * history: reads the operation history. The instances of an anonymous clone are recorded under the
+ * resource's name, and those of a unique clone as NAME:N.
  */
 #include "cluster/history.h"
 
@@ -29,8 +29,8 @@ const char *history_attribute(const xmlNode *cib, const char *node, const char *
 		"instance_attributes", name);
 }
 
-/* True if an id is that of the resource, or of a numbered copy. */
-static bool is_of(const xmlNode *entry, const char *resource)
+/* True if an entry belongs to the resource or to one of its clone instances. */
+static bool is_instance_of(const xmlNode *entry, const char *resource)
 {
 	const char *id = xml_get(entry, "id");
 	size_t length = strlen(resource);
@@ -61,7 +61,7 @@ static const xmlNode *next_entry(const xmlNode *state, const char *resource, con
 
 	do
 		last = xml_lookup(&by_resource, get_entries(state), resource, last);
-	while (last && !is_of(last, resource));
+	while (last && !is_instance_of(last, resource));
 	return last;
 }
 
@@ -94,20 +94,20 @@ static long long time_of(const xmlNode *record)
 
 static long long entry_since(const xmlNode *entry)
 {
-	static const char *const begins[] = { "start", "promote", "migrate_from", NULL };
-	static const char *const looks[] = { "monitor", "reload", "reload-agent", NULL };
+	static const char *const starts[] = { "start", "promote", "migrate_from", NULL };
+	static const char *const checks[] = { "monitor", "reload", "reload-agent", NULL };
 	long long begun = 0, seen = 0;
 
 	xml_each (record, entry, "lrm_rsc_op") {
 		long long when = time_of(record);
 
-		if (is_action(record, begins) && xml_is(record, "op-status", "-1"))
-			return 0; /* it is on its way, and the rest is of an earlier time here */
+		if (is_action(record, starts) && xml_is(record, "op-status", "-1"))
+			return 0; /* a start is pending, so the other records are stale */
 		if (!found_running(record) || when <= 0)
 			continue;
-		if (is_action(record, begins) && when > begun)
+		if (is_action(record, starts) && when > begun)
 			begun = when;
-		if (is_action(record, looks) && (!seen || when < seen))
+		if (is_action(record, checks) && (!seen || when < seen))
 			seen = when;
 	}
 	return begun ? begun : seen;
@@ -128,7 +128,7 @@ long long history_since(const xmlNode *cib, const char *node, const char *resour
 	return last;
 }
 
-/* The last record of an action of the resource that ended well, or NULL. */
+/* The latest successful record of this action of the resource, or NULL. */
 static const xmlNode *find_record(const xmlNode *state, const char *resource, const char *action)
 {
 	const xmlNode *found = NULL;
@@ -207,7 +207,7 @@ long history_duration(
 	return longest;
 }
 
-/* Pacemaker numbers a node's actions. */
+/* Within one second, the call id gives the order of a node's operations. */
 static bool is_newer(const xmlNode *record, const xmlNode *other)
 {
 	long long apart = time_of(record) - time_of(other);
@@ -217,10 +217,10 @@ static bool is_newer(const xmlNode *record, const xmlNode *other)
 }
 
 /*
- * True if a monitor looks at what another one did: it is the same, or that was the probe, after
- * which the recurring ones go on. Two recurring ones may look at different depths.
+ * True if a monitor supersedes another: both have the same interval, or the other is the probe.
+ * Recurring monitors with different intervals may check at different depths.
  */
-static bool looks_again(const xmlNode *record, const xmlNode *other)
+static bool supersedes_monitor(const xmlNode *record, const xmlNode *other)
 {
 	return xml_is(record, "operation", xml_get(other, "operation")) &&
 	       (xml_is(other, "interval", "0") ||
@@ -228,8 +228,8 @@ static bool looks_again(const xmlNode *record, const xmlNode *other)
 }
 
 /*
- * True if the resource was started, stopped or given another role after the record, or a monitor
- * then found it well: pacemaker keeps a copy of the last result that was not.
+ * True if the resource has since been started, stopped, promoted or demoted, or a later monitor
+ * found it healthy. Pacemaker keeps the last failed result regardless.
  */
 static bool is_outdated(const xmlNode *entry, const xmlNode *record)
 {
@@ -238,12 +238,15 @@ static bool is_outdated(const xmlNode *entry, const xmlNode *record)
 	xml_each (other, entry, "lrm_rsc_op")
 		if (is_newer(other, record) &&
 			(is_action(other, changes) ||
-				(looks_again(other, record) && !is_degraded(other))))
+				(supersedes_monitor(other, record) && !is_degraded(other))))
 			return true;
 	return false;
 }
 
-/* Pacemaker keeps the first reason of a monitor that stays degraded. A mirror tells the others. */
+/*
+ * Pacemaker keeps only the first exit reason of a monitor that stays degraded. The mirror agent
+ * publishes later reasons in a node attribute.
+ */
 static const char *find_later_reason(const xmlNode *cib, const char *node, const char *resource)
 {
 	const xmlNode *primitive = cib_find_primitive(cib, resource);
@@ -299,11 +302,11 @@ static bool is_failure(const xmlNode *record)
 	if (length < strlen(suffix) || strcmp(id + length - strlen(suffix), suffix) != 0 ||
 		is_degraded(record))
 		return false;
-	/* After a cleanup pacemaker probes what runs, and expects that it does not. */
+	/* After a cleanup, Pacemaker probes a running resource and expects it to be stopped. */
 	if (xml_is(record, "operation", "monitor") && xml_is(record, "interval", "0") &&
 		found_running(record))
 		return false;
-	/* ACTION:TRANSITION:EXIT CODE:UUID; a probe may want 7. */
+	/* ACTION:TRANSITION:EXPECTED EXIT CODE:UUID; a probe may expect 7. */
 	sscanf(target, "%*d:%*d:%d", &wanted);
 	return atoi(xml_get(record, "rc-code")) != wanted || atoi(xml_get(record, "op-status")) > 1;
 }
@@ -327,13 +330,13 @@ const xmlNode *history_next_failure(const xmlNode *node_state, const xmlNode *la
 
 bool history_runs(const xmlNode *cib, const char *node)
 {
-	static const char *const begins[] = { "start", "promote", "demote", "migrate_from",
+	static const char *const starts[] = { "start", "promote", "demote", "migrate_from",
 		"monitor", NULL };
 
 	for (const xmlNode *entry = first_entry(history_node(cib, node)); entry;
 		entry = xml_next(entry, "lrm_resource"))
 		xml_each (record, entry, "lrm_rsc_op")
-			if (!xml_is(entry, "class", "stonith") && is_action(record, begins) &&
+			if (!xml_is(entry, "class", "stonith") && is_action(record, starts) &&
 				found_running(record))
 				return true;
 	return false;

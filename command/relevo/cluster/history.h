@@ -28,15 +28,15 @@ long long history_begun(const xmlNode *cib, const char *node, const char *resour
 /* The time of the oldest record that the node has, with NULL any; 0: there is none. */
 long long history_oldest(const xmlNode *cib, const char *node);
 
-/* True if it came there live, and was not started. */
+/* True if the resource arrived on the node by live migration. */
 bool history_came_live(const xmlNode *cib, const char *node, const char *resource);
 
 /* When it was last stopped there; 0: its last action was another. */
 long long history_stopped(const xmlNode *cib, const char *node, const char *resource);
 
 /*
- * The milliseconds that the last such action took, on the node or, if it knows none, the most that
- * it took on another. -1: not known.
+ * The duration of the last such action on the node in ms. Without one, the longest on any other
+ * node; -1 if unknown.
  */
 long history_duration(
 	const xmlNode *cib, const char *node, const char *resource, const char *action);
@@ -48,16 +48,16 @@ long history_duration(
 const char *history_degraded(
 	const xmlNode *cib, const char *node, const char *resource, long long *ret_since);
 
-/* Such a reason for people, in `text`: DRBD 8.4's word 'peer' looks like the name of a host. */
+/* Rewords such a reason into `text`, because DRBD 8.4's word 'peer' looks like a host name. */
 const char *history_reword(const char *reason, char *text, size_t size);
 
 /*
- * The failed action after `last` that the cluster has not forgotten, first with NULL: by a cleanup,
- * or by a failure-timeout. Its resource is the element above it.
+ * The next failed action after `last` (NULL: the first) that no cleanup or failure-timeout has
+ * cleared. Its parent element is the resource.
  */
 const xmlNode *history_next_failure(const xmlNode *node_state, const xmlNode *last);
 
-/* True if the last result of a resource there is that of one that runs. */
+/* True if the node's history shows a running resource other than a fence device. */
 bool history_runs(const xmlNode *cib, const char *node);
 
 #endif

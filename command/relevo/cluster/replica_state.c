@@ -13,21 +13,21 @@
 #include "cluster/resource_status.h"
 #include "drbd/replica_codes.h"
 
-/* The default of adjust_master_score, and which of its four numbers a node with good data has. */
-#define SCORES "5 10 1000 10000"
-#define ALONE  2
+/* The default of adjust_master_score, and the index of the score for an UpToDate local disk. */
+#define DEFAULT_SCORES "5 10 1000 10000"
+#define UPTODATE_SCORE 2
 
-/* The lowest promotion score of a node whose own data are good. */
-static long least_score(const struct cluster_drbd *mirror)
+/* The lowest promotion score of a node whose disk is UpToDate. */
+static long min_uptodate_score(const struct cluster_drbd *mirror)
 {
 	const char *scores = cib_parameter(mirror->primitive, "adjust_master_score");
 	long numbers[4] = { 0 };
 
 	if (sscanf(scores, "%ld %ld %ld %ld", &numbers[0], &numbers[1], &numbers[2], &numbers[3]) !=
 		4)
-		sscanf(SCORES, "%ld %ld %ld %ld", &numbers[0], &numbers[1], &numbers[2],
+		sscanf(DEFAULT_SCORES, "%ld %ld %ld %ld", &numbers[0], &numbers[1], &numbers[2],
 			&numbers[3]);
-	return numbers[ALONE];
+	return numbers[UPTODATE_SCORE];
 }
 
 /* The agent's reason without the resource's name and the time: "is being synchronised". */
@@ -71,11 +71,13 @@ static void translate_old_reason(const char *description, char ret[REPLICA_CODES
 	}
 }
 
-/* True if the score of a node that has such scores says that its data are not good. */
+/*
+ * True if the resource uses promotion scores, and the node's score shows that it is not UpToDate.
+ */
 static bool has_low_score(
-	const struct cluster_state *picture, const struct cluster_drbd *mirror, int node)
+	const struct cluster_state *cluster, const struct cluster_drbd *mirror, int node)
 {
-	const struct cluster_service *service = &picture->service[mirror->service];
+	const struct cluster_service *service = &cluster->service[mirror->service];
 	char name[256];
 	const char *score;
 
@@ -83,8 +85,8 @@ static bool has_low_score(
 		*cib_parameter(mirror->primitive, "remove_master_score_if_peer_primary"))
 		return false;
 	snprintf(name, sizeof(name), "master-%s", xml_get(mirror->primitive, "id"));
-	score = history_attribute(picture->cib, picture->node[node].name, name);
-	return !score || cib_score(score) < least_score(mirror);
+	score = history_attribute(cluster->cib, cluster->node[node].name, name);
+	return !score || cib_score(score) < min_uptodate_score(mirror);
 }
 
 /*
@@ -109,7 +111,7 @@ static bool is_peer_gone(
 	return !((service->on | service->copies) & ~gone & ~(1ULL << node));
 }
 
-static void judge_code(const struct cluster_state *cluster, int mirror, int node,
+static void apply_code(const struct cluster_state *cluster, int mirror, int node,
 	const struct replica_code *code, struct replica_state *state)
 {
 	switch (code->condition) {
@@ -159,7 +161,7 @@ static struct replica_state read_codes(const struct cluster_state *cluster, int 
 		codes = translated;
 	}
 	for (size_t position = 0; replica_codes_next(codes, &position, &code);)
-		judge_code(cluster, mirror, node, &code, &state);
+		apply_code(cluster, mirror, node, &code, &state);
 	if (!state.has_problem)
 		*state.problem = '\0';
 	else if (!*state.problem)
@@ -183,13 +185,13 @@ struct replica_state replica_state(const struct cluster_state *cluster, int mirr
 
 /* The first node with the attribute mirror-RESOURCE-KIND, and its value; or -1 and NULL. */
 static int find_attribute(
-	const struct cluster_state *picture, int mirror, const char *kind, const char **ret_value)
+	const struct cluster_state *cluster, int mirror, const char *kind, const char **ret_value)
 {
 	char name[256];
 
-	snprintf(name, sizeof(name), "mirror-%.200s-%s", picture->mirror[mirror].resource, kind);
-	for (int i = 0; i < picture->nodes; i++) {
-		*ret_value = history_attribute(picture->cib, picture->node[i].name, name);
+	snprintf(name, sizeof(name), "mirror-%.200s-%s", cluster->mirror[mirror].resource, kind);
+	for (int i = 0; i < cluster->nodes; i++) {
+		*ret_value = history_attribute(cluster->cib, cluster->node[i].name, name);
 		if (*ret_value && **ret_value)
 			return i;
 	}
@@ -197,29 +199,29 @@ static int find_attribute(
 	return -1;
 }
 
-const char *replica_resync_progress(const struct cluster_state *picture, int mirror)
+const char *replica_resync_progress(const struct cluster_state *cluster, int mirror)
 {
 	const char *value;
 
-	find_attribute(picture, mirror, "resync", &value);
+	find_attribute(cluster, mirror, "resync", &value);
 	return value;
 }
 
-int last_good_replica(const struct cluster_state *picture, int mirror)
+int last_good_replica(const struct cluster_state *cluster, int mirror)
 {
 	const char *value;
 
-	return find_attribute(picture, mirror, "only-copy", &value);
+	return find_attribute(cluster, mirror, "only-copy", &value);
 }
 
-int last_good_replica_undisputed(const struct cluster_state *picture, int mirror)
+int last_good_replica_undisputed(const struct cluster_state *cluster, int mirror)
 {
-	int first = last_good_replica(picture, mirror);
+	int first = last_good_replica(cluster, mirror);
 	char name[256];
 
-	snprintf(name, sizeof(name), "mirror-%.200s-only-copy", picture->mirror[mirror].resource);
-	for (int i = first + 1; first >= 0 && i < picture->nodes; i++)
-		if (history_attribute(picture->cib, picture->node[i].name, name))
+	snprintf(name, sizeof(name), "mirror-%.200s-only-copy", cluster->mirror[mirror].resource);
+	for (int i = first + 1; first >= 0 && i < cluster->nodes; i++)
+		if (history_attribute(cluster->cib, cluster->node[i].name, name))
 			return -1;
 	return first;
 }

@@ -17,12 +17,12 @@ struct replica_state {
 struct replica_state replica_state(const struct cluster_state *cluster, int mirror, int node);
 
 /* How far a resync of the mirror has come, as DRBD's agent tells it ("66.7% finish 0:00:09"). */
-const char *replica_resync_progress(const struct cluster_state *picture, int mirror);
+const char *replica_resync_progress(const struct cluster_state *cluster, int mirror);
 
-/* The node that has the mirror's only good copy, as relevo's agent tells it, or -1. */
-int last_good_replica(const struct cluster_state *picture, int mirror);
+/* The node with the only UpToDate replica, according to the mirror agent; or -1. */
+int last_good_replica(const struct cluster_state *cluster, int mirror);
 
-/* The same, but -1 if two nodes say so, as both do whose link is cut. */
-int last_good_replica_undisputed(const struct cluster_state *picture, int mirror);
+/* The same, but -1 if two nodes claim it, as happens when the replication link is down. */
+int last_good_replica_undisputed(const struct cluster_state *cluster, int mirror);
 
 #endif

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * scheduler: runs crm_simulate, several at once, for what it has not answered in the last minute.
- * Those answers are in STATE_DIR/forecast.json, root only; without it the scheduler is asked each
- * time: {"version": 1, "answers": {KEY: {"at": S, "said": XML, "graph": XML}}}, S since the boot.
+ * scheduler: runs crm_simulate, several in parallel. Results are cached for a minute in
+ * STATE_DIR/forecast.json, which only root can read: {"version": 1, "answers": {KEY: {"at": S,
+ * "said": XML, "graph": XML}}}, with S in seconds since boot.
  */
 #include "cluster/scheduler.h"
 
@@ -35,12 +35,12 @@
 #include "cluster/forecast.h"
 #include "cluster/resource_status.h"
 
-#define ANSWERS_FILE STATE_DIR "/forecast.json"
-#define ANSWERS_MAX  (16 << 20)
-#define VERSION      1
-#define ANSWER_LASTS 60 /* seconds */
-#define OUTPUT_MAX   (64 << 20)
-#define SAVE         "--save-"
+#define CACHE_FILE     STATE_DIR "/forecast.json"
+#define CACHE_MAX      (16 << 20)
+#define VERSION        1
+#define CACHE_LIFETIME 60 /* seconds */
+#define OUTPUT_MAX     (64 << 20)
+#define SAVE           "--save-"
 
 static long long now(void)
 {
@@ -50,14 +50,14 @@ static long long now(void)
 	return time.tv_sec;
 }
 
-/* With its end, so that two texts are not taken for one. */
-static void take_text(struct sha256 *hash, const char *text)
+/* Includes the terminator, so that adjacent strings cannot be confused. */
+static void hash_text(struct sha256 *hash, const char *text)
 {
 	sha256_take(hash, text, strlen(text) + 1);
 }
 
-/* Another release of the program may answer otherwise. */
-static void take_program(struct sha256 *hash, const char *name)
+/* Another version of the program may give another result. */
+static void hash_program(struct sha256 *hash, const char *name)
 {
 	char path[PATH_MAX] = "", version[64] = "";
 	struct stat status;
@@ -65,36 +65,36 @@ static void take_program(struct sha256 *hash, const char *name)
 	if (program_find(name, path) == 0 && stat(path, &status) == 0)
 		snprintf(version, sizeof(version), "%lld %lld.%ld", (long long)status.st_size,
 			(long long)status.st_mtim.tv_sec, status.st_mtim.tv_nsec);
-	take_text(hash, path);
-	take_text(hash, version);
+	hash_text(hash, path);
+	hash_text(hash, version);
 }
 
 /*
- * Names a question: the program, as it is now, its input, and its options, but for those that begin
- * with `without`.
+ * The cache key covers the program's file, its input, and its options except those that begin with
+ * `without`.
  */
-static void name_question(
+static void compute_cache_key(
 	const struct cluster_call *call, const char *without, char ret_key[SIMULATION_KEY_MAX])
 {
 	uint8_t digest[SHA256_SIZE];
 	struct sha256 hash;
 
 	sha256_begin(&hash);
-	take_program(&hash, call->argv[0]);
+	hash_program(&hash, call->argv[0]);
 	for (int i = 1; call->argv[i]; i++)
 		if (strncmp(call->argv[i], without, strlen(without)) != 0)
-			take_text(&hash, call->argv[i]);
-	take_text(&hash, call->input);
+			hash_text(&hash, call->argv[i]);
+	hash_text(&hash, call->input);
 	sha256_end(&hash, digest);
 	for (int i = 0; i < SHA256_SIZE; i++)
 		snprintf(ret_key + 2 * i, 3, "%02x", digest[i]);
 }
 
-/* The answers that still count; an empty object if there are none. For json_decref(). */
-static json_t *load_answers(void)
+/* The cached results that have not expired, as an object for json_decref(). */
+static json_t *load_cache(void)
 {
 	size_t size;
-	auto_free char *text = file_text(ANSWERS_FILE, ANSWERS_MAX, &size);
+	auto_free char *text = file_text(CACHE_FILE, CACHE_MAX, &size);
 	json_t *file = text ? json_loadb(text, size, 0, NULL) : NULL;
 	json_t *answers = json_object(), *answer;
 	const char *key;
@@ -103,7 +103,7 @@ static json_t *load_answers(void)
 		json_object_foreach (json_object_get(file, "answers"), key, answer) {
 			long long age = now() - json_integer_value(json_object_get(answer, "at"));
 
-			if (age >= 0 && age < ANSWER_LASTS)
+			if (age >= 0 && age < CACHE_LIFETIME)
 				json_object_set(answers, key, answer);
 		}
 	json_decref(file);
@@ -117,38 +117,38 @@ static char *copy_text(const json_t *answer, const char *name)
 	return text ? strdup(text) : NULL;
 }
 
-/* Looks an answer up. The texts are the caller's; false if there is none. */
-static bool find_answer(const json_t *answers, const char *key, char **ret_said, char **ret_graph)
+/* Looks up a cached result. The caller frees both strings. False if there is none. */
+static bool find_cached(const json_t *answers, const char *key, char **ret_output, char **ret_graph)
 {
 	const json_t *answer = json_object_get(answers, key);
 
-	*ret_said = copy_text(answer, "said");
+	*ret_output = copy_text(answer, "said");
 	*ret_graph = copy_text(answer, "graph");
-	if (*ret_said && *ret_graph)
+	if (*ret_output && *ret_graph)
 		return true;
-	free(*ret_said);
+	free(*ret_output);
 	free(*ret_graph);
-	*ret_said = *ret_graph = NULL;
+	*ret_output = *ret_graph = NULL;
 	return false;
 }
 
-/* Adds an answer of now. */
-static void add_answer(json_t *answers, const char *key, const char *said, const char *graph)
+/* Adds a result with the current time. */
+static void add_cached(json_t *answers, const char *key, const char *output, const char *graph)
 {
 	json_object_set_new(answers, key,
-		json_pack(
-			"{s:I, s:s, s:s}", "at", (json_int_t)now(), "said", said, "graph", graph));
+		json_pack("{s:I, s:s, s:s}", "at", (json_int_t)now(), "said", output, "graph",
+			graph));
 }
 
-/* Writes them, if this user may and load_answers() would accept their size. */
-static void save_answers(const json_t *answers)
+/* Writes the cache, if this user may and load_cache() would accept its size. */
+static void save_cache(const json_t *answers)
 {
 	json_t *file = json_pack("{s:i, s:O}", "version", VERSION, "answers", answers);
 	auto_free char *text = json_dumps(file, JSON_COMPACT);
 
-	if (text && strlen(text) <= ANSWERS_MAX && state_make_folder() == 0 &&
+	if (text && strlen(text) <= CACHE_MAX && state_make_folder() == 0 &&
 		access(STATE_DIR, W_OK) == 0)
-		file_write(ANSWERS_FILE, text, strlen(text), 0600);
+		file_write(CACHE_FILE, text, strlen(text), 0600);
 	json_decref(file);
 }
 
@@ -251,14 +251,14 @@ static struct cluster_call prepare_forecast(
 void scheduler_simulate_all(struct simulation simulations[], struct cluster_call calls[], int count,
 	const xmlNode *cib, const char *text, const struct deadline *deadline)
 {
-	json_t *answers = load_answers();
-	bool learned = false;
+	json_t *answers = load_cache();
+	bool has_new_results = false;
 
 	remove_old_copies();
 	for (int i = 0; i < count; i++) {
 		calls[i] = prepare_forecast(&simulations[i], cib, text);
-		name_question(&calls[i], SAVE, simulations[i].key);
-		find_answer(answers, simulations[i].key, &calls[i].text, &simulations[i].graph);
+		compute_cache_key(&calls[i], SAVE, simulations[i].key);
+		find_cached(answers, simulations[i].key, &calls[i].text, &simulations[i].graph);
 		calls[i].size = calls[i].text ? strlen(calls[i].text) : 0;
 	}
 	cluster_call_all(calls, count, deadline);
@@ -270,11 +270,11 @@ void scheduler_simulate_all(struct simulation simulations[], struct cluster_call
 		simulation->graph = read_file(&simulation->saved, &(size_t){ 0 });
 		if (!simulation->graph)
 			continue;
-		add_answer(answers, simulation->key, calls[i].text, simulation->graph);
-		learned = true;
+		add_cached(answers, simulation->key, calls[i].text, simulation->graph);
+		has_new_results = true;
 	}
-	if (learned)
-		save_answers(answers);
+	if (has_new_results)
+		save_cache(answers);
 	json_decref(answers);
 }
 

@@ -12,7 +12,7 @@
 #include "cluster/resource_status.h"
 
 #define SIMULATION_OPTION_MAX 320 /* bytes of an option with a node's name */
-#define SIMULATION_KEY_MAX    65  /* bytes of a question's name, with its end */
+#define SIMULATION_KEY_MAX    65  /* bytes of a cache key, with its terminator */
 
 /* One run of crm_simulate. The caller sets the first three fields. */
 struct simulation {
@@ -53,9 +53,9 @@ int scheduler_final_cib(
 	xmlDoc *cib, const struct deadline *deadline, xmlDoc **ret, char why[REASON_MAX]);
 
 /*
- * The CIB's text, but not to be validated: pacemaker did that when it took it, and that is half of
- * the scheduler's work. NULL if this one must be: pacemaker 3 (feature set 3.20) validates always,
- * and configurations of schemas before 3 must be converted; or no memory.
+ * A copy of the CIB's text with schema validation turned off. Pacemaker has already validated it,
+ * and validation is half of the scheduler's work. NULL if memory ran out or validation is required:
+ * Pacemaker 3 (feature set 3.20) always validates, and schemas before 3 must be upgraded.
  */
 char *scheduler_skip_validation(const char *text, const xmlNode *cib);
 

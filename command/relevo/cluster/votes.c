@@ -32,7 +32,7 @@ bool votes_read(struct votes *ret, const char *line)
 	return ret->total > 0 && ret->quorum > 0 && ret->count > 0;
 }
 
-/* The votes of a node; 0 if it is not in the ring. */
+/* The votes of a node; 0 if it is not a member. */
 static int votes_of(const struct votes *votes, long id)
 {
 	for (int i = 0; i < votes->count; i++)
@@ -51,7 +51,7 @@ bool votes_suffice(const struct votes *votes, const long *lost, int count)
 		gone += votes_of(votes, lost[i]) > 0;
 		decides = decides && lost[i] != votes->tie;
 	}
-	/* So many others may be quorate themselves. */
+	/* The other partition could be quorate too. */
 	decides = decides && gone < votes->quorum;
 	return left >= votes->quorum || (decides && left == votes->expected / 2);
 }

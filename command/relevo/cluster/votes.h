@@ -10,10 +10,10 @@
 struct votes {
 	int total, quorum; /* 0: not known */
 	int expected;      /* with the votes of nodes that are lost already */
-	long tie;          /* the node that decides if half of these are left; 0: none */
+	long tie;          /* the node that breaks a tie; 0: none */
 	int count;
 	struct {
-		long id; /* corosync's number of the node, which is pacemaker's, too */
+		long id; /* the node id in Corosync and Pacemaker */
 		int votes;
 		char name[64];
 	} node[VOTES_NODES];

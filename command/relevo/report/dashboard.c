@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * page: what stands around the parts of the page: its head, whether all is well, and the problems
- * with what helps. A browser runs the one script, and takes the one style, whose hashes are in the
- * page's policy; so a name that is no text after all would still do nothing.
+ * dashboard: prints the document's head, the overall health, and the problems with their remedies.
+ * The Content-Security-Policy allows only our script and style sheet, by their hashes, so markup
+ * that escaped quoting could still not run.
  */
 #include "report/dashboard.h"
 
@@ -28,7 +28,7 @@
 #include "report/problems.h"
 #include "report/status_format.h"
 
-/* Made of the files at build time. */
+/* Generated from the CSS and JavaScript files at build time. */
 static const char style[] =
 #include "command/relevo/report/dashboard.css.h"
 	;
@@ -36,7 +36,7 @@ static const char script[] =
 #include "command/relevo/report/dashboard.js.h"
 	;
 
-static void put_hash(FILE *to, const char *text)
+static void print_hash(FILE *to, const char *text)
 {
 	uint8_t digest[SHA256_SIZE];
 	struct sha256 hash;
@@ -52,13 +52,13 @@ static void put_hash(FILE *to, const char *text)
 void dashboard_print_policy(FILE *to)
 {
 	fputs("default-src 'none'; style-src ", to);
-	put_hash(to, style);
+	print_hash(to, style);
 	fputs("; script-src ", to);
-	put_hash(to, script);
+	print_hash(to, script);
 	fputs("; img-src data:; connect-src 'self'; base-uri 'none'; form-action 'none'", to);
 }
 
-/* How things are, from good to bad: by a word for the style, a sign for the eye, and a colour. */
+/* The health levels from good to bad, each with a CSS class, a symbol and a colour. */
 enum mood { WELL, CARE, DOWN };
 
 static const struct {
@@ -69,8 +69,8 @@ static const struct {
 	[DOWN] = { "down", "\u2716", "%3Cpath d='M1 1h14v14H1z' fill='%23d62f2f'/%3E" },
 };
 
-/* The head, and the sentence that says it all. `now` is when it was seen. */
-static void put_head(enum mood mood, const char *verdict, long long now, FILE *to)
+/* Prints the head and the summary sentence. `now` is the time of the query. */
+static void print_head(enum mood mood, const char *verdict, long long now, FILE *to)
 {
 	char time[PROBLEM_TIME_MAX], zone[16] = "";
 	time_t at = (time_t)now;
@@ -102,7 +102,7 @@ static void put_head(enum mood mood, const char *verdict, long long now, FILE *t
 		host.nodename);
 }
 
-static void put_end(FILE *to)
+static void print_end(FILE *to)
 {
 	fprintf(to, "<script>%s</script>\n</body>\n</html>\n", script);
 }
@@ -113,14 +113,14 @@ struct sum {
 	const char *first; /* of those that are down */
 };
 
-static struct sum count_services(const struct cluster_state *picture)
+static struct sum count_services(const struct cluster_state *cluster)
 {
 	struct sum sum = { 0 };
 
-	for (int i = 0; i < picture->services; i++) {
-		const struct cluster_service *one = &picture->service[i];
+	for (int i = 0; i < cluster->services; i++) {
+		const struct cluster_service *one = &cluster->service[i];
 
-		if (!one->wanted || one->away || status_is_below(picture, i))
+		if (!one->wanted || one->away || status_is_below(cluster, i))
 			continue;
 		if (one->lost)
 			sum.lost++;
@@ -132,21 +132,22 @@ static struct sum count_services(const struct cluster_state *picture)
 	return sum;
 }
 
-/* What a person is told first. */
-static enum mood judge(const struct cluster_query *look, int problems, char *verdict, size_t size)
+/* Chooses the summary at the top of the dashboard. */
+static enum mood summarize_health(
+	const struct cluster_query *query, int problems, char *verdict, size_t size)
 {
-	const struct cluster_state *picture = &look->picture;
-	struct sum sum = count_services(picture);
+	const struct cluster_state *cluster = &query->picture;
+	struct sum sum = count_services(cluster);
 	int all = sum.runs + sum.lost + sum.down, node = 0;
 
-	while (node < picture->nodes - 1 && picture->node[node].state != NODE_LOST)
+	while (node < cluster->nodes - 1 && cluster->node[node].state != NODE_LOST)
 		node++;
-	if (!picture->quorate)
+	if (!cluster->quorate)
 		snprintf(verdict, size, "No quorum at this side, which runs %d of %d services",
 			sum.runs, all);
 	else if (sum.lost)
 		snprintf(verdict, size, "%.100s is lost: %d of %d services wait until it is fenced",
-			picture->node[node].name, sum.lost, all);
+			cluster->node[node].name, sum.lost, all);
 	else if (sum.down == 1)
 		snprintf(verdict, size, "%.200s does not run", sum.first);
 	else if (sum.down)
@@ -154,25 +155,25 @@ static enum mood judge(const struct cluster_query *look, int problems, char *ver
 	else if (problems)
 		snprintf(verdict, size, "All services run, but %s",
 			problems == 1 ? "something needs care" : "some things need care");
-	else if (look->sites > 1)
+	else if (query->sites > 1)
 		snprintf(verdict, size, "All is well, even if a site failed now");
 	else
 		snprintf(verdict, size, "All is well");
-	return sum.lost || sum.down || !picture->quorate ? DOWN : problems ? CARE : WELL;
+	return sum.lost || sum.down || !cluster->quorate ? DOWN : problems ? CARE : WELL;
 }
 
-/* Problems that say the same of several things are told once: 200 mirrors may have one cause. */
-#define ALIKE   8  /* names that are told */
-#define OBVIOUS 10 /* problems that stand there; the others open by a touch */
+/* Equal problems are grouped, because 200 DRBD resources may be degraded for one reason. */
+#define NAMES_SHOWN    8  /* names that are listed for a group */
+#define PROBLEMS_SHOWN 10 /* problems that are visible; the others are collapsed */
 
-struct told {
+struct problem_group {
 	char *text, *advice, *names, *commands;
 	int count;
-	bool differs; /* the others have other names and times in it */
+	bool differs; /* the others differ in names and times */
 };
 
 struct list {
-	struct told *told;
+	struct problem_group *problem_group;
 	int count;
 };
 
@@ -184,7 +185,7 @@ static const char *skip_detail(const char *text)
 	return end ? end + 1 : text + strspn(text, "0123456789");
 }
 
-static bool say_the_same(const char *text, const char *other)
+static bool have_same_text(const char *text, const char *other)
 {
 	for (;; text++, other++) {
 		text = skip_detail(text);
@@ -194,7 +195,7 @@ static bool say_the_same(const char *text, const char *other)
 	}
 }
 
-/* Adds a text to one that is there, if there is room in memory. */
+/* Appends to a string, unless memory runs out. */
 static void append(char **text, const char *between, const char *more)
 {
 	char *longer;
@@ -205,65 +206,67 @@ static void append(char **text, const char *between, const char *more)
 	*text = longer;
 }
 
-static void take_problem(void *data, const struct problem *problem)
+static void collect_problem(void *data, const struct problem *problem)
 {
 	size_t size = 4 * strlen(problem->command) + 1;
 	auto_free char *command = malloc(size); /* a line of its own, whatever is in its names */
 	struct list *list = data;
-	struct told *more;
+	struct problem_group *more;
 
 	if (!command)
 		return;
 	plain_format(command, size, problem->command);
-	for (struct told *one = list->told; one < list->told + list->count; one++)
+	for (struct problem_group *one = list->problem_group;
+		one < list->problem_group + list->count; one++)
 		if (*problem->about && strcmp(one->advice, problem->advice) == 0 &&
-			say_the_same(one->text, problem->text)) {
+			have_same_text(one->text, problem->text)) {
 			one->differs = one->differs || strcmp(one->text, problem->text) != 0;
-			if (one->count++ < ALIKE)
+			if (one->count++ < NAMES_SHOWN)
 				append(&one->names, ", ", problem->about);
 			if (!strstr(one->commands, command))
 				append(&one->commands, "\n", command);
 			return;
 		}
-	more = realloc(list->told, ((size_t)list->count + 1) * sizeof(*more));
+	more = realloc(list->problem_group, ((size_t)list->count + 1) * sizeof(*more));
 	if (!more)
 		return;
-	list->told = more;
+	list->problem_group = more;
 	more += list->count++;
-	*more = (struct told){ .count = 1 };
+	*more = (struct problem_group){ .count = 1 };
 	append(&more->text, "", problem->text);
 	append(&more->advice, "", problem->advice);
 	append(&more->names, "", problem->about);
 	append(&more->commands, "", command);
 }
 
-static void put_sentence(const struct told *one, FILE *to)
+static void print_sentence(const struct problem_group *one, FILE *to)
 {
 	html_printf(to, "<p>");
 	if (*one->names)
 		html_printf(to, "<b>%s</b>", one->names);
-	if (one->count > ALIKE)
-		html_printf(to, " and %d more", one->count - ALIKE);
+	if (one->count > NAMES_SHOWN)
+		html_printf(to, " and %d more", one->count - NAMES_SHOWN);
 	html_printf(to, "%s%s%s</p>\n", *one->names ? ": " : "", one->text,
 		one->differs ? " (this is the first; the others are alike)" : "");
 }
 
-static bool have_same_remedy(const struct told *one, const struct told *other)
+static bool have_same_remedy(const struct problem_group *one, const struct problem_group *other)
 {
 	return strcmp(one->advice, other->advice) == 0 &&
 	       strcmp(one->commands, other->commands) == 0;
 }
 
-/* Tells problems from `first` on, as long as the same helps against them; the number of the next.
+/*
+ * Prints the problems from `first` on that share a remedy. Returns the index of the next problem.
  */
-static int put_problem(const struct list *list, int first, FILE *to)
+static int print_problem(const struct list *list, int first, FILE *to)
 {
-	const struct told *one = &list->told[first];
+	const struct problem_group *one = &list->problem_group[first];
 	int i = first;
 
 	html_printf(to, "<li>");
-	for (; i < list->count && have_same_remedy(one, &list->told[i]); i++)
-		put_sentence(&list->told[i], to);
+	for (; i < list->count && have_same_remedy(one, &list->problem_group[i]); i++)
+		print_sentence(&list->problem_group[i], to);
 	if (*one->advice)
 		html_printf(to, "<p class=\"advice\">%s</p>\n", one->advice);
 	if (*one->commands) {
@@ -275,68 +278,70 @@ static int put_problem(const struct list *list, int first, FILE *to)
 	return i;
 }
 
-static void put_problems(const struct list *list, FILE *to)
+static void print_problems(const struct list *list, FILE *to)
 {
 	int i = 0;
 
 	if (!list->count)
 		return;
 	html_printf(to, "<section class=\"problems\">\n<h2>What to do</h2>\n<ol>\n");
-	while (i < list->count && i < OBVIOUS)
-		i = put_problem(list, i, to);
+	while (i < list->count && i < PROBLEMS_SHOWN)
+		i = print_problem(list, i, to);
 	html_printf(to, "</ol>\n");
 	if (i < list->count) {
 		html_printf(to, "<details id=\"more\"><summary>%d more</summary>\n<ul>\n",
 			list->count - i);
 		while (i < list->count)
-			i = put_problem(list, i, to);
+			i = print_problem(list, i, to);
 		html_printf(to, "</ul>\n</details>\n");
 	}
 	html_printf(to, "</section>\n");
 }
 
-static void forget_problems(struct list *list)
+static void free_problems(struct list *list)
 {
 	for (int i = 0; i < list->count; i++) {
-		free(list->told[i].text);
-		free(list->told[i].advice);
-		free(list->told[i].names);
-		free(list->told[i].commands);
+		free(list->problem_group[i].text);
+		free(list->problem_group[i].advice);
+		free(list->problem_group[i].names);
+		free(list->problem_group[i].commands);
 	}
-	free(list->told);
+	free(list->problem_group);
 }
 
-int dashboard_print(const struct cluster_query *look, const json_t *ledger, long long now, FILE *to)
+int dashboard_print(
+	const struct cluster_query *query, const json_t *outage_log, long long now, FILE *to)
 {
 	struct list list = { 0 };
-	int count = problems_find(look, take_problem, &list);
+	int count = problems_find(query, collect_problem, &list);
 	char verdict[256];
-	enum mood mood = judge(look, count, verdict, sizeof(verdict));
+	enum mood mood = summarize_health(query, count, verdict, sizeof(verdict));
 
-	put_head(mood, verdict, now, to);
+	print_head(mood, verdict, now, to);
 	html_printf(to, "</header>\n<main>\n");
-	put_problems(&list, to);
-	dashboard_print_sites(look, now, to);
-	dashboard_print_history(&look->picture, ledger, now, to);
+	print_problems(&list, to);
+	dashboard_print_sites(query, now, to);
+	dashboard_print_history(&query->picture, outage_log, now, to);
 	html_printf(to, "</main>\n");
-	put_end(to);
-	forget_problems(&list);
+	print_end(to);
+	free_problems(&list);
 	return count;
 }
 
 #define NOTHING "<main></main>"
 
-/* What a page has between two texts, with them; NULL: it has not both. */
-static char *cut_out(const char *page, const char *from, const char *until)
+/* The part of the HTML between two markers, including them; NULL if one is missing. */
+static char *extract_section(const char *html, const char *from, const char *until)
 {
-	const char *begin = page ? strstr(page, from) : NULL;
+	const char *begin = html ? strstr(html, from) : NULL;
 	const char *end = begin ? strstr(begin, until) : NULL;
 
 	return end ? strndup(begin, (size_t)(end - begin) + strlen(until)) : NULL;
 }
 
-/* What can be seen without pacemaker, as text. */
-static void put_rest(struct cluster_query *look, const struct deadline *deadline, FILE *to)
+/* Prints what is known without Pacemaker. */
+static void print_without_pacemaker(
+	struct cluster_query *query, const struct deadline *deadline, FILE *to)
 {
 	auto_free char *rest = NULL;
 	size_t size;
@@ -344,7 +349,7 @@ static void put_rest(struct cluster_query *look, const struct deadline *deadline
 
 	if (!part)
 		return;
-	status_rest(look, deadline, part);
+	status_rest(query, deadline, part);
 	if (fclose(part) != 0 || !size)
 		return;
 	html_printf(to, "<p>What others on this node know:</p>\n<pre>");
@@ -352,26 +357,26 @@ static void put_rest(struct cluster_query *look, const struct deadline *deadline
 	html_printf(to, "</pre>\n");
 }
 
-void dashboard_print_down(struct cluster_query *look, const char *why, const char *before,
+void dashboard_print_down(struct cluster_query *query, const char *why, const char *before,
 	const struct deadline *deadline, FILE *to)
 {
-	auto_free char *seen = cut_out(before, "<main", "</main>"),
-		       *when = cut_out(before, "<time", "</time>");
-	/* Of a page that had this part already, the first time is its own. */
-	auto_free char *older = cut_out(before, "<h2 id=\"before\">", "</h2>");
+	auto_free char *seen = extract_section(before, "<main", "</main>"),
+		       *when = extract_section(before, "<time", "</time>");
+	/* If the previous dashboard already had this section, keep its original time. */
+	auto_free char *older = extract_section(before, "<h2 id=\"before\">", "</h2>");
 	bool any = seen && strcmp(seen, NOTHING) != 0;
 
-	put_head(DOWN, "The cluster does not answer", time(NULL), to);
+	print_head(DOWN, "The cluster does not answer", time(NULL), to);
 	html_printf(to,
 		"<p><b>%s</b></p>\n<p class=\"advice\">Look from another node first: it may only be this "
 		"one. This says whether pacemaker and corosync run here, and why not.</p>\n"
 		"<pre class=\"run\">%s</pre>\n",
 		why, "systemctl status corosync pacemaker");
-	put_rest(look, deadline, to);
+	print_without_pacemaker(query, deadline, to);
 	if (any && older)
 		fprintf(to, "%s\n", older);
 	else if (any && when)
 		fprintf(to, "<h2 id=\"before\">What was seen last, at %s</h2>\n", when);
 	fprintf(to, "</header>\n%s\n", any ? seen : NOTHING);
-	put_end(to);
+	print_end(to);
 }

@@ -18,16 +18,17 @@
 void dashboard_print_policy(FILE *to);
 
 /*
- * Prints the page of a look that was taken at `now`; `ledger` may be NULL. The number of problems.
+ * Prints the dashboard for a query made at `now`. `outage_log` may be NULL. Returns the number of
+ * problems.
  */
 int dashboard_print(
-	const struct cluster_query *look, const json_t *ledger, long long now, FILE *to);
+	const struct cluster_query *query, const json_t *outage_log, long long now, FILE *to);
 
 /*
- * The same if the look has failed, and why. What the page `before` has shown is still there; NULL:
- * there is none.
+ * Prints the dashboard after a failed query. It keeps the last known state from the previous
+ * dashboard `before`, which may be NULL.
  */
-void dashboard_print_down(struct cluster_query *look, const char *why, const char *before,
+void dashboard_print_down(struct cluster_query *query, const char *why, const char *before,
 	const struct deadline *deadline, FILE *to);
 
 #endif

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * dashboard_print_history: what the ledger knows of the last day and of each month, and the last
- * drill of this node. The drill's picture is an image in the page: whatever its file has in it
- * stays one.
+ * dashboard_history: prints the outages of the last day and of each month, and this node's last
+ * drill. The drill's SVG is embedded as an image, so its content cannot affect the dashboard.
  */
 #include "report/dashboard_history.h"
 
@@ -24,11 +23,11 @@
 #include "report/outage_log.h"
 #include "report/status_format.h"
 
-#define DAY         86400
-#define TOGETHER    120 /* seconds: what begins so soon after another outage is told with it */
-#define THINNEST    720 /* seconds of the day's line, so that a short outage is seen */
-#define TOLD        8   /* events of the day, and names in each */
-#define REPORT_MOST (512 << 10)
+#define DAY               86400
+#define GROUPING_INTERVAL 120 /* seconds within which events are grouped */
+#define MIN_SEGMENT       720 /* seconds on the timeline, so that a short outage is visible */
+#define EVENTS_SHOWN      8   /* events of the day, and names in each */
+#define REPORT_MAX        (512 << 10)
 
 /* What happened to a service, or a node. */
 enum event_kind { EVENT_OUTAGE, EVENT_DOUBT, EVENT_FENCED };
@@ -73,35 +72,36 @@ static int compare_begins(const void *one, const void *other)
 	return (apart > 0) - (apart < 0);
 }
 
-/* Those of which only the first moment is known: a node was fenced, or lost with what it ran. */
-static void add_moments(
-	struct day *day, const struct cluster_state *picture, const json_t *ledger, double now)
+/* Adds the events without a known end: a node was fenced, or lost with its services. */
+static void add_instant_events(
+	struct day *day, const struct cluster_state *cluster, const json_t *outage_log, double now)
 {
-	for (int i = 0; i < picture->nodes; i++) {
-		double when = (double)picture->node[i].fenced;
+	for (int i = 0; i < cluster->nodes; i++) {
+		double when = (double)cluster->node[i].fenced;
 
 		if (when > now - DAY)
 			add_event(day,
-				&(struct event){ when, when, picture->node[i].name, EVENT_FENCED });
+				&(struct event){ when, when, cluster->node[i].name, EVENT_FENCED });
 	}
-	for (int i = 0; ledger && i < picture->services; i++) {
-		double seen = outage_log_last_seen(ledger, picture->service[i].name);
+	for (int i = 0; outage_log && i < cluster->services; i++) {
+		double seen = outage_log_last_seen(outage_log, cluster->service[i].name);
 
-		if (picture->service[i].lost && !status_is_below(picture, i))
+		if (cluster->service[i].lost && !status_is_below(cluster, i))
 			add_event(day, &(struct event){ seen > 0 ? seen : now, now,
-					       picture->service[i].name, EVENT_DOUBT });
+					       cluster->service[i].name, EVENT_DOUBT });
 	}
 }
 
-/* All of the last day, the first one first. */
-static struct day read_day(const struct cluster_state *picture, const json_t *ledger, long long now)
+/* The events of the last day, oldest first. */
+static struct day read_day(
+	const struct cluster_state *cluster, const json_t *outage_log, long long now)
 {
 	struct day day = { 0 };
 	const char *name;
 	json_t *entry;
 
-	json_object_foreach (json_object_get(ledger, "services"), name, entry) {
-		json_t *recent = outage_log_recent(ledger, name, now), *one;
+	json_object_foreach (json_object_get(outage_log, "services"), name, entry) {
+		json_t *recent = outage_log_recent(outage_log, name, now), *one;
 		size_t i;
 
 		json_array_foreach (recent, i, one) {
@@ -111,21 +111,21 @@ static struct day read_day(const struct cluster_state *picture, const json_t *le
 		}
 		json_decref(recent);
 	}
-	add_moments(&day, picture, ledger, (double)now);
+	add_instant_events(&day, cluster, outage_log, (double)now);
 	if (day.count)
 		qsort(day.all, (size_t)day.count, sizeof(*day.all), compare_begins);
 	return day;
 }
 
 /*
- * A part of the line that is as long as the day, by seconds since its begin. An outage is higher
- * than the rest, for who sees no red.
+ * Prints a segment of the timeline, in seconds since the start of the day shown. Outages are also
+ * taller, for readers who cannot distinguish red.
  */
-static void put_part(FILE *to, const char *kind, bool high, double from, double until)
+static void print_segment(FILE *to, const char *kind, bool high, double from, double until)
 {
 	from = from < 0 ? 0 : from;
-	if (until - from < THINNEST)
-		until = from + THINNEST;
+	if (until - from < MIN_SEGMENT)
+		until = from + MIN_SEGMENT;
 	if (until > DAY) {
 		from -= until - DAY;
 		until = DAY;
@@ -134,7 +134,7 @@ static void put_part(FILE *to, const char *kind, bool high, double from, double 
 		from, until - from, high ? 0 : 3, high ? 10 : 4);
 }
 
-static void put_line(const struct day *day, long long began, long long now, FILE *to)
+static void print_timeline(const struct day *day, long long began, long long now, FILE *to)
 {
 	double begin = (double)(now - DAY);
 	int outages = 0;
@@ -145,19 +145,19 @@ static void put_line(const struct day *day, long long began, long long now, FILE
 		"<svg class=\"day\" viewBox=\"0 0 %d 10\" preserveAspectRatio=\"none\" role=\"img\" "
 		"aria-label=\"%d outages in 24 hours\">",
 		DAY, outages);
-	put_part(to, "unknown", false, 0, DAY);
-	put_part(to, "up", false, (double)began - begin, DAY);
+	print_segment(to, "unknown", false, 0, DAY);
+	print_segment(to, "up", false, (double)began - begin, DAY);
 	for (int i = 0; i < day->count; i++)
 		if (day->all[i].kind != EVENT_FENCED)
-			put_part(to, kinds[day->all[i].kind].name, true, day->all[i].begin - begin,
-				day->all[i].end - begin);
+			print_segment(to, kinds[day->all[i].kind].name, true,
+				day->all[i].begin - begin, day->all[i].end - begin);
 	fputs("</svg>\n<p class=\"hours\"><span>24 hours ago</span> <span>12 hours ago</span> "
 	      "<span>now</span></p>\n",
 		to);
 }
 
-/* Tells an event, and those of its kind that belong to it; the number of the next one. */
-static int put_event(const struct day *day, int first, FILE *to)
+/* Prints an event together with related events of its kind. Returns the index of the next event. */
+static int print_event(const struct day *day, int first, FILE *to)
 {
 	const struct event *one = &day->all[first];
 	char time[PROBLEM_TIME_MAX];
@@ -167,16 +167,16 @@ static int put_event(const struct day *day, int first, FILE *to)
 	html_printf(to, "<li class=\"%s\">%s ", kinds[one->kind].name,
 		problem_time((time_t)one->begin, time));
 	for (; i < day->count && day->all[i].kind == one->kind &&
-		day->all[i].begin - one->begin <= TOGETHER;
+		day->all[i].begin - one->begin <= GROUPING_INTERVAL;
 		i++) {
 		double seconds = day->all[i].end - day->all[i].begin;
 
 		longest = seconds > longest ? seconds : longest;
-		if (i - first < TOLD)
+		if (i - first < EVENTS_SHOWN)
 			html_printf(to, "%s<b>%s</b>", i > first ? ", " : "", day->all[i].about);
 	}
-	if (i - first > TOLD)
-		html_printf(to, " and %d more", i - first - TOLD);
+	if (i - first > EVENTS_SHOWN)
+		html_printf(to, " and %d more", i - first - EVENTS_SHOWN);
 	html_printf(to, " %s", kinds[one->kind].words);
 	if (one->kind == EVENT_OUTAGE)
 		html_printf(to, "%s %d s", i - first > 1 ? " up to" : "", (int)(longest + 0.999));
@@ -184,20 +184,20 @@ static int put_event(const struct day *day, int first, FILE *to)
 	return i;
 }
 
-static void put_day(
-	const struct cluster_state *picture, const json_t *ledger, long long now, FILE *to)
+static void print_day(
+	const struct cluster_state *cluster, const json_t *outage_log, long long now, FILE *to)
 {
-	struct day day = read_day(picture, ledger, now);
+	struct day day = read_day(cluster, outage_log, now);
 
 	html_printf(to, "<h3>The last 24 hours</h3>\n");
-	if (ledger)
-		put_line(&day, outage_log_began(ledger), now, to);
+	if (outage_log)
+		print_timeline(&day, outage_log_began(outage_log), now, to);
 	if (day.count)
 		html_printf(to, "<ul class=\"events\">\n");
-	else if (ledger)
+	else if (outage_log)
 		html_printf(to, "<p>No outage.</p>\n");
 	for (int i = 0; i < day.count;)
-		i = put_event(&day, i, to);
+		i = print_event(&day, i, to);
 	if (day.count)
 		html_printf(to, "</ul>\n");
 	free(day.all);
@@ -209,16 +209,16 @@ struct downtime {
 	double seconds[MONTHS];
 };
 
-static int read_months(const json_t *ledger, long long now, struct downtime **ret)
+static int read_months(const json_t *outage_log, long long now, struct downtime **ret)
 {
-	json_t *services = json_object_get(ledger, "services"), *entry;
+	json_t *services = json_object_get(outage_log, "services"), *entry;
 	struct downtime *all = calloc(json_object_size(services) + 1, sizeof(*all));
 	const char *name;
 	int count = 0;
 
 	*ret = all;
 	json_object_foreach (services, name, entry) {
-		json_t *months = all ? outage_log_months(ledger, name, now) : NULL;
+		json_t *months = all ? outage_log_months(outage_log, name, now) : NULL;
 		char month[MONTH_MAX];
 
 		if (!all)
@@ -233,8 +233,8 @@ static int read_months(const json_t *ledger, long long now, struct downtime **re
 	return count;
 }
 
-/* The one that was down longest in a month, and is counted no more; -1: none was. */
-static int take_longest(struct downtime *all, int count, int back, double *ret_seconds)
+/* Removes the service with the longest downtime in a month, and returns it; -1 if none was down. */
+static int pop_longest_downtime(struct downtime *all, int count, int back, double *ret_seconds)
 {
 	int found = -1;
 
@@ -249,16 +249,16 @@ static int take_longest(struct downtime *all, int count, int back, double *ret_s
 	return found;
 }
 
-static void put_month(
+static void print_month(
 	struct downtime *all, int count, int back, const char *month, double most, FILE *to)
 {
 	double seconds = 0, longest = 0;
 	int told = 0, left = 0;
 
 	html_printf(to, "<tr><th scope=\"row\">%s</th><td>", month);
-	for (int i; (i = take_longest(all, count, back, &seconds)) >= 0;) {
+	for (int i; (i = pop_longest_downtime(all, count, back, &seconds)) >= 0;) {
 		longest = longest > 0 ? longest : seconds;
-		if (told < TOLD)
+		if (told < EVENTS_SHOWN)
 			html_printf(to, "%s%s %d s", told++ ? ", " : "", all[i].service,
 				(int)(seconds + 0.999));
 		else
@@ -276,10 +276,10 @@ static void put_month(
 	html_printf(to, "</td></tr>\n");
 }
 
-static void put_months(const json_t *ledger, long long now, FILE *to)
+static void print_months(const json_t *outage_log, long long now, FILE *to)
 {
 	auto_free struct downtime *all = NULL;
-	int count = read_months(ledger, now, &all);
+	int count = read_months(outage_log, now, &all);
 	char month[MONTH_MAX], first[MONTH_MAX], day[PROBLEM_TIME_MAX];
 	double most = 1;
 
@@ -287,31 +287,31 @@ static void put_months(const json_t *ledger, long long now, FILE *to)
 		for (int back = 0; back < MONTHS; back++)
 			if (all[i].seconds[back] > most)
 				most = all[i].seconds[back];
-	month_name((double)outage_log_began(ledger), 0, first);
+	month_name((double)outage_log_began(outage_log), 0, first);
 	html_printf(to, "<h3>Down by month</h3>\n<table>\n");
 	for (int back = 0; back < MONTHS; back++)
 		if (strcmp(month_name((double)now, back, month), first) >= 0)
-			put_month(all, count, back, month, most, to);
+			print_month(all, count, back, month, most, to);
 	html_printf(to, "</table>\n<p class=\"advice\">Counted since %s.</p>\n",
-		problem_time((time_t)outage_log_began(ledger), day));
+		problem_time((time_t)outage_log_began(outage_log), day));
 }
 
-/* What a file of the last drill has; NULL: it cannot be read. */
-static char *read_part(const char *report, const char *end, size_t *ret_size)
+/* The content of a file of the last drill; NULL if it cannot be read. */
+static char *read_drill_file(const char *report, const char *end, size_t *ret_size)
 {
 	char path[PATH_MAX + 8];
 
 	snprintf(path, sizeof(path), "%s%s", report, end);
-	return file_text_of_others(path, REPORT_MOST, ret_size);
+	return file_text_of_others(path, REPORT_MAX, ret_size);
 }
 
-static void put_drill(const struct cluster_state *picture, FILE *to)
+static void print_drill(const struct cluster_state *cluster, FILE *to)
 {
 	char path[PATH_MAX];
 	size_t text_size = 0, size = 0;
 	bool found = drill_report_newest(DRILL_FOLDER, "", path);
-	auto_free char *text = found ? read_part(path, ".txt", &text_size) : NULL;
-	auto_free char *drawn = found ? read_part(path, ".svg", &size) : NULL;
+	auto_free char *text = found ? read_drill_file(path, ".txt", &text_size) : NULL;
+	auto_free char *drawn = found ? read_drill_file(path, ".svg", &size) : NULL;
 
 	html_printf(to, "<h3>The last drill</h3>\n");
 	if (found && !text) {
@@ -319,7 +319,7 @@ static void put_drill(const struct cluster_state *picture, FILE *to)
 		return;
 	}
 	if (!text) {
-		auto_free char *site = shell_quote(picture->sites ? picture->site[0] : "NAME");
+		auto_free char *site = shell_quote(cluster->sites ? cluster->site[0] : "NAME");
 
 		html_printf(to,
 			"<p>None was begun on this node. This rehearses the loss of a site, and brings all back again:</p>\n"
@@ -339,16 +339,16 @@ static void put_drill(const struct cluster_state *picture, FILE *to)
 }
 
 void dashboard_print_history(
-	const struct cluster_state *picture, const json_t *ledger, long long now, FILE *to)
+	const struct cluster_state *cluster, const json_t *outage_log, long long now, FILE *to)
 {
 	html_printf(to, "<section class=\"past\">\n<h2>What was</h2>\n");
-	put_day(picture, ledger, now, to);
-	if (ledger)
-		put_months(ledger, now, to);
+	print_day(cluster, outage_log, now, to);
+	if (outage_log)
+		print_months(outage_log, now, to);
 	else
 		html_printf(to,
 			"<p>Outages are counted on a node where this page, or its metrics, are asked for regularly:</p>\n"
 			"<pre class=\"run\">systemctl enable --now relevo-metrics.socket</pre>\n");
-	put_drill(picture, to);
+	print_drill(cluster, to);
 	html_printf(to, "</section>\n");
 }

@@ -10,6 +10,6 @@
 
 /* The last day, the outages by month, and the last drill. */
 void dashboard_print_history(
-	const struct cluster_state *picture, const json_t *ledger, long long now, FILE *to);
+	const struct cluster_state *cluster, const json_t *outage_log, long long now, FILE *to);
 
 #endif

@@ -8,6 +8,6 @@
 #include "cluster/cluster_query.h"
 
 /* The sites side by side with what runs where, the mirrors between them, and what if one fails. */
-void dashboard_print_sites(const struct cluster_query *look, long long now, FILE *to);
+void dashboard_print_sites(const struct cluster_query *query, long long now, FILE *to);
 
 #endif

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * drill_report: writes the report of a drill, and prints it. All printers read the JSON, as the
- * last report is nothing else.
+ * drill_report: saves and prints the report of a drill. All output is made from the JSON, because
+ * only that is available for the previous drill.
  */
 #include "report/drill_report.h"
 
@@ -28,20 +28,20 @@
 #define STAMP      "%Y-%m-%dT%H-%M-%SZ"
 #define STAMP_SIZE 20 /* bytes of it */
 
-/* Of "move-g1.": with the stamp and an end a file's name has room for it. */
+/* For a prefix such as "move-g1.", leaving room for the timestamp and the extension. */
 #define PREFIX_SIZE 202
 
 /* Bytes of a report's three files, with many services. */
-#define REPORT_MOST (256 << 10)
+#define REPORT_MAX (256 << 10)
 
-/* Less than this from the last start to the last answer is the drill's own waiting. */
-#define BOOT_LEAST_S 5
+/* A shorter time from the last start to the last reply is only the drill's own polling. */
+#define BOOT_MIN_S 5
 
 /* 0, or -errno if there is no room for a report. Some file systems cannot tell. */
-static int check_room(const char *folder)
+static int check_free_space(const char *folder)
 {
 	auto_close int fd = open(folder, O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600);
-	int code = fd < 0 ? 0 : posix_fallocate(fd, 0, REPORT_MOST);
+	int code = fd < 0 ? 0 : posix_fallocate(fd, 0, REPORT_MAX);
 
 	return code == ENOSPC || code == EDQUOT ? -code : 0;
 }
@@ -59,11 +59,11 @@ int drill_report_prepare(const char *folder)
 		r = there = file_folder(path, name);
 	if (r < 0)
 		return r;
-	return access(folder, W_OK | X_OK) < 0 ? -errno : check_room(folder);
+	return access(folder, W_OK | X_OK) < 0 ? -errno : check_free_space(folder);
 }
 
 /* "move-g1.": what the files of such a drill begin with. */
-static void name_files(const struct relocation_record *record, char name[PREFIX_SIZE])
+static void format_file_prefix(const struct relocation_record *record, char name[PREFIX_SIZE])
 {
 	snprintf(name, PREFIX_SIZE - 1, "%s-%s", record->what, record->name);
 	for (char *c = name; *c; c++)
@@ -72,7 +72,7 @@ static void name_files(const struct relocation_record *record, char name[PREFIX_
 	strcat(name, ".");
 }
 
-/* When it was, by the name of such a report's file; "" if it is none. */
+/* The timestamp in the name of such a report; "" for any other file. */
 static const char *read_stamp(const char *file, const char *prefix)
 {
 	const char *dot = strrchr(file, '.');
@@ -104,7 +104,7 @@ json_t *drill_report_last(const char *folder, const struct relocation_record *re
 	char prefix[PREFIX_SIZE], path[PATH_MAX];
 	json_t *last;
 
-	name_files(record, prefix);
+	format_file_prefix(record, prefix);
 	if (!drill_report_newest(folder, prefix, path))
 		return NULL;
 	strncat(path, ".json", sizeof(path) - strlen(path) - 1);
@@ -183,7 +183,7 @@ json_t *drill_report_json(const struct relocation_record *record)
 		"clients", list_clients(record));
 }
 
-/* "0.31 s"; silences that are too short to be noted are 0. */
+/* "0.31 s"; a downtime that is too short to measure is 0. */
 static const char *format_seconds(const json_t *value, char text[24])
 {
 	if (!json_is_number(value))
@@ -194,7 +194,8 @@ static const char *format_seconds(const json_t *value, char text[24])
 }
 
 /* "0.31 s (last time 0.29 s)" */
-static const char *compare(const json_t *now, const json_t *last, const char *name, char text[80])
+static const char *format_comparison(
+	const json_t *now, const json_t *last, const char *name, char text[80])
 {
 	const json_t *before = json_object_get(last, name);
 	char one[24], other[24];
@@ -236,7 +237,7 @@ static void print_service(const json_t *service, FILE *to)
 			json_member(service, "home"), end);
 }
 
-/* The longest silence is what a client notices; short ones add up while the hosts are busy. */
+/* A client notices the longest downtime; short ones add up while the hosts are busy. */
 static void print_client(const json_t *client, const json_t *last, FILE *to)
 {
 	const json_t *before = find_client(last, json_member(client, "name"));
@@ -244,17 +245,18 @@ static void print_client(const json_t *client, const json_t *last, FILE *to)
 	char longest[80], away[80], back[80];
 
 	cli_print_line(to, "  %s kept a client waiting for %s at the longest",
-		json_member(client, "name"), compare(client, before, "longest_s", longest));
+		json_member(client, "name"),
+		format_comparison(client, before, "longest_s", longest));
 	if (count < 2)
 		return;
 	cli_print_line(to,
 		"    its %lld separate waits, added up: %s on the way there, %s on the way back",
-		(long long)count, compare(client, before, "silent_away_s", away),
-		compare(client, before, "silent_back_s", back));
+		(long long)count, format_comparison(client, before, "silent_away_s", away),
+		format_comparison(client, before, "silent_back_s", back));
 }
 
-/* What the way there of a cut consists of. */
-static void print_takeover(const json_t *report, FILE *to)
+/* Prints the phases of the failover after a node was cut off. */
+static void print_failover(const json_t *report, FILE *to)
 {
 	const json_t *fenced = json_object_get(report, "fenced_s");
 	const json_t *started = json_object_get(report, "started_s");
@@ -265,7 +267,7 @@ static void print_takeover(const json_t *report, FILE *to)
 		return;
 	cli_print_line(to, "    %s was fenced after %.0f s, and all had started after %.0f s",
 		json_member(report, "name"), json_number_value(fenced), json_number_value(started));
-	if (rest >= BOOT_LEAST_S)
+	if (rest >= BOOT_MIN_S)
 		cli_print_line(to,
 			"    then it took %.0f s until the cluster was at rest and all answered: a guest has to boot first",
 			rest);
@@ -284,25 +286,25 @@ void drill_report_print(const json_t *report, const json_t *last, FILE *to)
 							    : json_member(report, "problem"));
 	if (json_is_number(json_object_get(report, "reset_s")))
 		cli_print_line(to, "  its watchdog reset it after %s",
-			compare(report, last, "reset_s", away));
+			format_comparison(report, last, "reset_s", away));
 	for (size_t i = 0; i < json_array_size(services); i++)
 		print_service(json_array_get(services, i), to);
 	if (json_array_size(services) || !json_is_number(json_object_get(report, "fenced_s"))) {
 		cli_print_line(to, "  the way there took %s, the way back %s",
-			compare(report, last, "away_s", away),
-			compare(report, last, "back_s", back));
-		print_takeover(report, to);
+			format_comparison(report, last, "away_s", away),
+			format_comparison(report, last, "back_s", back));
+		print_failover(report, to);
 	} else {
 		cli_print_line(to, "  its fencing took %s, its return %s",
-			compare(report, last, "fenced_s", away),
-			compare(report, last, "back_s", back));
+			format_comparison(report, last, "fenced_s", away),
+			format_comparison(report, last, "back_s", back));
 	}
 	for (size_t i = 0; i < json_array_size(clients); i++)
 		print_client(json_array_get(clients, i), last, to);
 }
 
-/* Opens the file of a report with this end: a new one, whatever others have placed there. */
-static FILE *open_part(const char *report, const char *end)
+/* Creates the report's file with this extension, never reusing an existing file. */
+static FILE *open_report_file(const char *report, const char *end)
 {
 	char path[PATH_MAX + 8];
 	int fd;
@@ -316,33 +318,33 @@ static FILE *open_part(const char *report, const char *end)
 }
 
 /* 0, or -errno if not all of it was written. */
-static int close_part(FILE *file)
+static int close_report_file(FILE *file)
 {
 	bool failed = ferror(file);
 
 	return fclose(file) != 0 ? -errno : failed ? -EIO : 0;
 }
 
-static int write_parts(const char *path, const struct relocation_record *record,
+static int write_report_files(const char *path, const struct relocation_record *record,
 	const json_t *report, const json_t *last)
 {
-	FILE *file = open_part(path, ".json");
+	FILE *file = open_report_file(path, ".json");
 	int r;
 
 	if (!file)
 		return -errno;
 	json_dumpf(report, file, DRILL_JSON);
-	r = close_part(file);
-	file = r == 0 ? open_part(path, ".txt") : NULL;
+	r = close_report_file(file);
+	file = r == 0 ? open_report_file(path, ".txt") : NULL;
 	if (!file)
 		return r < 0 ? r : -errno;
 	drill_report_print(report, last, file);
-	r = close_part(file);
-	file = r == 0 ? open_part(path, ".svg") : NULL;
+	r = close_report_file(file);
+	file = r == 0 ? open_report_file(path, ".svg") : NULL;
 	if (!file)
 		return r < 0 ? r : -errno;
 	drill_svg_print(record, file);
-	return close_part(file);
+	return close_report_file(file);
 }
 
 int drill_report_save(const char *folder, const struct relocation_record *record,
@@ -353,11 +355,11 @@ int drill_report_save(const char *folder, const struct relocation_record *record
 	struct tm tm;
 	int r;
 
-	name_files(record, prefix);
+	format_file_prefix(record, prefix);
 	gmtime_r(&record->begun, &tm);
 	strftime(stamp, sizeof(stamp), STAMP, &tm);
 	snprintf(ret_path, PATH_MAX, "%s/%s%s", folder, prefix, stamp);
-	r = write_parts(ret_path, record, report, last);
+	r = write_report_files(ret_path, record, report, last);
 	for (size_t i = 0; r < 0 && i < ARRAY_SIZE(ends); i++) {
 		snprintf(path, sizeof(path), "%s%s", ret_path, ends[i]);
 		file_remove(path);

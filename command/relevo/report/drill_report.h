@@ -10,36 +10,33 @@
 
 #include "relocate/relocation_record.h"
 
-/* How it is written: seconds with two decimals, not with seventeen. */
+/* The JSON flags: seconds get two decimals, not seventeen. */
 #define DRILL_JSON (JSON_INDENT(1) | JSON_REAL_PRECISION(8))
 
 /* Makes sure that a report can be written to the folder. 0 or -errno. */
 int drill_report_prepare(const char *folder);
 
-/* Where reports are, unless a person names another folder. */
+/* The default directory for reports. */
 #define DRILL_FOLDER "/var/lib/relevo/drills"
 
 /*
- * The newest report in the folder whose file begins so, by what its three files have in common.
+ * Finds the newest report whose name has this prefix, and returns the name without an extension.
  * False if there is none.
  */
 bool drill_report_newest(const char *folder, const char *prefix, char ret_path[PATH_MAX]);
 
 /*
- * The newest report of such a drill in the folder, for json_decref(). NULL: there is none, or the
- * node was empty in only one of the two, so that their times cannot be compared.
+ * The newest report of such a drill, for json_decref(). NULL if there is none, or if the node ran
+ * no services in only one of the two drills, so that their times are not comparable.
  */
 json_t *drill_report_last(const char *folder, const struct relocation_record *record);
 
 json_t *drill_report_json(const struct relocation_record *record);
 
-/* For people; with the figures of the last one, if there is one. */
+/* Prints the report as text, with the figures of the previous drill if there is one. */
 void drill_report_print(const json_t *report, const json_t *last, FILE *to);
 
-/*
- * Writes NAME.json, NAME.txt and NAME.svg, or none of them. 0 or -errno, and what they have in
- * common.
- */
+/* Writes NAME.json, NAME.txt and NAME.svg, or none of them. Returns 0 and NAME, or -errno. */
 int drill_report_save(const char *folder, const struct relocation_record *record,
 	const json_t *report, const json_t *last, char ret_path[PATH_MAX]);
 

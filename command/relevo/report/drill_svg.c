@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * drill_svg_print: draws a drill as SVG: a panel for the way there and one for the way back, with a
- * lane for each service and each address, over seconds. It looks as the picture of `make demo`, but
- * is no wider than a page of a manual, where it would be made smaller.
+ * drill_svg: draws a drill as SVG, with one panel for the failover and one for the failback. Each
+ * service and address has a lane over time. It resembles the image of `make demo`, but fits the
+ * width of a manual page without scaling.
  */
 #include "report/drill_svg.h"
 
@@ -128,8 +128,8 @@ static void draw_service(const struct panel *panel, double y, const struct servi
 	}
 }
 
-/* How long a silence was: in its bar, else beside it where there is room before the next one. */
-static void draw_silence(
+/* Labels a downtime with its length: inside its bar, or beside it if there is room. */
+static void draw_downtime(
 	const struct panel *panel, double y, const struct probe_target *target, int number)
 {
 	const struct probe_outage *silence = &target->silences[number];
@@ -155,7 +155,7 @@ static void draw_client(const struct panel *panel, double y, const struct probe_
 	label(panel, y, target->name);
 	bar(panel, y, panel->begin, panel->end, &answers, "");
 	for (int i = 0; i < target->count; i++)
-		draw_silence(panel, y, target, i);
+		draw_downtime(panel, y, target, i);
 	if (panel->end - target->answered >= PROBE_OUTAGE_MIN_MS)
 		bar(panel, y, target->answered, panel->end, &outage, "silent");
 }
@@ -206,7 +206,7 @@ static double find_left(const struct relocation_record *record)
 	return left;
 }
 
-/* What the colours of bars mean that may be too short for words. */
+/* Explains the colours of bars that may be too short for a label. */
 static void draw_legend(FILE *to, double x, double y)
 {
 	static const struct {

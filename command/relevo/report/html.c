@@ -11,7 +11,7 @@
 #include "cli/plain.h"
 #include "ocf/metadata.h"
 
-static void put_text(FILE *to, const char *text)
+static void print_text(FILE *to, const char *text)
 {
 	size_t size = 4 * strlen(text) + 1;
 	auto_free char *shown = malloc(size);
@@ -29,7 +29,7 @@ void html_printf(FILE *to, const char *format, ...)
 		if (*format != '%')
 			fputc(*format, to);
 		else if (*++format == 's')
-			put_text(to, va_arg(args, const char *));
+			print_text(to, va_arg(args, const char *));
 		else if (*format == 'd')
 			fprintf(to, "%d", va_arg(args, int));
 	}
@@ -43,7 +43,7 @@ void html_put_lines(FILE *to, const char *text)
 		auto_free char *line = strndup(text, length);
 
 		if (line)
-			put_text(to, line);
+			print_text(to, line);
 		text += length;
 		if (*text)
 			fputc(*text++, to);

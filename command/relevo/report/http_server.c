@@ -16,7 +16,7 @@
 #include "base/deadline.h"
 #include "report/dashboard.h"
 
-static const char *words_of(int status)
+static const char *reason_phrase(int status)
 {
 	switch (status) {
 	case 200:
@@ -48,15 +48,15 @@ static int parse_line(const char *line, struct http_request *ret)
 	ret->head = strcmp(method, "HEAD") == 0;
 	if (!ret->head && strcmp(method, "GET") != 0)
 		return 405;
-	ret->page = strcmp(path, "/") == 0;
-	return ret->page || strcmp(path, "/metrics") == 0 ? 200 : 404;
+	ret->wants_dashboard = strcmp(path, "/") == 0;
+	return ret->wants_dashboard || strcmp(path, "/metrics") == 0 ? 200 : 404;
 }
 
 /*
- * True if the header Accept names pages, as each browser's does. All others get the metrics at "/",
- * too, where they were up to 0.16.
+ * True if the Accept header lists HTML, as a browser's does. Other clients get the metrics at "/"
+ * too, where they were served up to 0.16.
  */
-static bool wants_page(const char *text, const char *end)
+static bool accepts_html(const char *text, const char *end)
 {
 	static const char name[] = "accept:";
 
@@ -91,7 +91,7 @@ int http_request_parse(const char *text, size_t size, struct http_request *ret)
 	memcpy(line, text, length);
 	line[length] = '\0';
 	status = parse_line(line, ret);
-	ret->page = ret->page && wants_page(text, end);
+	ret->wants_dashboard = ret->wants_dashboard && accepts_html(text, end);
 	return status;
 }
 
@@ -135,8 +135,8 @@ static int write_all(int fd, const char *text, size_t size, const struct deadlin
 	return 0;
 }
 
-/* The headers of a page, which a browser is not to keep. */
-static void put_page_headers(FILE *to)
+/* Prints the headers for the dashboard, which must not be cached. */
+static void print_html_headers(FILE *to)
 {
 	time_t now = time(NULL);
 	char date[64];
@@ -165,13 +165,13 @@ int http_respond(int fd, int status, const struct http_request *request, const c
 	if (!to)
 		return -ENOMEM;
 	if (status != 200) {
-		size = (size_t)snprintf(words, sizeof(words), "%s\n", words_of(status));
+		size = (size_t)snprintf(words, sizeof(words), "%s\n", reason_phrase(status));
 		body = words;
 	}
-	fprintf(to, "HTTP/1.1 %d %.*s\r\n", status, (int)strcspn(words_of(status), ":"),
-		words_of(status));
-	if (status == 200 && request->page)
-		put_page_headers(to);
+	fprintf(to, "HTTP/1.1 %d %.*s\r\n", status, (int)strcspn(reason_phrase(status), ":"),
+		reason_phrase(status));
+	if (status == 200 && request->wants_dashboard)
+		print_html_headers(to);
 	else
 		fputs("Content-Type: text/plain; version=0.0.4; charset=utf-8\r\n", to);
 	fprintf(to, "Content-Length: %zu\r\n%sConnection: close\r\n\r\n", size,

@@ -12,20 +12,20 @@
 
 /* What a client wants. */
 struct http_request {
-	bool head; /* not the text itself */
-	bool page; /* not the metrics */
+	bool head;            /* a HEAD request */
+	bool wants_dashboard; /* instead of the metrics */
 };
 
 /*
- * Reads a request. 0: more of it must come; 200 for GET or HEAD of the metrics or the page, else
- * the status that refuses it. Pure.
+ * Parses a request. Returns 0 if it is incomplete, 200 for GET or HEAD of the metrics or the
+ * dashboard, and otherwise the error status. Pure.
  */
 int http_request_parse(const char *text, size_t size, struct http_request *ret);
 
 /* Reads a request from `fd`: its status as above, or -errno. */
 int http_request_read(int fd, const struct deadline *deadline, struct http_request *ret);
 
-/* Answers: `body` for 200, else the status' own words. 0 or -errno. */
+/* Sends `body` for status 200, and otherwise the reason phrase. Returns 0 or -errno. */
 int http_respond(int fd, int status, const struct http_request *request, const char *body,
 	size_t size, const struct deadline *deadline);
 

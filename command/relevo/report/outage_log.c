@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * ledger: for each service when it was last seen running, where, and since when; and its outages by
- * calendar month, as localtime(3) has it. Each node keeps its ledger in a file, JSON with a
- * version, which a release that knows only older ones does not touch.
+ * outage_log: records for each service when and where it was last seen running, and its outages by
+ * calendar month in local time. Each node keeps its own log in a versioned JSON file.
  */
 #include "report/outage_log.h"
 
@@ -27,157 +26,163 @@
 #include "cluster/cluster_tools.h"
 #include "cluster/history.h"
 
-#define FOLDER  "/var/lib/relevo"
-#define PATH    FOLDER "/metrics.json"
-#define ASIDE   PATH ".old"
-#define LOCK    PATH ".lock"
-#define OLDER   STATE_DIR "/metrics.lock" /* up to 0.14.0, whose processes may still run */
-#define BEFORE  STATE_DIR "/metrics.json" /* where relevo 0.12 has it */
-#define MOST    (8 << 20)
-#define VERSION 1
-#define SLEWED  2 /* seconds between two looks that are no step of the clock */
+#define LOG_DIR      "/var/lib/relevo"
+#define LOG_FILE     LOG_DIR "/metrics.json"
+#define DAMAGED_FILE LOG_FILE ".old"
+#define LOCK_FILE    LOG_FILE ".lock"
+#define LEGACY_LOCK_FILE                                                                           \
+	STATE_DIR "/metrics.lock"                 /* up to 0.14.0, whose processes may still run   \
+						   */
+#define LEGACY_LOG_FILE STATE_DIR "/metrics.json" /* the location in relevo 0.12 */
+#define LOG_MAX         (8 << 20)
+#define VERSION         1
+#define CLOCK_TOLERANCE                                                                            \
+	2 /* seconds of drift between two queries that do not count as a clock step */
 
-/* 0, -EBADMSG for what is no ledger, -EPROTO for one of a newer release, or another -errno. */
-static int load(const char *path, json_t **ret)
+/* Returns 0, -EBADMSG for a damaged file, -EPROTO for a newer format, or another -errno. */
+static int load_file(const char *path, json_t **ret)
 {
 	size_t size;
-	auto_free char *text = file_text(path, MOST, &size);
-	json_t *ledger = text ? json_loadb(text, size, 0, NULL) : NULL;
+	auto_free char *text = file_text(path, LOG_MAX, &size);
+	json_t *outage_log = text ? json_loadb(text, size, 0, NULL) : NULL;
 	int r = 0;
 
 	if (!text)
 		return errno == EFBIG || errno == EINVAL || errno == EISDIR ? -EBADMSG : -errno;
-	if (json_integer_value(json_object_get(ledger, "version")) > VERSION)
+	if (json_integer_value(json_object_get(outage_log, "version")) > VERSION)
 		r = -EPROTO;
-	else if (!json_is_object(json_object_get(ledger, "services")) ||
-		 !json_is_object(json_object_get(ledger, "nodes")))
+	else if (!json_is_object(json_object_get(outage_log, "services")) ||
+		 !json_is_object(json_object_get(outage_log, "nodes")))
 		r = -EBADMSG;
 	if (r == 0)
-		*ret = ledger;
+		*ret = outage_log;
 	else
-		json_decref(ledger);
+		json_decref(outage_log);
 	return r;
 }
 
-/* The ledger to go on with: an empty one, if there is none yet. NULL: the file cannot be read. */
-static json_t *load_or_begin(long long now, long long booted)
+/* The existing log, or an empty one if there is none yet. NULL if the file cannot be read. */
+static json_t *load_or_create(long long now, long long booted)
 {
-	json_t *ledger = NULL;
-	int r = load(PATH, &ledger);
+	json_t *outage_log = NULL;
+	int r = load_file(LOG_FILE, &outage_log);
 
 	if (r == 0)
-		return ledger;
+		return outage_log;
 	if (r == -ENOENT) {
-		if (load(BEFORE, &ledger) < 0)
+		if (load_file(LEGACY_LOG_FILE, &outage_log) < 0)
 			return json_object();
-		outage_log_migrate(ledger, booted, now);
-		return ledger;
+		outage_log_migrate(outage_log, booted, now);
+		return outage_log;
 	}
 	if (r != -EBADMSG && r != -EPROTO) {
-		cli_error(-r, NULL, "cannot read '%s', so outages are not shown", PATH);
+		cli_error(-r, NULL, "cannot read '%s', so outages are not shown", LOG_FILE);
 		return NULL;
 	}
-	if (rename(PATH, ASIDE) < 0) {
-		cli_error(errno, "remove it", "'%s' is no ledger, and cannot be put aside", PATH);
+	if (rename(LOG_FILE, DAMAGED_FILE) < 0) {
+		cli_error(
+			errno, "remove it", "'%s' is no ledger, and cannot be put aside", LOG_FILE);
 		return NULL;
 	}
-	cli_error(0, NULL, "'%s' %s: it is now '%s', and outages are counted anew", PATH,
-		r == -EPROTO ? "is of a newer relevo" : "is damaged", ASIDE);
+	cli_error(0, NULL, "'%s' %s: it is now '%s', and outages are counted anew", LOG_FILE,
+		r == -EPROTO ? "is of a newer relevo" : "is damaged", DAMAGED_FILE);
 	return json_object();
 }
 
-/* Takes note of the boot; by how many seconds the clock was set since the last look. */
-static double take_clock(json_t *ledger, long long booted)
+/* Records the boot time. Returns by how many seconds the clock was stepped since the last query. */
+static double record_clock(json_t *outage_log, long long booted)
 {
-	json_t *clock = json_object_get(ledger, "clock");
+	json_t *clock = json_object_get(outage_log, "clock");
 	const char *before = json_string_value(json_object_get(clock, "boot"));
 	double step = (double)booted - json_number_value(json_object_get(clock, "time"));
 	char boot[64] = "";
 
 	file_read("/proc/sys/kernel/random/boot_id", boot, sizeof(boot) - 1);
 	boot[strcspn(boot, "\n")] = '\0';
-	if (!before || strcmp(before, boot) != 0 || (step >= -SLEWED && step <= SLEWED))
+	if (!before || strcmp(before, boot) != 0 ||
+		(step >= -CLOCK_TOLERANCE && step <= CLOCK_TOLERANCE))
 		step = 0;
-	json_object_set_new(
-		ledger, "clock", json_pack("{s:s, s:I}", "boot", boot, "time", (json_int_t)booted));
+	json_object_set_new(outage_log, "clock",
+		json_pack("{s:s, s:I}", "boot", boot, "time", (json_int_t)booted));
 	return step;
 }
 
-static int save(json_t *ledger)
+static int save_file(json_t *outage_log)
 {
 	auto_free char *text = NULL;
 
-	json_object_set_new(ledger, "version", json_integer(VERSION));
-	text = json_dumps(ledger, JSON_COMPACT);
+	json_object_set_new(outage_log, "version", json_integer(VERSION));
+	text = json_dumps(outage_log, JSON_COMPACT);
 	if (!text)
 		return -ENOMEM;
-	return file_put(PATH, text, strlen(text), 0600, FILE_TO_OWNER);
+	return file_put(LOG_FILE, text, strlen(text), 0600, FILE_TO_OWNER);
 }
 
 /*
- * Waits for other processes that count. -errno: the folder is missing and cannot be made, or is not
- * this user's.
+ * Waits for other writers. Returns -errno if the directory cannot be created or belongs to another
+ * user.
  */
-static int lock(const struct deadline *deadline, int *ret_older)
+static int lock_file(const struct deadline *deadline, int *ret_older)
 {
-	if (mkdir(FOLDER, 0755) < 0 && errno != EEXIST)
+	if (mkdir(LOG_DIR, 0755) < 0 && errno != EEXIST)
 		return -errno;
-	*ret_older = access(OLDER, W_OK) == 0 ? file_lock(OLDER, deadline) : -1;
-	return *ret_older == -ETIMEDOUT ? *ret_older : file_lock(LOCK, deadline);
+	*ret_older =
+		access(LEGACY_LOCK_FILE, W_OK) == 0 ? file_lock(LEGACY_LOCK_FILE, deadline) : -1;
+	return *ret_older == -ETIMEDOUT ? *ret_older : file_lock(LOCK_FILE, deadline);
 }
 
 json_t *outage_log_load(void)
 {
-	json_t *ledger = NULL;
+	json_t *outage_log = NULL;
 
-	return !cluster_from_file() && load(PATH, &ledger) == 0 ? ledger : NULL;
+	return !cluster_from_file() && load_file(LOG_FILE, &outage_log) == 0 ? outage_log : NULL;
 }
 
 json_t *outage_log_record(
-	const struct cluster_state *picture, long long now, const struct deadline *deadline)
+	const struct cluster_state *cluster, long long now, const struct deadline *deadline)
 {
-	/* The services of a file were never down. */
+	/* A CIB from a file says nothing about real outages. */
 	const char *foreign = cluster_from_file();
-	auto_close int older = -1, locked = foreign ? -1 : lock(deadline, &older);
+	auto_close int older = -1, locked = foreign ? -1 : lock_file(deadline, &older);
 	struct timespec up = { 0 };
 	long long booted;
-	json_t *ledger;
+	json_t *outage_log;
 	double step;
 	int r;
 
 	if (foreign)
 		cli_error(0, NULL, "%s is set, so outages are neither shown nor counted", foreign);
 	if (locked < 0) {
-		/* A user who may only look counts nothing, and needs no line about it. */
+		/* An unprivileged user records nothing, and needs no message about it. */
 		if (!foreign && locked != -EACCES && locked != -ETIMEDOUT)
 			cli_error(-locked, NULL, "cannot lock '%s', so outages are not counted",
-				LOCK);
+				LOCK_FILE);
 		return NULL;
 	}
 	clock_gettime(CLOCK_BOOTTIME, &up);
 	booted = now - up.tv_sec;
-	ledger = load_or_begin(now, booted);
-	if (!ledger)
+	outage_log = load_or_create(now, booted);
+	if (!outage_log)
 		return NULL;
-	step = take_clock(ledger, booted);
+	step = record_clock(outage_log, booted);
 	if (step < 0 || step > 0)
-		outage_log_shift(ledger, step);
-	outage_log_update(ledger, picture, now);
-	r = save(ledger);
+		outage_log_shift(outage_log, step);
+	outage_log_update(outage_log, cluster, now);
+	r = save_file(outage_log);
 	if (r == 0) {
-		unlink(BEFORE);
-		return ledger;
+		unlink(LEGACY_LOG_FILE);
+		return outage_log;
 	}
-	cli_error(-r, NULL, "cannot write '%s', so outages are not counted", PATH);
-	json_decref(ledger);
+	cli_error(-r, NULL, "cannot write '%s', so outages are not counted", LOG_FILE);
+	json_decref(outage_log);
 	return NULL;
 }
 
-/* So many seconds after the last look it says little of when an outage began. */
+/* After this many seconds, the last query says little about when an outage began. */
 #define RECENT 600
 
-/* The begin of the month that is so many after the one of `when`. */
-static time_t begin_of(double when, int after)
+/* The start of the month that is `after` months after the month of `when`. */
+static time_t start_of_month(double when, int after)
 {
 	time_t at = (time_t)when;
 	struct tm there;
@@ -195,7 +200,7 @@ static time_t begin_of(double when, int after)
 
 char *month_name(double now, int back, char name[MONTH_MAX])
 {
-	time_t begin = begin_of(now, -back);
+	time_t begin = start_of_month(now, -back);
 	struct tm there;
 
 	if (!localtime_r(&begin, &there) || !strftime(name, MONTH_MAX, "%Y-%m", &there))
@@ -216,7 +221,7 @@ static void add_time(json_t *months, double begin, double end)
 	char name[MONTH_MAX];
 
 	while (begin < end) {
-		double next = (double)begin_of(begin, 1);
+		double next = (double)start_of_month(begin, 1);
 
 		if (next <= begin)
 			return;
@@ -226,7 +231,7 @@ static void add_time(json_t *months, double begin, double end)
 }
 
 /* How many months lie between two names. */
-static int distance(const char *name, const char *other)
+static int months_between(const char *name, const char *other)
 {
 	int year = 0, month = 0, other_year = 0, other_month = 0;
 
@@ -236,10 +241,10 @@ static int distance(const char *name, const char *other)
 }
 
 /*
- * Makes sure that this month is there, and that there are not more than twice those that are shown.
- * As the clock may be wrong, those go that are farthest from this one.
+ * Adds the current month, and keeps at most twice as many months as are shown. Because the clock
+ * may be wrong, it drops the months that are farthest from the current one.
  */
-static void keep_months(json_t *months, double now)
+static void prune_months(json_t *months, double now)
 {
 	char this[MONTH_MAX];
 
@@ -249,7 +254,7 @@ static void keep_months(json_t *months, double now)
 		json_t *seconds;
 
 		json_object_foreach (months, name, seconds) {
-			if (distance(name, this) > distance(farthest, this))
+			if (months_between(name, this) > months_between(farthest, this))
 				farthest = name;
 		}
 		if (farthest == this)
@@ -269,65 +274,66 @@ static json_t *get_object(json_t *parent, const char *name)
 	return object;
 }
 
-static double get(const json_t *entry, const char *name)
+static double get_number(const json_t *entry, const char *name)
 {
 	return json_number_value(json_object_get(entry, name));
 }
 
-static void set(json_t *entry, const char *name, double value)
+static void set_number(json_t *entry, const char *name, double value)
 {
 	json_object_set_new(entry, name, json_real(value));
 }
 
-/* The first node where it serves; "" if there is none. */
-static const char *place_of(
-	const struct cluster_state *picture, const struct cluster_service *service)
+/* The first node where the service is active, or "". */
+static const char *first_active_node(
+	const struct cluster_state *cluster, const struct cluster_service *service)
 {
-	return service->on ? picture->node[__builtin_ctzll(service->on)].name : "";
+	return service->on ? cluster->node[__builtin_ctzll(service->on)].name : "";
 }
 
-/* The part whose start there ended last, and its name in the configuration. */
-static double find_served(
-	const struct cluster_state *picture, const struct cluster_service *service)
+/* When the last start of the service's members completed. */
+static double find_start_end(
+	const struct cluster_state *cluster, const struct cluster_service *service)
 {
-	const char *node = place_of(picture, service);
+	const char *node = first_active_node(cluster, service);
 	double served = (double)service->since;
 
 	cib_each_part (part, service->resource) {
 		const char *id = xml_get(part, "id");
-		long took = history_duration(picture->cib, node, id, "start");
+		long took = history_duration(cluster->cib, node, id, "start");
 
-		if (took > 0 && history_since(picture->cib, node, id) + took / 1000.0 > served)
-			served = (double)history_since(picture->cib, node, id) + took / 1000.0;
+		if (took > 0 && history_since(cluster->cib, node, id) + took / 1000.0 > served)
+			served = (double)history_since(cluster->cib, node, id) + took / 1000.0;
 	}
 	return served;
 }
 
-/* True if all of it came live from another node. */
-static bool came_live(const struct cluster_state *picture, const struct cluster_service *service)
+/* True if all members arrived by live migration. */
+static bool was_live_migrated(
+	const struct cluster_state *cluster, const struct cluster_service *service)
 {
 	cib_each_part (part, service->resource)
 		if (!history_came_live(
-			    picture->cib, place_of(picture, service), xml_get(part, "id")))
+			    cluster->cib, first_active_node(cluster, service), xml_get(part, "id")))
 			return false;
 	return true;
 }
 
 /*
- * When it was stopped after it was last seen: the last time of each part, and of these the first.
- * 0: the cluster does not know.
+ * When the service was stopped after it was last seen: the earliest of its members' last stops. 0
+ * if the history has none.
  */
 static double find_stop(
-	const struct cluster_state *picture, const struct cluster_service *service, double seen)
+	const struct cluster_state *cluster, const struct cluster_service *service, double seen)
 {
 	double first = 0;
 
 	cib_each_part (part, service->resource) {
 		double last = 0;
 
-		for (int i = 0; i < picture->nodes; i++) {
+		for (int i = 0; i < cluster->nodes; i++) {
 			double stopped = (double)history_stopped(
-				picture->cib, picture->node[i].name, xml_get(part, "id"));
+				cluster->cib, cluster->node[i].name, xml_get(part, "id"));
 
 			last = stopped > last ? stopped : last;
 		}
@@ -337,35 +343,35 @@ static double find_stop(
 	return first;
 }
 
-/* When an outage began that was over, or found, at `end`. */
-static double find_begin(const json_t *entry, const struct cluster_state *picture,
+/* When an outage began that ended, or was detected, at `end`. */
+static double find_outage_start(const json_t *entry, const struct cluster_state *cluster,
 	const struct cluster_service *service, double end)
 {
 	const char *before = json_string_value(json_object_get(entry, "node"));
-	int node = before ? cluster_node_number(picture, before) : -1;
-	double seen = get(entry, "seen"), begin = find_stop(picture, service, seen);
-	double fenced = node < 0 ? 0 : (double)picture->node[node].fenced;
+	int node = before ? cluster_node_number(cluster, before) : -1;
+	double seen = get_number(entry, "seen"), begin = find_stop(cluster, service, seen);
+	double fenced = node < 0 ? 0 : (double)cluster->node[node].fenced;
 
 	if (begin > 0)
 		return begin;
 	/*
-	 * Long ago, but its node was lost since then, or all the cluster was off meanwhile: it has
-	 * no older records.
+	 * An old sighting also counts if the node has been lost since, or if the whole cluster was
+	 * down and so has no older history.
 	 */
 	if (end - seen <= RECENT || json_object_get(entry, "lost") ||
-		(double)picture->oldest_operation > seen)
+		(double)cluster->oldest_operation > seen)
 		return seen;
 	return fenced > seen && fenced < end ? fenced : end;
 }
 
-#define DAY         86400
-#define RECENT_MOST 200 /* outages of a day that are kept for a service */
+#define DAY        86400
+#define RECENT_MAX 200 /* outages of a day that are kept for a service */
 
-/* Keeps when it was, and forgets those that ended more than a day before. */
-static void keep_recent(json_t *entry, double begin, double end)
+/* Records an outage, and drops those that ended more than a day earlier. */
+static void record_recent(json_t *entry, double begin, double end)
 {
 	json_t *all = json_object_get(entry, "recent"), *kept = json_array();
-	size_t count = json_array_size(all), i = count < RECENT_MOST ? 0 : 1;
+	size_t count = json_array_size(all), i = count < RECENT_MAX ? 0 : 1;
 
 	for (; i < count; i++) {
 		json_t *one = json_array_get(all, i);
@@ -382,99 +388,104 @@ static void close_outage(json_t *entry, double begin, double end, bool elsewhere
 {
 	double length = end > begin ? end - begin : 0;
 
-	set(entry, "outages", get(entry, "outages") + 1);
-	set(entry, "failovers", get(entry, "failovers") + elsewhere);
-	set(entry, "seconds", get(entry, "seconds") + length);
-	set(entry, "last", length);
+	set_number(entry, "outages", get_number(entry, "outages") + 1);
+	set_number(entry, "failovers", get_number(entry, "failovers") + elsewhere);
+	set_number(entry, "seconds", get_number(entry, "seconds") + length);
+	set_number(entry, "last", length);
 	add_time(get_object(entry, "months"), begin, end);
 	if (length > 0)
-		keep_recent(entry, begin, end);
+		record_recent(entry, begin, end);
 	json_object_del(entry, "down");
 }
 
-/* True if it was started after it was last seen, and not only found again, or moved live. */
-static bool was_started(const json_t *entry, const struct cluster_state *picture,
+/*
+ * True if the service was started after it was last seen. A probe or a live migration is no start.
+ */
+static bool was_started(const json_t *entry, const struct cluster_state *cluster,
 	const struct cluster_service *service)
 {
-	double seen = get(entry, "seen"), since = (double)service->since;
+	double seen = get_number(entry, "seen"), since = (double)service->since;
 
 	/* After the clock was set back, the time of a start stays in the future for a while. */
-	if (seen <= 0 || since <= seen || since == get(entry, "since") ||
-		came_live(picture, service))
+	if (seen <= 0 || since <= seen || since == get_number(entry, "since") ||
+		was_live_migrated(cluster, service))
 		return false;
 	cib_each_part (part, service->resource)
-		if ((double)history_begun(
-			    picture->cib, place_of(picture, service), xml_get(part, "id")) > seen)
+		if ((double)history_begun(cluster->cib, first_active_node(cluster, service),
+			    xml_get(part, "id")) > seen)
 			return true;
 	return false;
 }
 
-static void take_running(json_t *entry, const struct cluster_state *picture,
+static void update_running(json_t *entry, const struct cluster_state *cluster,
 	const struct cluster_service *service, double now)
 {
-	const char *node = place_of(picture, service);
+	const char *node = first_active_node(cluster, service);
 	const char *before = json_string_value(json_object_get(entry, "node"));
-	double down = get(entry, "down"), served = find_served(picture, service);
+	double down = get_number(entry, "down"), served = find_start_end(cluster, service);
 	bool elsewhere = before && strcmp(before, node) != 0;
 
 	served = served > 0 && served < now ? served : now;
-	/* It has run all along: this node was cut off, and could not see that. */
+	/* The service never stopped: this node was partitioned and could not see it. */
 	if (down > served)
 		json_object_del(entry, "down");
 	else if (down > 0)
 		close_outage(entry, down, served, elsewhere);
-	else if (was_started(entry, picture, service))
-		close_outage(entry, find_begin(entry, picture, service, (double)service->since),
-			served, elsewhere);
+	else if (was_started(entry, cluster, service))
+		close_outage(entry,
+			find_outage_start(entry, cluster, service, (double)service->since), served,
+			elsewhere);
 	json_object_set_new(entry, "node", json_string(node));
-	set(entry, "since", (double)service->since);
+	set_number(entry, "since", (double)service->since);
 }
 
-/* What it does not do, nobody misses; an outage ends with that. */
-static void rest(json_t *entry, double now)
+/* A disabled service is not down, so disabling it ends an outage. */
+static void update_disabled(json_t *entry, double now)
 {
-	if (get(entry, "down") > 0)
-		close_outage(entry, get(entry, "down"), now, false);
+	if (get_number(entry, "down") > 0)
+		close_outage(entry, get_number(entry, "down"), now, false);
 	json_object_del(entry, "seen");
 }
 
-static void take_service(json_t *entry, const struct cluster_state *picture,
+static void update_service(json_t *entry, const struct cluster_state *cluster,
 	const struct cluster_service *service, double now)
 {
-	keep_months(get_object(entry, "months"), now);
+	prune_months(get_object(entry, "months"), now);
 	if (!service->wanted || (service->away && !service->on)) {
-		rest(entry, now);
+		update_disabled(entry, now);
 		return;
 	}
-	if (get(entry, "seen") > now)
-		set(entry, "seen", now);
-	/* Whether that was an outage shows when the node is back, or the service elsewhere. */
+	if (get_number(entry, "seen") > now)
+		set_number(entry, "seen", now);
+	/*
+	 * Whether this is an outage is known only once the node returns or the service fails over.
+	 */
 	if (service->lost) {
 		json_object_set_new(entry, "lost", json_true());
 		return;
 	}
 	if (service->on)
-		take_running(entry, picture, service, now);
-	else if (get(entry, "down") <= 0 && get(entry, "seen") > 0)
-		set(entry, "down", find_begin(entry, picture, service, now));
-	set(entry, "seen", now);
+		update_running(entry, cluster, service, now);
+	else if (get_number(entry, "down") <= 0 && get_number(entry, "seen") > 0)
+		set_number(entry, "down", find_outage_start(entry, cluster, service, now));
+	set_number(entry, "seen", now);
 	json_object_del(entry, "lost");
 }
 
-static void take_node(json_t *entry, const struct cluster_node *node)
+static void update_node(json_t *entry, const struct cluster_node *node)
 {
 	bool first = !json_object_get(entry, "last");
 
-	if (!first && (double)node->fenced <= get(entry, "last"))
-		return; /* or the fencer has started anew, and gets its history from a peer */
-	/* At the first look it is not known whether that was counted before. */
+	if (!first && (double)node->fenced <= get_number(entry, "last"))
+		return; /* or the fencer has restarted, and is fetching its history from a peer */
+	/* On the first query it is unknown whether this fencing was already counted. */
 	if (!first)
-		set(entry, "count", get(entry, "count") + 1);
-	set(entry, "last", (double)node->fenced);
+		set_number(entry, "count", get_number(entry, "count") + 1);
+	set_number(entry, "last", (double)node->fenced);
 }
 
-/* What the cluster has no more is forgotten when the month after its last one is over. */
-static void forget(json_t *services, const struct cluster_state *picture, double now)
+/* Drops a deleted service once the month after its last recorded month is over. */
+static void prune_services(json_t *services, const struct cluster_state *cluster, double now)
 {
 	char this[MONTH_MAX], last[MONTH_MAX];
 	const char *name;
@@ -486,29 +497,30 @@ static void forget(json_t *services, const struct cluster_state *picture, double
 	json_object_foreach_safe (services, next, name, entry) {
 		const json_t *months = json_object_get(entry, "months");
 
-		if (cluster_service_number(picture, name) >= 0)
+		if (cluster_service_number(cluster, name) >= 0)
 			continue;
-		rest(entry, now);
+		update_disabled(entry, now);
 		if (!json_object_get(months, this) && !json_object_get(months, last))
 			json_object_del(services, name);
 	}
 }
 
-void outage_log_update(json_t *ledger, const struct cluster_state *picture, long long now)
+void outage_log_update(json_t *outage_log, const struct cluster_state *cluster, long long now)
 {
-	json_t *services = get_object(ledger, "services"), *nodes = get_object(ledger, "nodes");
+	json_t *services = get_object(outage_log, "services"),
+	       *nodes = get_object(outage_log, "nodes");
 
-	if (!json_object_get(ledger, "began"))
-		set(ledger, "began", (double)now);
-	for (int i = 0; i < picture->services; i++)
-		take_service(get_object(services, picture->service[i].name), picture,
-			&picture->service[i], (double)now);
-	for (int i = 0; picture->has_history && i < picture->nodes; i++)
-		take_node(get_object(nodes, picture->node[i].name), &picture->node[i]);
-	forget(services, picture, (double)now);
+	if (!json_object_get(outage_log, "began"))
+		set_number(outage_log, "began", (double)now);
+	for (int i = 0; i < cluster->services; i++)
+		update_service(get_object(services, cluster->service[i].name), cluster,
+			&cluster->service[i], (double)now);
+	for (int i = 0; cluster->has_history && i < cluster->nodes; i++)
+		update_node(get_object(nodes, cluster->node[i].name), &cluster->node[i]);
+	prune_services(services, cluster, (double)now);
 }
 
-void outage_log_migrate(json_t *ledger, long long booted, long long now)
+void outage_log_migrate(json_t *outage_log, long long booted, long long now)
 {
 	char month[MONTH_MAX], then[MONTH_MAX];
 	const char *name;
@@ -516,30 +528,30 @@ void outage_log_migrate(json_t *ledger, long long booted, long long now)
 
 	if (strcmp(month_name((double)now, 0, month), month_name((double)booted, 0, then)) != 0)
 		return;
-	set(ledger, "began", (double)booted);
-	json_object_foreach (json_object_get(ledger, "services"), name, entry) {
-		set(get_object(entry, "months"), month, get(entry, "seconds"));
+	set_number(outage_log, "began", (double)booted);
+	json_object_foreach (json_object_get(outage_log, "services"), name, entry) {
+		set_number(get_object(entry, "months"), month, get_number(entry, "seconds"));
 	}
 }
 
-void outage_log_shift(json_t *ledger, double seconds)
+void outage_log_shift(json_t *outage_log, double seconds)
 {
 	static const char *const times[] = { "seen", "down" };
 	const char *name;
 	json_t *entry;
 
-	json_object_foreach (json_object_get(ledger, "services"), name, entry) {
+	json_object_foreach (json_object_get(outage_log, "services"), name, entry) {
 		for (size_t i = 0; i < ARRAY_SIZE(times); i++)
-			if (get(entry, times[i]) > 0)
-				set(entry, times[i], get(entry, times[i]) + seconds);
+			if (get_number(entry, times[i]) > 0)
+				set_number(entry, times[i], get_number(entry, times[i]) + seconds);
 	}
 }
 
-json_t *outage_log_months(const json_t *ledger, const char *service, long long now)
+json_t *outage_log_months(const json_t *outage_log, const char *service, long long now)
 {
-	const json_t *entry = json_object_get(json_object_get(ledger, "services"), service);
+	const json_t *entry = json_object_get(json_object_get(outage_log, "services"), service);
 	json_t *all = json_deep_copy(json_object_get(entry, "months")), *shown = json_object();
-	double down = get(entry, "down");
+	double down = get_number(entry, "down");
 	char name[MONTH_MAX];
 
 	if (down > 0)
@@ -548,17 +560,17 @@ json_t *outage_log_months(const json_t *ledger, const char *service, long long n
 		const json_t *seconds = json_object_get(all, month_name((double)now, back, name));
 
 		if (seconds)
-			set(shown, name, json_number_value(seconds));
+			set_number(shown, name, json_number_value(seconds));
 	}
 	json_decref(all);
 	return shown;
 }
 
-json_t *outage_log_recent(const json_t *ledger, const char *service, long long now)
+json_t *outage_log_recent(const json_t *outage_log, const char *service, long long now)
 {
-	const json_t *entry = json_object_get(json_object_get(ledger, "services"), service);
+	const json_t *entry = json_object_get(json_object_get(outage_log, "services"), service);
 	json_t *all = json_object_get(entry, "recent"), *shown = json_array(), *one;
-	double down = get(entry, "down");
+	double down = get_number(entry, "down");
 	size_t i;
 
 	json_array_foreach (all, i, one) {
@@ -572,30 +584,32 @@ json_t *outage_log_recent(const json_t *ledger, const char *service, long long n
 	return shown;
 }
 
-double outage_log_last_seen(const json_t *ledger, const char *service)
+double outage_log_last_seen(const json_t *outage_log, const char *service)
 {
-	return get(json_object_get(json_object_get(ledger, "services"), service), "seen");
+	return get_number(
+		json_object_get(json_object_get(outage_log, "services"), service), "seen");
 }
 
-struct outage_totals outage_log_totals(const json_t *ledger, const char *service, long long now)
+struct outage_totals outage_log_totals(const json_t *outage_log, const char *service, long long now)
 {
-	const json_t *entry = json_object_get(json_object_get(ledger, "services"), service);
-	double down = get(entry, "down");
+	const json_t *entry = json_object_get(json_object_get(outage_log, "services"), service);
+	double down = get_number(entry, "down");
 
 	return (struct outage_totals){
-		.outages = (long long)get(entry, "outages") + (down > 0),
-		.failovers = (long long)get(entry, "failovers"),
-		.seconds = get(entry, "seconds") + (down > 0 && now > down ? now - down : 0),
-		.last = json_object_get(entry, "last") ? get(entry, "last") : -1,
+		.outages = (long long)get_number(entry, "outages") + (down > 0),
+		.failovers = (long long)get_number(entry, "failovers"),
+		.seconds = get_number(entry, "seconds") + (down > 0 && now > down ? now - down : 0),
+		.last = json_object_get(entry, "last") ? get_number(entry, "last") : -1,
 	};
 }
 
-long long outage_log_began(const json_t *ledger)
+long long outage_log_began(const json_t *outage_log)
 {
-	return (long long)get(ledger, "began");
+	return (long long)get_number(outage_log, "began");
 }
 
-long long outage_log_fencings(const json_t *ledger, const char *node)
+long long outage_log_fencings(const json_t *outage_log, const char *node)
 {
-	return (long long)get(json_object_get(json_object_get(ledger, "nodes"), node), "count");
+	return (long long)get_number(
+		json_object_get(json_object_get(outage_log, "nodes"), node), "count");
 }

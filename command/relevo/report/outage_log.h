@@ -26,49 +26,46 @@ struct outage_totals {
 	double last;    /* of the last one that has ended; negative: there was none */
 };
 
-/* Takes a look into the ledger, an object that may be empty. `now` is a time of time(2). */
-void outage_log_update(json_t *ledger, const struct cluster_state *picture, long long now);
+/* Updates the log, which may be an empty object, from the cluster's state. `now` is a time(2). */
+void outage_log_update(json_t *outage_log, const struct cluster_state *cluster, long long now);
 
-/*
- * Makes one of a ledger that relevo 0.12 has begun when the node was booted: that counted no
- * months.
- */
-void outage_log_migrate(json_t *ledger, long long booted, long long now);
+/* Converts a log of relevo 0.12, which began at boot and did not count by month. */
+void outage_log_migrate(json_t *outage_log, long long booted, long long now);
 
-/* The clock was set forward by so many seconds since the last look. */
-void outage_log_shift(json_t *ledger, double seconds);
+/* Adjusts the log after the clock was stepped forward by this many seconds. */
+void outage_log_shift(json_t *outage_log, double seconds);
 
 /* What is counted. */
-struct outage_totals outage_log_totals(const json_t *ledger, const char *service, long long now);
+struct outage_totals outage_log_totals(
+	const json_t *outage_log, const char *service, long long now);
 
 /* The seconds of outage in each of the MONTHS in which it was counted; a new object. */
-json_t *outage_log_months(const json_t *ledger, const char *service, long long now);
+json_t *outage_log_months(const json_t *outage_log, const char *service, long long now);
 
 /*
  * When the outages of the last day began and ended, in order; one that lasts ends now. A new array:
  * [[1766000000, 1766000045.5]].
  */
-json_t *outage_log_recent(const json_t *ledger, const char *service, long long now);
+json_t *outage_log_recent(const json_t *outage_log, const char *service, long long now);
 
 /* When the service was last seen to run, or known not to; 0: never. */
-double outage_log_last_seen(const json_t *ledger, const char *service);
+double outage_log_last_seen(const json_t *outage_log, const char *service);
 
 /* When it began to count; 0: it has not. */
-long long outage_log_began(const json_t *ledger);
+long long outage_log_began(const json_t *outage_log);
 
-long long outage_log_fencings(const json_t *ledger, const char *node);
+long long outage_log_fencings(const json_t *outage_log, const char *node);
 
 /*
- * The ledger as the last look left it; NULL: this node keeps none, it is not for this user, or
- * CIB_file is set.
+ * The log as last saved. NULL if this node has none, this user cannot read it, or CIB_file is set.
  */
 json_t *outage_log_load(void);
 
 /*
- * Takes a look into the ledger and keeps it; NULL if that cannot be, as for a user. A file that is
- * no ledger is put aside, with a line on standard error.
+ * Updates and saves the log. NULL if that fails, as it does for an unprivileged user. A damaged
+ * file is renamed, with a message on standard error.
  */
 json_t *outage_log_record(
-	const struct cluster_state *picture, long long now, const struct deadline *deadline);
+	const struct cluster_state *cluster, long long now, const struct deadline *deadline);
 
 #endif

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * problems: finds what an administrator must know, from the widest problem, that of the cluster, to
- * that of a single service; and what helps.
+ * problems: finds the problems that an administrator must know about, each with a remedy. Those of
+ * the cluster come first, and those of single services last.
  */
 #include "report/problems.h"
 
@@ -29,21 +29,21 @@
 #include "remote/watchdog_plan.h"
 #include "report/status_format.h"
 
-#define NAMED 6 /* services of a problem that several have */
+#define NAMES_SHOWN 6 /* services that are named when several share a problem */
 
 struct finder {
-	const struct cluster_query *look;
+	const struct cluster_query *query;
 	problem_taker *take;
 	void *data;
 	int count;
 
-	/* For the problem that is told next. */
+	/* For the next problem that is reported. */
 	const char *advice;
 	char *command;
 };
 
-/* What helps against the problem that is told next: words, and those of a command, up to NULL. */
-static void advise(struct finder *finder, const char *advice, ...)
+/* Sets the remedy for the next problem: advice, and a command's arguments up to NULL. */
+static void set_advice(struct finder *finder, const char *advice, ...)
 {
 	size_t size;
 	FILE *to;
@@ -66,7 +66,7 @@ static void advise(struct finder *finder, const char *advice, ...)
 	fclose(to);
 }
 
-__attribute__((format(printf, 3, 4))) static void tell(
+__attribute__((format(printf, 3, 4))) static void report_problem(
 	struct finder *finder, const char *about, const char *format, ...)
 {
 	char text[PROBLEM_MAX];
@@ -86,121 +86,121 @@ __attribute__((format(printf, 3, 4))) static void tell(
 
 static void find_in_cluster(struct finder *finder)
 {
-	const struct cluster_state *picture = &finder->look->picture;
+	const struct cluster_state *cluster = &finder->query->picture;
 
-	if (!picture->quorate) {
-		advise(finder,
+	if (!cluster->quorate) {
+		set_advice(finder,
 			"The nodes that are not seen here may go on with everything: look at them first. Here nothing is started until enough of them are back. This lists who is there.",
 			"corosync-quorumtool", "-s", NULL);
-		tell(finder, "", "this part of the cluster has no quorum");
+		report_problem(finder, "", "this part of the cluster has no quorum");
 	}
-	if (!picture->fencing) {
-		advise(finder,
+	if (!cluster->fencing) {
+		set_advice(finder,
 			"Switch it on once each node has a fence device that works; relevo doctor looks at them.",
 			"crm_attribute", "--name",
-			*cib_property(picture->cib, "fencing-enabled") ? "fencing-enabled"
+			*cib_property(cluster->cib, "fencing-enabled") ? "fencing-enabled"
 								       : "stonith-enabled",
 			"--update", "true", NULL);
-		tell(finder, "",
+		report_problem(finder, "",
 			"fencing is off: what runs at a site that is lost may be started a second time");
 	}
-	if (watchdog_pending(picture->cib) >= 0) {
-		advise(finder,
+	if (watchdog_pending(cluster->cib) >= 0) {
+		set_advice(finder,
 			"If no relevo join or relevo leave is at work, run the one that was interrupted again.",
 			NULL);
-		tell(finder, "",
+		report_problem(finder, "",
 			"a change of watchdog fencing has not finished: nothing fails over until it has");
 	}
-	if (finder->look->fencer_hangs) {
-		advise(finder, "Its log on this node may say why.", "journalctl", "--unit",
+	if (finder->query->fencer_hangs) {
+		set_advice(finder, "Its log on this node may say why.", "journalctl", "--unit",
 			"pacemaker", "--since", "-15min", NULL);
-		tell(finder, "",
+		report_problem(finder, "",
 			"pacemaker's fencer did not answer in time: if a node is lost now, its services may not start elsewhere");
 	}
-	if (finder->look->corosync_hangs) {
-		advise(finder, "Its log may say why.", "journalctl", "--unit", "corosync",
+	if (finder->query->corosync_hangs) {
+		set_advice(finder, "Its log may say why.", "journalctl", "--unit", "corosync",
 			"--since", "-15min", NULL);
-		tell(finder, "", "corosync did not answer in time on this node");
+		report_problem(finder, "", "corosync did not answer in time on this node");
 	}
 }
 
-/* True if the node has the mirror's only good copy, and another one is to get a copy now. */
-static bool holds_copy(const struct cluster_state *picture, int mirror, int node)
+/* True if the node has the only UpToDate replica, and the resource is also up on another node. */
+static bool has_last_good_replica(const struct cluster_state *cluster, int mirror, int node)
 {
-	const struct cluster_service *service = &picture->service[picture->mirror[mirror].service];
+	const struct cluster_service *service = &cluster->service[cluster->mirror[mirror].service];
 
-	return last_good_replica(picture, mirror) == node &&
+	return last_good_replica(cluster, mirror) == node &&
 	       (service->on | service->copies) & ~(1ULL << node);
 }
 
-/* Before somebody empties or restarts such a node. */
-static void find_only_copies(struct finder *finder, int node)
+/* This is a warning against draining or rebooting the node. */
+static void find_last_good_replicas(struct finder *finder, int node)
 {
-	const struct cluster_state *picture = &finder->look->picture;
+	const struct cluster_state *cluster = &finder->query->picture;
 	char names[PROBLEM_MAX / 2];
 	size_t used = 0;
 	int count = 0;
 
-	for (int i = 0; i < picture->mirrors; i++)
-		if (holds_copy(picture, i, node) && count++ < NAMED)
+	for (int i = 0; i < cluster->mirrors; i++)
+		if (has_last_good_replica(cluster, i, node) && count++ < NAMES_SHOWN)
 			used += (size_t)snprintf(names + used, sizeof(names) - used, "%s%.40s",
-				used ? ", " : "", picture->mirror[i].resource);
+				used ? ", " : "", cluster->mirror[i].resource);
 	if (count)
-		advise(finder, "This shows how far the other copies are.", "ssh",
-			picture->node[node].name, "drbdadm", "status", NULL);
+		set_advice(finder, "This shows how far the other copies are.", "ssh",
+			cluster->node[node].name, "drbdadm", "status", NULL);
 	if (count == 1)
-		tell(finder, picture->node[node].name,
+		report_problem(finder, cluster->node[node].name,
 			"%s's only good copy is here: leave the node on until another one has it",
 			names);
 	else if (count)
-		tell(finder, picture->node[node].name,
+		report_problem(finder, cluster->node[node].name,
 			"the only good copies of %s%s are here: leave the node on until others have them",
-			names, count > NAMED ? " and more" : "");
+			names, count > NAMES_SHOWN ? " and more" : "");
 }
 
-/* Who has no quorum must not fence those who may have it. */
+/* An inquorate partition must not fence. */
 static void advise_lost(struct finder *finder, const char *node)
 {
-	const struct cluster_state *picture = &finder->look->picture;
+	const struct cluster_state *cluster = &finder->query->picture;
 
-	if (picture->quorate && fence_has_watchdog(picture->cib, node))
-		advise(finder,
+	if (cluster->quorate && fence_has_watchdog(cluster->cib, node))
+		set_advice(finder,
 			"Wait. If no fence device can reach the node, the cluster waits for its watchdog, and then starts its services elsewhere. This shows how far the fencing is.",
 			"stonith_admin", "--history", node, NULL);
-	else if (picture->quorate)
-		advise(finder,
+	else if (cluster->quorate)
+		set_advice(finder,
 			"What ran there starts elsewhere once the node is certainly off. This fences it again. If its whole site has no power, no device can answer: then see for yourself that it is off, and only then tell the cluster so, by stonith_admin --confirm and its name.",
 			"stonith_admin", "--reboot", node, NULL);
 	else
-		advise(finder,
+		set_advice(finder,
 			"It may be well, and only the link to it cut: do not fence it from here. This shows the links.",
 			"corosync-cfgtool", "-s", NULL);
 }
 
 static void find_in_nodes(struct finder *finder)
 {
-	const struct cluster_state *picture = &finder->look->picture;
+	const struct cluster_state *cluster = &finder->query->picture;
 
-	for (int i = 0; i < picture->nodes; i++) {
-		const struct cluster_node *node = &picture->node[i];
+	for (int i = 0; i < cluster->nodes; i++) {
+		const struct cluster_node *node = &cluster->node[i];
 
 		if (node->state == NODE_LOST) {
 			advise_lost(finder, node->name);
-			tell(finder, node->name, "is lost, and not fenced yet");
+			report_problem(finder, node->name, "is lost, and not fenced yet");
 		} else if (node->state == NODE_OFF) {
-			advise(finder,
+			set_advice(finder,
 				"See that it has power and boots. If it is up, this lets it join again.",
 				"ssh", node->name, "systemctl", "start", "pacemaker", NULL);
-			tell(finder, node->name, "is not in the cluster");
+			report_problem(finder, node->name, "is not in the cluster");
 		}
-		find_only_copies(finder, i);
+		find_last_good_replicas(finder, i);
 	}
 }
 
 /* ringd's own view of its hosts. */
-static void find_in_ring(struct finder *finder)
+static void find_in_ringd(struct finder *finder)
 {
-	json_t *ring = finder->look->ring ? json_loads(finder->look->ring, 0, NULL) : NULL;
+	json_t *ring = finder->query->ring ? json_loads(finder->query->ring, 0, NULL) : NULL;
 	json_t *host;
 	size_t i;
 
@@ -211,68 +211,69 @@ static void find_in_ring(struct finder *finder)
 		if (!name || !state)
 			continue;
 		if (strcmp(state, "without ringd") == 0) {
-			advise(finder, "This starts it, now and at each boot.", "ssh", name,
+			set_advice(finder, "This starts it, now and at each boot.", "ssh", name,
 				"systemctl", "enable", "--now", "ringd", NULL);
-			tell(finder, name,
+			report_problem(finder, name,
 				"runs without ringd: its guests cannot be fenced or moved live on mirrors");
 		} else if (strcmp(state, "blind") == 0) {
-			advise(finder, "This is what ringd asks libvirt for.", "ssh", name, "virsh",
-				"list", "--all", NULL);
-			tell(finder, name,
+			set_advice(finder, "This is what ringd asks libvirt for.", "ssh", name,
+				"virsh", "list", "--all", NULL);
+			report_problem(finder, name,
 				"has a ringd that does not know its guests: look at its libvirt");
 		}
 	}
 	json_decref(ring);
 }
 
-static const char catches_up[] =
+static const char resync_advice[] =
 	"It ends by itself when the mirror's copies are alike again. This shows how far they are.";
 
-/* An agent knows best what it lacks, and a mirror DRBD. */
+/* Points to DRBD's status for a DRBD resource, and to the agent's monitor for any other. */
 static void advise_degraded(
 	struct finder *finder, const struct cluster_service *service, int node, const char *id)
 {
-	const struct cluster_state *picture = &finder->look->picture;
-	const char *host = picture->node[node].name;
+	const struct cluster_state *cluster = &finder->query->picture;
+	const char *host = cluster->node[node].name;
 
 	if (service->drbd < 0)
-		advise(finder, "This shows what its agent finds.", "ssh", host, "crm_resource",
+		set_advice(finder, "This shows what its agent finds.", "ssh", host, "crm_resource",
 			"--force-check", "-V", "--resource", id, NULL);
-	else if (replica_resync_progress(picture, service->drbd))
-		advise(finder, catches_up, "ssh", host, "drbdadm", "status", NULL);
+	else if (replica_resync_progress(cluster, service->drbd))
+		set_advice(finder, resync_advice, "ssh", host, "drbdadm", "status", NULL);
 	else
-		advise(finder,
+		set_advice(finder,
 			"If the other node or the link is down, mend that first: the mirror follows by itself. This shows what DRBD lacks.",
 			"ssh", host, "drbdadm", "status", NULL);
 }
 
 static void find_degraded(struct finder *finder, const struct cluster_service *service)
 {
-	const struct cluster_state *picture = &finder->look->picture;
+	const struct cluster_state *cluster = &finder->query->picture;
 
-	for (int i = 0; i < picture->nodes; i++)
+	for (int i = 0; i < cluster->nodes; i++)
 		for (const xmlNode *part = cib_next_part(service->resource, NULL);
 			part && service->degraded >> i & 1;
 			part = cib_next_part(service->resource, part)) {
 			const char *reason = history_degraded(
-				picture->cib, picture->node[i].name, xml_get(part, "id"), NULL);
+				cluster->cib, cluster->node[i].name, xml_get(part, "id"), NULL);
 			char text[PROBLEM_MAX / 2];
 
 			if (!reason)
 				continue;
 			advise_degraded(finder, service, i, xml_get(part, "id"));
-			tell(finder, service->name, "is degraded on %s%s%s", picture->node[i].name,
-				*reason ? ": " : "", history_reword(reason, text, sizeof(text)));
+			report_problem(finder, service->name, "is degraded on %s%s%s",
+				cluster->node[i].name, *reason ? ": " : "",
+				history_reword(reason, text, sizeof(text)));
 		}
 }
 
-/* The mirror of the service that is up nowhere, by which it does not run; NULL: there is none. */
+/* A DRBD resource of the service that is up on no node, or NULL. */
 static const struct cluster_service *find_missing_mirror(
-	const struct cluster_state *picture, const struct cluster_service *service)
+	const struct cluster_state *cluster, const struct cluster_service *service)
 {
 	for (int i = 0; i < service->mirrors; i++) {
 		const struct cluster_service *mirror =
-			&picture->service[picture->mirror[service->mirror[i]].service];
+			&cluster->service[cluster->mirror[service->mirror[i]].service];
 
 		if (mirror != service && !mirror->on && !mirror->copies)
 			return mirror;
@@ -280,67 +281,69 @@ static const struct cluster_service *find_missing_mirror(
 	return NULL;
 }
 
-static void tell_missing(struct finder *finder, const struct cluster_service *service)
+static void report_not_running(struct finder *finder, const struct cluster_service *service)
 {
-	const struct cluster_service *mirror = find_missing_mirror(&finder->look->picture, service);
+	const struct cluster_service *mirror =
+		find_missing_mirror(&finder->query->picture, service);
 	char words[160] = "";
 
 	if (mirror)
 		snprintf(words, sizeof(words), ": its mirror '%.100s' is %s", mirror->name,
 			mirror->wanted ? "not up" : "stopped");
-	if (!finder->look->picture.quorate)
-		advise(finder, "It may run on the nodes that are not seen here.", NULL);
+	if (!finder->query->picture.quorate)
+		set_advice(finder, "It may run on the nodes that are not seen here.", NULL);
 	else if (mirror && !mirror->wanted)
-		advise(finder, "This starts the mirror, and then what waits for it.",
+		set_advice(finder, "This starts the mirror, and then what waits for it.",
 			"crm_resource", "--resource", mirror->name, "--meta", "--set-parameter",
 			"target-role", "--parameter-value", "Started", NULL);
 	else
-		advise(finder, "This says what keeps it from running.", "crm_resource", "--why",
+		set_advice(finder, "This says what keeps it from running.", "crm_resource", "--why",
 			"--resource", mirror ? mirror->name : service->name, NULL);
-	tell(finder, service->name, "%s%s",
+	report_problem(finder, service->name, "%s%s",
 		!service->copies ? "does not run"
 		: service->clone ? "is promoted nowhere"
 				 : "runs only in part",
 		words);
 }
 
-/* The cluster, a node or the service itself may have been taken out of its hands. */
-static void tell_unmanaged(struct finder *finder, const struct cluster_service *service)
+/* The cause may be maintenance mode of the cluster or a node, or the service's is-managed. */
+static void report_unmanaged(struct finder *finder, const struct cluster_service *service)
 {
 	static const char back[] = "When the work is done, this gives it back to the cluster.";
-	const struct cluster_state *picture = &finder->look->picture;
+	const struct cluster_state *cluster = &finder->query->picture;
 	int node = 0;
 
-	while (node < picture->nodes && picture->node[node].state != NODE_MAINTENANCE)
+	while (node < cluster->nodes && cluster->node[node].state != NODE_MAINTENANCE)
 		node++;
-	if (cib_is_true(cib_property(picture->cib, "maintenance-mode")))
-		advise(finder, back, "crm_attribute", "--name", "maintenance-mode", "--update",
+	if (cib_is_true(cib_property(cluster->cib, "maintenance-mode")))
+		set_advice(finder, back, "crm_attribute", "--name", "maintenance-mode", "--update",
 			"false", NULL);
-	else if (node < picture->nodes && (service->on | service->copies) >> node & 1)
-		advise(finder, back, "crm_attribute", "--node", picture->node[node].name, "--name",
-			"maintenance", "--update", "false", NULL);
+	else if (node < cluster->nodes && (service->on | service->copies) >> node & 1)
+		set_advice(finder, back, "crm_attribute", "--node", cluster->node[node].name,
+			"--name", "maintenance", "--update", "false", NULL);
 	else
-		advise(finder, back, "crm_resource", "--resource", service->name, "--meta",
+		set_advice(finder, back, "crm_resource", "--resource", service->name, "--meta",
 			"--set-parameter", "is-managed", "--parameter-value", "true", NULL);
-	tell(finder, service->name, "is unmanaged: the cluster does not start, stop or move it");
+	report_problem(
+		finder, service->name, "is unmanaged: the cluster does not start, stop or move it");
 }
 
 static void find_in_services(struct finder *finder)
 {
-	const struct cluster_state *picture = &finder->look->picture;
+	const struct cluster_state *cluster = &finder->query->picture;
 
-	for (int i = 0; i < picture->services; i++) {
-		const struct cluster_service *service = &picture->service[i];
+	for (int i = 0; i < cluster->services; i++) {
+		const struct cluster_service *service = &cluster->service[i];
 
 		if (service->wanted && !service->on && !service->away)
-			tell_missing(finder, service);
+			report_not_running(finder, service);
 		if (!service->managed)
-			tell_unmanaged(finder, service);
+			report_unmanaged(finder, service);
 		find_degraded(finder, service);
 	}
 }
 
-/* What it said, or what its exit code means. */
+/* The exit reason, or the meaning of the exit code. */
 static void explain_failure(const xmlNode *record, char *words, size_t size)
 {
 	const char *reason = xml_get(record, "exit-reason");
@@ -357,10 +360,10 @@ static void explain_failure(const xmlNode *record, char *words, size_t size)
 
 static void find_failures(struct finder *finder)
 {
-	const struct cluster_state *picture = &finder->look->picture;
+	const struct cluster_state *cluster = &finder->query->picture;
 
-	for (int i = 0; i < picture->nodes; i++) {
-		const xmlNode *state = history_node(picture->cib, picture->node[i].name);
+	for (int i = 0; i < cluster->nodes; i++) {
+		const xmlNode *state = history_node(cluster->cib, cluster->node[i].name);
 
 		for (const xmlNode *one = history_next_failure(state, NULL); one;
 			one = history_next_failure(state, one)) {
@@ -368,43 +371,45 @@ static void find_failures(struct finder *finder)
 
 			explain_failure(one, words, sizeof(words));
 			problem_time((time_t)atoll(xml_get(one, "last-rc-change")), when);
-			advise(finder,
+			set_advice(finder,
 				"When the cause is mended, this has the cluster forget the failure and try again.",
 				"crm_resource", "--cleanup", "--resource",
-				xml_get(one->parent, "id"), "--node", picture->node[i].name, NULL);
-			tell(finder, xml_get(one->parent, "id"), "%s failed on %s at %s: %s",
-				xml_get(one, "operation"), picture->node[i].name, when, words);
+				xml_get(one->parent, "id"), "--node", cluster->node[i].name, NULL);
+			report_problem(finder, xml_get(one->parent, "id"),
+				"%s failed on %s at %s: %s", xml_get(one, "operation"),
+				cluster->node[i].name, when, words);
 		}
 	}
 }
 
 /*
- * The services that would end for the same reason as `first`, "g1, g2 and 3 more". A guest stands
- * for its mirror.
+ * Lists the services that would stop for the same reason as `first`: "g1, g2 and 3 more". A DRBD
+ * resource below a service is left out.
  */
-static void name_ended(const struct cluster_query *look, const struct forecast *result,
+static void list_affected(const struct cluster_query *query, const struct forecast *result,
 	const struct key_table *by_reason, int first, char *names, size_t size)
 {
-	const struct cluster_state *picture = &look->picture;
+	const struct cluster_state *cluster = &query->picture;
 	int count = 0;
 	size_t used = 0;
 
-	key_table_each (i, by_reason, result[first].reason, picture->services) {
-		if (result[i].kind != FORECAST_ENDS || status_is_below(picture, i) ||
+	key_table_each (i, by_reason, result[first].reason, cluster->services) {
+		if (result[i].kind != FORECAST_ENDS || status_is_below(cluster, i) ||
 			strcmp(result[i].reason, result[first].reason) != 0)
 			continue;
-		if (count++ < NAMED && used < size)
+		if (count++ < NAMES_SHOWN && used < size)
 			used += (size_t)snprintf(names + used, size - used, "%s%.100s",
-				used ? ", " : "", picture->service[i].name);
+				used ? ", " : "", cluster->service[i].name);
 	}
 	if (!count)
-		snprintf(names, size, "%.100s", picture->service[first].name);
-	if (count > NAMED && used < size)
-		snprintf(names + used, size - used, " and %d more", count - NAMED);
+		snprintf(names, size, "%.100s", cluster->service[first].name);
+	if (count > NAMES_SHOWN && used < size)
+		snprintf(names + used, size - used, " and %d more", count - NAMES_SHOWN);
 }
 
-/* True if an earlier service ends for that reason, too: it has been told with that. */
-static bool is_told(const struct forecast *result, const struct key_table *by_reason, int service)
+/* True if this reason was already reported for an earlier service. */
+static bool is_reported(
+	const struct forecast *result, const struct key_table *by_reason, int service)
 {
 	key_table_each (i, by_reason, result[service].reason, service)
 		if (result[i].kind == FORECAST_ENDS &&
@@ -413,77 +418,78 @@ static bool is_told(const struct forecast *result, const struct key_table *by_re
 	return false;
 }
 
-/* What would let a service survive the site. */
-static void advise_end(struct finder *finder, const char *service, const struct forecast *end)
+/* Sets the remedy that would let a service survive the loss of the site. */
+static void advise_outage(struct finder *finder, const char *service, const struct forecast *end)
 {
-	const struct cluster_state *picture = &finder->look->picture;
-	const char *node = picture->nodes ? picture->node[end->blamed].name : "";
+	const struct cluster_state *cluster = &finder->query->picture;
+	const char *node = cluster->nodes ? cluster->node[end->blamed].name : "";
 	bool missing = false;
 
-	for (int i = 0; i < picture->nodes; i++)
-		missing = missing || picture->node[i].state == NODE_OFF ||
-			  picture->node[i].state == NODE_LOST;
+	for (int i = 0; i < cluster->nodes; i++)
+		missing = missing || cluster->node[i].state == NODE_OFF ||
+			  cluster->node[i].state == NODE_LOST;
 	if (end->cause == CAUSE_QUORUM)
-		advise(finder,
+		set_advice(finder,
 			"A node that is missing has to come back, or the ring needs a third vote at another place. This lists who is there.",
 			"corosync-quorumtool", "-s", NULL);
 	else if (end->cause == CAUSE_MAINTENANCE)
-		advise(finder, "This ends the maintenance.", "crm_attribute", "--name",
+		set_advice(finder, "This ends the maintenance.", "crm_attribute", "--name",
 			"maintenance-mode", "--update", "false", NULL);
 	else if (end->cause == CAUSE_FENCING)
-		advise(finder, "This says what the fence devices lack.", "relevo", "doctor", NULL);
+		set_advice(
+			finder, "This says what the fence devices lack.", "relevo", "doctor", NULL);
 	else if (end->cause == CAUSE_MIRROR)
-		advise(finder, catches_up, "ssh", node, "drbdadm", "status", NULL);
+		set_advice(finder, resync_advice, "ssh", node, "drbdadm", "status", NULL);
 	else if (end->cause == CAUSE_STANDBY || end->cause == CAUSE_NODE_MAINTENANCE)
-		advise(finder, "When the work there is done, this lets the node serve again.",
+		set_advice(finder, "When the work there is done, this lets the node serve again.",
 			"crm_attribute", "--node", node, "--name",
 			end->cause == CAUSE_STANDBY ? "standby" : "maintenance", "--update",
 			end->cause == CAUSE_STANDBY ? "off" : "false", NULL);
 	else if (missing)
-		advise(finder, "It ends when the node that is missing is back.", NULL);
+		set_advice(finder, "It ends when the node that is missing is back.", NULL);
 	else
-		advise(finder, "This shows the constraints that decide where it may run.",
+		set_advice(finder, "This shows the constraints that decide where it may run.",
 			"crm_resource", "--constraints", "--resource", service, NULL);
 }
 
 static void find_in_forecasts(struct finder *finder)
 {
-	const struct cluster_query *look = finder->look;
+	const struct cluster_query *query = finder->query;
 
-	for (int site = 0; site < look->sites; site++) {
-		const struct forecast *result = look->site[site].result;
-		struct key_table *by_reason = key_table_new(look->picture.services);
+	for (int site = 0; site < query->sites; site++) {
+		const struct forecast *result = query->site[site].result;
+		struct key_table *by_reason = key_table_new(query->picture.services);
 		char names[PROBLEM_MAX / 2];
 
-		for (int i = 0; i < look->picture.services; i++)
+		for (int i = 0; i < query->picture.services; i++)
 			if (result[i].kind == FORECAST_ENDS)
 				key_table_add(by_reason, result[i].reason, i);
-		if (look->site[site].unanswered)
-			tell(finder, look->site[site].site,
+		if (query->site[site].unanswered)
+			report_problem(finder, query->site[site].site,
 				"what happens if it fails is not known: pacemaker's scheduler did not answer");
-		for (int i = 0; i < look->picture.services; i++) {
-			if (result[i].kind != FORECAST_ENDS || is_told(result, by_reason, i))
+		for (int i = 0; i < query->picture.services; i++) {
+			if (result[i].kind != FORECAST_ENDS || is_reported(result, by_reason, i))
 				continue;
-			name_ended(look, result, by_reason, i, names, sizeof(names));
-			advise_end(finder, look->picture.service[i].name, &result[i]);
-			tell(finder, look->site[site].site,
+			list_affected(query, result, by_reason, i, names, sizeof(names));
+			advise_outage(finder, query->picture.service[i].name, &result[i]);
+			report_problem(finder, query->site[site].site,
 				"if it failed now, %s would not run: %s", names, result[i].reason);
 		}
 		key_table_free(by_reason);
 	}
 }
 
-int problems_find(const struct cluster_query *look, problem_taker *take, void *data)
+int problems_find(const struct cluster_query *query, problem_taker *take, void *data)
 {
-	struct finder finder = { .look = look, .take = take, .data = data };
+	struct finder finder = { .query = query, .take = take, .data = data };
 
 	find_in_cluster(&finder);
 	find_in_nodes(&finder);
-	find_in_ring(&finder);
+	find_in_ringd(&finder);
 	find_in_services(&finder);
 	find_failures(&finder);
-	/* Who has no quorum cannot say what the others would do. */
-	if (look->picture.quorate)
+	/* An inquorate partition cannot predict what the other nodes would do. */
+	if (query->picture.quorate)
 		find_in_forecasts(&finder);
 	free(finder.command);
 	return finder.count;

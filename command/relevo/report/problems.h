@@ -7,16 +7,16 @@
 
 #define PROBLEM_MAX 1024
 
-/* All texts are as they came. */
+/* The strings are not escaped. */
 struct problem {
 	const char *about;   /* the name of a service or node, or "" for the cluster */
 	const char *text;    /* follows it */
 	const char *advice;  /* what helps, a sentence or two */
-	const char *command; /* that mends it or says more, for a shell on this node; "": none */
+	const char *command; /* a shell command that fixes or explains it, or "" */
 };
 typedef void problem_taker(void *data, const struct problem *problem);
 
-/* Tells each problem to `take`; their number. */
-int problems_find(const struct cluster_query *look, problem_taker *take, void *data);
+/* Calls `take` for each problem. Returns their number. */
+int problems_find(const struct cluster_query *query, problem_taker *take, void *data);
 
 #endif

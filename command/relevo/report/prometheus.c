@@ -19,9 +19,9 @@
 #include "report/problems.h"
 
 struct view {
-	const struct cluster_query *look;
-	const struct cluster_state *picture;
-	const json_t *ledger;
+	const struct cluster_query *query;
+	const struct cluster_state *cluster;
+	const json_t *outage_log;
 	long long now;
 	const char *metric; /* whose samples are printed */
 	FILE *to;
@@ -62,12 +62,12 @@ static void show_up(const struct view *view)
 
 static void show_quorate(const struct view *view)
 {
-	sample(view, LABELS(), view->picture->quorate);
+	sample(view, LABELS(), view->cluster->quorate);
 }
 
 static void show_fencing(const struct view *view)
 {
-	sample(view, LABELS(), view->picture->fencing);
+	sample(view, LABELS(), view->cluster->fencing);
 }
 
 static void ignore_problem(void *data, const struct problem *problem)
@@ -78,13 +78,13 @@ static void ignore_problem(void *data, const struct problem *problem)
 
 static void show_problems(const struct view *view)
 {
-	sample(view, LABELS(), problems_find(view->look, ignore_problem, NULL));
+	sample(view, LABELS(), problems_find(view->query, ignore_problem, NULL));
 }
 
 static void show_node_states(const struct view *view)
 {
-	for (int i = 0; i < view->picture->nodes; i++) {
-		const struct cluster_node *node = &view->picture->node[i];
+	for (int i = 0; i < view->cluster->nodes; i++) {
+		const struct cluster_node *node = &view->cluster->node[i];
 
 		for (enum node_state state = NODE_ONLINE; state <= NODE_LOST; state++)
 			sample(view,
@@ -96,22 +96,22 @@ static void show_node_states(const struct view *view)
 
 static void show_fenced(const struct view *view)
 {
-	for (int i = 0; i < view->picture->nodes; i++)
-		if (view->picture->node[i].fenced)
-			sample(view, LABELS("node", view->picture->node[i].name),
-				(double)view->picture->node[i].fenced);
+	for (int i = 0; i < view->cluster->nodes; i++)
+		if (view->cluster->node[i].fenced)
+			sample(view, LABELS("node", view->cluster->node[i].name),
+				(double)view->cluster->node[i].fenced);
 }
 
 static void show_fencings(const struct view *view)
 {
-	for (int i = 0; view->ledger && i < view->picture->nodes; i++)
-		sample(view, LABELS("node", view->picture->node[i].name),
-			(double)outage_log_fencings(view->ledger, view->picture->node[i].name));
+	for (int i = 0; view->outage_log && i < view->cluster->nodes; i++)
+		sample(view, LABELS("node", view->cluster->node[i].name),
+			(double)outage_log_fencings(view->outage_log, view->cluster->node[i].name));
 }
 
 #define EACH_SERVICE(view, service)                                                                \
-	for (const struct cluster_service *service = (view)->picture->service;                     \
-		service < (view)->picture->service + (view)->picture->services; service++)
+	for (const struct cluster_service *service = (view)->cluster->service;                     \
+		service < (view)->cluster->service + (view)->cluster->services; service++)
 
 static void show_service_up(const struct view *view)
 {
@@ -135,11 +135,11 @@ static void show_degraded(const struct view *view)
 static void show_places(const struct view *view)
 {
 	EACH_SERVICE(view, service)
-	for (int i = 0; i < view->picture->nodes; i++)
+	for (int i = 0; i < view->cluster->nodes; i++)
 		if ((service->on | service->copies) >> i & 1)
 			sample(view,
 				LABELS("service", service->name, "node",
-					view->picture->node[i].name),
+					view->cluster->node[i].name),
 				service->on >> i & 1);
 }
 
@@ -154,14 +154,14 @@ static void show_since(const struct view *view)
 static void sample_survival(const struct view *view, const struct forecast_site *site,
 	enum failure failure, const char *name)
 {
-	for (int i = 0; i < view->picture->services; i++) {
+	for (int i = 0; i < view->cluster->services; i++) {
 		enum forecast_kind kind = site->result[i].kind;
 		bool waits = kind == FORECAST_MOVES && forecast_needs_person(site, failure);
 
 		/* Whether another cluster takes it with its ticket is not known here. */
 		if (kind != FORECAST_NONE && kind != FORECAST_LEAVES)
 			sample(view,
-				LABELS("service", view->picture->service[i].name,
+				LABELS("service", view->cluster->service[i].name,
 					failure == FAILURE_SITE ? "site" : "node", name),
 				kind != FORECAST_ENDS && !waits);
 	}
@@ -170,12 +170,12 @@ static void sample_survival(const struct view *view, const struct forecast_site 
 static void sample_downtime(const struct view *view, const struct forecast_site *site,
 	enum failure failure, const char *name)
 {
-	for (int i = 0; i < view->picture->services && view->look->corosync_conf; i++) {
+	for (int i = 0; i < view->cluster->services && view->query->corosync_conf; i++) {
 		long ms = forecast_downtime(site, i, failure);
 
 		if (ms >= 0)
 			sample(view,
-				LABELS("service", view->picture->service[i].name,
+				LABELS("service", view->cluster->service[i].name,
 					failure == FAILURE_SITE ? "site" : "node", name),
 				(double)ms / 1000);
 	}
@@ -186,18 +186,18 @@ typedef void forecast_sampler(const struct view *view, const struct forecast_sit
 
 static void sample_sites(const struct view *view, forecast_sampler *sampler)
 {
-	for (int i = 0; i < view->look->sites; i++)
-		sampler(view, &view->look->site[i], FAILURE_SITE, view->look->site[i].site);
+	for (int i = 0; i < view->query->sites; i++)
+		sampler(view, &view->query->site[i], FAILURE_SITE, view->query->site[i].site);
 }
 
 static void sample_hosts(const struct view *view, forecast_sampler *sampler)
 {
-	for (int i = 0; i < view->picture->nodes; i++) {
+	for (int i = 0; i < view->cluster->nodes; i++) {
 		const struct forecast_site *host =
-			cluster_query_forecast(view->look, i, FAILURE_HOST);
+			cluster_query_forecast(view->query, i, FAILURE_HOST);
 
 		if (host)
-			sampler(view, host, FAILURE_HOST, view->picture->node[i].name);
+			sampler(view, host, FAILURE_HOST, view->cluster->node[i].name);
 	}
 }
 
@@ -223,86 +223,88 @@ static void show_host_downtime(const struct view *view)
 
 static void show_needs_person(const struct view *view)
 {
-	for (int i = 0; i < view->look->sites; i++)
-		sample(view, LABELS("site", view->look->site[i].site),
-			forecast_needs_person(&view->look->site[i], FAILURE_SITE));
+	for (int i = 0; i < view->query->sites; i++)
+		sample(view, LABELS("site", view->query->site[i].site),
+			forecast_needs_person(&view->query->site[i], FAILURE_SITE));
 }
 
 static void show_takeovers(const struct view *view)
 {
-	for (int site = 0; site < view->look->sites; site++)
-		for (int i = 0; i < view->picture->services; i++) {
-			const struct forecast_site *one = &view->look->site[site];
+	for (int site = 0; site < view->query->sites; site++)
+		for (int i = 0; i < view->cluster->services; i++) {
+			const struct forecast_site *one = &view->query->site[site];
 
 			if (one->result[i].ms >= 0)
 				sample(view,
-					LABELS("service", view->picture->service[i].name, "site",
+					LABELS("service", view->cluster->service[i].name, "site",
 						one->site),
 					(double)one->result[i].ms / 1000);
 		}
 }
 
-static void show_copies(const struct view *view)
+static void show_replicas(const struct view *view)
 {
-	for (int mirror = 0; mirror < view->picture->mirrors; mirror++) {
-		const struct cluster_drbd *one = &view->picture->mirror[mirror];
-		const struct cluster_service *service = &view->picture->service[one->service];
+	for (int mirror = 0; mirror < view->cluster->mirrors; mirror++) {
+		const struct cluster_drbd *one = &view->cluster->mirror[mirror];
+		const struct cluster_service *service = &view->cluster->service[one->service];
 
-		for (int i = 0; i < view->picture->nodes; i++) {
+		for (int i = 0; i < view->cluster->nodes; i++) {
 			if (!((service->on | service->copies) >> i & 1))
 				continue;
 			sample(view,
 				LABELS("mirror", one->resource, "node",
-					view->picture->node[i].name),
-				!replica_state(view->picture, mirror, i).has_problem);
+					view->cluster->node[i].name),
+				!replica_state(view->cluster, mirror, i).has_problem);
 		}
 	}
 }
 
 static void show_resyncs(const struct view *view)
 {
-	for (int i = 0; i < view->picture->mirrors; i++) {
-		const char *resync = replica_resync_progress(view->picture, i);
+	for (int i = 0; i < view->cluster->mirrors; i++) {
+		const char *resync = replica_resync_progress(view->cluster, i);
 
 		if (resync)
-			sample(view, LABELS("mirror", view->picture->mirror[i].resource),
+			sample(view, LABELS("mirror", view->cluster->mirror[i].resource),
 				atof(resync) / 100);
 	}
 }
 
-static struct outage_totals counted(const struct view *view, const struct cluster_service *service)
+static struct outage_totals get_outage_totals(
+	const struct view *view, const struct cluster_service *service)
 {
-	return outage_log_totals(view->ledger, service->name, view->now);
+	return outage_log_totals(view->outage_log, service->name, view->now);
 }
 
 static void show_outages(const struct view *view)
 {
 	EACH_SERVICE(view, service)
-	if (view->ledger)
+	if (view->outage_log)
 		sample(view, LABELS("service", service->name),
-			(double)counted(view, service).outages);
+			(double)get_outage_totals(view, service).outages);
 }
 
 static void show_failovers(const struct view *view)
 {
 	EACH_SERVICE(view, service)
-	if (view->ledger)
+	if (view->outage_log)
 		sample(view, LABELS("service", service->name),
-			(double)counted(view, service).failovers);
+			(double)get_outage_totals(view, service).failovers);
 }
 
 static void show_outage_seconds(const struct view *view)
 {
 	EACH_SERVICE(view, service)
-	if (view->ledger)
-		sample(view, LABELS("service", service->name), counted(view, service).seconds);
+	if (view->outage_log)
+		sample(view, LABELS("service", service->name),
+			get_outage_totals(view, service).seconds);
 }
 
 static void show_months(const struct view *view)
 {
 	EACH_SERVICE(view, service)
 	{
-		json_t *months = outage_log_months(view->ledger, service->name, view->now);
+		json_t *months = outage_log_months(view->outage_log, service->name, view->now);
 		const char *month;
 		json_t *seconds;
 
@@ -317,8 +319,9 @@ static void show_months(const struct view *view)
 static void show_last_outage(const struct view *view)
 {
 	EACH_SERVICE(view, service)
-	if (view->ledger && counted(view, service).last >= 0)
-		sample(view, LABELS("service", service->name), counted(view, service).last);
+	if (view->outage_log && get_outage_totals(view, service).last >= 0)
+		sample(view, LABELS("service", service->name),
+			get_outage_totals(view, service).last);
 }
 
 static const struct {
@@ -375,7 +378,7 @@ static const struct {
 	{ "relevo_service_last_outage_seconds", "gauge",
 		"How long the last outage was that has ended.", show_last_outage },
 	{ "relevo_mirror_copy_good", "gauge",
-		"Whether the node's copy of the mirror could take over.", show_copies },
+		"Whether the node's copy of the mirror could take over.", show_replicas },
 	{ "relevo_mirror_resync_ratio", "gauge", "How much of the mirror is synchronised.",
 		show_resyncs },
 };
@@ -388,12 +391,12 @@ static void print_head(size_t metric, FILE *to)
 
 /* A metric without a sample is left out. */
 void prometheus_print(
-	const struct cluster_query *look, const json_t *ledger, long long now, FILE *to)
+	const struct cluster_query *query, const json_t *outage_log, long long now, FILE *to)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(families); i++) {
 		auto_free char *text = NULL;
 		size_t size = 0;
-		struct view view = { look, &look->picture, ledger, now, families[i].name,
+		struct view view = { query, &query->picture, outage_log, now, families[i].name,
 			open_memstream(&text, &size) };
 
 		if (!view.to)

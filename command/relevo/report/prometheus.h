@@ -11,11 +11,11 @@
 
 #include "cluster/cluster_query.h"
 
-/* Prints the metrics of a look; `ledger` may be NULL: then nothing is counted. */
+/* Prints the metrics of a query. If `outage_log` is NULL, the outage counters are left out. */
 void prometheus_print(
-	const struct cluster_query *look, const json_t *ledger, long long now, FILE *to);
+	const struct cluster_query *query, const json_t *outage_log, long long now, FILE *to);
 
-/* The same without a look: the cluster does not answer. */
+/* Prints the metrics for a cluster that does not answer. */
 void prometheus_print_down(FILE *to);
 
 #endif

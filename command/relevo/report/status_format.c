@@ -16,19 +16,19 @@
 #include "cluster/votes.h"
 #include "ring/ring_ask.h"
 
-void status_nodes(const struct cluster_state *picture, node_set set, char *text, size_t size)
+void status_nodes(const struct cluster_state *cluster, node_set set, char *text, size_t size)
 {
 	size_t used = 0;
 
 	*text = '\0';
-	for (int i = 0; i < picture->nodes && used < size; i++)
+	for (int i = 0; i < cluster->nodes && used < size; i++)
 		if (set >> i & 1)
 			used += (size_t)snprintf(text + used, size - used, "%s%s", used ? ", " : "",
-				picture->node[i].name);
+				cluster->node[i].name);
 }
 
 bool status_mirror(
-	const struct cluster_state *picture, const struct cluster_service *service, char *cell)
+	const struct cluster_state *cluster, const struct cluster_service *service, char *cell)
 {
 	bool alone = false;
 	int copies = 0;
@@ -37,27 +37,27 @@ bool status_mirror(
 	for (int i = 0; i < service->mirrors; i++) {
 		int mirror = service->mirror[i];
 		const struct cluster_service *own =
-			&picture->service[picture->mirror[mirror].service];
-		const char *resync = replica_resync_progress(picture, mirror);
-		int only = last_good_replica_undisputed(picture, mirror);
+			&cluster->service[cluster->mirror[mirror].service];
+		const char *resync = replica_resync_progress(cluster, mirror);
+		int only = last_good_replica_undisputed(cluster, mirror);
 
 		if (resync) {
 			snprintf(cell, CELL, "%.*s", (int)strcspn(resync, " "), resync);
 			return false;
 		}
-		for (int node = 0; node < picture->nodes; node++) {
+		for (int node = 0; node < cluster->nodes; node++) {
 			bool blocks;
 
 			if (!((own->on | own->copies) >> node & 1) ||
-				picture->node[node].state == NODE_LOST)
+				cluster->node[node].state == NODE_LOST)
 				continue;
 			copies++;
-			blocks = replica_state(picture, mirror, node).blocks_failover;
-			alone |= blocks &&
-				 node == only; /* it misses the others, and is good itself */
+			blocks = replica_state(cluster, mirror, node).blocks_failover;
+			alone |=
+				blocks && node == only; /* it has lost its peers, but is UpToDate */
 			if (blocks && node != only) {
 				snprintf(
-					cell, CELL, "NOT good on %.128s", picture->node[node].name);
+					cell, CELL, "NOT good on %.128s", cluster->node[node].name);
 				return false;
 			}
 		}
@@ -73,21 +73,21 @@ bool status_mirror(
 }
 
 void status_place(
-	const struct cluster_state *picture, const struct cluster_service *service, char *cell)
+	const struct cluster_state *cluster, const struct cluster_service *service, char *cell)
 {
-	status_nodes(picture, service->on, cell, CELL);
+	status_nodes(cluster, service->on, cell, CELL);
 	if (service->lost)
 		strncat(cell, " (lost)", CELL - strlen(cell) - 1);
-	for (int i = 0; i < picture->nodes; i++) {
-		long left = service_open_connections(picture, service, i);
+	for (int i = 0; i < cluster->nodes; i++) {
+		long left = service_open_connections(cluster, service, i);
 		size_t used = strlen(cell);
 
-		if (!service->lost && service->on >> i & 1 && picture->node[i].state == NODE_LOST)
+		if (!service->lost && service->on >> i & 1 && cluster->node[i].state == NODE_LOST)
 			snprintf(cell + used, CELL - used, " (%.64s is lost)",
-				picture->node[i].name);
+				cluster->node[i].name);
 		else if (left > 0)
 			snprintf(cell + used, CELL - used, " (%ld connection%s still on %.64s)",
-				left, left == 1 ? "" : "s", picture->node[i].name);
+				left, left == 1 ? "" : "s", cluster->node[i].name);
 	}
 	if (!service->on)
 		snprintf(cell, CELL, "%s",
@@ -97,23 +97,23 @@ void status_place(
 					  : "NOWHERE");
 }
 
-bool status_is_below(const struct cluster_state *picture, int service)
+bool status_is_below(const struct cluster_state *cluster, int service)
 {
-	return picture->service[service].is_below;
+	return cluster->service[service].is_below;
 }
 
-const char *status_seconds_note(const struct cluster_query *look)
+const char *status_seconds_note(const struct cluster_query *query)
 {
-	return look->corosync_conf
+	return query->corosync_conf
 		       ? "Seconds are estimates of detection, fencing, and how long each start took last"
 		       : "Seconds are estimates of fencing and of how long each start took last, without detection";
 }
 
 /*
- * Prints what can be seen without pacemaker: corosync's ring, and the guests by ringd's list, or
- * NULL.
+ * Prints what is known without Pacemaker: Corosync's membership, and the VMs in ringd's list, which
+ * may be NULL.
  */
-static void status_text_rest(const struct votes *votes, const char *guests, FILE *to)
+static void print_without_pacemaker(const struct votes *votes, const char *guests, FILE *to)
 {
 	for (int i = 0; i < votes->count; i++) {
 		plain_pad(to, votes->node[i].name, 16);
@@ -135,13 +135,13 @@ static void status_text_rest(const struct votes *votes, const char *guests, FILE
 	}
 }
 
-void status_rest(struct cluster_query *look, const struct deadline *deadline, FILE *to)
+void status_rest(struct cluster_query *query, const struct deadline *deadline, FILE *to)
 {
 	char why[REASON_MAX];
 	auto_free char *guests = NULL;
 
-	if (look->ring)
+	if (query->ring)
 		guests = ring_ask("list", "", deadline, why, sizeof(why));
-	cluster_query_name_members(look, deadline);
-	status_text_rest(&look->votes, guests, to);
+	cluster_query_name_members(query, deadline);
+	print_without_pacemaker(&query->votes, guests, to);
 }

@@ -14,26 +14,26 @@
 #define CELL 256
 
 /* "a, b" */
-void status_nodes(const struct cluster_state *picture, node_set set, char *text, size_t size);
+void status_nodes(const struct cluster_state *cluster, node_set set, char *text, size_t size);
 
 /* Where a service runs, or why it does not. */
 void status_place(
-	const struct cluster_state *picture, const struct cluster_service *service, char *cell);
+	const struct cluster_state *cluster, const struct cluster_service *service, char *cell);
 
 /*
  * Describes the DRBD resources below a service in a word or two; "" if it has none. Returns false
  * if they lack redundancy.
  */
 bool status_mirror(
-	const struct cluster_state *picture, const struct cluster_service *service, char *cell);
+	const struct cluster_state *cluster, const struct cluster_service *service, char *cell);
 
-/* True for a mirror that a service on top of it shows already. */
-bool status_is_below(const struct cluster_state *picture, int service);
+/* True for a DRBD resource that is shown as part of the service that uses it. */
+bool status_is_below(const struct cluster_state *cluster, int service);
 
 /* What the seconds of a forecast include, a sentence without its full stop. */
-const char *status_seconds_note(const struct cluster_query *look);
+const char *status_seconds_note(const struct cluster_query *query);
 
-/* What can be seen without pacemaker: corosync's ring, and the guests by ringd's list. */
-void status_rest(struct cluster_query *look, const struct deadline *deadline, FILE *to);
+/* Prints what is known without Pacemaker: Corosync's membership, and the VMs in ringd's list. */
+void status_rest(struct cluster_query *query, const struct deadline *deadline, FILE *to);
 
 #endif

@@ -16,13 +16,13 @@
 #include "report/outage_log.h"
 #include "report/problems.h"
 
-static json_t *names_json(const struct cluster_state *picture, node_set set)
+static json_t *names_json(const struct cluster_state *cluster, node_set set)
 {
 	json_t *names = json_array();
 
-	for (int i = 0; i < picture->nodes; i++)
+	for (int i = 0; i < cluster->nodes; i++)
 		if (set >> i & 1)
-			json_array_append_new(names, json_string(picture->node[i].name));
+			json_array_append_new(names, json_string(cluster->node[i].name));
 	return names;
 }
 
@@ -32,12 +32,12 @@ static json_t *number(long long value, bool known)
 	return known ? json_integer(value) : json_null();
 }
 
-static json_t *nodes_json(const struct cluster_state *picture)
+static json_t *nodes_json(const struct cluster_state *cluster)
 {
 	json_t *nodes = json_array();
 
-	for (int i = 0; i < picture->nodes; i++) {
-		const struct cluster_node *node = &picture->node[i];
+	for (int i = 0; i < cluster->nodes; i++) {
+		const struct cluster_node *node = &cluster->node[i];
 
 		json_array_append_new(nodes,
 			json_pack("{s:s, s:s, s:s, s:b, s:o}", "name", node->name, "site",
@@ -48,37 +48,37 @@ static json_t *nodes_json(const struct cluster_state *picture)
 }
 
 static json_t *mirrors_json(
-	const struct cluster_state *picture, const struct cluster_service *service)
+	const struct cluster_state *cluster, const struct cluster_service *service)
 {
 	json_t *mirrors = json_array();
 
 	for (int i = 0; i < service->mirrors; i++) {
 		int mirror = service->mirror[i];
 		const struct cluster_service *own =
-			&picture->service[picture->mirror[mirror].service];
-		const char *resync = replica_resync_progress(picture, mirror);
+			&cluster->service[cluster->mirror[mirror].service];
+		const char *resync = replica_resync_progress(cluster, mirror);
 		json_t *good = json_array(), *bad = json_object();
 
-		for (int node = 0; node < picture->nodes; node++) {
+		for (int node = 0; node < cluster->nodes; node++) {
 			struct replica_state replica;
 
 			if (!((own->on | own->copies) >> node & 1))
 				continue;
-			replica = replica_state(picture, mirror, node);
+			replica = replica_state(cluster, mirror, node);
 			if (replica.has_problem)
-				json_object_set_new(bad, picture->node[node].name,
+				json_object_set_new(bad, cluster->node[node].name,
 					json_string(replica.problem));
 			else
-				json_array_append_new(good, json_string(picture->node[node].name));
+				json_array_append_new(good, json_string(cluster->node[node].name));
 		}
 		json_array_append_new(mirrors,
-			json_pack("{s:s, s:o, s:o, s:s?}", "name", picture->mirror[mirror].resource,
+			json_pack("{s:s, s:o, s:o, s:s?}", "name", cluster->mirror[mirror].resource,
 				"good", good, "problems", bad, "resync", resync));
 	}
 	return mirrors;
 }
 
-static json_t *forecast_json(const struct cluster_query *look, const struct forecast_site *site,
+static json_t *forecast_json(const struct cluster_query *query, const struct forecast_site *site,
 	int service, enum failure failure)
 {
 	static const char *const words[] = {
@@ -92,78 +92,80 @@ static json_t *forecast_json(const struct cluster_query *look, const struct fore
 	long downtime = forecast_downtime(site, service, failure);
 
 	return json_pack("{s:s, s:o, s:o, s:s?, s:b, s:o}", "result", words[one->kind], "nodes",
-		names_json(&look->picture, one->on), "milliseconds", number(one->ms, one->ms >= 0),
+		names_json(&query->picture, one->on), "milliseconds", number(one->ms, one->ms >= 0),
 		"reason", *one->reason ? one->reason : NULL, "needs_person",
 		one->kind == FORECAST_MOVES && forecast_needs_person(site, failure),
-		"downtime_milliseconds", number(downtime, downtime >= 0 && look->corosync_conf));
+		"downtime_milliseconds", number(downtime, downtime >= 0 && query->corosync_conf));
 }
 
-static json_t *site_forecasts_json(const struct cluster_query *look, int service)
+static json_t *site_forecasts_json(const struct cluster_query *query, int service)
 {
 	json_t *sites = json_object();
 
-	for (int i = 0; i < look->sites; i++)
-		json_object_set_new(sites, look->site[i].site,
-			forecast_json(look, &look->site[i], service, FAILURE_SITE));
+	for (int i = 0; i < query->sites; i++)
+		json_object_set_new(sites, query->site[i].site,
+			forecast_json(query, &query->site[i], service, FAILURE_SITE));
 	return sites;
 }
 
-static json_t *host_forecasts_json(const struct cluster_query *look, int service)
+static json_t *host_forecasts_json(const struct cluster_query *query, int service)
 {
 	json_t *hosts = json_object();
 
-	for (int i = 0; i < look->picture.nodes; i++) {
-		const struct forecast_site *host = cluster_query_forecast(look, i, FAILURE_HOST);
+	for (int i = 0; i < query->picture.nodes; i++) {
+		const struct forecast_site *host = cluster_query_forecast(query, i, FAILURE_HOST);
 
 		if (host)
-			json_object_set_new(hosts, look->picture.node[i].name,
-				forecast_json(look, host, service, FAILURE_HOST));
+			json_object_set_new(hosts, query->picture.node[i].name,
+				forecast_json(query, host, service, FAILURE_HOST));
 	}
 	return hosts;
 }
 
 /* The nodes on which connections of the address are still open after a planned move. */
-static json_t *left_json(const struct cluster_state *picture, const struct cluster_service *service)
+static json_t *open_connections_json(
+	const struct cluster_state *cluster, const struct cluster_service *service)
 {
 	json_t *nodes = json_object();
 
-	for (int i = 0; i < picture->nodes; i++) {
-		long left = service_open_connections(picture, service, i);
+	for (int i = 0; i < cluster->nodes; i++) {
+		long left = service_open_connections(cluster, service, i);
 
 		if (left > 0)
-			json_object_set_new(nodes, picture->node[i].name, json_integer(left));
+			json_object_set_new(nodes, cluster->node[i].name, json_integer(left));
 	}
 	return nodes;
 }
 
-static json_t *services_json(const struct cluster_query *look, const json_t *ledger, long long now)
+static json_t *services_json(
+	const struct cluster_query *query, const json_t *outage_log, long long now)
 {
-	const struct cluster_state *picture = &look->picture;
+	const struct cluster_state *cluster = &query->picture;
 	json_t *services = json_array();
 
-	for (int i = 0; i < picture->services; i++) {
-		const struct cluster_service *one = &picture->service[i];
+	for (int i = 0; i < cluster->services; i++) {
+		const struct cluster_service *one = &cluster->service[i];
 
 		json_array_append_new(services,
 			json_pack("{s:s, s:s, s:b, s:b, s:b, s:o, s:o, s:o, s:o, s:o, s:o, s:o, "
 				  "s:o, s:o, s:s?, s:s?}",
 				"name", one->name, "kind", service_kind_name(one), "clone",
 				one->clone, "wanted", one->wanted, "managed", one->managed, "nodes",
-				names_json(picture, one->on), "copies",
-				names_json(picture, one->copies), "degraded",
-				names_json(picture, one->degraded), "connections_left",
-				left_json(picture, one), "since",
+				names_json(cluster, one->on), "copies",
+				names_json(cluster, one->copies), "degraded",
+				names_json(cluster, one->degraded), "connections_left",
+				open_connections_json(cluster, one), "since",
 				number(one->since, one->since > 0), "mirrors",
-				mirrors_json(picture, one), "if_site_fails",
-				site_forecasts_json(look, i), "if_host_fails",
-				host_forecasts_json(look, i), "outage_seconds",
-				outage_log_months(ledger, one->name, now), "ticket", one->ticket,
-				"home", one->home));
+				mirrors_json(cluster, one), "if_site_fails",
+				site_forecasts_json(query, i), "if_host_fails",
+				host_forecasts_json(query, i), "outage_seconds",
+				outage_log_months(outage_log, one->name, now), "ticket",
+				one->ticket, "home", one->home));
 	}
 	return services;
 }
 
-static void take_problem(void *data, const struct problem *problem)
+static void collect_problem(void *data, const struct problem *problem)
 {
 	json_array_append_new(data,
 		json_pack("{s:s, s:s, s:s, s:s}", "about", problem->about, "text", problem->text,
@@ -171,15 +173,15 @@ static void take_problem(void *data, const struct problem *problem)
 }
 
 int status_print_json(
-	const struct cluster_query *look, const json_t *ledger, long long now, FILE *to)
+	const struct cluster_query *query, const json_t *outage_log, long long now, FILE *to)
 {
 	json_t *problems = json_array();
-	int count = problems_find(look, take_problem, problems);
+	int count = problems_find(query, collect_problem, problems);
 	json_t *all = json_pack("{s:I, s:b, s:b, s:o, s:o, s:o, s:o}", "time", (json_int_t)now,
-		"quorate", look->picture.quorate, "fencing", look->picture.fencing,
-		"outages_counted_since", number(outage_log_began(ledger), ledger != NULL), "nodes",
-		nodes_json(&look->picture), "services", services_json(look, ledger, now),
-		"problems", problems);
+		"quorate", query->picture.quorate, "fencing", query->picture.fencing,
+		"outages_counted_since", number(outage_log_began(outage_log), outage_log != NULL),
+		"nodes", nodes_json(&query->picture), "services",
+		services_json(query, outage_log, now), "problems", problems);
 
 	if (!all || json_dumpf(all, to, JSON_COMPACT) < 0)
 		count = -ENOMEM;

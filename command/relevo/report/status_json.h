@@ -9,10 +9,10 @@
 #include "cluster/cluster_query.h"
 
 /*
- * Prints the look as one JSON object on a line; the ledger may be NULL. The number of problems in
- * the look, or -ENOMEM.
+ * Prints the query's result as one line of JSON. `outage_log` may be NULL. Returns the number of
+ * problems, or -ENOMEM.
  */
 int status_print_json(
-	const struct cluster_query *look, const json_t *ledger, long long now, FILE *to);
+	const struct cluster_query *query, const json_t *outage_log, long long now, FILE *to);
 
 #endif

@@ -61,13 +61,13 @@ static void print_table(row *rows, int count, FILE *to)
 	}
 }
 
-static void show_nodes(const struct cluster_state *picture, long long now, FILE *to)
+static void show_nodes(const struct cluster_state *cluster, long long now, FILE *to)
 {
 	row rows[CLUSTER_NODES_MAX + 1] = { { "NODE", "SITE", "STATE", "FENCED" } };
 	char age[64];
 
-	for (int i = 0; i < picture->nodes; i++) {
-		const struct cluster_node *node = &picture->node[i];
+	for (int i = 0; i < cluster->nodes; i++) {
+		const struct cluster_node *node = &cluster->node[i];
 
 		snprintf(rows[i + 1][0], CELL, "%s", node->name);
 		if (strcmp(node->name, node->site) != 0)
@@ -78,20 +78,20 @@ static void show_nodes(const struct cluster_state *picture, long long now, FILE 
 			snprintf(rows[i + 1][3], CELL, "%s ago",
 				format_age(now - node->fenced, age, sizeof(age)));
 	}
-	print_table(rows, picture->nodes + 1, to);
+	print_table(rows, cluster->nodes + 1, to);
 }
 
 /* The forecast for such a failure where the service runs: the worst, if it runs on several nodes.
  */
 static const struct forecast_site *find_worst(
-	const struct cluster_query *look, int service, enum failure failure)
+	const struct cluster_query *query, int service, enum failure failure)
 {
 	const struct forecast_site *worst = NULL;
 
-	for (int i = 0; i < look->picture.nodes; i++) {
-		const struct forecast_site *one = cluster_query_forecast(look, i, failure);
+	for (int i = 0; i < query->picture.nodes; i++) {
+		const struct forecast_site *one = cluster_query_forecast(query, i, failure);
 
-		if (one && look->picture.service[service].on >> i & 1 &&
+		if (one && query->picture.service[service].on >> i & 1 &&
 			(!worst || one->result[service].kind > worst->result[service].kind))
 			worst = one;
 	}
@@ -99,9 +99,9 @@ static const struct forecast_site *find_worst(
 }
 
 static void show_forecast(
-	const struct cluster_query *look, int service, enum failure failure, char *cell)
+	const struct cluster_query *query, int service, enum failure failure, char *cell)
 {
-	const struct forecast_site *site = find_worst(look, service, failure);
+	const struct forecast_site *site = find_worst(query, service, failure);
 	const struct forecast *one = site ? &site->result[service] : NULL;
 	char nodes[CELL / 2];
 
@@ -118,7 +118,7 @@ static void show_forecast(
 		snprintf(cell, CELL, "goes on");
 		break;
 	case FORECAST_MOVES:
-		status_nodes(&look->picture, one->on, nodes, sizeof(nodes));
+		status_nodes(&query->picture, one->on, nodes, sizeof(nodes));
 		if (forecast_needs_person(site, failure))
 			snprintf(cell, CELL, "needs a person");
 		else
@@ -129,33 +129,33 @@ static void show_forecast(
 	}
 }
 
-static void show_services(const struct cluster_query *look, long long now, FILE *to)
+static void show_services(const struct cluster_query *query, long long now, FILE *to)
 {
 	static const char *const titles[COLUMNS] = { "SERVICE", "WHAT", "RUNS ON", "FOR", "MIRROR",
 		"IF ITS HOST FAILS", "IF ITS SITE IS LOST" };
-	const struct cluster_state *picture = &look->picture;
-	auto_free row *rows = calloc((size_t)picture->services + 1, sizeof(*rows));
+	const struct cluster_state *cluster = &query->picture;
+	auto_free row *rows = calloc((size_t)cluster->services + 1, sizeof(*rows));
 	int count = 1;
 
 	for (int i = 0; rows && i < COLUMNS; i++)
 		snprintf(rows[0][i], CELL, "%s", titles[i]);
-	for (int i = 0; rows && i < picture->services; i++) {
-		const struct cluster_service *service = &picture->service[i];
+	for (int i = 0; rows && i < cluster->services; i++) {
+		const struct cluster_service *service = &cluster->service[i];
 		row *cells = &rows[count];
 
-		if (status_is_below(picture, i))
+		if (status_is_below(cluster, i))
 			continue;
 		count++;
 		snprintf((*cells)[0], CELL, "%s", service->name);
 		snprintf((*cells)[1], CELL, "%s", service_kind_name(service));
-		status_place(picture, service, (*cells)[2]);
+		status_place(cluster, service, (*cells)[2]);
 		if (service->starting)
 			snprintf((*cells)[3], CELL, "starting");
 		else if (service->since && service->on)
 			format_age(now - service->since, (*cells)[3], CELL);
-		status_mirror(picture, service, (*cells)[4]);
-		show_forecast(look, i, FAILURE_HOST, (*cells)[5]);
-		show_forecast(look, i, FAILURE_SITE, (*cells)[6]);
+		status_mirror(cluster, service, (*cells)[4]);
+		show_forecast(query, i, FAILURE_HOST, (*cells)[5]);
+		show_forecast(query, i, FAILURE_SITE, (*cells)[6]);
 	}
 	if (rows)
 		print_table(rows, count, to);
@@ -172,15 +172,15 @@ static void print_problem(void *data, const struct problem *problem)
 	fputc('\n', to);
 }
 
-/* What comes next for a node that was lost. Who has no quorum must do none of that. */
-static void show_next_steps(const struct cluster_state *picture, FILE *to)
+/* Prints the next steps for a lost node. An inquorate partition must take none of them. */
+static void show_next_steps(const struct cluster_state *cluster, FILE *to)
 {
-	for (int i = 0; i < picture->nodes && picture->quorate; i++) {
-		const struct cluster_node *node = &picture->node[i];
+	for (int i = 0; i < cluster->nodes && cluster->quorate; i++) {
+		const struct cluster_node *node = &cluster->node[i];
 		char name[CELL];
 
 		plain_format(name, sizeof(name), node->name);
-		if (node->state == NODE_LOST && fence_has_watchdog(picture->cib, node->name))
+		if (node->state == NODE_LOST && fence_has_watchdog(cluster->cib, node->name))
 			fprintf(to,
 				"(Wait for the fencing. If no device can reach %s, the cluster waits for its watchdog, "
 				"and then fails over by itself.)\n",
@@ -199,24 +199,24 @@ static void show_next_steps(const struct cluster_state *picture, FILE *to)
 }
 
 /* With wait_for_all a node that starts alone cannot know whether the other one runs. */
-static void show_wait_for_all(const struct cluster_query *look, FILE *to)
+static void show_wait_for_all(const struct cluster_query *query, FILE *to)
 {
-	const char *conf = look->corosync_conf;
+	const char *conf = query->corosync_conf;
 
-	if (!look->picture.quorate && conf && watchdog_needs_quorumd(conf) &&
+	if (!query->picture.quorate && conf && watchdog_needs_quorumd(conf) &&
 		watchdog_waits_for_all(conf))
 		fputs("(This node waits for the other one, or for qnetd if it ran last. Only if you have seen that "
 		      "the other node is off and stays off, run: corosync-cmapctl -s quorum.cancel_wait_for_all u8 1)\n",
 			to);
 }
 
-/* Pacemaker has a node do only a few things at once. */
-static void show_queue(const struct cluster_state *picture, FILE *to)
+/* Pacemaker limits the number of concurrent actions on a node. */
+static void show_queue(const struct cluster_state *cluster, FILE *to)
 {
 	bool waits = false, works = false;
 
-	for (int i = 0; i < picture->services; i++) {
-		const struct cluster_service *service = &picture->service[i];
+	for (int i = 0; i < cluster->services; i++) {
+		const struct cluster_service *service = &cluster->service[i];
 
 		waits |= service->wanted && !service->on && !service->away;
 		works |= service->starting;
@@ -226,36 +226,36 @@ static void show_queue(const struct cluster_state *picture, FILE *to)
 			to);
 }
 
-/* The agents' reasons speak of "here", each of its own node. */
-static void show_split(const struct cluster_state *picture, FILE *to)
+/* In an agent's exit reason, "here" means the node on which that agent runs. */
+static void show_split_brain(const struct cluster_state *cluster, FILE *to)
 {
-	for (int i = 0; i < picture->mirrors; i++)
-		for (int node = 0; node < picture->nodes; node++) {
+	for (int i = 0; i < cluster->mirrors; i++)
+		for (int node = 0; node < cluster->nodes; node++) {
 			char name[CELL];
 
-			if (!replica_state(picture, i, node).is_split_brain)
+			if (!replica_state(cluster, i, node).is_split_brain)
 				continue;
 			fprintf(to,
 				"(The halves of %s have different data. \"Here\" is the node that its line names. Give up "
 				"the half where the service did not run last; after that type: crm_resource --cleanup)\n",
-				plain_format(name, sizeof(name), picture->mirror[i].resource));
+				plain_format(name, sizeof(name), cluster->mirror[i].resource));
 			break;
 		}
 }
 
-/* What could go home now. A drain and a drill bring back by themselves what they have moved. */
-static void show_way_home(const struct cluster_state *picture, long long now, FILE *to)
+/* Lists the services that could fail back now. A drain or a drill does its own failback. */
+static void show_failback(const struct cluster_state *cluster, long long now, FILE *to)
 {
 	int count = 0;
 
-	if (drain_next_constraint(picture->cib->doc, NULL) ||
-		timed_constraints_expiry(picture->cib->doc) > now)
+	if (drain_next_constraint(cluster->cib->doc, NULL) ||
+		timed_constraints_expiry(cluster->cib->doc) > now)
 		return;
-	for (int i = 0; i < picture->services && picture->quorate; i++) {
-		const struct cluster_service *service = &picture->service[i];
-		int home = service_failback_node(picture, service);
+	for (int i = 0; i < cluster->services && cluster->quorate; i++) {
+		const struct cluster_service *service = &cluster->service[i];
+		int home = service_failback_node(cluster, service);
 
-		if (home < 0 || picture->node[home].state != NODE_ONLINE)
+		if (home < 0 || cluster->node[home].state != NODE_ONLINE)
 			continue;
 		fputs(count++ ? ", " : "(Away from home: ", to);
 		plain_print(to, service->name);
@@ -267,14 +267,14 @@ static void show_way_home(const struct cluster_state *picture, long long now, FI
 			count > 1 ? "them" : "it");
 }
 
-/* "web 45 s, db 12 s", with what the cluster has had in that month and has no more. */
-static void show_month(const json_t *ledger, const char *month, long long now, FILE *to)
+/* Prints "web 45 s, db 12 s", including services that have since been deleted. */
+static void show_month(const json_t *outage_log, const char *month, long long now, FILE *to)
 {
 	const char *name, *before = " ";
 	json_t *entry;
 
-	json_object_foreach (json_object_get(ledger, "services"), name, entry) {
-		json_t *months = outage_log_months(ledger, name, now);
+	json_object_foreach (json_object_get(outage_log, "services"), name, entry) {
+		json_t *months = outage_log_months(outage_log, name, now);
 		double seconds = json_number_value(json_object_get(months, month));
 
 		if (seconds > 0) {
@@ -289,10 +289,10 @@ static void show_month(const json_t *ledger, const char *month, long long now, F
 }
 
 /* This month's outages, and the last one's, as far back as they were counted. */
-static void show_outages(const json_t *ledger, long long now, FILE *to)
+static void show_outages(const json_t *outage_log, long long now, FILE *to)
 {
 	char month[MONTH_MAX], first[MONTH_MAX], day[PROBLEM_TIME_MAX];
-	long long began = outage_log_began(ledger);
+	long long began = outage_log_began(outage_log);
 
 	month_name((double)began, 0, first);
 	for (int back = 0; began && back < 2; back++) {
@@ -303,73 +303,74 @@ static void show_outages(const json_t *ledger, long long now, FILE *to)
 			fprintf(to, "Down since %.10s:", problem_time((time_t)began, day));
 		else
 			return;
-		show_month(ledger, month, now, to);
+		show_month(outage_log, month, now, to);
 	}
 }
 
-/* What the seconds in the last two columns mean, and what would spare the person. */
-static void show_forecast_notes(const struct cluster_query *look, FILE *to)
+/* Explains the seconds in the last two columns, and how to make site failover automatic. */
+static void show_forecast_notes(const struct cluster_query *query, FILE *to)
 {
 	bool moves = false, untimed = false, needs_person = false;
 	char command[REASON_MAX];
 
-	for (int i = 0; i < look->sites; i++)
-		for (int j = 0; j < look->picture.services; j++) {
-			const struct forecast *one = &look->site[i].result[j];
+	for (int i = 0; i < query->sites; i++)
+		for (int j = 0; j < query->picture.services; j++) {
+			const struct forecast *one = &query->site[i].result[j];
 
-			if (one->kind != FORECAST_MOVES || status_is_below(&look->picture, j))
+			if (one->kind != FORECAST_MOVES || status_is_below(&query->picture, j))
 				continue;
 			moves = true;
 			untimed |= one->ms < 0;
-			needs_person |= forecast_needs_person(&look->site[i], FAILURE_SITE);
+			needs_person |= forecast_needs_person(&query->site[i], FAILURE_SITE);
 		}
 	if (moves)
-		fprintf(to, "(%s. A guest then has to boot.)\n", status_seconds_note(look));
+		fprintf(to, "(%s. A guest then has to boot.)\n", status_seconds_note(query));
 	if (untimed)
 		fputs("(A + leaves out the start: pacemaker remembers none to go by, as after a live migration or a refresh.)\n",
 			to);
 	if (!needs_person)
 		return;
-	fencing_watchdog_command(look->picture.cib, look->corosync_conf, command, sizeof(command));
+	fencing_watchdog_command(
+		query->picture.cib, query->corosync_conf, command, sizeof(command));
 	fputs("(A site that is lost with its fence devices does not fail over until a person confirms it. To change that, ",
 		to);
 	plain_print(to, command);
 	fputs(")\n", to);
 }
 
-static void show_connections_note(const struct cluster_state *picture, FILE *to)
+static void show_connections_note(const struct cluster_state *cluster, FILE *to)
 {
 	long left = 0;
 
-	for (int i = 0; i < picture->services; i++)
-		for (int node = 0; node < picture->nodes; node++)
-			left += service_open_connections(picture, &picture->service[i], node);
+	for (int i = 0; i < cluster->services; i++)
+		for (int node = 0; node < cluster->nodes; node++)
+			left += service_open_connections(cluster, &cluster->service[i], node);
 	if (left)
 		fputs("(Those connections were open before their address moved. They end by themselves, after its handover at the latest.)\n",
 			to);
 }
 
 int status_print_table(
-	const struct cluster_query *look, const json_t *ledger, long long now, FILE *to)
+	const struct cluster_query *query, const json_t *outage_log, long long now, FILE *to)
 {
 	int count;
 
-	show_nodes(&look->picture, now, to);
-	if (look->picture.services) {
+	show_nodes(&query->picture, now, to);
+	if (query->picture.services) {
 		fputc('\n', to);
-		show_services(look, now, to);
+		show_services(query, now, to);
 	}
-	show_forecast_notes(look, to);
-	show_connections_note(&look->picture, to);
+	show_forecast_notes(query, to);
+	show_connections_note(&query->picture, to);
 	fputc('\n', to);
-	count = problems_find(look, print_problem, to);
+	count = problems_find(query, print_problem, to);
 	if (!count)
 		fputs("No problems.\n", to);
-	show_queue(&look->picture, to);
-	show_next_steps(&look->picture, to);
-	show_wait_for_all(look, to);
-	show_split(&look->picture, to);
-	show_way_home(&look->picture, now, to);
-	show_outages(ledger, now, to);
+	show_queue(&query->picture, to);
+	show_next_steps(&query->picture, to);
+	show_wait_for_all(query, to);
+	show_split_brain(&query->picture, to);
+	show_failback(&query->picture, now, to);
+	show_outages(outage_log, now, to);
 	return count;
 }

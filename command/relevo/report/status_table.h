@@ -9,10 +9,10 @@
 #include "cluster/cluster_query.h"
 
 /*
- * Prints a look that was taken at `now`, in seconds of time(2), and the outages of the ledger, or
- * NULL. The number of problems in the look.
+ * Prints a query made at `now`, a time(2), and the outages in `outage_log`, which may be NULL.
+ * Returns the number of problems.
  */
 int status_print_table(
-	const struct cluster_query *look, const json_t *ledger, long long now, FILE *to);
+	const struct cluster_query *query, const json_t *outage_log, long long now, FILE *to);
 
 #endif

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * relevo metrics: the state of the cluster for Prometheus, as a text, a file or an HTTP answer; and
- * over HTTP the page for browsers, too. A row for each metric has the function that prints its
- * samples. Of an HTTP request it looks at the first line; what a client says of itself does not
- * matter.
+ * relevo metrics: prints the cluster's state for Prometheus, to standard output, a file or an HTTP
+ * client. Over HTTP it also serves the dashboard.
  */
 #include <errno.h>
 #include <jansson.h>
@@ -31,13 +29,13 @@
 #include "report/prometheus.h"
 #include "verbs/subcommands.h"
 
-#define CLIENT_MS      5000  /* for a client to send its request, or to read the answer */
-#define PAGE_CLIENT_MS 30000 /* for a telephone far from anywhere to read the page */
+#define CLIENT_MS           5000  /* for a client to send its request, or to read the answer */
+#define DASHBOARD_CLIENT_MS 30000 /* for a client on a slow link to read the dashboard */
 
-/* The last page, for who asks within so many seconds. */
-#define SHARED    4
-#define PAGE      STATE_DIR "/page.html"
-#define PAGE_LOCK STATE_DIR "/page.lock"
+/* The dashboard is cached for this many seconds. */
+#define CACHE_LIFETIME 4
+#define CACHE_FILE     STATE_DIR "/page.html"
+#define CACHE_LOCK     STATE_DIR "/page.lock"
 
 static struct {
 	const char *output;
@@ -64,81 +62,81 @@ static const struct param options[] = {
 };
 
 /* Prints the metrics. 0, or -errno if the cluster did not answer. */
-static int collect(FILE *to, const struct deadline *deadline)
+static int collect_metrics(FILE *to, const struct deadline *deadline)
 {
-	struct cluster_query look;
+	struct cluster_query query;
 	char why[REASON_MAX];
 	long long now = time(NULL);
-	int r = cluster_query_run(&look, deadline, why);
+	int r = cluster_query_run(&query, deadline, why);
 
 	if (r == 0) {
-		json_t *ledger = outage_log_record(&look.picture, now, deadline);
+		json_t *outage_log = outage_log_record(&query.picture, now, deadline);
 
-		prometheus_print(&look, ledger, now, to);
-		json_decref(ledger);
+		prometheus_print(&query, outage_log, now, to);
+		json_decref(outage_log);
 	} else {
 		prometheus_print_down(to);
 		cli_error(0, NULL, "%s", why);
 	}
-	cluster_query_free(&look);
+	cluster_query_free(&query);
 	return r;
 }
 
-/* Prints the page of a new look, which counts outages as the metrics do. */
-static void look_for_page(const char *before, const struct deadline *deadline, FILE *to)
+/* Queries the cluster and prints the dashboard. This also updates the outage log. */
+static void render_dashboard(const char *before, const struct deadline *deadline, FILE *to)
 {
-	struct cluster_query look;
+	struct cluster_query query;
 	char why[REASON_MAX];
 	long long now = time(NULL);
 
-	if (cluster_query_run(&look, deadline, why) == 0) {
-		json_t *ledger = outage_log_record(&look.picture, now, deadline);
+	if (cluster_query_run(&query, deadline, why) == 0) {
+		json_t *outage_log = outage_log_record(&query.picture, now, deadline);
 
-		dashboard_print(&look, ledger, now, to);
-		json_decref(ledger);
+		dashboard_print(&query, outage_log, now, to);
+		json_decref(outage_log);
 	} else {
-		dashboard_print_down(&look, why, before, deadline, to);
+		dashboard_print_down(&query, why, before, deadline, to);
 		cli_error(0, NULL, "%s", why);
 	}
-	cluster_query_free(&look);
+	cluster_query_free(&query);
 }
 
-/* True if another request has looked just now. */
-static bool is_fresh(void)
+/* True if another request has just rendered the dashboard. */
+static bool is_cache_fresh(void)
 {
 	struct stat status;
-	long long age = stat(PAGE, &status) < 0 ? -1 : time(NULL) - status.st_mtim.tv_sec;
+	long long age = stat(CACHE_FILE, &status) < 0 ? -1 : time(NULL) - status.st_mtim.tv_sec;
 
-	return age >= 0 && age < SHARED;
+	return age >= 0 && age < CACHE_LIFETIME;
 }
 
 /*
- * The page, as text for free(), or NULL. However many ask, there is one look at a time, and all who
- * came meanwhile have its page.
+ * The dashboard, for free(); or NULL. Only one query runs at a time, and requests that arrive
+ * meanwhile share its result.
  */
-static char *share_page(const struct deadline *deadline, size_t *ret_size)
+static char *get_dashboard(const struct deadline *deadline, size_t *ret_size)
 {
 	int r = state_make_folder();
-	auto_close int locked = r < 0 ? r : file_lock(PAGE_LOCK, deadline);
-	char *before = file_text(PAGE, DASHBOARD_MAX, ret_size), *text = NULL;
-	struct deadline mine = deadline_in(cli_options.timeout);
+	auto_close int locked = r < 0 ? r : file_lock(CACHE_LOCK, deadline);
+	char *before = file_text(CACHE_FILE, DASHBOARD_MAX, ret_size), *text = NULL;
+	struct deadline query_deadline = deadline_in(cli_options.timeout);
 	FILE *to;
 
-	if (before && (locked == -ETIMEDOUT || is_fresh()))
+	if (before && (locked == -ETIMEDOUT || is_cache_fresh()))
 		return before;
 	to = open_memstream(&text, ret_size);
 	if (to)
-		look_for_page(before, &mine, to);
+		render_dashboard(before, &query_deadline, to);
 	free(before);
 	if (!to || fclose(to) != 0)
 		return NULL;
 	if (locked >= 0)
-		file_write(PAGE, text, *ret_size, 0600);
+		file_write(CACHE_FILE, text, *ret_size, 0600);
 	return text;
 }
 
-/* Reads the request first: who asks for something else costs the cluster nothing. */
-static enum exit_code answer(const struct deadline *deadline)
+/* Reads the request first, so that an invalid one does not cause a cluster query. */
+static enum exit_code serve_request(const struct deadline *deadline)
 {
 	struct deadline client = deadline_slice(deadline, CLIENT_MS);
 	auto_free char *text = NULL;
@@ -147,20 +145,20 @@ static enum exit_code answer(const struct deadline *deadline)
 	int status = http_request_read(STDIN_FILENO, &client, &request), r;
 
 	signal(SIGPIPE, SIG_IGN);
-	if (status == 200 && request.page) {
-		text = share_page(deadline, &size);
+	if (status == 200 && request.wants_dashboard) {
+		text = get_dashboard(deadline, &size);
 		status = text ? 200 : 503;
 	} else if (status == 200) {
 		FILE *to = open_memstream(&text, &size);
 
 		if (to)
-			collect(to, deadline);
+			collect_metrics(to, deadline);
 		if (!to || fclose(to) != 0)
 			status = 503;
 	}
 	if (status < 0)
 		return cli_error(-status, NULL, "no HTTP request came");
-	client = deadline_in(request.page ? PAGE_CLIENT_MS : CLIENT_MS);
+	client = deadline_in(request.wants_dashboard ? DASHBOARD_CLIENT_MS : CLIENT_MS);
 	r = http_respond(STDOUT_FILENO, status, &request, text, size, &client);
 	return r < 0 ? EXIT_PROBLEM : EXIT_OK;
 }
@@ -174,9 +172,9 @@ static enum exit_code run(char *const operands[], const struct deadline *deadlin
 
 	(void)operands;
 	if (metrics.http)
-		return answer(deadline);
+		return serve_request(deadline);
 	to = open_memstream(&text, &size);
-	r = to ? collect(to, deadline) : -ENOMEM;
+	r = to ? collect_metrics(to, deadline) : -ENOMEM;
 	if (!to || fclose(to) != 0)
 		return cli_error(ENOMEM, NULL, "cannot make the metrics");
 	if (!metrics.output)

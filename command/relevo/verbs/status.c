@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * relevo status: one screen with sites, services, and what would happen if a site failed now; or
- * the same in JSON, whose text jansson makes, so that no name can break it.
+ * relevo status: shows the sites, the services, and what would happen if a site failed now, as a
+ * table, as JSON or as the dashboard.
  */
 #include <errno.h>
 #include <jansson.h>
@@ -31,7 +31,7 @@
 #include "report/status_table.h"
 #include "verbs/subcommands.h"
 
-#define PAUSE 2 /* seconds between two looks */
+#define WATCH_INTERVAL 2 /* seconds */
 
 static struct {
 	bool json, html, watch;
@@ -67,20 +67,20 @@ static const struct param options[] = {
 	{ .more = common_options },
 };
 
-/* A page keeps what the file before it has shown. */
-static void show_page_down(
-	struct cluster_query *look, const char *why, const struct deadline *deadline, FILE *to)
+/* The dashboard keeps the last known state from the previous output file. */
+static void show_dashboard_down(
+	struct cluster_query *query, const char *why, const struct deadline *deadline, FILE *to)
 {
 	size_t size;
 	auto_free char *before =
 		status.output ? file_text_of_others(status.output, DASHBOARD_MAX, &size) : NULL;
 
-	dashboard_print_down(look, why, before, deadline, to);
+	dashboard_print_down(query, why, before, deadline, to);
 }
 
-static int show_text(const struct cluster_query *look, const json_t *ledger, FILE *to)
+static int show_text(const struct cluster_query *query, const json_t *outage_log, FILE *to)
 {
-	int problems = status_print_table(look, ledger, time(NULL), to);
+	int problems = status_print_table(query, outage_log, time(NULL), to);
 	const char *variable = cluster_from_file();
 	char line[PATH_MAX];
 
@@ -91,39 +91,39 @@ static int show_text(const struct cluster_query *look, const json_t *ledger, FIL
 	return problems;
 }
 
-static enum exit_code look_once(FILE *to, const struct deadline *deadline)
+static enum exit_code query_and_print(FILE *to, const struct deadline *deadline)
 {
-	struct cluster_query look;
+	struct cluster_query query;
 	char why[REASON_MAX], line[REASON_MAX];
-	int r = cluster_query_run(&look, deadline, why);
+	int r = cluster_query_run(&query, deadline, why);
 	bool none = r == -ENOENT || r == -ENOTCONN;
-	json_t *ledger = r == 0 ? outage_log_load() : NULL;
+	json_t *outage_log = r == 0 ? outage_log_load() : NULL;
 	int problems = 0;
 
 	if (r == 0 && status.html)
-		problems = dashboard_print(&look, ledger, time(NULL), to);
+		problems = dashboard_print(&query, outage_log, time(NULL), to);
 	else if (r == 0 && status.json)
-		problems = status_print_json(&look, ledger, time(NULL), to);
+		problems = status_print_json(&query, outage_log, time(NULL), to);
 	else if (r == 0)
-		problems = show_text(&look, ledger, to);
+		problems = show_text(&query, outage_log, to);
 	else if (status.watch && !status.json && !status.html)
-		/* the screen is cleared between two looks */
+		/* the screen is cleared on each refresh */
 		fprintf(to, "relevo: %s\n", plain_format(line, sizeof(line), why));
 	else
 		cli_error(0, cluster_hint(r), "%s", why);
 	if (r < 0 && status.html)
-		show_page_down(&look, why, deadline, to);
+		show_dashboard_down(&query, why, deadline, to);
 	else if (r < 0 && !none && !status.json)
-		status_rest(&look, deadline, to);
-	json_decref(ledger);
-	cluster_query_free(&look);
+		status_rest(&query, deadline, to);
+	json_decref(outage_log);
+	cluster_query_free(&query);
 	if (none)
 		return EXIT_REFUSED;
 	return r < 0 || problems ? EXIT_PROBLEM : EXIT_OK;
 }
 
-/* What was there before, on a screen or in a file, stays until the next look is done. */
-static enum exit_code look_again(long long timeout)
+/* The previous output stays on the screen or in the file until the new query is complete. */
+static enum exit_code refresh_output(long long timeout)
 {
 	struct deadline deadline = deadline_in(timeout);
 	auto_free char *text = NULL;
@@ -133,7 +133,7 @@ static enum exit_code look_again(long long timeout)
 
 	if (!to)
 		return cli_error(ENOMEM, NULL, "cannot show the cluster");
-	code = look_once(to, &deadline);
+	code = query_and_print(to, &deadline);
 	if (fclose(to) != 0)
 		return cli_error(ENOMEM, NULL, "cannot show the cluster");
 	if (status.output)
@@ -154,8 +154,8 @@ static enum exit_code run(char *const operands[], const struct deadline *deadlin
 	if (status.json && status.html)
 		return cli_error(0, "choose one", "--json and --html exclude each other");
 	do {
-		code = look_again(timeout);
-	} while (status.watch && fflush(stdout) == 0 && sleep(PAUSE) == 0);
+		code = refresh_output(timeout);
+	} while (status.watch && fflush(stdout) == 0 && sleep(WATCH_INTERVAL) == 0);
 	return status.watch ? EXIT_PROBLEM : code;
 }
 

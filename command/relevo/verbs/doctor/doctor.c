@@ -51,24 +51,24 @@ static struct {
 	const char *cib, *skip;
 	int least;
 	bool json, list;
-} wanted;
+} doctor_options;
 
 static const struct param options[] = {
 	{
 		.name = "cib",
-		.str = &wanted.cib,
+		.str = &doctor_options.cib,
 		.summary = "Check the configuration in this file (a CIB in XML), and not the "
 			   "cluster's.",
 	},
 	{
 		.name = "skip",
-		.str = &wanted.skip,
+		.str = &doctor_options.skip,
 		.fallback = "",
 		.summary = "Names of checks to leave out, with commas between.",
 	},
 	{
 		.name = "least",
-		.choice = &wanted.least,
+		.choice = &doctor_options.least,
 		.choices = severity_names,
 		.fallback = "notice",
 		.summary =
@@ -77,13 +77,13 @@ static const struct param options[] = {
 	},
 	{
 		.name = "json",
-		.flag = &wanted.json,
+		.flag = &doctor_options.json,
 		.fallback = "false",
 		.summary = "Print JSON.",
 	},
 	{
 		.name = "list",
-		.flag = &wanted.list,
+		.flag = &doctor_options.list,
 		.fallback = "false",
 		.summary = "List the checks and end.",
 	},
@@ -100,7 +100,7 @@ static int report_count(const struct doctor *doctor, enum severity severity)
 	return count;
 }
 
-/* A line of text that others may have written. */
+/* Prints a line of untrusted text. */
 static void print_text(FILE *to, const char *before, const char *text)
 {
 	fputs(before, to);
@@ -141,7 +141,7 @@ static void print_finding(const struct finding *finding, FILE *to)
 	fputc('\n', to);
 }
 
-static void print_place(const struct doctor *doctor, FILE *to)
+static void print_scope(const struct doctor *doctor, FILE *to)
 {
 	auto_free char *others = list_others(doctor);
 
@@ -158,7 +158,7 @@ static void print_place(const struct doctor *doctor, FILE *to)
 }
 
 /* True if the cluster has services, and none of them may run on the node. */
-static bool only_votes(const xmlNode *cib, const char *node)
+static bool is_quorum_node(const xmlNode *cib, const char *node)
 {
 	bool has_services = false;
 
@@ -172,7 +172,7 @@ static bool only_votes(const xmlNode *cib, const char *node)
 	return has_services;
 }
 
-/* Until the slowest host of services is fenced, in ms; or FENCING_NEEDS_PERSON. */
+/* The time in ms to fence the slowest node that runs services, or FENCING_NEEDS_PERSON. */
 static long slowest_fencing(const struct doctor *doctor, enum failure failure)
 {
 	struct fencing_context context = { 0 };
@@ -182,7 +182,7 @@ static long slowest_fencing(const struct doctor *doctor, enum failure failure)
 		context = (struct fencing_context){ doctor->facts->corosync_conf,
 			doctor->facts->watchdog };
 	cib_each_node (node, doctor->cib)
-		if (!only_votes(doctor->cib, xml_get(node, "uname")))
+		if (!is_quorum_node(doctor->cib, xml_get(node, "uname")))
 			ms = fencing_time_of_both(
 				ms, fencing_time(doctor->cib, xml_get(node, "uname"), failure,
 					    &context));
@@ -246,7 +246,7 @@ static void report_text(const struct doctor *doctor, FILE *to)
 	else
 		fputs("No mistakes found.\n", to);
 	print_failover(doctor, to);
-	print_place(doctor, to);
+	print_scope(doctor, to);
 }
 
 static json_t *to_json(const char *text)
@@ -304,7 +304,7 @@ static const char *guess_format(const char *text, size_t size)
 }
 
 /* Makes a <cib> of a <configuration> that was saved alone. */
-static xmlNode *wrap(xmlDoc *document)
+static xmlNode *wrap_configuration(xmlDoc *document)
 {
 	xmlNode *root = xmlDocGetRootElement(document), *cib;
 
@@ -327,7 +327,8 @@ static enum exit_code read_saved(const char *path, const struct deadline *deadli
 	if (doctor_read_file(path, deadline, CIB_MAX, &text, &size, why, sizeof(why)) < 0)
 		return cli_error(0, NULL, "cannot read the configuration: %s", why);
 	*ret = xml_read(text, size);
-	if (*ret && wrap(*ret) && xml_child(xmlDocGetRootElement(*ret), "configuration"))
+	if (*ret && wrap_configuration(*ret) &&
+		xml_child(xmlDocGetRootElement(*ret), "configuration"))
 		return EXIT_OK;
 	return cli_error(0, guess_format(text, size), "'%s' is no CIB in XML", path);
 }
@@ -342,7 +343,7 @@ static enum exit_code read_cluster(const struct deadline *deadline, xmlDoc **ret
 		"cannot read the cluster's configuration: %s", why);
 }
 
-/* This node's name in the CIB, by the cluster or by the host's; NULL if it is none of its nodes. */
+/* This node's name in the CIB, from Pacemaker or the host name; NULL if it is not in the CIB. */
 static const char *find_node(const xmlNode *cib, bool live, const struct deadline *deadline)
 {
 	char name[CLUSTER_NAME_MAX];
@@ -357,7 +358,7 @@ static const char *find_node(const xmlNode *cib, bool live, const struct deadlin
 }
 
 /* True if nobody but root and the caller can have written the file or put it there. */
-static bool is_own(const char *path)
+static bool is_trusted_file(const char *path)
 {
 	char name[PATH_MAX], *slash;
 	struct stat status;
@@ -377,34 +378,35 @@ static bool is_own(const char *path)
 }
 
 /* Why no agent may run with the parameters of this configuration, or NULL. */
-static const char *find_stranger(void)
+static const char *find_validation_obstacle(void)
 {
-	const char *path = wanted.cib ? wanted.cib : getenv("CIB_file");
+	const char *path = doctor_options.cib ? doctor_options.cib : getenv("CIB_file");
 
 	if (geteuid() != 0)
 		return "what the agents say: only root may run them";
-	return !path || is_own(path)
+	return !path || is_trusted_file(path)
 		       ? NULL
 		       : "what the agents say: others than you can change that file, and they would "
 			 "run with its parameters";
 }
 
-static enum exit_code judge(const struct doctor *doctor)
+static enum exit_code choose_exit_code(const struct doctor *doctor)
 {
 	int count = 0;
 
-	for (int severity = wanted.least; severity <= SEVERITY_ERROR; severity++)
+	for (int severity = doctor_options.least; severity <= SEVERITY_ERROR; severity++)
 		count += report_count(doctor, (enum severity)severity);
 	return count ? EXIT_PROBLEM : EXIT_OK;
 }
 
-static enum exit_code examine(xmlDoc *document, const struct deadline *deadline)
+static enum exit_code check_cluster(xmlDoc *document, const struct deadline *deadline)
 {
-	struct doctor doctor = { .cib = xmlDocGetRootElement(document), .file = wanted.cib };
-	const char *variable = wanted.cib ? NULL : cluster_from_file();
-	bool live = !wanted.cib && !variable;
+	struct doctor doctor = { .cib = xmlDocGetRootElement(document),
+		.file = doctor_options.cib };
+	const char *variable = doctor_options.cib ? NULL : cluster_from_file();
+	bool live = !doctor_options.cib && !variable;
 	const char *node = find_node(doctor.cib, live, deadline);
-	/* A fencer that hangs, and crm_mon with it, leaves time for what only this node knows. */
+	/* If the fencer hangs, so does crm_mon. Its timeout leaves time for the local checks. */
 	struct doctor_facts facts;
 	xmlDoc *monitor = NULL;
 	char why[REASON_MAX];
@@ -422,15 +424,16 @@ static enum exit_code examine(xmlDoc *document, const struct deadline *deadline)
 	if (monitor)
 		doctor.monitor = xmlDocGetRootElement(monitor);
 	if (node) {
-		doctor_gather(&facts, doctor.cib, doctor.monitor, node, find_stranger(), deadline);
+		doctor_gather(&facts, doctor.cib, doctor.monitor, node, find_validation_obstacle(),
+			deadline);
 		doctor.facts = &facts;
 	}
-	doctor_run(&doctor, wanted.skip);
-	if (wanted.json)
+	doctor_run(&doctor, doctor_options.skip);
+	if (doctor_options.json)
 		report_json(&doctor, stdout);
 	else
 		report_text(&doctor, stdout);
-	code = judge(&doctor);
+	code = choose_exit_code(&doctor);
 	doctor_forget(&doctor);
 	if (node)
 		doctor_release(&facts);
@@ -441,7 +444,7 @@ static enum exit_code examine(xmlDoc *document, const struct deadline *deadline)
 
 static enum exit_code run(char *const operands[], const struct deadline *deadline)
 {
-	const char *unknown = doctor_unknown(wanted.skip);
+	const char *unknown = doctor_unknown(doctor_options.skip);
 	xmlDoc *document = NULL;
 	enum exit_code code;
 
@@ -449,14 +452,14 @@ static enum exit_code run(char *const operands[], const struct deadline *deadlin
 	if (unknown)
 		return cli_error(
 			0, "relevo doctor --list has their names", "'%s' is no check", unknown);
-	if (wanted.list) {
+	if (doctor_options.list) {
 		report_checks(stdout);
 		return EXIT_OK;
 	}
-	code = wanted.cib ? read_saved(wanted.cib, deadline, &document)
-			  : read_cluster(deadline, &document);
+	code = doctor_options.cib ? read_saved(doctor_options.cib, deadline, &document)
+				  : read_cluster(deadline, &document);
 	if (code == EXIT_OK)
-		code = examine(document, deadline);
+		code = check_cluster(document, deadline);
 	xml_free_frozen(document);
 	return code;
 }

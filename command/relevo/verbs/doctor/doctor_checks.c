@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/*
- * doctor_checks: the table of all checks, in the order in which mistakes should be mended, and how
- * a check tells what it has found.
- */
+/* doctor_checks: the table of all checks, in the order in which their findings should be fixed. */
 #include "verbs/doctor/doctor_checks.h"
 
 #include <stdbool.h>
@@ -421,7 +418,7 @@ const struct doctor_check doctor_checks[] = {
 	{ 0 },
 };
 
-/* True if a list with commas or blanks between its words has this one. */
+/* True if a list that is separated by commas or spaces contains the name. */
 static bool is_listed(const char *list, const char *name)
 {
 	while (*(list += strspn(list, ", "))) {

@@ -8,7 +8,7 @@
 /* Ends with an empty row. */
 extern const struct doctor_check doctor_checks[];
 
-/* Runs them all but those whose names are in `skip`, with commas or blanks between. */
+/* Runs all checks except those in `skip`, a list that is separated by commas or spaces. */
 void doctor_run(struct doctor *doctor, const char *skip);
 
 /* The first word of such a list that is no check, or NULL. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * doctor_drbd: whether DRBD keeps the data safe while a mirror has lost its peer. drbdadm(8) prints
- * what a resource has itself and, in <common>, what all of them have unless they say otherwise.
+ * doctor_drbd: checks that DRBD keeps the data safe while a resource has lost its peer. drbdadm(8)
+ * prints each resource's own options, and the inherited ones in <common>.
  */
 #include "verbs/doctor/doctor_drbd.h"
 
@@ -116,9 +116,9 @@ struct option {
 };
 
 /*
- * Prints the command that sets options of a section in the file that has the resource: in the place
- * of the old value, at the begin of the section, or as a new section after the resource's first
- * line. `options` ends with an empty one.
+ * Suggests the command that sets options in the resource's file. It replaces the old value, inserts
+ * the option at the start of the section, or adds the section after the resource's first line.
+ * `options` ends with an empty entry.
  */
 static void set_options(struct doctor *doctor, const xmlNode *resource, const char *section,
 	const struct option *options)
@@ -174,7 +174,8 @@ static bool has_quorum(const xmlNode *resource)
 	return *quorum && strcmp(quorum, "off") != 0;
 }
 
-static void find_careless(struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource)
+static void find_missing_fencing(
+	struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource)
 {
 	(void)mirror;
 	if (!resource || has_policy(resource) || has_quorum(resource))
@@ -187,11 +188,11 @@ static void find_careless(struct doctor *doctor, const xmlNode *mirror, const xm
 
 void check_drbd_fencing(struct doctor *doctor)
 {
-	each_mirror(doctor, find_careless);
+	each_mirror(doctor, find_missing_fencing);
 }
 
-/* True if a handler calls this program, whatever its folder. */
-static bool calls(const char *handler, const char *program)
+/* True if a handler runs this program, from any directory. */
+static bool runs_program(const char *handler, const char *program)
 {
 	size_t length = strcspn(handler, " ");
 	const char *slash = memrchr(handler, '/', length);
@@ -209,12 +210,12 @@ static void find_handler(struct doctor *doctor, const xmlNode *mirror, const xml
 
 	if (!resource || has_quorum(resource) ||
 		(*fence && (!cib_is_agent(mirror, ours) ||
-				   (calls(fence, "mirror-fence-peer") &&
-					   calls(unfence, "mirror-fence-peer")))))
+				   (runs_program(fence, "mirror-fence-peer") &&
+					   runs_program(unfence, "mirror-fence-peer")))))
 		return;
 	if (!*fence)
 		doctor_find(doctor, "DRBD resource '%s' has no fence-peer handler", name);
-	else if (!calls(fence, "mirror-fence-peer"))
+	else if (!runs_program(fence, "mirror-fence-peer"))
 		doctor_find(doctor, "DRBD resource '%s' has another fence-peer handler: %s", name,
 			fence);
 	else
@@ -274,7 +275,7 @@ void check_drbd_secret(struct doctor *doctor)
 	each_mirror(doctor, find_secret);
 }
 
-/* The part of a resource for the peer; DRBD 8.4 does not name that, and has only one. */
+/* The peer's <host> in a resource. DRBD 8.4 has only one peer, and does not name it. */
 static const xmlNode *find_peer(
 	const struct doctor *doctor, const xmlNode *resource, const char *peer)
 {
@@ -326,17 +327,17 @@ void check_drbd_connection(struct doctor *doctor)
 	}
 }
 
-/* A connection that begins anew has the half filled, which a primary cannot be. */
+/* Reconnecting makes the replica a sync target, which a Primary cannot be. */
 void check_drbd_generation(struct doctor *doctor)
 {
-	for (int i = 0; doctor->facts && i < doctor->facts->halves; i++) {
-		const struct doctor_half *half = &doctor->facts->half[i];
-		auto_free char *name = shell_quote(half->resource);
-		auto_free char *drbdadm = write_drbdadm(half->file);
+	for (int i = 0; doctor->facts && i < doctor->facts->new_replicas; i++) {
+		const struct doctor_new_replica *replica = &doctor->facts->new_replica[i];
+		auto_free char *name = shell_quote(replica->resource);
+		auto_free char *drbdadm = write_drbdadm(replica->file);
 
 		doctor_find(doctor, "DRBD resource '%s' has the UUID of a new disk on '%s'",
-			half->resource, doctor->facts->node);
-		if (half->primary) {
+			replica->resource, doctor->facts->node);
+		if (replica->primary) {
 			doctor_advise(doctor,
 				"move what uses it to the other node (`relevo move`), "
 				"and type `relevo doctor` here again");

@@ -21,21 +21,21 @@ enum known { KNOWN_NOT, KNOWN_NO, KNOWN_YES };
 
 struct doctor_disk {
 	char path[256];
-	int minor;   /* of the DRBD device that it is, or that it is a file on; -1: of none */
-	bool shared; /* a file system of the network has it */
+	int minor;   /* of the DRBD device that it is or is stored on, or -1 */
+	bool shared; /* it is on a network file system */
 };
 
 struct doctor_guest {
 	const char *resource, *file; /* its id in the CIB, and the file that describes it */
 	xmlDoc *xml;                 /* NULL for an xl configuration */
-	char problem[256];           /* why there is nothing else, or "" */
+	char problem[256];           /* why the definition cannot be used, or "" */
 	char uuid[37];               /* or "" */
-	char *autostart;             /* the command that ends its start by others, or NULL */
+	char *autostart;             /* the command that disables its autostart, or NULL */
 	int disks;
 	struct doctor_disk disk[16]; /* those that it writes to */
 };
 
-/* Who removes addresses from an interface that he has not put there. */
+/* The network manager that would remove a foreign address from an interface. */
 enum doctor_manager { MANAGER_NONE, MANAGER_NETWORKD, MANAGER_NETWORK_MANAGER };
 
 /* The interface of a virtual IP, as its resource names it or as the agent would choose it. */
@@ -49,11 +49,11 @@ struct doctor_link {
 	char file[128]; /* systemd-networkd's for the link, without its folder */
 };
 
-/* A connection of corosync's with another node. */
+/* A Corosync link to another node. */
 struct doctor_path {
 	int node, link; /* corosync's numbers */
-	bool cut;       /* corosync does not reach the node by it */
-	int mtu;        /* so much data reaches the node in a packet */
+	bool cut;       /* the link is down */
+	int mtu;        /* the path MTU that knet has found */
 	int own_mtu;    /* of this node's interface for it; 0: not known */
 };
 
@@ -63,28 +63,28 @@ struct doctor_port {
 	int port, error; /* 0: there was an answer; or an errno value */
 };
 
-/* A peer that a mirror on this node has no connection with. */
+/* A peer to which a DRBD resource on this node is not connected. */
 struct doctor_cut {
-	const char *resource;     /* DRBD's name of the mirror */
+	const char *resource;     /* the DRBD resource's name */
 	const char *file;         /* its configuration, or "" */
 	char peer[DRBD_NAME_MAX]; /* "peer" if DRBD does not name it */
-	char state[24];           /* DRBD's word for the connection */
+	char state[24];           /* DRBD's connection state */
 };
 
-/* A half of a mirror that is UpToDate, and has the generation (UUID) of a disk that is new. */
-struct doctor_half {
-	const char *resource, *file; /* as of a cut */
+/* A replica that is UpToDate, but has the generation identifier (UUID) of a new disk. */
+struct doctor_new_replica {
+	const char *resource, *file; /* as in struct doctor_cut */
 	bool primary;
 };
 
-/* What an agent says against the parameters of its resource. */
+/* The result of an agent's validate-all for one resource. */
 struct doctor_agent {
 	const xmlNode *primitive;
 	char problem[256]; /* or "" */
 	bool silent;       /* it did not answer in time */
 };
 
-/* A guest's file that another node has otherwise, or not at all. */
+/* A VM definition that differs or is missing on another node. */
 struct doctor_copy {
 	const char *resource, *file, *node;
 	bool missing;
@@ -112,17 +112,17 @@ struct doctor_facts {
 	xmlDoc *drbd;
 	char drbd_problem[256]; /* why drbdadm cannot read its files, or "" */
 	const char *drbd_file;  /* which one, or "" */
-	int guests, links, paths, ports, cuts, halves, agents, copies;
+	int guests, links, paths, ports, cuts, new_replicas, agents, copies;
 	struct doctor_guest *guest;
 	struct key_table *guests_by_resource;
 	struct doctor_link *link;
 	struct doctor_path *path;
 	struct doctor_port *port;
 	struct doctor_cut *cut;
-	struct doctor_half *half;
+	struct doctor_new_replica *new_replica;
 	struct doctor_agent *agent;
 	struct doctor_copy *copy;
-	int gaps; /* what could not be read, and so not be checked */
+	int gaps; /* the reasons why checks were skipped */
 	char (*gap)[REASON_MAX];
 };
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* doctor_fencing: whether a lost node is certainly off before its services start elsewhere. */
+/* doctor_fencing: checks that a lost node is fenced before its services start elsewhere. */
 #include "verbs/doctor/doctor_fencing.h"
 
 #include <libxml/tree.h>
@@ -56,7 +56,7 @@ void check_fencing_off(struct doctor *doctor)
 }
 
 /* Reports a node for which there is a device, but none that works. */
-static void find_idle(struct doctor *doctor, const xmlNode *device, const char *target)
+static void report_inactive_device(struct doctor *doctor, const xmlNode *device, const char *target)
 {
 	const char *id = xml_get(device, "id");
 
@@ -70,8 +70,11 @@ static void find_idle(struct doctor *doctor, const xmlNode *device, const char *
 	doctor_advise(doctor, "see the location constraints of '%s'", id);
 }
 
-/* The device whose pcmk_host_map has the node after a comma, which begins no node, or NULL. */
-static const xmlNode *find_comma(const struct doctor *doctor, const char *name)
+/*
+ * The device whose pcmk_host_map lists the node after a comma, which does not separate nodes; or
+ * NULL.
+ */
+static const xmlNode *find_misplaced_comma(const struct doctor *doctor, const char *name)
 {
 	const xmlNode *device = NULL;
 
@@ -136,11 +139,11 @@ static void check_target(struct doctor *doctor, const char *name, const char *us
 		fence_device_find(doctor->cib, name, useless, &idle))
 		return;
 	if (idle) {
-		find_idle(doctor, idle, name);
+		report_inactive_device(doctor, idle, name);
 		return;
 	}
 	doctor_find(doctor, "no fence device is for node '%s'", name);
-	comma = find_comma(doctor, name);
+	comma = find_misplaced_comma(doctor, name);
 	if (comma)
 		doctor_advise(doctor,
 			"write ';' between the nodes in pcmk_host_map of '%s': a comma is between the "
@@ -160,7 +163,7 @@ void check_fence_device(struct doctor *doctor)
 		return;
 	cib_each_node (node, doctor->cib)
 		check_target(doctor, xml_get(node, "uname"), FENCE_FOR_GUESTS);
-	/* A guest of the cluster that is a node (remote-node=) is fenced by its resource. */
+	/* A guest node (remote-node=) is fenced by stopping its resource. */
 	while ((remote = cib_next_primitive(doctor->cib, remote)))
 		if (cib_is_agent(remote, remote_agents) && !fence_device_is_stopped(remote))
 			check_target(doctor, xml_get(remote, "id"), "");
@@ -182,7 +185,7 @@ void check_fence_target(struct doctor *doctor)
 	}
 }
 
-/* How long a device waits before it fences a node, in seconds; -1 if that is not always as long. */
+/* A device's delay in seconds before it fences a node; -1 if the delay varies. */
 static long find_delay(const xmlNode *device, const char *node)
 {
 	long base = fence_device_base_delay(device, node);
@@ -202,8 +205,8 @@ static const xmlNode *next_for(const struct doctor *doctor, const xmlNode *devic
 	return device;
 }
 
-/* True if the devices give one of the nodes a head start when each fences the other. */
-static bool has_head_start(const struct doctor *doctor, const char *one, const char *other)
+/* True if the devices' delays let one node win a fence race. */
+static bool has_fencing_delay(const struct doctor *doctor, const char *one, const char *other)
 {
 	const xmlNode *first = next_for(doctor, NULL, one), *second = next_for(doctor, NULL, other);
 
@@ -219,8 +222,8 @@ static bool has_head_start(const struct doctor *doctor, const char *one, const c
 }
 
 /*
- * True if one node can be worth more than the other to priority-fencing-delay: by a resource with a
- * priority that does not run on both alike.
+ * True if priority-fencing-delay can prefer one node, because a resource with a priority does not
+ * run equally on both.
  */
 static bool has_priorities(const xmlNode *cib)
 {
@@ -235,8 +238,8 @@ static bool has_priorities(const xmlNode *cib)
 	return false;
 }
 
-/* Prints the command that gives the node of this device a head start. */
-static void give_head_start(struct doctor *doctor, const xmlNode *device, long delay)
+/* Suggests the command that lets this device's target win a fence race. */
+static void suggest_fencing_delay(struct doctor *doctor, const xmlNode *device, long delay)
 {
 	bool random = !only_target(doctor, device) || *cib_parameter(device, "pcmk_delay_max");
 	char value[32];
@@ -256,7 +259,8 @@ void check_fence_race(struct doctor *doctor)
 	long delay;
 
 	if (!doctor->facts || doctor->facts->two_node != KNOWN_YES ||
-		(by_priority && has_priorities(doctor->cib)) || has_head_start(doctor, one, other))
+		(by_priority && has_priorities(doctor->cib)) ||
+		has_fencing_delay(doctor, one, other))
 		return;
 	device = next_for(doctor, NULL, one);
 	if (!device)
@@ -270,10 +274,10 @@ void check_fence_race(struct doctor *doctor)
 			  "them has a priority"
 		: delay ? "fencing has the same delay for both"
 			: "no fence device has a delay");
-	give_head_start(doctor, device, delay);
+	suggest_fencing_delay(doctor, device, delay);
 }
 
-/* True if pacemaker remembers that it has switched this node off. */
+/* True if the fencing history shows that this node was fenced. */
 static bool was_fenced(const xmlNode *history, const char *node)
 {
 	xml_each (event, history, "fence_event")
@@ -283,7 +287,10 @@ static bool was_fenced(const xmlNode *history, const char *node)
 	return false;
 }
 
-/* The fencer's history does not tell a device's success from the watchdog's wait. A drill does. */
+/*
+ * The fencing history does not distinguish a device's success from a watchdog timeout. A drill
+ * does.
+ */
 static bool is_tested(const struct doctor *doctor, const xmlNode *history, const xmlNode *node)
 {
 	const char *name = xml_get(node, "uname");
@@ -294,8 +301,8 @@ static bool is_tested(const struct doctor *doctor, const xmlNode *history, const
 	       cib_option(node, "instance_attributes", FENCE_DEVICE_TESTED);
 }
 
-/* The fencer of a node that has just joined learns what the others know within half a minute. */
-static bool is_newcomer(const struct doctor *doctor)
+/* The fencer of a node that has just joined receives the others' history within half a minute. */
+static bool has_just_joined(const struct doctor *doctor)
 {
 	long long own = doctor->facts ? history_oldest(doctor->cib, doctor->facts->node) : 0;
 
@@ -309,7 +316,7 @@ void check_fence_test(struct doctor *doctor)
 	char names[512] = "";
 
 	/* Without a history there was no fencing; with a status, pacemaker could not be asked. */
-	if (!doctor->monitor || !next_device(doctor, NULL) || is_newcomer(doctor) ||
+	if (!doctor->monitor || !next_device(doctor, NULL) || has_just_joined(doctor) ||
 		(*xml_get(history, "status") && !xml_is(history, "status", "0")))
 		return;
 	cib_each_node (node, doctor->cib) {
@@ -365,7 +372,7 @@ void check_pill_time(struct doctor *doctor)
 	const char *name = fence_timeout_option(doctor->cib);
 	long pill = doctor->facts ? doctor->facts->pill : 0, ms = FENCE_TIMEOUT_MS;
 	const xmlNode *device = next_device(doctor, NULL);
-	const char *own; /* what the device has counts before the cluster's */
+	const char *own; /* the device's own setting overrides the cluster property */
 	char value[32];
 
 	while (device && !cib_is_agent(device, pill_agents))

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * doctor_files: reads the files that describe guests, as libvirt and xl do before they start one,
- * and finds out on what their disks are.
+ * doctor_files: reads VM definitions as libvirt and xl do, and finds the devices below their disks.
  */
 #include "verbs/doctor/doctor_files.h"
 
@@ -81,7 +80,7 @@ static void add_disk(struct doctor_guest *guest, const char *path, size_t length
 	guest->disks++;
 }
 
-/* The disks that the guest may write to and that no other guest is to have. */
+/* Reads the disks that are writable and not shareable. */
 static void read_xml_disks(struct doctor_guest *guest)
 {
 	const xmlNode *devices = xml_child(xmlDocGetRootElement(guest->xml), "devices");
@@ -118,7 +117,7 @@ static void find_autostart(struct doctor_guest *guest, const char *name)
 {
 	const char *slash = strrchr(guest->file, '/');
 	const struct {
-		const char *folder, *name, *suffix, *command;
+		const char *directory, *name, *suffix, *command;
 	} rows[] = {
 		{ "/etc/libvirt/qemu/autostart", name, ".xml",
 			"virsh --connect=qemu:///system autostart --disable" },
@@ -132,19 +131,19 @@ static void find_autostart(struct doctor_guest *guest, const char *name)
 		auto_free char *quoted = shell_quote(rows[i].name);
 		char path[PATH_MAX];
 
-		snprintf(path, sizeof(path), "%s/%s%s", rows[i].folder, rows[i].name,
+		snprintf(path, sizeof(path), "%s/%s%s", rows[i].directory, rows[i].name,
 			rows[i].suffix);
 		if (!*rows[i].name || strchr(rows[i].name, '/') || guest->autostart ||
 			access(path, F_OK) < 0)
 			continue;
 		if (asprintf(&guest->autostart, "%s %s%s%s", rows[i].command,
-			    removes ? rows[i].folder : "", removes ? "/" : "", quoted) < 0)
+			    removes ? rows[i].directory : "", removes ? "/" : "", quoted) < 0)
 			guest->autostart = NULL;
 	}
 }
 
-/* Reads what describes the guest. NULL, or why it describes none. */
-static const char *read_description(struct doctor_guest *guest, const char *text, size_t size)
+/* Parses a VM's definition. Returns NULL, or why it is invalid. */
+static const char *read_definition(struct doctor_guest *guest, const char *text, size_t size)
 {
 	static char words[XL_CONFIG_WHY];
 	struct domain_xml domain;
@@ -179,7 +178,7 @@ int doctor_read_guest(struct doctor_guest *guest, const struct deadline *deadlin
 
 	if (r < 0)
 		return r == -EIO && geteuid() == 0 ? 0 : r;
-	why = read_description(guest, text, size);
+	why = read_definition(guest, text, size);
 	if (why)
 		snprintf(guest->problem, sizeof(guest->problem), "%s: %s", guest->file, why);
 	return 0;
@@ -199,81 +198,82 @@ static bool is_network(const char *path)
 	return false;
 }
 
-/* What a process of its own finds out of a guest's disks. */
-struct place {
+/* What a worker process finds out about a VM's disks. */
+struct disk_location {
 	bool seen, shared;
 	int minor;
 };
-struct places {
-	struct place disk[ARRAY_SIZE(((struct doctor_guest *)0)->disk)];
+struct disk_locations {
+	struct disk_location disk[ARRAY_SIZE(((struct doctor_guest *)0)->disk)];
 };
 
-static void inspect(const void *guests, int number, void *result)
+static void inspect_disks(const void *guests, int number, void *result)
 {
 	const struct doctor_guest *guest = (const struct doctor_guest *)guests + number;
-	struct places *places = result;
+	struct disk_locations *disk_locations = result;
 
 	for (int i = 0; i < guest->disks; i++) {
-		struct place *place = &places->disk[i];
+		struct disk_location *disk_location = &disk_locations->disk[i];
 		struct stat status;
 		dev_t device;
 
 		if (stat(guest->disk[i].path, &status) < 0)
 			continue;
 		device = S_ISBLK(status.st_mode) ? status.st_rdev : status.st_dev;
-		place->seen = true;
-		place->minor = major(device) == DRBD_MAJOR ? (int)minor(device) : -1;
-		place->shared = S_ISREG(status.st_mode) && is_network(guest->disk[i].path);
+		disk_location->seen = true;
+		disk_location->minor = major(device) == DRBD_MAJOR ? (int)minor(device) : -1;
+		disk_location->shared = S_ISREG(status.st_mode) && is_network(guest->disk[i].path);
 	}
 }
 
 void doctor_inspect_disks(struct doctor_guest *guests, int count, const struct deadline *deadline)
 {
-	auto_free struct places *places =
-		doctor_run_jobs(inspect, guests, count, sizeof(*places), deadline);
+	auto_free struct disk_locations *disk_locations =
+		doctor_run_jobs(inspect_disks, guests, count, sizeof(*disk_locations), deadline);
 
 	for (int i = 0; i < count; i++)
 		for (int disk = 0; disk < guests[i].disks; disk++) {
-			const struct place *place = &places[i].disk[disk];
+			const struct disk_location *disk_location = &disk_locations[i].disk[disk];
 
-			guests[i].disk[disk].shared = place->shared;
-			guests[i].disk[disk].minor = place->seen ? place->minor : -1;
+			guests[i].disk[disk].shared = disk_location->shared;
+			guests[i].disk[disk].minor =
+				disk_location->seen ? disk_location->minor : -1;
 		}
 }
 
-static bool is_mounted(const char *folder)
+static bool is_mounted(const char *directory)
 {
-	size_t length = strlen(folder);
+	size_t length = strlen(directory);
 	FILE *mounts = setmntent("/proc/self/mounts", "r");
 	struct mntent *mount;
 	bool found = false;
 
-	while (length > 1 && folder[length - 1] == '/')
+	while (length > 1 && directory[length - 1] == '/')
 		length--;
 	while (mounts && !found && (mount = getmntent(mounts)))
 		found = strlen(mount->mnt_dir) == length &&
-			memcmp(mount->mnt_dir, folder, length) == 0;
+			memcmp(mount->mnt_dir, directory, length) == 0;
 	if (mounts)
 		endmntent(mounts);
 	return found;
 }
 
-static bool is_below(const char *path, const char *folder)
+static bool is_below(const char *path, const char *directory)
 {
-	size_t length = strlen(folder);
+	size_t length = strlen(directory);
 
-	while (length && folder[length - 1] == '/')
+	while (length && directory[length - 1] == '/')
 		length--;
-	return strncmp(path, folder, length) == 0 && path[length] == '/';
+	return strncmp(path, directory, length) == 0 && path[length] == '/';
 }
 
 const xmlNode *doctor_find_unmounted(const xmlNode *cib, const xmlNode *resource, const char *path)
 {
 	cib_each_of_agent (node, cib, mount_agents) {
-		const char *folder = cib_parameter(node, "directory");
+		const char *directory = cib_parameter(node, "directory");
 
-		if (node != resource && (!path || is_below(path, folder)) && !is_mounted(folder) &&
-			constraints_need(resource, node))
+		if (node != resource && (!path || is_below(path, directory)) &&
+			!is_mounted(directory) && constraints_need(resource, node))
 			return node;
 	}
 	return NULL;
@@ -295,6 +295,6 @@ void doctor_place_disks(struct doctor_guest *guest, const xmlNode *cib)
 			major(status.st_rdev) == DRBD_MAJOR)
 			disk->minor = (int)minor(status.st_rdev);
 		else if (sscanf(device, "/dev/drbd%d", &disk->minor) != 1)
-			disk->shared = true; /* nobody can tell here */
+			disk->shared = true; /* unknown on this node */
 	}
 }

@@ -9,13 +9,16 @@
 #include "base/deadline.h"
 #include "verbs/doctor/doctor_facts.h"
 
-/* Reads a file by a child, as its file system may hang. 0, or -errno and the reason in `why`. */
+/*
+ * Reads a file in a child process, because its file system may hang. Returns 0, or -errno and the
+ * reason in `why`.
+ */
 int doctor_read_file(const char *path, const struct deadline *deadline, size_t most, char **ret,
 	size_t *ret_size, char *why, size_t why_size);
 
 /*
- * Fills all of a guest but the names that it has from the CIB. -errno if nothing could be learnt of
- * its file, as there was no time or it may not be read; a file that is missing or wrong is a fact.
+ * Fills in a guest from its definition. Returns -errno after a timeout or without permission. A
+ * missing or invalid file is not an error: it is recorded in `problem`.
  */
 int doctor_read_guest(struct doctor_guest *guest, const struct deadline *deadline);
 
@@ -23,12 +26,12 @@ int doctor_read_guest(struct doctor_guest *guest, const struct deadline *deadlin
 void doctor_inspect_disks(struct doctor_guest *guests, int count, const struct deadline *deadline);
 
 /*
- * The file system that the cluster mounts where it starts a resource, and that is not mounted here:
- * the one that has `path`, or with NULL any. NULL if there is none.
+ * A Filesystem resource that `resource` depends on and that is not mounted here: the one that
+ * contains `path`, or any if `path` is NULL. NULL if there is none.
  */
 const xmlNode *doctor_find_unmounted(const xmlNode *cib, const xmlNode *resource, const char *path);
 
-/* Finds the mirrors below disks on file systems that are not mounted here. */
+/* Finds the DRBD devices below disks on file systems that are not mounted here. */
 void doctor_place_disks(struct doctor_guest *guest, const xmlNode *cib);
 
 #endif

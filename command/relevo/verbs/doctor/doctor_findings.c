@@ -22,7 +22,7 @@ __attribute__((format(printf, 1, 0))) static char *format_text(const char *forma
 	return text;
 }
 
-static void *need(void *memory)
+static void *check_allocation(void *memory)
 {
 	if (!memory)
 		err(EXIT_REFUSED, "relevo");
@@ -31,7 +31,7 @@ static void *need(void *memory)
 
 void *doctor_add(void *array, int *count, size_t size)
 {
-	char *more = need(realloc(array, size * ((size_t)*count + 1)));
+	char *more = check_allocation(realloc(array, size * ((size_t)*count + 1)));
 
 	memset(more + size * (size_t)*count, 0, size);
 	(*count)++;
@@ -62,7 +62,7 @@ void doctor_command(struct doctor *doctor, ...)
 {
 	char *command = NULL;
 	size_t size;
-	FILE *to = need(open_memstream(&command, &size));
+	FILE *to = check_allocation(open_memstream(&command, &size));
 	va_list args;
 
 	if (doctor->file) {

@@ -37,7 +37,7 @@ struct doctor {
 	const xmlNode *cib;               /* <cib> */
 	const xmlNode *monitor;           /* <pacemaker-result> of crm_mon, or NULL */
 	const struct doctor_facts *facts; /* of this node, or NULL */
-	const char *unseen;               /* why crm_mon says nothing of the nodes, or NULL */
+	const char *unseen;               /* why crm_mon's output is missing, or NULL */
 	const char *file;                 /* where the CIB is from; NULL: the cluster */
 	const struct doctor_check *check; /* which runs now */
 	struct finding *findings;
@@ -51,13 +51,13 @@ void *doctor_add(void *array, int *count, size_t size);
 void doctor_find(struct doctor *doctor, const char *format, ...)
 	__attribute__((format(printf, 2, 3)));
 
-/* Says in words how to mend the last finding. */
+/* Adds advice on how to fix the last finding. */
 void doctor_advise(struct doctor *doctor, const char *format, ...)
 	__attribute__((format(printf, 2, 3)));
 
 /*
- * Gives the last finding its command: words that are quoted for a shell where they need it, up to
- * NULL. A tool of pacemaker's changes the file if the CIB is from one.
+ * Adds a command to the last finding. The arguments end with NULL, and are quoted for the shell. If
+ * the CIB is from a file, the command changes that file.
  */
 void doctor_command(struct doctor *doctor, ...) __attribute__((sentinel));
 

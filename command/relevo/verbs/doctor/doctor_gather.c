@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * doctor_gather: the facts of this node, from its files, the kernel and the programs of the
- * cluster. Each has its own slice of the time, and is unknown if that does not do.
+ * doctor_gather: collects this node's facts from its files, the kernel and the cluster's tools.
+ * Each fact has its own share of the time, and stays unknown if that runs out.
  */
 #include "verbs/doctor/doctor_gather.h"
 
@@ -46,24 +46,24 @@
 #include "verbs/doctor/doctor_validate.h"
 
 #define CONFIG_MAX (16 << 20)
-#define SAVED      "/var/lib/pacemaker/cib/cib.xml"
-/* ms in which pacemaker has written a change, and between two looks at that */
+#define SAVED_CIB  "/var/lib/pacemaker/cib/cib.xml"
+/* The time in ms that Pacemaker may take to save a change, and the polling interval. */
 #define SAVE_TIME     2000
 #define SAVE_INTERVAL 100
-#define DATA_PORT     49152 /* the first port for a guest that moves in */
+#define DATA_PORT     49152 /* the first port for an incoming live migration */
 #define PORT_TIMEOUT  2000
 #define COPY_TIMEOUT  3000
 #define SUM_LENGTH    64               /* of a SHA-256 digest in hexadecimal */
 #define SUM_COLUMN    (SUM_LENGTH + 2) /* the digest and the separator before the file name */
 
-static void add_gap(struct doctor_facts *facts, const char *text)
+static void add_skipped_check(struct doctor_facts *facts, const char *text)
 {
 	facts->gap = doctor_add(facts->gap, &facts->gaps, sizeof(*facts->gap));
 	snprintf(facts->gap[facts->gaps - 1], sizeof(*facts->gap), "%s", text);
 }
 
 /* The next primitive of these agents that this node may run. */
-static const xmlNode *next_here(const struct doctor_facts *facts, const xmlNode *cib,
+static const xmlNode *next_allowed_here(const struct doctor_facts *facts, const xmlNode *cib,
 	const xmlNode *node, const char *const agents[])
 {
 	do
@@ -77,7 +77,7 @@ static void gather_guests(
 {
 	const xmlNode *node = NULL;
 
-	while ((node = next_here(facts, cib, node, guest_agents))) {
+	while ((node = next_allowed_here(facts, cib, node, guest_agents))) {
 		const char *file = cib_parameter(node, "config");
 		struct doctor_guest *guest;
 
@@ -90,7 +90,7 @@ static void gather_guests(
 		guest->resource = xml_get(node, "id");
 		guest->file = file;
 		if (doctor_read_guest(guest, deadline) < 0) {
-			add_gap(facts, guest->problem);
+			add_skipped_check(facts, guest->problem);
 			facts->guests--;
 		}
 	}
@@ -102,7 +102,7 @@ static void gather_guests(
 	}
 }
 
-/* Adds DRBD's configuration in this file, or with "" the one that it has by default. */
+/* Adds DRBD's configuration from this file, or with "" from the default file. */
 static void add_drbd(struct doctor_facts *facts, const char *file, const struct deadline *deadline)
 {
 	const char *const usual[] = { "drbdadm", "dump-xml", NULL };
@@ -115,7 +115,7 @@ static void add_drbd(struct doctor_facts *facts, const char *file, const struct 
 	int r = child_capture(&child, deadline, CONFIG_MAX, &text, &size);
 
 	if (r < 0 && r != -ENOENT)
-		add_gap(facts, "DRBD's configuration: drbdadm does not end");
+		add_skipped_check(facts, "DRBD's configuration: drbdadm does not end");
 	if (r == -ENOENT || (r == 0 && child.status)) {
 		snprintf(facts->drbd_problem, sizeof(facts->drbd_problem), "%s",
 			r < 0 ? "drbdadm is not installed" : child.first);
@@ -140,12 +140,12 @@ static void gather_drbd(
 {
 	const xmlNode *mirror = NULL;
 
-	while ((mirror = next_here(facts, cib, mirror, mirror_agents))) {
+	while ((mirror = next_allowed_here(facts, cib, mirror, mirror_agents))) {
 		const char *file = cib_parameter(mirror, "drbdconf");
-		const xmlNode *other = next_here(facts, cib, NULL, mirror_agents);
+		const xmlNode *other = next_allowed_here(facts, cib, NULL, mirror_agents);
 
 		while (other != mirror && strcmp(cib_parameter(other, "drbdconf"), file) != 0)
-			other = next_here(facts, cib, other, mirror_agents);
+			other = next_allowed_here(facts, cib, other, mirror_agents);
 		if (other == mirror)
 			add_drbd(facts, file, deadline);
 	}
@@ -166,8 +166,8 @@ static bool has_no_generation(int minor, const struct deadline *deadline)
 	       (strtoull(text, NULL, 16) | 1) == 5;
 }
 
-static void gather_half(struct doctor_facts *facts, const struct mirror *mirror, const char *file,
-	const struct deadline *deadline)
+static void gather_generation(struct doctor_facts *facts, const struct mirror *mirror,
+	const char *file, const struct deadline *deadline)
 {
 	const struct drbd *drbd = &mirror->drbd;
 
@@ -177,20 +177,25 @@ static void gather_half(struct doctor_facts *facts, const struct mirror *mirror,
 	for (int i = 0; i < drbd->volumes; i++) {
 		if (!has_no_generation(drbd->minors[i], deadline))
 			continue;
-		facts->half = doctor_add(facts->half, &facts->halves, sizeof(*facts->half));
-		facts->half[facts->halves - 1] =
-			(struct doctor_half){ mirror->resource, file, drbd->role == DRBD_PRIMARY };
+		facts->new_replica = doctor_add(
+			facts->new_replica, &facts->new_replicas, sizeof(*facts->new_replica));
+		facts->new_replica[facts->new_replicas - 1] =
+			(struct doctor_new_replica){ mirror->resource, file,
+				drbd->role == DRBD_PRIMARY };
 		return;
 	}
 }
 
-/* The connections that the mirrors on this node should have, and have not; and their halves. */
-static void gather_cuts(
+/*
+ * Finds the disconnected peers and the missing generation identifiers of this node's DRBD
+ * resources.
+ */
+static void gather_drbd_state(
 	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
 {
 	const xmlNode *node = NULL;
 
-	while ((node = next_here(facts, cib, node, mirror_agents))) {
+	while ((node = next_allowed_here(facts, cib, node, mirror_agents))) {
 		const char *config = cib_parameter(node, "drbdconf");
 		struct mirror mirror = {
 			.resource = cib_parameter(node, "drbd_resource"),
@@ -199,7 +204,7 @@ static void gather_cuts(
 
 		if (!*mirror.resource || mirror_look(&mirror, true, deadline) != 1)
 			continue;
-		gather_half(facts, &mirror, config, deadline);
+		gather_generation(facts, &mirror, config, deadline);
 		for (int i = 0; i < mirror.drbd.peers; i++) {
 			const struct drbd_peer *peer = &mirror.drbd.peer[i];
 			struct doctor_cut cut = { .resource = mirror.resource, .file = config };
@@ -231,7 +236,7 @@ static void gather_quorum(struct doctor_facts *facts, const struct deadline *dea
  * number that was only raised (cibadmin --bump) is not saved. cib-last-written is no help: in the
  * file it is the time of the writing.
  */
-static bool is_as_new(const xmlNode *saved, const xmlNode *cib)
+static bool is_up_to_date(const xmlNode *saved, const xmlNode *cib)
 {
 	long age = atol(xml_get(cib, "admin_epoch")) - atol(xml_get(saved, "admin_epoch"));
 
@@ -251,12 +256,13 @@ static void gather_saved(
 		size_t size;
 		xmlDoc *saved;
 
-		if (doctor_read_file(SAVED, deadline, CONFIG_MAX, &text, &size, why, sizeof(why)) <
-			0)
+		if (doctor_read_file(
+			    SAVED_CIB, deadline, CONFIG_MAX, &text, &size, why, sizeof(why)) < 0)
 			return;
 		saved = xml_read(text, size);
-		facts->cib_is_saved =
-			saved && is_as_new(xmlDocGetRootElement(saved), cib) ? KNOWN_YES : KNOWN_NO;
+		facts->cib_is_saved = saved && is_up_to_date(xmlDocGetRootElement(saved), cib)
+					      ? KNOWN_YES
+					      : KNOWN_NO;
 		xmlFreeDoc(saved);
 	} while (facts->cib_is_saved == KNOWN_NO && deadline_left(&writing) > 0 &&
 		 poll(NULL, 0, SAVE_INTERVAL) == 0);
@@ -333,8 +339,8 @@ static long read_time(const char *text, const char *key)
 }
 
 /*
- * How long the first device for poison pills waits: for msgwait or, if that is too short, until the
- * watchdog has reset a node that does not see its disks.
+ * How long the first poison-pill device waits: msgwait or, if that is too short, until the watchdog
+ * has reset a node that has lost its disks.
  */
 static void gather_pill(
 	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
@@ -374,8 +380,8 @@ static void add_port(struct doctor_facts *facts, const char *node, int port)
 }
 
 /*
- * The ports that a live migration to a node needs. Nothing is known of a migration that has an
- * address, a port or a URI of its own: the agent tries those before it moves.
+ * Adds the ports that a live migration to a node needs. A migration with its own address, port or
+ * URI is skipped, because the agent tests those before it migrates.
  */
 static void add_ports(struct doctor_facts *facts, const xmlNode *guest, const char *node)
 {
@@ -416,18 +422,19 @@ static void add_targets(struct doctor_facts *facts, const xmlNode *guest, const 
 			add_ports(facts, guest, xml_get(node, "name"));
 }
 
-/* What try_port() reads: parallel_run() gives it no more than a number. */
+/* The input of probe_port(), because parallel_run() passes it only a number. */
 static struct {
 	const struct doctor_port *ports;
 	const struct deadline *deadline;
-} trial;
+} port_probe;
 
-static void try_port(int number, void *result)
+static void probe_port(int number, void *result)
 {
-	const struct doctor_port *port = &trial.ports[number];
-	int r = reach_tcp(port->node, port->port, deadline_within(trial.deadline, PORT_TIMEOUT));
+	const struct doctor_port *port = &port_probe.ports[number];
+	int r = reach_tcp(
+		port->node, port->port, deadline_within(port_probe.deadline, PORT_TIMEOUT));
 
-	/* What has no address is found under another name, and is not a matter of ports. */
+	/* A name that does not resolve is not a firewall problem. */
 	*(int *)result = r == -ENOENT ? 0 : -r;
 }
 
@@ -437,21 +444,23 @@ static void gather_ports(struct doctor_facts *facts, const xmlNode *cib, const x
 	const xmlNode *guest = NULL;
 	int errors[PARALLEL_MAX] = { 0 };
 
-	while ((guest = next_here(facts, cib, guest, guest_agents)))
+	while ((guest = next_allowed_here(facts, cib, guest, guest_agents)))
 		add_targets(facts, guest, monitor);
 	if (facts->ports > PARALLEL_MAX)
 		facts->ports = PARALLEL_MAX;
-	trial.ports = facts->port;
-	trial.deadline = deadline;
+	port_probe.ports = facts->port;
+	port_probe.deadline = deadline;
 	if (facts->ports)
-		parallel_run(try_port, facts->ports, errors, sizeof(*errors), deadline);
+		parallel_run(probe_port, facts->ports, errors, sizeof(*errors), deadline);
 	for (int i = 0; i < facts->ports; i++)
 		facts->port[i].error = errors[i];
 }
 
-/* The checksums of the guests' files on some nodes, for those that let root in without a question.
+/*
+ * Fetches the checksums of the VM definitions from nodes that allow root to log in without a
+ * prompt.
  */
-static void ask_for_sums(const struct doctor_facts *facts, struct host_call calls[], int count,
+static void fetch_checksums(const struct doctor_facts *facts, struct host_call calls[], int count,
 	const struct deadline *deadline)
 {
 	struct deadline slice = deadline_slice(deadline, COPY_TIMEOUT);
@@ -520,7 +529,7 @@ static void compare_copies(struct doctor_facts *facts, const xmlNode *cib,
 	key_table_free(remote_lines);
 }
 
-/* Who is not root, or cannot log in to a node, learns nothing of its files here. */
+/* The comparison needs root, and skips nodes to which ssh fails. */
 static void gather_copies(struct doctor_facts *facts, const xmlNode *cib, const xmlNode *monitor,
 	const struct deadline *deadline)
 {
@@ -534,7 +543,7 @@ static void gather_copies(struct doctor_facts *facts, const xmlNode *cib, const 
 			calls[count++].host = xml_get(node, "name");
 	if (geteuid() != 0 || !facts->guests || count == 1)
 		return;
-	ask_for_sums(facts, calls, count, deadline);
+	fetch_checksums(facts, calls, count, deadline);
 	for (int i = 1; i < count; i++)
 		if (calls[0].status == 0 && calls[i].status == 0)
 			compare_copies(facts, cib, &calls[0], &calls[i]);
@@ -547,7 +556,7 @@ static void gather_links(
 {
 	const xmlNode *node = NULL;
 
-	while ((node = next_here(facts, cib, node, address_agents))) {
+	while ((node = next_allowed_here(facts, cib, node, address_agents))) {
 		struct doctor_link link = { .resource = xml_get(node, "id") };
 		const char *ip = cib_parameter(node, "ip");
 
@@ -579,35 +588,35 @@ static void gather_agents(
 		snprintf(text, sizeof(text), "the parameters of '%s': its agent does not answer",
 			xml_get(facts->agent[i].primitive, "id"));
 		if (facts->agent[i].silent)
-			add_gap(facts, text);
+			add_skipped_check(facts, text);
 	}
 }
 
 void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *monitor,
-	const char *node, const char *stranger, const struct deadline *deadline)
+	const char *node, const char *validation_obstacle, const struct deadline *deadline)
 {
-	struct deadline half = deadline_part(deadline, 2), files;
+	struct deadline first_part = deadline_part(deadline, 2), files;
 
 	*ret = (struct doctor_facts){ .node = node };
 	gather_clock(ret);
-	gather_links(ret, cib, &half);
-	gather_quorum(ret, &half);
-	gather_sbd(ret, cib, &half);
-	gather_pill(ret, cib, &half);
-	gather_ringd(ret, &half);
-	/* They may be on a network's file system that hangs. */
-	files = deadline_part(&half, 2);
+	gather_links(ret, cib, &first_part);
+	gather_quorum(ret, &first_part);
+	gather_sbd(ret, cib, &first_part);
+	gather_pill(ret, cib, &first_part);
+	gather_ringd(ret, &first_part);
+	/* The definitions may be on a network file system that hangs. */
+	files = deadline_part(&first_part, 2);
 	gather_guests(ret, cib, &files);
-	gather_drbd(ret, cib, &half);
-	if (stranger)
-		add_gap(ret, stranger);
+	gather_drbd(ret, cib, &first_part);
+	if (validation_obstacle)
+		add_skipped_check(ret, validation_obstacle);
 	else
-		gather_agents(ret, cib, &half);
+		gather_agents(ret, cib, &first_part);
 	if (!monitor)
 		return;
-	gather_saved(ret, cib, &half);
-	gather_cuts(ret, cib, &half);
-	doctor_gather_paths(ret, &half);
+	gather_saved(ret, cib, &first_part);
+	gather_drbd_state(ret, cib, &first_part);
+	doctor_gather_paths(ret, &first_part);
 	gather_copies(ret, cib, monitor, deadline);
 	gather_ports(ret, cib, monitor, deadline);
 }
@@ -626,7 +635,7 @@ void doctor_release(struct doctor_facts *facts)
 	free(facts->path);
 	free(facts->port);
 	free(facts->cut);
-	free(facts->half);
+	free(facts->new_replica);
 	free(facts->agent);
 	free(facts->copy);
 	free(facts->gap);

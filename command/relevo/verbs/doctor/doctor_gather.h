@@ -9,12 +9,12 @@
 #include "verbs/doctor/doctor_facts.h"
 
 /*
- * Gathers all that the CIB's resources need here, on the node of this name. With crm_mon's document
- * (NULL: the CIB is not the running cluster's) it also tries the ports of the other nodes.
- * `stranger` is why no agent may run with the CIB's parameters, or NULL.
+ * Gathers the facts that the CIB's resources need on this node. With crm_mon's output (NULL if the
+ * CIB is not the live one) it also probes the other nodes' ports. `validation_obstacle` is why
+ * agents must not run with this CIB's parameters, or NULL.
  */
 void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *monitor,
-	const char *node, const char *stranger, const struct deadline *deadline);
+	const char *node, const char *validation_obstacle, const struct deadline *deadline);
 
 void doctor_release(struct doctor_facts *facts);
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* doctor_guests: whether the files of the guests on this node fit the mirrors and each other. */
+/*
+ * doctor_guests: checks the VM definitions on this node against the DRBD resources and each other.
+ */
 #include "verbs/doctor/doctor_guests.h"
 
 #include <libxml/tree.h>
@@ -25,7 +27,7 @@ static bool has_mirrors(const struct doctor *doctor)
 	return cib_next_of_agent(doctor->cib, mirror_agents, NULL) != NULL;
 }
 
-/* A disk that is on no mirror, or on one that the guest does not name. */
+/* Reports a disk that is on no DRBD resource, or on one that the VM's parameter lacks. */
 static void check_disk(
 	struct doctor *doctor, const struct doctor_guest *guest, const struct doctor_disk *disk)
 {
@@ -66,8 +68,8 @@ void check_guest_disks(struct doctor *doctor)
 	}
 }
 
-/* Reports a disk that is the device below a mirror. */
-static void find_below(
+/* Reports a disk that is the backing device of a DRBD resource. */
+static void check_backing_disk(
 	struct doctor *doctor, const struct doctor_guest *guest, const struct doctor_disk *disk)
 {
 	const xmlNode *volume =
@@ -90,7 +92,7 @@ void check_disk_below(struct doctor *doctor)
 		const struct doctor_guest *guest = &doctor->facts->guest[i];
 
 		for (int disk = 0; disk < guest->disks; disk++)
-			find_below(doctor, guest, &guest->disk[disk]);
+			check_backing_disk(doctor, guest, &guest->disk[disk]);
 	}
 }
 
@@ -118,16 +120,16 @@ void check_guest_copies(struct doctor *doctor)
 	}
 }
 
-/* True if two guests have a network card with one address; that is then in `ret`. */
-static bool share_card(const xmlDoc *one, const xmlDoc *other, const char **ret)
+/* True if two VMs have the same MAC address, which is returned in `ret`. */
+static bool share_mac_address(const xmlDoc *one, const xmlDoc *other, const char **ret)
 {
 	const xmlNode *devices = one ? xml_child(xmlDocGetRootElement(one), "devices") : NULL;
 
-	xml_each (card, devices, "interface") {
+	xml_each (interface, devices, "interface") {
 		const xmlNode *others =
 			other ? xml_child(xmlDocGetRootElement(other), "devices") : NULL;
 
-		*ret = xml_get(xml_child(card, "mac"), "address");
+		*ret = xml_get(xml_child(interface, "mac"), "address");
 		for (const xmlNode *second = xml_child(others, "interface"); second && **ret;
 			second = xml_next(second, "interface"))
 			if (strcasecmp(xml_get(xml_child(second, "mac"), "address"), *ret) == 0)
@@ -148,8 +150,9 @@ static bool share_disk(
 	return false;
 }
 
-/* Prints the command that gives a guest a MAC address made of its name. */
-static void set_card(struct doctor *doctor, const struct doctor_guest *guest, const char *old)
+/* Suggests the command that gives a VM a MAC address derived from its name. */
+static void suggest_mac_address(
+	struct doctor *doctor, const struct doctor_guest *guest, const char *old)
 {
 	auto_free char *file = shell_quote(guest->file);
 	unsigned hash = 5381;
@@ -161,7 +164,7 @@ static void set_card(struct doctor *doctor, const struct doctor_guest *guest, co
 			hash >> 16 & 255, hash >> 8 & 255, hash & 255, file);
 }
 
-static void compare(
+static void compare_guests(
 	struct doctor *doctor, const struct doctor_guest *one, const struct doctor_guest *other)
 {
 	auto_free char *file = shell_quote(other->file);
@@ -183,13 +186,13 @@ static void compare(
 		doctor_advise(doctor, "give '%s' a disk of its own in '%s'", other->resource,
 			other->file);
 	}
-	if (share_card(one->xml, other->xml, &same)) {
+	if (share_mac_address(one->xml, other->xml, &same)) {
 		doctor_find(doctor, "guests '%s' and '%s' have one MAC address, %s", one->resource,
 			other->resource, same);
 		doctor_advise(doctor,
 			"while '%s' is stopped; then copy the file to the other nodes",
 			other->resource);
-		set_card(doctor, other, same);
+		suggest_mac_address(doctor, other, same);
 	}
 }
 
@@ -258,7 +261,7 @@ void check_guest_twins(struct doctor *doctor)
 
 		for (int j = next_twin(table, guest, i); j < facts->guests;
 			j = next_twin(table, guest, j))
-			compare(doctor, guest, &facts->guest[j]);
+			compare_guests(doctor, guest, &facts->guest[j]);
 	}
 	key_table_free(table);
 }
@@ -276,7 +279,7 @@ void check_autostart(struct doctor *doctor)
 	}
 }
 
-/* True if another check says more of what keeps the resource from this node. */
+/* True if another check explains better why the resource cannot start on this node. */
 static bool is_explained(const struct doctor_facts *facts, const char *resource)
 {
 	key_table_each (i, facts->guests_by_resource, resource, facts->guests)

@@ -39,7 +39,7 @@
 /* What knet says of a node's path to itself. */
 #define LOOPBACK_MTU 65535
 
-/* The last value of a setting in an INI file's sections that begin so; false if it has none. */
+/* The last value of a setting in the INI sections with this prefix; false if there is none. */
 static bool read_setting(const char *path, const char *section, const char *name, char value[VALUE])
 {
 	size_t size, length = strlen(name);
@@ -66,7 +66,7 @@ static bool read_setting(const char *path, const char *section, const char *name
 	return found;
 }
 
-/* The same of several files, of which the one with the last name counts, whatever its folder. */
+/* The same for several files. The file whose name sorts last wins, in whichever directory. */
 static bool read_settings(
 	const char *pattern, const char *section, const char *name, char value[VALUE])
 {
@@ -134,7 +134,7 @@ static bool manager_keeps(const char *link)
 	return keeps;
 }
 
-/* Finds out who removes an address from the link that is not his own. */
+/* Finds the network manager that would remove a foreign address from the link. */
 static void find_manager(const struct link *link, struct doctor_link *ret)
 {
 	char state[64], value[VALUE];

@@ -16,12 +16,12 @@
 bool doctor_look_up_link(
 	const char *nic, const char *ip, const struct deadline *deadline, struct doctor_link *ret);
 
-/* True if the cluster makes an interface where it starts this address. */
+/* True if the address depends on a resource that creates an interface. */
 bool doctor_makes_link(const xmlNode *cib, const xmlNode *address);
 
 /*
- * Adds how packets get from this node to the others: how large they may be, which corosync's knet
- * tries out all the time, and whether they are encrypted.
+ * Adds the state of Corosync's links to the other nodes: their path MTU, which knet probes
+ * continuously, and whether they are encrypted.
  */
 void doctor_gather_paths(struct doctor_facts *facts, const struct deadline *deadline);
 

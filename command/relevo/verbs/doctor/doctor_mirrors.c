@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* doctor_mirrors: whether each guest starts after its mirrors, where they are, and may move. */
+/*
+ * doctor_mirrors: checks that each VM is ordered after and colocated with its DRBD resources, and
+ * that it can be live-migrated.
+ */
 #include "verbs/doctor/doctor_mirrors.h"
 
 #include <libxml/tree.h>
@@ -17,7 +20,7 @@
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"
 
-/* The schema from which a promoted resource is called so. */
+/* The first schema that calls the role Promoted. */
 #define PROMOTED_MAJOR 3
 #define PROMOTED_MINOR 7
 
@@ -105,7 +108,7 @@ void check_mirror_resource(struct doctor *doctor)
 }
 
 /* "Promoted", or the word for it that an older schema of the CIB has. */
-static const char *promoted_word(const struct doctor *doctor)
+static const char *promoted_role_name(const struct doctor *doctor)
 {
 	int major = PROMOTED_MAJOR, minor = PROMOTED_MINOR;
 
@@ -145,7 +148,7 @@ void check_mirror_order(struct doctor *doctor)
 	mirror_each_guest(doctor, find_unordered);
 }
 
-static void find_apart(
+static void find_uncolocated(
 	struct doctor *doctor, const xmlNode *guest, const char *name, const xmlNode *mirror)
 {
 	char xml[1024], role[64] = "";
@@ -156,7 +159,7 @@ static void find_apart(
 	doctor_find(doctor, "guest '%s' may run where its mirror '%s' does not",
 		xml_get(guest, "id"), top_id(mirror));
 	if (cib_is_promotable(cib_clone(mirror)))
-		snprintf(role, sizeof(role), " with-rsc-role=\"%s\"", promoted_word(doctor));
+		snprintf(role, sizeof(role), " with-rsc-role=\"%s\"", promoted_role_name(doctor));
 	snprintf(xml, sizeof(xml),
 		"<rsc_colocation id=\"%s-is-with-%s\" rsc=\"%s\" with-rsc=\"%s\"%s score=\"INFINITY\"/>",
 		top_id(guest), top_id(mirror), top_id(guest), top_id(mirror), role);
@@ -166,7 +169,7 @@ static void find_apart(
 
 void check_mirror_colocation(struct doctor *doctor)
 {
-	mirror_each_guest(doctor, find_apart);
+	mirror_each_guest(doctor, find_uncolocated);
 }
 
 /* The promotable clone of a mirror with this id, or NULL. */
@@ -184,8 +187,8 @@ static const xmlNode *find_promotable(const struct doctor *doctor, const char *i
 	return NULL;
 }
 
-/* Reports a constraint that has no `name`; the command gives it this value. */
-static void find_without(
+/* Reports a constraint without the attribute `name`, and suggests setting it to `value`. */
+static void report_missing_role(
 	struct doctor *doctor, const xmlNode *constraint, const char *name, const char *value)
 {
 	char xml[512];
@@ -204,11 +207,12 @@ void check_promoted_role(struct doctor *doctor)
 	xml_each (node, constraints, "rsc_order")
 		if (find_promotable(doctor, xml_get(node, "first")) &&
 			!*xml_get(node, "first-action"))
-			find_without(doctor, node, "first-action", "promote");
+			report_missing_role(doctor, node, "first-action", "promote");
 	xml_each (node, constraints, "rsc_colocation")
 		if (find_promotable(doctor, xml_get(node, "with-rsc")) &&
 			!*xml_get(node, "with-rsc-role") && *xml_get(node, "score") != '-')
-			find_without(doctor, node, "with-rsc-role", promoted_word(doctor));
+			report_missing_role(
+				doctor, node, "with-rsc-role", promoted_role_name(doctor));
 }
 
 static void find_wrong_clone(
@@ -349,7 +353,7 @@ void check_left_fence(struct doctor *doctor)
 	}
 }
 
-/* As relevo's agent tells it in an attribute of the node. */
+/* The mirror agent publishes this in a node attribute. */
 void check_only_copy(struct doctor *doctor)
 {
 	for (const xmlNode *mirror = cib_next_primitive(doctor->cib, NULL);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* doctor_node: whether this node, and what connects it with the others, is fit for the services. */
+/* doctor_node: checks this node's network, clock and daemons. */
 #include "verbs/doctor/doctor_node.h"
 
 #include <libxml/tree.h>
@@ -23,15 +23,15 @@
 /* The most that IP, UDP, knet and its encryption add to the data of a packet. */
 #define HEADERS 200
 
-/* So far may a clock be ahead, in seconds, before anybody notices. */
-#define AHEAD 5
+/* The seconds by which a clock may be ahead without a finding. */
+#define CLOCK_TOLERANCE 5
 
-/* What needs no quotes in a command, nor in a file's name. */
+/* Characters that need no quoting in a command or a file name. */
 #define PLAIN "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.-"
 
-/* The ports from which qemu takes one for a guest that moves in (libvirt's qemu.conf). */
-#define MOVE_FIRST 49152
-#define MOVE_LAST  49215
+/* QEMU's port range for incoming live migrations (libvirt's qemu.conf). */
+#define MIGRATION_PORT_MIN 49152
+#define MIGRATION_PORT_MAX 49215
 
 void check_address_link(struct doctor *doctor)
 {
@@ -58,8 +58,8 @@ void check_address_link(struct doctor *doctor)
 	}
 }
 
-/* Says what keeps the address of a link that has a manager of its own. */
-static void keep_address(struct doctor *doctor, const struct doctor_link *link)
+/* Advises how to stop the link's network manager from removing the address. */
+static void advise_keeping_address(struct doctor *doctor, const struct doctor_link *link)
 {
 	if (link->manager == MANAGER_NETWORKD) {
 		auto_free char *folder = shell_quote(link->file);
@@ -99,7 +99,7 @@ void check_address_removed(struct doctor *doctor)
 				? "each start of systemd-networkd, as by an update,"
 				: "NetworkManager, when the link has no carrier for some seconds,",
 			link->resource, link->name, doctor->facts->node);
-		keep_address(doctor, link);
+		advise_keeping_address(doctor, link);
 	}
 }
 
@@ -134,7 +134,7 @@ void check_address_left(struct doctor *doctor)
 }
 
 /* The name of the node with corosync's number, which is its id in the CIB. */
-static const char *name_of(const struct doctor *doctor, int number)
+static const char *node_name_by_id(const struct doctor *doctor, int number)
 {
 	const xmlNode *node = xml_child(xml_child(cib_configuration(doctor->cib), "nodes"), "node");
 
@@ -172,8 +172,8 @@ void check_mtu(struct doctor *doctor)
 		doctor_find(doctor,
 			"'%s' sends packets of up to %d bytes, and '%s' gets at most %d bytes of data in "
 			"one (link %d)",
-			doctor->facts->node, path->own_mtu, name_of(doctor, path->node), path->mtu,
-			path->link);
+			doctor->facts->node, path->own_mtu, node_name_by_id(doctor, path->node),
+			path->mtu, path->link);
 		doctor_advise(doctor,
 			"give all interfaces and switches between them one MTU; ip link shows it");
 	}
@@ -201,7 +201,7 @@ void check_saved(struct doctor *doctor)
 	doctor_find(doctor, "pacemaker on '%s' no longer saves the cluster's configuration",
 		doctor->facts->node);
 	doctor_advise(doctor, "make room in /var/lib/pacemaker, then there");
-	/* SIGPIPE has it write again, from the next change of the configuration on. */
+	/* SIGPIPE makes it save the CIB again, from the next configuration change on. */
 	doctor_shell(doctor,
 		"pkill -PIPE -x pacemaker-based && sleep 1 && crm_attribute --name save --update now "
 		"&& crm_attribute --name save --delete");
@@ -236,7 +236,7 @@ void check_clock(struct doctor *doctor)
 	for (; state && !doctor->file; state = xml_next(state, "node_state")) {
 		long ahead = latest_result(state) - (long)doctor->facts->now;
 
-		if (ahead <= AHEAD)
+		if (ahead <= CLOCK_TOLERANCE)
 			continue;
 		doctor_find(doctor, "the clock of '%s' is at least %ld s ahead of that of '%s'",
 			xml_get(state, "uname"), ahead, doctor->facts->node);
@@ -284,9 +284,9 @@ void check_ports(struct doctor *doctor)
 			continue;
 		doctor_find(doctor, "'%s' does not answer '%s' on TCP port %d: %s", port->node,
 			doctor->facts->node, port->port, strerror(port->error));
-		if (port->port == MOVE_FIRST)
+		if (port->port == MIGRATION_PORT_MIN)
 			doctor_advise(doctor, "let TCP ports %d to %d through the firewall of '%s'",
-				MOVE_FIRST, MOVE_LAST, port->node);
+				MIGRATION_PORT_MIN, MIGRATION_PORT_MAX, port->node);
 		else
 			doctor_advise(doctor, "let TCP port %d through the firewall of '%s'",
 				port->port, port->node);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* doctor_recovery: whether pacemaker may and can do what it has to when something fails. */
+/* doctor_recovery: checks that Pacemaker is allowed and has time to recover from failures. */
 #include "verbs/doctor/doctor_recovery.h"
 
 #include <err.h>
@@ -16,7 +16,7 @@
 #include "cluster/drain_state.h"
 #include "verbs/doctor/doctor_findings.h"
 
-/* As long as the agents' own metadata advises. */
+/* The stop timeout in ms that the agents' metadata advises. */
 #define GUEST_STOP 90000
 
 void check_maintenance(struct doctor *doctor)
@@ -28,8 +28,8 @@ void check_maintenance(struct doctor *doctor)
 		doctor, "crm_attribute", "--name", "maintenance-mode", "--update", "false", NULL);
 }
 
-/* True if a resource's failures are forgotten some day, or somebody has said that they are not. */
-static bool forgets_failures(const xmlNode *resource)
+/* True if failure-timeout is set, even to 0, which is a deliberate choice. */
+static bool has_failure_timeout(const xmlNode *resource)
 {
 	return cib_meta(resource, "failure-timeout") != NULL;
 }
@@ -41,11 +41,14 @@ static bool has_threshold(const xmlNode *resource)
 	return threshold > 0 && threshold < CIB_INFINITY;
 }
 
-/* So many names are enough to know what is meant. */
-#define NAMES 12
+/* A finding lists at most this many resources. */
+#define NAMES_SHOWN 12
 
-/* The resources that keep their failures, and have a threshold or not; "" for none; for free(). */
-static char *list_unforgiving(const struct doctor *doctor, bool threshold)
+/*
+ * The resources without a failure-timeout that have, or lack, a migration-threshold; "" for none;
+ * for free().
+ */
+static char *list_without_failure_timeout(const struct doctor *doctor, bool threshold)
 {
 	char *text = NULL;
 	size_t size;
@@ -55,20 +58,23 @@ static char *list_unforgiving(const struct doctor *doctor, bool threshold)
 	if (!to)
 		err(EXIT_REFUSED, "relevo");
 	cib_each_primitive (node, doctor->cib) {
-		if (forgets_failures(node) || has_threshold(node) != threshold)
+		if (has_failure_timeout(node) || has_threshold(node) != threshold)
 			continue;
-		if (count++ < NAMES)
+		if (count++ < NAMES_SHOWN)
 			fprintf(to, "%s%s", count > 1 ? ", " : "", xml_get(node, "id"));
 	}
-	if (count > NAMES)
-		fprintf(to, " and %d more", count - NAMES);
+	if (count > NAMES_SHOWN)
+		fprintf(to, " and %d more", count - NAMES_SHOWN);
 	if (fclose(to) != 0)
 		err(EXIT_REFUSED, "relevo");
 	return text;
 }
 
-/* Prints the command for it. crm_attribute of pacemaker 2.1.5 cannot write to rsc_defaults. */
-static void forget_failures(struct doctor *doctor)
+/*
+ * Suggests a default failure-timeout. crm_attribute of Pacemaker 2.1.5 cannot write to
+ * rsc_defaults.
+ */
+static void suggest_failure_timeout(struct doctor *doctor)
 {
 	const xmlNode *defaults = xml_child(cib_configuration(doctor->cib), "rsc_defaults");
 	const char *set = xml_get(xml_child(defaults, "meta_attributes"), "id");
@@ -86,23 +92,23 @@ static void forget_failures(struct doctor *doctor)
 
 void check_migration_threshold(struct doctor *doctor)
 {
-	auto_free char *names = list_unforgiving(doctor, true);
+	auto_free char *names = list_without_failure_timeout(doctor, true);
 
 	if (!*names)
 		return;
 	doctor_find(doctor, "migration-threshold without failure-timeout: %s", names);
-	forget_failures(doctor);
+	suggest_failure_timeout(doctor);
 }
 
 void check_start_failure(struct doctor *doctor)
 {
 	const char *fatal = cib_property(doctor->cib, "start-failure-is-fatal");
-	auto_free char *names = list_unforgiving(doctor, false);
+	auto_free char *names = list_without_failure_timeout(doctor, false);
 
 	if (!*names || (*fatal && !cib_is_true(fatal)))
 		return;
 	doctor_find(doctor, "nothing clears a failed start: %s", names);
-	forget_failures(doctor);
+	suggest_failure_timeout(doctor);
 }
 
 void check_left_move(struct doctor *doctor)
@@ -132,7 +138,7 @@ void check_left_move(struct doctor *doctor)
  * Prints the command that gives an action this timeout. An action without an <op> gets one; it has
  * the id that crmsh and pcs would give it.
  */
-static void set_timeout(
+static void suggest_timeout(
 	struct doctor *doctor, const xmlNode *primitive, const char *action, long seconds)
 {
 	const xmlNode *operation = cib_operation(primitive, action);
@@ -160,8 +166,8 @@ static long shutdown_time(const xmlNode *guest)
 	return ms;
 }
 
-/* True if stop ends the guest at once, as somebody wants it. */
-static bool is_killed(const xmlNode *guest)
+/* True if the VM is configured to be destroyed without a shutdown. */
+static bool is_force_stopped(const xmlNode *guest)
 {
 	return cib_is_true(cib_parameter(guest, "force_stop")) ||
 	       strcmp(cib_parameter(guest, "shutdown_timeout"), "0") == 0;
@@ -171,12 +177,11 @@ void check_guest_stop(struct doctor *doctor)
 {
 	cib_each_primitive (guest, doctor->cib) {
 		long stop = cib_timeout(guest, "stop"), shutdown = shutdown_time(guest);
-		/* Of its timeout the agent keeps a fifth, and no more than 15 s, to end by force.
-		 */
+		/* The agent reserves a fifth of the timeout, at most 15 s, for a forced stop. */
 		long usable = stop - (stop / 5 < 15000 ? stop / 5 : 15000);
 		const char *id = xml_get(guest, "id");
 
-		if (!cib_is_agent(guest, guest_agents) || is_killed(guest) ||
+		if (!cib_is_agent(guest, guest_agents) || is_force_stopped(guest) ||
 			(shutdown ? usable >= shutdown : stop >= GUEST_STOP))
 			continue;
 		if (shutdown)
@@ -185,7 +190,8 @@ void check_guest_stop(struct doctor *doctor)
 				shutdown / 1000, stop / 1000);
 		else
 			doctor_find(doctor, "guest '%s' has %ld s for stop", id, stop / 1000);
-		set_timeout(doctor, guest, "stop", shutdown ? shutdown / 1000 * 5 / 4 + 15 : 120);
+		suggest_timeout(
+			doctor, guest, "stop", shutdown ? shutdown / 1000 * 5 / 4 + 15 : 120);
 	}
 }
 
@@ -194,7 +200,7 @@ static const struct advice {
 	const char *const *agents;
 	const char *action;
 	long seconds;
-	bool moves; /* only for a guest that may move live */
+	bool moves; /* only for a VM with allow-migrate */
 } advised[] = {
 	{ guest_agents, "start", 90, false },
 	{ guest_agents, "migrate_to", 120, true },
@@ -215,6 +221,6 @@ void check_timeouts(struct doctor *doctor)
 				continue;
 			doctor_find(doctor, "%s of '%s' has %ld s, and its agent advises %ld s",
 				advice->action, xml_get(node, "id"), ms / 1000, advice->seconds);
-			set_timeout(doctor, node, advice->action, advice->seconds);
+			suggest_timeout(doctor, node, advice->action, advice->seconds);
 		}
 }

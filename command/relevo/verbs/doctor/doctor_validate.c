@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * doctor_validate: has each resource's agent check its parameters. It runs in a process of its own,
- * with the environment that pacemaker's executor would give it. Fence agents have their options on
- * standard input.
+ * doctor_validate: runs each resource's validate-all, with the environment that Pacemaker's
+ * executor would provide. Fence agents get their options on standard input.
  */
 #include "verbs/doctor/doctor_validate.h"
 
@@ -28,10 +27,12 @@
 #include "verbs/doctor/doctor_links.h"
 
 #define AGENT_TIMEOUT 20000
-#define END_TIME      1000 /* ms to end an agent that hangs, and what it has started */
+#define END_TIME      1000 /* ms to kill an agent that hangs, and its children */
 #define UNIMPLEMENTED 3    /* OCF's code for an action that an agent does not know */
 
-/* Ours, which do not reach for a node then. fence_ring asks what the check fence-device knows. */
+/*
+ * Our fence agents, whose validate-all contacts no node. The check fence-device covers fence_ring.
+ */
 static const char *const fence_programs[] = { "stonith:fence_ipmi", "stonith:fence_domain",
 	"stonith:fence_pill", NULL };
 
@@ -39,9 +40,9 @@ static struct {
 	const char *node;
 	char **environment; /* relevo's own */
 	const struct deadline *deadline;
-} asked;
+} validation;
 
-/* True for a name that leads into no other folder. */
+/* True for a file name that cannot lead into another directory. */
 static bool is_file_name(const char *name)
 {
 	return *name && *name != '.' && !strchr(name, '/');
@@ -54,7 +55,7 @@ static enum rule_holds holds_on(const xmlNode *set, const char *node)
 	return rule ? rule_holds(rule, &(struct rule_subject){ .node = node }) : RULE_HOLDS;
 }
 
-static bool is_decided(const xmlNode *owner, const char *node)
+static bool has_decidable_rules(const xmlNode *owner, const char *node)
 {
 	const xmlNode *set = xml_child(owner, "instance_attributes");
 
@@ -74,10 +75,10 @@ static bool starts_after_agent(
 	return false;
 }
 
-/* True if the agent can judge here: the storage that the resource needs first is on this node. */
-static bool can_judge(const xmlNode *cib, const xmlNode *resource)
+/* True if validation is meaningful here, because the resource depends on no missing storage. */
+static bool can_validate(const xmlNode *cib, const xmlNode *resource)
 {
-	/* A guest's agent looks at no disk. A mirror's device is there once it has been started. */
+	/* A VM's agent checks no disk. A DRBD device exists only while its resource is started. */
 	bool needs_device = cib_kind(resource) != KIND_GUEST;
 
 	if (starts_after_agent(cib, resource, storage_agents) ||
@@ -90,30 +91,30 @@ bool doctor_may_ask(const xmlNode *primitive, const char *node)
 {
 	const xmlNode *agent = cib_agent(primitive);
 
-	/* Pacemaker itself does what ocf:pacemaker:remote stands for. */
+	/* ocf:pacemaker:remote is implemented inside Pacemaker. */
 	if (xml_named(cib_top(primitive), "bundle") || cib_is_agent(primitive, remote_agents) ||
-		!is_decided(primitive, node) || !is_decided(agent, node) ||
+		!has_decidable_rules(primitive, node) || !has_decidable_rules(agent, node) ||
 		!is_file_name(xml_get(agent, "type")) ||
-		!can_judge(xmlDocGetRootElement(primitive->doc), primitive))
+		!can_validate(xmlDocGetRootElement(primitive->doc), primitive))
 		return false;
 	return xml_is(agent, "class", "ocf") ? is_file_name(xml_get(agent, "provider"))
 					     : cib_is_agent(primitive, fence_programs);
 }
 
-static bool counts(const xmlNode *set, const void *node)
+static bool set_applies(const xmlNode *set, const void *node)
 {
 	return holds_on(set, node) == RULE_HOLDS;
 }
 
-/* A parameter of the resource that is asked about now. */
+/* The value of a parameter on this node. */
 static const char *read_parameter(const xmlNode *primitive, const char *name)
 {
-	const char *value =
-		cib_option_where(primitive, "instance_attributes", name, counts, asked.node);
+	const char *value = cib_option_where(
+		primitive, "instance_attributes", name, set_applies, validation.node);
 
 	if (!value)
-		value = cib_option_where(
-			cib_agent(primitive), "instance_attributes", name, counts, asked.node);
+		value = cib_option_where(cib_agent(primitive), "instance_attributes", name,
+			set_applies, validation.node);
 	return value;
 }
 
@@ -127,7 +128,7 @@ static void set_parameter(const char *name, void *data)
 		setenv(variable, value, 1);
 }
 
-/* What an agent is told of the clone that it is in. */
+/* Sets the clone's meta-attributes in the environment. */
 static void set_clone(const xmlNode *clone)
 {
 	static const char *const rows[][2] = {
@@ -171,7 +172,9 @@ struct text {
 	FILE *to;
 };
 
-/* Pacemaker ignores a device's own action, under both of its names: it would fence the node here.
+/*
+ * Omits a device's own action under both of its names, as Pacemaker does, because it would fence
+ * the node.
  */
 static void write_option(const char *name, void *data)
 {
@@ -218,7 +221,7 @@ static void copy_reason(const struct child *child, char *ret, size_t size)
 static void reset_environment(void)
 {
 	clearenv();
-	for (char **variable = asked.environment; *variable; variable++)
+	for (char **variable = validation.environment; *variable; variable++)
 		putenv(*variable);
 }
 
@@ -238,7 +241,7 @@ static char **copy_environment(void)
 	return copy;
 }
 
-static void ask(const void *agents, int number, void *result)
+static void validate_resource(const void *agents, int number, void *result)
 {
 	struct doctor_agent *agent = result;
 	const xmlNode *primitive = ((const struct doctor_agent *)agents)[number].primitive,
@@ -259,7 +262,7 @@ static void ask(const void *agents, int number, void *result)
 		snprintf(path, sizeof(path), "%s/resource.d/%s/%s", getenv("OCF_ROOT"),
 			xml_get(type, "provider"), xml_get(type, "type"));
 	}
-	r = child_run(&child, deadline_within(asked.deadline, AGENT_TIMEOUT));
+	r = child_run(&child, deadline_within(validation.deadline, AGENT_TIMEOUT));
 	if (r == -ENOENT)
 		snprintf(agent->problem, sizeof(agent->problem),
 			"its agent is not installed (there is no %.200s)", path);
@@ -275,15 +278,15 @@ void doctor_ask_agents(
 	struct deadline work =
 		deadline_slice(deadline, left > 2 * END_TIME ? left - END_TIME : left / 2);
 	auto_free char **environment = copy_environment();
-	auto_free struct doctor_agent *answers = NULL;
+	auto_free struct doctor_agent *results = NULL;
 
-	asked.node = node;
-	asked.environment = environment;
-	asked.deadline = &work;
-	answers = doctor_run_jobs(ask, agents, count, sizeof(*answers), deadline);
+	validation.node = node;
+	validation.environment = environment;
+	validation.deadline = &work;
+	results = doctor_run_jobs(validate_resource, agents, count, sizeof(*results), deadline);
 	for (int i = 0; i < count; i++) {
-		if (answers[i].primitive)
-			agents[i] = answers[i];
+		if (results[i].primitive)
+			agents[i] = results[i];
 		else
 			agents[i].silent = true;
 	}

@@ -13,13 +13,12 @@
 #include "verbs/doctor/doctor_facts.h"
 
 /*
- * True for a resource whose agent can judge here: neither one of systemd's nor one in a bundle, the
- * storage that it needs first is on this node, and no rule decides on its parameters that only
- * pacemaker knows.
+ * True if a resource can be validated here. That excludes systemd resources, bundles, resources
+ * whose storage is not on this node, and parameters with rules that only Pacemaker can evaluate.
  */
 bool doctor_may_ask(const xmlNode *primitive, const char *node);
 
-/* Asks them all at once, and fills in what they say. */
+/* Validates the resources in parallel, and fills in the results. */
 void doctor_ask_agents(
 	struct doctor_agent *agents, int count, const char *node, const struct deadline *deadline);
 

@@ -56,7 +56,7 @@ void check_watchdog(struct doctor *doctor)
 	struct watchdog_timeouts right;
 	char value[32];
 
-	/* A negative one is pacemaker's word for twice the watchdog's. */
+	/* A negative value means twice the watchdog's timeout. */
 	if (!find_timeouts(doctor, &right) || wait_s <= 0 || wait_s >= right.wait_s)
 		return;
 	doctor_find(
