@@ -25,7 +25,7 @@ quiet := $(if $(V),,@)
 say   := @$(if $(V),:,echo ' ')
 
 WARN := -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wformat=2 -Wwrite-strings
-PKGS := libmnl libvirt libxml-2.0 hwloc libquorum libvotequorum libcmap libcpg libqb libfreeipmi jansson
+PKGS := libmnl libvirt libxml-2.0 hwloc libquorum libvotequorum libcmap libcpg libqb libfreeipmi jansson nettle
 
 # Who names the libraries by hand needs no pkg-config.
 by_hand := $(filter command environment,$(origin LDLIBS))

@@ -24,6 +24,7 @@ BuildRequires: pkgconfig(libquorum)
 BuildRequires: pkgconfig(libvirt)
 BuildRequires: pkgconfig(libvotequorum)
 BuildRequires: pkgconfig(libxml-2.0)
+BuildRequires: pkgconfig(nettle)
 BuildRequires: systemd-rpm-macros
 Recommends: pacemaker
 Recommends: relevo-libvirt = %{version}-%{release}

@@ -14,9 +14,9 @@
 #include <string.h>
 
 #include "base/cleanup.h"
+#include "base/digest.h"
 #include "base/file.h"
 #include "base/helper.h"
-#include "base/sha256.h"
 #include "guest/xl_config.h"
 #include "libvirt/virt_helper.h"
 #include "libvirt/virt_xml.h"
@@ -40,15 +40,15 @@ static const char *find_objection(const char *old, size_t old_size, const char *
 /* The metadata for a file with this text: <file sha256='...'/>. */
 static void format_mark(const char *text, size_t size, char ret[96])
 {
-	uint8_t digest[SHA256_SIZE];
-	struct sha256 hash;
+	uint8_t digest[SHA256_DIGEST_SIZE];
+	struct sha256_ctx hash;
 	size_t used;
 
-	sha256_begin(&hash);
-	sha256_take(&hash, text, size);
-	sha256_end(&hash, digest);
+	sha256_init(&hash);
+	digest_update(&hash, text, size);
+	digest_finish(&hash, digest);
 	used = (size_t)sprintf(ret, "<file sha256='");
-	for (int i = 0; i < SHA256_SIZE; i++)
+	for (int i = 0; i < SHA256_DIGEST_SIZE; i++)
 		used += (size_t)sprintf(ret + used, "%02x", digest[i]);
 	sprintf(ret + used, "'/>");
 }
@@ -67,7 +67,7 @@ static bool has_other_mark(virDomainPtr domain, const char *mark)
 		domain, VIR_DOMAIN_METADATA_ELEMENT, MARK_SPACE, VIR_DOMAIN_AFFECT_LIVE);
 	const char *digest = strchr(mark, '\'') + 1;
 
-	return found && !memmem(found, strlen(found), digest, SHA256_SIZE * 2);
+	return found && !memmem(found, strlen(found), digest, SHA256_DIGEST_SIZE * 2);
 }
 
 static int do_mark(virDomainPtr domain, const struct virt_request *request)

@@ -3,7 +3,7 @@
  * xvm: any bytes as a request; a name that is taken has an end and no control characters. Signed by
  * a key of any length it is taken, but for one that may be made of the response to a challenge.
  */
-#include "base/sha256.h"
+#include "base/digest.h"
 #include "fence/daemons/ringd/ring.h"
 #include "input.h"
 
@@ -12,14 +12,14 @@
 static void sign(uint8_t *request)
 {
 	static struct xvm_key key;
-	struct sha256 hash;
+	struct sha256_ctx hash;
 
 	key.size = 1 + (request[0] | request[1] << 8) % XVM_KEY_MAX;
 	memset(request + SIGNED, 0, XVM_CHALLENGE_SIZE);
-	sha256_begin(&hash);
-	sha256_take(&hash, key.bytes, key.size);
-	sha256_take(&hash, request, XVM_REQUEST_SIZE);
-	sha256_end(&hash, request + SIGNED);
+	sha256_init(&hash);
+	digest_update(&hash, key.bytes, key.size);
+	digest_update(&hash, request, XVM_REQUEST_SIZE);
+	digest_finish(&hash, request + SIGNED);
 	MUST(xvm_signed(request, &key) || request[XVM_CHALLENGE_SIZE] == 0x80);
 }
 

@@ -3,7 +3,7 @@
 #include <errno.h>
 #include <sys/socket.h>
 
-#include "base/sha256.h"
+#include "base/digest.h"
 #include "fence/daemons/ringd/ring.h"
 #include "tap.h"
 
@@ -193,13 +193,13 @@ static const uint8_t stock_packet[] = {
 
 static void sign(const struct xvm_key *with)
 {
-	struct sha256 hash;
+	struct sha256_ctx hash;
 
 	memset(packet + 112, 0, 64);
-	sha256_begin(&hash);
-	sha256_take(&hash, with->bytes, with->size);
-	sha256_take(&hash, packet, sizeof(packet));
-	sha256_end(&hash, packet + 112);
+	sha256_init(&hash);
+	digest_update(&hash, with->bytes, with->size);
+	digest_update(&hash, packet, sizeof(packet));
+	digest_finish(&hash, packet + 112);
 }
 
 static int parse_with(size_t at, uint8_t value)
@@ -309,7 +309,7 @@ static void forge(const struct xvm_key *with)
 {
 	size_t hashed = with->size + XVM_CHALLENGE_SIZE, padded = (hashed + 9 + 63) / 64 * 64;
 	uint8_t response[XVM_CHALLENGE_SIZE], *end = packet + (padded - with->size);
-	struct sha256 hash = { .size = padded };
+	struct sha256_ctx hash = { .count = padded / SHA256_BLOCK_SIZE };
 
 	xvm_respond(packet, with, response);
 	for (int i = 0; i < 8; i++)
@@ -319,8 +319,8 @@ static void forge(const struct xvm_key *with)
 	packet[64] = 0x80;
 	for (int i = 0; i < 3; i++)
 		end[-1 - i] = (uint8_t)(hashed * 8 >> 8 * i);
-	sha256_take(&hash, end, (size_t)(packet + sizeof(packet) - end));
-	sha256_end(&hash, packet + 112);
+	digest_update(&hash, end, (size_t)(packet + sizeof(packet) - end));
+	digest_finish(&hash, packet + 112);
 }
 
 static void test_continued(void)
@@ -328,7 +328,7 @@ static void test_continued(void)
 	struct xvm_key with = { .size = 1 };
 	uint8_t digest[XVM_CHALLENGE_SIZE] = { 0 };
 	int forged = 0, taken = 0, lengths = 0;
-	struct sha256 hash;
+	struct sha256_ctx hash;
 
 	for (size_t i = 0; i < sizeof(with.bytes); i++)
 		with.bytes[i] = (uint8_t)(i * 7);
@@ -338,11 +338,11 @@ static void test_continued(void)
 		memcpy(packet, stock_packet, sizeof(packet));
 		forge(&with);
 		/* The digest is right. */
-		sha256_begin(&hash);
-		sha256_take(&hash, with.bytes, with.size);
-		sha256_take(&hash, packet, 112);
-		sha256_take(&hash, (uint8_t[64]){ 0 }, 64);
-		sha256_end(&hash, digest);
+		sha256_init(&hash);
+		digest_update(&hash, with.bytes, with.size);
+		digest_update(&hash, packet, 112);
+		digest_update(&hash, (uint8_t[64]){ 0 }, 64);
+		digest_finish(&hash, digest);
 		lengths++;
 		forged += memcmp(digest, packet + 112, sizeof(digest)) == 0;
 		taken += xvm_signed(packet, &with);

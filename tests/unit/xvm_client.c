@@ -8,7 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "base/sha256.h"
+#include "base/digest.h"
 #include "fence/daemons/ringd/ring.h"
 #include "tap.h"
 
@@ -34,7 +34,7 @@ static int count_claim(struct ring *from, const uint8_t *bytes, size_t size)
 /* Makes a request for ringd's state; `port` is that of a multicast one. */
 static void sign(uint8_t request[XVM_REQUEST_SIZE], uint8_t port)
 {
-	struct sha256 hash;
+	struct sha256_ctx hash;
 
 	memset(request, 0, XVM_REQUEST_SIZE);
 	request[0] = XVM_MONITOR;
@@ -42,10 +42,10 @@ static void sign(uint8_t request[XVM_REQUEST_SIZE], uint8_t port)
 	request[96] = port;
 	if (getrandom(request + 98, 6, 0) != 6)
 		abort();
-	sha256_begin(&hash);
-	sha256_take(&hash, ring.key.bytes, ring.key.size);
-	sha256_take(&hash, request, XVM_REQUEST_SIZE);
-	sha256_end(&hash, request + 112);
+	sha256_init(&hash);
+	digest_update(&hash, ring.key.bytes, ring.key.size);
+	digest_update(&hash, request, XVM_REQUEST_SIZE);
+	digest_finish(&hash, request + 112);
 }
 
 static int open_connection(const uint8_t request[XVM_REQUEST_SIZE])

@@ -4,18 +4,18 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/sha256.h"
+#include "base/digest.h"
 #include "fence/daemons/ringd/ring.h"
 #include "tap.h"
 
 static uint8_t *sign(uint32_t number)
 {
-	static uint8_t signature[SHA256_SIZE];
-	struct sha256 hash;
+	static uint8_t signature[SHA256_DIGEST_SIZE];
+	struct sha256_ctx hash;
 
-	sha256_begin(&hash);
-	sha256_take(&hash, &number, sizeof(number));
-	sha256_end(&hash, signature);
+	sha256_init(&hash);
+	digest_update(&hash, &number, sizeof(number));
+	digest_finish(&hash, signature);
 	return signature;
 }
 

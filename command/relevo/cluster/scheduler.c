@@ -24,10 +24,10 @@
 #include "base/child.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
+#include "base/digest.h"
 #include "base/file.h"
 #include "base/host_name.h"
 #include "base/log.h"
-#include "base/sha256.h"
 #include "base/state.h"
 #include "base/xml.h"
 #include "cib/cib.h"
@@ -51,13 +51,13 @@ static long long now(void)
 }
 
 /* Includes the terminator, so that adjacent strings cannot be confused. */
-static void hash_text(struct sha256 *hash, const char *text)
+static void hash_text(struct sha256_ctx *hash, const char *text)
 {
-	sha256_take(hash, text, strlen(text) + 1);
+	digest_update(hash, text, strlen(text) + 1);
 }
 
 /* Another version of the program may give another result. */
-static void hash_program(struct sha256 *hash, const char *name)
+static void hash_program(struct sha256_ctx *hash, const char *name)
 {
 	char path[PATH_MAX] = "", version[64] = "";
 	struct stat status;
@@ -76,17 +76,17 @@ static void hash_program(struct sha256 *hash, const char *name)
 static void compute_cache_key(
 	const struct cluster_call *call, const char *without, char ret_key[SIMULATION_KEY_MAX])
 {
-	uint8_t digest[SHA256_SIZE];
-	struct sha256 hash;
+	uint8_t digest[SHA256_DIGEST_SIZE];
+	struct sha256_ctx hash;
 
-	sha256_begin(&hash);
+	sha256_init(&hash);
 	hash_program(&hash, call->argv[0]);
 	for (int i = 1; call->argv[i]; i++)
 		if (strncmp(call->argv[i], without, strlen(without)) != 0)
 			hash_text(&hash, call->argv[i]);
 	hash_text(&hash, call->input);
-	sha256_end(&hash, digest);
-	for (int i = 0; i < SHA256_SIZE; i++)
+	digest_finish(&hash, digest);
+	for (int i = 0; i < SHA256_DIGEST_SIZE; i++)
 		snprintf(ret_key + 2 * i, 3, "%02x", digest[i]);
 }
 

@@ -17,7 +17,7 @@
 
 #include "base/cleanup.h"
 #include "base/deadline.h"
-#include "base/sha256.h"
+#include "base/digest.h"
 #include "base/state.h"
 #include "cli/plain.h"
 #include "cluster/cluster_query.h"
@@ -38,12 +38,12 @@ static const char script[] =
 
 static void print_hash(FILE *to, const char *text)
 {
-	uint8_t digest[SHA256_SIZE];
-	struct sha256 hash;
+	uint8_t digest[SHA256_DIGEST_SIZE];
+	struct sha256_ctx hash;
 
-	sha256_begin(&hash);
-	sha256_take(&hash, text, strlen(text));
-	sha256_end(&hash, digest);
+	sha256_init(&hash);
+	digest_update(&hash, text, strlen(text));
+	digest_finish(&hash, digest);
 	fputs("'sha256-", to);
 	html_put_base64(to, digest, sizeof(digest));
 	fputc('\'', to);

@@ -2,6 +2,7 @@
 /* html: writes HTML in which all inserted text is escaped. */
 #include "report/html.h"
 
+#include <nettle/base64.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -52,16 +53,14 @@ void html_put_lines(FILE *to, const char *text)
 
 void html_put_base64(FILE *to, const void *data, size_t size)
 {
-	static const char digits[] =
-		"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-	const unsigned char *bytes = data;
+	enum { CHUNK = 3 * 256 }; /* a multiple of 3, so that only the last chunk is padded */
+	char text[BASE64_ENCODE_RAW_LENGTH(CHUNK)];
+	const uint8_t *bytes = data;
 
-	for (size_t i = 0; i < size; i += 3) {
-		unsigned bits = 0;
+	for (size_t done = 0; done < size; done += CHUNK) {
+		size_t length = size - done < CHUNK ? size - done : CHUNK;
 
-		for (size_t j = i; j < i + 3; j++)
-			bits = bits << 8 | (j < size ? bytes[j] : 0);
-		for (size_t j = 0; j < 4; j++)
-			fputc(i + j > size ? '=' : digits[bits >> (18 - 6 * j) & 63], to);
+		base64_encode_raw(text, length, bytes + done);
+		fwrite(text, 1, BASE64_ENCODE_RAW_LENGTH(length), to);
 	}
 }

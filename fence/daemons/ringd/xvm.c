@@ -12,7 +12,7 @@
 #include <sys/socket.h>
 
 #include "base/cleanup.h"
-#include "base/sha256.h"
+#include "base/digest.h"
 #include "ring.h"
 
 #define ROWS 16384 /* of signatures that are remembered */
@@ -94,13 +94,13 @@ bool xvm_signed(const uint8_t bytes[XVM_REQUEST_SIZE], const struct xvm_key *key
 {
 	static const uint8_t zero[XVM_CHALLENGE_SIZE];
 	uint8_t digest[XVM_CHALLENGE_SIZE] = { 0 };
-	struct sha256 hash;
+	struct sha256_ctx hash;
 
-	sha256_begin(&hash);
-	sha256_take(&hash, key->bytes, key->size);
-	sha256_take(&hash, bytes, AT_HASH);
-	sha256_take(&hash, zero, XVM_REQUEST_SIZE - AT_HASH);
-	sha256_end(&hash, digest);
+	sha256_init(&hash);
+	digest_update(&hash, key->bytes, key->size);
+	digest_update(&hash, bytes, AT_HASH);
+	digest_update(&hash, zero, XVM_REQUEST_SIZE - AT_HASH);
+	digest_finish(&hash, digest);
 	return key->size > 0 && xvm_same(digest, bytes + AT_HASH, sizeof(digest)) &&
 	       !is_continued(bytes, key);
 }
@@ -108,13 +108,13 @@ bool xvm_signed(const uint8_t bytes[XVM_REQUEST_SIZE], const struct xvm_key *key
 void xvm_respond(const uint8_t challenge[XVM_CHALLENGE_SIZE], const struct xvm_key *key,
 	uint8_t response[XVM_CHALLENGE_SIZE])
 {
-	struct sha256 hash;
+	struct sha256_ctx hash;
 
 	memset(response, 0, XVM_CHALLENGE_SIZE);
-	sha256_begin(&hash);
-	sha256_take(&hash, key->bytes, key->size);
-	sha256_take(&hash, challenge, XVM_CHALLENGE_SIZE);
-	sha256_end(&hash, response);
+	sha256_init(&hash);
+	digest_update(&hash, key->bytes, key->size);
+	digest_update(&hash, challenge, XVM_CHALLENGE_SIZE);
+	digest_finish(&hash, response);
 }
 
 void xvm_mark(uint8_t challenge[XVM_CHALLENGE_SIZE])

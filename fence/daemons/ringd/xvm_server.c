@@ -18,8 +18,8 @@
 
 #include "base/cleanup.h"
 #include "base/deadline.h"
+#include "base/digest.h"
 #include "base/log.h"
-#include "base/sha256.h"
 #include "base/state.h"
 #include "net/route.h"
 #include "ring.h"
@@ -60,17 +60,17 @@ struct xvm_server {
 /* All packets of one request have the same fingerprint, though each is signed anew. */
 static void make_fingerprint(const struct xvm_request *request, uint8_t print[RING_FINGERPRINT])
 {
-	struct sha256 hash;
+	struct sha256_ctx hash;
 	uint8_t numbers[] = { (uint8_t)request->op, request->by_uuid,
 		(uint8_t)request->reply.family, (uint8_t)request->port,
 		(uint8_t)(request->port >> 8) };
 
-	sha256_begin(&hash);
-	sha256_take(&hash, numbers, sizeof(numbers));
-	sha256_take(&hash, &request->sequence, sizeof(request->sequence));
-	sha256_take(&hash, request->reply.bytes, sizeof(request->reply.bytes));
-	sha256_take(&hash, request->guest, strlen(request->guest));
-	sha256_end(&hash, print);
+	sha256_init(&hash);
+	digest_update(&hash, numbers, sizeof(numbers));
+	digest_update(&hash, &request->sequence, sizeof(request->sequence));
+	digest_update(&hash, request->reply.bytes, sizeof(request->reply.bytes));
+	digest_update(&hash, request->guest, strlen(request->guest));
+	digest_finish(&hash, print);
 }
 
 static struct heard *find_heard(struct ring *ring, const uint8_t *print)
