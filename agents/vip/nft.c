@@ -4,12 +4,16 @@
  * in network order, but not those in registers.
  */
 #include <arpa/inet.h>
+#include <errno.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <string.h>
 
 #include "nft.h"
 
-static struct nlmsghdr *begin_message(
+/* Size of a message without attributes, such as the one that ends a batch. */
+#define EMPTY_MESSAGE (MNL_NLMSG_HDRLEN + MNL_ALIGN(sizeof(struct nfgenmsg)))
+
+static void begin_message(
 	struct nft_batch *batch, int type, unsigned flags, int family, int resource)
 {
 	struct nlmsghdr *header = mnl_nlmsg_put_header(batch->bytes + batch->used);
@@ -21,7 +25,7 @@ static struct nlmsghdr *begin_message(
 	info->nfgen_family = (uint8_t)family;
 	info->version = NFNETLINK_V0;
 	info->res_id = htons((uint16_t)resource);
-	return batch->last = header;
+	batch->last = header;
 }
 
 static void end_message(struct nft_batch *batch)
@@ -32,11 +36,14 @@ static void end_message(struct nft_batch *batch)
 void nft_begin(struct nft_batch *batch)
 {
 	batch->used = 0;
+	batch->overflow = false;
 	begin_message(batch, NFNL_MSG_BATCH_BEGIN, 0, 0, NFNL_SUBSYS_NFTABLES);
 }
 
 int nft_send(struct nft_batch *batch, struct netlink *netlink)
 {
+	if (batch->overflow)
+		return -EMSGSIZE;
 	batch->last->nlmsg_flags |= NLM_F_ACK;
 	end_message(batch);
 	begin_message(batch, NFNL_MSG_BATCH_END, 0, 0, NFNL_SUBSYS_NFTABLES);
@@ -44,43 +51,78 @@ int nft_send(struct nft_batch *batch, struct netlink *netlink)
 	return netlink_ask_batch(netlink, (struct nlmsghdr *)batch->bytes, batch->used);
 }
 
-struct nlmsghdr *nft_request(
-	struct nft_batch *batch, int type, unsigned flags, int family, const char *table)
+bool nft_has_room(const struct nft_batch *batch, size_t size)
 {
-	struct nlmsghdr *header;
+	/* The message that ends the batch must always fit. All terms are multiples of 4. */
+	size_t room = sizeof(batch->bytes) - EMPTY_MESSAGE - batch->used - batch->last->nlmsg_len;
 
-	end_message(batch);
-	header = begin_message(batch, NFNL_SUBSYS_NFTABLES << 8 | type, flags, family, 0);
-	mnl_attr_put_strz(header, NFTA_TABLE_NAME, table);
-	return header;
+	return !batch->overflow && size <= room;
 }
 
-static void put_number(struct nft_batch *batch, uint16_t type, uint32_t number)
+/* True if `size` more bytes may be written. Otherwise marks the batch as overflowed. */
+static bool reserve(struct nft_batch *batch, size_t size)
 {
-	mnl_attr_put_u32(batch->last, type, htonl(number));
+	batch->overflow = !nft_has_room(batch, size);
+	return !batch->overflow;
+}
+
+void nft_put(struct nft_batch *batch, uint16_t type, const void *value, size_t size)
+{
+	if (reserve(batch, MNL_ATTR_HDRLEN + size))
+		mnl_attr_put(batch->last, type, size, value);
+}
+
+void nft_put_string(struct nft_batch *batch, uint16_t type, const char *text)
+{
+	nft_put(batch, type, text, strlen(text) + 1);
+}
+
+void nft_put_number(struct nft_batch *batch, uint16_t type, uint32_t number)
+{
+	uint32_t value = htonl(number);
+
+	nft_put(batch, type, &value, sizeof(value));
+}
+
+struct nlattr *nft_begin_nest(struct nft_batch *batch, uint16_t type)
+{
+	return reserve(batch, MNL_ATTR_HDRLEN) ? mnl_attr_nest_start(batch->last, type) : NULL;
+}
+
+void nft_end_nest(struct nft_batch *batch, struct nlattr *nest)
+{
+	if (!batch->overflow)
+		mnl_attr_nest_end(batch->last, nest);
+}
+
+void nft_request(struct nft_batch *batch, int type, unsigned flags, int family, const char *table)
+{
+	if (!reserve(batch, EMPTY_MESSAGE))
+		return;
+	end_message(batch);
+	begin_message(batch, NFNL_SUBSYS_NFTABLES << 8 | type, flags, family, 0);
+	nft_put_string(batch, NFTA_TABLE_NAME, table);
 }
 
 void nft_add_chain(struct nft_batch *batch, int family, const char *table, const char *chain,
 	struct nft_hook hook)
 {
-	struct nlmsghdr *header = nft_request(batch, NFT_MSG_NEWCHAIN, NLM_F_CREATE, family, table);
 	struct nlattr *nest;
 
-	mnl_attr_put_strz(header, NFTA_CHAIN_NAME, chain);
-	mnl_attr_put_strz(header, NFTA_CHAIN_TYPE, "filter");
-	nest = mnl_attr_nest_start(header, NFTA_CHAIN_HOOK);
-	put_number(batch, NFTA_HOOK_HOOKNUM, hook.number);
-	put_number(batch, NFTA_HOOK_PRIORITY, (uint32_t)hook.priority);
-	mnl_attr_nest_end(header, nest);
+	nft_request(batch, NFT_MSG_NEWCHAIN, NLM_F_CREATE, family, table);
+	nft_put_string(batch, NFTA_CHAIN_NAME, chain);
+	nft_put_string(batch, NFTA_CHAIN_TYPE, "filter");
+	nest = nft_begin_nest(batch, NFTA_CHAIN_HOOK);
+	nft_put_number(batch, NFTA_HOOK_HOOKNUM, hook.number);
+	nft_put_number(batch, NFTA_HOOK_PRIORITY, (uint32_t)hook.priority);
+	nft_end_nest(batch, nest);
 }
 
 void nft_begin_rule(struct nft_batch *batch, int family, const char *table, const char *chain)
 {
-	struct nlmsghdr *header =
-		nft_request(batch, NFT_MSG_NEWRULE, NLM_F_CREATE | NLM_F_APPEND, family, table);
-
-	mnl_attr_put_strz(header, NFTA_RULE_CHAIN, chain);
-	batch->rule = mnl_attr_nest_start(header, NFTA_RULE_EXPRESSIONS);
+	nft_request(batch, NFT_MSG_NEWRULE, NLM_F_CREATE | NLM_F_APPEND, family, table);
+	nft_put_string(batch, NFTA_RULE_CHAIN, chain);
+	batch->rule = nft_begin_nest(batch, NFTA_RULE_EXPRESSIONS);
 }
 
 /* One expression of the rule is a nest with its name and a nest of its data. */
@@ -90,34 +132,33 @@ struct expression {
 
 static struct expression begin_expression(struct nft_batch *batch, const char *name)
 {
-	struct expression expression = { .whole =
-						 mnl_attr_nest_start(batch->last, NFTA_LIST_ELEM) };
+	struct expression expression = { .whole = nft_begin_nest(batch, NFTA_LIST_ELEM) };
 
-	mnl_attr_put_strz(batch->last, NFTA_EXPR_NAME, name);
-	expression.data = mnl_attr_nest_start(batch->last, NFTA_EXPR_DATA);
+	nft_put_string(batch, NFTA_EXPR_NAME, name);
+	expression.data = nft_begin_nest(batch, NFTA_EXPR_DATA);
 	return expression;
 }
 
 static void end_expression(struct nft_batch *batch, struct expression expression)
 {
-	mnl_attr_nest_end(batch->last, expression.data);
-	mnl_attr_nest_end(batch->last, expression.whole);
+	nft_end_nest(batch, expression.data);
+	nft_end_nest(batch, expression.whole);
 }
 
 static void put_value(struct nft_batch *batch, uint16_t type, const void *value, size_t size)
 {
-	struct nlattr *nest = mnl_attr_nest_start(batch->last, type);
+	struct nlattr *nest = nft_begin_nest(batch, type);
 
-	mnl_attr_put(batch->last, NFTA_DATA_VALUE, size, value);
-	mnl_attr_nest_end(batch->last, nest);
+	nft_put(batch, NFTA_DATA_VALUE, value, size);
+	nft_end_nest(batch, nest);
 }
 
 static void meta(struct nft_batch *batch, uint32_t key, uint16_t direction, uint32_t number)
 {
 	struct expression expression = begin_expression(batch, "meta");
 
-	put_number(batch, NFTA_META_KEY, key);
-	put_number(batch, direction, number);
+	nft_put_number(batch, NFTA_META_KEY, key);
+	nft_put_number(batch, direction, number);
 	end_expression(batch, expression);
 }
 
@@ -136,10 +177,10 @@ static void payload(struct nft_batch *batch, enum nft_payload_bases base, uint32
 {
 	struct expression expression = begin_expression(batch, "payload");
 
-	put_number(batch, direction, number);
-	put_number(batch, NFTA_PAYLOAD_BASE, base);
-	put_number(batch, NFTA_PAYLOAD_OFFSET, offset);
-	put_number(batch, NFTA_PAYLOAD_LEN, size);
+	nft_put_number(batch, direction, number);
+	nft_put_number(batch, NFTA_PAYLOAD_BASE, base);
+	nft_put_number(batch, NFTA_PAYLOAD_OFFSET, offset);
+	nft_put_number(batch, NFTA_PAYLOAD_LEN, size);
 	end_expression(batch, expression);
 }
 
@@ -163,7 +204,7 @@ void nft_load_value(struct nft_batch *batch, const void *value, size_t size, uin
 {
 	struct expression expression = begin_expression(batch, "immediate");
 
-	put_number(batch, NFTA_IMMEDIATE_DREG, to);
+	nft_put_number(batch, NFTA_IMMEDIATE_DREG, to);
 	put_value(batch, NFTA_IMMEDIATE_DATA, value, size);
 	end_expression(batch, expression);
 }
@@ -173,8 +214,8 @@ static void compare(struct nft_batch *batch, uint32_t with, enum nft_cmp_ops how
 {
 	struct expression expression = begin_expression(batch, "cmp");
 
-	put_number(batch, NFTA_CMP_SREG, with);
-	put_number(batch, NFTA_CMP_OP, how);
+	nft_put_number(batch, NFTA_CMP_SREG, with);
+	nft_put_number(batch, NFTA_CMP_OP, how);
 	put_value(batch, NFTA_CMP_DATA, value, size);
 	end_expression(batch, expression);
 }
@@ -194,9 +235,9 @@ void nft_mask(struct nft_batch *batch, uint32_t in, uint8_t mask)
 	struct expression expression = begin_expression(batch, "bitwise");
 	static const uint8_t none;
 
-	put_number(batch, NFTA_BITWISE_SREG, in);
-	put_number(batch, NFTA_BITWISE_DREG, in);
-	put_number(batch, NFTA_BITWISE_LEN, sizeof(mask));
+	nft_put_number(batch, NFTA_BITWISE_SREG, in);
+	nft_put_number(batch, NFTA_BITWISE_DREG, in);
+	nft_put_number(batch, NFTA_BITWISE_LEN, sizeof(mask));
 	put_value(batch, NFTA_BITWISE_MASK, &mask, sizeof(mask));
 	put_value(batch, NFTA_BITWISE_XOR, &none, sizeof(none));
 	end_expression(batch, expression);
@@ -206,10 +247,10 @@ static void look_up(struct nft_batch *batch, uint32_t with, const char *set, uin
 {
 	struct expression expression = begin_expression(batch, "lookup");
 
-	mnl_attr_put_strz(batch->last, NFTA_LOOKUP_SET, set);
-	put_number(batch, NFTA_LOOKUP_SREG, with);
+	nft_put_string(batch, NFTA_LOOKUP_SET, set);
+	nft_put_number(batch, NFTA_LOOKUP_SREG, with);
 	if (flags)
-		put_number(batch, NFTA_LOOKUP_FLAGS, flags);
+		nft_put_number(batch, NFTA_LOOKUP_FLAGS, flags);
 	end_expression(batch, expression);
 }
 
@@ -227,9 +268,9 @@ void nft_add_to_set(struct nft_batch *batch, uint32_t from, const char *set)
 {
 	struct expression expression = begin_expression(batch, "dynset");
 
-	mnl_attr_put_strz(batch->last, NFTA_DYNSET_SET_NAME, set);
-	put_number(batch, NFTA_DYNSET_OP, NFT_DYNSET_OP_ADD);
-	put_number(batch, NFTA_DYNSET_SREG_KEY, from);
+	nft_put_string(batch, NFTA_DYNSET_SET_NAME, set);
+	nft_put_number(batch, NFTA_DYNSET_OP, NFT_DYNSET_OP_ADD);
+	nft_put_number(batch, NFTA_DYNSET_SREG_KEY, from);
 	end_expression(batch, expression);
 }
 
@@ -237,8 +278,8 @@ void nft_duplicate(struct nft_batch *batch, uint32_t neighbour, uint32_t link)
 {
 	struct expression expression = begin_expression(batch, "dup");
 
-	put_number(batch, NFTA_DUP_SREG_ADDR, neighbour);
-	put_number(batch, NFTA_DUP_SREG_DEV, link);
+	nft_put_number(batch, NFTA_DUP_SREG_ADDR, neighbour);
+	nft_put_number(batch, NFTA_DUP_SREG_DEV, link);
 	end_expression(batch, expression);
 }
 
@@ -247,11 +288,11 @@ void nft_load_hash(
 {
 	struct expression expression = begin_expression(batch, "hash");
 
-	put_number(batch, NFTA_HASH_SREG, from);
-	put_number(batch, NFTA_HASH_DREG, to);
-	put_number(batch, NFTA_HASH_LEN, 4);
-	put_number(batch, NFTA_HASH_MODULUS, count);
-	put_number(batch, NFTA_HASH_SEED, seed);
+	nft_put_number(batch, NFTA_HASH_SREG, from);
+	nft_put_number(batch, NFTA_HASH_DREG, to);
+	nft_put_number(batch, NFTA_HASH_LEN, 4);
+	nft_put_number(batch, NFTA_HASH_MODULUS, count);
+	nft_put_number(batch, NFTA_HASH_SEED, seed);
 	end_expression(batch, expression);
 }
 
@@ -265,12 +306,12 @@ void nft_end_rule(struct nft_batch *batch, int verdict)
 	struct expression expression = begin_expression(batch, "immediate");
 	struct nlattr *data, *nest;
 
-	put_number(batch, NFTA_IMMEDIATE_DREG, NFT_REG_VERDICT);
-	data = mnl_attr_nest_start(batch->last, NFTA_IMMEDIATE_DATA);
-	nest = mnl_attr_nest_start(batch->last, NFTA_DATA_VERDICT);
-	put_number(batch, NFTA_VERDICT_CODE, (uint32_t)verdict);
-	mnl_attr_nest_end(batch->last, nest);
-	mnl_attr_nest_end(batch->last, data);
+	nft_put_number(batch, NFTA_IMMEDIATE_DREG, NFT_REG_VERDICT);
+	data = nft_begin_nest(batch, NFTA_IMMEDIATE_DATA);
+	nest = nft_begin_nest(batch, NFTA_DATA_VERDICT);
+	nft_put_number(batch, NFTA_VERDICT_CODE, (uint32_t)verdict);
+	nft_end_nest(batch, nest);
+	nft_end_nest(batch, data);
 	end_expression(batch, expression);
-	mnl_attr_nest_end(batch->last, batch->rule);
+	nft_end_nest(batch, batch->rule);
 }

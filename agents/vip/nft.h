@@ -7,11 +7,12 @@
 #define RELEVO_NFT_H
 
 #include <linux/netfilter/nf_tables.h>
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "net/netlink.h"
 
-/* Bytes of a batch; nothing checks that its requests fit. */
+/* Maximum size of a batch in bytes. nft_send() refuses a batch whose requests did not all fit. */
 #define NFT_BATCH_MAX 8192
 
 struct nft_batch {
@@ -19,6 +20,7 @@ struct nft_batch {
 	size_t used;
 	struct nlmsghdr *last; /* the request that is written now */
 	struct nlattr *rule;   /* its expressions, if it is a rule */
+	bool overflow;         /* something did not fit; all later writes are ignored */
 };
 
 /* A chain's place: the hook of its family (NF_INET_*, NF_ARP_*), and its priority there. */
@@ -27,7 +29,10 @@ struct nft_hook {
 	int32_t priority;
 };
 
-/* Begins a batch, and sends it. nft_send() returns 0 or the kernel's first -errno. */
+/*
+ * Begins a batch, and sends it. nft_send() returns 0, the kernel's first -errno, or -EMSGSIZE if
+ * the batch overflowed. Nothing is sent after an overflow.
+ */
 void nft_begin(struct nft_batch *batch);
 int nft_send(struct nft_batch *batch, struct netlink *netlink);
 
@@ -35,8 +40,19 @@ int nft_send(struct nft_batch *batch, struct netlink *netlink);
  * Begins a request of `type` (NFT_MSG_*) with `flags` (NLM_F_*) about a table of `family`
  * (NFPROTO_*). The attribute that names the table is 1 in all of them.
  */
-struct nlmsghdr *nft_request(
-	struct nft_batch *batch, int type, unsigned flags, int family, const char *table);
+void nft_request(struct nft_batch *batch, int type, unsigned flags, int family, const char *table);
+
+/* True if `size` more bytes fit into the batch. */
+bool nft_has_room(const struct nft_batch *batch, size_t size);
+
+/* Add an attribute to the current request. nft_put_number() converts to network byte order. */
+void nft_put(struct nft_batch *batch, uint16_t type, const void *value, size_t size);
+void nft_put_string(struct nft_batch *batch, uint16_t type, const char *text);
+void nft_put_number(struct nft_batch *batch, uint16_t type, uint32_t number);
+
+/* Begin and end a nested attribute. After an overflow the nest is NULL, which is harmless. */
+struct nlattr *nft_begin_nest(struct nft_batch *batch, uint16_t type);
+void nft_end_nest(struct nft_batch *batch, struct nlattr *nest);
 
 /* Adds a chain of the type filter. */
 void nft_add_chain(struct nft_batch *batch, int family, const char *table, const char *chain,

@@ -216,7 +216,6 @@ static int make_set(struct netlink *netlink, const struct passing *passing)
 {
 	const struct vip_layout *layout = vip_layout_of(&passing->address);
 	char table[TABLE_MAX], set[SET_MAX];
-	struct nlmsghdr *header;
 	struct nft_batch batch;
 	struct nlattr *nest;
 
@@ -229,15 +228,15 @@ static int make_set(struct netlink *netlink, const struct passing *passing)
 		nft_add_chain(&batch, layout->family, table, "out",
 			(struct nft_hook){ NF_INET_LOCAL_OUT, PRIORITY_RAW });
 	}
-	header = nft_request(&batch, NFT_MSG_NEWSET, NLM_F_CREATE, layout->family, table);
-	mnl_attr_put_strz(header, NFTA_SET_NAME, name_set(passing->turn, set));
-	mnl_attr_put_u32(header, NFTA_SET_FLAGS, htonl(NFT_SET_EVAL));
-	mnl_attr_put_u32(header, NFTA_SET_KEY_TYPE, htonl(layout->key_type));
-	mnl_attr_put_u32(header, NFTA_SET_KEY_LEN, htonl(layout->size + 8));
-	mnl_attr_put_u32(header, NFTA_SET_ID, htonl(1));
-	nest = mnl_attr_nest_start(header, NFTA_SET_DESC);
-	mnl_attr_put_u32(header, NFTA_SET_DESC_SIZE, htonl(SET_SIZE));
-	mnl_attr_nest_end(header, nest);
+	nft_request(&batch, NFT_MSG_NEWSET, NLM_F_CREATE, layout->family, table);
+	nft_put_string(&batch, NFTA_SET_NAME, name_set(passing->turn, set));
+	nft_put_number(&batch, NFTA_SET_FLAGS, NFT_SET_EVAL);
+	nft_put_number(&batch, NFTA_SET_KEY_TYPE, layout->key_type);
+	nft_put_number(&batch, NFTA_SET_KEY_LEN, layout->size + 8);
+	nft_put_number(&batch, NFTA_SET_ID, 1);
+	nest = nft_begin_nest(&batch, NFTA_SET_DESC);
+	nft_put_number(&batch, NFTA_SET_DESC_SIZE, SET_SIZE);
+	nft_end_nest(&batch, nest);
 	return nft_send(&batch, netlink);
 }
 
@@ -254,27 +253,26 @@ static void add_own(const struct connection *connection, void *data)
 	struct own *own = data;
 	const struct vip_layout *layout = vip_layout_of(&own->passing->address);
 	uint8_t key[24] = { 0 };
-	struct nlmsghdr *header;
 	char table[TABLE_MAX], set[SET_MAX];
 	struct nlattr *all, *one, *nest;
 
-	if (own->batch.used + ELEMENT_MAX > sizeof(own->batch.bytes)) {
+	if (!nft_has_room(&own->batch, ELEMENT_MAX)) {
 		own->r = own->r < 0 ? own->r : nft_send(&own->batch, own->netlink);
 		nft_begin(&own->batch);
 	}
 	memcpy(key, connection->peer, layout->size);
 	memcpy(key + layout->size, &connection->peer_port, 2);
 	memcpy(key + layout->size + 4, &connection->port, 2);
-	header = nft_request(&own->batch, NFT_MSG_NEWSETELEM, NLM_F_CREATE, layout->family,
+	nft_request(&own->batch, NFT_MSG_NEWSETELEM, NLM_F_CREATE, layout->family,
 		name_table(own->passing, table));
-	mnl_attr_put_strz(header, NFTA_SET_ELEM_LIST_SET, name_set(own->passing->turn, set));
-	all = mnl_attr_nest_start(header, NFTA_SET_ELEM_LIST_ELEMENTS);
-	one = mnl_attr_nest_start(header, NFTA_LIST_ELEM);
-	nest = mnl_attr_nest_start(header, NFTA_SET_ELEM_KEY);
-	mnl_attr_put(header, NFTA_DATA_VALUE, layout->size + 8, key);
-	mnl_attr_nest_end(header, nest);
-	mnl_attr_nest_end(header, one);
-	mnl_attr_nest_end(header, all);
+	nft_put_string(&own->batch, NFTA_SET_ELEM_LIST_SET, name_set(own->passing->turn, set));
+	all = nft_begin_nest(&own->batch, NFTA_SET_ELEM_LIST_ELEMENTS);
+	one = nft_begin_nest(&own->batch, NFTA_LIST_ELEM);
+	nest = nft_begin_nest(&own->batch, NFTA_SET_ELEM_KEY);
+	nft_put(&own->batch, NFTA_DATA_VALUE, key, layout->size + 8);
+	nft_end_nest(&own->batch, nest);
+	nft_end_nest(&own->batch, one);
+	nft_end_nest(&own->batch, all);
 }
 
 /* Loads the rules, whole or not at all, in place of older ones, and removes the set of turn `old`.
@@ -285,18 +283,16 @@ static int load_rules(struct netlink *netlink, const struct passing *passing, in
 	static const char *const chains[] = { "in", "out" };
 	char table[TABLE_MAX], set[SET_MAX];
 	struct nft_batch batch;
-	struct nlmsghdr *header;
 
 	nft_begin(&batch);
 	for (size_t i = 0; i < ARRAY_SIZE(chains); i++) {
-		header = nft_request(
-			&batch, NFT_MSG_DELRULE, 0, layout->family, name_table(passing, table));
-		mnl_attr_put_strz(header, NFTA_RULE_CHAIN, chains[i]);
+		nft_request(&batch, NFT_MSG_DELRULE, 0, layout->family, name_table(passing, table));
+		nft_put_string(&batch, NFTA_RULE_CHAIN, chains[i]);
 	}
 	add_rules(&batch, passing);
 	if (old) {
-		header = nft_request(&batch, NFT_MSG_DELSET, 0, layout->family, table);
-		mnl_attr_put_strz(header, NFTA_SET_NAME, name_set(old, set));
+		nft_request(&batch, NFT_MSG_DELSET, 0, layout->family, table);
+		nft_put_string(&batch, NFTA_SET_NAME, name_set(old, set));
 	}
 	return nft_send(&batch, netlink);
 }

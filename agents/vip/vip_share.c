@@ -59,30 +59,28 @@ static const char *name_table(const struct share *share, char name[TABLE_MAX])
 
 static void add_set(struct nft_batch *batch, const char *table)
 {
-	struct nlmsghdr *header =
-		nft_request(batch, NFT_MSG_NEWSET, NLM_F_CREATE, NFPROTO_IPV4, table);
-
-	mnl_attr_put_strz(header, NFTA_SET_NAME, SET);
-	mnl_attr_put_u32(header, NFTA_SET_KEY_TYPE, htonl(TYPE_MARK));
-	mnl_attr_put_u32(header, NFTA_SET_KEY_LEN, htonl(sizeof(uint32_t)));
-	mnl_attr_put_u32(header, NFTA_SET_ID, htonl(1));
+	nft_request(batch, NFT_MSG_NEWSET, NLM_F_CREATE, NFPROTO_IPV4, table);
+	nft_put_string(batch, NFTA_SET_NAME, SET);
+	nft_put_number(batch, NFTA_SET_KEY_TYPE, TYPE_MARK);
+	nft_put_number(batch, NFTA_SET_KEY_LEN, sizeof(uint32_t));
+	nft_put_number(batch, NFTA_SET_ID, 1);
 }
 
 /* Adds a part to the set, or removes it. */
 static void change_set(
 	struct nft_batch *batch, int type, unsigned flags, const char *table, uint32_t part)
 {
-	struct nlmsghdr *header = nft_request(batch, type, flags, NFPROTO_IPV4, table);
 	struct nlattr *all, *one, *key;
 
-	mnl_attr_put_strz(header, NFTA_SET_ELEM_LIST_SET, SET);
-	all = mnl_attr_nest_start(header, NFTA_SET_ELEM_LIST_ELEMENTS);
-	one = mnl_attr_nest_start(header, NFTA_LIST_ELEM);
-	key = mnl_attr_nest_start(header, NFTA_SET_ELEM_KEY);
-	mnl_attr_put_u32(header, NFTA_DATA_VALUE, part);
-	mnl_attr_nest_end(header, key);
-	mnl_attr_nest_end(header, one);
-	mnl_attr_nest_end(header, all);
+	nft_request(batch, type, flags, NFPROTO_IPV4, table);
+	nft_put_string(batch, NFTA_SET_ELEM_LIST_SET, SET);
+	all = nft_begin_nest(batch, NFTA_SET_ELEM_LIST_ELEMENTS);
+	one = nft_begin_nest(batch, NFTA_LIST_ELEM);
+	key = nft_begin_nest(batch, NFTA_SET_ELEM_KEY);
+	nft_put(batch, NFTA_DATA_VALUE, &part, sizeof(part));
+	nft_end_nest(batch, key);
+	nft_end_nest(batch, one);
+	nft_end_nest(batch, all);
 }
 
 /* Begins a rule for what arrives on the link. */
