@@ -14,7 +14,7 @@
 #include "base/state.h"
 #include "drbd/drbd.h"
 #include "drbd/fence_view.h"
-#include "drbd/mirror_gate.h"
+#include "drbd/mirror_promotion.h"
 #include "drbd/mirror_record.h"
 #include "drbd/mirror_tools.h"
 #include "mirror/mirror_settings.h"

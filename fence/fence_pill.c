@@ -15,7 +15,7 @@
 
 #include "base/value.h"
 #include "cib/pacemaker.h"
-#include "drbd/mirror_gate.h"
+#include "drbd/promote_check.h"
 #include "fence_pill/pill.h"
 #include "fencing/fencing.h"
 #include "fencing/sbd_config.h"

@@ -446,7 +446,7 @@ int domain_migrate_on_mirrors(struct domain *domain, const struct domain_migrati
 	struct deadline most, reserve = deadline_reserve(deadline);
 	struct domain_migration on_mirrors = *migration;
 	char names[WINDOW_TEXT_MAX], guard[300];
-	struct window_work work = { .course.job = WINDOW_MOVE, .guard = guard };
+	struct window_work work = { .fsm.job = DUAL_PRIMARY_JOB_MIGRATE, .guard = guard };
 	int r, closed;
 
 	if (mirrors->count == 0)
@@ -477,7 +477,7 @@ void domain_window_settle(struct domain *domain, const struct domain_mirrors *mi
 {
 	char guard[300];
 	struct window_work work = {
-		.course.job = WINDOW_SETTLE, .window.here = true, .guard = guard
+		.fsm.job = DUAL_PRIMARY_JOB_SETTLE, .window.here = true, .guard = guard
 	};
 	int r = mirrors->count ? domain_mirrors_note(mirrors, name) : 0;
 
@@ -495,7 +495,7 @@ void domain_window_settle(struct domain *domain, const struct domain_mirrors *mi
 void domain_window_sweep(const char *instance, const char *of, const struct deadline *deadline)
 {
 	char guard[300];
-	struct window_work work = { .course.job = WINDOW_SWEEP, .guard = guard };
+	struct window_work work = { .fsm.job = DUAL_PRIMARY_JOB_SWEEP, .guard = guard };
 	int r;
 
 	name_guard(guard, of);

@@ -16,7 +16,7 @@
 #include "domain.h"
 #include "drbd/drbd.h"
 #include "drbd/fence_view.h"
-#include "drbd/mirror_gate.h"
+#include "drbd/mirror_promotion.h"
 #include "drbd/mirror_record.h"
 #include "drbd/window.h"
 
@@ -147,7 +147,8 @@ static int close_window(
 
 	for (;;) {
 		struct deadline pause = deadline_slice(&slice, INTERVAL);
-		struct window_work work = { .course.job = WINDOW_SETTLE, .guard = domain->guard };
+		struct window_work work = { .fsm.job = DUAL_PRIMARY_JOB_SETTLE,
+			.guard = domain->guard };
 		int r = window_settle(&work, instance, &slice);
 
 		if (r >= 0)

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* mirror_promotion: carries out the course of a promotion (mirror_gate.h) until the deadline. */
+/* mirror_promotion: executes the steps of a change of role (promote_fsm.h) until the deadline. */
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
 #include <unistd.h>
 
 #include "base/cleanup.h"
-#include "mirror_gate.h"
+#include "mirror_promotion.h"
 #include "mirror_record.h"
 #include "ocf/heartbeat.h"
 
@@ -76,7 +76,7 @@ static bool are_peers_off(struct mirror *mirror, const struct deadline *deadline
 	return true;
 }
 
-/* 0, or an error as PROMOTION_FACTS has it. */
+/* 0, or an error as PROMOTE_READ_FACTS has it. */
 static int find_facts(struct mirror *mirror, const struct mirror_wish *wish,
 	const struct deadline *deadline, struct mirror_facts *ret)
 {
@@ -108,19 +108,19 @@ static int find_facts(struct mirror *mirror, const struct mirror_wish *wish,
 	return 0;
 }
 
-static int carry_out(enum promotion_step step, struct mirror *mirror,
-	const struct mirror_wish *wish, const struct deadline *deadline, struct mirror_facts *facts)
+static int carry_out(enum promote_state step, struct mirror *mirror, const struct mirror_wish *wish,
+	const struct deadline *deadline, struct mirror_facts *facts)
 {
-	if (step == PROMOTION_FACTS)
+	if (step == PROMOTE_READ_FACTS)
 		return find_facts(mirror, wish, deadline, facts);
 	/*
 	 * To promote it DRBD gets all the time there is: it waits for its fence-peer handler, which
 	 * waits for the cluster, and cannot be killed then.
 	 */
-	if (step == PROMOTION_TRY)
+	if (step == PROMOTE_SET_ROLE)
 		return wish->secondary ? mirror_secondary(mirror, deadline)
 				       : mirror_primary(mirror, deadline);
-	if (step == PROMOTION_WAIT)
+	if (step == PROMOTE_WAIT)
 		deadline_pause(deadline, PAUSE);
 	return read_state(mirror, deadline);
 }
@@ -130,23 +130,21 @@ enum mirror_role_change mirror_become_primary(struct mirror *mirror, const struc
 {
 	char refusal[sizeof(mirror->why)] = "";
 	struct mirror_facts facts = { 0 };
-	struct promotion_course course = { .wish = *wish };
-	struct promotion_answer answer = {
-		.drbd = &mirror->drbd, .facts = &facts, .refusal = refusal
-	};
+	struct promote_fsm fsm = { .wish = *wish };
+	struct promote_event event = { .drbd = &mirror->drbd, .facts = &facts, .refusal = refusal };
 	const char *why;
 
 	for (;;) {
-		enum promotion_step step = promotion_course_next(&course, &answer, &why, ret_hint);
+		enum promote_state step = promote_fsm_next(&fsm, &event, &why, ret_hint);
 
 		if (why)
 			fail(mirror, 0, why);
-		if (step == PROMOTION_END)
-			return course.result;
-		if (step == PROMOTION_WAIT)
+		if (step == PROMOTE_END)
+			return fsm.result;
+		if (step == PROMOTE_WAIT)
 			snprintf(refusal, sizeof(refusal), "%s", mirror->why);
-		answer.r = carry_out(step, mirror, wish, deadline, &facts);
-		answer.late = deadline_left(deadline) < PAUSE;
+		event.r = carry_out(step, mirror, wish, deadline, &facts);
+		event.late = deadline_left(deadline) < PAUSE;
 	}
 }
 

@@ -9,7 +9,7 @@
 
 #include "base/cleanup.h"
 #include "base/state.h"
-#include "mirror_gate.h"
+#include "mirror_promotion.h"
 #include "ring/ring_ask.h"
 #include "window.h"
 
@@ -56,7 +56,7 @@ static int check_mirror(
 		const struct drbd_peer *peer = drbd_find_peer(&mirror->drbd, window->peer);
 
 		r = mirror_read_policy(mirror, peer, deadline);
-		fault = window_fault(mirror, peer, window->target);
+		fault = dual_primary_check(mirror, peer, window->target);
 	}
 	if (r < 0 || fault)
 		return r < 0 ? r : fail(mirror, -EPERM, fault);
@@ -67,13 +67,13 @@ static int check_mirror(
 }
 
 /* Says what holds it open here. Returns -EBUSY. */
-static int fail_held(struct mirror *mirror, enum window_hold hold)
+static int fail_held(struct mirror *mirror, enum dual_primary_busy hold)
 {
 	char opener[200];
 
 	mirror_opener(mirror, opener, sizeof(opener));
 	snprintf(mirror->why, sizeof(mirror->why), "it is primary here%s, and held open here by %s",
-		hold == WINDOW_HOLD_BOTH ? " and on its peer" : " and does not see its peer",
+		hold == DUAL_PRIMARY_BUSY_BOTH ? " and on its peer" : " and does not see its peer",
 		opener);
 	return -EBUSY;
 }
@@ -82,22 +82,22 @@ static int fail_held(struct mirror *mirror, enum window_hold hold)
 static int end_two_primaries(
 	const struct window *window, struct mirror *mirror, const struct deadline *deadline)
 {
-	enum window_hold hold = WINDOW_HOLD_FINE;
+	enum dual_primary_busy hold = DUAL_PRIMARY_BUSY_VM;
 
 	for (;;) {
 		int r = read_state(mirror, deadline);
 
 		if (r == 1 && mirror->drbd.role == DRBD_PRIMARY)
 			r = mirror_secondary(mirror, deadline) ?: 1;
-		if (hold != WINDOW_HOLD_FINE && r == -ETIMEDOUT && deadline_left(deadline) == 0)
+		if (hold != DUAL_PRIMARY_BUSY_VM && r == -ETIMEDOUT && deadline_left(deadline) == 0)
 			return fail_held(mirror, hold); /* in the middle of another try */
 		if (r != -EBUSY)
 			return r;
-		hold = window_hold(&mirror->drbd, drbd_find_peer(&mirror->drbd, window->peer),
-			window->target, window->here);
-		if (hold == WINDOW_HOLD_FINE)
+		hold = dual_primary_judge_busy(&mirror->drbd,
+			drbd_find_peer(&mirror->drbd, window->peer), window->target, window->here);
+		if (hold == DUAL_PRIMARY_BUSY_VM)
 			return 1;
-		if (hold == WINDOW_HOLD_UNKNOWN || deadline_left(deadline) == 0)
+		if (hold == DUAL_PRIMARY_BUSY_UNKNOWN || deadline_left(deadline) == 0)
 			return fail_held(mirror, hold);
 		deadline_pause(deadline, PAUSE);
 	}
@@ -124,31 +124,31 @@ static int close_mirror(
  * A step for one mirror; what the check has found is kept for the steps after it. Of several peers
  * only the window's takes part: the connections with the others stay as they are.
  */
-static int do_mirror(struct window_work *work, struct window *window, enum window_step step, int i,
-	struct mirror *mirror, const struct deadline *deadline)
+static int do_mirror(struct window_work *work, struct window *window, enum dual_primary_state step,
+	int i, struct mirror *mirror, const struct deadline *deadline)
 {
 	const struct mirror_wish wish = { .two_wanted = true, .connected = true };
 	const char *hint;
 
-	if (step == WINDOW_ALLOW)
+	if (step == DUAL_PRIMARY_ALLOW)
 		return mirror_set_net(mirror, drbd_find_peer(&mirror->drbd, window->peer), 'C', 'b',
 			true, deadline);
-	if (step == WINDOW_PROMOTE)
+	if (step == DUAL_PRIMARY_PROMOTE)
 		return mirror_become_primary(mirror, &wish, deadline, &hint);
 	*mirror = (struct mirror){ .resource = window->mirrors[i].resource,
 		.config = window->config,
 		.guard = work->guard };
-	return step == WINDOW_CHECK ? check_mirror(window, i, mirror, deadline)
-				    : close_mirror(window, i, mirror, deadline);
+	return step == DUAL_PRIMARY_CHECK ? check_mirror(window, i, mirror, deadline)
+					  : close_mirror(window, i, mirror, deadline);
 }
 
 /* Stops at the first mirror that fails, except that each is closed that can be. */
-static int do_mirrors(struct window_work *work, struct window *window, enum window_step step,
+static int do_mirrors(struct window_work *work, struct window *window, enum dual_primary_state step,
 	struct mirror mirrors[], const struct deadline *deadline, char *why)
 {
 	int r = 0;
 
-	for (int i = 0; i < window->count && (r == 0 || step == WINDOW_CLOSE); i++) {
+	for (int i = 0; i < window->count && (r == 0 || step == DUAL_PRIMARY_CLOSE_LOCAL); i++) {
 		int one = do_mirror(work, window, step, i, &mirrors[i], deadline);
 
 		if (one < 0)
@@ -156,7 +156,7 @@ static int do_mirrors(struct window_work *work, struct window *window, enum wind
 				mirrors[i].why);
 		r = one < 0 ? one : r;
 	}
-	return r == 0 && step == WINDOW_CLOSE ? window_forget(window) : r;
+	return r == 0 && step == DUAL_PRIMARY_CLOSE_LOCAL ? window_forget(window) : r;
 }
 
 /* Has ringd open the peer's end and keep it open for `ms`, or close it if `ms` is 0. */
@@ -178,7 +178,8 @@ static int load_old(struct window_work *work)
 {
 	int r = window_load(&work->old, work->window.instance, &work->left);
 
-	if (work->course.job == WINDOW_RELEASE && ((r < 0 && r != -EBUSY) || !work->old.target))
+	if (work->fsm.job == DUAL_PRIMARY_JOB_RELEASE &&
+		((r < 0 && r != -EBUSY) || !work->old.target))
 		work->old = work->window;
 	work->old.here = work->window.here;
 	if (r < 0)
@@ -189,27 +190,27 @@ static int load_old(struct window_work *work)
 	return r;
 }
 
-static int carry_out(struct window_work *work, enum window_step step, struct mirror mirrors[],
-	const struct deadline *deadline, char *why)
+static int carry_out(struct window_work *work, enum dual_primary_state step,
+	struct mirror mirrors[], const struct deadline *deadline, char *why)
 {
-	struct window *window = work->course.old ? &work->old : &work->window;
+	struct window *window = work->fsm.recovering ? &work->old : &work->window;
 	long ms = work->ms ?: (long)(deadline->end - deadline_now());
 	int r;
 
 	switch (step) {
-	case WINDOW_LOAD:
+	case DUAL_PRIMARY_LOAD_JOURNAL:
 		return load_old(work);
-	case WINDOW_SAVE:
+	case DUAL_PRIMARY_SAVE_JOURNAL:
 		r = window_save(window, ms);
 		if (r < 0)
 			snprintf(why, WHY_MAX, "the window's journal cannot be written: %s",
 				strerror(-r));
 		return r;
-	case WINDOW_EXPIRE:
+	case DUAL_PRIMARY_EXPIRE_JOURNAL:
 		return window_save(window, 0);
-	case WINDOW_ASK_OPEN:
+	case DUAL_PRIMARY_OPEN_PEER:
 		return ask_peer(window, ms + MARGIN_MS, deadline, why);
-	case WINDOW_ASK_CLOSE:
+	case DUAL_PRIMARY_CLOSE_PEER:
 		return ask_peer(window, 0, deadline, why);
 	default:
 		return do_mirrors(work, window, step, mirrors, deadline, why);
@@ -217,45 +218,47 @@ static int carry_out(struct window_work *work, enum window_step step, struct mir
 }
 
 /* What a step may take. Cleaning up has the reserve. */
-static struct deadline time_for(const struct window_course *course, enum window_step step,
+static struct deadline time_for(const struct dual_primary_fsm *fsm, enum dual_primary_state step,
 	const struct deadline *opening, const struct deadline *deadline)
 {
 	struct deadline reserve = deadline_reserve(deadline);
 
-	if (step == WINDOW_ASK_OPEN)
+	if (step == DUAL_PRIMARY_OPEN_PEER)
 		return deadline_slice(deadline, END_MS);
-	if (course->old && course->there)
-		return deadline_slice(opening, step == WINDOW_CLOSE ? CLOSE_HERE : ASK_PEER);
-	if (course->old || step < WINDOW_ASK_OPEN)
+	if (fsm->recovering && fsm->close_peer)
+		return deadline_slice(
+			opening, step == DUAL_PRIMARY_CLOSE_LOCAL ? CLOSE_HERE : ASK_PEER);
+	if (fsm->recovering || step < DUAL_PRIMARY_OPEN_PEER)
 		return *opening;
-	return step == WINDOW_CLOSE && course->result < 0 ? reserve
-							  : deadline_slice(&reserve, END_MS);
+	return step == DUAL_PRIMARY_CLOSE_LOCAL && fsm->result < 0
+		       ? reserve
+		       : deadline_slice(&reserve, END_MS);
 }
 
 int window_run(struct window_work *work, const struct deadline *deadline)
 {
-	struct window_course *course = &work->course;
+	struct dual_primary_fsm *fsm = &work->fsm;
 	auto_free struct mirror *mirrors = calloc(WINDOW_MIRRORS, sizeof(*mirrors));
-	struct window_answer answer = { .gone = work->gone };
+	struct dual_primary_event event = { .gone = work->gone };
 	struct deadline opening = *deadline;
 	const char *why;
 
-	if (course->job == WINDOW_MOVE)
+	if (fsm->job == DUAL_PRIMARY_JOB_MIGRATE)
 		opening = deadline_slice(deadline, END_MS);
 	while (mirrors) {
-		enum window_step step = window_course_next(course, &answer, &why);
-		struct deadline slice = time_for(course, step, &opening, deadline);
+		enum dual_primary_state step = dual_primary_fsm_next(fsm, &event, &why);
+		struct deadline slice = time_for(fsm, step, &opening, deadline);
 		/* Of this end the first failure is told. */
-		char *words =
-			step == WINDOW_ASK_CLOSE || course->result < 0 ? work->there : work->why;
+		char *words = step == DUAL_PRIMARY_CLOSE_PEER || fsm->result < 0 ? work->there
+										 : work->why;
 
 		if (why)
 			snprintf(work->why, WHY_MAX, "%s", why);
-		if (step == WINDOW_MIGRATE || step == WINDOW_END)
-			return course->result;
+		if (step == DUAL_PRIMARY_MIGRATE || step == DUAL_PRIMARY_END)
+			return fsm->result;
 		words[0] = '\0';
-		answer.r = carry_out(work, step, mirrors, &slice, words);
-		answer.target = work->old.target;
+		event.r = carry_out(work, step, mirrors, &slice, words);
+		event.target = work->old.target;
 	}
 	return -ENOMEM;
 }

@@ -33,7 +33,8 @@ static int open_or_close(
 	struct deadline deadline = deadline_start(atol(left));
 	auto_close int locked = state_lock("windows", &deadline);
 	struct window_work work = {
-		.course.job = strcmp(verb, "open") == 0 ? WINDOW_RECEIVE : WINDOW_RELEASE,
+		.fsm.job = strcmp(verb, "open") == 0 ? DUAL_PRIMARY_JOB_RECEIVE
+						     : DUAL_PRIMARY_JOB_RELEASE,
 		.guard = GUARD,
 		.ms = atol(span),
 	};
@@ -63,7 +64,7 @@ static int settle_all(void)
 	while (folder && (entry = readdir(folder))) {
 		const char *instance = entry->d_name + strlen(WINDOW_PREFIX);
 		struct deadline deadline = deadline_start(SETTLE_MS);
-		struct window_work work = { .course.job = WINDOW_SWEEP, .guard = GUARD };
+		struct window_work work = { .fsm.job = DUAL_PRIMARY_JOB_SWEEP, .guard = GUARD };
 		int r = 0;
 
 		if (strncmp(entry->d_name, WINDOW_PREFIX, strlen(WINDOW_PREFIX)) == 0)

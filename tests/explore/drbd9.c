@@ -198,7 +198,7 @@ bool nine_lose_power(struct world *world, int i)
 		leave(world, i, !world->mesh.voter[i]);
 	world->node[i].guest = false;
 	world->node[i].tried = world->node[i].quorate = 0;
-	world->node[i].promotion = (struct promotion_course){ 0 };
+	world->node[i].promotion = (struct promote_fsm){ 0 };
 	return true;
 }
 

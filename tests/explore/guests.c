@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
  * guests: pacemaker starts and stops the guest, and its mirror is promoted by the course of
- * mirror_gate.h: the mirror's agent does that in a promotable clone, the guest's in a plain one.
+ * promote_fsm.h: the mirror's agent does that in a promotable clone, the guest's in a plain one.
  */
 #include <errno.h>
 #include <string.h>
@@ -59,7 +59,7 @@ static bool is_held(const struct world *world, int i)
 
 static bool is_starting(const struct world *world, int i)
 {
-	return world->node[i].promotion.asked || (setup->pair && ASIDE(world, i, promotion.asked));
+	return world->node[i].promotion.state || (setup->pair && ASIDE(world, i, promotion.state));
 }
 
 static void read_facts(struct world *world, int i)
@@ -75,7 +75,7 @@ static void ask_promotion(struct world *world, int i, int r, bool late)
 {
 	struct node *node = &world->node[i];
 	const char *why, *hint;
-	enum promotion_step step;
+	enum promote_state step;
 
 	for (;;) {
 		const struct mirror_facts facts = { .two_wanted = node->promotion.wish.two_wanted,
@@ -84,16 +84,16 @@ static void ask_promotion(struct world *world, int i, int r, bool late)
 			.cluster = true,
 			.quorate = node->quorate,
 			.split = node->torn };
-		struct promotion_answer answer = {
+		struct promote_event answer = {
 			.r = r, .late = late, .drbd = drbd_shown(world, i), .facts = &facts
 		};
 
-		step = promotion_course_next(&node->promotion, &answer, &why, &hint);
-		if (step != PROMOTION_LOOK && step != PROMOTION_FACTS)
+		step = promote_fsm_next(&node->promotion, &answer, &why, &hint);
+		if (step != PROMOTE_READ_STATUS && step != PROMOTE_READ_FACTS)
 			break;
-		if (step == PROMOTION_FACTS)
+		if (step == PROMOTE_READ_FACTS)
 			read_facts(world, i);
-		r = step == PROMOTION_FACTS ? 0 : node->up ? 1 : ROLE_NOT_UP;
+		r = step == PROMOTE_READ_FACTS ? 0 : node->up ? 1 : ROLE_NOT_UP;
 	}
 	if (why)
 		tell(i, "the mirror on @ is not promoted: %s", why);
@@ -116,7 +116,7 @@ static bool promote_pair(struct world *world, int i, int r)
 		node->guest = true;
 		node->tried = 0;
 	} else if (r >= 0) {
-		node->promotion.asked = PROMOTION_LOOK;
+		node->promotion.state = PROMOTE_READ_STATUS;
 	} else if (second) {
 		node->primary = false;
 	}
@@ -130,7 +130,7 @@ static void end_promotion(struct world *world, int i)
 	int r = node->promotion.result;
 	bool window = node->promotion.wish.two_wanted;
 
-	node->promotion = (struct promotion_course){ 0 };
+	node->promotion = (struct promote_fsm){ 0 };
 	node->quorate = node->torn = 0;
 	if (window) {
 		window_goes_on(world, i, r);
@@ -158,11 +158,11 @@ static bool would_ask(const struct world *world, int i)
 static bool has_open_gate(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
-	struct promotion_course *course = &node->promotion, kept = *course;
+	struct promote_fsm *course = &node->promotion, kept = *course;
 	bool asked;
 	int r;
 
-	*course = (struct promotion_course){ .wish.looks = true, .asked = PROMOTION_LOOK };
+	*course = (struct promote_fsm){ .wish.looks = true, .state = PROMOTE_READ_STATUS };
 	ask_promotion(world, i, node->up ? 1 : ROLE_NOT_UP, true);
 	r = course->result;
 	*course = kept;
@@ -198,8 +198,8 @@ static bool is_settled(struct world *world, int i)
 /* Of a guest with two mirrors none has been promoted yet. */
 static bool looks_at_both(const struct world *world, int i)
 {
-	return setup->pair && !world->turned && world->node[i].promotion.asked == PROMOTION_LOOK &&
-	       !ASIDE(world, i, primary);
+	return setup->pair && !world->turned &&
+	       world->node[i].promotion.state == PROMOTE_READ_STATUS && !ASIDE(world, i, primary);
 }
 
 /* As put_in_order() in domain_promotion.c. */
@@ -210,9 +210,9 @@ static void promote_first(struct world *world, int i)
 		      mutant != MUTANT_ORDER;
 
 	if (second) {
-		node->promotion.asked = 0;
+		node->promotion.state = 0;
 		turn_mirrors(world);
-		node->promotion.asked = PROMOTION_LOOK;
+		node->promotion.state = PROMOTE_READ_STATUS;
 	}
 	ask_promotion(world, i, node->up ? 1 : ROLE_NOT_UP, false);
 	if (second)
@@ -223,10 +223,10 @@ static void promote_first(struct world *world, int i)
 static bool go_on_promoting(struct world *world, int i, bool late)
 {
 	struct node *node = &world->node[i];
-	uint8_t asked = node->promotion.asked;
+	uint8_t asked = node->promotion.state;
 	bool begins = looks_at_both(world, i);
 
-	if (asked != PROMOTION_LOOK && (asked != PROMOTION_WAIT || node->tried & TRIED_START))
+	if (asked != PROMOTE_READ_STATUS && (asked != PROMOTE_WAIT || node->tried & TRIED_START))
 		return false;
 	if (begins && !late && !each_mirror(world, i, is_settled))
 		return false;
@@ -236,7 +236,7 @@ static bool go_on_promoting(struct world *world, int i, bool late)
 	else if (each_mirror(world, i, has_open_gate))
 		promote_first(world, i);
 	else
-		node->promotion.asked = 0;
+		node->promotion.state = 0;
 	return true;
 }
 
@@ -250,13 +250,13 @@ static bool run_promotion(struct world *world, int i)
 	struct node *node = &world->node[i];
 	int r;
 
-	if (!node->promotion.asked || node->fence.promotes)
+	if (!node->promotion.state || node->fence.promotes)
 		return false;
-	if (node->promotion.asked == PROMOTION_END) {
+	if (node->promotion.state == PROMOTE_END) {
 		end_promotion(world, i);
 		return true;
 	}
-	if (node->promotion.asked != PROMOTION_TRY)
+	if (node->promotion.state != PROMOTE_SET_ROLE)
 		return false;
 	if (node->link && !drbd_reaches_peer(world, i))
 		return drbd_notice_loss(
@@ -275,9 +275,9 @@ static bool end_waiting(struct world *world, int i)
 
 	if (looks_at_both(world, i) && !each_mirror(world, i, is_answered))
 		return go_on_promoting(world, i, true);
-	if (node->promotion.asked != PROMOTION_WAIT || node->fence.promotes)
+	if (node->promotion.state != PROMOTE_WAIT || node->fence.promotes)
 		return false;
-	node->promotion.asked = PROMOTION_TRY;
+	node->promotion.state = PROMOTE_SET_ROLE;
 	ask_promotion(world, i, -EAGAIN, true);
 	return true;
 }
@@ -303,7 +303,7 @@ static bool start_guest(struct world *world, int i)
 		if (score <= 0 || only == 2 - i || (!only && score_of(world, !i) > score))
 			return false;
 	}
-	node->promotion.asked = PROMOTION_LOOK;
+	node->promotion.state = PROMOTE_READ_STATUS;
 	node->tried |= TRIED_START;
 	return true;
 }
@@ -313,7 +313,7 @@ static bool demote(struct world *world, int i)
 	struct node *node = &world->node[i];
 
 	node->guest = node->primary = false;
-	node->promotion = (struct promotion_course){ 0 };
+	node->promotion = (struct promote_fsm){ 0 };
 	settle_window(world, i);
 	return true;
 }

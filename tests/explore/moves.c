@@ -16,10 +16,10 @@ static bool both_in_ring(const struct world *world)
 	return is_member(world, 0) && is_member(world, 1);
 }
 
-static void begin_work(struct node *node, enum window_job job)
+static void begin_work(struct node *node, enum dual_primary_job job)
 {
 	node->works = true;
-	node->window = (struct window_course){ .job = (uint8_t)job };
+	node->window = (struct dual_primary_fsm){ .job = (uint8_t)job };
 }
 
 static bool order_move(struct world *world, int i)
@@ -29,10 +29,10 @@ static bool order_move(struct world *world, int i)
 	if (!setup->moves || !both_in_ring(world) || !node->guest || node->frozen ||
 		world->moving || world->stops || node->works)
 		return false;
-	if (target->promotion.asked && !target->promotion.wish.two_wanted)
+	if (target->promotion.state && !target->promotion.wish.two_wanted)
 		return false; /* Pacemaker waits for the start that it has ordered there */
 	world->moving = (uint8_t)(1 + i);
-	begin_work(node, WINDOW_MOVE);
+	begin_work(node, DUAL_PRIMARY_JOB_MIGRATE);
 	return true;
 }
 
@@ -41,13 +41,14 @@ void settle_window(struct world *world, int i)
 	struct node *node = &world->node[i];
 
 	if (node->journal)
-		begin_work(node, WINDOW_SETTLE);
+		begin_work(node, DUAL_PRIMARY_JOB_SETTLE);
 }
 
 /* As window_load(). */
-static int load_journal(const struct node *node, struct window_answer *answer)
+static int load_journal(const struct node *node, struct dual_primary_event *answer)
 {
-	answer->target = node->journal == JOURNAL_TARGET || node->window.job == WINDOW_RELEASE;
+	answer->target =
+		node->journal == JOURNAL_TARGET || node->window.job == DUAL_PRIMARY_JOB_RELEASE;
 	if (!node->journal)
 		return -ENOENT;
 	return node->fresh ? -EBUSY : 0;
@@ -56,7 +57,7 @@ static int load_journal(const struct node *node, struct window_answer *answer)
 static int check_mirror(const struct world *world, int i)
 {
 	const struct node *node = &world->node[i];
-	bool target = node->window.job == WINDOW_RECEIVE;
+	bool target = node->window.job == DUAL_PRIMARY_JOB_RECEIVE;
 	static struct mirror mirror = { .protocol = 'C' };
 	const char *fault;
 
@@ -68,7 +69,8 @@ static int check_mirror(const struct world *world, int i)
 		mirror.drbd.peer[0].connection = DRBD_CONNECTED;
 		mirror.drbd.suspended = false;
 	}
-	fault = node->up ? window_fault(&mirror, &mirror.drbd.peer[0], target) : "it is not up";
+	fault = node->up ? dual_primary_check(&mirror, &mirror.drbd.peer[0], target)
+			 : "it is not up";
 	if (fault)
 		tell(i, "@ opens no window: %s", fault);
 	return fault ? -EPERM : 0;
@@ -92,21 +94,23 @@ static int allow_two(struct world *world, int i, bool two)
 static int close_end(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
-	bool target = node->journal == JOURNAL_TARGET || node->window.job == WINDOW_RELEASE;
+	bool target =
+		node->journal == JOURNAL_TARGET || node->window.job == DUAL_PRIMARY_JOB_RELEASE;
 	int r;
 
 	if (node->fence.promotes)
 		return 1; /* DRBD is locked */
 	if (node->guest || node->holds) {
 		const struct drbd *drbd = drbd_shown(world, i);
-		bool here = node->guest &&
-			    (node->window.job == WINDOW_SETTLE || node->window.job == WINDOW_MOVE);
-		enum window_hold hold = mutant == MUTANT_WINDOW_HOLD
-						? WINDOW_HOLD_FINE
-						: window_hold(drbd, &drbd->peer[0], target, here);
+		bool here = node->guest && (node->window.job == DUAL_PRIMARY_JOB_SETTLE ||
+						   node->window.job == DUAL_PRIMARY_JOB_MIGRATE);
+		enum dual_primary_busy hold =
+			mutant == MUTANT_WINDOW_HOLD
+				? DUAL_PRIMARY_BUSY_VM
+				: dual_primary_judge_busy(drbd, &drbd->peer[0], target, here);
 
-		if (hold != WINDOW_HOLD_FINE)
-			return hold == WINDOW_HOLD_BOTH ? 1 : -EBUSY;
+		if (hold != DUAL_PRIMARY_BUSY_VM)
+			return hold == DUAL_PRIMARY_BUSY_BOTH ? 1 : -EBUSY;
 	} else {
 		node->primary = false;
 	}
@@ -122,24 +126,24 @@ static void end_work(struct world *world, int i);
 static void go_on(struct world *world, int i, int r)
 {
 	struct node *node = &world->node[i];
-	struct window_answer answer = { .r = r, .gone = node->gone };
+	struct dual_primary_event answer = { .r = r, .gone = node->gone };
 	const char *why;
-	enum window_step step = window_course_next(&node->window, &answer, &why);
+	enum dual_primary_state step = dual_primary_fsm_next(&node->window, &answer, &why);
 
-	while (step == WINDOW_LOAD || step == WINDOW_CHECK) {
-		answer.r =
-			step == WINDOW_LOAD ? load_journal(node, &answer) : check_mirror(world, i);
-		step = window_course_next(&node->window, &answer, &why);
+	while (step == DUAL_PRIMARY_LOAD_JOURNAL || step == DUAL_PRIMARY_CHECK) {
+		answer.r = step == DUAL_PRIMARY_LOAD_JOURNAL ? load_journal(node, &answer)
+							     : check_mirror(world, i);
+		step = dual_primary_fsm_next(&node->window, &answer, &why);
 	}
 	if (why)
 		tell(i, "@: %s", why);
-	if (step == WINDOW_END)
+	if (step == DUAL_PRIMARY_END)
 		end_work(world, i);
 }
 
 void window_goes_on(struct world *world, int i, int r)
 {
-	if (world->node[i].works && world->node[i].window.asked == WINDOW_PROMOTE)
+	if (world->node[i].works && world->node[i].window.state == DUAL_PRIMARY_PROMOTE)
 		go_on(world, i, r < 0 ? r : 0);
 }
 
@@ -148,33 +152,33 @@ static bool is_awaited(const struct world *world, int i)
 {
 	const struct node *source = &world->node[!i];
 
-	return source->works && (source->window.asked == WINDOW_ASK_OPEN ||
-					source->window.asked == WINDOW_ASK_CLOSE);
+	return source->works && (source->window.state == DUAL_PRIMARY_OPEN_PEER ||
+					source->window.state == DUAL_PRIMARY_CLOSE_PEER);
 }
 
 /* A process has ended its work at a window. */
 static void end_work(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
-	enum window_job job = node->window.job;
+	enum dual_primary_job job = node->window.job;
 	int r = node->window.result;
 	bool gone = node->gone;
 
 	node->works = node->gone = 0;
 	memset(&node->window, 0, sizeof(node->window));
-	if (job == WINDOW_MOVE && world->moving != 1 + i) {
+	if (job == DUAL_PRIMARY_JOB_MIGRATE && world->moving != 1 + i) {
 		node->fresh =
 			false; /* Pacemaker considers this node fenced, and ignores the result */
-	} else if (job == WINDOW_MOVE) {
+	} else if (job == DUAL_PRIMARY_JOB_MIGRATE) {
 		node->fresh = false;
 		world->moving = 0;
 		world->stops = gone ? (uint8_t)(1 << i) : 3;
 		if (gone)
 			settle_window(world, !i); /* migrate_from */
 		tell(i, gone ? "the guest has left @" : "the live move from @ has failed");
-	} else if (job == WINDOW_SWEEP) {
+	} else if (job == DUAL_PRIMARY_JOB_SWEEP) {
 		node->tried |= r < 0 ? TRIED_SWEEP : 0;
-	} else if (job != WINDOW_SETTLE && is_awaited(world, i) && both_in_ring(world)) {
+	} else if (job != DUAL_PRIMARY_JOB_SETTLE && is_awaited(world, i) && both_in_ring(world)) {
 		go_on(world, !i, r < 0 ? r : 0);
 	}
 }
@@ -190,7 +194,7 @@ static bool ask_target(struct world *world, int i, bool opens)
 	}
 	if (target->works)
 		return false; /* the lock "windows", or the answer is awaited */
-	begin_work(target, opens ? WINDOW_RECEIVE : WINDOW_RELEASE);
+	begin_work(target, opens ? DUAL_PRIMARY_JOB_RECEIVE : DUAL_PRIMARY_JOB_RELEASE);
 	return true;
 }
 
@@ -201,33 +205,34 @@ static bool run_window(struct world *world, int i)
 
 	if (!node->works)
 		return false;
-	switch ((enum window_step)node->window.asked) {
-	case WINDOW_SAVE:
-		node->journal = node->window.job == WINDOW_MOVE ? JOURNAL_SOURCE : JOURNAL_TARGET;
+	switch ((enum dual_primary_state)node->window.state) {
+	case DUAL_PRIMARY_SAVE_JOURNAL:
+		node->journal = node->window.job == DUAL_PRIMARY_JOB_MIGRATE ? JOURNAL_SOURCE
+									     : JOURNAL_TARGET;
 		node->fresh = true;
 		break;
-	case WINDOW_ALLOW:
+	case DUAL_PRIMARY_ALLOW:
 		r = allow_two(world, i, true);
 		break;
-	case WINDOW_PROMOTE:
-		if (node->promotion.asked)
+	case DUAL_PRIMARY_PROMOTE:
+		if (node->promotion.state)
 			return false;
-		node->promotion = (struct promotion_course){
-			.wish = { .two_wanted = true, .connected = true }, .asked = PROMOTION_LOOK
-		};
+		node->promotion =
+			(struct promote_fsm){ .wish = { .two_wanted = true, .connected = true },
+				.state = PROMOTE_READ_STATUS };
 		return true;
-	case WINDOW_ASK_OPEN:
-	case WINDOW_ASK_CLOSE:
-		return ask_target(world, i, node->window.asked == WINDOW_ASK_OPEN);
-	case WINDOW_CLOSE:
+	case DUAL_PRIMARY_OPEN_PEER:
+	case DUAL_PRIMARY_CLOSE_PEER:
+		return ask_target(world, i, node->window.state == DUAL_PRIMARY_OPEN_PEER);
+	case DUAL_PRIMARY_CLOSE_LOCAL:
 		r = close_end(world, i);
 		if (r == 1)
 			return false;
 		break;
-	case WINDOW_EXPIRE:
+	case DUAL_PRIMARY_EXPIRE_JOURNAL:
 		node->fresh = false;
 		break;
-	case WINDOW_MIGRATE:
+	case DUAL_PRIMARY_MIGRATE:
 		return false;
 	default:
 		break;
@@ -241,17 +246,17 @@ static bool end_window_step(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
 
-	if (!node->works ||
-		(node->window.asked != WINDOW_CLOSE && node->window.asked != WINDOW_ASK_OPEN &&
-			node->window.asked != WINDOW_ASK_CLOSE))
+	if (!node->works || (node->window.state != DUAL_PRIMARY_CLOSE_LOCAL &&
+				    node->window.state != DUAL_PRIMARY_OPEN_PEER &&
+				    node->window.state != DUAL_PRIMARY_CLOSE_PEER))
 		return false;
-	go_on(world, i, node->window.asked == WINDOW_CLOSE ? -EBUSY : -ETIMEDOUT);
+	go_on(world, i, node->window.state == DUAL_PRIMARY_CLOSE_LOCAL ? -EBUSY : -ETIMEDOUT);
 	return true;
 }
 
 static bool is_migrating(const struct node *node)
 {
-	return node->works && node->window.asked == WINDOW_MIGRATE;
+	return node->works && node->window.state == DUAL_PRIMARY_MIGRATE;
 }
 
 static bool arrive(struct world *world, int i)
@@ -293,7 +298,7 @@ static bool kill_move(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
 
-	if (!node->works || node->window.job != WINDOW_MOVE)
+	if (!node->works || node->window.job != DUAL_PRIMARY_JOB_MIGRATE)
 		return false;
 	node->works = node->fresh = false;
 	memset(&node->window, 0, sizeof(node->window));
@@ -334,7 +339,7 @@ static bool sweep(struct world *world, int i)
 
 	if (!node->journal || node->fresh || node->works || node->tried & TRIED_SWEEP || node->off)
 		return false;
-	begin_work(node, WINDOW_SWEEP);
+	begin_work(node, DUAL_PRIMARY_JOB_SWEEP);
 	return true;
 }
 

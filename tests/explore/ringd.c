@@ -36,7 +36,7 @@ static bool is_in_group(struct world *world, int i, int host)
 static uint8_t state_on(const struct world *world, int i)
 {
 	for (int j = 0; j < 2; j++)
-		if (world->node[j].works && world->node[j].window.asked == WINDOW_MIGRATE)
+		if (world->node[j].works && world->node[j].window.state == DUAL_PRIMARY_MIGRATE)
 			return GUEST_MOVING;
 	return world->node[i].guest ? GUEST_ON : GUEST_OFF;
 }

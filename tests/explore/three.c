@@ -153,7 +153,7 @@ static void ask_promotion(struct world *world, int i, int r, bool late)
 {
 	struct node *node = &world->node[i];
 	const char *why, *hint;
-	enum promotion_step step;
+	enum promote_state step;
 
 	for (;;) {
 		const struct mirror_facts facts = { .pacemaker = true,
@@ -161,17 +161,17 @@ static void ask_promotion(struct world *world, int i, int r, bool late)
 			.quorate = node->quorate,
 			.quorum = true,
 			.tiebreaker = true };
-		struct promotion_answer answer = { .r = r,
+		struct promote_event answer = { .r = r,
 			.late = late,
 			.drbd = look(world, i, MUTANT_NINE_GATE),
 			.facts = &facts };
 
-		step = promotion_course_next(&node->promotion, &answer, &why, &hint);
-		if (step != PROMOTION_LOOK && step != PROMOTION_FACTS)
+		step = promote_fsm_next(&node->promotion, &answer, &why, &hint);
+		if (step != PROMOTE_READ_STATUS && step != PROMOTE_READ_FACTS)
 			break;
-		if (step == PROMOTION_FACTS)
+		if (step == PROMOTE_READ_FACTS)
 			node->quorate = is_quorate(world, i);
-		r = step == PROMOTION_FACTS ? 0 : node->up ? 1 : ROLE_NOT_UP;
+		r = step == PROMOTE_READ_FACTS ? 0 : node->up ? 1 : ROLE_NOT_UP;
 	}
 	if (why)
 		tell(i, "the mirror on @ is not promoted: %s", why);
@@ -181,9 +181,9 @@ static void ask_promotion(struct world *world, int i, int r, bool late)
 static bool begin_promotion(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
-	uint8_t asked = node->promotion.asked;
+	uint8_t asked = node->promotion.state;
 
-	if (asked != PROMOTION_LOOK && (asked != PROMOTION_WAIT || node->tried & TRIED_START))
+	if (asked != PROMOTE_READ_STATUS && (asked != PROMOTE_WAIT || node->tried & TRIED_START))
 		return false;
 	node->tried |= TRIED_START;
 	ask_promotion(world, i, node->up ? 1 : ROLE_NOT_UP, false);
@@ -195,13 +195,13 @@ static bool run_promotion(struct world *world, int i)
 	struct node *node = &world->node[i];
 	int r = node->promotion.result;
 
-	if (node->promotion.asked == PROMOTION_TRY) {
+	if (node->promotion.state == PROMOTE_SET_ROLE) {
 		ask_promotion(world, i, nine_promote(world, i), false);
 		return true;
 	}
-	if (node->promotion.asked != PROMOTION_END)
+	if (node->promotion.state != PROMOTE_END)
 		return false;
-	node->promotion = (struct promotion_course){ 0 };
+	node->promotion = (struct promote_fsm){ 0 };
 	node->quorate = 0;
 	if (r < 0)
 		return true;
@@ -217,9 +217,9 @@ static bool end_waiting(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
 
-	if (node->promotion.asked != PROMOTION_WAIT)
+	if (node->promotion.state != PROMOTE_WAIT)
 		return false;
-	node->promotion.asked = PROMOTION_TRY;
+	node->promotion.state = PROMOTE_SET_ROLE;
 	ask_promotion(world, i, -EAGAIN, true);
 	return true;
 }
@@ -232,7 +232,7 @@ static bool is_free(const struct world *world)
 
 		if (world->cib.seen[i] == SEEN_LOST ||
 			(world->cib.seen[i] == SEEN_MEMBER &&
-				(node->guest || node->promotion.asked)))
+				(node->guest || node->promotion.state)))
 			return false;
 	}
 	return true;
@@ -245,7 +245,7 @@ static bool start_guest(struct world *world, int i)
 	if (!is_member(world, i) || !is_quorate(world, i) || !is_free(world) || score <= 0 ||
 		best_beside(world, i) > score)
 		return false;
-	world->node[i].promotion.asked = PROMOTION_LOOK;
+	world->node[i].promotion.state = PROMOTE_READ_STATUS;
 	world->node[i].tried |= TRIED_START;
 	return true;
 }
@@ -255,7 +255,7 @@ static void stop_guest_here(struct world *world, int i)
 	struct node *node = &world->node[i];
 
 	node->guest = false;
-	node->promotion = (struct promotion_course){ 0 };
+	node->promotion = (struct promote_fsm){ 0 };
 	nine_demote(world, i);
 	notify(world);
 }
@@ -305,7 +305,7 @@ static bool stop_all(struct world *world, int i)
 {
 	const struct node *node = &world->node[i];
 
-	if (is_quorate(world, i) || !node->up || node->frozen || node->promotion.asked)
+	if (is_quorate(world, i) || !node->up || node->frozen || node->promotion.state)
 		return false;
 	stop_guest_here(world, i);
 	nine_take_down(world, i);
@@ -326,7 +326,7 @@ bool stop_three(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
 
-	if (node->frozen || node->promotion.asked || node->link == LINK_SOURCE)
+	if (node->frozen || node->promotion.state || node->link == LINK_SOURCE)
 		return false;
 	stop_guest_here(world, i);
 	if (node->up)
@@ -345,7 +345,7 @@ static bool use_voter(struct world *world, int i)
 	const char *why, *hint;
 
 	(void)i;
-	if (mirror_gate(nine_shown(world, VOTER), &facts, &why, &hint) == MIRROR_GATE_OPEN)
+	if (promote_check(nine_shown(world, VOTER), &facts, &why, &hint) == PROMOTE_ALLOWED)
 		break_promise(VOTER_USED);
 	return true;
 }
@@ -369,7 +369,7 @@ static bool move_guest(struct world *world, int i)
 	stop_guest_here(world, i);
 	if (score_of(world, VOTER) > score_of(world, !i))
 		return use_voter(world, i);
-	world->node[!i].promotion.asked = PROMOTION_LOOK;
+	world->node[!i].promotion.state = PROMOTE_READ_STATUS;
 	world->node[!i].tried |= TRIED_START;
 	return true;
 }

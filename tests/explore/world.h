@@ -17,7 +17,7 @@
 #include <stdint.h>
 
 #include "drbd/drbd.h"
-#include "drbd/mirror_gate.h"
+#include "drbd/promote_fsm.h"
 #include "drbd/window.h"
 #include "fence/handlers/mirror-fence-peer/handler.h"
 
@@ -95,7 +95,7 @@ struct node {
 	uint8_t guest;
 	uint8_t tried;         /* enum tried */
 	uint8_t quorate, torn; /* facts that a promotion has read */
-	struct promotion_course promotion;
+	struct promote_fsm promotion;
 	struct handler fence;
 	uint8_t unfence; /* an unfence-peer handler runs */
 	uint8_t placed;  /* not on record that this node has no constraint: fence_view.h */
@@ -107,7 +107,7 @@ struct node {
 	uint8_t works;   /* at a window, by this course */
 	uint8_t gone;    /* the guest has left */
 	uint8_t holds;   /* what is left of a guest that did not arrive has the mirror open */
-	struct window_course window;
+	struct dual_primary_fsm window;
 };
 
 /* The second mirror, of a set-up that has two, while the first one is looked at. */

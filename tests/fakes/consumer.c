@@ -5,7 +5,7 @@
  */
 #include <errno.h>
 
-#include "drbd/mirror_gate.h"
+#include "drbd/mirror_promotion.h"
 #include "ocf/agent.h"
 
 static struct call call;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* mirror_promotion: any dump of a configuration. */
-#include "drbd/mirror_gate.h"
+#include "drbd/mirror_promotion.h"
 #include "input.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* mirror_promotion: the steps of a change of role; who the peer is, by what drbdadm dump says. */
-#include "drbd/mirror_gate.h"
+#include "drbd/mirror_promotion.h"
 #include "tap.h"
 
 /* A step has only the fields that matter for it. */
@@ -31,128 +31,130 @@ static const struct drbd secondary = { .role = DRBD_SECONDARY, PEER(DRBD_SECONDA
 
 /*
  * The steps that must be asked for, each with its answer, and the state if that has changed; of
- * PROMOTION_END the result and its reason.
+ * PROMOTE_END the result and its reason.
  */
 static const struct {
 	const char *what;
 	struct mirror_wish wish;
 	bool two_allowed, no_quorum;
 	struct {
-		enum promotion_step step;
+		enum promote_state step;
 		int r;
 		const struct drbd *drbd;
 		bool late;
 		const char *why;
 	} steps[9];
 } courses[] = {
-	{ "a promotion", .steps = { { PROMOTION_LOOK, 1, &secondary }, { PROMOTION_FACTS, 0 },
-				 { PROMOTION_TRY, 0 }, { PROMOTION_LOOK, 1, &primary },
-				 { PROMOTION_END, ROLE_CHANGED } } },
+	{ "a promotion",
+		.steps = { { PROMOTE_READ_STATUS, 1, &secondary }, { PROMOTE_READ_FACTS, 0 },
+			{ PROMOTE_SET_ROLE, 0 }, { PROMOTE_READ_STATUS, 1, &primary },
+			{ PROMOTE_END, ROLE_CHANGED } } },
 	{ "of a primary",
-		.steps = { { PROMOTION_LOOK, 1, &primary }, { PROMOTION_END, ROLE_KEPT } } },
+		.steps = { { PROMOTE_READ_STATUS, 1, &primary }, { PROMOTE_END, ROLE_KEPT } } },
 	{ "of one that is half primary",
-		.steps = { { PROMOTION_LOOK, 1, &mixed }, { PROMOTION_FACTS, 0 },
-			{ PROMOTION_TRY, 0 }, { PROMOTION_LOOK, 1, &primary },
-			{ PROMOTION_END, ROLE_CHANGED } } },
+		.steps = { { PROMOTE_READ_STATUS, 1, &mixed }, { PROMOTE_READ_FACTS, 0 },
+			{ PROMOTE_SET_ROLE, 0 }, { PROMOTE_READ_STATUS, 1, &primary },
+			{ PROMOTE_END, ROLE_CHANGED } } },
 	{ "of one that is not up",
-		.steps = { { PROMOTION_LOOK, ROLE_NOT_UP }, { PROMOTION_END, ROLE_NOT_UP } } },
+		.steps = { { PROMOTE_READ_STATUS, ROLE_NOT_UP }, { PROMOTE_END, ROLE_NOT_UP } } },
 	{ "without a device node",
-		.steps = { { PROMOTION_LOOK, 1, &secondary }, { PROMOTION_FACTS, ROLE_NO_DEVICE },
-			{ PROMOTION_END, ROLE_NO_DEVICE } } },
+		.steps = { { PROMOTE_READ_STATUS, 1, &secondary },
+			{ PROMOTE_READ_FACTS, ROLE_NO_DEVICE }, { PROMOTE_END, ROLE_NO_DEVICE } } },
 	{ "without quorum: DRBD is not asked", .no_quorum = true,
-		.steps = { { PROMOTION_LOOK, 1, &secondary }, { PROMOTION_FACTS, 0 },
-			{ PROMOTION_END, ROLE_FORBIDDEN, .why = "not quorate" } } },
-	{ "of a survivor", .steps = { { PROMOTION_LOOK, 1, &lost }, { PROMOTION_FACTS, 0 },
-				   { PROMOTION_TRY, 0 }, { PROMOTION_LOOK, 1, &primary },
-				   { PROMOTION_END, ROLE_CHANGED } } },
+		.steps = { { PROMOTE_READ_STATUS, 1, &secondary }, { PROMOTE_READ_FACTS, 0 },
+			{ PROMOTE_END, ROLE_FORBIDDEN, .why = "not quorate" } } },
+	{ "of a survivor", .steps = { { PROMOTE_READ_STATUS, 1, &lost }, { PROMOTE_READ_FACTS, 0 },
+				   { PROMOTE_SET_ROLE, 0 }, { PROMOTE_READ_STATUS, 1, &primary },
+				   { PROMOTE_END, ROLE_CHANGED } } },
 	{ "DRBD refuses: again, until it does not",
-		.steps = { { PROMOTION_LOOK, 1, &secondary }, { PROMOTION_FACTS, 0 },
-			{ PROMOTION_TRY, -EAGAIN }, { PROMOTION_WAIT, 1 }, { PROMOTION_TRY, 0 },
-			{ PROMOTION_LOOK, 1, &primary }, { PROMOTION_END, ROLE_CHANGED } } },
+		.steps = { { PROMOTE_READ_STATUS, 1, &secondary }, { PROMOTE_READ_FACTS, 0 },
+			{ PROMOTE_SET_ROLE, -EAGAIN }, { PROMOTE_WAIT, 1 }, { PROMOTE_SET_ROLE, 0 },
+			{ PROMOTE_READ_STATUS, 1, &primary }, { PROMOTE_END, ROLE_CHANGED } } },
 	{ "... or until the time is over",
-		.steps = { { PROMOTION_LOOK, 1, &secondary }, { PROMOTION_FACTS, 0 },
-			{ PROMOTION_TRY, -EAGAIN }, { PROMOTION_WAIT, 1 },
-			{ PROMOTION_TRY, -EAGAIN, .late = true }, { PROMOTION_END, -EAGAIN } } },
+		.steps = { { PROMOTE_READ_STATUS, 1, &secondary }, { PROMOTE_READ_FACTS, 0 },
+			{ PROMOTE_SET_ROLE, -EAGAIN }, { PROMOTE_WAIT, 1 },
+			{ PROMOTE_SET_ROLE, -EAGAIN, .late = true }, { PROMOTE_END, -EAGAIN } } },
 	{ "the time ends a tool: what was refused before is told",
-		.steps = { { PROMOTION_LOOK, 1, &secondary }, { PROMOTION_FACTS, 0 },
-			{ PROMOTION_TRY, -EAGAIN }, { PROMOTION_WAIT, -ETIMEDOUT, .late = true },
-			{ PROMOTION_END, -EAGAIN, .why = "said before" } } },
+		.steps = { { PROMOTE_READ_STATUS, 1, &secondary }, { PROMOTE_READ_FACTS, 0 },
+			{ PROMOTE_SET_ROLE, -EAGAIN }, { PROMOTE_WAIT, -ETIMEDOUT, .late = true },
+			{ PROMOTE_END, -EAGAIN, .why = "said before" } } },
 	{ "a tool that hangs is no refusal",
-		.steps = { { PROMOTION_LOOK, 1, &secondary }, { PROMOTION_FACTS, 0 },
-			{ PROMOTION_TRY, -EAGAIN }, { PROMOTION_WAIT, -ETIMEDOUT },
-			{ PROMOTION_END, -ETIMEDOUT } } },
+		.steps = { { PROMOTE_READ_STATUS, 1, &secondary }, { PROMOTE_READ_FACTS, 0 },
+			{ PROMOTE_SET_ROLE, -EAGAIN }, { PROMOTE_WAIT, -ETIMEDOUT },
+			{ PROMOTE_END, -ETIMEDOUT } } },
 	{ "another failure ends it",
-		.steps = { { PROMOTION_LOOK, 1, &secondary }, { PROMOTION_FACTS, 0 },
-			{ PROMOTION_TRY, -ENODATA }, { PROMOTION_END, -ENODATA } } },
+		.steps = { { PROMOTE_READ_STATUS, 1, &secondary }, { PROMOTE_READ_FACTS, 0 },
+			{ PROMOTE_SET_ROLE, -ENODATA }, { PROMOTE_END, -ENODATA } } },
 	{ "the peer is primary: DRBD finds out whether it lives",
-		.steps = { { PROMOTION_LOOK, 1, &theirs }, { PROMOTION_FACTS, 0 },
-			{ PROMOTION_TRY, -EAGAIN }, { PROMOTION_WAIT, 1, .why = "peer is primary" },
-			{ PROMOTION_TRY, -ETIMEDOUT, .late = true },
-			{ PROMOTION_END, -EAGAIN, .why = "said before" } } },
+		.steps = { { PROMOTE_READ_STATUS, 1, &theirs }, { PROMOTE_READ_FACTS, 0 },
+			{ PROMOTE_SET_ROLE, -EAGAIN },
+			{ PROMOTE_WAIT, 1, .why = "peer is primary" },
+			{ PROMOTE_SET_ROLE, -ETIMEDOUT, .late = true },
+			{ PROMOTE_END, -EAGAIN, .why = "said before" } } },
 	{ "... for all the time there is",
-		.steps = { { PROMOTION_LOOK, 1, &theirs }, { PROMOTION_FACTS, 0 },
-			{ PROMOTION_TRY, -ETIMEDOUT, .late = true },
-			{ PROMOTION_END, -EAGAIN, .why = "peer is primary" } } },
+		.steps = { { PROMOTE_READ_STATUS, 1, &theirs }, { PROMOTE_READ_FACTS, 0 },
+			{ PROMOTE_SET_ROLE, -ETIMEDOUT, .late = true },
+			{ PROMOTE_END, -EAGAIN, .why = "peer is primary" } } },
 	{ "... once, if that is wished", .wish.once = true,
-		.steps = { { PROMOTION_LOOK, 1, &theirs }, { PROMOTION_FACTS, 0 },
-			{ PROMOTION_TRY, -EAGAIN },
-			{ PROMOTION_END, ROLE_FORBIDDEN, .why = "peer is primary" } } },
+		.steps = { { PROMOTE_READ_STATUS, 1, &theirs }, { PROMOTE_READ_FACTS, 0 },
+			{ PROMOTE_SET_ROLE, -EAGAIN },
+			{ PROMOTE_END, ROLE_FORBIDDEN, .why = "peer is primary" } } },
 	{ "... not if it allows two: it would not ask", .two_allowed = true,
-		.steps = { { PROMOTION_LOOK, 1, &theirs }, { PROMOTION_FACTS, 0 },
-			{ PROMOTION_WAIT, 1, &secondary, .why = "peer is primary" },
-			{ PROMOTION_TRY, 0 }, { PROMOTION_LOOK, 1, &primary },
-			{ PROMOTION_END, ROLE_CHANGED } } },
+		.steps = { { PROMOTE_READ_STATUS, 1, &theirs }, { PROMOTE_READ_FACTS, 0 },
+			{ PROMOTE_WAIT, 1, &secondary, .why = "peer is primary" },
+			{ PROMOTE_SET_ROLE, 0 }, { PROMOTE_READ_STATUS, 1, &primary },
+			{ PROMOTE_END, ROLE_CHANGED } } },
 	{ "a window's target, whose source is lost",
 		.wish = { .two_wanted = true, .connected = true },
-		.steps = { { PROMOTION_LOOK, 1, &theirs }, { PROMOTION_FACTS, 0 },
-			{ PROMOTION_TRY, -EAGAIN }, { PROMOTION_WAIT, 1, &lost },
-			{ PROMOTION_END, ROLE_FORBIDDEN, .why = "lost its peer" } } },
+		.steps = { { PROMOTE_READ_STATUS, 1, &theirs }, { PROMOTE_READ_FACTS, 0 },
+			{ PROMOTE_SET_ROLE, -EAGAIN }, { PROMOTE_WAIT, 1, &lost },
+			{ PROMOTE_END, ROLE_FORBIDDEN, .why = "lost its peer" } } },
 	{ "only a look, and nothing forbids it", .wish.looks = true,
-		.steps = { { PROMOTION_LOOK, 1, &secondary }, { PROMOTION_FACTS, 0 },
-			{ PROMOTION_END, ROLE_KEPT } } },
+		.steps = { { PROMOTE_READ_STATUS, 1, &secondary }, { PROMOTE_READ_FACTS, 0 },
+			{ PROMOTE_END, ROLE_KEPT } } },
 	{ "only a look, without quorum", .wish.looks = true, .no_quorum = true,
-		.steps = { { PROMOTION_LOOK, 1, &secondary }, { PROMOTION_FACTS, 0 },
-			{ PROMOTION_END, ROLE_FORBIDDEN } } },
+		.steps = { { PROMOTE_READ_STATUS, 1, &secondary }, { PROMOTE_READ_FACTS, 0 },
+			{ PROMOTE_END, ROLE_FORBIDDEN } } },
 	{ "a demotion", .wish.secondary = true,
-		.steps = { { PROMOTION_LOOK, 1, &primary }, { PROMOTION_TRY, 0 },
-			{ PROMOTION_LOOK, 1, &secondary }, { PROMOTION_END, ROLE_CHANGED } } },
+		.steps = { { PROMOTE_READ_STATUS, 1, &primary }, { PROMOTE_SET_ROLE, 0 },
+			{ PROMOTE_READ_STATUS, 1, &secondary }, { PROMOTE_END, ROLE_CHANGED } } },
 	{ "of a secondary", .wish.secondary = true,
-		.steps = { { PROMOTION_LOOK, 1, &secondary }, { PROMOTION_END, ROLE_KEPT } } },
+		.steps = { { PROMOTE_READ_STATUS, 1, &secondary }, { PROMOTE_END, ROLE_KEPT } } },
 	{ "of one that is held open", .wish.secondary = true,
-		.steps = { { PROMOTION_LOOK, 1, &primary }, { PROMOTION_TRY, -EBUSY },
-			{ PROMOTION_WAIT, 1 }, { PROMOTION_TRY, -ETIMEDOUT },
-			{ PROMOTION_END, ROLE_HELD, .why = "said before" } } },
+		.steps = { { PROMOTE_READ_STATUS, 1, &primary }, { PROMOTE_SET_ROLE, -EBUSY },
+			{ PROMOTE_WAIT, 1 }, { PROMOTE_SET_ROLE, -ETIMEDOUT },
+			{ PROMOTE_END, ROLE_HELD, .why = "said before" } } },
 	{ "of one that somebody takes down", .wish.secondary = true,
-		.steps = { { PROMOTION_LOOK, 1, &primary }, { PROMOTION_TRY, -EIO },
-			{ PROMOTION_WAIT, ROLE_NOT_UP }, { PROMOTION_END, ROLE_KEPT } } },
+		.steps = { { PROMOTE_READ_STATUS, 1, &primary }, { PROMOTE_SET_ROLE, -EIO },
+			{ PROMOTE_WAIT, ROLE_NOT_UP }, { PROMOTE_END, ROLE_KEPT } } },
 	{ "with a tool that hangs", .wish.secondary = true,
-		.steps = { { PROMOTION_LOOK, 1, &primary }, { PROMOTION_TRY, -ETIMEDOUT },
-			{ PROMOTION_END, -ETIMEDOUT } } },
+		.steps = { { PROMOTE_READ_STATUS, 1, &primary }, { PROMOTE_SET_ROLE, -ETIMEDOUT },
+			{ PROMOTE_END, -ETIMEDOUT } } },
 };
 
 static void test_course(int i)
 {
-	struct promotion_course course = { .wish = courses[i].wish };
+	struct promote_fsm course = { .wish = courses[i].wish };
 	const struct mirror_facts facts = { .pacemaker = true,
 		.cluster = true,
 		.quorate = !courses[i].no_quorum,
 		.two_wanted = courses[i].wish.two_wanted,
 		.two_allowed = courses[i].two_allowed };
-	struct promotion_answer answer = { .facts = &facts, .refusal = "said before" };
+	struct promote_event answer = { .facts = &facts, .refusal = "said before" };
 	bool right = true;
 
 	for (int at = 0; right; at++) {
 		const char *wanted = courses[i].steps[at].why, *why, *hint;
-		enum promotion_step step = promotion_course_next(&course, &answer, &why, &hint);
+		enum promote_state step = promote_fsm_next(&course, &answer, &why, &hint);
 
 		right = step == courses[i].steps[at].step &&
 			(!wanted || (why && strstr(why, wanted)));
-		if (step == PROMOTION_END)
+		if (step == PROMOTE_END)
 			right = right && course.result == courses[i].steps[at].r;
 		if (!right)
 			printf("# step %d is %d (%s), and the result %d\n", at, step, why ?: "-",
 				course.result);
-		if (step == PROMOTION_END)
+		if (step == PROMOTE_END)
 			break;
 		answer.r = courses[i].steps[at].r;
 		answer.late = courses[i].steps[at].late;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * mirror_gate: decides whether a mirror may be promoted: the rules in order, each with its reason;
- * and the question to corosync.
+ * promote_check: the rules for a promotion in order, each with its reason, and the query of
+ * corosync's quorum.
  */
 #include <errno.h>
 #include <stdarg.h>
@@ -9,8 +9,8 @@
 #include <string.h>
 
 #include "base/helper.h"
-#include "mirror_gate.h"
 #include "mirror_record.h"
+#include "promote_check.h"
 
 static const char policy_hint[] = "set fencing resource-and-stonith; and a fence-peer handler";
 
@@ -130,7 +130,7 @@ static const struct drbd_peer *find_split(const struct drbd *drbd, unsigned spli
 	return NULL;
 }
 
-/* Why the gate is shut, or NULL. */
+/* The reason why the promotion is forbidden, or NULL. */
 static const char *find_fault(
 	const struct drbd *drbd, const struct mirror_facts *facts, const char **ret_hint)
 {
@@ -174,7 +174,7 @@ static const char *find_fault(
 	return NULL;
 }
 
-enum mirror_gate mirror_gate(const struct drbd *drbd, const struct mirror_facts *facts,
+enum promote_verdict promote_check(const struct drbd *drbd, const struct mirror_facts *facts,
 	const char **ret_why, const char **ret_hint)
 {
 	const struct drbd_peer *primary = drbd_primary_peer(drbd);
@@ -183,89 +183,18 @@ enum mirror_gate mirror_gate(const struct drbd *drbd, const struct mirror_facts 
 	*ret_hint = NULL;
 	*ret_why = find_fault(drbd, facts, ret_hint);
 	if (*ret_why)
-		return MIRROR_GATE_SHUT;
+		return PROMOTE_FORBIDDEN;
 	if (!primary || facts->two_wanted)
-		return MIRROR_GATE_OPEN;
+		return PROMOTE_ALLOWED;
 	name_peers(drbd, is_primary, peer);
 	*ret_why = say("%s %s primary", peer, verb_of(peer));
-	return MIRROR_GATE_WAIT;
+	return PROMOTE_PEER_PRIMARY;
 }
 
 bool mirror_has_lost_end(const struct drbd *drbd)
 {
 	return drbd->peers > 1 ? !drbd_peer_is_primary(drbd)
 			       : drbd->peers == 0 || drbd->peer[0].connection != DRBD_CONNECTED;
-}
-
-/*
- * 0 if DRBD is to be asked, -EAGAIN if a primary peer is in the way, or ROLE_FORBIDDEN. If a peer
- * seems to be primary DRBD finds out whether it still lives, and refuses then; but not if it allows
- * two primaries, so it is not asked.
- */
-static int pass_gate(const struct promotion_course *course, const struct promotion_answer *answer,
-	const char **ret_why, const char **ret_hint)
-{
-	enum mirror_gate gate = mirror_gate(answer->drbd, answer->facts, ret_why, ret_hint);
-
-	if (course->wish.connected && mirror_has_lost_end(answer->drbd)) {
-		*ret_why = "it has lost its peer";
-		return ROLE_FORBIDDEN;
-	}
-	if (gate == MIRROR_GATE_OPEN || (gate == MIRROR_GATE_WAIT && !answer->facts->two_allowed &&
-						course->asked != PROMOTION_TRY))
-		return 0;
-	return gate == MIRROR_GATE_SHUT || course->wish.once ? ROLE_FORBIDDEN : -EAGAIN;
-}
-
-/* What can be done if it ends so, or NULL. */
-static const char *find_hint(int r)
-{
-	return r == ROLE_NOT_UP      ? "start it first"
-	       : r == ROLE_NO_DEVICE ? "udevadm trigger, or stop and start it"
-				     : NULL;
-}
-
-enum promotion_step promotion_course_next(struct promotion_course *course,
-	const struct promotion_answer *answer, const char **ret_why, const char **ret_hint)
-{
-	const bool demotes = course->wish.secondary, tried = course->asked == PROMOTION_TRY;
-	const bool cut = answer->r == -ETIMEDOUT && (answer->late || (tried && demotes));
-	const struct drbd *drbd = answer->drbd;
-	bool refused = false; /* which may pass */
-	int r = answer->r;
-
-	*ret_why = NULL;
-	*ret_hint = find_hint(r);
-	course->tried |= tried;
-	if (course->asked == PROMOTION_BEGIN)
-		return course->asked = PROMOTION_LOOK;
-	if (cut && course->result) { /* in the middle of another try: the refusal says more */
-		*ret_why = answer->refusal;
-		r = course->result;
-	} else if (tried) {
-		if (r == 0)
-			return course->asked = PROMOTION_LOOK;
-		if (!demotes && (r == -EAGAIN || cut))
-			r = pass_gate(course, answer, ret_why, ret_hint) ?: r;
-		refused = demotes ? r != -ETIMEDOUT : r == -EAGAIN;
-	} else if (r == ROLE_NOT_UP && demotes && course->tried) {
-		r = ROLE_KEPT; /* somebody has taken it down meanwhile */
-	} else if (r == 1 && (demotes ? drbd->role != DRBD_PRIMARY
-				      : drbd->role == DRBD_PRIMARY && !drbd->mixed)) {
-		r = course->tried ? ROLE_CHANGED : ROLE_KEPT;
-	} else if (r == 1 && !demotes && !course->tried) {
-		return course->asked = PROMOTION_FACTS;
-	} else if (r >= 0) {
-		r = demotes ? 0 : pass_gate(course, answer, ret_why, ret_hint);
-		if (r == 0 && !course->wish.looks)
-			return course->asked = PROMOTION_TRY;
-		refused = r == -EAGAIN;
-	}
-	course->result = (int16_t)r;
-	if (!refused || answer->late)
-		return course->asked = PROMOTION_END;
-	course->tried = true;
-	return course->asked = PROMOTION_WAIT;
 }
 
 int mirror_quorum(const char *guard, const struct deadline *deadline)
