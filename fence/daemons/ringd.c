@@ -6,6 +6,7 @@
  */
 #include <errno.h>
 #include <limits.h>
+#include <qb/qbloop.h>
 #include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -20,14 +21,27 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/deadline.h"
 #include "base/file.h"
 #include "base/log.h"
 #include "base/secret.h"
 #include "fencing/fencing.h"
+#include "net/prefix.h"
 #include "ocf/metadata.h"
+#include "ocf/param.h"
 #include "ring/ring_ask.h"
 #include "ringd/daemon.h"
 #include "ringd/ring.h"
+#include "ringd/ring_address.h"
+#include "ringd/ring_group.h"
+#include "ringd/ring_job.h"
+#include "ringd/ring_members.h"
+#include "ringd/ring_settings.h"
+#include "ringd/ring_socket.h"
+#include "ringd/ring_watch.h"
+#include "ringd/ring_window.h"
+#include "ringd/xvm_server.h"
+#include "ringd/xvm_service.h"
 
 #define NAME       "ringd"
 #define ASK_MS     10000

@@ -7,7 +7,9 @@
 #include <stddef.h>
 #include <string.h>
 
-#include "fence/daemons/ringd/ring.h"
+#include "drbd/dual_primary_fsm.h"
+#include "fence/daemons/ringd/ring_witness.h"
+#include "ring/ring_ask.h"
 #include "world.h"
 
 static bool begin_query(struct world *world, int i)

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* ring_message: any bytes as a message; one that is taken is written as the same bytes. */
-#include "fence/daemons/ringd/ring.h"
+#include "fence/daemons/ringd/ring_message.h"
 #include "input.h"
+#include "ring/ring_ask.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {

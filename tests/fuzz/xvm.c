@@ -3,8 +3,8 @@
  * xvm: any bytes as a request; a name that is taken has an end and no control characters. Signed by
  * a key of any length it is taken, but for one that may be made of the response to a challenge.
  */
+#include "fence/daemons/ringd/xvm.h"
 #include "base/digest.h"
-#include "fence/daemons/ringd/ring.h"
 #include "input.h"
 
 #define SIGNED (XVM_REQUEST_SIZE - XVM_CHALLENGE_SIZE) /* what is before the signature */

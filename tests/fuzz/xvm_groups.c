@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* xvm_groups: any text; what is refused allows nothing to one who is in no group. */
-#include "fence/daemons/ringd/ring.h"
+#include "fence/daemons/ringd/xvm_service.h"
 #include "input.h"
+#include "net/prefix.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {

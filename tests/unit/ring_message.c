@@ -2,7 +2,8 @@
 /* ring_message: each kind there and back, cut at each byte, and changed at each. */
 #include <errno.h>
 
-#include "fence/daemons/ringd/ring.h"
+#include "fence/daemons/ringd/ring_message.h"
+#include "ring/ring_ask.h"
 #include "tap.h"
 
 static struct ring_message out, back;

@@ -4,7 +4,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "fence/daemons/ringd/ring.h"
+#include "fence/daemons/ringd/ring_output.h"
 #include "tap.h"
 
 int main(void)

@@ -1,8 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* ring_request: host a asks about a guest; others are lost, and b alone remembers one of them. */
+#include <qb/qbloop.h>
 #include <stdio.h>
 
 #include "fence/daemons/ringd/ring.h"
+#include "fence/daemons/ringd/ring_members.h"
+#include "fence/daemons/ringd/ring_message.h"
+#include "fence/daemons/ringd/ring_request.h"
+#include "fence/daemons/ringd/ring_table.h"
+#include "fence/daemons/ringd/ring_witness.h"
+#include "ring/ring_ask.h"
 #include "tap.h"
 
 static const char guest[] = "5c1f3e9a-6a4b-4f0e-9a52-0d5d8c1a7b01";

@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* ring_send, ring_announce: the order of messages while corosync is busy, and what is lost. */
 #include <errno.h>
+#include <qb/qbloop.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "fence/daemons/ringd/ring.h"
+#include "fence/daemons/ringd/ring_message.h"
+#include "fence/daemons/ringd/ring_send.h"
+#include "fence/daemons/ringd/ring_table.h"
+#include "ring/ring_ask.h"
 #include "tap.h"
 
 #define GUESTS 300

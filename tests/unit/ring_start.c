@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* ring_start: two hosts never start one guest. */
-#include "fence/daemons/ringd/ring.h"
+#include "fence/daemons/ringd/ring_start.h"
+#include "fence/daemons/ringd/ring_message.h"
+#include "ring/ring_ask.h"
 #include "tap.h"
 
 static struct ring_starts starts;

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* ring_table: hosts that come, tell and go; names, lists and repetitions. */
 #include <errno.h>
+#include <stdio.h>
 
-#include "fence/daemons/ringd/ring.h"
+#include "fence/daemons/ringd/ring_message.h"
+#include "fence/daemons/ringd/ring_table.h"
+#include "ring/ring_ask.h"
 #include "tap.h"
 
 static struct ring_table table;

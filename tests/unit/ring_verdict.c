@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* ring_verdict: off is said only when nothing is against it. */
-#include "fence/daemons/ringd/ring.h"
+#include "fence/daemons/ringd/ring_witness.h"
+#include "ring/ring_ask.h"
 #include "tap.h"
 
 static struct ring_witness a, b, c;

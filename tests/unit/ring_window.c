@@ -2,6 +2,8 @@
 /* ring_window: a helper that hangs, dies or reports a problem, and what other hosts ask for. */
 #include <dlfcn.h>
 #include <errno.h>
+#include <qb/qbloop.h>
+#include <stdio.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -9,6 +11,11 @@
 #include "base/deadline.h"
 #include "base/log.h"
 #include "fence/daemons/ringd/ring.h"
+#include "fence/daemons/ringd/ring_group.h"
+#include "fence/daemons/ringd/ring_message.h"
+#include "fence/daemons/ringd/ring_settings.h"
+#include "fence/daemons/ringd/ring_table.h"
+#include "fence/daemons/ringd/ring_window.h"
 #include "private.h"
 #include "tap.h"
 

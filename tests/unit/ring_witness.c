@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* ring_witness: answers, and what several members know of one that is gone. */
-#include "fence/daemons/ringd/ring.h"
+#include "fence/daemons/ringd/ring_witness.h"
+#include "fence/daemons/ringd/ring_message.h"
+#include "ring/ring_ask.h"
 #include "tap.h"
 
 static struct ring_witness all[RING_HOSTS];

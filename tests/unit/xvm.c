@@ -4,7 +4,8 @@
 #include <sys/socket.h>
 
 #include "base/digest.h"
-#include "fence/daemons/ringd/ring.h"
+#include "fence/daemons/ringd/xvm.h"
+#include "net/prefix.h"
 #include "tap.h"
 
 static uint8_t packet[XVM_REQUEST_SIZE];

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* xvm_client: clients on the loopback, with the key and without. Each is a process of its own. */
 #include <netinet/in.h>
+#include <qb/qbloop.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
@@ -10,6 +11,11 @@
 
 #include "base/digest.h"
 #include "fence/daemons/ringd/ring.h"
+#include "fence/daemons/ringd/ring_message.h"
+#include "fence/daemons/ringd/ring_settings.h"
+#include "fence/daemons/ringd/xvm.h"
+#include "fence/daemons/ringd/xvm_client.h"
+#include "net/prefix.h"
 #include "tap.h"
 
 #define LOOK_MS 5

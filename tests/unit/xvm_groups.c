@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* xvm_groups: who may fence whom. */
-#include "fence/daemons/ringd/ring.h"
+#include "fence/daemons/ringd/xvm_service.h"
+#include "net/prefix.h"
 #include "tap.h"
 
 static const char uuid[] = "5c1f3e9a-6a4b-4f0e-9a52-0d5d8c1a7b01";

@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "base/digest.h"
-#include "fence/daemons/ringd/ring.h"
+#include "fence/daemons/ringd/xvm.h"
 #include "tap.h"
 
 static uint8_t *sign(uint32_t number)

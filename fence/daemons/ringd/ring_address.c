@@ -9,18 +9,23 @@
 #include <errno.h>
 #include <linux/if_addr.h>
 #include <poll.h>
+#include <qb/qbloop.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <syslog.h>
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/deadline.h"
 #include "base/log.h"
 #include "base/state.h"
 #include "net/address.h"
 #include "net/announce.h"
+#include "net/prefix.h"
 #include "ring.h"
+#include "ring_address.h"
 
 #define MOST    256
 #define AT_ONCE 16 /* words of other hosts; then the loop goes on with other things */

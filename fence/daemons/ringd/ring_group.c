@@ -3,147 +3,25 @@
  * ring_group: the group connects the ringds of all hosts. It is a closed process group of corosync
  * (libcpg), whose members get all messages in the same order. libquorum tells which nodes are in
  * the cluster, and whether this part of it is quorate. With ring=false there is no corosync, and
- * this host is the whole group. Each host tells the others which guests it has.
+ * this host is the whole group.
  */
 #include <corosync/cpg.h>
 #include <corosync/quorum.h>
 #include <errno.h>
 #include <poll.h>
-#include <stdio.h>
+#include <qb/qbloop.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/uio.h>
 #include <syslog.h>
 
 #include "base/log.h"
 #include "ring.h"
+#include "ring_group.h"
+#include "ring_members.h"
+#include "ring_message.h"
+#include "ring_send.h"
 
-#define BUSY_MS    5   /* until corosync is asked again to take a message */
-#define PACKET_MAX 512 /* in the queue; more would wait for seconds */
-#define RETRY_MS   500 /* between two attempts to reach corosync */
-
-struct ring_packet {
-	struct ring_packet *next;
-	size_t size;
-	uint8_t bytes[];
-};
-
-static void remove_first(struct ring_queue *queue)
-{
-	struct ring_packet *packet = queue->first;
-
-	queue->first = packet->next;
-	queue->count--;
-	free(packet);
-}
-
-static void empty_queue(void *data)
-{
-	struct ring *ring = data;
-	struct ring_queue *queue = &ring->queue;
-
-	queue->scheduled = false;
-	while (queue->first) {
-		if (queue->transmit(ring, queue->first->bytes, queue->first->size) == -EAGAIN) {
-			queue->scheduled = true;
-			qb_loop_timer_add(ring->loop, QB_LOOP_MED, BUSY_MS * RING_MS, ring,
-				empty_queue, &queue->timer);
-			return;
-		}
-		remove_first(queue);
-	}
-}
-
-void ring_send(struct ring *ring, struct ring_message *message)
-{
-	struct ring_queue *queue = &ring->queue;
-	static uint8_t bytes[RING_MESSAGE_MAX];
-	struct ring_packet *packet = NULL;
-	int size;
-
-	message->life = ring->life;
-	message->sequence = ++ring->sequence;
-	size = ring_message_write(message, bytes);
-	if (!ring->joined)
-		return;
-	if (size > 0 && queue->count < PACKET_MAX)
-		packet = malloc(sizeof(*packet) + (size_t)size);
-	if (!packet) {
-		queue->torn = true;
-		return;
-	}
-	packet->next = NULL;
-	packet->size = (size_t)size;
-	memcpy(packet->bytes, bytes, packet->size);
-	if (queue->first)
-		queue->last->next = packet;
-	else
-		queue->first = packet;
-	queue->last = packet;
-	queue->count++;
-	/*
-	 * The queue is emptied from the loop, for what a message leads to may free the caller's
-	 * data. By a timer, for libqb runs a job only after 50 ms if a job has added it (loop.c).
-	 */
-	if (!queue->scheduled)
-		queue->scheduled = qb_loop_timer_add(ring->loop, QB_LOOP_HIGH, 1, ring, empty_queue,
-					   &queue->timer) == 0;
-}
-
-void ring_send_text(char ret[RING_TEXT_MAX], const char *text)
-{
-	snprintf(ret, RING_TEXT_MAX, "%.199s", text);
-	for (char *c = ret; *c; c++)
-		if ((unsigned char)*c < ' ' || *c == 0x7f)
-			*c = ' ';
-}
-
-void ring_send_drop_queue(struct ring *ring)
-{
-	while (ring->queue.first)
-		remove_first(&ring->queue);
-	ring->queue.torn = false;
-}
-
-static void send_guests(struct ring *ring, const uint8_t *records, int size)
-{
-	static struct ring_message message;
-
-	message = (struct ring_message){ .kind = RING_GUESTS, .records = records };
-	message.records_size = size > 0 ? (size_t)size : 0;
-	ring_send(ring, &message);
-}
-
-void ring_announce_all(struct ring *ring)
-{
-	static uint8_t records[RING_GUESTS_BYTES];
-	static struct ring_message message;
-	const struct ring_host *self = ring_self(ring);
-	int used = 0, more;
-
-	message = (struct ring_message){ .kind = RING_HELLO };
-	snprintf(message.text, sizeof(message.text), "%s", ring->name);
-	ring_send(ring, &message);
-	if (!self || !ring->guests_known)
-		return;
-	for (size_t i = 0; i < self->count; i++, used = more) {
-		more = ring_records_add(records, (size_t)used, &self->guests[i]);
-		if (more > 0)
-			continue;
-		send_guests(ring, records, used);
-		more = ring_records_add(records, 0, &self->guests[i]);
-	}
-	send_guests(ring, records, used);
-	message = (struct ring_message){ .kind = RING_SYNCED };
-	ring_send(ring, &message);
-}
-
-void ring_announce_guest(struct ring *ring, const struct ring_guest *guest)
-{
-	static uint8_t records[RING_GUESTS_BYTES];
-
-	send_guests(ring, records, ring_records_add(records, 0, guest));
-}
+#define RETRY_MS 500 /* between two attempts to reach corosync */
 
 static const struct cpg_name group_name = { 11, "relevo-ring" };
 

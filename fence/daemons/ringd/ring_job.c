@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <qb/qbloop.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,7 +19,7 @@
 #include "base/cleanup.h"
 #include "base/helper.h"
 #include "daemon.h"
-#include "ring.h"
+#include "ring_job.h"
 
 #define MS         1000000ULL /* in ns */
 #define PRIVILEGED "window"   /* the helper that needs CAP_SYS_ADMIN */

@@ -7,7 +7,9 @@
 #include <errno.h>
 #include <string.h>
 
-#include "ring.h"
+#include "drbd/window.h"
+#include "ring/ring_ask.h"
+#include "ring_message.h"
 
 #define RING_VERSION 1
 

@@ -6,12 +6,19 @@
  * was fenced.
  */
 #include <errno.h>
+#include <qb/qbloop.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/deadline.h"
 #include "ring.h"
+#include "ring/ring_ask.h"
+#include "ring_message.h"
+#include "ring_request.h"
+#include "ring_send.h"
+#include "ring_table.h"
+#include "ring_witness.h"
 
 #define ANSWER_MS    3000 /* for all hosts to answer; each gives its libvirt two seconds */
 #define PAUSE_MS     100  /* between two rounds of questions */

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* ring_settings: the table of options, and the help and the manual page that are made of it. */
+#include <stdio.h>
 #include <string.h>
 
 #include "base/cleanup.h"
 #include "ocf/metadata.h"
-#include "ring.h"
+#include "ocf/param.h"
+#include "ring_settings.h"
 
 #define RING_CONFIG "/etc/relevo/ringd.conf"
 

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * ring_socket: serves fence_ring, ringd --status and others on this host by a socket for root
- * (ring_ask.h), and writes the state of this ringd for them. An output is what a client has not
- * read yet, however slowly it reads.
+ * ring_socket: serves fence_ring, ringd --status and other local clients on a socket for root
+ * (ring_ask.h), and formats the status of this ringd for them.
  */
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
-#include <stdarg.h>
+#include <qb/qbloop.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -22,66 +21,21 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/state.h"
+#include "drbd/window.h"
 #include "ring.h"
 #include "ring/ring_ask.h"
+#include "ring_members.h"
+#include "ring_output.h"
+#include "ring_request.h"
+#include "ring_socket.h"
+#include "ring_table.h"
+#include "ring_window.h"
+#include "ring_witness.h"
 
 #define COUNTERS      17
 #define CLIENTS       64
 #define LOCK          STATE_DIR "/ringd.lock"
 #define LINE_MAX_SIZE (WINDOW_TEXT_MAX + 256)
-
-void ring_output_add(struct ring_output *output, const void *bytes, size_t size)
-{
-	if (output->size + size > output->room) {
-		size_t room = 2 * (output->size + size);
-		char *more = realloc(output->bytes, room);
-
-		if (!more) {
-			output->failed = true;
-			return;
-		}
-		output->bytes = more;
-		output->room = room;
-	}
-	memcpy(output->bytes + output->size, bytes, size);
-	output->size += size;
-}
-
-void ring_output_print(struct ring_output *output, const char *format, ...)
-{
-	char text[2048];
-	va_list args;
-	int length;
-
-	va_start(args, format);
-	length = vsnprintf(text, sizeof(text), format, args);
-	va_end(args);
-	if (length >= (int)sizeof(text))
-		length = (int)sizeof(text) - 1;
-	if (length > 0)
-		ring_output_add(output, text, (size_t)length);
-}
-
-int ring_output_send(struct ring_output *output, int fd)
-{
-	while (output->sent < output->size) {
-		ssize_t part = send(fd, output->bytes + output->sent, output->size - output->sent,
-			MSG_NOSIGNAL | MSG_DONTWAIT);
-
-		if (part < 0 && errno == EINTR)
-			continue;
-		if (part < 0)
-			return errno == EAGAIN ? 0 : -errno;
-		output->sent += (size_t)part;
-	}
-	return output->failed ? -ENOMEM : 1;
-}
-
-void ring_output_free(struct ring_output *output)
-{
-	free(output->bytes);
-	*output = (struct ring_output){ 0 };
-}
 
 struct counter {
 	const char *key, *words;

@@ -7,9 +7,10 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
-#include "ring.h"
+#include "ring/ring_ask.h"
+#include "ring_message.h"
+#include "ring_table.h"
 
 /* s until corosync has missed a host that was fenced, with a long token timeout, too. */
 #define MISSED 120
@@ -248,30 +249,4 @@ void ring_table_list(const struct ring_table *table,
 		for (size_t k = 0; k < table->hosts[i].count; k++)
 			if (shows_best(table, i, &table->hosts[i].guests[k]))
 				each(&table->hosts[i], &table->hosts[i].guests[k], data);
-}
-
-struct ring_host *ring_self(struct ring *ring)
-{
-	return ring_host_find(&ring->table, ring->id, false);
-}
-
-struct ring_host *ring_member(struct ring *ring, const char *name)
-{
-	for (int i = 0; i < ring->table.count; i++)
-		if (ring->table.hosts[i].member && strcmp(ring->table.hosts[i].name, name) == 0)
-			return &ring->table.hosts[i];
-	return NULL;
-}
-
-bool ring_node_is_up(const struct ring *ring, uint32_t id)
-{
-	for (size_t i = 0; i < ring->node_count; i++)
-		if (ring->nodes[i] == id)
-			return true;
-	return false;
-}
-
-long long ring_clock(void)
-{
-	return (long long)time(NULL);
 }

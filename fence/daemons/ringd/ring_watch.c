@@ -7,6 +7,7 @@
  */
 #include <errno.h>
 #include <poll.h>
+#include <qb/qbloop.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -18,6 +19,13 @@
 #include "base/log.h"
 #include "guest/guest_hosts.h"
 #include "ring.h"
+#include "ring/ring_ask.h"
+#include "ring_job.h"
+#include "ring_message.h"
+#include "ring_send.h"
+#include "ring_table.h"
+#include "ring_watch.h"
+#include "ring_witness.h"
 
 #define ANSWER_MS 2000  /* for libvirt to tell the state of one guest */
 #define READY_MS  30000 /* to connect and tell all guests */

@@ -5,13 +5,22 @@
  * other one does so by the helper window, and closes by itself a window whose time is over.
  */
 #include <errno.h>
+#include <qb/qbloop.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <syslog.h>
 
+#include "base/deadline.h"
 #include "base/log.h"
+#include "drbd/window.h"
 #include "ring.h"
+#include "ring/ring_ask.h"
+#include "ring_job.h"
+#include "ring_message.h"
+#include "ring_send.h"
+#include "ring_table.h"
+#include "ring_window.h"
 
 #define HELPER     "window"
 #define SWEEP_MS   60000 /* for the helper to close expired windows */

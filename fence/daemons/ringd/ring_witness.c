@@ -11,6 +11,11 @@
 
 #include "base/deadline.h"
 #include "ring.h"
+#include "ring/ring_ask.h"
+#include "ring_job.h"
+#include "ring_message.h"
+#include "ring_table.h"
+#include "ring_witness.h"
 
 #define ANSWER_MS  10000
 #define REPEAT_MS  1000 /* between two questions about the same host */

@@ -13,7 +13,8 @@
 
 #include "base/cleanup.h"
 #include "base/digest.h"
-#include "ring.h"
+#include "net/prefix.h"
+#include "xvm.h"
 
 #define ROWS 16384 /* of signatures that are remembered */
 #define MOST 8     /* in a row, the newest first */

@@ -8,16 +8,25 @@
 #include <errno.h>
 #include <netinet/in.h>
 #include <poll.h>
+#include <qb/qbloop.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
+#include <sys/socket.h>
 #include <syslog.h>
 #include <unistd.h>
 
 #include "base/cleanup.h"
 #include "base/log.h"
+#include "net/prefix.h"
 #include "ring.h"
+#include "ring_message.h"
+#include "ring_output.h"
+#include "ring_send.h"
+#include "xvm.h"
+#include "xvm_client.h"
+#include "xvm_service.h"
 
 #define XVM_CLIENTS  64    /* at once; then the oldest one that has proven nothing yet is closed */
 #define HANDSHAKE_MS 5000  /* for the whole handshake */

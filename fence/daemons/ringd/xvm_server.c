@@ -9,6 +9,7 @@
 #include <net/if.h>
 #include <netinet/in.h>
 #include <poll.h>
+#include <qb/qbloop.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -21,8 +22,14 @@
 #include "base/digest.h"
 #include "base/log.h"
 #include "base/state.h"
+#include "net/prefix.h"
 #include "net/route.h"
 #include "ring.h"
+#include "ring_message.h"
+#include "ring_send.h"
+#include "xvm.h"
+#include "xvm_client.h"
+#include "xvm_server.h"
 
 #define MEMORY       STATE_DIR "/ringd.heard"
 #define AT_ONCE      64 /* packets; then the loop goes on with other things */

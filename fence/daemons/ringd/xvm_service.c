@@ -12,7 +12,15 @@
 #include "base/deadline.h"
 #include "base/log.h"
 #include "fencing/fencing.h"
+#include "net/prefix.h"
 #include "ring.h"
+#include "ring/ring_ask.h"
+#include "ring_output.h"
+#include "ring_request.h"
+#include "ring_table.h"
+#include "ring_witness.h"
+#include "xvm.h"
+#include "xvm_service.h"
 
 #define WORD_MAX 128
 #define BLANKS   " \t"
