@@ -13,11 +13,27 @@
 #include <syslog.h>
 
 #include "base/cleanup.h"
+#include "base/deadline.h"
 #include "base/log.h"
 #include "base/state.h"
+#include "net/address.h"
 #include "net/announce.h"
+#include "net/link.h"
+#include "net/netlink.h"
+#include "net/prefix.h"
 #include "ocf/agent.h"
-#include "vip/vip.h"
+#include "ocf/ocf.h"
+#include "ocf/param.h"
+#include "vip/vip_announce.h"
+#include "vip/vip_announcer.h"
+#include "vip/vip_choice.h"
+#include "vip/vip_leave.h"
+#include "vip/vip_pass.h"
+#include "vip/vip_place.h"
+#include "vip/vip_record.h"
+#include "vip/vip_release.h"
+#include "vip/vip_settings.h"
+#include "vip/vip_share.h"
 
 static struct call call;
 

@@ -18,14 +18,19 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/deadline.h"
 #include "base/log.h"
 #include "base/parallel.h"
 #include "base/process.h"
 #include "base/state.h"
 #include "net/address.h"
 #include "net/announce.h"
+#include "net/link.h"
+#include "net/netlink.h"
+#include "net/prefix.h"
 #include "net/route.h"
-#include "vip.h"
+#include "vip_announcer.h"
+#include "vip_background.h"
 
 /* The states in which an entry has a link address: the kernel's NUD_VALID. */
 #define USABLE (NUD_PERMANENT | NUD_NOARP | NUD_REACHABLE | NUD_PROBE | NUD_STALE | NUD_DELAY)
@@ -393,10 +398,6 @@ bool announcer_failed(const char *record, char *ret_reason, size_t size)
 	return true;
 }
 
-/* Whom the last announcement did not reach. */
-enum announcer_missed { ANNOUNCER_MISSED_NONE, ANNOUNCER_MISSED_TARGET, ANNOUNCER_MISSED_ALL };
-enum announcer_missed announcer_missed(const char *record);
-
 enum announcer_missed announcer_missed(const char *record)
 {
 	char value[PREFIX_TEXT_MAX];
@@ -412,8 +413,7 @@ enum announcer_missed announcer_missed(const char *record)
 							     : ANNOUNCER_MISSED_ALL;
 }
 
-/* Writes a record for an announcer that could not be started. 0 or -errno. */
-static int announcer_save_failure(const char *record, int failure)
+int announcer_save_failure(const char *record, int failure)
 {
 	struct work work = { .failure = failure, .recorded = 1 };
 	struct announcer_plan plan = { .record = record };
@@ -421,55 +421,4 @@ static int announcer_save_failure(const char *record, int failure)
 	work.plan = &plan;
 	save_record(&work);
 	return work.recorded;
-}
-
-struct announcer_plan vip_announce_plan(
-	const struct vip_place *place, const char *record, long count, long again)
-{
-	struct announcer_plan plan = {
-		.link = place->link,
-		.address = place->address.prefix,
-		.count = count,
-		.interval = vip.arp_interval,
-		.again = again,
-		.target_count = vip.target_count,
-		.record = record,
-		.mac = vip_part_wanted(&place->link) ? vip.mac : NULL,
-	};
-
-	memcpy(plan.targets, vip.targets, sizeof(plan.targets));
-	return plan;
-}
-
-/* The plan for a monitor; its count is 0 if there is nothing to announce now. */
-static struct announcer_plan plan_refresh(const struct vip_place *place, const char *record)
-{
-	/* Switches learn a virtual MAC only from announcements, and forget it (RFC 5798, 2.4). */
-	long count = vip.virtual_mac && !vip.arp_count_refresh ? 1 : vip.arp_count_refresh;
-	enum announcer_missed missed = ANNOUNCER_MISSED_NONE;
-
-	if (vip.arp_count && !link_problem(&place->link))
-		missed = announcer_missed(record);
-	if (missed == ANNOUNCER_MISSED_ALL)
-		return vip_announce_plan(place, record, vip.arp_count, VIP_SECOND_BURST_MS);
-	/* All others hear it, too: once is enough for a neighbour that may be down for long. */
-	if (missed == ANNOUNCER_MISSED_TARGET && !count)
-		count = 1;
-	return vip_announce_plan(place, record, count, 0);
-}
-
-void vip_announce_refresh(
-	const struct vip_place *place, const char *record, const struct deadline *deadline)
-{
-	struct announcer_plan plan = plan_refresh(place, record);
-	auto_announcer struct announcer announcer = { 0 };
-	int r;
-
-	if (plan.count == 0 || !announce_wanted(&place->link) || background_runs(record))
-		return;
-	r = announcer_open(&announcer, &plan, deadline);
-	if (r == 0)
-		announcer_go(&announcer, false, deadline);
-	else
-		announcer_save_failure(record, r);
 }

@@ -14,9 +14,12 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/deadline.h"
 #include "base/log.h"
 #include "base/parallel.h"
-#include "vip.h"
+#include "base/process.h"
+#include "base/state.h"
+#include "vip_background.h"
 
 /* The names of all of them in /proc/PID/comm begin so. */
 #define NAME "vip-"

@@ -11,8 +11,17 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "net/address.h"
+#include "net/link.h"
+#include "net/netlink.h"
+#include "net/prefix.h"
 #include "net/route.h"
-#include "vip.h"
+#include "ocf/ocf.h"
+#include "ocf/param.h"
+#include "vip_choice.h"
+#include "vip_place.h"
+#include "vip_settings.h"
+#include "vip_share.h"
 
 /* Bytes for the links in a reason. */
 #define LIST_MAX 120

@@ -16,8 +16,12 @@
 #include <sys/syscall.h>
 
 #include "base/cleanup.h"
+#include "base/deadline.h"
 #include "net/connection.h"
-#include "vip.h"
+#include "net/link.h"
+#include "net/prefix.h"
+#include "vip_detour.h"
+#include "vip_layout.h"
 
 /* BPF_TCX_INGRESS and TCX_NEXT, which older headers lack. */
 #define HOOK  46

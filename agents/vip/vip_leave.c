@@ -21,11 +21,22 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/deadline.h"
 #include "base/log.h"
+#include "base/process.h"
+#include "base/state.h"
+#include "net/address.h"
 #include "net/announce.h"
 #include "net/connection.h"
+#include "net/link.h"
+#include "net/netlink.h"
+#include "net/prefix.h"
 #include "net/route.h"
-#include "vip.h"
+#include "vip_background.h"
+#include "vip_leave.h"
+#include "vip_place.h"
+#include "vip_settings.h"
+#include "vip_word.h"
 
 /* How long the new node may take until it asks. */
 #define WAIT_MS 600000

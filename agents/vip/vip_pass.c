@@ -26,12 +26,25 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/deadline.h"
 #include "base/log.h"
+#include "base/process.h"
+#include "base/state.h"
 #include "net/announce.h"
 #include "net/connection.h"
+#include "net/link.h"
+#include "net/netlink.h"
+#include "net/prefix.h"
 #include "net/route.h"
 #include "nft.h"
-#include "vip.h"
+#include "vip_background.h"
+#include "vip_detour.h"
+#include "vip_layout.h"
+#include "vip_leave.h"
+#include "vip_pass.h"
+#include "vip_place.h"
+#include "vip_settings.h"
+#include "vip_word.h"
 
 #define TABLE_MAX (sizeof("relevo-move-") + PREFIX_TEXT_MAX)
 #define SET_MAX   16
@@ -46,16 +59,6 @@
 #define STEP_MS 5000
 /* The registers of a connection's key: an address, and a port each in those after it. */
 #define KEY NFT_REG32_00
-
-const struct vip_layout *vip_layout_of(const struct prefix *address)
-{
-	static const struct vip_layout v4 = { NFPROTO_IPV4, 12, 16, 4, IPPROTO_ICMP, { 3, 11 },
-		7 << 12 | 13 << 6 | 13 };
-	static const struct vip_layout v6 = { NFPROTO_IPV6, 8, 24, 16, IPPROTO_ICMPV6, { 1, 2, 3 },
-		8 << 12 | 13 << 6 | 13 };
-
-	return address->family == AF_INET ? &v4 : &v6;
-}
 
 /* The address that moves here, as the record has it. */
 struct passing {

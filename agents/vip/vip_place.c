@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/*
- * vip_place: finds the virtual IP on the links of this node and says what is wrong with it there,
- * adds it, and saves in the state file what stop needs to know.
- */
+/* vip_place: finds the virtual IP on the links of this node, checks it there, and adds it. */
 #include <errno.h>
 #include <linux/if_addr.h>
 #include <linux/if_addrlabel.h>
@@ -12,12 +9,19 @@
 #include <sys/socket.h>
 
 #include "base/cleanup.h"
+#include "base/deadline.h"
 #include "base/log.h"
 #include "base/state.h"
+#include "net/address.h"
 #include "net/link.h"
 #include "net/listener.h"
 #include "net/netlink.h"
-#include "vip.h"
+#include "net/prefix.h"
+#include "vip_announcer.h"
+#include "vip_place.h"
+#include "vip_record.h"
+#include "vip_settings.h"
+#include "vip_vmac.h"
 
 /* Bytes of a value in the state file with its end. */
 #define VALUE_MAX 300
@@ -25,63 +29,6 @@
 #define CARRIER_MS 5000
 /* How long monitor waits for the end of duplicate address detection. */
 #define TENTATIVE_MS 4000
-
-/*
- * Reads the address, with its length, from state file `name`. 1; 0 if there is no file or no
- * address in it; -EBADMSG if it cannot be read.
- */
-static int vip_record_address(const char *name, struct prefix *ret)
-{
-	char text[PREFIX_TEXT_MAX];
-	struct state state;
-	int r = state_load(&state, name);
-
-	if (r < 0)
-		return r == -ENOENT ? 0 : -EBADMSG;
-	if (!state_get(&state, "address", text, sizeof(text)))
-		return 0;
-	return prefix_parse(text, ret) < 0 ? -EBADMSG : 1;
-}
-
-/*
- * Saves the address and its link, so that stop finds them without the parameters, and its problem
- * (NULL: none). 1 if the file had another problem or none, so that this one is to be logged; 0 if
- * not; -errno when the file cannot be written.
- */
-static int vip_record_save(const char *name, const struct address *address, const struct link *link,
-	const char *problem)
-{
-	char text[PREFIX_TEXT_MAX];
-	struct state state;
-	bool is_new;
-	int r = state_load(&state, name);
-
-	if (r == -ENAMETOOLONG)
-		return r;
-	is_new = problem_set(&state, "degraded", problem);
-	state_set(&state, "address", prefix_format(&address->prefix, text));
-	state_set(&state, "link", link->name);
-	r = state_save_changes(&state);
-	return r < 0 ? r : is_new;
-}
-
-int vip_record_set(const char *name, const char *key, const char *value)
-{
-	struct state state;
-	int r = state_load(&state, name);
-
-	if (r < 0 && r != -ENOENT && r != -EBADMSG)
-		return r;
-	state_set(&state, key, value);
-	return state_save_changes(&state);
-}
-
-bool vip_record_get(const char *name, const char *key, char *value, size_t size)
-{
-	struct state state;
-
-	return state_load(&state, name) == 0 && state_get(&state, key, value, size);
-}
 
 /* Begins a request about one address. */
 static void begin_request(

@@ -7,12 +7,20 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "base/deadline.h"
 #include "base/log.h"
+#include "net/address.h"
 #include "net/connection.h"
+#include "net/link.h"
 #include "net/netlink.h"
 #include "net/prefix.h"
 #include "net/route.h"
-#include "vip.h"
+#include "vip_place.h"
+#include "vip_record.h"
+#include "vip_release.h"
+#include "vip_settings.h"
+#include "vip_share.h"
+#include "vip_vmac.h"
 
 /* How long closing connections may take. */
 #define CLOSE_MS 2000

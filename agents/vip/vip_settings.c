@@ -10,8 +10,11 @@
 #include "base/cleanup.h"
 #include "base/value.h"
 #include "net/address.h"
+#include "net/prefix.h"
 #include "net/route.h"
-#include "vip.h"
+#include "ocf/param.h"
+#include "vip_announcer.h"
+#include "vip_settings.h"
 
 struct vip_settings vip;
 

@@ -21,11 +21,17 @@
 #include <sys/socket.h>
 
 #include "base/cleanup.h"
+#include "base/deadline.h"
 #include "base/log.h"
 #include "base/state.h"
 #include "net/announce.h"
+#include "net/link.h"
+#include "net/netlink.h"
+#include "net/prefix.h"
 #include "nft.h"
-#include "vip.h"
+#include "vip_record.h"
+#include "vip_settings.h"
+#include "vip_share.h"
 
 #define SET "parts"
 /* As nft(8) numbers the type "mark", a number in the order of the machine. */

@@ -11,9 +11,11 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "base/deadline.h"
 #include "base/log.h"
 #include "net/link.h"
-#include "vip.h"
+#include "net/netlink.h"
+#include "vip_vmac.h"
 
 #define KIND "macvlan"
 #define NAME "vmac"

@@ -13,7 +13,9 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "vip.h"
+#include "net/link.h"
+#include "net/prefix.h"
+#include "vip_word.h"
 
 #define TYPE 0x88b5
 

@@ -2,9 +2,13 @@
 /* vip_settings: an environment of any text gives settings that go together, or a fault in words. */
 #include <sys/socket.h>
 
-#include "agents/vip/vip.h"
+#include "agents/vip/vip_announcer.h"
+#include "agents/vip/vip_settings.h"
 #include "base/cleanup.h"
 #include "input.h"
+#include "net/prefix.h"
+#include "ocf/ocf.h"
+#include "ocf/param.h"
 
 #define VARIABLES 16
 

@@ -6,6 +6,7 @@
 #include <sys/wait.h>
 
 #include "agents/vip/vip_announcer.c"
+#include "agents/vip/vip_word.h"
 #include "base/cleanup.h"
 #include "base/process.h"
 #include "base/state.h"

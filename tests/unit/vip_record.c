@@ -5,7 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "agents/vip/vip_place.c"
+#include "agents/vip/vip_record.h"
 #include "base/cleanup.h"
 #include "base/state.h"
 #include "tap.h"

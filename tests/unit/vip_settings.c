@@ -3,9 +3,12 @@
 #include <netinet/in.h>
 #include <stdlib.h>
 
-#include "agents/vip/vip.h"
+#include "agents/vip/vip_settings.h"
 #include "base/cleanup.h"
 #include "net/address.h"
+#include "net/prefix.h"
+#include "ocf/ocf.h"
+#include "ocf/param.h"
 #include "tap.h"
 
 /* Variables of a row: names and values by turns; a name of a parameter or "meta_...". */

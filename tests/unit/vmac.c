@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* vmac: the macvlan, what a client sees of it, and callers that meet on it. */
 #include <arpa/inet.h>
+#include <errno.h>
 #include <linux/if_addr.h>
 #include <linux/if_packet.h>
 #include <net/ethernet.h>
@@ -9,9 +10,11 @@
 #include <signal.h>
 #include <sys/socket.h>
 
-#include "agents/vip/vip.h"
+#include "agents/vip/vip_vmac.h"
 #include "base/cleanup.h"
+#include "base/deadline.h"
 #include "net/link.h"
+#include "net/netlink.h"
 #include "network.h"
 
 #define ROUNDS   100
