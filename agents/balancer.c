@@ -4,18 +4,29 @@
  * program with one configuration: it runs on the node that has its process.
  */
 #include <errno.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <syslog.h>
 #include <unistd.h>
 
-#include "balancer/balancer.h"
+#include "balancer/balancer_config.h"
+#include "balancer/balancer_health.h"
+#include "balancer/balancer_monitor.h"
+#include "balancer/balancer_place.h"
+#include "balancer/balancer_process.h"
+#include "balancer/balancer_record.h"
+#include "balancer/balancer_run.h"
+#include "balancer/balancer_settings.h"
 #include "base/cleanup.h"
+#include "base/deadline.h"
 #include "base/file.h"
 #include "base/log.h"
+#include "base/process.h"
 #include "base/state.h"
 #include "ocf/agent.h"
+#include "ocf/ocf.h"
 
 /* How long the program may take to report its state, in ms, before it counts as hung. */
 #define ANSWER_TIMEOUT 10000

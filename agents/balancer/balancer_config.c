@@ -7,12 +7,13 @@
 #include <ctype.h>
 #include <dirent.h>
 #include <errno.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "balancer.h"
+#include "balancer_config.h"
 #include "base/cleanup.h"
 #include "base/file.h"
 #include "base/value.h"

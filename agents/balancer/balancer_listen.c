@@ -13,10 +13,15 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "balancer.h"
+#include "balancer_config.h"
+#include "balancer_listen.h"
+#include "balancer_process.h"
 #include "base/cleanup.h"
+#include "base/deadline.h"
 #include "base/log.h"
+#include "base/process.h"
 #include "net/listener.h"
+#include "net/prefix.h"
 
 #define BLANKS " \t\r\"'"
 

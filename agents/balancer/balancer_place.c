@@ -18,8 +18,11 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "balancer.h"
+#include "balancer_config.h"
+#include "balancer_place.h"
+#include "balancer_process.h"
 #include "base/cleanup.h"
+#include "base/deadline.h"
 #include "base/helper.h"
 #include "base/log.h"
 #include "base/state.h"

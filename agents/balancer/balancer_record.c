@@ -5,6 +5,7 @@
  */
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
@@ -13,9 +14,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "balancer.h"
+#include "balancer_config.h"
+#include "balancer_process.h"
+#include "balancer_record.h"
 #include "base/cleanup.h"
+#include "base/deadline.h"
 #include "base/file.h"
+#include "base/process.h"
 #include "base/state.h"
 #include "base/value.h"
 

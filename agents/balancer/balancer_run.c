@@ -5,6 +5,7 @@
  */
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,9 +15,16 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "balancer.h"
+#include "balancer_config.h"
+#include "balancer_listen.h"
+#include "balancer_process.h"
+#include "balancer_run.h"
+#include "balancer_settings.h"
 #include "base/child.h"
 #include "base/cleanup.h"
+#include "base/deadline.h"
+#include "base/process.h"
+#include "haproxy.h"
 
 /* The most bytes that are read of the program's messages. */
 #define MESSAGES_MAX (1024 * 1024)

@@ -2,9 +2,15 @@
 /* balancer_settings: the parameters, and the checks that one row cannot express. */
 #include <string.h>
 
-#include "balancer.h"
+#include "balancer_config.h"
+#include "balancer_process.h"
+#include "balancer_settings.h"
 #include "base/state.h"
 #include "cpu/cpu.h"
+#include "haproxy.h"
+#include "net/service.h"
+#include "ocf/param.h"
+#include "pound.h"
 
 struct balancer_settings balancer_settings;
 

@@ -13,9 +13,14 @@
 #include <string.h>
 #include <time.h>
 
-#include "balancer.h"
+#include "balancer_health.h"
+#include "balancer_listen.h"
+#include "balancer_process.h"
 #include "base/cleanup.h"
+#include "base/deadline.h"
 #include "base/file.h"
+#include "base/process.h"
+#include "haproxy.h"
 #include "net/stream.h"
 
 /* The pause before a reload is asked for again, in ms. */

@@ -12,12 +12,15 @@
 #include <string.h>
 #include <strings.h>
 
-#include "balancer.h"
+#include "balancer_health.h"
+#include "balancer_process.h"
 #include "base/cleanup.h"
+#include "base/deadline.h"
 #include "base/file.h"
 #include "base/json.h"
 #include "net/service.h"
 #include "net/stream.h"
+#include "pound.h"
 
 /* The most bytes that are read of its configuration. */
 #define CONFIG_MAX (8 * 1024 * 1024)

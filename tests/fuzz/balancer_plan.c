@@ -2,8 +2,9 @@
 /* balancer_plan: a machine has no plan, or one that keeps threads, packets and interrupts apart. */
 #include <errno.h>
 
-#include "agents/balancer/balancer.h"
+#include "agents/balancer/balancer_place.h"
 #include "base/cleanup.h"
+#include "cpu/cpu.h"
 #include "input.h"
 
 static bool overlap(const cpu_set_t *a, const cpu_set_t *b)

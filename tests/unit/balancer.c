@@ -4,7 +4,10 @@
 #include <poll.h>
 #include <unistd.h>
 
+#include "agents/balancer/balancer_health.h"
 #include "agents/balancer/balancer_process.c"
+#include "agents/balancer/balancer_record.h"
+#include "agents/balancer/haproxy.h"
 #include "base/cleanup.h"
 #include "private.h"
 #include "tap.h"

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* balancer_files: the paths in a parameter, and in which order HAProxy must read its files. */
+#include <limits.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "agents/balancer/balancer.h"
+#include "agents/balancer/balancer_config.h"
 #include "base/cleanup.h"
 #include "tap.h"
 

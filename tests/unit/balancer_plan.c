@@ -4,8 +4,9 @@
 #include <errno.h>
 #include <stdlib.h>
 
-#include "agents/balancer/balancer.h"
+#include "agents/balancer/balancer_place.h"
 #include "base/cleanup.h"
+#include "cpu/cpu.h"
 #include "tap.h"
 
 /* hwloc: numa:4 l3:1 core:4 pu:1, with its interrupt on core 6, the machine of a published
