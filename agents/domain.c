@@ -8,11 +8,23 @@
 #include <string.h>
 #include <syslog.h>
 
+#include "base/deadline.h"
 #include "base/log.h"
 #include "base/state.h"
 #include "domain/domain.h"
+#include "domain/domain_condition.h"
+#include "domain/domain_find.h"
+#include "domain/domain_migration.h"
+#include "domain/domain_mirrors.h"
+#include "domain/domain_power.h"
+#include "domain/domain_report.h"
+#include "domain/domain_service.h"
+#include "domain/domain_settings.h"
+#include "domain/domain_tuning.h"
 #include "guest/guest_migrate.h"
 #include "ocf/agent.h"
+#include "ocf/ocf.h"
+#include "ocf/param.h"
 
 /* One request to libvirt may take a quarter of the time that is left before it counts as hung. */
 #define REQUEST_PART 4

@@ -11,9 +11,16 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/deadline.h"
+#include "base/helper.h"
 #include "base/json.h"
 #include "base/log.h"
+#include "base/process.h"
 #include "domain.h"
+#include "domain_condition.h"
+#include "domain_helper.h"
+#include "guest/guest_claim.h"
+#include "guest/guest_status.h"
 #include "guest/qemu.h"
 #include "guest/xen.h"
 #include "net/stream.h"

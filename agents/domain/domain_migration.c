@@ -10,11 +10,24 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/deadline.h"
+#include "base/helper.h"
 #include "base/log.h"
+#include "base/process.h"
 #include "base/state.h"
 #include "cib/pacemaker.h"
 #include "domain.h"
+#include "domain_condition.h"
+#include "domain_find.h"
+#include "domain_helper.h"
+#include "domain_migration.h"
+#include "domain_mirrors.h"
+#include "domain_power.h"
+#include "domain_settings.h"
+#include "drbd/drbd.h"
+#include "drbd/dual_primary_fsm.h"
 #include "drbd/window.h"
+#include "guest/guest_claim.h"
 #include "guest/guest_migrate.h"
 
 /* The key in the state, with the process that migrates the guest. */

@@ -11,13 +11,19 @@
 #include <sys/sysmacros.h>
 #include <syslog.h>
 
+#include "base/deadline.h"
+#include "base/helper.h"
 #include "base/log.h"
 #include "base/state.h"
 #include "domain.h"
+#include "domain_helper.h"
+#include "domain_mirrors.h"
 #include "drbd/drbd.h"
+#include "drbd/dual_primary_fsm.h"
 #include "drbd/fence_view.h"
 #include "drbd/mirror_promotion.h"
 #include "drbd/mirror_record.h"
+#include "drbd/mirror_tools.h"
 #include "drbd/window.h"
 
 /* The keys in the state: those that may be primary for the guest; and a reload is unfinished. */

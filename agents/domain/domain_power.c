@@ -11,11 +11,23 @@
 #include <unistd.h>
 
 #include "base/child.h"
+#include "base/deadline.h"
+#include "base/helper.h"
 #include "base/log.h"
+#include "base/process.h"
 #include "base/state.h"
 #include "domain.h"
+#include "domain_condition.h"
+#include "domain_find.h"
+#include "domain_helper.h"
+#include "domain_mirrors.h"
+#include "domain_power.h"
+#include "domain_settings.h"
+#include "domain_tuning.h"
 #include "guest/guest_claim.h"
+#include "guest/guest_status.h"
 #include "guest/qemu.h"
+#include "guest/xen.h"
 
 /* A guest that ignores a request to shut down is asked again after this many ms. */
 #define SHUTDOWN_INTERVAL 5000

@@ -8,6 +8,12 @@
 #include "base/log.h"
 #include "base/state.h"
 #include "domain.h"
+#include "domain_condition.h"
+#include "domain_migration.h"
+#include "domain_power.h"
+#include "domain_report.h"
+#include "domain_settings.h"
+#include "ocf/ocf.h"
 
 struct domain_verdict domain_verdict(
 	enum domain_condition condition, bool probe, enum domain_on_io_error on_io_error)

@@ -9,9 +9,14 @@
 #include <string.h>
 
 #include "base/child.h"
+#include "base/deadline.h"
 #include "base/log.h"
 #include "base/state.h"
 #include "domain.h"
+#include "domain_condition.h"
+#include "domain_find.h"
+#include "domain_helper.h"
+#include "domain_service.h"
 #include "net/service.h"
 
 /* How long after a failed check a starting guest is checked again, in ms. */

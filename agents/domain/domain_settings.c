@@ -7,9 +7,14 @@
 #include "base/cleanup.h"
 #include "base/state.h"
 #include "base/value.h"
-#include "domain.h"
+#include "domain_mirrors.h"
+#include "domain_service.h"
+#include "domain_settings.h"
+#include "domain_tuning.h"
 #include "guest/guest_claim.h"
 #include "guest/guest_migrate.h"
+#include "ocf/ocf.h"
+#include "ocf/param.h"
 
 /* With VirtualDomain these keep a guest from writing to its own disk: they must not be ignored. */
 #define REFUSED(its_name, where)                                                                   \

@@ -14,13 +14,18 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/deadline.h"
 #include "base/file.h"
+#include "base/helper.h"
 #include "base/log.h"
 #include "base/parallel.h"
 #include "base/state.h"
 #include "cib/pacemaker.h"
 #include "cpu/cpu.h"
 #include "domain.h"
+#include "domain_helper.h"
+#include "domain_tuning.h"
+#include "guest/guest_status.h"
 #include "guest/qemu.h"
 #include "guest/xen.h"
 

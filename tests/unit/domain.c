@@ -7,6 +7,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "agents/domain/domain.h"
+#include "agents/domain/domain_condition.h"
 #include "agents/domain/domain_find.c"
 #include "base/cleanup.h"
 #include "base/state.h"

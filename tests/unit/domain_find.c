@@ -7,8 +7,12 @@
 #include <unistd.h>
 
 #include "agents/domain/domain.h"
+#include "agents/domain/domain_find.h"
 #include "base/cleanup.h"
+#include "base/deadline.h"
+#include "base/process.h"
 #include "base/state.h"
+#include "guest/guest_claim.h"
 #include "guest/qemu.h"
 #include "private.h"
 #include "tap.h"

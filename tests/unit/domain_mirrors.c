@@ -2,8 +2,10 @@
 /* domain_mirrors: the list of names, and what is noted of it. */
 #include <sys/stat.h>
 
-#include "agents/domain/domain.h"
+#include "agents/domain/domain_mirrors.h"
 #include "base/state.h"
+#include "drbd/drbd.h"
+#include "drbd/window.h"
 #include "private.h"
 
 static int count(const char *text)

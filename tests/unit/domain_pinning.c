@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* domain_pinning: which words name a place. */
 #include "agents/domain/domain.h"
+#include "agents/domain/domain_tuning.h"
 #include "base/cleanup.h"
+#include "base/deadline.h"
 #include "tap.h"
 
 int main(void)

@@ -7,7 +7,12 @@
 #include <unistd.h>
 
 #include "agents/domain/domain.h"
+#include "agents/domain/domain_condition.h"
+#include "agents/domain/domain_power.h"
+#include "agents/domain/domain_report.h"
+#include "agents/domain/domain_settings.h"
 #include "base/cleanup.h"
+#include "ocf/ocf.h"
 #include "tap.h"
 
 /* So many bytes of a reason pacemaker keeps (EXIT_REASON_MAX_LEN of its executor, with an end). */

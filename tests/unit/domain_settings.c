@@ -2,8 +2,10 @@
 /* domain_settings: the parameters of ocf:heartbeat:Xen, and what they make of others. */
 #include <stdlib.h>
 
-#include "agents/domain/domain.h"
+#include "agents/domain/domain_settings.h"
 #include "base/cleanup.h"
+#include "ocf/ocf.h"
+#include "ocf/param.h"
 #include "tap.h"
 
 /* Loads these NAME=VALUE texts as the agent does; NULL ends them. */
