@@ -9,6 +9,7 @@
 #include <syslog.h>
 
 #include "base/cleanup.h"
+#include "base/deadline.h"
 #include "base/log.h"
 #include "base/parallel.h"
 #include "base/state.h"
@@ -17,8 +18,11 @@
 #include "drbd/mirror_promotion.h"
 #include "drbd/mirror_record.h"
 #include "drbd/mirror_tools.h"
+#include "mirror/mirror_attributes.h"
+#include "mirror/mirror_score.h"
 #include "mirror/mirror_settings.h"
 #include "ocf/agent.h"
+#include "ocf/ocf.h"
 
 /* How often start looks whether the peers are connected, in ms. */
 #define PAUSE 100

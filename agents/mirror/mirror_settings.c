@@ -13,7 +13,12 @@
 #include "base/state.h"
 #include "base/value.h"
 #include "drbd/drbd.h"
+#include "drbd/mirror_record.h"
+#include "drbd/mirror_tools.h"
+#include "mirror_score.h"
 #include "mirror_settings.h"
+#include "ocf/ocf.h"
+#include "ocf/param.h"
 
 /* For how many seconds a secondary without its primary is not called degraded. */
 #define TAKEOVER 60

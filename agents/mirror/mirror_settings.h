@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * What the parts of the agent mirror share: its parameters, which have the names that
- * ocf:linbit:drbd gives them, what pacemaker says and is told of the mirror, and what monitor
- * reports.
+ * The parameters of the agent mirror, which have the names of ocf:linbit:drbd, what Pacemaker tells
+ * it about the clone, and what monitor reports.
  */
 #ifndef RELEVO_MIRROR_SETTINGS_H
 #define RELEVO_MIRROR_SETTINGS_H
 
 #include <stdbool.h>
 
-#include "drbd/drbd.h"
 #include "drbd/mirror_record.h"
 #include "drbd/mirror_tools.h"
+#include "mirror_score.h"
+#include "ocf/ocf.h"
 #include "ocf/param.h"
 
 /* Who makes the mirror primary: pacemaker, or the resource on top of the mirror. */
@@ -19,15 +19,6 @@ enum mirror_role_by { MIRROR_BY_CLUSTER, MIRROR_BY_CONSUMER };
 
 /* What a node is for that has no disk by DRBD's configuration. */
 enum mirror_diskless { MIRROR_CLIENT, MIRROR_TIEBREAKER };
-
-/* remove_master_score_if_peer_primary: false, true, and unexpected. */
-enum mirror_if_primary { MIRROR_SCORE, MIRROR_NO_SCORE, MIRROR_UNLESS_EXPECTED };
-
-struct mirror_scores {
-	long consistent, remote, alone, best; /* the four of adjust_master_score */
-	enum mirror_if_primary if_primary;
-	bool tiebreaker; /* a node without a disk gets none */
-};
 
 struct mirror_settings {
 	const char *resource, *config;
@@ -115,84 +106,5 @@ bool mirror_is_anothers(const struct mirror *mirror, const struct mirror_record 
 
 /* Changes the verdict on such a mirror: the cluster has no promoted instance here. */
 void mirror_judge_anothers(struct mirror_verdict *verdict);
-
-/*
- * What pacemaker keeps of a mirror in attributes of the node: its promotion score, how far a resync
- * has come, and whether the only good copy is there. Its own tools set them in a detached process,
- * so that no action waits for them or fails because of them. Without pacemaker nothing happens.
- */
-
-/*
- * Sets the promotion score if it is not the one that was set last, or if `always`; 0 removes it.
- * `name` is the state of the instance. If several calls overlap the last one wins.
- */
-void mirror_set_score(const char *name, long score, bool always);
-
-/*
- * The same for a primary of which mirror_is_stranded() is true: it has the best score as long as no
- * other node has one, and else none.
- */
-void mirror_set_score_stranded(const char *name, const struct mirror_scores *scores, bool always);
-
-/*
- * mirror_set_score() for the attribute mirror-RESOURCE-score, by which a rule can keep the resource
- * on top of the mirror away from a node without good data (role_by=consumer). -1 removes it.
- */
-void mirror_set_data_score(const char *name, const char *resource, long score, bool always);
-
-/*
- * While a resync runs, sets the attribute mirror-RESOURCE-resync to its progress once a minute
- * ("66.7% finish 0:00:09"); afterwards removes it.
- */
-void mirror_set_progress(const char *name, struct mirror *mirror);
-
-/*
- * Sets the attribute mirror-RESOURCE-only-copy to "yes" while no other node has good data, and
- * removes it afterwards.
- */
-void mirror_set_only_copy(const char *name, struct mirror *mirror);
-
-/*
- * Sets the attribute mirror-RESOURCE-problem, or with NULL removes it if it was set. Pacemaker
- * keeps a monitor's reason only when its exit code changes, so this has the later ones.
- */
-void mirror_set_problem(const char *name, struct mirror *mirror, const char *reason);
-
-/* Sets mirror-RESOURCE-state to a list of replica_codes.h, or with NULL removes it. */
-void mirror_set_state(const char *name, struct mirror *mirror, const char *codes);
-
-/*
- * True if the cluster's configuration has a resource of this name, also if the cluster cannot be
- * asked. The record of one that was renamed or deleted stays until a reboot.
- */
-bool mirror_is_of_cluster(const char *resource);
-
-/* The promotion score: how well this node is suited to be the primary, by its data. Pure. */
-
-/* Instead of a score: the one that pacemaker has must stay. */
-#define MIRROR_SCORE_KEEP (-1)
-
-/* Reads adjust_master_score. False if it is not four numbers, or one is lower than the last. */
-bool mirror_scores_parse(const char *text, struct mirror_scores *ret);
-
-/*
- * The score for a state: 0 is none; a state that passes by itself, such as Negotiating, keeps the
- * score. `expected`: pacemaker knows that a peer is primary.
- */
-long mirror_score(const struct drbd *drbd, const struct mirror_scores *scores, bool expected);
-
-/*
- * True of a primary with good data whose I/O waits for DRBD's quorum. Its guest may not end: so it
- * keeps its score, the best one, until another node can take the guest over.
- */
-bool mirror_is_stranded(const struct drbd *drbd);
-
-enum mirror_claim { MIRROR_STAYS, MIRROR_YIELDS, MIRROR_LOOKS_AGAIN };
-
-/*
- * What a stranded primary does about the best score of the other nodes, `rival` (0: none). Until it
- * is `late` that may be older than the loss of the quorum.
- */
-enum mirror_claim mirror_claim(const struct mirror_scores *scores, long rival, bool late);
 
 #endif

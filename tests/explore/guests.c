@@ -6,7 +6,8 @@
 #include <errno.h>
 #include <string.h>
 
-#include "agents/mirror/mirror_settings.h"
+#include "agents/mirror/mirror_score.h"
+#include "drbd/drbd.h"
 #include "world.h"
 
 /* The clone's other instance is notified, and connects again. */

@@ -8,7 +8,8 @@
 #include <errno.h>
 #include <string.h>
 
-#include "agents/mirror/mirror_settings.h"
+#include "agents/mirror/mirror_score.h"
+#include "drbd/drbd.h"
 #include "search.h"
 
 /* They fit into a byte. */

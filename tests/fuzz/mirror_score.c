@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* mirror_score: any text as scores; those that are taken do not fall. */
-#include "agents/mirror/mirror_settings.h"
+#include "agents/mirror/mirror_score.h"
 #include "input.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

@@ -11,7 +11,8 @@
 #include "private.h"
 #include "tap.h"
 
-#include "agents/mirror/mirror_settings.h"
+#include "agents/mirror/mirror_attributes.h"
+#include "agents/mirror/mirror_score.h"
 
 #define NAME "mirror-unit"
 

@@ -2,7 +2,8 @@
 /* mirror_score: the scores that ocf:linbit:drbd gives in the same states. */
 #include "tap.h"
 
-#include "agents/mirror/mirror_settings.h"
+#include "agents/mirror/mirror_score.h"
+#include "drbd/drbd.h"
 
 static struct mirror_scores usual(void)
 {

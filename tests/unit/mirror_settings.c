@@ -5,7 +5,10 @@
 
 #include "tap.h"
 
+#include "agents/mirror/mirror_score.h"
 #include "agents/mirror/mirror_settings.h"
+#include "ocf/ocf.h"
+#include "ocf/param.h"
 
 /* The code of a call with one parameter set. */
 static enum ocf check(const char *name, const char *value)
