@@ -204,14 +204,14 @@ spelt() { # MS
 
 figures_in_words() {
 	local at=command/relevo
-	says README "(more above $([ "$(after 'return \(\(\(' <$at/new_mirror.c)" = 2 ] && echo half) a TiB)"
+	says README "(more above $([ "$(after 'return \(\(\(' <$at/guest/drbd_create.c)" = 2 ] && echo half) a TiB)"
 	says development "\`MINUTES=60 SEED=7\` repeats $(spelt $((60 * 60000)))"
-	says maintenance "it waits $(spelt "$(const $at/drill_run.c FIT_MS)") at most"
+	says maintenance "it waits $(spelt "$(const $at/relocate/relocate.c HEALTH_WAIT_MS)") at most"
 	says maintenance "\`drain=60s\`…then have $(spelt 60000) to end"
 	says mirrors "written once $(spelt "$(const agents/mirror/mirror_attributes.c PROGRESS_PAUSE)")"
 	says mirrors "A promotion waits $(spelt "$(const fence/handlers/mirror-fence-peer.c PROMOTE_TIME)") at most"
 	says mirrors "not called degraded for $(spelt "$(const agents/mirror/mirror_settings.c TAKEOVER)000")"
-	says relevo "or once $(spelt "$(const $at/scheduler.c ANSWER_LASTS)000")"
+	says relevo "or once $(spelt "$(const $at/cluster/scheduler.c CACHE_LIFETIME)000")"
 	says replace-an-agent "the wait fails after $(spelt "$(after 'wait --timeout=' <docs/replace-an-agent.md)000")"
 	says ringd "at most $(spelt "$(const fence/daemons/ringd/ring_table.c MISSED)000") before"
 	says takeover-time "back every $(spelt "$(after failure-timeout= <docs/examples/cluster.crm)000")"
@@ -243,37 +243,37 @@ figures_of_agents() {
 
 figures_of_relevo() {
 	local at=command/relevo socket=lib/systemd/relevo-metrics.socket
-	says README "and $(($(const $at/new_mirror.c META_EACH) + $(const $at/new_mirror.c META_MORE) >> 20)) MiB for DRBD's own data"
-	says README "and $(($(after 'define HOST_NEEDS' <$at/change_size.c) >> 10)) GiB more"
-	says drill "$((1000 / $(const $at/drill_client.c INTERVAL))) times a second"
-	says drill "up to 0.$(const $at/drill_client.c REST_MOST 100) s earlier"
-	says drill "silence of 0.$(const $at/drill.h DRILL_SILENCE_MS 100) s"
+	says README "and $(($(const $at/guest/drbd_create.c METADATA_PER_TIB) + $(const $at/guest/drbd_create.c METADATA_EXTRA) >> 20)) MiB for DRBD's own data"
+	says README "and $(($(after 'define HOST_RESERVE' <$at/guest/guest_memory.c) >> 10)) GiB more"
+	says drill "$((1000 / $(const $at/relocate/probe.c INTERVAL_MS))) times a second"
+	says drill "up to 0.$(const $at/relocate/probe.c PAUSE_MAX_MS 100) s earlier"
+	says drill "silence of 0.$(const $at/relocate/probe.h PROBE_OUTAGE_MIN_MS 100) s"
 	says drill "\`--limit\` ($(relevo drill --help | after --limit=) minutes)"
 	says daily-tasks "\`--limit\` ($(relevo move --help | after --limit=) minutes)"
 	says maintenance "\`--limit\` ($(relevo drain --help | after --limit=) minutes)"
 	says relevo "\`--timeout\`, $(relevo status --help | after --timeout=) seconds"
-	says relevo "again every $(const $at/status.c PAUSE) seconds"
-	says relevo "has $(const $at/status.h MONTHS) months"
-	says page "anew every $(const $at/status.c PAUSE) seconds"
-	says page "itself every $(const $at/page.js EVERY) seconds"
-	says page "at most every $(const $at/metrics.c SHARED) seconds"
-	says page "the last $(const $at/page_past.c DAY 3600) hours"
-	says metrics "more than $(const $at/ledger.c RECENT 60) minutes before"
+	says relevo "again every $(const $at/verbs/status.c WATCH_INTERVAL) seconds"
+	says relevo "has $(const $at/report/outage_log.h MONTHS) months"
+	says page "anew every $(const $at/verbs/status.c WATCH_INTERVAL) seconds"
+	says page "itself every $(const $at/report/dashboard.js EVERY) seconds"
+	says page "at most every $(const $at/verbs/metrics.c CACHE_LIFETIME) seconds"
+	says page "the last $(const $at/report/dashboard_history.c DAY 3600) hours"
+	says metrics "more than $(const $at/report/outage_log.c RECENT 60) minutes before"
 	says metrics "at most $(after PerSource= <$socket) connections at a time, all together $(after MaxConnections= <$socket)"
 }
 
 figures_of_watchdog() {
 	local at=command/relevo
-	local least=$(const $at/watchdog_timeouts.h WATCHDOG_LEAST_S)
+	local least=$(const $at/cluster/watchdog_timeouts.h WATCHDOG_LEAST_S)
 	says README "stalls for $least s"
 	says two-sites "stalls for $least s"
 	says watchdog "stalls for $least s"
 	says watchdog "W, $least s by default"
-	says watchdog "($least to $(const $at/watchdog_timeouts.h WATCHDOG_MOST_S) s)"
+	says watchdog "($least to $(const $at/cluster/watchdog_timeouts.h WATCHDOG_MOST_S) s)"
 	says watchdog "Pacemaker waits $((2 * least)) s"
-	says watchdog "stays silent for $(const $at/watchdog_timeouts.c SILENT_BMC_S) s"
+	says watchdog "stays silent for $(const $at/cluster/watchdog_timeouts.c SILENT_BMC_S) s"
 	says watchdog "the pause is up to $((2 * $(/lib/drbd/drbdsetup-84 xml-help connect | after '"ping-int".*?<default>'))) s"
-	says relevo "assumed to take $(const $at/fencing_time.c SWITCH_MS 1000) s"
+	says relevo "assumed to take $(const $at/cluster/fencing_time.c SWITCH_MS 1000) s"
 }
 
 port_of() { # DAEMON
@@ -295,8 +295,8 @@ teardown() {
 }
 
 figures_of_ports() {
-	local doctor=command/relevo/doctor_node.c page=$(grep ^Listen lib/systemd/relevo-metrics.socket | after =)
-	local moves="$(const $doctor MOVE_FIRST) to $(const $doctor MOVE_LAST)" first=$(const command/relevo/new_mirror.c FIRST_PORT)
+	local doctor=command/relevo/verbs/doctor/doctor_node.c page=$(grep ^Listen lib/systemd/relevo-metrics.socket | after =)
+	local moves="$(const $doctor MIGRATION_PORT_MIN) to $(const $doctor MIGRATION_PORT_MAX)" first=$(const command/relevo/guest/drbd_create.c FIRST_PORT)
 	local ring=$(port_of corosync) qnetd=$(port_of corosync-qnetd) tls=$(after '"\+tls:' <lib/guest/guest_migrate.c)
 	says by-hand "TCP port $qnetd of c"
 	says examples "TCP port $qnetd;"

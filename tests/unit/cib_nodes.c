@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* cib_nodes: nodes whose names in the cluster are not those of the hosts. */
 #include "drbd/cib_nodes.h"
+#include "base/host_name.h"
 #include "base/xml.h"
 #include "drbd/drbd.h"
 #include "tap.h"
@@ -60,6 +61,6 @@ int main(void)
 	remote(pair, "alpha", false);
 	only_other(pair, "alpha", "beta.north");
 	only_other(sites, "y", "");
-	ok(!drbd_is_same_host("", ".x") && !drbd_is_same_host("a.x", "a.y"), "two domains");
+	ok(!host_name_matches("", ".x") && !drbd_is_same_host("a.x", "a.y"), "two domains");
 	return done();
 }

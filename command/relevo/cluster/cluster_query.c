@@ -213,7 +213,7 @@ static int run_simulations(struct cluster_query *query, const char *text,
 static int make_forecast(struct cluster_query *query, struct forecast_site *site,
 	const struct fencing_context *context)
 {
-	const struct cluster_state *cluster = &query->picture;
+	const struct cluster_state *cluster = &query->cluster;
 
 	cib_each_node (node, cluster->cib) {
 		if (!forecast_fails(node, site->site, site->host))
@@ -246,10 +246,10 @@ static int make_forecasts(struct cluster_query *query)
 const struct forecast_site *cluster_query_forecast(
 	const struct cluster_query *query, int node, enum failure failure)
 {
-	const struct cluster_node *failing = &query->picture.node[node];
+	const struct cluster_node *failing = &query->cluster.node[node];
 
 	if (failure == FAILURE_HOST &&
-		cluster_site_nodes(&query->picture, failing->site) != 1ULL << node) {
+		cluster_site_nodes(&query->cluster, failing->site) != 1ULL << node) {
 		for (int i = 0; i < query->hosts; i++)
 			if (host_name_equal(query->host[i].host, failing->name))
 				return &query->host[i];
@@ -276,14 +276,14 @@ int cluster_query_run(
 	if (r == -EIO && quick)
 		r = run_simulations(ret, text, deadline, why);
 	if (r == 0)
-		r = cluster_state_read(&ret->picture, xmlDocGetRootElement(ret->documents[0]),
+		r = cluster_state_read(&ret->cluster, xmlDocGetRootElement(ret->documents[0]),
 			scheduler_status(ret->documents[1]), ret->fencings ? ret->fencings : "");
 	return r < 0 ? r : make_forecasts(ret);
 }
 
 void cluster_query_free(struct cluster_query *query)
 {
-	cluster_state_free(&query->picture);
+	cluster_state_free(&query->cluster);
 	for (int i = 0; i < query->sites; i++)
 		free(query->site[i].result);
 	for (int i = 0; i < query->hosts; i++)

@@ -20,7 +20,7 @@
 #define QUERY_SIMULATIONS_MAX (2 * QUERY_SITES_MAX)
 
 struct cluster_query {
-	struct cluster_state picture;
+	struct cluster_state cluster;
 	struct votes votes; /* total is 0 if Corosync did not answer */
 	struct forecast_site site[QUERY_SITES_MAX], host[QUERY_SITES_MAX];
 	int sites, hosts;

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* watchdog_state: reads the state of watchdog fencing from the CIB. */
+#include "cluster/watchdog_state.h"
+
 #include <libxml/tree.h>
 
 #include "base/value.h"
@@ -8,7 +10,6 @@
 #include "cli/message.h"
 #include "cluster/watchdog_timeouts.h"
 #include "fencing/sbd_config.h"
-#include "remote/watchdog_plan.h"
 
 long watchdog_pending(const xmlNode *cib)
 {

@@ -26,18 +26,6 @@ struct watchdog_change {
 	const char *conf;  /* corosync.conf afterwards */
 };
 
-/*
- * The watchdog timeout that an interrupted change was to set: 0 if it was to remove watchdog
- * fencing, -1 if no change was interrupted.
- */
-long watchdog_pending(const xmlNode *cib);
-
-/* The timeout that a cluster with watchdog fencing keeps across a change. */
-long watchdog_kept_timeout(const xmlNode *cib);
-
-/* Refuses if the administrator has set maintenance mode, because the change would clear it. */
-enum exit_code watchdog_check_maintenance(const xmlNode *cib);
-
 /* Begins maintenance mode, and stops sbd on the hosts that are in the cluster now. */
 void watchdog_plan_suspend(
 	struct plan *plan, const struct watchdog_change *change, const char *hosts);

@@ -136,7 +136,7 @@ static struct sum count_services(const struct cluster_state *cluster)
 static enum mood summarize_health(
 	const struct cluster_query *query, int problems, char *verdict, size_t size)
 {
-	const struct cluster_state *cluster = &query->picture;
+	const struct cluster_state *cluster = &query->cluster;
 	struct sum sum = count_services(cluster);
 	int all = sum.runs + sum.lost + sum.down, node = 0;
 
@@ -321,7 +321,7 @@ int dashboard_print(
 	html_printf(to, "</header>\n<main>\n");
 	print_problems(&list, to);
 	dashboard_print_sites(query, now, to);
-	dashboard_print_history(&query->picture, outage_log, now, to);
+	dashboard_print_history(&query->cluster, outage_log, now, to);
 	html_printf(to, "</main>\n");
 	print_end(to);
 	free_problems(&list);

@@ -173,10 +173,10 @@ struct outcome {
 static bool is_affected(
 	const struct cluster_query *query, const struct forecast_site *site, int service)
 {
-	const struct cluster_service *one = &query->picture.service[service];
+	const struct cluster_service *one = &query->cluster.service[service];
 
-	return !status_is_below(&query->picture, service) &&
-	       (one->on & cluster_site_nodes(&query->picture, site->site) ||
+	return !status_is_below(&query->cluster, service) &&
+	       (one->on & cluster_site_nodes(&query->cluster, site->site) ||
 		       site->result[service].kind == FORECAST_ENDS);
 }
 
@@ -185,7 +185,7 @@ static struct outcome count_outcome(
 {
 	struct outcome all = { 0 };
 
-	for (int i = 0; i < query->picture.services; i++) {
+	for (int i = 0; i < query->cluster.services; i++) {
 		const struct forecast *one = &site->result[i];
 
 		if (!is_affected(query, site, i))
@@ -254,7 +254,7 @@ static void print_site_loss(const struct cluster_query *query, const struct fore
 	html_printf(to, "<p class=\"advice\">If the whole site is lost, with its fence devices: ");
 	if (forecast_needs_person(site, FAILURE_SITE)) {
 		fencing_watchdog_command(
-			query->picture.cib, query->corosync_conf, command, sizeof(command));
+			query->cluster.cib, query->corosync_conf, command, sizeof(command));
 		html_printf(to, "<strong>failover needs a person.</strong> To change that, %s",
 			command);
 	} else {
@@ -294,35 +294,35 @@ static void print_what_if(const struct cluster_query *query, int number, FILE *t
 {
 	static const enum forecast_kind order[] = { FORECAST_ENDS, FORECAST_MOVES, FORECAST_LEAVES,
 		FORECAST_STAYS };
-	const char *name = query->picture.site[number];
+	const char *name = query->cluster.site[number];
 	const struct forecast_site *site = query->site;
 	struct outcome all;
 
 	while (site < query->site + query->sites && strcmp(site->site, name) != 0)
 		site++;
-	if (site == query->site + query->sites || !query->picture.quorate)
+	if (site == query->site + query->sites || !query->cluster.quorate)
 		return;
 	all = count_outcome(query, site);
 	if (site->unanswered || !(all.moves + all.ends + all.leaves + all.stays))
 		return;
 	html_printf(to, "<details class=\"if\" id=\"if-%d\" name=\"if\">\n", number);
-	print_summary(&query->picture, &all, site, to);
+	print_summary(&query->cluster, &all, site, to);
 	html_printf(to, "<ul>\n");
 	for (size_t i = 0; i < ARRAY_SIZE(order); i++)
-		for (int j = 0; j < query->picture.services; j++)
+		for (int j = 0; j < query->cluster.services; j++)
 			if (site->result[j].kind == order[i] && is_affected(query, site, j))
-				print_forecast(&query->picture, site, j, to);
+				print_forecast(&query->cluster, site, j, to);
 	html_printf(to, "</ul>\n");
 	if (all.moves)
 		html_printf(to, "<p class=\"advice\">%s.</p>\n", status_seconds_note(query));
 	html_printf(to, "</details>\n");
-	if (all.moves && !are_lost(&query->picture, cluster_site_nodes(&query->picture, name)))
+	if (all.moves && !are_lost(&query->cluster, cluster_site_nodes(&query->cluster, name)))
 		print_site_loss(query, site, &all, to);
 }
 
 static void print_site(const struct cluster_query *query, int number, long long now, FILE *to)
 {
-	const struct cluster_state *cluster = &query->picture;
+	const struct cluster_state *cluster = &query->cluster;
 	const char *site = cluster->site[number];
 	node_set nodes = cluster_site_nodes(cluster, site);
 	bool up = false;
@@ -394,7 +394,7 @@ static void print_mirrors(const struct cluster_state *cluster, FILE *to)
 /* Prints the quorum nodes, and whether the cluster has quorum. */
 static void print_votes(const struct cluster_query *query, long long now, FILE *to)
 {
-	const struct cluster_state *cluster = &query->picture;
+	const struct cluster_state *cluster = &query->cluster;
 	const struct votes *votes = &query->votes;
 	int of_nodes = 0;
 
@@ -445,7 +445,7 @@ static void print_inactive(const struct cluster_state *cluster, FILE *to)
 
 void dashboard_print_sites(const struct cluster_query *query, long long now, FILE *to)
 {
-	const struct cluster_state *cluster = &query->picture;
+	const struct cluster_state *cluster = &query->cluster;
 	int cards = 0;
 
 	html_printf(to, "<h2>What runs where</h2>\n");

@@ -26,7 +26,7 @@
 #include "cluster/forecast.h"
 #include "cluster/history.h"
 #include "cluster/replica_state.h"
-#include "remote/watchdog_plan.h"
+#include "cluster/watchdog_state.h"
 #include "report/status_format.h"
 
 #define NAMES_SHOWN 6 /* services that are named when several share a problem */
@@ -86,7 +86,7 @@ __attribute__((format(printf, 3, 4))) static void report_problem(
 
 static void find_in_cluster(struct finder *finder)
 {
-	const struct cluster_state *cluster = &finder->query->picture;
+	const struct cluster_state *cluster = &finder->query->cluster;
 
 	if (!cluster->quorate) {
 		set_advice(finder,
@@ -136,7 +136,7 @@ static bool has_last_good_replica(const struct cluster_state *cluster, int mirro
 /* This is a warning against draining or rebooting the node. */
 static void find_last_good_replicas(struct finder *finder, int node)
 {
-	const struct cluster_state *cluster = &finder->query->picture;
+	const struct cluster_state *cluster = &finder->query->cluster;
 	char names[PROBLEM_MAX / 2];
 	size_t used = 0;
 	int count = 0;
@@ -161,7 +161,7 @@ static void find_last_good_replicas(struct finder *finder, int node)
 /* An inquorate partition must not fence. */
 static void advise_lost(struct finder *finder, const char *node)
 {
-	const struct cluster_state *cluster = &finder->query->picture;
+	const struct cluster_state *cluster = &finder->query->cluster;
 
 	if (cluster->quorate && fence_has_watchdog(cluster->cib, node))
 		set_advice(finder,
@@ -179,7 +179,7 @@ static void advise_lost(struct finder *finder, const char *node)
 
 static void find_in_nodes(struct finder *finder)
 {
-	const struct cluster_state *cluster = &finder->query->picture;
+	const struct cluster_state *cluster = &finder->query->cluster;
 
 	for (int i = 0; i < cluster->nodes; i++) {
 		const struct cluster_node *node = &cluster->node[i];
@@ -232,7 +232,7 @@ static const char resync_advice[] =
 static void advise_degraded(
 	struct finder *finder, const struct cluster_service *service, int node, const char *id)
 {
-	const struct cluster_state *cluster = &finder->query->picture;
+	const struct cluster_state *cluster = &finder->query->cluster;
 	const char *host = cluster->node[node].name;
 
 	if (service->drbd < 0)
@@ -248,7 +248,7 @@ static void advise_degraded(
 
 static void find_degraded(struct finder *finder, const struct cluster_service *service)
 {
-	const struct cluster_state *cluster = &finder->query->picture;
+	const struct cluster_state *cluster = &finder->query->cluster;
 
 	for (int i = 0; i < cluster->nodes; i++)
 		for (const xmlNode *part = cib_next_part(service->resource, NULL);
@@ -284,13 +284,13 @@ static const struct cluster_service *find_missing_mirror(
 static void report_not_running(struct finder *finder, const struct cluster_service *service)
 {
 	const struct cluster_service *mirror =
-		find_missing_mirror(&finder->query->picture, service);
+		find_missing_mirror(&finder->query->cluster, service);
 	char words[160] = "";
 
 	if (mirror)
 		snprintf(words, sizeof(words), ": its mirror '%.100s' is %s", mirror->name,
 			mirror->wanted ? "not up" : "stopped");
-	if (!finder->query->picture.quorate)
+	if (!finder->query->cluster.quorate)
 		set_advice(finder, "It may run on the nodes that are not seen here.", NULL);
 	else if (mirror && !mirror->wanted)
 		set_advice(finder, "This starts the mirror, and then what waits for it.",
@@ -310,7 +310,7 @@ static void report_not_running(struct finder *finder, const struct cluster_servi
 static void report_unmanaged(struct finder *finder, const struct cluster_service *service)
 {
 	static const char back[] = "When the work is done, this gives it back to the cluster.";
-	const struct cluster_state *cluster = &finder->query->picture;
+	const struct cluster_state *cluster = &finder->query->cluster;
 	int node = 0;
 
 	while (node < cluster->nodes && cluster->node[node].state != NODE_MAINTENANCE)
@@ -330,7 +330,7 @@ static void report_unmanaged(struct finder *finder, const struct cluster_service
 
 static void find_in_services(struct finder *finder)
 {
-	const struct cluster_state *cluster = &finder->query->picture;
+	const struct cluster_state *cluster = &finder->query->cluster;
 
 	for (int i = 0; i < cluster->services; i++) {
 		const struct cluster_service *service = &cluster->service[i];
@@ -360,7 +360,7 @@ static void explain_failure(const xmlNode *record, char *words, size_t size)
 
 static void find_failures(struct finder *finder)
 {
-	const struct cluster_state *cluster = &finder->query->picture;
+	const struct cluster_state *cluster = &finder->query->cluster;
 
 	for (int i = 0; i < cluster->nodes; i++) {
 		const xmlNode *state = history_node(cluster->cib, cluster->node[i].name);
@@ -389,7 +389,7 @@ static void find_failures(struct finder *finder)
 static void list_affected(const struct cluster_query *query, const struct forecast *result,
 	const struct key_table *by_reason, int first, char *names, size_t size)
 {
-	const struct cluster_state *cluster = &query->picture;
+	const struct cluster_state *cluster = &query->cluster;
 	int count = 0;
 	size_t used = 0;
 
@@ -421,7 +421,7 @@ static bool is_reported(
 /* Sets the remedy that would let a service survive the loss of the site. */
 static void advise_outage(struct finder *finder, const char *service, const struct forecast *end)
 {
-	const struct cluster_state *cluster = &finder->query->picture;
+	const struct cluster_state *cluster = &finder->query->cluster;
 	const char *node = cluster->nodes ? cluster->node[end->blamed].name : "";
 	bool missing = false;
 
@@ -458,20 +458,20 @@ static void find_in_forecasts(struct finder *finder)
 
 	for (int site = 0; site < query->sites; site++) {
 		const struct forecast *result = query->site[site].result;
-		struct key_table *by_reason = key_table_new(query->picture.services);
+		struct key_table *by_reason = key_table_new(query->cluster.services);
 		char names[PROBLEM_MAX / 2];
 
-		for (int i = 0; i < query->picture.services; i++)
+		for (int i = 0; i < query->cluster.services; i++)
 			if (result[i].kind == FORECAST_ENDS)
 				key_table_add(by_reason, result[i].reason, i);
 		if (query->site[site].unanswered)
 			report_problem(finder, query->site[site].site,
 				"what happens if it fails is not known: pacemaker's scheduler did not answer");
-		for (int i = 0; i < query->picture.services; i++) {
+		for (int i = 0; i < query->cluster.services; i++) {
 			if (result[i].kind != FORECAST_ENDS || is_reported(result, by_reason, i))
 				continue;
 			list_affected(query, result, by_reason, i, names, sizeof(names));
-			advise_outage(finder, query->picture.service[i].name, &result[i]);
+			advise_outage(finder, query->cluster.service[i].name, &result[i]);
 			report_problem(finder, query->site[site].site,
 				"if it failed now, %s would not run: %s", names, result[i].reason);
 		}
@@ -489,7 +489,7 @@ int problems_find(const struct cluster_query *query, problem_taker *take, void *
 	find_in_services(&finder);
 	find_failures(&finder);
 	/* An inquorate partition cannot predict what the other nodes would do. */
-	if (query->picture.quorate)
+	if (query->cluster.quorate)
 		find_in_forecasts(&finder);
 	free(finder.command);
 	return finder.count;

@@ -396,7 +396,7 @@ void prometheus_print(
 	for (size_t i = 0; i < ARRAY_SIZE(families); i++) {
 		auto_free char *text = NULL;
 		size_t size = 0;
-		struct view view = { query, &query->picture, outage_log, now, families[i].name,
+		struct view view = { query, &query->cluster, outage_log, now, families[i].name,
 			open_memstream(&text, &size) };
 
 		if (!view.to)

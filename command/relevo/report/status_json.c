@@ -92,7 +92,7 @@ static json_t *forecast_json(const struct cluster_query *query, const struct for
 	long downtime = forecast_downtime(site, service, failure);
 
 	return json_pack("{s:s, s:o, s:o, s:s?, s:b, s:o}", "result", words[one->kind], "nodes",
-		names_json(&query->picture, one->on), "milliseconds", number(one->ms, one->ms >= 0),
+		names_json(&query->cluster, one->on), "milliseconds", number(one->ms, one->ms >= 0),
 		"reason", *one->reason ? one->reason : NULL, "needs_person",
 		one->kind == FORECAST_MOVES && forecast_needs_person(site, failure),
 		"downtime_milliseconds", number(downtime, downtime >= 0 && query->corosync_conf));
@@ -112,11 +112,11 @@ static json_t *host_forecasts_json(const struct cluster_query *query, int servic
 {
 	json_t *hosts = json_object();
 
-	for (int i = 0; i < query->picture.nodes; i++) {
+	for (int i = 0; i < query->cluster.nodes; i++) {
 		const struct forecast_site *host = cluster_query_forecast(query, i, FAILURE_HOST);
 
 		if (host)
-			json_object_set_new(hosts, query->picture.node[i].name,
+			json_object_set_new(hosts, query->cluster.node[i].name,
 				forecast_json(query, host, service, FAILURE_HOST));
 	}
 	return hosts;
@@ -140,7 +140,7 @@ static json_t *open_connections_json(
 static json_t *services_json(
 	const struct cluster_query *query, const json_t *outage_log, long long now)
 {
-	const struct cluster_state *cluster = &query->picture;
+	const struct cluster_state *cluster = &query->cluster;
 	json_t *services = json_array();
 
 	for (int i = 0; i < cluster->services; i++) {
@@ -178,9 +178,9 @@ int status_print_json(
 	json_t *problems = json_array();
 	int count = problems_find(query, collect_problem, problems);
 	json_t *all = json_pack("{s:I, s:b, s:b, s:o, s:o, s:o, s:o}", "time", (json_int_t)now,
-		"quorate", query->picture.quorate, "fencing", query->picture.fencing,
+		"quorate", query->cluster.quorate, "fencing", query->cluster.fencing,
 		"outages_counted_since", number(outage_log_began(outage_log), outage_log != NULL),
-		"nodes", nodes_json(&query->picture), "services",
+		"nodes", nodes_json(&query->cluster), "services",
 		services_json(query, outage_log, now), "problems", problems);
 
 	if (!all || json_dumpf(all, to, JSON_COMPACT) < 0)

@@ -88,10 +88,10 @@ static const struct forecast_site *find_worst(
 {
 	const struct forecast_site *worst = NULL;
 
-	for (int i = 0; i < query->picture.nodes; i++) {
+	for (int i = 0; i < query->cluster.nodes; i++) {
 		const struct forecast_site *one = cluster_query_forecast(query, i, failure);
 
-		if (one && query->picture.service[service].on >> i & 1 &&
+		if (one && query->cluster.service[service].on >> i & 1 &&
 			(!worst || one->result[service].kind > worst->result[service].kind))
 			worst = one;
 	}
@@ -118,7 +118,7 @@ static void show_forecast(
 		snprintf(cell, CELL, "goes on");
 		break;
 	case FORECAST_MOVES:
-		status_nodes(&query->picture, one->on, nodes, sizeof(nodes));
+		status_nodes(&query->cluster, one->on, nodes, sizeof(nodes));
 		if (forecast_needs_person(site, failure))
 			snprintf(cell, CELL, "needs a person");
 		else
@@ -133,7 +133,7 @@ static void show_services(const struct cluster_query *query, long long now, FILE
 {
 	static const char *const titles[COLUMNS] = { "SERVICE", "WHAT", "RUNS ON", "FOR", "MIRROR",
 		"IF ITS HOST FAILS", "IF ITS SITE IS LOST" };
-	const struct cluster_state *cluster = &query->picture;
+	const struct cluster_state *cluster = &query->cluster;
 	auto_free row *rows = calloc((size_t)cluster->services + 1, sizeof(*rows));
 	int count = 1;
 
@@ -203,7 +203,7 @@ static void show_wait_for_all(const struct cluster_query *query, FILE *to)
 {
 	const char *conf = query->corosync_conf;
 
-	if (!query->picture.quorate && conf && watchdog_needs_quorumd(conf) &&
+	if (!query->cluster.quorate && conf && watchdog_needs_quorumd(conf) &&
 		watchdog_waits_for_all(conf))
 		fputs("(This node waits for the other one, or for qnetd if it ran last. Only if you have seen that "
 		      "the other node is off and stays off, run: corosync-cmapctl -s quorum.cancel_wait_for_all u8 1)\n",
@@ -314,10 +314,10 @@ static void show_forecast_notes(const struct cluster_query *query, FILE *to)
 	char command[REASON_MAX];
 
 	for (int i = 0; i < query->sites; i++)
-		for (int j = 0; j < query->picture.services; j++) {
+		for (int j = 0; j < query->cluster.services; j++) {
 			const struct forecast *one = &query->site[i].result[j];
 
-			if (one->kind != FORECAST_MOVES || status_is_below(&query->picture, j))
+			if (one->kind != FORECAST_MOVES || status_is_below(&query->cluster, j))
 				continue;
 			moves = true;
 			untimed |= one->ms < 0;
@@ -331,7 +331,7 @@ static void show_forecast_notes(const struct cluster_query *query, FILE *to)
 	if (!needs_person)
 		return;
 	fencing_watchdog_command(
-		query->picture.cib, query->corosync_conf, command, sizeof(command));
+		query->cluster.cib, query->corosync_conf, command, sizeof(command));
 	fputs("(A site that is lost with its fence devices does not fail over until a person confirms it. To change that, ",
 		to);
 	plain_print(to, command);
@@ -355,22 +355,22 @@ int status_print_table(
 {
 	int count;
 
-	show_nodes(&query->picture, now, to);
-	if (query->picture.services) {
+	show_nodes(&query->cluster, now, to);
+	if (query->cluster.services) {
 		fputc('\n', to);
 		show_services(query, now, to);
 	}
 	show_forecast_notes(query, to);
-	show_connections_note(&query->picture, to);
+	show_connections_note(&query->cluster, to);
 	fputc('\n', to);
 	count = problems_find(query, print_problem, to);
 	if (!count)
 		fputs("No problems.\n", to);
-	show_queue(&query->picture, to);
-	show_next_steps(&query->picture, to);
+	show_queue(&query->cluster, to);
+	show_next_steps(&query->cluster, to);
 	show_wait_for_all(query, to);
-	show_split_brain(&query->picture, to);
-	show_failback(&query->picture, now, to);
+	show_split_brain(&query->cluster, to);
+	show_failback(&query->cluster, now, to);
 	show_outages(outage_log, now, to);
 	return count;
 }

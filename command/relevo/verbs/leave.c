@@ -30,6 +30,7 @@
 #include "cluster/drain_state.h"
 #include "cluster/scheduler.h"
 #include "cluster/watchdog_levels.h"
+#include "cluster/watchdog_state.h"
 #include "cluster/watchdog_timeouts.h"
 #include "guest/drbd_edit.h"
 #include "ocf/param.h"

@@ -70,7 +70,7 @@ static int collect_metrics(FILE *to, const struct deadline *deadline)
 	int r = cluster_query_run(&query, deadline, why);
 
 	if (r == 0) {
-		json_t *outage_log = outage_log_record(&query.picture, now, deadline);
+		json_t *outage_log = outage_log_record(&query.cluster, now, deadline);
 
 		prometheus_print(&query, outage_log, now, to);
 		json_decref(outage_log);
@@ -90,7 +90,7 @@ static void render_dashboard(const char *before, const struct deadline *deadline
 	long long now = time(NULL);
 
 	if (cluster_query_run(&query, deadline, why) == 0) {
-		json_t *outage_log = outage_log_record(&query.picture, now, deadline);
+		json_t *outage_log = outage_log_record(&query.cluster, now, deadline);
 
 		dashboard_print(&query, outage_log, now, to);
 		json_decref(outage_log);

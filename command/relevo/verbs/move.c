@@ -100,12 +100,12 @@ static int find_target(const struct move *move, const struct cluster_service *se
 {
 	const char *name = move->node ? move->node : service->home;
 
-	return name ? cluster_node_number(&move->query.picture, name) : -1;
+	return name ? cluster_node_number(&move->query.cluster, name) : -1;
 }
 
 static enum exit_code refuse_node(const struct move *move)
 {
-	const struct cluster_state *state = &move->query.picture;
+	const struct cluster_state *state = &move->query.cluster;
 	char hint[NAME_LIST_MAX] = "";
 
 	for (int i = 0; i < state->nodes; i++)
@@ -131,7 +131,7 @@ static const char *find_banned(
 
 static enum exit_code choose_named(struct move *move, int number)
 {
-	const struct cluster_state *state = &move->query.picture;
+	const struct cluster_state *state = &move->query.cluster;
 	const struct cluster_service *service = &state->service[number];
 	int target = find_target(move, service);
 
@@ -165,7 +165,7 @@ static enum exit_code choose_named(struct move *move, int number)
 
 static enum exit_code choose_one(struct move *move)
 {
-	const struct cluster_state *state = &move->query.picture;
+	const struct cluster_state *state = &move->query.cluster;
 	char hint[NAME_LIST_MAX] = "";
 
 	for (int i = 0; i < state->services; i++) {
@@ -179,7 +179,7 @@ static enum exit_code choose_one(struct move *move)
 
 static void choose_all(struct move *move)
 {
-	const struct cluster_state *state = &move->query.picture;
+	const struct cluster_state *state = &move->query.cluster;
 
 	for (int i = 0; i < state->services; i++) {
 		int target = service_failback_node(state, &state->service[i]);
@@ -194,7 +194,7 @@ static void choose_all(struct move *move)
 /* Reports the services that cannot fail back, and returns their number. */
 static int report_skipped(const struct move *move)
 {
-	const struct cluster_state *state = &move->query.picture;
+	const struct cluster_state *state = &move->query.cluster;
 	int count = 0;
 
 	for (int i = 0; i < state->services && !move->name; i++) {
@@ -235,7 +235,7 @@ static enum exit_code check_cluster(const struct cluster_state *state)
 static enum exit_code choose_targets(struct move *move)
 {
 	struct deadline deadline = deadline_in(cli_options.timeout);
-	const struct cluster_state *state = &move->query.picture;
+	const struct cluster_state *state = &move->query.cluster;
 	enum exit_code code = EXIT_OK;
 	char why[REASON_MAX];
 	int r;
@@ -294,7 +294,7 @@ static enum move_delay find_service_delay(const struct cluster_state *state,
 /* Finds why the services cannot move now. */
 static enum move_delay find_delay(const struct move *move, char reason[REASON_MAX])
 {
-	const struct cluster_state *state = &move->query.picture;
+	const struct cluster_state *state = &move->query.cluster;
 	enum move_delay found = DELAY_NONE;
 
 	for (int i = 0; i < state->services; i++) {
@@ -369,7 +369,7 @@ static enum exit_code await_readiness(struct move *move)
 /* The target node of a service in the scheduler's reply, or NULL. */
 static const char *find_target_name(const struct move *move, const struct service_move *service)
 {
-	const struct cluster_state *state = &move->query.picture;
+	const struct cluster_state *state = &move->query.cluster;
 
 	for (int i = 0; i < state->services && service->kind != MOVE_CLONE; i++)
 		if (move->target[i] >= 0 && strcmp(state->service[i].name, service->top) == 0)
@@ -405,7 +405,7 @@ static bool misses_target(const struct service_move *service, const char *target
 static enum exit_code refuse_target(
 	const struct move *move, const struct service_move *service, const char *target)
 {
-	const xmlNode *primitive = cib_find_primitive(move->query.picture.cib, service->id);
+	const xmlNode *primitive = cib_find_primitive(move->query.cluster.cib, service->id);
 	long score = primitive ? constraints_home_score(primitive) : 0;
 	char hint[REASON_MAX];
 
@@ -466,7 +466,7 @@ static void describe_moves(const struct move *move, const struct service_moves *
 		else if (service->change != MOVE_PARTLY)
 			move_describe(service, to);
 		if (service->change == MOVE_LIVE)
-			describe_migration_risk(&move->query.picture, service, to);
+			describe_migration_risk(&move->query.cluster, service, to);
 	}
 }
 
@@ -474,7 +474,7 @@ static void describe_moves(const struct move *move, const struct service_moves *
 static enum exit_code make_plan(struct move *move)
 {
 	struct deadline deadline = deadline_in(cli_options.timeout);
-	xmlDoc *cib = xmlCopyDoc(move->query.picture.cib->doc, 1), *final_cib = NULL;
+	xmlDoc *cib = xmlCopyDoc(move->query.cluster.cib->doc, 1), *final_cib = NULL;
 	struct service_moves after = { 0 };
 	char why[REASON_MAX] = "no memory";
 	size_t size;
@@ -532,7 +532,7 @@ static enum exit_code confirm_plan(struct move *move)
 static enum exit_code report_arrivals(const struct move *move)
 {
 	struct deadline deadline = deadline_in(cli_options.timeout);
-	const struct cluster_state *state = &move->query.picture;
+	const struct cluster_state *state = &move->query.cluster;
 	enum exit_code code = EXIT_OK;
 	char why[REASON_MAX];
 	xmlDoc *cib = NULL;
@@ -566,7 +566,7 @@ static enum exit_code execute_move(struct move *move)
 
 	if (code != EXIT_OK)
 		return code;
-	move->run.cib = move->query.picture.cib->doc;
+	move->run.cib = move->query.cluster.cib->doc;
 	if (move->count)
 		code = relocate_move(&move->run) ? report_arrivals(move) : EXIT_PROBLEM;
 	else if (move->name)

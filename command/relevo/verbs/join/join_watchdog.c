@@ -22,6 +22,7 @@
 #include "cli/message.h"
 #include "cluster/corosync_conf.h"
 #include "cluster/watchdog_levels.h"
+#include "cluster/watchdog_state.h"
 #include "cluster/watchdog_timeouts.h"
 #include "fencing/sbd_config.h"
 #include "remote/plan.h"

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The state of watchdog fencing in the CIB. */
+#ifndef RELEVO_WATCHDOG_STATE_H
+#define RELEVO_WATCHDOG_STATE_H
+
+#include <libxml/tree.h>
+
+#include "cli/message.h"
+
+/*
+ * The watchdog timeout that an interrupted change was to set: 0 if it was to remove watchdog
+ * fencing, -1 if no change was interrupted.
+ */
+long watchdog_pending(const xmlNode *cib);
+
+/* The timeout that a cluster with watchdog fencing keeps across a change. */
+long watchdog_kept_timeout(const xmlNode *cib);
+
+/* Refuses if the administrator has set maintenance mode, because the change would clear it. */
+enum exit_code watchdog_check_maintenance(const xmlNode *cib);
+
+#endif
