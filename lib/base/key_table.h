@@ -34,7 +34,9 @@ int key_table_next(const struct key_table *table, const char *key, int after);
 int key_table_next_prefix(const struct key_table *table, const char *key, size_t length, int after);
 
 /* Loops over the candidates in an array of `count` entries. */
+/* NOLINTBEGIN(bugprone-macro-parentheses): the first argument is a declared name */
 #define key_table_each(i, table, key, count)                                                       \
 	for (int i = key_table_next(table, key, -1); i < (count); i = key_table_next(table, key, i))
+/* NOLINTEND(bugprone-macro-parentheses) */
 
 #endif

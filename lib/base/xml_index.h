@@ -44,9 +44,11 @@ const xmlNode *xml_lookup(
 const xmlNode *xml_lookup_any(const struct xml_index *index, const xmlNode *scope,
 	const char *const keys[], const xmlNode *last);
 
+/* NOLINTBEGIN(bugprone-macro-parentheses): the first argument is a declared name */
 #define xml_each_candidate(element, index, scope, key)                                             \
 	for (const xmlNode *element = xml_lookup(index, scope, key, NULL); element;                \
 		element = xml_lookup(index, scope, key, element))
+/* NOLINTEND(bugprone-macro-parentheses) */
 
 /* The first child called `name` (NULL: any) with this attribute `id`, or NULL. */
 const xmlNode *xml_child_by_id(const xmlNode *parent, const char *name, const char *id);

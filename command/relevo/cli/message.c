@@ -51,7 +51,7 @@ void name_list_add(char list[NAME_LIST_MAX], const char *prefix, const char *nam
 	if (used + strlen(separator) + strlen(name) + sizeof(ellipsis) <= NAME_LIST_MAX)
 		snprintf(list + used, NAME_LIST_MAX - used, "%s%s", separator, name);
 	else if (used)
-		strcat(list, ellipsis);
+		snprintf(list + used, NAME_LIST_MAX - used, "%s", ellipsis);
 }
 
 void cli_print_line(FILE *to, const char *format, ...)

@@ -12,9 +12,11 @@
 /* The <resource> after `last`, or the first with NULL. Nested <config> elements are other files. */
 const xmlNode *drbd_config_next(const xmlDoc *config, const xmlNode *last);
 
+/* NOLINTBEGIN(bugprone-macro-parentheses): the first argument is a declared name */
 #define drbd_config_each(resource, config)                                                         \
 	for (const xmlNode *resource = drbd_config_next(config, NULL); resource;                   \
 		resource = drbd_config_next(config, resource))
+/* NOLINTEND(bugprone-macro-parentheses) */
 
 /* The <resource> with this name, or NULL. */
 const xmlNode *drbd_config_find(const xmlDoc *config, const char *name);

@@ -202,9 +202,8 @@ void check_saved(struct doctor *doctor)
 		doctor->facts->node);
 	doctor_advise(doctor, "make room in /var/lib/pacemaker, then there");
 	/* SIGPIPE makes it save the CIB again, from the next configuration change on. */
-	doctor_shell(doctor,
-		"pkill -PIPE -x pacemaker-based && sleep 1 && crm_attribute --name save --update now "
-		"&& crm_attribute --name save --delete");
+	doctor_shell(doctor, "pkill -PIPE -x pacemaker-based && sleep 1 && %s",
+		"crm_attribute --name save --update now && crm_attribute --name save --delete");
 }
 
 /* The latest time that a node has written into its history, by its own clock. */
