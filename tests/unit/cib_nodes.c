@@ -61,6 +61,6 @@ int main(void)
 	remote(pair, "alpha", false);
 	only_other(pair, "alpha", "beta.north");
 	only_other(sites, "y", "");
-	ok(!host_name_matches("", ".x") && !drbd_is_same_host("a.x", "a.y"), "two domains");
+	ok(!host_name_matches("", ".x") && !host_name_matches("a.x", "a.y"), "two domains");
 	return done();
 }
