@@ -15,7 +15,6 @@
 #include <time.h>
 
 #include "base/cleanup.h"
-#include "base/host_name.h"
 #include "base/key_table.h"
 #include "base/value.h"
 #include "base/xml.h"
@@ -244,7 +243,7 @@ const char *node_state_name(enum node_state state)
 int cluster_node_number(const struct cluster_state *cluster, const char *name)
 {
 	for (int i = 0; i < cluster->nodes; i++)
-		if (host_name_equal(cluster->node[i].name, name))
+		if (strcmp(cluster->node[i].name, name) == 0)
 			return i;
 	return -1;
 }

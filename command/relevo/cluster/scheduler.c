@@ -26,7 +26,6 @@
 #include "base/deadline.h"
 #include "base/digest.h"
 #include "base/file.h"
-#include "base/host_name.h"
 #include "base/log.h"
 #include "base/state.h"
 #include "base/xml.h"
@@ -366,7 +365,7 @@ bool scheduler_is_idle(const xmlDoc *reply)
 const xmlNode *scheduler_find_node(const xmlDoc *reply, const char *name)
 {
 	xml_each (node, xml_child(scheduler_status(reply), "nodes"), "node")
-		if (!name || host_name_equal(xml_get(node, "name"), name))
+		if (!name || xml_is(node, "name", name))
 			return node;
 	return NULL;
 }

@@ -100,18 +100,14 @@ static enum exit_code choose_node_to_fence(struct relocation *relocation)
 {
 	const xmlDoc *reply = relocation->record->services.document;
 	const char *name = relocation->record->name;
-	const xmlNode *found = scheduler_find_node(reply, name);
 	char hint[NAME_LIST_MAX] = "";
 
-	if (!found) {
+	if (!scheduler_find_node(reply, name)) {
 		for (const xmlNode *node = scheduler_find_node(reply, NULL); node;
 			node = xml_next(node, "node"))
 			name_list_add(hint, "there are ", xml_get(node, "name"));
 		return cli_error(0, hint, "'%s' is no node", name);
 	}
-	/* Use the cluster's spelling, because the quorum check and the standby compare it exactly.
-	 */
-	name = relocation->record->name = xml_get(found, "name");
 	if (host_name_equal(name, relocation->record->from))
 		return cli_error(0, "run it on another node", "this is '%s'", name);
 	if (!options.really)
