@@ -185,10 +185,10 @@ commit_all() {
 	write_file lib/base/retired.c "$bad"
 	write_file lib/base/new.h "$bad"
 	write_file tests/unit/null.c 'int main(void) { int *none = 0; return *none; }'
-	write_file agents/number.c '#include <stdlib.h>' 'int number(char *text) { return atoi(text); }'
+	write_file agents/shell.c '#include <stdlib.h>' 'int run(char *text) { return system(text); }'
 	check 'tidy.findings(root)'
 	output=$(sed -nE 's/.*\/([a-z]+\.[ch]):.* error: .*\[([^],]+).*/\1 \2/p' <<<"$output")
-	complaints_are {retired.c,new.h}' bugprone-sizeof-expression' 'number.c cert-err34-c' \
+	complaints_are {retired.c,new.h}' bugprone-sizeof-expression' 'shell.c cert-env33-c' \
 		'null.c clang-analyzer-core.NullDereference'
 }
 
