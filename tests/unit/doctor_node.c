@@ -105,16 +105,17 @@ static void test_saved(void)
 static void test_versions(void)
 {
 	monitor =
-		"<pacemaker-result><nodes><node name='a' feature_set='3.16.1'/>"
-		"<node name='b' feature_set='3.16.1'/><node name='c'/></nodes></pacemaker-result>";
+		"<pacemaker-result><nodes><node name='a' online='true' feature_set='3.16.1'/>"
+		"<node name='b' online='true' feature_set='3.16.1'/><node name='c'/></nodes></pacemaker-result>";
 	same_text(says(check_versions), "", "one version, and a node that says none");
-	monitor = "<pacemaker-result><nodes><node name='a' feature_set='3.16.1'/>"
-		  "<node name='b' feature_set='3.19.0'/></nodes></pacemaker-result>";
+	monitor = "<pacemaker-result><nodes><node name='a' online='true' feature_set='3.16.1'/>"
+		  "<node name='b' online='true' feature_set='3.19.0'/></nodes></pacemaker-result>";
 	same_text(says(check_versions),
 		"pacemaker on 'a' and on 'b' is not the same version (feature set 3.16.1 and 3.19.0)",
 		"two versions");
-	monitor = "<pacemaker-result><nodes><node name='a' feature_set='3.20.0'/>"
-		  "<node name='b' feature_set='&lt;3.15.1'/></nodes></pacemaker-result>";
+	monitor =
+		"<pacemaker-result><nodes><node name='a' online='true' feature_set='3.20.0'/>"
+		"<node name='b' online='true' feature_set='&lt;3.15.1'/></nodes></pacemaker-result>";
 	cluster = "<cib crm_feature_set='3.20.0'/>";
 	same_text(says(check_versions), "", "a node has lost the attribute");
 	cluster = "<cib crm_feature_set='3.7.1'/>";

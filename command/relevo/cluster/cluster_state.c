@@ -22,6 +22,7 @@
 #include "cib/cib.h"
 #include "cib/constraints.h"
 #include "cluster/history.h"
+#include "cluster/node_status.h"
 #include "cluster/resource_status.h"
 #include "drbd/fence_view.h"
 #include "net/connection.h"
@@ -321,19 +322,17 @@ long service_open_connections(
 
 /* Nodes */
 
-static enum node_state read_state(const xmlNode *node)
+static enum node_state read_state(const struct node_status *node)
 {
-	if (xml_is(node, "unclean", "true"))
+	if (node->unclean)
 		return NODE_LOST;
-	if (xml_is(node, "pending", "true") || xml_is(node, "shutdown", "true"))
+	if (node->pending || node->shutting_down)
 		return NODE_JOINING;
-	if (!xml_is(node, "online", "true"))
+	if (!node->online)
 		return NODE_OFF;
-	if (xml_is(node, "maintenance", "true"))
+	if (node->maintenance)
 		return NODE_MAINTENANCE;
-	if (xml_is(node, "standby", "true") || xml_is(node, "standby_onfail", "true"))
-		return NODE_STANDBY;
-	return NODE_ONLINE;
+	return node->standby || node->standby_after_failure ? NODE_STANDBY : NODE_ONLINE;
 }
 
 bool cluster_is_quorate(const xmlNode *cib)
@@ -361,17 +360,16 @@ static void add_site(struct cluster_state *cluster, const char *site)
 /* Includes remote nodes, because services may run there. */
 static void read_nodes(struct cluster_state *cluster, const char *fencings)
 {
-	const xmlNode *node = xml_child(xml_child(cluster->status, "nodes"), "node");
-
-	for (; node && cluster->nodes < CLUSTER_NODES_MAX; node = xml_next(node, "node")) {
-		const char *name = xml_get(node, "name");
-
+	status_each_node (node, cluster->status) {
+		if (cluster->nodes == CLUSTER_NODES_MAX)
+			break;
 		cluster->node[cluster->nodes++] = (struct cluster_node){
-			.name = name,
-			.site = find_site(cluster->cib, name),
-			.id = atol(xml_get(node, "id")),
-			.state = read_state(node),
-			.fenced = *fencings ? fence_history_read(fencings, strlen(fencings), name)
+			.name = node.name,
+			.site = find_site(cluster->cib, node.name),
+			.id = node.id,
+			.state = read_state(&node),
+			.fenced = *fencings ? fence_history_read(
+						      fencings, strlen(fencings), node.name)
 					    : 0,
 		};
 		add_site(cluster, cluster->node[cluster->nodes - 1].site);

@@ -15,7 +15,6 @@
 #include <unistd.h>
 
 #include "base/deadline.h"
-#include "base/host_name.h"
 #include "base/log.h"
 #include "base/xml.h"
 #include "cib/pacemaker.h"
@@ -189,16 +188,6 @@ const char *cluster_hint(int error)
 	return (error == -ENOENT || error == -ENOTCONN) && !cluster_from_file()
 		       ? "run it on a node of the cluster"
 		       : NULL;
-}
-
-const xmlNode *monitor_find_node(const xmlDoc *monitor, const char *name)
-{
-	const xmlNode *root = monitor ? xmlDocGetRootElement(monitor) : NULL;
-
-	xml_each (node, xml_child(root, "nodes"), "node")
-		if (host_name_equal(xml_get(node, "name"), name))
-			return node;
-	return NULL;
 }
 
 int cluster_run_cibadmin(const char *input, const char *const argv[],

@@ -13,6 +13,7 @@
 #include "base/log.h"
 
 #define CLUSTER_NAME_MAX 72
+#define CLUSTER_CIB_MAX  (64 << 20) /* bytes of a CIB in a file */
 
 enum cluster_document {
 	CLUSTER_CIB,      /* <cib>: the configuration, and what each node has reported */
@@ -64,9 +65,6 @@ int cluster_parse(struct cluster_call *call, xmlDoc **ret);
  */
 int cluster_read(enum cluster_document which, const struct deadline *deadline, xmlDoc **ret,
 	char why[REASON_MAX]);
-
-/* A node by its name in the document of crm_mon; NULL if there is none, or no document. */
-const xmlNode *monitor_find_node(const xmlDoc *monitor, const char *name);
 
 /* A hint for the user about such an error, or NULL. */
 const char *cluster_hint(int error);

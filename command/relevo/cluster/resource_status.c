@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* resource_status: the only reader of the resources in <cluster_status>. */
+/* resource_status: reads the <resource> elements of the scheduler and of crm_mon. */
 #include "cluster/resource_status.h"
 
 #include <libxml/tree.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/host_name.h"
 #include "base/xml.h"
@@ -176,4 +177,46 @@ bool status_is_changing(const xmlNode *element)
 		if (status_is_changing(child))
 			return true;
 	return false;
+}
+
+const char *status_active_node(const xmlNode *status, const char *primitive)
+{
+	const char *found = "";
+
+	if (xml_named(status, "resource") && xml_is(status, "id", primitive) &&
+		xml_is(status, "active", "true"))
+		return xml_get(xml_child(status, "node"), "name");
+	xml_each (child, status, NULL) {
+		const char *node = status_active_node(child, primitive);
+
+		found = *node ? node : found;
+	}
+	return found;
+}
+
+struct instance_count {
+	int all, staying_stopped;
+};
+
+static void count_instances(
+	const xmlNode *parent, const char *primitive, struct instance_count *count)
+{
+	xml_each (child, parent, NULL) {
+		count_instances(child, primitive, count);
+		if (!xml_named(child, "resource") || !xml_is(child, "id", primitive))
+			continue;
+		count->all++;
+		count->staying_stopped +=
+			xml_is(child, "active", "false") &&
+			(strcasecmp(xml_get(child, "target_role"), "Stopped") == 0 ||
+				xml_is(child, "managed", "false"));
+	}
+}
+
+bool status_stays_stopped(const xmlNode *status, const char *primitive)
+{
+	struct instance_count count = { 0 };
+
+	count_instances(status, primitive, &count);
+	return count.all > 0 && count.staying_stopped == count.all;
 }

@@ -42,4 +42,10 @@ bool status_is_starting(const xmlNode *element);
 /* False if the cluster leaves a member of a group alone, or all instances of a clone. */
 bool status_is_managed(const xmlNode *element);
 
+/* A node on which the primitive is active, also if it has failed there; "" if there is none. */
+const char *status_active_node(const xmlNode *status, const char *primitive);
+
+/* True if the primitive exists, is active nowhere, and the cluster will not start it by itself. */
+bool status_stays_stopped(const xmlNode *status, const char *primitive);
+
 #endif

@@ -362,14 +362,6 @@ bool scheduler_is_idle(const xmlDoc *reply)
 	return !xml_child(xml_child(xmlDocGetRootElement(reply), "actions"), "node_action");
 }
 
-const xmlNode *scheduler_find_node(const xmlDoc *reply, const char *name)
-{
-	xml_each (node, xml_child(scheduler_status(reply), "nodes"), "node")
-		if (!name || xml_is(node, "name", name))
-			return node;
-	return NULL;
-}
-
 char *scheduler_skip_validation(const char *text, const xmlNode *cib)
 {
 	static const char old[] = "validate-with=\"pacemaker-3.", none[] = "validate-with=\"none\"";

@@ -68,7 +68,4 @@ const xmlNode *scheduler_next_action(const xmlDoc *reply, const xmlNode *last);
 /* True if the cluster has nothing left to do. */
 bool scheduler_is_idle(const xmlDoc *reply);
 
-/* The <node> with this name, or the first with NULL; NULL if there is none. */
-const xmlNode *scheduler_find_node(const xmlDoc *reply, const char *name);
-
 #endif

@@ -22,6 +22,8 @@
 #include "cli/message.h"
 #include "cli/words.h"
 #include "cluster/cluster_tools.h"
+#include "cluster/node_status.h"
+#include "cluster/resource_status.h"
 #include "guest/guest.h"
 #include "guest/guest_parts.h"
 #include "libvirt/virt_xml.h"
@@ -131,18 +133,6 @@ static void find_hosts(struct guest *guest, const char *like, const char *hosts)
 	}
 }
 
-/* Finds the node on which crm_mon shows the resource as active. */
-static void find_current_host(struct guest *guest, const xmlNode *parent)
-{
-	for (const xmlNode *node = xml_child(parent, NULL); node; node = xml_next(node, NULL)) {
-		find_current_host(guest, node);
-		if (xml_named(node, "resource") && xml_is(node, "id", guest->id) &&
-			xml_is(node, "active", "true"))
-			snprintf(guest->on, sizeof(guest->on), "%s",
-				xml_get(xml_child(node, "node"), "name"));
-	}
-}
-
 static void read_xml(struct guest *guest, int host)
 {
 	size_t size;
@@ -188,21 +178,15 @@ static struct commands facts_command(const struct guest *guest)
  */
 static void query_other_hosts(struct guest *guest, struct commands query)
 {
-	const xmlNode *root = xmlDocGetRootElement(guest->monitor), *cib;
-	const xmlNode *node = xml_child(xml_child(root, "nodes"), "node");
+	const xmlNode *cib = xmlDocGetRootElement(guest->cib);
 	struct host_call calls[PLAN_HOSTS] = { 0 };
 	struct deadline deadline = deadline_in(20000);
 	int count = 0;
 
-	cib = xmlDocGetRootElement(guest->cib);
-	for (; node && guest->count + count < PLAN_HOSTS; node = xml_next(node, "node"))
-		if (guest_host_number(guest, xml_get(node, "name")) < 0 &&
-			xml_is(node, "online", "true") &&
-			may_run_guests(cib, xml_get(node, "name")))
-			calls[count++] = (struct host_call){
-				.host = xml_get(node, "name"),
-				.commands = query,
-			};
+	status_each_node (node, monitor_status(guest->monitor))
+		if (guest->count + count < PLAN_HOSTS && node.online &&
+			guest_host_number(guest, node.name) < 0 && may_run_guests(cib, node.name))
+			calls[count++] = (struct host_call){ .host = node.name, .commands = query };
 	host_call_all(guest->self, calls, count, &deadline);
 	for (int i = 0; i < count; i++) {
 		if (calls[i].status != 0)
@@ -239,19 +223,13 @@ static enum exit_code query_hosts(struct guest *guest, bool is_new)
 /* All of the VM's hosts must be online, because a missing host would return with outdated parts. */
 static enum exit_code check_nodes(const struct guest *guest)
 {
-	const xmlNode *root = xmlDocGetRootElement(guest->monitor);
-	const xmlNode *node = xml_child(xml_child(root, "nodes"), "node");
-
-	if (!xml_is(xml_child(xml_child(root, "summary"), "current_dc"), "with_quorum", "true"))
+	if (!monitor_is_quorate(guest->monitor))
 		return cli_error(0, "try again when it has", "the cluster has no quorum");
-	for (; node; node = xml_next(node, "node"))
-		for (int i = 0; i < guest->count; i++)
-			if (xml_is(node, "name", guest->hosts[i]) &&
-				!(xml_is(node, "online", "true") &&
-					xml_is(node, "unclean", "false")))
-				return cli_error(0, "try again when it is back",
-					"'%s' is missing: it would come back with its part of '%s' as it is now",
-					guest->hosts[i], guest->name);
+	status_each_node (node, monitor_status(guest->monitor))
+		if (guest_host_number(guest, node.name) >= 0 && (!node.online || node.unclean))
+			return cli_error(0, "try again when it is back",
+				"'%s' is missing: it would come back with its part of '%s' as it is now",
+				node.name, guest->name);
 	return EXIT_OK;
 }
 
@@ -288,7 +266,8 @@ static enum exit_code read_cluster(
 		snprintf(guest->uri, sizeof(guest->uri), "%s",
 			cib_parameter(guest->primitive, "hypervisor"));
 	find_hosts(guest, like, hosts);
-	find_current_host(guest, xmlDocGetRootElement(guest->monitor));
+	snprintf(guest->on, sizeof(guest->on), "%s",
+		status_active_node(monitor_status(guest->monitor), guest->id));
 	return check_nodes(guest);
 }
 

@@ -25,6 +25,7 @@
 #include "cli/message.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/history.h"
+#include "cluster/node_status.h"
 #include "cluster/votes.h"
 #include "ocf/ocf.h"
 
@@ -32,8 +33,7 @@
 #define SCORE_UPTODATE 9999
 
 struct rule {
-	const char *attribute, *bad_value,
-		*message; /* `message` follows the node's or resource's name */
+	const char *attribute, *bad_value, *message;
 };
 
 static const struct rule option_rules[] = {
@@ -41,16 +41,6 @@ static const struct rule option_rules[] = {
 		"fencing is off (relevo doctor shows the command that turns it on)" },
 	{ "maintenance-mode", "true", "the cluster is in maintenance (maintenance-mode=false)" },
 	{ "stop-all-resources", "true", "all resources are to stop (stop-all-resources=false)" },
-	{ 0 },
-};
-
-static const struct rule node_rules[] = {
-	{ "online", "false", "is missing: it is offline" },
-	{ "unclean", "true", "is unclean: it waits to be fenced" },
-	{ "pending", "true", "is not ready yet" },
-	{ "maintenance", "true", "is in maintenance" },
-	{ "standby", "true", "is on standby" },
-	{ "standby_onfail", "true", "is on standby after a failure" },
 	{ 0 },
 };
 
@@ -93,30 +83,38 @@ static void check_options(const xmlNode *element, struct health_problems *ret)
 		add_problem(ret, "%s", message);
 }
 
-/* `kind` is "node" or "resource". */
-static void check_element(const xmlNode *element, const struct rule *rules, const char *kind,
-	const char *name, struct health_problems *ret)
+/* Why a node cannot run services, or NULL. */
+static const char *find_node_problem(const struct node_status *node)
 {
-	const char *message = find_violation(element, rules);
-
-	if (message)
-		add_problem(ret, "%s '%s' %s", kind, name, message);
+	if (!node->online)
+		return "is missing: it is offline";
+	if (node->unclean)
+		return "is unclean: it waits to be fenced";
+	if (node->pending)
+		return "is not ready yet";
+	if (node->maintenance)
+		return "is in maintenance";
+	if (node->standby)
+		return "is on standby";
+	return node->standby_after_failure ? "is on standby after a failure" : NULL;
 }
 
 static void check_nodes(const xmlNode *root, struct health_problems *ret)
 {
-	xml_each (node, xml_child(root, "nodes"), "node")
-		check_element(node, node_rules, "node", xml_get(node, "name"), ret);
+	status_each_node (node, root)
+		if (find_node_problem(&node))
+			add_problem(ret, "node '%s' %s", node.name, find_node_problem(&node));
 }
 
 static void check_resources(const xmlNode *parent, struct health_problems *ret)
 {
 	xml_each (element, parent, NULL) {
-		if (xml_named(element, "resource") && !xml_is(element, "orphaned", "true"))
-			check_element(
-				element, resource_rules, "resource", xml_get(element, "id"), ret);
-		else
+		const char *message = find_violation(element, resource_rules);
+
+		if (!xml_named(element, "resource") || xml_is(element, "orphaned", "true"))
 			check_resources(element, ret);
+		else if (message)
+			add_problem(ret, "resource '%s' %s", xml_get(element, "id"), message);
 	}
 }
 
@@ -244,7 +242,7 @@ void health_check(const xmlDoc *monitor, const xmlDoc *cib, struct health_proble
 	const xmlNode *root = xmlDocGetRootElement(monitor);
 	const xmlNode *summary = xml_child(root, "summary");
 
-	if (!xml_is(xml_child(summary, "current_dc"), "with_quorum", "true"))
+	if (!monitor_is_quorate(monitor))
 		add_problem(ret, "the cluster has no quorum");
 	check_options(xml_child(summary, "cluster_options"), ret);
 	check_nodes(root, ret);

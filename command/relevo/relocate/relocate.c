@@ -30,6 +30,7 @@
 #include "cli/message.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/history.h"
+#include "cluster/node_status.h"
 #include "cluster/scheduler.h"
 #include "net/connection.h"
 #include "relocate/health_checks.h"
@@ -318,7 +319,7 @@ static bool has_moved(const struct service_moves *services)
 static bool blocks_starts(const struct relocation *relocation, const xmlDoc *reply)
 {
 	return relocation->fence_target &&
-	       xml_is(scheduler_find_node(reply, relocation->fence_target), "pending", "true");
+	       status_find_node(scheduler_status(reply), relocation->fence_target).pending;
 }
 
 /* Holds once all services that had to leave have left, and their clients are served. */
@@ -459,11 +460,11 @@ static int is_fencing_done(struct relocation *relocation, const xmlDoc *reply)
 
 static int is_fenced(struct relocation *relocation, const xmlDoc *reply)
 {
-	const xmlNode *node = scheduler_find_node(reply, relocation->record->name);
-	bool is_unclean = xml_is(node, "unclean", "true");
+	struct node_status node =
+		status_find_node(scheduler_status(reply), relocation->record->name);
 
-	relocation->failure_seen |= is_unclean || xml_is(node, "online", "false");
-	return relocation->failure_seen && !is_unclean;
+	relocation->failure_seen |= node.unclean || (node.element && !node.online);
+	return relocation->failure_seen && !node.unclean;
 }
 
 int relocate_await_fencing(struct relocation *relocation)

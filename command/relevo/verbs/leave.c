@@ -28,6 +28,7 @@
 #include "cluster/cluster_tools.h"
 #include "cluster/corosync_conf.h"
 #include "cluster/drain_state.h"
+#include "cluster/node_status.h"
 #include "cluster/scheduler.h"
 #include "cluster/watchdog_levels.h"
 #include "cluster/watchdog_state.h"
@@ -122,16 +123,17 @@ static enum exit_code find_remaining_hosts(struct leave *leave, const struct dea
 {
 	struct corosync_node nodes[PLAN_HOSTS + 1];
 	int count = corosync_conf_hosts(leave->conf, nodes, PLAN_HOSTS + 1);
-	const xmlNode *node = monitor_find_node(leave->monitor, leave->name);
+	const xmlNode *status = monitor_status(leave->monitor);
+	struct node_status node = status_find_node(status, leave->name);
 	char hint[NAME_LIST_MAX] = "";
 	bool known;
 
-	if (node)
-		leave->name = xml_get(node, "name"); /* as the cluster spells it */
-	leave->online = xml_is(node, "online", "true");
+	if (node.element)
+		leave->name = node.name;
+	leave->online = node.online;
 	leave->remaining = "";
-	leave->is_qnetd = !node && is_qnetd_host(leave, deadline);
-	known = node || leave->is_qnetd;
+	leave->is_qnetd = !node.element && is_qnetd_host(leave, deadline);
+	known = node.element || leave->is_qnetd;
 	if (count > PLAN_HOSTS)
 		return cli_error(0, NULL, "a cluster of more than %d hosts", PLAN_HOSTS);
 	corosync_nodes_name(nodes, count, leave->cib);
@@ -148,11 +150,11 @@ static enum exit_code find_remaining_hosts(struct leave *leave, const struct dea
 				"nothing was done: '" COROSYNC_CONF "' does not name its nodes");
 		if (host_name_equal(nodes[i].name, leave->name)) {
 			leave->corosync_node = nodes[i];
-			if (!node)
+			if (!node.element)
 				leave->name = leave->corosync_node.name;
 			continue;
 		}
-		if (!xml_is(monitor_find_node(leave->monitor, nodes[i].name), "online", "true"))
+		if (!status_find_node(status, nodes[i].name).online)
 			return cli_error(0, "start it; or take it out first",
 				"nothing was done: '%s' is off, and would not learn of it",
 				nodes[i].name);
@@ -328,12 +330,12 @@ static enum exit_code check_mirrors(struct leave *leave)
 static enum exit_code check_cluster(struct leave *leave, const struct deadline *deadline)
 {
 	struct health_problems problems = { .count = 0 };
-	const xmlNode *node = monitor_find_node(leave->monitor, leave->name),
-		      *drained = drain_next_constraint(leave->cib, NULL);
+	struct node_status node = status_find_node(monitor_status(leave->monitor), leave->name);
+	const xmlNode *drained = drain_next_constraint(leave->cib, NULL);
 
 	if (leave->is_qnetd)
 		return EXIT_OK;
-	if (node && !leave->online && !xml_is(node, "unclean", "false"))
+	if (!leave->online && node.unclean)
 		return cli_error(0, arena_printf("stonith_admin --fence %s", leave->name),
 			"nothing was done: the cluster cannot know that '%s' is off", leave->name);
 	if (drained && !xml_is(drained, "node", leave->name))

@@ -37,8 +37,6 @@
 #include "verbs/doctor/doctor_gather.h"
 #include "verbs/subcommands.h"
 
-#define CIB_MAX (64 << 20)
-
 /* The names of the severities, as enum severity has them; ends with NULL. */
 static const char *const severity_names[] = {
 	[SEVERITY_NOTICE] = "notice",
@@ -324,7 +322,7 @@ static enum exit_code read_saved(const char *path, const struct deadline *deadli
 	char why[REASON_MAX];
 	size_t size;
 
-	if (doctor_read_file(path, deadline, CIB_MAX, &text, &size, why, sizeof(why)) < 0)
+	if (doctor_read_file(path, deadline, CLUSTER_CIB_MAX, &text, &size, why, sizeof(why)) < 0)
 		return cli_error(0, NULL, "cannot read the configuration: %s", why);
 	*ret = xml_read(text, size);
 	if (*ret && wrap_configuration(*ret) &&

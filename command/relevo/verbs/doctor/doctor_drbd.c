@@ -18,6 +18,7 @@
 #include "cib/constraints.h"
 #include "cli/message.h"
 #include "cli/quote.h"
+#include "cluster/node_status.h"
 #include "guest/drbd_config.h"
 #include "guest/drbd_edit.h"
 #include "verbs/doctor/doctor_facts.h"
@@ -291,11 +292,10 @@ static const xmlNode *find_peer(
 
 static bool is_online(const struct doctor *doctor, const char *name)
 {
-	const xmlNode *node = xml_child(xml_child(doctor->monitor, "nodes"), "node");
-
-	while (node && !host_name_matches(xml_get(node, "name"), name))
-		node = xml_next(node, "node");
-	return node && xml_is(node, "online", "true") && !xml_is(node, "standby", "true");
+	status_each_node (node, doctor->monitor)
+		if (host_name_matches(node.name, name))
+			return node.online && !node.standby;
+	return false;
 }
 
 void check_drbd_connection(struct doctor *doctor)

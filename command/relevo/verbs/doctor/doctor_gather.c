@@ -20,6 +20,7 @@
 #include "base/child.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
+#include "base/host_name.h"
 #include "base/key_table.h"
 #include "base/log.h"
 #include "base/parallel.h"
@@ -31,6 +32,7 @@
 #include "cib/fence_devices.h"
 #include "cli/words.h"
 #include "cluster/corosync_conf.h"
+#include "cluster/node_status.h"
 #include "drbd/drbd.h"
 #include "drbd/mirror_tools.h"
 #include "fencing/sbd_config.h"
@@ -408,18 +410,19 @@ static void add_ports(struct doctor_facts *facts, const xmlNode *guest, const ch
 		add_port(facts, node, DATA_PORT);
 }
 
+static bool is_online_peer(const struct doctor_facts *facts, const struct node_status *node)
+{
+	return node->online && node->is_member && !host_name_equal(node->name, facts->node);
+}
+
 /* The ports that a live migration of the guest to any other node needs. */
 static void add_targets(struct doctor_facts *facts, const xmlNode *guest, const xmlNode *monitor)
 {
-	const xmlNode *node = xml_child(xml_child(monitor, "nodes"), "node");
-
 	if (!cib_is_true(cib_meta(guest, "allow-migrate")))
 		return;
-	for (; node; node = xml_next(node, "node"))
-		if (xml_is(node, "online", "true") && xml_is(node, "type", "member") &&
-			!xml_is(node, "name", facts->node) &&
-			constraints_allow(guest, xml_get(node, "name")))
-			add_ports(facts, guest, xml_get(node, "name"));
+	status_each_node (node, monitor)
+		if (is_online_peer(facts, &node) && constraints_allow(guest, node.name))
+			add_ports(facts, guest, node.name);
 }
 
 /* The input of probe_port(), because parallel_run() passes it only a number. */
@@ -533,14 +536,12 @@ static void compare_copies(struct doctor_facts *facts, const xmlNode *cib,
 static void gather_copies(struct doctor_facts *facts, const xmlNode *cib, const xmlNode *monitor,
 	const struct deadline *deadline)
 {
-	const xmlNode *node = xml_child(xml_child(monitor, "nodes"), "node");
 	struct host_call calls[PLAN_HOSTS] = { { .host = facts->node } };
 	int count = 1;
 
-	for (; node && count < PLAN_HOSTS; node = xml_next(node, "node"))
-		if (xml_is(node, "online", "true") && xml_is(node, "type", "member") &&
-			!xml_is(node, "name", facts->node))
-			calls[count++].host = xml_get(node, "name");
+	status_each_node (node, monitor)
+		if (count < PLAN_HOSTS && is_online_peer(facts, &node))
+			calls[count++].host = node.name;
 	if (geteuid() != 0 || !facts->guests || count == 1)
 		return;
 	fetch_checksums(facts, calls, count, deadline);

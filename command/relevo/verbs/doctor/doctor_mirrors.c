@@ -15,6 +15,7 @@
 #include "cib/cib.h"
 #include "cib/constraints.h"
 #include "cluster/history.h"
+#include "cluster/node_status.h"
 #include "drbd/drbd.h"
 #include "guest/drbd_config.h"
 #include "verbs/doctor/doctor_facts.h"
@@ -301,18 +302,6 @@ void check_live_move(struct doctor *doctor)
 	}
 }
 
-/* True if no node of the cluster is missing. */
-static bool all_online(const xmlNode *monitor)
-{
-	const xmlNode *node = xml_child(xml_child(monitor, "nodes"), "node");
-
-	if (!node)
-		return false;
-	while (node && !xml_is(node, "online", "false"))
-		node = xml_next(node, "node");
-	return !node;
-}
-
 static void add_id_prefixes(struct xml_keys *keys, const xmlNode *location)
 {
 	xml_keys_add_prefixes(keys, xml_get(location, "id"), '-');
@@ -338,7 +327,7 @@ static const xmlNode *find_fence_constraint(const xmlNode *cib, const char *reso
 
 void check_left_fence(struct doctor *doctor)
 {
-	if (!all_online(doctor->monitor))
+	if (!status_all_online(doctor->monitor))
 		return;
 	cib_each_of_agent (node, doctor->cib, mirror_agents) {
 		const char *name = cib_parameter(node, "drbd_resource");
@@ -357,7 +346,7 @@ void check_left_fence(struct doctor *doctor)
 void check_only_copy(struct doctor *doctor)
 {
 	for (const xmlNode *mirror = cib_next_primitive(doctor->cib, NULL);
-		mirror && all_online(doctor->monitor);
+		mirror && status_all_online(doctor->monitor);
 		mirror = cib_next_primitive(doctor->cib, mirror)) {
 		const char *resource = cib_parameter(mirror, "drbd_resource");
 		const xmlNode *node = NULL;

@@ -16,6 +16,7 @@
 #include "cib/constraints.h"
 #include "cli/quote.h"
 #include "cluster/history.h"
+#include "cluster/node_status.h"
 #include "net/connection.h"
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"
@@ -145,17 +146,14 @@ static const char *node_name_by_id(const struct doctor *doctor, int number)
 
 void check_ring(struct doctor *doctor)
 {
-	const xmlNode *node = xml_child(xml_child(doctor->monitor, "nodes"), "node");
-
-	for (; doctor->facts && node; node = xml_next(node, "node"))
-		for (int i = 0; i < doctor->facts->paths; i++) {
+	status_each_node (node, doctor->monitor)
+		for (int i = 0; doctor->facts && i < doctor->facts->paths; i++) {
 			const struct doctor_path *path = &doctor->facts->path[i];
 
-			if (!path->cut || path->node != atoi(xml_get(node, "id")) ||
-				!xml_is(node, "online", "true"))
+			if (!path->cut || path->node != node.id || !node.online)
 				continue;
 			doctor_find(doctor, "corosync on '%s' does not reach '%s' by link %d",
-				doctor->facts->node, xml_get(node, "name"), path->link);
+				doctor->facts->node, node.name, path->link);
 			doctor_advise(doctor,
 				"look for the cable, the interface, or a firewall that closes UDP ports "
 				"5405 and up; corosync-cfgtool -s shows all links");
@@ -248,9 +246,9 @@ void check_clock(struct doctor *doctor)
  * crm_mon shows "<3.15.1" for a node without the attribute #feature-set, which Pacemaker 3.0 can
  * lose in a restart. No node can be older than the DC, whose feature set is that of the CIB.
  */
-static const char *read_feature_set(const struct doctor *doctor, const xmlNode *node)
+static const char *read_feature_set(const struct doctor *doctor, const struct node_status *node)
 {
-	const char *version = xml_get(node, "feature_set");
+	const char *version = node->feature_set;
 	const char *least = xml_get(doctor->cib, "crm_feature_set");
 
 	return *version == '<' && strverscmp(least, version + 1) >= 0 ? "" : version;
@@ -258,18 +256,17 @@ static const char *read_feature_set(const struct doctor *doctor, const xmlNode *
 
 void check_versions(struct doctor *doctor)
 {
-	const xmlNode *first = xml_child(xml_child(doctor->monitor, "nodes"), "node");
-	const char *version = read_feature_set(doctor, first);
+	struct node_status first = status_next_node(doctor->monitor, NULL);
+	const char *version = read_feature_set(doctor, &first);
 
-	for (const xmlNode *node = first; node; node = xml_next(node, "node")) {
-		const char *other = read_feature_set(doctor, node);
+	status_each_node (node, doctor->monitor) {
+		const char *other = read_feature_set(doctor, &node);
 
-		if (!*version || !*other || strcmp(version, other) == 0 ||
-			xml_is(node, "online", "false"))
+		if (!*version || !*other || strcmp(version, other) == 0 || !node.online)
 			continue;
 		doctor_find(doctor,
 			"pacemaker on '%s' and on '%s' is not the same version (feature set %s and %s)",
-			xml_get(first, "name"), xml_get(node, "name"), version, other);
+			first.name, node.name, version, other);
 		doctor_advise(doctor, "update the older one");
 	}
 }

@@ -32,6 +32,7 @@
 #include "cluster/corosync_conf.h"
 #include "cluster/drain_state.h"
 #include "cluster/history.h"
+#include "cluster/node_status.h"
 #include "relocate/health_checks.h"
 #include "relocate/relocate.h"
 #include "remote/plan.h"
@@ -438,7 +439,7 @@ static bool has_rejoined(const char *name)
 	if (cluster_read(CLUSTER_CIB, &deadline, &cib, why) == 0 &&
 		cluster_read(CLUSTER_MONITOR, &deadline, &monitor, why) == 0 &&
 		!history_attribute(xmlDocGetRootElement(cib), name, REBOOT_ATTRIBUTE))
-		back = xml_is(monitor_find_node(monitor, name), "online", "true");
+		back = status_find_node(monitor_status(monitor), name).online;
 	xmlFreeDoc(cib);
 	xmlFreeDoc(monitor);
 	return back;

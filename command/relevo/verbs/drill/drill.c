@@ -24,6 +24,7 @@
 #include "cli/subcommand.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/drain_state.h"
+#include "cluster/node_status.h"
 #include "cluster/scheduler.h"
 #include "ocf/param.h"
 #include "relocate/health_checks.h"
@@ -98,14 +99,15 @@ static const struct param rows[] = {
 
 static enum exit_code choose_node_to_fence(struct relocation *relocation)
 {
-	const xmlDoc *reply = relocation->record->services.document;
+	const xmlNode *status = scheduler_status(relocation->record->services.document);
 	const char *name = relocation->record->name;
+	struct node_status target = status_find_node(status, name);
 	char hint[NAME_LIST_MAX] = "";
 
-	if (!scheduler_find_node(reply, name)) {
-		for (const xmlNode *node = scheduler_find_node(reply, NULL); node;
-			node = xml_next(node, "node"))
-			name_list_add(hint, "there are ", xml_get(node, "name"));
+	/* A command that cuts the power takes only the exact name. */
+	if (!target.element || strcmp(target.name, name) != 0) {
+		status_each_node (node, status)
+			name_list_add(hint, "there are ", node.name);
 		return cli_error(0, hint, "'%s' is no node", name);
 	}
 	if (host_name_equal(name, relocation->record->from))

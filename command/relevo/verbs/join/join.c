@@ -26,6 +26,7 @@
 #include "cli/subcommand.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/corosync_conf.h"
+#include "cluster/node_status.h"
 #include "net/prefix.h"
 #include "ocf/param.h"
 #include "remote/plan.h"
@@ -40,8 +41,6 @@
 #include "verbs/join/join_services.h"
 #include "verbs/join/join_watchdog.h"
 #include "verbs/subcommands.h"
-
-#define CIB_MAX (64 << 20)
 
 static const struct param rows[] = {
 	{
@@ -124,7 +123,7 @@ static const struct param rows[] = {
 static bool has_resources(void)
 {
 	size_t size;
-	auto_free char *cib = file_text(JOIN_CIB, CIB_MAX, &size);
+	auto_free char *cib = file_text(JOIN_CIB, CLUSTER_CIB_MAX, &size);
 
 	return cib ? strstr(cib, "<primitive ") != NULL : errno != ENOENT;
 }
@@ -238,14 +237,14 @@ static enum exit_code check_membership(struct join *join)
 {
 	for (int i = 0; i < join->count; i++) {
 		struct join_host *host = &join->host[i];
-		const xmlNode *node = monitor_find_node(join->monitor, host->name);
-		bool online = xml_is(node, "online", "true");
+		struct node_status node =
+			status_find_node(monitor_status(join->monitor), host->name);
 
-		if (host == join->local && !online)
+		if (host == join->local && !node.online)
 			return cli_error(0, "type it again when crm_mon -1 shows it online",
 				"nothing was done: the cluster has not come together on '%s' yet",
 				host->name);
-		host->is_new = host->is_node && !online;
+		host->is_new = host->is_node && !node.online;
 		if (!host->is_new || !host->was_member || was_added(join, host->name))
 			continue;
 		if (host != join->joining)
@@ -254,7 +253,7 @@ static enum exit_code check_membership(struct join *join)
 				"nothing was done: '%s' is off, and part of the cluster",
 				host->name);
 		join->is_replacement = true;
-		join->needs_confirmation = !node || !xml_is(node, "unclean", "false");
+		join->needs_confirmation = !node.element || node.unclean;
 		if (join->needs_confirmation && !join_options.is_off)
 			return cli_error(0,
 				fence_has_watchdog(xmlDocGetRootElement(join->cib), host->name)

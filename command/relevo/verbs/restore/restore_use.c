@@ -21,6 +21,8 @@
 #include "cib/cib.h"
 #include "cli/message.h"
 #include "cluster/cluster_tools.h"
+#include "cluster/node_status.h"
+#include "cluster/resource_status.h"
 #include "guest/guest_xml.h"
 #include "libvirt/virt_xml.h"
 #include "verbs/restore/restore_context.h"
@@ -49,27 +51,6 @@ static bool runs_guest(const xmlNode *primitive, const char *guest)
 	return strcmp(domain.name, guest) == 0;
 }
 
-/* True if the resource is not active, and the cluster will not start it by itself. */
-static bool stays_stopped(const xmlNode *resource)
-{
-	return xml_is(resource, "active", "false") &&
-	       (strcasecmp(xml_get(resource, "target_role"), "Stopped") == 0 ||
-		       xml_is(resource, "managed", "false"));
-}
-
-/* Counts crm_mon's resources with this id; with `only_stopped`, only those that stay stopped. */
-static int count_resources(const xmlNode *parent, const char *name, bool only_stopped)
-{
-	int count = 0;
-
-	xml_each (node, parent, NULL) {
-		count += count_resources(node, name, only_stopped);
-		if (xml_named(node, "resource") && xml_is(node, "id", name))
-			count += !only_stopped || stays_stopped(node);
-	}
-	return count;
-}
-
 /*
  * Finds the resource that runs a VM, by the VM's name. Returns 0, -ENOENT if Pacemaker is not
  * installed, or another -errno and the reason. If this node lacks a resource's definition, the
@@ -80,7 +61,6 @@ static int find_resource(const char *guest, const struct deadline *deadline,
 {
 	const xmlNode *cib, *found = NULL;
 	xmlDoc *document;
-	int count;
 	int r = cluster_read(CLUSTER_CIB, deadline, &document, why);
 
 	if (r < 0)
@@ -97,9 +77,7 @@ static int find_resource(const char *guest, const struct deadline *deadline,
 	r = cluster_read(CLUSTER_MONITOR, deadline, &document, why);
 	if (r < 0)
 		return r;
-	count = count_resources(xmlDocGetRootElement(document), ret->resource, false);
-	ret->stopped = count && count == count_resources(xmlDocGetRootElement(document),
-						 ret->resource, true);
+	ret->stopped = status_stays_stopped(monitor_status(document), ret->resource);
 	xmlFreeDoc(document);
 	return 0;
 }

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* node_status: reads the <node> elements of the scheduler and of crm_mon. */
+#include "cluster/node_status.h"
+
+#include <libxml/tree.h>
+#include <stdlib.h>
+
+#include "base/host_name.h"
+#include "base/xml.h"
+
+struct node_status status_next_node(const xmlNode *status, const xmlNode *previous)
+{
+	const xmlNode *node = previous ? xml_next(previous, "node")
+				       : xml_child(xml_child(status, "nodes"), "node");
+
+	return (struct node_status){
+		.element = node,
+		.name = xml_get(node, "name"),
+		.feature_set = xml_get(node, "feature_set"),
+		.id = atol(xml_get(node, "id")),
+		.is_member = xml_is(node, "type", "member"),
+		.online = xml_is(node, "online", "true"),
+		.unclean = xml_is(node, "unclean", "true"),
+		.pending = xml_is(node, "pending", "true"),
+		.shutting_down = xml_is(node, "shutdown", "true"),
+		.maintenance = xml_is(node, "maintenance", "true"),
+		.standby = xml_is(node, "standby", "true"),
+		.standby_after_failure = xml_is(node, "standby_onfail", "true"),
+	};
+}
+
+struct node_status status_find_node(const xmlNode *status, const char *name)
+{
+	struct node_status node = status_next_node(status, NULL);
+
+	while (node.element && !host_name_equal(node.name, name))
+		node = status_next_node(status, node.element);
+	return node;
+}
+
+bool status_all_online(const xmlNode *status)
+{
+	status_each_node (node, status)
+		if (!node.online)
+			return false;
+	return status_next_node(status, NULL).element != NULL;
+}
+
+const xmlNode *monitor_status(const xmlDoc *monitor)
+{
+	return monitor ? xmlDocGetRootElement(monitor) : NULL;
+}
+
+bool monitor_is_quorate(const xmlDoc *monitor)
+{
+	const xmlNode *summary = xml_child(monitor_status(monitor), "summary");
+
+	return xml_is(xml_child(summary, "current_dc"), "with_quorum", "true");
+}
