@@ -419,6 +419,8 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 	lab run a crm configure load update /var/log/cluster.crm
 	until_true 90 has_role b Promoted a
 	until_true 30 says b 'ro:Secondary/Primary ds:UpToDate/UpToDate'
+	lab run a crm_resource --wait # the peer learns of a promotion before the device can be opened
+	until_true 30 says a 'ro:Primary/Secondary'
 	lab run a sh -c 'echo record | dd of=/dev/drbd0 bs=4096 conv=sync oflag=direct'
 	lab kill a
 	until_true 90 says b 'ro:Primary/'
