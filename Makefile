@@ -137,6 +137,11 @@ $(fakes): $(B)/fakes/%: tests/fakes/%.c $(B)/lib.a $(B)/flags
 # Wherever it is built, it is the same. GCC 7, as in SLES 15, knows no -ffile-prefix-map, nor C17.
 nowhere := -fdebug-prefix-map=$(CURDIR)=.
 
+# A model checker: unoptimized and instrumented for the fuzzer, it would take a minute.
+ifneq ($(findstring fuzzer-no-link,$(CFLAGS)),)
+$(B)/obj/tests/unit/extra_vote.o: private override CFLAGS += -O2 -fno-sanitize=fuzzer-no-link
+endif
+
 # What the compiler says stays beside the object: the tests want nothing of it.
 $(B)/obj/%.o: %.c $(B)/flags | $(texts)
 	@mkdir -p $(@D)

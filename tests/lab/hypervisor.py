@@ -24,6 +24,7 @@ log_outputs = "2:file:/var/log/libvirt/libvirtd.log"
 
 # No cgroups, namespaces or security driver: nodes have none to give. stdio by file: no virtlogd.
 # Emulated TPMs run as root, as a node lacks the user that they have by default.
+# The filter saves CPU time: without it, libvirt asks qemu for each CPU feature at every start of a VM.
 QEMU_CONF = """security_driver = "none"
 security_default_confined = 0
 user = "root"
@@ -35,6 +36,7 @@ remember_owner = 0
 cgroup_controllers = [ ]
 namespaces = [ ]
 stdio_handler = "file"
+capability_filters = [ "cpu-unavailable-features" ]
 """
 
 
