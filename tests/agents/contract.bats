@@ -315,7 +315,7 @@ set_required() {
 	done
 }
 
-# bats test_tags=slow
+# bats test_tags=night,slow
 @test "what the manual pages have one type for crm and pcs makes the same resource; they name pages that exist" {
 	for page in /usr/share/man/man7/ocf_relevo_* /usr/share/man/man8/{fence_{ipmi,domain,pill,ring},relevo,ringd}.8; do
 		sed -n '/^.SH SEE ALSO/,$s/^\(.*\)(\([78]\)),$/\1.\2/p' "$page" >"$BATS_TEST_TMPDIR/others"
@@ -444,6 +444,7 @@ dark() {
 	! ip -br link show dev eth0 | grep -q LOWER_UP
 }
 
+# bats test_tags=night
 @test "pcs makes a plain monitor of each agent and no other, unless one is asked for" {
 	local a name made
 	for a in "${agents[@]}"; do

@@ -116,6 +116,7 @@ come_and_go() { # STEP
 	serves g5 155
 }
 
+# bats test_tags=night
 @test "another one as that is, though its calls were killed, and nothing of it after a removal" {
 	come_and_go 4
 }
@@ -138,6 +139,7 @@ come_and_go() { # STEP
 	[ "$(lab run c virsh dumpxml old | grep -E '<uuid|<mac')" = "$(lab run b virsh dumpxml old | grep -E '<uuid|<mac')" ]
 }
 
+# bats test_tags=night
 @test "a guest of this host is adopted while it runs, and starts again if that fails" {
 	mkdir "$STATE/shared/mine.qcow2" # in the way of its new disk
 	run lab run a sh -c "relevo add mine --adopt --home=a $(place)"

@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: GPL-2.0-or-later
 # lab: uml
+# night: three minutes of two hosts with their own kernels
 # relevo-change: on two hosts with LVM and DRBD of their own `relevo change` gives a guest a larger disk,
 # on other storage, while it writes, and `relevo remove` leaves nothing. Each is killed once before.
 NAME=relevochange NETWORK=10.151.0

@@ -127,6 +127,7 @@ refuses() { # WHAT IT SAYS, WORDS OF THE CALL
 	[ "$(report move-job "r['services'][0]['how']")" = live ]
 }
 
+# bats test_tags=night
 @test "a service that stops though it was to stay is no success" {
 	local code=0
 	begin_drill move web
@@ -150,6 +151,7 @@ refuses() { # WHAT IT SAYS, WORDS OF THE CALL
 	no_trace
 }
 
+# bats test_tags=night
 @test "Ctrl-C twice while pacemaker hangs: the rest is left to the cluster" {
 	local code=0 began
 	begin_drill site a --limit=10s --timeout=5s
@@ -357,6 +359,7 @@ assert [one['home'] for one in json.load(sys.stdin)['services']] == ['a', 'a']"
 	run -0 move --home --yes
 }
 
+# bats test_tags=night
 @test "Ctrl-C does not call back a move, and status says that a service is starting" {
 	local mover
 	lab run b crm_resource --resource web --set-parameter op_sleep --parameter-value 3
@@ -434,6 +437,7 @@ end_visits() {
 	settled
 }
 
+# bats test_tags=night
 @test "a drained host waits for a connection that was open before its address moved" {
 	local code=0
 	begin_visit 12
@@ -459,6 +463,7 @@ end_visits() {
 	all_home
 }
 
+# bats test_tags=night
 @test "Ctrl-C while a host is emptied: the same command goes on" {
 	local code=0
 	lab run b crm_resource --resource web --set-parameter op_sleep --parameter-value 3

@@ -93,6 +93,7 @@ has_disks() { # FILE...
 	goes_on
 }
 
+# bats test_tags=night
 @test "killed at each step, the same command gives the guest one disk more, and takes it away" {
 	prepare_cuts
 	until_whole 2 change g5 disk=+12M --yes
@@ -103,6 +104,7 @@ has_disks() { # FILE...
 }
 
 # As if the guest had come from b, which lost its power before it had written the file.
+# bats test_tags=night
 @test "a host whose file still has a disk or a card that has gone gets the new file by the same command" {
 	local card
 	relevo change g5 disk=+12M

@@ -189,6 +189,7 @@ is_restarted() { # NODE
 	[ "$(list restarted)" = "a b c" ] || fail "$(list restarted)"
 }
 
+# bats test_tags=night
 @test "packages that fail stop it: it says where, and --end brings all back" {
 	touch "$STATE/fail"
 	run -1 lab run c relevo drain --upgrade --yes
@@ -210,6 +211,7 @@ is_due() { # NODE: by what the upgrade would do there
 	[[ $output == *"$1: a restart is due"* && $output == *"nobody can be asked"* ]] || fail "$output"
 }
 
+# bats test_tags=night
 @test "a host restarts also for a kernel that is newer than its start, and for a service whose code is gone" {
 	touch "$STATE"/log/{a,b,c}/new
 	lab run b sh -c 'mount -t tmpfs none /boot && touch /boot/vmlinuz-9'

@@ -209,6 +209,7 @@ sockets() {
 	echo "join b --vote=qnetd:c --yes --fence='a: fence_lab socket=/run/lab/power.sock; b: fence_lab socket=/run/lab/power.sock'"
 }
 
+# bats test_tags=night
 @test "a ring that crm has made is extended while it works, with qnetd and switched sockets" {
 	install_anew
 	lab run b hostname kvm2

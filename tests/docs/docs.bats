@@ -97,6 +97,7 @@ parameters() {
 	done
 }
 
+# bats test_tags=night
 @test "crm takes every configuration, and pacemaker has nothing to say against it" {
 	$PAGES blocks crm .
 	[ "$(ls | wc -l)" -ge 9 ]

@@ -184,6 +184,7 @@ says_the_same() { # EXAMPLE NODE...
 }
 
 # Its monitor fails, then its starts.
+# bats test_tags=night
 @test "active/passive: what fails is tried again where it is, then at the other site, and stays there" {
 	local pair failing user
 	for pair in "g1 g1" "balancer vip" "r1 g1" "vip vip"; do
@@ -299,6 +300,7 @@ says_the_same() { # EXAMPLE NODE...
 	planned "Stop g[34]"
 }
 
+# bats test_tags=night
 @test "active/active: a site is drained: less memory, then live; and home in the same way" {
 	from_wide
 	rooms Stopped

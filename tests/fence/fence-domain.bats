@@ -260,6 +260,7 @@ fake_move() {
 	run ! pgrep -f libexec/relevo/vir[t]
 }
 
+# bats test_tags=night
 @test "a guest that does not end in time is not off, and is once it has ended" {
 	define $HERE guest
 	start $HERE guest
@@ -289,6 +290,7 @@ fake_move() {
 	[ -z "$output" ]
 }
 
+# bats test_tags=night
 @test "a list of many guests, in more than one page" {
 	{
 		for i in {1000..1399}; do

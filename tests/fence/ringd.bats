@@ -210,6 +210,7 @@ lists_not() { # CLIENT NAME
 	[ "$(state guest)" = "shut off" ]
 }
 
+# bats test_tags=night
 @test "the link to the guests is removed and made anew, as a bridge is: fence_xvm is heard again" {
 	define guest $UUID
 	sysctl -qw net.ipv4.igmp_max_memberships=2 # of a socket
@@ -687,6 +688,7 @@ write_cib() { # PRIMITIVES
 	rm $FILES/guest.pid
 }
 
+# bats test_tags=night
 @test "a guest whose qemu hangs while somebody waits for its monitor: it and the others are fenced" {
 	define guest $UUID
 	define other $UUID2

@@ -15,7 +15,7 @@ from tally import Outcome, Tally
 LAB = ROOT / "tests/lab/lab"
 DOM0 = ROOT / "tests/lab/dom0"
 LONGEST = ("mirror", "migrate", "relevo-join", "relevo-drill", "balancer", "domain", "fence-pill", "fence-domain",
-           "relevo-hosts", "relevo-change", "ringd", "relevo-add", "domain-service", "fence-peer", "vip",
+           "relevo-hosts", "ringd", "relevo-add", "domain-service", "fence-peer", "vip",
            "domain-states", "domain-xen-smoke")
 GCC, SANITIZED = "build", "build/sanitized"
 # One build for the sanitizers and for the fuzzer's eyes. What runs for hours is worth an optimizer's time.

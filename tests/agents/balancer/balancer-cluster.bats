@@ -101,6 +101,7 @@ monitored_by_us() {
 lrm_rsc_op[@operation='monitor'][@interval='1000'][@rc-code='0']" >/dev/null 2>&1
 }
 
+# bats test_tags=night
 @test "from another agent to this one in maintenance: HAProxy goes on, and is ours" {
 	cat >"$STATE/other.crm" <<-END
 		primitive balancer ocf:heartbeat:anything params binfile=/usr/sbin/haproxy pidfile=/run/other.pid cmdline_options="-W -db -f /run/lab/haproxy.cfg" op monitor interval=1s
@@ -244,6 +245,7 @@ interpose() { # NODE SCRIPT
 		cp /run/lab/before-'"$1"' /run/before && chmod 755 /run/before /run/agent && mount --bind /run/before '$AGENTS/vip
 }
 
+# bats test_tags=night
 @test "an agent or its process that is killed at any step of a move leaves nothing, and the address serves" {
 	killed='kill -KILL $(sed -n "s/^process=\([0-9]*\) .*/\1/p" /run/relevo/vip-vip1+%s)'
 	ended='/run/agent "$@" & %s; kill -KILL $!; exit 1'
@@ -358,6 +360,7 @@ restarted() {
 	lab run b sh -c 'kill -0 $(cut -d" " -f1 /run/relevo/balancer-balancer.pid)'
 }
 
+# bats test_tags=night
 @test "one address with one balancer moves as a whole, and back" {
 	for resource in vip1 vip2 balancers; do
 		lab run a crm_resource --meta --resource $resource --set-parameter target-role --parameter-value Stopped

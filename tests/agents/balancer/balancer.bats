@@ -739,7 +739,7 @@ end_long_reload() {
 	[ "$(worker)" != "$before" ]
 }
 
-# bats test_tags=slow
+# bats test_tags=night,slow
 @test "a long reload is no failure until reload_timeout: the previous worker serves" {
 	haproxy -vv | grep -q '+LUA' || skip "needs HAProxy with Lua"
 	start_with_gate
@@ -1514,7 +1514,7 @@ write_second_proc() { # what it says while a new worker reads the configuration
 	$BALANCER stop
 }
 
-# bats test_tags=slow
+# bats test_tags=night,slow
 @test "a reload that HAProxy puts off, as another one runs, restarts nothing but is repeated by hand" {
 	write_master
 	cd "$BATS_TEST_TMPDIR"

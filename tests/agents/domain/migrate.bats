@@ -616,7 +616,7 @@ print('relevo-state 1', 'window=guest\ttarget\tb\t/etc/drbd.conf\tCr0', f'until=
 }
 
 # A failure would make the cluster stop the guest on b, where it is well.
-# bats test_tags=slow
+# bats test_tags=night,slow
 @test "a guest has arrived although its process on the source hangs in the kernel; stop there ends that" {
 	mkdir -p "$BATS_TEST_TMPDIR/hung"
 	on a "$ROOT/build/fakes/hungfs" -f "$BATS_TEST_TMPDIR/hung" 3>&- &
