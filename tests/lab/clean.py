@@ -4,18 +4,18 @@ first, the cluster's configuration that which it was seeded with, and of what ra
 node on which something stays gets its power cut and comes back. What is not clean then is an error."""
 from __future__ import annotations
 
+import contextlib
 import subprocess
 import time
 import xml.etree.ElementTree as ElementTree
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import cluster
 import online
-
-if TYPE_CHECKING:
-    from lab import Lab
+from lab import Lab, LabError
 
 REST_SECONDS = 120
+FENCE_SECONDS = 40  # a suite may have left the cluster without a working fence device
 # What a node has in a fresh lab, by the names of its processes.
 DAEMONS = ("python3", "corosync", "pacemakerd", "pacemaker-", "libvirtd")
 # Prints what there is besides, and shows itself as sh and ps.
@@ -45,23 +45,48 @@ def _missing(lab: Lab) -> list[str]:
         words for node in nodes for words in online.missing(online.ask(lab, node), nodes, len(nodes), node)]
 
 
+def _is_fenced(lab: Lab, asked: str, off: list[str]) -> bool:
+    """Whether the cluster has finished fencing the nodes that are off."""
+    status = ElementTree.fromstring(_said(lab, asked, "crm_mon", "-1", "--output-as=xml"))
+    fenced = {node.get("name") for node in status.findall("nodes/node")
+              if node.get("online") == "false" and node.get("unclean") == "false"}
+    return fenced >= set(off) and _is_idle(lab, asked)
+
+
+def _may_start(lab: Lab, off: list[str]) -> list[str]:
+    """A node that starts before it has been fenced loses its power again. Fencing needs a quorum, so
+    the nodes for that start first."""
+    nodes = lab.config["nodes"]
+    running = [node for node in nodes if node not in off]
+    lacking = len(nodes) // 2 + 1 - len(running)
+    if lacking > 0:
+        return off[:lacking]
+    with contextlib.suppress(NotClean):  # Pacemaker is still starting
+        if _is_fenced(lab, running[0], off):
+            return off
+    return []
+
+
 def _power(lab: Lab) -> None:
-    """All nodes are on, online, and the cluster wants nothing of them: the fencing of one that was
-    cut off may come when it is back."""
-    names = lab.config["nodes"] + ["client"]
-    end = time.monotonic() + REST_SECONDS
-    for node in names:
+    """All nodes are on, online, and the cluster wants nothing of them."""
+    nodes = lab.config["nodes"]
+    began = time.monotonic()
+    for node in nodes + ["client"]:
         lab.heal(node)
+    if not lab.is_on("client"):
+        lab.on("client")
     while True:
-        off = [node for node in names if not lab.is_on(node)]
-        for node in off:
-            lab.on(node)
-        missing = off or _missing(lab)
-        if not missing and _is_idle(lab, lab.config["nodes"][0]):
-            return
-        if time.monotonic() > end:
+        waited = time.monotonic() - began
+        missing = off = [node for node in nodes if not lab.is_on(node)]
+        with contextlib.suppress(LabError):  # a node was fenced while it was asked
+            if off:
+                for node in off if waited > FENCE_SECONDS else _may_start(lab, off):
+                    lab.on(node)
+            elif not (missing := _missing(lab)) and _is_idle(lab, nodes[0]):
+                return
+        if waited > REST_SECONDS:
             raise NotClean(f"not all nodes are online: {'; '.join(missing)}")
-        time.sleep(0.5)
+        time.sleep(0.3)
 
 
 def _is_idle(lab: Lab, node: str) -> bool:
@@ -129,7 +154,7 @@ def remains(text: str) -> list[str]:
     return sorted(name for name in names - {"sh", "ps", "ls"} if not name.startswith(DAEMONS))
 
 
-def clean(lab: Lab) -> None:
+def _clean_once(lab: Lab) -> None:
     first = lab.config["nodes"][0]
     _power(lab)
     _configure(lab, first)
@@ -144,3 +169,13 @@ def clean(lab: Lab) -> None:
         if left:
             raise NotClean(f"there is still something on {node}: {', '.join(left)}")
     (lab.path / "power.log").write_text("")
+
+
+def clean(lab: Lab) -> None:
+    """On a busy machine a node may miss a token and be fenced at any time. Then all is done again."""
+    try:
+        _clean_once(lab)
+    except (LabError, NotClean):
+        if all(map(lab.is_on, lab.config["nodes"])):
+            raise
+        _clean_once(lab)

@@ -178,6 +178,19 @@ teardown() {
 	cluster_says b "Online: [ a b c ]"
 }
 
+# A fencing order for a node that has already returned would switch it off during the next suite.
+@test "reset starts a node only after the cluster has fenced it" {
+	SECOND="$BATS_TEST_TMPDIR/second"
+	"$CODE/lab" --state "$SECOND" --stage "$STAGE" --plain a,b,c --token 3000 up
+	STATE=$SECOND
+	lab wait-online
+	lab run c mkdir -p /run/relevo/left
+	tail -f "$STATE/power.log" >"$BATS_TEST_TMPDIR/power" 2>/dev/null 3>&- &
+	lab reset
+	kill $!
+	[ "$(awk '$3 == "c" && $2 != "heal" { printf "%s ", $2 }' "$BATS_TEST_TMPDIR/power")" = "off off on " ]
+}
+
 @test "fence_lab tells on from off, and switches" {
 	run -0 fence -o status -n client --socket "$STATE/power.sock"
 	run -0 fence -o off -n client --socket "$STATE/power.sock"
