@@ -10,6 +10,7 @@ import signal
 import socket
 import subprocess
 import sys
+import time
 import traceback
 import zlib
 
@@ -29,6 +30,7 @@ SOCKETS = f"{machine.PLACE}/sockets"
 VIRTIO_BLOCK = 2  # virtio 1.1, 5: device types
 JOB = f"{machine.PLACE}/job"
 LOGS = f"{machine.PLACE}/log"
+PANIC = b"Kernel panic - not syncing"
 
 
 def tie(link, tap, hardware):
@@ -116,16 +118,31 @@ def furnish(config, name):
     return state
 
 
+def end_at_panic(pid: int, start: int) -> None:
+    """A kernel that panics should end by itself, but may hang while it prints its stack. start: where
+    its output begins in the node's console."""
+    with open(f"{LOGS}/console", "rb") as console:
+        console.seek(start)
+        output = b""
+        while PANIC not in output:
+            time.sleep(1)
+            output = output[-len(PANIC):] + console.read()
+    time.sleep(1)  # for the stack
+    os.kill(pid, signal.SIGKILL)
+
+
 def boot(config, cards, number):
     """Starts the kernel. Returns it and what can be read of its word that the node is ready. Neighbours
     have different CPUs; whose is first depends on the lab, as the first nodes have the most to do."""
     reader, writer = os.pipe()
+    start = os.path.getsize(f"{LOGS}/console")
     disks = [f"virtio_uml.device={SOCKETS}/{index}:{VIRTIO_BLOCK}"
              for index in range(config["disks"])]
     process = machine.boot("uml_node.py", [writer], None, *cards, *disks,
                           memory=config["memory_mib"],
                           turn=number + zlib.crc32(config["network"].encode()))
     os.close(writer)
+    node.start("the watch for a panic", lambda: end_at_panic(process.pid, start))
     return process, reader
 
 

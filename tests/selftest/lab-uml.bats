@@ -222,6 +222,11 @@ inhabitants() {
 	[ "$(cat "$STATE/log/a/kept")" = kept ]
 }
 
+@test "a kernel that hangs after its panic loses its power" {
+	lab run c sh -c 'echo "<0>Kernel panic - not syncing: test" >/dev/kmsg'
+	until_true 5 eval '! lab run c true'
+}
+
 @test "when the lab ends nothing of it is left" {
 	[ -n "$(inhabitants)" ]
 	lab down
