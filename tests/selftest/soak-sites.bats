@@ -133,6 +133,18 @@ print(*(site.excused(*end) for end in ((100, 'a'), (200, 'a'), (400, 'b'), (600,
 	[ "$output" = "True False True False True" ]
 }
 
+@test "a stalled site counts as a second primary unless it resets itself when it wakes" {
+	run -0 python "
+import chaos, harm
+from plan import Step
+site = chaos.Chaos(None, None, 0, None)
+for kind, begin in (('site_stalled', 100), ('site_cut_off', 300)):
+    site.history.append([harm.KINDS[kind], Step(0, kind, 'a', '', 0, 0), begin, begin + 50, ''])
+print(*(site.never_resumed(when, 'a', ends) for when, ends in (
+    (140, [(151, 'a')]), (140, [(170, 'a')]), (140, [(151, 'b')]), (90, [(151, 'a')]), (340, [(351, 'a')]))))"
+	[ "$output" = "True False False False False" ]
+}
+
 @test "a folder is full until the fault ends, and an agent at work is killed" {
 	run -0 python "
 import harm, sys

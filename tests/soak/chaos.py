@@ -8,6 +8,7 @@ import time
 
 import leftovers
 import plan
+from harm import STALLED
 from lab import LabError
 from pacemaker import ClusterError
 from scenario import StepFailed
@@ -22,6 +23,7 @@ REBOOT_S = 3  # a site that was fenced has its power again after that
 INSIST_S = 180  # an administrator tries a command so long
 ORDER_S = 200  # a command that is still at work then is ended
 END_S = 5
+WAKE_S = 5  # a site that stalled beyond its watchdog timeout resets itself at once
 
 # As systemd does by the units of ringd, libvirt and pacemaker, which starts its corosync as well.
 KEEPER = """again() { while :; do "$@"; sleep 1; done; }
@@ -142,6 +144,13 @@ class Chaos(Sites):
         return self.was_harmed(when, node) or all(
             self.was_harmed(when, peer) for peer in self.has_power if peer != node)
 
+    def never_resumed(self, when: float, node: str, ends: list[tuple[float, str]]) -> bool:
+        """Whether the node was stalled at that time, and reset itself as soon as it woke. Its kernel
+        cannot report that it is no longer primary."""
+        return any(step.kind == STALLED and step.where == node and end and begin <= when <= end and
+                   any(who == node and begin <= off <= end + WAKE_S for off, who in ends)
+                   for _, step, begin, end, _ in self.history)
+
     def missing(self):
         for site in SITES:
             if "joined, quorate" not in (self.says(site, "ringd --status") or ""):
@@ -253,7 +262,8 @@ class Chaos(Sites):
                 self.promises.break_("no_needless_fencing", f"{node} was fenced or reset", when)
         agree = self.read_disks()
         for when, node, mirror, _ in self.primaries.doubles:
-            self.promises.break_("one_primary", f"{mirror} became primary on {node} too", when)
+            if not self.never_resumed(when, other(node), ends):
+                self.promises.break_("one_primary", f"{mirror} became primary on {node} too", when)
         self.primaries.doubles.clear()
         places = self.places()
         for site in filter(self.lab.is_on, SITES):

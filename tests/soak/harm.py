@@ -145,7 +145,7 @@ def end_other(chaos, step):
     chaos.end_process(step)
 
 
-REPLACED = "disk_replaced"
+REPLACED, STALLED = "disk_replaced", "site_stalled"
 STOPPED_S, CUT_S, FULL_S, LOST_S = (3, 40), (5, 40), (10, 40), (5, 70)
 KINDS = {
     "power_cut": Kind(cut_power, give_power, lasts=CUT_S, fences=True),
@@ -154,7 +154,7 @@ KINDS = {
     "both_cut": Kind(cut_link, heal_link, lasts=CUT_S, fences=True),
     "site_lost": Kind(*without_bmc(cut_power, give_power), lasts=LOST_S, fences=True),
     "site_cut_off": Kind(*without_bmc(cut_link, heal_link), lasts=LOST_S, fences=True),
-    "site_stalled": Kind(*without_bmc(stall, end_other), lasts=LOST_S, fences=True),
+    STALLED: Kind(*without_bmc(stall, end_other), lasts=LOST_S, fences=True),
     "vote_lost": Kind(*without_bmc(cut_power, give_power), places=(ARBITRATOR,), lasts=CUT_S,
                       fences=True),
     **{f"{name}_killed": Kind(signal_daemon("KILL"), parts=parts, fences=name in FENCED_FOR)
