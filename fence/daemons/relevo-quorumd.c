@@ -116,14 +116,19 @@ static const char *carry_out(struct vote_session *session, enum vote_action acti
 	return error == CS_OK ? NULL : why;
 }
 
-/* Takes one step. Returns the milliseconds until the next one, or -ENOTCONN. */
-static int adjust_votes(struct vote_session *session)
+/*
+ * Takes one step. Returns the milliseconds until the next one, or -ENOTCONN. `paused_for` is the
+ * action for which the previous step has paused, or VOTE_KEEP.
+ */
+static int adjust_votes(struct vote_session *session, enum vote_action *paused_for)
 {
+	enum vote_action previous = *paused_for;
 	const char *unsupported = NULL, *failure;
 	struct vote_state state;
 	enum vote_action action;
 	cs_error_t error = vote_session_read(session, &state, &unsupported);
 
+	*paused_for = VOTE_KEEP;
 	if (error == CS_ERR_TRY_AGAIN) /* corosync is forming a new membership */
 		return STEP_MS * 5;
 	if (error != CS_OK)
@@ -137,6 +142,11 @@ static int adjust_votes(struct vote_session *session)
 	action = extra_vote_next(&state);
 	if (action == VOTE_KEEP)
 		return POLL_MS;
+	if (extra_vote_needs_pause(action) && action != previous) {
+		poll(NULL, 0, vote_session_round_trip_ms(session));
+		*paused_for = action;
+		return 0;
+	}
 	failure = carry_out(session, action);
 	log_change(failure ? LOG_ERR : LOG_NOTICE, action_texts[action], failure);
 	return failure ? POLL_MS : STEP_MS;
@@ -146,10 +156,11 @@ static int adjust_votes(struct vote_session *session)
 static void follow_corosync(struct vote_session *session)
 {
 	struct pollfd changed = { .fd = session->fd, .events = POLLIN };
+	enum vote_action paused_for = VOTE_KEEP;
 	int pause;
 
 	log_change(LOG_INFO, "connected to corosync", NULL);
-	while ((pause = adjust_votes(session)) >= 0)
+	while ((pause = adjust_votes(session, &paused_for)) >= 0)
 		poll(&changed, 1, pause);
 	vote_session_close(session);
 }

@@ -99,11 +99,16 @@ losses() { # NODE
 	before=$(losses a)
 	lab heal a
 	start a relevo-quorumd
+	until_true 30 grep -q 'returning the extra vote' "$STATE/log/a/messages"
 	for node in a b; do
 		until_true 30 votes $node 3 3 Yes
 	done
 	until_true 10 lab run a test ! -e $MARK
 	[ "$(losses a)" = "$before" ]
+	# The peer's messages have had two token timeouts to arrive.
+	token=$(lab run a corosync-cmapctl -g runtime.config.totem.token)
+	awk -v least=$((2 * ${token##* })) '/restoring the expected/ { began = $1 } /returning the extra/ { ms = ($1 - began) * 1000 }
+		END { exit !(began && ms >= least - 50) }' "$STATE/log/a/messages"
 }
 
 @test "the last host gets quorum alone after a crash" {
@@ -111,6 +116,7 @@ losses() { # NODE
 	stop b corosync
 	until_true 30 lab run a test -e $MARK
 	lab run a pkill -KILL 'corosync$|pacemaker'
+	until_true 10 eval '! lab run a pgrep -x corosync'
 	start_ring a
 	until_true 30 votes a 2 3 Yes
 	lab run a test -e $MARK

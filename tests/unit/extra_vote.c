@@ -2,9 +2,10 @@
 /*
  * extra_vote: runs relevo-quorumd's decisions against a model of two nodes with qnetd, in every
  * order of faults. The model follows exec/votequorum.c of corosync 3.1.7 and the ffsplit algorithm
- * of corosync-qdevice 3.0.3, and names their functions. Watchdogs work, and a message reaches all
- * members before the next event. A daemon may be arbitrarily slow, and reads the state and acts
- * in separate steps. With an argument the test prints the sequences that it finds.
+ * of corosync-qdevice 3.0.3, and names their functions. Watchdogs work. A message reaches all
+ * members before the next event, but in some scenarios the other node may act first. A daemon may
+ * be arbitrarily slow, and reads the state and acts in separate steps. With an argument the test
+ * prints the sequences that it finds.
  */
 #include <limits.h>
 #include <stddef.h>
@@ -25,6 +26,13 @@ enum flag { QUORATE = 1, WAITING = 2, REGISTERED = 4, CAST_VOTE = 8 };
 /* What one corosync knows of a node. A node that has left keeps its votes. */
 struct entry {
 	uint8_t member, votes, expected, flags;
+};
+
+enum message_type { NODEINFO, SET_VOTES, SET_EXPECTED, CANCEL_WAIT };
+
+struct message {
+	uint8_t type, sender, about;
+	struct entry entry;
 };
 
 struct node {
@@ -48,6 +56,13 @@ struct cluster {
 	struct node node[2];
 	uint8_t link_cut, qnetd_down;
 	uint8_t active; /* a bit for each node of the partition that qnetd chose last */
+
+	/* What one node has sent in one step, and Corosync has not delivered yet. */
+	struct {
+		struct message message[5];
+		uint8_t count;
+		uint8_t overtaken; /* the other node's daemon has acted since */
+	} late;
 };
 
 enum promise {
@@ -82,6 +97,7 @@ enum mutant {
 	MUTANT_NO_WAIT_FOR_ALL,
 	MUTANT_NO_EXPECTED_VOTES,
 	MUTANT_START_LIMIT,
+	MUTANT_NO_PAUSE,
 };
 
 static const struct scenario {
@@ -89,19 +105,14 @@ static const struct scenario {
 	int faults;
 	bool calm;    /* a fault happens only when nothing else is left to happen */
 	bool reloads; /* corosync.conf may be reloaded */
+	bool late;    /* messages may be overtaken */
 	enum mutant mutant;
 	unsigned breaks; /* a bit for each promise; with a mutant others may break, too */
 } * scenario;
 
 /* corosync */
 
-enum message_type { NODEINFO, SET_VOTES, SET_EXPECTED, CANCEL_WAIT };
-
-static struct message {
-	enum message_type type;
-	int sender, about;
-	struct entry entry;
-} queue[16];
+static struct message queue[16];
 static int queued;
 static bool in_sync;        /* Pacemaker learns of quorum only afterwards */
 static bool lost_quorum[2]; /* during this event */
@@ -212,7 +223,7 @@ static void set_expected(struct node *node, unsigned expected)
 /* message_handler_req_exec_votequorum_reconfigure() */
 static void receive(struct node *node, int i, const struct message *message)
 {
-	switch (message->type) {
+	switch ((enum message_type)message->type) {
 	case NODEINFO:
 		receive_nodeinfo(node, i, message);
 		return;
@@ -232,7 +243,8 @@ static void receive(struct node *node, int i, const struct message *message)
 
 static void send(const struct cluster *cluster, int i, enum message_type type, int about)
 {
-	queue[queued++] = (struct message){ type, i, about, cluster->node[i].entry[about] };
+	queue[queued++] = (struct message){ (uint8_t)type, (uint8_t)i, (uint8_t)about,
+		cluster->node[i].entry[about] };
 }
 
 static void deliver(struct cluster *cluster, bool to_both)
@@ -289,6 +301,8 @@ static void update_device_votes(struct cluster *cluster)
 {
 	unsigned clients = 0;
 
+	if (cluster->late.count)
+		return;
 	for (int i = 0; i < 2; i++)
 		if (cluster->node[i].qdevice && !cluster->node[i].qnetd_cut && !cluster->qnetd_down)
 			clients |= 1U << i;
@@ -346,6 +360,7 @@ static bool cut_power(struct cluster *cluster, int i)
 
 	if (!node->on)
 		return false;
+	memset(&cluster->late, 0, sizeof(cluster->late));
 	memset(node, 0, offsetof(struct node, last_node));
 	if (was_member)
 		change_membership(cluster, i, false);
@@ -547,6 +562,10 @@ static bool decide(struct cluster *cluster, int i)
 		state.device_votes = state.expected_votes = state.quorum = 0;
 	state.peer_is_down = extra_vote_needs_peer_state(&state) && node->peer_expected_down;
 	node->action = (uint8_t)extra_vote_next(&state);
+	/* The pause outlasts the messages that were sent before the daemon's previous action. */
+	if (extra_vote_needs_pause(node->action) && cluster->late.overtaken &&
+		scenario->mutant != MUTANT_NO_PAUSE)
+		return false;
 	if (!node->action && state.own_votes > 1 && !state.peer_votes && state.quorate)
 		node->ran_last = true;
 	return true;
@@ -560,6 +579,7 @@ static bool act(struct cluster *cluster, int i)
 
 	node->action = VOTE_KEEP;
 	node->action_is_stale = false;
+	cluster->late.overtaken = cluster->late.count > 0;
 	switch (action) {
 	case VOTE_KEEP:
 		return false;
@@ -592,11 +612,48 @@ static bool kill_daemon(struct cluster *cluster, int i)
 	return set_to(&cluster->node[i].action, VOTE_KEEP);
 }
 
+/* Takes a step, and holds back its messages. */
+static bool delay(struct cluster *cluster, int i, bool (*step)(struct cluster *cluster, int i))
+{
+	if (!scenario->late || !are_members(cluster) || !step(cluster, i) || !queued)
+		return false;
+	memcpy(cluster->late.message, queue, (size_t)queued * sizeof(*queue));
+	cluster->late.count = (uint8_t)queued;
+	queued = 0;
+	return true;
+}
+
+static bool act_late(struct cluster *cluster, int i)
+{
+	return delay(cluster, i, act);
+}
+
+static bool notify_qdevice_late(struct cluster *cluster, int i)
+{
+	return delay(cluster, i, notify_qdevice);
+}
+
+static bool start_qdevice_late(struct cluster *cluster, int i)
+{
+	return delay(cluster, i, start_qdevice);
+}
+
+static bool arrive(struct cluster *cluster, int i)
+{
+	if (!cluster->late.count || i != cluster->late.message[0].sender)
+		return false;
+	queued = cluster->late.count;
+	memcpy(queue, cluster->late.message, (size_t)queued * sizeof(*queue));
+	memset(&cluster->late, 0, sizeof(cluster->late));
+	return true;
+}
+
 static const struct event {
 	const char *text; /* '@' is the node */
 	bool (*happen)(struct cluster *cluster, int i);
 	enum kind { STEP, REPAIR, FAULT } kind;
 } events[] = {
+	{ "the messages of @ arrive", arrive, STEP },
 	{ "the nodes form a membership", join, STEP },
 	{ "corosync-qdevice on @ checks the votes", notify_qdevice, STEP },
 	{ "corosync-qdevice starts on @", start_qdevice, STEP },
@@ -607,6 +664,10 @@ static const struct event {
 	{ "@ fences its peer by the watchdog's wait", fence_by_watchdog, STEP },
 	{ "@ fences its peer by the BMC", fence_by_bmc, STEP },
 	{ "the daemon on @ is killed and restarted", kill_daemon, REPAIR },
+	{ "the daemon on @ acts, with late messages", act_late, REPAIR },
+	{ "corosync-qdevice on @ checks the votes, with late messages", notify_qdevice_late,
+		REPAIR },
+	{ "corosync-qdevice starts on @, with late messages", start_qdevice_late, REPAIR },
 	{ "@ boots", boot, REPAIR },
 	{ "the link between the nodes is mended", mend_link, REPAIR },
 	{ "@ reaches qnetd again", mend_qnetd, REPAIR },
@@ -650,6 +711,16 @@ static bool age_actions(struct cluster *cluster)
 	return true;
 }
 
+/* While messages are late, only the other node's daemons take steps. */
+static bool may_happen(const struct cluster *cluster, const struct event *event, int i)
+{
+	if (!cluster->late.count || event->happen == arrive)
+		return true;
+	return i != cluster->late.message[0].sender &&
+	       (event->happen == decide || event->happen == act ||
+		       event->happen == notify_qdevice || event->happen == start_qdevice);
+}
+
 /* Lets the event happen with its immediate effects. no-quorum-policy=suicide resets a node. */
 static bool apply(struct cluster *cluster, const struct event *event, int i)
 {
@@ -657,7 +728,8 @@ static bool apply(struct cluster *cluster, const struct event *event, int i)
 	struct cluster next = *cluster;
 
 	lost_quorum[0] = lost_quorum[1] = false;
-	if (((event->kind == FAULT || event->happen == join) && !age_actions(&next)) ||
+	if (!may_happen(cluster, event, i) ||
+		((event->kind == FAULT || event->happen == join) && !age_actions(&next)) ||
 		!event->happen(&next, i))
 		return false;
 	*cluster = next;
@@ -825,7 +897,7 @@ static void print_sequence(uint32_t at)
 }
 
 static const struct scenario scenarios[] = {
-	{ "two faults at any moment keep all promises", .faults = 2 },
+	{ "two faults at any moment keep all promises", .faults = 2, .late = true },
 	{ "any number of faults, one at a time, keep all promises", .faults = INT_MAX,
 		.calm = true },
 	{ "known limit: three faults, one of them while normal voting is being restored",
@@ -849,6 +921,8 @@ static const struct scenario scenarios[] = {
 		.mutant = MUTANT_NO_EXPECTED_VOTES, .breaks = BIT(ONE_PARTITION) },
 	{ "if systemd gives up restarting corosync-qdevice", .faults = 1,
 		.mutant = MUTANT_START_LIMIT, .breaks = BIT(NORMAL_VOTING) },
+	{ "if the extra vote is returned without a pause", .faults = 1, .late = true,
+		.mutant = MUTANT_NO_PAUSE, .breaks = BIT(KEEPS_QUORUM) },
 	{ 0 },
 };
 

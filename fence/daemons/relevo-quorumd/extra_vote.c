@@ -69,3 +69,8 @@ enum vote_action extra_vote_next(const struct vote_state *state)
 {
 	return state->peer_votes > 0 ? next_with_peer(state) : next_alone(state);
 }
+
+bool extra_vote_needs_pause(enum vote_action action)
+{
+	return action == VOTE_RETURN_EXTRA;
+}

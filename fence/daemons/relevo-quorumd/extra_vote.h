@@ -56,4 +56,11 @@ bool extra_vote_needs_peer_state(const struct vote_state *state);
 /* The next action. The caller carries it out, reads the state again, and repeats. */
 enum vote_action extra_vote_next(const struct vote_state *state);
 
+/*
+ * True if the action must wait until all earlier messages have arrived, and then be decided again.
+ * The peer may have announced four expected votes before it heard that they are three again. If
+ * that arrives after the extra vote is gone, both nodes lose quorum and reset.
+ */
+bool extra_vote_needs_pause(enum vote_action action);
+
 #endif

@@ -152,3 +152,13 @@ cs_error_t vote_session_change(struct vote_session *session, enum vote_action ac
 	}
 	return CS_ERR_INVALID_PARAM;
 }
+
+/* Each direction takes one rotation of the token. A slower one changes the membership. */
+int vote_session_round_trip_ms(const struct vote_session *session)
+{
+	uint32_t token;
+
+	if (cmap_get_uint32(session->cmap, "runtime.config.totem.token", &token) != CS_OK)
+		token = 3000; /* corosync.conf(5) */
+	return 2 * (int)token;
+}
