@@ -74,6 +74,23 @@ __attribute__((format(printf, 3, 4))) static int fail(
 	return 1;
 }
 
+/* Blanks out each comment that follows a value. A value in double quotes may contain " #". */
+static void remove_comments(char *text)
+{
+	bool in_quotes = false, in_comment = false;
+
+	for (char *at = text; *at; at++) {
+		if (*at == '\n')
+			in_quotes = in_comment = false;
+		else if (*at == '"')
+			in_quotes = !in_quotes;
+		else if (*at == '#' && !in_quotes && at > text && strchr(" \t", at[-1]))
+			in_comment = true;
+		if (in_comment)
+			*at = ' ';
+	}
+}
+
 /* Reads the configuration file, which may be missing unless an option `named` it. */
 static int read_config(bool named)
 {
@@ -85,6 +102,7 @@ static int read_config(bool named)
 		return fail(errno, NULL, "read '%s'", path);
 	if (!text)
 		return 0;
+	remove_comments(text);
 	if (fencing_take_lines(&self.input, text, size) < 0)
 		return fail(0, NULL, "read '%s': it is not a text file", path);
 	if (self.input.broken) {

@@ -23,8 +23,10 @@ void secret_guard(void)
 /* Copies the first line of `text`, which is changed. */
 static int take_line(char *text, char secret[SECRET_MAX])
 {
-	size_t length = strcspn(text, "\r\n");
+	size_t length;
 
+	text += value_byte_order_mark(text, strlen(text));
+	length = strcspn(text, "\r\n");
 	text[length] = '\0';
 	if (length == 0 || length >= SECRET_MAX || value_text(text) < 0)
 		return -EBADMSG;
@@ -32,10 +34,18 @@ static int take_line(char *text, char secret[SECRET_MAX])
 	return 0;
 }
 
+/* Windows PowerShell writes that by default. */
+static bool is_utf16(const char *text, size_t size)
+{
+	return size >= 2 &&
+	       (memcmp(text, "\xff\xfe", 2) == 0 || memcmp(text, "\xfe\xff", 2) == 0) &&
+	       memchr(text, '\0', size);
+}
+
 int secret_read(const char *path, char secret[SECRET_MAX])
 {
 	auto_close int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
-	char text[SECRET_MAX + 2];
+	char text[SECRET_MAX + 5]; /* with a byte-order mark */
 	struct stat status;
 	ssize_t size;
 	int r;
@@ -49,7 +59,7 @@ int secret_read(const char *path, char secret[SECRET_MAX])
 	if (size < 0)
 		return -errno;
 	text[size] = '\0';
-	r = take_line(text, secret);
+	r = is_utf16(text, (size_t)size) ? -EILSEQ : take_line(text, secret);
 	explicit_bzero(text, sizeof(text));
 	return r;
 }

@@ -16,7 +16,8 @@ void secret_guard(void);
 /*
  * The first line of a file that none but its owner, root or the caller, may read or write. 0;
  * -EPERM when others may, -EBADMSG when the line is empty, holds a control character or is too
- * long; or another -errno of open(2).
+ * long; -EILSEQ when the file is in UTF-16; or another -errno of open(2). A UTF-8 byte-order mark
+ * is skipped.
  */
 int secret_read(const char *path, char secret[SECRET_MAX]);
 

@@ -270,6 +270,9 @@ static int find_password(const struct fence_agent *agent, bool may_run)
 	if (r == -EPERM && file)
 		return fencing_fail(agent, true, 0, "chmod 600, and its owner root",
 			"cannot use '%s': others can read it", file);
+	if (r == -EILSEQ)
+		return fencing_fail(agent, true, 0, "save it as UTF-8",
+			"cannot use '%s': it is in UTF-16", file);
 	if (r == -EBADMSG)
 		return fencing_fail(agent, true, 0, "its first line must be the password",
 			"cannot use '%s': it gives no password", file ? file : script);

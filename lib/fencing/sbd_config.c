@@ -121,12 +121,39 @@ const char *sbd_config_devices(char *text, size_t size)
 	return text;
 }
 
+/* How often SBD_OPTS has an option without a value, as sbd's getopt() counts: -P -vP has P twice.
+ */
+static int count_flag(char flag)
+{
+	static const char with_value[] = "Cwdnp12345tIFSsr";
+	char text[1024], *rest = NULL;
+	int count = 0;
+
+	if (!find("SBD_OPTS", text, sizeof(text)))
+		return 0;
+	for (const char *word = strtok_r(text, " \t\n", &rest); word;
+		word = strtok_r(NULL, " \t\n", &rest)) {
+		size_t flags = strcspn(word, with_value);
+
+		if (*word != '-')
+			continue;
+		for (size_t i = 1; i < flags; i++)
+			count += word[i] == flag;
+		if (word[flags] && !word[flags + 1])
+			strtok_r(NULL, " \t\n", &rest);
+	}
+	return count;
+}
+
 bool sbd_config_heeds_pacemaker(void)
 {
 	char text[256];
 	const char *value = find("SBD_PACEMAKER", text, sizeof(text));
+	int flags = count_flag('P');
 	bool heeds = !value;
 
+	if (flags) /* -P overrides the variable, and a second one negates it */
+		return flags % 2;
 	/* To sbd all is a no that is not a yes. */
 	if (value)
 		value_bool(value, &heeds);

@@ -149,6 +149,16 @@ static void configurations(void)
 	unsetenv("SBD_OPTS");
 	setenv("SBD_PACEMAKER", "no", 1);
 	ok(!sbd_config_heeds_pacemaker(), "an sbd without pacemaker");
+	setenv("SBD_OPTS", "-P", 1);
+	ok(sbd_config_heeds_pacemaker(), "-P overrides the variable");
+	setenv("SBD_OPTS", "-n KVM-P -vP", 1);
+	ok(sbd_config_heeds_pacemaker(), "... also in a group of options");
+	setenv("SBD_OPTS", "-nP -p -P", 1);
+	ok(!sbd_config_heeds_pacemaker(), "... but not as the value of another option");
+	setenv("SBD_PACEMAKER", "yes", 1);
+	setenv("SBD_OPTS", "-P -P", 1);
+	ok(!sbd_config_heeds_pacemaker(), "a second -P negates it");
+	unsetenv("SBD_OPTS");
 	setenv("SBD_WATCHDOG_TIMEOUT", "30s", 1);
 	same(sbd_config_watchdog(), 30, "a watchdog's time with its unit");
 	unsetenv("SBD_PACEMAKER");

@@ -15,14 +15,19 @@
 
 static char secret[SECRET_MAX];
 
-static int file(const char *text, mode_t mode)
+static int file_of(const char *text, size_t size, mode_t mode)
 {
 	int fd = open(PATH, O_WRONLY | O_CREAT | O_TRUNC, 0600);
 
-	if (fd < 0 || write(fd, text, strlen(text)) < 0 || fchmod(fd, mode) < 0)
+	if (fd < 0 || write(fd, text, size) < 0 || fchmod(fd, mode) < 0)
 		return -errno;
 	close(fd);
 	return secret_read(PATH, secret);
+}
+
+static int file(const char *text, mode_t mode)
+{
+	return file_of(text, strlen(text), mode);
 }
 
 static int ask(const char *command)
@@ -90,6 +95,10 @@ int main(void)
 	same_text(secret, "pass word ", "... its first line, with its spaces");
 	same(file("pass\r\n", 0400), 0, "a line end of elsewhere");
 	same_text(secret, "pass", "... is none of it");
+	same(file("\xef\xbb\xbfword\r\n", 0600), 0, "a byte-order mark");
+	same_text(secret, "word", "... is skipped");
+	same(file("\xef\xbb\xbf", 0600), -EBADMSG, "only a byte-order mark");
+	same(file_of("\xff\xfep\0w\0", 6, 0600), -EILSEQ, "UTF-16");
 	same(file("pass", 0640), -EPERM, "one that a group may read");
 	same(file("pass", 0602), -EPERM, "one that all may write");
 	same(file("", 0600), -EBADMSG, "an empty one");
