@@ -72,6 +72,24 @@ note_services() {
 	chmod 755 /usr/sbin/policy-rc.d
 }
 
+@test "an upgrade of corosync-qdevice is followed by its start, if it is enabled and Corosync runs" {
+	dpkg -i $(packages "$MADE/one")
+	cd "$BATS_TEST_TMPDIR"
+	mkdir -p bin qdevice/{DEBIAN,usr/sbin} /run/systemd/system
+	cp /usr/sbin/corosync-qdevice qdevice/usr/sbin
+	printf '%s\n' 'Package: corosync-qdevice' 'Version: 99' 'Architecture: all' 'Maintainer: test' 'Description: test' >qdevice/DEBIAN/control
+	dpkg-deb --build qdevice
+	rm -f /usr/sbin/policy-rc.d
+	printf '#!/bin/sh\necho "$*" >>%s/calls\ncase $* in *$FAILS*) exit 1 ;; esac\necho enabled\n' "$PWD" >bin/systemctl
+	chmod +x bin/systemctl
+	for fails in is-enabled is-active nothing; do
+		run ! grep 'start corosync-qdevice' calls
+		FAILS=$fails PATH=$PWD/bin:$PATH dpkg --triggers -i qdevice.deb
+	done
+	rm -r /run/systemd/system
+	grep 'start corosync-qdevice' calls
+}
+
 @test "install, upgrade, remove and purge leave nothing behind" {
 	note_services
 	before=$(files)

@@ -75,10 +75,10 @@ relation() { # UNIT RELATION OTHER: systemd has it so
 	relation pacemaker.service After virt-guest-shutdown.target
 }
 
-@test "pacemaker stops before what its resources need by their own units: ringd, corosync, DRBD" {
-	service all 'Wants=pacemaker.service ringd.service drbd.service drbd@r0.service'
+@test "pacemaker stops before what its resources need by their own units: ringd, corosync, qdevice, DRBD" {
+	service all 'Wants=pacemaker.service ringd.service corosync-qdevice.service drbd.service drbd@r0.service'
 	load_units all.service
-	for unit in ringd corosync drbd drbd@r0; do
+	for unit in ringd corosync corosync-qdevice drbd drbd@r0; do
 		relation pacemaker.service After $unit.service
 	done
 	relation ringd.service After corosync.service
