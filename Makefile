@@ -58,6 +58,7 @@ completions := $(patsubst $(B)/fence/%,$(B)/completions/%,$(fences)) \
 services := $(wildcard lib/systemd/*.service lib/systemd/*.socket)
 scripts := $(patsubst lib/scripts/%.sh,$(B)/helpers/%,$(wildcard lib/scripts/*.sh))
 shared  := $(wildcard lib/prometheus/*)
+rules   := lib/udev/62-relevo.rules
 # Each program's own parts, in the folder of its name, and the rooms of lib/.
 parts   := $(filter-out lib/helpers/helper_%,$(wildcard agents/*/*.c fence/fence_*/*.c fence/*/*/*.c \
 	command/*/*/*.c command/*/*/*/*.c lib/*/*.c lib/helpers/*/*.c))
@@ -192,7 +193,7 @@ $(B)/flags: FORCE
 	@[ -f $@ ] && [ "$$(cat $@)" = '$(subst ','\'',$(flags))' ] || echo '$(subst ','\'',$(flags))' >$@
 FORCE:
 
-install: programs lib/systemd/relevo.conf $(services) $(shared)
+install: programs lib/systemd/relevo.conf $(services) $(shared) $(rules)
 	install -d '$(DESTDIR)$(ocf)' '$(DESTDIR)$(libexec)' '$(DESTDIR)$(drbd)' \
 		'$(DESTDIR)$(sbin)' '$(DESTDIR)$(man)/man7' '$(DESTDIR)$(man)/man8' '$(DESTDIR)$(bash)' \
 		'$(DESTDIR)$(share)'
@@ -209,10 +210,12 @@ install: programs lib/systemd/relevo.conf $(services) $(shared)
 	for unit in $(services); do \
 		sed 's|/usr/sbin/|$(sbin)/|' "$$unit" | install -m 644 /dev/stdin \
 			"$(DESTDIR)$(PREFIX)/lib/systemd/system/$${unit##*/}"; done
+	sed 's|/usr/libexec/relevo|$(libexec)|' $(rules) | install -D -m 644 /dev/stdin \
+		'$(DESTDIR)$(PREFIX)/lib/udev/rules.d/$(notdir $(rules))'
 
 # What the lab's nodes see over their /usr.
 stage: $(B)/stage.stamp
-$(B)/stage.stamp: $(installed) lib/systemd/relevo.conf $(services) $(shared)
+$(B)/stage.stamp: $(installed) lib/systemd/relevo.conf $(services) $(shared) $(rules)
 	@$(MAKE) --no-print-directory -s install DESTDIR=$(B)/stage
 	@rm -f $(filter-out $(addprefix $(B)/stage$(ocf)/,$(notdir $(agents))), \
 		$(wildcard $(B)/stage$(ocf)/*)) \

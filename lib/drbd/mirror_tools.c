@@ -275,9 +275,37 @@ static int run_drbdadm(struct mirror *mirror, const char *verb, const char *cons
 	return run_drbdadm_for(mirror, NULL, verb, options, deadline, ret_text);
 }
 
+/* After DRBD has failed to open a disk: names what holds it in the hint. Returns `error`. */
+static int name_disk_holder(struct mirror *mirror, int error, const struct deadline *deadline)
+{
+	static char hint[384];
+	struct mirror query = *mirror;
+	auto_free char *disks = NULL;
+	char holder[256], *rest = NULL;
+
+	if (error != -EIO ||
+		!(strstr(mirror->why, "Can not open backing device") ||
+			strstr(mirror->why, "Device or resource busy")) ||
+		run_drbdadm(&query, "sh-ll-dev", NULL, QUICK(deadline), &disks) < 0)
+		return error;
+	for (const char *disk = strtok_r(disks, "\n", &rest); disk;
+		disk = strtok_r(NULL, "\n", &rest)) {
+		/* DRBD itself holds the other volumes of the resource. */
+		if (!opener_find(disk, holder, sizeof(holder)) ||
+			strncmp(holder, "device drbd", 11) == 0)
+			continue;
+		snprintf(hint, sizeof(hint), "something else has the disk %.100s: %.180s%s", disk,
+			holder, strncmp(holder, "device md", 9) == 0 ? "; see mdadm --stop" : "");
+		mirror->hint = hint;
+		break;
+	}
+	return error;
+}
+
 int mirror_adjust(struct mirror *mirror, const struct deadline *deadline)
 {
-	return run_drbdadm(mirror, "adjust", NULL, deadline, NULL);
+	return name_disk_holder(
+		mirror, run_drbdadm(mirror, "adjust", NULL, deadline, NULL), deadline);
 }
 
 /* drbdadm of 8.4 cannot leave the network out of adjust. */
@@ -288,10 +316,11 @@ int mirror_attach(struct mirror *mirror, const struct deadline *deadline)
 	int r = 0;
 
 	if (mirror_is_9(mirror))
-		return run_drbdadm(mirror, "adjust", options, deadline, NULL);
-	for (size_t i = 0; r == 0 && i < ARRAY_SIZE(steps); i++)
-		r = run_drbdadm(mirror, steps[i], NULL, deadline, NULL);
-	return r;
+		r = run_drbdadm(mirror, "adjust", options, deadline, NULL);
+	else
+		for (size_t i = 0; r == 0 && i < ARRAY_SIZE(steps); i++)
+			r = run_drbdadm(mirror, steps[i], NULL, deadline, NULL);
+	return name_disk_holder(mirror, r, deadline);
 }
 
 int mirror_outdate(struct mirror *mirror, const struct deadline *deadline)
