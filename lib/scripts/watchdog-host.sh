@@ -15,7 +15,6 @@
 #        watchdog-host stop-sbd           restarts Pacemaker without sbd
 #        watchdog-host restart-corosync   if its wait_for_all differs from corosync.conf
 #        watchdog-host await-uptime       until SBD_DELAY_START has passed since the boot
-#        watchdog-host await-vote         until qnetd votes for this host
 set -eu
 
 HERE=$(dirname "$0")
@@ -96,11 +95,6 @@ waits_for_all() {
 
 has_device_vote() {
 	echo "$quorum" | grep -q ' A,V,.*(local)'
-}
-
-poll_device_vote() {
-	read_quorum
-	has_device_vote
 }
 
 is_prepared() {
@@ -283,10 +277,6 @@ can-stop) can_stop ;;
 stop-sbd) stop_sbd ;;
 restart-corosync) restart_corosync ;;
 await-uptime) await_uptime ;;
-await-vote)
-	await 60 poll_device_vote ||
-		fail 'qnetd does not vote for this host (is TCP port 5403 open? corosync-qdevice-tool -s)'
-	;;
 *)
 	sed -n 's/^# \(usage:\|      \)/\1/p' "$0" >&2
 	exit 2

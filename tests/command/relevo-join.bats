@@ -162,6 +162,7 @@ sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))" "$@"
 	run ! lab run a grep unfinished /etc/corosync/corosync.conf
 }
 
+# bats test_tags=night
 @test "a host that died is refused until it is off, and comes back empty, though the call was killed" {
 	lab run a cibadmin --create --scope resources --xml-text '<primitive id="work" class="ocf" provider="pacemaker" type="Dummy"/>'
 	lab run a sh -c 'mkdir -p /etc/relevo; echo kept >/etc/relevo/notes'
@@ -237,6 +238,25 @@ corosync.create_configuration(ringXaddr=[\"$NETWORK.1\"], mcastport=[5405], tran
 	run -0 lab run b corosync-quorumtool -s
 	[[ $output == *"Flags:"*"Quorate Qdevice"* ]] || fail "$output"
 	is_sound b ,encryption # crm's ring has none, and stays as it is
+}
+
+# bats test_tags=night
+@test "join gets the vote back from a reinstalled qnetd, and renews a certificate that expires" {
+	lab run c sh -c 'systemctl stop corosync-qnetd; rm -r /etc/corosync/qnetd/nssdb; : >/etc/default/corosync-qnetd'
+	lab run a sh -ec 'cd /etc/pki; openssl req -x509 -key libvirt/private/serverkey.pem -days 5 -subj /CN=sites -CA CA/cacert.pem \
+			-CAkey CA/private/cakey.pem -extensions usr_cert -addext "subjectAltName=DNS:a,DNS:b,DNS:kvm2" -out old.pem
+		cp old.pem libvirt/clientcert.pem; mv old.pem libvirt/servercert.pem; systemctl restart libvirtd'
+	until_true 60 lab run b sh -c 'relevo doctor | grep -c "error (quorum-vote)" | grep -qx 2'
+	before=$(lab run a pgrep -x 'corosync|pacemakerd')
+	lab run a sh -c "relevo $(sockets)"
+	for node in a b; do
+		lab run $node corosync-quorumtool -s | grep -q '^Total votes: *3$'
+		lab run a sh -c "openssl s_client -connect $node:16514 </dev/null 2>/dev/null | openssl x509 -noout -checkend 999999999"
+	done
+	[ "$(lab run a pgrep -x 'corosync|pacemakerd')" = "$before" ]
+	before=$(lab run b sh -c "pgrep -x 'corosync-qdevic|libvirtd'")
+	lab run a sh -c "relevo $(sockets)"
+	[ "$(lab run b sh -c "pgrep -x 'corosync-qdevic|libvirtd'")" = "$before" ]
 }
 
 # bats test_tags=night

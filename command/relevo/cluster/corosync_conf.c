@@ -75,34 +75,71 @@ static bool next_line(const char *text, struct conf_line *line)
 	return true;
 }
 
-static void parse_pair(struct corosync_node *host, const struct conf_line *line)
+/* The link number of a key such as ring1_addr, or -1. */
+static int link_number(const struct conf_line *line)
 {
 	int number;
 	char rest;
 
-	if (strcmp(line->key, "name") == 0)
+	if (line->kind != LINE_PAIR || strcmp(line->path, "nodelist.node") != 0 ||
+		sscanf(line->key, "ring%d_add%c", &number, &rest) != 2)
+		return -1;
+	return number >= 0 && number < COROSYNC_LINKS ? number : -1;
+}
+
+/* A bit for each link number in the node list. All nodes must have the same ones. */
+static unsigned find_links(const char *text)
+{
+	struct conf_line line = { 0 };
+	unsigned links = 0;
+
+	while (next_line(text, &line))
+		if (link_number(&line) >= 0)
+			links |= 1U << link_number(&line);
+	return links;
+}
+
+static void parse_pair(struct corosync_node *host, const struct conf_line *line, unsigned links)
+{
+	int number = link_number(line);
+
+	if (strcmp(line->key, "name") == 0) {
 		snprintf(host->name, sizeof(host->name), "%s", line->value);
-	else if (strcmp(line->key, "nodeid") == 0)
+	} else if (strcmp(line->key, "nodeid") == 0) {
 		host->number = atoi(line->value);
-	else if (sscanf(line->key, "ring%d_add%c", &number, &rest) == 2 && number >= 0 &&
-		 number < COROSYNC_LINKS) {
-		snprintf(host->address[number], sizeof(host->address[number]), "%s", line->value);
-		host->links = number >= host->links ? number + 1 : host->links;
+	} else if (number >= 0) {
+		int index = __builtin_popcount(links & ((1U << number) - 1));
+
+		snprintf(host->address[index], sizeof(host->address[index]), "%s", line->value);
+		host->links = index >= host->links ? index + 1 : host->links;
 	}
+}
+
+int corosync_conf_count(const char *text)
+{
+	struct conf_line line = { 0 };
+	int count = 0;
+
+	while (next_line(text, &line))
+		count += line.kind == LINE_OPENS && strcmp(line.path, "nodelist.node") == 0;
+	return count;
 }
 
 int corosync_conf_hosts(const char *text, struct corosync_node ret[], int most)
 {
 	struct conf_line line = { 0 };
+	unsigned links = find_links(text);
 	int count = 0;
 
 	while (next_line(text, &line)) {
 		if (strcmp(line.path, "nodelist.node") != 0)
 			continue;
-		if (line.kind == LINE_OPENS && count < most)
+		if (line.kind == LINE_OPENS && count == most)
+			break;
+		if (line.kind == LINE_OPENS)
 			ret[count++] = (struct corosync_node){ 0 };
 		else if (line.kind == LINE_PAIR && count)
-			parse_pair(&ret[count - 1], &line);
+			parse_pair(&ret[count - 1], &line, links);
 	}
 	return count;
 }
@@ -214,12 +251,14 @@ char *corosync_conf_set(char *text, const char *key, const char *value)
 char *corosync_conf_add(char *text, const struct corosync_node *host)
 {
 	char words[3072];
+	unsigned links = find_links(text);
 	int used = snprintf(words, sizeof(words), "\tnode {\n\t\tnodeid: %d\n\t\tname: %s\n",
 		host->number, host->name);
 
-	for (int i = 0; i < host->links; i++)
-		used += snprintf(words + used, sizeof(words) - (size_t)used,
-			"\t\tring%d_addr: %s\n", i, host->address[i]);
+	for (int number = 0, i = 0; number < COROSYNC_LINKS && i < host->links; number++)
+		if (!links || links >> number & 1)
+			used += snprintf(words + used, sizeof(words) - (size_t)used,
+				"\t\tring%d_addr: %s\n", number, host->address[i++]);
 	snprintf(words + used, sizeof(words) - (size_t)used, "\t}\n");
 	return insert_into_section(text, "nodelist", words);
 }
@@ -267,9 +306,8 @@ char *corosync_conf_cut(char *text, const char *section)
 
 char *corosync_conf_finish(char *text)
 {
-	struct corosync_node hosts[3];
 	char value[256], version[32];
-	bool is_pair = corosync_conf_hosts(text, hosts, 3) == 2;
+	bool is_pair = corosync_conf_count(text) == 2;
 	bool has_device = corosync_conf_has_qdevice(text);
 
 	text = corosync_conf_set(text, "quorum.two_node", is_pair && !has_device ? "1" : NULL);

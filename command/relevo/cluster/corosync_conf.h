@@ -14,9 +14,9 @@
 
 /* A node in the node list. */
 struct corosync_node {
-	char name[256]; /* "": corosync has only its addresses */
-	int number;     /* nodeid */
-	char address[COROSYNC_LINKS][256];
+	char name[256];                    /* "": corosync has only its addresses */
+	int number;                        /* nodeid */
+	char address[COROSYNC_LINKS][256]; /* by link number, without gaps for unused numbers */
 	int links;
 };
 
@@ -28,7 +28,10 @@ char *corosync_conf_load(void);
 /* True if a quorum device is configured. */
 bool corosync_conf_has_qdevice(const char *text);
 
-/* The hosts in the list of nodes, up to `most`; how many there are. */
+/* The number of nodes in the node list. */
+int corosync_conf_count(const char *text);
+
+/* Reads the first `most` nodes of the node list, and returns how many it has read. */
 int corosync_conf_hosts(const char *text, struct corosync_node ret[], int most);
 
 /* The value of a key by its path, "totem.cluster_name", in `ret`; false if there is none. */
@@ -37,7 +40,7 @@ bool corosync_conf_get(const char *text, const char *key, char ret[256]);
 /* Sets a key, whose sections are made if they are missing; NULL removes it. */
 char *corosync_conf_set(char *text, const char *key, const char *value);
 
-/* Adds a node to the node list, or removes the node with this name or id. */
+/* Adds a node with the link numbers of the other nodes, or removes a node by its name or id. */
 char *corosync_conf_add(char *text, const struct corosync_node *host);
 char *corosync_conf_remove(char *text, const char *name);
 char *corosync_conf_remove_number(char *text, int number);

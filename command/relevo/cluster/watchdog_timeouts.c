@@ -23,19 +23,11 @@ static long read_number(const char *conf, const char *key, long fallback)
 	return corosync_conf_get(conf, key, value) ? atol(value) : fallback;
 }
 
-/* Counts up to eight. */
-static int count_nodes(const char *conf)
-{
-	struct corosync_node hosts[8];
-
-	return corosync_conf_hosts(conf, hosts, 8);
-}
-
 /* The defaults are those of corosync.conf(5). */
 long corosync_membership_ms(const char *conf)
 {
 	long token = read_number(conf, "totem.token", 3000);
-	int nodes = count_nodes(conf);
+	int nodes = corosync_conf_count(conf);
 
 	if (nodes > 2)
 		token += (nodes - 2) * read_number(conf, "totem.token_coefficient", 650);
@@ -89,7 +81,7 @@ bool watchdog_waits_for_all(const char *conf)
 
 bool watchdog_suits_quorum(const char *conf)
 {
-	return count_nodes(conf) != 2 || corosync_conf_has_qdevice(conf);
+	return corosync_conf_count(conf) != 2 || corosync_conf_has_qdevice(conf);
 }
 
 /* With the algorithm lms, wait_for_all would let a host that is cut off keep the vote. */
@@ -98,7 +90,7 @@ bool watchdog_needs_quorumd(const char *conf)
 	char algorithm[256];
 
 	corosync_conf_get(conf, "quorum.device.net.algorithm", algorithm);
-	return count_nodes(conf) == 2 && corosync_conf_has_qdevice(conf) &&
+	return corosync_conf_count(conf) == 2 && corosync_conf_has_qdevice(conf) &&
 	       (!*algorithm || strcmp(algorithm, "ffsplit") == 0);
 }
 

@@ -82,7 +82,7 @@ void watchdog_plan_prepare(
 static void plan_await_vote(struct plan *plan, const struct watchdog_change *change)
 {
 	if (corosync_conf_has_qdevice(change->conf))
-		plan_add_step(plan, change->hosts, WATCHDOG_HOST " await-vote")->title =
+		plan_add_step(plan, change->hosts, "relevo_await_device_vote")->title =
 			"qnetd votes for each host";
 }
 

@@ -54,18 +54,44 @@ relevo_forget_cluster() (
 	rm -f /etc/corosync/authkey /etc/corosync/corosync.conf /var/lib/pacemaker/cib/*
 )
 
+# FILE NAME...: removes the names from the lines of loopback addresses, and Debian's line for
+# 127.0.1.1. The last line gets its newline.
+relevo_remove_loopback_names() (
+	file=$1
+	shift
+	cp -p "$file" "$file.new"
+	NAMES=" $* " awk '
+		$1 == "127.0.1.1" { next }
+		$1 ~ /^127\./ || $1 == "::1" {
+			line = $1
+			kept = removed = 0
+			for (i = 2; i <= NF && $i !~ /^#/; i++)
+				if (index(tolower(ENVIRON["NAMES"]), " " tolower($i) " ")) {
+					removed++
+				} else {
+					line = line " " $i
+					kept++
+				}
+			if (removed && kept) print line
+			if (removed) next
+		}
+		{ print }' "$file" >"$file.new"
+	! cmp -s "$file.new" "$file" || exec rm "$file.new"
+	sync "$file.new"
+	mv "$file.new" "$file"
+)
+
 # 'ADDRESS NAME...'...: adds the lines to /etc/hosts unless their names resolve already.
-# Debian's line for 127.0.1.1 would misdirect live migrations. cloud-init may rewrite the file from
+# A name on a loopback address would misdirect live migrations. cloud-init may rewrite the file from
 # its template at each boot.
 relevo_add_host_names() (
 	for file in /etc/hosts /etc/cloud/templates/hosts.*.tmpl; do
-		[ ! -e "$file" ] || sed -i '/^127\.0\.1\.1[[:blank:]]/d' "$file"
+		[ ! -e "$file" ] || relevo_remove_loopback_names "$file" "$@"
 	done
 	for line; do
 		for name in ${line#* }; do
-			! getent ahosts "$name" | grep -qF "${line%% *} " || continue
-			echo "$line" >>/etc/hosts
-			for file in /etc/cloud/templates/hosts.*.tmpl; do
+			! getent ahosts "$name" | cut -d' ' -f1 | grep -qxF "${line%% *}" || continue
+			for file in /etc/hosts /etc/cloud/templates/hosts.*.tmpl; do
 				[ ! -e "$file" ] || echo "$line" >>"$file"
 			done
 			break
@@ -77,8 +103,35 @@ relevo_enable_ntp() (
 	timedatectl set-ntp true 2>/dev/null || :
 )
 
+# corosync-quorumtool waits without limit for a Corosync that hangs.
+relevo_has_device_vote() (
+	timeout 3 corosync-quorumtool -s 2>/dev/null | grep -q ' A,V,.*(local)'
+)
+
+# systemd calls corosync-qdevice started before it has connected to qnetd.
+relevo_await_device_vote() (
+	relevo_await 60 0.5 relevo_has_device_vote ||
+		relevo_fail 'qnetd does not vote for this host (is TCP port 5403 open? corosync-qdevice-tool -s)'
+)
+
+# A remote node has no Corosync.
+relevo_restore_device_vote() (
+	[ -e /etc/corosync/corosync.conf ] || exit 0
+	relevo_has_device_vote || systemctl start corosync-qdevice
+	relevo_await_device_vote
+)
+
+# A daemon without the vote may have an old certificate.
+relevo_start_qdevice() (
+	relevo_has_device_vote || systemctl restart corosync-qdevice
+)
+
+relevo_qnetd_options_file() (
+	if [ -e /etc/sysconfig/corosync-qnetd ]; then echo /etc/sysconfig/corosync-qnetd; else echo /etc/default/corosync-qnetd; fi
+)
+
 relevo_qnetd_is_ready() (
-	grep -q '^COROSYNC_QNETD_OPTIONS="-s req"' /etc/default/corosync-qnetd &&
+	grep -q '^COROSYNC_QNETD_OPTIONS="-s req"' "$(relevo_qnetd_options_file)" &&
 		systemctl is-active --quiet corosync-qnetd
 )
 
@@ -86,7 +139,7 @@ relevo_qnetd_is_ready() (
 relevo_qnetd_set_up() (
 	[ -e /etc/corosync/qnetd/nssdb/qnetd-cacert.crt ] || corosync-qnetd-certutil -i
 	! corosync-qnetd-tool -l 2>/dev/null | grep -q Cluster || exit 0
-	echo 'COROSYNC_QNETD_OPTIONS="-s req"' >>/etc/default/corosync-qnetd
+	echo 'COROSYNC_QNETD_OPTIONS="-s req"' >>"$(relevo_qnetd_options_file)"
 	systemctl enable --quiet corosync-qnetd
 	systemctl restart corosync-qnetd
 )
@@ -97,10 +150,15 @@ relevo_qnetd_other_clusters() (
 	echo "$list" | sed -n 's/^Cluster "\(.*\)":$/\1/p' | grep -vxF -e "$1" || :
 )
 
-# ADDRESS: succeeds if this cluster has a certificate for the qnetd at this address.
+# HOST CLUSTER: succeeds if this host has a certificate from the qnetd on HOST, which knows CLUSTER
+# or already votes for it. A reinstalled qnetd has a new certificate authority.
 relevo_qdevice_has_certificate() (
-	[ -e /etc/corosync/qdevice/net/nssdb/qdevice-net-node.p12 ] &&
-		grep -qs "host: $1\$" /etc/corosync/corosync.conf /etc/corosync/corosync.conf.new
+	own=/etc/corosync/qdevice/net/nssdb
+	[ -e $own/qdevice-net-node.p12 ] || exit 1
+	[ -e "$own/cluster-$2.crt" ] || relevo_has_device_vote || exit 1
+	trusted=$(certutil -L -d $own -n 'QNet CA' -a) || exit 1
+	ssh -n "$1" cat /etc/corosync/qnetd/nssdb/qnetd-cacert.crt | tr -d '\r\n' |
+		grep -qF -e "$(echo "$trusted" | tr -d '\r\n')"
 )
 
 # HOST CLUSTER SIGN: gets the cluster's certificate. SIGN is the command that signs it on HOST.

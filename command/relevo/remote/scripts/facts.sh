@@ -87,6 +87,12 @@ relevo_join_facts() (
 	ip -o addr show scope global | grep -v ' virbr' || :
 	relevo_part ring
 	cat /etc/corosync/corosync.conf 2>/dev/null || :
+	relevo_part qnetd
+	timeout 9 corosync-qnetd-tool -l 2>/dev/null || :
+	relevo_part stacked
+	ls -d /sys/block/drbd*/holders/dm-* 2>/dev/null || :
+	relevo_part machine
+	cat /etc/machine-id 2>/dev/null || :
 	relevo_part peers
 	grep -ohsE '\bon +[^ {]+' /etc/drbd.conf /etc/drbd.d/*.res || :
 	relevo_part resources

@@ -68,3 +68,42 @@ relevo_inspect_disks() (
 relevo_claim_disk() (
 	echo "$2" >>"$1"
 )
+
+# FILTER: succeeds if this filter of lvm.conf rejects DRBD devices. For each name of a device the
+# first matching pattern counts, and one accepted name is enough.
+relevo_lvm_filter_rejects_drbd() (
+	lvmconfig "devices/$1" 2>/dev/null | grep -o '"[^"]*"' | awk '
+		BEGIN { names["/dev/drbd0"]; names["/dev/block/147:0"] }
+		{ pattern = substr($0, 4, length($0) - 5); gsub(/\\\\/, "\\", pattern) }
+		{ for (name in names) if (!names[name] && name ~ pattern) seen[names[name] = substr($0, 2, 1)] }
+		END { exit !("r" in seen) || ("a" in seen) }'
+)
+
+# Succeeds if LVM does not read DRBD devices. With a devices file it reads only what is listed there.
+relevo_lvm_ignores_drbd() (
+	command -v lvmconfig >/dev/null || exit 0
+	if [ "$(lvmconfig --type full devices/use_devicesfile 2>/dev/null)" = use_devicesfile=1 ]; then
+		[ ! -e /etc/lvm/devices/system.devices ] || exit 0
+	fi
+	relevo_lvm_filter_rejects_drbd global_filter || relevo_lvm_filter_rejects_drbd filter
+)
+
+# A VM's own volume group may have the name of the host's, or be activated on the host. An existing
+# global_filter keeps its patterns.
+relevo_hide_drbd_from_lvm() (
+	patterns='"r|^/dev/drbd|", "r|^/dev/block/147:|"' start='^[[:blank:]]*global_filter[[:blank:]]*=[[:blank:]]*\['
+	file=$(grep -ls "$start" /etc/lvm/lvmlocal.conf /etc/lvm/lvm.conf | head -n 1)
+	if [ -n "$file" ]; then
+		cp -p "$file" "$file.new"
+		sed -i "s#${start}[[:blank:]]*\]#\tglobal_filter = [ $patterns ]#; t; s#$start#& $patterns,#" "$file.new"
+	elif lvmconfig devices/global_filter >/dev/null 2>&1; then
+		relevo_fail "cannot extend LVM's global_filter: put $patterns at its beginning"
+	else
+		file=/etc/lvm/lvm.conf
+		cp -p $file $file.new
+		printf '\n%s\ndevices {\n\tglobal_filter = [ %s ]\n}\n' '# Added by relevo: DRBD devices are the disks of VMs.' "$patterns" >>$file.new
+	fi
+	sync "$file.new"
+	mv "$file.new" "$file"
+	relevo_lvm_ignores_drbd || relevo_fail "LVM does not accept the global_filter in $file: see lvmconfig --validate"
+)

@@ -2,32 +2,89 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # The other services of a host: libvirt's TLS, ringd and sbd.
 
-# NAME...: succeeds if libvirt's certificate is valid for all names.
+# Prints the path of the CA's key, which need not exist.
+relevo_ca_key() (
+	if [ -e /root/cakey.pem ]; then echo /root/cakey.pem; else echo /etc/pki/CA/private/cakey.pem; fi
+)
+
+# Succeeds if relevo has made the CA, and its key is here. Other CAs renew their own certificates.
+relevo_has_own_ca() (
+	[ -e "$(relevo_ca_key)" ] &&
+		[ "$(openssl x509 -in /etc/pki/CA/cacert.pem -noout -subject -nameopt RFC2253)" = subject=CN=sites-ca ]
+)
+
+# FILE: succeeds if the certificate is valid for another year.
+relevo_certificate_lasts() (
+	openssl x509 -in "$1" -noout -checkend 31536000 >/dev/null
+)
+
+# NAME...: succeeds if libvirt's certificate is valid for all names, and needs no renewal.
 relevo_certificate_covers() (
 	for name; do
 		openssl x509 -in /etc/pki/libvirt/clientcert.pem -noout -checkhost "$name" |
 			grep -q 'does match' || exit 1
 	done
-	[ -e /etc/pki/libvirt/private/clientkey.pem ]
+	[ -e /etc/pki/libvirt/private/clientkey.pem ] || exit 1
+	relevo_has_own_ca || exit 0
+	relevo_certificate_lasts /etc/pki/libvirt/clientcert.pem && relevo_certificate_lasts /etc/pki/CA/cacert.pem
 )
 
-# NAME...: issues one certificate for all hosts, and creates the CA if there is none.
+# DIRECTORY EXTENSIONS OPTION...: signs DIRECTORY/request, and writes DIRECTORY/certificate.
+# libvirtd does not start outside the certificate's validity, so that begins before any clock that
+# was reset, and lasts 100 years. Before OpenSSL 3.4, only `openssl ca` can set the beginning.
+relevo_sign_request() (
+	directory=$1 extensions=$2
+	shift 2
+	: >"$directory/index"
+	printf '%s\n' '[ca]' default_ca=signer '[signer]' "database=$directory/index" "new_certs_dir=$directory" \
+		"serial=$directory/serial" default_md=sha256 policy=names '[names]' commonName=optional '[extensions]' \
+		subjectKeyIdentifier=hash "$extensions" >"$directory/config"
+	openssl ca -batch -notext -config "$directory/config" -extensions extensions -rand_serial -preserveDN \
+		-startdate 19700101000000Z -days 36500 -keyfile "$(relevo_ca_key)" \
+		-in "$directory/request" -out "$directory/certificate" "$@"
+	chmod 644 "$directory/certificate"
+	sync "$directory/certificate"
+)
+
+# DIRECTORY: creates the CA, or renews it. It keeps its key and name, so old certificates stay valid.
+relevo_prepare_ca() (
+	ca=/etc/pki/CA/cacert.pem key=$(relevo_ca_key)
+	if [ ! -e $ca ]; then
+		openssl req -new -newkey rsa:3072 -nodes -subj /CN=sites-ca -keyout "$key" -out "$1/request"
+	elif [ ! -e "$key" ]; then
+		relevo_fail 'the key of its authority is not here, as /etc/pki/CA/private/cakey.pem'
+	elif ! relevo_has_own_ca || relevo_certificate_lasts $ca; then
+		exit 0
+	else
+		[ "$(openssl x509 -in $ca -noout -pubkey)" = "$(openssl pkey -in "$key" -pubout)" ] ||
+			relevo_fail "$key is not the key of $ca"
+		openssl x509 -x509toreq -in $ca -signkey "$key" -out "$1/request"
+	fi
+	relevo_sign_request "$1" basicConstraints=critical,CA:true -selfsign
+	mv "$1/certificate" $ca
+)
+
+# NAME...: issues one certificate for all hosts.
 relevo_issue_certificate() (
-	names=$(printf 'DNS:%s,' "$@")
-	mkdir -p /etc/pki/CA/private /etc/pki/libvirt/private
+	names=$(printf 'DNS:%s,' "$@") work=/etc/pki/CA/private/work
+	rm -rf $work
+	mkdir -p $work /etc/pki/libvirt/private
 	cd /etc/pki || exit
 	chmod 700 CA/private
-	key=/root/cakey.pem
-	[ -e $key ] || key=CA/private/cakey.pem
-	[ -e CA/cacert.pem ] || openssl req -x509 -newkey rsa:3072 -nodes -days 3650 \
-		-subj /CN=sites-ca -keyout $key -out CA/cacert.pem
-	[ -e $key ] || relevo_fail 'the key of its authority is not here, as /etc/pki/CA/private/cakey.pem'
-	openssl req -x509 -newkey rsa:3072 -nodes -days 3650 -subj /CN=sites \
-		-CA CA/cacert.pem -CAkey $key -extensions usr_cert -addext "subjectAltName=${names%,}" \
-		-keyout libvirt/private/serverkey.pem -out libvirt/servercert.pem
-	cp libvirt/servercert.pem libvirt/clientcert.pem
-	cp libvirt/private/serverkey.pem libvirt/private/clientkey.pem
-	! systemctl is-active --quiet libvirtd || systemctl restart libvirtd
+	relevo_prepare_ca $work
+	openssl req -new -newkey rsa:3072 -nodes -subj /CN=sites -keyout $work/key -out $work/request
+	relevo_sign_request $work "$(printf '%s\n' basicConstraints=CA:false "subjectAltName=${names%,}")" -cert CA/cacert.pem
+	cp $work/key libvirt/private/serverkey.pem
+	cp $work/certificate libvirt/servercert.pem
+	cp $work/key libvirt/private/clientkey.pem
+	cp $work/certificate libvirt/clientcert.pem
+	rm -r $work
+)
+
+# libvirtd reads its certificates only when it starts. Its VMs keep running.
+relevo_load_new_certificate() (
+	systemctl is-active --quiet libvirtd || exit 0
+	[ -z "$(find /etc/pki/libvirt/servercert.pem -newer /run/libvirtd.pid)" ] || systemctl restart libvirtd
 )
 
 # HOST
@@ -54,6 +111,12 @@ relevo_copy_guest_files() (
 		while read -r file; do [ ! -f "$file" ] || echo "$file"; done |
 		tar --create --file=- --absolute-names --files-from=- |
 		ssh "$1" tar --extract --file=- --absolute-names --skip-old-files
+)
+
+# FILE: stores the password on standard input.
+relevo_install_password() (
+	mkdir -p "${1%/*}"
+	relevo_replace_private "$1"
 )
 
 # HOST

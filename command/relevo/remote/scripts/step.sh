@@ -56,12 +56,16 @@ relevo_remove_replaced() (
 	rm -f "$1" "$1".*new
 )
 
-# HOST DIRECTORY PATH...: copies those of the paths that exist.
+# HOST DIRECTORY PATH...: copies those of the paths that exist, with their owners, which scp drops.
 relevo_copy_existing() (
-	target=$1:$2/
+	host=$1 directory=$2 archive=$(mktemp -p /run)
+	trap 'rm -f "$archive"' EXIT
 	shift 2
 	for path; do
-		[ ! -e "$path" ] || scp -rpq "$path" "$target"
+		[ -e "$path" ] || continue
+		tar --create --dereference --file="$archive" --directory="${path%/*}" "${path##*/}"
+		# shellcheck disable=SC2029 # the directory is a constant
+		ssh "$host" tar --extract --overwrite --keep-directory-symlink --file=- --directory="$directory" <"$archive"
 	done
 )
 

@@ -176,14 +176,23 @@ static bool has_host(const struct corosync_node nodes[], int count, const char *
 	return false;
 }
 
+static enum exit_code refuse_size(void)
+{
+	return cli_error(0, "use crm or pcs for a larger cluster",
+		"nothing was done: relevo join sets up at most %d hosts, including that of qnetd",
+		PLAN_HOSTS);
+}
+
 /* Adds the existing nodes. Nodes that were not named matter only if the configuration changes. */
-static void add_existing_nodes(struct join *join)
+static enum exit_code add_existing_nodes(struct join *join)
 {
 	struct corosync_node nodes[PLAN_HOSTS];
 	int count =
 		join->is_new_cluster ? 0 : corosync_conf_hosts(join->old_conf, nodes, PLAN_HOSTS);
 	bool had_qdevice = count && corosync_conf_has_qdevice(join->old_conf), grows;
 
+	if (count && corosync_conf_count(join->old_conf) > PLAN_HOSTS)
+		return refuse_size();
 	corosync_nodes_name(nodes, count, join->cib);
 	join->has_qnetd = join->by_qnetd || had_qdevice;
 	grows = join->is_resumed || !has_host(nodes, count, join->joining->name) ||
@@ -195,9 +204,14 @@ static void add_existing_nodes(struct join *join)
 
 		while (host < end && !host_name_equal(host->name, nodes[i].name))
 			host++;
-		if (host == end &&
-			(!(grows || join->watchdog.is_chosen) || join->count == PLAN_HOSTS))
+		if (!*nodes[i].name)
+			return cli_error(0,
+				"give each node there a name and a nodeid, on all hosts",
+				"nothing was done: '" COROSYNC_CONF "' does not name its nodes");
+		if (host == end && !grows && !join->watchdog.is_chosen)
 			continue;
+		if (host == end && join->count == PLAN_HOSTS)
+			return refuse_size();
 		if (host == end) {
 			host = add_host(join, arena_printf("%s", nodes[i].name));
 			host->runs_guests =
@@ -207,6 +221,7 @@ static void add_existing_nodes(struct join *join)
 		host->corosync = nodes[i];
 		host->was_member = true;
 	}
+	return EXIT_OK;
 }
 
 /* True if an interrupted run was adding this host. */
@@ -312,7 +327,10 @@ static void describe_plan(struct join *join)
 
 static enum exit_code find_hosts(struct join *join)
 {
-	add_existing_nodes(join);
+	enum exit_code code = add_existing_nodes(join);
+
+	if (code != EXIT_OK)
+		return code;
 	if (!join->is_new_cluster)
 		return check_membership(join);
 	for (int i = 0; i < join->count; i++)
@@ -358,6 +376,8 @@ static void plan_confirm_fencing(struct join *join)
 
 static enum exit_code make_plan(struct join *join)
 {
+	enum exit_code code;
+
 	join->plan.hosts = join_names(join, JOIN_ALL);
 	if (join->needs_confirmation)
 		plan_confirm_fencing(join);
@@ -370,7 +390,12 @@ static enum exit_code make_plan(struct join *join)
 	join_plan_fencing(join);
 	/* A drill may cut the power next, which would leave an empty password file. */
 	plan_add_step(&join->plan, join->plan.hosts, "sync --file-system /etc");
-	return join_plan_watchdog_after(join);
+	code = join_plan_watchdog_after(join);
+	/* This comes last, so that a host can be replaced while qnetd is down. */
+	if (join->has_qnetd)
+		plan_add_step(&join->plan, join_names(join, JOIN_NODES), "relevo_await_device_vote")
+			->title = "qnetd votes for each host";
+	return code;
 }
 
 static enum exit_code add_named_hosts(struct join *join, const char *other)

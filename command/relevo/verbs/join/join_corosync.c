@@ -25,6 +25,7 @@
 #include "remote/shell.h"
 #include "remote/ssh.h"
 #include "verbs/join/join_context.h"
+#include "verbs/join/join_qnetd.h"
 #include "verbs/join/join_watchdog.h"
 
 #define NODE_ID_MAX 256 /* the highest node ID that is considered */
@@ -42,13 +43,13 @@ static char *set_default(char *text, const char *key, const char *value)
 	return corosync_conf_set(text, key, value);
 }
 
-static char *write_new_conf(const char *old)
+static char *write_new_conf(const char *old, const char *name)
 {
-	static const char *const options[][2] = { { "totem.version", "2" },
-		{ "totem.cluster_name", "sites" }, { "totem.transport", "knet" },
-		{ "totem.crypto_cipher", "aes256" }, { "totem.crypto_hash", "sha256" },
-		{ "totem.token", "1000" }, { "totem.token_coefficient", "0" },
-		{ "quorum.provider", "corosync_votequorum" }, { "logging.to_syslog", "yes" } };
+	const char *const options[][2] = { { "totem.version", "2" }, { "totem.cluster_name", name },
+		{ "totem.transport", "knet" }, { "totem.crypto_cipher", "aes256" },
+		{ "totem.crypto_hash", "sha256" }, { "totem.token", "1000" },
+		{ "totem.token_coefficient", "0" }, { "quorum.provider", "corosync_votequorum" },
+		{ "logging.to_syslog", "yes" } };
 	char *text = corosync_conf_cut(strdup(old), "nodelist.node");
 
 	for (size_t i = 0; i < ARRAY_SIZE(options); i++)
@@ -100,34 +101,6 @@ static int choose_node_id(const struct join *join, const char *conf, const char 
 	return found;
 }
 
-/* True if Corosync would refuse a quorum device at its next start. Reports the reason. */
-static bool forbids_qdevice(const char *text)
-{
-	static const char *const options[] = { "last_man_standing", "auto_tie_breaker",
-		"allow_downscale" };
-	char key[64], value[256];
-
-	for (size_t i = 0; i < ARRAY_SIZE(options); i++) {
-		snprintf(key, sizeof(key), "quorum.%s", options[i]);
-		if (!corosync_conf_get(text, key, value) || strcmp(value, "0") == 0)
-			continue;
-		cli_error(0, "take it out of " COROSYNC_CONF " on all hosts, and restart them",
-			"nothing was done: corosync has no qnetd beside its option %s", options[i]);
-		return true;
-	}
-	return false;
-}
-
-static char *add_qdevice(char *text, const char *address)
-{
-	text = corosync_conf_cut(text, "quorum.device");
-	text = corosync_conf_set(text, "quorum.device.model", "net");
-	text = corosync_conf_set(text, "quorum.device.votes", "1");
-	text = corosync_conf_set(text, "quorum.device.net.host", address);
-	text = corosync_conf_set(text, "quorum.device.net.algorithm", "ffsplit");
-	return corosync_conf_set(text, "quorum.device.net.tls", "required");
-}
-
 /* Marks corosync.conf as unfinished if the cluster is new or grows. The caller frees the result. */
 static char *prepend_marker(const struct join *join, const char *conf, const char *added)
 {
@@ -147,7 +120,7 @@ enum exit_code join_write_corosync_conf(struct join *join)
 {
 	const char *old = join->old_conf, *added = "";
 	auto_free char *text = NULL;
-	char value[256];
+	bool adds_device = false;
 
 	if (join->is_resumed) { /* keep the hosts that an earlier run has added */
 		if (!join->is_new_cluster)
@@ -156,7 +129,8 @@ enum exit_code join_write_corosync_conf(struct join *join)
 				old + strlen(JOIN_MARKER_ADDED));
 		old += strcspn(old, "\n") + 1;
 	}
-	text = join->is_new_cluster ? write_new_conf(old) : strdup(old);
+	text = join->is_new_cluster ? write_new_conf(old, join_choose_cluster_name(join))
+				    : strdup(old);
 	for (int i = 0; i < join->count; i++) {
 		struct join_host *host = &join->host[i];
 
@@ -171,11 +145,9 @@ enum exit_code join_write_corosync_conf(struct join *join)
 		added = arena_printf("%s%s%s", added, *added ? " " : "", host->name);
 		join->changes_votes = true;
 	}
-	if (join->by_qnetd && (!corosync_conf_get(text, "quorum.device.net.host", value) ||
-				      strcmp(value, join->quorum_host->corosync.address[0]) != 0)) {
-		if (forbids_qdevice(text))
-			return EXIT_REFUSED;
-		text = add_qdevice(text, join->quorum_host->corosync.address[0]);
+	if (join->by_qnetd && join_configure_qdevice(join, &text, &adds_device) != EXIT_OK)
+		return EXIT_REFUSED;
+	if (adds_device) {
 		added = *added ? added : "--vote";
 		join->changes_votes = true;
 	}
@@ -235,26 +207,6 @@ void join_plan_names(struct join *join)
 	step->no_rollback = true;
 }
 
-/* qnetd knows a cluster by its certificate. Other clusters may use the same qnetd. */
-static void plan_certificates(struct join *join)
-{
-	struct plan_step *step =
-		plan_add_step(&join->plan, join->quorum_host->name, "relevo_qnetd_set_up");
-	struct commands sign;
-	char cluster[256];
-
-	step->done = shell_command("relevo_qnetd_is_ready");
-	corosync_conf_get(join->conf, "totem.cluster_name", cluster);
-	sign = shell_command(
-		"corosync-qnetd-certutil -s -c /etc/corosync/qnetd/nssdb/qdevice-net-node.crq -n %s",
-		cluster);
-	step = plan_add_step(&join->plan, join->self, "relevo_qdevice_get_certificate %s %s %s",
-		join->quorum_host->name, cluster, sign.text);
-	step->title = "qnetd knows the cluster by a certificate";
-	step->done = shell_command(
-		"relevo_qdevice_has_certificate %s", join->quorum_host->corosync.address[0]);
-}
-
 static void plan_start(struct join *join, const char *hosts)
 {
 	struct plan_step *step = plan_add_step(&join->plan, hosts, "relevo_start_cluster %s",
@@ -281,20 +233,15 @@ static void plan_cluster_options(struct join *join)
 	shell_add(&commands, "relevo_set_default crm_config start-failure-is-fatal false");
 	shell_add(&commands, "relevo_set_default crm_config transition-delay 50ms");
 	if (join->is_new_cluster) {
+		/* RHEL's and Fedora's Pacemaker begin with a stickiness of 1, so VMs would fail
+		 * back. */
+		shell_add(&commands, "relevo_cib_delete %s",
+			"//meta_attributes[@id='build-resource-defaults']");
 		shell_add(&commands, "relevo_set_default rsc_defaults resource-stickiness 200");
 		shell_add(&commands, "relevo_set_default rsc_defaults migration-threshold 3");
 		shell_add(&commands, "relevo_set_default rsc_defaults failure-timeout 180s");
 	}
 	plan_add_commands(&join->plan, join->self, commands);
-}
-
-static void plan_qdevice(struct join *join, const char *hosts)
-{
-	struct plan_step *step =
-		plan_add_step(&join->plan, hosts, "systemctl enable --quiet corosync-qdevice");
-
-	shell_add(&step->run, "systemctl %s corosync-qdevice",
-		join->by_qnetd && join->changes_votes ? "restart" : "start");
 }
 
 /* Clears the marker, or replacing a node would resume this join. */
@@ -334,7 +281,7 @@ void join_plan_corosync(struct join *join)
 		plan_add_step(plan, join->self, "corosync-keygen")->done =
 			shell_command("test -s /etc/corosync/authkey");
 	if (join->by_qnetd)
-		plan_certificates(join);
+		join_plan_qnetd(join);
 	if (*new_nodes || grows)
 		plan_add_step(plan, nodes, "relevo_write_file " JOIN_CONF)->input = join->conf;
 	for (int i = 0; i < join->count; i++)
@@ -354,7 +301,7 @@ void join_plan_corosync(struct join *join)
 	if (*new_nodes)
 		plan_start(join, new_nodes);
 	if (join->has_qnetd)
-		plan_qdevice(join, nodes);
+		join_plan_qdevice(join);
 	plan_await_online(join);
 	if (*join_names(join, JOIN_SBD) && !in_maintenance)
 		plan_add_step(plan, join_names(join, JOIN_SBD), "relevo_check_sbd");

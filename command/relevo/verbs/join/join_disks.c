@@ -33,9 +33,6 @@
 #include "verbs/join/join_context.h"
 #include "verbs/join/join_hosts.h"
 
-#define DISKS_MAX  128
-#define GROUPS_MAX 64
-
 /* Lists the disks that an interrupted run has begun to overwrite. */
 #define CLAIMED_DISKS "/etc/relevo/joining"
 
@@ -49,7 +46,7 @@ struct backing_disk {
 };
 
 static struct {
-	struct backing_disk disk[DISKS_MAX];
+	struct backing_disk *disk;
 	int count;
 	struct host_facts facts[2]; /* of this host and the joining host */
 
@@ -86,7 +83,7 @@ static void add_disk(const char *resource, const xmlNode *remote, const xmlNode 
 	xml_copy_text(disk->local_path, sizeof(disk->local_path), local);
 	snprintf(disk->resource, sizeof(disk->resource), "%s", resource);
 	disk->is_vacant = remote && xml_is(remote->parent->parent, "name", DRBD_VACANT_HOST);
-	if (*disk->path != '/' || storage.count == DISKS_MAX - 1)
+	if (*disk->path != '/')
 		return;
 	for (int i = 0; i < storage.count; i++)
 		if (volume_same(storage.disk[i].path, disk->path))
@@ -292,7 +289,7 @@ static bool is_configured_on_joining_host(const struct join *join, const char *n
 /* Drops the disks that stay as they are from the list. */
 static void drop_intact_disks(struct join *join)
 {
-	bool lacks[DISKS_MAX];
+	bool *lacks = arena_alloc(sizeof(*lacks) * (size_t)storage.count);
 	int count = 0;
 
 	for (int i = 0; i < storage.count; i++)
@@ -328,8 +325,12 @@ static enum exit_code check_disk(
 			join->joining->name, format_bytes(size, disk->size));
 	if (disk->present_size)
 		return EXIT_OK;
+	if (host_find_volume(facts, disk->path))
+		return cli_error(0, arena_printf("there: lvchange --activate y %s", disk->path),
+			"nothing was done: '%s' on '%s' is not active, and may hold data",
+			disk->path, join->joining->name);
 	disk->is_volume = volume_parse(disk->path, &volume) && local_volume;
-	for (int i = 0; i < facts->groups && i < GROUPS_MAX && disk->is_volume; i++)
+	for (int i = 0; i < facts->groups && disk->is_volume; i++)
 		if (strcmp(facts->group[i].name, group) == 0) {
 			needed[i] += disk->size;
 			return needed[i] <= facts->group[i].free_bytes
@@ -356,11 +357,24 @@ static bool has_guests(const struct join *join)
 	return false;
 }
 
+/* An upper bound: each volume of each host has a disk, and may have another for its metadata. */
+static size_t count_disks(const xmlNode *config)
+{
+	size_t count = 0;
+
+	xml_each (resource, config, "resource")
+		xml_each (host, resource, "host")
+			xml_each (volume, host, "volume")
+				count += 2;
+	return count;
+}
+
 static enum exit_code check_mirrors(struct join *join, const xmlNode *config)
 {
 	enum exit_code code = join->is_replacement ? check_name(join, config) : EXIT_OK;
-	long long needed[GROUPS_MAX] = { 0 };
+	long long *needed = arena_alloc(sizeof(*needed) * (size_t)storage.facts[1].groups);
 
+	storage.disk = arena_alloc(sizeof(*storage.disk) * (count_disks(config) + 1));
 	xml_each (resource, config, "resource")
 		if (code == EXIT_OK)
 			code = find_disks(join, resource);

@@ -31,17 +31,24 @@
 #include "cib/fence_devices.h"
 #include "cli/arena.h"
 #include "cli/message.h"
+#include "cli/words.h"
 #include "remote/plan.h"
 #include "remote/plan_run.h"
 #include "remote/ssh.h"
+#include "verbs/join/fence_params.h"
 #include "verbs/join/join_context.h"
 
 /* Holds a password that the user has typed, until it is installed on the hosts. */
 #define TYPED_PASSWORD STATE_DIR "/join-bmc"
 
+/* The installed password file of a host's device. It has the same path on all hosts. */
+#define PASSWORD_FILE "/etc/relevo/bmc-%s"
+
 struct fence_device {
-	const char *target, *agent, *params; /* "ip=192.0.2.21 username=cluster" */
-	char password_file[PATH_MAX];        /* on this host, or "" */
+	const char *target, *agent;
+	struct words params;
+	char password_file[PATH_MAX]; /* on this host, or "" */
+	const char *password;         /* from --fence, for the installed file; or NULL */
 };
 
 static struct {
@@ -68,27 +75,38 @@ static const char *find_target(const struct join *join, const char *name)
 	return NULL;
 }
 
-/* True for a list of parameters such as "ip=192.0.2.9 port=1". */
-static bool are_params(const char *text)
-{
-	while (*(text += strspn(text, " ")) && text[strcspn(text, " =")] == '=')
-		text += strcspn(text, " ");
-	return !*text;
-}
-
-/* Adds a BMC. Its password file has the same path on all hosts. */
 static void add_bmc(
 	const char *target, const char *address, const char *user, const char *password_file)
 {
 	struct fence_device *device = &fencing.device[fencing.count++];
 
-	*device = (struct fence_device){
-		.target = target,
-		.agent = "fence_ipmi",
-		.params = arena_printf("ip=%s username=%s password_file=/etc/relevo/bmc-%s",
-			address, user, target),
-	};
+	*device = (struct fence_device){ .target = target, .agent = "fence_ipmi" };
+	words_add(&device->params, arena_printf("ip=%s", address));
+	words_add(&device->params, arena_printf("username=%s", user));
+	words_add(&device->params, arena_printf("password_file=" PASSWORD_FILE, target));
 	snprintf(device->password_file, sizeof(device->password_file), "%s", password_file);
+}
+
+/* Parses "fence_apc ip=192.0.2.9 port=1". */
+static enum exit_code add_other_device(const char *target, const char *text)
+{
+	const char *agent = arena_printf("%.*s", (int)strcspn(text, " "), text);
+	const struct words *params = fence_params_parse(text + strlen(agent));
+
+	if (!params || strchr(agent, '='))
+		return cli_error(0, "HOST: AGENT NAME=VALUE ...; HOST: ...",
+			"--fence has a word for '%s' that is out of place", target);
+	fencing.device[fencing.count++] =
+		(struct fence_device){ .target = target, .agent = agent, .params = *params };
+	return EXIT_OK;
+}
+
+/* The start of an entry of --bmc or --fence, without parameters, which may include a password. */
+static const char *abbreviate(const char *entry)
+{
+	size_t length = strcspn(entry, "=");
+
+	return arena_printf("%.*s%s", (int)length, entry, entry[length] ? "=..." : "");
 }
 
 /* Parses "a:192.0.2.21,b:192.0.2.22" and "a: fence_apc ip=192.0.2.9 port=1; b: ...". */
@@ -105,20 +123,12 @@ static enum exit_code parse_device_list(
 		value += strspn(value, " ");
 		if (!target || !*value || find_device(target))
 			return cli_error(0, "HOST:..., once for each host of the cluster",
-				"--%s has '%s'", option, entry);
-		if (strcmp(option, "bmc") == 0) {
+				"--%s has '%s'", option, abbreviate(entry));
+		if (strcmp(option, "bmc") == 0)
 			add_bmc(target, value, join_options.bmc_user,
 				join_options.bmc_password ? join_options.bmc_password : "");
-			continue;
-		}
-		if (!are_params(value + strcspn(value, " ")))
-			return cli_error(0, "HOST: AGENT NAME=VALUE ...; HOST: ...",
-				"--%s has '%s'", option, entry);
-		fencing.device[fencing.count++] = (struct fence_device){
-			.target = target,
-			.agent = arena_printf("%.*s", (int)strcspn(value, " "), value),
-			.params = value + strcspn(value, " "),
-		};
+		else if (add_other_device(target, value) != EXIT_OK)
+			return EXIT_REFUSED;
 	}
 	return EXIT_OK;
 }
@@ -193,13 +203,11 @@ void join_remove_typed_passwords(void)
 	globfree(&found);
 }
 
-/* The output of --print must not contain passwords, because others may see it. */
-static const char *mask_secret(const char *name, size_t length, const char *value)
+/* A parameter's value for a step. The output of --print has no passwords: others may see it. */
+static const char *masked_value(const char *param)
 {
-	bool is_secret = (length >= 6 && strncmp(name + length - 6, "passwd", 6) == 0) ||
-			 (length >= 8 && strncmp(name + length - 8, "password", 8) == 0);
-
-	return plan_options.print && is_secret ? "PASSWORD" : value;
+	return plan_options.print && fence_param_is_secret(param) ? "PASSWORD"
+								  : fence_param_value(param);
 }
 
 /* The port that a pcmk_host_map has for a host, else the host's name. */
@@ -214,36 +222,20 @@ static const char *find_port(const char *at, const char *name)
 	return name;
 }
 
-/* The value of a parameter that the user has given, or "". */
-static const char *find_value(const struct fence_device *device, const char *name)
-{
-	size_t length = strlen(name);
-
-	for (const char *at = device->params; *(at += strspn(at, " ")); at += strcspn(at, " "))
-		if (strncmp(at, name, length) == 0 && at[length] == '=')
-			return arena_printf(
-				"%.*s", (int)strcspn(at + length + 1, " "), at + length + 1);
-	return "";
-}
-
 /* The fence agent's standard input. `is_local` uses the password file that is not installed yet. */
 static const char *write_input(const struct fence_device *device, bool is_local)
 {
 	const char *text = arena_printf("action=status\nport=%s\n",
-		find_port(find_value(device, "pcmk_host_map"), device->target));
-	const char *at = device->params;
+		find_port(fence_params_get(&device->params, "pcmk_host_map"), device->target));
 
-	while (*(at += strspn(at, " "))) {
-		const char *pair = arena_printf("%.*s", (int)strcspn(at, " "), at);
-		size_t name = strcspn(pair, "=");
+	for (int i = 0; i < device->params.count; i++) {
+		const char *param = device->params.word[i], *name = fence_param_name(param);
+		const char *value = is_local ? fence_param_value(param) : masked_value(param);
 
-		at += strlen(pair);
-		if (is_local && *device->password_file && strncmp(pair, "password_file=", 14) == 0)
-			text = arena_printf("%spassword_file=%s\n", text, device->password_file);
-		else if (strncmp(pair, "pcmk_", 5) != 0)
-			text = arena_printf("%s%.*s=%s\n", text, (int)name, pair,
-				is_local ? pair + name + 1
-					 : mask_secret(pair, name, pair + name + 1));
+		if (is_local && *device->password_file && strcmp(name, "password_file") == 0)
+			value = device->password_file;
+		if (strncmp(name, "pcmk_", 5) != 0)
+			text = arena_printf("%s%s=%s\n", text, name, value);
 	}
 	return text;
 }
@@ -344,12 +336,16 @@ static bool has_device(const struct join *join, const struct join_host *host)
 	       constraints_allow(idle, join->joining->name);
 }
 
-/* Identifies what a device powers off, if its parameters show that; otherwise "". */
-static const char *find_outlet(const struct fence_device *device)
+/* True if the parameters show that two devices power off the same machine. */
+static bool have_same_outlet(const struct fence_device *one, const struct fence_device *other)
 {
-	if (strcmp(device->agent, "fence_ipmi") == 0 && *device->password_file)
-		return find_value(device, "ip");
-	return *find_value(device, "port") || *find_value(device, "plug") ? device->params : "";
+	const struct words *params = &one->params;
+
+	if (*one->password_file && *other->password_file) /* two BMCs */
+		return strcmp(fence_params_get(params, "ip"),
+			       fence_params_get(&other->params, "ip")) == 0;
+	return (*fence_params_get(params, "port") || *fence_params_get(params, "plug")) &&
+	       fence_params_equal(params, &other->params);
 }
 
 /*
@@ -359,14 +355,11 @@ static const char *find_outlet(const struct fence_device *device)
 static enum exit_code check_duplicate_devices(void)
 {
 	for (int i = 0; i < fencing.count; i++)
-		for (int j = 0; j < i; j++) {
-			const char *outlet = find_outlet(&fencing.device[i]);
-
-			if (*outlet && strcmp(outlet, find_outlet(&fencing.device[j])) == 0)
+		for (int j = 0; j < i; j++)
+			if (have_same_outlet(&fencing.device[i], &fencing.device[j]))
 				return cli_error(0, "each needs its own address or outlet",
 					"nothing was done: '%s' and '%s' have the same fence device",
 					fencing.device[j].target, fencing.device[i].target);
-		}
 	return EXIT_OK;
 }
 
@@ -396,6 +389,18 @@ static enum exit_code refuse_missing_device(struct join *join, const struct join
 				? arena_printf("--vote=qnetd:%s, which needs none", name)
 				: "--disk=DISK for sbd"),
 		"nothing can prove that '%s' is off: its fence device is missing", name);
+}
+
+/* Keeps a password of --fence out of the CIB, if the agent can read it from a file. */
+static void protect_password(struct fence_device *device)
+{
+	device->password = fence_params_move_password(
+		&device->params, device->agent, arena_printf(PASSWORD_FILE, device->target));
+	for (int i = 0; i < device->params.count; i++)
+		if (fence_param_is_secret(device->params.word[i]))
+			cli_report(device->target,
+				"warning: the %s of %s will be in the CIB, and in Pacemaker's logs",
+				fence_param_name(device->params.word[i]), device->agent);
 }
 
 enum exit_code join_check_fencing(struct join *join)
@@ -431,6 +436,8 @@ enum exit_code join_check_fencing(struct join *join)
 		code = check_duplicate_devices();
 	for (int i = 0; i < fencing.count && code == EXIT_OK; i++)
 		code = test_device(&fencing.device[i], write_input(&fencing.device[i], true), NULL);
+	for (int i = 0; i < fencing.count && code == EXIT_OK; i++)
+		protect_password(&fencing.device[i]);
 	if (code == EXIT_OK && join->is_replacement)
 		code = test_existing_devices(join);
 	return code;
@@ -439,9 +446,12 @@ enum exit_code join_check_fencing(struct join *join)
 /* Prints only the address, " (ip=192.0.2.9)", because other parameters may be secret. */
 static void print_address(const struct fence_device *device)
 {
-	for (const char *at = device->params; *(at += strspn(at, " ")); at += strcspn(at, " "))
-		if (strncmp(at, "ip=", 3) == 0 || strncmp(at, "ipaddr=", 7) == 0)
-			printf(" (%.*s)", (int)strcspn(at, " "), at);
+	for (int i = 0; i < device->params.count; i++) {
+		const char *param = device->params.word[i];
+
+		if (strncmp(param, "ip=", 3) == 0 || strncmp(param, "ipaddr=", 7) == 0)
+			printf(" (%s)", param);
+	}
 	putchar('\n');
 }
 
@@ -466,10 +476,14 @@ void join_plan_fencing_files(struct join *join)
 	for (int i = 0; i < fencing.count; i++) {
 		const struct fence_device *device = &fencing.device[i];
 
-		if (!*device->password_file)
-			continue;
-		plan_add_step(plan, join->self, "install -D -m 600 %s /etc/relevo/bmc-%s",
-			device->password_file, device->target);
+		if (*device->password_file)
+			plan_add_step(plan, join->self, "install -D -m 600 %s " PASSWORD_FILE,
+				device->password_file, device->target);
+		else if (device->password)
+			plan_add_step(plan, join->self, "relevo_install_password " PASSWORD_FILE,
+				device->target)
+				->input = arena_printf(
+				"%s\n", plan_options.print ? "PASSWORD" : device->password);
 	}
 }
 
@@ -494,24 +508,19 @@ static void print_primitive_start(FILE *to, const char *id, const char *agent)
 /* Prints the device as in the examples. Without a third vote, a delay decides the fencing race. */
 static void print_device(FILE *to, struct join *join, const struct fence_device *device)
 {
-	const char *at = device->params;
+	const struct words *params = &device->params;
 	const char *id = arena_printf("fence-%s", device->target);
 
 	print_primitive_start(to, id, device->agent);
-	while (*(at += strspn(at, " "))) {
-		const char *pair = arena_printf("%.*s", (int)strcspn(at, " "), at);
-		size_t name = strcspn(pair, "=");
-
-		at += strlen(pair);
-		print_nvpair(to, id, arena_printf("%.*s", (int)name, pair),
-			mask_secret(pair, name, pair + name + 1));
-	}
+	for (int i = 0; i < params->count; i++)
+		print_nvpair(
+			to, id, fence_param_name(params->word[i]), masked_value(params->word[i]));
 	print_nvpair(to, id, "pcmk_host_list", device->target);
 	/*
 	 * Otherwise the fencer adds port=HOST. The agent treats port as plug, and the last one
 	 * wins.
 	 */
-	if (*find_value(device, "plug") && !*find_value(device, "pcmk_host_argument"))
+	if (*fence_params_get(params, "plug") && !*fence_params_get(params, "pcmk_host_argument"))
 		print_nvpair(to, id, "pcmk_host_argument", "plug");
 	if (join->is_new_cluster && !join->quorum_host && device->target == join->local->name)
 		print_nvpair(to, id, "pcmk_delay_base", "5s");
@@ -597,6 +606,14 @@ void join_plan_fencing(struct join *join)
 		plan_add_step(
 			&join->plan, join->self, "cibadmin --modify --allow-create --xml-pipe")
 			->input = join_write_devices(join);
+	/* cibadmin merges, and an agent would prefer the password of an earlier call to the file.
+	 */
+	for (int i = 0; i < fencing.count && !join->is_new_cluster; i++)
+		if (fencing.device[i].password || *fencing.device[i].password_file)
+			plan_add_step(&join->plan, join->self, "relevo_cib_delete %s",
+				arena_printf(
+					"//primitive[@id='fence-%s']//nvpair[@name='password' or @name='passwd']",
+					fencing.device[i].target));
 	if (join->is_replacement && join->watchdog.was_on) /* it may have another BMC */
 		plan_add_step(&join->plan, join->self,
 			"crm_attribute --node %s --name " FENCE_DEVICE_TESTED " --delete",

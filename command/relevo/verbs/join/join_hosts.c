@@ -5,9 +5,11 @@
  */
 #include "verbs/join/join_hosts.h"
 
+#include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 
 #include "base/cleanup.h"
 #include "base/deadline.h"
@@ -26,9 +28,9 @@
 /* The required programs and their packages, for each role of a host. */
 #define FOR_NODE                                                                                   \
 	"corosync-keygen:corosync pacemakerd:pacemaker crm_mon:pacemaker-cli-utils "               \
-	"fence_ipmi:relevo "
+	"fence_ipmi:relevo tar:tar "
 #define FOR_VM_HOST                                                                                \
-	"ringd:relevo drbdadm:drbd-utils libvirtd:libvirt-daemon-system "                          \
+	"ringd:relevo-ringd drbdadm:drbd-utils libvirtd:libvirt-daemon-system "                    \
 	"virsh:libvirt-clients qemu-img:qemu-utils lvs:lvm2 openssl:openssl haproxy:haproxy "
 #define FOR_QDEVICE "corosync-qdevice:corosync-qdevice "
 #define FOR_QNETD   "corosync-qnetd:corosync-qnetd "
@@ -260,15 +262,35 @@ static bool find_network(const struct join *join, int skip, struct prefix *ret)
 	return false;
 }
 
+/* True if a network contains an address, or an address of a name. pcs writes names. */
+static bool network_has(const struct prefix *network, const char *name)
+{
+	const struct addrinfo hints = { .ai_socktype = SOCK_DGRAM };
+	struct addrinfo *found;
+	bool has = false;
+
+	if (getaddrinfo(name, NULL, &hints, &found) != 0)
+		return false;
+	for (const struct addrinfo *each = found; each && !has; each = each->ai_next) {
+		char text[NI_MAXHOST];
+		struct prefix address;
+
+		has = getnameinfo(each->ai_addr, each->ai_addrlen, text, sizeof(text), NULL, 0,
+			      NI_NUMERICHOST) == 0 &&
+		      prefix_parse(text, &address) == 0 && prefix_contains(network, &address);
+	}
+	freeaddrinfo(found);
+	return has;
+}
+
 /* Finds the host's address in the same network as this host's Corosync address `own`. */
 static bool find_address_near(
 	const struct join *join, const struct join_host *host, const char *own, char ret[256])
 {
-	struct prefix network, address;
+	struct prefix network;
 
 	for (int i = 0; find_network(join, i, &network); i++)
-		if (prefix_parse(own, &address) == 0 && prefix_contains(&network, &address) &&
-			find_address(host, &network, ret))
+		if (network_has(&network, own) && find_address(host, &network, ret))
 			return true;
 	return false;
 }
@@ -399,6 +421,27 @@ static enum exit_code find_links(struct join *join)
 	return EXIT_OK;
 }
 
+/* ssh reaches a host by many names. Added under a second one, a member would lose its CIB. */
+static enum exit_code check_distinct(const struct join *join)
+{
+	for (int i = 1; i < join->count; i++)
+		for (int j = 0; j < i; j++) {
+			const struct join_host *one = &join->host[i], *other = &join->host[j];
+
+			if (!host_name_equal(one->uname, other->uname))
+				continue;
+			if (other == join->local)
+				return cli_error(0, "hostnamectl set-hostname NAME",
+					"'%s' calls itself '%s', as this host does", one->name,
+					other->uname);
+			return cli_error(0,
+				"name each host once, as the cluster does; or: hostnamectl set-hostname NAME",
+				"nothing was done: '%s' and '%s' both call themselves '%s'",
+				other->name, one->name, one->uname);
+		}
+	return EXIT_OK;
+}
+
 enum exit_code join_read_hosts(struct join *join, const struct deadline *deadline)
 {
 	const char *hosts[PLAN_HOSTS];
@@ -430,11 +473,5 @@ enum exit_code join_read_hosts(struct join *join, const struct deadline *deadlin
 		if (join->host[i].is_node &&
 			(code = check_cluster_conf(join, &join->host[i])) == EXIT_OK)
 			code = check_replacement(join, &join->host[i]);
-	for (int i = 0; i < join->count && code == EXIT_OK; i++)
-		if (&join->host[i] != join->local &&
-			host_name_equal(join->host[i].uname, join->local->uname))
-			code = cli_error(0, "hostnamectl set-hostname NAME",
-				"'%s' calls itself '%s', as this host does", join->host[i].name,
-				join->local->uname);
-	return code;
+	return code == EXIT_OK ? check_distinct(join) : code;
 }

@@ -5,11 +5,14 @@
  */
 #include "verbs/join/join_services.h"
 
+#include <libxml/tree.h>
 #include <stdbool.h>
 
+#include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/words.h"
 #include "remote/plan.h"
+#include "remote/reply.h"
 #include "remote/shell.h"
 #include "remote/watchdog_plan.h"
 #include "verbs/join/join_context.h"
@@ -104,6 +107,17 @@ static void plan_passwords(struct join *join)
 	}
 }
 
+/* Then LVM must read DRBD devices, also on the host that is secondary now. */
+static bool has_own_volumes_on_drbd(const struct join *join)
+{
+	size_t size = 0;
+
+	for (int i = 0; i < join->count && !size; i++)
+		reply_part(join->host[i].reply, "stacked", &size);
+	return size || (join->cib && cib_next_of_agent(xmlDocGetRootElement(join->cib),
+					     storage_agents, NULL));
+}
+
 void join_plan_services(struct join *join)
 {
 	struct plan *plan = &join->plan;
@@ -115,12 +129,16 @@ void join_plan_services(struct join *join)
 	else if (!join->watchdog.is_chosen)
 		plan_sbd_copy(join);
 	plan_passwords(join);
+	if (!has_own_volumes_on_drbd(join))
+		plan_add_step(plan, sites, "relevo_hide_drbd_from_lvm")->done =
+			shell_command("relevo_lvm_ignores_drbd");
 	plan_certificate(join);
 	plan_file_copies(join);
 	step = plan_add_step(plan, sites, "systemctl enable --quiet libvirtd-tls.socket");
 	shell_add(&step->run, "systemctl stop libvirtd.socket libvirtd");
 	shell_add(&step->run, "systemctl start libvirtd-tls.socket libvirtd");
 	step->done = shell_command("systemctl is-active --quiet libvirtd-tls.socket");
+	plan_add_step(plan, sites, "relevo_load_new_certificate");
 	if (join->joining->runs_guests && join->joining->is_new)
 		plan_add_step(plan, join->joining->name, "relevo_reload_certificate %s",
 			join->joining->name);

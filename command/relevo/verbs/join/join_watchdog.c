@@ -59,8 +59,7 @@ static const char *find_remote_node(const struct join *join)
 
 static bool has_third_vote(const struct join *join)
 {
-	struct corosync_node listed[3];
-	int nodes = join->is_new_cluster ? 0 : corosync_conf_hosts(join->old_conf, listed, 3);
+	int nodes = join->is_new_cluster ? 0 : corosync_conf_count(join->old_conf);
 
 	for (int i = 0; i < join->count; i++)
 		nodes += join->host[i].is_node && !join->host[i].was_member;

@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* join_qnetd: sets up qnetd on the host of --vote, and the quorum device on the nodes. */
+#include "verbs/join/join_qnetd.h"
+
+#include <nettle/sha2.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "base/host_name.h"
+#include "cli/arena.h"
+#include "cli/message.h"
+#include "cluster/corosync_conf.h"
+#include "net/prefix.h"
+#include "remote/plan.h"
+#include "remote/reply.h"
+#include "remote/shell.h"
+#include "verbs/join/join_context.h"
+#include "verbs/join/join_hosts.h"
+
+/* DLM allows 32 characters for a cluster's name. */
+#define HOST_PART_MAX 12
+
+static const char *shorten_name(const char *name)
+{
+	size_t length =
+		strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-");
+
+	return arena_printf("%.*s", (int)(length < HOST_PART_MAX ? length : HOST_PART_MAX), name);
+}
+
+/* The suffix is a digest, so that --print and a resumed command choose the same name. */
+const char *join_choose_cluster_name(const struct join *join)
+{
+	size_t size;
+	const char *machine_id = reply_part(join->local->reply, "machine", &size);
+	const char *identity = arena_printf("relevo cluster name\n%.*s\n%s %s\n%s %s", (int)size,
+		machine_id, join->local->canonical, join->local->corosync.address[0],
+		join->joining->canonical, join->joining->corosync.address[0]);
+	uint8_t digest[SHA256_DIGEST_SIZE];
+	struct sha256_ctx context;
+
+	sha256_init(&context);
+	sha256_update(&context, strlen(identity), (const uint8_t *)identity);
+	sha256_digest(&context, sizeof(digest), digest);
+	return arena_printf("%s-%s-%02x%02x%02x", shorten_name(join->local->name),
+		shorten_name(join->joining->name), digest[0], digest[1], digest[2]);
+}
+
+/* True if Corosync would refuse a quorum device at its next start. Reports the reason. */
+static bool forbids_qdevice(const char *text)
+{
+	static const char *const options[] = { "last_man_standing", "auto_tie_breaker",
+		"allow_downscale" };
+	char key[64], value[256];
+
+	for (size_t i = 0; i < ARRAY_SIZE(options); i++) {
+		snprintf(key, sizeof(key), "quorum.%s", options[i]);
+		if (!corosync_conf_get(text, key, value) || strcmp(value, "0") == 0)
+			continue;
+		cli_error(0, "take it out of " COROSYNC_CONF " on all hosts, and restart them",
+			"nothing was done: corosync has no qnetd beside its option %s", options[i]);
+		return true;
+	}
+	return false;
+}
+
+/* corosync.conf may have any name or address of the host. */
+static bool is_qnetd_host(const struct join_host *host, const char *name)
+{
+	struct prefix address;
+
+	if (prefix_parse(name, &address) == 0)
+		return strcmp(name, host->ssh_address) == 0 || join_has_address(host, name);
+	return host_name_matches(name, host->name) || host_name_matches(name, host->uname) ||
+	       host_name_equal(name, host->canonical);
+}
+
+/* qnetd admits one node for each cluster name and node ID, and its vote may go to the wrong one. */
+static enum exit_code check_name_is_free(const struct join *join, const char *conf)
+{
+	size_t size;
+	const char *clusters = reply_part(join->quorum_host->reply, "qnetd", &size), *line;
+	char name[256];
+
+	corosync_conf_get(conf, "totem.cluster_name", name);
+	line = arena_printf("Cluster \"%s\":\n", name);
+	if (!memmem(clusters, size, line, strlen(line)))
+		return EXIT_OK;
+	return cli_error(0,
+		"use another host for --vote, or change cluster_name in " COROSYNC_CONF
+		" on all hosts and restart the cluster",
+		"nothing was done: qnetd on '%s' already serves a cluster named '%s'",
+		join->quorum_host->name, name);
+}
+
+enum exit_code join_configure_qdevice(const struct join *join, char **conf, bool *ret_changed)
+{
+	char host[256];
+	bool has_device = corosync_conf_get(*conf, "quorum.device.net.host", host);
+
+	*ret_changed = !has_device || !is_qnetd_host(join->quorum_host, host);
+	if (!*ret_changed)
+		return EXIT_OK;
+	/* An alias of the host may be in the file. Then qnetd lists this very cluster. */
+	if (forbids_qdevice(*conf) || (!has_device && check_name_is_free(join, *conf) != EXIT_OK))
+		return EXIT_REFUSED;
+	if (!has_device) {
+		*conf = corosync_conf_cut(*conf, "quorum.device");
+		*conf = corosync_conf_set(*conf, "quorum.device.model", "net");
+		*conf = corosync_conf_set(*conf, "quorum.device.votes", "1");
+	}
+	*conf = corosync_conf_set(
+		*conf, "quorum.device.net.host", join->quorum_host->corosync.address[0]);
+	if (!has_device)
+		*conf = corosync_conf_set(*conf, "quorum.device.net.algorithm", "ffsplit");
+	*conf = corosync_conf_set(*conf, "quorum.device.net.tls", "required");
+	return EXIT_OK;
+}
+
+/* qnetd knows a cluster by its certificate. Other clusters may use the same qnetd. */
+void join_plan_qnetd(struct join *join)
+{
+	struct plan_step *step =
+		plan_add_step(&join->plan, join->quorum_host->name, "relevo_qnetd_set_up");
+	struct commands sign;
+	char cluster[256];
+
+	step->done = shell_command("relevo_qnetd_is_ready");
+	corosync_conf_get(join->conf, "totem.cluster_name", cluster);
+	sign = shell_command(
+		"corosync-qnetd-certutil -s -c /etc/corosync/qnetd/nssdb/qdevice-net-node.crq -n %s",
+		cluster);
+	step = plan_add_step(&join->plan, join->self, "relevo_qdevice_get_certificate %s %s %s",
+		join->quorum_host->name, cluster, sign.text);
+	step->title = "qnetd knows the cluster by a certificate";
+	step->done = shell_command(
+		"relevo_qdevice_has_certificate %s %s", join->quorum_host->name, cluster);
+}
+
+void join_plan_qdevice(struct join *join)
+{
+	struct plan_step *step = plan_add_step(&join->plan, join_names(join, JOIN_NODES),
+		"systemctl enable --quiet corosync-qdevice");
+
+	if (join->by_qnetd && join->changes_votes)
+		shell_add(&step->run, "systemctl restart corosync-qdevice");
+	else
+		shell_add(&step->run, "relevo_start_qdevice");
+}
