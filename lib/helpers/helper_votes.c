@@ -5,7 +5,9 @@
  * known if the request's field is "names" (libcmap): corosync takes 10 ms for each connection, and
  * corosync-quorumtool makes four. With corosync's auto_tie_breaker "expected:4 tie:1" follows: the
  * votes that all nodes have, also those that are lost, and the node that decides who goes on if
- * just half of them are left.
+ * just half of them are left. With a quorum device the answer ends like "device:1 cast:1,2": its
+ * votes, and the nodes that have them. Each node has its own connection to the device, so the total
+ * differs between nodes; the answer has that of this node.
  */
 #include <corosync/cmap.h>
 #include <corosync/votequorum.h>
@@ -21,7 +23,8 @@
 #define NODE_NAME 64
 
 static struct {
-	uint32_t count, id[NODES], expected;
+	uint32_t count, id[NODES], expected, device_votes;
+	bool has_device_vote[NODES];
 	bool told, ties; /* auto_tie_breaker is on */
 } ring;
 
@@ -74,18 +77,22 @@ static cs_error_t find_votes(
 	votequorum_handle_t handle, const cmap_handle_t *map, char *text, size_t size)
 {
 	char name[NODE_NAME] = "";
-	size_t used = 0;
+	struct votequorum_info info;
+	/* Corosync answers for the local node when it is asked for the device's id. */
+	cs_error_t error = votequorum_getinfo(handle, VOTEQUORUM_QDEVICE_NODEID, &info);
+	size_t used;
 
+	if (error != CS_OK)
+		return error;
+	used = (size_t)snprintf(text, size, "%u %u", info.total_votes, info.quorum);
+	ring.expected = info.highest_expected;
+	ring.ties = info.flags & VOTEQUORUM_INFO_AUTO_TIE_BREAKER;
+	ring.device_votes = info.qdevice_votes;
 	for (uint32_t i = 0; i < ring.count; i++) {
-		struct votequorum_info info;
-		cs_error_t error = votequorum_getinfo(handle, ring.id[i], &info);
-
+		error = votequorum_getinfo(handle, ring.id[i], &info);
 		if (error != CS_OK)
 			return error;
-		if (i == 0)
-			used = (size_t)snprintf(text, size, "%u %u", info.total_votes, info.quorum);
-		ring.expected = info.highest_expected;
-		ring.ties = info.flags & VOTEQUORUM_INFO_AUTO_TIE_BREAKER;
+		ring.has_device_vote[i] = info.flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE;
 		if (map)
 			find_name(*map, info.node_id, name, sizeof(name));
 		used += (size_t)snprintf(text + used, size - used, " %u:%u:%s", info.node_id,
@@ -135,12 +142,28 @@ static void add_tie(char *text, size_t size)
 			find_tie(map));
 }
 
+static void add_device(char *text, size_t size)
+{
+	size_t used = strlen(text);
+	const char *comma = "";
+
+	if (!ring.device_votes)
+		return;
+	used += (size_t)snprintf(text + used, size - used, " device:%u cast:", ring.device_votes);
+	for (uint32_t i = 0; i < ring.count; i++) {
+		if (!ring.has_device_vote[i])
+			continue;
+		used += (size_t)snprintf(text + used, size - used, "%s%u", comma, ring.id[i]);
+		comma = ",";
+	}
+}
+
 int main(void)
 {
 	votequorum_callbacks_t callbacks = { .votequorum_quorum_notify_fn = take_nodes };
 	votequorum_handle_t handle;
 	cmap_handle_t map;
-	char text[NODES * (24 + NODE_NAME)] = "", request[64];
+	char text[NODES * (36 + NODE_NAME) + 128] = "", request[64];
 	const char *fields[HELPER_FIELDS];
 	bool named = helper_request(request, sizeof(request), fields) == 0 &&
 		     strcmp(fields[0], "names") == 0;
@@ -155,5 +178,6 @@ int main(void)
 	if (error != CS_OK)
 		return helper_answer(EIO, "corosync does not tell its votes: error %d", error);
 	add_tie(text, sizeof(text));
+	add_device(text, sizeof(text));
 	return helper_answer(0, "%s", text);
 }

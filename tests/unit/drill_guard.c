@@ -107,6 +107,10 @@ static void test_votes(void)
 		{ "ok 2 2 1:1:a 2:1:b tie:1\n", "stop", "a", 1 },
 		{ "ok 2 2 1:1:a 2:1:b tie:2\n", "stop", "a", 0 },
 		{ "ok 4 3 1:1:a 2:3:b tie:1\n", "stop", "b", 1 },
+		{ "ok 3 2 1:1:a 2:1:b device:1 cast:1,2\n", "stop", "a", 0 },
+		{ "ok 3 2 1:1:a 2:1:b device:1 cast:1\n", "stop", "a", 1 },
+		{ "ok 2 2 1:1:a 2:1:b device:1 cast:1\n", "stop", "b", 0 },
+		{ "ok 2 2 1:1:a 2:1:b device:1 cast:\n", "stop", "b", 1 },
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cuts); i++) {
@@ -119,7 +123,7 @@ static void test_votes(void)
 			cuts[i].policy);
 
 		votes_read(&votes, cuts[i].votes);
-		health_check_votes(&votes, cib, cuts[i].node, &found);
+		health_check_votes(&votes, cib, (const char *[]){ cuts[i].node, NULL }, &found);
 		same(found.count, cuts[i].problems, cuts[i].votes);
 		xmlFreeDoc(cib);
 	}

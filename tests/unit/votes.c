@@ -30,6 +30,10 @@ int main(void)
 	ok(votes_suffice(&votes, last, 2), "of five, two are half");
 	ok(votes_read(&votes, "ok 5 3 1:1:a 2:1:b 3:1:c 4:1:d 5:1:e expected:5 tie:1\n"), "five");
 	ok(!votes_suffice(&votes, last, 3), "but not against three, who have quorum themselves");
+	ok(votes_read(&votes, "ok 3 2 1:1:a 7:1:b device:1 cast:1\n"), "only a has qnetd's vote");
+	ok(votes_lacks_device(&votes, 7) && !votes_lacks_device(&votes, 1), "... so b lacks it");
+	ok(votes_suffice(&votes, &both[1], 1), "... a keeps quorum without b");
+	ok(!votes_suffice(&votes, &both[0], 1), "... and b does not without a");
 	ok(!votes_read(&votes, "ok 4 3\n"), "no node");
 	ok(!votes_read(&votes, "ok error\n"), "no number");
 	ok(!votes_read(&votes, "error 5 no corosync\n"), "an error");

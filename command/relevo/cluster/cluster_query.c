@@ -261,6 +261,19 @@ const struct forecast_site *cluster_query_forecast(
 	return NULL;
 }
 
+/* Until there is a DC, the scheduler calls every node unclean, including this one. */
+static void mark_starting_nodes(struct cluster_query *query)
+{
+	struct cluster_state *cluster = &query->cluster;
+
+	query->lacks_dc =
+		!cluster_from_file() && query->votes.total && !*xml_get(cluster->cib, "dc-uuid");
+	for (int i = 0; i < cluster->nodes && query->lacks_dc; i++)
+		if (cluster->node[i].state == NODE_LOST &&
+			votes_has_member(&query->votes, cluster->node[i].id))
+			cluster->node[i].state = NODE_JOINING;
+}
+
 int cluster_query_run(
 	struct cluster_query *ret, const struct deadline *deadline, char why[REASON_MAX])
 {
@@ -278,7 +291,10 @@ int cluster_query_run(
 	if (r == 0)
 		r = cluster_state_read(&ret->cluster, xmlDocGetRootElement(ret->documents[0]),
 			scheduler_status(ret->documents[1]), ret->fencings ? ret->fencings : "");
-	return r < 0 ? r : make_forecasts(ret);
+	if (r < 0)
+		return r;
+	mark_starting_nodes(ret);
+	return make_forecasts(ret);
 }
 
 void cluster_query_free(struct cluster_query *query)

@@ -30,6 +30,7 @@ struct cluster_query {
 	int document_count;
 	char *fencings;
 	bool fencer_hangs, corosync_hangs; /* they did not answer in time */
+	bool lacks_dc; /* Corosync runs, and Pacemaker's election has not ended */
 };
 
 /*

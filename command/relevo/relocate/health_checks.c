@@ -23,7 +23,6 @@
 #include "cib/fence_levels.h"
 #include "cib/pacemaker.h"
 #include "cli/message.h"
-#include "cluster/cluster_tools.h"
 #include "cluster/history.h"
 #include "cluster/node_status.h"
 #include "cluster/votes.h"
@@ -331,39 +330,51 @@ void health_check_fencing(const xmlDoc *monitor, const xmlDoc *cib, const char *
 		add_problem(ret, "no fence device can fence '%s'", node);
 }
 
-/* Checks that the other nodes keep quorum without the node. Pure. */
-static void health_check_votes(const struct votes *votes, const xmlDoc *document, const char *name,
-	struct health_problems *ret)
+/* Checks that the other nodes keep quorum without the named ones, which end with NULL. Pure. */
+static void health_check_votes(const struct votes *votes, const xmlDoc *document,
+	const char *const names[], struct health_problems *ret)
 {
-	const xmlNode *cib = xmlDocGetRootElement(document), *node = cib_next_node(cib, NULL);
-	const char *policy = cib_property(cib, "no-quorum-policy");
-	long id;
+	const xmlNode *cib = xmlDocGetRootElement(document);
+	const char *without_vote = NULL;
+	long lost[VOTES_NODES];
+	int count = 0;
 
-	while (node && !xml_is(node, "uname", name))
-		node = cib_next_node(cib, node);
-	id = atol(xml_get(node, "id"));
-	if (votes_suffice(votes, &id, 1) || strcasecmp(policy, "ignore") == 0)
+	cib_each_node (node, cib) {
+		long id = atol(xml_get(node, "id"));
+		int i = 0;
+
+		while (names[i] && !xml_is(node, "uname", names[i]))
+			i++;
+		if (names[i] && count < VOTES_NODES)
+			lost[count++] = id;
+		else if (votes_lacks_device(votes, id))
+			without_vote = xml_get(node, "uname");
+	}
+	if (votes_suffice(votes, lost, count) ||
+		strcasecmp(cib_property(cib, "no-quorum-policy"), "ignore") == 0)
 		return;
-	add_problem(
-		ret, "without node '%s' the others have no quorum: all services would stop", name);
+	if (without_vote)
+		add_problem(ret,
+			"without node '%s' the others have no quorum: '%s' has no vote from the quorum device (see corosync-qdevice-tool -s there)",
+			names[0], without_vote);
+	else
+		add_problem(ret,
+			"without node '%s' the others have no quorum: all services would stop",
+			names[0]);
 }
 
 void health_check_quorum(
-	const xmlDoc *cib, const char *node, long timeout_ms, struct health_problems *ret)
+	const xmlDoc *cib, const char *const nodes[], long timeout_ms, struct health_problems *ret)
 {
-	static const char *const helper[] = { RELEVO_LIBEXEC "/votes", NULL };
-	struct cluster_call call = { .argv = helper };
 	struct deadline deadline = deadline_in(timeout_ms);
 	struct votes votes;
 
-	cluster_call_all(&call, 1, &deadline);
-	if (call.text && votes_read(&votes, call.text))
-		health_check_votes(&votes, cib, node, ret);
+	if (votes_ask(&votes, &deadline))
+		health_check_votes(&votes, cib, nodes, ret);
 	else
 		add_problem(ret,
 			"nobody knows whether the others have quorum without node '%s': corosync does not tell its votes",
-			node);
-	free(call.text);
+			nodes[0]);
 }
 
 enum exit_code health_refuse(const struct health_problems *problems)

@@ -31,9 +31,10 @@ enum health_obstacle health_check_failback(
 void health_check_fencing(const xmlDoc *monitor, const xmlDoc *cib, const char *self,
 	const char *node, long timeout_ms, struct health_problems *ret);
 
-/* Checks that the other nodes keep quorum without the node, by Corosync's present votes. */
+/* Checks by Corosync's present votes that quorum survives the loss of `nodes`, which end with NULL.
+ */
 void health_check_quorum(
-	const xmlDoc *cib, const char *node, long timeout_ms, struct health_problems *ret);
+	const xmlDoc *cib, const char *const nodes[], long timeout_ms, struct health_problems *ret);
 
 /* Reports all problems, and returns EXIT_REFUSED. */
 enum exit_code health_refuse(const struct health_problems *problems);

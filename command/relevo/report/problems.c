@@ -26,6 +26,7 @@
 #include "cluster/forecast.h"
 #include "cluster/history.h"
 #include "cluster/replica_state.h"
+#include "cluster/votes.h"
 #include "cluster/watchdog_state.h"
 #include "report/status_format.h"
 
@@ -93,6 +94,12 @@ static void find_in_cluster(struct finder *finder)
 			"The nodes that are not seen here may go on with everything: look at them first. Here nothing is started until enough of them are back. This lists who is there.",
 			"corosync-quorumtool", "-s", NULL);
 		report_problem(finder, "", "this part of the cluster has no quorum");
+	}
+	if (finder->query->lacks_dc) {
+		set_advice(finder,
+			"That is normal for about a minute after Pacemaker has started. Look again then.",
+			NULL);
+		report_problem(finder, "", "the cluster has not elected its coordinator (DC) yet");
 	}
 	if (!cluster->fencing) {
 		set_advice(finder,
@@ -177,6 +184,17 @@ static void advise_lost(struct finder *finder, const char *node)
 			"corosync-cfgtool", "-s", NULL);
 }
 
+/* A node without the vote loses quorum with its peer, whatever the other nodes count. */
+static void find_missing_vote(struct finder *finder, const struct cluster_node *node)
+{
+	if (!votes_lacks_device(&finder->query->votes, node->id))
+		return;
+	set_advice(finder,
+		"Check that corosync-qnetd runs, that its TCP port 5403 is open, and that no other cluster there has this one's name. This restarts the node's connection.",
+		"ssh", node->name, "systemctl", "restart", "corosync-qdevice", NULL);
+	report_problem(finder, node->name, "has no vote from the quorum device");
+}
+
 static void find_in_nodes(struct finder *finder)
 {
 	const struct cluster_state *cluster = &finder->query->cluster;
@@ -193,6 +211,7 @@ static void find_in_nodes(struct finder *finder)
 				"ssh", node->name, "systemctl", "start", "pacemaker", NULL);
 			report_problem(finder, node->name, "is not in the cluster");
 		}
+		find_missing_vote(finder, node);
 		find_last_good_replicas(finder, i);
 	}
 }

@@ -342,7 +342,8 @@ static enum exit_code check_cluster(struct leave *leave, const struct deadline *
 		return cli_error(0, "relevo drain --end brings back what was there",
 			"not now: '%s' is drained", xml_get(drained, "node"));
 	if (leave->online)
-		health_check_quorum(leave->cib, leave->name, cli_options.timeout, &problems);
+		health_check_quorum(leave->cib, (const char *[]){ leave->name, NULL },
+			cli_options.timeout, &problems);
 	if (problems.count)
 		return health_refuse(&problems);
 	return check_services(leave, deadline);

@@ -22,8 +22,11 @@ relevo_zypper() (
 relevo_count_upgrades() (
 	if command -v apt-get >/dev/null; then
 		relevo_await_apt
-		apt-get -qq update >&2
-		echo "apt-get $(apt-get -qqs --with-new-pkgs upgrade | grep -c '^Inst ')"
+		# By default, a mirror that cannot be reached is only a warning.
+		apt-get -qq -o APT::Update::Error-Mode=any update >&2 ||
+			relevo_fail 'apt-get update cannot fetch all package lists: run it there to see why'
+		list=$(apt-get -qqs --with-new-pkgs upgrade)
+		echo "apt-get $(echo "$list" | grep -c '^Inst ')"
 	elif command -v dnf >/dev/null; then
 		list=$(dnf -qy --refresh check-update) || [ $? = 100 ] # 100: there are upgrades
 		echo "dnf $(echo "$list" | sed '/^Obsoleting/,$d' | grep -c '^[^ ]*\.')"
@@ -34,6 +37,12 @@ relevo_count_upgrades() (
 	else
 		echo none 0
 	fi
+)
+
+# Completes an installation that a power cut has interrupted.
+relevo_finish_dpkg() (
+	[ -n "$(ls /var/lib/dpkg/updates 2>/dev/null)" ] || exit 0
+	DEBIAN_FRONTEND=noninteractive dpkg --force-confdef --force-confold --configure -a
 )
 
 relevo_apt_upgrade() (

@@ -12,6 +12,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/host_name.h"
 #include "base/log.h"
@@ -22,6 +23,7 @@
 #include "cli/prompt.h"
 #include "cli/subcommand.h"
 #include "cluster/cluster_tools.h"
+#include "cluster/corosync_conf.h"
 #include "cluster/drain_state.h"
 #include "cluster/history.h"
 #include "cluster/scheduler.h"
@@ -218,6 +220,7 @@ static enum exit_code check_health(const struct relocation *relocation, const xm
 {
 	struct health_problems problems = { .count = 0 };
 	const xmlNode *other = drain_next_constraint(relocation->cib, NULL);
+	auto_free char *conf = corosync_conf_load();
 	xmlDoc *monitor_copy, *cib;
 
 	if (other && !is_drained_node(relocation, xml_get(other, "node")))
@@ -230,6 +233,10 @@ static enum exit_code check_health(const struct relocation *relocation, const xm
 	health_check(monitor_copy, cib, &problems);
 	xmlFreeDoc(monitor_copy);
 	xmlFreeDoc(cib);
+	/* An offline node is reported above, but a quorum device is no node. */
+	if (conf && corosync_conf_has_qdevice(conf))
+		health_check_quorum(relocation->cib, relocation->constraints.nodes,
+			relocation->timeout_ms, &problems);
 	if (timed_constraints_expiry(relocation->cib) > time(NULL))
 		return cli_error(0, NULL, RELOCATE_BUSY,
 			(long)(timed_constraints_expiry(relocation->cib) - time(NULL)));

@@ -88,7 +88,8 @@ struct upgrade {
 	char self[CLUSTER_NAME_MAX];
 	char cluster[256];    /* the name by which qnetd knows the cluster */
 	struct plan *printed; /* with --print: gets the steps, and nothing is run */
-	bool resumes;         /* an earlier run has already upgraded some hosts */
+	bool has_qdevice;
+	bool resumes; /* an earlier run has already upgraded some hosts */
 };
 
 static enum upgrade_state read_state(const xmlNode *node)
@@ -371,8 +372,9 @@ static void find_quorum_problems(const char *name, struct health_problems *ret)
 	else
 		cib_each_node (node, xmlDocGetRootElement(cib))
 			if (!name || xml_is(node, "uname", name))
-				health_check_quorum(
-					cib, xml_get(node, "uname"), cli_options.timeout, ret);
+				health_check_quorum(cib,
+					(const char *[]){ xml_get(node, "uname"), NULL },
+					cli_options.timeout, ret);
 	xmlFreeDoc(cib);
 }
 
@@ -522,7 +524,6 @@ static enum exit_code reboot_qnetd_host(const struct upgrade *upgrade, const str
 {
 	struct commands is_rebooted = shell_command("test ! -e " REBOOT_FILE);
 	long long end = deadline_now() + drain_options.limit;
-	struct health_problems problems;
 
 	if (run_step(upgrade, host->name, shell_command("touch " REBOOT_FILE), REBOOT_MS,
 		    "no restart") != EXIT_OK)
@@ -535,10 +536,7 @@ static enum exit_code reboot_qnetd_host(const struct upgrade *upgrade, const str
 
 		poll(NULL, 0, PAUSE_MS);
 		reply = host_run(upgrade->self, host->name, is_rebooted, REBOOT_MS, NULL);
-		if (!reply)
-			continue;
-		find_quorum_problems(NULL, &problems);
-		if (!problems.count)
+		if (reply)
 			return EXIT_OK;
 	} while (deadline_now() < end);
 	cli_error(0, "the same command goes on", "'%s' does not vote again", host->name);
@@ -555,6 +553,8 @@ static enum exit_code fetch_packages(const struct upgrade *upgrade, const struct
 	if (!find_fetch(host))
 		return EXIT_OK;
 	shell_add(&commands, "relevo_await_apt");
+	if (host->drained) /* apt-get refuses to download while dpkg is interrupted */
+		shell_add(&commands, "relevo_finish_dpkg");
 	shell_add(&commands, "%p", words_split(find_fetch(host)));
 	return run_step(upgrade, host->name, commands, FETCH_MS, "its packages are not fetched");
 }
@@ -596,6 +596,33 @@ static enum exit_code install_packages(const struct upgrade *upgrade, const stru
 	return run_step(upgrade, host->name,
 		shell_command("relevo_run_upgrade " LOCK ".line " LOG " %s", find_command(host)),
 		FETCH_MS, "its packages are not upgraded (" LOG " there says more)");
+}
+
+/* After a restart of qnetd, each node reconnects after a random delay. */
+static enum exit_code await_qnetd(const struct host *host)
+{
+	long long end = deadline_now() + drain_options.limit;
+	struct health_problems problems;
+
+	do {
+		find_quorum_problems(NULL, &problems);
+		if (!problems.count)
+			return EXIT_OK;
+		poll(NULL, 0, PAUSE_MS);
+	} while (deadline_now() < end);
+	cli_error(0, "the same command goes on", "'%s' does not vote again", host->name);
+	return EXIT_PROBLEM;
+}
+
+/* Debian's package corosync-qdevice stops its daemon at an upgrade, and does not start it again. */
+static enum exit_code restore_vote(const struct upgrade *upgrade, const struct host *host)
+{
+	if (host->is_qnetd)
+		return upgrade->printed ? EXIT_OK : await_qnetd(host);
+	if (!upgrade->has_qdevice)
+		return EXIT_OK;
+	return run_step(upgrade, host->name, shell_command("relevo_restore_device_vote"), QUERY_MS,
+		"it has no vote from the quorum device");
 }
 
 static enum exit_code reboot_if_due(
@@ -656,7 +683,9 @@ static enum exit_code upgrade_host(
 		code = reboot_node(upgrade, host, ret_handed_over);
 	if (code != EXIT_OK || *ret_handed_over)
 		return code;
-	code = move_services(upgrade, host, DRAIN_RETURN);
+	code = restore_vote(upgrade, host);
+	if (code == EXIT_OK)
+		code = move_services(upgrade, host, DRAIN_RETURN);
 	return code == EXIT_OK ? set_state(upgrade, host, STATE_DONE) : code;
 }
 
@@ -727,6 +756,7 @@ static enum exit_code abandon_upgrade(struct upgrade *upgrade)
 enum exit_code drain_upgrade(const char *name, const struct deadline *deadline)
 {
 	static struct upgrade upgrade;
+	auto_free char *conf = corosync_conf_load();
 	char why[REASON_MAX];
 	xmlDoc *cib = NULL;
 	enum exit_code code;
@@ -735,6 +765,7 @@ enum exit_code drain_upgrade(const char *name, const struct deadline *deadline)
 	if (r < 0)
 		return cli_error(0, cluster_hint(r), "%s", why);
 	cluster_own_name(upgrade.self, deadline);
+	upgrade.has_qdevice = conf && corosync_conf_has_qdevice(conf);
 	code = find_hosts(&upgrade, name, cib);
 	xmlFreeDoc(cib);
 	if (code == EXIT_OK && drain_options.end)

@@ -227,8 +227,9 @@ static enum exit_code check_health(const struct relocation *relocation, const xm
 		return cli_error(0, "relevo drain --end brings its services back",
 			"not now: '%s' is drained", xml_get(drained, "node"));
 	if (relocation->fence_target || relocation->fault)
-		health_check_quorum(relocation->cib, relocation->record->name,
-			relocation->timeout_ms, &problems);
+		health_check_quorum(relocation->cib,
+			(const char *[]){ relocation->record->name, NULL }, relocation->timeout_ms,
+			&problems);
 	/* The drills of the watchdog need no fence device. */
 	if (relocation->fence_target && !relocation->fault)
 		health_check_fencing(monitor, relocation->cib, self, relocation->fence_target,
