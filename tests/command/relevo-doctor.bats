@@ -443,7 +443,8 @@ primitive() { # ID TYPE DOES
 	! grep wrong asked || fail "it may not run here"
 	primitive hangs app "sleep 4711; exit 0"
 	began=$SECONDS
-	run -0 doctor --timeout=4s
+	run -1 doctor --timeout=4s
+	[[ $output == *"error (incomplete): 1 check has got no answer in time"*"--timeout"* ]] || fail "$output"
 	[[ $output == *"not checked: the parameters of 'hangs': its agent does not answer"* ]] || fail "$output"
 	((SECONDS - began < 15))
 	! pgrep -xf "sleep 4711" || fail "it left something"

@@ -25,6 +25,7 @@ setup_file() {
 		*corosync-qdevice) unit=corosync-qdevic ;;
 		*) exit 1 ;;
 		esac
+		[ "$*" != "start corosync-qdevice" ] || exec corosync-qdevice
 		[ $1 = disable ] || exit 0
 		pkill -x $unit
 		while pgrep -x $unit >/dev/null; do sleep 0.1; done'
@@ -361,6 +362,19 @@ has_votes() { # NODE COUNT
 	lab run a corosync-cfgtool -R
 	for node in a b c; do until_true 10 lab run $node corosync-qdevice; done
 	until_true 30 has_votes a 4
+	# Each node has its own vote: a still counts 4, and knows that b does not.
+	lab run b corosync-qdevice-tool -H
+	until_true 30 has_votes b 3
+	for node in a b; do
+		run -1 lab run $node relevo status
+		[[ $output == *"b: has no vote from the quorum device"* ]] || fail "$output"
+	done
+	run -1 lab run a relevo doctor
+	[[ $output == *"error (quorum-vote): 'b' has no vote"* && $output != *"'a' has no vote"* ]] || fail "$output"
+	run -2 lab run a relevo drain a --yes
+	[[ $output == *"without node 'a' the others have no quorum: 'b' has no vote from the quorum device"* ]] || fail "$output"
+	until_true 10 lab run b corosync-qdevice
+	until_true 30 has_votes b 4
 	# For a cluster of another name qnetd has one more.
 	lab run a sed -i 's/cluster_name: /&not-/' /etc/corosync/corosync.conf
 	run -0 lab run a relevo drain --upgrade --print
@@ -372,6 +386,9 @@ has_votes() { # NODE COUNT
 		fail "$output"
 	[ "$(list restarted)" = client ]
 	[ "$(list upgraded)" = "client b c a" ]
+	# Debian's package stops the daemon at an upgrade.
+	lab run a relevo drain --upgrade c --yes --command='corosync-qdevice-tool -H; while pidof corosync-qdevice; do sleep 0.1; done'
+	has_votes c 4
 	# A call was cut off after it had written the file.
 	lab run a sed -i '/device {/,+8d' /etc/corosync/corosync.conf
 	run -0 lab run a relevo leave client --yes
@@ -398,6 +415,7 @@ refuses() { # WORDS, WORDS OF THE CALL
 	[[ $output == *"$1"* ]] || fail "$output"
 }
 
+# bats test_tags=night
 @test "a host leaves for good, also after SIGKILL, and the others remember nothing of it" {
 	refuses "this is 'a'" a --yes
 	refuses "no host 'd' (there are a, b, c)" d --yes

@@ -415,6 +415,7 @@ static enum exit_code check_cluster(xmlDoc *document, const struct deadline *dea
 	if (live &&
 		cluster_read(CLUSTER_MONITOR, deadline_within_part(deadline, 2), &monitor, why) < 0)
 		doctor.unseen = why;
+	doctor.lacks_status = live && !monitor;
 	if (variable) {
 		snprintf(why, sizeof(why), "%s is set, so all this is from a file", variable);
 		doctor.unseen = why;

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "verbs/doctor/doctor_certificates.h"
 #include "verbs/doctor/doctor_drbd.h"
 #include "verbs/doctor/doctor_fencing.h"
 #include "verbs/doctor/doctor_findings.h"
@@ -13,7 +14,20 @@
 #include "verbs/doctor/doctor_mirrors.h"
 #include "verbs/doctor/doctor_node.h"
 #include "verbs/doctor/doctor_recovery.h"
+#include "verbs/doctor/doctor_storage.h"
 #include "verbs/doctor/doctor_watchdog.h"
+
+static void check_complete(struct doctor *doctor)
+{
+	int count = (doctor->facts ? doctor->facts->timeouts : 0) + doctor->lacks_status;
+
+	if (!count)
+		return;
+	doctor_find(doctor, "%d %s no answer in time", count,
+		count == 1 ? "check has got" : "checks have got");
+	doctor_advise(
+		doctor, "see the lines 'not checked' below; a busy host needs a longer --timeout");
+}
 
 const struct doctor_check doctor_checks[] = {
 	{
@@ -46,6 +60,13 @@ const struct doctor_check doctor_checks[] = {
 		"Two nodes without a third vote, and neither has a head start when they fence each other.",
 		"When the nodes lose sight of each other, each fences the other, and both are off.",
 		check_fence_race,
+	},
+	{
+		"quorum-vote",
+		SEVERITY_ERROR,
+		"A node has no vote from the quorum device.",
+		"When its peer is lost, it has no quorum: it fences nobody and stops its services.",
+		check_device_vote,
 	},
 	{
 		"fence-test",
@@ -387,6 +408,27 @@ const struct doctor_check doctor_checks[] = {
 		check_encryption,
 	},
 	{
+		"disk-holder",
+		SEVERITY_ERROR,
+		"The host has assembled or activated something on the disk of a VM.",
+		"DRBD cannot attach its backing disk, or cannot become secondary, and then the host is fenced.",
+		check_disk_holders,
+	},
+	{
+		"lvm-filter",
+		SEVERITY_WARNING,
+		"The host's LVM reads the disks of VMs.",
+		"It can take a VM's volume group for the host's, or activate it while the VM uses it.",
+		check_lvm_filter,
+	},
+	{
+		"certificate",
+		SEVERITY_ERROR,
+		"A certificate of libvirt is not valid, or expires soon.",
+		"Then libvirtd does not start, so no VM starts or migrates on that host.",
+		check_certificates,
+	},
+	{
 		"clock",
 		SEVERITY_WARNING,
 		"Clocks are not set, or differ.",
@@ -414,6 +456,13 @@ const struct doctor_check doctor_checks[] = {
 		"ringd does not run where guests on mirrors move live.",
 		"Nobody opens the mirror on this node for the move, so the guest is restarted instead.",
 		check_ringd,
+	},
+	{
+		"incomplete",
+		SEVERITY_ERROR,
+		"A check did not finish.",
+		"There may be mistakes that were not found.",
+		check_complete,
 	},
 	{ 0 },
 };

@@ -7,12 +7,14 @@
 #define RELEVO_DOCTOR_FACTS_H
 
 #include <libxml/tree.h>
+#include <limits.h>
 #include <net/if.h>
 #include <stdbool.h>
 #include <time.h>
 
 #include "base/key_table.h"
 #include "base/log.h"
+#include "cluster/votes.h"
 #include "drbd/drbd.h"
 #include "net/link.h"
 
@@ -20,7 +22,7 @@
 enum known { KNOWN_NOT, KNOWN_NO, KNOWN_YES };
 
 struct doctor_disk {
-	char path[256];
+	char path[PATH_MAX];
 	int minor;   /* of the DRBD device that it is or is stored on, or -1 */
 	bool shared; /* it is on a network file system */
 };
@@ -32,7 +34,7 @@ struct doctor_guest {
 	char uuid[37];               /* or "" */
 	char *autostart;             /* the command that disables its autostart, or NULL */
 	int disks;
-	struct doctor_disk disk[16]; /* those that it writes to */
+	struct doctor_disk *disk; /* those that it writes to */
 };
 
 /* The network manager that would remove a foreign address from an interface. */
@@ -90,6 +92,18 @@ struct doctor_copy {
 	bool missing;
 };
 
+/* One of the certificates that libvirt uses for live migrations. */
+struct doctor_certificate {
+	const char *file;
+	time_t begins, ends;
+};
+
+/* A device that the host has stacked on a DRBD device, or on its backing disk. */
+struct doctor_holder {
+	const char *resource, *disk;
+	const char *device; /* the kernel's name, such as md127 */
+};
+
 struct doctor_facts {
 	const char *node; /* this one, as pacemaker calls it */
 	time_t now;
@@ -97,8 +111,9 @@ struct doctor_facts {
 	enum known quorumd_runs;
 	enum known has_softdog; /* it is the watchdog that relevo has chosen for sbd */
 	char sbd_node[256];     /* the node that sbd takes this one for; "": not known */
-	bool sbd_lacks_watchdog;
-	char *corosync_conf;     /* NULL if it cannot be read */
+	bool sbd_lacks_watchdog, lvm_reads_drbd;
+	char *corosync_conf; /* NULL if it cannot be read */
+	struct votes votes;
 	enum known cib_is_saved; /* on this node's disk, as the cluster has it */
 	enum known encrypted;    /* what corosync sends to other nodes */
 	/* Seconds; 0: not known. */
@@ -112,7 +127,7 @@ struct doctor_facts {
 	xmlDoc *drbd;
 	char drbd_problem[256]; /* why drbdadm cannot read its files, or "" */
 	const char *drbd_file;  /* which one, or "" */
-	int guests, links, paths, ports, cuts, new_replicas, agents, copies;
+	int guests, links, paths, ports, cuts, new_replicas, agents, copies, certificates, holders;
 	struct doctor_guest *guest;
 	struct key_table *guests_by_resource;
 	struct doctor_link *link;
@@ -122,7 +137,10 @@ struct doctor_facts {
 	struct doctor_new_replica *new_replica;
 	struct doctor_agent *agent;
 	struct doctor_copy *copy;
-	int gaps; /* the reasons why checks were skipped */
+	struct doctor_certificate *certificate;
+	struct doctor_holder *holder;
+	int gaps;     /* the reasons why checks were skipped */
+	int timeouts; /* how many of them ran out of time */
 	char (*gap)[REASON_MAX];
 };
 

@@ -25,10 +25,12 @@
 #include "cib/cib.h"
 #include "cib/constraints.h"
 #include "cli/quote.h"
+#include "cli/words.h"
 #include "drbd/drbd.h"
 #include "guest/xl_config.h"
 #include "libvirt/virt_xml.h"
 #include "verbs/doctor/doctor_facts.h"
+#include "verbs/doctor/doctor_findings.h"
 #include "verbs/doctor/doctor_jobs.h"
 
 /* File systems that several hosts see, and that linux/magic.h of 5.10 lacks (statfs(2)). */
@@ -70,14 +72,14 @@ int doctor_read_file(const char *path, const struct deadline *deadline, size_t m
 
 static void add_disk(struct doctor_guest *guest, const char *path, size_t length)
 {
-	struct doctor_disk *disk = &guest->disk[guest->disks];
+	struct doctor_disk *disk;
 
-	if (guest->disks == ARRAY_SIZE(guest->disk) || !length || length >= sizeof(disk->path))
+	if (!length || length >= sizeof(disk->path))
 		return;
+	guest->disk = doctor_add(guest->disk, &guest->disks, sizeof(*disk));
+	disk = &guest->disk[guest->disks - 1];
 	memcpy(disk->path, path, length);
-	disk->path[length] = '\0';
 	disk->minor = -1;
-	guest->disks++;
 }
 
 /* Reads the disks that are writable and not shareable. */
@@ -198,46 +200,42 @@ static bool is_network(const char *path)
 	return false;
 }
 
-/* What a worker process finds out about a VM's disks. */
+/* What a worker process finds out about a disk. */
 struct disk_location {
 	bool seen, shared;
 	int minor;
 };
-struct disk_locations {
-	struct disk_location disk[ARRAY_SIZE(((struct doctor_guest *)0)->disk)];
-};
 
-static void inspect_disks(const void *guests, int number, void *result)
+static void inspect_disk(const void *paths, int number, void *result)
 {
-	const struct doctor_guest *guest = (const struct doctor_guest *)guests + number;
-	struct disk_locations *disk_locations = result;
+	const char *path = ((const struct words *)paths)->word[number];
+	struct disk_location *location = result;
+	struct stat status;
+	dev_t device;
 
-	for (int i = 0; i < guest->disks; i++) {
-		struct disk_location *disk_location = &disk_locations->disk[i];
-		struct stat status;
-		dev_t device;
-
-		if (stat(guest->disk[i].path, &status) < 0)
-			continue;
-		device = S_ISBLK(status.st_mode) ? status.st_rdev : status.st_dev;
-		disk_location->seen = true;
-		disk_location->minor = major(device) == DRBD_MAJOR ? (int)minor(device) : -1;
-		disk_location->shared = S_ISREG(status.st_mode) && is_network(guest->disk[i].path);
-	}
+	if (stat(path, &status) < 0)
+		return;
+	device = S_ISBLK(status.st_mode) ? status.st_rdev : status.st_dev;
+	location->seen = true;
+	location->minor = major(device) == DRBD_MAJOR ? (int)minor(device) : -1;
+	location->shared = S_ISREG(status.st_mode) && is_network(path);
 }
 
 void doctor_inspect_disks(struct doctor_guest *guests, int count, const struct deadline *deadline)
 {
-	auto_free struct disk_locations *disk_locations =
-		doctor_run_jobs(inspect_disks, guests, count, sizeof(*disk_locations), deadline);
+	auto_free struct disk_location *locations = NULL;
+	const struct disk_location *location;
+	struct words paths = { 0 };
 
 	for (int i = 0; i < count; i++)
-		for (int disk = 0; disk < guests[i].disks; disk++) {
-			const struct disk_location *disk_location = &disk_locations[i].disk[disk];
-
-			guests[i].disk[disk].shared = disk_location->shared;
-			guests[i].disk[disk].minor =
-				disk_location->seen ? disk_location->minor : -1;
+		for (int disk = 0; disk < guests[i].disks; disk++)
+			words_add(&paths, guests[i].disk[disk].path);
+	location = locations =
+		doctor_run_jobs(inspect_disk, &paths, paths.count, sizeof(*locations), deadline);
+	for (int i = 0; i < count; i++)
+		for (int disk = 0; disk < guests[i].disks; disk++, location++) {
+			guests[i].disk[disk].shared = location->shared;
+			guests[i].disk[disk].minor = location->seen ? location->minor : -1;
 		}
 }
 

@@ -3,12 +3,16 @@
 #include "verbs/doctor/doctor_findings.h"
 
 #include <err.h>
+#include <libxml/tree.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/cleanup.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cib/constraints.h"
 #include "cli/message.h"
 #include "cli/quote.h"
 
@@ -102,4 +106,20 @@ void doctor_forget(struct doctor *doctor)
 	free(doctor->findings);
 	doctor->findings = NULL;
 	doctor->count = 0;
+}
+
+void doctor_suggest_join(struct doctor *doctor)
+{
+	const xmlNode *guest = cib_next_of_agent(doctor->cib, guest_agents, NULL);
+
+	cib_each_node (node, doctor->cib) {
+		const char *name = xml_get(node, "uname");
+
+		if (strcmp(name, doctor->facts->node) != 0 && constraints_allow(guest, name)) {
+			auto_free char *quoted = shell_quote(name);
+
+			doctor_shell(doctor, "relevo join %s", quoted);
+			return;
+		}
+	}
 }

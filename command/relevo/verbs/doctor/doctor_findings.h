@@ -7,6 +7,7 @@
 #define RELEVO_DOCTOR_FINDINGS_H
 
 #include <libxml/tree.h>
+#include <stdbool.h>
 #include <stdio.h>
 
 #include "verbs/doctor/doctor_facts.h"
@@ -38,6 +39,7 @@ struct doctor {
 	const xmlNode *monitor;           /* <pacemaker-result> of crm_mon, or NULL */
 	const struct doctor_facts *facts; /* of this node, or NULL */
 	const char *unseen;               /* why crm_mon's output is missing, or NULL */
+	bool lacks_status;                /* the cluster runs, and crm_mon has failed */
 	const char *file;                 /* where the CIB is from; NULL: the cluster */
 	const struct doctor_check *check; /* which runs now */
 	struct finding *findings;
@@ -64,6 +66,9 @@ void doctor_command(struct doctor *doctor, ...) __attribute__((sentinel));
 /* The same as a line for the shell. */
 void doctor_shell(struct doctor *doctor, const char *format, ...)
 	__attribute__((format(printf, 2, 3)));
+
+/* Adds the command that sets up again this node and another one of VMs. The cluster has a VM. */
+void doctor_suggest_join(struct doctor *doctor);
 
 /* Frees all findings. */
 void doctor_forget(struct doctor *doctor);

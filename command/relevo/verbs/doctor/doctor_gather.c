@@ -23,16 +23,17 @@
 #include "base/host_name.h"
 #include "base/key_table.h"
 #include "base/log.h"
-#include "base/parallel.h"
 #include "base/process.h"
 #include "base/xml.h"
 #include "base/xml_index.h"
 #include "cib/cib.h"
 #include "cib/constraints.h"
 #include "cib/fence_devices.h"
+#include "cli/arena.h"
 #include "cli/words.h"
 #include "cluster/corosync_conf.h"
 #include "cluster/node_status.h"
+#include "cluster/votes.h"
 #include "drbd/drbd.h"
 #include "drbd/mirror_tools.h"
 #include "fencing/sbd_config.h"
@@ -41,10 +42,13 @@
 #include "remote/shell.h"
 #include "remote/ssh.h"
 #include "ring/ring_ask.h"
+#include "verbs/doctor/doctor_certificates.h"
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_files.h"
 #include "verbs/doctor/doctor_findings.h"
+#include "verbs/doctor/doctor_jobs.h"
 #include "verbs/doctor/doctor_links.h"
+#include "verbs/doctor/doctor_storage.h"
 #include "verbs/doctor/doctor_validate.h"
 
 #define CONFIG_MAX (16 << 20)
@@ -62,6 +66,12 @@ static void add_skipped_check(struct doctor_facts *facts, const char *text)
 {
 	facts->gap = doctor_add(facts->gap, &facts->gaps, sizeof(*facts->gap));
 	snprintf(facts->gap[facts->gaps - 1], sizeof(*facts->gap), "%s", text);
+}
+
+static void add_timeout(struct doctor_facts *facts, const char *text)
+{
+	add_skipped_check(facts, text);
+	facts->timeouts++;
 }
 
 /* The next primitive of these agents that this node may run. */
@@ -82,6 +92,7 @@ static void gather_guests(
 	while ((node = next_allowed_here(facts, cib, node, guest_agents))) {
 		const char *file = cib_parameter(node, "config");
 		struct doctor_guest *guest;
+		int r;
 
 		if (!*file)
 			file = cib_parameter(node, "xmfile");
@@ -91,8 +102,10 @@ static void gather_guests(
 		guest = &facts->guest[facts->guests - 1];
 		guest->resource = xml_get(node, "id");
 		guest->file = file;
-		if (doctor_read_guest(guest, deadline) < 0) {
+		r = doctor_read_guest(guest, deadline);
+		if (r < 0) {
 			add_skipped_check(facts, guest->problem);
+			facts->timeouts += r == -ETIMEDOUT;
 			facts->guests--;
 		}
 	}
@@ -117,7 +130,7 @@ static void add_drbd(struct doctor_facts *facts, const char *file, const struct 
 	int r = child_capture(&child, deadline, CONFIG_MAX, &text, &size);
 
 	if (r < 0 && r != -ENOENT)
-		add_skipped_check(facts, "DRBD's configuration: drbdadm does not end");
+		add_timeout(facts, "DRBD's configuration: drbdadm does not end");
 	if (r == -ENOENT || (r == 0 && child.status)) {
 		snprintf(facts->drbd_problem, sizeof(facts->drbd_problem), "%s",
 			r < 0 ? "drbdadm is not installed" : child.first);
@@ -425,17 +438,16 @@ static void add_targets(struct doctor_facts *facts, const xmlNode *guest, const 
 			add_ports(facts, guest, node.name);
 }
 
-/* The input of probe_port(), because parallel_run() passes it only a number. */
-static struct {
+struct port_probe {
 	const struct doctor_port *ports;
 	const struct deadline *deadline;
-} port_probe;
+};
 
-static void probe_port(int number, void *result)
+static void probe_port(const void *data, int number, void *result)
 {
-	const struct doctor_port *port = &port_probe.ports[number];
-	int r = reach_tcp(
-		port->node, port->port, deadline_within(port_probe.deadline, PORT_TIMEOUT));
+	const struct port_probe *probe = data;
+	const struct doctor_port *port = &probe->ports[number];
+	int r = reach_tcp(port->node, port->port, deadline_within(probe->deadline, PORT_TIMEOUT));
 
 	/* A name that does not resolve is not a firewall problem. */
 	*(int *)result = r == -ENOENT ? 0 : -r;
@@ -445,16 +457,12 @@ static void gather_ports(struct doctor_facts *facts, const xmlNode *cib, const x
 	const struct deadline *deadline)
 {
 	const xmlNode *guest = NULL;
-	int errors[PARALLEL_MAX] = { 0 };
+	auto_free int *errors = NULL;
 
 	while ((guest = next_allowed_here(facts, cib, guest, guest_agents)))
 		add_targets(facts, guest, monitor);
-	if (facts->ports > PARALLEL_MAX)
-		facts->ports = PARALLEL_MAX;
-	port_probe.ports = facts->port;
-	port_probe.deadline = deadline;
-	if (facts->ports)
-		parallel_run(probe_port, facts->ports, errors, sizeof(*errors), deadline);
+	errors = doctor_run_jobs(probe_port, &(struct port_probe){ facts->port, deadline },
+		facts->ports, sizeof(*errors), deadline);
 	for (int i = 0; i < facts->ports; i++)
 		facts->port[i].error = errors[i];
 }
@@ -532,22 +540,44 @@ static void compare_copies(struct doctor_facts *facts, const xmlNode *cib,
 	key_table_free(remote_lines);
 }
 
-/* The comparison needs root, and skips nodes to which ssh fails. */
+static bool may_run_guests(const struct doctor_facts *facts, const xmlNode *cib, const char *node)
+{
+	for (int i = 0; i < facts->guests; i++)
+		if (constraints_allow(cib_find_primitive(cib, facts->guest[i].resource), node))
+			return true;
+	return false;
+}
+
+/* The comparison needs root, and a login without a prompt. */
 static void gather_copies(struct doctor_facts *facts, const xmlNode *cib, const xmlNode *monitor,
 	const struct deadline *deadline)
 {
 	struct host_call calls[PLAN_HOSTS] = { { .host = facts->node } };
 	int count = 1;
 
-	status_each_node (node, monitor)
-		if (count < PLAN_HOSTS && is_online_peer(facts, &node))
+	if (geteuid() != 0 || !facts->guests)
+		return;
+	status_each_node (node, monitor) {
+		if (!is_online_peer(facts, &node) || !may_run_guests(facts, cib, node.name))
+			continue;
+		if (count < PLAN_HOSTS)
 			calls[count++].host = node.name;
-	if (geteuid() != 0 || !facts->guests || count == 1)
+		else
+			add_skipped_check(facts,
+				arena_printf("the VM definitions on '%s': run relevo doctor there",
+					node.name));
+	}
+	if (count == 1)
 		return;
 	fetch_checksums(facts, calls, count, deadline);
 	for (int i = 1; i < count; i++)
 		if (calls[0].status == 0 && calls[i].status == 0)
 			compare_copies(facts, cib, &calls[0], &calls[i]);
+		else
+			add_skipped_check(facts,
+				arena_printf(
+					"the VM definitions on '%s': ssh fails, or is too slow",
+					calls[i].host));
 	for (int i = 0; i < count; i++)
 		free(calls[i].text);
 }
@@ -589,7 +619,7 @@ static void gather_agents(
 		snprintf(text, sizeof(text), "the parameters of '%s': its agent does not answer",
 			xml_get(facts->agent[i].primitive, "id"));
 		if (facts->agent[i].silent)
-			add_skipped_check(facts, text);
+			add_timeout(facts, text);
 	}
 }
 
@@ -605,6 +635,9 @@ void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *
 	gather_sbd(ret, cib, &first_part);
 	gather_pill(ret, cib, &first_part);
 	gather_ringd(ret, &first_part);
+	if (next_allowed_here(ret, cib, NULL, guest_agents) &&
+		doctor_gather_certificates(ret, &first_part) == -ETIMEDOUT)
+		add_timeout(ret, "libvirt's certificates: openssl does not end");
 	/* The definitions may be on a network file system that hangs. */
 	files = deadline_part(&first_part, 2);
 	gather_guests(ret, cib, &files);
@@ -615,6 +648,11 @@ void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *
 		gather_agents(ret, cib, &first_part);
 	if (!monitor)
 		return;
+	if (ret->corosync_conf && corosync_conf_has_qdevice(ret->corosync_conf) &&
+		!votes_ask(&ret->votes, deadline_within_part(deadline, 4)))
+		add_timeout(ret, "the vote of the quorum device: Corosync does not answer");
+	if (doctor_gather_storage(ret, cib, deadline_within_part(deadline, 4)) < 0)
+		add_timeout(ret, "LVM's filter: lvmconfig does not end");
 	gather_saved(ret, cib, &first_part);
 	gather_drbd_state(ret, cib, &first_part);
 	doctor_gather_paths(ret, &first_part);
@@ -626,6 +664,7 @@ void doctor_release(struct doctor_facts *facts)
 {
 	for (int i = 0; i < facts->guests; i++) {
 		free(facts->guest[i].autostart);
+		free(facts->guest[i].disk);
 		if (facts->guest[i].xml)
 			xmlFreeDoc(facts->guest[i].xml);
 	}
@@ -639,6 +678,8 @@ void doctor_release(struct doctor_facts *facts)
 	free(facts->new_replica);
 	free(facts->agent);
 	free(facts->copy);
+	free(facts->holder);
+	free(facts->certificate);
 	free(facts->gap);
 	free(facts->corosync_conf);
 }

@@ -14,6 +14,8 @@
 #include "base/xml_index.h"
 #include "cib/cib.h"
 #include "cib/constraints.h"
+#include "cli/arena.h"
+#include "cli/words.h"
 #include "cluster/history.h"
 #include "cluster/node_status.h"
 #include "drbd/drbd.h"
@@ -59,25 +61,19 @@ static void mirror_each(struct doctor *doctor, const xmlNode *guest,
 	void (*each)(struct doctor *doctor, const xmlNode *guest, const char *name,
 		const xmlNode *mirror))
 {
-	const char *list = cib_parameter(guest, "mirrors");
 	const struct doctor_guest *here = find_guest(doctor, guest);
-	char seen[16][DRBD_NAME_MAX];
-	int count = 0, length;
+	struct words names = { 0 };
+	char name[DRBD_NAME_MAX];
+	int length;
 
-	for (const char *at = list; count < 16 && sscanf(at, " %127s%n", seen[count], &length) == 1;
-		at += length)
-		count++;
-	for (int i = 0; here && count < 16 && i < here->disks; i++) {
-		int known = 0;
-
-		if (!mirror_of_disk(doctor, &here->disk[i], seen[count]))
-			continue;
-		while (strcmp(seen[known], seen[count]) != 0)
-			known++;
-		count += known == count;
-	}
-	for (int i = 0; i < count; i++)
-		each(doctor, guest, seen[i], cib_find_mirror(doctor->cib, seen[i]));
+	for (const char *at = cib_parameter(guest, "mirrors");
+		sscanf(at, " %127s%n", name, &length) == 1; at += length)
+		words_add(&names, arena_printf("%s", name));
+	for (int i = 0; here && i < here->disks; i++)
+		if (mirror_of_disk(doctor, &here->disk[i], name) && !words_contain(&names, name))
+			words_add(&names, arena_printf("%s", name));
+	for (int i = 0; i < names.count; i++)
+		each(doctor, guest, names.word[i], cib_find_mirror(doctor->cib, names.word[i]));
 }
 
 /* The same for all guests. */

@@ -17,6 +17,7 @@
 #include "cli/quote.h"
 #include "cluster/history.h"
 #include "cluster/node_status.h"
+#include "cluster/votes.h"
 #include "net/connection.h"
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"
@@ -303,4 +304,21 @@ void check_ringd(struct doctor *doctor)
 		return;
 	doctor_find(doctor, "ringd does not run on '%s'", doctor->facts->node);
 	doctor_shell(doctor, "systemctl enable --now ringd");
+}
+
+void check_device_vote(struct doctor *doctor)
+{
+	const struct votes *votes = doctor->facts ? &doctor->facts->votes : NULL;
+
+	for (int i = 0; votes && i < votes->count; i++) {
+		const char *name = node_name_by_id(doctor, (int)votes->node[i].id);
+		auto_free char *quoted = shell_quote(name);
+
+		if (!votes_lacks_device(votes, votes->node[i].id))
+			continue;
+		doctor_find(doctor, "'%s' has no vote from the quorum device", name);
+		doctor_advise(doctor,
+			"check that corosync-qnetd runs, that its TCP port 5403 is open, and that corosync-qnetd-tool -l lists no other cluster under this one's name; then");
+		doctor_shell(doctor, "ssh %s systemctl restart corosync-qdevice", quoted);
+	}
 }

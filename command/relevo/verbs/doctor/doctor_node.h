@@ -16,5 +16,6 @@ void check_clock(struct doctor *doctor);
 void check_versions(struct doctor *doctor);
 void check_ports(struct doctor *doctor);
 void check_ringd(struct doctor *doctor);
+void check_device_vote(struct doctor *doctor);
 
 #endif

@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* doctor_storage: a VM may put LVM or software RAID on its whole disk, where the host finds it. */
+#include "verbs/doctor/doctor_storage.h"
+
+#include <errno.h>
+#include <glob.h>
+#include <libxml/tree.h>
+#include <limits.h>
+#include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+#include "base/deadline.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cli/arena.h"
+#include "guest/drbd_config.h"
+#include "remote/shell.h"
+#include "remote/ssh.h"
+#include "verbs/doctor/doctor_facts.h"
+#include "verbs/doctor/doctor_findings.h"
+
+/* Notes the devices that the kernel has stacked on a disk, apart from DRBD's own. */
+static void add_holders(struct doctor_facts *facts, const char *resource, const char *disk)
+{
+	struct stat status;
+	glob_t found = { 0 };
+
+	if (stat(disk, &status) < 0 || !S_ISBLK(status.st_mode))
+		return;
+	if (glob(arena_printf("/sys/dev/block/%u:%u/holders/*", major(status.st_rdev),
+			 minor(status.st_rdev)),
+		    0, NULL, &found) != 0)
+		return;
+	for (size_t i = 0; i < found.gl_pathc; i++) {
+		const char *name = strrchr(found.gl_pathv[i], '/') + 1;
+
+		if (strncmp(name, "drbd", 4) == 0)
+			continue;
+		facts->holder = doctor_add(facts->holder, &facts->holders, sizeof(*facts->holder));
+		facts->holder[facts->holders - 1] =
+			(struct doctor_holder){ resource, disk, arena_printf("%s", name) };
+	}
+	globfree(&found);
+}
+
+static void gather_holders(struct doctor_facts *facts, const xmlNode *cib, bool with_devices)
+{
+	const xmlNode *mirror = NULL;
+
+	while ((mirror = cib_next_of_agent(cib, mirror_agents, mirror))) {
+		const char *name = cib_parameter(mirror, "drbd_resource");
+
+		xml_each (volume,
+			drbd_config_host(drbd_config_find(facts->drbd, name), facts->node),
+			"volume") {
+			char disk[PATH_MAX];
+
+			xml_copy_text(disk, sizeof(disk), xml_child(volume, "disk"));
+			add_holders(facts, name, arena_printf("%s", disk));
+			if (with_devices)
+				add_holders(facts, name,
+					arena_printf("/dev/drbd%s",
+						xml_get(xml_child(volume, "device"), "minor")));
+		}
+	}
+}
+
+int doctor_gather_storage(
+	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
+{
+	/* A cluster may have volume groups or arrays of its own on DRBD. */
+	bool is_for_guests = cib_next_of_agent(cib, guest_agents, NULL) &&
+			     !cib_next_of_agent(cib, storage_agents, NULL);
+	struct host_call call = { .host = facts->node,
+		.commands = shell_command("relevo_lvm_ignores_drbd") };
+
+	if (!facts->drbd)
+		return 0;
+	gather_holders(facts, cib, is_for_guests);
+	if (!is_for_guests || geteuid() != 0)
+		return 0;
+	host_call_all(facts->node, &call, 1, deadline);
+	free(call.text);
+	facts->lvm_reads_drbd = call.status > 0;
+	return call.status < 0 ? -ETIMEDOUT : 0;
+}
+
+void check_lvm_filter(struct doctor *doctor)
+{
+	if (!doctor->facts || !doctor->facts->lvm_reads_drbd)
+		return;
+	doctor_find(doctor, "LVM on '%s' reads DRBD devices", doctor->facts->node);
+	doctor_advise(doctor,
+		"begin global_filter in /etc/lvm/lvm.conf with \"r|^/dev/drbd|\", \"r|^/dev/block/147:|\"; this does it on both hosts while the VMs run");
+	doctor_suggest_join(doctor);
+}
+
+void check_disk_holders(struct doctor *doctor)
+{
+	for (int i = 0; doctor->facts && i < doctor->facts->holders; i++) {
+		const struct doctor_holder *holder = &doctor->facts->holder[i];
+
+		doctor_find(doctor, "device %s on '%s' holds '%s' of DRBD resource '%s'",
+			holder->device, doctor->facts->node, holder->disk, holder->resource);
+		if (strncmp(holder->device, "md", 2) == 0)
+			doctor_shell(doctor, "mdadm --stop /dev/%s", holder->device);
+		else if (strncmp(holder->device, "dm-", 3) == 0)
+			doctor_shell(doctor, "dmsetup remove /dev/%s", holder->device);
+	}
+}

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Whether the host's own storage stack reads or holds the disks of VMs. */
+#ifndef RELEVO_DOCTOR_STORAGE_H
+#define RELEVO_DOCTOR_STORAGE_H
+
+#include <libxml/tree.h>
+
+#include "base/deadline.h"
+#include "verbs/doctor/doctor_facts.h"
+#include "verbs/doctor/doctor_findings.h"
+
+/* Needs DRBD's configuration in `facts`. Returns 0, or -ETIMEDOUT. */
+int doctor_gather_storage(
+	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline);
+
+void check_lvm_filter(struct doctor *doctor);
+void check_disk_holders(struct doctor *doctor);
+
+#endif

@@ -1,0 +1,300 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: GPL-2.0-or-later
+# in: node
+# join-input: relevo join on hosts and clusters that others have set up. Nothing is started here: ssh leads
+# back into this node under another name, and Pacemaker's tools read a file. relevo-join has real hosts.
+load ../support/node.bash
+
+SOCKETS='--fence=kvm-01: fence_socket port=1; kvm-02: fence_socket port=2'
+CONF=/etc/corosync/corosync.conf
+
+stand_in() { # NAME BODY
+	printf '#!/bin/sh\n%s\n' "$2" >"bin/$1"
+	chmod +x "bin/$1"
+}
+
+setup_file() {
+	is_throw_away
+	ip link add sites up type bridge
+	ip address add 192.0.2.1/24 dev sites
+	ip address add 198.51.100.1/24 dev sites
+}
+
+setup() {
+	cd "$BATS_TEST_TMPDIR"
+	hostname kvm-01
+	rm -rf $CONF /etc/pki/{CA,libvirt} /etc/relevo/bmc-* /etc/drbd.d/*.res /var/lib/pacemaker/cib/*
+	for number in 1 2 3 4; do
+		echo "192.0.2.$number kvm-0$number.example.org kvm-0$number"
+		echo "198.51.100.$number kvm-0$number-sync"
+	done >/etc/hosts
+	mkdir bin
+	PATH=$PWD/bin:$PATH
+	# Only kvm-02 is in the cluster, if there is one.
+	stand_in ssh 'while [ "$1" != -- ]; do shift; done
+		n=$(echo "$2" | sed "s/.*-0\(.\).*/\1/; s/.*\.//")
+		exec unshare -mnu sh -c "hostname kvm-0$n
+			[ $n = 2 -a -e '"$PWD"'/cib.xml ] || mount -t tmpfs none /etc/corosync
+			ip link add sites up type bridge
+			ip address add 192.0.2.$n/24 dev sites; ip address add 198.51.100.$n/24 dev sites
+			export SSH_CONNECTION=\"192.0.2.1 40000 192.0.2.$n 22\"; eval \"\$0\"" "${3-}"'
+	for name in fence_socket drbdadm drbdsetup lvs vgs libvirtd virsh haproxy corosync-qnetd-tool; do
+		stand_in $name 'exit 0'
+	done
+}
+
+# A cluster of kvm-01 and kvm-02 runs. In NODE, N is the node's number.
+running() { # NODE [QUORUM]
+	{
+		printf 'totem {\nversion: 2\ncluster_name: office\n}\nnodelist {\n'
+		for number in 1 2; do printf 'node {\n%b\n}\n' "${1//N/$number}"; done
+		printf '}\nquorum {\nprovider: corosync_votequorum\n%b\n}\n' "${2-two_node: 1}"
+	} >$CONF
+	cat >cib.xml <<-END
+		<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.7" epoch="1" num_updates="0" admin_epoch="0" have-quorum="1" dc-uuid="1">
+		<configuration><crm_config/><nodes><node id="1" uname="kvm-01"/><node id="2" uname="kvm-02"/></nodes><resources>
+		<primitive id="sockets" class="stonith" type="fence_socket"><instance_attributes id="s">
+		<nvpair id="s-list" name="pcmk_host_list" value="kvm-01 kvm-02 kvm-03"/></instance_attributes></primitive>
+		</resources><constraints/></configuration><status>
+		<node_state id="1" uname="kvm-01" in_ccm="true" crmd="online" join="member" expected="member"/>
+		<node_state id="2" uname="kvm-02" in_ccm="true" crmd="online" join="member" expected="member"/></status></cib>
+	END
+	for tool in cibadmin crm_mon crm_simulate; do
+		stand_in $tool "CIB_file=$PWD/cib.xml exec /usr/sbin/$tool \"\$@\""
+	done
+	stand_in crm_node 'uname -n'
+}
+
+NODE='name: kvm-0N\nnodeid: N\nring0_addr: 192.0.2.N'
+
+plan() { # ARGUMENT...
+	relevo join "$@" --no-watchdog --print >plan 2>said || fail "$(cat said)"
+}
+
+refused() { # WORDS ARGUMENT...
+	run -2 relevo join "${@:2}" --no-watchdog --print
+	[[ $output == *"$1"* && ${#lines[@]} = 1 ]] || fail "$output"
+}
+
+planned_conf() {
+	sed -n "\\|^relevo_write_file /etc/corosync/.*<<|,/^END/p" plan | sed '1d; /^END/,$d'
+}
+
+# Runs the plan's first command that matches, with the functions that the plan defines.
+run_step() { # PATTERN
+	sh -ec "$(sed -n '/^relevo_[a-z_]*() ($/,/^)$/p' plan)
+		$(grep -m 1 -e "$1" plan)"
+}
+
+@test "a host's name leads to its address, whatever /etc/hosts had" {
+	for before in '127.0.0.1 localhost kvm-01\n192.0.2.2 kvm-02\n' '127.0.0.1 localhost\n192.0.2.2 kvm-02' \
+		'127.0.0.1 localhost\n::1 localhost KVM-01 # IPv6\n127.0.1.1 kvm-01\n192.0.2.11 kvm-01-old\n'; do
+		printf '%b' "$before" >/etc/hosts
+		plan kvm-02 "$SOCKETS"
+		run_step '^relevo_add_host_names '
+		for name in kvm-01:192.0.2.1 kvm-02:192.0.2.2; do
+			[ "$(getent ahosts "${name%:*}" | cut -d' ' -f1 | sort -u)" = "${name#*:}" ] || fail "$(cat /etc/hosts)"
+		done
+		grep -q '^127.0.0.1 localhost' /etc/hosts
+	done
+}
+
+@test "a new node gets the links that the cluster has" {
+	while IFS='|' read -r -u 4 links expected; do
+		running "name: kvm-0N\nnodeid: N\n$links"
+		plan kvm-02 --vote=kvm-03
+		planned_conf >new.conf
+		[ "$(sed -n '/name: kvm-03/,/}/p' new.conf | grep ring | xargs)" = "$expected" ] || fail "$(cat new.conf)"
+		corosync -t -c new.conf
+	done 4<<-'END'
+		ring0_addr: kvm-0N\nring1_addr: kvm-0N-sync|ring0_addr: 192.0.2.3 ring1_addr: 198.51.100.3
+		ring1_addr: 192.0.2.N|ring1_addr: 192.0.2.3
+		ring1_addr: kvm-0N.example.org\nring3_addr: 198.51.100.N|ring1_addr: 192.0.2.3 ring3_addr: 198.51.100.3
+	END
+}
+
+@test "nodes without names, and more nodes than join can handle, are refused" {
+	running 'ring0_addr: 192.0.2.N'
+	refused "corosync.conf' does not name its nodes" kvm-02 --vote=kvm-03
+	running "$NODE"
+	for number in {5..11}; do
+		sed -i "/^nodelist/a node {\nname: host$number\nnodeid: $number\nring0_addr: 192.0.2.$number\n}" $CONF
+	done
+	refused "at most 8 hosts" kvm-02
+}
+
+@test "a member is not added again under another of its names" {
+	running "$NODE"
+	plan KVM-02
+	run ! grep relevo_forget_cluster plan
+	refused "both call themselves 'kvm-02'" kvm-02.example.org
+	refused "both call themselves 'kvm-02'" 192.0.2.2
+}
+
+@test "each new cluster has a name of its own, and qnetd must not serve that name yet" {
+	plan kvm-02 --vote=qnetd:kvm-04 "$SOCKETS"
+	first=$(planned_conf | sed -n 's/.*cluster_name: //p')
+	[[ $first == kvm-01-kvm-02-?????? ]] || fail "$first"
+	plan kvm-02 --vote=qnetd:kvm-04 "$SOCKETS"
+	planned_conf | grep -q "cluster_name: $first"
+	# A pair at another customer's has the same host names and addresses.
+	rm -f /etc/machine-id && echo 0123456789abcdef0123456789abcdef >/etc/machine-id
+	plan kvm-02 --vote=qnetd:kvm-04 "$SOCKETS"
+	[[ $(planned_conf) == *"cluster_name: kvm-01-kvm-02-"* && $(planned_conf) != *"$first"* ]]
+	running "$NODE"
+	stand_in corosync-qnetd-tool 'printf "Cluster \"office\":\n    Node ID 1:\n"'
+	refused "qnetd on 'kvm-04' already serves a cluster named 'office'" kvm-02 --vote=qnetd:kvm-04
+}
+
+@test "a quorum device keeps its settings, under any name of its host and on another host" {
+	for host in kvm-03 kvm-03.example.org 198.51.100.3 192.0.2.4; do
+		running "$NODE" "device {\nmodel: net\nvotes: 1\nnet {\nhost: $host\nalgorithm: lms\ntie_breaker: 2\n}\n}"
+		plan kvm-02 --vote=qnetd:kvm-03
+		[[ $(planned_conf) == *"host: ${host/192.0.2.4/192.0.2.3}"$'\n'*"algorithm: lms"*"tie_breaker: 2"* ]] || fail "$(planned_conf)"
+		grep -qx relevo_await_device_vote plan
+	done
+}
+
+@test "the user of a BMC reaches the agent and the CIB whole" {
+	stand_in fence_ipmi "cat >$PWD/asked"
+	(umask 077 && echo pass-w0rd >password)
+	for user in 'Cluster Admin' 'ops a=b' 'R&D'; do
+		plan kvm-02 --bmc=kvm-01:192.0.2.21,kvm-02:192.0.2.22 --bmc-user="$user" --bmc-password-file="$PWD/password"
+		grep -qxF "username=$user" asked || fail "$(cat asked)"
+		grep -qF "name=\"username\" value=\"${user//&/\&amp;}\"" plan
+	done
+}
+
+# The real agent describes itself, and a stand-in answers for the device.
+@test "a password in --fence goes into a file, and into no output" {
+	while read -r -u 4 agent name expected; do
+		stand_in "$agent" "input=\$(cat); case \$input in action=metadata*) echo \"\$input\" | $(command -v "$agent") ;; esac"
+		plan kvm-02 "--fence=kvm-01: $agent ip=192.0.2.21 $name=Xk29vQpL; kvm-02: $agent ip=192.0.2.22 $name=Xk29vQpL"
+		grep -qF "$expected" plan || fail "$(grep nvpair plan)"
+		run ! grep -e Xk29vQpL -e "name=\"$name\"" plan said
+		grep -q '^relevo_install_password /etc/relevo/bmc-kvm-01 ' plan
+	done 4<<-'END'
+		fence_ipmi password name="password_file" value="/etc/relevo/bmc-kvm-02"
+		fence_ipmilan passwd name="password_script" value="/bin/cat /etc/relevo/bmc-kvm-02"
+	END
+	plan kvm-02 "${SOCKETS//port=/password=Xk29vQpL port=}"
+	grep -q 'warning: the password of fence_socket will be in the CIB' said
+	for wrong in 'typo: fence_socket password=Xk29vQpL' 'kvm-01: fence_socket password=my Xk29vQpL' \
+		'kvm-01: password=Xk29vQpL' 'kvm-01: fence_socket a"b=Xk29vQpL'; do
+		refused '--fence has' kvm-02 "--fence=$wrong"
+		[[ $output != *Xk29vQpL* ]] || fail "$output"
+	done
+}
+
+@test "a password that an earlier join has put into the CIB makes way for the file" {
+	running "$NODE"
+	stand_in fence_ipmi "input=\$(cat); case \$input in action=metadata*) echo \"\$input\" | /usr/sbin/fence_ipmi ;; esac"
+	cibadmin --create --scope resources --xml-text '<primitive id="fence-kvm-02" class="stonith" type="fence_ipmi">
+		<instance_attributes id="fence-kvm-02-params"><nvpair id="old" name="password" value="old"/></instance_attributes></primitive>'
+	plan kvm-02 '--fence=kvm-02: fence_ipmi ip=192.0.2.22 password=new'
+	run_step '^relevo_cib_delete .*fence-kvm-02'
+	grep fence-kvm-02-params cib.xml
+	run ! grep '"password"' cib.xml
+}
+
+@test "a replaced host gets all volumes of 70 VMs, and an inactive one is not taken for empty" {
+	running "$NODE"
+	sed -i '/<node_state id="2"/s/in_ccm.*"member"/in_ccm="false" crmd="offline" join="down" expected="down"/' cib.xml
+	cp cib.xml /var/lib/pacemaker/cib/
+	for i in {1..70}; do
+		echo "resource web-$i { device /dev/drbd$i; disk /dev/vg/web-$i; meta-disk /dev/vg/web-$i.md;
+			on kvm-01 { address 192.0.2.1:$((7780 + i)); } on kvm-02 { address 192.0.2.2:$((7780 + i)); } }" >"/etc/drbd.d/web-$i.res"
+		printf '/dev/vg/%s|vg|8388608|||\n' "web-$i" "web-$i.md"
+	done >volumes-kvm-01
+	: >volumes-kvm-02
+	stand_in lvs "cat $PWD/volumes-\$(uname -n)"
+	stand_in vgs 'echo "vg|$(uname -n)|107374182400|4194304"'
+	stand_in drbdadm 'case $1 in dstate) echo UpToDate/DUnknown ;; *) exec /usr/sbin/drbdadm "$@" ;; esac'
+	stand_in blockdev 'echo 8388608'
+	stand_in modinfo 'echo 8.4.11'
+	plan kvm-02
+	[ "$(grep -cE '^relevo_.* --name web-[0-9]+(\.md)? ' plan)" = 140 ] || fail "$(grep web-70 plan)"
+	tail -n 1 volumes-kvm-01 >volumes-kvm-02
+	refused "'/dev/vg/web-70.md' on 'kvm-02' is not active, and may hold data" kvm-02
+}
+
+findings() { # CHECK
+	relevo doctor --json | python3 -c '
+import json, sys
+for finding in json.load(sys.stdin)["findings"]:
+    if finding["check"] == sys.argv[1]:
+        print(finding["what"], finding["command"], sep="; ")' "$1"
+}
+
+@test "doctor finds certificates that expire, and join renews them under the same CA" {
+	running "$NODE"
+	cibadmin --create --scope resources --xml-text '<primitive id="web-01" class="ocf" provider="relevo" type="domain"/>'
+	mkdir -p /etc/pki/{CA,libvirt}/private
+	# These are the commands of release 0.19.0, but for the days.
+	(cd /etc/pki && openssl req -x509 -newkey rsa:2048 -nodes -days 9 -subj /CN=sites-ca -keyout CA/private/cakey.pem -out CA/cacert.pem &&
+		openssl req -x509 -newkey rsa:2048 -nodes -days 90 -subj /CN=sites -CA CA/cacert.pem -CAkey CA/private/cakey.pem \
+			-extensions usr_cert -addext subjectAltName=DNS:kvm-01,DNS:kvm-02 -keyout libvirt/private/clientkey.pem -out libvirt/clientcert.pem) 2>/dev/null
+	cp /etc/pki/CA/cacert.pem /etc/pki/libvirt/clientcert.pem .
+	echo damaged >/etc/pki/libvirt/servercert.pem
+	run findings certificate
+	[ "$output" = "certificate '/etc/pki/CA/cacert.pem' on 'kvm-01' expires on $(date -ud '+9 days' +%F); relevo join kvm-02
+'/etc/pki/libvirt/servercert.pem' on 'kvm-01' is not a certificate; None" ] || fail "$output"
+	plan kvm-02
+	run_step '^relevo_issue_certificate ' 2>/dev/null
+	[ -z "$(findings certificate)" ]
+	# While the hosts are updated one by one, each accepts the other's certificate.
+	openssl verify -CAfile /etc/pki/CA/cacert.pem clientcert.pem
+	openssl verify -CAfile cacert.pem /etc/pki/libvirt/servercert.pem
+	for year in 1971 2099; do
+		openssl verify -attime "$(date -d $year-01-01 +%s)" -CAfile /etc/pki/CA/cacert.pem /etc/pki/libvirt/servercert.pem
+	done
+	# Another CA stays as it is, also in its last year.
+	openssl req -x509 -key /etc/pki/CA/private/cakey.pem -days 300 -subj /CN=office-ca -out cacert.pem
+	cp cacert.pem /etc/pki/CA/
+	run_step '^relevo_issue_certificate ' 2>/dev/null
+	cmp cacert.pem /etc/pki/CA/cacert.pem
+	openssl verify -CAfile cacert.pem /etc/pki/libvirt/servercert.pem
+}
+
+@test "doctor finds an LVM that reads DRBD devices, and join extends its filter" {
+	running "$NODE"
+	cibadmin --modify --scope resources --xml-text '<resources><primitive id="web-01" class="ocf" provider="relevo" type="domain"/>
+		<primitive id="disk" class="ocf" provider="relevo" type="mirror"/></resources>' --allow-create
+	stand_in drbdadm 'echo "<config/>"'
+	plan kvm-02
+	while IFS='~' read -r -u 4 setting after; do
+		printf 'devices {\n%b\n}\n' "$setting" >/etc/lvm/lvm.conf
+		if [ -z "$after" ]; then
+			[ -z "$(findings lvm-filter)" ] || fail "$setting"
+			continue
+		fi
+		[ "$(findings lvm-filter)" = "LVM on 'kvm-01' reads DRBD devices; relevo join kvm-02" ] || fail "$setting"
+		run_step '^[^#]*relevo_hide_drbd_from_lvm$'
+		[ "$(LVM_SUPPRESS_FD_WARNINGS=1 lvmconfig devices/global_filter 2>&1)" = 'global_filter=["r|^/dev/drbd|","r|^/dev/block/147:|"'"$after" ] || fail "$(cat /etc/lvm/lvm.conf)"
+	done 4<<-'END'
+		# global_filter = [ "a|.*|" ]~]
+		global_filter = [ ]~]
+		global_filter=["r|/dev/zd.*|",\n"a|.*|"]~,"r|/dev/zd.*|","a|.*|"]
+		filter = [ "r|/dev/drbd|", "a|.*|" ]~]
+		filter = [ "a|^/dev/sd|", "r|.*|" ]~
+		global_filter = "r/drbd/"~
+	END
+	: >/etc/lvm/lvm.conf
+	cibadmin --create --scope resources --xml-text '<primitive id="group" class="ocf" provider="heartbeat" type="LVM-activate"/>'
+	[ -z "$(findings lvm-filter)" ]
+	plan kvm-02
+	run ! grep relevo_hide_drbd_from_lvm plan
+}
+
+@test "drain --upgrade fails if apt cannot fetch its lists" {
+	running "$NODE"
+	mkdir -p apt/{lists/partial,none}
+	printf '%s\n' "Dir::Etc::SourceList \"$PWD/apt/sources.list\";" "Dir::Etc::SourceParts \"$PWD/apt/none\";" \
+		"Dir::Etc::Parts \"$PWD/apt/none\";" "Dir::State::Lists \"$PWD/apt/lists\";" 'Acquire::Retries "0";' >apt/conf
+	stand_in apt-get "APT_CONFIG=$PWD/apt/conf exec /usr/bin/apt-get \"\$@\""
+	for source in 'http://127.0.0.1:9/debian stable main' "file:$PWD/unmounted ./" 'http://127.0.0.1:9/debian'; do
+		echo "deb $source" >apt/sources.list
+		run -2 relevo drain --upgrade kvm-01 --print
+		[[ $output == *"apt-get update cannot fetch all package lists"* ]] || fail "$source: $output"
+	done
+}
