@@ -90,6 +90,7 @@ receipt_has() { # WORDS
 	done
 }
 
+# bats test_tags=night
 @test "several plugs: off when all are, on when one is" {
 	define $HERE guest
 	define $HERE second 5c1f3e9a-6a4b-4f0e-9a52-0d5d8c1a7b02

@@ -325,6 +325,7 @@ serves_tcp() { # ADDRESS
 	ss -Hltn "src $1 and sport = 1229" | grep -q .
 }
 
+# bats test_tags=night
 @test "no ringd answers the challenge of one, so requests that none has heard are worth nothing" {
 	define guest $UUID
 	begin_hearing
@@ -400,6 +401,9 @@ refuses() { # CODE WORDS LINE...: of its file
 	refuses 2 "'lisen' in '/run/bad.conf' is no option" lisen=true
 	refuses 2 "'listen' is 'maybe'" listen=maybe
 	refuses 2 "'ipport' is '0'" ipport=0
+	refuses 2 "'ipport' is '0'" "ipport=0   # a comment is no part of the value"
+	refuses 2 "'listen' is 'maybe#not'" $'listen=maybe#not\t# but this # is one'
+	refuses 2 "'listen' is 'a #b'" 'listen="a #b" # c'
 	refuses 2 "'multicast_address' is 'x'" multicast_address=x
 	refuses 2 "'multicast_address' is no multicast address" multicast_address=192.0.2.9
 	refuses 2 "'groups' has a group without ' : '" groups=web1
@@ -785,6 +789,7 @@ logged() { # WORDS: of this boot of the node
 	until_true 10 grep -aq "cannot close the window of 'vm'" $LOGGED
 }
 
+# bats test_tags=night
 @test "windows that were left open are closed when ringd starts, and each when its time is over" {
 	local agent
 	sleep 1000 3>&- &

@@ -216,6 +216,7 @@ logged() { # WORDS
 	virsh -c $URI undefine guest
 }
 
+# bats test_tags=night
 @test "reload-agent: 7 without the guest, bounded with a libvirtd that hangs, 0 with nothing to do" {
 	tiny >"$OCF_RESKEY_config"
 	run -7 "$DOMAIN" reload-agent
@@ -233,6 +234,7 @@ logged() { # WORDS
 	reason_has "it did not answer in time"
 }
 
+# bats test_tags=night
 @test "a guest that gives nothing back, or that has no balloon, is a failure with that reason" {
 	tiny >"$OCF_RESKEY_config"
 	run -0 "$DOMAIN" start
