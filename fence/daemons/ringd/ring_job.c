@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/deadline.h"
 #include "base/helper.h"
 #include "daemon.h"
 #include "ring_job.h"
@@ -140,6 +141,7 @@ static pid_t ask_starter(int in, int out)
 {
 	int told[2], ends[ENDS] = { in, out };
 	struct pollfd answer = { .events = POLLIN };
+	struct deadline deadline = deadline_in(START_MS);
 	pid_t pid = -ETIMEDOUT;
 	int r;
 
@@ -149,7 +151,7 @@ static pid_t ask_starter(int in, int out)
 	answer.fd = told[0];
 	r = pass_ends(starter, ends, true);
 	close(told[1]);
-	if (r == 0 && poll(&answer, 1, START_MS) > 0 &&
+	if (r == 0 && deadline_poll(&deadline, &answer, 1) > 0 &&
 		read(told[0], &pid, sizeof(pid)) != sizeof(pid))
 		pid = -EIO;
 	close(told[0]);
