@@ -23,7 +23,7 @@ stated() { # KIND
 # The shell's own words, and a line of crm's and one of DRBD's that look like commands.
 NO_PROGRAM='for|location|fence-peer'
 # What test hosts lack, or nobody should ask; and what the pages on development have one build first.
-NOT_ASKED='semanage|subscription-manager|wget|man|reboot|build/(unit|sanitized)/.*'
+NOT_ASKED='update-initramfs|semanage|subscription-manager|wget|man|reboot|build/(unit|sanitized)/.*'
 OF_THE_NIGHT='dnf|zypper'
 
 help_of() { # PROGRAM VERB
@@ -245,6 +245,7 @@ figures_of_relevo() {
 	local at=command/relevo socket=lib/systemd/relevo-metrics.socket
 	says README "and $(($(const $at/guest/drbd_create.c METADATA_PER_TIB) + $(const $at/guest/drbd_create.c METADATA_EXTRA) >> 20)) MiB for DRBD's own data"
 	says README "and $(($(after 'define HOST_RESERVE' <$at/guest/guest_memory.c) >> 10)) GiB more"
+	says maintenance "within $(const $at/verbs/doctor/doctor_certificates.c EARLY_DAYS) days and…within $(const $at/verbs/doctor/doctor_certificates.c LATE_DAYS) days"
 	says drill "$((1000 / $(const $at/relocate/probe.c INTERVAL_MS))) times a second"
 	says drill "up to 0.$(const $at/relocate/probe.c PAUSE_MAX_MS 100) s earlier"
 	says drill "silence of 0.$(const $at/relocate/probe.h PROBE_OUTAGE_MIN_MS 100) s"
@@ -307,6 +308,7 @@ figures_of_ports() {
 	says by-hand "TCP port $tls is closed. … ports $moves"
 	says by-hand "UDP port $(after ListenPort <docs/by-hand.md) is closed"
 	says by-hand "TCP ports $(grep -oP ':\K\d+(?=;)' docs/examples/active-active/drbd.res | sed -n '1s/$/ to/p; $p' | xargs)"
+	says two-sites "also uses UDP $((ring + 1))"
 	says security "(UDP $ring)"
 	says security "(TCP $first and up)"
 	says security "(TCP $tls)"

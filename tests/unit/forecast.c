@@ -355,7 +355,7 @@ static void test_votes(void)
 			{ .id = 3, .votes = 1 } } };
 
 	ok(forecast_quorate(cib, &votes, "a", NULL), "two of three votes are enough");
-	votes.total = votes.expected = 2;
+	votes.total = votes.expected = votes.count = 2;
 	ok(!forecast_quorate(cib, &votes, "a", NULL), "without the arbitrator they are not");
 	votes.tie = 2;
 	ok(forecast_quorate(cib, &votes, "a", NULL),

@@ -9,8 +9,8 @@ relevo_ca_key() (
 
 # Succeeds if relevo has made the CA, and its key is here. Other CAs renew their own certificates.
 relevo_has_own_ca() (
-	[ -e "$(relevo_ca_key)" ] &&
-		[ "$(openssl x509 -in /etc/pki/CA/cacert.pem -noout -subject -nameopt RFC2253)" = subject=CN=sites-ca ]
+	[ -e "$(relevo_ca_key)" ] || exit 1
+	[ "$(openssl x509 -in /etc/pki/CA/cacert.pem -noout -subject -nameopt RFC2253)" = subject=CN=sites-ca ]
 )
 
 # FILE: succeeds if the certificate is valid for another year.

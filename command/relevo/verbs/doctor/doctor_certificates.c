@@ -14,7 +14,9 @@
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"
 
-#define DAY (24L * 3600)
+#define DAY        (24L * 3600)
+#define EARLY_DAYS 180
+#define LATE_DAYS  14
 
 /* Reads a line such as "notAfter=Dec 27 04:00:00 2036 GMT". */
 static bool read_date(const char *output, const char *key, time_t *ret)
@@ -70,8 +72,8 @@ static bool expires_soon(const struct doctor_certificate *certificate, time_t no
 {
 	time_t left = certificate->ends - now;
 
-	return left < 14 * DAY ||
-	       (left < 180 * DAY && left < (certificate->ends - certificate->begins) / 4);
+	return left < LATE_DAYS * DAY ||
+	       (left < EARLY_DAYS * DAY && left < (certificate->ends - certificate->begins) / 4);
 }
 
 void check_certificates(struct doctor *doctor)
