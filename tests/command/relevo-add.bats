@@ -126,6 +126,7 @@ come_and_go() { # STEP
 	come_and_go 1
 }
 
+# bats test_tags=night
 @test "a guest of another host comes as it was, and stays there untouched" {
 	define c old
 	# shellcheck disable=SC2046
@@ -162,6 +163,7 @@ come_and_go() { # STEP
 	[[ $output = *"'kept' has the snapshot 'first'"* ]] || fail "$output"
 }
 
+# bats test_tags=night
 @test "a guest that the cluster does not start leaves nothing, and it says so" {
 	for node in a b; do
 		lab run a crm_attribute --node $node --name standby --update on

@@ -140,6 +140,7 @@ refuses() { # WHAT IT SAYS, WORDS OF THE CALL
 		fail "$code: $(cat "$BATS_TEST_TMPDIR/said")"
 }
 
+# bats test_tags=night
 @test "Ctrl-C in the middle: all is led back" {
 	local code=0
 	begin_drill site a
@@ -451,6 +452,7 @@ end_visits() {
 	end_visits
 }
 
+# bats test_tags=night
 @test "a drained host serves again if the others are lost, and knows what to do then" {
 	run -0 drain a --yes
 	lab run c crm_attribute --node b --name standby --update on

@@ -133,6 +133,7 @@ parameters() {
 
 # The blocks of docs/replace-an-agent.md: the second tries the new agent, the next two replace the old one, the
 # last is the way back.
+# bats test_tags=night
 @test "an agent is replaced as the page says, and back, and the address stays" {
 	$PAGES blocks sh .
 	begin_cluster "$NETWORK"

@@ -278,7 +278,7 @@ took() { # PROGRAM ACTION NAME=VALUE...: milliseconds
 	echo $((($(date +%s%N) - begin) / 1000000))
 }
 
-# bats test_tags=slow
+# bats test_tags=night,slow
 @test "delay and role_delay are waited for before off and reboot, and only there" {
 	for f in "${fences[@]}"; do
 		set_required "$f"

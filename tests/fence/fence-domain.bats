@@ -236,6 +236,7 @@ fake_move() {
 	done
 }
 
+# bats test_tags=night
 @test "a libvirtd that hangs, and one behind a firewall: unknown, in bounded time" {
 	define $HERE guest
 	define $THERE guest

@@ -377,6 +377,7 @@ ask_through_noise() { # SEED NAME=VALUE...
 	echo $code >"$BATS_TEST_TMPDIR/code.$1"
 }
 
+# bats test_tags=night
 @test "answers that are spoiled make it a failure, never the wrong state" {
 	for power in 1 0; do
 		echo $power >$POWER
@@ -391,6 +392,7 @@ ask_through_noise() { # SEED NAME=VALUE...
 	[ "$(cat "$BATS_TEST_TMPDIR"/spoiled.* | awk "{ all += \$1 } END { print all }")" -gt 100 ]
 }
 
+# bats test_tags=night
 @test "a slow BMC is waited for" {
 	echo 0.7 >$BMC_FOLDER/slow
 	fence -0 action=off login_timeout=20 shell_timeout=20 power_timeout=60
@@ -409,6 +411,7 @@ fence_busy() { # CODE KIND TIMES NAME=VALUE...
 	exec {answers}<&-
 }
 
+# bats test_tags=night
 @test "a BMC that is busy for a moment, or has no session left, is asked again in the time there is" {
 	for kind in busy timeout slots; do
 		for version in "lanplus=0 auth=none" "lanplus=1 cipher=0"; do

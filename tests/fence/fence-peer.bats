@@ -312,6 +312,7 @@ set_properties() {
 }
 
 # c is at another site and is gone; then b, of this node's site, must be excluded, too.
+# bats test_tags=night
 @test "--fencing-attribute: what lets this node through is not taken away with the peer" {
 	write_cib pacemaker-3.9
 	set_properties stonith-enabled=false

@@ -128,6 +128,7 @@ cluster_says() { # IN_CCM CRMD QUORATE
 	mountpoint -q /usr/libexec/relevo/quorum || mount --bind /run/quorum /usr/libexec/relevo/quorum
 }
 
+# bats test_tags=night
 @test "an sbd that heeds pacemaker lets a node live without disks: its cluster must have lost it" {
 	local words
 	export SBD_PACEMAKER=yes
@@ -221,6 +222,7 @@ cluster_says() { # IN_CCM CRMD QUORATE
 	wait $!
 }
 
+# bats test_tags=night
 @test "a pill that another one laid in its place counts from then on" {
 	local other
 	MSGWAIT=6 make_disks "${disks[@]}"
@@ -235,6 +237,7 @@ cluster_says() { # IN_CCM CRMD QUORATE
 	mailbox_is 2 "${disks[@]}"
 }
 
+# bats test_tags=night
 @test "reboot sends reset, and leaves it there; or off, and clears; or crashdump" {
 	fence action=reboot
 	[ "$output" = "Success: Rebooted" ]

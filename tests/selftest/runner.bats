@@ -80,6 +80,7 @@ deps_of() { # SUITE
 	env -u MAKEFLAGS make -C "$TESTS/.." --dry-run MAKE=: check ONLY="$1" | sed -n 's,^tests/deps ,,p'
 }
 
+# bats test_tags=night
 @test "ONLY accepts the former name of a suite, and make installs the same packages for both names" {
 	run -0 python "
 import importlib.machinery, types

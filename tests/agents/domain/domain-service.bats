@@ -227,6 +227,7 @@ logged() { # WORDS COUNT: so often, in the system log
 	rm $FILES/guest.pid
 }
 
+# bats test_tags=night
 @test "a paused guest is not asked, one whose libvirt hangs is" {
 	guest_with $IDLE
 	start_guest

@@ -393,6 +393,7 @@ virsh_is_gone() {
 	reason_has "'uuid'"
 }
 
+# bats test_tags=night
 @test "shutdown_mode is how the guest is asked; a bad one is refused, but ends no stop" {
 	guest_with $IDLE
 	for mode in acpi agent acpi,agent bad; do
@@ -438,6 +439,7 @@ virsh_is_gone() {
 	no_guest
 }
 
+# bats test_tags=night
 @test "while libvirtd restarts again and again monitor says the same, and stop ends the guest" {
 	guest_with $IDLE
 	start_guest

@@ -418,7 +418,7 @@ is_starting() {
 	run -7 "$DOMAIN" monitor
 }
 
-# bats test_tags=slow
+# bats test_tags=night,slow
 @test "a file system that hangs while its guest runs fails no stop" {
 	deaf_xml guest "$UUID" >"$OCF_RESKEY_config"
 	run -0 "$DOMAIN" start
@@ -522,7 +522,7 @@ is_at_start() { # libvirtd has written the guest's file, and is kept there
 	rm $FILES/guest.pid
 }
 
-# bats test_tags=slow
+# bats test_tags=night,slow
 @test "a file that hangs keeps no guest from being asked to shut down" {
 	deaf_xml guest "$UUID" >"$OCF_RESKEY_config"
 	run -0 "$DOMAIN" start

@@ -161,7 +161,7 @@ take_twice() { # ADDRESS
 	fi
 }
 
-# bats test_tags=slow
+# bats test_tags=night,slow
 @test "another machine gets the address, too: ringd announces it once more, and names the machine" {
 	for ip in 10.77.0.50 fd99::50; do
 		export OCF_RESKEY_ip=$ip
