@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: GPL-2.0-or-later
 # in: node
+# night: the balancer that few use
 # balancer-pound: the agent balancer with program=pound, by a fake that speaks pound's protocols
 # (tests/fakes/pound.c), as Debian 12 has no pound.
 load ../../support/node.bash

@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: GPL-2.0-or-later
 # in: node
+# night: guests that are saved and restored
 # domain-save: what is left on a node of an earlier time of the guest (libvirt's managed save, its old
 # definition) does not come back, and two guests with one UUID are not taken for each other.
 load ../../support/node.bash

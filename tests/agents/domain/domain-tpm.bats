@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: GPL-2.0-or-later
 # in: node
+# night: guests with an emulated TPM
 # domain-tpm: what a guest keeps beside its disks, an emulated TPM and the variables of UEFI, stays when
 # the guest is stopped, and start says what other nodes do not have. With a real swtpm and qemu.
 load ../../support/node.bash
