@@ -41,7 +41,7 @@ relevo_count_upgrades() (
 
 # Completes an installation that a power cut has interrupted.
 relevo_finish_dpkg() (
-	[ -n "$(ls /var/lib/dpkg/updates 2>/dev/null)" ] || exit 0
+	command -v apt-get >/dev/null || exit 0
 	DEBIAN_FRONTEND=noninteractive dpkg --force-confdef --force-confold --configure -a
 )
 
