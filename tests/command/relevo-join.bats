@@ -321,6 +321,8 @@ is_fenced() { # NODE: by its outlet, and by no other one
 	lab run a stonith_admin --fence "$1"
 	[ "$(cat "$STATE/switched")" = "off $1" ] || fail "$(cat "$STATE/switched")"
 	lab status | grep -q "^$1 off "
+	# The cluster may fence it once more when it misses it.
+	until_true 60 lab run a sh -c "! corosync-quorumtool -l | grep -qw $1 && is_idle && crm_mon -1 | grep -q 'OFFLINE: . $1 '"
 }
 
 # bats test_tags=night

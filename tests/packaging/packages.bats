@@ -146,7 +146,8 @@ act() { # AGENT ACTION
 
 @test "lintian has no error and no warning, and all programs are hardened" {
 	lintian --allow-root --fail-on none --display-info "$MADE"/one/deb/*.changes >"$BATS_TEST_TMPDIR/said"
-	run -1 grep -E '^[EW]:|hardening-no' "$BATS_TEST_TMPDIR/said"
+	run grep -E '^[EW]:|hardening-no' "$BATS_TEST_TMPDIR/said"
+	[ -z "$output" ] || fail "$output"
 }
 
 @test "another folder and another day give the same bytes" {
