@@ -32,7 +32,8 @@ on() { # COMMANDS
 }
 
 setup() {
-	on 'drbdadm create-md --force r0 </dev/null; drbdadm up r0; drbdadm primary --force r0; wipefs -a /dev/drbd0'
+	# The last test's signatures go first, or udev assembles them when drbdmeta closes the volume.
+	on "wipefs -a $VOLUME; drbdadm create-md --force r0 </dev/null; udevadm settle; drbdadm up r0; drbdadm primary --force r0"
 }
 
 teardown() {
