@@ -166,12 +166,16 @@ teardown() {
 	lab wait-online
 }
 
-# The others miss it only after a token's time, and then they fence it.
-@test "reset ends only when the cluster has taken back a node whose power it cut" {
+use_lab_with_long_token() {
 	SECOND="$BATS_TEST_TMPDIR/second"
 	"$CODE/lab" --state "$SECOND" --stage "$STAGE" --plain a,b,c --token 3000 up
 	STATE=$SECOND
 	lab wait-online
+}
+
+# The others miss it only after a token's time, and then they fence it.
+@test "reset ends only when the cluster has taken back a node whose power it cut" {
+	use_lab_with_long_token
 	lab run b mkdir -p /run/relevo/left
 	lab reset
 	run ! lab run b test -e /run/relevo/left
@@ -180,10 +184,7 @@ teardown() {
 
 # A fencing order for a node that has already returned would switch it off during the next suite.
 @test "reset starts a node only after the cluster has fenced it" {
-	SECOND="$BATS_TEST_TMPDIR/second"
-	"$CODE/lab" --state "$SECOND" --stage "$STAGE" --plain a,b,c --token 3000 up
-	STATE=$SECOND
-	lab wait-online
+	use_lab_with_long_token
 	lab run c mkdir -p /run/relevo/left
 	tail -f "$STATE/power.log" >"$BATS_TEST_TMPDIR/power" 2>/dev/null 3>&- &
 	lab reset
