@@ -32,6 +32,7 @@ int main(void)
 	ok(!votes_suffice(&votes, last, 3), "but not against three, who have quorum themselves");
 	ok(votes_read(&votes, "ok 3 2 1:1:a 7:1:b device:1 cast:1\n"), "only a has qnetd's vote");
 	ok(votes_lacks_device(&votes, 7) && !votes_lacks_device(&votes, 1), "... so b lacks it");
+	ok(votes_has_member(&votes, 7) && !votes_has_member(&votes, 4), "... and is a member");
 	ok(votes_suffice(&votes, &both[1], 1), "... a keeps quorum without b");
 	ok(!votes_suffice(&votes, &both[0], 1), "... and b does not without a");
 	ok(!votes_read(&votes, "ok 4 3\n"), "no node");
