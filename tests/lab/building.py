@@ -24,7 +24,7 @@ OFF_SECONDS = 5
 LOOK_SECONDS = 5
 READY_SECONDS = 120
 # kind of lab: process 1 of its nodes
-PROGRAMS = {"ns": "node.py", "uml": "uml_host.py", "xen": "xen_host.py"}
+PROGRAMS = {"ns": "node.py", "uml": "uml_host.py", "xen": "xen_host.py", "booted": "booted_host.py"}
 APPEND = os.O_WRONLY | os.O_CREAT | os.O_APPEND | os.O_CLOEXEC
 
 

@@ -34,7 +34,8 @@ def configured(options):
                options.token, options.transition_delay, options.stage, plain, options.haresources,
                options.cluster, options.consensus, options.disks, options.disk_mib,
                options.memory_mib, stonith=options.stonith, alone=words(options.alone),
-               volumes=options.volumes, with_ssh=options.ssh)
+               volumes=options.volumes, with_ssh=options.ssh, release=options.release,
+               bare=words(options.bare))
 
 
 def running(options):
@@ -99,6 +100,8 @@ def status(options):
 
 def run_once(options, *command):
     lab = configured(options)
+    if options.kind not in ONCE:
+        complain(f"once takes no node of kind '{options.kind}' (lab up, lab run)", USAGE)
     if os.geteuid() != 0:
         raise LabError("a node needs root, to make namespaces (run it as root)")
     parser = Parser("lab once", add_help=False)
@@ -151,7 +154,12 @@ def build_parser():
                         help="its network (default: 10.77.0); node i is A.B.C.i, client A.B.C.200")
     parser.add_argument("--kind", default="ns",
                         help="what a node is: ns, namespaces (default), uml, a kernel of its own "
-                             "with a second link, A.B.C+1.i, and DRBD, or xen, a host with Xen")
+                             "with a second link, A.B.C+1.i, and DRBD, xen, a host with Xen, or "
+                             "booted, a machine that boots Debian")
+    parser.add_argument("--release", type=int, default=12, metavar="N",
+                        help="booted: Debian's release, 12 (default) or 13")
+    parser.add_argument("--bare", metavar="NAME,...", default="",
+                        help="booted: nodes without any package of a cluster")
     parser.add_argument("--nodes", default="a,b,c", metavar="NAME,...", help="default: a,b,c")
     parser.add_argument("--plain", metavar="NAME,...",
                         help="nodes without libvirtd (default: the last of three)")
@@ -162,7 +170,7 @@ def build_parser():
                         help="heartbeat has a stonith: the power switch")
     parser.add_argument("--cluster", action=argparse.BooleanOptionalAction,
                         help="whether the nodes start corosync and pacemaker (default: all but "
-                             "those of kind xen)")
+                             "those of kinds xen and booted)")
     parser.add_argument("--alone", metavar="NAME,...", default="",
                         help="ns: nodes that are a cluster each; the others then have none")
     parser.add_argument("--token", type=int, default=300, metavar="MS",
@@ -172,15 +180,15 @@ def build_parser():
     parser.add_argument("--transition-delay", type=int, default=50, metavar="MS",
                         help="pacemaker's transition-delay (default: 50)")
     parser.add_argument("--disks", type=int, default=0, metavar="N",
-                        help="uml: disks of each node, /dev/vda and so on (default: 0)")
+                        help="uml, booted: empty disks of each node (default: 0)")
     parser.add_argument("--disk-mib", type=int, default=64, metavar="MIB",
-                        help="uml: their size (default: 64)")
+                        help="uml, booted: their size (default: 64)")
     parser.add_argument("--volumes", action="store_true",
                         help="uml: the last disk of each node is LVM's volume group vg")
     parser.add_argument("--ssh", action="store_true",
                         help="ns, uml: root gets from each node into the others by ssh and scp")
     parser.add_argument("--memory-mib", type=int, default=512, metavar="MIB",
-                        help="uml: a node's memory (default: 512)")
+                        help="uml, booted: a node's memory (default: 512)")
     parser.add_argument("--stage", metavar="DIR",
                         help="where this build is installed (default: build/stage)")
     parser.add_argument("verb", nargs="?", help=argparse.SUPPRESS)

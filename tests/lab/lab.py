@@ -14,6 +14,7 @@ import subprocess
 import time
 from pathlib import Path
 
+import booted
 import heartbeat
 import hypervisor
 import online
@@ -24,7 +25,7 @@ from environment import CLEAN, lacking
 
 HERE = Path(__file__).resolve().parent
 REPOSITORY = HERE.parent.parent
-KINDS = ("ns", "uml", "xen")
+KINDS = ("ns", "uml", "xen", "booted")
 NAME = re.compile(r"[a-z][a-z0-9-]{0,11}\Z")  # a host's name and a network port's
 RESERVED = ("client", "switch", "lo")
 MOST_NODES = 16
@@ -72,7 +73,7 @@ class Lab:
                  nodes=("a", "b", "c"), token_ms=300, transition_delay_ms=50, stage=None,
                  plain=None, haresources=(), cluster=None, consensus_ms=None, disks=0,
                  disk_mib=64, memory_mib=512, die_with_parent=False, stonith=False, alone=(),
-                 volumes=False, with_ssh=False, sbd=None):
+                 volumes=False, with_ssh=False, sbd=None, release=12, bare=()):
         """plain: nodes without libvirtd, by default the last of three (the arbitrator).
         haresources: lines for heartbeat, which then runs in place of corosync and pacemaker.
         stonith: whether heartbeat has one, the power switch.
@@ -83,7 +84,9 @@ class Lab:
         Of kind uml only: disks: how many each node has, /dev/vda and so on, and their size;
         volumes: the last of them is LVM's, a volume group `vg`; memory_mib: a node's; none has
         libvirtd, if plain doesn't say otherwise; sbd: settings of a diskless sbd on each node, and
-        the cluster then begins without a fence device."""
+        the cluster then begins without a fence device.
+        Of kind booted only: release: Debian's; bare: nodes without any package of a cluster. It
+        takes disks and memory_mib, too, and starts no cluster."""
         if plain is None:
             plain = nodes if kind == "uml" else nodes[2:3] if len(nodes) == 3 else ()
         self.path = Path(state or REPOSITORY / "build" / "lab" / name).resolve()
@@ -97,7 +100,7 @@ class Lab:
             "plain": list(plain),
             "haresources": list(haresources),
             "stonith": stonith,
-            "cluster": kind != "xen" if cluster is None else cluster,
+            "cluster": kind not in ("xen", "booted") if cluster is None else cluster,
             "alone": list(alone),
             "token_ms": token_ms,
             "consensus_ms": consensus_ms,
@@ -109,6 +112,8 @@ class Lab:
             "ssh": with_ssh,
             "memory_mib": memory_mib,
             "sbd": sbd,
+            "release": release,
+            "bare": list(bare),
         }
         self._check()
         self.kind = importlib.import_module(kind)
@@ -136,7 +141,7 @@ class Lab:
         except ValueError:
             raise LabError(f"'{config['network']}' is no network (three numbers, as 10.77.0)", 2)
         self._check_nodes(config["nodes"])
-        for node in config["plain"] + config["alone"]:
+        for node in config["plain"] + config["alone"] + config["bare"]:
             self._known(node)
         if config["alone"] and (config["kind"] != "ns" or config["haresources"]):
             raise LabError("only nodes of kind 'ns', without heartbeat, can be a cluster each", 2)
@@ -144,8 +149,10 @@ class Lab:
             raise LabError("nodes of kind 'xen' have no heartbeat (--kind ns, uml)", 2)
         for line in config["haresources"]:
             self._check_haresource(line)
-        if config["disks"] and config["kind"] != "uml":
+        if config["disks"] and config["kind"] not in ("uml", "booted"):
             raise LabError(f"nodes of kind '{config['kind']}' have no disks (--kind uml)", 2)
+        if config["kind"] == "booted":
+            self._check_booted(config)
         if config["sbd"] and config["kind"] != "uml":
             raise LabError("sbd resets its node, which needs a kernel of its own (--kind uml)", 2)
         if config["volumes"] and not config["disks"]:
@@ -158,6 +165,14 @@ class Lab:
                 continue
             if not isinstance(config[key], int) or config[key] < least:
                 raise LabError(f"'{config[key]}' is no {key} (a number of at least {least})", 2)
+
+    @staticmethod
+    def _check_booted(config):
+        if config["release"] not in booted.RELEASES:
+            raise LabError(f"there are no hosts with Debian {config['release']} (--release 12, 13)", 2)
+        if config["cluster"] or config["ssh"] or config["volumes"]:
+            raise LabError("the lab sets up nothing in nodes of kind 'booted' (leave out --cluster, "
+                           "--ssh and --volumes)", 2)
 
     @staticmethod
     def _check_nodes(nodes):
@@ -220,6 +235,8 @@ class Lab:
         shutil.copy(compiled(HERE / "fence_lab.c"), self.path / "usr/sbin/fence_lab")
         shutil.copy(HERE / "is_idle", self.path / "usr/sbin/is_idle")
         self._lay_out_disks()
+        if self.config["kind"] == "booted":
+            booted.create_disks(self.config, self.path / "disk")
         self._lay_out_ways()
         self.config["layers"] = [str(self.path / "usr"), str(self.stage / "usr")]
         if self.config["ssh"]:

@@ -15,7 +15,7 @@ from suites import ROOT
 from tally import Outcome
 
 Word = Union[str, Path]
-LONGEST_SECONDS = 1800
+LONGEST_MINUTES = 30
 SAID = ROOT / "build/check"
 GRACE_SECONDS = 20
 SYSTEM = "/usr/sbin:/usr/bin:/sbin:/bin"
@@ -29,13 +29,14 @@ ENVIRONMENT = dict(os.environ, PATH=f"{SYSTEM}:{os.environ.get('PATH', '')}",
 _running: set[subprocess.Popen[bytes]] = set()
 
 
-def run(name: str, words: Sequence[Word], tap: bool = False, **variables: str) -> Outcome:
+def run(name: str, words: Sequence[Word], tap: bool = False, minutes: int = LONGEST_MINUTES,
+        **variables: str) -> Outcome:
     """With an end, in case what is tested has none: SIGINT, as bats tidies up after that alone.
     What it says can be read in SAID while it runs."""
     began = time.monotonic()
     SAID.mkdir(parents=True, exist_ok=True)
     said = SAID / re.sub(r"[^\w.-]+", "-", name)
-    line = ["timeout", "-s", "INT", "-k", "60", str(LONGEST_SECONDS), *map(str, words)]
+    line = ["timeout", "-s", "INT", "-k", "60", f"{minutes}m", *map(str, words)]
     with open(said, "w") as file, subprocess.Popen(
             line, cwd=ROOT, env={**ENVIRONMENT, **variables}, stdin=subprocess.DEVNULL,
             stdout=file, stderr=subprocess.STDOUT) as process:

@@ -80,7 +80,9 @@ def suite(item: Suite, build: str, without: tuple[str, ...], **variables: str) -
         words = in_node(build, *words, kind=item.node)
     if weight(item) == HEAVY:  # its hosts need the CPU to keep their own time
         words = ["nice", "-n", "-5", *words]
-    outcome = command.run(item.name, words, tap=True, **variables)
+    if item.release:
+        variables["RELEASE"] = item.release
+    outcome = command.run(item.name, words, True, int(item.mark("minutes") or command.LONGEST_MINUTES), **variables)
     return outcome._replace(seconds=outcome.seconds + image_seconds)
 
 
@@ -98,7 +100,7 @@ def in_shared_lab(items: list[Suite], without: tuple[str, ...]) -> list[Outcome]
 
 
 def weight(item: Suite) -> int:
-    return HEAVY if item.kind in ("uml", "xen") and not item.mark("light") else LIGHT
+    return HEAVY if item.kind in ("uml", "xen", "booted") and not item.mark("light") else LIGHT
 
 
 def add_suites(room: Room, items: list[Suite], build: str = GCC,

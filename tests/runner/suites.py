@@ -2,11 +2,13 @@
 """suites: the .bats files below tests/. A suite's name is its file's stem, whatever the directory.
 The head of each says, in lines of a word and a colon, how it runs:
     in: node | uml      in a throw-away node of the lab, of that kind (node: of namespaces)
-    lab: ns | uml | xen it makes a lab of that kind
+    lab: KIND           it makes a lab of that kind: ns, uml, xen or booted
     shares: a lab       ... or gets the one, made clean, that all who say so have in turn
     alone: WHY          beside no other
     light: WHY          of kind uml or xen, but scheduled like a suite in namespaces (room.py)
     night: WHY          in check-all only; for a single test: # bats test_tags=night
+    minutes: N          it may take so long, in place of half an hour
+    releases: 12 13     it runs for each release of Debian, as NAME-12 with RELEASE=12 and so on
     soak: WHY           too long for that, too: make soak ONLY=NAME
 Tests that check-fast has no time for have the tag slow."""
 from __future__ import annotations
@@ -16,7 +18,7 @@ from pathlib import Path
 
 TESTS = Path(__file__).resolve().parent.parent
 ROOT = TESTS.parent
-KINDS = ("ns", "uml", "xen")
+KINDS = ("ns", "uml", "xen", "booted")
 HEAD = 600  # characters
 # Former names, which ONLY= still accepts.
 RENAMED = {
@@ -35,9 +37,10 @@ RENAMED = {
 
 
 class Suite:
-    def __init__(self, path: Path) -> None:
+    def __init__(self, path: Path, release: str = "") -> None:
         self.path = path
-        self.name = path.stem
+        self.release = release
+        self.name = f"{path.stem}-{release}" if release else path.stem
         self.length = path.stat().st_size
         self._head = path.read_text()[:HEAD]
         self.node = {"node": "ns"}.get(self.mark("in"), self.mark("in"))
@@ -60,7 +63,9 @@ class Suite:
 def all_suites(tests: Path = TESTS) -> dict[str, Suite]:
     suites: dict[str, Suite] = {}
     for path in sorted(tests.rglob("*.bats"), key=lambda path: path.name):
-        if path.stem in suites:
-            raise ValueError(f"two suites have one name: {suites[path.stem].path} and {path}")
-        suites[path.stem] = Suite(path)
+        for release in Suite(path).mark("releases").split() or [""]:
+            suite = Suite(path, release)
+            if suite.name in suites:
+                raise ValueError(f"two suites have one name: {suites[suite.name].path} and {path}")
+            suites[suite.name] = suite
     return suites
