@@ -286,6 +286,14 @@ for finding in json.load(sys.stdin)["findings"]:
 	run ! grep relevo_hide_drbd_from_lvm plan
 }
 
+@test "a host that is named with its domain keeps it" {
+	hostname kvm-01.example.org
+	plan kvm-02.example.org "${SOCKETS//:/.example.org:}"
+	[[ $(planned_conf) == *"name: kvm-01.example.org"* ]]
+	plan kvm-02 "$SOCKETS"
+	[[ $(planned_conf) == *$'name: kvm-01\n'* ]]
+}
+
 @test "drain --upgrade fails if apt cannot fetch its lists" {
 	running "$NODE"
 	mkdir -p apt/{lists/partial,none}

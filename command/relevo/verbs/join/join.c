@@ -128,6 +128,12 @@ static bool has_resources(void)
 	return cib ? strstr(cib, "<primitive ") != NULL : errno != ENOENT;
 }
 
+/* True if a list such as "a:192.0.2.21,b:192.0.2.22" has an entry for this name. */
+static bool names_host(const char *list, const char *name)
+{
+	return list && strcasestr(list, arena_printf("%s:", name));
+}
+
 /* Reads this host's name and corosync.conf. The distribution's default file is no cluster. */
 static void read_local_conf(struct join *join, const struct deadline *deadline)
 {
@@ -156,8 +162,11 @@ static void read_local_conf(struct join *join, const struct deadline *deadline)
 		return;
 	}
 	uname(&host);
-	snprintf(join->self, sizeof(join->self), "%.*s", (int)strcspn(host.nodename, "."),
-		host.nodename);
+	/* The node's name has no domain, unless the user has typed it with one. */
+	if (!names_host(join_options.bmc, host.nodename) &&
+		!names_host(join_options.fence, host.nodename))
+		host.nodename[strcspn(host.nodename, ".")] = '\0';
+	snprintf(join->self, sizeof(join->self), "%s", host.nodename);
 }
 
 static struct join_host *add_host(struct join *join, const char *name)
