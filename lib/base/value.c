@@ -143,21 +143,46 @@ int value_duration(const char *text, long bare, long *ret)
 	return 0;
 }
 
+/* The bytes of a unit such as "G", "Gi", "GB" or "GiB"; 0 for another text. */
+static long long size_unit(const char *text)
+{
+	static const char prefixes[] = "kmgt";
+	const char *prefix = *text ? strchr(prefixes, tolower((unsigned char)*text)) : NULL;
+
+	if (!prefix || (text[1] && strcasecmp(text + 1, "i") != 0 &&
+			       strcasecmp(text + 1, "b") != 0 && strcasecmp(text + 1, "ib") != 0))
+		return 0;
+	return 1LL << (10 * (prefix - prefixes + 1));
+}
+
 int value_size(const char *text, long bare, long long *ret)
 {
-	static const struct unit units[] = {
-		{ "K", 1LL << 10 },
-		{ "KiB", 1LL << 10 },
-		{ "M", 1LL << 20 },
-		{ "MiB", 1LL << 20 },
-		{ "G", 1LL << 30 },
-		{ "GiB", 1LL << 30 },
-		{ "T", 1LL << 40 },
-		{ "TiB", 1LL << 40 },
-		{ 0 },
-	};
+	long long number, factor, product, thousandths = 0;
+	const char *rest;
+	int r = leading_number(text, &number, &rest);
 
-	return number_with_unit(text, units, bare, ret);
+	if (r < 0)
+		return r;
+	factor = *rest ? 0 : bare;
+	if (*rest == '.' && isdigit((unsigned char)rest[1])) {
+		rest++;
+		for (int weight = 100; weight && isdigit((unsigned char)*rest); weight /= 10)
+			thousandths += (long long)(*rest++ - '0') * weight;
+	}
+	if (!factor)
+		factor = size_unit(rest + (*rest == ' '));
+	if (!factor)
+		return -EINVAL;
+	/* A fraction is rounded up to whole MiB, as LVM and libvirt would round it anyway. */
+	thousandths = factor * thousandths / 1000;
+	if (factor > 1 << 20)
+		thousandths = (thousandths + (1 << 20) - 1) >> 20 << 20;
+	if (number < 0 || (*text == '-' && thousandths) ||
+		__builtin_mul_overflow(number, factor, &product) ||
+		__builtin_add_overflow(product, thousandths, &product))
+		return -ERANGE;
+	*ret = product;
+	return 0;
 }
 
 int value_path(const char *text)

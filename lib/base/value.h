@@ -26,8 +26,8 @@ int value_integer(const char *text, long *ret);
 int value_duration(const char *text, long bare, long *ret);
 
 /*
- * A size in bytes: a number and K, M, G or T (powers of 1024), with or without iB. A number alone
- * counts `bare` bytes each.
+ * A size in bytes: a number with up to three decimals, and K, M, G or T, which i, B or iB may
+ * follow. All are powers of 1024. An integer alone counts `bare` bytes each.
  */
 int value_size(const char *text, long bare, long long *ret);
 

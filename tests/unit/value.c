@@ -177,12 +177,16 @@ static void sizes(void)
 		{ "-1K", -ERANGE, 0 },
 		{ "", -EINVAL, 0 },
 		{ "K", -EINVAL, 0 },
-		{ "1KB", -EINVAL, 0 },
-		{ "1Ki", -EINVAL, 0 },
+		{ "1KB", 0, 1024 },
+		{ "1Ki", 0, 1024 },
 		{ "1P", -EINVAL, 0 },
-		{ "1 K", -EINVAL, 0 },
+		{ "1 K", 0, 1024 },
 		{ "1K\n", -EINVAL, 0 },
-		{ "1.5G", -EINVAL, 0 },
+		{ "1.5G", 0, 1536 << 20 },
+		{ "0.1G", 0, 103 << 20 },
+		{ "1.5", -EINVAL, 0 },
+		{ "1,5G", -EINVAL, 0 },
+		{ "-0.5G", -ERANGE, 0 },
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
