@@ -22,6 +22,17 @@ generation() { # NODE
 	lab run "$1" drbdadm get-gi g5 | cut -c1-15
 }
 
+has_no_old_data() {
+	for node in a b; do
+		run -1 lab run $node sh -c "dd if=/dev/vg/g5 bs=1M iflag=direct status=none | tr -d '\\0' | grep -aq 'old data'"
+	done
+}
+
+@test "a new disk has nothing of an earlier volume, and was redundant without a resync" {
+	has_no_old_data
+	run -1 lab run a sh -c 'dmesg | grep "Began resync"'
+}
+
 @test "both halves of a new guest's mirror are of one generation, or a failover would split its brain" {
 	[[ $(generation a) = "$(generation b)" && $(generation b) = *[1-9A-F]* ]] ||
 		fail "$(generation a), $(generation b)"
@@ -36,6 +47,7 @@ generation() { # NODE
 	relevo change g5 vda=+16M
 	until_true 30 shows 64
 	same_boot
+	has_no_old_data
 	[ "$(volumes a) $(volumes b)" = "vg g5 vg g5.md vg g5 vg g5.md" ]
 }
 
@@ -90,6 +102,8 @@ generation() { # NODE
 		chmod +x /run/older; mount --bind /run/older /usr/sbin/drbdadm'
 	add_guest
 	lab run b umount -l /usr/sbin/drbdadm
+	lab run b drbdadm invalidate g5 # as that release did
+	until_true 60 says b 'cs:Connected .* ds:UpToDate/UpToDate'
 	run -1 lab run b relevo doctor --timeout=60s
 	lab run b sh -c "$(sed -n '/(drbd-generation).*on .b./,/^$/s/^  run: *//p' <<<"$output" | grep connect || echo false)"
 	until_true 60 eval '[ "$(generation a)" = "$(generation b)" ] && says b "cs:Connected .* ds:UpToDate/UpToDate"'

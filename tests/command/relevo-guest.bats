@@ -93,6 +93,20 @@ has_disks() { # FILE...
 	goes_on
 }
 
+addresses() {
+	lab run a virsh dumpxml g5 | grep -E "<(mac|target dev='vd|address type='pci')" | xargs | sed 's/<mac\|<target/\n&/g' | cut -d'>' -f1,2 | sort
+}
+
+# bats test_tags=night
+@test "devices that were hot-plugged have the same PCI addresses after a restart" {
+	relevo change g5 disk=+12M net=+br0
+	before=$(addresses)
+	lab run a crm_resource --restart --resource g5
+	[ "$(addresses)" = "$before" ] || fail "$before $(addresses)"
+	until_true 60 page >"$BATS_FILE_TMPDIR/boot"
+	relevo change g5 vdb=-
+}
+
 # bats test_tags=night
 @test "killed at each step, the same command gives the guest one disk more, and takes it away" {
 	prepare_cuts

@@ -263,8 +263,8 @@ with open(\"/var/lib/apt/lists/lock\", \"w\") as lock:
 	run -2 lab run c relevo drain --upgrade --yes
 	lab run c umount -l /usr/libexec/relevo/votes
 	[[ $output == *"nobody knows whether the others have quorum without node"* ]] || fail "$output"
-	lab run b sh -c 'exec 9>/run/lock/relevo-upgrade; flock 9; sleep 4' &
-	until_true 5 lab run b sh -c '! flock -n /run/lock/relevo-upgrade true'
+	lab run b sh -c 'mkdir -p /run/relevo; exec 9>/run/relevo/plan-.upgrade; flock 9; sleep 4' &
+	until_true 5 lab run b sh -c '! flock -n /run/relevo/plan-.upgrade true'
 	run -2 lab run c relevo drain --upgrade --yes
 	[[ $output == *"another relevo upgrades, on b"* ]] || fail "$output"
 	wait $!

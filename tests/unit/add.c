@@ -35,6 +35,7 @@ static const char cib_text[] =
 	"</instance_attributes><utilization id='g1-u'><nvpair id='g1-h' name='host_memory' value='1024'/>"
 	"</utilization></primitive><primitive id='vip' class='ocf' provider='relevo' type='vip'/></resources>"
 	"<constraints><rsc_order id='g1-after-m1' first='m1' then='g1'/>"
+	"<rsc_order id='g1-after-vip' first='vip' then='g1'/>"
 	"<rsc_colocation id='vip-near' rsc='vip' with-rsc='g1' score='5'/>"
 	"<rsc_location id='cli-prefer-g1' rsc='g1' node='a' score='INFINITY'/>"
 	"</constraints></configuration></cib>";
@@ -48,7 +49,7 @@ static const char cib_text[] =
 	"</disk></volume><address family='ipv4' port='" port "'>192.0.2.2</address></host>"        \
 	"<section name='net'><option name='protocol' value='C'/>"                                  \
 	"<option name='shared-secret' value='others'/></section>"                                  \
-	"<section name='handlers'><option name='fence-peer' value='/bin/x \"$a\"'/></section></resource>"
+	"<section name='handlers'><option name='split-brain' value='/bin/x \"$a\"'/></section></resource>"
 
 /* What a host says that has two mirrors, these volumes, and uses TCP port 7787 (1E6B). */
 static void add_facts(struct guest *guest, const char *name, const char *volumes, long long room)
@@ -135,6 +136,24 @@ static void test_refuses(void)
 		"a name whose file has the mirrors of others");
 }
 
+static void test_sectors(void)
+{
+	static const int sectors[][3] = { { 512, 4096, EXIT_REFUSED }, { 4096, 512, EXIT_REFUSED },
+		{ 4096, 4096, EXIT_OK }, { 0, 4096, EXIT_OK } };
+
+	for (size_t i = 0; i < ARRAY_SIZE(sectors); i++) {
+		struct new_drbd mirror = new_mirror("g5");
+		struct guest guest;
+
+		make_hosts(&guest, "g5", "", 100LL << 30);
+		guest.facts[0].group->sector = sectors[i][0];
+		guest.facts[1].group->sector = sectors[i][1];
+		same(drbd_allocate(&mirror, &guest), sectors[i][2],
+			"only different sector sizes are refused");
+		guest_free(&guest);
+	}
+}
+
 static void test_resumes(void)
 {
 	static const char volumes[] = "  /dev/vg/r6|vg|4194304|relevo.r6\n";
@@ -166,8 +185,10 @@ static void test_mirror(void)
 	ok(strstr(text, "--size 36M --name g5.md vg\n"), "DRBD's data has a volume of its own");
 	ok(strstr(text, "\t\tprotocol C;\n") && !strstr(text, "others"),
 		"it has the others' options, and not their secret");
-	ok(strstr(text, "fence-peer \"/bin/x \\\"$a\\\"\";") && strstr(text, "g5.new <<'END'\n"),
+	ok(strstr(text, "split-brain \"/bin/x \\\"$a\\\"\";") && strstr(text, "g5.new <<'END'\n"),
 		"the shell expands none of them");
+	ok(strstr(text, "blkdiscard --zeroout /dev/vg/g5\n") && !strstr(text, "invalidate"),
+		"both volumes are filled with zeroes, and need no resync");
 	ok(strstr(text, "\ton b { address 192.0.2.2:7785; }\n"), "and an address on each host");
 	ok(strstr(text,
 		   "drbdadm --config-to-test /etc/drbd.d/g5.new sh-nop\nmv /etc/drbd.d/g5.new "),
@@ -188,7 +209,6 @@ static void test_taken(void)
 	mirror.adopted = "/dev/vg/old";
 	same(drbd_allocate(&mirror, &guest), EXIT_OK, "a volume becomes a mirror");
 	drbd_plan_create(&plan, &guest, &mirror);
-	drbd_plan_sync(&plan, &mirror, "b");
 	for (const struct plan_step *step = plan.steps; step; step = step->next)
 		undo = arena_printf("%s%s", undo, step->undo.text ? step->undo.text : "");
 	ok(!strstr(undo, "lvremove --quiet --yes /dev/vg/old") &&
@@ -211,13 +231,9 @@ static void test_taken(void)
 /* The configuration that a guest like g1, or not, gets. For free(); NULL: it is refused. */
 static char *write_cluster(const char *name, const char *like)
 {
-	struct add add = { .name = name,
-		.home = "b",
-		.peer = "a",
-		.excluded = { "c" },
-		.excluded_count = 1,
-		.memory = 2LL << 30,
-		.vcpus = 2 };
+	struct add add = {
+		.name = name, .home = "b", .peer = "a", .memory = 2LL << 30, .vcpus = 2
+	};
 	enum exit_code code;
 
 	add_options.like = like;
@@ -226,10 +242,7 @@ static char *write_cluster(const char *name, const char *like)
 	add.model = add_find_model(xmlDocGetRootElement(add.guest.cib), like);
 	code = add_write_cluster(&add);
 	guest_free(&add.guest);
-	if (code == EXIT_OK)
-		return add.cib_xml;
-	free(add.cib_xml);
-	return NULL;
+	return code == EXIT_OK ? strdup(add.cib_xml) : NULL;
 }
 
 static void test_cluster(void)
@@ -249,8 +262,9 @@ static void test_cluster(void)
 		"its memory is its own");
 	ok(!strstr(plain, "target-role") && !strstr(plain, "cli-"),
 		"what a person did to g1 is not copied");
-	ok(!strstr(plain, "vip") && strstr(like, "rsc=\"vip\" with-rsc=\"g5\""),
-		"only --like ties it to others");
+	ok(!strstr(plain, "vip") && strstr(like, "first=\"vip\" then=\"g5\""),
+		"only --like has it wait for what g1 waits for");
+	ok(!strstr(like, "rsc=\"vip\""), "what follows g1 does not follow it");
 	ok(strstr(like, "name=\"memory\" value=\"1G\""), "and has the other one's memory");
 	ok(!write_cluster("vip", NULL), "an id that exists is refused");
 }
@@ -305,10 +319,10 @@ static void test_add_disk(void)
 		"another disk gets a mirror of its own");
 	ok(text && strstr(text, "blkdiscard --zeroout /dev/vg/g1-vdb\n"),
 		"which has nothing of what was there before");
-	ok(text && strstr(text, "<clone id=\"g1-vdb-m1\">") && !strstr(text, "target-role") &&
+	ok(text && strstr(text, "<clone id=\"g1-vdb-mirrors\">") && !strstr(text, "target-role") &&
 			strstr(text, "value=\"g1-vdb\""),
-		"the cluster gets one like that of the first disk");
-	ok(text && strstr(text, "rsc=\"g1-vdb-m1\" node=\"c\" score=\"-INFINITY\""),
+		"the cluster gets a clone for it");
+	ok(text && strstr(text, "rsc=\"g1-vdb-mirrors\" node=\"c\" score=\"-INFINITY\""),
 		"on the hosts that have it");
 	ok(text && strstr(text, "--set-parameter mirrors --parameter-value 'r1 g1-vdb'\n"),
 		"and then the guest's agent");
@@ -318,8 +332,10 @@ static void test_add_disk(void)
 
 int main(void)
 {
+	setenv("DRBD_DRIVER_VERSION_OVERRIDE", "8.4.11", 1); /* as the hosts here say */
 	test_numbers();
 	test_refuses();
+	test_sectors();
 	test_resumes();
 	test_mirror();
 	test_taken();

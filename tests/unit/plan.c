@@ -31,7 +31,7 @@ static const char ssh[] =
 	"[ \"$1\" != gone ] || { echo 'no route to host' >&2; exit 255; }\n"
 	"[ ! -e banner ] || { cat banner; cat banner >&2; }\n"
 	"[ \"$1\" != locked ] || exit 0\n"
-	"cd \"$1\" && shift && eval \"$(printf %s \"$*\" | sed 's|/run/lock/||g')\"\n";
+	"cd \"$1\" && shift && eval \"$(printf %s \"$*\" | sed 's|/run/relevo/|./|g')\"\n";
 
 static void prepare(void)
 {

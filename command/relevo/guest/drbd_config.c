@@ -11,9 +11,13 @@
 #include "base/host_name.h"
 #include "base/xml.h"
 #include "base/xml_index.h"
+#include "cli/arena.h"
 #include "drbd/drbd.h"
+#include "guest/xml_edit.h"
 #include "remote/host_facts.h"
 #include "remote/volume.h"
+
+#define BY_DISK "/dev/drbd/by-disk/"
 
 const xmlNode *drbd_config_next(const xmlDoc *config, const xmlNode *last)
 {
@@ -76,15 +80,20 @@ const char *drbd_volume_resource(const xmlNode *volume)
 bool drbd_volume_is_device(const xmlNode *volume, const char *path, int minor)
 {
 	const xmlNode *device = xml_child(volume, "device");
-	int own_minor = atoi(xml_get(device, "minor")), number;
+	int own_minor = atoi(xml_get(device, "minor")), number = 0;
 	char name[DRBD_NAME_MAX];
 
 	if (own_minor == minor)
 		return true;
-	if (sscanf(path, "/dev/drbd/by-res/%127[^/]/%d", name, &number) == 2)
+	/* A resource without a section "volume" has a link without the number. */
+	if (sscanf(path, "/dev/drbd/by-res/%127[^/]/%d", name, &number) >= 1)
 		return strcmp(name, drbd_volume_resource(volume)) == 0 &&
 		       number == atoi(xml_get(volume, "vnr"));
-	if (sscanf(path, "/dev/drbd%d", &number) == 1)
+	if (strncmp(path, BY_DISK, strlen(BY_DISK)) == 0)
+		return volume_same(arena_printf("/dev/%s", path + strlen(BY_DISK)),
+			xml_text(xml_child(volume, "disk")));
+	if (sscanf(path, "/dev/drbd%d", &number) == 1 ||
+		sscanf(path, "/dev/block/147:%d", &number) == 1)
 		return number == own_minor;
 	return xml_has_text(device, path);
 }
@@ -167,4 +176,41 @@ const xmlNode *drbd_config_backing(const xmlDoc *config, const char *host, const
 		}
 	}
 	return NULL;
+}
+
+const xmlNode *drbd_config_section(const xmlNode *owner, const char *name)
+{
+	const xmlNode *section = xml_child(owner, "section");
+
+	while (section && !xml_is(section, "name", name))
+		section = xml_next(section, "section");
+	return section;
+}
+
+const char *drbd_section_option(const xmlNode *owner, const char *section, const char *name)
+{
+	const xmlNode *option = xml_child(drbd_config_section(owner, section), "option");
+
+	while (option && !xml_is(option, "name", name))
+		option = xml_next(option, "option");
+	return xml_get(option, "value");
+}
+
+const char *drbd_config_option(const xmlNode *resource, const char *section, const char *name)
+{
+	const char *value = drbd_section_option(resource, section, name);
+
+	for (const xmlNode *connection = xml_child(resource, "connection"); connection && !*value;
+		connection = xml_next(connection, "connection"))
+		value = drbd_section_option(connection, section, name);
+	return *value || !resource
+		       ? value
+		       : drbd_section_option(xml_child(resource->parent, "common"), section, name);
+}
+
+bool drbd_has_quorum(const xmlNode *resource)
+{
+	const char *quorum = drbd_config_option(resource, "options", "quorum");
+
+	return *quorum && strcmp(quorum, "off") != 0;
 }

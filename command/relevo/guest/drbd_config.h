@@ -40,4 +40,16 @@ const xmlNode *drbd_config_backing(const xmlDoc *config, const char *host, const
 /* The name of the resource to which a <volume> belongs. */
 const char *drbd_volume_resource(const xmlNode *volume);
 
+/* A <section> such as "net" of a resource, a connection or <common>; or NULL. */
+const xmlNode *drbd_config_section(const xmlNode *owner, const char *name);
+
+/* An option in such a section; "" if it is not given there. */
+const char *drbd_section_option(const xmlNode *owner, const char *section, const char *name);
+
+/* An option of a resource, of one of its connections, or of <common>; "" if it is not given. */
+const char *drbd_config_option(const xmlNode *resource, const char *section, const char *name);
+
+/* True if the resource uses the quorum of DRBD 9. */
+bool drbd_has_quorum(const xmlNode *resource);
+
 #endif

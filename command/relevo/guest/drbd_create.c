@@ -1,30 +1,30 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
  * drbd_create: creates a DRBD resource on two hosts. Its metadata is on a small separate volume, so
- * it does not move when the disk grows. Options are copied from an existing resource of these
- * hosts.
+ * it does not move when the disk grows.
  */
 #include "guest/drbd_create.h"
 
 #include <libxml/tree.h>
-#include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/socket.h>
 
 #include "base/cleanup.h"
-#include "base/value.h"
+#include "base/deadline.h"
 #include "base/xml.h"
 #include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/message.h"
 #include "guest/drbd_config.h"
+#include "guest/drbd_model.h"
+#include "guest/drbd_template.h"
 #include "guest/guest.h"
 #include "guest/guest_parts.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
+#include "remote/ssh.h"
 #include "remote/volume.h"
 
 #define MINOR_LIMIT      1000
@@ -56,66 +56,6 @@ static bool is_leftover(
 static const xmlNode *first_resource(const struct host_facts *facts)
 {
 	return drbd_config_next(facts->drbd, NULL);
-}
-
-/* Finds a resource that both hosts have, preferably one of those in `like`. */
-static void find_model(struct new_drbd *mirror, const struct guest *guest)
-{
-	const struct host_facts *first_host = &guest->facts[mirror->host[0]];
-	const struct host_facts *second_host = &guest->facts[mirror->host[1]];
-
-	for (const xmlNode *resource = first_resource(first_host); resource;
-		resource = xml_next(resource, "resource")) {
-		if (xml_is(resource, "name", mirror->name) ||
-			!drbd_config_own_host(resource, first_host) ||
-			!drbd_config_own_host(resource, second_host))
-			continue;
-		if (!mirror->model ||
-			(mirror->like && value_has_word(mirror->like, xml_get(resource, "name"),
-						 strlen(xml_get(resource, "name")))))
-			mirror->model = resource;
-	}
-}
-
-/* The host's <address> in the model resource. DRBD 9 may have it only in the <connection>. */
-static const xmlNode *model_address(const xmlNode *model, const struct host_facts *facts)
-{
-	const xmlNode *host_section = drbd_config_own_host(model, facts),
-		      *address = xml_child(host_section, "address");
-
-	return address ? address
-		       : xml_child(drbd_config_own_host(xml_child(model, "connection"), facts),
-				 "address");
-}
-
-/* Resolves the node name, for hosts that have no resource from which to copy an address. */
-static void resolve_address(const char *host, char ret[64])
-{
-	const struct addrinfo hints = { .ai_socktype = SOCK_STREAM };
-	struct addrinfo *found = NULL;
-
-	*ret = '\0';
-	if (getaddrinfo(host, NULL, &hints, &found) != 0)
-		return;
-	getnameinfo(found->ai_addr, found->ai_addrlen, ret, 64, NULL, 0, NI_NUMERICHOST);
-	freeaddrinfo(found);
-}
-
-static enum exit_code find_addresses(struct new_drbd *mirror, const struct guest *guest)
-{
-	for (int i = 0; i < 2; i++) {
-		const struct host_facts *facts = &guest->facts[mirror->host[i]];
-		char *address = mirror->address[i];
-
-		if (mirror->model)
-			xml_copy_text(address, 64, model_address(mirror->model, facts));
-		else
-			resolve_address(facts->host, address);
-		if (!*address || strncmp(address, "127.", 4) == 0 || strcmp(address, "::1") == 0)
-			return cli_error(0, "give it one in /etc/hosts, on both hosts",
-				"the name '%s' leads to no address for a mirror", facts->host);
-	}
-	return EXIT_OK;
 }
 
 /* True if a TCP socket listens on the port. */
@@ -156,14 +96,13 @@ static bool has_minor(const xmlNode *resource, int minor)
 	return false;
 }
 
-static bool has_port(const xmlNode *resource, int port)
+/* DRBD 9 also has addresses in connections and their paths. */
+static bool has_port(const xmlNode *element, int port)
 {
-	char number[16];
-
-	snprintf(number, sizeof(number), "%d", port);
-	for (const xmlNode *host_section = xml_child(resource, "host"); host_section;
-		host_section = xml_next(host_section, "host"))
-		if (xml_is(xml_child(host_section, "address"), "port", number))
+	if (xml_named(element, "address"))
+		return atoi(xml_get(element, "port")) == port;
+	xml_each (child, element, NULL)
+		if (has_port(child, port))
 			return true;
 	return false;
 }
@@ -175,8 +114,9 @@ static bool has_port(const xmlNode *resource, int port)
 static bool is_number_free(const struct new_drbd *mirror, const struct guest *guest, int number,
 	bool (*has_number)(const xmlNode *resource, int number))
 {
-	for (int i = 0; i < 2; i++) {
-		const struct host_facts *facts = &guest->facts[mirror->host[i]];
+	for (int i = 0; i < (mirror->tiebreaker.node ? 3 : 2); i++) {
+		const struct host_facts *facts =
+			i < 2 ? &guest->facts[mirror->host[i]] : &mirror->tiebreaker.facts;
 		bool own = false;
 
 		for (const xmlNode *resource = first_resource(facts); resource;
@@ -268,10 +208,10 @@ static enum exit_code check_free_space(
 		if (left_over && strcmp(volume->group, mirror->group) == 0)
 			available += volume->size;
 		for (int is_metadata = adopted; is_metadata < 2; is_metadata++) {
-			snprintf(path, sizeof(path), "/dev/%s/%s%s", mirror->group, mirror->name,
+			snprintf(path, sizeof(path), "/dev/%s/%s%s", mirror->group, mirror->volume,
 				is_metadata ? ".md" : "");
 			if (!left_over && volume_same(volume->path, path))
-				return cli_error(0, "lvrename or lvremove it, or take another name",
+				return cli_error(0, "take another name, or rename it with lvrename",
 					"there is a volume '%s' on '%s'", path, facts->host);
 		}
 	}
@@ -326,126 +266,41 @@ static enum exit_code check_name(
 		facts->host);
 }
 
+enum exit_code drbd_check_sectors(const struct host_facts *host, const char *group,
+	const struct host_facts *other_host, const char *other_group)
+{
+	const struct host_group *one = host_find_group(host, group),
+				*other = host_find_group(other_host, other_group);
+
+	if (!one || !other || !one->sector || !other->sector || one->sector == other->sector)
+		return EXIT_OK;
+	return cli_error(0,
+		"use disks with the same logical sector size; blockdev --getss shows it",
+		"volume group '%s' on '%s' has sectors of %d bytes, but '%s' on '%s' of %d", group,
+		host->host, one->sector, other_group, other_host->host, other->sector);
+}
+
 enum exit_code drbd_allocate(struct new_drbd *mirror, const struct guest *guest)
 {
+	const struct host_facts *first = &guest->facts[mirror->host[0]];
+	const struct host_volume *adopted =
+		mirror->adopted ? host_find_volume(first, mirror->adopted) : NULL;
 	enum exit_code code = EXIT_OK;
 
+	if (!mirror->volume)
+		mirror->volume = mirror->name;
 	for (int i = 0; i < 2 && code == EXIT_OK; i++)
 		code = check_name(mirror, guest, &guest->facts[mirror->host[i]]);
-	if (code != EXIT_OK)
-		return code;
-	find_model(mirror, guest);
-	code = choose_volume_group(mirror, guest);
+	if (code == EXIT_OK)
+		code = drbd_find_model(mirror, guest);
+	if (code == EXIT_OK)
+		code = choose_volume_group(mirror, guest);
 	for (int i = 0; i < 2 && code == EXIT_OK; i++)
 		code = check_free_space(mirror, guest, &guest->facts[mirror->host[i]]);
 	if (code == EXIT_OK)
-		code = find_addresses(mirror, guest);
+		code = drbd_check_sectors(first, adopted ? adopted->group : mirror->group,
+			&guest->facts[mirror->host[1]], mirror->group);
 	return code == EXIT_OK ? choose_minor_and_port(mirror, guest) : code;
-}
-
-/* Writes a value in the syntax of drbd.conf. */
-static void write_value(FILE *to, const char *value)
-{
-	static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-				    "0123456789-_./";
-	bool quoted = !*value || value[strspn(value, plain)];
-
-	fputs(quoted ? " \"" : " ", to);
-	for (; *value; value++) {
-		if (*value == '"')
-			fputc('\\', to);
-		fputc(*value, to);
-	}
-	fputs(quoted ? "\"" : "", to);
-}
-
-/* relevo_drbd_write_file replaces the placeholder on the host. */
-static const char secret_options[] = "\t\tcram-hmac-alg sha256;\n\t\tshared-secret @SECRET@;\n";
-
-/* Copies the sections of the model resource, except that each resource gets its own secret. */
-static void write_sections(FILE *to, const xmlNode *model)
-{
-	const xmlNode *net = xml_child(model, "section");
-
-	while (net && !xml_is(net, "name", "net"))
-		net = xml_next(net, "section");
-	if (!net)
-		fprintf(to, "\tnet {\n%s\t}\n", secret_options);
-	for (const xmlNode *section = xml_child(model, "section"); section;
-		section = xml_next(section, "section")) {
-		const xmlNode *option = xml_child(section, "option");
-
-		fprintf(to, "\t%s {\n%s", xml_get(section, "name"),
-			xml_is(section, "name", "net") ? secret_options : "");
-		for (; option; option = xml_next(option, "option")) {
-			const char *name = xml_get(option, "name");
-
-			if (strcmp(name, "shared-secret") == 0 ||
-				strcmp(name, "cram-hmac-alg") == 0)
-				continue;
-			fprintf(to, "\t\t%s", name);
-			if (xmlHasProp((xmlNode *)option, (const xmlChar *)"value"))
-				write_value(to, xml_get(option, "value"));
-			fputs(";\n", to);
-		}
-		fputs("\t}\n", to);
-	}
-}
-
-/*
- * I/O is suspended until DRBD detects a lost peer, which takes up to 20 s by default. timeout must
- * be below ping-int. This ko-count keeps the default limit of 42 s for a slow disk on the peer.
- */
-static const char timeout_options[] =
-	"\t\tping-int 2;\n\t\tping-timeout 20;\n\t\ttimeout 15;\n\t\tko-count 28;\n";
-
-/* Writes the options of the examples. DRBD 9 has the fencing policy in the net section. */
-static void write_defaults(FILE *to, const char *module)
-{
-	fprintf(to,
-		"\tnet {\n%s\t\tprotocol C;\n%s%s\t}\n%s"
-		"\thandlers {\n"
-		"\t\tfence-peer \"/usr/lib/drbd/mirror-fence-peer fence-peer\";\n"
-		"\t\tunfence-peer \"/usr/lib/drbd/mirror-fence-peer unfence-peer\";\n\t}\n",
-		secret_options, timeout_options,
-		atoi(module) >= 9 ? "\t\tfencing resource-and-stonith;\n" : "",
-		atoi(module) >= 9 ? "" : "\tdisk {\n\t\tfencing resource-and-stonith;\n\t}\n");
-}
-
-/* The text of the resource's file. */
-static const char *write_resource(const struct guest *guest, const struct new_drbd *mirror)
-{
-	auto_free char *text = NULL;
-	size_t size;
-	FILE *to = open_memstream(&text, &size);
-
-	if (!to)
-		abort();
-	fprintf(to,
-		"resource %s {\n\tdevice /dev/drbd%d;\n"
-		"\tmeta-disk /dev/%s/%s.md;\n",
-		mirror->name, mirror->minor, mirror->group, mirror->name);
-	if (!mirror->adopted)
-		fprintf(to, "\tdisk /dev/%s/%s;\n", mirror->group, mirror->name);
-	if (mirror->model)
-		write_sections(to, mirror->model);
-	else
-		write_defaults(to, guest->facts[mirror->host[0]].module);
-	for (int i = 0; i < 2; i++) {
-		const struct host_facts *facts = &guest->facts[mirror->host[i]];
-		bool is_ipv6 = strchr(mirror->address[i], ':');
-
-		fprintf(to, "\ton %s { ", facts->name);
-		if (mirror->adopted && i == 0)
-			fprintf(to, "disk %s; ", mirror->adopted);
-		else if (mirror->adopted)
-			fprintf(to, "disk /dev/%s/%s; ", mirror->group, mirror->name);
-		fprintf(to, "address %s%s%s:%d; }\n", is_ipv6 ? "ipv6 [" : "", mirror->address[i],
-			is_ipv6 ? "]" : "", mirror->port);
-	}
-	fputs("}\n", to);
-	fclose(to);
-	return arena_printf("%s", text);
 }
 
 struct commands drbd_remove_unfinished(const struct guest *guest, const struct new_drbd *mirror)
@@ -468,11 +323,19 @@ static const char *both_hosts(const struct guest *guest, const struct new_drbd *
 	return arena_printf("%s %s", guest->hosts[mirror->host[0]], guest->hosts[mirror->host[1]]);
 }
 
+const char *drbd_all_hosts(const struct guest *guest, const struct new_drbd *mirror)
+{
+	const char *hosts = both_hosts(guest, mirror);
+
+	return mirror->tiebreaker.node ? arena_printf("%s %s", hosts, mirror->tiebreaker.node)
+				       : hosts;
+}
+
 /* Creates the metadata volume on some hosts, and the data volume too if `with_data`. */
 static void plan_new_volumes(struct plan *plan, const struct guest *guest,
 	const struct new_drbd *mirror, const char *hosts, bool with_data)
 {
-	const char *tag = unfinished_tag(guest, mirror), *name = mirror->name,
+	const char *tag = unfinished_tag(guest, mirror), *name = mirror->volume,
 		   *group = mirror->group;
 	struct commands create = { 0 };
 
@@ -484,7 +347,7 @@ static void plan_new_volumes(struct plan *plan, const struct guest *guest,
 	/* LVM does not flush the disk to which it has written its metadata. */
 	shell_add(&create, "sync /dev/%s/%s.md", group, name);
 	plan_add_commands(plan, hosts, create)->undo = drbd_remove_unfinished(guest, mirror);
-	if (mirror->zeroed)
+	if (!mirror->adopted)
 		plan_add_step(plan, hosts, "blkdiscard --zeroout /dev/%s/%s", group, name)->title =
 			arena_printf("%s is filled with zeroes", name);
 }
@@ -514,12 +377,46 @@ static void skip_initial_sync(struct commands *commands, const char *name)
 	shell_add(commands, "timeout 60 drbdadm wait-connect %s", name);
 }
 
+/* The file's text. Names are quoted only if drbdadm takes one for a keyword, such as "proxy". */
+static const char *write_file(const struct guest *guest, const struct new_drbd *mirror)
+{
+	struct new_drbd quoted = *mirror;
+	struct deadline deadline = deadline_in(20000);
+	struct host_call call = { .host = guest->self,
+		.commands = shell_command("relevo_drbd_check_syntax"),
+		.input = drbd_template_write(guest, mirror) };
+
+	host_call_all(guest->self, &call, 1, &deadline);
+	free(call.text);
+	quoted.quote_names = call.status > 0;
+	return drbd_template_write(guest, &quoted);
+}
+
+/* Leftovers of an interrupted run would conflict with the new file, and are removed first. */
+static void plan_checks(struct plan *plan, const struct guest *guest, const struct new_drbd *mirror,
+	const char *file)
+{
+	const char *hosts = drbd_all_hosts(guest, mirror), *name = mirror->name;
+
+	if (mirror->has_leftovers)
+		return;
+	plan_add_check(plan, hosts, "a file is in the way",
+		shell_command(
+			"relevo_check_absent /etc/drbd.d/%s.res /etc/drbd.d/%s.new", name, name));
+	plan_add_check(plan, hosts, "drbdadm refuses the new resource",
+		shell_command("relevo_drbd_check_file"))
+		->input = file;
+}
+
 void drbd_plan_create(struct plan *plan, const struct guest *guest, const struct new_drbd *mirror)
 {
-	const char *hosts = both_hosts(guest, mirror), *name = mirror->name;
+	const char *hosts = both_hosts(guest, mirror), *name = mirror->name,
+		   *file = write_file(guest, mirror);
 	const char *first = guest->hosts[mirror->host[0]], *second = guest->hosts[mirror->host[1]];
+	const char *third = mirror->tiebreaker.node;
 	struct plan_step *step;
 
+	plan_checks(plan, guest, mirror, file);
 	if (mirror->adopted) {
 		plan_adopted_volume(plan, guest, mirror, first);
 		plan_new_volumes(plan, guest, mirror, first, false);
@@ -527,18 +424,26 @@ void drbd_plan_create(struct plan *plan, const struct guest *guest, const struct
 	} else {
 		plan_new_volumes(plan, guest, mirror, hosts, true);
 	}
-	/*
-	 * The file is tested first, because an incomplete file, or a minor that was taken
-	 * meanwhile, would block all resources of a host.
-	 */
+	if (third)
+		plan_add_step(plan, third, "mkdir -p /etc/drbd.d")->undo =
+			drbd_remove_unfinished(guest, mirror);
 	step = plan_add_step(plan, first, "relevo_drbd_write_file /etc/drbd.d/%s.new", name);
-	step->input = write_resource(guest, mirror);
-	plan_add_step(plan, first, "scp -pq /etc/drbd.d/%s.new %s:/etc/drbd.d/", name, second);
+	step->input = file;
 	step = plan_add_step(
-		plan, hosts, "drbdadm --config-to-test /etc/drbd.d/%s.new sh-nop", name);
+		plan, first, "scp -pq /etc/drbd.d/%s.new %s:/etc/drbd.d/", name, second);
+	if (third)
+		shell_add(&step->run, "scp -pq /etc/drbd.d/%s.new %s:/etc/drbd.d/", name, third);
+	/* An incomplete file, or a minor that was taken meanwhile, would block all resources of a
+	 * host. */
+	step = plan_add_step(plan, drbd_all_hosts(guest, mirror),
+		"drbdadm --config-to-test /etc/drbd.d/%s.new sh-nop", name);
 	shell_add(&step->run, "mv /etc/drbd.d/%s.new /etc/drbd.d/%s.res", name, name);
+	if (third)
+		step = plan_add_commands(plan, hosts, (struct commands){ 0 });
 	shell_add(&step->run, "drbdadm create-md --force %s", name);
 	shell_add(&step->run, "drbdadm up %s", name);
+	if (third)
+		plan_add_step(plan, third, "drbdadm up %s", name);
 
 	step = plan_add_step(plan, first, "relevo_drbd_await_connection %s", name);
 	if (mirror->adopted) {
@@ -548,12 +453,6 @@ void drbd_plan_create(struct plan *plan, const struct guest *guest, const struct
 		skip_initial_sync(&step->run, name);
 	}
 	step->title = arena_printf("its mirror connects, by TCP port %d", mirror->port);
-}
-
-void drbd_plan_sync(struct plan *plan, const struct new_drbd *mirror, const char *host)
-{
-	if (!mirror->adopted) /* an adopted volume is already being synchronized */
-		plan_add_step(plan, host, "drbdadm invalidate %s", mirror->name);
 }
 
 void drbd_plan_finish(struct plan *plan, const struct guest *guest, const struct new_drbd *mirror)

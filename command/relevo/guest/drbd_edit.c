@@ -2,16 +2,23 @@
 /* drbd_edit: commands that change or remove a resource in the administrator's DRBD files. */
 #include "guest/drbd_edit.h"
 
+#include <errno.h>
 #include <libxml/tree.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "base/cleanup.h"
 #include "base/xml.h"
+#include "cib/cib.h"
 #include "cli/arena.h"
+#include "cli/message.h"
+#include "guest/drbd_config.h"
 #include "guest/guest.h"
 #include "guest/guest_parts.h"
+#include "remote/plan.h"
 #include "remote/reply.h"
 #include "remote/shell.h"
+#include "remote/ssh.h"
 
 /* The file of a resource, and the range of its lines for sed: "5,17". */
 static const char *find_lines(const xmlNode *resource, char ret_file[256])
@@ -95,26 +102,69 @@ static bool has_only_comments(const char *at, const char *end)
 	return at >= end;
 }
 
-int drbd_resource_last_line(const struct guest *guest, int host, const char *file, int line)
+/* The beginning of a line, counted from 1. */
+static const char *find_line(const char *text, const char *end, int line)
+{
+	for (int i = 1; i < line && text < end; i++) {
+		const char *next = memchr(text, '\n', (size_t)(end - text));
+
+		text = next ? next + 1 : end;
+	}
+	return text;
+}
+
+static bool begins_resource(const char *line)
+{
+	line += strspn(line, " \t");
+	return strncmp(line, "resource", 8) == 0 && line[8] && strchr(" \t\r\n\"", line[8]);
+}
+
+int drbd_resource_lines(
+	const struct guest *guest, const struct drbd_replica *replica, struct drbd_lines *ret)
 {
 	size_t size;
-	const char *text = reply_part(guest->reply[host], file, &size), *end = text + size;
-	const char *begin = text, *after;
-	int last = line;
+	const char *text =
+		reply_part(guest->reply[replica->host - guest->facts], replica->file, &size);
+	const char *end = text + size, *begin, *after, *block;
 
 	if (!size)
-		return -1;
-	for (int i = 1; i < line && begin < end; i++) {
-		const char *next = memchr(begin, '\n', (size_t)(end - begin));
-
-		begin = next ? next + 1 : end;
-	}
+		return -ENOENT;
+	/* drbdadm names the line of the opening brace, which may be below the word "resource". */
+	ret->first = replica->line;
+	begin = find_line(text, end, ret->first);
+	while (ret->first > 1 && !begins_resource(begin))
+		begin = find_line(text, end, --ret->first);
 	after = skip_block(begin, end);
-	if (has_only_comments(text, begin) && has_only_comments(after, end))
-		return 0;
+	block = memchr(begin, '{', (size_t)(after - begin));
+	ret->last = ret->first;
 	for (const char *at = begin; at < after; at++)
-		last += *at == '\n';
-	return last;
+		ret->last += *at == '\n';
+	if (!begins_resource(begin) || !block || after <= find_line(text, end, replica->line) ||
+		!memmem(begin, (size_t)(block - begin), replica->mirror, strlen(replica->mirror)) ||
+		!has_only_comments(after, find_line(after, end, 2)))
+		return -EINVAL;
+	ret->is_whole_file = has_only_comments(text, begin) && has_only_comments(after, end);
+	return 0;
+}
+
+enum exit_code drbd_check_removable(const struct guest *guest, const char *resource)
+{
+	for (int i = 0; i < guest->replicas; i++) {
+		const struct drbd_replica *replica = &guest->replica[i];
+		struct drbd_lines lines;
+		int r = strcmp(replica->mirror, resource) == 0
+				? drbd_resource_lines(guest, replica, &lines)
+				: 0;
+
+		if (r == -ENOENT)
+			return cli_error(0, NULL, "'%s' stays: cannot read '%s' on '%s'",
+				guest->name, replica->file, replica->host->host);
+		if (r < 0)
+			return cli_error(0, "give it lines of its own",
+				"DRBD resource '%s' shares a line with other text in '%s' on '%s'",
+				resource, replica->file, replica->host->host);
+	}
+	return EXIT_OK;
 }
 
 struct commands drbd_remove_resource(const struct guest *guest, int host, const char *resource)
@@ -123,19 +173,47 @@ struct commands drbd_remove_resource(const struct guest *guest, int host, const 
 
 	for (int i = 0; i < guest->replicas && !commands.text; i++) {
 		const struct drbd_replica *replica = &guest->replica[i];
-		int last;
+		struct drbd_lines lines;
 
-		if (replica->host != &guest->facts[host] || strcmp(replica->mirror, resource) != 0)
+		if (replica->host != &guest->facts[host] ||
+			strcmp(replica->mirror, resource) != 0 ||
+			drbd_resource_lines(guest, replica, &lines) < 0)
 			continue;
-		last = drbd_resource_last_line(guest, host, replica->file, replica->line);
 		shell_add(&commands, "drbdadm down %s", resource);
-		if (last)
-			shell_add(&commands, "relevo_drbd_remove_lines %s %s %d %d", resource,
-				replica->file, replica->line, last);
-		else
+		if (lines.is_whole_file)
 			shell_add(&commands, "rm %s", replica->file);
+		else
+			shell_add(&commands, "relevo_drbd_remove_lines %s %s %d %d", resource,
+				replica->file, lines.first, lines.last);
 	}
 	return commands;
+}
+
+void drbd_plan_tiebreaker_removal(
+	struct plan *plan, const struct guest *guest, const char *resource)
+{
+	const xmlNode *config = NULL;
+
+	for (int i = 0; i < guest->count && !config; i++)
+		config = drbd_config_find(guest->facts[i].drbd, resource);
+	cib_each_node (node, xmlDocGetRootElement(guest->cib)) {
+		const char *name = xml_get(node, "uname");
+		const xmlNode *volume = xml_child(drbd_config_host(config, name), "volume");
+		auto_free char *reply = NULL;
+
+		if (guest_host_number(guest, name) >= 0 ||
+			!xml_has_text(xml_child(volume, "disk"), "none"))
+			continue;
+		reply = host_run(guest->self, name,
+			shell_command("relevo_drbd_has_own_file %s", resource), 20000, NULL);
+		if (reply)
+			plan_add_step(plan, name, "relevo_drbd_remove_unfinished %s", resource)
+				->no_rollback = true;
+		else
+			cli_report(guest->name,
+				"DRBD resource '%s' will stay in the configuration of its tiebreaker '%s': delete it there afterwards",
+				resource, name);
+	}
 }
 
 struct commands drbd_remove_state(const struct guest *guest, const char *resource)

@@ -6,14 +6,27 @@
 #include <libxml/tree.h>
 #include <stdbool.h>
 
+#include "cli/message.h"
 #include "guest/guest.h"
+#include "remote/plan.h"
 #include "remote/shell.h"
 
-/*
- * The last line of the DRBD resource that begins at `line` of a host's file. Returns 0 if the file
- * contains nothing else, and -1 if the file was not read.
- */
-int drbd_resource_last_line(const struct guest *guest, int host, const char *file, int line);
+/* Where a resource is in its file. */
+struct drbd_lines {
+	int first, last;
+	bool is_whole_file; /* the rest are comments */
+};
+
+/* Returns 0; -ENOENT if the file was not read; -EINVAL if other text is on these lines too. */
+int drbd_resource_lines(
+	const struct guest *guest, const struct drbd_replica *replica, struct drbd_lines *ret);
+
+/* Refuses a resource that drbd_remove_resource() could not take out of its file on every host. */
+enum exit_code drbd_check_removable(const struct guest *guest, const char *resource);
+
+/* Plans the removal from cluster nodes without a disk, or reports where the resource will stay. */
+void drbd_plan_tiebreaker_removal(
+	struct plan *plan, const struct guest *guest, const char *resource);
 
 /* Commands that take a resource down and remove it from a host's file, if that host has it. */
 struct commands drbd_remove_resource(const struct guest *guest, int host, const char *resource);

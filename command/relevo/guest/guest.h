@@ -77,6 +77,7 @@ struct guest {
 	char mirror[GUEST_MIRRORS][DRBD_NAME_MAX];
 	struct drbd_replica replica[GUEST_REPLICAS];
 	int disks, mirrors, replicas;
+	bool too_large; /* not all of them fit */
 };
 
 #endif

@@ -42,6 +42,8 @@ static void add_mirror(struct guest *guest, const char *name)
 			return;
 	if (guest->mirrors < GUEST_MIRRORS)
 		snprintf(guest->mirror[guest->mirrors++], DRBD_NAME_MAX, "%s", name);
+	else
+		guest->too_large = true;
 }
 
 bool guest_owns_file(const struct guest *guest, const char *path)
@@ -62,6 +64,9 @@ static bool is_seed(const struct guest *guest, const char *path)
 	const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
 	size_t length = strlen(guest->domain);
 
+	for (int i = 0; i < guest->count; i++)
+		if (guest_is_defined(guest, i) && guest_is_unfinished(guest))
+			return false; /* the VM that was being adopted still needs it */
 	return strncmp(name, guest->domain, length) == 0 && strcmp(name + length, "-seed.iso") == 0;
 }
 
@@ -73,8 +78,10 @@ static void read_disk(struct guest *guest, const xmlNode *element)
 
 	if (!*path)
 		path = xml_get(source, "file");
-	if (guest->disks == GUEST_DISKS)
+	if (guest->disks == GUEST_DISKS) {
+		guest->too_large = true;
 		return;
+	}
 	guest->disks++;
 	snprintf(
 		disk->name, sizeof(disk->name), "%s", xml_get(xml_child(element, "target"), "dev"));
@@ -90,7 +97,8 @@ static void read_disk(struct guest *guest, const xmlNode *element)
 		disk->number = atoi(xml_get(volume, "vnr"));
 		snprintf(disk->mirror, sizeof(disk->mirror), "%s",
 			xml_get(volume->parent->parent, "name"));
-		add_mirror(guest, disk->mirror);
+		if (!disk->read_only) /* it may be a library of CDs */
+			add_mirror(guest, disk->mirror);
 	}
 	for (int i = 0; i < guest->count && !volume; i++)
 		if (host_find_volume(&guest->facts[i], path))
@@ -166,6 +174,8 @@ static void read_replica(struct guest *guest, const struct host_facts *host, con
 	sscanf(xml_get(resource, "conf-file-line"), "%255[^:]:%d", replica.file, &replica.line);
 	if (guest->replicas < GUEST_REPLICAS)
 		guest->replica[guest->replicas++] = replica;
+	else
+		guest->too_large = true;
 }
 
 /* Calls `visit` for each <volume> that a host's DRBD configuration gives to that host. */

@@ -28,6 +28,7 @@
 #include "guest/guest_parts.h"
 #include "libvirt/virt_xml.h"
 #include "remote/host_facts.h"
+#include "remote/plan_run.h"
 #include "remote/reply.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
@@ -271,6 +272,22 @@ static enum exit_code read_cluster(
 	return check_nodes(guest);
 }
 
+/* Each name in a list such as "a,b" must be that of a chosen host. */
+static enum exit_code check_listed(const struct guest *guest, const char *list)
+{
+	for (; list && *list; list += strcspn(list, ", "), list += strspn(list, ", ")) {
+		const char *name = arena_printf("%.*s", (int)strcspn(list, ", "), list);
+		char nodes[NAME_LIST_MAX] = "";
+
+		if (!*name || guest_host_number(guest, name) >= 0)
+			continue;
+		cib_each_node (node, xmlDocGetRootElement(guest->cib))
+			name_list_add(nodes, "there are ", xml_get(node, "uname"));
+		return cli_error(0, nodes, "the cluster has no node '%s'", name);
+	}
+	return EXIT_OK;
+}
+
 static enum exit_code read_guest(struct guest *ret, const char *name, const char *like,
 	const char *hosts, bool is_new, const struct deadline *deadline)
 {
@@ -282,7 +299,13 @@ static enum exit_code read_guest(struct guest *ret, const char *name, const char
 		*name == '.' || strlen(name) > 200)
 		return cli_error(0, "take the name that the cluster has for it",
 			"'%s' cannot be a guest's name", name);
+	if (cluster_from_file() && !plan_options.print)
+		return cli_error(0, "unset CIB_file CIB_shadow",
+			"nothing was done: this changes the real hosts, but %s makes Pacemaker's tools read a saved CIB",
+			cluster_from_file());
 	code = read_cluster(ret, like, hosts, deadline);
+	if (code == EXIT_OK)
+		code = check_listed(ret, hosts);
 	if (code == EXIT_OK && is_new && !hosts && ret->count > 2)
 		keep_hypervisors(ret, deadline);
 	if (code == EXIT_OK && is_new && ret->count != 2)
@@ -294,6 +317,10 @@ static enum exit_code read_guest(struct guest *ret, const char *name, const char
 		return code;
 	read_definition(ret);
 	guest_find_parts(ret);
+	if (ret->too_large)
+		return cli_error(0, NULL,
+			"'%s' has more than the %d disks, %d DRBD resources or %d replicas that relevo handles",
+			name, GUEST_DISKS, GUEST_MIRRORS, GUEST_REPLICAS);
 	return EXIT_OK;
 }
 

@@ -9,6 +9,7 @@
 #include <sys/random.h>
 
 #include "base/xml.h"
+#include "guest/xml_edit.h"
 #include "libvirt/virt_xml.h"
 
 #define TEXT(text) ((const xmlChar *)(text))
@@ -24,6 +25,8 @@ static void read_disk(const xmlNode *disk, struct guest_xml_disk *ret)
 	snprintf(ret->place, sizeof(ret->place), "%s", *file ? file : device);
 	ret->block = !*file && *device;
 	ret->shareable = xml_child(disk, "shareable");
+	ret->read_only = xml_child(disk, "readonly") || xml_is(disk, "device", "cdrom") ||
+			 xml_is(disk, "device", "floppy");
 	if (!*ret->format)
 		strcpy(ret->format, "raw");
 }
@@ -69,20 +72,10 @@ void guest_new_uuid(char ret[37])
 			bytes[i]);
 }
 
-static void remove_children(xmlNode *parent, const char *name)
-{
-	xmlNode *node;
-
-	while ((node = xml_child(parent, name))) {
-		xmlUnlinkNode(node);
-		xmlFreeNode(node);
-	}
-}
-
 /* Sets the text of a child element, which is created if it is missing. */
 static void set_text(xmlNode *parent, const char *name, const char *text)
 {
-	remove_children(parent, name);
+	xml_remove_all(parent, name);
 	xmlNewTextChild(parent, NULL, TEXT(name), TEXT(text));
 }
 
@@ -110,21 +103,15 @@ static void renew_nic(xmlNode *nic)
 
 	fill_random(bytes, sizeof(bytes));
 	snprintf(address, sizeof(address), "52:54:00:%02x:%02x:%02x", bytes[0], bytes[1], bytes[2]);
-	remove_children(nic, "target"); /* the name of the tap device on the host */
-	remove_children(nic, "mac");
+	xml_remove_all(nic, "target"); /* the name of the tap device on the host */
+	xml_remove_all(nic, "mac");
 	mac = xmlNewChild(nic, NULL, TEXT("mac"), NULL);
 	xmlSetProp(mac, TEXT("address"), TEXT(address));
 	if (xml_is(nic, "type", "hostdev"))
 		return;
-	remove_children(nic, "link");
+	xml_remove_all(nic, "link");
 	link = xmlNewChild(nic, NULL, TEXT("link"), NULL);
 	xmlSetProp(link, TEXT("state"), TEXT("down"));
-}
-
-static void remove_attribute(xmlNode *node, const char *name)
-{
-	if (node)
-		xmlUnsetProp(node, TEXT(name));
 }
 
 /* SCSI passthrough works only with the original LUN. libvirt or qemu refuses it elsewhere. */
@@ -133,8 +120,8 @@ static void convert_lun_to_disk(xmlNode *disk)
 	if (!xml_is(disk, "device", "lun"))
 		return;
 	xmlSetProp(disk, TEXT("device"), TEXT("disk"));
-	remove_attribute(disk, "rawio");
-	remove_attribute(disk, "sgio");
+	xml_set(disk, "rawio", NULL);
+	xml_set(disk, "sgio", NULL);
 }
 
 /* The new source may be of another type, so nothing of the old source is kept. */
@@ -146,15 +133,15 @@ static void write_disk(xmlNode *disk, const struct guest_xml_disk *target)
 	if (!target->block || !xml_is(source, "dev", target->place))
 		convert_lun_to_disk(disk);
 	for (size_t i = 0; i < sizeof(old) / sizeof(*old); i++)
-		remove_children(disk, old[i]);
+		xml_remove_all(disk, old[i]);
 	if (!driver) {
 		driver = xmlNewChild(disk, NULL, TEXT("driver"), NULL);
 		xmlSetProp(driver, TEXT("name"), TEXT("qemu"));
 	}
 	xmlSetProp(driver, TEXT("type"), TEXT(target->format));
 	if (strcmp(target->format, "qcow2") != 0) {
-		remove_children(driver, "metadata_cache");
-		remove_attribute(driver, "discard_no_unref");
+		xml_remove_all(driver, "metadata_cache");
+		xml_set(driver, "discard_no_unref", NULL);
 	}
 	xmlSetProp(disk, TEXT("type"), TEXT(target->block ? "block" : "file"));
 	source = xmlNewChild(disk, NULL, TEXT("source"), NULL);
@@ -180,7 +167,7 @@ static void set_tpm_path(xmlNode *tpm, const struct domain_firmware *firmware)
 	if (!source || !xml_is(backend, "type", "emulator"))
 		return;
 	if (firmware->kind == DOMAIN_TPM_LIBVIRTS)
-		remove_children(backend, "source");
+		xml_remove_all(backend, "source");
 	else
 		xmlSetProp(source, TEXT("path"), TEXT(firmware->tpm));
 }
@@ -189,8 +176,8 @@ static void use_automatic_ports(xmlNode *graphics)
 {
 	if (!*xml_get(graphics, "port") && !*xml_get(graphics, "tlsPort"))
 		return;
-	remove_attribute(graphics, "port");
-	remove_attribute(graphics, "tlsPort");
+	xml_set(graphics, "port", NULL);
+	xml_set(graphics, "tlsPort", NULL);
 	xmlSetProp(graphics, TEXT("autoport"), TEXT("yes"));
 	if (*xml_get(graphics, "websocket"))
 		xmlSetProp(graphics, TEXT("websocket"), TEXT("-1"));
@@ -202,7 +189,7 @@ static void use_automatic_socket(xmlNode *channel)
 	if (xml_is(channel, "type", "unix") &&
 		xml_is(xml_child(channel, "target"), "type", "virtio") &&
 		xml_is(xml_child(channel, "source"), "mode", "bind"))
-		remove_children(channel, "source");
+		xml_remove_all(channel, "source");
 }
 
 /* Changes the device settings that two VMs cannot share. */

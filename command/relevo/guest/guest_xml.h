@@ -16,6 +16,7 @@ struct guest_xml_disk {
 	char place[PATH_MAX]; /* a file or a block device; "" for other storage */
 	char format[16];      /* "raw", "qcow2" ... */
 	bool block;
+	bool read_only;     /* CDs and floppies too */
 	bool shareable;     /* other VMs may write to it; libvirt allows that only for "raw" */
 	bool explicit_path; /* the user has given `place` */
 };

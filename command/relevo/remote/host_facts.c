@@ -3,6 +3,7 @@
 #include "remote/host_facts.h"
 
 #include <libxml/tree.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,6 +12,7 @@
 #include "base/deadline.h"
 #include "base/xml.h"
 #include "cli/message.h"
+#include "net/prefix.h"
 #include "remote/reply.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
@@ -64,6 +66,15 @@ static void read_group(struct host_facts *facts, char *line)
 	group->extent = atoll(next_field(&line));
 }
 
+static void read_sector(struct host_facts *facts, char *line)
+{
+	struct host_group *group = (struct host_group *)host_find_group(facts, next_field(&line));
+	int sector = atoi(next_field(&line));
+
+	if (group && sector > group->sector)
+		group->sector = sector;
+}
+
 static void parse_lines(struct host_facts *facts, const char *text, const char *part,
 	void (*parse_line)(struct host_facts *facts, char *line))
 {
@@ -87,6 +98,32 @@ static void read_memory(struct host_facts *facts, char *line)
 		facts->free_memory = size << 10;
 }
 
+static bool has_address(const char *lines, const xmlNode *element)
+{
+	struct prefix wanted, own;
+	char text[PREFIX_TEXT_MAX];
+	int length;
+
+	xml_copy_text(text, sizeof(text), element);
+	if (prefix_parse(text, &wanted) < 0)
+		return false;
+	for (; sscanf(lines, " %45[0-9a-f.:]%n", text, &length) == 1; lines += length)
+		if (prefix_parse(text, &own) == 0 && own.family == wanted.family &&
+			memcmp(own.bytes, wanted.bytes, prefix_size(own.family)) == 0)
+			return true;
+	return false;
+}
+
+void host_name_floating(xmlNode *config, const char *host, const char *addresses)
+{
+	xml_each (resource, config, "resource")
+		xml_each (section, resource, "host")
+			if (*xml_get(section, "floating") &&
+				has_address(addresses, xml_child(section, "address")))
+				xmlSetProp((xmlNode *)section, (const xmlChar *)"name",
+					(const xmlChar *)host);
+}
+
 void host_facts_parse(struct host_facts *ret, const char *host, const char *text)
 {
 	const char *part;
@@ -95,6 +132,7 @@ void host_facts_parse(struct host_facts *ret, const char *host, const char *text
 	*ret = (struct host_facts){ .host = host };
 	parse_lines(ret, text, "volumes", read_volume);
 	parse_lines(ret, text, "groups", read_group);
+	parse_lines(ret, text, "sectors", read_sector);
 	parse_lines(ret, text, "memory", read_memory);
 	part = reply_part(text, "states", &size);
 	ret->states = strndup(part, size);
@@ -105,6 +143,8 @@ void host_facts_parse(struct host_facts *ret, const char *host, const char *text
 		sscanf(reply_part(text, "module", &size), "%31[^\n\1]", ret->module);
 	part = reply_part(text, "drbd", &size);
 	ret->drbd = xml_read(part, size);
+	host_name_floating(
+		xmlDocGetRootElement(ret->drbd), host, reply_part(text, "addresses", &size));
 }
 
 enum exit_code host_facts_read(

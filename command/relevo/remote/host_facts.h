@@ -22,6 +22,7 @@ struct host_volume {
 struct host_group {
 	char name[128], uuid[64];     /* hosts that share the storage see the same UUID */
 	long long free_bytes, extent; /* bytes */
+	int sector; /* the largest logical sector of its disks, in bytes; 0 if it is unknown */
 };
 
 struct host_facts {
@@ -48,6 +49,12 @@ enum exit_code host_facts_read(
 	struct host_facts ret[], const char *self, const char *const hosts[], int count);
 void host_facts_parse(struct host_facts *ret, const char *host, const char *text);
 void host_facts_free(struct host_facts facts[], int count);
+
+/*
+ * Gives the name `host` to each section "floating" of DRBD's configuration that has one of the
+ * host's addresses, as relevo_addresses prints them. drbdadm finds its own section that way.
+ */
+void host_name_floating(xmlNode *config, const char *host, const char *addresses);
 
 /* The volume with this path, or NULL. */
 const struct host_volume *host_find_volume(const struct host_facts *facts, const char *path);

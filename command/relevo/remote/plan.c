@@ -2,6 +2,7 @@
 /* plan: builds and prints a plan. */
 #include "remote/plan.h"
 
+#include <ctype.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -36,6 +37,18 @@ struct plan_step *plan_add_step(struct plan *plan, const char *hosts, const char
 	return plan_add_commands(plan, hosts, command);
 }
 
+struct plan_check *plan_add_check(
+	struct plan *plan, const char *hosts, const char *refusal, struct commands run)
+{
+	struct plan_check **end = &plan->checks;
+
+	while (*end)
+		end = &(*end)->next;
+	*end = arena_alloc(sizeof(**end));
+	**end = (struct plan_check){ .hosts = hosts, .refusal = refusal, .run = run };
+	return *end;
+}
+
 static void print_heading(const char *hosts, FILE *to)
 {
 	const struct words *names = words_split(hosts);
@@ -59,22 +72,53 @@ static const char *choose_delimiter(const char *text)
 	return delimiter;
 }
 
+/* Longer than libvirt allows for VNC, so that it cannot become the password by accident. */
+#define HIDDEN "PUT-THE-PASSWORD-HERE"
+
+/* Replaces the console passwords in domain XML. Returns the text itself if there are none. */
+static const char *hide_passwords(const char *text)
+{
+	const char *at = text;
+
+	while ((at = strstr(at, "passwd"))) {
+		const char *quote =
+			at + strlen("passwd") + strspn(at + strlen("passwd"), " \t\r\n=");
+		const char *end =
+			*quote == '"' || *quote == '\'' ? strchr(quote + 1, *quote) : NULL;
+		int kept = (int)(quote - text) + 1;
+
+		if (!end || at == text || !isspace((unsigned char)at[-1]) ||
+			!strstr(text, "<graphics")) {
+			at = quote;
+			continue;
+		}
+		text = arena_printf("%.*s" HIDDEN "%s", kept, text, end);
+		at = text + kept;
+	}
+	return text;
+}
+
 void plan_print(const struct plan *plan, FILE *to)
 {
 	struct words defined = { 0 };
 	const char *hosts = "";
 
 	for (const struct plan_step *step = plan->steps; step; step = step->next) {
+		const char *input = step->input ? hide_passwords(step->input) : NULL;
+
 		if (strcmp(step->hosts, hosts) != 0) {
 			hosts = step->hosts;
 			defined = (struct words){ 0 };
 			print_heading(hosts, to);
 		}
+		if (input != step->input)
+			fputs("# The console's password is hidden: replace " HIDDEN " with it.\n",
+				to);
 		fprintf(to, "%s%s", script_definitions(step->run.text, &defined), step->run.text);
-		if (step->input) {
-			const char *delimiter = choose_delimiter(step->input);
+		if (input) {
+			const char *delimiter = choose_delimiter(input);
 
-			fprintf(to, " <<'%s'\n%s%s", delimiter, step->input, delimiter);
+			fprintf(to, " <<'%s'\n%s%s", delimiter, input, delimiter);
 		}
 		fputc('\n', to);
 	}

@@ -32,6 +32,17 @@ struct plan_step {
 	struct plan_step *next;
 };
 
+/* A query that has to succeed before the plan may begin. It changes nothing. */
+struct plan_check {
+	const char *hosts;
+	const char *refusal; /* what a failure means, such as "libvirt refuses the definition" */
+	struct commands run; /* exits with PLAN_UNCHECKED if the program to ask is unavailable */
+	const char *input;
+	struct plan_check *next;
+};
+
+#define PLAN_UNCHECKED 77
+
 struct plan {
 	const char *subject; /* the VM's name, or "cluster": names the lock, and begins messages */
 	const char *self;    /* this node */
@@ -41,6 +52,7 @@ struct plan {
 	bool resumes; /* skipped steps were done by an interrupted run, and are rolled back too */
 	const char *cleanup_hint; /* what to do if the rollback fails, or NULL */
 	struct plan_step *steps, **end;
+	struct plan_check *checks;
 };
 
 /* Appends a step with these commands. The caller sets its other fields. */
@@ -49,6 +61,10 @@ struct plan_step *plan_add_commands(struct plan *plan, const char *hosts, struct
 /* The same with one command, as shell_command() builds it. */
 struct plan_step *plan_add_step(struct plan *plan, const char *hosts, const char *format, ...)
 	__attribute__((format(printf, 3, 4)));
+
+/* Appends a check. The caller sets its input. */
+struct plan_check *plan_add_check(
+	struct plan *plan, const char *hosts, const char *refusal, struct commands run);
 
 /* Prints the steps in sections such as "# on a and b". A section can be pasted into a shell. */
 void plan_print(const struct plan *plan, FILE *to);

@@ -6,18 +6,19 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/child.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/host_name.h"
+#include "base/state.h"
 #include "base/value.h"
 #include "cli/arena.h"
 #include "cli/message.h"
@@ -31,10 +32,9 @@
 /* Timeouts in ms. */
 #define FOREVER_MS (1LL << 40)
 #define QUERY_MS   60000
+#define CHECK_MS   180000 /* libvirt may have to probe qemu first */
 #define UNDO_MS    600000 /* a VM may have to stop */
 #define CONFIRM_MS 600000 /* after which the facts behind a plan are too old */
-
-#define LOCKS "/run/lock/relevo-"
 
 /* The exit code of a step that was already done. */
 #define SKIPPED 99
@@ -68,10 +68,20 @@ static void prepare_batch(const char *hosts, struct commands commands, struct ho
 			(struct host_call){ .host = names->word[ret->count], .commands = commands };
 }
 
-static struct commands wrap_step(const struct plan *plan, struct commands done, struct commands run)
+static const char *lock_path(const char *subject, const char *host)
 {
-	return shell_command("relevo_run_step " LOCKS "%s.line %d %s %s", plan->subject, SKIPPED,
-		done.text ? done.text : "false", run.text);
+	return arena_printf(PLAN_LOCKS "%s@%s", subject, host);
+}
+
+/* Prepares a step's commands for its hosts, where they run under the lock of a step. */
+static void prepare_step(const struct plan *plan, const char *hosts, struct commands done,
+	struct commands run, struct host_batch *ret)
+{
+	prepare_batch(hosts, run, ret);
+	for (int i = 0; i < ret->count; i++)
+		ret->calls[i].commands = shell_command("relevo_run_step %s.line %d %s %s",
+			lock_path(plan->subject, ret->calls[i].host), SKIPPED,
+			done.text ? done.text : "false", run.text);
 }
 
 /* The VM may have moved, because an earlier step can take an hour. */
@@ -105,7 +115,7 @@ static int run_step(struct plan *plan, struct plan_step *step, int stop)
 	int r = 0;
 
 	follow_guest(plan, step);
-	prepare_batch(step->hosts, wrap_step(plan, step->done, step->run), &batch);
+	prepare_step(plan, step->hosts, step->done, step->run, &batch);
 	if (step->title)
 		cli_report(plan->subject, "%s", step->title);
 	for (int i = 0; i < batch.count; i++) {
@@ -155,7 +165,7 @@ static bool undo_step(struct plan *plan, struct plan_step *step)
 	if (!on || !step->undo.text)
 		return true;
 	follow_guest(plan, step);
-	prepare_batch(step->hosts, wrap_step(plan, (struct commands){ 0 }, step->undo), &batch);
+	prepare_step(plan, step->hosts, (struct commands){ 0 }, step->undo, &batch);
 	for (int i = 0; i < batch.count; i++) {
 		batch.calls[i].input = step->undo_input;
 		if (on & 1U << i)
@@ -222,6 +232,13 @@ static void set_signal_handler(void (*handler)(int))
 	signal(SIGPIPE, SIG_IGN);
 }
 
+int plan_open_lock(const char *path)
+{
+	if (mkdir(STATE_DIR, 0700) < 0 && errno != EEXIST)
+		return -1;
+	return open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+}
+
 /*
  * Only one command may change a subject at a time. It holds the lock on its own host, and checks
  * that the lock is free on the others. Returns a descriptor, or reports why not and returns -1.
@@ -229,13 +246,11 @@ static void set_signal_handler(void (*handler)(int))
 static int acquire_lock(const struct plan *plan)
 {
 	struct deadline deadline = deadline_in(QUERY_MS);
-	char path[PATH_MAX];
-	const char *busy = NULL, *why = NULL;
+	const char *path = lock_path(plan->subject, plan->self), *busy = NULL, *why = NULL;
 	struct host_batch batch;
 	int fd;
 
-	snprintf(path, sizeof(path), LOCKS "%s", plan->subject);
-	fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+	fd = plan_open_lock(path);
 	if (fd < 0) {
 		cli_error(errno, "only root may change a guest",
 			"nothing was done: cannot open the lock '%s'", path);
@@ -243,10 +258,11 @@ static int acquire_lock(const struct plan *plan)
 	}
 	if (flock(fd, LOCK_EX | LOCK_NB) < 0)
 		busy = plan->self;
-	prepare_batch(plan->hosts, shell_command("flock -n %s true", path), &batch);
+	prepare_batch(plan->hosts, shell_command("true"), &batch);
 	for (int i = 0; i < batch.count; i++)
-		if (host_name_equal(batch.calls[i].host, plan->self))
-			batch.calls[i].commands = shell_command("true");
+		if (!host_name_equal(batch.calls[i].host, plan->self))
+			batch.calls[i].commands = shell_command("relevo_is_unlocked %s",
+				lock_path(plan->subject, batch.calls[i].host));
 	host_call_all(plan->self, batch.calls, batch.count, &deadline);
 	for (int i = 0; i < batch.count; i++) {
 		free(batch.calls[i].text);
@@ -263,6 +279,45 @@ static int acquire_lock(const struct plan *plan)
 	if (why || busy)
 		close(steal_fd(&fd));
 	return fd;
+}
+
+static enum exit_code run_check(const struct plan *plan, const struct plan_check *check)
+{
+	struct deadline deadline = deadline_in(CHECK_MS);
+	enum exit_code code = EXIT_OK;
+	struct host_batch batch;
+
+	prepare_batch(check->hosts, check->run, &batch);
+	for (int i = 0; i < batch.count; i++)
+		batch.calls[i].input = check->input;
+	host_call_all(plan->self, batch.calls, batch.count, &deadline);
+	for (int i = 0; i < batch.count; i++) {
+		const struct host_call *call = &batch.calls[i];
+
+		free(call->text);
+		if (call->status == 0 || code != EXIT_OK)
+			continue;
+		if (call->status == PLAN_UNCHECKED && plan_options.print)
+			cli_report(plan->subject, "not checked on '%s': %s", call->host, call->why);
+		else if (call->status == PLAN_UNCHECKED || call->status < 0)
+			code = cli_error(0, NULL,
+				"nothing was done: cannot check the plan on '%s': %s", call->host,
+				call->why);
+		else
+			code = cli_error(0, NULL, "nothing was done: %s on '%s': %s",
+				check->refusal, call->host, call->why);
+	}
+	return code;
+}
+
+enum exit_code plan_verify(const struct plan *plan)
+{
+	enum exit_code code = EXIT_OK;
+
+	for (const struct plan_check *check = plan->checks; check && code == EXIT_OK;
+		check = check->next)
+		code = run_check(plan, check);
+	return code;
 }
 
 enum exit_code plan_run(struct plan *plan)

@@ -5,6 +5,7 @@
 
 #include <stdbool.h>
 
+#include "base/state.h"
 #include "cli/message.h"
 #include "remote/plan.h"
 
@@ -25,6 +26,15 @@ extern struct plan_options plan_options;
 		.name = "print", .flag = &plan_options.print, .fallback = "false",                 \
 		.summary = "Print what would be typed on each host, and change nothing.",          \
 	}
+
+/* Only root can write there. In /run/lock any user could plant a link, or name a process to end. */
+#define PLAN_LOCKS STATE_DIR "/plan-"
+
+/* Opens or creates a file with that prefix. Returns its descriptor, or -1 and errno. */
+int plan_open_lock(const char *path);
+
+/* Runs the plan's checks, and reports the first that fails. */
+enum exit_code plan_verify(const struct plan *plan);
 
 /* Runs all steps. After a failure or a signal it rolls back, and returns EXIT_PROBLEM. */
 enum exit_code plan_run(struct plan *plan);

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define MAPPER "/dev/mapper/"
+#include "base/cleanup.h"
 
 /*
  * Copies one name out of a device-mapper name, in which LVM doubles each hyphen. Returns the
@@ -25,15 +25,26 @@ static const char *copy_unescaped(const char *text, char *ret, size_t size)
 	return used ? text : NULL;
 }
 
+/* The device-mapper name in a path, or NULL. */
+static const char *find_mapper_name(const char *path)
+{
+	static const char *const prefixes[] = { "/dev/mapper/", "/dev/disk/by-id/dm-name-" };
+
+	for (size_t i = 0; i < ARRAY_SIZE(prefixes); i++)
+		if (strncmp(path, prefixes[i], strlen(prefixes[i])) == 0)
+			return path + strlen(prefixes[i]);
+	return NULL;
+}
+
 bool volume_parse(const char *path, struct volume_id *ret)
 {
-	const char *rest;
+	const char *rest = find_mapper_name(path);
 	int end = 0;
 
-	if (strncmp(path, MAPPER, strlen(MAPPER)) != 0)
+	if (!rest)
 		return sscanf(path, "/dev/%127[^/]/%127[^/]%n", ret->group, ret->name, &end) == 2 &&
 		       !path[end];
-	rest = copy_unescaped(path + strlen(MAPPER), ret->group, sizeof(ret->group));
+	rest = copy_unescaped(rest, ret->group, sizeof(ret->group));
 	if (!rest || !*rest)
 		return false;
 	rest = copy_unescaped(rest + 1, ret->name, sizeof(ret->name));

@@ -9,7 +9,7 @@ struct volume_id {
 	char group[128], name[128];
 };
 
-/* Parses /dev/GROUP/NAME or /dev/mapper/GROUP-NAME. False for any other path. */
+/* Parses /dev/GROUP/NAME, or a path with the device-mapper name. False for any other path. */
 bool volume_parse(const char *path, struct volume_id *ret);
 
 /* True if both paths are equal or name the same volume. An empty path matches nothing. */

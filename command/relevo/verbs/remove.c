@@ -229,6 +229,8 @@ static void plan_mirrors(struct plan *plan, const struct guest *guest)
 {
 	struct guest_steps steps = { 0 };
 
+	for (int i = 0; i < guest->mirrors; i++)
+		drbd_plan_tiebreaker_removal(plan, guest, guest->mirror[i]);
 	for (int i = 0; i < guest->count; i++) {
 		for (int before = INT_MAX, next; before > 0; before = next) {
 			next = 0;
@@ -365,13 +367,9 @@ static bool plan_cluster(struct plan *plan, const struct guest *guest)
 	return true;
 }
 
-/* Removes this plan's own lock files. */
 static void plan_locks(struct plan *plan, const struct guest *guest)
 {
-	const char *name = guest->name;
-
-	plan_add_step(
-		plan, guest->all, "rm -f /run/lock/relevo-%s /run/lock/relevo-%s.line", name, name)
+	plan_add_step(plan, guest->all, "relevo_remove_locks " PLAN_LOCKS "%s", guest->name)
 		->no_rollback = true;
 }
 
@@ -449,14 +447,9 @@ static enum exit_code check_removal(const struct guest *guest)
 	if (!exists)
 		return cli_error(
 			0, "relevo status lists them", "there is no guest '%s'", guest->name);
-	for (int i = 0; i < guest->replicas; i++) {
-		const struct drbd_replica *replica = &guest->replica[i];
-
-		if (drbd_resource_last_line(guest, (int)(replica->host - guest->facts),
-			    replica->file, replica->line) < 0)
-			return cli_error(0, NULL, "'%s' stays: cannot read '%s' on '%s'",
-				guest->name, replica->file, replica->host->host);
-	}
+	for (int i = 0; i < guest->mirrors; i++)
+		if (drbd_check_removable(guest, guest->mirror[i]) != EXIT_OK)
+			return EXIT_REFUSED;
 	if (disk_user)
 		return cli_error(0, "remove that first, or give it a disk of its own",
 			"'%s' stays: '%s' uses its disk, too", guest->name, disk_user);

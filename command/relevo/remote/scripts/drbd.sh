@@ -34,9 +34,46 @@ relevo_drbd_remove_unfinished() (
 	rm -f "/etc/drbd.d/$1.res"
 )
 
+# RESOURCE: succeeds unless it is configured in a file that relevo_drbd_remove_unfinished must not remove.
+relevo_drbd_has_own_file() (
+	drbdadm dump-xml | awk -v name="\"$1\"" -v file="\"/etc/drbd.d/$1.res:" '
+		/<resource / && !index($0, name) != !index($0, file) { exit 1 }'
+)
+
+# Fails if drbdadm cannot parse the resource on standard input.
+relevo_drbd_check_syntax() (
+	file=$(mktemp -p /run)
+	trap 'rm "$file"' EXIT
+	relevo_drbd_write_file "$file"
+	! drbdadm --config-file "$file" sh-nop 2>&1 | grep -q 'Parse error'
+)
+
+# Succeeds if drbdadm accepts the resource on standard input beside the existing ones.
+relevo_drbd_check_file() (
+	file=$(mktemp -p /run)
+	trap 'rm "$file"' EXIT
+	relevo_drbd_write_file "$file"
+	relevo_quietly drbdadm --config-to-test "$file" sh-nop
+)
+
+# DISK MINOR FIRST: fills a backing disk with zeroes from the byte FIRST on, or from the end of its
+# DRBD device if that is later. It stops if the device grows, which DRBD does when it reconnects.
+relevo_drbd_zero_unused() (
+	size=/sys/block/drbd$2/size end=$(blockdev --getsize64 "$1")
+	sectors=$(cat "$size")
+	[ "$sectors" -gt 0 ] || relevo_fail 'its DRBD device is down'
+	offset=$((sectors * 512 > $3 ? sectors * 512 : $3))
+	while [ $offset -lt "$end" ] && [ "$(cat "$size")" = "$sectors" ]; do
+		length=$((end - offset < 268435456 ? end - offset : 268435456))
+		fallocate --zero-range --offset $offset --length $length "$1"
+		offset=$((offset + length))
+	done
+	sync "$1"
+)
+
 # RESOURCE FILE FIRST_LINE LAST_LINE: removes a resource from a file that has others too.
 relevo_drbd_remove_lines() (
-	sed -n "$3p" "$2" | grep -qw "$1"
+	sed -n "$3,$4p" "$2" | tr -d '" \t\r\n' | grep -q "^resource$1[{#]"
 	sed -i "$3,$4d" "$2"
 )
 
@@ -158,8 +195,9 @@ relevo_drbd_adjust_vacant() (
 	done
 )
 
-# VOLUME DISK: succeeds if the DRBD volume is attached to this backing disk.
+# VOLUME DISK [METADATA]: succeeds if the DRBD volume is attached to these devices.
 relevo_drbd_uses_disk() (
+	[ $# = 2 ] || drbdadm sh-md-dev "$1" | grep -qxF "$3" || exit 1
 	drbdadm sh-ll-dev "$1" | grep -qxF "$2" && ! drbdadm dstate "$1" | grep -q ^Diskless
 )
 

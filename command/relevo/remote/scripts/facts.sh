@@ -2,6 +2,11 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # Queries that change nothing. Most replies consist of parts: see reply_part().
 
+# The host's IP addresses, one per line.
+relevo_addresses() (
+	ip -o address show 2>/dev/null | awk '{ sub("/.*", "", $4); print $4 }'
+)
+
 # A tool that is installed must answer, because a volume that is not seen would be forgotten.
 # A quorum node may have neither LVM nor DRBD.
 relevo_host_facts() (
@@ -10,6 +15,12 @@ relevo_host_facts() (
 	! command -v lvs >/dev/null || lvs -o lv_path,vg_name,lv_size,lv_tags,origin,pool_lv "$@"
 	relevo_part groups
 	! command -v vgs >/dev/null || vgs -o vg_name,vg_uuid,vg_free,vg_extent_size "$@"
+	relevo_part sectors
+	! command -v vgs >/dev/null || vgs -o vg_name,pv_name "$@" | while IFS='|' read -r group disk; do
+		[ ! -b "$disk" ] || echo "$group|$(blockdev --getss "$disk")"
+	done
+	relevo_part addresses
+	relevo_addresses
 	relevo_part memory
 	cat /proc/meminfo
 	relevo_part states
@@ -59,10 +70,29 @@ relevo_source_facts() (
 	relevo_part state
 	virsh -c "$1" domstate "$2"
 	virsh -c "$1" dominfo "$2"
-	relevo_part disks
-	virsh -c "$1" domblkinfo "$2" --all
 	relevo_part snapshots
 	virsh -c "$1" snapshot-list "$2" --name
+)
+
+# URI DOMAIN TARGET [POOL VOLUME]: the capacity of a disk of that VM, and the path of a volume.
+relevo_source_disk() (
+	if [ $# = 3 ]; then
+		size=$(virsh -c "$1" domblkinfo "$2" "$3")
+	else
+		relevo_part path
+		virsh -c "$1" vol-path --pool "$4" "$5"
+		size=$(virsh -c "$1" vol-info --bytes --pool "$4" "$5" | grep ^Capacity)
+	fi
+	relevo_part size
+	echo "$size"
+)
+
+# PATH: prints the LVM volume to which any path or link leads, if there is one.
+relevo_find_volume() (
+	lvs --noheadings -o lv_path | while read -r volume; do
+		# shellcheck disable=SC3013 # dash, bash and busybox have -ef
+		if [ "$volume" -ef "$1" ]; then printf %s "$volume"; fi
+	done
 )
 
 # DIRECTORY FILE: the type of the file system, its free bytes, and FILE if it exists.

@@ -7,16 +7,45 @@ relevo_probe_libvirt() (
 	virsh -c qemu:///system uri >/dev/null 2>&1 || echo none
 )
 
+# Prints nothing if libvirt does not answer, which relevo_check_definition reports.
 relevo_domain_capabilities() (
-	virsh -c qemu:///system domcapabilities --machine q35 || :
+	virsh -c qemu:///system uri >/dev/null 2>&1 || exit 0
+	virsh -c qemu:///system domcapabilities --machine q35 2>/dev/null || virsh -c qemu:///system domcapabilities
 )
 
-# Prints the CPU that all CPUs on standard input can provide.
+# Prints the CPU that all hosts can provide whose <domainCapabilities> are on standard input.
 relevo_cpu_baseline() (
-	file=$(mktemp)
+	file=$(mktemp -p /run)
 	trap 'rm "$file"' EXIT
 	cat >"$file"
-	virsh -c qemu:///system hypervisor-cpu-baseline "$file"
+	virsh -c qemu:///system hypervisor-cpu-baseline "$file" --migratable
+)
+
+# URI: succeeds if libvirt could start qemu with the definition on standard input, which covers its
+# machine type and CPU. A change is not blamed if libvirt refuses the definition before it, too.
+relevo_check_definition() (
+	file=$(mktemp -p /run)
+	trap 'rm -f "$file" "$file.old"' EXIT
+	awk -v file="$file" '$0 == "<!-- before -->" { file = file ".old"; next } { print >file }'
+	virsh -c "$1" uri >/dev/null 2>&1 || relevo_unchecked 'libvirt does not answer (systemctl status libvirtd)'
+	reason=$(relevo_quietly virsh -c "$1" domxml-to-native qemu-argv "$file" 2>&1) && exit
+	[ ! -s "$file.old" ] || virsh -c "$1" domxml-to-native qemu-argv "$file.old" >/dev/null 2>&1 || exit 0
+	relevo_fail "$reason"
+)
+
+# URI NETWORK
+relevo_check_network() (
+	virsh -c "$1" net-uuid "$2" >/dev/null 2>&1 || relevo_fail "libvirt has no network '$2' (--bridge=NAME takes a bridge instead)"
+)
+
+# INTERFACE
+relevo_check_interface() (
+	[ -e "/sys/class/net/$1" ] || relevo_fail "there is no interface '$1' (create it, or take another with --bridge=NAME)"
+)
+
+# PATH
+relevo_check_path() (
+	[ -e "$1" ] || relevo_fail "there is no '$1' (copy it there)"
 )
 
 # URI DOMAIN TEXT: succeeds if the XML of the running VM contains the text.
@@ -141,7 +170,7 @@ relevo_open_tunnel() (
 
 # SOURCE TARGET: copies user-data without the byte order mark and carriage returns of Windows.
 relevo_copy_user_data() (
-	sed '1s/^\xef\xbb\xbf//; s/\r$//' "$1" >"$2"
+	sed '1s/^\xef\xbb\xbf//; s/\r$//' <"$1" >"$2"
 )
 
 # DIRECTORY: packs it into DIRECTORY.iso, which may contain passwords.

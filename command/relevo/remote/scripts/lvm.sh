@@ -16,6 +16,7 @@ relevo_remove_volume() (
 
 # TAG
 relevo_remove_tagged_volumes() (
+	command -v lvs >/dev/null || exit 0
 	lvs --noheadings -o lv_path "@$1" | xargs -r lvremove --quiet --yes
 )
 
@@ -41,6 +42,13 @@ relevo_shrink_unused_volume() (
 relevo_disk_sizes() (
 	for disk; do
 		blockdev --getsize64 "$disk"
+	done
+)
+
+# DISK...: a line with the logical sector size of each, or 0.
+relevo_sector_sizes() (
+	for disk; do
+		blockdev --getss "$disk" 2>/dev/null || echo 0
 	done
 )
 

@@ -17,12 +17,18 @@ relevo_check_started() (
 
 # CLONE
 relevo_check_started_twice() (
-	[ "$(relevo_locate "$1" | wc -l)" = 2 ] || relevo_fail 'the cluster does not start it on both hosts'
+	[ "$(relevo_locate "$1" | wc -l)" -ge 2 ] || relevo_fail 'the cluster does not start it on both hosts'
 )
 
 # RESOURCE
 relevo_check_stopped() (
 	! relevo_locate "$1" >&2
+)
+
+# Succeeds if the CIB on standard input conforms to its schema. crm_verify would also refuse mistakes
+# that the cluster already lives with.
+relevo_check_cib() (
+	relevo_quietly crm_simulate --quiet --xml-pipe
 )
 
 # XPATH

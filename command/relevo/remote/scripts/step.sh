@@ -16,10 +16,54 @@ relevo_part() (
 	printf '\1%s\n' "$*"
 )
 
+# REASON: ends a check that cannot be made. See PLAN_UNCHECKED.
+relevo_unchecked() (
+	printf '%s\n' "$1" >&2
+	exit 77
+)
+
+# COMMAND...: runs it silently. If it fails, its output becomes one line of error.
+relevo_quietly() (
+	output=$("$@" 2>&1 >/dev/null) || relevo_fail "$(printf %s "$output" | sed 's/^error: //' | tr -s '\n\t ' ' ')"
+)
+
+# COMMAND...: runs it so that only root can read the files that it creates.
+relevo_privately() (
+	umask 077
+	"$@"
+)
+
+# PATH...: fails if one of them exists.
+relevo_check_absent() (
+	for path; do
+		if [ -e "$path" ] || [ -L "$path" ]; then
+			relevo_fail "'$path' exists (rename it, or take another name)"
+		fi
+	done
+)
+
+# LOCK
+relevo_create_lock() (
+	umask 077
+	[ -d "${1%/*}" ] || mkdir -p "${1%/*}"
+	: >>"$1"
+)
+
+# PREFIX: removes the locks of a plan's subject.
+relevo_remove_locks() (
+	rm -f "$1"@*
+)
+
+# LOCK
+relevo_is_unlocked() (
+	[ ! -e "$1" ] || flock -n "$1" true
+)
+
 # LOCK SKIPPED_STATUS DONE COMMANDS: runs COMMANDS unless DONE succeeds.
 # A step can outlive an interrupted run. It holds LOCK, which names its process group, so that the
 # next step can end it.
 relevo_run_step() (
+	relevo_create_lock "$1"
 	exec 9<>"$1"
 	flock -n 9 || {
 		kill -- "-$(cat "$1")" || :

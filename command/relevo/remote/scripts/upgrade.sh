@@ -65,12 +65,13 @@ relevo_zypper_upgrade() (
 # LOCK LOG PROGRAM: runs the upgrade in its own session, so that a lost connection cannot interrupt
 # the package manager. The next command waits for LOCK.
 relevo_run_upgrade() (
+	relevo_create_lock "$1"
 	flock "$1" setsid --wait sh -c "$3" </dev/null >"$2" 2>&1 || relevo_fail "$(tail -n 1 "$2")"
 )
 
 # LOCK: prints "busy" and fails if another upgrade is being coordinated from this host.
 relevo_check_upgrade_lock() (
-	flock -n "$1" true || {
+	relevo_is_unlocked "$1" || {
 		echo busy
 		exit 1
 	}

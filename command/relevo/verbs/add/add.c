@@ -14,15 +14,14 @@
 
 #include "base/cleanup.h"
 #include "base/deadline.h"
-#include "base/file.h"
 #include "base/host_name.h"
-#include "base/log.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cib/constraints.h"
 #include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/message.h"
+#include "cli/size_option.h"
 #include "cli/subcommand.h"
 #include "cli/words.h"
 #include "cluster/cluster_tools.h"
@@ -32,7 +31,6 @@
 #include "guest/guest_memory.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
-#include "guest/image.h"
 #include "libvirt/virt_xml.h"
 #include "ocf/param.h"
 #include "remote/host_facts.h"
@@ -44,6 +42,7 @@
 #include "verbs/add/add_cluster.h"
 #include "verbs/add/add_context.h"
 #include "verbs/add/add_disk.h"
+#include "verbs/add/add_image.h"
 #include "verbs/add/add_seed.h"
 #include "verbs/add/add_source.h"
 #include "verbs/add/add_system.h"
@@ -77,12 +76,12 @@ static const struct param rows[] = {
 	},
 	{
 		.name = "size",
-		.bytes = &add_options.size,
+		.str = &add_options.size_text,
 		.summary = "The size of its disk, \"20G\". By default that of the image.",
 	},
 	{
 		.name = "memory",
-		.bytes = &add_options.memory,
+		.str = &add_options.memory_text,
 		.summary = "Its memory, \"2G\". By default 1 GiB, or as --like has it.",
 	},
 	{
@@ -93,10 +92,16 @@ static const struct param rows[] = {
 		.summary = "Its CPUs. By default 2, or as --like has it.",
 	},
 	{
+		.name = "cpu",
+		.str = &add_options.cpu,
+		.summary =
+			"Its CPU model: a name of virsh cpu-models x86_64, or auto for the best one that both hosts can provide. By default the hosts' own if they are alike, and else auto.",
+	},
+	{
 		.name = "like",
 		.str = &add_options.like,
 		.summary =
-			"Another guest, whose devices, options and constraints it gets, with a name, disk and addresses of its own.",
+			"Another guest, whose devices, options and dependencies it gets, with a name, disk and addresses of its own.",
 	},
 	{
 		.name = "key",
@@ -183,62 +188,17 @@ static enum exit_code check_guest_name(const char *name)
 		"'%s' cannot be the name of a guest, its volume and its mirror", name);
 }
 
-/*
- * Refuses files that are often mistaken for images, because qemu-img reads anything as a raw disk.
- */
-static enum exit_code check_image_format(const char *path)
+static enum exit_code check_options(struct add *add)
 {
-	static const struct {
-		const char *magic, *description, *hint;
-	} kinds[] = {
-		{ "\xfd"
-		  "7zXZ",
-			"is compressed", "unxz" },
-		{ "\x1f\x8b", "is compressed", "gunzip" },
-		{ "BZh", "is compressed", "bunzip2" },
-		{ "\x28\xb5\x2f\xfd", "is compressed", "unzstd" },
-		{ "PK\x03\x04", "is compressed", "unzip" },
-		{ "<", "is a web page", "download it again" },
-	};
-	char text[16] = "";
-
-	if (file_read(path, text, sizeof(text) - 1) < 0)
-		return EXIT_OK; /* a device; qemu-img reports other errors */
-	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
-		if (strncmp(text, kinds[i].magic, strlen(kinds[i].magic)) == 0)
-			return cli_error(0, kinds[i].hint, "'%s' %s", path, kinds[i].description);
-	return EXIT_OK;
-}
-
-/* The disk must be large enough for the image. Its size defaults to that of the image. */
-static enum exit_code check_image(void)
-{
-	const char *missing = image_missing_program();
-	char why[REASON_MAX], one[24], other[24];
-	long long size;
-
-	if (missing)
-		return cli_error(0, NULL, "there is no %s", missing);
-	if (!strchr(add_options.image, ':') && access(add_options.image, R_OK) < 0)
-		return cli_error(errno, NULL, "cannot read the image '%s'", add_options.image);
-	if (check_image_format(add_options.image) != EXIT_OK)
-		return EXIT_REFUSED;
-	size = image_size(add_options.image, why);
-	if (size < 0)
-		return cli_error(0, NULL, "cannot read the image '%s': %s", add_options.image, why);
-	if (!add_options.size)
-		add_options.size = size;
-	if (size <= add_options.size)
-		return EXIT_OK;
-	return cli_error(0, plan_options.print ? NULL : "a larger --size",
-		"the disk of the image has %s, and --size is %s", format_bytes(one, size),
-		format_bytes(other, add_options.size));
-}
-
-static enum exit_code check_options(const char *name)
-{
+	const char *name = add->name;
 	enum exit_code code = check_guest_name(name);
 
+	if (code == EXIT_OK && add_options.size_text)
+		code = size_option_parse(
+			"--size=", add_options.size_text, SIZE_OF_DISK, &add_options.size);
+	if (code == EXIT_OK && add_options.memory_text)
+		code = size_option_parse(
+			"--memory=", add_options.memory_text, SIZE_OF_MEMORY, &add_options.memory);
 	if (code != EXIT_OK)
 		return code;
 	if (!!add_options.image + !!add_options.iso + !!add_options.from + add_options.adopt != 1)
@@ -246,16 +206,14 @@ static enum exit_code check_options(const char *name)
 			"it must be clear where the system of '%s' comes from", name);
 	if (add_is_import() && add_options.like)
 		return cli_error(0, "leave --like out", "'%s' stays as it is", name);
-	if (add_options.memory && add_options.memory < 1 << 20)
-		return cli_error(0, "2G, say", "--memory is too small for a guest");
 	if (add_options.iso && access(add_options.iso, R_OK) < 0)
 		return cli_error(errno, NULL, "cannot read '%s'", add_options.iso);
 	if (add_options.iso && *add_options.iso != '/')
 		return cli_error(0, NULL, "--iso needs a path that begins with '/'");
 	if (add_options.iso && add_options.size < 1 << 20)
 		return cli_error(0, "20G, say", "--size says how large the disk is to be");
-	code = add_options.image ? check_image() : EXIT_OK;
-	return code == EXIT_OK ? add_check_seed() : code;
+	code = add_options.image ? add_check_image(add) : EXIT_OK;
+	return code == EXIT_OK ? add_check_seed(add) : code;
 }
 
 #define DEFAULT_MEMORY (1LL << 30) /* without --memory and --like */
@@ -377,19 +335,6 @@ static enum exit_code choose_sizes(struct add *add)
 	return EXIT_OK;
 }
 
-static void find_excluded_nodes(struct add *add)
-{
-	const xmlNode *cib = xmlDocGetRootElement(add->guest.cib), *node = NULL;
-
-	while ((node = cib_next_node(cib, node)) &&
-		add->excluded_count < (int)ARRAY_SIZE(add->excluded)) {
-		const char *name = xml_get(node, "uname");
-
-		if (!host_name_equal(name, add->home) && !host_name_equal(name, add->peer))
-			add->excluded[add->excluded_count++] = name;
-	}
-}
-
 /* Chooses the preferred node, the model and the sizes. Refuses a name that is in use. */
 static enum exit_code choose_placement(struct add *add)
 {
@@ -402,11 +347,7 @@ static enum exit_code choose_placement(struct add *add)
 		code = choose_home(add);
 	if (code == EXIT_OK)
 		code = choose_sizes(add);
-	if (code == EXIT_OK)
-		code = guest_check_memory(&add->guest, add->memory);
-	if (code == EXIT_OK)
-		find_excluded_nodes(add);
-	return code;
+	return code == EXIT_OK ? guest_check_memory(&add->guest, add->memory) : code;
 }
 
 /* Runs all checks, so that nothing has to be refused after the first change. */
@@ -454,17 +395,23 @@ static void plan_start(struct add *add)
 static void make_plan(struct add *add)
 {
 	struct plan *plan = &add->plan;
-	const char *both_hosts = add->guest.all, *seed = add_seed_path(add);
-	const char *seed_directory =
-		arena_printf("%.*s", (int)(strlen(seed) - strlen(".iso")), seed);
-	struct commands remove_files =
-		shell_command("rm -rf %s %s %s", add->guest.file, seed, seed_directory);
+	const char *both_hosts = add->guest.all;
+	struct words files = add_seed_files(add);
+	struct commands remove_files;
 	struct plan_step *step;
 
+	words_add(&files, add->guest.file);
+	remove_files = shell_command("rm -rf %p", &files);
 	if (guest_is_unfinished(&add->guest)) {
-		step = plan_add_commands(plan, both_hosts, add_remove_disk(add));
+		step = plan_add_commands(plan,
+			add_options.directory ? both_hosts
+					      : drbd_all_hosts(&add->guest, &add->mirror),
+			add_remove_disk(add));
 		shell_append(&step->run, remove_files);
 		step->title = "what an earlier call has left is removed";
+	} else { /* a rollback removes them, so they must be this command's own */
+		plan_add_check(plan, both_hosts, "a file is in the way",
+			shell_command("relevo_check_absent %p", &files));
 	}
 	add_plan_disk(add);
 	step = plan_add_step(plan, both_hosts, "mkdir -p /etc/relevo /var/lib/libvirt/images");
@@ -535,7 +482,7 @@ static void describe_plan(const struct add *add)
 		add->model ? ", with the options of " : "",
 		add->model ? xml_get(add->model, "id") : "");
 	describe_memory(add);
-	if (!add_options.directory)
+	if (add->mirror.adopted)
 		printf("%s's half of the mirror is filled while %s runs; until then %s depends on %s alone.\n",
 			add->peer, add->name, add->name, add->home);
 	if (is_emulated(add))
@@ -578,8 +525,7 @@ static void report_result(const struct add *add)
 	struct drbd drbd = { 0 };
 	char suffix[300] = "";
 
-	if (!add_options.directory &&
-		host_facts_read(facts, add->guest.self, hosts, 1) == EXIT_OK &&
+	if (add->mirror.adopted && host_facts_read(facts, add->guest.self, hosts, 1) == EXIT_OK &&
 		(drbd_parse_proc(facts->states, &add->mirror.minor, 1, &drbd) == 1 ||
 			drbd_parse_events(facts->states, add->mirror.name, &drbd) == 1) &&
 		drbd.resync.known)
@@ -607,12 +553,34 @@ static enum exit_code resume_add(struct add *add)
 	return code;
 }
 
+static enum exit_code create_guest(struct add *add)
+{
+	enum exit_code code = prepare_add(add);
+
+	if (code != EXIT_OK)
+		return code;
+	make_plan(add);
+	code = plan_verify(&add->plan);
+	if (code != EXIT_OK)
+		return code;
+	if (!plan_options.print)
+		describe_plan(add);
+	fflush(stdout);
+	for (int i = 0; i < add->notes.count; i++)
+		cli_report(add->name, "%s", add->notes.word[i]);
+	code = plan_execute(&add->plan);
+	if (code == EXIT_OK && !plan_options.print)
+		report_result(add);
+	return code;
+}
+
 static enum exit_code run_add(char *const operands[], const struct deadline *deadline)
 {
 	static struct add add;
-	enum exit_code code = check_options(operands[0]);
+	enum exit_code code;
 
 	add.name = operands[0];
+	code = check_options(&add);
 	if (code != EXIT_OK)
 		return code;
 	code = guest_read_new(&add.guest, add.name, add_options.like, add_options.hosts, deadline);
@@ -629,19 +597,10 @@ static enum exit_code run_add(char *const operands[], const struct deadline *dea
 	};
 	add.plan.cleanup_hint = arena_printf(
 		add_options.adopt ? "the same command goes on" : "relevo remove %s", add.name);
-	if (code == EXIT_OK && add.guest.primitive) {
-		code = resume_add(&add);
-	} else if (code == EXIT_OK && (code = prepare_add(&add)) == EXIT_OK) {
-		make_plan(&add);
-		if (!plan_options.print)
-			describe_plan(&add);
-		code = plan_execute(&add.plan);
-		if (code == EXIT_OK && !plan_options.print)
-			report_result(&add);
-	}
+	if (code == EXIT_OK)
+		code = add.guest.primitive ? resume_add(&add) : create_guest(&add);
 	free(add.source_xml);
-	free(add.definition);
-	free(add.cib_xml);
+	host_facts_free(&add.mirror.tiebreaker.facts, 1);
 	guest_free(&add.guest);
 	return code;
 }
@@ -652,7 +611,7 @@ const struct subcommand add_subcommand = {
 	.least = 1,
 	.most = 1,
 	.summary = "Add a guest on a mirror of two hosts",
-	.text = "It makes a volume on both hosts, a mirror of them, the guest's file and its entries in the cluster, and waits until the guest runs. Before that it says what will be, and asks. Type it on one of the two hosts, where the image is; root there must be able to log in to the other one by ssh. The two halves of the mirror become equal while the guest runs. What fails is taken back; after a power cut the same command begins anew.",
+	.text = "It makes a volume on both hosts, a mirror of them, the guest's file and its entries in the cluster, and waits until the guest runs. Before that it says what will be, and asks. Type it on one of the two hosts, where the image is; root there must be able to log in to the other one by ssh. A new disk has the image and zeroes on both hosts when the guest starts. What fails is taken back; after a power cut the same command begins anew.",
 	.options = rows,
 	.run = run_add,
 };

@@ -1,423 +1,288 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * add_cluster: builds the CIB entries of a new VM by copying and renaming those of another VM on
- * DRBD. So the new VM has the operations, options and rules that the administrator has chosen. The
- * first VM gets those of the examples.
+ * add_cluster: builds the CIB entries of a new VM. From an existing VM, the model, it takes the
+ * settings that are listed here. They suit any VM, unlike a probe or a set of CPUs.
  */
 #include "verbs/add/add_cluster.h"
 
 #include <libxml/tree.h>
 #include <stdbool.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
-#include "base/cleanup.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/message.h"
+#include "cli/words.h"
+#include "guest/cib_entries.h"
+#include "guest/xml_edit.h"
 #include "verbs/add/add_context.h"
 
-#define TEXT(text) ((const xmlChar *)(text))
+static const char parameters[] =
+	"hypervisor force_stop shutdown_mode shutdown_acpi shutdown_timeout on_io_error snapshot "
+	"save_config_on_stop sync_config_on_stop start_resources allow_mem_management "
+	"autoset_utilization_cpu autoset_utilization_host_memory autoset_utilization_hv_memory "
+	"unset_utilization_cpu unset_utilization_host_memory unset_utilization_hv_memory "
+	"migration_transport migration_user migration_network_suffix node_ip_attribute remoteuri "
+	"migrateuri migrate_options migration_speed migration_downtime migration_downtime_max "
+	"migration_auto_converge migration_post_copy";
 
-#define OP(id, name, rest) "<op id='" id "-" name "' name='" name "' " rest "/>"
+/* Taken only with --like, and only if no option gives a size. */
+static const char size_parameters[] = "memory vcpus";
 
-/* docs/examples/active-active/cluster.crm has the same for g1. */
-static const char example_cib[] =
-	"<cib><configuration><resources>"
-	"<clone id='m'><meta_attributes id='m-meta'>"
-	"<nvpair id='m-clone-max' name='clone-max' value='2'/>"
-	"<nvpair id='m-interleave' name='interleave' value='true'/></meta_attributes>"
-	"<primitive id='r' class='ocf' provider='relevo' type='mirror'>"
-	"<instance_attributes id='r-options'>"
-	"<nvpair id='r-drbd_resource' name='drbd_resource' value='r'/>"
-	"<nvpair id='r-role_by' name='role_by' value='consumer'/></instance_attributes><operations>" OP(
-		"r", "start", "interval='0s' timeout='240s'") OP("r", "stop",
-		"interval='0s' timeout='120s'") OP("r", "monitor",
-		"interval='10s' timeout='60s'") "</operations></primitive></clone>"
-						"<primitive id='g' class='ocf' provider='relevo' type='domain'>"
-						"<meta_attributes id='g-meta'><nvpair id='g-allow-migrate' name='allow-migrate' value='true'/>"
-						"</meta_attributes><instance_attributes id='g-options'>"
-						"<nvpair id='g-config' name='config' value='g'/><nvpair id='g-mirrors' name='mirrors' value='r'/>"
-						"<nvpair id='g-migration_transport' name='migration_transport' value='tls'/>"
-						"</instance_attributes><operations>" OP("g",
-							"start",
-							"interval='0s' timeout='120s'") OP("g",
-							"stop",
-							"interval='0s' timeout='120s'") OP("g",
-							"migrate_to",
-							"interval='0s' timeout='300s'") OP("g",
-							"migrate_from",
-							"interval='0s' timeout='60s'") OP("g",
-							"reload-agent",
-							"interval='0s' timeout='90s'") OP("g",
-							"monitor",
-							"interval='10s'") "</operations></primitive></resources><constraints>"
-									  "<rsc_order id='g-after-m' kind='Mandatory' first='m' then='g'/>"
-									  "<rsc_colocation id='g-on-m' score='INFINITY' rsc='g' with-rsc='m'/>"
-									  "</constraints></configuration></cib>";
+static const char meta_attributes[] =
+	"allow-migrate priority resource-stickiness migration-threshold failure-timeout multiple-active requires critical";
 
-/*
- * The ids in the model and in the copy: of the VM, of its DRBD primitive, and of that one's clone.
- */
-struct names {
-	const char *old[3], *new[3];
-	const char *guest;
+/* docs/examples/active-active/cluster.crm has the same. */
+static const struct entries_operation operations[] = {
+	{ "start", "0s", "120s" },
+	{ "stop", "0s", "120s" },
+	{ "migrate_to", "0s", "300s" },
+	{ "migrate_from", "0s", "60s" },
+	{ "reload-agent", "0s", "90s" },
+	{ "monitor", "10s", NULL },
+	{ 0 },
 };
 
+/* The cloned primitive of the first DRBD resource in a VM's parameter `mirrors`, or NULL. */
 static const xmlNode *find_mirror_primitive(const xmlNode *primitive)
 {
-	const xmlNode *cib = xmlDocGetRootElement(primitive->doc), *node = NULL;
-	const char *list = cib_parameter(primitive, "mirrors");
-	size_t length = strcspn(list, " ");
+	const struct words *names =
+		words_split(primitive ? cib_parameter(primitive, "mirrors") : "");
+	const xmlNode *found =
+		names->count ? cib_find_mirror(xmlDocGetRootElement(primitive->doc), names->word[0])
+			     : NULL;
 
-	while (length && (node = cib_next_primitive(cib, node))) {
-		const char *resource = cib_parameter(node, "drbd_resource");
-
-		if (cib_is_agent(node, mirror_agents) && strlen(resource) == length &&
-			strncmp(resource, list, length) == 0 && cib_clone(node))
-			return node;
-	}
-	return NULL;
+	return found && cib_clone(found) ? found : NULL;
 }
 
 const xmlNode *add_find_model(const xmlNode *cib, const char *like)
 {
-	const xmlNode *node = NULL;
+	static const char *const own_agent[] = { "ocf:relevo:domain", NULL };
 
-	while ((node = cib_next_primitive(cib, node)))
-		if (cib_kind(node) == KIND_GUEST &&
-			strcmp(xml_get(node, "provider"), "relevo") == 0 &&
-			(like ? xml_is(node, "id", like)
-			      : add_options.directory || find_mirror_primitive(node)))
+	cib_each_of_agent (node, cib, own_agent)
+		if (like ? xml_is(node, "id", like)
+			 : add_options.directory || find_mirror_primitive(node))
 			return node;
 	return NULL;
 }
 
-static const char *map_name(const struct names *names, const char *old)
+/* Copies an element with its children, and gives each a new id. */
+static xmlNode *copy_element(
+	const struct cib_entries *entries, xmlNode *parent, const xmlNode *element, const char *id)
 {
-	for (int i = 0; i < 3 && *old; i++)
-		if (names->old[i] && strcmp(old, names->old[i]) == 0)
-			return names->new[i];
-	return NULL;
-}
+	const char *name = (const char *)element->name;
+	xmlNode *copy = *xml_get(element, "id") ? entries_add(entries, parent, name, id)
+						: xml_add(parent, name, NULL);
 
-/* "g1-after-m1" becomes "g5-after-g5-mirrors". Any other id gets the VM's name as a prefix. */
-static void rename_id(const struct names *names, xmlNode *node)
-{
-	const char *old = xml_get(node, "id");
-	auto_free char *id = NULL;
-	bool named = false;
-	size_t size;
-	FILE *to = open_memstream(&id, &size);
-
-	if (!to)
-		abort();
-	while (*old) {
-		size_t length = strcspn(old, "-");
-		auto_free char *word = strndup(old, length);
-		const char *name = map_name(names, word);
-
-		fputs(name ? name : word, to);
-		named = named || name;
-		old += length;
-		if (*old)
-			fputc(*old++, to);
-	}
-	fclose(to);
-	if (!named) {
-		auto_free char *rest = id;
-
-		if (asprintf(&id, "%s-%s", names->guest, rest) < 0)
-			abort();
-	}
-	xmlSetProp(node, TEXT("id"), TEXT(id));
-}
-
-static void rename_tree(const struct names *names, xmlNode *node)
-{
-	static const char *const references[] = { "rsc", "with-rsc", "first", "then" };
-
-	if (*xml_get(node, "id"))
-		rename_id(names, node);
-	for (size_t i = 0; i < ARRAY_SIZE(references); i++) {
-		const char *name = map_name(names, xml_get(node, references[i]));
-
-		if (name && *xml_get(node, references[i]))
-			xmlSetProp(node, TEXT(references[i]), TEXT(name));
-	}
-	for (xmlNode *child = xml_child(node, NULL); child; child = xml_next(child, NULL))
-		rename_tree(names, child);
-}
-
-static xmlNode *copy_element(const struct names *names, const xmlNode *node, xmlNode *parent)
-{
-	xmlNode *copy = xmlAddChild(parent, xmlDocCopyNode((xmlNode *)node, parent->doc, 1));
-
-	rename_tree(names, copy);
+	for (const xmlAttr *attribute = element->properties; attribute; attribute = attribute->next)
+		if (strcmp((const char *)attribute->name, "id") != 0)
+			xml_set(copy, (const char *)attribute->name,
+				xml_get(element, (const char *)attribute->name));
+	xml_each (child, element, NULL)
+		copy_element(
+			entries, copy, child, arena_printf("%s-%s", id, (const char *)child->name));
 	return copy;
 }
 
-static void remove_element(xmlNode *node)
+static bool keeps_sizes(void)
 {
-	xmlUnlinkNode(node);
-	xmlFreeNode(node);
+	return add_options.like && !add_options.memory && !add_options.vcpus;
 }
 
-/* Removes the named nvpairs from all sets of a type. `with_rules` also removes sets with a rule. */
-static void remove_nvpairs(
-	xmlNode *resource, const char *sets, const char *const list[], bool with_rules)
+static bool has_no_rule(const xmlNode *set, const void *data)
 {
-	for (xmlNode *set = xml_child(resource, sets), *next; set; set = next) {
-		next = xml_next(set, sets);
-		for (xmlNode *pair = xml_child(set, "nvpair"), *after; pair; pair = after) {
-			after = xml_next(pair, "nvpair");
-			for (int i = 0; list[i]; i++)
-				if (xml_is(pair, "name", list[i])) {
-					remove_element(pair);
-					break;
-				}
-		}
-		if (with_rules && xml_child(set, "rule"))
-			remove_element(set);
-	}
+	(void)data;
+	return !xml_child(set, "rule");
 }
 
-/* Sets an nvpair in each set that already has it. */
-static void set_nvpair(xmlNode *resource, const char *sets, const char *name, const char *value)
+/* A rule may give a VM more memory while both sites are up. */
+static void copy_sizes(const struct cib_entries *entries, const xmlNode *model, xmlNode *primitive)
 {
-	for (xmlNode *set = xml_child(resource, sets); set; set = xml_next(set, sets))
-		for (xmlNode *pair = xml_child(set, "nvpair"); pair;
-			pair = xml_next(pair, "nvpair"))
-			if (xml_is(pair, "name", name))
-				xmlSetProp(pair, TEXT("value"), TEXT(value));
-}
+	const struct words *names = words_split(size_parameters);
 
-/* Removes the meta attributes that the administrator has set temporarily on the model. */
-static void clear_admin_state(xmlNode *resource)
-{
-	static const char *const state[] = { "target-role", "is-managed", "maintenance", NULL };
+	for (int i = 0; i < names->count; i++)
+		entries_set(entries, primitive, "instance_attributes", names->word[i],
+			cib_option_where(
+				model, "instance_attributes", names->word[i], has_no_rule, NULL));
+	xml_each (set, model, "instance_attributes") {
+		xmlNode *copy;
 
-	remove_nvpairs(resource, "meta_attributes", state, false);
-}
-
-/* Sets the parameter `mirrors`. A model on shared storage does not have it. */
-static void set_mirror(xmlNode *guest, const char *mirror)
-{
-	static const char *const mirrors[] = { "mirrors", NULL };
-	xmlNode *set = xml_child(guest, "instance_attributes"), *pair;
-	auto_free char *id = NULL;
-
-	remove_nvpairs(guest, "instance_attributes", mirrors, false);
-	if (add_options.directory || asprintf(&id, "%s-mirrors", xml_get(set, "id")) < 0)
-		return;
-	pair = xmlNewChild(set, NULL, TEXT("nvpair"), NULL);
-	xmlSetProp(pair, TEXT("id"), TEXT(id));
-	xmlSetProp(pair, TEXT("name"), TEXT("mirrors"));
-	xmlSetProp(pair, TEXT("value"), TEXT(mirror));
-}
-
-static void write_guest(
-	struct add *add, const struct names *names, const xmlNode *model, xmlNode *resources)
-{
-	static const char *const sizes[] = { "memory", "vcpus", NULL };
-	xmlNode *copy = copy_element(names, model, resources);
-	char number[32];
-
-	clear_admin_state(copy);
-	set_nvpair(copy, "instance_attributes", "config", add->guest.file);
-	set_mirror(copy, add->mirror.name);
-	if (add_options.like && !add_options.memory && !add_options.vcpus)
-		return;
-	remove_nvpairs(copy, "instance_attributes", sizes, true);
-	snprintf(number, sizeof(number), "%lld", add->memory >> 20);
-	set_nvpair(copy, "utilization", "host_memory", number);
-	set_nvpair(copy, "utilization", "hv_memory", number);
-	snprintf(number, sizeof(number), "%ld", add->vcpus);
-	set_nvpair(copy, "utilization", "cpu", number);
-}
-
-static void write_mirror(
-	struct add *add, const struct names *names, const xmlNode *clone, xmlNode *resources)
-{
-	xmlNode *copy = copy_element(names, clone, resources);
-
-	clear_admin_state(copy);
-	clear_admin_state(xml_child(copy, "primitive"));
-	set_nvpair(xml_child(copy, "primitive"), "instance_attributes", "drbd_resource",
-		add->mirror.name);
-}
-
-static xmlNode *write_location(xmlNode *constraints, const char *resource, const char *suffix,
-	const char *node, const char *score)
-{
-	xmlNode *location = xmlNewChild(constraints, NULL, TEXT("rsc_location"), NULL);
-	auto_free char *id = NULL;
-
-	if (asprintf(&id, "%s-%s", resource, suffix) < 0)
-		abort();
-	xmlSetProp(location, TEXT("id"), TEXT(id));
-	xmlSetProp(location, TEXT("rsc"), TEXT(resource));
-	xmlSetProp(location, TEXT("node"), TEXT(node));
-	xmlSetProp(location, TEXT("score"), TEXT(score));
-	return location;
-}
-
-/* Counts the resources that a constraint refers to: those of the model, and all. */
-static void count_references(
-	const struct names *names, const xmlNode *constraint, int *ret_own, int *ret_all)
-{
-	static const char *const attributes[] = { "rsc", "with-rsc", "first", "then" };
-
-	*ret_own = *ret_all = 0;
-	for (size_t i = 0; i < ARRAY_SIZE(attributes); i++) {
-		const char *reference = xml_get(constraint, attributes[i]);
-
-		*ret_all += *reference != '\0';
-		*ret_own += *reference && map_name(names, reference);
-	}
-}
-
-/*
- * Copies the constraints between the model's own resources, and with --like also those with other
- * resources. Node preferences are written again later. Constraints of crm_resource and of the
- * fence-peer handler are temporary, and are not copied.
- */
-static void copy_constraints(const struct names *names, const xmlNode *model, xmlNode *constraints)
-{
-	const xmlNode *configuration = cib_configuration(xmlDocGetRootElement(model->doc));
-	const xmlNode *node = xml_child(xml_child(configuration, "constraints"), NULL);
-
-	for (; node; node = xml_next(node, NULL)) {
-		const char *id = xml_get(node, "id");
-		int own, all;
-
-		count_references(names, node, &own, &all);
-		if (!own || (own < all && !add_options.like) ||
-			(own > 1 && add_options.directory) || *xml_get(node, "node") ||
-			strncmp(id, "cli-", 4) == 0 ||
-			strncmp(id, "drbd-fence-by-handler", 21) == 0)
+		if (has_no_rule(set, NULL))
 			continue;
-		copy_element(names, node, constraints);
+		copy = copy_element(entries, primitive, set,
+			arena_printf("%s-sizes", xml_get(primitive, "id")));
+		for (xmlNode *pair = xml_child(copy, "nvpair"), *next; pair; pair = next) {
+			next = xml_next(pair, "nvpair");
+			if (!words_contain(names, xml_get(pair, "name")))
+				xml_remove(pair);
+		}
+		if (cib_score(xml_get(copy, "score")) <= 0)
+			xml_set(copy, "score", "1");
+		if (!xml_child(copy, "nvpair"))
+			xml_remove(copy);
 	}
 }
 
-static void write_locations(struct add *add, const struct names *names, xmlNode *constraints)
+static void copy_utilization(
+	const struct add *add, const struct cib_entries *entries, xmlNode *primitive)
 {
-	write_location(constraints, add->name, "home", add->home, "100");
-	for (int i = 0; i < add->excluded_count; i++)
-		for (int j = 0; j < (add_options.directory ? 1 : 3);
-			j += 2) { /* the VM and clone */
-			auto_free char *suffix = NULL;
-			xmlNode *location;
+	xml_each (set, add->model, "utilization")
+		xml_each (pair, set, "nvpair") {
+			const char *name = xml_get(pair, "name"), *value = xml_get(pair, "value");
 
-			if (asprintf(&suffix, "not-on-%s", add->excluded[i]) < 0)
-				abort();
-			location = write_location(
-				constraints, names->new[j], suffix, add->excluded[i], "-INFINITY");
-			xmlSetProp(location, TEXT("resource-discovery"), TEXT("never"));
+			if (!keeps_sizes() && (strcmp(name, "host_memory") == 0 ||
+						      strcmp(name, "hv_memory") == 0))
+				value = arena_printf("%lld", add->memory >> 20);
+			if (!keeps_sizes() && strcmp(name, "cpu") == 0)
+				value = arena_printf("%ld", add->vcpus);
+			entries_set(entries, primitive, "utilization", name, value);
 		}
 }
 
-static bool has_id(const xmlNode *node, const char *id)
+static void note_uncopied(const char *name, void *data)
 {
-	if (xml_is(node, "id", id))
+	if (!words_contain(
+		    words_split(arena_printf("%s %s config mirrors", parameters, size_parameters)),
+		    name))
+		add_note(data,
+			"the parameter '%s' of '%s' is not copied, because it is specific to that VM",
+			name, add_options.like);
+}
+
+static void copy_settings(struct add *add, const struct cib_entries *entries, xmlNode *primitive)
+{
+	const struct words *names = words_split(parameters);
+
+	for (int i = 0; i < names->count; i++)
+		entries_set(entries, primitive, "instance_attributes", names->word[i],
+			cib_parameter(add->model, names->word[i]));
+	if (keeps_sizes())
+		copy_sizes(entries, add->model, primitive);
+	names = words_split(meta_attributes);
+	for (int i = 0; i < names->count; i++) {
+		const char *value = cib_option(add->model, "meta_attributes", names->word[i]);
+
+		entries_set(entries, primitive, "meta_attributes", names->word[i],
+			value ? value
+			      : cib_option(
+					cib_agent(add->model), "meta_attributes", names->word[i]));
+	}
+	copy_utilization(add, entries, primitive);
+	if (add_options.like)
+		cib_each_option(add->model, "instance_attributes", note_uncopied, add);
+}
+
+static void write_guest(struct add *add, const struct cib_entries *entries)
+{
+	xmlNode *primitive = entries_add_primitive(entries->resources, add->name, "domain");
+
+	entries_set(entries, primitive, "instance_attributes", "config", add->guest.file);
+	if (!add_options.directory)
+		entries_set(entries, primitive, "instance_attributes", "mirrors", add->mirror.name);
+	if (add->model) {
+		copy_settings(add, entries, primitive);
+	} else {
+		entries_set(
+			entries, primitive, "instance_attributes", "migration_transport", "tls");
+		entries_set(entries, primitive, "meta_attributes", "allow-migrate", "true");
+	}
+	if (add->cannot_migrate)
+		entries_set(entries, primitive, "meta_attributes", "allow-migrate", "false");
+	entries_add_operations(entries, primitive, operations, add->model);
+}
+
+/* True if a rule is about a host's name or about a DRBD resource. */
+static bool is_specific_rule(const xmlNode *element)
+{
+	const char *attribute = xml_get(element, "attribute");
+
+	if (strcmp(attribute, "#uname") == 0 || strncmp(attribute, "mirror-", 7) == 0)
 		return true;
-	for (const xmlNode *child = xml_child(node, NULL); child; child = xml_next(child, NULL))
-		if (has_id(child, id))
+	xml_each (child, element, NULL)
+		if (is_specific_rule(child))
 			return true;
 	return false;
 }
 
-/* The first id that the CIB already has, or NULL. */
-static const char *find_duplicate_id(const xmlNode *node, const xmlNode *cib)
+/* True if a resource provides the model's disks. A VM in a shared directory needs its mount, too.
+ */
+static bool is_storage(const xmlNode *cib, const char *id)
 {
-	const char *id = xml_get(node, "id"), *found = *id && has_id(cib, id) ? id : NULL;
+	const xmlNode *top = cib_find_top(cib, id);
 
-	for (const xmlNode *child = xml_child(node, NULL); child && !found;
-		child = xml_next(child, NULL))
-		found = find_duplicate_id(child, cib);
-	return found;
+	if (!top)
+		return true;
+	cib_each_part (part, top)
+		if (cib_is_agent(part, mirror_agents) ||
+			(!add_options.directory && (cib_is_agent(part, mount_agents) ||
+							   cib_is_agent(part, storage_agents))))
+			return true;
+	return false;
 }
 
-/* Returns an XPath for cibadmin, such as "//primitive[@id='g5']|//rsc_location[@id='g5-home']". */
-static const char *write_xpath(const xmlNode *configuration)
+/*
+ * Copies what the model depends on: tickets and rules, and with --like also other resources. What
+ * depends on the model stays with it. Constraints of moves, drains and drills are temporary.
+ */
+static void copy_constraints(const struct add *add, const struct cib_entries *entries)
 {
-	const char *all = "";
+	xml_each (constraint, xml_child(cib_configuration(entries->cib), "constraints"), NULL) {
+		bool is_order = xml_named(constraint, "rsc_order");
+		const char *role = is_order ? "then" : "rsc", *id = xml_get(constraint, "id");
+		const char *other = xml_get(constraint, is_order ? "first" : "with-rsc");
 
-	for (const xmlNode *part = xml_child(configuration, NULL); part;
-		part = xml_next(part, NULL))
-		for (const xmlNode *node = xml_child(part, NULL); node; node = xml_next(node, NULL))
-			all = arena_printf("%s%s//%s[@id='%s']", all, *all ? "|" : "",
-				(const char *)node->name, xml_get(node, "id"));
-	return all;
-}
-
-static char *dump_element(const xmlNode *node)
-{
-	xmlBuffer *buffer = xmlBufferCreate();
-	char *text;
-
-	xmlNodeDump(buffer, node->doc, (xmlNode *)node, 0, 1);
-	if (asprintf(&text, "%s\n", (const char *)xmlBufferContent(buffer)) < 0)
-		abort();
-	xmlBufferFree(buffer);
-	return text;
-}
-
-static void set_model_names(struct names *names, const xmlNode *model, const xmlNode *mirror)
-{
-	names->old[0] = xml_get(model, "id");
-	names->old[1] = mirror ? xml_get(mirror, "id") : NULL;
-	names->old[2] = mirror ? xml_get(cib_clone(mirror), "id") : NULL;
-}
-
-/* Copies the model's entries. Those that the model lacks come from the example. */
-static void write_configuration(
-	struct add *add, struct names *names, xmlNode *root, const xmlNode *example)
-{
-	xmlNode *resources = xmlNewChild(root, NULL, TEXT("resources"), NULL);
-	xmlNode *constraints = xmlNewChild(root, NULL, TEXT("constraints"), NULL);
-	const xmlNode *model = add->model ? add->model : example,
-		      *mirror = find_mirror_primitive(model);
-
-	set_model_names(names, model, mirror);
-	if (!add_options.directory && mirror)
-		write_mirror(add, names, cib_clone(mirror), resources);
-	write_guest(add, names, model, resources);
-	copy_constraints(names, model, constraints);
-	if (!add_options.directory && !mirror) {
-		mirror = find_mirror_primitive(example);
-		set_model_names(names, example, mirror);
-		write_mirror(add, names, cib_clone(mirror), resources);
-		copy_constraints(names, example, constraints);
+		if (!xml_is(constraint, role, xml_get(add->model, "id")) ||
+			*xml_get(constraint, "node") || is_specific_rule(constraint) ||
+			strncmp(id, "cli-", 4) == 0 || strncmp(id, "relevo-", 7) == 0 ||
+			(*other && (!add_options.like || is_storage(entries->cib, other))))
+			continue;
+		xml_set(copy_element(entries, entries->constraints, constraint,
+				arena_printf("%s-needs%s%s", add->name, *other ? "-" : "", other)),
+			role, add->name);
 	}
-	write_locations(add, names, constraints);
+}
+
+/* The VM leaves a host that has lost DRBD's quorum, if the other host has it. */
+static void prefer_quorum(const struct add *add, const struct cib_entries *entries)
+{
+	const char *id = arena_printf("%s-with-quorum", add->name);
+	xmlNode *location = entries_add(entries, entries->constraints, "rsc_location", id);
+	xmlNode *rule = entries_add(entries, location, "rule", arena_printf("%s-rule", id));
+	xmlNode *expression =
+		entries_add(entries, rule, "expression", arena_printf("%s-score", id));
+
+	xml_set(location, "rsc", add->name);
+	xml_set(rule, "score", "2000");
+	xml_set(expression, "attribute", arena_printf("mirror-%s-score", add->mirror.name));
+	xml_set(expression, "operation", "gt");
+	xml_set(expression, "value", "0");
 }
 
 enum exit_code add_write_cluster(struct add *add)
 {
-	const xmlNode *cib = xmlDocGetRootElement(add->guest.cib);
-	xmlDoc *example = xml_read_bare(example_cib, strlen(example_cib));
-	xmlDoc *document = xmlNewDoc(TEXT("1.0"));
-	xmlNode *root = xmlNewNode(NULL, TEXT("configuration"));
-	struct names names = { .guest = add->name };
-	const char *duplicate;
+	struct cib_entries entries = entries_begin(xmlDocGetRootElement(add->guest.cib));
+	const char *clone = add_options.directory
+				    ? NULL
+				    : entries_add_mirror(&entries, &add->guest, &add->mirror,
+					      find_mirror_primitive(add->model));
+	enum exit_code code;
+	xmlNode *home;
 
-	names.new[0] = add->name;
-	names.new[1] = arena_printf("%s-mirror", add->name);
-	names.new[2] = arena_printf("%s-mirrors", add->name);
-	xmlDocSetRootElement(document, root);
-	write_configuration(
-		add, &names, root, cib_find_primitive(xmlDocGetRootElement(example), "g"));
-	duplicate = find_duplicate_id(root, cib_configuration(cib));
-	if (duplicate)
-		cli_error(0, "take another name", "the cluster's configuration has '%s' already",
-			duplicate);
-	add->cib_xml = dump_element(root);
-	add->cib_xpath = write_xpath(root);
-	xmlFreeDoc(document);
-	xmlFreeDoc(example);
-	return duplicate ? EXIT_REFUSED : EXIT_OK;
+	write_guest(add, &entries);
+	if (clone)
+		entries_tie(&entries, add->name, clone);
+	if (add->mirror.tiebreaker.node)
+		prefer_quorum(add, &entries);
+	copy_constraints(add, &entries);
+	home = entries_add(
+		&entries, entries.constraints, "rsc_location", arena_printf("%s-home", add->name));
+	xml_set(home, "rsc", add->name);
+	xml_set(home, "node", add->home);
+	xml_set(home, "score", "100");
+	entries_restrict(&entries, add->name, add->guest.all);
+	code = entries_plan_check(&entries, &add->plan);
+	add->cib_xpath = entries_xpath(&entries);
+	add->cib_xml = entries_end(&entries);
+	return code;
 }

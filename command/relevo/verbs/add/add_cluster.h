@@ -9,8 +9,8 @@
 #include "verbs/add/add_context.h"
 
 /*
- * Builds the CIB entries of the VM and its DRBD resource, and the constraints between them, from
- * the model. Refuses an id that the CIB already has.
+ * Builds the CIB entries of the VM and its DRBD resource, and the constraints between them.
+ * Refuses a name that the CIB already has.
  */
 enum exit_code add_write_cluster(struct add *add);
 

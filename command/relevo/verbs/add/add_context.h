@@ -5,8 +5,10 @@
 
 #include <libxml/tree.h>
 #include <stdbool.h>
+#include <stdio.h>
 #include <stdlib.h>
 
+#include "cli/words.h"
 #include "guest/drbd_create.h"
 #include "guest/guest.h"
 #include "net/prefix.h"
@@ -16,7 +18,8 @@
 struct add_options {
 	const char *image, *iso, *from, *like, *key, *user_data;
 	bool adopt;
-	const char *home, *hosts, *group, *directory, *bridge, *system;
+	const char *home, *hosts, *group, *directory, *bridge, *system, *cpu;
+	const char *size_text, *memory_text;
 	long long size, memory; /* bytes; 0: as the image or the model has it */
 	long vcpus;             /* 0: likewise */
 	struct prefix address, gateway;
@@ -27,18 +30,21 @@ struct add {
 	const char *name;
 	struct guest guest;
 	struct plan plan;
-	struct new_drbd mirror;   /* unused with --folder */
-	const char *disk;         /* "/dev/drbd5", "/srv/guests/g5.qcow2" */
-	const char *home, *peer;  /* the preferred node, and the other host */
-	const char *excluded[64]; /* the nodes that cannot run the VM */
-	int excluded_count;
-	const xmlNode *model; /* the VM whose options are copied; NULL: the example */
-	long long memory;     /* bytes */
+	struct new_drbd mirror;  /* unused with --folder */
+	const char *disk;        /* "/dev/drbd5", "/srv/guests/g5.qcow2" */
+	const char *home, *peer; /* the preferred node, and the other host */
+	const xmlNode *model;    /* the VM whose options are copied; or NULL */
+	long long memory;        /* bytes */
 	long vcpus;
 	char uuid[37], mac[18], bridge[64];
-	char *definition;      /* the domain XML */
-	char *cib_xml;         /* the new CIB entries */
-	const char *cib_xpath; /* matches all of these entries */
+	bool cannot_migrate;              /* its CPU is that of its host, and the hosts differ */
+	struct words notes;               /* what the user should know before agreeing */
+	const char *image, *image_format; /* as qemu-img takes them */
+	const struct words *keys;
+	bool has_binary_user_data;
+	const char *definition; /* the domain XML */
+	const char *cib_xml;    /* the new CIB entries */
+	const char *cib_xpath;  /* matches all of these entries */
 
 	/* Of an imported VM: its definition, its disk, and its previous state. */
 	char *source_xml;
@@ -50,5 +56,8 @@ struct add {
 
 /* True if the VM is imported from libvirt, on this host or another one. */
 bool add_is_import(void);
+
+/* Adds a note, such as a setting that is dropped or changed. */
+void add_note(struct add *add, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 #endif

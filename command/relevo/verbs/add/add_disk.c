@@ -91,19 +91,38 @@ static enum exit_code place_image(struct add *add)
 	return code;
 }
 
-/* With --adopt, an existing volume of this host becomes the backing disk of its replica. */
-static void adopt_volume(struct add *add)
+/* The LVM volume of this host that an adopted VM has as its disk, under whichever path; or NULL. */
+static const struct host_volume *find_old_volume(const struct add *add)
 {
 	const struct host_facts *local = &add->guest.facts[add->mirror.host[0]];
-	const struct host_volume *volume =
-		add_options.adopt ? host_find_volume(local, add->old_disk) : NULL;
+	auto_free char *path = NULL;
+
+	if (!add_options.adopt || host_find_volume(local, add->old_disk))
+		return add_options.adopt ? host_find_volume(local, add->old_disk) : NULL;
+	path = host_run(add->guest.self, add->guest.self,
+		shell_command("relevo_find_volume %s", add->old_disk), 60000, NULL);
+	return path ? host_find_volume(local, path) : NULL;
+}
+
+/* A volume with raw data becomes the backing disk of this host's replica. An image is converted. */
+static void adopt_volume(struct add *add)
+{
+	const struct host_volume *volume = find_old_volume(add);
 
 	if (!volume)
 		return;
-	add->mirror.adopted = volume->path;
-	add->mirror.size = volume->size;
 	if (!add->mirror.group)
 		add->mirror.group = volume->group;
+	if (strcmp(add->old_format, "raw") != 0) {
+		if (strcmp(strrchr(volume->path, '/') + 1, add->name) == 0)
+			add->mirror.volume = arena_printf("%s.raw", add->name);
+		return;
+	}
+	if (add->mirror.size > volume->size)
+		add_note(add,
+			"--size has no effect on a volume that is adopted: relevo change makes it larger afterwards");
+	add->mirror.adopted = volume->path;
+	add->mirror.size = volume->size;
 }
 
 enum exit_code add_place_disk(struct add *add)
@@ -113,6 +132,7 @@ enum exit_code add_place_disk(struct add *add)
 	if (add_options.directory)
 		return place_image(add);
 	adopt_volume(add);
+	add->mirror.has_leftovers = guest_is_unfinished(&add->guest);
 	if (add->mirror.adopted && !host_name_equal(add->home, add->guest.self))
 		return cli_error(0, "move it later, when both halves are equal",
 			"'%s' must be at home on '%s', where its volume is", add->name,
@@ -145,20 +165,21 @@ static void plan_image(struct add *add)
 	struct plan_step *step;
 
 	if (source) {
-		step = plan_add_step(
-			plan, add->guest.self, "qemu-img convert -p -O qcow2 %p %s", source, disk);
+		step = plan_add_step(plan, add->guest.self,
+			"relevo_privately qemu-img convert -p -O qcow2 %p %s", source, disk);
 		shell_add(&step->run, "qemu-img resize -q %s %lld", disk, add->mirror.size);
 		step->title = add_is_import() ? "its disk is copied" : "its image is copied";
 		step->shows_progress = true;
 	} else {
-		step = plan_add_step(plan, add->guest.self, "qemu-img create -q -f qcow2 %s %lld",
-			disk, add->mirror.size);
+		step = plan_add_step(plan, add->guest.self,
+			"relevo_privately qemu-img create -q -f qcow2 %s %lld", disk,
+			add->mirror.size);
 	}
 	step->undo = add_remove_disk(add);
 	add_plan_close(add);
 }
 
-/* The image is written to both replicas. The rest of the disk is synchronized while the VM runs. */
+/* The image is written to both replicas, whose other blocks are zeroes. */
 void add_plan_content(struct add *add)
 {
 	const char *name = add->mirror.name;
@@ -172,13 +193,13 @@ void add_plan_content(struct add *add)
 		const struct words *source = add_plan_source(add);
 
 		step = plan_add_step(&add->plan, add->guest.self, "drbdadm primary %s", name);
-		shell_add(&step->run, "qemu-img convert -p -n -O raw %p %s", source, add->disk);
+		shell_add(&step->run, "qemu-img convert -p -n --target-is-zero -O raw %p %s",
+			source, add->disk);
 		shell_add(&step->run, "drbdadm secondary %s", name);
 		step->title = add_is_import() ? "its disk is copied" : "its image is copied";
 		step->shows_progress = true;
 		add_plan_close(add);
 	}
-	drbd_plan_sync(&add->plan, &add->mirror, add->peer);
 }
 
 void add_plan_end(struct add *add)
@@ -211,9 +232,11 @@ void add_describe_disk(const struct add *add, int width)
 		printf("  %-*s  %s, %s, as it is\n", width, add->home, mirror->adopted,
 			format_bytes(size, mirror->size));
 	printf("  %-*s  volume %s/%s, %s (free: %s on %s, %s on %s)\n", width,
-		mirror->adopted ? add->peer : both_hosts, mirror->group, mirror->name,
+		mirror->adopted ? add->peer : both_hosts, mirror->group, mirror->volume,
 		format_bytes(size, mirror->size), available[0], guest->hosts[0], available[1],
 		guest->hosts[1]);
 	printf("  %-*s  mirror %s: /dev/drbd%d, TCP port %d\n", width, both_hosts, mirror->name,
 		mirror->minor, mirror->port);
+	if (mirror->tiebreaker.node)
+		printf("  %-*s  its tiebreaker, without a disk\n", width, mirror->tiebreaker.node);
 }

@@ -9,7 +9,9 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/socket.h>
 
 #include "base/cleanup.h"
@@ -18,76 +20,62 @@
 #include "base/value.h"
 #include "cli/arena.h"
 #include "cli/message.h"
+#include "cli/words.h"
 #include "net/prefix.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
 #include "verbs/add/add_context.h"
+#include "verbs/add/add_keys.h"
 
 /* libvirt's AppArmor profile does not let a VM read below /etc. */
 #define IMAGE_DIRECTORY "/var/lib/libvirt/images"
 
-#define KEYS_MAX      65536
-#define USER_DATA_MAX (1 << 20)
+#define RESOLV_CONF_MAX 65536
+#define USER_DATA_MAX   (1 << 20)
 
-/* The next line of a public key file that is neither empty nor a comment, or NULL. */
-static const char *next_key(char **rest)
+/* True if cloud-init knows the format of user-data by its beginning. It ignores any other. */
+static bool has_header(const char *text)
 {
-	char *line;
+	static const char *const headers[] = { "#cloud-config", "#!", "#include", "#cloud-boothook",
+		"#part-handler", "## template:", "Content-Type:", "MIME-Version:", "From " };
 
-	while ((line = strsep(rest, "\r\n"))) {
-		line += strspn(line, " \t");
-		if (*line && *line != '#')
-			return line;
-	}
-	return NULL;
+	text += strspn(text, " \t\r\n");
+	for (size_t i = 0; i < ARRAY_SIZE(headers); i++)
+		if (strncasecmp(text, headers[i], strlen(headers[i])) == 0)
+			return true;
+	return false;
 }
 
-static char *read_keys(void)
+/* Other programs than cloud-init read user-data too, so an unknown format is no reason to refuse.
+ */
+static enum exit_code check_user_data(struct add *add)
 {
-	size_t size, bom_size;
-	char *text = file_text(add_options.key, KEYS_MAX, &size);
+	const char *path = add_options.user_data;
+	size_t size;
+	auto_free char *data = file_text(path, USER_DATA_MAX, &size);
 
-	if (!text)
-		return NULL;
-	bom_size = value_byte_order_mark(text, size);
-	memmove(text, text + bom_size, size - bom_size + 1);
-	return text;
+	if (!data)
+		return cli_error(errno, NULL, "cannot read '%s'", path);
+	if (strncmp(data, "\xff\xfe", 2) == 0 || strncmp(data, "\xfe\xff", 2) == 0)
+		return cli_error(0, "save it as UTF-8",
+			"'%s' is UTF-16, which cloud-init does not read", path);
+	add->has_binary_user_data = strlen(data) != size || strncmp(data, "\x1f\x8b", 2) == 0;
+	if (strncmp(data, "\x1f\x8b", 2) != 0 &&
+		!has_header(data + value_byte_order_mark(data, size)))
+		add_note(add,
+			"cloud-init will ignore '%s', because it does not begin with a line such as #cloud-config",
+			path);
+	return EXIT_OK;
 }
 
-static enum exit_code check_keys(void)
+enum exit_code add_check_seed(struct add *add)
 {
-	auto_free char *text = read_keys();
-	char *rest = text;
-	const char *key;
-	int count = 0;
-
-	if (!text)
-		return cli_error(errno, NULL, "cannot read '%s'", add_options.key);
-	if (strstr(text, "PRIVATE KEY"))
-		return cli_error(0, "the public one ends with .pub", "'%s' is a private key",
-			add_options.key);
-	for (; (key = next_key(&rest)); count++)
-		if (!strstr(key, "ssh-") && !strstr(key, "ecdsa-"))
-			return cli_error(0, "ssh-keygen makes one, in a file that ends with .pub",
-				"'%s' has a line that is no public key of ssh", add_options.key);
-	return count ? EXIT_OK : cli_error(0, NULL, "there is no key in '%s'", add_options.key);
-}
-
-enum exit_code add_check_seed(void)
-{
-	enum exit_code code = add_options.key ? check_keys() : EXIT_OK;
 	const struct prefix *address = &add_options.address, *gateway = &add_options.gateway;
 	const char *problem = address->family ? prefix_unusable(address) : NULL;
-	auto_free char *data = NULL;
-	size_t size;
 
-	if (code != EXIT_OK)
-		return code;
-	if (add_options.user_data) {
-		data = file_text(add_options.user_data, USER_DATA_MAX, &size);
-		if (!data)
-			return cli_error(errno, NULL, "cannot read '%s'", add_options.user_data);
-	}
+	if ((add_options.key && add_read_keys(add) != EXIT_OK) ||
+		(add_options.user_data && check_user_data(add) != EXIT_OK))
+		return EXIT_REFUSED;
 	if (problem)
 		return cli_error(0, NULL, "--address %s", problem);
 	if (address->family && address->length == PREFIX_NO_LENGTH)
@@ -95,6 +83,8 @@ enum exit_code add_check_seed(void)
 			0, "192.0.2.155/24, say", "--address has no length of its network");
 	if (gateway->family && (!address->family || !prefix_contains(address, gateway)))
 		return cli_error(0, NULL, "--gateway is not in the network of --address");
+	if (!add_has_seed() && (add_options.key || add_options.user_data || address->family))
+		add_note(add, "--key, --user-data and --address have no effect without --image");
 	return EXIT_OK;
 }
 
@@ -111,28 +101,32 @@ const char *add_seed_path(struct add *add)
 /* Underscores and dots in the VM's name become hyphens, because a host name cannot have them. */
 static const char *write_meta_data(struct add *add)
 {
-	const char *text = arena_printf("instance-id: %s\nlocal-hostname: ", add->uuid);
-	auto_free char *keys = add_options.key ? read_keys() : NULL;
-	char *rest = keys;
-	const char *key;
+	auto_free char *text = NULL;
+	size_t size;
+	FILE *to = open_memstream(&text, &size);
 
+	if (!to)
+		abort();
+	/* Without quotes YAML would read a name such as "no" as a boolean. */
+	fprintf(to, "instance-id: %s\nlocal-hostname: '", add->uuid);
 	for (const char *c = add->name; *c; c++)
-		text = arena_printf("%s%c", text, strchr("_.", *c) ? '-' : *c);
-	text = arena_printf("%s\n%s", text, keys ? "public-keys:\n" : "");
-	while (keys && (key = next_key(&rest))) {
-		text = arena_printf("%s  - '", text);
-		for (; *key; key++)
-			text = arena_printf(*key == '\'' ? "%s''" : "%s%c", text, *key);
-		text = arena_printf("%s'\n", text);
+		fputc(strchr("_.", *c) ? '-' : *c, to);
+	fputs(add->keys ? "'\npublic-keys:\n" : "'\n", to);
+	for (int i = 0; add->keys && i < add->keys->count; i++) {
+		fputs("  - '", to);
+		for (const char *c = add->keys->word[i]; *c; c++)
+			fprintf(to, *c == '\'' ? "'%c" : "%c", *c);
+		fputs("'\n", to);
 	}
-	return text;
+	fclose(to);
+	return arena_printf("%s", text);
 }
 
 /* The name servers of this host, except those on a loopback address. */
 static const char *write_resolvers(void)
 {
 	size_t size;
-	auto_free char *text = file_text("/etc/resolv.conf", KEYS_MAX, &size);
+	auto_free char *text = file_text("/etc/resolv.conf", RESOLV_CONF_MAX, &size);
 	const char *list = "";
 	char *rest = text, *line, server[64];
 
@@ -173,7 +167,10 @@ void add_plan_seed(struct add *add)
 	step = plan_add_step(plan, self, "mkdir -p -m 700 %s", directory);
 	shell_add(&step->run, "relevo_write_file %s/meta-data", directory);
 	step->input = write_meta_data(add);
-	if (add_options.user_data)
+	if (add->has_binary_user_data)
+		plan_add_step(
+			plan, self, "cp -- %s %s/user-data", add_options.user_data, directory);
+	else if (add_options.user_data)
 		plan_add_step(plan, self, "relevo_copy_user_data %s %s/user-data",
 			add_options.user_data, directory);
 	else
@@ -184,4 +181,15 @@ void add_plan_seed(struct add *add)
 			write_network_config(add);
 	step = plan_add_step(plan, self, "relevo_pack_seed %s", directory);
 	shell_add(&step->run, "scp -pq %s.iso %s:" IMAGE_DIRECTORY "/", directory, other);
+}
+
+struct words add_seed_files(struct add *add)
+{
+	struct words files = { 0 };
+
+	if (add_has_seed()) {
+		words_add(&files, add_seed_path(add));
+		words_add(&files, arena_printf(IMAGE_DIRECTORY "/%s-seed", add->name));
+	}
+	return files;
 }

@@ -6,14 +6,18 @@
 #include <stdbool.h>
 
 #include "cli/message.h"
+#include "cli/words.h"
 #include "verbs/add/add_context.h"
 
 /* Checks --key, --user-data, --address and --gateway. */
-enum exit_code add_check_seed(void);
+enum exit_code add_check_seed(struct add *add);
 
 /* The seed is an ISO from which cloud-init reads the VM's identity. Only --image needs one. */
 bool add_has_seed(void);
 const char *add_seed_path(struct add *add);
 void add_plan_seed(struct add *add);
+
+/* What add_plan_seed() creates: nothing for a VM without a seed. */
+struct words add_seed_files(struct add *add);
 
 #endif

@@ -14,6 +14,7 @@
 
 #include "base/cleanup.h"
 #include "base/deadline.h"
+#include "base/log.h"
 #include "base/xml.h"
 #include "cli/arena.h"
 #include "cli/message.h"
@@ -42,8 +43,7 @@ static const struct words *ssh_arguments(void)
 	return arguments;
 }
 
-/* The VM's only disk. NULL if it has none, or more than one. */
-static const xmlNode *find_only_disk(const xmlNode *devices)
+const xmlNode *add_find_only_disk(const xmlNode *devices)
 {
 	const xmlNode *found = NULL;
 
@@ -51,7 +51,7 @@ static const xmlNode *find_only_disk(const xmlNode *devices)
 		disk = xml_next(disk, "disk")) {
 		const char *kind = xml_get(disk, "device");
 
-		if (*kind && strcmp(kind, "disk") != 0)
+		if (strcmp(kind, "cdrom") == 0 || strcmp(kind, "floppy") == 0)
 			continue;
 		if (found)
 			return NULL;
@@ -66,47 +66,88 @@ static enum exit_code refuse_import(const char *name, const char *why)
 		"'%s' cannot be taken over: it has %s", name, why);
 }
 
-/* Finds a disk's capacity in the output of virsh domblkinfo --all. */
-static long long find_capacity(const char *text, size_t size, const char *target)
+/* What a VM has that cannot be imported, or NULL. */
+static const char *find_obstacle(const xmlNode *domain, const xmlNode *disk)
 {
-	auto_free char *copy = strndup(text, size);
-	char *rest = copy, *line, name[64];
-	long long bytes;
+	const xmlNode *source = xml_child(disk, "source"), *devices = xml_child(domain, "devices");
 
-	while ((line = strsep(&rest, "\n")))
-		if (sscanf(line, " %63s %lld", name, &bytes) == 2 && strcmp(name, target) == 0)
-			return bytes;
-	return 0;
+	if (!*xml_get(source, "dev") && !*xml_get(source, "file") && !*xml_get(source, "pool"))
+		return "not one disk, which is a file or a device";
+	if (xml_child(xml_child(domain, "os"), "nvram") ||
+		xml_is(xml_child(domain, "os"), "firmware", "efi"))
+		return "UEFI variables";
+	return xml_child(devices, "tpm") ? "a TPM" : NULL;
+}
+
+/* What ties a VM to its host or to other VMs, or NULL. */
+static const char *find_dependency(const xmlNode *domain, const xmlNode *disk)
+{
+	const xmlNode *source = xml_child(disk, "source"), *devices = xml_child(domain, "devices");
+
+	if (xml_child(disk, "encryption") || xml_child(source, "encryption"))
+		return "a disk that qemu encrypts";
+	if (xml_child(source, "slices"))
+		return "a disk that is a slice of its source";
+	if (xml_child(disk, "shareable"))
+		return "a disk that it shares with other VMs";
+	if (xml_is(disk, "device", "lun"))
+		return "a SCSI device of the host as its disk";
+	xml_each (device, devices, NULL)
+		if (xml_named(device, "hostdev") || xml_is(device, "type", "hostdev"))
+			return "a device of its host";
+	return NULL;
+}
+
+/* Asks libvirt for the disk's capacity, and for the path of a volume in one of its pools. */
+static enum exit_code read_disk(struct add *add, const char *uri, const xmlNode *disk)
+{
+	const xmlNode *source = xml_child(disk, "source");
+	const char *format = xml_get(xml_child(disk, "driver"), "type"), *path;
+	struct words arguments = { 0 };
+	auto_free char *reply = NULL;
+	char why[REASON_MAX];
+	size_t size;
+
+	words_add(&arguments, xml_get(xml_child(disk, "target"), "dev"));
+	if (*xml_get(source, "pool")) {
+		words_add(&arguments, xml_get(source, "pool"));
+		words_add(&arguments, xml_get(source, "volume"));
+	}
+	reply = host_run(LOCAL_URI, LOCAL_URI,
+		shell_command("relevo_source_disk %s %s %p", uri, add->name, &arguments), 60000,
+		why);
+	if (!reply || sscanf(reply_part(reply, "size", &size), "%*s %lld", &add->old_size) != 1)
+		return cli_error(0, NULL, "libvirt does not tell the size of the disk of '%s'%s%s",
+			add->name, reply ? "" : ": ", reply ? "" : why);
+	path = reply_part(reply, "path", &size);
+	add->old_disk = size ? arena_printf("%.*s", (int)strcspn(path, "\n"), path)
+			     : arena_printf("%s",
+				       xml_get(source, *xml_get(source, "dev") ? "dev" : "file"));
+	add->old_format = arena_printf("%s", *format ? format : "raw");
+	return EXIT_OK;
 }
 
 /* Records the definition and the disk of the source VM. */
-static enum exit_code parse_source(struct add *add, const char *reply)
+static enum exit_code parse_source(struct add *add, const char *uri, const char *reply)
 {
 	size_t size;
 	const char *text = reply_part(reply, "xml", &size);
 	xmlDoc *document = xml_read_bare(text, size);
 	const xmlNode *root = document ? xmlDocGetRootElement(document) : NULL;
-	const xmlNode *disk = find_only_disk(xml_child(root, "devices"));
-	const xmlNode *source = xml_child(disk, "source");
-	const char *path =
-		*xml_get(source, "dev") ? xml_get(source, "dev") : xml_get(source, "file");
-	const char *format = xml_get(xml_child(disk, "driver"), "type");
-	enum exit_code code = EXIT_OK;
+	const xmlNode *disk = add_find_only_disk(xml_child(root, "devices"));
+	enum exit_code code;
 
 	if (!root)
 		code = cli_error(0, NULL, "libvirt does not say what '%s' is", add->name);
-	else if (!disk || !*path)
-		code = refuse_import(add->name, "not one disk, which is a file or a device");
-	else if (xml_child(xml_child(root, "os"), "nvram") ||
-		 xml_is(xml_child(root, "os"), "firmware", "efi"))
-		code = refuse_import(add->name, "UEFI variables");
-	else if (xml_child(xml_child(root, "devices"), "tpm"))
-		code = refuse_import(add->name, "a TPM");
-	add->old_disk = arena_printf("%s", path);
-	add->old_format = arena_printf("%s", *format ? format : "raw");
+	else if (find_obstacle(root, disk))
+		code = refuse_import(add->name, find_obstacle(root, disk));
+	else if (find_dependency(root, disk))
+		code = cli_error(0, "change that with virsh edit first",
+			"'%s' could not run on another host: it has %s", add->name,
+			find_dependency(root, disk));
+	else
+		code = read_disk(add, uri, disk);
 	add->source_xml = strndup(text, size);
-	text = reply_part(reply, "disks", &size);
-	add->old_size = find_capacity(text, size, xml_get(xml_child(disk, "target"), "dev"));
 	xmlFreeDoc(document);
 	return code;
 }
@@ -144,7 +185,7 @@ enum exit_code add_read_source(struct add *add)
 		       ? cli_error(0, "virsh start, then virsh shutdown",
 				 "'%s' sleeps: its memory is saved, and belongs to its disk",
 				 add->name)
-		       : parse_source(add, call.text);
+		       : parse_source(add, uri, call.text);
 	if (code == EXIT_OK && add_options.adopt &&
 		sscanf(reply_part(call.text, "snapshots", &size), " %255s", snapshot) == 1)
 		code = cli_error(0, "virsh snapshot-delete removes one",
@@ -209,7 +250,9 @@ const struct words *add_plan_source(struct add *add)
 		words_add(source, add->old_format);
 		words_add(source, add->old_disk);
 	} else {
-		words_add(source, add_options.image);
+		words_add(source, "-f");
+		words_add(source, add->image_format);
+		words_add(source, add->image);
 	}
 	return source;
 }

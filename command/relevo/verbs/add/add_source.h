@@ -3,6 +3,8 @@
 #ifndef RELEVO_ADD_SOURCE_H
 #define RELEVO_ADD_SOURCE_H
 
+#include <libxml/tree.h>
+
 #include "cli/message.h"
 #include "cli/words.h"
 #include "verbs/add/add_context.h"
@@ -18,5 +20,8 @@ void add_plan_close(struct add *add);
 
 /* Plans the step that undefines an adopted VM, once the new one runs. */
 void add_plan_release(struct add *add);
+
+/* The VM's only disk. NULL if it has none, or more than one. */
+const xmlNode *add_find_only_disk(const xmlNode *devices);
 
 #endif

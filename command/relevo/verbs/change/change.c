@@ -5,6 +5,8 @@
  */
 #include "verbs/change/change.h"
 
+#include <ctype.h>
+#include <libxml/tree.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,13 +15,18 @@
 
 #include "base/deadline.h"
 #include "base/value.h"
+#include "base/xml.h"
 #include "cli/arena.h"
 #include "cli/message.h"
+#include "cli/size_option.h"
 #include "cli/subcommand.h"
 #include "guest/guest.h"
+#include "guest/guest_check.h"
+#include "guest/guest_cpu.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
 #include "guest/guest_steps.h"
+#include "guest/xml_edit.h"
 #include "ocf/param.h"
 #include "remote/plan.h"
 #include "remote/plan_run.h"
@@ -46,10 +53,9 @@ static enum exit_code parse_size(const char *word, const char *text, struct chan
 	ret->relative = *text == '+';
 	if (ret->relative && ret->kind == CHANGE_MEMORY)
 		return cli_error(0, "memory=4G", "'%s' does not say how much it is to have", word);
-	if (value_size(text + ret->relative, 1, &ret->amount) == 0 && ret->amount >= 1 << 20)
-		return EXIT_OK;
-	return cli_error(0, "a size is written 10G, or +10G for so much more",
-		"'%s' has no size that makes sense", word);
+	return size_option_parse(arena_printf("%.*s", (int)(text - word) + ret->relative, word),
+		text + ret->relative, ret->kind == CHANGE_MEMORY ? SIZE_OF_MEMORY : SIZE_OF_DISK,
+		&ret->amount);
 }
 
 static enum exit_code parse_vcpus(const char *word, const char *text, struct change_request *ret)
@@ -89,6 +95,13 @@ enum exit_code change_parse(const char *word, struct change_request *ret)
 	}
 	if (strcasecmp(ret->disk, "net") == 0)
 		return parse_nic(word, value, ret);
+	if (strcasecmp(ret->disk, "cpu") == 0) {
+		ret->kind = CHANGE_CPU_MODEL;
+		ret->argument = value;
+		return isdigit((unsigned char)*value) ? cli_error(0, "vcpus=2 sets their number",
+								"'%s' names no CPU model", word)
+						      : EXIT_OK;
+	}
 	if (strcasecmp(ret->disk, "vcpus") == 0 || strcasecmp(ret->disk, "cpus") == 0) {
 		ret->kind = CHANGE_CPUS;
 		return parse_vcpus(word, value, ret);
@@ -104,6 +117,24 @@ enum exit_code change_parse(const char *word, struct change_request *ret)
 	return parse_size(word, value, ret);
 }
 
+static enum exit_code change_cpu_model(struct change *change, const char *model)
+{
+	const char *old = change->definition ? change->definition : change->guest.text;
+	xmlDoc *definition = xml_read(old, strlen(old));
+	xmlNode *domain = xmlDocGetRootElement(definition);
+	struct capabilities hosts;
+	enum exit_code code = capabilities_read(&hosts, &change->guest);
+
+	if (code == EXIT_OK)
+		code = guest_set_cpu(domain, &hosts, model, "cpu=");
+	change_describe(change, "cpu", "%s at its next start",
+		xml_text(xml_child(xml_child(domain, "cpu"), "model")));
+	free(change->definition);
+	change->definition = xml_write(definition);
+	xmlFreeDoc(definition);
+	return code;
+}
+
 enum exit_code change_plan(struct change *change, const struct change_request *request)
 {
 	switch (request->kind) {
@@ -114,11 +145,10 @@ enum exit_code change_plan(struct change *change, const struct change_request *r
 	case CHANGE_MEMORY:
 	case CHANGE_CPUS:
 		return change_size(change, request);
-	case CHANGE_ADD_NIC:
-	case CHANGE_REMOVE_NIC:
-		return change_nic(change, request);
+	case CHANGE_CPU_MODEL:
+		return change_cpu_model(change, request->argument);
 	default:
-		return change_disks(change, request);
+		return change_devices(change, request);
 	}
 }
 
@@ -181,8 +211,10 @@ static void order_steps(struct change *change)
 	plan->steps = change->early.steps;
 	plan->end = change->early.end;
 	change->early.steps = NULL;
-	if (change->definition)
+	if (change->definition) {
+		guest_check_definition(plan, &change->guest, change->definition);
 		plan_definition(change);
+	}
 	if (!plan->end)
 		plan->end = &plan->steps;
 	*plan->end = rest;
@@ -232,8 +264,12 @@ static enum exit_code plan_requests(
 
 static enum exit_code execute_plan(struct change *change, char *const summaries[], int count)
 {
-	enum exit_code code;
+	enum exit_code code = plan_verify(&change->early);
 
+	if (code == EXIT_OK)
+		code = plan_verify(&change->plan);
+	if (code != EXIT_OK)
+		return code;
 	if (!plan_options.print) {
 		describe_guest(&change->guest);
 		for (int i = 0; i < count; i++)
@@ -268,6 +304,8 @@ static enum exit_code run_change(char *const operands[], const struct deadline *
 	if (code == EXIT_OK) {
 		change.plan.locate = shell_command(
 			"crm_resource --quiet --locate --resource %s", change.guest.id);
+		change.early.self = change.plan.self;
+		change.early.subject = change.plan.subject;
 		code = plan_requests(&change, requests, count, summaries);
 	}
 	if (code == EXIT_OK)
@@ -285,7 +323,7 @@ const struct subcommand change_subcommand = {
 	.least = 2,
 	.most = 1 + REQUESTS_MAX,
 	.summary = "Change a guest's disks, memory, CPUs and network cards",
-	.text = "vda=+10G makes a disk larger, while the guest runs. memory=4G and vcpus=4 count at once if the guest can take them, else from its next start; it says which. net=+br1 adds a network card, and net=- with a MAC address removes one. vda@fast moves a disk on a mirror to the volume group fast. disk=+20G adds a disk, and vdb=- removes one. The guest's file is then the same on all nodes. If the call is cut off, the same command goes on.",
+	.text = "vda=+10G makes a disk larger, while the guest runs. memory=4G and vcpus=4 count at once if the guest can take them, else from its next start; it says which. cpu=auto gives it the best CPU model that all of its hosts can provide, from its next start. net=+br1 adds a network card, and net=- with a MAC address removes one. vda@fast moves a disk on a mirror to the volume group fast. disk=+20G adds a disk, and vdb=- removes one. The guest's file is then the same on all nodes. If the call is cut off, the same command goes on.",
 	.options = rows,
 	.run = run_change,
 };

@@ -38,17 +38,6 @@ const char *change_format_transition(const char *old, const char *new)
 		       : arena_printf("%s -> %s", old, new);
 }
 
-const char *change_dump_element(xmlNode *element)
-{
-	xmlBuffer *buffer = xmlBufferCreate();
-	const char *text;
-
-	xmlNodeDump(buffer, element->doc, element, 0, 0);
-	text = arena_printf("%s", (const char *)xmlBufferContent(buffer));
-	xmlBufferFree(buffer);
-	return text;
-}
-
 /* The operation history of how the VM arrived on its present node. */
 struct start_record {
 	int call_id;        /* of the last such operation */

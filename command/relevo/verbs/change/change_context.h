@@ -3,7 +3,6 @@
 #ifndef RELEVO_CHANGE_CONTEXT_H
 #define RELEVO_CHANGE_CONTEXT_H
 
-#include <libxml/tree.h>
 #include <stdbool.h>
 #include <stdio.h>
 
@@ -16,6 +15,7 @@ enum change_kind {
 	CHANGE_DISK_SIZE,   /* vda=+10G, vda=30G */
 	CHANGE_MEMORY,      /* memory=4G */
 	CHANGE_CPUS,        /* vcpus=4 */
+	CHANGE_CPU_MODEL,   /* cpu=auto, cpu=Haswell */
 	CHANGE_ADD_NIC,     /* net=+br1 */
 	CHANGE_REMOVE_NIC,  /* net=-52:54:00:12:34:56 */
 	CHANGE_ADD_DISK,    /* disk=+20G */
@@ -26,7 +26,7 @@ enum change_kind {
 struct change_request {
 	enum change_kind kind;
 	char disk[32];
-	const char *argument; /* a bridge, a MAC address or a volume group */
+	const char *argument; /* a bridge, a MAC address, a volume group or a CPU model */
 	long long amount;     /* bytes, or vCPUs */
 	bool relative;        /* `amount` is added to the present size */
 };
@@ -36,6 +36,7 @@ struct change {
 	struct plan plan;
 	struct plan early;   /* the steps that precede writing the definition */
 	char *definition;    /* the new definition; NULL if it is unchanged */
+	bool has_addresses;  /* it has the PCI addresses of the running VM */
 	bool changes_mirror; /* a request adds or removes a DRBD resource */
 	struct new_drbd new_mirror;
 	FILE *summary; /* receives the description of the plan */
@@ -54,8 +55,5 @@ const char *change_format_transition(const char *old, const char *new);
  * refresh.
  */
 enum exit_code change_check_agent(const struct guest *guest, const char *name);
-
-/* Serializes an XML element as one line. */
-const char *change_dump_element(xmlNode *element);
 
 #endif

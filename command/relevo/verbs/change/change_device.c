@@ -18,7 +18,9 @@
 #include "cli/words.h"
 #include "guest/guest.h"
 #include "guest/guest_parts.h"
+#include "guest/guest_pci.h"
 #include "guest/guest_users.h"
+#include "guest/xml_edit.h"
 #include "remote/plan.h"
 #include "remote/reply.h"
 #include "remote/shell.h"
@@ -94,11 +96,34 @@ static xmlNode *add_nic(const xmlDoc *document, const char *bridge, const char *
 	return nic;
 }
 
-/* Hot-plugs or unplugs a device. `mark` occurs in the XML of a running VM that has the device. */
-static void plan_hotplug(struct change *change, struct plan *plan, const char *element,
-	const char *mark, bool attach)
+/* An attribute as libvirt prints it. With its quotes, "/dev/drbd1" is not found in "/dev/drbd10".
+ */
+static const char *format_attribute(const char *name, const char *value)
+{
+	static const char special[] = "&<>'\"";
+	static const char *const entities[] = { "&amp;", "&lt;", "&gt;", "&apos;", "&quot;" };
+	const char *text = arena_printf(" %s='", name);
+
+	while (*value) {
+		int length = (int)strcspn(value, special);
+
+		text = arena_printf("%s%.*s%s", text, length, value,
+			value[length] ? entities[strchr(special, value[length]) - special] : "");
+		value += length + (value[length] != '\0');
+	}
+	return arena_printf("%s'", text);
+}
+
+/* Hot-plugs or unplugs a NIC, which is known by its MAC address, or a disk, by its path. */
+static void plan_hotplug(
+	struct change *change, struct plan *plan, const xmlNode *element, bool attach)
 {
 	const struct guest *guest = &change->guest;
+	bool is_nic = xml_named(element, "interface");
+	const xmlNode *part = xml_child(element, is_nic ? "mac" : "source");
+	const char *attribute = is_nic ? "address" : *xml_get(part, "file") ? "file" : "dev";
+	const char *name = arena_printf("%s", xml_get(part, attribute)),
+		   *mark = format_attribute(attribute, name);
 	struct words device = { 0 };
 	struct plan_step *step;
 
@@ -107,22 +132,36 @@ static void plan_hotplug(struct change *change, struct plan *plan, const char *e
 	words_add(&device, guest->uri);
 	words_add(&device, guest->domain);
 	words_add(&device, mark);
-	words_add(&device, element);
+	words_add(&device, xml_dump(element, false));
 	if (attach) {
 		step = plan_add_step(plan, guest->on, "relevo_attach_device %p", &device);
-		step->title = arena_printf("it gets %s", mark);
+		step->title = arena_printf("it gets %s", name);
 		/* The VM may have been restarted meanwhile, from its new definition. */
 		step->done = shell_command(
 			"relevo_has_device %s %s %s", guest->uri, guest->domain, mark);
 		step->undo = shell_command("relevo_detach_if_present %p", &device);
 	} else {
 		step = plan_add_step(plan, guest->on, "relevo_detach_device %p", &device);
-		step->title = arena_printf("it gives up %s", mark);
+		step->title = arena_printf("it gives up %s", name);
 		step->undo = shell_command("relevo_attach_device %p", &device);
 	}
 	step->follows_guest = true;
 	step->undo_required =
 		true; /* the storage below a disk must stay while the VM has the disk */
+}
+
+/* Chooses the PCI address of a device that is about to be hot-plugged. */
+static enum exit_code place_device(
+	const struct guest *guest, xmlNode *device, const xmlDoc *running)
+{
+	bool is_pci = xml_named(device, "interface") ||
+		      xml_is(xml_child(device, "target"), "bus", "virtio");
+
+	if (!running || !is_pci || xml_child(device, "address") ||
+		guest_assign_address(device, running))
+		return EXIT_OK;
+	return cli_error(0, "stop it first, and libvirt adds one at its next start",
+		"'%s' has no free PCI slot", guest->name);
 }
 
 /*
@@ -142,7 +181,7 @@ static xmlNode *find_unplugged_nic(
 	return nic;
 }
 
-static void attach_nic(
+static enum exit_code attach_nic(
 	struct change *change, xmlDoc *definition, const xmlDoc *running, const char *bridge)
 {
 	xmlNode *nic = find_unplugged_nic(definition, running, bridge);
@@ -155,8 +194,10 @@ static void attach_nic(
 	change_describe(change, "net", "a card %s on %s, %s",
 		xml_get(xml_child(nic, "mac"), "address"), bridge,
 		running ? "now" : "at its next start");
-	plan_hotplug(change, &change->plan, change_dump_element(nic),
-		xml_get(xml_child(nic, "mac"), "address"), true);
+	if (place_device(&change->guest, nic, running) != EXIT_OK)
+		return EXIT_REFUSED;
+	plan_hotplug(change, &change->plan, nic, true);
+	return EXIT_OK;
 }
 
 /* Returns false if neither a definition on any host nor the running VM has the NIC. */
@@ -171,8 +212,7 @@ static bool detach_nic(
 	change_describe(change, "net", "no card %s any more, %s", address,
 		running ? "now" : "at its next start");
 	if (plugged)
-		plan_hotplug(change, &change->plan, change_dump_element(plugged),
-			xml_get(xml_child(plugged, "mac"), "address"), false);
+		plan_hotplug(change, &change->plan, plugged, false);
 	if (nic) {
 		xmlUnlinkNode(nic);
 		xmlFreeNode(nic);
@@ -180,34 +220,16 @@ static bool detach_nic(
 	return true;
 }
 
-enum exit_code change_nic(struct change *change, const struct change_request *request)
+static enum exit_code add_interface(
+	struct change *change, const char *bridge, xmlDoc *definition, const xmlDoc *running)
 {
 	const struct guest *guest = &change->guest;
-	const char *old = change->definition ? change->definition : guest->text;
-	auto_free char *xml = guest_running_xml(guest);
-	xmlDoc *definition = xml_read(old, strlen(old));
-	xmlDoc *running = xml ? xml_read(xml, strlen(xml)) : NULL;
-	bool found = true;
 
-	for (int i = 0; i < guest->count && request->kind == CHANGE_ADD_NIC; i++)
-		if (!guest_has_bridge(guest, i, request->argument)) {
-			xmlFreeDoc(definition);
-			xmlFreeDoc(running);
+	for (int i = 0; i < guest->count; i++)
+		if (!guest_has_bridge(guest, i, bridge))
 			return cli_error(0, "take one that all of its hosts have",
-				"there is no bridge '%s' on '%s'", request->argument,
-				guest->hosts[i]);
-		}
-	if (request->kind == CHANGE_ADD_NIC)
-		attach_nic(change, definition, running, request->argument);
-	else
-		found = detach_nic(change, definition, running, request->argument);
-	free(change->definition);
-	change->definition = found ? xml_write(definition) : NULL;
-	xmlFreeDoc(definition);
-	xmlFreeDoc(running);
-	return found ? EXIT_OK
-		     : cli_error(0, "the addresses are in its file",
-			       "'%s' has no network card '%s'", guest->name, request->argument);
+				"there is no bridge '%s' on '%s'", bridge, guest->hosts[i]);
+	return attach_nic(change, definition, running, bridge);
 }
 
 /* The <disk> with this target name (NULL: any) and this source (NULL: any), or NULL. */
@@ -289,7 +311,8 @@ static struct plan_step *plan_image(struct change *change, const xmlNode *disk, 
 
 	plan_add_step(plan, host, "relevo_check_image_empty %s %s", path, format)->title =
 		arena_printf("looking at %s", path);
-	return plan_add_step(plan, host, "qemu-img create -q -f %s %s %lld", format, path, size);
+	return plan_add_step(plan, host, "relevo_privately qemu-img create -q -f %s %s %lld",
+		format, path, size);
 }
 
 /* The new disk is stored like the first one: in the same directory, or on its own DRBD resource. */
@@ -344,11 +367,12 @@ static enum exit_code add_disk(struct change *change, const struct change_reques
 		"a new disk of %s, %s: %s%s", format_bytes(size, request->amount),
 		running ? "now" : "at its next start",
 		first->place == GUEST_IN_FILE ? "" : "a mirror as that of the first one, ", path);
-	if (!running || !find_disk(running, NULL, path))
-		plan_hotplug(change, &change->plan, change_dump_element(disk),
-			arena_printf("%s", path), true);
+	if (!running || !find_disk(running, NULL, path)) {
+		code = place_device(guest, disk, running);
+		plan_hotplug(change, &change->plan, disk, true);
+	}
 	change_finish_mirror(change);
-	return EXIT_OK;
+	return code;
 }
 
 /* The image is removed while the definition still names it, so that a repeated command finds it. */
@@ -414,8 +438,7 @@ static enum exit_code remove_disk(struct change *change, const struct change_req
 		format_bytes(size, guest_disk_size(guest, disk)), disk->path);
 	plugged = running ? find_disk(running, NULL, disk->path) : NULL;
 	if (plugged)
-		plan_hotplug(
-			change, &change->early, change_dump_element(plugged), disk->path, false);
+		plan_hotplug(change, &change->early, plugged, false);
 	if (!mirror)
 		plan_image_removal(change, disk);
 	xmlUnlinkNode(element);
@@ -423,16 +446,26 @@ static enum exit_code remove_disk(struct change *change, const struct change_req
 	return EXIT_OK;
 }
 
-enum exit_code change_disks(struct change *change, const struct change_request *request)
+enum exit_code change_devices(struct change *change, const struct change_request *request)
 {
 	const char *old = change->definition ? change->definition : change->guest.text;
 	auto_free char *xml = guest_running_xml(&change->guest);
 	xmlDoc *definition = xml_read(old, strlen(old));
 	xmlDoc *running = xml ? xml_read(xml, strlen(xml)) : NULL;
-	enum exit_code code = request->kind == CHANGE_ADD_DISK
-				      ? add_disk(change, request, definition, running)
-				      : remove_disk(change, request, definition, running);
+	enum exit_code code = EXIT_OK;
 
+	if (!change->has_addresses)
+		guest_pin_addresses(definition, running);
+	change->has_addresses = true;
+	if (request->kind == CHANGE_ADD_DISK)
+		code = add_disk(change, request, definition, running);
+	else if (request->kind == CHANGE_REMOVE_DISK)
+		code = remove_disk(change, request, definition, running);
+	else if (request->kind == CHANGE_ADD_NIC)
+		code = add_interface(change, request->argument, definition, running);
+	else if (!detach_nic(change, definition, running, request->argument))
+		code = cli_error(0, "the addresses are in its file",
+			"'%s' has no network card '%s'", change->guest.name, request->argument);
 	free(change->definition);
 	change->definition = code == EXIT_OK ? xml_write(definition) : NULL;
 	xmlFreeDoc(definition);

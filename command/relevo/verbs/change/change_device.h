@@ -6,8 +6,7 @@
 #include "cli/message.h"
 #include "verbs/change/change_context.h"
 
-/* Each plans a request, or refuses it. */
-enum exit_code change_disks(struct change *change, const struct change_request *request);
-enum exit_code change_nic(struct change *change, const struct change_request *request);
+/* Plans a request that adds or removes a NIC or a disk. */
+enum exit_code change_devices(struct change *change, const struct change_request *request);
 
 #endif

@@ -97,8 +97,9 @@ static enum exit_code choose_target_size(const struct guest *guest,
 struct growth {
 	int host;
 	const struct host_volume *volume;
-	long long size; /* the new size in bytes, rounded to whole extents */
-	int minor;      /* of the DRBD device on that host */
+	long long size;    /* the new size in bytes, rounded to whole extents */
+	int minor;         /* of the DRBD device on that host */
+	bool has_metadata; /* at the end of the volume */
 };
 
 /* Rounds the size to whole extents, and checks that the volume group has the space. */
@@ -149,6 +150,7 @@ static enum exit_code find_growths(const struct guest *guest, const struct guest
 			continue;
 		growth->host = (int)(replica->host - guest->facts);
 		growth->minor = replica->minor;
+		growth->has_metadata = !*replica->meta;
 		growth->volume = host_find_volume(replica->host, replica->backing);
 		if (!growth->volume)
 			return cli_error(0, "make it larger by hand, then: drbdadm resize",
@@ -200,6 +202,29 @@ static void plan_volumes(struct change *change, const struct growth growths[], i
 	guest_plan_steps(plan, &change->guest, &sizes, NULL, false);
 }
 
+/*
+ * Overwrites what earlier volumes have left in the new space. Returns true if the replicas are then
+ * equal there. Internal metadata is at the old end of the volume, and becomes part of the disk.
+ */
+static bool plan_zeroes(struct change *change, const struct guest_disk *disk,
+	const struct growth growths[], int count)
+{
+	struct guest_steps steps = { 0 };
+	bool equal = true;
+
+	for (int i = 0; i < count; i++) {
+		const struct growth *growth = &growths[i];
+
+		steps.run[growth->host] =
+			shell_command("relevo_drbd_zero_unused %s %d %lld", growth->volume->path,
+				growth->minor, growth->has_metadata ? growth->volume->size : 0);
+		equal = equal && !growth->has_metadata;
+	}
+	guest_plan_steps(&change->plan, &change->guest, &steps,
+		arena_printf("the new part of %s is filled with zeroes", disk->name), false);
+	return equal;
+}
+
 /* Resizes the DRBD device, notifies the VM through qemu, and removes the tags. */
 static void plan_mirror(struct change *change, const struct guest_disk *disk, long long target,
 	const struct growth growths[], int count, const char *tag)
@@ -209,11 +234,14 @@ static void plan_mirror(struct change *change, const struct guest_disk *disk, lo
 	const char *device = disk->path;
 	struct guest_steps tags = { 0 };
 	const char *mirror = arena_printf("%s/%d", disk->mirror, disk->number);
-	struct plan_step *step = plan_add_step(plan, guest->on, "drbdadm resize %s", mirror);
+	bool equal = plan_zeroes(change, disk, growths, count);
+	struct plan_step *step = plan_add_step(plan, guest->on,
+		equal ? "drbdadm resize --assume-clean %s" : "drbdadm resize %s", mirror);
 
 	shell_add(&step->run, "relevo_drbd_await_size %s %lld", device, target);
 	shell_add(&step->run, "relevo_drbd_await_sync %s", mirror);
-	step->title = arena_printf("%s grows, and its new part is synchronised", disk->name);
+	step->title = arena_printf(
+		equal ? "%s grows" : "%s grows, and its new part is synchronised", disk->name);
 	step->shows_output = step->no_rollback = step->follows_guest = true;
 	plan_add_step(plan, guest->on, "relevo_announce_size %s %s %s %s", guest->uri,
 		guest->domain, disk->name, device)
@@ -289,9 +317,15 @@ static enum exit_code grow_shared_disk(
 	if (disk->place == GUEST_ON_VOLUME) {
 		growth.volume = host_find_volume(&guest->facts[host], disk->path);
 		code = growth.volume ? check_free_space(guest, &growth, target) : EXIT_REFUSED;
-		if (code == EXIT_OK && growth.size > growth.volume->size)
-			plan_add_commands(plan, guest->on, extend_volume(disk->path, growth.size))
-				->no_rollback = true;
+		if (code == EXIT_OK && growth.size > growth.volume->size) {
+			step = plan_add_commands(
+				plan, guest->on, extend_volume(growth.volume->path, growth.size));
+			shell_add(&step->run,
+				"fallocate --zero-range --offset %lld --length %lld %s",
+				growth.volume->size, growth.size - growth.volume->size,
+				growth.volume->path);
+			step->no_rollback = true;
+		}
 	}
 	if (code != EXIT_OK)
 		return code;

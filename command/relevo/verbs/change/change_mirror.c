@@ -18,12 +18,14 @@
 #include "base/value.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cib/constraints.h"
 #include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/message.h"
 #include "cli/words.h"
 #include "cluster/cib_remove.h"
 #include "drbd/drbd.h"
+#include "guest/cib_entries.h"
 #include "guest/drbd_create.h"
 #include "guest/drbd_edit.h"
 #include "guest/guest.h"
@@ -34,8 +36,6 @@
 #include "remote/shell.h"
 #include "remote/volume.h"
 #include "verbs/change/change_context.h"
-
-#define TEXT(text) ((const xmlChar *)(text))
 
 #define WAIT_FOR_CLUSTER "crm_resource --wait --timeout=300"
 #define SET_MIRRORS                                                                                \
@@ -95,100 +95,44 @@ static void plan_mirrors_parameter(
 	step->undo_required = true;
 }
 
-/* Derives "g5-vdb-mirrors" from "g5-mirrors", and "g1-vdb-m1" from "m1". */
-static const char *derive_id(const struct guest *guest, const char *mirror, const char *old)
-{
-	size_t length = strlen(guest->id);
-	bool own = strncmp(old, guest->id, length) == 0 && old[length] == '-';
-
-	return arena_printf("%s-%s", mirror, own ? old + length + 1 : old);
-}
-
-/* Gives all elements of a copied resource new ids, and drops temporary meta attributes. */
-static void adapt_copy(const struct guest *guest, const char *mirror, xmlNode *node)
-{
-	static const char *const state[] = { "target-role", "is-managed", "maintenance" };
-
-	if (*xml_get(node, "id"))
-		xmlSetProp(node, TEXT("id"), TEXT(derive_id(guest, mirror, xml_get(node, "id"))));
-	if (xml_is(node, "name", "drbd_resource"))
-		xmlSetProp(node, TEXT("value"), TEXT(mirror));
-	for (xmlNode *child = xml_child(node, NULL), *next; child; child = next) {
-		bool is_state = false;
-
-		next = xml_next(child, NULL);
-		for (size_t i = 0; i < ARRAY_SIZE(state); i++)
-			is_state = is_state ||
-				   (xml_named(child, "nvpair") && xml_is(child, "name", state[i]));
-		if (is_state) {
-			xmlUnlinkNode(child);
-			xmlFreeNode(child);
-		} else {
-			adapt_copy(guest, mirror, child);
-		}
-	}
-}
-
-/* Bans the clone from the nodes that have no replica. */
-static const char *write_bans(
-	const struct guest *guest, const struct new_drbd *mirror, const char *clone)
-{
-	const xmlNode *cib = xmlDocGetRootElement(guest->cib), *node = NULL;
-	const char *text = "";
-
-	while ((node = cib_next_node(cib, node))) {
-		const char *name = xml_get(node, "uname");
-
-		if (!host_name_equal(name, guest->hosts[mirror->host[0]]) &&
-			!host_name_equal(name, guest->hosts[mirror->host[1]]))
-			text = arena_printf(
-				"%s<rsc_location id=\"%s-not-on-%s\" rsc=\"%s\" node=\"%s\" score=\"-INFINITY\""
-				" resource-discovery=\"never\"/>",
-				text, clone, name, clone, name);
-	}
-	return text;
-}
-
-/* Adds the clone to the CIB. Pacemaker starts it on both hosts, where DRBD is already up. */
-static void plan_clone(struct change *change, const struct new_drbd *mirror, const xmlNode *model,
-	const char *clone)
+/* Adds the clone to the CIB. Pacemaker starts it on the hosts, where DRBD is already up. */
+static enum exit_code plan_clone(struct change *change, const struct new_drbd *mirror,
+	const xmlNode *model, const char **ret_clone)
 {
 	const struct guest *guest = &change->guest;
-	struct plan *plan = &change->early;
-	xmlNode *copy = xmlDocCopyNode((xmlNode *)model, model->doc, 1);
-	struct plan_step *step =
-		plan_add_step(plan, guest->self, "cibadmin --modify --allow-create --xml-pipe");
+	struct cib_entries entries = entries_begin(xmlDocGetRootElement(guest->cib));
+	struct plan_step *step = plan_add_step(
+		&change->early, guest->self, "cibadmin --modify --allow-create --xml-pipe");
+	enum exit_code code;
 
-	adapt_copy(guest, mirror->name, copy);
+	*ret_clone = entries_add_mirror(&entries, guest, mirror, model);
+	code = entries_plan_check(&entries, &change->plan);
 	step->title = "the cluster takes its mirror";
-	step->input = arena_printf(
-		"<configuration><resources>%s</resources><constraints>%s</constraints></configuration>\n",
-		change_dump_element(copy), write_bans(guest, mirror, clone));
-	step->undo = shell_command("relevo_remove_new_clone %s %s", clone, mirror->name);
+	step->input = entries_end(&entries);
+	step->undo = shell_command("relevo_remove_new_clone %s %s", *ret_clone, mirror->name);
 	step->undo_required = true;
-	xmlFreeNode(copy);
-	step = plan_add_step(plan, guest->self, WAIT_FOR_CLUSTER);
-	shell_add(&step->run, "relevo_check_started_twice %s", clone);
+	return code;
 }
 
 /* Adds the order and colocation constraints, and has the VM's agent promote the resource. */
-static void plan_cluster(struct change *change, const struct new_drbd *mirror, const xmlNode *model)
+static void plan_cluster(struct change *change, const struct new_drbd *mirror, const char *clone)
 {
 	const struct guest *guest = &change->guest;
+	const xmlNode *existing = guest_mirror_primitive(guest, mirror->name);
 	struct plan *plan = &change->early;
-	const char *clone = derive_id(guest, mirror->name, xml_get(model, "id"));
-	struct plan_step *step;
+	struct plan_step *step = plan_add_step(plan, guest->self, WAIT_FOR_CLUSTER);
 
-	plan_clone(change, mirror, model, clone);
-	step = plan_add_step(plan, guest->self, "cibadmin --modify --allow-create --xml-pipe");
-	step->input = arena_printf(
-		"<constraints><rsc_order id=\"%s-after-%s\" kind=\"Mandatory\" first=\"%s\" then=\"%s\"/>"
-		"<rsc_colocation id=\"%s-on-%s\" score=\"INFINITY\" rsc=\"%s\" with-rsc=\"%s\"/></constraints>\n",
-		guest->id, clone, clone, guest->id, guest->id, clone, guest->id, clone);
-	step->undo = shell_command(
-		"cibadmin --delete-all --force --xpath //rsc_order[@first='%s']|//rsc_colocation[@with-rsc='%s']",
-		clone, clone);
-	step->undo_required = true;
+	shell_add(&step->run, "relevo_check_started_twice %s", clone);
+	if (!existing || !constraints_order(existing, guest->primitive)) {
+		struct cib_entries entries = entries_begin(xmlDocGetRootElement(guest->cib));
+
+		entries_tie(&entries, guest->id, clone);
+		step = plan_add_step(
+			plan, guest->self, "cibadmin --modify --allow-create --xml-pipe");
+		step->undo = shell_command("relevo_cib_delete %s", entries_xpath(&entries));
+		step->undo_required = true;
+		step->input = entries_end(&entries);
+	}
 	plan_mirrors_parameter(plan, guest, mirror->name, true);
 	if (*guest->on)
 		plan_add_step(plan, guest->on, "relevo_drbd_await_primary %s", mirror->name)
@@ -258,31 +202,34 @@ static enum exit_code check_resumed(const struct guest *guest, const struct new_
 
 /* Creates the DRBD resource, unless an interrupted run has already added it to the CIB. */
 static enum exit_code plan_new_mirror(
-	struct change *change, struct new_drbd *mirror, const xmlNode *model, bool unfinished)
+	struct change *change, struct new_drbd *mirror, const xmlNode *model)
 {
 	const struct guest *guest = &change->guest;
+	const xmlNode *existing = guest_mirror_primitive(guest, mirror->name);
+	const char *clone = existing ? xml_get(cib_top(existing), "id") : NULL;
 	struct plan *plan = &change->early;
-	const char *id = derive_id(guest, mirror->name, xml_get(model, "id"));
-	enum exit_code code = EXIT_OK;
+	enum exit_code code;
 
 	for (int i = 0; i < guest->replicas; i++)
 		if (strcmp(guest->replica[i].mirror, mirror->name) == 0)
 			mirror->minor = guest->replica[i].minor;
-	if (!cib_find_primitive(xmlDocGetRootElement(guest->cib), id)) {
+	if (!existing) {
 		code = drbd_allocate(mirror, guest);
 		if (code != EXIT_OK)
 			return code;
-		if (unfinished)
-			plan_add_commands(plan, guest->all, drbd_remove_unfinished(guest, mirror))
+		if (mirror->has_leftovers)
+			plan_add_commands(plan, drbd_all_hosts(guest, mirror),
+				drbd_remove_unfinished(guest, mirror))
 				->title = "what an earlier call has left is removed";
 		drbd_plan_create(plan, guest, mirror);
-	} else if (!unfinished) {
-		code = cli_error(0, "rename or remove it", "the cluster has a '%s' already", id);
+		code = plan_clone(change, mirror, model, &clone);
+	} else if (!mirror->has_leftovers) {
+		code = cli_error(0, "rename or remove it", "the cluster has a '%s' already", clone);
 	} else {
 		code = check_resumed(guest, mirror);
 	}
 	if (code == EXIT_OK)
-		plan_cluster(change, mirror, cib_clone(model));
+		plan_cluster(change, mirror, clone);
 	return code;
 }
 
@@ -292,7 +239,9 @@ enum exit_code change_add_mirror(
 	const struct guest *guest = &change->guest;
 	const xmlNode *primitive = guest_mirror_primitive(guest, guest->disk->mirror);
 	auto_free char *pending = find_pending_disk(guest, GUEST_TAG_ADDING_DISK);
-	struct new_drbd mirror = { .zeroed = true, .size = size, .like = guest->disk->mirror };
+	struct new_drbd mirror = {
+		.has_leftovers = pending, .size = size, .like = guest->disk->mirror
+	};
 	enum exit_code code = check_single_change(change, guest->disk);
 
 	if (pending)
@@ -305,7 +254,7 @@ enum exit_code change_add_mirror(
 	if (code == EXIT_OK)
 		code = find_hosts(guest, mirror.host);
 	if (code == EXIT_OK)
-		code = plan_new_mirror(change, &mirror, primitive, pending);
+		code = plan_new_mirror(change, &mirror, primitive);
 	*ret_path = arena_printf("/dev/drbd%d", mirror.minor);
 	change->new_mirror = mirror;
 	return code;
@@ -397,6 +346,7 @@ static void plan_storage_removal(struct change *change, const char *mirror, cons
 	const struct guest *guest = &change->guest;
 	struct guest_steps steps = { 0 };
 
+	drbd_plan_tiebreaker_removal(&change->plan, guest, mirror);
 	for (int i = 0; i < guest->count; i++) {
 		struct words volumes = list_volumes(guest, i, mirror, disk);
 
@@ -464,6 +414,8 @@ enum exit_code change_remove_mirror(struct change *change, const char *mirror, c
 
 	if (code == EXIT_OK)
 		code = check_removal(guest, mirror, disk);
+	if (code == EXIT_OK)
+		code = drbd_check_removable(guest, mirror);
 	if (code != EXIT_OK)
 		return code;
 	plan_tags(change, mirror, disk);

@@ -15,6 +15,7 @@
 #include "cli/format.h"
 #include "cli/message.h"
 #include "cli/words.h"
+#include "guest/drbd_create.h"
 #include "guest/guest.h"
 #include "guest/guest_parts.h"
 #include "remote/host_facts.h"
@@ -75,6 +76,8 @@ static enum exit_code prepare_volume_move(const struct change_request *request,
 	if (host_find_volume(facts, ret->path))
 		return cli_error(0, "lvrename or lvremove it", "there is a volume '%s' on '%s'",
 			ret->path, facts->host);
+	if (drbd_check_sectors(facts, ret->old->group, facts, group->name) != EXIT_OK)
+		return EXIT_REFUSED;
 	if (ret->old->size > group->free_bytes)
 		return cli_error(0, "vgextend gives it another disk",
 			"volume group '%s' on '%s' lacks %s", request->argument, facts->host,
@@ -103,7 +106,8 @@ static void plan_replica(struct change *change, const struct change_request *req
 	const struct drbd_replica *replica, const struct volume_move moves[2], const char *tag)
 {
 	struct plan *plan = &change->plan;
-	const char *host = replica->host->host, *disk = moves[0].path;
+	const char *host = replica->host->host,
+		   *disk = moves[0].old ? moves[0].path : moves[0].configured;
 	const char *volume = arena_printf("%s/%d", replica->mirror, replica->number);
 	struct plan_step *step = plan_add_commands(plan, host, (struct commands){ 0 });
 	struct words replacements = { 0 }, old_volumes = { 0 };
@@ -120,7 +124,9 @@ static void plan_replica(struct change *change, const struct change_request *req
 	}
 	step = plan_add_step(plan, host, "relevo_drbd_switch_disk %s %s %s %p", volume,
 		replica->file, disk, &replacements);
-	step->done = shell_command("relevo_drbd_uses_disk %s %s", volume, disk);
+	step->done = moves[1].old ? shell_command("relevo_drbd_uses_disk %s %s %s", volume, disk,
+					    moves[1].path)
+				  : shell_command("relevo_drbd_uses_disk %s %s", volume, disk);
 	step->no_rollback = true;
 
 	step = plan_add_step(plan, host, "relevo_drbd_await_sync %s", volume);

@@ -102,6 +102,31 @@ static long long find_live_maximum(const char *running, const struct quantity *q
 	return maximum;
 }
 
+/* libvirt unplugs only the vCPUs that were declared hotpluggable when the VM started. */
+static long long find_live_minimum(const char *running, const struct quantity *quantity)
+{
+	xmlDoc *document = running && quantity == &cpus ? xml_read(running, strlen(running)) : NULL;
+	const xmlNode *domain = document ? xmlDocGetRootElement(document) : NULL;
+	struct domain_size size = { 0 };
+
+	if (domain && !xml_is(domain, "type", "xen") &&
+		domain_size_parse(running, strlen(running), &size) == 0)
+		xml_each (vcpu, xml_child(domain, "vcpus"), "vcpu")
+			size.cpus -= xml_is(vcpu, "enabled", "yes") &&
+				     xml_is(vcpu, "hotpluggable", "yes");
+	xmlFreeDoc(document);
+	return size.cpus;
+}
+
+/* True if the amount can be applied without a restart of the VM. */
+static bool fits_live(const struct guest *guest, const struct quantity *quantity, long long wanted)
+{
+	auto_free char *xml = guest_running_xml(guest);
+
+	return !xml || (wanted <= find_live_maximum(xml, quantity) &&
+			       wanted >= find_live_minimum(xml, quantity));
+}
+
 static long long find_defined_amount(const char *text, const struct quantity *quantity)
 {
 	struct domain_size size = { 0 };
@@ -262,7 +287,7 @@ static void plan_size(struct change *change, const struct quantity *quantity,
 {
 	auto_free char *xml = guest_running_xml(&change->guest);
 	long long maximum = find_live_maximum(xml, quantity);
-	bool running = xml, fits = !running || wanted <= maximum;
+	bool running = xml, fits = fits_live(&change->guest, quantity, wanted);
 	char old[24], new[24], limit[24];
 	const char *transition, *value = arena_printf(quantity == &memory ? "%lldM" : "%lld",
 					quantity == &memory ? wanted / MIB : wanted);
@@ -282,6 +307,10 @@ static void plan_size(struct change *change, const struct quantity *quantity,
 	if (fits)
 		change_describe(change, quantity->name, "%s %s", transition,
 			running ? "now" : "at its next start");
+	else if (wanted <= maximum)
+		change_describe(change, quantity->name,
+			"%s at its next start: it was started with CPUs that cannot be unplugged",
+			transition);
 	else if (setting->has_rule)
 		change_describe(change, quantity->name,
 			"%s once it was started anew and you type this again: it was started with %s at the most, and a rule in the cluster says when it has how much",
@@ -303,7 +332,7 @@ static bool is_done(const struct guest *guest, const struct quantity *quantity,
 
 	if (!guest_definitions_match(guest))
 		return false;
-	if (setting->nvpair || !xml || wanted > find_live_maximum(xml, quantity))
+	if (setting->nvpair || !xml || !fits_live(guest, quantity, wanted))
 		return true;
 	return find_defined_amount(xml, quantity) == wanted;
 }
@@ -343,7 +372,9 @@ enum exit_code change_size(struct change *change, const struct change_request *r
 		code = change_check_agent(guest, quantity->name);
 	if (code != EXIT_OK)
 		return code;
-	if (wanted > defined || !setting.nvpair || !guest_definitions_match(guest))
+	if (wanted > defined || !setting.nvpair ||
+		(wanted < current && !fits_live(guest, quantity, wanted)) ||
+		!guest_definitions_match(guest))
 		code = change_definition(change, quantity, wanted);
 	if (code != EXIT_OK)
 		return code;

@@ -237,6 +237,20 @@ const struct doctor_check doctor_checks[] = {
 		check_guest_twins,
 	},
 	{
+		"guest-cpu",
+		SEVERITY_NOTICE,
+		"A VM has the CPU model qemu64.",
+		"It lacks SSE4.2, AES-NI and AVX, so the VM is slow, and RHEL 9 and later do not boot.",
+		check_guest_cpu,
+	},
+	{
+		"disk-mode",
+		SEVERITY_WARNING,
+		"All users of the host can read a VM's disk image.",
+		"It has all of the VM's data, including its keys and passwords.",
+		check_disk_mode,
+	},
+	{
 		"autostart",
 		SEVERITY_WARNING,
 		"A guest of the cluster is also started when the node boots.",
@@ -271,6 +285,13 @@ const struct doctor_check doctor_checks[] = {
 		"A guest may run where its mirror does not.",
 		"Pacemaker may choose a node without the guest's data.",
 		check_mirror_colocation,
+	},
+	{
+		"foreign-mirror",
+		SEVERITY_ERROR,
+		"A VM is ordered or colocated with another VM's mirror.",
+		"It stops when that mirror does, as when the other VM is removed.",
+		check_foreign_mirror,
 	},
 	{
 		"mirror-role",
@@ -324,6 +345,13 @@ const struct doctor_check doctor_checks[] = {
 		"While the link is cut both sites can become primary, and one side's data is lost "
 		"afterwards.",
 		check_drbd_fencing,
+	},
+	{
+		"drbd-quorum",
+		SEVERITY_ERROR,
+		"A DRBD resource of two hosts needs a quorum.",
+		"One host of two has no majority, so the VM freezes when either site fails.",
+		check_drbd_quorum,
 	},
 	{
 		"drbd-handler",
@@ -413,6 +441,13 @@ const struct doctor_check doctor_checks[] = {
 		"The host has assembled or activated something on the disk of a VM.",
 		"DRBD cannot attach its backing disk, or cannot become secondary, and then the host is fenced.",
 		check_disk_holders,
+	},
+	{
+		"sector-size",
+		SEVERITY_ERROR,
+		"The disks of a DRBD resource differ in their sector size.",
+		"The host with larger sectors detaches its disk at the first smaller write of the other one.",
+		check_sector_size,
 	},
 	{
 		"lvm-filter",

@@ -28,38 +28,6 @@
 /* The secret in the example of drbd.conf(5). */
 #define KNOWN_SECRET "FooFunFactory"
 
-static const xmlNode *find_section(const xmlNode *owner, const char *name)
-{
-	const xmlNode *section = xml_child(owner, "section");
-
-	while (section && !xml_is(section, "name", name))
-		section = xml_next(section, "section");
-	return section;
-}
-
-static const char *own_option(const xmlNode *owner, const char *section, const char *name)
-{
-	const xmlNode *option = xml_child(find_section(owner, section), "option");
-
-	while (option && !xml_is(option, "name", name))
-		option = xml_next(option, "option");
-	return xml_get(option, "value");
-}
-
-/* An option of a resource, of one of its connections, or of all; "" if it is not given. */
-static const char *drbd_config_option(
-	const xmlNode *resource, const char *section, const char *name)
-{
-	const char *value = own_option(resource, section, name);
-
-	for (const xmlNode *connection = xml_child(resource, "connection"); connection && !*value;
-		connection = xml_next(connection, "connection"))
-		value = own_option(connection, section, name);
-	return *value || !resource
-		       ? value
-		       : own_option(xml_child(resource->parent, "common"), section, name);
-}
-
 /* Calls `each` for all mirrors that this node may have and DRBD knows. */
 static void each_mirror(struct doctor *doctor,
 	void (*each)(struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource))
@@ -130,7 +98,7 @@ static void set_options(struct doctor *doctor, const xmlNode *resource, const ch
 	auto_free char *name = shell_quote(xml_get(resource, "name"));
 	auto_free char *drbdadm = write_drbdadm(xml_get(resource->parent, "file"));
 	auto_free char *edits = NULL;
-	bool has_section = find_section(resource, section) != NULL;
+	bool has_section = drbd_config_section(resource, section) != NULL;
 	size_t size;
 	FILE *to;
 
@@ -141,7 +109,7 @@ static void set_options(struct doctor *doctor, const xmlNode *resource, const ch
 	for (; options->name; options++)
 		if (!has_section)
 			fprintf(to, " %s %s;", options->name, options->value);
-		else if (*own_option(resource, section, options->name))
+		else if (*drbd_section_option(resource, section, options->name))
 			fprintf(to, " -e '%s,/^}/s|\\b%s *[^;]*;|%s %s;|'", line + 1, options->name,
 				options->name, options->value);
 		else
@@ -168,18 +136,11 @@ static bool has_policy(const xmlNode *resource)
 	return *policy && strcmp(policy, "dont-care") != 0;
 }
 
-static bool has_quorum(const xmlNode *resource)
-{
-	const char *quorum = drbd_config_option(resource, "options", "quorum");
-
-	return *quorum && strcmp(quorum, "off") != 0;
-}
-
 static void find_missing_fencing(
 	struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource)
 {
 	(void)mirror;
-	if (!resource || has_policy(resource) || has_quorum(resource))
+	if (!resource || has_policy(resource) || drbd_has_quorum(resource))
 		return;
 	doctor_find(doctor, "DRBD resource '%s' has neither a fencing policy nor a quorum",
 		xml_get(resource, "name"));
@@ -209,7 +170,7 @@ static void find_handler(struct doctor *doctor, const xmlNode *mirror, const xml
 	const char *unfence = drbd_config_option(resource, "handlers", "unfence-peer");
 	const char *name = xml_get(resource, "name");
 
-	if (!resource || has_quorum(resource) ||
+	if (!resource || drbd_has_quorum(resource) ||
 		(*fence && (!cib_is_agent(mirror, ours) ||
 				   (runs_program(fence, "mirror-fence-peer") &&
 					   runs_program(unfence, "mirror-fence-peer")))))
@@ -349,4 +310,27 @@ void check_drbd_generation(struct doctor *doctor)
 		doctor_shell(
 			doctor, "%s disconnect %s && %s connect %s", drbdadm, name, drbdadm, name);
 	}
+}
+
+static void find_quorum_of_two(
+	struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource)
+{
+	const char *quorum = drbd_config_option(resource, "options", "quorum");
+	int hosts = 0;
+
+	(void)mirror;
+	xml_each (host, resource, "host")
+		hosts++;
+	if (hosts != 2 || !drbd_has_quorum(resource) || strcmp(quorum, "1") == 0)
+		return;
+	doctor_find(doctor, "DRBD resource '%s' has two hosts and 'quorum %s'",
+		xml_get(resource, "name"), quorum);
+	set_options(doctor, resource, "options", (struct option[]){ { "quorum", "off" }, { 0 } });
+	doctor_advise(doctor,
+		"add a tiebreaker; or type this on both nodes, and then set the fencing policy and handlers that doctor asks for");
+}
+
+void check_drbd_quorum(struct doctor *doctor)
+{
+	each_mirror(doctor, find_quorum_of_two);
 }

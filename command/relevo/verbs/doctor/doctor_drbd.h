@@ -13,4 +13,6 @@ void check_drbd_secret(struct doctor *doctor);
 void check_drbd_connection(struct doctor *doctor);
 void check_drbd_generation(struct doctor *doctor);
 
+void check_drbd_quorum(struct doctor *doctor);
+
 #endif

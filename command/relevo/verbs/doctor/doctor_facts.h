@@ -23,8 +23,9 @@ enum known { KNOWN_NOT, KNOWN_NO, KNOWN_YES };
 
 struct doctor_disk {
 	char path[PATH_MAX];
-	int minor;   /* of the DRBD device that it is or is stored on, or -1 */
-	bool shared; /* it is on a network file system */
+	int minor;      /* of the DRBD device that it is or is stored on, or -1 */
+	bool shared;    /* it is on a network file system */
+	bool is_public; /* its mode lets all users read it */
 };
 
 struct doctor_guest {
@@ -104,6 +105,12 @@ struct doctor_holder {
 	const char *device; /* the kernel's name, such as md127 */
 };
 
+/* A DRBD resource whose disk on a peer has other sectors than here. */
+struct doctor_sectors {
+	const char *resource, *peer;
+	int own, other; /* bytes */
+};
+
 struct doctor_facts {
 	const char *node; /* this one, as pacemaker calls it */
 	time_t now;
@@ -139,6 +146,8 @@ struct doctor_facts {
 	struct doctor_copy *copy;
 	struct doctor_certificate *certificate;
 	struct doctor_holder *holder;
+	struct doctor_sectors *mismatch;
+	int mismatches;
 	int gaps;     /* the reasons why checks were skipped */
 	int timeouts; /* how many of them ran out of time */
 	char (*gap)[REASON_MAX];

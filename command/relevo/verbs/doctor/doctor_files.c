@@ -202,7 +202,7 @@ static bool is_network(const char *path)
 
 /* What a worker process finds out about a disk. */
 struct disk_location {
-	bool seen, shared;
+	bool seen, shared, is_public;
 	int minor;
 };
 
@@ -217,6 +217,7 @@ static void inspect_disk(const void *paths, int number, void *result)
 		return;
 	device = S_ISBLK(status.st_mode) ? status.st_rdev : status.st_dev;
 	location->seen = true;
+	location->is_public = S_ISREG(status.st_mode) && (status.st_mode & S_IROTH);
 	location->minor = major(device) == DRBD_MAJOR ? (int)minor(device) : -1;
 	location->shared = S_ISREG(status.st_mode) && is_network(path);
 }
@@ -235,6 +236,7 @@ void doctor_inspect_disks(struct doctor_guest *guests, int count, const struct d
 	for (int i = 0; i < count; i++)
 		for (int disk = 0; disk < guests[i].disks; disk++, location++) {
 			guests[i].disk[disk].shared = location->shared;
+			guests[i].disk[disk].is_public = location->is_public;
 			guests[i].disk[disk].minor = location->seen ? location->minor : -1;
 		}
 }

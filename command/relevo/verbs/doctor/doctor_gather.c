@@ -39,6 +39,7 @@
 #include "fencing/sbd_config.h"
 #include "guest/guest_migrate.h"
 #include "net/stream.h"
+#include "remote/host_facts.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
 #include "ring/ring_ask.h"
@@ -141,6 +142,12 @@ static void add_drbd(struct doctor_facts *facts, const char *file, const struct 
 		return;
 	root = xmlDocGetRootElement(document);
 	xmlSetProp(root, (const xmlChar *)"file", (const xmlChar *)file);
+	if (strstr(text, "<host floating=")) {
+		auto_free char *addresses = host_run(
+			facts->node, facts->node, shell_command("relevo_addresses"), 5000, NULL);
+
+		host_name_floating(root, facts->node, addresses ? addresses : "");
+	}
 	if (!facts->drbd) {
 		facts->drbd = document;
 		return;
@@ -571,7 +578,8 @@ static void gather_copies(struct doctor_facts *facts, const xmlNode *cib, const 
 		return;
 	fetch_checksums(facts, calls, count, deadline);
 	for (int i = 1; i < count; i++)
-		if (calls[0].status == 0 && calls[i].status == 0)
+		if (calls[0].status == 0 && calls[i].status == 0 &&
+			doctor_compare_sectors(facts, calls[i].host, deadline) == 0)
 			compare_copies(facts, cib, &calls[0], &calls[i]);
 		else
 			add_skipped_check(facts,
@@ -678,6 +686,7 @@ void doctor_release(struct doctor_facts *facts)
 	free(facts->new_replica);
 	free(facts->agent);
 	free(facts->copy);
+	free(facts->mismatch);
 	free(facts->holder);
 	free(facts->certificate);
 	free(facts->gap);

@@ -305,3 +305,36 @@ void check_agents(struct doctor *doctor)
 			doctor, "see its parameters: crm_resource --resource %s --query-xml", id);
 	}
 }
+
+/* libvirt gives qemu64 to a VM whose definition names no CPU. */
+void check_guest_cpu(struct doctor *doctor)
+{
+	for (int i = 0; doctor->facts && i < doctor->facts->guests; i++) {
+		const struct doctor_guest *guest = &doctor->facts->guest[i];
+		const xmlNode *domain = guest->xml ? xmlDocGetRootElement(guest->xml) : NULL;
+		const xmlNode *cpu = xml_child(domain, "cpu"), *model = xml_child(cpu, "model");
+		bool is_custom = !*xml_get(cpu, "mode") || xml_is(cpu, "mode", "custom");
+
+		if (!xml_is(domain, "type", "kvm") || !is_custom ||
+			(model && !xml_has_text(model, "qemu64")))
+			continue;
+		doctor_find(doctor, "guest '%s' has the CPU model qemu64", guest->resource);
+		doctor_advise(doctor, "this takes effect at its next start");
+		doctor_command(doctor, "relevo", "change", guest->resource, "cpu=auto", NULL);
+	}
+}
+
+void check_disk_mode(struct doctor *doctor)
+{
+	for (int i = 0; doctor->facts && i < doctor->facts->guests; i++) {
+		const struct doctor_guest *guest = &doctor->facts->guest[i];
+
+		for (int j = 0; j < guest->disks; j++) {
+			if (!guest->disk[j].is_public)
+				continue;
+			doctor_find(doctor, "all users can read the disk '%s' of guest '%s'",
+				guest->disk[j].path, guest->resource);
+			doctor_command(doctor, "chmod", "o-rw", guest->disk[j].path, NULL);
+		}
+	}
+}

@@ -13,4 +13,7 @@ void check_guest_twins(struct doctor *doctor);
 void check_autostart(struct doctor *doctor);
 void check_agents(struct doctor *doctor);
 
+void check_guest_cpu(struct doctor *doctor);
+void check_disk_mode(struct doctor *doctor);
+
 #endif

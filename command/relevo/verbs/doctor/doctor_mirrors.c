@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "base/key_table.h"
+#include "base/value.h"
 #include "base/xml.h"
 #include "base/xml_index.h"
 #include "cib/cib.h"
@@ -360,4 +361,47 @@ void check_only_copy(struct doctor *doctor)
 				xml_get(node, "uname"));
 		}
 	}
+}
+
+static bool lists_mirror(const xmlNode *guest, const char *name)
+{
+	return value_has_word(cib_parameter(guest, "mirrors"), name, strlen(name));
+}
+
+/* The VM whose parameter `mirrors` has this name, or NULL. */
+static const xmlNode *find_owner(const struct doctor *doctor, const char *name)
+{
+	cib_each_of_agent (guest, doctor->cib, guest_agents)
+		if (lists_mirror(guest, name))
+			return guest;
+	return NULL;
+}
+
+static void find_foreign(
+	struct doctor *doctor, const xmlNode *constraint, const char *dependent, const char *target)
+{
+	const xmlNode *guest = cib_find_primitive(doctor->cib, xml_get(constraint, dependent));
+	const xmlNode *top = guest ? cib_find_top(doctor->cib, xml_get(constraint, target)) : NULL;
+	const xmlNode *mirror = top ? cib_next_part(top, NULL) : NULL, *owner;
+	const char *name = mirror ? cib_parameter(mirror, "drbd_resource") : "";
+
+	if (!*name || !*cib_parameter(guest, "mirrors") || lists_mirror(guest, name))
+		return;
+	owner = find_owner(doctor, name);
+	if (!owner)
+		return;
+	doctor_find(doctor, "constraint '%s' ties guest '%s' to '%s', a mirror of '%s'",
+		xml_get(constraint, "id"), xml_get(guest, "id"), xml_get(top, "id"),
+		xml_get(owner, "id"));
+	doctor_command(doctor, "cibadmin", "--delete", "--xpath",
+		arena_printf("//constraints/*[@id='%s']", xml_get(constraint, "id")), NULL);
+}
+
+void check_foreign_mirror(struct doctor *doctor)
+{
+	xml_each (constraint, xml_child(cib_configuration(doctor->cib), "constraints"), NULL)
+		if (xml_named(constraint, "rsc_order"))
+			find_foreign(doctor, constraint, "then", "first");
+		else if (xml_named(constraint, "rsc_colocation"))
+			find_foreign(doctor, constraint, "rsc", "with-rsc");
 }

@@ -17,7 +17,9 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
+#include "cli/words.h"
 #include "guest/drbd_config.h"
+#include "guest/xml_edit.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
 #include "verbs/doctor/doctor_facts.h"
@@ -110,5 +112,61 @@ void check_disk_holders(struct doctor *doctor)
 			doctor_shell(doctor, "mdadm --stop /dev/%s", holder->device);
 		else if (strncmp(holder->device, "dm-", 3) == 0)
 			doctor_shell(doctor, "dmsetup remove /dev/%s", holder->device);
+	}
+}
+
+/* The first backing disk of a resource on a host, or "". */
+static const char *find_disk(const xmlNode *resource, const char *host)
+{
+	return xml_text(xml_child(xml_child(drbd_config_host(resource, host), "volume"), "disk"));
+}
+
+int doctor_compare_sectors(
+	struct doctor_facts *facts, const char *peer, const struct deadline *deadline)
+{
+	struct host_call calls[2] = { { .host = facts->node }, { .host = peer } };
+	struct words resources = { 0 }, disks[2] = { 0 };
+	char *at[2];
+
+	drbd_config_each (resource, facts->drbd) {
+		if (*find_disk(resource, facts->node) != '/' || *find_disk(resource, peer) != '/')
+			continue;
+		words_add(&resources, xml_get(resource, "name"));
+		for (int i = 0; i < 2; i++)
+			words_add(&disks[i], find_disk(resource, calls[i].host));
+	}
+	if (!resources.count)
+		return 0;
+	for (int i = 0; i < 2; i++)
+		calls[i].commands = shell_command("relevo_sector_sizes %p", &disks[i]);
+	host_call_all(facts->node, calls, 2, deadline);
+	at[0] = calls[0].text;
+	at[1] = calls[1].text;
+	for (int i = 0; i < resources.count; i++) {
+		int own = (int)strtol(at[0], &at[0], 10), other = (int)strtol(at[1], &at[1], 10);
+
+		if (!own || !other || own == other)
+			continue;
+		facts->mismatch =
+			doctor_add(facts->mismatch, &facts->mismatches, sizeof(*facts->mismatch));
+		facts->mismatch[facts->mismatches - 1] =
+			(struct doctor_sectors){ resources.word[i], peer, own, other };
+	}
+	free(calls[0].text);
+	free(calls[1].text);
+	return calls[0].status == 0 && calls[1].status == 0 ? 0 : -EIO;
+}
+
+void check_sector_size(struct doctor *doctor)
+{
+	for (int i = 0; doctor->facts && i < doctor->facts->mismatches; i++) {
+		const struct doctor_sectors *sectors = &doctor->facts->mismatch[i];
+
+		doctor_find(doctor,
+			"DRBD resource '%s' has sectors of %d bytes on '%s', and of %d on '%s'",
+			sectors->resource, sectors->own, doctor->facts->node, sectors->other,
+			sectors->peer);
+		doctor_advise(doctor,
+			"give the host with the larger sectors other disks or reformat them; `relevo join` then fills them");
 	}
 }

@@ -16,4 +16,9 @@ int doctor_gather_storage(
 void check_lvm_filter(struct doctor *doctor);
 void check_disk_holders(struct doctor *doctor);
 
+/* Compares the backing disks with those on a peer. Returns 0, or -EIO if a host does not answer. */
+int doctor_compare_sectors(
+	struct doctor_facts *facts, const char *peer, const struct deadline *deadline);
+void check_sector_size(struct doctor *doctor);
+
 #endif

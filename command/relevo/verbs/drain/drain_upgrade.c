@@ -8,7 +8,6 @@
 #include "verbs/drain/drain_upgrade.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <libxml/tree.h>
 #include <poll.h>
 #include <stdbool.h>
@@ -36,6 +35,7 @@
 #include "relocate/health_checks.h"
 #include "relocate/relocate.h"
 #include "remote/plan.h"
+#include "remote/plan_run.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
 #include "verbs/drain/drain_host.h"
@@ -49,7 +49,7 @@
 /* The host of qnetd has no node attributes, so it gets a file that the reboot removes. */
 #define REBOOT_FILE "/run/relevo-restart"
 
-#define LOCK "/run/lock/relevo-upgrade"
+#define LOCK PLAN_LOCKS ".upgrade" /* no VM has that name */
 #define LOG  "/var/log/relevo-upgrade.log"
 
 #define QUERY_MS  300000 /* package lists may come from a slow server */
@@ -548,10 +548,11 @@ static enum exit_code reboot_qnetd_host(const struct upgrade *upgrade, const str
 /* Downloads come first, so that the host is drained only for a short time. */
 static enum exit_code fetch_packages(const struct upgrade *upgrade, const struct host *host)
 {
-	struct commands commands = shell_command("flock " LOCK ".line true");
+	struct commands commands = shell_command("relevo_create_lock " LOCK ".line");
 
 	if (!find_fetch(host))
 		return EXIT_OK;
+	shell_add(&commands, "flock " LOCK ".line true");
 	shell_add(&commands, "relevo_await_apt");
 	if (host->drained) /* apt-get refuses to download while dpkg is interrupted */
 		shell_add(&commands, "relevo_finish_dpkg");
@@ -717,7 +718,7 @@ static void report_stop(const struct host *host)
 
 static enum exit_code upgrade_all_hosts(struct upgrade *upgrade)
 {
-	auto_close int lock = open(LOCK, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+	auto_close int lock = plan_open_lock(LOCK);
 	enum exit_code code = EXIT_OK;
 	bool handed_over = false;
 

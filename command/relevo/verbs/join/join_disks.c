@@ -23,6 +23,7 @@
 #include "cli/words.h"
 #include "cluster/corosync_conf.h"
 #include "drbd/drbd.h"
+#include "guest/drbd_create.h"
 #include "guest/drbd_edit.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
@@ -315,6 +316,10 @@ static enum exit_code check_disk(
 	const char *group = volume.group;
 	char size[24];
 
+	if (local_volume && volume_parse(disk->path, &volume) &&
+		drbd_check_sectors(&storage.facts[0], local_volume->group, facts, volume.group) !=
+			EXIT_OK)
+		return EXIT_REFUSED;
 	if (disk->present_size && *disk->content && !may_overwrite(disk->path))
 		return cli_error(0,
 			arena_printf("if all on it may be lost: --overwrite=%s", disk->path),

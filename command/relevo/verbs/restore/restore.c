@@ -97,6 +97,11 @@ static enum exit_code read_backup(struct restore *restore, const char *directory
 		name_image(restore, restore->guest.disks[i].name, path);
 		if (access(path, R_OK) == 0)
 			restore->guest.disks[count++] = restore->guest.disks[i];
+		else if (options.name && !restore->guest.disks[i].read_only)
+			return cli_error(0,
+				"restore another backup, or delete that <disk> in this one's XML and SHA256SUMS",
+				"the backup has no image of '%s', so the copy would write to the disk of '%s'",
+				restore->guest.disks[i].name, restore->guest.name);
 	}
 	restore->guest.count = count;
 	return EXIT_OK;

@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * cib_entries: nothing here is copied from another resource, except the values of named options.
+ */
+#include "guest/cib_entries.h"
+
+#include <libxml/tree.h>
+#include <stdbool.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "base/value.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cli/arena.h"
+#include "cli/message.h"
+#include "cli/words.h"
+#include "guest/drbd_create.h"
+#include "guest/guest.h"
+#include "guest/xml_edit.h"
+#include "remote/plan.h"
+#include "remote/shell.h"
+
+/* Those of the agent that suit any DRBD resource. */
+static const char mirror_parameters[] =
+	"wfc_timeout stop_outdates_secondary unfence_if_all_uptodate unfence_extra_args promote_alone "
+	"require_fencing require_drbd_module_version_ge require_drbd_module_version_lt";
+
+static const struct entries_operation mirror_operations[] = {
+	{ "start", "0s", "240s" },
+	{ "stop", "0s", "120s" },
+	{ "monitor", "10s", "60s" },
+	{ 0 },
+};
+
+struct cib_entries entries_begin(const xmlNode *cib)
+{
+	xmlDoc *document = xml_read("<configuration/>", strlen("<configuration/>"));
+	struct cib_entries entries = { .cib = cib, .document = document };
+
+	entries.resources = xml_add(xmlDocGetRootElement(document), "resources", NULL);
+	entries.constraints = xml_add(xmlDocGetRootElement(document), "constraints", NULL);
+	return entries;
+}
+
+static bool has_id(const xmlNode *node, const char *id)
+{
+	if (xml_is(node, "id", id))
+		return true;
+	xml_each (child, node, NULL)
+		if (has_id(child, id))
+			return true;
+	return false;
+}
+
+xmlNode *entries_add(
+	const struct cib_entries *entries, xmlNode *parent, const char *name, const char *id)
+{
+	const char *unique = id;
+
+	for (int i = 2; has_id(cib_configuration(entries->cib), unique) ||
+			has_id(entries->resources->parent, unique);
+		i++)
+		unique = arena_printf("%s-%d", id, i);
+	return xml_add(parent, name, "id", unique, NULL);
+}
+
+xmlNode *entries_add_primitive(xmlNode *parent, const char *id, const char *type)
+{
+	return xml_add(parent, "primitive", "id", id, "class", "ocf", "provider", "relevo", "type",
+		type, NULL);
+}
+
+void entries_set(const struct cib_entries *entries, xmlNode *resource, const char *sets,
+	const char *name, const char *value)
+{
+	const char *id = xml_get(resource, "id");
+	const char *suffix = strcmp(sets, "instance_attributes") == 0 ? "options"
+			     : strcmp(sets, "meta_attributes") == 0   ? "meta"
+								      : sets;
+	xmlNode *set = NULL, *pair;
+
+	if (!value || !*value)
+		return;
+	for (xmlNode *child = xml_child(resource, sets); child; child = xml_next(child, sets))
+		set = child;
+	if (!set)
+		set = entries_add(entries, resource, sets, arena_printf("%s-%s", id, suffix));
+	pair = xml_child(set, "nvpair");
+	while (pair && !xml_is(pair, "name", name))
+		pair = xml_next(pair, "nvpair");
+	if (!pair)
+		pair = entries_add(entries, set, "nvpair", arena_printf("%s-%s", id, name));
+	xml_set(pair, "name", name);
+	xml_set(pair, "value", value);
+}
+
+void entries_add_operations(const struct cib_entries *entries, xmlNode *primitive,
+	const struct entries_operation operations[], const xmlNode *model)
+{
+	static const char *const settings[] = { "interval", "timeout", "on-fail", "start-delay" };
+	xmlNode *list = xml_add(primitive, "operations", NULL);
+
+	for (const struct entries_operation *row = operations; row->name; row++) {
+		const xmlNode *given = model ? cib_operation(model, row->name) : NULL;
+		xmlNode *operation = entries_add(entries, list, "op",
+			arena_printf("%s-%s", xml_get(primitive, "id"), row->name));
+
+		xml_set(operation, "name", row->name);
+		xml_set(operation, "interval", row->interval);
+		xml_set(operation, "timeout", row->timeout);
+		/* An operation for one role belongs to a promotable clone. */
+		for (size_t i = 0; i < ARRAY_SIZE(settings) && !*xml_get(given, "role"); i++)
+			if (*xml_get(given, settings[i]))
+				xml_set(operation, settings[i], xml_get(given, settings[i]));
+	}
+}
+
+void entries_restrict(const struct cib_entries *entries, const char *resource, const char *nodes)
+{
+	cib_each_node (node, entries->cib) {
+		const char *name = xml_get(node, "uname");
+		xmlNode *ban;
+
+		if (value_has_word(nodes, name, strlen(name)))
+			continue;
+		ban = entries_add(entries, entries->constraints, "rsc_location",
+			arena_printf("%s-not-on-%s", resource, name));
+		xml_set(ban, "rsc", resource);
+		xml_set(ban, "node", name);
+		xml_set(ban, "score", "-INFINITY");
+		xml_set(ban, "resource-discovery", "never");
+	}
+}
+
+const char *entries_add_mirror(const struct cib_entries *entries, const struct guest *guest,
+	const struct new_drbd *mirror, const xmlNode *model)
+{
+	const char *id = arena_printf("%s-mirrors", mirror->name);
+	const struct words *names = words_split(mirror_parameters);
+	xmlNode *clone = xml_add(entries->resources, "clone", "id", id, NULL), *primitive;
+
+	entries_set(entries, clone, "meta_attributes", "clone-max",
+		mirror->tiebreaker.node ? "3" : "2");
+	entries_set(entries, clone, "meta_attributes", "interleave", "true");
+	primitive = entries_add_primitive(clone, arena_printf("%s-mirror", mirror->name), "mirror");
+	entries_set(entries, primitive, "instance_attributes", "drbd_resource", mirror->name);
+	entries_set(entries, primitive, "instance_attributes", "role_by", "consumer");
+	if (mirror->tiebreaker.node)
+		entries_set(entries, primitive, "instance_attributes", "diskless", "tiebreaker");
+	for (int i = 0; model && i < names->count; i++)
+		entries_set(entries, primitive, "instance_attributes", names->word[i],
+			cib_parameter(model, names->word[i]));
+	entries_add_operations(entries, primitive, mirror_operations, model);
+	entries_restrict(entries, id, drbd_all_hosts(guest, mirror));
+	return id;
+}
+
+void entries_tie(const struct cib_entries *entries, const char *guest, const char *clone)
+{
+	xmlNode *order = entries_add(entries, entries->constraints, "rsc_order",
+		arena_printf("%s-after-%s", guest, clone));
+	xmlNode *colocation = entries_add(entries, entries->constraints, "rsc_colocation",
+		arena_printf("%s-on-%s", guest, clone));
+
+	xml_set(order, "kind", "Mandatory");
+	xml_set(order, "first", clone);
+	xml_set(order, "then", guest);
+	xml_set(colocation, "score", "INFINITY");
+	xml_set(colocation, "rsc", guest);
+	xml_set(colocation, "with-rsc", clone);
+}
+
+/* The cluster's CIB with the entries, and without its status. */
+static const char *merge(const struct cib_entries *entries)
+{
+	xmlDoc *document = xmlCopyDoc(entries->cib->doc, 1);
+	xmlNode *cib = xmlDocGetRootElement(document),
+		*configuration = xml_child(cib, "configuration");
+	const char *text;
+
+	xml_remove_all(xml_child(cib, "status"), NULL);
+	xml_each (resource, entries->resources, NULL)
+		xml_add_copy(xml_child(configuration, "resources"), resource);
+	xml_each (constraint, entries->constraints, NULL)
+		xml_add_copy(xml_child(configuration, "constraints"), constraint);
+	text = xml_dump(cib, false);
+	xmlFreeDoc(document);
+	return text;
+}
+
+enum exit_code entries_plan_check(const struct cib_entries *entries, struct plan *plan)
+{
+	xml_each (resource, entries->resources, NULL) {
+		const char *const ids[] = { xml_get(resource, "id"),
+			xml_get(xml_child(resource, "primitive"), "id") };
+
+		for (size_t i = 0; i < ARRAY_SIZE(ids); i++)
+			if (has_id(cib_configuration(entries->cib), ids[i]))
+				return cli_error(0, "take another name",
+					"the cluster's configuration has '%s' already", ids[i]);
+	}
+	plan_add_check(plan, plan->self, "Pacemaker refuses the new entries",
+		shell_command("relevo_check_cib"))
+		->input = merge(entries);
+	return EXIT_OK;
+}
+
+const char *entries_xpath(const struct cib_entries *entries)
+{
+	const char *all = "";
+
+	xml_each (part, entries->resources->parent, NULL)
+		xml_each (entry, part, NULL)
+			all = arena_printf("%s%s//%s[@id='%s']", all, *all ? "|" : "",
+				(const char *)entry->name, xml_get(entry, "id"));
+	return all;
+}
+
+const char *entries_end(struct cib_entries *entries)
+{
+	const char *text =
+		arena_printf("%s\n", xml_dump(xmlDocGetRootElement(entries->document), true));
+
+	xmlFreeDoc(entries->document);
+	return text;
+}

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * drbd_model: an address is read from the configuration of its own host, where that is possible.
+ */
+#include "guest/drbd_model.h"
+
+#include <libxml/tree.h>
+#include <netdb.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#include "base/host_name.h"
+#include "base/value.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cli/arena.h"
+#include "cli/message.h"
+#include "guest/drbd_config.h"
+#include "guest/drbd_create.h"
+#include "guest/guest.h"
+#include "guest/xml_edit.h"
+#include "remote/host_facts.h"
+
+/* The host's section in its own copy of a resource, if it has a disk there; or NULL. */
+static const xmlNode *find_replica(const struct host_facts *facts, const char *resource)
+{
+	const xmlNode *section =
+		drbd_config_own_host(drbd_config_find(facts->drbd, resource), facts);
+
+	return xml_has_text(xml_child(xml_child(section, "volume"), "disk"), "none") ? NULL
+										     : section;
+}
+
+/* The section of a third host that counts for the resource's quorum, preferably without a disk. */
+static const xmlNode *find_third_host(
+	const xmlNode *resource, const struct host_facts *const hosts[2])
+{
+	const xmlNode *found = NULL;
+
+	if (!resource || !drbd_has_quorum(resource))
+		return NULL;
+	xml_each (section, resource, "host")
+		if (section != drbd_config_own_host(resource, hosts[0]) &&
+			section != drbd_config_own_host(resource, hosts[1]) &&
+			*xml_get(section, "name") &&
+			(!found || xml_has_text(xml_child(xml_child(section, "volume"), "disk"),
+					   "none")))
+			found = section;
+	return found;
+}
+
+/* Prefers a resource in `like`, then one with a tiebreaker, then the first that both hosts have. */
+static const xmlNode *choose_model(
+	const struct new_drbd *mirror, const struct host_facts *const hosts[2])
+{
+	const xmlNode *model = NULL;
+	int best = 0;
+
+	drbd_config_each (resource, hosts[0]->drbd) {
+		const char *name = xml_get(resource, "name");
+		int rank = 1 + (find_third_host(resource, hosts) != NULL) +
+			   2 * value_has_word(mirror->like, name, strlen(name));
+
+		if (rank > best && strcmp(name, mirror->name) != 0 &&
+			find_replica(hosts[0], name) && find_replica(hosts[1], name)) {
+			model = resource;
+			best = rank;
+		}
+	}
+	return model;
+}
+
+/*
+ * The address at which the host of a section talks to a peer. DRBD 9 may have it only in a
+ * <connection> or its first <path>, and drbdadm then prints "(null)" in the section.
+ */
+static const char *find_address(const xmlNode *section, const char *peer)
+{
+	const char *address = xml_text(xml_child(section, "address"));
+
+	xml_each (connection, section->parent, "connection") {
+		const xmlNode *ends =
+			xml_child(connection, "path") ? xml_child(connection, "path") : connection;
+		const xmlNode *own =
+			xml_child(drbd_config_host(ends, xml_get(section, "name")), "address");
+
+		if (own && drbd_config_host(ends, peer))
+			address = xml_text(own);
+	}
+	return strcmp(address, "(null)") == 0 ? "" : address;
+}
+
+/* Resolves the node name, for hosts that have no resource from which to take an address. */
+static const char *resolve_address(const char *host)
+{
+	const struct addrinfo hints = { .ai_socktype = SOCK_STREAM };
+	struct addrinfo *found = NULL;
+	char address[NI_MAXHOST] = "";
+
+	if (getaddrinfo(host, NULL, &hints, &found) != 0)
+		return "";
+	getnameinfo(found->ai_addr, found->ai_addrlen, address, sizeof(address), NULL, 0,
+		NI_NUMERICHOST);
+	freeaddrinfo(found);
+	return arena_printf("%s", address);
+}
+
+static enum exit_code find_tiebreaker(
+	struct new_drbd *mirror, const struct guest *guest, const struct host_facts *const hosts[2])
+{
+	const xmlNode *section = find_third_host(mirror->model, hosts);
+	const char *name = xml_get(section, "name"), *model = xml_get(mirror->model, "name");
+
+	if (!section)
+		return EXIT_OK;
+	cib_each_node (node, xmlDocGetRootElement(guest->cib))
+		if (host_name_matches(name, xml_get(node, "uname")))
+			mirror->tiebreaker.node = xml_get(node, "uname");
+	if (!mirror->tiebreaker.node)
+		return cli_error(0,
+			"add it to the cluster, which has to start the new resource there",
+			"'%s', the third host in the quorum of DRBD resource '%s', is not a cluster node",
+			name, model);
+	for (int i = 0; i < 2; i++) {
+		mirror->tiebreaker.address[i] = find_address(section, hosts[i]->name);
+		mirror->tiebreaker.host_address[i] =
+			find_address(find_replica(hosts[i], model), name);
+		if (!*mirror->tiebreaker.address[i] || !*mirror->tiebreaker.host_address[i])
+			return cli_error(0, NULL,
+				"DRBD resource '%s' has no connection between '%s' and its tiebreaker '%s'",
+				model, hosts[i]->host, name);
+	}
+	return host_facts_read(&mirror->tiebreaker.facts, guest->self, &mirror->tiebreaker.node, 1);
+}
+
+enum exit_code drbd_find_model(struct new_drbd *mirror, const struct guest *guest)
+{
+	const struct host_facts *const hosts[2] = { &guest->facts[mirror->host[0]],
+		&guest->facts[mirror->host[1]] };
+
+	mirror->model = choose_model(mirror, hosts);
+	for (int i = 0; i < 2; i++) {
+		const char *address =
+			mirror->model ? find_address(find_replica(hosts[i],
+							     xml_get(mirror->model, "name")),
+						hosts[!i]->name)
+				      : "";
+
+		if (!*address)
+			address = resolve_address(hosts[i]->host);
+		if (!*address || strncmp(address, "127.", 4) == 0 || strcmp(address, "::1") == 0)
+			return cli_error(0, "give it one in /etc/hosts, on both hosts",
+				"the name '%s' leads to no address for a mirror", hosts[i]->host);
+		mirror->address[i] = address;
+	}
+	return find_tiebreaker(mirror, guest, hosts);
+}

@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Finds the existing DRBD resource whose network and options a new one uses. */
+#ifndef RELEVO_DRBD_MODEL_H
+#define RELEVO_DRBD_MODEL_H
+
+#include "cli/message.h"
+#include "guest/drbd_create.h"
+#include "guest/guest.h"
+
+/* Sets the model, the addresses and the tiebreaker. Refuses if a host has no usable address. */
+enum exit_code drbd_find_model(struct new_drbd *mirror, const struct guest *guest);
+
+#endif

@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * drbd_template: relevo decides how a resource is protected against a split brain. From the model
+ * it takes only the options that tune the network and the disks, and that name no other resource.
+ */
+#include "guest/drbd_template.h"
+
+#include <libxml/tree.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "base/xml.h"
+#include "cli/arena.h"
+#include "cli/words.h"
+#include "guest/drbd_config.h"
+#include "guest/drbd_create.h"
+#include "guest/guest.h"
+#include "remote/host_facts.h"
+
+#define HANDLER "/usr/lib/drbd/mirror-fence-peer"
+
+/* Options that depend on each other. The defaults apply only if none of them is configured. */
+struct option_group {
+	const char *section, *names, *defaults;
+};
+
+static const struct option_group option_groups[] = {
+	/*
+	 * I/O is suspended until DRBD detects a lost peer, which takes up to 20 s by default.
+	 * timeout must be below ping-int. This ko-count keeps the default limit of 42 s for a slow
+	 * peer disk.
+	 */
+	{ "net", "ping-int ping-timeout timeout ko-count connect-int",
+		"ping-int 2;\n\t\tping-timeout 20;\n\t\ttimeout 15;\n\t\tko-count 28;" },
+	{ "net", "max-buffers max-epoch-size", "max-buffers 8000;" },
+	{ "net", "verify-alg", "verify-alg sha256;" },
+	{ "net",
+		"sndbuf-size rcvbuf-size tcp-cork use-rle csums-alg csums-after-crash-only data-integrity-alg "
+		"on-congestion congestion-fill congestion-extents socket-check-timeout transport tls "
+		"after-sb-0pri after-sb-1pri after-sb-2pri rr-conflict",
+		NULL },
+	/* By default a resync slows down to 250 KiB/s while the VM uses its disk. */
+	{ "disk", "resync-rate c-plan-ahead c-delay-target c-fill-target c-min-rate c-max-rate",
+		"c-fill-target 1M;\n\t\tc-min-rate 20M;\n\t\tc-max-rate 500M;" },
+	{ "disk",
+		"on-io-error disk-barrier disk-flushes disk-drain md-flushes disk-timeout al-extents al-updates "
+		"read-balancing discard-zeroes-if-aligned rs-discard-granularity disable-write-same",
+		NULL },
+	{ "options", "on-no-data-accessible", NULL },
+	{ "startup", "wfc-timeout degr-wfc-timeout outdated-wfc-timeout", NULL },
+	{ "handlers",
+		"split-brain initial-split-brain out-of-sync local-io-error pri-lost pri-lost-after-sb "
+		"pri-on-incon-degr before-resync-target after-resync-target before-resync-source quorum-lost",
+		NULL },
+};
+
+static const struct option_group quorum_options = { "options",
+	"on-no-quorum on-suspended-primary-outdated", NULL };
+
+/* A value in the syntax of drbd.conf. */
+static const char *format_value(const char *value, bool quote)
+{
+	static const char plain[] =
+		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./";
+	char *text = arena_alloc(2 * strlen(value) + 3), *at = text;
+
+	if (!quote && *value && !value[strspn(value, plain)])
+		return value;
+	*at++ = '"';
+	for (; *value; value++) {
+		if (*value == '"')
+			*at++ = '\\';
+		*at++ = *value;
+	}
+	*at = '"';
+	return text;
+}
+
+/* Options in <common> are not repeated, so that the new resource follows a change there. */
+static void write_group(
+	FILE *to, const struct option_group *group, const xmlNode *model, const xmlNode *common)
+{
+	const struct words *names = words_split(group->names);
+	bool configured = false;
+
+	for (int i = 0; i < names->count; i++) {
+		const char *value = drbd_config_option(model, group->section, names->word[i]);
+		const char *inherited = drbd_section_option(common, group->section, names->word[i]);
+
+		if (*value && strcmp(value, inherited) != 0)
+			fprintf(to, "\t\t%s %s;\n", names->word[i], format_value(value, false));
+		configured = configured || *value || *inherited;
+	}
+	if (!configured && group->defaults)
+		fprintf(to, "\t\t%s\n", group->defaults);
+}
+
+/* Two hosts need fencing, because neither has a majority alone. */
+static void write_protection(FILE *to, const char *section, const struct new_drbd *mirror,
+	const xmlNode *common, bool is_version_9)
+{
+	bool has_tiebreaker = mirror->tiebreaker.node;
+	bool fences = !has_tiebreaker ||
+		      strstr(drbd_config_option(mirror->model, "net", "fencing"), "resource-");
+	const char *protocol = drbd_config_option(mirror->model, "net", "protocol");
+
+	if (strcmp(section, "net") == 0)
+		fprintf(to,
+			"\t\tcram-hmac-alg sha256;\n\t\tshared-secret @SECRET@;\n\t\tprotocol %s;\n",
+			*protocol ? protocol : "C");
+	if (fences && strcmp(section, is_version_9 ? "net" : "disk") == 0)
+		fputs("\t\tfencing resource-and-stonith;\n", to);
+	if (fences && strcmp(section, "handlers") == 0)
+		fputs("\t\tfence-peer \"" HANDLER " fence-peer\";\n\t\tunfence-peer \"" HANDLER
+		      " unfence-peer\";\n",
+			to);
+	if (!is_version_9 || strcmp(section, "options") != 0)
+		return;
+	fputs("\t\tauto-promote no;\n", to);
+	if (has_tiebreaker) {
+		fputs("\t\tquorum majority;\n", to);
+		write_group(to, &quorum_options, mirror->model, common);
+	} else if (*drbd_section_option(common, "options", "quorum")) {
+		fputs("\t\tquorum off;\n", to);
+	}
+}
+
+static void write_section(FILE *to, const char *section, const struct new_drbd *mirror,
+	const struct host_facts *facts)
+{
+	const xmlNode *common = xml_child(xmlDocGetRootElement(facts->drbd), "common");
+	auto_free char *options = NULL;
+	size_t size;
+	FILE *list = open_memstream(&options, &size);
+
+	if (!list)
+		abort();
+	write_protection(list, section, mirror, common, atoi(facts->module) >= 9);
+	for (size_t i = 0; i < ARRAY_SIZE(option_groups); i++)
+		if (strcmp(option_groups[i].section, section) == 0)
+			write_group(list, &option_groups[i], mirror->model, common);
+	fclose(list);
+	if (size)
+		fprintf(to, "\t%s {\n%s\t}\n", section, options);
+}
+
+static const char *format_address(const char *address, int port)
+{
+	return arena_printf(
+		strchr(address, ':') ? "address ipv6 [%s]:%d;" : "address %s:%d;", address, port);
+}
+
+/* Each link has its own addresses, because the tiebreaker is often reached by another network. */
+static void write_connections(FILE *to, const struct new_drbd *mirror, const char *const names[2])
+{
+	static const char format[] = "\tconnection { host %s %s host %s %s }\n";
+	const char *third = format_value(mirror->tiebreaker.facts.name, mirror->quote_names);
+
+	fprintf(to, "\ton %s { node-id 2; disk none; }\n", third);
+	fprintf(to, format, names[0], format_address(mirror->address[0], mirror->port), names[1],
+		format_address(mirror->address[1], mirror->port));
+	for (int i = 0; i < 2; i++)
+		fprintf(to, format, names[i],
+			format_address(mirror->tiebreaker.host_address[i], mirror->port), third,
+			format_address(mirror->tiebreaker.address[i], mirror->port));
+}
+
+const char *drbd_template_write(const struct guest *guest, const struct new_drbd *mirror)
+{
+	static const char *const sections[] = { "options", "net", "disk", "startup", "handlers" };
+	const char *disk = arena_printf("/dev/%s/%s", mirror->group, mirror->volume), *names[2];
+	auto_free char *text = NULL;
+	size_t size;
+	FILE *to = open_memstream(&text, &size);
+
+	if (!to)
+		abort();
+	fprintf(to, "resource %s {\n\tdevice /dev/drbd%d;\n\tmeta-disk %s;\n",
+		format_value(mirror->name, mirror->quote_names), mirror->minor,
+		format_value(arena_printf("%s.md", disk), false));
+	if (!mirror->adopted)
+		fprintf(to, "\tdisk %s;\n", format_value(disk, false));
+	for (size_t i = 0; i < ARRAY_SIZE(sections); i++)
+		write_section(to, sections[i], mirror, &guest->facts[mirror->host[0]]);
+	for (int i = 0; i < 2; i++) {
+		names[i] = format_value(guest->facts[mirror->host[i]].name, mirror->quote_names);
+		fprintf(to, "\ton %s { ", names[i]);
+		if (mirror->adopted)
+			fprintf(to, "disk %s; ",
+				format_value(i == 0 ? mirror->adopted : disk, false));
+		if (mirror->tiebreaker.node)
+			fprintf(to, "node-id %d; }\n", i);
+		else
+			fprintf(to, "%s }\n", format_address(mirror->address[i], mirror->port));
+	}
+	if (mirror->tiebreaker.node)
+		write_connections(to, mirror, names);
+	fputs("}\n", to);
+	fclose(to);
+	return arena_printf("%s", text);
+}

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* guest_cpu: a definition without a CPU gets qemu64, on which many current systems do not boot. */
+#include "guest/guest_cpu.h"
+
+#include <libxml/tree.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "base/deadline.h"
+#include "base/xml.h"
+#include "cli/arena.h"
+#include "cli/message.h"
+#include "guest/guest.h"
+#include "guest/xml_edit.h"
+#include "remote/host_facts.h"
+#include "remote/shell.h"
+#include "remote/ssh.h"
+
+#define BASELINE_MS 120000
+
+static void parse_capabilities(struct capabilities *hosts, int host, const char *text)
+{
+	xmlDoc *document = xml_read_bare(text, strlen(text));
+	const xmlNode *root = document ? xmlDocGetRootElement(document) : NULL;
+
+	hosts->text[host] = arena_printf("%s", text);
+	hosts->machine[host] = xml_text(xml_child(root, "machine"));
+	hosts->cpu[host] = "";
+	xml_each (mode, xml_child(root, "cpu"), "mode")
+		if (xml_is(mode, "name", "host-model"))
+			hosts->cpu[host] = xml_dump(mode, false);
+	xmlFreeDoc(document);
+}
+
+enum exit_code capabilities_read(struct capabilities *ret, const struct guest *guest)
+{
+	struct host_call calls[PLAN_HOSTS] = { 0 };
+	enum exit_code code = host_ask_all(calls, guest->self, guest->hosts, guest->count,
+		shell_command("relevo_domain_capabilities"));
+
+	ret->guest = guest;
+	for (int i = 0; i < guest->count; i++) {
+		parse_capabilities(ret, i, calls[i].text);
+		free(calls[i].text);
+	}
+	return code;
+}
+
+bool capabilities_differ(const struct capabilities *hosts)
+{
+	for (int i = 1; i < hosts->guest->count; i++)
+		if (*hosts->cpu[0] && *hosts->cpu[i] && strcmp(hosts->cpu[0], hosts->cpu[i]) != 0)
+			return true;
+	return false;
+}
+
+void guest_choose_machine(xmlNode *domain, const struct capabilities *hosts)
+{
+	xmlNode *type = xml_child(xml_child(domain, "os"), "type");
+	const char *oldest = NULL;
+
+	for (int i = 0; i < hosts->guest->count; i++)
+		if (strncmp(hosts->machine[i], "pc-q35-", 7) == 0 &&
+			(!oldest || strverscmp(hosts->machine[i], oldest) < 0))
+			oldest = hosts->machine[i];
+	if (oldest && xml_is(type, "machine", "q35"))
+		xml_set(type, "machine", oldest);
+	else if (oldest && strncmp(xml_get(type, "machine"), "pc-i440fx-", 10) ==
+				   0) /* it has the same versions */
+		xml_set(type, "machine", arena_printf("pc-i440fx%s", strrchr(oldest, '-')));
+}
+
+static enum exit_code add_baseline(
+	xmlNode *cpu, const struct capabilities *hosts, const char *option)
+{
+	const char *self = hosts->guest->hosts[0];
+	struct host_call call = {
+		.host = self, .commands = shell_command("relevo_cpu_baseline"), .input = ""
+	};
+	struct deadline deadline = deadline_in(BASELINE_MS);
+	xmlDoc *baseline;
+
+	for (int i = 0; i < hosts->guest->count; i++) {
+		if (!*hosts->cpu[i])
+			return cli_error(0, "systemctl status libvirtd",
+				"libvirt on '%s' does not describe its CPU",
+				hosts->guest->hosts[i]);
+		call.input = arena_printf("%s%s", call.input, hosts->text[i]);
+	}
+	host_call_all(hosts->guest->self, &call, 1, &deadline);
+	baseline = call.status == 0 ? xml_read_bare(call.text, call.size) : NULL;
+	free(call.text);
+	if (!baseline)
+		return cli_error(0,
+			arena_printf("name one that both can run, such as %sWestmere", option),
+			"libvirt finds no CPU model that the hosts have in common: %s", call.why);
+	/* libvirt refuses to migrate a VM with invtsc, but version 9.0 leaves it in a baseline. */
+	xml_each (part, xmlDocGetRootElement(baseline), NULL)
+		if (!xml_is(part, "name", "invtsc"))
+			xml_add_copy(cpu, part);
+	xmlFreeDoc(baseline);
+	return EXIT_OK;
+}
+
+enum exit_code guest_set_cpu(
+	xmlNode *domain, const struct capabilities *hosts, const char *model, const char *option)
+{
+	static const char *const replaced[] = { "model", "vendor", "feature", "cache",
+		"maxphysaddr" };
+	xmlNode *cpu =
+		xml_child(domain, "cpu") ? xml_child(domain, "cpu") : xml_add(domain, "cpu", NULL);
+
+	for (size_t i = 0; i < ARRAY_SIZE(replaced); i++)
+		xml_remove_all(cpu, replaced[i]);
+	xml_set(cpu, "mode", "custom");
+	xml_set(cpu, "match", "exact");
+	xml_set(cpu, "migratable", NULL);
+	/* qemu drops what a host lacks of qemu64, and an emulated CPU is the same everywhere. */
+	xml_set(cpu, "check",
+		strcmp(model, "qemu64") == 0 || xml_is(domain, "type", "qemu") ? "none"
+									       : "partial");
+	if (strcmp(model, "auto") == 0)
+		return add_baseline(cpu, hosts, option);
+	xml_set(xml_set_child(cpu, "model", model), "fallback", "forbid");
+	return EXIT_OK;
+}

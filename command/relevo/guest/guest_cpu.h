@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Chooses a machine type and a CPU with which a VM can move live between its hosts. */
+#ifndef RELEVO_GUEST_CPU_H
+#define RELEVO_GUEST_CPU_H
+
+#include <libxml/tree.h>
+#include <stdbool.h>
+
+#include "cli/message.h"
+#include "guest/guest.h"
+#include "remote/ssh.h"
+
+/* What libvirt on each of the VM's hosts can run. */
+struct capabilities {
+	const struct guest *guest;
+	const char *text[PLAN_HOSTS];    /* <domainCapabilities>; "" if libvirt does not answer */
+	const char *machine[PLAN_HOSTS]; /* the newest version of q35 */
+	const char *cpu[PLAN_HOSTS];     /* the XML of its host-model */
+};
+
+enum exit_code capabilities_read(struct capabilities *ret, const struct guest *guest);
+
+/* True if two hosts are known to have different CPUs. */
+bool capabilities_differ(const struct capabilities *hosts);
+
+/* Replaces the alias "q35", and a versioned i440fx, by the oldest version among the hosts. */
+void guest_choose_machine(xmlNode *domain, const struct capabilities *hosts);
+
+/*
+ * Gives the domain a CPU model of `virsh cpu-models`, or with "auto" the best one that all hosts
+ * can provide. Its topology stays. `option` is how the user names a model, such as "--cpu=".
+ */
+enum exit_code guest_set_cpu(
+	xmlNode *domain, const struct capabilities *hosts, const char *model, const char *option);
+
+#endif

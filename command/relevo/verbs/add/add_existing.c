@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * add_existing: an imported VM must see the same machine as before, so as little as possible
+ * changes.
+ */
+#include "verbs/add/add_existing.h"
+
+#include <libxml/tree.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cli/arena.h"
+#include "cli/message.h"
+#include "guest/guest_xml.h"
+#include "guest/xml_edit.h"
+#include "libvirt/virt_xml.h"
+#include "remote/reply.h"
+#include "verbs/add/add_context.h"
+#include "verbs/add/add_source.h"
+
+static void set_vcpus(struct add *add, xmlNode *domain)
+{
+	const char *count = arena_printf("%ld", add->vcpus);
+	xmlNode *topology = xml_child(xml_child(domain, "cpu"), "topology");
+
+	xml_set(xml_set_child(domain, "vcpu", count), "current", NULL);
+	xml_remove_all(domain, "vcpus");
+	if (!topology)
+		return;
+	while (topology->properties)
+		xmlRemoveProp(topology->properties);
+	xml_set(topology, "sockets", "1");
+	xml_set(topology, "cores", count);
+	xml_set(topology, "threads", "1");
+	add_note(add, "its CPU topology becomes one socket with %s cores", count);
+}
+
+static void set_bridge(struct add *add, xmlNode *nic)
+{
+	if (!nic) {
+		add_note(add, "--bridge has no effect, because it has no network card");
+		return;
+	}
+	xml_set(nic, "type", "bridge");
+	xml_set(nic, "trustGuestRxFilters", NULL);
+	xml_remove_all(nic, "source");
+	xml_remove_all(nic, "virtualport");
+	xml_add(nic, "source", "bridge", add_options.bridge, NULL);
+	add_note(add, "its first network card moves to the bridge '%s'", add_options.bridge);
+}
+
+static void apply_options(struct add *add, xmlNode *domain)
+{
+	if (add_options.memory) {
+		xml_set(xml_set_child(domain, "memory", arena_printf("%lld", add->memory >> 20)),
+			"unit", "MiB");
+		xml_remove_all(domain, "currentMemory");
+	}
+	if (add_options.vcpus)
+		set_vcpus(add, domain);
+	if (add_options.bridge)
+		set_bridge(add, xml_child(xml_child(domain, "devices"), "interface"));
+	if (add_options.system)
+		add_note(add, "--system has no effect, because the VM's devices are given");
+}
+
+/* Changes where the disk is. libvirt migrates a VM live only if the host does not cache its disk.
+ */
+static void move_disk(struct add *add, xmlNode *disk)
+{
+	xmlNode *driver = xml_child(disk, "driver") ? xml_child(disk, "driver")
+						    : xml_add(disk, "driver", "name", "qemu", NULL);
+	xmlNode *source = xml_child(disk, "source");
+	const char *format = add_options.directory ? "qcow2" : "raw";
+
+	if (strcmp(format, add->old_format) != 0)
+		add_note(add, "its disk is converted from %s to %s", add->old_format, format);
+	if (!xml_is(driver, "cache", "none") && !xml_is(driver, "cache", "directsync")) {
+		add_note(add, "its disk gets cache='none'%s%s, which a live migration needs",
+			*xml_get(driver, "cache") ? " in place of " : "", xml_get(driver, "cache"));
+		xml_set(driver, "cache", "none");
+	}
+	if (!add_options.directory &&
+		(xml_child(driver, "metadata_cache") || *xml_get(driver, "discard_no_unref"))) {
+		add_note(add, "the settings of its disk that only qcow2 has are dropped");
+		xml_remove_all(driver, "metadata_cache");
+		xml_set(driver, "discard_no_unref", NULL);
+	}
+	xml_each (part, source, NULL)
+		add_note(add, "<%s> of its old disk is dropped", (const char *)part->name);
+	xml_remove_all(source, NULL);
+	while (source->properties)
+		xmlRemoveProp(source->properties);
+	xml_remove_all(disk, "backingStore");
+	xml_set(disk, "type", add_options.directory ? "file" : "block");
+	xml_set(driver, "type", format);
+	xml_set(source, add_options.directory ? "file" : "dev", add->disk);
+}
+
+/* The drive stays. The VM must also start on a host that lacks the medium. */
+static void loosen_medium(struct add *add, xmlNode *drive)
+{
+	xmlNode *source = xml_child(drive, "source");
+	const char *target = xml_get(xml_child(drive, "target"), "dev");
+
+	if (!source || xml_is(source, "startupPolicy", "optional"))
+		return;
+	if (*xml_get(source, "file")) {
+		xml_set(source, "startupPolicy", "optional");
+		add_note(add, "its drive %s is empty on a host that lacks '%s'", target,
+			xml_get(source, "file"));
+	} else if (!xml_is(drive, "type", "network")) {
+		xml_remove(source);
+		xml_remove_all(drive, "backingStore");
+		xml_set(drive, "type", "file");
+		add_note(add, "its drive %s is emptied, because the medium belongs to one host",
+			target);
+	}
+}
+
+xmlDoc *add_import_definition(struct add *add)
+{
+	xmlDoc *document = xml_read_bare(add->source_xml, strlen(add->source_xml));
+	xmlNode *domain = xmlDocGetRootElement(document), *devices = xml_child(domain, "devices");
+	const xmlNode *disk = add_find_only_disk(devices);
+	const char *emulator = xml_text(xml_child(devices, "emulator"));
+
+	for (xmlNode *drive = xml_child(devices, "disk"); drive; drive = xml_next(drive, "disk"))
+		if (drive == disk)
+			move_disk(add, drive);
+		else
+			loosen_medium(add, drive);
+	/* Distributions install qemu under different paths. A wrapper of the user's stays. */
+	if (strncmp(emulator, "/usr/bin/qemu-", 14) == 0 || strcmp(emulator, "/usr/bin/kvm") == 0 ||
+		strcmp(emulator, "/usr/libexec/qemu-kvm") == 0) {
+		xml_remove_all(devices, "emulator");
+		add_note(add, "<emulator> is dropped, so that each host uses its own qemu");
+	}
+	apply_options(add, domain);
+	return document;
+}
+
+/* Gives the copy files of its own, for a console or a log. */
+static void rename_file(const struct add *add, xmlNode *element, const char *attribute)
+{
+	const char *path = xml_get(element, attribute), *name = strrchr(path, '/');
+	size_t length = strlen(add_options.like);
+
+	if (!name++)
+		return;
+	if (strncmp(name, add_options.like, length) == 0 && name[length] &&
+		strchr(".-_", name[length]))
+		xml_set(element, attribute,
+			arena_printf(
+				"%.*s%s%s", (int)(name - path), path, add->name, name + length));
+	else
+		xml_set(element, attribute,
+			arena_printf("%.*s%s-%s", (int)(name - path), path, add->name, name));
+}
+
+/* Returns false for a device that only one VM can have. */
+static bool separate_device(struct add *add, xmlNode *device)
+{
+	xmlNode *source = xml_child(device, "source"), *id = xml_child(device, "cid");
+
+	if (xml_named(device, "hostdev") || xml_is(device, "type", "hostdev") ||
+		xml_named(device, "lease") || xml_named(device, "shmem")) {
+		add_note(add, "<%s> of '%s' is not copied", (const char *)device->name,
+			add_options.like);
+		return false;
+	}
+	if (xml_named(device, "interface")) /* guest_xml_write() has set it down */
+		xml_remove_all(device, "link");
+	if (xml_is(device, "type", "file") ||
+		(xml_is(device, "type", "unix") && xml_is(source, "mode", "bind")))
+		rename_file(add, source, "path");
+	rename_file(add, xml_child(device, "log"), "file");
+	xml_set(id, "auto", "yes");
+	xml_set(id, "address", NULL);
+	return true;
+}
+
+xmlDoc *add_copy_definition(struct add *add)
+{
+	const char *file = cib_parameter(add->model, "config");
+	size_t size;
+	const char *text = reply_part(add->guest.reply[0], arena_printf("other %s", file), &size);
+	auto_free char *copy = NULL;
+	static struct guest_xml guest;
+	xmlNode *domain, *devices, *nvram;
+	xmlDoc *document;
+
+	if (guest_xml_read(text, size, &guest) < 0) {
+		cli_error(0, NULL, "cannot read '%s', the file of '%s'", file, add_options.like);
+		return NULL;
+	}
+	snprintf(guest.name, sizeof(guest.name), "%s", add->name);
+	snprintf(guest.uuid, sizeof(guest.uuid), "%s", add->uuid);
+	guest.count = 0;
+	guest.firmware.kind = DOMAIN_TPM_LIBVIRTS;
+	copy = guest_xml_write(text, size, &guest, true);
+	document = copy ? xml_read_bare(copy, strlen(copy)) : NULL;
+	if (!document)
+		abort();
+	domain = xmlDocGetRootElement(document);
+	devices = xml_child(domain, "devices");
+	xml_remove_all(domain, "title");
+	xml_remove_all(domain, "description");
+	xmlAddPrevSibling(xml_child(domain, NULL), xml_child(domain, "uuid"));
+	xmlAddPrevSibling(xml_child(domain, NULL), xml_child(domain, "name"));
+	nvram = xml_child(xml_child(domain, "os"), "nvram");
+	xmlNodeSetContent(nvram, NULL); /* libvirt creates a file for this VM */
+	xml_set(nvram, "type", NULL);
+	for (xmlNode *device = xml_child(devices, NULL), *next; device; device = next) {
+		next = xml_next(device, NULL);
+		if (!separate_device(add, device))
+			xml_remove(device);
+	}
+	xml_set(xml_child(xml_child(devices, "interface"), "mac"), "address", add->mac);
+	apply_options(add, domain);
+	return document;
+}

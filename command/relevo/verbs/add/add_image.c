@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * add_image: qemu-img reads any file as a raw disk, and as root follows every file name in an
+ * image.
+ */
+#include "verbs/add/add_image.h"
+
+#include <errno.h>
+#include <jansson.h>
+#include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "base/child.h"
+#include "base/cleanup.h"
+#include "base/deadline.h"
+#include "base/file.h"
+#include "base/json.h"
+#include "cli/arena.h"
+#include "cli/format.h"
+#include "cli/message.h"
+#include "guest/image.h"
+#include "verbs/add/add_context.h"
+
+#define SECTOR    512
+#define CHAIN_MAX 32
+#define INFO_MAX  (1 << 20)
+#define INFO_MS   60000
+#define CHECK_MS  1800000
+#define CORRUPT   2 /* the exit code of qemu-img check */
+
+/* Files that are mistaken for images. */
+static const struct {
+	size_t offset;
+	const char *magic, *description, *hint;
+} other_formats[] = {
+	{ 0,
+		"\xfd"
+		"7zXZ",
+		"is compressed", "unxz" },
+	{ 0, "\x1f\x8b", "is compressed", "gunzip" },
+	{ 0, "BZh", "is compressed", "bunzip2" },
+	{ 0, "\x28\xb5\x2f\xfd", "is compressed", "unzstd" },
+	{ 0, "\x04\x22\x4d\x18", "is compressed", "unlz4" },
+	{ 0, "\x89LZO", "is compressed", "lzop -d" },
+	{ 0, "PK\x03\x04", "is compressed", "unzip" },
+	{ 0, "7z\xbc\xaf\x27\x1c", "is an archive",
+		"unpack it with 7z x, and name the disk in it" },
+	{ 0, "Rar!\x1a\x07", "is an archive", "unpack it with unrar x, and name the disk in it" },
+	{ 0, "VMA", "is a backup of Proxmox",
+		"unpack it with vma extract, and name the disk in it" },
+	{ 257, "ustar", "is a tar archive, as an OVA is",
+		"unpack it with tar -xf, and name the disk in it" },
+	{ 0, "<", "is a web page or other XML", "download it again, or name the disk itself" },
+};
+
+static long long read_le32(const unsigned char *bytes)
+{
+	return bytes[0] | bytes[1] << 8 | bytes[2] << 16 | (long long)bytes[3] << 24;
+}
+
+/* True if a partition in the MBR ends beyond the disk. That of a GPT may claim the maximum. */
+static bool is_cut_off(const unsigned char sector[SECTOR], long long size)
+{
+	bool exceeds = false;
+
+	if (sector[510] != 0x55 || sector[511] != 0xaa)
+		return false;
+	for (const unsigned char *entry = sector + 446; entry < sector + 510; entry += 16) {
+		if (entry[0] & 0x7f)
+			return false; /* the boot sector of a file system */
+		exceeds = exceeds ||
+			  (entry[4] && read_le32(entry + 12) != 0xffffffff &&
+				  (read_le32(entry + 8) + read_le32(entry + 12)) * SECTOR > size);
+	}
+	return exceeds;
+}
+
+static enum exit_code check_raw(const char *path, long long size)
+{
+	unsigned char sector[SECTOR] = { 0 };
+
+	if (size == 0)
+		return cli_error(0, "download it again", "'%s' is empty", path);
+	if (file_read(path, (char *)sector, sizeof(sector)) < 0)
+		return EXIT_OK; /* a device or a URL */
+	for (size_t i = 0; i < ARRAY_SIZE(other_formats); i++)
+		if (memcmp(sector + other_formats[i].offset, other_formats[i].magic,
+			    strlen(other_formats[i].magic)) == 0)
+			return cli_error(0, other_formats[i].hint, "'%s' %s", path,
+				other_formats[i].description);
+	if (is_cut_off(sector, size))
+		return cli_error(0, "download it again",
+			"'%s' is truncated: a partition ends beyond it", path);
+	return EXIT_OK;
+}
+
+/* qemu-img reads what is missing at the end of an image as zeroes. */
+static enum exit_code check_complete(const char *path, const char *format)
+{
+	const char *const argv[] = { "qemu-img", "check", "-q", "-f", format, path, NULL };
+	struct child child = { .argv = argv };
+	struct deadline deadline = deadline_in(CHECK_MS);
+	int r = child_run(&child, &deadline);
+
+	if (r < 0)
+		return cli_error(-r, NULL, "cannot check the image '%s'", path);
+	if (child.status != CORRUPT && child.status != 1)
+		return EXIT_OK;
+	return cli_error(
+		0, "download it again", "'%s' is truncated or damaged: %s", path, child.first);
+}
+
+/* This opens no backing file. Reports a failure, and returns NULL. */
+static json_t *read_info(const char *path, const char *format)
+{
+	const char *const argv[] = { "qemu-img", "info", "--output=json", path,
+		format ? "-f" : NULL, format, NULL };
+	struct child child = { .argv = argv };
+	struct deadline deadline = deadline_in(INFO_MS);
+	auto_free char *text = NULL;
+	size_t size;
+	int r = child_capture(&child, &deadline, INFO_MAX, &text, &size);
+	json_t *info = r == 0 && child.status == 0 ? json_read(text) : NULL;
+
+	if (!info)
+		cli_error(r < 0 ? -r : 0, NULL, "cannot read the image '%s'%s%s", path,
+			r == 0 ? ": " : "", r == 0 ? child.error : "");
+	return info;
+}
+
+static const char *get_string(const json_t *object, const char *key)
+{
+	const char *value = json_string_value(json_object_get(object, key));
+
+	return value ? arena_printf("%s", value) : NULL;
+}
+
+static long long get_size(const json_t *info)
+{
+	double size = json_number_value(json_object_get(info, "virtual-size"));
+
+	return size > 0x1p60 ? 1LL << 60 : (long long)size;
+}
+
+/* The directory of a regular file, after all links; NULL for anything else. */
+static const char *find_directory(const char *path)
+{
+	auto_free char *real = realpath(path, NULL);
+	struct stat status;
+
+	if (!real || stat(real, &status) < 0 || !S_ISREG(status.st_mode))
+		return NULL;
+	return arena_printf("%.*s", (int)(strrchr(real, '/') - real), real);
+}
+
+/* Another file may be read only if it came with the image, and so is in the same directory. */
+static enum exit_code check_reference(struct add *add, const char *path)
+{
+	const char *own = find_directory(add->image), *other = path ? find_directory(path) : NULL;
+
+	if (!path || strcmp(path, add->image) == 0)
+		return EXIT_OK;
+	if (!own || !other || strcmp(own, other) != 0 || strcspn(path, ":") < strcspn(path, "/"))
+		return cli_error(0,
+			"if that belongs to it, qemu-img convert makes one image of both",
+			"the image '%s' would read '%s', which is not a file beside it",
+			add_options.image, path);
+	add_note(add, "the image refers to '%s', whose content is copied into the VM too", path);
+	return EXIT_OK;
+}
+
+static enum exit_code check_layer(struct add *add, const char *path, const json_t *info)
+{
+	const json_t *details = json_object_get(json_object_get(info, "format-specific"), "data");
+	const json_t *extents = json_object_get(details, "extents");
+	const char *format = get_string(info, "format");
+	enum exit_code code = check_reference(add, get_string(details, "data-file"));
+
+	for (size_t i = 0; i < json_array_size(extents) && code == EXIT_OK; i++)
+		code = check_reference(add, get_string(json_array_get(extents, i), "filename"));
+	if (code == EXIT_OK)
+		code = check_reference(add, get_string(info, "full-backing-filename"));
+	if (code != EXIT_OK)
+		return code;
+	if (json_is_true(json_object_get(info, "encrypted")))
+		return cli_error(
+			0, "qemu-img convert decrypts it", "the image '%s' is encrypted", path);
+	if (!format || strcmp(format, "raw") == 0)
+		return check_raw(path, get_size(info));
+	return find_directory(path) ? check_complete(path, format) : EXIT_OK;
+}
+
+/* Checks the image and each of its backing files, and notes its format and size. */
+static enum exit_code check_chain(struct add *add, long long *ret_size)
+{
+	const char *path = add->image, *format = NULL;
+
+	for (int depth = 0; path; depth++) {
+		json_auto_t *info = depth < CHAIN_MAX ? read_info(path, format) : NULL;
+
+		if (depth == CHAIN_MAX)
+			return cli_error(0, "qemu-img convert makes one image of them",
+				"'%s' has more than %d backing files", add_options.image,
+				CHAIN_MAX - 1);
+		if (!info || check_layer(add, path, info) != EXIT_OK)
+			return EXIT_REFUSED;
+		if (depth == 0) {
+			add->image_format =
+				get_string(info, "format") ? get_string(info, "format") : "raw";
+			*ret_size = get_size(info);
+		}
+		path = get_string(info, "full-backing-filename");
+		format = get_string(info, "backing-filename-format");
+	}
+	return EXIT_OK;
+}
+
+enum exit_code add_check_image(struct add *add)
+{
+	const char *missing = image_missing_program(), *name = add_options.image;
+	char one[24], other[24];
+	struct stat status;
+	bool exists = stat(name, &status) == 0;
+	long long size = 0;
+
+	if (!exists && !strchr(name, ':'))
+		return cli_error(errno, NULL, "cannot read the image '%s'", name);
+	if (missing)
+		return cli_error(0, NULL, "there is no %s", missing);
+	if (exists && !S_ISREG(status.st_mode) && !S_ISBLK(status.st_mode))
+		return cli_error(0, "save the image to a file first",
+			"'%s' is neither a file nor a disk", name);
+	/* qemu-img takes "a:b" for a protocol, and "-a" for an option. */
+	add->image = *name == '-' || (exists && *name != '/' && strchr(name, ':'))
+			     ? arena_printf("./%s", name)
+			     : name;
+	if (check_chain(add, &size) != EXIT_OK)
+		return EXIT_REFUSED;
+	if (!add_options.size)
+		add_options.size = size;
+	if (size <= add_options.size)
+		return EXIT_OK;
+	return cli_error(0, "a larger --size", "the disk of the image has %s, and --size is %s",
+		format_bytes(one, size), format_bytes(other, add_options.size));
+}

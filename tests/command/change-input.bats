@@ -1,0 +1,193 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: GPL-2.0-or-later
+# in: node
+# change-input: relevo change, remove and doctor with VMs that others, or relevo 0.19, have set up
+# (offline-hosts.bash).
+load ../support/offline-hosts.bash
+
+HOSTS='on kvm-01 { address 192.0.2.1:7788; } on kvm-02 { address 192.0.2.2:7788; }'
+VOLUME='device /dev/drbd0; disk /dev/vg/r0; meta-disk /dev/vg/r0.md;'
+
+block_disk() { # PATH [TARGET]
+	echo "<disk type='block'><driver name='qemu' type='raw'/><source dev='$1'/><target dev='${2-vda}' bus='virtio'/></disk>"
+}
+
+file_disk() { # PATH
+	echo "<disk type='file'><driver name='qemu' type='qcow2'/><source file='$1'/><target dev='vda' bus='virtio'/></disk>"
+}
+
+# The VM web has this definition, and its mirror r0 is good. libvirt's XML of it is running.xml.
+web_runs() { # DEVICES [MORE]
+	domain web "$@" | tee running.xml >/etc/relevo/web.xml
+	write_cib "$(guest_entries web m0 r0)" "$(ties web m0)"
+	sed -i "/<status>/s|/>|><lrm id='1'><lrm_resources><lrm_resource id='web' class='ocf' provider='relevo' type='domain'><lrm_rsc_op \
+id='web_last_0' operation='start' interval='0' op-force-restart=' config ' call-id='2' rc-code='0' op-status='0' \
+transition-key='2:5:0:11111111-1111-1111-1111-111111111111'/></lrm_resource></lrm_resources></lrm></node_state>|" cib.xml
+	echo "resource r0 { $VOLUME $HOSTS }" >/etc/drbd.d/r0.res
+	printf '%s\n' '/dev/vg/r0|vg|1073741824|||' '/dev/vg/r0.md|vg|37748736|||' | tee volumes-kvm-01 >volumes-kvm-02
+	stand_in drbdsetup 'printf "exists %s\n" "resource name:r0 role:Primary" "connection name:r0 peer-node-id:1 conn-name:p connection:Connected role:Secondary" \
+		"device name:r0 volume:0 minor:0 disk:UpToDate" "peer-device name:r0 peer-node-id:1 conn-name:p volume:0 replication:Established peer-disk:UpToDate" -'
+	stand_in virsh "case \$* in *dumpxml*) cat $WORK/running.xml ;; *domblkinfo*) echo vda 1073741824 ;;
+		*attach-device*) cat >$WORK/attached ;; *detach-device*) cp $WORK/detached.xml $WORK/running.xml ;;
+		*domxml* | *domcap*) exec /usr/bin/virsh \"\$@\" ;; esac"
+}
+
+findings() { # CHECK
+	relevo doctor --json --skip=agent | python3 -c 'import json, sys
+for found in json.load(sys.stdin)["findings"]:
+    if found["check"] == sys.argv[1]:
+        print(found["command"] or found["what"])' "$1"
+}
+
+@test "a mirror is found under each path of its device, and grows by zeroes" {
+	for path in /dev/drbd/by-res/r0 /dev/drbd/by-res/r0/0 /dev/drbd/by-disk/vg/r0; do
+		web_runs "$(block_disk $path)"
+		plan change web vda=+1G
+		has "$(cat plan)" 'lvextend --quiet --size 2147483648b /dev/vg/r0' 'relevo_drbd_zero_unused /dev/vg/r0 0 0' --assume-clean
+	done
+	sed -i 's,/dev/vg/r0.md,internal,' /etc/drbd.d/r0.res
+	plan change web vda=+1G
+	has "$(cat plan)" 'relevo_drbd_zero_unused /dev/vg/r0 0 1073741824'
+	lacks "$(cat plan)" --assume-clean
+}
+
+@test "remove takes exactly the lines of its resource out of a DRBD file" {
+	web_runs "$(block_disk /dev/drbd0)"
+	use_drbd 9.2.16
+	other="resource r00 { device /dev/drbd1; disk /dev/vg/r00; meta-disk internal; ${HOSTS//7788/7789} }"
+	for head in $'resource "r0"\n{' $'resource r0 # the shop\n\n{' 'resource r0 {'; do
+		printf '%s\n' "$other" "$head" "$VOLUME $HOSTS" '}' '# the end' >/etc/drbd.d/r0.res
+		plan remove web
+		run_steps ^relevo_drbd_remove_lines
+		[ "$(cat /etc/drbd.d/r0.res)" = "$other"$'\n# the end' ]
+	done
+	for text in "resource r0 { $VOLUME $HOSTS } $other" "$other resource r0 { $VOLUME $HOSTS }"; do
+		echo "$text" >/etc/drbd.d/r0.res
+		refused "shares a line with other text" remove web
+	done
+}
+
+@test "an unplugged disk is not taken for one whose path begins with its own" {
+	for paths in "$WORK/a.img.1 $WORK/a.img" "$WORK/x$WORK/b $WORK/b" "$WORK/r&amp;d.1 $WORK/r&amp;d"; do
+		read -r first second <<<"$paths"
+		web_runs "$(file_disk "$first"; file_disk "$second" | sed s/vda/vdb/)"
+		domain web "$(file_disk "$first")" >detached.xml
+		plan change web vdb=-
+		mark=$(grep '^relevo_detach_device qemu' plan | sed 's/^relevo_detach_device/relevo_has_device/')
+		echo "$mark" >>plan
+		run_steps '^relevo_has_device qemu'
+		stand_in sleep :
+		run_steps '^relevo_detach_device qemu'
+	done
+}
+
+@test "new images are private, and their paths reach libvirt as they are" {
+	for folder in 'old\new' 'a b' '$(touch ran)'; do
+		mkdir "shared/$folder"
+		web_runs "$(file_disk "$WORK/shared/$folder/web.qcow2")"
+		relevo change web disk=+8M --yes
+		grep -F "shared/$folder/web-vdb.qcow2" attached
+	done
+	relevo add db --image=system.qcow2 --folder="$WORK/shared" --yes
+	relevo add cd --iso="$WORK/system.qcow2" --size=8M --folder="$WORK/shared" --yes
+	[ "$(find shared -type f -printf '%m\n' | xargs)" = "600 600 600 600 600" ] && [ ! -e ran ]
+}
+
+@test "a VM that was started with fixed CPUs gets fewer at its next start" {
+	web_runs "" "<vcpu>4</vcpu>"
+	run -0 relevo change web vcpus=2 --yes
+	has "$output" "4 -> 2 at its next start"
+	cp /etc/relevo/web.xml running.xml
+	run -0 relevo change web vcpus=1 --yes
+	has "$output" "2 -> 1 now"
+}
+
+@test "a change that libvirt would refuse is refused, unless it refused the VM before" {
+	web_runs ""
+	refused "Unknown CPU model Nonesuch" change web cpu=Nonesuch
+	web_runs "<hostdev mode='subsystem' type='usb'><source><vendor id='0x1234'/><product id='0xbeef'/></source></hostdev>"
+	plan change web memory=256M
+}
+
+@test "--print keeps a VM's notes as text, and hides the password of its console" {
+	for password in "passwd='Xk29vQpL'" 'passwd = "Xk29vQpL"' "listen='::' passwd='Xk29\"QpL'"; do
+		web_runs "<graphics type='vnc' $password/>" $'<description>\nEND\ntouch ran\nEND2\n</description>'
+		plan change web memory=96M
+		lacks "$(cat plan)" Xk29
+		has "$(input ^relevo_replace_private)" $'\nEND\ntouch ran\nEND2\n' '</domain>'
+	done
+	plan add db --like=web --image=system.qcow2
+	lacks "$(cat plan)" Xk29
+}
+
+@test "a saved CIB is not taken for the cluster" {
+	web_runs ""
+	for words in 'remove web' 'change web memory=96M' 'add db --image=system.qcow2'; do
+		for variable in CIB_file CIB_shadow; do
+			run -2 env $variable=cib.xml relevo $words --yes
+			has "$output" "$variable makes Pacemaker's tools read a saved CIB"
+		done
+	done
+}
+
+@test "other users cannot plant a lock" {
+	web_runs ""
+	echo precious >precious
+	for name in relevo-web relevo-web.line relevo-upgrade; do
+		setpriv --reuid=nobody ln -sf "$WORK/precious" /run/lock/$name
+	done
+	relevo change web vcpus=2 --yes
+	[ "$(cat precious)" = precious ] && [ "$(/usr/bin/stat -c %a /run/relevo /run/relevo/plan-web* | sort -u | xargs)" = "600 700" ]
+}
+
+@test "doctor knows a floating host by its address" {
+	web_runs "$(block_disk /dev/drbd0)"
+	echo "resource r0 { $VOLUME floating 192.0.2.1:7788; floating 192.0.2.9:7788; }" >/etc/drbd.d/r0.res
+	[ -z "$(findings drbd-resource; findings guest-disk)" ]
+	echo "resource r0 { $VOLUME floating 192.0.2.9:7788; floating 192.0.2.1:7788; }" >/etc/drbd.d/r0.res
+	[ -z "$(findings drbd-resource)" ]
+	sed -i s/2.1:/2.11:/ /etc/drbd.d/r0.res
+	[ -n "$(findings drbd-resource)" ]
+}
+
+@test "doctor finds what relevo 0.19 may have left, and its commands repair that" {
+	use_drbd 9.2.16
+	web_runs "$(block_disk /dev/drbd0; file_disk "$WORK/system.qcow2" | sed s/vda/vdb/)"
+	write_cib "$(guest_entries web m0 r0; guest_entries shop m1 r1)" "$(ties web m0; ties web m1; ties shop m1)"
+	printf '%s\n' 'resource r0 {' 'options { quorum majority; }' "$VOLUME $HOSTS" '}' >/etc/drbd.d/r0.res
+	stand_in drbdadm '[ $1 = adjust ] || exec /usr/sbin/drbdadm "$@"'
+	for check in foreign-mirror drbd-quorum disk-mode; do
+		[ -n "$(findings $check)" ] || fail $check
+		findings $check | sh -e
+		[ -z "$(findings $check)" ] || fail $check
+	done
+	[ -z "$(findings mirror-order)" ]
+	sed -i s/qemu/kvm/ /etc/relevo/web.xml
+	[ "$(findings guest-cpu)" = "relevo change web cpu=auto" ]
+	relevo change web cpu=Westmere --yes
+	[ -z "$(findings guest-cpu; findings sector-size)" ]
+	stand_in blockdev '[ $(uname -n) = kvm-01 ] && echo 512 || echo 4096'
+	has "$(findings sector-size)" "512 bytes on 'kvm-01', and of 4096 on 'kvm-02'"
+}
+
+@test "a copy from a backup does not get the original's disk in place of a missing image" {
+	mkdir backup copies
+	cp system.qcow2 backup/vda.qcow2
+	for second in "$(file_disk "$WORK/data.qcow2")" "$(block_disk /dev/vg/data)" "$(block_disk /dev/sdb | sed 's,<target,<shareable/>&,')"; do
+		domain files "$(file_disk "$WORK/system.qcow2")${second/vda/vdb}" '<uuid>5a0c3c1e-0000-4000-8000-000000000001</uuid>' >backup/guest.xml
+		(cd backup && sha256sum guest.xml vda.qcow2 >SHA256SUMS)
+		run -2 relevo restore backup --name=copy --disks="$WORK/copies" --stopped
+		has "$output" "no image of 'vdb'"
+	done
+}
+
+# bats test_tags=night
+@test "a CIB of more than 10 MB is read" {
+	write_cib
+	sed -i 's,</status></cib>,,' cib.xml
+	{ seq -f "<node_state id=\"%.0f\" uname=\"$(printf 'x%.0s' {1..220})\"/>" 3 45000; echo '</status></cib>'; } >>cib.xml
+	stand_in cibadmin "exec cat $WORK/cib.xml"
+	run relevo doctor --skip=agent
+	lacks "$output" "no XML"
+	has "$output" fence-device
+}
