@@ -69,6 +69,7 @@ def mirrors(lab, protocol):
                    if re.match(r"resource r[13] ", part))
     for mirror, disk in DISKS.items():
         text = text.replace(f"/dev/vg/{mirror};", f"/dev/{disk};")
+    text = re.sub(r" c-[a-z-]+ \w+;", "", text)
     text = text.replace("net { protocol C;", NET.format(protocol)).replace("disk { ", DISK)
     text = text.replace("<SECRET>", secrets.token_hex(24))
     return text.replace(EXAMPLE_NETWORK, wire.second(lab.config["network"]) + ".")

@@ -23,10 +23,9 @@ import wire
 
 READY = "/dev/ttyS0"
 MODULES = ("bridge", "sch_netem")
-# Without udev; and volumes that a guest made inside of its disk are no matter of the host.
+# These hosts have no udev.
 LVM_CONF = """activation { udev_sync = 0 udev_rules = 0 monitoring = 0 }
-devices { use_devicesfile = 0 obtain_device_list_from_udev = 0 external_device_info_source = "none"
-	global_filter = [ "r|^/dev/drbd|" ] }
+devices { use_devicesfile = 0 obtain_device_list_from_udev = 0 external_device_info_source = "none" }
 global { use_lvmpolld = 0 }
 """
 

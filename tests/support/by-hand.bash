@@ -62,8 +62,7 @@ files() { # FOLDER
 	sed -i 's/token: 1000/token: 3000/; s,to_syslog: yes,to_logfile: yes\n\tlogfile: /var/log/corosync/log,' \
 		"$1/corosync.conf"
 	sed -i '/^resource r['$LEFT_OUT'] /,/^}/d; s,/dev/vg/r1;,/dev/vda;,; s,/dev/vg/r[23];,/dev/vdb;,
-		s/net { /&connect-int 3; /
-		s/disk { fencing/disk { c-plan-ahead 0; resync-rate 100M; c-min-rate 0; fencing/' "$1/drbd.res"
+		s/net { /&connect-int 3; /' "$1/drbd.res"
 	sed -i -E '/^(node|#)/d; /^(primitive|clone|order|colocation|location) ([grm]['$LEFT_OUT']\b|room-)/d
 		s/ memory=1024M| params 1: rule .* memory=2048M| utilization host_memory=[0-9]+| placement-strategy=\w+//g
 		s/ transition-delay=/ load-threshold=1000% node-action-limit=8&/' "$1/cluster.crm"

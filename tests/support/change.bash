@@ -9,16 +9,16 @@ setup_file() {
 	"$TESTS/lab/guest" cloud
 	lab --name "$NAME" --network $NETWORK --kind uml --nodes a,b --plain "" --ssh --disks 2 \
 		--disk-mib 160 --volumes --memory-mib 900 --token 5000 up
-	lab wait-online
-	for node in a b; do # on such a kernel a resync that watches the load crawls
-		lab run $node sh -c "echo 'common { disk { c-plan-ahead 0; resync-rate 100M; c-min-rate 0; }
-			net { ping-timeout 20; verify-alg sha256; } }' >/etc/drbd.d/global_common.conf"
+	for node in a b; do # as a removed VM leaves it
+		lab run $node sh -ec 'lvcreate -qy -L 120M -n old vg; yes old data of $(uname -n) | dd of=/dev/vg/old bs=1M count=120 iflag=fullblock conv=fsync
+			lvremove -qy vg/old'
 	done
+	lab wait-online
 	add_guest
 	page >"$BATS_FILE_TMPDIR/boot"
 }
 
-# Typed on the host that is not its home, whose half is then filled.
+# Typed on the host that is not its home.
 add_guest() {
 	lab run b relevo add g5 --image="$IMAGE" --size=48M --memory=128M --vcpus=1 --system=linux2016 \
 		--address=$NETWORK.155/24 --home=a --volume-group=vg --yes --timeout=60s >"$BATS_FILE_TMPDIR/added"

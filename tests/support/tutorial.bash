@@ -36,8 +36,7 @@ prepare() { # NODE...
 	for node; do
 		make_bare "$node"
 		files "$STATE/log/$node/clone/docs/examples/$EXAMPLE"
-		lab run "$node" sh -c "echo 'common { disk { c-plan-ahead 0; resync-rate 100M; c-min-rate 0; }
-			}' >/etc/drbd.d/global_common.conf; (umask 077; echo pass-w0rd >/etc/bmc)
+		lab run "$node" sh -c "(umask 077; echo pass-w0rd >/etc/bmc)
 			mkdir -p /etc/modprobe.d; echo options softdog soft_panic=1 >/etc/modprobe.d/lab.conf"
 	done
 }

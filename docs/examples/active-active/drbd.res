@@ -2,13 +2,14 @@
 # sight the handler decides who may write. Two primaries are not allowed here: the guest's agent does
 # that for the moment of a live migration. DRBD refuses the file until its shared-secret is
 # what `openssl rand -hex 24` prints: the same on both sites, and in no other cluster.
-# With ping-int and the timeouts DRBD misses a lost peer within 6 s, and not 20 s.
+# With ping-int and the timeouts DRBD misses a lost peer within 6 s, and not 20 s. Without c-min-rate a
+# resync crawls while the VM uses its disk.
 resource r1 {
 	device /dev/drbd1;
 	disk /dev/vg/r1;
 	meta-disk internal;
-	net { protocol C; ping-int 2; ping-timeout 20; timeout 15; ko-count 28; cram-hmac-alg sha256; shared-secret <SECRET>; }
-	disk { fencing resource-and-stonith; }
+	net { protocol C; ping-int 2; ping-timeout 20; timeout 15; ko-count 28; max-buffers 8000; verify-alg sha256; cram-hmac-alg sha256; shared-secret <SECRET>; }
+	disk { fencing resource-and-stonith; c-fill-target 1M; c-min-rate 20M; c-max-rate 500M; }
 	handlers {
 		fence-peer "/usr/lib/drbd/mirror-fence-peer fence-peer";
 		unfence-peer "/usr/lib/drbd/mirror-fence-peer unfence-peer";
@@ -20,8 +21,8 @@ resource r2 {
 	device /dev/drbd2;
 	disk /dev/vg/r2;
 	meta-disk internal;
-	net { protocol C; ping-int 2; ping-timeout 20; timeout 15; ko-count 28; cram-hmac-alg sha256; shared-secret <SECRET>; }
-	disk { fencing resource-and-stonith; }
+	net { protocol C; ping-int 2; ping-timeout 20; timeout 15; ko-count 28; max-buffers 8000; verify-alg sha256; cram-hmac-alg sha256; shared-secret <SECRET>; }
+	disk { fencing resource-and-stonith; c-fill-target 1M; c-min-rate 20M; c-max-rate 500M; }
 	handlers {
 		fence-peer "/usr/lib/drbd/mirror-fence-peer fence-peer";
 		unfence-peer "/usr/lib/drbd/mirror-fence-peer unfence-peer";
@@ -33,8 +34,8 @@ resource r3 {
 	device /dev/drbd3;
 	disk /dev/vg/r3;
 	meta-disk internal;
-	net { protocol C; ping-int 2; ping-timeout 20; timeout 15; ko-count 28; cram-hmac-alg sha256; shared-secret <SECRET>; }
-	disk { fencing resource-and-stonith; }
+	net { protocol C; ping-int 2; ping-timeout 20; timeout 15; ko-count 28; max-buffers 8000; verify-alg sha256; cram-hmac-alg sha256; shared-secret <SECRET>; }
+	disk { fencing resource-and-stonith; c-fill-target 1M; c-min-rate 20M; c-max-rate 500M; }
 	handlers {
 		fence-peer "/usr/lib/drbd/mirror-fence-peer fence-peer";
 		unfence-peer "/usr/lib/drbd/mirror-fence-peer unfence-peer";
@@ -46,8 +47,8 @@ resource r4 {
 	device /dev/drbd4;
 	disk /dev/vg/r4;
 	meta-disk internal;
-	net { protocol C; ping-int 2; ping-timeout 20; timeout 15; ko-count 28; cram-hmac-alg sha256; shared-secret <SECRET>; }
-	disk { fencing resource-and-stonith; }
+	net { protocol C; ping-int 2; ping-timeout 20; timeout 15; ko-count 28; max-buffers 8000; verify-alg sha256; cram-hmac-alg sha256; shared-secret <SECRET>; }
+	disk { fencing resource-and-stonith; c-fill-target 1M; c-min-rate 20M; c-max-rate 500M; }
 	handlers {
 		fence-peer "/usr/lib/drbd/mirror-fence-peer fence-peer";
 		unfence-peer "/usr/lib/drbd/mirror-fence-peer unfence-peer";
