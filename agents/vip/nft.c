@@ -274,12 +274,11 @@ void nft_add_to_set(struct nft_batch *batch, uint32_t from, const char *set)
 	end_expression(batch, expression);
 }
 
-void nft_duplicate(struct nft_batch *batch, uint32_t neighbour, uint32_t link)
+void nft_duplicate(struct nft_batch *batch, uint32_t neighbour)
 {
 	struct expression expression = begin_expression(batch, "dup");
 
 	nft_put_number(batch, NFTA_DUP_SREG_ADDR, neighbour);
-	nft_put_number(batch, NFTA_DUP_SREG_DEV, link);
 	end_expression(batch, expression);
 }
 

@@ -98,8 +98,8 @@ void nft_load_hash(
 /* Keeps connection tracking, and so NAT, from the packet. Only before their hooks. */
 void nft_skip_tracking(struct nft_batch *batch);
 
-/* Sends a copy of the packet over a link to a neighbour: both are in registers. */
-void nft_duplicate(struct nft_batch *batch, uint32_t neighbour, uint32_t link);
+/* Sends a copy of the packet by the route to a neighbour, whose address is in a register. */
+void nft_duplicate(struct nft_batch *batch, uint32_t neighbour);
 
 /* Ends the rule with a verdict, such as NF_ACCEPT, or with NFT_CONTINUE. */
 void nft_end_rule(struct nft_batch *batch, int verdict);

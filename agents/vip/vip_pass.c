@@ -6,11 +6,13 @@
  *
  * A connection whose first packet (SYN) this node has seen is its own, and in the set `here`; all
  * others are the old node's. The rules for that are a table of nf_tables, called
- * relevo-move-ADDRESS, which sends their packets to a neighbour with the old node's MAC address.
- * That neighbour has an address which no host can have, so that this node needs to know none of the
- * old node. A kernel that has no such rules gets a program in their place (vip_detour.c).
+ * relevo-move-ADDRESS-LINK, which sends their packets to a neighbour with the old node's MAC
+ * address. That neighbour has an address which no host can have, so that this node needs to know
+ * none of the old node. A kernel that has no such rules gets a program in their place
+ * (vip_detour.c).
  */
 #include <arpa/inet.h>
+#include <ctype.h>
 #include <errno.h>
 #include <linux/neighbour.h>
 #include <linux/netfilter.h>
@@ -46,7 +48,7 @@
 #include "vip_settings.h"
 #include "vip_word.h"
 
-#define TABLE_MAX (sizeof("relevo-move-") + PREFIX_TEXT_MAX)
+#define TABLE_MAX (sizeof("relevo-move-") + PREFIX_TEXT_MAX + IF_NAMESIZE)
 #define SET_MAX   16
 #define SET_SIZE  262144
 /* Before connections are tracked and changed by NAT, as iptables' table raw is. */
@@ -65,6 +67,8 @@ struct passing {
 	const char *record;
 	struct prefix address;
 	struct link link;
+	char table[TABLE_MAX];
+	struct prefix neighbour;
 	bool known;            /* the old node has answered */
 	uint8_t old[ETH_ALEN]; /* its MAC address, or zero */
 	int left;              /* how many connections are left there; -1: unknown */
@@ -74,14 +78,53 @@ struct passing {
 	unsigned detour;       /* its ID, if there is one in place of the rules */
 };
 
-static const char *name_table(const struct passing *passing, char name[TABLE_MAX])
+/*
+ * Chooses the table's name and the neighbour's address for this address and link. The name has only
+ * characters that nft(8) can parse, so that a saved ruleset loads. The neighbour is a hash (FNV-1a)
+ * in 240.0.0.0/5, which is reserved (RFC 1112, 4), or in the discard prefix 100::/64 (RFC 6666).
+ */
+static void choose_names(struct passing *passing)
 {
-	struct prefix bare = passing->address;
+	struct prefix bare = passing->address, *neighbour = &passing->neighbour;
+	uint64_t hash = 0xcbf29ce484222325;
 	char text[PREFIX_TEXT_MAX];
 
 	bare.length = PREFIX_NO_LENGTH;
-	snprintf(name, TABLE_MAX, "relevo-move-%s", prefix_format(&bare, text));
-	return name;
+	snprintf(passing->table, sizeof(passing->table), "relevo-move-%s-%s",
+		prefix_format(&bare, text), passing->link.name);
+	for (char *c = passing->table; *c; c++) {
+		hash = (hash ^ (uint8_t)*c) * 0x100000001b3;
+		if (!isalnum((uint8_t)*c) && !strchr(".-", *c))
+			*c = '_';
+	}
+	*neighbour = (struct prefix){ .family = bare.family, .length = prefix_bits(bare.family) };
+	if (bare.family == AF_INET) {
+		uint32_t reserved = htonl(0xf0000000 | ((hash ^ hash >> 32) & 0x07ffffff));
+
+		memcpy(neighbour->bytes, &reserved, sizeof(reserved));
+	} else {
+		neighbour->bytes[0] = 1;
+		memcpy(neighbour->bytes + 8, &hash, sizeof(hash));
+	}
+}
+
+/* Sets the table and the neighbour that releases up to 0.19 use. Their records name neither. */
+static void choose_legacy_names(struct passing *passing)
+{
+	struct prefix bare = passing->address, *neighbour = &passing->neighbour;
+	char text[PREFIX_TEXT_MAX];
+
+	bare.length = PREFIX_NO_LENGTH;
+	snprintf(passing->table, sizeof(passing->table), "relevo-move-%s",
+		prefix_format(&bare, text));
+	*neighbour = bare;
+	neighbour->length = prefix_bits(bare.family);
+	if (bare.family == AF_INET) {
+		neighbour->bytes[0] |= 0xf0;
+	} else {
+		memset(neighbour->bytes, 0, 8);
+		neighbour->bytes[0] = 1;
+	}
 }
 
 /* Connections of an earlier turn may have ended: another node's may have the same ports now. */
@@ -91,37 +134,19 @@ static const char *name_set(int turn, char name[SET_MAX])
 	return name;
 }
 
-/*
- * The neighbour's address: the end of the virtual one in 240.0.0.0/4, which is reserved (RFC 1112,
- * 4), or in 100::/64, where nothing is (RFC 6666).
- */
-static struct prefix neighbour_of(const struct prefix *address)
-{
-	struct prefix neighbour = *address;
-
-	if (address->family == AF_INET) {
-		neighbour.bytes[0] |= 0xf0;
-	} else {
-		memset(neighbour.bytes, 0, 8);
-		neighbour.bytes[0] = 1;
-	}
-	neighbour.length = prefix_bits(address->family);
-	return neighbour;
-}
-
 /* Gives the neighbour the old node's MAC address, or removes it. */
 static int set_neighbour(struct netlink *netlink, const struct passing *passing, bool there)
 {
-	struct prefix neighbour = neighbour_of(&passing->address);
+	const struct prefix *neighbour = &passing->neighbour;
 	union netlink_request request;
 	struct ndmsg *info = netlink_begin(&request, there ? RTM_NEWNEIGH : RTM_DELNEIGH,
 		there ? NLM_F_ACK | NLM_F_CREATE | NLM_F_REPLACE : NLM_F_ACK, sizeof(*info));
 	int r;
 
-	info->ndm_family = (uint8_t)neighbour.family;
+	info->ndm_family = (uint8_t)neighbour->family;
 	info->ndm_ifindex = passing->link.index;
 	info->ndm_state = NUD_PERMANENT;
-	mnl_attr_put(&request.header, NDA_DST, prefix_size(neighbour.family), neighbour.bytes);
+	mnl_attr_put(&request.header, NDA_DST, prefix_size(neighbour->family), neighbour->bytes);
 	if (there)
 		mnl_attr_put(&request.header, NDA_LLADDR, ETH_ALEN, passing->old);
 	r = netlink_ask(netlink, &request.header, NULL, NULL);
@@ -131,12 +156,12 @@ static int set_neighbour(struct netlink *netlink, const struct passing *passing,
 /* Adds the way to the neighbour, or removes it. */
 static int set_way(struct netlink *netlink, const struct passing *passing, bool there)
 {
-	struct prefix neighbour = neighbour_of(&passing->address);
+	const struct prefix *neighbour = &passing->neighbour;
 	int r = set_neighbour(netlink, passing, there);
 
 	if (r == 0)
-		r = route_set(netlink, ROUTE_TABLE, &neighbour, passing->link.index, there);
-	return r < 0 ? r : rule_set(netlink, &neighbour, NULL, 0, there);
+		r = route_set(netlink, ROUTE_TABLE, neighbour, passing->link.index, there);
+	return r < 0 ? r : rule_set(netlink, neighbour, NULL, 0, there);
 }
 
 /* Begins a rule for TCP or ICMP of which one end (an offset in the header) is the address. */
@@ -144,9 +169,8 @@ static void begin_rule(struct nft_batch *batch, const struct passing *passing, c
 	uint32_t end, uint8_t protocol)
 {
 	const struct vip_layout *layout = vip_layout_of(&passing->address);
-	char table[TABLE_MAX];
 
-	nft_begin_rule(batch, layout->family, name_table(passing, table), chain);
+	nft_begin_rule(batch, layout->family, passing->table, chain);
 	nft_load_header(batch, end, layout->size, NFT_REG_1);
 	nft_match(batch, NFT_REG_1, passing->address.bytes, layout->size);
 	nft_load_meta(batch, NFT_META_L4PROTO, NFT_REG_1);
@@ -185,13 +209,14 @@ static void add_syn_rule(struct nft_batch *batch, const struct passing *passing,
 static void pass_on(struct nft_batch *batch, const struct passing *passing, int verdict)
 {
 	const struct vip_layout *layout = vip_layout_of(&passing->address);
-	struct prefix neighbour = neighbour_of(&passing->address);
+	const struct prefix *neighbour = &passing->neighbour;
 
 	nft_load(batch, NFT_PAYLOAD_LL_HEADER, ETH_ALEN, ETH_ALEN, NFT_REG_1);
 	nft_match_not(batch, NFT_REG_1, passing->old, ETH_ALEN);
-	nft_load_value(batch, neighbour.bytes, layout->size, NFT_REG_1);
-	nft_load_value(batch, &passing->link.index, sizeof(passing->link.index), NFT_REG_2);
-	nft_duplicate(batch, NFT_REG_1, NFT_REG_2);
+	nft_load_value(batch, neighbour->bytes, layout->size, NFT_REG_1);
+	/* Without a device: a saved ruleset that names one does not load before the device exists.
+	 */
+	nft_duplicate(batch, NFT_REG_1);
 	nft_end_rule(batch, verdict);
 }
 
@@ -218,20 +243,19 @@ static void add_rules(struct nft_batch *batch, const struct passing *passing)
 static int make_set(struct netlink *netlink, const struct passing *passing)
 {
 	const struct vip_layout *layout = vip_layout_of(&passing->address);
-	char table[TABLE_MAX], set[SET_MAX];
+	char set[SET_MAX];
 	struct nft_batch batch;
 	struct nlattr *nest;
 
-	name_table(passing, table);
 	nft_begin(&batch);
 	if (passing->turn == 1) {
-		nft_request(&batch, NFT_MSG_NEWTABLE, NLM_F_CREATE, layout->family, table);
-		nft_add_chain(&batch, layout->family, table, "in",
+		nft_request(&batch, NFT_MSG_NEWTABLE, NLM_F_CREATE, layout->family, passing->table);
+		nft_add_chain(&batch, layout->family, passing->table, "in",
 			(struct nft_hook){ NF_INET_PRE_ROUTING, PRIORITY_RAW });
-		nft_add_chain(&batch, layout->family, table, "out",
+		nft_add_chain(&batch, layout->family, passing->table, "out",
 			(struct nft_hook){ NF_INET_LOCAL_OUT, PRIORITY_RAW });
 	}
-	nft_request(&batch, NFT_MSG_NEWSET, NLM_F_CREATE, layout->family, table);
+	nft_request(&batch, NFT_MSG_NEWSET, NLM_F_CREATE, layout->family, passing->table);
 	nft_put_string(&batch, NFTA_SET_NAME, name_set(passing->turn, set));
 	nft_put_number(&batch, NFTA_SET_FLAGS, NFT_SET_EVAL);
 	nft_put_number(&batch, NFTA_SET_KEY_TYPE, layout->key_type);
@@ -256,7 +280,7 @@ static void add_own(const struct connection *connection, void *data)
 	struct own *own = data;
 	const struct vip_layout *layout = vip_layout_of(&own->passing->address);
 	uint8_t key[24] = { 0 };
-	char table[TABLE_MAX], set[SET_MAX];
+	char set[SET_MAX];
 	struct nlattr *all, *one, *nest;
 
 	if (!nft_has_room(&own->batch, ELEMENT_MAX)) {
@@ -266,8 +290,8 @@ static void add_own(const struct connection *connection, void *data)
 	memcpy(key, connection->peer, layout->size);
 	memcpy(key + layout->size, &connection->peer_port, 2);
 	memcpy(key + layout->size + 4, &connection->port, 2);
-	nft_request(&own->batch, NFT_MSG_NEWSETELEM, NLM_F_CREATE, layout->family,
-		name_table(own->passing, table));
+	nft_request(
+		&own->batch, NFT_MSG_NEWSETELEM, NLM_F_CREATE, layout->family, own->passing->table);
 	nft_put_string(&own->batch, NFTA_SET_ELEM_LIST_SET, name_set(own->passing->turn, set));
 	all = nft_begin_nest(&own->batch, NFTA_SET_ELEM_LIST_ELEMENTS);
 	one = nft_begin_nest(&own->batch, NFTA_LIST_ELEM);
@@ -284,17 +308,17 @@ static int load_rules(struct netlink *netlink, const struct passing *passing, in
 {
 	const struct vip_layout *layout = vip_layout_of(&passing->address);
 	static const char *const chains[] = { "in", "out" };
-	char table[TABLE_MAX], set[SET_MAX];
+	char set[SET_MAX];
 	struct nft_batch batch;
 
 	nft_begin(&batch);
 	for (size_t i = 0; i < ARRAY_SIZE(chains); i++) {
-		nft_request(&batch, NFT_MSG_DELRULE, 0, layout->family, name_table(passing, table));
+		nft_request(&batch, NFT_MSG_DELRULE, 0, layout->family, passing->table);
 		nft_put_string(&batch, NFTA_RULE_CHAIN, chains[i]);
 	}
 	add_rules(&batch, passing);
 	if (old) {
-		nft_request(&batch, NFT_MSG_DELSET, 0, layout->family, table);
+		nft_request(&batch, NFT_MSG_DELSET, 0, layout->family, passing->table);
 		nft_put_string(&batch, NFTA_SET_NAME, name_set(old, set));
 	}
 	return nft_send(&batch, netlink);
@@ -327,14 +351,13 @@ static bool is_lacking(int r)
 static int remove_table(const struct passing *passing, const struct deadline *deadline)
 {
 	auto_netlink struct netlink filter = { 0 };
-	char table[TABLE_MAX];
 	struct nft_batch batch;
 	int r = netlink_open_on(&filter, NETLINK_NETFILTER, 0, deadline);
 
 	if (r == 0) {
 		nft_begin(&batch);
 		nft_request(&batch, NFT_MSG_DELTABLE, 0, vip_layout_of(&passing->address)->family,
-			name_table(passing, table));
+			passing->table);
 		r = nft_send(&batch, &filter);
 	}
 	return is_lacking(r) ? 0 : r;
@@ -351,6 +374,10 @@ static int load(const char *record, struct passing *ret)
 	r = vip_move_read(record, &state, &ret->address, &ret->link);
 	if (r != 1)
 		return r;
+	if (!state_get(&state, "table", ret->table, sizeof(ret->table)) ||
+		!state_get(&state, "neighbour", text, sizeof(text)) ||
+		prefix_parse(text, &ret->neighbour) < 0)
+		choose_legacy_names(ret);
 	if (state_get(&state, "turn", text, sizeof(text)))
 		ret->turn = atoi(text);
 	if (state_get(&state, "detour", text, sizeof(text)))
@@ -374,6 +401,8 @@ static int save(const struct passing *passing, pid_t process)
 		state_set(&state, "process", process_format(&self, text));
 	state_set(&state, "address", prefix_format(&passing->address, text));
 	state_set(&state, "link", passing->link.name);
+	state_set(&state, "table", passing->table);
+	state_set(&state, "neighbour", prefix_format(&passing->neighbour, text));
 	link_format_hardware(passing->old, ETH_ALEN, text);
 	state_set(&state, "old", passing->known ? text : NULL);
 	snprintf(text, sizeof(text), "%d", passing->left);
@@ -494,23 +523,35 @@ static int prepare_either(struct passing *passing, const struct deadline *deadli
 	return r < 0 ? r : 0;
 }
 
+/*
+ * Returns the turn of an earlier move whose table can be used again. Otherwise removes what earlier
+ * moves have left, with or without a record, and returns 0.
+ */
+static int reuse_earlier_move(const struct passing *passing, const struct deadline *deadline)
+{
+	struct passing earlier, legacy = *passing;
+
+	if (load(passing->record, &earlier) == 1) {
+		if (earlier.known && !earlier.detour && earlier.link.index == passing->link.index &&
+			strcmp(earlier.table, passing->table) == 0)
+			return earlier.turn;
+		end(&earlier);
+	}
+	choose_legacy_names(&legacy);
+	remove_table(&legacy, deadline);
+	end(passing);
+	return 0;
+}
+
 /* Makes the rules before the old node is asked. False: the connections there will not be kept. */
 static bool begin_rules(struct passing *passing, const struct deadline *deadline)
 {
 	struct process process;
-	struct passing earlier;
-	int r = background_kill(passing->record, &process), noted;
+	int r = background_kill(passing->record, &process);
 
 	if (r == 0 && process.pid)
 		r = process_wait(&process, deadline);
-	noted = load(passing->record, &earlier);
-	if (noted == 1 && earlier.detour)
-		end(&earlier);
-	else if (noted == 1 && earlier.link.index == passing->link.index && earlier.known)
-		passing->turn = earlier.turn;
-	else
-		end(passing); /* what nobody has a record of */
-	passing->turn++;
+	passing->turn = reuse_earlier_move(passing, deadline) + 1;
 	if (r == 0 && vip.handover)
 		r = save(passing, 0);
 	if (r == 0 && vip.handover)
@@ -534,6 +575,7 @@ int vip_pass_begin(struct netlink *netlink, const struct vip_place *place, const
 	};
 	int r;
 
+	choose_names(&passing);
 	if (!begin_rules(&passing, netlink->deadline))
 		passing.record = NULL;
 	r = owner_relieve(netlink, &place->link, &passing.address, hear_owner, &passing);
