@@ -7,6 +7,8 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <linux/inet_diag.h>
+#include <linux/netfilter/nf_conntrack_common.h>
+#include <linux/netfilter/nf_conntrack_tcp.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_conntrack.h>
 #include <linux/sock_diag.h>
@@ -224,17 +226,6 @@ static int list_one(const struct nlmsghdr *message, void *data)
 	return MNL_CB_OK;
 }
 
-int connection_list(const struct prefix *local, const struct deadline *deadline,
-	void (*each)(const struct connection *connection, void *data), void *data)
-{
-	static const struct kind tcp = { IPPROTO_TCP, AF_UNSPEC };
-	struct listing listing = { local, each, data };
-	auto_netlink struct netlink netlink = { 0 };
-	int r = netlink_open_on(&netlink, NETLINK_SOCK_DIAG, 0, deadline);
-
-	return r < 0 ? r : ask_for_all(&netlink, &tcp, local, list_one, &listing);
-}
-
 long connection_left(const char *value, long long now)
 {
 	long long until = 0;
@@ -245,21 +236,9 @@ long connection_left(const char *value, long long now)
 	return until && until < now ? -1 : count;
 }
 
-static void count_one(const struct connection *connection, void *data)
-{
-	*(int *)data += connection->open;
-}
-
-int connection_count(const struct prefix *local, const struct deadline *deadline)
-{
-	int count = 0, r = connection_list(local, deadline, count_one, &count);
-
-	return r < 0 ? r : count;
-}
-
 /* The attributes of an entry that are needed; NULL if it lacks one. */
 struct entry {
-	const struct nlattr *original, *reply, *zone, *id;
+	const struct nlattr *original, *reply, *zone, *id, *status, *protocol_info;
 };
 
 /* A walk through all entries. Requests to delete one use a second netlink socket, because their
@@ -298,6 +277,12 @@ static void read_entry(const struct nlmsghdr *message, struct entry *ret)
 			break;
 		case CTA_ID:
 			ret->id = attr;
+			break;
+		case CTA_STATUS:
+			ret->status = attr;
+			break;
+		case CTA_PROTOINFO:
+			ret->protocol_info = attr;
 			break;
 		}
 	}
@@ -415,4 +400,89 @@ int conntrack_forget(const struct prefix *address, const struct deadline *deadli
 	if (r == -EPROTONOSUPPORT || (r == -EINVAL && !flows.seen))
 		return -EOPNOTSUPP;
 	return r < 0 ? r : flows.forgotten;
+}
+
+/* Copies the attribute of this type in `nest`. False if there is none of this size. */
+static bool read_attribute(const struct nlattr *nest, int type, void *ret, size_t size)
+{
+	const struct nlattr *attr = find_attribute(nest, type);
+
+	if (!attr || mnl_attr_get_payload_len(attr) != size)
+		return false;
+	memcpy(ret, mnl_attr_get_payload(attr), size);
+	return true;
+}
+
+static int list_one_dnat(const struct nlmsghdr *message, void *data)
+{
+	struct listing *listing = data;
+	const struct prefix *local = listing->local;
+	int source = local->family == AF_INET ? CTA_IP_V4_SRC : CTA_IP_V6_SRC;
+	int destination = local->family == AF_INET ? CTA_IP_V4_DST : CTA_IP_V6_DST;
+	struct connection connection = { 0 };
+	const struct nlattr *addresses, *ports, *tcp;
+	struct entry entry;
+	uint8_t state;
+
+	read_entry(message, &entry);
+	if (!entry.status || !(ntohl(mnl_attr_get_u32(entry.status)) & IPS_DST_NAT) ||
+		!is_end(entry.original, destination, local))
+		return MNL_CB_OK;
+	addresses = find_attribute(entry.original, CTA_TUPLE_IP);
+	ports = find_attribute(entry.original, CTA_TUPLE_PROTO);
+	tcp = find_attribute(entry.protocol_info, CTA_PROTOINFO_TCP);
+	if (!read_attribute(tcp, CTA_PROTOINFO_TCP_STATE, &state, sizeof(state)) ||
+		!read_attribute(addresses, source, connection.peer, prefix_size(local->family)) ||
+		!read_attribute(
+			ports, CTA_PROTO_SRC_PORT, &connection.peer_port, sizeof(uint16_t)) ||
+		!read_attribute(ports, CTA_PROTO_DST_PORT, &connection.port, sizeof(uint16_t)))
+		return MNL_CB_OK;
+	/* If NAT changes only the port, the connection's socket has been counted already. */
+	connection.open = state >= TCP_CONNTRACK_SYN_RECV && state <= TCP_CONNTRACK_LAST_ACK &&
+			  !is_end(entry.reply, source, local);
+	listing->each(&connection, listing->data);
+	return MNL_CB_OK;
+}
+
+/* Lists the TCP connections that DNAT forwards. 0, also without ctnetlink, or -errno. */
+static int list_dnat(struct listing *listing, const struct deadline *deadline)
+{
+	auto_netlink struct netlink netlink = { 0 };
+	union netlink_request request;
+	int r;
+
+	if (!has_tracked_flows())
+		return 0;
+	begin_request(&request, IPCTNL_MSG_CT_GET, NLM_F_DUMP, listing->local->family);
+	/* Since Linux 5.15 the kernel leaves out entries without this status. */
+	mnl_attr_put_u32(&request.header, CTA_STATUS, htonl(IPS_DST_NAT));
+	r = netlink_open_on(&netlink, NETLINK_NETFILTER, 0, deadline);
+	if (r == 0)
+		r = netlink_ask(&netlink, &request.header, list_one_dnat, listing);
+	return r == -EPROTONOSUPPORT || r == -EINVAL ? 0 : r;
+}
+
+int connection_list(const struct prefix *local, const struct deadline *deadline,
+	void (*each)(const struct connection *connection, void *data), void *data)
+{
+	static const struct kind tcp = { IPPROTO_TCP, AF_UNSPEC };
+	struct listing listing = { local, each, data };
+	auto_netlink struct netlink netlink = { 0 };
+	int r = netlink_open_on(&netlink, NETLINK_SOCK_DIAG, 0, deadline);
+
+	if (r == 0)
+		r = ask_for_all(&netlink, &tcp, local, list_one, &listing);
+	return r < 0 ? r : list_dnat(&listing, deadline);
+}
+
+static void count_one(const struct connection *connection, void *data)
+{
+	*(int *)data += connection->open;
+}
+
+int connection_count(const struct prefix *local, const struct deadline *deadline)
+{
+	int count = 0, r = connection_list(local, deadline, count_one, &count);
+
+	return r < 0 ? r : count;
 }

@@ -22,10 +22,13 @@ int connection_kill(const struct prefix *local, const struct deadline *deadline)
 struct connection {
 	uint8_t peer[16];         /* the peer's address, of the family of `local` */
 	uint16_t peer_port, port; /* network byte order */
-	bool open;                /* else only the kernel still waits for late packets */
+	bool open;                /* false: it has ended, or is listed twice and counts once */
 };
 
-/* Calls `each` for every TCP connection whose own address is `local`. 0 or -errno. */
+/*
+ * Calls `each` for every TCP socket that is a connection with the own address `local`, and for
+ * every tracked TCP connection to `local` that DNAT forwards, as to a container. 0 or -errno.
+ */
 int connection_list(const struct prefix *local, const struct deadline *deadline,
 	void (*each)(const struct connection *connection, void *data), void *data);
 
