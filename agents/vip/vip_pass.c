@@ -205,19 +205,55 @@ static void add_syn_rule(struct nft_batch *batch, const struct passing *passing,
 	nft_end_rule(batch, NF_ACCEPT);
 }
 
-/* Sends the packet on, but none that comes from the old node: it would go round in circles. */
-static void pass_on(struct nft_batch *batch, const struct passing *passing, int verdict)
+/* Begins a rule of the chain "in" for TCP to the address, and loads the connection's key. */
+static void begin_tcp_rule(struct nft_batch *batch, const struct passing *passing)
 {
 	const struct vip_layout *layout = vip_layout_of(&passing->address);
+
+	begin_rule(batch, passing, "in", layout->target, IPPROTO_TCP);
+	load_key(batch, layout, layout->source);
+}
+
+/* Sends a copy of the packet to the old node. */
+static void add_copy(struct nft_batch *batch, const struct passing *passing)
+{
 	const struct prefix *neighbour = &passing->neighbour;
 
-	nft_load(batch, NFT_PAYLOAD_LL_HEADER, ETH_ALEN, ETH_ALEN, NFT_REG_1);
-	nft_match_not(batch, NFT_REG_1, passing->old, ETH_ALEN);
-	nft_load_value(batch, neighbour->bytes, layout->size, NFT_REG_1);
+	nft_load_value(batch, neighbour->bytes, prefix_size(neighbour->family), NFT_REG_1);
 	/* Without a device: a saved ruleset that names one does not load before the device exists.
 	 */
 	nft_duplicate(batch, NFT_REG_1);
-	nft_end_rule(batch, verdict);
+}
+
+/* Continues the rule only if the packet's interface (NFT_META_*NAME) is not `name`. */
+static void match_other_link(struct nft_batch *batch, uint32_t key, const char *name)
+{
+	char padded[IF_NAMESIZE] = { 0 };
+
+	snprintf(padded, sizeof(padded), "%s", name);
+	nft_load_meta(batch, key, NFT_REG_1);
+	nft_match_not(batch, NFT_REG_1, padded, sizeof(padded));
+}
+
+/*
+ * Leaves packets from other links to this node, which resets their connections. The old node's
+ * answers would not reach those clients: IPv4 drops a packet from one of the node's own addresses,
+ * and the copy lacks the source NAT of a container. IPv6 works for the node's own processes.
+ */
+static void add_link_rule(struct nft_batch *batch, const struct passing *passing)
+{
+	nft_begin_rule(batch, vip_layout_of(&passing->address)->family, passing->table, "in");
+	match_other_link(batch, NFT_META_IIFNAME, passing->link.name);
+	if (passing->address.family == AF_INET6)
+		match_other_link(batch, NFT_META_IIFNAME, "lo");
+	nft_end_rule(batch, NF_ACCEPT);
+}
+
+static void add_forward_rules(struct nft_batch *batch, const struct passing *passing)
+{
+	begin_rule(batch, passing, "in", vip_layout_of(&passing->address)->target, IPPROTO_TCP);
+	add_copy(batch, passing);
+	nft_end_rule(batch, NF_DROP);
 }
 
 static void add_rules(struct nft_batch *batch, const struct passing *passing)
@@ -226,16 +262,23 @@ static void add_rules(struct nft_batch *batch, const struct passing *passing)
 	char set[SET_MAX];
 
 	add_syn_rule(batch, passing, true);
-	begin_rule(batch, passing, "in", layout->target, IPPROTO_TCP);
-	load_key(batch, layout, layout->source);
-	nft_match_not_set(batch, KEY, name_set(passing->turn, set));
-	pass_on(batch, passing, NF_DROP);
+	begin_tcp_rule(batch, passing);
+	nft_match_set(batch, KEY, name_set(passing->turn, set));
+	nft_end_rule(batch, NF_ACCEPT);
+	/* A packet from the old node is not sent back, because it would loop. */
+	nft_begin_rule(batch, layout->family, passing->table, "in");
+	nft_load(batch, NFT_PAYLOAD_LL_HEADER, ETH_ALEN, ETH_ALEN, NFT_REG_1);
+	nft_match(batch, NFT_REG_1, passing->old, ETH_ALEN);
+	nft_end_rule(batch, NF_ACCEPT);
 	for (int i = 0; i < 3 && layout->errors[i]; i++) {
 		begin_rule(batch, passing, "in", layout->target, layout->icmp);
 		nft_load(batch, NFT_PAYLOAD_TRANSPORT_HEADER, 0, 1, NFT_REG_1);
 		nft_match(batch, NFT_REG_1, &layout->errors[i], 1);
-		pass_on(batch, passing, NFT_CONTINUE);
+		add_copy(batch, passing);
+		nft_end_rule(batch, NFT_CONTINUE);
 	}
+	add_link_rule(batch, passing);
+	add_forward_rules(batch, passing);
 	add_syn_rule(batch, passing, false);
 }
 
@@ -592,7 +635,17 @@ int vip_pass_go(const char *record, const struct deadline *deadline)
 	struct passing passing;
 	int r = load(record, &passing);
 
-	return r == 1 ? background_start("vip-pass", begin, work, &passing, deadline) : r;
+	if (r != 1)
+		return r;
+	/* Otherwise a local client that only waits for an answer would never be reset. */
+	if (passing.address.family == AF_INET) {
+		r = connection_tickle_clients(&passing.address, deadline);
+		if (r < 0)
+			log_line(LOG_WARNING,
+				"cannot reset this node's own connections to the address: %s",
+				strerror(-r));
+	}
+	return background_start("vip-pass", begin, work, &passing, deadline);
 }
 
 int vip_pass_end(const char *record)

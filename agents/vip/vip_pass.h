@@ -16,7 +16,9 @@
  */
 int vip_pass_begin(struct netlink *netlink, const struct vip_place *place, const char *record);
 
-/* After that: starts the process that ends it. 0, also if there is nothing to pass on, or -errno.
+/*
+ * After the address is added: resets this node's own IPv4 connections to the old node, and starts
+ * the process that ends the forwarding. 0, also if there is nothing to forward, or -errno.
  */
 int vip_pass_go(const char *record, const struct deadline *deadline);
 

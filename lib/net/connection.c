@@ -58,6 +58,7 @@ static bool connection_is_of(const struct inet_diag_msg *socket, const struct pr
 struct kind {
 	uint8_t protocol;
 	uint8_t family; /* AF_UNSPEC: both */
+	bool by_peer;   /* the address that selects the sockets is their peer's */
 };
 
 /* A walk through the kernel's list of sockets. Requests to close one use a second netlink socket,
@@ -103,7 +104,7 @@ static int close_one(const struct nlmsghdr *message, void *data)
 
 /* Lets the kernel leave out sockets of other addresses, which saves most of the time. It accepts
  * the mapped form for an IPv4 address (inet_diag_bc_run() in net/ipv4/inet_diag.c). */
-static void put_filter(struct nlmsghdr *request, const struct prefix *local)
+static void put_filter(struct nlmsghdr *request, const struct prefix *local, bool by_peer)
 {
 	struct {
 		struct inet_diag_bc_op op;
@@ -112,7 +113,7 @@ static void put_filter(struct nlmsghdr *request, const struct prefix *local)
 	uint8_t code[sizeof(head) + sizeof(local->bytes)];
 	size_t size = sizeof(head) + prefix_size(local->family);
 
-	head.op.code = INET_DIAG_BC_S_COND;
+	head.op.code = by_peer ? INET_DIAG_BC_D_COND : INET_DIAG_BC_S_COND;
 	head.op.yes = (unsigned char)size;
 	head.op.no = (unsigned short)(size + sizeof(head.op)); /* beyond the end: not this one */
 	head.condition.family = (uint8_t)local->family;
@@ -144,7 +145,7 @@ static int ask_for_all(struct netlink *list, const struct kind *kind, const stru
 		wanted->sdiag_protocol = kind->protocol;
 		wanted->idiag_states = CONNECTED;
 	}
-	put_filter(&request.header, local);
+	put_filter(&request.header, local, kind->by_peer);
 	r = netlink_ask(list, &request.header, each, data);
 	/* No inet_diag; one without its part for UDP cannot tell whether there is any to close. */
 	if (r == -ENOENT)
@@ -180,9 +181,9 @@ static int close_kind(struct walk *walk)
 int connection_kill(const struct prefix *local, const struct deadline *deadline)
 {
 	static const struct kind kinds[] = {
-		{ IPPROTO_TCP, AF_UNSPEC },
-		{ IPPROTO_UDP, AF_INET },
-		{ IPPROTO_UDP, AF_INET6 },
+		{ IPPROTO_TCP, AF_UNSPEC, false },
+		{ IPPROTO_UDP, AF_INET, false },
+		{ IPPROTO_UDP, AF_INET6, false },
 	};
 	auto_netlink struct netlink list = { 0 }, orders = { 0 };
 	struct walk walk = { local, &list, &orders, NULL, 0, 0 };
@@ -224,6 +225,87 @@ static int list_one(const struct nlmsghdr *message, void *data)
 	memcpy(connection.peer, (const uint8_t *)socket->id.idiag_dst + mapped, size);
 	listing->each(&connection, listing->data);
 	return MNL_CB_OK;
+}
+
+struct tickler {
+	struct sockaddr_in server;
+	int socket; /* raw, bound to `server`; -1 until it is needed */
+	int error;  /* the first -errno */
+};
+
+/* The checksum of a TCP segment without data, over IPv4 (RFC 9293, 3.1). */
+static uint16_t compute_checksum(
+	const struct tcphdr *header, struct in_addr from, struct in_addr to)
+{
+	uint16_t words[sizeof(*header) / 2];
+	uint32_t sum = htons(IPPROTO_TCP + sizeof(*header));
+
+	memcpy(words, header, sizeof(words));
+	for (size_t i = 0; i < ARRAY_SIZE(words); i++)
+		sum += words[i];
+	sum += (from.s_addr >> 16) + (from.s_addr & 0xffff) + (to.s_addr >> 16) +
+	       (to.s_addr & 0xffff);
+	while (sum >> 16)
+		sum = (sum & 0xffff) + (sum >> 16);
+	return (uint16_t)~sum;
+}
+
+static int send_tickle(struct tickler *tickler, const struct inet_diag_msg *client)
+{
+	/* An AF_INET6 socket has the IPv4 address in its mapped form. */
+	struct sockaddr_in to = {
+		.sin_family = AF_INET,
+		.sin_addr.s_addr = client->id.idiag_src[client->idiag_family == AF_INET6 ? 3 : 0],
+	};
+	struct tcphdr header = {
+		.th_sport = client->id.idiag_dport,
+		.th_dport = client->id.idiag_sport,
+		.th_off = sizeof(header) / 4,
+		.th_flags = TH_ACK,
+	};
+
+	if (tickler->socket < 0) {
+		auto_close int fd =
+			socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, IPPROTO_TCP);
+
+		if (fd < 0 ||
+			bind(fd, (struct sockaddr *)&tickler->server, sizeof(tickler->server)) < 0)
+			return -errno;
+		tickler->socket = steal_fd(&fd);
+	}
+	header.th_sum = compute_checksum(&header, tickler->server.sin_addr, to.sin_addr);
+	if (sendto(tickler->socket, &header, sizeof(header), 0, (struct sockaddr *)&to,
+		    sizeof(to)) < 0)
+		return -errno;
+	return 0;
+}
+
+static int tickle_one(const struct nlmsghdr *message, void *data)
+{
+	const struct inet_diag_msg *client = mnl_nlmsg_get_payload(message);
+	struct tickler *tickler = data;
+	int r;
+
+	if (client->idiag_state == TCP_SYN_SENT || client->idiag_state == TCP_TIME_WAIT)
+		return MNL_CB_OK;
+	r = send_tickle(tickler, client);
+	if (tickler->error == 0)
+		tickler->error = r;
+	return MNL_CB_OK;
+}
+
+int connection_tickle_clients(const struct prefix *server, const struct deadline *deadline)
+{
+	static const struct kind clients = { IPPROTO_TCP, AF_UNSPEC, true };
+	struct tickler tickler = { .server.sin_family = AF_INET, .socket = -1 };
+	auto_netlink struct netlink netlink = { 0 };
+	int r = netlink_open_on(&netlink, NETLINK_SOCK_DIAG, 0, deadline);
+
+	memcpy(&tickler.server.sin_addr, server->bytes, sizeof(tickler.server.sin_addr));
+	if (r == 0)
+		r = ask_for_all(&netlink, &clients, server, tickle_one, &tickler);
+	cleanup_close(&tickler.socket);
+	return r < 0 ? r : tickler.error;
 }
 
 long connection_left(const char *value, long long now)
@@ -465,7 +547,7 @@ static int list_dnat(struct listing *listing, const struct deadline *deadline)
 int connection_list(const struct prefix *local, const struct deadline *deadline,
 	void (*each)(const struct connection *connection, void *data), void *data)
 {
-	static const struct kind tcp = { IPPROTO_TCP, AF_UNSPEC };
+	static const struct kind tcp = { IPPROTO_TCP, AF_UNSPEC, false };
 	struct listing listing = { local, each, data };
 	auto_netlink struct netlink netlink = { 0 };
 	int r = netlink_open_on(&netlink, NETLINK_SOCK_DIAG, 0, deadline);

@@ -19,6 +19,13 @@
  */
 int connection_kill(const struct prefix *local, const struct deadline *deadline);
 
+/*
+ * Sends a "tickle ACK", a segment outside the window, to every TCP socket of this node whose peer
+ * is `server`, an IPv4 address that this node has. The socket answers with an ACK, and the kernel
+ * resets the connection unless its other end is on this node, too. Needs CAP_NET_RAW. 0 or -errno.
+ */
+int connection_tickle_clients(const struct prefix *server, const struct deadline *deadline);
+
 struct connection {
 	uint8_t peer[16];         /* the peer's address, of the family of `local` */
 	uint16_t peer_port, port; /* network byte order */
