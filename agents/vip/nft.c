@@ -104,6 +104,34 @@ void nft_request(struct nft_batch *batch, int type, unsigned flags, int family, 
 	nft_put_string(batch, NFTA_TABLE_NAME, table);
 }
 
+static int find_element(const struct nlmsghdr *message, void *data)
+{
+	const struct nlattr *attr;
+	bool *found = data;
+
+	mnl_attr_for_each (attr, message, sizeof(struct nfgenmsg))
+		if (mnl_attr_get_type(attr) == NFTA_SET_ELEM_LIST_ELEMENTS &&
+			mnl_attr_get_payload_len(attr) > 0)
+			*found = true;
+	return *found ? MNL_CB_STOP : MNL_CB_OK;
+}
+
+int nft_set_has_elements(struct netlink *netlink, int family, const char *table, const char *set)
+{
+	union netlink_request request;
+	struct nfgenmsg *info = netlink_begin(&request,
+		NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_GETSETELEM, NLM_F_DUMP, sizeof(*info));
+	bool found = false;
+	int r;
+
+	info->nfgen_family = (uint8_t)family;
+	info->version = NFNETLINK_V0;
+	mnl_attr_put_strz(&request.header, NFTA_SET_ELEM_LIST_TABLE, table);
+	mnl_attr_put_strz(&request.header, NFTA_SET_ELEM_LIST_SET, set);
+	r = netlink_ask(netlink, &request.header, find_element, &found);
+	return r < 0 ? r : found;
+}
+
 void nft_add_chain(struct nft_batch *batch, int family, const char *table, const char *chain,
 	struct nft_hook hook)
 {

@@ -54,6 +54,9 @@ void nft_put_number(struct nft_batch *batch, uint16_t type, uint32_t number);
 struct nlattr *nft_begin_nest(struct nft_batch *batch, uint16_t type);
 void nft_end_nest(struct nft_batch *batch, struct nlattr *nest);
 
+/* Asks the kernel whether a set has any element. 1, 0 or -errno. */
+int nft_set_has_elements(struct netlink *netlink, int family, const char *table, const char *set);
+
 /* Adds a chain of the type filter. */
 void nft_add_chain(struct nft_batch *batch, int family, const char *table, const char *chain,
 	struct nft_hook hook);

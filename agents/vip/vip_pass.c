@@ -49,10 +49,12 @@
 #include "vip_word.h"
 
 #define TABLE_MAX (sizeof("relevo-move-") + PREFIX_TEXT_MAX + IF_NAMESIZE)
-#define SET_MAX   16
+#define SET_MAX   24
 #define SET_SIZE  262144
 /* Before connections are tracked and changed by NAT, as iptables' table raw is. */
 #define PRIORITY_RAW -300
+/* After all chains of a firewall. */
+#define PRIORITY_LAST (INT32_MAX - 1)
 /* A request about one connection is smaller. */
 #define ELEMENT_MAX 256
 /* After so long without a word, in ms, a node that has said some is dead. */
@@ -127,10 +129,16 @@ static void choose_legacy_names(struct passing *passing)
 	}
 }
 
+/*
+ * The sets of connections: "here" has those of this node, "sent" those of the old node of which the
+ * firewall has let a packet out, and "blocked" those of which it has not.
+ */
+static const char *const sets[] = { "here", "sent", "blocked" };
+
 /* Connections of an earlier turn may have ended: another node's may have the same ports now. */
-static const char *name_set(int turn, char name[SET_MAX])
+static const char *name_set(const char *kind, int turn, char name[SET_MAX])
 {
-	snprintf(name, SET_MAX, "here%d", turn);
+	snprintf(name, SET_MAX, "%s%d", kind, turn);
 	return name;
 }
 
@@ -201,7 +209,7 @@ static void add_syn_rule(struct nft_batch *batch, const struct passing *passing,
 	nft_mask(batch, NFT_REG_1, TH_SYN | TH_ACK);
 	nft_match(batch, NFT_REG_1, &syn, sizeof(syn));
 	load_key(batch, layout, arrives ? layout->source : layout->target);
-	nft_add_to_set(batch, KEY, name_set(passing->turn, set));
+	nft_add_to_set(batch, KEY, name_set("here", passing->turn, set));
 	nft_end_rule(batch, NF_ACCEPT);
 }
 
@@ -249,11 +257,37 @@ static void add_link_rule(struct nft_batch *batch, const struct passing *passing
 	nft_end_rule(batch, NF_ACCEPT);
 }
 
+/*
+ * Forwards TCP to the old node. The copy passes the firewall's output and postrouting chains, and
+ * then the chain "post", before the next rule sees the original. If no copy of a connection has got
+ * that far, the original stays on this node, which resets the connection instead of letting it
+ * hang.
+ */
 static void add_forward_rules(struct nft_batch *batch, const struct passing *passing)
 {
-	begin_rule(batch, passing, "in", vip_layout_of(&passing->address)->target, IPPROTO_TCP);
+	const struct vip_layout *layout = vip_layout_of(&passing->address);
+	char sent[SET_MAX], blocked[SET_MAX];
+
+	name_set("sent", passing->turn, sent);
+	name_set("blocked", passing->turn, blocked);
+	begin_rule(batch, passing, "in", layout->target, IPPROTO_TCP);
 	add_copy(batch, passing);
+	nft_end_rule(batch, NFT_CONTINUE);
+
+	begin_tcp_rule(batch, passing);
+	nft_match_not_set(batch, KEY, sent);
+	load_key(batch, layout, layout->source); /* nft(8) lists only a key that is used once */
+	nft_add_to_set(batch, KEY, blocked);
+	nft_end_rule(batch, NF_ACCEPT);
+
+	begin_rule(batch, passing, "in", layout->target, IPPROTO_TCP);
 	nft_end_rule(batch, NF_DROP);
+
+	begin_rule(batch, passing, "post", layout->target, IPPROTO_TCP);
+	match_other_link(batch, NFT_META_OIFNAME, "lo");
+	load_key(batch, layout, layout->source);
+	nft_add_to_set(batch, KEY, sent);
+	nft_end_rule(batch, NF_ACCEPT);
 }
 
 static void add_rules(struct nft_batch *batch, const struct passing *passing)
@@ -263,7 +297,7 @@ static void add_rules(struct nft_batch *batch, const struct passing *passing)
 
 	add_syn_rule(batch, passing, true);
 	begin_tcp_rule(batch, passing);
-	nft_match_set(batch, KEY, name_set(passing->turn, set));
+	nft_match_set(batch, KEY, name_set("here", passing->turn, set));
 	nft_end_rule(batch, NF_ACCEPT);
 	/* A packet from the old node is not sent back, because it would loop. */
 	nft_begin_rule(batch, layout->family, passing->table, "in");
@@ -282,13 +316,28 @@ static void add_rules(struct nft_batch *batch, const struct passing *passing)
 	add_syn_rule(batch, passing, false);
 }
 
-/* Makes the set of this turn, and before the first one the table and its chains. */
-static int make_set(struct netlink *netlink, const struct passing *passing)
+static void add_set(struct nft_batch *batch, const struct passing *passing, unsigned index)
 {
 	const struct vip_layout *layout = vip_layout_of(&passing->address);
 	char set[SET_MAX];
-	struct nft_batch batch;
 	struct nlattr *nest;
+
+	nft_request(batch, NFT_MSG_NEWSET, NLM_F_CREATE, layout->family, passing->table);
+	nft_put_string(batch, NFTA_SET_NAME, name_set(sets[index], passing->turn, set));
+	nft_put_number(batch, NFTA_SET_FLAGS, NFT_SET_EVAL);
+	nft_put_number(batch, NFTA_SET_KEY_TYPE, layout->key_type);
+	nft_put_number(batch, NFTA_SET_KEY_LEN, layout->size + 8);
+	nft_put_number(batch, NFTA_SET_ID, index + 1);
+	nest = nft_begin_nest(batch, NFTA_SET_DESC);
+	nft_put_number(batch, NFTA_SET_DESC_SIZE, SET_SIZE);
+	nft_end_nest(batch, nest);
+}
+
+/* Makes the sets of this turn, and before the first one the table and its chains. */
+static int make_sets(struct netlink *netlink, const struct passing *passing)
+{
+	const struct vip_layout *layout = vip_layout_of(&passing->address);
+	struct nft_batch batch;
 
 	nft_begin(&batch);
 	if (passing->turn == 1) {
@@ -297,16 +346,11 @@ static int make_set(struct netlink *netlink, const struct passing *passing)
 			(struct nft_hook){ NF_INET_PRE_ROUTING, PRIORITY_RAW });
 		nft_add_chain(&batch, layout->family, passing->table, "out",
 			(struct nft_hook){ NF_INET_LOCAL_OUT, PRIORITY_RAW });
+		nft_add_chain(&batch, layout->family, passing->table, "post",
+			(struct nft_hook){ NF_INET_POST_ROUTING, PRIORITY_LAST });
 	}
-	nft_request(&batch, NFT_MSG_NEWSET, NLM_F_CREATE, layout->family, passing->table);
-	nft_put_string(&batch, NFTA_SET_NAME, name_set(passing->turn, set));
-	nft_put_number(&batch, NFTA_SET_FLAGS, NFT_SET_EVAL);
-	nft_put_number(&batch, NFTA_SET_KEY_TYPE, layout->key_type);
-	nft_put_number(&batch, NFTA_SET_KEY_LEN, layout->size + 8);
-	nft_put_number(&batch, NFTA_SET_ID, 1);
-	nest = nft_begin_nest(&batch, NFTA_SET_DESC);
-	nft_put_number(&batch, NFTA_SET_DESC_SIZE, SET_SIZE);
-	nft_end_nest(&batch, nest);
+	for (unsigned i = 0; i < ARRAY_SIZE(sets); i++)
+		add_set(&batch, passing, i);
 	return nft_send(&batch, netlink);
 }
 
@@ -335,7 +379,8 @@ static void add_own(const struct connection *connection, void *data)
 	memcpy(key + layout->size + 4, &connection->port, 2);
 	nft_request(
 		&own->batch, NFT_MSG_NEWSETELEM, NLM_F_CREATE, layout->family, own->passing->table);
-	nft_put_string(&own->batch, NFTA_SET_ELEM_LIST_SET, name_set(own->passing->turn, set));
+	nft_put_string(
+		&own->batch, NFTA_SET_ELEM_LIST_SET, name_set("here", own->passing->turn, set));
 	all = nft_begin_nest(&own->batch, NFTA_SET_ELEM_LIST_ELEMENTS);
 	one = nft_begin_nest(&own->batch, NFTA_LIST_ELEM);
 	nest = nft_begin_nest(&own->batch, NFTA_SET_ELEM_KEY);
@@ -345,12 +390,12 @@ static void add_own(const struct connection *connection, void *data)
 	nft_end_nest(&own->batch, all);
 }
 
-/* Loads the rules, whole or not at all, in place of older ones, and removes the set of turn `old`.
+/* Loads the rules, whole or not at all, in place of older ones, and removes the sets of turn `old`.
  */
 static int load_rules(struct netlink *netlink, const struct passing *passing, int old)
 {
 	const struct vip_layout *layout = vip_layout_of(&passing->address);
-	static const char *const chains[] = { "in", "out" };
+	static const char *const chains[] = { "in", "out", "post" };
 	char set[SET_MAX];
 	struct nft_batch batch;
 
@@ -360,9 +405,9 @@ static int load_rules(struct netlink *netlink, const struct passing *passing, in
 		nft_put_string(&batch, NFTA_RULE_CHAIN, chains[i]);
 	}
 	add_rules(&batch, passing);
-	if (old) {
+	for (size_t i = 0; old && i < ARRAY_SIZE(sets); i++) {
 		nft_request(&batch, NFT_MSG_DELSET, 0, layout->family, passing->table);
-		nft_put_string(&batch, NFTA_SET_NAME, name_set(old, set));
+		nft_put_string(&batch, NFTA_SET_NAME, name_set(sets[i], old, set));
 	}
 	return nft_send(&batch, netlink);
 }
@@ -371,7 +416,7 @@ static int load_rules(struct netlink *netlink, const struct passing *passing, in
 static int prepare(struct netlink *filter, const struct passing *passing)
 {
 	struct own own = { .passing = passing, .netlink = filter };
-	int r = make_set(filter, passing);
+	int r = make_sets(filter, passing);
 
 	nft_begin(&own.batch);
 	if (r == 0)
@@ -480,12 +525,29 @@ static int begin(void *data)
 	return save(passing, getpid());
 }
 
+/* Logs a warning if the firewall has dropped the copies of a connection. True if it has. */
+static bool warn_if_blocked(const struct passing *passing)
+{
+	struct deadline deadline = deadline_in(STEP_MS);
+	auto_netlink struct netlink filter = { 0 };
+	char set[SET_MAX];
+
+	if (passing->detour || netlink_open_on(&filter, NETLINK_NETFILTER, 0, &deadline) < 0 ||
+		nft_set_has_elements(&filter, vip_layout_of(&passing->address)->family,
+			passing->table, name_set("blocked", passing->turn, set)) != 1)
+		return false;
+	log_line(LOG_WARNING,
+		"this node's firewall drops the packets that are forwarded to the old node, so open connections are reset; allow them in its output chain with 'ct state untracked accept'");
+	return true;
+}
+
 /* Passes on until the old node has no connection left, is dead, or the time is over. */
 static void work(void *data)
 {
 	struct deadline whole = deadline_in(vip.handover), next = whole;
 	struct passing *passing = data;
 	struct pollfd polled = { .fd = passing->socket, .events = POLLIN };
+	bool warned = false;
 
 	while (deadline_poll(&next, &polled, 1) == 1) {
 		int left = word_hear(passing->socket, &passing->address, passing->old);
@@ -495,11 +557,15 @@ static void work(void *data)
 		if (left < 0)
 			continue;
 		next = deadline_slice(&whole, DEAD_MS);
+		if (!warned)
+			warned = warn_if_blocked(passing);
 		if (left == passing->left)
 			continue;
 		passing->left = left;
 		save(passing, getpid());
 	}
+	if (!warned)
+		warn_if_blocked(passing);
 	end(passing);
 }
 
