@@ -104,3 +104,9 @@ move_live() { # [TEXT]
 		run ! ip netns exec $space sh -c '{ ip rule; ip -6 rule; ip -o addr; nft list tables; } | grep -E "7199|50/|relevo"'
 	done
 }
+
+# Runs a case of vip_move.py. Its hosts, processes and state files are gone afterwards.
+move_case() { # CASE ARGUMENT...
+	VIP=$VIP unshare --mount --net --pid --fork --kill-child --mount-proc \
+		python3 -B "$TESTS/support/vip_move.py" "$@" 3>&-
+}

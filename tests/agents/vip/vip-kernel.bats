@@ -75,3 +75,13 @@ no_detour() {
 	move_live detour=
 	until_true 10 no_detour
 }
+
+@test "live move without nf_tables: similar addresses move independently" {
+	move_case similar_addresses fd98::50 fd99::50
+	move_case two_links fd98::50
+}
+
+@test "live move without nf_tables: a client on the new node is reset" {
+	move_case local_client 10.78.0.50 reset-while-waiting
+	move_case local_client fd98::50 reset
+}

@@ -481,3 +481,122 @@ connect() { # ADDRESS
 @test "a live move, IPv4 and IPv6: an open connection stays on the old node, a new one goes to the new" {
 	move_live
 }
+
+@test "live move: two IPv6 addresses with the same last 64 bits move independently" {
+	move_case similar_addresses fd98::50 fd99::50
+}
+
+# bats test_tags=night
+@test "live move: two IPv4 addresses that differ in the first 4 bits move independently" {
+	move_case similar_addresses 10.78.0.50 26.78.0.50
+}
+
+# bats test_tags=night
+@test "live move: one address on two links moves independently" {
+	move_case two_links fd98::50
+}
+
+# bats test_tags=night
+@test "live move: an IPv4 connection through DNAT is counted and kept until it ends" {
+	move_case dnat 10.78.0.50 container
+}
+
+# bats test_tags=night
+@test "live move: an IPv6 connection through DNAT is counted and kept until it ends" {
+	move_case dnat fd98::50 container
+}
+
+# bats test_tags=night
+@test "live move: a connection through DNAT to another port is counted once" {
+	move_case dnat 10.78.0.50 port
+}
+
+@test "live move: a connection through DNAT to a container survives a move back" {
+	move_case dnat_and_back 10.78.0.50 container
+}
+
+# bats test_tags=night
+@test "live move: a connection through DNAT to another port survives a move back" {
+	move_case dnat_and_back fd98::50 port
+}
+
+# bats test_tags=night
+@test "live move: an IPv4 client on the new node is reset" {
+	move_case local_client 10.78.0.50 reset
+}
+
+@test "live move: an IPv4 client on the new node is reset while it only waits" {
+	move_case local_client 10.78.0.50 reset-while-waiting
+}
+
+# bats test_tags=night
+@test "live move: a waiting client with an IPv4-mapped address is reset" {
+	move_case local_client ::ffff:10.78.0.50 reset-while-waiting
+}
+
+# bats test_tags=night
+@test "live move: an IPv6 client on the new node keeps its connection" {
+	move_case local_client fd98::50 kept
+}
+
+# bats test_tags=night
+@test "live move: an IPv4 client in a container on the new node is reset" {
+	move_case container_client 10.78.0.50
+}
+
+# bats test_tags=night
+@test "live move: an IPv6 client in a container on the new node is reset" {
+	move_case container_client fd98::50
+}
+
+# bats test_tags=night
+@test "live move: an output firewall that drops the copies causes resets and a warning" {
+	move_case firewall 10.78.0.50 output counter reset reset
+}
+
+# bats test_tags=night
+@test "live move: an IPv6 postrouting firewall that drops the copies causes resets and a warning" {
+	move_case firewall fd98::50 postrouting counter reset reset
+}
+
+@test "live move: only the connections that the firewall blocks are reset" {
+	move_case firewall 10.78.0.50 output 'tcp dport 80 accept' kept reset
+}
+
+# bats test_tags=night
+@test "live move: the firewall rule of the manual keeps the connections, without a warning" {
+	move_case firewall fd98::50 output 'ct state untracked accept' kept kept
+}
+
+@test "live move: a ruleset that is saved during an IPv6 handover loads" {
+	move_case saved_ruleset fd98::50 bond0
+}
+
+# bats test_tags=night
+@test "live move: a ruleset that is saved during an IPv4 handover loads before the link exists" {
+	move_case saved_ruleset 10.78.0.50 bond0
+}
+
+# bats test_tags=night
+@test "live move: a saved ruleset loads if the link's name has a special character" {
+	move_case saved_ruleset fd99::50 lan+1
+}
+
+# bats test_tags=night
+@test "live move: nft flush ruleset resets open connections, and stop removes the rest" {
+	move_case flushed_ruleset fd98::50
+}
+
+@test "live move: stop ends a handover that release 0.19 has begun" {
+	move_case legacy_record fd98::50 100::50 stop
+}
+
+# bats test_tags=night
+@test "live move: monitor ends a handover of release 0.19 whose process has died" {
+	move_case legacy_record 10.78.0.50 250.78.0.50 monitor
+}
+
+# bats test_tags=night
+@test "live move: the next move replaces a handover of release 0.19" {
+	move_case legacy_record fd98::50 100::50 move
+}
