@@ -80,6 +80,26 @@ file_disk() { # [MORE [DRIVER-OPTIONS]]
 	refused "'kvm-03', the third host" add web $IMAGE
 }
 
+@test "options that can cost data come only from a named model, also beside LINSTOR's files" {
+	use_drbd 9.2.16
+	echo 'common { }' >template
+	echo "resource r0 { template-file \"$WORK/template\"; $VOLUME net { protocol A; } disk { disk-flushes no; } $HOSTS }" >/etc/drbd.d/r0.res
+	write_cib "$(guest_entries g1 m1 r0)"
+	domain g1 "" >/etc/relevo/g1.xml
+	plan add db $IMAGE
+	lacks "$(cat plan)" disk-flushes
+	has "$(cat said)" "gets protocol A" "will not migrate live"
+	plan add db $IMAGE --like=g1
+	has "$(cat plan)" 'disk-flushes no'
+}
+
+@test "in an opt-in cluster it may run on its hosts, and needs the model's tickets" {
+	write_cib "$(guest_entries g1 m1 r0)" "<rsc_ticket id='t' rsc='m1' ticket='site'/>"
+	CIB_file=cib.xml crm_attribute --name symmetric-cluster --update false
+	plan add db $IMAGE --hosts=kvm-01,kvm-02
+	has "$(input ^cibadmin)" 'rsc="db-mirrors" node="kvm-02" score="0"' 'rsc="db" node="kvm-02" score="0"' 'rsc="db-mirrors" ticket="site"'
+}
+
 @test "a name that is a keyword of DRBD is quoted, and a resync is not throttled to a crawl" {
 	for name in proxy net volume; do
 		plan add $name $IMAGE
@@ -171,6 +191,9 @@ file_disk() { # [MORE [DRIVER-OPTIONS]]
 }
 
 @test "an image is taken in any format and under any name" {
+	qemu-img create -q -f qcow2 -o lazy_refcounts=on open.qcow2 8M
+	qemu-io -c 'write 0 1M' -c flush -c 'sigraise 9' open.qcow2 || true
+	plan add db --image=open.qcow2
 	for image in vdi:a.vdi vmdk:a.vmdk vpc:a.vhd qcow2:copy-12:00.qcow2 raw:-old.img; do
 		qemu-img create -q -f "${image%%:*}" "./${image#*:}" 8M
 		plan add db "--image=${image#*:}"
@@ -188,9 +211,10 @@ file_disk() { # [MORE [DRIVER-OPTIONS]]
 	mkfifo pipe
 	head -c 4M /dev/urandom >random
 	qemu-img convert -O qcow2 random cut.qcow2
-	truncate -s 2M cut.qcow2
+	qemu-img convert -O vdi random cut.vdi
+	truncate -s 2M cut.qcow2 cut.vdi
 	{ head -c 450 /dev/zero; printf '\203\0\0\0\0\10\0\0\0\0\1\0'; head -c 48 /dev/zero; printf '\125\252'; } >cut.raw
-	for pair in 'app.ova:tar -xf' 'app.7z:7z x' 'dump.vma:vma extract' 'empty:is empty' 'pipe:neither a file' cut.qcow2:truncated cut.raw:truncated; do
+	for pair in 'app.ova:tar -xf' 'app.7z:7z x' 'dump.vma:vma extract' 'empty:is empty' 'pipe:neither a file' cut.qcow2:truncated cut.vdi:truncated cut.raw:truncated; do
 		refused "${pair#*:}" add db "--image=${pair%%:*}"
 	done
 }

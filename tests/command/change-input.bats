@@ -49,6 +49,9 @@ for found in json.load(sys.stdin)["findings"]:
 	plan change web vda=+1G
 	has "$(cat plan)" 'relevo_drbd_zero_unused /dev/vg/r0 0 1073741824'
 	lacks "$(cat plan)" --assume-clean
+	sed -i '1s/$/pool/' volumes-*
+	plan change web vda=+1G
+	lacks "$(cat plan)" relevo_drbd_zero_unused
 }
 
 @test "remove takes exactly the lines of its resource out of a DRBD file" {

@@ -14,6 +14,7 @@ SKIPPED='^$'
 PAUSE=3
 A=kvm-01.example.org B=kvm-02.example.org C=kvm-03.example.org
 SLOW=--timeout=120s
+TOKEN=5000 # an emulated host can stall for more than a second; relevo join keeps this
 # Each release has another kind of third vote.
 if [ "$RELEASE" = 12 ]; then
 	VOTE=qnetd:c NODES="a b"
@@ -80,6 +81,7 @@ prepare_hosts() {
 		until_true 150 is_up $node
 		lab run $node sh -ec "printf '%s\n' '$NETWORK.1 $A' '$NETWORK.2 $B' '$NETWORK.3 $C' >>/etc/hosts
 			mkdir -p $CLONE /root/.ssh; cat >/srv/packages.tar; umask 077; echo pass-w0rd >/etc/bmc
+			[ ! -e /etc/corosync/corosync.conf ] || sed -i 's/^\tversion: 2/&\n\ttoken: $TOKEN/' /etc/corosync/corosync.conf
 			apt-get update -qq" <"$STATE/packages.tar"
 	done
 	for node in a b; do

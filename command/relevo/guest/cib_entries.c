@@ -17,6 +17,7 @@
 #include "cli/words.h"
 #include "guest/drbd_create.h"
 #include "guest/guest.h"
+#include "guest/new_drbd.h"
 #include "guest/xml_edit.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
@@ -118,18 +119,22 @@ void entries_add_operations(const struct cib_entries *entries, xmlNode *primitiv
 
 void entries_restrict(const struct cib_entries *entries, const char *resource, const char *nodes)
 {
+	const char *symmetric = cib_property(entries->cib, "symmetric-cluster");
+
 	cib_each_node (node, entries->cib) {
 		const char *name = xml_get(node, "uname");
-		xmlNode *ban;
+		bool allowed = value_has_word(nodes, name, strlen(name));
+		xmlNode *location;
 
-		if (value_has_word(nodes, name, strlen(name)))
+		if (allowed && (!*symmetric || cib_is_true(symmetric)))
 			continue;
-		ban = entries_add(entries, entries->constraints, "rsc_location",
-			arena_printf("%s-not-on-%s", resource, name));
-		xml_set(ban, "rsc", resource);
-		xml_set(ban, "node", name);
-		xml_set(ban, "score", "-INFINITY");
-		xml_set(ban, "resource-discovery", "never");
+		location = entries_add(entries, entries->constraints, "rsc_location",
+			arena_printf(
+				allowed ? "%s-may-run-on-%s" : "%s-not-on-%s", resource, name));
+		xml_set(location, "rsc", resource);
+		xml_set(location, "node", name);
+		xml_set(location, "score", allowed ? "0" : "-INFINITY");
+		xml_set(location, "resource-discovery", allowed ? NULL : "never");
 	}
 }
 

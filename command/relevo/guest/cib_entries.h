@@ -6,8 +6,8 @@
 #include <libxml/tree.h>
 
 #include "cli/message.h"
-#include "guest/drbd_create.h"
 #include "guest/guest.h"
+#include "guest/new_drbd.h"
 #include "remote/plan.h"
 
 /* New entries for a CIB. Ids of sets, options and constraints are made unique in it. */
@@ -39,7 +39,7 @@ struct entries_operation {
 void entries_add_operations(const struct cib_entries *entries, xmlNode *primitive,
 	const struct entries_operation operations[], const xmlNode *model);
 
-/* Bans a resource from all nodes that are not in a list such as "a b". */
+/* Lets a resource run only on the nodes in a list such as "a b", also in an opt-in cluster. */
 void entries_restrict(const struct cib_entries *entries, const char *resource, const char *nodes);
 
 /* Adds NAME-mirror in the clone NAME-mirrors, whose id it returns. `model` is a mirror, or NULL. */

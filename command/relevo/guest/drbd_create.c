@@ -6,6 +6,7 @@
 #include "guest/drbd_create.h"
 
 #include <libxml/tree.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -21,6 +22,7 @@
 #include "guest/drbd_template.h"
 #include "guest/guest.h"
 #include "guest/guest_parts.h"
+#include "guest/new_drbd.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
 #include "remote/shell.h"

@@ -16,8 +16,8 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "guest/drbd_config.h"
-#include "guest/drbd_create.h"
 #include "guest/guest.h"
+#include "guest/new_drbd.h"
 #include "guest/xml_edit.h"
 #include "remote/host_facts.h"
 

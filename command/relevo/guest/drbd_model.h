@@ -4,8 +4,8 @@
 #define RELEVO_DRBD_MODEL_H
 
 #include "cli/message.h"
-#include "guest/drbd_create.h"
 #include "guest/guest.h"
+#include "guest/new_drbd.h"
 
 /* Sets the model, the addresses and the tiebreaker. Refuses if a host has no usable address. */
 enum exit_code drbd_find_model(struct new_drbd *mirror, const struct guest *guest);

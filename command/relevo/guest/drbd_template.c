@@ -16,8 +16,8 @@
 #include "cli/arena.h"
 #include "cli/words.h"
 #include "guest/drbd_config.h"
-#include "guest/drbd_create.h"
 #include "guest/guest.h"
+#include "guest/new_drbd.h"
 #include "remote/host_facts.h"
 
 #define HANDLER "/usr/lib/drbd/mirror-fence-peer"
@@ -39,22 +39,30 @@ static const struct option_group option_groups[] = {
 	{ "net", "verify-alg", "verify-alg sha256;" },
 	{ "net",
 		"sndbuf-size rcvbuf-size tcp-cork use-rle csums-alg csums-after-crash-only data-integrity-alg "
-		"on-congestion congestion-fill congestion-extents socket-check-timeout transport tls "
-		"after-sb-0pri after-sb-1pri after-sb-2pri rr-conflict",
+		"socket-check-timeout transport tls "
+		"rr-conflict",
 		NULL },
 	/* By default a resync slows down to 250 KiB/s while the VM uses its disk. */
 	{ "disk", "resync-rate c-plan-ahead c-delay-target c-fill-target c-min-rate c-max-rate",
 		"c-fill-target 1M;\n\t\tc-min-rate 20M;\n\t\tc-max-rate 500M;" },
 	{ "disk",
-		"on-io-error disk-barrier disk-flushes disk-drain md-flushes disk-timeout al-extents al-updates "
+		"on-io-error disk-timeout al-extents al-updates "
 		"read-balancing discard-zeroes-if-aligned rs-discard-granularity disable-write-same",
 		NULL },
 	{ "options", "on-no-data-accessible", NULL },
 	{ "startup", "wfc-timeout degr-wfc-timeout outdated-wfc-timeout", NULL },
 	{ "handlers",
 		"split-brain initial-split-brain out-of-sync local-io-error pri-lost pri-lost-after-sb "
-		"pri-on-incon-degr before-resync-target after-resync-target before-resync-source quorum-lost",
+		"pri-on-incon-degr quorum-lost",
 		NULL },
+};
+
+/* These can cost data, and suit one VM but not another. They are taken only from a named model. */
+static const struct option_group risky_groups[] = {
+	{ "net",
+		"on-congestion congestion-fill congestion-extents after-sb-0pri after-sb-1pri after-sb-2pri",
+		NULL },
+	{ "disk", "disk-barrier disk-flushes disk-drain md-flushes", NULL },
 };
 
 static const struct option_group quorum_options = { "options",
@@ -142,6 +150,9 @@ static void write_section(FILE *to, const char *section, const struct new_drbd *
 	for (size_t i = 0; i < ARRAY_SIZE(option_groups); i++)
 		if (strcmp(option_groups[i].section, section) == 0)
 			write_group(list, &option_groups[i], mirror->model, common);
+	for (size_t i = 0; mirror->like && i < ARRAY_SIZE(risky_groups); i++)
+		if (strcmp(risky_groups[i].section, section) == 0)
+			write_group(list, &risky_groups[i], mirror->model, common);
 	fclose(list);
 	if (size)
 		fprintf(to, "\t%s {\n%s\t}\n", section, options);

@@ -61,6 +61,7 @@ void guest_check_dependencies(struct plan *plan, const struct guest *guest, cons
 {
 	static const char *const boot_files[] = { "kernel", "initrd", "dtb", "loader" };
 	const xmlNode *devices = xml_child(domain, "devices");
+	const char *template = xml_get(xml_child(xml_child(domain, "os"), "nvram"), "template");
 	struct commands commands = { 0 };
 
 	xml_each (interface, devices, "interface")
@@ -71,6 +72,8 @@ void guest_check_dependencies(struct plan *plan, const struct guest *guest, cons
 		if (*path == '/')
 			shell_add(&commands, "relevo_check_path %s", path);
 	}
+	if (*template)
+		shell_add(&commands, "relevo_check_path %s", template);
 	xml_each (filesystem, devices, "filesystem")
 		if (*xml_get(xml_child(filesystem, "source"), "dir") == '/')
 			shell_add(&commands, "relevo_check_path %s",

@@ -3,7 +3,6 @@
 #include "remote/host_facts.h"
 
 #include <libxml/tree.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -50,7 +49,8 @@ static void read_volume(struct host_facts *facts, char *line)
 	volume->size = atoll(next_field(&line));
 	snprintf(volume->tags, sizeof(volume->tags), "%s", next_field(&line));
 	snprintf(volume->origin, sizeof(volume->origin), "%s", next_field(&line));
-	if (*next_field(&line)) /* a thin snapshot outlives its origin */
+	volume->is_thin = *next_field(&line);
+	if (volume->is_thin) /* a thin snapshot outlives its origin */
 		*volume->origin = '\0';
 }
 
@@ -114,6 +114,16 @@ static bool has_address(const char *lines, const xmlNode *element)
 	return false;
 }
 
+xmlDoc *host_parse_drbd(const char *text, size_t size)
+{
+	auto_free char *copy = strndup(text, size);
+
+	/* drbdadm 9 never closes this element, which LINSTOR's resources have. */
+	for (char *at = copy; (at = strstr(at, "<template file=")); at++)
+		memset(at, ' ', strcspn(at, "\n"));
+	return xml_read(copy, strlen(copy));
+}
+
 void host_name_floating(xmlNode *config, const char *host, const char *addresses)
 {
 	xml_each (resource, config, "resource")
@@ -142,7 +152,7 @@ void host_facts_parse(struct host_facts *ret, const char *host, const char *text
 	if (sscanf(ret->states, "version: %31s", ret->module) != 1)
 		sscanf(reply_part(text, "module", &size), "%31[^\n\1]", ret->module);
 	part = reply_part(text, "drbd", &size);
-	ret->drbd = xml_read(part, size);
+	ret->drbd = host_parse_drbd(part, size);
 	host_name_floating(
 		xmlDocGetRootElement(ret->drbd), host, reply_part(text, "addresses", &size));
 }

@@ -4,6 +4,8 @@
 #define RELEVO_HOST_FACTS_H
 
 #include <libxml/tree.h>
+#include <stdbool.h>
+#include <stddef.h>
 
 #include "cli/message.h"
 #include "remote/shell.h"
@@ -16,6 +18,7 @@ struct host_volume {
 	char tags[256];   /* separated by commas */
 	char origin[128]; /* if it is a snapshot that is removed with its origin, else "" */
 	long long size;   /* bytes */
+	bool is_thin;
 };
 
 /* A volume group on one host. */
@@ -49,6 +52,9 @@ enum exit_code host_facts_read(
 	struct host_facts ret[], const char *self, const char *const hosts[], int count);
 void host_facts_parse(struct host_facts *ret, const char *host, const char *text);
 void host_facts_free(struct host_facts facts[], int count);
+
+/* Parses the output of `drbdadm dump-xml`. Returns NULL if it is not XML. */
+xmlDoc *host_parse_drbd(const char *text, size_t size);
 
 /*
  * Gives the name `host` to each section "floating" of DRBD's configuration that has one of the

@@ -441,6 +441,10 @@ static enum exit_code check_removal(const struct guest *guest)
 			return cli_error(0, "virsh shutdown stops it",
 				"'%s' stays: it runs on '%s', outside of the cluster", guest->name,
 				guest->hosts[i]);
+		if (guest->mirrors && !guest->facts[i].drbd)
+			return cli_error(0, "see drbdadm dump-xml there",
+				"'%s' stays: DRBD's configuration on '%s' cannot be read",
+				guest->name, guest->hosts[i]);
 		if (check_snapshots(guest, i) != EXIT_OK)
 			return EXIT_REFUSED;
 	}

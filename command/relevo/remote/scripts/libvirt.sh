@@ -36,6 +36,7 @@ relevo_check_definition() (
 # URI NETWORK
 relevo_check_network() (
 	virsh -c "$1" net-uuid "$2" >/dev/null 2>&1 || relevo_fail "libvirt has no network '$2' (--bridge=NAME takes a bridge instead)"
+	! virsh -c "$1" net-info "$2" | grep -q '^Active: *no' || relevo_fail "libvirt's network '$2' is off (virsh net-start, and net-autostart)"
 )
 
 # INTERFACE

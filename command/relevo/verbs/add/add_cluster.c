@@ -187,6 +187,9 @@ static void write_guest(struct add *add, const struct cib_entries *entries)
 			entries, primitive, "instance_attributes", "migration_transport", "tls");
 		entries_set(entries, primitive, "meta_attributes", "allow-migrate", "true");
 	}
+	if (!add_options.like && add->model && !cib_is_true(cib_meta(add->model, "allow-migrate")))
+		add_note(add, "it will not migrate live, because '%s' has no allow-migrate=true",
+			xml_get(add->model, "id"));
 	if (add->cannot_migrate)
 		entries_set(entries, primitive, "meta_attributes", "allow-migrate", "false");
 	entries_add_operations(entries, primitive, operations, add->model);
@@ -223,23 +226,28 @@ static bool is_storage(const xmlNode *cib, const char *id)
 
 /*
  * Copies what the model depends on: tickets and rules, and with --like also other resources. What
- * depends on the model stays with it. Constraints of moves, drains and drills are temporary.
+ * depends on the model stays with it. Constraints of moves, drains and drills are temporary. The
+ * clone of a mirror gets none that is about a role or another resource.
  */
-static void copy_constraints(const struct add *add, const struct cib_entries *entries)
+static void copy_constraints(const struct add *add, const struct cib_entries *entries,
+	const xmlNode *model, const char *own)
 {
 	xml_each (constraint, xml_child(cib_configuration(entries->cib), "constraints"), NULL) {
 		bool is_order = xml_named(constraint, "rsc_order");
 		const char *role = is_order ? "then" : "rsc", *id = xml_get(constraint, "id");
 		const char *other = xml_get(constraint, is_order ? "first" : "with-rsc");
 
-		if (!xml_is(constraint, role, xml_get(add->model, "id")) ||
-			*xml_get(constraint, "node") || is_specific_rule(constraint) ||
-			strncmp(id, "cli-", 4) == 0 || strncmp(id, "relevo-", 7) == 0 ||
+		if (!xml_is(constraint, role, xml_get(model, "id")) ||
+			*xml_get(constraint, "node") ||
+			(model != add->model &&
+				(*other || strstr(xml_dump(constraint, false), "role="))) ||
+			is_specific_rule(constraint) || strncmp(id, "cli-", 4) == 0 ||
+			strncmp(id, "relevo-", 7) == 0 ||
 			(*other && (!add_options.like || is_storage(entries->cib, other))))
 			continue;
 		xml_set(copy_element(entries, entries->constraints, constraint,
-				arena_printf("%s-needs%s%s", add->name, *other ? "-" : "", other)),
-			role, add->name);
+				arena_printf("%s-needs%s%s", own, *other ? "-" : "", other)),
+			role, own);
 	}
 }
 
@@ -274,7 +282,10 @@ enum exit_code add_write_cluster(struct add *add)
 		entries_tie(&entries, add->name, clone);
 	if (add->mirror.tiebreaker.node)
 		prefer_quorum(add, &entries);
-	copy_constraints(add, &entries);
+	copy_constraints(add, &entries, add->model, add->name);
+	if (clone && find_mirror_primitive(add->model))
+		copy_constraints(
+			add, &entries, cib_clone(find_mirror_primitive(add->model)), clone);
 	home = entries_add(
 		&entries, entries.constraints, "rsc_location", arena_printf("%s-home", add->name));
 	xml_set(home, "rsc", add->name);

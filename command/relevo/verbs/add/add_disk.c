@@ -6,16 +6,20 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/cleanup.h"
 #include "base/host_name.h"
+#include "base/xml.h"
 #include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/message.h"
 #include "cli/words.h"
+#include "guest/drbd_config.h"
 #include "guest/drbd_create.h"
 #include "guest/guest.h"
 #include "guest/guest_parts.h"
+#include "guest/new_drbd.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
@@ -127,6 +131,7 @@ static void adopt_volume(struct add *add)
 
 enum exit_code add_place_disk(struct add *add)
 {
+	const char *protocol;
 	enum exit_code code;
 
 	if (add_options.directory)
@@ -139,6 +144,11 @@ enum exit_code add_place_disk(struct add *add)
 			add->guest.self);
 	code = drbd_allocate(&add->mirror, &add->guest);
 	add->disk = arena_printf("/dev/drbd%d", add->mirror.minor);
+	protocol = drbd_config_option(add->mirror.model, "net", "protocol");
+	if (*protocol && strcasecmp(protocol, "C") != 0)
+		add_note(add,
+			"its mirror gets protocol %s, as '%s' has: a failover can lose the last writes",
+			protocol, xml_get(add->mirror.model, "name"));
 	return code;
 }
 

@@ -60,6 +60,9 @@ static void apply_options(struct add *add, xmlNode *domain)
 		xml_set(xml_set_child(domain, "memory", arena_printf("%lld", add->memory >> 20)),
 			"unit", "MiB");
 		xml_remove_all(domain, "currentMemory");
+		if (xml_child(xml_child(domain, "cpu"), "numa"))
+			add_note(add,
+				"--memory has no effect, because the NUMA cells in its definition decide");
 	}
 	if (add_options.vcpus)
 		set_vcpus(add, domain);
@@ -169,7 +172,8 @@ static bool separate_device(struct add *add, xmlNode *device)
 	xmlNode *source = xml_child(device, "source"), *id = xml_child(device, "cid");
 
 	if (xml_named(device, "hostdev") || xml_is(device, "type", "hostdev") ||
-		xml_named(device, "lease") || xml_named(device, "shmem")) {
+		xml_named(device, "lease") || xml_named(device, "shmem") ||
+		(xml_is(device, "type", "tcp") && xml_is(source, "mode", "bind"))) {
 		add_note(add, "<%s> of '%s' is not copied", (const char *)device->name,
 			add_options.like);
 		return false;
@@ -213,6 +217,9 @@ xmlDoc *add_copy_definition(struct add *add)
 	xml_remove_all(domain, "description");
 	xmlAddPrevSibling(xml_child(domain, NULL), xml_child(domain, "uuid"));
 	xmlAddPrevSibling(xml_child(domain, NULL), xml_child(domain, "name"));
+	if (xml_child(xml_child(domain, "os"), "kernel"))
+		add_note(add, "it boots the kernel '%s', as '%s' does",
+			xml_text(xml_child(xml_child(domain, "os"), "kernel")), add_options.like);
 	nvram = xml_child(xml_child(domain, "os"), "nvram");
 	xmlNodeSetContent(nvram, NULL); /* libvirt creates a file for this VM */
 	xml_set(nvram, "type", NULL);

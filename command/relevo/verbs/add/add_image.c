@@ -112,6 +112,37 @@ static enum exit_code check_complete(const char *path, const char *format)
 		0, "download it again", "'%s' is truncated or damaged: %s", path, child.first);
 }
 
+/* Notes the end of the data in the file, from a line of qemu-img map. */
+static void take_extent(void *data, const char *line)
+{
+	const char *length = strstr(line, "\"length\": "), *offset = strstr(line, "\"offset\": ");
+	long long *end = data, own;
+
+	if (!length || !offset || !strstr(line, "\"depth\": 0"))
+		return;
+	own = atoll(strchr(length, ' ')) + atoll(strchr(offset, ' '));
+	*end = own > *end ? own : *end;
+}
+
+static enum exit_code check_extents(const char *path, const char *format)
+{
+	const char *const argv[] = { "qemu-img", "map", "--output=json", "-f", format, path, NULL };
+	long long end = 0;
+	struct lines lines = { .take = take_extent, .data = &end };
+	struct child child = { .argv = argv, .take = lines_add, .data = &lines };
+	struct deadline deadline = deadline_in(CHECK_MS);
+	struct stat status;
+	int r = child_run(&child, &deadline);
+
+	if (r < 0 || child.status != 0 || stat(path, &status) < 0)
+		return cli_error(
+			r < 0 ? -r : 0, NULL, "cannot check the image '%s': %s", path, child.error);
+	if (end > status.st_size)
+		return cli_error(0, "download it again",
+			"'%s' is truncated: it ends before its data does", path);
+	return EXIT_OK;
+}
+
 /* This opens no backing file. Reports a failure, and returns NULL. */
 static json_t *read_info(const char *path, const char *format)
 {
@@ -189,7 +220,12 @@ static enum exit_code check_layer(struct add *add, const char *path, const json_
 			0, "qemu-img convert decrypts it", "the image '%s' is encrypted", path);
 	if (!format || strcmp(format, "raw") == 0)
 		return check_raw(path, get_size(info));
-	return find_directory(path) ? check_complete(path, format) : EXIT_OK;
+	if (!find_directory(path))
+		return EXIT_OK;
+	/* qemu-img check misses a truncated VDI, and refuses a good image that was not closed. */
+	if (strcmp(format, "vdi") == 0 || json_is_true(json_object_get(info, "dirty-flag")))
+		return check_extents(path, format);
+	return check_complete(path, format);
 }
 
 /* Checks the image and each of its backing files, and notes its format and size. */

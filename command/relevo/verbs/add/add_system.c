@@ -145,6 +145,9 @@ static const char *choose_disk_bus(const xmlNode *domain)
 {
 	const xmlNode *nic = xml_child(xml_child(domain, "devices"), "interface");
 
+	xml_each (disk, xml_child(domain, "devices"), "disk")
+		if (xml_is(xml_child(disk, "target"), "bus", "virtio"))
+			return "virtio"; /* as the model has it */
 	return !nic || xml_is(xml_child(nic, "model"), "type", "virtio") ? "virtio" : "sata";
 }
 

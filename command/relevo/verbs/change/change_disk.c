@@ -215,6 +215,12 @@ static bool plan_zeroes(struct change *change, const struct guest_disk *disk,
 	for (int i = 0; i < count; i++) {
 		const struct growth *growth = &growths[i];
 
+		/* Zeroes would take space in a thin pool, which clears a block when it is first
+		 * used. */
+		if (growth->volume->is_thin) {
+			equal = false;
+			continue;
+		}
 		steps.run[growth->host] =
 			shell_command("relevo_drbd_zero_unused %s %d %lld", growth->volume->path,
 				growth->minor, growth->has_metadata ? growth->volume->size : 0);
@@ -320,10 +326,11 @@ static enum exit_code grow_shared_disk(
 		if (code == EXIT_OK && growth.size > growth.volume->size) {
 			step = plan_add_commands(
 				plan, guest->on, extend_volume(growth.volume->path, growth.size));
-			shell_add(&step->run,
-				"fallocate --zero-range --offset %lld --length %lld %s",
-				growth.volume->size, growth.size - growth.volume->size,
-				growth.volume->path);
+			if (!growth.volume->is_thin)
+				shell_add(&step->run,
+					"fallocate --zero-range --offset %lld --length %lld %s",
+					growth.volume->size, growth.size - growth.volume->size,
+					growth.volume->path);
 			step->no_rollback = true;
 		}
 	}

@@ -137,7 +137,7 @@ static void add_drbd(struct doctor_facts *facts, const char *file, const struct 
 			r < 0 ? "drbdadm is not installed" : child.first);
 		facts->drbd_file = file;
 	}
-	document = r == 0 && !child.status ? xml_read(text, size) : NULL;
+	document = r == 0 && !child.status ? host_parse_drbd(text, size) : NULL;
 	if (!document)
 		return;
 	root = xmlDocGetRootElement(document);
