@@ -45,6 +45,7 @@ for found in json.load(sys.stdin)["findings"]:
 		plan change web vda=+1G
 		has "$(cat plan)" 'lvextend --quiet --size 2147483648b /dev/vg/r0' 'relevo_drbd_zero_unused /dev/vg/r0 0 0' --assume-clean
 	done
+	$(grep '^drbdadm.* resize' plan | sed 's/^drbdadm/& --dry-run/')
 	sed -i 's,/dev/vg/r0.md,internal,' /etc/drbd.d/r0.res
 	plan change web vda=+1G
 	has "$(cat plan)" 'relevo_drbd_zero_unused /dev/vg/r0 0 1073741824'

@@ -110,7 +110,7 @@ come_and_go() { # STEP
 	prepare_cuts
 	until_whole "$1" "$(words g7 157 | cut -d' ' -f2-)" --like=g5
 	until_true 90 serves g7 157
-	[ "$(page 157 seed/meta-data | grep -c 'local-hostname: g7')" = 1 ]
+	[ "$(page 157 seed/meta-data | grep -c 'local-hostname: .g7.')" = 1 ]
 	until_whole "$1" remove g7 --yes
 	gone g7
 	serves g5 155

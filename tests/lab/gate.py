@@ -177,6 +177,10 @@ def around():
 def call(command, folder=None):
     """Runs a command in the node; its exit code."""
     node = socket.create_connection((NODE, COMMANDS))
+    # A booted node that resets itself closes nothing, but refuses the first probe once it is back.
+    node.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+    for option, value in ((socket.TCP_KEEPIDLE, 10), (socket.TCP_KEEPINTVL, 10), (socket.TCP_KEEPCNT, 120)):
+        node.setsockopt(socket.IPPROTO_TCP, option, value)
     job = {"command": command, "environment": dict(os.environ), "folder": folder}
     node.sendall(json.dumps(job).encode() + b"\n")
     events = selectors.DefaultSelector()

@@ -242,7 +242,7 @@ static void plan_mirror(struct change *change, const struct guest_disk *disk, lo
 	const char *mirror = arena_printf("%s/%d", disk->mirror, disk->number);
 	bool equal = plan_zeroes(change, disk, growths, count);
 	struct plan_step *step = plan_add_step(plan, guest->on,
-		equal ? "drbdadm resize --assume-clean %s" : "drbdadm resize %s", mirror);
+		equal ? "drbdadm -- --assume-clean resize %s" : "drbdadm resize %s", mirror);
 
 	shell_add(&step->run, "relevo_drbd_await_size %s %lld", device, target);
 	shell_add(&step->run, "relevo_drbd_await_sync %s", mirror);
