@@ -167,6 +167,8 @@ for found in json.load(sys.stdin)["findings"]:
 	done
 	[ -z "$(findings mirror-order)" ]
 	sed -i s/qemu/kvm/ /etc/relevo/web.xml
+	[ -z "$(findings guest-cpu)" ]
+	sed -i 's,</name>,&<metadata><l:libosinfo xmlns:l="http://libosinfo.org/xmlns/libvirt/domain/1.0"/></metadata>,' /etc/relevo/web.xml
 	[ "$(findings guest-cpu)" = "relevo change web cpu=auto" ]
 	relevo change web cpu=Westmere --yes
 	[ -z "$(findings guest-cpu; findings sector-size)" ]

@@ -306,7 +306,10 @@ void check_agents(struct doctor *doctor)
 	}
 }
 
-/* libvirt gives qemu64 to a VM whose definition names no CPU. */
+/*
+ * libvirt gives qemu64 to a VM whose definition names no CPU. That may be intended in a handwritten
+ * one, so only those of virt-install count, as `relevo add` writes them.
+ */
 void check_guest_cpu(struct doctor *doctor)
 {
 	for (int i = 0; doctor->facts && i < doctor->facts->guests; i++) {
@@ -316,7 +319,8 @@ void check_guest_cpu(struct doctor *doctor)
 		bool is_custom = !*xml_get(cpu, "mode") || xml_is(cpu, "mode", "custom");
 
 		if (!xml_is(domain, "type", "kvm") || !is_custom ||
-			(model && !xml_has_text(model, "qemu64")))
+			(model && !xml_has_text(model, "qemu64")) ||
+			!xml_child(xml_child(domain, "metadata"), "libosinfo"))
 			continue;
 		doctor_find(doctor, "guest '%s' has the CPU model qemu64", guest->resource);
 		doctor_advise(doctor, "this takes effect at its next start");
