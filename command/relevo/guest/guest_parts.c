@@ -64,10 +64,12 @@ static bool is_seed(const struct guest *guest, const char *path)
 	const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
 	size_t length = strlen(guest->domain);
 
+	if (strncmp(name, guest->domain, length) != 0 || strcmp(name + length, "-seed.iso") != 0)
+		return false;
 	for (int i = 0; i < guest->count; i++)
 		if (guest_is_defined(guest, i) && guest_is_unfinished(guest))
 			return false; /* the VM that was being adopted still needs it */
-	return strncmp(name, guest->domain, length) == 0 && strcmp(name + length, "-seed.iso") == 0;
+	return true;
 }
 
 static void read_disk(struct guest *guest, const xmlNode *element)

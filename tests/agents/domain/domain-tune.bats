@@ -273,7 +273,7 @@ logged() { # WORDS
 
 @test "bad sizes and places are 6 and named; CPUs that are not here are 5, for start and level 10" {
 	tiny >"$OCF_RESKEY_config"
-	for value in 12X -1 1.5G M; do
+	for value in 12X -1 1,5G M; do
 		OCF_RESKEY_memory=$value refused 6 start "'memory'"
 	done
 	for value in 1 2048 4194303 1M; do
