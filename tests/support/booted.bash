@@ -134,7 +134,7 @@ runs_on() { # NODE VM: and it answers
 	on "$1" "virsh domstate $2" 2>/dev/null | grep -q running && boot_of "g${2#web-0}" >/dev/null
 }
 
-# The cluster has no problem left but for failed actions, which are then forgotten.
+# Waits until all nodes are up, the replicas are equal, and relevo status has no problem.
 settle() {
 	local node
 	for node in $NODES; do

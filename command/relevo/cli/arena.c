@@ -28,16 +28,23 @@ void *arena_alloc(size_t size)
 	return block->data;
 }
 
-const char *arena_printf(const char *format, ...)
+const char *arena_vprintf(const char *format, va_list args)
 {
 	auto_free char *text = NULL;
-	va_list args;
-	int length;
+	int length = vasprintf(&text, format, args);
 
-	va_start(args, format);
-	length = vasprintf(&text, format, args);
-	va_end(args);
 	if (length < 0)
 		abort();
 	return memcpy(arena_alloc((size_t)length + 1), text, (size_t)length);
+}
+
+const char *arena_printf(const char *format, ...)
+{
+	const char *text;
+	va_list args;
+
+	va_start(args, format);
+	text = arena_vprintf(format, args);
+	va_end(args);
+	return text;
 }

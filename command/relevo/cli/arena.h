@@ -7,10 +7,12 @@
 #ifndef RELEVO_ARENA_H
 #define RELEVO_ARENA_H
 
+#include <stdarg.h>
 #include <stdio.h>
 
 void *arena_alloc(size_t size); /* zeroed */
 
 const char *arena_printf(const char *format, ...) __attribute__((format(printf, 1, 2)));
+const char *arena_vprintf(const char *format, va_list args) __attribute__((format(printf, 1, 0)));
 
 #endif

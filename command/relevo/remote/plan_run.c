@@ -11,7 +11,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/child.h"
@@ -234,7 +233,7 @@ static void set_signal_handler(void (*handler)(int))
 
 int plan_open_lock(const char *path)
 {
-	if (mkdir(STATE_DIR, 0700) < 0 && errno != EEXIST)
+	if (state_make_folder() < 0)
 		return -1;
 	return open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
 }

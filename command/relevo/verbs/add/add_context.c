@@ -3,10 +3,7 @@
 #include "verbs/add/add_context.h"
 
 #include <stdarg.h>
-#include <stdio.h>
-#include <stdlib.h>
 
-#include "base/cleanup.h"
 #include "cli/arena.h"
 #include "cli/words.h"
 
@@ -19,15 +16,12 @@ bool add_is_import(void)
 
 void add_note(struct add *add, const char *format, ...)
 {
-	auto_free char *note = NULL;
+	const char *note;
 	va_list args;
-	int length;
 
 	va_start(args, format);
-	length = vasprintf(&note, format, args);
+	note = arena_vprintf(format, args);
 	va_end(args);
-	if (length < 0)
-		abort();
 	if (!words_contain(&add->notes, note))
-		words_add(&add->notes, arena_printf("%s", note));
+		words_add(&add->notes, note);
 }

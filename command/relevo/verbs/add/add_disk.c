@@ -99,10 +99,11 @@ static enum exit_code place_image(struct add *add)
 static const struct host_volume *find_old_volume(const struct add *add)
 {
 	const struct host_facts *local = &add->guest.facts[add->mirror.host[0]];
+	const struct host_volume *volume = host_find_volume(local, add->old_disk);
 	auto_free char *path = NULL;
 
-	if (!add_options.adopt || host_find_volume(local, add->old_disk))
-		return add_options.adopt ? host_find_volume(local, add->old_disk) : NULL;
+	if (volume)
+		return volume;
 	path = host_run(add->guest.self, add->guest.self,
 		shell_command("relevo_find_volume %s", add->old_disk), 60000, NULL);
 	return path ? host_find_volume(local, path) : NULL;
@@ -111,7 +112,7 @@ static const struct host_volume *find_old_volume(const struct add *add)
 /* A volume with raw data becomes the backing disk of this host's replica. An image is converted. */
 static void adopt_volume(struct add *add)
 {
-	const struct host_volume *volume = find_old_volume(add);
+	const struct host_volume *volume = add_options.adopt ? find_old_volume(add) : NULL;
 
 	if (!volume)
 		return;

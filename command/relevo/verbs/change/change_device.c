@@ -70,14 +70,6 @@ static void generate_mac(char ret[18])
 	snprintf(ret, 18, "52:54:00:%02x:%02x:%02x", bytes[0], bytes[1], bytes[2]);
 }
 
-static xmlNode *add_element(xmlNode *parent, const char *name, const char *key, const char *value)
-{
-	xmlNode *element = xmlNewChild(parent, NULL, TEXT(name), NULL);
-
-	xmlSetProp(element, TEXT(key), TEXT(value));
-	return element;
-}
-
 /* Adds a NIC on a bridge, with the same model as the VM's first NIC. */
 static xmlNode *add_nic(const xmlDoc *document, const char *bridge, const char *address)
 {
@@ -87,9 +79,9 @@ static xmlNode *add_nic(const xmlDoc *document, const char *bridge, const char *
 	xmlNode *nic = xmlNewNode(NULL, TEXT("interface"));
 
 	xmlSetProp(nic, TEXT("type"), TEXT("bridge"));
-	add_element(nic, "source", "bridge", bridge);
-	add_element(nic, "mac", "address", address);
-	add_element(nic, "model", "type", *model ? model : "virtio");
+	xml_add(nic, "source", "bridge", bridge, NULL);
+	xml_add(nic, "mac", "address", address, NULL);
+	xml_add(nic, "model", "type", *model ? model : "virtio", NULL);
 	xmlAddChild(devices, xmlNewText(TEXT("  ")));
 	xmlAddChild(devices, nic);
 	xmlAddChild(devices, xmlNewText(TEXT("\n  ")));
