@@ -76,6 +76,11 @@ file_disk() { # [MORE [DRIVER-OPTIONS]]
 	done
 	plan remove db
 	has "$(sed -n '/^# on kvm-03/,/^# on kvm-01/p' plan)" 'relevo_drbd_remove_unfinished db'
+	stand_in drbdadm '[ $(uname -n) != kvm-03 ] && exec /usr/sbin/drbdadm "$@"'
+	plan remove db
+	lacks "$(cat plan)" relevo_drbd_remove_unfinished
+	has "$(cat said)" "will stay in the configuration of its tiebreaker 'kvm-03'"
+	rm bin/drbdadm
 	write_cib
 	refused "'kvm-03', the third host" add web $IMAGE
 }

@@ -36,7 +36,8 @@ relevo_drbd_remove_unfinished() (
 
 # RESOURCE: succeeds unless it is configured in a file that relevo_drbd_remove_unfinished must not remove.
 relevo_drbd_has_own_file() (
-	drbdadm dump-xml | awk -v name="\"$1\"" -v file="\"/etc/drbd.d/$1.res:" '
+	config=$(drbdadm dump-xml)
+	printf '%s\n' "$config" | awk -v name="\"$1\"" -v file="\"/etc/drbd.d/$1.res:" '
 		/<resource / && !index($0, name) != !index($0, file) { exit 1 }'
 )
 
