@@ -384,8 +384,9 @@ static void test_grow(void)
 	ok(text && strstr(text,
 			   "# on a and b\nlvchange --quiet --addtag relevo.g5.vda.by-1073741824"
 			   ".to-2147483648 /dev/vg/r5\nlvextend --quiet --size 2151677952b /dev/vg/r5\n"
-			   "sync /dev/vg/r5\n# on a\ndrbdadm resize r5/0\n"),
-		"both volumes grow, then the mirror where the guest runs");
+			   "sync /dev/vg/r5\nrelevo_drbd_zero_unused /dev/vg/r5 5 1077936128\n"
+			   "# on a\ndrbdadm resize r5/0\n"),
+		"both volumes grow and are zeroed, then the mirror grows where the guest runs");
 	ok(again && strstr(again, "# on b\nlvextend --quiet --size 2151677952b") &&
 			strstr(again, "relevo_drbd_await_size /dev/drbd5 2147483648"),
 		"the same command again goes on with the same aim");
