@@ -23,8 +23,9 @@ DISKS = "/run/disks"
 # With SVM and nested paging, all in software, the node has a /dev/kvm of its own.
 PROCESSOR = "qemu64,+svm,+npt,+rdrand,+ssse3,+sse4.1,+sse4.2,+popcnt"
 # Programs at other addresses each time would have to be translated each time.
+# While Corosync waits for the quorum device it spins at real-time priority, and a node has only one CPU.
 KERNEL_WORDS = ("root=LABEL=root ro console=ttyS0 loglevel=4 mitigations=off nokaslr norandmaps "
-                "init_on_alloc=0 cryptomgr.notests")
+                "init_on_alloc=0 cryptomgr.notests sysctl.kernel.sched_rt_runtime_us=400000")
 
 
 def connect(config: Config, number: int) -> Cards:
