@@ -14,6 +14,7 @@
 #include "domain/domain.h"
 #include "domain/domain_condition.h"
 #include "domain/domain_find.h"
+#include "domain/domain_firmware.h"
 #include "domain/domain_migration.h"
 #include "domain/domain_mirrors.h"
 #include "domain/domain_power.h"
@@ -90,7 +91,7 @@ static enum ocf report_condition(struct domain *domain, enum domain_condition co
 {
 	struct domain_verdict verdict = domain_verdict(condition, call.probe, guest.on_io_error);
 	bool has_cause = condition == DOMAIN_SILENT || condition == DOMAIN_DIVERTED ||
-			 condition == DOMAIN_MIRRORS_DUE;
+			 condition == DOMAIN_MIRRORS_DUE || condition == DOMAIN_UNREPLICATED;
 	const char *cause = has_cause ? domain->why : NULL;
 	bool is_new;
 
@@ -118,6 +119,24 @@ static bool lacks_mirrors(struct domain *domain)
 		       deadline_within_part(&call.deadline, REQUEST_PART)) < 0;
 }
 
+/* Makes sure that the firmware state is being saved, if there is a store. True if it is not. */
+static bool lacks_replication(struct domain *domain, enum domain_condition condition)
+{
+	return guest.firmware_store && !call.probe && !call.fault.code &&
+	       (condition == DOMAIN_RUNNING || condition == DOMAIN_PAUSED) &&
+	       domain_firmware_replicate(domain, guest.firmware_store, call.state, &call.deadline) <
+		       0;
+}
+
+/* For actions that must not fail because of that. The next monitor reports it. */
+static void begin_replication(struct domain *domain)
+{
+	if (guest.firmware_store &&
+		lacks_replication(domain, domain_get_condition(domain, false, &call.deadline)))
+		log_line(LOG_WARNING, "cannot replicate the firmware state of guest '%s': %s",
+			domain->name, domain->why);
+}
+
 /* Finds out the condition of a guest that is here, and at level 20 checks its service. */
 static enum ocf check_guest(struct domain *domain)
 {
@@ -132,10 +151,12 @@ static enum ocf check_guest(struct domain *domain)
 			domain);
 	if (code != OCF_SUCCESS)
 		return code;
-	if (condition == DOMAIN_RUNNING && is_diverted(domain, &request))
-		condition = DOMAIN_DIVERTED;
 	if (condition == DOMAIN_RUNNING && lacks_mirrors(domain))
 		condition = DOMAIN_MIRRORS_DUE;
+	if (lacks_replication(domain, condition) && condition == DOMAIN_RUNNING)
+		condition = DOMAIN_UNREPLICATED;
+	if (condition == DOMAIN_RUNNING && is_diverted(domain, &request))
+		condition = DOMAIN_DIVERTED;
 	return report_condition(domain, condition);
 }
 
@@ -280,6 +301,7 @@ static enum ocf start(void)
 			"guest '%s' ended right after its start", domain.name);
 	}
 	save_state(&domain, NULL);
+	begin_replication(&domain);
 	return tune_and_await_service(&domain, "started");
 }
 
@@ -299,6 +321,7 @@ static enum ocf end_guest(struct domain *domain)
 {
 	int r;
 
+	begin_replication(domain);
 	keep_config(domain);
 	if (guest.snapshot && !domain_is_deaf(domain, &call.deadline)) {
 		r = domain_save(domain, guest.snapshot, &call.deadline);
@@ -336,6 +359,7 @@ static enum ocf stop(void)
 		return ocf_fail(OCF_ERR_GENERIC, 0, NULL,
 			"guest '%s' was ended and runs again (something else starts it)",
 			domain.name);
+	domain_firmware_stop(&domain, NULL, call.state, &proof);
 	r = domain_mirrors_demote(&domain, &guest.mirrors, call.state, call.instance, &proof);
 	if (r == -EACCES)
 		return ocf_fail(OCF_ERR_PERM, 0, "run stop as root",
@@ -348,9 +372,10 @@ static enum ocf stop(void)
 }
 
 /*
- * Changes memory, vCPUs, pinning and mirrors. The next action reads all other parameters anyway.
- * For a mirror that it cannot have yet the guest is not started anew, as the cluster would after a
- * failure: monitors try again. Nor does waiting for one take the time that the rest needs.
+ * Changes memory, vCPUs, pinning, mirrors and the firmware store. The next action reads all other
+ * parameters anyway. For a mirror that it cannot have yet the guest is not started anew, as the
+ * cluster would after a failure: monitors try again. Nor does waiting for one take the time that
+ * the rest needs.
  */
 static enum ocf reload(void)
 {
@@ -361,10 +386,12 @@ static enum ocf reload(void)
 		return domain_report_unknown(r, &domain, call.state);
 	if (r == 0)
 		return OCF_NOT_RUNNING;
+	domain_firmware_stop(&domain, guest.firmware_store, call.state, &call.deadline);
 	if (domain_mirrors_reload(&domain, &guest.mirrors, call.state,
 		    deadline_within_part(&call.deadline, 2)) < 0)
 		log_line(LOG_WARNING, "guest '%s' goes on with the mirrors that it has: %s",
 			domain.name, domain.why);
+	begin_replication(&domain);
 	r = domain_tune(&domain, &guest.tuning, true, &call.deadline);
 	if (r < 0)
 		return ocf_fail(OCF_ERR_GENERIC, 0, NULL, "cannot change guest '%s': %s",

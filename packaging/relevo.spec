@@ -46,6 +46,7 @@ Requires: relevo = %{version}-%{release}
 Recommends: lvm2
 Recommends: openssh-clients
 Recommends: qemu-img
+Recommends: swtpm-tools
 Recommends: virt-install
 
 %description libvirt

@@ -45,6 +45,7 @@ enum domain_condition {
 	DOMAIN_FORGOTTEN,    /* runs, but libvirt does not know it */
 	DOMAIN_DIVERTED,     /* runs, and writes to other disks than its file names (not judged) */
 	DOMAIN_MIRRORS_DUE,  /* runs with other mirrors than its parameter names (not judged) */
+	DOMAIN_UNREPLICATED, /* runs, and its firmware store is not kept current (not judged) */
 	DOMAIN_PAUSED,       /* by an administrator, until it is resumed */
 	DOMAIN_IO_ERROR,     /* paused, because its disk failed or is full */
 	DOMAIN_MIGRATING,    /* paused, because it is not all here, or not here any more */

@@ -19,6 +19,7 @@
 #include "domain.h"
 #include "domain_condition.h"
 #include "domain_find.h"
+#include "domain_firmware.h"
 #include "domain_helper.h"
 #include "domain_migration.h"
 #include "domain_mirrors.h"
@@ -339,6 +340,8 @@ static int domain_migrate(struct domain *domain, const struct domain_migration *
 	/* No failure: for that the cluster would stop the guest that has arrived. */
 	if (domain_await_end(domain, &slice) < 0)
 		snprintf(ret->rest, sizeof(ret->rest), "its process here has not ended yet");
+	slice = deadline_reserve(deadline);
+	domain_firmware_stop(domain, NULL, name, &slice);
 	return 0;
 }
 
@@ -475,6 +478,8 @@ int domain_migrate_on_mirrors(struct domain *domain, const struct domain_migrati
 	on_mirrors.mirrors = names;
 	r = domain_migrate(domain, &on_mirrors, target, name, &most, ret);
 	work.gone = r == 0 || is_gone(domain, &reserve);
+	if (r < 0 && work.gone)
+		domain_firmware_stop(domain, NULL, name, &reserve);
 	closed = window_run(&work, &reserve);
 	if (r == -EDEADLK)
 		await_abort(domain, name, deadline);

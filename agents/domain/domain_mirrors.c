@@ -461,6 +461,12 @@ int domain_mirrors_promote(struct domain *domain, const struct domain_mirrors *m
 
 	if (mirrors->count && file)
 		r = read_disks(domain, file, deadline, &disks);
+	if (mirrors->count && file && r == 0 && mirrors->store) {
+		size_t used = strlen(disks.text);
+
+		snprintf(disks.text + used, sizeof(disks.text) - used, "%s%s", used ? "\t" : "",
+			mirrors->store);
+	}
 	if (r == 0)
 		r = check_all(domain, mirrors, file ? disks.text : NULL, deadline);
 	if (r == 0 && mirrors->count > 1)

@@ -17,6 +17,7 @@
 
 struct domain_mirrors {
 	const char *text, *config; /* the list as given; path of DRBD's configuration */
+	const char *store;         /* the firmware store, which counts as a disk; or NULL */
 	int count;
 	char names[WINDOW_MIRRORS][DRBD_NAME_MAX];
 };

@@ -19,6 +19,7 @@
 #include "domain.h"
 #include "domain_condition.h"
 #include "domain_find.h"
+#include "domain_firmware.h"
 #include "domain_helper.h"
 #include "domain_mirrors.h"
 #include "domain_power.h"
@@ -115,8 +116,9 @@ static int domain_create(struct domain *domain, const char *path, const struct d
 	char ret_notes[DOMAIN_NOTES_MAX])
 {
 	struct answer answer;
+	const char *create = guest.firmware_store ? "create-replicated" : "create";
 	int r = request_start(
-		domain, path ? "create" : "start", path ? path : "boot", deadline, &answer);
+		domain, path ? create : "start", path ? path : "boot", deadline, &answer);
 
 	*ret_notes = '\0';
 	if (r != 0)
@@ -524,7 +526,12 @@ static int start_from(struct domain *domain, const char *path, const char *name,
 		state_remove(name);
 		return r;
 	}
-	r = restore_or_create(domain, path, deadline, ret_notes);
+	domain_firmware_stop(domain, NULL, name, deadline); /* of a guest that ended by itself */
+	if (guest.firmware_store && domain_firmware_restore(domain, guest.firmware_store,
+					    guest.claim.config, deadline) < 0)
+		r = DOMAIN_REFUSED;
+	else
+		r = restore_or_create(domain, path, deadline, ret_notes);
 	if (r > 0)
 		clean_up(domain, name);
 	return r;

@@ -34,6 +34,8 @@ struct domain_verdict domain_verdict(
 			"virsh blockcommit --active --pivot" },
 		[DOMAIN_MIRRORS_DUE] = { OCF_DEGRADED, "has not got its new list of mirrors",
 			NULL },
+		[DOMAIN_UNREPLICATED] = { OCF_DEGRADED,
+			"runs, but its firmware state is not replicated", NULL },
 		[DOMAIN_PAUSED] = { OCF_DEGRADED, "is paused", "virsh resume continues it" },
 		[DOMAIN_IO_ERROR] = { OCF_ERR_GENERIC, "is paused by an I/O error",
 			"check its disks; the parameter on_io_error sets how the cluster reacts" },

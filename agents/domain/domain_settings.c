@@ -13,6 +13,7 @@
 #include "domain_tuning.h"
 #include "guest/guest_claim.h"
 #include "guest/guest_migrate.h"
+#include "guest/qemu.h"
 #include "ocf/ocf.h"
 #include "ocf/param.h"
 
@@ -304,6 +305,18 @@ const struct param domain_params[] = {
 			"A change counts at once: a running guest gets the new ones, and those "
 			"that it no longer uses become secondary. "
 			"Empty: the agent does not change their roles.",
+	},
+	{
+		.name = "firmware_store",
+		.path = &guest.firmware_store,
+		.reloadable = true,
+		.summary =
+			"Device or file to which the UEFI variables and TPM state are replicated.",
+		.text = "A block device or file of 4 MiB that all nodes can read, at first filled "
+			"with zeroes. Each change of the guest's UEFI variables and TPM state is "
+			"copied there, and start restores both from it. If it is a DRBD device, "
+			"add its resource to mirrors. It needs config, and qemu on this node. "
+			"Empty: these files stay on the node that has written them.",
 	},
 	{
 		.name = "drbdconf",
@@ -611,6 +624,7 @@ void domain_settings_check(struct param_fault *fault)
 	const struct domain_claim *claim = &guest.claim;
 
 	apply_xen_parameters();
+	guest.mirrors.store = guest.firmware_store;
 	if (!domain_is_claimed(claim))
 		blame_parameter(fault, "config", NULL, "is missing, and so are name and uuid");
 	if (!domain_is_uri(guest.hypervisor)) {
@@ -640,6 +654,9 @@ void domain_settings_check(struct param_fault *fault)
 			fault, "mirrors", guest.mirrors.text, domain_mirrors_parse(&guest.mirrors));
 		guest.mirrors.count = 0;
 	}
+	if (guest.firmware_store && (!claim->config || !qemu_is_here(guest.hypervisor)))
+		blame_parameter(fault, "firmware_store", guest.firmware_store,
+			"needs the parameter config, and qemu on this node");
 	check_migration(fault);
 	check_refused(fault);
 	apply_shutdown_timeout();

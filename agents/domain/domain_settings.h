@@ -32,8 +32,9 @@ struct domain_settings {
 	struct domain_service service;
 	struct domain_utilization utilization;
 	const char *hypervisor, *shutdown_mode;
-	const char *snapshot;  /* folder, or NULL */
-	long shutdown_timeout; /* ms; 0: not given */
+	const char *snapshot;       /* folder, or NULL */
+	const char *firmware_store; /* or NULL */
+	long shutdown_timeout;      /* ms; 0: not given */
 	bool shutdown_acpi, force_stop, save_config, sync_config, start_resources;
 	struct domain_migration migration;
 	struct domain_mirrors mirrors;

@@ -1,29 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/*
- * A background process goes on after the action that started it has ended. Its name in /proc begins
- * with "vip-", and it writes a record, a state file (state.h) with itself as "process".
- */
+/* The background processes (background.h) of vip. Their names in /proc begin with "vip-". */
 #ifndef RELEVO_VIP_BACKGROUND_H
 #define RELEVO_VIP_BACKGROUND_H
 
 #include <stdbool.h>
 
-#include "base/deadline.h"
+#include "base/background.h"
 #include "base/process.h"
-#include "base/state.h"
-
-/* For the new process: leaves the action's log, signals, session and descriptors, but for two. */
-void background_detach(const char *name, int *commands, int *results);
-
-/*
- * Starts one, which calls `begin` and, after that has returned 0, `work`, and ends. What `begin`
- * has returned, or another -errno.
- */
-int background_start(const char *name, int (*begin)(void *data), void (*work)(void *data),
-	void *data, const struct deadline *deadline);
-
-/* Reads the record and its process. 0, -ENOENT or another -errno. */
-int background_load(const char *record, struct state *ret, struct process *ret_process);
 
 /* True while the process with this record runs. */
 bool background_runs(const char *record);

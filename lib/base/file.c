@@ -408,3 +408,12 @@ int file_lock(const char *path, const struct deadline *deadline)
 	}
 	return steal_fd(&fd);
 }
+
+bool file_is_below(const char *path, const char *directory)
+{
+	size_t length = strlen(directory);
+
+	while (length && directory[length - 1] == '/')
+		length--;
+	return strncmp(path, directory, length) == 0 && path[length] == '/';
+}

@@ -11,6 +11,7 @@
 #define RELEVO_FILE_H
 
 #include <limits.h>
+#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 
@@ -81,5 +82,8 @@ int file_lock(const char *path, const struct deadline *deadline);
 
 /* Brings what happened to the names in the folder of `path` to disk. 0 or -errno. */
 int file_sync_folder(const char *path);
+
+/* Pure: true if a path begins with this directory. */
+bool file_is_below(const char *path, const char *directory);
 
 #endif

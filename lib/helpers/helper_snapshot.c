@@ -16,6 +16,7 @@
 #include "base/file.h"
 #include "base/helper.h"
 #include "guest/xen.h"
+#include "libvirt/virt_files.h"
 #include "libvirt/virt_helper.h"
 #include "libvirt/virt_xml.h"
 

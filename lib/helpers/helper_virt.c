@@ -124,7 +124,7 @@ static int answer_started(
  */
 static int do_start(virDomainPtr domain, const struct virt_request *request)
 {
-	struct virt_notes notes = { "" };
+	struct virt_notes notes = { .text = "" };
 	unsigned flags = 0;
 
 	if (strcmp(request->argument, "boot") != 0)
@@ -256,7 +256,8 @@ static int clear_way(const struct virt_request *request, struct virt_notes *note
 static int do_create(const struct virt_request *request)
 {
 	auto_free char *xml = virt_xml_read(request, request->argument), *keeping = NULL;
-	struct virt_notes notes = { "" };
+	struct virt_notes notes = { .has_firmware_store =
+					    strcmp(request->verb, "create-replicated") == 0 };
 	virDomainPtr domain;
 	int r;
 
@@ -344,6 +345,7 @@ int main(void)
 {
 	static const struct virt_verb verbs[] = {
 		{ "create", .connected = do_create },
+		{ "create-replicated", .connected = do_create },
 		{ "list", .connected = do_list },
 		{ "state", .run = do_state },
 		{ "resume", .run = do_resume },

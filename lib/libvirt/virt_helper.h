@@ -123,17 +123,12 @@ enum virt_backup virt_job_end_backup(virDomainPtr domain, const struct deadline 
 bool virt_job_backup_was_whole(virDomainPtr domain, char *why, size_t size);
 
 /*
- * True if the path is on a file system of the node's own system, which no other node has. What is
- * mounted elsewhere is taken for shared storage or a mirror.
- */
-bool virt_is_on_system(const char *path);
-
-/*
  * What the administrator of a guest that is being started should know: the words after "guest
  * 'NAME'", each with a tab before it.
  */
 struct virt_notes {
 	char text[4096];
+	bool has_firmware_store; /* other nodes get its UEFI variables and TPM state from there */
 };
 
 /*

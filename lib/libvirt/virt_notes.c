@@ -19,6 +19,7 @@
 #include "base/state.h"
 #include "guest/qemu.h"
 #include "guest/xen.h"
+#include "virt_files.h"
 #include "virt_helper.h"
 #include "virt_xml.h"
 
@@ -117,24 +118,11 @@ int virt_set_save_aside(
 	return 0;
 }
 
-bool virt_is_on_system(const char *path)
-{
-	static const char *const folders[] = { "/", "/var", "/var/lib", "/var/lib/libvirt" };
-	struct stat file, folder;
-
-	if (stat(path, &file) < 0)
-		return false;
-	for (size_t i = 0; i < ARRAY_SIZE(folders); i++)
-		if (stat(folders[i], &folder) == 0 && folder.st_dev == file.st_dev)
-			return true;
-	return false;
-}
-
 static void note_place(struct virt_notes *notes, const char *what, const char *path)
 {
 	if (*path && virt_is_on_system(path))
 		add_note(notes,
-			"keeps its %s in '%s' on this node alone, and starts without that on another (put it on shared storage or on the mirror)",
+			"keeps its %s in '%s' on this node alone, and starts without that on another (set the parameter firmware_store, or put it on shared storage)",
 			what, path);
 }
 
@@ -148,7 +136,8 @@ void virt_note_start(
 	if (virDomainGetAutostart(domain, &autostart) == 0 && autostart)
 		add_note(notes,
 			"is also started by libvirt itself, on any node that defines it (turn that off: virsh autostart --disable)");
-	if (!xml || domain_firmware_parse(xml, strlen(xml), &firmware) < 0)
+	if (!xml || notes->has_firmware_store ||
+		domain_firmware_parse(xml, strlen(xml), &firmware) < 0)
 		return;
 	if (*firmware.tpm && !*request->uuid && virDomainIsPersistent(domain) == 0)
 		add_note(notes, "has a new TPM after each start, as its XML has no <uuid>");

@@ -37,6 +37,7 @@ static void read_tpm(const xmlNode *domain, const char *uuid, struct domain_firm
 	const xmlNode *source = xml_child(backend, "source");
 	const char *path = xml_get(source, "path");
 
+	ret->is_tpm_1_2 = xml_is(backend, "version", "1.2");
 	if (*path)
 		copy_path(ret->tpm, sizeof(ret->tpm), "", path);
 	else if (backend)
@@ -56,6 +57,7 @@ static void read_variables(const xmlNode *domain, struct domain_firmware *ret)
 
 	if (*path == '/')
 		copy_path(ret->variables, sizeof(ret->variables), "", path);
+	ret->variables_are_no_file = source && !*xml_get(source, "file");
 	/* If the firmware's own file can be written, it has them. */
 	ret->has_variables =
 		nvram ||
@@ -109,6 +111,15 @@ bool domain_firmware_tpm_file(const struct domain_firmware *firmware, int index,
 		return true;
 	}
 	return false;
+}
+
+const char *domain_firmware_tpm_state(
+	const struct domain_firmware *firmware, char ret_path[PATH_MAX])
+{
+	int index = firmware->is_tpm_1_2 && firmware->kind != DOMAIN_TPM_FILE;
+	const char *name;
+
+	return domain_firmware_tpm_file(firmware, index, &name, ret_path) ? name : NULL;
 }
 
 char *domain_firmware_place_variables(const char *text, size_t size, const char *path)

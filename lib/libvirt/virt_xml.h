@@ -127,7 +127,9 @@ enum domain_tpm {
 struct domain_firmware {
 	char tpm[512], variables[512]; /* paths; empty if it has none, or no file of the host */
 	enum domain_tpm kind;
-	bool has_variables; /* also if their path is libvirt's to choose */
+	bool has_variables;         /* also if their path is libvirt's to choose */
+	bool variables_are_no_file; /* they are on a block device or on the network */
+	bool is_tpm_1_2;
 };
 
 /* Finds the paths in the XML of a domain that runs. 0, or -EBADMSG if it is none. */
@@ -139,6 +141,10 @@ int domain_firmware_parse(const char *text, size_t size, struct domain_firmware 
  */
 bool domain_firmware_tpm_file(const struct domain_firmware *firmware, int index,
 	const char **ret_name, char ret_path[PATH_MAX]);
+
+/* The same for the file of the TPM's version. Returns its name, or NULL if there is no TPM. */
+const char *domain_firmware_tpm_state(
+	const struct domain_firmware *firmware, char ret_path[PATH_MAX]);
 
 /*
  * Writes the path of the UEFI variables into a definition that leaves it to libvirt; before 9.2

@@ -35,7 +35,9 @@ static void finds(void)
 			"... that libvirt has not placed yet" },
 		{ DOMAIN(""), "", "", "neither" },
 	};
-	struct domain_firmware firmware = { "before", "", DOMAIN_TPM_FILE, true };
+	struct domain_firmware firmware = {
+		.tpm = "before", .kind = DOMAIN_TPM_FILE, .has_variables = true
+	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		same(domain_firmware_parse(rows[i].text, strlen(rows[i].text), &firmware), 0,
