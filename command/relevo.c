@@ -35,6 +35,7 @@ static const struct subcommand *const subcommands[] = {
 	&add_subcommand,
 	&change_subcommand,
 	&remove_subcommand,
+	&console_subcommand,
 	NULL,
 };
 

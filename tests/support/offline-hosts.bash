@@ -31,7 +31,7 @@ setup() {
 	mkdir -p bin shared /etc/relevo /var/lib/libvirt/images
 	rm -rf /etc/drbd.d/*.res /etc/relevo/* /var/lib/libvirt/images/*
 	echo 'global { usage-count no; }' >/etc/drbd.d/global_common.conf
-	virsh list --all --name | xargs -rn1 virsh -q undefine
+	virsh list --all --name | xargs -rn1 virsh -q undefine --nvram
 	stand_in ssh 'while [ "$1" != -- ]; do [ "$1" != -Oexit ] || exit 0; shift; done
 		exec unshare -mu sh -c "hostname $2; mount -t tmpfs none /etc/libvirt; $3"'
 	for tool in cibadmin crm_mon; do

@@ -238,7 +238,8 @@ static char *write_cluster(const char *name, const char *like)
 
 	add_options.like = like;
 	make_hosts(&add.guest, name, "", 1);
-	add.mirror = new_mirror(name);
+	add.disk->mirror = new_mirror(name);
+	add.disks = 1;
 	add.model = add_find_model(xmlDocGetRootElement(add.guest.cib), like);
 	code = add_write_cluster(&add);
 	guest_free(&add.guest);

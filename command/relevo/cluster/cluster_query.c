@@ -22,6 +22,7 @@
 #include "cluster/fencing_time.h"
 #include "cluster/forecast.h"
 #include "cluster/history.h"
+#include "cluster/local_firmware.h"
 #include "cluster/scheduler.h"
 #include "cluster/votes.h"
 #include "fencing/sbd_config.h"
@@ -274,6 +275,24 @@ static void mark_starting_nodes(struct cluster_query *query)
 			cluster->node[i].state = NODE_JOINING;
 }
 
+#define DEFINITIONS_MS 5000
+
+/* The deadline is a new one, because a program that hangs may have used up that of the query. */
+static int find_local_firmware(struct cluster_state *cluster)
+{
+	auto_free const xmlNode **resources =
+		calloc((size_t)cluster->services + 1, sizeof(const xmlNode *));
+	struct deadline deadline = deadline_in(DEFINITIONS_MS);
+	auto_free unsigned char *found = NULL;
+
+	for (int i = 0; resources && i < cluster->services; i++)
+		resources[i] = cluster->service[i].resource;
+	found = resources ? local_firmware_find(resources, cluster->services, &deadline) : NULL;
+	for (int i = 0; found && i < cluster->services; i++)
+		cluster->service[i].firmware = found[i];
+	return found ? 0 : -ENOMEM;
+}
+
 int cluster_query_run(
 	struct cluster_query *ret, const struct deadline *deadline, char why[REASON_MAX])
 {
@@ -291,6 +310,8 @@ int cluster_query_run(
 	if (r == 0)
 		r = cluster_state_read(&ret->cluster, xmlDocGetRootElement(ret->documents[0]),
 			scheduler_status(ret->documents[1]), ret->fencings ? ret->fencings : "");
+	if (r == 0 && !cluster_from_file())
+		r = find_local_firmware(&ret->cluster);
 	if (r < 0)
 		return r;
 	mark_starting_nodes(ret);

@@ -12,9 +12,10 @@
 
 #include "base/key_table.h"
 #include "cib/cib.h"
+#include "cluster/local_firmware.h"
 #include "cluster/resource_status.h"
 
-#define SERVICE_MIRRORS 8
+#define SERVICE_MIRRORS 16 /* as many as the agent takes */
 
 enum node_state {
 	NODE_ONLINE,
@@ -51,9 +52,10 @@ struct cluster_service {
 	long long since;   /* when it became active, as time(2); 0: unknown */
 	node_set degraded; /* where a monitor reports it as degraded */
 	int mirrors, mirror[SERVICE_MIRRORS]; /* indexes into cluster_state.mirror */
-	const char *ticket; /* needed by it or by one of its DRBD resources; or NULL */
-	const char *home;   /* the node that it prefers; NULL: none */
-	bool away;          /* that ticket is not granted to this cluster */
+	const char *ticket;           /* needed by it or by one of its DRBD resources; or NULL */
+	const char *home;             /* the node that it prefers; NULL: none */
+	enum local_firmware firmware; /* set by cluster_query_run() */
+	bool away;                    /* that ticket is not granted to this cluster */
 };
 
 struct cluster_drbd {

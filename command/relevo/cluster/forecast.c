@@ -19,6 +19,7 @@
 #include "cluster/cluster_state.h"
 #include "cluster/fencing_time.h"
 #include "cluster/history.h"
+#include "cluster/local_firmware.h"
 #include "cluster/replica_state.h"
 #include "cluster/resource_status.h"
 #include "cluster/votes.h"
@@ -466,6 +467,10 @@ static void forecast_service(const struct cluster_state *cluster, const struct f
 	} else if (find_blocking_replica(cluster, service, first_node(arrived), ret)) {
 		ret->kind = FORECAST_ENDS;
 		ret->on = 0;
+	} else if (service->firmware != LOCAL_FIRMWARE_NONE) {
+		ret->kind = FORECAST_ENDS;
+		ret->on = 0;
+		set_cause(ret, CAUSE_FIRMWARE, "%s", local_firmware_explain(service->firmware));
 	} else {
 		ret->kind = FORECAST_MOVES;
 		ret->ms = find_start_duration(service, graph);

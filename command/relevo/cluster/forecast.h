@@ -30,7 +30,8 @@ enum forecast_cause {
 	CAUSE_MAINTENANCE, /* of the whole cluster */
 	CAUSE_FENCING,
 	CAUSE_MIRROR,
-	CAUSE_STANDBY, /* of `blamed`, as is the next one */
+	CAUSE_FIRMWARE, /* it would start, but without its UEFI variables or its TPM */
+	CAUSE_STANDBY,  /* of `blamed`, as is the next one */
 	CAUSE_NODE_MAINTENANCE,
 };
 

@@ -17,6 +17,7 @@
 #include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/message.h"
+#include "cli/words.h"
 #include "guest/drbd_config.h"
 #include "guest/drbd_model.h"
 #include "guest/drbd_template.h"
@@ -116,6 +117,9 @@ static bool has_port(const xmlNode *element, int port)
 static bool is_number_free(const struct new_drbd *mirror, const struct guest *guest, int number,
 	bool (*has_number)(const xmlNode *resource, int number))
 {
+	for (const struct new_drbd *other = mirror->previous; other; other = other->previous)
+		if (number == (has_number == has_minor ? other->minor : other->port))
+			return false;
 	for (int i = 0; i < (mirror->tiebreaker.node ? 3 : 2); i++) {
 		const struct host_facts *facts =
 			i < 2 ? &guest->facts[mirror->host[i]] : &mirror->tiebreaker.facts;
@@ -188,7 +192,28 @@ static enum exit_code choose_volume_group(struct new_drbd *mirror, const struct 
 		first_host->host, second_host->host);
 }
 
-/* Both volumes must fit, in whole extents. Leftovers of an interrupted run count as free space. */
+static long long round_to_extents(long long bytes, const struct host_group *group)
+{
+	return (bytes + group->extent - 1) / group->extent * group->extent;
+}
+
+/* What the resource and those before it in the plan take of a volume group. */
+static long long count_needed_space(
+	const struct new_drbd *mirror, const struct host_group *group, bool is_first_host)
+{
+	long long needed = 0;
+
+	for (; mirror; mirror = mirror->previous) {
+		if (strcmp(mirror->group, group->name) != 0)
+			continue;
+		if (!mirror->adopted || !is_first_host)
+			needed += round_to_extents(mirror->size, group);
+		needed += round_to_extents(metadata_size(mirror), group);
+	}
+	return needed;
+}
+
+/* Leftovers of an interrupted run count as free space. */
 static enum exit_code check_free_space(
 	const struct new_drbd *mirror, const struct guest *guest, const struct host_facts *facts)
 {
@@ -200,8 +225,7 @@ static enum exit_code check_free_space(
 	if (!group)
 		return cli_error(0, "--volume-group=NAME names another one",
 			"there is no volume group '%s' on '%s'", mirror->group, facts->host);
-	needed = adopted ? 0 : (mirror->size + group->extent - 1) / group->extent * group->extent;
-	needed += (metadata_size(mirror) + group->extent - 1) / group->extent * group->extent;
+	needed = count_needed_space(mirror, group, facts == &guest->facts[mirror->host[0]]);
 	available = group->free_bytes;
 	for (int i = 0; i < facts->volumes; i++) {
 		const struct host_volume *volume = &facts->volume[i];
@@ -305,10 +329,29 @@ enum exit_code drbd_allocate(struct new_drbd *mirror, const struct guest *guest)
 	return code == EXIT_OK ? choose_minor_and_port(mirror, guest) : code;
 }
 
+/* True if an interrupted run has created this replica. That run may have had other disks. */
+static bool is_leftover_replica(const struct new_drbd *mirror, const struct guest *guest,
+	const struct drbd_replica *replica)
+{
+	return mirror->has_leftovers &&
+	       is_leftover(mirror, guest, host_find_volume(replica->host, replica->backing));
+}
+
+/* The volumes of all resources have one tag, so all resources go down before any volume is removed.
+ */
 struct commands drbd_remove_unfinished(const struct guest *guest, const struct new_drbd *mirror)
 {
-	struct commands commands = shell_command("relevo_drbd_remove_unfinished %s", mirror->name);
+	struct commands commands = { 0 };
+	struct words names = { 0 };
 
+	for (const struct new_drbd *other = mirror; other; other = other->previous)
+		words_add(&names, other->name);
+	for (int i = 0; i < guest->replicas; i++)
+		if (is_leftover_replica(mirror, guest, &guest->replica[i]) &&
+			!words_contain(&names, guest->replica[i].mirror))
+			words_add(&names, guest->replica[i].mirror);
+	for (int i = 0; i < names.count; i++)
+		shell_add(&commands, "relevo_drbd_remove_unfinished %s", names.word[i]);
 	shell_add(&commands, "relevo_remove_tagged_volumes %s", unfinished_tag(guest, mirror));
 	return commands;
 }

@@ -35,7 +35,7 @@ const char *drbd_all_hosts(const struct guest *guest, const struct new_drbd *mir
 enum exit_code drbd_check_sectors(const struct host_facts *host, const char *group,
 	const struct host_facts *other_host, const char *other_group);
 
-/* Commands that remove whatever exists of an unfinished resource on a host. */
+/* Commands that remove whatever exists of an unfinished resource, and of those before it. */
 struct commands drbd_remove_unfinished(const struct guest *guest, const struct new_drbd *mirror);
 
 #endif

@@ -55,6 +55,14 @@ bool guest_owns_file(const struct guest *guest, const char *path)
 	       strchr(".-_", name[length]);
 }
 
+bool guest_has_original(const struct guest *guest)
+{
+	for (int i = 0; i < guest->count; i++)
+		if (guest_is_defined(guest, i) && guest_is_unfinished(guest))
+			return true;
+	return false;
+}
+
 /*
  * True for the ISO that `relevo add` creates. The VM's name alone proves nothing, because a shared
  * ISO such as "debian-12.iso" may begin with it too.
@@ -64,12 +72,8 @@ static bool is_seed(const struct guest *guest, const char *path)
 	const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
 	size_t length = strlen(guest->domain);
 
-	if (strncmp(name, guest->domain, length) != 0 || strcmp(name + length, "-seed.iso") != 0)
-		return false;
-	for (int i = 0; i < guest->count; i++)
-		if (guest_is_defined(guest, i) && guest_is_unfinished(guest))
-			return false; /* the VM that was being adopted still needs it */
-	return true;
+	return strncmp(name, guest->domain, length) == 0 &&
+	       strcmp(name + length, "-seed.iso") == 0 && !guest_has_original(guest);
 }
 
 static void read_disk(struct guest *guest, const xmlNode *element)
@@ -132,6 +136,16 @@ char *guest_pending_disk(
 			strcmp(word + strlen(tag) + 1 + strlen(disk), suffix) == 0)
 			return strdup(disk);
 	return NULL;
+}
+
+char *guest_find_pending_disk(const struct guest *guest, const char *suffix)
+{
+	char *found = NULL;
+
+	for (int i = 0; i < guest->count; i++)
+		for (int j = 0; j < guest->facts[i].volumes && !found; j++)
+			found = guest_pending_disk(guest, &guest->facts[i].volume[j], suffix);
+	return found;
 }
 
 /* True if a tag assigns the volume to the VM, even though the definition may not name the disk. */

@@ -26,6 +26,9 @@ bool guest_has_tag(const struct guest *guest, const struct host_volume *volume, 
 char *guest_pending_disk(
 	const struct guest *guest, const struct host_volume *volume, const char *suffix);
 
+/* The same for any volume of the VM's hosts. */
+char *guest_find_pending_disk(const struct guest *guest, const char *suffix);
+
 /* True if `relevo add` was interrupted. A libvirt domain of that name must then not be removed. */
 bool guest_is_unfinished(const struct guest *guest);
 
@@ -63,5 +66,8 @@ bool guest_is_defined(const struct guest *guest, int host);
 
 /* The <volume> whose DRBD device is `path` on any of the VM's hosts, or NULL. */
 const xmlNode *guest_find_drbd_volume(const struct guest *guest, const char *path);
+
+/* True while the VM that `relevo add --adopt` was taking over exists, and needs its files. */
+bool guest_has_original(const struct guest *guest);
 
 #endif

@@ -269,7 +269,7 @@ static enum exit_code read_cluster(
 	find_hosts(guest, like, hosts);
 	snprintf(guest->on, sizeof(guest->on), "%s",
 		status_active_node(monitor_status(guest->monitor), guest->id));
-	return check_nodes(guest);
+	return EXIT_OK;
 }
 
 /* Each name in a list such as "a,b" must be that of a chosen host. */
@@ -288,22 +288,38 @@ static enum exit_code check_listed(const struct guest *guest, const char *list)
 	return EXIT_OK;
 }
 
-static enum exit_code read_guest(struct guest *ret, const char *name, const char *like,
-	const char *hosts, bool is_new, const struct deadline *deadline)
+static enum exit_code begin_guest(struct guest *ret, const char *name)
 {
-	enum exit_code code;
-
 	*ret = (struct guest){ .name = name };
 	/* The name becomes part of paths and XPath expressions. */
 	if (!*name || strpbrk(name, "/ \t\r\n'\"\\$`;&|<>()[]{}*?#~!") || *name == '-' ||
 		*name == '.' || strlen(name) > 200)
 		return cli_error(0, "take the name that the cluster has for it",
 			"'%s' cannot be a guest's name", name);
+	return EXIT_OK;
+}
+
+enum exit_code guest_locate(struct guest *ret, const char *name, const struct deadline *deadline)
+{
+	enum exit_code code = begin_guest(ret, name);
+
+	return code == EXIT_OK ? read_cluster(ret, NULL, NULL, deadline) : code;
+}
+
+static enum exit_code read_guest(struct guest *ret, const char *name, const char *like,
+	const char *hosts, bool is_new, const struct deadline *deadline)
+{
+	enum exit_code code = begin_guest(ret, name);
+
+	if (code != EXIT_OK)
+		return code;
 	if (cluster_from_file() && !plan_options.print)
 		return cli_error(0, "unset CIB_file CIB_shadow",
 			"nothing was done: this changes the real hosts, but %s makes Pacemaker's tools read a saved CIB",
 			cluster_from_file());
 	code = read_cluster(ret, like, hosts, deadline);
+	if (code == EXIT_OK)
+		code = check_nodes(ret);
 	if (code == EXIT_OK)
 		code = check_listed(ret, hosts);
 	if (code == EXIT_OK && is_new && !hosts && ret->count > 2)

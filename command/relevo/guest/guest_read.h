@@ -22,4 +22,7 @@ void guest_free(struct guest *guest);
 enum exit_code guest_read_new(struct guest *ret, const char *name, const char *like,
 	const char *hosts, const struct deadline *deadline);
 
+/* Reads only what the cluster knows of a VM. This also works while one of its hosts is down. */
+enum exit_code guest_locate(struct guest *ret, const char *name, const struct deadline *deadline);
+
 #endif

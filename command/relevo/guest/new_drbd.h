@@ -16,13 +16,14 @@ struct new_drbd {
 	const char *like;    /* resources from which to copy the options; NULL: any */
 	const char *adopted; /* an existing backing volume on the first host, or NULL */
 	const char *tag_suffix; /* of the volumes' tag during creation, ".vdb.comes"; or NULL */
-	bool has_leftovers;     /* of an interrupted run, which the plan removes first */
-	long long size;         /* bytes */
-	int host[2];            /* indexes into the VM's hosts */
-	int minor, port;        /* unused on both hosts */
-	const xmlNode *model;   /* an existing <resource> of these hosts, or NULL */
-	const char *address[2]; /* at which the two hosts reach each other */
-	bool quote_names;       /* one of them is a keyword of drbd.conf */
+	const struct new_drbd *previous; /* the one before it in the same plan, or NULL */
+	bool has_leftovers;              /* of an interrupted run, which the plan removes first */
+	long long size;                  /* bytes */
+	int host[2];                     /* indexes into the VM's hosts */
+	int minor, port;                 /* unused on both hosts */
+	const xmlNode *model;            /* an existing <resource> of these hosts, or NULL */
+	const char *address[2];          /* at which the two hosts reach each other */
+	bool quote_names;                /* one of them is a keyword of drbd.conf */
 
 	/* A third host without a disk, if the model has one for its quorum. Needs DRBD 9. */
 	struct {

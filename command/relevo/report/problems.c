@@ -457,6 +457,10 @@ static void advise_outage(struct finder *finder, const char *service, const stru
 	else if (end->cause == CAUSE_FENCING)
 		set_advice(
 			finder, "This says what the fence devices lack.", "relevo", "doctor", NULL);
+	else if (end->cause == CAUSE_FIRMWARE)
+		set_advice(finder,
+			"The other host would start the VM with a new TPM or without its boot entries. This prints the command that fixes it.",
+			"relevo", "doctor", NULL);
 	else if (end->cause == CAUSE_MIRROR)
 		set_advice(finder, resync_advice, "ssh", node, "drbdadm", "status", NULL);
 	else if (end->cause == CAUSE_STANDBY || end->cause == CAUSE_NODE_MAINTENANCE)

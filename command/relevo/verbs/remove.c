@@ -26,10 +26,12 @@
 #include "cluster/cib_remove.h"
 #include "guest/drbd_edit.h"
 #include "guest/guest.h"
+#include "guest/guest_firmware.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
 #include "guest/guest_steps.h"
 #include "guest/guest_users.h"
+#include "libvirt/virt_files.h"
 #include "libvirt/virt_xml.h"
 #include "ocf/param.h"
 #include "remote/host_facts.h"
@@ -276,6 +278,18 @@ static bool is_image_removed(const struct guest_disk *disk)
 	return disk->place == GUEST_IN_FILE && !options.keep && (!disk->read_only || disk->own);
 }
 
+/* The firmware store if it is a file of the VM, or NULL. An unfinished VM has no resource yet. */
+static const char *find_store_file(const struct guest *guest)
+{
+	const char *path =
+		guest->primitive ? cib_parameter(guest->primitive, "firmware_store") : "";
+
+	if (!guest->primitive && guest_is_unfinished(guest) && guest->disks &&
+		guest->disk->place == GUEST_IN_FILE)
+		return guest_firmware_file(guest->domain, guest->disk->path);
+	return strncmp(path, "/dev/", 5) != 0 && guest_owns_file(guest, path) ? path : NULL;
+}
+
 /* The files that the definition names and that belong to the VM: logs, images, UEFI variables. */
 static struct words list_files(const struct guest *guest)
 {
@@ -295,7 +309,10 @@ static struct words list_files(const struct guest *guest)
 	for (int i = 0; i < guest->disks; i++)
 		if (is_image_removed(&guest->disk[i]))
 			words_add(&files, guest->disk[i].path);
-	if (domain_firmware_parse(text, strlen(text), &firmware) == 0 && *firmware.variables)
+	if (find_store_file(guest) && !options.keep)
+		words_add(&files, find_store_file(guest));
+	if (domain_firmware_parse(text, strlen(text), &firmware) == 0 && *firmware.variables &&
+		!guest_has_original(guest))
 		words_add(&files, arena_printf("%s", firmware.variables));
 	return files;
 }
@@ -321,10 +338,15 @@ static void plan_files(struct plan *plan, const struct guest *guest)
 	struct commands common = { 0 };
 
 	/* A TPM directory that the definition names may contain other data, and is kept. */
-	if (strlen(guest->uuid) == 36)
+	if (strlen(guest->uuid) == 36 && !guest_has_original(guest))
 		shell_add(&common, "rm -rf " DOMAIN_TPM_FOLDER "/%s", guest->uuid);
 	if (files.count)
 		shell_add(&common, "rm -f %p", &files);
+	if (!guest_has_original(guest))
+		shell_add(&common,
+			"rm -f " DOMAIN_NVRAM_FOLDER "/%s_VARS.fd " DOMAIN_NVRAM_FOLDER
+			"/%s_VARS.qcow2",
+			guest->domain, guest->domain);
 	shell_add(&common, "relevo_remove_guest_state %s %s", guest->domain, guest->id);
 	for (int i = 0; i < guest->mirrors; i++)
 		shell_append(&common, drbd_remove_state(guest, guest->mirror[i]));

@@ -63,6 +63,11 @@ relevo_guest_facts() (
 		done
 )
 
+# FILE: the definition of a VM, if the host has it.
+relevo_definition() (
+	cat "$1" 2>/dev/null || :
+)
+
 # URI DOMAIN: a VM that is about to be taken over.
 relevo_source_facts() (
 	relevo_part xml

@@ -49,6 +49,46 @@ relevo_check_path() (
 	[ -e "$1" ] || relevo_fail "there is no '$1' (copy it there)"
 )
 
+# PROGRAM REMEDY
+relevo_check_program() (
+	command -v "$1" >/dev/null || relevo_fail "there is no $1 ($2)"
+)
+
+# URI UUID
+relevo_check_secret() (
+	virsh -c "$1" secret-dumpxml "$2" >/dev/null 2>&1 ||
+		relevo_fail "libvirt lacks the secret $2 (virsh secret-define and secret-set-value copy it)"
+)
+
+# URI
+relevo_check_uefi() (
+	capabilities=$(virsh -c "$1" domcapabilities --machine q35 2>/dev/null) || exit 0
+	case $capabilities in
+	*'<value>efi</value>'*) ;;
+	*) relevo_fail 'libvirt finds no UEFI firmware (install the package ovmf)' ;;
+	esac
+)
+
+# FILE: creates an empty firmware store, unless there is one.
+relevo_create_firmware_store() (
+	[ -s "$1" ] || relevo_privately dd if=/dev/zero of="$1" bs=1M count=4 conv=fsync status=none
+)
+
+# HELPER STORE NAME COMMAND...: saves the command's output as a file of a firmware store.
+relevo_save_firmware() (
+	helper=$1 store=$2 name=$3 file=$(mktemp -p /run)
+	trap 'rm "$file"' EXIT
+	shift 3
+	"$@" >"$file"
+	"$helper" put "$store" "$name" <"$file"
+)
+
+# HELPER STORE NAME
+relevo_await_firmware() (
+	relevo_await 60 1 "$1" get "$2" "$3" >/dev/null 2>&1 ||
+		relevo_fail "the VM's agent does not save it: journalctl -t domain -t firmware says why"
+)
+
 # URI DOMAIN TEXT: succeeds if the XML of the running VM contains the text.
 relevo_has_device() (
 	virsh -c "$1" dumpxml "$2" | grep -qF "$3"
@@ -125,18 +165,19 @@ relevo_start_again() (
 	virsh -c qemu:///system start "$1"
 )
 
-# DOMAIN
+# DOMAIN: libvirt refuses to undefine a VM with UEFI variables unless it is told what to do with them.
 relevo_undefine() (
 	if virsh -c qemu:///system list --all --persistent --name | grep -qxF "$1"; then
-		virsh -c qemu:///system undefine "$1"
+		virsh -c qemu:///system undefine "$1" --keep-nvram
 	fi
 )
 
 # DOMAIN INSTANCE: removes what libvirt and the agent keep under the VM's name.
 relevo_remove_guest_state() (
-	rm -f "/var/lib/libvirt/qemu/nvram/$1_VARS.fd" "/var/lib/libvirt/qemu/save/$1.save"* \
+	rm -f "/var/lib/libvirt/qemu/save/$1.save"* \
 		"/var/log/libvirt/qemu/$1.log"* \
-		"/run/relevo/domain-$2" "/run/relevo/domain-$2.utilization" "/run/relevo/domain-$2.lock"
+		"/run/relevo/domain-$2" "/run/relevo/domain-$2.utilization" "/run/relevo/domain-$2.lock" \
+		"/run/relevo/domain-$2.replicator" "/run/relevo/domain-$2.replicator.lock"
 )
 
 # LINE FILE

@@ -26,12 +26,14 @@
 #include "cli/words.h"
 #include "cluster/cluster_tools.h"
 #include "drbd/drbd.h"
-#include "guest/drbd_create.h"
 #include "guest/guest.h"
 #include "guest/guest_memory.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
+#include "guest/new_drbd.h"
+#include "libvirt/virt_files.h"
 #include "libvirt/virt_xml.h"
+#include "net/prefix.h"
 #include "ocf/param.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
@@ -43,6 +45,7 @@
 #include "verbs/add/add_context.h"
 #include "verbs/add/add_disk.h"
 #include "verbs/add/add_image.h"
+#include "verbs/add/add_import.h"
 #include "verbs/add/add_seed.h"
 #include "verbs/add/add_source.h"
 #include "verbs/add/add_system.h"
@@ -53,7 +56,7 @@ static const struct param rows[] = {
 		.name = "image",
 		.str = &add_options.image,
 		.summary =
-			"A disk with an installed system, in any format that qemu-img reads: a cloud image, say. It is copied.",
+			"A disk with an installed system, in any format that qemu-img reads: a cloud image, say. It is copied. Separate several disks with commas.",
 	},
 	{
 		.name = "iso",
@@ -75,9 +78,40 @@ static const struct param rows[] = {
 			"Or: it is a guest of libvirt on this host. It is shut down. A volume of LVM becomes half of the mirror; another disk is copied, and stays.",
 	},
 	{
+		.name = "import",
+		.str = &add_options.import,
+		.summary =
+			"Or a file that describes the VM: an OVA, an OVF descriptor, or a libvirt definition such as virt-v2v writes. Its disks are copied.",
+	},
+	{
+		.name = "cdrom",
+		.path = &add_options.cdrom,
+		.summary =
+			"An ISO image for an additional CD drive, such as the virtio drivers for Windows.",
+	},
+	{
+		.name = "uefi",
+		.flag = &add_options.uefi,
+		.fallback = "false",
+		.summary = "Boot with UEFI instead of a BIOS. The variables are replicated.",
+	},
+	{
+		.name = "secure-boot",
+		.flag = &add_options.secure_boot,
+		.fallback = "false",
+		.summary =
+			"Boot with UEFI and Secure Boot, with Microsoft's keys. --system=win11 implies this and --tpm.",
+	},
+	{
+		.name = "tpm",
+		.flag = &add_options.tpm,
+		.fallback = "false",
+		.summary = "Add an emulated TPM 2.0. Its state is replicated.",
+	},
+	{
 		.name = "size",
 		.str = &add_options.size_text,
-		.summary = "The size of its disk, \"20G\". By default that of the image.",
+		.summary = "The size of its first disk, \"20G\". By default that of the image.",
 	},
 	{
 		.name = "memory",
@@ -188,6 +222,22 @@ static enum exit_code check_guest_name(const char *name)
 		"'%s' cannot be the name of a guest, its volume and its mirror", name);
 }
 
+/* --size applies to the first disk. */
+static enum exit_code choose_disk_size(const struct add *add)
+{
+	long long size = add->disk->source.size;
+	char one[24], other[24];
+
+	if (!add_options.size)
+		add_options.size = size;
+	if (size <= add_options.size)
+		return EXIT_OK;
+	if (add_is_import())
+		return cli_error(0, "leave --size out", "the disk of '%s' is larger", add->name);
+	return cli_error(0, "a larger --size", "the disk of the image has %s, and --size is %s",
+		format_bytes(one, size), format_bytes(other, add_options.size));
+}
+
 static enum exit_code check_options(struct add *add)
 {
 	const char *name = add->name;
@@ -201,8 +251,10 @@ static enum exit_code check_options(struct add *add)
 			"--memory=", add_options.memory_text, SIZE_OF_MEMORY, &add_options.memory);
 	if (code != EXIT_OK)
 		return code;
-	if (!!add_options.image + !!add_options.iso + !!add_options.from + add_options.adopt != 1)
-		return cli_error(0, "one of --image, --iso, --from and --adopt",
+	if (!!add_options.image + !!add_options.iso + !!add_options.from + !!add_options.import +
+			add_options.adopt !=
+		1)
+		return cli_error(0, "one of --image, --iso, --import, --from and --adopt",
 			"it must be clear where the system of '%s' comes from", name);
 	if (add_is_import() && add_options.like)
 		return cli_error(0, "leave --like out", "'%s' stays as it is", name);
@@ -212,7 +264,13 @@ static enum exit_code check_options(struct add *add)
 		return cli_error(0, NULL, "--iso needs a path that begins with '/'");
 	if (add_options.iso && add_options.size < 1 << 20)
 		return cli_error(0, "20G, say", "--size says how large the disk is to be");
-	code = add_options.image ? add_check_image(add) : EXIT_OK;
+	if (add_options.cdrom && access(add_options.cdrom, R_OK) < 0)
+		return cli_error(errno, NULL, "cannot read '%s'", add_options.cdrom);
+	if (add_options.iso)
+		add_append_disk(add);
+	code = add_options.image ? add_read_images(add) : EXIT_OK;
+	if (code == EXIT_OK && add_options.image)
+		code = choose_disk_size(add);
 	return code == EXIT_OK ? add_check_seed(add) : code;
 }
 
@@ -253,19 +311,19 @@ static bool is_home_of_model(const struct add *add, const char *node)
 	return home && host_name_equal(home, node);
 }
 
-/* The host on which the VM is installed must have the ISO. */
-static enum exit_code check_iso(const struct add *add)
+/* The host on which the VM starts must have its CDs. `path` may be NULL. */
+static enum exit_code check_iso(const struct add *add, const char *path)
 {
 	auto_free char *reply = NULL;
 
-	if (!add_options.iso)
+	if (!path)
 		return EXIT_OK;
-	reply = host_run(add->guest.self, add->home, shell_command("test -r %s", add_options.iso),
-		20000, NULL);
+	reply = host_run(
+		add->guest.self, add->home, shell_command("test -r %s", path), 20000, NULL);
 	if (reply)
 		return EXIT_OK;
 	return cli_error(0, "copy it there, or take another --home", "there is no '%s' on '%s'",
-		add_options.iso, add->home);
+		path, add->home);
 }
 
 /*
@@ -282,7 +340,7 @@ static enum exit_code choose_home(struct add *add)
 		if (host_name_equal(guest->hosts[i], guest->self))
 			self = i;
 	}
-	if ((add_options.iso || add_options.adopt) && self >= 0)
+	if ((add_options.iso || add_options.cdrom || add_options.adopt) && self >= 0)
 		home = self;
 	for (int i = 0; i < 2; i++)
 		if (wanted ? host_name_equal(guest->hosts[i], wanted)
@@ -297,9 +355,10 @@ static enum exit_code choose_home(struct add *add)
 			wanted, guest->hosts[0], guest->hosts[1]);
 	add->home = guest->hosts[home];
 	add->peer = guest->hosts[!home];
-	add->mirror.host[0] = self;
-	add->mirror.host[1] = !self;
-	return check_iso(add);
+	add->host[0] = self;
+	add->host[1] = !self;
+	return check_iso(add, add_options.iso) == EXIT_OK ? check_iso(add, add_options.cdrom)
+							  : EXIT_REFUSED;
 }
 
 /* Memory and vCPUs default to the definition of the model or of the imported VM. */
@@ -312,6 +371,10 @@ static enum exit_code choose_sizes(struct add *add)
 
 	add->memory = add_options.memory ? add_options.memory : DEFAULT_MEMORY;
 	add->vcpus = add_options.vcpus ? add_options.vcpus : 2;
+	if (add->ovf && add->ovf->memory && !add_options.memory)
+		add->memory = add->ovf->memory;
+	if (add->ovf && add->ovf->vcpus && !add_options.vcpus)
+		add->vcpus = add->ovf->vcpus;
 	if (!add_options.like && !add->source_xml)
 		return EXIT_OK;
 	if (!add->model && !add->source_xml)
@@ -341,8 +404,6 @@ static enum exit_code choose_placement(struct add *add)
 	enum exit_code code = check_name_unused(&add->guest);
 
 	add->model = add_find_model(xmlDocGetRootElement(add->guest.cib), add_options.like);
-	if (add->model && add_options.like)
-		add->mirror.like = cib_parameter(add->model, "mirrors");
 	if (code == EXIT_OK)
 		code = choose_home(add);
 	if (code == EXIT_OK)
@@ -353,13 +414,16 @@ static enum exit_code choose_placement(struct add *add)
 /* Runs all checks, so that nothing has to be refused after the first change. */
 static enum exit_code prepare_add(struct add *add)
 {
-	enum exit_code code = add_is_import() ? add_read_source(add) : EXIT_OK;
+	enum exit_code code = EXIT_OK;
 
-	add->mirror.size = add_options.size;
+	if (add_is_import())
+		code = add_options.import ? add_read_import(add) : add_read_source(add);
+	if (code == EXIT_OK)
+		code = choose_disk_size(add);
 	if (code == EXIT_OK)
 		code = choose_placement(add);
 	if (code == EXIT_OK)
-		code = add_place_disk(add);
+		code = add_place_disks(add);
 	if (code == EXIT_OK)
 		code = add_write_definition(add);
 	return code == EXIT_OK ? add_write_cluster(add) : code;
@@ -370,8 +434,8 @@ static struct commands remove_from_cluster(const struct add *add)
 	struct words resources = { 0 };
 
 	words_add(&resources, add->name);
-	if (!add_options.directory)
-		words_add(&resources, arena_printf("%s-mirrors", add->name));
+	for (int i = 0; i < add_count_volumes(add) && !add_options.directory; i++)
+		words_add(&resources, arena_printf("%s-mirrors", add->disk[i].mirror.name));
 	return shell_command("relevo_remove_new_guest %s %p", add->cib_xpath, &resources);
 }
 
@@ -401,19 +465,22 @@ static void make_plan(struct add *add)
 	struct plan_step *step;
 
 	words_add(&files, add->guest.file);
+	/* The first start would take over a file that an earlier VM of this name has left. */
+	if (add->has_variables && !add_options.adopt)
+		words_add(&files, arena_printf(DOMAIN_NVRAM_FOLDER "/%s_VARS.fd", add->name));
 	remove_files = shell_command("rm -rf %p", &files);
 	if (guest_is_unfinished(&add->guest)) {
-		step = plan_add_commands(plan,
-			add_options.directory ? both_hosts
-					      : drbd_all_hosts(&add->guest, &add->mirror),
-			add_remove_disk(add));
+		const char *hosts;
+		struct commands remove_disks = add_remove_disks(add, &hosts);
+
+		step = plan_add_commands(plan, hosts, remove_disks);
 		shell_append(&step->run, remove_files);
 		step->title = "what an earlier call has left is removed";
 	} else { /* a rollback removes them, so they must be this command's own */
 		plan_add_check(plan, both_hosts, "a file is in the way",
 			shell_command("relevo_check_absent %p", &files));
 	}
-	add_plan_disk(add);
+	add_plan_disks(add);
 	step = plan_add_step(plan, both_hosts, "mkdir -p /etc/relevo /var/lib/libvirt/images");
 	shell_add(&step->run, "relevo_write_private %s", add->guest.file);
 	step->input = add->definition;
@@ -465,6 +532,18 @@ static bool is_emulated(const struct add *add)
 	return emulated;
 }
 
+/* The old disks that are copied, and do not become replicas themselves. */
+static const char *list_copied_disks(const struct add *add)
+{
+	const char *list = "";
+
+	for (int i = 0; i < add->disks; i++)
+		if (add->disk[i].source.name && !add->disk[i].mirror.adopted)
+			list = arena_printf(
+				"%s%s%s", list, *list ? ", " : "", add->disk[i].source.name);
+	return list;
+}
+
 static void describe_plan(const struct add *add)
 {
 	const struct guest *guest = &add->guest;
@@ -473,7 +552,7 @@ static void describe_plan(const struct add *add)
 
 	snprintf(both_hosts, sizeof(both_hosts), "%s, %s", guest->hosts[0], guest->hosts[1]);
 	width = (int)strlen(both_hosts) < 7 ? 7 : (int)strlen(both_hosts);
-	add_describe_disk(add, width);
+	add_describe_disks(add, width);
 	printf("  %-*s  %s: %s of memory, %ld CPU%s%s%s\n", width, both_hosts, guest->file,
 		format_bytes(size, add->memory), add->vcpus, add->vcpus == 1 ? "" : "s",
 		add_options.like ? ", else as " : "", add_options.like ? add_options.like : "");
@@ -482,7 +561,10 @@ static void describe_plan(const struct add *add)
 		add->model ? ", with the options of " : "",
 		add->model ? xml_get(add->model, "id") : "");
 	describe_memory(add);
-	if (add->mirror.adopted)
+	if (add->store)
+		printf("Its firmware state (UEFI variables, TPM) is replicated to %s.\n",
+			add->store->path);
+	if (add_adopts_volume(add))
 		printf("%s's half of the mirror is filled while %s runs; until then %s depends on %s alone.\n",
 			add->peer, add->name, add->name, add->home);
 	if (is_emulated(add))
@@ -492,8 +574,8 @@ static void describe_plan(const struct add *add)
 			add->name, add->name);
 	if (add->was_running)
 		printf("%s is shut down%s.\n", add->name,
-			add->mirror.adopted ? ", and starts again at once"
-					    : ", and off while its disk is copied");
+			!*list_copied_disks(add) ? ", and starts again at once"
+						 : ", and off while its disk is copied");
 	if (guest_is_unfinished(guest))
 		puts("An earlier call was cut off: what it has left is removed first.");
 }
@@ -503,7 +585,7 @@ static void report_location(const struct add *add, const char *suffix)
 {
 	auto_free char *reply = host_run(add->guest.self, add->guest.self,
 		shell_command("crm_resource --resource %s --locate", add->name), 20000, NULL);
-	const char *old = add->old_disk && !add->mirror.adopted ? add->old_disk : "";
+	const char *old = list_copied_disks(add);
 	char on[CLUSTER_NAME_MAX] = "";
 	const char *at = reply ? strstr(reply, "running on: ") : NULL;
 
@@ -517,22 +599,44 @@ static void report_location(const struct add *add, const char *suffix)
 			on, suffix, add->name);
 }
 
+static void report_access(const struct add *add)
+{
+	struct prefix address = add_options.address;
+	char text[PREFIX_TEXT_MAX];
+
+	address.length = PREFIX_NO_LENGTH;
+	if (add_has_seed() && add->keys)
+		cli_report(add->name,
+			"log in with your key, as the image's default user: ssh USER@%s",
+			address.family ? prefix_format(&address, text)
+				       : "ADDRESS (it asks DHCP for one)");
+	if (add_options.iso)
+		cli_report(
+			add->name, "to see the installer: relevo console %s --screen", add->name);
+	else
+		cli_report(add->name,
+			"its serial console: relevo console %s; add --screen for its screen",
+			add->name);
+}
+
 /* Reports where the VM runs, and the progress of the resync. */
 static void report_result(const struct add *add)
 {
+	const struct new_drbd *mirror = &add->disk->mirror;
 	const char *const hosts[] = { add->home };
 	struct host_facts facts[1] = { 0 };
 	struct drbd drbd = { 0 };
 	char suffix[300] = "";
 
-	if (add->mirror.adopted && host_facts_read(facts, add->guest.self, hosts, 1) == EXIT_OK &&
-		(drbd_parse_proc(facts->states, &add->mirror.minor, 1, &drbd) == 1 ||
-			drbd_parse_events(facts->states, add->mirror.name, &drbd) == 1) &&
+	if (mirror->adopted && host_facts_read(facts, add->guest.self, hosts, 1) == EXIT_OK &&
+		(drbd_parse_proc(facts->states, &mirror->minor, 1, &drbd) == 1 ||
+			drbd_parse_events(facts->states, mirror->name, &drbd) == 1) &&
 		drbd.resync.known)
 		snprintf(suffix, sizeof(suffix), "; %d %% of its disk are equal on %s",
 			drbd.resync.permille / 10, add->peer);
 	report_location(add, suffix);
 	host_facts_free(facts, 1);
+	report_access(add);
 }
 
 /* Finishes an interrupted run: the VM is in the CIB, but its volumes still have their tag. */
@@ -584,12 +688,6 @@ static enum exit_code run_add(char *const operands[], const struct deadline *dea
 	if (code != EXIT_OK)
 		return code;
 	code = guest_read_new(&add.guest, add.name, add_options.like, add_options.hosts, deadline);
-	add.mirror = (struct new_drbd){
-		.name = add.name,
-		.group = add_options.group,
-		.size = add_options.size,
-		.host = { 0, 1 },
-	};
 	add.plan = (struct plan){
 		.subject = add.name,
 		.self = add.guest.self,
@@ -600,7 +698,8 @@ static enum exit_code run_add(char *const operands[], const struct deadline *dea
 	if (code == EXIT_OK)
 		code = add.guest.primitive ? resume_add(&add) : create_guest(&add);
 	free(add.source_xml);
-	host_facts_free(&add.mirror.tiebreaker.facts, 1);
+	for (int i = 0; i < add_count_volumes(&add); i++)
+		host_facts_free(&add.disk[i].mirror.tiebreaker.facts, 1);
 	guest_free(&add.guest);
 	return code;
 }

@@ -142,8 +142,8 @@ static void copy_utilization(
 
 static void note_uncopied(const char *name, void *data)
 {
-	if (!words_contain(
-		    words_split(arena_printf("%s %s config mirrors", parameters, size_parameters)),
+	if (!words_contain(words_split(arena_printf("%s %s config mirrors firmware_store",
+				   parameters, size_parameters)),
 		    name))
 		add_note(data,
 			"the parameter '%s' of '%s' is not copied, because it is specific to that VM",
@@ -176,10 +176,15 @@ static void copy_settings(struct add *add, const struct cib_entries *entries, xm
 static void write_guest(struct add *add, const struct cib_entries *entries)
 {
 	xmlNode *primitive = entries_add_primitive(entries->resources, add->name, "domain");
+	const char *mirrors = "";
 
 	entries_set(entries, primitive, "instance_attributes", "config", add->guest.file);
-	if (!add_options.directory)
-		entries_set(entries, primitive, "instance_attributes", "mirrors", add->mirror.name);
+	for (int i = 0; i < add_count_volumes(add) && !add_options.directory; i++)
+		mirrors = arena_printf("%s%s%s", mirrors, i ? " " : "", add->disk[i].mirror.name);
+	entries_set(entries, primitive, "instance_attributes", "mirrors", mirrors);
+	if (add->store)
+		entries_set(entries, primitive, "instance_attributes", "firmware_store",
+			add->store->path);
 	if (add->model) {
 		copy_settings(add, entries, primitive);
 	} else {
@@ -262,7 +267,7 @@ static void prefer_quorum(const struct add *add, const struct cib_entries *entri
 
 	xml_set(location, "rsc", add->name);
 	xml_set(rule, "score", "2000");
-	xml_set(expression, "attribute", arena_printf("mirror-%s-score", add->mirror.name));
+	xml_set(expression, "attribute", arena_printf("mirror-%s-score", add->disk->mirror.name));
 	xml_set(expression, "operation", "gt");
 	xml_set(expression, "value", "0");
 }
@@ -270,22 +275,22 @@ static void prefer_quorum(const struct add *add, const struct cib_entries *entri
 enum exit_code add_write_cluster(struct add *add)
 {
 	struct cib_entries entries = entries_begin(xmlDocGetRootElement(add->guest.cib));
-	const char *clone = add_options.directory
-				    ? NULL
-				    : entries_add_mirror(&entries, &add->guest, &add->mirror,
-					      find_mirror_primitive(add->model));
+	const xmlNode *model = find_mirror_primitive(add->model);
+	struct words clones = { 0 };
 	enum exit_code code;
 	xmlNode *home;
 
+	for (int i = 0; i < add_count_volumes(add) && !add_options.directory; i++)
+		words_add(&clones,
+			entries_add_mirror(&entries, &add->guest, &add->disk[i].mirror, model));
 	write_guest(add, &entries);
-	if (clone)
-		entries_tie(&entries, add->name, clone);
-	if (add->mirror.tiebreaker.node)
+	for (int i = 0; i < clones.count; i++)
+		entries_tie(&entries, add->name, clones.word[i]);
+	if (add->disk->mirror.tiebreaker.node)
 		prefer_quorum(add, &entries);
 	copy_constraints(add, &entries, add->model, add->name);
-	if (clone && find_mirror_primitive(add->model))
-		copy_constraints(
-			add, &entries, cib_clone(find_mirror_primitive(add->model)), clone);
+	for (int i = 0; i < clones.count && model; i++)
+		copy_constraints(add, &entries, cib_clone(model), clones.word[i]);
 	home = entries_add(
 		&entries, entries.constraints, "rsc_location", arena_printf("%s-home", add->name));
 	xml_set(home, "rsc", add->name);

@@ -3,15 +3,64 @@
 #include "verbs/add/add_context.h"
 
 #include <stdarg.h>
+#include <string.h>
 
 #include "cli/arena.h"
+#include "cli/message.h"
 #include "cli/words.h"
+#include "guest/guest.h"
+#include "remote/reply.h"
 
 struct add_options add_options;
 
 bool add_is_import(void)
 {
-	return add_options.from || add_options.adopt;
+	return add_options.from || add_options.adopt || add_options.import;
+}
+
+struct add_disk *add_append_disk(struct add *add)
+{
+	if (add->disks < GUEST_MIRRORS)
+		return &add->disk[add->disks++];
+	cli_error(0, "join some of them, or leave some out",
+		"'%s' would have more than %d disks, where the firmware store counts as one",
+		add->name, GUEST_MIRRORS);
+	return NULL;
+}
+
+int add_count_volumes(const struct add *add)
+{
+	return add->disks + (add->store != NULL);
+}
+
+bool add_adopts_volume(const struct add *add)
+{
+	for (int i = 0; i < add->disks; i++)
+		if (add->disk[i].mirror.adopted)
+			return true;
+	return false;
+}
+
+bool add_is_in_use(const struct add *add, const char *identifier)
+{
+	for (int i = 0; i < add->guest.count; i++) {
+		size_t size;
+
+		for (const char *at = add->guest.reply[i]; *(at = reply_part(at, "other", &size));
+			at += size)
+			if (strcasestr(arena_printf("%.*s", (int)size, at), identifier))
+				return true;
+	}
+	return false;
+}
+
+const char *add_beside_import(const char *name)
+{
+	const char *slash = strrchr(add_options.import, '/');
+
+	if (!slash)
+		return arena_printf("./%s", name);
+	return arena_printf("%.*s/%s", (int)(slash - add_options.import), add_options.import, name);
 }
 
 void add_note(struct add *add, const char *format, ...)

@@ -9,15 +9,16 @@
 #include <stdlib.h>
 
 #include "cli/words.h"
-#include "guest/drbd_create.h"
+#include "guest/firmware_store.h"
 #include "guest/guest.h"
+#include "guest/new_drbd.h"
+#include "guest/ovf.h"
 #include "net/prefix.h"
 #include "remote/plan.h"
-#include "remote/shell.h"
 
 struct add_options {
-	const char *image, *iso, *from, *like, *key, *user_data;
-	bool adopt;
+	const char *image, *iso, *cdrom, *from, *import, *like, *key, *user_data;
+	bool adopt, uefi, secure_boot, tpm;
 	const char *home, *hosts, *group, *directory, *bridge, *system, *cpu;
 	const char *size_text, *memory_text;
 	long long size, memory; /* bytes; 0: as the image or the model has it */
@@ -26,36 +27,74 @@ struct add_options {
 };
 extern struct add_options add_options;
 
+/* What a new disk is copied from. */
+struct disk_source {
+	const char *name; /* as the user or the definition has it; NULL for an empty disk */
+	const char *path, *format; /* as qemu-img takes them */
+	struct words arguments;    /* by which qemu-img opens it; empty: by the two above */
+	const char *snapshot;      /* one of its internal snapshots, or NULL */
+	long long size;            /* bytes */
+};
+
+/* A disk of the new VM, or its firmware store. */
+struct add_disk {
+	struct new_drbd mirror; /* with --folder only its name and size count */
+	const char *path;       /* "/dev/drbd5", "/srv/guests/g5.qcow2" */
+	struct disk_source source;
+};
+
+/* A file with an existing VM's UEFI variables or TPM state, on the host that has the VM. */
+struct firmware_source {
+	const char *name; /* in the firmware store; NULL if there is no such file */
+	const char *path;
+};
+
 struct add {
 	const char *name;
 	struct guest guest;
 	struct plan plan;
-	struct new_drbd mirror;  /* unused with --folder */
-	const char *disk;        /* "/dev/drbd5", "/srv/guests/g5.qcow2" */
+	struct add_disk disk[GUEST_MIRRORS]; /* the VM's disks, and then its firmware store */
+	int disks;
+	struct add_disk *store;  /* NULL for a VM without UEFI and TPM */
+	int host[2];             /* indexes into the VM's hosts: this one, and the other */
 	const char *home, *peer; /* the preferred node, and the other host */
 	const xmlNode *model;    /* the VM whose options are copied; or NULL */
 	long long memory;        /* bytes */
 	long vcpus;
 	char uuid[37], mac[18], bridge[64];
-	bool cannot_migrate;              /* its CPU is that of its host, and the hosts differ */
-	struct words notes;               /* what the user should know before agreeing */
-	const char *image, *image_format; /* as qemu-img takes them */
+	bool has_variables;  /* it boots with UEFI */
+	bool cannot_migrate; /* its CPU is that of its host, and the hosts differ */
+	struct words notes;  /* what the user should know before agreeing */
 	const struct words *keys;
 	bool has_binary_user_data;
 	const char *definition; /* the domain XML */
 	const char *cib_xml;    /* the new CIB entries */
 	const char *cib_xpath;  /* matches all of these entries */
 
-	/* Of an imported VM: its definition, its disk, and its previous state. */
+	/* Of an imported VM: its definition or its package, and its previous state. */
 	char *source_xml;
-	const char *old_disk, *old_format;
-	long long old_size;
+	const struct ovf *ovf;
+	struct firmware_source firmware[FIRMWARE_ITEMS];
 	bool was_running, was_autostarted;
-	struct commands close_tunnel; /* empty if there is no tunnel to the disk */
 };
 
-/* True if the VM is imported from libvirt, on this host or another one. */
+/* True if the VM exists already: in libvirt on this host or another one, or as a file. */
 bool add_is_import(void);
+
+/* Appends a disk. Reports that there are too many, and returns NULL. */
+struct add_disk *add_append_disk(struct add *add);
+
+/* The number of disks, including the firmware store. */
+int add_count_volumes(const struct add *add);
+
+/* True if an existing LVM volume becomes a replica of one of the disks. */
+bool add_adopts_volume(const struct add *add);
+
+/* True if the definition of another VM on the two hosts has this UUID or MAC address. */
+bool add_is_in_use(const struct add *add, const char *identifier);
+
+/* The path of a file in the directory of --import. */
+const char *add_beside_import(const char *name);
 
 /* Adds a note, such as a setting that is dropped or changed. */
 void add_note(struct add *add, const char *format, ...) __attribute__((format(printf, 2, 3)));

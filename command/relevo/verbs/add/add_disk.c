@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* add_disk: the disk of a new VM, on its own DRBD resource or as an image in a shared directory. */
+/* add_disk: each disk of a new VM is on its own DRBD resource, or is an image in a shared
+ * directory. */
 #include "verbs/add/add_disk.h"
 
 #include <stdbool.h>
@@ -11,13 +12,16 @@
 #include "base/cleanup.h"
 #include "base/host_name.h"
 #include "base/xml.h"
+#include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/message.h"
 #include "cli/words.h"
 #include "guest/drbd_config.h"
 #include "guest/drbd_create.h"
+#include "guest/firmware_store.h"
 #include "guest/guest.h"
+#include "guest/guest_firmware.h"
 #include "guest/guest_parts.h"
 #include "guest/new_drbd.h"
 #include "remote/host_facts.h"
@@ -43,7 +47,8 @@ static const char *next_line(const char *text, char ret[256])
 /* True if an interrupted run has created this file: the unfinished definition names it. */
 static bool is_leftover(const struct guest *guest, const char *path)
 {
-	bool named = false;
+	bool named = guest->disks &&
+		     strcmp(path, guest_firmware_file(guest->name, guest->disk->path)) == 0;
 
 	for (int i = 0; i < guest->disks; i++)
 		named = named || volume_same(guest->disk[i].path, path);
@@ -53,7 +58,8 @@ static bool is_leftover(const struct guest *guest, const char *path)
 /*
  * Checks a host's reply about the directory: the file system type, free bytes and an existing file.
  */
-static enum exit_code check_directory(const struct add *add, const struct host_call *call)
+static enum exit_code check_directory(
+	const struct add *add, const struct add_disk *disk, const struct host_call *call)
 {
 	char type[256], available[256], file[256], free[24];
 	const char *rest = next_line(next_line(call->text, type), available);
@@ -69,176 +75,246 @@ static enum exit_code check_directory(const struct add *add, const struct host_c
 		return cli_error(0, "without --folder it gets a mirror",
 			"'%s' on '%s' is no folder that hosts share, but on a disk of its own (%s)",
 			add_options.directory, call->host, type);
-	if (*file && !is_leftover(&add->guest, add->disk))
+	if (*file && !is_leftover(&add->guest, disk->path))
 		return cli_error(
 			0, "take another name, or remove it", "there is a file '%s'", file);
-	if (atoll(available) < add->mirror.size && add_options.iso == NULL)
+	if (atoll(available) < disk->mirror.size && disk->source.name)
 		cli_report(add->name, "'%s' has %s free, which is less than its disk may take",
 			add_options.directory, format_bytes(free, atoll(available)));
 	return EXIT_OK;
 }
 
-static enum exit_code place_image(struct add *add)
+static enum exit_code place_file(struct add *add, struct add_disk *disk)
 {
 	const char *const names[] = { add->home, add->peer };
 	struct host_call calls[PLAN_HOSTS] = { 0 };
 	enum exit_code code;
 
-	add->disk = arena_printf("%s/%s.qcow2", add_options.directory, add->name);
+	disk->path = disk == add->store ? guest_firmware_file(add->name, add->disk->path)
+					: arena_printf("%s/%s.qcow2", add_options.directory,
+						  disk->mirror.name);
 	code = host_ask_all(calls, add->guest.self, names, 2,
-		shell_command("relevo_directory_facts %s %s", add_options.directory, add->disk));
+		shell_command("relevo_directory_facts %s %s", add_options.directory, disk->path));
 	for (int i = 0; i < 2; i++) {
 		if (code == EXIT_OK)
-			code = check_directory(add, &calls[i]);
+			code = check_directory(add, disk, &calls[i]);
 		free(calls[i].text);
 	}
 	return code;
 }
 
-/* The LVM volume of this host that an adopted VM has as its disk, under whichever path; or NULL. */
-static const struct host_volume *find_old_volume(const struct add *add)
+/* The LVM volume of this host that an adopted VM has as a disk, under whichever path; or NULL. */
+static const struct host_volume *find_old_volume(const struct add *add, const char *old)
 {
-	const struct host_facts *local = &add->guest.facts[add->mirror.host[0]];
-	const struct host_volume *volume = host_find_volume(local, add->old_disk);
+	const struct host_facts *local = &add->guest.facts[add->host[0]];
+	const struct host_volume *volume = host_find_volume(local, old);
 	auto_free char *path = NULL;
 
 	if (volume)
 		return volume;
 	path = host_run(add->guest.self, add->guest.self,
-		shell_command("relevo_find_volume %s", add->old_disk), 60000, NULL);
+		shell_command("relevo_find_volume %s", old), 60000, NULL);
 	return path ? host_find_volume(local, path) : NULL;
 }
 
 /* A volume with raw data becomes the backing disk of this host's replica. An image is converted. */
-static void adopt_volume(struct add *add)
+static void adopt_volume(struct add *add, struct add_disk *disk)
 {
-	const struct host_volume *volume = add_options.adopt ? find_old_volume(add) : NULL;
+	const struct host_volume *volume = add_options.adopt && disk->source.path
+						   ? find_old_volume(add, disk->source.path)
+						   : NULL;
+	struct new_drbd *mirror = &disk->mirror;
 
 	if (!volume)
 		return;
-	if (!add->mirror.group)
-		add->mirror.group = volume->group;
-	if (strcmp(add->old_format, "raw") != 0) {
-		if (strcmp(strrchr(volume->path, '/') + 1, add->name) == 0)
-			add->mirror.volume = arena_printf("%s.raw", add->name);
+	if (!mirror->group)
+		mirror->group = volume->group;
+	if (strcmp(disk->source.format, "raw") != 0) {
+		if (strcmp(strrchr(volume->path, '/') + 1, mirror->name) == 0)
+			mirror->volume = arena_printf("%s.raw", mirror->name);
 		return;
 	}
-	if (add->mirror.size > volume->size)
+	if (mirror->size > volume->size)
 		add_note(add,
 			"--size has no effect on a volume that is adopted: relevo change makes it larger afterwards");
-	add->mirror.adopted = volume->path;
-	add->mirror.size = volume->size;
+	mirror->adopted = volume->path;
+	mirror->size = volume->size;
 }
 
-enum exit_code add_place_disk(struct add *add)
+static enum exit_code place_mirror(struct add *add, struct add_disk *disk)
 {
+	struct new_drbd *mirror = &disk->mirror;
 	const char *protocol;
 	enum exit_code code;
 
-	if (add_options.directory)
-		return place_image(add);
-	adopt_volume(add);
-	add->mirror.has_leftovers = guest_is_unfinished(&add->guest);
-	if (add->mirror.adopted && !host_name_equal(add->home, add->guest.self))
+	adopt_volume(add, disk);
+	if (!mirror->group)
+		mirror->group = add->disk->mirror.group;
+	if (mirror->adopted && !host_name_equal(add->home, add->guest.self))
 		return cli_error(0, "move it later, when both halves are equal",
 			"'%s' must be at home on '%s', where its volume is", add->name,
 			add->guest.self);
-	code = drbd_allocate(&add->mirror, &add->guest);
-	add->disk = arena_printf("/dev/drbd%d", add->mirror.minor);
-	protocol = drbd_config_option(add->mirror.model, "net", "protocol");
+	code = drbd_allocate(mirror, &add->guest);
+	disk->path = arena_printf("/dev/drbd%d", mirror->minor);
+	protocol = drbd_config_option(mirror->model, "net", "protocol");
 	if (*protocol && strcasecmp(protocol, "C") != 0)
 		add_note(add,
-			"its mirror gets protocol %s, as '%s' has: a failover can lose the last writes",
-			protocol, xml_get(add->mirror.model, "name"));
+			"its mirror gets protocol %s, as '%s' has: a failover can lose the last writes%s",
+			protocol, xml_get(mirror->model, "name"),
+			add->disks > 1 ? ", and leave its disks at different ages" : "");
 	return code;
 }
 
-struct commands add_remove_disk(const struct add *add)
+static enum exit_code place_disk(
+	struct add *add, struct add_disk *disk, const char *name, long long size)
 {
-	if (add_options.directory)
-		return shell_command("rm -f %s", add->disk);
-	return drbd_remove_unfinished(&add->guest, &add->mirror);
+	disk->mirror = (struct new_drbd){
+		.name = name,
+		.group = add_options.group,
+		.like = add->model && add_options.like ? cib_parameter(add->model, "mirrors")
+						       : NULL,
+		.previous = disk == add->disk ? NULL : &disk[-1].mirror,
+		.has_leftovers = guest_is_unfinished(&add->guest),
+		.size = size,
+		.host = { add->host[0], add->host[1] },
+	};
+	return add_options.directory ? place_file(add, disk) : place_mirror(add, disk);
 }
 
-void add_plan_disk(struct add *add)
+enum exit_code add_place_disks(struct add *add)
 {
-	if (add->mirror.adopted) /* DRBD cannot attach a volume that is in use */
-		add_plan_source(add);
+	enum exit_code code = place_disk(add, add->disk, add->name, add_options.size);
+
+	for (int i = 1; i < add->disks && code == EXIT_OK; i++)
+		code = place_disk(add, &add->disk[i], arena_printf("%s-disk%d", add->name, i + 1),
+			add->disk[i].source.size);
+	return code;
+}
+
+enum exit_code add_place_store(struct add *add)
+{
+	add->store = add_append_disk(add);
+	if (!add->store)
+		return EXIT_REFUSED;
+	add->disks--;
+	return place_disk(add, add->store, arena_printf("%s-" FIRMWARE_SUFFIX, add->name),
+		FIRMWARE_STORE_SIZE);
+}
+
+struct commands add_remove_disks(const struct add *add, const char **ret_hosts)
+{
+	const struct new_drbd *last = &add->disk[add_count_volumes(add) - 1].mirror;
+	struct words files = { 0 };
+
+	*ret_hosts = add_options.directory ? add->guest.all : drbd_all_hosts(&add->guest, last);
 	if (!add_options.directory)
-		drbd_plan_create(&add->plan, &add->guest, &add->mirror);
+		return drbd_remove_unfinished(&add->guest, last);
+	for (int i = 0; i < add_count_volumes(add); i++)
+		words_add(&files, add->disk[i].path);
+	return shell_command("rm -f %p", &files);
 }
 
-static void plan_image(struct add *add)
+void add_plan_disks(struct add *add)
 {
-	struct plan *plan = &add->plan;
-	const char *disk = add->disk;
-	const struct words *source = add_options.iso ? NULL : add_plan_source(add);
-	struct plan_step *step;
+	if (add_adopts_volume(add)) /* DRBD cannot attach a volume that is in use */
+		add_plan_shutdown(add);
+	for (int i = 0; i < add_count_volumes(add) && !add_options.directory; i++)
+		drbd_plan_create(&add->plan, &add->guest, &add->disk[i].mirror);
+}
 
-	if (source) {
-		step = plan_add_step(plan, add->guest.self,
-			"relevo_privately qemu-img convert -p -O qcow2 %p %s", source, disk);
-		shell_add(&step->run, "qemu-img resize -q %s %lld", disk, add->mirror.size);
-		step->title = add_is_import() ? "its disk is copied" : "its image is copied";
-		step->shows_progress = true;
-	} else {
-		step = plan_add_step(plan, add->guest.self,
-			"relevo_privately qemu-img create -q -f qcow2 %s %lld", disk,
-			add->mirror.size);
+/* Adds a step that writes to a disk. On DRBD it writes to both replicas. */
+static struct plan_step *plan_write(
+	struct add *add, const struct add_disk *disk, struct commands write)
+{
+	struct plan_step *step =
+		plan_add_commands(&add->plan, add->guest.self, (struct commands){ 0 });
+
+	if (add_options.directory) {
+		step->run = write;
+		step->undo = shell_command("rm -f %s", disk->path);
+		return step;
 	}
-	step->undo = add_remove_disk(add);
-	add_plan_close(add);
+	shell_add(&step->run, "drbdadm primary %s", disk->mirror.name);
+	shell_append(&step->run, write);
+	shell_add(&step->run, "drbdadm secondary %s", disk->mirror.name);
+	return step;
 }
 
-/* The image is written to both replicas, whose other blocks are zeroes. */
-void add_plan_content(struct add *add)
+/* Holes in the source are not written, because a new DRBD device has zeroes. */
+static void plan_copy(struct add *add, const struct add_disk *disk)
 {
-	const char *name = add->mirror.name;
+	const char *kind = add_is_import() ? "disk" : "image";
+	struct commands copy = { 0 }, close_source;
+	const struct words *source = add_plan_source(add, disk, &close_source);
 	struct plan_step *step;
 
 	if (add_options.directory) {
-		plan_image(add);
-		return;
+		shell_add(&copy, "relevo_privately qemu-img convert -p -O qcow2 %p %s", source,
+			disk->path);
+		shell_add(&copy, "qemu-img resize -q %s %lld", disk->path, disk->mirror.size);
+	} else {
+		shell_add(&copy, "qemu-img convert -p -n --target-is-zero -O raw %p %s", source,
+			disk->path);
 	}
-	if (!add_options.iso && !add->mirror.adopted) {
-		const struct words *source = add_plan_source(add);
+	step = plan_write(add, disk, copy);
+	step->title = add->disks == 1 ? arena_printf("its %s is copied", kind)
+				      : arena_printf("its %s %d of %d is copied", kind,
+						(int)(disk - add->disk) + 1, add->disks);
+	step->shows_progress = true;
+	if (close_source.text)
+		plan_add_commands(&add->plan, add->guest.self, close_source);
+}
 
-		step = plan_add_step(&add->plan, add->guest.self, "drbdadm primary %s", name);
-		shell_add(&step->run, "qemu-img convert -p -n --target-is-zero -O raw %p %s",
-			source, add->disk);
-		shell_add(&step->run, "drbdadm secondary %s", name);
-		step->title = add_is_import() ? "its disk is copied" : "its image is copied";
-		step->shows_progress = true;
-		add_plan_close(add);
-	}
+static void plan_store(struct add *add)
+{
+	struct commands fill = { 0 };
+
+	if (add_options.directory)
+		shell_add(&fill, "relevo_create_firmware_store %s", add->store->path);
+	for (int item = 0; item < FIRMWARE_ITEMS; item++)
+		if (add->firmware[item].name)
+			shell_add(&fill, "relevo_save_firmware %s %s %s %p", FIRMWARE_HELPER,
+				add->store->path, add->firmware[item].name,
+				add_read_command(add->firmware[item].path));
+	if (fill.text)
+		plan_write(add, add->store, fill);
+}
+
+void add_plan_content(struct add *add)
+{
+	if (!add_adopts_volume(add))
+		add_plan_shutdown(add);
+	for (const struct add_disk *disk = add->disk; disk < add->disk + add->disks; disk++)
+		if (disk->source.name && !disk->mirror.adopted)
+			plan_copy(add, disk);
+		else if (add_options.directory)
+			plan_write(add, disk,
+				shell_command(
+					"relevo_privately qemu-img create -q -f qcow2 %s %lld",
+					disk->path, disk->mirror.size));
+	if (add->store)
+		plan_store(add);
 }
 
 void add_plan_end(struct add *add)
 {
+	const struct new_drbd both_hosts = { .host = { 0, 1 } };
+
 	plan_add_step(&add->plan, add->guest.all, "relevo_delete_line %s %s", GUEST_UNFINISHED,
 		add->guest.file);
 	if (!add_options.directory)
-		drbd_plan_finish(&add->plan, &add->guest, &add->mirror);
+		drbd_plan_finish(&add->plan, &add->guest, &both_hosts);
 }
 
-void add_describe_disk(const struct add *add, int width)
+static void describe_mirror(const struct add *add, const struct new_drbd *mirror, int width)
 {
 	const struct guest *guest = &add->guest;
-	const struct new_drbd *mirror = &add->mirror;
-	char size[24], available[2][24], both_hosts[256];
+	const char *both_hosts = arena_printf("%s, %s", guest->hosts[0], guest->hosts[1]);
+	char size[24], available[2][24];
 
-	if (add_options.directory) {
-		printf("%s will be a guest of %s and %s, and run on %s:\n  %-*s  %s, up to %s\n",
-			add->name, guest->hosts[0], guest->hosts[1], add->home, width, "shared",
-			add->disk, format_bytes(size, mirror->size));
-		return;
-	}
-	snprintf(both_hosts, sizeof(both_hosts), "%s, %s", guest->hosts[0], guest->hosts[1]);
 	for (int i = 0; i < 2; i++)
 		format_bytes(
 			available[i], host_find_group(&guest->facts[i], mirror->group)->free_bytes);
-	printf("%s will be a guest on a mirror of %s and %s, and run on %s:\n", add->name,
-		guest->hosts[0], guest->hosts[1], add->home);
 	if (mirror->adopted)
 		printf("  %-*s  %s, %s, as it is\n", width, add->home, mirror->adopted,
 			format_bytes(size, mirror->size));
@@ -250,4 +326,20 @@ void add_describe_disk(const struct add *add, int width)
 		mirror->minor, mirror->port);
 	if (mirror->tiebreaker.node)
 		printf("  %-*s  its tiebreaker, without a disk\n", width, mirror->tiebreaker.node);
+}
+
+void add_describe_disks(const struct add *add, int width)
+{
+	const struct guest *guest = &add->guest;
+	char size[24];
+
+	printf("%s will be a guest %s %s and %s, and run on %s:\n", add->name,
+		add_options.directory ? "of" : "on a mirror of", guest->hosts[0], guest->hosts[1],
+		add->home);
+	for (int i = 0; i < add_count_volumes(add); i++)
+		if (add_options.directory)
+			printf("  %-*s  %s, up to %s\n", width, "shared", add->disk[i].path,
+				format_bytes(size, add->disk[i].mirror.size));
+		else
+			describe_mirror(add, &add->disk[i].mirror, width);
 }

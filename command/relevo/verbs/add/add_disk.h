@@ -6,18 +6,21 @@
 #include "remote/shell.h"
 #include "verbs/add/add_context.h"
 
-/* Chooses where the disk will be, or refuses. */
-enum exit_code add_place_disk(struct add *add);
+/* Chooses the size of each disk and where it will be, or refuses. */
+enum exit_code add_place_disks(struct add *add);
 
-/* Commands that remove the disk, if it exists. */
-struct commands add_remove_disk(const struct add *add);
+/* The same for the firmware store, once the definition shows that the VM needs one. */
+enum exit_code add_place_store(struct add *add);
 
-/* Plan the steps that create the disk, that fill it, and that finally mark it as complete. */
-void add_plan_disk(struct add *add);
+/* Commands that remove those of the disks that exist, on these hosts. */
+struct commands add_remove_disks(const struct add *add, const char **ret_hosts);
+
+/* Plan the steps that create the disks, that fill them, and that finally mark them as complete. */
+void add_plan_disks(struct add *add);
 void add_plan_content(struct add *add);
 void add_plan_end(struct add *add);
 
-/* Prints where the disk will be. */
-void add_describe_disk(const struct add *add, int width);
+/* Prints where the disks will be. */
+void add_describe_disks(const struct add *add, int width);
 
 #endif

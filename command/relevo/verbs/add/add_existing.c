@@ -18,10 +18,11 @@
 #include "cli/message.h"
 #include "guest/guest_xml.h"
 #include "guest/xml_edit.h"
+#include "libvirt/virt_files.h"
 #include "libvirt/virt_xml.h"
 #include "remote/reply.h"
 #include "verbs/add/add_context.h"
-#include "verbs/add/add_source.h"
+#include "verbs/add/add_devices.h"
 
 static void set_vcpus(struct add *add, xmlNode *domain)
 {
@@ -40,18 +41,23 @@ static void set_vcpus(struct add *add, xmlNode *domain)
 	add_note(add, "its CPU topology becomes one socket with %s cores", count);
 }
 
-static void set_bridge(struct add *add, xmlNode *nic)
+/* The networks that a file names are those of another site, so --import moves all cards. */
+static void set_bridges(struct add *add, xmlNode *nic)
 {
 	if (!nic) {
 		add_note(add, "--bridge has no effect, because it has no network card");
 		return;
 	}
-	xml_set(nic, "type", "bridge");
-	xml_set(nic, "trustGuestRxFilters", NULL);
-	xml_remove_all(nic, "source");
-	xml_remove_all(nic, "virtualport");
-	xml_add(nic, "source", "bridge", add_options.bridge, NULL);
-	add_note(add, "its first network card moves to the bridge '%s'", add_options.bridge);
+	for (; nic; nic = add_options.import ? xml_next(nic, "interface") : NULL) {
+		xml_set(nic, "type", "bridge");
+		xml_set(nic, "trustGuestRxFilters", NULL);
+		xml_remove_all(nic, "source");
+		xml_remove_all(nic, "virtualport");
+		xml_add(nic, "source", "bridge", add_options.bridge, NULL);
+	}
+	add_note(add, "its %s to the bridge '%s'",
+		add_options.import ? "network cards move" : "first network card moves",
+		add_options.bridge);
 }
 
 static void apply_options(struct add *add, xmlNode *domain)
@@ -67,22 +73,22 @@ static void apply_options(struct add *add, xmlNode *domain)
 	if (add_options.vcpus)
 		set_vcpus(add, domain);
 	if (add_options.bridge)
-		set_bridge(add, xml_child(xml_child(domain, "devices"), "interface"));
+		set_bridges(add, xml_child(xml_child(domain, "devices"), "interface"));
 	if (add_options.system)
 		add_note(add, "--system has no effect, because the VM's devices are given");
 }
 
 /* Changes where the disk is. libvirt migrates a VM live only if the host does not cache its disk.
  */
-static void move_disk(struct add *add, xmlNode *disk)
+static void move_disk(struct add *add, xmlNode *disk, const struct add_disk *new)
 {
 	xmlNode *driver = xml_child(disk, "driver") ? xml_child(disk, "driver")
 						    : xml_add(disk, "driver", "name", "qemu", NULL);
 	xmlNode *source = xml_child(disk, "source");
 	const char *format = add_options.directory ? "qcow2" : "raw";
 
-	if (strcmp(format, add->old_format) != 0)
-		add_note(add, "its disk is converted from %s to %s", add->old_format, format);
+	if (strcmp(format, new->source.format) != 0)
+		add_note(add, "its disk is converted from %s to %s", new->source.format, format);
 	if (!xml_is(driver, "cache", "none") && !xml_is(driver, "cache", "directsync")) {
 		add_note(add, "its disk gets cache='none'%s%s, which a live migration needs",
 			*xml_get(driver, "cache") ? " in place of " : "", xml_get(driver, "cache"));
@@ -102,7 +108,7 @@ static void move_disk(struct add *add, xmlNode *disk)
 	xml_remove_all(disk, "backingStore");
 	xml_set(disk, "type", add_options.directory ? "file" : "block");
 	xml_set(driver, "type", format);
-	xml_set(source, add_options.directory ? "file" : "dev", add->disk);
+	xml_set(source, add_options.directory ? "file" : "dev", new->path);
 }
 
 /* The drive stays. The VM must also start on a host that lacks the medium. */
@@ -126,18 +132,55 @@ static void loosen_medium(struct add *add, xmlNode *drive)
 	}
 }
 
+/* The VM of a file gets the new name. It keeps its UUID, unless a VM on the hosts has that. */
+static xmlDoc *rename_definition(struct add *add)
+{
+	static struct guest_xml guest;
+	size_t size = strlen(add->source_xml);
+	auto_free char *text = NULL;
+
+	if (guest_xml_read(add->source_xml, size, &guest) < 0)
+		abort(); /* add_read_import() has checked it */
+	snprintf(guest.name, sizeof(guest.name), "%s", add->name);
+	if (*guest.uuid && add_is_in_use(add, guest.uuid))
+		add_note(add, "it gets a new UUID, because another VM has %s", guest.uuid);
+	if (!*guest.uuid || add_is_in_use(add, guest.uuid))
+		memcpy(guest.uuid, add->uuid, sizeof(guest.uuid));
+	guest.count = 0;
+	text = guest_xml_write(add->source_xml, size, &guest, false);
+	if (!text)
+		abort();
+	return xml_read_bare(text, strlen(text));
+}
+
+/* The firmware store brings the variables to libvirt's own directory, which every host has. */
+static void move_nvram(const struct add *add, xmlNode *os)
+{
+	xmlNode *nvram = xml_child(os, "nvram");
+	const char *suffix = xml_is(nvram, "format", "qcow2") ? "qcow2" : "fd";
+
+	if (!nvram)
+		return;
+	xml_set(nvram, "type", NULL);
+	xml_set_child(
+		os, "nvram", arena_printf(DOMAIN_NVRAM_FOLDER "/%s_VARS.%s", add->name, suffix));
+}
+
 xmlDoc *add_import_definition(struct add *add)
 {
-	xmlDoc *document = xml_read_bare(add->source_xml, strlen(add->source_xml));
+	xmlDoc *document = add_options.import
+				   ? rename_definition(add)
+				   : xml_read_bare(add->source_xml, strlen(add->source_xml));
 	xmlNode *domain = xmlDocGetRootElement(document), *devices = xml_child(domain, "devices");
-	const xmlNode *disk = add_find_only_disk(devices);
 	const char *emulator = xml_text(xml_child(devices, "emulator"));
+	const struct add_disk *disk = add->disk;
 
 	for (xmlNode *drive = xml_child(devices, "disk"); drive; drive = xml_next(drive, "disk"))
-		if (drive == disk)
-			move_disk(add, drive);
+		if (add_is_disk(drive))
+			move_disk(add, drive, disk++);
 		else
 			loosen_medium(add, drive);
+	move_nvram(add, xml_child(domain, "os"));
 	/* Distributions install qemu under different paths. A wrapper of the user's stays. */
 	if (strncmp(emulator, "/usr/bin/qemu-", 14) == 0 || strcmp(emulator, "/usr/bin/kvm") == 0 ||
 		strcmp(emulator, "/usr/libexec/qemu-kvm") == 0) {

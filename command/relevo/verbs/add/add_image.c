@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/child.h"
 #include "base/cleanup.h"
@@ -18,8 +19,8 @@
 #include "base/file.h"
 #include "base/json.h"
 #include "cli/arena.h"
-#include "cli/format.h"
 #include "cli/message.h"
+#include "cli/words.h"
 #include "guest/image.h"
 #include "verbs/add/add_context.h"
 
@@ -51,7 +52,7 @@ static const struct {
 	{ 0, "VMA", "is a backup of Proxmox",
 		"unpack it with vma extract, and name the disk in it" },
 	{ 257, "ustar", "is a tar archive, as an OVA is",
-		"unpack it with tar -xf, and name the disk in it" },
+		"--import takes an OVA; otherwise unpack it with tar -xf, and name the disk in it" },
 	{ 0, "<", "is a web page or other XML", "download it again, or name the disk itself" },
 };
 
@@ -144,21 +145,38 @@ static enum exit_code check_extents(const char *path, const char *format)
 }
 
 /* This opens no backing file. Reports a failure, and returns NULL. */
-static json_t *read_info(const char *path, const char *format)
+static json_t *run_info(const char *name, const struct words *arguments)
 {
-	const char *const argv[] = { "qemu-img", "info", "--output=json", path,
-		format ? "-f" : NULL, format, NULL };
-	struct child child = { .argv = argv };
+	struct words *argv = words_split("qemu-img info --output=json");
 	struct deadline deadline = deadline_in(INFO_MS);
+	struct child child = { 0 };
 	auto_free char *text = NULL;
+	json_t *info;
 	size_t size;
-	int r = child_capture(&child, &deadline, INFO_MAX, &text, &size);
-	json_t *info = r == 0 && child.status == 0 ? json_read(text) : NULL;
+	int r;
 
+	for (int i = 0; i < arguments->count; i++)
+		words_add(argv, arguments->word[i]);
+	words_add(argv, NULL);
+	child.argv = argv->word;
+	r = child_capture(&child, &deadline, INFO_MAX, &text, &size);
+	info = r == 0 && child.status == 0 ? json_read(text) : NULL;
 	if (!info)
-		cli_error(r < 0 ? -r : 0, NULL, "cannot read the image '%s'%s%s", path,
+		cli_error(r < 0 ? -r : 0, NULL, "cannot read the image '%s'%s%s", name,
 			r == 0 ? ": " : "", r == 0 ? child.error : "");
 	return info;
+}
+
+static json_t *read_info(const char *path, const char *format)
+{
+	struct words arguments = { 0 };
+
+	words_add(&arguments, path);
+	if (format) {
+		words_add(&arguments, "-f");
+		words_add(&arguments, format);
+	}
+	return run_info(path, &arguments);
 }
 
 static const char *get_string(const json_t *object, const char *key)
@@ -187,32 +205,35 @@ static const char *find_directory(const char *path)
 }
 
 /* Another file may be read only if it came with the image, and so is in the same directory. */
-static enum exit_code check_reference(struct add *add, const char *path)
+static enum exit_code check_reference(
+	struct add *add, const struct disk_source *source, const char *path)
 {
-	const char *own = find_directory(add->image), *other = path ? find_directory(path) : NULL;
+	const char *own = find_directory(source->path), *other = path ? find_directory(path) : NULL;
 
-	if (!path || strcmp(path, add->image) == 0)
+	if (!path || strcmp(path, source->path) == 0)
 		return EXIT_OK;
 	if (!own || !other || strcmp(own, other) != 0 || strcspn(path, ":") < strcspn(path, "/"))
 		return cli_error(0,
 			"if that belongs to it, qemu-img convert makes one image of both",
 			"the image '%s' would read '%s', which is not a file beside it",
-			add_options.image, path);
+			source->name, path);
 	add_note(add, "the image refers to '%s', whose content is copied into the VM too", path);
 	return EXIT_OK;
 }
 
-static enum exit_code check_layer(struct add *add, const char *path, const json_t *info)
+static enum exit_code check_layer(
+	struct add *add, const struct disk_source *source, const char *path, const json_t *info)
 {
 	const json_t *details = json_object_get(json_object_get(info, "format-specific"), "data");
 	const json_t *extents = json_object_get(details, "extents");
 	const char *format = get_string(info, "format");
-	enum exit_code code = check_reference(add, get_string(details, "data-file"));
+	enum exit_code code = check_reference(add, source, get_string(details, "data-file"));
 
 	for (size_t i = 0; i < json_array_size(extents) && code == EXIT_OK; i++)
-		code = check_reference(add, get_string(json_array_get(extents, i), "filename"));
+		code = check_reference(
+			add, source, get_string(json_array_get(extents, i), "filename"));
 	if (code == EXIT_OK)
-		code = check_reference(add, get_string(info, "full-backing-filename"));
+		code = check_reference(add, source, get_string(info, "full-backing-filename"));
 	if (code != EXIT_OK)
 		return code;
 	if (json_is_true(json_object_get(info, "encrypted")))
@@ -229,23 +250,24 @@ static enum exit_code check_layer(struct add *add, const char *path, const json_
 }
 
 /* Checks the image and each of its backing files, and notes its format and size. */
-static enum exit_code check_chain(struct add *add, long long *ret_size)
+static enum exit_code check_chain(struct add *add, struct disk_source *source)
 {
-	const char *path = add->image, *format = NULL;
+	const char *path = source->path, *format = source->format;
 
 	for (int depth = 0; path; depth++) {
 		json_auto_t *info = depth < CHAIN_MAX ? read_info(path, format) : NULL;
 
 		if (depth == CHAIN_MAX)
 			return cli_error(0, "qemu-img convert makes one image of them",
-				"'%s' has more than %d backing files", add_options.image,
-				CHAIN_MAX - 1);
-		if (!info || check_layer(add, path, info) != EXIT_OK)
+				"'%s' has more than %d backing files", source->name, CHAIN_MAX - 1);
+		if (!info || check_layer(add, source, path, info) != EXIT_OK)
 			return EXIT_REFUSED;
 		if (depth == 0) {
-			add->image_format =
+			source->format =
 				get_string(info, "format") ? get_string(info, "format") : "raw";
-			*ret_size = get_size(info);
+			source->size = get_size(info);
+			source->snapshot = get_string(
+				json_array_get(json_object_get(info, "snapshots"), 0), "name");
 		}
 		path = get_string(info, "full-backing-filename");
 		format = get_string(info, "backing-filename-format");
@@ -253,13 +275,11 @@ static enum exit_code check_chain(struct add *add, long long *ret_size)
 	return EXIT_OK;
 }
 
-enum exit_code add_check_image(struct add *add)
+enum exit_code add_check_image(struct add *add, struct disk_source *source)
 {
-	const char *missing = image_missing_program(), *name = add_options.image;
-	char one[24], other[24];
+	const char *missing = image_missing_program(), *name = source->name;
 	struct stat status;
 	bool exists = stat(name, &status) == 0;
-	long long size = 0;
 
 	if (!exists && !strchr(name, ':'))
 		return cli_error(errno, NULL, "cannot read the image '%s'", name);
@@ -269,15 +289,50 @@ enum exit_code add_check_image(struct add *add)
 		return cli_error(0, "save the image to a file first",
 			"'%s' is neither a file nor a disk", name);
 	/* qemu-img takes "a:b" for a protocol, and "-a" for an option. */
-	add->image = *name == '-' || (exists && *name != '/' && strchr(name, ':'))
-			     ? arena_printf("./%s", name)
-			     : name;
-	if (check_chain(add, &size) != EXIT_OK)
+	source->path = *name == '-' || (exists && *name != '/' && strchr(name, ':'))
+			       ? arena_printf("./%s", name)
+			       : name;
+	return check_chain(add, source);
+}
+
+enum exit_code add_check_packaged_image(struct disk_source *source)
+{
+	json_auto_t *info = run_info(source->name, &source->arguments);
+
+	if (!info)
 		return EXIT_REFUSED;
-	if (!add_options.size)
-		add_options.size = size;
-	if (size <= add_options.size)
-		return EXIT_OK;
-	return cli_error(0, "a larger --size", "the disk of the image has %s, and --size is %s",
-		format_bytes(one, size), format_bytes(other, add_options.size));
+	if (get_string(info, "backing-filename"))
+		return cli_error(0, "delete the VM's snapshots, and export it again",
+			"the disk '%s' is based on another file", source->name);
+	if (json_is_true(json_object_get(info, "encrypted")))
+		return cli_error(0, "qemu-img convert decrypts it", "the disk '%s' is encrypted",
+			source->name);
+	source->size = get_size(info);
+	return EXIT_OK;
+}
+
+/* A file name or a URL may have commas too. So it is a list only if its first part is a file. */
+static bool is_list(const char *text)
+{
+	const char *first = arena_printf("%.*s", (int)strcspn(text, ","), text);
+
+	return access(text, F_OK) < 0 && (access(first, F_OK) == 0 || !strchr(text, ':'));
+}
+
+enum exit_code add_read_images(struct add *add)
+{
+	const char *separator = is_list(add_options.image) ? "," : "";
+
+	for (const char *at = add_options.image; *at; at += *at != '\0') {
+		int length = (int)strcspn(at, separator);
+		struct add_disk *disk = add_append_disk(add);
+
+		if (!disk)
+			return EXIT_REFUSED;
+		disk->source.name = arena_printf("%.*s", length, at);
+		if (add_check_image(add, &disk->source) != EXIT_OK)
+			return EXIT_REFUSED;
+		at += length;
+	}
+	return EXIT_OK;
 }

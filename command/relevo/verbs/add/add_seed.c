@@ -83,6 +83,9 @@ enum exit_code add_check_seed(struct add *add)
 			0, "192.0.2.155/24, say", "--address has no length of its network");
 	if (gateway->family && (!address->family || !prefix_contains(address, gateway)))
 		return cli_error(0, NULL, "--gateway is not in the network of --address");
+	if (add_has_seed() && !add_options.key && !add_options.user_data)
+		add_note(add,
+			"if this is a cloud image, nobody can log in, because those have no password: give --key=FILE or --user-data=FILE");
 	if (!add_has_seed() && (add_options.key || add_options.user_data || address->family))
 		add_note(add, "--key, --user-data and --address have no effect without --image");
 	return EXIT_OK;

@@ -19,11 +19,13 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
+#include "guest/firmware_store.h"
 #include "remote/plan.h"
 #include "remote/reply.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
 #include "verbs/add/add_context.h"
+#include "verbs/add/add_devices.h"
 
 #define LOCAL_URI "qemu:///system"
 
@@ -43,63 +45,24 @@ static const struct words *ssh_arguments(void)
 	return arguments;
 }
 
-const xmlNode *add_find_only_disk(const xmlNode *devices)
+static const char *source_uri(void)
 {
-	const xmlNode *found = NULL;
-
-	for (const xmlNode *disk = xml_child(devices, "disk"); disk;
-		disk = xml_next(disk, "disk")) {
-		const char *kind = xml_get(disk, "device");
-
-		if (strcmp(kind, "cdrom") == 0 || strcmp(kind, "floppy") == 0)
-			continue;
-		if (found)
-			return NULL;
-		found = disk;
-	}
-	return found;
+	return add_options.from ? add_options.from : LOCAL_URI;
 }
 
-static enum exit_code refuse_import(const char *name, const char *why)
+const struct words *add_read_command(const char *path)
 {
-	return cli_error(0, "relevo backup copies it, and relevo restore makes another one of that",
-		"'%s' cannot be taken over: it has %s", name, why);
-}
+	struct words *command = words_split(add_options.from ? "ssh -n" : "cat --");
+	const struct words *login = add_options.from ? ssh_arguments() : NULL;
 
-/* What a VM has that cannot be imported, or NULL. */
-static const char *find_obstacle(const xmlNode *domain, const xmlNode *disk)
-{
-	const xmlNode *source = xml_child(disk, "source"), *devices = xml_child(domain, "devices");
-
-	if (!*xml_get(source, "dev") && !*xml_get(source, "file") && !*xml_get(source, "pool"))
-		return "not one disk, which is a file or a device";
-	if (xml_child(xml_child(domain, "os"), "nvram") ||
-		xml_is(xml_child(domain, "os"), "firmware", "efi"))
-		return "UEFI variables";
-	return xml_child(devices, "tpm") ? "a TPM" : NULL;
-}
-
-/* What ties a VM to its host or to other VMs, or NULL. */
-static const char *find_dependency(const xmlNode *domain, const xmlNode *disk)
-{
-	const xmlNode *source = xml_child(disk, "source"), *devices = xml_child(domain, "devices");
-
-	if (xml_child(disk, "encryption") || xml_child(source, "encryption"))
-		return "a disk that qemu encrypts";
-	if (xml_child(source, "slices"))
-		return "a disk that is a slice of its source";
-	if (xml_child(disk, "shareable"))
-		return "a disk that it shares with other VMs";
-	if (xml_is(disk, "device", "lun"))
-		return "a SCSI device of the host as its disk";
-	xml_each (device, devices, NULL)
-		if (xml_named(device, "hostdev") || xml_is(device, "type", "hostdev"))
-			return "a device of its host";
-	return NULL;
+	for (int i = 0; login && i < login->count; i++)
+		words_add(command, login->word[i]);
+	words_add(command, login ? shell_command("cat -- %s", path).text : path);
+	return command;
 }
 
 /* Asks libvirt for the disk's capacity, and for the path of a volume in one of its pools. */
-static enum exit_code read_disk(struct add *add, const char *uri, const xmlNode *disk)
+static enum exit_code read_disk(struct add *add, const xmlNode *disk, struct disk_source *ret)
 {
 	const xmlNode *source = xml_child(disk, "source");
 	const char *format = xml_get(xml_child(disk, "driver"), "type"), *path;
@@ -114,39 +77,50 @@ static enum exit_code read_disk(struct add *add, const char *uri, const xmlNode 
 		words_add(&arguments, xml_get(source, "volume"));
 	}
 	reply = host_run(LOCAL_URI, LOCAL_URI,
-		shell_command("relevo_source_disk %s %s %p", uri, add->name, &arguments), 60000,
-		why);
-	if (!reply || sscanf(reply_part(reply, "size", &size), "%*s %lld", &add->old_size) != 1)
+		shell_command("relevo_source_disk %s %s %p", source_uri(), add->name, &arguments),
+		60000, why);
+	if (!reply || sscanf(reply_part(reply, "size", &size), "%*s %lld", &ret->size) != 1)
 		return cli_error(0, NULL, "libvirt does not tell the size of the disk of '%s'%s%s",
 			add->name, reply ? "" : ": ", reply ? "" : why);
 	path = reply_part(reply, "path", &size);
-	add->old_disk = size ? arena_printf("%.*s", (int)strcspn(path, "\n"), path)
-			     : arena_printf("%s",
-				       xml_get(source, *xml_get(source, "dev") ? "dev" : "file"));
-	add->old_format = arena_printf("%s", *format ? format : "raw");
+	ret->name = ret->path =
+		size ? arena_printf("%.*s", (int)strcspn(path, "\n"), path)
+		     : arena_printf(
+			       "%s", xml_get(source, *xml_get(source, "dev") ? "dev" : "file"));
+	ret->format = arena_printf("%s", *format ? format : "raw");
 	return EXIT_OK;
 }
 
-/* Records the definition and the disk of the source VM. */
-static enum exit_code parse_source(struct add *add, const char *uri, const char *reply)
+/* A VM that has never run has no state yet. */
+static void check_firmware_files(struct add *add)
+{
+	for (int item = 0; item < FIRMWARE_ITEMS; item++) {
+		auto_free char *reply = NULL;
+
+		if (!add->firmware[item].name)
+			continue;
+		reply = host_run(LOCAL_URI, LOCAL_URI,
+			shell_command(
+				"relevo_quietly %p", add_read_command(add->firmware[item].path)),
+			60000, NULL);
+		if (!reply)
+			add_skip_firmware(add, item);
+	}
+}
+
+/* Records the definition, the disks and the firmware state of the source VM. */
+static enum exit_code parse_source(struct add *add, const char *reply)
 {
 	size_t size;
 	const char *text = reply_part(reply, "xml", &size);
 	xmlDoc *document = xml_read_bare(text, size);
-	const xmlNode *root = document ? xmlDocGetRootElement(document) : NULL;
-	const xmlNode *disk = add_find_only_disk(xml_child(root, "devices"));
 	enum exit_code code;
 
-	if (!root)
-		code = cli_error(0, NULL, "libvirt does not say what '%s' is", add->name);
-	else if (find_obstacle(root, disk))
-		code = refuse_import(add->name, find_obstacle(root, disk));
-	else if (find_dependency(root, disk))
-		code = cli_error(0, "change that with virsh edit first",
-			"'%s' could not run on another host: it has %s", add->name,
-			find_dependency(root, disk));
-	else
-		code = read_disk(add, uri, disk);
+	if (!document)
+		return cli_error(0, NULL, "libvirt does not say what '%s' is", add->name);
+	code = add_take_devices(add, xmlDocGetRootElement(document), read_disk);
+	if (code == EXIT_OK)
+		check_firmware_files(add);
 	add->source_xml = strndup(text, size);
 	xmlFreeDoc(document);
 	return code;
@@ -165,14 +139,13 @@ enum exit_code add_read_source(struct add *add)
 	struct host_call call = { .host = LOCAL_URI };
 	struct deadline deadline = deadline_in(60000);
 	const char *state;
-	const char *uri = add_options.from ? add_options.from : LOCAL_URI;
 	enum exit_code code;
 	char snapshot[256];
 	size_t size;
 
 	if (add_options.from && !ssh_arguments())
 		return cli_error(0, "qemu+ssh://kvm1/system, say", "--from takes a libvirt by ssh");
-	call.commands = shell_command("relevo_source_facts %s %s", uri, add->name);
+	call.commands = shell_command("relevo_source_facts %s %s", source_uri(), add->name);
 	host_call_all(LOCAL_URI, &call, 1, &deadline);
 	if (call.status != 0) {
 		free(call.text);
@@ -185,7 +158,7 @@ enum exit_code add_read_source(struct add *add)
 		       ? cli_error(0, "virsh start, then virsh shutdown",
 				 "'%s' sleeps: its memory is saved, and belongs to its disk",
 				 add->name)
-		       : parse_source(add, uri, call.text);
+		       : parse_source(add, call.text);
 	if (code == EXIT_OK && add_options.adopt &&
 		sscanf(reply_part(call.text, "snapshots", &size), " %255s", snapshot) == 1)
 		code = cli_error(0, "virsh snapshot-delete removes one",
@@ -195,32 +168,10 @@ enum exit_code add_read_source(struct add *add)
 	if (code == EXIT_OK && add_options.from && add->was_running)
 		return cli_error(0, "virsh shutdown there, and wait until it is off",
 			"'%s' still runs at '%s'", add->name, add_options.from);
-	if (code == EXIT_OK && add_options.size && add_options.size < add->old_size)
-		return cli_error(0, "leave --size out", "the disk of '%s' is larger", add->name);
-	if (!add_options.size)
-		add_options.size = add->old_size;
 	return code;
 }
 
-/* Exports the disk of the other host by NBD, through a tunnel between two Unix sockets. */
-static void plan_tunnel(struct add *add)
-{
-	const struct words *login = ssh_arguments();
-	const char *name = add->name;
-	struct commands export = shell_command(
-		"qemu-nbd --fork --pid-file=/run/%s.nbd.pid --read-only --format=%s --socket=/run/%s.nbd %s",
-		name, add->old_format, name, add->old_disk);
-	const char *stop = shell_program(shell_command("relevo_stop_export %s", name));
-	struct plan_step *step;
-
-	add->close_tunnel = shell_command("relevo_close_tunnel %s %s %p", name, stop, login);
-	step = plan_add_commands(&add->plan, add->guest.self, add->close_tunnel);
-	shell_add(&step->run, "relevo_open_tunnel %s %s %p", name, export.text, login);
-	step->title = "its disk is opened";
-	step->undo = add->close_tunnel;
-}
-
-static void plan_shutdown(struct add *add)
+void add_plan_shutdown(struct add *add)
 {
 	struct plan_step *step;
 
@@ -236,31 +187,43 @@ static void plan_shutdown(struct add *add)
 	}
 }
 
-const struct words *add_plan_source(struct add *add)
+/* Exports a disk of the other host by NBD, through a tunnel between two Unix sockets. */
+static struct commands plan_tunnel(struct add *add, const struct add_disk *disk)
 {
-	struct words *source = arena_alloc(sizeof(*source));
+	const struct words *login = ssh_arguments();
+	const char *name = disk->mirror.name;
+	struct commands export = shell_command(
+		"qemu-nbd --fork --pid-file=/run/%s.nbd.pid --read-only --format=%s --socket=/run/%s.nbd %s",
+		name, disk->source.format, name, disk->source.path);
+	const char *stop = shell_program(shell_command("relevo_stop_export %s", name));
+	struct commands close_tunnel =
+		shell_command("relevo_close_tunnel %s %s %p", name, stop, login);
+	struct plan_step *step = plan_add_commands(&add->plan, add->guest.self, close_tunnel);
 
-	if (add_options.from) {
-		plan_tunnel(add);
-		source = words_split("-f raw");
-		words_add(source, arena_printf("nbd+unix:///?socket=/run/%s.nbd", add->name));
-	} else if (add_options.adopt) {
-		plan_shutdown(add);
-		words_add(source, "-f");
-		words_add(source, add->old_format);
-		words_add(source, add->old_disk);
-	} else {
-		words_add(source, "-f");
-		words_add(source, add->image_format);
-		words_add(source, add->image);
-	}
-	return source;
+	shell_add(&step->run, "relevo_open_tunnel %s %s %p", name, export.text, login);
+	step->title = "its disk is opened";
+	step->undo = close_tunnel;
+	return close_tunnel;
 }
 
-void add_plan_close(struct add *add)
+const struct words *add_plan_source(
+	struct add *add, const struct add_disk *disk, struct commands *ret_close)
 {
-	if (add->close_tunnel.text)
-		plan_add_commands(&add->plan, add->guest.self, add->close_tunnel);
+	struct words *arguments = words_split("-f");
+
+	*ret_close = (struct commands){ 0 };
+	if (disk->source.arguments.count)
+		return &disk->source.arguments;
+	if (add_options.from) {
+		*ret_close = plan_tunnel(add, disk);
+		words_add(arguments, "raw");
+		words_add(arguments,
+			arena_printf("nbd+unix:///?socket=/run/%s.nbd", disk->mirror.name));
+	} else {
+		words_add(arguments, disk->source.format);
+		words_add(arguments, disk->source.path);
+	}
+	return arguments;
 }
 
 void add_plan_release(struct add *add)

@@ -3,25 +3,28 @@
 #ifndef RELEVO_ADD_SOURCE_H
 #define RELEVO_ADD_SOURCE_H
 
-#include <libxml/tree.h>
-
 #include "cli/message.h"
 #include "cli/words.h"
+#include "remote/shell.h"
 #include "verbs/add/add_context.h"
 
 /* Reads the source VM, and refuses one that cannot be imported. */
 enum exit_code add_read_source(struct add *add);
 
-/* Plans the steps that make the image or old disk readable. Returns the arguments for qemu-img. */
-const struct words *add_plan_source(struct add *add);
+/* Plans the shutdown of an adopted VM. */
+void add_plan_shutdown(struct add *add);
 
-/* Plans the step that closes the tunnel to the source disk, if there is one. */
-void add_plan_close(struct add *add);
+/*
+ * Plans the steps that make a disk's source readable, and returns the arguments for qemu-img.
+ * `ret_close` gets the commands to run after the copy, if there are any.
+ */
+const struct words *add_plan_source(
+	struct add *add, const struct add_disk *disk, struct commands *ret_close);
+
+/* The command that prints a file of the host that has the source VM. */
+const struct words *add_read_command(const char *path);
 
 /* Plans the step that undefines an adopted VM, once the new one runs. */
 void add_plan_release(struct add *add);
-
-/* The VM's only disk. NULL if it has none, or more than one. */
-const xmlNode *add_find_only_disk(const xmlNode *devices);
 
 #endif

@@ -23,17 +23,21 @@
 #include "guest/guest.h"
 #include "guest/guest_check.h"
 #include "guest/guest_cpu.h"
+#include "guest/guest_firmware.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_xml.h"
+#include "guest/ovf.h"
 #include "guest/xml_edit.h"
 #include "libvirt/virt_xml.h"
 #include "remote/reply.h"
 #include "verbs/add/add_context.h"
+#include "verbs/add/add_disk.h"
 #include "verbs/add/add_existing.h"
 #include "verbs/add/add_seed.h"
 
 /* Selects the devices that any current Linux supports. */
 #define DEFAULT_OSINFO "linux2022"
+#define WINDOWS_OSINFO "win10"
 
 #define TOOL_TIMEOUT_MS 120000
 #define OUTPUT_MAX      (1 << 20)
@@ -88,18 +92,51 @@ static enum exit_code choose_bridge(struct add *add)
 }
 
 /* Chooses a random MAC address that no VM on the two hosts has. */
-static void choose_mac(struct add *add)
+static void choose_mac(const struct add *add, char ret[18])
 {
-	bool in_use = true;
-
-	while (in_use) {
+	do {
 		char id[37];
 
 		guest_new_uuid(id);
-		snprintf(add->mac, sizeof(add->mac), "52:54:00:%.2s:%.2s:%.2s", id, id + 2, id + 4);
-		in_use = false;
-		for (int i = 0; i < add->guest.count; i++)
-			in_use = in_use || strcasestr(add->guest.reply[i], add->mac);
+		snprintf(ret, 18, "52:54:00:%.2s:%.2s:%.2s", id, id + 2, id + 4);
+	} while (add_is_in_use(add, ret));
+}
+
+/* Without an address in its definition, an imported VM would get another one at each start. */
+static void complete_macs(struct add *add, const xmlNode *domain)
+{
+	for (xmlNode *nic = xml_child(xml_child(domain, "devices"), "interface"); nic;
+		nic = xml_next(nic, "interface")) {
+		const char *old = xml_get(xml_child(nic, "mac"), "address");
+		char address[18];
+
+		if (*old && !add_is_in_use(add, old))
+			continue;
+		choose_mac(add, address);
+		if (*old)
+			add_note(add, "it gets the MAC address %s, because another VM has %s",
+				address, old);
+		xml_set(xml_set_child(nic, "mac", ""), "address", address);
+	}
+}
+
+static const char *choose_system(const struct add *add)
+{
+	if (add_options.system)
+		return add_options.system;
+	return add->ovf && add->ovf->is_windows ? WINDOWS_OSINFO : DEFAULT_OSINFO;
+}
+
+static void write_packaged_nics(const struct add *add, xmlNode *devices)
+{
+	xml_remove_all(devices, "interface");
+	for (int i = 0; i < add->ovf->nics; i++) {
+		xmlNode *nic = xml_add(devices, "interface", "type", "bridge", NULL);
+
+		xml_add(nic, "source", "bridge", add->bridge, NULL);
+		if (*add->ovf->nic[i].mac)
+			xml_add(nic, "mac", "address", add->ovf->nic[i].mac, NULL);
+		xml_add(nic, "model", "type", add->ovf->nic[i].model, NULL);
 	}
 }
 
@@ -109,8 +146,8 @@ static xmlDoc *run_virt_install(const struct add *add)
 	char path[PATH_MAX], name[300], memory[32], vcpus[32], nic[128];
 	const char *const argv[] = { path, "--connect", "qemu:///system", "--print-xml", "1",
 		"--import", "--disk", "none", "--check", "all=off", "--graphics", "vnc", "--osinfo",
-		add_options.system ? add_options.system : DEFAULT_OSINFO, "--name", name, "--uuid",
-		add->uuid, "--memory", memory, "--vcpus", vcpus, "--network", nic, NULL };
+		choose_system(add), "--name", name, "--uuid", add->uuid, "--memory", memory,
+		"--vcpus", vcpus, "--network", nic, NULL };
 	struct child child = { .argv = argv };
 	struct deadline deadline = deadline_in(TOOL_TIMEOUT_MS);
 	auto_free char *text = NULL;
@@ -149,6 +186,17 @@ static const char *choose_disk_bus(const xmlNode *domain)
 		if (xml_is(xml_child(disk, "target"), "bus", "virtio"))
 			return "virtio"; /* as the model has it */
 	return !nic || xml_is(xml_child(nic, "model"), "type", "virtio") ? "virtio" : "sata";
+}
+
+/* The first unused name of a drive, from PREFIX and `first` on: "sda", "sdb" and so on. */
+static const char *find_free_target(const xmlNode *devices, const char *prefix, char first)
+{
+	const char *name = arena_printf("%s%c", prefix, first);
+
+	xml_each (disk, devices, "disk")
+		if (xml_is(xml_child(disk, "target"), "dev", name) && first < 'z')
+			return find_free_target(devices, prefix, (char)(first + 1));
+	return name;
 }
 
 /* Adds a <disk> for a block device, an image or an ISO. */
@@ -193,20 +241,23 @@ static bool has_scsi_controller(const xmlNode *devices)
 static void write_disk_devices(struct add *add, xmlNode *domain)
 {
 	xmlNode *devices = xml_child(domain, "devices");
-	const char *bus = choose_disk_bus(domain);
+	const char *bus = add->ovf ? "sata" : choose_disk_bus(domain); /* every system has AHCI */
 	bool is_virtio = strcmp(bus, "virtio") == 0;
 
 	xml_remove_all(devices, "disk");
 	xml_remove_all(devices, "emulator"); /* each host has its own */
-	write_drive(devices, add->disk, is_virtio ? "vda" : "sda", bus, false);
+	for (int i = 0; i < add->disks; i++)
+		write_drive(devices, add->disk[i].path,
+			find_free_target(devices, is_virtio ? "vd" : "sd", 'a'), bus, false);
 	/* The kernels of many cloud images support neither IDE nor SATA. */
 	if (add_has_seed() && is_virtio && !has_scsi_controller(devices))
 		xml_add(devices, "controller", "type", "scsi", "model", "virtio-scsi", NULL);
 	if (add_has_seed())
-		write_drive(devices, add_seed_path(add), is_virtio ? "sda" : "sdb",
+		write_drive(devices, add_seed_path(add), find_free_target(devices, "sd", 'a'),
 			is_virtio ? "scsi" : "sata", true);
 	if (add_options.iso)
-		write_drive(devices, add_options.iso, "sdc", "sata", true);
+		write_drive(devices, add_options.iso, find_free_target(devices, "sd", 'c'), "sata",
+			true);
 	write_boot_order(domain);
 }
 
@@ -243,6 +294,8 @@ static xmlDoc *build_definition(struct add *add, const struct capabilities *host
 		document = add_copy_definition(add);
 	else
 		document = choose_bridge(add) == EXIT_OK ? run_virt_install(add) : NULL;
+	if (document && add->ovf)
+		write_packaged_nics(add, xml_child(xmlDocGetRootElement(document), "devices"));
 	if (document && !add_options.like) {
 		guest_choose_machine(xmlDocGetRootElement(document), hosts);
 		write_lifecycle_actions(xmlDocGetRootElement(document));
@@ -276,6 +329,49 @@ static enum exit_code choose_cpu(struct add *add, xmlNode *domain, const struct 
 	return EXIT_OK;
 }
 
+/* Windows 11 does not install without Secure Boot and a TPM. */
+static void choose_firmware(const struct add *add, xmlNode *domain)
+{
+	const struct ovf *ovf = add->ovf;
+	bool is_windows_11 = !add->source_xml && !add_options.like &&
+			     strncmp(choose_system(add), "win11", 5) == 0;
+	bool secure_boot = add_options.secure_boot || is_windows_11 || (ovf && ovf->secure_boot);
+	struct domain_firmware present;
+
+	guest_read_firmware(domain, &present);
+	if (secure_boot || (!present.has_variables && (add_options.uefi || (ovf && ovf->uefi))))
+		guest_set_uefi(domain, secure_boot);
+	if (add_options.tpm || is_windows_11 || (ovf && ovf->tpm))
+		guest_add_tpm(domain);
+}
+
+static enum exit_code add_firmware_store(struct add *add, const xmlNode *domain)
+{
+	struct domain_firmware firmware;
+
+	if (!guest_read_firmware(domain, &firmware))
+		return EXIT_OK;
+	add->has_variables = firmware.has_variables;
+	guest_check_firmware_hosts(&add->plan, &add->guest, domain);
+	return add_place_store(add);
+}
+
+/* What the options and the kind of source add to any definition. */
+static void complete_definition(struct add *add, xmlNode *domain, const struct capabilities *hosts)
+{
+	xmlNode *devices = xml_child(domain, "devices");
+
+	choose_firmware(add, domain);
+	if (add_options.cdrom)
+		write_drive(devices, add_options.cdrom, find_free_target(devices, "sd", 'd'),
+			"sata", true);
+	if (add_options.import)
+		complete_macs(add, domain);
+	if (add_options.import &&
+		xml_is(xml_child(xml_child(domain, "os"), "type"), "machine", "q35"))
+		guest_choose_machine(domain, hosts);
+}
+
 enum exit_code add_write_definition(struct add *add)
 {
 	struct capabilities hosts;
@@ -284,12 +380,15 @@ enum exit_code add_write_definition(struct add *add)
 	xmlNode *domain;
 
 	guest_new_uuid(add->uuid);
-	choose_mac(add);
+	choose_mac(add, add->mac);
 	document = code == EXIT_OK ? build_definition(add, &hosts) : NULL;
 	if (!document)
 		return EXIT_REFUSED;
 	domain = xmlDocGetRootElement(document);
+	complete_definition(add, domain, &hosts);
 	code = choose_cpu(add, domain, &hosts);
+	if (code == EXIT_OK)
+		code = add_firmware_store(add, domain);
 	add->definition = arena_printf("%s\n%s\n", GUEST_UNFINISHED, xml_dump(domain, true));
 	guest_check_dependencies(&add->plan, &add->guest, domain);
 	guest_check_definition(&add->plan, &add->guest, add->definition);

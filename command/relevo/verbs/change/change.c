@@ -35,6 +35,7 @@
 #include "verbs/change/change_context.h"
 #include "verbs/change/change_device.h"
 #include "verbs/change/change_disk.h"
+#include "verbs/change/change_firmware.h"
 #include "verbs/change/change_move.h"
 #include "verbs/change/change_size.h"
 #include "verbs/subcommands.h"
@@ -95,6 +96,13 @@ enum exit_code change_parse(const char *word, struct change_request *ret)
 	}
 	if (strcasecmp(ret->disk, "net") == 0)
 		return parse_nic(word, value, ret);
+	if (strcasecmp(ret->disk, "firmware") == 0) {
+		ret->kind = CHANGE_FIRMWARE;
+		return strcasecmp(value, "replicated") == 0
+			       ? EXIT_OK
+			       : cli_error(0, "firmware=replicated is the only one",
+					 "'%s' is no change", word);
+	}
 	if (strcasecmp(ret->disk, "cpu") == 0) {
 		ret->kind = CHANGE_CPU_MODEL;
 		ret->argument = value;
@@ -147,6 +155,8 @@ enum exit_code change_plan(struct change *change, const struct change_request *r
 		return change_size(change, request);
 	case CHANGE_CPU_MODEL:
 		return change_cpu_model(change, request->argument);
+	case CHANGE_FIRMWARE:
+		return change_firmware(change);
 	default:
 		return change_devices(change, request);
 	}
@@ -323,7 +333,7 @@ const struct subcommand change_subcommand = {
 	.least = 2,
 	.most = 1 + REQUESTS_MAX,
 	.summary = "Change a guest's disks, memory, CPUs and network cards",
-	.text = "vda=+10G makes a disk larger, while the guest runs. memory=4G and vcpus=4 count at once if the guest can take them, else from its next start; it says which. cpu=auto gives it the best CPU model that all of its hosts can provide, from its next start. net=+br1 adds a network card, and net=- with a MAC address removes one. vda@fast moves a disk on a mirror to the volume group fast. disk=+20G adds a disk, and vdb=- removes one. The guest's file is then the same on all nodes. If the call is cut off, the same command goes on.",
+	.text = "vda=+10G makes a disk larger, while the guest runs. memory=4G and vcpus=4 count at once if the guest can take them, else from its next start; it says which. cpu=auto gives it the best CPU model that all of its hosts can provide, from its next start. net=+br1 adds a network card, and net=- with a MAC address removes one. vda@fast moves a disk on a mirror to the volume group fast. disk=+20G adds a disk, and vdb=- removes one. firmware=replicated replicates the UEFI variables and the TPM of a running guest. The guest's file is then the same on all nodes. If the call is cut off, the same command goes on.",
 	.options = rows,
 	.run = run_change,
 };

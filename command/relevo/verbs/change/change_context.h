@@ -7,9 +7,11 @@
 #include <stdio.h>
 
 #include "cli/message.h"
-#include "guest/drbd_create.h"
 #include "guest/guest.h"
+#include "guest/new_drbd.h"
 #include "remote/plan.h"
+
+#define WAIT_FOR_CLUSTER "crm_resource --wait --timeout=300"
 
 enum change_kind {
 	CHANGE_DISK_SIZE,   /* vda=+10G, vda=30G */
@@ -20,6 +22,7 @@ enum change_kind {
 	CHANGE_REMOVE_NIC,  /* net=-52:54:00:12:34:56 */
 	CHANGE_ADD_DISK,    /* disk=+20G */
 	CHANGE_REMOVE_DISK, /* vdb=- */
+	CHANGE_FIRMWARE,    /* firmware=replicated */
 	CHANGE_MOVE,        /* vda@vg-ssd */
 };
 

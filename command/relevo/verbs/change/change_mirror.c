@@ -29,15 +29,16 @@
 #include "guest/drbd_create.h"
 #include "guest/drbd_edit.h"
 #include "guest/guest.h"
+#include "guest/guest_firmware.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_steps.h"
+#include "guest/new_drbd.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
 #include "remote/volume.h"
 #include "verbs/change/change_context.h"
 
-#define WAIT_FOR_CLUSTER "crm_resource --wait --timeout=300"
 #define SET_MIRRORS                                                                                \
 	"crm_resource --quiet --resource %s --set-parameter mirrors --parameter-value %s"
 
@@ -166,17 +167,6 @@ static enum exit_code find_hosts(const struct guest *guest, int ret[2])
 				 first->mirror, count);
 }
 
-/* The name of the disk of an interrupted run, or NULL. The caller frees it. */
-static char *find_pending_disk(const struct guest *guest, const char *suffix)
-{
-	char *found = NULL;
-
-	for (int i = 0; i < guest->count; i++)
-		for (int j = 0; j < guest->facts[i].volumes && !found; j++)
-			found = guest_pending_disk(guest, &guest->facts[i].volume[j], suffix);
-	return found;
-}
-
 /*
  * The CIB has the resource of an interrupted run. A request with another size must not resume it.
  */
@@ -238,12 +228,17 @@ enum exit_code change_add_mirror(
 {
 	const struct guest *guest = &change->guest;
 	const xmlNode *primitive = guest_mirror_primitive(guest, guest->disk->mirror);
-	auto_free char *pending = find_pending_disk(guest, GUEST_TAG_ADDING_DISK);
+	auto_free char *pending = guest_find_pending_disk(guest, GUEST_TAG_ADDING_DISK);
 	struct new_drbd mirror = {
 		.has_leftovers = pending, .size = size, .like = guest->disk->mirror
 	};
 	enum exit_code code = check_single_change(change, guest->disk);
 
+	if (pending &&
+		(strcmp(pending, FIRMWARE_SUFFIX) == 0) != (strcmp(ret_disk, FIRMWARE_SUFFIX) == 0))
+		return cli_error(0, "run that command again first",
+			"a relevo change that adds '%s' to '%s' was interrupted", pending,
+			guest->name);
 	if (pending)
 		snprintf(ret_disk, 32, "%s", pending);
 	mirror.name = arena_printf("%s-%s", guest->id, ret_disk);

@@ -237,6 +237,21 @@ const struct doctor_check doctor_checks[] = {
 		check_guest_twins,
 	},
 	{
+		"guest-firmware",
+		SEVERITY_ERROR,
+		"A VM's UEFI variables or TPM exist on one host only.",
+		"After a failover its boot entries are missing, and a new TPM does not unlock a disk that "
+		"BitLocker or LUKS has encrypted.",
+		check_guest_firmware,
+	},
+	{
+		"disk-order",
+		SEVERITY_ERROR,
+		"A VM has several disks, and one is replicated asynchronously.",
+		"After a failover the disks are of different ages, so a database can be ahead of its log.",
+		check_disk_order,
+	},
+	{
 		"guest-cpu",
 		SEVERITY_NOTICE,
 		"A VM has the CPU model qemu64.",

@@ -14,6 +14,7 @@
 
 #include "base/key_table.h"
 #include "base/log.h"
+#include "cluster/local_firmware.h"
 #include "cluster/votes.h"
 #include "drbd/drbd.h"
 #include "net/link.h"
@@ -34,6 +35,7 @@ struct doctor_guest {
 	char problem[256];           /* why the definition cannot be used, or "" */
 	char uuid[37];               /* or "" */
 	char *autostart;             /* the command that disables its autostart, or NULL */
+	enum local_firmware firmware;
 	int disks;
 	struct doctor_disk *disk; /* those that it writes to */
 };

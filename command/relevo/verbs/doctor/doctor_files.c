@@ -21,6 +21,7 @@
 #include "base/child.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
+#include "base/file.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cib/constraints.h"
@@ -258,21 +259,12 @@ static bool is_mounted(const char *directory)
 	return found;
 }
 
-static bool is_below(const char *path, const char *directory)
-{
-	size_t length = strlen(directory);
-
-	while (length && directory[length - 1] == '/')
-		length--;
-	return strncmp(path, directory, length) == 0 && path[length] == '/';
-}
-
 const xmlNode *doctor_find_unmounted(const xmlNode *cib, const xmlNode *resource, const char *path)
 {
 	cib_each_of_agent (node, cib, mount_agents) {
 		const char *directory = cib_parameter(node, "directory");
 
-		if (node != resource && (!path || is_below(path, directory)) &&
+		if (node != resource && (!path || file_is_below(path, directory)) &&
 			!is_mounted(directory) && constraints_need(resource, node))
 			return node;
 	}

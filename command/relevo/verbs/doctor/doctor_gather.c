@@ -32,6 +32,7 @@
 #include "cli/arena.h"
 #include "cli/words.h"
 #include "cluster/corosync_conf.h"
+#include "cluster/local_firmware.h"
 #include "cluster/node_status.h"
 #include "cluster/votes.h"
 #include "drbd/drbd.h"
@@ -85,6 +86,27 @@ static const xmlNode *next_allowed_here(const struct doctor_facts *facts, const 
 	return node;
 }
 
+static void gather_firmware(
+	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
+{
+	auto_free const xmlNode **resources =
+		calloc((size_t)facts->guests + 1, sizeof(const xmlNode *));
+	auto_free unsigned char *found = NULL;
+	bool is_complete = true;
+
+	for (int i = 0; resources && i < facts->guests; i++)
+		resources[i] = cib_find_primitive(cib, facts->guest[i].resource);
+	found = resources ? local_firmware_find(resources, facts->guests, deadline) : NULL;
+	for (int i = 0; i < facts->guests; i++)
+		if (found && found[i] != LOCAL_FIRMWARE_UNKNOWN)
+			facts->guest[i].firmware = found[i];
+		else
+			is_complete = false;
+	if (!is_complete)
+		add_timeout(
+			facts, "the UEFI variables and TPMs of VMs: their files cannot be read");
+}
+
 static void gather_guests(
 	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
 {
@@ -111,6 +133,7 @@ static void gather_guests(
 		}
 	}
 	doctor_inspect_disks(facts->guest, facts->guests, deadline);
+	gather_firmware(facts, cib, deadline);
 	facts->guests_by_resource = key_table_new(facts->guests);
 	for (int i = 0; i < facts->guests; i++) {
 		key_table_add(facts->guests_by_resource, facts->guest[i].resource, i);

@@ -15,7 +15,10 @@
 #include "base/value.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cli/arena.h"
 #include "cli/quote.h"
+#include "cli/words.h"
+#include "cluster/local_firmware.h"
 #include "drbd/drbd.h"
 #include "guest/drbd_config.h"
 #include "verbs/doctor/doctor_facts.h"
@@ -341,4 +344,53 @@ void check_disk_mode(struct doctor *doctor)
 			doctor_command(doctor, "chmod", "o-rw", guest->disk[j].path, NULL);
 		}
 	}
+}
+
+void check_guest_firmware(struct doctor *doctor)
+{
+	static const char *const own_agent[] = { "ocf:relevo:domain", NULL };
+
+	for (int i = 0; doctor->facts && i < doctor->facts->guests; i++) {
+		const struct doctor_guest *guest = &doctor->facts->guest[i];
+
+		if (guest->firmware == LOCAL_FIRMWARE_NONE)
+			continue;
+		doctor_find(doctor, "guest '%s': %s", guest->resource,
+			local_firmware_explain(guest->firmware));
+		if (cib_is_agent(cib_find_primitive(doctor->cib, guest->resource), own_agent))
+			doctor_command(doctor, "relevo", "change", guest->resource,
+				"firmware=replicated", NULL);
+		else
+			doctor_advise(doctor,
+				"put the files on shared storage, or use the agent ocf:relevo:domain");
+	}
+}
+
+/* Protocol A also allows on-congestion pull-ahead. Volumes of one resource keep their order. */
+static void check_protocols(struct doctor *doctor, const struct doctor_guest *guest)
+{
+	struct words resources = { 0 };
+	char name[DRBD_NAME_MAX];
+
+	for (int i = 0; i < guest->disks; i++)
+		if (mirror_of_disk(doctor, &guest->disk[i], name) &&
+			!words_contain(&resources, name))
+			words_add(&resources, arena_printf("%s", name));
+	for (int i = 0; resources.count > 1 && i < resources.count; i++) {
+		const xmlNode *resource = drbd_config_find(doctor->facts->drbd, resources.word[i]);
+
+		if (strcasecmp(drbd_config_option(resource, "net", "protocol"), "A") != 0)
+			continue;
+		doctor_find(doctor,
+			"guest '%s' has disks on %d DRBD resources, and '%s' replicates asynchronously",
+			guest->resource, resources.count, resources.word[i]);
+		doctor_advise(doctor,
+			"on both hosts set 'protocol C;' for it, remove on-congestion, and run drbdadm adjust; or make the disks volumes of one resource");
+	}
+}
+
+void check_disk_order(struct doctor *doctor)
+{
+	for (int i = 0; doctor->facts && doctor->facts->drbd && i < doctor->facts->guests; i++)
+		check_protocols(doctor, &doctor->facts->guest[i]);
 }

@@ -16,4 +16,7 @@ void check_agents(struct doctor *doctor);
 void check_guest_cpu(struct doctor *doctor);
 void check_disk_mode(struct doctor *doctor);
 
+void check_guest_firmware(struct doctor *doctor);
+void check_disk_order(struct doctor *doctor);
+
 #endif

@@ -26,6 +26,7 @@
 #include "libvirt/virt_xml.h"
 #include "ocf/param.h"
 #include "verbs/restore/restore_context.h"
+#include "verbs/restore/restore_firmware.h"
 #include "verbs/restore/restore_place.h"
 #include "verbs/restore/restore_use.h"
 #include "verbs/subcommands.h"

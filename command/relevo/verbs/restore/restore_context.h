@@ -18,7 +18,8 @@ struct restore {
 	bool is_copy;           /* it will exist next to the original VM */
 	bool is_clustered;      /* a cluster resource runs it */
 	char resource[256];
-	bool warned; /* the warning about its unknown state was printed */
+	char firmware_store[PATH_MAX]; /* of that resource, or "" */
+	bool warned;                   /* the warning about its unknown state was printed */
 };
 
 #endif

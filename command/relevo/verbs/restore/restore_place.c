@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * restore_place: writes a disk to its target, and the VM's firmware state: UEFI variables and TPM.
- * A file is written as PLACE.unfinished, and renamed at the end. qemu-img gets the file or device
- * through this process's descriptor, so that it follows no symbolic link that another user has
- * placed.
+ * restore_place: writes a disk to its target. A file is written as PLACE.unfinished, and renamed at
+ * the end. qemu-img gets the file or device through this process's descriptor, so that it follows
+ * no symbolic link that another user has placed.
  */
 #include "verbs/restore/restore_place.h"
 
@@ -20,165 +19,8 @@
 #include "base/file.h"
 #include "base/log.h"
 #include "base/process.h"
-#include "cli/message.h"
 #include "guest/guest_xml.h"
 #include "guest/image.h"
-#include "libvirt/virt_xml.h"
-#include "verbs/restore/restore_context.h"
-
-#define FIRMWARE_MAX (128 << 20)
-
-static bool has_file(const struct restore *restore, const char *name)
-{
-	char path[PATH_MAX + 64];
-
-	snprintf(path, sizeof(path), "%s/%s", restore->directory, name);
-	return access(path, F_OK) == 0;
-}
-
-/* A file with firmware state. */
-struct firmware_file {
-	bool is_tpm;      /* otherwise it holds the UEFI variables */
-	const char *name; /* in the backup */
-	char place[PATH_MAX];
-};
-
-/* Finds the next firmware file in the backup, starting with `index` 0. False after the last. */
-static bool next_firmware_file(const struct restore *restore, int *index, struct firmware_file *ret)
-{
-	const struct domain_firmware *firmware = &restore->guest.firmware;
-
-	do {
-		*ret = (struct firmware_file){ .is_tpm = *index > 0, .name = "nvram" };
-		snprintf(ret->place, sizeof(ret->place), "%s", firmware->variables);
-		if (ret->is_tpm &&
-			!domain_firmware_tpm_file(firmware, *index - 1, &ret->name, ret->place))
-			return false;
-		++*index;
-	} while (!*ret->place || !has_file(restore, ret->name));
-	return true;
-}
-
-/* Reads the file from the backup. Returns NULL and sets errno on a failure. */
-static char *read_firmware_file(
-	const struct restore *restore, const struct firmware_file *file, size_t *ret_size)
-{
-	char path[PATH_MAX + 64];
-
-	snprintf(path, sizeof(path), "%s/%s", restore->directory, file->name);
-	return file_text(path, FIRMWARE_MAX, ret_size);
-}
-
-/* True if the file on the host already has this content. */
-static bool has_same_content(const struct firmware_file *file, const char *text, size_t size)
-{
-	size_t current_size;
-	auto_free char *current = file_text_of_others(file->place, FIRMWARE_MAX, &current_size);
-
-	return current && current_size == size && memcmp(current, text, size) == 0;
-}
-
-/* As with disks, an existing file is overwritten only with --replace. */
-static enum exit_code check_firmware_file(
-	const struct restore *restore, const struct firmware_file *file)
-{
-	const char *what = file->is_tpm ? "TPM" : "UEFI variables";
-	size_t size;
-	auto_free char *text = read_firmware_file(restore, file, &size);
-	struct stat info;
-
-	if (!text)
-		return cli_error(
-			errno, NULL, "cannot read '%s/%s'", restore->directory, file->name);
-	if (stat(file->place, &info) < 0 || has_same_content(file, text, size))
-		return EXIT_OK;
-	if (!S_ISREG(info.st_mode))
-		return cli_error(
-			0, NULL, "cannot restore the %s to '%s': it is no file", what, file->place);
-	if (restore->replace)
-		return EXIT_OK;
-	return cli_error(0, "--replace overwrites it, --name=NAME restores a second guest",
-		"cannot restore the %s to '%s': it exists", what, file->place);
-}
-
-/* The parent directory is not created, because a file system may have to be mounted there. */
-static enum exit_code check_parent_directory(const char *place)
-{
-	char name[NAME_MAX + 1];
-	auto_close int directory = *place == '/' ? file_folder(place, name) : -1;
-
-	if (!*place)
-		return EXIT_OK;
-	if (*place != '/')
-		return cli_error(0, "mend it in the backup's XML",
-			"cannot write '%s': it is no absolute path", place);
-	if (directory >= 0 && faccessat(directory, ".", W_OK, 0) == 0)
-		return EXIT_OK;
-	return cli_error(directory < 0 ? -directory : errno,
-		directory == -ELOOP ? FILE_LINK_HINT : "create it, or mount what belongs there",
-		"cannot write '%s'", place);
-}
-
-enum exit_code restore_check_firmware(const struct restore *restore)
-{
-	const struct domain_firmware *firmware = &restore->guest.firmware;
-	enum exit_code code = check_parent_directory(firmware->variables);
-	struct firmware_file file;
-	int index = 0;
-
-	if (code == EXIT_OK && firmware->kind != DOMAIN_TPM_LIBVIRTS)
-		code = check_parent_directory(firmware->tpm);
-	while (code == EXIT_OK && next_firmware_file(restore, &index, &file))
-		code = check_firmware_file(restore, &file);
-	return code;
-}
-
-/*
- * Writes one firmware file. A TPM directory that the XML names is created, but not its parent,
- * which may be a mount point. libvirt changes the owner only of TPM files in a directory, so a
- * single TPM file is given to the owner of its parent, the emulator's user. Returns 0 or -errno.
- */
-static int write_firmware_file(const struct restore *restore, const struct firmware_file *file)
-{
-	const struct domain_firmware *firmware = &restore->guest.firmware;
-	int flags = (restore->replace ? 0 : FILE_NEW) |
-		    (file->is_tpm && firmware->kind == DOMAIN_TPM_FILE ? FILE_TO_OWNER : 0);
-	size_t size, from = firmware->kind == DOMAIN_TPM_LIBVIRTS ? strlen(DOMAIN_TPM_FOLDER)
-								  : strlen(firmware->tpm);
-	auto_free char *text = read_firmware_file(restore, file, &size);
-	int r = 0;
-
-	if (!text)
-		return -errno;
-	if (has_same_content(file, text, size))
-		return 0;
-	if (file->is_tpm)
-		r = file_make_folders(file->place, from, 0711);
-	return r < 0 ? r : file_put(file->place, text, size, 0600, flags);
-}
-
-/* An older backup may lack the variables, and no backup has those of a new VM or of a device. */
-enum exit_code restore_write_firmware(const struct restore *restore)
-{
-	const struct domain_firmware *firmware = &restore->guest.firmware;
-	bool variables = false, tpm = false;
-	struct firmware_file file;
-	int index = 0, r;
-
-	while (next_firmware_file(restore, &index, &file)) {
-		r = write_firmware_file(restore, &file);
-		if (r < 0) {
-			cli_error(-r, NULL, "cannot write '%s'", file.place);
-			return EXIT_PROBLEM;
-		}
-		*(file.is_tpm ? &tpm : &variables) = true;
-	}
-	if (!variables && firmware->has_variables)
-		cli_report(restore->guest.name, "the backup has no UEFI variables");
-	if (!tpm && *firmware->tpm)
-		cli_report(restore->guest.name, "the backup has no TPM");
-	return EXIT_OK;
-}
 
 #define UNFINISHED ".unfinished"
 

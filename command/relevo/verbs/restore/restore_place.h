@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Writes the disks and firmware state of a restore. A file keeps its old content until the new
+ * Writes the disks of a restore. A file keeps its old content until the new
  * content is complete; a block device does not.
  */
 #ifndef RELEVO_RESTORE_PLACE_H
@@ -9,9 +9,7 @@
 #include <stdbool.h>
 
 #include "base/log.h"
-#include "cli/message.h"
 #include "guest/guest_xml.h"
-#include "verbs/restore/restore_context.h"
 
 /*
  * Checks that a disk can be written to its target. Refuses a target that is in use, and a device
@@ -35,11 +33,5 @@ int restore_place_write(const struct guest_xml_disk *disk, const char *image, co
  * `replace`, -EEXIST if the target exists by now.
  */
 int restore_place_end(const struct guest_xml_disk *disk, bool keep, bool replace);
-
-/* Refuses if the UEFI variables or the TPM state cannot be written to their places. */
-enum exit_code restore_check_firmware(const struct restore *restore);
-
-/* Writes the UEFI variables and the TPM state. */
-enum exit_code restore_write_firmware(const struct restore *restore);
 
 #endif

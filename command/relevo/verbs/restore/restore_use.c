@@ -7,6 +7,7 @@
 
 #include <errno.h>
 #include <libxml/tree.h>
+#include <limits.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
@@ -30,7 +31,8 @@
 /* The cluster resource that runs a VM. */
 struct cluster_guest {
 	char resource[256]; /* "" if no resource runs this VM */
-	bool stopped;       /* the cluster runs it nowhere, and will not start it by itself */
+	char firmware_store[PATH_MAX];
+	bool stopped; /* the cluster runs it nowhere, and will not start it by itself */
 };
 
 static bool runs_guest(const xmlNode *primitive, const char *guest)
@@ -70,6 +72,8 @@ static int find_resource(const char *guest, const struct deadline *deadline,
 		found = cib_next_primitive(cib, found);
 	while (found && !(cib_kind(found) == KIND_GUEST && runs_guest(found, guest)));
 	snprintf(ret->resource, sizeof(ret->resource), "%s", found ? xml_get(found, "id") : "");
+	snprintf(ret->firmware_store, sizeof(ret->firmware_store), "%s",
+		found ? cib_parameter(found, "firmware_store") : "");
 	xmlFreeDoc(document);
 	ret->stopped = true;
 	if (!*ret->resource)
@@ -103,6 +107,7 @@ static enum exit_code check_stopped(struct restore *restore, const struct deadli
 	restore->warned = true;
 	restore->is_clustered = *found.resource;
 	snprintf(restore->resource, sizeof(restore->resource), "%s", found.resource);
+	memcpy(restore->firmware_store, found.firmware_store, sizeof(found.firmware_store));
 	if (!found.stopped) {
 		snprintf(why, sizeof(why),
 			"stop it first: crm_resource --resource %s --meta --set-parameter target-role --parameter-value Stopped",

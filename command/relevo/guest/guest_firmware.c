@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * guest_firmware: the definition names no firmware file, because their paths differ between
+ * distributions.
+ */
+#include "guest/guest_firmware.h"
+
+#include <libxml/tree.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "base/xml.h"
+#include "cli/arena.h"
+#include "cli/message.h"
+#include "guest/guest.h"
+#include "guest/xml_edit.h"
+#include "libvirt/virt_xml.h"
+#include "remote/plan.h"
+#include "remote/shell.h"
+
+void guest_set_uefi(xmlNode *domain, bool secure_boot)
+{
+	static const char *const old[] = { "firmware", "loader", "nvram" };
+	const char *enabled = secure_boot ? "yes" : "no";
+	xmlNode *os = xml_child(domain, "os"), *features = xml_child(domain, "features"), *firmware;
+
+	for (size_t i = 0; i < ARRAY_SIZE(old); i++)
+		xml_remove_all(os, old[i]);
+	xml_set(os, "firmware", "efi");
+	firmware = xml_add(os, "firmware", NULL);
+	xml_add(firmware, "feature", "enabled", enabled, "name", "enrolled-keys", NULL);
+	xml_add(firmware, "feature", "enabled", enabled, "name", "secure-boot", NULL);
+	if (!features)
+		features = xml_add(domain, "features", NULL);
+	xml_set_child(features, "acpi", "");
+	if (!secure_boot)
+		return;
+	xml_add(os, "loader", "secure", "yes", NULL);
+	xml_remove_all(features, "smm");
+	xml_add(features, "smm", "state", "on", NULL);
+}
+
+void guest_add_tpm(xmlNode *domain)
+{
+	xmlNode *devices = xml_child(domain, "devices");
+
+	if (!xml_child(devices, "tpm"))
+		xml_add(xml_add(devices, "tpm", "model", "tpm-crb", NULL), "backend", "type",
+			"emulator", "version", "2.0", NULL);
+}
+
+bool guest_read_firmware(const xmlNode *domain, struct domain_firmware *ret)
+{
+	const char *text = xml_dump(domain, false);
+
+	*ret = (struct domain_firmware){ .has_variables = false };
+	return domain_firmware_parse(text, strlen(text), ret) == 0 &&
+	       (ret->has_variables || *ret->tpm);
+}
+
+enum exit_code guest_check_firmware(const char *name, const struct domain_firmware *firmware)
+{
+	if (firmware->variables_are_no_file)
+		return cli_error(0, "copy them to a file, and name that in <nvram> with virsh edit",
+			"the UEFI variables of '%s' cannot be replicated, because they are not in a file",
+			name);
+	if (firmware->kind == DOMAIN_TPM_FILE)
+		return cli_error(0, "give it a <source type='dir'> with virsh edit",
+			"the TPM of '%s' cannot be replicated, because its <source> is a single file",
+			name);
+	return EXIT_OK;
+}
+
+void guest_check_firmware_hosts(struct plan *plan, const struct guest *guest, const xmlNode *domain)
+{
+	struct commands commands = shell_command(
+		"relevo_check_program %s %s", FIRMWARE_HELPER, "upgrade relevo there");
+
+	xml_each (tpm, xml_child(domain, "devices"), "tpm") {
+		const xmlNode *backend = xml_child(tpm, "backend");
+		const char *secret = xml_get(xml_child(backend, "encryption"), "secret");
+
+		if (xml_is(backend, "type", "emulator"))
+			shell_add(&commands, "relevo_check_program swtpm_setup %s",
+				"install the package swtpm-tools");
+		if (*secret)
+			shell_add(&commands, "relevo_check_secret %s %s", guest->uri, secret);
+	}
+	if (xml_is(xml_child(domain, "os"), "firmware", "efi"))
+		shell_add(&commands, "relevo_check_uefi %s", guest->uri);
+	plan_add_check(plan, guest->all, "the VM could not start with its firmware", commands);
+}
+
+const char *guest_firmware_file(const char *name, const char *disk)
+{
+	const char *slash = strrchr(disk, '/');
+
+	return arena_printf(
+		"%.*s%s-" FIRMWARE_SUFFIX ".raw", slash ? (int)(slash - disk + 1) : 0, disk, name);
+}

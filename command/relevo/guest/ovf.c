@@ -1,0 +1,290 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * ovf: elements and attributes are matched without their namespaces, which differ between the
+ * versions of OVF.
+ */
+#include "guest/ovf.h"
+
+#include <ctype.h>
+#include <libxml/tree.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "base/value.h"
+#include "base/xml.h"
+
+/* Values of ResourceType in CIM_ResourceAllocationSettingData. */
+enum resource_type {
+	RESOURCE_CPU = 3,
+	RESOURCE_MEMORY = 4,
+	RESOURCE_NIC = 10,
+	RESOURCE_DISK = 17,
+	RESOURCE_LOGICAL_DISK = 31,
+};
+
+#define BYTES_MAX (1LL << 60)
+#define VCPUS_MAX 512
+
+struct field {
+	char text[256];
+};
+
+static struct field read_field(const xmlNode *item, const char *name)
+{
+	struct field field;
+	char text[sizeof(field.text)] = "";
+
+	xml_copy_text(text, sizeof(text), xml_child(item, name));
+	snprintf(field.text, sizeof(field.text), "%s", text + strspn(text, " \t\r\n"));
+	for (size_t end = strlen(field.text); end && strchr(" \t\r\n", field.text[end - 1]); end--)
+		field.text[end - 1] = '\0';
+	return field;
+}
+
+/* Returns -1 for anything but a number from 0 to BYTES_MAX. */
+static long long parse_number(const char *text)
+{
+	char *end;
+	long long number = strtoll(text, &end, 10);
+
+	return end == text || *end || number < 0 || number > BYTES_MAX ? -1 : number;
+}
+
+/* The power of two in a unit such as "byte * 2^20" or "MegaBytes", or -1. */
+static int parse_unit(const char *unit)
+{
+	static const char prefixes[] = "KMGT";
+	const char *power = strstr(unit, "2^"),
+		   *prefix = strchr(prefixes, toupper((unsigned char)*unit));
+
+	if (power) {
+		long long exponent = parse_number(power + 2);
+
+		return exponent > 40 ? -1 : (int)exponent;
+	}
+	if (strcasecmp(unit, "byte") == 0 || strcasecmp(unit, "bytes") == 0)
+		return 0;
+	return *unit && prefix ? 10 * (int)(prefix - prefixes + 1) : -1;
+}
+
+static long long parse_bytes(const char *quantity, const char *unit, int default_shift)
+{
+	long long number = parse_number(quantity);
+	int shift = *unit ? parse_unit(unit) : default_shift;
+
+	return number < 0 || shift < 0 || number > BYTES_MAX >> shift ? -1 : number << shift;
+}
+
+/* Producers of OVF 0.9 call each section <Section>, so its content tells what it is. */
+static const xmlNode *find_in_sections(
+	const xmlNode *envelope, const char *name, const char *key, const char *value)
+{
+	xml_each (section, envelope, NULL)
+		xml_each (element, section, name)
+			if (xml_is(element, key, value))
+				return element;
+	return NULL;
+}
+
+/* The deployment option that is marked as the default, or else the first one, or "". */
+static const char *choose_configuration(const xmlNode *envelope)
+{
+	const xmlNode *section = xml_child(envelope, "DeploymentOptionSection");
+
+	xml_each (option, section, "Configuration")
+		if (xml_is(option, "default", "true") || xml_is(option, "default", "1"))
+			return xml_get(option, "id");
+	return xml_get(xml_child(section, "Configuration"), "id");
+}
+
+static bool applies(const xmlNode *item, const char *configuration)
+{
+	const char *list = xml_get(item, "configuration");
+
+	return (!*xml_get(item, "bound") || xml_is(item, "bound", "normal")) &&
+	       (!*list || value_has_word(list, configuration, strlen(configuration)));
+}
+
+static const char *read_file_reference(const xmlNode *file, struct ovf_disk *ret)
+{
+	const char *name = xml_get(file, "href"), *compression = xml_get(file, "compression");
+
+	if (!file)
+		return "a disk refers to a file that it does not list";
+	if (strncmp(name, "./", 2) == 0)
+		name += 2;
+	if (!*name || strchr(name, '/') || strlen(name) >= sizeof(ret->file) ||
+		value_text(name) != 0)
+		return "the file of a disk is not in the package itself";
+	if (*xml_get(file, "chunkSize"))
+		return "a disk is split into chunks (join them with cat, and remove ovf:chunkSize)";
+	memcpy(ret->file, name, strlen(name) + 1);
+	ret->file_size = parse_number(xml_get(file, "size"));
+	ret->file_size = ret->file_size < 0 ? 0 : ret->file_size;
+	ret->is_compressed = *compression && strcmp(compression, "identity") != 0;
+	return NULL;
+}
+
+/* HostResource is "ovf:/disk/ID" or "ovf:/file/ID", in older packages without "ovf:". */
+static const char *read_disk(const xmlNode *envelope, const xmlNode *item, struct ovf *ovf)
+{
+	struct field resource = read_field(item, "HostResource");
+	const char *slash = strrchr(resource.text, '/'), *id = slash ? slash + 1 : resource.text;
+	const xmlNode *disk = find_in_sections(envelope, "Disk", "diskId", id);
+	struct ovf_disk *ret = &ovf->disk[ovf->disks];
+
+	if (ovf->disks == OVF_DISKS)
+		return "it has more than 16 disks";
+	ovf->disks++;
+	if (strstr(resource.text, "/file/"))
+		return read_file_reference(find_in_sections(envelope, "File", "id", id), ret);
+	if (!disk)
+		return "it has a disk that is not in the package, such as a device of its host";
+	if (*xml_get(disk, "parentRef"))
+		return "a disk is a snapshot of another one (delete the VM's snapshots, and export it again)";
+	ret->capacity =
+		parse_bytes(xml_get(disk, "capacity"), xml_get(disk, "capacityAllocationUnits"), 0);
+	ret->capacity = ret->capacity < 0 ? 0 : ret->capacity;
+	if (*xml_get(disk, "fileRef"))
+		return read_file_reference(
+			find_in_sections(envelope, "File", "id", xml_get(disk, "fileRef")), ret);
+	return ret->capacity ? NULL : "an empty disk has no capacity";
+}
+
+/* Takes twelve hexadecimal digits, with or without separators. Anything else counts as none. */
+static void parse_mac(const char *text, char ret[18])
+{
+	int length = 0;
+
+	for (; *text && length < 17 && (isxdigit((unsigned char)*text) || strchr(":-", *text));
+		text++) {
+		if (strchr(":-", *text))
+			continue;
+		if (length % 3 == 2)
+			ret[length++] = ':';
+		ret[length++] = (char)tolower((unsigned char)*text);
+	}
+	ret[length] = '\0';
+	if (*text || length != 17 || strchr("13579bdf", ret[1]) ||
+		strcmp(ret, "00:00:00:00:00:00") == 0)
+		*ret = '\0';
+}
+
+static const char *read_nic(const xmlNode *item, struct ovf *ovf)
+{
+	struct field type = read_field(item, "ResourceSubType"),
+		     address = read_field(item, "Address");
+	struct ovf_nic *nic = &ovf->nic[ovf->nics];
+
+	if (ovf->nics == OVF_NICS)
+		return "it has more than 16 network cards";
+	ovf->nics++;
+	parse_mac(address.text, nic->mac);
+	if (strcasestr(type.text, "virtio"))
+		nic->model = "virtio";
+	else if (strcasecmp(type.text, "e1000") == 0 || strcasestr(type.text, "pcnet"))
+		nic->model = "e1000";
+	else
+		nic->model = "e1000e";
+	return NULL;
+}
+
+static const char *read_item(const xmlNode *envelope, const xmlNode *item, struct ovf *ovf)
+{
+	struct field type = read_field(item, "ResourceType"),
+		     subtype = read_field(item, "ResourceSubType");
+	struct field quantity = read_field(item, "VirtualQuantity"),
+		     unit = read_field(item, "AllocationUnits");
+	long long number = parse_number(quantity.text);
+
+	switch (parse_number(type.text)) {
+	case RESOURCE_CPU:
+		ovf->vcpus = number < 1 || number > VCPUS_MAX ? 0 : (long)number;
+		return ovf->vcpus ? NULL : "its number of CPUs is not between 1 and 512";
+	case RESOURCE_MEMORY:
+		ovf->memory = parse_bytes(quantity.text, unit.text, 20);
+		return ovf->memory >= 1 << 20 ? NULL : "its amount of memory cannot be read";
+	case RESOURCE_NIC:
+		return read_nic(item, ovf);
+	case RESOURCE_DISK:
+	case RESOURCE_LOGICAL_DISK:
+		return read_disk(envelope, item, ovf);
+	default:
+		ovf->tpm = ovf->tpm || strcasecmp(subtype.text, "vmware.vtpm") == 0;
+		return strcasestr(subtype.text, "pcipassthrough")
+			       ? "it has a PCI device of its host (remove that, and export it again)"
+			       : NULL;
+	}
+}
+
+static void read_vmware_option(const xmlNode *option, struct ovf *ovf)
+{
+	bool is_true = strcasecmp(xml_get(option, "value"), "true") == 0;
+
+	if (xml_is(option, "key", "firmware"))
+		ovf->uefi = strcasecmp(xml_get(option, "value"), "efi") == 0;
+	else if (xml_is(option, "key", "bootOptions.efiSecureBootEnabled") ||
+		 xml_is(option, "key", "uefi.secureBoot.enabled"))
+		ovf->secure_boot = is_true;
+}
+
+/* VirtualBox keeps the firmware, the TPM and the MAC addresses in its own section. */
+static void read_virtualbox(const xmlNode *machine, struct ovf *ovf)
+{
+	const xmlNode *hardware = xml_child(machine, "Hardware");
+	const char *tpm = xml_get(xml_child(hardware, "TrustedPlatformModule"), "type");
+	int nic = 0;
+
+	ovf->uefi = ovf->uefi ||
+		    strncmp(xml_get(xml_child(hardware, "Firmware"), "type"), "EFI", 3) == 0;
+	ovf->tpm = ovf->tpm || (*tpm && strcmp(tpm, "None") != 0);
+	ovf->is_windows = ovf->is_windows || strncmp(xml_get(machine, "OSType"), "Windows", 7) == 0;
+	xml_each (adapter, xml_child(hardware, "Network"), "Adapter") {
+		if (!xml_is(adapter, "enabled", "true") || nic == ovf->nics)
+			continue;
+		if (!*ovf->nic[nic].mac)
+			parse_mac(xml_get(adapter, "MACAddress"), ovf->nic[nic].mac);
+		nic++;
+	}
+}
+
+static const char *read_envelope(const xmlNode *envelope, struct ovf *ovf)
+{
+	const xmlNode *system = xml_child(envelope, "VirtualSystem");
+	const xmlNode *os = xml_child(system, "OperatingSystemSection");
+	const char *configuration = choose_configuration(envelope), *why = NULL;
+	struct field description = read_field(os, "Description");
+
+	if (!xml_named(envelope, "Envelope"))
+		return "it is not an OVF descriptor";
+	if (xml_child(envelope, "VirtualSystemCollection") ||
+		(system && xml_next(system, "VirtualSystem")))
+		return "it has several VMs (export each one by itself)";
+	if (!system)
+		return "it has no <VirtualSystem> (virt-v2v reads the packages of oVirt and of OVF 0.9)";
+	for (const xmlNode *item = xml_child(xml_child(system, "VirtualHardwareSection"), NULL);
+		item && !why; item = xml_next(item, NULL))
+		if (xml_named(item, "Config") || xml_named(item, "ExtraConfig"))
+			read_vmware_option(item, ovf);
+		else if (applies(item, configuration))
+			why = read_item(envelope, item, ovf);
+	ovf->is_windows = strncasecmp(xml_get(os, "osType"), "win", 3) == 0 ||
+			  strcasestr(description.text, "windows");
+	read_virtualbox(xml_child(system, "Machine"), ovf);
+	ovf->secure_boot = ovf->secure_boot && ovf->uefi;
+	return why || ovf->disks ? why : "it has no disk";
+}
+
+const char *ovf_parse(const char *text, size_t size, struct ovf *ret)
+{
+	xmlDoc *document = size <= OVF_MAX ? xml_read_bare(text, size) : NULL;
+	const char *why = "its descriptor is not well-formed XML";
+
+	memset(ret, 0, sizeof(*ret));
+	if (document)
+		why = read_envelope(xmlDocGetRootElement(document), ret);
+	xmlFreeDoc(document);
+	return why;
+}

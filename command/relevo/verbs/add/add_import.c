@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * add_import: a libvirt definition is trusted, as virsh define would trust it. Its disks are
+ * checked like those of --image.
+ */
+#include "verbs/add/add_import.h"
+
+#include <errno.h>
+#include <libxml/tree.h>
+#include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include <unistd.h>
+
+#include "base/cleanup.h"
+#include "base/file.h"
+#include "base/xml.h"
+#include "cli/arena.h"
+#include "cli/message.h"
+#include "guest/firmware_store.h"
+#include "guest/image.h"
+#include "guest/ovf.h"
+#include "guest/xml_edit.h"
+#include "libvirt/virt_xml.h"
+#include "remote/shell.h"
+#include "verbs/add/add_context.h"
+#include "verbs/add/add_devices.h"
+#include "verbs/add/add_image.h"
+#include "verbs/add/add_ova.h"
+
+#define TAR_MAGIC 257
+
+/* The definition and its files may have been copied from another directory or host. */
+static const char *find_moved(const char *path)
+{
+	const char *slash = strrchr(path, '/');
+	const char *beside = add_beside_import(slash ? slash + 1 : path);
+
+	return access(beside, F_OK) == 0 && (*path != '/' || access(path, F_OK) < 0) ? beside
+										     : path;
+}
+
+static enum exit_code read_disk(struct add *add, const xmlNode *element, struct disk_source *ret)
+{
+	const xmlNode *source = xml_child(element, "source");
+	const char *path = xml_get(source, *xml_get(source, "dev") ? "dev" : "file");
+	const char *format = xml_get(xml_child(element, "driver"), "type");
+
+	if (!*path)
+		return cli_error(0, "virsh vol-path prints the path to put into the definition",
+			"a disk of '%s' is a volume in a storage pool", add_options.import);
+	ret->name = find_moved(arena_printf("%s", path));
+	ret->format = *format ? arena_printf("%s", format) : "raw";
+	if (add_check_image(add, ret) != EXIT_OK)
+		return EXIT_REFUSED;
+	if (!ret->snapshot)
+		return EXIT_OK;
+	return cli_error(0,
+		shell_command("qemu-img snapshot -d %s %s", ret->snapshot, ret->name).text,
+		"'%s' has the internal snapshot '%s', which its new disk would not have", ret->name,
+		ret->snapshot);
+}
+
+static enum exit_code read_definition(struct add *add, const xmlNode *domain)
+{
+	struct domain_xml identity;
+	const char *why;
+	enum exit_code code;
+
+	add->source_xml = strdup(xml_dump(domain, false));
+	if (!add->source_xml)
+		abort();
+	if (domain_xml_parse(add->source_xml, strlen(add->source_xml), &identity, &why) < 0)
+		return cli_error(0, NULL, "cannot import '%s': %s", add_options.import, why);
+	if (!xml_is(domain, "type", "kvm") && !xml_is(domain, "type", "qemu"))
+		return cli_error(0, "virt-v2v -i libvirtxml FILE -o local converts it",
+			"'%s' defines a VM of the hypervisor '%s'", add_options.import,
+			xml_get(domain, "type"));
+	code = add_take_devices(add, domain, read_disk);
+	for (int item = 0; code == EXIT_OK && item < FIRMWARE_ITEMS; item++) {
+		struct firmware_source *file = &add->firmware[item];
+
+		if (!file->name)
+			continue;
+		file->path = find_moved(file->path);
+		if (access(file->path, R_OK) < 0)
+			add_skip_firmware(add, item);
+	}
+	return code;
+}
+
+static enum exit_code refuse_file(const char *path)
+{
+	const char *suffix = strrchr(path, '.');
+	const char *hint = "--image takes a disk; unpack a compressed file first";
+
+	if (suffix && strcasecmp(suffix, ".vmx") == 0)
+		hint = "virt-v2v -i vmx FILE -o local converts it";
+	return cli_error(0, hint,
+		"'%s' is neither an OVA, an OVF descriptor nor a libvirt definition", path);
+}
+
+enum exit_code add_read_import(struct add *add)
+{
+	const char *path = add_options.import;
+	auto_free char *text = NULL;
+	char start[512] = "";
+	ssize_t r = file_read(path, start, sizeof(start));
+	enum exit_code code;
+	const xmlNode *root;
+	xmlDoc *document;
+	size_t size;
+
+	if (r == -EINVAL || r == -EISDIR)
+		return cli_error(
+			0, "name the .ova, .ovf or .xml file", "'%s' is not a regular file", path);
+	if (r < 0)
+		return cli_error((int)-r, NULL, "cannot read '%s'", path);
+	if (image_missing_program())
+		return cli_error(0, NULL, "there is no %s", image_missing_program());
+	if (memcmp(start + TAR_MAGIC, "ustar", 5) == 0)
+		return add_read_ova(add);
+	text = file_text(path, OVF_MAX, &size);
+	document = text ? xml_read_bare(text, size) : NULL;
+	root = document ? xmlDocGetRootElement(document) : NULL;
+	if (xml_named(root, "domain"))
+		code = read_definition(add, root);
+	else if (xml_named(root, "Envelope"))
+		code = add_read_ovf(add, text, size);
+	else if (!root && text && *start == '<')
+		code = cli_error(0, "xmllint says where", "'%s' is not well-formed XML", path);
+	else
+		code = refuse_file(path);
+	xmlFreeDoc(document);
+	return code;
+}

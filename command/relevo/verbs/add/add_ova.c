@@ -1,0 +1,249 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * add_ova: nothing is unpacked, so no name in an archive becomes a path. qemu-img is told each
+ * disk's format, and never gets an image that refers to another file.
+ */
+#include "verbs/add/add_ova.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/child.h"
+#include "base/cleanup.h"
+#include "base/deadline.h"
+#include "cli/arena.h"
+#include "cli/message.h"
+#include "cli/words.h"
+#include "guest/ovf.h"
+#include "verbs/add/add_context.h"
+#include "verbs/add/add_image.h"
+
+#define TAR_BLOCK   512
+#define TAR_TYPE    156 /* offsets in a member's header */
+#define TAR_MAGIC   257
+#define TAR_MS      600000
+#define LISTING_MAX 65536
+
+#define UNPACK_HINT "unpack it with tar -xf, and import the .ovf file"
+
+/* The bytes of a disk in a file. */
+struct extent {
+	const char *path;
+	long long offset, size;
+};
+
+/* Runs tar with a NULL-terminated list of options. Reports a failure, and returns NULL. */
+static char *run_tar(const char *const options[], const char *member, size_t most, size_t *ret_size)
+{
+	struct words *argv =
+		words_split("tar --force-local --no-unquote --no-anchored --exclude=._* --file");
+	struct deadline deadline = deadline_in(TAR_MS);
+	struct child child = { 0 };
+	char *text = NULL;
+	int r;
+
+	words_add(argv, add_options.import);
+	for (; *options; options++)
+		words_add(argv, *options);
+	words_add(argv, "--");
+	words_add(argv, member);
+	words_add(argv, NULL);
+	child.argv = argv->word;
+	unsetenv("TAR_OPTIONS");
+	setenv("LC_ALL", "C", 1);
+	r = child_capture(&child, &deadline, most, &text, ret_size);
+	if (r == 0 && child.status == 0)
+		return text;
+	free(text);
+	cli_error(-r, r == 0 ? "export or download it again" : NULL, "cannot read '%s' in '%s'%s%s",
+		member, add_options.import, r == 0 ? ": " : "", r == 0 ? child.first : "");
+	return NULL;
+}
+
+static bool read_block(const char *path, long long offset, unsigned char ret[TAR_BLOCK])
+{
+	auto_close int fd = open(path, O_RDONLY | O_CLOEXEC);
+
+	memset(ret, 0, TAR_BLOCK);
+	return fd >= 0 && pread(fd, ret, TAR_BLOCK, offset) > 0;
+}
+
+/* tar prints the block of a member's header. A plain file's data follows that directly. */
+static enum exit_code find_member(const char *name, struct extent *ret)
+{
+	static const char *const options[] = { "--list", "--verbose", "--block-number",
+		"--numeric-owner", "--quoting-style=escape", "--no-wildcards", NULL };
+	size_t size;
+	auto_free char *listing = run_tar(options, name, LISTING_MAX, &size);
+	unsigned char header[TAR_BLOCK];
+	long long block = 0;
+	int members = 0, files = 0;
+
+	if (!listing)
+		return EXIT_REFUSED;
+	for (char *rest = listing, *line; (line = strsep(&rest, "\n"));) {
+		members += *line && !strstr(line, ": ** ");
+		files += sscanf(line, "block %*d: -%*s %*s %lld", &ret->size) == 1 &&
+			 sscanf(line, "block %lld", &block) == 1;
+	}
+	if (members != 1 || files != 1)
+		return cli_error(0, NULL, "'%s' in '%s' is a link, or is there more than once",
+			name, add_options.import);
+	ret->path = add_options.import;
+	ret->offset = (block + 1) * TAR_BLOCK;
+	if (!read_block(ret->path, block * TAR_BLOCK, header) ||
+		memcmp(header + TAR_MAGIC, "ustar", 5) != 0 ||
+		(header[TAR_TYPE] && header[TAR_TYPE] != '0') ||
+		memmem(header, sizeof(header), "GNUSparseFile", 13))
+		return cli_error(
+			0, UNPACK_HINT, "'%s' cannot be read in place from '%s'", name, ret->path);
+	return EXIT_OK;
+}
+
+/* A link that was unpacked from an archive could lead to any file of this host. */
+static enum exit_code find_file(const char *name, struct extent *ret)
+{
+	struct stat status;
+
+	*ret = (struct extent){ .path = add_beside_import(name) };
+	if (lstat(ret->path, &status) < 0)
+		return cli_error(errno, "it belongs beside the .ovf file",
+			"cannot read the disk '%s'", ret->path);
+	if (!S_ISREG(status.st_mode))
+		return cli_error(
+			0, "put the disk itself there", "'%s' is not a regular file", ret->path);
+	ret->size = status.st_size;
+	return EXIT_OK;
+}
+
+static bool is_zero(const unsigned char *bytes, size_t size)
+{
+	while (size && !bytes[size - 1])
+		size--;
+	return size == 0;
+}
+
+/*
+ * Returns qemu's driver for a disk, or NULL if opening it would open other files: a VMDK that is a
+ * descriptor or has no capacity, or a qcow2 image with a backing file or an external data file.
+ */
+static const char *probe_format(const unsigned char start[TAR_BLOCK])
+{
+	if (memcmp(start, "KDMV", 4) == 0)
+		return is_zero(start + 12, 8) ? NULL : "vmdk";
+	if (memcmp(start, "QFI\xfb", 4) == 0)
+		return !is_zero(start + 8, 8) || (start[7] >= 3 && start[79] & 4) ? NULL : "qcow2";
+	if (memcmp(start, "conectix", 8) == 0)
+		return "vpc";
+	if (memcmp(start, "vhdxfile", 8) == 0)
+		return "vhdx";
+	if (memcmp(start, "COWD", 4) == 0 || memmem(start, TAR_BLOCK, "createType", 10))
+		return NULL;
+	return "raw";
+}
+
+/* In qemu's options a comma is written twice. */
+static const char *escape_commas(const char *text)
+{
+	char *escaped = arena_alloc(2 * strlen(text) + 1), *at = escaped;
+
+	for (; *text; text++) {
+		*at++ = *text;
+		if (*text == ',')
+			*at++ = ',';
+	}
+	return escaped;
+}
+
+static enum exit_code open_disk(
+	const struct ovf_disk *disk, const struct extent *extent, struct disk_source *ret)
+{
+	unsigned char start[TAR_BLOCK];
+
+	if (!read_block(extent->path, extent->offset, start) || extent->size == 0)
+		return cli_error(
+			0, "export or download it again", "the disk '%s' is empty", disk->file);
+	if (memcmp(start, "\x1f\x8b", 2) == 0)
+		return cli_error(0,
+			"unpack the package with tar -xf and this disk with gunzip, and import the .ovf file",
+			"the disk '%s' is compressed with gzip", disk->file);
+	if (!disk->is_compressed && extent->size < disk->file_size)
+		return cli_error(0, "export or download it again",
+			"the disk '%s' is truncated: it has %lld of %lld bytes", disk->file,
+			extent->size, disk->file_size);
+	ret->name = ret->path = arena_printf("%s", disk->file);
+	ret->format = probe_format(start);
+	if (!ret->format)
+		return cli_error(0,
+			"if you trust it, qemu-img convert -O vmdk makes one file of it",
+			"the disk '%s' refers to other files", disk->file);
+	words_add(&ret->arguments, "--image-opts");
+	words_add(&ret->arguments,
+		arena_printf(
+			"driver=%s,file.driver=raw,file.offset=%lld,file.size=%lld,file.file.driver=file,file.file.filename=%s",
+			ret->format, extent->offset,
+			(extent->size + TAR_BLOCK - 1) / TAR_BLOCK * TAR_BLOCK,
+			escape_commas(extent->path)));
+	return add_check_packaged_image(ret);
+}
+
+/* gunzip has removed the suffix of a compressed disk. */
+static const char *name_unpacked(const struct ovf_disk *disk)
+{
+	const char *suffix = strrchr(disk->file, '.'), *name;
+
+	if (!disk->is_compressed || !suffix || strcmp(suffix, ".gz") != 0)
+		return disk->file;
+	name = arena_printf("%.*s", (int)(suffix - disk->file), disk->file);
+	return access(add_beside_import(name), F_OK) == 0 ? name : disk->file;
+}
+
+static enum exit_code read_package(struct add *add, const char *text, size_t size, bool is_archive)
+{
+	struct ovf *ovf = arena_alloc(sizeof(*ovf));
+	const char *why = ovf_parse(text, size, ovf);
+
+	if (why)
+		return cli_error(0, NULL, "cannot import '%s': %s", add_options.import, why);
+	add->ovf = ovf;
+	for (int i = 0; i < ovf->disks; i++) {
+		const struct ovf_disk *disk = &ovf->disk[i];
+		struct add_disk *new = add_append_disk(add);
+		struct extent extent = { .path = "" };
+
+		if (!new)
+			return EXIT_REFUSED;
+		if (*disk->file &&
+			((is_archive ? find_member(disk->file, &extent)
+				     : find_file(name_unpacked(disk), &extent)) != EXIT_OK ||
+				open_disk(disk, &extent, &new->source) != EXIT_OK))
+			return EXIT_REFUSED;
+		if (new->source.size < disk->capacity)
+			new->source.size = disk->capacity;
+	}
+	if (ovf->tpm)
+		add_note(add,
+			"it gets a new TPM, because a package does not contain its state: have the recovery key of BitLocker or LUKS ready");
+	return EXIT_OK;
+}
+
+enum exit_code add_read_ova(struct add *add)
+{
+	static const char *const options[] = { "--extract", "--to-stdout", "--wildcards",
+		"--ignore-case", "--occurrence=1", NULL };
+	size_t size;
+	auto_free char *text = run_tar(options, "*.ovf", OVF_MAX, &size);
+
+	return text ? read_package(add, text, size, true) : EXIT_REFUSED;
+}
+
+enum exit_code add_read_ovf(struct add *add, const char *text, size_t size)
+{
+	return read_package(add, text, size, false);
+}

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Reads the VM and the disks of an OVF package, which may come from anywhere. */
+#ifndef RELEVO_ADD_OVA_H
+#define RELEVO_ADD_OVA_H
+
+#include <stddef.h>
+
+#include "cli/message.h"
+#include "verbs/add/add_context.h"
+
+/* Of an OVA, which is a tar archive. Its disks are read where they are in it. */
+enum exit_code add_read_ova(struct add *add);
+
+/* Of a descriptor with this content, whose disks are in its directory. */
+enum exit_code add_read_ovf(struct add *add, const char *text, size_t size);
+
+#endif

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * change_firmware: the store is created empty, and the agent of the running VM fills it. Of a
+ * stopped VM nobody knows which host has the current state.
+ */
+#include "verbs/change/change_firmware.h"
+
+#include <libxml/tree.h>
+#include <limits.h>
+#include <stdbool.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cli/message.h"
+#include "guest/firmware_store.h"
+#include "guest/guest.h"
+#include "guest/guest_firmware.h"
+#include "guest/guest_parts.h"
+#include "libvirt/virt_xml.h"
+#include "remote/plan.h"
+#include "remote/shell.h"
+#include "verbs/change/change_context.h"
+#include "verbs/change/change_mirror.h"
+
+static enum exit_code check_guest(
+	const struct guest *guest, const xmlNode *running, struct domain_firmware *ret)
+{
+	static const char *const own_agent[] = { "ocf:relevo:domain", NULL };
+
+	if (!cib_is_agent(guest->primitive, own_agent))
+		return cli_error(0, "see docs/replace-an-agent.md",
+			"only ocf:relevo:domain replicates firmware state, and '%s' has another agent",
+			guest->name);
+	if (!guest_read_firmware(running ? running : xmlDocGetRootElement(guest->xml), ret))
+		return cli_error(0, NULL, "'%s' has neither UEFI variables nor a TPM", guest->name);
+	if (!running)
+		return cli_error(0, "start it on the host where it ran last",
+			"'%s' must run, so that its current firmware state is copied", guest->name);
+	if (*ret->tpm && !*guest->uuid)
+		return cli_error(0, "add the one that virsh domuuid prints, on all hosts",
+			"'%s' has no <uuid>, by which libvirt finds the TPM", guest->file);
+	if (!*cib_parameter(guest->primitive, "config"))
+		return cli_error(0, "set it to the VM's definition", "'%s' has no parameter config",
+			guest->name);
+	if (!guest->disks ||
+		(guest->disk->place != GUEST_ON_MIRROR && guest->disk->place != GUEST_IN_FILE))
+		return cli_error(0, "set its parameter firmware_store to a shared volume of 4 MiB",
+			"the first disk of '%s' is neither on DRBD nor in a file", guest->name);
+	return guest_check_firmware(guest->name, ret) == EXIT_OK
+		       ? change_check_agent(guest, "firmware_store")
+		       : EXIT_REFUSED;
+}
+
+/* The store is created like the first disk: on its own DRBD resource, or in the same directory. */
+static enum exit_code plan_store(struct change *change, const char **ret_path)
+{
+	const struct guest *guest = &change->guest;
+	char name[32] = FIRMWARE_SUFFIX;
+
+	if (guest->disk->place == GUEST_ON_MIRROR)
+		return change_add_mirror(change, FIRMWARE_STORE_SIZE, name, ret_path);
+	*ret_path = guest_firmware_file(guest->domain, guest->disk->path);
+	plan_add_step(&change->early, guest->on, "relevo_create_firmware_store %s", *ret_path);
+	return EXIT_OK;
+}
+
+static void plan_replication(
+	struct change *change, const char *store, const struct domain_firmware *firmware)
+{
+	const struct guest *guest = &change->guest;
+	struct plan_step *step = plan_add_step(&change->plan, guest->self,
+		"crm_resource --quiet --resource %s --set-parameter firmware_store --parameter-value %s",
+		guest->id, store);
+	char path[PATH_MAX];
+	const char *const files[] = { firmware->has_variables ? FIRMWARE_VARIABLES_NAME : NULL,
+		domain_firmware_tpm_state(firmware, path) };
+
+	shell_add(&step->run, WAIT_FOR_CLUSTER);
+	step->title = "its firmware state is copied";
+	step->undo = shell_command(
+		"crm_resource --quiet --resource %s --delete-parameter firmware_store", guest->id);
+	shell_add(&step->undo, WAIT_FOR_CLUSTER);
+	step->undo_required = true;
+	step = plan_add_commands(&change->plan, guest->on, (struct commands){ 0 });
+	step->follows_guest = true;
+	for (size_t i = 0; i < ARRAY_SIZE(files); i++)
+		if (files[i])
+			shell_add(&step->run, "relevo_await_firmware %s %s %s", FIRMWARE_HELPER,
+				store, files[i]);
+}
+
+enum exit_code change_firmware(struct change *change)
+{
+	const struct guest *guest = &change->guest;
+	const char *store = cib_parameter(guest->primitive, "firmware_store");
+	auto_free char *pending = guest_find_pending_disk(guest, GUEST_TAG_ADDING_DISK);
+	auto_free char *xml = guest_running_xml(guest);
+	struct domain_firmware firmware;
+	enum exit_code code;
+	xmlDoc *running;
+
+	if (*store && !(pending && strcmp(pending, FIRMWARE_SUFFIX) == 0)) {
+		change_describe(change, "firmware", "is already replicated to %s", store);
+		return EXIT_OK;
+	}
+	running = xml ? xml_read(xml, strlen(xml)) : NULL;
+	code = check_guest(guest, running ? xmlDocGetRootElement(running) : NULL, &firmware);
+	xmlFreeDoc(running);
+	if (code == EXIT_OK)
+		code = plan_store(change, &store);
+	if (code != EXIT_OK)
+		return code;
+	guest_check_firmware_hosts(&change->plan, guest, xmlDocGetRootElement(guest->xml));
+	plan_replication(change, store, &firmware);
+	change_finish_mirror(change);
+	change_describe(change, "firmware", "is replicated to %s from now on", store);
+	return EXIT_OK;
+}

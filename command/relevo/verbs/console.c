@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* relevo console: opens the serial console or the screen of a VM, on whichever host runs it. */
+#include <errno.h>
+#include <libxml/tree.h>
+#include <limits.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/child.h"
+#include "base/cleanup.h"
+#include "base/deadline.h"
+#include "base/host_name.h"
+#include "base/log.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cli/arena.h"
+#include "cli/message.h"
+#include "cli/subcommand.h"
+#include "cli/words.h"
+#include "guest/guest.h"
+#include "guest/guest_read.h"
+#include "libvirt/virt_xml.h"
+#include "ocf/param.h"
+#include "remote/shell.h"
+#include "remote/ssh.h"
+#include "verbs/subcommands.h"
+
+static struct {
+	bool screen, force;
+} options;
+
+static const struct param rows[] = {
+	{
+		.name = "screen",
+		.flag = &options.screen,
+		.fallback = "false",
+		.summary =
+			"Show the screen with virt-viewer. Without a display, print the command to run on your own machine.",
+	},
+	{
+		.name = "force",
+		.flag = &options.force,
+		.fallback = "false",
+		.summary = "Disconnect another session from the serial console.",
+	},
+	{ .more = common_options },
+};
+
+/* libvirt's name for the VM, which may differ from that of its resource. */
+static enum exit_code find_domain(
+	const struct guest *guest, const struct deadline *deadline, const char **ret)
+{
+	const char *name = cib_parameter(guest->primitive, "name"), *why;
+	const char *uuid = cib_parameter(guest->primitive, "uuid");
+	struct domain_xml domain;
+	char reason[REASON_MAX];
+	auto_free char *text =
+		host_run(guest->self, guest->on, shell_command("relevo_definition %s", guest->file),
+			deadline_left(deadline), reason);
+
+	if (!text)
+		return cli_error(0, NULL, "cannot reach '%s': %s", guest->name, reason);
+	if (*cib_parameter(guest->primitive, "config") &&
+		domain_xml_parse(text, strlen(text), &domain, &why) == 0)
+		*ret = arena_printf("%s", *domain.uuid ? domain.uuid : domain.name);
+	else if (*uuid || *name)
+		*ret = *uuid ? uuid : name;
+	else
+		*ret = guest->id;
+	return EXIT_OK;
+}
+
+static enum exit_code check_device(
+	const struct guest *guest, const char *domain, const struct deadline *deadline)
+{
+	char reason[REASON_MAX];
+	auto_free char *text = host_run(guest->self, guest->on,
+		shell_command("virsh -c %s dumpxml --domain %s", guest->uri, domain),
+		deadline_left(deadline), reason);
+	xmlDoc *document = text ? xml_read_bare(text, strlen(text)) : NULL;
+	const xmlNode *devices =
+		document ? xml_child(xmlDocGetRootElement(document), "devices") : NULL;
+	const xmlNode *console = xml_child(devices, "console");
+	enum exit_code code = EXIT_OK;
+
+	if (!document)
+		code = cli_error(0, NULL, "libvirt on '%s' does not describe '%s'%s%s", guest->on,
+			guest->name, text ? "" : ": ", text ? "" : reason);
+	else if (options.screen && !xml_child(devices, "graphics"))
+		code = cli_error(0, "without --screen this opens its serial console",
+			"'%s' has no screen", guest->name);
+	else if (!options.screen && !xml_is(console, "type", "pty"))
+		code = cli_error(0, "--screen shows its screen",
+			"'%s' has no serial console of type pty", guest->name);
+	xmlFreeDoc(document);
+	return code;
+}
+
+/* Returns only if the program cannot be started. */
+static enum exit_code execute(struct words *arguments)
+{
+	words_add(arguments, NULL);
+	fflush(NULL);
+	execvp(arguments->word[0], (char *const *)arguments->word);
+	return cli_error(errno, NULL, "cannot run %s", arguments->word[0]);
+}
+
+static const char *join_quoted(const struct words *arguments)
+{
+	return shell_command("%p", arguments).text;
+}
+
+static enum exit_code open_serial(const struct guest *guest, const char *domain)
+{
+	struct words *virsh = words_split("virsh -c"),
+		     *ssh = words_split("ssh -t -oConnectTimeout=10 --");
+
+	if (!isatty(STDIN_FILENO))
+		return cli_error(0, "with ssh, add its option -t",
+			"cannot open a console: standard input is not a terminal");
+	words_add(virsh, guest->uri);
+	words_add(virsh, "console");
+	words_add(virsh, "--domain");
+	words_add(virsh, domain);
+	if (options.force)
+		words_add(virsh, "--force");
+	cli_report(guest->name, "runs on %s. Press Enter for a prompt, and Ctrl-] to leave",
+		guest->on);
+	if (host_name_equal(guest->on, guest->self))
+		return execute(virsh);
+	words_add(ssh, guest->on);
+	words_add(ssh, join_quoted(virsh));
+	return execute(ssh);
+}
+
+static bool has_viewer(void)
+{
+	const char *x11 = getenv("DISPLAY"), *wayland = getenv("WAYLAND_DISPLAY");
+	char path[PATH_MAX];
+
+	return ((x11 && *x11) || (wayland && *wayland)) && program_find("virt-viewer", path) == 0;
+}
+
+/* With an ssh URI virt-viewer tunnels the screen, which listens only on its host's loopback. */
+static enum exit_code open_screen(const struct guest *guest, const char *domain)
+{
+	struct words *viewer = words_split("virt-viewer --connect");
+	bool is_local = has_viewer() && host_name_equal(guest->on, guest->self);
+
+	words_add(viewer, is_local
+				  ? guest->uri
+				  : arena_printf("%.*s+ssh://root@%s/system",
+					    (int)strcspn(guest->uri, "+:"), guest->uri, guest->on));
+	words_add(viewer, domain);
+	if (has_viewer())
+		return execute(viewer);
+	cli_report(guest->name,
+		"runs on %s. Run this on your own machine, with virt-viewer installed", guest->on);
+	puts(join_quoted(viewer));
+	return EXIT_OK;
+}
+
+static enum exit_code open_console(const struct guest *guest, const struct deadline *deadline)
+{
+	const char *domain = NULL;
+
+	if (!guest->primitive)
+		return cli_error(0, "relevo status lists them", "the cluster has no guest '%s'",
+			guest->name);
+	if (!*guest->on)
+		return cli_error(0, "relevo status says why", "'%s' does not run", guest->name);
+	if (find_domain(guest, deadline, &domain) != EXIT_OK ||
+		check_device(guest, domain, deadline) != EXIT_OK)
+		return EXIT_REFUSED;
+	return options.screen ? open_screen(guest, domain) : open_serial(guest, domain);
+}
+
+static enum exit_code run_console(char *const operands[], const struct deadline *deadline)
+{
+	static struct guest guest;
+	enum exit_code code = guest_locate(&guest, operands[0], deadline);
+
+	if (code == EXIT_OK)
+		code = open_console(&guest, deadline);
+	guest_free(&guest);
+	return code;
+}
+
+const struct subcommand console_subcommand = {
+	.name = "console",
+	.operands = "GUEST",
+	.least = 1,
+	.most = 1,
+	.summary = "Open a VM's serial console or screen",
+	.text = "It finds the host that runs the VM, and connects to the serial console there by ssh and virsh. Ctrl-] ends the session, and so does a migration of the VM. Graphical installers and Windows use the screen instead: see --screen.",
+	.options = rows,
+	.run = run_console,
+};
