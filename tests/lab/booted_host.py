@@ -24,8 +24,10 @@ DISKS = "/run/disks"
 PROCESSOR = "qemu64,+svm,+npt,+rdrand,+ssse3,+sse4.1,+sse4.2,+popcnt"
 # Programs at other addresses each time would have to be translated each time.
 # While Corosync waits for the quorum device it spins at real-time priority, and a node has only one CPU.
+# qemu's chipset has a watchdog that does not reset the machine, so a node gets another one.
 KERNEL_WORDS = ("root=LABEL=root ro console=ttyS0 loglevel=4 mitigations=off nokaslr norandmaps "
-                "init_on_alloc=0 cryptomgr.notests sysctl.kernel.sched_rt_runtime_us=400000")
+                "init_on_alloc=0 cryptomgr.notests sysctl.kernel.sched_rt_runtime_us=400000 "
+                "modprobe.blacklist=iTCO_wdt")
 
 
 def connect(config: Config, number: int) -> Cards:
@@ -47,7 +49,7 @@ def furnish(_config: Config, name: str) -> int:
 
 
 def devices(config: Config, cards: Cards) -> list[str]:
-    words = ["-device", "virtio-scsi-pci,addr=5", "-device", "virtio-rng-pci,addr=6"]
+    words = ["-device", "virtio-scsi-pci,addr=5", "-device", "virtio-rng-pci,addr=6", "-device", "i6300esb,addr=7"]
     for slot, (tap, hardware) in enumerate(cards, 3):
         words += ["-netdev", f"tap,id={tap},ifname={tap},script=no,downscript=no",
                   "-device", f"virtio-net-pci,netdev={tap},addr={slot},mac={hardware},romfile="]
