@@ -375,7 +375,8 @@ static int do_begin(virDomainPtr domain, const struct virt_request *request)
 		return helper_answer(ENOTSUP, "libvirt cannot do it for guests of Xen");
 	if (virDomainIsActive(domain) != 1)
 		return helper_answer(0, "stopped");
-	definition = virDomainGetXMLDesc(domain, VIR_DOMAIN_XML_SECURE | VIR_DOMAIN_XML_INACTIVE);
+	definition = domain_firmware_drop_features(
+		virDomainGetXMLDesc(domain, VIR_DOMAIN_XML_SECURE | VIR_DOMAIN_XML_INACTIVE));
 	running = definition ? virDomainGetXMLDesc(domain, VIR_DOMAIN_XML_SECURE) : NULL;
 	if (!running)
 		return virt_answer_error();

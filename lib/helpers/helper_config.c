@@ -92,7 +92,8 @@ static char *read_running(virDomainPtr domain)
 	unsigned flags = virDomainIsPersistent(domain) == 1 ? VIR_DOMAIN_XML_MIGRATABLE
 							    : VIR_DOMAIN_XML_INACTIVE;
 
-	return virDomainGetXMLDesc(domain, flags | VIR_DOMAIN_XML_SECURE);
+	return domain_firmware_drop_features(
+		virDomainGetXMLDesc(domain, flags | VIR_DOMAIN_XML_SECURE));
 }
 
 /* Puts the fresh XML into the file unless that was `edited`. 1, 0 if it has it, or -1 and why. */

@@ -30,7 +30,7 @@
 struct definition {
 	struct domain_xml domain;
 	struct domain_firmware firmware;
-	bool is_paused; /* by libvirt's status file */
+	bool is_paused, is_arriving; /* by libvirt's status file */
 };
 
 static bool is_same_file(const char *one, const char *other)
@@ -74,6 +74,9 @@ static const char *read_definition(const char *path, const char *store, struct d
 	if (!text)
 		return strerror(errno);
 	ret->is_paused = xml_is(root, "state", "paused");
+	ret->is_arriving = ret->is_paused && (xml_is(root, "reason", "starting up") ||
+						     xml_is(root, "reason", "migration") ||
+						     strstr(xml_get(root, "reason"), "post-copy"));
 	if (xml_named(root, "domstatus") && xml_child(root, "domain"))
 		xmlFreeNode(xmlDocSetRootElement(document, xml_child(root, "domain")));
 	plain = document ? xml_write(document) : NULL;
@@ -164,6 +167,9 @@ static int do_replicate(const char *store, const char *name, const char *qemu, c
 		return helper_answer(EINVAL, "'%s': %s", path, why);
 	if (process_parse(qemu, &settings.qemu) < 0)
 		return helper_answer(EPROTO, "the request has no process");
+	if (definition.is_arriving)
+		return helper_answer(EAGAIN,
+			"it is still starting or migrating, so this node's files may be outdated");
 	settings.is_paused = definition.is_paused;
 	snprintf(variables->path, sizeof(variables->path), "%s", definition.firmware.variables);
 	variables->name = *variables->path ? FIRMWARE_VARIABLES_NAME : NULL;

@@ -150,6 +150,22 @@ char *domain_firmware_place_variables(const char *text, size_t size, const char 
 	return ret;
 }
 
+char *domain_firmware_drop_features(char *text)
+{
+	xmlDoc *document = text ? xml_read(text, strlen(text)) : NULL;
+	xmlNode *os = document ? xml_child(xmlDocGetRootElement(document), "os") : NULL;
+	xmlNode *features = *xml_get(os, "firmware") ? NULL : xml_child(os, "firmware");
+
+	if (features) {
+		xmlUnlinkNode(features);
+		xmlFreeNode(features);
+		free(text);
+		text = xml_write(document);
+	}
+	xmlFreeDoc(document);
+	return text;
+}
+
 char *domain_firmware_keep_tpm(const char *text, size_t size)
 {
 	struct domain_xml domain;

@@ -154,6 +154,13 @@ const char *domain_firmware_tpm_state(
 char *domain_firmware_place_variables(const char *text, size_t size, const char *path);
 
 /*
+ * Makes the XML of a running domain fit for another start. libvirt 9.0 prints the features by which
+ * it has chosen the firmware beside that firmware's path, and refuses such a definition. Takes over
+ * `text`, which may be NULL, and returns a text for free().
+ */
+char *domain_firmware_drop_features(char *text);
+
+/*
  * Changes the XML of a domain so that libvirt keeps its emulated TPM when the domain ends, which it
  * else does only for a domain that it defines. The new text is for free(); NULL if nothing has to
  * be changed, as the XML itself says whether to keep it.

@@ -28,7 +28,7 @@ copies_both_disks() { # NAME
 	run_steps 'qemu-img'
 	qemu-img compare -q disk1.raw "shared/$1.qcow2"
 	qemu-img compare -q disk2.raw "shared/$1-disk2.qcow2"
-	(($(wc -c <"shared/$1.qcow2") < 1 << 20))
+	(($(wc -c <"shared/$1-disk2.qcow2") < 1 << 20))
 	rm shared/*
 }
 
@@ -149,6 +149,41 @@ refused_console() { # WORDS ARGUMENT...
 	refused "PCI device of its host" add shop --import=gpu.ova
 }
 
+@test "a disk in another format is copied whole, or refused if it is truncated, unknown or only a difference" {
+	make_disks
+	yes | dd of=disk1.raw bs=1M count=3 iflag=fullblock conv=notrunc status=none
+	for row in vdi qcow2 vmdk vpc:force_size=on; do
+		options=${row#*:}
+		qemu-img convert -O "${row%:*}" -o "$([ "$options" = "$row" ] && echo size=8M || echo "$options")" disk1.raw first.img
+		pack_ova shop.ova "" first.img shop-disk2.vmdk
+		plan add shop --import=shop.ova --folder="$WORK/shared"
+		copies_both_disks shop
+		cp first.img whole.img
+		truncate -s 2M first.img
+		pack_ova shop.ova "" first.img shop-disk2.vmdk
+		refused "'first.img'" add shop --import=shop.ova
+	done
+	printf '\4' | dd of=whole.img bs=1 seek=63 conv=notrunc status=none
+	pack_ova shop.ova "" whole.img
+	refused "refers to other files" add shop --import=shop.ova
+	xz disk1.raw
+	pack_ova shop.ova "" disk1.raw.xz
+	refused "unknown format" add shop --import=shop.ova
+}
+
+@test "the output of virt-v2v gets a fixed machine type, no Secure Boot, and no variables of another VM" {
+	make_disks
+	mkdir -p $NVRAM
+	echo other >$NVRAM/old_VARS.fd
+	MACHINE=q35 domain old "$(drive disk1.raw vda)" | sed "s/<os>/<os firmware='efi'>/" >old.xml
+	plan add shop --import=old.xml
+	has "$(definition)" 'machine="pc-q35-' 'enabled="no" name="secure-boot"' '<uuid>'
+	lacks "$(cat plan)" old_VARS
+	domain old "$(drive disk1.raw vda)" >old.xml
+	plan add shop --import=old.xml
+	has "$(definition)" 'machine="pc-i440fx-'
+}
+
 @test "a libvirt definition is imported with its disks and variables, also from another directory and a second time" {
 	make_disks
 	mkdir moved
@@ -164,6 +199,7 @@ refused_console() { # WORDS ARGUMENT...
 	copies_both_disks shop
 	run_steps 'relevo_(create_firmware|save_firmware)'
 	[ "$($HELPER get shared/shop-firmware.raw nvram)" = variables ]
+	refused "keeps its UEFI variables" add shop --import=moved/old.xml --bridge=br0 --secure-boot
 	apply_plan shop
 	plan add twin --import=moved/old.xml --bridge=br0 --folder="$WORK/shared"
 	lacks "$(definition)" $UUID 00:50:56:ab:cd:02

@@ -8,6 +8,7 @@
 # booted: the tutorial on hosts with Debian's kernel, systemd, udev and AppArmor, and then what happens to real
 # hosts (booted.bash). With KEEP=DIR the lab stays there, and the next call goes on in it: use --filter.
 load ../support/booted.bash
+load ../support/uefi.bash
 
 setup_file() {
 	export STATE=${KEEP:-$BATS_FILE_TMPDIR/state}
@@ -153,4 +154,29 @@ teardown_file() {
 	until_true 300 eval '[ "$(lab run client curl -sfm 10 $NETWORK.160)" = db-01 ]'
 	until_true 100 eval '[ "$(on b "ssh -o StrictHostKeyChecking=accept-new debian@$NETWORK.160 cat /run/cloud-init/cloud-id")" = nocloud ]'
 	until_true 60 on b "relevo doctor $SLOW"
+}
+
+# The line on the replica of $host.
+disk_bytes() {
+	on "$host" "dd if=/dev/vg/win-01 iflag=direct $LINE_SECTOR"
+}
+
+@test "under AppArmor a VM keeps its UEFI variables and its TPM through two live migrations and a power cut" {
+	"$TESTS/lab/uefi-guest" "$BATS_TEST_TMPDIR"/{system,data}.raw
+	tar -C "$BATS_TEST_TMPDIR" -c system.raw data.raw | lab run a tar -C $CLONE -x
+	on a "relevo add win-01 --image=system.raw,data.raw --uefi --tpm --memory=128M --vcpus=1 --home=$A --yes $SLOW"
+	host=a
+	until_true 200 has_counted 1 2
+	for target in $B $A; do
+		on a "relevo move win-01 $target --yes $SLOW"
+		keeps_counting
+	done
+	settle
+	keeps_counting
+	[ "$boots" = 1 ]
+	run -1 on a "dmesg | grep 'apparmor=.DENIED'"
+	host=b
+	lab kill a
+	booted_with_state 2 1
+	run -1 on b "dmesg | grep 'apparmor=.DENIED'"
 }

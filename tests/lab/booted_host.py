@@ -27,7 +27,7 @@ PROCESSOR = "qemu64,+svm,+npt,+rdrand,+ssse3,+sse4.1,+sse4.2,+popcnt"
 # qemu's chipset has a watchdog that does not reset the machine, so a node gets another one.
 KERNEL_WORDS = ("root=LABEL=root ro console=ttyS0 loglevel=4 mitigations=off nokaslr norandmaps "
                 "init_on_alloc=0 cryptomgr.notests sysctl.kernel.sched_rt_runtime_us=400000 "
-                "modprobe.blacklist=iTCO_wdt")
+                "module_blacklist=iTCO_wdt")
 
 
 def connect(config: Config, number: int) -> Cards:

@@ -14,7 +14,7 @@ SKIPPED='^$'
 PAUSE=3
 A=kvm-01.example.org B=kvm-02.example.org C=kvm-03.example.org
 SLOW=--timeout=120s
-TOKEN=5000 # an emulated host can stall for more than a second; relevo join keeps this
+TOKEN=3000 # an emulated host can stall for more than a second; relevo join keeps this
 # Each release has another kind of third vote.
 if [ "$RELEASE" = 12 ]; then
 	VOTE=qnetd:c NODES="a b"
@@ -45,7 +45,7 @@ hosts() { # STEP "NODES"
 # The edits that step 4 describes in words.
 own_way() { # NODE COMMAND
 	[[ $2 == "scp -p /etc/relevo/haproxy.cfg "* ]] || return 3
-	on "$1" "sed -i '/server g[24] /d' /etc/relevo/haproxy.cfg
+	on "$1" "sed -i '/server g[24] /d; s/inter 1s/inter 5s/' /etc/relevo/haproxy.cfg
 		sed -i 's/: a\$/: $A/; s/: b\$/: $B/; s/: c\$/: $C/' /etc/relevo/addresses.crm
 		[ $VOTE = c ] || sed -i '\$d' /etc/relevo/addresses.crm
 		$2"
@@ -74,6 +74,15 @@ build_packages() {
 	(cd "$work" && tar -c build/deb/*.deb)
 }
 
+# The tests' cloud image, whose system writes a record every three seconds instead of five times a second.
+make_image() {
+	qemu-img convert -O raw "$TESTS/../build/guest/cloud.qcow2" "$STATE/cloud.raw"
+	mtype -i "$STATE/cloud.raw@@1M" ::syslinux.cfg | sed 's/^append .*/& pause=3/' >"$STATE/syslinux.cfg"
+	mcopy -o -i "$STATE/cloud.raw@@1M" "$STATE/syslinux.cfg" ::
+	qemu-img convert -O qcow2 "$STATE/cloud.raw" "$STATE/cloud.qcow2"
+	echo "$STATE/cloud.qcow2"
+}
+
 # "Before you begin": names, logins and storage. The bridge and the clock are the installer's (booted.py).
 prepare_hosts() {
 	local node
@@ -95,7 +104,7 @@ prepare_hosts() {
 	for node in a b; do
 		on $node "test -c /dev/kvm && vgcreate vg /dev/disk/by-id/scsi-0*_disk-0"
 	done
-	lab run a sh -c "cat >$CLONE/debian-12.qcow2" <"$TESTS/../build/guest/cloud.qcow2"
+	lab run a sh -c "cat >$CLONE/debian-12.qcow2" <"$(make_image)"
 }
 
 set_up() {

@@ -11,6 +11,12 @@ set_up_hosts() { # [DISK-MIB [MEMORY-MIB]]
 	lab --name "$NAME" --network $NETWORK --kind uml --nodes a,b --plain "" --ssh --disks 1 \
 		--disk-mib "${1-200}" --volumes --memory-mib "${2-900}" --token 5000 up
 	lab wait-online
+	start_ringd a
+	start_ringd b
+}
+
+start_ringd() { # NODE
+	on "$1" 'setsid ringd --multicast=false >/var/log/ringd 2>&1 &'
 }
 
 teardown_file() {
@@ -38,12 +44,13 @@ peer_of() { # NODE
 	[ "$1" = a ] && echo b || echo a
 }
 
-# The UEFI program ignores a request to shut down.
+# The UEFI program ignores a request to shut down. The lab's ready-made cluster has no TLS.
 add_counting_vm() {
 	"$TESTS/lab/uefi-guest" "$STATE/log/a/system.raw" "$STATE/log/a/data.raw"
 	on a "relevo add $VM --image=/var/log/system.raw,/var/log/data.raw --uefi --tpm --memory=128M --vcpus=1 \
 		--home=a --volume-group=vg --yes --timeout=60s"
-	on a "crm_resource --quiet --resource $VM --set-parameter force_stop --parameter-value true"
+	on a "crm_resource --quiet --resource $VM --set-parameter force_stop --parameter-value true
+		crm_resource --quiet --resource $VM --set-parameter migration_transport --parameter-value tcp"
 }
 
 # From the replica on the host $host.
@@ -80,6 +87,7 @@ cut_power() {
 bring_back() {
 	until_true 100 on "$lost" 'tar -C / -xf /var/log/system.tar; vgchange -qay' 2>/dev/null
 	lab wait-online
+	start_ringd "$lost"
 	on "$host" "cibadmin --modify --xml-text '<rsc_location id=\"$VM-home\" node=\"$host\"/>'
 		crm_attribute --node $lost --name standby --delete; crm_resource --cleanup --node $lost"
 	until_true 100 is_redundant

@@ -58,6 +58,8 @@ bool capabilities_differ(const struct capabilities *hosts)
 void guest_choose_machine(xmlNode *domain, const struct capabilities *hosts)
 {
 	xmlNode *type = xml_child(xml_child(domain, "os"), "type");
+	bool is_i440fx = xml_is(type, "machine", "pc") ||
+			 strncmp(xml_get(type, "machine"), "pc-i440fx-", 10) == 0;
 	const char *oldest = NULL;
 
 	for (int i = 0; i < hosts->guest->count; i++)
@@ -66,8 +68,7 @@ void guest_choose_machine(xmlNode *domain, const struct capabilities *hosts)
 			oldest = hosts->machine[i];
 	if (oldest && xml_is(type, "machine", "q35"))
 		xml_set(type, "machine", oldest);
-	else if (oldest && strncmp(xml_get(type, "machine"), "pc-i440fx-", 10) ==
-				   0) /* it has the same versions */
+	else if (oldest && is_i440fx) /* it has the same versions */
 		xml_set(type, "machine", arena_printf("pc-i440fx%s", strrchr(oldest, '-')));
 }
 

@@ -23,7 +23,8 @@ enum exit_code capabilities_read(struct capabilities *ret, const struct guest *g
 /* True if two hosts are known to have different CPUs. */
 bool capabilities_differ(const struct capabilities *hosts);
 
-/* Replaces the alias "q35", and a versioned i440fx, by the oldest version among the hosts. */
+/* Replaces the aliases "q35" and "pc", and a versioned i440fx, by the oldest version among the
+ * hosts. */
 void guest_choose_machine(xmlNode *domain, const struct capabilities *hosts);
 
 /*

@@ -10,6 +10,7 @@
 #include <string.h>
 #include <sys/inotify.h>
 #include <sys/signalfd.h>
+#include <sys/stat.h>
 #include <syslog.h>
 #include <unistd.h>
 
@@ -32,7 +33,8 @@ struct replicator {
 	const struct replicator_settings *settings;
 	struct firmware_store store;
 	int events, signals;
-	int watch[FIRMWARE_ITEMS]; /* -1: the file is read at each interval instead */
+	int watch[FIRMWARE_ITEMS]; /* -1: its time is compared at each interval instead */
+	struct timespec modified[FIRMWARE_ITEMS];
 	bool has_changed[FIRMWARE_ITEMS];
 	char problem[REASON_MAX]; /* as the record has it */
 };
@@ -119,6 +121,18 @@ static void save_changes(struct replicator *replicator)
 	write_record(replicator);
 }
 
+/* Notes when the file was last modified. Returns true if that has changed. */
+static bool update_time(struct replicator *replicator, enum firmware_item item)
+{
+	struct timespec old = replicator->modified[item];
+	struct stat status;
+
+	if (stat(replicator->settings->file[item].path, &status) < 0)
+		return false;
+	replicator->modified[item] = status.st_mtim;
+	return old.tv_sec != status.st_mtim.tv_sec || old.tv_nsec != status.st_mtim.tv_nsec;
+}
+
 static void add_watch(struct replicator *replicator, enum firmware_item item)
 {
 	const struct replicator_file *file = &replicator->settings->file[item];
@@ -128,6 +142,7 @@ static void add_watch(struct replicator *replicator, enum firmware_item item)
 	replicator->watch[item] = -1;
 	if (!file->name)
 		return;
+	update_time(replicator, item);
 	if (replicator->events >= 0)
 		replicator->watch[item] =
 			item == FIRMWARE_TPM
@@ -135,7 +150,7 @@ static void add_watch(struct replicator *replicator, enum firmware_item item)
 				: inotify_add_watch(replicator->events, path, IN_MODIFY);
 	if (replicator->watch[item] < 0)
 		log_line(LOG_WARNING,
-			"reads '%s' once a second, because inotify cannot watch it (see sysctl fs.inotify)",
+			"looks at '%s' once a second, because inotify cannot watch it (see sysctl fs.inotify)",
 			file->path);
 }
 
@@ -161,7 +176,8 @@ static void read_events(struct replicator *replicator)
 		}
 	}
 	for (int item = 0; item < FIRMWARE_ITEMS; item++)
-		replicator->has_changed[item] |= replicator->watch[item] < 0;
+		if (replicator->watch[item] < 0 && update_time(replicator, item))
+			replicator->has_changed[item] = true;
 }
 
 /* The lock stays open until the process ends. */

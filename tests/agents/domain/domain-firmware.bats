@@ -75,9 +75,11 @@ store_has() { # TEXT
 		<disk type='file'><driver type='raw'/><source file='$disk.2'/><target dev='vdb' bus='virtio'/></disk>
 		</devices></domain>
 	XML
+	export OCF_RESKEY_save_config_on_stop=true # so that it starts from what libvirt has made of the definition
 	run -0 "$DOMAIN" start
 	until_true 100 has_counted 1 2
 	run -0 "$DOMAIN" stop
+	grep -q "<loader" "$OCF_RESKEY_config"
 	forget_files
 	run -0 "$DOMAIN" start
 	booted_with_state 2
@@ -129,6 +131,16 @@ store_has() { # TEXT
 	store_has mine
 	OCF_RESKEY_firmware_store= run -0 "$DOMAIN" reload-agent
 	[ ! -e /run/relevo/domain-guest.replicator ]
+}
+
+@test "the files of a VM that is still arriving are never saved" {
+	idle_guest "$EMULATOR"
+	echo current | $HELPER put "$store" tpm2-00.permall
+	OCF_RESKEY_firmware_store= run -0 "$DOMAIN" start
+	sed -i "s/<domstatus state='running' reason='[a-z]*'/<domstatus state='paused' reason='starting up'/" $FILES/guest.xml
+	grep -q "starting up" $FILES/guest.xml
+	run -0 "$DOMAIN" stop
+	[ "$($HELPER get "$store" tpm2-00.permall)" = current ]
 }
 
 @test "a store that is damaged, has other data, is too small or is the VM's disk fails the start, and stays as it is" {

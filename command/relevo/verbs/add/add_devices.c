@@ -57,7 +57,9 @@ static enum exit_code find_firmware(struct add *add, const xmlNode *domain)
 
 	if (!guest_read_firmware(domain, &firmware))
 		return EXIT_OK;
-	if (firmware.has_variables) {
+	/* A file on this host that only has the name of an imported VM may be that of another VM.
+	 */
+	if (*firmware.variables || (firmware.has_variables && !add_options.import)) {
 		variables->name = FIRMWARE_VARIABLES_NAME;
 		variables->path = *firmware.variables
 					  ? arena_printf("%s", firmware.variables)

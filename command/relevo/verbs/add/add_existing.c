@@ -166,6 +166,16 @@ static void move_nvram(const struct add *add, xmlNode *os)
 		os, "nvram", arena_printf(DOMAIN_NVRAM_FOLDER "/%s_VARS.%s", add->name, suffix));
 }
 
+/* Newer libvirt keeps its criteria beside the firmware that it has chosen. Version 9.0 refuses
+ * that. */
+static void drop_firmware_choice(xmlNode *os)
+{
+	if (*xml_text(xml_child(os, "loader")) != '/')
+		return;
+	xml_set(os, "firmware", NULL);
+	xml_remove_all(os, "firmware");
+}
+
 xmlDoc *add_import_definition(struct add *add)
 {
 	xmlDoc *document = add_options.import
@@ -181,6 +191,9 @@ xmlDoc *add_import_definition(struct add *add)
 		else
 			loosen_medium(add, drive);
 	move_nvram(add, xml_child(domain, "os"));
+	drop_firmware_choice(xml_child(domain, "os"));
+	xml_remove_all(xml_child(xml_child(devices, "tpm"), "backend"),
+		"source"); /* as for the variables */
 	/* Distributions install qemu under different paths. A wrapper of the user's stays. */
 	if (strncmp(emulator, "/usr/bin/qemu-", 14) == 0 || strcmp(emulator, "/usr/bin/kvm") == 0 ||
 		strcmp(emulator, "/usr/libexec/qemu-kvm") == 0) {

@@ -97,11 +97,31 @@ static enum exit_code check_raw(const char *path, long long size)
 	return EXIT_OK;
 }
 
-/* qemu-img reads what is missing at the end of an image as zeroes. */
-static enum exit_code check_complete(const char *path, const char *format)
+/* The arguments by which qemu-img opens a file. `format` may be NULL. */
+static const struct words *name_image(const char *path, const char *format)
 {
-	const char *const argv[] = { "qemu-img", "check", "-q", "-f", format, path, NULL };
-	struct child child = { .argv = argv };
+	struct words *image = words_split(format ? "-f" : "");
+
+	if (format)
+		words_add(image, format);
+	words_add(image, path);
+	return image;
+}
+
+static const char *const *make_argv(const char *command, const struct words *image)
+{
+	struct words *argv = words_split(command);
+
+	for (int i = 0; i < image->count; i++)
+		words_add(argv, image->word[i]);
+	words_add(argv, NULL);
+	return argv->word;
+}
+
+/* qemu-img reads what is missing at the end of an image as zeroes. */
+static enum exit_code check_complete(const char *path, const struct words *image)
+{
+	struct child child = { .argv = make_argv("qemu-img check -q", image) };
 	struct deadline deadline = deadline_in(CHECK_MS);
 	int r = child_run(&child, &deadline);
 
@@ -125,58 +145,61 @@ static void take_extent(void *data, const char *line)
 	*end = own > *end ? own : *end;
 }
 
-static enum exit_code check_extents(const char *path, const char *format)
+/* `limit` is the offset at which the image's file ends. */
+static enum exit_code check_extents(const char *path, const struct words *image, long long limit)
 {
-	const char *const argv[] = { "qemu-img", "map", "--output=json", "-f", format, path, NULL };
 	long long end = 0;
 	struct lines lines = { .take = take_extent, .data = &end };
-	struct child child = { .argv = argv, .take = lines_add, .data = &lines };
+	struct child child = { .argv = make_argv("qemu-img map --output=json", image),
+		.take = lines_add,
+		.data = &lines };
 	struct deadline deadline = deadline_in(CHECK_MS);
-	struct stat status;
 	int r = child_run(&child, &deadline);
 
-	if (r < 0 || child.status != 0 || stat(path, &status) < 0)
+	if (r < 0 || child.status != 0)
 		return cli_error(
 			r < 0 ? -r : 0, NULL, "cannot check the image '%s': %s", path, child.error);
-	if (end > status.st_size)
+	if (end > limit)
 		return cli_error(0, "download it again",
 			"'%s' is truncated: it ends before its data does", path);
 	return EXIT_OK;
 }
 
-/* This opens no backing file. Reports a failure, and returns NULL. */
-static json_t *run_info(const char *name, const struct words *arguments)
+/* qemu-img check misses a truncated VDI, and refuses a good image that was not closed. */
+static enum exit_code check_data(
+	const char *path, const struct words *image, const json_t *info, long long limit)
 {
-	struct words *argv = words_split("qemu-img info --output=json");
-	struct deadline deadline = deadline_in(INFO_MS);
-	struct child child = { 0 };
-	auto_free char *text = NULL;
-	json_t *info;
-	size_t size;
-	int r;
+	const char *format = json_string_value(json_object_get(info, "format"));
 
-	for (int i = 0; i < arguments->count; i++)
-		words_add(argv, arguments->word[i]);
-	words_add(argv, NULL);
-	child.argv = argv->word;
-	r = child_capture(&child, &deadline, INFO_MAX, &text, &size);
-	info = r == 0 && child.status == 0 ? json_read(text) : NULL;
+	if ((format && strcmp(format, "vdi") == 0) ||
+		json_is_true(json_object_get(info, "dirty-flag")))
+		return check_extents(path, image, limit);
+	return check_complete(path, image);
+}
+
+/* qemu reads such a disk without its parent, and says nothing. */
+static bool is_differencing_vhd(const char *path)
+{
+	char header[64] = "";
+
+	return file_read(path, header, sizeof(header)) > 0 && memcmp(header, "conectix", 8) == 0 &&
+	       header[63] == VHD_DIFFERENCING;
+}
+
+/* This opens no backing file. Reports a failure, and returns NULL. */
+static json_t *read_info(const char *name, const struct words *image)
+{
+	struct child child = { .argv = make_argv("qemu-img info --output=json", image) };
+	struct deadline deadline = deadline_in(INFO_MS);
+	auto_free char *text = NULL;
+	size_t size;
+	int r = child_capture(&child, &deadline, INFO_MAX, &text, &size);
+	json_t *info = r == 0 && child.status == 0 ? json_read(text) : NULL;
+
 	if (!info)
 		cli_error(r < 0 ? -r : 0, NULL, "cannot read the image '%s'%s%s", name,
 			r == 0 ? ": " : "", r == 0 ? child.error : "");
 	return info;
-}
-
-static json_t *read_info(const char *path, const char *format)
-{
-	struct words arguments = { 0 };
-
-	words_add(&arguments, path);
-	if (format) {
-		words_add(&arguments, "-f");
-		words_add(&arguments, format);
-	}
-	return run_info(path, &arguments);
 }
 
 static const char *get_string(const json_t *object, const char *key)
@@ -228,6 +251,7 @@ static enum exit_code check_layer(
 	const json_t *extents = json_object_get(details, "extents");
 	const char *format = get_string(info, "format");
 	enum exit_code code = check_reference(add, source, get_string(details, "data-file"));
+	struct stat status;
 
 	for (size_t i = 0; i < json_array_size(extents) && code == EXIT_OK; i++)
 		code = check_reference(
@@ -241,12 +265,12 @@ static enum exit_code check_layer(
 			0, "qemu-img convert decrypts it", "the image '%s' is encrypted", path);
 	if (!format || strcmp(format, "raw") == 0)
 		return check_raw(path, get_size(info));
-	if (!find_directory(path))
+	if (stat(path, &status) < 0 || !S_ISREG(status.st_mode))
 		return EXIT_OK;
-	/* qemu-img check misses a truncated VDI, and refuses a good image that was not closed. */
-	if (strcmp(format, "vdi") == 0 || json_is_true(json_object_get(info, "dirty-flag")))
-		return check_extents(path, format);
-	return check_complete(path, format);
+	if (is_differencing_vhd(path))
+		return cli_error(0, "delete the VM's checkpoints in Hyper-V, which merges them",
+			"'%s' has only the changes to another disk", path);
+	return check_data(path, name_image(path, format), info, status.st_size);
 }
 
 /* Checks the image and each of its backing files, and notes its format and size. */
@@ -255,7 +279,8 @@ static enum exit_code check_chain(struct add *add, struct disk_source *source)
 	const char *path = source->path, *format = source->format;
 
 	for (int depth = 0; path; depth++) {
-		json_auto_t *info = depth < CHAIN_MAX ? read_info(path, format) : NULL;
+		json_auto_t *info =
+			depth < CHAIN_MAX ? read_info(path, name_image(path, format)) : NULL;
 
 		if (depth == CHAIN_MAX)
 			return cli_error(0, "qemu-img convert makes one image of them",
@@ -295,9 +320,9 @@ enum exit_code add_check_image(struct add *add, struct disk_source *source)
 	return check_chain(add, source);
 }
 
-enum exit_code add_check_packaged_image(struct disk_source *source)
+enum exit_code add_check_packaged_image(struct disk_source *source, long long bytes)
 {
-	json_auto_t *info = run_info(source->name, &source->arguments);
+	json_auto_t *info = read_info(source->name, &source->arguments);
 
 	if (!info)
 		return EXIT_REFUSED;
@@ -308,7 +333,7 @@ enum exit_code add_check_packaged_image(struct disk_source *source)
 		return cli_error(0, "qemu-img convert decrypts it", "the disk '%s' is encrypted",
 			source->name);
 	source->size = get_size(info);
-	return EXIT_OK;
+	return check_data(source->name, &source->arguments, info, bytes);
 }
 
 /* A file name or a URL may have commas too. So it is a list only if its first part is a file. */

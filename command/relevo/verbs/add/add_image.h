@@ -6,13 +6,17 @@
 #include "cli/message.h"
 #include "verbs/add/add_context.h"
 
+/* The last byte of the disk type in the header of a VHD that has only the changes to another. */
+#define VHD_DIFFERENCING 4
+
 /* Adds a disk for each image of --image, or refuses one. */
 enum exit_code add_read_images(struct add *add);
 
 /* Completes a source that has a name, and may have a format. Or refuses the image. */
 enum exit_code add_check_image(struct add *add, struct disk_source *source);
 
-/* The same for one that has its arguments. It may not refer to any other file. */
-enum exit_code add_check_packaged_image(struct disk_source *source);
+/* The same for one that has its arguments, and a length of `bytes`. It may not
+ * refer to any other file. */
+enum exit_code add_check_packaged_image(struct disk_source *source, long long bytes);
 
 #endif

@@ -131,7 +131,8 @@ static bool is_zero(const unsigned char *bytes, size_t size)
 
 /*
  * Returns qemu's driver for a disk, or NULL if opening it would open other files: a VMDK that is a
- * descriptor or has no capacity, or a qcow2 image with a backing file or an external data file.
+ * descriptor or has no capacity, a qcow2 image with a backing file or an external data file, or a
+ * differencing VHD.
  */
 static const char *probe_format(const unsigned char start[TAR_BLOCK])
 {
@@ -140,7 +141,9 @@ static const char *probe_format(const unsigned char start[TAR_BLOCK])
 	if (memcmp(start, "QFI\xfb", 4) == 0)
 		return !is_zero(start + 8, 8) || (start[7] >= 3 && start[79] & 4) ? NULL : "qcow2";
 	if (memcmp(start, "conectix", 8) == 0)
-		return "vpc";
+		return start[63] == VHD_DIFFERENCING ? NULL : "vpc";
+	if (memcmp(start + 64, "\x7f\x10\xda\xbe", 4) == 0)
+		return "vdi";
 	if (memcmp(start, "vhdxfile", 8) == 0)
 		return "vhdx";
 	if (memcmp(start, "COWD", 4) == 0 || memmem(start, TAR_BLOCK, "createType", 10))
@@ -183,14 +186,21 @@ static enum exit_code open_disk(
 		return cli_error(0,
 			"if you trust it, qemu-img convert -O vmdk makes one file of it",
 			"the disk '%s' refers to other files", disk->file);
+	/* A raw disk has all of its bytes, so a smaller file is in a format that qemu does not
+	 * know. */
+	if (strcmp(ret->format, "raw") == 0 && extent->size < disk->capacity)
+		return cli_error(0,
+			"if it is compressed, unpack the package and the disk, and import the .ovf file",
+			"the disk '%s' is truncated, or has an unknown format", disk->file);
 	words_add(&ret->arguments, "--image-opts");
 	words_add(&ret->arguments,
 		arena_printf(
-			"driver=%s,file.driver=raw,file.offset=%lld,file.size=%lld,file.file.driver=file,file.file.filename=%s",
-			ret->format, extent->offset,
-			(extent->size + TAR_BLOCK - 1) / TAR_BLOCK * TAR_BLOCK,
+			"driver=%s,%sfile.driver=raw,file.offset=%lld,file.size=%lld,file.file.driver=file,file.file.filename=%s",
+			ret->format,
+			strcmp(ret->format, "vpc") == 0 ? "force_size_calc=current_size," : "",
+			extent->offset, (extent->size + TAR_BLOCK - 1) / TAR_BLOCK * TAR_BLOCK,
 			escape_commas(extent->path)));
-	return add_check_packaged_image(ret);
+	return add_check_packaged_image(ret, extent->size);
 }
 
 /* gunzip has removed the suffix of a compressed disk. */

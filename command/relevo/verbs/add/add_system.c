@@ -20,6 +20,7 @@
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/message.h"
+#include "guest/firmware_store.h"
 #include "guest/guest.h"
 #include "guest/guest_check.h"
 #include "guest/guest_cpu.h"
@@ -329,20 +330,36 @@ static enum exit_code choose_cpu(struct add *add, xmlNode *domain, const struct 
 	return EXIT_OK;
 }
 
+/* True if libvirt is left to choose the firmware. On Debian it then enforces Secure Boot. */
+static bool has_any_uefi(const xmlNode *domain)
+{
+	const xmlNode *os = xml_child(domain, "os");
+
+	return xml_is(os, "firmware", "efi") && !xml_child(os, "firmware") &&
+	       !xml_child(os, "loader");
+}
+
 /* Windows 11 does not install without Secure Boot and a TPM. */
-static void choose_firmware(const struct add *add, xmlNode *domain)
+static enum exit_code choose_firmware(struct add *add, xmlNode *domain)
 {
 	const struct ovf *ovf = add->ovf;
 	bool is_windows_11 = !add->source_xml && !add_options.like &&
 			     strncmp(choose_system(add), "win11", 5) == 0;
 	bool secure_boot = add_options.secure_boot || is_windows_11 || (ovf && ovf->secure_boot);
+	bool keeps_variables = add->firmware[FIRMWARE_VARIABLES].name;
 	struct domain_firmware present;
 
 	guest_read_firmware(domain, &present);
-	if (secure_boot || (!present.has_variables && (add_options.uefi || (ovf && ovf->uefi))))
+	if (secure_boot && keeps_variables)
+		return cli_error(0, "leave --secure-boot out",
+			"'%s' keeps its UEFI variables, and they decide about Secure Boot",
+			add->name);
+	if (secure_boot || (!present.has_variables && (add_options.uefi || (ovf && ovf->uefi))) ||
+		(add_options.import && !keeps_variables && has_any_uefi(domain)))
 		guest_set_uefi(domain, secure_boot);
 	if (add_options.tpm || is_windows_11 || (ovf && ovf->tpm))
 		guest_add_tpm(domain);
+	return EXIT_OK;
 }
 
 static enum exit_code add_firmware_store(struct add *add, const xmlNode *domain)
@@ -357,19 +374,20 @@ static enum exit_code add_firmware_store(struct add *add, const xmlNode *domain)
 }
 
 /* What the options and the kind of source add to any definition. */
-static void complete_definition(struct add *add, xmlNode *domain, const struct capabilities *hosts)
+static enum exit_code complete_definition(
+	struct add *add, xmlNode *domain, const struct capabilities *hosts)
 {
-	xmlNode *devices = xml_child(domain, "devices");
+	xmlNode *devices = xml_child(domain, "devices"),
+		*type = xml_child(xml_child(domain, "os"), "type");
 
-	choose_firmware(add, domain);
 	if (add_options.cdrom)
 		write_drive(devices, add_options.cdrom, find_free_target(devices, "sd", 'd'),
 			"sata", true);
 	if (add_options.import)
 		complete_macs(add, domain);
-	if (add_options.import &&
-		xml_is(xml_child(xml_child(domain, "os"), "type"), "machine", "q35"))
+	if (add_options.import && (xml_is(type, "machine", "q35") || xml_is(type, "machine", "pc")))
 		guest_choose_machine(domain, hosts);
+	return choose_firmware(add, domain);
 }
 
 enum exit_code add_write_definition(struct add *add)
@@ -385,8 +403,9 @@ enum exit_code add_write_definition(struct add *add)
 	if (!document)
 		return EXIT_REFUSED;
 	domain = xmlDocGetRootElement(document);
-	complete_definition(add, domain, &hosts);
-	code = choose_cpu(add, domain, &hosts);
+	code = complete_definition(add, domain, &hosts);
+	if (code == EXIT_OK)
+		code = choose_cpu(add, domain, &hosts);
 	if (code == EXIT_OK)
 		code = add_firmware_store(add, domain);
 	add->definition = arena_printf("%s\n%s\n", GUEST_UNFINISHED, xml_dump(domain, true));
