@@ -18,11 +18,15 @@ is_usable() { # DIRECTORY
 	! grep -qsvx 0 "$1/pretimeout" "$1/nowayout" && ! grep -qsx iamt_wdt "$1/identity" && [ "$least" -le 10 ]
 }
 
-# Only a hardware watchdog has a parent device. The legacy ipmi_watchdog is not listed here, and
-# would be no second level anyway: it is the BMC.
+# Most hardware watchdogs have a parent device, but i6300esb has none.
+is_hardware() { # DIRECTORY
+	[ -e "$1/device" ] || grep -qsvx 'Software Watchdog' "$1/identity"
+}
+
+# The legacy ipmi_watchdog is not listed here, and would be no second level anyway: it is the BMC.
 find_hardware() {
 	for directory in "$CLASS"/watchdog*; do
-		if [ -e "$directory/device" ] && is_usable "$directory"; then
+		if is_hardware "$directory" && is_usable "$directory"; then
 			echo "$directory"
 			return
 		fi
@@ -31,9 +35,7 @@ find_hardware() {
 
 find_softdog() {
 	for directory in "$CLASS"/watchdog*; do
-		name=$(cat "$directory/identity" 2>/dev/null || echo 'Software Watchdog')
-		if [ -e "$directory" ] && [ ! -e "$directory/device" ] && [ "$name" = 'Software Watchdog' ] &&
-			is_usable "$directory"; then
+		if [ -e "$directory" ] && ! is_hardware "$directory" && is_usable "$directory"; then
 			echo "$directory"
 			return
 		fi
@@ -64,7 +66,7 @@ load_drivers() {
 }
 
 describe() { # DIRECTORY
-	if [ -e "$1/device" ]; then
+	if is_hardware "$1"; then
 		echo "hardware $(cat "$1/identity" 2>/dev/null || basename "$1")"
 	else
 		echo 'softdog softdog'

@@ -54,6 +54,11 @@ selects() { # LINE NUMBER
 	[ ! -e loaded ]
 }
 
+@test "i6300esb is hardware, although it has no parent device" {
+	make_watchdog /sys/class/watchdog/watchdog0 'i6300ESB timer'
+	selects 'hardware i6300ESB timer' 0
+}
+
 @test "a driver that the distribution does not load is loaded, but not by show" {
 	printf '%s\n' e1000e iTCO_wdt >drivers
 	make_watchdog iTCO_wdt.watchdog iTCO_wdt device

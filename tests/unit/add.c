@@ -13,6 +13,7 @@
 #include "command/relevo/guest/guest.h"
 #include "command/relevo/guest/guest_parts.h"
 #include "command/relevo/guest/guest_read.h"
+#include "command/relevo/guest/new_drbd.h"
 #include "command/relevo/remote/host_facts.h"
 #include "command/relevo/remote/plan.h"
 #include "command/relevo/verbs/add/add_cluster.h"

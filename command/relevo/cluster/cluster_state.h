@@ -10,7 +10,6 @@
 #include <libxml/tree.h>
 #include <stdbool.h>
 
-#include "base/key_table.h"
 #include "cib/cib.h"
 #include "cluster/local_firmware.h"
 #include "cluster/resource_status.h"

@@ -4,6 +4,7 @@
 
 #include <nettle/base64.h>
 #include <stdarg.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -12,7 +12,6 @@
 #include <stdbool.h>
 #include <time.h>
 
-#include "base/key_table.h"
 #include "base/log.h"
 #include "cluster/local_firmware.h"
 #include "cluster/votes.h"
