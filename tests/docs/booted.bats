@@ -161,12 +161,26 @@ disk_bytes() {
 	on "$host" "dd if=/dev/vg/win-01 iflag=direct $LINE_SECTOR"
 }
 
-@test "under AppArmor a VM keeps its UEFI variables and its TPM through two live migrations and a power cut" {
-	"$TESTS/lab/uefi-guest" "$BATS_TEST_TMPDIR"/{system,data}.raw
-	tar -C "$BATS_TEST_TMPDIR" -c system.raw data.raw | lab run a tar -C $CLONE -x
-	on a "relevo add win-01 --image=system.raw,data.raw --uefi --tpm --memory=128M --vcpus=1 --home=$A --yes $SLOW"
+# It is emulated, because OVMF under nested KVM crashes the qemu that emulates the host. Its TPM is made
+# here, because an emulated host needs minutes for the keys of its certificates.
+@test "a libvirt definition with two disks and a TPM is imported, and gets UEFI" {
+	cd "$BATS_TEST_TMPDIR"
+	"$TESTS/lab/uefi-guest" system.raw data.raw
+	mkdir tpm
+	swtpm_setup --tpm2 --tpmstate "$PWD/tpm" --config /dev/null --pcr-banks sha256
+	plain_definition win-01 system.raw data.raw |
+		sed "s|<devices>|&<tpm model='tpm-crb'><backend type='emulator' version='2.0'><source type='dir' path='$CLONE/tpm'/></backend></tpm>|" >win-01.xml
+	tar -c system.raw data.raw tpm win-01.xml | lab run a tar -C $CLONE -x
+	on a "relevo add win-01 --import=win-01.xml --uefi --home=$A --yes $SLOW"
+	# An emulated host needs more than a minute for the AppArmor profile of such a VM.
+	for action in start stop migrate_to; do
+		on a "cibadmin --modify --xml-text '<op id=\"win-01-$action\" timeout=\"600s\"/>'"
+	done
+}
+
+@test "under AppArmor that VM keeps its UEFI variables and its TPM through two live migrations and a power cut" {
 	host=a
-	until_true 200 has_counted 1 2
+	until_true 300 has_counted 1 2
 	for target in $B $A; do
 		on a "relevo move win-01 $target --yes $SLOW"
 		keeps_counting

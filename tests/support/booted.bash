@@ -91,7 +91,7 @@ prepare_hosts() {
 		lab run $node sh -ec "printf '%s\n' '$NETWORK.1 $A' '$NETWORK.2 $B' '$NETWORK.3 $C' >>/etc/hosts
 			mkdir -p $CLONE /root/.ssh; cat >/srv/packages.tar; umask 077; echo pass-w0rd >/etc/bmc
 			[ ! -e /etc/corosync/corosync.conf ] || sed -i 's/^\tversion: 2/&\n\ttoken: $TOKEN/' /etc/corosync/corosync.conf
-			apt-get update -qq" <"$STATE/packages.tar"
+			loginctl enable-linger root; apt-get update -qq" <"$STATE/packages.tar"
 	done
 	for node in a b; do
 		on $node "ssh-keygen -q -t ed25519 -N '' -f /root/.ssh/id_ed25519; cat /root/.ssh/id_ed25519.pub"

@@ -47,8 +47,8 @@ peer_of() { # NODE
 # The UEFI program ignores a request to shut down. The lab's ready-made cluster has no TLS.
 add_counting_vm() {
 	"$TESTS/lab/uefi-guest" "$STATE/log/a/system.raw" "$STATE/log/a/data.raw"
-	on a "relevo add $VM --image=/var/log/system.raw,/var/log/data.raw --uefi --tpm --memory=128M --vcpus=1 \
-		--home=a --volume-group=vg --yes --timeout=60s"
+	plain_definition $VM system.raw data.raw >"$STATE/log/a/$VM.xml"
+	on a "relevo add $VM --import=/var/log/$VM.xml --uefi --tpm --home=a --yes --timeout=60s"
 	on a "crm_resource --quiet --resource $VM --set-parameter force_stop --parameter-value true
 		crm_resource --quiet --resource $VM --set-parameter migration_transport --parameter-value tcp"
 }

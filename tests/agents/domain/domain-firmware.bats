@@ -66,15 +66,7 @@ store_has() { # TEXT
 
 @test "a VM that starts without its files has its variables, its TPM and its sealed secret" {
 	"$TESTS/lab/uefi-guest" "$disk" "$disk.2"
-	cat >"$OCF_RESKEY_config" <<-XML
-		<domain type='qemu'><name>guest</name><uuid>$UUID</uuid><memory unit='MiB'>128</memory><features><acpi/></features>
-		<os firmware='efi'><type arch='x86_64' machine='q35'>hvm</type><firmware>
-		<feature enabled='no' name='enrolled-keys'/><feature enabled='no' name='secure-boot'/></firmware></os>
-		<devices>$EMULATOR
-		<disk type='file'><driver type='raw'/><source file='$disk'/><target dev='vda' bus='virtio'/></disk>
-		<disk type='file'><driver type='raw'/><source file='$disk.2'/><target dev='vdb' bus='virtio'/></disk>
-		</devices></domain>
-	XML
+	plain_definition guest "$disk" "$disk.2" | with_firmware $UUID >"$OCF_RESKEY_config"
 	export OCF_RESKEY_save_config_on_stop=true # so that it starts from what libvirt has made of the definition
 	run -0 "$DOMAIN" start
 	until_true 100 has_counted 1 2
