@@ -28,6 +28,7 @@
 #define TOOL_TIMEOUT     20000 /* ms for one call, which takes about 20 */
 #define SCORE_TIMEOUT    90    /* s for a detached process, with its wait for another */
 #define PROGRESS_TIMEOUT 60
+#define UPDATE_TIMEOUT   (PROGRESS_TIMEOUT + TOOL_TIMEOUT / 1000) /* s, with the wait for another */
 #define PROGRESS_PAUSE   60000 /* ms until the progress is set again */
 #define QUERY_TIMEOUT    5000
 
@@ -257,13 +258,41 @@ struct progress_job {
 	char file[200]; /* is there as long as the attribute is to be */
 };
 
-/* Sets mirror-RESOURCE-KIND, or removes it. */
-static void tell(const struct mirror *mirror, const char *kind, const char *value)
+/* Sets mirror-RESOURCE-KIND, or removes it. True if it succeeds. */
+static bool tell(const struct mirror *mirror, const char *kind, const char *value)
 {
 	char name[DRBD_NAME_MAX + 24];
 
 	snprintf(name, sizeof(name), "mirror-%s-%s", mirror->resource, kind);
-	set_attribute(name, value);
+	return set_attribute(name, value);
+}
+
+/* While the file FILE.unsent exists, the last update of FILE's attribute has failed. */
+static int load_unsent(const char *file, struct state *ret)
+{
+	char name[256];
+
+	snprintf(name, sizeof(name), "%s.unsent", file);
+	return state_load(ret, name);
+}
+
+static bool needs_retry(const char *file)
+{
+	struct state state;
+
+	return load_unsent(file, &state) == 0;
+}
+
+/* Attributes are written only on change, so a lost update would otherwise stay wrong for good. */
+static void record_update(const char *file, bool succeeded)
+{
+	struct state state;
+	int r = load_unsent(file, &state);
+
+	if (succeeded && r == 0)
+		unlink(state.path);
+	else if (!succeeded && r == -ENOENT)
+		state_save(&state);
 }
 
 /* In a detached process. */
@@ -296,8 +325,7 @@ static void remove_progress(void *data)
 	struct deadline wait = deadline_start(PROGRESS_TIMEOUT * 1000L);
 	auto_close int fd = state_lock(job->file, &wait);
 
-	if (fd >= 0)
-		tell(job->mirror, "resync", NULL);
+	record_update(job->file, fd >= 0 && tell(job->mirror, "resync", NULL));
 }
 
 static bool is_resyncing(const struct drbd *drbd)
@@ -321,8 +349,8 @@ void mirror_set_progress(const char *name, struct mirror *mirror)
 	snprintf(job.file, sizeof(job.file), "%s.resync", name);
 	r = state_load(&state, job.file);
 	if (!is_resyncing(&mirror->drbd)) {
-		if (r == 0 && state_remove(job.file) == 0)
-			detached_run(remove_progress, &job, PROGRESS_TIMEOUT);
+		if ((r == 0 && state_remove(job.file) == 0) || needs_retry(job.file))
+			detached_run(remove_progress, &job, UPDATE_TIMEOUT);
 		return;
 	}
 	past = r == 0 && state_get(&state, "told", text, sizeof(text))
@@ -359,12 +387,10 @@ static void tell_note(void *data)
 	const char *value = NULL;
 	struct state state;
 
-	if (fd < 0)
-		return;
 	if (state_load(&state, job->file) == 0)
 		value = note->shown ? note->shown
 				    : state_get(&state, note->key, text, sizeof(text));
-	tell(job->mirror, note->kind, value);
+	record_update(job->file, fd >= 0 && tell(job->mirror, note->kind, value));
 }
 
 /* Writes the file, or with NULL removes it, and tells the cluster if that has changed anything. */
@@ -372,6 +398,7 @@ static void set_note(
 	const char *name, const struct mirror *mirror, const struct note *note, const char *value)
 {
 	struct note_job job = { .mirror = mirror, .note = note };
+	bool has_changed = false;
 	struct state state;
 	int r;
 
@@ -379,11 +406,14 @@ static void set_note(
 		return;
 	snprintf(job.file, sizeof(job.file), "%s.%s", name, note->suffix);
 	r = state_load(&state, job.file);
-	if (r == -ENAMETOOLONG || (value ? r == 0 && note->shown : r < 0))
+	if (r == -ENAMETOOLONG)
 		return;
-	if (value ? state_set(&state, note->key, value) == 0 && state_save(&state) == 0
-		  : state_remove(job.file) == 0)
-		detached_run(tell_note, &job, PROGRESS_TIMEOUT);
+	if (!value)
+		has_changed = r == 0 && state_remove(job.file) == 0;
+	else if (r < 0 || !note->shown)
+		has_changed = state_set(&state, note->key, value) == 0 && state_save(&state) == 0;
+	if (has_changed || needs_retry(job.file))
+		detached_run(tell_note, &job, UPDATE_TIMEOUT);
 }
 
 void mirror_set_only_copy(const char *name, struct mirror *mirror)

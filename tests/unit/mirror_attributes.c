@@ -142,6 +142,26 @@ static void test_stranded(void)
 	same_text(calls(), "begin --delete\nend --delete\n", "a secondary has none at all");
 }
 
+static void test_lost_removal(void)
+{
+	static struct mirror mirror = { .resource = "r0" };
+
+	write_file("/run/bin/attrd_updater",
+		"#!/bin/sh\necho $3 >>/run/calls\n[ ! -e /run/fails ]\n", 0755);
+	mirror_set_state(NAME, &mirror, "1 peer-lost");
+	wait_all();
+	write_file("/run/fails", "", 0600);
+	mirror_set_state(NAME, &mirror, NULL);
+	wait_all();
+	unlink("/run/fails");
+	for (int monitor = 0; monitor < 2; monitor++) {
+		mirror_set_state(NAME, &mirror, NULL);
+		wait_all();
+	}
+	same_text(calls(), "--update\n--delete\n--delete\n",
+		"the removal of an attribute is repeated until it has succeeded");
+}
+
 int main(void)
 {
 	if (!private_folder("/run"))
@@ -169,5 +189,6 @@ int main(void)
 	test_change();
 	test_failure();
 	test_stranded();
+	test_lost_removal();
 	return done();
 }
