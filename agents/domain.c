@@ -119,20 +119,31 @@ static bool lacks_mirrors(struct domain *domain)
 		       deadline_within_part(&call.deadline, REQUEST_PART)) < 0;
 }
 
-/* Makes sure that the firmware state is being saved, if there is a store. True if it is not. */
-static bool lacks_replication(struct domain *domain, enum domain_condition condition)
+/*
+ * Makes sure that the firmware state is being saved, if there is a store. True if it is not. A stop
+ * must not promote, because it may be cleaning up a migration whose VM runs on the other node.
+ */
+static bool lacks_replication(
+	struct domain *domain, enum domain_condition condition, bool may_promote)
 {
-	return guest.firmware_store && !call.probe && !call.fault.code &&
-	       (condition == DOMAIN_RUNNING || condition == DOMAIN_PAUSED) &&
-	       domain_firmware_replicate(domain, guest.firmware_store, call.state, &call.deadline) <
-		       0;
+	if (!guest.firmware_store || call.probe || call.fault.code ||
+		(condition != DOMAIN_RUNNING && condition != DOMAIN_PAUSED) ||
+		domain_firmware_is_replicated(guest.firmware_store, call.state))
+		return false;
+	if (may_promote && !domain_has_not_begun(&domain->evidence) &&
+		domain_mirrors_regain(domain, &guest.mirrors,
+			deadline_within_part(&call.deadline, REQUEST_PART)) < 0)
+		return true;
+	return domain_firmware_replicate(domain, guest.firmware_store, call.state, &call.deadline) <
+	       0;
 }
 
 /* For actions that must not fail because of that. The next monitor reports it. */
 static void begin_replication(struct domain *domain)
 {
 	if (guest.firmware_store &&
-		lacks_replication(domain, domain_get_condition(domain, false, &call.deadline)))
+		lacks_replication(
+			domain, domain_get_condition(domain, false, &call.deadline), false))
 		log_line(LOG_WARNING, "cannot replicate the firmware state of guest '%s': %s",
 			domain->name, domain->why);
 }
@@ -153,7 +164,7 @@ static enum ocf check_guest(struct domain *domain)
 		return code;
 	if (condition == DOMAIN_RUNNING && lacks_mirrors(domain))
 		condition = DOMAIN_MIRRORS_DUE;
-	if (lacks_replication(domain, condition) && condition == DOMAIN_RUNNING)
+	if (lacks_replication(domain, condition, true) && condition == DOMAIN_RUNNING)
 		condition = DOMAIN_UNREPLICATED;
 	if (condition == DOMAIN_RUNNING && is_diverted(domain, &request))
 		condition = DOMAIN_DIVERTED;

@@ -52,6 +52,14 @@ int domain_firmware_restore(
 	return r < 0 ? domain_fail(domain, r, "firmware store '%s': %s", store, domain->why) : 0;
 }
 
+bool domain_firmware_is_replicated(const char *store, const char *name)
+{
+	struct replicator_record record;
+
+	return read_record(name, &record) && record.is_alive && !*record.problem &&
+	       strcmp(record.store, store) == 0;
+}
+
 int domain_firmware_replicate(
 	struct domain *domain, const char *store, const char *name, const struct deadline *deadline)
 {

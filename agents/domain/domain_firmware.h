@@ -7,12 +7,17 @@
 #ifndef RELEVO_DOMAIN_FIRMWARE_H
 #define RELEVO_DOMAIN_FIRMWARE_H
 
+#include <stdbool.h>
+
 #include "base/deadline.h"
 #include "domain.h"
 
 /* Writes the files of the VM that `file` defines. Returns 0, or -errno and the reason. */
 int domain_firmware_restore(struct domain *domain, const char *store, const char *file,
 	const struct deadline *deadline);
+
+/* True if the replicator runs for this store, and has no problem. */
+bool domain_firmware_is_replicated(const char *store, const char *name);
 
 /*
  * Starts the replicator unless it runs. Only for a VM that is running or was paused by a user: the

@@ -515,6 +515,22 @@ static int change_role(struct domain *domain, const struct domain_mirrors *all, 
 	return r;
 }
 
+int domain_mirrors_regain(struct domain *domain, const struct domain_mirrors *mirrors,
+	const struct deadline *deadline)
+{
+	char guard[300];
+	bool pending;
+	int r = 0;
+
+	for (int i = 0; i < mirrors->count && r == 0; i++) {
+		struct mirror mirror = domain_mirrors_at(domain, mirrors, i, guard);
+
+		if (mirror_look(&mirror, true, deadline) == 1 && mirror.drbd.role != DRBD_PRIMARY)
+			r = change_role(domain, mirrors, i, true, deadline, &pending);
+	}
+	return r;
+}
+
 bool domain_mirrors_are_due(const char *name)
 {
 	struct state state;

@@ -48,7 +48,14 @@ int domain_mirrors_note(const struct domain_mirrors *mirrors, const char *name);
 int domain_mirrors_reload(struct domain *domain, const struct domain_mirrors *mirrors,
 	const char *name, const struct deadline *deadline);
 
-/* True if the last call of that has failed, or was killed. */
+/*
+ * For a running guest: promotes those that are secondary. The end of a migration demotes each that
+ * nothing holds open, as that of the firmware store. Returns 0, or -errno and the reason.
+ */
+int domain_mirrors_regain(struct domain *domain, const struct domain_mirrors *mirrors,
+	const struct deadline *deadline);
+
+/* True if the last reload has failed, or was killed. */
 bool domain_mirrors_are_due(const char *name);
 
 /*

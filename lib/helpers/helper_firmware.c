@@ -135,7 +135,7 @@ static int restore_files(const struct firmware_store *store, struct definition *
 
 static int do_restore(const char *store_path, const char *file)
 {
-	struct definition definition;
+	struct definition definition = { 0 };
 	const char *why = read_definition(file, store_path, &definition);
 	struct firmware_store store;
 	int r;
@@ -155,7 +155,7 @@ static int do_replicate(const char *store, const char *name, const char *qemu, c
 {
 	static struct replicator_settings settings;
 	struct replicator_file *variables = &settings.file[FIRMWARE_VARIABLES];
-	struct definition definition;
+	struct definition definition = { 0 };
 	char path[PATH_MAX];
 	const char *why;
 	int r;

@@ -653,7 +653,7 @@ static enum exit_code resume_add(struct add *add)
 			add->name);
 	code = plan_execute(&add->plan);
 	if (code == EXIT_OK && !plan_options.print)
-		report_location(add, "");
+		report_result(add);
 	return code;
 }
 

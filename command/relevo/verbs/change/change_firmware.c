@@ -97,7 +97,7 @@ enum exit_code change_firmware(struct change *change)
 	const char *store = cib_parameter(guest->primitive, "firmware_store");
 	auto_free char *pending = guest_find_pending_disk(guest, GUEST_TAG_ADDING_DISK);
 	auto_free char *xml = guest_running_xml(guest);
-	struct domain_firmware firmware;
+	struct domain_firmware firmware = { 0 };
 	enum exit_code code;
 	xmlDoc *running;
 
