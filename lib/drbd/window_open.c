@@ -16,7 +16,8 @@
 /* Between two tries to become secondary, in ms. */
 #define PAUSE 100
 
-/* How long opening or closing one end may take for a source, in ms, if there is so much time. */
+/* How long opening or closing one end may take for each resource, in ms, if there is so much time.
+ */
 #define END_MS 15000
 
 /* How much longer than the source's deadline the target keeps its end open by itself, in ms. */
@@ -218,13 +219,14 @@ static int carry_out(struct window_work *work, enum dual_primary_state step,
 }
 
 /* What a step may take. Cleaning up has the reserve. */
-static struct deadline time_for(const struct dual_primary_fsm *fsm, enum dual_primary_state step,
-	const struct deadline *opening, const struct deadline *deadline)
+static struct deadline time_for(const struct dual_primary_fsm *fsm, long end_ms,
+	enum dual_primary_state step, const struct deadline *opening,
+	const struct deadline *deadline)
 {
 	struct deadline reserve = deadline_reserve(deadline);
 
 	if (step == DUAL_PRIMARY_OPEN_PEER)
-		return deadline_slice(deadline, END_MS);
+		return deadline_slice(deadline, end_ms);
 	if (fsm->recovering && fsm->close_peer)
 		return deadline_slice(
 			opening, step == DUAL_PRIMARY_CLOSE_LOCAL ? CLOSE_HERE : ASK_PEER);
@@ -232,7 +234,7 @@ static struct deadline time_for(const struct dual_primary_fsm *fsm, enum dual_pr
 		return *opening;
 	return step == DUAL_PRIMARY_CLOSE_LOCAL && fsm->result < 0
 		       ? reserve
-		       : deadline_slice(&reserve, END_MS);
+		       : deadline_slice(&reserve, end_ms);
 }
 
 int window_run(struct window_work *work, const struct deadline *deadline)
@@ -240,14 +242,15 @@ int window_run(struct window_work *work, const struct deadline *deadline)
 	struct dual_primary_fsm *fsm = &work->fsm;
 	auto_free struct mirror *mirrors = calloc(WINDOW_MIRRORS, sizeof(*mirrors));
 	struct dual_primary_event event = { .gone = work->gone };
+	long end_ms = (long)END_MS * (work->window.count > 1 ? work->window.count : 1);
 	struct deadline opening = *deadline;
 	const char *why;
 
 	if (fsm->job == DUAL_PRIMARY_JOB_MIGRATE)
-		opening = deadline_slice(deadline, END_MS);
+		opening = deadline_slice(deadline, end_ms);
 	while (mirrors) {
 		enum dual_primary_state step = dual_primary_fsm_next(fsm, &event, &why);
-		struct deadline slice = time_for(fsm, step, &opening, deadline);
+		struct deadline slice = time_for(fsm, end_ms, step, &opening, deadline);
 		/* Of this end the first failure is told. */
 		char *words = step == DUAL_PRIMARY_CLOSE_PEER || fsm->result < 0 ? work->there
 										 : work->why;

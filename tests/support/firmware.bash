@@ -83,8 +83,9 @@ cut_power() {
 	on "$host" "crm_attribute --node $lost --name standby --update on"
 }
 
-# Fencing has switched the lost host on. It gets the files that relevo join would copy.
+# The lost host gets the files that relevo join would copy.
 bring_back() {
+	lab on "$lost"
 	until_true 100 on "$lost" 'tar -C / -xf /var/log/system.tar; vgchange -qay' 2>/dev/null
 	lab wait-online
 	start_ringd "$lost"
