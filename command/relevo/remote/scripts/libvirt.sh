@@ -177,7 +177,7 @@ relevo_remove_guest_state() (
 	rm -f "/var/lib/libvirt/qemu/save/$1.save"* \
 		"/var/log/libvirt/qemu/$1.log"* \
 		"/run/relevo/domain-$2" "/run/relevo/domain-$2.utilization" "/run/relevo/domain-$2.lock" \
-		"/run/relevo/domain-$2.replicator" "/run/relevo/domain-$2.replicator.lock"
+		"/run/relevo/domain-$2.replicator" "/run/relevo/domain-$2.replicator.lock" "/run/relevo/backup-$1.lock"
 )
 
 # LINE FILE
