@@ -156,6 +156,11 @@ teardown_file() {
 	until_true 60 on b "relevo doctor $SLOW"
 }
 
+# Debian's profile keeps swtpm from a file that it does not need.
+denials() { # NODE
+	on "$1" "dmesg | grep 'apparmor=.DENIED' | grep -v /etc/ssl/openssl.cnf"
+}
+
 # The line on the replica of $host.
 disk_bytes() {
 	on "$host" "dd if=/dev/vg/win-01 iflag=direct $LINE_SECTOR"
@@ -188,9 +193,9 @@ disk_bytes() {
 	settle
 	keeps_counting
 	[ "$boots" = 1 ]
-	run -1 on a "dmesg | grep 'apparmor=.DENIED'"
+	run -1 denials a
 	host=b
 	lab kill a
 	booted_with_state 2 1
-	run -1 on b "dmesg | grep 'apparmor=.DENIED'"
+	run -1 denials b
 }
