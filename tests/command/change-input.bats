@@ -197,3 +197,25 @@ for found in json.load(sys.stdin)["findings"]:
 	lacks "$output" "no XML"
 	has "$output" fence-device
 }
+
+@test "firmware=replicated gives a running VM a store beside its first disk, and refuses what has none to keep" {
+	tpm="<tpm model='tpm-crb'><backend type='emulator' version='2.0'/></tpm>"
+	uuid='<uuid>5c1f3e9a-6a4b-4f0e-9a52-0d5d8c1a7b01</uuid>'
+	web_runs "$(block_disk /dev/drbd0)"
+	refused "neither UEFI variables nor a TPM" change web firmware=replicated
+	refused "firmware=replicated is the only one" change web firmware=uefi
+	web_runs "$(block_disk /dev/drbd0)$tpm"
+	refused "has no <uuid>" change web firmware=replicated
+	web_runs "$(file_disk "$WORK/shared/web.qcow2")$tpm" "$uuid"
+	[ "$(findings guest-firmware)" = "relevo change web firmware=replicated" ]
+	plan change web firmware=replicated
+	has "$(cat plan)" "firmware_store --parameter-value $WORK/shared/web-firmware.raw" "web-firmware.raw tpm2-00.permall"
+	run_steps ^relevo_create_firmware_store
+	cmp -n 4194304 shared/web-firmware.raw /dev/zero
+	write_cib "$(guest_entries web m0 r0 "firmware_store=$WORK/shared/web-firmware.raw")"
+	[ -z "$(findings guest-firmware)" ]
+	plan remove web
+	has "$(cat plan)" web-firmware.raw
+	write_cib "$(guest_entries web m0 r0)"
+	refused "must run" change web firmware=replicated
+}

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # lab: uml
 # firmware: a VM with two disks, real OVMF and real swtpm, on real DRBD. It writes a counter to a UEFI
-# variable, to its TPM and to both disks (tests/lab/uefi_guest.c). CUTS=30 makes a soak of the last test.
+# variable, to its TPM and to both disks (tests/lab/uefi_guest.c). CUTS=30 makes a soak of the power cut.
 NAME=firmware NETWORK=10.171.0
 load ../support/firmware.bash
 
@@ -94,4 +94,22 @@ setup_file() {
 			find /etc/drbd.d /var/lib/libvirt /run/relevo -name '*$VM*' -o -name '*.permall'"
 		[ -z "$output" ] || fail "$node: $output"
 	done
+}
+
+# bats test_tags=night
+@test "a VM of this host is adopted with its two volumes as they are, its variables and its TPM" {
+	host=a
+	plain_definition $VM /dev/vg/$VM /dev/vg/data | with_firmware 5c1f3e9a-6a4b-4f0e-9a52-0d5d8c1a7b01 |
+		sed "s/type='file'/type='block'/; s/source file/source dev/; s/driver type='raw'/& cache='none'/" >"$STATE/log/a/old.xml"
+	"$TESTS/lab/uefi-guest" "$STATE/log/a/system.raw" "$STATE/log/a/data.raw"
+	on a "lvcreate -qy -L 8M -n $VM vg; lvcreate -qy -L 8M -n data vg
+		dd if=/var/log/system.raw of=/dev/vg/$VM bs=1M oflag=direct; dd if=/var/log/data.raw of=/dev/vg/data bs=1M oflag=direct
+		virsh define /var/log/old.xml; virsh start $VM"
+	until_true 150 has_counted 1 2
+	on a "virsh destroy $VM; relevo add $VM --adopt --yes --timeout=60s"
+	booted_with_state 2
+	[ "$(on a "drbdadm sh-ll-dev $VM $VM-disk2" | xargs)" = "/dev/vg/$VM /dev/vg/data" ]
+	until_true 100 is_redundant
+	cut_power
+	booted_with_state 3 1
 }

@@ -47,7 +47,7 @@ place() {
 }
 
 # A guest that libvirt has on a node, outside of the cluster.
-define() { # NODE NAME
+define() { # NODE NAME [DEVICES]
 	qemu-img convert -O qcow2 "$IMAGE" "$STATE/$2.qcow2"
 	cat >"$STATE/log/$1/$2.xml" <<-XML
 		<domain type='qemu'><name>$2</name><memory unit='MiB'>128</memory>
@@ -55,7 +55,7 @@ define() { # NODE NAME
 		<disk type='file'><driver name='qemu' type='qcow2'/><source file='$(realpath "$STATE")/$2.qcow2'/>
 		<target dev='vda' bus='virtio'/></disk>
 		<interface type='bridge'><source bridge='br0'/><model type='virtio'/></interface>
-		</devices></domain>
+		${3-}</devices></domain>
 	XML
 	lab run "$1" virsh define "/var/log/$2.xml"
 	sha256sum "$STATE/$2.qcow2" >"$STATE/$2.sum"
@@ -128,7 +128,11 @@ come_and_go() { # STEP
 
 # bats test_tags=night
 @test "a guest of another host comes as it was, and stays there untouched" {
-	define c old
+	yes data | head -c 1M >"$STATE/old-data.raw"
+	define c old "<disk type='file'><source file='$(realpath "$STATE")/old-data.raw'/><target dev='vdb' bus='virtio'/></disk>
+		<tpm model='tpm-tis'><backend type='emulator' version='2.0'/></tpm>"
+	tpm=/var/lib/libvirt/swtpm/$(lab run c virsh domuuid old)/tpm2
+	lab run c sh -ec "mkdir -p $tpm; swtpm_setup --tpm2 --tpmstate $tpm --config /dev/null"
 	# shellcheck disable=SC2046
 	lab run a relevo add old --from=qemu+ssh://c/system --home=b $(place)
 	runs old b
@@ -136,7 +140,9 @@ come_and_go() { # STEP
 	run -0 lab run c virsh domstate old
 	[[ $output = "shut off"* ]] || fail "$output"
 	qemu-img compare -U "$STATE/old.qcow2" "$STATE/shared/old.qcow2"
-	run ! lab run c sh -c 'ls /run/old.*'
+	qemu-img compare -U "$STATE/old-data.raw" "$STATE/shared/old-disk2.qcow2"
+	run -1 lab run b grep -qs manufacturing /var/log/swtpm/libvirt/qemu/old-swtpm.log # it has not got a new TPM
+	run ! lab run c sh -c 'ls /run/old*'
 	[ "$(lab run c virsh dumpxml old | grep -E '<uuid|<mac')" = "$(lab run b virsh dumpxml old | grep -E '<uuid|<mac')" ]
 }
 
