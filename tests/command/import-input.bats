@@ -68,6 +68,7 @@ refused_console() { # WORDS ARGUMENT...
 	refused "more than 16 disks" add db --image="$(printf 'disk1.raw,%.0s' {1..17})"
 }
 
+# bats test_tags=night
 @test "Windows 11 gets Secure Boot, a TPM and a CD with drivers from the real virt-install" {
 	rm bin/virt-install
 	touch windows.iso virtio-win.iso
@@ -96,6 +97,7 @@ refused_console() { # WORDS ARGUMENT...
 	has "$output" '256 MiB of memory, 3 CPUs'
 }
 
+# bats test_tags=night
 @test "an unpacked package works too: in UTF-16, with a compressed disk, an empty disk and deployment options" {
 	make_disks
 	mv shop-disk1.vmdk 'Büro disk.vmdk'

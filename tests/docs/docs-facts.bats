@@ -23,7 +23,7 @@ stated() { # KIND
 # The shell's own words, and a line of crm's and one of DRBD's that look like commands.
 NO_PROGRAM='for|location|fence-peer'
 # What test hosts lack, or nobody should ask; and what the pages on development have one build first.
-NOT_ASKED='update-initramfs|semanage|subscription-manager|wget|man|reboot|build/(unit|sanitized)/.*'
+NOT_ASKED='update-initramfs|dracut|grub-install|virt-v2v|semanage|subscription-manager|wget|man|reboot|build/(unit|sanitized)/.*'
 OF_THE_NIGHT='dnf|zypper'
 
 help_of() { # PROGRAM VERB
@@ -154,6 +154,8 @@ is_path() { # PATH KNOWN
 is_name() { # NAME KNOWN
 	case $1 in
 	CONFIG_* | *_t | NetworkManager-config-server | linux-image-amd64) ;; # of what no test host has
+	efidisk0 | tpmstate0) ;; # of Proxmox
+	g5-disk2 | g5-firmware) grep -qF "VM-${1#g5-}" tests/command/firmware.bats ;;
 	g1-vdb) grep -qF "g5-vdb" tests/command/relevo-change-cut.bats ;;
 	ring1_addr) grep -qF 'ring%u_addr' "$2" ;;
 	_*) grep -qE "\"(relevo_)?[a-z_]+$1\"" "$2" ;;
@@ -225,6 +227,9 @@ figures_of_agents() {
 	local reason=$(const lib/ocf/ocf.c CLUSTER_REASON_MAX)
 	says development "pacemaker keeps $reason bytes"
 	says trouble "the $reason bytes that pacemaker keeps"
+	slot=$((1 << $(after 'define FIRMWARE_SLOT \(\(size_t\)1 <<' <lib/guest/firmware_store.h)))
+	says guests "a DRBD resource of $(($(after 'define FIRMWARE_STORE_SIZE' <lib/guest/firmware_store.h) * slot >> 20)) MiB"
+	says guests "may have $((slot / 1024 - $(const lib/guest/firmware_store.h FIRMWARE_BLOCK 1024))) KiB"
 	says guests "is left ($(const lib/base/deadline.c RESERVE_MAX 1000) s at most)"
 	says live-moves "allows $(const $moves FIRST_DOWNTIME) ms for these changes at first, $(const $moves SECOND_DOWNTIME) ms"
 	says live-moves "the $(const $moves DEFAULT_DOWNTIME) ms of qemu"

@@ -49,6 +49,7 @@ type_block() { # PAGE-NUMBER [WHAT sed CHANGES]
 		'by-hand-.*|two-sites-.' # by-hand, tutorial
 		'replace-an-agent-.'     # docs
 		'development-.'          # new-agent, packages, and the runner itself
+		'import-.'               # import, import-input; virt-v2v was not run, as the page says
 		'maintenance-.'          # relevo-hosts, relevo-join
 	)
 	for block in $(ls "$BATS_FILE_TMPDIR" | grep -E -- '-[0-9]+$' | grep -vxE "$(IFS='|' && echo "${elsewhere[*]}")"); do

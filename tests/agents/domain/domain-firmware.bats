@@ -64,6 +64,7 @@ store_has() { # TEXT
 	[ "$($HELPER get "$store" nvram | head -c ${#1})" = "$1" ]
 }
 
+# bats test_tags=night
 @test "a VM that starts without its files has its variables, its TPM and its sealed secret" {
 	"$TESTS/lab/uefi-guest" "$disk" "$disk.2"
 	plain_definition guest "$disk" "$disk.2" | with_firmware $UUID >"$OCF_RESKEY_config"
