@@ -488,7 +488,7 @@ static int name_directory(struct backup *backup)
 	if (access(name, F_OK) == 0)
 		return -EEXIST;
 	strcpy(name + length, BACKUP_UNFINISHED);
-	return 0;
+	return access(name, F_OK) == 0 ? -EEXIST : 0;
 }
 
 /*
