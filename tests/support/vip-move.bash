@@ -13,7 +13,7 @@ make_nodes() {
 		ip -n wire link add name $space type veth peer name eth0 netns $space
 		ip -n wire link set dev $space master switch up
 		ip -n $space link set dev lo up
-		ip -n $space link set dev eth0 up
+		ip -n $space link set dev eth0 address 02:00:00:00:0$number:50 up
 		ip -n $space addr add 10.78.0.$number/24 dev eth0
 		ip -n $space addr add fd98::$number/64 dev eth0 nodad
 	done
@@ -101,7 +101,8 @@ move_live() { # [TEXT]
 	PY
 	kill "${servers[@]}"
 	for space in old new; do
-		run ! ip netns exec $space sh -c '{ ip rule; ip -6 rule; ip -o addr; nft list tables; } | grep -E "7199|50/|relevo"'
+		run -0 ip netns exec $space sh -c 'ip rule; ip -6 rule; ip -o addr; nft list tables || :'
+		[[ ! $output =~ lookup\ 7199|(\.|::)50/|relevo ]] || fail "left on $space: $output"
 	done
 }
 

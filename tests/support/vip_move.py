@@ -148,7 +148,7 @@ class Resource:
 def assert_clean(host):
     left = run_on(host, "sh", "-c", "ip rule; ip -6 rule; ip route show table all;"
                   "ip neighbour show nud permanent; nft list tables 2>&1 || true")
-    assert not any(word in left for word in ("7199", "PERMANENT", "relevo")), left
+    assert not any(word in left for word in ("lookup 7199", "table 7199", "PERMANENT", "relevo")), left
 
 
 def similar_addresses(first_ip, second_ip):
