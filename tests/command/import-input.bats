@@ -191,9 +191,12 @@ refused_console() { # WORDS ARGUMENT...
 	mkdir moved
 	cp disk1.raw moved/old-sda
 	qemu-img convert -O qcow2 disk2.raw moved/old-sdb
-	echo variables >moved/old_VARS.fd
+	mkdir moved/old_VARS.fd
 	uefi_domain old "$(drive /var/tmp/v2v/old-sda vda)$(drive /var/tmp/v2v/old-sdb vdb qcow2)$TPM
 		<interface type='bridge'><source bridge='VM Network'/><mac address='00:50:56:ab:cd:02'/></interface>" /srv/old_VARS.fd >moved/old.xml
+	refused "Is a directory" add shop --import=moved/old.xml --bridge=br0
+	rmdir moved/old_VARS.fd
+	echo variables >moved/old_VARS.fd
 	refused "--bridge=NAME" add shop --import=moved/old.xml
 	plan add shop --import=moved/old.xml --bridge=br0 --folder="$WORK/shared"
 	has "$(definition)" '<name>shop</name>' $UUID 00:50:56:ab:cd:02 "$NVRAM/shop_VARS.fd"
@@ -218,6 +221,9 @@ refused_console() { # WORDS ARGUMENT...
 	echo keys >/var/lib/libvirt/swtpm/$UUID/tpm2/tpm2-00.permall
 	uefi_domain db "$(drive "$WORK/disk1.raw" vda)$(drive "$WORK/disk2.raw" vdb)$TPM" $NVRAM/db_VARS.fd | virsh -q define /dev/stdin
 	hide_domains
+	stand_in cat 'case $* in *.permall) echo "cat: $2: Permission denied" >&2; exit 1 ;; esac; exec /bin/cat "$@"'
+	refused "cannot read the TPM state in" add db --adopt --folder="$WORK/shared"
+	stand_in cat 'exec /bin/cat "$@"'
 	plan add db --adopt --folder="$WORK/shared"
 	copies_both_disks db
 	run_steps 'relevo_(create_firmware|save_firmware)'

@@ -92,6 +92,17 @@ relevo_source_disk() (
 	echo "$size"
 )
 
+# COMMAND...: runs cat, also through ssh. Prints "missing" if its file does not exist, and fails for
+# any other error. Only the message tells them apart: test -e is also false without permission.
+relevo_probe_file() (
+	export LC_ALL=C
+	reason=$(relevo_quietly "$@" 2>&1) && exit
+	case $reason in
+	*'cat: '*': No such file or directory') echo missing ;;
+	*) relevo_fail "$reason" ;;
+	esac
+)
+
 # PATH: prints the LVM volume to which any path or link leads, if there is one.
 relevo_find_volume() (
 	lvs --noheadings -o lv_path | while read -r volume; do

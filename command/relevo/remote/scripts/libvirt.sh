@@ -62,7 +62,8 @@ relevo_check_secret() (
 
 # URI
 relevo_check_uefi() (
-	capabilities=$(virsh -c "$1" domcapabilities --machine q35 2>/dev/null) || exit 0
+	capabilities=$(virsh -c "$1" domcapabilities --machine q35 2>/dev/null) ||
+		relevo_unchecked 'libvirt does not list its firmware (virsh domcapabilities --machine q35)'
 	case $capabilities in
 	*'<value>efi</value>'*) ;;
 	*) relevo_fail 'libvirt finds no UEFI firmware (install the package ovmf)' ;;

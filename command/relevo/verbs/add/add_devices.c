@@ -98,15 +98,3 @@ enum exit_code add_take_devices(struct add *add, const xmlNode *domain,
 			"'%s' cannot be taken over: it has no disk", add->name);
 	return find_firmware(add, domain);
 }
-
-void add_skip_firmware(struct add *add, enum firmware_item item)
-{
-	if (item == FIRMWARE_TPM)
-		add_note(add,
-			"it gets a new TPM, because '%s' cannot be read: have the recovery key of BitLocker or LUKS ready",
-			add->firmware[item].path);
-	else
-		add_note(add, "it gets new UEFI variables, because '%s' cannot be read",
-			add->firmware[item].path);
-	add->firmware[item].name = NULL;
-}

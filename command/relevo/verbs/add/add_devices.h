@@ -21,7 +21,4 @@ enum exit_code add_take_devices(struct add *add, const xmlNode *domain,
 	enum exit_code (*read_disk)(
 		struct add *add, const xmlNode *element, struct disk_source *ret));
 
-/* Notes that such a file does not exist, and forgets it. */
-void add_skip_firmware(struct add *add, enum firmware_item item);
-
 #endif

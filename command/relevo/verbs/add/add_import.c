@@ -28,6 +28,7 @@
 #include "verbs/add/add_devices.h"
 #include "verbs/add/add_image.h"
 #include "verbs/add/add_ova.h"
+#include "verbs/add/add_source.h"
 
 #define TAR_MAGIC 257
 
@@ -78,16 +79,12 @@ static enum exit_code read_definition(struct add *add, const xmlNode *domain)
 			"'%s' defines a VM of the hypervisor '%s'", add_options.import,
 			xml_get(domain, "type"));
 	code = add_take_devices(add, domain, read_disk);
-	for (int item = 0; code == EXIT_OK && item < FIRMWARE_ITEMS; item++) {
-		struct firmware_source *file = &add->firmware[item];
-
-		if (!file->name)
-			continue;
-		file->path = find_moved(file->path);
-		if (access(file->path, R_OK) < 0)
-			add_skip_firmware(add, item);
-	}
-	return code;
+	if (code != EXIT_OK)
+		return code;
+	for (int item = 0; item < FIRMWARE_ITEMS; item++)
+		if (add->firmware[item].name)
+			add->firmware[item].path = find_moved(add->firmware[item].path);
+	return add_check_firmware_files(add);
 }
 
 static enum exit_code refuse_file(const char *path)

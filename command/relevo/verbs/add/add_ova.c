@@ -93,8 +93,9 @@ static enum exit_code find_member(const char *name, struct extent *ret)
 			 sscanf(line, "block %lld", &block) == 1;
 	}
 	if (members != 1 || files != 1)
-		return cli_error(0, NULL, "'%s' in '%s' is a link, or is there more than once",
-			name, add_options.import);
+		return cli_error(0, "export the VM again",
+			"'%s' in '%s' is a link, or is there more than once", name,
+			add_options.import);
 	ret->path = add_options.import;
 	ret->offset = (block + 1) * TAR_BLOCK;
 	if (!read_block(ret->path, block * TAR_BLOCK, header) ||
@@ -220,7 +221,8 @@ static enum exit_code read_package(struct add *add, const char *text, size_t siz
 	const char *why = ovf_parse(text, size, ovf);
 
 	if (why)
-		return cli_error(0, NULL, "cannot import '%s': %s", add_options.import, why);
+		return cli_error(0, "virt-v2v -i ova FILE -o local may convert it",
+			"cannot import '%s': %s", add_options.import, why);
 	add->ovf = ovf;
 	for (int i = 0; i < ovf->disks; i++) {
 		const struct ovf_disk *disk = &ovf->disk[i];

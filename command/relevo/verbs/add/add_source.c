@@ -57,7 +57,7 @@ const struct words *add_read_command(const char *path)
 
 	for (int i = 0; login && i < login->count; i++)
 		words_add(command, login->word[i]);
-	words_add(command, login ? shell_command("cat -- %s", path).text : path);
+	words_add(command, login ? shell_command("env LC_ALL=C cat -- %s", path).text : path);
 	return command;
 }
 
@@ -91,21 +91,37 @@ static enum exit_code read_disk(struct add *add, const xmlNode *disk, struct dis
 	return EXIT_OK;
 }
 
-/* A VM that has never run has no state yet. */
-static void check_firmware_files(struct add *add)
+static void skip_firmware(struct add *add, enum firmware_item item)
+{
+	if (item == FIRMWARE_TPM)
+		add_note(add,
+			"it gets a new TPM, because '%s' does not exist: have the recovery key of BitLocker or LUKS ready",
+			add->firmware[item].path);
+	else
+		add_note(add, "it gets new UEFI variables, because '%s' does not exist",
+			add->firmware[item].path);
+	add->firmware[item].name = NULL;
+}
+
+enum exit_code add_check_firmware_files(struct add *add)
 {
 	for (int item = 0; item < FIRMWARE_ITEMS; item++) {
+		const char *path = add->firmware[item].path;
 		auto_free char *reply = NULL;
+		char why[REASON_MAX];
 
 		if (!add->firmware[item].name)
 			continue;
 		reply = host_run(LOCAL_URI, LOCAL_URI,
-			shell_command(
-				"relevo_quietly %p", add_read_command(add->firmware[item].path)),
-			60000, NULL);
+			shell_command("relevo_probe_file %p", add_read_command(path)), 60000, why);
 		if (!reply)
-			add_skip_firmware(add, item);
+			return cli_error(0, "the VM needs this file; with --from, log in as root",
+				"cannot read the %s in '%s': %s",
+				item == FIRMWARE_TPM ? "TPM state" : "UEFI variables", path, why);
+		if (strstr(reply, "missing"))
+			skip_firmware(add, item);
 	}
+	return EXIT_OK;
 }
 
 /* Records the definition, the disks and the firmware state of the source VM. */
@@ -120,7 +136,7 @@ static enum exit_code parse_source(struct add *add, const char *reply)
 		return cli_error(0, NULL, "libvirt does not say what '%s' is", add->name);
 	code = add_take_devices(add, xmlDocGetRootElement(document), read_disk);
 	if (code == EXIT_OK)
-		check_firmware_files(add);
+		code = add_check_firmware_files(add);
 	add->source_xml = strndup(text, size);
 	xmlFreeDoc(document);
 	return code;

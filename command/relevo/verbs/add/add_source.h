@@ -24,6 +24,12 @@ const struct words *add_plan_source(
 /* The command that prints a file of the host that has the source VM. */
 const struct words *add_read_command(const char *path);
 
+/*
+ * Leaves out, with a note, the source's firmware files that do not exist: a VM that has never run
+ * has none. Any other failure to read one is an error.
+ */
+enum exit_code add_check_firmware_files(struct add *add);
+
 /* Plans the step that undefines an adopted VM, once the new one runs. */
 void add_plan_release(struct add *add);
 
