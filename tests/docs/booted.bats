@@ -4,7 +4,7 @@
 # releases: 12 13
 # night: three emulated machines that boot a dozen times
 # alone: its hosts reset themselves if they stall
-# minutes: 150
+# minutes: 240
 # booted: the tutorial on hosts with Debian's kernel, systemd, udev and AppArmor, and then what happens to real
 # hosts (booted.bash). With KEEP=DIR the lab stays there, and the next call goes on in it: use --filter.
 load ../support/booted.bash
@@ -54,12 +54,12 @@ teardown_file() {
 	step 4
 	run -0 on a "virsh dumpxml web-01"
 	[[ $output == "<domain type='kvm'"*"model='apparmor'"* ]] || fail "$output"
-	run -1 on a "dmesg | grep 'apparmor=.DENIED'"
+	run -1 denials a
 }
 
 @test "the host of a VM loses its power: the VM boots at the other site with its data, and comes home live" {
 	settle
-	other=$(boot_of g3) last=$(lab run client curl -sfm 20 $NETWORK.151/stamp)
+	other=$(boot_of g3) last=$(lab run client curl -sfm 60 $NETWORK.151/stamp)
 	lab kill a
 	until_true 150 runs_on b web-01
 	has_record b web-01 "$last"
@@ -73,11 +73,11 @@ teardown_file() {
 
 @test "a site is lost with its BMC: its VM boots at the other site, which is not reset" {
 	settle
-	survivor=$(host_boot a) last=$(lab run client curl -sfm 20 $NETWORK.153/stamp)
+	survivor=$(host_boot a) last=$(lab run client curl -sfm 60 $NETWORK.153/stamp)
 	lose_site b 22
 	until_true 150 runs_on a web-03
 	has_record a web-03 "$last"
-	until_true 30 lab run client curl -sfm 5 $NETWORK.102
+	until_true 30 lab run client curl -sfm 30 $NETWORK.102
 	restore_site b 22
 	until_true 150 is_up b
 	on a "crm_resource --cleanup"
@@ -151,14 +151,9 @@ teardown_file() {
 	lab run b sh -c "cat >$CLONE/cloud-init.qcow2" <"$IMAGES/cloud-init.qcow2"
 	on b "relevo add db-01 --image=cloud-init.qcow2 --size=600M --memory=384M --vcpus=1 --address=$NETWORK.160/24 \
 		--key=/root/.ssh/id_ed25519.pub --home=$B --yes $SLOW"
-	until_true 300 eval '[ "$(lab run client curl -sfm 10 $NETWORK.160)" = db-01 ]'
+	until_true 300 eval '[ "$(lab run client curl -sfm 30 $NETWORK.160)" = db-01 ]'
 	until_true 100 eval '[ "$(on b "ssh -o StrictHostKeyChecking=accept-new debian@$NETWORK.160 cat /run/cloud-init/cloud-id")" = nocloud ]'
 	until_true 60 on b "relevo doctor $SLOW"
-}
-
-# Debian's profile keeps swtpm from a file that it does not need.
-denials() { # NODE
-	on "$1" "dmesg | grep 'apparmor=.DENIED' | grep -v /etc/ssl/openssl.cnf"
 }
 
 # The line on the replica of $host.

@@ -12,6 +12,7 @@ import uuid
 from pathlib import Path
 from typing import Any
 
+import booted_clock
 import environment
 import gate
 import ns
@@ -45,6 +46,8 @@ def images(config: Config) -> Path:
 def missing(config: Config) -> list[str]:
     """What the machine lacks for such a lab."""
     lacking = environment.lacking(["ip", "nsenter", "setpriv", "qemu-system-x86_64", "debugfs", "ssh-keygen"])
+    if not booted_clock.LIBRARY.exists():
+        lacking.append(str(booted_clock.LIBRARY))
     if not (images(config) / "version").exists():
         lacking.append(f"{images(config)} (tests/lab/booted-image {config['release']} builds it)")
     return lacking

@@ -10,6 +10,7 @@ import subprocess
 import sys
 from typing import Any
 
+import booted_clock
 import environment
 import kernel
 import tree
@@ -68,7 +69,8 @@ def boot(config: Config, cards: Cards, number: int) -> tuple[subprocess.Popen[by
                "-uuid", f"00000000-0000-4000-8000-{number:012}",
                "-kernel", f"{DISKS}/vmlinuz", "-initrd", f"{DISKS}/initrd", "-append", KERNEL_WORDS,
                "-serial", "stdio", *devices(config, cards)]
-    machine = subprocess.Popen(command, env=environment.CLEAN, stdin=subprocess.DEVNULL, pass_fds=[writer])
+    variables = environment.CLEAN | booted_clock.variables(config)
+    machine = subprocess.Popen(command, env=variables, stdin=subprocess.DEVNULL, pass_fds=[writer])
     os.close(writer)
     return machine, reader
 

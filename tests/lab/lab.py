@@ -114,6 +114,7 @@ class Lab:
             "sbd": sbd,
             "release": release,
             "bare": list(bare),
+            "created": time.time(),
         }
         self._check()
         self.kind = importlib.import_module(kind)

@@ -11,7 +11,8 @@ NETWORK=192.0.2
 EXAMPLE=active-active
 CLONE=/root/relevo
 SKIPPED='^$'
-PAUSE=3
+SLOWDOWN=3 # of the hosts' clocks (booted_clock.py)
+PAUSE=10
 A=kvm-01.example.org B=kvm-02.example.org C=kvm-03.example.org
 SLOW=--timeout=120s
 TOKEN=3000 # an emulated host can stall for more than a second; relevo join keeps this
@@ -23,7 +24,7 @@ else
 fi
 
 lab() {
-	timeout 1800 "$LAB" --state "$STATE" "$@"
+	timeout 3600 "$LAB" --state "$STATE" "$@"
 }
 
 typed() {
@@ -53,8 +54,12 @@ own_way() { # NODE COMMAND
 
 boot() { :; }
 
+boot_of() { # GUEST: what its page says of the boot
+	lab run client curl -sfm 30 "http://$NETWORK.15${1#g}/"
+}
+
 is_up() { # NODE
-	timeout 60 "$LAB" --state "$STATE" run "$1" systemctl --quiet is-active multi-user.target 2>/dev/null </dev/null
+	timeout 180 "$LAB" --state "$STATE" run "$1" systemctl --quiet is-active multi-user.target 2>/dev/null </dev/null
 }
 
 is_off() { # NODE
@@ -107,6 +112,13 @@ prepare_hosts() {
 	lab run a sh -c "cat >$CLONE/debian-12.qcow2" <"$(make_image)"
 }
 
+start_servers() {
+	make_bmc a 21
+	make_bmc b 22
+	make_bmc c 23
+	lab run client sh -c "setsid -f python3 -B $(realpath "$TESTS")/lab/booted_clock.py $NETWORK.200 >/dev/null 2>&1 </dev/null"
+}
+
 set_up() {
 	local bare=c
 	[ $VOTE != c ] || bare=
@@ -114,13 +126,10 @@ set_up() {
 	"$TESTS/lab/booted-image" "$RELEASE"
 	"$TESTS/lab/booted-image" cloud
 	mkdir -p "$STATE"
-	build_packages >"$STATE/packages.tar"
+	[ -s "$STATE/packages.tar" ] || build_packages >"$STATE/packages.tar"
 	lab --name "booted-$RELEASE" --network $NETWORK --kind booted --release "$RELEASE" --bare "$bare" \
 		--disks 1 --disk-mib 2048 --memory 2560 up
-	make_bmc a 21
-	make_bmc b 22
-	make_bmc c 23
-	lab run client sh -c "setsid -f python3 -B $(realpath "$TESTS")/support/time_server.py $NETWORK.200 >/dev/null 2>&1 </dev/null"
+	start_servers 3>&- 4>&- # bats would wait for them in a lab that is kept
 	prepare_hosts
 }
 
@@ -134,7 +143,7 @@ teardown() {
 	touch "$STATE/failed"
 	cat "$STATE/power.log"
 	for node in a b; do
-		timeout 100 "$LAB" --state "$STATE" run $node sh -c 'uname -n; cat /proc/drbd; crm_mon -1; journalctl -p warning -n 25' </dev/null ||
+		timeout 300 "$LAB" --state "$STATE" run $node sh -c 'uname -n; cat /proc/drbd; crm_mon -1; journalctl -p warning -n 25' </dev/null ||
 			tail -n 25 "$STATE/log/$node/console"
 	done
 }
@@ -177,4 +186,10 @@ power_off() { # NODE...
 # A record that the VM has reported as written is on the host's replica.
 has_record() { # NODE VM RECORD
 	on "$1" "dd if=/dev/vg/$2 bs=1M skip=26 count=6 iflag=direct status=none | tr -d '\\0' | grep -aq 'stamp $2 $3'"
+}
+
+# What AppArmor has denied. Debian's profiles deny two files that are not needed: OpenSSL's configuration
+# to swtpm, and to qemu 10 the sysfs attribute that says whether a block device is zoned.
+denials() { # NODE
+	on "$1" "dmesg | grep 'apparmor=.DENIED' | grep -vE '/etc/ssl/openssl.cnf|/queue/zoned'"
 }

@@ -52,7 +52,7 @@ missing_in() { # FILE
 # busy one has four times as long. Between two looks it sleeps for PAUSE and for as long as a look took:
 # what is waited for needs the CPU, too.
 until_true() {
-	local end=$((SECONDS + 4 * $1)) began took
+	local end=$((SECONDS + 4 * ${SLOWDOWN-1} * $1)) began took
 	shift
 	began=${EPOCHREALTIME/[.,]/}
 	until "$@"; do
