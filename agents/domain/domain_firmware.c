@@ -13,6 +13,7 @@
 #include "base/log.h"
 #include "base/process.h"
 #include "base/state.h"
+#include "base/value.h"
 #include "domain.h"
 #include "domain_firmware.h"
 #include "domain_helper.h"
@@ -31,6 +32,8 @@ struct replicator_record {
 static bool read_record(const char *name, struct replicator_record *ret)
 {
 	struct state state;
+	char text[24];
+	long expiry;
 
 	*ret = (struct replicator_record){ .is_alive = false };
 	snprintf(ret->name, sizeof(ret->name), "%s.replicator", name);
@@ -39,6 +42,11 @@ static bool read_record(const char *name, struct replicator_record *ret)
 	ret->is_alive = process_alive(&ret->process);
 	state_get(&state, "store", ret->store, sizeof(ret->store));
 	state_get(&state, "problem", ret->problem, sizeof(ret->problem));
+	if (ret->is_alive && state_get(&state, "expires", text, sizeof(text)) &&
+		value_integer(text, &expiry) == 0 && deadline_now() / 1000 > expiry)
+		snprintf(ret->problem, sizeof(ret->problem),
+			"the replicator (process %d) is stopped, or its write to the store hangs",
+			(int)ret->process.pid);
 	return true;
 }
 

@@ -26,7 +26,9 @@
 
 #define START_MS     60000
 #define LOCK_MS      2000
-#define INTERVAL_MS  1000 /* between looks at qemu, and between attempts after an error */
+#define INTERVAL_MS  1000  /* between looks at qemu, and between attempts after an error */
+#define RENEW_MS     10000 /* between writes of the record */
+#define EXPIRY_MS    60000
 #define READ_RETRIES 16
 
 struct replicator {
@@ -37,11 +39,12 @@ struct replicator {
 	struct timespec modified[FIRMWARE_ITEMS];
 	bool has_changed[FIRMWARE_ITEMS];
 	char problem[REASON_MAX]; /* as the record has it */
+	long long recorded;       /* when the record was last written */
 };
 
-static int write_record(const struct replicator *replicator)
+static int write_record(struct replicator *replicator)
 {
-	char text[PROCESS_TEXT_MAX];
+	char text[PROCESS_TEXT_MAX], expiry[24];
 	struct process self;
 	struct state record;
 	int r = process_look(getpid(), &self);
@@ -52,6 +55,9 @@ static int write_record(const struct replicator *replicator)
 	state_set(&record, "process", process_format(&self, text));
 	state_set(&record, "store", replicator->settings->store);
 	state_set(&record, "problem", *replicator->problem ? replicator->problem : NULL);
+	replicator->recorded = deadline_now();
+	snprintf(expiry, sizeof(expiry), "%lld", (replicator->recorded + EXPIRY_MS) / 1000);
+	state_set(&record, "expires", expiry);
 	return state_save(&record);
 }
 
@@ -226,6 +232,8 @@ static void replicate(void *data)
 		is_last = polled[0].revents || !process_alive(&replicator->settings->qemu);
 		read_events(replicator);
 		save_changes(replicator);
+		if (deadline_now() - replicator->recorded >= RENEW_MS)
+			write_record(replicator);
 	}
 }
 

@@ -4,6 +4,7 @@
  * store. It ends with the VM's qemu, or at SIGTERM, after a last save.
  *
  * Its record (background.h) also has the path of the "store", and a "problem" while it cannot save.
+ * It renews the record regularly, so it hangs if "expires" (seconds of CLOCK_MONOTONIC) has passed.
  */
 #ifndef RELEVO_FIRMWARE_REPLICATOR_H
 #define RELEVO_FIRMWARE_REPLICATOR_H

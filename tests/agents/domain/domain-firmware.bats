@@ -111,6 +111,20 @@ store_has() { # TEXT
 	done
 }
 
+@test "a replicator that hangs is reported until it renews its record" {
+	idle_guest
+	run -0 "$DOMAIN" start
+	pid=$(replicator)
+	kill -STOP "$pid"
+	sed -i 's/^expires=.*/expires=1/' /run/relevo/domain-guest.replicator # instead of waiting a minute
+	run --separate-stderr "$DOMAIN" monitor
+	kill -CONT "$pid"
+	[ "$status" = 190 ]
+	reason_has "the replicator (process $pid) is stopped"
+	until_true 30 "$DOMAIN" monitor
+	[ "$(replicator)" = "$pid" ]
+}
+
 @test "a reload adds the store to a running VM, and a store that cannot be written is reported" {
 	idle_guest
 	OCF_RESKEY_firmware_store= run -0 "$DOMAIN" start
