@@ -154,6 +154,24 @@ done_with() {
 	[[ $output == *"a: nothing is new"*"c: nothing is new"* ]]
 }
 
+# Pacemaker erases a node's transient attributes when it stops there, and lists the node as online for
+# a moment longer.
+@test "a host that is slow to shut down does not count as rebooted" {
+	kill $switch
+	wait $switch || true
+	lab run a relevo drain --upgrade b --yes --limit=8s >"$BATS_TEST_TMPDIR/said" 2>&1 3>&- &
+	until_true 60 [ -e "$STATE/reboot-b" ]
+	lab run a crm_attribute --node b --lifetime reboot --name relevo-restart --delete
+	wait $! && fail "$(cat "$BATS_TEST_TMPDIR/said")"
+	grep -q "'b' has not come back" "$BATS_TEST_TMPDIR/said"
+	[ "$(place job)" = a ]
+	restart_nodes >"$BATS_TEST_TMPDIR/switch" 2>&1 3>&- &
+	switch=$!
+	run -0 lab run a relevo drain --upgrade b --yes
+	[ "$(list restarted)" = b ]
+	done_with
+}
+
 # Begins an upgrade on a node, and kills it there once something is so.
 kill_when() { # NODE CONDITION...
 	local node=$1

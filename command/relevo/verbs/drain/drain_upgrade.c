@@ -42,12 +42,15 @@
 
 #define HOSTS_MAX 32
 
-/* Node attributes: the permanent one has the state, and the reboot clears the transient one. */
-#define STATE_ATTRIBUTE  "relevo-upgrade"
-#define REBOOT_ATTRIBUTE "relevo-restart"
+#define STATE_ATTRIBUTE "relevo-upgrade" /* a permanent node attribute */
 
-/* The host of qnetd has no node attributes, so it gets a file that the reboot removes. */
-#define REBOOT_FILE "/run/relevo-restart"
+/*
+ * A pending reboot is marked by a file that the reboot removes. relevo 0.19.0, which may run on
+ * another host during the upgrade, knows only the transient attribute. That is no proof of a
+ * reboot, because Pacemaker erases it when it stops, while the node is still listed as online.
+ */
+#define REBOOT_FILE      "/run/relevo-restart"
+#define REBOOT_ATTRIBUTE "relevo-restart"
 
 #define LOCK PLAN_LOCKS ".upgrade" /* no VM has that name */
 #define LOG  "/var/log/relevo-upgrade.log"
@@ -218,13 +221,29 @@ static enum exit_code set_state(
 		"the cluster takes no change");
 }
 
-/* Sets the transient attribute, which the reboot clears, before the permanent one. */
+static enum exit_code mark_reboot(const struct upgrade *upgrade, const struct host *host)
+{
+	return run_step(
+		upgrade, host->name, shell_command("touch " REBOOT_FILE), REBOOT_MS, "no restart");
+}
+
+static bool has_rebooted(const struct upgrade *upgrade, const struct host *host)
+{
+	auto_free char *reply = host_run(upgrade->self, host->name,
+		shell_command("test ! -e " REBOOT_FILE), REBOOT_MS, NULL);
+
+	return reply != NULL;
+}
+
+/* Sets the marks that the reboot clears, and then the permanent attribute. */
 static enum exit_code record_reboot(struct upgrade *upgrade, struct host *host)
 {
-	enum exit_code code = run_step(upgrade, upgrade->self,
-		shell_command("relevo_set_transient %s " REBOOT_ATTRIBUTE, host->name),
-		cli_options.timeout, "the cluster takes no change");
+	enum exit_code code = mark_reboot(upgrade, host);
 
+	if (code == EXIT_OK)
+		code = run_step(upgrade, upgrade->self,
+			shell_command("relevo_set_transient %s " REBOOT_ATTRIBUTE, host->name),
+			cli_options.timeout, "the cluster takes no change");
 	return code == EXIT_OK ? set_state(upgrade, host, STATE_REBOOTING) : code;
 }
 
@@ -430,21 +449,26 @@ static enum exit_code describe_upgrade(struct upgrade *upgrade)
 	return code;
 }
 
-/* True once the node has rebooted and is online again. */
-static bool has_rejoined(const char *name)
+/* True if the node is a full member of the cluster, and has no reboot pending by its attribute. */
+static bool is_online(const char *name)
 {
 	struct deadline deadline = deadline_in(cli_options.timeout);
 	xmlDoc *cib = NULL, *monitor = NULL;
 	char why[REASON_MAX];
-	bool back = false;
+	struct node_status node = { 0 };
 
 	if (cluster_read(CLUSTER_CIB, &deadline, &cib, why) == 0 &&
 		cluster_read(CLUSTER_MONITOR, &deadline, &monitor, why) == 0 &&
 		!history_attribute(xmlDocGetRootElement(cib), name, REBOOT_ATTRIBUTE))
-		back = status_find_node(monitor_status(monitor), name).online;
+		node = status_find_node(monitor_status(monitor), name);
 	xmlFreeDoc(cib);
 	xmlFreeDoc(monitor);
-	return back;
+	return node.online && !node.pending;
+}
+
+static bool has_rejoined(const struct upgrade *upgrade, const struct host *host)
+{
+	return is_online(host->name) && has_rebooted(upgrade, host);
 }
 
 /*
@@ -457,7 +481,7 @@ static enum exit_code await_return(
 	long long next = deadline_now() + (was_requested ? REBOOT_MS : 0);
 
 	cli_print_line(stdout, "Waiting: %s restarts", host->name);
-	while (!has_rejoined(host->name)) {
+	while (!has_rejoined(upgrade, host)) {
 		if (next && deadline_now() >= next) {
 			free(host_run(upgrade->self, host->name, shell_command("reboot"),
 				cli_options.timeout, NULL));
@@ -512,7 +536,7 @@ static enum exit_code reboot_node(struct upgrade *upgrade, struct host *host, bo
 	bool was_requested = host->state == STATE_REBOOTING;
 	enum exit_code code = was_requested ? EXIT_OK : record_reboot(upgrade, host);
 
-	if (code != EXIT_OK || (was_requested && has_rejoined(host->name)))
+	if (code != EXIT_OK || (was_requested && has_rejoined(upgrade, host)))
 		return code;
 	*ret_handed_over = host_name_equal(host->name, upgrade->self);
 	return *ret_handed_over ? hand_over(upgrade, host)
@@ -522,21 +546,16 @@ static enum exit_code reboot_node(struct upgrade *upgrade, struct host *host, bo
 /* Reboots the host of qnetd. No site may be drained until qnetd votes again. */
 static enum exit_code reboot_qnetd_host(const struct upgrade *upgrade, const struct host *host)
 {
-	struct commands is_rebooted = shell_command("test ! -e " REBOOT_FILE);
 	long long end = deadline_now() + drain_options.limit;
 
-	if (run_step(upgrade, host->name, shell_command("touch " REBOOT_FILE), REBOOT_MS,
-		    "no restart") != EXIT_OK)
+	if (mark_reboot(upgrade, host) != EXIT_OK)
 		return EXIT_PROBLEM;
 	free(host_run(
 		upgrade->self, host->name, shell_command("reboot"), cli_options.timeout, NULL));
 	cli_print_line(stdout, "Waiting: %s restarts", host->name);
 	do {
-		auto_free char *reply = NULL;
-
 		poll(NULL, 0, PAUSE_MS);
-		reply = host_run(upgrade->self, host->name, is_rebooted, REBOOT_MS, NULL);
-		if (reply)
+		if (has_rebooted(upgrade, host))
 			return EXIT_OK;
 	} while (deadline_now() < end);
 	cli_error(0, "the same command goes on", "'%s' does not vote again", host->name);
