@@ -417,3 +417,16 @@ bool file_is_below(const char *path, const char *directory)
 		length--;
 	return strncmp(path, directory, length) == 0 && path[length] == '/';
 }
+
+bool file_is_same(const char *one, const char *other)
+{
+	struct stat first, second;
+
+	if (strcmp(one, other) == 0)
+		return true;
+	if (stat(one, &first) < 0 || stat(other, &second) < 0)
+		return false;
+	if (S_ISBLK(first.st_mode))
+		return S_ISBLK(second.st_mode) && first.st_rdev == second.st_rdev;
+	return first.st_dev == second.st_dev && first.st_ino == second.st_ino;
+}

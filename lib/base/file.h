@@ -83,6 +83,9 @@ int file_lock(const char *path, const struct deadline *deadline);
 /* Brings what happened to the names in the folder of `path` to disk. 0 or -errno. */
 int file_sync_folder(const char *path);
 
+/* True if two paths are equal, or lead to the same file or block device. */
+bool file_is_same(const char *one, const char *other);
+
 /* Pure: true if a path begins with this directory. */
 bool file_is_below(const char *path, const char *directory);
 

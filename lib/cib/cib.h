@@ -131,6 +131,9 @@ static const char *const balancer_agents[] = { "ocf:relevo:balancer", "ocf:heart
 	"ocf:heartbeat:pound", NULL };
 static const char *const fence_agents[] = { "stonith", NULL };
 
+/* Our own agent for VMs. */
+static const char *const domain_agent[] = { "ocf:relevo:domain", NULL };
+
 /* What names the nodes that end by their own watchdog. It fences no other. */
 static const char *const watchdog_agents[] = { "stonith:fence_watchdog", NULL };
 

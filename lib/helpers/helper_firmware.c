@@ -12,7 +12,6 @@
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "base/cleanup.h"
 #include "base/file.h"
@@ -33,24 +32,13 @@ struct definition {
 	bool is_paused, is_arriving; /* by libvirt's status file */
 };
 
-static bool is_same_file(const char *one, const char *other)
-{
-	struct stat first, second;
-
-	if (stat(one, &first) < 0 || stat(other, &second) < 0)
-		return false;
-	if (S_ISBLK(first.st_mode))
-		return S_ISBLK(second.st_mode) && first.st_rdev == second.st_rdev;
-	return first.st_dev == second.st_dev && first.st_ino == second.st_ino;
-}
-
 static const char *check_domain(
 	const xmlNode *domain, const char *store, const struct definition *definition)
 {
 	xml_each (disk, xml_child(domain, "devices"), "disk") {
 		const xmlNode *source = xml_child(disk, "source");
 
-		if (is_same_file(xml_get(source, *xml_get(source, "dev") ? "dev" : "file"), store))
+		if (file_is_same(xml_get(source, *xml_get(source, "dev") ? "dev" : "file"), store))
 			return "the firmware store is one of its disks";
 	}
 	if (*definition->firmware.tpm && !*definition->domain.uuid)

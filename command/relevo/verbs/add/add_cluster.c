@@ -58,9 +58,7 @@ static const xmlNode *find_mirror_primitive(const xmlNode *primitive)
 
 const xmlNode *add_find_model(const xmlNode *cib, const char *like)
 {
-	static const char *const own_agent[] = { "ocf:relevo:domain", NULL };
-
-	cib_each_of_agent (node, cib, own_agent)
+	cib_each_of_agent (node, cib, domain_agent)
 		if (like ? xml_is(node, "id", like)
 			 : add_options.directory || find_mirror_primitive(node))
 			return node;

@@ -30,8 +30,6 @@
 #include "verbs/add/add_ova.h"
 #include "verbs/add/add_source.h"
 
-#define TAR_MAGIC 257
-
 /* The definition and its files may have been copied from another directory or host. */
 static const char *find_moved(const char *path)
 {
@@ -102,7 +100,7 @@ enum exit_code add_read_import(struct add *add)
 {
 	const char *path = add_options.import;
 	auto_free char *text = NULL;
-	char start[512] = "";
+	char start[TAR_BLOCK] = "";
 	ssize_t r = file_read(path, start, sizeof(start));
 	enum exit_code code;
 	const xmlNode *root;
@@ -116,7 +114,7 @@ enum exit_code add_read_import(struct add *add)
 		return cli_error((int)-r, NULL, "cannot read '%s'", path);
 	if (image_missing_program())
 		return cli_error(0, NULL, "there is no %s", image_missing_program());
-	if (memcmp(start + TAR_MAGIC, "ustar", 5) == 0)
+	if (add_is_tar_header(start))
 		return add_read_ova(add);
 	text = file_text(path, OVF_MAX, &size);
 	document = text ? xml_read_bare(text, size) : NULL;

@@ -24,7 +24,6 @@
 #include "verbs/add/add_context.h"
 #include "verbs/add/add_image.h"
 
-#define TAR_BLOCK   512
 #define TAR_TYPE    156 /* offsets in a member's header */
 #define TAR_MAGIC   257
 #define TAR_MS      600000
@@ -74,6 +73,11 @@ static bool read_block(const char *path, long long offset, unsigned char ret[TAR
 	return fd >= 0 && pread(fd, ret, TAR_BLOCK, offset) > 0;
 }
 
+bool add_is_tar_header(const void *block)
+{
+	return memcmp((const char *)block + TAR_MAGIC, "ustar", 5) == 0;
+}
+
 /* tar prints the block of a member's header. A plain file's data follows that directly. */
 static enum exit_code find_member(const char *name, struct extent *ret)
 {
@@ -98,8 +102,7 @@ static enum exit_code find_member(const char *name, struct extent *ret)
 			add_options.import);
 	ret->path = add_options.import;
 	ret->offset = (block + 1) * TAR_BLOCK;
-	if (!read_block(ret->path, block * TAR_BLOCK, header) ||
-		memcmp(header + TAR_MAGIC, "ustar", 5) != 0 ||
+	if (!read_block(ret->path, block * TAR_BLOCK, header) || !add_is_tar_header(header) ||
 		(header[TAR_TYPE] && header[TAR_TYPE] != '0') ||
 		memmem(header, sizeof(header), "GNUSparseFile", 13))
 		return cli_error(

@@ -3,10 +3,16 @@
 #ifndef RELEVO_ADD_OVA_H
 #define RELEVO_ADD_OVA_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 #include "cli/message.h"
 #include "verbs/add/add_context.h"
+
+#define TAR_BLOCK 512
+
+/* True if these TAR_BLOCK bytes are the header of a member of a tar archive. */
+bool add_is_tar_header(const void *block);
 
 /* Of an OVA, which is a tar archive. Its disks are read where they are in it. */
 enum exit_code add_read_ova(struct add *add);

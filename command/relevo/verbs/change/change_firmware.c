@@ -27,9 +27,7 @@
 static enum exit_code check_guest(
 	const struct guest *guest, const xmlNode *running, struct domain_firmware *ret)
 {
-	static const char *const own_agent[] = { "ocf:relevo:domain", NULL };
-
-	if (!cib_is_agent(guest->primitive, own_agent))
+	if (!cib_is_agent(guest->primitive, domain_agent))
 		return cli_error(0, "see docs/replace-an-agent.md",
 			"only ocf:relevo:domain replicates firmware state, and '%s' has another agent",
 			guest->name);

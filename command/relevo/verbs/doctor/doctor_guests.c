@@ -348,8 +348,6 @@ void check_disk_mode(struct doctor *doctor)
 
 void check_guest_firmware(struct doctor *doctor)
 {
-	static const char *const own_agent[] = { "ocf:relevo:domain", NULL };
-
 	for (int i = 0; doctor->facts && i < doctor->facts->guests; i++) {
 		const struct doctor_guest *guest = &doctor->facts->guest[i];
 
@@ -357,7 +355,7 @@ void check_guest_firmware(struct doctor *doctor)
 			continue;
 		doctor_find(doctor, "guest '%s': %s", guest->resource,
 			local_firmware_explain(guest->firmware));
-		if (cib_is_agent(cib_find_primitive(doctor->cib, guest->resource), own_agent))
+		if (cib_is_agent(cib_find_primitive(doctor->cib, guest->resource), domain_agent))
 			doctor_command(doctor, "relevo", "change", guest->resource,
 				"firmware=replicated", NULL);
 		else

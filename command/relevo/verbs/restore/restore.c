@@ -151,19 +151,6 @@ static enum exit_code parse_disk_place(struct restore *restore, const char *word
 	return EXIT_OK;
 }
 
-static bool is_same_place(const struct guest_xml_disk *one, const struct guest_xml_disk *other)
-{
-	struct stat first, second;
-
-	if (strcmp(one->place, other->place) == 0)
-		return true;
-	if (stat(one->place, &first) < 0 || stat(other->place, &second) < 0)
-		return false;
-	return S_ISBLK(first.st_mode)
-		       ? S_ISBLK(second.st_mode) && first.st_rdev == second.st_rdev
-		       : first.st_dev == second.st_dev && first.st_ino == second.st_ino;
-}
-
 /* Each disk needs a target, and no two disks may have the same one. */
 static enum exit_code check_distinct_places(const struct guest_xml *guest)
 {
@@ -174,7 +161,7 @@ static enum exit_code check_distinct_places(const struct guest_xml *guest)
 			return cli_error(0, "--disks=FOLDER, or DISK=PLACE for each",
 				"there is no place for disk '%s'", disk->name);
 		for (int j = 0; j < i; j++)
-			if (is_same_place(&guest->disks[j], disk))
+			if (file_is_same(guest->disks[j].place, disk->place))
 				return cli_error(0, NULL,
 					"disks '%s' and '%s' would both go to '%s'",
 					guest->disks[j].name, disk->name, disk->place);
