@@ -2,6 +2,7 @@
 """jobs: what can be run side by side: builds, suites, units, fuzz targets."""
 from __future__ import annotations
 
+import os
 import re
 from functools import partial
 from pathlib import Path
@@ -82,7 +83,8 @@ def suite(item: Suite, build: str, without: tuple[str, ...], **variables: str) -
         words = ["nice", "-n", "-5", *words]
     if item.release:
         variables["RELEASE"] = item.release
-    outcome = command.run(item.name, words, True, int(item.mark("minutes") or command.LONGEST_MINUTES), **variables)
+    minutes = max(int(item.mark("minutes") or command.LONGEST_MINUTES), int(os.environ.get("SOAK_MINUTES", 0)))
+    outcome = command.run(item.name, words, True, minutes, **variables)
     return outcome._replace(seconds=outcome.seconds + image_seconds)
 
 
