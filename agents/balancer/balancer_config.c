@@ -10,7 +10,6 @@
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "balancer_config.h"
@@ -72,15 +71,6 @@ void balancer_files_find(const char *config, struct balancer_files *ret)
 	ret->count = 1;
 }
 
-static bool is_same(const char *path, const char *other)
-{
-	struct stat one, two;
-
-	return strcmp(path, other) == 0 ||
-	       (stat(path, &one) == 0 && stat(other, &two) == 0 && one.st_ino == two.st_ino &&
-		       one.st_dev == two.st_dev);
-}
-
 bool balancer_files_same(const char *config, const char *other)
 {
 	struct balancer_files ours, theirs;
@@ -88,7 +78,7 @@ bool balancer_files_same(const char *config, const char *other)
 	balancer_files_find(config, &ours);
 	balancer_files_find(other, &theirs);
 	for (int i = 0; i < ours.count && i < theirs.count; i++)
-		if (!is_same(ours.paths[i], theirs.paths[i]))
+		if (!file_is_same(ours.paths[i], theirs.paths[i]))
 			return false;
 	return ours.count == theirs.count;
 }
