@@ -13,6 +13,7 @@ CLONE=/root/relevo
 SKIPPED='^$'
 SLOWDOWN=3 # of the hosts' clocks (booted_clock.py)
 PAUSE=10
+PAGE_SECONDS=30 # how long boot_of waits for a VM's page
 A=kvm-01.example.org B=kvm-02.example.org C=kvm-03.example.org
 SLOW=--timeout=120s
 TOKEN=3000 # an emulated host can stall for more than a second; relevo join keeps this
@@ -53,10 +54,6 @@ own_way() { # NODE COMMAND
 }
 
 boot() { :; }
-
-boot_of() { # GUEST: what its page says of the boot
-	lab run client curl -sfm 30 "http://$NETWORK.15${1#g}/"
-}
 
 is_up() { # NODE
 	timeout 180 "$LAB" --state "$STATE" run "$1" systemctl --quiet is-active multi-user.target 2>/dev/null </dev/null
@@ -126,7 +123,7 @@ set_up() {
 	"$TESTS/lab/booted-image" "$RELEASE"
 	"$TESTS/lab/booted-image" cloud
 	mkdir -p "$STATE"
-	[ -s "$STATE/packages.tar" ] || build_packages >"$STATE/packages.tar"
+	build_packages >"$STATE/packages.tar"
 	lab --name "booted-$RELEASE" --network $NETWORK --kind booted --release "$RELEASE" --bare "$bare" \
 		--disks 1 --disk-mib 2048 --memory 2560 up
 	start_servers 3>&- 4>&- # bats would wait for them in a lab that is kept

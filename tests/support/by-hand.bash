@@ -236,7 +236,7 @@ step() { # NUMBER [UP TO BEFORE THE LINE WITH THESE WORDS [OR FROM THAT LINE ON]
 }
 
 boot_of() { # GUEST: what its page says of the boot
-	lab run client curl -sfm 5 http://$NETWORK.15${1#g}/
+	lab run client curl -sfm "${PAGE_SECONDS-5}" http://$NETWORK.15${1#g}/
 }
 
 # Each guest answers, and has not booted since: same_boots "BOOTS" GUEST...
