@@ -40,3 +40,12 @@ struct words *words_split(const char *text)
 	}
 	return list;
 }
+
+struct words *words_split_list(const char *text)
+{
+	char *copy = (char *)arena_printf("%s", text);
+
+	for (char *comma = strchr(copy, ','); comma; comma = strchr(comma, ','))
+		*comma = ' ';
+	return words_split(copy);
+}

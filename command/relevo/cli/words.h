@@ -18,4 +18,7 @@ bool words_contain(const struct words *list, const char *word);
 /* Splits a text such as "a b c" at its spaces. */
 struct words *words_split(const char *text);
 
+/* The same for a list such as "a,b" or "a, b". */
+struct words *words_split_list(const char *text);
+
 #endif

@@ -67,8 +67,15 @@ int cluster_service_number(const struct cluster_state *cluster, const char *name
 	return -1;
 }
 
-/* The number of the service that has this id or contains a resource with it, or -1. */
-static int find_service(const struct cluster_state *cluster, const char *id)
+int cluster_mirror_number(const struct cluster_state *cluster, const char *resource)
+{
+	for (int i = 0; i < cluster->mirrors; i++)
+		if (strcmp(cluster->mirror[i].resource, resource) == 0)
+			return i;
+	return -1;
+}
+
+int cluster_service_of(const struct cluster_state *cluster, const char *id)
 {
 	const xmlNode *top = cib_find_top(cluster->cib, id);
 
@@ -78,14 +85,14 @@ static int find_service(const struct cluster_state *cluster, const char *id)
 /* Links the services of a colocation to each mirror in it. */
 static void read_colocation(struct cluster_state *cluster, const xmlNode *constraint)
 {
-	int found[32] = { find_service(cluster, xml_get(constraint, "rsc")),
-		find_service(cluster, xml_get(constraint, "with-rsc")) };
+	int found[32] = { cluster_service_of(cluster, xml_get(constraint, "rsc")),
+		cluster_service_of(cluster, xml_get(constraint, "with-rsc")) };
 	int count = 2;
 
 	xml_each (set, constraint, "resource_set")
 		for (const xmlNode *one = xml_child(set, "resource_ref");
 			one && count < (int)ARRAY_SIZE(found); one = xml_next(one, "resource_ref"))
-			found[count++] = find_service(cluster, xml_get(one, "id"));
+			found[count++] = cluster_service_of(cluster, xml_get(one, "id"));
 	for (int i = 0; i < count; i++) {
 		int mirror = found[i] < 0 ? -1 : cluster->service[found[i]].drbd;
 
@@ -257,6 +264,23 @@ int service_failback_node(
 	if (home < 0 || !service->on || service->lost || !service->managed)
 		return -1;
 	return service->on >> home & 1 ? -1 : home;
+}
+
+node_set cluster_members(const struct cluster_state *cluster)
+{
+	node_set set = 0;
+
+	for (int i = 0; i < cluster->nodes; i++)
+		if (cluster->node[i].state != NODE_OFF && cluster->node[i].state != NODE_LOST)
+			set |= 1ULL << i;
+	return set;
+}
+
+node_set cluster_mirror_nodes(const struct cluster_state *cluster, int mirror)
+{
+	const struct cluster_service *service = &cluster->service[cluster->mirror[mirror].service];
+
+	return (service->on | service->copies) & cluster_members(cluster);
 }
 
 node_set cluster_site_nodes(const struct cluster_state *cluster, const char *site)

@@ -98,11 +98,23 @@ long service_open_connections(
 int service_failback_node(
 	const struct cluster_state *cluster, const struct cluster_service *service);
 
+/* The nodes that are neither off nor lost. */
+node_set cluster_members(const struct cluster_state *cluster);
+
+/* The nodes on which a DRBD resource is up. */
+node_set cluster_mirror_nodes(const struct cluster_state *cluster, int mirror);
+
 /* The nodes of a site. */
 node_set cluster_site_nodes(const struct cluster_state *cluster, const char *site);
 
 /* The number of a service by its name, or -1. */
 int cluster_service_number(const struct cluster_state *cluster, const char *name);
+
+/* The number of the service that has this id or contains a resource with it, or -1. */
+int cluster_service_of(const struct cluster_state *cluster, const char *id);
+
+/* The number of a DRBD resource by DRBD's name for it, or -1. */
+int cluster_mirror_number(const struct cluster_state *cluster, const char *resource);
 
 /* The number of a node by its name, or -1. */
 int cluster_node_number(const struct cluster_state *cluster, const char *name);

@@ -202,3 +202,19 @@ int cluster_run_cibadmin(const char *input, const char *const argv[],
 	snprintf(why, REASON_MAX, "%s", call.why);
 	return call.error ? call.error : -EIO;
 }
+
+int cluster_change_config(
+	const char *const argv[], const struct deadline *deadline, char why[REASON_MAX])
+{
+	static const char *const ask[] = { "crm_node", "--quorum", NULL };
+	struct cluster_call call = { .argv = ask };
+	bool is_quorate;
+
+	cluster_call_all(&call, 1, deadline);
+	is_quorate = call.error == 0 && call.text && *call.text == '1';
+	free(call.text);
+	if (is_quorate)
+		return cluster_run_cibadmin(NULL, argv, deadline, why);
+	snprintf(why, REASON_MAX, "%s", call.error ? call.why : "this node has no quorum");
+	return call.error ? call.error : -ENOLINK;
+}

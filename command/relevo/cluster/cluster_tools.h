@@ -73,4 +73,12 @@ const char *cluster_hint(int error);
 int cluster_run_cibadmin(const char *input, const char *const argv[],
 	const struct deadline *deadline, char why[REASON_MAX]);
 
+/*
+ * Runs a tool that changes the configuration, but only with quorum. Otherwise this node's CIB would
+ * get a higher version, and could replace that of the quorate nodes. 0 or -errno and a line in
+ * `why`.
+ */
+int cluster_change_config(
+	const char *const argv[], const struct deadline *deadline, char why[REASON_MAX]);
+
 #endif

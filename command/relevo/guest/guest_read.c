@@ -28,7 +28,7 @@
 #include "guest/guest_parts.h"
 #include "libvirt/virt_xml.h"
 #include "remote/host_facts.h"
-#include "remote/plan_run.h"
+#include "remote/plan_cluster.h"
 #include "remote/reply.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
@@ -313,11 +313,9 @@ static enum exit_code read_guest(struct guest *ret, const char *name, const char
 
 	if (code != EXIT_OK)
 		return code;
-	if (cluster_from_file() && !plan_options.print)
-		return cli_error(0, "unset CIB_file CIB_shadow",
-			"nothing was done: this changes the real hosts, but %s makes Pacemaker's tools read a saved CIB",
-			cluster_from_file());
-	code = read_cluster(ret, like, hosts, deadline);
+	code = plan_refuse_saved_cib();
+	if (code == EXIT_OK)
+		code = read_cluster(ret, like, hosts, deadline);
 	if (code == EXIT_OK)
 		code = check_nodes(ret);
 	if (code == EXIT_OK)

@@ -20,12 +20,14 @@ struct plan_step {
 	struct commands done; /* one command that succeeds if the step is not needed */
 	struct commands undo; /* must also work after part of the step, or none of it */
 	const char *undo_input;
+	long end_ms; /* it is ended this long after the plan has begun; 0: never */
 
 	bool shows_progress; /* it prints progress as qemu-img does */
 	bool shows_output;   /* its output is shown to the user */
 	bool no_rollback;    /* point of no return: resume, do not roll back */
 	bool atomic;         /* it needs no undo after a non-zero exit */
 	bool undo_required;  /* if its undo fails, the rollback stops */
+	bool is_required;    /* its failure also ends a best-effort plan */
 	bool follows_guest;  /* it runs on the host that has the VM by then */
 
 	unsigned ran_on, skipped_on; /* a bit for each of `hosts` */
@@ -51,6 +53,8 @@ struct plan {
 	const char *confirm;    /* what the user types to agree; NULL: y */
 	bool resumes; /* skipped steps were done by an interrupted run, and are rolled back too */
 	const char *cleanup_hint; /* what to do if the rollback fails, or NULL */
+	bool best_effort; /* no lock and no rollback: the plan continues after a failed step */
+	bool interrupted; /* set by plan_run() after a signal */
 	struct plan_step *steps, **end;
 	struct plan_check *checks;
 };

@@ -6,6 +6,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -77,7 +78,7 @@ static void prepare_step(const struct plan *plan, const char *hosts, struct comm
 	struct commands run, struct host_batch *ret)
 {
 	prepare_batch(hosts, run, ret);
-	for (int i = 0; i < ret->count; i++)
+	for (int i = 0; i < ret->count && !plan->best_effort; i++)
 		ret->calls[i].commands = shell_command("relevo_run_step %s.line %d %s %s",
 			lock_path(plan->subject, ret->calls[i].host), SKIPPED,
 			done.text ? done.text : "false", run.text);
@@ -105,9 +106,10 @@ static void report_line(void *subject, const char *line)
 }
 
 /* Returns 0, or reports the first failure and returns -1. */
-static int run_step(struct plan *plan, struct plan_step *step, int stop)
+static int run_step(struct plan *plan, struct plan_step *step, long long began, int stop)
 {
-	struct deadline deadline = deadline_in(FOREVER_MS);
+	struct deadline deadline =
+		deadline_in(step->end_ms ? began + step->end_ms - deadline_now() : FOREVER_MS);
 	struct progress progress = { .what = plan->subject, .since = deadline_now() };
 	struct lines lines[PLAN_HOSTS] = { 0 };
 	struct host_batch batch;
@@ -238,11 +240,7 @@ int plan_open_lock(const char *path)
 	return open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
 }
 
-/*
- * Only one command may change a subject at a time. It holds the lock on its own host, and checks
- * that the lock is free on the others. Returns a descriptor, or reports why not and returns -1.
- */
-static int acquire_lock(const struct plan *plan)
+int plan_lock(const struct plan *plan)
 {
 	struct deadline deadline = deadline_in(QUERY_MS);
 	const char *path = lock_path(plan->subject, plan->self), *busy = NULL, *why = NULL;
@@ -319,31 +317,45 @@ enum exit_code plan_verify(const struct plan *plan)
 	return code;
 }
 
+/* Returns the last step that has failed, or NULL. */
+static struct plan_step *run_steps(struct plan *plan, int stop)
+{
+	struct pollfd signalled = { .fd = stop, .events = POLLIN };
+	struct plan_step *failed = NULL;
+	long long began = deadline_now();
+
+	for (struct plan_step *step = plan->steps; step; step = step->next) {
+		if (run_step(plan, step, began, stop) == 0)
+			continue;
+		failed = step;
+		plan->interrupted = poll(&signalled, 1, 0) > 0;
+		if (plan->interrupted || !plan->best_effort || step->is_required)
+			break;
+	}
+	return failed;
+}
+
 enum exit_code plan_run(struct plan *plan)
 {
-	struct plan_step *step = plan->steps;
-	enum exit_code code = EXIT_OK;
-	auto_close int lock = acquire_lock(plan);
+	auto_close int lock = plan->best_effort ? -1 : plan_lock(plan);
+	struct plan_step *failed;
 	int ends[2];
 
-	if (lock < 0)
+	if (lock < 0 && !plan->best_effort)
 		return EXIT_REFUSED;
 	if (pipe2(ends, O_CLOEXEC) < 0)
 		return cli_error(errno, NULL, "nothing was done");
 	signal_pipe = ends[1];
 	set_signal_handler(note_signal);
-	while (step && run_step(plan, step, ends[0]) == 0)
-		step = step->next;
+	failed = run_steps(plan, ends[0]);
 	set_signal_handler(SIG_IGN);
-	if (step) {
-		abort_plan(plan, step);
-		code = EXIT_PROBLEM;
-	}
+	if (failed && !plan->best_effort)
+		abort_plan(plan, failed);
 	ssh_disconnect(plan->self, plan->hosts);
 	set_signal_handler(SIG_DFL);
 	close(ends[0]);
 	close(ends[1]);
-	return code;
+	return failed ? EXIT_PROBLEM : EXIT_OK;
 }
 
 enum exit_code plan_execute(struct plan *plan)

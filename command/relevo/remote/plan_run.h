@@ -33,6 +33,12 @@ extern struct plan_options plan_options;
 /* Opens or creates a file with that prefix. Returns its descriptor, or -1 and errno. */
 int plan_open_lock(const char *path);
 
+/*
+ * Only one command may change a subject at a time. It holds the lock on its own host, and checks
+ * that the lock is free on the others. Returns a descriptor, or reports why not and returns -1.
+ */
+int plan_lock(const struct plan *plan);
+
 /* Runs the plan's checks, and reports the first that fails. */
 enum exit_code plan_verify(const struct plan *plan);
 

@@ -113,10 +113,16 @@ relevo_drbd_await_size() (
 	done
 )
 
+# RESOURCE: succeeds if all replicas of all volumes are connected and UpToDate.
+relevo_drbd_is_in_sync() (
+	states=$(drbdadm dstate "$1" </dev/null) &&
+		! printf '%s\n' "$states" | grep -Eqvx 'UpToDate(/Diskless)*/UpToDate(/(UpToDate|Diskless))*'
+)
+
 # RESOURCE: waits until all replicas are UpToDate, and reports a lost peer.
 relevo_drbd_await_sync() (
 	seconds=0
-	until drbdadm dstate "$1" | grep -Eqx 'UpToDate(/Diskless)*/UpToDate(/(UpToDate|Diskless))*'; do
+	until relevo_drbd_is_in_sync "$1"; do
 		if drbdadm cstate "$1" | grep -Eq 'StandAlone|Unconnected|Connecting|WFConnection'; then
 			seconds=$((seconds + 1))
 		else

@@ -134,3 +134,12 @@ relevo_forget_node() (
 relevo_remove_unused_password() (
 	cibadmin --query --scope resources | grep -qF "$1\"" || rm -f "$1"
 )
+
+# NODE: stops waiting for a node that is known to be off, in Corosync and in Pacemaker.
+relevo_confirm_off() (
+	if ! relevo_is_quorate; then
+		corosync-cmapctl -s quorum.cancel_wait_for_all u8 1
+		relevo_await 60 1 relevo_is_quorate || relevo_fail 'this host gets no quorum: is qnetd reachable?'
+	fi
+	stonith_admin --confirm "$1"
+)

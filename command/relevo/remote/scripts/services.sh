@@ -131,6 +131,11 @@ relevo_start_ringd() (
 	systemctl enable --quiet --now ringd
 )
 
+# A host with relevo 0.19.0 or older has no such timer.
+relevo_enable_verify_timer() (
+	! systemctl cat relevo-verify.timer >/dev/null 2>&1 || systemctl enable --quiet --now relevo-verify.timer
+)
+
 # HOST: tells a running ringd that the host is gone for good.
 relevo_ringd_forget() (
 	ringd --status >/dev/null 2>&1 || exit 0

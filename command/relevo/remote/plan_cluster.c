@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* plan_cluster: turns the cluster's state into the hosts of a plan. */
+#include "remote/plan_cluster.h"
+
+#include <errno.h>
+
+#include "base/deadline.h"
+#include "base/host_name.h"
+#include "base/log.h"
+#include "cli/arena.h"
+#include "cli/message.h"
+#include "cluster/cluster_query.h"
+#include "cluster/cluster_state.h"
+#include "cluster/cluster_tools.h"
+#include "cluster/resource_status.h"
+#include "remote/plan_run.h"
+#include "remote/ssh.h"
+
+enum exit_code plan_refuse_saved_cib(void)
+{
+	if (!cluster_from_file() || plan_options.print)
+		return EXIT_OK;
+	return cli_error(0, "unset CIB_file CIB_shadow",
+		"nothing was done: this changes the real hosts, but %s makes Pacemaker's tools read a saved CIB",
+		cluster_from_file());
+}
+
+enum exit_code plan_query_cluster(
+	struct cluster_query *ret, char ret_self[CLUSTER_NAME_MAX], const struct deadline *deadline)
+{
+	char why[REASON_MAX];
+	int r;
+
+	*ret = (struct cluster_query){ 0 };
+	if (plan_refuse_saved_cib() != EXIT_OK)
+		return EXIT_REFUSED;
+	r = cluster_query_run(ret, deadline, why);
+	if (r < 0)
+		return cli_error(0,
+			r == -ETIMEDOUT ? "--timeout=60s gives it more time" : cluster_hint(r),
+			"%s", why);
+	cluster_own_name(ret_self, deadline);
+	return EXIT_OK;
+}
+
+const char *plan_host_list(const struct cluster_state *cluster, node_set nodes)
+{
+	const char *list = "";
+
+	for (int i = 0; i < cluster->nodes; i++)
+		if (nodes >> i & 1)
+			list = arena_printf(
+				"%s%s%s", list, *list ? " " : "", cluster->node[i].name);
+	return list;
+}
+
+enum exit_code plan_check_host_count(node_set nodes)
+{
+	if (__builtin_popcountll(nodes) <= PLAN_HOSTS)
+		return EXIT_OK;
+	return cli_error(0, NULL, "this concerns %d nodes, and relevo handles at most %d at once",
+		__builtin_popcountll(nodes), PLAN_HOSTS);
+}
+
+int plan_find_node(const struct cluster_state *cluster, const char *name)
+{
+	char names[NAME_LIST_MAX] = "";
+
+	for (int i = 0; i < cluster->nodes; i++) {
+		if (host_name_equal(cluster->node[i].name, name))
+			return i;
+		name_list_add(names, "there are ", cluster->node[i].name);
+	}
+	cli_error(0, names, "the cluster has no node '%s'", name);
+	return -1;
+}

@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The beginning of a subcommand whose plan concerns the whole cluster. */
+#ifndef RELEVO_PLAN_CLUSTER_H
+#define RELEVO_PLAN_CLUSTER_H
+
+#include "base/deadline.h"
+#include "cli/message.h"
+#include "cluster/cluster_query.h"
+#include "cluster/cluster_state.h"
+#include "cluster/cluster_tools.h"
+#include "cluster/resource_status.h"
+
+/* Refuses a saved CIB, unless the plan is only printed. */
+enum exit_code plan_refuse_saved_cib(void);
+
+/*
+ * Queries the cluster and this node's name, and reports a failure. The caller calls
+ * cluster_query_free() in any case.
+ */
+enum exit_code plan_query_cluster(struct cluster_query *ret, char ret_self[CLUSTER_NAME_MAX],
+	const struct deadline *deadline);
+
+/* The names of these nodes for a plan: "a b". */
+const char *plan_host_list(const struct cluster_state *cluster, node_set nodes);
+
+/* Refuses more nodes than one step can address. */
+enum exit_code plan_check_host_count(node_set nodes);
+
+/* The number of the node that the user has named, or -1 after an error message. */
+int plan_find_node(const struct cluster_state *cluster, const char *name);
+
+#endif

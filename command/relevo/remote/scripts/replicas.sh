@@ -1,0 +1,105 @@
+#!/bin/sh
+# SPDX-License-Identifier: GPL-2.0-or-later
+# Compares and repairs DRBD replicas, for `relevo verify` and `relevo recover`.
+
+# RESOURCE
+relevo_replicas_check_in_sync() (
+	relevo_drbd_is_in_sync "$1" ||
+		relevo_fail "its replicas are not connected and UpToDate (drbdadm status $1)"
+)
+
+# RESOURCE: prints the bytes of each volume, or nothing on a node without a disk.
+relevo_replica_sizes() (
+	[ "$(relevo_drbd_disk_state "$1")" != Diskless ] || exit 0
+	relevo_replicas_check_in_sync "$1"
+	for minor in $(drbdadm sh-minor "$1"); do
+		echo $(($(cat "/sys/block/drbd$minor/size") * 512))
+	done
+)
+
+# HELPER RESOURCE VOLUME RATE: the checksums of the regions on standard input. VOLUME counts from 1.
+# They prove nothing if the replicas were out of sync meanwhile.
+relevo_replica_checksums() (
+	[ -x "$1" ] || relevo_fail 'its relevo is too old for this: upgrade it'
+	"$1" "$(drbdadm sh-ll-dev "$2" </dev/null | sed -n "$3p")" "$4"
+	relevo_replicas_check_in_sync "$2"
+)
+
+# RESOURCE: copies the peer's replica over this one. Without the check, DRBD would also invalidate
+# a disconnected replica.
+relevo_replica_overwrite() (
+	[ "$(relevo_drbd_disk_state "$1")" != Inconsistent ] || exit 0
+	relevo_replicas_check_in_sync "$1"
+	drbdadm invalidate "$1"
+)
+
+# DOMAIN: when libvirt last started it on this host, in seconds since the epoch, or nothing.
+relevo_last_start() (
+	when=$(cat "/var/log/libvirt/qemu/$1.log.0" "/var/log/libvirt/qemu/$1.log" 2>/dev/null |
+		sed -n 's/^\([0-9-]* [0-9:.+]*\): starting up.*/\1/p' | tail -n 1)
+	[ -z "$when" ] || date --date="$when" +%s
+)
+
+# CONNECTION: a resource, or RESOURCE:PEER.
+relevo_replica_is_connected() (
+	drbdadm cstate "$1" | grep -Eq '^(Connected|Sync|PausedSync)'
+)
+
+# RESOURCE CONNECTION changes|all: gives up this replica, and connects it. DRBD heeds
+# --discard-my-data only in a split brain. Otherwise it copies from whichever side has written.
+relevo_replica_discard() (
+	! relevo_replica_is_connected "$2" || exit 0
+	drbdadm secondary "$1"
+	# The mirror agent may reconnect it between these commands.
+	for _ in 1 2 3; do
+		drbdadm disconnect "$2" || :
+		[ "$3" = changes ] || drbdadm invalidate "$1"
+		! drbdadm connect --discard-my-data "$2" || exit 0
+	done
+	exit 1
+)
+
+# CONNECTION: connects the replica that is kept.
+relevo_replica_reconnect() (
+	relevo_await 90 2 relevo_replica_try_connect "$1" ||
+		relevo_fail "$1 does not connect: check the replication link, and read the kernel's log"
+)
+
+# CONNECTION
+relevo_replica_try_connect() (
+	! drbdadm cstate "$1" | grep -q StandAlone || drbdadm connect "$1" || :
+	relevo_replica_is_connected "$1"
+)
+
+# RESOURCE
+relevo_replica_is_attached() (
+	[ -n "$(relevo_drbd_list_attached "$1")" ]
+)
+
+# SERVICE PEER RESOURCE...: declares the service's replicas on this host UpToDate, unless one is known to
+# be old. The handler then stores the constraint that keeps the peer from being promoted.
+relevo_replicas_force() (
+	service=$1 peer=$2
+	shift 2
+	for resource; do
+		relevo_await 120 1 relevo_replica_is_attached "$resource" ||
+			relevo_fail "the cluster does not start $resource here (relevo status says why)"
+		case $(relevo_drbd_disk_state "$resource" | grep -vx UpToDate) in
+		'' | Consistent) ;;
+		*) relevo_fail "$resource is known to be out of date here, so $service stays stopped" ;;
+		esac
+	done
+	for resource in $(relevo_drbd_list_stale "$@"); do
+		drbdadm primary --force "$resource"
+		DRBD_PEER=$peer drbdadm fence-peer "$resource" 2>/dev/null || : # its exit code is a verdict
+		drbdadm secondary "$resource" || :                              # the VM may have opened it already
+		relevo_cib_has "//rsc_location[starts-with(@id,'drbd-fence-by-handler-$resource-')]" ||
+			echo "no constraint protects $resource: do not start $peer without this host"
+	done
+)
+
+# RESOURCE: waits until the cluster has stopped the service that uses it here.
+relevo_replica_await_secondary() (
+	relevo_await 600 1 relevo_drbd_check_secondary "$1" 2>/dev/null ||
+		relevo_fail "$1 is still primary here: stop whatever uses it, and run drbdadm secondary $1"
+)

@@ -1,0 +1,47 @@
+#!/bin/sh
+# SPDX-License-Identifier: GPL-2.0-or-later
+# The steps of `relevo shutdown` on each host.
+
+# COMMAND: runs a command of virsh for all running domains at once, but not for Xen's dom0.
+# Prints their ids.
+relevo_each_domain() (
+	ids=$(timeout 20 virsh list --id) || exit
+	for id in $ids; do
+		[ "$id" != 0 ] || continue
+		echo "$id"
+		timeout 20 virsh "$1" "$id" >/dev/null 2>&1 &
+	done
+	wait
+)
+
+# Asks the domains to shut down, and succeeds if there are none. One that is still booting misses
+# the first request.
+relevo_ask_domains_to_stop() (
+	ids=$(relevo_each_domain shutdown) && [ -z "$ids" ]
+)
+
+# SECONDS: shuts down all VMs in parallel, and destroys those that take longer.
+# Pacemaker alone would stop only a few at a time (node-action-limit).
+relevo_stop_domains() (
+	command -v virsh >/dev/null && pgrep '^(qemu-(sy|kv)|xenstored|oxenstored)' >/dev/null || exit 0
+	! relevo_await "$1" 2 relevo_ask_domains_to_stop || exit 0
+	timeout 5 virsh list --name | sed '/^$/d; /^Domain-0$/d; s/$/ has not shut down in time, and is switched off/'
+	relevo_each_domain destroy >/dev/null
+)
+
+# Pacemaker stops DRBD. A resource that is unmanaged, or is the source of a resync, is still up then.
+relevo_stop_cluster_node() (
+	systemctl stop pacemaker
+	[ ! -e /proc/drbd ] || drbdadm down all
+)
+
+# poweroff|reboot: systemd would wait up to 30 minutes for a Pacemaker that has not stopped.
+relevo_end_host() (
+	if pgrep -x pacemakerd >/dev/null; then
+		echo "Pacemaker has not stopped on $(uname -n), so its $1 is forced"
+		# In a unit of its own, which outlives the ssh session or the UPS daemon.
+		systemd-run --quiet --no-block sh -c "sleep 1; systemctl --force $1"
+	else
+		systemctl --no-block "$1"
+	fi
+)
