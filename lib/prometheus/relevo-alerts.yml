@@ -47,6 +47,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "No part of the cluster has quorum"
+      - alert: ReplicasDiffer
+        expr: min by (mirror) (relevo_mirror_verify_equal) == 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The replicas of {{ $labels.mirror }} have failed their verification; relevo status says how"
       - alert: MirrorCopyBad
         expr: max by (mirror, node) (relevo_mirror_copy_good) == 0 unless on (mirror) relevo_mirror_resync_ratio
         for: 5m

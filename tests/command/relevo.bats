@@ -278,7 +278,7 @@ monitor_is() { # CODE REASON [RESOURCE]
 @test "status: of a split brain it says which half to give up" {
 	monitor_is 190 "mirror 'r1' is in a split brain since 2026-12-20 12:00:01" r1
 	run -1 relevo status
-	[ "$(grep -c '^(The halves of r1 have different data.*crm_resource --cleanup)$' <<<"$output")" = 1 ] || fail "$output"
+	[ "$(grep -c '^(g1 has a split brain.*relevo recover g1)$' <<<"$output")" = 1 ] || fail "$output"
 }
 
 @test "status: what was degraded and is well again is no problem; what still is, is one" {

@@ -123,7 +123,7 @@ votes_are() { # NODE OWN EXPECTED
 	note "reset after $(($(last_end $A) - began)) ms, failover after $(($(now) - began)) ms"
 	[ "$(grep -a "Self-fencing.*assumed complete" "$STATE/log/$B/messages" | tail -n 1 | tr -d . | cut -d' ' -f1)" -gt "$(last_end $A)" ]
 	lost_no_record $A $B 1
-	until_true 60 eval 'on $A relevo status $SLOW 2>&1 </dev/null | grep -q cancel_wait_for_all'
+	until_true 60 eval 'on $A relevo status $SLOW 2>&1 </dev/null | grep -q "relevo recover --without"'
 	has_ended $A 2
 	restore_bmc $A
 	lab heal $A

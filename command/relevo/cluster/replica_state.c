@@ -183,6 +183,23 @@ struct replica_state replica_state(const struct cluster_state *cluster, int mirr
 	return state;
 }
 
+bool mirror_has_split_brain(const struct cluster_state *cluster, int mirror)
+{
+	for (int node = 0; node < cluster->nodes; node++)
+		if (replica_state(cluster, mirror, node).is_split_brain)
+			return true;
+	return false;
+}
+
+bool service_has_split_brain(
+	const struct cluster_state *cluster, const struct cluster_service *service)
+{
+	for (int i = 0; i < service->mirrors; i++)
+		if (mirror_has_split_brain(cluster, service->mirror[i]))
+			return true;
+	return false;
+}
+
 /* The first node with the attribute mirror-RESOURCE-KIND, and its value; or -1 and NULL. */
 static int find_attribute(
 	const struct cluster_state *cluster, int mirror, const char *kind, const char **ret_value)

@@ -16,6 +16,11 @@ struct replica_state {
 
 struct replica_state replica_state(const struct cluster_state *cluster, int mirror, int node);
 
+/* True if a node reports a split brain of the DRBD resource, or of any of the service's. */
+bool mirror_has_split_brain(const struct cluster_state *cluster, int mirror);
+bool service_has_split_brain(
+	const struct cluster_state *cluster, const struct cluster_service *service);
+
 /* How far a resync of the mirror has come, as DRBD's agent tells it ("66.7% finish 0:00:09"). */
 const char *replica_resync_progress(const struct cluster_state *cluster, int mirror);
 

@@ -20,11 +20,15 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cib/fence_devices.h"
+#include "cli/format.h"
 #include "cli/quote.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
+#include "cluster/cold_start.h"
+#include "cluster/data_records.h"
 #include "cluster/forecast.h"
 #include "cluster/history.h"
+#include "cluster/notifier_state.h"
 #include "cluster/replica_state.h"
 #include "cluster/votes.h"
 #include "cluster/watchdog_state.h"
@@ -118,6 +122,13 @@ static void find_in_cluster(struct finder *finder)
 		report_problem(finder, "",
 			"a change of watchdog fencing has not finished: nothing fails over until it has");
 	}
+	if (cluster_is_shutting_down(cluster)) {
+		set_advice(finder,
+			"If relevo shutdown was interrupted, run it again. This starts the services again instead.",
+			"relevo", "shutdown", "--cancel", NULL);
+		report_problem(finder, "",
+			"the cluster is being shut down (relevo shutdown --cancel ends that)");
+	}
 	if (finder->query->fencer_hangs) {
 		set_advice(finder, "Its log on this node may say why.", "journalctl", "--unit",
 			"pacemaker", "--since", "-15min", NULL);
@@ -195,6 +206,20 @@ static void find_missing_vote(struct finder *finder, const struct cluster_node *
 	report_problem(finder, node->name, "has no vote from the quorum device");
 }
 
+static void find_failed_delivery(struct finder *finder, int node)
+{
+	struct notifier notifier = notifier_of_node(&finder->query->cluster, node);
+	char since[PROBLEM_TIME_MAX];
+
+	if (!notifier.failing_since)
+		return;
+	set_advice(finder, "The delivery is retried. This sends a test message from each node.",
+		"relevo", "notify", "--test", NULL);
+	report_problem(finder, finder->query->cluster.node[node].name,
+		"cannot deliver a notification since %s: %s",
+		problem_time((time_t)notifier.failing_since, since), notifier.reason);
+}
+
 static void find_in_nodes(struct finder *finder)
 {
 	const struct cluster_state *cluster = &finder->query->cluster;
@@ -213,6 +238,7 @@ static void find_in_nodes(struct finder *finder)
 		}
 		find_missing_vote(finder, node);
 		find_last_good_replicas(finder, i);
+		find_failed_delivery(finder, i);
 	}
 }
 
@@ -257,6 +283,10 @@ static void advise_degraded(
 	if (service->drbd < 0)
 		set_advice(finder, "This shows what its agent finds.", "ssh", host, "crm_resource",
 			"--force-check", "-V", "--resource", id, NULL);
+	else if (mirror_has_split_brain(cluster, service->drbd))
+		set_advice(finder,
+			"This shows what each host would lose, and asks before it discards anything.",
+			"relevo", "recover", cluster->mirror[service->drbd].resource, NULL);
 	else if (replica_resync_progress(cluster, service->drbd))
 		set_advice(finder, resync_advice, "ssh", host, "drbdadm", "status", NULL);
 	else
@@ -298,6 +328,18 @@ static const struct cluster_service *find_missing_mirror(
 			return mirror;
 	}
 	return NULL;
+}
+
+static void report_waiting(struct finder *finder, const char *service, const char *node)
+{
+	char option[CELL];
+
+	snprintf(option, sizeof(option), "--without=%s", node);
+	set_advice(finder,
+		"Switch that host on. Only if it stays off, and you accept the loss of anything written there alone, run this.",
+		"relevo", "recover", option, NULL);
+	report_problem(
+		finder, service, "does not run: it waits for %s, whose replica may be newer", node);
 }
 
 static void report_not_running(struct finder *finder, const struct cluster_service *service)
@@ -347,19 +389,44 @@ static void report_unmanaged(struct finder *finder, const struct cluster_service
 		finder, service->name, "is unmanaged: the cluster does not start, stop or move it");
 }
 
+static void find_failed_verification(struct finder *finder, const struct cluster_drbd *mirror)
+{
+	struct verify_record record = verify_record_read(mirror->primitive);
+	char when[PROBLEM_TIME_MAX], size[24];
+
+	if (record.result != VERIFY_DIFFERENT && record.result != VERIFY_UNREADABLE)
+		return;
+	problem_time((time_t)record.time, when);
+	set_advice(finder,
+		"Look for errors of the disks in the kernel logs of both hosts. This compares the replicas again, and names the command that repairs one.",
+		"relevo", "verify", mirror->resource, NULL);
+	if (record.result == VERIFY_DIFFERENT)
+		report_problem(finder, mirror->resource,
+			"its replicas differed in %s when relevo verify compared them at %s",
+			format_bytes(size, record.kib * 1024), when);
+	else
+		report_problem(finder, mirror->resource,
+			"relevo verify could not read its replica on %s at %s", record.host, when);
+}
+
 static void find_in_services(struct finder *finder)
 {
 	const struct cluster_state *cluster = &finder->query->cluster;
 
 	for (int i = 0; i < cluster->services; i++) {
 		const struct cluster_service *service = &cluster->service[i];
+		int awaited = service->away ? -1 : service_awaited_node(cluster, service);
 
-		if (service->wanted && !service->on && !service->away)
+		if (awaited >= 0)
+			report_waiting(finder, service->name, cluster->node[awaited].name);
+		else if (service->wanted && !service->on && !service->away)
 			report_not_running(finder, service);
 		if (!service->managed)
 			report_unmanaged(finder, service);
 		find_degraded(finder, service);
 	}
+	for (int i = 0; i < cluster->mirrors; i++)
+		find_failed_verification(finder, &cluster->mirror[i]);
 }
 
 /* The exit reason, or the meaning of the exit code. */

@@ -12,6 +12,7 @@
 #include "cli/plain.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
+#include "cluster/data_records.h"
 #include "cluster/fencing_time.h"
 #include "cluster/forecast.h"
 #include "cluster/replica_state.h"
@@ -270,6 +271,35 @@ static void show_resyncs(const struct view *view)
 	}
 }
 
+static void show_verify_times(const struct view *view)
+{
+	for (int i = 0; i < view->cluster->mirrors; i++) {
+		const struct cluster_drbd *mirror = &view->cluster->mirror[i];
+
+		sample(view, LABELS("mirror", mirror->resource),
+			(double)verify_record_read(mirror->primitive).time);
+	}
+}
+
+static void show_verify_results(const struct view *view)
+{
+	for (int i = 0; i < view->cluster->mirrors; i++) {
+		const struct cluster_drbd *mirror = &view->cluster->mirror[i];
+		enum verify_result result = verify_record_read(mirror->primitive).result;
+
+		if (result != VERIFY_NEVER)
+			sample(view, LABELS("mirror", mirror->resource), result == VERIFY_EQUAL);
+	}
+}
+
+static void show_backup_times(const struct view *view)
+{
+	EACH_SERVICE(view, service)
+	if (backup_record_read(service->resource) >= 0)
+		sample(view, LABELS("service", service->name),
+			(double)backup_record_read(service->resource));
+}
+
 static struct outage_totals get_outage_totals(
 	const struct view *view, const struct cluster_service *service)
 {
@@ -381,6 +411,14 @@ static const struct {
 		"Whether the node's copy of the mirror could take over.", show_replicas },
 	{ "relevo_mirror_resync_ratio", "gauge", "How much of the mirror is synchronised.",
 		show_resyncs },
+	{ "relevo_mirror_verify_timestamp_seconds", "gauge",
+		"When relevo verify last compared the replicas; 0 if it never has.",
+		show_verify_times },
+	{ "relevo_mirror_verify_equal", "gauge",
+		"Whether the replicas were readable and equal at their last verification.",
+		show_verify_results },
+	{ "relevo_service_backup_timestamp_seconds", "gauge",
+		"When relevo backup last copied the VM; 0 if it never has.", show_backup_times },
 };
 
 static void print_head(size_t metric, FILE *to)

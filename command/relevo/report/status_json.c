@@ -9,6 +9,7 @@
 
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
+#include "cluster/data_records.h"
 #include "cluster/fencing_time.h"
 #include "cluster/forecast.h"
 #include "cluster/replica_state.h"
@@ -57,6 +58,8 @@ static json_t *mirrors_json(
 		const struct cluster_service *own =
 			&cluster->service[cluster->mirror[mirror].service];
 		const char *resync = replica_resync_progress(cluster, mirror);
+		struct verify_record verified =
+			verify_record_read(cluster->mirror[mirror].primitive);
 		json_t *good = json_array(), *bad = json_object();
 
 		for (int node = 0; node < cluster->nodes; node++) {
@@ -71,9 +74,12 @@ static json_t *mirrors_json(
 			else
 				json_array_append_new(good, json_string(cluster->node[node].name));
 		}
-		json_array_append_new(mirrors,
-			json_pack("{s:s, s:o, s:o, s:s?}", "name", cluster->mirror[mirror].resource,
-				"good", good, "problems", bad, "resync", resync));
+		json_array_append_new(
+			mirrors, json_pack("{s:s, s:o, s:o, s:s?, s:s, s:o}", "name",
+					 cluster->mirror[mirror].resource, "good", good, "problems",
+					 bad, "resync", resync, "verify_result",
+					 verify_result_name(verified.result), "verified",
+					 number(verified.time, verified.time > 0)));
 	}
 	return mirrors;
 }
@@ -145,10 +151,11 @@ static json_t *services_json(
 
 	for (int i = 0; i < cluster->services; i++) {
 		const struct cluster_service *one = &cluster->service[i];
+		long long backup = backup_record_read(one->resource);
 
 		json_array_append_new(services,
 			json_pack("{s:s, s:s, s:b, s:b, s:b, s:o, s:o, s:o, s:o, s:o, s:o, s:o, "
-				  "s:o, s:o, s:s?, s:s?}",
+				  "s:o, s:o, s:s?, s:s?, s:o}",
 				"name", one->name, "kind", service_kind_name(one), "clone",
 				one->clone, "wanted", one->wanted, "managed", one->managed, "nodes",
 				names_json(cluster, one->on), "copies",
@@ -160,7 +167,8 @@ static json_t *services_json(
 				site_forecasts_json(query, i), "if_host_fails",
 				host_forecasts_json(query, i), "outage_seconds",
 				outage_log_months(outage_log, one->name, now), "ticket",
-				one->ticket, "home", one->home));
+				one->ticket, "home", one->home, "last_backup",
+				number(backup, backup > 0)));
 	}
 	return services;
 }

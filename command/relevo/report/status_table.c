@@ -17,15 +17,18 @@
 #include "cli/plain.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
+#include "cluster/cold_start.h"
 #include "cluster/drain_state.h"
 #include "cluster/fencing_time.h"
 #include "cluster/forecast.h"
+#include "cluster/notifier_state.h"
 #include "cluster/replica_state.h"
 #include "cluster/resource_status.h"
 #include "cluster/watchdog_timeouts.h"
 #include "relocate/timed_constraints.h"
 #include "report/outage_log.h"
 #include "report/problems.h"
+#include "report/status_data.h"
 #include "report/status_format.h"
 
 #define COLUMNS 7
@@ -161,6 +164,33 @@ static void show_services(const struct cluster_query *query, long long now, FILE
 		print_table(rows, count, to);
 }
 
+/* The table appears once there is a backup or a verification. */
+static void show_data_records(const struct cluster_state *cluster, long long now, FILE *to)
+{
+	static const char *const titles[] = { "SERVICE", "LAST BACKUP", "LAST VERIFICATION" };
+	auto_free row *rows = calloc((size_t)cluster->services + 1, sizeof(*rows));
+	bool any = false;
+	int count = 1;
+
+	for (size_t i = 0; rows && i < ARRAY_SIZE(titles); i++)
+		snprintf(rows[0][i], CELL, "%s", titles[i]);
+	for (int i = 0; rows && i < cluster->services; i++) {
+		const struct cluster_service *service = &cluster->service[i];
+		row *cells = &rows[count];
+
+		if (status_is_below(cluster, i))
+			continue;
+		snprintf((*cells)[0], CELL, "%s", service->name);
+		any |= status_last_backup(service, now, (*cells)[1]);
+		any |= status_last_verification(cluster, service, now, (*cells)[2]);
+		count += *(*cells)[1] || *(*cells)[2];
+	}
+	if (!any)
+		return;
+	fputc('\n', to);
+	print_table(rows, count, to);
+}
+
 static void print_problem(void *data, const struct problem *problem)
 {
 	FILE *to = data;
@@ -206,7 +236,7 @@ static void show_wait_for_all(const struct cluster_query *query, FILE *to)
 	if (!query->cluster.quorate && conf && watchdog_needs_quorumd(conf) &&
 		watchdog_waits_for_all(conf))
 		fputs("(This node waits for the other one, or for qnetd if it ran last. Only if you have seen that "
-		      "the other node is off and stays off, run: corosync-cmapctl -s quorum.cancel_wait_for_all u8 1)\n",
+		      "the other node is off and stays off, run relevo recover --without=HOST with its name.)\n",
 			to);
 }
 
@@ -226,21 +256,52 @@ static void show_queue(const struct cluster_state *cluster, FILE *to)
 			to);
 }
 
-/* In an agent's exit reason, "here" means the node on which that agent runs. */
 static void show_split_brain(const struct cluster_state *cluster, FILE *to)
 {
-	for (int i = 0; i < cluster->mirrors; i++)
-		for (int node = 0; node < cluster->nodes; node++) {
-			char name[CELL];
+	for (int i = 0; i < cluster->services; i++) {
+		char name[CELL];
 
-			if (!replica_state(cluster, i, node).is_split_brain)
-				continue;
-			fprintf(to,
-				"(The halves of %s have different data. \"Here\" is the node that its line names. Give up "
-				"the half where the service did not run last; after that type: crm_resource --cleanup)\n",
-				plain_format(name, sizeof(name), cluster->mirror[i].resource));
-			break;
-		}
+		if (status_is_below(cluster, i) ||
+			!service_has_split_brain(cluster, &cluster->service[i]))
+			continue;
+		plain_format(name, sizeof(name), cluster->service[i].name);
+		fprintf(to,
+			"(%s has a split brain. To see what each host would lose, and to choose one, run: relevo recover %s)\n",
+			name, name);
+	}
+}
+
+static void show_awaited_node(const struct cluster_state *cluster, FILE *to)
+{
+	char name[CELL];
+	int node = -1;
+
+	for (int i = 0; i < cluster->services && node < 0; i++)
+		node = service_awaited_node(cluster, &cluster->service[i]);
+	if (node < 0)
+		return;
+	plain_format(name, sizeof(name), cluster->node[node].name);
+	fprintf(to,
+		"(Switch %s on. Only if it stays off, and you accept the loss of anything written there alone, run: relevo recover --without=%s)\n",
+		name, name);
+}
+
+/* A host that has joined or was replaced since the setup would not report a failover. */
+static void show_silent_nodes(const struct cluster_state *cluster, FILE *to)
+{
+	char names[CELL];
+	node_set active = 0, silent;
+
+	for (int i = 0; i < cluster->nodes; i++)
+		if (notifier_of_node(cluster, i).is_active)
+			active |= 1ULL << i;
+	silent = cluster_members(cluster) & ~active;
+	if (!active || !silent)
+		return;
+	status_nodes(cluster, silent, names, sizeof(names));
+	fputs("(Notifications are not running on ", to);
+	plain_print(to, names);
+	fputs(". If that lasts, repeat the relevo notify command that set them up.)\n", to);
 }
 
 /* Lists the services that could fail back now. A drain or a drill does its own failback. */
@@ -362,6 +423,7 @@ int status_print_table(
 	}
 	show_forecast_notes(query, to);
 	show_connections_note(&query->cluster, to);
+	show_data_records(&query->cluster, now, to);
 	fputc('\n', to);
 	count = problems_find(query, print_problem, to);
 	if (!count)
@@ -370,6 +432,8 @@ int status_print_table(
 	show_next_steps(&query->cluster, to);
 	show_wait_for_all(query, to);
 	show_split_brain(&query->cluster, to);
+	show_awaited_node(&query->cluster, to);
+	show_silent_nodes(&query->cluster, to);
 	show_failback(&query->cluster, now, to);
 	show_outages(outage_log, now, to);
 	return count;

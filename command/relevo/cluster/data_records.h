@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * The last backup of a VM and the last verification of a DRBD resource. Each is a meta attribute of
+ * its primitive, so that every node knows it and it is removed with the resource. A value begins
+ * with its format's version. A value of another version counts as missing.
+ */
+#ifndef RELEVO_DATA_RECORDS_H
+#define RELEVO_DATA_RECORDS_H
+
+#include <libxml/tree.h>
+
+#include "base/log.h"
+#include "cluster/cluster_state.h"
+
+enum verify_result {
+	VERIFY_NEVER,
+	VERIFY_EQUAL,
+	VERIFY_DIFFERENT,
+	VERIFY_UNREADABLE, /* a backing device had a read error */
+};
+
+struct verify_record {
+	enum verify_result result;
+	long long time;   /* as time(2) */
+	long long kib;    /* that differ */
+	const char *host; /* with the read error; otherwise "" */
+};
+
+/* "never", "equal", "different" or "unreadable" */
+const char *verify_result_name(enum verify_result result);
+
+struct verify_record verify_record_read(const xmlNode *primitive);
+
+/* The worst result and the oldest time of a service's DRBD resources. */
+struct verify_record verify_record_of_service(
+	const struct cluster_state *cluster, const struct cluster_service *service);
+
+/* The time of the last backup of a VM, or the oldest of a group's VMs; 0: never; -1: no VM. */
+long long backup_record_read(const xmlNode *resource);
+
+/* These need quorum. They return 0, or -errno and the reason. */
+int verify_record_write(
+	const xmlNode *primitive, struct verify_record record, char why[REASON_MAX]);
+int backup_record_write(const xmlNode *primitive, long long time, char why[REASON_MAX]);
+
+#endif

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* notifier_state: all nodes read the same attributes, so they choose the same sender. */
+#include "cluster/notifier_state.h"
+
+#include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cluster/cluster_state.h"
+#include "cluster/history.h"
+#include "cluster/resource_status.h"
+
+#define TURN_SECONDS 300
+
+struct notifier notifier_of_node(const struct cluster_state *cluster, int node)
+{
+	const struct cluster_node *one = &cluster->node[node];
+	const char *value = history_attribute(cluster->cib, one->name, NOTIFIER_ATTRIBUTE);
+	struct notifier notifier = { .reason = "" };
+	char *end;
+
+	if (!value || !*value || !(cluster_members(cluster) >> node & 1))
+		return notifier;
+	notifier.is_active = true;
+	if (strncmp(value, NOTIFIER_FAILING, strlen(NOTIFIER_FAILING)) != 0)
+		return notifier;
+	notifier.failing_since = strtoll(value + strlen(NOTIFIER_FAILING), &end, 10);
+	notifier.reason = end + strspn(end, " ");
+	return notifier;
+}
+
+int notifier_choose(const struct cluster_state *cluster, long long now)
+{
+	int active[CLUSTER_NODES_MAX], count = 0;
+	long long since = now;
+
+	for (int i = 0; i < cluster->nodes; i++) {
+		struct notifier notifier = notifier_of_node(cluster, i);
+
+		if (notifier.is_active)
+			active[count++] = i;
+		if (notifier.failing_since > 0 && notifier.failing_since < since)
+			since = notifier.failing_since;
+	}
+	return count ? active[(now - since) / TURN_SECONDS % count] : -1;
+}

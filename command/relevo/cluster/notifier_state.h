@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Which nodes send notifications, and whether their deliveries fail. Each such node has a transient
+ * attribute: "1 ready", or "1 failing SINCE REASON". Pure.
+ */
+#ifndef RELEVO_NOTIFIER_STATE_H
+#define RELEVO_NOTIFIER_STATE_H
+
+#include <stdbool.h>
+
+#include "cluster/cluster_state.h"
+
+#define NOTIFIER_ATTRIBUTE "relevo-notify"
+#define NOTIFIER_READY     "1 ready"
+#define NOTIFIER_FAILING   "1 failing "
+
+struct notifier {
+	bool is_active;          /* the node is a member, and is set up to send */
+	long long failing_since; /* as time(2); 0: no delivery is failing */
+	const char *reason;
+};
+
+struct notifier notifier_of_node(const struct cluster_state *cluster, int node);
+
+/*
+ * The node that sends the cluster's messages, or -1. It is the first active one. While deliveries
+ * fail, the nodes take turns, because a mail server may be reachable from one site only.
+ */
+int notifier_choose(const struct cluster_state *cluster, long long now);
+
+#endif
