@@ -219,3 +219,35 @@ for found in json.load(sys.stdin)["findings"]:
 	write_cib "$(guest_entries web m0 r0)"
 	refused "must run" change web firmware=replicated
 }
+
+# The actions that the scheduler orders before the start of a resource.
+started_before() { # RESOURCE [OPTION of crm_simulate...]
+	crm_simulate --xml-file cib.xml --save-dotfile graph.dot --run "${@:2}" >simulation
+	sed -n "s/^.\\([a-z]*\\)_start_0 .* -> .$1_start_0 .*/\\1/p" graph.dot | sort | xargs
+}
+
+@test "after= orders the starts of VMs without restarting one with the other, and replaces an earlier order" {
+	local vm resources='<template id="t" class="ocf" provider="relevo" type="domain"/>'
+	for vm in web db dns; do
+		domain $vm '' >/etc/relevo/$vm.xml
+		resources+="<primitive id='$vm' template='t'/>"
+	done
+	write_cib "$resources"
+	CIB_file=cib.xml crm_attribute --name stonith-enabled --update false
+	relevo change web after=db,dns --yes
+	[ "$(started_before web)" = "db dns" ]
+	crm_simulate --xml-file cib.xml --simulate --save-output running.xml >/dev/null
+	node=$(CIB_file=running.xml /usr/sbin/crm_resource --quiet --locate --resource db)
+	run -0 crm_simulate --xml-file running.xml --run --op-inject "db_monitor_10000@$node=7"
+	[[ $output =~ Recover\ +db && ! $output =~ (Restart|Stop|Move)\ +web ]] || fail "$output"
+	refused "'web' already starts after 'db'" change db after=web
+	refused "cannot start after itself" change web after=web
+	refused "no service 'bd'" change web after=bd
+	refused "after= is given twice" change web after=db after=dns
+	relevo change dns after=db --yes
+	relevo change web after=dns --yes
+	[ "$(started_before web)" = dns ]
+	refused "'web' already starts after 'db'" change db after=web
+	relevo change web after=- --yes
+	[ -z "$(started_before web)" ]
+}

@@ -37,6 +37,7 @@
 #include "verbs/change/change_disk.h"
 #include "verbs/change/change_firmware.h"
 #include "verbs/change/change_move.h"
+#include "verbs/change/change_order.h"
 #include "verbs/change/change_size.h"
 #include "verbs/subcommands.h"
 
@@ -96,6 +97,11 @@ enum exit_code change_parse(const char *word, struct change_request *ret)
 	}
 	if (strcasecmp(ret->disk, "net") == 0)
 		return parse_nic(word, value, ret);
+	if (strcasecmp(ret->disk, "after") == 0) {
+		ret->kind = CHANGE_ORDER;
+		ret->argument = value;
+		return EXIT_OK;
+	}
 	if (strcasecmp(ret->disk, "firmware") == 0) {
 		ret->kind = CHANGE_FIRMWARE;
 		return strcasecmp(value, "replicated") == 0
@@ -157,6 +163,8 @@ enum exit_code change_plan(struct change *change, const struct change_request *r
 		return change_cpu_model(change, request->argument);
 	case CHANGE_FIRMWARE:
 		return change_firmware(change);
+	case CHANGE_ORDER:
+		return change_order(change, request->argument);
 	default:
 		return change_devices(change, request);
 	}
@@ -301,8 +309,12 @@ static enum exit_code run_change(char *const operands[], const struct deadline *
 	enum exit_code code = EXIT_OK;
 	int count = 0;
 
-	for (; operands[count + 1] && code == EXIT_OK; count++)
+	for (int orders = 0; operands[count + 1] && code == EXIT_OK; count++) {
 		code = change_parse(operands[count + 1], &requests[count]);
+		if (code == EXIT_OK && requests[count].kind == CHANGE_ORDER && orders++)
+			code = cli_error(
+				0, "list them all at once: after=db,dns", "after= is given twice");
+	}
 	if (code != EXIT_OK)
 		return code;
 	code = guest_read(&change.guest, operands[0], deadline);
@@ -333,7 +345,7 @@ const struct subcommand change_subcommand = {
 	.least = 2,
 	.most = 1 + REQUESTS_MAX,
 	.summary = "Change a guest's disks, memory, CPUs and network cards",
-	.text = "vda=+10G makes a disk larger, while the guest runs. memory=4G and vcpus=4 count at once if the guest can take them, else from its next start; it says which. cpu=auto gives it the best CPU model that all of its hosts can provide, from its next start. net=+br1 adds a network card, and net=- with a MAC address removes one. vda@fast moves a disk on a mirror to the volume group fast. disk=+20G adds a disk, and vdb=- removes one. firmware=replicated replicates the UEFI variables and the TPM of a running guest. The guest's file is then the same on all nodes. If the call is cut off, the same command goes on.",
+	.text = "vda=+10G makes a disk larger, while the guest runs. memory=4G and vcpus=4 count at once if the guest can take them, else from its next start; it says which. cpu=auto gives it the best CPU model that all of its hosts can provide, from its next start. net=+br1 adds a network card, and net=- with a MAC address removes one. vda@fast moves a disk on a mirror to the volume group fast. disk=+20G adds a disk, and vdb=- removes one. firmware=replicated replicates the UEFI variables and the TPM of a running guest. after=db,dns starts it after these services whenever they start together, and after=- removes that order. The guest's file is then the same on all nodes. If the call is cut off, the same command goes on.",
 	.options = rows,
 	.run = run_change,
 };

@@ -23,13 +23,14 @@ enum change_kind {
 	CHANGE_ADD_DISK,    /* disk=+20G */
 	CHANGE_REMOVE_DISK, /* vdb=- */
 	CHANGE_FIRMWARE,    /* firmware=replicated */
+	CHANGE_ORDER,       /* after=db */
 	CHANGE_MOVE,        /* vda@vg-ssd */
 };
 
 struct change_request {
 	enum change_kind kind;
 	char disk[32];
-	const char *argument; /* a bridge, a MAC address, a volume group or a CPU model */
+	const char *argument; /* a bridge, a MAC address, a volume group, a CPU model or services */
 	long long amount;     /* bytes, or vCPUs */
 	bool relative;        /* `amount` is added to the present size */
 };
