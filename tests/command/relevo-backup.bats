@@ -398,3 +398,35 @@ begin_slow_backup() {
 	[[ $stderr = *"its disk 'sdb' is a LUN, and would have I/O errors meanwhile ("* ]] || fail "$stderr"
 	nothing_left
 }
+
+@test "--keep removes only this VM's older backups, and only after a complete one" {
+	start_counting_guest
+	for name in guest-2020010{1,2,3}T000000Z guest-20990101T000000Z guest-2-20200101T000000Z guest-before-upgrade; do
+		mkdir "$folder/$name"
+		touch "$folder/$name/SHA256SUMS"
+	done
+	mkdir "$folder/guest-20190101T000000Z"
+	ln -s guest-before-upgrade "$folder/guest-20180101T000000Z"
+	run ! relevo backup guest "$folder" --keep=1 --scratch=/nonexistent
+	run -2 relevo backup guest "$folder" --keep=0
+	[ "$(ls "$folder" | wc -l)" = 8 ]
+	path=$(relevo backup guest "$folder" --keep=3)
+	[ "$(LC_ALL=C ls "$folder" | xargs)" = "guest-2-20200101T000000Z guest-20180101T000000Z guest-20190101T000000Z \
+guest-20200103T000000Z ${path##*/} guest-20990101T000000Z guest-before-upgrade" ]
+	path=$(relevo backup guest "$folder" --keep=1)
+	[ -e "$path/hda.qcow2" ] && [ ! -e "$folder/guest-20990101T000000Z" ]
+}
+
+@test "a backup has a version; a newer one is refused, and one without a version restores" {
+	start_counting_guest
+	path=$(relevo backup guest "$folder")
+	grep -q '"version": 1,' "$path/backup.json"
+	grep -q ' backup.json$' "$path/SHA256SUMS"
+	sed -i 's/"version": 1/"version": 2/' "$path/backup.json"
+	run -2 relevo restore "$path" --name=copy --disks="$folder" --stopped
+	[[ $output == *"has format version 2"*"upgrade relevo"* ]] || fail "$output"
+	rm "$path/backup.json"
+	sed -i '/ backup.json$/d' "$path/SHA256SUMS"
+	relevo restore "$path" --name=copy --disks="$folder" --stopped
+	qemu-img compare "$path/hda.qcow2" "$folder/copy-hda.qcow2"
+}

@@ -21,6 +21,7 @@
 #include "base/log.h"
 #include "cli/message.h"
 #include "cli/subcommand.h"
+#include "guest/backup_manifest.h"
 #include "guest/guest_xml.h"
 #include "guest/image.h"
 #include "libvirt/virt_xml.h"
@@ -84,6 +85,8 @@ static enum exit_code read_backup(struct restore *restore, const char *directory
 	end = strrchr(restore->directory, '.');
 	if (end && strcmp(end, BACKUP_UNFINISHED) == 0)
 		return cli_error(0, "take another one", "the backup '%s' is not whole", directory);
+	if (backup_manifest_check(restore->directory) != EXIT_OK)
+		return EXIT_REFUSED;
 	/* The file is domain.xml if it names a TPM path, which an older relevo would not find. */
 	snprintf(path, sizeof(path), "%s/domain.xml", restore->directory);
 	if (access(path, F_OK) < 0)

@@ -30,10 +30,16 @@
 #include "base/helper.h"
 #include "base/log.h"
 #include "base/state.h"
+#include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/subcommand.h"
+#include "cli/words.h"
+#include "guest/backup_manifest.h"
 #include "guest/image.h"
 #include "ocf/param.h"
+#include "remote/plan_run.h"
+#include "verbs/backup/backup_cluster.h"
+#include "verbs/backup/backup_retention.h"
 #include "verbs/subcommands.h"
 
 /*
@@ -349,6 +355,24 @@ static int backup_guard_finish_directory(struct backup_guard *guard, char ret[PA
 	return fsync(guard->target_fd) < 0 ? -errno : 0;
 }
 
+/*
+ * Turns a complete backup into a leftover, and removes that. An interruption then leaves no damaged
+ * backup. Returns 0 or -errno.
+ */
+static int backup_guard_remove_backup(const struct backup_guard *guard, const char *name)
+{
+	const char *leftover = arena_printf("%s" BACKUP_UNFINISHED, name);
+	auto_close int directory_fd = openat(guard->target_fd, name, DIRECTORY_FLAGS), lock = -1;
+
+	if (directory_fd >= 0)
+		lock = openat(directory_fd, LOCK, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+	if (lock < 0 || renameat(guard->target_fd, name, guard->target_fd, leftover) < 0)
+		return -errno;
+	close(steal_fd(&lock)); /* NFS cannot remove an open file */
+	remove_directory(guard->target_fd, leftover, directory_fd);
+	return faccessat(guard->target_fd, leftover, F_OK, 0) == 0 ? -ENOTEMPTY : 0;
+}
+
 /* The time allowed to freeze the VM and begin the job. */
 #define BEGIN_TIMEOUT_MS 150000
 
@@ -358,13 +382,29 @@ static int backup_guard_finish_directory(struct backup_guard *guard, char ret[PA
 static struct {
 	const char *scratch;
 	long long rate;
+	long keep;
 	int compress;
+	bool all;
 } options;
 
 enum { COMPRESS_ZSTD, COMPRESS_ZLIB, COMPRESS_NONE };
 static const char *const compressions[] = { "zstd", "zlib", "none", NULL };
 
 static const struct param rows[] = {
+	{
+		.name = "all",
+		.flag = &options.all,
+		.fallback = "false",
+		.summary = "Back up all VMs of the cluster, each on the host that runs it.",
+	},
+	{
+		.name = "keep",
+		.num = &options.keep,
+		.min = 1,
+		.max = 100000,
+		.summary =
+			"After a successful backup, remove all but this many of the VM's backups in FOLDER.",
+	},
 	{
 		.name = "rate",
 		.bytes = &options.rate,
@@ -386,12 +426,14 @@ static const struct param rows[] = {
 		.summary =
 			"The folder for what the guest overwrites while it is copied. It has to be on this node's own disks: if it hangs, so does the guest. Without it libvirt's folder of the guest is used, in /var/lib/libvirt/qemu.",
 	},
+	PLAN_OPTIONS,
 	{ .more = common_options },
 };
 
 struct backup {
 	const char *guest;
 	char target[PATH_MAX - 64]; /* the directory for backups */
+	long long time;             /* of the copy */
 	struct backup_guard guard;
 	struct answer job; /* the helper's reply to "begin", with NULs in place of tabs */
 };
@@ -481,6 +523,7 @@ static int name_directory(struct backup *backup)
 	struct tm parts;
 	int length;
 
+	backup->time = now;
 	strftime(stamp, sizeof(stamp), "%Y%m%dT%H%M%SZ", gmtime_r(&now, &parts));
 	length = snprintf(name, PATH_MAX, "%s/%s-%s", backup->target, backup->guest, stamp);
 	if (length + sizeof(BACKUP_UNFINISHED) > PATH_MAX)
@@ -670,6 +713,24 @@ static int sync_images(const struct backup *backup)
 	return 0;
 }
 
+static enum exit_code remove_expired(const struct backup *backup, const char *newest)
+{
+	struct words expired = { 0 };
+	int r = backup_list_expired(
+		backup->guard.target_fd, backup->guest, newest, options.keep, &expired);
+
+	for (int i = 0; i < expired.count && r == 0; i++) {
+		r = backup_guard_remove_backup(&backup->guard, expired.word[i]);
+		if (r == 0)
+			cli_report(backup->guest, "removed the old backup %s", expired.word[i]);
+	}
+	if (r == 0)
+		return EXIT_OK;
+	cli_error(-r, NULL, "the backup is complete, but older ones in '%s' cannot be removed",
+		backup->target);
+	return EXIT_PROBLEM;
+}
+
 static enum exit_code take_backup(struct backup *backup)
 {
 	enum exit_code code = copy_disks(backup);
@@ -680,19 +741,23 @@ static enum exit_code take_backup(struct backup *backup)
 		return code;
 	r = sync_images(backup);
 	if (r == 0)
+		r = backup_manifest_write(backup->guest, backup->time);
+	if (r == 0)
 		r = image_write_sums(".", why);
 	if (r == 0)
 		r = backup_guard_finish_directory(&backup->guard, path);
 	if (r == 0) {
 		puts(path);
-		return EXIT_OK;
+		fflush(stdout);
+		backup_record(backup->guest, backup->time);
+		return options.keep ? remove_expired(backup, base_name(path)) : EXIT_OK;
 	}
 	cli_error(*why ? 0 : -r, NULL, "cannot finish the backup in '%s'%s%s", backup->target,
 		*why ? ": " : "", why);
 	return EXIT_PROBLEM;
 }
 
-static enum exit_code run_backup(char *const operands[], const struct deadline *deadline)
+static enum exit_code back_up_here(char *const operands[], const struct deadline *deadline)
 {
 	struct backup backup = { .guest = operands[0], .guard.guest = operands[0] };
 	struct deadline now = deadline_slice(deadline, 0);
@@ -724,13 +789,44 @@ static enum exit_code run_backup(char *const operands[], const struct deadline *
 	return code;
 }
 
+/* The options that --all passes on to each host. */
+static const struct words *list_options(void)
+{
+	static struct words list;
+
+	words_add(&list, arena_printf("--compress=%s", compressions[options.compress]));
+	words_add(&list, arena_printf("--timeout=%ldms", cli_options.timeout));
+	if (options.rate)
+		words_add(&list, arena_printf("--rate=%lld", options.rate));
+	if (options.keep)
+		words_add(&list, arena_printf("--keep=%ld", options.keep));
+	if (options.scratch)
+		words_add(&list, arena_printf("--scratch=%s", options.scratch));
+	return &list;
+}
+
+static enum exit_code run_backup(char *const operands[], const struct deadline *deadline)
+{
+	if (options.all && operands[1])
+		return cli_error(0, NULL, "backup --all takes only FOLDER, and no VM");
+	if (options.all)
+		return backup_all(operands[0], list_options(), deadline);
+	if (!operands[1])
+		return cli_error(
+			0, "or --all and FOLDER", "backup takes GUEST FOLDER, not 1 operand");
+	if (plan_options.print)
+		return cli_error(
+			0, NULL, "--print needs --all: one backup runs on this host alone");
+	return back_up_here(operands, deadline);
+}
+
 const struct subcommand backup_subcommand = {
 	.name = "backup",
 	.operands = "GUEST FOLDER",
-	.least = 2,
+	.least = 1,
 	.most = 2,
-	.summary = "Copy the disks of a guest that runs on this node",
-	.text = "The copy is of one moment. It is in a new folder in FOLDER, whose path is printed at the end, with an image for each disk, the guest's XML, UEFI variables and emulated TPM, and their checksums. What else the guest uses is named. The guest goes on meanwhile. If it has a guest agent, its file systems are frozen for that moment. If the guest is stopped or moves, the backup ends, and nothing is left of it. relevo restore brings it back.",
+	.summary = "Back up a VM that runs on this node, or all VMs",
+	.text = "The copy is of one moment. It is in a new folder in FOLDER, whose path is printed at the end, with an image for each disk, the guest's XML, UEFI variables and emulated TPM, and their checksums. What else the guest uses is named. The guest goes on meanwhile. If it has a guest agent, its file systems are frozen for that moment. If the guest is stopped or moves, the backup ends, and nothing is left of it. relevo restore brings it back. With --all, leave out GUEST: each VM is copied into FOLDER on the host that runs it. relevo status shows the age of the last backups.",
 	.options = rows,
 	.run = run_backup,
 };

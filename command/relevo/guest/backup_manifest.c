@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* backup_manifest: version 1 has the same other files as a backup without a version. */
+#include "guest/backup_manifest.h"
+
+#include <errno.h>
+#include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "base/file.h"
+#include "base/json.h"
+#include "cli/arena.h"
+#include "cli/message.h"
+
+#define MANIFEST     "backup.json"
+#define MANIFEST_MAX 65536
+#define VERSION      1
+
+int backup_manifest_write(const char *guest, long long time)
+{
+	json_auto_t *manifest = json_pack("{s:i, s:o, s:I, s:s}", "version", VERSION, "guest",
+		json_text(guest), "time", (json_int_t)time, "relevo", RELEVO_VERSION);
+	auto_free char *json = json_dumps(manifest, JSON_INDENT(2));
+	const char *text = json ? arena_printf("%s\n", json) : NULL;
+
+	return text ? file_write("./" MANIFEST, text, strlen(text), 0600) : -ENOMEM;
+}
+
+enum exit_code backup_manifest_check(const char *directory)
+{
+	const char *path = arena_printf("%s/" MANIFEST, directory);
+	size_t size;
+	auto_free char *text = file_text(path, MANIFEST_MAX, &size);
+	json_auto_t *manifest = NULL;
+	double version;
+
+	if (!text && (errno == ENOENT || errno == ENOTDIR))
+		return EXIT_OK;
+	if (!text)
+		return cli_error(errno, NULL, "cannot read '%s'", path);
+	manifest = json_read(text);
+	version = json_number_value(json_object_get(manifest, "version"));
+	if (version < 1)
+		return cli_error(
+			0, "take another backup", "'%s' is damaged: it has no version", path);
+	if (version > VERSION)
+		return cli_error(0, "upgrade relevo on this host",
+			"the backup '%s' has format version %.0f, and this relevo knows only version %d",
+			directory, version, VERSION);
+	return EXIT_OK;
+}
