@@ -55,7 +55,7 @@ fence_pages := $(patsubst $(B)/fence/%,$(B)/man/%.8,$(fences)) \
 completions := $(patsubst $(B)/fence/%,$(B)/completions/%,$(fences)) \
 	$(patsubst $(B)/daemons/%,$(B)/completions/%,$(daemons)) \
 	$(patsubst $(B)/command/%,$(B)/completions/%,$(commands))
-services := $(wildcard lib/systemd/*.service lib/systemd/*.socket)
+services := $(wildcard lib/systemd/*.service lib/systemd/*.socket lib/systemd/*.timer)
 scripts := $(patsubst lib/scripts/%.sh,$(B)/helpers/%,$(wildcard lib/scripts/*.sh))
 shared  := $(wildcard lib/prometheus/*)
 rules   := lib/udev/62-relevo.rules
@@ -254,7 +254,7 @@ lab-guest lab-uml: lab-%:
 
 # What a change is likely to break; with ONLY=NAME one suite, whole. A suite that was renamed
 # (tests/runner/suites.py) is listed here under both names.
-check: deps-$(if $(filter booted% import dashboard page docs-% relevo-hosts relevo-join,$(ONLY)),night,check)
+check: deps-$(if $(filter booted% operations% import dashboard page docs-% relevo-hosts relevo-join,$(ONLY)),night,check)
 	@$(MAKE) --no-print-directory $(parallel) lab-guest lab-uml all fakes explore
 	@tests/run $(if $(ONLY),--only $(ONLY))
 

@@ -144,4 +144,6 @@ void join_plan_services(struct join *join)
 			join->joining->name);
 	plan_add_step(plan, sites, "relevo_check_libvirt %p", words_split(sites));
 	plan_add_step(plan, sites, "relevo_start_ringd");
+	if (join->joining->runs_guests && join->joining->is_new)
+		plan_add_step(plan, sites, "relevo_enable_verify_timer");
 }

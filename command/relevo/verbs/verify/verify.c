@@ -1,0 +1,334 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* relevo verify: compares the replicas of DRBD resources, records the result, and repairs on
+ * request. */
+#include <errno.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include "base/cleanup.h"
+#include "base/deadline.h"
+#include "base/host_name.h"
+#include "base/log.h"
+#include "cli/arena.h"
+#include "cli/format.h"
+#include "cli/message.h"
+#include "cli/prompt.h"
+#include "cli/subcommand.h"
+#include "cluster/cluster_query.h"
+#include "cluster/cluster_state.h"
+#include "cluster/cluster_tools.h"
+#include "cluster/data_records.h"
+#include "cluster/resource_status.h"
+#include "ocf/param.h"
+#include "remote/plan.h"
+#include "remote/plan_cluster.h"
+#include "remote/plan_run.h"
+#include "remote/shell.h"
+#include "verbs/subcommands.h"
+#include "verbs/verify/verify_compare.h"
+#include "verbs/verify/verify_replicas.h"
+
+#define DUE_SECONDS (30 * 86400LL)
+#define RATE_MIN    (1 << 20)
+
+static struct {
+	long long rate;
+	long settle;
+	const char *overwrite;
+	bool due;
+} options;
+
+static const struct param rows[] = {
+	{
+		.name = "rate",
+		.bytes = &options.rate,
+		.fallback = "50M",
+		.summary = "How much each host reads per second at most.",
+	},
+	{
+		.name = "settle",
+		.ms = &options.settle,
+		.max = 3600000,
+		.fallback = "60s",
+		.summary =
+			"How long a block must differ, unchanged, to count as a lasting difference.",
+	},
+	{
+		.name = "due",
+		.flag = &options.due,
+		.fallback = "false",
+		.summary =
+			"Verify only this host's resources that were not verified in the last 30 days, as relevo-verify.timer does.",
+	},
+	{
+		.name = "overwrite",
+		.str = &options.overwrite,
+		.summary =
+			"Repair the resources that failed their last verification: overwrite this host's replica with its peer's.",
+	},
+	PLAN_OPTIONS,
+	{ .more = common_options },
+};
+
+struct verify {
+	struct cluster_query query;
+	char self[CLUSTER_NAME_MAX];
+	bool *is_chosen; /* for each DRBD resource */
+	node_set nodes;  /* of the chosen ones */
+};
+
+static enum exit_code choose_named(struct verify *verify, const char *name)
+{
+	const struct cluster_state *cluster = &verify->query.cluster;
+	int service = cluster_service_of(cluster, name),
+	    mirror = cluster_mirror_number(cluster, name);
+
+	if (service < 0 && mirror < 0)
+		return cli_error(0, "relevo status lists them",
+			"the cluster has no service or DRBD resource '%s'", name);
+	if (service < 0) {
+		verify->is_chosen[mirror] = true;
+		return EXIT_OK;
+	}
+	if (!cluster->service[service].mirrors)
+		return cli_error(0, NULL, "'%s' is not on DRBD, so it has no replicas", name);
+	for (int i = 0; i < cluster->service[service].mirrors; i++)
+		verify->is_chosen[cluster->service[service].mirror[i]] = true;
+	return EXIT_OK;
+}
+
+/* A record from the future is due too, because the clock was wrong. */
+static bool passes_filter(const struct verify *verify, int mirror)
+{
+	const struct cluster_state *cluster = &verify->query.cluster;
+	struct verify_record record = verify_record_read(cluster->mirror[mirror].primitive);
+	int self = cluster_node_number(cluster, verify->self);
+
+	if (options.overwrite)
+		return record.result == VERIFY_DIFFERENT || record.result == VERIFY_UNREADABLE;
+	return !options.due || (self >= 0 && cluster_mirror_nodes(cluster, mirror) >> self & 1 &&
+				       llabs(time(NULL) - record.time) >= DUE_SECONDS);
+}
+
+/* Returns the number of resources, or -1 after an error message. */
+static int choose_resources(struct verify *verify, char *const names[])
+{
+	const struct cluster_state *cluster = &verify->query.cluster;
+	int count = 0;
+
+	verify->is_chosen = arena_alloc((size_t)cluster->mirrors + 1);
+	for (int i = 0; names[i]; i++)
+		if (choose_named(verify, names[i]) != EXIT_OK)
+			return -1;
+	for (int i = 0; i < cluster->mirrors; i++) {
+		verify->is_chosen[i] =
+			(verify->is_chosen[i] || !names[0]) && passes_filter(verify, i);
+		if (verify->is_chosen[i])
+			verify->nodes |= cluster_mirror_nodes(cluster, i);
+		count += verify->is_chosen[i];
+	}
+	return count;
+}
+
+static int find_replicas(const struct verify *verify, int mirror, struct replicas *ret)
+{
+	const struct cluster_state *cluster = &verify->query.cluster;
+
+	*ret = (struct replicas){ .resource = cluster->mirror[mirror].resource,
+		.self = verify->self,
+		.rate = options.rate,
+		.settle_ms = options.settle };
+	return replicas_find(ret, plan_host_list(cluster, cluster_mirror_nodes(cluster, mirror)));
+}
+
+static void print_result(const struct replicas *replicas, const struct comparison *result)
+{
+	char size[24];
+
+	if (!result->different_bytes) {
+		cli_print_line(stdout,
+			"%s: the replicas are equal (%s; %lld blocks were being rewritten)",
+			replicas->resource, format_bytes(size, replicas->total_size),
+			result->rewritten_blocks);
+		return;
+	}
+	cli_print_line(stdout,
+		"%s: the replicas differ in %s%s, first at byte %lld. Nothing was changed.",
+		replicas->resource, result->is_partial ? "at least " : "",
+		format_bytes(size, result->different_bytes), result->first_difference);
+	cli_print_line(stdout,
+		"  Find the host with the faulty disk, and then run: relevo verify %s --overwrite=HOST",
+		replicas->resource);
+}
+
+static enum exit_code verify_resource(const struct verify *verify, int mirror)
+{
+	struct verify_record record = { .result = VERIFY_UNREADABLE, .host = "" };
+	struct comparison result = { 0 };
+	struct replicas replicas;
+	char why[REASON_MAX];
+	int r = find_replicas(verify, mirror, &replicas);
+
+	if (r == 0)
+		r = replicas_compare(&replicas, &result);
+	if (r < 0)
+		cli_error(0, NULL, "cannot verify '%s': %s", replicas.resource, replicas.why);
+	if (r < 0 && r != -EIO)
+		return EXIT_PROBLEM;
+	if (r == 0) {
+		print_result(&replicas, &result);
+		record.result = result.different_bytes ? VERIFY_DIFFERENT : VERIFY_EQUAL;
+		record.kib = (result.different_bytes + 1023) / 1024;
+	} else {
+		record.host = replicas.failed_host;
+	}
+	record.time = time(NULL);
+	if (verify_record_write(verify->query.cluster.mirror[mirror].primitive, record, why) == 0)
+		return record.result == VERIFY_EQUAL ? EXIT_OK : EXIT_PROBLEM;
+	cli_error(0, NULL, "cannot record the result for '%s': %s", replicas.resource, why);
+	return EXIT_PROBLEM;
+}
+
+static enum exit_code verify_resources(const struct verify *verify)
+{
+	const struct cluster_state *cluster = &verify->query.cluster;
+	const struct plan plan = { .subject = "relevo-verify",
+		.self = verify->self,
+		.hosts = plan_host_list(cluster, verify->nodes) };
+	auto_close int lock = plan_lock(&plan);
+	enum exit_code code = EXIT_OK;
+
+	if (lock < 0)
+		return EXIT_REFUSED;
+	for (int i = 0; i < cluster->mirrors; i++)
+		if (verify->is_chosen[i] && verify_resource(verify, i) != EXIT_OK)
+			code = EXIT_PROBLEM;
+	return code;
+}
+
+/* Prints what will be read, or with --print the commands, each with its first region. */
+static void describe_resource(const struct verify *verify, int mirror)
+{
+	const struct cluster_state *cluster = &verify->query.cluster;
+	const char *hosts = plan_host_list(cluster, cluster_mirror_nodes(cluster, mirror));
+	struct plan plan = { 0 };
+	struct replicas replicas;
+	char size[24], duration[64];
+
+	if (find_replicas(verify, mirror, &replicas) < 0) {
+		cli_report(replicas.resource, "cannot be verified now: %s", replicas.why);
+	} else if (plan_options.print) {
+		for (int i = 0; i < replicas.volumes; i++)
+			plan_add_commands(&plan, hosts, replicas_checksum_command(&replicas, i))
+				->input = "0 1048576\n";
+		plan_print(&plan, stdout);
+	} else {
+		cli_print_line(stdout, "  %s: %s on %s, about %s", replicas.resource,
+			format_bytes(size, replicas.total_size), hosts,
+			format_age(replicas.total_size / options.rate + 1, duration,
+				sizeof(duration)));
+	}
+}
+
+static enum exit_code confirm_and_verify(const struct verify *verify)
+{
+	char rate[24];
+
+	if (!plan_options.print)
+		printf("The replicas are compared at up to %s/s. No data is changed.\n",
+			format_bytes(rate, options.rate));
+	for (int i = 0;
+		i < verify->query.cluster.mirrors && (plan_options.print || !plan_options.yes); i++)
+		if (verify->is_chosen[i])
+			describe_resource(verify, i);
+	if (plan_options.print)
+		return EXIT_OK;
+	return cli_confirm(plan_options.yes, NULL, stdout) == EXIT_OK ? verify_resources(verify)
+								      : EXIT_REFUSED;
+}
+
+/* One resource after another, so that only one lacks redundancy at a time. */
+static enum exit_code repair_replicas(const struct verify *verify)
+{
+	const struct cluster_state *cluster = &verify->query.cluster;
+	int node = plan_find_node(cluster, options.overwrite);
+	const char *host = node < 0 ? "" : cluster->node[node].name;
+	struct plan plan = {
+		.subject = "relevo-verify", .self = verify->self, .hosts = host, .confirm = host
+	};
+	enum exit_code code;
+
+	if (node < 0)
+		return EXIT_REFUSED;
+	for (int i = 0; i < cluster->mirrors; i++) {
+		const char *resource = cluster->mirror[i].resource;
+		const char *unreadable = verify_record_read(cluster->mirror[i].primitive).host;
+		struct plan_step *step;
+
+		if (!verify->is_chosen[i])
+			continue;
+		if (*unreadable && !host_name_equal(unreadable, host))
+			return cli_error(0, "overwrite that one, or replace its disk",
+				"'%s' would lose its good replica: only the replica on '%s' could not be read",
+				resource, unreadable);
+		if (!(cluster_mirror_nodes(cluster, i) >> node & 1))
+			return cli_error(0, NULL, "'%s' is not up on '%s'", resource, host);
+		step = plan_add_step(&plan, host, "relevo_replica_overwrite %s", resource);
+		shell_add(&step->run, "relevo_drbd_await_sync %s", resource);
+		step->title = arena_printf("overwriting %s", resource);
+		step->no_rollback = step->shows_output = true;
+		if (!plan_options.print)
+			cli_print_line(stdout,
+				"The replica of %s on %s is overwritten. It has no redundancy until that resync has finished.",
+				resource, host);
+	}
+	code = plan_execute(&plan);
+	return code == EXIT_OK && !plan_options.print ? verify_resources(verify) : code;
+}
+
+static enum exit_code verify_chosen(struct verify *verify, char *const names[])
+{
+	int count = choose_resources(verify, names);
+
+	if (count < 0 || plan_check_host_count(verify->nodes) != EXIT_OK)
+		return EXIT_REFUSED;
+	if (!verify->query.cluster.quorate)
+		return cli_error(0, "try again when it has", "the cluster has no quorum");
+	if (count == 0 && options.overwrite)
+		return cli_error(0, "run relevo verify without --overwrite first",
+			"nothing was done: the last verification found nothing to repair");
+	if (count == 0 && !options.due)
+		return cli_error(0, NULL, "the cluster has no DRBD resources");
+	if (count == 0)
+		return EXIT_OK;
+	return options.overwrite ? repair_replicas(verify) : confirm_and_verify(verify);
+}
+
+static enum exit_code run_verify(char *const operands[], const struct deadline *deadline)
+{
+	static struct verify verify;
+	enum exit_code code;
+
+	if (options.rate < RATE_MIN)
+		return cli_error(0, "--rate=50M is the default", "--rate must be at least 1M");
+	if (options.overwrite && (!operands[0] || options.due))
+		return cli_error(0, "relevo verify NAME --overwrite=HOST",
+			"--overwrite needs the name of a VM or DRBD resource, and excludes --due");
+	code = plan_query_cluster(&verify.query, verify.self, deadline);
+	if (code == EXIT_OK)
+		code = verify_chosen(&verify, operands);
+	cluster_query_free(&verify.query);
+	return code;
+}
+
+const struct subcommand verify_subcommand = {
+	.name = "verify",
+	.operands = "[NAME ...]",
+	.most = 1000,
+	.summary = "Compare the DRBD replicas while the VMs run",
+	.text = "NAME is a VM, another service or a DRBD resource; without one, all are compared. Blocks that were only being rewritten do not count. A lasting difference is reported by relevo status, and is repaired only with --overwrite. relevo-verify.timer verifies each resource once a month.",
+	.options = rows,
+	.run = run_verify,
+};

@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Reads the replicas of a DRBD resource on its hosts. */
+#ifndef RELEVO_VERIFY_REPLICAS_H
+#define RELEVO_VERIFY_REPLICAS_H
+
+#include "base/log.h"
+#include "cli/words.h"
+#include "drbd/drbd.h"
+#include "remote/shell.h"
+#include "verbs/verify/verify_compare.h"
+
+struct replicas {
+	const char *resource, *self;
+	long long rate; /* bytes per second on each host */
+	long settle_ms; /* how long a difference must last */
+
+	struct words hosts; /* those with a disk */
+	long long size[DRBD_VOLUMES], total_size;
+	int volumes;
+	const char *failed_host; /* on which the last error was */
+	char why[2 * REASON_MAX];
+};
+
+/* Finds the disks on these hosts ("a b"), which must be in sync. Returns 0, or -errno and `why`. */
+int replicas_find(struct replicas *replicas, const char *hosts);
+
+/* The command that prints checksums of a volume on one host. */
+struct commands replicas_checksum_command(const struct replicas *replicas, int volume);
+
+/* Returns 0, or -errno and `why`: -EIO if a backing device cannot be read. */
+int replicas_compare(struct replicas *replicas, struct comparison *ret);
+
+#endif
