@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* relevo recover: makes the two decisions about replicas that the cluster must not make by itself.
+ */
+#include "base/deadline.h"
+#include "cli/message.h"
+#include "cli/subcommand.h"
+#include "cluster/cluster_query.h"
+#include "cluster/cluster_tools.h"
+#include "ocf/param.h"
+#include "remote/plan_cluster.h"
+#include "remote/plan_run.h"
+#include "verbs/recover/recover_alone.h"
+#include "verbs/recover/recover_split_brain.h"
+#include "verbs/subcommands.h"
+
+static struct {
+	const char *keep, *without;
+} options;
+
+static const struct param rows[] = {
+	{
+		.name = "keep",
+		.str = &options.keep,
+		.summary =
+			"The host whose data is kept after a split brain. Without it, the host where the VM ran last is proposed.",
+	},
+	{
+		.name = "without",
+		.str = &options.without,
+		.summary =
+			"Start the services here although this host is off, and may have newer data.",
+	},
+	PLAN_OPTIONS,
+	{ .more = common_options },
+};
+
+static enum exit_code run_recover(char *const operands[], const struct deadline *deadline)
+{
+	static struct cluster_query query;
+	char self[CLUSTER_NAME_MAX];
+	enum exit_code code;
+
+	if (!operands[0] == !options.without || (options.without && options.keep))
+		return cli_error(0, "relevo status names the command that is needed",
+			"recover takes either the NAME of a VM with a split brain, or --without=HOST");
+	if (operands[0] && plan_options.yes && !options.keep)
+		return cli_error(0, "without --yes it shows what each host would lose",
+			"--yes needs --keep=HOST, because the other host's changes are discarded");
+	code = plan_query_cluster(&query, self, deadline);
+	if (code == EXIT_OK && options.without)
+		code = recover_alone(&query, self, options.without);
+	else if (code == EXIT_OK)
+		code = recover_split_brain(&query.cluster, self, operands[0], options.keep);
+	cluster_query_free(&query);
+	return code;
+}
+
+const struct subcommand recover_subcommand = {
+	.name = "recover",
+	.operands = "[NAME]",
+	.most = 1,
+	.summary = "Resolve a split brain, or start without a host that stays off",
+	.text = "With NAME, a VM or one of its DRBD resources, it shows what each host would lose and where the VM ran last. After you confirm, it keeps the same host's data for all of the VM's disks. With --without, run on the host that is up, it starts the services that wait for the missing host after a cold start.",
+	.options = rows,
+	.run = run_recover,
+};

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * recover_alone: a host that starts alone may wait for quorum, for the fencing of its peer, and for
+ * the peer's replicas. The administrator's word that the peer is off overrides all three.
+ */
+#include "verbs/recover/recover_alone.h"
+
+#include <stdbool.h>
+#include <stdio.h>
+
+#include "cib/constraints.h"
+#include "cli/arena.h"
+#include "cli/message.h"
+#include "cli/words.h"
+#include "cluster/cluster_query.h"
+#include "cluster/cluster_state.h"
+#include "cluster/votes.h"
+#include "cluster/watchdog_timeouts.h"
+#include "remote/plan.h"
+#include "remote/plan_cluster.h"
+#include "remote/plan_run.h"
+
+/* True for a service that should run, and whose replicas are on both hosts. */
+static bool needs_replicas(const struct cluster_state *cluster,
+	const struct cluster_service *service, const char *self, const char *missing)
+{
+	if (!service->mirrors || service->is_below || !service->wanted || service->away ||
+		(service->on && !service->lost))
+		return false;
+	return !constraints_forbid(service->resource, self) &&
+	       !constraints_forbid(cluster->mirror[service->mirror[0]].primitive, missing);
+}
+
+/* Returns the names of the services: "web, db". */
+static const char *plan_replicas(
+	struct plan *plan, const struct cluster_state *cluster, const char *missing)
+{
+	const char *names = "";
+
+	for (int i = 0; i < cluster->services; i++) {
+		const struct cluster_service *service = &cluster->service[i];
+		struct words resources = { 0 };
+		struct plan_step *step;
+
+		if (!needs_replicas(cluster, service, plan->self, missing))
+			continue;
+		for (int j = 0; j < service->mirrors; j++)
+			words_add(&resources, cluster->mirror[service->mirror[j]].resource);
+		step = plan_add_step(plan, plan->self, "relevo_replicas_force %s %s %p",
+			service->name, missing, &resources);
+		step->title = arena_printf("accepting the replicas of %s", service->name);
+		step->shows_output = true;
+		names = arena_printf("%s%s%s", names, *names ? ", " : "", service->name);
+	}
+	return names;
+}
+
+static enum exit_code check_cluster(const struct cluster_query *query, int node)
+{
+	const struct cluster_node *missing = &query->cluster.node[node];
+
+	if (cluster_members(&query->cluster) >> node & 1 ||
+		votes_has_member(&query->votes, missing->id))
+		return cli_error(0, "name the host that is off", "'%s' is a member of the cluster",
+			missing->name);
+	if (query->lacks_dc)
+		return cli_error(0, "try again in a minute", "Pacemaker is still starting");
+	if (!query->cluster.quorate &&
+		!(query->corosync_conf && watchdog_waits_for_all(query->corosync_conf)))
+		return cli_error(0, "start the quorum node or qnetd first",
+			"this host has no quorum, and would have none without '%s' either",
+			missing->name);
+	return EXIT_OK;
+}
+
+enum exit_code recover_alone(
+	const struct cluster_query *query, const char *self, const char *missing)
+{
+	const struct cluster_state *cluster = &query->cluster;
+	struct plan plan = {
+		.subject = "cluster", .self = self, .hosts = self, .best_effort = true
+	};
+	int node = plan_find_node(cluster, missing);
+	struct plan_step *step;
+	const char *services;
+
+	if (node < 0 || check_cluster(query, node) != EXIT_OK)
+		return EXIT_REFUSED;
+	plan.confirm = missing = cluster->node[node].name;
+	if (!cluster->quorate || cluster->node[node].state == NODE_LOST) {
+		step = plan_add_step(&plan, self, "relevo_confirm_off %s", missing);
+		step->title = arena_printf("confirming that %s is off", missing);
+		step->is_required = true;
+	}
+	services = plan_replicas(&plan, cluster, missing);
+	if (!plan.steps)
+		return cli_error(
+			0, NULL, "nothing was done: no service here waits for '%s'", missing);
+	plan_add_step(&plan, self, "crm_resource --cleanup --node %s", self);
+	if (!plan_options.print) {
+		cli_print_line(stdout,
+			"Continue only if you have seen that %s is off. If it runs, services will run twice.",
+			missing);
+		if (*services)
+			cli_print_line(stdout,
+				"These start with the data on %s: %s. Whatever %s has written alone will be a split brain when it returns.",
+				self, services, missing);
+	}
+	return plan_execute(&plan);
+}
