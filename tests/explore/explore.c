@@ -252,6 +252,8 @@ static const struct mutation {
 		OLD_COPY },
 	{ "informed", "fence-peer trusts a configuration that may be old", MUTANT_INFORMED,
 		"consumer-qnetd", 2, OLD_COPY },
+	{ "clean-stop", "fence-peer trusts a replica that was in sync at the cluster's shutdown",
+		MUTANT_CLEAN_STOP, "consumer-qnetd", 2, OLD_COPY },
 	{ "place", "fence-peer places no constraint", MUTANT_NO_PLACE, "consumer", 2, OLD_COPY },
 	{ "coming", "fence-peer does not know that a guest is on its way here", MUTANT_COMING,
 		"moves", 2, HEALTHY_FENCED },

@@ -74,7 +74,8 @@ static struct fence_cluster look(struct world *world, int i)
 	seen.fenced = cib->fenced[!i] &&
 		      (seen.state == PEER_BACK ||
 			      (seen.state == PEER_DOWN && (behind || seen.ban != BAN_NONE)));
-	seen.informed = seen.majority || world->node[i].met || mutant == MUTANT_INFORMED;
+	seen.informed = seen.majority || world->node[i].met || mutant == MUTANT_INFORMED ||
+			world->node[i].in_sync;
 	if (mutant == MUTANT_MAJORITY || mutant == MUTANT_NO_MAJORITY)
 		seen.majority = mutant == MUTANT_MAJORITY;
 	seen.quorate = cib_claims_quorum(world, i) &&

@@ -78,6 +78,8 @@ struct node {
 	uint8_t proof;     /* when it left the ring the other one was fenced */
 	uint8_t silent;    /* its ringd does not run */
 	uint8_t deaf;      /* its controller does not answer */
+	uint8_t in_sync;   /* only with MUTANT_CLEAN_STOP: it was last shut down with equal replicas
+			    */
 	struct watchdog watchdog;
 	struct cib cib; /* its own copy, while it is not in the part with the third vote */
 
@@ -264,6 +266,7 @@ enum mutant {
 	MUTANT_CONNECTED,    /* ... the peer is connected again */
 	MUTANT_NO_PLACE,     /* ... there is no constraint yet */
 	MUTANT_INFORMED,     /* ... the peer's constraint may not be known here */
+	MUTANT_CLEAN_STOP,   /* ... even after a shutdown with equal replicas */
 	MUTANT_GATE_QUORUM,  /* gate: the partition has no quorum */
 	MUTANT_COMING,       /* ... a guest is on its way here */
 	MUTANT_LEAVING,      /* ... or from here */
