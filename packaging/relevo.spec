@@ -28,6 +28,7 @@ BuildRequires: pkgconfig(nettle)
 BuildRequires: systemd-rpm-macros
 Recommends: pacemaker
 Recommends: relevo-libvirt = %{version}-%{release}
+Suggests: curl
 Suggests: drbd-utils
 Suggests: haproxy
 Suggests: relevo-ringd = %{version}-%{release}
@@ -84,10 +85,10 @@ for package in relevo relevo-libvirt relevo-ringd; do
 done
 
 %post
-%{?systemd_post:%systemd_post relevo-metrics.socket relevo-quorumd.service}
+%{?systemd_post:%systemd_post relevo-metrics.socket relevo-quorumd.service relevo-notify.timer relevo-verify.timer}
 
 %preun
-%{?systemd_preun:%systemd_preun relevo-metrics.socket relevo-quorumd.service}
+%{?systemd_preun:%systemd_preun relevo-metrics.socket relevo-quorumd.service relevo-notify.timer relevo-verify.timer}
 
 %postun
 %{?systemd_postun_with_restart:%systemd_postun_with_restart relevo-metrics.socket relevo-quorumd.service}

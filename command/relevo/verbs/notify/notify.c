@@ -1,0 +1,293 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* relevo notify: sets up, tests and removes notifications on all nodes. */
+#include <errno.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <time.h>
+
+#include "base/deadline.h"
+#include "base/log.h"
+#include "base/secret.h"
+#include "cli/arena.h"
+#include "cli/message.h"
+#include "cli/subcommand.h"
+#include "cluster/cluster_query.h"
+#include "cluster/cluster_state.h"
+#include "cluster/cluster_tools.h"
+#include "cluster/node_status.h"
+#include "cluster/notifier_state.h"
+#include "cluster/resource_status.h"
+#include "ocf/param.h"
+#include "remote/plan.h"
+#include "remote/plan_cluster.h"
+#include "remote/plan_run.h"
+#include "remote/shell.h"
+#include "verbs/notify/notify_check.h"
+#include "verbs/notify/notify_config.h"
+#include "verbs/notify/notify_event.h"
+#include "verbs/notify/notify_message.h"
+#include "verbs/notify/notify_send.h"
+#include "verbs/subcommands.h"
+
+#define TIMER "relevo-notify.timer"
+#define DRAFT NOTIFY_CONFIG ".new"
+
+static struct {
+	struct notify_config config;
+	const char *test_file;
+	bool test, off, check;
+} options;
+
+static const struct param rows[] = {
+	{
+		.name = "mail",
+		.str = &options.config.target[CHANNEL_MAIL],
+		.summary = "Send mail to these addresses, separated by commas.",
+	},
+	{
+		.name = "smtp",
+		.str = &options.config.smtp,
+		.summary =
+			"Send mail through this server instead of sendmail: a URL such as smtp://mail.example.org, or a private file with the URL.",
+	},
+	{
+		.name = "from",
+		.str = &options.config.from,
+		.summary = "The sender's address. Without it, relevo@ and the node's name.",
+	},
+	{
+		.name = "webhook",
+		.str = &options.config.target[CHANNEL_WEBHOOK],
+		.summary =
+			"Post each message as JSON to this URL, or to the URL in this private file.",
+	},
+	{
+		.name = "script",
+		.str = &options.config.target[CHANNEL_SCRIPT],
+		.summary =
+			"Run this program, which must exist on each node, with the event and the subject as arguments and the text as input.",
+	},
+	{
+		.name = "test",
+		.flag = &options.test,
+		.fallback = "false",
+		.summary = "Send a test message from each node.",
+	},
+	{
+		.name = "test_file",
+		.path = &options.test_file,
+		.summary = "Send a test message from this node, with the settings in this file.",
+	},
+	{
+		.name = "off",
+		.flag = &options.off,
+		.fallback = "false",
+		.summary = "Remove the notifications.",
+	},
+	{
+		.name = "check",
+		.flag = &options.check,
+		.fallback = "false",
+		.summary =
+			"Send the messages that are due from this node, as relevo-notify.timer does.",
+	},
+	PLAN_OPTIONS,
+	{ .more = common_options },
+};
+
+static void describe_config(const struct notify_config *config)
+{
+	if (config->target[CHANNEL_MAIL])
+		cli_print_line(stdout, "  mail     to %s, by %s", config->target[CHANNEL_MAIL],
+			config->smtp ? url_origin(config->smtp) : "sendmail");
+	if (config->target[CHANNEL_WEBHOOK])
+		cli_print_line(
+			stdout, "  webhook  to %s", url_origin(config->target[CHANNEL_WEBHOOK]));
+	if (config->target[CHANNEL_SCRIPT])
+		cli_print_line(stdout, "  script   %s", config->target[CHANNEL_SCRIPT]);
+}
+
+/* Replaces the path of a file by the URL in it. */
+static enum exit_code read_url(const char **url)
+{
+	char secret[SECRET_MAX];
+	int r = *url && **url == '/' ? secret_read(*url, secret) : 1;
+
+	if (r == -EPERM)
+		return cli_error(0, "chmod 600", "other users may read or write '%s'", *url);
+	if (r == -EBADMSG || r == -EILSEQ)
+		return cli_error(0, "save it as UTF-8",
+			"the first line of '%s' is not a URL of fewer than %d characters", *url,
+			SECRET_MAX);
+	if (r < 0)
+		return cli_error(-r, NULL, "cannot read '%s'", *url);
+	if (r == 0)
+		*url = arena_printf("%s", secret);
+	return EXIT_OK;
+}
+
+static enum exit_code send_test(const struct notify_config *config, const struct deadline *deadline)
+{
+	static struct cluster_query query;
+	char self[CLUSTER_NAME_MAX], why[REASON_MAX];
+	enum exit_code code = EXIT_OK;
+	struct message message;
+	int r;
+
+	cluster_own_name(self, deadline);
+	r = cluster_query_run(&query, deadline, why);
+	message = message_compose(EVENT_TEST, r == 0 ? &query : NULL, NULL, self, time(NULL));
+	cluster_query_free(&query);
+	for (int i = 0; i < CHANNELS; i++) {
+		const char *failure =
+			config->target[i] ? message_send(&message, config, (enum channel)i) : NULL;
+
+		if (!failure)
+			continue;
+		cli_error(0, NULL, "cannot send by %s: %s", channel_name((enum channel)i), failure);
+		code = EXIT_PROBLEM;
+	}
+	return code;
+}
+
+static void plan_test(struct plan *plan, const char *path)
+{
+	plan_add_step(plan, plan->hosts, "relevo notify --test-file=%s --timeout=%ldms", path,
+		cli_options.timeout)
+		->title = "sending a test message from each node";
+}
+
+static void require_program(struct plan *plan, const char *program, const char *remedy)
+{
+	plan_add_check(plan, plan->hosts, "a program is missing",
+		shell_command("relevo_check_program %s %s", program, remedy));
+}
+
+/* The settings take effect only after each node has delivered its test message. */
+static void plan_setup(struct plan *plan, struct notify_config *config)
+{
+	struct plan_step *step;
+
+	if (config->smtp || config->target[CHANNEL_WEBHOOK])
+		require_program(plan, "curl", "install the package curl");
+	if (config->target[CHANNEL_MAIL] && !config->smtp)
+		require_program(
+			plan, "sendmail", "install a mail transfer agent, or add --smtp=URL");
+	if (config->target[CHANNEL_SCRIPT])
+		require_program(plan, config->target[CHANNEL_SCRIPT],
+			"copy it there, and make it executable");
+	config->created = time(NULL);
+	step = plan_add_step(plan, plan->hosts, "relevo_install_password %s", DRAFT);
+	step->input = notify_config_write(config, plan_options.print);
+	step->undo = shell_command("rm -f %s", DRAFT);
+	plan_test(plan, DRAFT);
+	step = plan_add_step(plan, plan->hosts, "mv %s %s", DRAFT, NOTIFY_CONFIG);
+	shell_add(&step->run, "systemctl enable --quiet --now %s", TIMER);
+	step->no_rollback = true;
+	if (plan_options.print)
+		return;
+	cli_print_line(stdout, "These notifications replace any earlier ones on %s:", plan->hosts);
+	describe_config(config);
+}
+
+static void plan_removal(struct plan *plan)
+{
+	struct plan_step *step =
+		plan_add_step(plan, plan->hosts, "systemctl disable --quiet --now %s", TIMER);
+
+	shell_add(&step->run, "systemctl stop relevo-notify.service");
+	shell_add(&step->run, "rm -f %s", NOTIFY_CONFIG);
+	shell_add(&step->run, "attrd_updater --name %s --delete", NOTIFIER_ATTRIBUTE);
+	step->no_rollback = true;
+	plan_add_step(plan, plan->self, "relevo_cib_delete %s",
+		"//cluster_property_set[@id='" NOTICE_SET "']");
+	if (!plan_options.print)
+		cli_print_line(stdout, "%s will send no more notifications.", plan->hosts);
+}
+
+static enum exit_code change_nodes(const struct cluster_state *cluster, const char *self)
+{
+	node_set members = cluster_members(cluster);
+	struct plan plan = { .subject = "relevo-notify", .self = self };
+
+	for (int i = 0; i < cluster->nodes; i++)
+		if (!(members >> i & 1))
+			cli_report(plan.subject,
+				"%s is missing: repeat this command when it is back",
+				cluster->node[i].name);
+		else if (!status_find_node(cluster->status, cluster->node[i].name).is_member)
+			members &= ~(1ULL << i); /* a remote node cannot read the cluster's votes */
+	if (plan_check_host_count(members) != EXIT_OK)
+		return EXIT_REFUSED;
+	plan.hosts = plan_host_list(cluster, members);
+	if (options.test) {
+		plan_test(&plan, NOTIFY_CONFIG);
+		plan.best_effort = plan_options.yes = true;
+	} else if (!cluster->quorate) {
+		return cli_error(0, "try again when it has", "the cluster has no quorum");
+	} else if (options.off) {
+		plan_removal(&plan);
+	} else {
+		plan_setup(&plan, &options.config);
+	}
+	return plan_verify(&plan) == EXIT_OK ? plan_execute(&plan) : EXIT_REFUSED;
+}
+
+static enum exit_code run_on_cluster(const struct deadline *deadline)
+{
+	static struct cluster_query query;
+	char self[CLUSTER_NAME_MAX];
+	enum exit_code code = plan_query_cluster(&query, self, deadline);
+
+	if (code == EXIT_OK)
+		code = change_nodes(&query.cluster, self);
+	cluster_query_free(&query);
+	return code;
+}
+
+static enum exit_code run_on_this_node(const struct deadline *deadline)
+{
+	struct notify_config config;
+
+	if (plan_options.print)
+		return cli_error(0, NULL, "--print needs a setting, --test or --off");
+	if (notify_config_load(&config, options.test_file ? options.test_file : NOTIFY_CONFIG) !=
+		EXIT_OK)
+		return EXIT_REFUSED;
+	if (options.test_file)
+		return send_test(&config, deadline);
+	if (options.check)
+		return plan_refuse_saved_cib() == EXIT_OK ? notify_check(&config, deadline)
+							  : EXIT_REFUSED;
+	puts("This node sends notifications:");
+	describe_config(&config);
+	return EXIT_OK;
+}
+
+static enum exit_code run_notify(char *const operands[], const struct deadline *deadline)
+{
+	struct notify_config *config = &options.config;
+	bool sets_up = config->smtp || config->from;
+
+	(void)operands;
+	for (int i = 0; i < CHANNELS; i++)
+		sets_up = sets_up || config->target[i];
+	if (sets_up + options.test + !!options.test_file + options.off + options.check > 1)
+		return cli_error(0, "new settings are always tested",
+			"new settings, --test, --test-file, --off and --check exclude each other");
+	if (sets_up && (read_url(&config->smtp) != EXIT_OK ||
+			       read_url(&config->target[CHANNEL_WEBHOOK]) != EXIT_OK ||
+			       notify_config_check(config) != EXIT_OK))
+		return EXIT_REFUSED;
+	return sets_up || options.test || options.off ? run_on_cluster(deadline)
+						      : run_on_this_node(deadline);
+}
+
+const struct subcommand notify_subcommand = {
+	.name = "notify",
+	.operands = "",
+	.summary = "Send mail or call a webhook after a failover, and when redundancy is lost",
+	.text = "It stores the settings on all nodes, after each has sent a test message. From then on one node reports a failover, lost and restored redundancy, and other problems of relevo status, and repeats a lasting problem daily. A node without quorum reports for itself. A failed delivery is retried, and shown by relevo status. Without options it shows the settings.",
+	.options = rows,
+	.run = run_notify,
+};

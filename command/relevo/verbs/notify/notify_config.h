@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Where notifications go. Each node has the settings in a private file, because a URL may be
+ * secret. */
+#ifndef RELEVO_NOTIFY_CONFIG_H
+#define RELEVO_NOTIFY_CONFIG_H
+
+#include <stdbool.h>
+
+#include "cli/message.h"
+#include "cli/words.h"
+
+#define NOTIFY_CONFIG "/etc/relevo/notify.json"
+
+enum channel { CHANNEL_MAIL, CHANNEL_WEBHOOK, CHANNEL_SCRIPT, CHANNELS };
+
+/* A setting that is not used is NULL. */
+struct notify_config {
+	const char *target[CHANNELS]; /* addresses separated by commas, a URL, and a path */
+	const char *smtp;             /* a URL; without it, mail goes to sendmail */
+	const char *from;
+	long long created; /* as time(2); earlier fencing is not reported */
+};
+
+const char *channel_name(enum channel channel);
+
+/* The mail addresses. */
+struct words *notify_config_recipients(const struct notify_config *config);
+
+/* Reports the first setting that is wrong. No message shows a URL. */
+enum exit_code notify_config_check(const struct notify_config *config);
+
+/* Reads and checks the file, and reports a failure. */
+enum exit_code notify_config_load(struct notify_config *ret, const char *path);
+
+/* The text of the file. */
+const char *notify_config_write(const struct notify_config *config, bool hide_urls);
+
+/* The scheme and host of a URL, without credentials and path. */
+const char *url_origin(const char *url);
+
+#endif

@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* notify_message: the problems and their remedies are those of `relevo status`. */
+#include "verbs/notify/notify_message.h"
+
+#include <stdarg.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/cleanup.h"
+#include "base/state.h"
+#include "cib/cib.h"
+#include "cli/arena.h"
+#include "cli/plain.h"
+#include "cluster/cluster_query.h"
+#include "cluster/cluster_state.h"
+#include "report/problems.h"
+#include "report/status_format.h"
+#include "verbs/notify/notify_event.h"
+
+#define PROBLEMS_SHOWN 40
+#define CLOCK_SLACK    2 /* seconds between the clocks of two nodes */
+
+static const char *escape(const char *text)
+{
+	size_t size = 4 * strlen(text) + 1;
+
+	return plain_format(arena_alloc(size), size, text);
+}
+
+__attribute__((format(printf, 2, 3))) static void add_line(FILE *to, const char *format, ...)
+{
+	va_list args;
+
+	va_start(args, format);
+	fprintf(to, "%s\n", escape(arena_vprintf(format, args)));
+	va_end(args);
+}
+
+/* Describes the fencing and what has started since. Returns the subject. */
+static const char *describe_failover(
+	const struct cluster_state *cluster, const struct notice *last, FILE *to)
+{
+	char when[PROBLEM_TIME_MAX], names[CELL];
+	long long first = 0;
+	node_set fenced = 0;
+	int started = 0;
+
+	for (int i = 0; i < cluster->nodes; i++) {
+		const struct cluster_node *node = &cluster->node[i];
+
+		if (!fencing_is_new(last, node->fenced))
+			continue;
+		add_line(to, "%s was fenced at %s.", node->name,
+			problem_time((time_t)node->fenced, when));
+		first = first && first < node->fenced ? first : node->fenced;
+		fenced |= 1ULL << i;
+	}
+	for (int i = 0; i < cluster->services; i++) {
+		const struct cluster_service *service = &cluster->service[i];
+
+		if (service->is_below || !service->on || service_is_down(service) ||
+			service->since < first - CLOCK_SLACK)
+			continue;
+		if (!started++)
+			add_line(to, "These services were restarted:");
+		status_nodes(cluster, service->on, names, sizeof(names));
+		add_line(to, "  %s on %s", service->name, names);
+	}
+	status_nodes(cluster, fenced, names, sizeof(names));
+	if (!started)
+		return arena_printf("%s was fenced", names);
+	return arena_printf("Failover: %s was fenced, %d service%s restarted", names, started,
+		started == 1 ? "" : "s");
+}
+
+/* Writes the first paragraph, and returns the subject. */
+static const char *describe_event(
+	enum event event, const struct health *health, const char *self, FILE *to)
+{
+	switch (event) {
+	case EVENT_REDUNDANCY_LOST:
+		add_line(to, "A node, a DRBD replica or a quorum vote is missing.");
+		return "Redundancy is lost";
+	case EVENT_REDUNDANCY_RESTORED:
+		add_line(to, "All nodes are members again, and all DRBD replicas are in sync.");
+		return "Redundancy is restored";
+	case EVENT_RESOLVED:
+		add_line(to, health->has_problems ? "All services run again."
+						  : "The cluster has no problems any more.");
+		return health->has_problems ? "All services run again"
+					    : "All problems are resolved";
+	case EVENT_REMINDER:
+		add_line(to, "The cluster still has problems. This message is repeated daily.");
+		return "Reminder: the cluster still has problems";
+	case EVENT_QUORUM_LOST:
+		add_line(to,
+			"%s has no quorum, or its Pacemaker does not answer. It cannot start or recover services.",
+			self);
+		add_line(to,
+			"They may run on nodes that it does not see, or nowhere. Run relevo status on each node.");
+		return arena_printf("%s has no quorum", self);
+	case EVENT_QUORUM_RESTORED:
+		add_line(to, "%s is part of a quorate cluster again.", self);
+		return arena_printf("%s has quorum again", self);
+	case EVENT_TEST:
+		add_line(to, "%s can send notifications.", self);
+		return arena_printf("Test message from %s", self);
+	default:
+		add_line(to, "The cluster has a new problem.");
+		return "The cluster has a problem";
+	}
+}
+
+static void describe_risk(
+	const struct cluster_state *cluster, const struct health *health, FILE *to)
+{
+	if (health->has_problems || health->services_down)
+		fputc('\n', to);
+	for (int i = 0; i < cluster->services; i++)
+		if (service_is_down(&cluster->service[i]))
+			add_line(to, "Not running: %s", cluster->service[i].name);
+	if (health->lacks_redundancy)
+		add_line(to,
+			"At risk: until redundancy is restored, another failure can stop services or lose data.");
+	if (health->diverged)
+		add_line(to, "At risk: the replicas differ, so a VM may read damaged or old data.");
+	else if (health->has_problems && !health->lacks_redundancy)
+		add_line(to,
+			"At risk: the services named below may not run, or may not survive a failure.");
+}
+
+struct problem_list {
+	FILE *to;
+	int count;
+	const char *advice, *command; /* of the previous problem */
+};
+
+/* Several resources often share a remedy, which is then given once. */
+static void add_problem(void *data, const struct problem *problem)
+{
+	struct problem_list *list = data;
+
+	if (list->count++ >= PROBLEMS_SHOWN)
+		return;
+	if (list->count == 1)
+		fputs("\nProblems:\n", list->to);
+	add_line(list->to, "* %s%s%s", problem->about, *problem->about ? ": " : "", problem->text);
+	if (*problem->advice && strcmp(problem->advice, list->advice) != 0)
+		add_line(list->to, "  %s", problem->advice);
+	if (*problem->command && strcmp(problem->command, list->command) != 0)
+		add_line(list->to, "    %s", problem->command);
+	list->advice = arena_printf("%s", problem->advice);
+	list->command = arena_printf("%s", problem->command);
+}
+
+static void describe_problems(const struct cluster_query *query, FILE *to)
+{
+	struct problem_list list = { .to = to, .advice = "", .command = "" };
+
+	problems_find(query, add_problem, &list);
+	if (list.count > PROBLEMS_SHOWN)
+		add_line(to, "* and %d more", list.count - PROBLEMS_SHOWN);
+}
+
+struct message message_compose(enum event event, const struct cluster_query *query,
+	const struct notice *last, const char *self, long long now)
+{
+	const char *name = query ? cib_property(query->cluster.cib, "cluster-name") : "", *subject;
+	struct health health = query ? health_read(query) : (struct health){ 0 };
+	auto_free char *text = NULL;
+	size_t size;
+	FILE *to = open_memstream(&text, &size);
+
+	if (!to)
+		abort();
+	if (event == EVENT_FAILOVER && query)
+		subject = describe_failover(&query->cluster, last, to);
+	else
+		subject = describe_event(event, &health, self, to);
+	if (query && event != EVENT_TEST && event != EVENT_QUORUM_LOST)
+		describe_risk(&query->cluster, &health, to);
+	if (query && event != EVENT_TEST)
+		describe_problems(query, to);
+	fputc('\n', to);
+	add_line(to, "Sent by %s. relevo status shows the present state.", self);
+	fclose(to);
+	return (struct message){ .event = event,
+		.time = now,
+		.cluster = escape(name),
+		.node = escape(self),
+		.subject = escape(arena_printf("[%s] %s", *name ? name : "relevo", subject)),
+		.text = arena_printf("%s", text) };
+}

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* A message says what has happened, what is at risk, and which commands help. */
+#ifndef RELEVO_NOTIFY_MESSAGE_H
+#define RELEVO_NOTIFY_MESSAGE_H
+
+#include "cluster/cluster_query.h"
+#include "verbs/notify/notify_event.h"
+
+/* The strings are in the arena. They are UTF-8 without control characters, except the text's
+ * newlines. */
+struct message {
+	enum event event;
+	long long time;
+	const char *cluster, *node;
+	const char *subject, *text;
+};
+
+/* `query` is NULL if Pacemaker does not answer. */
+struct message message_compose(enum event event, const struct cluster_query *query,
+	const struct notice *last, const char *self, long long now);
+
+#endif
