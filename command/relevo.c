@@ -36,6 +36,10 @@ static const struct subcommand *const subcommands[] = {
 	&change_subcommand,
 	&remove_subcommand,
 	&console_subcommand,
+	&notify_subcommand,
+	&shutdown_subcommand,
+	&verify_subcommand,
+	&recover_subcommand,
 	NULL,
 };
 

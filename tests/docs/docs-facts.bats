@@ -268,6 +268,23 @@ figures_of_relevo() {
 	says metrics "at most $(after PerSource= <$socket) connections at a time, all together $(after MaxConnections= <$socket)"
 }
 
+figures_of_operations() {
+	local at=command/relevo delays=command/relevo/verbs/notify/notify_event.c
+	says notifications "at most $(const $delays DELAY_STARTS) s"
+	says notifications "missing for $(const $delays DELAY_PROBLEM) s. Fencing gets $(const $delays DELAY_FENCING) s"
+	says notifications "another problem for $(const $delays DELAY_PROBLEM) s"
+	says notifications "Pacemaker, for $(const $delays DELAY_QUORUM) s"
+	says notifications "It has $(const $at/verbs/notify/notify_send.c SEND_SECONDS) s"
+	says notifications "each node every $(after OnUnitInactiveSec= <lib/systemd/relevo-notify.timer) s"
+	says notifications "retried every $(const $at/verbs/notify/notify_check.c RETRY_SECONDS) s"
+	says notifications "turns every $(const $at/cluster/notifier_state.c TURN_SECONDS 60) minutes"
+	says shutdown "The default is $(after 'within,.*?fallback =' <$at/verbs/shutdown.c) minutes"
+	says shutdown "the last $(const $at/verbs/shutdown.c RESERVE_MAX_MS 60000) minutes"
+	says verify "by default at $(after 'rate,.*?fallback =' <$at/verbs/verify/verify.c) MiB/s"
+	says verify "both hosts for $(after 'settle,.*?fallback =' <$at/verbs/verify/verify.c) s"
+	says verify "is $(const $at/verbs/verify/verify.c DUE_SECONDS 86400) days old"
+}
+
 figures_of_watchdog() {
 	local at=command/relevo
 	local least=$(const $at/cluster/watchdog_timeouts.h WATCHDOG_LEAST_S)
@@ -398,7 +415,7 @@ figures_of_measurements() {
 
 @test "each figure is that of its source" {
 	start_daemons
-	for part in of_{agents,relevo,watchdog,ports,others,tests,examples,measurements} in_words; do
+	for part in of_{agents,relevo,operations,watchdog,ports,others,tests,examples,measurements} in_words; do
 		figures_$part
 	done >"$BATS_TEST_TMPDIR/said"
 	run -0 stated figures <"$BATS_TEST_TMPDIR/said"

@@ -51,6 +51,7 @@ type_block() { # PAGE-NUMBER [WHAT sed CHANGES]
 		'development-.'          # new-agent, packages, and the runner itself
 		'import-.'               # import, import-input; virt-v2v was not run, as the page says
 		'maintenance-.'          # relevo-hosts, relevo-join
+		'shutdown-.'             # operations, operations-qnetd
 	)
 	for block in $(ls "$BATS_FILE_TMPDIR" | grep -E -- '-[0-9]+$' | grep -vxE "$(IFS='|' && echo "${elsewhere[*]}")"); do
 		grep -qE "^[^#]*type_block $block\b" "$BATS_TEST_FILENAME" || fail "nobody types $block"
