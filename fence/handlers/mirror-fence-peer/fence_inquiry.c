@@ -5,9 +5,11 @@
  * for each fact.
  */
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
@@ -50,6 +52,20 @@ static bool read_sole(
 	return inquiry->sole;
 }
 
+/*
+ * True while `relevo recover --without` holds this lock: the administrator accepts that the peer
+ * may have newer data. A lock, unlike a file, cannot outlive that command.
+ */
+static bool is_accepted(const char *resource)
+{
+	char path[256];
+	auto_close int fd = -1;
+
+	snprintf(path, sizeof(path), STATE_DIR "/accept-%s.lock", resource);
+	fd = open(path, O_RDONLY | O_CLOEXEC);
+	return fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) < 0 && errno == EWOULDBLOCK;
+}
+
 int fence_read_disks(struct fence_inquiry *inquiry, struct fence_disks *ret)
 {
 	struct deadline slice = deadline_slice(&inquiry->deadline, DISKS_SLICE);
@@ -62,6 +78,8 @@ int fence_read_disks(struct fence_inquiry *inquiry, struct fence_disks *ret)
 		r = -ENOENT;
 	if (r == 0 && inquiry->call.event == DRBD_FENCE)
 		ret->sole = read_sole(inquiry, &mirror, &slice);
+	if (r == 0 && ret->data == DRBD_CONSISTENT && is_accepted(inquiry->call.resource))
+		ret->data = DRBD_UPTODATE;
 	inquiry->behind = r < 0 || ret->data < DRBD_UPTODATE;
 	inquiry->drbd = mirror.drbd;
 	name_peer(inquiry);

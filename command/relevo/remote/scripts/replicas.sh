@@ -76,11 +76,12 @@ relevo_replica_is_attached() (
 	[ -n "$(relevo_drbd_list_attached "$1")" ]
 )
 
-# SERVICE PEER RESOURCE...: declares the service's replicas on this host UpToDate, unless one is known to
-# be old. The handler then stores the constraint that keeps the peer from being promoted.
-relevo_replicas_force() (
-	service=$1 peer=$2
-	shift 2
+# SERVICE RESOURCE...: makes the service's replicas on this host UpToDate, unless one is known to be
+# old. While the lock is held, mirror-fence-peer accepts a Consistent replica, and stores its constraint.
+# `drbdadm primary --force` would store none, and can make DRBD 8.4 report a split brain later.
+relevo_replicas_accept() (
+	service=$1
+	shift
 	for resource; do
 		relevo_await 120 1 relevo_replica_is_attached "$resource" ||
 			relevo_fail "the cluster does not start $resource here (relevo status says why)"
@@ -90,11 +91,11 @@ relevo_replicas_force() (
 		esac
 	done
 	for resource in $(relevo_drbd_list_stale "$@"); do
-		drbdadm primary --force "$resource"
-		DRBD_PEER=$peer drbdadm fence-peer "$resource" 2>/dev/null || : # its exit code is a verdict
-		drbdadm secondary "$resource" || :                              # the VM may have opened it already
-		relevo_cib_has "//rsc_location[starts-with(@id,'drbd-fence-by-handler-$resource-')]" ||
-			echo "no constraint protects $resource: do not start $peer without this host"
+		lock=/run/relevo/accept-$resource.lock
+		relevo_await 30 3 flock "$lock" drbdadm primary "$resource" ||
+			relevo_fail "DRBD refuses $resource: /usr/lib/drbd/mirror-fence-peer --explain $resource"
+		rm "$lock"
+		drbdadm secondary "$resource" || : # the VM may have opened it already
 	done
 )
 

@@ -46,10 +46,9 @@ static const char *plan_replicas(
 			continue;
 		for (int j = 0; j < service->mirrors; j++)
 			words_add(&resources, cluster->mirror[service->mirror[j]].resource);
-		step = plan_add_step(plan, plan->self, "relevo_replicas_force %s %s %p",
-			service->name, missing, &resources);
+		step = plan_add_step(plan, plan->self, "relevo_replicas_accept %s %p",
+			service->name, &resources);
 		step->title = arena_printf("accepting the replicas of %s", service->name);
-		step->shows_output = true;
 		names = arena_printf("%s%s%s", names, *names ? ", " : "", service->name);
 	}
 	return names;

@@ -64,6 +64,14 @@ static const char *find_earlier_choice(const struct cluster_service *service)
 		       : NULL;
 }
 
+static bool is_connected(const struct recovery *recovery)
+{
+	for (int i = 0; i < recovery->service->mirrors; i++)
+		if (!recovery->sides[0].replica[i].is_connected)
+			return false;
+	return true;
+}
+
 static enum exit_code choose_side(struct recovery *recovery, const char *keep)
 {
 	const struct cluster_service *service = recovery->service;
@@ -235,6 +243,10 @@ enum exit_code recover_split_brain(
 			service->name);
 	if (sides_read(recovery.sides, cluster, service, self) != EXIT_OK)
 		return EXIT_REFUSED;
+	if (is_connected(&recovery) && !find_earlier_choice(service))
+		return cli_error(0, "relevo status shows that after the next monitor",
+			"nothing was done: the replicas of '%s' are connected again",
+			service->name);
 	if (!plan_options.print)
 		sides_print(recovery.sides, cluster, service);
 	return choose_side(&recovery, keep) == EXIT_OK ? run_recovery(&recovery, self)
