@@ -38,7 +38,8 @@ const char *verify_result_name(enum verify_result result)
 /* The time in a record, or 0. `ret_rest` is what follows it. */
 static long long read_time(const xmlNode *primitive, const char *name, const char **ret_rest)
 {
-	const char *text = cib_option(primitive, "meta_attributes", name);
+	const char *text =
+		cib_meta(primitive, name); /* crm_resource may have set it on the clone */
 	long long time;
 	char *end;
 

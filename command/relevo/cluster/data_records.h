@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * The last backup of a VM and the last verification of a DRBD resource. Each is a meta attribute of
- * its primitive, so that every node knows it and it is removed with the resource. A value begins
+ * its resource, so that every node knows it and it is removed with the resource. A value begins
  * with its format's version. A value of another version counts as missing.
  */
 #ifndef RELEVO_DATA_RECORDS_H

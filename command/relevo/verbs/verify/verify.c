@@ -149,7 +149,7 @@ static void print_result(const struct replicas *replicas, const struct compariso
 
 	if (!result->different_bytes) {
 		cli_print_line(stdout,
-			"%s: the replicas are equal (%s; %lld blocks were being rewritten)",
+			"%s: the replicas are equal (%s; blocks that were being rewritten: %lld)",
 			replicas->resource, format_bytes(size, replicas->total_size),
 			result->rewritten_blocks);
 		return;
