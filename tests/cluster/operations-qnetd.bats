@@ -13,8 +13,10 @@ setup_file() {
 }
 
 @test "after a shutdown one host alone waits, and says for what" {
+	settle
+	mark_hosts $A $B
 	relevo shutdown --within=3m
-	finish_power_off $B $A
+	await_power_off $B $A
 	record $A web-01 >"$STATE/record"
 	[ "$(record $B web-01)" = "$(cat "$STATE/record")" ]
 	power_off $A
@@ -33,10 +35,12 @@ setup_file() {
 }
 
 @test "it shuts down while the other host is off, and both return with the newest data" {
+	mark_hosts $B
 	HOST=$B relevo shutdown --within=3m
-	finish_power_off $B
-	read -r count boots shutdowns < <(record $B web-01)
-	[ "$boots $shutdowns" = "2 2" ]
+	await_power_off $B
+	read -r _ boots shutdowns <"$STATE/record"
+	[ "$(record $B web-01 | cut -d' ' -f2-)" = "$((boots + 1)) $((shutdowns + 1))" ]
+	count=$(counter $B web-01)
 	power_off $B
 	restore_bmc $A
 	power_on $A
@@ -44,5 +48,5 @@ setup_file() {
 	power_on $B
 	settle
 	until_true 30 counts_beyond $A web-01 "$count"
-	[ "$(record $A web-01 | cut -d' ' -f2-)" = "3 2" ]
+	[ "$(record $A web-01 | cut -d' ' -f2-)" = "$((boots + 2)) $((shutdowns + 1))" ]
 }

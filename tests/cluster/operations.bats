@@ -85,18 +85,14 @@ device_of() { # DRBD-RESOURCE
 # As an administrator can cause one: the second host's replicas are forced to primary while disconnected.
 split_brain() { # DRBD-RESOURCE...
 	local resource
-	on $A crm_attribute --name maintenance-mode --update true
-	on $A crm_resource --wait
 	for resource; do
 		on $B sh -ec "drbdadm disconnect $resource; drbdadm primary --force $resource" </dev/null
 		write_block $A "$(device_of "$resource")" "from-$A"
 		write_block $B "$(device_of "$resource")" "from-$B"
-		on $B sh -ec "drbdadm secondary $resource; drbdadm connect $resource" </dev/null
-		on $A drbdadm connect "$resource" </dev/null || true
+		on $B sh -ec "drbdadm secondary $resource" </dev/null # the agent reconnects it
 	done
-	on $A crm_attribute --name maintenance-mode --delete
 	for resource; do
-		until_true 60 status_has "mirror '$resource' is in a split brain"
+		until_true 60 status_has "$resource-mirrors: is degraded on $B: .*is in a split brain"
 	done
 }
 
@@ -229,9 +225,10 @@ start_nut() { # HOST
 		before[$vm]=$(record $B "$vm")
 	done
 	start_nut $B
+	mark_hosts $A $B $C
 	began=$SECONDS
 	on $B sh -c "echo 'ups.status: OB LB' >/run/ups/ups.dev"
-	finish_power_off $C $A $B
+	await_power_off $C $A $B
 	note "all hosts were off after $((SECONDS - began)) s"
 	grep 'web-03 has not shut down in time' "$STATE/log/$B/shutdown"
 	run ! grep ^relevo: "$STATE/log/$B/shutdown"

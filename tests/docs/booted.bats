@@ -131,7 +131,7 @@ teardown_file() {
 	until_true 150 boot_of g3
 	settle
 	for node in a b; do
-		run -0 on $node 'grep -s ^md /proc/mdstat; multipath -l; pvscan --cache -qq; vgs --noheadings -o vg_name'
+		run -0 on $node 'grep -s ^md /proc/mdstat; multipath -l; pvscan --cache >/dev/null; vgs --noheadings -o vg_name'
 		[ "$(xargs <<<"$output")" = vg ] || fail "$node: $output"
 	done
 }

@@ -60,7 +60,7 @@ is_up() { # NODE
 }
 
 is_off() { # NODE
-	lab status | grep -q "^$1 off"
+	lab status | grep "^$1 off" >/dev/null
 }
 
 host_boot() { # NODE

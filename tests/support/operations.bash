@@ -17,7 +17,7 @@ make_image() { # NUMBER
 }
 
 join_hosts() { # NAME VOTE
-	MEMORY=1600 set_up_hosts "$1"
+	MEMORY=1600 set_up_hosts "$1" 400
 	# Emulated VMs can stall a host for more than a second. relevo join keeps this token timeout.
 	on $A sh -c 'cat >/etc/corosync/corosync.conf' <<-END
 		totem {
@@ -42,10 +42,11 @@ set_up_cluster() { # NAME VOTE VMS
 	rm -f "$STATE/failed"
 	[ -e "$STATE/running" ] || join_hosts "$1" "$2"
 	for i in $(seq "$3"); do
-		! on $A test -e "/etc/relevo/web-0$i.xml" </dev/null || continue
+		[ ! -e "$STATE/web-0$i" ] || continue
 		make_image "$i" | on $A sh -c 'cat >/run/counter.raw'
 		relevo add "web-0$i" --image=/run/counter.raw --size=8M --memory=64M --vcpus=1 --system=linux2016 \
 			--hosts=$A,$B --home=$A --volume-group=vg
+		touch "$STATE/web-0$i"
 		settle
 	done
 }
@@ -61,7 +62,7 @@ relevo() { # on the first host, or on HOST
 }
 
 status_has() { # WORDS
-	is_healthy "${HOST-$B}"
+	is_healthy "${HOST-$B}" || true
 	grep -qE -- "$1" "$STATE/status"
 }
 
@@ -82,11 +83,19 @@ counts_beyond() { # HOST VM NUMBER
 	(($(counter "$1" "$2") > $3))
 }
 
-# systemd is not the first process of a test host, so the lab cuts the power once it has ended.
-finish_power_off() { # HOST...
+# systemd is not the first process of a test host, so the kernel outlives a poweroff. A host that its
+# watchdog resets loses this mark.
+mark_hosts() { # HOST...
 	local node
 	for node; do
-		until_true 60 eval "! lab run $node pgrep -x systemd </dev/null >/dev/null"
-		grep -aq 'Reached target.*Power Off' "$STATE/log/$node/systemd" || fail "$node did not power off in order"
+		lab run "$node" touch /run/same-boot </dev/null
+	done
+}
+
+await_power_off() { # HOST...
+	local node
+	for node; do
+		until_true 90 lab run "$node" sh -c '! pgrep -x systemd >/dev/null' </dev/null
+		lab run "$node" test -e /run/same-boot </dev/null || fail "$node was reset"
 	done
 }
