@@ -658,6 +658,7 @@ void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *
 	const char *node, const char *validation_obstacle, const struct deadline *deadline)
 {
 	struct deadline first_part = deadline_part(deadline, 2), files;
+	const char *unchecked;
 
 	*ret = (struct doctor_facts){ .node = node };
 	gather_clock(ret);
@@ -682,8 +683,9 @@ void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *
 	if (ret->corosync_conf && corosync_conf_has_qdevice(ret->corosync_conf) &&
 		!votes_ask(&ret->votes, deadline_within_part(deadline, 4)))
 		add_timeout(ret, "the vote of the quorum device: Corosync does not answer");
-	if (doctor_gather_storage(ret, cib, deadline_within_part(deadline, 4)) < 0)
-		add_timeout(ret, "LVM's filter: lvmconfig does not end");
+	unchecked = doctor_gather_storage(ret, cib, deadline_within_part(deadline, 4));
+	if (unchecked)
+		add_timeout(ret, unchecked);
 	gather_saved(ret, cib, &first_part);
 	gather_drbd_state(ret, cib, &first_part);
 	doctor_gather_paths(ret, &first_part);

@@ -71,7 +71,7 @@ static void gather_holders(struct doctor_facts *facts, const xmlNode *cib, bool 
 	}
 }
 
-int doctor_gather_storage(
+const char *doctor_gather_storage(
 	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
 {
 	/* A cluster may have volume groups or arrays of its own on DRBD. */
@@ -81,14 +81,14 @@ int doctor_gather_storage(
 		.commands = shell_command("relevo_lvm_ignores_drbd") };
 
 	if (!facts->drbd)
-		return 0;
+		return NULL;
 	gather_holders(facts, cib, is_for_guests);
 	if (!is_for_guests || geteuid() != 0)
-		return 0;
+		return NULL;
 	host_call_all(facts->node, &call, 1, deadline);
 	free(call.text);
 	facts->lvm_reads_drbd = call.status > 0;
-	return call.status < 0 ? -ETIMEDOUT : 0;
+	return call.status < 0 ? arena_printf("LVM's filter: %s", call.why) : NULL;
 }
 
 void check_lvm_filter(struct doctor *doctor)

@@ -9,8 +9,8 @@
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"
 
-/* Needs DRBD's configuration in `facts`. Returns 0, or -ETIMEDOUT. */
-int doctor_gather_storage(
+/* Needs DRBD's configuration in `facts`. Returns NULL, or why LVM's filter is not known. */
+const char *doctor_gather_storage(
 	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline);
 
 void check_lvm_filter(struct doctor *doctor);
