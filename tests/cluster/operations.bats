@@ -212,7 +212,7 @@ start_nut() { # HOST
 		echo 'LISTEN 127.0.0.1' >upsd.conf
 		printf '[monitor]\npassword = secret\nupsmon primary\n' >upsd.users
 		printf '%s\n' 'MONITOR ups@127.0.0.1 1 monitor secret primary' 'POWERDOWNFLAG /run/ups/killpower' \
-			'SHUTDOWNCMD "/usr/sbin/relevo shutdown --yes --within=4m --timeout=60s >/var/log/shutdown 2>&1 || /sbin/poweroff"' >upsmon.conf
+			'SHUTDOWNCMD "/usr/sbin/relevo shutdown --yes --within=3m --timeout=60s >/var/log/shutdown 2>&1 || /sbin/poweroff"' >upsmon.conf
 		for daemon in '/lib/nut/dummy-ups -a ups' /lib/nut/upsd /lib/nut/upsmon; do
 			$daemon -u root </dev/null >>/var/log/nut 2>&1
 		done
@@ -221,6 +221,7 @@ start_nut() { # HOST
 
 @test "NUT shuts the cluster down, and it returns in any order with all records" {
 	declare -A before
+	settle
 	for vm in $VMS; do
 		before[$vm]=$(record $B "$vm")
 	done

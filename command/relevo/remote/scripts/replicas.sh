@@ -73,7 +73,7 @@ relevo_replica_try_connect() (
 
 # RESOURCE
 relevo_replica_is_attached() (
-	[ -n "$(relevo_drbd_list_attached "$1")" ]
+	relevo_drbd_list_attached "$1" | grep -q .
 )
 
 # SERVICE RESOURCE...: makes the service's replicas on this host UpToDate, unless one is known to be

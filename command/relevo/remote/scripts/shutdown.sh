@@ -32,7 +32,7 @@ relevo_stop_domains() (
 # Pacemaker stops DRBD. A resource that is unmanaged, or is the source of a resync, is still up then.
 relevo_stop_cluster_node() (
 	systemctl stop pacemaker
-	[ ! -e /proc/drbd ] || drbdadm down all
+	[ -z "$(drbdsetup show all 2>/dev/null)" ] || drbdadm down all
 )
 
 # poweroff|reboot: systemd would wait up to 30 minutes for a Pacemaker that has not stopped.

@@ -42,11 +42,6 @@ relevo_check_absent() (
 	done
 )
 
-# PROGRAM REMEDY: fails unless it can be run.
-relevo_check_program() (
-	[ -x "$(command -v "$1")" ] || relevo_fail "$1 ($2)"
-)
-
 # LOCK
 relevo_create_lock() (
 	umask 077

@@ -159,7 +159,7 @@ static void plan_test(struct plan *plan, const char *path)
 
 static void require_program(struct plan *plan, const char *program, const char *remedy)
 {
-	plan_add_check(plan, plan->hosts, "a program is missing",
+	plan_add_check(plan, plan->hosts, "notifications would not work",
 		shell_command("relevo_check_program %s %s", program, remedy));
 }
 
