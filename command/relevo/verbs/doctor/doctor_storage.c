@@ -87,8 +87,10 @@ const char *doctor_gather_storage(
 		return NULL;
 	host_call_all(facts->node, &call, 1, deadline);
 	free(call.text);
+	if (call.status < 0)
+		return arena_printf("LVM's filter: %s", call.why);
 	facts->lvm_reads_drbd = call.status > 0;
-	return call.status < 0 ? arena_printf("LVM's filter: %s", call.why) : NULL;
+	return NULL;
 }
 
 void check_lvm_filter(struct doctor *doctor)
