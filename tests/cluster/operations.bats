@@ -223,6 +223,7 @@ start_nut() { # HOST
 	declare -A before
 	settle
 	for vm in $VMS; do
+		until_true 30 counts_beyond $B "$vm" "$(counter $B "$vm")"
 		before[$vm]=$(record $B "$vm")
 	done
 	start_nut $B
