@@ -112,7 +112,7 @@ static void test_sizes(void)
 int main(void)
 {
 	const struct fault one = { .offset = MIB, .length = 1 };
-	struct disks disks = { .size = 5 * GIB };
+	struct disks disks = { .faults = &one, .size = 5 * GIB };
 	int failures = 0;
 
 	ok(!compare(&disks, 0).different_bytes && disks.bytes_read == disks.size && !disks.pauses,
