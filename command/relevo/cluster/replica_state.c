@@ -99,11 +99,8 @@ static bool is_peer_gone(
 {
 	const struct cluster_service *service = &cluster->service[cluster->mirror[mirror].service];
 	int number = cluster_node_number(cluster, peer);
-	node_set gone = 0;
+	node_set gone = ~cluster_members(cluster);
 
-	for (int i = 0; i < cluster->nodes; i++)
-		if (cluster->node[i].state == NODE_LOST || cluster->node[i].state == NODE_OFF)
-			gone |= 1ULL << i;
 	if (number >= 0)
 		return gone >> number & 1;
 	if (*peer && strcmp(peer, "peer") != 0)

@@ -72,6 +72,19 @@ const xmlNode *drbd_config_own_host(const xmlNode *resource, const struct host_f
 	return found ? found : drbd_config_host(resource, facts->host);
 }
 
+bool drbd_read_host_state(const struct host_facts *facts, const char *resource, struct drbd *ret)
+{
+	const xmlNode *host = drbd_config_own_host(drbd_config_find(facts->drbd, resource), facts);
+	int minors[DRBD_VOLUMES], count = 0;
+
+	xml_each (volume, host, "volume")
+		if (count < DRBD_VOLUMES)
+			minors[count++] = (int)strtol(
+				xml_get(xml_child(volume, "device"), "minor"), NULL, 10);
+	return drbd_parse_proc(facts->states, minors, count, ret) == 1 ||
+	       drbd_parse_events(facts->states, resource, ret) == 1;
+}
+
 const char *drbd_volume_resource(const xmlNode *volume)
 {
 	return xml_get(volume->parent->parent, "name");

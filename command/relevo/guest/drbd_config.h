@@ -7,6 +7,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "drbd/drbd.h"
 #include "remote/host_facts.h"
 
 /* The <resource> after `last`, or the first with NULL. Nested <config> elements are other files. */
@@ -26,6 +27,9 @@ const xmlNode *drbd_config_host(const xmlNode *resource, const char *host);
 
 /* The same by either name of a host: its uname or its name in the cluster. */
 const xmlNode *drbd_config_own_host(const xmlNode *resource, const struct host_facts *facts);
+
+/* Parses the state of a resource from a host's facts. Returns false if it is not up there. */
+bool drbd_read_host_state(const struct host_facts *facts, const char *resource, struct drbd *ret);
 
 /* True if `path` names the DRBD device of this <volume>, or `minor` (-1: unknown) is its minor. */
 bool drbd_volume_is_device(const xmlNode *volume, const char *path, int minor);

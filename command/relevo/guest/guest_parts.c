@@ -304,19 +304,6 @@ bool guest_has_volume(const struct guest *guest, int host, const struct host_vol
 	return false;
 }
 
-/* Reads the state of a DRBD resource on one host. Returns false if it is not up there. */
-static bool read_drbd_state(const struct guest *guest, const struct host_facts *host,
-	const char *mirror, struct drbd *ret)
-{
-	int minors[DRBD_VOLUMES], count = 0;
-
-	for (int i = 0; i < guest->replicas && count < DRBD_VOLUMES; i++)
-		if (guest->replica[i].host == host && strcmp(guest->replica[i].mirror, mirror) == 0)
-			minors[count++] = guest->replica[i].minor;
-	return drbd_parse_proc(host->states, minors, count, ret) == 1 ||
-	       drbd_parse_events(host->states, mirror, ret) == 1;
-}
-
 const char *guest_mirror_problem(const struct guest *guest, const char *mirror)
 {
 	static char why[256];
@@ -328,7 +315,7 @@ const char *guest_mirror_problem(const struct guest *guest, const char *mirror)
 		if (strcmp(replica->mirror, mirror) != 0)
 			continue;
 		*why = '\0';
-		if (!read_drbd_state(guest, replica->host, mirror, &drbd))
+		if (!drbd_read_host_state(replica->host, mirror, &drbd))
 			snprintf(why, sizeof(why), "is not up on '%s'", replica->host->host);
 		else if (!drbd_is_connected(&drbd))
 			snprintf(why, sizeof(why), "is not connected on '%s'", replica->host->host);

@@ -79,8 +79,10 @@ static bool may_run_guests(const xmlNode *cib, const char *node)
 /* True if a list such as "a,b" has this host. */
 static bool is_listed(const char *list, const char *host)
 {
-	for (; *list; list += strcspn(list, ", "), list += strspn(list, ", "))
-		if (host_name_equal(arena_printf("%.*s", (int)strcspn(list, ", "), list), host))
+	const struct words *names = words_split_list(list);
+
+	for (int i = 0; i < names->count; i++)
+		if (host_name_equal(names->word[i], host))
 			return true;
 	return false;
 }
@@ -275,11 +277,13 @@ static enum exit_code read_cluster(
 /* Each name in a list such as "a,b" must be that of a chosen host. */
 static enum exit_code check_listed(const struct guest *guest, const char *list)
 {
-	for (; list && *list; list += strcspn(list, ", "), list += strspn(list, ", ")) {
-		const char *name = arena_printf("%.*s", (int)strcspn(list, ", "), list);
+	const struct words *names = words_split_list(list ? list : "");
+
+	for (int i = 0; i < names->count; i++) {
+		const char *name = names->word[i];
 		char nodes[NAME_LIST_MAX] = "";
 
-		if (!*name || guest_host_number(guest, name) >= 0)
+		if (guest_host_number(guest, name) >= 0)
 			continue;
 		cib_each_node (node, xmlDocGetRootElement(guest->cib))
 			name_list_add(nodes, "there are ", xml_get(node, "uname"));

@@ -325,11 +325,8 @@ static void print_site(const struct cluster_query *query, int number, long long 
 	const struct cluster_state *cluster = &query->cluster;
 	const char *site = cluster->site[number];
 	node_set nodes = cluster_site_nodes(cluster, site);
-	bool up = false;
+	bool up = (nodes & cluster_members(cluster)) != 0;
 
-	for (int i = 0; i < cluster->nodes; i++)
-		up = up || (nodes >> i & 1 && cluster->node[i].state != NODE_OFF &&
-				   cluster->node[i].state != NODE_LOST);
 	html_printf(to, "<section class=\"site%s\" id=\"site-%d\">\n<h3>Site %s</h3>\n",
 		up ? "" : " off", number, site);
 	print_nodes(cluster, nodes, now, to);

@@ -509,11 +509,8 @@ static void advise_outage(struct finder *finder, const char *service, const stru
 {
 	const struct cluster_state *cluster = &finder->query->cluster;
 	const char *node = cluster->nodes ? cluster->node[end->blamed].name : "";
-	bool missing = false;
+	bool missing = __builtin_popcountll(cluster_members(cluster)) < cluster->nodes;
 
-	for (int i = 0; i < cluster->nodes; i++)
-		missing = missing || cluster->node[i].state == NODE_OFF ||
-			  cluster->node[i].state == NODE_LOST;
 	if (end->cause == CAUSE_QUORUM)
 		set_advice(finder,
 			"A node that is missing has to come back, or the ring needs a third vote at another place. This lists who is there.",
@@ -583,4 +580,15 @@ int problems_find(const struct cluster_query *query, problem_taker *take, void *
 		find_in_forecasts(&finder);
 	free(finder.command);
 	return finder.count;
+}
+
+static void ignore_problem(void *data, const struct problem *problem)
+{
+	(void)data;
+	(void)problem;
+}
+
+int problems_count(const struct cluster_query *query)
+{
+	return problems_find(query, ignore_problem, NULL);
 }

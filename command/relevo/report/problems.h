@@ -19,4 +19,6 @@ typedef void problem_taker(void *data, const struct problem *problem);
 /* Calls `take` for each problem. Returns their number. */
 int problems_find(const struct cluster_query *query, problem_taker *take, void *data);
 
+int problems_count(const struct cluster_query *query);
+
 #endif

@@ -71,15 +71,9 @@ static void show_fencing(const struct view *view)
 	sample(view, LABELS(), view->cluster->fencing);
 }
 
-static void ignore_problem(void *data, const struct problem *problem)
-{
-	(void)data;
-	(void)problem;
-}
-
 static void show_problems(const struct view *view)
 {
-	sample(view, LABELS(), problems_find(view->query, ignore_problem, NULL));
+	sample(view, LABELS(), problems_count(view->query));
 }
 
 static void show_node_states(const struct view *view)

@@ -16,7 +16,6 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/subcommand.h"
-#include "cli/words.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/cold_start.h"
@@ -65,8 +64,7 @@ static const struct param rows[] = {
 
 struct shutdown {
 	char self[CLUSTER_NAME_MAX];
-	struct votes votes;
-	struct words hosts; /* Corosync's members, which it knows even if Pacemaker hangs */
+	struct votes votes; /* Corosync's members, which it knows even if Pacemaker hangs */
 	xmlDoc *cib;        /* NULL if Pacemaker does not answer */
 	struct plan plan;
 };
@@ -108,8 +106,8 @@ static const char *list_other_hosts(const struct shutdown *shutdown, bool reboot
 {
 	const char *list = "";
 
-	for (int i = 0; i < shutdown->hosts.count; i++) {
-		const char *host = shutdown->hosts.word[i];
+	for (int i = 0; i < shutdown->votes.count; i++) {
+		const char *host = shutdown->votes.node[i].name;
 
 		if (!host_name_equal(host, shutdown->self) && reboots(host) == reboot)
 			list = arena_printf("%s%s%s", list, *list ? " " : "", host);
@@ -184,10 +182,8 @@ static enum exit_code find_hosts(struct shutdown *shutdown, const struct deadlin
 	if (query.votes.count > PLAN_HOSTS)
 		return cli_error(0, NULL, "the cluster has %d nodes, and relevo handles at most %d",
 			query.votes.count, PLAN_HOSTS);
-	for (int i = 0; i < shutdown->votes.count; i++) {
-		words_add(&shutdown->hosts, shutdown->votes.node[i].name);
+	for (int i = 0; i < shutdown->votes.count; i++)
 		list = arena_printf("%s%s%s", list, i ? " " : "", shutdown->votes.node[i].name);
-	}
 	shutdown->plan = (struct plan){
 		.subject = "cluster", .self = shutdown->self, .hosts = list, .best_effort = true
 	};
@@ -199,8 +195,8 @@ static void describe_shutdown(const struct shutdown *shutdown, long guests_ms)
 {
 	bool is_member = !options.reboot;
 
-	for (int i = 0; i < shutdown->hosts.count; i++)
-		is_member = is_member || reboots(shutdown->hosts.word[i]);
+	for (int i = 0; i < shutdown->votes.count; i++)
+		is_member = is_member || reboots(shutdown->votes.node[i].name);
 	if (!is_member)
 		cli_report("cluster",
 			"--reboot=%s has no effect: that is no member of the cluster now",
@@ -209,9 +205,9 @@ static void describe_shutdown(const struct shutdown *shutdown, long guests_ms)
 		return;
 	printf("All VMs stop, and have %ld s for that. Then DRBD and Pacemaker stop.\n",
 		guests_ms / 1000);
-	for (int i = 0; i < shutdown->hosts.count; i++)
-		cli_print_line(stdout, "  %s %s", shutdown->hosts.word[i],
-			reboots(shutdown->hosts.word[i]) ? "reboots" : "powers off");
+	for (int i = 0; i < shutdown->votes.count; i++)
+		cli_print_line(stdout, "  %s %s", shutdown->votes.node[i].name,
+			reboots(shutdown->votes.node[i].name) ? "reboots" : "powers off");
 	puts("Everything starts again when the hosts are switched on.");
 }
 

@@ -62,16 +62,10 @@ static bool is_degraded(const struct cluster_state *cluster, int mirror)
 	return false;
 }
 
-static void ignore_problem(void *data, const struct problem *problem)
-{
-	(void)data;
-	(void)problem;
-}
-
 struct health health_read(const struct cluster_query *query)
 {
 	const struct cluster_state *cluster = &query->cluster;
-	int problems = problems_find(query, ignore_problem, NULL);
+	int problems = problems_count(query);
 	struct health health = { 0 };
 
 	for (int i = 0; i < cluster->nodes; i++) {

@@ -26,26 +26,13 @@
 #include "remote/shell.h"
 #include "remote/ssh.h"
 
-/* Returns false if the resource is not up on the host. */
-static bool read_drbd(const struct host_facts *facts, const char *resource, struct drbd *ret)
-{
-	const xmlNode *host = drbd_config_own_host(drbd_config_find(facts->drbd, resource), facts);
-	int minors[DRBD_VOLUMES], count = 0;
-
-	xml_each (volume, host, "volume")
-		if (count < DRBD_VOLUMES)
-			minors[count++] = (int)strtol(
-				xml_get(xml_child(volume, "device"), "minor"), NULL, 10);
-	return drbd_parse_proc(facts->states, minors, count, ret) == 1 ||
-	       drbd_parse_events(facts->states, resource, ret) == 1;
-}
-
 static enum exit_code read_replica(struct side_replica *ret, const struct host_facts *facts,
 	const struct host_facts *other, const char *resource)
 {
 	static struct drbd drbd;
-	const struct drbd_peer *peer =
-		read_drbd(facts, resource, &drbd) ? drbd_find_peer(&drbd, other->name) : NULL;
+	const struct drbd_peer *peer = drbd_read_host_state(facts, resource, &drbd)
+					       ? drbd_find_peer(&drbd, other->name)
+					       : NULL;
 	char connection[2 * DRBD_NAME_MAX];
 
 	if (!peer)
@@ -68,15 +55,16 @@ static long long find_last_start(const struct cluster_state *cluster,
 
 	cib_each_part (part, service->resource) {
 		const char *id = xml_get(part, "id"), *name = cib_parameter(part, "name");
-		auto_free char *reply =
-			cib_kind(part) != KIND_GUEST
-				? NULL
-				: host_run(self, host,
-					  shell_command("relevo_last_start %s", *name ? name : id),
-					  cli_options.timeout, NULL);
-		long long logged = reply ? strtoll(reply, NULL, 10) : 0;
-		long long when = logged ? logged : history_since(cluster->cib, host, id);
+		auto_free char *reply = NULL;
+		long long when;
 
+		if (cib_kind(part) == KIND_GUEST)
+			reply = host_run(self, host,
+				shell_command("relevo_last_start %s", *name ? name : id),
+				cli_options.timeout, NULL);
+		when = reply ? strtoll(reply, NULL, 10) : 0;
+		if (!when)
+			when = history_since(cluster->cib, host, id);
 		last = when > last ? when : last;
 	}
 	return last;
@@ -91,7 +79,7 @@ static enum exit_code read_sides(struct side ret[2], const struct cluster_state 
 	int sides = 0;
 
 	for (int i = 0; i < count; i++)
-		if (read_drbd(&facts[i], first, &drbd) && !drbd.client)
+		if (drbd_read_host_state(&facts[i], first, &drbd) && !drbd.client)
 			found[sides++] = &facts[i];
 	if (sides != 2)
 		return cli_error(0,
