@@ -22,7 +22,7 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 PID_FILE = "building.pid"
 OFF_SECONDS = 5
 LOOK_SECONDS = 5
-READY_SECONDS = 120
+READY_SECONDS = 280  # an emulated host may have a fifth of a CPU while other suites run
 # kind of lab: process 1 of its nodes
 PROGRAMS = {"ns": "node.py", "uml": "uml_host.py", "xen": "xen_host.py", "booted": "booted_host.py"}
 APPEND = os.O_WRONLY | os.O_CREAT | os.O_APPEND | os.O_CLOEXEC

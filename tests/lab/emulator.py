@@ -31,7 +31,7 @@ HYPERVISOR_WORDS = ("com1=115200,8n1 console=com1 bootscrub=off spec-ctrl=no sch
 # for devices with few address lines, of which there are none, not 64.
 KERNEL_WORDS = ("console=hvc0 quiet mitigations=off nokaslr norandmaps cryptomgr.notests audit=0 "
                 "swiotlb=4096 panic=-1")
-SAVE_SECONDS = 120
+SAVE_SECONDS = 600  # it boots beside other suites
 SPARE = "spare", "02:00:00:00:00:01"  # a card that leads nowhere
 
 

@@ -29,7 +29,7 @@ KINDS = ("ns", "uml", "xen", "booted")
 NAME = re.compile(r"[a-z][a-z0-9-]{0,11}\Z")  # a host's name and a network port's
 RESERVED = ("client", "switch", "lo")
 MOST_NODES = 16
-POWER_SECONDS = 130  # more than a node has to be ready
+POWER_SECONDS = 290  # more than a node has to be ready
 TARGET = '"$target"'  # the variable of `lab` that has the pid of a node's process 1
 ONLINE_SECONDS = {"ns": 60, "uml": 600, "xen": 180}
 

@@ -76,9 +76,10 @@ def boot(config, name, go):
 
 
 def start(name, become):
-    """A child of this process, which runs become: that ends, or becomes a daemon."""
-    if os.fork() != 0:
-        return
+    """A child of this process, which runs become: that ends, or becomes a daemon. Returns its pid."""
+    pid = os.fork()
+    if pid != 0:
+        return pid
     try:
         os.setsid()
         signal.set_wakeup_fd(-1)

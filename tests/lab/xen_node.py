@@ -45,13 +45,12 @@ def connect(config, number):
 
 
 def start_libvirtd():
-    """Until it takes requests."""
-    node.start("libvirtd", hypervisor.start)
-    deadline = time.monotonic() + hypervisor.START_SECONDS
+    """Until it takes requests. The lab limits the whole boot, whose speed depends on the machine's load."""
+    pid = node.start("libvirtd", hypervisor.start)
     while not os.path.exists(hypervisor.SOCKET):
-        if time.monotonic() > deadline:
-            raise RuntimeError("libvirtd does not listen (see libvirt/libvirtd.log)")
-        time.sleep(0.02)
+        if os.waitpid(pid, os.WNOHANG)[0]:
+            raise RuntimeError("libvirtd has exited (see libvirt/libvirtd.log)")
+        time.sleep(0.2)
 
 
 def boot(job):
