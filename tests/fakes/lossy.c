@@ -28,6 +28,8 @@ struct disk {
 	int fd;
 	size_t blocks;
 	unsigned char **cached;
+	size_t *dirty,
+		dirty_count; /* their numbers, so that a flush need not search a large disk */
 };
 
 static int folder;
@@ -66,6 +68,7 @@ static struct disk *add_disk(const char *name)
 	pthread_mutex_init(&disk->lock, NULL);
 	disk->blocks = ((size_t)status.st_size + BLOCK - 1) / BLOCK;
 	disk->cached = calloc(disk->blocks, sizeof(*disk->cached));
+	disk->dirty = calloc(disk->blocks, sizeof(*disk->dirty));
 	disk->next = disks;
 	disks = disk;
 	return disk;
@@ -82,7 +85,7 @@ static int open_disk(const char *path, struct fuse_file_info *info)
 	if (!disk)
 		disk = add_disk(relative(path));
 	pthread_mutex_unlock(&disks_lock);
-	if (!disk || !disk->cached)
+	if (!disk || !disk->cached || !disk->dirty)
 		return -ENOMEM;
 	info->fh = (uintptr_t)disk;
 	info->direct_io = 1;
@@ -133,11 +136,12 @@ static unsigned char *cache(struct disk *disk, size_t block)
 	if (bytes)
 		return bytes;
 	bytes = calloc(1, BLOCK);
-	if (bytes && pread(disk->fd, bytes, BLOCK, (off_t)block * BLOCK) < 0) {
+	if (!bytes || pread(disk->fd, bytes, BLOCK, (off_t)block * BLOCK) < 0) {
 		free(bytes);
 		return NULL;
 	}
 	disk->cached[block] = bytes;
+	disk->dirty[disk->dirty_count++] = block;
 	return bytes;
 }
 
@@ -172,14 +176,15 @@ static int flush_disk(const char *path, int data_only, struct fuse_file_info *in
 	(void)path;
 	(void)data_only;
 	pthread_mutex_lock(&disk->lock);
-	for (size_t block = 0; block < disk->blocks; block++) {
-		if (!disk->cached[block])
-			continue;
+	for (size_t i = 0; i < disk->dirty_count; i++) {
+		size_t block = disk->dirty[i];
+
 		if (pwrite(disk->fd, disk->cached[block], BLOCK, (off_t)block * BLOCK) != BLOCK)
 			r = -EIO;
 		free(disk->cached[block]);
 		disk->cached[block] = NULL;
 	}
+	disk->dirty_count = 0;
 	pthread_mutex_unlock(&disk->lock);
 	return r < 0 || fdatasync(disk->fd) == 0 ? r : -errno;
 }
