@@ -141,6 +141,36 @@ static int write_attribute(struct domain *domain, const char *instance, const ch
 	return WRITTEN;
 }
 
+struct attribute {
+	bool wanted, unset;
+	const char *name, *value;
+};
+
+/*
+ * True if the CIB has all these values, as it does after a failover. One query costs much less than
+ * a crm_resource for each attribute, which evaluates the whole CIB while other VMs wait to start.
+ */
+static bool is_stored(const char *instance, const struct attribute rows[], size_t count,
+	const struct deadline *deadline)
+{
+	char path[1024];
+	const char *argv[] = { PACEMAKER_CIB, "--no-children", "--xpath", path, NULL };
+	struct pacemaker_call call = { .argv = argv };
+	size_t used = (size_t)snprintf(
+		path, sizeof(path), "/cib/configuration/resources//primitive[@id='%s']", instance);
+
+	for (size_t i = 0; i < count && used < sizeof(path); i++)
+		if (rows[i].wanted)
+			used += (size_t)snprintf(path + used, sizeof(path) - used,
+				"[utilization/nvpair[@name='%s' and @value='%s']]", rows[i].name,
+				rows[i].value);
+		else if (rows[i].unset)
+			used += (size_t)snprintf(path + used, sizeof(path) - used,
+				"[not(utilization/nvpair[@name='%s'])]", rows[i].name);
+	return used < sizeof(path) && pacemaker_run(&call, deadline_within(deadline, CALL_TIMEOUT),
+					      NULL) == PACEMAKER_DONE;
+}
+
 /*
  * Writes the attributes that differ from what was written last. `size` is the helper's answer: the
  * number of vCPUs, a blank, and MiB of memory. As write_attribute().
@@ -149,19 +179,19 @@ static int write_changed(struct domain *domain, const struct domain_utilization 
 	const char *instance, const char *size, struct state *state,
 	const struct deadline *deadline)
 {
-	char vcpus[24], mib[24], known[24];
-	const struct {
-		bool wanted, unset;
-		const char *name, *value;
-	} rows[] = {
+	char vcpus[24], mib[24], known[SEEN_MAX];
+	const struct attribute rows[] = {
 		{ wanted->cpu, wanted->unset_cpu, "cpu", vcpus },
 		{ wanted->host_memory, wanted->unset_host_memory, "host_memory", mib },
 		{ wanted->hv_memory, wanted->unset_hv_memory, "hv_memory", mib },
 	};
 	int r = WRITTEN;
+	bool stored;
 
 	if (sscanf(size, "%23s %23s", vcpus, mib) != 2)
 		return domain_fail(domain, -EPROTO, "'%s' is no size of a guest", size);
+	stored = !state_get(state, "seen", known, sizeof(known)) &&
+		 is_stored(instance, rows, ARRAY_SIZE(rows), deadline);
 	for (size_t i = 0; r == WRITTEN && i < ARRAY_SIZE(rows); i++) {
 		const char *value = rows[i].wanted ? rows[i].value : removed;
 
@@ -170,7 +200,8 @@ static int write_changed(struct domain *domain, const struct domain_utilization 
 		if (state_get(state, rows[i].name, known, sizeof(known)) &&
 			strcmp(known, value) == 0)
 			continue;
-		r = write_attribute(domain, instance, rows[i].name, value, deadline);
+		if (!stored)
+			r = write_attribute(domain, instance, rows[i].name, value, deadline);
 		if (r == WRITTEN)
 			r = state_set(state, rows[i].name, value);
 	}

@@ -629,6 +629,22 @@ children() { # LEVEL: of a monitor, as many lines
 	until_true 20 util_is cpu 2
 }
 
+@test "utilization: a start writes nothing if the CIB has the values, and corrects a wrong one" {
+	guest_with $IDLE
+	cib
+	crm_resource -r guest -z -p cpu -v 2
+	crm_resource -r guest -z -p host_memory -v 16
+	crm_resource -r guest -z -p hv_memory -v 16
+	script crm_resource <<<'touch "${0%/*}/called"'
+	PATH=$BATS_TEST_TMPDIR:$PATH start_guest
+	until_true 20 written
+	[ ! -e "$BATS_TEST_TMPDIR/called" ]
+	OCF_RESKEY_force_stop=1 run -0 "$DOMAIN" stop
+	crm_resource -r guest -z -p hv_memory -v 160
+	start_guest
+	until_true 20 util_is hv_memory 16
+}
+
 @test "utilization: what cannot be written is one line in the log, and holds up no monitor" {
 	guest_with $IDLE
 	script crm_resource <<<'echo called >>"${0%/*}/called"; echo "not allowed" >&2; exit 4'
