@@ -296,6 +296,46 @@ on_node() { # finds|finds_alone CHECK WORDS
 	finds drbd-resource "drbdadm cannot read DRBD's configuration on 'a': "
 }
 
+hints() {
+	run doctor --skip=clock,ringd
+	[[ $status == 0 && $output == *"No mistakes found."* && $output != *"  run: "* ]] || fail "$output"
+	[ "$(sed -n 's/^hint (\([^)]*\)).*/\1/p' <<<"$output" | xargs)" = "$*" ] || fail "$output"
+}
+
+@test "slow defaults of Pacemaker get hints, which are no findings; chosen values get none" {
+	hints
+	crm_attribute --name load-threshold --delete
+	crm_attribute --name transition-delay --update 50ms
+	doctor --json | python3 -c 'import json, sys; report = json.load(sys.stdin)
+assert report["findings"] == [] and [hint["check"] for hint in report["hints"]] == ["load-threshold", "transition-delay"]'
+	run -0 doctor --skip=load-threshold,transition-delay
+	[[ $output != *"hint ("* ]]
+	hints load-threshold transition-delay
+	sed -n 's/^  try:  //p' <<<"$output" | sh -e
+	for name in load-threshold transition-delay; do
+		[ "$(crm_attribute -qGn $name)" = "$(CIB_file=good.xml crm_attribute -qGn $name)" ]
+	done
+	crm_attribute --name load-threshold --update 80%
+	crm_attribute --name transition-delay --update 0
+	hints
+}
+
+@test "DRBD's default resync rate gets one hint, whose options drbdadm accepts; so does native AIO" {
+	for version in 8.4.11 9.2.0; do
+		a_node $version
+		[ $version = 8.4.11 ] || sed -i 's/disk { \(fencing[^;]*;\)/net { \1 } disk {/; /net { protocol/d; s/on a {/& node-id 0;/; s/on b {/& node-id 1;/' r.res
+		hints
+		sed -Ei 's/ (resync-rate|c-[a-z-]+|max-buffers) \w+;//g' r.res
+		hints resync-rate
+		[[ $output == *"DRBD resource 'r1' and 1 more"* ]]
+		sed -i "1i common { ${output##*: } }" r.res
+		hints
+	done
+	sed -i "s/cache='none'/& io='native'/" g2.xml
+	hints native-io
+	[[ $output == *"disk 'vda' of guest 'g2' has io='native'"* ]]
+}
+
 # The command changes the file, but no DRBD runs here that drbdadm could adjust.
 edit() {
 	sed -n "s|^  run:  \(.*\) && drbdadm -c $PWD/r.res adjust r1\$|\1|p" <<<"$output" >mend.sh

@@ -6,6 +6,17 @@
 #include "guest/guest.h"
 #include "guest/new_drbd.h"
 
+/*
+ * By default a resync begins at 250 KiB/s (resync-rate), and returns to that while the VM uses its
+ * disk (c-min-rate). A VM's writes queue behind the c-fill-target of all resources, so it is small.
+ */
+#define DRBD_RESYNC_OPTIONS(separator)                                                             \
+	"resync-rate 100M;" separator "c-fill-target 3M;" separator "c-min-rate 20M;" separator    \
+	"c-max-rate 500M;"
+
+/* DRBD 8.4 requests at most half of these pages ten times a second, which must allow c-max-rate. */
+#define DRBD_BUFFER_OPTIONS "max-buffers 32000;"
+
 /* The text, in the arena. relevo_drbd_write_file replaces its placeholder for the secret. */
 const char *drbd_template_write(const struct guest *guest, const struct new_drbd *mirror);
 

@@ -88,6 +88,11 @@ static const struct param options[] = {
 	{ .more = common_options },
 };
 
+static const char *name_severity(enum severity severity)
+{
+	return severity == SEVERITY_NONE ? "hint" : severity_names[severity];
+}
+
 /* How many findings there are of this severity. */
 static int report_count(const struct doctor *doctor, enum severity severity)
 {
@@ -129,7 +134,7 @@ static char *list_others(const struct doctor *doctor)
 
 static void print_finding(const struct finding *finding, FILE *to)
 {
-	fprintf(to, "%s (%s)", severity_names[finding->check->severity], finding->check->name);
+	fprintf(to, "%s (%s)", name_severity(finding->check->severity), finding->check->name);
 	print_text(to, ": ", finding->what);
 	print_text(to, "  why:  ", finding->check->why);
 	if (finding->mend)
@@ -137,6 +142,15 @@ static void print_finding(const struct finding *finding, FILE *to)
 	if (finding->command)
 		print_text(to, "  run:  ", finding->command);
 	fputc('\n', to);
+}
+
+/* A hint has no line "run:", because scripts run those lines to fix mistakes. */
+static void print_hint(const struct finding *finding, FILE *to)
+{
+	fprintf(to, "\nhint (%s)", finding->check->name);
+	print_text(to, ": ", finding->what);
+	print_text(to, "  cost: ", finding->check->why);
+	print_text(to, "  try:  ", finding->command ? finding->command : finding->mend);
 }
 
 static void print_scope(const struct doctor *doctor, FILE *to)
@@ -236,7 +250,7 @@ static void report_text(const struct doctor *doctor, FILE *to)
 		print_text(to, "not checked: ", doctor->facts->gap[i]);
 	if (doctor->unseen)
 		print_text(to, "not checked: the other nodes: ", doctor->unseen);
-	if (doctor->count)
+	if (doctor->count > report_count(doctor, SEVERITY_NONE))
 		fprintf(to, "Errors: %d, warnings: %d, notices: %d.\n",
 			report_count(doctor, SEVERITY_ERROR),
 			report_count(doctor, SEVERITY_WARNING),
@@ -245,6 +259,9 @@ static void report_text(const struct doctor *doctor, FILE *to)
 		fputs("No mistakes found.\n", to);
 	print_failover(doctor, to);
 	print_scope(doctor, to);
+	for (int i = 0; i < doctor->count; i++)
+		if (doctor->findings[i].check->severity == SEVERITY_NONE)
+			print_hint(&doctor->findings[i], to);
 }
 
 static json_t *to_json(const char *text)
@@ -254,14 +271,14 @@ static json_t *to_json(const char *text)
 
 static void report_json(const struct doctor *doctor, FILE *to)
 {
-	json_t *findings = json_array(), *gaps = json_array(), *all;
+	json_t *findings = json_array(), *hints = json_array(), *gaps = json_array(), *all;
 
 	for (int i = 0; i < doctor->count; i++) {
 		const struct finding *finding = &doctor->findings[i];
 
-		json_array_append_new(findings,
+		json_array_append_new(finding->check->severity == SEVERITY_NONE ? hints : findings,
 			json_pack("{s:s, s:s, s:o, s:s, s:o, s:o}", "check", finding->check->name,
-				"severity", severity_names[finding->check->severity], "what",
+				"severity", name_severity(finding->check->severity), "what",
 				to_json(finding->what), "why", finding->check->why, "mend",
 				to_json(finding->mend), "command", to_json(finding->command)));
 	}
@@ -269,13 +286,13 @@ static void report_json(const struct doctor *doctor, FILE *to)
 		json_array_append_new(gaps, to_json(doctor->facts->gap[i]));
 	if (doctor->unseen)
 		json_array_append_new(gaps, to_json(doctor->unseen));
-	all = json_pack("{s:o, s:o, s:i, s:i, s:i, s:o, s:o, s:o}", "node",
+	all = json_pack("{s:o, s:o, s:i, s:i, s:i, s:o, s:o, s:o, s:o}", "node",
 		to_json(doctor->facts ? doctor->facts->node : NULL), "findings", findings, "errors",
 		report_count(doctor, SEVERITY_ERROR), "warnings",
 		report_count(doctor, SEVERITY_WARNING), "notices",
 		report_count(doctor, SEVERITY_NOTICE), "not_checked", gaps, "host_failure",
 		failover_json(doctor, FAILURE_HOST), "site_loss",
-		failover_json(doctor, FAILURE_SITE));
+		failover_json(doctor, FAILURE_SITE), "hints", hints);
 	if (!all || json_dumpf(all, to, JSON_INDENT(2)) < 0)
 		err(EXIT_REFUSED, "relevo");
 	fputc('\n', to);
@@ -286,7 +303,7 @@ static void report_json(const struct doctor *doctor, FILE *to)
 static void report_checks(FILE *to)
 {
 	for (const struct doctor_check *check = doctor_checks; check->name; check++)
-		fprintf(to, "%-20s %-8s %s\n", check->name, severity_names[check->severity],
+		fprintf(to, "%-20s %-8s %s\n", check->name, name_severity(check->severity),
 			check->summary);
 }
 

@@ -14,6 +14,7 @@
 #include "verbs/doctor/doctor_mirrors.h"
 #include "verbs/doctor/doctor_node.h"
 #include "verbs/doctor/doctor_recovery.h"
+#include "verbs/doctor/doctor_speed.h"
 #include "verbs/doctor/doctor_storage.h"
 #include "verbs/doctor/doctor_watchdog.h"
 
@@ -513,6 +514,34 @@ const struct doctor_check doctor_checks[] = {
 		"A check did not finish.",
 		"There may be mistakes that were not found.",
 		check_complete,
+	},
+	{
+		"load-threshold",
+		SEVERITY_NONE,
+		"Pacemaker throttles its actions while VMs boot.",
+		"On a busy host, Pacemaker starts addresses and VMs one after another.",
+		check_load_threshold,
+	},
+	{
+		"transition-delay",
+		SEVERITY_NONE,
+		"Pacemaker schedules too soon after a node is lost.",
+		"Pacemaker 2.1 then pauses for a second in some failovers.",
+		check_transition_delay,
+	},
+	{
+		"resync-rate",
+		SEVERITY_NONE,
+		"A DRBD resource has the default resync rate.",
+		"While its VM uses the disk, a resync slows down to 250 KiB/s, which is a day for 20 GiB.",
+		check_resync_rate,
+	},
+	{
+		"native-io",
+		SEVERITY_NONE,
+		"A VM uses Linux native AIO on DRBD.",
+		"While DRBD suspends I/O during a fencing, qemu's main loop blocks, and not only the disk.",
+		check_native_io,
 	},
 	{ 0 },
 };

@@ -16,6 +16,7 @@ enum severity {
 	SEVERITY_NOTICE,  /* works, but not as well as it could */
 	SEVERITY_WARNING, /* a failover takes longer, or leaves something behind */
 	SEVERITY_ERROR,   /* data is at risk, or a service will not start elsewhere */
+	SEVERITY_NONE,    /* a hint: it is not counted, and does not change the exit code */
 };
 
 struct doctor;

@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* doctor_speed: finds slow defaults. A value that an administrator has chosen is left alone. */
+#include "verbs/doctor/doctor_speed.h"
+
+#include <libxml/tree.h>
+#include <stdbool.h>
+#include <string.h>
+
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cli/arena.h"
+#include "cluster/tuned_properties.h"
+#include "guest/drbd_config.h"
+#include "guest/drbd_template.h"
+#include "verbs/doctor/doctor_facts.h"
+#include "verbs/doctor/doctor_findings.h"
+
+/* What join and the examples of release 0.19.0 have set. */
+#define OLD_TRANSITION_DELAY "50ms"
+
+void check_load_threshold(struct doctor *doctor)
+{
+	int guests = 0;
+
+	cib_each_of_agent (guest, doctor->cib, guest_agents)
+		guests++;
+	if (!guests || *cib_property(doctor->cib, "load-threshold"))
+		return;
+	doctor_find(doctor, "load-threshold is not set");
+	doctor_command(doctor, "crm_attribute", "--name", "load-threshold", "--update",
+		TUNED_LOAD_THRESHOLD, NULL);
+}
+
+void check_transition_delay(struct doctor *doctor)
+{
+	const char *delay = cib_property(doctor->cib, "transition-delay");
+
+	if (*delay && strcmp(delay, OLD_TRANSITION_DELAY) != 0)
+		return;
+	doctor_find(doctor, "transition-delay is %s", *delay ? delay : "not set");
+	doctor_command(doctor, "crm_attribute", "--name", "transition-delay", "--update",
+		TUNED_TRANSITION_DELAY, NULL);
+}
+
+/* DRBD 9 takes the resync options in a volume, a host or a connection, too. */
+static bool has_option(const xmlNode *element, const char *name)
+{
+	xml_each (child, element, NULL)
+		if (xml_named(child, "option") ? xml_is(child, "name", name)
+					       : has_option(child, name))
+			return true;
+	return false;
+}
+
+/* One finding covers all resources, because one entry in the common section does. */
+void check_resync_rate(struct doctor *doctor)
+{
+	const char *first = NULL;
+	int count = 0;
+
+	if (!doctor->facts || !doctor->facts->drbd)
+		return;
+	drbd_config_each (resource, doctor->facts->drbd) {
+		const char *name = xml_get(resource, "name");
+
+		if (!cib_find_mirror(doctor->cib, name) || has_option(resource, "c-min-rate") ||
+			*drbd_config_option(resource, "disk", "c-min-rate"))
+			continue;
+		if (count++ == 0)
+			first = name;
+	}
+	if (!count)
+		return;
+	doctor_find(doctor, "c-min-rate is not set for DRBD resource '%s'%s", first,
+		count > 1 ? arena_printf(" and %d more", count - 1) : "");
+	doctor_advise(doctor,
+		"on each host, add these options to DRBD's common section (/etc/drbd.d/global_common.conf), "
+		"and run `drbdadm adjust all`: disk { " DRBD_RESYNC_OPTIONS(
+			" ") " } net { " DRBD_BUFFER_OPTIONS " }");
+}
+
+static bool is_on_drbd(
+	const struct doctor_facts *facts, const struct doctor_guest *guest, const xmlNode *disk)
+{
+	const xmlNode *source = xml_child(disk, "source");
+
+	for (int i = 0; i < guest->disks; i++)
+		if (xml_is(source, "dev", guest->disk[i].path) ||
+			xml_is(source, "file", guest->disk[i].path))
+			return drbd_config_device(facts->drbd, facts->node, guest->disk[i].path,
+				       guest->disk[i].minor) != NULL;
+	return false;
+}
+
+void check_native_io(struct doctor *doctor)
+{
+	for (int i = 0; doctor->facts && doctor->facts->drbd && i < doctor->facts->guests; i++) {
+		const struct doctor_guest *guest = &doctor->facts->guest[i];
+		const xmlNode *domain = guest->xml ? xmlDocGetRootElement(guest->xml) : NULL;
+
+		xml_each (disk, xml_child(domain, "devices"), "disk") {
+			const xmlNode *driver = xml_child(disk, "driver");
+
+			if (!xml_is(driver, "io", "native") || *xml_get(driver, "iothread") ||
+				!is_on_drbd(doctor->facts, guest, disk))
+				continue;
+			doctor_find(doctor, "disk '%s' of guest '%s' has io='native'",
+				xml_get(xml_child(disk, "target"), "dev"), guest->resource);
+			doctor_advise(doctor,
+				"write io='threads' in %s on each host; it takes effect at the next start",
+				guest->file);
+		}
+	}
+}
