@@ -108,7 +108,7 @@ file_disk() { # [MORE [DRIVER-OPTIONS]]
 @test "a name that is a keyword of DRBD is quoted, and a resync is not throttled to a crawl" {
 	for name in proxy net volume; do
 		plan add $name $IMAGE
-		has "$(input ^relevo_drbd_write)" "resource \"$name\"" 'c-min-rate 20M' verify-alg
+		has "$(input ^relevo_drbd_write)" "resource \"$name\"" 'resync-rate 100M' 'c-min-rate 20M' 'max-buffers 32000' verify-alg
 	done
 }
 

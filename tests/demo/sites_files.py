@@ -32,9 +32,8 @@ LEFT_OUT = re.compile(r"(node|property|primitive|clone|order|colocation|location
                       r"([grm][24]\b|room-)|node |#")
 MEMORY = re.compile(r" memory=1024M| params 1: rule .* memory=2048M| utilization host_memory=\d+"
                     r"| placement-strategy=\w+")
-# A resync begins soon, and takes the link that it has.
+# A resync begins soon.
 NET = "net {{ protocol {}; connect-int 3;"
-DISK = "disk { c-plan-ahead 0; resync-rate 100M; c-min-rate 0; "
 
 
 def example(name):
@@ -58,8 +57,7 @@ def cluster(lab):
                         "migration_transport=tcp")
     text = text.replace("role_by=consumer", f"role_by=consumer drbdconf={FOLDER}/drbd.conf")
     # These nodes write the loss of another into the CIB in 0.2 s: to plan before that costs 1 s.
-    text = re.sub(r" transition-delay=\S+", " load-threshold=1000% node-action-limit=8 "
-                  "transition-delay=300ms", text)
+    text = re.sub(r" transition-delay=\S+", " node-action-limit=8 transition-delay=300ms", text)
     return text.replace("/etc/relevo", FOLDER).replace(EXAMPLE_NETWORK, address(lab, ""))
 
 
@@ -69,8 +67,7 @@ def mirrors(lab, protocol):
                    if re.match(r"resource r[13] ", part))
     for mirror, disk in DISKS.items():
         text = text.replace(f"/dev/vg/{mirror};", f"/dev/{disk};")
-    text = re.sub(r" c-[a-z-]+ \w+;", "", text)
-    text = text.replace("net { protocol C;", NET.format(protocol)).replace("disk { ", DISK)
+    text = text.replace("net { protocol C;", NET.format(protocol))
     text = text.replace("<SECRET>", secrets.token_hex(24))
     return text.replace(EXAMPLE_NETWORK, wire.second(lab.config["network"]) + ".")
 

@@ -25,12 +25,12 @@ kill -KILL "$1" && echo "${2##*/} $3 killed" """
 REPLACE = r"""mirror=$(sed -n 's/^ *\([0-9]*\): cs:Connected ro:\(.\).*ds:UpToDate.UpToDate.*/\2 r\1/p' \
 /proc/drbd | sort | sed -n '1s/.* //p')
 [ "$mirror" ] || exit
-sed 's/resync-rate 100M/resync-rate 400K/' /etc/drbd.conf >/run/slow.conf
+sed 's/c-max-rate 500M/c-max-rate 400K/' /etc/drbd.conf >/run/slow.conf
 drbdadm detach "$mirror"
 drbdadm create-md --force "$mirror" </dev/null
 drbdadm -c /run/slow.conf attach "$mirror"
 rm /run/slow.conf"""
-HURRY = "for mirror in r1 r3; do drbdadm disk-options --resync-rate=100M $mirror; done"
+HURRY = "for mirror in r1 r3; do drbdadm disk-options --c-max-rate=500M $mirror; done"
 DISKS = "qemu-storage-daemon"  # outside of the node's kernel, as its disks are
 SLOW = f"""trap 'pkill -CONT -f ^{DISKS}' EXIT
 while read -r -t 0.05 _ || [ $? -gt 128 ]; do

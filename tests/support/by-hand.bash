@@ -65,7 +65,7 @@ files() { # FOLDER
 		s/net { /&connect-int 3; /' "$1/drbd.res"
 	sed -i -E '/^(node|#)/d; /^(primitive|clone|order|colocation|location) ([grm]['$LEFT_OUT']\b|room-)/d
 		s/ memory=1024M| params 1: rule .* memory=2048M| utilization host_memory=[0-9]+| placement-strategy=\w+//g
-		s/ transition-delay=/ load-threshold=1000% node-action-limit=8&/' "$1/cluster.crm"
+		s/ transition-delay=/ node-action-limit=8&/' "$1/cluster.crm"
 	sed -i '/server g['$LEFT_OUT'] /d; s/check inter 1s fall 2/check inter 2s fall 4/; s/option httpchk/timeout check 3s\n\t&/' \
 		"$1/haproxy.cfg"
 }

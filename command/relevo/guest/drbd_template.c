@@ -35,16 +35,15 @@ static const struct option_group option_groups[] = {
 	 */
 	{ "net", "ping-int ping-timeout timeout ko-count connect-int",
 		"ping-int 2;\n\t\tping-timeout 20;\n\t\ttimeout 15;\n\t\tko-count 28;" },
-	{ "net", "max-buffers max-epoch-size", "max-buffers 8000;" },
+	{ "net", "max-buffers max-epoch-size", DRBD_BUFFER_OPTIONS },
 	{ "net", "verify-alg", "verify-alg sha256;" },
 	{ "net",
 		"sndbuf-size rcvbuf-size tcp-cork use-rle csums-alg csums-after-crash-only data-integrity-alg "
 		"socket-check-timeout transport tls "
 		"rr-conflict",
 		NULL },
-	/* By default a resync slows down to 250 KiB/s while the VM uses its disk. */
 	{ "disk", "resync-rate c-plan-ahead c-delay-target c-fill-target c-min-rate c-max-rate",
-		"c-fill-target 1M;\n\t\tc-min-rate 20M;\n\t\tc-max-rate 500M;" },
+		DRBD_RESYNC_OPTIONS("\n\t\t") },
 	{ "disk",
 		"on-io-error disk-timeout al-extents al-updates "
 		"read-balancing discard-zeroes-if-aligned rs-discard-granularity disable-write-same",

@@ -200,7 +200,11 @@ static const char *find_free_target(const xmlNode *devices, const char *prefix, 
 	return name;
 }
 
-/* Adds a <disk> for a block device, an image or an ISO. */
+/*
+ * Adds a <disk> for a block device, an image or an ISO. Two of virt-install's defaults are left
+ * out: io='native' blocks qemu's main loop while DRBD suspends I/O, and after discard='unmap' the
+ * replicas may differ.
+ */
 static void write_drive(
 	xmlNode *devices, const char *path, const char *name, const char *bus, bool is_cdrom)
 {

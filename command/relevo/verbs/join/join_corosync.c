@@ -19,6 +19,7 @@
 #include "cli/message.h"
 #include "cli/words.h"
 #include "cluster/corosync_conf.h"
+#include "cluster/tuned_properties.h"
 #include "net/prefix.h"
 #include "remote/plan.h"
 #include "remote/reply.h"
@@ -231,7 +232,10 @@ static void plan_cluster_options(struct join *join)
 		shell_command("relevo_set_default crm_config no-quorum-policy stop");
 
 	shell_add(&commands, "relevo_set_default crm_config start-failure-is-fatal false");
-	shell_add(&commands, "relevo_set_default crm_config transition-delay 50ms");
+	shell_add(&commands, "relevo_set_default crm_config transition-delay %s",
+		TUNED_TRANSITION_DELAY);
+	shell_add(
+		&commands, "relevo_set_default crm_config load-threshold %s", TUNED_LOAD_THRESHOLD);
 	if (join->is_new_cluster) {
 		/* RHEL's and Fedora's Pacemaker begin with a stickiness of 1, so VMs would fail
 		 * back. */
