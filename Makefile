@@ -254,7 +254,7 @@ lab-guest lab-uml: lab-%:
 
 # What a change is likely to break; with ONLY=NAME one suite, whole. A suite that was renamed
 # (tests/runner/suites.py) is listed here under both names.
-check: deps-$(if $(filter booted% operations% import dashboard page docs-% relevo-hosts relevo-join,$(ONLY)),night,check)
+check: deps-$(if $(filter benchmarks booted% operations% import dashboard page docs-% relevo-hosts relevo-join,$(ONLY)),night,check)
 	@$(MAKE) --no-print-directory $(parallel) lab-guest lab-uml all fakes explore
 	@tests/run $(if $(ONLY),--only $(ONLY))
 

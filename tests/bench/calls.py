@@ -73,6 +73,13 @@ def compare(report, key, ours, peer, runs=RUNS, cpu=statistics.median):
           f"   {peer_cpu / cpu:6.1f}x cpu   {wall / figures['empty'][0]:5.2f}x empty", flush=True)
 
 
+def record(report, figures):
+    """Adds figures to the report, and prints them."""
+    for key, figure in figures.items():
+        report[key] = round(figure, 3)
+        print(f"{key:32} {report[key]:10}", flush=True)
+
+
 def tell(report, name, mine, theirs, bare=None):
     """Keys and the line of a figure that has no other than wall time. bare: the same done without
     an agent."""

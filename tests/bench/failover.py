@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Failover of an address: the power of the node that has it is cut, a client waits for its answer.
-Ours and IPaddr2 by turns in one fenced cluster, for each of corosync's tokens; then keepalived."""
+First with the settings of `relevo join` (failover_default.py). Then
+ours and IPaddr2 by turns in one fenced cluster, for each of corosync's tokens; then keepalived."""
 from pathlib import Path
 
+import failover_default
 from lab import LabError
 from listener import NoAnswer
 from pacemaker import ClusterError
@@ -55,10 +57,13 @@ def keepalived(report, series, out, advert_ms, priority, runs):
             keep(report, series, out)
 
 
-def bench(report, out, runs=RUNS, tokens=TOKENS_MS, adverts=ADVERTS_MS):
+def bench(report, out, runs=None, tokens=TOKENS_MS, adverts=ADVERTS_MS):
     """out: the file of the table."""
     series = []
     try:
+        failover_default.bench(report, series, lambda: keep(report, series, out),
+                               runs or failover_default.RUNS)
+        runs = runs or RUNS
         for token_ms in tokens:
             cluster(report, series, out, runs, f"token{token_ms}", f"token {token_ms} ms",
                     token_ms=token_ms)

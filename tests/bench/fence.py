@@ -12,7 +12,6 @@ from pathlib import Path
 
 import calls
 import domain
-import hypervisor
 
 IPMI, IPMI_PEER = "/usr/sbin/fence_ipmi", "/usr/sbin/fence_ipmilan"
 DOMAIN, DOMAIN_PEER = "/usr/sbin/fence_domain", "/usr/sbin/fence_virsh"
@@ -92,11 +91,8 @@ def start_guest():
 def guests(report):
     metadata(report, "fence_domain", DOMAIN, DOMAIN_PEER)
     Path(domain.GUEST["config"]).write_text(domain.guest_xml("guest", 0))
-    hypervisor.configure("127.0.0.1", 1)
-    daemon = subprocess.Popen(["libvirtd", "--listen"], stdin=subprocess.DEVNULL,
-                              stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    daemon = domain.start_libvirtd()
     try:
-        domain.wait_for_libvirtd()
         for action, verb in (("status", "domstate"), ("off", "destroy")):
             beside_virsh(report, f"fence_domain_{action}", [DOMAIN, "-n", "guest", "-o", action],
                          [*domain.VIRSH, verb, "guest"], start_guest)
@@ -192,10 +188,7 @@ def ring(report):
     make_network()
     KEY.touch(0o600)
     KEY.write_bytes(os.urandom(512))
-    hypervisor.configure("127.0.0.1", 1)
-    libvirtd = subprocess.Popen(["libvirtd", "--listen"], stdin=subprocess.DEVNULL,
-                                stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-    domain.wait_for_libvirtd()
+    libvirtd = domain.start_libvirtd()
     define_many()
     daemon = subprocess.Popen(["ringd", "--ring=false", "--interface=guests",
                                f"--key-file={KEY}"])

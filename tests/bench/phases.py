@@ -10,12 +10,13 @@ import events
 MOMENTS = (
     ("token lost", "corosync", r"A processor failed, forming new configuration"),
     ("membership", "corosync", r"A new membership \(\S+\) was formed\. Members.* left:"),
+    ("quorum", "corosync", r"Completed service synchronization"),  # waits for a quorum device
     ("scheduled", "pacemaker", r"Actions: (Start|Recover|Move) +{0} "),
     ("fencing", "pacemaker", r"Requesting fencing \(\w+\)"),
-    ("fenced", "pacemaker", r"Peer \w+ was terminated \(\w+\) by \S+ on behalf of .*: OK"),
+    ("fenced", "pacemaker", r"Peer \S+ was terminated \(\w+\) by \S+ on behalf of .*: OK"),
     ("start ordered", "pacemaker", r"Initiating start operation {0}_start_0 "),
     ("start called", "pacemaker", r"Requesting local execution of start operation for {0} "),
-    ("started", "pacemaker", r"Result of start operation for {0} on \w+: ok"),
+    ("started", "pacemaker", r"Result of start operation for {0} on \S+: ok"),
 )
 LOGS = {"corosync": "corosync/corosync.log", "pacemaker": "pacemaker/pacemaker.log"}
 

@@ -1,0 +1,80 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""Random and sequential writes to a VM's disk as `relevo add` configures it, and with the defaults of DRBD and
+virt-install. qemu-io stands in for the VM: it has qemu's block layer, and gets the modes of each <driver>."""
+from __future__ import annotations
+
+import random
+import re
+import statistics
+import xml.etree.ElementTree as ElementTree
+from typing import Any
+
+import calls
+import replicated_disk
+from joined import FIRST, HOSTS
+from replicated_disk import VM, ReplicatedDisk
+
+NETWORK = "10.86.0"
+RUNS, SIZE_MIB = 3, 20480
+RANDOM_WRITES, SEQUENTIAL_MIB = 8192, 512
+QUEUE_DEPTH = 16
+EXTENT = 4 << 20  # of DRBD's activity log
+
+
+def read_drivers(disk: ReplicatedDisk) -> dict[str, dict[str, str]]:
+    commands = {"relevo": f"cat /etc/relevo/{VM}.xml",
+                "default": "virt-install --print-xml 1 --import --name peer --memory 64 --osinfo linux2022 "
+                           f"--network none --check all=off --disk {disk.device}"}
+    return {settings: ElementTree.fromstring(disk.cluster.run(FIRST, command)).findall(".//disk/driver")[0].attrib
+            for settings, command in commands.items()}
+
+
+def time_writes(disk: ReplicatedDisk, driver: dict[str, str], offsets: list[int], size: str) -> float:
+    """The seconds for these writes and a flush."""
+    commands = "".join(f"aio_write -q {offset} {size}\n" + ("" if number % QUEUE_DEPTH else "aio_flush\n")
+                       for number, offset in enumerate(offsets, 1))
+    disk.cluster.write(FIRST, "/run/writes", f"{commands}aio_flush\nflush\n")
+    began, ended = disk.cluster.run(FIRST, f"""date +%s.%N
+        qemu-io -f raw -t {driver["cache"]} -i {driver.get("io", "threads")} {disk.device} </run/writes >/run/output
+        date +%s.%N; ! grep -o 'aio_write failed.*' /run/output >&2""").split()
+    return float(ended) - float(began)
+
+
+def check_durability(disk: ReplicatedDisk, driver: dict[str, str]) -> None:
+    """No speed may come from a weaker protocol, or from flushes that are left out."""
+    for host in HOSTS:
+        state = disk.cluster.run(host, f"cat /proc/drbd; drbdsetup show {VM}")
+        if (driver["cache"] != "none" or not re.search(r"ds:UpToDate/UpToDate C .* wo:f ", state, re.S)
+                or re.search(r"(flushes|drain|al-updates)\s+no", state)):
+            raise RuntimeError(f"writes are less durable than by default on {host}: {driver} {state}")
+
+
+def measure(disk: ReplicatedDisk, settings: str, driver: dict[str, str], share: float) -> tuple[float, float]:
+    """Random writes per second and sequential MiB/s. Each extent is written once before, as by a VM that has
+    run for a while."""
+    disk.use(settings)
+    size = int(SIZE_MIB * share) << 20
+    time_writes(disk, driver, list(range(0, size, EXTENT)), "4k")
+    scattered = random.Random(1).choices(range(0, size, 4096), k=int(RANDOM_WRITES * share))
+    in_order = [mib << 20 for mib in range(int(SEQUENTIAL_MIB * share))]
+    rates = (len(scattered) / time_writes(disk, driver, scattered, "4k"),
+             len(in_order) / time_writes(disk, driver, in_order, "1M"))
+    check_durability(disk, driver)
+    return rates
+
+
+def bench(report: dict[str, Any], runs: int = RUNS, share: float = 1) -> None:
+    """share: the fraction of the writes that is done."""
+    with replicated_disk.create("bench-disk", NETWORK, SIZE_MIB) as disk:
+        disk.use("default")
+        drivers = read_drivers(disk)
+        # Not a default, because all of the activity log is resynchronized after a crash.
+        disk.files["large_log"] = disk.files["relevo"].replace("disk {", "disk { al-extents 6433;")
+        drivers["large_log"] = drivers["relevo"]
+        results = [[measure(disk, settings, driver, share) for settings, driver in drivers.items()]
+                   for _ in range(runs)]
+    for index, (pattern, unit) in enumerate((("random", "per_s"), ("sequential", "mib_s"))):
+        ours, default, large_log = (statistics.median(rates[index] for rates in side) for side in zip(*results))
+        calls.record(report, {f"disk_{pattern}_{unit}": ours, f"disk_{pattern}_peer_{unit}": default,
+                              f"disk_{pattern}_speedup": ours / default,
+                              f"disk_{pattern}_large_log_speedup": large_log / default})
