@@ -79,6 +79,10 @@ make install DESTDIR=%{buildroot} %{places}
 mkdir examples
 cp -r $(cat packaging/debian/relevo.examples) examples
 rm -r docs/examples
+# Renamed pages keep their former names as links.
+while read -r page link; do
+	ln -s "$(basename "$page")" "docs/$(basename "$link")"
+done <packaging/debian/relevo.links
 for package in relevo relevo-libvirt relevo-ringd; do
 	# The manual's pages are compressed later.
 	packaging/files %{buildroot} $package %{_libexecdir}/relevo | sed 's|^|/|; s|^%{_mandir}/.*|&*|' >$package.files

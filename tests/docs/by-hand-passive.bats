@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # lab: uml
 # soak: ten minutes, most of it a host that boots or waits for its DC
-# by-hand-passive: docs/by-hand.md, active/passive (by-hand.bash).
+# by-hand-passive: docs/manual-setup.md, active/passive (by-hand.bash).
 NETWORK=10.129.2
 EXAMPLE=active-passive
 SECOND=2 LEFT_OUT=34 # guests: the lab has g1 and this one

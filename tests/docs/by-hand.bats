@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # lab: uml
 # soak: ten minutes and more, most of it a host that boots, waits for its DC, or encrypts a guest's memory
-# by-hand: docs/by-hand.md, active/active with an encrypted link (by-hand.bash).
+# by-hand: docs/manual-setup.md, active/active with an encrypted link (by-hand.bash).
 NETWORK=10.129.0
 EXAMPLE=active-active
 SECOND=3 LEFT_OUT=24 # guests: the lab has g1 and this one

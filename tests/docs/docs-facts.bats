@@ -210,14 +210,14 @@ figures_in_words() {
 	says development "\`MINUTES=60 SEED=7\` repeats $(spelt $((60 * 60000)))"
 	says maintenance "it waits $(spelt "$(const $at/relocate/relocate.c HEALTH_WAIT_MS)") at most"
 	says maintenance "\`drain=60s\`…then have $(spelt 60000) to end"
-	says mirrors "written once $(spelt "$(const agents/mirror/mirror_attributes.c PROGRESS_PAUSE)")"
-	says mirrors "A promotion waits $(spelt "$(const fence/handlers/mirror-fence-peer.c PROMOTE_TIME)") at most"
-	says mirrors "not called degraded for $(spelt "$(const agents/mirror/mirror_settings.c TAKEOVER)000")"
+	says drbd "written once $(spelt "$(const agents/mirror/mirror_attributes.c PROGRESS_PAUSE)")"
+	says drbd "A promotion waits $(spelt "$(const fence/handlers/mirror-fence-peer.c PROMOTE_TIME)") at most"
+	says drbd "not called degraded for $(spelt "$(const agents/mirror/mirror_settings.c TAKEOVER)000")"
 	says relevo "or once $(spelt "$(const $at/cluster/scheduler.c CACHE_LIFETIME)000")"
 	says replace-an-agent "the wait fails after $(spelt "$(after 'wait --timeout=' <docs/replace-an-agent.md)000")"
 	says ringd "at most $(spelt "$(const fence/daemons/ringd/ring_table.c MISSED)000") before"
-	says takeover-time "back every $(spelt "$(after failure-timeout= <docs/examples/cluster.crm)000")"
-	says takeover-time "noticed after $(spelt "$(after 'knet_ping_timeout:' <docs/takeover-time.md)")"
+	says failover "back every $(spelt "$(after failure-timeout= <docs/examples/cluster.crm)000")"
+	says failover "noticed after $(spelt "$(after 'knet_ping_timeout:' <docs/failover.md)")"
 	says virtual-ip "\`handover\` ($(spelt "$($AGENTS/vip --help | after ' handover How')000"))"
 	says virtual-ip "which takes $(spelt "$(const lib/net/announce.c LISTEN_MS)")"
 }
@@ -226,17 +226,17 @@ figures_of_agents() {
 	local moves=lib/helpers/migrate/virt_migration.c ipmi=lib/fencing/ipmi.h
 	local reason=$(const lib/ocf/ocf.c CLUSTER_REASON_MAX)
 	says development "pacemaker keeps $reason bytes"
-	says trouble "the $reason bytes that pacemaker keeps"
+	says troubleshooting "the $reason bytes that pacemaker keeps"
 	slot=$((1 << $(after 'define FIRMWARE_SLOT \(\(size_t\)1 <<' <lib/guest/firmware_store.h)))
-	says guests "a DRBD resource of $(($(after 'define FIRMWARE_STORE_SIZE' <lib/guest/firmware_store.h) * slot >> 20)) MiB"
-	says guests "may have $((slot / 1024 - $(const lib/guest/firmware_store.h FIRMWARE_BLOCK 1024))) KiB"
-	says guests "is left ($(const lib/base/deadline.c RESERVE_MAX 1000) s at most)"
-	says live-moves "allows $(const $moves FIRST_DOWNTIME) ms for these changes at first, $(const $moves SECOND_DOWNTIME) ms"
-	says live-moves "the $(const $moves DEFAULT_DOWNTIME) ms of qemu"
+	says virtual-machines "a DRBD resource of $(($(after 'define FIRMWARE_STORE_SIZE' <lib/guest/firmware_store.h) * slot >> 20)) MiB"
+	says virtual-machines "may have $((slot / 1024 - $(const lib/guest/firmware_store.h FIRMWARE_BLOCK 1024))) KiB"
+	says virtual-machines "is left ($(const lib/base/deadline.c RESERVE_MAX 1000) s at most)"
+	says live-migration "allows $(const $moves FIRST_DOWNTIME) ms for these changes at first, $(const $moves SECOND_DOWNTIME) ms"
+	says live-migration "the $(const $moves DEFAULT_DOWNTIME) ms of qemu"
 	says virtual-ip "its \`drain\`, $($AGENTS/balancer --help | after ' drain How') s"
 	says virtual-ip "rules for table $(const lib/net/route.h ROUTE_TABLE)"
-	says mirrors "and at least $(const fence/handlers/mirror-fence-peer.c TOOLS_TIME 1000) s"
-	says mirrors "$(after TimeoutStopSec= <lib/systemd/relevo-mirrors.service) minutes at most (\`TimeoutStopSec\`"
+	says drbd "and at least $(const fence/handlers/mirror-fence-peer.c TOOLS_TIME 1000) s"
+	says drbd "$(after TimeoutStopSec= <lib/systemd/relevo-mirrors.service) minutes at most (\`TimeoutStopSec\`"
 	says fencing "At most $(const $ipmi IPMI_PASSWORD_MAX) bytes, …) $(const $ipmi IPMI_1_5_PASSWORD_MAX), and a user name of at most $(const $ipmi IPMI_USERNAME_MAX)"
 	says fencing "\`dump_wait\` ($(fence_ipmi --help | after --dump-wait) s)"
 	says fencing "waits $(const lib/fencing/fencing_power.c ON_PATIENCE 1000) s for the power"
@@ -260,10 +260,10 @@ figures_of_relevo() {
 	says relevo "\`--timeout\`, $(relevo status --help | after --timeout=) seconds"
 	says relevo "again every $(const $at/verbs/status.c WATCH_INTERVAL) seconds"
 	says relevo "has $(const $at/report/outage_log.h MONTHS) months"
-	says page "anew every $(const $at/verbs/status.c WATCH_INTERVAL) seconds"
-	says page "itself every $(const $at/report/dashboard.js EVERY) seconds"
-	says page "at most every $(const $at/verbs/metrics.c CACHE_LIFETIME) seconds"
-	says page "the last $(const $at/report/dashboard_history.c DAY 3600) hours"
+	says dashboard "anew every $(const $at/verbs/status.c WATCH_INTERVAL) seconds"
+	says dashboard "itself every $(const $at/report/dashboard.js EVERY) seconds"
+	says dashboard "at most every $(const $at/verbs/metrics.c CACHE_LIFETIME) seconds"
+	says dashboard "the last $(const $at/report/dashboard_history.c DAY 3600) hours"
 	says metrics "more than $(const $at/report/outage_log.c RECENT 60) minutes before"
 	says metrics "at most $(after PerSource= <$socket) connections at a time, all together $(after MaxConnections= <$socket)"
 }
@@ -321,15 +321,15 @@ figures_of_ports() {
 	local doctor=command/relevo/verbs/doctor/doctor_node.c page=$(grep ^Listen lib/systemd/relevo-metrics.socket | after =)
 	local moves="$(const $doctor MIGRATION_PORT_MIN) to $(const $doctor MIGRATION_PORT_MAX)" first=$(const command/relevo/guest/drbd_create.c FIRST_PORT)
 	local ring=$(port_of corosync) qnetd=$(port_of corosync-qnetd) tls=$(after '"\+tls:' <lib/guest/guest_migrate.c)
-	says by-hand "TCP port $qnetd of c"
+	says manual-setup "TCP port $qnetd of c"
 	says examples "TCP port $qnetd;"
 	says two-sites "UDP $ring (corosync), and TCP $(getent services ssh | after ssh) (ssh), $qnetd (qnetd), one port for each mirror from $first on, $tls and $moves"
 	says two-sites "on UDP port $(fence_ipmi --help | after --ipport=)"
 	says two-sites "on port $(after 'bind [0-9.]+:' <docs/examples/active-active/haproxy.cfg):"
-	says by-hand "UDP port $ring is closed"
-	says by-hand "TCP port $tls is closed. … ports $moves"
-	says by-hand "UDP port $(after ListenPort <docs/by-hand.md) is closed"
-	says by-hand "TCP ports $(grep -oP ':\K\d+(?=;)' docs/examples/active-active/drbd.res | sed -n '1s/$/ to/p; $p' | xargs)"
+	says manual-setup "UDP port $ring is closed"
+	says manual-setup "TCP port $tls is closed. … ports $moves"
+	says manual-setup "UDP port $(after ListenPort <docs/manual-setup.md) is closed"
+	says manual-setup "TCP ports $(grep -oP ':\K\d+(?=;)' docs/examples/active-active/drbd.res | sed -n '1s/$/ to/p; $p' | xargs)"
 	says two-sites "also uses UDP $((ring + 1))"
 	says security "(UDP $ring)"
 	says security "(TCP $first and up)"
@@ -353,13 +353,13 @@ kept_by_drbd() { # MIB
 }
 
 figures_of_others() {
-	local token=$(totem runtime.config.totem.token) volume=$(after 'lvcreate -L' <docs/by-hand.md)
+	local token=$(totem runtime.config.totem.token) volume=$(after 'lvcreate -L' <docs/manual-setup.md)
 	local each=$((($(kept_by_drbd $((2 * volume))) - $(kept_by_drbd "$volume")) / (volume >> 10)))
-	says takeover-time "adds $((token - $(totem totem.token))) ms to the token"
-	says takeover-time "1.$(($(totem runtime.config.totem.consensus) * 10 / token - 10)) times the token"
-	says by-hand "each of $((volume - ($(kept_by_drbd "$volume") + 1023) / 1024 >> 10)) GiB at most"
-	says by-hand "$each KiB for each GiB, and 1 MiB. For $((volume >> 10)) GiB that fits into LVM's next $((volume % 1024)) MiB"
-	says by-hand "packets of $(($(after 'ping -c 3 -M do -s' <docs/by-hand.md) + 28 + 60)) bytes" # ICMP, and WireGuard's own
+	says failover "adds $((token - $(totem totem.token))) ms to the token"
+	says failover "1.$(($(totem runtime.config.totem.consensus) * 10 / token - 10)) times the token"
+	says manual-setup "each of $((volume - ($(kept_by_drbd "$volume") + 1023) / 1024 >> 10)) GiB at most"
+	says manual-setup "$each KiB for each GiB, and 1 MiB. For $((volume >> 10)) GiB that fits into LVM's next $((volume % 1024)) MiB"
+	says manual-setup "packets of $(($(after 'ping -c 3 -M do -s' <docs/manual-setup.md) + 28 + 60)) bytes" # ICMP, and WireGuard's own
 	says maintenance "a shutdown after $(/usr/lib/pacemaker/pacemaker-controld metadata | after '"shutdown-escalation".*?default=') minutes"
 	says replace-an-agent "not after $(after 'SECONDS <' </usr/lib/ocf/resource.d/linbit/drbd) s"
 }
@@ -371,7 +371,7 @@ figures_of_tests() {
 	says development "within $(const tests/soak/chaos.py HEALTHY_S 60) minutes"
 	says development "one of about $(($(sed -n "/<<-'C'/,/^\tC\$/p" tests/agents/new-agent.bats | wc -l) / 20 * 20)) lines"
 	says replace-an-agent "every $(after 'ping -n -i 0\.' <tests/agents/vip/vip-replace.bats | sed 's/^0//')0 ms"
-	says takeover-time "\`start\` ($(after 'op start timeout=' <docs/examples/cluster.crm) s for a guest)"
+	says failover "\`start\` ($(after 'op start timeout=' <docs/examples/cluster.crm) s for a guest)"
 }
 
 # Those that only repeat what an example beside them has, or what the reader is asked for.
@@ -380,10 +380,10 @@ figures_of_examples() {
 	says fencing "\`role_delay=10\`: a node waits 10 s"
 	says drill "Waiting: 4 connections"
 	says development "in 72 characters"
-	says tickets "(here $(after 'op stop timeout=' <docs/tickets.md) and $(($(after 'acquire-after =' <docs/tickets.md) - $(after 'op stop timeout=' <docs/tickets.md))) s)"
-	says by-hand "A check may need a minute"
+	says geo-clusters "(here $(after 'op stop timeout=' <docs/geo-clusters.md) and $(($(after 'acquire-after =' <docs/geo-clusters.md) - $(after 'op stop timeout=' <docs/geo-clusters.md))) s)"
+	says manual-setup "A check may need a minute"
 	says drill "much longer than a second"
-	says takeover-time "whether it takes 3 ms or 3 s"
+	says failover "whether it takes 3 ms or 3 s"
 }
 
 # No test compares a time. Each stands with the command that measures it, and that is there.
@@ -393,22 +393,22 @@ figures_of_measurements() {
 		grep -qE "^[A-Z_, ]+ = .*\"$name\"" tests/bench/bench || fail "no bench $name"
 	done
 	says balancer "By \`make bench ONLY=balancer\`…keepalived fences nobody"
-	says by-hand "By \`make bench ONLY=link\`…without the tunnel"
-	says live-moves "By \`make bench ONLY=move\`…This works for"
+	says manual-setup "By \`make bench ONLY=link\`…without the tunnel"
+	says live-migration "By \`make bench ONLY=move\`…This works for"
 	says ringd "By \`make bench ONLY=fence\`…if another host is asked"
 	says virtual-ip "By \`make bench ONLY=move\`…The service must run"
-	says takeover-time "the fence device + about…\`make bench ONLY=failover\`…Your network may"
-	says takeover-time "By \`top\` an idle…at 100."
-	says takeover-time "Below 200 ms it cannot keep its pace"
-	says takeover-time "By \`corosync-quorumtool -m\`…s. |"
-	says takeover-time "the election adds…\`make bench ONLY=failover\`"
-	says takeover-time "by that trace a start took…with them"
+	says failover "the fence device + about…\`make bench ONLY=failover\`…Your network may"
+	says failover "By \`top\` an idle…at 100."
+	says failover "Below 200 ms it cannot keep its pace"
+	says failover "By \`corosync-quorumtool -m\`…s. |"
+	says failover "the election adds…\`make bench ONLY=failover\`"
+	says failover "by that trace a start took…with them"
 	says README "It takes five to ten minutes"
 	says README "[less than a second]"
 	says README "at the other site within a minute"
 	says development "\`make check-fast\` | in a minute"
-	says live-moves "waits for a second or three"
-	says takeover-time "Pacemaker 2.1 pauses for a second"
+	says live-migration "waits for a second or three"
+	says failover "Pacemaker 2.1 pauses for a second"
 	says virtual-ip "silent for half a second, …By \`make bench ONLY=move\`"
 	says development "\`make check\` | in…minutes on"
 }

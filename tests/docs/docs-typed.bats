@@ -46,7 +46,7 @@ type_block() { # PAGE-NUMBER [WHAT sed CHANGES]
 	local elsewhere=(
 		'README-[12]'            # these tests, and demo
 		'README-3|platforms-.'   # packages; what rpm's distributions need was not tried, as the page says
-		'by-hand-.*|two-sites-.' # by-hand, tutorial
+		'manual-setup-.*|two-sites-.' # by-hand, tutorial
 		'replace-an-agent-.'     # docs
 		'development-.'          # new-agent, packages, and the runner itself
 		'import-.'               # import, import-input; virt-v2v was not run, as the page says
@@ -74,7 +74,7 @@ type_block() { # PAGE-NUMBER [WHAT sed CHANGES]
 	disk=/run/web.img OCF_RESKEY_config=$PWD/web.xml guest_with $IDLE
 	sed -i 's,<name>guest<,<name>web<,' web.xml
 	virsh define web.xml && virsh autostart web && virsh start web
-	type_block guests-1
+	type_block virtual-machines-1
 	$DOMAIN monitor config=/etc/relevo/web.xml
 	[ "$(stat -c %a /etc/relevo/web.xml)" = 600 ]
 	[ -z "$(virsh list --all --autostart --name)" ]
@@ -108,15 +108,15 @@ type_block() { # PAGE-NUMBER [WHAT sed CHANGES]
 	dry="s,^drbdadm,drbdadm --dry-run -c $PWD/r0.res,"
 	run -0 type_block three-sites-1 "$dry"
 	[[ $output == *create-md*"new-resource r0"*"new-current-uuid 0 --clear-bitmap"*"down r0"* ]] || fail "$output"
-	run -0 type_block mirrors-1 "$dry"
+	run -0 type_block drbd-1 "$dry"
 	[[ $output == *"secondary r0"*"connect r0 1 --discard-my-data"* ]] || fail "$output"
-	run -0 type_block mirrors-2 "$dry; /^crm_resource --cleanup$/d"
+	run -0 type_block drbd-2 "$dry; /^crm_resource --cleanup$/d"
 	[[ $output == *"primary r0 --force"*"secondary r0"* ]] || fail "$output"
 }
 
 @test "in a cluster: metrics by cron, a copy for doctor, and a fence device that is replaced" {
 	begin_cluster "$NETWORK"
-	type_block page-1
+	type_block dashboard-1
 	type_block metrics-1
 	mkdir -p /etc/cron.d /var/lib/prometheus/node-exporter
 	type_block metrics-2
@@ -133,7 +133,7 @@ type_block() { # PAGE-NUMBER [WHAT sed CHANGES]
 }
 
 @test "trouble: systemd has pacemaker wait for /srv" {
-	type_block trouble-1
+	type_block troubleshooting-1
 	run env SYSTEMD_LOG_LEVEL=debug systemd-analyze verify --man=no resource-agents-deps.target
 	[[ $output == *"RequiresMountsFor: /srv"* ]]
 	grep -x 'After=resource-agents-deps.target' /lib/systemd/system/pacemaker.service

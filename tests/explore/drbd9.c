@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
  * drbd9: what DRBD 9 does with a mirror of three nodes: a and b have the data, c has no disk and
- * only votes. It is set up as in "Three sites" of docs/mirrors.md: quorum majority, suspend-io,
+ * only votes. It is set up as in docs/three-sites.md: quorum majority, suspend-io,
  * force-secondary, retry-connect, and no fencing. Each rule names the function of its source that
  * it follows (drbd_state.c, drbd_receiver.c and drbd_nl.c of 9.2.16; so it is since 9.1.18
  * and 9.2.7).

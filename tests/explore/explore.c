@@ -357,7 +357,7 @@ static const struct known {
 	{ 0 },
 };
 
-/* Sequences of three faults that break a promise, as docs/mirrors.md describes them. */
+/* Sequences of three faults that break a promise, as docs/drbd.md describes them. */
 static const struct limit {
 	struct known story;
 	enum promise breaks;

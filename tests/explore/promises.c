@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * promises: what docs/mirrors.md, docs/live-moves.md and docs/fencing.md promise, and how a world
+ * promises: what docs/drbd.md, docs/live-migration.md and docs/fencing.md promise, and how a world
  * begins. Some promises hold always; the others once nothing more happens by itself.
  */
 #include <string.h>

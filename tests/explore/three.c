@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * three: pacemaker and the guest on a mirror of three nodes, in a promotable clone, as "Three
- * sites" of docs/mirrors.md sets it up. Who is promoted follows pcmk__set_instance_roles(): the
+ * three: pacemaker and the guest on a mirror of three nodes, in a promotable clone, as
+ * docs/three-sites.md sets it up. Who is promoted follows pcmk__set_instance_roles(): the
  * highest score, and nobody without one. Pacemaker keeps the scores that monitors have told, also
  * of a node that was only out of the ring: broadcast_unseen_local_values().
  */

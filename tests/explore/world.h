@@ -185,12 +185,12 @@ struct setup {
 	bool bare;  /* ... and without the handler's constraint */
 	bool nine;  /* DRBD 9 with its quorum, and c has no disk and only votes */
 	bool guide; /* ... which knows less of who is out of sight, as in DRBD's User's Guide */
-	bool watchdog;  /* the second fencing level, and no-quorum-policy=suicide */
-	bool unguarded; /* ... with the two orders of is_guarded() in watchdog.c */
-	int faults;     /* to try in every order; 0: none */
-	int night;      /* ... instead in `make check-all` */
-	int calm;       /* ... and there one at a time, too */
-	bool four; /* ... and four in every order: docs/mirrors.md, "What four faults can do" */
+	bool watchdog;    /* the second fencing level, and no-quorum-policy=suicide */
+	bool unguarded;   /* ... with the two orders of is_guarded() in watchdog.c */
+	int faults;       /* to try in every order; 0: none */
+	int night;        /* ... instead in `make check-all` */
+	int calm;         /* ... and there one at a time, too */
+	bool four;        /* ... and four in every order: docs/drbd.md, "Multiple failures" */
 	unsigned outages; /* ... which break these promises, a bit for each */
 	unsigned limits;  /* the promises that three faults break, as the same section describes */
 };

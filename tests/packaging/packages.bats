@@ -43,6 +43,10 @@ files() {
 
 @test "the manual's pages and pictures have the names by which they lead to each other" {
 	dpkg-deb -x "$(package relevo "$MADE/one")" "$BATS_TEST_TMPDIR"
+	while read -r page former; do
+		cmp "$BATS_TEST_TMPDIR/$page" "$BATS_TEST_TMPDIR/$former"
+		rm "$BATS_TEST_TMPDIR/$former"
+	done <"$HERE/packaging/debian/relevo.links"
 	diff -r --exclude=examples "$HERE/docs" "$BATS_TEST_TMPDIR/usr/share/doc/relevo/docs"
 }
 

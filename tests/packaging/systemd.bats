@@ -243,9 +243,9 @@ write_libvirtd() {
 	} >$made/units/libvirtd.service
 }
 
-@test "by-hand.md: libvirtd has its socket for TLS after step 5, although ringd wakes it at once" {
+@test "manual-setup.md: libvirtd has its socket for TLS after step 5, although ringd wakes it at once" {
 	local line client
-	line=$(python3 -B "$TESTS/support/steps.py" "$TESTS/../docs/by-hand.md" |
+	line=$(python3 -B "$TESTS/support/steps.py" "$TESTS/../docs/manual-setup.md" |
 		awk -F '\t' '$1 == "do" && $2 == 5 && /libvirtd-tls.socket/ { print $4 }')
 	mkdir -p $made/units
 	write_libvirtd

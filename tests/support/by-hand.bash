@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-# by-hand: types what docs/by-hand.md says, step by step, into hosts with kernels of their own, and checks
+# by-hand: types what docs/manual-setup.md says, step by step, into hosts with kernels of their own, and checks
 # what it says to check. SKIPPED, typed() and own_way() have all that the lab does otherwise: any other line
 # of the page is typed as it is. A suite sets NETWORK, EXAMPLE (a directory in docs/examples) and TWO, the numbers of the
 # guests that its lab has.
 load "${BASH_SOURCE[0]%/*}/drbd.bash"
 load "${BASH_SOURCE[0]%/*}/bare.bash"
 
-PAGE=$TESTS/../docs/by-hand.md
+PAGE=$TESTS/../docs/manual-setup.md
 DEMO=$EXAMPLES
 CLONE=/var/log/clone # it outlives a power cut, as a host's disk would
 

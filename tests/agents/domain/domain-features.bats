@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # in: node
 # night: it boots a VM with UEFI and a TPM several times
-# domain-features: what docs/guests.md says of a guest's features is true: what start, stop, a live
+# domain-features: what docs/virtual-machines.md says of a guest's features is true: what start, stop, a live
 # migration and the loss of a node do with them. With two hosts of a real qemu.
 load ../../support/node.bash
 load ../../support/guests.bash

@@ -244,7 +244,7 @@ enum exit_code change_add_mirror(
 	mirror.name = arena_printf("%s-%s", guest->id, ret_disk);
 	mirror.tag_suffix = arena_printf(".%s" GUEST_TAG_ADDING_DISK, ret_disk);
 	if (code == EXIT_OK && !(primitive && cib_clone(primitive)))
-		code = cli_error(0, "docs/live-moves.md has an example",
+		code = cli_error(0, "docs/live-migration.md has an example",
 			"the cluster has no clone of the mirror '%s'", guest->disk->mirror);
 	if (code == EXIT_OK)
 		code = find_hosts(guest, mirror.host);
