@@ -1,9 +1,10 @@
-# The mirrors of active/active: /etc/drbd.d/relevo.res, the same on both sites. While a peer is out of
-# sight the handler decides who may write. Two primaries are not allowed here: the guest's agent does
-# that for the moment of a live migration. DRBD refuses the file until its shared-secret is
-# what `openssl rand -hex 24` prints: the same on both sites, and in no other cluster.
-# With ping-int and the timeouts DRBD misses a lost peer within 6 s, and not 20 s. Without c-min-rate a
-# resync crawls while the VM uses its disk.
+# DRBD resources for active/active. Install as /etc/drbd.d/relevo.res at both sites. While the peer is
+# unreachable, the fence-peer handler decides which node may write. Do not allow two primaries here: the
+# VM's agent enables dual-primary mode during a live migration.
+# Replace the shared-secret with the output of `openssl rand -hex 24`; DRBD refuses the placeholder. Use
+# the same secret on both nodes, and in no other cluster.
+# With ping-int and the timeouts, DRBD detects a lost peer within 6 s instead of 20 s. Without c-min-rate,
+# a resync is very slow while the VM uses the disk.
 resource r1 {
 	device /dev/drbd1;
 	disk /dev/vg/r1;

@@ -1,5 +1,5 @@
-<!-- A guest of active/active, /etc/relevo/g1.xml on a and b. It has the most of memory that it gets;
-     cluster.crm gives it less by the balloon. The disk is its mirror, which its agent makes primary. -->
+<!-- A VM for active/active. Install as /etc/relevo/g1.xml on a and b. The memory size is the maximum;
+     cluster.crm reduces it with the balloon. The disk is a DRBD resource, promoted by the VM's agent. -->
 <domain type='kvm'>
   <name>g1</name>
   <uuid>7d2f6c11-9a0b-4b7e-8c52-3a5d8c1a7b01</uuid>

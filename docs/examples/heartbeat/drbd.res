@@ -1,7 +1,8 @@
-# The mirror of an old heartbeat pair: /etc/drbd.d/relevo.res, the same on both. Without a fence-peer
-# handler, as those are pacemaker's: the agent makes the mirror primary only if its peer is connected, or
-# if heartbeat's stonith has reset it. DRBD refuses the file until its shared-secret is
-# what `openssl rand -hex 24` prints: the same on both, and in no other cluster.
+# The DRBD resource of a Heartbeat pair. Install as /etc/drbd.d/relevo.res on both nodes. No fence-peer
+# handler is set, because the handlers need Pacemaker. The agent promotes the resource only if the peer is
+# connected or has been reset by Heartbeat's STONITH.
+# Replace the shared-secret with the output of `openssl rand -hex 24`; DRBD refuses the placeholder. Use
+# the same secret on both nodes, and in no other cluster.
 resource r1 {
 	device /dev/drbd1;
 	disk /dev/vg/r1;
