@@ -223,7 +223,7 @@ $(B)/stage.stamp: $(installed) lib/systemd/relevo.conf $(services) $(shared) $(r
 		$(wildcard $(B)/stage$(sbin)/*))
 	@touch $@
 
-# What docs/development.md tells more about.
+# docs/development.md and docs/testing.md describe these targets.
 define HELP
 make deps    installs what the build and the tests need (deps-build: the build alone)
 make         builds all programs, under build/

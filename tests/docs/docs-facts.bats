@@ -207,12 +207,12 @@ spelt() { # MS
 figures_in_words() {
 	local at=command/relevo
 	says README "(more above $([ "$(after 'return \(\(\(' <$at/guest/drbd_create.c)" = 2 ] && echo half) a TiB)"
-	says development "\`MINUTES=60 SEED=7\` repeats $(spelt $((60 * 60000)))"
-	says maintenance "it waits $(spelt "$(const $at/relocate/relocate.c HEALTH_WAIT_MS)") at most"
-	says maintenance "\`drain=60s\`…then have $(spelt 60000) to end"
-	says drbd "written once $(spelt "$(const agents/mirror/mirror_attributes.c PROGRESS_PAUSE)")"
+	says testing "\`MINUTES=60 SEED=7\` repeats $(spelt $((60 * 60000)))"
+	says maintenance "relevo waits $(spelt "$(const $at/relocate/relocate.c HEALTH_WAIT_MS)") at most"
+	says maintenance "\`drain=60s\`…then have $(spelt 60000) to finish"
+	says drbd "updated once $(spelt "$(const agents/mirror/mirror_attributes.c PROGRESS_PAUSE)")"
 	says drbd "A promotion waits $(spelt "$(const fence/handlers/mirror-fence-peer.c PROMOTE_TIME)") at most"
-	says drbd "not called degraded for $(spelt "$(const agents/mirror/mirror_settings.c TAKEOVER)000")"
+	says drbd "not reported as degraded for $(spelt "$(const agents/mirror/mirror_settings.c TAKEOVER)000")"
 	says relevo "or once $(spelt "$(const $at/cluster/scheduler.c CACHE_LIFETIME)000")"
 	says replace-an-agent "the wait fails after $(spelt "$(after 'wait --timeout=' <docs/replace-an-agent.md)000")"
 	says ringd "at most $(spelt "$(const fence/daemons/ringd/ring_table.c MISSED)000") before"
@@ -225,56 +225,56 @@ figures_in_words() {
 figures_of_agents() {
 	local moves=lib/helpers/migrate/virt_migration.c ipmi=lib/fencing/ipmi.h
 	local reason=$(const lib/ocf/ocf.c CLUSTER_REASON_MAX)
-	says development "pacemaker keeps $reason bytes"
-	says troubleshooting "the $reason bytes that pacemaker keeps"
+	says development "Pacemaker keeps $reason bytes"
+	says troubleshooting "Pacemaker keeps only $reason bytes"
 	slot=$((1 << $(after 'define FIRMWARE_SLOT \(\(size_t\)1 <<' <lib/guest/firmware_store.h)))
 	says virtual-machines "a DRBD resource of $(($(after 'define FIRMWARE_STORE_SIZE' <lib/guest/firmware_store.h) * slot >> 20)) MiB"
-	says virtual-machines "may have $((slot / 1024 - $(const lib/guest/firmware_store.h FIRMWARE_BLOCK 1024))) KiB"
+	says virtual-machines "can be up to $((slot / 1024 - $(const lib/guest/firmware_store.h FIRMWARE_BLOCK 1024))) KiB"
 	says virtual-machines "is left ($(const lib/base/deadline.c RESERVE_MAX 1000) s at most)"
 	says live-migration "allows $(const $moves FIRST_DOWNTIME) ms for these changes at first, $(const $moves SECOND_DOWNTIME) ms"
-	says live-migration "the $(const $moves DEFAULT_DOWNTIME) ms of qemu"
-	says virtual-ip "its \`drain\`, $($AGENTS/balancer --help | after ' drain How') s"
+	says live-migration "QEMU's default of $(const $moves DEFAULT_DOWNTIME) ms"
+	says virtual-ip "\`drain\` time, $($AGENTS/balancer --help | after ' drain How') s"
 	says virtual-ip "rules for table $(const lib/net/route.h ROUTE_TABLE)"
 	says drbd "and at least $(const fence/handlers/mirror-fence-peer.c TOOLS_TIME 1000) s"
 	says drbd "$(after TimeoutStopSec= <lib/systemd/relevo-mirrors.service) minutes at most (\`TimeoutStopSec\`"
-	says fencing "At most $(const $ipmi IPMI_PASSWORD_MAX) bytes, …) $(const $ipmi IPMI_1_5_PASSWORD_MAX), and a user name of at most $(const $ipmi IPMI_USERNAME_MAX)"
+	says fencing "at most $(const $ipmi IPMI_PASSWORD_MAX) bytes, or $(const $ipmi IPMI_1_5_PASSWORD_MAX) with…a user name at most $(const $ipmi IPMI_USERNAME_MAX)"
 	says fencing "\`dump_wait\` ($(fence_ipmi --help | after --dump-wait) s)"
-	says fencing "waits $(const lib/fencing/fencing_power.c ON_PATIENCE 1000) s for the power"
+	says fencing "waits only $(const lib/fencing/fencing_power.c ON_PATIENCE 1000) s for the power"
 	says fencing "one loop, and $(const fence/fence_pill/pill_verbs.c IO_SECONDS) s"
 	says ringd "less than $(const fence/daemons/ringd.c KEY_LEAST) bytes"
-	says ringd "up to $(const fence/daemons/ringd/ring_address.c MOST), again"
+	says ringd "up to $(const fence/daemons/ringd/ring_address.c MOST) local"
 	says ringd "the last $(sed -E 's/...$/,&/' <<<$(($(const fence/daemons/ringd/xvm.c ROWS) * $(const fence/daemons/ringd/xvm.c MOST)))) until"
 }
 
 figures_of_relevo() {
 	local at=command/relevo socket=lib/systemd/relevo-metrics.socket
-	says README "and $(($(const $at/guest/drbd_create.c METADATA_PER_TIB) + $(const $at/guest/drbd_create.c METADATA_EXTRA) >> 20)) MiB for DRBD's own data"
+	says README "and $(($(const $at/guest/drbd_create.c METADATA_PER_TIB) + $(const $at/guest/drbd_create.c METADATA_EXTRA) >> 20)) MiB for DRBD metadata"
 	says README "and $(($(after 'define HOST_RESERVE' <$at/guest/guest_memory.c) >> 10)) GiB more"
 	says maintenance "within $(const $at/verbs/doctor/doctor_certificates.c EARLY_DAYS) days and…within $(const $at/verbs/doctor/doctor_certificates.c LATE_DAYS) days"
 	says drill "$((1000 / $(const $at/relocate/probe.c INTERVAL_MS))) times a second"
 	says drill "up to 0.$(const $at/relocate/probe.c PAUSE_MAX_MS 100) s earlier"
-	says drill "silence of 0.$(const $at/relocate/probe.h PROBE_OUTAGE_MIN_MS 100) s"
+	says drill "outages of 0.$(const $at/relocate/probe.h PROBE_OUTAGE_MIN_MS 100) s"
 	says drill "\`--limit\` ($(relevo drill --help | after --limit=) minutes)"
 	says daily-tasks "\`--limit\` ($(relevo move --help | after --limit=) minutes)"
 	says maintenance "\`--limit\` ($(relevo drain --help | after --limit=) minutes)"
-	says relevo "\`--timeout\`, $(relevo status --help | after --timeout=) seconds"
-	says relevo "again every $(const $at/verbs/status.c WATCH_INTERVAL) seconds"
-	says relevo "has $(const $at/report/outage_log.h MONTHS) months"
-	says dashboard "anew every $(const $at/verbs/status.c WATCH_INTERVAL) seconds"
-	says dashboard "itself every $(const $at/report/dashboard.js EVERY) seconds"
+	says relevo "\`--timeout\` ($(relevo status --help | after --timeout=) seconds"
+	says relevo "the output every $(const $at/verbs/status.c WATCH_INTERVAL) seconds"
+	says relevo "downtime of $(const $at/report/outage_log.h MONTHS) months"
+	says dashboard "rewritten every $(const $at/verbs/status.c WATCH_INTERVAL) seconds"
+	says dashboard "refreshes every $(const $at/report/dashboard.js EVERY) seconds"
 	says dashboard "at most every $(const $at/verbs/metrics.c CACHE_LIFETIME) seconds"
 	says dashboard "the last $(const $at/report/dashboard_history.c DAY 3600) hours"
-	says metrics "more than $(const $at/report/outage_log.c RECENT 60) minutes before"
-	says metrics "at most $(after PerSource= <$socket) connections at a time, all together $(after MaxConnections= <$socket)"
+	says metrics "more than $(const $at/report/outage_log.c RECENT 60) minutes earlier"
+	says metrics "at most $(after PerSource= <$socket) concurrent connections per client address, and $(after MaxConnections= <$socket) in total"
 }
 
 figures_of_operations() {
 	local at=command/relevo delays=command/relevo/verbs/notify/notify_event.c
 	says notifications "at most $(const $delays DELAY_STARTS) s"
 	says notifications "missing for $(const $delays DELAY_PROBLEM) s. Fencing gets $(const $delays DELAY_FENCING) s"
-	says notifications "another problem for $(const $delays DELAY_PROBLEM) s"
+	says notifications "Another problem has lasted for $(const $delays DELAY_PROBLEM) s"
 	says notifications "Pacemaker, for $(const $delays DELAY_QUORUM) s"
-	says notifications "It has $(const $at/verbs/notify/notify_send.c SEND_SECONDS) s"
+	says notifications "exit with 0 within $(const $at/verbs/notify/notify_send.c SEND_SECONDS) s"
 	says notifications "each node every $(after OnUnitInactiveSec= <lib/systemd/relevo-notify.timer) s"
 	says notifications "retried every $(const $at/verbs/notify/notify_check.c RETRY_SECONDS) s"
 	says notifications "turns every $(const $at/cluster/notifier_state.c TURN_SECONDS 60) minutes"
@@ -294,9 +294,9 @@ figures_of_watchdog() {
 	says watchdog "W, $least s by default"
 	says watchdog "($least to $(const $at/cluster/watchdog_timeouts.h WATCHDOG_MOST_S) s)"
 	says watchdog "Pacemaker waits $((2 * least)) s"
-	says watchdog "stays silent for $(const $at/cluster/watchdog_timeouts.c SILENT_BMC_S) s"
+	says watchdog "times out after $(const $at/cluster/watchdog_timeouts.c SILENT_BMC_S) s"
 	says watchdog "the pause is up to $((2 * $(/lib/drbd/drbdsetup-84 xml-help connect | after '"ping-int".*?<default>'))) s"
-	says relevo "assumed to take $(const $at/cluster/fencing_time.c SWITCH_MS 1000) s"
+	says relevo "assumed to respond in $(const $at/cluster/fencing_time.c SWITCH_MS 1000) s"
 }
 
 port_of() { # DAEMON
@@ -321,16 +321,16 @@ figures_of_ports() {
 	local doctor=command/relevo/verbs/doctor/doctor_node.c page=$(grep ^Listen lib/systemd/relevo-metrics.socket | after =)
 	local moves="$(const $doctor MIGRATION_PORT_MIN) to $(const $doctor MIGRATION_PORT_MAX)" first=$(const command/relevo/guest/drbd_create.c FIRST_PORT)
 	local ring=$(port_of corosync) qnetd=$(port_of corosync-qnetd) tls=$(after '"\+tls:' <lib/guest/guest_migrate.c)
-	says manual-setup "TCP port $qnetd of c"
+	says manual-setup "TCP port $qnetd of \`c\`"
 	says examples "TCP port $qnetd;"
-	says two-sites "UDP $ring (corosync), and TCP $(getent services ssh | after ssh) (ssh), $qnetd (qnetd), one port for each mirror from $first on, $tls and $moves"
+	says two-sites "Corosync | UDP $ring,…SSH | TCP $(getent services ssh | after ssh) | | qnetd | TCP $qnetd | | DRBD | TCP $first and up…TCP $tls, and $moves"
 	says two-sites "on UDP port $(fence_ipmi --help | after --ipport=)"
-	says two-sites "on port $(after 'bind [0-9.]+:' <docs/examples/active-active/haproxy.cfg):"
+	says two-sites "on port $(after 'bind [0-9.]+:' <docs/examples/active-active/haproxy.cfg),"
 	says manual-setup "UDP port $ring is closed"
 	says manual-setup "TCP port $tls is closed. … ports $moves"
 	says manual-setup "UDP port $(after ListenPort <docs/manual-setup.md) is closed"
 	says manual-setup "TCP ports $(grep -oP ':\K\d+(?=;)' docs/examples/active-active/drbd.res | sed -n '1s/$/ to/p; $p' | xargs)"
-	says two-sites "also uses UDP $((ring + 1))"
+	says two-sites "UDP $((ring + 1)) on a second network"
 	says security "(UDP $ring)"
 	says security "(TCP $first and up)"
 	says security "(TCP $tls)"
@@ -358,7 +358,7 @@ figures_of_others() {
 	says failover "adds $((token - $(totem totem.token))) ms to the token"
 	says failover "1.$(($(totem runtime.config.totem.consensus) * 10 / token - 10)) times the token"
 	says manual-setup "each of $((volume - ($(kept_by_drbd "$volume") + 1023) / 1024 >> 10)) GiB at most"
-	says manual-setup "$each KiB for each GiB, and 1 MiB. For $((volume >> 10)) GiB that fits into LVM's next $((volume % 1024)) MiB"
+	says manual-setup "$each KiB for each GiB, and 1 MiB. For $((volume >> 10)) GiB, the metadata fits into an extra LVM extent of $((volume % 1024)) MiB"
 	says manual-setup "packets of $(($(after 'ping -c 3 -M do -s' <docs/manual-setup.md) + 28 + 60)) bytes" # ICMP, and WireGuard's own
 	says maintenance "a shutdown after $(/usr/lib/pacemaker/pacemaker-controld metadata | after '"shutdown-escalation".*?default=') minutes"
 	says replace-an-agent "not after $(after 'SECONDS <' </usr/lib/ocf/resource.d/linbit/drbd) s"
@@ -367,23 +367,23 @@ figures_of_others() {
 figures_of_tests() {
 	says development "more than $(const tests/runner/style.py LONGEST_FUNCTION) lines"
 	says development "more than $(const tests/runner/house.py MOST_SOURCES) C files"
-	says development "$(after 'LONG_FUZZ = .*?max_total_time=1.*?time=' <tests/run) s of fuzzing"
-	says development "within $(const tests/soak/chaos.py HEALTHY_S 60) minutes"
-	says development "one of about $(($(sed -n "/<<-'C'/,/^\tC\$/p" tests/agents/new-agent.bats | wc -l) / 20 * 20)) lines"
-	says replace-an-agent "every $(after 'ping -n -i 0\.' <tests/agents/vip/vip-replace.bats | sed 's/^0//')0 ms"
-	says failover "\`start\` ($(after 'op start timeout=' <docs/examples/cluster.crm) s for a guest)"
+	says testing "$(after 'LONG_FUZZ = .*?max_total_time=1.*?time=' <tests/run) s of fuzzing"
+	says testing "within $(const tests/soak/chaos.py HEALTHY_S 60) minutes"
+	says development "a template of about $(($(sed -n "/<<-'C'/,/^\tC\$/p" tests/agents/new-agent.bats | wc -l) / 20 * 20)) lines"
+	says testing "a ping every $(after 'ping -n -i 0\.' <tests/agents/vip/vip-replace.bats | sed 's/^0//')0 ms"
+	says failover "\`start\` ($(after 'op start timeout=' <docs/examples/cluster.crm) s for a VM)"
 }
 
 # Those that only repeat what an example beside them has, or what the reader is asked for.
 figures_of_examples() {
 	says daily-tasks "\`vda=+10G\` does not add another 10 GiB"
-	says fencing "\`role_delay=10\`: a node waits 10 s"
+	says fencing "\`role_delay=10\`, a node waits 10 s"
 	says drill "Waiting: 4 connections"
 	says development "in 72 characters"
 	says geo-clusters "(here $(after 'op stop timeout=' <docs/geo-clusters.md) and $(($(after 'acquire-after =' <docs/geo-clusters.md) - $(after 'op stop timeout=' <docs/geo-clusters.md))) s)"
 	says manual-setup "A check may need a minute"
 	says drill "much longer than a second"
-	says failover "whether it takes 3 ms or 3 s"
+	says performance "token timeout of $(after '"totem.token",' <command/relevo/verbs/join/join_corosync.c) ms set by"
 }
 
 # No test compares a time. Each stands with the command that measures it, and that is there.
@@ -392,25 +392,13 @@ figures_of_measurements() {
 	for name in $(grep -ohP 'make bench ONLY=\K\w+' README.md docs/*.md); do
 		grep -qE "^[A-Z_, ]+ = .*\"$name\"" tests/bench/bench || fail "no bench $name"
 	done
-	says balancer "By \`make bench ONLY=balancer\`…keepalived fences nobody"
-	says manual-setup "By \`make bench ONLY=link\`…without the tunnel"
-	says live-migration "By \`make bench ONLY=move\`…This works for"
-	says ringd "By \`make bench ONLY=fence\`…if another host is asked"
-	says virtual-ip "By \`make bench ONLY=move\`…The service must run"
-	says failover "the fence device + about…\`make bench ONLY=failover\`…Your network may"
-	says failover "By \`top\` an idle…at 100."
-	says failover "Below 200 ms it cannot keep its pace"
-	says failover "By \`corosync-quorumtool -m\`…s. |"
-	says failover "the election adds…\`make bench ONLY=failover\`"
-	says failover "by that trace a start took…with them"
-	says README "It takes five to ten minutes"
-	says README "[less than a second]"
-	says README "at the other site within a minute"
-	says development "\`make check-fast\` | in a minute"
-	says live-migration "waits for a second or three"
+	for name in 'make bench ONLY=' 'make demo` gave' 'top` shows' OCF_TRACE_RA=1; do
+		says performance "\`$name…#" # from the command to the end of its section
+	done
+	says failover "Below 200 ms, knet cannot keep up"
 	says failover "Pacemaker 2.1 pauses for a second"
-	says virtual-ip "silent for half a second, …By \`make bench ONLY=move\`"
-	says development "\`make check\` | in…minutes on"
+	says testing "\`make check-fast\` | in a minute"
+	says testing "\`make check\` | in…minutes on"
 }
 
 @test "each figure is that of its source" {

@@ -44,14 +44,14 @@ type_block() { # PAGE-NUMBER [WHAT sed CHANGES]
 
 @test "each block of the manual is typed here, or another suite runs its commands" {
 	local elsewhere=(
-		'README-[12]'            # these tests, and demo
-		'README-3|platforms-.'   # packages; what rpm's distributions need was not tried, as the page says
+		'README-1'                    # these tests, and demo
+		'README-2|platforms-.'        # packages; what rpm's distributions need was not tried, as the page says
 		'manual-setup-.*|two-sites-.' # by-hand, tutorial
-		'replace-an-agent-.'     # docs
-		'development-.'          # new-agent, packages, and the runner itself
-		'import-.'               # import, import-input; virt-v2v was not run, as the page says
-		'maintenance-.'          # relevo-hosts, relevo-join
-		'shutdown-.'             # operations, operations-qnetd
+		'replace-an-agent-.'          # docs
+		'(development|testing)-.'     # new-agent, packages, and the runner itself
+		'import-.'                    # import, import-input; virt-v2v was not run, as the page says
+		'maintenance-.'               # relevo-hosts, relevo-join
+		'shutdown-.'                  # operations, operations-qnetd
 	)
 	for block in $(ls "$BATS_FILE_TMPDIR" | grep -E -- '-[0-9]+$' | grep -vxE "$(IFS='|' && echo "${elsewhere[*]}")"); do
 		grep -qE "^[^#]*type_block $block\b" "$BATS_TEST_FILENAME" || fail "nobody types $block"
@@ -101,16 +101,16 @@ type_block() { # PAGE-NUMBER [WHAT sed CHANGES]
 	ip link delete br0
 }
 
-@test "mirrors, three sites: drbdadm takes each line, and passes its options on" {
+@test "DRBD, split brain, three sites: drbdadm takes each line, and passes its options on" {
 	python3 -B "$TESTS/support/pages.py" blocks drbd .
 	sed "s/<SECRET>/of-this-test/; s/on a /on $(uname -n) /; s/hosts a /hosts $(uname -n) /" three-sites-1 >r0.res
 	export DRBD_DRIVER_VERSION_OVERRIDE=9.2.16
 	dry="s,^drbdadm,drbdadm --dry-run -c $PWD/r0.res,"
 	run -0 type_block three-sites-1 "$dry"
 	[[ $output == *create-md*"new-resource r0"*"new-current-uuid 0 --clear-bitmap"*"down r0"* ]] || fail "$output"
-	run -0 type_block drbd-1 "$dry"
+	run -0 type_block split-brain-1 "$dry"
 	[[ $output == *"secondary r0"*"connect r0 1 --discard-my-data"* ]] || fail "$output"
-	run -0 type_block drbd-2 "$dry; /^crm_resource --cleanup$/d"
+	run -0 type_block drbd-1 "$dry; /^crm_resource --cleanup$/d"
 	[[ $output == *"primary r0 --force"*"secondary r0"* ]] || fail "$output"
 }
 

@@ -24,10 +24,10 @@ def blocks(language: str, folder: str) -> None:
 
 
 def anchors(page: Path) -> set[str]:
-    """As GitHub makes them of headings, and those of older pages that are kept."""
+    """As GitHub makes them of headings."""
     text = page.read_text()
     titles = re.findall(r"^#+ (.*)$", text, re.M)
-    return {re.sub(r"[^\w -]", "", title.lower()).replace(" ", "-") for title in titles} | set(re.findall(r'<a id="([^"]+)">', text))
+    return {re.sub(r"[^\w -]", "", title.lower()).replace(" ", "-") for title in titles}
 
 
 def dead_links() -> Iterator[str]:

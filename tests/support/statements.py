@@ -105,7 +105,7 @@ def names() -> Iterator[str]:
 
 
 def figures() -> Iterator[str]:
-    texts = {page.stem: prose(page) for page in PAGES}
+    texts = {page.stem: prose(page) + " #" for page in PAGES}  # so "…#" also ends the last section
     left = dict(texts)
     for line in sys.stdin:
         page, words = line.rstrip("\n").split("\t")

@@ -2,10 +2,10 @@
 """steps: what a page of docs/ has a reader type and see, as lines for a shell to read:
     do      STEP NODES COMMAND
     check   STEP NODES COMMAND says|only WORDS
-with tabs between. A step begins at a heading "## 3. Mirrors"; "## An encrypted link" is the step link, and
-"## Active/passive" the step passive. A
-block's comment "# on a and b" names the nodes of the lines below it; what is to be seen is in the words
-"Check on a: `COMMAND` says `WORDS`" ("says only": and nothing else).
+with tabs between. A step begins at a heading "## 2. Configure Corosync"; "## Encrypt the replication link"
+is the step link, and "## Active/passive" the step passive.
+A block's comment "# on a and b" names the nodes of the lines below it; what is to be seen is in the words
+"Check on a: `COMMAND` prints `WORDS`" ("prints only": and nothing else).
 usage: steps.py PAGE"""
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ import re
 import sys
 from typing import Iterator
 
-PART = re.compile(r"^## (?:(\d+)\.|(An encrypted link|Active/passive)$)|^```sh\n(.*?)^```$|^(Check on .*?)\n\n", re.M | re.S)
-CHECK = re.compile(r"Check on ([abc, and]+): |`([^`]+)` says (only )?`([^`]+)`")
+PART = re.compile(r"^## (?:(\d+)\.|(Encrypt the replication link|Active/passive)$)|^```sh\n(.*?)^```$|^(Check on .*?)\n\n", re.M | re.S)
+CHECK = re.compile(r"Check on ([abc, and]+): |`([^`]+)` prints (only )?`([^`]+)`")
 Line = tuple[str, ...]
 
 
