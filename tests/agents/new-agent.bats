@@ -144,8 +144,8 @@ contract() { # [OPTIONS OF BATS]
 	python3 -B "$CLONE/tests/support/pages.py" blocks sh "$BATS_TEST_TMPDIR"
 	cd "$CLONE"
 	run -0 env -i "PATH=/usr/sbin:/usr/bin" bash -e <(grep -vE '^(apt-get|make check|make format)' "$BATS_TEST_TMPDIR/development-1" |
-		sed 's/; echo \$?/ || echo "exit $?"/')
-	[[ $output == *"exit 7"*"ok 1 - "*"ok 1 "*"loopback addresses"* ]] || fail "$output"
+		sed 's/; echo \$?/ || echo "exit $?"/; s/arp_bg=perhaps/& || echo "exit $?"/')
+	[[ $output == *"exit 7"*"exit 6"*"ok 1 - "*"ok 1 "*"loopback addresses"* ]] || fail "$output"
 	run bash -e "$BATS_TEST_TMPDIR/testing-2" 3>&-
 	tests/lab/lab down
 	[[ $status = 0 && $output == *"Online: [ a b c ]"* ]] || fail "$output"
