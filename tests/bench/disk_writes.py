@@ -17,7 +17,7 @@ from replicated_disk import VM, ReplicatedDisk
 NETWORK = "10.86.0"
 RUNS, SIZE_MIB = 3, 20480
 RANDOM_WRITES, SEQUENTIAL_MIB = 8192, 512
-QUEUE_DEPTH = 16
+BATCH = 16
 EXTENT = 4 << 20  # of DRBD's activity log
 
 
@@ -31,7 +31,7 @@ def read_drivers(disk: ReplicatedDisk) -> dict[str, dict[str, str]]:
 
 def time_writes(disk: ReplicatedDisk, driver: dict[str, str], offsets: list[int], size: str) -> float:
     """The seconds for these writes and a flush."""
-    commands = "".join(f"aio_write -q {offset} {size}\n" + ("" if number % QUEUE_DEPTH else "aio_flush\n")
+    commands = "".join(f"aio_write -q {offset} {size}\n" + ("" if number % BATCH else "aio_flush\n")
                        for number, offset in enumerate(offsets, 1))
     disk.cluster.write(FIRST, "/run/writes", f"{commands}aio_flush\nflush\n")
     began, ended = disk.cluster.run(FIRST, f"""date +%s.%N

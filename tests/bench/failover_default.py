@@ -19,7 +19,7 @@ from series import Series
 NETWORK = "10.87.0"
 VIP, VM = f"{NETWORK}.101", f"{NETWORK}.151"
 RUNS = 25  # for each kind of vote
-SLOW_S = 0.9  # Pacemaker 2.1 sleeps for a second if it schedules while its own updates are pending
+SLOW_S = 0.9  # Pacemaker sleeps for a second if it schedules while its own updates are pending
 Run = dict[str, Any]
 
 

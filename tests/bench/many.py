@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """Failover of many VMs on real DRBD: the time from the fencing until the last VM runs, with relevo's agents
-and with the stock agents. The floor is libvirt alone, which starts the same VMs on replicas that are Primary.
+and with the stock agents in the same cluster. The floor is libvirt alone, which
+starts the same VMs on replicas that are Primary.
 `relevo add` creates one VM, and the others are copies of its volumes, files and CIB entries."""
 from __future__ import annotations
 
@@ -41,8 +42,6 @@ STOCK_CONSTRAINTS = f"""<rsc_order id="{{vm}}-order" first="{{vm}}-clone" first-
 <rsc_location id="{{vm}}-home" rsc="{{vm}}" node="{FIRST}" score="100"/>
 <rsc_location id="{{vm}}-hosts" rsc-pattern="^{{vm}}" node="{THIRD}" score="-INFINITY" resource-discovery="never"/>"""
 STOCK_HANDLERS = r"sed -i -E 's/mirror-fence-peer ((un)?fence-peer)/crm-\1.9.sh/' /etc/drbd.d/web-*.res"
-# What relevo join sets for speed. The stock agents run with Pacemaker's defaults.
-TUNED_PROPERTIES = ("load-threshold", "transition-delay")
 
 
 def names(count: int) -> list[str]:
@@ -158,8 +157,6 @@ class ManyVms:
                                                   f"<constraints>{constraints}</constraints></configuration>")
         self.cluster.run(FIRST, "cibadmin --modify --scope configuration --xml-file /run/vms.xml")
         self.await_starts(log, count)
-        if agents == "stock":
-            self.cluster.run(FIRST, ";".join(f"crm_attribute --name {name} --delete" for name in TUNED_PROPERTIES))
         self.cluster.settle()
         self.check_running(FIRST, count)
 

@@ -330,6 +330,8 @@ assert report["findings"] == [] and [hint["check"] for hint in report["hints"]] 
 		[[ $output == *"DRBD resource 'r1' and 1 more"* ]]
 		sed -i "1i common { ${output##*: } }" r.res
 		hints
+		sed -i '1c common { disk { c-max-rate 3M; } }' r.res # a deliberate limit
+		hints
 	done
 	sed -i "s/cache='none'/& io='native'/" g2.xml
 	hints native-io

@@ -9,7 +9,7 @@
  */
 #define TUNED_LOAD_THRESHOLD "1000%"
 
-/* Pacemaker 2.1 sleeps for a second if it schedules while its own CIB updates are pending. */
+/* Pacemaker sleeps for a second if it schedules while its own CIB updates are pending. */
 #define TUNED_TRANSITION_DELAY "100ms"
 
 #endif

@@ -42,8 +42,7 @@ static const struct option_group option_groups[] = {
 		"socket-check-timeout transport tls "
 		"rr-conflict",
 		NULL },
-	{ "disk", "resync-rate c-plan-ahead c-delay-target c-fill-target c-min-rate c-max-rate",
-		DRBD_RESYNC_OPTIONS("\n\t\t") },
+	{ "disk", DRBD_RESYNC_NAMES, DRBD_RESYNC_OPTIONS("\n\t\t") },
 	{ "disk",
 		"on-io-error disk-timeout al-extents al-updates "
 		"read-balancing discard-zeroes-if-aligned rs-discard-granularity disable-write-same",

@@ -6,6 +6,9 @@
 #include "guest/guest.h"
 #include "guest/new_drbd.h"
 
+#define DRBD_RESYNC_NAMES                                                                          \
+	"resync-rate c-plan-ahead c-delay-target c-fill-target c-min-rate c-max-rate"
+
 /*
  * By default a resync begins at 250 KiB/s (resync-rate), and returns to that while the VM uses its
  * disk (c-min-rate). A VM's writes queue behind the c-fill-target of all resources, so it is small.

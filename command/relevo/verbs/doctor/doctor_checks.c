@@ -526,7 +526,7 @@ const struct doctor_check doctor_checks[] = {
 		"transition-delay",
 		SEVERITY_NONE,
 		"Pacemaker schedules too soon after a node is lost.",
-		"Pacemaker 2.1 then pauses for a second in some failovers.",
+		"Pacemaker then pauses for a second in some failovers.",
 		check_transition_delay,
 	},
 	{

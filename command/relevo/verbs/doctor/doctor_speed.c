@@ -9,6 +9,7 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
+#include "cli/words.h"
 #include "cluster/tuned_properties.h"
 #include "guest/drbd_config.h"
 #include "guest/drbd_template.h"
@@ -52,6 +53,17 @@ static bool has_option(const xmlNode *element, const char *name)
 	return false;
 }
 
+static bool has_chosen_rate(const xmlNode *resource)
+{
+	const struct words *names = words_split(DRBD_RESYNC_NAMES);
+
+	for (int i = 0; i < names->count; i++)
+		if (has_option(resource, names->word[i]) ||
+			*drbd_config_option(resource, "disk", names->word[i]))
+			return true;
+	return false;
+}
+
 /* One finding covers all resources, because one entry in the common section does. */
 void check_resync_rate(struct doctor *doctor)
 {
@@ -63,20 +75,19 @@ void check_resync_rate(struct doctor *doctor)
 	drbd_config_each (resource, doctor->facts->drbd) {
 		const char *name = xml_get(resource, "name");
 
-		if (!cib_find_mirror(doctor->cib, name) || has_option(resource, "c-min-rate") ||
-			*drbd_config_option(resource, "disk", "c-min-rate"))
+		if (!cib_find_mirror(doctor->cib, name) || has_chosen_rate(resource))
 			continue;
 		if (count++ == 0)
 			first = name;
 	}
 	if (!count)
 		return;
-	doctor_find(doctor, "c-min-rate is not set for DRBD resource '%s'%s", first,
+	doctor_find(doctor, "no resync rate is set for DRBD resource '%s'%s", first,
 		count > 1 ? arena_printf(" and %d more", count - 1) : "");
 	doctor_advise(doctor,
 		"on each host, add these options to DRBD's common section (/etc/drbd.d/global_common.conf), "
-		"and run `drbdadm adjust all`: disk { " DRBD_RESYNC_OPTIONS(
-			" ") " } net { " DRBD_BUFFER_OPTIONS " }");
+		"and run `drbdadm adjust` for the running resources while no VM migrates: disk { %s } net { %s }",
+		DRBD_RESYNC_OPTIONS(" "), DRBD_BUFFER_OPTIONS);
 }
 
 static bool is_on_drbd(

@@ -234,9 +234,9 @@ static void plan_cluster_options(struct join *join)
 	shell_add(&commands, "relevo_set_default crm_config start-failure-is-fatal false");
 	shell_add(&commands, "relevo_set_default crm_config transition-delay %s",
 		TUNED_TRANSITION_DELAY);
-	shell_add(
-		&commands, "relevo_set_default crm_config load-threshold %s", TUNED_LOAD_THRESHOLD);
 	if (join->is_new_cluster) {
+		shell_add(&commands, "relevo_set_default crm_config load-threshold %s",
+			TUNED_LOAD_THRESHOLD);
 		/* RHEL's and Fedora's Pacemaker begin with a stickiness of 1, so VMs would fail
 		 * back. */
 		shell_add(&commands, "relevo_cib_delete %s",
