@@ -396,7 +396,7 @@ figures_of_measurements() {
 		says performance "\`$name…#" # from the command to the end of its section
 	done
 	says failover "Below 200 ms, knet cannot keep up"
-	says failover "Pacemaker 2.1 pauses for a second"
+	says failover "Pacemaker pauses for a second"
 	says testing "\`make check-fast\` | in a minute"
 	says testing "\`make check\` | in…minutes on"
 }
