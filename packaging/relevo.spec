@@ -6,7 +6,7 @@
 Name: relevo
 Version: 0
 Release: 1%{?dist}
-Summary: Cluster agents for virtual machines at two sites
+Summary: High availability for virtual machines at two sites
 License: GPL-2.0-or-later
 Source0: %{name}-%{version}.tar.xz
 
@@ -36,13 +36,17 @@ Suggests: sbd
 %{?systemd_requires}
 
 %description
-Resource and fence agents, and a handler for DRBD, with which pacemaker
-or heartbeat runs virtual machines on a mirror at two sites, behind a virtual
-IP and a load balancer. They take the parameters of IPaddr2, VirtualDomain,
-linbit:drbd, fence_ipmilan and others, and replace them one by one.
+relevo provides high availability for KVM and Xen virtual machines on two
+servers without shared storage. DRBD replicates the disks. When a server
+fails, Pacemaker fences it (STONITH) and restarts its VMs on the other one.
+
+This package contains the relevo command for cluster setup, rolling upgrades
+and failover tests, a DRBD fence-peer handler, and resource and fence agents
+for Pacemaker or Heartbeat. The agents are drop-in replacements for IPaddr2,
+VirtualDomain, ocf:linbit:drbd, fence_ipmilan and others.
 
 %package libvirt
-Summary: Cluster agents for virtual machines at two sites: guests
+Summary: High availability for virtual machines: libvirt support
 Requires: relevo = %{version}-%{release}
 Recommends: lvm2
 Recommends: openssh-clients
@@ -51,18 +55,26 @@ Recommends: swtpm-tools
 Recommends: virt-install
 
 %description libvirt
-What relevo needs to start, stop, move, fence and back up the guests of
-libvirt. Nodes without guests work without it.
+relevo provides high availability for KVM and Xen virtual machines with
+Pacemaker and DRBD.
+
+This package contains the helpers that start, stop, live-migrate, fence and
+back up VMs through libvirt. Install it on every node that runs VMs. A quorum
+node does not need it.
 
 %package ringd
-Summary: Cluster agents for virtual machines at two sites: fencing of guests
+Summary: High availability for virtual machines: VM fencing daemon
 Requires: relevo-libvirt = %{version}-%{release}
 %{?systemd_requires}
 
 %description ringd
-ringd runs on each host of a corosync ring that has guests. It fences them for
-fence_ring, and for fence_xvm in the guests, wherever they run. Live moves of
-guests on mirrors need it, too.
+relevo provides high availability for KVM and Xen virtual machines with
+Pacemaker and DRBD.
+
+This package contains ringd, which runs on every Corosync node that hosts VMs.
+It fences a VM on whichever host runs it, for fence_ring and for fence_xvm in
+the guests. It also coordinates DRBD's dual-primary phase, and is therefore
+required for the live migration of VMs on DRBD.
 
 %prep
 %setup -q
