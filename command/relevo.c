@@ -19,7 +19,7 @@
 #include "ocf/param.h"
 #include "verbs/subcommands.h"
 
-#define HELP_HINT "relevo --help lists the verbs"
+#define HELP_HINT "relevo --help lists the subcommands"
 
 static const struct subcommand *const subcommands[] = {
 	&status_subcommand,
@@ -44,13 +44,13 @@ static const struct subcommand *const subcommands[] = {
 };
 
 static const char description[] =
-	"relevo shows, checks and changes a cluster whose services run at two sites, and its guests. "
-	"It works on any node of the cluster, as root or as a user whom the cluster lets in (group haclient). "
-	"No verb changes anything unless its description says so.";
+	"relevo sets up, monitors and maintains a high availability cluster of virtual machines at two sites, based on Pacemaker, DRBD and libvirt. "
+	"Run it on any cluster node, as root or as a member of the group haclient. "
+	"A subcommand changes nothing unless its description says so.";
 
 static const char exit_codes[] =
-	"0: all is well. 1: the verb found a problem, or could not finish. "
-	"2: it did nothing, as the call is wrong or no cluster runs here.";
+	"0: success. 1: the subcommand found a problem, or could not finish. "
+	"2: nothing was done, because the usage is invalid or a precondition is not met.";
 
 static const char examples[] =
 	"relevo status --watch\nrelevo doctor --least=warning\nrelevo drill site a --port=80\n"
@@ -64,18 +64,51 @@ static const struct param *first_option(const struct subcommand *subcommand)
 
 static void print_help(FILE *to)
 {
-	fputs("usage: relevo VERB [OPTION ...]\nShows, checks and changes a cluster with two sites.\n",
+	fputs("usage: relevo SUBCOMMAND [OPTION ...]\nManages a high availability cluster of virtual machines at two sites.\n",
 		to);
 	for (const struct subcommand *const *subcommand = subcommands; *subcommand; subcommand++)
 		fprintf(to, "  %-8s %s\n", (*subcommand)->name, (*subcommand)->summary);
-	fputs("relevo VERB --help lists the options of a verb.\n", to);
+	fputs("relevo SUBCOMMAND --help describes a subcommand, with examples.\n", to);
 }
 
 static void print_subcommand_help(const struct subcommand *subcommand, FILE *to)
 {
-	fprintf(to, "usage: relevo %s%s%s [OPTION ...]\n%s.\n", subcommand->name,
+	fprintf(to, "usage: relevo %s%s%s [OPTION ...]\n%s.\n\n", subcommand->name,
 		*subcommand->operands ? " " : "", subcommand->operands, subcommand->summary);
+	help_paragraphs(to, 0, subcommand->text);
+	if (subcommand->arguments)
+		fputs("\nArguments:\n", to);
+	for (const struct argument_help *row = subcommand->arguments; row && row->name; row++) {
+		fprintf(to, "  %s\n", row->name);
+		help_paragraphs(to, 8, row->text);
+	}
+	fputs("\nOptions:\n", to);
 	option_list_help(first_option(subcommand), to);
+	fputs("\nExamples:\n", to);
+	for (const char *line = subcommand->examples; line && *line; line += strspn(line, "\n")) {
+		int length = (int)strcspn(line, "\n");
+
+		fprintf(to, "  %.*s\n", length, line);
+		line += length;
+	}
+	fputs("\nExit status:\n", to);
+	for (int code = EXIT_OK; code <= EXIT_REFUSED && subcommand->exit_status[code]; code++)
+		fprintf(to, "  %d  %s\n", code, subcommand->exit_status[code]);
+}
+
+static void print_subcommand_manual(const struct subcommand *subcommand, FILE *to)
+{
+	fprintf(to, ".SS %s %s\n", subcommand->name, subcommand->operands);
+	markup(to, markup_troff, "", subcommand->summary, ".\n.PP\n", subcommand->text, "\n", NULL);
+	for (const struct argument_help *row = subcommand->arguments; row && row->name; row++)
+		markup(to, markup_troff, ".TP\n", row->name, "\n", row->text, "\n", NULL);
+	option_list_man(subcommand->options, to);
+	markup(to, markup_troff, ".PP\nExamples:\n.RS\n.nf\n", subcommand->examples, NULL);
+	fputs(".fi\n.RE\n.PP\nExit status:\n", to);
+	for (int code = EXIT_OK; code <= EXIT_REFUSED && subcommand->exit_status[code]; code++) {
+		fprintf(to, ".TP\n%d\n", code);
+		markup(to, markup_troff, "", subcommand->exit_status[code], "\n", NULL);
+	}
 }
 
 static void print_manual(FILE *to)
@@ -83,21 +116,17 @@ static void print_manual(FILE *to)
 	const struct manual_head head = {
 		.page = "relevo",
 		.section = "8",
-		.summary = "shows, checks and changes a cluster with two sites",
+		.summary = "manage a high availability cluster of virtual machines",
 		.program = "relevo",
-		.arguments = "\\fIVERB\\fR [\\fIOPTION\\fR ...]",
+		.arguments = "\\fISUBCOMMAND\\fR [\\fIOPTION\\fR ...]",
 		.description = description,
 	};
 
 	metadata_head(&head, to);
-	fputs(".SH VERBS\n", to);
-	for (const struct subcommand *const *subcommand = subcommands; *subcommand; subcommand++) {
-		fprintf(to, ".SS %s %s\n", (*subcommand)->name, (*subcommand)->operands);
-		markup(to, markup_troff, "", (*subcommand)->summary, ". ", (*subcommand)->text,
-			"\n", NULL);
-		option_list_man((*subcommand)->options, to);
-	}
-	fputs(".SH OPTIONS OF ALL VERBS\n", to);
+	fputs(".SH SUBCOMMANDS\n", to);
+	for (const struct subcommand *const *subcommand = subcommands; *subcommand; subcommand++)
+		print_subcommand_manual(*subcommand, to);
+	fputs(".SH COMMON OPTIONS\n", to);
 	option_list_man(common_options, to);
 	markup(to, markup_troff, ".SH EXIT STATUS\n", exit_codes, "\n", NULL);
 	metadata_examples(examples, to);
@@ -187,7 +216,7 @@ static enum exit_code read_options(
 	if (fault.code)
 		return cli_error(0, *fault.hint ? fault.hint : NULL, "%s", fault.text);
 	if (cli_options.timeout == 0)
-		return cli_error(0, "10s, say", "--timeout=0 leaves the cluster no time");
+		return cli_error(0, "the default is 10s", "--timeout=0 leaves the cluster no time");
 	count = (int)(argv + argc - input.operands);
 	if (!cli_options.help && (count < subcommand->least || count > subcommand->most))
 		return cli_error(0, hint, "%s takes %s, not %d operand%s", subcommand->name,
@@ -238,8 +267,9 @@ int main(int argc, char **argv)
 	code = run_global_option(argv[1]);
 	if (code != 0) {
 		subcommand = find_subcommand(argv[1]);
-		code = subcommand ? (int)run_subcommand(subcommand, argc - 1, argv + 1)
-				  : (int)cli_error(0, HELP_HINT, "'%s' is no verb", argv[1]);
+		code = subcommand
+			       ? (int)run_subcommand(subcommand, argc - 1, argv + 1)
+			       : (int)cli_error(0, HELP_HINT, "'%s' is not a subcommand", argv[1]);
 	}
 	if (fflush(stdout) != 0 || ferror(stdout))
 		return cli_error(errno, NULL, "cannot write");

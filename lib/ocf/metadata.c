@@ -6,6 +6,8 @@
 
 #include "metadata.h"
 
+#define HELP_COLUMNS 80
+
 void markup_xml(FILE *to, const char *text)
 {
 	for (; *text; text++) {
@@ -339,7 +341,29 @@ static void write_option(const struct param *row, FILE *to)
 {
 	markup_option(to, row->letter, row->name);
 	if (!row->flag)
-		fputs("=VALUE", to);
+		fprintf(to, "=%s", row->value_name ? row->value_name : "VALUE");
+}
+
+void help_paragraphs(FILE *to, int indent, const char *text)
+{
+	int column = 0;
+
+	while (*text) {
+		int length = (int)strcspn(text, " \n");
+
+		if (column && column + 1 + length >= HELP_COLUMNS) {
+			fputc('\n', to);
+			column = 0;
+		}
+		column += fprintf(to, "%*s%.*s", column ? 1 : indent, "", length, text);
+		text += length;
+		if (*text == '\n') {
+			fputs("\n\n", to);
+			column = 0;
+		}
+		text += strspn(text, " \n");
+	}
+	fputc('\n', to);
 }
 
 void option_list_help(const struct param *rows, FILE *to)
@@ -347,9 +371,14 @@ void option_list_help(const struct param *rows, FILE *to)
 	for (const struct param *row = rows; row->name; row = param_next(row)) {
 		fputs("  ", to);
 		write_option(row, to);
-		fprintf(to, "\n        %s", row->summary);
+		fputc('\n', to);
+		help_paragraphs(to, 8, row->summary);
+		if (!row->choices && !default_of(row))
+			continue;
+		fputs("       ", to);
+		metadata_choices(to, row);
 		if (default_of(row))
-			fprintf(to, " [%s]", default_of(row));
+			fprintf(to, " Default: %s", default_of(row));
 		fputc('\n', to);
 	}
 }
@@ -360,6 +389,7 @@ void option_list_man(const struct param *rows, FILE *to)
 		fputs(".TP\n", to);
 		write_option(row, to);
 		markup(to, markup_troff, "\n", row->summary, NULL);
+		metadata_choices(to, row);
 		if (default_of(row))
 			markup(to, markup_troff, "\nDefault: ", default_of(row), NULL);
 		fputc('\n', to);

@@ -57,6 +57,9 @@ void metadata_see_also(const char *self, FILE *to);
 /* " One of a, b.", if there is a list. */
 void metadata_choices(FILE *to, const struct param *row);
 
+/* Prints indented text for a terminal of 80 columns. A newline separates paragraphs. */
+void help_paragraphs(FILE *to, int indent, const char *text);
+
 /* The options of a command for its help, also those of a table that this one leads to. */
 void option_list_help(const struct param *rows, FILE *to);
 

@@ -34,6 +34,7 @@ struct param {
 	const char *fallback;     /* default as text, or NULL: none */
 	const char *unique_group; /* instances differ in this group of parameters */
 	const char *summary, *text;
+	const char *value_name; /* in the help of an option: FILE in --output=FILE */
 	enum ocf scope; /* code for a bad value; 0: wrong on every node, OCF_ERR_CONFIGURED */
 	bool required, reloadable, secret;
 	char letter;              /* of a fence agent's command line, or 0 */

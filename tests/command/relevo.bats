@@ -52,9 +52,9 @@ refused() { # WORDS COMMAND...
 
 @test "a wrong call is refused with a line that says why" {
 	run -2 --separate-stderr relevo
-	[[ $stderr == "usage: relevo VERB"* ]]
-	refused "'stats' is no verb (relevo --help" relevo stats
-	refused "'\\xc2\\x9b2J' is no verb" relevo $'\u009b2J' # a terminal would be cleared
+	[[ $stderr == "usage: relevo SUBCOMMAND"* ]]
+	refused "'stats' is not a subcommand (relevo --help" relevo stats
+	refused "'\\xc2\\x9b2J' is not a subcommand" relevo $'\u009b2J' # a terminal would be cleared
 	refused "colour" relevo status --colour
 	refused "timeout" relevo status --timeout=soon
 	refused "leaves the cluster no time" relevo status --timeout=0
@@ -159,7 +159,7 @@ refused() { # WORDS COMMAND...
 		[[ $output == *"  $verb "* ]]
 	done
 	run -0 relevo status --help
-	[[ $output == *"--json"*"-w, --watch"*"--timeout=VALUE"*"[10s]"* ]] || fail "$output"
+	[[ $output == *"--json"*"-w, --watch"*"--timeout=TIME"*"Default: 10s"* ]] || fail "$output"
 	run -0 --separate-stderr groff -man -Tascii -ww -P-cbou <(relevo --manpage)
 	[ -z "$stderr" ] || fail "$stderr"
 	[[ $output == *"--output"*"EXIT STATUS"* ]]
@@ -167,6 +167,41 @@ refused() { # WORDS COMMAND...
 	offered=$(bash -c '. ./completion; COMP_WORDS=(relevo metrics --o) COMP_CWORD=2
 		compopt() { :; }; _relevo_relevo; echo "${COMPREPLY[*]}"')
 	[ "$offered" = --output= ] || fail "$offered"
+}
+
+help_section() { # HEADING
+	sed -n "/^$1:\$/,/^\$/{/^  /p}" help
+}
+
+@test "each subcommand's help and manual have a description, named arguments, choices, examples and exit codes" {
+	local names name word line choices=0
+	names=$(relevo --help | awk '/^  [a-z]/ { print $1 }')
+	[ "$(wc -l <<<"$names")" = "$(grep -r '^const struct subcommand ' "$TESTS/../command" | wc -l)" ]
+	groff -man -Tascii -rLL=2000n -P-cbou <(relevo --manpage) | tr -s ' \n' ' ' >manual
+	for name in $names; do
+		relevo "$name" --help >help
+		[ "$(sed -n '4,/^[A-Za-z]*:$/p' help | wc -w)" -ge 20 ] || fail "$name: no description"
+		! grep -w VALUE help || fail "$name: an option has no value_name"
+		! grep '.\{81\}' help || fail "$name: wider than a terminal"
+		for word in $(head -n 1 help | grep -oE '[A-Z]{2,}' | grep -vx OPTION); do
+			help_section Arguments | grep '^  [^ ]' | grep -qw "$word" || fail "$name: $word is not explained"
+		done
+		[ "$(help_section 'Exit status' | grep -c '^  [012]  [A-Z]')" = 3 ] || fail "$name: exit codes"
+		help_section Examples | grep "^  relevo $name\b" >examples || fail "$name: no example"
+		# The options are parsed and validated before --help takes effect.
+		while read -r line; do
+			$line --help >/dev/null || fail "$line"
+		done <examples
+		while read -r line; do
+			relevo "$name" "$line" --help >/dev/null || fail "$name $line"
+			choices=$((choices + 1))
+		done < <(awk -F '[ ,.=]+' '/^  --/ { option = $2 }
+			option && /^ +One of / { for (i = 4; $i != "" && $i != "Default:"; i++) print option "=" $i }' help)
+		while read -r line; do
+			[[ $(<manual) == *"$line"* ]] || fail "$name: the manual page lacks '$line'"
+		done < <(sed '1d; /^Arguments:$/d; /^Options:$/d' help | tr -s ' ')
+	done
+	[ "$choices" -ge 6 ]
 }
 
 @test "where no cluster runs it says so, within a second" {

@@ -9,6 +9,7 @@ struct cli_options cli_options;
 const struct param common_options[] = {
 	{
 		.name = "timeout",
+		.value_name = "TIME",
 		.ms = &cli_options.timeout,
 		.max = 86400000,
 		.fallback = "10s",
@@ -19,7 +20,7 @@ const struct param common_options[] = {
 		.letter = 'h',
 		.flag = &cli_options.help,
 		.fallback = "false",
-		.summary = "Print the options and end.",
+		.summary = "Print this help and exit.",
 	},
 	{ 0 },
 };

@@ -12,12 +12,24 @@
 #include "cli/message.h"
 #include "ocf/param.h"
 
+/* The meaning of EXIT_REFUSED for a subcommand that changes something. */
+#define REFUSED_STATUS_HELP "Nothing was done: invalid usage, or a precondition is not met."
+
+/* An operand of the synopsis, or one of its forms. */
+struct argument_help {
+	const char *name, *text;
+};
+
 struct subcommand {
 	const char *name;
-	const char *operands; /* as in the synopsis, "GUEST FOLDER"; "" for none */
+	const char *operands; /* as in the synopsis, "GUEST DIRECTORY"; "" for none */
 	int least, most;      /* the minimum and maximum number of operands */
 	const char *summary;  /* one line, without a full stop */
-	const char *text;     /* the description in the manual page */
+	const char *text;     /* the description; a newline separates paragraphs */
+	/* Ends with an empty row; NULL if there are no operands. */
+	const struct argument_help *arguments;
+	const char *examples;                      /* commands, each followed by a newline */
+	const char *exit_status[EXIT_REFUSED + 1]; /* the meaning of each exit code */
 	/* The subcommand's own options. The last row links to common_options. */
 	const struct param *options;
 	/* Returns the exit code. `operands` ends with NULL; `deadline` is that of --timeout. */

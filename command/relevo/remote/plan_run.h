@@ -20,11 +20,11 @@ extern struct plan_options plan_options;
 		.letter = 'y',                                                                     \
 		.flag = &plan_options.yes,                                                         \
 		.fallback = "false",                                                               \
-		.summary = "Begin without a question.",                                            \
+		.summary = "Do not ask for confirmation.",                                         \
 	},                                                                                         \
 	{                                                                                          \
 		.name = "print", .flag = &plan_options.print, .fallback = "false",                 \
-		.summary = "Print what would be typed on each host, and change nothing.",          \
+		.summary = "Dry run: print the commands for each host, and change nothing.",       \
 	}
 
 /* Only root can write there. In /run/lock any user could plant a link, or name a process to end. */

@@ -189,13 +189,28 @@ static enum exit_code run_console(char *const operands[], const struct deadline 
 	return code;
 }
 
+static const struct argument_help argument_help[] = {
+	{ "GUEST", "The name of a running VM." },
+	{ 0 },
+};
+
 const struct subcommand console_subcommand = {
 	.name = "console",
 	.operands = "GUEST",
 	.least = 1,
 	.most = 1,
 	.summary = "Open a VM's serial console or screen",
-	.text = "It finds the host that runs the VM, and connects to the serial console there by ssh and virsh. Ctrl-] ends the session, and so does a migration of the VM. Graphical installers and Windows use the screen instead: see --screen.",
+	.text = "Finds the host that runs the VM, and connects to the serial console by ssh "
+		"and virsh. Ctrl-] ends the session, and so does a migration of the VM. "
+		"Graphical installers and Windows use the screen instead: see --screen.",
+	.arguments = argument_help,
+	.examples = "relevo console web\n"
+		    "relevo console win --screen\n",
+	.exit_status[EXIT_OK] = "The session has ended, or the viewer's command was printed.",
+	.exit_status[EXIT_PROBLEM] =
+		"The session failed. Any status of virsh, ssh or virt-viewer is passed on.",
+	.exit_status[EXIT_REFUSED] =
+		"Invalid usage, or the VM does not run or has no such console.",
 	.options = rows,
 	.run = run_console,
 };

@@ -86,14 +86,14 @@ static const struct param rows[] = {
 		.flag = &is_wiped,
 		.fallback = "false",
 		.summary =
-			"The host is off, and its disks are wiped or unplugged: it cannot boot as it was.",
+			"Confirm that the host is off and its disks are wiped or unplugged, so that it cannot boot with its old configuration.",
 	},
 	{
 		.name = "no-watchdog",
 		.flag = &no_watchdog,
 		.fallback = "false",
 		.summary =
-			"Remove watchdog fencing, too. Two hosts cannot keep it without a third vote.",
+			"Also remove watchdog fencing, which two hosts cannot keep without a quorum node or quorum device.",
 	},
 	PLAN_OPTIONS,
 	{ .more = common_options },
@@ -774,13 +774,30 @@ static enum exit_code run_leave(char *const operands[], const struct deadline *d
 	return code;
 }
 
+static const struct argument_help argument_help[] = {
+	{ "HOST",
+		"A node that is drained or powered off, or the host of corosync-qnetd, by its name or address in corosync.conf." },
+	{ 0 },
+};
+
 const struct subcommand leave_subcommand = {
 	.name = "leave",
 	.operands = "HOST",
 	.least = 1,
 	.most = 1,
-	.summary = "Take a host out of the cluster for good",
-	.text = "The host is empty (relevo drain) or off. The others forget it: the ring, pacemaker's node with its constraints and fence devices, and ringd. A mirror that had a half there goes on with the other one, which must be UpToDate, until relevo join gives it a new host. The host of corosync-qnetd leaves, too, by the name or address that corosync.conf has. Type it on a host that stays. Before that it says what will be, and asks. After an interruption the same command goes on.",
+	.summary = "Remove a host from the cluster permanently",
+	.text = "Removes the host from Corosync, Pacemaker and ringd, with its constraints "
+		"and fence devices. A DRBD resource that had a replica there runs on its "
+		"remaining replica, which must be UpToDate, until relevo join adds a new "
+		"host.\n"
+		"Run the command on a host that stays. It shows the plan and asks for "
+		"confirmation. After an interruption, run the same command again to resume.",
+	.arguments = argument_help,
+	.examples = "relevo leave b\n"
+		    "relevo leave b --is-wiped\n",
+	.exit_status[EXIT_OK] = "The host has left the cluster.",
+	.exit_status[EXIT_PROBLEM] = "A step failed. Run the same command again to resume.",
+	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_leave,
 };

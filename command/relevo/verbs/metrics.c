@@ -45,18 +45,18 @@ static struct {
 static const struct param options[] = {
 	{
 		.name = "output",
+		.value_name = "FILE",
 		.letter = 'o',
 		.str = &metrics.output,
 		.summary =
-			"Write them to this file, whole or not at all: for node_exporter's textfile "
-			"collector, NAME.prom in its folder.",
+			"Write to this file, which is replaced atomically. For node_exporter's textfile collector, use NAME.prom in its directory.",
 	},
 	{
 		.name = "http",
 		.flag = &metrics.http,
 		.fallback = "false",
-		.summary = "Answer an HTTP request that comes on standard input, as "
-			   "relevo-metrics.socket has it.",
+		.summary =
+			"Answer one HTTP request from standard input. Used by relevo-metrics.socket.",
 	},
 	{ .more = common_options },
 };
@@ -190,10 +190,16 @@ const struct subcommand metrics_subcommand = {
 	.name = "metrics",
 	.operands = "",
 	.summary = "Print the cluster's state for Prometheus",
-	.text = "Each node answers for the whole cluster. Outages and fencings are counted from look to "
-		"look, in /var/lib/relevo/metrics.json; relevo status shows those of this month and "
-		"the last. If the cluster does not answer, relevo_cluster_up is 0 and the other "
-		"metrics are missing. Over HTTP a browser gets the page of relevo status --html.",
+	.text = "Each node reports on the whole cluster. Outages and fencing events are "
+		"counted between calls, in /var/lib/relevo/metrics.json, and relevo status "
+		"shows them for this month and the last. If the cluster does not answer, "
+		"relevo_cluster_up is 0 and the other metrics are omitted. Over HTTP, a "
+		"browser gets the dashboard.",
+	.examples = "relevo metrics\n"
+		    "relevo metrics --output=/var/lib/prometheus/node-exporter/relevo.prom\n",
+	.exit_status[EXIT_OK] = "The metrics were written.",
+	.exit_status[EXIT_PROBLEM] = "The cluster did not answer.",
+	.exit_status[EXIT_REFUSED] = "Invalid usage, or the output cannot be written.",
 	.options = options,
 	.run = run,
 };

@@ -52,22 +52,23 @@ static const struct param rows[] = {
 		.flag = &options.home,
 		.fallback = "false",
 		.summary =
-			"Move the service, or all services, to the node that their location constraints prefer.",
+			"Fail back: move the service, or all services, to the node that their location constraints prefer.",
 	},
 	{
 		.name = "yes",
 		.letter = 'y',
 		.flag = &options.yes,
 		.fallback = "false",
-		.summary = "Begin without a question.",
+		.summary = "Do not ask for confirmation.",
 	},
 	{
 		.name = "limit",
+		.value_name = "TIME",
 		.ms = &options.limit,
 		.max = 86400000,
 		.fallback = "10m",
 		.summary =
-			"How long the services may take to move, and the cluster to get ready for it while no mirror is being synchronised.",
+			"Time limit for the move, and for the cluster to settle before it. Waiting for a DRBD resync does not count.",
 	},
 	{ .more = common_options },
 };
@@ -607,15 +608,30 @@ static enum exit_code run_move(char *const operands[], const struct deadline *de
 	return code;
 }
 
+static const struct argument_help argument_help[] = {
+	{ "SERVICE",
+		"A service that relevo status lists. With --home, the default is all services." },
+	{ "NODE", "The target node. Omit it with --home." },
+	{ 0 },
+};
+
 const struct subcommand move_subcommand = {
 	.name = "move",
 	.operands = "[SERVICE [NODE]]",
 	.least = 0,
 	.most = 2,
-	.summary = "Move a guest or an address to another node, or all back home",
-	.text = "move SERVICE NODE moves one. move --home moves each service to its home, the node that its location constraints prefer, as after a failover. "
-		"It waits until the mirrors are good there, says what moves live and what stops and starts, and asks. "
-		"It leaves no constraint behind, and refuses a move that the cluster would take back.",
+	.summary = "Move a VM or a virtual IP to another node, or fail back",
+	.text = "Waits until the DRBD replicas on the target are UpToDate, lists which "
+		"services will be live-migrated and which restarted, and asks for "
+		"confirmation. It leaves no location constraint behind, and refuses a move "
+		"that the cluster would revert.",
+	.arguments = argument_help,
+	.examples = "relevo move web b\n"
+		    "relevo move --home\n",
+	.exit_status[EXIT_OK] = "The services run on their target nodes.",
+	.exit_status[EXIT_PROBLEM] =
+		"A service did not arrive, or was restarted after a failed live migration.",
+	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_move,
 };

@@ -52,7 +52,7 @@ static const struct param rows[] = {
 		.name = "keep-disk",
 		.flag = &options.keep,
 		.fallback = "false",
-		.summary = "Leave the volumes with its data on the host where it runs.",
+		.summary = "Keep the data volumes on the host that runs the VM.",
 	},
 	PLAN_OPTIONS,
 	{ .more = common_options },
@@ -595,13 +595,29 @@ static enum exit_code run_remove(char *const operands[], const struct deadline *
 	return code;
 }
 
+static const struct argument_help argument_help[] = {
+	{ "GUEST",
+		"The name of the VM. It may have been configured manually, or be left over from an interrupted relevo add." },
+	{ 0 },
+};
+
 const struct subcommand remove_subcommand = {
 	.name = "remove",
 	.operands = "GUEST",
 	.least = 1,
 	.most = 1,
-	.summary = "Remove a guest with its disks",
-	.text = "It stops the guest, and takes away what belongs to it on all hosts: its entries in the cluster, its mirrors and volumes, its file and what libvirt keeps of it. Before that it says what goes, and asks for the guest's name. A guest that was made by hand is removed as well, and what is left of one whose relevo add was cut off. After an interruption the same command goes on.",
+	.summary = "Remove a VM with its disks",
+	.text = "Stops the VM, and deletes its Pacemaker resources, DRBD resources, volumes, "
+		"definition and libvirt state on all hosts. It first lists them, and asks for "
+		"the VM's name as confirmation. After an interruption, run the same command "
+		"again to resume.",
+	.arguments = argument_help,
+	.examples = "relevo remove web\n"
+		    "relevo remove web --keep-disk --print\n",
+	.exit_status[EXIT_OK] = "The VM is removed.",
+	.exit_status[EXIT_PROBLEM] =
+		"A step failed. The output shows whether the changes were rolled back.",
+	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_remove,
 };

@@ -40,6 +40,7 @@ static struct {
 static const struct param rows[] = {
 	{
 		.name = "within",
+		.value_name = "TIME",
 		.ms = &options.within,
 		.max = 86400000,
 		.fallback = "5m",
@@ -48,6 +49,7 @@ static const struct param rows[] = {
 	},
 	{
 		.name = "reboot",
+		.value_name = "NODE",
 		.str = &options.reboot,
 		.summary =
 			"Reboot this node instead of powering it off: a quorum node that keeps its power.",
@@ -254,7 +256,15 @@ const struct subcommand shutdown_subcommand = {
 	.name = "shutdown",
 	.operands = "",
 	.summary = "Shut down the whole cluster, as before a power outage",
-	.text = "It stops all VMs in place and in parallel, then DRBD and Pacemaker, and then powers off all nodes. A step that fails on one host is reported, and the shutdown continues. With --yes a UPS daemon can call it. Everything starts again when the hosts are switched on, in any order.",
+	.text = "Stops all VMs in place and in parallel, then DRBD and Pacemaker, and then "
+		"powers off all nodes. A step that fails on one host is reported, and the "
+		"shutdown continues. With --yes a UPS daemon can call it. Everything starts "
+		"again when the hosts are switched on, in any order.",
+	.examples = "relevo shutdown\n"
+		    "relevo shutdown --within=10m --reboot=c --yes\n",
+	.exit_status[EXIT_OK] = "The hosts are powering off, or the shutdown is cancelled.",
+	.exit_status[EXIT_PROBLEM] = "A step failed on a host, or the shutdown was interrupted.",
+	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_shutdown,
 };

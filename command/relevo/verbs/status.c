@@ -43,26 +43,27 @@ static const struct param options[] = {
 		.name = "json",
 		.flag = &status.json,
 		.fallback = "false",
-		.summary = "Print it as one JSON object on a line.",
+		.summary = "Print one JSON object on a single line.",
 	},
 	{
 		.name = "html",
 		.flag = &status.html,
 		.fallback = "false",
-		.summary = "Print it as a page for a browser, in one file.",
+		.summary = "Print the dashboard as a self-contained HTML page.",
 	},
 	{
 		.name = "output",
+		.value_name = "FILE",
 		.letter = 'o',
 		.str = &status.output,
-		.summary = "Write it to this file, whole or not at all.",
+		.summary = "Write to this file, which is replaced atomically.",
 	},
 	{
 		.name = "watch",
 		.letter = 'w',
 		.flag = &status.watch,
 		.fallback = "false",
-		.summary = "Look again every 2 seconds, until it is interrupted.",
+		.summary = "Refresh every 2 seconds until interrupted.",
 	},
 	{ .more = common_options },
 };
@@ -163,11 +164,19 @@ const struct subcommand status_subcommand = {
 	.name = "status",
 	.operands = "",
 	.summary = "Show sites and services, and what would happen if a site failed now",
-	.text = "For each service it shows where it runs and for how long, how its mirror is, and "
-		"where it would run and after how long if its host failed, and if its whole site were "
-		"lost with the fence devices there; or why it would not. Pacemaker's scheduler "
-		"answers that from the cluster's present state; nothing is changed. Nodes with the "
-		"same node attribute \"site\" are one site; a node without it is a site of its own.",
+	.text = "Shows where each service runs and for how long, and the state of its DRBD "
+		"replicas. It also forecasts where and how soon the service would restart if "
+		"its host failed, or if the whole site were lost with its fence devices. The "
+		"forecast comes from Pacemaker's scheduler, and nothing is changed.\n"
+		"Nodes with the same node attribute \"site\" form one site. A node without this "
+		"attribute is a site of its own.",
+	.examples = "relevo status --watch\n"
+		    "relevo status --html --output=/var/www/html/cluster.html\n",
+	.exit_status[EXIT_OK] = "No problems were found.",
+	.exit_status[EXIT_PROBLEM] =
+		"The cluster has problems or did not answer, or --watch was interrupted.",
+	.exit_status[EXIT_REFUSED] =
+		"Invalid usage, no cluster runs here, or the output cannot be written.",
 	.options = options,
 	.run = run,
 };

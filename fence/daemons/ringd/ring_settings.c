@@ -15,6 +15,7 @@ static struct ring_settings settings;
 static const struct param rows[] = {
 	{
 		.name = "config",
+		.value_name = "FILE",
 		.letter = 'c',
 		.path = &settings.config,
 		.fallback = RING_CONFIG,
@@ -22,12 +23,14 @@ static const struct param rows[] = {
 	},
 	{
 		.name = "uri",
+		.value_name = "URI",
 		.str = &settings.uri,
 		.fallback = "qemu:///system",
 		.summary = "URI of this host's libvirt.",
 	},
 	{
 		.name = "node",
+		.value_name = "NAME",
 		.str = &settings.node,
 		.summary = "Name of this node in pacemaker (default: the host name).",
 	},
@@ -46,6 +49,7 @@ static const struct param rows[] = {
 	},
 	{
 		.name = "multicast_address",
+		.value_name = "ADDRESS",
 		.letter = 'a',
 		.address = &settings.multicast_address,
 		.fallback = "225.0.0.12",
@@ -53,6 +57,7 @@ static const struct param rows[] = {
 	},
 	{
 		.name = "interface",
+		.value_name = "NAMES",
 		.str = &settings.interface,
 		.summary =
 			"Network interfaces to the guests, with blanks between them (default: the kernel's choice).",
@@ -65,12 +70,14 @@ static const struct param rows[] = {
 	},
 	{
 		.name = "listen_address",
+		.value_name = "ADDRESS",
 		.address = &settings.listen_address,
 		.fallback = "0.0.0.0",
 		.summary = "Address to listen on for fence_virt.",
 	},
 	{
 		.name = "ipport",
+		.value_name = "PORT",
 		.aliases = { "port" },
 		.letter = 'p',
 		.num = &settings.port,
@@ -81,6 +88,7 @@ static const struct param rows[] = {
 	},
 	{
 		.name = "key_file",
+		.value_name = "FILE",
 		.letter = 'k',
 		.path = &settings.key_file,
 		.fallback = "/etc/cluster/fence_xvm.key",
@@ -88,12 +96,14 @@ static const struct param rows[] = {
 	},
 	{
 		.name = "groups",
+		.value_name = "RULES",
 		.str = &settings.groups,
 		.summary =
 			"Who may fence whom: 'ADDRESS ... : GUEST ...; ...' (default: all who have the key).",
 	},
 	{
 		.name = "timeout",
+		.value_name = "TIME",
 		.ms = &settings.timeout,
 		.fallback = "25",
 		.summary = "How long a request of fence_xvm may take.",
@@ -128,6 +138,7 @@ static const struct param rows[] = {
 	},
 	{
 		.name = "forget",
+		.value_name = "HOST",
 		.str = &settings.forget,
 		.summary = "Forget this lost host, which is off and will not come back.",
 	},

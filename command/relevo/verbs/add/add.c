@@ -54,37 +54,42 @@
 static const struct param rows[] = {
 	{
 		.name = "image",
+		.value_name = "FILE,...",
 		.str = &add_options.image,
 		.summary =
-			"A disk with an installed system, in any format that qemu-img reads: a cloud image, say. It is copied. Separate several disks with commas.",
+			"Copy these disk images with an installed system, such as a cloud image, in any format that qemu-img reads.",
 	},
 	{
 		.name = "iso",
+		.value_name = "FILE",
 		.str = &add_options.iso,
 		.summary =
-			"In its place: the CD of an installation, from which the guest boots while its disk is empty.",
+			"Install from this ISO image. The VM boots from it while its disk is empty.",
 	},
 	{
 		.name = "from",
+		.value_name = "URI",
 		.str = &add_options.from,
 		.summary =
-			"Or the libvirt that has the guest, which is off, \"qemu+ssh://kvm1/system\". It is copied, and left there.",
+			"Copy a stopped VM from another libvirt host, such as qemu+ssh://kvm1/system. The original is kept.",
 	},
 	{
 		.name = "adopt",
 		.flag = &add_options.adopt,
 		.fallback = "false",
 		.summary =
-			"Or: it is a guest of libvirt on this host. It is shut down. A volume of LVM becomes half of the mirror; another disk is copied, and stays.",
+			"Import a VM from this host's libvirt, shutting it down first. An LVM volume becomes a DRBD replica. Any other disk is copied, and the original is kept.",
 	},
 	{
 		.name = "import",
+		.value_name = "FILE",
 		.str = &add_options.import,
 		.summary =
-			"Or a file that describes the VM: an OVA, an OVF descriptor, or a libvirt definition such as virt-v2v writes. Its disks are copied.",
+			"Import an OVA, an OVF descriptor, or a libvirt definition such as virt-v2v writes. The disks are copied.",
 	},
 	{
 		.name = "cdrom",
+		.value_name = "FILE",
 		.path = &add_options.cdrom,
 		.summary =
 			"An ISO image for an additional CD drive, such as the virtio drivers for Windows.",
@@ -110,87 +115,103 @@ static const struct param rows[] = {
 	},
 	{
 		.name = "size",
+		.value_name = "SIZE",
 		.str = &add_options.size_text,
-		.summary = "The size of its first disk, \"20G\". By default that of the image.",
+		.summary =
+			"Size of the first disk, such as 20G. The default is the size of the image.",
 	},
 	{
 		.name = "memory",
+		.value_name = "SIZE",
 		.str = &add_options.memory_text,
-		.summary = "Its memory, \"2G\". By default 1 GiB, or as --like has it.",
+		.summary = "Memory, such as 2G. The default is 1 GiB, or is taken from --like.",
 	},
 	{
 		.name = "vcpus",
+		.value_name = "COUNT",
 		.num = &add_options.vcpus,
 		.min = 1,
 		.max = 512,
-		.summary = "Its CPUs. By default 2, or as --like has it.",
+		.summary = "Number of virtual CPUs. The default is 2, or is taken from --like.",
 	},
 	{
 		.name = "cpu",
+		.value_name = "MODEL",
 		.str = &add_options.cpu,
 		.summary =
-			"Its CPU model: a name of virsh cpu-models x86_64, or auto for the best one that both hosts can provide. By default the hosts' own if they are alike, and else auto.",
+			"CPU model: a name from virsh cpu-models x86_64, or auto for the best model that both hosts provide. The default is the hosts' own CPU if they match, and otherwise auto.",
 	},
 	{
 		.name = "like",
+		.value_name = "GUEST",
 		.str = &add_options.like,
 		.summary =
-			"Another guest, whose devices, options and dependencies it gets, with a name, disk and addresses of its own.",
+			"Copy the devices, options and dependencies of this VM, but not its name, disks or addresses.",
 	},
 	{
 		.name = "key",
+		.value_name = "FILE",
 		.str = &add_options.key,
 		.summary =
-			"A file with public keys of ssh that may log in. The image needs cloud-init for this and the next three.",
+			"Public ssh keys that may log in. The image needs cloud-init for this option, --address, --gateway and --user-data.",
 	},
 	{
 		.name = "address",
+		.value_name = "ADDRESS/LENGTH",
 		.prefix = &add_options.address,
-		.summary = "Its IP address, \"192.0.2.155/24\". By default it asks DHCP.",
+		.summary = "Static IP address, such as 192.0.2.155/24. The default is DHCP.",
 	},
 	{
 		.name = "gateway",
+		.value_name = "ADDRESS",
 		.address = &add_options.gateway,
-		.summary = "The way out of the network of --address.",
+		.summary = "Default gateway.",
 	},
 	{
 		.name = "user-data",
+		.value_name = "FILE",
 		.str = &add_options.user_data,
-		.summary = "A file for cloud-init that says what else to do at the first start.",
+		.summary = "cloud-init user data for the first boot.",
 	},
 	{
 		.name = "home",
+		.value_name = "HOST",
 		.str = &add_options.home,
-		.summary =
-			"The host on which it runs while both are up. By default the one with more free memory.",
+		.summary = "Preferred node. The default is the host with more free memory.",
 	},
 	{
 		.name = "hosts",
+		.value_name = "HOST,HOST",
 		.str = &add_options.hosts,
 		.summary =
-			"The two hosts that get its disk, \"a,b\". By default those of the other guests.",
+			"The two hosts for the replicas. The default is the hosts of the other VMs.",
 	},
 	{
 		.name = "volume-group",
+		.value_name = "NAME",
 		.str = &add_options.group,
-		.summary = "LVM's, on both hosts. By default that of the other guests' mirrors.",
+		.summary =
+			"LVM volume group on both hosts. The default is the volume group of the other VMs.",
 	},
 	{
 		.name = "folder",
+		.value_name = "DIRECTORY",
 		.path = &add_options.directory,
-		.summary =
-			"In place of a mirror: a folder that both hosts share, in which its disk is a file.",
+		.summary = "Store the disks as files in this shared directory instead of on DRBD.",
 	},
 	{
 		.name = "bridge",
+		.value_name = "NAME",
 		.str = &add_options.bridge,
-		.summary = "The bridge of its network card. By default that of the other guests.",
+		.summary =
+			"Bridge for the network card. The default is the bridge of the other VMs.",
 	},
 	{
 		.name = "system",
+		.value_name = "OS",
 		.str = &add_options.system,
 		.summary =
-			"What runs in it, by a name of virt-install --osinfo list. By default any Linux.",
+			"Operating system, a name from virt-install --osinfo list. The default is a generic Linux.",
 	},
 	PLAN_OPTIONS,
 	{ .more = common_options },
@@ -704,13 +725,33 @@ static enum exit_code run_add(char *const operands[], const struct deadline *dea
 	return code;
 }
 
+static const struct argument_help argument_help[] = {
+	{ "GUEST", "The name of the VM, which is also used for its volume and its DRBD resource." },
+	{ 0 },
+};
+
 const struct subcommand add_subcommand = {
 	.name = "add",
 	.operands = "GUEST",
 	.least = 1,
 	.most = 1,
-	.summary = "Add a guest on a mirror of two hosts",
-	.text = "It makes a volume on both hosts, a mirror of them, the guest's file and its entries in the cluster, and waits until the guest runs. Before that it says what will be, and asks. Type it on one of the two hosts, where the image is; root there must be able to log in to the other one by ssh. A new disk has the image and zeroes on both hosts when the guest starts. What fails is taken back; after a power cut the same command begins anew.",
+	.summary = "Create or import a VM, with its disks replicated by DRBD",
+	.text = "Creates LVM volumes on two hosts, a DRBD resource, the libvirt definition "
+		"and the Pacemaker resources, and waits until the VM runs. A new disk is "
+		"identical on both hosts when the VM starts. Give exactly one source: "
+		"--image, --iso, --from, --adopt or --import.\n"
+		"Run the command on one of the two hosts, where the image is. Root must be "
+		"able to log in to the other host by ssh. It shows the plan and asks for "
+		"confirmation. A failure is rolled back. After a power failure, run the same "
+		"command to start again.",
+	.arguments = argument_help,
+	.examples = "relevo add web --image=debian-12.qcow2 --size=20G --key=id_ed25519.pub\n"
+		    "relevo add win --iso=/srv/win11.iso --size=80G --memory=8G --system=win11\n"
+		    "relevo add db --import=db.ova --print\n",
+	.exit_status[EXIT_OK] = "The VM runs in the cluster.",
+	.exit_status[EXIT_PROBLEM] =
+		"A step failed. The output shows whether the changes were rolled back.",
+	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_add,
 };

@@ -399,32 +399,36 @@ static const struct param rows[] = {
 	},
 	{
 		.name = "keep",
+		.value_name = "COUNT",
 		.num = &options.keep,
 		.min = 1,
 		.max = 100000,
 		.summary =
-			"After a successful backup, remove all but this many of the VM's backups in FOLDER.",
+			"After a successful backup, remove all but this many of the VM's backups in DIRECTORY.",
 	},
 	{
 		.name = "rate",
+		.value_name = "SIZE",
 		.bytes = &options.rate,
 		.fallback = "0",
 		.summary =
-			"How much of a disk to copy in a second at most, 50M say; 0 is without a limit.",
+			"Maximum amount of a disk to copy per second, such as 50M. 0 means no limit.",
 	},
 	{
 		.name = "compress",
+		.value_name = "METHOD",
 		.choice = &options.compress,
 		.choices = compressions,
 		.fallback = "zstd",
 		.summary =
-			"How the images are compressed. All are qcow2, and qemu reads them as they are.",
+			"Compression of the qcow2 images, which qemu can read without unpacking.",
 	},
 	{
 		.name = "scratch",
+		.value_name = "DIRECTORY",
 		.path = &options.scratch,
 		.summary =
-			"The folder for what the guest overwrites while it is copied. It has to be on this node's own disks: if it hangs, so does the guest. Without it libvirt's folder of the guest is used, in /var/lib/libvirt/qemu.",
+			"Directory for blocks that the VM overwrites during the backup. It must be on a local disk, because the VM hangs if this directory does. The default is the VM's directory in /var/lib/libvirt/qemu.",
 	},
 	PLAN_OPTIONS,
 	{ .more = common_options },
@@ -820,13 +824,32 @@ static enum exit_code run_backup(char *const operands[], const struct deadline *
 	return back_up_here(operands, deadline);
 }
 
+static const struct argument_help argument_help[] = {
+	{ "GUEST", "The VM's name in libvirt. Omit it with --all." },
+	{ "DIRECTORY",
+		"An existing directory on the host that runs the VM. The backup is a new subdirectory, whose path is printed." },
+	{ 0 },
+};
+
 const struct subcommand backup_subcommand = {
 	.name = "backup",
-	.operands = "GUEST FOLDER",
+	.operands = "GUEST DIRECTORY",
 	.least = 1,
 	.most = 2,
 	.summary = "Back up a VM that runs on this node, or all VMs",
-	.text = "The copy is of one moment. It is in a new folder in FOLDER, whose path is printed at the end, with an image for each disk, the guest's XML, UEFI variables and emulated TPM, and their checksums. What else the guest uses is named. The guest goes on meanwhile. If it has a guest agent, its file systems are frozen for that moment. If the guest is stopped or moves, the backup ends, and nothing is left of it. relevo restore brings it back. With --all, leave out GUEST: each VM is copied into FOLDER on the host that runs it. relevo status shows the age of the last backups.",
+	.text = "Makes a point-in-time copy of a running VM: an image of each disk, the "
+		"libvirt definition, the UEFI variables, the emulated TPM, and checksums. "
+		"Anything else that the VM uses is reported. If the VM has a guest agent, its "
+		"file systems are frozen briefly. If the VM stops or migrates, the backup is "
+		"aborted and deleted.\n"
+		"relevo restore restores a backup, and relevo status shows the age of the "
+		"last backups.",
+	.arguments = argument_help,
+	.examples = "relevo backup web /srv/backups\n"
+		    "relevo backup --all /srv/backups --keep=7 --yes\n",
+	.exit_status[EXIT_OK] = "The backup is complete.",
+	.exit_status[EXIT_PROBLEM] = "A backup failed or was interrupted.",
+	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_backup,
 };

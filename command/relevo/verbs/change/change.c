@@ -339,13 +339,44 @@ static enum exit_code run_change(char *const operands[], const struct deadline *
 	return code;
 }
 
+static const struct argument_help argument_help[] = {
+	{ "GUEST", "The name of the VM." },
+	{ "CHANGE", "One of the following. DISK is a target name such as vda." },
+	{ "DISK=[+]SIZE", "Grow a disk to SIZE, or with + by SIZE, while the VM runs." },
+	{ "disk=+SIZE", "Add a disk." },
+	{ "DISK=-", "Remove a disk, and delete its data." },
+	{ "DISK@GROUP", "Move a disk on DRBD to another LVM volume group." },
+	{ "memory=SIZE", "Set the amount of memory." },
+	{ "vcpus=COUNT", "Set the number of virtual CPUs." },
+	{ "cpu=MODEL",
+		"Set the CPU model for the next start. auto selects the best model that all of the VM's hosts provide." },
+	{ "net=+BRIDGE", "Add a network card." },
+	{ "net=-MAC", "Remove the network card with this MAC address." },
+	{ "firmware=replicated",
+		"Replicate the UEFI variables and the TPM state of a running VM." },
+	{ "after=SERVICE,...",
+		"Start the VM after these services whenever they start together. after=- removes the order." },
+	{ 0 },
+};
+
 const struct subcommand change_subcommand = {
 	.name = "change",
 	.operands = "GUEST CHANGE ...",
 	.least = 2,
 	.most = 1 + REQUESTS_MAX,
-	.summary = "Change a guest's disks, memory, CPUs and network cards",
-	.text = "vda=+10G makes a disk larger, while the guest runs. memory=4G and vcpus=4 count at once if the guest can take them, else from its next start; it says which. cpu=auto gives it the best CPU model that all of its hosts can provide, from its next start. net=+br1 adds a network card, and net=- with a MAC address removes one. vda@fast moves a disk on a mirror to the volume group fast. disk=+20G adds a disk, and vdb=- removes one. firmware=replicated replicates the UEFI variables and the TPM of a running guest. after=db,dns starts it after these services whenever they start together, and after=- removes that order. The guest's file is then the same on all nodes. If the call is cut off, the same command goes on.",
+	.summary = "Change a VM's disks, memory, CPUs and network cards",
+	.text = "Applies each CHANGE, and updates the VM's definition on all nodes. It first "
+		"shows whether a change takes effect at once or at the VM's next start, and "
+		"asks for confirmation. After an interruption, run the same command again to "
+		"resume.",
+	.arguments = argument_help,
+	.examples = "relevo change web vda=+10G\n"
+		    "relevo change web memory=4G vcpus=4\n"
+		    "relevo change web disk=+20G --print\n",
+	.exit_status[EXIT_OK] = "The changes are applied, or saved for the next start.",
+	.exit_status[EXIT_PROBLEM] =
+		"A step failed. The output shows whether the changes were rolled back.",
+	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_change,
 };

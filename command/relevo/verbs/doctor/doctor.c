@@ -54,24 +54,25 @@ static struct {
 static const struct param options[] = {
 	{
 		.name = "cib",
+		.value_name = "FILE",
 		.str = &doctor_options.cib,
-		.summary = "Check the configuration in this file (a CIB in XML), and not the "
-			   "cluster's.",
+		.summary =
+			"Check this saved CIB (XML) instead of the running cluster. The suggested commands then change the file.",
 	},
 	{
 		.name = "skip",
+		.value_name = "CHECK,...",
 		.str = &doctor_options.skip,
 		.fallback = "",
-		.summary = "Names of checks to leave out, with commas between.",
+		.summary = "Skip these checks.",
 	},
 	{
 		.name = "least",
+		.value_name = "SEVERITY",
 		.choice = &doctor_options.least,
 		.choices = severity_names,
 		.fallback = "notice",
-		.summary =
-			"From which severity on a finding makes the exit code 1: notice, warning "
-			"or error.",
+		.summary = "Lowest severity that causes exit status 1.",
 	},
 	{
 		.name = "json",
@@ -83,7 +84,7 @@ static const struct param options[] = {
 		.name = "list",
 		.flag = &doctor_options.list,
 		.fallback = "false",
-		.summary = "List the checks and end.",
+		.summary = "List the checks and exit.",
 	},
 	{ .more = common_options },
 };
@@ -484,10 +485,16 @@ const struct subcommand doctor_subcommand = {
 	.name = "doctor",
 	.operands = "",
 	.summary = "Find mistakes in the cluster's configuration",
-	.text = "Each finding says what is wrong, why it hurts, and the command that mends it. "
-		"It changes nothing itself. What only a node knows, such as its files and "
-		"interfaces, is checked on the node where it is called. With --cib the commands "
-		"change that file.",
+	.text = "Checks fencing, quorum, DRBD, VMs and networking, and changes nothing. Each "
+		"finding has the problem, its consequence and a fix.\n"
+		"Files, disks and interfaces are checked only on the local node, so run the "
+		"command on each node.",
+	.examples = "relevo doctor\n"
+		    "relevo doctor --least=warning --json\n"
+		    "relevo doctor --cib=cib.xml\n",
+	.exit_status[EXIT_OK] = "No finding has the severity of --least or higher.",
+	.exit_status[EXIT_PROBLEM] = "At least one finding has that severity or higher.",
+	.exit_status[EXIT_REFUSED] = "Invalid usage, or the configuration cannot be read.",
 	.options = options,
 	.run = run,
 };

@@ -17,43 +17,45 @@ static const struct param rows[] = {
 		.flag = &drain_options.end,
 		.fallback = "false",
 		.summary =
-			"The work is done: wait until the mirrors are good, and bring back what was there.",
+			"End the maintenance: wait until the DRBD replicas are UpToDate, and move the services back.",
 	},
 	{
 		.name = "upgrade",
 		.flag = &drain_options.upgrade,
 		.fallback = "false",
 		.summary =
-			"One host after the other: empty it, upgrade its packages, restart it if they need that, wait for its mirrors, and bring back what was there.",
+			"Rolling upgrade. Each host in turn is drained, upgraded and rebooted if necessary, and gets its services back after the DRBD resync.",
 	},
 	{
 		.name = "command",
+		.value_name = "COMMAND",
 		.str = &drain_options.command,
 		.fallback = "",
 		.summary =
-			"What upgrades a host, in words of its shell; without it apt-get, dnf or zypper does, and changed configuration files stay.",
+			"Shell command that upgrades a host. The default is apt-get, dnf or zypper, keeping modified configuration files.",
 	},
 	{
 		.name = "yes",
 		.letter = 'y',
 		.flag = &drain_options.yes,
 		.fallback = "false",
-		.summary = "Begin without a question.",
+		.summary = "Do not ask for confirmation.",
 	},
 	{
 		.name = "print",
 		.flag = &drain_options.print,
 		.fallback = "false",
 		.summary =
-			"With --upgrade: print what would be typed on each host, and change nothing.",
+			"Dry run of --upgrade: print the commands for each host, and change nothing.",
 	},
 	{
 		.name = "limit",
+		.value_name = "TIME",
 		.ms = &drain_options.limit,
 		.max = 86400000,
 		.fallback = "30m",
 		.summary =
-			"How long the services may take to leave or to come home, and a host to restart.",
+			"Time limit for the services to move away or back, and for a host to reboot.",
 	},
 	{ .more = common_options },
 };
@@ -73,18 +75,34 @@ static enum exit_code run_drain(char *const operands[], const struct deadline *d
 	return drain_host(operands[0], drain_options.end ? DRAIN_END : DRAIN_CONFIRM);
 }
 
+static const struct argument_help argument_help[] = {
+	{ "NODE", "The node to drain. With --upgrade, the default is all nodes." },
+	{ "SITE", "All nodes whose attribute \"site\" has this value." },
+	{ 0 },
+};
+
 const struct subcommand drain_subcommand = {
 	.name = "drain",
 	.operands = "[NODE|SITE]",
 	.least = 0,
 	.most = 1,
-	.summary = "Empty a host or a site for work on it, and bring all back after that",
-	.text = "Guests move live, the rest stops there and starts elsewhere. It says who will notice, and asks. "
-		"It refuses while the others could not bear it, and while another host is drained. "
-		"The host may be restarted meanwhile; if the others are lost, it serves again. "
-		"drain NODE --end waits until the mirrors are good, and brings back what was there. "
-		"drain --upgrade does all that for one host after the other, with its packages and a restart between. "
-		"It types by ssh, from any host, which is the last one itself; after an interruption the same command goes on.",
+	.summary = "Drain a host or a site for maintenance, or run a rolling upgrade",
+	.text = "Lists the affected services and asks for confirmation. VMs are then "
+		"live-migrated, and other services restart elsewhere. A drain is refused "
+		"while the other nodes could not take over, or while another host is drained. "
+		"A drained host may be rebooted, and runs services again if the others fail."
+		"\n"
+		"A rolling upgrade can be started on any host. It reaches the others by ssh, "
+		"and upgrades the local host last. After an interruption, run the same "
+		"command again to resume.",
+	.arguments = argument_help,
+	.examples = "relevo drain a\n"
+		    "relevo drain a --end\n"
+		    "relevo drain --upgrade\n",
+	.exit_status[EXIT_OK] = "The drain, its end or the upgrade is complete.",
+	.exit_status[EXIT_PROBLEM] =
+		"The operation is incomplete. Run the same command again to resume.",
+	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_drain,
 };

@@ -50,43 +50,46 @@ static const struct param rows[] = {
 		.letter = 'y',
 		.flag = &options.yes,
 		.fallback = "false",
-		.summary = "Begin without a question.",
+		.summary = "Do not ask for confirmation.",
 	},
 	{
 		.name = "really",
 		.flag = &options.really,
 		.fallback = "false",
 		.summary =
-			"For cut, watchdog and blackout: yes, cut that node's power or reset it.",
+			"Confirm that the node may be powered off or reset. Required for cut, watchdog and blackout.",
 	},
 	{
 		.name = "limit",
+		.value_name = "TIME",
 		.ms = &options.limit,
 		.max = 86400000,
 		.fallback = "10m",
 		.summary =
-			"How long the way there may take, and the way back. After that the cluster moves everything back by itself.",
+			"Time limit for the failover, and for the failback. When it expires, the cluster fails back automatically.",
 	},
 	{
 		.name = "address",
+		.value_name = "ADDRESS[:PORT],...",
 		.str = &options.addresses,
-		.summary =
-			"More addresses to ask than those of the cluster's resources, as ADDRESS or ADDRESS:PORT, with commas between them.",
+		.summary = "Addresses to probe in addition to the cluster's virtual IPs.",
 	},
 	{
 		.name = "port",
+		.value_name = "PORT",
 		.num = &options.port,
 		.min = 0,
 		.max = 65535,
 		.fallback = "0",
 		.summary =
-			"The TCP port to ask at the resources' addresses. 0: that of the cluster's balancer, if its configuration is on this node.",
+			"TCP port to probe at the virtual IPs. 0 selects the load balancer's port, if its configuration is on this node.",
 	},
 	{
 		.name = "folder",
+		.value_name = "DIRECTORY",
 		.path = &options.directory,
 		.fallback = DRILL_FOLDER,
-		.summary = "Where reports are kept, and the last one is found.",
+		.summary = "Directory for the reports, including the previous one.",
 	},
 	{
 		.name = "json",
@@ -384,20 +387,36 @@ static enum exit_code run_drill(char *const operands[], const struct deadline *d
 	return code;
 }
 
+static const struct argument_help argument_help[] = {
+	{ "move RESOURCE", "Move a resource to another node and back." },
+	{ "site NAME", "Drain a node, or all nodes whose attribute \"site\" is NAME." },
+	{ "cut NODE", "Have the cluster fence a node (STONITH)." },
+	{ "watchdog NODE", "Drain a node, and verify that its watchdog device resets it." },
+	{ "blackout NODE",
+		"Simulate the loss of a site: isolate a node and make its fence devices unreachable, so that only watchdog fencing is left." },
+	{ 0 },
+};
+
 const struct subcommand drill_subcommand = {
 	.name = "drill",
 	.operands = "move|site|cut|watchdog|blackout NAME",
 	.least = 2,
 	.most = 2,
-	.summary = "Rehearse a failure on the real cluster, and move everything back",
-	.text = "drill move RESOURCE has a resource run on another node for a moment. "
-		"drill site NAME empties a node, or all nodes whose attribute site is NAME. "
-		"drill cut NODE has the cluster fence a node. "
-		"drill watchdog NODE empties a node and proves that its watchdog device resets it. "
-		"drill blackout NODE rehearses the loss of a site: it cuts a node off and makes its fence devices unreachable, so that only watchdog fencing is left. "
-		"It refuses while the cluster could not bear a failure, names who will notice, and asks. "
-		"It measures how long the addresses were silent, compares that with the last such drill, and writes a report and a picture. "
-		"All that it changes has an end: if this command or its node dies, the cluster moves everything back by itself.",
+	.summary = "Test a failover on the real cluster, and fail back",
+	.text = "Lists the affected services, asks for confirmation, and causes a failover. "
+		"It measures the downtime of each address, compares it with the previous "
+		"drill of the same kind, and writes a report and a chart. A drill is refused "
+		"while the cluster could not survive a failure.\n"
+		"All changes expire: if this command or its node dies, the cluster fails back "
+		"automatically.",
+	.arguments = argument_help,
+	.examples = "relevo drill move web\n"
+		    "relevo drill site a --port=80\n"
+		    "relevo drill cut b --really\n",
+	.exit_status[EXIT_OK] = "The failover and the failback succeeded.",
+	.exit_status[EXIT_PROBLEM] =
+		"The drill found a problem, or its report could not be written.",
+	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_drill,
 };

@@ -45,48 +45,50 @@
 static const struct param rows[] = {
 	{
 		.name = "vote",
+		.value_name = "[qnetd:]HOST",
 		.str = &join_options.vote,
 		.summary =
-			"The host at a third place that gives the third vote: c, a node of the cluster, or "
-			"qnetd:c, which is in none and runs corosync-qnetd.",
+			"The host at a third site that provides quorum: HOST joins as a quorum node, and qnetd:HOST runs corosync-qnetd as a quorum device outside the cluster.",
 	},
 	{
 		.name = "bmc",
+		.value_name = "HOST:ADDRESS,...",
 		.str = &join_options.bmc,
-		.summary = "Addresses of the hosts' BMCs: a:192.0.2.21,b:192.0.2.22.",
+		.summary = "Addresses of the hosts' BMCs, for IPMI fencing.",
 	},
 	{
 		.name = "bmc-user",
+		.value_name = "USER",
 		.str = &join_options.bmc_user,
 		.fallback = "cluster",
-		.summary = "Their user.",
+		.summary = "User name for the BMCs.",
 	},
 	{
 		.name = "bmc-password-file",
+		.value_name = "FILE",
 		.path = &join_options.bmc_password,
-		.summary = "A file with the password of that user.",
+		.summary = "File with the password for the BMCs.",
 	},
 	{
 		.name = "fence",
+		.value_name = "DEVICES",
 		.str = &join_options.fence,
 		.summary =
-			"Other fence devices, such as switched sockets: 'a: fence_apc ip=192.0.2.9 port=1; "
-			"b: fence_apc ip=192.0.2.9 port=2'.",
+			"Other fence devices, such as PDUs: 'a: fence_apc ip=192.0.2.9 port=1; b: fence_apc ip=192.0.2.9 port=2'.",
 	},
 	{
 		.name = "disk",
+		.value_name = "DEVICE,...",
 		.str = &join_options.disk,
 		.summary =
-			"Disks that both sites see, with commas between: sbd fences by them and the hosts' "
-			"watchdogs.",
+			"Shared disks for SBD fencing, which also uses the hosts' watchdogs. Both sites must see the disks.",
 	},
 	{
 		.name = "watchdog",
 		.flag = &join_options.watchdog,
 		.fallback = "false",
 		.summary =
-			"Add watchdog fencing (sbd without disks), so that a site that is lost with its BMC "
-			"fails over. It needs a third vote. A host that stalls or loses quorum resets itself.",
+			"Add watchdog fencing (diskless SBD), so that a site that is lost with its BMC fails over. It needs a quorum node or quorum device. A host that stalls or loses quorum resets itself.",
 	},
 	{
 		.name = "no-watchdog",
@@ -96,6 +98,7 @@ static const struct param rows[] = {
 	},
 	{
 		.name = "watchdog-timeout",
+		.value_name = "TIME",
 		.ms = &join_options.watchdog_timeout,
 		.summary =
 			"Like --watchdog, for hosts that may stall longer than 10s. Each second adds two to "
@@ -106,14 +109,13 @@ static const struct param rows[] = {
 		.flag = &join_options.is_off,
 		.fallback = "false",
 		.summary =
-			"You have seen that the host which is replaced does not run any more, though the "
-			"cluster cannot know.",
+			"Confirm that the host to be replaced is powered off, if the cluster could not fence it.",
 	},
 	{
 		.name = "overwrite",
+		.value_name = "DEVICE,...",
 		.str = &join_options.overwrite,
-		.summary =
-			"Disks of the host that comes whose content may be lost: /dev/sdb,/dev/sdc.",
+		.summary = "Disks of the joining host whose data may be destroyed.",
 	},
 	PLAN_OPTIONS,
 	{ .more = common_options },
@@ -521,13 +523,36 @@ static enum exit_code run_join(char *const operands[], const struct deadline *de
 	return code;
 }
 
+static const struct argument_help argument_help[] = {
+	{ "HOST", "The name of the host to add or replace." },
+	{ 0 },
+};
+
 const struct subcommand join_subcommand = {
 	.name = "join",
 	.operands = "HOST",
 	.least = 1,
 	.most = 1,
-	.summary = "Make a cluster with another host, or replace one that died",
-	.text = "Type it on the first host, or on one that lives. Root there must be able to log in to the others by ssh, and all have the packages. It makes the ring and the third vote, sets pacemaker's options, gives libvirt certificates for live migrations, and tries each fence device. With --watchdog it adds watchdog fencing, also to a running cluster: resources keep running while Pacemaker restarts. A host that the cluster knows, which is off and comes back empty, gets all from the one that lives; its mirrors are filled while the guests run. So are those of a host in the cluster whose disks are new, and those that have lost a half by relevo leave. A ring that crm or pcs has made is only extended. Before that it says what will be, and asks. After an interruption the same command goes on.",
+	.summary = "Create a cluster, add a host, or replace a failed host",
+	.text = "Sets up Corosync, the quorum node or quorum device, Pacemaker's options and "
+		"libvirt's certificates for live migration, and checks each fence device. A "
+		"cluster created with crm or pcs is only extended. Watchdog fencing can also "
+		"be added to a running cluster: resources keep running while Pacemaker "
+		"restarts.\n"
+		"A reinstalled host gets its configuration from the surviving host, and its "
+		"DRBD replicas are synchronised while the VMs run. Replicas on replaced "
+		"disks, and replicas removed by relevo leave, are rebuilt in the same way.\n"
+		"Run the command on the first host, or on a surviving one. All hosts need the "
+		"packages, and root must be able to log in to the others by ssh. It shows "
+		"the plan and asks for confirmation. After an interruption, run the same "
+		"command again to resume.",
+	.arguments = argument_help,
+	.examples = "relevo join b --vote=qnetd:c\n"
+		    "relevo join b --bmc=a:192.0.2.21,b:192.0.2.22 --bmc-password-file=/root/bmc\n"
+		    "relevo join b --watchdog --print\n",
+	.exit_status[EXIT_OK] = "The host is in the cluster.",
+	.exit_status[EXIT_PROBLEM] = "A step failed. Run the same command again to resume.",
+	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_join,
 };

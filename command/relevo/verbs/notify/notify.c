@@ -41,28 +41,33 @@ static struct {
 static const struct param rows[] = {
 	{
 		.name = "mail",
+		.value_name = "ADDRESS,...",
 		.str = &options.config.target[CHANNEL_MAIL],
-		.summary = "Send mail to these addresses, separated by commas.",
+		.summary = "Send mail to these addresses.",
 	},
 	{
 		.name = "smtp",
+		.value_name = "URL",
 		.str = &options.config.smtp,
 		.summary =
 			"Send mail through this server instead of sendmail: a URL such as smtp://mail.example.org, or a private file with the URL.",
 	},
 	{
 		.name = "from",
+		.value_name = "ADDRESS",
 		.str = &options.config.from,
 		.summary = "The sender's address. Without it, relevo@ and the node's name.",
 	},
 	{
 		.name = "webhook",
+		.value_name = "URL",
 		.str = &options.config.target[CHANNEL_WEBHOOK],
 		.summary =
 			"Post each message as JSON to this URL, or to the URL in this private file.",
 	},
 	{
 		.name = "script",
+		.value_name = "PROGRAM",
 		.str = &options.config.target[CHANNEL_SCRIPT],
 		.summary =
 			"Run this program, which must exist on each node, with the event and the subject as arguments and the text as input.",
@@ -75,6 +80,7 @@ static const struct param rows[] = {
 	},
 	{
 		.name = "test_file",
+		.value_name = "FILE",
 		.path = &options.test_file,
 		.summary = "Send a test message from this node, with the settings in this file.",
 	},
@@ -286,8 +292,19 @@ static enum exit_code run_notify(char *const operands[], const struct deadline *
 const struct subcommand notify_subcommand = {
 	.name = "notify",
 	.operands = "",
-	.summary = "Send mail or call a webhook after a failover, and when redundancy is lost",
-	.text = "It stores the settings on all nodes, after each has sent a test message. From then on one node reports a failover, lost and restored redundancy, and other problems of relevo status, and repeats a lasting problem daily. A node without quorum reports for itself. A failed delivery is retried, and shown by relevo status. Without options it shows the settings.",
+	.summary = "Send mail or call a webhook on failover or loss of redundancy",
+	.text = "Stores the settings on all nodes, after each has sent a test message. "
+		"Without options, it shows the settings.\n"
+		"One node then reports failovers, lost and restored redundancy, and the other "
+		"problems of relevo status, and repeats a lasting problem daily. A node "
+		"without quorum reports for itself. A failed delivery is retried, and shown "
+		"by relevo status.",
+	.examples = "relevo notify --mail=ops@example.org --smtp=smtp://mail.example.org\n"
+		    "relevo notify --test\n",
+	.exit_status[EXIT_OK] =
+		"The settings were stored, shown or removed, or the messages were sent.",
+	.exit_status[EXIT_PROBLEM] = "A message could not be delivered, or a step failed.",
+	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_notify,
 };

@@ -20,12 +20,14 @@ static struct {
 static const struct param rows[] = {
 	{
 		.name = "keep",
+		.value_name = "HOST",
 		.str = &options.keep,
 		.summary =
 			"The host whose data is kept after a split brain. Without it, the host where the VM ran last is proposed.",
 	},
 	{
 		.name = "without",
+		.value_name = "HOST",
 		.str = &options.without,
 		.summary =
 			"Start the services here although this host is off, and may have newer data.",
@@ -55,12 +57,29 @@ static enum exit_code run_recover(char *const operands[], const struct deadline 
 	return code;
 }
 
+static const struct argument_help argument_help[] = {
+	{ "NAME",
+		"A VM with a split brain, or one of its DRBD resources. Omit it with --without." },
+	{ 0 },
+};
+
 const struct subcommand recover_subcommand = {
 	.name = "recover",
 	.operands = "[NAME]",
 	.most = 1,
 	.summary = "Resolve a split brain, or start without a host that stays off",
-	.text = "With NAME, a VM or one of its DRBD resources, it shows what each host would lose and where the VM ran last. After you confirm, it keeps the same host's data for all of the VM's disks. With --without, run on the host that is up, it starts the services that wait for the missing host after a cold start.",
+	.text = "After a split brain, shows what each host would lose and where the VM ran "
+		"last. After you confirm, it keeps the same host's data for all of the VM's "
+		"disks.\n"
+		"With --without, it starts the services that wait for a missing host after a "
+		"cold start. Run it on the host that is up.",
+	.arguments = argument_help,
+	.examples = "relevo recover web\n"
+		    "relevo recover web --keep=a --yes\n"
+		    "relevo recover --without=b\n",
+	.exit_status[EXIT_OK] = "The split brain is resolved, or the services can start.",
+	.exit_status[EXIT_PROBLEM] = "A step failed, and the recovery is incomplete.",
+	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_recover,
 };

@@ -42,27 +42,29 @@ static struct {
 static const struct param rows[] = {
 	{
 		.name = "name",
+		.value_name = "NAME",
 		.str = &options.name,
 		.summary =
-			"Restore it as another guest of this name, with a UUID and MAC addresses of its own. Its network cards are unplugged, as its system has the IP addresses of the first guest.",
+			"Restore as a new VM with this name, and its own UUID and MAC addresses. Its network links are down, because it has the IP addresses of the original.",
 	},
 	{
 		.name = "disks",
+		.value_name = "DIRECTORY",
 		.path = &options.disks,
 		.summary =
-			"The folder for its disks, as files NAME-DISK.qcow2; .raw for a disk that guests share.",
+			"Directory for the disks, which are named NAME-DISK.qcow2, or .raw if VMs share the disk.",
 	},
 	{
 		.name = "replace",
 		.flag = &options.replace,
 		.fallback = "false",
-		.summary = "Overwrite what the guest has now: disks, UEFI variables and TPM.",
+		.summary = "Overwrite the VM's existing disks, UEFI variables and TPM state.",
 	},
 	{
 		.name = "stopped",
 		.flag = &options.stopped,
 		.fallback = "false",
-		.summary = "Do not start the guest.",
+		.summary = "Do not start the VM.",
 	},
 	{ .more = common_options },
 };
@@ -452,13 +454,28 @@ static enum exit_code run_restore(char *const operands[], const struct deadline 
 	return code;
 }
 
+static const struct argument_help argument_help[] = {
+	{ "BACKUP", "The directory that relevo backup printed." },
+	{ "DISK=PLACE",
+		"Restore this disk, such as vda, to a file or block device. The default is a file in the directory of --disks, or else the disk's original location." },
+	{ 0 },
+};
+
 const struct subcommand restore_subcommand = {
 	.name = "restore",
 	.operands = "BACKUP [DISK=PLACE ...]",
 	.least = 1,
 	.most = 1 + GUEST_XML_DISKS,
-	.summary = "Bring a guest back from a backup of relevo backup",
-	.text = "BACKUP is the folder that relevo backup has printed. The guest is restored in its place, or with --name beside the one that it was taken from. A disk goes to PLACE, which is a file or a block device, else to the folder of --disks, else to where it was. No disk is written that something uses. Then the guest is defined in libvirt and started, unless a cluster's resource runs it: the cluster then starts it.",
+	.summary = "Restore a VM from a backup",
+	.text = "Restores the VM in place, or with --name as a copy beside the original. A "
+		"disk that is in use is never overwritten. The VM is then defined in libvirt "
+		"and started, unless it is a cluster resource, which only the cluster starts.",
+	.arguments = argument_help,
+	.examples = "relevo restore web-20261220T115942Z --replace\n"
+		    "relevo restore web-20261220T115942Z --name=web-test --disks=/srv/test\n",
+	.exit_status[EXIT_OK] = "The VM is restored.",
+	.exit_status[EXIT_PROBLEM] = "The restore failed, or the VM did not start.",
+	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_restore,
 };

@@ -43,12 +43,14 @@ static struct {
 static const struct param rows[] = {
 	{
 		.name = "rate",
+		.value_name = "SIZE",
 		.bytes = &options.rate,
 		.fallback = "50M",
-		.summary = "How much each host reads per second at most.",
+		.summary = "Maximum amount that each host reads per second.",
 	},
 	{
 		.name = "settle",
+		.value_name = "TIME",
 		.ms = &options.settle,
 		.max = 3600000,
 		.fallback = "60s",
@@ -64,6 +66,7 @@ static const struct param rows[] = {
 	},
 	{
 		.name = "overwrite",
+		.value_name = "HOST",
 		.str = &options.overwrite,
 		.summary =
 			"Repair the resources that failed their last verification: overwrite this host's replica with its peer's.",
@@ -323,12 +326,26 @@ static enum exit_code run_verify(char *const operands[], const struct deadline *
 	return code;
 }
 
+static const struct argument_help argument_help[] = {
+	{ "NAME", "A VM, another service or a DRBD resource. The default is all DRBD resources." },
+	{ 0 },
+};
+
 const struct subcommand verify_subcommand = {
 	.name = "verify",
 	.operands = "[NAME ...]",
 	.most = 1000,
 	.summary = "Compare the DRBD replicas while the VMs run",
-	.text = "NAME is a VM, another service or a DRBD resource; without one, all are compared. Blocks that were only being rewritten do not count. A lasting difference is reported by relevo status, and is repaired only with --overwrite. relevo-verify.timer verifies each resource once a month.",
+	.text = "Compares the replicas block by block, ignoring blocks that were only being "
+		"rewritten. A lasting difference is reported by relevo status, and is "
+		"repaired only with --overwrite. relevo-verify.timer verifies each resource "
+		"once a month.",
+	.arguments = argument_help,
+	.examples = "relevo verify web --rate=200M\n"
+		    "relevo verify web --overwrite=b\n",
+	.exit_status[EXIT_OK] = "The replicas are equal, or no verification was due.",
+	.exit_status[EXIT_PROBLEM] = "Replicas differ, or could not be compared or repaired.",
+	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_verify,
 };
