@@ -107,7 +107,7 @@ static enum ocf fail_without_address(const char *action, const char *reason)
 		snprintf(text, sizeof(text), "%.*s", (int)strcspn(address + 1, "]"), address + 1);
 	return ocf_fail(OCF_ERR_GENERIC, 0,
 		"add 'transparent' to its bind line; or set net.ipv4.ip_nonlocal_bind=1 if it comes later",
-		"cannot %s balancer '%.200s': %s is no address of this node: %s", action,
+		"cannot %s balancer '%.200s': %s is not an address of this node: %s", action,
 		balancer.config, text, reason);
 }
 
@@ -141,15 +141,15 @@ static enum ocf fail(const char *action, enum balancer_result result, const char
 	if (result == BALANCER_NO_ADDRESS && haproxy)
 		return fail_without_address(action, reason);
 	if (result == BALANCER_MISCONFIGURED && haproxy && has_no_files())
-		return ocf_fail(codes[result], 0, "HAProxy reads only these from a folder",
-			"cannot %s balancer '%.200s': the folder has no file *.cfg", action,
+		return ocf_fail(codes[result], 0, "HAProxy reads only these from a directory",
+			"cannot %s balancer '%.200s': the directory has no file *.cfg", action,
 			balancer.config);
 	if (result == BALANCER_NO_ADDRESS)
 		hint = "set net.ipv4.ip_nonlocal_bind=1 if that address comes later";
 	else if (result == BALANCER_UNRESOLVED)
 		hint = "check DNS or /etc/hosts";
 	else if (strstr(reason, "UNIX socket") && strstr(reason, strerror(ENOENT)))
-		hint = "make its folder";
+		hint = "make its directory";
 	else if (*balancer.last && strstr(reason, balancer.last))
 		hint = "stop and start it once";
 	else if (strstr(reason, "\xef\xbb\xbf"))
@@ -249,8 +249,8 @@ static enum ocf report_loss(void)
 	if (call.probe || !balancer.main.pid)
 		return OCF_NOT_RUNNING;
 	balancer_loss_find(&balancer, words);
-	return ocf_fail(OCF_NOT_RUNNING, 0, *words ? NULL : "its log may say why",
-		"balancer '%.200s' has ended, but nobody stopped it: its process %d is gone%s%s",
+	return ocf_fail(OCF_NOT_RUNNING, 0, *words ? NULL : "its log may show why",
+		"balancer '%.200s' has exited unexpectedly: its process %d is gone%s%s",
 		balancer.config, (int)balancer.main.pid, *words ? ": " : "", words);
 }
 

@@ -308,7 +308,7 @@ static enum ocf start(void)
 		return domain_report_unknown(r, &domain, call.state);
 	if (r == 0) {
 		agent_forget(&call); /* libvirt does not go on with that start */
-		return ocf_fail(OCF_ERR_GENERIC, 0, "its console or log may say why",
+		return ocf_fail(OCF_ERR_GENERIC, 0, "its console or log may show why",
 			"guest '%s' ended right after its start", domain.name);
 	}
 	save_state(&domain, NULL);
@@ -343,8 +343,8 @@ static enum ocf end_guest(struct domain *domain)
 	r = domain_end(domain, guest.shutdown_mode, guest.force_stop, guest.shutdown_timeout,
 		&call.deadline);
 	if (r < 0)
-		return ocf_fail(OCF_ERR_GENERIC, 0, NULL, "cannot end guest '%s': %s", domain->name,
-			domain->why);
+		return ocf_fail(OCF_ERR_GENERIC, 0, NULL, "cannot kill guest '%s': %s",
+			domain->name, domain->why);
 	domain_log_end(r, domain);
 	return OCF_SUCCESS;
 }
@@ -368,7 +368,7 @@ static enum ocf stop(void)
 		return domain_report_unknown(r, &domain, call.state);
 	if (r == 1)
 		return ocf_fail(OCF_ERR_GENERIC, 0, NULL,
-			"guest '%s' was ended and runs again (something else starts it)",
+			"guest '%s' was killed and runs again (something else starts it)",
 			domain.name);
 	domain_firmware_stop(&domain, NULL, call.state, &proof);
 	r = domain_mirrors_demote(&domain, &guest.mirrors, call.state, call.instance, &proof);
@@ -400,7 +400,7 @@ static enum ocf reload(void)
 	domain_firmware_stop(&domain, guest.firmware_store, call.state, &call.deadline);
 	if (domain_mirrors_reload(&domain, &guest.mirrors, call.state,
 		    deadline_within_part(&call.deadline, 2)) < 0)
-		log_line(LOG_WARNING, "guest '%s' goes on with the mirrors that it has: %s",
+		log_line(LOG_WARNING, "guest '%s' keeps its current DRBD resources: %s",
 			domain.name, domain.why);
 	begin_replication(&domain);
 	r = domain_tune(&domain, &guest.tuning, true, &call.deadline);

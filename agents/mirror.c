@@ -144,7 +144,7 @@ static enum ocf check_clone(void)
 		fault = mirror_meta_fault(mirror.version, is_by_consumer(), ignores);
 	if (!fault && !is_by_consumer() && mirror_meta_promoted_max() > 1 &&
 		forbids_two_primaries())
-		fault = "promoted-max is 2, but DRBD's configuration does not say allow-two-primaries";
+		fault = "promoted-max is 2, but DRBD's configuration does not set allow-two-primaries";
 	return fault ? ocf_fail(code, 0, NULL, "cannot manage mirror '%s': %s", mirror.resource,
 			       fault)
 		     : OCF_SUCCESS;
@@ -817,7 +817,7 @@ static const struct ra_action actions[] = {
 static const struct ra_agent agent = {
 	.name = "mirror",
 	.summary = "Manages a DRBD resource as a promotable clone.",
-	.text = "Brings a DRBD resource up, and makes it primary where the cluster wants that and the data allows it: this partition of the cluster is quorate, the disk is UpToDate, no peer is primary and no split brain is unresolved. It never uses force. A mirror with a problem is reported as degraded, with what the problem is and since when. Drop-in replacement for ocf:linbit:drbd. Data is safe only if both DRBD (fencing resource-and-stonith) and the cluster fence.",
+	.text = "Brings a DRBD resource up, and makes it primary where the cluster wants that and the data allows it: this partition of the cluster is quorate, the disk is UpToDate, no peer is primary and no split brain is unresolved. It never uses force. A resource with a problem is reported as degraded, with the cause and the time when it began. Drop-in replacement for ocf:linbit:drbd. Data is safe only if both DRBD (fencing resource-and-stonith) and the cluster fence.",
 	.example = "drbd_resource=r1",
 	.clone = "promotable=true notify=true clone-max=2",
 	.params = mirror_params,

@@ -490,7 +490,7 @@ static int leave(struct netlink *netlink, const struct vip_goal *goal)
 
 	if (r != 1)
 		return r;
-	log_line(LOG_INFO, "removed '%s', whose %d open connections may go on for %ld s",
+	log_line(LOG_INFO, "removed '%s', whose %d open connections may continue for %ld s",
 		prefix_format(&goal->address, text), count > 0 ? count : 0, vip.handover / 1000);
 	clean_up(netlink, &goal->address, 0);
 	return 1;

@@ -41,7 +41,7 @@ static const struct param params[] = {
 		.aliases = { "hypervisor" },
 		.str = &domains.uris,
 		.summary =
-			"libvirt URIs of all hosts that may run the guest, with blanks or commas between them.",
+			"libvirt URIs of all hosts that may run the guest, separated by spaces or commas.",
 		.text = "All are asked at once. The default is " DEFAULT_URI
 			", or the host in ip over ssh.",
 	},
@@ -87,8 +87,8 @@ static const struct param params[] = {
 		.flag = &domains.missing_as_off,
 		.fallback = "false",
 		.summary = "A guest that no host knows counts as off.",
-		.text = "That is how a transient guest looks that has ended by itself, such as one that the agent domain or VirtualDomain has started from a file; but also one that was renamed or whose name is misspelled: it may run. "
-			"A transient guest that fence_domain has seen running and has ended is off without this.",
+		.text = "A transient guest that has shut down, such as one that the agent domain or VirtualDomain started from a file, is unknown to libvirt. But so is a guest that was renamed or whose name is misspelled, and that guest may be running. "
+			"A transient guest that fence_domain itself has destroyed counts as off without this option.",
 	},
 	FENCING_UNUSED(
 		"password", NO_PASSWORD, .aliases = { "passwd" }, .letter = 'p', .secret = true),
@@ -352,7 +352,7 @@ static void check(struct param_fault *fault)
 		param_blame(fault, fencing_row("ssh"), NULL,
 			"is false, but there is no other connection to ip");
 	if (domains.ip && domains.ip[strcspn(domains.ip, "/?@ ,")])
-		param_blame(fault, fencing_row("ip"), NULL, "is no address or host name");
+		param_blame(fault, fencing_row("ip"), NULL, "is not an address or host name");
 	if (domains.ip)
 		write_uri();
 	else

@@ -100,7 +100,7 @@ static const struct param params[] = {
 		.letter = 'W',
 		.str = &bmc.workarounds,
 		.summary =
-			"For a BMC with faults: flags with commas between them, as ipmipower(8) of freeipmi has them.",
+			"Workarounds for a faulty BMC: comma-separated flags from FreeIPMI's ipmipower(8).",
 		.text = "They are " IPMI_WORKAROUNDS ".",
 	},
 	{
@@ -171,7 +171,7 @@ static int ask_bmc(const char *verb, const struct deadline *deadline, struct ans
 	if (r == 0)
 		keep_cipher(said->text);
 	snprintf(answer->text, sizeof(answer->text), "BMC '%s': %.400s", fencing_login.ip,
-		r == -EINVAL ? "that is no address or host name" : said->text);
+		r == -EINVAL ? "that is not an address or host name" : said->text);
 	return r;
 }
 
@@ -230,7 +230,7 @@ static void check(struct param_fault *fault)
 		bmc.rmcp_plus ? IPMI_PASSWORD_MAX : IPMI_1_5_PASSWORD_MAX);
 	if (bmc.key && ipmi_key_parse(bmc.key, &key) < 0)
 		param_blame(fault, fencing_row("hexadecimal_kg"), NULL,
-			"is no key of hexadecimal digits");
+			"is not a key of hexadecimal digits");
 	if (bmc.key && !bmc.rmcp_plus)
 		param_blame(fault, fencing_row("hexadecimal_kg"), NULL,
 			"is only for IPMI 2.0: set lanplus");
@@ -238,8 +238,8 @@ static void check(struct param_fault *fault)
 		param_blame(fault, fencing_row("workaround_flags"), bmc.workarounds,
 			"has an unknown flag");
 	if (!fault->code && ipmi_host_format(fencing_login.ip, fencing_login.port, host) < 0)
-		param_blame(
-			fault, fencing_row("ip"), fencing_login.ip, "is no address or host name");
+		param_blame(fault, fencing_row("ip"), fencing_login.ip,
+			"is not an address or host name");
 }
 
 static void describe(char *words, size_t size)

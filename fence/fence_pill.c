@@ -60,7 +60,7 @@ static const struct param params[] = {
 		.name = "devices",
 		.letter = 'd',
 		.str = &disks.paths,
-		.summary = "Disks of SBD, one to three, with commas between them.",
+		.summary = "Disks of SBD, one to three, separated by commas.",
 		.text = "The default is SBD_DEVICE of sbd's own configuration.",
 	},
 	{
@@ -220,7 +220,7 @@ static bool has_left(const char *name, const struct deadline *deadline, struct f
 		"; but its sbd may heed pacemaker and not the disks (SBD_PACEMAKER), and %s",
 		member == MEMBER_ONLINE
 			? "the node is online in the cluster"
-			: "no quorate cluster here says that it has left: look yourself");
+			: "no quorate partition here confirms that it has left: check it yourself");
 	return false;
 }
 
@@ -260,7 +260,7 @@ static int refuse_ended(const char *name, struct fence_answer *answer)
 
 	write_paths(paths, sizeof(paths), ",");
 	snprintf(answer->text, sizeof(answer->text),
-		"the sbd of '%s' was told to end (exit), and reads no pill until it is started again; if you see that the node is off, type 'fence_pill -d %s message %s clear'",
+		"the sbd of '%s' was told to end (exit), and reads no pill until it is started again; if you see that the node is off, run 'fence_pill -d %s message %s clear'",
 		name, paths, name);
 	return -EOPNOTSUPP;
 }

@@ -18,7 +18,7 @@
 #define NO_MULTICAST                                                                               \
 	"Accepted for fence_xvm configurations, without effect: ringd of this host is asked by its socket."
 #define NO_KEY                                                                                     \
-	"Accepted for fence_xvm configurations, without effect: corosync guards what the hosts say."
+	"Accepted for fence_xvm configurations, without effect: corosync protects the messages between the hosts."
 
 static long xvm_timeout; /* ms; 0: not given */
 
@@ -140,7 +140,7 @@ static void describe(char *words, size_t size)
 
 static const struct fence_agent agent = {
 	.name = "fence_ring",
-	.summary = "Fences guests on whichever host of the corosync ring they run.",
+	.summary = "Fences guests on whichever host of the Corosync cluster they run.",
 	.text = "fence_ring fences guests, by name or UUID, with the help of ringd, which must run on every host that has guests. "
 		"The host that runs the guest ends it. "
 		"If that host is lost, the guest is off once pacemaker's history shows that the host was fenced, this part of the cluster is quorate and no other host runs the guest. "

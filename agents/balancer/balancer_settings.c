@@ -33,7 +33,7 @@ const struct param balancer_params[] = {
 		.path = &balancer_settings.config,
 		.unique_group = "config",
 		.summary = "Path of its configuration file.",
-		.text = "A file or, for haproxy, a folder with files *.cfg, or several of them with blanks between, such as /etc/haproxy/haproxy.cfg /etc/haproxy/conf.d: they are read in that order. "
+		.text = "A file or, for haproxy, a directory with files *.cfg, or several of them, separated by spaces, such as /etc/haproxy/haproxy.cfg /etc/haproxy/conf.d: they are read in that order. "
 			"The default is /etc/haproxy/haproxy.cfg, for pound /etc/pound/pound.cfg.",
 	},
 	{
@@ -41,8 +41,8 @@ const struct param balancer_params[] = {
 		.str = &balancer_settings.given.extra,
 		.fallback = "",
 		.summary = "More arguments for the program, such as -f /etc/haproxy/shared.cfg.",
-		.text = "Arguments with blanks between them; quotes have no effect. "
-			"A file or folder after -f is read after 'config'; but before it if it has the section global, or has the section defaults and 'config' has none. "
+		.text = "Arguments, separated by spaces; quotes have no effect. "
+			"A file or directory after -f is read after 'config'; but before it if it has the section global, or has the section defaults and 'config' has none. "
 			"Not allowed are arguments that the agent sets itself (-p, -S, -sf) or that keep the program from running in the background (-c, -db).",
 	},
 	{
@@ -143,7 +143,7 @@ const struct param balancer_params[] = {
 		.fallback = "600s",
 		.reloadable = true,
 		.summary = "How long a reload may take before monitor fails.",
-		.text = "HAProxy goes on with its previous configuration until it has read the new one, which may take long with many certificates or slow DNS. "
+		.text = "HAProxy keeps running with its previous configuration until it has read the new one, which may take long with many certificates or slow DNS. "
 			"In the meantime the resource is degraded. "
 			"The actions reload and reload-agent wait no longer than their own timeout.",
 	},

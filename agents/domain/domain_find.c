@@ -25,7 +25,7 @@ static int parse_identity(struct domain *domain, const struct answer *answer)
 	int length = (int)strcspn(answer->text, "\t");
 
 	if (!answer->text[length])
-		return domain_fail(domain, -EPROTO, "'%s' is no name and UUID", answer->text);
+		return domain_fail(domain, -EPROTO, "'%s' is not a name and UUID", answer->text);
 	snprintf(domain->name, sizeof(domain->name), "%.*s", length, answer->text);
 	snprintf(domain->uuid, sizeof(domain->uuid), "%.36s", answer->text + length + 1);
 	return 0;

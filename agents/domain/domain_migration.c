@@ -137,7 +137,7 @@ static int find_address(struct domain *domain, const struct domain_migration *mi
 		r = -EINVAL;
 	if (r < 0)
 		return domain_fail(domain, r, "the target's attribute '%s' cannot be used: %s",
-			attribute, *why ? why : "it is no address");
+			attribute, *why ? why : "it is not an address");
 	return 0;
 }
 
@@ -206,7 +206,7 @@ static const char *locate_guest(const struct domain *domain, const struct deadli
 		return "where it is cannot be told";
 	return domain_get_condition(&now, false, deadline) == DOMAIN_MIGRATING
 		       ? "it is here, paused for the migration"
-		       : "it goes on here";
+		       : "it keeps running here";
 }
 
 /* Aborts the migration in libvirt, and waits for its end. 0, -EINPROGRESS (post-copy) or -errno. */
@@ -239,7 +239,7 @@ static bool abort_abandoned(
 		domain_fail(domain, r, "it is in post-copy and must not be aborted");
 	else if (r < 0)
 		domain_fail(domain, r,
-			"libvirt does not answer, so that the migration cannot be aborted and may go on");
+			"libvirt does not answer, so that the migration cannot be aborted and may continue");
 	else if (error != -EHOSTDOWN)
 		domain_fail(domain, r, "it was aborted, as the program that sent it failed: %s",
 			domain->why);
@@ -431,8 +431,8 @@ static int report_open_window(
 {
 	if (r < 0)
 		return domain_fail(
-			domain, r, "%.600s; its window is still open: %s", domain->why, why);
-	snprintf(ret->rest, sizeof(ret->rest), "its window cannot be closed yet: %s", why);
+			domain, r, "%.600s; it is still dual-primary: %s", domain->why, why);
+	snprintf(ret->rest, sizeof(ret->rest), "its dual-primary phase cannot end yet: %s", why);
 	return 0;
 }
 
@@ -472,7 +472,7 @@ int domain_migrate_on_mirrors(struct domain *domain, const struct domain_migrati
 	r = window_run(&work, deadline);
 	if (r < 0)
 		return domain_fail(domain, r,
-			"no window can be opened for its mirrors: %s; it goes on here", work.why);
+			"cannot enable dual-primary: %s; it keeps running here", work.why);
 	most = deadline_slice(deadline, deadline_left(deadline) * (CLOSE_PART - 1L) / CLOSE_PART);
 	domain_mirrors_list(mirrors, names);
 	on_mirrors.mirrors = names;
@@ -485,7 +485,7 @@ int domain_migrate_on_mirrors(struct domain *domain, const struct domain_migrati
 		await_abort(domain, name, deadline);
 	if (*work.there)
 		log_line(LOG_WARNING,
-			"node '%s' has not closed its end of the window of '%s' yet: %s", target,
+			"node '%s' has not ended the dual-primary phase of '%s' yet: %s", target,
 			instance, work.there);
 	return closed == 0 ? r : report_open_window(domain, r, work.why, ret);
 }
@@ -506,8 +506,8 @@ void domain_window_settle(struct domain *domain, const struct domain_mirrors *mi
 	name_guard(guard, domain->guard);
 	r = window_settle(&work, instance, deadline_within(deadline, SETTLE_MS));
 	if (r < 0)
-		log_line(LOG_WARNING, "cannot close the window of guest '%s': %s", domain->name,
-			work.why);
+		log_line(LOG_WARNING, "cannot end the dual-primary phase of guest '%s': %s",
+			domain->name, work.why);
 }
 
 void domain_window_sweep(const char *instance, const char *of, const struct deadline *deadline)
@@ -519,8 +519,8 @@ void domain_window_sweep(const char *instance, const char *of, const struct dead
 	name_guard(guard, of);
 	r = window_settle(&work, instance, deadline_within_part(deadline, SWEEP_PART));
 	if (r == 1)
-		log_line(LOG_NOTICE, "closed a window of '%s' that was left open", instance);
+		log_line(LOG_NOTICE, "ended a leftover dual-primary phase of '%s'", instance);
 	else if (r < 0 && r != -EBUSY)
-		log_line(LOG_WARNING, "cannot close a window of '%s' that was left open: %s",
+		log_line(LOG_WARNING, "cannot end a leftover dual-primary phase of '%s': %s",
 			instance, work.why);
 }

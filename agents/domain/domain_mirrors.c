@@ -167,7 +167,7 @@ static int close_window(
 		deadline_poll(&pause, NULL, 0);
 	}
 	log_line(LOG_WARNING,
-		"cannot close the window of guest '%s' yet, so that its mirrors may be primary on both nodes: %s",
+		"cannot end the dual-primary phase of guest '%s' yet, so both nodes may be primary: %s",
 		domain->name, domain->why);
 	return 0;
 }

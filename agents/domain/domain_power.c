@@ -350,7 +350,7 @@ static int run_csync2(struct domain *domain, const char *path, const struct dead
 		return domain_fail(domain, r, "csync2: %s",
 			r == -ENOENT ? "it is not installed" : strerror(-r));
 	if (child.status)
-		return domain_fail(domain, -EIO, "csync2 ended with %d%s%s", child.status,
+		return domain_fail(domain, -EIO, "csync2 exited with %d%s%s", child.status,
 			child.error[0] ? ": " : "", child.error);
 	return 0;
 }
@@ -465,7 +465,7 @@ static int domain_restore(
 
 	if (r == -ETIMEDOUT && !answer.begun)
 		return domain_fail(domain, -EIO,
-			"libvirt or the snapshot's folder '%.512s' does not answer in time",
+			"libvirt or the snapshot's directory '%.512s' does not answer in time",
 			folder);
 	return r < 0 ? r : strcmp(answer.text, "none") != 0;
 }

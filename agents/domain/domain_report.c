@@ -22,7 +22,7 @@ struct domain_verdict domain_verdict(
 		[DOMAIN_UNKNOWN] = { OCF_ERR_GENERIC, "is in an unknown state", NULL },
 		[DOMAIN_ABSENT] = { OCF_NOT_RUNNING, NULL, NULL },
 		[DOMAIN_HALF_STARTED] = { OCF_ERR_GENERIC,
-			"is half started: libvirt has not finished an earlier start",
+			"is partly started: libvirt has not finished an earlier start",
 			"stop it first" },
 		[DOMAIN_RUNNING] = { OCF_SUCCESS, NULL, NULL },
 		[DOMAIN_SILENT] = { OCF_DEGRADED, "runs, but libvirt does not answer",
@@ -43,7 +43,7 @@ struct domain_verdict domain_verdict(
 		[DOMAIN_SUSPENDED] = { OCF_ERR_GENERIC, "has suspended itself",
 			"virsh dompmwakeup wakes it" },
 		[DOMAIN_CRASHED] = { OCF_ERR_GENERIC, "has crashed",
-			"its console or log may say why" },
+			"its console or log may show why" },
 		[DOMAIN_ENDED] = { OCF_ERR_GENERIC, "has shut down, but is not removed yet",
 			"stop removes it" },
 	};

@@ -77,7 +77,7 @@ static int run_script(const char *name, const struct deadline *deadline, char *w
 	else if (r < 0)
 		snprintf(why, size, "script '%.160s' cannot be run: %s", name, strerror(-r));
 	else
-		snprintf(why, size, "script '%.160s' ended with %d%s%.128s", name, child.status,
+		snprintf(why, size, "script '%.160s' exited with %d%s%.128s", name, child.status,
 			child.error[0] || child.output[0] ? ": " : "",
 			child.error[0] ? child.error : child.output);
 	return r < 0 ? r : -EBADMSG;

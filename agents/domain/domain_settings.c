@@ -96,7 +96,7 @@ const struct param domain_params[] = {
 		.fallback = "false",
 		.reloadable = true,
 		.summary = "Stop without asking the guest to shut down.",
-		.text = "Stop ends the guest at once, as a power cut does, and does not ask it to "
+		.text = "Stop powers the guest off at once, without asking it to "
 			"shut down first.",
 	},
 	{
@@ -126,7 +126,7 @@ const struct param domain_params[] = {
 		.fallback = "",
 		.reloadable = true,
 		.summary = "How long the guest may take to shut down.",
-		.text = "How long the guest may take to shut down before stop ends it by force. 0 "
+		.text = "How long the guest may take to shut down before stop forces it off. 0 "
 			"is the same as force_stop. Without it, and at most, the guest has nearly "
 			"all of the time that the cluster gives to stop.",
 	},
@@ -253,7 +253,7 @@ const struct param domain_params[] = {
 		.fallback = "",
 		.reloadable = true,
 		.summary = "Programs that check the guest's service.",
-		.text = "Programs that check the guest's service, with blanks between; each must "
+		.text = "Programs that check the guest's service, separated by spaces; each must "
 			"exit with 0. They are run without arguments and without a shell, in the "
 			"agent's environment. start waits until they succeed, and a monitor with "
 			"OCF_CHECK_LEVEL=20 runs them again (ocf:heartbeat:VirtualDomain runs "
@@ -262,11 +262,11 @@ const struct param domain_params[] = {
 	{
 		.name = "snapshot",
 		.path = &guest.snapshot,
-		.summary = "Folder for the guest's memory while it is stopped.",
-		.text = "Folder in which stop saves the guest's memory, as NAME.state. The next "
+		.summary = "Directory for the guest's memory while it is stopped.",
+		.text = "Directory in which stop saves the guest's memory, as NAME.state. The next "
 			"start restores the guest from that file and removes it; if it cannot be "
 			"restored, start fails until somebody removes the file. Every node must "
-			"see the same folder, without an older file of the guest. A save that "
+			"see the same directory, without an older file of the guest. A save that "
 			"takes more than half of the time of stop is aborted, and the guest is "
 			"shut down. Cannot be used with force_stop.",
 	},
@@ -297,12 +297,12 @@ const struct param domain_params[] = {
 		.fallback = "",
 		.reloadable = true,
 		.summary = "Names of the DRBD resources below the guest's disks.",
-		.text = "Names of the DRBD resources below the guest's disks, with blanks between. "
+		.text = "Names of the DRBD resources below the guest's disks, separated by spaces. "
 			"start makes them primary, by the rules of the agent mirror, and stop "
 			"makes them secondary. During a live migration both nodes are primary; "
 			"for that ringd must run on both. The clone of each resource must be a "
 			"plain one with role_by=consumer, and must be started before the guest. "
-			"A change counts at once: a running guest gets the new ones, and those "
+			"A change takes effect at once: a running guest gets the new ones, and those "
 			"that it no longer uses become secondary. "
 			"Empty: the agent does not change their roles.",
 	},
@@ -475,9 +475,7 @@ const struct param domain_params[] = {
 		.fallback = "0",
 		.reloadable = true,
 		.summary = "How many ms a migration may pause the guest; 0: as few as will do.",
-		.text = "How many ms a migration may pause the guest. Without it these are 20 at "
-			"first, and 300, as qemu has it, for a guest whose changes do not fit into "
-			"that after three passes.",
+		.text = "Maximum downtime of a live migration, in ms. The default is 20, which is raised to qemu's default of 300 if the migration has not converged after three passes.",
 	},
 	{
 		.name = "migration_downtime_max",
@@ -569,7 +567,8 @@ static void check_memory(struct param_fault *fault)
 	if (guest.tuning.memory <= 0 || guest.tuning.memory >= MIN_MEMORY)
 		return;
 	snprintf(value, sizeof(value), "%lld", guest.tuning.memory);
-	blame_parameter(fault, "memory", value, "is less than 4M, as a number alone counts bytes");
+	blame_parameter(
+		fault, "memory", value, "is less than 4M, because a number alone counts bytes");
 	guest.tuning.memory = 0;
 }
 

@@ -189,7 +189,7 @@ static int write_changed(struct domain *domain, const struct domain_utilization 
 	bool stored;
 
 	if (sscanf(size, "%23s %23s", vcpus, mib) != 2)
-		return domain_fail(domain, -EPROTO, "'%s' is no size of a guest", size);
+		return domain_fail(domain, -EPROTO, "'%s' is not a size of a guest", size);
 	stored = !state_get(state, "seen", known, sizeof(known)) &&
 		 is_stored(instance, rows, ARRAY_SIZE(rows), deadline);
 	for (size_t i = 0; r == WRITTEN && i < ARRAY_SIZE(rows); i++) {

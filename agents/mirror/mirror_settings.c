@@ -205,7 +205,7 @@ const char *mirror_meta_fault(unsigned version, bool consumer, bool ignore_missi
 	if (value_environment(META "clone_node_max", 1) != 1)
 		return "clone-node-max must be 1";
 	if (version && version >> 16 < 9 && value_environment(META "clone_max", 1) > 2)
-		return "clone-max must be 2: DRBD 8.4 mirrors to one peer";
+		return "clone-max must be 2: DRBD 8.4 replicates to one peer";
 	if (consumer)
 		return is_promotable()
 			       ? "with role_by=consumer the clone must not be promotable (remove promotable=true or role_by)"
@@ -331,7 +331,7 @@ const struct param mirror_params[] = {
 		.fallback = "false",
 		.reloadable = true,
 		.summary = "Connect to the peers after promote, not at start.",
-		.text = "Bring up only the disk at start, and connect to the peers after promote. This is for a mirror whose peer is no node of this cluster: with an instance at each end, the one that is not promoted never connects. With role_by=consumer it has no effect.",
+		.text = "Bring up only the disk at start, and connect to the peers after promote. This is for a DRBD resource whose peer is not a node of this cluster: with an instance at each end, the one that is not promoted never connects. With role_by=consumer it has no effect.",
 	},
 	{
 		.name = "require_fencing",
@@ -339,15 +339,15 @@ const struct param mirror_params[] = {
 		.fallback = "false",
 		.reloadable = true,
 		.summary = "Refuse to promote while DRBD's fencing policy is dont-care.",
-		.text = "Refuse to promote while DRBD's fencing policy is dont-care. With that policy a primary that loses its peer goes on writing, and nothing keeps the peer from being promoted with older data. By default this is only a warning in the log.",
+		.text = "Refuse to promote while DRBD's fencing policy is dont-care. With that policy a primary that loses its peer keeps writing, and nothing keeps the peer from being promoted with older data. By default this is only a warning in the log.",
 	},
 	{
 		.name = "role_by",
 		.choice = &mirror_settings.role_by,
 		.choices = role_by,
 		.fallback = "cluster",
-		.summary = "Who makes the mirror primary: cluster or consumer.",
-		.text = "Who makes the mirror primary. cluster: pacemaker, in a promotable clone. consumer: the resource on top of it, such as a domain that migrates live; the clone must then not be promotable and needs no notify=true, and this agent only keeps the mirror up and connected.",
+		.summary = "What promotes the DRBD resource: cluster or consumer.",
+		.text = "What promotes the DRBD resource. cluster: Pacemaker, in a promotable clone. consumer: the resource on top of it, such as a domain that is live-migrated; the clone must then not be promotable and needs no notify=true, and this agent only keeps the DRBD resource up and connected.",
 	},
 	{
 		.name = "diskless",
@@ -355,8 +355,8 @@ const struct param mirror_params[] = {
 		.choices = diskless,
 		.fallback = "client",
 		.reloadable = true,
-		.summary = "What a node without a disk is for: client or tiebreaker.",
-		.text = "What a node is for that has no disk by DRBD's configuration (disk none, DRBD 9). client: it may become primary, and reads and writes over the network. tiebreaker: it only votes in DRBD's quorum; neither the cluster nor a guest makes it primary.",
+		.summary = "Role of a diskless node: client or tiebreaker.",
+		.text = "Role of a node that is diskless in DRBD's configuration (disk none, DRBD 9). client: it may become primary, and reads and writes over the network. tiebreaker: it only votes in DRBD's quorum; neither the cluster nor a guest makes it primary.",
 	},
 	{
 		.name = "promote_alone",
@@ -389,7 +389,7 @@ static const char *name_fault(const char *name)
 static void check_version(struct param_fault *fault, const char *name, const char *value)
 {
 	if (!drbd_version(value))
-		blame(fault, name, value, "is no version such as 8.4.11");
+		blame(fault, name, value, "is not a version such as 8.4.11");
 }
 
 static bool parse_if_primary(const char *text, enum mirror_if_primary *ret)

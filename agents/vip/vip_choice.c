@@ -107,7 +107,7 @@ static int check_link(struct netlink *netlink, struct param_fault *fault, const 
 	if (vip.virtual_mac && link->type != ARPHRD_ETHER)
 		return refuse(fault, link->flags & IFF_LOOPBACK ? OCF_ERR_CONFIGURED : OCF_ERR_ARGS,
 			"leave virtual_mac out, or give another nic",
-			"cannot give '%s' a virtual MAC: it is no Ethernet link", link->name);
+			"cannot give '%s' a virtual MAC: it is not an Ethernet link", link->name);
 	if (vip.virtual_mac && link->master && !link_vrf(netlink, link))
 		return refuse(fault, OCF_ERR_ARGS, "give the bridge or bond as nic",
 			"cannot give '%s' a virtual MAC: it is a port of another link", link->name);

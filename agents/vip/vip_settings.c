@@ -91,7 +91,7 @@ const struct param vip_params[] = {
 		.fallback = "",
 		.reloadable = true,
 		.summary = "Neighbours that each announcement is also sent to one by one.",
-		.text = "Up to eight addresses with blanks between them. "
+		.text = "Up to eight addresses, separated by spaces. "
 			"Each announcement is also sent to these neighbours one by one, for firewalls and routers that ignore announcements to all. "
 			"The word gateway stands for the gateway of the interface.",
 	},
@@ -260,8 +260,8 @@ const struct param vip_params[] = {
 		.max = 86400000,
 		.fallback = "60s",
 		.reloadable = true,
-		.summary = "How long open connections may go on after a planned move.",
-		.text = "With the meta attribute allow-migrate=true, connections that are open when the cluster moves the address go on over the new node to the old one, until they end or this time is over. "
+		.summary = "How long open connections may continue after a planned move.",
+		.text = "With the meta attribute allow-migrate=true, connections that are open when the cluster moves the address are forwarded by the new node to the old one, until they end or this time is over. "
 			"With 0 the move closes them.",
 	},
 	{
@@ -311,7 +311,7 @@ static void check_netmask(struct param_fault *fault)
 	if (r == 0 && length == 0)
 		r = -ERANGE;
 	if (r < 0)
-		param_blame(fault, find_row("cidr_netmask"), netmask, "is no length of a network");
+		param_blame(fault, find_row("cidr_netmask"), netmask, "is not a prefix length");
 	else if (vip.ip.length != PREFIX_NO_LENGTH && vip.ip.length != length)
 		param_blame(
 			fault, find_row("cidr_netmask"), netmask, "is not the length that ip has");
@@ -350,7 +350,7 @@ static void check_broadcast(struct param_fault *fault)
 		return;
 	if (prefix_parse(broadcast, &address) < 0 || address.family != AF_INET ||
 		address.length != PREFIX_NO_LENGTH || vip.ip.family != AF_INET)
-		param_blame(fault, find_row("broadcast"), broadcast, "is no broadcast address");
+		param_blame(fault, find_row("broadcast"), broadcast, "is not a broadcast address");
 	else
 		memcpy(vip.broadcast, address.bytes, sizeof(vip.broadcast));
 }
@@ -361,7 +361,7 @@ static void check_protocol(struct param_fault *fault)
 
 	vip.protocol = *protocol ? route_protocol(protocol) : 0;
 	if (vip.protocol < 0)
-		param_blame(fault, find_row("proto"), protocol, "is no routing protocol");
+		param_blame(fault, find_row("proto"), protocol, "is not a routing protocol");
 }
 
 /* Parses a boolean that may be empty, as IPaddr2's default is. */
@@ -479,8 +479,7 @@ static void check_cluster_ip(struct param_fault *fault)
 	if (*seed)
 		number = strtoull(seed, &rest, 0);
 	if (*seed && (!isdigit((unsigned char)*seed) || *rest || number > UINT32_MAX))
-		param_blame(
-			fault, find_row("clusterip_hash_seed"), seed, "is no number of 32 bits");
+		param_blame(fault, find_row("clusterip_hash_seed"), seed, "is not a 32-bit number");
 	else if (*seed)
 		vip.seed = (uint32_t)number;
 	if (!*mac)
@@ -488,7 +487,7 @@ static void check_cluster_ip(struct param_fault *fault)
 	count = sscanf(mac, "%2hhx%*1[:-]%2hhx%*1[:-]%2hhx%*1[:-]%2hhx%*1[:-]%2hhx%*1[:-]%2hhx%n",
 		vip.mac, vip.mac + 1, vip.mac + 2, vip.mac + 3, vip.mac + 4, vip.mac + 5, &used);
 	if (count != 6 || mac[used] || !(vip.mac[0] & 1))
-		param_blame(fault, find_row("mac"), mac, "is no multicast MAC address");
+		param_blame(fault, find_row("mac"), mac, "is not a multicast MAC address");
 }
 
 /* Reads what the clone is that this instance belongs to, if it does. */

@@ -111,7 +111,7 @@ static int read_config(bool named)
 		return USAGE;
 	}
 	if (*self.input.unknown) {
-		fprintf(stderr, NAME ": '%s' in '%s' is no option (--help lists the options)\n",
+		fprintf(stderr, NAME ": '%s' in '%s' is not an option (--help lists the options)\n",
 			self.input.unknown, path);
 		return USAGE;
 	}
@@ -262,7 +262,8 @@ static int check_settings(const struct ring_settings *settings)
 		return USAGE;
 	}
 	if (settings->multicast && !is_multicast(&settings->multicast_address)) {
-		fprintf(stderr, NAME ": parameter 'multicast_address' is no multicast address\n");
+		fprintf(stderr,
+			NAME ": parameter 'multicast_address' is not a multicast address\n");
 		return USAGE;
 	}
 	return 0;

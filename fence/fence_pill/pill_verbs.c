@@ -308,7 +308,7 @@ static int send_message(char **words)
 
 	if (kind < 0)
 		return fail("messages are test, reset, off, crashdump, exit and clear",
-			"cannot send '%.40s': it is no message", words[1]);
+			"cannot send '%.40s': it is not a message", words[1]);
 	read_disks();
 	snprintf(what, sizeof(what), "cannot send '%s' to '%.80s'", words[1], node);
 	result = pill_count(&self.devices, node, &tally);

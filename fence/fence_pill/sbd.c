@@ -348,7 +348,7 @@ const char *sbd_device_why(int error)
 	case ECHILD:
 		return "could not be read: its process died";
 	case ENOTBLK:
-		return "is no block device";
+		return "is not a block device";
 	case ENODATA:
 		return "holds no SBD header";
 	case EPROTONOSUPPORT:

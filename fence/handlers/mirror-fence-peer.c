@@ -286,7 +286,7 @@ static void report_unfencing(const struct fence_view *before, const struct fence
 	if (now->ban == BAN_NONE)
 		report(LOG_NOTICE, "removes the constraint '%s': %s", before->constraint,
 			fence_is_overwritten(&fence.inquiry.drbd)
-				? "the peer has the good data, and gives them to this node"
+				? "the peer has the current data, and is the sync source of this node"
 				: "every disk is UpToDate");
 	else if (strcmp(before->keepers, now->keepers) != 0)
 		report(LOG_NOTICE,
@@ -354,16 +354,14 @@ static int explain(const char *resource, const char *peer)
 static int usage(FILE *to, int code)
 {
 	fputs("usage: " NAME " [OPTION]... [fence-peer | unfence-peer]\n"
-	      "       " NAME " --explain RESOURCE [PEER]\n"
-	      "\n"
-	      "DRBD's handler for a mirror in a pacemaker cluster. fence-peer (the default) puts a\n"
+	      "       " NAME " --explain RESOURCE [PEER]\n\n"
+	      "DRBD's handler for a resource in a pacemaker cluster. fence-peer (the default) puts a\n"
 	      "constraint into the CIB that keeps the peer from being promoted, unfence-peer\n"
 	      "lets each peer be promoted again that is UpToDate. In drbd.conf:\n"
 	      "    handlers {\n"
 	      "        fence-peer   \"/usr/lib/drbd/" NAME " fence-peer\";\n"
 	      "        unfence-peer \"/usr/lib/drbd/" NAME " unfence-peer\";\n"
-	      "    }\n"
-	      "\n"
+	      "    }\n\n"
 	      "  --timeout TIME         how long to wait for the cluster to fence the peer: 90 s by\n"
 	      "                         default, and at most 60 s while a promotion waits for that.\n"
 	      "                         Frozen I/O waits as long as it takes, and after this time the\n"
@@ -371,16 +369,14 @@ static int usage(FILE *to, int code)
 	      "  --network-hickup TIME  how long a peer that answers may take to connect again\n"
 	      "                         before it is kept from being promoted: 0 by default\n"
 	      "  --explain RESOURCE     show which constraint keeps which node from being promoted,\n"
-	      "                         and why\n"
-	      "\n"
+	      "                         and why\n\n"
 	      "It takes the other options of crm-fence-peer.9.sh, too. One that it cannot use is\n"
-	      "said in the log and left out.\n"
-	      "\n"
+	      "logged and ignored.\n\n"
 	      "exit codes of fence-peer:\n"
 	      "  3  the peer's disk is Inconsistent, or it has none by configuration\n"
 	      "  4  the peer is kept from being promoted\n"
 	      "  5  the peer is taken to be down\n"
-	      "  6  the peer has gone on without this node\n"
+	      "  6  the peer has continued without this node\n"
 	      "  7  the peer was fenced\n"
 	      "  1  none of these is known to be so: a promotion fails\n",
 		to);

@@ -71,7 +71,7 @@ static void say_why(struct answer *ret, int r, const struct child *child)
 		snprintf(ret->text, sizeof(ret->text), "it did not answer in time%s",
 			child->abandoned ? " and cannot be killed" : "");
 	else if (r == -EPROTO)
-		snprintf(ret->text, sizeof(ret->text), "it ended with %d%s%s", child->status,
+		snprintf(ret->text, sizeof(ret->text), "it exited with %d%s%s", child->status,
 			child->error[0] ? ": " : "", child->error);
 	else
 		snprintf(ret->text, sizeof(ret->text), "%s", strerror(-r));

@@ -52,7 +52,7 @@ int pacemaker_run(struct pacemaker_call *call, const struct deadline *deadline, 
 		snprintf(call->why, sizeof(call->why), "%s: %s", call->argv[0], call->said);
 		return r;
 	}
-	snprintf(call->why, sizeof(call->why), "%s ended with %d%s%s", call->argv[0], child.status,
+	snprintf(call->why, sizeof(call->why), "%s exited with %d%s%s", call->argv[0], child.status,
 		*call->said ? ": " : "", call->said);
 	return (int)read_end(&child);
 }

@@ -95,7 +95,7 @@ static const char *read_range(const char **text, int ret[CPU_MAX], int *count, c
 		last = read_number(text, CPU_MAX);
 	}
 	if (first < 0 || last < 0)
-		return "is no list such as 2-5,8";
+		return "is not a list such as 2-5,8";
 	if (first >= CPU_MAX || last >= CPU_MAX)
 		return "has a CPU number that is too high";
 	if (last < first)
@@ -120,7 +120,7 @@ int cpu_list_parse(const char *text, int ret[CPU_MAX], const char **ret_reason)
 		why = read_range(&text, ret, &count, &seen);
 	} while (!why && *text++ == ',');
 	if (!why && text[-1])
-		why = "is no list such as 2-5,8";
+		why = "is not a list such as 2-5,8";
 	if (!why)
 		return count;
 	*ret_reason = why;

@@ -87,7 +87,7 @@ static const struct {
 	{ "not defined in your config",
 		"the configuration must name it, with this host among its own", true },
 	{ "No valid meta data found", "for a new disk: drbdadm create-md", true },
-	{ "Can not exec", "drbd-utils must be installed whole: drbdsetup, drbdmeta", true },
+	{ "Can not exec", "drbd-utils must be installed completely: drbdsetup, drbdmeta", true },
 	/* A disk of LVM or iSCSI may still come. */
 	{ ") failed: No such file or directory", "is it LVM or iSCSI that is not up?", false },
 	{ "No such file or directory", NULL, true },
@@ -95,7 +95,7 @@ static const struct {
 	{ "bytes. That's not enough", "give it a larger disk", true },
 	{ "Device or resource busy", "something else has the disk: a mount, dm, another mirror",
 		false },
-	{ "minor exists in different resource", "give each mirror a minor of its own", true },
+	{ "minor exists in different resource", "give each DRBD resource its own minor", true },
 	{ "conflicting use of", NULL, true },
 };
 
@@ -154,7 +154,7 @@ void drbd_complaint_parse(const char *text, struct drbd_complaint *ret)
 	if (!*ret->words)
 		join_lines(text, true, ret->words, sizeof(ret->words));
 	if (!*ret->words)
-		snprintf(ret->words, sizeof(ret->words), "it does not say why");
+		snprintf(ret->words, sizeof(ret->words), "no error message");
 	for (size_t i = 0; i < ARRAY_SIZE(known); i++) {
 		if (strstr(text, known[i].words)) {
 			ret->hint = known[i].hint;
@@ -220,7 +220,7 @@ static int read_9(struct reader *reader, struct drbd_call *call)
 
 	if (value_integer(get_variable(reader->environment, "DRBD_PEER_NODE_ID"), &id) < 0 ||
 		id < 0 || id >= DRBD_NODES)
-		return fail(reader, "DRBD_PEER_NODE_ID is no node id");
+		return fail(reader, "DRBD_PEER_NODE_ID is not a node id");
 	call->peer_id = (int)id;
 	peer = drbd_call_host(reader->environment, call->peer_id);
 	return *peer ? read_name(reader, peer, call->peer, "the peer's name is not valid") : 0;

@@ -72,13 +72,13 @@ static enum fence_found find_clone(struct reader *reader)
 		if (!is_clone(reader, node) || (!holds_mirror(reader, node) && !by_id))
 			continue;
 		if (reader->clone)
-			return fail(reader, FOUND_TWO_CLONES, "two clones mirror it");
+			return fail(reader, FOUND_TWO_CLONES, "two clones manage it");
 		reader->clone = node;
 	}
 	if (!reader->clone)
 		return fail(reader, FOUND_NO_CLONE,
 			by_id ? "the cluster has no clone of that id"
-			      : "no clone of the cluster mirrors it");
+			      : "no clone of the cluster manages it");
 	if (!drbd_name_is_good(xml_get(reader->clone, "id")))
 		return fail(reader, FOUND_BAD_ID, "the clone's id is not valid");
 	return FOUND_ALL;
@@ -91,7 +91,7 @@ static enum fence_found check_clone(struct reader *reader)
 		cib_is_true(cib_option(reader->clone, "meta_attributes", "promotable")))
 		return FOUND_ALL;
 	return fail(reader, FOUND_PLAIN_CLONE,
-		"the clone that mirrors it is neither promotable nor has role_by=consumer");
+		"the clone that manages it is neither promotable nor has role_by=consumer");
 }
 
 /* The constraint of a resource has its name in the id, as several may be in one clone. */

@@ -204,7 +204,7 @@ static int carry_out(struct window_work *work, enum dual_primary_state step,
 	case DUAL_PRIMARY_SAVE_JOURNAL:
 		r = window_save(window, ms);
 		if (r < 0)
-			snprintf(why, WHY_MAX, "the window's journal cannot be written: %s",
+			snprintf(why, WHY_MAX, "the dual-primary journal cannot be written: %s",
 				strerror(-r));
 		return r;
 	case DUAL_PRIMARY_EXPIRE_JOURNAL:

@@ -76,7 +76,7 @@ static int read_lines(const struct fence_agent *agent, struct fencing_input *inp
 	if (used == sizeof(self.lines) - 1)
 		return refuse_options(agent, "cannot take the options: they are too long");
 	if (fencing_take_lines(input, self.lines, used) < 0)
-		return refuse_options(agent, "cannot take the options: they are no text");
+		return refuse_options(agent, "cannot read the options: they are not text");
 	if (*input->unknown)
 		fprintf(stderr, "%s: option '%s' is not known, and ignored\n", agent->name,
 			input->unknown);
@@ -309,7 +309,7 @@ static int fail_switch(const struct fence_agent *agent, const char *action, bool
 {
 	fencing_receipt(&self.plugs, action, false, "unknown", elapsed_ms());
 	if (r == -ETIMEDOUT)
-		return fencing_fail(agent, false, 0, "power_timeout says how long that may take",
+		return fencing_fail(agent, false, 0, "power_timeout sets how long that may take",
 			"cannot prove that it is %s: %s", on ? "on" : "off", device_reason());
 	return fencing_fail(agent, false, 0, NULL, "cannot switch it %s: %s", on ? "on" : "off",
 		device_reason());

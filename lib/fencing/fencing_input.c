@@ -258,7 +258,7 @@ int fencing_take_arguments(
 	if (r == 0 && input->operands) {
 		input->operands = argv + optind;
 	} else if (r == 0 && optind < argc) {
-		snprintf(problem, size, "'%.40s' is no option", argv[optind]);
+		snprintf(problem, size, "'%.40s' is not an option", argv[optind]);
 		return -EINVAL;
 	}
 	return r;

@@ -56,7 +56,7 @@ static const struct param login_rows[] = {
 		.letter = 'S',
 		.str = &fencing_login.password_script,
 		.summary = "Program whose first line of output is the password.",
-		.text = "Its path or name, and its arguments with blanks between them. "
+		.text = "Its path or name, and its arguments, separated by spaces. "
 			"No shell runs it, but quotes keep words together as in a shell.",
 	},
 	{

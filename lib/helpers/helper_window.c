@@ -41,10 +41,10 @@ static int open_or_close(
 	int r = window_parse(&work.window, line);
 
 	if (r < 0 || !*from)
-		return helper_answer(EINVAL, "that is not a window");
+		return helper_answer(EINVAL, "that is not a dual-primary request");
 	if (locked < 0)
-		return helper_answer(
-			-locked, "another call that opens or closes a window does not end");
+		return helper_answer(-locked,
+			"another call that begins or ends a dual-primary phase is still running");
 	/* In the source's line the peer is this node: here it is the source, named by `from`. */
 	work.window.target = true;
 	snprintf(work.window.peer, sizeof(work.window.peer), "%s", from);

@@ -370,7 +370,7 @@ static void tell_device(const struct listener *listener, const xmlNode *device)
 	else if (xml_named(device, "tpm"))
 		tell_tpm(listener, device);
 	else if (xml_named(device, "filesystem") && *xml_get(source, "dir"))
-		tell(listener, "shared folder", "", xml_get(source, "dir"), true, true);
+		tell(listener, "shared directory", "", xml_get(source, "dir"), true, true);
 	else if (xml_named(device, "memory"))
 		tell_text(listener, "persistent memory", xml_child(source, "path"), true, false);
 	else if (xml_named(device, "pstore"))

@@ -241,7 +241,7 @@ static const char *change_memory(xmlNode *root, long long kib)
 	const char *why;
 
 	if (maximum < 0)
-		return "its <memory> is missing or no size";
+		return "its <memory> is missing or not a size";
 	if (!current)
 		current = xmlNewChild(root, NULL, (const xmlChar *)"currentMemory", NULL);
 	if (!current)
@@ -306,7 +306,7 @@ static const char *change_vcpus(xmlNode *root, long count)
 	char text[24];
 
 	if (maximum < 1 || maximum > MOST_VCPUS)
-		return "its <vcpu> is no number";
+		return "its <vcpu> is not a number";
 	if (!vcpu)
 		vcpu = xmlNewChild(root, NULL, (const xmlChar *)"vcpu", NULL);
 	if (maximum < count)
@@ -376,7 +376,7 @@ static int read_one(const char *text, size_t size, const char *const names[2], l
 		node = xml_child(root, names[1]);
 	kib = node ? read_kib(node, NULL) : otherwise;
 	xmlFreeDoc(document);
-	*ret_why = "its <maxMemory> or <memory> is no size";
+	*ret_why = "its <maxMemory> or <memory> is not a size";
 	if (kib < 0)
 		return -EINVAL;
 	*ret = kib;

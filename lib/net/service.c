@@ -276,7 +276,7 @@ static const char *parse_url(const char *text, struct service *service)
 		return "has a path, which is not allowed with tcp://";
 	for (const char *c = service->path; *c; c++)
 		if ((unsigned char)*c <= ' ' || *c == 0x7f)
-			return "has a blank in its path";
+			return "has a space in its path";
 	return parse_host(text, length, service);
 }
 
@@ -340,7 +340,7 @@ static int request_page(int fd, const struct service *service,
 	if (r == -ETIMEDOUT)
 		snprintf(ret_reason, size, "does not answer in time");
 	else if (r == -EBADMSG)
-		snprintf(ret_reason, size, "sends no whole HTTP answer");
+		snprintf(ret_reason, size, "sends an incomplete HTTP response");
 	else
 		snprintf(ret_reason, size, "does not answer: %s", strerror(-r));
 	return r;

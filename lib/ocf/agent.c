@@ -88,7 +88,7 @@ static enum ocf take_assignments(
 			continue;
 		}
 		if (equals == argv[i])
-			return ocf_fail(OCF_ERR_ARGS, 0, "write NAME=VALUE without blanks",
+			return ocf_fail(OCF_ERR_ARGS, 0, "write NAME=VALUE without spaces",
 				"cannot take '=' without a name before it");
 		*equals = '\0';
 		row = param_find(agent->params, argv[i]);

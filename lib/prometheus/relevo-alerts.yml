@@ -17,13 +17,13 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.service }} would not start if {{ $labels.site }} failed now; relevo status says why"
+          summary: "{{ $labels.service }} would not start if {{ $labels.site }} failed now; relevo status shows why"
       - alert: ServiceWouldNotSurviveItsHost
         expr: min by (service, node) (relevo_service_survives_host_failure) == 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.service }} would not start if {{ $labels.node }} failed now; relevo status says why"
+          summary: "{{ $labels.service }} would not start if {{ $labels.node }} failed now; relevo status shows why"
       - alert: SiteLossNeedsPerson
         expr: max by (site) (relevo_site_loss_needs_person) == 1
         for: 10m
@@ -51,10 +51,10 @@ groups:
         expr: min by (mirror) (relevo_mirror_verify_equal) == 0
         labels: {severity: warning}
         annotations:
-          summary: "The replicas of {{ $labels.mirror }} have failed their verification; relevo status says how"
+          summary: "The replicas of {{ $labels.mirror }} have failed their verification; relevo status has details"
       - alert: MirrorCopyBad
         expr: max by (mirror, node) (relevo_mirror_copy_good) == 0 unless on (mirror) relevo_mirror_resync_ratio
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The copy of {{ $labels.mirror }} on {{ $labels.node }} could not take over, and is not being synchronised"
+          summary: "The replica of {{ $labels.mirror }} on {{ $labels.node }} is not ready for a failover, and is not being synchronised"

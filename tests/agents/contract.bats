@@ -242,7 +242,7 @@ set_required() {
 		unset "${!OCF_RESKEY_@}"
 		for words in "ip = 192.0.2.10" "ip =192.0.2.10"; do
 			run --separate-stderr -2 "$a" start $words
-			[[ $stderr == *"cannot take '=' without a name before it (write NAME=VALUE without blanks)" ]] ||
+			[[ $stderr == *"cannot take '=' without a name before it (write NAME=VALUE without spaces)" ]] ||
 				fail "$a: $stderr"
 		done
 	done

@@ -132,7 +132,7 @@ kill_agent() {
 		((SECONDS < 75)) || fail "after $SECONDS s"
 		tc qdisc del dev eth0 root
 		said "it was aborted as it did not end in"
-		said "it goes on here"
+		said "it keeps running here"
 		probe 0 move
 		unknown_there move
 	END
@@ -171,7 +171,7 @@ kill_agent() {
 		until_true 30 saves
 		kill -KILL $(pidof libvirtd)
 		wait $!
-		said "it goes on here"
+		said "it keeps running here"
 		probe 0 move
 		libvirtd --listen --daemon
 		until_true 20 virsh version
@@ -189,7 +189,7 @@ kill_agent() {
 		SECONDS=0
 		try 1 move migrate_to OCF_RESKEY_CRM_meta_timeout=75000
 		((SECONDS < 75)) || fail "after $SECONDS s"
-		said "it goes on here"
+		said "it keeps running here"
 		probe 0 move
 		try 0 move monitor OCF_RESKEY_CRM_meta_interval=10000
 		virsh domstate move | grep running

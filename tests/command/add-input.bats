@@ -244,10 +244,10 @@ file_disk() { # [MORE [DRIVER-OPTIONS]]
 		plan add db $IMAGE "--size=${pair%:*}" --memory=0.5G
 		has "$(cat plan)" "--size ${pair#*:} --name db vg"
 	done
-	refused "type --memory=2048M" add db $IMAGE --memory=2048
-	refused "type --memory=4096000K" add db $IMAGE --memory=4096000
-	refused "type --size=20G" add db $IMAGE --size=20
-	refused "type vda=+10G" change db vda=+10
+	refused "write --memory=2048M" add db $IMAGE --memory=2048
+	refused "write --memory=4096000K" add db $IMAGE --memory=4096000
+	refused "write --size=20G" add db $IMAGE --size=20
+	refused "write vda=+10G" change db vda=+10
 }
 
 @test "keys are taken as people save and paste them" {
@@ -297,7 +297,7 @@ file_disk() { # [MORE [DRIVER-OPTIONS]]
 	define old "$(file_disk)"
 	stand_in qemu-img 'echo "No space left on device" >&2; exit 1'
 	run -1 relevo add old --adopt --folder="$WORK/shared" --yes
-	has "$output" "all is as it was before"
+	has "$output" "all changes were rolled back"
 	[ -e /var/lib/libvirt/images/old-seed.iso ]
 }
 

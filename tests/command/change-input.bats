@@ -194,7 +194,7 @@ for found in json.load(sys.stdin)["findings"]:
 	{ seq -f "<node_state id=\"%.0f\" uname=\"$(printf 'x%.0s' {1..220})\"/>" 3 45000; echo '</status></cib>'; } >>cib.xml
 	stand_in cibadmin "exec cat $WORK/cib.xml"
 	run relevo doctor --skip=agent
-	lacks "$output" "no XML"
+	lacks "$output" "not a libvirt definition"
 	has "$output" fence-device
 }
 

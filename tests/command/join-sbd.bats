@@ -56,9 +56,9 @@ sees() { # WORDS: of the cluster, on a
 
 @test "one command makes the cluster, and each host's sbd reads the disk" {
 	run -0 lab run a relevo join b --disk=/dev/nbd0 --yes --timeout=60s
-	[[ $output == *"has no watchdog but softdog"*"its watchdog ends it if it cannot read the disk"*"a wins"* &&
+	[[ $output == *"has no watchdog but softdog"*"its watchdog resets it if it cannot read the disk"*"a wins"* &&
 		$output == *"sbd on a reads the disks"*"sbd on b reads the disks"* ]] || fail "$output"
-	[[ $output == *"a is in it"*"b is in it"*"type on 'a': relevo drill cut b --really"* ]] || fail "$output"
+	[[ $output == *"a has joined"*"b has joined"*"run on 'a': relevo drill cut b --really"* ]] || fail "$output"
 	sees 'Online: . a b '
 	until_true 30 sees 'fence-disks.*Started'
 }

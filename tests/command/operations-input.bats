@@ -129,7 +129,7 @@ write_cib() { # META-ATTRIBUTE of the mirror, ATTRIBUTE...
 	refused "either the NAME" recover
 	refused "--yes needs --keep" recover web --yes
 	refused "needs an absolute path" backup --all backups
-	refused "takes only FOLDER" backup --all web /srv
+	refused "takes only DIRECTORY" backup --all web /srv
 	write_cib "1 1 equal 0"
 	for call in "shutdown --yes" "verify --yes" "recover --without=kvm-02 --yes" "backup --all /srv --yes" "notify --off --yes"; do
 		# shellcheck disable=SC2086 # a list of words

@@ -136,7 +136,7 @@ begin_slow_backup() {
 	path=$(tail -n 1 "$BATS_TEST_TMPDIR/said")
 	[[ $path = "$folder"/guest-20??????T??????Z ]] || fail "$path"
 	grep -q 'guest: disk hda: 100 %' "$BATS_TEST_TMPDIR/said"
-	grep -q 'as after a power cut, as no guest agent could freeze them' "$BATS_TEST_TMPDIR/said"
+	grep -q 'only crash-consistent, because no guest agent could freeze them' "$BATS_TEST_TMPDIR/said"
 	(cd "$path" && sha256sum --check --quiet --strict SHA256SUMS)
 	qemu-img info "$path/hda.qcow2" | grep -q 'compression type: zstd'
 	first=$(number "$path/hda.qcow2") second=$(number "$path/hdb.qcow2")
@@ -347,7 +347,7 @@ begin_slow_backup() {
 	status=0
 	wait $! || status=$?
 	[ "$status" = 1 ]
-	grep -q 'takes too much room (name a folder with more of it by --scratch)' "$BATS_TEST_TMPDIR/said"
+	grep -q 'no space for the blocks that the guest has overwritten meanwhile (choose a larger directory with --scratch)' "$BATS_TEST_TMPDIR/said"
 	nothing_left
 	run -0 "$DOMAIN" monitor
 }
@@ -371,13 +371,13 @@ begin_slow_backup() {
 		[[ ${stderr##*$'\n'} = *"$why"* ]] || fail "$words: $stderr"
 		[ -z "$output" ]
 	done <<-END
-		backup guest /nowhere|cannot use the folder '/nowhere': No such file or directory (create it,
-		backup guest ''|cannot use the folder '': No such file or directory (create it,
+		backup guest /nowhere|cannot use the directory '/nowhere': No such file or directory (create it,
+		backup guest ''|cannot use the directory '': No such file or directory (create it,
 		backup guest /etc/hostname|cannot use '/etc/hostname': Not a directory
 		backup guest $folder|guest 'guest' does not run here (virsh list shows the names; call this on the node where it runs)
-		backup ../guest $folder|'../guest' is no guest's name
-		backup '' $folder|'' is no guest's name
-		backup guest|backup takes GUEST FOLDER, not 1 operand
+		backup ../guest $folder|'../guest' is not a valid guest name
+		backup '' $folder|'' is not a valid guest name
+		backup guest|backup takes GUEST DIRECTORY, not 1 operand
 		backup guest $folder --rate=fast|fast
 	END
 	[ -z "$(ls -A "$folder")" ]

@@ -54,7 +54,7 @@ has_no_old_data() {
 @test "another disk comes and goes while its guest runs; one that was cut off keeps its size" {
 	LOOK='cibadmin --query' cut_off g5-vdb-mirrors change g5 disk=+8M
 	run -2 relevo change g5 disk=+20M
-	[[ $output == *"was cut off: relevo change g5 disk=+8M ends it"* ]] || fail "$output"
+	[[ $output == *"was interrupted: relevo change g5 disk=+8M completes it"* ]] || fail "$output"
 	relevo change g5 disk=+8M
 	[ "$(lab run a virsh domblklist g5 | grep -c drbd)" = 2 ]
 	[ "$(volumes a)" = "vg g5 vg g5-vdb vg g5-vdb.md vg g5.md" ]

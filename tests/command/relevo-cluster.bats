@@ -100,7 +100,7 @@ row() { # WORDS AS grep -E HAS THEM
 	run -1 lab run c sh -c 'kill -STOP $(pidof pacemaker-based); relevo status --timeout=6
 		code=$?; kill -CONT $(pidof pacemaker-based); exit $code'
 	row 'cibadmin: Connection timed out'
-	row '^b +in the ring, by corosync$'
+	row '^b +is a member, according to corosync$'
 	run lab run c sh -c 'kill -STOP $(pidof pacemaker-fenced); relevo status --timeout=6
 		code=$?; kill -CONT $(pidof pacemaker-fenced); exit $code'
 	row '^web +group +'

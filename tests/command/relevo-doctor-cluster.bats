@@ -34,12 +34,12 @@ doctor() { # NODE OPTIONS...
 @test "fencing that nobody has tried, until somebody has" {
 	doctor a
 	[ "$status" = 1 ]
-	[[ $output == *"(fence-test): nobody has tried since the cluster started whether fencing works: a, b, c"* ]]
+	[[ $output == *"(fence-test): fencing has not been tested since the cluster started: a, b, c"* ]]
 	lab run a stonith_admin --reboot c
 	lab on c
 	lab wait-online
 	doctor b
-	[[ $output == *"whether fencing works: a, b"$'\n'* ]]
+	[[ $output == *"tested since the cluster started: a, b"$'\n'* ]]
 	doctor b --least=warning
 	[ "$status" = 0 ] || fail "$output"
 }

@@ -113,7 +113,7 @@ without() { # ID OF A CONSTRAINT
 	finds fence-device "no other node may use fence device 'fence-b' for node 'b'"
 	crm_resource --resource fence-b --clear
 	without fence-b
-	finds fence-device "no fence device is for node 'b'"
+	finds fence-device "there is no fence device for node 'b'"
 }
 
 @test "fencing: a watchdog with a time is enough, one with 0s is none" {
@@ -123,7 +123,7 @@ without() { # ID OF A CONSTRAINT
 	done
 	property have-watchdog true
 	property stonith-watchdog-timeout 0s
-	finds fence-device "no fence device is for node 'a'"
+	finds fence-device "there is no fence device for node 'a'"
 	property stonith-watchdog-timeout 30s
 	finds watchdog-policy "no-quorum-policy is stop"
 	property no-quorum-policy suicide
@@ -131,7 +131,7 @@ without() { # ID OF A CONSTRAINT
 	cibadmin --create --scope resources --xml-text '<primitive id="watchdog" class="stonith" type="fence_watchdog"/>'
 	run -0 doctor
 	parameter watchdog pcmk_host_list a
-	finds fence-device "no fence device is for node 'b'"
+	finds fence-device "there is no fence device for node 'b'"
 	[[ $output != *"for node 'a'"* ]]
 }
 
@@ -144,9 +144,9 @@ without() { # ID OF A CONSTRAINT
 	default migration-threshold 3
 	finds_alone migration-threshold "migration-threshold without failure-timeout: g1, g2"
 	crm_resource --resource g1 --ban --node a
-	finds_alone left-move "a move of 'g1' by hand is still in force (cli-ban-g1-on-a)"
+	finds_alone left-move "a manual move of 'g1' is still in force (cli-ban-g1-on-a)"
 	crm_resource --resource g1 --ban --node a --lifetime PT1H
-	finds left-move "a move of 'g1' by hand is still in force (cli-ban-g1-on-a)"
+	finds left-move "a manual move of 'g1' is still in force (cli-ban-g1-on-a)"
 	sed -i 's/ end="20/ end="19/' cib.xml
 	run -0 doctor
 	cibadmin --create --scope constraints --xml-text \
@@ -165,13 +165,13 @@ without() { # ID OF A CONSTRAINT
 
 @test "a guest and its mirror: missing, not waited for, elsewhere, promoted by two" {
 	without g1-after-m1
-	finds_alone mirror-order "guest 'g1' does not wait for its mirror 'm1'"
+	finds_alone mirror-order "guest 'g1' does not wait for its DRBD resource 'm1'"
 	without g1-on-m1
-	finds_alone mirror-colocation "guest 'g1' may run where its mirror 'm1' does not"
+	finds_alone mirror-colocation "guest 'g1' may run where its DRBD resource 'm1' does not"
 	parameter r1 role_by cluster
-	finds_alone mirror-clone "guest 'g1' promotes its mirror 'r1', which has no role_by=consumer"
+	finds_alone mirror-clone "guest 'g1' promotes its DRBD resource 'r1', which has no role_by=consumer"
 	cibadmin --create --scope resources --xml-text "<primitive id='plain' class='ocf' provider='linbit' type='drbd'/>"
-	finds mirror-clone "mirror 'plain' is in no clone, and so on one node alone"
+	finds mirror-clone "DRBD resource 'plain' is in no clone, and so on one node alone"
 	parameter g1 mirrors "r1 r3"
 	finds mirror-resource "guest 'g1' needs the DRBD resource 'r3', which no resource of the cluster starts"
 }
@@ -180,9 +180,9 @@ without() { # ID OF A CONSTRAINT
 	crm_resource --resource g1 --delete-parameter mirrors
 	crm_resource --resource r1 --delete-parameter role_by
 	meta m1 promotable true
-	finds mirror-role "constraint 'g1-after-m1' also holds for a mirror that is not promoted"
-	finds mirror-role "constraint 'g1-on-m1' also holds for a mirror that is not promoted"
-	finds live-move "guest 'g1' has allow-migrate, and its mirror 'm1' one primary at a time"
+	finds mirror-role "constraint 'g1-after-m1' also holds for a DRBD resource that is not promoted"
+	finds mirror-role "constraint 'g1-on-m1' also holds for a DRBD resource that is not promoted"
+	finds live-move "guest 'g1' has allow-migrate, but its DRBD resource 'm1' cannot be dual-primary"
 	mend
 	run -0 cibadmin --query --xpath "//rsc_colocation[@id='g1-on-m1']"
 	[[ $output == *'with-rsc-role="Promoted"'* ]]
@@ -201,7 +201,7 @@ without() { # ID OF A CONSTRAINT
 		[ "$status" = 0 ] || fail "$output"
 	done
 	run -2 relevo doctor --cib="$DEMO/cluster.crm"
-	[[ $output == *"is no CIB in XML (crm's format: load it with CIB_file=new.xml"* ]]
+	[[ $output == *"is not a CIB in XML (crm's format: load it with CIB_file=new.xml"* ]]
 	bzip2 -k part.xml
 	run -2 relevo doctor --cib=part.xml.bz2
 	[[ $output == *"it is compressed: bunzip2 first"* ]]
@@ -284,14 +284,14 @@ on_node() { # finds|finds_alone CHECK WORDS
 	# A file of its own for the second mirror, with other common options.
 	sed -n '/^resource r2/,/^}/p' r.res >"second one.res"
 	sed -i '/^resource r2/,/^}/d' r.res
-	finds drbd-resource "DRBD's configuration on 'a' has no resource 'r2', which mirror 'r2' needs"
+	finds drbd-resource "DRBD's configuration on 'a' has no resource 'r2', which cluster resource 'r2' needs"
 	parameter r2 drbdconf "$PWD/second one.res"
 	run -0 doctor
 	sed -i '0,/disk { fencing.*/s///' "second one.res"
 	finds drbd-fencing "DRBD resource 'r2' has neither a fencing policy nor a quorum"
 	[[ $output == *" && drbdadm -c '$PWD/second one.res' adjust r2"* ]] || fail "$output"
 	parameter r2 drbdconf "$PWD/r.res"
-	finds drbd-resource "DRBD's configuration on 'a' has no resource 'r2', which mirror 'r2' needs"
+	finds drbd-resource "DRBD's configuration on 'a' has no resource 'r2', which cluster resource 'r2' needs"
 	echo '}' >>r.res
 	finds drbd-resource "drbdadm cannot read DRBD's configuration on 'a': "
 }
@@ -360,16 +360,16 @@ edit() {
 	a_node
 	on_node true
 	sed -i 's/drbd2/vg\/r2/' g2.xml
-	finds_alone disk-below "guest 'g2' writes to '/dev/vg/r2', on which mirror 'r2' keeps its data"
+	finds_alone disk-below "guest 'g2' writes to '/dev/vg/r2', the backing device of DRBD resource 'r2'"
 	sed -i 's/b02</b01</' g2.xml
 	finds_alone guest-twin "guests 'g1' and 'g2' have one UUID, 7d2f6c11-9a0b-4b7e-8c52-3a5d8c1a7b01"
 	sed -i "s/<mac .*/<mac address='52:54:00:00:02:91'\/>/" g2.xml
 	finds_alone guest-twin "guests 'g1' and 'g2' have one MAC address, 52:54:00:00:02:91"
 	sed -i "s,</disk>,&<disk type='file'><source file='/srv/more.img'/><target dev='vdb'/></disk>," g2.xml
-	finds guest-disk "no mirror covers disk '/srv/more.img' of guest 'g2'"
+	finds guest-disk "no DRBD resource covers disk '/srv/more.img' of guest 'g2'"
 	sed -i "s,/srv/more.img,/dev/drbd1," g2.xml
 	finds guest-twin "guests 'g1' and 'g2' both write to '/dev/drbd1'"
-	finds guest-disk "guest 'g2' has a disk on mirror 'r1', which its parameter mirrors lacks"
+	finds guest-disk "guest 'g2' has a disk on DRBD resource 'r1', which its parameter mirrors lacks"
 	rm g2.xml
 	finds guest-file "guest 'g2' cannot start on 'a': "
 }
@@ -398,7 +398,7 @@ edit() {
 	ip link del eth7
 	interface br0
 	printf 'quorum {\n\tprovider: corosync_votequorum\n\ttwo_node: 1\n}\n' >/etc/corosync/corosync.conf
-	finds_alone fence-race "two nodes without a third vote, and no fence device has a delay"
+	finds_alone fence-race "two nodes without a quorum node or device, and no fence device has a delay"
 	cibadmin --create --scope resources --xml-text '<primitive id="pill" class="stonith" type="fence_pill"/>'
 	run -1 doctor
 	[[ $output == *"(sbd): sbd does not run on 'a', which is fenced by it"* ]]
@@ -408,13 +408,13 @@ edit() {
 	truncate -s 1M disk
 	fence_pill -d "$PWD/disk" -4 90 create
 	parameter pill devices "$PWD/disk"
-	finds_alone pill-time "stonith-timeout is 60 s, and a poison pill has worked after 90 s"
+	finds_alone pill-time "stonith-timeout is 60 s, and a poison pill takes effect after 90 s"
 	printf 'SBD_WATCHDOG_TIMEOUT="30"\r\n' >/etc/default/sbd
 	property stonith-watchdog-timeout 20s
 	finds_alone watchdog "stonith-watchdog-timeout is 20 s, and sbd's watchdog needs 60 s"
 	rm /etc/default/sbd
 	parameter pill pcmk_reboot_timeout 80s
-	finds_alone pill-time "pcmk_reboot_timeout is 80 s, and a poison pill has worked after 90 s"
+	finds_alone pill-time "pcmk_reboot_timeout is 80 s, and a poison pill takes effect after 90 s"
 	property stonith-timeout 60s
 	run -0 doctor
 	kill $!
@@ -493,7 +493,7 @@ primitive() { # ID TYPE DOES
 	rm asked
 	chmod 666 cib.xml
 	run -0 doctor
-	[[ $output == *"not checked: what the agents say: others than you can change that file"* ]] || fail "$output"
+	[[ $output == *"not checked: the agents' validation: other users can change that file"* ]] || fail "$output"
 	[ ! -e asked ]
 }
 
@@ -543,7 +543,7 @@ primitive() { # ID TYPE DOES
 	parameter fs device /dev/vg/guests
 	run -0 doctor
 	without fs-first
-	finds guest-disk "no mirror covers disk '$PWD/guests/disk' of guest 'g2'"
+	finds guest-disk "no DRBD resource covers disk '$PWD/guests/disk' of guest 'g2'"
 }
 
 @test "a guest that libvirt or Xen also starts by itself" {
@@ -629,7 +629,7 @@ again() {
 	run -0 doctor --least=error
 	run -0 doctor --skip=fence-target,mtu
 	run -2 doctor --skip=fence-targets
-	[[ $output == *"'fence-targets' is no check (relevo doctor --list has their names)"* ]]
+	[[ $output == *"'fence-targets' is not a check (relevo doctor --list has their names)"* ]]
 	sed -i $'s/id="fence-b"/id="fence-b\u009b31m"/' cib.xml
 	run -1 doctor
 	[[ $output == *"fence device 'fence-b\\xc2\\x9b31m'"* ]]

@@ -133,7 +133,7 @@ refuses() { # WHAT IT SAYS, WORDS OF THE CALL
 	begin_drill move web
 	lab run b crm_resource --resource job --meta --set-parameter target-role --parameter-value Stopped
 	until_true 30 eval '! is_on job a'
-	until_true 30 grep -q "The way back" "$BATS_TEST_TMPDIR/said"
+	until_true 30 grep -q "The failback" "$BATS_TEST_TMPDIR/said"
 	lab run b crm_resource --resource job --meta --delete-parameter target-role
 	wait $drill || code=$?
 	[ $code = 1 ] && grep -q "'job' was to stay on 'a', and did not" "$BATS_TEST_TMPDIR/said" ||
@@ -158,14 +158,14 @@ refuses() { # WHAT IT SAYS, WORDS OF THE CALL
 	begin_drill site a --limit=10s --timeout=5s
 	lab run c sh -c 'kill -STOP $(pidof pacemaker-based)'
 	lab run c pkill -INT --oldest --exact relevo
-	until_true 20 grep -q "The way back begins" "$BATS_TEST_TMPDIR/said"
+	until_true 20 grep -q "The failback begins" "$BATS_TEST_TMPDIR/said"
 	lab run c pkill -INT --oldest --exact relevo
 	began=$SECONDS
 	wait $drill || code=$?
 	lab run c sh -c 'kill -CONT $(pidof pacemaker-based)'
 	((SECONDS - began < 20)) || fail "$((SECONDS - began)) s"
 	[ $code = 1 ] || fail "$code: $(cat "$BATS_TEST_TMPDIR/said")"
-	grep -q "not all is back yet: interrupted (the cluster moves it back by itself, from [^ ]* on)" \
+	grep -q "the failback is incomplete: interrupted (the cluster fails back automatically, from [^ ]* on)" \
 		"$BATS_TEST_TMPDIR/said" || fail "$(cat "$BATS_TEST_TMPDIR/said")"
 	until_true 60 all_home
 	lab run b cibadmin --delete-all --force --xpath "//*[starts-with(@id,'relevo-drill-')]"
@@ -173,16 +173,16 @@ refuses() { # WHAT IT SAYS, WORDS OF THE CALL
 
 @test "it refuses what the cluster could not bear, and says why" {
 	refuses "add --yes" move web </dev/null
-	refuses "'Web' is no resource that can move (there are job, base, address, web)" move Web --yes
+	refuses "'Web' is not a resource that can move (there are job, base, address, web)" move Web --yes
 	refuses "no node has the attribute site=A (there are a, b, c)" site A --yes
-	refuses "'A' is no node (there are a, b, c)" cut A --yes --really
+	refuses "'A' is not a node (there are a, b, c)" cut A --yes --really
 	lab run c sh -c 'mkdir -p /run/full && mount -t tmpfs -o size=4k none /run/full && echo >/run/full/x'
 	run -2 lab run c relevo drill move web --yes --folder=/run/full
 	lab run c umount -l /run/full
 	[[ $output == *"cannot keep a report in '/run/full': No space left on device"* ]] || fail "$output"
 	refuses "add --really" cut a --yes
 	refuses "this is 'c'" cut c --yes --really
-	refuses "nothing runs there" site c --yes
+	refuses "no movable service runs there" site c --yes
 	stickiness job INFINITY
 	refuses "'job' would not come back: its resource-stickiness is INFINITY" move job --yes
 	stickiness job 100
@@ -208,7 +208,7 @@ failed() {
 # bats test_tags=night
 @test "a site: it is emptied, and all comes back" {
 	run -0 drill site a --yes
-	[[ $output == *"job moves live from a to b"* ]]
+	[[ $output == *"job live-migrates from a to b"* ]]
 	[ "$(report site-a "sorted(s['name'] for s in r['services'])")" = "['address', 'base', 'job', 'web']" ]
 	all_home
 	no_trace
@@ -222,7 +222,7 @@ failed() {
 	settled
 	drill cut a --yes --really >"$said" 2>&1 3>&- &
 	drill=$!
-	until_true 60 grep -q "The way back begins" "$said" || fail "$(<"$said")"
+	until_true 60 grep -q "The failback begins" "$said" || fail "$(<"$said")"
 	lab on a
 	wait $drill || fail "$(<"$said")"
 	lab run c crm_resource --resource fencing --delete-parameter pcmk_reboot_action
@@ -284,7 +284,7 @@ no_move() { # WHAT IT SAYS, WORDS OF THE CALL
 
 @test "what is moved stays there, status names its home, and one command brings all back" {
 	run -0 move job b --yes
-	[[ $output == *"job moves live from a to b"*"job runs on b." ]] || fail "$output"
+	[[ $output == *"job live-migrates from a to b"*"job runs on b." ]] || fail "$output"
 	run -0 move web b --yes
 	[[ $output == *"address stops on a and starts on b"*"site runs on b." ]] || fail "$output"
 	no_trace
@@ -293,28 +293,28 @@ no_move() { # WHAT IT SAYS, WORDS OF THE CALL
 	run -0 move job b
 	[ "$output" = "job is there already." ]
 	run -0 lab run c relevo status
-	[[ $output == *"(Away from home: job belongs on a, site belongs on a. To bring them back, type: relevo move --home)"* ]] ||
+	[[ $output == *"(Not on the preferred node: job belongs on a, site belongs on a. To move them back, run: relevo move --home)"* ]] ||
 		fail "$output"
 	lab run c relevo status --json | python3 -c "import json, sys
 assert [one['home'] for one in json.load(sys.stdin)['services']] == ['a', 'a']"
 	lab run c crm_attribute --node a --name standby --update on
 	run -1 move --home
-	[[ $output == *"'job' stays: its home 'a' is not online, but standby"* ]] || fail "$output"
+	[[ $output == *"'job' stays: its preferred node 'a' is not online, but standby"* ]] || fail "$output"
 	lab run c crm_attribute --node a --name standby --delete
 	run -0 move --home --yes
 	all_home
 	no_trace
 	run -0 move --home
-	[ "$output" = "Nothing is away from its home." ]
+	[ "$output" = "No service is away from its preferred node." ]
 	run -0 lab run c relevo status
 	[[ $output != *Away* ]] || fail "$output"
 }
 
 @test "a move that the cluster would not make, or would take back, is refused" {
-	no_move "move what, and where? (relevo move SERVICE NODE, or" job
-	no_move "a node, or --home?" job b --home
-	no_move "'Job' is no service (there are job, site)" Job b
-	no_move "'B' is no node (there are a, b, c)" job B
+	no_move "move needs a service and a node, or --home (relevo move SERVICE NODE, or" job
+	no_move "give either a node or --home" job b --home
+	no_move "'Job' is not a service (there are job, site)" Job b
+	no_move "'B' is not a node (there are a, b, c)" job B
 	no_move "'job' may not run on 'c'" job c
 	no_move "add --yes" job b </dev/null
 	stickiness job 10
@@ -325,11 +325,11 @@ assert [one['home'] for one in json.load(sys.stdin)['services']] == ['a', 'a']"
 	no_move "add --yes" job b </dev/null
 	stickiness job 100
 	lab run a cibadmin --modify --xml-text '<rsc_location id="job-home" score="INFINITY"/>'
-	no_move "'job' cannot stay on 'b': nothing outweighs its wish for 'a'" job b --yes
+	no_move "'job' cannot stay on 'b': nothing outweighs its preference for 'a'" job b --yes
 	lab run a cibadmin --modify --xml-text '<rsc_location id="job-home" score="50"/>'
 	lab run a cibadmin --create --scope constraints \
 		--xml-text '<rsc_location id="cli-prefer-job" rsc="job" role="Started" node="a" score="INFINITY"/>'
-	no_move "the cluster would not take 'job' to 'b' (crm_resource --clear" job b --yes
+	no_move "the cluster would not move 'job' to 'b' (crm_resource --clear" job b --yes
 	lab run a crm_resource --clear --resource job
 	all_home
 	no_trace
@@ -345,7 +345,7 @@ assert [one['home'] for one in json.load(sys.stdin)['services']] == ['a', 'a']"
 		echo n
 	} | lab run c script -qec "relevo move job b" /dev/null >"$said" || mover=$?
 	lab run a crm_resource --resource job --meta --set-parameter allow-migrate --parameter-value true
-	[[ $mover = 2 && $(<"$said") == *"moves live"*"has changed meanwhile"*"job stops on a"*"Begin?"* ]] ||
+	[[ $mover = 2 && $(<"$said") == *"live-migrates"*"has changed meanwhile"*"job stops on a"*"Begin?"* ]] ||
 		fail "$mover: $(<"$said")"
 	all_home
 }
@@ -355,7 +355,7 @@ assert [one['home'] for one in json.load(sys.stdin)['services']] == ['a', 'a']"
 		chmod +x /run/Dummy; mount --bind /run/Dummy /usr/lib/ocf/resource.d/pacemaker/Dummy'
 	run move job b --yes
 	lab run a umount -l /usr/lib/ocf/resource.d/pacemaker/Dummy
-	[[ $status = 1 && $output == *"job runs on b."*"'job' could not move live: it was stopped"* ]] || fail "$output"
+	[[ $status = 1 && $output == *"job runs on b."*"'job' could not be live-migrated: it was restarted"* ]] || fail "$output"
 	lab run a crm_resource --cleanup --resource job
 	run -0 move --home --yes
 }
@@ -371,7 +371,7 @@ assert [one['home'] for one in json.load(sys.stdin)['services']] == ['a', 'a']"
 	lab run c pkill -INT --oldest --exact relevo
 	until_true 10 eval 'lab run b relevo status | grep -E "^site +group +b +starting"'
 	wait $mover || fail "$(cat "$BATS_TEST_TMPDIR/said")"
-	grep -q "is not called back" "$BATS_TEST_TMPDIR/said"
+	grep -q "cannot be cancelled" "$BATS_TEST_TMPDIR/said"
 	is_on web b
 	no_trace
 	lab run b crm_resource --resource web --delete-parameter op_sleep
@@ -386,7 +386,7 @@ drain() { # WORDS
 
 @test "a drained host is empty until its end, and all is home after that" {
 	run -0 drain a --yes
-	[[ $output == *"job moves live from a to b"*"clients of site wait for about "*"a is empty after "*"relevo drain a --end"* ]] || fail "$output"
+	[[ $output == *"job live-migrates from a to b"*"clients of site wait for about "*"a is drained after "*"relevo drain a --end"* ]] || fail "$output"
 	is_on address b && is_on web b && is_on job b
 	settled
 	is_on job b
@@ -476,7 +476,7 @@ end_visits() {
 	lab run c pkill -INT --oldest --exact relevo
 	wait $drain || code=$?
 	[ $code = 1 ] || fail "$code: $(cat "$BATS_TEST_TMPDIR/said")"
-	grep -q "a is not empty (the same command goes on, --end brings all back" "$BATS_TEST_TMPDIR/said" ||
+	grep -q "a is not fully drained (run the same command again to resume, or add --end to move the services back" "$BATS_TEST_TMPDIR/said" ||
 		fail "$(cat "$BATS_TEST_TMPDIR/said")"
 	run -0 drain a --end
 	all_home

@@ -161,7 +161,7 @@ writes_in_order() { # FIRST LAST
 	run ! grep guest-copies <(lab run a relevo doctor)
 	lab run b sh -c 'echo >>/etc/relevo/g5.xml'
 	run -0 grep guest-copies <(lab run a relevo doctor)
-	[[ $output == *"'/etc/relevo/g5.xml' of guest 'g5' is another one on 'b'"* ]] || fail "$output"
+	[[ $output == *"'/etc/relevo/g5.xml' of guest 'g5' differs on 'b'"* ]] || fail "$output"
 }
 
 @test "a guest stays whose disk is below that of another one" {

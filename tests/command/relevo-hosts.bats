@@ -144,14 +144,14 @@ done_with() {
 
 @test "typed on a: c and b, then a itself, whose restart b waits for; all is home then" {
 	run -0 lab run a relevo drain --upgrade --yes
-	[[ $output == *"b: 2 packages"*"job moves live from b to a"*"a: 2 packages"*"clients of site wait for about"* ]]
-	[[ $output == *"a restarts now. b goes on meanwhile"* ]]
+	[[ $output == *"b: 2 packages"*"job live-migrates from b to a"*"a: 2 packages"*"clients of site wait for about"* ]]
+	[[ $output == *"a restarts now. b continues the upgrade"* ]]
 	until_true 90 done_with
 	[ "$(list upgraded)" = "b c a" ]
 	[ "$(list fetched)" = "b c a" ]
 	[ "$(list restarted)" = "b c a" ]
 	run -0 lab run a relevo drain --upgrade --yes
-	[[ $output == *"a: nothing is new"*"c: nothing is new"* ]]
+	[[ $output == *"a: no upgrades are available"*"c: no upgrades are available"* ]]
 }
 
 # Pacemaker erases a node's transient attributes when it stops there, and lists the node as online for
@@ -203,7 +203,7 @@ is_restarted() { # NODE
 	[[ $output == *"# on a"*" upgrade"*"relevo drain a --end"*"relevo drain b --yes"* ]] || fail "$output"
 	kill_when b is_restarted a
 	run -0 lab run c relevo drain --upgrade --yes
-	[[ $output == *"a: restarts, and gets back what was there"*"All is home on b."*"c restarts now"* ]] || fail "$output"
+	[[ $output == *"a: restarts, and gets its services back"*"All services are back on b."*"c restarts now"* ]] || fail "$output"
 	until_true 60 done_with
 	[ "$(list restarted)" = "a b c" ] || fail "$(list restarted)"
 }
@@ -212,7 +212,7 @@ is_restarted() { # NODE
 @test "packages that fail stop it: it says where, and --end brings all back" {
 	touch "$STATE/fail"
 	run -1 lab run c relevo drain --upgrade --yes
-	[[ $output == *"a: its packages are not upgraded"*"E: no space left"*"Stopped at a, whose services run elsewhere. The same command goes on"* ]] ||
+	[[ $output == *"a: its packages are not upgraded"*"E: no space left"*"Stopped at a, whose services run elsewhere. Run the same command again to resume"* ]] ||
 		fail "$output"
 	[ "$(list upgraded)" = "a a" ] # once more after dpkg has ended what was interrupted
 	[ "$(place address)" = b ]
@@ -227,7 +227,7 @@ is_restarted() { # NODE
 
 is_due() { # NODE: by what the upgrade would do there
 	run -2 sh -c "'$LAB' --state '$STATE' run a relevo drain --upgrade </dev/null"
-	[[ $output == *"$1: a restart is due"* && $output == *"nobody can be asked"* ]] || fail "$output"
+	[[ $output == *"$1: a restart is due"* && $output == *"cannot prompt"* ]] || fail "$output"
 }
 
 # bats test_tags=night
@@ -260,7 +260,7 @@ with open(\"/var/lib/apt/lists/lock\", \"w\") as lock:
 	[ ! -e "$STATE/locked" ]
 	wait $!
 	lab run b umount -l /var/lib/apt
-	[[ $output == *"a: nothing is new"*"b: nothing is new"*"c: nothing is new"* ]] || fail "$output"
+	[[ $output == *"a: no upgrades are available"*"b: no upgrades are available"*"c: no upgrades are available"* ]] || fail "$output"
 }
 
 @test "an upgrade is refused that the cluster could not bear, and changes nothing then" {
@@ -268,9 +268,9 @@ with open(\"/var/lib/apt/lists/lock\", \"w\") as lock:
 	run -2 lab run c relevo drain a --print
 	[[ $output == *"--print and --command are for --upgrade"* ]] || fail "$output"
 	run -2 lab run c relevo drain --yes
-	[[ $output == *"which host or site?"* ]] || fail "$output"
+	[[ $output == *"drain needs a host or site"* ]] || fail "$output"
 	run -2 lab run c relevo drain --upgrade d --yes
-	[[ $output == *"'d' is no host and no site (there are a, b, c)"* ]] || fail "$output"
+	[[ $output == *"'d' is neither a host nor a site (there are a, b, c)"* ]] || fail "$output"
 	run -2 sh -c "'$LAB' --state '$STATE' run c relevo drain --upgrade </dev/null"
 	[[ $output == *"add --yes"* ]] || fail "$output"
 	lab run a crm_attribute --name stonith-enabled --update false
@@ -280,7 +280,7 @@ with open(\"/var/lib/apt/lists/lock\", \"w\") as lock:
 	lab run c mount --bind /bin/false /usr/libexec/relevo/votes
 	run -2 lab run c relevo drain --upgrade --yes
 	lab run c umount -l /usr/libexec/relevo/votes
-	[[ $output == *"nobody knows whether the others have quorum without node"* ]] || fail "$output"
+	[[ $output == *"cannot determine whether the others have quorum without node"* ]] || fail "$output"
 	lab run b sh -c 'mkdir -p /run/relevo; exec 9>/run/relevo/plan-.upgrade; flock 9; sleep 4' &
 	until_true 5 lab run b sh -c '! flock -n /run/relevo/plan-.upgrade true'
 	run -2 lab run c relevo drain --upgrade --yes
@@ -296,7 +296,7 @@ with open(\"/var/lib/apt/lists/lock\", \"w\") as lock:
 	: >"$STATE/kernel"
 	lab run c relevo drain --upgrade --yes --limit=10s --command="$resync; uname -n >>/run/lab/upgraded" \
 		>"$BATS_TEST_TMPDIR/said" 2>&1 3>&- &
-	until_true 10 grep -q "Late after 1. s: mirror 'r0' is not up to date: 'a' synchronises it (55%)" "$BATS_TEST_TMPDIR/said" ||
+	until_true 10 grep -q "Late after 1. s: DRBD resource 'r0' is not up to date: 'a' synchronises it (55%)" "$BATS_TEST_TMPDIR/said" ||
 		fail "$(cat "$BATS_TEST_TMPDIR/said")"
 	[ "$(list upgraded) $(place address) $(place job)" = "a b b" ]
 	lab run a attrd_updater --name mirror-r0-resync --delete
@@ -350,7 +350,7 @@ make_rpm_host() { # NODE dnf|zypper FOLDER OF ITS REPOSITORIES
 	mv "$STATE/rpm2" "$STATE/away"
 	for node in b c; do
 		run -2 lab run a relevo drain --upgrade $node --yes
-		[[ $output == *"'$node' does not say what it has"* ]] || fail "$output"
+		[[ $output == *"cannot query '$node'"* ]] || fail "$output"
 	done
 	mv "$STATE/away" "$STATE/rpm2"
 	run -0 lab run a relevo drain --upgrade --yes
@@ -359,7 +359,7 @@ make_rpm_host() { # NODE dnf|zypper FOLDER OF ITS REPOSITORIES
 		[ "$(lab run $node cat /etc/version /etc/settings | xargs)" = "2 mine" ]
 	done
 	run -0 lab run a relevo drain --upgrade --yes
-	[[ $output == *"b: nothing is new"*"c: nothing is new"* ]] || fail "$output"
+	[[ $output == *"b: no upgrades are available"*"c: no upgrades are available"* ]] || fail "$output"
 	for node in b c; do
 		lab run $node sh -c 'umount -l /usr/bin/apt-get'
 	done
@@ -396,11 +396,11 @@ has_votes() { # NODE COUNT
 	# For a cluster of another name qnetd has one more.
 	lab run a sed -i 's/cluster_name: /&not-/' /etc/corosync/corosync.conf
 	run -0 lab run a relevo drain --upgrade --print
-	[[ $output == *"client, which has the third vote, stays as it is: the cluster '"*"' has its vote from there, too"* ]] || fail "$output"
+	[[ $output == *"client, which provides the quorum vote, is not upgraded: the cluster '"*"' has its vote from there, too"* ]] || fail "$output"
 	[[ $output != *"# on client"* ]] || fail "$output"
 	lab run a sed -i 's/cluster_name: not-/cluster_name: /' /etc/corosync/corosync.conf
 	run -0 lab run a relevo drain --upgrade --yes
-	[[ $output == *"client, which has the third vote: 2 packages"*"b: 2 packages"*"All hosts are done."* ]] ||
+	[[ $output == *"client, which provides the quorum vote: 2 packages"*"b: 2 packages"*"All hosts are done."* ]] ||
 		fail "$output"
 	[ "$(list restarted)" = client ]
 	[ "$(list upgraded)" = "client b c a" ]
@@ -410,7 +410,7 @@ has_votes() { # NODE COUNT
 	# A call was cut off after it had written the file.
 	lab run a sed -i '/device {/,+8d' /etc/corosync/corosync.conf
 	run -0 lab run a relevo leave client --yes
-	[[ $output == *"client leaves the cluster for good. a, b and c go on."* ]] || fail "$output"
+	[[ $output == *"client leaves the cluster permanently. a, b and c remain."* ]] || fail "$output"
 	until_true 30 has_votes a 3
 }
 
@@ -455,7 +455,7 @@ refuses() { # WORDS, WORDS OF THE CALL
 	lab run a sed -i '/node {/{N;N;N;N;/name: b\n/d}' /etc/corosync/corosync.conf
 	run -1 lab run a grep "name: b" /etc/corosync/corosync.conf
 	run -0 leave b --yes
-	[[ $output == *"b leaves the cluster for good. a and c go on."*"b has left"* ]] || fail "$output"
+	[[ $output == *"b leaves the cluster permanently. a and c remain."*"b has left"* ]] || fail "$output"
 	for node in a c; do
 		run remembers $node b
 		[ "$status" = 1 ] || fail "$node: $output"
@@ -468,9 +468,9 @@ refuses() { # WORDS, WORDS OF THE CALL
 	lab kill c
 	until_true 30 is_off c
 	lab run a sed -i '/provider:/a device {\n model: net\n net {\n host: client\n algorithm: ffsplit\n }\n }' /etc/corosync/corosync.conf
-	refuses "the third vote lets it switch off a (wipe or unplug its disks, then --is-wiped)" c --yes
+	refuses "it can gain quorum and fence a (wipe or unplug its disks, then --is-wiped)" c --yes
 	run -0 leave c --yes --is-wiped
-	[[ $output == *"a goes on alone"*"It is off"* ]] || fail "$output"
+	[[ $output == *"a continues alone"*"It is off"* ]] || fail "$output"
 	run remembers a c
 	[ "$status" = 1 ] || fail "$output"
 	run -0 lab run a corosync-quorumtool -s

@@ -82,10 +82,10 @@ refused() { # WORDS VERB...
 	refused "its fence device is missing (--bmc=a:ADDRESS" join b --vote=c --yes
 	refused "or --vote=qnetd:c, which needs none" join b --vote=c --bmc=a:$NETWORK.21,b:$NETWORK.22 --bmc-password-file=/etc/bmc --yes
 	refused "the password of the BMCs is missing" join b --vote=c --bmc=a:$NETWORK.21 --yes
-	refused "'d' does not say what it has: cannot log in" join d --yes
+	refused "cannot query 'd': cannot log in" join d --yes
 	refused "cannot join itself" join a --yes
-	refused "by its name alone" join root@b --yes
-	refused "by its name alone" join b --vote=qnetd: --yes
+	refused "the host name alone" join root@b --yes
+	refused "the host name alone" join b --vote=qnetd: --yes
 	refused "'a' and 'b' have the same fence device" join b --bmc=a:$NETWORK.21,b:$NETWORK.21 --bmc-password-file=/etc/bmc --yes
 	refused "'a' and 'b' have the same fence device" join b --fence="a: fence_apc ip=$NETWORK.200 port=1; b: fence_apc ip=$NETWORK.200 port=1" --yes
 	lab run a sh -c 'echo wrong >/etc/wrong'
@@ -171,19 +171,19 @@ sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))" "$@"
 	lab run b sh -c "kill -STOP \$(pgrep -x corosync)"
 	until_true 20 lab run a sh -c 'crm_mon -1 | grep -q "b: UNCLEAN"'
 	refused "the cluster cannot know that 'b' is off" join b --yes
-	refused "pacemaker runs there, in this ring" join b --is-off --yes
+	refused "pacemaker runs there, in this cluster" join b --is-off --yes
 	lab kill b
 	until_true 90 lab run a sh -c 'crm_mon -1 | grep -q "OFFLINE: . b"'
 	until_true 30 lab run b true
 	make_host b
 	run -2 lab run b relevo join $NETWORK.1 --yes # from the host that is empty: the cluster would be lost
-	[[ $output == *"is in a cluster of its own"*"type it there"* ]] || fail "$output"
-	refused "one vote comes at a time" join b --vote=qnetd:c --yes
+	[[ $output == *"is in a cluster of its own"*"run it there"* ]] || fail "$output"
+	refused "only one vote can be added at a time" join b --vote=qnetd:c --yes
 	for machine in none pc; do # the first is how libvirtd asks what qemu can do
 		lab run b qemu-system-x86_64 -S -nodefaults -display none -machine $machine,accel=tcg -daemonize \
 			-pidfile /run/$machine.pid </dev/null 3>&-
 	done
-	refused "'b' is not off, 1 guests or mirrors are in use there" join b --yes
+	refused "'b' is not off, 1 guests or DRBD resources are in use there" join b --yes
 	lab run b pkill --pidfile /run/pc.pid
 	until_true 10 lab run b test ! -e /run/pc.pid
 	lab run a sh -c 'cat >/etc/drbd.d/r0.res' <<-END
@@ -195,11 +195,11 @@ sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))" "$@"
 			on b.example.org { address $NETWORK.2:7000; }
 		}
 	END
-	refused "no mirror knows that name" join b --yes
+	refused "no DRBD resource knows that name" join b --yes
 	lab run a rm /etc/drbd.d/r0.res
 	cut_off "pacemaker start" join b --yes
 	run -0 lab run a relevo join b --yes
-	[[ $output == *"try the fencing of the new host: relevo drill cut b --really"* ]] || fail "$output"
+	[[ $output == *"test the fencing of the new host: relevo drill cut b --really"* ]] || fail "$output"
 	online b "a b c"
 	is_sound b
 	[ "$(lab run b cat /etc/relevo/notes)" = kept ]
@@ -226,11 +226,11 @@ corosync.create_configuration(ringXaddr=[\"$NETWORK.1\"], mcastport=[5405], tran
 	before=$(lab run a sh -c "pgrep -x 'corosync|pacemakerd'; stat -c '%i %z' /run/Dummy-work.state")
 	lab run a sed -i 's/^quorum {/&\n\tlast_man_standing: 1/' /etc/corosync/corosync.conf
 	run -2 lab run a sh -c "relevo $(sockets)"
-	[[ $output == *"no qnetd beside its option last_man_standing"* ]] || fail "$output"
+	[[ $output == *"cannot use qnetd together with its option last_man_standing"* ]] || fail "$output"
 	lab run a sed -i /last_man_standing/d /etc/corosync/corosync.conf
 	run -0 lab run a sh -c "relevo $(sockets | sed 's/power.sock/& passwd=s3cret/g') --print"
 	[[ $output == *PASSWORD* && $output != *s3cret* ]] || fail "$output"
-	for words in "learns of its new hosts" "pacemaker start" ""; do
+	for words in "adding the new hosts" "pacemaker start" ""; do
 		if [ -n "$words" ]; then cut_off "$words" "$(sockets)"; else lab run a sh -c "relevo $(sockets)"; fi
 	done
 	online b "a b"
@@ -296,7 +296,7 @@ cut_power() { # NODE
 	install_anew
 	# shellcheck disable=SC2086
 	SIGNAL=HUP cut_off "a certificate" join b --vote=c $BMCS
-	until_true 10 lab run a grep -q "the same command goes on" /var/log/said
+	until_true 10 lab run a grep -q "run the same command again to resume" /var/log/said
 	for cut in "a pacemaker start" "b see each other" "a device of b answers"; do
 		# shellcheck disable=SC2086
 		SIGNAL=STOP cut_off "${cut#* }" join b --vote=c $BMCS </dev/null >/dev/null 3>&-

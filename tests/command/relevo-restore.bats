@@ -219,7 +219,7 @@ refused() { # WORDS ARGUMENT...
 }
 
 @test "a second guest has files, a UUID and addresses of its own, and takes no name that is used" {
-	refused "there is no place for disk 'hda' (--disks=FOLDER" "$backup" --name=copy
+	refused "there is no place for disk 'hda' (--disks=DIRECTORY" "$backup" --name=copy
 	run -0 relevo restore "$backup" --name=copy --stopped --disks="$BATS_TEST_TMPDIR"
 	qemu-img compare "$disk" "$BATS_TEST_TMPDIR/copy-hda.qcow2"
 	virsh dumpxml copy >"$BATS_TEST_TMPDIR/copy.xml"
@@ -302,14 +302,14 @@ refused() { # WORDS ARGUMENT...
 
 @test "what is no whole backup is not restored, nor to places that are none" {
 	cp -r "$backup" "$backup.unfinished"
-	refused "is not whole" "$backup.unfinished"
+	refused "is incomplete" "$backup.unfinished"
 	refused "cannot read the backup '/nowhere': No such file" /nowhere
-	refused "is no backup: cannot read" /var/log
-	refused "'$backup.unfinished' is one folder too many (name one" "$backup" "$backup.unfinished"
+	refused "is not a backup: cannot read" /var/log
+	refused "'$backup.unfinished' is one directory too many (name only one" "$backup" "$backup.unfinished"
 	refused "'hda=x' is not DISK=PLACE with an absolute path" "$backup" hda=x
 	refused "the backup has no disk for 'HDA=/x' (it has hda)" "$backup" HDA=/x
-	refused "'/dev/null': it is no file" "$backup" hda=/dev/null
-	refused "there is no such folder" "$backup" --name=copy --disks=/nowhere
+	refused "'/dev/null': it is not a file" "$backup" hda=/dev/null
+	refused "there is no such directory" "$backup" --name=copy --disks=/nowhere
 	refused "'a/b' cannot be a guest's name" "$backup" --name=a/b
 	echo more >>"$backup/hda.qcow2"
 	refused "is damaged: hda.qcow2: FAILED" "$backup" --replace

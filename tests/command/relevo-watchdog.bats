@@ -95,7 +95,7 @@ demo() { # EXPRESSION of tests/demo/watchdog.py
 }
 
 @test "options that cannot work are refused in one line" {
-	refused 'needs a third vote' --watchdog
+	refused 'needs a quorum node or device' --watchdog
 	refused 'contradicts' --vote=c --watchdog --no-watchdog
 	refused 'whole seconds from 10 to 120' --vote=c --watchdog-timeout=5s
 	refused 'sbd fences by shared disks here' --vote=c --watchdog --disk=/dev/null

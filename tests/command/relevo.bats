@@ -89,7 +89,7 @@ refused() { # WORDS COMMAND...
 	run -0 relevo status
 	[[ $output == *"moves to b"*$'\n'"(All this is from the shadow CIB 'plan', as CIB_shadow is set.)" ]] ||
 		fail "$output"
-	CIB_shadow=plna refused "CIB_shadow is set, and 'plna' cannot be read (unset CIB_shadow asks the cluster)" \
+	CIB_shadow=plna refused "CIB_shadow is set, and 'plna' cannot be read (unset CIB_shadow to query the cluster)" \
 		relevo status
 }
 
@@ -227,20 +227,20 @@ help_section() { # HEADING
 	run -0 relevo status
 	[[ $output == *"No problems."* ]] || fail "$output"
 	grep -qE '^c +online, runs nothing$' <<<"$output"
-	grep -qE '^g1 +guest +a .* good +moves to b in 3 s +needs a person$' <<<"$output"
-	grep -qE '^g3 +guest +b .* good +moves to a in 3 s +needs a person$' <<<"$output"
-	grep -qE '^balancers +balancer +a, b .* goes on +goes on$' <<<"$output"
+	grep -qE '^g1 +guest +a .* UpToDate +moves to b in 3 s +needs a person$' <<<"$output"
+	grep -qE '^g3 +guest +b .* UpToDate +moves to a in 3 s +needs a person$' <<<"$output"
+	grep -qE '^balancers +balancer +a, b .* keeps running +keeps running$' <<<"$output"
 	run ! grep -E 'room-|fence-|m1' <<<"$output"
 }
 
 @test "status says when the seconds leave out the start, and that old connections end by themselves" {
 	run -0 relevo status
-	[[ $output != *"leaves out the start"* && $output != *"Those connections"* ]] || fail "$output"
+	[[ $output != *"the start time is not included"* && $output != *"Those connections"* ]] || fail "$output"
 	sed -i '/operation_key="g1_start_0"/s/operation="start"/operation="migrate_from"/' cib.xml
 	$CIB attribute cib.xml b relevo-leaving-vip1 "2 $((EPOCHSECONDS + 600))"
 	run -0 relevo status
-	grep -qE '^g1 +guest +a .* good +moves to b in 3\+ s +needs a person$' <<<"$output" || fail "$output"
-	[[ $output == *"(A + leaves out the start"* ]] || fail "$output"
+	grep -qE '^g1 +guest +a .* UpToDate +moves to b in 3\+ s +needs a person$' <<<"$output" || fail "$output"
+	[[ $output == *"(A + means that the start time is not included"* ]] || fail "$output"
 	[[ $output == *"(2 connections still on b)"*"(Those connections were open before"* ]] || fail "$output"
 }
 
@@ -256,7 +256,7 @@ help_section() { # HEADING
 	END
 	run -1 relevo status
 	grep -qE '^g1 +guest +a .* 40.2% +would NOT start +would NOT start$' <<<"$output" || fail "$output"
-	[[ $output == *"! a: if it failed now, g1 would not run: mirror r1 on b is 40.2% synchronised"* ]]
+	[[ $output == *"! a: if it failed now, g1 would not run: the replica of r1 on b is 40.2% synchronised"* ]]
 	[[ $output == *"! m1: is degraded on b: mirror 'r1' is being synchronised"* ]]
 	[ "$(service g2 "one['if_site_fails']['a']['result']")" = moves ]
 	crm_attribute --node b --name standby --update on
@@ -363,7 +363,7 @@ monitor_is() { # CODE REASON [RESOURCE]
 		tree.write("cib.xml")
 	END
 	run -1 relevo status
-	[[ $output == *"! a: is lost, and not fenced yet"*"is off, type: stonith_admin --confirm a)"* ]] || fail "$output"
+	[[ $output == *"! a: is lost, and not fenced yet"*"is off, run: stonith_admin --confirm a)"* ]] || fail "$output"
 	grep -qE '^g1 +guest +a \(lost\) ' <<<"$output" || fail "$output"
 	grep -qE '^g3 +guest +b  ' <<<"$output" || fail "$output"
 	grep -qE '^balancers +balancer +a, b \(a is lost\) ' <<<"$output" || fail "$output"
@@ -424,7 +424,7 @@ watched() { # TIMES
 	cksum cib.xml | diff before -
 	export CIB_file=$PWD/gone.xml
 	refused "'$CIB_file' cannot be read (unset CIB_file" relevo status
-	CIB_file=/etc/passwd refused "CIB_file is set, and '/etc/passwd' is no CIB" relevo status
+	CIB_file=/etc/passwd refused "CIB_file is set, and '/etc/passwd' is not a CIB" relevo status
 }
 
 @test "a service whose mirror is stopped: status names the mirror" {
@@ -432,13 +432,13 @@ watched() { # TIMES
 	crm_simulate --xml-file cib.xml --simulate --save-output after.xml >/dev/null
 	CIB_file=$PWD/after.xml run -1 relevo status
 	grep -qE '^g1 .*NOWHERE .*NOT UP' <<<"$output" || fail "$output"
-	[[ $output == *$'\n'"! g1: does not run: its mirror 'm1' is stopped"$'\n'* ]] || fail "$output"
+	[[ $output == *$'\n'"! g1: does not run: its DRBD resource 'm1' is stopped"$'\n'* ]] || fail "$output"
 	[[ $output != *"its turn"* ]] || fail "$output"
 	sed -i '/operation_key="g2_start_0"/s/rc-code="0" op-status="0"/rc-code="193" op-status="-1"/' after.xml
 	CIB_file=$PWD/after.xml run -1 relevo status
 	[[ $output == *" starting "*"may be waiting for its turn"* ]] || fail "$output"
 	CIB_file=$BATS_FILE_TMPDIR/cib.xml run -1 relevo status # where nothing has been started yet
-	[[ $output == *$'\n'"! g1: does not run: its mirror 'm1' is not up"$'\n'* ]] || fail "$output"
+	[[ $output == *$'\n'"! g1: does not run: its DRBD resource 'm1' is not up"$'\n'* ]] || fail "$output"
 	[[ $output == *$'\n'"! m1: does not run"$'\n'* ]] || fail "$output"
 }
 
@@ -627,7 +627,7 @@ complaints() { # FILE
 	crm_attribute --name maintenance-mode --update true
 	crm_simulate --xml-file cib.xml --simulate --save-output cib.xml >/dev/null
 	run -1 relevo status --html
-	[[ $output == *"All services run, but some things need care"* ]] || fail "$output"
+	[[ $output == *"All services run, but some things need attention"* ]] || fail "$output"
 	command=$(sed -n 's,^<pre class="run">\(crm_attribute .*\)</pre>$,\1,p' <<<"$output" | sort -u)
 	[ "$command" = "crm_attribute --name maintenance-mode --update false" ] || fail "$command"
 	$command
@@ -652,7 +652,7 @@ complaints() { # FILE
 	[[ $output == *'<pre class="run">stonith_admin --reboot a</pre>'* ]] || fail "$output"
 	sed -i 's/have-quorum="1"//; s/<cib /&have-quorum="0" /' cib.xml
 	run -1 relevo status --html
-	[[ $output == *"No quorum at this side"*"<b>a</b> not seen from here, may well run"* ]] || fail "$output"
+	[[ $output == *"No quorum in this partition"*"<b>a</b> unreachable from here, may still run"* ]] || fail "$output"
 	[[ $output != *stonith_admin* ]] || fail "$output"
 }
 
@@ -665,7 +665,7 @@ complaints() { # FILE
 		run -0 complaints page.html
 		[ -z "$output" ] || fail "$output"
 		grep -q 'The cluster does not answer' page.html
-		[ "$(grep -c 'What was seen last, at <time' page.html)" = 1 ]
+		[ "$(grep -c 'Last known state, at <time' page.html)" = 1 ]
 		grep -q '<b>g1</b>' page.html
 	done
 }
@@ -744,7 +744,7 @@ month() { # MONTHS BEFORE THIS ONE
 		run --separate-stderr -0 relevo status
 		[ -z "$stderr" ] || fail "$stderr"
 		run --separate-stderr -0 relevo metrics
-		[ "$stderr" = "relevo: '$LEDGER' $why: it is now '$LEDGER.old', and outages are counted anew" ] ||
+		[ "$stderr" = "relevo: '$LEDGER' $why: it is now '$LEDGER.old', and outages are counted from scratch" ] ||
 			fail "$text: $stderr"
 		grep -qx 'relevo_service_outages_total{service="g1"} 0' <<<"$output"
 		[ "$(cat "$LEDGER.old")" = "$text" ]
@@ -755,7 +755,7 @@ month() { # MONTHS BEFORE THIS ONE
 		{"services": {"g1": {"outa|is damaged
 		[1, 2]|is damaged
 		{"name": "of another program"}|is damaged
-		{"version": 2, "services": {}, "nodes": {}}|is of a newer relevo
+		{"version": 2, "services": {}, "nodes": {}}|is from a newer relevo
 	END
 	printf '{"services": {"g1": 7, "g2": {"months": "x", "seen": "y", "down": -1e300}}, "nodes": {"a": []}}' >"$LEDGER"
 	run --separate-stderr -0 relevo metrics

@@ -74,14 +74,14 @@ starts_alone() { # RECORD
 	[[ $output != *create-md* ]] || fail "$output"
 	on a "blkdiscard --zeroout /dev/vg/g1; lvremove --quiet --yes vg"
 	run -0 relevo join a --yes
-	[[ $output == *"a is in the cluster"*"1 mirror (84 MiB with DRBD's own data), which b fills"* ]] || fail "$output"
+	[[ $output == *"a is in the cluster"*"1 DRBD resource (84 MiB with metadata), synchronised from b"* ]] || fail "$output"
 	is_mirrored "$boot"
 }
 
 @test "a host with half of a mirror leaves, though the call is killed; the other half serves and starts alone" {
 	boot=$(boot_of g1) secret=$(on b "grep shared-secret /etc/drbd.d/g1.res")
 	on b "relevo leave a --yes --timeout=60s 2>/var/log/said &
-		until grep -qE 'given up|nothing was|not finished' /var/log/said; do sleep 0.1; done; kill -KILL \$!; cat /var/log/said"
+		until grep -qE 'removing its DRBD replicas|nothing was|incomplete;' /var/log/said; do sleep 0.1; done; kill -KILL \$!; cat /var/log/said"
 	relevo leave a --yes
 	run -1 on b "{ cibadmin --query --scope configuration; cat /etc/corosync/corosync.conf /etc/drbd.d/g1.res
 		drbdsetup show; crm_node --list; ls /etc/relevo; } | grep -v '<!--#' | grep -E '[\" -]a([\" ]|\$)|$NETWORK\.1\b|drbd-fence-by'"
@@ -89,7 +89,7 @@ starts_alone() { # RECORD
 	same_boots "$boot" g1
 	starts_alone "$(stamp_of g1)"
 	run relevo doctor
-	[[ $output == *"'g1' has no second half"*"relevo join HOST"* ]] || fail "$output"
+	[[ $output == *"'g1' has no second replica"*"relevo join HOST"* ]] || fail "$output"
 }
 
 @test "a host of another name gets that half, once its old disks are named" {
@@ -98,7 +98,7 @@ starts_alone() { # RECORD
 	on b "sed -i '/ a\$/d' /etc/hosts; echo $NETWORK.1 d >>/etc/hosts"
 	words=(join d --vote=qnetd:c "--bmc=d:$NETWORK.21" --bmc-password-file=/etc/bmc --yes)
 	run -2 relevo "${words[@]}"
-	[[ $output == *"on 'd' holds something"*"--overwrite="* ]] || fail "$output"
+	[[ $output == *"on 'd' is not empty"*"--overwrite="* ]] || fail "$output"
 	relevo "${words[@]}" --overwrite=/dev/vg/g1,/dev/vg/g1.md
 	is_mirrored "$boot"
 	check_line b "corosync-quorumtool -s" says "Flags: Quorate Qdevice"
@@ -116,7 +116,7 @@ starts_alone() { # RECORD
 		<rule id='r' role='Promoted' score='-INFINITY'><expression id='e' attribute='#uname' operation='ne' value='d'/>
 		</rule></rsc_location>"
 	run -2 relevo leave d --yes --is-wiped
-	[[ $output == *"the newest data of mirror 'g1' are on 'd'"* ]] || fail "$output"
+	[[ $output == *"the newest data of DRBD resource 'g1' are on 'd'"* ]] || fail "$output"
 	lab run b cibadmin --delete --xpath "//rsc_location[@id='$id']"
 	relevo leave d --yes --is-wiped
 	starts_alone "$last"

@@ -30,8 +30,8 @@ teardown_file() {
 }
 
 @test "the page's first drill says its plan where it is typed" {
-	until_true 60 eval 'on a "relevo drill site a --timeout=60s" 2>&1 | tee "$STATE/drill" | grep "g1 moves live from a to b"'
-	grep "g1-mirrors: this mirror has only one copy meanwhile" "$STATE/drill"
+	until_true 60 eval 'on a "relevo drill site a --timeout=60s" 2>&1 | tee "$STATE/drill" | grep "g1 live-migrates from a to b"'
+	grep "g1-mirrors: this DRBD resource has only one replica meanwhile" "$STATE/drill"
 }
 
 @test "a host dies and starts again with its disks, and one line brings its guest home" {
@@ -51,7 +51,7 @@ teardown_file() {
 	boot=$(boot_of g1)
 	lose b
 	until_true 120 boot_of g3
-	until_true 60 eval '[ "$(on a "relevo status --timeout=60s" | grep -c "^g[13] .* ONE COPY")" = 2 ]'
+	until_true 60 eval '[ "$(on a "relevo status --timeout=60s" | grep -c "^g[13] .* ONE REPLICA")" = 2 ]'
 	replace b
 	step 5
 	same_boots "$boot" g1

@@ -227,7 +227,7 @@ table() { # PROGRAM
 @test "input that is no text or too long is 1" {
 	for f in "${fences[@]}"; do
 		run -1 sh -c "printf 'action=metadata\n\0\n' | '$f'"
-		[[ $output == *"they are no text"* ]] || fail "$f: $output"
+		[[ $output == *"they are not text"* ]] || fail "$f: $output"
 		run -1 sh -c "yes plug=x | head -c 70000 | '$f'"
 		[[ $output == *"they are too long"* ]] || fail "$f: $output"
 		run -1 "$f" </dev/null

@@ -297,7 +297,7 @@ fake_bmc() {
 	fence -1 action=status hexadecimal_kg=
 	for bad in xyz 0 0x "$(printf '0%.0s' {1..42})"; do
 		fence -1 action=status hexadecimal_kg=$bad
-		[[ $stderr == *"'hexadecimal_kg' is no key"* ]]
+		[[ $stderr == *"'hexadecimal_kg' is not a key"* ]]
 	done
 	fence -1 action=status hexadecimal_kg=xyz lanplus=0
 }
@@ -313,7 +313,7 @@ fake_bmc() {
 	until_true 10 receipt_has result failed
 	for ip in https://127.0.0.1 "127.0.0.1 x"; do
 		fence -1 action=status ip="$ip"
-		[[ $stderr == "fence_ipmi: parameter 'ip' is '$ip', which is no address or host name"* ]]
+		[[ $stderr == "fence_ipmi: parameter 'ip' is '$ip', which is not an address or host name"* ]]
 	done
 	fence -1 action=status ip=127.0.0.9 login_timeout=1 shell_timeout=1
 	fence -1 action=status ip=no.such.host.invalid login_timeout=1 shell_timeout=1

@@ -143,7 +143,7 @@ cluster_is_whole() {
 	done
 	[ "$codes" = 444 ] || fail "$codes: $(cat "$BATS_TEST_TMPDIR"/*)"
 	run -6 call b fence-peer
-	[[ $output == *"the peer has gone on without this node"* ]]
+	[[ $output == *"the peer has continued without this node"* ]]
 	is_for a
 }
 

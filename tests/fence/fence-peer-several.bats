@@ -202,7 +202,7 @@ allowed() {
 	[ "$(allowed)" = a ]
 	disks UpToDate 1:UpToDate 2:told
 	run -0 with_drbd9 a $HANDLER --explain r0
-	[[ $output == *"peer        c is no node of this cluster, and has no disk by configuration"* ]]
+	[[ $output == *"peer        c is not a node of this cluster, and has no disk by configuration"* ]]
 	run -0 call 0 unfence-peer 1 0x00000003
 	[ -z "$(allowed)" ]
 }
@@ -211,7 +211,7 @@ allowed() {
 	write_cib true a b
 	disks UpToDate 1:UpToDate 2:DUnknown
 	run -5 call 0 fence-peer 2 0x00000003
-	[[ $output == *"the peer is no node of this cluster"* ]]
+	[[ $output == *"the peer is not a node of this cluster"* ]]
 	[ -z "$(allowed)" ]
 	SUSPENDED=no disks Consistent 1:Consistent 2:DUnknown
 	run -1 call 0 fence-peer 2 0x00000001 --timeout 1

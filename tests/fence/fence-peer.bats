@@ -170,7 +170,7 @@ write_cib_without_c() {
 @test "a CIB without the mirror, and none at all" {
 	write_cib pacemaker-3.9 clone heartbeat:Dummy
 	run -0 ask look a b a
-	[[ $output == "error "*"no clone of the cluster mirrors it" ]]
+	[[ $output == "error "*"no clone of the cluster manages it" ]]
 	write_cib pacemaker-3.9
 	run -0 ask look a d a
 	[[ $output == "error "*"the cluster has no node of the peer's name" ]]
@@ -189,12 +189,12 @@ write_cib_without_c() {
 	run -1 --separate-stderr env -i DRBD_RESOURCE=r0 DRBD_PEERS=b $HANDLER unfence-peer
 	[[ $stderr == *"cannot read the disk states of 'r0'"* ]]
 	run -1 --separate-stderr env -i $HANDLER --explain r0
-	[[ $stderr == *"cannot look into the cluster for 'r0': pacemaker does not answer here (cibadmin ended with "* ]]
+	[[ $stderr == *"cannot look into the cluster for 'r0': pacemaker does not answer here (cibadmin exited with "* ]]
 	run -0 env -i $HANDLER split-brain minor-0
 	run -2 $HANDLER --explain a/b
 	run -1 env -i $HANDLER --nonsense --timeout x
 	[[ $output == *"ignores '--nonsense': it is not known"* ]]
-	[[ $output == *"ignores '--timeout': its value is no time"* ]]
+	[[ $output == *"ignores '--timeout': its value is not a time"* ]]
 	[[ $output == *"DRBD_RESOURCE is not set"* ]]
 	run -0 $HANDLER --help
 	[[ $output == *"--explain RESOURCE"* ]]

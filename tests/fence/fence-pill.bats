@@ -133,7 +133,7 @@ cluster_says() { # IN_CCM CRMD QUORATE
 	local words
 	export SBD_PACEMAKER=yes
 	fence -1 action=off power_timeout=3
-	one_line "no quorate cluster here says that it has left"
+	one_line "no quorate partition here confirms that it has left"
 	for words in "true online yes" "1760000000 1760000000 yes"; do
 		cluster_says $words
 		fence -1 action=off power_timeout=3
@@ -278,7 +278,7 @@ cluster_says() { # IN_CCM CRMD QUORATE
 	for action in off reboot on status; do
 		fence -1 action=$action
 		one_line "the sbd of 'b' was told to end"
-		[[ $stderr == *"type 'fence_pill -d $three message b clear'"* ]]
+		[[ $stderr == *"run 'fence_pill -d $three message b clear'"* ]]
 	done
 	mailbox_is 4 "${disks[1]}"
 	mailbox_is 0 "${disks[0]}"
@@ -309,7 +309,7 @@ cluster_says() { # IN_CCM CRMD QUORATE
 @test "under pacemaker's fencer msgwait may be longer than power_timeout" {
 	PCMK_service=pacemaker-fenced fence -0 action=off power_timeout=1
 	fence -1 action=off power_timeout=1
-	one_line "power_timeout says how long that may take"
+	one_line "power_timeout sets how long that may take"
 }
 
 @test "a majority of one, two and three disks is needed, and enough" {
@@ -413,7 +413,7 @@ fails_in_time() { # WORDS NAME=VALUE...
 	refused "is too small for its slots"
 	rm "$bad"
 	mkdir "$bad"
-	refused "is no block device"
+	refused "is not a block device"
 }
 
 @test "a disk that is full" {
@@ -534,7 +534,7 @@ fails_in_time() { # WORDS NAME=VALUE...
 	refused "the whole command is 'create'" -d "$d" create now
 	refused "the whole command is 'allocate NODE'" -d "$d" allocate
 	refused "the whole command is 'message NODE MESSAGE'" -d "$d" message b
-	refused "it is no message" -d "$d" message b poison
+	refused "it is not a message" -d "$d" message b poison
 	refused "it has no slot on most of the disks" -d "$d" message c off
 	refused "a name has 1 to 63 bytes" -d "$d" allocate "$long"
 	refused "a name has 1 to 63 bytes" -d "$d" allocate ""
@@ -542,7 +542,7 @@ fails_in_time() { # WORDS NAME=VALUE...
 		refused "option '-4' takes seconds" -d "$d" -4 "$bad" create
 	done
 	refused "cannot create a disk: '/no/such' No such file" -d /no/such create
-	refused "cannot create a disk: '/' is no block device" -d / create
+	refused "cannot create a disk: '/' is not a block device" -d / create
 	run -1 "$FENCE" -d "$d" destroy
 	run -1 "$FENCE" -d "$d" -o off list
 	SBD_DEVICE=/no/such run -0 "$FENCE" list -d "$d"

@@ -502,8 +502,8 @@ logs() { # HOST WORDS
 	probe a
 	has_no_window a
 	until_true 10 has_no_window b
-	until_true 10 logs b "closed the window of 'vm'"
-	until_true 10 logs a "closed a window of 'vm' that was left open"
+	until_true 10 logs b "ended the dual-primary phase of 'vm'"
+	until_true 10 logs a "ended a leftover dual-primary phase of 'vm'"
 	write_journal b target a 1000
 	probe b # it is not known whether the migration is over
 	run ! has_no_window b
@@ -518,7 +518,7 @@ end.send(b"window 20000 open 5000 b vm\tsource\tb\t/etc/drbd.conf\tCr0\n")
 print(end.recv(1000).decode(), end="")'
 	[ "$output" = "error 1 mirror 'r0': it is not up" ]
 	has_no_window b
-	until_true 10 logs b "cannot open the window of 'vm': mirror 'r0': it is not up"
+	until_true 10 logs b "cannot begin the dual-primary phase of 'vm': mirror 'r0': it is not up"
 }
 
 in_history() { # HOST

@@ -398,14 +398,14 @@ refuses() { # CODE WORDS LINE...: of its file
 
 @test "what is wrong in its options it says in one line, and what to do" {
 	refuses 2 "line 3 of '/run/bad.conf' is not name=value" "listen true"
-	refuses 2 "'lisen' in '/run/bad.conf' is no option" lisen=true
+	refuses 2 "'lisen' in '/run/bad.conf' is not an option" lisen=true
 	refuses 2 "'listen' is 'maybe'" listen=maybe
 	refuses 2 "'ipport' is '0'" ipport=0
 	refuses 2 "'ipport' is '0'" "ipport=0   # a comment is no part of the value"
 	refuses 2 "'listen' is 'maybe#not'" $'listen=maybe#not\t# but this # is one'
 	refuses 2 "'listen' is 'a #b'" 'listen="a #b" # c'
 	refuses 2 "'multicast_address' is 'x'" multicast_address=x
-	refuses 2 "'multicast_address' is no multicast address" multicast_address=192.0.2.9
+	refuses 2 "'multicast_address' is not a multicast address" multicast_address=192.0.2.9
 	refuses 2 "'groups' has a group without ' : '" groups=web1
 	refuses 1 "cannot read the key_file '/run/none': No such file or directory (make one by" \
 		key_file=/run/none
@@ -769,24 +769,24 @@ logged() { # WORDS: of this boot of the node
 		[ "$output" = "error 71 the request makes no sense" ] || fail "$line: $output"
 	done
 	run -0 ask "window 5000 close 0 nobody $END"
-	[ "$output" = "error 107 ringd does not run on host 'nobody', or not in this ring" ]
+	[ "$output" = "error 107 ringd does not run on host 'nobody', or not in this cluster" ]
 	write_journal vm 1000
 	run -0 ask "window 20000 close 0 $host $END"
 	[ "$output" = "ok " ]
 	left_are ""
-	logged "closed the window of 'vm'"
+	logged "ended the dual-primary phase of 'vm'"
 	# An older one is closed before that.
 	write_journal vm 1000
 	run -0 ask "window 20000 open 5000 $host $END"
 	[ "$output" = "error 1 mirror 'r0': it is not up" ]
 	left_are ""
-	logged "cannot open the window of 'vm': mirror 'r0': it is not up"
+	logged "cannot begin the dual-primary phase of 'vm': mirror 'r0': it is not up"
 	exec 9>/run/relevo/windows.lock
 	flock 9
 	run -0 ask "window 1500 close 0 $host $END"
 	exec 9>&-
-	[[ $output == "error 110 "*"does not end" || $output == *"did not answer in time" ]] || fail "$output"
-	until_true 10 grep -aq "cannot close the window of 'vm'" $LOGGED
+	[[ $output == "error 110 "*"is still running" || $output == *"did not answer in time" ]] || fail "$output"
+	until_true 10 grep -aq "cannot end the dual-primary phase of 'vm'" $LOGGED
 }
 
 # bats test_tags=night
@@ -801,17 +801,17 @@ logged() { # WORDS: of this boot of the node
 	start_ringd
 	until_true 10 left_are "window-late window-owned window-soon "
 	until_true 10 left_are "window-late window-owned "
-	run ! logged "cannot close a window that was left open"
+	run ! logged "cannot end a leftover dual-primary phase"
 	kill $agent
 	until_true 20 left_are "window-late "
 	stop_ringd
 	echo relevo-state 1 >/run/relevo/window-bad
 	start_ringd
-	until_true 10 logged "cannot close a window that was left open: bad: the record '/run/relevo/window-bad' cannot be used"
+	until_true 10 logged "cannot end a leftover dual-primary phase: bad: the record '/run/relevo/window-bad' cannot be used"
 	left_are "window-bad window-late "
 	write_journal next 0 # closed when ringd looks again, which has nothing new to say of the other
 	until_true 20 left_are "window-bad window-late "
-	[ "$(grep -ac "cannot close a window that was left open: bad" $LOGGED)" = 1 ]
+	[ "$(grep -ac "cannot end a leftover dual-primary phase: bad" $LOGGED)" = 1 ]
 }
 
 @test "the helper that looks for such windows hangs: ringd serves all the same, and takes it along" {

@@ -47,11 +47,11 @@ setup_file() {
 	[ "$(grep -ac 'to self-fence' "$STATE/log/$A/messages")" = $((waits + 1)) ]
 	[ -z "$(on $A ip route show proto 246)" ]
 	run -1 on $A relevo doctor $SLOW
-	[[ $output == *"whether fencing works: $A, $B"* ]] || fail "$output"
+	[[ $output == *"tested since the cluster started: $A, $B"* ]] || fail "$output"
 	until_true 30 is_cleaned_up
 	run -0 on $A relevo drill cut $B --really --yes $SLOW
 	run -1 on $A relevo doctor $SLOW
-	[[ $output == *"whether fencing works: $A"$'\n'* ]] || fail "$output"
+	[[ $output == *"tested since the cluster started: $A"$'\n'* ]] || fail "$output"
 }
 
 @test "qnetd cannot leave while the watchdog needs it" {

@@ -52,8 +52,8 @@ static const char *says(void (*check)(struct doctor *doctor), const char *resour
 
 #define RUN(id, name, value)                                                                       \
 	"crm_resource --resource " id " --set-parameter " name " --parameter-value " value
-#define NO_DELAY "two nodes without a third vote, and no fence device has a delay; "
-#define SAME     "two nodes without a third vote, and fencing has the same delay for both; "
+#define NO_DELAY "two nodes without a quorum node or device, and no fence device has a delay; "
+#define SAME     "two nodes without a quorum node or device, and fencing has the same delay for both; "
 
 static const struct {
 	const char *what, *resources, *says;
@@ -109,7 +109,7 @@ static void test_races(void)
 static void test_priorities(void)
 {
 	static const char none[] =
-		"two nodes without a third vote, and priority-fencing-delay has no effect: no "
+		"two nodes without a quorum node or device, and priority-fencing-delay has no effect: no "
 		"resource that runs on one of them has a priority; " RUN(
 			"f", "pcmk_delay_max", "5s");
 
@@ -137,7 +137,7 @@ static void test_priorities(void)
 static void test_remote(void)
 {
 	same_text(says(check_fence_device, BOTH("") CONNECTION("")),
-		"no fence device is for node 'far'", "a remote node needs a device, too");
+		"there is no fence device for node 'far'", "a remote node needs a device, too");
 	same_text(
 		says(check_fence_device, BOTH("") CONNECTION("") FOR("FAR", "")), "", "it has one");
 	same_text(says(check_fence_device,
@@ -149,7 +149,7 @@ static void test_remote(void)
 	same_text(says(check_fence_device, BOTH("") GUEST(PAIR("remote-node", "far"))), "",
 		"a guest that is a node is fenced by its resource");
 	same_text(says(check_fence_device, "<primitive id='r' class='stonith' type='fence_ring'/>"),
-		"no fence device is for node 'db'", "fence_ring fences no host");
+		"there is no fence device for node 'db'", "fence_ring fences no host");
 }
 
 static void test_comma(void)

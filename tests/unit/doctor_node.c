@@ -73,7 +73,7 @@ static void test_clock(void)
 	same_text(says(check_clock), "the clock of 'b' is at least 600 s ahead of that of 'a'",
 		"a result from the future");
 	facts.clock_is_set = KNOWN_NO;
-	same_text(says(check_clock), "nothing keeps the clock of 'a' right", "a free clock");
+	same_text(says(check_clock), "the clock of 'a' is not synchronised", "a free clock");
 }
 
 static void test_encryption(void)
@@ -253,9 +253,10 @@ static void test_fencing(void)
 	monitor =
 		"<pacemaker-result><nodes><node name='a' online='true'/></nodes></pacemaker-result>";
 	same_text(says(check_left_fence),
-		"mirror 'r1' may not be promoted everywhere (drbd-fence-by-handler-r1-m1)",
+		"DRBD resource 'r1' may not be promoted everywhere (drbd-fence-by-handler-r1-m1)",
 		"and still does when all are back");
-	same_text(says(check_only_copy), "r1's only good copy is on 'a'", "whom not to switch off");
+	same_text(says(check_only_copy), "r1's only UpToDate replica is on 'a'",
+		"whom not to switch off");
 	same_text(says(check_address_left), "12 connections to 'vip' are still open on 'a'",
 		"nor this one");
 	same(connection_left("12 1000", 1000), 12, "connections that still have time");

@@ -98,7 +98,7 @@ static void test_quorum(void)
 		"qnetd drops a lost host after 12000 ms, and the survivor waits only 8000 ms for the vote",
 		"only sync_timeout was shortened");
 	same_text(finds(OPTIONS, LEVELS, RING("", "two_node: 1\n", "")),
-		"two hosts have watchdog fencing and no third vote", "two_node");
+		"two hosts have watchdog fencing and no quorum node or device", "two_node");
 }
 
 static void test_host(const char *conf)

@@ -51,15 +51,15 @@ int main(void)
 	     "minor exists in different resource\nCommand 'drbdsetup-84 new-minor r1 0 0' "
 	     "terminated with exit code 10\n",
 		"Failure: (162) Invalid configuration request; minor exists in different resource",
-		true, "minor of its own");
+		true, "its own minor");
 	says("0: Failure: (127) Device minor not allocated\nCommand 'drbdsetup-84 attach' "
 	     "terminated with exit code 10\n",
 		"0: Failure: (127) Device minor not allocated", false, NULL);
 	says("Command 'drbdsetup-84 x' terminated with exit code 10\n",
 		"Command 'drbdsetup-84 x' terminated with exit code 10", false, NULL);
 	says("Can not exec\n", "Can not exec", true, "drbdmeta");
-	says("", "it does not say why", false, NULL);
-	says("\n \n", "it does not say why", false, NULL);
+	says("", "no error message", false, NULL);
+	says("\n \n", "no error message", false, NULL);
 	memset(text, 'x', sizeof(text) - 1);
 	text[sizeof(text) - 1] = '\0';
 	drbd_complaint_parse(text, &complaint);

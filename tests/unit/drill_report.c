@@ -73,7 +73,7 @@ static void test_takeover(void)
 	ok(strstr(print_cut(81000, text),
 		   "a was fenced after 12 s, and all had started after 30 s"),
 		"the parts of a takeover");
-	ok(strstr(text, "then it took 50 s until the cluster was at rest"), "... and the boot");
+	ok(strstr(text, "then it took 50 s until the cluster had settled"), "... and the boot");
 	ok(!strstr(print_cut(32000, text), "boot"), "what answers at once has not booted");
 	ok(!strstr(print_cut(0, text), "boot"), "nor has what never answered");
 }
@@ -98,10 +98,10 @@ static void test_silences(void)
 	char text[1024];
 
 	ok(strstr(print_silences(3, text),
-		   "its 3 separate waits, added up: 0.90 s on the way there"),
+		   "its 3 separate waits, added up: 0.90 s during failover"),
 		"a sum says of how many waits it is");
 	ok(!strstr(print_silences(1, text), "added up"), "one wait has no sum");
-	ok(strstr(text, "its fencing took 12.00 s") && !strstr(text, "way there"),
+	ok(strstr(text, "its fencing took 12.00 s") && !strstr(text, "failover"),
 		"a node that ran nothing is only fenced");
 }
 

@@ -165,7 +165,7 @@ static void test_only_copy(void)
 		same(result[0].kind, only ? FORECAST_ENDS : FORECAST_STAYS,
 			only ? "without the data it ends" : "with its own data it stays");
 	}
-	same_text(result[0].reason, "data's only good copy is on b", "... and why");
+	same_text(result[0].reason, "data's only UpToDate replica is on b", "... and why");
 	same(result[2].kind, FORECAST_STAYS, "what is on no mirror stays");
 }
 
@@ -229,7 +229,7 @@ static void test_sole_copy(void)
 	cluster_state_free(&picture);
 	cluster_state_read(&picture, root(one), root(now), "");
 	status_mirror(&picture, &picture.service[0], cell);
-	same_text(cell, "ONE COPY",
+	same_text(cell, "ONE REPLICA",
 		"the only good copy is not called bad while the other is not there yet");
 	xmlSetProp(pair, BAD_CAST "name", BAD_CAST "mirror-data-only-copy");
 	xmlSetProp(pair, BAD_CAST "value", BAD_CAST "yes");
@@ -389,7 +389,7 @@ int main(void)
 	predict(CIB("", NODE_STATE("b", HISTORY("r1", OP("start", "0", "980", "700", "")),
 				PAIR("master-r1", "5"))),
 		then, true);
-	ends("mirror data on b is not up to date", "by the promotion score of the mirror");
+	ends("the replica of data on b is not up to date", "by the promotion score of the mirror");
 	predict(CIB("", NODE_STATE("b",
 				HISTORY("r1",
 					OP("monitor", "190", "980", "700",
@@ -397,14 +397,14 @@ int main(void)
 						"12:00:01\"")),
 				PAIR("mirror-data-resync", "40.2% finish 0:00:09"))),
 		then, true);
-	ends("mirror data on b is 40.2% synchronised", "while it is synchronised");
+	ends("the replica of data on b is 40.2% synchronised", "while it is synchronised");
 	predict(CIB("", NODE_STATE("b",
 				HISTORY("r1",
 					OP("monitor", "190", "980", "700",
 						"exit-reason=\"mirror 'data' has lost 'a': not connected since 12:00:01\"")),
 				PAIR("master-r1", "1000"))),
 		then, true);
-	ends("mirror data on b has lost 'a': not connected", "while it is cut off");
+	ends("the replica of data on b has lost 'a': not connected", "while it is cut off");
 	same(result[0].cause, CAUSE_MIRROR, "by its mirror");
 	same(result[0].blamed, 1, "on b");
 	test_stops();

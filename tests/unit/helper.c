@@ -188,10 +188,10 @@ static void asks(void)
 	same_text(answer.text, "what verb", "... in its own words");
 	install("echo out of memory >&2; exit 9");
 	same(ask(fields, 30000, &answer), -EPROTO, "a helper that dies");
-	same_text(answer.text, "it ended with 9: out of memory", "... with its last words");
+	same_text(answer.text, "it exited with 9: out of memory", "... with its last words");
 	install("kill -SEGV $$");
 	same(ask(fields, 30000, &answer), -EPROTO, "a helper that crashes");
-	same_text(answer.text, "it ended with 139", "... with its signal");
+	same_text(answer.text, "it exited with 139", "... with its signal");
 	install("sleep 1000");
 	same(ask(fields, 200, &answer), -ETIMEDOUT, "a helper that hangs");
 	/* On a busy machine it may be said to be still there half a second after SIGKILL. */

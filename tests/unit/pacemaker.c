@@ -40,7 +40,7 @@ static void test_words(void)
 	same(pacemaker_run(&call, &deadline, &text), -ENOENT, "a tool that is not there");
 	same_text(call.why, "crm_nothing: No such file or directory", "... is named");
 	run("echo half; echo first >&2; echo last >&2; exit 3", &call, &text);
-	same_text(call.why, "sh ended with 3: last", "why one failed");
+	same_text(call.why, "sh exited with 3: last", "why one failed");
 	same_text(text, "half\n", "and what it printed before");
 }
 

@@ -249,7 +249,7 @@ static void test_waits(void)
 	close(log);
 	close(old);
 	unlink("sleep");
-	ok(strstr(content("said"), "unit-plan: its mirror has lost the other host"),
+	ok(strstr(content("said"), "unit-plan: its DRBD resource has lost the other host"),
 		"and says once what it waits for");
 }
 
@@ -294,7 +294,7 @@ static void test_banner(void)
 	reply = host_run("a", "b", shell_command("echo 42"), 10000, why);
 	same_text(reply, "42\n", "a login banner is not part of the reply");
 	ok(!host_run("a", "b", shell_command("false"), 10000, why), "a command fails silently");
-	same_text(why, "it does not say why", "and the banner is not taken for the reason");
+	same_text(why, "no error message", "and the banner is not taken for the reason");
 	ok(!host_run("a", "locked", shell_command("true"), 10000, why) &&
 			strstr(why, "does not run commands"),
 		"a login that runs nothing is a failure, even with exit code 0");

@@ -24,7 +24,7 @@
 #define LOG     RELEVO_LIBEXEC "/log"
 #define STARTS  RELEVO_LIBEXEC "/starts"
 #define REQUEST RELEVO_LIBEXEC "/request"
-#define PROBLEM "cannot close a window that was left open: "
+#define PROBLEM "cannot end a leftover dual-primary phase: "
 
 typedef int32_t add(qb_loop_t *, enum qb_loop_priority, uint64_t, void *, qb_loop_timer_dispatch_fn,
 	qb_loop_timer_handle *);
@@ -185,7 +185,8 @@ static void test_gone(struct ring *ring)
 	unlink(RELEVO_LIBEXEC "/window");
 	*ring = (struct ring){ .loop = wait_for.loop = qb_loop_create() };
 	ring_window_close_expired(ring);
-	ok(comes(LOG, "cannot look for windows", 2, BOUND), "one that cannot be started, too");
+	ok(comes(LOG, "cannot look for leftover dual-primary phases", 2, BOUND),
+		"one that cannot be started, too");
 	qb_loop_destroy(ring->loop);
 }
 
@@ -281,9 +282,9 @@ static void test_questions(struct ring *ring)
 	same(answers, 0, "a host that is there may answer yet");
 	b->member = false;
 	ring_windows_check_hosts(ring);
-	says(ENOTCONN, "host 'b' left the ring", "... one that left will not");
+	says(ENOTCONN, "host 'b' left the cluster", "... one that left will not");
 	ask(ring, "close 0 b " LINE);
-	says(ENOTCONN, "ringd does not run on host 'b', or not in this ring", "nor is it asked");
+	says(ENOTCONN, "ringd does not run on host 'b', or not in this cluster", "nor is it asked");
 	b->member = true;
 	ask(ring, "close 0 b " LINE);
 	for (int i = 0; i < timers; i++)
@@ -326,19 +327,20 @@ static void test_errands(struct ring *ring)
 	ring->table.hosts[1] = (struct ring_host){ .id = 2, .name = "b", .member = true };
 	install("[ $verb = settle ] || tr '\\n' ' ' >" REQUEST "; echo 'ok '");
 	want(ring, true, 60000, 3000, "");
-	ok(comes(LOG, "opened the window of 'vm'", 1, BOUND), "an end that is opened");
+	ok(comes(LOG, "began the dual-primary phase of 'vm'", 1, BOUND), "an end that is opened");
 	ok(was_asked(4000), "... is looked at later");
 	same(count(REQUEST, LINE " 60000 3000 b "), 1, "... as it was asked for");
 	qb_loop_destroy(ring->loop);
 	join(ring);
 	unlink(RELEVO_LIBEXEC "/window");
-	same(want(ring, true, 1000, 3000, "cannot open the window of 'vm': No such file"), 1,
-		"an end that cannot be opened");
+	same(want(ring, true, 1000, 3000,
+		     "cannot begin the dual-primary phase of 'vm': No such file"),
+		1, "an end that cannot be opened");
 	ok(was_asked(4000), "... is looked at later all the same");
-	same(want(ring, true, 1000, 3000, "cannot open"), 1, "... and another");
+	same(want(ring, true, 1000, 3000, "cannot begin"), 1, "... and another");
 	same(timers, 0, "... with that one");
-	same(want(ring, false, 1000, 0, "cannot close the window of 'vm': No such file"), 1,
-		"one that cannot be closed");
+	same(want(ring, false, 1000, 0, "cannot end the dual-primary phase of 'vm': No such file"),
+		1, "one that cannot be closed");
 	ok(was_asked(1000), "... soon");
 	same(want(ring, false, 0, 0, ""), 0, "who does not wait is not heard");
 	same(want(ring, false, 24 * 3600 * 1000 + 1, 0, ""), 0, "... nor who waits for ever");

@@ -16,8 +16,8 @@ enum exit_code cli_confirm(bool yes, const char *word, FILE *output)
 	if (yes)
 		return EXIT_OK;
 	if (!isatty(STDIN_FILENO))
-		return cli_error(0, "add --yes to begin without a question",
-			"nobody can be asked: standard input is no terminal");
+		return cli_error(0, "add --yes to skip the confirmation",
+			"cannot prompt: standard input is not a terminal");
 	if (word)
 		fprintf(output, "Type %s to begin: ", word);
 	else

@@ -31,7 +31,7 @@ enum exit_code size_option_parse(
 			0, "write it as 512M, 20G or 1.5T", "'%s%s' is not a size", prefix, text);
 	if (!has_unit && *ret < (kind == SIZE_OF_MEMORY ? 32 * MIB : MIB))
 		return cli_error(0,
-			arena_printf("type %s%s, for example", prefix, suggest(*ret, kind)),
+			arena_printf("write %s%s, for example", prefix, suggest(*ret, kind)),
 			"'%s%s' needs a unit", prefix, text);
 	if (*ret < MIB)
 		return cli_error(0, "the minimum is 1M", "'%s%s' is too small", prefix, text);

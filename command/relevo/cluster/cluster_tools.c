@@ -39,9 +39,10 @@ static int explain_failure(enum pacemaker_end end, struct cluster_call *call)
 
 	if (variable && strcmp(call->argv[0], "cibadmin") == 0) {
 		snprintf(call->why, REASON_MAX,
-			"%s is set, and '%s' %s (unset %s asks the cluster)", variable,
+			"%s is set, and '%s' %s (unset %s to query the cluster)", variable,
 			getenv(variable),
-			!file || access(file, R_OK) < 0 ? "cannot be read" : "is no CIB", variable);
+			!file || access(file, R_OK) < 0 ? "cannot be read" : "is not a CIB",
+			variable);
 		return -ENOTCONN;
 	}
 	if (end == PACEMAKER_AWAY) {

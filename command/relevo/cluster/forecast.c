@@ -306,11 +306,12 @@ static bool find_blocking_replica(const struct cluster_state *cluster,
 		ret->blamed = node;
 		if (resync)
 			snprintf(ret->reason, sizeof(ret->reason),
-				"mirror %.60s on %.60s is %.*s synchronised", name,
+				"the replica of %.60s on %.60s is %.*s synchronised", name,
 				cluster->node[node].name, (int)strcspn(resync, " "), resync);
 		else
-			snprintf(ret->reason, sizeof(ret->reason), "mirror %.60s on %.60s %.99s",
-				name, cluster->node[node].name, replica.problem);
+			snprintf(ret->reason, sizeof(ret->reason),
+				"the replica of %.60s on %.60s %.99s", name,
+				cluster->node[node].name, replica.problem);
 		return true;
 	}
 	return false;
@@ -327,7 +328,8 @@ static bool loses_data(const struct cluster_state *cluster, const struct cluster
 			continue;
 		ret->cause = CAUSE_MIRROR;
 		ret->blamed = node;
-		snprintf(ret->reason, sizeof(ret->reason), "%.60s's only good copy is on %.60s",
+		snprintf(ret->reason, sizeof(ret->reason),
+			"%.60s's only UpToDate replica is on %.60s",
 			cluster->mirror[service->mirror[i]].resource, cluster->node[node].name);
 		return true;
 	}

@@ -286,7 +286,7 @@ const char *history_reword(const char *reason, char *text, size_t size)
 
 	if (!at)
 		return reason;
-	snprintf(text, size, "%.*shas lost its other half%s", (int)(at - reason), reason,
+	snprintf(text, size, "%.*shas lost its peer%s", (int)(at - reason), reason,
 		at + strlen(lost));
 	return text;
 }

@@ -325,7 +325,7 @@ int scheduler_ask(xmlDoc *cib, const char *failing, const struct deadline *deadl
 		return r;
 	xmlFreeDoc(*ret);
 	*ret = NULL;
-	snprintf(why, REASON_MAX, "crm_simulate does not tell the cluster's state");
+	snprintf(why, REASON_MAX, "crm_simulate does not report the cluster's state");
 	return -EBADMSG;
 }
 

@@ -202,7 +202,7 @@ enum exit_code entries_plan_check(const struct cib_entries *entries, struct plan
 
 		for (size_t i = 0; i < ARRAY_SIZE(ids); i++)
 			if (has_id(cib_configuration(entries->cib), ids[i]))
-				return cli_error(0, "take another name",
+				return cli_error(0, "choose another name",
 					"the cluster's configuration has '%s' already", ids[i]);
 	}
 	plan_add_check(plan, plan->self, "Pacemaker refuses the new entries",

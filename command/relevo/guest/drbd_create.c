@@ -155,7 +155,8 @@ static enum exit_code choose_minor_and_port(struct new_drbd *mirror, const struc
 		!is_number_free(mirror, guest, port, has_port))
 		port++;
 	if (minor == MINOR_LIMIT || port == FIRST_PORT + 2 * MINOR_LIMIT)
-		return cli_error(0, NULL, "there is no free number for another mirror");
+		return cli_error(
+			0, NULL, "there is no free minor number or port for another DRBD resource");
 	mirror->minor = minor;
 	mirror->port = port;
 	return EXIT_OK;
@@ -186,8 +187,9 @@ static enum exit_code choose_volume_group(struct new_drbd *mirror, const struct 
 		}
 	if (count == 1)
 		return EXIT_OK;
-	return cli_error(0, count ? list : "vgcreate makes one, --volume-group=NAME names it",
-		count ? "say in which volume group, with --volume-group=NAME"
+	return cli_error(0,
+		count ? list : "create one with vgcreate, and select it with --volume-group=NAME",
+		count ? "select a volume group with --volume-group=NAME"
 		      : "'%s' and '%s' have no volume group of the same name",
 		first_host->host, second_host->host);
 }
@@ -237,7 +239,8 @@ static enum exit_code check_free_space(
 			snprintf(path, sizeof(path), "/dev/%s/%s%s", mirror->group, mirror->volume,
 				is_metadata ? ".md" : "");
 			if (!left_over && volume_same(volume->path, path))
-				return cli_error(0, "take another name, or rename it with lvrename",
+				return cli_error(0,
+					"choose another name, or rename it with lvrename",
 					"there is a volume '%s' on '%s'", path, facts->host);
 		}
 	}
@@ -275,11 +278,11 @@ static enum exit_code check_name(
 		return cli_error(0, "install drbd-utils, and a kernel that has the module",
 			"there is no DRBD on '%s'", facts->host);
 	if (!facts->drbd)
-		return cli_error(0, "drbdadm dump-xml says there why",
+		return cli_error(0, "run drbdadm dump-xml there for details",
 			"DRBD's configuration on '%s' cannot be read", facts->host);
 	if (other)
-		return cli_error(0, "take another name, or rename that file",
-			"'/etc/drbd.d/%s.res' on '%s' has the mirror '%s'", mirror->name,
+		return cli_error(0, "choose another name, or rename that file",
+			"'/etc/drbd.d/%s.res' on '%s' has the DRBD resource '%s'", mirror->name,
 			facts->host, xml_get(other, "name"));
 	while (resource && !xml_is(resource, "name", mirror->name))
 		resource = xml_next(resource, "resource");
@@ -288,8 +291,8 @@ static enum exit_code check_name(
 	if (!resource || is_leftover(mirror, guest, host_find_volume(facts, path)) ||
 		guest_has_tag(guest, host_find_volume(facts, path), GUEST_TAG_ADOPTED))
 		return EXIT_OK;
-	return cli_error(0, "take another name", "there is a mirror '%s' on '%s'", mirror->name,
-		facts->host);
+	return cli_error(0, "choose another name", "there is a DRBD resource '%s' on '%s'",
+		mirror->name, facts->host);
 }
 
 enum exit_code drbd_check_sectors(const struct host_facts *host, const char *group,
@@ -497,7 +500,7 @@ void drbd_plan_create(struct plan *plan, const struct guest *guest, const struct
 	} else {
 		skip_initial_sync(&step->run, name);
 	}
-	step->title = arena_printf("its mirror connects, by TCP port %d", mirror->port);
+	step->title = arena_printf("connecting DRBD on TCP port %d", mirror->port);
 }
 
 void drbd_plan_finish(struct plan *plan, const struct guest *guest, const struct new_drbd *mirror)

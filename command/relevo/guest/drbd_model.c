@@ -150,7 +150,8 @@ enum exit_code drbd_find_model(struct new_drbd *mirror, const struct guest *gues
 			address = resolve_address(hosts[i]->host);
 		if (!*address || strncmp(address, "127.", 4) == 0 || strcmp(address, "::1") == 0)
 			return cli_error(0, "give it one in /etc/hosts, on both hosts",
-				"the name '%s' leads to no address for a mirror", hosts[i]->host);
+				"the name '%s' does not resolve to an address that DRBD can use",
+				hosts[i]->host);
 		mirror->address[i] = address;
 	}
 	return find_tiebreaker(mirror, guest, hosts);

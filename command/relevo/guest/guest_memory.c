@@ -86,7 +86,7 @@ const char *guest_memory_remark(const struct guest *guest, int host, long long l
 	if (find_memory_capacity(guest, host) != guest->facts[host].memory)
 		return "";
 	return left < HOST_RESERVE
-		       ? " for itself and qemu, which is little: its kernel may end guests"
+		       ? " for itself and qemu, which is little: its kernel may kill guests"
 		       : " for itself and qemu";
 }
 
@@ -96,7 +96,7 @@ enum exit_code guest_check_memory(const struct guest *guest, long long wanted)
 
 	for (int i = 0; i < guest->count; i++)
 		if (guest->facts[i].memory < wanted)
-			return cli_error(0, "take less",
+			return cli_error(0, "choose less memory",
 				"'%s' has %s of memory, and '%s' is to have %s", guest->hosts[i],
 				format_bytes(total, guest->facts[i].memory), guest->name,
 				format_bytes(needed, wanted));

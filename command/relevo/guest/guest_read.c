@@ -215,7 +215,7 @@ static enum exit_code query_hosts(struct guest *guest, bool is_new)
 		if (code == EXIT_OK && host_name_equal(guest->hosts[i], guest->on) &&
 			!*reply_part(guest->reply[i], "running", &size))
 			code = cli_error(0, "is it overloaded, or stopped?",
-				"libvirt on '%s' does not tell of '%s'", guest->on, guest->name);
+				"libvirt on '%s' does not report on '%s'", guest->on, guest->name);
 	}
 	guest->queried = guest->count;
 	if (code == EXIT_OK && !is_new)
@@ -227,11 +227,11 @@ static enum exit_code query_hosts(struct guest *guest, bool is_new)
 static enum exit_code check_nodes(const struct guest *guest)
 {
 	if (!monitor_is_quorate(guest->monitor))
-		return cli_error(0, "try again when it has", "the cluster has no quorum");
+		return cli_error(0, "try again when it has quorum", "the cluster has no quorum");
 	status_each_node (node, monitor_status(guest->monitor))
 		if (guest_host_number(guest, node.name) >= 0 && (!node.online || node.unclean))
 			return cli_error(0, "try again when it is back",
-				"'%s' is missing: it would come back with its part of '%s' as it is now",
+				"'%s' is missing: it would return with an outdated configuration of '%s'",
 				node.name, guest->name);
 	return EXIT_OK;
 }
@@ -258,7 +258,7 @@ static enum exit_code read_cluster(
 	guest->primitive = find_primitive(cib, guest->name);
 	guest->id = guest->primitive ? xml_get(guest->primitive, "id") : guest->name;
 	if (strcmp(guest->id, guest->name) != 0 && next_by_file(cib, guest->primitive, guest->name))
-		return cli_error(0, "take the name that the cluster has for it",
+		return cli_error(0, "use the name of its cluster resource",
 			"there are several guests with a file '%s.xml'", guest->name);
 	snprintf(guest->file, sizeof(guest->file), DEFAULT_FILE, guest->name);
 	snprintf(guest->uri, sizeof(guest->uri), "qemu:///system");
@@ -298,7 +298,7 @@ static enum exit_code begin_guest(struct guest *ret, const char *name)
 	/* The name becomes part of paths and XPath expressions. */
 	if (!*name || strpbrk(name, "/ \t\r\n'\"\\$`;&|<>()[]{}*?#~!") || *name == '-' ||
 		*name == '.' || strlen(name) > 200)
-		return cli_error(0, "take the name that the cluster has for it",
+		return cli_error(0, "use the name of its cluster resource",
 			"'%s' cannot be a guest's name", name);
 	return EXIT_OK;
 }
@@ -327,7 +327,7 @@ static enum exit_code read_guest(struct guest *ret, const char *name, const char
 	if (code == EXIT_OK && is_new && !hosts && ret->count > 2)
 		keep_hypervisors(ret, deadline);
 	if (code == EXIT_OK && is_new && ret->count != 2)
-		code = cli_error(0, "--hosts=a,b, say, names two nodes of the cluster",
+		code = cli_error(0, "name two cluster nodes, such as --hosts=a,b",
 			"'%s' needs two hosts, and not %d", name, ret->count);
 	if (code == EXIT_OK)
 		code = query_hosts(ret, is_new);

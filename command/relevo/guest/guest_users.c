@@ -134,7 +134,7 @@ static struct commands overlay_query(
 
 static void report_unreachable(const struct guest *guest, const char *host)
 {
-	cli_report(guest->name, "'%s' does not say whether its guests use the same disks", host);
+	cli_report(guest->name, "'%s' does not report whether its guests use the same disks", host);
 }
 
 const char *guest_find_overlay_user(const struct guest *guest)

@@ -51,7 +51,7 @@ static int explain_failure(
 		reply += length + 2;
 	snprintf(why, REASON_MAX, "%s", reply);
 	if (!*reply)
-		snprintf(why, REASON_MAX, "%s ended with %d", program, child->status);
+		snprintf(why, REASON_MAX, "%s exited with %d", program, child->status);
 	return -EIO;
 }
 
@@ -88,7 +88,7 @@ long long image_size(const char *path, char why[REASON_MAX])
 	size = json_object_get(info, "virtual-size");
 	if (!json_is_number(size) || json_number_value(size) < 0 ||
 		json_number_value(size) >= 0x1p62) {
-		snprintf(why, REASON_MAX, "qemu-img does not say how large '%s' is", path);
+		snprintf(why, REASON_MAX, "qemu-img does not report the size of '%s'", path);
 		return -EIO;
 	}
 	return (long long)json_number_value(size);

@@ -159,7 +159,7 @@ static void check_failures(const xmlNode *root, const xmlDoc *document, bool onl
 			check_degraded(element, cib, ret);
 		else if (!only_degraded)
 			add_problem(ret,
-				"%s on '%s' returned '%s'%s%s (crm_resource --cleanup forgets it)",
+				"%s on '%s' returned '%s'%s%s (crm_resource --cleanup clears the failure)",
 				xml_get(element, "op_key"), xml_get(element, "node"),
 				xml_get(element, "exitstatus"), *reason ? ": " : "", reason);
 	}
@@ -177,7 +177,7 @@ static void check_fence_history(const xmlNode *root, struct health_problems *ret
 			newest = xml_next(newest, "fence_event");
 		if (newest == element && xml_is(element, "status", "failed"))
 			add_problem(ret,
-				"the last fencing of '%s' failed (mend it, then stonith_admin --history '%s' --cleanup)",
+				"the last fencing of '%s' failed (fix it, then stonith_admin --history '%s' --cleanup)",
 				xml_get(element, "target"), xml_get(element, "target"));
 	}
 }
@@ -201,11 +201,12 @@ static void check_mirror_attribute(
 	int length = match_mirror_attribute(name, "-resync");
 
 	if (length)
-		add_problem(ret, "mirror '%.*s' is not up to date: '%s' synchronises it (%s)",
-			length, name + 7, node, xml_get(pair, "value"));
+		add_problem(ret,
+			"DRBD resource '%.*s' is not up to date: '%s' synchronises it (%s)", length,
+			name + 7, node, xml_get(pair, "value"));
 	length = match_mirror_attribute(name, "-only-copy");
 	if (length)
-		add_problem(ret, "%.*s's only good copy is on '%s'", length, name + 7, node);
+		add_problem(ret, "%.*s's only UpToDate replica is on '%s'", length, name + 7, node);
 }
 
 /* True for a DRBD resource, whose promotion score has one of the four usual values. */
@@ -230,8 +231,8 @@ static void check_status(const xmlDoc *cib, struct health_problems *ret)
 			check_mirror_attribute(pair, xml_get(state, "uname"), ret);
 			if (strncmp(name, "master-", 7) == 0 && is_mirror(root, name + 7) &&
 				atol(xml_get(pair, "value")) < SCORE_UPTODATE)
-				add_problem(ret, "mirror '%s' is not up to date on '%s'", name + 7,
-					xml_get(state, "uname"));
+				add_problem(ret, "DRBD resource '%s' is not up to date on '%s'",
+					name + 7, xml_get(state, "uname"));
 		}
 	}
 }
@@ -373,7 +374,7 @@ void health_check_quorum(
 		health_check_votes(&votes, cib, nodes, ret);
 	else
 		add_problem(ret,
-			"nobody knows whether the others have quorum without node '%s': corosync does not tell its votes",
+			"cannot determine whether the others have quorum without node '%s': corosync does not report its votes",
 			nodes[0]);
 }
 

@@ -238,12 +238,11 @@ static int are_clients_served(struct relocation *relocation)
 
 		if (probe_is_down(target) && target->error)
 			relocate_record_problem(relocation,
-				"%s answers with the error %d, though the cluster has nothing more to do",
+				"%s answers with the error %d, although the cluster is idle",
 				target->name, target->error);
 		else if (probe_is_down(target))
 			relocate_record_problem(relocation,
-				"%s does not answer, though the cluster has nothing more to do",
-				target->name);
+				"%s does not answer, although the cluster is idle", target->name);
 	}
 	return -ENOTCONN;
 }
@@ -344,8 +343,8 @@ static void report_wait(
 	struct relocation *relocation, enum health_obstacle obstacle, const char *problem)
 {
 	if (!relocation->resync_since && obstacle != OBSTACLE_NODE) {
-		cli_print_line(relocation->output,
-			"Services move back when their mirrors have caught up.");
+		cli_print_line(
+			relocation->output, "Services move back when their replicas are in sync.");
 		relocation->resync_since = deadline_now();
 	}
 	if (strcmp(relocation->waiting_for, problem) != 0) {
@@ -473,7 +472,7 @@ int relocate_await_fencing(struct relocation *relocation)
 
 	if (r < 0)
 		relocate_record_problem(relocation,
-			"the cluster has not fenced '%s' (relevo status may say why)",
+			"the cluster has not fenced '%s' (relevo status may show why)",
 			relocation->record->name);
 	return r;
 }
@@ -522,7 +521,7 @@ static int fence_node(struct relocation *relocation)
 					: poll_until(relocation, is_fencing_done, INT_MAX);
 	if (r < 0) {
 		relocate_record_problem(relocation,
-			"cannot fence '%s' (stonith_admin --history '%s' may say why)",
+			"cannot fence '%s' (stonith_admin --history '%s' may show why)",
 			relocation->fence_target, relocation->fence_target);
 		return r;
 	}
@@ -553,7 +552,7 @@ static const char *explain_error(int r)
 	case -ENOTCONN:
 		return "clients are not served";
 	case -ECOMM:
-		return "pacemaker took no change";
+		return "pacemaker did not accept the change";
 	default:
 		return strerror(-r);
 	}
@@ -578,7 +577,7 @@ static void await_failover(struct relocation *relocation)
 		record->away = deadline_now();
 	else if (!*record->problem)
 		relocate_record_problem(
-			relocation, "the way there ends early: %s", explain_error(r));
+			relocation, "the failover was aborted: %s", explain_error(r));
 }
 
 /* Services that have moved unexpectedly fail back with the others. */
@@ -619,11 +618,11 @@ static void finish_relocation(struct relocation *relocation)
 		relocation->constraints.failback_until = relocation->constraints.away_until + 1;
 		write_constraints(relocation, 1, signal_count);
 		relocate_record_problem(relocation,
-			"cannot remove the drill's constraints, which have ended: %s", why);
+			"cannot remove the drill's constraints, which have expired: %s", why);
 	}
 	if (poll_until(relocation, is_placed, signal_count) < 0)
 		relocate_record_problem(
-			relocation, "services have left again, now that nothing holds them");
+			relocation, "services moved away again after the constraints were removed");
 }
 
 /* Reports that the cluster will finish the failback by itself. */
@@ -634,7 +633,7 @@ static void leave_to_cluster(struct relocation *relocation, int r)
 	if (relocation->failback_time > time(NULL))
 		strftime(from, sizeof(from), "%H:%M:%S", localtime(&relocation->failback_time));
 	relocate_record_problem(relocation,
-		"not all is back yet: %s (the cluster moves it back by itself, from %s on)",
+		"the failback is incomplete: %s (the cluster fails back automatically, from %s on)",
 		explain_error(r), from);
 }
 
@@ -685,11 +684,10 @@ int relocate_await_health(struct relocation *relocation)
 			continue;
 		next = deadline_now() + LATE_REPORT_MS;
 		cli_print_line(relocation->output,
-			"Late after %lld s: %s. Nothing comes back to %s, and no other host is emptied, "
-			"before that is over. It waits on; after Ctrl-C the same command goes on.",
+			"Late after %lld s: %s. Until that is resolved, no service returns to %s and no other host is drained. Still waiting; after Ctrl-C, run the same command again to resume.",
 			(deadline_now() - since) / 1000,
 			*relocation->waiting_for ? relocation->waiting_for
-						 : "the cluster is not at rest",
+						 : "the cluster has not settled",
 			relocation->record->name);
 	}
 	return r;
@@ -734,7 +732,7 @@ static int await_move(struct relocation *relocation)
 
 	if (r != -EINTR)
 		return r;
-	cli_print_line(relocation->output, "A move that has begun is not called back. "
+	cli_print_line(relocation->output, "A move in progress cannot be cancelled. "
 					   "Press Ctrl-C again to leave the rest to the cluster.");
 	return poll_until(relocation, is_cluster_idle, 1);
 }
@@ -772,14 +770,14 @@ bool relocate_move(struct relocation *relocation)
 	r = await_move(relocation);
 	if (r < 0) {
 		relocate_record_problem(relocation,
-			"not all has arrived yet: %s (the cluster goes on by itself)",
-			explain_error(r));
+			"the move is incomplete: %s (the cluster continues it)", explain_error(r));
 		return false;
 	}
 	deadline = deadline_in(relocation->timeout_ms);
 	if (timed_constraints_remove(&relocation->constraints, relocation->cib, &deadline, why) < 0)
 		relocate_record_problem(relocation,
-			"cannot remove the move's constraints, which end by themselves: %s", why);
+			"cannot remove the move's constraints, which expire automatically: %s",
+			why);
 	poll_until(
 		relocation, is_cluster_idle, signal_count); /* displaced services may move back */
 	for (int i = 0; i < services->count; i++) {
@@ -787,7 +785,7 @@ bool relocate_move(struct relocation *relocation)
 
 		if (service->change != MOVE_NONE && !move_is_home(service))
 			relocate_record_problem(relocation,
-				"'%s' did not start on '%s' (relevo status says why)", service->id,
+				"'%s' did not start on '%s' (relevo status shows why)", service->id,
 				service->home);
 	}
 	return !*relocation->record->problem;
@@ -804,7 +802,7 @@ static void report_unexpected_moves(struct relocation *relocation)
 		if (service->change == MOVE_NONE && service->kind != MOVE_CLONE && *service->home &&
 			service->left)
 			relocate_record_problem(relocation,
-				"'%s' was to stay on '%s', and did not (pacemaker's log says why)",
+				"'%s' was to stay on '%s', and did not (pacemaker's log shows why)",
 				service->id, service->home);
 	}
 }
@@ -827,8 +825,9 @@ bool relocate_round_trip(struct relocation *relocation)
 		relocation->fault->inject(relocation);
 	report_unexpected_moves(relocation);
 	if (service_moves_any_leaves(&record->services))
-		cli_print_line(relocation->output, "%sThe way back begins.",
-			record->away && has_moved(&record->services) ? "All is elsewhere. " : "");
+		cli_print_line(relocation->output, "%sThe failback begins.",
+			record->away && has_moved(&record->services) ? "All services have moved. "
+								     : "");
 	record->returned = relocation->last_poll = deadline_now();
 	r = run_failback(relocation);
 	if (r == 0)

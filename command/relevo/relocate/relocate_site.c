@@ -30,8 +30,8 @@ enum exit_code relocate_choose_site(struct relocation *relocation)
 				relocation->constraints.nodes[count++] = xml_get(node, "uname");
 		}
 	if (!count)
-		return cli_error(0, hint, "'%s' is no node, and no node has the attribute site=%s",
-			name, name);
+		return cli_error(0, hint,
+			"'%s' is not a node, and no node has the attribute site=%s", name, name);
 	if (count == all)
 		return cli_error(0, NULL, "site '%s' is the whole cluster", name);
 	return EXIT_OK;

@@ -204,7 +204,7 @@ void move_describe(const struct service_move *service, FILE *to)
 	case MOVE_NONE:
 		break;
 	case MOVE_LIVE:
-		cli_print_line(to, "  %s moves live from %s to %s", service->id, service->home,
+		cli_print_line(to, "  %s live-migrates from %s to %s", service->id, service->home,
 			service->to);
 		break;
 	case MOVE_RESTART:
@@ -218,12 +218,12 @@ void move_describe(const struct service_move *service, FILE *to)
 			service->to);
 		break;
 	case MOVE_STOP:
-		cli_print_line(to, "  %s stops on %s, and is nowhere until the way back",
+		cli_print_line(to, "  %s stops on %s, and stays stopped until the failback",
 			service->id, service->home);
 		break;
 	case MOVE_PARTLY:
 		cli_print_line(to, "  %s%s", service->id,
-			is_mirror(service) ? ": this mirror has only one copy meanwhile"
+			is_mirror(service) ? ": this DRBD resource has only one replica meanwhile"
 					   : ": fewer nodes run it meanwhile");
 		break;
 	}

@@ -17,7 +17,8 @@
 
 #define RELOCATE_NODES     32
 #define RELOCATE_LIMIT_MIN 10000 /* ms */
-#define RELOCATE_BUSY      "not now: a drill or a move is under way, or was cut off and ends in %ld s"
+#define RELOCATE_BUSY                                                                              \
+	"not now: a drill or a move is under way, or was interrupted and expires in %ld s"
 
 struct timed_constraints {
 	const char *banned; /* the resource that must leave `nodes`; NULL: they go on standby */

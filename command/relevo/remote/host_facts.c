@@ -183,9 +183,8 @@ enum exit_code host_ask_all(struct host_call calls[], const char *self, const ch
 	host_call_all(self, calls, count, &deadline);
 	for (int i = 0; i < count && code == EXIT_OK; i++)
 		if (calls[i].status != 0)
-			code = cli_error(0, NULL,
-				"nothing was done: '%s' does not say what it has: %s", hosts[i],
-				calls[i].why);
+			code = cli_error(0, NULL, "nothing was done: cannot query '%s': %s",
+				hosts[i], calls[i].why);
 	return code;
 }
 

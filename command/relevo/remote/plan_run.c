@@ -177,7 +177,7 @@ static bool undo_step(struct plan *plan, struct plan_step *step)
 		free(batch.calls[i].text);
 		if (batch.calls[i].status == 0)
 			continue;
-		cli_error(0, plan->cleanup_hint, "not taken back on %s: %s: %s",
+		cli_error(0, plan->cleanup_hint, "not rolled back on %s: %s: %s",
 			batch.calls[i].host, step->title ? step->title : step->run.text,
 			batch.calls[i].why);
 		clean = false;
@@ -215,12 +215,12 @@ static bool is_irreversible(const struct plan *plan, const struct plan_step *las
 static void abort_plan(struct plan *plan, struct plan_step *last)
 {
 	if (is_irreversible(plan, last)) {
-		cli_report(plan->subject, "not finished; the same command goes on from here");
+		cli_report(plan->subject, "incomplete; run the same command again to resume");
 		return;
 	}
-	cli_report(plan->subject, "taking back what was done ...");
+	cli_report(plan->subject, "rolling back ...");
 	if (roll_back(plan, last))
-		cli_report(plan->subject, "all is as it was before");
+		cli_report(plan->subject, "all changes were rolled back");
 }
 
 static void set_signal_handler(void (*handler)(int))
@@ -369,8 +369,8 @@ enum exit_code plan_execute(struct plan *plan)
 	}
 	code = cli_confirm(plan_options.yes, plan->confirm, stdout);
 	if (code == EXIT_OK && deadline_now() - since > CONFIRM_MS)
-		return cli_error(0, "type the command again",
-			"nothing was done: all this was looked at %lld minutes ago",
+		return cli_error(0, "run the command again",
+			"nothing was done: the plan is %lld minutes old",
 			(deadline_now() - since) / 60000);
 	return code == EXIT_OK ? plan_run(plan) : code;
 }

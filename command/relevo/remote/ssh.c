@@ -72,11 +72,11 @@ static void explain_exit(const struct job *job, const struct child *child)
 {
 	struct host_call *call = job->call;
 	bool is_silent = !*child->error || strcmp(child->error, MARKER) == 0;
-	const char *error = is_silent ? "it does not say why" : child->error;
+	const char *error = is_silent ? "no error message" : child->error;
 
 	if (!job->is_local && child->status == SSH_FAILED) {
 		snprintf(call->why, REASON_MAX,
-			"cannot log in to '%s' by ssh: %s ('ssh %s true' must work without a question)",
+			"cannot log in to '%s' by ssh: %s ('ssh %s true' must work without a prompt)",
 			call->host, error, call->host);
 	} else if (!reply_has_begun(job)) {
 		snprintf(call->why, REASON_MAX,
@@ -141,7 +141,7 @@ static void *run_job(void *data)
 		snprintf(call->why, REASON_MAX, "there is no ssh here (install openssh-client)");
 	else
 		snprintf(call->why, REASON_MAX, "%s",
-			r == -ECANCELED ? "it was ended" : strerror(-r));
+			r == -ECANCELED ? "it was killed" : strerror(-r));
 	return NULL;
 }
 

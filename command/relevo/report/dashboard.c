@@ -98,7 +98,7 @@ static void print_head(enum mood mood, const char *verdict, long long now, FILE 
 	fprintf(to, "<p>Seen at <time data-at=\"%lld\">%s %s</time>", now,
 		problem_time((time_t)now, time), zone);
 	html_printf(to,
-		" from %s <a href=\"\">Look again</a></p>\n<p id=\"stale\" role=\"alert\" hidden></p>\n",
+		" from %s <a href=\"\">Refresh</a></p>\n<p id=\"stale\" role=\"alert\" hidden></p>\n",
 		host.nodename);
 }
 
@@ -143,7 +143,7 @@ static enum mood summarize_health(
 	while (node < cluster->nodes - 1 && cluster->node[node].state != NODE_LOST)
 		node++;
 	if (!cluster->quorate)
-		snprintf(verdict, size, "No quorum at this side, which runs %d of %d services",
+		snprintf(verdict, size, "No quorum in this partition, which runs %d of %d services",
 			sum.runs, all);
 	else if (sum.lost)
 		snprintf(verdict, size, "%.100s is lost: %d of %d services wait until it is fenced",
@@ -154,7 +154,7 @@ static enum mood summarize_health(
 		snprintf(verdict, size, "%d of %d services do not run", sum.down, all);
 	else if (problems)
 		snprintf(verdict, size, "All services run, but %s",
-			problems == 1 ? "something needs care" : "some things need care");
+			problems == 1 ? "something needs attention" : "some things need attention");
 	else if (query->sites > 1)
 		snprintf(verdict, size, "All is well, even if a site failed now");
 	else
@@ -352,7 +352,7 @@ static void print_without_pacemaker(
 	status_rest(query, deadline, part);
 	if (fclose(part) != 0 || !size)
 		return;
-	html_printf(to, "<p>What others on this node know:</p>\n<pre>");
+	html_printf(to, "<p>Reported by other daemons on this node:</p>\n<pre>");
 	html_put_lines(to, rest);
 	html_printf(to, "</pre>\n");
 }
@@ -368,15 +368,15 @@ void dashboard_print_down(struct cluster_query *query, const char *why, const ch
 
 	print_head(DOWN, "The cluster does not answer", time(NULL), to);
 	html_printf(to,
-		"<p><b>%s</b></p>\n<p class=\"advice\">Look from another node first: it may only be this "
-		"one. This says whether pacemaker and corosync run here, and why not.</p>\n"
+		"<p><b>%s</b></p>\n<p class=\"advice\">Check from another node first, because only this "
+		"one may be affected. This shows whether pacemaker and corosync run here, and why not.</p>\n"
 		"<pre class=\"run\">%s</pre>\n",
 		why, "systemctl status corosync pacemaker");
 	print_without_pacemaker(query, deadline, to);
 	if (any && older)
 		fprintf(to, "%s\n", older);
 	else if (any && when)
-		fprintf(to, "<h2 id=\"before\">What was seen last, at %s</h2>\n", when);
+		fprintf(to, "<h2 id=\"before\">Last known state, at %s</h2>\n", when);
 	fprintf(to, "</header>\n%s\n", any ? seen : NOTHING);
 	print_end(to);
 }

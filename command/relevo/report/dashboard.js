@@ -71,7 +71,7 @@ function tellAge() {
 	document.body.classList.toggle("old", old);
 	banner.hidden = !old;
 	const words = "This is " + sayAge(seconds) + " old. " + (location.protocol === "file:" ?
-		"Write the file anew, or ask a node." : "The node does not answer any more: try another one.");
+		"Generate the file again, or open the dashboard on a node." : "The node does not answer any more: try another one.");
 	if (old && banner.textContent !== words)
 		banner.textContent = words;
 }

@@ -288,7 +288,7 @@ static void print_months(const json_t *outage_log, long long now, FILE *to)
 			if (all[i].seconds[back] > most)
 				most = all[i].seconds[back];
 	month_name((double)outage_log_began(outage_log), 0, first);
-	html_printf(to, "<h3>Down by month</h3>\n<table>\n");
+	html_printf(to, "<h3>Downtime by month</h3>\n<table>\n");
 	for (int back = 0; back < MONTHS; back++)
 		if (strcmp(month_name((double)now, back, month), first) >= 0)
 			print_month(all, count, back, month, most, to);
@@ -322,7 +322,7 @@ static void print_drill(const struct cluster_state *cluster, FILE *to)
 		auto_free char *site = shell_quote(cluster->sites ? cluster->site[0] : "NAME");
 
 		html_printf(to,
-			"<p>None was begun on this node. This rehearses the loss of a site, and brings all back again:</p>\n"
+			"<p>No drill has run on this node. This tests the failover of a site, and then fails back:</p>\n"
 			"<pre class=\"run\">relevo drill site %s</pre>\n",
 			site);
 		return;
@@ -347,7 +347,7 @@ void dashboard_print_history(
 		print_months(outage_log, now, to);
 	else
 		html_printf(to,
-			"<p>Outages are counted on a node where this page, or its metrics, are asked for regularly:</p>\n"
+			"<p>Outages are counted on a node where the dashboard or the metrics are requested regularly:</p>\n"
 			"<pre class=\"run\">systemctl enable --now relevo-metrics.socket</pre>\n");
 	print_drill(cluster, to);
 	html_printf(to, "</section>\n");

@@ -80,7 +80,7 @@ static void print_node(const struct cluster_state *cluster, const struct cluster
 
 	html_printf(to, "<li class=\"%s\"><span>%s</span> <b>%s</b> %s%s", states[style].mood,
 		states[style].sign, node->name,
-		hidden ? "not seen from here, may well run" : states[node->state].words,
+		hidden ? "unreachable from here, may still run" : states[node->state].words,
 		drained ? ", drained" : "");
 	if (node->fenced)
 		html_printf(
@@ -133,7 +133,7 @@ static void print_service(const struct cluster_state *cluster,
 		else if (service->since)
 			html_printf(to, ", %s", format_age(now - service->since, age, sizeof(age)));
 		if (!lost && !is_redundant)
-			html_printf(to, ", mirror %s", mirror);
+			html_printf(to, ", DRBD %s", mirror);
 		if (!service->managed)
 			html_printf(to, ", unmanaged");
 		html_printf(to, "</small>");
@@ -230,7 +230,7 @@ static void print_forecast(const struct cluster_state *cluster, const struct for
 		html_printf(to, "<li class=\"moves\"><b>%s</b> goes with its %s</li>\n", name,
 			one->reason);
 	else if (one->kind == FORECAST_STAYS)
-		html_printf(to, "<li><b>%s</b> goes on at %s</li>\n", name, nodes);
+		html_printf(to, "<li><b>%s</b> keeps running on %s</li>\n", name, nodes);
 	else if (one->kind == FORECAST_MOVES) {
 		html_printf(to, "<li class=\"moves\" data-in=\"%s\"", time);
 		print_targets(cluster, one->on, to);
@@ -285,7 +285,7 @@ static void print_summary(const struct cluster_state *cluster, const struct outc
 	if (all->moves && !lost && !forecast_needs_person(site, FAILURE_HOST))
 		print_downtime(site, all, FAILURE_HOST, to);
 	if (!all->ends && !all->moves && !all->leaves)
-		html_printf(to, "all goes on");
+		html_printf(to, "everything keeps running");
 	html_printf(to, "</summary>\n");
 }
 
@@ -372,7 +372,7 @@ static void print_mirrors(const struct cluster_state *cluster, FILE *to)
 
 	if (!cluster->mirrors)
 		return;
-	html_printf(to, "<section class=\"mirrors\">\n<h3>Mirrors</h3>\n<ul>\n");
+	html_printf(to, "<section class=\"mirrors\">\n<h3>DRBD resources</h3>\n<ul>\n");
 	for (int i = 0; i < cluster->mirrors; i++) {
 		char state[CELL];
 
@@ -383,7 +383,7 @@ static void print_mirrors(const struct cluster_state *cluster, FILE *to)
 				cluster->mirror[i].resource);
 	}
 	if (good > HEALTHY_SHOWN)
-		html_printf(to, "<li class=\"well\">\u21c4 %d more are good</li>\n",
+		html_printf(to, "<li class=\"well\">\u21c4 %d more are UpToDate</li>\n",
 			good - HEALTHY_SHOWN);
 	html_printf(to, "</ul>\n</section>\n");
 }

@@ -250,7 +250,7 @@ static void print_client(const json_t *client, const json_t *last, FILE *to)
 	if (count < 2)
 		return;
 	cli_print_line(to,
-		"    its %lld separate waits, added up: %s on the way there, %s on the way back",
+		"    its %lld separate waits, added up: %s during failover, %s during failback",
 		(long long)count, format_comparison(client, before, "silent_away_s", away),
 		format_comparison(client, before, "silent_back_s", back));
 }
@@ -269,7 +269,7 @@ static void print_failover(const json_t *report, FILE *to)
 		json_member(report, "name"), json_number_value(fenced), json_number_value(started));
 	if (rest >= BOOT_MIN_S)
 		cli_print_line(to,
-			"    then it took %.0f s until the cluster was at rest and all answered: a guest has to boot first",
+			"    then it took %.0f s until the cluster had settled and all addresses answered: a guest has to boot first",
 			rest);
 }
 
@@ -290,7 +290,7 @@ void drill_report_print(const json_t *report, const json_t *last, FILE *to)
 	for (size_t i = 0; i < json_array_size(services); i++)
 		print_service(json_array_get(services, i), to);
 	if (json_array_size(services) || !json_is_number(json_object_get(report, "fenced_s"))) {
-		cli_print_line(to, "  the way there took %s, the way back %s",
+		cli_print_line(to, "  the failover took %s, the failback %s",
 			format_comparison(report, last, "away_s", away),
 			format_comparison(report, last, "back_s", back));
 		print_failover(report, to);

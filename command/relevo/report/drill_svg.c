@@ -275,11 +275,11 @@ void drill_svg_print(const struct relocation_record *record, FILE *to)
 		"viewBox=\"0 0 %d %d\" font-family=\"'DejaVu Sans', Verdana, Arial, sans-serif\">\n"
 		"<rect width=\"100%%\" height=\"100%%\" fill=\"#fdfdfb\"/>\n",
 		WIDTH, whole, WIDTH, whole);
-	snprintf(title, sizeof(title), "drill %s %s: the way there", record->what, record->name);
+	snprintf(title, sizeof(title), "drill %s %s: failover", record->what, record->name);
 	draw_panel(&panel, record);
 	if (record->returned) {
-		panel.title = "The way back";
-		panel.axis = "seconds since the way back began";
+		panel.title = "Failback";
+		panel.axis = "seconds since the failback began";
 		panel.zero = record->returned;
 		panel.begin = record->returned - 1000;
 		panel.end = now;

@@ -22,7 +22,7 @@ static const char *reason_phrase(int status)
 	case 200:
 		return "OK";
 	case 404:
-		return "Not Found: the page is at /, the metrics are at /metrics";
+		return "Not Found: the dashboard is at /, the metrics are at /metrics";
 	case 405:
 		return "Method Not Allowed";
 	case 431:

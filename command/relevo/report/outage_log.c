@@ -80,12 +80,12 @@ static json_t *load_or_create(long long now, long long booted)
 		return NULL;
 	}
 	if (rename(LOG_FILE, DAMAGED_FILE) < 0) {
-		cli_error(
-			errno, "remove it", "'%s' is no ledger, and cannot be put aside", LOG_FILE);
+		cli_error(errno, "remove it", "'%s' is not an outage log, and cannot be renamed",
+			LOG_FILE);
 		return NULL;
 	}
-	cli_error(0, NULL, "'%s' %s: it is now '%s', and outages are counted anew", LOG_FILE,
-		r == -EPROTO ? "is of a newer relevo" : "is damaged", DAMAGED_FILE);
+	cli_error(0, NULL, "'%s' %s: it is now '%s', and outages are counted from scratch",
+		LOG_FILE, r == -EPROTO ? "is from a newer relevo" : "is damaged", DAMAGED_FILE);
 	return json_object();
 }
 

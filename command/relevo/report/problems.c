@@ -95,7 +95,7 @@ static void find_in_cluster(struct finder *finder)
 
 	if (!cluster->quorate) {
 		set_advice(finder,
-			"The nodes that are not seen here may go on with everything: look at them first. Here nothing is started until enough of them are back. This lists who is there.",
+			"The unreachable nodes may be running all services: check them first. This partition starts nothing until it has quorum again. This lists the members.",
 			"corosync-quorumtool", "-s", NULL);
 		report_problem(finder, "", "this part of the cluster has no quorum");
 	}
@@ -107,17 +107,17 @@ static void find_in_cluster(struct finder *finder)
 	}
 	if (!cluster->fencing) {
 		set_advice(finder,
-			"Switch it on once each node has a fence device that works; relevo doctor looks at them.",
+			"Enable fencing once each node has a working fence device; relevo doctor checks the devices.",
 			"crm_attribute", "--name",
 			*cib_property(cluster->cib, "fencing-enabled") ? "fencing-enabled"
 								       : "stonith-enabled",
 			"--update", "true", NULL);
 		report_problem(finder, "",
-			"fencing is off: what runs at a site that is lost may be started a second time");
+			"fencing is off: the services of a lost site may be started a second time");
 	}
 	if (watchdog_pending(cluster->cib) >= 0) {
 		set_advice(finder,
-			"If no relevo join or relevo leave is at work, run the one that was interrupted again.",
+			"If no relevo join or relevo leave is running, run the one that was interrupted again.",
 			NULL);
 		report_problem(finder, "",
 			"a change of watchdog fencing has not finished: nothing fails over until it has");
@@ -130,13 +130,13 @@ static void find_in_cluster(struct finder *finder)
 			"the cluster is being shut down (relevo shutdown --cancel ends that)");
 	}
 	if (finder->query->fencer_hangs) {
-		set_advice(finder, "Its log on this node may say why.", "journalctl", "--unit",
+		set_advice(finder, "Its log on this node may show why.", "journalctl", "--unit",
 			"pacemaker", "--since", "-15min", NULL);
 		report_problem(finder, "",
 			"pacemaker's fencer did not answer in time: if a node is lost now, its services may not start elsewhere");
 	}
 	if (finder->query->corosync_hangs) {
-		set_advice(finder, "Its log may say why.", "journalctl", "--unit", "corosync",
+		set_advice(finder, "Its log may show why.", "journalctl", "--unit", "corosync",
 			"--since", "-15min", NULL);
 		report_problem(finder, "", "corosync did not answer in time on this node");
 	}
@@ -164,15 +164,15 @@ static void find_last_good_replicas(struct finder *finder, int node)
 			used += (size_t)snprintf(names + used, sizeof(names) - used, "%s%.40s",
 				used ? ", " : "", cluster->mirror[i].resource);
 	if (count)
-		set_advice(finder, "This shows how far the other copies are.", "ssh",
+		set_advice(finder, "This shows the resync progress of the other replicas.", "ssh",
 			cluster->node[node].name, "drbdadm", "status", NULL);
 	if (count == 1)
 		report_problem(finder, cluster->node[node].name,
-			"%s's only good copy is here: leave the node on until another one has it",
+			"%s's only UpToDate replica is here: leave the node on until another one is in sync",
 			names);
 	else if (count)
 		report_problem(finder, cluster->node[node].name,
-			"the only good copies of %s%s are here: leave the node on until others have them",
+			"the only UpToDate replicas of %s%s are here: leave the node on until others are in sync",
 			names, count > NAMES_SHOWN ? " and more" : "");
 }
 
@@ -183,15 +183,15 @@ static void advise_lost(struct finder *finder, const char *node)
 
 	if (cluster->quorate && fence_has_watchdog(cluster->cib, node))
 		set_advice(finder,
-			"Wait. If no fence device can reach the node, the cluster waits for its watchdog, and then starts its services elsewhere. This shows how far the fencing is.",
+			"Wait. If no fence device can reach the node, the cluster waits for its watchdog, and then starts its services elsewhere. This shows the progress of the fencing.",
 			"stonith_admin", "--history", node, NULL);
 	else if (cluster->quorate)
 		set_advice(finder,
-			"What ran there starts elsewhere once the node is certainly off. This fences it again. If its whole site has no power, no device can answer: then see for yourself that it is off, and only then tell the cluster so, by stonith_admin --confirm and its name.",
+			"The node's services start elsewhere once it is fenced. This retries the fencing. If the whole site has no power, no fence device can answer: verify that the node is off, and only then run stonith_admin --confirm with its name.",
 			"stonith_admin", "--reboot", node, NULL);
 	else
 		set_advice(finder,
-			"It may be well, and only the link to it cut: do not fence it from here. This shows the links.",
+			"The node may be healthy, with only its link down: do not fence it from here. This shows the links.",
 			"corosync-cfgtool", "-s", NULL);
 }
 
@@ -232,7 +232,7 @@ static void find_in_nodes(struct finder *finder)
 			report_problem(finder, node->name, "is lost, and not fenced yet");
 		} else if (node->state == NODE_OFF) {
 			set_advice(finder,
-				"See that it has power and boots. If it is up, this lets it join again.",
+				"Check that the node has power and boots. If it is up, this makes it rejoin the cluster.",
 				"ssh", node->name, "systemctl", "start", "pacemaker", NULL);
 			report_problem(finder, node->name, "is not in the cluster");
 		}
@@ -259,10 +259,10 @@ static void find_in_ringd(struct finder *finder)
 			set_advice(finder, "This starts it, now and at each boot.", "ssh", name,
 				"systemctl", "enable", "--now", "ringd", NULL);
 			report_problem(finder, name,
-				"runs without ringd: its guests cannot be fenced or moved live on mirrors");
+				"runs without ringd: its guests cannot be fenced, or live-migrated on DRBD");
 		} else if (strcmp(state, "blind") == 0) {
-			set_advice(finder, "This is what ringd asks libvirt for.", "ssh", name,
-				"virsh", "list", "--all", NULL);
+			set_advice(finder, "This runs the same libvirt query as ringd.", "ssh",
+				name, "virsh", "list", "--all", NULL);
 			report_problem(finder, name,
 				"has a ringd that does not know its guests: look at its libvirt");
 		}
@@ -271,7 +271,7 @@ static void find_in_ringd(struct finder *finder)
 }
 
 static const char resync_advice[] =
-	"It ends by itself when the mirror's copies are alike again. This shows how far they are.";
+	"This clears when the replicas are in sync again. The command shows the progress.";
 
 /* Points to DRBD's status for a DRBD resource, and to the agent's monitor for any other. */
 static void advise_degraded(
@@ -291,7 +291,7 @@ static void advise_degraded(
 		set_advice(finder, resync_advice, "ssh", host, "drbdadm", "status", NULL);
 	else
 		set_advice(finder,
-			"If the other node or the link is down, mend that first: the mirror follows by itself. This shows what DRBD lacks.",
+			"If the other node or the link is down, fix that first: DRBD then reconnects automatically. This shows DRBD's state.",
 			"ssh", host, "drbdadm", "status", NULL);
 }
 
@@ -349,16 +349,17 @@ static void report_not_running(struct finder *finder, const struct cluster_servi
 	char words[160] = "";
 
 	if (mirror)
-		snprintf(words, sizeof(words), ": its mirror '%.100s' is %s", mirror->name,
+		snprintf(words, sizeof(words), ": its DRBD resource '%.100s' is %s", mirror->name,
 			mirror->wanted ? "not up" : "stopped");
 	if (!finder->query->cluster.quorate)
-		set_advice(finder, "It may run on the nodes that are not seen here.", NULL);
+		set_advice(finder, "It may run on the unreachable nodes.", NULL);
 	else if (mirror && !mirror->wanted)
-		set_advice(finder, "This starts the mirror, and then what waits for it.",
+		set_advice(finder,
+			"This starts the DRBD resource, and then the services that depend on it.",
 			"crm_resource", "--resource", mirror->name, "--meta", "--set-parameter",
 			"target-role", "--parameter-value", "Started", NULL);
 	else
-		set_advice(finder, "This says what keeps it from running.", "crm_resource", "--why",
+		set_advice(finder, "This shows why it cannot run.", "crm_resource", "--why",
 			"--resource", mirror ? mirror->name : service->name, NULL);
 	report_problem(finder, service->name, "%s%s",
 		!service->copies ? "does not run"
@@ -370,7 +371,7 @@ static void report_not_running(struct finder *finder, const struct cluster_servi
 /* The cause may be maintenance mode of the cluster or a node, or the service's is-managed. */
 static void report_unmanaged(struct finder *finder, const struct cluster_service *service)
 {
-	static const char back[] = "When the work is done, this gives it back to the cluster.";
+	static const char back[] = "After the maintenance, this makes the cluster manage it again.";
 	const struct cluster_state *cluster = &finder->query->cluster;
 	int node = 0;
 
@@ -458,7 +459,7 @@ static void find_failures(struct finder *finder)
 			explain_failure(one, words, sizeof(words));
 			problem_time((time_t)atoll(xml_get(one, "last-rc-change")), when);
 			set_advice(finder,
-				"When the cause is mended, this has the cluster forget the failure and try again.",
+				"After the cause is fixed, this clears the failure so that the cluster tries again.",
 				"crm_resource", "--cleanup", "--resource",
 				xml_get(one->parent, "id"), "--node", cluster->node[i].name, NULL);
 			report_problem(finder, xml_get(one->parent, "id"),
@@ -513,14 +514,14 @@ static void advise_outage(struct finder *finder, const char *service, const stru
 
 	if (end->cause == CAUSE_QUORUM)
 		set_advice(finder,
-			"A node that is missing has to come back, or the ring needs a third vote at another place. This lists who is there.",
+			"A missing node has to return, or the cluster needs a quorum node or device at a third site. This lists the members.",
 			"corosync-quorumtool", "-s", NULL);
 	else if (end->cause == CAUSE_MAINTENANCE)
 		set_advice(finder, "This ends the maintenance.", "crm_attribute", "--name",
 			"maintenance-mode", "--update", "false", NULL);
 	else if (end->cause == CAUSE_FENCING)
-		set_advice(
-			finder, "This says what the fence devices lack.", "relevo", "doctor", NULL);
+		set_advice(finder, "This shows what is wrong with the fence devices.", "relevo",
+			"doctor", NULL);
 	else if (end->cause == CAUSE_FIRMWARE)
 		set_advice(finder,
 			"The other host would start the VM with a new TPM or without its boot entries. This prints the command that fixes it.",
@@ -533,7 +534,7 @@ static void advise_outage(struct finder *finder, const char *service, const stru
 			end->cause == CAUSE_STANDBY ? "standby" : "maintenance", "--update",
 			end->cause == CAUSE_STANDBY ? "off" : "false", NULL);
 	else if (missing)
-		set_advice(finder, "It ends when the node that is missing is back.", NULL);
+		set_advice(finder, "This clears when the missing node is back.", NULL);
 	else
 		set_advice(finder, "This shows the constraints that decide where it may run.",
 			"crm_resource", "--constraints", "--resource", service, NULL);

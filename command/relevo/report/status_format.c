@@ -56,8 +56,8 @@ bool status_mirror(
 			alone |=
 				blocks && node == only; /* it has lost its peers, but is UpToDate */
 			if (blocks && node != only) {
-				snprintf(
-					cell, CELL, "NOT good on %.128s", cluster->node[node].name);
+				snprintf(cell, CELL, "NOT ready on %.128s",
+					cluster->node[node].name);
 				return false;
 			}
 		}
@@ -65,10 +65,10 @@ bool status_mirror(
 	if (!service->mirrors)
 		return true;
 	if (copies > service->mirrors && !alone) {
-		snprintf(cell, CELL, "good");
+		snprintf(cell, CELL, "UpToDate");
 		return true;
 	}
-	snprintf(cell, CELL, "%s", copies ? "ONE COPY" : "NOT UP");
+	snprintf(cell, CELL, "%s", copies ? "ONE REPLICA" : "NOT UP");
 	return false;
 }
 
@@ -117,7 +117,7 @@ static void print_without_pacemaker(const struct votes *votes, const char *guest
 {
 	for (int i = 0; i < votes->count; i++) {
 		plain_pad(to, votes->node[i].name, 16);
-		fputs(" in the ring, by corosync\n", to);
+		fputs(" is a member, according to corosync\n", to);
 	}
 	while (guests && *guests) {
 		size_t length = strcspn(guests, "\n");
@@ -129,7 +129,7 @@ static void print_without_pacemaker(const struct votes *votes, const char *guest
 			plain_pad(to, name, 16);
 			fprintf(to, " runs on ");
 			plain_print(to, host);
-			fputs(", by ringd\n", to);
+			fputs(", according to ringd\n", to);
 		}
 		guests += length + (guests[length] == '\n');
 	}

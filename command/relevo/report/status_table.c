@@ -118,7 +118,7 @@ static void show_forecast(
 		snprintf(cell, CELL, "would NOT start");
 		break;
 	case FORECAST_STAYS:
-		snprintf(cell, CELL, "goes on");
+		snprintf(cell, CELL, "keeps running");
 		break;
 	case FORECAST_MOVES:
 		status_nodes(&query->cluster, one->on, nodes, sizeof(nodes));
@@ -134,7 +134,7 @@ static void show_forecast(
 
 static void show_services(const struct cluster_query *query, long long now, FILE *to)
 {
-	static const char *const titles[COLUMNS] = { "SERVICE", "WHAT", "RUNS ON", "FOR", "MIRROR",
+	static const char *const titles[COLUMNS] = { "SERVICE", "WHAT", "RUNS ON", "FOR", "DRBD",
 		"IF ITS HOST FAILS", "IF ITS SITE IS LOST" };
 	const struct cluster_state *cluster = &query->cluster;
 	auto_free row *rows = calloc((size_t)cluster->services + 1, sizeof(*rows));
@@ -218,12 +218,11 @@ static void show_next_steps(const struct cluster_state *cluster, FILE *to)
 		else if (node->state == NODE_LOST)
 			fprintf(to,
 				"(Wait for the fencing. Only if stonith_admin --history %s says that it failed, and you have "
-				"seen that the node is off, type: stonith_admin --confirm %s)\n",
+				"seen that the node is off, run: stonith_admin --confirm %s)\n",
 				name, name);
 		else if (node->state == NODE_OFF && node->fenced)
 			fprintf(to,
-				"(%s is off, and the others go on without it. Switch it on again; if it is gone for "
-				"good, install it anew, and type: relevo join %s)\n",
+				"(%s is off, and the others continue without it. Switch it on again; if it is lost permanently, reinstall it, and run: relevo join %s)\n",
 				name, name);
 	}
 }
@@ -318,13 +317,13 @@ static void show_failback(const struct cluster_state *cluster, long long now, FI
 
 		if (home < 0 || cluster->node[home].state != NODE_ONLINE)
 			continue;
-		fputs(count++ ? ", " : "(Away from home: ", to);
+		fputs(count++ ? ", " : "(Not on the preferred node: ", to);
 		plain_print(to, service->name);
 		fputs(" belongs on ", to);
 		plain_print(to, service->home);
 	}
 	if (count)
-		fprintf(to, ". To bring %s back, type: relevo move --home)\n",
+		fprintf(to, ". To move %s back, run: relevo move --home)\n",
 			count > 1 ? "them" : "it");
 }
 
@@ -387,7 +386,7 @@ static void show_forecast_notes(const struct cluster_query *query, FILE *to)
 	if (moves)
 		fprintf(to, "(%s. A guest then has to boot.)\n", status_seconds_note(query));
 	if (untimed)
-		fputs("(A + leaves out the start: pacemaker remembers none to go by, as after a live migration or a refresh.)\n",
+		fputs("(A + means that the start time is not included: pacemaker has none recorded, as after a live migration or a refresh.)\n",
 			to);
 	if (!needs_person)
 		return;
@@ -407,7 +406,7 @@ static void show_connections_note(const struct cluster_state *cluster, FILE *to)
 		for (int node = 0; node < cluster->nodes; node++)
 			left += service_open_connections(cluster, &cluster->service[i], node);
 	if (left)
-		fputs("(Those connections were open before their address moved. They end by themselves, after its handover at the latest.)\n",
+		fputs("(Those connections were open before their address moved. They are closed when its handover time expires, at the latest.)\n",
 			to);
 }
 

@@ -171,7 +171,7 @@ static enum exit_code open_console(const struct guest *guest, const struct deadl
 		return cli_error(0, "relevo status lists them", "the cluster has no guest '%s'",
 			guest->name);
 	if (!*guest->on)
-		return cli_error(0, "relevo status says why", "'%s' does not run", guest->name);
+		return cli_error(0, "relevo status shows why", "'%s' does not run", guest->name);
 	if (find_domain(guest, deadline, &domain) != EXIT_OK ||
 		check_device(guest, domain, deadline) != EXIT_OK)
 		return EXIT_REFUSED;

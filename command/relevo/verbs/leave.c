@@ -155,7 +155,7 @@ static enum exit_code find_remaining_hosts(struct leave *leave, const struct dea
 			continue;
 		}
 		if (!status_find_node(status, nodes[i].name).online)
-			return cli_error(0, "start it; or take it out first",
+			return cli_error(0, "start it, or remove it first",
 				"nothing was done: '%s' is off, and would not learn of it",
 				nodes[i].name);
 		leave->host[leave->count++] = arena_printf("%s", nodes[i].name);
@@ -237,7 +237,7 @@ static enum exit_code check_fence_constraint(struct leave *leave, const char *mi
 					arena_printf(
 						"let it connect first; only if they are lost: crm configure delete %s",
 						id),
-					"nothing was done: the newest data of mirror '%s' are on '%s'",
+					"nothing was done: the newest data of DRBD resource '%s' are on '%s'",
 					mirror, leave->name);
 	if (*id)
 		words_add(&leave->bans, arena_printf("//constraints/*[@id='%s']", id));
@@ -267,15 +267,15 @@ static enum exit_code check_mirror(
 		count++;
 	}
 	if (leaving && !has_remaining_replica)
-		return cli_error(0, "relevo remove takes a guest away",
-			"nothing was done: mirror '%s' has a half on '%s', and none on a host that stays",
+		return cli_error(0, "relevo remove removes a guest",
+			"nothing was done: DRBD resource '%s' has a replica on '%s', and none on a host that stays",
 			name, leave->name);
 	if (leaving && has_local_replica && (count != 2 || atoi(facts[host].module) >= 9))
 		return cli_error(0,
 			arena_printf(
 				"on the others: take it out of that file, drbdadm adjust %s, drbdsetup forget-peer %s NODE-ID",
 				name, name),
-			"nothing was done: mirror '%s' of DRBD 9 has a part on '%s'", name,
+			"nothing was done: DRBD resource '%s' of DRBD 9 has a part on '%s'", name,
 			leave->name);
 	if (!has_local_replica || !(leaving || has_vacant_peer))
 		return EXIT_OK;
@@ -303,7 +303,7 @@ static enum exit_code check_uptodate(const struct leave *leave, int host)
 
 	if (reply)
 		return EXIT_OK;
-	return cli_error(0, "start it, or wait: drbdadm status says how far it is",
+	return cli_error(0, "start it, or wait: drbdadm status shows the progress",
 		"nothing was done: on %s: %s", leave->host[host], why);
 }
 
@@ -339,7 +339,7 @@ static enum exit_code check_cluster(struct leave *leave, const struct deadline *
 		return cli_error(0, arena_printf("stonith_admin --fence %s", leave->name),
 			"nothing was done: the cluster cannot know that '%s' is off", leave->name);
 	if (drained && !xml_is(drained, "node", leave->name))
-		return cli_error(0, "relevo drain --end brings back what was there",
+		return cli_error(0, "relevo drain --end brings its services back",
 			"not now: '%s' is drained", xml_get(drained, "node"));
 	if (leave->online)
 		health_check_quorum(leave->cib, (const char *[]){ leave->name, NULL },
@@ -379,7 +379,7 @@ static enum exit_code probe_leaving_host(struct leave *leave)
 		return cli_error(0, NULL, "nothing was done: %s", call.why);
 	if (!leave->is_reachable && !is_wiped && may_gain_quorum(leave))
 		return cli_error(0, "wipe or unplug its disks, then --is-wiped",
-			"nothing was done: '%s' is off; if it boots as it was, the third vote lets it switch off %s",
+			"nothing was done: '%s' is off; if it boots with its old configuration, it can gain quorum and fence %s",
 			leave->name, leave->remaining);
 	return EXIT_OK;
 }
@@ -433,7 +433,7 @@ static enum exit_code check_watchdog(struct leave *leave)
 	if (!leave->has_watchdog)
 		return EXIT_OK;
 	if (leave->watchdog.wanted && !watchdog_suits_quorum(leave->watchdog.conf))
-		return cli_error(0, "add another third vote first, or add --no-watchdog",
+		return cli_error(0, "add another quorum node or device first, or add --no-watchdog",
 			"nothing was done: without '%s', watchdog fencing would reset one host whenever the other is off",
 			leave->name);
 	for (int i = 0; i < leave->count && !leave->watchdog.wanted; i++)
@@ -462,7 +462,7 @@ static void plan_leaving_host(struct leave *leave)
 	if (!leave->is_reachable)
 		return;
 	add_step(leave, leave->name, shell_command("relevo_forget_cluster"))->title =
-		"it leaves the ring";
+		"removing it from Corosync";
 	if (leave->has_watchdog) {
 		add_step(leave, leave->name, shell_command(WATCHDOG_HOST " disable"));
 		add_step(leave, leave->name, shell_command(WATCHDOG_HOST " disable-quorumd"));
@@ -479,7 +479,7 @@ static void plan_prechecks(struct leave *leave)
 			continue;
 		step = plan_add_commands(&leave->plan, leave->host[i], uptodate_check(leave, i));
 		shell_append(&step->run, leave->shared[i].test_edit);
-		step->title = "the mirrors can do without it";
+		step->title = "checking the remaining replicas";
 	}
 }
 
@@ -499,7 +499,7 @@ static void plan_mirrors(struct leave *leave)
 
 			shell_add(&step->run, "relevo_drbd_outdate_peer %p", &shared->names);
 			shell_append(&step->run, shared->edit);
-			step->title = "its halves of the mirrors are given up";
+			step->title = "removing its DRBD replicas";
 		}
 		if (shared->without_peer.count)
 			add_step(leave, leave->host[i],
@@ -526,7 +526,7 @@ static void plan_corosync(struct leave *leave)
 		->input = leave->watchdog.conf;
 	add_step(leave, leave->remaining, shell_command("mv " COROSYNC_CONF ".new " COROSYNC_CONF));
 	add_step(leave, leave->self, shell_command("corosync-cfgtool -R"))->title =
-		"the others forget it";
+		"removing it from the other nodes";
 	if (leave->count == 1)
 		add_step(leave, leave->self, stop_qdevice);
 	add_step(leave, leave->self, shell_command("relevo_restore_quorum_policy"));
@@ -622,7 +622,7 @@ static bool plan_fence_devices(struct leave *leave)
 		return true;
 	patch = cib_removal_patch(cib, ids, why);
 	if (!patch) {
-		cli_error(0, "give it its own first", "nothing was done: %s", why);
+		cli_error(0, "give that entry its own copy first", "nothing was done: %s", why);
 		return false;
 	}
 	add_step(leave, leave->self, shell_command("cibadmin --patch --xml-pipe"))->input =
@@ -698,19 +698,19 @@ static bool make_plan(struct leave *leave)
 
 static void describe_plan(const struct leave *leave)
 {
-	printf("%s leaves the cluster for good. ", leave->name);
+	printf("%s leaves the cluster permanently. ", leave->name);
 	for (int i = 0; i < leave->count; i++) {
 		const char *separator = i == leave->count - 1 ? " and " : ", ";
 
 		printf("%s%s", i == 0 ? "" : separator, leave->host[i]);
 	}
-	puts(leave->count == 1 ? " goes on alone, and nothing takes over from it." : " go on.");
+	puts(leave->count == 1 ? " continues alone, without failover." : " remain.");
 	for (int i = 0; i < leave->count; i++) {
 		const struct words *names = &leave->shared[i].names;
 
 		if (!names->count)
 			continue;
-		printf("These mirrors are on %s alone then, until relevo join gives them another host:",
+		printf("These DRBD resources will have their only replica on %s, until relevo join adds another host:",
 			leave->host[i]);
 		for (int j = 0; j < names->count; j++)
 			printf(" %s", names->word[j]);
@@ -730,7 +730,7 @@ static enum exit_code read_cluster(struct leave *leave, const struct deadline *d
 
 	cluster_own_name(leave->self, deadline);
 	if (host_name_equal(leave->name, leave->self))
-		return cli_error(0, "type it on a host that stays", "this is '%s'", leave->name);
+		return cli_error(0, "run it on a host that stays", "this is '%s'", leave->name);
 	if ((r = cluster_read(CLUSTER_CIB, deadline, &leave->cib, why)) < 0 ||
 		(r = cluster_read(CLUSTER_MONITOR, deadline, &leave->monitor, why)) < 0)
 		return cli_error(0, cluster_hint(r), "%s", why);

@@ -111,7 +111,7 @@ static enum exit_code refuse_node(const struct move *move)
 
 	for (int i = 0; i < state->nodes; i++)
 		name_list_add(hint, "there are ", state->node[i].name);
-	return cli_error(0, hint, "'%s' is no node", move->node);
+	return cli_error(0, hint, "'%s' is not a node", move->node);
 }
 
 /* Names the service or its DRBD resource if that is banned from the node; otherwise NULL. */
@@ -137,16 +137,16 @@ static enum exit_code choose_named(struct move *move, int number)
 	int target = find_target(move, service);
 
 	if (!is_movable(service))
-		return cli_error(0, "relevo drain NODE empties one",
+		return cli_error(0, "relevo drain NODE drains a node",
 			"'%s' runs on several nodes at once", service->name);
 	if (target < 0)
 		return move->node
 			       ? refuse_node(move)
 			       : cli_error(0, "name a node in place of --home",
-					 "'%s' has no home: no location constraint prefers one node",
+					 "'%s' has no preferred node: no location constraint prefers one node",
 					 service->name);
 	if (!service->on || service->lost)
-		return cli_error(0, "relevo status says why", "'%s' does not run", service->name);
+		return cli_error(0, "relevo status shows why", "'%s' does not run", service->name);
 	if (service->on >> target & 1)
 		return EXIT_OK;
 	if (!service->managed)
@@ -175,7 +175,7 @@ static enum exit_code choose_one(struct move *move)
 		if (is_movable(&state->service[i]))
 			name_list_add(hint, "there are ", state->service[i].name);
 	}
-	return cli_error(0, *hint ? hint : NULL, "'%s' is no service", move->name);
+	return cli_error(0, *hint ? hint : NULL, "'%s' is not a service", move->name);
 }
 
 static void choose_all(struct move *move)
@@ -204,11 +204,12 @@ static int report_skipped(const struct move *move)
 
 		if (service->home && service->wanted && !service->away &&
 			(!service->on || service->lost))
-			cli_error(0, "relevo status says why", "'%s' does not run", service->name);
+			cli_error(0, "relevo status shows why", "'%s' does not run", service->name);
 		else if (home >= 0 && move->target[i] < 0)
-			cli_error(0, "type this again when it is",
-				"'%s' stays: its home '%s' is not online, but %s", service->name,
-				service->home, node_state_name(state->node[home].state));
+			cli_error(0, "run this again when it is online",
+				"'%s' stays: its preferred node '%s' is not online, but %s",
+				service->name, service->home,
+				node_state_name(state->node[home].state));
 		else
 			continue;
 		count++;
@@ -248,7 +249,7 @@ static enum exit_code choose_targets(struct move *move)
 	free(move->target);
 	move->target = malloc(((size_t)state->services + 1) * sizeof(*move->target));
 	if (!move->target)
-		return cli_error(ENOMEM, NULL, "cannot look at the cluster");
+		return cli_error(ENOMEM, NULL, "cannot query the cluster");
 	for (int i = 0; i < state->services; i++)
 		move->target[i] = -1;
 	move->count = 0;
@@ -283,7 +284,7 @@ static enum move_delay find_service_delay(const struct cluster_state *state,
 			snprintf(replica.problem, sizeof(replica.problem), "is not up to date");
 		else if (!replica.blocks_failover)
 			continue;
-		snprintf(reason, REASON_MAX, "mirror %.60s on %.60s %.200s",
+		snprintf(reason, REASON_MAX, "the replica of %.60s on %.60s %.200s",
 			state->mirror[mirror].resource, state->node[node].name, replica.problem);
 		if (resync)
 			return DELAY_RESYNC;
@@ -312,7 +313,7 @@ static enum move_delay find_delay(const struct move *move, char reason[REASON_MA
 	}
 	if (found || scheduler_is_idle(move->record.services.document))
 		return found;
-	snprintf(reason, REASON_MAX, "the cluster is at work");
+	snprintf(reason, REASON_MAX, "the cluster is busy");
 	return DELAY_FAULT;
 }
 
@@ -354,11 +355,10 @@ static enum exit_code await_readiness(struct move *move)
 			end = deadline_now() + options.limit;
 		if (delay == DELAY_SPLIT_BRAIN || deadline_now() > end)
 			return cli_error(
-				0, "relevo status says more", "nothing was moved: %s", reason);
+				0, "relevo status has details", "nothing was moved: %s", reason);
 		if (!*reported)
 			cli_print_line(stdout,
-				"Services move once the cluster is at rest, and their mirrors "
-				"have caught up. Until then Ctrl-C changes nothing.");
+				"Services move once the cluster has settled and their replicas are in sync. Until then Ctrl-C changes nothing.");
 		if (strcmp(reason, reported) != 0)
 			cli_print_line(stdout, "Waiting: %s", reason);
 		memcpy(reported, reason, sizeof(reported));
@@ -413,13 +413,13 @@ static enum exit_code refuse_target(
 	if (score + STICKINESS_MARGIN >= CIB_INFINITY &&
 		strcmp(constraints_home(primitive), target) != 0)
 		return cli_error(0, "give its location constraint a lower score",
-			"'%s' cannot stay on '%s': nothing outweighs its wish for '%s'",
+			"'%s' cannot stay on '%s': nothing outweighs its preference for '%s'",
 			service->top, target, constraints_home(primitive));
 	if (misses_target(service, target))
 		return cli_error(0,
 			"crm_resource --clear --resource NAME ends an earlier move; "
 			"crm_simulate --live-check --show-scores has other reasons",
-			"the cluster would not take '%s' to '%s'", service->top, target);
+			"the cluster would not move '%s' to '%s'", service->top, target);
 	snprintf(hint, sizeof(hint),
 		"this holds it: crm_resource --resource %s --meta --set-parameter resource-stickiness --parameter-value %ld",
 		service->top, score + STICKINESS_MARGIN);
@@ -453,7 +453,7 @@ static void describe_migration_risk(
 
 		if (strcmp(service->name, live->top) == 0 &&
 			(find_service_delay(state, service, node, reason) || service->degraded))
-			cli_print_line(to, "    or it stops and starts, as %s", reason);
+			cli_print_line(to, "    or it stops and starts, because %s", reason);
 	}
 }
 
@@ -490,7 +490,7 @@ static enum exit_code make_plan(struct move *move)
 		timed_constraints_strip(final_cib);
 	if (!final_cib || predict_moves(cib, &move->predicted, why) < 0 ||
 		predict_moves(final_cib, &after, why) < 0)
-		code = cli_error(0, NULL, "cannot foresee what would happen: %s", why);
+		code = cli_error(0, NULL, "cannot predict what would happen: %s", why);
 	else
 		code = check_outcome(move, &after);
 	if (code == EXIT_OK) {
@@ -543,7 +543,7 @@ static enum exit_code report_arrivals(const struct move *move)
 			cli_print_line(stdout, "%s runs on %s.", state->service[i].name,
 				state->node[move->target[i]].name);
 	if (cluster_read(CLUSTER_CIB, &deadline, &cib, why) < 0) {
-		cli_error(0, NULL, "cannot see how it went: %s", why);
+		cli_error(0, NULL, "cannot check the result: %s", why);
 		return EXIT_PROBLEM;
 	}
 	for (int i = 0; i < move->predicted.count; i++) {
@@ -552,8 +552,8 @@ static enum exit_code report_arrivals(const struct move *move)
 		if (service->change != MOVE_LIVE ||
 			history_came_live(xmlDocGetRootElement(cib), service->to, service->id))
 			continue;
-		cli_error(0, "relevo status says why",
-			"'%s' could not move live: it was stopped, and started anew", service->id);
+		cli_error(0, "relevo status shows why",
+			"'%s' could not be live-migrated: it was restarted", service->id);
 		code = EXIT_PROBLEM;
 	}
 	xmlFreeDoc(cib);
@@ -573,7 +573,7 @@ static enum exit_code execute_move(struct move *move)
 	else if (move->name)
 		cli_print_line(stdout, "%s is there already.", move->name);
 	else if (!skipped)
-		cli_print_line(stdout, "Nothing is away from its home.");
+		cli_print_line(stdout, "No service is away from its preferred node.");
 	return skipped ? EXIT_PROBLEM : code;
 }
 
@@ -587,12 +587,15 @@ static enum exit_code run_move(char *const operands[], const struct deadline *de
 	move.node = operands[0] ? operands[1] : NULL;
 	if (options.home == (move.node != NULL))
 		return cli_error(0, "relevo move SERVICE NODE, or relevo move [SERVICE] --home",
-			"%s", options.home ? "a node, or --home?" : "move what, and where?");
+			"%s",
+			options.home ? "give either a node or --home"
+				     : "move needs a service and a node, or --home");
 	if (cluster_from_file())
 		return cli_error(0, "unset CIB_file CIB_shadow",
 			"a move needs the running cluster, and pacemaker's tools are set to a file");
 	if (options.limit < RELOCATE_LIMIT_MIN)
-		return cli_error(0, NULL, "--limit is %d s at least", RELOCATE_LIMIT_MIN / 1000);
+		return cli_error(
+			0, NULL, "--limit must be at least %d s", RELOCATE_LIMIT_MIN / 1000);
 	move.run = (struct relocation){
 		.record = &move.record,
 		.limit_ms = options.limit,

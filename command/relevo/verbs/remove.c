@@ -247,7 +247,7 @@ static void plan_mirrors(struct plan *plan, const struct guest *guest)
 						drbd_remove_resource(guest, i, guest->mirror[j]));
 		}
 	}
-	guest_plan_steps(plan, guest, &steps, "its disks go", true);
+	guest_plan_steps(plan, guest, &steps, "removing its disks", true);
 }
 
 static void plan_volumes(struct plan *plan, const struct guest *guest)
@@ -378,7 +378,8 @@ static bool plan_cluster(struct plan *plan, const struct guest *guest)
 	}
 	patch = cib_removal_patch(xmlDocGetRootElement(guest->cib), ids, why);
 	if (!patch) {
-		cli_error(0, "give it its own first", "'%s' stays: %s", guest->name, why);
+		cli_error(0, "give that entry its own copy first", "'%s' stays: %s", guest->name,
+			why);
 		return false;
 	}
 	if (!*patch)
@@ -425,7 +426,7 @@ static enum exit_code check_snapshots(const struct guest *guest, int host)
 		if (snapshot && guest_has_volume(guest, host, volume) &&
 			!is_volume_kept(guest, host, volume))
 			return cli_error(0, "lvremove it first, if nobody needs it",
-				"'%s' stays: '%s' on '%s' would be lost, as it is a snapshot of its disk",
+				"'%s' stays: '%s' on '%s' would be lost, because it is a snapshot of its disk",
 				guest->name, snapshot->path, facts->host);
 	}
 	return EXIT_OK;
@@ -484,8 +485,8 @@ static enum exit_code check_removal(const struct guest *guest)
 			"'%s' stays: the disk of '%s' is based on its disk", guest->name,
 			overlay_user);
 	if (degraded)
-		return cli_error(0, "try again when it is up and good on all sites",
-			"'%s' stays: which half to keep is not certain, as mirror '%s' %s",
+		return cli_error(0, "try again when it is up and UpToDate on all sites",
+			"'%s' stays: cannot decide which replica to keep, because DRBD resource '%s' %s",
 			guest->name, degraded, problem);
 	return EXIT_OK;
 }
@@ -527,9 +528,9 @@ static void describe_plan(const struct guest *guest)
 	const char *list = guest->file, *host, *adopted = find_adopted_volume(guest, &host);
 	char size[24];
 
-	printf("%s %s%s. This removes it for good%s.\n", guest->name,
+	printf("%s %s%s. This removes it permanently%s.\n", guest->name,
 		*guest->on ? "runs on " : "does not run", guest->on,
-		options.keep || adopted ? "; its disks stay" : ": its data cannot be had back");
+		options.keep || adopted ? "; its disks stay" : ": its data cannot be recovered");
 	for (int i = 0; i < guest->disks; i++) {
 		const struct guest_disk *disk = &guest->disk[i];
 		long long bytes = guest_disk_size(guest, disk);
@@ -538,7 +539,8 @@ static void describe_plan(const struct guest *guest)
 			list = arena_printf(bytes ? "%s, %s (%s)" : "%s, %s", list, disk->path,
 				format_bytes(size, bytes));
 		else if (disk->place == GUEST_ELSEWHERE && *disk->path)
-			list = arena_printf("%s; %s stays, as it is no volume", list, disk->path);
+			list = arena_printf(
+				"%s; %s stays, because it is not a volume", list, disk->path);
 	}
 	for (int i = 0; i < guest->count; i++) {
 		const char *line = describe_volumes(guest, i);

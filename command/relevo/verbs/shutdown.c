@@ -201,7 +201,7 @@ static void describe_shutdown(const struct shutdown *shutdown, long guests_ms)
 		is_member = is_member || reboots(shutdown->votes.node[i].name);
 	if (!is_member)
 		cli_report("cluster",
-			"--reboot=%s has no effect: that is no member of the cluster now",
+			"--reboot=%s has no effect: that is not a member of the cluster now",
 			options.reboot);
 	if (plan_options.print)
 		return;

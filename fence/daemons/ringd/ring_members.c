@@ -137,8 +137,8 @@ static void remove_member(struct ring *ring, struct ring_host *host)
 	host->lost = ring_clock();
 	host->lost_instant = deadline_now();
 	if (host->id != ring->id)
-		log_line(LOG_NOTICE, "host '%s' left the ring, with %zu guests known", host->name,
-			host->count);
+		log_line(LOG_NOTICE, "host '%s' left the cluster, with %zu guests known",
+			host->name, host->count);
 	xvm_server_release(ring, host->id);
 }
 

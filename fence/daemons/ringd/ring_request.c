@@ -52,7 +52,7 @@ static const char *refusal_text(int r)
 {
 	if (r == -ENOTUNIQ)
 		return "two guests have this name (give the UUID)";
-	return r == -ENOENT ? "no host of the ring knows such a guest"
+	return r == -ENOENT ? "no host of the cluster knows such a guest"
 			    : "ringd has too many requests already";
 }
 

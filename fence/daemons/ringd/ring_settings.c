@@ -39,7 +39,7 @@ static const struct param rows[] = {
 		.flag = &settings.ring,
 		.fallback = "true",
 		.summary =
-			"Work together with the other hosts of the corosync ring; false: this host alone.",
+			"Work together with the other hosts of the Corosync cluster; false: this host alone.",
 	},
 	{
 		.name = "multicast",
@@ -60,7 +60,7 @@ static const struct param rows[] = {
 		.value_name = "NAMES",
 		.str = &settings.interface,
 		.summary =
-			"Network interfaces to the guests, with blanks between them (default: the kernel's choice).",
+			"Network interfaces to the guests, separated by spaces (default: the kernel's choice).",
 	},
 	{
 		.name = "listen",
@@ -178,7 +178,7 @@ const struct param *ring_settings_rows(const struct ring_settings **ret)
 }
 
 static const char description[] =
-	"ringd runs on each host of a corosync ring that has guests. "
+	"ringd runs on each host of a Corosync cluster that has guests. "
 	"It fences guests for fence_ring on the hosts, and for the stock fence_xvm and fence_virt inside of guests. "
 	"The host that runs a guest ends it. "
 	"If that host is lost, the guest counts as off only if this part of the cluster is quorate, pacemaker's history shows that the host was fenced after it last joined, and no other host runs the guest. "
@@ -187,7 +187,7 @@ static const char description[] =
 
 int ring_manual_help(FILE *to)
 {
-	fputs("usage: ringd [OPTION ...]\nFences the guests of a corosync ring. Runs in the foreground.\n",
+	fputs("usage: ringd [OPTION ...]\nFences the guests of a Corosync cluster. Runs in the foreground.\n",
 		to);
 	option_list_help(rows, to);
 	fputs("In the file each option is a line name=value, with '_' for '-' in its name.\n", to);
@@ -199,7 +199,7 @@ int ring_manual_print(FILE *to)
 	const struct manual_head head = {
 		.page = "ringd",
 		.section = "8",
-		.summary = "fences the guests of a corosync ring",
+		.summary = "fences the guests of a Corosync cluster",
 		.program = "ringd",
 		.arguments = "[\\fIOPTION\\fR ...]",
 		.description = description,

@@ -106,8 +106,8 @@ void ring_window_ask(
 		return;
 	}
 	host = ring->joined ? ring_member(ring, name) : NULL;
-	snprintf(
-		words, sizeof(words), "ringd does not run on host '%s', or not in this ring", name);
+	snprintf(words, sizeof(words), "ringd does not run on host '%s', or not in this cluster",
+		name);
 	if (!host || (message.on && !ring->quorate)) {
 		ended(data, host ? EPERM : ENOTCONN,
 			host            ? "this part of the cluster has no quorum"
@@ -155,7 +155,7 @@ void ring_windows_check_hosts(struct ring *ring)
 		next = window->next;
 		if (ring_member(ring, window->name))
 			continue;
-		snprintf(words, sizeof(words), "host '%s' left the ring", window->name);
+		snprintf(words, sizeof(words), "host '%s' left the cluster", window->name);
 		finish(window, ENOTCONN, words);
 	}
 }
@@ -166,11 +166,11 @@ static void report_order(void *data, int r, const char *words)
 	struct order *order = data;
 
 	if (r < 0)
-		log_line(LOG_WARNING, "cannot %s the window of '%s': %s",
-			order->open ? "open" : "close", order->instance, words);
+		log_line(LOG_WARNING, "cannot %s the dual-primary phase of '%s': %s",
+			order->open ? "begin" : "end", order->instance, words);
 	else
-		log_line(LOG_NOTICE, "%s the window of '%s'", order->open ? "opened" : "closed",
-			order->instance);
+		log_line(LOG_NOTICE, "%s the dual-primary phase of '%s'",
+			order->open ? "began" : "ended", order->instance);
 	answer = (struct ring_message){ .kind = RING_WINDOW_DONE,
 		.to = order->from,
 		.request = order->request,
@@ -260,7 +260,7 @@ static void log_unclosed(const char *problem)
 	static char last[REASON_MAX];
 
 	if (*problem && strncmp(problem, last, sizeof(last) - 1) != 0)
-		log_line(LOG_WARNING, "cannot close a window that was left open: %s", problem);
+		log_line(LOG_WARNING, "cannot end a leftover dual-primary phase: %s", problem);
 	snprintf(last, sizeof(last), "%s", problem);
 }
 
@@ -286,6 +286,6 @@ void ring_window_close_expired(struct ring *ring)
 
 	if (r == 0)
 		return;
-	log_line(LOG_WARNING, "cannot look for windows that were left open: %s", strerror(-r));
+	log_line(LOG_WARNING, "cannot look for leftover dual-primary phases: %s", strerror(-r));
 	close_expired_after(ring, SWEEP_MS + LATER_MS);
 }

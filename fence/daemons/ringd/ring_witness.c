@@ -318,7 +318,7 @@ enum ring_verdict ring_judge(const struct ring_witness *witnesses, int count, bo
 	*ret_host = -1;
 	/* First, for the source of a migration has it on until the end. */
 	if (moving >= 0) {
-		snprintf(words, size, "host '%s' says that it is being migrated",
+		snprintf(words, size, "host '%s' reports that it is being migrated",
 			witnesses[moving].name);
 		return RING_IS_MOVING;
 	}

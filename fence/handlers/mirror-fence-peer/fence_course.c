@@ -61,7 +61,7 @@ static enum fence_verdict judge_node(const struct fence_facts *facts, const char
 		*ret_why = "the peer is joining or leaving the cluster";
 		return FENCE_WAIT;
 	case PEER_ABROAD:
-		*ret_why = "the peer is no node of this cluster, which cannot promote it";
+		*ret_why = "the peer is not a node of this cluster, which cannot promote it";
 		return FENCE_DOWN;
 	case PEER_LOST:
 		break;
@@ -138,7 +138,7 @@ enum fence_verdict fence_by_cluster(const struct fence_facts *facts, const char 
 	 */
 	if (facts->cluster.leaving && facts->disks.frozen && facts->cluster.state == PEER_MEMBER) {
 		*ret_why =
-			"a guest is migrating from here to the peer, and may have arrived: this node must not go on without it";
+			"a guest is migrating from here to the peer, and may have arrived: this node must not continue without it";
 		return FENCE_WAIT;
 	}
 	if (is_overtaken(facts)) {
@@ -146,7 +146,7 @@ enum fence_verdict fence_by_cluster(const struct fence_facts *facts, const char 
 		return facts->disks.data < DRBD_UPTODATE ? FENCE_FAILED : FENCE_PLACE;
 	}
 	if (facts->cluster.ban == BAN_US) {
-		*ret_why = "the peer has gone on without this node: its constraint is in place";
+		*ret_why = "the peer has continued without this node: its constraint is in place";
 		return facts->disks.primary ? FENCE_FAILED : FENCE_PRIMARY;
 	}
 	/* DRBD is locked while it waits for this: nobody could close the window, or stop the
@@ -245,7 +245,7 @@ static enum fence_step weigh_disks(
 	if (verdict != FENCE_WAIT)
 		return end(course, verdict);
 	if (was_frozen && !disks->frozen) {
-		*ret_why = disks->primary ? "this node's I/O goes on again without a verdict"
+		*ret_why = disks->primary ? "this node's I/O resumes without a verdict"
 					  : "this node is no longer primary";
 		return end(course, FENCE_FAILED);
 	}

@@ -197,7 +197,7 @@ int fence_ask_cluster(struct fence_inquiry *inquiry, const char *verb, struct fe
 
 	if (r < 0) {
 		snprintf(inquiry->said.text, sizeof(inquiry->said.text), "%s",
-			r == -ETIMEDOUT ? "another handler for this mirror does not end"
+			r == -ETIMEDOUT ? "another handler for this DRBD resource is still running"
 					: strerror(-r));
 		return r;
 	}
@@ -251,7 +251,7 @@ static const char *describe_state(enum fence_peer state)
 		[PEER_DOWN] = "has left the cluster and is down",
 		[PEER_MOVING] = "is joining or leaving the cluster",
 		[PEER_LOST] = "is lost and was not fenced",
-		[PEER_ABROAD] = "is no node of this cluster",
+		[PEER_ABROAD] = "is not a node of this cluster",
 		[PEER_BACK] = "was down, and is joining the cluster again",
 	};
 
@@ -267,7 +267,7 @@ static const char *describe_ban(enum fence_ban ban, bool several)
 		[BAN_OTHER] =
 			"lets this node and its peer be promoted, but no third node; it is removed when every disk is UpToDate",
 		[BAN_US] =
-			"keeps this node from being promoted, because its peer went on without it; the peer removes it when every disk is UpToDate",
+			"keeps this node from being promoted, because its peer continued without it; the peer removes it when every disk is UpToDate",
 		[BAN_STRANGE] = "was not written by a handler: only an administrator can remove it",
 	};
 

@@ -76,7 +76,7 @@ static void read_time(struct handler_options *ret, const char *option, const cha
 	long ms;
 
 	if (value_duration(text, 1000, &ms) < 0 || ms < 0)
-		ignore(ret, option, "its value is no time such as 90 or 90s");
+		ignore(ret, option, "its value is not a time such as 90 or 90s");
 	else
 		*time = ms;
 }
@@ -97,7 +97,7 @@ static void read_facility(struct handler_options *ret, const char *option, const
 			ret->facility = row->c_val;
 			return;
 		}
-	ignore(ret, option, "its value is no facility of syslog");
+	ignore(ret, option, "its value is not a facility of syslog");
 }
 
 /* The constraint always bans the promoted role, by the word that the CIB's schema has for it. */

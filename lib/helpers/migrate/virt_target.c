@@ -170,7 +170,7 @@ int virt_storage_check(
 		if (!is_mirror(path))
 			continue;
 		snprintf(ret->text, sizeof(ret->text),
-			"its disk '%.300s' is on a mirror, which needs no copy (take --copy-storage-* out of migrate_options)",
+			"its disk '%.300s' is on DRBD, which needs no copy (take --copy-storage-* out of migrate_options)",
 			path);
 		return -ENOTSUP;
 	}

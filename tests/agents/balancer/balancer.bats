@@ -289,9 +289,9 @@ made() { # FOLDER OWNER MODE
 	export OCF_RESKEY_config=$folder
 	for file in empty site.conf .site.cfg; do
 		[ $file = empty ] || cp $CONFIG "$folder/$file"
-		refused 2 "cannot start balancer '$folder': the folder has no file *.cfg (HAProxy reads only these from a folder)"
+		refused 2 "cannot start balancer '$folder': the directory has no file *.cfg (HAProxy reads only these from a directory)"
 		OCF_CHECK_LEVEL=10 run --separate-stderr -2 $BALANCER validate-all
-		reason_has "cannot validate balancer '$folder': the folder has no file *.cfg"
+		reason_has "cannot validate balancer '$folder': the directory has no file *.cfg"
 	done
 	# One that is empty does no harm beside another file, and takes no blame for its faults.
 	OCF_RESKEY_extraconf="-f $CONFIG" OCF_CHECK_LEVEL=10 run --separate-stderr -0 $BALANCER validate-all
@@ -640,10 +640,10 @@ listens_on() { # BIND LINES...: instead of that of write_config
 @test "an address that is not here needs transparent, and says so" {
 	sed -i 's/127.0.0.1:8080/192.0.2.77:8080/' $CONFIG
 	run -1 --separate-stderr $BALANCER start
-	reason_has "$CONFIG': 192.0.2.77:8080 is no address of this node: "
+	reason_has "$CONFIG': 192.0.2.77:8080 is not an address of this node: "
 	OCF_EXIT_REASON_PREFIX=ocf-exit-reason: run -1 --separate-stderr $BALANCER start
 	[ "${#stderr}" -le 143 ] # with the prefix: pacemaker keeps 127
-	[[ $stderr == *"192.0.2.77:8080 is no address of this node: "*" (add 'transparent' to its bind line)" ]] || fail "$stderr"
+	[[ $stderr == *"192.0.2.77:8080 is not an address of this node: "*" (add 'transparent' to its bind line)" ]] || fail "$stderr"
 	sed -i 's/192.0.2.77:8080/& transparent/' $CONFIG
 	serve_both
 	$BALANCER start
@@ -900,7 +900,7 @@ is_reloading() {
 	kill -KILL "$pid"
 	until_true 20 ends_with 7 0
 	level 0 7
-	reason_has "has ended, but nobody stopped it: its process "
+	reason_has "has exited unexpectedly: its process "
 	run --separate-stderr -7 $BALANCER monitor # a probe only asks
 	[ -z "$stderr" ]
 	$BALANCER stop

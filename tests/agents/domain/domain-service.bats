@@ -177,8 +177,8 @@ logged() { # WORDS COUNT: so often, in the system log
 	fails $SERVICE/status/404 "answers 404, not 200"
 	OCF_RESKEY_probe_text=other fails $SERVICE/ "answers without the text 'other'"
 	OCF_RESKEY_probe_text=other fails $SERVICE/huge "answers without the text 'other'"
-	fails $SERVICE/half "no whole HTTP answer"
-	fails $SERVICE/nonsense "no whole HTTP answer"
+	fails $SERVICE/half "an incomplete HTTP response"
+	fails $SERVICE/nonsense "an incomplete HTTP response"
 	OCF_RESKEY_probe_timeout=2s fails $SERVICE/hang "does not answer in time"
 	OCF_RESKEY_probe_timeout=2s fails $SERVICE/slow/1 "does not answer in time"
 	fails http://127.0.0.1:8001/ "cannot be reached: Connection refused"
@@ -253,8 +253,8 @@ logged() { # WORDS COUNT: so often, in the system log
 	monitor_is_silent 20 0
 	export OCF_RESKEY_probe_failures=1
 	OCF_RESKEY_monitor_scripts="by-name $BATS_TEST_TMPDIR/bad" \
-		monitor_is 20 1 "bad' ended with 9: out of order"
-	OCF_RESKEY_monitor_scripts=$BATS_TEST_TMPDIR/dies monitor_is 20 1 "dies' ended with 137: no more"
+		monitor_is 20 1 "bad' exited with 9: out of order"
+	OCF_RESKEY_monitor_scripts=$BATS_TEST_TMPDIR/dies monitor_is 20 1 "dies' exited with 137: no more"
 	chmod 644 "$BATS_TEST_TMPDIR/dies"
 	OCF_RESKEY_monitor_scripts=$BATS_TEST_TMPDIR/dies \
 		monitor_is 20 1 "dies' cannot be run: Permission denied"
@@ -438,7 +438,7 @@ counts() { # BEYOND
 	kill -KILL $hungfs
 	umount -l "$BATS_TEST_TMPDIR/hung"
 	[ "$status" = 1 ] || fail "$status: $stderr"
-	reason_has "the snapshot's folder '$BATS_TEST_TMPDIR/hung' does not answer in time"
+	reason_has "the snapshot's directory '$BATS_TEST_TMPDIR/hung' does not answer in time"
 	run -7 "$DOMAIN" monitor
 	no_guest
 	start_guest
@@ -500,7 +500,7 @@ counts() { # BEYOND
 	virsh -c $URI desc guest --live two
 	script csync2 <<<'echo "no peer" >&2; exit 3'
 	run -0 "$DOMAIN" reload-agent
-	until_true 10 logged "csync2 ended with 3: no peer" 1
+	until_true 10 logged "csync2 exited with 3: no peer" 1
 	virsh -c $URI desc guest --live three
 	script csync2 <<<'sleep 600'
 	OCF_RESKEY_force_stop=1 with_timeout 20 "$DOMAIN" stop
@@ -660,7 +660,7 @@ children() { # LEVEL: of a monitor, as many lines
 	until_true 20 sh -c "[ \$(wc -l <'$BATS_TEST_TMPDIR/called') = 2 ]"
 	until_true 20 grep -q failed=yes /run/relevo/domain-guest.utilization
 	[ "$(grep -ca 'utilization attributes of guest' /var/log/messages)" = $((before + 1)) ]
-	grep -a 'utilization attributes of guest' /var/log/messages | grep -q 'domain(guest).*crm_resource ended with 4: not allowed'
+	grep -a 'utilization attributes of guest' /var/log/messages | grep -q 'domain(guest).*crm_resource exited with 4: not allowed'
 	script crm_resource <<<'echo $$ >"${0%/*}/hangs"; sleep 600'
 	sed -i /^tried=/d /run/relevo/domain-guest.utilization
 	with_timeout 5 "$DOMAIN" monitor

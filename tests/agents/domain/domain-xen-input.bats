@@ -225,11 +225,11 @@ traced() { # LINE: of the last call
 	tries 'qemu+tcp://[::1]/system' 'tcp://[::1]'
 	crm_attribute --type nodes --node n2.invalid --name migration-ip --update 'a b'
 	run --separate-stderr -1 "$DOMAIN" migrate_to
-	reason_has "the target's attribute 'migration-ip' cannot be used: it is no address"
+	reason_has "the target's attribute 'migration-ip' cannot be used: it is not an address"
 	printf '#!/bin/sh\necho not connected >&2\nexit 102\n' >"$BATS_TEST_TMPDIR/crm_attribute"
 	chmod 755 "$BATS_TEST_TMPDIR/crm_attribute"
 	PATH=$BATS_TEST_TMPDIR:$PATH run --separate-stderr -1 "$DOMAIN" migrate_to
-	reason_has "attribute 'migration-ip' cannot be used: crm_attribute ended with 102: not connected"
+	reason_has "attribute 'migration-ip' cannot be used: crm_attribute exited with 102: not connected"
 	OCF_RESKEY_migration_network_suffix=-m run --separate-stderr -6 "$DOMAIN" migrate_to
 	reason_has "'node_ip_attribute' is 'migration-ip', which cannot be used with migration_network_suffix"
 	run -0 "$DOMAIN" monitor

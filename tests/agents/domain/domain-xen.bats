@@ -333,7 +333,7 @@ logged() { # WORDS
 		}
 		begin
 		try 1 slow monitor
-		said "is half started"
+		said "is partly started"
 		(until_true 20 pgrep -x virt && >/tmp/go) &
 		try 0 slow start
 		[ "\$(domains)" = 1 ]

@@ -321,7 +321,7 @@ with_timeout() { # SECONDS COMMAND...: as the cluster would call it; fails when 
 	# libvirt answers when its hook has ended: not before it is asked, which is after the look for qemu.
 	(until_true 20 pgrep -x virt && touch "$go") 3>&- &
 	run --separate-stderr -1 "$DOMAIN" monitor
-	reason_has "is half started"
+	reason_has "is partly started"
 	with_timeout 20 "$DOMAIN" stop
 	[ "$status" = 0 ] || fail "$stderr"
 	run -7 "$DOMAIN" monitor

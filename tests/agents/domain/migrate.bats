@@ -118,7 +118,7 @@ daemon() { # HOST SIGNAL
 	export OCF_RESKEY_migration_speed=1
 	OCF_RESKEY_migration_downtime=10 OCF_RESKEY_migration_auto_converge=true \
 		migrate_fails 20 "it was aborted as it did not end in"
-	[[ $said == *"it goes on here"* ]]
+	[[ $said == *"it keeps running here"* ]]
 	grep -q "child: .* ms: pass .* KiB left.* slowed by [1-9]" "$OCF_TRACE_FILE"
 	OCF_RESKEY_migration_downtime_max=3000 with_timeout 40 on a "$DOMAIN" migrate_to
 	[ "$status" = 0 ] || fail "$stderr"
@@ -222,7 +222,7 @@ write_certificates() {
 	guest_with $IDLE
 	start_guest
 	export OCF_RESKEY_migrate_options="--unsafe --tls"
-	migrate_fails 30 "/etc/pki/qemu/ca-cert.pem: No such file or directory; it goes on here"
+	migrate_fails 30 "/etc/pki/qemu/ca-cert.pem: No such file or directory; it keeps running here"
 	write_certificates
 	with_timeout 60 on a "$DOMAIN" migrate_to
 	[ "$status" = 0 ] || fail "$stderr"
@@ -435,7 +435,7 @@ start_weak_link() { # CALL|ANSWER
 	guest_with $IDLE
 	start_guest
 	start_weak_link CALL
-	migrate_fails 60 "the connection to libvirt on the target broke; it goes on here"
+	migrate_fails 60 "the connection to libvirt on the target broke; it keeps running here"
 	kill $weak
 	start_weak_link ANSWER
 	with_timeout 60 on a "$DOMAIN" migrate_to
@@ -553,7 +553,7 @@ under_way() {
 		with_timeout 20 on a "$DOMAIN" migrate_to
 	daemon a CONT
 	[ "$status" = 1 ] || fail "$status: $stderr"
-	reason_has "libvirt does not answer, so that the migration cannot be aborted and may go on"
+	reason_has "libvirt does not answer, so that the migration cannot be aborted and may continue"
 	OCF_RESKEY_CRM_meta_interval=0 run -0 on a "$DOMAIN" monitor
 	until_true 20 runs_only_on a
 }
@@ -569,7 +569,7 @@ under_way() {
 		OCF_RESKEY_migrate_options="--unsafe $options" OCF_RESKEY_migration_speed=1 \
 			OCF_RESKEY_migration_downtime=1 with_timeout 40 on a "$DOMAIN" migrate_to
 		[ "$status" = 1 ] || fail "$status: $stderr"
-		reason_has "it goes on here"
+		reason_has "it keeps running here"
 		[ -n "$options" ] || reason_has "the connection to libvirt on the target broke"
 		end_host b
 		start_host b 16510
@@ -590,7 +590,7 @@ print('relevo-state 1', 'window=guest\ttarget\tb\t/etc/drbd.conf\tCr0', f'until=
 	guest_with $IDLE
 	start_guest
 	export OCF_RESKEY_mirrors="r0 r1"
-	migrate_fails 60 "no window can be opened for its mirrors: mirror 'r0': it is not up; it goes on here"
+	migrate_fails 60 "cannot enable dual-primary: mirror 'r0': it is not up; it keeps running here"
 	on a [ ! -e /run/relevo/window-guest ]
 	write_journal
 	run -0 on a "$DOMAIN" start # it is here, so that migration is over
@@ -610,7 +610,7 @@ print('relevo-state 1', 'window=guest\ttarget\tb\t/etc/drbd.conf\tCr0', f'until=
 	start_guest
 	on a sh -c 'echo nonsense >/run/relevo/window-guest'
 	end_guest a
-	grep -q "cannot close the window of guest 'guest' yet.*: the record '/run/relevo/window-guest' cannot be used" \
+	grep -q "cannot end the dual-primary phase of guest 'guest' yet.*: the record '/run/relevo/window-guest' cannot be used" \
 		"$OCF_TRACE_FILE"
 	[ "$(qemus_on a)" = 0 ]
 }

@@ -238,7 +238,7 @@ split_brains() { # NODE: how often it has met one
 
 @test "two primaries: only if DRBD allows them, of two nodes, and not out of each other's sight" {
 	mirror_is 2 a "$TWO" start
-	reason_has "does not say allow-two-primaries"
+	reason_has "does not set allow-two-primaries"
 	mirror_is 6 a "$TWO OCF_RESKEY_CRM_meta_clone_max=3" start
 	reason_has "clone-max must be 2"
 	configure "" "allow-two-primaries yes;"

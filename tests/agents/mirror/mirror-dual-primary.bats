@@ -304,8 +304,8 @@ reloads_with() { # COMMANDS
 	goes_on a
 	ready
 	for node in a b; do
-		lab run $node grep -q "opened the window of 'vm'" /var/log/messages
-		lab run $node grep -q "closed the window of 'vm'" /var/log/messages
+		lab run $node grep -q "began the dual-primary phase of 'vm'" /var/log/messages
+		lab run $node grep -q "ended the dual-primary phase of 'vm'" /var/log/messages
 	done
 }
 
@@ -316,8 +316,8 @@ maintenance() { # true|false
 
 refused() { # WORDS: and it goes on here, with nothing left open
 	guest_is 1 a migrate_to
-	reason_has "cannot migrate guest 'vm' to 'b': no window can be opened for its mirrors: $1"
-	[[ $stderr == *"it goes on here" ]] || fail "$stderr"
+	reason_has "cannot migrate guest 'vm' to 'b': cannot enable dual-primary: $1"
+	[[ $stderr == *"it keeps running here" ]] || fail "$stderr"
 	goes_on a
 }
 
@@ -372,7 +372,7 @@ refused() { # WORDS: and it goes on here, with nothing left open
 	guest_is 0 b stop
 	((SECONDS < 10)) || fail "after $SECONDS s"
 	until_true 60 agent_is_gone
-	lab run a grep -q "no window can be opened for its mirrors: .*; it goes on here" /var/log/migrate ||
+	lab run a grep -q "cannot enable dual-primary: .*; it keeps running here" /var/log/migrate ||
 		fail "$(lab run a cat /var/log/migrate)"
 	mends b drbdsetup
 	lab heal b replication
@@ -406,7 +406,7 @@ refused() { # WORDS: and it goes on here, with nothing left open
 @test "a migration that is aborted at its deadline closes its window" {
 	SECONDS_GIVEN=60 guest_is 1 a migrate_to "OCF_RESKEY_migration_speed=1"
 	reason_has "it was aborted as it did not end in"
-	[[ $stderr == *"it goes on here" ]] || fail "$stderr"
+	[[ $stderr == *"it keeps running here" ]] || fail "$stderr"
 	until_true 10 ready
 	goes_on a
 }
@@ -482,7 +482,7 @@ is_not_waited_for() { # WORDS
 @test "a target that does not answer any more: it is not waited for, as the cluster could not fence it" {
 	begin_slowly 900
 	lab run b pkill -STOP -x libvirtd
-	is_not_waited_for '\(libvirt on the target does not answer\|its I/O was frozen meanwhile\); it goes on here'
+	is_not_waited_for '\(libvirt on the target does not answer\|its I/O was frozen meanwhile\); it keeps running here'
 	lab run b pkill -CONT -x libvirtd
 	until_true 120 ready
 	goes_on a
@@ -519,7 +519,7 @@ is_paused_on_a() {
 	lab run a pkill -STOP -x qemu-system-x86
 	lab cut b replication
 	until_true 120 agent_is_gone
-	lab run a grep -q "cannot be aborted and may go on; it goes on here" /var/log/migrate ||
+	lab run a grep -q "cannot be aborted and may continue; it keeps running here" /var/log/migrate ||
 		fail "$(lab run a cat /var/log/migrate)"
 	lab heal b replication
 	lab run a pkill -CONT -x qemu-system-x86

@@ -144,7 +144,7 @@ named() {
 @test "a minor that another mirror has stays the other's" {
 	is 0 start -
 	write_config r1 0 /dev/vdb >"$HERE/minor.conf"
-	is 5 start "minor exists in different resource (give each mirror a minor of its own)" \
+	is 5 start "minor exists in different resource (give each DRBD resource its own minor)" \
 		"$(conf minor)" "$(named r1)" OCF_RESOURCE_INSTANCE=r1
 	is 7 monitor - "$(conf minor)" "$(named r1)" OCF_RESOURCE_INSTANCE=r1
 	is 0 stop - "$(conf minor)" "$(named r1)" OCF_RESOURCE_INSTANCE=r1
@@ -196,7 +196,7 @@ named() {
 	done
 	is 6 start "is none of true, false and unexpected" \
 		OCF_RESKEY_remove_master_score_if_peer_primary=perhaps
-	is 6 start "is no version such as 8.4.11" OCF_RESKEY_require_drbd_module_version_lt=9
+	is 6 start "is not a version such as 8.4.11" OCF_RESKEY_require_drbd_module_version_lt=9
 	is 190 monitor "mirror 'r0'" OCF_RESKEY_adjust_master_score=x
 	is 0 stop - OCF_RESKEY_adjust_master_score=x
 	run ! lab run a grep -q 'cs:[^U]' /proc/drbd # Unconfigured is none
@@ -240,7 +240,7 @@ named() {
 @test "tools or module that are not there" {
 	refused 5 "drbdadm: is not installed" PATH=/nonexistent
 	lab run a sh -c 'mkdir -p /run/some && ln -sf /usr/sbin/drbdadm /usr/sbin/modprobe /run/some/'
-	refused 5 "drbd-utils must be installed whole" PATH=/run/some
+	refused 5 "drbd-utils must be installed completely" PATH=/run/some
 	lab run a drbdsetup down r0
 	lab run a rmmod drbd
 	is 7 monitor -

@@ -220,7 +220,7 @@ waits() { # NODE WORDS
 	says b 'ro:Secondary/Primary'
 	two="$PACEMAKER OCF_RESKEY_CRM_meta_promoted_max=2"
 	mirror_is 2 b "$two" promote # the file that it is given does not say so
-	reason_has "does not say allow-two-primaries"
+	reason_has "does not set allow-two-primaries"
 	mirror_is 0 b "$two OCF_RESKEY_drbdconf=/var/log/two.conf" promote
 	says b 'ro:Primary/Primary'
 	for node in a b; do
@@ -430,10 +430,10 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 	lab run b drbdsetup suspend-io 0 # degraded as before, so pacemaker keeps the first reason
 	until_true 30 eval 'lab run b relevo status --timeout=60s | grep "has its I/O suspended"'
 	lab run b drbdsetup resume-io 0
-	until_true 30 eval 'lab run b relevo status --timeout=60s | grep "degraded on b: .* has lost its other half"'
+	until_true 30 eval 'lab run b relevo status --timeout=60s | grep "degraded on b: .* has lost its peer"'
 	until_true 30 eval 'lab run b attrd_updater --name mirror-r0-state --query | grep "value=.1 peer-lost:peer"'
 	run -1 lab run b relevo status --timeout=60s
-	[[ $output == *"ONE COPY"*"(a is off"*"relevo join a)"* ]] || fail "$output"
+	[[ $output == *"ONE REPLICA"*"(a is off"*"relevo join a)"* ]] || fail "$output"
 	lab on a
 	until_true 90 says b 'ds:UpToDate/UpToDate'
 	until_true 60 says a 'ro:.*Secondary\|ro:Primary'

@@ -607,7 +607,7 @@ fill_run() { # so that no state can be written
 		10.77.0.60/255.255.255.128/eth0 10.77.0.60/25 brd 10.77.0.127
 	END
 	run --separate-stderr -6 "$VIP" 10.77.0.60/24x start
-	reason_has "is no length of a network"
+	reason_has "is not a prefix length"
 }
 
 @test "haresources: an address that belongs on lo lives there, with a label or without" {
@@ -1126,7 +1126,7 @@ fill_run() { # so that no state can be written
 	ip link show vmac51
 	ip link del vmac51
 	OCF_RESKEY_nic=lo OCF_RESKEY_cidr_netmask=32 run --separate-stderr -6 "$VIP" start
-	reason_has "no Ethernet link"
+	reason_has "not an Ethernet link"
 }
 
 # bats test_tags=night

@@ -38,7 +38,7 @@ relevo_start_cluster() (
 relevo_check_not_member() (
 	! pgrep -x pacemakerd >/dev/null ||
 		! grep -qE "_addr:[[:blank:]]*$1[[:blank:]]*\$" /etc/corosync/corosync.conf ||
-		relevo_fail 'pacemaker runs there, in this ring'
+		relevo_fail 'pacemaker runs there, in this cluster'
 )
 
 # UNIT...: stops and disables those that are installed.

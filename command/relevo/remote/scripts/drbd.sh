@@ -87,13 +87,13 @@ relevo_drbd_remove_state() (
 # RESOURCE
 relevo_drbd_await_connection() (
 	timeout 60 drbdadm wait-connect "$1" ||
-		relevo_fail 'it does not: is the port open in the firewalls of both hosts?'
+		relevo_fail 'DRBD did not connect: is the port open in the firewalls of both hosts?'
 )
 
 # RESOURCE
 relevo_drbd_await_primary() (
 	relevo_await 30 0.2 relevo_drbd_is_primary "$1" ||
-		relevo_fail "the guest's agent does not make its mirror primary: journalctl -t domain says why"
+		relevo_fail "the guest's agent does not promote its DRBD resource: journalctl -t domain shows why"
 )
 
 # RESOURCE
@@ -103,7 +103,7 @@ relevo_drbd_is_primary() (
 
 # RESOURCE
 relevo_drbd_check_secondary() (
-	! relevo_drbd_is_primary "$1" || relevo_fail 'something has it open still, or the agent leaves it primary'
+	! relevo_drbd_is_primary "$1" || relevo_fail 'the DRBD device is still open, or the agent leaves it primary'
 )
 
 # DEVICE BYTES
@@ -129,8 +129,8 @@ relevo_drbd_await_sync() (
 			seconds=0
 		fi
 		if [ $seconds = 5 ]; then
-			echo 'its mirror has lost the other host, and this waits until both are connected' \
-				'(drbdadm status). Ctrl-C ends it; the same command then goes on'
+			echo 'its DRBD resource has lost the other host, and this waits until both are connected' \
+				'(drbdadm status). After Ctrl-C, run the same command again to resume'
 		fi
 		sleep 1
 	done
@@ -164,7 +164,7 @@ relevo_drbd_check_uptodate() (
 	shift
 	for resource; do
 		[ "$(relevo_drbd_disk_state "$resource")" = UpToDate ] ||
-			relevo_fail "mirror '$resource' is not UpToDate, its good data may be on $peer alone"
+			relevo_fail "DRBD resource '$resource' is not UpToDate, its current data may be on $peer alone"
 	done
 )
 
@@ -220,7 +220,7 @@ relevo_drbd_switch_disk() (
 	sed -i "$edits" "$file"
 	if ! drbdadm sh-ll-dev "$volume" | grep -qxF "$disk"; then
 		drbdadm attach "$volume"
-		relevo_fail 'the file with the mirror does not name its disk as LVM does'
+		relevo_fail 'the DRBD resource file does not name its disk as LVM does'
 	fi
 	drbdadm create-md --force "$volume"
 	drbdadm attach "$volume"
@@ -243,7 +243,7 @@ relevo_drbd_draft_peer() (
 	found=$(drbdadm -c "$file.new" dump "$resource" | grep -c -e "^ *on $host {" -e "address.* $pattern;" || :)
 	if [ "$found" != 2 ]; then
 		rm "$file.new"
-		relevo_fail "mirror '$resource' needs lines of its own in $file, with 'on $old_host {'"
+		relevo_fail "DRBD resource '$resource' needs lines of its own in $file, with 'on $old_host {'"
 	fi
 )
 

@@ -41,7 +41,7 @@ relevo_check_network() (
 
 # INTERFACE
 relevo_check_interface() (
-	[ -e "/sys/class/net/$1" ] || relevo_fail "there is no interface '$1' (create it, or take another with --bridge=NAME)"
+	[ -e "/sys/class/net/$1" ] || relevo_fail "there is no interface '$1' (create it, or choose another with --bridge=NAME)"
 )
 
 # PATH
@@ -87,7 +87,7 @@ relevo_save_firmware() (
 # HELPER STORE NAME
 relevo_await_firmware() (
 	relevo_await 60 1 "$1" get "$2" "$3" >/dev/null 2>&1 ||
-		relevo_fail "the VM's agent does not save it: journalctl -t domain -t firmware says why"
+		relevo_fail "the VM's agent does not save it: journalctl -t domain -t firmware shows why"
 )
 
 # URI DOMAIN TEXT: succeeds if the XML of the running VM contains the text.
@@ -109,7 +109,7 @@ relevo_detach_device() (
 		relevo_has_device "$1" "$2" "$3" || exit 0
 		sleep 0.5
 	done
-	! relevo_has_device "$1" "$2" "$3" || relevo_fail 'the guest has not given it up, and still may'
+	! relevo_has_device "$1" "$2" "$3" || relevo_fail 'the guest has not released the device, but may still do so'
 )
 
 # URI DOMAIN TEXT XML: the same if the VM has the device.

@@ -66,7 +66,7 @@ relevo_remove_new_guest() (
 relevo_remove_new_clone() (
 	relevo_cib_has "//*[@id='$1']" || exit 0
 	! drbdadm role "$2" 2>/dev/null | grep -q Primary ||
-		relevo_fail 'the guest has it still, maybe on its other host'
+		relevo_fail 'the guest still has the device, maybe on its other host'
 	relevo_stop_resource "$1"
 	cibadmin --delete-all --force --xpath "//*[@id='$1']|//rsc_location[@rsc='$1']"
 )
@@ -87,7 +87,7 @@ relevo_is_online() (
 relevo_await_online() (
 	for node; do
 		relevo_await 180 1 relevo_is_online "$node" ||
-			relevo_fail "$node does not: is UDP port 5405 open in the firewalls of all hosts?"
+			relevo_fail "$node is not online: is UDP port 5405 open in the firewalls of all hosts?"
 	done
 )
 
@@ -127,7 +127,7 @@ relevo_forget_node() (
 		chrt --idle 0 crm_node --force --remove "$1" >/dev/null
 		crm_node --list | grep -qF " $1 " || exit 0
 	done
-	echo "pacemaker may list $1 again, until it is restarted: type the same command then"
+	echo "pacemaker may list $1 again, until it is restarted: then run the same command again"
 )
 
 # FILE: removes a password file that no fence device uses.

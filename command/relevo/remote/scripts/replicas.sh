@@ -84,7 +84,7 @@ relevo_replicas_accept() (
 	shift
 	for resource; do
 		relevo_await 120 1 relevo_replica_is_attached "$resource" ||
-			relevo_fail "the cluster does not start $resource here (relevo status says why)"
+			relevo_fail "the cluster does not start $resource here (relevo status shows why)"
 		case $(relevo_drbd_disk_state "$resource" | grep -vx UpToDate) in
 		'' | Consistent) ;;
 		*) relevo_fail "$resource is known to be out of date here, so $service stays stopped" ;;

@@ -52,7 +52,7 @@ relevo_prepare_ca() (
 	if [ ! -e $ca ]; then
 		openssl req -new -newkey rsa:3072 -nodes -subj /CN=sites-ca -keyout "$key" -out "$1/request"
 	elif [ ! -e "$key" ]; then
-		relevo_fail 'the key of its authority is not here, as /etc/pki/CA/private/cakey.pem'
+		relevo_fail 'the private key of its CA is not here, in /etc/pki/CA/private/cakey.pem'
 	elif ! relevo_has_own_ca || relevo_certificate_lasts $ca; then
 		exit 0
 	else
@@ -146,7 +146,7 @@ relevo_ringd_forget() (
 # DISKS
 relevo_check_sbd_disks() (
 	fence_pill -d "$1" dump >/dev/null 2>&1 ||
-		relevo_fail 'it has another disk there, or none (/dev/disk/by-id has names that hold on both)'
+		relevo_fail 'it has another disk there, or none (/dev/disk/by-id has names that are the same on both hosts)'
 )
 
 # DISK,DISK...
@@ -159,5 +159,5 @@ relevo_sbd_has_disks() (
 )
 
 relevo_check_sbd() (
-	systemctl is-active --quiet sbd || relevo_fail 'sbd does not run, which ends this host when it is lost'
+	systemctl is-active --quiet sbd || relevo_fail 'sbd does not run, so nothing would reset this host when it is lost'
 )

@@ -37,7 +37,7 @@ relevo_privately() (
 relevo_check_absent() (
 	for path; do
 		if [ -e "$path" ] || [ -L "$path" ]; then
-			relevo_fail "'$path' exists (rename it, or take another name)"
+			relevo_fail "'$path' exists (rename it, or choose another name)"
 		fi
 	done
 )

@@ -100,7 +100,7 @@ relevo_if_reboot_due() (
 # newest kernel has no DRBD module of the running generation.
 relevo_check_reboot() (
 	! command -v systemctl >/dev/null || systemctl --quiet is-enabled pacemaker ||
-		relevo_fail "pacemaker would not start, type 'systemctl enable pacemaker'"
+		relevo_fail "pacemaker would not start, run 'systemctl enable pacemaker'"
 	kernel=$(printf '%s\n' /boot/vmlinuz-[0-9]* | sed -n 's|^/boot/vmlinuz-\([0-9]\)|\1|p' | sort -V | tail -n 1)
 	[ -n "$kernel" ] || exit 0
 	old=$(cat /sys/module/drbd/version 2>/dev/null) || exit 0

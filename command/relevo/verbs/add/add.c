@@ -240,7 +240,7 @@ static enum exit_code check_guest_name(const char *name)
 	if (valid)
 		return EXIT_OK;
 	return cli_error(0, "a letter, then at most 49 letters, digits, '-', '_' and '.'",
-		"'%s' cannot be the name of a guest, its volume and its mirror", name);
+		"'%s' cannot be the name of a guest, its volume and its DRBD resource", name);
 }
 
 /* --size applies to the first disk. */
@@ -276,7 +276,7 @@ static enum exit_code check_options(struct add *add)
 			add_options.adopt !=
 		1)
 		return cli_error(0, "one of --image, --iso, --import, --from and --adopt",
-			"it must be clear where the system of '%s' comes from", name);
+			"'%s' needs exactly one source for its system", name);
 	if (add_is_import() && add_options.like)
 		return cli_error(0, "leave --like out", "'%s' stays as it is", name);
 	if (add_options.iso && access(add_options.iso, R_OK) < 0)
@@ -284,7 +284,7 @@ static enum exit_code check_options(struct add *add)
 	if (add_options.iso && *add_options.iso != '/')
 		return cli_error(0, NULL, "--iso needs a path that begins with '/'");
 	if (add_options.iso && add_options.size < 1 << 20)
-		return cli_error(0, "20G, say", "--size says how large the disk is to be");
+		return cli_error(0, "such as 20G", "--size is required for an empty disk");
 	if (add_options.cdrom && access(add_options.cdrom, R_OK) < 0)
 		return cli_error(errno, NULL, "cannot read '%s'", add_options.cdrom);
 	if (add_options.iso)
@@ -307,7 +307,7 @@ static enum exit_code check_name_unused(const struct guest *guest)
 
 		reply_part(reply, "file", &size);
 		if (size && !guest_is_unfinished(guest))
-			return cli_error(0, "take another name, or remove it",
+			return cli_error(0, "choose another name, or remove it",
 				"there is a file '%s' on '%s'", guest->file, guest->hosts[i]);
 		if (add_options.adopt && host_name_equal(guest->hosts[i], guest->self))
 			continue;
@@ -315,7 +315,7 @@ static enum exit_code check_name_unused(const struct guest *guest)
 			abort();
 		for (const char *at = reply; *(at = reply_part(at, "other", &size)); at += size)
 			if (memmem(at, size, element, strlen(element)))
-				return cli_error(0, "take another name",
+				return cli_error(0, "choose another name",
 					"libvirt on '%s' has a guest '%s'", guest->hosts[i],
 					guest->name);
 	}
@@ -343,7 +343,7 @@ static enum exit_code check_iso(const struct add *add, const char *path)
 		add->guest.self, add->home, shell_command("test -r %s", path), 20000, NULL);
 	if (reply)
 		return EXIT_OK;
-	return cli_error(0, "copy it there, or take another --home", "there is no '%s' on '%s'",
+	return cli_error(0, "copy it there, or choose another --home", "there is no '%s' on '%s'",
 		path, add->home);
 }
 
@@ -368,7 +368,7 @@ static enum exit_code choose_home(struct add *add)
 			   : is_home_of_model(add, guest->hosts[i]))
 			home = i;
 	if (self < 0)
-		return cli_error(0, "type it there",
+		return cli_error(0, "run it there",
 			"'%s' will be on '%s' and '%s', and this is '%s'", add->name,
 			guest->hosts[0], guest->hosts[1], guest->self);
 	if (wanted && !host_name_equal(guest->hosts[home], wanted))
@@ -496,7 +496,7 @@ static void make_plan(struct add *add)
 
 		step = plan_add_commands(plan, hosts, remove_disks);
 		shell_append(&step->run, remove_files);
-		step->title = "what an earlier call has left is removed";
+		step->title = "cleaning up after an earlier run";
 	} else { /* a rollback removes them, so they must be this command's own */
 		plan_add_check(plan, both_hosts, "a file is in the way",
 			shell_command("relevo_check_absent %p", &files));
@@ -529,7 +529,7 @@ static void describe_memory(const struct add *add)
 	char size[24];
 
 	if (add->guest.facts[home].free_memory < add->memory && !add->was_running)
-		printf("'%s' has only %s of memory free now: its kernel may end another guest for this one.\n",
+		printf("'%s' has only %s of memory free now: its kernel may kill another guest for this one.\n",
 			add->home, format_bytes(size, add->guest.facts[home].free_memory));
 	for (int i = 0; i < 2; i++)
 		left[i] = guest_memory_left(&add->guest, i, needed);
@@ -576,9 +576,10 @@ static void describe_plan(const struct add *add)
 	add_describe_disks(add, width);
 	printf("  %-*s  %s: %s of memory, %ld CPU%s%s%s\n", width, both_hosts, guest->file,
 		format_bytes(size, add->memory), add->vcpus, add->vcpus == 1 ? "" : "s",
-		add_options.like ? ", else as " : "", add_options.like ? add_options.like : "");
+		add_options.like ? ", otherwise like " : "",
+		add_options.like ? add_options.like : "");
 	printf("  %-*s  %s%s%s%s\n", width, "cluster", add->name,
-		add_options.directory ? "" : " and its mirror",
+		add_options.directory ? "" : " and its DRBD resource",
 		add->model ? ", with the options of " : "",
 		add->model ? xml_get(add->model, "id") : "");
 	describe_memory(add);
@@ -586,11 +587,11 @@ static void describe_plan(const struct add *add)
 		printf("Its firmware state (UEFI variables, TPM) is replicated to %s.\n",
 			add->store->path);
 	if (add_adopts_volume(add))
-		printf("%s's half of the mirror is filled while %s runs; until then %s depends on %s alone.\n",
+		printf("The replica on %s is synchronised while %s runs; until then %s depends on %s alone.\n",
 			add->peer, add->name, add->name, add->home);
 	if (is_emulated(add))
 		printf("%s runs without KVM: it is slow, and with qemu before 9.0 a live migration can crash it.\n"
-		       "Switch on virtualisation in the hosts' firmware first. Or have it stop and start in place of that, afterwards:\n"
+		       "Switch on virtualisation in the hosts' firmware first. Or disable its live migration afterwards:\n"
 		       "  crm_resource --resource %s --meta --set-parameter allow-migrate --parameter-value false\n",
 			add->name, add->name);
 	if (add->was_running)
@@ -598,7 +599,7 @@ static void describe_plan(const struct add *add)
 			!*list_copied_disks(add) ? ", and starts again at once"
 						 : ", and off while its disk is copied");
 	if (guest_is_unfinished(guest))
-		puts("An earlier call was cut off: what it has left is removed first.");
+		puts("An earlier run was interrupted: its leftovers are removed first.");
 }
 
 /* The VM does not run on its preferred node if that node has failed meanwhile. */
@@ -614,7 +615,7 @@ static void report_location(const struct add *add, const char *suffix)
 		sscanf(at, "running on: %71s", on);
 	if (add_options.adopt)
 		cli_report(add->name, "runs%s%s%s%s%s", *on ? " on " : "", on, suffix,
-			*old ? ". Its old disk is left, and it needs that no more: " : "", old);
+			*old ? ". Its old disk is kept, but no longer needed: " : "", old);
 	else
 		cli_report(add->name, "runs%s%s%s. To undo: relevo remove %s", *on ? " on " : "",
 			on, suffix, add->name);
@@ -653,7 +654,7 @@ static void report_result(const struct add *add)
 		(drbd_parse_proc(facts->states, &mirror->minor, 1, &drbd) == 1 ||
 			drbd_parse_events(facts->states, mirror->name, &drbd) == 1) &&
 		drbd.resync.known)
-		snprintf(suffix, sizeof(suffix), "; %d %% of its disk are equal on %s",
+		snprintf(suffix, sizeof(suffix), "; %d %% of its disk is in sync on %s",
 			drbd.resync.permille / 10, add->peer);
 	report_location(add, suffix);
 	host_facts_free(facts, 1);
@@ -670,7 +671,7 @@ static enum exit_code resume_add(struct add *add)
 		return cli_error(0, "relevo change changes it", "there is a guest '%s'", add->name);
 	plan_start(add);
 	if (!plan_options.print)
-		printf("%s is in the cluster already: an earlier call was cut off at its end.\n",
+		printf("%s is in the cluster already: an earlier run was interrupted just before it finished.\n",
 			add->name);
 	code = plan_execute(&add->plan);
 	if (code == EXIT_OK && !plan_options.print)
@@ -715,7 +716,8 @@ static enum exit_code run_add(char *const operands[], const struct deadline *dea
 		.hosts = add.guest.all,
 	};
 	add.plan.cleanup_hint = arena_printf(
-		add_options.adopt ? "the same command goes on" : "relevo remove %s", add.name);
+		add_options.adopt ? "run the same command again to resume" : "relevo remove %s",
+		add.name);
 	if (code == EXIT_OK)
 		code = add.guest.primitive ? resume_add(&add) : create_guest(&add);
 	free(add.source_xml);

@@ -95,6 +95,6 @@ enum exit_code add_take_devices(struct add *add, const xmlNode *domain,
 	}
 	if (!add->disks)
 		return cli_error(0, "virsh attach-disk gives it one",
-			"'%s' cannot be taken over: it has no disk", add->name);
+			"'%s' cannot be imported: it has no disk", add->name);
 	return find_firmware(add, domain);
 }

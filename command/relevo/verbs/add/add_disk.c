@@ -67,17 +67,17 @@ static enum exit_code check_directory(
 
 	next_line(rest, file);
 	if (!*type)
-		return cli_error(0, "mount it there", "there is no folder '%s' on '%s'",
+		return cli_error(0, "mount it there", "there is no directory '%s' on '%s'",
 			add_options.directory, call->host);
 	for (size_t i = 0; i < ARRAY_SIZE(shared_file_systems); i++)
 		is_shared = is_shared || strcmp(type, shared_file_systems[i]) == 0;
 	if (!is_shared)
-		return cli_error(0, "without --folder it gets a mirror",
-			"'%s' on '%s' is no folder that hosts share, but on a disk of its own (%s)",
+		return cli_error(0, "without --folder its disk is replicated by DRBD",
+			"'%s' on '%s' is not a shared directory, but on a local file system (%s)",
 			add_options.directory, call->host, type);
 	if (*file && !is_leftover(&add->guest, disk->path))
 		return cli_error(
-			0, "take another name, or remove it", "there is a file '%s'", file);
+			0, "choose another name, or remove it", "there is a file '%s'", file);
 	if (atoll(available) < disk->mirror.size && disk->source.name)
 		cli_report(add->name, "'%s' has %s free, which is less than its disk may take",
 			add_options.directory, format_bytes(free, atoll(available)));
@@ -151,15 +151,15 @@ static enum exit_code place_mirror(struct add *add, struct add_disk *disk)
 	if (!mirror->group)
 		mirror->group = add->disk->mirror.group;
 	if (mirror->adopted && !host_name_equal(add->home, add->guest.self))
-		return cli_error(0, "move it later, when both halves are equal",
-			"'%s' must be at home on '%s', where its volume is", add->name,
+		return cli_error(0, "move it later, when both replicas are in sync",
+			"the preferred node of '%s' must be '%s', where its volume is", add->name,
 			add->guest.self);
 	code = drbd_allocate(mirror, &add->guest);
 	disk->path = arena_printf("/dev/drbd%d", mirror->minor);
 	protocol = drbd_config_option(mirror->model, "net", "protocol");
 	if (*protocol && strcasecmp(protocol, "C") != 0)
 		add_note(add,
-			"its mirror gets protocol %s, as '%s' has: a failover can lose the last writes%s",
+			"its DRBD resource gets protocol %s, as '%s' has: a failover can lose the last writes%s",
 			protocol, xml_get(mirror->model, "name"),
 			add->disks > 1 ? ", and leave its disks at different ages" : "");
 	return code;
@@ -322,8 +322,8 @@ static void describe_mirror(const struct add *add, const struct new_drbd *mirror
 		mirror->adopted ? add->peer : both_hosts, mirror->group, mirror->volume,
 		format_bytes(size, mirror->size), available[0], guest->hosts[0], available[1],
 		guest->hosts[1]);
-	printf("  %-*s  mirror %s: /dev/drbd%d, TCP port %d\n", width, both_hosts, mirror->name,
-		mirror->minor, mirror->port);
+	printf("  %-*s  DRBD resource %s: /dev/drbd%d, TCP port %d\n", width, both_hosts,
+		mirror->name, mirror->minor, mirror->port);
 	if (mirror->tiebreaker.node)
 		printf("  %-*s  its tiebreaker, without a disk\n", width, mirror->tiebreaker.node);
 }
@@ -334,8 +334,8 @@ void add_describe_disks(const struct add *add, int width)
 	char size[24];
 
 	printf("%s will be a guest %s %s and %s, and run on %s:\n", add->name,
-		add_options.directory ? "of" : "on a mirror of", guest->hosts[0], guest->hosts[1],
-		add->home);
+		add_options.directory ? "of" : "with DRBD replicas on", guest->hosts[0],
+		guest->hosts[1], add->home);
 	for (int i = 0; i < add_count_volumes(add); i++)
 		if (add_options.directory)
 			printf("  %-*s  %s, up to %s\n", width, "shared", add->disk[i].path,

@@ -124,7 +124,7 @@ enum exit_code add_read_import(struct add *add)
 	else if (xml_named(root, "Envelope"))
 		code = add_read_ovf(add, text, size);
 	else if (!root && text && *start == '<')
-		code = cli_error(0, "xmllint says where", "'%s' is not well-formed XML", path);
+		code = cli_error(0, "xmllint shows where", "'%s' is not well-formed XML", path);
 	else
 		code = refuse_file(path);
 	xmlFreeDoc(document);

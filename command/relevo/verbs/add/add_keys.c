@@ -85,8 +85,8 @@ static enum exit_code split_keys(struct add *add, const char *text)
 		if (!has_key(line))
 			return cli_error(0,
 				"each key is one line, as in the file of ssh-keygen that ends with .pub",
-				"line %d of '%s' is no public key of ssh, or only a part of one",
-				number, add_options.key);
+				"line %d of '%s' is not a complete ssh public key", number,
+				add_options.key);
 		words_add(keys, line);
 	}
 	if (!keys->count)
@@ -110,7 +110,7 @@ enum exit_code add_read_keys(struct add *add)
 	if (!text)
 		return cli_error(errno, NULL, "cannot read '%s'", path);
 	if (strlen(text) != size)
-		return cli_error(0, "save it as UTF-8", "'%s' is UTF-16, or no text", path);
+		return cli_error(0, "save it as UTF-8", "'%s' is UTF-16, or not text", path);
 	normalize(text);
 	if (strstr(text, "PRIVATE KEY"))
 		return cli_error(0, "the public one ends with .pub", "'%s' is a private key", path);

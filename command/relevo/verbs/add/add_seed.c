@@ -79,8 +79,7 @@ enum exit_code add_check_seed(struct add *add)
 	if (problem)
 		return cli_error(0, NULL, "--address %s", problem);
 	if (address->family && address->length == PREFIX_NO_LENGTH)
-		return cli_error(
-			0, "192.0.2.155/24, say", "--address has no length of its network");
+		return cli_error(0, "such as 192.0.2.155/24", "--address has no prefix length");
 	if (gateway->family && (!address->family || !prefix_contains(address, gateway)))
 		return cli_error(0, NULL, "--gateway is not in the network of --address");
 	if (add_has_seed() && !add_options.key && !add_options.user_data)

@@ -80,8 +80,9 @@ static enum exit_code read_disk(struct add *add, const xmlNode *disk, struct dis
 		shell_command("relevo_source_disk %s %s %p", source_uri(), add->name, &arguments),
 		60000, why);
 	if (!reply || sscanf(reply_part(reply, "size", &size), "%*s %lld", &ret->size) != 1)
-		return cli_error(0, NULL, "libvirt does not tell the size of the disk of '%s'%s%s",
-			add->name, reply ? "" : ": ", reply ? "" : why);
+		return cli_error(0, NULL,
+			"libvirt does not report the size of the disk of '%s'%s%s", add->name,
+			reply ? "" : ": ", reply ? "" : why);
 	path = reply_part(reply, "path", &size);
 	ret->name = ret->path =
 		size ? arena_printf("%.*s", (int)strcspn(path, "\n"), path)
@@ -133,7 +134,7 @@ static enum exit_code parse_source(struct add *add, const char *reply)
 	enum exit_code code;
 
 	if (!document)
-		return cli_error(0, NULL, "libvirt does not say what '%s' is", add->name);
+		return cli_error(0, NULL, "libvirt does not describe '%s'", add->name);
 	code = add_take_devices(add, xmlDocGetRootElement(document), read_disk);
 	if (code == EXIT_OK)
 		code = add_check_firmware_files(add);
@@ -160,19 +161,20 @@ enum exit_code add_read_source(struct add *add)
 	size_t size;
 
 	if (add_options.from && !ssh_arguments())
-		return cli_error(0, "qemu+ssh://kvm1/system, say", "--from takes a libvirt by ssh");
+		return cli_error(0, "such as qemu+ssh://kvm1/system",
+			"--from needs a libvirt URI that uses ssh");
 	call.commands = shell_command("relevo_source_facts %s %s", source_uri(), add->name);
 	host_call_all(LOCAL_URI, &call, 1, &deadline);
 	if (call.status != 0) {
 		free(call.text);
-		return cli_error(0, NULL, "cannot take '%s' over: %s", add->name, call.why);
+		return cli_error(0, NULL, "cannot import '%s': %s", add->name, call.why);
 	}
 	state = reply_part(call.text, "state", &size);
 	add->was_running = strncmp(state, "shut off", 8) != 0;
 	add->was_autostarted = memmem(state, size, "enable\n", 7);
 	code = has_managed_save(state)
 		       ? cli_error(0, "virsh start, then virsh shutdown",
-				 "'%s' sleeps: its memory is saved, and belongs to its disk",
+				 "'%s' is suspended: its saved memory depends on its disk",
 				 add->name)
 		       : parse_source(add, call.text);
 	if (code == EXIT_OK && add_options.adopt &&

@@ -171,8 +171,9 @@ static xmlDoc *run_virt_install(const struct add *add)
 	if (strncmp(why, "ERROR ", 6) == 0)
 		why += strcspn(why, " ") + strspn(why + 5, " ");
 	if (!document)
-		cli_error(r < 0 ? -r : 0, NULL, "virt-install does not say what suits '%s'%s%s",
-			add->name, *why ? ": " : "", why);
+		cli_error(r < 0 ? -r : 0, NULL,
+			"virt-install cannot generate a definition for '%s'%s%s", add->name,
+			*why ? ": " : "", why);
 	return document;
 }
 

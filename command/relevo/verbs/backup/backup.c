@@ -478,13 +478,13 @@ static enum exit_code check_arguments(struct backup *backup, const char *directo
 	char path[PATH_MAX + 1];
 
 	if (!*backup->guest || strchr(backup->guest, '/'))
-		return cli_error(
-			0, "virsh list shows the names", "'%s' is no guest's name", backup->guest);
+		return cli_error(0, "virsh list shows the names", "'%s' is not a valid guest name",
+			backup->guest);
 	if (!realpath(directory, path))
 		return cli_error(errno, "create it, or mount what belongs there",
-			"cannot use the folder '%s'", directory);
+			"cannot use the directory '%s'", directory);
 	if (strlen(path) >= sizeof(backup->target))
-		return cli_error(ENAMETOOLONG, NULL, "cannot use the folder '%s'", directory);
+		return cli_error(ENAMETOOLONG, NULL, "cannot use the directory '%s'", directory);
 	strcpy(backup->target, path);
 	snprintf(path, sizeof(path), "%s/", directory);
 	*target_fd = file_open(path, O_RDONLY | O_DIRECTORY, 0);
@@ -492,9 +492,9 @@ static enum exit_code check_arguments(struct backup *backup, const char *directo
 		return cli_error(ENOTDIR, NULL, "cannot use '%s'", directory);
 	if (*target_fd < 0)
 		return cli_error(-*target_fd, *target_fd == -ELOOP ? FILE_LINK_HINT : NULL,
-			"cannot use the folder '%s'", directory);
+			"cannot use the directory '%s'", directory);
 	if (faccessat(*target_fd, ".", W_OK, 0) < 0)
-		return cli_error(errno, NULL, "cannot write to the folder '%s'", directory);
+		return cli_error(errno, NULL, "cannot write to the directory '%s'", directory);
 	if (missing)
 		return cli_error(0, NULL, "there is no %s", missing);
 	return EXIT_OK;
@@ -559,7 +559,7 @@ static void report_consistency(const struct backup *backup)
 
 	while ((item = next_value(backup, "shared", item)))
 		cli_report(backup->guest,
-			"disk %s is shareable; if another guest writes to it, too, the copy is not of one moment",
+			"disk %s is shareable; if another guest writes to it, too, the copy is not consistent",
 			value_of(item));
 	while ((item = next_value(backup, "rest", item)))
 		cli_report(backup->guest, "not in the backup: %s", value_of(item));
@@ -568,11 +568,11 @@ static void report_consistency(const struct backup *backup)
 		cli_report(backup->guest, "its file systems were frozen for %s ms", value_of(item));
 	else
 		cli_report(backup->guest,
-			"its file systems are as after a power cut, as no guest agent could freeze them (%s)",
+			"its file systems are only crash-consistent, because no guest agent could freeze them (%s)",
 			value_of(next_value(backup, "unfrozen", NULL)));
 	if (backup->guard.scratch->frozen)
 		cli_report(backup->guest,
-			"its file systems may still be frozen, as its agent does not answer; if it hangs, type virsh domfsthaw %s",
+			"its file systems may still be frozen, because its agent does not answer; if it hangs, run virsh domfsthaw %s",
 			backup->guest);
 }
 
@@ -607,11 +607,11 @@ static const char *explain_failure(
 	const struct backup *backup, int r, const struct answer *answer, const char *fallback)
 {
 	if (backup->guard.scratch->full)
-		return "what the guest has overwritten meanwhile takes too much room (name a folder with more of it by --scratch)";
+		return "there is no space for the blocks that the guest has overwritten meanwhile (choose a larger directory with --scratch)";
 	if (r == -ENOENT)
 		return "the guest was stopped, or has moved to another node";
 	if (r == -ENODATA)
-		return "it was ended by a migration of the guest, or by hand";
+		return "it was aborted by a migration of the guest, or manually";
 	return r < 0 ? answer->text : fallback;
 }
 
@@ -695,7 +695,7 @@ static enum exit_code copy_disks(struct backup *backup)
 	r = backup_guard_end_job(backup->guest, backup->guard.scratch->frozen, &answer);
 	if (r == 0 || r == -ENODATA)
 		return EXIT_OK;
-	cli_error(0, NULL, "the backup of guest '%s' is not whole: %s", backup->guest,
+	cli_error(0, NULL, "the backup of guest '%s' is incomplete: %s", backup->guest,
 		explain_failure(backup, r, &answer, ""));
 	return EXIT_PROBLEM;
 }
@@ -812,12 +812,12 @@ static const struct words *list_options(void)
 static enum exit_code run_backup(char *const operands[], const struct deadline *deadline)
 {
 	if (options.all && operands[1])
-		return cli_error(0, NULL, "backup --all takes only FOLDER, and no VM");
+		return cli_error(0, NULL, "backup --all takes only DIRECTORY, and no VM");
 	if (options.all)
 		return backup_all(operands[0], list_options(), deadline);
 	if (!operands[1])
 		return cli_error(
-			0, "or --all and FOLDER", "backup takes GUEST FOLDER, not 1 operand");
+			0, "or --all and DIRECTORY", "backup takes GUEST DIRECTORY, not 1 operand");
 	if (plan_options.print)
 		return cli_error(
 			0, NULL, "--print needs --all: one backup runs on this host alone");

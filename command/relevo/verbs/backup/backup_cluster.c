@@ -107,7 +107,7 @@ static enum exit_code back_up_guest(struct backup_run *run, const xmlNode *primi
 		return EXIT_OK;
 	}
 	if (!*host)
-		return cli_error(0, "relevo status says why",
+		return cli_error(0, "relevo status shows why",
 			"cannot back up '%s', because it does not run", id);
 	definition = host_run(run->self, host,
 		shell_command("relevo_definition %s", cib_parameter(primitive, "config")),

@@ -54,7 +54,7 @@ static enum exit_code parse_size(const char *word, const char *text, struct chan
 {
 	ret->relative = *text == '+';
 	if (ret->relative && ret->kind == CHANGE_MEMORY)
-		return cli_error(0, "memory=4G", "'%s' does not say how much it is to have", word);
+		return cli_error(0, "memory=4G", "'%s' does not specify an amount", word);
 	return size_option_parse(arena_printf("%.*s", (int)(text - word) + ret->relative, word),
 		text + ret->relative, ret->kind == CHANGE_MEMORY ? SIZE_OF_MEMORY : SIZE_OF_DISK,
 		&ret->amount);
@@ -65,7 +65,7 @@ static enum exit_code parse_vcpus(const char *word, const char *text, struct cha
 	long number;
 
 	if (value_integer(text, &number) < 0 || number < 1 || number > 512)
-		return cli_error(0, "vcpus=2", "'%s' has no number that makes sense", word);
+		return cli_error(0, "vcpus=2", "'%s' has no valid number", word);
 	ret->amount = number;
 	return EXIT_OK;
 }
@@ -78,7 +78,7 @@ static enum exit_code parse_nic(const char *word, const char *text, struct chang
 	if ((*text == '-' || *text == '+') && text[1] && value_text(text) == 0)
 		return EXIT_OK;
 	return cli_error(0, "net=+br1 adds one to that bridge, net=-MAC removes one",
-		"'%s' says neither + nor -", word);
+		"'%s' has neither + nor -", word);
 }
 
 enum exit_code change_parse(const char *word, struct change_request *ret)
@@ -88,7 +88,7 @@ enum exit_code change_parse(const char *word, struct change_request *ret)
 
 	*ret = (struct change_request){ .kind = CHANGE_DISK_SIZE };
 	if (!length || length >= sizeof(ret->disk) || !word[length] || !*value)
-		return cli_error(0, EXAMPLES, "'%s' is no change", word);
+		return cli_error(0, EXAMPLES, "'%s' is not a valid change", word);
 	snprintf(ret->disk, sizeof(ret->disk), "%.*s", (int)length, word);
 	if (word[length] == '@') {
 		ret->kind = CHANGE_MOVE;
@@ -107,7 +107,7 @@ enum exit_code change_parse(const char *word, struct change_request *ret)
 		return strcasecmp(value, "replicated") == 0
 			       ? EXIT_OK
 			       : cli_error(0, "firmware=replicated is the only one",
-					 "'%s' is no change", word);
+					 "'%s' is not a valid change", word);
 	}
 	if (strcasecmp(ret->disk, "cpu") == 0) {
 		ret->kind = CHANGE_CPU_MODEL;
@@ -177,9 +177,9 @@ static enum exit_code check_guest(const struct guest *guest)
 		return cli_error(0, "relevo status lists them", "the cluster has no guest '%s'",
 			guest->name);
 	if (!guest->xml)
-		return cli_error(0, "copy it from a backup, or mend it",
-			"'%s' of guest '%s' is missing, or is no XML of libvirt's", guest->file,
-			guest->name);
+		return cli_error(0, "copy it from a backup, or fix it",
+			"'%s' of guest '%s' is missing, or is not a libvirt definition",
+			guest->file, guest->name);
 	for (int i = 0; i < guest->count; i++)
 		if (*guest_job(guest, i))
 			return cli_error(0, "try again when that has ended",
@@ -248,10 +248,11 @@ static void describe_guest(const struct guest *guest)
 	for (int i = 0; i < guest->mirrors && !problem; i++) {
 		problem = guest_mirror_problem(guest, guest->mirror[i]);
 		if (problem)
-			printf("; its mirror %s %s", guest->mirror[i], problem);
+			printf("; its DRBD resource %s %s", guest->mirror[i], problem);
 	}
 	if (guest->mirrors && !problem)
-		printf("; its mirror%s good on both sites", guest->mirrors > 1 ? "s are" : " is");
+		printf("; its DRBD resource%s UpToDate on both sites",
+			guest->mirrors > 1 ? "s are" : " is");
 	puts(".");
 }
 

@@ -73,7 +73,7 @@ enum exit_code change_check_agent(const struct guest *guest, const char *name)
 		read_start_record(guest, status, name, &record);
 	if (!record.needs_restart)
 		return EXIT_OK;
-	return cli_error(0, "move it to its other host once, live",
-		"'%s' would be started anew: since an update or a crm_resource --refresh the cluster does not know that its agent can change '%s'",
+	return cli_error(0, "live-migrate it to its other host once",
+		"'%s' would be restarted: since an update or a crm_resource --refresh the cluster does not know that its agent can change '%s'",
 		guest->name, name);
 }

@@ -127,14 +127,14 @@ static void plan_hotplug(
 	words_add(&device, xml_dump(element, false));
 	if (attach) {
 		step = plan_add_step(plan, guest->on, "relevo_attach_device %p", &device);
-		step->title = arena_printf("it gets %s", name);
+		step->title = arena_printf("attaching %s", name);
 		/* The VM may have been restarted meanwhile, from its new definition. */
 		step->done = shell_command(
 			"relevo_has_device %s %s %s", guest->uri, guest->domain, mark);
 		step->undo = shell_command("relevo_detach_if_present %p", &device);
 	} else {
 		step = plan_add_step(plan, guest->on, "relevo_detach_device %p", &device);
-		step->title = arena_printf("it gives up %s", name);
+		step->title = arena_printf("detaching %s", name);
 		step->undo = shell_command("relevo_attach_device %p", &device);
 	}
 	step->follows_guest = true;
@@ -219,7 +219,7 @@ static enum exit_code add_interface(
 
 	for (int i = 0; i < guest->count; i++)
 		if (!guest_has_bridge(guest, i, bridge))
-			return cli_error(0, "take one that all of its hosts have",
+			return cli_error(0, "choose one that all of its hosts have",
 				"there is no bridge '%s' on '%s'", bridge, guest->hosts[i]);
 	return attach_nic(change, definition, running, bridge);
 }
@@ -302,7 +302,7 @@ static struct plan_step *plan_image(struct change *change, const xmlNode *disk, 
 	const char *host = *change->guest.on ? change->guest.on : change->guest.self;
 
 	plan_add_step(plan, host, "relevo_check_image_empty %s %s", path, format)->title =
-		arena_printf("looking at %s", path);
+		arena_printf("checking %s", path);
 	return plan_add_step(plan, host, "relevo_privately qemu-img create -q -f %s %s %lld",
 		format, path, size);
 }
@@ -346,8 +346,8 @@ static enum exit_code add_disk(struct change *change, const struct change_reques
 
 	if (!guest->disks || first->read_only ||
 		(first->place != GUEST_IN_FILE && first->place != GUEST_ON_MIRROR))
-		return cli_error(0, "for one whose disks are on mirrors, or files, it does",
-			"relevo adds no disk to '%s'", guest->name);
+		return cli_error(0, "its disks must be on DRBD or in files",
+			"cannot add a disk to '%s'", guest->name);
 	if (disk)
 		plan_image(change, disk, request->amount);
 	else
@@ -358,7 +358,9 @@ static enum exit_code add_disk(struct change *change, const struct change_reques
 	change_describe(change, xml_get(xml_child(disk, "target"), "dev"),
 		"a new disk of %s, %s: %s%s", format_bytes(size, request->amount),
 		running ? "now" : "at its next start",
-		first->place == GUEST_IN_FILE ? "" : "a mirror as that of the first one, ", path);
+		first->place == GUEST_IN_FILE ? ""
+					      : "a DRBD resource like that of the first disk, ",
+		path);
 	if (!running || !find_disk(running, NULL, path)) {
 		code = place_device(guest, disk, running);
 		plan_hotplug(change, &change->plan, disk, true);
@@ -410,7 +412,7 @@ static enum exit_code remove_disk(struct change *change, const struct change_req
 
 	if (disk ? !element || disk == guest->disk || (!mirror && disk->place != GUEST_IN_FILE)
 		 : !mirror && !is_in_other_definition(guest, find_target, request->disk))
-		return cli_error(0, "only one on a mirror or in a file, and not the first",
+		return cli_error(0, "the disk must be on DRBD or in a file, and not be the first",
 			"'%s' has no disk '%s' that relevo removes", guest->name, request->disk);
 	if (disk_user)
 		return cli_error(0, NULL, "'%s' uses a disk of '%s', too", disk_user, guest->name);
@@ -423,10 +425,11 @@ static enum exit_code remove_disk(struct change *change, const struct change_req
 		return code;
 	require_confirmation(change, request->disk);
 	if (!disk) {
-		change_describe(change, request->disk, "what an earlier call has left of it goes");
+		change_describe(
+			change, request->disk, "the leftovers of an earlier run are removed");
 		return EXIT_OK;
 	}
-	change_describe(change, disk->name, "goes with %s, and cannot be had back: %s",
+	change_describe(change, disk->name, "is deleted permanently, with %s: %s",
 		format_bytes(size, guest_disk_size(guest, disk)), disk->path);
 	plugged = running ? find_disk(running, NULL, disk->path) : NULL;
 	if (plugged)

@@ -79,7 +79,7 @@ static enum exit_code choose_target_size(const struct guest *guest,
 		if (request->relative ? increment != request->amount
 				      : pending_target != request->amount)
 			return cli_error(0, NULL,
-				"an earlier change of '%s' to %s was cut off: relevo change %s %s=%lld ends it",
+				"an earlier change of '%s' to %s was interrupted: relevo change %s %s=%lld completes it",
 				request->disk, format_bytes(new, pending_target), guest->name,
 				request->disk, pending_target);
 		*ret = pending_target; /* may be below the present size, because LVM rounds to
@@ -87,7 +87,7 @@ static enum exit_code choose_target_size(const struct guest *guest,
 		return EXIT_OK;
 	}
 	if (*ret < current)
-		return cli_error(0, "what is in it would be cut off",
+		return cli_error(0, "its data would be truncated",
 			"'%s' has %s and cannot be made smaller", request->disk,
 			format_bytes(old, current));
 	return EXIT_OK;
@@ -130,7 +130,7 @@ static enum exit_code check_metadata_space(const struct drbd_replica *replica, l
 	if (!meta || meta->size >= needed)
 		return EXIT_OK;
 	return cli_error(0, "lvextend it on both hosts first",
-		"'%s' on '%s' has no room for DRBD's data of such a disk: it needs %s",
+		"'%s' on '%s' has no room for the DRBD metadata of such a disk: it needs %s",
 		replica->meta, replica->host->host, format_bytes(text, needed));
 }
 
@@ -154,7 +154,7 @@ static enum exit_code find_growths(const struct guest *guest, const struct guest
 		growth->volume = host_find_volume(replica->host, replica->backing);
 		if (!growth->volume)
 			return cli_error(0, "make it larger by hand, then: drbdadm resize",
-				"'%s' on '%s' is no volume of LVM's", replica->backing,
+				"'%s' on '%s' is not an LVM volume", replica->backing,
 				replica->host->host);
 		code = check_free_space(
 			guest, growth, *replica->meta ? target : add_metadata_size(target));
@@ -297,8 +297,8 @@ static enum exit_code grow_mirror(struct change *change, const struct change_req
 
 	/* After an interrupted run, the new part of the disk may still be synchronizing. */
 	if (problem && !find_pending_resize(&change->guest, request, &increment, &pending_target))
-		return cli_error(0, "try again when it is good on all sites", "mirror '%s' %s",
-			disk->mirror, problem);
+		return cli_error(0, "try again when it is UpToDate on all sites",
+			"DRBD resource '%s' %s", disk->mirror, problem);
 	code = check_drbd_version(&change->guest, disk);
 	if (code == EXIT_OK)
 		code = find_growths(&change->guest, disk, target, growths, &count);

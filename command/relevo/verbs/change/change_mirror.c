@@ -67,12 +67,12 @@ static enum exit_code check_single_change(struct change *change, const struct gu
 	const char *list = cib_parameter(guest->primitive, "mirrors");
 
 	if (change->changes_mirror)
-		return cli_error(0, "one call for each",
-			"a call adds or removes one disk on a mirror, not several");
+		return cli_error(0, "run one command for each",
+			"only one disk on DRBD can be added or removed at a time");
 	if (disk && !value_has_word(list, disk->mirror, strlen(disk->mirror)))
 		return cli_error(0, "its mirrors= must name them",
-			"the agent of '%s' does not know the mirror '%s' below '%s'", guest->name,
-			disk->mirror, disk->name);
+			"the agent of '%s' does not know the DRBD resource '%s' below '%s'",
+			guest->name, disk->mirror, disk->name);
 	change->changes_mirror = true;
 	return change_check_agent(guest, "mirrors");
 }
@@ -108,7 +108,7 @@ static enum exit_code plan_clone(struct change *change, const struct new_drbd *m
 
 	*ret_clone = entries_add_mirror(&entries, guest, mirror, model);
 	code = entries_plan_check(&entries, &change->plan);
-	step->title = "the cluster takes its mirror";
+	step->title = "adding its DRBD resource to the cluster";
 	step->input = entries_end(&entries);
 	step->undo = shell_command("relevo_remove_new_clone %s %s", *ret_clone, mirror->name);
 	step->undo_required = true;
@@ -163,7 +163,7 @@ static enum exit_code find_hosts(const struct guest *guest, int ret[2])
 	return count == 2
 		       ? EXIT_OK
 		       : cli_error(0, NULL,
-				 "relevo makes mirrors of two hosts, and '%s' has %d with its data",
+				 "relevo creates DRBD resources with two replicas, and '%s' has %d",
 				 first->mirror, count);
 }
 
@@ -184,7 +184,7 @@ static enum exit_code check_resumed(const struct guest *guest, const struct new_
 			(volume->size < mirror->size ||
 				volume->size - mirror->size >= group->extent))
 			return cli_error(0, NULL,
-				"an earlier call that adds a disk of %s was cut off: relevo change %s disk=+%lldM ends it",
+				"an earlier run that adds a disk of %s was interrupted: relevo change %s disk=+%lldM completes it",
 				format_bytes(size, volume->size), guest->name, volume->size >> 20);
 	}
 	return EXIT_OK;
@@ -210,7 +210,7 @@ static enum exit_code plan_new_mirror(
 		if (mirror->has_leftovers)
 			plan_add_commands(plan, drbd_all_hosts(guest, mirror),
 				drbd_remove_unfinished(guest, mirror))
-				->title = "what an earlier call has left is removed";
+				->title = "cleaning up after an earlier run";
 		drbd_plan_create(plan, guest, mirror);
 		code = plan_clone(change, mirror, model, &clone);
 	} else if (!mirror->has_leftovers) {
@@ -245,7 +245,7 @@ enum exit_code change_add_mirror(
 	mirror.tag_suffix = arena_printf(".%s" GUEST_TAG_ADDING_DISK, ret_disk);
 	if (code == EXIT_OK && !(primitive && cib_clone(primitive)))
 		code = cli_error(0, "docs/live-migration.md has an example",
-			"the cluster has no clone of the mirror '%s'", guest->disk->mirror);
+			"the cluster has no clone of the DRBD resource '%s'", guest->disk->mirror);
 	if (code == EXIT_OK)
 		code = find_hosts(guest, mirror.host);
 	if (code == EXIT_OK)
@@ -294,8 +294,8 @@ static enum exit_code check_removal(const struct guest *guest, const char *mirro
 	for (int i = 0; i < guest->disks; i++)
 		if (strcmp(guest->disk[i].mirror, mirror) == 0 &&
 			strcmp(guest->disk[i].name, disk) != 0)
-			return cli_error(0, NULL, "the mirror '%s' of '%s' has '%s', too", mirror,
-				disk, guest->disk[i].name);
+			return cli_error(0, NULL, "the DRBD resource '%s' of '%s' has '%s', too",
+				mirror, disk, guest->disk[i].name);
 	for (int i = 0; i < guest->replicas; i++) {
 		const struct drbd_replica *replica = &guest->replica[i];
 		const struct host_volume *volume =
@@ -304,7 +304,7 @@ static enum exit_code check_removal(const struct guest *guest, const char *mirro
 		if (strcmp(replica->mirror, mirror) == 0 && volume &&
 			host_find_snapshot(replica->host, volume))
 			return cli_error(0, "lvremove it first, if nobody needs it",
-				"'%s' on '%s' would be lost, as it is a snapshot of '%s'",
+				"'%s' on '%s' would be lost, because it is a snapshot of '%s'",
 				host_find_snapshot(replica->host, volume)->path,
 				replica->host->host, disk);
 	}
@@ -326,10 +326,11 @@ static enum exit_code plan_cib_removal(struct change *change, const char *mirror
 		return EXIT_OK;
 	patch = cib_removal_patch(xmlDocGetRootElement(guest->cib), ids, why);
 	if (!patch)
-		return cli_error(0, "give it its own first", "'%s' stays: %s", mirror, why);
+		return cli_error(
+			0, "give that entry its own copy first", "'%s' stays: %s", mirror, why);
 	step = plan_add_step(plan, guest->self, "cibadmin --patch --xml-pipe");
 	step->input = arena_printf("%s", patch);
-	step->title = "its mirror goes";
+	step->title = "removing its DRBD resource";
 	step->no_rollback = true;
 	plan_add_step(plan, guest->self, WAIT_FOR_CLUSTER);
 	return EXIT_OK;

@@ -65,11 +65,11 @@ static enum exit_code prepare_volume_move(const struct change_request *request,
 			request->argument, facts->host);
 	if (!ret->path)
 		return cli_error(
-			0, NULL, "'%s' on '%s' is no volume of LVM's", configured, facts->host);
+			0, NULL, "'%s' on '%s' is not an LVM volume", configured, facts->host);
 	ret->old = find_old_volume(facts, configured, ret->path, tag);
 	if (ret->old && host_find_snapshot(facts, ret->old))
 		return cli_error(0, "lvremove it first, if nobody needs it",
-			"'%s' on '%s' would be lost, as it is a snapshot of '%s'",
+			"'%s' on '%s' would be lost, because it is a snapshot of '%s'",
 			host_find_snapshot(facts, ret->old)->path, facts->host, ret->old->path);
 	if (!ret->old || strstr(ret->old->tags, tag))
 		return EXIT_OK;
@@ -130,7 +130,7 @@ static void plan_replica(struct change *change, const struct change_request *req
 	step->no_rollback = true;
 
 	step = plan_add_step(plan, host, "relevo_drbd_await_sync %s", volume);
-	step->title = arena_printf("%s is filled anew on %s", request->disk, host);
+	step->title = arena_printf("resynchronising %s on %s", request->disk, host);
 	step->shows_output = true;
 	step = plan_add_step(plan, host, "lvremove --quiet --yes %p", &old_volumes);
 	shell_add(&step->run, "sync %s", disk);
@@ -149,9 +149,9 @@ static enum exit_code move_replica(struct change *change, const struct change_re
 		prepare_volume_move(request, replica->host, replica->backing, tag, &moves[0]);
 
 	if (code == EXIT_OK && meta && !guest_has_volume(&change->guest, host, meta))
-		return cli_error(0, "give this one a volume of its own for it first",
-			"'%s' on '%s' has DRBD's data of other mirrors, too", replica->meta,
-			replica->host->host);
+		return cli_error(0, "give this resource its own metadata volume first",
+			"'%s' on '%s' also holds the metadata of other DRBD resources",
+			replica->meta, replica->host->host);
 	if (code == EXIT_OK && *replica->meta)
 		code = prepare_volume_move(request, replica->host, replica->meta, tag, &moves[1]);
 	if (code != EXIT_OK || (!moves[0].old && !moves[1].old))
@@ -174,7 +174,7 @@ enum exit_code change_move(struct change *change, const struct change_request *r
 
 	if (!disk || disk->place != GUEST_ON_MIRROR)
 		return cli_error(
-			0, NULL, "'%s' has no disk '%s' on a mirror", guest->name, request->disk);
+			0, NULL, "'%s' has no disk '%s' on DRBD", guest->name, request->disk);
 	for (int i = 0; i < 2 * guest->replicas && code == EXIT_OK; i++) {
 		const struct drbd_replica *replica = &guest->replica[i % guest->replicas];
 		bool runs_guest = host_name_equal(replica->host->host, guest->on);
@@ -187,12 +187,12 @@ enum exit_code change_move(struct change *change, const struct change_request *r
 		return code;
 	problem = guest_mirror_problem(guest, disk->mirror);
 	if (problem && !unfinished)
-		return cli_error(0, "try again when it is good on all sites", "mirror '%s' %s",
-			disk->mirror, problem);
+		return cli_error(0, "try again when it is UpToDate on all sites",
+			"DRBD resource '%s' %s", disk->mirror, problem);
 	change_describe(change, disk->name,
 		change->plan.steps == before
 			? "is on %s already"
-			: "moves to %s now, one site after the other. Until each is filled, the other one has the only good copy.",
+			: "moves to %s now, one site after the other. During each resync, the other site has the only UpToDate replica.",
 		request->argument);
 	return EXIT_OK;
 }

@@ -313,7 +313,7 @@ static void plan_size(struct change *change, const struct quantity *quantity,
 			transition);
 	else if (setting->has_rule)
 		change_describe(change, quantity->name,
-			"%s once it was started anew and you type this again: it was started with %s at the most, and a rule in the cluster says when it has how much",
+			"%s after you restart it and run this command again: it was started with %s at the most, and a rule in the cluster sets the amount",
 			transition, limit);
 	else
 		change_describe(change, quantity->name,
@@ -345,7 +345,7 @@ static enum exit_code check_cpus(const struct guest *guest, long long wanted)
 	if (wanted <= MAX_CPUS_WITHOUT_IOMMU || xml_is(domain, "type", "xen") ||
 		xml_child(xml_child(domain, "devices"), "iommu"))
 		return EXIT_OK;
-	return cli_error(0, "take fewer, or give it an <iommu> in its file",
+	return cli_error(0, "choose fewer, or give it an <iommu> in its file",
 		"'%s' could not start with %lld CPUs: more than %d need an IOMMU", guest->name,
 		wanted, MAX_CPUS_WITHOUT_IOMMU);
 }

@@ -139,7 +139,7 @@ static void print_finding(const struct finding *finding, FILE *to)
 	print_text(to, ": ", finding->what);
 	print_text(to, "  why:  ", finding->check->why);
 	if (finding->mend)
-		print_text(to, "  mend: ", finding->mend);
+		print_text(to, "  fix:  ", finding->mend);
 	if (finding->command)
 		print_text(to, "  run:  ", finding->command);
 	fputc('\n', to);
@@ -346,7 +346,7 @@ static enum exit_code read_saved(const char *path, const struct deadline *deadli
 	if (*ret && wrap_configuration(*ret) &&
 		xml_child(xmlDocGetRootElement(*ret), "configuration"))
 		return EXIT_OK;
-	return cli_error(0, guess_format(text, size), "'%s' is no CIB in XML", path);
+	return cli_error(0, guess_format(text, size), "'%s' is not a CIB in XML", path);
 }
 
 static enum exit_code read_cluster(const struct deadline *deadline, xmlDoc **ret)
@@ -399,10 +399,10 @@ static const char *find_validation_obstacle(void)
 	const char *path = doctor_options.cib ? doctor_options.cib : getenv("CIB_file");
 
 	if (geteuid() != 0)
-		return "what the agents say: only root may run them";
+		return "the agents' validation: only root may run them";
 	return !path || is_trusted_file(path)
 		       ? NULL
-		       : "what the agents say: others than you can change that file, and they would "
+		       : "the agents' validation: other users can change that file, and the agents would "
 			 "run with its parameters";
 }
 
@@ -468,7 +468,7 @@ static enum exit_code run(char *const operands[], const struct deadline *deadlin
 	(void)operands;
 	if (unknown)
 		return cli_error(
-			0, "relevo doctor --list has their names", "'%s' is no check", unknown);
+			0, "relevo doctor --list has their names", "'%s' is not a check", unknown);
 	if (doctor_options.list) {
 		report_checks(stdout);
 		return EXIT_OK;

@@ -96,7 +96,7 @@ void check_certificates(struct doctor *doctor)
 				facts->node, certificate->ends < facts->now ? "expired" : "expires",
 				format_day(certificate->ends));
 			doctor_advise(doctor,
-				"a CA of your own has to issue a new one; else type this on a host that has the CA's key");
+				"if you use your own CA, issue a new certificate with it; otherwise run this on a host that has the CA's key");
 			doctor_suggest_join(doctor);
 		}
 	}

@@ -42,7 +42,7 @@ const struct doctor_check doctor_checks[] = {
 	{
 		"fence-device",
 		SEVERITY_ERROR,
-		"No fence device is for a node.",
+		"A node has no fence device.",
 		"When that node is lost, the cluster waits for somebody to confirm that it is off, "
 		"and starts nothing.",
 		check_fence_device,
@@ -50,7 +50,7 @@ const struct doctor_check doctor_checks[] = {
 	{
 		"fence-target",
 		SEVERITY_WARNING,
-		"A fence device may run on the node that it is for.",
+		"A fence device may run on its own target node.",
 		"There it does not prove that the other nodes reach the device, and it is lost with "
 		"the node.",
 		check_fence_target,
@@ -58,22 +58,22 @@ const struct doctor_check doctor_checks[] = {
 	{
 		"fence-race",
 		SEVERITY_WARNING,
-		"Two nodes without a third vote, and neither has a head start when they fence each other.",
-		"When the nodes lose sight of each other, each fences the other, and both are off.",
+		"Two nodes have no quorum node or device, and no fencing delay that decides a fence race.",
+		"When the nodes lose contact, each fences the other, and both are off.",
 		check_fence_race,
 	},
 	{
 		"quorum-vote",
 		SEVERITY_ERROR,
 		"A node has no vote from the quorum device.",
-		"When its peer is lost, it has no quorum: it fences nobody and stops its services.",
+		"When its peer is lost, it has no quorum: it cannot fence, and stops its services.",
 		check_device_vote,
 	},
 	{
 		"fence-test",
 		SEVERITY_NOTICE,
 		"A node was never fenced since the cluster started.",
-		"A wrong password or a BMC that is off shows when the node is needed least.",
+		"A wrong password or an unreachable BMC is only discovered during a real failure.",
 		check_fence_test,
 	},
 	{
@@ -131,14 +131,14 @@ const struct doctor_check doctor_checks[] = {
 		"sbd",
 		SEVERITY_ERROR,
 		"sbd does not run on a node that is fenced by it.",
-		"Nobody reads the node's poison pill there, or feeds its watchdog: it goes on when it "
-		"counts as off.",
+		"Nothing reads the node's poison pill or feeds its watchdog, so the node keeps running after it "
+		"counts as fenced.",
 		check_sbd,
 	},
 	{
 		"pill-time",
 		SEVERITY_ERROR,
-		"Fencing ends before a poison pill has worked.",
+		"Fencing times out before a poison pill takes effect.",
 		"Each fencing by sbd's disks counts as failed, and no service starts elsewhere.",
 		check_pill_time,
 	},
@@ -146,21 +146,21 @@ const struct doctor_check doctor_checks[] = {
 		"quorum-policy",
 		SEVERITY_ERROR,
 		"The loss of quorum is ignored.",
-		"Each part of a cluster that has lost contact runs all services.",
+		"Each partition of a split cluster runs all services.",
 		check_quorum_policy,
 	},
 	{
 		"maintenance",
 		SEVERITY_WARNING,
 		"The cluster is in maintenance.",
-		"Pacemaker starts, moves and watches nothing.",
+		"Pacemaker does not start, move or monitor resources.",
 		check_maintenance,
 	},
 	{
 		"unsaved",
 		SEVERITY_ERROR,
 		"Pacemaker no longer saves its configuration.",
-		"It stops for good when its disk was full once. After a power cut at both sites the "
+		"Pacemaker disables CIB writes once its disk has been full. After a power cut at both sites the "
 		"cluster starts with an old configuration.",
 		check_saved,
 	},
@@ -168,7 +168,7 @@ const struct doctor_check doctor_checks[] = {
 		"migration-threshold",
 		SEVERITY_WARNING,
 		"migration-threshold without failure-timeout.",
-		"Failures count for ever: some day the last one forbids the node, although the "
+		"Failures never expire, so one more can ban the resource from the node although the "
 		"others were months ago.",
 		check_migration_threshold,
 	},
@@ -176,28 +176,28 @@ const struct doctor_check doctor_checks[] = {
 		"start-failure",
 		SEVERITY_WARNING,
 		"Nothing clears a failed start.",
-		"One failed start forbids the node until somebody types crm_resource --cleanup, so "
-		"the next failover has nowhere to go.",
+		"One failed start bans the resource from the node until crm_resource --cleanup is run, so "
+		"the next failover has no target.",
 		check_start_failure,
 	},
 	{
 		"left-move",
 		SEVERITY_WARNING,
-		"A move by hand is still in force.",
+		"A constraint from a manual move is still in force.",
 		"The resource stays away from a node, or goes back to one as soon as it is up.",
 		check_left_move,
 	},
 	{
 		"guest-stop",
 		SEVERITY_ERROR,
-		"stop has less time than the guest needs to shut down.",
-		"The guest is ended as by a power cut, whenever it is moved or its node is drained.",
+		"The stop timeout is shorter than the guest's shutdown.",
+		"The guest is forcibly powered off whenever it is moved or its node is drained.",
 		check_guest_stop,
 	},
 	{
 		"timeout",
 		SEVERITY_WARNING,
-		"An action has less time than its agent advises.",
+		"An operation's timeout is shorter than its agent advises.",
 		"A slow but healthy action counts as failed, and the resource is restarted or moved.",
 		check_timeouts,
 	},
@@ -218,14 +218,14 @@ const struct doctor_check doctor_checks[] = {
 	{
 		"guest-disk",
 		SEVERITY_ERROR,
-		"No mirror covers a disk of a guest.",
+		"A guest's disk is not replicated by DRBD.",
 		"At the other site the guest has no such disk, or an old one.",
 		check_guest_disks,
 	},
 	{
 		"disk-below",
 		SEVERITY_ERROR,
-		"A guest writes to the device below a mirror.",
+		"A guest writes to the backing device of a DRBD resource.",
 		"DRBD does not see what the guest writes, and the other site never gets it.",
 		check_disk_below,
 	},
@@ -284,74 +284,74 @@ const struct doctor_check doctor_checks[] = {
 	{
 		"mirror-resource",
 		SEVERITY_ERROR,
-		"No resource starts a mirror that a guest needs.",
-		"Where nobody has started the mirror by hand, the guest cannot start.",
+		"The cluster does not start a DRBD resource that a guest needs.",
+		"The guest cannot start unless the DRBD resource was brought up manually.",
 		check_mirror_resource,
 	},
 	{
 		"mirror-order",
 		SEVERITY_ERROR,
-		"A guest does not wait for its mirror.",
+		"A guest does not wait for its DRBD resource.",
 		"After a failover the guest starts before its disk is there, and fails.",
 		check_mirror_order,
 	},
 	{
 		"mirror-colocation",
 		SEVERITY_ERROR,
-		"A guest may run where its mirror does not.",
+		"A guest may run where its DRBD resource does not.",
 		"Pacemaker may choose a node without the guest's data.",
 		check_mirror_colocation,
 	},
 	{
 		"foreign-mirror",
 		SEVERITY_ERROR,
-		"A VM is ordered or colocated with another VM's mirror.",
-		"It stops when that mirror does, as when the other VM is removed.",
+		"A VM is ordered or colocated with another VM's DRBD resource.",
+		"It stops when that DRBD resource does, as when the other VM is removed.",
 		check_foreign_mirror,
 	},
 	{
 		"mirror-role",
 		SEVERITY_ERROR,
-		"A constraint with a promotable mirror does not name the role.",
-		"The guest may start on the node where the mirror is secondary, and fails there.",
+		"A constraint with a promotable DRBD resource does not name the role.",
+		"The guest may start on the node where the DRBD resource is secondary, and fails there.",
 		check_promoted_role,
 	},
 	{
 		"mirror-clone",
 		SEVERITY_ERROR,
-		"A mirror is in no clone, or a guest and pacemaker both promote it, or neither does.",
-		"What needs such a mirror does not start, or has no second copy.",
+		"A DRBD resource is in no clone, or a guest and pacemaker both promote it, or neither does.",
+		"Services on such a DRBD resource do not start, or have no second replica.",
 		check_mirror_clone,
 	},
 	{
 		"live-move",
 		SEVERITY_WARNING,
-		"allow-migrate for a guest whose mirror has one primary at a time.",
+		"allow-migrate is set for a guest whose DRBD resource cannot be dual-primary.",
 		"The guest's disk cannot be opened at the other site while it runs here, so each live "
-		"move fails or becomes a restart.",
+		"migration fails or becomes a restart.",
 		check_live_move,
 	},
 	{
 		"only-copy",
 		SEVERITY_WARNING,
-		"A node has the only good copy of a mirror that other nodes have, too.",
-		"If it is restarted, emptied or lost now, the mirror's guest stops, also at the other "
+		"A node has the only UpToDate replica of a DRBD resource.",
+		"If the node is rebooted, drained or lost now, the guest stops, even if it runs at the other "
 		"site.",
 		check_only_copy,
 	},
 	{
 		"left-fence",
 		SEVERITY_NOTICE,
-		"DRBD's handler keeps a mirror from being promoted, and all nodes are online.",
-		"That is right until the mirrors are equal again. If it stays, the next failover has "
-		"nowhere to go.",
+		"DRBD's handler keeps a DRBD resource from being promoted, and all nodes are online.",
+		"This is expected until the replicas are in sync again. If the constraint stays, the next failover has "
+		"no target.",
 		check_left_fence,
 	},
 	{
 		"drbd-resource",
 		SEVERITY_ERROR,
-		"DRBD does not know a mirror on this node.",
-		"The mirror cannot start here, nor can its guest.",
+		"A DRBD resource is not configured on this node.",
+		"The DRBD resource cannot start here, nor can its guest.",
 		check_drbd_resource,
 	},
 	{
@@ -372,8 +372,8 @@ const struct doctor_check doctor_checks[] = {
 	{
 		"drbd-handler",
 		SEVERITY_ERROR,
-		"DRBD's fence-peer handler is missing, or another one.",
-		"DRBD freezes the mirror's I/O and nobody ends that, or a mirror with old data may be "
+		"DRBD's fence-peer handler is missing, or is not relevo's.",
+		"DRBD suspends I/O indefinitely, or an outdated replica may be "
 		"promoted.",
 		check_drbd_handler,
 	},
@@ -388,22 +388,22 @@ const struct doctor_check doctor_checks[] = {
 	{
 		"drbd-secret",
 		SEVERITY_WARNING,
-		"DRBD's secret has no effect, or everybody knows it.",
-		"Who can take the address of the other node gets the guests' data, and can change it.",
+		"DRBD's shared secret has no effect, or is publicly known.",
+		"Anyone who can spoof the other node's address can read and change the guests' data.",
 		check_drbd_secret,
 	},
 	{
 		"drbd-connection",
 		SEVERITY_ERROR,
-		"A mirror has no connection with a node that is online.",
-		"What a guest writes now is at one site only, and lost with that.",
+		"A DRBD resource has no connection with a node that is online.",
+		"New writes are not replicated, and are lost if this site fails.",
 		check_drbd_connection,
 	},
 	{
 		"drbd-generation",
 		SEVERITY_ERROR,
-		"A half of a mirror has the data, but DRBD takes it for a new disk.",
-		"If it takes over, the other half comes back to a split brain.",
+		"A replica has the data, but DRBD treats it as a new disk.",
+		"After a failover to this replica, the return of its peer causes a split brain.",
 		check_drbd_generation,
 	},
 	{
@@ -432,22 +432,22 @@ const struct doctor_check doctor_checks[] = {
 	{
 		"ring",
 		SEVERITY_WARNING,
-		"A link of corosync's to a node that is online is cut.",
-		"The cluster lives on its last link, and the next fault is taken for a lost node.",
+		"A Corosync link to an online node is down.",
+		"The cluster depends on its last link, and another fault is treated as a node failure.",
 		check_ring,
 	},
 	{
 		"mtu",
 		SEVERITY_WARNING,
 		"Large packets do not reach another node.",
-		"Small ones do, so all looks well until a mirror or a live migration hangs.",
+		"Small packets do, so the network seems healthy until DRBD or a live migration hangs.",
 		check_mtu,
 	},
 	{
 		"encryption",
 		SEVERITY_NOTICE,
 		"corosync neither signs nor encrypts its messages.",
-		"Whoever reaches the ring's network can speak as one of its nodes: end guests, and "
+		"Anyone on the Corosync network can impersonate a node, kill guests and "
 		"change the cluster.",
 		check_encryption,
 	},
@@ -491,7 +491,7 @@ const struct doctor_check doctor_checks[] = {
 		"version",
 		SEVERITY_WARNING,
 		"Nodes have different versions of pacemaker.",
-		"A node that leaves may not be let in again by the others.",
+		"A node that leaves may be unable to rejoin.",
 		check_versions,
 	},
 	{
@@ -504,8 +504,8 @@ const struct doctor_check doctor_checks[] = {
 	{
 		"ringd",
 		SEVERITY_WARNING,
-		"ringd does not run where guests on mirrors move live.",
-		"Nobody opens the mirror on this node for the move, so the guest is restarted instead.",
+		"ringd does not run on a node where guests on DRBD are live-migrated.",
+		"This node cannot enter the dual-primary phase, so the guest is restarted instead.",
 		check_ringd,
 	},
 	{

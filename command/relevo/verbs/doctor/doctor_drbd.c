@@ -52,7 +52,7 @@ static void find_unknown(struct doctor *doctor, const xmlNode *mirror, const xml
 	if (drbd_config_host(resource, doctor->facts->node))
 		return;
 	doctor_find(doctor,
-		"DRBD's configuration on '%s' has no resource '%s'%s, which mirror '%s' needs",
+		"DRBD's configuration on '%s' has no resource '%s'%s, which cluster resource '%s' needs",
 		doctor->facts->node, name, resource ? " for this node" : "", xml_get(mirror, "id"));
 	doctor_advise(doctor, "copy its file in /etc/drbd.d from a node that has it");
 }
@@ -75,7 +75,9 @@ void check_drbd_resource(struct doctor *doctor)
 
 		doctor_find(doctor, "drbdadm cannot read DRBD's configuration on '%s': %s",
 			doctor->facts->node, doctor->facts->drbd_problem);
-		doctor_advise(doctor, "mend what it names; `%s dump` reads all of it", drbdadm);
+		doctor_advise(doctor,
+			"fix the reported error; `%s dump` checks the whole configuration",
+			drbdadm);
 	}
 	each_mirror(doctor, find_unknown);
 }
@@ -119,7 +121,7 @@ static void set_options(struct doctor *doctor, const xmlNode *resource, const ch
 		fputs(" }'", to);
 	if (fclose(to) != 0)
 		err(EXIT_REFUSED, "relevo");
-	doctor_advise(doctor, "on each node of the mirror, or copy the file from here");
+	doctor_advise(doctor, "on each node of the DRBD resource, or copy the file from here");
 	doctor_shell(doctor, "sed -i%s %s && %s adjust %s", edits, quoted, drbdadm, name);
 }
 
@@ -228,7 +230,7 @@ static void find_secret(struct doctor *doctor, const xmlNode *mirror, const xmlN
 			doctor, "DRBD resource '%s' has the shared-secret of DRBD's manual", name);
 		doctor_advise(doctor,
 			"replace it by what `openssl rand -hex 24` prints, the same on each node of "
-			"the mirror, and type `drbdadm adjust` there");
+			"the DRBD resource, and run `drbdadm adjust` there");
 	}
 }
 
@@ -270,9 +272,9 @@ void check_drbd_connection(struct doctor *doctor)
 
 		if (xml_is(peer, "name", DRBD_VACANT_HOST)) {
 			doctor_find(doctor,
-				"DRBD resource '%s' has no second half: its host has left",
+				"DRBD resource '%s' has no second replica: its host has left",
 				cut->resource);
-			doctor_advise(doctor, "`relevo join HOST`, typed here, gives it a new one");
+			doctor_advise(doctor, "run `relevo join HOST` here to add a new one");
 		}
 		if (!peer || !is_online(doctor, xml_get(peer, "name")))
 			continue;
@@ -301,12 +303,11 @@ void check_drbd_generation(struct doctor *doctor)
 		if (replica->primary) {
 			doctor_advise(doctor,
 				"move what uses it to the other node (`relevo move`), "
-				"and type `relevo doctor` here again");
+				"and run `relevo doctor` here again");
 			continue;
 		}
 		doctor_advise(doctor,
-			"the command has this half filled anew; until then the other one "
-			"is the only good copy");
+			"the command starts a full resync of this replica; meanwhile the peer has the only UpToDate replica");
 		doctor_shell(
 			doctor, "%s disconnect %s && %s connect %s", drbdadm, name, drbdadm, name);
 	}
@@ -327,7 +328,7 @@ static void find_quorum_of_two(
 		xml_get(resource, "name"), quorum);
 	set_options(doctor, resource, "options", (struct option[]){ { "quorum", "off" }, { 0 } });
 	doctor_advise(doctor,
-		"add a tiebreaker; or type this on both nodes, and then set the fencing policy and handlers that doctor asks for");
+		"add a tiebreaker; or run this on both nodes, and then set the fencing policy and handlers that doctor asks for");
 }
 
 void check_drbd_quorum(struct doctor *doctor)

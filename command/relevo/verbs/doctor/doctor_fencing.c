@@ -142,7 +142,7 @@ static void check_target(struct doctor *doctor, const char *name, const char *us
 		report_inactive_device(doctor, idle, name);
 		return;
 	}
-	doctor_find(doctor, "no fence device is for node '%s'", name);
+	doctor_find(doctor, "there is no fence device for node '%s'", name);
 	comma = find_misplaced_comma(doctor, name);
 	if (comma)
 		doctor_advise(doctor,
@@ -268,7 +268,7 @@ void check_fence_race(struct doctor *doctor)
 	if (!device)
 		return;
 	delay = find_delay(device, one);
-	doctor_find(doctor, "two nodes without a third vote, and %s",
+	doctor_find(doctor, "two nodes without a quorum node or device, and %s",
 		by_priority
 			? "priority-fencing-delay has no effect: no resource that runs on one of "
 			  "them has a priority"
@@ -330,14 +330,12 @@ void check_fence_test(struct doctor *doctor)
 	}
 	if (!first)
 		return;
-	doctor_find(doctor, "nobody has tried since the cluster started whether fencing works: %s",
-		names);
+	doctor_find(doctor, "fencing has not been tested since the cluster started: %s", names);
 	doctor_advise(doctor,
-		"choose an hour for each: the command has the cluster reboot '%s', asks before, and says "
-		"what that did%s",
+		"schedule a test for each node: the command asks for confirmation, has the cluster reboot '%s', and reports the result%s",
 		first,
 		doctor->facts && strcmp(first, doctor->facts->node) == 0
-			? ". Type it on another node"
+			? ". Run it on another node"
 			: "");
 	doctor_command(doctor, "relevo", "drill", "cut", first, "--really", NULL);
 }
@@ -363,7 +361,8 @@ void check_sbd(struct doctor *doctor)
 	if (!device && !fence_runs_watchdog(doctor->cib, doctor->facts->node))
 		return;
 	doctor_find(doctor, "sbd does not run on '%s', which is fenced by it", doctor->facts->node);
-	doctor_advise(doctor, "sbd starts with the cluster: start that anew on this node, too");
+	doctor_advise(doctor,
+		"sbd starts with the cluster: also restart the cluster services on this node");
 	doctor_shell(doctor, "systemctl enable sbd");
 }
 
@@ -383,7 +382,7 @@ void check_pill_time(struct doctor *doctor)
 	value_duration(*own ? own : cib_property(doctor->cib, name), 1000, &ms);
 	if (ms > pill * 1000)
 		return;
-	doctor_find(doctor, "%s is %ld s, and a poison pill has worked after %ld s", name,
+	doctor_find(doctor, "%s is %ld s, and a poison pill takes effect after %ld s", name,
 		ms / 1000, pill);
 	snprintf(value, sizeof(value), "%lds", pill + pill / 5 + 10);
 	if (*own)

@@ -154,7 +154,7 @@ static void add_drbd(struct doctor_facts *facts, const char *file, const struct 
 	int r = child_capture(&child, deadline, CONFIG_MAX, &text, &size);
 
 	if (r < 0 && r != -ENOENT)
-		add_timeout(facts, "DRBD's configuration: drbdadm does not end");
+		add_timeout(facts, "DRBD's configuration: drbdadm timed out");
 	if (r == -ENOENT || (r == 0 && child.status)) {
 		snprintf(facts->drbd_problem, sizeof(facts->drbd_problem), "%s",
 			r < 0 ? "drbdadm is not installed" : child.first);
@@ -669,7 +669,7 @@ void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *
 	gather_ringd(ret, &first_part);
 	if (next_allowed_here(ret, cib, NULL, guest_agents) &&
 		doctor_gather_certificates(ret, &first_part) == -ETIMEDOUT)
-		add_timeout(ret, "libvirt's certificates: openssl does not end");
+		add_timeout(ret, "libvirt's certificates: openssl timed out");
 	/* The definitions may be on a network file system that hangs. */
 	files = deadline_part(&first_part, 2);
 	gather_guests(ret, cib, &files);

@@ -42,17 +42,17 @@ static void check_disk(
 		if (disk->shared ||
 			drbd_config_backing(doctor->facts->drbd, doctor->facts->node, disk->path))
 			return;
-		doctor_find(doctor, "no mirror covers disk '%s' of guest '%s'", disk->path,
+		doctor_find(doctor, "no DRBD resource covers disk '%s' of guest '%s'", disk->path,
 			guest->resource);
 		doctor_advise(doctor,
-			"put it on a mirror; if all nodes see the same disk there, leave this check "
+			"put it on DRBD; if all nodes see the same disk there, leave this check "
 			"out with --skip");
 		return;
 	}
 	if (!*mirrors || value_has_word(mirrors, name, strlen(name)))
 		return;
 	doctor_find(doctor,
-		"guest '%s' has a disk on mirror '%s', which its parameter mirrors lacks",
+		"guest '%s' has a disk on DRBD resource '%s', which its parameter mirrors lacks",
 		guest->resource, name);
 	snprintf(list, sizeof(list), "%s %s", mirrors, name);
 	doctor_command(doctor, "crm_resource", "--resource", guest->resource, "--set-parameter",
@@ -81,7 +81,7 @@ static void check_backing_disk(
 
 	if (!volume)
 		return;
-	doctor_find(doctor, "guest '%s' writes to '%s', on which mirror '%s' keeps its data",
+	doctor_find(doctor, "guest '%s' writes to '%s', the backing device of DRBD resource '%s'",
 		guest->resource, disk->path, xml_get(volume->parent->parent, "name"));
 	doctor_advise(doctor, "on each node, while the guest is stopped");
 	if (strcmp(path, disk->path) == 0)
@@ -118,7 +118,7 @@ void check_guest_copies(struct doctor *doctor)
 		const struct doctor_copy *copy = &doctor->facts->copy[i];
 
 		doctor_find(doctor, "'%s' of guest '%s' %s '%s'", copy->file, copy->resource,
-			copy->missing ? "is missing on" : "is another one on", copy->node);
+			copy->missing ? "is missing on" : "differs on", copy->node);
 		doctor_advise(doctor, "copy the right one to the other node");
 	}
 }

@@ -129,8 +129,8 @@ static void find_unordered(
 	(void)name;
 	if (!mirror || constraints_order(mirror, guest))
 		return;
-	doctor_find(doctor, "guest '%s' does not wait for its mirror '%s'", xml_get(guest, "id"),
-		top_id(mirror));
+	doctor_find(doctor, "guest '%s' does not wait for its DRBD resource '%s'",
+		xml_get(guest, "id"), top_id(mirror));
 	snprintf(xml, sizeof(xml),
 		"<rsc_order id=\"%s-waits-for-%s\" first=\"%s\" then=\"%s\" kind=\"Mandatory\"%s/>",
 		top_id(guest), top_id(mirror), top_id(mirror), top_id(guest),
@@ -154,7 +154,7 @@ static void find_uncolocated(
 	(void)name;
 	if (!mirror || constraints_join(guest, mirror))
 		return;
-	doctor_find(doctor, "guest '%s' may run where its mirror '%s' does not",
+	doctor_find(doctor, "guest '%s' may run where its DRBD resource '%s' does not",
 		xml_get(guest, "id"), top_id(mirror));
 	if (cib_is_promotable(cib_clone(mirror)))
 		snprintf(role, sizeof(role), " with-rsc-role=\"%s\"", promoted_role_name(doctor));
@@ -191,7 +191,7 @@ static void report_missing_role(
 {
 	char xml[512];
 
-	doctor_find(doctor, "constraint '%s' also holds for a mirror that is not promoted",
+	doctor_find(doctor, "constraint '%s' also holds for a DRBD resource that is not promoted",
 		xml_get(constraint, "id"));
 	snprintf(xml, sizeof(xml), "<%s id=\"%s\" %s=\"%s\"/>", (const char *)constraint->name,
 		xml_get(constraint, "id"), name, value);
@@ -223,15 +223,16 @@ static void find_wrong_clone(
 	if (!mirror || !*cib_parameter(guest, "mirrors"))
 		return;
 	if (cib_is_promotable(clone)) {
-		doctor_find(doctor, "guest '%s' promotes its mirror, and so does the clone '%s'",
-			id, xml_get(clone, "id"));
+		doctor_find(doctor,
+			"guest '%s' promotes its DRBD resource, and so does the clone '%s'", id,
+			xml_get(clone, "id"));
 		doctor_command(doctor, "crm_resource", "--resource", xml_get(clone, "id"), "--meta",
 			"--set-parameter", "promotable", "--parameter-value", "false", NULL);
 	}
 	if (strcmp(cib_parameter(mirror, "role_by"), "consumer") != 0) {
 		doctor_find(doctor,
-			"guest '%s' promotes its mirror '%s', which has no role_by=consumer", id,
-			xml_get(mirror, "id"));
+			"guest '%s' promotes its DRBD resource '%s', which has no role_by=consumer",
+			id, xml_get(mirror, "id"));
 		doctor_command(doctor, "crm_resource", "--resource", xml_get(mirror, "id"),
 			"--set-parameter", "role_by", "--parameter-value", "consumer", NULL);
 	}
@@ -247,7 +248,8 @@ void check_mirror_clone(struct doctor *doctor)
 
 		if (!cib_is_agent(node, mirror_agents) || cib_clone(node))
 			continue;
-		doctor_find(doctor, "mirror '%s' is in no clone, and so on one node alone", id);
+		doctor_find(
+			doctor, "DRBD resource '%s' is in no clone, and so on one node alone", id);
 		doctor_advise(doctor,
 			"pcs resource promotable %s notify=true clone-max=2; or: crm configure clone %s-clone %s meta "
 			"promotable=true notify=true clone-max=2",
@@ -288,11 +290,11 @@ void check_live_move(struct doctor *doctor)
 		if (!mirror)
 			continue;
 		doctor_find(doctor,
-			"guest '%s' has allow-migrate, and its mirror '%s' one primary at a time",
+			"guest '%s' has allow-migrate, but its DRBD resource '%s' cannot be dual-primary",
 			id, top_id(mirror));
 		doctor_advise(doctor,
-			"give '%s' the parameter mirrors=%s, and the mirror role_by=consumer in a plain "
-			"clone; the command only ends the attempts",
+			"give '%s' the parameter mirrors=%s, and the DRBD resource role_by=consumer in a plain "
+			"clone; the command only disables live migration",
 			id, cib_parameter(mirror, "drbd_resource"));
 		doctor_command(doctor, "crm_resource", "--resource", id, "--meta",
 			"--set-parameter", "allow-migrate", "--parameter-value", "false", NULL);
@@ -332,9 +334,9 @@ void check_left_fence(struct doctor *doctor)
 
 		if (!location)
 			continue;
-		doctor_find(doctor, "mirror '%s' may not be promoted everywhere (%s)",
+		doctor_find(doctor, "DRBD resource '%s' may not be promoted everywhere (%s)",
 			xml_get(node, "id"), xml_get(location, "id"));
-		doctor_advise(doctor, "the command says which node has old data, and why");
+		doctor_advise(doctor, "the command shows which node has old data, and why");
 		doctor_shell(doctor, "/usr/lib/drbd/mirror-fence-peer --explain %s", name);
 	}
 }
@@ -354,10 +356,10 @@ void check_only_copy(struct doctor *doctor)
 			(node = cib_next_node(doctor->cib, node))) {
 			if (!history_attribute(doctor->cib, xml_get(node, "uname"), name))
 				continue;
-			doctor_find(doctor, "%s's only good copy is on '%s'", resource,
+			doctor_find(doctor, "%s's only UpToDate replica is on '%s'", resource,
 				xml_get(node, "uname"));
 			doctor_advise(doctor,
-				"leave '%s' on until another node has it: relevo status says how far it is",
+				"leave '%s' on until another replica is in sync: relevo status shows the progress",
 				xml_get(node, "uname"));
 		}
 	}
@@ -390,7 +392,7 @@ static void find_foreign(
 	owner = find_owner(doctor, name);
 	if (!owner)
 		return;
-	doctor_find(doctor, "constraint '%s' ties guest '%s' to '%s', a mirror of '%s'",
+	doctor_find(doctor, "constraint '%s' ties guest '%s' to '%s', a DRBD resource of '%s'",
 		xml_get(constraint, "id"), xml_get(guest, "id"), xml_get(top, "id"),
 		xml_get(owner, "id"));
 	doctor_command(doctor, "cibadmin", "--delete", "--xpath",

@@ -126,7 +126,7 @@ void check_address_left(struct doctor *doctor)
 					doctor, "leave '%s' on until they have ended", node_name);
 			} else if (left < 0) {
 				doctor_find(doctor,
-					"what a move of '%s' has left on '%s' was never removed",
+					"a move of '%s' has left state on '%s' that was never removed",
 					xml_get(address, "id"), node_name);
 				doctor_command(doctor, "crm_resource", "--refresh", "--resource",
 					xml_get(address, "id"), "--node", node_name, NULL);
@@ -227,7 +227,7 @@ void check_clock(struct doctor *doctor)
 	if (!doctor->facts)
 		return;
 	if (doctor->facts->clock_is_set == KNOWN_NO) {
-		doctor_find(doctor, "nothing keeps the clock of '%s' right", doctor->facts->node);
+		doctor_find(doctor, "the clock of '%s' is not synchronised", doctor->facts->node);
 		doctor_advise(doctor, "with chrony or systemd-timesyncd installed");
 		doctor_shell(doctor, "timedatectl set-ntp true");
 	}

@@ -129,7 +129,7 @@ void check_left_move(struct doctor *doctor)
 		if ((strncmp(id, "cli-prefer-", 11) != 0 && strncmp(id, "cli-ban-", 8) != 0) ||
 			!*name || (resource && cib_is_agent(resource, fence_agents)))
 			continue;
-		doctor_find(doctor, "a move of '%s' by hand is still in force (%s)", name, id);
+		doctor_find(doctor, "a manual move of '%s' is still in force (%s)", name, id);
 		doctor_command(doctor, "crm_resource", "--resource", name, "--clear", NULL);
 	}
 }

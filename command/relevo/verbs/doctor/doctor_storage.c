@@ -169,6 +169,6 @@ void check_sector_size(struct doctor *doctor)
 			sectors->resource, sectors->own, doctor->facts->node, sectors->other,
 			sectors->peer);
 		doctor_advise(doctor,
-			"give the host with the larger sectors other disks or reformat them; `relevo join` then fills them");
+			"give the host with the larger sectors other disks or reformat them; `relevo join` then resynchronises them");
 	}
 }

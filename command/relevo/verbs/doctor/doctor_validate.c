@@ -214,7 +214,7 @@ static void copy_reason(const struct child *child, char *ret, size_t size)
 	if (*reason)
 		snprintf(ret, size, "%.*s", (int)strcspn(reason, "\n"), reason);
 	else
-		snprintf(ret, size, "validate-all ended with %d", child->status);
+		snprintf(ret, size, "validate-all exited with %d", child->status);
 }
 
 /* Removes the variables that were set for the previous resource. */

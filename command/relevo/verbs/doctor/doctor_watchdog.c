@@ -124,7 +124,7 @@ void check_watchdog_reset(struct doctor *doctor)
 	if (relies_on_watchdog(doctor) || doctor->facts->sbd_runs == KNOWN_YES)
 		check_qdevice(doctor, &right);
 	if (relies_on_watchdog(doctor) && !watchdog_suits_quorum(corosync_conf(doctor))) {
-		doctor_find(doctor, "two hosts have watchdog fencing and no third vote");
+		doctor_find(doctor, "two hosts have watchdog fencing and no quorum node or device");
 		advise_join(doctor);
 	}
 }

@@ -71,7 +71,7 @@ static enum exit_code run_drain(char *const operands[], const struct deadline *d
 		return cli_error(0, NULL, "--print and --command are for --upgrade");
 	if (!operands[0])
 		return cli_error(0, "relevo status lists them",
-			"which host or site? Or --upgrade, for one after the other");
+			"drain needs a host or site, or --upgrade for a rolling upgrade");
 	return drain_host(operands[0], drain_options.end ? DRAIN_END : DRAIN_CONFIRM);
 }
 

@@ -224,7 +224,7 @@ static enum exit_code check_health(const struct relocation *relocation, const xm
 	xmlDoc *monitor_copy, *cib;
 
 	if (other && !is_drained_node(relocation, xml_get(other, "node")))
-		return cli_error(0, "relevo drain --end brings back what was there",
+		return cli_error(0, "relevo drain --end brings its services back",
 			"not now: '%s' is drained", xml_get(other, "node"));
 	monitor_copy = xmlCopyDoc((xmlDoc *)monitor, 1);
 	cib = xmlCopyDoc((xmlDoc *)relocation->cib, 1);
@@ -260,7 +260,7 @@ static enum exit_code simulate_drain(struct relocation *relocation,
 	r = scheduler_ask(cib, NULL, &deadline, &reply, why);
 	xmlFreeDoc(cib);
 	if (r < 0)
-		return cli_error(0, NULL, "cannot foresee what would happen: %s", why);
+		return cli_error(0, NULL, "cannot predict what would happen: %s", why);
 	for (int i = 0; i < services->count; i++)
 		services->each[i].change = MOVE_NONE;
 	service_moves_predict(services, reply);
@@ -337,7 +337,7 @@ static enum exit_code confirm_drain(const struct relocation *relocation, enum dr
 		return EXIT_OK;
 	if (action != DRAIN_CONFIRM)
 		return EXIT_OK;
-	cli_print_line(stdout, "Until %s is back, all depends on the others.", name);
+	cli_print_line(stdout, "Until %s is back, all services depend on the other nodes.", name);
 	return cli_confirm(drain_options.yes, NULL, stdout);
 }
 
@@ -355,13 +355,14 @@ static enum exit_code drain_nodes(struct relocation *relocation, enum drain_acti
 		return cli_error(0, NULL, "cannot change the cluster's configuration: %s", why);
 	relocation->limit_ms = drain_options.limit;
 	if (!relocate_away(relocation)) {
-		cli_error(0, "the same command goes on, --end brings all back", "%s is not empty",
-			name);
+		cli_error(0,
+			"run the same command again to resume, or add --end to move the services back",
+			"%s is not fully drained", name);
 		return EXIT_PROBLEM;
 	}
-	cli_print_line(stdout, "%s is empty after %.0f s.%s%s%s", name,
+	cli_print_line(stdout, "%s is drained after %.0f s.%s%s%s", name,
 		(double)(relocation->record->away - relocation->record->asked) / 1000,
-		action == DRAIN_CONFIRM ? " When its work is done: relevo drain " : "",
+		action == DRAIN_CONFIRM ? " After the maintenance, run: relevo drain " : "",
 		action == DRAIN_CONFIRM ? name : "", action == DRAIN_CONFIRM ? " --end" : "");
 	return EXIT_OK;
 }
@@ -408,11 +409,11 @@ static enum exit_code end_drain(struct relocation *relocation, enum drain_action
 	if (r == -EINPROGRESS)
 		return EXIT_PROBLEM;
 	if (r < 0) {
-		cli_error(0, "the same command goes on", "%s is still drained: %s", name,
-			r == -EINTR ? "interrupted" : strerror(-r));
+		cli_error(0, "run the same command again to resume", "%s is still drained: %s",
+			name, r == -EINTR ? "interrupted" : strerror(-r));
 		return EXIT_PROBLEM;
 	}
-	cli_print_line(stdout, drained ? "All is home on %s." : "%s is back.", name);
+	cli_print_line(stdout, drained ? "All services are back on %s." : "%s is back.", name);
 	return *relocation->record->problem ? EXIT_PROBLEM : EXIT_OK;
 }
 

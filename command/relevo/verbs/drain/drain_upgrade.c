@@ -143,7 +143,7 @@ static enum exit_code find_hosts(struct upgrade *upgrade, const char *name, cons
 		name_list_add(hint, "there are ", host->name);
 	}
 	if (drained && !upgrade->resumes && !drain_options.end)
-		return cli_error(0, "relevo drain --end brings back what was there",
+		return cli_error(0, "relevo drain --end brings its services back",
 			"not now: '%s' is drained", xml_get(drained, "node"));
 	/* An interrupted upgrade resumes with only the remaining hosts. */
 	for (int i = 0; i < upgrade->count && upgrade->resumes && !drain_options.end; i++)
@@ -151,7 +151,7 @@ static enum exit_code find_hosts(struct upgrade *upgrade, const char *name, cons
 			upgrade->host[i].selected && upgrade->host[i].state != STATE_DONE;
 	if (!name && !drain_options.end && !(upgrade->resumes && *drain_options.command))
 		add_qnetd_host(upgrade);
-	return found ? EXIT_OK : cli_error(0, hint, "'%s' is no host and no site", name);
+	return found ? EXIT_OK : cli_error(0, hint, "'%s' is neither a host nor a site", name);
 }
 
 /* An interrupted host comes first, then the host of qnetd, the other nodes, and this node last. */
@@ -198,7 +198,7 @@ static enum exit_code run_step(const struct upgrade *upgrade, const char *host,
 	reply = host_run(upgrade->self, host, commands, timeout_ms, why);
 	if (reply)
 		return EXIT_OK;
-	cli_error(0, "the same command goes on", "%s: %s: %s", host, failure, why);
+	cli_error(0, "run the same command again to resume", "%s: %s: %s", host, failure, why);
 	return EXIT_PROBLEM;
 }
 
@@ -218,7 +218,7 @@ static enum exit_code set_state(
 					" --delete",
 			host->name);
 	return run_step(upgrade, upgrade->self, command, cli_options.timeout,
-		"the cluster takes no change");
+		"the cluster does not accept the change");
 }
 
 static enum exit_code mark_reboot(const struct upgrade *upgrade, const struct host *host)
@@ -243,7 +243,7 @@ static enum exit_code record_reboot(struct upgrade *upgrade, struct host *host)
 	if (code == EXIT_OK)
 		code = run_step(upgrade, upgrade->self,
 			shell_command("relevo_set_transient %s " REBOOT_ATTRIBUTE, host->name),
-			cli_options.timeout, "the cluster takes no change");
+			cli_options.timeout, "the cluster does not accept the change");
 	return code == EXIT_OK ? set_state(upgrade, host, STATE_REBOOTING) : code;
 }
 
@@ -319,13 +319,12 @@ static enum exit_code query_hosts(struct upgrade *upgrade)
 					host->name);
 			if (call->status != 0 && host->is_qnetd) {
 				cli_print_line(stdout,
-					"%s, which has the third vote, stays as it is: %s",
+					"%s, which provides the quorum vote, is not upgraded: %s",
 					host->name, call->why);
 				host->selected = false;
 			}
 			if (call->status != 0 && host->selected)
-				return cli_error(0, NULL,
-					"nothing was done: '%s' does not say what it has: %s",
+				return cli_error(0, NULL, "nothing was done: cannot query '%s': %s",
 					host->name, call->why);
 			parse_reply(host, call->text);
 			free(call->text);
@@ -351,7 +350,8 @@ static bool skip_shared_qnetd(struct upgrade *upgrade, struct host *host)
 		snprintf(why, sizeof(why),
 			"the cluster '%.*s' has its vote from there, too (upgrade it while all hosts of both are up)",
 			(int)strcspn(others, "\n"), others);
-	cli_print_line(stdout, "%s, which has the third vote, stays as it is: %s", host->name, why);
+	cli_print_line(
+		stdout, "%s, which provides the quorum vote, is not upgraded: %s", host->name, why);
 	host->selected = false;
 	return true;
 }
@@ -365,7 +365,7 @@ static enum exit_code select_hosts(struct upgrade *upgrade)
 		if (!host->selected || (upgrade->resumes && !host->is_qnetd))
 			continue;
 		if (!host->packages && !host->needs_reboot)
-			cli_print_line(stdout, "%s: nothing is new", host->name);
+			cli_print_line(stdout, "%s: no upgrades are available", host->name);
 		else if (!host->is_qnetd || !skip_shared_qnetd(upgrade, host))
 			host->state = STATE_PENDING;
 	}
@@ -373,7 +373,7 @@ static enum exit_code select_hosts(struct upgrade *upgrade)
 		const struct host *host = &upgrade->host[i];
 
 		if (host->selected && host->state == STATE_PENDING && !find_command(host))
-			return cli_error(0, "--command=... says what does",
+			return cli_error(0, "give the upgrade command with --command=...",
 				"'%s' has no apt-get, dnf or zypper that upgrades it", host->name);
 	}
 	return EXIT_OK;
@@ -410,7 +410,7 @@ static void describe_host(const struct host *host)
 	char packages[32] = "";
 
 	if (host->state == STATE_REBOOTING) {
-		cli_print_line(stdout, "%s: restarts, and gets back what was there", host->name);
+		cli_print_line(stdout, "%s: restarts, and gets its services back", host->name);
 		return;
 	}
 	if (*drain_options.command)
@@ -419,7 +419,7 @@ static void describe_host(const struct host *host)
 		snprintf(packages, sizeof(packages), "%d package%s", host->packages,
 			host->packages == 1 ? "" : "s");
 	cli_print_line(stdout, "%s%s: %s%s%s", host->name,
-		host->is_qnetd ? ", which has the third vote" : "", packages,
+		host->is_qnetd ? ", which provides the quorum vote" : "", packages,
 		*packages && host->needs_reboot ? ", and " : "",
 		host->needs_reboot ? "a restart is due" : "");
 }
@@ -442,10 +442,9 @@ static enum exit_code describe_upgrade(struct upgrade *upgrade)
 			code = drain_host(host->name, DRAIN_PREVIEW);
 	}
 	if (code == EXIT_OK)
-		puts("One after the other: each is emptied, restarts if its packages ask for that, and gets "
-		     "back what was there when its mirrors are good.\n"
-		     "What does not move live stops on both ways, and what stays while its host restarts.\n"
-		     "After an interruption the same command goes on.");
+		puts("Rolling upgrade: each host is drained, reboots if its packages require it, and gets "
+		     "its services back when its replicas are UpToDate.\nServices that cannot live-migrate restart on each move. Services that cannot move are down while their host reboots.\n"
+		     "After an interruption, run the same command again to resume.");
 	return code;
 }
 
@@ -488,7 +487,7 @@ static enum exit_code await_return(
 			next = 0; /* if it has failed, the wait times out */
 		}
 		if (deadline_now() > end) {
-			cli_error(0, "look at its console; the same command goes on",
+			cli_error(0, "look at its console; run the same command again to resume",
 				"'%s' has not come back to the cluster, and its services run elsewhere",
 				host->name);
 			return EXIT_PROBLEM;
@@ -519,14 +518,15 @@ static enum exit_code hand_over(struct upgrade *upgrade, struct host *host)
 		if (!reply)
 			continue;
 		cli_print_line(stdout,
-			"%s restarts now. %s goes on meanwhile, and writes to " LOG
-			" there; relevo status shows when all is home.",
+			"%s restarts now. %s continues the upgrade, and writes to " LOG
+			" there; relevo status shows when all services are back.",
 			host->name, other);
 		return run_step(upgrade, host->name, shell_command("reboot"), cli_options.timeout,
 			"reboot");
 	}
-	cli_error(0, "the same command on another host goes on",
-		"'%s' does not restart, as no other host can wait for it: %s", host->name, why);
+	cli_error(0, "run the same command on another host to resume",
+		"'%s' does not restart, because no other host can wait for it: %s", host->name,
+		why);
 	return EXIT_PROBLEM;
 }
 
@@ -558,7 +558,8 @@ static enum exit_code reboot_qnetd_host(const struct upgrade *upgrade, const str
 		if (has_rebooted(upgrade, host))
 			return EXIT_OK;
 	} while (deadline_now() < end);
-	cli_error(0, "the same command goes on", "'%s' does not vote again", host->name);
+	cli_error(
+		0, "run the same command again to resume", "'%s' does not vote again", host->name);
 	return EXIT_PROBLEM;
 }
 
@@ -615,7 +616,7 @@ static enum exit_code install_packages(const struct upgrade *upgrade, const stru
 		cli_print_line(stdout, "%s gets its packages", host->name);
 	return run_step(upgrade, host->name,
 		shell_command("relevo_run_upgrade " LOCK ".line " LOG " %s", find_command(host)),
-		FETCH_MS, "its packages are not upgraded (" LOG " there says more)");
+		FETCH_MS, "its packages are not upgraded (" LOG " there has details)");
 }
 
 /* After a restart of qnetd, each node reconnects after a random delay. */
@@ -630,7 +631,8 @@ static enum exit_code await_qnetd(const struct host *host)
 			return EXIT_OK;
 		poll(NULL, 0, PAUSE_MS);
 	} while (deadline_now() < end);
-	cli_error(0, "the same command goes on", "'%s' does not vote again", host->name);
+	cli_error(
+		0, "run the same command again to resume", "'%s' does not vote again", host->name);
 	return EXIT_PROBLEM;
 }
 
@@ -729,7 +731,7 @@ static void report_stop(const struct host *host)
 
 	cluster_read(CLUSTER_CIB, &deadline, &cib, why);
 	cli_print_line(stdout,
-		"Stopped at %s%s. The same command goes on; relevo drain --upgrade --end brings all back, and forgets the rest.",
+		"Stopped at %s%s. Run the same command again to resume; relevo drain --upgrade --end moves the services back and cancels the upgrade.",
 		host->name,
 		cib && drain_next_constraint(cib, NULL) ? ", whose services run elsewhere" : "");
 	xmlFreeDoc(cib);

@@ -111,7 +111,7 @@ static enum exit_code choose_node_to_fence(struct relocation *relocation)
 	if (!target.element || strcmp(target.name, name) != 0) {
 		status_each_node (node, status)
 			name_list_add(hint, "there are ", node.name);
-		return cli_error(0, hint, "'%s' is no node", name);
+		return cli_error(0, hint, "'%s' is not a node", name);
 	}
 	if (host_name_equal(name, relocation->record->from))
 		return cli_error(0, "run it on another node", "this is '%s'", name);
@@ -140,9 +140,10 @@ static enum exit_code choose_move(struct relocation *relocation)
 			found = &services->each[i];
 	}
 	if (!found)
-		return cli_error(0, *hint ? hint : NULL, "'%s' is no resource that can move", name);
+		return cli_error(
+			0, *hint ? hint : NULL, "'%s' is not a resource that can move", name);
 	if (found->kind == MOVE_CLONE)
-		return cli_error(0, "drill site NODE takes it from one of them",
+		return cli_error(0, "drill site NODE stops it on one of them",
 			"'%s' runs on several nodes at once", name);
 	if (!*found->home || strchr(found->home, ' '))
 		return cli_error(0, NULL, "'%s' does not run on one node", name);
@@ -191,7 +192,7 @@ static enum exit_code predict_moves(struct relocation *relocation)
 	r = scheduler_ask(cib, relocation->fence_target, &deadline, &reply, why);
 	xmlFreeDoc(cib);
 	if (r < 0)
-		return cli_error(0, NULL, "cannot foresee what would happen: %s", why);
+		return cli_error(0, NULL, "cannot predict what would happen: %s", why);
 	service_moves_predict(services, reply);
 	xmlFreeDoc(reply);
 	for (int i = 0; i < services->count; i++) {
@@ -200,7 +201,7 @@ static enum exit_code predict_moves(struct relocation *relocation)
 		changes += service->change != MOVE_NONE;
 		if (relocation->constraints.banned && service->change == MOVE_STOP &&
 			strcmp(service->top, relocation->constraints.banned) == 0)
-			return cli_error(0, "crm_simulate --live-check --show-scores says why",
+			return cli_error(0, "crm_simulate --live-check --show-scores shows why",
 				"'%s' would stop: no other node may run it", service->id);
 		if (is_infinitely_sticky(service, relocation->cib))
 			return cli_error(0, "set it to 1000, which holds the service, too",
@@ -208,7 +209,7 @@ static enum exit_code predict_moves(struct relocation *relocation)
 				service->id);
 	}
 	if (!changes && !relocation->fence_target && !relocation->fault)
-		return cli_error(0, NULL, "nothing would move: nothing runs there that can");
+		return cli_error(0, NULL, "nothing would move: no movable service runs there");
 	return EXIT_OK;
 }
 
@@ -223,7 +224,7 @@ static enum exit_code check_health(const struct relocation *relocation, const xm
 	health_check(monitor, relocation->cib, &problems);
 	if (!problems.count && !scheduler_is_idle(relocation->record->services.document))
 		return cli_error(
-			0, "crm_resource --wait waits for that", "not now: the cluster is at work");
+			0, "crm_resource --wait waits for that", "not now: the cluster is busy");
 	if (expiry > time(NULL))
 		return cli_error(0, NULL, RELOCATE_BUSY, (long)(expiry - time(NULL)));
 	if (drained)
@@ -279,10 +280,10 @@ static enum exit_code set_up_probe(const struct relocation *relocation)
 	probe_add_resources(relocation->cib, options.port, probe);
 	r = options.addresses ? probe_add_list(options.addresses, probe, bad) : 0;
 	if (r == -ENOSPC)
-		return cli_error(0, NULL, "%d addresses are the most", PROBE_TARGETS);
+		return cli_error(0, NULL, "at most %d addresses can be probed", PROBE_TARGETS);
 	if (r < 0)
 		return cli_error(0, "ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT",
-			"'%s' is no address that can be asked", bad);
+			"'%s' is not an address that can be probed", bad);
 	probe_try_targets(probe);
 	return EXIT_OK;
 }
@@ -295,11 +296,11 @@ static void describe_drill(const struct relocation *relocation)
 	cli_print_line(relocation->output, "drill %s %s:", record->what, record->name);
 	if (relocation->fault)
 		cli_print_line(relocation->output,
-			"  node %s %s; all that runs there outside of the cluster ends",
+			"  node %s %s; this also stops everything there that the cluster does not manage",
 			record->name, relocation->fault->warning);
 	else if (relocation->fence_target)
 		cli_print_line(relocation->output,
-			"  node %s loses its power, and so does all that runs there outside of the cluster",
+			"  node %s loses its power, which also stops everything there that the cluster does not manage",
 			relocation->fence_target);
 	for (int i = 0; i < record->services.count; i++)
 		move_describe(&record->services.each[i], relocation->output);
@@ -358,12 +359,13 @@ static enum exit_code run_drill(char *const operands[], const struct deadline *d
 	if (!kind->name)
 		return cli_error(0,
 			"move RESOURCE, site NAME, cut NODE, watchdog NODE or blackout NODE",
-			"'%s' is no drill", operands[0]);
+			"'%s' is not a drill", operands[0]);
 	if (cluster_from_file())
 		return cli_error(0, "unset CIB_file CIB_shadow",
 			"a drill needs the running cluster, and pacemaker's tools are set to a file");
 	if (options.limit < RELOCATE_LIMIT_MIN)
-		return cli_error(0, NULL, "--limit is %d s at least", RELOCATE_LIMIT_MIN / 1000);
+		return cli_error(
+			0, NULL, "--limit must be at least %d s", RELOCATE_LIMIT_MIN / 1000);
 	record.what = kind->name;
 	record.name = operands[1];
 	r = drill_report_prepare(options.directory);

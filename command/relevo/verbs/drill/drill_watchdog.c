@@ -145,8 +145,8 @@ static int stall_sbd(struct relocation *relocation)
 	relocation->record->reset_ms = took_ms;
 	if (took_ms < stall.timeout_ms / 2)
 		relocate_record_problem(relocation,
-			"'%s' went silent after %ld ms, long before its timeout of %ld s", name,
-			took_ms, stall.timeout_ms / 1000);
+			"'%s' became unreachable after %ld ms, long before its timeout of %ld s",
+			name, took_ms, stall.timeout_ms / 1000);
 	return relocate_await_fencing(relocation);
 }
 
@@ -214,10 +214,10 @@ static int isolate_node(struct relocation *relocation)
 	if (output) {
 		relocation->record->asked = deadline_now();
 		cli_print_line(relocation->output,
-			"%s is cut off, and its fence devices are unreachable.", name);
+			"%s is isolated, and its fence devices are unreachable.", name);
 		r = relocate_await_fencing(relocation);
 	} else {
-		relocate_record_problem(relocation, "cannot cut '%s' off: %s", name, why);
+		relocate_record_problem(relocation, "cannot isolate '%s': %s", name, why);
 	}
 	if (r == 0) {
 		relocation->record->fenced = deadline_now();
@@ -239,7 +239,7 @@ static void verify_blackout(struct relocation *relocation)
 }
 
 const struct relocation_fault drill_stall = {
-	.warning = "is emptied, and then reset by its watchdog",
+	.warning = "is drained, and then reset by its watchdog",
 	.drains_first = true,
 	.check = check_node,
 	.inject = stall_sbd,
@@ -247,7 +247,7 @@ const struct relocation_fault drill_stall = {
 };
 
 const struct relocation_fault drill_blackout = {
-	.warning = "is cut off from the network and its fence devices, and resets itself",
+	.warning = "is isolated from the network and its fence devices, and resets itself",
 	.check = check_blackout,
 	.inject = isolate_node,
 	.verify = verify_blackout,

@@ -267,15 +267,15 @@ static enum exit_code check_membership(struct join *join)
 			status_find_node(monitor_status(join->monitor), host->name);
 
 		if (host == join->local && !node.online)
-			return cli_error(0, "type it again when crm_mon -1 shows it online",
-				"nothing was done: the cluster has not come together on '%s' yet",
+			return cli_error(0, "run it again when crm_mon -1 shows it online",
+				"nothing was done: the cluster has not formed on '%s' yet",
 				host->name);
 		host->is_new = host->is_node && !node.online;
 		if (!host->is_new || !host->was_member || was_added(join, host->name))
 			continue;
 		if (host != join->joining)
 			return cli_error(0,
-				arena_printf("relevo join %s takes it in again", host->name),
+				arena_printf("relevo join %s adds it again", host->name),
 				"nothing was done: '%s' is off, and part of the cluster",
 				host->name);
 		join->is_replacement = true;
@@ -297,7 +297,7 @@ static const char *describe_role(const struct join_host *host)
 {
 	if (host->runs_guests)
 		return "runs guests";
-	return host->is_node ? "has a vote, and no guest" : "gives the third vote, by qnetd";
+	return host->is_node ? "is a quorum node, without guests" : "is the quorum device (qnetd)";
 }
 
 static void describe_plan(struct join *join)
@@ -307,20 +307,20 @@ static void describe_plan(struct join *join)
 	if (join->is_new_cluster)
 		printf("These hosts will be a cluster: %s\n", join_names(join, JOIN_NODES));
 	else if (join->is_replacement)
-		printf("The cluster knows %s, which is off%s. It comes back empty:\n",
-			joining->name, join->needs_confirmation ? ", as you say" : "");
+		printf("The cluster knows %s, which is off%s. It rejoins as a new installation:\n",
+			joining->name, join->needs_confirmation ? ", as you have confirmed" : "");
 	else if (joining->is_new)
-		printf("%s comes into the cluster of %s:\n", joining->name,
+		printf("%s joins the cluster of %s:\n", joining->name,
 			join_names(join, JOIN_EXISTING));
 	else
-		printf("%s is in the cluster. What is missing is made:\n", joining->name);
+		printf("%s is in the cluster. Missing parts will be set up:\n", joining->name);
 	for (int i = 0; i < join->count; i++) {
 		const struct join_host *host = &join->host[i];
 
 		if (!host->is_new && !(host == join->quorum_host && join->by_qnetd))
 			continue;
 		printf("  %-8s %s%s%s: %s\n", host->name, host->corosync.address[0],
-			host->corosync.links > 1 ? ", and for the ring's second link " : "",
+			host->corosync.links > 1 ? ", and for the second Corosync link " : "",
 			host->corosync.links > 1 ? host->corosync.address[1] : "",
 			describe_role(host));
 	}
@@ -331,8 +331,8 @@ static void describe_plan(struct join *join)
 	join_describe_fencing(join);
 	join_describe_watchdog(join);
 	if (join->is_new_cluster && !join->quorum_host)
-		printf("Without a third vote (--vote) %s wins when the two lose sight of each other, and "
-		       "the other one is switched off.\n",
+		printf("Without a quorum node or device (--vote), %s wins when the two hosts lose contact, and "
+		       "the other one is fenced.\n",
 			join->self);
 }
 
@@ -380,7 +380,7 @@ static void plan_confirm_fencing(struct join *join)
 
 	plan_add_step(
 		&join->plan, name, "relevo_check_not_member %s", join->local->corosync.address[0])
-		->title = arena_printf("%s does not run as it was", name);
+		->title = arena_printf("checking that the old %s is not running", name);
 	plan_add_step(&join->plan, join->self, "stonith_admin --confirm %s", name)->no_rollback =
 		true;
 }
@@ -417,7 +417,7 @@ static enum exit_code add_named_hosts(struct join *join, const char *other)
 	vote = join->by_qnetd ? vote + 6 : vote;
 	if (!*other || strchr(other, '@') || (vote && (!*vote || strchr(vote, '@'))))
 		return cli_error(0, "relevo join b --vote=qnetd:c",
-			"a host is named by its name alone, without a user");
+			"give the host name alone, without a user");
 	add_host(join, join->self);
 	add_host(join, other);
 	join->local = &join->host[0];
@@ -429,7 +429,8 @@ static enum exit_code add_named_hosts(struct join *join, const char *other)
 	}
 	if (host_name_equal(other, join->self) || (vote && host_name_equal(vote, other)) ||
 		(vote && host_name_equal(vote, join->self)))
-		return cli_error(0, "type it on a host that stays or is the first",
+		return cli_error(0,
+			"run it on a cluster node, or on the first host of a new cluster",
 			"'%s' cannot join itself",
 			host_name_equal(other, join->self) ? other : vote);
 	return EXIT_OK;
@@ -450,14 +451,15 @@ static void report_failback(const struct join *join)
 			name_list_add(names, "", xml_get(primitive, "id"));
 	}
 	if (mirrors)
-		cli_report("cluster", "mirrors on %s start now, and are then filled", host);
+		cli_report(
+			"cluster", "the replicas on %s start now, and are then synchronised", host);
 	cli_report("cluster",
-		"once relevo status says No problems, try the fencing of the new host: relevo drill cut %s --really",
+		"once relevo status reports No problems, test the fencing of the new host: relevo drill cut %s --really",
 		host);
 	if (*names)
 		cli_report("cluster",
 			"these belong on %s: %s. relevo move --home %sbrings them back", host,
-			names, mirrors ? "waits for the mirrors, and " : "");
+			names, mirrors ? "waits for the resync, and " : "");
 }
 
 /*
@@ -471,13 +473,13 @@ static void report_result(struct join *join)
 	for (int i = 0; i < join->count; i++)
 		if (&join->host[i] == join->joining ||
 			(join->is_new_cluster && join->host[i].is_node))
-			cli_report("cluster", "%s is in it", join->host[i].name);
+			cli_report("cluster", "%s has joined", join->host[i].name);
 	for (int i = 0; i < join->count; i++) {
 		const struct join_host *host = &join->host[i];
 
 		if (join->is_new_cluster && host->is_node)
 			cli_report("cluster",
-				"to try the fencing of '%s', shut down its guests, and type on '%s': relevo drill cut %s --really",
+				"to try the fencing of '%s', shut down its guests, and run on '%s': relevo drill cut %s --really",
 				host->name, host == join->local ? name : join->self, host->name);
 	}
 	if (join->is_replacement)

@@ -139,7 +139,7 @@ enum exit_code join_write_corosync_conf(struct join *join)
 			continue;
 		if (!*host->corosync.address[0])
 			return cli_error(0, "give it one in /etc/hosts",
-				"'%s' has no address for the ring", host->name);
+				"'%s' has no address for Corosync", host->name);
 		snprintf(host->corosync.name, sizeof(host->corosync.name), "%s", host->name);
 		host->corosync.number = choose_node_id(join, text, host->name);
 		text = corosync_conf_add(text, &host->corosync);
@@ -155,7 +155,7 @@ enum exit_code join_write_corosync_conf(struct join *join)
 	if (join->changes_votes && join->is_replacement) /* the survivor would lose quorum */
 		return cli_error(0,
 			arena_printf("first relevo join %s, then with --vote", join->joining->name),
-			"nothing was done: one vote comes at a time");
+			"nothing was done: only one vote can be added at a time");
 	text = join_adjust_corosync_conf(join, text);
 	if (join->changes_votes || join->watchdog.changes_corosync)
 		text = corosync_conf_finish(text);
@@ -299,7 +299,7 @@ void join_plan_corosync(struct join *join)
 	if (grows) {
 		plan_add_step(plan, old_nodes, "relevo_install_corosync_conf");
 		plan_add_step(plan, join->self, "corosync-cfgtool -R")->title =
-			join->changes_votes || join->is_resumed ? "the ring learns of its new hosts"
+			join->changes_votes || join->is_resumed ? "adding the new hosts to Corosync"
 								: NULL;
 	}
 	if (*new_nodes)

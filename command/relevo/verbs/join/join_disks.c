@@ -102,8 +102,8 @@ static enum exit_code check_address(const struct join *join, const xmlNode *reso
 	if (!*address || join_has_address(join->joining, address))
 		return EXIT_OK;
 	return cli_error(0, "set up that link there first",
-		"'%s' lacks the address %s, by which its mirrors are reached", join->joining->name,
-		address);
+		"'%s' lacks the address %s, by which its DRBD resources are reached",
+		join->joining->name, address);
 }
 
 /* True if DRBD's name for a host is that of a node other than the joining one. */
@@ -137,7 +137,7 @@ static enum exit_code check_name(const struct join *join, const xmlNode *config)
 		return EXIT_OK;
 	return cli_error(0,
 		arena_printf("if it was '%s': hostnamectl set-hostname %s, there", found, found),
-		"nothing was done: '%s' calls itself '%s', and no mirror knows that name",
+		"nothing was done: '%s' calls itself '%s', and no DRBD resource knows that name",
 		join->joining->name, join->joining->uname);
 }
 
@@ -150,7 +150,7 @@ static enum exit_code assign_vacant_replica(
 	xml_copy_text(local_address, sizeof(local_address), xml_child(local, "address"));
 	if (!join_find_peer_address(join, local_address, address))
 		return cli_error(0, "set up that link there first",
-			"'%s' has no address in the network of %s, by which mirror '%s' is reached",
+			"'%s' has no address in the network of %s, by which DRBD resource '%s' is reached",
 			join->joining->name, local_address, xml_get(replica->parent, "name"));
 	shell_append(&storage.assign_vacant,
 		drbd_replace_peer(replica, join->joining->uname, address, false));
@@ -166,8 +166,8 @@ static enum exit_code find_disks(struct join *join, const xmlNode *resource)
 	enum exit_code code = join->is_replacement ? check_address(join, resource) : EXIT_OK;
 
 	if (code == EXIT_OK && remote && !local && join->is_replacement)
-		return cli_error(0, "type it on the host that has the other half",
-			"nothing was done: mirror '%s' of '%s' has no half here", name,
+		return cli_error(0, "run it on the host that has the other replica",
+			"nothing was done: DRBD resource '%s' of '%s' has no replica here", name,
 			join->joining->name);
 	if (code == EXIT_OK && local && !remote &&
 		(remote = find_host_section(resource, DRBD_VACANT_HOST)))
@@ -193,7 +193,7 @@ static enum exit_code check_sync_source(struct join *join, const char *name)
 		arena_printf(
 			"look at drbdadm dstate %s; only if those are lost: drbdadm primary --force %s",
 			name, name),
-		"nothing was done: mirror '%s' is not UpToDate here, the good data may be on disks of '%s'",
+		"nothing was done: DRBD resource '%s' is not UpToDate here, the current data may be on disks of '%s'",
 		name, join->joining->name);
 }
 
@@ -230,7 +230,7 @@ static enum exit_code inspect_disks(struct join *join)
 		free(calls[i].text);
 		if (calls[i].status != 0)
 			return cli_error(0, NULL,
-				"nothing was done: '%s' does not say how large its disks are: %s",
+				"nothing was done: '%s' does not report its disk sizes: %s",
 				calls[i].host, calls[i].why);
 	}
 	return EXIT_OK;
@@ -322,8 +322,8 @@ static enum exit_code check_disk(
 		return EXIT_REFUSED;
 	if (disk->present_size && *disk->content && !may_overwrite(disk->path))
 		return cli_error(0,
-			arena_printf("if all on it may be lost: --overwrite=%s", disk->path),
-			"'%s' on '%s' holds something (%s)", disk->path, join->joining->name,
+			arena_printf("to destroy its data, add --overwrite=%s", disk->path),
+			"'%s' on '%s' is not empty (%s)", disk->path, join->joining->name,
 			disk->content);
 	if (disk->present_size && disk->present_size < disk->size)
 		return cli_error(0, NULL, "'%s' on '%s' is too small: it needs %s", disk->path,
@@ -401,8 +401,8 @@ enum exit_code join_check_disks(struct join *join)
 	size_t size;
 
 	if (join->is_replacement && !join->local->runs_guests && has_guests(join))
-		return cli_error(0, "type it on one that has",
-			"nothing was done: '%s' has no guests and mirrors to give to '%s'",
+		return cli_error(0, "run it on a host that has them",
+			"nothing was done: '%s' has no guests and DRBD resources to give to '%s'",
 			join->self, join->joining->name);
 	join->lacks_files = join->is_replacement;
 	reply_part(join->local->reply, "peers", &size);
@@ -428,12 +428,12 @@ void join_describe_disks(const struct join *join)
 			   strcmp(storage.disk[i].resource, storage.disk[i - 1].resource) != 0;
 	}
 	if (mirrors)
-		printf("  %-8s %d mirror%s (%s with DRBD's own data), which %s fills while the guests run\n",
+		printf("  %-8s %d DRBD resource%s (%s with metadata), synchronised from %s while the guests run\n",
 			join->joining->name, mirrors, mirrors == 1 ? "" : "s",
 			format_bytes(size, sum), join->self);
 	if (storage.kept_disk)
-		printf("  %-8s keeps what is on %s, which its mirror does not use now (--overwrite "
-		       "fills it anew)\n",
+		printf("  %-8s keeps what is on %s, which its DRBD resource does not use now (--overwrite "
+		       "resynchronises it)\n",
 			join->joining->name, storage.kept_disk);
 }
 
@@ -460,7 +460,8 @@ static struct words plan_volumes(struct join *join)
 	shell_add(&step->run, "modprobe drbd");
 	/* The surviving host keeps its metadata, which makes it the sync source. */
 	shell_add(&step->run, "drbdadm create-md --force %p", &resources);
-	step->title = arena_printf("%s gets empty disks for the mirrors", join->joining->name);
+	step->title =
+		arena_printf("%s gets empty disks for the DRBD resources", join->joining->name);
 	if (join->joining->is_new)
 		step->done = shell_command("relevo_runs_new_conf");
 	return resources;
@@ -479,7 +480,7 @@ void join_plan_disks(struct join *join)
 		resources = plan_volumes(join);
 	if (storage.assign_vacant.text)
 		plan_add_commands(plan, join->self, storage.assign_vacant)->title =
-			arena_printf("the mirrors learn that %s has their second half", host);
+			arena_printf("adding the replicas on %s to DRBD's configuration", host);
 	if (*storage.shared)
 		plan_add_step(plan, join->self, "relevo_drbd_adjust_vacant %p",
 			words_split(storage.shared));

@@ -254,7 +254,7 @@ static enum exit_code test_device(
 			device->target);
 	if (child.status == 2)
 		return cli_error(0, hint ? hint : "is it that of another host?",
-			"nothing was done: the fence device of '%s' says that it is off",
+			"nothing was done: the fence device of '%s' reports that it is off",
 			device->target);
 	if (child.status != 0)
 		return cli_error(0, hint, "nothing was done: the fence device of '%s' fails: %s",
@@ -417,8 +417,8 @@ enum exit_code join_check_fencing(struct join *join)
 		return cli_error(
 			0, "--bmc-password-file=FILE", "the password of the BMCs is missing");
 	if (code == EXIT_OK && join_options.disk && !join->is_new_cluster)
-		return cli_error(0, "the page on fencing has the lines",
-			"sbd cannot begin while the cluster runs");
+		return cli_error(0, "see the manual on fencing for the commands",
+			"sbd cannot be enabled while the cluster runs");
 	for (int i = 0; i < join->count && code == EXIT_OK; i++) {
 		const struct join_host *host = &join->host[i];
 

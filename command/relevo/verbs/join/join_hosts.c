@@ -148,12 +148,12 @@ static enum exit_code check_replacement(const struct join *join, const struct jo
 	copy_line(host, "runs", runs, sizeof(runs));
 	if (join->needs_confirmation && *runs && lists_this_host(join, host))
 		return cli_error(0, "is UDP port 5405 open between them?",
-			"nothing was done: '%s' is not off: pacemaker runs there, in this ring",
+			"nothing was done: '%s' is not off: pacemaker runs there, in this cluster",
 			host->name);
 	copy_line(host, "guests", guests, sizeof(guests));
 	if (atoi(guests) > 0)
-		return cli_error(0, "end them there, or let it be fenced",
-			"nothing was done: '%s' is not off, %s guests or mirrors are in use there",
+		return cli_error(0, "stop them there, or fence the host",
+			"nothing was done: '%s' is not off, %s guests or DRBD resources are in use there",
 			host->name, guests);
 	for (int i = 0; i < host->corosync.links; i++)
 		if (!join_has_address(host, host->corosync.address[i]))
@@ -193,18 +193,18 @@ static enum exit_code check_cluster_conf(const struct join *join, const struct j
 		return is_default && atoi(resources) > 0
 			       ? cli_error(0,
 					 "it needs a nodelist with this host's address in the network",
-					 "the ring of '%s' is for itself alone, and its cluster has %s resources",
+					 "Corosync on '%s' is configured for that host alone, and its cluster has %s resources",
 					 host->name, resources)
 			       : EXIT_OK;
 	if (atoi(resources) > 0
 			? join->is_new_cluster || is_default
 			: join->is_new_cluster && !is_default && !is_unfinished_cluster(join, conf))
 		return cli_error(0,
-			arena_printf("if '%s' lives, type it there: relevo join %s", host->name,
+			arena_printf("if '%s' is up, run it there: relevo join %s", host->name,
 				join->self),
 			"nothing was done: '%s' is in a cluster of its own", host->name);
 	if (!is_default && !lists_this_host(join, host))
-		return cli_error(0, "relevo join is typed on a host of the cluster that lives",
+		return cli_error(0, "run relevo join on a running node of the cluster",
 			"nothing was done: '%s' is in another cluster", host->name);
 	return EXIT_OK;
 }
@@ -341,7 +341,7 @@ static enum exit_code find_common_link(struct join *join, const struct join_host
 
 	if (!find_network(join, 0, &network))
 		return cli_error(0, "/etc/hosts needs addresses of one network",
-			"the ring needs one address of this host, and '%s' is reached from %s, '%s' from %s",
+			"Corosync needs one address of this host, and '%s' is reached from %s, '%s' from %s",
 			join->joining->name, join->joining->ssh_source, other->name,
 			other->ssh_source);
 	for (int i = 0; i < join->count; i++)
@@ -414,7 +414,7 @@ static enum exit_code find_links(struct join *join)
 			if (!find_address_near(
 				    join, &join->host[i], own, node->address[node->links]))
 				return cli_error(0, "give it one there",
-					"the ring has %d links, and '%s' no address in the network of %s",
+					"Corosync has %d links, and '%s' has no address in the network of %s",
 					links, join->host[i].name, own);
 		}
 	}

@@ -60,7 +60,8 @@ static bool forbids_qdevice(const char *text)
 		if (!corosync_conf_get(text, key, value) || strcmp(value, "0") == 0)
 			continue;
 		cli_error(0, "take it out of " COROSYNC_CONF " on all hosts, and restart them",
-			"nothing was done: corosync has no qnetd beside its option %s", options[i]);
+			"nothing was done: corosync cannot use qnetd together with its option %s",
+			options[i]);
 		return true;
 	}
 	return false;

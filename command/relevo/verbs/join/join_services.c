@@ -57,7 +57,8 @@ static void plan_file_copies(struct join *join)
 			"relevo_copy_existing %s /etc /etc/relevo /etc/drbd.d /etc/drbd.conf /etc/pacemaker",
 			name);
 		shell_add(&step->run, "relevo_copy_guest_files %s", name);
-		step->title = arena_printf("%s gets the files of the mirrors and guests", name);
+		step->title =
+			arena_printf("%s gets the files of the DRBD resources and guests", name);
 	}
 }
 

@@ -80,7 +80,7 @@ static bool prompt_for_watchdog(void)
 {
 	char answer[64];
 
-	puts("Watchdog fencing lets a lost site fail over without a person, although its BMC is lost, too.\n"
+	puts("Watchdog fencing lets a lost site fail over automatically, although its BMC is lost, too.\n"
 	     "The cost: a host that stalls for 10 s or loses quorum resets itself.");
 	for (;;) {
 		fputs("Add watchdog fencing? [Y/n] ", stdout);
@@ -124,7 +124,7 @@ enum exit_code join_choose_watchdog(struct join *join)
 	if (code != EXIT_OK || uses_sbd_disks(join))
 		return code;
 	if (pending >= 0 && join->is_replacement && is_corosync_member(join))
-		return cli_error(0, "wait a minute, or type there: systemctl start pacemaker",
+		return cli_error(0, "wait a minute, or run there: systemctl start pacemaker",
 			"nothing was done: an interrupted change has stopped Pacemaker on '%s'",
 			join->joining->name);
 	state->was_on = is_on;
@@ -149,7 +149,7 @@ enum exit_code join_choose_watchdog(struct join *join)
 		return cli_error(0,
 			is_on ? "add --vote=c or --vote=qnetd:c, or --no-watchdog"
 			      : "add --vote=c or --vote=qnetd:c",
-			"nothing was done: watchdog fencing needs a third vote, or the surviving host would reset itself");
+			"nothing was done: watchdog fencing needs a quorum node or device, or the surviving host would reset itself");
 	if (state->change.wanted && !is_on && find_remote_node(join))
 		return cli_error(0,
 			"first add a stonith:fence_watchdog device 'watchdog' whose pcmk_host_list has only the hosts",
@@ -305,7 +305,7 @@ void join_describe_watchdog(struct join *join)
 
 	describe_devices(join);
 	if (join_options.disk)
-		puts("A lost host needs no person, also without power: its watchdog ends it if it cannot read the disk.");
+		puts("A lost host fails over automatically, even without power: its watchdog resets it if it cannot read the disk.");
 	if (state->is_chosen && state->change.wanted)
 		printf("Watchdog fencing: a lost host that no fence device can reach counts as off after %ld s.\n"
 		       "A host that stalls for %ld s or loses quorum resets itself.\n",

@@ -230,7 +230,7 @@ static enum exit_code change_nodes(const struct cluster_state *cluster, const ch
 		plan_test(&plan, NOTIFY_CONFIG);
 		plan.best_effort = plan_options.yes = true;
 	} else if (!cluster->quorate) {
-		return cli_error(0, "try again when it has", "the cluster has no quorum");
+		return cli_error(0, "try again when it has quorum", "the cluster has no quorum");
 	} else if (options.off) {
 		plan_removal(&plan);
 	} else {

@@ -111,14 +111,14 @@ static const char *run_program(struct child *child)
 	int r = child_run(child, &deadline);
 
 	if (r == -ETIMEDOUT)
-		return arena_printf("%s has not ended after %d s", child->argv[0], SEND_SECONDS);
+		return arena_printf("%s has not exited after %d s", child->argv[0], SEND_SECONDS);
 	if (r < 0)
 		return arena_printf("cannot run %s: %s", child->argv[0], strerror(-r));
 	if (child->status == 0)
 		return NULL;
-	return arena_printf("%s", *child->first ? child->first
-						: arena_printf("%s has ended with %d",
-							  child->argv[0], child->status));
+	return arena_printf("%s",
+		*child->first ? child->first
+			      : arena_printf("%s exited with %d", child->argv[0], child->status));
 }
 
 /* `options` are lines of curl's configuration. The last one takes the path of the body. */

@@ -36,7 +36,7 @@ static enum exit_code read_replica(struct side_replica *ret, const struct host_f
 	char connection[2 * DRBD_NAME_MAX];
 
 	if (!peer)
-		return cli_error(0, "relevo status says why", "'%s' is not up on '%s'", resource,
+		return cli_error(0, "relevo status shows why", "'%s' is not up on '%s'", resource,
 			facts->host);
 	*ret = (struct side_replica){
 		.disk = drbd.disk,

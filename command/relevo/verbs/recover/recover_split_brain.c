@@ -212,7 +212,7 @@ static enum exit_code run_recovery(struct recovery *recovery, const char *self)
 	plan_recovery(recovery);
 	if (!plan_options.print)
 		cli_print_line(stdout,
-			"The data on %s is kept. The changes on %s are discarded for good%s.",
+			"The data on %s is kept. The changes on %s are discarded permanently%s.",
 			recovery->kept->host, recovery->discarded->host,
 			recovery->discarded->runs_service ? ", and the service restarts" : "");
 	code = plan_execute(&recovery->plan);
@@ -232,13 +232,13 @@ enum exit_code recover_split_brain(
 		return cli_error(0, "relevo status lists them",
 			"the cluster has no service or DRBD resource '%s'", name);
 	if (!cluster->quorate)
-		return cli_error(0, "try again when it has", "the cluster has no quorum");
+		return cli_error(0, "try again when it has quorum", "the cluster has no quorum");
 	if (!service->mirrors ||
 		(!service_has_split_brain(cluster, service) && !find_earlier_choice(service)))
 		return cli_error(0, "DRBD detects one only when both hosts are up and connected",
 			"nothing was done: '%s' has no split brain", service->name);
 	if (!service->managed)
-		return cli_error(0, "relevo status says why",
+		return cli_error(0, "relevo status shows why",
 			"'%s' is unmanaged, so the cluster would not stop or start it",
 			service->name);
 	if (sides_read(recovery.sides, cluster, service, self) != EXIT_OK)

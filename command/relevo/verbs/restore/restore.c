@@ -86,7 +86,8 @@ static enum exit_code read_backup(struct restore *restore, const char *directory
 		return cli_error(errno, NULL, "cannot read the backup '%s'", directory);
 	end = strrchr(restore->directory, '.');
 	if (end && strcmp(end, BACKUP_UNFINISHED) == 0)
-		return cli_error(0, "take another one", "the backup '%s' is not whole", directory);
+		return cli_error(
+			0, "use another backup", "the backup '%s' is incomplete", directory);
 	if (backup_manifest_check(restore->directory) != EXIT_OK)
 		return EXIT_REFUSED;
 	/* The file is domain.xml if it names a TPM path, which an older relevo would not find. */
@@ -95,8 +96,8 @@ static enum exit_code read_backup(struct restore *restore, const char *directory
 		snprintf(path, sizeof(path), "%s/guest.xml", restore->directory);
 	restore->text = file_text(path, DOMAIN_XML_MAX, &restore->size);
 	if (!restore->text)
-		return cli_error(errno, "name the folder that relevo backup has printed",
-			"'%s' is no backup: cannot read '%s'", directory, path);
+		return cli_error(errno, "name the directory that relevo backup has printed",
+			"'%s' is not a backup: cannot read '%s'", directory, path);
 	if (guest_xml_read(restore->text, restore->size, &restore->guest) < 0)
 		return cli_error(0, NULL, "'%s' is not the XML of a guest", path);
 	for (int i = 0; i < restore->guest.count; i++) {
@@ -141,10 +142,9 @@ static enum exit_code parse_disk_place(struct restore *restore, const char *word
 	struct stat info;
 
 	if (!place && stat(word, &info) == 0 && S_ISDIR(info.st_mode))
-		return cli_error(0, "name one: each is the guest at another moment",
-			"'%s' is one folder too many", word);
+		return cli_error(0, "name only one backup", "'%s' is one directory too many", word);
 	if (!place || place[1] != '/' || strlen(place) > PATH_MAX)
-		return cli_error(0, "vda=/srv/guests/copy.qcow2, say",
+		return cli_error(0, "such as vda=/srv/guests/copy.qcow2",
 			"'%s' is not DISK=PLACE with an absolute path", word);
 	if (!disk)
 		return refuse_disk(restore, word);
@@ -163,7 +163,7 @@ static enum exit_code check_distinct_places(const struct guest_xml *guest)
 		const struct guest_xml_disk *disk = &guest->disks[i];
 
 		if (!*disk->place)
-			return cli_error(0, "--disks=FOLDER, or DISK=PLACE for each",
+			return cli_error(0, "--disks=DIRECTORY, or DISK=PLACE for each",
 				"there is no place for disk '%s'", disk->name);
 		for (int j = 0; j < i; j++)
 			if (file_is_same(guest->disks[j].place, disk->place))
@@ -356,7 +356,7 @@ static enum exit_code verify_checksums(const struct restore *restore)
 	if (image_check_sums(restore->directory, why) == 0)
 		return EXIT_OK;
 	return cli_error(
-		0, "take another one", "the backup '%s' is damaged: %s", restore->directory, why);
+		0, "use another backup", "the backup '%s' is damaged: %s", restore->directory, why);
 }
 
 /* Writes all disks before any of them replaces an existing file. */

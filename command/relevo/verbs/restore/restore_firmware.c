@@ -78,8 +78,8 @@ static enum exit_code check_firmware_file(
 	if (stat(file->place, &info) < 0 || virt_file_has(file->place, text, size))
 		return EXIT_OK;
 	if (!S_ISREG(info.st_mode))
-		return cli_error(
-			0, NULL, "cannot restore the %s to '%s': it is no file", what, file->place);
+		return cli_error(0, NULL, "cannot restore the %s to '%s': it is not a file", what,
+			file->place);
 	if (restore->replace)
 		return EXIT_OK;
 	return cli_error(0, "--replace overwrites it, --name=NAME restores a second guest",
@@ -95,8 +95,8 @@ static enum exit_code check_parent_directory(const char *place)
 	if (!*place)
 		return EXIT_OK;
 	if (*place != '/')
-		return cli_error(0, "mend it in the backup's XML",
-			"cannot write '%s': it is no absolute path", place);
+		return cli_error(0, "fix it in the backup's XML",
+			"cannot write '%s': it is not an absolute path", place);
 	if (directory >= 0 && faccessat(directory, ".", W_OK, 0) == 0)
 		return EXIT_OK;
 	return cli_error(directory < 0 ? -directory : errno,

@@ -68,7 +68,7 @@ static int check_device(const char *path, const char *image, char why[REASON_MAX
 		return (int)size;
 	if (fd < 0 && (errno == EMEDIUMTYPE || errno == EROFS))
 		return refuse(errno, why,
-			"it is read-only here (a mirror can be written where it is primary: drbdadm primary)");
+			"it is read-only here (a DRBD resource can be written where it is primary: drbdadm primary)");
 	if (fd < 0)
 		return refuse(errno, why, NULL);
 	capacity = lseek(fd, 0, SEEK_END);
@@ -86,11 +86,11 @@ int restore_place_check(
 	struct stat info;
 
 	if (*disk->place != '/')
-		return refuse(EINVAL, why, "it is no absolute path");
+		return refuse(EINVAL, why, "it is not an absolute path");
 	if (stat(disk->place, &info) == 0) {
 		if (disk->block ? !S_ISBLK(info.st_mode) : !S_ISREG(info.st_mode))
 			return refuse(EINVAL, why,
-				disk->block ? "it is no block device" : "it is no file");
+				disk->block ? "it is not a block device" : "it is not a file");
 		if (opener_find(disk->place, user, sizeof(user))) {
 			snprintf(why, REASON_MAX, "%s uses it", user);
 			return -EBUSY;
@@ -104,8 +104,8 @@ int restore_place_check(
 	directory = file_folder(disk->place, name);
 	if (directory >= 0)
 		return 0;
-	return refuse(
-		-directory, why, directory == -ELOOP ? FILE_LINK_HINT : "there is no such folder");
+	return refuse(-directory, why,
+		directory == -ELOOP ? FILE_LINK_HINT : "there is no such directory");
 }
 
 /* Opens the device, or a temporary file next to the target. Returns 0 or -errno. */

@@ -100,10 +100,10 @@ static enum exit_code check_stopped(struct restore *restore, const struct deadli
 	/* The cluster may run it elsewhere, on the same disks, and start it a second time. */
 	if (r < 0 && (*found.resource || (r == -ETIMEDOUT && !restore->is_copy)))
 		return cli_error(0, "wait until it answers, or stop it on this node",
-			"pacemaker does not say whether the cluster runs guest '%s': %s", name,
+			"pacemaker does not report whether the cluster runs guest '%s': %s", name,
 			why);
 	if (r < 0 && r != -ENOENT && !restore->is_copy && !restore->warned)
-		cli_report(name, "nobody can say whether it runs on another node: %s", why);
+		cli_report(name, "cannot determine whether it runs on another node: %s", why);
 	restore->warned = true;
 	restore->is_clustered = *found.resource;
 	snprintf(restore->resource, sizeof(restore->resource), "%s", found.resource);

@@ -298,7 +298,7 @@ static enum exit_code verify_chosen(struct verify *verify, char *const names[])
 	if (count < 0 || plan_check_host_count(verify->nodes) != EXIT_OK)
 		return EXIT_REFUSED;
 	if (!verify->query.cluster.quorate)
-		return cli_error(0, "try again when it has", "the cluster has no quorum");
+		return cli_error(0, "try again when it has quorum", "the cluster has no quorum");
 	if (count == 0 && options.overwrite)
 		return cli_error(0, "run relevo verify without --overwrite first",
 			"nothing was done: the last verification found nothing to repair");
