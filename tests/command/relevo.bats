@@ -188,6 +188,9 @@ help_section() { # HEADING
 		done
 		[ "$(help_section 'Exit status' | grep -c '^  [012]  [A-Z]')" = 3 ] || fail "$name: exit codes"
 		help_section Examples | grep "^  relevo $name\b" >examples || fail "$name: no example"
+		for word in $(grep -oE ' --[a-z-]+' examples); do
+			grep -qE "^  (-., )?$word(=|\$)" help || fail "$name has no option $word"
+		done
 		# The options are parsed and validated before --help takes effect.
 		while read -r line; do
 			$line --help >/dev/null || fail "$line"
