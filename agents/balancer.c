@@ -107,7 +107,7 @@ static enum ocf fail_without_address(const char *action, const char *reason)
 		snprintf(text, sizeof(text), "%.*s", (int)strcspn(address + 1, "]"), address + 1);
 	return ocf_fail(OCF_ERR_GENERIC, 0,
 		"add 'transparent' to its bind line; or set net.ipv4.ip_nonlocal_bind=1 if it comes later",
-		"cannot %s balancer '%.200s': %s is not an address of this node: %s", action,
+		"cannot %s balancer '%.200s': %s is not a local address: %s", action,
 		balancer.config, text, reason);
 }
 

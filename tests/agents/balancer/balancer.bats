@@ -640,10 +640,10 @@ listens_on() { # BIND LINES...: instead of that of write_config
 @test "an address that is not here needs transparent, and says so" {
 	sed -i 's/127.0.0.1:8080/192.0.2.77:8080/' $CONFIG
 	run -1 --separate-stderr $BALANCER start
-	reason_has "$CONFIG': 192.0.2.77:8080 is not an address of this node: "
+	reason_has "$CONFIG': 192.0.2.77:8080 is not a local address: "
 	OCF_EXIT_REASON_PREFIX=ocf-exit-reason: run -1 --separate-stderr $BALANCER start
 	[ "${#stderr}" -le 143 ] # with the prefix: pacemaker keeps 127
-	[[ $stderr == *"192.0.2.77:8080 is not an address of this node: "*" (add 'transparent' to its bind line)" ]] || fail "$stderr"
+	[[ $stderr == *"192.0.2.77:8080 is not a local address: "*" (add 'transparent' to its bind line)" ]] || fail "$stderr"
 	sed -i 's/192.0.2.77:8080/& transparent/' $CONFIG
 	serve_both
 	$BALANCER start
