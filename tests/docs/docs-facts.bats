@@ -395,6 +395,7 @@ figures_of_measurements() {
 	for name in 'make bench ONLY=' 'make demo` gave' 'top` shows' OCF_TRACE_RA=1; do
 		says performance "\`$name…#" # from the command to the end of its section
 	done
+	says README "$(sed -n 's/^| quorum node |.*| \(.*\) | \(.*\) |$/fails over in \1, and a small VM in \2/p' docs/performance.md)"
 	says failover "Below 200 ms, knet cannot keep up"
 	says failover "Pacemaker pauses for a second"
 	says testing "\`make check-fast\` | in a minute"
