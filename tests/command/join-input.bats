@@ -256,6 +256,17 @@ for finding in json.load(sys.stdin)["findings"]:
 	openssl verify -CAfile cacert.pem /etc/pki/libvirt/servercert.pem
 }
 
+@test "doctor does not pass certificates that it cannot check" {
+	running "$NODE"
+	cibadmin --create --scope resources --xml-text '<primitive id="web-01" class="ocf" provider="relevo" type="domain"/>'
+	mkdir -p /etc/pki/CA
+	openssl req -x509 -newkey ed25519 -nodes -days 9 -subj /CN=sites-ca -keyout /dev/null -out /etc/pki/CA/cacert.pem
+	run relevo doctor
+	[[ $output == *"(certificate)"* && $output != *"not checked: libvirt's certificates"* ]] || fail "$output"
+	run -1 unshare --mount sh -c 'mount --bind /dev/null /usr/bin/openssl; exec relevo doctor'
+	[[ $output == *"error (incomplete)"*"not checked: libvirt's certificates: cannot run openssl: "* ]] || fail "$output"
+}
+
 @test "doctor finds an LVM that reads DRBD devices, and join extends its filter" {
 	running "$NODE"
 	cibadmin --modify --scope resources --xml-text '<resources><primitive id="web-01" class="ocf" provider="relevo" type="domain"/>

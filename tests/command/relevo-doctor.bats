@@ -486,7 +486,7 @@ primitive() { # ID TYPE DOES
 	primitive hangs app "sleep 4711; exit 0"
 	began=$SECONDS
 	run -1 doctor --timeout=4s
-	[[ $output == *"error (incomplete): 1 check has got no answer in time"*"--timeout"* ]] || fail "$output"
+	[[ $output == *"error (incomplete): 1 check did not finish"*"--timeout"* ]] || fail "$output"
 	[[ $output == *"not checked: the parameters of 'hangs': its agent does not answer"* ]] || fail "$output"
 	((SECONDS - began < 15))
 	! pgrep -xf "sleep 4711" || fail "it left something"

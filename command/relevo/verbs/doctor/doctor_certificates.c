@@ -2,6 +2,7 @@
 /* doctor_certificates: with a TLS socket, libvirtd does not start outside their validity. */
 #include "verbs/doctor/doctor_certificates.h"
 
+#include <errno.h>
 #include <stdbool.h>
 #include <string.h>
 #include <time.h>
@@ -30,7 +31,7 @@ static bool read_date(const char *output, const char *key, time_t *ret)
 	return true;
 }
 
-int doctor_gather_certificates(struct doctor_facts *facts, const struct deadline *deadline)
+const char *doctor_gather_certificates(struct doctor_facts *facts, const struct deadline *deadline)
 {
 	static const char *const files[] = { "/etc/pki/CA/cacert.pem",
 		"/etc/pki/libvirt/servercert.pem", "/etc/pki/libvirt/clientcert.pem" };
@@ -45,8 +46,12 @@ int doctor_gather_certificates(struct doctor_facts *facts, const struct deadline
 		if (access(files[i], R_OK) < 0)
 			continue;
 		r = child_run(&child, deadline);
+		if (r == -ETIMEDOUT)
+			return "libvirt's certificates: openssl timed out";
 		if (r < 0)
-			return r;
+			return arena_printf(
+				"libvirt's certificates: cannot run openssl: %s (install the package openssl)",
+				strerror(-r));
 		if (!read_date(child.output, "notBefore=", &certificate.begins) ||
 			!read_date(child.output, "notAfter=", &certificate.ends))
 			certificate.ends = 0;
@@ -54,7 +59,7 @@ int doctor_gather_certificates(struct doctor_facts *facts, const struct deadline
 			doctor_add(facts->certificate, &facts->certificates, sizeof(certificate));
 		facts->certificate[facts->certificates - 1] = certificate;
 	}
-	return 0;
+	return NULL;
 }
 
 static const char *format_day(time_t when)

@@ -7,8 +7,8 @@
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"
 
-/* Reads the certificates that exist. Returns 0, or -errno if openssl does not run. */
-int doctor_gather_certificates(struct doctor_facts *facts, const struct deadline *deadline);
+/* Reads the certificates that exist. Returns NULL, or why they could not be checked. */
+const char *doctor_gather_certificates(struct doctor_facts *facts, const struct deadline *deadline);
 
 void check_certificates(struct doctor *doctor);
 

@@ -20,14 +20,13 @@
 
 static void check_complete(struct doctor *doctor)
 {
-	int count = (doctor->facts ? doctor->facts->timeouts : 0) + doctor->lacks_status;
+	int count = (doctor->facts ? doctor->facts->failed_checks : 0) + doctor->lacks_status;
 
 	if (!count)
 		return;
-	doctor_find(doctor, "%d %s no answer in time", count,
-		count == 1 ? "check has got" : "checks have got");
-	doctor_advise(
-		doctor, "see the lines 'not checked' below; a busy host needs a longer --timeout");
+	doctor_find(doctor, "%d %s did not finish", count, count == 1 ? "check" : "checks");
+	doctor_advise(doctor,
+		"the 'not checked' lines below give the reasons; a busy host needs a longer --timeout");
 }
 
 const struct doctor_check doctor_checks[] = {

@@ -149,8 +149,8 @@ struct doctor_facts {
 	struct doctor_holder *holder;
 	struct doctor_sectors *mismatch;
 	int mismatches;
-	int gaps;     /* the reasons why checks were skipped */
-	int timeouts; /* how many of them ran out of time */
+	int gaps;          /* the reasons why checks were skipped */
+	int failed_checks; /* how many of them timed out or could not run */
 	char (*gap)[REASON_MAX];
 };
 

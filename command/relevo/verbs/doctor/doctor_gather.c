@@ -70,10 +70,10 @@ static void add_skipped_check(struct doctor_facts *facts, const char *text)
 	snprintf(facts->gap[facts->gaps - 1], sizeof(*facts->gap), "%s", text);
 }
 
-static void add_timeout(struct doctor_facts *facts, const char *text)
+static void add_failed_check(struct doctor_facts *facts, const char *text)
 {
 	add_skipped_check(facts, text);
-	facts->timeouts++;
+	facts->failed_checks++;
 }
 
 /* The next primitive of these agents that this node may run. */
@@ -103,7 +103,7 @@ static void gather_firmware(
 		else
 			is_complete = false;
 	if (!is_complete)
-		add_timeout(
+		add_failed_check(
 			facts, "the UEFI variables and TPMs of VMs: their files cannot be read");
 }
 
@@ -128,7 +128,7 @@ static void gather_guests(
 		r = doctor_read_guest(guest, deadline);
 		if (r < 0) {
 			add_skipped_check(facts, guest->problem);
-			facts->timeouts += r == -ETIMEDOUT;
+			facts->failed_checks += r == -ETIMEDOUT;
 			facts->guests--;
 		}
 	}
@@ -154,7 +154,7 @@ static void add_drbd(struct doctor_facts *facts, const char *file, const struct 
 	int r = child_capture(&child, deadline, CONFIG_MAX, &text, &size);
 
 	if (r < 0 && r != -ENOENT)
-		add_timeout(facts, "DRBD's configuration: drbdadm timed out");
+		add_failed_check(facts, "DRBD's configuration: drbdadm timed out");
 	if (r == -ENOENT || (r == 0 && child.status)) {
 		snprintf(facts->drbd_problem, sizeof(facts->drbd_problem), "%s",
 			r < 0 ? "drbdadm is not installed" : child.first);
@@ -650,7 +650,7 @@ static void gather_agents(
 		snprintf(text, sizeof(text), "the parameters of '%s': its agent does not answer",
 			xml_get(facts->agent[i].primitive, "id"));
 		if (facts->agent[i].silent)
-			add_timeout(facts, text);
+			add_failed_check(facts, text);
 	}
 }
 
@@ -667,9 +667,11 @@ void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *
 	gather_sbd(ret, cib, &first_part);
 	gather_pill(ret, cib, &first_part);
 	gather_ringd(ret, &first_part);
-	if (next_allowed_here(ret, cib, NULL, guest_agents) &&
-		doctor_gather_certificates(ret, &first_part) == -ETIMEDOUT)
-		add_timeout(ret, "libvirt's certificates: openssl timed out");
+	if (next_allowed_here(ret, cib, NULL, guest_agents)) {
+		unchecked = doctor_gather_certificates(ret, &first_part);
+		if (unchecked)
+			add_failed_check(ret, unchecked);
+	}
 	/* The definitions may be on a network file system that hangs. */
 	files = deadline_part(&first_part, 2);
 	gather_guests(ret, cib, &files);
@@ -682,10 +684,10 @@ void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *
 		return;
 	if (ret->corosync_conf && corosync_conf_has_qdevice(ret->corosync_conf) &&
 		!votes_ask(&ret->votes, deadline_within_part(deadline, 4)))
-		add_timeout(ret, "the vote of the quorum device: Corosync does not answer");
+		add_failed_check(ret, "the vote of the quorum device: Corosync does not answer");
 	unchecked = doctor_gather_storage(ret, cib, deadline_within_part(deadline, 4));
 	if (unchecked)
-		add_timeout(ret, unchecked);
+		add_failed_check(ret, unchecked);
 	gather_saved(ret, cib, &first_part);
 	gather_drbd_state(ret, cib, &first_part);
 	doctor_gather_paths(ret, &first_part);
