@@ -13,6 +13,8 @@ PORT=18966
 
 setup_file() {
 	command -v chromium >/dev/null || fail "no chromium: tests/deps night installs it"
+	is_throw_away
+	hostname b
 	cd "$BATS_FILE_TMPDIR"
 	python3 -B "$TESTS/support/scenes.py" .
 }

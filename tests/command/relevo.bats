@@ -596,10 +596,16 @@ complaints() { # FILE
 	run -0 complaints page.html
 	[ -z "$output" ] || fail "$output"
 	[ "$(stat -c %s page.html)" -lt 40000 ]
-	grep -q '<title>✔ All is well' page.html
+	grep -q '<title>✔ All is well, but a lost site would need a manual failover' page.html
 	grep -q '<summary>If a fails now: 3 move to b within 3' page.html
 	grep -q 'If the whole site is lost.*failover needs a person.*relevo join b --watchdog' page.html
 	refused "--json and --html exclude each other" relevo status --html --json
+}
+
+@test "page: with watchdog fencing the headline promises the failover of a site" {
+	crm_attribute --name stonith-watchdog-timeout --update 20s
+	run -0 relevo status --html
+	[[ $output == *"<title>✔ All is well, even if a site failed now"*"automatic failover"* ]] || fail "$output"
 }
 
 @test "page: what others wrote stays text, and a command with it stays one" {

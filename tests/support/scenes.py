@@ -140,8 +140,13 @@ def split(scene: Scene) -> None:
     scene.root.set("have-quorum", "0")
 
 
+def enable_watchdog(scene: Scene) -> None:
+    xml.SubElement(scene.root.findall(".//cluster_property_set")[0], "nvpair", id="watchdog-timeout",
+                   name="stonith-watchdog-timeout", value="20s")
+
+
 SCENES: dict[str, tuple[dict[str, str], tuple[str, ...], Callable[[Scene], None] | None]] = {
-    "well": (GUESTS, (), None),
+    "well": (GUESTS, (), enable_watchdog),
     "dark": (GUESTS, (), lose_power),
     "moved": (GUESTS, ("--node-fail", "a"), None),
     "resync": (GUESTS, (), resync),

@@ -155,6 +155,9 @@ static enum mood summarize_health(
 	else if (problems)
 		snprintf(verdict, size, "All services run, but %s",
 			problems == 1 ? "something needs attention" : "some things need attention");
+	else if (status_site_loss_needs_person(query))
+		snprintf(
+			verdict, size, "All is well, but a lost site would need a manual failover");
 	else if (query->sites > 1)
 		snprintf(verdict, size, "All is well, even if a site failed now");
 	else

@@ -48,7 +48,7 @@ function drawFailure() {
 			}
 			const tile = document.createElement("li"), when = document.createElement("small");
 			tile.className = "comes";
-			when.textContent = "would come" + moved.dataset.in;
+			when.textContent = "would start here" + moved.dataset.in;
 			tile.append(find("b", moved).cloneNode(true), " ", when);
 			list.append(tile);
 		}

@@ -267,7 +267,7 @@ static void print_month(
 	if (left)
 		html_printf(to, " and %d more", left);
 	if (!told)
-		html_printf(to, "nothing");
+		html_printf(to, "none");
 	else
 		fprintf(to,
 			"<svg viewBox=\"0 0 100 4\" preserveAspectRatio=\"none\" aria-hidden=\"true\">"
@@ -341,7 +341,7 @@ static void print_drill(const struct cluster_state *cluster, FILE *to)
 void dashboard_print_history(
 	const struct cluster_state *cluster, const json_t *outage_log, long long now, FILE *to)
 {
-	html_printf(to, "<section class=\"past\">\n<h2>What was</h2>\n");
+	html_printf(to, "<section class=\"past\">\n<h2>History</h2>\n");
 	print_day(cluster, outage_log, now, to);
 	if (outage_log)
 		print_months(outage_log, now, to);

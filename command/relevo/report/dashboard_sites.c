@@ -129,7 +129,7 @@ static void print_service(const struct cluster_state *cluster,
 		if (nodes & (nodes - 1))
 			html_printf(to, " on %s", place);
 		if (lost)
-			html_printf(to, ", may run or not");
+			html_printf(to, ", state unknown");
 		else if (service->since)
 			html_printf(to, ", %s", format_age(now - service->since, age, sizeof(age)));
 		if (!lost && !is_redundant)
@@ -258,7 +258,7 @@ static void print_site_loss(const struct cluster_query *query, const struct fore
 		html_printf(to, "<strong>failover needs a person.</strong> To change that, %s",
 			command);
 	} else {
-		html_printf(to, "failover without a person");
+		html_printf(to, "automatic failover");
 		print_downtime(site, all, FAILURE_SITE, to);
 	}
 	html_printf(to, "</p>\n");
@@ -379,7 +379,7 @@ static void print_mirrors(const struct cluster_state *cluster, FILE *to)
 		if (!status_mirror(cluster, &cluster->service[cluster->mirror[i].service], state))
 			print_mirror(cluster, i, state, to);
 		else if (good++ < HEALTHY_SHOWN)
-			html_printf(to, "<li class=\"well\"><b>%s</b> \u21c4 good</li>\n",
+			html_printf(to, "<li class=\"well\"><b>%s</b> \u21c4 UpToDate</li>\n",
 				cluster->mirror[i].resource);
 	}
 	if (good > HEALTHY_SHOWN)
@@ -398,7 +398,7 @@ static void print_votes(const struct cluster_query *query, long long now, FILE *
 	html_printf(to, "<section class=\"votes\">\n");
 	for (int i = 0; i < cluster->sites; i++)
 		if (is_quorum_site(cluster, cluster->site[i])) {
-			html_printf(to, "<h3>Third vote</h3>\n");
+			html_printf(to, "<h3>Quorum node</h3>\n");
 			print_nodes(
 				cluster, cluster_site_nodes(cluster, cluster->site[i]), now, to);
 		}
@@ -410,8 +410,8 @@ static void print_votes(const struct cluster_query *query, long long now, FILE *
 			votes->total > of_nodes ? ", with that of the quorum device" : "",
 			votes->quorum);
 	else
-		html_printf(to, "<p>This part of the cluster has %squorum.</p>\n",
-			cluster->quorate ? "a " : "NO ");
+		html_printf(
+			to, "<p>This partition has %squorum.</p>\n", cluster->quorate ? "" : "NO ");
 	html_printf(to, "</section>\n");
 }
 

@@ -11,6 +11,7 @@
 #include "cli/plain.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
+#include "cluster/forecast.h"
 #include "cluster/replica_state.h"
 #include "cluster/resource_status.h"
 #include "cluster/votes.h"
@@ -100,6 +101,17 @@ void status_place(
 bool status_is_below(const struct cluster_state *cluster, int service)
 {
 	return cluster->service[service].is_below;
+}
+
+bool status_site_loss_needs_person(const struct cluster_query *query)
+{
+	for (int i = 0; i < query->sites; i++)
+		for (int j = 0; j < query->cluster.services; j++)
+			if (query->site[i].result[j].kind == FORECAST_MOVES &&
+				!status_is_below(&query->cluster, j) &&
+				forecast_needs_person(&query->site[i], FAILURE_SITE))
+				return true;
+	return false;
 }
 
 const char *status_seconds_note(const struct cluster_query *query)

@@ -30,6 +30,9 @@ bool status_mirror(
 /* True for a DRBD resource that is shown as part of the service that uses it. */
 bool status_is_below(const struct cluster_state *cluster, int service);
 
+/* True if some service would not fail over after the loss of its site and its fence devices. */
+bool status_site_loss_needs_person(const struct cluster_query *query);
+
 /* What the seconds of a forecast include, a sentence without its full stop. */
 const char *status_seconds_note(const struct cluster_query *query);
 

@@ -370,7 +370,7 @@ static void show_outages(const json_t *outage_log, long long now, FILE *to)
 /* Explains the seconds in the last two columns, and how to make site failover automatic. */
 static void show_forecast_notes(const struct cluster_query *query, FILE *to)
 {
-	bool moves = false, untimed = false, needs_person = false;
+	bool moves = false, untimed = false;
 	char command[REASON_MAX];
 
 	for (int i = 0; i < query->sites; i++)
@@ -381,14 +381,13 @@ static void show_forecast_notes(const struct cluster_query *query, FILE *to)
 				continue;
 			moves = true;
 			untimed |= one->ms < 0;
-			needs_person |= forecast_needs_person(&query->site[i], FAILURE_SITE);
 		}
 	if (moves)
 		fprintf(to, "(%s. A guest then has to boot.)\n", status_seconds_note(query));
 	if (untimed)
 		fputs("(A + means that the start time is not included: pacemaker has none recorded, as after a live migration or a refresh.)\n",
 			to);
-	if (!needs_person)
+	if (!status_site_loss_needs_person(query))
 		return;
 	fencing_watchdog_command(
 		query->cluster.cib, query->corosync_conf, command, sizeof(command));
