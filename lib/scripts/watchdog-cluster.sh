@@ -94,7 +94,7 @@ settle() {
 		fi
 		sleep 1
 	done
-	echo "not safe yet: $action (to accept that: crm_attribute --name maintenance-mode --delete)" >&2
+	echo "the cluster stays in maintenance mode: $action (to end maintenance mode anyway, run: crm_attribute --name maintenance-mode --delete)" >&2
 	exit 1
 }
 

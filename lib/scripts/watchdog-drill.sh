@@ -32,7 +32,7 @@ tick_for() { # SECONDS
 # after its timeout does so at once.
 stall() {
 	timeout=$("$HERE/watchdog-host" facts | sed -n 's/^timeout=\([0-9]*\).*/\1/p')
-	pids=$(pgrep -x sbd) || { echo 'sbd does not run' >&2 && exit 1; }
+	pids=$(pgrep -x sbd) || { echo 'sbd is not running' >&2 && exit 1; }
 	echo "timeout ${timeout:=5}"
 	trap 'kill -CONT $pids' EXIT
 	trap 'exit 1' HUP PIPE TERM

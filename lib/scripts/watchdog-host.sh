@@ -214,7 +214,7 @@ await_online() {
 can_stop() {
 	device=$(readlink -f "$(read_setting SBD_WATCHDOG_DEV)" | sed 's|.*/||; s/^watchdog$/&0/')
 	! sbd_runs || ! grep -qsx 1 "/sys/class/watchdog/${device:-watchdog0}/nowayout" ||
-		fail 'the watchdog has nowayout, so a stop of sbd would reset this host (load its driver with nowayout=0)'
+		fail 'the watchdog has nowayout, so stopping sbd would reset this host (load its driver with nowayout=0)'
 }
 
 sbd_has_ended() {
@@ -228,7 +228,7 @@ stop_sbd() {
 	if sbd_runs; then
 		systemctl stop pacemaker
 		kill "$(tr -d ' ' </run/sbd.pid)"
-		await 60 sbd_has_ended || fail 'sbd does not stop (journalctl -u sbd)'
+		await 60 sbd_has_ended || fail 'sbd did not stop (journalctl -u sbd)'
 		systemctl reset-failed sbd 2>/dev/null || :
 	fi
 	systemctl start pacemaker
@@ -240,7 +240,7 @@ start_sbd() {
 	enable_sbd
 	if ! systemctl restart pacemaker || ! sbd_runs; then
 		stop_sbd
-		fail 'sbd does not start, so Pacemaker runs without it again (journalctl -u sbd)'
+		fail 'sbd did not start, so Pacemaker was restarted without sbd (journalctl -u sbd)'
 	fi
 	await_online
 }
