@@ -71,10 +71,15 @@ def bench(report: dict[str, Any], runs: int = RUNS, share: float = 1) -> None:
         # Not a default, because all of the activity log is resynchronized after a crash.
         disk.files["large_log"] = disk.files["relevo"].replace("disk {", "disk { al-extents 6433;")
         drivers["large_log"] = drivers["relevo"]
+        # Not a default either, because it blocks qemu's main loop while DRBD suspends I/O.
+        disk.files["native_aio"] = disk.files["relevo"]
+        drivers["native_aio"] = drivers["relevo"] | {"io": "native"}
         results = [[measure(disk, settings, driver, share) for settings, driver in drivers.items()]
                    for _ in range(runs)]
     for index, (pattern, unit) in enumerate((("random", "per_s"), ("sequential", "mib_s"))):
-        ours, default, large_log = (statistics.median(rates[index] for rates in side) for side in zip(*results))
+        ours, default, large_log, native_aio = (statistics.median(rates[index] for rates in side)
+                                                for side in zip(*results))
         calls.record(report, {f"disk_{pattern}_{unit}": ours, f"disk_{pattern}_peer_{unit}": default,
                               f"disk_{pattern}_speedup": ours / default,
-                              f"disk_{pattern}_large_log_speedup": large_log / default})
+                              f"disk_{pattern}_large_log_speedup": large_log / default,
+                              f"disk_{pattern}_native_aio_speedup": native_aio / default})

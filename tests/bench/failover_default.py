@@ -11,10 +11,11 @@ import time
 from typing import Any, Callable
 
 import calls
-from joined import FIRST, HOSTS, SECOND, TESTS, THIRD, JoinedCluster, wait_until
+from joined import FIRST, HOSTS, SECOND, TESTS, THIRD, JoinedCluster
 from listener import Listener
 from phases import Logs
 from series import Series
+from waiting import wait_until
 
 NETWORK = "10.87.0"
 VIP, VM = f"{NETWORK}.101", f"{NETWORK}.151"

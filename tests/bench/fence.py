@@ -12,6 +12,7 @@ from pathlib import Path
 
 import calls
 import domain
+from waiting import wait_until
 
 IPMI, IPMI_PEER = "/usr/sbin/fence_ipmi", "/usr/sbin/fence_ipmilan"
 DOMAIN, DOMAIN_PEER = "/usr/sbin/fence_domain", "/usr/sbin/fence_virsh"
@@ -105,14 +106,6 @@ def ask_ringd():
     return json.loads(subprocess.run(["ringd", "--json"], check=True, capture_output=True).stdout)
 
 
-def wait_until(what, condition):
-    end = time.monotonic() + 120
-    while not condition():
-        if time.monotonic() > end:
-            raise RuntimeError(f"still not: {what}")
-        time.sleep(0.1)
-
-
 def knows(count):
     try:
         state = ask_ringd()
@@ -193,7 +186,7 @@ def ring(report):
     daemon = subprocess.Popen(["ringd", "--ring=false", "--interface=guests",
                                f"--key-file={KEY}"])
     try:
-        wait_until("all guests known", lambda: knows(MANY))
+        wait_until("all guests known", lambda: knows(MANY), pause=0.1)
         figures = [calls.call(["/usr/sbin/fence_ring", "-o", "list"], ENVIRONMENT)[0]
                    for _ in range(RUNS)]
         xvm = [list_by_xvm() for _ in range(RUNS)]

@@ -6,7 +6,6 @@ import os
 import statistics
 import subprocess
 import sys
-import time
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
@@ -15,20 +14,13 @@ sys.path[1:1] = [str(HERE.parent / "lab"), str(HERE.parent / "demo")]
 import calls  # noqa: E402  (the lab is found by the path above)
 import domain  # noqa: E402
 from lab import Lab, LabError  # noqa: E402
+from waiting import wait_until  # noqa: E402
 
 RUNS, TURNS = 20, 4
 SEARCH = "/usr/sbin:/usr/bin:/sbin:/bin"
 NETWORK = "10.94.8"
 OWNER, OTHER = "b", "c"
 GUEST, PARTS = "/var/log/guest.xml", "bench.json"
-
-
-def wait_until(what, condition):
-    end = time.monotonic() + 120
-    while not condition():
-        if time.monotonic() > end:
-            raise RuntimeError(f"still not: {what}")
-        time.sleep(0.05)
 
 
 def output(*words):

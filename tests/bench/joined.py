@@ -4,12 +4,11 @@ from __future__ import annotations
 
 import shutil
 import subprocess
-import time
 from pathlib import Path
-from typing import Callable
 
 import pacemaker
 from lab import Lab
+from waiting import wait_until
 from watchdog import FIRST_BMC, Bmcs
 
 TESTS = Path(__file__).resolve().parent.parent
@@ -41,14 +40,6 @@ SYSTEMCTL = "cp /var/log/systemctl /run/ && mount --bind /run/systemctl /usr/bin
 SYSTEM_FILES = ("etc/corosync etc/drbd.d etc/hosts etc/libvirt etc/lvm etc/pki etc/relevo "
                 "var/lib/enabled-units var/lib/libvirt/images var/lib/pacemaker/cib")
 HALTING_BOOT_SECTOR = b"\xfa\xf4".ljust(510, b"\0") + b"\x55\xaa"  # cli, hlt
-
-
-def wait_until(what: str, is_true: Callable[[], object], seconds: float = 180, pause: float = 0.2) -> None:
-    deadline = time.monotonic() + seconds
-    while not is_true():
-        if time.monotonic() > deadline:
-            raise RuntimeError(f"not within {seconds} s: {what}")
-        time.sleep(pause)
 
 
 class JoinedCluster:

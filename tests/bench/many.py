@@ -13,9 +13,12 @@ import xml.etree.ElementTree as ElementTree
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Sequence
 
+import calls
+import cpu_profile
 import events
-from joined import FIRST, HOSTS, NODES, SECOND, THIRD, JoinedCluster, wait_until
+from joined import FIRST, HOSTS, NODES, SECOND, THIRD, JoinedCluster
 from pair import time_of
+from waiting import wait_until
 
 NETWORK = "10.84.0"
 COUNTS, RUNS = (1, 8, 24), 1
@@ -109,6 +112,7 @@ class ManyVms:
             list(pool.map(self.cluster.boot, NODES))
         self.connect(count)
         self.cluster.settle()
+        self.measure_floor(1)  # loads qemu into the page cache
 
     def measure_floor(self, count: int) -> float:
         """Two clients at a time keep the host's one CPU busy."""
@@ -160,39 +164,44 @@ class ManyVms:
         self.cluster.settle()
         self.check_running(FIRST, count)
 
-    def measure_failover(self, count: int) -> float:
-        log = self.follow_log(SECOND)
+    def measure_failover(self, count: int) -> tuple[float, dict[str, float]]:
+        """The seconds, and where they go: the surviving host's CPU time, and the scheduler's runs on the DC."""
+        log, dc_logs = self.follow_log(SECOND), [self.follow_log(node) for node in (SECOND, THIRD)]
+        before = self.cluster.run(SECOND, cpu_profile.SNAPSHOT)
         self.cluster.cut_power(FIRST)
         times = self.await_starts(log, count)
+        used = cpu_profile.seconds_between(before, self.cluster.run(SECOND, cpu_profile.SNAPSHOT))
+        profile = {f"cpu_{group}_s": seconds for group, seconds in used.items()}
+        profile["transitions"] = sum("Calculated transition" in line for dc_log in dc_logs for line in dc_log.lines())
         if times.get("fenced") != min(times.values()):
             raise RuntimeError(f"a VM started before {FIRST} was fenced")
         self.check_running(SECOND, count)
-        return max(times.values()) - times["fenced"]
+        return max(times.values()) - times["fenced"], profile
 
-    def measure(self, count: int) -> dict[str, float]:
-        seconds = {}
-        for agents in ("relevo", "stock"):
+    def measure(self, count: int, with_stock: bool) -> dict[str, float]:
+        """The figures, by the ends of their keys in the report."""
+        self.reset(count)
+        floor = self.measure_floor(count)
+        self.start("relevo", count)
+        seconds, profile = self.measure_failover(count)
+        figures = {"s": seconds, "floor_s": floor, **profile}
+        if with_stock:
             self.reset(count)
-            self.measure_floor(1)  # loads qemu into the page cache
-            if agents == "relevo":
-                seconds["floor"] = self.measure_floor(count)
-            self.start(agents, count)
-            seconds[agents] = self.measure_failover(count)
-        return seconds
+            self.start("stock", count)
+            figures["peer_s"] = self.measure_failover(count)[0]
+        return figures
 
 
-def bench(report: dict[str, Any], runs: int = RUNS, counts: Sequence[int] = COUNTS) -> None:
+def bench(report: dict[str, Any], runs: int = RUNS, counts: Sequence[int] = COUNTS, with_stock: bool = True) -> None:
     """The keys without a number are those of the most VMs."""
     most = max(counts)
     with JoinedCluster("bench-many", NETWORK, disk_mib=100 + 8 * most, memory_mib=1024 + 100 * most) as cluster:
         vms = ManyVms(cluster)
         vms.prepare(most)
         for count in sorted(counts):
-            results = [vms.measure(count) for _ in range(runs)]
-            ours, floor, stock = (statistics.median(result[key] for result in results)
-                                  for key in ("relevo", "floor", "stock"))
-            report.update({f"many_{count}_s": round(ours, 2), f"many_{count}_floor_s": round(floor, 2),
-                           f"many_{count}_peer_s": round(stock, 2),
-                           "many_floor_ratio": round(ours / floor, 2), "many_speedup": round(stock / ours, 2)})
-            print(f"many {count:3} VMs {ours:7.1f} s   libvirt alone {floor:7.1f} s ({ours / floor:.2f}x)   "
-                  f"stock agents {stock:7.1f} s ({stock / ours:.2f}x)", flush=True)
+            results = [vms.measure(count, with_stock) for _ in range(runs)]
+            medians = {key: statistics.median(result[key] for result in results) for key in results[0]}
+            calls.record(report, {f"many_{count}_{key}": figure for key, figure in medians.items()})
+            calls.record(report, {"many_floor_ratio": medians["s"] / medians["floor_s"]})
+            if with_stock:
+                calls.record(report, {"many_speedup": medians["peer_s"] / medians["s"]})

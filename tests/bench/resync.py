@@ -11,8 +11,9 @@ from typing import Any
 
 import calls
 import replicated_disk
-from joined import FIRST, SECOND, wait_until
+from joined import FIRST, SECOND
 from replicated_disk import SETTINGS, VM, ReplicatedDisk
+from waiting import wait_until
 
 NETWORK = "10.85.0"
 RUNS, SECONDS, SIZE_MIB = 3, 20, 4096

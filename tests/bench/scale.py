@@ -18,7 +18,7 @@ from pathlib import Path
 
 import calls
 
-SMALL, LARGE = 200, 2000
+COUNTS, SHORT_COUNTS = (200, 2000), (10, 20)  # of VMs
 RUNS = 3
 RECORDINGS = calls.OUT / "scale"
 WORK = Path("/run/scale")
@@ -279,14 +279,15 @@ def measure(count: int, degraded: bool) -> dict[str, float]:
             for name, arguments in COMMANDS.items()}
 
 
-def bench(report: dict[str, object]) -> None:
+def bench(report: dict[str, object], counts: tuple[int, int] = COUNTS) -> None:
+    few, many = counts
     for degraded in (False, True):
-        small, large = measure(SMALL, degraded), measure(LARGE, degraded)
+        small, large = measure(few, degraded), measure(many, degraded)
         for name in COMMANDS:
             key = f"{name}_degraded" if degraded else name
-            ratio = (large[name] / LARGE) / (small[name] / SMALL)
-            report[f"{key}_{SMALL}_cpu_ms"] = round(small[name], 1)
-            report[f"{key}_{LARGE}_cpu_ms"] = round(large[name], 1)
+            ratio = (large[name] / many) / (small[name] / few)
+            report[f"{key}_{few}_cpu_ms"] = round(small[name], 1)
+            report[f"{key}_{many}_cpu_ms"] = round(large[name], 1)
             report[f"{key}_scale_ratio"] = round(ratio, 2)
-            print(f"{key:22} {SMALL} VMs {small[name]:7.0f} ms   {LARGE} VMs "
+            print(f"{key:22} {few} VMs {small[name]:7.0f} ms   {many} VMs "
                   f"{large[name]:7.0f} ms   per VM {ratio:5.2f} times", flush=True)

@@ -72,7 +72,7 @@ reports() { # BENCHMARK KEY...
 }
 
 @test "many" {
-	reports many many_floor_ratio many_speedup
+	reports many many_floor_ratio many_speedup many_2_cpu_pacemaker_s many_2_transitions
 }
 
 @test "resync" {
