@@ -7,26 +7,26 @@ import re
 
 SNAPSHOT = "cat /proc/[0-9]*/stat 2>/dev/null || true"
 TICKS_PER_S = 100
-# The first pattern that matches a process's name gives the groups for its own time and for its children's.
-GROUPS = (
-    (r"pacemaker-execd", "pacemaker", "agents"),
-    (r"pacemaker|corosync", "pacemaker", "pacemaker"),
-    (r"libvirtd|qemu", "libvirt", "libvirt"),
-    (r"kworker", "kernel", "handler"),  # the kernel starts DRBD's handlers
-)
+# For each group, the processes whose own time counts, and those whose children's time counts.
+GROUPS = {
+    "pacemaker": (r"pacemaker|corosync", r"pacemaker(?!-execd)"),
+    "libvirt": (r"libvirtd|qemu", r"libvirtd"),
+    "agents": (None, r"pacemaker-execd"),
+    "handler": (None, r"kworker"),  # the kernel starts DRBD's handlers
+}
 
 
 def read_ticks(snapshot: str) -> dict[str, int]:
     """The fields are those of proc(5)."""
-    ticks = {group: 0 for _, *groups in GROUPS for group in groups}
+    ticks = dict.fromkeys(GROUPS, 0)
     for line in snapshot.splitlines():
         name, _, fields = line.partition("(")[2].rpartition(")")
         utime, stime, cutime, cstime = map(int, fields.split()[11:15])
-        for pattern, own, children in GROUPS:
-            if re.match(pattern, name):
-                ticks[own] += utime + stime
-                ticks[children] += cutime + cstime
-                break
+        for group, (own, children) in GROUPS.items():
+            if own and re.match(own, name):
+                ticks[group] += utime + stime
+            if re.match(children, name):
+                ticks[group] += cutime + cstime
     return ticks
 
 
