@@ -186,7 +186,7 @@ def ring(report):
     daemon = subprocess.Popen(["ringd", "--ring=false", "--interface=guests",
                                f"--key-file={KEY}"])
     try:
-        wait_until("all guests known", lambda: knows(MANY), pause=0.1)
+        wait_until("all guests known", lambda: knows(MANY), seconds=120, pause=0.1)
         figures = [calls.call(["/usr/sbin/fence_ring", "-o", "list"], ENVIRONMENT)[0]
                    for _ in range(RUNS)]
         xvm = [list_by_xvm() for _ in range(RUNS)]

@@ -32,7 +32,8 @@ def measure_here(uri, runs):
     figures = []
     for _ in range(runs):
         subprocess.run(["virsh", "-c", uri, "create", GUEST], check=True, capture_output=True)
-        wait_until("the guest is listed", lambda: f"\ton\t{OWNER}" in output("ringd", "--list"))
+        wait_until("the guest is listed", lambda: f"\ton\t{OWNER}" in output("ringd", "--list"),
+                   seconds=120, pause=0.05)
         words = ["/usr/sbin/fence_ring", "-n", "guest", "-o", "off"]
         figures.append(calls.call(words, {"PATH": SEARCH})[0])
         if "guest" in output("virsh", "-c", uri, "list", "--name"):
@@ -73,7 +74,8 @@ def bench(report, runs=RUNS):
         lab.wait_online()
         for host in lab.config["nodes"]:
             start_ringd(lab, host)
-        wait_until("the ring is whole", lambda: is_together(lab, len(lab.config["nodes"])))
+        wait_until("the ring is whole", lambda: is_together(lab, len(lab.config["nodes"])),
+                   seconds=120, pause=0.05)
         for _ in range(TURNS):
             for host, column in figures.items():
                 column += measure(lab, host, max(1, runs // TURNS))
