@@ -40,31 +40,14 @@ static xmlDoc *keep_document(struct cluster_query *query, xmlDoc *document)
 	return document;
 }
 
-static const char *const votes_helper[] = { RELEVO_LIBEXEC "/votes", NULL };
-
-static void store_votes(struct cluster_query *query, struct cluster_call *call)
-{
-	if (call->text)
-		votes_read(&query->votes, call->text);
-	free(call->text);
-	query->corosync_hangs = call->error == -ETIMEDOUT;
-}
-
-void cluster_query_name_members(struct cluster_query *query, const struct deadline *deadline)
-{
-	struct cluster_call call = { .argv = votes_helper, .input = "names\n" };
-
-	if (query->corosync_hangs)
-		return;
-	cluster_call_all(&call, 1, deadline);
-	store_votes(query, &call);
-}
-
 /* Stores the optional information: the votes and the fencing history. */
 static void store_votes_and_fencings(
 	struct cluster_query *query, struct cluster_call *votes, struct cluster_call *fencings)
 {
-	store_votes(query, votes);
+	if (votes->text)
+		votes_read(&query->votes, votes->text);
+	free(votes->text);
+	query->corosync_hangs = votes->error == -ETIMEDOUT;
 	query->fencer_hangs = fencings->error == -ETIMEDOUT;
 	if (fencings->error == 0 && fencings->status == 0)
 		query->fencings = fencings->text;
@@ -92,7 +75,7 @@ static int read_sources(struct cluster_query *query, const struct deadline *dead
 	char **ret_cib, char why[REASON_MAX])
 {
 	struct cluster_call calls[] = {
-		{ .argv = votes_helper },
+		votes_call(),
 		cluster_call_for(CLUSTER_FENCINGS),
 		cluster_call_for(CLUSTER_CIB),
 	};

@@ -45,7 +45,4 @@ void cluster_query_free(struct cluster_query *query);
 const struct forecast_site *cluster_query_forecast(
 	const struct cluster_query *query, int node, enum failure failure);
 
-/* Fills in the node names in `votes`, for use when Pacemaker does not answer. */
-void cluster_query_name_members(struct cluster_query *query, const struct deadline *deadline);
-
 #endif

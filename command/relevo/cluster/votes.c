@@ -66,10 +66,16 @@ bool votes_read(struct votes *ret, const char *line)
 	return ret->total > 0 && ret->quorum > 0 && ret->count > 0;
 }
 
-bool votes_ask(struct votes *ret, const struct deadline *deadline)
+struct cluster_call votes_call(void)
 {
 	static const char *const helper[] = { RELEVO_LIBEXEC "/votes", NULL };
-	struct cluster_call call = { .argv = helper };
+
+	return (struct cluster_call){ .argv = helper, .input = "names\n" };
+}
+
+bool votes_ask(struct votes *ret, const struct deadline *deadline)
+{
+	struct cluster_call call = votes_call();
 	bool answered;
 
 	*ret = (struct votes){ 0 };

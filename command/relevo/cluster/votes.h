@@ -6,6 +6,7 @@
 #include <stdbool.h>
 
 #include "base/deadline.h"
+#include "cluster/cluster_tools.h"
 
 #define VOTES_NODES 64
 
@@ -25,6 +26,9 @@ struct votes {
 
 /* Reads the answer of the helper "votes". False if it is something else. */
 bool votes_read(struct votes *ret, const char *line);
+
+/* The call of that helper, for cluster_call_all(). It includes the names of the nodes. */
+struct cluster_call votes_call(void);
 
 /* Asks the helper. False if Corosync does not answer. The only function here that is not pure. */
 bool votes_ask(struct votes *ret, const struct deadline *deadline);

@@ -154,6 +154,5 @@ void status_rest(struct cluster_query *query, const struct deadline *deadline, F
 
 	if (query->ring)
 		guests = ring_ask("list", "", deadline, why, sizeof(why));
-	cluster_query_name_members(query, deadline);
 	print_without_pacemaker(&query->votes, guests, to);
 }

@@ -16,7 +16,6 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/subcommand.h"
-#include "cluster/cluster_query.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/cold_start.h"
 #include "cluster/votes.h"
@@ -173,17 +172,14 @@ static enum exit_code cancel_shutdown(struct shutdown *shutdown)
 
 static enum exit_code find_hosts(struct shutdown *shutdown, const struct deadline *deadline)
 {
-	struct cluster_query query = { 0 };
 	const char *list = "";
 
-	cluster_query_name_members(&query, deadline);
-	shutdown->votes = query.votes;
-	if (!query.votes.count)
+	if (!votes_ask(&shutdown->votes, deadline))
 		return cli_error(0, "systemctl poweroff shuts down this host alone",
 			"nothing was done: Corosync does not answer here");
-	if (query.votes.count > PLAN_HOSTS)
+	if (shutdown->votes.count > PLAN_HOSTS)
 		return cli_error(0, NULL, "the cluster has %d nodes, and relevo handles at most %d",
-			query.votes.count, PLAN_HOSTS);
+			shutdown->votes.count, PLAN_HOSTS);
 	for (int i = 0; i < shutdown->votes.count; i++)
 		list = arena_printf("%s%s%s", list, i ? " " : "", shutdown->votes.node[i].name);
 	shutdown->plan = (struct plan){
