@@ -59,6 +59,7 @@ services := $(wildcard lib/systemd/*.service lib/systemd/*.socket lib/systemd/*.
 scripts := $(patsubst lib/scripts/%.sh,$(B)/helpers/%,$(wildcard lib/scripts/*.sh))
 shared  := $(wildcard lib/prometheus/*)
 rules   := lib/udev/62-relevo.rules
+hook    := lib/initramfs/relevo
 # Each program's own parts, in the folder of its name, and the rooms of lib/.
 parts   := $(filter-out lib/helpers/helper_%,$(wildcard agents/*/*.c fence/fence_*/*.c fence/*/*/*.c \
 	command/*/*/*.c command/*/*/*/*.c lib/*/*.c lib/helpers/*/*.c))
@@ -193,7 +194,7 @@ $(B)/flags: FORCE
 	@[ -f $@ ] && [ "$$(cat $@)" = '$(subst ','\'',$(flags))' ] || echo '$(subst ','\'',$(flags))' >$@
 FORCE:
 
-install: programs lib/systemd/relevo.conf $(services) $(shared) $(rules)
+install: programs lib/systemd/relevo.conf $(services) $(shared) $(rules) $(hook)
 	install -d '$(DESTDIR)$(ocf)' '$(DESTDIR)$(libexec)' '$(DESTDIR)$(drbd)' \
 		'$(DESTDIR)$(sbin)' '$(DESTDIR)$(man)/man7' '$(DESTDIR)$(man)/man8' '$(DESTDIR)$(bash)' \
 		'$(DESTDIR)$(share)'
@@ -212,6 +213,8 @@ install: programs lib/systemd/relevo.conf $(services) $(shared) $(rules)
 			"$(DESTDIR)$(PREFIX)/lib/systemd/system/$${unit##*/}"; done
 	sed 's|/usr/libexec/relevo|$(libexec)|' $(rules) | install -D -m 644 /dev/stdin \
 		'$(DESTDIR)$(PREFIX)/lib/udev/rules.d/$(notdir $(rules))'
+	sed 's|/usr/lib/|$(PREFIX)/lib/|; s|/usr/libexec/relevo|$(libexec)|' $(hook) | install -D -m 755 /dev/stdin \
+		'$(DESTDIR)$(PREFIX)/share/initramfs-tools/hooks/$(notdir $(hook))'
 
 # What the lab's nodes see over their /usr.
 stage: $(B)/stage.stamp

@@ -88,6 +88,8 @@ make %{?_smp_mflags} programs %{places}
 %{?set_build_flags}
 export CFLAGS="${CFLAGS:-%{optflags}}" LDFLAGS="${LDFLAGS:-%{?build_ldflags}}"
 make install DESTDIR=%{buildroot} %{places}
+# For Debian's initramfs. dracut assembles only the arrays that the root file system needs.
+rm -r %{buildroot}%{_datadir}/initramfs-tools
 mkdir examples
 cp -r $(cat packaging/debian/relevo.examples) examples
 rm -r docs/examples

@@ -28,6 +28,8 @@ teardown_file() {
 	done
 	[ $VOTE = c ] || do_line c "apt-get install -y corosync-qnetd curl"
 	step 1
+	update_initramfs a
+	update_initramfs b
 	on a "grep -q '^$RELEASE\.' /etc/debian_version && aa-enabled"
 }
 

@@ -11,13 +11,13 @@ NETWORK=192.0.2
 EXAMPLE=active-active
 CLONE=/root/relevo
 SKIPPED='^$'
-SLOWDOWN=3 # of the hosts' clocks (booted_clock.py)
+SLOWDOWN=$(sed -n 's/^SLOWDOWN = //p' "$TESTS/lab/booted_clock.py")
 PAUSE=10
 PAGE_SECONDS=30 # how long boot_of waits for a VM's page
 A=kvm-01.example.org B=kvm-02.example.org C=kvm-03.example.org
 SLOW=--timeout=120s
 TOKEN=3000 # an emulated host can stall for more than a second; relevo join keeps this
-# Each release has another kind of third vote.
+# Each release has another kind of quorum vote.
 if [ "$RELEASE" = 12 ]; then
 	VOTE=qnetd:c NODES="a b"
 else
@@ -67,12 +67,13 @@ host_boot() { # NODE
 	on "$1" "cat /proc/sys/kernel/random/boot_id"
 }
 
-# README's "make deb", in the tree of these hosts but at the machine's own speed. Prints the archive.
+# README's "make deb", in the tree of these hosts but at the machine's own speed, and the initramfs that the
+# package's trigger would build. Prints an archive of the packages.
 build_packages() {
 	local work=$STATE/packages
 	git clone -q "$TESTS/.." "$work"
 	git -C "$TESTS/.." diff --binary HEAD | git -C "$work" apply --allow-empty
-	"$TESTS/lab/booted-image" "$RELEASE" run "$work" "make deb" >&2
+	"$TESTS/lab/booted-image" "$RELEASE" run "$work" "make deb; tests/support/site-initramfs.sh" >&2
 	(cd "$work" && tar -c build/deb/*.deb)
 }
 
@@ -107,6 +108,11 @@ prepare_hosts() {
 		on $node "test -c /dev/kvm && vgcreate vg /dev/disk/by-id/scsi-0*_disk-0"
 	done
 	lab run a sh -c "cat >$CLONE/debian-12.qcow2" <"$(make_image)"
+}
+
+# It is used from the next power-on.
+update_initramfs() { # NODE
+	cp "$STATE/packages/build/initrd" "$STATE/disk/$1/initrd"
 }
 
 start_servers() {
