@@ -29,7 +29,7 @@ groups:
         for: 10m
         labels: {severity: info}
         annotations:
-          summary: "If site {{ $labels.site }} is lost, failover waits for a person; relevo join --watchdog changes that"
+          summary: "If site {{ $labels.site }} is lost, failover is manual; relevo join --watchdog changes that"
       - alert: ClusterWithoutFencing
         expr: min(relevo_cluster_fencing_enabled) == 0
         for: 10m

@@ -59,9 +59,9 @@ row() { # WORDS AS grep -E HAS THEM
 	for node in a b c; do
 		run lab run $node relevo status
 		[ "$status" = 1 ] || fail "$output"
-		row '^web +group +a .* moves to b in [1-9][0-9]? s +needs a person$'
-		row '^base +Dummy +a .* moves to b in [1-9][0-9]? s +needs a person$'
-		row '^copies +Stateful +a .* moves to b in [1-9][0-9]? s +needs a person$'
+		row '^web +group +a .* moves to b in [1-9][0-9]? s +manual failover$'
+		row '^base +Dummy +a .* moves to b in [1-9][0-9]? s +manual failover$'
+		row '^copies +Stateful +a .* moves to b in [1-9][0-9]? s +manual failover$'
 		row '^here +Dummy +a .* would NOT start$'
 		row '^! a: if it failed now, here would not run: no other node may run it now$'
 	done

@@ -230,8 +230,8 @@ help_section() { # HEADING
 	run -0 relevo status
 	[[ $output == *"No problems."* ]] || fail "$output"
 	grep -qE '^c +online, runs nothing$' <<<"$output"
-	grep -qE '^g1 +guest +a .* UpToDate +moves to b in 3 s +needs a person$' <<<"$output"
-	grep -qE '^g3 +guest +b .* UpToDate +moves to a in 3 s +needs a person$' <<<"$output"
+	grep -qE '^g1 +guest +a .* UpToDate +moves to b in 3 s +manual failover$' <<<"$output"
+	grep -qE '^g3 +guest +b .* UpToDate +moves to a in 3 s +manual failover$' <<<"$output"
 	grep -qE '^balancers +balancer +a, b .* keeps running +keeps running$' <<<"$output"
 	run ! grep -E 'room-|fence-|m1' <<<"$output"
 }
@@ -242,7 +242,7 @@ help_section() { # HEADING
 	sed -i '/operation_key="g1_start_0"/s/operation="start"/operation="migrate_from"/' cib.xml
 	$CIB attribute cib.xml b relevo-leaving-vip1 "2 $((EPOCHSECONDS + 600))"
 	run -0 relevo status
-	grep -qE '^g1 +guest +a .* UpToDate +moves to b in 3\+ s +needs a person$' <<<"$output" || fail "$output"
+	grep -qE '^g1 +guest +a .* UpToDate +moves to b in 3\+ s +manual failover$' <<<"$output" || fail "$output"
 	[[ $output == *"(A + means that the start time is not included"* ]] || fail "$output"
 	[[ $output == *"(2 connections still on b)"*"(Those connections were open before"* ]] || fail "$output"
 }
@@ -598,7 +598,7 @@ complaints() { # FILE
 	[ "$(stat -c %s page.html)" -lt 40000 ]
 	grep -q '<title>✔ All is well, but a lost site would need a manual failover' page.html
 	grep -q '<summary>If a fails now: 3 move to b within 3' page.html
-	grep -q 'If the whole site is lost.*failover needs a person.*relevo join b --watchdog' page.html
+	grep -q 'If the whole site is lost.*failover is manual.*relevo join b --watchdog' page.html
 	refused "--json and --html exclude each other" relevo status --html --json
 }
 

@@ -154,7 +154,7 @@ all_run_on() { # NODE
 		run ! on $node pgrep -x sbd
 	done
 	until_true 30 is_healthy
-	grep -E 'vm-1 .*needs a person' "$STATE/status"
+	grep -E 'vm-1 .*manual failover' "$STATE/status"
 	[ "$(starts)" = "$before" ]
 	[ "$(wc -l <"$STATE/ends")" = "$ended" ]
 }

@@ -19,14 +19,14 @@ votes_are() { # NODE OWN EXPECTED
 		grep -qE '^ +0 +[01] +Qdevice( \(votes 1\))?$' "$STATE/votes" && grep -q '^Quorate: *Yes' "$STATE/votes"
 }
 
-@test "without the option join warns, and status and doctor say that a lost site needs a person" {
-	grep "^warning: .*waits for a person (relevo join $B --watchdog" "$STATE/joined"
+@test "without the option join warns, and status and doctor say that site failover is manual" {
+	grep "^warning: .*failover is manual (relevo join $B --watchdog" "$STATE/joined"
 	run ! on $A systemctl is-enabled sbd
 	run -0 on $B relevo status $SLOW
 	[[ $output =~ vm-1\ .*moves\ to\ $B\ in\ 1[5-9]\ s\ +needs\ a\ person ]] || fail "$output"
 	[[ $output == *"on $A, run: relevo join $B --watchdog"* ]] || fail "$output"
 	run on $B relevo doctor $SLOW
-	[[ $output == *"If a site is lost, failover needs a person"* ]] || fail "$output"
+	[[ $output == *"If a site is lost, failover is manual"* ]] || fail "$output"
 	run -2 on $B relevo drill blackout $A --really --yes $SLOW
 	[[ $output == *"has no watchdog fencing"* ]] || fail "$output"
 }

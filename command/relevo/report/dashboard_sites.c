@@ -255,8 +255,7 @@ static void print_site_loss(const struct cluster_query *query, const struct fore
 	if (forecast_needs_person(site, FAILURE_SITE)) {
 		fencing_watchdog_command(
 			query->cluster.cib, query->corosync_conf, command, sizeof(command));
-		html_printf(to, "<strong>failover needs a person.</strong> To change that, %s",
-			command);
+		html_printf(to, "<strong>failover is manual.</strong> To change that, %s", command);
 	} else {
 		html_printf(to, "automatic failover");
 		print_downtime(site, all, FAILURE_SITE, to);

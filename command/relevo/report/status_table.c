@@ -123,7 +123,7 @@ static void show_forecast(
 	case FORECAST_MOVES:
 		status_nodes(&query->cluster, one->on, nodes, sizeof(nodes));
 		if (forecast_needs_person(site, failure))
-			snprintf(cell, CELL, "needs a person");
+			snprintf(cell, CELL, "manual failover");
 		else
 			snprintf(cell, CELL, "moves to %s in %ld%s s", nodes,
 				forecast_downtime(site, service, failure) / 1000 + 1,
@@ -391,7 +391,7 @@ static void show_forecast_notes(const struct cluster_query *query, FILE *to)
 		return;
 	fencing_watchdog_command(
 		query->cluster.cib, query->corosync_conf, command, sizeof(command));
-	fputs("(A site that is lost with its fence devices does not fail over until a person confirms it. To change that, ",
+	fputs("(A site that is lost with its fence devices does not fail over until an administrator confirms that it is off. To change that, ",
 		to);
 	plain_print(to, command);
 	fputs(")\n", to);

@@ -226,7 +226,7 @@ static void print_failover(const struct doctor *doctor, FILE *to)
 		}
 		fencing_watchdog_command(doctor->cib, conf, command, sizeof(command));
 		fputs(failures[failure], to);
-		print_text(to, ", failover needs a person. To change that, ", command);
+		print_text(to, ", failover is manual. To change that, ", command);
 	}
 }
 

@@ -108,7 +108,7 @@ const struct doctor_check doctor_checks[] = {
 		"watchdog-level",
 		SEVERITY_WARNING,
 		"The fencing of a lost site does not reach the watchdog.",
-		"Its VMs start nowhere until a person confirms that the site is off.",
+		"Its VMs do not start until an administrator confirms that the site is off.",
 		check_watchdog_level,
 	},
 	{

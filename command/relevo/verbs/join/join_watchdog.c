@@ -323,7 +323,7 @@ void join_warn_of_site_loss(struct join *join)
 	if (join->watchdog.change.wanted || uses_sbd_disks(join) || join_options.no_watchdog)
 		return;
 	cli_report("warning",
-		"if a site is lost with its fence device, failover waits for a person (relevo join %s%s --watchdog changes that)",
+		"if a site is lost with its fence device, failover is manual (relevo join %s%s --watchdog changes that)",
 		join->joining->name, vote);
 }
 
