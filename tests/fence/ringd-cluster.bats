@@ -293,6 +293,15 @@ sees_a() { # STATE
 	shows c "[h['state'] for h in s['hosts'] if h['name'] == 'a'] == ['$1']"
 }
 
+# How often the test or the fencer has switched the host off.
+power_cuts() { # HOST
+	grep -c "off $1" "$STATE/power.log" || true
+}
+
+fenced() { # HOST TIMES
+	[ "$(power_cuts "$1")" -ge "$2" ]
+}
+
 @test "a host joins the ring again: the others announce their virtual IPs once more" {
 	vip() { # ACTION
 		lab run a env OCF_RESOURCE_INSTANCE=web OCF_RESKEY_arp_count=1 "$AGENTS/vip" "$1" ip=$NETWORK.50
@@ -300,8 +309,10 @@ sees_a() { # STATE
 	vip start
 	until_true 20 lab run a grep -qx sent=2 /run/relevo/vip-web+announced
 	lab run client timeout 100 tcpdump -lni br0 arp host $NETWORK.50 >"$BATS_TEST_TMPDIR/heard" 2>/dev/null 3>&- &
+	cuts=$(power_cuts b)
 	lab kill b
 	until_true 60 shows a "sum(h['state'] == 'member' for h in s['hosts']) == 2"
+	until_true 60 fenced b $((cuts + 2)) # or the fencer switches it off again
 	run ! grep -q 'is-at' "$BATS_TEST_TMPDIR/heard"
 	lab on b
 	until_true 60 grep -q "Reply $NETWORK.50 is-at" "$BATS_TEST_TMPDIR/heard"
@@ -402,10 +413,6 @@ sees_a() { # STATE
 	is_gone
 }
 
-fenced() { # HOST TIMES
-	[ "$(grep -c "off $1" "$STATE/power.log")" -ge "$2" ]
-}
-
 @test "a host loses power in the middle of a request: it succeeds once the host was fenced" {
 	create b
 	lab run b pkill -STOP -f "uuid $GUEST"
@@ -414,12 +421,13 @@ fenced() { # HOST TIMES
 	lab run c sh -c "fence_ring </var/log/options" >"$STATE/fence" 2>&1 3>&- &
 	fencing=$!
 	until_true 20 lab run b pgrep -f libexec/relevo/virt
+	cuts=$(power_cuts b)
 	lab kill b
 	wait $fencing || fail "$(cat "$STATE/fence")"
 	grep -qF "Success: Powered OFF" "$STATE/fence"
 	is_gone
 	grep -a '{"fencing"' "$STATE/log/c/messages" | tail -n 1 | grep -qF "b: fenced"
-	fenced b 2
+	fenced b $((cuts + 2))
 	fence a -2 action=status
 	lab on b
 	lab wait-online
