@@ -182,7 +182,8 @@ write_old_compiler() { # FILE
 	rpmspec --parse "$HERE/packaging/relevo.spec" >"$BATS_TEST_TMPDIR/parsed"
 	run -1 grep -n '%{' "$BATS_TEST_TMPDIR/parsed"
 	rpmspec --parse --define 'systemd_preun() stops %*' "$HERE/packaging/relevo.spec" | grep -A1 '^%preun' |
-		diff - <(printf '%s\n' %preun 'stops relevo-metrics.socket relevo-quorumd.service' -- '%preun ringd' 'stops ringd.service')
+		diff - <(printf '%s\n' %preun 'stops relevo-metrics.socket relevo-quorumd.service relevo-notify.timer relevo-verify.timer' \
+			-- '%preun ringd' 'stops ringd.service')
 	diff <(sed -n 's/^PKGS := //p' "$HERE/Makefile" | tr ' ' '\n' | sort) \
 		<(rpmspec -q --buildrequires "$HERE/packaging/relevo.spec" | sed -n 's/^pkgconfig(\(.*\))$/\1/p' | sort)
 	write_old_compiler "$BATS_TEST_TMPDIR/cc"
@@ -190,7 +191,7 @@ write_old_compiler() { # FILE
 		--define '_libexecdir /usr/lib'
 	for name in "${PACKAGES[@]}"; do
 		diff <(dpkg-deb --fsys-tarfile "$(package "$name" "$MADE/one")" | tar -t | sed 's|^\.||' |
-			grep -v '/$\|/share/doc/' | sed 's/\.gz$//; s|/libexec/|/lib/|' | sort) \
+			grep -v '/$\|/share/doc/\|/initramfs-tools/' | sed 's/\.gz$//; s|/libexec/|/lib/|' | sort) \
 			<(rpm -qp --qf '[%{FILEMODES:perms} %{FILENAMES}\n]' "$MADE/rpm/$name-$VERSION"-*.rpm |
 				sed -n 's/^-[^ ]* //p' | sed 's/\.gz$//' | grep -v '/share/doc/\|/licenses/\|/\.build-id/' | sort)
 	done
