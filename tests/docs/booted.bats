@@ -67,6 +67,7 @@ teardown_file() {
 	has_record b web-01 "$last"
 	boot=$(boot_of g1)
 	until_true 150 is_up a # its BMC has switched it on
+	until_true 100 is_online a
 	step 5 "" "relevo move"
 	until_true 60 runs_on a web-01
 	same_boots "$boot"$'\n'"$other" g1 g3

@@ -59,6 +59,11 @@ is_up() { # NODE
 	timeout 180 "$LAB" --state "$STATE" run "$1" systemctl --quiet is-active multi-user.target 2>/dev/null </dev/null
 }
 
+# systemd is done some seconds before Pacemaker has joined.
+is_online() { # NODE
+	on "$1" 'crm_mon -1 | grep -q " Online: .* $(uname -n) "' 2>/dev/null
+}
+
 is_off() { # NODE
 	lab status | grep "^$1 off" >/dev/null
 }
