@@ -13,7 +13,7 @@ RULE=/usr/lib/udev/rules.d/62-relevo.rules
 setup_file() {
 	export STATE=$BATS_FILE_TMPDIR/state
 	cd "$BATS_FILE_TMPDIR"
-	"$TESTS/apt-get" download -q -o APT::Sandbox::User=root udev mdadm
+	"$TESTS/apt-get" download -q -o APT::Sandbox::User=root udev mdadm initramfs-tools-core
 	lab --name storage --network 10.171.0 --kind uml --nodes a --no-cluster --disks 1 --disk-mib 128 up
 	for package in *.deb; do
 		dpkg-deb --fsys-tarfile "$package" | lab run a tar -C / --keep-directory-symlink -xf -
@@ -59,6 +59,20 @@ doctor() { # CHECK: prints the command of its finding
 		<nvpair id="d-r" name="drbd_resource" value="r0"/></instance_attributes></primitive>
 		</resources><constraints/></configuration><status/></cib>
 	END
+}
+
+# The suite booted starts its hosts from a whole initramfs.
+@test "in the initramfs, the rule knows the disks of the time of its build, and those that relevo has added since" {
+	on 'lvcreate -y -L 4M -n db-01 vg; lvcreate -y -L 4M -n db-01.md vg
+		DESTDIR=/run/initramfs verbose=n /usr/share/initramfs-tools/hooks/relevo
+		cmp /run/initramfs/usr/libexec/relevo/is-drbd-backing /usr/libexec/relevo/is-drbd-backing
+		grep -q is-drbd-backing /run/initramfs/usr/lib/udev/rules.d/62-relevo.rules'
+	run -0 on 'unshare --mount sh -ec "
+		mount --bind /bin/false $(command -v drbdadm); mkdir -p /conf; mount --bind /run/initramfs/conf /conf
+		for name in web-01 db-01 own; do
+			! DEVLINKS=/dev/vg/\$name DM_VG_NAME=vg DM_LV_NAME=\$name /usr/libexec/relevo/is-drbd-backing || echo \$name
+		done"'
+	[ "$output" = $'web-01\ndb-01' ] || fail "$output"
 }
 
 @test "the host assembles its own arrays and not a VM's; without the rule, the agent and doctor name the array" {
