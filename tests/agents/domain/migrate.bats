@@ -345,8 +345,9 @@ pretend_memory() { # HOST FREE SWAP
 # A libvirtd that reads its qemu.conf anew, with further lines.
 restart_with() { # HOST LINES
 	daemon "$1" KILL
-	on "$1" sh -c 'echo "$0" >>/etc/libvirt/qemu.conf
-		libvirtd --listen --daemon --pid-file /run/libvirt/libvirtd.pid' "$2" 3>&-
+	on "$1" sh -c 'echo "$0" >>/etc/libvirt/qemu.conf' "$2"
+	# The killed daemon holds the lock on its pid file until it has exited.
+	until_true 20 on "$1" libvirtd --listen --daemon --pid-file /run/libvirt/libvirtd.pid 3>&-
 	until_true 60 virsh_works "$(uri_of "$1")"
 }
 
