@@ -122,7 +122,7 @@ pose() {
 }
 
 @test "a guest that powers itself off runs until its process has ended, then it does not" {
-	guest_with $OFF
+	guest_with $WAIT$OFF # otherwise it may be gone before start has returned
 	run -0 "$DOMAIN" start
 	while pid=$(guest_pid); do
 		run "$DOMAIN" monitor
