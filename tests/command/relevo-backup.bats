@@ -343,7 +343,9 @@ begin_slow_backup() {
 	relevo backup guest "$folder" --rate=1M --scratch="$BATS_TEST_TMPDIR/scratch" \
 		>"$BATS_TEST_TMPDIR/said" 2>&1 3>&- &
 	until_true 60 sh -c "[ -s '$folder'/*.unfinished/hda.qcow2 ]"
-	head -c 4M /dev/zero >"$BATS_TEST_TMPDIR/scratch/filler" || true
+	# 320 KiB is below the reserve, a tenth of the file system, and enough for the guest's first writes.
+	free=$(df --output=avail "$BATS_TEST_TMPDIR/scratch" | tail -n 1)
+	head -c $((free - 320))K /dev/zero >"$BATS_TEST_TMPDIR/scratch/filler"
 	status=0
 	wait $! || status=$?
 	[ "$status" = 1 ]
