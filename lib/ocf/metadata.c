@@ -2,6 +2,7 @@
 /* metadata: the printers, from a character and an option up to whole pages. */
 #include <ctype.h>
 #include <stdarg.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "metadata.h"
@@ -133,14 +134,27 @@ static void xml_action(FILE *to, const struct ra_action *action)
 	fputs("/>\n", to);
 }
 
+/*
+ * ocf-tester validates against a DTD from before OCF 1.1, so an internal subset adds the new
+ * attributes and actions. Pacemaker, which sets OCF_EXIT_REASON_PREFIX, gets no subset, because
+ * version 3 logs a "fatal assertion" for each declaration (new_private_data() in lib/common/xml.c).
+ */
+static void xml_doctype(FILE *to)
+{
+	fputs("<!DOCTYPE resource-agent SYSTEM \"ra-api-1.dtd\"", to);
+	if (!getenv("OCF_EXIT_REASON_PREFIX"))
+		fputs(" [\n"
+		      "<!ATTLIST parameter reloadable (0|1) #IMPLIED unique-group CDATA #IMPLIED>\n"
+		      "<!ATTLIST action name CDATA #REQUIRED>\n"
+		      "]",
+			to);
+	fputs(">\n", to);
+}
+
 void metadata_print(const struct ra_agent *agent, FILE *to)
 {
-	fputs("<?xml version=\"1.0\"?>\n"
-	      "<!DOCTYPE resource-agent SYSTEM \"ra-api-1.dtd\" [\n"
-	      "<!ATTLIST parameter reloadable (0|1) #IMPLIED unique-group CDATA #IMPLIED>\n"
-	      "<!ATTLIST action name CDATA #REQUIRED>\n"
-	      "]>\n",
-		to);
+	fputs("<?xml version=\"1.0\"?>\n", to);
+	xml_doctype(to);
 	fprintf(to, "<resource-agent name=\"%s\" version=\"%s\">\n  <version>1.1</version>\n",
 		agent->name, RELEVO_VERSION);
 	xml_descriptions(to, "  ", agent->summary, agent->text);

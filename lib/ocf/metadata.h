@@ -24,10 +24,7 @@ void markup(FILE *to, markup_escape *escape, ...) __attribute__((sentinel));
 /* An option as it is typed, "-n, --plug-name"; `letter` may be 0, `name` has '_' for '-'. */
 void markup_option(FILE *to, char letter, const char *name);
 
-/*
- * OCF 1.1 metadata (ra/1.1/ra-api.rng of the OCF specification). Its internal DTD subset declares
- * what the DTD of ocf-tester, ra-api-1.dtd, does not know.
- */
+/* OCF 1.1 metadata (ra/1.1/ra-api.rng of the OCF specification). */
 void metadata_print(const struct ra_agent *agent, FILE *to);
 
 /* What --help prints. */

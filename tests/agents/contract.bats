@@ -84,6 +84,17 @@ set_required() {
 	done
 }
 
+# Pacemaker 3 logs a "fatal assertion" for each declaration. Older releases accept them silently.
+@test "Pacemaker gets the same metadata, without DTD declarations and without an error" {
+	for a in "${agents[@]}"; do
+		run --separate-stderr -0 crm_resource --show-metadata "ocf:relevo:${a##*/}"
+		[ -z "$stderr" ] || fail "$a: $stderr"
+		[[ $output != *'<!ATTLIST'* ]] || fail "$a has declarations"
+		[ "$(sed -n '/^<resource-agent/,$p' <<<"$output")" = "$("$a" meta-data | sed -n '/^<resource-agent/,$p')" ]
+		xmllint --noout --relaxng "$RNG" - <<<"$output"
+	done
+}
+
 # pcs and crm refuse what the metadata does not name, when a cluster changes from the one to the other.
 # bats test_tags=slow
 @test "every parameter of the agents that are replaced is in the metadata" {
