@@ -167,7 +167,7 @@ done_with() {
 	[ "$(place job)" = a ]
 	restart_nodes >"$BATS_TEST_TMPDIR/switch" 2>&1 3>&- &
 	switch=$!
-	run -0 lab run a relevo drain --upgrade b --yes
+	lab run a relevo drain --upgrade b --yes
 	[ "$(list restarted)" = b ]
 	done_with
 }
