@@ -194,7 +194,7 @@ static enum health judge_silence(const char *why, char ret_reason[BALANCER_REASO
 		return HEALTH_DEGRADED;
 	}
 	snprintf(ret_reason, BALANCER_REASON_MAX,
-		"reloads since %s, longer than reload_timeout allows", since);
+		"has been reloading since %s, longer than reload_timeout allows", since);
 	return HEALTH_FAILED;
 }
 
@@ -516,7 +516,7 @@ static enum ocf fail_to_reload(enum balancer_result result, enum ocf refused, co
 	bool serves = result == BALANCER_MISCONFIGURED || result == BALANCER_BUSY;
 
 	return ocf_fail(serves ? refused : OCF_ERR_GENERIC, 0,
-		result == BALANCER_BUSY ? "repeat it after that" : NULL,
+		result == BALANCER_BUSY ? "try again afterwards" : NULL,
 		"cannot reload balancer '%.200s': %s", balancer.config, reason);
 }
 
@@ -554,7 +554,7 @@ static enum ocf reload_config(enum ocf refused)
 			balancer.config);
 	if (refused != OCF_SUCCESS && given && !balancer_files_same(given, balancer.config))
 		return ocf_fail(refused, 0, "stop and start it to use another file",
-			"cannot reload balancer '%.200s': what runs has '%.200s'", given,
+			"cannot reload balancer '%.200s': the running process uses '%.200s'", given,
 			balancer.config);
 	balancer_find_files(&balancer);
 	balancer_environment_copy(balancer.main.pid, &balancer.environment); /* else that of here */
@@ -570,7 +570,7 @@ static enum ocf reload_config(enum ocf refused)
 	balancer.reloading = result == BALANCER_RELOADING ? began : 0;
 	save_state(NULL);
 	if (result == BALANCER_RELOADING) /* monitor sees to it that it ends */
-		return ocf_fail(OCF_SUCCESS, 0, NULL, "balancer '%.200s' still reloads: %s",
+		return ocf_fail(OCF_SUCCESS, 0, NULL, "balancer '%.200s' is still reloading: %s",
 			balancer.config, reason);
 	log_line(LOG_INFO, "reloaded balancer '%s'", balancer.config);
 	return OCF_SUCCESS;
@@ -639,11 +639,14 @@ static const struct ra_action actions[] = {
 static const struct ra_agent agent = {
 	.name = "balancer",
 	.summary = "Manages a load balancer (HAProxy or pound).",
-	.text = "Starts HAProxy in master-worker mode after HAProxy has checked its configuration; start succeeds when the worker listens. "
-		"monitor asks HAProxy for its state; with OCF_CHECK_LEVEL=10 it also reports servers and peers that are not up, with 20 it also sends a request to the address in 'probe'. "
-		"reload and reload-agent interrupt no request, and stop gives sessions time to end. "
-		"The parameter names of the haproxy script of 2012 and of ocf:heartbeat:pound work, too. "
-		"As a clone it runs on every node, so that only the virtual IP has to move.",
+	.text = "Validates HAProxy's configuration and starts HAProxy in master-worker mode. The "
+		"start succeeds when the worker listens. The monitor queries HAProxy's state. "
+		"With OCF_CHECK_LEVEL=10 the monitor also reports servers and peers that are "
+		"down, and with 20 it also sends a request to the address in 'probe'. The actions "
+		"reload and reload-agent do not interrupt requests, and stop gives open sessions "
+		"time to finish. The parameter names of the haproxy script of 2012 and of "
+		"ocf:heartbeat:pound are accepted. Run the balancer as a clone on every node, so "
+		"that only the virtual IP has to move.",
 	.example = "config=/etc/haproxy/haproxy.cfg",
 	.clone = "interleave=true",
 	.params = balancer_params,

@@ -261,11 +261,13 @@ static enum ocf await_service(struct domain *domain)
 	domain_window_settle(domain, &guest.mirrors, call.state, call.instance, &call.deadline);
 	r = domain_await_service(domain, &guest.service, &call.deadline);
 	if (r == -ESRCH)
-		return ocf_fail(OCF_ERR_GENERIC, 0, NULL, "guest '%s' ended before it served: %s",
-			domain->name, domain->why);
+		return ocf_fail(OCF_ERR_GENERIC, 0, NULL,
+			"guest '%s' stopped before its service responded: %s", domain->name,
+			domain->why);
 	if (r < 0)
-		return ocf_fail(OCF_ERR_GENERIC, 0, NULL, "guest '%s' runs, but does not serve: %s",
-			domain->name, domain->why);
+		return ocf_fail(OCF_ERR_GENERIC, 0, NULL,
+			"guest '%s' runs, but its service does not respond: %s", domain->name,
+			domain->why);
 	return OCF_SUCCESS;
 }
 
@@ -309,7 +311,7 @@ static enum ocf start(void)
 	if (r == 0) {
 		agent_forget(&call); /* libvirt does not go on with that start */
 		return ocf_fail(OCF_ERR_GENERIC, 0, "its console or log may show why",
-			"guest '%s' ended right after its start", domain.name);
+			"guest '%s' stopped immediately after starting", domain.name);
 	}
 	save_state(&domain, NULL);
 	begin_replication(&domain);
@@ -514,11 +516,11 @@ static const struct ra_action actions[] = {
 static const struct ra_agent agent = {
 	.name = "domain",
 	.summary = "Manages a virtual machine through libvirt.",
-	.text = "Starts a virtual machine from a file as a transient domain of libvirt, monitors "
-		"it, migrates it live and shuts it down. Drop-in for ocf:heartbeat:VirtualDomain "
-		"and ocf:heartbeat:Xen. A guest of qemu runs if its process runs: so a libvirtd "
-		"that hangs, restarts or is gone does not make a running guest look stopped, nor "
-		"a stopped one look running.",
+	.text = "Starts a virtual machine from a file as a transient libvirt domain, and "
+		"monitors, live-migrates and stops the VM. Drop-in replacement for "
+		"ocf:heartbeat:VirtualDomain and ocf:heartbeat:Xen. A QEMU guest counts as "
+		"running while its process exists, so the monitor's result is correct even if "
+		"libvirtd hangs, restarts or is stopped.",
 	.example = "config=/etc/relevo/g1.xml",
 	.params = domain_params,
 	.actions = actions,

@@ -82,7 +82,7 @@ static int read_state(bool by_name)
 
 static enum ocf fail_unknown_state(void)
 {
-	return ocf_fail(OCF_ERR_GENERIC, 0, NULL, "cannot read the state of mirror '%s': %s",
+	return ocf_fail(OCF_ERR_GENERIC, 0, NULL, "cannot read the state of DRBD resource '%s': %s",
 		mirror.resource, mirror.why);
 }
 
@@ -93,14 +93,15 @@ static enum ocf fail_held(int error, const char *action)
 	char opener[256], hint[256];
 
 	if (error != -EBUSY)
-		return ocf_fail(OCF_ERR_GENERIC, 0, NULL, "cannot %s mirror '%s': %s", action,
-			mirror.resource, mirror.why);
+		return ocf_fail(OCF_ERR_GENERIC, 0, NULL, "cannot %s DRBD resource '%s': %s",
+			action, mirror.resource, mirror.why);
 	mirror_opener(&mirror, opener, sizeof(opener));
 	snprintf(hint, sizeof(hint),
-		"drbdadm secondary --force %s ends its I/O, which waits for DRBD's quorum, with errors",
+		"drbdadm secondary --force %s fails the I/O that waits for DRBD's quorum",
 		mirror.resource);
 	return ocf_fail(OCF_ERR_GENERIC, 0, waits ? hint : NULL,
-		"cannot %s mirror '%s': it is held open by %s", action, mirror.resource, opener);
+		"cannot %s DRBD resource '%s': it is held open by %s", action, mirror.resource,
+		opener);
 }
 
 /* For an error of mirror_load_module() or mirror_adjust(). */
@@ -109,14 +110,14 @@ static enum ocf fail_to_bring_up(int error)
 	bool missing = error == -ENOENT || error == -ENOEXEC || error == -ENODEV;
 
 	return ocf_fail(missing ? OCF_ERR_INSTALLED : OCF_ERR_GENERIC, 0, mirror.hint,
-		"cannot bring up mirror '%s': %s", mirror.resource, mirror.why);
+		"cannot bring up DRBD resource '%s': %s", mirror.resource, mirror.why);
 }
 
 static enum ocf refuse_role_change(void)
 {
 	return ocf_fail(OCF_ERR_CONFIGURED, 0,
-		"remove promotable=true from the clone; or role_by from the mirror",
-		"cannot %s mirror '%s': with role_by=consumer only the resource on top of it does that",
+		"remove promotable=true from the clone, or role_by from the resource",
+		"cannot %s DRBD resource '%s': with role_by=consumer only the resource on top of it does that",
 		call.action, mirror.resource);
 }
 
@@ -145,8 +146,8 @@ static enum ocf check_clone(void)
 	if (!fault && !is_by_consumer() && mirror_meta_promoted_max() > 1 &&
 		forbids_two_primaries())
 		fault = "promoted-max is 2, but DRBD's configuration does not set allow-two-primaries";
-	return fault ? ocf_fail(code, 0, NULL, "cannot manage mirror '%s': %s", mirror.resource,
-			       fault)
+	return fault ? ocf_fail(code, 0, NULL, "cannot manage DRBD resource '%s': %s",
+			       mirror.resource, fault)
 		     : OCF_SUCCESS;
 }
 
@@ -159,7 +160,7 @@ static enum ocf check_module(void)
 		version < drbd_version(mirror_settings.module_below))
 		return OCF_SUCCESS;
 	return ocf_fail(OCF_ERR_INSTALLED, 0, NULL,
-		"cannot start mirror '%s': DRBD's module is %u.%u.%u, but must be at least %s and below %s",
+		"cannot start DRBD resource '%s': DRBD's module is %u.%u.%u, but must be at least %s and below %s",
 		mirror.resource, version >> 16 & 255, version >> 8 & 255, version & 255,
 		mirror_settings.oldest_module, mirror_settings.module_below);
 }
@@ -183,10 +184,10 @@ static void log_with_policy(const char *done)
 {
 	if (mirror.dont_care)
 		log_line(LOG_WARNING,
-			"%s mirror '%s', which has the fencing policy dont-care: a failover can lose writes (set fencing resource-and-stonith and a fence-peer handler)",
+			"%s DRBD resource '%s', which has the fencing policy dont-care: a failover can lose writes (set fencing resource-and-stonith and a fence-peer handler)",
 			done, mirror.resource);
 	else
-		log_line(LOG_INFO, "%s mirror '%s'%s", done, mirror.resource,
+		log_line(LOG_INFO, "%s DRBD resource '%s'%s", done, mirror.resource,
 			mirror.quorum ? ", which DRBD's quorum guards" : "");
 }
 
@@ -197,7 +198,7 @@ static void unfence_peers(void *data)
 
 	(void)data;
 	if (mirror_unfence(&mirror, mirror_settings.unfence_arguments, &deadline) < 0)
-		log_line(LOG_WARNING, "cannot unfence the peers of mirror '%s': %s",
+		log_line(LOG_WARNING, "cannot unfence the peers of DRBD resource '%s': %s",
 			mirror.resource, mirror.why);
 }
 
@@ -338,10 +339,10 @@ static void reconnect(bool is_new)
 			continue;
 		r = mirror_connect(&mirror, peer, &call.deadline);
 		if (is_new && r < 0)
-			log_line(LOG_WARNING, "cannot connect mirror '%s' again: %s", object,
+			log_line(LOG_WARNING, "cannot reconnect DRBD resource '%s': %s", object,
 				mirror.why);
 		else if (is_new)
-			log_line(LOG_INFO, "connects mirror '%s' again", object);
+			log_line(LOG_INFO, "reconnects DRBD resource '%s'", object);
 	}
 }
 
@@ -386,7 +387,7 @@ static enum ocf check_owner(void)
 	mirror_opener(&mirror, opener, sizeof(opener));
 	return ocf_fail(OCF_ERR_GENERIC, 0,
 		"leave it to one of auto-promote, drbd-reactor and the cluster",
-		"must not promote mirror '%s': somebody else has, and it is held open by %s",
+		"must not promote DRBD resource '%s': it was promoted outside the cluster, and it is held open by %s",
 		mirror.resource, opener);
 }
 
@@ -414,12 +415,12 @@ static enum ocf promote(void)
 	r = mirror_become_primary(&mirror, &wish, &call.deadline, &hint);
 	if (r < 0)
 		return ocf_fail(r == ROLE_NOT_UP ? OCF_NOT_RUNNING : OCF_ERR_GENERIC, 0, hint,
-			"%s promote mirror '%s': %s", r == ROLE_FORBIDDEN ? "must not" : "cannot",
-			mirror.resource, mirror.why);
+			"%s promote DRBD resource '%s': %s",
+			r == ROLE_FORBIDDEN ? "must not" : "cannot", mirror.resource, mirror.why);
 	if (r == ROLE_CHANGED)
 		log_with_policy("promoted");
 	if (connects_at_promote() && mirror_adjust(&mirror, &call.deadline) < 0)
-		log_line(LOG_WARNING, "cannot connect mirror '%s' after its promotion: %s",
+		log_line(LOG_WARNING, "cannot connect DRBD resource '%s' after its promotion: %s",
 			mirror.resource, mirror.why);
 	return OCF_SUCCESS;
 }
@@ -440,7 +441,8 @@ static enum ocf adjust(bool was_up)
 		return OCF_SUCCESS;
 	code = fail_to_bring_up(r);
 	if (!was_up && mirror_down(&mirror, &last) < 0)
-		log_line(LOG_WARNING, "cannot take mirror '%s' down after its start failed: %s",
+		log_line(LOG_WARNING,
+			"cannot take DRBD resource '%s' down after its start failed: %s",
 			mirror.resource, mirror.why);
 	return code;
 }
@@ -461,7 +463,7 @@ static enum ocf bring_up(void)
 	was_up = read_state(true);
 	if (was_up == 1 && mirror_record_rival(&mirror, call.state, rival))
 		return ocf_fail(OCF_ERR_CONFIGURED, 0, "remove one of the two resources",
-			"cannot start mirror '%s': the resource '%.60s' of the cluster manages it already",
+			"cannot start DRBD resource '%s': the resource '%.60s' of the cluster manages it already",
 			mirror.resource, rival);
 	if (was_up == 1)
 		mirror_record_judge(&record, &mirror);
@@ -473,7 +475,7 @@ static enum ocf bring_up(void)
 	r = read_state(true);
 	if (r == 0)
 		return ocf_fail(OCF_ERR_GENERIC, 0, NULL,
-			"mirror '%s' is not up after drbdadm adjust", mirror.resource);
+			"DRBD resource '%s' is not up after drbdadm adjust", mirror.resource);
 	return r < 0 ? fail_unknown_state() : OCF_SUCCESS;
 }
 
@@ -495,7 +497,8 @@ static bool is_left_primary(void)
 	record.secondary |= !*record.resource && mirror_is_9(&mirror);
 	if (!mirror_is_anothers(&mirror, &record))
 		return false;
-	log_line(LOG_NOTICE, "leaves mirror '%s' primary: somebody else has made it so",
+	log_line(LOG_NOTICE,
+		"leaves DRBD resource '%s' primary: it was promoted outside the cluster",
 		mirror.resource);
 	return true;
 }
@@ -520,7 +523,7 @@ static enum ocf start(void)
 	locked = lock_mirror(&call.deadline);
 	if (locked == -ETIMEDOUT)
 		return ocf_fail(OCF_ERR_GENERIC, 0, NULL,
-			"cannot start mirror '%s': another start of it has not ended",
+			"cannot start DRBD resource '%s': another start is still running",
 			mirror.resource);
 	fence_forget_notes(mirror.resource); /* the cluster may have gone on without this node */
 	code = bring_up();
@@ -539,7 +542,7 @@ static enum ocf start(void)
 	if (mirror_read_policy(&mirror, NULL, &call.deadline) == 0)
 		log_with_policy("started");
 	else
-		log_line(LOG_INFO, "started mirror '%s'", mirror.resource);
+		log_line(LOG_INFO, "started DRBD resource '%s'", mirror.resource);
 	publish_state(true, &is_new);
 	return OCF_SUCCESS;
 }
@@ -553,7 +556,7 @@ static enum ocf make_secondary(void)
 	if (r < 0)
 		return fail_held(r, "demote");
 	if (r == ROLE_CHANGED)
-		log_line(LOG_INFO, "demoted mirror '%s'", mirror.resource);
+		log_line(LOG_INFO, "demoted DRBD resource '%s'", mirror.resource);
 	return OCF_SUCCESS;
 }
 
@@ -614,7 +617,8 @@ static bool finish_stop(struct left *left)
 	if (mirror_down(&mirror, &deadline) < 0)
 		return false;
 	tell_down();
-	log_line(LOG_INFO, "stopped mirror '%s': nobody needs this node any more", mirror.resource);
+	log_line(LOG_INFO, "stopped DRBD resource '%s': no peer needs this replica any more",
+		mirror.resource);
 	return true;
 }
 
@@ -647,10 +651,10 @@ static void leave_up(void)
 {
 	if (mirror_is_9(&mirror) && mirror.drbd.peers > 1 &&
 		mirror_adjust(&mirror, &call.deadline) < 0) /* connections that DRBD gave up */
-		log_line(LOG_WARNING, "cannot connect mirror '%s' again: %s", mirror.resource,
+		log_line(LOG_WARNING, "cannot reconnect DRBD resource '%s': %s", mirror.resource,
 			mirror.why);
 	log_line(LOG_WARNING,
-		"leaves mirror '%s' up until its peer has the data, too: the only good copy is here",
+		"keeps DRBD resource '%s' up until its peer is in sync: the only UpToDate replica is here",
 		mirror.resource);
 	if (detached_run(watch_left, NULL, 0) < 0)
 		log_line(LOG_WARNING, "cannot wait for that: drbdadm down %s stops it",
@@ -672,8 +676,8 @@ static enum ocf take_down(bool *ret_left)
 	last = deadline_reserve(&call.deadline);
 	if (mirror_look(&mirror, true, &last) != 0)
 		return ocf_fail(OCF_ERR_GENERIC, 0, NULL,
-			"mirror '%s' is still up after drbdsetup down", mirror.resource);
-	log_line(LOG_INFO, "stopped mirror '%s'", mirror.resource);
+			"DRBD resource '%s' is still up after drbdsetup down", mirror.resource);
+	log_line(LOG_INFO, "stopped DRBD resource '%s'", mirror.resource);
 	return OCF_SUCCESS;
 }
 
@@ -681,11 +685,11 @@ static enum ocf take_down(bool *ret_left)
 static void outdate(void)
 {
 	if (mirror_outdate(&mirror, &call.deadline) < 0)
-		log_line(LOG_WARNING, "cannot mark the data of mirror '%s' as Outdated: %s",
+		log_line(LOG_WARNING, "cannot mark the data of DRBD resource '%s' as Outdated: %s",
 			mirror.resource, mirror.why);
 	else
 		log_line(LOG_NOTICE,
-			"marked the data of mirror '%s' as Outdated: another node is primary",
+			"marked the data of DRBD resource '%s' as Outdated: another node is primary",
 			mirror.resource);
 }
 
@@ -707,13 +711,13 @@ static enum ocf stop(void)
 		return fail_unknown_state();
 	if (r == 1 && mirror_record_rival(&mirror, call.state, rival)) {
 		log_line(LOG_WARNING,
-			"does not take mirror '%s' down: the resource '%s' of the cluster manages it",
+			"does not take DRBD resource '%s' down: the resource '%s' of the cluster manages it",
 			mirror.resource, rival);
 		return OCF_SUCCESS;
 	}
 	if (r == 1 && mirror_is_anothers(&mirror, &record) && mirror_is_open(&mirror)) {
 		log_line(LOG_WARNING,
-			"does not take mirror '%s' down: somebody else has made it primary, and uses it",
+			"does not take DRBD resource '%s' down: it was promoted outside the cluster, and is in use",
 			mirror.resource);
 		return OCF_SUCCESS;
 	}
@@ -765,7 +769,7 @@ static enum ocf notify(void)
 	if (mirror_meta_is_start() && !connects_at_promote() &&
 		mirror_record_judge(&record, &mirror).alone && !record.split &&
 		mirror_adjust(&mirror, deadline_within(&call.deadline, MIRROR_TOOL_TIMEOUT)) < 0)
-		log_line(LOG_WARNING, "cannot connect mirror '%s' again: %s", mirror.resource,
+		log_line(LOG_WARNING, "cannot reconnect DRBD resource '%s': %s", mirror.resource,
 			mirror.why);
 	publish_state(mirror_meta_is_post(), &is_new);
 	return OCF_SUCCESS;
@@ -784,10 +788,10 @@ static enum ocf reload(void)
 		return fail_unknown_state();
 	if (r == 0)
 		return ocf_fail(OCF_NOT_RUNNING, 0, "start it first",
-			"cannot reload mirror '%s': it is not up", mirror.resource);
+			"cannot reload DRBD resource '%s': it is not up", mirror.resource);
 	if (adjusts && mirror_adjust(&mirror, &call.deadline) < 0)
-		return ocf_fail(OCF_ERR_GENERIC, 0, mirror.hint, "cannot adjust mirror '%s': %s",
-			mirror.resource, mirror.why);
+		return ocf_fail(OCF_ERR_GENERIC, 0, mirror.hint,
+			"cannot adjust DRBD resource '%s': %s", mirror.resource, mirror.why);
 	if (adjusts && read_state(true) < 0)
 		return fail_unknown_state();
 	publish_state(true, &is_new);
@@ -817,7 +821,12 @@ static const struct ra_action actions[] = {
 static const struct ra_agent agent = {
 	.name = "mirror",
 	.summary = "Manages a DRBD resource as a promotable clone.",
-	.text = "Brings a DRBD resource up, and makes it primary where the cluster wants that and the data allows it: this partition of the cluster is quorate, the disk is UpToDate, no peer is primary and no split brain is unresolved. It never uses force. A resource with a problem is reported as degraded, with the cause and the time when it began. Drop-in replacement for ocf:linbit:drbd. Data is safe only if both DRBD (fencing resource-and-stonith) and the cluster fence.",
+	.text = "Brings a DRBD resource up, and promotes it where the cluster requests this and "
+		"the data allows it: the partition is quorate, the disk is UpToDate, no peer is "
+		"primary and there is no unresolved split brain. A promotion is never forced. A "
+		"resource with a problem is reported as degraded, with the cause and the time "
+		"when the problem began. Drop-in replacement for ocf:linbit:drbd. Data is safe "
+		"only with fencing in both DRBD (fencing resource-and-stonith) and the cluster.",
 	.example = "drbd_resource=r1",
 	.clone = "promotable=true notify=true clone-max=2",
 	.params = mirror_params,

@@ -151,8 +151,8 @@ static enum ocf check_address(struct netlink *netlink, struct vip_place *place)
 	if (r == 1)
 		return fail_duplicate(&place->address.prefix, &place->link, &owner);
 	if (r < 0)
-		snprintf(problem, sizeof(problem),
-			"cannot ask the link whether another host has it: %s", strerror(-r));
+		snprintf(problem, sizeof(problem), "cannot probe whether another host has it: %s",
+			strerror(-r));
 	else if (!call.fault.code && vip_place_lacks_label(place))
 		snprintf(problem, sizeof(problem), "without its label '%s' (a restart sets it)",
 			vip.label);
@@ -254,7 +254,7 @@ static enum ocf check_duplicate(struct netlink *netlink, const struct link *link
 	r = owner_find(netlink, link, &vip.ip, OWNER_BEFORE, &owner);
 	if (r < 0)
 		return ocf_fail(ocf_from_errno(-r), -r, r == -EPERM ? need_raw : NULL,
-			"cannot ask on '%s' who has the address (run_arping)", link->name);
+			"cannot probe on '%s' for an address conflict (run_arping)", link->name);
 	return r ? fail_duplicate(&vip.ip, link, &owner) : OCF_SUCCESS;
 }
 
@@ -647,10 +647,12 @@ static const struct ra_action actions[] = {
 static const struct ra_agent agent = {
 	.name = "vip",
 	.summary = "Manages a virtual IPv4 or IPv6 address.",
-	.text = "Adds an address to an interface of this node, announces it to the neighbours by gratuitous ARP or unsolicited neighbour advertisements, and removes it again. "
+	.text = "Adds an address to an interface of this node, announces it to the neighbours by "
+		"gratuitous ARP or unsolicited neighbour advertisements, and removes it again. "
 		"Replaces ocf:heartbeat:IPaddr2, IPv6addr and SendArp, with the same parameters. "
-		"stop looks for the address itself, on the interface of nic or else on every interface, and needs no route to it. "
-		"A monitor with OCF_CHECK_LEVEL=10 also asks the network whether another host has the address.",
+		"A stop searches for the address on the interface given by nic, or else on every "
+		"interface, and needs no route. A monitor with OCF_CHECK_LEVEL=10 also checks "
+		"whether another host uses the address.",
 	.example = "ip=192.0.2.10 cidr_netmask=24 nic=eth0",
 	.params = vip_params,
 	.actions = actions,

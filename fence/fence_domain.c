@@ -42,7 +42,7 @@ static const struct param params[] = {
 		.str = &domains.uris,
 		.summary =
 			"libvirt URIs of all hosts that may run the guest, separated by spaces or commas.",
-		.text = "All are asked at once. The default is " DEFAULT_URI
+		.text = "All hosts are queried in parallel. The default is " DEFAULT_URI
 			", or the host in ip over ssh.",
 	},
 	{
@@ -80,7 +80,7 @@ static const struct param params[] = {
 		.letter = 'x',
 		.flag = &domains.ssh,
 		.fallback = "true",
-		.summary = "Connect to ip over ssh. There is no other way.",
+		.summary = "Connect to ip over ssh, which is the only supported transport.",
 	},
 	{
 		.name = "missing_as_off",
@@ -343,14 +343,14 @@ static void check(struct param_fault *fault)
 	int r;
 
 	if (domains.uris && domains.ip)
-		param_blame(fault, fencing_row("ip"), NULL,
-			"says the same as 'uri': give only one of them");
+		param_blame(
+			fault, fencing_row("ip"), NULL, "duplicates 'uri': give only one of them");
 	if (domains.port && !domains.ip)
 		param_blame(fault, fencing_row("ipport"), NULL,
 			"is the port of 'ip', which is missing");
 	if (!domains.ssh)
 		param_blame(fault, fencing_row("ssh"), NULL,
-			"is false, but there is no other connection to ip");
+			"is false, but ip can only be reached over ssh");
 	if (domains.ip && domains.ip[strcspn(domains.ip, "/?@ ,")])
 		param_blame(fault, fencing_row("ip"), NULL, "is not an address or host name");
 	if (domains.ip)
@@ -376,12 +376,13 @@ static void describe(char *words, size_t size)
 static const struct fence_agent agent = {
 	.name = "fence_domain",
 	.summary = "Fences guests by libvirt on one or several hosts.",
-	.text = "fence_domain fences guests, by name or UUID, on all hosts that may run them. "
-		"A guest is off when every host says that it is shut off or not known there; as long as one host does not answer, it is not. "
-		"A guest that is shutting down is on. "
-		"So is one that Xen on this host has, and its libvirt does not know. "
-		"A guest that no host knows may run under another name, so it is not off either, unless missing_as_off says so. "
-		"fence_domain has the parameters of fence_virsh, but logs in with ssh keys alone.",
+	.text = "fence_domain fences guests, by name or UUID, on all hosts that may run them. A "
+		"guest is off when every host reports it as shut off or unknown. While any host "
+		"does not respond, the guest is not off. A guest that is shutting down counts as "
+		"on, as does a Xen domain on this host that libvirt does not know. A guest "
+		"unknown to all hosts may be running under another name, so it counts as off only "
+		"with missing_as_off. fence_domain accepts the parameters of fence_virsh, but "
+		"logs in only with ssh keys.",
 	.example = "uri=qemu+ssh://192.0.2.1/system",
 	.params = params,
 	.state = state,

@@ -43,7 +43,7 @@ static const struct param params[] = {
 		.letter = 'P',
 		.flag = &bmc.rmcp_plus,
 		.fallback = "true",
-		.summary = "Use IPMI 2.0 (RMCP+); false: IPMI 1.5, which encrypts nothing.",
+		.summary = "Use IPMI 2.0 (RMCP+). With false, use IPMI 1.5, which is unencrypted.",
 	},
 	{
 		.name = "cipher",
@@ -53,7 +53,7 @@ static const struct param params[] = {
 		.max = CIPHER_MAX,
 		.summary =
 			"Cipher suite of IPMI 2.0: 17 (SHA256, AES) or 3 (SHA1, AES), for example.",
-		.text = "The default is the better one of these that the BMC has.",
+		.text = "The default is the stronger of these that the BMC supports.",
 	},
 	{
 		.name = "auth",
@@ -69,8 +69,8 @@ static const struct param params[] = {
 		.choice = &bmc.privilege,
 		.choices = privileges,
 		.fallback = "administrator",
-		.summary =
-			"Privilege level of the session. To switch the power it must be operator or administrator.",
+		.summary = "Privilege level of the session. Power control needs operator or "
+			   "administrator.",
 	},
 	{
 		.name = "hexadecimal_kg",
@@ -84,8 +84,8 @@ static const struct param params[] = {
 		.min = 0,
 		.max = 255,
 		.fallback = "0",
-		.summary =
-			"Address of a controller behind the BMC, as 0x82; 0 or 0x20: the BMC itself.",
+		.summary = "Address of a controller behind the BMC, such as 0x82. 0 or 0x20 is the "
+			   "BMC itself.",
 	},
 	{
 		.name = "target_channel",
@@ -110,7 +110,8 @@ static const struct param params[] = {
 		.fallback = "30",
 		.scope = FENCING_MINOR,
 		.summary =
-			"With diag by pacemaker's fencer: how long the node may write its crash dump until it is switched off.",
+			"With diag from Pacemaker's fencer: how long the node may write its crash "
+			"dump before it is powered off.",
 		.text = "The fencer's timeout must be longer.",
 	},
 	{
@@ -120,8 +121,9 @@ static const struct param params[] = {
 		.choices = methods,
 		.fallback = "onoff",
 		.scope = FENCING_MINOR,
-		.summary = "How to reboot: both ways switch off, prove it and switch on.",
-		.text = "The power cycle command of IPMI cannot be proven and fails if the chassis is off already, so cycle does the same as onoff.",
+		.summary = "Reboot method. Both methods power off, verify the state, and power on.",
+		.text = "The power cycle command of IPMI cannot be verified and fails if the "
+			"chassis is off already, so cycle does the same as onoff.",
 	},
 	FENCING_UNUSED("ipmitool_path", NO_TOOL),
 	FENCING_UNUSED("ipmitool_timeout", NO_TOOL),
@@ -252,10 +254,12 @@ static void describe(char *words, size_t size)
 static const struct fence_agent agent = {
 	.name = "fence_ipmi",
 	.summary = "Fences a node by its BMC over IPMI 2.0 or 1.5.",
-	.text = "fence_ipmi switches the power of a node by its BMC. The node is off only when the BMC says so after the command. "
-		"A chassis that is off already is a success. "
-		"diag has the node write a crash dump by a diagnostic interrupt. Nothing proves that the node has stopped then, so for pacemaker's fencer it is switched off and on after dump_wait. "
-		"fence_ipmi has the parameters of fence_ipmilan, and does not use ipmitool.",
+	.text = "fence_ipmi controls the power of a node through its BMC. The node counts as off "
+		"only when the BMC reports this after the command. A chassis that is already off "
+		"is a success. The action diag sends a diagnostic interrupt, which makes the node "
+		"write a crash dump. Because this does not prove that the node has stopped, a "
+		"call from Pacemaker's fencer also power-cycles the node after dump_wait. "
+		"fence_ipmi accepts the parameters of fence_ipmilan, and does not use ipmitool.",
 	.example = "ip=192.0.2.21 username=cluster password_file=/etc/relevo/bmc-a",
 	.params = params,
 	.login = true,

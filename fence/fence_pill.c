@@ -60,7 +60,7 @@ static const struct param params[] = {
 		.name = "devices",
 		.letter = 'd',
 		.str = &disks.paths,
-		.summary = "Disks of SBD, one to three, separated by commas.",
+		.summary = "One to three SBD disks, separated by commas.",
 		.text = "The default is SBD_DEVICE of sbd's own configuration.",
 	},
 	{
@@ -71,7 +71,8 @@ static const struct param params[] = {
 		.fallback = "cycle",
 		.scope = FENCING_MINOR,
 		.summary =
-			"How to reboot a node: with cycle it resets itself; with onoff it switches itself off, and its slot is emptied.",
+			"How to reboot a node: with cycle it resets itself; with onoff it powers "
+			"itself off, and its slot is cleared.",
 	},
 	{
 		.name = "crashdump",
@@ -88,8 +89,8 @@ static const struct param params[] = {
 		.fallback = "30",
 		.scope = FENCING_MINOR,
 		.summary = "How long it may take until the node is proven to be off.",
-		.text = "It must be longer than msgwait of the disks. "
-			"When pacemaker's fencer calls, the fencer's own timeout counts instead.",
+		.text = "It must be longer than msgwait of the disks. When Pacemaker's fencer "
+			"calls, the fencer's own timeout counts instead.",
 	},
 	FENCING_UNUSED("sbd_path",
 		"Accepted for fence_sbd configurations, without effect: the sbd tool is not used."),
@@ -141,10 +142,10 @@ static int read_disks(const char *name, const struct deadline *deadline, struct 
 	answer->text[0] = '\0';
 	if (result == PILL_FEW_SLOTS)
 		snprintf(answer->text, sizeof(answer->text),
-			"'%s' has no slot on most of the disks (list names those that have one)",
+			"'%s' has no slot on a majority of the disks (list names those that have one)",
 			name);
 	else if (result == PILL_TIMES_DIFFER)
-		snprintf(answer->text, sizeof(answer->text), "the disks differ in their times");
+		snprintf(answer->text, sizeof(answer->text), "the disks have different timeouts");
 	add_problems(answer);
 	return result == PILL_FEW_SLOTS ? -ENOENT : -EIO;
 }
@@ -217,7 +218,7 @@ static bool has_left(const char *name, const struct deadline *deadline, struct f
 		      : member == MEMBER_GONE && mirror_quorum(NULL, deadline) == 1)
 		return true;
 	snprintf(answer->text + used, sizeof(answer->text) - used,
-		"; but its sbd may heed pacemaker and not the disks (SBD_PACEMAKER), and %s",
+		"; but its sbd may follow Pacemaker instead of the disks (SBD_PACEMAKER), and %s",
 		member == MEMBER_ONLINE
 			? "the node is online in the cluster"
 			: "no quorate partition here confirms that it has left: check it yourself");
@@ -232,7 +233,7 @@ static int judge_pill(const struct plug *plug, const struct pill_tally *tally,
 
 	if (!pill_most(&disks.devices, tally->kill)) {
 		snprintf(answer->text, sizeof(answer->text),
-			"the pill of '%s' was taken out of its slot after %lld s, before it counted as read (%ld s): by an administrator, or by an sbd that started (set SBD_DELAY_START=yes on that node)",
+			"the pill of '%s' was removed from its slot after %lld s, before it counted as read (%ld s): by an administrator, or by an sbd that started (set SBD_DELAY_START=yes on that node)",
 			plug->name, past / 1000, tally->wait / 1000);
 		return FENCE_UNDONE;
 	}
@@ -260,7 +261,7 @@ static int refuse_ended(const char *name, struct fence_answer *answer)
 
 	write_paths(paths, sizeof(paths), ",");
 	snprintf(answer->text, sizeof(answer->text),
-		"the sbd of '%s' was told to end (exit), and reads no pill until it is started again; if you see that the node is off, run 'fence_pill -d %s message %s clear'",
+		"the sbd of '%s' was told to exit, and reads no pill until it is started again; if you see that the node is off, run 'fence_pill -d %s message %s clear'",
 		name, paths, name);
 	return -EOPNOTSUPP;
 }
@@ -411,7 +412,8 @@ static int list(
 	answer->text[0] = '\0';
 	add_problems(answer);
 	if (answer->text[0])
-		fprintf(stderr, "fence_pill: most of the disks are good, but %s\n", answer->text);
+		fprintf(stderr, "fence_pill: a majority of the disks is usable, but %s\n",
+			answer->text);
 	return 0;
 }
 
@@ -451,11 +453,16 @@ static void describe(char *words, size_t size)
 static const struct fence_agent agent = {
 	.name = "fence_pill",
 	.summary = "Fences a node by a poison pill on shared disks, which its sbd daemon reads.",
-	.text = "fence_pill writes a message, the poison pill, into the node's slot on one to three disks of SBD. "
-		"The node's sbd daemon reads it and resets the node; if it cannot read the disks, its watchdog does. "
-		"A node is off once its pill has been on most of the disks for msgwait and, unless sbd's configuration says SBD_PACEMAKER=no, the cluster has lost it. A pill that was removed before that, or that somebody else has sent, proves nothing. "
-		"fence_pill has the parameters of fence_sbd, and starts no sbd. "
-		"It also replaces the sbd tool: with create, list, dump, allocate NODE or message NODE MESSAGE on its command line it does the same on the disks after -d; create -f overwrites what is on them.",
+	.text = "fence_pill writes a message, the poison pill, into the node's slot on one to "
+		"three SBD disks. The node's sbd daemon reads the pill and resets the node. If "
+		"sbd cannot read the disks, the watchdog resets the node. A node counts as off "
+		"once the pill has been on a majority of the disks for msgwait and, unless sbd is "
+		"configured with SBD_PACEMAKER=no, the node has left the cluster. A pill that was "
+		"removed earlier, or was sent by another process, proves nothing. fence_pill "
+		"accepts the parameters of fence_sbd, and does not run sbd. It also replaces the "
+		"sbd tool: the commands create, list, dump, allocate NODE and message NODE "
+		"MESSAGE work on the disks given with -d, and create -f overwrites existing "
+		"contents.",
 	.example = "devices=/dev/disk/by-id/x",
 	.params = params,
 	.state = state,

@@ -16,9 +16,9 @@
 #include "ring/ring_ask.h"
 
 #define NO_MULTICAST                                                                               \
-	"Accepted for fence_xvm configurations, without effect: ringd of this host is asked by its socket."
+	"Accepted for fence_xvm configurations, without effect: the local ringd is reached through its socket."
 #define NO_KEY                                                                                     \
-	"Accepted for fence_xvm configurations, without effect: corosync protects the messages between the hosts."
+	"Accepted for fence_xvm configurations, without effect: Corosync protects the messages between the hosts."
 
 static long xvm_timeout; /* ms; 0: not given */
 
@@ -29,7 +29,8 @@ static const struct param params[] = {
 		.letter = 'n',
 		.str = &fencing_settings.plug,
 		.summary =
-			"Guest to switch, by name or UUID, or several with plug_separator between them.",
+			"Guest to fence, by name or UUID, or several with plug_separator between "
+			"them.",
 	},
 	{
 		.name = "timeout",
@@ -141,11 +142,12 @@ static void describe(char *words, size_t size)
 static const struct fence_agent agent = {
 	.name = "fence_ring",
 	.summary = "Fences guests on whichever host of the Corosync cluster they run.",
-	.text = "fence_ring fences guests, by name or UUID, with the help of ringd, which must run on every host that has guests. "
-		"The host that runs the guest ends it. "
-		"If that host is lost, the guest is off once pacemaker's history shows that the host was fenced, this part of the cluster is quorate and no other host runs the guest. "
-		"fence_ring does not fence hosts: each needs another fence device. "
-		"fence_ring has the parameters of fence_xvm.",
+	.text = "fence_ring fences guests, by name or UUID, with the help of ringd, which must "
+		"run on every host that has guests. The host that runs the guest powers the guest "
+		"off. If that host is lost, the guest is off once Pacemaker's history shows that "
+		"the host was fenced, this partition is quorate and no other host runs the guest. "
+		"fence_ring does not fence hosts: each needs another fence device. fence_ring "
+		"accepts the parameters of fence_xvm.",
 	.example = "timeout=30",
 	.params = params,
 	.letters = "Hndvwf",

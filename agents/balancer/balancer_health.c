@@ -99,7 +99,7 @@ enum health balancer_health_describe(
 		add_clause(ret_words, size, "peers that are not connected", health->peers,
 			health->peers_more);
 	if (!*ret_words)
-		add_clause(ret_words, size, "certificates that run out", health->certificates,
+		add_clause(ret_words, size, "certificates that expire soon", health->certificates,
 			health->certificates_more);
 	return *ret_words ? HEALTH_DEGRADED : HEALTH_GOOD;
 }

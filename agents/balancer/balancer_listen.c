@@ -140,7 +140,7 @@ static enum balancer_result check_address(const struct comparison *all, const st
 
 	if (mine->link_gone)
 		return balancer_fail(BALANCER_FAILED, all->reason,
-			"the link is gone on which it listens on %s", listener_format(mine, text));
+			"the interface of its listener %s is gone", listener_format(mine, text));
 	for (int i = 0; i < all->count; i++)
 		if (listener_takes(&all->list[i], mine) && !is_ours(all, all->list[i].inode))
 			return fail_for_other(all, &all->list[i]);
@@ -179,11 +179,11 @@ static enum balancer_result check_once(const struct balancer *balancer, pid_t pi
 
 	if (r == -ESRCH)
 		return balancer_fail(
-			BALANCER_FAILED, ret_reason, "its process %d has ended", (int)pid);
+			BALANCER_FAILED, ret_reason, "its process %d has exited", (int)pid);
 	if (r == 0)
 		r = listener_list(&worker, deadline, &list);
 	if (r < 0) {
-		log_trace("cannot prove on which addresses process %d listens: %s", (int)pid,
+		log_trace("cannot determine on which addresses process %d listens: %s", (int)pid,
 			strerror(-r));
 		return BALANCER_OK;
 	}

@@ -202,10 +202,10 @@ static enum balancer_result run_program(const struct balancer *balancer, const c
 				     : r == -ENOENT || r == -EACCES ? BALANCER_MISSING
 								    : BALANCER_FAILED,
 			ret_reason, "'%.200s': %s", balancer->binary,
-			r == -ETIMEDOUT ? "it does not end in time" : strerror(-r));
+			r == -ETIMEDOUT ? "it does not exit in time" : strerror(-r));
 	if (child.status > 128) /* as for want of memory: the next try may succeed */
-		return balancer_fail(BALANCER_FAILED, ret_reason, "'%.200s' was ended by signal %d",
-			balancer->binary, child.status - 128);
+		return balancer_fail(BALANCER_FAILED, ret_reason,
+			"'%.200s' was killed by signal %d", balancer->binary, child.status - 128);
 	return child.status == 0 ? BALANCER_OK : read_messages(balancer, fd, deadline, ret_reason);
 }
 
@@ -254,8 +254,8 @@ static enum balancer_result wait_for_main(struct balancer *balancer,
 		if (read_pid(balancer->pid_file, &balancer->main) == 0 && balancer_lives(balancer))
 			return BALANCER_OK;
 		if (deadline_left(&start) == 0 && balancer_find(balancer, list) == 0)
-			return balancer_fail(
-				BALANCER_FAILED, ret_reason, "it ended right after its start");
+			return balancer_fail(BALANCER_FAILED, ret_reason,
+				"it exited immediately after starting");
 		if (deadline_left(deadline) == 0)
 			return balancer_fail(BALANCER_FAILED, ret_reason,
 				"it does not write its pid file '%.200s' in time",
@@ -281,7 +281,7 @@ static enum balancer_result wait_for_worker(const struct balancer *balancer,
 			ret->reloads >= before->reloads)
 			return BALANCER_OK;
 		if (!process_alive(&balancer->main))
-			return balancer_fail(BALANCER_FAILED, ret_reason, "its process %d ended",
+			return balancer_fail(BALANCER_FAILED, ret_reason, "its process %d exited",
 				(int)balancer->main.pid);
 		if (deadline_left(deadline) == 0)
 			return result != BALANCER_OK ? result
@@ -313,8 +313,8 @@ static enum balancer_result explain_end(const struct balancer *balancer, int fd,
 
 	if (result == BALANCER_FAILED && !balancer_lives(balancer) &&
 		read_words(balancer, fd, words))
-		snprintf(reason, BALANCER_REASON_MAX, "it ended right after its start: %.400s",
-			words);
+		snprintf(reason, BALANCER_REASON_MAX,
+			"it exited immediately after starting: %.400s", words);
 	return result;
 }
 
@@ -497,7 +497,7 @@ enum balancer_result balancer_end(struct balancer *balancer, long drain,
 		return balancer_fail(BALANCER_FAILED, ret_reason,
 			"cannot read its processes in /proc: %s", strerror(-count));
 	if (count > 0)
-		return balancer_fail(BALANCER_FAILED, ret_reason, "its process %d does not end",
+		return balancer_fail(BALANCER_FAILED, ret_reason, "its process %d does not exit",
 			(int)list[0].pid);
 	return BALANCER_OK;
 }

@@ -32,51 +32,57 @@ const struct param balancer_params[] = {
 		.aliases = { "conffile" },
 		.path = &balancer_settings.config,
 		.unique_group = "config",
-		.summary = "Path of its configuration file.",
-		.text = "A file or, for haproxy, a directory with files *.cfg, or several of them, separated by spaces, such as /etc/haproxy/haproxy.cfg /etc/haproxy/conf.d: they are read in that order. "
-			"The default is /etc/haproxy/haproxy.cfg, for pound /etc/pound/pound.cfg.",
+		.summary = "Path of the configuration file.",
+		.text = "A file, or for HAProxy a directory of *.cfg files. Several paths are "
+			"separated by spaces and read in order, as in /etc/haproxy/haproxy.cfg "
+			"/etc/haproxy/conf.d. The default is /etc/haproxy/haproxy.cfg, or "
+			"/etc/pound/pound.cfg for pound.",
 	},
 	{
 		.name = "extraconf",
 		.str = &balancer_settings.given.extra,
 		.fallback = "",
-		.summary = "More arguments for the program, such as -f /etc/haproxy/shared.cfg.",
-		.text = "Arguments, separated by spaces; quotes have no effect. "
-			"A file or directory after -f is read after 'config'; but before it if it has the section global, or has the section defaults and 'config' has none. "
-			"Not allowed are arguments that the agent sets itself (-p, -S, -sf) or that keep the program from running in the background (-c, -db).",
+		.summary = "Additional arguments for the program, such as -f "
+			   "/etc/haproxy/shared.cfg.",
+		.text = "Arguments, separated by spaces; quotes have no effect. A file or "
+			"directory given with -f is read after 'config'. It is read first if it "
+			"has a global section, or if it has a defaults section and 'config' has "
+			"none. Arguments that the agent sets itself (-p, -S, -sf) or that prevent "
+			"running in the background (-c, -db) are refused.",
 	},
 	{
 		.name = "envfile",
 		.path = &balancer_settings.environment,
 		.summary = "Path of a file with environment variables for HAProxy.",
-		.text = "Only for haproxy. "
-			"Lines NAME=VALUE as in a file for systemd's EnvironmentFile=, for variables that the configuration uses. "
-			"The default is what the distribution's haproxy.service reads: /etc/default/haproxy and /etc/sysconfig/haproxy, if they are there; /dev/null is for none. "
-			"HAProxy also gets the options in the variables EXTRAOPTS and OPTIONS, but for those that the agent sets itself. "
-			"The variable CONFIG has no effect: parameter 'config' names the configuration. "
-			"A change has an effect at the next start, not at a reload.",
+		.text = "HAProxy only. The file has NAME=VALUE lines, as for systemd's "
+			"EnvironmentFile=, with variables used in the configuration. By default "
+			"the agent reads the same files as the distribution's haproxy.service, "
+			"/etc/default/haproxy and /etc/sysconfig/haproxy, if they exist. Use "
+			"/dev/null to read no file. The options in EXTRAOPTS and OPTIONS are "
+			"passed to HAProxy, except those that the agent sets itself. The variable "
+			"CONFIG is ignored in favour of the parameter 'config'. A change takes "
+			"effect at the next start, not at a reload.",
 	},
 	{
 		.name = "binary",
 		.aliases = { "binpath" },
 		.str = &balancer_settings.binary,
-		.summary = "The program's file, as a path or a name in PATH.",
+		.summary = "The executable, as a path or a name in PATH.",
 	},
 	{
 		.name = "pid",
 		.path = &balancer_settings.pid,
 		.unique_group = "pid",
-		.summary = "Path of its pid file.",
-		.text = "The program writes the ID of its main process there; the default is a file in " STATE_DIR
-			". "
-			"monitor checks the processes and does not rely on this file.",
+		.summary = "Path of the PID file.",
+		.text = "The program writes the ID of its main process to this file. The default is a file in " STATE_DIR
+			". The monitor checks the processes and does not rely on this file.",
 	},
 	{
 		.name = "socket_path",
 		.path = &balancer_settings.socket,
 		.unique_group = "socket_path",
-		.summary = "Path of the socket that the agent sends its commands to.",
-		.text = "For haproxy this is the master CLI socket, which HAProxy makes at its start; the default is a file in " STATE_DIR
+		.summary = "Path of the control socket.",
+		.text = "For HAProxy this is the master CLI socket, which HAProxy creates at startup. The default is a file in " STATE_DIR
 			". "
 			"The configuration needs no 'stats socket'. "
 			"For pound the default is the Control socket in its configuration.",
@@ -100,8 +106,7 @@ const struct param balancer_params[] = {
 		.num = &balancer_settings.files,
 		.max = 1 << 30,
 		.fallback = "0",
-		.summary =
-			"How many files the program may open; 0: the limit of the cluster manager.",
+		.summary = "Limit on open files. 0 keeps the limit of the cluster manager.",
 	},
 	{
 		.name = "min_up",
@@ -109,10 +114,11 @@ const struct param balancer_params[] = {
 		.max = 100000,
 		.fallback = "0",
 		.reloadable = true,
-		.summary = "How many servers of each backend must be up; 0: any number.",
-		.text = "A monitor with OCF_CHECK_LEVEL=10 fails if fewer servers of a backend are up, so that the cluster restarts or moves the balancer, with all its backends. "
-			"Servers in maintenance count as up. "
-			"With 0 monitor never fails because of servers: the resource is degraded while some are down.",
+		.summary = "Minimum number of servers up in each backend. 0 disables the check.",
+		.text = "A monitor with OCF_CHECK_LEVEL=10 fails if a backend has fewer servers "
+			"up. The cluster then restarts or moves the balancer, which affects all "
+			"backends. Servers in maintenance count as up. With 0, servers that are "
+			"down only make the resource degraded.",
 	},
 	{
 		.name = "certificate_days",
@@ -120,10 +126,11 @@ const struct param balancer_params[] = {
 		.max = 100000,
 		.fallback = "0",
 		.reloadable = true,
-		.summary = "How many days the certificates must still be valid; 0: not checked.",
-		.text = "Only for haproxy. "
-			"With OCF_CHECK_LEVEL=10 the resource is degraded while HAProxy has a certificate that runs out earlier. "
-			"monitor asks HAProxy for each of them, so choose a long interval if there are thousands.",
+		.summary = "Minimum remaining validity of certificates, in days. 0 disables the "
+			   "check.",
+		.text = "HAProxy only. With OCF_CHECK_LEVEL=10 the resource is degraded while a "
+			"certificate expires sooner. The monitor queries HAProxy for each "
+			"certificate, so choose a long interval if there are thousands.",
 	},
 	{
 		.name = "drain",
@@ -132,9 +139,9 @@ const struct param balancer_params[] = {
 		.fallback = "10s",
 		.reloadable = true,
 		.summary = "How long stop waits for open sessions to end.",
-		.text = "stop first lets open sessions end, while the balancer accepts no new ones, and after this time closes them. "
-			"It never waits longer than its timeout allows. "
-			"With 0 it closes them at once.",
+		.text = "During a stop, the balancer accepts no new sessions, and closes the "
+			"remaining sessions after this time. The wait never exceeds the stop "
+			"timeout. With 0, sessions are closed immediately.",
 	},
 	{
 		.name = "reload_timeout",
@@ -153,20 +160,24 @@ const struct param balancer_params[] = {
 		.fallback = "",
 		.reloadable = true,
 		.summary = "CPUs for HAProxy's threads: auto, off or a list.",
-		.text = "Only for haproxy. "
-			"auto: each thread gets a core of its own that shares a cache with the cores which handle the interrupts of 'nic' (without 'nic': of all network cards), but is none of these. "
-			"As many cores as threads are left for received packets, and threads that do not fit behind one cache are spread evenly over NUMA nodes. "
-			"On a node with too few cores the threads may run on any CPU. "
-			"A list such as 4,5,0,1: one CPU for each thread, in that order; start fails with code 5 on a node that lacks one of them. "
-			"The configuration must not have a cpu-map. "
-			"validate-all with OCF_CHECK_LEVEL=10 prints the plan.",
+		.text = "HAProxy only. With auto, each thread gets a dedicated core. This core "
+			"shares a cache with the cores that handle the interrupts of 'nic' (by "
+			"default, of all network cards), but handles no such interrupts itself. "
+			"As many cores as there are threads are reserved for received packets. "
+			"Threads that do not fit behind a single cache are spread evenly over the "
+			"NUMA nodes. On a node with too few cores, the threads are not pinned. A "
+			"list such as 4,5,0,1 assigns a CPU to each thread in order, and the "
+			"start fails with code 5 on a node that lacks a listed CPU. The "
+			"configuration must not have a cpu-map. validate-all with "
+			"OCF_CHECK_LEVEL=10 prints the assignment.",
 	},
 	{
 		.name = "nic",
 		.str = &balancer_settings.nic,
 		.fallback = "",
 		.reloadable = true,
-		.summary = "Link whose received packets are processed on CPUs near the threads.",
+		.summary = "Interface whose received packets are processed on CPUs near the "
+			   "threads.",
 		.text = "Received packets of this interface are processed on CPUs near the threads, if 'cpus' is set. "
 			"Sets rps_cpus of all receive queues of the interface, and rps_flow_cnt to 0; stop restores both.",
 	},
@@ -176,9 +187,11 @@ const struct param balancer_params[] = {
 		.max = 64,
 		.fallback = "0",
 		.reloadable = true,
-		.summary = "How many threads 'cpus' is for; 0: nbthread of the configuration.",
-		.text = "If this is 0 and the configuration has no nbthread, a list gives one thread to each of its CPUs, and auto uses the cores of at most two NUMA nodes, less those for packets. "
-			"HAProxy 2.7 and later always run as many threads as nbthread says, if the configuration has it.",
+		.summary = "Number of threads for 'cpus'. 0 uses nbthread from the configuration.",
+		.text = "If this is 0 and the configuration has no nbthread, a CPU list gets a "
+			"thread for each CPU, and auto uses the cores of at most two NUMA nodes, "
+			"except those reserved for packets. In HAProxy 2.7 and later, nbthread in "
+			"the configuration always takes precedence.",
 	},
 	{
 		.name = "probe",
@@ -195,14 +208,14 @@ const struct param balancer_params[] = {
 		.max = 599,
 		.fallback = "200",
 		.reloadable = true,
-		.summary = "HTTP status that the answer to 'probe' must have.",
+		.summary = "Expected HTTP status of the response to 'probe'.",
 	},
 	{
 		.name = "probe_text",
 		.str = &balancer_settings.answer.text,
 		.reloadable = true,
-		.summary = "Text that the answer to 'probe' must contain.",
-		.text = "It must be in the first 64 KiB of the body of an HTTP answer.",
+		.summary = "Text that the response to 'probe' must contain.",
+		.text = "The text must be in the first 64 KiB of the HTTP response body.",
 	},
 	{
 		.name = "probe_timeout",
@@ -210,7 +223,7 @@ const struct param balancer_params[] = {
 		.max = 600000,
 		.fallback = "5s",
 		.reloadable = true,
-		.summary = "How long the answer to 'probe' may take.",
+		.summary = "Timeout for the response to 'probe'.",
 	},
 	{ 0 },
 };

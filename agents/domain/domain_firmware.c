@@ -91,7 +91,7 @@ int domain_firmware_replicate(
 		read_record(name, &record);
 	}
 	if (!record.is_alive)
-		return domain_fail(domain, -ESRCH, "the replicator has ended");
+		return domain_fail(domain, -ESRCH, "the replicator has exited");
 	return *record.problem ? domain_fail(domain, -EIO, "%s", record.problem) : 0;
 }
 

@@ -203,7 +203,7 @@ static const char *locate_guest(const struct domain *domain, const struct deadli
 	if (r == 0)
 		return "it does not run here any more";
 	if (r < 0)
-		return "where it is cannot be told";
+		return "its location is unknown";
 	return domain_get_condition(&now, false, deadline) == DOMAIN_MIGRATING
 		       ? "it is here, paused for the migration"
 		       : "it keeps running here";
@@ -241,8 +241,8 @@ static bool abort_abandoned(
 		domain_fail(domain, r,
 			"libvirt does not answer, so that the migration cannot be aborted and may continue");
 	else if (error != -EHOSTDOWN)
-		domain_fail(domain, r, "it was aborted, as the program that sent it failed: %s",
-			domain->why);
+		domain_fail(domain, r,
+			"it was aborted, because the program that sent it failed: %s", domain->why);
 	return r == 0;
 }
 
@@ -339,7 +339,7 @@ static int domain_migrate(struct domain *domain, const struct domain_migration *
 	fill_result(ret, &answer);
 	/* No failure: for that the cluster would stop the guest that has arrived. */
 	if (domain_await_end(domain, &slice) < 0)
-		snprintf(ret->rest, sizeof(ret->rest), "its process here has not ended yet");
+		snprintf(ret->rest, sizeof(ret->rest), "its local process has not exited yet");
 	slice = deadline_reserve(deadline);
 	domain_firmware_stop(domain, NULL, name, &slice);
 	return 0;
@@ -501,7 +501,7 @@ void domain_window_settle(struct domain *domain, const struct domain_mirrors *mi
 
 	if (r < 0)
 		log_line(LOG_WARNING,
-			"cannot write the mirrors of guest '%s' to its state file: %s",
+			"cannot write the DRBD resources of guest '%s' to its state file: %s",
 			domain->name, strerror(-r));
 	name_guard(guard, domain->guard);
 	r = window_settle(&work, instance, deadline_within(deadline, SETTLE_MS));

@@ -85,9 +85,11 @@ static int domain_mirrors_demote_one(
 	if (r >= 0 || r == ROLE_NOT_UP)
 		return 0;
 	if (r != ROLE_HELD)
-		return domain_fail(domain, r, "mirror '%s': %s", mirror->resource, mirror->why);
+		return domain_fail(
+			domain, r, "DRBD resource '%s': %s", mirror->resource, mirror->why);
 	mirror_opener(mirror, holder, sizeof(holder));
-	return domain_fail(domain, r, "mirror '%s' is held open by %s", mirror->resource, holder);
+	return domain_fail(
+		domain, r, "DRBD resource '%s' is held open by %s", mirror->resource, holder);
 }
 
 void domain_mirrors_list(const struct domain_mirrors *mirrors, char list[WINDOW_TEXT_MAX])
@@ -247,28 +249,28 @@ static int check_mirror(struct domain *domain, struct mirror *mirror, struct cov
 	int r = mirror_look(mirror, true, deadline), below;
 
 	if (r < 0)
-		return domain_fail(
-			domain, r == -EPERM ? -EIO : r, "mirror '%s': %s", name, mirror->why);
+		return domain_fail(domain, r == -EPERM ? -EIO : r, "DRBD resource '%s': %s", name,
+			mirror->why);
 	if (r == 0)
 		return domain_fail(domain, -EAGAIN,
-			"mirror '%s' is not up here (its clone must be started first: order and colocation)",
+			"DRBD resource '%s' is not up here (its clone must be started first: order and colocation)",
 			name);
 	below = cover->paths ? count_below(cover, mirror, gone) : 1;
 	if (!below && *gone) /* udev may be about to make it */
-		return domain_fail(
-			domain, -EAGAIN, "'%s' is not there, which may be mirror '%s'", gone, name);
+		return domain_fail(domain, -EAGAIN,
+			"'%s' is missing, and may be DRBD resource '%s'", gone, name);
 	cover->covered += below;
 	if (!below)
 		cover->surplus = name;
 	mirror_record_find(&record, name);
 	if (record.cluster && !record.consumer)
 		return domain_fail(domain, -ENOTSUP,
-			"mirror '%s' has its role from a promotable clone (make that a plain clone with role_by=consumer; or remove the mirror from the parameter mirrors)",
+			"DRBD resource '%s' is in a promotable clone (make that a plain clone with role_by=consumer, or remove the resource from the parameter mirrors)",
 			name);
 	/* Both are primary during a migration: the guest may be on its way here, or from here. */
 	if (mirror->drbd.role == DRBD_PRIMARY && drbd_peer_is_primary(&mirror->drbd))
-		return domain_fail(
-			domain, -EAGAIN, "mirror '%s' is primary here and on its peer", name);
+		return domain_fail(domain, -EAGAIN,
+			"DRBD resource '%s' is primary here and on its peer", name);
 	return 0;
 }
 
@@ -290,7 +292,7 @@ static int check_all(struct domain *domain, const struct domain_mirrors *mirrors
 	}
 	if (r == 0 && cover.surplus && (!cover.covered || cover.covered < cover.devices))
 		return domain_fail(domain, -ENODEV,
-			"mirror '%s' is below none of the guest's disks", cover.surplus);
+			"DRBD resource '%s' holds none of the guest's disks", cover.surplus);
 	return r;
 }
 
@@ -305,12 +307,12 @@ static int promote_mirror(
 	if (r < 0)
 		return domain_fail(domain,
 			r == ROLE_FORBIDDEN || r == -EACCES || r == ROLE_NO_DEVICE ? -EAGAIN : r,
-			"%s make mirror '%s' primary: %s%s%s%s",
+			"%s promote DRBD resource '%s': %s%s%s%s",
 			r == ROLE_FORBIDDEN ? "must not" : "cannot", mirror->resource, mirror->why,
 			hint ? " (" : "", hint ? hint : "", hint ? ")" : "");
 	if (r == ROLE_CHANGED && mirror->dont_care)
 		log_line(LOG_WARNING,
-			"mirror '%s' has the fencing policy dont-care: a failover can lose writes",
+			"DRBD resource '%s' has the fencing policy dont-care: a failover can lose writes",
 			mirror->resource);
 	return 0;
 }
@@ -423,8 +425,8 @@ static int check_together(struct domain *domain, const struct domain_mirrors *mi
 	if (!away)
 		return r;
 	return domain_fail(domain, -EAGAIN,
-		good ? "mirror '%s' has its good data on the peer, '%s' here: connect them"
-		     : "mirror '%s' has its good data on the peer: connect it",
+		good ? "DRBD resource '%s' has its current data on the peer, '%s' here: connect them"
+		     : "DRBD resource '%s' has its current data on the peer: connect it",
 		away, good);
 }
 

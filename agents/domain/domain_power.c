@@ -52,7 +52,7 @@ static bool is_blocked_by_file(struct domain *domain)
 {
 	if (!qemu_is_here(domain->uri) || !domain_status_left(DOMAIN_STATUS_DIR, domain->name))
 		return false;
-	domain_fail(domain, 0, "libvirtd takes it for running because of '%s/%s.xml'",
+	domain_fail(domain, 0, "libvirtd considers it running because of '%s/%s.xml'",
 		DOMAIN_STATUS_DIR, domain->name);
 	return true;
 }
@@ -208,9 +208,10 @@ static int kill_qemu(struct domain *domain, const struct deadline *deadline)
 			r = process_wait(&domain->process, deadline);
 	}
 	if (r < 0)
-		domain_fail(domain, r, "process %d does not end%s%s", (int)domain->process.pid,
-			r == -ETIMEDOUT ? " by SIGKILL: it waits in the kernel, mostly for a disk"
-					: ": ",
+		domain_fail(domain, r, "process %d does not exit%s%s", (int)domain->process.pid,
+			r == -ETIMEDOUT
+				? " by SIGKILL: it is blocked in the kernel, usually on a disk"
+				: ": ",
 			r == -ETIMEDOUT ? "" : strerror(-r));
 	return r;
 }
@@ -229,7 +230,7 @@ static int destroy_by_xl(struct domain *domain, const struct deadline *deadline)
 	if (r == 0)
 		r = domain_await_end(domain, deadline);
 	if (r < 0)
-		domain_fail(domain, r, "domain %s does not end by xl destroy: %s%s%s", id,
+		domain_fail(domain, r, "xl destroy does not stop domain %s: %s%s%s", id,
 			strerror(-r), child.error[0] ? ": " : "", child.error);
 	return r;
 }
@@ -267,7 +268,8 @@ static int destroy_guest(struct domain *domain, const struct deadline *deadline)
 	if (r == 0 || (r == 1 && !local)) {
 		r = domain_await_end(domain, &slice);
 		if (r == -ETIMEDOUT)
-			domain_fail(domain, r, "it still runs after libvirt was told to end it");
+			domain_fail(
+				domain, r, "it still runs after libvirt was told to destroy it");
 	}
 	if (r == 0 || !local)
 		return r < 0 ? r : DOMAIN_DESTROYED;

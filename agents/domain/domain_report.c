@@ -32,8 +32,8 @@ struct domain_verdict domain_verdict(
 		[DOMAIN_DIVERTED] = { OCF_DEGRADED,
 			"runs, but its next start would lack what it has written",
 			"virsh blockcommit --active --pivot" },
-		[DOMAIN_MIRRORS_DUE] = { OCF_DEGRADED, "has not got its new list of mirrors",
-			NULL },
+		[DOMAIN_MIRRORS_DUE] = { OCF_DEGRADED,
+			"has not applied its new list of DRBD resources", NULL },
 		[DOMAIN_UNREPLICATED] = { OCF_DEGRADED,
 			"runs, but its firmware state is not replicated", NULL },
 		[DOMAIN_PAUSED] = { OCF_DEGRADED, "is paused", "virsh resume continues it" },
@@ -48,7 +48,7 @@ struct domain_verdict domain_verdict(
 			"stop removes it" },
 	};
 	static const struct domain_verdict partly_here = { OCF_ERR_GENERIC,
-		"is here only in part: a migration has not ended", "stop removes that part" };
+		"is only partly here: a migration has not finished", "stop removes that part" };
 	struct domain_verdict verdict = verdicts[condition];
 
 	if (condition == DOMAIN_MIGRATING && probe)
@@ -122,7 +122,7 @@ static void write_hint(int r, const struct domain *domain, char hint[512])
 	if (r == -EACCES || r == -EPERM)
 		snprintf(hint, 512, "run it as root");
 	else if (r == -ENOSPC)
-		snprintf(hint, 512, "make room in /run: df -h " STATE_DIR);
+		snprintf(hint, 512, "free some space in /run: df -h " STATE_DIR);
 	else if (r == DOMAIN_UNREACHABLE)
 		snprintf(hint, 512, "libvirtd must run there: systemctl start libvirtd");
 	else if (r == DOMAIN_BLOCKED)
@@ -164,7 +164,7 @@ void domain_log_save(int r, const struct domain *domain)
 		log_line(LOG_INFO, "saved guest '%s' in '%s'", domain->name, guest.snapshot);
 	if (r == 1)
 		log_line(LOG_WARNING,
-			"guest '%s' is saved on this node alone: if it runs on another one, remove '%s/%s.state' before it starts here again, as its disks will have changed",
+			"guest '%s' is saved on this node alone: if it runs on another one, remove '%s/%s.state' before it starts here again, because its disks will have changed",
 			domain->name, guest.snapshot, domain->name);
 	if (r < 0)
 		log_line(LOG_WARNING, "cannot save guest '%s' in '%s', so it is shut down: %s",
@@ -195,8 +195,8 @@ void domain_log_end(int r, const struct domain *domain)
 	if (r == DOMAIN_SHUT_DOWN)
 		log_line(LOG_INFO, "guest '%s' has shut down", domain->name);
 	else
-		log_line(LOG_WARNING, "ended guest '%s' by force%s", domain->name,
-			r == DOMAIN_DESTROYED ? "" : " and without libvirt, which did not end it");
+		log_line(LOG_WARNING, "forcibly stopped guest '%s'%s", domain->name,
+			r == DOMAIN_DESTROYED ? "" : " and without libvirt, which did not stop it");
 }
 
 void domain_log_notes(char *notes, const struct domain *domain)
@@ -214,7 +214,7 @@ void domain_log_migration(const struct domain *domain, const char *target,
 			result->warning);
 	if (result->rest[0])
 		log_line(LOG_WARNING,
-			"guest '%s' is now on '%s', but a stop here must end what is left: %s",
+			"guest '%s' is now on '%s', but a stop here must remove what is left: %s",
 			domain->name, target, result->rest);
 	log_line(LOG_INFO, "migrated guest '%s' to '%s': %s", domain->name, target,
 		result->duration);

@@ -73,7 +73,7 @@ static int run_script(const char *name, const struct deadline *deadline, char *w
 		return 0;
 	child.output[strcspn(child.output, "\n")] = '\0';
 	if (r == -ETIMEDOUT)
-		snprintf(why, size, "script '%.160s' did not end in time", name);
+		snprintf(why, size, "script '%.160s' did not finish in time", name);
 	else if (r < 0)
 		snprintf(why, size, "script '%.160s' cannot be run: %s", name, strerror(-r));
 	else
@@ -166,7 +166,7 @@ int domain_check_service(struct domain *domain, const struct domain_service *ser
 	if (r < 0) {
 		/* A restart could not write the state either, and would end the guest for good. */
 		snprintf(times, sizeof(times),
-			", and how often cannot be counted in " STATE_DIR " (%s)", strerror(-r));
+			", and the failures cannot be counted in " STATE_DIR " (%s)", strerror(-r));
 		count = 1;
 	} else if (count < service->failures) {
 		snprintf(times, sizeof(times), ", %d of %ld times", count, service->failures);

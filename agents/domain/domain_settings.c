@@ -55,11 +55,11 @@ const struct param domain_params[] = {
 		.path = &guest.claim.config,
 		.unique_group = "config",
 		.summary = "Path of the guest's XML or xl file, the same on every node.",
-		.text = "Absolute path of the file that describes the guest: libvirt's XML, or "
-			"for Xen an xl configuration, which libvirt converts to XML at each "
-			"start. Every node that may run the guest needs it for a start, but not "
-			"for a stop: while the guest runs, its name and UUID are also "
-			"in " STATE_DIR ". Without config, libvirt must define the guest, and "
+		.text = "Absolute path of the guest's definition: libvirt XML, or for Xen an xl "
+			"configuration, which libvirt converts to XML at each start. Every node "
+			"that may run the guest needs the file for a start, but not for a stop, "
+			"because the name and UUID of a running guest are recorded in " STATE_DIR
+			". Without config, libvirt must define the guest, and "
 			"name or uuid must be given.",
 	},
 	{
@@ -68,27 +68,28 @@ const struct param domain_params[] = {
 		.fallback = "",
 		.unique_group = "name",
 		.summary = "Name of the guest, if libvirt defines it on every node.",
-		.text = "Name of a guest that libvirt defines on every node, instead of config. "
-			"libvirt must not start it by itself (virsh autostart), as it could then "
-			"run on a node that the cluster did not choose: start warns of that. "
-			"Ignored with an XML file. With an xl configuration it replaces the name "
-			"in the file; if neither is given, the guest gets the resource's name.",
+		.text = "Name of a guest that is defined in libvirt on every node, as an "
+			"alternative to config. Disable autostart (virsh autostart --disable), "
+			"because the guest could otherwise run on a node that the cluster did not "
+			"choose; the start logs a warning about this. Ignored with an XML file. "
+			"With an xl configuration, this name overrides the name in the file, and "
+			"the default is the name of the resource.",
 	},
 	{
 		.name = "uuid",
 		.str = &guest.claim.uuid,
 		.unique_group = "uuid",
 		.summary = "UUID of the guest, if libvirt defines it on every node.",
-		.text = "UUID of a guest that libvirt defines on every node, instead of config. It "
-			"may be given with name or without.",
+		.text = "UUID of a guest that is defined in libvirt on every node, as an "
+			"alternative to config. It can be combined with name.",
 	},
 	{
 		.name = "hypervisor",
 		.str = &guest.hypervisor,
 		.fallback = "qemu:///system",
 		.summary = "Connection URI of libvirt.",
-		.text = "Connection URI of libvirt. If it is not given and the guest's file is "
-			"given as xmfile, it is xen:///.",
+		.text = "Connection URI of libvirt. If the guest's file is given as xmfile, the "
+			"default is xen:///.",
 	},
 	{
 		.name = "force_stop",
@@ -105,10 +106,9 @@ const struct param domain_params[] = {
 		.fallback = "",
 		.reloadable = true,
 		.summary = "How the guest is asked to shut down.",
-		.text = "How the guest is asked to shut down: a list with commas, as virsh "
-			"shutdown --mode takes it, of acpi, agent, initctl, signal and paravirt. "
-			"libvirt tries them in its own order. Without shutdown_mode it chooses "
-			"what the guest supports.",
+		.text = "Shutdown methods, as for virsh shutdown --mode: a comma-separated list "
+			"of acpi, agent, initctl, signal and paravirt. libvirt tries them in its "
+			"own order. By default, libvirt chooses a method that the guest supports.",
 	},
 	{
 		.name = "shutdown_acpi",
@@ -116,9 +116,9 @@ const struct param domain_params[] = {
 		.fallback = "false",
 		.reloadable = true,
 		.summary = "The same as shutdown_mode=acpi.",
-		.text = "The same as shutdown_mode=acpi, if shutdown_mode is not given. Without "
-			"either, libvirt asks a guest of Xen by paravirt, and by acpi if the "
-			"guest has no driver for that.",
+		.text = "The same as shutdown_mode=acpi, if shutdown_mode is not given. By "
+			"default, libvirt shuts a Xen guest down with paravirt, and falls back to "
+			"acpi if the guest has no such driver.",
 	},
 	{
 		.name = "shutdown_timeout",
@@ -126,9 +126,9 @@ const struct param domain_params[] = {
 		.fallback = "",
 		.reloadable = true,
 		.summary = "How long the guest may take to shut down.",
-		.text = "How long the guest may take to shut down before stop forces it off. 0 "
-			"is the same as force_stop. Without it, and at most, the guest has nearly "
-			"all of the time that the cluster gives to stop.",
+		.text = "How long the guest may take to shut down before stop forces it off. 0 is "
+			"the same as force_stop. The default, and the maximum, is slightly less "
+			"than the timeout of the stop operation.",
 	},
 	{
 		.name = "on_io_error",
@@ -137,11 +137,11 @@ const struct param domain_params[] = {
 		.fallback = "fail",
 		.reloadable = true,
 		.summary = "What to do with a guest that is paused because its disk failed.",
-		.text = "What to do with a guest that is paused because its disk failed or is "
-			"full (its XML chooses that pause, by error_policy and rerror_policy). "
-			"fail: monitor fails, and the cluster restarts the guest, here or on "
-			"another node. degrade: the guest stays paused, and monitor reports it as "
-			"degraded. resume: each monitor resumes it.",
+		.text = "What to do with a guest that is paused because a disk has failed or is "
+			"full (see error_policy and rerror_policy in the XML). With fail, the "
+			"monitor fails, and the cluster restarts the guest on this or another "
+			"node. With degrade, the guest stays paused and is reported as degraded. "
+			"With resume, each monitor resumes the guest.",
 	},
 	{
 		.name = "memory",
@@ -149,13 +149,13 @@ const struct param domain_params[] = {
 		.fallback = "0",
 		.reloadable = true,
 		.summary = "Memory of the guest, such as 512M.",
-		.text = "Memory of the guest, such as 512M; a number alone counts bytes, and less "
-			"than 4M is refused. 0: as its XML says. The guest starts with it. A "
-			"reload changes the memory of the running guest: by its balloon up to "
-			"what it was started with, and beyond that by a memory device, if its XML "
-			"has <maxMemory slots>. The reload waits until the guest has the memory; "
-			"if it cannot, the reload fails, and pacemaker restarts the guest. A "
-			"guest without a balloon is started with exactly this much.",
+		.text = "Memory of the guest, such as 512M. A number without a unit is in bytes, "
+			"and less than 4M is refused. 0 uses the value in the XML. A reload "
+			"resizes the running guest: with the balloon driver up to the maximum at "
+			"boot, and beyond that with a memory device if the XML has <maxMemory "
+			"slots>. The reload waits until the guest has the memory. If the resize "
+			"fails, Pacemaker restarts the guest. A guest without a balloon is "
+			"started with exactly this amount.",
 	},
 	{
 		.name = "reserved_dom0_memory",
@@ -164,11 +164,11 @@ const struct param domain_params[] = {
 		.bare = 1 << 20,
 		.fallback = "0",
 		.reloadable = true,
-		.summary = "Memory that dom0 of a Xen host keeps; a number alone counts MiB.",
-		.text = "Memory that dom0 of a Xen host must keep; a number alone counts MiB. The "
-			"guest is not started, and gets no more memory, if dom0's memory and the "
-			"host's free memory would together fall below it. 0: not checked. Ignored "
-			"with other hypervisors.",
+		.summary = "Memory reserved for dom0 on a Xen host, by default in MiB.",
+		.text = "Memory reserved for dom0 on a Xen host. A number without a unit is in "
+			"MiB. The guest is neither started nor given more memory if the sum of "
+			"dom0's memory and the host's free memory would fall below this value. 0 "
+			"disables the check. Ignored with other hypervisors.",
 	},
 	{
 		.name = "vcpus",
@@ -177,25 +177,25 @@ const struct param domain_params[] = {
 		.fallback = "0",
 		.reloadable = true,
 		.summary = "Number of the guest's vCPUs.",
-		.text = "Number of the guest's vCPUs. 0: as its XML says. The guest starts with "
-			"it. A reload changes the running guest, up to the maximum in its XML: "
-			"<vcpu current='2'>4</vcpu> allows 4. If the guest does not release a "
-			"vCPU, the reload fails, and pacemaker restarts the guest.",
+		.text = "Number of the guest's vCPUs. 0 uses the value in the XML. A reload "
+			"changes the running guest, up to the maximum in the XML: <vcpu "
+			"current='2'>4</vcpu> allows 4. If the guest does not release a vCPU, the "
+			"reload fails, and Pacemaker restarts the guest.",
 	},
 	{
 		.name = "cpus",
 		.str = &guest.tuning.cpus,
 		.fallback = "",
 		.reloadable = true,
-		.summary = "CPUs of the node that the guest's vCPUs run on: auto, off or a list.",
-		.text = "CPUs of the node that the guest's vCPUs are pinned to. auto: a core for "
-			"each vCPU that no other guest is pinned to and, if possible, that serves "
-			"no network card's interrupts, all behind one cache or in one NUMA node; "
-			"if there are too few, the guest is not pinned. A list such as 2-5,8: one "
-			"CPU for each vCPU, in that order, and again from the start if there are "
-			"more vCPUs; start fails with code 5 on a node that lacks one of them. "
-			"off: any CPU. Empty: as its XML says. The guest's other threads run on "
-			"CPUs beside these.",
+		.summary = "CPU pinning of the guest's vCPUs: auto, off or a list.",
+		.text = "Host CPUs to which the guest's vCPUs are pinned. With auto, each vCPU "
+			"gets a core that no other guest is pinned to and that, if possible, "
+			"handles no network interrupts. All cores share a cache or a NUMA node. "
+			"If there are too few such cores, the guest is not pinned. A list such as "
+			"2-5,8 assigns a CPU to each vCPU in order, and repeats if there are more "
+			"vCPUs. The start fails with code 5 on a node that lacks a listed CPU. "
+			"off allows any CPU, and an empty value keeps the pinning in the XML. The "
+			"guest's other threads run on neighbouring CPUs.",
 	},
 	{
 		.name = "probe",
@@ -204,9 +204,9 @@ const struct param domain_params[] = {
 		.summary = "Address of a service in the guest that must answer.",
 		.text = "Address of a service in the guest that must answer: tcp://ADDRESS:PORT, "
 			"which must accept a connection, or http://ADDRESS[:PORT][/PATH]. An IPv6 "
-			"address is in brackets; host names are not allowed. start waits until "
-			"the service answers, and fails if it does not in time. A monitor with "
-			"OCF_CHECK_LEVEL=20 checks it again.",
+			"address is in brackets; host names are not allowed. The start waits "
+			"until the service responds, and fails at the timeout. A monitor with "
+			"OCF_CHECK_LEVEL=20 repeats the check.",
 	},
 	{
 		.name = "probe_status",
@@ -215,16 +215,16 @@ const struct param domain_params[] = {
 		.max = 599,
 		.fallback = "200",
 		.reloadable = true,
-		.summary = "HTTP status that the service must answer with.",
-		.text = "HTTP status that the service at the address in probe must answer with.",
+		.summary = "Expected HTTP status of the service.",
+		.text = "Expected HTTP status of the service at the address in probe.",
 	},
 	{
 		.name = "probe_text",
 		.str = &guest.service.text,
 		.reloadable = true,
-		.summary = "Text that the service's answer must contain.",
-		.text = "Text that the first 64 KiB of the HTTP answer from the address in probe "
-			"must contain.",
+		.summary = "Text that the service's response must contain.",
+		.text = "Text that the first 64 KiB of the HTTP response from the address in "
+			"probe must contain.",
 	},
 	{
 		.name = "probe_failures",
@@ -233,9 +233,10 @@ const struct param domain_params[] = {
 		.max = 1000,
 		.fallback = "3",
 		.reloadable = true,
-		.summary = "How many failed service checks in a row make monitor fail.",
-		.text = "After this many failed checks in a row, of probe or monitor_scripts, a "
-			"monitor with OCF_CHECK_LEVEL=20 fails. After fewer it reports the guest "
+		.summary = "Number of consecutive failed service checks after which the monitor "
+			   "fails.",
+		.text = "A monitor with OCF_CHECK_LEVEL=20 fails after this many consecutive "
+			"failures of probe or monitor_scripts. Until then, the guest is reported "
 			"as degraded.",
 	},
 	{
@@ -244,8 +245,8 @@ const struct param domain_params[] = {
 		.max = 600000,
 		.fallback = "5s",
 		.reloadable = true,
-		.summary = "How long one try to reach the service may take.",
-		.text = "How long one try to reach the service at the address in probe may take.",
+		.summary = "Timeout for each attempt to reach the service.",
+		.text = "Timeout for each attempt to reach the service at the address in probe.",
 	},
 	{
 		.name = "monitor_scripts",
@@ -255,20 +256,20 @@ const struct param domain_params[] = {
 		.summary = "Programs that check the guest's service.",
 		.text = "Programs that check the guest's service, separated by spaces; each must "
 			"exit with 0. They are run without arguments and without a shell, in the "
-			"agent's environment. start waits until they succeed, and a monitor with "
-			"OCF_CHECK_LEVEL=20 runs them again (ocf:heartbeat:VirtualDomain runs "
-			"them at every level).",
+			"agent's environment. The start waits until they succeed, and a monitor "
+			"with OCF_CHECK_LEVEL=20 runs them again (ocf:heartbeat:VirtualDomain "
+			"runs them at every level).",
 	},
 	{
 		.name = "snapshot",
 		.path = &guest.snapshot,
 		.summary = "Directory for the guest's memory while it is stopped.",
-		.text = "Directory in which stop saves the guest's memory, as NAME.state. The next "
-			"start restores the guest from that file and removes it; if it cannot be "
-			"restored, start fails until somebody removes the file. Every node must "
-			"see the same directory, without an older file of the guest. A save that "
-			"takes more than half of the time of stop is aborted, and the guest is "
-			"shut down. Cannot be used with force_stop.",
+		.text = "Directory in which a stop saves the guest's memory, as NAME.state. The "
+			"next start restores the guest from this file and removes the file. If "
+			"the restore fails, every start fails until an administrator removes the "
+			"file. All nodes must see the same directory, without an older file of "
+			"the guest. A save that takes more than half of the stop timeout is "
+			"aborted, and the guest is shut down. Cannot be used with force_stop.",
 	},
 	{
 		.name = "save_config_on_stop",
@@ -276,10 +277,10 @@ const struct param domain_params[] = {
 		.fallback = "false",
 		.reloadable = true,
 		.summary = "Write the running guest's XML back to config.",
-		.text = "Write the running guest's XML to the file in config, with what was "
-			"changed while it ran: before stop ends the guest, and after a reload. A "
-			"file that somebody has changed since the guest's start is left alone. If "
-			"that fails, it is only logged.",
+		.text = "Write the running guest's XML, including any changes made at runtime, to "
+			"the file in config. This happens before a stop and after a reload. A "
+			"file that was modified since the guest's start is not overwritten. A "
+			"failure to write is only logged.",
 	},
 	{
 		.name = "sync_config_on_stop",
@@ -296,15 +297,15 @@ const struct param domain_params[] = {
 		.str = &guest.mirrors.text,
 		.fallback = "",
 		.reloadable = true,
-		.summary = "Names of the DRBD resources below the guest's disks.",
-		.text = "Names of the DRBD resources below the guest's disks, separated by spaces. "
-			"start makes them primary, by the rules of the agent mirror, and stop "
-			"makes them secondary. During a live migration both nodes are primary; "
-			"for that ringd must run on both. The clone of each resource must be a "
-			"plain one with role_by=consumer, and must be started before the guest. "
-			"A change takes effect at once: a running guest gets the new ones, and those "
-			"that it no longer uses become secondary. "
-			"Empty: the agent does not change their roles.",
+		.summary = "Names of the DRBD resources that hold the guest's disks.",
+		.text = "Names of the DRBD resources that hold the guest's disks, separated by "
+			"spaces. A start promotes them with the same checks as the mirror agent, "
+			"and a stop demotes them. During a live migration both nodes are primary, "
+			"which requires ringd on both nodes. Each DRBD resource must be a "
+			"non-promotable clone with role_by=consumer, and must be started before "
+			"the guest. A change takes effect immediately: added resources are "
+			"promoted, and removed resources are demoted. If this is empty, the agent "
+			"does not change DRBD roles.",
 	},
 	{
 		.name = "firmware_store",
@@ -312,19 +313,19 @@ const struct param domain_params[] = {
 		.reloadable = true,
 		.summary =
 			"Device or file to which the UEFI variables and TPM state are replicated.",
-		.text = "A block device or file of 4 MiB that all nodes can read, at first filled "
-			"with zeroes. Each change of the guest's UEFI variables and TPM state is "
-			"copied there, and start restores both from it. If it is a DRBD device, "
-			"add its resource to mirrors. It needs config, and qemu on this node. "
-			"Empty: these files stay on the node that has written them.",
+		.text = "A block device or file of 4 MiB, initially filled with zeroes, that all "
+			"nodes can read. Each change of the guest's UEFI variables and TPM state "
+			"is copied to this store, and a start restores both. For a DRBD device, "
+			"add the DRBD resource to the parameter mirrors. Requires config and a "
+			"local QEMU. If this is empty, the files stay on the node that wrote them.",
 	},
 	{
 		.name = "drbdconf",
 		.path = &guest.mirrors.config,
 		.fallback = "/etc/drbd.conf",
 		.scope = OCF_ERR_INSTALLED,
-		.summary = "Path of DRBD's configuration, for mirrors.",
-		.text = "Path of DRBD's configuration. Used only with mirrors.",
+		.summary = "Path of DRBD's configuration file.",
+		.text = "Path of DRBD's configuration. Used only with the parameter mirrors.",
 	},
 	{
 		.name = "start_resources",
@@ -332,8 +333,8 @@ const struct param domain_params[] = {
 		.fallback = "false",
 		.reloadable = true,
 		.summary = "Start the storage pools and networks of the guest first.",
-		.text = "Before the guest, start the storage pools and networks that its XML "
-			"names, if libvirt defines them and they are not active.",
+		.text = "Before starting the guest, start the storage pools and networks named in "
+			"its XML, if they are defined in libvirt and inactive.",
 	},
 	{
 		.name = "autoset_utilization_cpu",
@@ -349,7 +350,7 @@ const struct param domain_params[] = {
 		.flag = &guest.utilization.host_memory,
 		.fallback = "true",
 		.reloadable = true,
-		.summary = "Set the utilization attribute host_memory to the guest's MiB.",
+		.summary = "Set the utilization attribute host_memory to the memory in MiB.",
 		.text = "Set the resource's utilization attribute host_memory to the guest's "
 			"memory in MiB, at the same times as for autoset_utilization_cpu.",
 	},
@@ -358,7 +359,7 @@ const struct param domain_params[] = {
 		.flag = &guest.utilization.hv_memory,
 		.fallback = "true",
 		.reloadable = true,
-		.summary = "Set the utilization attribute hv_memory to the guest's MiB.",
+		.summary = "Set the utilization attribute hv_memory to the memory in MiB.",
 		.text = "Set the resource's utilization attribute hv_memory to the guest's memory "
 			"in MiB, at the same times as for autoset_utilization_cpu.",
 	},
@@ -384,8 +385,8 @@ const struct param domain_params[] = {
 		.reloadable = true,
 		.summary = "How libvirt on the target of a migration is reached.",
 		.text = "How libvirt on the target of a migration is reached: ssh, tls, tcp, "
-			"libssh, libssh2 or ext. Without it the target's URI has the transport of "
-			"the URI in hypervisor, which is tls if that names none.",
+			"libssh, libssh2 or ext. The default is the transport of the URI in "
+			"hypervisor, or else tls.",
 	},
 	{
 		.name = "migration_user",
@@ -399,10 +400,10 @@ const struct param domain_params[] = {
 		.str = &guest.migration.suffix,
 		.fallback = "",
 		.reloadable = true,
-		.summary = "Suffix of the nodes' names in the network for migrations.",
-		.text = "Suffix of the nodes' names in the network for migrations. It is put "
-			"before the first dot of the target's name, in both URIs: with -mig the "
-			"node web1.example.org is reached as web1-mig.example.org.",
+		.summary = "Suffix of the host names in the migration network.",
+		.text = "Suffix of the host names in the migration network. The suffix is "
+			"inserted before the first dot of the target's name, in both URIs: with "
+			"-mig the node web1.example.org is reached as web1-mig.example.org.",
 	},
 	{
 		.name = "node_ip_attribute",
@@ -421,7 +422,7 @@ const struct param domain_params[] = {
 		.reloadable = true,
 		.summary = "URI of libvirt on the target, with %n for the target's name.",
 		.text = "URI of libvirt on the target of a migration, with %n for the target's "
-			"name. Without it the URI is made from hypervisor, migration_transport, "
+			"name. By default, the URI is built from hypervisor, migration_transport, "
 			"migration_user and migration_network_suffix.",
 	},
 	{
@@ -430,9 +431,10 @@ const struct param domain_params[] = {
 		.fallback = "",
 		.reloadable = true,
 		.summary = "URI to which the guest's data is sent, with %n for the target's name.",
-		.text = "URI to which a migration sends the guest's data, with %n for the target's "
-			"name. Without it, and without migration_network_suffix, migrateport and "
-			"--migrateuri in migrate_options, libvirt on the target chooses it.",
+		.text = "URI to which a migration sends the guest's data, with %n for the "
+			"target's name. libvirt on the target chooses the URI unless this "
+			"parameter, migration_network_suffix, migrateport or --migrateuri in "
+			"migrate_options is set.",
 	},
 	{
 		.name = "migrateport",
@@ -441,11 +443,12 @@ const struct param domain_params[] = {
 		.max = 65535,
 		.reloadable = true,
 		.summary = "Port to which the guest's data is sent.",
-		.text = "Port to which a migration sends the guest's data. Without it libvirt on "
-			"the target takes a free port from 49152 up. The agent checks before a "
-			"migration that port 49152 can be reached, unless qemu.conf here says where "
-			"guests arrive (migration_host, migration_port_min ...): then that of the "
-			"target does, too.",
+		.text = "Port to which a migration sends the guest's data. By default, libvirt on "
+			"the target uses a free port from 49152 up. Before a migration, the agent "
+			"checks that port 49152 is reachable. The check is skipped if the local "
+			"qemu.conf sets the address or ports for incoming migrations "
+			"(migration_host, migration_port_min ...), because the target probably "
+			"does the same.",
 	},
 	{
 		.name = "migrate_options",
@@ -457,8 +460,8 @@ const struct param domain_params[] = {
 			"--offline, --suspend and --dname are refused, because the guest would "
 			"then not run on the target under its name. libvirt refuses to migrate a "
 			"guest with a disk that it considers not shared, or cached, unless "
-			"--unsafe is given. A disk on DRBD is not copied by --copy-storage-all, as "
-			"that would overwrite what the guest writes meanwhile.",
+			"--unsafe is given. A disk on DRBD is not copied by --copy-storage-all, "
+			"because the copy would overwrite the guest's concurrent writes.",
 	},
 	{
 		.name = "migration_speed",
@@ -466,7 +469,7 @@ const struct param domain_params[] = {
 		.max = 1048576,
 		.fallback = "0",
 		.reloadable = true,
-		.summary = "Most MiB per second that a migration sends; 0: no limit.",
+		.summary = "Bandwidth limit of a migration, in MiB per second. 0 means no limit.",
 	},
 	{
 		.name = "migration_downtime",
@@ -474,7 +477,7 @@ const struct param domain_params[] = {
 		.max = 2000000,
 		.fallback = "0",
 		.reloadable = true,
-		.summary = "How many ms a migration may pause the guest; 0: as few as will do.",
+		.summary = "Maximum downtime of a live migration, in ms. 0 selects the default.",
 		.text = "Maximum downtime of a live migration, in ms. The default is 20, which is raised to qemu's default of 300 if the migration has not converged after three passes.",
 	},
 	{
@@ -482,30 +485,32 @@ const struct param domain_params[] = {
 		.num = &guest.migration.max_downtime,
 		.max = 2000000,
 		.reloadable = true,
-		.summary = "Most ms to which the allowed downtime is raised.",
-		.text = "Most ms to which migration_downtime is raised. A guest that changes its "
-			"memory faster than it can be sent does not finish its migration, so the "
-			"allowed downtime is doubled again and again, up to this. Without it: "
-			"migration_downtime if that is given, else 2000.",
+		.summary = "Upper limit to which the allowed downtime is raised, in ms.",
+		.text = "Upper limit to which migration_downtime is raised, in ms. A migration "
+			"does not converge if the guest changes its memory faster than the memory "
+			"can be sent, so the allowed downtime is doubled repeatedly, up to this "
+			"limit. The default is migration_downtime if that is set, and otherwise "
+			"2000.",
 	},
 	{
 		.name = "migration_auto_converge",
 		.flag = &guest.migration.auto_converge,
 		.fallback = "false",
 		.reloadable = true,
-		.summary = "Slow the guest down if its migration would not finish otherwise.",
+		.summary = "Throttle the guest if its migration does not converge.",
 	},
 	{
 		.name = "migration_post_copy",
 		.flag = &guest.migration.post_copy,
 		.fallback = "false",
 		.reloadable = true,
-		.summary = "Allow post-copy if a migration would not finish otherwise.",
-		.text = "Allow post-copy: the guest runs on the target before all of its memory is "
-			"there. That is the last resort for a migration that would not finish "
-			"otherwise, and used only if the rest can be sent in time. If the network "
-			"or a node fails meanwhile, the guest is lost. Both hosts must allow it "
-			"(sysctl vm.unprivileged_userfaultfd, if qemu does not run as root).",
+		.summary = "Allow post-copy if a migration does not converge.",
+		.text = "Allow post-copy: the guest runs on the target before all of its memory "
+			"has arrived. Post-copy is the last resort for a migration that does not "
+			"converge, and is used only if the remaining memory can be sent in time. "
+			"If the network or a node fails meanwhile, the guest is lost. Both hosts "
+			"must allow post-copy (sysctl vm.unprivileged_userfaultfd, if qemu does "
+			"not run as root).",
 	},
 	{ 0 },
 };
@@ -567,8 +572,8 @@ static void check_memory(struct param_fault *fault)
 	if (guest.tuning.memory <= 0 || guest.tuning.memory >= MIN_MEMORY)
 		return;
 	snprintf(value, sizeof(value), "%lld", guest.tuning.memory);
-	blame_parameter(
-		fault, "memory", value, "is less than 4M, because a number alone counts bytes");
+	blame_parameter(fault, "memory", value,
+		"is less than 4M, because a number without a unit is in bytes");
 	guest.tuning.memory = 0;
 }
 

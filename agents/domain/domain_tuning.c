@@ -348,7 +348,7 @@ static int read_topology(struct domain *domain, struct cpu *ret, const struct de
 	if (r == 0)
 		r = cpu_parse(answer.text, ret);
 	if (r == -EINVAL)
-		domain_fail(domain, r, "the list of this node's CPUs cannot be understood");
+		domain_fail(domain, r, "the list of this node's CPUs cannot be parsed");
 	return r;
 }
 

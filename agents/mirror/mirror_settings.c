@@ -81,8 +81,7 @@ void mirror_judge_anothers(struct mirror_verdict *verdict)
 {
 	char words[MIRROR_WORDS_MAX];
 
-	snprintf(words, sizeof(words),
-		"was made primary by somebody else, not by the cluster%s%.140s",
+	snprintf(words, sizeof(words), "was promoted outside the cluster%s%.140s",
 		*verdict->words ? "; " : "", verdict->words);
 	snprintf(verdict->words, sizeof(verdict->words), "%s", words);
 	replica_codes_add(verdict->codes, REPLICA_FOREIGN_PRIMARY, NULL);
@@ -254,7 +253,13 @@ const struct param mirror_params[] = {
 		.fallback = "0 10 1000 10000",
 		.reloadable = true,
 		.summary = "Four promotion scores, from the worst data to the best.",
-		.text = "Four promotion scores, none lower than the one before. First: the disk is only Consistent. Second: only a peer has UpToDate data. Third: the disk is UpToDate, and the state of the peer's disk is not known. Fourth: the disk is UpToDate and the state of the peer's is known, or this node is primary. A node that has no disk by configuration gets one less than the third or the fourth. With 0 a node is not promoted.",
+		.text = "Four promotion scores in ascending order. The first applies if the disk "
+			"is only Consistent, and the second if only a peer has UpToDate data. The "
+			"third applies if the disk is UpToDate and the state of the peer's disk "
+			"is unknown. The fourth applies if the disk is UpToDate and the peer's "
+			"state is known, or if this node is primary. A node configured as "
+			"diskless gets the third or fourth score minus 1. A score of 0 prevents "
+			"promotion.",
 	},
 	{
 		.name = "remove_master_score_if_peer_primary",
@@ -262,7 +267,10 @@ const struct param mirror_params[] = {
 		.fallback = "false",
 		.reloadable = true,
 		.summary = "No promotion score while the peer is primary: true, false, unexpected.",
-		.text = "Whether a node has no promotion score while its peer is primary: true, false, or unexpected (only if pacemaker's last notification named no other promoted instance). This can delay a failover until DRBD notices that the peer is gone, and from there until the next monitor.",
+		.text = "Whether a node has no promotion score while its peer is primary: true, "
+			"false, or unexpected (only if Pacemaker's last notification named no "
+			"other promoted instance). This can delay a failover until DRBD notices "
+			"that the peer is gone, and then until the next monitor.",
 	},
 	{
 		.name = "fail_promote_early_if_peer_primary",
@@ -284,7 +292,7 @@ const struct param mirror_params[] = {
 		.str = &mirror_settings.connect_text,
 		.fallback = "5s",
 		.reloadable = true,
-		.summary = "How long start waits for the peers to connect; 0: not at all.",
+		.summary = "How long a start waits for the peers to connect. 0 disables the wait.",
 		.text = "How long start waits for the peers to connect. A number without a unit is in seconds. With 0, or a word such as no, start does not wait.",
 	},
 	{
@@ -308,22 +316,25 @@ const struct param mirror_params[] = {
 		.str = &mirror_settings.oldest_module,
 		.fallback = "8.0.0",
 		.reloadable = true,
-		.summary = "The oldest version of DRBD's module with which start works.",
+		.summary = "Minimum version of the DRBD kernel module.",
 	},
 	{
 		.name = "require_drbd_module_version_lt",
 		.str = &mirror_settings.module_below,
 		.fallback = "10.0.0",
 		.reloadable = true,
-		.summary = "The first version of DRBD's module that is too new for start.",
+		.summary = "The DRBD kernel module must be older than this version.",
 	},
 	{
 		.name = "stop_outdates_secondary",
 		.flag = &mirror_settings.outdates_at_stop,
 		.fallback = "false",
 		.reloadable = true,
-		.summary = "Mark this node's data as Outdated when it stops beside a primary.",
-		.text = "Mark this node's data as Outdated when its instance stops or has lost its peer while pacemaker's notification names another promoted instance. It then cannot be promoted before it has seen its peer again. DRBD's fencing policy with a fence-peer handler does this more surely.",
+		.summary = "Mark this node's data as Outdated at a stop while a peer is primary.",
+		.text = "Mark this node's data as Outdated when its instance stops or has lost "
+			"its peer while Pacemaker's notification names another promoted instance. "
+			"The node then cannot be promoted until it has reconnected to its peer. "
+			"DRBD's fencing policy with a fence-peer handler is more reliable.",
 	},
 	{
 		.name = "connect_only_after_promote",
@@ -331,7 +342,10 @@ const struct param mirror_params[] = {
 		.fallback = "false",
 		.reloadable = true,
 		.summary = "Connect to the peers after promote, not at start.",
-		.text = "Bring up only the disk at start, and connect to the peers after promote. This is for a DRBD resource whose peer is not a node of this cluster: with an instance at each end, the one that is not promoted never connects. With role_by=consumer it has no effect.",
+		.text = "Bring up only the disk at start, and connect to the peers after promote. "
+			"This is for a DRBD resource whose peer is not a node of this cluster: if "
+			"both ends use this setting, the unpromoted instance never connects. "
+			"Ignored with role_by=consumer.",
 	},
 	{
 		.name = "require_fencing",
@@ -347,7 +361,11 @@ const struct param mirror_params[] = {
 		.choices = role_by,
 		.fallback = "cluster",
 		.summary = "What promotes the DRBD resource: cluster or consumer.",
-		.text = "What promotes the DRBD resource. cluster: Pacemaker, in a promotable clone. consumer: the resource on top of it, such as a domain that is live-migrated; the clone must then not be promotable and needs no notify=true, and this agent only keeps the DRBD resource up and connected.",
+		.text = "What promotes the DRBD resource. With cluster, Pacemaker promotes it in "
+			"a promotable clone. With consumer, the resource that uses the device "
+			"promotes it, such as a domain that is live-migrated. The clone must then "
+			"not be promotable and needs no notify=true, and this agent only keeps "
+			"the DRBD resource up and connected.",
 	},
 	{
 		.name = "diskless",
@@ -356,7 +374,10 @@ const struct param mirror_params[] = {
 		.fallback = "client",
 		.reloadable = true,
 		.summary = "Role of a diskless node: client or tiebreaker.",
-		.text = "Role of a node that is diskless in DRBD's configuration (disk none, DRBD 9). client: it may become primary, and reads and writes over the network. tiebreaker: it only votes in DRBD's quorum; neither the cluster nor a guest makes it primary.",
+		.text = "Role of a node that is diskless in DRBD's configuration (disk none, DRBD "
+			"9). A client may be promoted, and reads and writes over the network. A "
+			"tiebreaker only votes in DRBD's quorum, and is promoted neither by the "
+			"cluster nor for a guest.",
 	},
 	{
 		.name = "promote_alone",
@@ -364,7 +385,9 @@ const struct param mirror_params[] = {
 		.fallback = "false",
 		.reloadable = true,
 		.summary = "Without pacemaker: become primary although the peer is not connected.",
-		.text = "Become primary although the peer is not connected. This is for heartbeat and for people at a shell, who must know that the peer is off or secondary. Under pacemaker it has no effect: there quorum and fencing decide.",
+		.text = "Become primary although the peer is not connected. This is for Heartbeat "
+			"and for manual calls, where you must be sure that the peer is off or "
+			"secondary. Ignored under Pacemaker, where quorum and fencing decide.",
 	},
 	{ 0 },
 };

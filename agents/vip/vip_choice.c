@@ -49,7 +49,7 @@ static int no_link(
 		return refuse(fault, ocf_from_errno(-r), "see 'ip link' for those of this node",
 			"cannot use link '%s' of parameter 'nic': %s", vip.nic, strerror(-r));
 	if (r == -EINVAL) /* by this node's routes */
-		return refuse(fault, OCF_ERR_ARGS, "give one of a host in parameter 'ip'",
+		return refuse(fault, OCF_ERR_ARGS, "give a host address in parameter 'ip'",
 			"cannot use '%s': it is the broadcast address of a network here", text);
 	if (r == -ENETDOWN)
 		return refuse(fault, OCF_ERR_GENERIC, "set it up, or give parameter 'nic'",
@@ -99,7 +99,7 @@ static int check_link(struct netlink *netlink, struct param_fault *fault, const 
 
 	prefix_format(&vip.ip, text);
 	if (unusable)
-		return refuse(fault, OCF_ERR_ARGS, "give one of a host in parameter 'ip'",
+		return refuse(fault, OCF_ERR_ARGS, "give a host address in parameter 'ip'",
 			"cannot use '%s': it %s", text, unusable);
 	if (prefix_loopback(&vip.ip) && !(link->flags & IFF_LOOPBACK))
 		return refuse(fault, OCF_ERR_CONFIGURED, "give nic=lo, or another address",
@@ -171,7 +171,7 @@ static int choose_link(struct netlink *netlink, struct link *ret, struct param_f
 	if (vip.ip.length == PREFIX_NO_LENGTH &&
 		address_network(netlink, ret->index, &vip.ip, &vip.ip.length) < 0)
 		return refuse(fault, OCF_ERR_GENERIC, "give parameter 'cidr_netmask'",
-			"cannot tell the length of the network of '%s': no address on '%s' is in it",
+			"cannot determine the prefix length of '%s': no address on '%s' is in it",
 			prefix_format(&vip.ip, text), ret->name);
 	return check_link(netlink, fault, ret);
 }

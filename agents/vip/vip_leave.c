@@ -280,7 +280,7 @@ static void linger(const struct leaving *leaving, int words)
 	} while (spent < LEAST_MS || (count != 0 && spent < vip.handover + SPARE_MS));
 	if (count > 0)
 		log_line(LOG_WARNING,
-			"the time of handover is over: closes %d connections that were open before the address moved",
+			"the handover time has expired: closes %d connections that were open before the address moved",
 			count);
 }
 

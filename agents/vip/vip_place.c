@@ -341,7 +341,7 @@ const char *vip_place_failure(
 	if (flags & IFA_F_DADFAILED || r == -EADDRINUSE)
 		return "another host answers for it (duplicate address detection failed)";
 	if (r < 0)
-		return "duplicate address detection has not ended";
+		return "duplicate address detection has not finished";
 	if (!use_parameters)
 		return NULL;
 	if (vip.link == VIP_LINK_FAIL && link_problem(&place->link))
@@ -364,8 +364,7 @@ bool vip_place_degraded(struct netlink *netlink, const struct vip_place *place, 
 	if (link_problem(&place->link))
 		snprintf(text, VIP_TEXT_MAX, "the link %s", link_problem(&place->link));
 	else if (link_dead_leg(netlink, &place->link, &leg) == 1)
-		snprintf(text, VIP_TEXT_MAX, "leg '%s' of the bond %s", leg.name,
-			link_problem(&leg));
+		snprintf(text, VIP_TEXT_MAX, "bond member '%s' %s", leg.name, link_problem(&leg));
 	else
 		return false;
 	return true;

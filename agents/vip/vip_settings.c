@@ -33,39 +33,46 @@ const struct param vip_params[] = {
 		.required = true,
 		.unique_group = "address",
 		.summary = "The virtual IPv4 or IPv6 address.",
-		.text = "An address such as 192.0.2.10 or 2001:db8::10; the length of its network may follow: 192.0.2.10/24.",
+		.text = "An address such as 192.0.2.10 or 2001:db8::10, optionally with a prefix "
+			"length: 192.0.2.10/24.",
 	},
 	{
 		.name = "cidr_netmask",
 		.aliases = { "netmask" },
 		.str = &vip.given.netmask,
 		.fallback = "",
-		.summary = "Length of the address's network, such as 24.",
-		.text = "Length of the address's network, such as 24, or for IPv4 a mask such as 255.255.255.0. "
-			"The default is the length of the network on the interface that contains the address.",
+		.summary = "Prefix length of the address, such as 24.",
+		.text = "Prefix length of the address, such as 24, or for IPv4 a netmask such as "
+			"255.255.255.0. The default is the prefix length of the interface's "
+			"network that contains the address.",
 	},
 	{
 		.name = "nic",
 		.str = &vip.given.nic,
 		.fallback = "",
 		.summary = "The interface that gets the address, such as eth0.",
-		.text = "Name or alternative name of the interface that gets the address; eth0:web also sets a label. "
-			"The default is the interface whose network has the address; without one, a single address (length 32, or 128 for IPv6) goes to that of the default route.",
+		.text = "Name or alternative name of the interface that gets the address; "
+			"eth0:web also sets a label. The default is the interface whose network "
+			"contains the address. If there is no such interface, a host address "
+			"(/32, or /128 for IPv6) is added to the interface of the default route.",
 	},
 	{
 		.name = "proto",
 		.str = &vip.given.protocol,
 		.fallback = "",
-		.summary = "Only routes of this protocol, such as kernel, tell the interface.",
-		.text = "Without nic, only a network counts whose route this protocol has made: kernel, static, dhcp or another that ip-route(8) names, or its number.",
+		.summary = "Use only routes of this protocol, such as kernel, to find the "
+			   "interface.",
+		.text = "Without nic, only routes of this protocol are used to find the "
+			"interface: kernel, static, dhcp, another name from ip-route(8), or a "
+			"number.",
 	},
 	{
 		.name = "iflabel",
 		.str = &vip.given.label,
 		.fallback = "",
 		.summary = "Label of an IPv4 address, for ifconfig.",
-		.text = "Text that is added to the interface's name as label of an IPv4 address: web gives eth0:web. "
-			"Both together have at most 15 characters.",
+		.text = "Label of an IPv4 address, which is appended to the interface name: web "
+			"gives eth0:web. The result must not exceed 15 characters.",
 	},
 	{
 		.name = "broadcast",
@@ -79,21 +86,21 @@ const struct param vip_params[] = {
 		.str = &vip.given.preferred,
 		.fallback = "forever",
 		.reloadable = true,
-		.summary =
-			"For how many seconds new connections of this node may come from the address.",
-		.text = "For how many seconds, or forever, new connections of this node may come from the address (RFC 4862, 5.5.4). "
-			"With 0 the node answers at the address, but opens no connection from it. "
-			"With IPv4 no other number has an effect.",
+		.summary = "Preferred lifetime of the address, in seconds.",
+		.text = "Preferred lifetime of the address, in seconds, or forever (RFC 4862, "
+			"5.5.4). With 0, the node responds at the address, but does not use it as "
+			"the source of new connections. For IPv4, no other number has an effect.",
 	},
 	{
 		.name = "arp_targets",
 		.str = &vip.given.targets,
 		.fallback = "",
 		.reloadable = true,
-		.summary = "Neighbours that each announcement is also sent to one by one.",
-		.text = "Up to eight addresses, separated by spaces. "
-			"Each announcement is also sent to these neighbours one by one, for firewalls and routers that ignore announcements to all. "
-			"The word gateway stands for the gateway of the interface.",
+		.summary = "Neighbours that also get each announcement by unicast.",
+		.text = "Up to eight addresses, separated by spaces. Each announcement is also "
+			"sent to these neighbours by unicast, for firewalls and routers that "
+			"ignore broadcast announcements. The word gateway stands for the gateway "
+			"of the interface.",
 	},
 	{
 		.name = "unique_clone_address",
@@ -108,14 +115,15 @@ const struct param vip_params[] = {
 		.flag = &vip.lvs,
 		.fallback = "false",
 		.summary = "On nodes where the resource does not run, the address may be on lo.",
-		.text = "For LVS with direct routing and IPv4: on nodes where the resource does not run, the address may be on lo. "
-			"monitor ignores it there, start removes it, and stop restores it.",
+		.text = "For LVS with direct routing and IPv4: on nodes where the resource does "
+			"not run, the address may be on lo. The monitor ignores the address on "
+			"lo, a start removes it, and a stop restores it.",
 	},
 	{
 		.name = "lvs_ipv6_addrlabel",
 		.flag = &vip.addrlabel,
 		.fallback = "true",
-		.summary = "Connections of this node do not come from the IPv6 address.",
+		.summary = "Do not use the IPv6 address as the source of outgoing connections.",
 		.text = "Gives an IPv6 address a label of its own, so that source address selection (RFC 6724) prefers the other addresses of the node. "
 			"Has no effect for IPv4.",
 	},
@@ -124,7 +132,7 @@ const struct param vip_params[] = {
 		.num = &vip.addrlabel_value,
 		.max = 0x7fffffff,
 		.fallback = "99",
-		.summary = "The label that lvs_ipv6_addrlabel gives.",
+		.summary = "The address label used by lvs_ipv6_addrlabel.",
 	},
 	{
 		.name = "network_namespace",
@@ -138,10 +146,10 @@ const struct param vip_params[] = {
 		.max = 1000,
 		.fallback = "5",
 		.reloadable = true,
-		.summary = "How many announcements start sends in a burst.",
-		.text = "How many announcements start sends at once, and again five seconds later. "
-			"For IPv4 these are gratuitous ARP requests and replies in turn, for IPv6 unsolicited neighbour advertisements. "
-			"0 sends none.",
+		.summary = "Number of announcements in each burst after a start.",
+		.text = "Number of announcements sent at a start, and again five seconds later. "
+			"For IPv4 these are alternating gratuitous ARP requests and replies, for "
+			"IPv6 unsolicited neighbour advertisements. 0 sends none.",
 	},
 	{
 		.name = "arp_interval",
@@ -150,7 +158,7 @@ const struct param vip_params[] = {
 		.max = 60000,
 		.fallback = "200ms",
 		.reloadable = true,
-		.summary = "Time between two announcements; 200 is 200 ms.",
+		.summary = "Interval between announcements, by default in ms.",
 	},
 	{
 		.name = "arp_count_refresh",
@@ -158,9 +166,10 @@ const struct param vip_params[] = {
 		.max = 1000,
 		.fallback = "0",
 		.reloadable = true,
-		.summary = "How many announcements each monitor sends.",
-		.text = "How many announcements each monitor sends, for IPv4 and IPv6. "
-			"They help neighbours that learnt a wrong MAC address while the cluster was split.",
+		.summary = "Number of announcements sent by each monitor.",
+		.text = "Number of announcements sent by each monitor, for IPv4 and IPv6. They "
+			"help neighbours that learnt a wrong MAC address while the cluster was "
+			"split.",
 	},
 	{
 		.name = "arp_bg",
@@ -168,9 +177,10 @@ const struct param vip_params[] = {
 		.str = &vip.given.arp_bg,
 		.fallback = "",
 		.reloadable = true,
-		.summary = "Unless this is false, start does not wait for the whole first burst.",
-		.text = "true or false. With true, the default, start ends after the first announcement; with false it waits for the first burst. "
-			"The second burst is always sent in the background.",
+		.summary = "Send the first burst of announcements in the background.",
+		.text = "true or false. With true, the default, a start returns after the first "
+			"announcement; with false it waits for the first burst. The second burst "
+			"is always sent in the background.",
 	},
 	{
 		.name = "arp_sender",
@@ -195,10 +205,11 @@ const struct param vip_params[] = {
 		.flag = &vip.run_arping,
 		.fallback = "false",
 		.reloadable = true,
-		.summary = "start first checks whether another host has the IPv4 address.",
-		.text = "Before start adds an IPv4 address, it asks all hosts on its network for half a second. "
-			"If one has the address, start fails, so that the cluster may try another node. "
-			"For IPv6 the kernel always checks this, unless nodad is set.",
+		.summary = "Check before a start whether another host has the IPv4 address.",
+		.text = "Before adding an IPv4 address, probe the network with ARP for half a "
+			"second. If another host has the address, the start fails, so that the "
+			"cluster may try another node. For IPv6 the kernel always checks this, "
+			"unless nodad is set.",
 	},
 	{
 		.name = "nodad",
@@ -213,8 +224,9 @@ const struct param vip_params[] = {
 		.fallback = "false",
 		.reloadable = true,
 		.summary = "The IPv6 address is used while duplicate address detection runs.",
-		.text = "start does not wait for duplicate address detection (RFC 4429); the next monitor reports its result. "
-			"Sets optimistic_dad of the interface.",
+		.text = "A start does not wait for duplicate address detection (RFC 4429), and "
+			"the next monitor reports the result. Sets optimistic_dad of the "
+			"interface.",
 	},
 	{
 		.name = "noprefixroute",
@@ -227,7 +239,8 @@ const struct param vip_params[] = {
 		.num = &vip.virtual_mac,
 		.max = 255,
 		.fallback = "0",
-		.summary = "Number of a virtual MAC address that moves with the address; 0: none.",
+		.summary = "Number of a virtual MAC address that moves with the address, or 0 for "
+			   "none.",
 		.text = "From 1 to 255: the address is put on a macvlan of the interface with the MAC address 00:00:5e:00:01 and this number, as VRRP uses them, so that the ARP caches of neighbours stay valid after a failover. "
 			"Each monitor announces the MAC address, because switches forget it. "
 			"No other cluster or VRRP router on the same segment may use the number, nor a resource that may run on another node. "
@@ -240,19 +253,22 @@ const struct param vip_params[] = {
 		.reloadable = true,
 		.summary =
 			"What monitor reports when the interface has no carrier: fail, degrade or ignore.",
-		.text = "fail, the default: monitor fails if the interface is down or has no carrier, and reports the resource as degraded if that is so for one leg of a bond. "
-			"degrade: degraded in both cases. "
-			"ignore: neither is checked. "
-			"true or yes is the same as fail, false or no as ignore.",
+		.text = "With fail, the default, the monitor fails if the interface is down or "
+			"has no carrier, and reports the resource as degraded if only a member of "
+			"a bond is affected. With degrade, the resource is degraded in both "
+			"cases. With ignore, nothing is checked. true and yes mean fail; false "
+			"and no mean ignore.",
 	},
 	{
 		.name = "kill_connections",
 		.flag = &vip.kill_connections,
 		.fallback = "true",
 		.reloadable = true,
-		.summary = "stop closes the connections of the address.",
-		.text = "Unless this is false, stop closes the TCP and UDP connections of this node that use the address, if the kernel can (SOCK_DESTROY), and deletes its tracked connections, so that peers notice at once. "
-			"Listening sockets stay open.",
+		.summary = "Close the connections of the address at a stop.",
+		.text = "Unless this is false, a stop closes the TCP and UDP connections of this "
+			"node that use the address, if the kernel can (SOCK_DESTROY), and deletes "
+			"its tracked connections, so that peers notice at once. Listening sockets "
+			"stay open.",
 	},
 	{
 		.name = "handover",
@@ -261,38 +277,41 @@ const struct param vip_params[] = {
 		.fallback = "60s",
 		.reloadable = true,
 		.summary = "How long open connections may continue after a planned move.",
-		.text = "With the meta attribute allow-migrate=true, connections that are open when the cluster moves the address are forwarded by the new node to the old one, until they end or this time is over. "
-			"With 0 the move closes them.",
+		.text = "With the meta attribute allow-migrate=true, connections that are open "
+			"when the cluster moves the address are forwarded by the new node to the "
+			"old one, until they are closed or this time expires. With 0 the move "
+			"closes them.",
 	},
 	{
 		.name = "flush_routes",
 		.flag = &vip.flush_routes,
 		.fallback = "false",
 		.reloadable = true,
-		.summary = "stop flushes the kernel's routing cache.",
+		.summary = "Flush the kernel's routing cache at a stop.",
 	},
 	{
 		.name = "mac",
 		.str = &vip.given.mac,
 		.fallback = "",
 		.summary = "MAC address of a Cluster IP.",
-		.text = "For a Cluster IP, which is a clone that shares one address between its instances: the multicast MAC address that all its nodes answer with. "
-			"The default is made of the address.",
+		.text = "For a Cluster IP, which is a clone that shares one address between its "
+			"instances: the multicast MAC address that all its nodes answer with. The "
+			"default is derived from the address.",
 	},
 	{
 		.name = "clusterip_hash_seed",
 		.str = &vip.given.seed,
 		.fallback = "",
 		.summary = "Number that changes which node of a Cluster IP answers which client.",
-		.text = "For a Cluster IP: a number, or 0x and a hexadecimal one, that changes which node answers which client. "
-			"The default is made of the address.",
+		.text = "For a Cluster IP: a decimal or hexadecimal (0x) hash seed, which changes "
+			"which node answers which client. The default is derived from the address.",
 	},
-	CLUSTER_IP("clusterip_hash",
-		"the client's address alone tells which node of a Cluster IP answers."),
+	CLUSTER_IP(
+		"clusterip_hash", "the client's address alone selects the node of a Cluster IP."),
 	CLUSTER_IP("clusterip_mac_mangle",
 		"all nodes of a Cluster IP always answer ARP with its MAC address."),
-	CLUSTER_IP("clusterip_firewall",
-		"for a Cluster IP this agent asks the kernel's nf_tables itself."),
+	CLUSTER_IP(
+		"clusterip_firewall", "this agent configures nf_tables directly for a Cluster IP."),
 	CLUSTER_IP("clusterip_table", "a Cluster IP has a table of its own."),
 	CLUSTER_IP("clusterip_chain", "a Cluster IP has a table of its own."),
 	{ 0 },
@@ -313,8 +332,8 @@ static void check_netmask(struct param_fault *fault)
 	if (r < 0)
 		param_blame(fault, find_row("cidr_netmask"), netmask, "is not a prefix length");
 	else if (vip.ip.length != PREFIX_NO_LENGTH && vip.ip.length != length)
-		param_blame(
-			fault, find_row("cidr_netmask"), netmask, "is not the length that ip has");
+		param_blame(fault, find_row("cidr_netmask"), netmask,
+			"differs from the prefix length in ip");
 	else
 		vip.ip.length = length;
 }
@@ -506,13 +525,13 @@ static void read_clone(void)
 static void check_clone(struct param_fault *fault)
 {
 	if (vip.lvs && vip.shared)
-		param_blame(fault, find_row("lvs_support"), NULL, "does not go with a clone");
+		param_blame(fault, find_row("lvs_support"), NULL, "cannot be used with a clone");
 	check_cluster_ip(fault);
 	if (!vip.unique_clone)
 		return;
 	if (vip.virtual_mac)
 		param_blame(fault, find_row("unique_clone_address"), NULL,
-			"does not go with virtual_mac: its instances would have one MAC");
+			"cannot be used with virtual_mac: its instances would have one MAC");
 	if (!vip.globally_unique)
 		param_blame(fault, find_row("unique_clone_address"), NULL,
 			"needs a clone with globally-unique=true");
@@ -535,7 +554,7 @@ static void check_family(struct param_fault *fault)
 		param_blame(fault, find_row("nic"), NULL,
 			"is missing: every link has a network of link-local addresses");
 	if (vip.lvs && strcmp(vip.nic, "lo") == 0)
-		param_blame(fault, find_row("lvs_support"), NULL, "does not go with nic=lo");
+		param_blame(fault, find_row("lvs_support"), NULL, "cannot be used with nic=lo");
 	if (vip.lvs && vip.ip.family == AF_INET6)
 		param_blame(fault, find_row("lvs_support"), NULL,
 			"is for IPv4 (for IPv6 there is lvs_ipv6_addrlabel)");

@@ -182,7 +182,7 @@ static int32_t stop_loop(int32_t number, void *data)
 	struct ring *ring = data;
 
 	(void)number;
-	log_line(LOG_NOTICE, "ends after SIGTERM or SIGINT");
+	log_line(LOG_NOTICE, "exits after SIGTERM or SIGINT");
 	notify_send("STOPPING=1");
 	qb_loop_stop(ring->loop);
 	return 0;

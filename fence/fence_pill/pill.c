@@ -224,7 +224,7 @@ static const char *problem_text(int error)
 	case PILL_NO_FREE_SLOT:
 		return "has no free slot";
 	case PILL_SBD_ENDED:
-		return "says that the node's sbd was told to end";
+		return "shows that the node's sbd was told to exit";
 	case PILL_NOT_READ:
 		return "has a pill for this node that was not read yet";
 	case PILL_DISK_TWICE:

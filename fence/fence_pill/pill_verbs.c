@@ -83,7 +83,8 @@ static int fail_disks(const char *what)
 	char problems[384];
 
 	pill_problems(&self.devices, problems, sizeof(problems));
-	return fail(NULL, "%s: %s", what, *problems ? problems : "the disks differ in their times");
+	return fail(
+		NULL, "%s: %s", what, *problems ? problems : "the disks have different timeouts");
 }
 
 static void wait_for(long ms)
@@ -158,7 +159,7 @@ static int check_vacant(void)
 	for (int i = 0; i < self.devices.count; i++)
 		if (self.devices.views[i].error == -EEXIST ||
 			self.devices.views[i].error == -ENOTEMPTY)
-			hint = "find out whose it is; -f overwrites it";
+			hint = "find out what uses it; -f overwrites it";
 	pill_problems(&self.devices, problems, sizeof(problems));
 	return fail(hint, "cannot create a disk: %s", problems);
 }
@@ -290,7 +291,7 @@ static int wait_for_pill(const char *node, const struct pill_tally *tally)
 	if (pill_count(&self.devices, node, &now) == PILL_COUNTED &&
 		pill_most(&self.devices, now.kill))
 		return 0;
-	return fail(NULL, "the pill of '%s' was taken out of its slot, or cannot be read any more",
+	return fail(NULL, "the pill of '%s' was removed from its slot, or cannot be read any more",
 		node);
 }
 
@@ -313,7 +314,7 @@ static int send_message(char **words)
 	snprintf(what, sizeof(what), "cannot send '%s' to '%.80s'", words[1], node);
 	result = pill_count(&self.devices, node, &tally);
 	if (result == PILL_FEW_SLOTS)
-		return fail(NULL, "%s: it has no slot on most of the disks", what);
+		return fail(NULL, "%s: it has no slot on a majority of the disks", what);
 	if (result != PILL_COUNTED)
 		return fail_disks(what);
 	done = order_disks(&order);

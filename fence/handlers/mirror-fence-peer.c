@@ -147,7 +147,7 @@ static void rest(const struct fence_course *course, const char *why)
 	if (frozen && late && strcmp(fence.waits, why) != 0) {
 		snprintf(fence.waits, sizeof(fence.waits), "%s", why);
 		report(LOG_ERR,
-			"I/O is frozen until it is known what became of peer '%s': %s (see /usr/lib/drbd/" NAME
+			"I/O is suspended until the state of peer '%s' is known: %s (see /usr/lib/drbd/" NAME
 			" --explain %s)",
 			fence.inquiry.call.peer, why, fence.inquiry.call.resource);
 	}
@@ -218,7 +218,7 @@ static enum fence_verdict judge_peer(struct fence_course *course, const char **r
 		if (step == FENCE_ASK_DISKS && !answer.failed && !fence.fencing.work) {
 			set_deadlines(answer.disks.primary);
 			if (!answer.disks.primary && fence_is_vain(&fence.inquiry)) {
-				*ret_why = "this promotion was in vain just now";
+				*ret_why = "this promotion has just failed";
 				return FENCE_FAILED;
 			}
 		}
@@ -253,7 +253,7 @@ static void thaw(void)
 	if (known && child_run(&child, &fence.inquiry.deadline) == 0 && child.status == 0)
 		report(LOG_NOTICE, "has resumed the I/O of '%s': DRBD had given up", resource);
 	else
-		report(LOG_ERR, "DRBD had given up, and I/O stays frozen: drbdadm resume-io %s",
+		report(LOG_ERR, "DRBD had given up, and I/O stays suspended: drbdadm resume-io %s",
 			resource);
 }
 
@@ -289,8 +289,7 @@ static void report_unfencing(const struct fence_view *before, const struct fence
 				? "the peer has the current data, and is the sync source of this node"
 				: "every disk is UpToDate");
 	else if (strcmp(before->keepers, now->keepers) != 0)
-		report(LOG_NOTICE,
-			"lets %s be promoted, and nobody else until every disk is UpToDate ('%s')",
+		report(LOG_NOTICE, "lets only %s be promoted until every disk is UpToDate ('%s')",
 			now->keepers, now->constraint);
 	else
 		report(LOG_INFO, "keeps the constraint '%s': not every disk is UpToDate",
@@ -361,24 +360,31 @@ static int usage(FILE *to, int code)
 	      "    handlers {\n"
 	      "        fence-peer   \"/usr/lib/drbd/" NAME " fence-peer\";\n"
 	      "        unfence-peer \"/usr/lib/drbd/" NAME " unfence-peer\";\n"
-	      "    }\n\n"
-	      "  --timeout TIME         how long to wait for the cluster to fence the peer: 90 s by\n"
-	      "                         default, and at most 60 s while a promotion waits for that.\n"
-	      "                         Frozen I/O waits as long as it takes, and after this time the\n"
-	      "                         log says for what\n"
+	      "    }\n"
+	      "\n"
+	      "  --timeout TIME         how long to wait for the cluster to fence the peer: 90 s "
+	      "by\n"
+	      "                         default, and at most 60 s while a promotion waits for "
+	      "that.\n"
+	      "                         Suspended I/O waits indefinitely, and after this time "
+	      "the\n"
+	      "                         reason is logged\n"
 	      "  --network-hickup TIME  how long a peer that answers may take to connect again\n"
 	      "                         before it is kept from being promoted: 0 by default\n"
-	      "  --explain RESOURCE     show which constraint keeps which node from being promoted,\n"
-	      "                         and why\n\n"
+	      "  --explain RESOURCE     show which constraint keeps which node from being "
+	      "promoted,\n"
+	      "                         and why\n"
+	      "\n"
 	      "It takes the other options of crm-fence-peer.9.sh, too. One that it cannot use is\n"
-	      "logged and ignored.\n\n"
+	      "logged and ignored.\n"
+	      "\n"
 	      "exit codes of fence-peer:\n"
 	      "  3  the peer's disk is Inconsistent, or it has none by configuration\n"
 	      "  4  the peer is kept from being promoted\n"
-	      "  5  the peer is taken to be down\n"
+	      "  5  the peer is assumed to be down\n"
 	      "  6  the peer has continued without this node\n"
 	      "  7  the peer was fenced\n"
-	      "  1  none of these is known to be so: a promotion fails\n",
+	      "  1  none of these is certain: a promotion fails\n",
 		to);
 	return code;
 }

@@ -18,7 +18,7 @@
 #include "deadline.h"
 
 /* What to do about -ELOOP, which is what another user's link gives. */
-#define FILE_LINK_HINT "a link there is not root's alone: name the place where it leads"
+#define FILE_LINK_HINT "a link there is not controlled by root alone: give the path of its target"
 
 /* Reads at most `size` bytes. As many as there were, or -errno: -EINVAL for no regular file. */
 ssize_t file_read(const char *path, char *text, size_t size);

@@ -93,8 +93,8 @@ static const struct {
 	{ "No such file or directory", NULL, true },
 	{ "No such device", NULL, false },
 	{ "bytes. That's not enough", "give it a larger disk", true },
-	{ "Device or resource busy", "something else has the disk: a mount, dm, another mirror",
-		false },
+	{ "Device or resource busy",
+		"something else has the disk: a mount, dm, another DRBD resource", false },
 	{ "minor exists in different resource", "give each DRBD resource its own minor", true },
 	{ "conflicting use of", NULL, true },
 };

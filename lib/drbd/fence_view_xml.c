@@ -143,7 +143,7 @@ static enum fence_found find_nodes(struct reader *reader)
 	if (!reader->node)
 		return fail(reader, FOUND_NO_THIS_NODE,
 			cib_is_remote(reader->cib, reader->question->node)
-				? "this is a Pacemaker Remote node, where only DRBD's own quorum can guard a mirror"
+				? "this is a Pacemaker Remote node, where only DRBD's own quorum can protect a DRBD resource"
 				: "the cluster has no node of this node's name");
 	if (*peer)
 		reader->peer = cib_find_node(reader->cib, peer, reader->node);

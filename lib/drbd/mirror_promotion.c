@@ -184,7 +184,8 @@ static int try_down(struct mirror *mirror, bool follows, const struct deadline *
 
 	if (is_needed(&mirror->drbd, follows) &&
 		(mirror->drbd.peers > 1 || !drbd_peer_is_primary(&mirror->drbd)))
-		return fail(mirror, -EAGAIN, "its only good copy is here, and a peer needs it");
+		return fail(
+			mirror, -EAGAIN, "its only UpToDate replica is here, and a peer needs it");
 	return mirror_down(mirror, &last);
 }
 

@@ -58,7 +58,7 @@ static int run_tool(struct mirror *mirror, struct child *child, const char *cons
 	if (r == -ETIMEDOUT)
 		return fail(mirror, r, words[0],
 			child->abandoned ? "it hangs and cannot be killed"
-					 : "it did not end in time");
+					 : "it did not finish in time");
 	return r < 0 ? fail(mirror, r, words[0], strerror(-r)) : child->status;
 }
 
@@ -116,7 +116,7 @@ static int read_events(struct mirror *mirror, const struct deadline *deadline)
 	r = drbd_events_end(&events, &mirror->drbd);
 	return r < 0 ? fail(mirror, r, "drbdsetup events2",
 			       r == -E2BIG ? "it has too many volumes or peers"
-					   : "its output cannot be understood")
+					   : "its output cannot be parsed")
 		     : r;
 }
 

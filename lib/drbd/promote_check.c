@@ -142,13 +142,13 @@ static const char *find_fault(
 		return "no corosync runs here";
 	}
 	if (facts->cluster && facts->quorate < 0 && !facts->quorum)
-		return "corosync does not tell whether this partition is quorate";
+		return "corosync does not report whether this partition is quorate";
 	if (facts->cluster && !facts->quorate)
 		return "this partition is not quorate";
 	if (facts->split) {
 		const struct drbd_peer *peer = find_split(drbd, facts->split);
 
-		*ret_hint = "choose a side; monitor shows the commands";
+		*ret_hint = "choose the data to keep; monitor shows the commands";
 		return say("there is a split brain%s%.60s%s that is not resolved",
 			peer ? " with '" : "", peer ? peer->name : "", peer ? "'" : "");
 	}

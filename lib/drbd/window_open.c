@@ -153,7 +153,7 @@ static int do_mirrors(struct window_work *work, struct window *window, enum dual
 		int one = do_mirror(work, window, step, i, &mirrors[i], deadline);
 
 		if (one < 0)
-			snprintf(why, WHY_MAX, "mirror '%.60s': %.250s", mirrors[i].resource,
+			snprintf(why, WHY_MAX, "DRBD resource '%.60s': %.250s", mirrors[i].resource,
 				mirrors[i].why);
 		r = one < 0 ? one : r;
 	}
@@ -186,7 +186,7 @@ static int load_old(struct window_work *work)
 	if (r < 0)
 		snprintf(work->why, WHY_MAX,
 			"the record '" STATE_DIR "/" WINDOW_PREFIX
-			"%.100s' cannot be used: %s (remove it; but only if the guest's mirrors are as they should be)",
+			"%.100s' cannot be used: %s (remove it; but only if the guest's DRBD resources have the correct roles)",
 			work->window.instance, strerror(-r));
 	return r;
 }

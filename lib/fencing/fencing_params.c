@@ -48,7 +48,7 @@ static const struct param login_rows[] = {
 		.str = &fencing_login.password,
 		.secret = true,
 		.summary = "Password to log in with.",
-		.text = "Everybody who can run ps sees a command line: use password_file there.",
+		.text = "A command line is visible to all users, so prefer password_file.",
 	},
 	{
 		.name = "password_script",
@@ -95,7 +95,7 @@ static const struct param common_rows[] = {
 		.letter = 'N',
 		.str = &fencing_settings.nodename,
 		.scope = FENCING_MINOR,
-		.summary = "Name of the node that is fenced, for the receipt in the log.",
+		.summary = "Name of the node that is fenced, for the log.",
 	},
 	{
 		.name = "delay",
@@ -112,12 +112,15 @@ static const struct param common_rows[] = {
 		.max = HOUR,
 		.fallback = "0",
 		.scope = FENCING_MINOR,
-		.summary =
-			"Longest wait before off and reboot: the more runs on this node, the shorter it is.",
-		.text = "For clusters of two nodes, which fence each other when the connection between them is lost: the node that runs more is to be the first. "
-			"A node waits role_delay / (1 + n), in addition to delay; n is the number of guests that run on it and of its DRBD volumes that are Primary and UpToDate. "
-			"Guests of qemu count if libvirt runs them, those of other drivers if they are resources of ocf:relevo:domain. "
-			"The wait counts towards the fencer's timeout.",
+		.summary = "Maximum delay before off and reboot. A node with more services waits "
+			   "less.",
+		.text = "For two-node clusters, whose nodes fence each other when they lose "
+			"contact: the node with more services should win. A node waits role_delay "
+			"/ (1 + n), in addition to delay, where n is the number of its running "
+			"guests plus the number of its DRBD volumes that are Primary and "
+			"UpToDate. QEMU guests count if libvirt runs them, and guests of other "
+			"hypervisors count if they are resources of ocf:relevo:domain. The wait "
+			"counts towards the fencer's timeout.",
 	},
 	{
 		.name = "power_timeout",
@@ -126,10 +129,10 @@ static const struct param common_rows[] = {
 		.max = HOUR,
 		.fallback = "20",
 		.scope = FENCING_MINOR,
-		.summary =
-			"How long a plug may take after the command until it reads as on or off.",
-		.text = "When pacemaker's fencer calls, this limits only a device that does not answer; one that answers may take as long as the fencer waits. "
-			"See disable_timeout.",
+		.summary = "How long to wait for the power state to change after the command.",
+		.text = "When Pacemaker's fencer calls, this limits only an unresponsive device. "
+			"A responsive device may take as long as the fencer waits. See "
+			"disable_timeout.",
 	},
 	{
 		.name = "power_wait",
@@ -138,7 +141,7 @@ static const struct param common_rows[] = {
 		.max = HOUR,
 		.fallback = "0",
 		.scope = FENCING_MINOR,
-		.summary = "How long to wait after the command before the plug is read.",
+		.summary = "How long to wait after the command before checking the power state.",
 	},
 	{
 		.name = "shell_timeout",
@@ -165,7 +168,7 @@ static const struct param common_rows[] = {
 		.max = HOUR,
 		.fallback = "1",
 		.scope = FENCING_MINOR,
-		.summary = "Longest pause between two readings of a plug after the command.",
+		.summary = "Maximum interval between checks of the power state after the command.",
 	},
 	{
 		.name = "retry_on",
@@ -175,22 +178,23 @@ static const struct param common_rows[] = {
 		.max = 100,
 		.fallback = "1",
 		.scope = FENCING_MINOR,
-		.summary = "How often to try again to switch a plug on.",
+		.summary = "Number of retries when powering on.",
 	},
 	{
 		.name = "disable_timeout",
 		.str = &fencing_settings.disable_timeout,
 		.scope = FENCING_MINOR,
-		.summary =
-			"true: this program has no timeouts of its own; false: it keeps all of them.",
-		.text = "true disables power_timeout, shell_timeout and login_timeout: the caller must end what takes too long. "
-			"Without a value, a call by pacemaker's fencer disables only power_timeout, and only while the device answers: a dead device fails in time for the fencer to try another one.",
+		.summary = "Disable this agent's own timeouts (true), or keep all of them (false).",
+		.text = "true disables power_timeout, shell_timeout and login_timeout, so the "
+			"caller must enforce a timeout. Without a value, a call by Pacemaker's "
+			"fencer disables only power_timeout, and only while the device answers: a "
+			"dead device fails in time for the fencer to try another one.",
 	},
 	{
 		.name = "plug_separator",
 		.str = &fencing_settings.plug_separator,
 		.fallback = ",",
-		.summary = "Text between the names of several plugs.",
+		.summary = "Separator between the names of several plugs.",
 	},
 	{
 		.name = "separator",
@@ -198,7 +202,7 @@ static const struct param common_rows[] = {
 		.str = &fencing_settings.separator,
 		.fallback = ",",
 		.scope = FENCING_MINOR,
-		.summary = "Text between the columns of a list.",
+		.summary = "Separator between the columns of a list.",
 	},
 	{
 		.name = "quiet",

@@ -183,6 +183,6 @@ void fencing_explain(const struct fencing_plugs *plugs, const char *action)
 	else if (reboot || strcmp(action, "on") == 0)
 		explain_switch("on");
 	if (!reboot)
-		printf("- exit status 0 only if the device itself says so%s\n",
+		printf("- exit status 0 only if the device confirms it%s\n",
 			off ? ": a plug that cannot be read is not off" : "");
 }

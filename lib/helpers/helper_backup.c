@@ -232,7 +232,7 @@ static int answer_no_backup(int error, const struct domain_backup *backup)
 			backup->refused);
 	return helper_answer(ENOTSUP, error == ENOENT  ? "it has no disk that can be copied"
 				      : error == E2BIG ? "it has too many disks"
-						       : "libvirt's XML of it makes no sense");
+						       : "libvirt's XML of it is invalid");
 }
 
 /* libvirt before 7.2 has the call, and refuses it with words about something else. */
@@ -372,7 +372,7 @@ static int do_begin(virDomainPtr domain, const struct virt_request *request)
 	int r;
 
 	if (virt_is_xen(domain))
-		return helper_answer(ENOTSUP, "libvirt cannot do it for guests of Xen");
+		return helper_answer(ENOTSUP, "libvirt cannot do it for Xen guests");
 	if (virDomainIsActive(domain) != 1)
 		return helper_answer(0, "stopped");
 	definition = domain_firmware_drop_features(
@@ -383,7 +383,7 @@ static int do_begin(virDomainPtr domain, const struct virt_request *request)
 	r = find_own_folder(domain, own, sizeof(own));
 	if (r < 0)
 		return helper_answer(
-			-r, "libvirt's file of it, in '" DOMAIN_STATUS_DIR "', makes no sense");
+			-r, "libvirt's file of it, in '" DOMAIN_STATUS_DIR "', is invalid");
 	snprintf(socket, sizeof(socket), "%s/relevo", own);
 	scratch = **request->rest ? *request->rest : own;
 	text = plan_backup(definition, running, socket, scratch, &backup);
@@ -418,7 +418,7 @@ static int do_end(virDomainPtr domain, const struct virt_request *request)
 	if (!thawed)
 		thaw(domain);
 	if (found == VIRT_BACKUP_STUCK)
-		return helper_answer(EBUSY, "libvirt does not end it");
+		return helper_answer(EBUSY, "libvirt does not finish it");
 	if (!virt_job_backup_was_whole(domain, why, sizeof(why)))
 		return helper_answer(EIO, "%s", why);
 	return helper_answer(0, found == VIRT_BACKUP_ENDED ? "ended" : "none");

@@ -31,7 +31,7 @@ static const char *find_objection(const char *old, size_t old_size, const char *
 		domain_xml_parse(old, old_size, &was, &why) < 0)
 		return why;
 	if (strcmp(was.name, is.name) != 0 || (*was.uuid && strcmp(was.uuid, is.uuid) != 0))
-		return "it is of another guest";
+		return "it belongs to another guest";
 	return NULL;
 }
 
@@ -192,7 +192,7 @@ static int start_all(virConnectPtr connection, const char *xml, size_t size)
 	int count = domain_resources_parse(xml, size, all);
 
 	if (count < 0)
-		return helper_answer(-count, "its XML cannot be understood");
+		return helper_answer(-count, "its XML cannot be parsed");
 	for (int i = 0; i < count; i++)
 		if (!(all[i].pool ? start_pool : start_network)(connection, all[i].name))
 			return helper_answer(EIO, "%s '%s': %s",

@@ -301,7 +301,7 @@ int main(void)
 	int r;
 
 	if (helper_request(buffer, sizeof(buffer), fields) < 0 || read_request(fields) < 0)
-		return helper_answer(EPROTO, "the request makes no sense");
+		return helper_answer(EPROTO, "the request is malformed");
 	r = read_view();
 	if (r == 0 && strcmp(request.verb, "look") != 0 && !request.view.quorate) {
 		snprintf(request.why, sizeof(request.why), "this partition is not quorate");

@@ -26,7 +26,7 @@ int main(void)
 
 	if (helper_request(buffer, sizeof(buffer), fields) < 0 || !*fields[0] ||
 		value_integer(fields[1], &ms) < 0 || ms <= 0)
-		return helper_answer(EPROTO, "the request makes no sense");
+		return helper_answer(EPROTO, "the request is malformed");
 	deadline = deadline_in(ms);
 	r = pacemaker_run(&call, &deadline, &text);
 	if (r == -ENOENT || r == -EACCES)

@@ -166,7 +166,7 @@ static int do_replicate(const char *store, const char *name, const char *qemu, c
 	r = replicator_start(&settings);
 	if (r < 0)
 		return helper_answer(-r, "cannot start the replicator: %s",
-			r == -EBUSY ? "an earlier one has not ended" : strerror(-r));
+			r == -EBUSY ? "an earlier one has not exited" : strerror(-r));
 	return helper_answer(0, "started");
 }
 

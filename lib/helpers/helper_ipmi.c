@@ -358,9 +358,9 @@ int main(void)
 
 	secret_guard();
 	if (helper_request(buffer, sizeof(buffer), fields) < 0)
-		return helper_answer(EPROTO, "the request makes no sense");
+		return helper_answer(EPROTO, "the request is malformed");
 	if (strcmp(fields[VERB], "status") != 0 && strcmp(fields[VERB], "on") != 0 &&
 		strcmp(fields[VERB], "off") != 0 && strcmp(fields[VERB], "diag") != 0)
-		return helper_answer(EPROTO, "there is no verb '%s'", fields[VERB]);
+		return helper_answer(EPROTO, "unknown operation '%s'", fields[VERB]);
 	return try_sessions(fields);
 }

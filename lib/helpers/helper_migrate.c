@@ -60,7 +60,7 @@ enum {
  */
 #define DRAIN_TIMEOUT 3000
 
-static const char frozen[] = "its I/O was frozen meanwhile";
+static const char frozen[] = "its I/O was suspended meanwhile";
 
 /* More than this process ever has open. */
 #define DESCRIPTORS 256
@@ -312,7 +312,7 @@ static int answer_success(struct job *job, const char *warning)
 
 	if (job->arrived && virDomainGetJobStats(job->arrived, &type, &params, &count,
 				    VIR_DOMAIN_JOB_STATS_COMPLETED) == 0)
-		snprintf(duration, sizeof(duration), "it stood still for %llu ms of %llu",
+		snprintf(duration, sizeof(duration), "it was paused for %llu ms of %llu",
 			migration_number(params, count, VIR_DOMAIN_JOB_DOWNTIME),
 			migration_number(params, count, VIR_DOMAIN_JOB_TIME_ELAPSED));
 	else
@@ -332,18 +332,19 @@ static int answer_failure(struct job *job, int error, const char *why)
 	const char *alone = job->control.alone;
 
 	if (alone)
-		return helper_answer(
-			error, "it was aborted as mirror '%s' has lost its peer: %s", alone, why);
+		return helper_answer(error,
+			"it was aborted because DRBD resource '%s' has lost its peer: %s", alone,
+			why);
 	if (job->broke)
 		return helper_answer(error, "%s", why);
 	if (progress->elapsed < plan->budget)
 		return helper_answer(EIO, "%s", why);
 	if (virt_is_xen(job->control.domain))
 		return helper_answer(error,
-			"it was aborted as it did not end in %ld s (%lld KiB were sent)",
+			"it was aborted because it did not finish in %ld s (%lld KiB were sent)",
 			plan->budget / 1000, job->control.sent / 1024);
 	return helper_answer(error,
-		"it was aborted as it did not end in %ld s (pass %lld, %lld KiB left at %lld KiB/s)",
+		"it was aborted because it did not finish in %ld s (pass %lld, %lld KiB left at %lld KiB/s)",
 		plan->budget / 1000, progress->iteration, progress->remaining / 1024,
 		progress->rate / 1024);
 }

@@ -73,7 +73,7 @@ static int answer_quorum(void)
 	cs_error_t error = quorum_initialize(&handle, &callbacks, &type);
 
 	if (error != CS_OK)
-		return helper_answer(error_of(error), "corosync cannot be asked: error %d", error);
+		return helper_answer(error_of(error), "cannot query corosync: error %d", error);
 	error = quorum_getquorate(handle, &quorate);
 	quorum_finalize(handle);
 	if (error != CS_OK)
@@ -90,9 +90,9 @@ int main(void)
 	cs_error_t error;
 
 	if (helper_request(request, sizeof(request), fields) < 0)
-		return helper_answer(EPROTO, "the request makes no sense");
+		return helper_answer(EPROTO, "the request is malformed");
 	error = strcmp(fields[0], "round") == 0 ? await_token() : CS_OK;
 	if (error != CS_OK)
-		return helper_answer(error_of(error), "corosync cannot be asked: error %d", error);
+		return helper_answer(error_of(error), "cannot query corosync: error %d", error);
 	return answer_quorum();
 }

@@ -69,7 +69,7 @@ static int do_abort(virDomainPtr domain, const struct virt_request *request)
 static int refuse_file(const struct virt_request *request, const char *why)
 {
 	return helper_answer(EIO,
-		"cannot restore '%s': %s (remove that file to start the guest afresh)",
+		"cannot restore '%s': %s (remove that file to boot the guest normally)",
 		request->argument, why);
 }
 
@@ -102,7 +102,7 @@ static const char *find_objection(const struct virt_request *request, const char
 		return *ret_why;
 	if (*request->uuid ? strcmp(image.uuid, request->uuid) != 0
 			   : strcmp(image.name, request->name) != 0)
-		return "it is of another guest";
+		return "it belongs to another guest";
 	return NULL;
 }
 

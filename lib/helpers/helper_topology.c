@@ -75,7 +75,7 @@ int main(void)
 	int count;
 
 	if (helper_request(request, sizeof(request), fields) < 0)
-		return helper_answer(EPROTO, "the request makes no sense");
+		return helper_answer(EPROTO, "the request is malformed");
 	interrupt_cpus(fields[0], &interrupted); /* or none */
 	if (hwloc_topology_init(&topology) < 0)
 		return helper_answer(errno, "hwloc cannot start");

@@ -130,7 +130,7 @@ static int do_memory(virDomainPtr domain, const struct virt_request *request)
 	bool plugged = false;
 
 	if (sscanf(request->argument, "%lld\t%lld\t%lld", &bytes, &until, &reserved) != 3)
-		return helper_answer(EPROTO, "the request makes no sense");
+		return helper_answer(EPROTO, "the request is malformed");
 	if (!now || !total)
 		return virt_answer_error();
 	wanted = bytes / 1024;
@@ -166,7 +166,7 @@ static int do_vcpus(virDomainPtr domain, const struct virt_request *request)
 	char why[512];
 
 	if (sscanf(request->argument, "%d\t%lld", &wanted, &until) != 2)
-		return helper_answer(EPROTO, "the request makes no sense");
+		return helper_answer(EPROTO, "the request is malformed");
 	if (maximum < 0 || now < 0)
 		return virt_answer_error();
 	if (now == wanted)
@@ -220,10 +220,10 @@ static int do_change(const struct virt_request *request)
 	long long kib;
 
 	if (sscanf(request->argument, "%lld\t%d\t%n", &kib, &vcpus, &begin) != 2 || !begin)
-		return helper_answer(EPROTO, "the request makes no sense");
+		return helper_answer(EPROTO, "the request is malformed");
 	from = strchr(request->argument + begin, '\t');
 	if (!from)
-		return helper_answer(EPROTO, "the request makes no sense");
+		return helper_answer(EPROTO, "the request is malformed");
 	to = strndup(request->argument + begin, (size_t)(from++ - request->argument) - begin);
 	if (!to)
 		return helper_answer(ENOMEM, "out of memory");
@@ -281,7 +281,7 @@ static int do_room(const struct virt_request *request)
 	int begin = 0;
 
 	if (sscanf(request->argument, "%lld\t%n", &reserved, &begin) != 1 || !begin)
-		return helper_answer(EPROTO, "the request makes no sense");
+		return helper_answer(EPROTO, "the request is malformed");
 	xml = read_xml(request, request->argument + begin);
 	if (xml && virt_dom0_has_room(request->connection, xml, reserved))
 		return helper_answer(0, "there is room");
@@ -363,7 +363,7 @@ static int do_pin(virDomainPtr domain, const struct virt_request *request)
 		int r;
 
 		if (cpu_set_parse(list, &set) < 0)
-			return helper_answer(EPROTO, "the request makes no sense");
+			return helper_answer(EPROTO, "the request is malformed");
 		for (int id = 0; id < CPU_MAX; id++)
 			if (CPU_ISSET((size_t)id, &set))
 				VIR_USE_CPU(map, id);

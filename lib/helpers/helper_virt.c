@@ -160,7 +160,7 @@ static bool end_in_xen(const struct virt_request *request)
 
 	if (r == 1)
 		helper_answer(EBUSY,
-			"Xen has its domain %d, which libvirt does not know (end that: xl destroy %d)",
+			"Xen has its domain %d, which libvirt does not know (stop it with: xl destroy %d)",
 			guest.id, guest.id);
 	else if (r < 0)
 		helper_answer(-r, "cannot ask Xen: %s", strerror(-r));
@@ -184,7 +184,7 @@ static bool end_forgotten(const struct virt_request *request)
 	if (process_wait(&process, &deadline) == 0)
 		return true;
 	helper_answer(EBUSY,
-		"libvirt has forgotten it, but its process %d runs (end that: kill -KILL %d)",
+		"libvirt has forgotten it, but its process %d runs (stop it with: kill -KILL %d)",
 		(int)process.pid, (int)process.pid);
 	return false;
 }

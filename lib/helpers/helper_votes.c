@@ -176,7 +176,7 @@ int main(void)
 	if (error == CS_OK)
 		error = find_votes(handle, named ? &map : NULL, text, sizeof(text));
 	if (error != CS_OK)
-		return helper_answer(EIO, "corosync does not tell its votes: error %d", error);
+		return helper_answer(EIO, "corosync does not report its votes: error %d", error);
 	add_tie(text, sizeof(text));
 	add_device(text, sizeof(text));
 	return helper_answer(0, "%s", text);

@@ -90,7 +90,7 @@ int main(void)
 
 	log_open("window", "");
 	if (r < 0)
-		return helper_answer(-r, "the request makes no sense");
+		return helper_answer(-r, "the request is malformed");
 	if (strcmp(fields[0], "settle") == 0)
 		return settle_all();
 	return open_or_close(fields[0], fields[1], fields[2], fields[3], fields[4]);

@@ -32,7 +32,7 @@ static int answer_size(const char *text, size_t size)
 		r = domain_size_parse(text, size, &domain);
 	}
 	if (r < 0)
-		return helper_answer(-r, "it does not say how large the guest is");
+		return helper_answer(-r, "it does not specify the guest's memory");
 	return helper_answer(0, "%lld %lld", domain.cpus, domain.memory);
 }
 
@@ -81,7 +81,7 @@ int main(void)
 	ssize_t size;
 
 	if (!text || helper_request(request, sizeof(request), fields) < 0)
-		return helper_answer(EPROTO, "the request makes no sense");
+		return helper_answer(EPROTO, "the request is malformed");
 	size = file_read(fields[0], text, DOMAIN_XML_MAX + 1);
 	if (size < 0)
 		return helper_answer((int)-size, "%s", strerror((int)-size));

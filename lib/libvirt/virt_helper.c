@@ -103,7 +103,7 @@ int virt_serve(const struct virt_verb *verbs)
 	int r;
 
 	if (helper_request(buffer, sizeof(buffer), fields) < 0)
-		return helper_answer(EPROTO, "the request makes no sense");
+		return helper_answer(EPROTO, "the request is malformed");
 	request = (struct virt_request){ .verb = fields[0],
 		.uri = fields[1],
 		.uuid = fields[2],
@@ -113,7 +113,7 @@ int virt_serve(const struct virt_verb *verbs)
 	while (verbs->verb && strcmp(verbs->verb, request.verb) != 0)
 		verbs++;
 	if (!verbs->verb)
-		return helper_answer(EPROTO, "there is no verb '%s'", request.verb);
+		return helper_answer(EPROTO, "unknown operation '%s'", request.verb);
 	virSetErrorFunc(NULL, ignore_error);
 	request.connection = virConnectOpen(request.uri);
 	if (!request.connection)

@@ -58,10 +58,10 @@ static int end_saver(virDomainPtr domain, const struct deadline *deadline)
 	while ((r = xen_save_end(id)) == 1) {
 		if (deadline_left(deadline) == 0)
 			return helper_answer(EBUSY,
-				"its migration has not ended, although its saver was told to");
+				"its migration is still running, although the save process was told to exit");
 		poll(NULL, 0, LOOK_INTERVAL);
 	}
-	return r < 0 ? helper_answer(-r, "its saver cannot be ended: %s", strerror(-r))
+	return r < 0 ? helper_answer(-r, "its save process cannot be stopped: %s", strerror(-r))
 		     : helper_answer(0, "over");
 }
 
@@ -83,7 +83,7 @@ int virt_job_end(virDomainPtr domain, const struct virt_request *request)
 			return post_copy
 				       ? helper_answer(EINPROGRESS, "it is still in post-copy")
 				       : helper_answer(EBUSY,
-						 "its migration has not ended, although it was aborted");
+						 "its migration is still running, although it was aborted");
 		if (!post_copy)
 			virDomainAbortJob(domain);
 		poll(NULL, 0, LOOK_INTERVAL);

@@ -113,7 +113,7 @@ int virt_set_save_aside(
 		return -1;
 	}
 	add_note(notes,
-		"is booted, and not restored from its managed save of %s, as its disks may have changed since (that save is now '%s')",
+		"is booted, and not restored from its managed save of %s, because its disks may have changed since (that save is now '%s')",
 		problem_time(file.st_mtime, when), path);
 	return 0;
 }
@@ -140,7 +140,7 @@ void virt_note_start(
 		domain_firmware_parse(xml, strlen(xml), &firmware) < 0)
 		return;
 	if (*firmware.tpm && !*request->uuid && virDomainIsPersistent(domain) == 0)
-		add_note(notes, "has a new TPM after each start, as its XML has no <uuid>");
+		add_note(notes, "has a new TPM after each start, because its XML has no <uuid>");
 	else
 		note_place(notes, "TPM", firmware.tpm);
 	note_place(notes, "UEFI variables", firmware.variables);

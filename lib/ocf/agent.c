@@ -205,8 +205,8 @@ static void give_up(int signal)
 	(void)signal;
 	if (prints_status)
 		write_at_end(STDOUT_FILENO, MAY_RUN "\n");
-	write_at_end(STDERR_FILENO, "ocf-exit-reason:the action had to be ended at its deadline "
-				    "(the trace shows the step: OCF_TRACE_RA=1)\n");
+	write_at_end(STDERR_FILENO, "ocf-exit-reason:the action was aborted at its deadline (the "
+				    "trace shows the step: OCF_TRACE_RA=1)\n");
 	_exit(OCF_ERR_GENERIC);
 }
 
@@ -294,8 +294,8 @@ static enum ocf check_api(void)
 
 	if (!major || strcmp(major, "1") == 0)
 		return OCF_SUCCESS;
-	return ocf_fail(OCF_ERR_ARGS, 0, "use a cluster that speaks version 1",
-		"cannot speak version '%.20s' of the OCF resource agent API", major);
+	return ocf_fail(OCF_ERR_ARGS, 0, "use a cluster manager that supports version 1",
+		"does not support version '%.20s' of the OCF resource agent API", major);
 }
 
 int agent_main(const struct ra_agent *agent, int argc, char **argv)

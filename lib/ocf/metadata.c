@@ -91,7 +91,7 @@ static void xml_param(FILE *to, const struct param *row, const char *name)
 	char same[128];
 	bool alias = name != row->name;
 
-	snprintf(same, sizeof(same), "Another name of %s.", row->name);
+	snprintf(same, sizeof(same), "Alias of %s.", row->name);
 	fprintf(to, "    <parameter name=\"%s\"", name);
 	if (row->unique_group && !alias)
 		fprintf(to, " unique=\"1\" unique-group=\"%s\"", row->unique_group);
@@ -335,9 +335,11 @@ void metadata_man(const struct ra_agent *agent, FILE *to)
 	fputs(".SH ACTIONS\n", to);
 	for (const struct ra_action *action = agent->actions; action->name; action++)
 		man_action(to, action);
-	fputs(".SH EXIT STATUS\n0 success, 1 failed, 2 wrong on this node, 3 no such action, "
-	      "4 not allowed, 5 missing on this node, 6 wrong on every node, 7 not running, "
-	      "8 promoted, 9 failed while promoted, 190 degraded, 191 degraded while promoted\\&.\n",
+	fputs(".SH EXIT STATUS\n"
+	      "0 success, 1 failed, 2 invalid configuration on this node, 3 action not "
+	      "implemented, 4 insufficient privileges, 5 not installed on this node, 6 invalid "
+	      "configuration on every node, 7 not running, 8 promoted, 9 failed while promoted, "
+	      "190 degraded, 191 degraded while promoted\\&.\n",
 		to);
 	man_examples(agent, to);
 	metadata_see_also(self, to);

@@ -101,7 +101,7 @@ char *ring_ask(const char *verb, const char *argument, const struct deadline *de
 		end[strcspn(end, "\n")] = '\0';
 		set_why(0, *end ? end + 1 : end, why, size);
 	} else {
-		error = -set_why(EPROTO, "ringd ended before it answered", why, size);
+		error = -set_why(EPROTO, "ringd exited before it answered", why, size);
 	}
 	free(text);
 	errno = (int)error;

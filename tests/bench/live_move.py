@@ -20,7 +20,7 @@ from screen import Screen
 RUNS = 6
 MIRROR, FILE = "g1", "g5"
 DISK = "g5.img"  # one file with a name in the folder of each host
-STILL = r"migrated guest '{}' to .*stood still for (\d+) ms of (\d+)"
+STILL = r"migrated guest '{}' to .*was paused for (\d+) ms of (\d+)"
 SECONDS = 180
 ASKING = ["--path", "/stamp", "--interval", "0.025", "--echoes", "4", "--timeout", "2"]
 EVENTS = "qemu-events"  # in the folder of each host

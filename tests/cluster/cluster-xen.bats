@@ -79,7 +79,7 @@ kill_agent() {
 	script x2 x1 <<-'END' 3>&- &
 		until_true 60 id_of move
 		probe 1 move
-		said "is here only in part: a migration has not ended"
+		said "is only partly here: a migration has not finished"
 		try 0 move migrate_from
 		try 0 move monitor OCF_RESKEY_CRM_meta_interval=10000
 	END
@@ -110,7 +110,7 @@ kill_agent() {
 	memory=600 xen_guest big pv
 	script x1 x2 <<-'END'
 		virsh -c $THERE create --paused $GUESTS/twin.xml
-		refused move "a guest of its UUID runs there already"
+		refused move "a guest with its UUID already runs there"
 		virsh -c $THERE destroy twin
 		virsh -c $THERE create --paused $GUESTS/big.xml
 		refused move "MiB free, and 0 MiB that dom0 can give"
@@ -131,7 +131,7 @@ kill_agent() {
 		try 1 move migrate_to OCF_RESKEY_CRM_meta_timeout=75000
 		((SECONDS < 75)) || fail "after $SECONDS s"
 		tc qdisc del dev eth0 root
-		said "it was aborted as it did not end in"
+		said "it was aborted because it did not finish in"
 		said "it keeps running here"
 		probe 0 move
 		unknown_there move

@@ -109,7 +109,7 @@ have_answers() { # MORE
 # For how long a guest stood still, in ms, by the agent on the node that it left.
 gap() { # GUEST NODE
 	tail -n "+$((said[$2] + 1))" "$STATE/log/$2/messages" |
-		sed -n "s/.*migrated guest '$1' to .*stood still for \([0-9]*\) ms.*/\1/p"
+		sed -n "s/.*migrated guest '$1' to .*was paused for \([0-9]*\) ms.*/\1/p"
 }
 
 # No request failed, and no guest was silent from one answer to the next for longer than it stood
@@ -131,7 +131,7 @@ none_lost() { # NODE that they left
 				print "requests:", NR, "longest silence:", longest, "s"
 			}' "$BATS_TEST_TMPDIR/$guest"
 		[ ${#lines[@]} = 1 ] || fail "$guest: $output"
-		echo "# $guest stood still for $gap ms; $output" >&3
+		echo "# $guest was paused for $gap ms; $output" >&3
 	done
 }
 

@@ -127,8 +127,8 @@ run_step() { # PATTERN
 	running "$NODE"
 	plan KVM-02
 	run ! grep relevo_forget_cluster plan
-	refused "both call themselves 'kvm-02'" kvm-02.example.org
-	refused "both call themselves 'kvm-02'" 192.0.2.2
+	refused "both have the host name 'kvm-02'" kvm-02.example.org
+	refused "both have the host name 'kvm-02'" 192.0.2.2
 }
 
 @test "each new cluster has a name of its own, and qnetd must not serve that name yet" {

@@ -178,7 +178,7 @@ begin_slow_backup() {
 	start_counting_guest
 	path=$(relevo backup guest "$folder")
 	run -2 relevo restore "$path" --name=copy
-	[[ $output = *"there is no place for disk 'hda'"* ]]
+	[[ $output = *"there is no destination for disk 'hda'"* ]]
 	mkdir "$BATS_TEST_TMPDIR/copies"
 	run -0 relevo restore "$path" --name=copy --disks="$BATS_TEST_TMPDIR/copies"
 	until_true 30 grep -qa 'written ' "$BATS_TEST_TMPDIR/serial"
@@ -309,7 +309,7 @@ begin_slow_backup() {
 	[[ $output = "$precious"/guest-* ]] || fail "$output"
 	chown -h nobody "$BATS_TEST_TMPDIR/link"
 	run --separate-stderr -2 relevo backup guest "$BATS_TEST_TMPDIR/link"
-	[[ $stderr = *"(a link there is not root's alone: name the place where it leads)" ]] || fail "$stderr"
+	[[ $stderr = *"(a link there is not controlled by root alone: give the path of its target)" ]] || fail "$stderr"
 }
 
 @test "a backup ends when the guest is stopped, and does not hold that up" {

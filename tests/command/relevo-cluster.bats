@@ -110,5 +110,5 @@ row() { # WORDS AS grep -E HAS THEM
 @test "without a quorum it works, and says so" {
 	lab kill a
 	lab kill b
-	until_true 60 lab run c sh -c 'relevo status | grep -q "^! this part of the cluster has no quorum$"'
+	until_true 60 lab run c sh -c 'relevo status | grep -q "^! this partition has no quorum$"'
 }

@@ -75,7 +75,7 @@ has_no_error() { # NODE
 @test "messages in clear, until somebody follows the advice while the cluster runs" {
 	local node joined
 	doctor a
-	[[ $output == *"(encryption): corosync on 'a' sends its messages unsigned and in clear"* ]] || fail "$output"
+	[[ $output == *"(encryption): corosync on 'a' sends its messages unsigned and in clear text"* ]] || fail "$output"
 	joined=$(members)
 	lab run a corosync-keygen >/dev/null
 	lab run a cat /etc/corosync/authkey >"$STATE/authkey"

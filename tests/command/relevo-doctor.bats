@@ -180,8 +180,8 @@ without() { # ID OF A CONSTRAINT
 	crm_resource --resource g1 --delete-parameter mirrors
 	crm_resource --resource r1 --delete-parameter role_by
 	meta m1 promotable true
-	finds mirror-role "constraint 'g1-after-m1' also holds for a DRBD resource that is not promoted"
-	finds mirror-role "constraint 'g1-on-m1' also holds for a DRBD resource that is not promoted"
+	finds mirror-role "constraint 'g1-after-m1' also applies to a DRBD resource that is not promoted"
+	finds mirror-role "constraint 'g1-on-m1' also applies to a DRBD resource that is not promoted"
 	finds live-move "guest 'g1' has allow-migrate, but its DRBD resource 'm1' cannot be dual-primary"
 	mend
 	run -0 cibadmin --query --xpath "//rsc_colocation[@id='g1-on-m1']"

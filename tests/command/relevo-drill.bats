@@ -114,7 +114,7 @@ refuses() { # WHAT IT SAYS, WORDS OF THE CALL
 @test "a move: clients notice a silence, the next drill compares it, and all is back" {
 	run -0 drill move web --yes
 	[[ $output == *"web stops on a and starts on b"* ]]
-	[[ $output == *"web went from a to b, and is back"*"$ADDRESS kept a client waiting for "[0-9]* ]]
+	[[ $output == *"web went from a to b, and is back"*"$ADDRESS had a longest downtime of "[0-9]* ]]
 	all_home
 	no_trace
 	[ "$(report move-web "r['ok'], r['clients'][0]['name']")" = "True $ADDRESS" ]
@@ -319,7 +319,7 @@ assert [one['home'] for one in json.load(sys.stdin)['services']] == ['a', 'a']"
 	no_move "add --yes" job b </dev/null
 	stickiness job 10
 	no_move "'job' would leave 'b' again at once: its resource-stickiness is too low" job b --yes
-	advice=${output#*this holds it: }
+	advice=${output#*to keep it there: }
 	[[ $advice == *" 150)" ]] || fail "$output"
 	lab run c sh -c "${advice%)}"
 	no_move "add --yes" job b </dev/null

@@ -212,7 +212,7 @@ is_restarted() { # NODE
 @test "packages that fail stop it: it says where, and --end brings all back" {
 	touch "$STATE/fail"
 	run -1 lab run c relevo drain --upgrade --yes
-	[[ $output == *"a: its packages are not upgraded"*"E: no space left"*"Stopped at a, whose services run elsewhere. Run the same command again to resume"* ]] ||
+	[[ $output == *"a: its packages could not be upgraded"*"E: no space left"*"Stopped at a, whose services run elsewhere. Run the same command again to resume"* ]] ||
 		fail "$output"
 	[ "$(list upgraded)" = "a a" ] # once more after dpkg has ended what was interrupted
 	[ "$(place address)" = b ]
@@ -284,7 +284,7 @@ with open(\"/var/lib/apt/lists/lock\", \"w\") as lock:
 	lab run b sh -c 'mkdir -p /run/relevo; exec 9>/run/relevo/plan-.upgrade; flock 9; sleep 4' &
 	until_true 5 lab run b sh -c '! flock -n /run/relevo/plan-.upgrade true'
 	run -2 lab run c relevo drain --upgrade --yes
-	[[ $output == *"another relevo upgrades, on b"* ]] || fail "$output"
+	[[ $output == *"another rolling upgrade is running on b"* ]] || fail "$output"
 	wait $!
 	[ "$(list upgraded)$(list restarted)" = "" ]
 	done_with
@@ -296,7 +296,7 @@ with open(\"/var/lib/apt/lists/lock\", \"w\") as lock:
 	: >"$STATE/kernel"
 	lab run c relevo drain --upgrade --yes --limit=10s --command="$resync; uname -n >>/run/lab/upgraded" \
 		>"$BATS_TEST_TMPDIR/said" 2>&1 3>&- &
-	until_true 10 grep -q "Late after 1. s: DRBD resource 'r0' is not up to date: 'a' synchronises it (55%)" "$BATS_TEST_TMPDIR/said" ||
+	until_true 10 grep -q "Delayed after 1. s: DRBD resource 'r0' is not up to date: 'a' synchronises it (55%)" "$BATS_TEST_TMPDIR/said" ||
 		fail "$(cat "$BATS_TEST_TMPDIR/said")"
 	[ "$(list upgraded) $(place address) $(place job)" = "a b b" ]
 	lab run a attrd_updater --name mirror-r0-resync --delete

@@ -191,7 +191,7 @@ refused() { # WORDS ARGUMENT...
 	chown -hR nobody "$folder"
 	run -0 relevo restore "$backup" --name=copy --disks="$folder" --stopped
 	qemu-img compare "$disk" "$folder/copy-hda.qcow2"
-	refused "'$folder/up/other-hda.qcow2': a link there is not root's alone" \
+	refused "'$folder/up/other-hda.qcow2': a link there is not controlled by root alone" \
 		"$backup" --name=other --disks="$folder/up" --stopped
 	[ "$(cat "$BATS_TEST_TMPDIR/precious")" = precious ]
 }
@@ -219,7 +219,7 @@ refused() { # WORDS ARGUMENT...
 }
 
 @test "a second guest has files, a UUID and addresses of its own, and takes no name that is used" {
-	refused "there is no place for disk 'hda' (--disks=DIRECTORY" "$backup" --name=copy
+	refused "there is no destination for disk 'hda' (--disks=DIRECTORY" "$backup" --name=copy
 	run -0 relevo restore "$backup" --name=copy --stopped --disks="$BATS_TEST_TMPDIR"
 	qemu-img compare "$disk" "$BATS_TEST_TMPDIR/copy-hda.qcow2"
 	virsh dumpxml copy >"$BATS_TEST_TMPDIR/copy.xml"
@@ -305,7 +305,7 @@ refused() { # WORDS ARGUMENT...
 	refused "is incomplete" "$backup.unfinished"
 	refused "cannot read the backup '/nowhere': No such file" /nowhere
 	refused "is not a backup: cannot read" /var/log
-	refused "'$backup.unfinished' is one directory too many (name only one" "$backup" "$backup.unfinished"
+	refused "'$backup.unfinished' is an extra directory (name only one" "$backup" "$backup.unfinished"
 	refused "'hda=x' is not DISK=PLACE with an absolute path" "$backup" hda=x
 	refused "the backup has no disk for 'HDA=/x' (it has hda)" "$backup" HDA=/x
 	refused "'/dev/null': it is not a file" "$backup" hda=/dev/null

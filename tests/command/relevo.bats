@@ -548,7 +548,7 @@ watched() { # TIMES
 	grep -q '^relevo_cluster_up 1$' exporter/relevo.prom
 	[ ! -L exporter/relevo.prom ]
 	run -2 relevo metrics --output="$PWD/exporter/below/relevo.prom"
-	[[ $output == *"/below/relevo.prom': "*" (a link there is not root's alone: name the place where it leads)" ]] ||
+	[[ $output == *"/below/relevo.prom': "*" (a link there is not controlled by root alone: give the path of its target)" ]] ||
 		fail "$output"
 	[ "$(ls outside)" = precious ]
 	[ "$(cat outside/precious)" = precious ]
@@ -596,7 +596,7 @@ complaints() { # FILE
 	run -0 complaints page.html
 	[ -z "$output" ] || fail "$output"
 	[ "$(stat -c %s page.html)" -lt 40000 ]
-	grep -q '<title>✔ All is well, but a lost site would need a manual failover' page.html
+	grep -q '<title>✔ No problems, but a lost site would need a manual failover' page.html
 	grep -q '<summary>If a fails now: 3 move to b within 3' page.html
 	grep -q 'If the whole site is lost.*failover is manual.*relevo join b --watchdog' page.html
 	refused "--json and --html exclude each other" relevo status --html --json
@@ -605,7 +605,7 @@ complaints() { # FILE
 @test "page: with watchdog fencing the headline promises the failover of a site" {
 	crm_attribute --name stonith-watchdog-timeout --update 20s
 	run -0 relevo status --html
-	[[ $output == *"<title>✔ All is well, even if a site failed now"*"automatic failover"* ]] || fail "$output"
+	[[ $output == *"<title>✔ No problems, and all services would survive a site failure"*"automatic failover"* ]] || fail "$output"
 }
 
 @test "page: what others wrote stays text, and a command with it stays one" {

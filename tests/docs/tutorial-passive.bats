@@ -116,7 +116,7 @@ starts_alone() { # RECORD
 		<rule id='r' role='Promoted' score='-INFINITY'><expression id='e' attribute='#uname' operation='ne' value='d'/>
 		</rule></rsc_location>"
 	run -2 relevo leave d --yes --is-wiped
-	[[ $output == *"the newest data of DRBD resource 'g1' are on 'd'"* ]] || fail "$output"
+	[[ $output == *"the newest data of DRBD resource 'g1' is on 'd'"* ]] || fail "$output"
 	lab run b cibadmin --delete --xpath "//rsc_location[@id='$id']"
 	relevo leave d --yes --is-wiped
 	starts_alone "$last"

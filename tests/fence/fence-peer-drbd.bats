@@ -181,7 +181,7 @@ cluster_is_whole() {
 	healed
 	run -0 call a unfence-peer
 	run -0 lab run a $HANDLER --explain r0
-	[[ $output == *"keeps nobody from being promoted"* ]]
+	[[ $output == *"prevents no promotion"* ]]
 	run -1 call a fence-peer
 	[[ $output == *"connected again"* ]]
 	no_constraint
@@ -219,7 +219,7 @@ cluster_is_whole() {
 	until_true 60 explained 'b was down, and is joining'
 	lab run a date -s '90 seconds ago' # its fencing was just now
 	run -7 call a fence-peer
-	[[ $output == *"the peer was fenced, and is only on its way back"* ]]
+	[[ $output == *"the peer was fenced, and is still rejoining"* ]]
 	lab run a date -s '90 seconds'
 	lab run b sh -c 'setsid -f pacemakerd >/dev/null 2>&1'
 	until_true 90 cluster_is_whole
@@ -238,7 +238,7 @@ cluster_is_whole() {
 }
 
 says_it_waits() { # NODE: its handler, after --timeout
-	lab run "$1" grep -qa "I/O is frozen until .*: the peer is lost and not fenced yet" /var/log/messages
+	lab run "$1" grep -qa "I/O is suspended until .*: the peer is lost and not fenced yet" /var/log/messages
 }
 
 @test "a peer that is lost and that nobody can fence: I/O waits until a person says that it is off" {

@@ -122,7 +122,7 @@ allowed() {
 	[ "$(allowed)" = "a d" ]
 	disks UpToDate 1:UpToDate 2:Outdated 3:UpToDate
 	run -0 call 0 unfence-peer 1 0x0000000B
-	[[ $output == *"lets a,d,b be promoted, and nobody else"* ]]
+	[[ $output == *"lets only a,d,b be promoted until"* ]]
 	[ "$(allowed)" = "a b d" ]
 	run -0 call 0 unfence-peer 1 0x0000000B
 	[ "$(allowed)" = "a b d" ]

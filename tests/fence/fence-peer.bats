@@ -178,7 +178,7 @@ write_cib_without_c() {
 	run -0 ask look a b a
 	[[ $output == "error "*cibadmin* ]]
 	run -0 ask look "a'b" b a
-	[[ $output == "error "*"makes no sense" ]]
+	[[ $output == "error "*"is malformed" ]]
 }
 
 @test "without DRBD, a cluster or sense the handler returns 1, and says why" {
@@ -264,7 +264,7 @@ set_properties() {
 	[[ $output == *"the peer is lost and not fenced yet"* ]] || fail "$output"
 	for _ in 1 2 3; do
 		run -1 call_handler c --timeout 1
-		[[ $output == *"this promotion was in vain just now"* ]] || fail "$output"
+		[[ $output == *"this promotion has just failed"* ]] || fail "$output"
 	done
 	run -1 call_handler c --timeout 1
 	[[ $output == *"the peer is lost and not fenced yet"* ]] || fail "$output"
@@ -370,7 +370,7 @@ set_properties() {
 	printf '%s\n' "relevo-state 1" resource=r0 >/run/relevo/mirror-r0
 	rm -f /run/relevo/unfenced-r0
 	run -1 call_handler c
-	[[ $output == *"this node's disk is not good enough: the peer may have newer data"* ]] || fail "$output"
+	[[ $output == *"this node's disk is not UpToDate: the peer may have newer data"* ]] || fail "$output"
 	echo follows=yes >>/run/relevo/mirror-r0 # it has seen c, as primary
 	run -7 call_handler c
 	rm /run/relevo/mirror-r0
@@ -405,10 +405,10 @@ write_cib_without_b() {
 @test "while I/O is frozen the handler goes on after its time, until the peer is fenced" {
 	write_cib_without_b
 	call_handler c --timeout 1 >"$BATS_TEST_TMPDIR/said" 2>&1 3>&- &
-	until_true 20 grep -q "I/O is frozen until .* 'c': the peer is lost and not fenced yet" "$BATS_TEST_TMPDIR/said"
+	until_true 20 grep -q "I/O is suspended until .* 'c': the peer is lost and not fenced yet" "$BATS_TEST_TMPDIR/said"
 	run ! grep -q "$ID" "$CIB_file"
 	run -0 with_drbd9 a $HANDLER --explain r0 c
-	[[ $output == *"I/O         is frozen until "*": stonith_admin --confirm c"* ]] || fail "$output"
+	[[ $output == *"I/O         is suspended until "*": stonith_admin --confirm c"* ]] || fail "$output"
 	fence_twice "2026-11-21 11:40:25Z" "$(date -u '+%F %TZ')"
 	cp "$CIB_file" "$BATS_TEST_TMPDIR/next"
 	sed -i 's|<status>|&<node_state id="3" uname="c" in_ccm="false" crmd="offline" join="down" expected="down"/>|' \
@@ -426,7 +426,7 @@ write_cib_without_b() {
 		write_cib_without_b
 		fake_disks DUnknown
 		call_handler c --timeout 1 >"$BATS_TEST_TMPDIR/said" 2>&1 3>&- &
-		until_true 20 grep -q "I/O is frozen until" "$BATS_TEST_TMPDIR/said"
+		until_true 20 grep -q "I/O is suspended until" "$BATS_TEST_TMPDIR/said"
 		eval "$last"
 		code=0
 		wait $! || code=$?
@@ -440,7 +440,7 @@ write_cib_without_b() {
 	write_cib_without_b
 	fake drbdadm <<<'echo "$*" >"${0%/*}/../resumed"'
 	call_handler c --timeout 1 >"$BATS_TEST_TMPDIR/said" 2>&1 3>&- &
-	until_true 20 grep -q "I/O is frozen until" "$BATS_TEST_TMPDIR/said"
+	until_true 20 grep -q "I/O is suspended until" "$BATS_TEST_TMPDIR/said"
 	handler=$(pgrep -f "^$HANDLER --timeout 1")
 	kill -KILL "$(ps -o ppid= "$handler")"
 	set_properties stonith-enabled=false

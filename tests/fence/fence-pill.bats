@@ -204,7 +204,7 @@ cluster_says() { # IN_CCM CRMD QUORATE
 		(until mailbox_is 3 "${disks[@]}"; do sleep 0.1; done; put_mailbox "$byte") 3>&- &
 		SECONDS=0
 		PCMK_service=pacemaker-fenced fence -1 action=off
-		one_line "was taken out of its slot"
+		one_line "was removed from its slot"
 		((SECONDS < 300))
 		wait $!
 		until_true 10 receipt_has result failed
@@ -277,7 +277,7 @@ cluster_says() { # IN_CCM CRMD QUORATE
 	put_mailbox '\4' "${disks[1]}"
 	for action in off reboot on status; do
 		fence -1 action=$action
-		one_line "the sbd of 'b' was told to end"
+		one_line "the sbd of 'b' was told to exit"
 		[[ $stderr == *"run 'fence_pill -d $three message b clear'"* ]]
 	done
 	mailbox_is 4 "${disks[1]}"
@@ -297,7 +297,7 @@ cluster_says() { # IN_CCM CRMD QUORATE
 	make_disks "${disks[@]}"
 	fence -1 action=off plug=b,c
 	fence -1 action=status plug=c
-	one_line "'c' has no slot on most of the disks"
+	one_line "'c' has no slot on a majority of the disks"
 }
 
 @test "two that end one node at once both succeed" {
@@ -318,7 +318,7 @@ cluster_says() { # IN_CCM CRMD QUORATE
 	mailbox_is 3 "${disks[0]}" "${disks[1]}"
 	fence -0 action=list
 	[ "$output" = $'a,\nb,' ]
-	one_line "most of the disks are good, but '${disks[2]}' No such file or directory"
+	one_line "a majority of the disks is usable, but '${disks[2]}' No such file or directory"
 	fence -0 action=monitor
 	rm "${disks[1]}"
 	for action in off reboot on status list list-status monitor; do
@@ -333,7 +333,7 @@ cluster_says() { # IN_CCM CRMD QUORATE
 @test "a node needs a slot on most of the disks" {
 	"$FENCE" -d "${disks[0]}" allocate c
 	fence -1 action=off plug=c
-	one_line "'c' has no slot on most of the disks"
+	one_line "'c' has no slot on a majority of the disks"
 	"$FENCE" -d "${disks[1]}" allocate c
 	fence -0 action=off plug=c
 }
@@ -443,7 +443,7 @@ fails_in_time() { # WORDS NAME=VALUE...
 	mailbox_is 0
 	MSGWAIT=3 make_disks "${disks[2]}"
 	fence -1 action=off
-	one_line "the disks differ in their times"
+	one_line "the disks have different timeouts"
 	fence -1 action=monitor
 }
 
@@ -510,7 +510,7 @@ fails_in_time() { # WORDS NAME=VALUE...
 	run -1 --separate-stderr "$FENCE" -d "${disks[0]}" message b test
 	one_line "'${disks[0]}' has a pill for this node that was not read yet"
 	mailbox_is 3
-	for message in clear exit; do
+	for message in clear text exit; do
 		run -0 "$FENCE" -d "${disks[0]}" message B $message
 	done
 	mailbox_is 4
@@ -535,7 +535,7 @@ fails_in_time() { # WORDS NAME=VALUE...
 	refused "the whole command is 'allocate NODE'" -d "$d" allocate
 	refused "the whole command is 'message NODE MESSAGE'" -d "$d" message b
 	refused "it is not a message" -d "$d" message b poison
-	refused "it has no slot on most of the disks" -d "$d" message c off
+	refused "it has no slot on a majority of the disks" -d "$d" message c off
 	refused "a name has 1 to 63 bytes" -d "$d" allocate "$long"
 	refused "a name has 1 to 63 bytes" -d "$d" allocate ""
 	for bad in 0 -1 x 3601 99999999999999999999; do
@@ -562,10 +562,10 @@ fails_in_time() { # WORDS NAME=VALUE...
 		[ ! -s "$new" ]
 		cmp "$2" "$BATS_TEST_TMPDIR/before"
 	}
-	spared "is an SBD disk with nodes in its slots (find out whose it is; -f overwrites it)" "${disks[0]}"
+	spared "is an SBD disk with nodes in its slots (find out what uses it; -f overwrites it)" "${disks[0]}"
 	head -c 250000 /dev/zero >"$other"
 	put "$other" 65600 _BHRfS_M # btrfs has its magic there
-	spared "holds other data (find out whose it is; -f overwrites it)" "$other"
+	spared "holds other data (find out what uses it; -f overwrites it)" "$other"
 	: >"$other"
 	put "$other" 0 x
 	spared "holds other data" "$other"

@@ -524,9 +524,9 @@ end = socket.socket(socket.AF_UNIX)
 end.connect("/run/relevo/ringd.sock")
 end.send(b"window 20000 open 5000 b vm\tsource\tb\t/etc/drbd.conf\tCr0\n")
 print(end.recv(1000).decode(), end="")'
-	[ "$output" = "error 1 mirror 'r0': it is not up" ]
+	[ "$output" = "error 1 DRBD resource 'r0': it is not up" ]
 	has_no_window b
-	until_true 10 logs b "cannot begin the dual-primary phase of 'vm': mirror 'r0': it is not up"
+	until_true 10 logs b "cannot begin the dual-primary phase of 'vm': DRBD resource 'r0': it is not up"
 }
 
 in_history() { # HOST

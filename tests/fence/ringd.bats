@@ -350,7 +350,7 @@ serves_tcp() { # ADDRESS
 	[ "$output" = "the challenge is refused" ] || fail "$output"
 	[ "$(state guest)" = running ]
 	shows challenges_reflected 2
-	logged "refuses '$CLIENT': it repeats a request of fence_xvm, and has not the key"
+	logged "refuses '$CLIENT': it repeats a request of fence_xvm, and does not have the key"
 }
 
 @test "groups: only their addresses fence their guests, and see them in the list" {
@@ -766,7 +766,7 @@ logged() { # WORDS: of this boot of the node
 	for line in "" open "open 1000" "open 1000 $host" "open 1000 $host vm" "jump 1000 $host $END" \
 		"open x $host $END" "close 0 $host ${END/target/sink}"; do
 		run -0 ask "window 5000 $line"
-		[ "$output" = "error 71 the request makes no sense" ] || fail "$line: $output"
+		[ "$output" = "error 71 the request is malformed" ] || fail "$line: $output"
 	done
 	run -0 ask "window 5000 close 0 nobody $END"
 	[ "$output" = "error 107 ringd does not run on host 'nobody', or not in this cluster" ]
@@ -778,9 +778,9 @@ logged() { # WORDS: of this boot of the node
 	# An older one is closed before that.
 	write_journal vm 1000
 	run -0 ask "window 20000 open 5000 $host $END"
-	[ "$output" = "error 1 mirror 'r0': it is not up" ]
+	[ "$output" = "error 1 DRBD resource 'r0': it is not up" ]
 	left_are ""
-	logged "cannot begin the dual-primary phase of 'vm': mirror 'r0': it is not up"
+	logged "cannot begin the dual-primary phase of 'vm': DRBD resource 'r0': it is not up"
 	exec 9>/run/relevo/windows.lock
 	flock 9
 	run -0 ask "window 1500 close 0 $host $END"

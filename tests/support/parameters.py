@@ -71,7 +71,7 @@ def agent_bad(agent: str, all_of_it: list[Parameter]) -> None:
     more = {"integer": ["x", "1x", "99999999999999999999", "-1", "0x10"], "boolean": ["maybe", "2", "tru"]}
     kept = dict(os.environ)
     for item in all_of_it:
-        another = re.fullmatch(r"Another name of (.*)\.", item.summary)
+        another = re.fullmatch(r"Alias of (.*)\.", item.summary)
         for value in ["a\nb", TOO_LONG, *([""] if item.required else []), *more.get(item.type, [])]:
             os.environ.clear()
             os.environ.update(kept)

@@ -158,8 +158,8 @@ SCENES: dict[str, tuple[dict[str, str], tuple[str, ...], Callable[[Scene], None]
 DRILL = """drill site a at 2026-12-20T15:04:27Z, seen from c: ok
   web went from a to b live, and is back
   the failover took 2.02 s (last time 2.40 s), the failback 2.00 s (last time 2.90 s)
-  192.0.2.100:80 kept a client waiting for 0.48 s (last time 0.57 s) at the longest
-    its 2 separate waits, added up: 0.48 s (last time 0.57 s) during failover, 0.47 s (last time 0.53 s) during failback
+  192.0.2.100:80 had a longest downtime of 0.48 s (last time 0.57 s)
+    total of its 2 outages: 0.48 s (last time 0.57 s) during failover, 0.47 s (last time 0.53 s) during failback
 """
 
 

@@ -83,7 +83,7 @@ static void test_encryption(void)
 	same_text(says(check_encryption), "", "it is not known whether messages are encrypted");
 	facts.encrypted = doctor_is_encrypted(none, "");
 	same_text(says(check_encryption),
-		"corosync on 'a' sends its messages unsigned and in clear", "no packet was");
+		"corosync on 'a' sends its messages unsigned and in clear text", "no packet was");
 	same_text(command, "corosync-cfgtool -R", "what ends that, when all nodes have the key");
 	facts.encrypted =
 		doctor_is_encrypted("stats.knet.handle.tx_crypt_packets (u64) = 1045\n", "");

@@ -76,7 +76,7 @@ static void refused_starts(void)
 			"Failed to connect socket to '/var/run/libvirt/libvirt-sock': Connection refused",
 			"systemctl start libvirtd" },
 		{ DOMAIN_BLOCKED,
-			"libvirtd takes it for running because of '/run/libvirt/qemu/mail-server.xml'",
+			"libvirtd considers it running because of '/run/libvirt/qemu/mail-server.xml'",
 			"mail-server.xml' (stop libvirtd, remove that file, start libvirtd)" },
 		{ DOMAIN_REFUSED,
 			"operation failed: domain 'mail' already exists with uuid 5c1f3e9a-6a4b-4f0e-9a52-0d5d8c1a7b01",

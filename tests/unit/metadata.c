@@ -114,7 +114,7 @@ static void check_params(xmlNode *root)
 	same_property(row, "name", "older");
 	same_property(row, "unique-group", NULL);
 	same_property(row, "reloadable", "1");
-	same_content(child(row, "longdesc", 0), "Another name of text.", "an alias has no text");
+	same_content(child(row, "longdesc", 0), "Alias of text.", "an alias has no text");
 	row = child(list, "parameter", 3);
 	same_property(row, "required", "1");
 	same_property(row, "reloadable", NULL);

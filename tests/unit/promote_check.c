@@ -36,7 +36,7 @@ static void test_cluster(void)
 	facts.quorate = 0;
 	is(&secondary, &facts, PROMOTE_FORBIDDEN, "not quorate");
 	facts.quorate = -ETIMEDOUT;
-	is(&secondary, &facts, PROMOTE_FORBIDDEN, "does not tell");
+	is(&secondary, &facts, PROMOTE_FORBIDDEN, "does not report");
 	facts.quorate = -ENOTCONN; /* pacemaker asks, all the same */
 	is(&secondary, &facts, PROMOTE_FORBIDDEN, "no corosync runs here");
 	facts.quorum = true;

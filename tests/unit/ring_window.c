@@ -293,7 +293,7 @@ static void test_questions(struct ring *ring)
 	says(ETIMEDOUT, "ringd on host 'b' did not answer in time", "one that hangs is given up");
 	ring->quorate = false;
 	ask(ring, "open 2000 b " LINE);
-	says(EPERM, "this part of the cluster has no quorum", "without quorum none is opened");
+	says(EPERM, "this partition has no quorum", "without quorum none is opened");
 	ask(ring, "close 0 b " LINE);
 	same(answers, 0, "... but closed");
 	ring->joined = false;
@@ -345,7 +345,7 @@ static void test_errands(struct ring *ring)
 	same(want(ring, false, 0, 0, ""), 0, "who does not wait is not heard");
 	same(want(ring, false, 24 * 3600 * 1000 + 1, 0, ""), 0, "... nor who waits for ever");
 	ring->quorate = false;
-	same(want(ring, true, 1000, 0, "of 'vm': this part of the cluster has no quorum"), 1,
+	same(want(ring, true, 1000, 0, "of 'vm': this partition has no quorum"), 1,
 		"without quorum none is opened here");
 	same(want(ring, false, 1000, 0, "of 'vm': No such file"), 1, "... but closed");
 	qb_loop_destroy(ring->loop);

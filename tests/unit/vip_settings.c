@@ -143,7 +143,7 @@ static const struct {
 	{ { "ip", "192.0.2.10", "netmask", "-1" }, "netmask", "not a prefix length" },
 	{ { "ip", "192.0.2.10", "netmask", "255.0.255.0" }, "netmask", "not a prefix length" },
 	{ { "ip", "192.0.2.10", "netmask", "x" }, "netmask", "not a prefix length" },
-	{ { "ip", "192.0.2.10/24", "netmask", "25" }, "netmask", "that ip has" },
+	{ { "ip", "192.0.2.10/24", "netmask", "25" }, "netmask", "prefix length in ip" },
 	{ { "ip", "2001:db8::1", "netmask", "129" }, "netmask", "not a prefix length" },
 	{ { "ip", "2001:db8::1", "netmask", "255.255.255.0" }, "netmask", "not a prefix length" },
 	{ { "ip", "192.0.2.10", "nic", ":web" }, "nic", "a link's name" },
@@ -358,7 +358,7 @@ static void more_clones(void)
 {
 	LOAD("ip", "192.0.2.10", "lvs_support", "true", "meta_clone_max", "2");
 	ok(fault.code == OCF_ERR_CONFIGURED && strstr(fault.text, "lvs_support"),
-		"lvs_support does not go with a clone");
+		"lvs_support cannot be used with a clone");
 	LOAD("ip", "192.0.2.10", "lvs_support", "true", "meta_clone_max", "1");
 	ok(!fault.code, "... but with a single instance");
 	LOAD("ip", "192.0.2.10", "meta_clone_max", "many", "meta_clone", "x");

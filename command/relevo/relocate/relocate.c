@@ -684,7 +684,9 @@ int relocate_await_health(struct relocation *relocation)
 			continue;
 		next = deadline_now() + LATE_REPORT_MS;
 		cli_print_line(relocation->output,
-			"Late after %lld s: %s. Until that is resolved, no service returns to %s and no other host is drained. Still waiting; after Ctrl-C, run the same command again to resume.",
+			"Delayed after %lld s: %s. Until that is resolved, no service returns to "
+			"%s and no other host is drained. Still waiting; after Ctrl-C, run the "
+			"same command again to resume.",
 			(deadline_now() - since) / 1000,
 			*relocation->waiting_for ? relocation->waiting_for
 						 : "the cluster has not settled",

@@ -271,7 +271,8 @@ int plan_lock(const struct plan *plan)
 	if (why)
 		cli_error(0, NULL, "nothing was done: %s", why);
 	else if (busy)
-		cli_error(0, "wait for it", "nothing was done: another relevo changes '%s' on %s",
+		cli_error(0, "wait for it",
+			"nothing was done: another relevo command is changing '%s' on %s",
 			plan->subject, busy);
 	if (why || busy)
 		close(steal_fd(&fd));

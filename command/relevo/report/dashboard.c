@@ -157,9 +157,10 @@ static enum mood summarize_health(
 			problems == 1 ? "something needs attention" : "some things need attention");
 	else if (status_site_loss_needs_person(query))
 		snprintf(
-			verdict, size, "All is well, but a lost site would need a manual failover");
+			verdict, size, "No problems, but a lost site would need a manual failover");
 	else if (query->sites > 1)
-		snprintf(verdict, size, "All is well, even if a site failed now");
+		snprintf(verdict, size,
+			"No problems, and all services would survive a site failure");
 	else
 		snprintf(verdict, size, "All is well");
 	return sum.lost || sum.down || !cluster->quorate ? DOWN : problems ? CARE : WELL;

@@ -329,7 +329,7 @@ static void print_drill(const struct cluster_state *cluster, FILE *to)
 	}
 	if (drawn) {
 		html_printf(to,
-			"<div class=\"drill\" tabindex=\"0\"><img alt=\"Where each service was, and when clients had no answer\" src=\"data:image/svg+xml;base64,");
+			"<div class=\"drill\" tabindex=\"0\"><img alt=\"Where each service was, and when clients got no response\" src=\"data:image/svg+xml;base64,");
 		html_put_base64(to, drawn, size);
 		html_printf(to, "\"></div>\n");
 	}

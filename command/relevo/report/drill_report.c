@@ -244,13 +244,11 @@ static void print_client(const json_t *client, const json_t *last, FILE *to)
 	json_int_t count = json_integer_value(json_object_get(client, "silences"));
 	char longest[80], away[80], back[80];
 
-	cli_print_line(to, "  %s kept a client waiting for %s at the longest",
-		json_member(client, "name"),
+	cli_print_line(to, "  %s had a longest downtime of %s", json_member(client, "name"),
 		format_comparison(client, before, "longest_s", longest));
 	if (count < 2)
 		return;
-	cli_print_line(to,
-		"    its %lld separate waits, added up: %s during failover, %s during failback",
+	cli_print_line(to, "    total of its %lld outages: %s during failover, %s during failback",
 		(long long)count, format_comparison(client, before, "silent_away_s", away),
 		format_comparison(client, before, "silent_back_s", back));
 }

@@ -97,7 +97,7 @@ static void find_in_cluster(struct finder *finder)
 		set_advice(finder,
 			"The unreachable nodes may be running all services: check them first. This partition starts nothing until it has quorum again. This lists the members.",
 			"corosync-quorumtool", "-s", NULL);
-		report_problem(finder, "", "this part of the cluster has no quorum");
+		report_problem(finder, "", "this partition has no quorum");
 	}
 	if (finder->query->lacks_dc) {
 		set_advice(finder,

@@ -352,7 +352,7 @@ static const struct {
 	const char *name, *type, *help;
 	void (*show)(const struct view *view);
 } families[] = {
-	{ "relevo_cluster_up", "gauge", "Whether pacemaker answers on this node.", show_up },
+	{ "relevo_cluster_up", "gauge", "Whether Pacemaker answers on this node.", show_up },
 	{ "relevo_cluster_quorate", "gauge", "Whether this partition of the cluster has quorum.",
 		show_quorate },
 	{ "relevo_cluster_fencing_enabled", "gauge", "Whether the cluster fences lost nodes.",

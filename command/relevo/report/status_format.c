@@ -117,8 +117,8 @@ bool status_site_loss_needs_person(const struct cluster_query *query)
 const char *status_seconds_note(const struct cluster_query *query)
 {
 	return query->corosync_conf
-		       ? "Seconds are estimates of detection, fencing, and how long each start took last"
-		       : "Seconds are estimates of fencing and of how long each start took last, without detection";
+		       ? "Times are estimated from failure detection, fencing, and the duration of each last start"
+		       : "Times are estimated from fencing and the duration of each last start, without failure detection";
 }
 
 /*

@@ -156,7 +156,7 @@ static enum exit_code find_remaining_hosts(struct leave *leave, const struct dea
 		}
 		if (!status_find_node(status, nodes[i].name).online)
 			return cli_error(0, "start it, or remove it first",
-				"nothing was done: '%s' is off, and would not learn of it",
+				"nothing was done: '%s' is off, and would keep the old configuration",
 				nodes[i].name);
 		leave->host[leave->count++] = arena_printf("%s", nodes[i].name);
 		leave->remaining = arena_printf(
@@ -237,7 +237,7 @@ static enum exit_code check_fence_constraint(struct leave *leave, const char *mi
 					arena_printf(
 						"let it connect first; only if they are lost: crm configure delete %s",
 						id),
-					"nothing was done: the newest data of DRBD resource '%s' are on '%s'",
+					"nothing was done: the newest data of DRBD resource '%s' is on '%s'",
 					mirror, leave->name);
 	if (*id)
 		words_add(&leave->bans, arena_printf("//constraints/*[@id='%s']", id));
@@ -339,7 +339,7 @@ static enum exit_code check_cluster(struct leave *leave, const struct deadline *
 		return cli_error(0, arena_printf("stonith_admin --fence %s", leave->name),
 			"nothing was done: the cluster cannot know that '%s' is off", leave->name);
 	if (drained && !xml_is(drained, "node", leave->name))
-		return cli_error(0, "relevo drain --end brings its services back",
+		return cli_error(0, "relevo drain --end moves its services back",
 			"not now: '%s' is drained", xml_get(drained, "node"));
 	if (leave->online)
 		health_check_quorum(leave->cib, (const char *[]){ leave->name, NULL },

@@ -226,7 +226,7 @@ static enum exit_code check_cluster(const struct cluster_state *state)
 	if (!state->quorate)
 		return cli_error(0, NULL, "not now: the cluster has no quorum");
 	if (drained)
-		return cli_error(0, "relevo drain NODE --end brings its services back",
+		return cli_error(0, "relevo drain NODE --end moves its services back",
 			"not now: '%s' is drained", xml_get(drained, "node"));
 	if (busy_s > 0)
 		return cli_error(0, NULL, RELOCATE_BUSY, busy_s);
@@ -421,7 +421,7 @@ static enum exit_code refuse_target(
 			"crm_simulate --live-check --show-scores has other reasons",
 			"the cluster would not move '%s' to '%s'", service->top, target);
 	snprintf(hint, sizeof(hint),
-		"this holds it: crm_resource --resource %s --meta --set-parameter resource-stickiness --parameter-value %ld",
+		"to keep it there: crm_resource --resource %s --meta --set-parameter resource-stickiness --parameter-value %ld",
 		service->top, score + STICKINESS_MARGIN);
 	return cli_error(0, hint,
 		"'%s' would leave '%s' again at once: its resource-stickiness is too low",

@@ -425,7 +425,7 @@ static enum exit_code check_snapshots(const struct guest *guest, int host)
 
 		if (snapshot && guest_has_volume(guest, host, volume) &&
 			!is_volume_kept(guest, host, volume))
-			return cli_error(0, "lvremove it first, if nobody needs it",
+			return cli_error(0, "lvremove it first, if it is no longer needed",
 				"'%s' stays: '%s' on '%s' would be lost, because it is a snapshot of its disk",
 				guest->name, snapshot->path, facts->host);
 	}
@@ -457,7 +457,7 @@ static enum exit_code check_removal(const struct guest *guest)
 		for (int j = 0; j < guest->facts[i].volumes; j++)
 			exists = exists || guest_has_volume(guest, i, &guest->facts[i].volume[j]);
 		if (*job)
-			return cli_error(0, "try again when that has ended",
+			return cli_error(0, "try again when the job has finished",
 				"'%s' stays: on '%s' it has a job (%s)", guest->name,
 				guest->hosts[i], job);
 		if (runs_outside_cluster(guest, i))

@@ -108,7 +108,7 @@ static void change_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t num
 	if (ring->quorate == (quorate != 0))
 		return;
 	ring->quorate = quorate != 0;
-	log_line(LOG_NOTICE, "this part of the cluster %s", quorate ? "is quorate" : "lost quorum");
+	log_line(LOG_NOTICE, "this partition %s", quorate ? "is quorate" : "lost quorum");
 }
 
 static int32_t dispatch_cpg(int32_t fd, int32_t events, void *data)

@@ -155,7 +155,7 @@ static void handle_on(struct ring_request *request, int host)
 		order_switch(request, &request->witnesses[host], false);
 		return;
 	}
-	snprintf(request->words, sizeof(request->words), "this part of the cluster has no quorum");
+	snprintf(request->words, sizeof(request->words), "this partition has no quorum");
 	ask_again_later(request);
 }
 

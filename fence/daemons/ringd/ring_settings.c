@@ -19,7 +19,7 @@ static const struct param rows[] = {
 		.letter = 'c',
 		.path = &settings.config,
 		.fallback = RING_CONFIG,
-		.summary = "File with more options, a line name=value for each.",
+		.summary = "Configuration file, with a name=value line for each option.",
 	},
 	{
 		.name = "uri",
@@ -32,14 +32,14 @@ static const struct param rows[] = {
 		.name = "node",
 		.value_name = "NAME",
 		.str = &settings.node,
-		.summary = "Name of this node in pacemaker (default: the host name).",
+		.summary = "Name of this node in Pacemaker (default: the host name).",
 	},
 	{
 		.name = "ring",
 		.flag = &settings.ring,
 		.fallback = "true",
-		.summary =
-			"Work together with the other hosts of the Corosync cluster; false: this host alone.",
+		.summary = "Cooperate with the other hosts of the Corosync cluster. With false, "
+			   "serve only this host.",
 	},
 	{
 		.name = "multicast",
@@ -92,7 +92,7 @@ static const struct param rows[] = {
 		.letter = 'k',
 		.path = &settings.key_file,
 		.fallback = "/etc/cluster/fence_xvm.key",
-		.summary = "File with the key that the guests have, too.",
+		.summary = "File with the key shared with the guests.",
 	},
 	{
 		.name = "groups",
@@ -120,14 +120,14 @@ static const struct param rows[] = {
 		.letter = 's',
 		.flag = &settings.status,
 		.fallback = "false",
-		.summary = "Show the state of the ringd that runs here.",
+		.summary = "Show the state of the local ringd.",
 	},
 	{
 		.name = "json",
 		.letter = 'j',
 		.flag = &settings.json,
 		.fallback = "false",
-		.summary = "Show the same as JSON.",
+		.summary = "Show the state as JSON.",
 	},
 	{
 		.name = "list",
@@ -178,12 +178,13 @@ const struct param *ring_settings_rows(const struct ring_settings **ret)
 }
 
 static const char description[] =
-	"ringd runs on each host of a Corosync cluster that has guests. "
-	"It fences guests for fence_ring on the hosts, and for the stock fence_xvm and fence_virt inside of guests. "
-	"The host that runs a guest ends it. "
-	"If that host is lost, the guest counts as off only if this part of the cluster is quorate, pacemaker's history shows that the host was fenced after it last joined, and no other host runs the guest. "
-	"A guest that is being migrated is switched when the migration has ended. "
-	"If the guest cannot be proven to be off, the request fails when its time is over.";
+	"ringd runs on each host of a Corosync cluster that has guests. It fences guests on "
+	"behalf of fence_ring on the hosts, and of the stock fence_xvm and fence_virt inside "
+	"guests. The host that runs a guest powers the guest off. If that host is lost, the guest "
+	"counts as off only if this partition is quorate, Pacemaker's history shows that the host "
+	"was fenced after it last joined, and no other host runs the guest. A guest that is being "
+	"migrated is fenced after the migration. If the guest cannot be proven to be off, the "
+	"request fails at its timeout.";
 
 int ring_manual_help(FILE *to)
 {

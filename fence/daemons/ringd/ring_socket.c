@@ -47,7 +47,7 @@ static void read_counters(const struct ring *ring, struct counter counters[COUNT
 	const struct ring_counters *c = &ring->counters;
 	const struct counter all[COUNTERS] = {
 		{ "requests_served", "requests served", c->served },
-		{ "requests_unproven", "requests that ended without a proof", c->unproven },
+		{ "requests_unproven", "requests that failed without confirmation", c->unproven },
 		{ "requests_denied", "requests that no group allows", c->denied },
 		{ "packets", "packets of fence_xvm", c->packets },
 		{ "packets_malformed", "packets dropped: malformed", c->malformed },
@@ -60,7 +60,7 @@ static void read_counters(const struct ring *ring, struct counter counters[COUNT
 		{ "challenges_reflected", "connections closed: ringd's own challenge came back",
 			c->reflected },
 		{ "connections_crowded", "connections closed: too many at once", c->crowded },
-		{ "messages", "messages of the ring", c->messages },
+		{ "messages", "cluster messages", c->messages },
 		{ "messages_bad", "messages dropped: malformed", c->bad_messages },
 		{ "messages_repeated", "messages dropped: out of sequence", c->repeated_messages },
 		{ "messages_expired", "messages dropped: too late", c->expired_messages },
@@ -292,7 +292,7 @@ static void handle_line(struct ring_client *client)
 
 	client->asked = true;
 	if (sscanf(client->line, "%15s %d %n", verb, &ms, &at) != 2 || ms <= 0) {
-		send_error(client, EPROTO, "the request makes no sense");
+		send_error(client, EPROTO, "the request is malformed");
 		return;
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(ops); i++)
@@ -309,7 +309,7 @@ static void handle_line(struct ring_client *client)
 		 strcmp(verb, "show") == 0)
 		show_status(client, verb);
 	else
-		send_error(client, EPROTO, "there is no such verb");
+		send_error(client, EPROTO, "unknown operation");
 }
 
 static int32_t handle_client(int32_t fd, int32_t events, void *data)

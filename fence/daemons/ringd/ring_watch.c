@@ -225,7 +225,7 @@ static int32_t read_output(int32_t fd, int32_t events, void *data)
 		read_line(ring, line);
 	}
 	if (watch->pid > 0 && (part <= 0 || watch->used == sizeof(watch->line) - 1))
-		stop_helper(ring, "the connection to libvirt ended");
+		stop_helper(ring, "the connection to libvirt was closed");
 	return 0;
 }
 

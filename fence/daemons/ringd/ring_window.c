@@ -102,7 +102,7 @@ void ring_window_ask(
 	char name[RING_NAME_MAX], words[RING_NAME_MAX + 64];
 
 	if (read_question(question, &message, name) < 0) {
-		ended(data, EPROTO, "the request makes no sense");
+		ended(data, EPROTO, "the request is malformed");
 		return;
 	}
 	host = ring->joined ? ring_member(ring, name) : NULL;
@@ -110,7 +110,7 @@ void ring_window_ask(
 		name);
 	if (!host || (message.on && !ring->quorate)) {
 		ended(data, host ? EPERM : ENOTCONN,
-			host            ? "this part of the cluster has no quorum"
+			host            ? "this partition has no quorum"
 			: !ring->joined ? "corosync does not run"
 					: words);
 		return;
@@ -212,8 +212,7 @@ static void handle_order(
 		r = ring_job_start(
 			ring->loop, HELPER, fields, (int)message->left, report_order, order);
 	if (r < 0)
-		report_order(order, r,
-			r == -EPERM ? "this part of the cluster has no quorum" : strerror(-r));
+		report_order(order, r, r == -EPERM ? "this partition has no quorum" : strerror(-r));
 }
 
 void ring_window_receive(

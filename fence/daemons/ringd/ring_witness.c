@@ -328,7 +328,7 @@ enum ring_verdict ring_judge(const struct ring_witness *witnesses, int count, bo
 		return RING_IS_ON;
 	}
 	if (!quorate) {
-		snprintf(words, size, "this part of the cluster has no quorum");
+		snprintf(words, size, "this partition has no quorum");
 		return RING_UNKNOWN;
 	}
 	if (shared) {

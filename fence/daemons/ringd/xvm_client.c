@@ -178,7 +178,7 @@ static void refuse_reflection(struct xvm_client *client)
 
 	client->ring->counters.reflected++;
 	log_line(LOG_WARNING,
-		"refuses '%s': it repeats a request of fence_xvm, and has not the key",
+		"refuses '%s': it repeats a request of fence_xvm, and does not have the key",
 		prefix_format(&client->from, address));
 	close_client(client);
 }

@@ -53,7 +53,7 @@ static enum fence_verdict judge_node(const struct fence_facts *facts, const char
 		return facts->cluster.fenced ? FENCE_STONITH : FENCE_DOWN;
 	case PEER_BACK:
 		if (facts->cluster.fenced) {
-			*ret_why = "the peer was fenced, and is only on its way back";
+			*ret_why = "the peer was fenced, and is still rejoining";
 			return FENCE_STONITH;
 		}
 		/* fall through */
@@ -96,7 +96,7 @@ static enum fence_verdict judge_data(
 		*ret_why =
 			disks->here == DRBD_DISKLESS
 				? "this node has no disk, and no other peer is UpToDate"
-				: "this node's disk is not good enough: the peer may have newer data";
+				: "this node's disk is not UpToDate: the peer may have newer data";
 		return FENCE_FAILED;
 	}
 	if (facts->cluster.ban != BAN_PEER && facts->cluster.state != PEER_ABROAD)
@@ -142,7 +142,7 @@ enum fence_verdict fence_by_cluster(const struct fence_facts *facts, const char 
 		return FENCE_WAIT;
 	}
 	if (is_overtaken(facts)) {
-		*ret_why = "the peer's constraint is an old one";
+		*ret_why = "the peer's constraint is stale";
 		return facts->disks.data < DRBD_UPTODATE ? FENCE_FAILED : FENCE_PLACE;
 	}
 	if (facts->cluster.ban == BAN_US) {

@@ -136,7 +136,7 @@ void fence_unlock(struct fence_inquiry *inquiry)
 void fence_note_vain(const struct fence_inquiry *inquiry)
 {
 	if (pwrite(inquiry->lock, (const char[]){ CALLS_LEFT }, 1, 0) < 0)
-		log_trace("cannot note that a promotion was in vain: %s", strerror(errno));
+		log_trace("cannot note that a promotion has failed: %s", strerror(errno));
 }
 
 bool fence_is_vain(const struct fence_inquiry *inquiry)
@@ -184,7 +184,7 @@ static int ask_helper(struct fence_inquiry *inquiry, const char *verb, struct fe
 	r = helper_ask("constraint", fields, NULL, &inquiry->deadline, &inquiry->said);
 	if (r == 0 && fence_view_parse(ret, inquiry->said.text) < 0) {
 		snprintf(inquiry->said.text, sizeof(inquiry->said.text),
-			"the answer of the helper 'constraint' cannot be understood");
+			"the answer of the helper 'constraint' cannot be parsed");
 		return -EPROTO;
 	}
 	return r;
@@ -261,7 +261,7 @@ static const char *describe_state(enum fence_peer state)
 static const char *describe_ban(enum fence_ban ban, bool several)
 {
 	static const char *const bans[] = {
-		[BAN_NONE] = "none: the handler keeps nobody from being promoted",
+		[BAN_NONE] = "none: the handler prevents no promotion",
 		[BAN_PEER] =
 			"lets only this node be promoted, because a handler here fenced the peer; it is removed when every disk is UpToDate",
 		[BAN_OTHER] =
@@ -297,7 +297,7 @@ static void explain_peers(struct fence_inquiry *inquiry)
 /* What frozen I/O waits for, and what a person can do who knows more than the cluster. */
 static void explain_frozen(const struct fence_view *view)
 {
-	printf("I/O         is frozen until the peer is fenced or connected again");
+	printf("I/O         is suspended until the peer is fenced or connected again");
 	if (view->ban == BAN_US && view->state != PEER_MEMBER)
 		printf("; if this node has the newest data for certain: cibadmin --delete --xpath \"//rsc_location[@id='%s']\"",
 			view->constraint);

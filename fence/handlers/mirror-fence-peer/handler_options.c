@@ -112,7 +112,7 @@ static const char *find_objection(int which)
 {
 	switch (which) {
 	case SUICIDE:
-		return "this handler never reboots its node; I/O stays frozen instead";
+		return "this handler never reboots its node; I/O stays suspended instead";
 	case OUTDATED:
 		return "it risks data (if that is meant: drbdadm primary --force)";
 	case TEST_MODE:
@@ -184,7 +184,7 @@ static void take_word(struct handler_options *ret, const char *word, bool may_be
 			ret->words[i] = word;
 			return;
 		}
-	ignore(ret, word, "it is one word too many");
+	ignore(ret, word, "it is an extra argument");
 }
 
 /* As main() gets them: the program's name, the arguments, and the words in `more`. */

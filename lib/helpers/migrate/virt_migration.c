@@ -445,7 +445,7 @@ int migration_settle_apply(const struct virt_request *request, enum migration_ve
 	const struct migration_copy *source)
 {
 	if (verdict == MIGRATION_UNDECIDED)
-		return helper_answer(EHOSTUNREACH, "the target does not tell whether it has it");
+		return helper_answer(EHOSTUNREACH, "the target does not report whether it has it");
 	if (change_copy(request, verdict, source) < 0)
 		return virt_answer_error();
 	if (verdict == MIGRATION_STAYS)

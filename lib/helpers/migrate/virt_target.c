@@ -208,9 +208,9 @@ static int check_identity(
 					 : "it is also defined there";
 	}
 	if (is_active(there))
-		return refuse_guest(ret_why, -EEXIST, "a guest of its UUID runs there already");
+		return refuse_guest(ret_why, -EEXIST, "a guest with its UUID already runs there");
 	if (is_active(virDomainLookupByName(target, virDomainGetName(domain))))
-		return refuse_guest(ret_why, -EEXIST, "a guest of its name runs there already");
+		return refuse_guest(ret_why, -EEXIST, "a guest with its name already runs there");
 	return 0;
 }
 

@@ -134,7 +134,7 @@ bool virt_dom0_has_room(virConnectPtr connection, const char *xml, long long kep
 		return true;
 	if (domain_size_current(xml, strlen(xml), &now, &why) < 0 ||
 		domain_size_parse(xml, strlen(xml), &size) < 0) {
-		helper_answer(EBADMSG, "it does not say how large the guest is");
+		helper_answer(EBADMSG, "it does not specify the guest's memory");
 		return false;
 	}
 	return virt_dom0_keeps(

@@ -110,7 +110,7 @@ make_certificate() { # DAYS
 	is_well
 	OCF_RESKEY_certificate_days=2 is_well
 	OCF_CHECK_LEVEL=10 OCF_RESKEY_certificate_days=14 run --separate-stderr -190 $BALANCER monitor
-	reason_has "has certificates that run out: soon out.pem on $(date -u -d '+5 days' +%F)"
+	reason_has "has certificates that expire soon: soon out.pem on $(date -u -d '+5 days' +%F)"
 	OCF_CHECK_LEVEL=10 OCF_RESKEY_certificate_days=90 run --separate-stderr -190 $BALANCER monitor
 	[[ $stderr == *good.pem*soon* ]]
 	$BALANCER stop

@@ -206,7 +206,7 @@ ended() { # PID
 	sed -i 's#^global#&\n stats socket /nonexistent/stats.sock#' $CONFIG
 	refused 2 "cannot bind UNIX socket"
 	mkfifo "$BATS_TEST_TMPDIR/endless"
-	OCF_RESKEY_config=$BATS_TEST_TMPDIR/endless OCF_RESKEY_CRM_meta_timeout=4000 refused 1 "it does not end in time"
+	OCF_RESKEY_config=$BATS_TEST_TMPDIR/endless OCF_RESKEY_CRM_meta_timeout=4000 refused 1 "it does not exit in time"
 	: >$CONFIG
 	refused 2 "balancer '$CONFIG': "
 	OCF_RESKEY_binary=/nonexistent refused 5 "'/nonexistent': No such file"
@@ -303,7 +303,7 @@ made() { # FOLDER OWNER MODE
 @test "one that the kernel kills at its start is no wrong configuration" {
 	printf '#!/bin/sh\nkill -KILL $$\n' >"$BATS_TEST_TMPDIR/haproxy"
 	chmod 755 "$BATS_TEST_TMPDIR/haproxy"
-	OCF_RESKEY_binpath=$BATS_TEST_TMPDIR/haproxy refused 1 "was ended by signal 9"
+	OCF_RESKEY_binpath=$BATS_TEST_TMPDIR/haproxy refused 1 "was killed by signal 9"
 }
 
 @test "a full /run is named, and the next start needs no help" {
@@ -541,7 +541,7 @@ listens_on() { # BIND LINES...: instead of that of write_config
 	ip link del front0
 	ip link add front0 type veth peer name front1
 	level 10 1
-	reason_has "does not serve on all its addresses: the link is gone on which it listens on *:8080"
+	reason_has "does not serve on all its addresses: the interface of its listener *:8080 is gone"
 	$BALANCER stop
 	$BALANCER start
 	until_true 20 ends_with 0 10
@@ -769,7 +769,7 @@ end_long_reload() {
 	start_with_gate
 	timeout 20 sh -c 'echo go >"$1"' x "$gate" 3>&- & # for the check of the configuration
 	OCF_RESKEY_CRM_meta_timeout=8000 run --separate-stderr -0 $BALANCER reload-agent
-	reason_has "balancer '$CONFIG' still reloads: its previous worker serves until the new one is ready"
+	reason_has "balancer '$CONFIG' is still reloading: its previous worker serves until the new one is ready"
 	grep -q '^reloading=' /run/relevo/balancer-web
 	end_long_reload
 	[ "$(reloads)" = 1 ]
@@ -910,7 +910,7 @@ is_reloading() {
 		'echo "[NOTICE]   (9) : New worker (10) forked" >&2' \
 		'echo "[ALERT]    (9) : cannot keep its promise" >&2' >"$BATS_TEST_TMPDIR/haproxy"
 	chmod 755 "$BATS_TEST_TMPDIR/haproxy"
-	OCF_RESKEY_binary=$BATS_TEST_TMPDIR/haproxy refused 1 "it ended right after its start: cannot keep its promise"
+	OCF_RESKEY_binary=$BATS_TEST_TMPDIR/haproxy refused 1 "it exited immediately after starting: cannot keep its promise"
 }
 
 nobody_serves() {
@@ -1052,7 +1052,7 @@ at_once() { # ACTION
 	cp $CONFIG "$BATS_TEST_TMPDIR/other.cfg"
 	for other in "$BATS_TEST_TMPDIR/other.cfg" /nonexistent "$CONFIG $BATS_TEST_TMPDIR/other.cfg"; do
 		run --separate-stderr -1 $BALANCER reload config="$other"
-		reason_has "cannot reload balancer '$other': what runs has '$CONFIG' (stop and start it to use another file)"
+		reason_has "cannot reload balancer '$other': the running process uses '$CONFIG' (stop and start it to use another file)"
 	done
 	[ "$(reloads)" = 0 ]
 	run --separate-stderr -0 $BALANCER reload-agent config=/nonexistent
@@ -1524,9 +1524,9 @@ write_second_proc() { # what it says while a new worker reads the configuration
 	echo "Another reload is still in progress." >busy
 	export OCF_RESKEY_CRM_meta_timeout=8000
 	run --separate-stderr -0 $BALANCER reload-agent
-	reason_has "an earlier reload is still under way (repeat it after that)"
+	reason_has "an earlier reload is still under way (try again afterwards)"
 	run --separate-stderr -1 $BALANCER reload
-	reason_has "an earlier reload is still under way (repeat it after that)"
+	reason_has "an earlier reload is still under way (try again afterwards)"
 	flock -o /run/relevo/balancer-web.lock sleep 20 3>&- &
 	echo $! >"$BATS_TEST_TMPDIR/lock.pid"
 	until_true 20 test -e /run/relevo/balancer-web.lock

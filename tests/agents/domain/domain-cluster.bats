@@ -461,8 +461,8 @@ teardown() {
 	move g1 "$there"
 	until_true 90 is_on g1 "$there"
 	no_more
-	gap=$(said "$here" "migrated guest 'g1' to '$there'" | sed -n 's/.*stood still for \([0-9]*\) ms.*/\1/p')
-	echo "# the guest stood still for $gap ms; the longest request: $(sort -rnk2 \
+	gap=$(said "$here" "migrated guest 'g1' to '$there'" | sed -n 's/.*was paused for \([0-9]*\) ms.*/\1/p')
+	echo "# the guest was paused for $gap ms; the longest request: $(sort -rnk2 \
 		"$BATS_TEST_TMPDIR/answers" | head -n 1 | cut -d' ' -f2) s" >&3
 	none_lost $((gap / 1000 + 4))
 	none_done g1 start

@@ -137,7 +137,7 @@ logged() { # WORDS COUNT: so often, in the system log
 	guest_with $IDLE
 	OCF_RESKEY_probe=$SERVICE/file with_timeout 8 "$DOMAIN" start
 	[ "$status" = 1 ]
-	reason_has "guest 'guest' runs, but does not serve: '$SERVICE/file' answers 503, not 200"
+	reason_has "guest 'guest' runs, but its service does not respond: '$SERVICE/file' answers 503, not 200"
 	guest_pid
 	OCF_RESKEY_probe=$SERVICE/file with_timeout 8 "$DOMAIN" start
 	[ "$status" = 1 ]
@@ -150,7 +150,7 @@ logged() { # WORDS COUNT: so often, in the system log
 	script kills <<<"pkill -KILL -f 'guest=gues[t],'; exit 1"
 	OCF_RESKEY_monitor_scripts=$BATS_TEST_TMPDIR/kills with_timeout 40 "$DOMAIN" start
 	[ "$status" = 1 ]
-	reason_has "guest 'guest' ended before it served"
+	reason_has "guest 'guest' stopped before its service responded"
 }
 
 @test "each way to answer is told from the others" {
@@ -262,7 +262,7 @@ logged() { # WORDS COUNT: so often, in the system log
 	OCF_RESKEY_monitor_scripts='echo;touch$IFS/run/serves' monitor_is 20 1 "cannot be run"
 	[ ! -e /run/serves ]
 	export OCF_RESKEY_CRM_meta_timeout=6000
-	OCF_RESKEY_monitor_scripts=$BATS_TEST_TMPDIR/hangs monitor_is 20 1 "did not end in time"
+	OCF_RESKEY_monitor_scripts=$BATS_TEST_TMPDIR/hangs monitor_is 20 1 "did not finish in time"
 	run ! pgrep -f "$BATS_TEST_TMPDIR/hangs"
 	OCF_RESKEY_monitor_scripts=$BATS_TEST_TMPDIR/bad monitor_is_silent 0 0
 }
@@ -359,7 +359,7 @@ counts() { # BEYOND
 		$spoil <"$BATS_TEST_TMPDIR/good" >"$BATS_TEST_TMPDIR/guest.state"
 		run --separate-stderr -1 "$DOMAIN" start
 		reason_has "cannot restore '$BATS_TEST_TMPDIR/guest.state'"
-		[[ $stderr == *"(remove that file to start the guest afresh)"* ]]
+		[[ $stderr == *"(remove that file to boot the guest normally)"* ]]
 		no_guest
 		[ -s "$BATS_TEST_TMPDIR/guest.state" ]
 		run -7 "$DOMAIN" monitor
@@ -476,7 +476,7 @@ counts() { # BEYOND
 	cp "$OCF_RESKEY_config" "$BATS_TEST_TMPDIR/other"
 	run -0 "$DOMAIN" reload-agent
 	cmp "$OCF_RESKEY_config" "$BATS_TEST_TMPDIR/other"
-	until_true 10 logged "cannot write the XML of guest 'guest'.*of another guest" 1
+	until_true 10 logged "cannot write the XML of guest 'guest'.*belongs to another guest" 1
 	rm "$OCF_RESKEY_config"
 	with_timeout 8 "$DOMAIN" stop
 	[ "$status" = 0 ]

@@ -203,7 +203,7 @@ hold_in_save() {
 	migration=$!
 	until_true 30 on peer grep -qs "^<domstatus state='paused' reason='migration'" $FILES/guest.xml
 	OCF_RESKEY_CRM_meta_interval=0 run --separate-stderr -1 on peer "$DOMAIN" monitor
-	reason_has "is here only in part: a migration has not ended"
+	reason_has "is only partly here: a migration has not finished"
 	monitor_is_silent 0
 	with_timeout 30 on peer "$DOMAIN" stop
 	[ "$status" = 0 ] || fail "$stderr"

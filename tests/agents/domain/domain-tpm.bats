@@ -80,7 +80,7 @@ logged() { # WORDS
 	guest_with $IDLE "$EMULATOR"
 	sed -i '/<uuid>/d' "$OCF_RESKEY_config"
 	start_guest
-	until_true 10 logged "has a new TPM after each start, as its XML has no <uuid>"
+	until_true 10 logged "has a new TPM after each start, because its XML has no <uuid>"
 	run -0 "$DOMAIN" stop
 	[ -z "$(ls $TPMS)" ]
 }

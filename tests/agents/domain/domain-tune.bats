@@ -136,7 +136,7 @@ logged() { # WORDS
 	umount -l $small
 	virsh -c $URI undefine guest
 	[ "$status" = 1 ] || fail "$status: $stderr"
-	reason_has "No space left on device (make room in /run: df -h /run/relevo)"
+	reason_has "No space left on device (free some space in /run: df -h /run/relevo)"
 }
 
 @test "a guest starts with less, grows and shrinks while it runs, and sees so from inside" {
@@ -277,7 +277,7 @@ logged() { # WORDS
 		OCF_RESKEY_memory=$value refused 6 start "'memory'"
 	done
 	for value in 1 2048 4194303 1M; do
-		OCF_RESKEY_memory=$value refused 6 reload-agent "is less than 4M, because a number alone counts bytes"
+		OCF_RESKEY_memory=$value refused 6 reload-agent "is less than 4M, because a number without a unit is in bytes"
 	done
 	for value in 513 -1 two 1.5; do
 		OCF_RESKEY_vcpus=$value refused 6 validate-all "'vcpus'"

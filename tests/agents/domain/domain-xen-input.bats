@@ -178,7 +178,7 @@ traced() { # LINE: of the last call
 	xl | grep -v 'vcpus\|maxmem' >"$OCF_RESKEY_config"
 	[ "$(size)" = "ok 1 512" ]
 	echo "vcpus = 3" >"$OCF_RESKEY_config"
-	[[ $(size) == error*"does not say how large"* ]]
+	[[ $(size) == error*"does not specify the guest's memory"* ]]
 }
 
 @test "shutdown_timeout: a guest that does not listen is ended then, and with 0 at once" {

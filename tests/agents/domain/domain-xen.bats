@@ -228,7 +228,7 @@ logged() { # WORDS
 	SH
 	for guest in deaf mute; do
 		console x1 $guest | grep -a "asked for poweroff"
-		logged "ended guest '$guest' by force"
+		logged "forcibly stopped guest '$guest'"
 	done
 }
 

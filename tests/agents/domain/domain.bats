@@ -250,7 +250,7 @@ with_timeout() { # SECONDS COMMAND...: as the cluster would call it; fails when 
 	[ "$status" = 0 ]
 	[ -z "$(qemu_pid)" ]
 	((SECONDS - begin >= 9)) || fail "ended by force after $((SECONDS - begin)) s, before the reserve"
-	until_true 10 grep -qa "domain(guest).*ended guest 'guest' by force" /var/log/messages
+	until_true 10 grep -qa "domain(guest).*forcibly stopped guest 'guest'" /var/log/messages
 }
 
 # bats test_tags=slow
@@ -484,7 +484,7 @@ is_at_start() { # libvirtd has written the guest's file, and is kept there
 	[ "$status" = 0 ] || fail "$stderr"
 	with_timeout 8 "$DOMAIN" start
 	[ "$status" = 1 ] || fail "$status: $stderr"
-	reason_has "libvirtd takes it for running because of '$FILES/guest.xml' (stop libvirtd, remove that file, start libvirtd; "
+	reason_has "libvirtd considers it running because of '$FILES/guest.xml' (stop libvirtd, remove that file, start libvirtd; "
 	[ ! -e /run/relevo/domain-guest ]
 	pkill -KILL -x libvirtd
 	rm $FILES/guest.xml
@@ -513,7 +513,7 @@ is_at_start() { # libvirtd has written the guest's file, and is kept there
 	run -0 "$DOMAIN" monitor
 	with_timeout 8 "$DOMAIN" stop
 	[ "$status" = 1 ] || fail "$status: $stderr"
-	reason_has "process $qemu does not end by SIGKILL"
+	reason_has "process $qemu does not exit by SIGKILL"
 	grep -q '^State:.Z' /proc/$qemu/status
 	run -0 "$DOMAIN" monitor
 	kill -KILL $hungfs

@@ -109,7 +109,7 @@ daemon() { # HOST SIGNAL
 		[ -z "$output" ] || fail "not transient: $output"
 		end_guest b
 	done
-	grep -q "stood still for [0-9]* ms of" "$OCF_TRACE_FILE"
+	grep -q "was paused for [0-9]* ms of" "$OCF_TRACE_FILE"
 }
 
 # bats test_tags=night
@@ -117,7 +117,7 @@ daemon() { # HOST SIGNAL
 	start_busy_guest
 	export OCF_RESKEY_migration_speed=1
 	OCF_RESKEY_migration_downtime=10 OCF_RESKEY_migration_auto_converge=true \
-		migrate_fails 20 "it was aborted as it did not end in"
+		migrate_fails 20 "it was aborted because it did not finish in"
 	[[ $said == *"it keeps running here"* ]]
 	grep -q "child: .* ms: pass .* KiB left.* slowed by [1-9]" "$OCF_TRACE_FILE"
 	OCF_RESKEY_migration_downtime_max=3000 with_timeout 40 on a "$DOMAIN" migrate_to
@@ -298,13 +298,13 @@ s = socket.create_server(("127.0.0.1", 16598)); time.sleep(600)' 3>&- &
 @test "a target that runs the guest already, or defines it" {
 	guest_with $IDLE
 	start_guest
-	OCF_RESKEY_remoteuri=$A migrate_fails 30 "a guest of its UUID runs there already"
+	OCF_RESKEY_remoteuri=$A migrate_fails 30 "a guest with its UUID already runs there"
 	cp "$disk" "$disk.2"
 	sed "s/$UUID/${UUID%1}2/; s,$disk,$disk.2," "$OCF_RESKEY_config" >"$BATS_TEST_TMPDIR/other.xml"
 	virsh -c $B create "$BATS_TEST_TMPDIR/other.xml"
 	with_timeout 30 on a "$DOMAIN" migrate_to
 	[ "$status" = 1 ]
-	reason_has "a guest of its name runs there already"
+	reason_has "a guest with its name already runs there"
 	virsh -c $B destroy guest
 	virsh -c $B define "$OCF_RESKEY_config"
 	virsh -c $B autostart guest
@@ -518,7 +518,7 @@ under_way() {
 			OCF_RESKEY_migrate_options="--unsafe $options" OCF_RESKEY_migration_speed=1 \
 				OCF_RESKEY_migration_downtime=1 with_timeout 40 on a "$DOMAIN" migrate_to
 			[ "$status" = 1 ] || fail "$status: $stderr"
-			reason_has "it was aborted, as the program that sent it failed"
+			reason_has "it was aborted, because the program that sent it failed"
 			until_true 20 no_guest_on $B
 			runs_only_on a
 			on a sh -c '! grep -q migrating /run/relevo/domain-guest'
@@ -591,7 +591,7 @@ print('relevo-state 1', 'window=guest\ttarget\tb\t/etc/drbd.conf\tCr0', f'until=
 	guest_with $IDLE
 	start_guest
 	export OCF_RESKEY_mirrors="r0 r1"
-	migrate_fails 60 "cannot enable dual-primary: mirror 'r0': it is not up; it keeps running here"
+	migrate_fails 60 "cannot enable dual-primary: DRBD resource 'r0': it is not up; it keeps running here"
 	on a [ ! -e /run/relevo/window-guest ]
 	write_journal
 	run -0 on a "$DOMAIN" start # it is here, so that migration is over
@@ -603,7 +603,7 @@ print('relevo-state 1', 'window=guest\ttarget\tb\t/etc/drbd.conf\tCr0', f'until=
 	end_guest a
 	on a [ ! -e /run/relevo/window-guest ]
 	run -1 --separate-stderr on a "$DOMAIN" start
-	reason_has "mirror 'r0' is not up here (its clone must be started first"
+	reason_has "DRBD resource 'r0' is not up here (its clone must be started first"
 }
 
 @test "a record of a migration that cannot be read fails no stop" {
@@ -646,7 +646,7 @@ print('relevo-state 1', 'window=guest\ttarget\tb\t/etc/drbd.conf\tCr0', f'until=
 	start_guest
 	with_timeout 60 on a "$DOMAIN" migrate_to
 	[ "$status" = 0 ] || fail "$stderr"
-	grep -q "now on 'b', but a stop here must end what is left: its process here has not ended yet" "$OCF_TRACE_FILE"
+	grep -q "now on 'b', but a stop here must remove what is left: its local process has not exited yet" "$OCF_TRACE_FILE"
 	run -0 on b "$DOMAIN" migrate_from
 	with_timeout 20 on a "$DOMAIN" stop
 	[ "$status" = 1 ] || fail "$stderr"

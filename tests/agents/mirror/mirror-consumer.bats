@@ -114,7 +114,7 @@ cluster_says() { # NODE WORDS
 	lab run a drbdadm -c /var/log/drbd.conf new-current-uuid --clear-bitmap r0/0
 	for action in promote demote; do
 		mirror_is 6 a "$PLAIN" $action
-		reason_has "cannot $action mirror 'r0': with role_by=consumer"
+		reason_has "cannot $action DRBD resource 'r0': with role_by=consumer"
 	done
 	says a 'ro:Secondary/Secondary ds:UpToDate/UpToDate'
 	mirror_is 0 a "$RECURRING" monitor
@@ -147,7 +147,7 @@ cluster_says() { # NODE WORDS
 @test "it does not stop under its consumer, who hands over to the other node" {
 	lab run a sh -c 'sleep 1000 <>/dev/drbd0 & echo $! >/var/log/opener'
 	mirror_is 1 a "$PLAIN" stop
-	reason_has "stop mirror 'r0': it is held open by process $(cat "$STATE/log/a/opener") (sleep)"
+	reason_has "stop DRBD resource 'r0': it is held open by process $(cat "$STATE/log/a/opener") (sleep)"
 	consumer_is 1 a stop
 	lab run a sh -c 'kill $(cat /var/log/opener)'
 	consumer_is 0 a stop

@@ -202,22 +202,22 @@ ready() {
 	guest_is 6 a start "OCF_RESKEY_mirrors='r0,r1'"
 	reason_has "is not a list of DRBD resources"
 	guest_is 1 a start "OCF_RESKEY_mirrors='r0 r7'"
-	reason_has "mirror 'r7' is not up here (its clone must be started first"
+	reason_has "DRBD resource 'r7' is not up here (its clone must be started first"
 	until_true 10 says a 'ro:Secondary/Secondary'
 	lab run a sh -c 'sed "s,/dev/drbd1,/dev/null," /var/log/vm.xml >/var/log/other.xml'
 	guest_is 5 a start "OCF_RESKEY_config=/var/log/other.xml OCF_RESKEY_mirrors=r1"
-	reason_has "mirror 'r1' is below none of the guest's disks"
+	reason_has "DRBD resource 'r1' holds none of the guest's disks"
 	# What a promotable clone's instance keeps of itself; the clone's own monitor cannot replace it.
 	lab run a sh -c 'grep -v consumer= /run/relevo/mirror-r1 >/run/promotable &&
 		mount --bind /run/promotable /run/relevo/mirror-r1'
 	guest_is 6 a start
-	reason_has "mirror 'r1' has its role from a promotable clone"
+	reason_has "DRBD resource 'r1' is in a promotable clone"
 	lab run a umount -l /run/relevo/mirror-r1
 	says a 'ro:Secondary/Secondary'
 	guest_is 7 a monitor
 	breaks a drbdsetup "primary 1"
 	SECONDS_GIVEN=20 guest_is 1 a start
-	reason_has "cannot make mirror 'r1' primary: DRBD refuses"
+	reason_has "cannot promote DRBD resource 'r1': DRBD refuses"
 	says a ' 0: .*ro:Secondary/Secondary' # which was taken before
 	mends a drbdsetup
 }
@@ -228,7 +228,7 @@ ready() {
 	guest_is 0 a monitor
 	lab run a sh -c 'sleep 1000 </dev/drbd1 & echo $! >/run/holder'
 	guest_is 1 a stop "OCF_RESKEY_force_stop=1"
-	reason_has "guest 'vm' does not run, but mirror 'r1' is held open by process"
+	reason_has "guest 'vm' does not run, but DRBD resource 'r1' is held open by process"
 	lab run a sh -c 'kill $(cat /run/holder)'
 	guest_is 0 a stop "OCF_RESKEY_mirrors=" # those that it was started with
 	says a 'ro:Secondary/Secondary'
@@ -252,7 +252,7 @@ reloads_with() { # COMMANDS
 	local recurring=OCF_RESKEY_CRM_meta_interval=10000
 	reloads_with 'echo "refused for the test" >&2; exit 10'
 	SECONDS_GIVEN=20 guest_is 190 a monitor $recurring
-	reason_has "has not got its new list of mirrors"
+	reason_has "has not applied its new list of DRBD resources"
 	mends a drbdsetup
 	guest_is 0 a monitor $recurring
 	is_closed a
@@ -279,7 +279,7 @@ reloads_with() { # COMMANDS
 	lab run a drbdadm primary r1 # its handler lets only a be promoted with it
 	lab run a drbdadm secondary r1
 	guest_is 1 b start
-	reason_has "mirror 'r1' has its good data on the peer, 'r0' here: connect them"
+	reason_has "DRBD resource 'r1' has its current data on the peer, 'r0' here: connect them"
 	local reason=${stderr##*ocf-exit-reason:}
 	((${#reason} <= 127)) || fail "too long for pacemaker: $reason"
 	guest_is 0 a start # r0 has not been promoted on b
@@ -335,7 +335,7 @@ refused() { # WORDS: and it goes on here, with nothing left open
 	ready
 	maintenance true # a monitor would connect it again
 	lab run a drbdadm disconnect r1
-	refused "mirror 'r1': it"
+	refused "DRBD resource 'r1': it"
 	lab run a drbdadm connect r1
 	until_true 60 says a ' 1: .*ds:UpToDate/UpToDate'
 	maintenance false
@@ -343,18 +343,18 @@ refused() { # WORDS: and it goes on here, with nothing left open
 	lab run c crm_resource --cleanup
 	until_true 60 settled
 	lab run a drbdadm net-options --allow-two-primaries=yes r0
-	refused "mirror 'r0': it allows two primaries already"
+	refused "DRBD resource 'r0': it allows two primaries already"
 	lab run a drbdadm net-options --allow-two-primaries=no r0
 	ready
 }
 
 @test "a window that can be opened half is closed again at once, whichever end is at fault" {
 	breaks a drbdadm "--allow-two-primaries=yes --on-congestion=block r1"
-	refused "mirror 'r1': drbdadm net-options: "
+	refused "DRBD resource 'r1': drbdadm net-options: "
 	ready
 	mends a drbdadm
 	breaks b drbdsetup "primary 1"
-	refused "mirror 'r1': DRBD refuses"
+	refused "DRBD resource 'r1': DRBD refuses"
 	ready
 	mends b drbdsetup
 }
@@ -405,7 +405,7 @@ refused() { # WORDS: and it goes on here, with nothing left open
 
 @test "a migration that is aborted at its deadline closes its window" {
 	SECONDS_GIVEN=60 guest_is 1 a migrate_to "OCF_RESKEY_migration_speed=1"
-	reason_has "it was aborted as it did not end in"
+	reason_has "it was aborted because it did not finish in"
 	[[ $stderr == *"it keeps running here" ]] || fail "$stderr"
 	until_true 10 ready
 	goes_on a
@@ -449,7 +449,7 @@ agent_is_gone() {
 	begin_slowly
 	lab cut b replication
 	until_true 60 agent_is_gone # qemu ends an abort only when its disks are no longer frozen
-	lab run a grep -q "it was aborted as mirror 'r[01]' has lost its peer" /var/log/migrate ||
+	lab run a grep -q "it was aborted because DRBD resource 'r[01]' has lost its peer" /var/log/migrate ||
 		fail "$(lab run a cat /var/log/migrate)"
 	until_true 30 is_only_on a
 	lab heal b replication
@@ -461,7 +461,7 @@ agent_is_gone() {
 	begin_slowly
 	lab run a drbdsetup suspend-io 1
 	until_true 60 agent_is_gone
-	lab run a grep -q "it was aborted as mirror 'r1' has lost its peer" /var/log/migrate ||
+	lab run a grep -q "it was aborted because DRBD resource 'r1' has lost its peer" /var/log/migrate ||
 		fail "$(lab run a cat /var/log/migrate)"
 	lab run a drbdsetup resume-io 1
 	until_true 30 is_only_on a
@@ -482,7 +482,7 @@ is_not_waited_for() { # WORDS
 @test "a target that does not answer any more: it is not waited for, as the cluster could not fence it" {
 	begin_slowly 900
 	lab run b pkill -STOP -x libvirtd
-	is_not_waited_for '\(libvirt on the target does not answer\|its I/O was frozen meanwhile\); it keeps running here'
+	is_not_waited_for '\(libvirt on the target does not answer\|its I/O was suspended meanwhile\); it keeps running here'
 	lab run b pkill -CONT -x libvirtd
 	until_true 120 ready
 	goes_on a

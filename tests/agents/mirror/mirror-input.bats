@@ -117,7 +117,7 @@ named() {
 	refused 5 "/etc: is not a file" OCF_RESKEY_drbdconf=/etc
 	refused 5 "give an absolute path" OCF_RESKEY_drbdconf=drbd.conf
 	lab run a mkfifo /run/fifo
-	refused 1 "drbdadm: it did not end in time" OCF_RESKEY_drbdconf=/run/fifo \
+	refused 1 "drbdadm: it did not finish in time" OCF_RESKEY_drbdconf=/run/fifo \
 		OCF_RESKEY_CRM_meta_timeout=6000
 }
 
@@ -161,7 +161,7 @@ named() {
 
 @test "reload brings nothing up" {
 	for action in reload reload-agent; do
-		is 7 $action "cannot reload mirror 'r0': it is not up (start it first)"
+		is 7 $action "cannot reload DRBD resource 'r0': it is not up (start it first)"
 	done
 	left_nothing
 	is 0 start -
@@ -218,7 +218,7 @@ named() {
 	[ "$code $status" = "0 6" ] || [ "$code $status" = "6 0" ]
 	lab run a flock /run/relevo/mirror-of-r0.lock sleep 1000 3>&- &
 	until_true 20 lab run a pgrep -x sleep
-	is 1 start "another start of it has not ended" OCF_RESKEY_CRM_meta_timeout=6000
+	is 1 start "another start is still running" OCF_RESKEY_CRM_meta_timeout=6000
 	lab run a pkill -x sleep
 	wait $! || true
 }
@@ -302,7 +302,7 @@ FAKED=PATH=/run/fake:/usr/sbin:/usr/bin:/sbin:/bin
 		echo "State change failed: (-12) Device is held open by someone" >&2
 		exit 11
 	fi'
-	is 1 demote "cannot demote mirror 'r0': it is held open by the kernel" $FAKED \
+	is 1 demote "cannot demote DRBD resource 'r0': it is held open by the kernel" $FAKED \
 		OCF_RESKEY_CRM_meta_timeout=6000
 }
 

@@ -65,7 +65,7 @@ act() { # ACTION
 		exit 11
 	END
 	run -1 act demote
-	[[ $output == *"cannot demote mirror 'r0': it is held open by"* ]]
+	[[ $output == *"cannot demote DRBD resource 'r0': it is held open by"* ]]
 	sed -i s/suspended:fencing/suspended:quorum/ "$BATS_TEST_TMPDIR/events"
 	run -1 act demote
 	output=${output#*ocf-exit-reason:} # of which pacemaker keeps 127 bytes
@@ -109,7 +109,7 @@ asked() { # VERB: how often
 	[ "$(asked down)" = 3 ]
 	fake_secondary Connected:Secondary UpToDate <<<refuse
 	run -1 stop_within 6000
-	[[ $output == *"cannot stop mirror 'r0': DRBD refuses: "*"refused by peer node"* ]] || fail "$output"
+	[[ $output == *"cannot stop DRBD resource 'r0': DRBD refuses: "*"refused by peer node"* ]] || fail "$output"
 }
 
 @test "a primary peer without other good data: stop leaves the mirror up, and takes it down afterwards" {

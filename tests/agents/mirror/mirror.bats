@@ -105,10 +105,10 @@ start_both() {
 @test "a mirror without data starts, is degraded, and must not be promoted" {
 	start_both
 	mirror_is 190 a "$PACEMAKER" monitor
-	reason_has "mirror 'r0' has a disk that is Inconsistent since 20"
+	reason_has "DRBD resource 'r0' has a disk that is Inconsistent since 20"
 	mirror_is 0 a "$HAND" monitor # who does not know the code
 	mirror_is 1 a "$PACEMAKER" promote
-	reason_has "must not promote mirror 'r0': neither the disk here"
+	reason_has "must not promote DRBD resource 'r0': neither the disk here"
 	lab run a drbdadm -c /var/log/drbd.conf new-current-uuid --clear-bitmap r0/0
 	mirror_is 0 a "$PACEMAKER" monitor
 	mirror_is 0 a "$PACEMAKER" start
@@ -276,7 +276,7 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 	lab run a sh -c 'sleep 1000 <>/dev/drbd0 & echo $! >/var/log/opener'
 	for action in demote stop; do
 		mirror_is 1 a "$PACEMAKER OCF_RESKEY_CRM_meta_timeout=7000" $action
-		reason_has "$action mirror 'r0': it is held open by process $(cat "$STATE/log/a/opener") (sleep)"
+		reason_has "$action DRBD resource 'r0': it is held open by process $(cat "$STATE/log/a/opener") (sleep)"
 		mirror_is 8 a "$RECURRING" monitor
 	done
 	lab run a sh -c 'kill $(cat /var/log/opener)'
@@ -297,9 +297,9 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 	hung="PATH=/run/hung:/usr/sbin:/usr/bin:/sbin:/bin OCF_RESKEY_CRM_meta_timeout=6000"
 	begin=$SECONDS
 	mirror_is 1 a "$PACEMAKER $hung" monitor
-	reason_has "drbdsetup: it did not end in time"
+	reason_has "drbdsetup: it did not finish in time"
 	mirror_is 1 a "$PACEMAKER $hung" start
-	reason_has "drbdadm: it did not end in time"
+	reason_has "drbdadm: it did not finish in time"
 	mirror_is 1 a "$PACEMAKER $hung" stop
 	((SECONDS - begin < 40))
 	mirror_is 0 a "$RECURRING $hung" monitor # /proc/drbd tells
@@ -349,7 +349,7 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 	lab heal a replication
 	until_true 60 says b 'cs:StandAlone'
 	mirror_is 191 b "$RECURRING" monitor
-	reason_has "mirror 'r0' is in a split brain since"
+	reason_has "DRBD resource 'r0' is in a split brain since"
 	reason_has "12 KiB here are not on the peer"
 	mirror b "$PACEMAKER" demote
 	until_true 20 score_is b 10000

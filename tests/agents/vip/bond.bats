@@ -94,7 +94,7 @@ has() { # ADDRESS/LENGTH
 		ip link set far1 down
 		until_true 10 leg_is leg1 DOWN
 		run --separate-stderr -190 "$VIP" monitor
-		reason_has "serves on '$link', but leg 'leg1' of the bond has no carrier"
+		reason_has "serves on '$link', but bond member 'leg1' has no carrier"
 		OCF_RESKEY_check_link_status=degrade run -190 "$VIP" monitor
 		OCF_RESKEY_check_link_status=ignore run -0 "$VIP" monitor
 		OCF_RESKEY_crm_feature_set=3.0.9 run -0 "$VIP" monitor

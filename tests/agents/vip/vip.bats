@@ -511,7 +511,7 @@ fill_run() { # so that no state can be written
 	OCF_RESKEY_ip=198.51.100.7 run --separate-stderr -1 "$VIP" start
 	reason_has "no link here has the network of '198.51.100.7"
 	OCF_RESKEY_ip=198.51.100.7 OCF_RESKEY_nic=eth0 run --separate-stderr -1 "$VIP" start
-	reason_has "cannot tell the length"
+	reason_has "cannot determine the prefix length"
 	OCF_RESKEY_ip=10.77.0.255 run --separate-stderr -2 "$VIP" start
 	reason_has "broadcast"
 	OCF_RESKEY_ip=10.77.0.255 OCF_RESKEY_nic=eth0 run --separate-stderr -2 "$VIP" start
@@ -537,7 +537,7 @@ fill_run() { # so that no state can be written
 		reason_has "'cidr_netmask'"
 	done
 	OCF_RESKEY_ip=10.77.0.50/24 OCF_RESKEY_cidr_netmask=25 run --separate-stderr -6 "$VIP" start
-	reason_has "is not the length that ip has"
+	reason_has "differs from the prefix length in ip"
 }
 
 @test "without the right to change addresses it is 4, and says what to do" {

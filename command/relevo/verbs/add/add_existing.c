@@ -127,7 +127,7 @@ static void loosen_medium(struct add *add, xmlNode *drive)
 		xml_remove(source);
 		xml_remove_all(drive, "backingStore");
 		xml_set(drive, "type", "file");
-		add_note(add, "its drive %s is emptied, because the medium belongs to one host",
+		add_note(add, "its drive %s is left empty, because the medium belongs to one host",
 			target);
 	}
 }

@@ -182,8 +182,8 @@ static enum exit_code check_guest(const struct guest *guest)
 			guest->file, guest->name);
 	for (int i = 0; i < guest->count; i++)
 		if (*guest_job(guest, i))
-			return cli_error(0, "try again when that has ended",
-				"'%s' has a job on '%s': %s", guest->name, guest->hosts[i],
+			return cli_error(0, "try again when the job has finished",
+				"'%s' has a libvirt job on '%s': %s", guest->name, guest->hosts[i],
 				guest_job(guest, i));
 	return EXIT_OK;
 }

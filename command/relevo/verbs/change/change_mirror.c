@@ -303,7 +303,7 @@ static enum exit_code check_removal(const struct guest *guest, const char *mirro
 
 		if (strcmp(replica->mirror, mirror) == 0 && volume &&
 			host_find_snapshot(replica->host, volume))
-			return cli_error(0, "lvremove it first, if nobody needs it",
+			return cli_error(0, "lvremove it first, if it is no longer needed",
 				"'%s' on '%s' would be lost, because it is a snapshot of '%s'",
 				host_find_snapshot(replica->host, volume)->path,
 				replica->host->host, disk);

@@ -42,8 +42,8 @@ const struct doctor_check doctor_checks[] = {
 		"fence-device",
 		SEVERITY_ERROR,
 		"A node has no fence device.",
-		"When that node is lost, the cluster waits for somebody to confirm that it is off, "
-		"and starts nothing.",
+		"When that node is lost, the cluster waits for an administrator to confirm that "
+		"it is off, and starts nothing.",
 		check_fence_device,
 	},
 	{
@@ -122,8 +122,8 @@ const struct doctor_check doctor_checks[] = {
 		"softdog",
 		SEVERITY_NOTICE,
 		"Watchdog fencing relies on a timer of the kernel.",
-		"A kernel that hangs is not reset. Its data stay safe, but it may wake up with an address "
-		"that has moved.",
+		"A kernel that hangs is not reset. Its data stays safe, but it may wake up with "
+		"an address that has moved.",
 		check_softdog,
 	},
 	{
@@ -203,14 +203,14 @@ const struct doctor_check doctor_checks[] = {
 	{
 		"guest-file",
 		SEVERITY_ERROR,
-		"A guest's file is missing on this node, or wrong.",
+		"A guest's definition is missing on this node, or wrong.",
 		"The guest cannot start here.",
 		check_guest_file,
 	},
 	{
 		"guest-copies",
 		SEVERITY_ERROR,
-		"A guest's file is not the same on all nodes.",
+		"A guest's definition is not the same on all nodes.",
 		"After a failover the guest has other devices, or an old size.",
 		check_guest_copies,
 	},
@@ -318,7 +318,8 @@ const struct doctor_check doctor_checks[] = {
 	{
 		"mirror-clone",
 		SEVERITY_ERROR,
-		"A DRBD resource is in no clone, or a guest and pacemaker both promote it, or neither does.",
+		"A DRBD resource is in no clone, or a guest and Pacemaker both promote it, or "
+		"neither does.",
 		"Services on such a DRBD resource do not start, or have no second replica.",
 		check_mirror_clone,
 	},
@@ -409,7 +410,7 @@ const struct doctor_check doctor_checks[] = {
 		"address-link",
 		SEVERITY_ERROR,
 		"The interface of a virtual IP is missing or down.",
-		"The address cannot move to this node, so nobody reaches the services here.",
+		"The address cannot move to this node, so the services are unreachable here.",
 		check_address_link,
 	},
 	{
@@ -424,8 +425,8 @@ const struct doctor_check doctor_checks[] = {
 		"address-left",
 		SEVERITY_NOTICE,
 		"Connections to a virtual IP are open on a node that it has left.",
-		"If that node is restarted, or its service stopped, before they have ended, they are "
-		"cut.",
+		"If that node is restarted, or its service stopped, before they are closed, they "
+		"are interrupted.",
 		check_address_left,
 	},
 	{
@@ -482,14 +483,14 @@ const struct doctor_check doctor_checks[] = {
 		"clock",
 		SEVERITY_WARNING,
 		"Clocks are not set, or differ.",
-		"Certificates are refused, failures seem to lie in the future, and nobody can compare "
-		"the logs of two sites.",
+		"Certificates are refused, failures seem to lie in the future, and the logs of "
+		"two sites cannot be compared.",
 		check_clock,
 	},
 	{
 		"version",
 		SEVERITY_WARNING,
-		"Nodes have different versions of pacemaker.",
+		"Nodes have different versions of Pacemaker.",
 		"A node that leaves may be unable to rejoin.",
 		check_versions,
 	},

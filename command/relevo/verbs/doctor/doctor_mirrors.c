@@ -191,7 +191,7 @@ static void report_missing_role(
 {
 	char xml[512];
 
-	doctor_find(doctor, "constraint '%s' also holds for a DRBD resource that is not promoted",
+	doctor_find(doctor, "constraint '%s' also applies to a DRBD resource that is not promoted",
 		xml_get(constraint, "id"));
 	snprintf(xml, sizeof(xml), "<%s id=\"%s\" %s=\"%s\"/>", (const char *)constraint->name,
 		xml_get(constraint, "id"), name, value);

@@ -122,8 +122,8 @@ void check_address_left(struct doctor *doctor)
 				doctor_find(doctor,
 					"%ld connections to '%s' are still open on '%s'", left,
 					xml_get(address, "id"), node_name);
-				doctor_advise(
-					doctor, "leave '%s' on until they have ended", node_name);
+				doctor_advise(doctor, "keep '%s' running until they are closed",
+					node_name);
 			} else if (left < 0) {
 				doctor_find(doctor,
 					"a move of '%s' has left state on '%s' that was never removed",
@@ -184,7 +184,7 @@ void check_encryption(struct doctor *doctor)
 
 	if (!doctor->facts || doctor->facts->encrypted != KNOWN_NO || !xml_next(node, "node"))
 		return;
-	doctor_find(doctor, "corosync on '%s' sends its messages unsigned and in clear",
+	doctor_find(doctor, "corosync on '%s' sends its messages unsigned and in clear text",
 		doctor->facts->node);
 	doctor_advise(doctor,
 		"corosync-keygen on one node; copy its /etc/corosync/authkey to the others, and write "
@@ -199,7 +199,7 @@ void check_saved(struct doctor *doctor)
 		return;
 	doctor_find(doctor, "pacemaker on '%s' no longer saves the cluster's configuration",
 		doctor->facts->node);
-	doctor_advise(doctor, "make room in /var/lib/pacemaker, then there");
+	doctor_advise(doctor, "free some space in /var/lib/pacemaker, then there");
 	/* SIGPIPE makes it save the CIB again, from the next configuration change on. */
 	doctor_shell(doctor, "pkill -PIPE -x pacemaker-based && sleep 1 && %s",
 		"crm_attribute --name save --update now && crm_attribute --name save --delete");

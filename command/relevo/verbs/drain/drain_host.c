@@ -224,7 +224,7 @@ static enum exit_code check_health(const struct relocation *relocation, const xm
 	xmlDoc *monitor_copy, *cib;
 
 	if (other && !is_drained_node(relocation, xml_get(other, "node")))
-		return cli_error(0, "relevo drain --end brings its services back",
+		return cli_error(0, "relevo drain --end moves its services back",
 			"not now: '%s' is drained", xml_get(other, "node"));
 	monitor_copy = xmlCopyDoc((xmlDoc *)monitor, 1);
 	cib = xmlCopyDoc((xmlDoc *)relocation->cib, 1);

@@ -143,7 +143,7 @@ static enum exit_code find_hosts(struct upgrade *upgrade, const char *name, cons
 		name_list_add(hint, "there are ", host->name);
 	}
 	if (drained && !upgrade->resumes && !drain_options.end)
-		return cli_error(0, "relevo drain --end brings its services back",
+		return cli_error(0, "relevo drain --end moves its services back",
 			"not now: '%s' is drained", xml_get(drained, "node"));
 	/* An interrupted upgrade resumes with only the remaining hosts. */
 	for (int i = 0; i < upgrade->count && upgrade->resumes && !drain_options.end; i++)
@@ -315,7 +315,7 @@ static enum exit_code query_hosts(struct upgrade *upgrade)
 			next++;
 			if (strncmp(call->text, "busy", 4) == 0)
 				return cli_error(0, "wait for it",
-					"nothing was done: another relevo upgrades, on %s",
+					"nothing was done: another rolling upgrade is running on %s",
 					host->name);
 			if (call->status != 0 && host->is_qnetd) {
 				cli_print_line(stdout,
@@ -577,7 +577,8 @@ static enum exit_code fetch_packages(const struct upgrade *upgrade, const struct
 	if (host->drained) /* apt-get refuses to download while dpkg is interrupted */
 		shell_add(&commands, "relevo_finish_dpkg");
 	shell_add(&commands, "%p", words_split(find_fetch(host)));
-	return run_step(upgrade, host->name, commands, FETCH_MS, "its packages are not fetched");
+	return run_step(
+		upgrade, host->name, commands, FETCH_MS, "its packages could not be downloaded");
 }
 
 /* A host that stays up while `host` reboots. */
@@ -613,10 +614,10 @@ static enum exit_code move_services(
 static enum exit_code install_packages(const struct upgrade *upgrade, const struct host *host)
 {
 	if (!upgrade->printed)
-		cli_print_line(stdout, "%s gets its packages", host->name);
+		cli_print_line(stdout, "%s downloads its packages", host->name);
 	return run_step(upgrade, host->name,
 		shell_command("relevo_run_upgrade " LOCK ".line " LOG " %s", find_command(host)),
-		FETCH_MS, "its packages are not upgraded (" LOG " there has details)");
+		FETCH_MS, "its packages could not be upgraded (" LOG " there has details)");
 }
 
 /* After a restart of qnetd, each node reconnects after a random delay. */

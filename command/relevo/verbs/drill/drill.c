@@ -228,7 +228,7 @@ static enum exit_code check_health(const struct relocation *relocation, const xm
 	if (expiry > time(NULL))
 		return cli_error(0, NULL, RELOCATE_BUSY, (long)(expiry - time(NULL)));
 	if (drained)
-		return cli_error(0, "relevo drain --end brings its services back",
+		return cli_error(0, "relevo drain --end moves its services back",
 			"not now: '%s' is drained", xml_get(drained, "node"));
 	if (relocation->fence_target || relocation->fault)
 		health_check_quorum(relocation->cib,

@@ -458,8 +458,8 @@ static void report_failback(const struct join *join)
 		host);
 	if (*names)
 		cli_report("cluster",
-			"these belong on %s: %s. relevo move --home %sbrings them back", host,
-			names, mirrors ? "waits for the resync, and " : "");
+			"these belong on %s: %s. relevo move --home %smoves them back", host, names,
+			mirrors ? "waits for the resync, and " : "");
 }
 
 /*
@@ -479,14 +479,14 @@ static void report_result(struct join *join)
 
 		if (join->is_new_cluster && host->is_node)
 			cli_report("cluster",
-				"to try the fencing of '%s', shut down its guests, and run on '%s': relevo drill cut %s --really",
+				"to test the fencing of '%s', shut down its guests, and run on '%s': relevo drill cut %s --really",
 				host->name, host == join->local ? name : join->self, host->name);
 	}
 	if (join->is_replacement)
 		report_failback(join);
 	if (join->watchdog.is_chosen && join->watchdog.change.wanted)
 		cli_report("cluster",
-			"to try watchdog fencing: relevo drill watchdog %s --really, then relevo drill blackout %s --really",
+			"to test watchdog fencing: relevo drill watchdog %s --really, then relevo drill blackout %s --really",
 			name, name);
 	join_warn_of_site_loss(join);
 }

@@ -137,7 +137,7 @@ static enum exit_code check_name(const struct join *join, const xmlNode *config)
 		return EXIT_OK;
 	return cli_error(0,
 		arena_printf("if it was '%s': hostnamectl set-hostname %s, there", found, found),
-		"nothing was done: '%s' calls itself '%s', and no DRBD resource knows that name",
+		"nothing was done: '%s' has the host name '%s', and no DRBD resource knows that name",
 		join->joining->name, join->joining->uname);
 }
 

@@ -432,11 +432,11 @@ static enum exit_code check_distinct(const struct join *join)
 				continue;
 			if (other == join->local)
 				return cli_error(0, "hostnamectl set-hostname NAME",
-					"'%s' calls itself '%s', as this host does", one->name,
+					"'%s' has the host name '%s', as this host does", one->name,
 					other->uname);
 			return cli_error(0,
 				"name each host once, as the cluster does; or: hostnamectl set-hostname NAME",
-				"nothing was done: '%s' and '%s' both call themselves '%s'",
+				"nothing was done: '%s' and '%s' both have the host name '%s'",
 				other->name, one->name, one->uname);
 		}
 	return EXIT_OK;

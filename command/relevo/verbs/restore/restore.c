@@ -142,7 +142,7 @@ static enum exit_code parse_disk_place(struct restore *restore, const char *word
 	struct stat info;
 
 	if (!place && stat(word, &info) == 0 && S_ISDIR(info.st_mode))
-		return cli_error(0, "name only one backup", "'%s' is one directory too many", word);
+		return cli_error(0, "name only one backup", "'%s' is an extra directory", word);
 	if (!place || place[1] != '/' || strlen(place) > PATH_MAX)
 		return cli_error(0, "such as vda=/srv/guests/copy.qcow2",
 			"'%s' is not DISK=PLACE with an absolute path", word);
@@ -164,7 +164,7 @@ static enum exit_code check_distinct_places(const struct guest_xml *guest)
 
 		if (!*disk->place)
 			return cli_error(0, "--disks=DIRECTORY, or DISK=PLACE for each",
-				"there is no place for disk '%s'", disk->name);
+				"there is no destination for disk '%s'", disk->name);
 		for (int j = 0; j < i; j++)
 			if (file_is_same(guest->disks[j].place, disk->place))
 				return cli_error(0, NULL,

@@ -274,7 +274,7 @@ static enum exit_code repair_replicas(const struct verify *verify)
 			continue;
 		if (*unreadable && !host_name_equal(unreadable, host))
 			return cli_error(0, "overwrite that one, or replace its disk",
-				"'%s' would lose its good replica: only the replica on '%s' could not be read",
+				"'%s' would lose its readable replica: only the replica on '%s' could not be read",
 				resource, unreadable);
 		if (!(cluster_mirror_nodes(cluster, i) >> node & 1))
 			return cli_error(0, NULL, "'%s' is not up on '%s'", resource, host);
