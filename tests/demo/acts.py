@@ -9,12 +9,12 @@ from sites import Sites, other
 from sites_files import ADDRESSES, ARBITRATOR, DISKS, GUESTS, HOMES, THROUGH
 
 NAMES = {  # in the order in which they are played
-    "power_cut": "site a loses its power",
-    "rejoin": "site a has power again: it joins, and its mirrors catch up",
-    "live_move": "its address and g1 move home to site a, live, while clients download through it",
-    "ring_cut": "the sites lose sight of each other on the ring, the arbitrator sees both",
-    "replication_cut": "the mirrors' link is cut",
-    "site_lost": "the whole of site a is lost, and its BMC with it",
+    "power_cut": "site a loses power",
+    "rejoin": "site a has power again: it rejoins, and DRBD resynchronises",
+    "live_move": "failback: the virtual IP and g1 return to site a while clients download",
+    "ring_cut": "the Corosync link between the sites fails; the quorum node reaches both",
+    "replication_cut": "the replication link fails",
+    "site_lost": "all of site a is lost, including its BMC",
 }
 CUT = "power cut"
 SLOWEST = 120  # seconds: a guest that boots, or a mirror that catches up
@@ -75,7 +75,7 @@ class Acts(Sites):
     def say(self, figures):
         silent = ", ".join(f"{name} {figures[f'{name}_outage_s']:.1f} s"
                            for name in (*ADDRESSES, *GUESTS))
-        self.screen.say(f"  the client: longest silence of {silent}\n"
+        self.screen.say(f"  the client: longest downtime of {silent}\n"
                         f"  moved: {'; '.join(figures['moves']) or 'nothing'}\n"
                         f"  records: {figures['records_acked']} acknowledged, "
                         f"{figures['records_lost']} lost; two primaries at once: "
@@ -165,7 +165,7 @@ class Acts(Sites):
     def ring_cut(self):
         boots = self.boots()
         self.part_sites()
-        self.event("c", "cut", "a and b do not hear each other")
+        self.event("c", "cut", "a and b cannot reach each other")
         self.wait(self.without_power, 60, "one of the sites is fenced", every=0.2)
         loser = self.without_power()[0]
         self.event(loser, "off", f"site {loser} is off")
@@ -183,12 +183,12 @@ class Acts(Sites):
     def replication_cut(self):
         boots, since = self.boots(), time.time()
         self.lab.cut("b", "replication")
-        self.event("b", "cut", "the mirrors' cable is pulled")
+        self.event("b", "cut", "the replication cable is unplugged")
         self.wait(lambda: not self.mirrors_are("cs:Connected", "a") and
                   not self.mirrors_are("cs:Connected", "b"), 60, "the mirrors parted")
-        self.event("b", "parted", "the mirrors are parted, their handlers decide")
+        self.event("b", "parted", "DRBD is disconnected, and runs its fence-peer handler")
         self.records_go_on()
-        self.event("client", "answer", "records go on without the mirrors' link")
+        self.event("client", "answer", "writes continue without replication")
         self.lab.heal("b", "replication")
         self.event("b", "healed", "the cable is plugged in again")
         self.await_whole(SLOWEST)
@@ -200,13 +200,13 @@ class Acts(Sites):
         self.bmcs.lose("a")
         self.lab.kill("a")
         self.lose_services("a")
-        self.event("a", "off", f"{CUT}, and the BMC is silent")
+        self.event("a", "off", f"{CUT}, and the BMC is unreachable")
         self.wait(lambda: self.serves("g1") and self.boots()["g1"] != boots["g1"], SLOWEST,
                   "g1 served by site b", every=0.2)
         self.wait(lambda: self.all_at("b"), SLOWEST, "all served by site b")
         self.records_go_on()
         self.counted = {"survivor_pause_s": self.write_pause("g3", self.zero)}
-        self.screen.say(f"  the disk of g3, at site b, stood still for "
+        self.screen.say(f"  the disk of g3, at site b, was suspended for "
                         f"{self.counted['survivor_pause_s']:.1f} s")
         return {"fenced_by_watchdog": pacemaker.fenced(self.lab, ARBITRATOR, "a")
                 and not self.bmcs.has_switched_on("a"),

@@ -64,7 +64,7 @@ def seconds(value):
 def table(report):
     """An act a row, then each action of an agent by act."""
     names = (*ADDRESSES, *GUESTS)
-    lines = [f"  {'longest silence of':<18}" + "".join(f"{name:>9}" for name in names)
+    lines = [f"  {'longest downtime':<18}" + "".join(f"{name:>9}" for name in names)
              + "    acked  lost  took"]
     for act in NAMES:
         if report[f"{act}_seconds"] is None:

@@ -19,14 +19,14 @@ FINISHED = re.compile(
 # kind, log's folder, what to look for, what to say ({n} is the node, {1} a group of the pattern)
 PATTERNS = [
     ("token", "corosync", re.compile(r"A processor failed, forming new configuration"),
-     "corosync misses a member's token"),
+     "Corosync's token times out"),
     ("left", "corosync", re.compile(r"A new membership \(\S+\) was formed\. Members.* left: (\S+)"),
-     "membership without the dead site"),
+     "new membership without the failed site"),
     ("joined", "corosync",
      re.compile(r"A new membership \(\S+\) was formed\. Members joined: (\S+)"),
      "membership with the site again"),
     ("fencing", "pacemaker", re.compile(r"Requesting fencing \((\w+)\).* node (\w+)"),
-     "pacemaker orders the fencing of {2} ({1})"),
+     "Pacemaker requests the fencing of {2} ({1})"),
     ("fenced", "pacemaker",
      re.compile(r"Peer (\w+) was terminated \((\w+)\) by (\S+) on behalf of .*: OK"),
      "fencing confirmed: {1} is off"),

@@ -71,7 +71,7 @@ def failover(events, client, cut, now):
              ("Site B", lane(end, (begin, "stands by"),
                              (first_action(events, "b", ("start",), cut), "starts"),
                              (back, "serves")))]
-    return panel("Site A loses its power: site B takes over", "seconds since the power cut", sites,
+    return panel("Site A loses power: failover to site B", "seconds since the power cut", sites,
                  events, client, cut, begin, end)
 
 
@@ -84,5 +84,5 @@ def move(events, client, asked, now):
              ("Site B", lane(end, (begin, "serves"),
                              (first_action(events, "b", ("stop",), asked), "stops"),
                              (last_action(events, "b", "stop", asked), "stands by")))]
-    return panel("Site A is back: the service is moved home",
-                 "seconds since the move was asked for", sites, events, client, asked, begin, end)
+    return panel("Site A is back: failback",
+                 "seconds since the move was requested", sites, events, client, asked, begin, end)

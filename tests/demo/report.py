@@ -77,11 +77,11 @@ def seconds(value):
 
 def rows(report):
     """The table: what, how long, where."""
-    yield "site A loses power: virtual IP silent (ICMP)", seconds(report["vip_outage_s"]), ""
-    yield "site A loses power: service silent (HTTP)", seconds(report["http_outage_s"]), ""
+    yield "site A loses power: virtual IP downtime (ICMP)", seconds(report["vip_outage_s"]), ""
+    yield "site A loses power: service downtime (HTTP)", seconds(report["http_outage_s"]), ""
     yield "site A powered on, member again after", seconds(report["rejoin_s"]), ""
-    yield "site moved back: virtual IP silent (ICMP)", seconds(report["move_vip_outage_s"]), ""
-    yield "site moved back: service silent (HTTP)", seconds(report["move_http_outage_s"]), ""
+    yield "site moved back: virtual IP downtime (ICMP)", seconds(report["move_vip_outage_s"]), ""
+    yield "site moved back: service downtime (HTTP)", seconds(report["move_http_outage_s"]), ""
     yield "... bytes of downloads that differ or are missing", str(report[BYTES]), ""
     for action in report["actions"]:
         if action["action"] != "monitor":

@@ -139,7 +139,7 @@ class Scenario:
                 and site in pacemaker.active_on(status, BALANCER))
 
     def set_up(self):
-        self.step("three nodes start: a (site A), b (site B), c (arbitrator)")
+        self.step("three nodes start: a (site A), b (site B), c (quorum node)")
         self.lab.up()
         self.is_ours = True
         configuration = site_files.write(self.lab)
@@ -157,7 +157,7 @@ class Scenario:
 
     def lose_power(self):
         """Cuts site A's power and waits for the service; gives the figures of it."""
-        self.step("site A loses its power")
+        self.step("site A loses power")
         before = self.client.latest["http"]
         self.begin(self.client.now())
         self.lab.kill(SITE_A)

@@ -309,7 +309,7 @@ class Sites:
         self.prepare(site)
         self.start_ringd(site)
         self.booting.discard(site)
-        self.event(site, "joined", f"site {site}: ringd is one of the ring")
+        self.event(site, "joined", f"site {site}: ringd has rejoined")
 
     def part_sites(self):
         """Neither site's ring packets find the other one; the arbitrator hears both."""
@@ -323,7 +323,7 @@ class Sites:
             self.says(site, f"ip neigh del {self.lab.address(other(site))} dev br0")
 
     def set_up(self):
-        self.step("three machines start: a and b (the sites), c (the arbitrator)")
+        self.step("three machines start: a and b (the sites), c (the quorum node)")
         self.lab.up()
         self.is_ours = True
         sites_files.write(self.lab, self.protocol)
@@ -331,7 +331,7 @@ class Sites:
             self.bmcs.install()
         for site in SITES:
             self.prepare(site)
-        self.step("the mirrors are made")
+        self.step("the DRBD resources are created")
         self.make_mirrors()
         self.lab.wait_online()
         for site in SITES:
@@ -339,7 +339,7 @@ class Sites:
         self.watch = Watch({node: self.lab.log_dir(node) for node in (*SITES, ARBITRATOR)},
                            sites_files.AGENTS)
         self.watch.poll()  # what was before is not shown
-        self.step("the cluster's configuration is loaded: two mirrors, guests, addresses")
+        self.step("the cluster's configuration is loaded: two DRBD resources, VMs, virtual IPs")
         self.begin()
         self.load_configuration(sites_files.cluster(self.lab))
         self.primaries = Primaries(self.lab, SITES)

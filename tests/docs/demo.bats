@@ -196,7 +196,7 @@ assert r['move_bytes_wrong'] == 0, r" "$BATS_TEST_TMPDIR/out/report.json"
 	[ "$(id -u)" = 0 ] || skip "needs root"
 	setsid "$demo/demo" --keep --out "$BATS_TEST_TMPDIR/out" >"$BATS_TEST_TMPDIR/said" 2>&1 3>&- &
 	waiting=$!
-	said "Ctrl-C here ends them"
+	said "Ctrl-C here to stop them"
 	cd "$TESTS/.."
 	grep -o 'tests/lab/lab .*' "$BATS_TEST_TMPDIR/said" >"$BATS_TEST_TMPDIR/to-try"
 	[ "$(wc -l <"$BATS_TEST_TMPDIR/to-try")" = 3 ]
