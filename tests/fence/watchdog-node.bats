@@ -3,6 +3,7 @@
 # lab: uml
 # night: three kernels, and many waits for a watchdog
 # alone: sbd resets a host that other suites stall
+# minutes: 45
 # watchdog-node: a new cluster with a quorum node, watchdog fencing and 20 DRBD resources. It begins without
 # any BMC, and the quorum node's host name has a domain.
 NETWORK=10.129.22

@@ -3,6 +3,7 @@
 # lab: uml
 # night: three kernels, and many waits for a watchdog
 # alone: sbd resets a host that other suites stall
+# minutes: 45
 # watchdog-qnetd: watchdog fencing is added to a running cluster with qnetd, and used.
 NETWORK=10.129.21
 load ../support/watchdog.bash
