@@ -108,8 +108,9 @@ both_have() { # WORD DRBD-RESOURCE...
 	split_brain web-01
 	status_has 'run: relevo recover web-01'
 	run -2 on $B relevo recover web-01 $SLOW </dev/null
-	[[ $output == *"$A: web-01 runs here"*"$B: web-01 is stopped here"*"web-01 would lose 4 KiB"*"The data on $A is kept"* ]] || fail "$output"
+	[[ $output == *"$A: web-01 runs here"*"$B: web-01 is stopped here"*"web-01 would lose 4 KiB"*"The data on $A will be kept"* ]] || fail "$output"
 	relevo recover web-01 --keep=$A
+	[[ $(on $A crm_mon -1 </dev/null) != *"split brain"* ]]
 	both_have from-$A web-01
 	settle
 	[ "$(record $A web-01 | cut -d' ' -f2)" = "$boots" ]

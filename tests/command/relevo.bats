@@ -260,7 +260,7 @@ help_section() { # HEADING
 	run -1 relevo status
 	grep -qE '^g1 +guest +a .* 40.2% +would NOT start +would NOT start$' <<<"$output" || fail "$output"
 	[[ $output == *"! a: if it failed now, g1 would not run: the replica of r1 on b is 40.2% synchronised"* ]]
-	[[ $output == *"! m1: is degraded on b: mirror 'r1' is being synchronised"* ]]
+	[[ $output == *"! m1: is degraded on b: DRBD resource 'r1' is being synchronised"* ]]
 	[ "$(service g2 "one['if_site_fails']['a']['result']")" = moves ]
 	crm_attribute --node b --name standby --update on
 	run -1 relevo status
@@ -313,9 +313,11 @@ monitor_is() { # CODE REASON [RESOURCE]
 	END
 }
 
-@test "status: of a split brain it says which half to give up" {
-	monitor_is 190 "mirror 'r1' is in a split brain since 2026-12-20 12:00:01" r1
+@test "status: a split brain is shown as such, and the only remedy offered is relevo recover" {
+	monitor_is 190 "mirror 'r1' is in a split brain since 2026-12-20 12:00:01 (drbdadm connect --discard-my-data r1 gives up the data here)" r1
 	run -1 relevo status
+	grep -qE '^g1 +guest +a .* SPLIT BRAIN ' <<<"$output" || fail "$output"
+	[[ $output != *discard-my-data* ]] || fail "$output"
 	[ "$(grep -c '^(g1 has a split brain.*relevo recover g1)$' <<<"$output")" = 1 ] || fail "$output"
 }
 

@@ -281,13 +281,21 @@ const char *history_degraded(
 
 const char *history_reword(const char *reason, char *text, size_t size)
 {
-	static const char lost[] = "has lost 'peer'";
-	const char *at = strstr(reason, lost);
+	static const char old_term[] = "mirror '", lost[] = "has lost 'peer'";
+	bool has_old_term = strncmp(reason, old_term, strlen(old_term)) == 0;
+	const char *term = has_old_term ? "DRBD resource '" : "";
+	const char *rest = has_old_term ? reason + strlen(old_term) : reason;
+	const char *at = strstr(rest, lost);
+	char *advice;
 
-	if (!at)
-		return reason;
-	snprintf(text, size, "%.*shas lost its peer%s", (int)(at - reason), reason,
-		at + strlen(lost));
+	if (at)
+		snprintf(text, size, "%s%.*shas lost its peer%s", term, (int)(at - rest), rest,
+			at + strlen(lost));
+	else
+		snprintf(text, size, "%s%s", term, rest);
+	advice = strstr(text, " (drbdadm connect --discard-my-data");
+	if (advice)
+		*advice = '\0';
 	return text;
 }
 

@@ -48,7 +48,11 @@ long history_duration(
 const char *history_degraded(
 	const xmlNode *cib, const char *node, const char *resource, long long *ret_since);
 
-/* Rewords such a reason into `text`, because DRBD 8.4's word 'peer' looks like a host name. */
+/*
+ * Rewords such a reason into `text` for display. DRBD 8.4's word 'peer' looks like a host name. The
+ * agent's commands for a split brain are dropped, because it offers to discard the data on each
+ * node, including the one that runs the VM.
+ */
 const char *history_reword(const char *reason, char *text, size_t size);
 
 /*

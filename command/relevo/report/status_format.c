@@ -42,6 +42,10 @@ bool status_mirror(
 		const char *resync = replica_resync_progress(cluster, mirror);
 		int only = last_good_replica_undisputed(cluster, mirror);
 
+		if (mirror_has_split_brain(cluster, mirror)) {
+			snprintf(cell, CELL, "SPLIT BRAIN");
+			return false;
+		}
 		if (resync) {
 			snprintf(cell, CELL, "%.*s", (int)strcspn(resync, " "), resync);
 			return false;

@@ -156,7 +156,7 @@ static void plan_preparation(struct recovery *recovery)
 	step->no_rollback = find_earlier_choice(recovery->service);
 	step = plan_add_commands(plan, recovery->discarded->host, (struct commands){ 0 });
 	if (recovery->discarded->runs_service)
-		step->title = arena_printf("stopping it on %s", recovery->discarded->host);
+		step->title = arena_printf("stopping the service on %s", recovery->discarded->host);
 	for (int i = 0; i < recovery->service->mirrors; i++)
 		shell_add(&step->run, "relevo_replica_await_secondary %s",
 			recovery->cluster->mirror[recovery->service->mirror[i]].resource);
@@ -198,6 +198,13 @@ static void plan_recovery(struct recovery *recovery)
 	step = plan_add_commands(plan, recovery->kept->host, resync);
 	step->title = "waiting for the resync";
 	step->shows_output = true;
+	/* Pacemaker keeps degraded results as failures, and status would show the last of them. */
+	step = plan_add_commands(plan, plan->self, (struct commands){ 0 });
+	for (int i = 0; i < service->mirrors; i++)
+		shell_add(&step->run, "crm_resource --quiet --cleanup --resource %s",
+			recovery->cluster
+				->service[recovery->cluster->mirror[service->mirror[i]].service]
+				.name);
 }
 
 static enum exit_code run_recovery(struct recovery *recovery, const char *self)
@@ -212,9 +219,10 @@ static enum exit_code run_recovery(struct recovery *recovery, const char *self)
 	plan_recovery(recovery);
 	if (!plan_options.print)
 		cli_print_line(stdout,
-			"The data on %s is kept. The changes on %s are discarded permanently%s.",
+			"The data on %s will be kept. The changes on %s will be discarded "
+			"permanently%s.",
 			recovery->kept->host, recovery->discarded->host,
-			recovery->discarded->runs_service ? ", and the service restarts" : "");
+			recovery->discarded->runs_service ? ", and the service will restart" : "");
 	code = plan_execute(&recovery->plan);
 	if (code == EXIT_OK && !plan_options.print)
 		cli_report(
