@@ -112,8 +112,15 @@ file_disk() { # [MORE [DRIVER-OPTIONS]]
 	done
 }
 
+@test "the first VM needs --hosts if a third node has libvirt" {
+	write_cib "" "" 3
+	refused "3 nodes have libvirt (choose two, for example with --hosts=kvm-01,kvm-02)" add db $IMAGE
+	plan add db $IMAGE --hosts=kvm-01,kvm-02
+}
+
 @test "what a host or its tools would refuse is refused first" {
 	refused "the cluster has no node 'kvm-9'" add db $IMAGE --hosts=kvm-01,kvm-9
+	refused "run this on the VM's host" add wkii --adopt
 	refused "Unknown CPU model Nonesuch" add db $IMAGE --cpu=Nonesuch
 	TYPE=kvm refused "does not support virt type 'kvm'" add db $IMAGE
 	stand_in crm_simulate 'sed s/INFINITY/always/ | /usr/sbin/crm_simulate "$@"'

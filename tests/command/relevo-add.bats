@@ -176,6 +176,6 @@ come_and_go() { # STEP
 	done
 	run type_words g8 158
 	[ "$status" = 1 ] || fail "$status: $output"
-	[[ $output = *"it starts on a: the cluster starts it nowhere"*"all changes were rolled back"* ]] || fail "$output"
+	[[ $output = *"starting the VM on a: the cluster starts it nowhere"*"all changes were rolled back"* ]] || fail "$output"
 	gone g8
 }

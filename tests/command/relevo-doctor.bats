@@ -260,7 +260,7 @@ on_node() { # finds|finds_alone CHECK WORDS
 	a_node
 	on_node true
 	run -0 doctor
-	[[ $output == "No mistakes found."*"checked on 'a' only. Run it there, too: b" ]]
+	[[ $output == "No mistakes found."*"checked on 'a' only. Also run relevo doctor on: b" ]]
 	sed -i '0,/disk { fencing.*/s///' r.res
 	finds drbd-fencing "DRBD resource 'r1' has neither a fencing policy nor a quorum"
 	edit

@@ -395,7 +395,7 @@ drain() { # WORDS
 	run -2 drain b --yes
 	[[ $output == *"not now: 'a' is drained"* ]]
 	run -0 drain a --yes
-	[[ $output == *"nothing runs on a that could go elsewhere"* ]]
+	[[ $output == *"a has no services to move"* ]]
 	run -0 drain a --end
 	all_home
 	run -0 lab run b cibadmin --query --scope constraints

@@ -118,19 +118,19 @@ sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))" "$@"
 }
 
 @test "a person is asked for BMCs; their password is not shown, and kept nowhere if nothing is done" {
-	run -2 answer 'n\n' "$NETWORK.21\n" '\n' 'pass-w0rd\n' "$NETWORK.22\n" '\n' '\n' "$NETWORK.23\n" '\n' '\n' 'n\n'
-	[[ $output == *"BMC of b, its address"*"password [the same]"*"/etc/hosts"*"is fenced by fence_ipmi"*"Begin?"*"nothing was done"* ]] ||
+	run -2 answer 'n\n' "$NETWORK.21\n" '\n' '\n' 'pass-w0rd\n' "$NETWORK.22\n" '\n' '\n' "$NETWORK.23\n" '\n' '\n' 'n\n'
+	[[ $output == *"BMC address of b"*"password [as before]"*"/etc/hosts"*"is fenced by fence_ipmi"*"Begin?"*"nothing was done"* ]] ||
 		fail "$output"
-	[[ $output != *pass-w0rd* ]]
+	[[ $output != *pass-w0rd* && $output != *"gives no password"* ]] || fail "$output"
 	run -2 answer 'n\n' "$NETWORK.21\n" '\n' 'wrong\n' "$NETWORK.21\n" '\n' 'pass-w0rd\n' '\n'
-	[[ $output == *"the fence device of 'a' fails"*"BMC of a"*"BMC of b"*"prove that 'b' is off"* ]] || fail "$output"
+	[[ $output == *"the fence device of 'a' fails"*"BMC address of a"*"BMC address of b"*"prove that 'b' is off"* ]] || fail "$output"
 	run -130 answer 'n\n' "$NETWORK.21\n" '\n' 'pass-w0rd\n' "$NETWORK.22\n" '\n' '\x03'
 	run ! lab run a sh -c 'ls /run/relevo | grep bmc'
 }
 
 @test "cut off at each of its steps, the same command goes on" {
 	lab run b sh -c 'mkdir -p /etc/cloud/templates; echo 127.0.1.1 {{fqdn}} >/etc/cloud/templates/hosts.debian.tmpl'
-	for words in "a certificate" "pacemaker start" "see each other" "device of b answers"; do
+	for words in "certificates for" "starting Corosync" "hosts to join" "reach the fence device of b"; do
 		# shellcheck disable=SC2086
 		cut_off "$words" join b --vote=c $BMCS
 	done
@@ -295,9 +295,9 @@ cut_power() { # NODE
 @test "after a closed terminal, and a power cut here or there, the same command goes on" {
 	install_anew
 	# shellcheck disable=SC2086
-	SIGNAL=HUP cut_off "a certificate" join b --vote=c $BMCS
+	SIGNAL=HUP cut_off "certificates for" join b --vote=c $BMCS
 	until_true 10 lab run a grep -q "run the same command again to resume" /var/log/said
-	for cut in "a pacemaker start" "b see each other" "a device of b answers"; do
+	for cut in "a starting Corosync" "b hosts to join" "a reach the fence device of b"; do
 		# shellcheck disable=SC2086
 		SIGNAL=STOP cut_off "${cut#* }" join b --vote=c $BMCS </dev/null >/dev/null 3>&-
 		cut_power "${cut%% *}"

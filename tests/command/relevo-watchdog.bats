@@ -123,7 +123,7 @@ except OSError:
 
 @test "the dialogue offers it with its cost, and Enter accepts" {
 	run -0 answer '' '' '' '' n
-	[[ $output == *"The cost: a host that stalls for 10 s"*"[Y/n]"*"BMC of a"*"has the watchdog iTCO_wdt"*"Begin?"* ]] ||
+	[[ $output == *"The cost: a host that stalls for 10 s"*"[Y/n]"*"BMC address of a"*"has the watchdog iTCO_wdt"*"Begin?"* ]] ||
 		fail "$output"
 	run -0 answer n ''
 	[[ $output == *"nothing can prove that 'a' is off"* ]] || fail "$output"

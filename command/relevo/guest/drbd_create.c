@@ -397,7 +397,7 @@ static void plan_new_volumes(struct plan *plan, const struct guest *guest,
 	plan_add_commands(plan, hosts, create)->undo = drbd_remove_unfinished(guest, mirror);
 	if (!mirror->adopted)
 		plan_add_step(plan, hosts, "blkdiscard --zeroout /dev/%s/%s", group, name)->title =
-			arena_printf("%s is filled with zeroes", name);
+			arena_printf("zeroing the new volume of %s", name);
 }
 
 /* The tag keeps `relevo remove` from deleting the volume until the VM runs on it again. */

@@ -50,7 +50,7 @@ void watchdog_plan_suspend(
 	plan_add_step(plan, hosts, WATCHDOG_HOST " can-stop");
 	step = plan_add_step(plan, plan->self, WATCHDOG_CLUSTER " begin %ld",
 		change->wanted ? change->timeouts.watchdog_s : 0);
-	step->title = "maintenance mode begins: resources keep running";
+	step->title = "entering maintenance mode; resources keep running";
 	step->no_rollback = true;
 	plan_add_step(plan, plan->self, WATCHDOG_CLUSTER " disarm");
 	plan_host_by_host(plan, hosts, "stop-sbd", "stopping sbd if it runs");
@@ -83,7 +83,7 @@ static void plan_await_vote(struct plan *plan, const struct watchdog_change *cha
 {
 	if (corosync_conf_has_qdevice(change->conf))
 		plan_add_step(plan, change->hosts, "relevo_await_device_vote")->title =
-			"qnetd votes for each host";
+			"waiting for the vote of qnetd on each host";
 }
 
 void watchdog_plan_resume(struct plan *plan, const struct watchdog_change *change)
@@ -156,14 +156,15 @@ enum exit_code watchdog_plan_arm(
 	plan_fencing_timeout(plan, cib, change->timeouts.fencing_timeout_s);
 	step = plan_add_step(
 		plan, plan->self, WATCHDOG_CLUSTER " arm %lds", change->timeouts.wait_s);
-	step->title = "the watchdog becomes the last fencing level";
+	step->title = "adding the watchdog as the last fencing level";
 	step->input = arena_printf("%s", levels);
 	return EXIT_OK;
 }
 
 void watchdog_plan_end(struct plan *plan)
 {
-	plan_add_step(plan, plan->self, WATCHDOG_CLUSTER " end")->title = "maintenance mode ends";
+	plan_add_step(plan, plan->self, WATCHDOG_CLUSTER " end")->title =
+		"leaving maintenance mode";
 }
 
 void watchdog_warn_unfinished(void)

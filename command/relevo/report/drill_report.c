@@ -293,7 +293,7 @@ void drill_report_print(const json_t *report, const json_t *last, FILE *to)
 			format_comparison(report, last, "back_s", back));
 		print_failover(report, to);
 	} else {
-		cli_print_line(to, "  its fencing took %s, its return %s",
+		cli_print_line(to, "  fencing took %s, and the node rejoined after %s",
 			format_comparison(report, last, "fenced_s", away),
 			format_comparison(report, last, "back_s", back));
 	}

@@ -196,7 +196,7 @@ static void plan_stop(struct plan *plan, const struct guest *guest)
 	if (!guest->primitive)
 		return;
 	step = plan_add_commands(plan, guest->self, (struct commands){ 0 });
-	step->title = "it stops";
+	step->title = "stopping the VM";
 	for (int i = 0; i <= guest->mirrors; i++) {
 		const xmlNode *resource = find_resource(guest, i);
 		const char *id = xml_get(resource, "id");

@@ -183,8 +183,8 @@ static const struct param rows[] = {
 		.name = "hosts",
 		.value_name = "HOST,HOST",
 		.str = &add_options.hosts,
-		.summary =
-			"The two hosts for the replicas. The default is the hosts of the other VMs.",
+		.summary = "The two hosts for the replicas. The default is the hosts of the other "
+			   "VMs, or for the first VM the two nodes with libvirt.",
 	},
 	{
 		.name = "volume-group",
@@ -467,7 +467,7 @@ static void plan_start(struct add *add)
 		plan_add_step(&add->plan, add->guest.self, "crm_resource --wait --timeout=600");
 
 	shell_add(&step->run, "relevo_check_started %s", add->name);
-	step->title = "it starts";
+	step->title = "starting the VM";
 	add_plan_release(add);
 	add_plan_end(add);
 	step->next->no_rollback = true;
@@ -595,9 +595,9 @@ static void describe_plan(const struct add *add)
 		       "  crm_resource --resource %s --meta --set-parameter allow-migrate --parameter-value false\n",
 			add->name, add->name);
 	if (add->was_running)
-		printf("%s is shut down%s.\n", add->name,
-			!*list_copied_disks(add) ? ", and starts again at once"
-						 : ", and off while its disk is copied");
+		printf("%s will be shut down%s.\n", add->name,
+			!*list_copied_disks(add) ? ", and restarted immediately"
+						 : " while its disk is copied");
 	if (guest_is_unfinished(guest))
 		puts("An earlier run was interrupted: its leftovers are removed first.");
 }

@@ -257,8 +257,8 @@ static void plan_copy(struct add *add, const struct add_disk *disk)
 			disk->path);
 	}
 	step = plan_write(add, disk, copy);
-	step->title = add->disks == 1 ? arena_printf("its %s is copied", kind)
-				      : arena_printf("its %s %d of %d is copied", kind,
+	step->title = add->disks == 1 ? arena_printf("copying the %s", kind)
+				      : arena_printf("copying %s %d of %d", kind,
 						(int)(disk - add->disk) + 1, add->disks);
 	step->shows_progress = true;
 	if (close_source.text)

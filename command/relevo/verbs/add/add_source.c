@@ -167,7 +167,11 @@ enum exit_code add_read_source(struct add *add)
 	host_call_all(LOCAL_URI, &call, 1, &deadline);
 	if (call.status != 0) {
 		free(call.text);
-		return cli_error(0, NULL, "cannot import '%s': %s", add->name, call.why);
+		return cli_error(0,
+			add_options.adopt
+				? "run this on the VM's host; virsh list --all shows the names"
+				: NULL,
+			"cannot import '%s': %s", add->name, call.why);
 	}
 	state = reply_part(call.text, "state", &size);
 	add->was_running = strncmp(state, "shut off", 8) != 0;
@@ -179,7 +183,8 @@ enum exit_code add_read_source(struct add *add)
 		       : parse_source(add, call.text);
 	if (code == EXIT_OK && add_options.adopt &&
 		sscanf(reply_part(call.text, "snapshots", &size), " %255s", snapshot) == 1)
-		code = cli_error(0, "virsh snapshot-delete removes one",
+		code = cli_error(0,
+			arena_printf("delete it with virsh snapshot-delete %s SNAPSHOT", add->name),
 			"'%s' has the snapshot '%s', which its new disk would not have", add->name,
 			snapshot);
 	free(call.text);
@@ -200,7 +205,7 @@ void add_plan_shutdown(struct add *add)
 	}
 	if (add->was_running) {
 		step = plan_add_step(&add->plan, add->guest.self, "relevo_shut_down %s", add->name);
-		step->title = "it shuts down";
+		step->title = "shutting down the VM";
 		step->undo = shell_command("relevo_start_again %s", add->name);
 	}
 }
@@ -219,7 +224,7 @@ static struct commands plan_tunnel(struct add *add, const struct add_disk *disk)
 	struct plan_step *step = plan_add_commands(&add->plan, add->guest.self, close_tunnel);
 
 	shell_add(&step->run, "relevo_open_tunnel %s %s %p", name, export.text, login);
-	step->title = "its disk is opened";
+	step->title = "opening the source disk";
 	step->undo = close_tunnel;
 	return close_tunnel;
 }

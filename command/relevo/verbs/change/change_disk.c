@@ -227,7 +227,7 @@ static bool plan_zeroes(struct change *change, const struct guest_disk *disk,
 		equal = equal && !growth->has_metadata;
 	}
 	guest_plan_steps(&change->plan, &change->guest, &steps,
-		arena_printf("the new part of %s is filled with zeroes", disk->name), false);
+		arena_printf("zeroing the new part of %s", disk->name), false);
 	return equal;
 }
 
@@ -247,7 +247,7 @@ static void plan_mirror(struct change *change, const struct guest_disk *disk, lo
 	shell_add(&step->run, "relevo_drbd_await_size %s %lld", device, target);
 	shell_add(&step->run, "relevo_drbd_await_sync %s", mirror);
 	step->title = arena_printf(
-		equal ? "%s grows" : "%s grows, and its new part is synchronised", disk->name);
+		equal ? "growing %s" : "growing %s, and synchronising the new part", disk->name);
 	step->shows_output = step->no_rollback = step->follows_guest = true;
 	plan_add_step(plan, guest->on, "relevo_announce_size %s %s %s %s", guest->uri,
 		guest->domain, disk->name, device)
@@ -338,7 +338,7 @@ static enum exit_code grow_shared_disk(
 		return code;
 	step = plan_add_step(plan, guest->on, "virsh -c %s blockresize %s %s %lldB", guest->uri,
 		guest->domain, disk->name, growth.volume ? growth.size : target);
-	step->title = arena_printf("%s grows", disk->name);
+	step->title = arena_printf("growing %s", disk->name);
 	step->no_rollback = step->atomic = step->follows_guest = true;
 	return EXIT_OK;
 }

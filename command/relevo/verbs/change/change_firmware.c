@@ -76,7 +76,7 @@ static void plan_replication(
 		domain_firmware_tpm_state(firmware, path) };
 
 	shell_add(&step->run, WAIT_FOR_CLUSTER);
-	step->title = "its firmware state is copied";
+	step->title = "copying the firmware state";
 	step->undo = shell_command(
 		"crm_resource --quiet --resource %s --delete-parameter firmware_store", guest->id);
 	shell_add(&step->undo, WAIT_FOR_CLUSTER);

@@ -166,7 +166,7 @@ static void print_scope(const struct doctor *doctor, FILE *to)
 	else if (*others) {
 		fprintf(to, "Files, disks and interfaces were checked on '%s' only. ",
 			doctor->facts->node);
-		print_text(to, "Run it there, too: ", others);
+		print_text(to, "Also run relevo doctor on: ", others);
 	}
 }
 

@@ -483,7 +483,7 @@ const struct doctor_check doctor_checks[] = {
 		"clock",
 		SEVERITY_WARNING,
 		"Clocks are not set, or differ.",
-		"Certificates are refused, failures seem to lie in the future, and the logs of "
+		"Certificates are refused, failures get timestamps in the future, and the logs of "
 		"two sites cannot be compared.",
 		check_clock,
 	},

@@ -228,7 +228,7 @@ void check_clock(struct doctor *doctor)
 		return;
 	if (doctor->facts->clock_is_set == KNOWN_NO) {
 		doctor_find(doctor, "the clock of '%s' is not synchronised", doctor->facts->node);
-		doctor_advise(doctor, "with chrony or systemd-timesyncd installed");
+		doctor_advise(doctor, "install chrony or systemd-timesyncd first");
 		doctor_shell(doctor, "timedatectl set-ntp true");
 	}
 	for (; state && !doctor->file; state = xml_next(state, "node_state")) {

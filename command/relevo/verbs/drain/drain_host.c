@@ -332,7 +332,7 @@ static enum exit_code confirm_drain(const struct relocation *relocation, enum dr
 		cli_print_line(stdout, "drain %s:", name);
 	describe_moves(relocation);
 	if (moves_nothing(relocation))
-		cli_print_line(stdout, "nothing runs on %s that could go elsewhere", name);
+		cli_print_line(stdout, "%s has no services to move", name);
 	if (moves_nothing(relocation))
 		return EXIT_OK;
 	if (action != DRAIN_CONFIRM)
@@ -413,7 +413,8 @@ static enum exit_code end_drain(struct relocation *relocation, enum drain_action
 			name, r == -EINTR ? "interrupted" : strerror(-r));
 		return EXIT_PROBLEM;
 	}
-	cli_print_line(stdout, drained ? "All services are back on %s." : "%s is back.", name);
+	cli_print_line(
+		stdout, drained ? "All services are back on %s." : "%s is in service again.", name);
 	return *relocation->record->problem ? EXIT_PROBLEM : EXIT_OK;
 }
 

@@ -614,7 +614,7 @@ static enum exit_code move_services(
 static enum exit_code install_packages(const struct upgrade *upgrade, const struct host *host)
 {
 	if (!upgrade->printed)
-		cli_print_line(stdout, "%s downloads its packages", host->name);
+		cli_print_line(stdout, "%s installs its upgrades", host->name);
 	return run_step(upgrade, host->name,
 		shell_command("relevo_run_upgrade " LOCK ".line " LOG " %s", find_command(host)),
 		FETCH_MS, "its packages could not be upgraded (" LOG " there has details)");

@@ -335,7 +335,7 @@ static enum exit_code write_report(const struct relocation_record *record)
 		cli_error(-r, NULL, "cannot write the report '%s'", path);
 	else if (!options.json)
 		cli_print_line(
-			stdout, "%s.svg is the picture, .json and .txt are the report", path);
+			stdout, "The report is %s.txt, with .json and a timeline in .svg", path);
 	json_decref(last);
 	json_decref(now);
 	return r < 0 || *record->problem ? EXIT_PROBLEM : EXIT_OK;

@@ -100,9 +100,8 @@ static const struct param rows[] = {
 		.name = "watchdog-timeout",
 		.value_name = "TIME",
 		.ms = &join_options.watchdog_timeout,
-		.summary =
-			"Like --watchdog, for hosts that may stall longer than 10s. Each second adds two to "
-			"the failover of a lost site.",
+		.summary = "Like --watchdog, for hosts that may stall longer than 10s. Each extra "
+			   "second delays the failover of a lost site by two seconds.",
 	},
 	{
 		.name = "is-off",
@@ -405,7 +404,7 @@ static enum exit_code make_plan(struct join *join)
 	/* This comes last, so that a host can be replaced while qnetd is down. */
 	if (join->has_qnetd)
 		plan_add_step(&join->plan, join_names(join, JOIN_NODES), "relevo_await_device_vote")
-			->title = "qnetd votes for each host";
+			->title = "waiting for the vote of qnetd on each host";
 	return code;
 }
 
@@ -479,7 +478,7 @@ static void report_result(struct join *join)
 
 		if (join->is_new_cluster && host->is_node)
 			cli_report("cluster",
-				"to test the fencing of '%s', shut down its guests, and run on '%s': relevo drill cut %s --really",
+				"to test the fencing of '%s', shut down any VMs there, and run on '%s': relevo drill cut %s --really",
 				host->name, host == join->local ? name : join->self, host->name);
 	}
 	if (join->is_replacement)

@@ -213,7 +213,7 @@ static void plan_start(struct join *join, const char *hosts)
 	struct plan_step *step = plan_add_step(&join->plan, hosts, "relevo_start_cluster %s",
 		join->is_new_cluster ? "new" : "existing");
 
-	step->title = "corosync and pacemaker start";
+	step->title = "starting Corosync and Pacemaker";
 	step->done = shell_command("relevo_runs_new_conf");
 }
 
@@ -222,7 +222,7 @@ static void plan_await_online(struct join *join)
 	const struct words *nodes = words_split(join_names(join, JOIN_NODES));
 
 	plan_add_step(&join->plan, join->self, "relevo_await_online %p", nodes)->title =
-		"the hosts see each other";
+		"waiting for the hosts to join";
 }
 
 /* Sets the options of the examples that nobody has set. An existing cluster keeps its defaults. */

@@ -460,8 +460,7 @@ static struct words plan_volumes(struct join *join)
 	shell_add(&step->run, "modprobe drbd");
 	/* The surviving host keeps its metadata, which makes it the sync source. */
 	shell_add(&step->run, "drbdadm create-md --force %p", &resources);
-	step->title =
-		arena_printf("%s gets empty disks for the DRBD resources", join->joining->name);
+	step->title = arena_printf("creating empty replicas on %s", join->joining->name);
 	if (join->joining->is_new)
 		step->done = shell_command("relevo_runs_new_conf");
 	return resources;

@@ -174,15 +174,19 @@ static enum exit_code prompt_for_bmc(const char *target)
 	static char user[256], password[256];
 	char address[256], answer[256], password_file[PATH_MAX];
 
-	prompt_line(arena_printf("BMC of %s, its address (empty: it has none): ", target), false,
-		address);
+	prompt_line(arena_printf("BMC address of %s (Enter if none): ", target), false, address);
 	if (!*address)
 		return EXIT_OK;
 	prompt_line(
 		arena_printf("  user [%s]: ", *user ? user : join_options.bmc_user), false, answer);
 	if (*answer || !*user)
 		snprintf(user, sizeof(user), "%s", *answer ? answer : join_options.bmc_user);
-	prompt_line(*password ? "  password [the same]: " : "  password: ", true, answer);
+	do
+		prompt_line(*password ? "  password [as before]: " : "  password: ", true, answer);
+	while (!*answer && !*password && !feof(stdin) && !ferror(stdin));
+	if (!*answer && !*password)
+		return cli_error(
+			0, NULL, "nothing was done: no password for the BMC of '%s'", target);
 	if (*answer)
 		snprintf(password, sizeof(password), "%s", answer);
 	snprintf(password_file, sizeof(password_file), TYPED_PASSWORD "-%s", target);
@@ -586,7 +590,7 @@ static void plan_sbd_test(struct join *join)
 	for (int i = 0; i < 2; i++)
 		plan_add_step(&join->plan, names[!i], "fence_pill -d %s message %s test",
 			join_options.disk, names[i])
-			->title = arena_printf("sbd on %s reads the disks", names[i]);
+			->title = arena_printf("checking that sbd on %s reads the disks", names[i]);
 }
 
 void join_plan_fencing(struct join *join)
@@ -600,7 +604,8 @@ void join_plan_fencing(struct join *join)
 
 		step->input = write_input(device, false);
 		step->title =
-			arena_printf("the fence device of %s answers all others", device->target);
+			arena_printf("checking that the other nodes reach the fence device of %s",
+				device->target);
 	}
 	if (fencing.count || join_options.disk)
 		plan_add_step(

@@ -135,7 +135,7 @@ void join_plan_qnetd(struct join *join)
 		cluster);
 	step = plan_add_step(&join->plan, join->self, "relevo_qdevice_get_certificate %s %s %s",
 		join->quorum_host->name, cluster, sign.text);
-	step->title = "qnetd knows the cluster by a certificate";
+	step->title = "issuing the cluster's certificate for qnetd";
 	step->done = shell_command(
 		"relevo_qdevice_has_certificate %s %s", join->quorum_host->name, cluster);
 }

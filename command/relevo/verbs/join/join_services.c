@@ -35,7 +35,7 @@ static void plan_certificate(struct join *join)
 		words_add(&names, host->canonical);
 	}
 	step = plan_add_step(&join->plan, join->self, "relevo_issue_certificate %p", &names);
-	step->title = "libvirt gets a certificate for live migrations";
+	step->title = "issuing libvirt's certificates for live migration";
 	step->done = shell_command("relevo_certificate_covers %p", &names);
 }
 
@@ -57,8 +57,7 @@ static void plan_file_copies(struct join *join)
 			"relevo_copy_existing %s /etc /etc/relevo /etc/drbd.d /etc/drbd.conf /etc/pacemaker",
 			name);
 		shell_add(&step->run, "relevo_copy_guest_files %s", name);
-		step->title =
-			arena_printf("%s gets the files of the DRBD resources and guests", name);
+		step->title = arena_printf("copying the DRBD and VM definitions to %s", name);
 	}
 }
 
@@ -88,7 +87,7 @@ static void plan_sbd(struct join *join)
 
 	step->done = shell_command("fence_pill -d %s dump", disks);
 	step = plan_add_step(plan, join->joining->name, "relevo_check_sbd_disks %s", disks);
-	step->title = "both sites see the same disks";
+	step->title = "checking that both sites see the same disks";
 	watchdog_plan_names(plan, sites);
 	step = plan_add_step(plan, sites, "relevo_configure_sbd_disks %s", disks);
 	shell_add(&step->run, WATCHDOG_HOST " enable");

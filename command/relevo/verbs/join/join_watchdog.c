@@ -147,8 +147,8 @@ enum exit_code join_choose_watchdog(struct join *join)
 		state->is_chosen = false;
 	if (state->change.wanted && !has_third_vote(join))
 		return cli_error(0,
-			is_on ? "add --vote=c or --vote=qnetd:c, or --no-watchdog"
-			      : "add --vote=c or --vote=qnetd:c",
+			is_on ? "add --vote=HOST or --vote=qnetd:HOST, or --no-watchdog"
+			      : "add --vote=HOST or --vote=qnetd:HOST",
 			"nothing was done: watchdog fencing needs a quorum node or device, or the surviving host would reset itself");
 	if (state->change.wanted && !is_on && find_remote_node(join))
 		return cli_error(0,
@@ -290,7 +290,7 @@ static void describe_devices(struct join *join)
 		if (!join_needs_sbd(join, host))
 			continue;
 		if (strncmp(device, "softdog", 7) == 0)
-			printf("  %-8s has no watchdog but softdog, which cannot reset a kernel that hangs\n",
+			printf("  %-8s has no hardware watchdog and will use softdog, which cannot reset a kernel that hangs\n",
 				host->name);
 		else
 			printf("  %-8s has the watchdog %s\n", host->name,
