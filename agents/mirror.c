@@ -116,7 +116,7 @@ static enum ocf fail_to_bring_up(int error)
 static enum ocf refuse_role_change(void)
 {
 	return ocf_fail(OCF_ERR_CONFIGURED, 0,
-		"remove promotable=true from the clone, or role_by from the resource",
+		"remove promotable=true from the clone; or role_by from the resource",
 		"cannot %s DRBD resource '%s': with role_by=consumer only the resource on top of it does that",
 		call.action, mirror.resource);
 }
@@ -385,9 +385,8 @@ static enum ocf check_owner(void)
 		!mirror_is_open(&mirror))
 		return OCF_SUCCESS;
 	mirror_opener(&mirror, opener, sizeof(opener));
-	return ocf_fail(OCF_ERR_GENERIC, 0,
-		"leave it to one of auto-promote, drbd-reactor and the cluster",
-		"must not promote DRBD resource '%s': it was promoted outside the cluster, and it is held open by %s",
+	return ocf_fail(OCF_ERR_GENERIC, 0, "use only one of auto-promote, drbd-reactor, Pacemaker",
+		"must not promote DRBD resource '%s': promoted outside the cluster, and held open by %s",
 		mirror.resource, opener);
 }
 

@@ -265,7 +265,7 @@ static int check_mirror(struct domain *domain, struct mirror *mirror, struct cov
 	mirror_record_find(&record, name);
 	if (record.cluster && !record.consumer)
 		return domain_fail(domain, -ENOTSUP,
-			"DRBD resource '%s' is in a promotable clone (make that a plain clone with role_by=consumer, or remove the resource from the parameter mirrors)",
+			"DRBD resource '%s' is in a promotable clone (make that a plain clone with role_by=consumer; or remove the resource from the parameter mirrors)",
 			name);
 	/* Both are primary during a migration: the guest may be on its way here, or from here. */
 	if (mirror->drbd.role == DRBD_PRIMARY && drbd_peer_is_primary(&mirror->drbd))

@@ -210,7 +210,7 @@ static int kill_qemu(struct domain *domain, const struct deadline *deadline)
 	if (r < 0)
 		domain_fail(domain, r, "process %d does not exit%s%s", (int)domain->process.pid,
 			r == -ETIMEDOUT
-				? " by SIGKILL: it is blocked in the kernel, usually on a disk"
+				? " after SIGKILL: it is blocked in the kernel, usually on a disk"
 				: ": ",
 			r == -ETIMEDOUT ? "" : strerror(-r));
 	return r;

@@ -196,7 +196,7 @@ void domain_log_end(int r, const struct domain *domain)
 		log_line(LOG_INFO, "guest '%s' has shut down", domain->name);
 	else
 		log_line(LOG_WARNING, "forcibly stopped guest '%s'%s", domain->name,
-			r == DOMAIN_DESTROYED ? "" : " and without libvirt, which did not stop it");
+			r == DOMAIN_DESTROYED ? "" : " without libvirt, which did not stop it");
 }
 
 void domain_log_notes(char *notes, const struct domain *domain)

@@ -150,12 +150,12 @@ const struct param domain_params[] = {
 		.reloadable = true,
 		.summary = "Memory of the guest, such as 512M.",
 		.text = "Memory of the guest, such as 512M. A number without a unit is in bytes, "
-			"and less than 4M is refused. 0 uses the value in the XML. A reload "
-			"resizes the running guest: with the balloon driver up to the maximum at "
-			"boot, and beyond that with a memory device if the XML has <maxMemory "
-			"slots>. The reload waits until the guest has the memory. If the resize "
-			"fails, Pacemaker restarts the guest. A guest without a balloon is "
-			"started with exactly this amount.",
+			"and less than 4M is refused. The guest starts with this value, and 0 "
+			"uses the value in the XML. A reload resizes the running guest: with the "
+			"balloon driver up to the maximum at boot, and beyond that with a memory "
+			"device if the XML has <maxMemory slots>. The reload waits until the "
+			"guest has the memory. If the resize fails, Pacemaker restarts the guest. "
+			"A guest without a balloon is started with exactly this amount.",
 	},
 	{
 		.name = "reserved_dom0_memory",
@@ -177,10 +177,11 @@ const struct param domain_params[] = {
 		.fallback = "0",
 		.reloadable = true,
 		.summary = "Number of the guest's vCPUs.",
-		.text = "Number of the guest's vCPUs. 0 uses the value in the XML. A reload "
-			"changes the running guest, up to the maximum in the XML: <vcpu "
-			"current='2'>4</vcpu> allows 4. If the guest does not release a vCPU, the "
-			"reload fails, and Pacemaker restarts the guest.",
+		.text = "Number of the guest's vCPUs. The guest starts with this value, and 0 "
+			"uses the value in the XML. A reload changes the running guest, up to the "
+			"maximum in the XML: <vcpu current='2'>4</vcpu> allows 4. If the guest "
+			"does not release a vCPU, the reload fails, and Pacemaker restarts the "
+			"guest.",
 	},
 	{
 		.name = "cpus",

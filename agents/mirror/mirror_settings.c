@@ -253,13 +253,13 @@ const struct param mirror_params[] = {
 		.fallback = "0 10 1000 10000",
 		.reloadable = true,
 		.summary = "Four promotion scores, from the worst data to the best.",
-		.text = "Four promotion scores in ascending order. The first applies if the disk "
-			"is only Consistent, and the second if only a peer has UpToDate data. The "
-			"third applies if the disk is UpToDate and the state of the peer's disk "
-			"is unknown. The fourth applies if the disk is UpToDate and the peer's "
-			"state is known, or if this node is primary. A node configured as "
-			"diskless gets the third or fourth score minus 1. A score of 0 prevents "
-			"promotion.",
+		.text = "Four promotion scores, each at least as high as the previous one. The "
+			"first applies if the disk is only Consistent, and the second if only a "
+			"peer has UpToDate data. The third applies if the disk is UpToDate and "
+			"the state of the peer's disk is unknown. The fourth applies if the disk "
+			"is UpToDate and the peer's state is known, or if this node is primary. A "
+			"node configured as diskless gets the third or fourth score minus 1. A "
+			"score of 0 prevents promotion.",
 	},
 	{
 		.name = "remove_master_score_if_peer_primary",

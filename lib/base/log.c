@@ -229,7 +229,8 @@ static void drop_start(char *line, const char *rest)
 /* Drops "balancer 'NAME' " or, of an action on it, "cannot start balancer 'NAME': ". */
 static void drop_resource(char *line)
 {
-	static const char *const kinds[] = { "address '", "balancer '", "guest '", "mirror '" };
+	static const char *const kinds[] = { "address '", "balancer '", "guest '",
+		"DRBD resource '", "mirror '" };
 	char *why = begins(line, "cannot ") || begins(line, "must not ") ? find_why(line) : NULL;
 
 	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {

@@ -114,7 +114,7 @@ file_disk() { # [MORE [DRIVER-OPTIONS]]
 
 @test "the first VM needs --hosts if a third node has libvirt" {
 	write_cib "" "" 3
-	refused "3 nodes have libvirt (choose two, for example with --hosts=kvm-01,kvm-02)" add db $IMAGE
+	refused "3 nodes qualify (choose two, for example with --hosts=kvm-01,kvm-02)" add db $IMAGE
 	plan add db $IMAGE --hosts=kvm-01,kvm-02
 }
 

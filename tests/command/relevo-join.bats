@@ -197,7 +197,7 @@ sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))" "$@"
 	END
 	refused "no DRBD resource knows that name" join b --yes
 	lab run a rm /etc/drbd.d/r0.res
-	cut_off "pacemaker start" join b --yes
+	cut_off "starting Corosync" join b --yes
 	run -0 lab run a relevo join b --yes
 	[[ $output == *"test the fencing of the new host: relevo drill cut b --really"* ]] || fail "$output"
 	online b "a b c"

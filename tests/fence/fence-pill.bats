@@ -510,7 +510,7 @@ fails_in_time() { # WORDS NAME=VALUE...
 	run -1 --separate-stderr "$FENCE" -d "${disks[0]}" message b test
 	one_line "'${disks[0]}' has a pill for this node that was not read yet"
 	mailbox_is 3
-	for message in clear text exit; do
+	for message in clear exit; do
 		run -0 "$FENCE" -d "${disks[0]}" message B $message
 	done
 	mailbox_is 4

@@ -93,7 +93,7 @@ static void fits(void)
 		  "before that: drbdadm secondary vmail)",
 			"is in a split brain since 2026-12-21 12:00:00 (drbdadm connect "
 			"--discard-my-data vmail gives up the data here)" },
-		{ "must not promote mirror 'the-mirror-of-the-mail-server-of-the-north': neither the "
+		{ "must not promote DRBD resource 'the-mirror-of-the-mail-server-of-the-north': neither the "
 		  "disk here nor the disk of a connected peer is UpToDate (here Outdated; 'b' not "
 		  "connected)",
 			"neither the disk here nor the disk of a connected peer is UpToDate (here "

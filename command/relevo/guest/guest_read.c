@@ -330,7 +330,7 @@ static enum exit_code read_guest(struct guest *ret, const char *name, const char
 		code = cli_error(0,
 			arena_printf("choose two, for example with --hosts=%s,%s", ret->hosts[0],
 				ret->hosts[1]),
-			"'%s' needs two hosts, and %d nodes have libvirt", name, ret->count);
+			"'%s' needs two hosts, and %d nodes qualify", name, ret->count);
 	if (code == EXIT_OK && is_new && ret->count != 2)
 		code = cli_error(0, "name two cluster nodes, such as --hosts=a,b",
 			"'%s' needs two hosts, and not %d", name, ret->count);

@@ -162,7 +162,7 @@ static enum mood summarize_health(
 		snprintf(verdict, size,
 			"No problems, and all services would survive a site failure");
 	else
-		snprintf(verdict, size, "All is well");
+		snprintf(verdict, size, "No problems");
 	return sum.lost || sum.down || !cluster->quorate ? DOWN : problems ? CARE : WELL;
 }
 

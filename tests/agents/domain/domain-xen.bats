@@ -81,7 +81,7 @@ logged() { # WORDS
 		[ "$(domains)" = 0 ]
 	SH
 	logged "guest 'pv' has shut down"
-	run ! logged "by force"
+	run ! logged "forcibly stopped"
 }
 
 @test "the life of a PVH guest by its xl file, as ocf:heartbeat:Xen takes it" {

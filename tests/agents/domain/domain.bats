@@ -263,7 +263,7 @@ with_timeout() { # SECONDS COMMAND...: as the cluster would call it; fails when 
 	OCF_RESKEY_force_stop=1 with_timeout 10 "$DOMAIN" stop
 	[ "$status" = 0 ]
 	[ -z "$(qemu_pid)" ]
-	until_true 10 grep -qa "domain(guest).*by force and without libvirt" /var/log/messages
+	until_true 10 grep -qa "domain(guest).*forcibly stopped guest 'guest' without libvirt" /var/log/messages
 	with_timeout 10 "$DOMAIN" monitor
 	[ "$status" = 7 ]
 	with_timeout 6 "$DOMAIN" start
@@ -513,7 +513,7 @@ is_at_start() { # libvirtd has written the guest's file, and is kept there
 	run -0 "$DOMAIN" monitor
 	with_timeout 8 "$DOMAIN" stop
 	[ "$status" = 1 ] || fail "$status: $stderr"
-	reason_has "process $qemu does not exit by SIGKILL"
+	reason_has "process $qemu does not exit after SIGKILL"
 	grep -q '^State:.Z' /proc/$qemu/status
 	run -0 "$DOMAIN" monitor
 	kill -KILL $hungfs

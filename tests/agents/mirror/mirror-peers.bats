@@ -289,7 +289,7 @@ leave_to_others() {
 	is 0 - a start
 	echo "ab+ac+bc MUq SUq SDq" >"$DRBD_NOW"
 	is 190 "mirror 'r0' was promoted outside the cluster" a monitor
-	is 1 "must not promote DRBD resource 'r0': it was promoted outside the cluster, and it is held open by" a promote
+	is 1 "must not promote DRBD resource 'r0': promoted outside the cluster, and held open by" a promote
 	is 0 - a start
 	is 0 - a demote
 	is 0 "" a stop
@@ -315,7 +315,7 @@ leave_open() {
 	echo "ab+ac+bc SUq SUq SDq" >"$DRBD_NOW"
 	is 0 - a start
 	echo "ab+ac+bc MUq SUq SDq" >"$DRBD_NOW"
-	is 1 "promoted outside the cluster, and it is held open by device dm-7" a promote
+	is 1 "promoted outside the cluster, and held open by device dm-7" a promote
 	is 0 - a stop
 	now_is "ab+ac+bc MUq SUq SDq"
 }

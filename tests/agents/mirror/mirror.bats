@@ -105,7 +105,7 @@ start_both() {
 @test "a mirror without data starts, is degraded, and must not be promoted" {
 	start_both
 	mirror_is 190 a "$PACEMAKER" monitor
-	reason_has "DRBD resource 'r0' has a disk that is Inconsistent since 20"
+	reason_has "mirror 'r0' has a disk that is Inconsistent since 20"
 	mirror_is 0 a "$HAND" monitor # who does not know the code
 	mirror_is 1 a "$PACEMAKER" promote
 	reason_has "must not promote DRBD resource 'r0': neither the disk here"
@@ -349,7 +349,7 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 	lab heal a replication
 	until_true 60 says b 'cs:StandAlone'
 	mirror_is 191 b "$RECURRING" monitor
-	reason_has "DRBD resource 'r0' is in a split brain since"
+	reason_has "mirror 'r0' is in a split brain since"
 	reason_has "12 KiB here are not on the peer"
 	mirror b "$PACEMAKER" demote
 	until_true 20 score_is b 10000
