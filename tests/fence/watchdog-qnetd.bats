@@ -24,7 +24,7 @@ votes_are() { # NODE OWN EXPECTED
 	grep "^warning: .*failover is manual (relevo join $B --watchdog" "$STATE/joined"
 	run ! on $A systemctl is-enabled sbd
 	run -0 on $B relevo status $SLOW
-	[[ $output =~ vm-1\ .*moves\ to\ $B\ in\ 1[5-9]\ s\ +needs\ a\ person ]] || fail "$output"
+	[[ $output =~ vm-1\ .*moves\ to\ $B\ in\ 1[5-9]\ s\ +manual\ failover ]] || fail "$output"
 	[[ $output == *"on $A, run: relevo join $B --watchdog"* ]] || fail "$output"
 	run on $B relevo doctor $SLOW
 	[[ $output == *"If a site is lost, failover is manual"* ]] || fail "$output"
