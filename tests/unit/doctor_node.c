@@ -40,6 +40,12 @@
 	"</nodes><resources>" GUEST MIRROR "</resources><constraints>"                             \
 	"<rsc_location id='drbd-fence-by-handler-r1-m1' rsc='r1'/></constraints></configuration>"  \
 	"<status>" ONLY_COPY STATE("a", "1000") STATE("b", "1600") "</status></cib>"
+#define SPLIT_BRAIN_CIB                                                                            \
+	"<cib><configuration><nodes><node id='1' uname='a'/></nodes><resources>" MIRROR            \
+	"</resources></configuration><status><node_state uname='a'><transient_attributes>"         \
+	"<instance_attributes id='s'><nvpair id='c' name='mirror-r1-only-copy' value='yes'/>"      \
+	"<nvpair id='p' name='mirror-r1-state' value='1 split-brain:b'/>"                          \
+	"</instance_attributes></transient_attributes></node_state></status></cib>"
 
 static struct doctor_facts facts = { .node = "a", .now = 1600 };
 static const char *monitor = "<pacemaker-result/>", *cluster = CIB;
@@ -202,6 +208,14 @@ static void test_cuts(void)
 	says(check_drbd_connection);
 	same_text(command, "drbdadm -c '/etc/drbd vm.conf' connect r1",
 		"... for a mirror with a configuration of its own");
+	cluster = SPLIT_BRAIN_CIB;
+	same_text(says(check_drbd_connection),
+		"DRBD resource 'r1' is in a split brain with 'b.example.org'",
+		"a split brain is named");
+	same_text(command, "relevo recover r1", "... because drbdadm connect would not resolve it");
+	same_text(says(check_only_copy), "the replicas of r1 have diverged in a split brain",
+		"... and neither replica is called the only one");
+	cluster = CIB;
 	xmlFreeDoc(facts.drbd);
 	facts.drbd = NULL;
 }

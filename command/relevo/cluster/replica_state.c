@@ -14,8 +14,9 @@
 #include "drbd/replica_codes.h"
 
 /* The default of adjust_master_score, and the index of the score for an UpToDate local disk. */
-#define DEFAULT_SCORES "5 10 1000 10000"
-#define UPTODATE_SCORE 2
+#define STATE_ATTRIBUTE "mirror-%.200s-state"
+#define DEFAULT_SCORES  "5 10 1000 10000"
+#define UPTODATE_SCORE  2
 
 /* The lowest promotion score of a node whose disk is UpToDate. */
 static long min_uptodate_score(const struct cluster_drbd *mirror)
@@ -151,7 +152,7 @@ static struct replica_state read_codes(const struct cluster_state *cluster, int 
 	if (!reason)
 		return state;
 	copy_description(reason, state.problem, sizeof(state.problem));
-	snprintf(attribute, sizeof(attribute), "mirror-%.200s-state", drbd->resource);
+	snprintf(attribute, sizeof(attribute), STATE_ATTRIBUTE, drbd->resource);
 	codes = history_attribute(cluster->cib, host, attribute);
 	if (!codes || !*codes) {
 		translate_old_reason(state.problem, translated);
@@ -185,6 +186,22 @@ bool mirror_has_split_brain(const struct cluster_state *cluster, int mirror)
 	for (int node = 0; node < cluster->nodes; node++)
 		if (replica_state(cluster, mirror, node).is_split_brain)
 			return true;
+	return false;
+}
+
+bool split_brain_is_published(const xmlNode *cib, const char *resource)
+{
+	char attribute[256];
+
+	snprintf(attribute, sizeof(attribute), STATE_ATTRIBUTE, resource);
+	cib_each_node (node, cib) {
+		const char *codes = history_attribute(cib, xml_get(node, "uname"), attribute);
+		struct replica_code code;
+
+		for (size_t position = 0; codes && replica_codes_next(codes, &position, &code);)
+			if (code.condition == REPLICA_SPLIT_BRAIN)
+				return true;
+	}
 	return false;
 }
 

@@ -3,6 +3,7 @@
 #ifndef RELEVO_REPLICA_STATE_H
 #define RELEVO_REPLICA_STATE_H
 
+#include <libxml/tree.h>
 #include <stdbool.h>
 
 #include "cluster/cluster_state.h"
@@ -20,6 +21,9 @@ struct replica_state replica_state(const struct cluster_state *cluster, int mirr
 bool mirror_has_split_brain(const struct cluster_state *cluster, int mirror);
 bool service_has_split_brain(
 	const struct cluster_state *cluster, const struct cluster_service *service);
+
+/* True if an agent has published a split brain of this DRBD resource. Needs only the CIB. */
+bool split_brain_is_published(const xmlNode *cib, const char *resource);
 
 /* How far a resync of the mirror has come, as DRBD's agent tells it ("66.7% finish 0:00:09"). */
 const char *replica_resync_progress(const struct cluster_state *cluster, int mirror);

@@ -148,6 +148,7 @@ static bool has_last_good_replica(const struct cluster_state *cluster, int mirro
 	const struct cluster_service *service = &cluster->service[cluster->mirror[mirror].service];
 
 	return last_good_replica(cluster, mirror) == node &&
+	       !mirror_has_split_brain(cluster, mirror) &&
 	       (service->on | service->copies) & ~(1ULL << node);
 }
 

@@ -122,8 +122,8 @@ const struct doctor_check doctor_checks[] = {
 		"softdog",
 		SEVERITY_NOTICE,
 		"Watchdog fencing relies on a timer of the kernel.",
-		"A kernel that hangs is not reset. Its data stays safe, but it may wake up with "
-		"an address that has moved.",
+		"A kernel that hangs is not reset. The data is safe, but if the host resumes, it "
+		"may still use a virtual IP that has moved.",
 		check_softdog,
 	},
 	{

@@ -19,6 +19,7 @@
 #include "cli/message.h"
 #include "cli/quote.h"
 #include "cluster/node_status.h"
+#include "cluster/replica_state.h"
 #include "guest/drbd_config.h"
 #include "guest/drbd_edit.h"
 #include "verbs/doctor/doctor_facts.h"
@@ -278,6 +279,12 @@ void check_drbd_connection(struct doctor *doctor)
 		}
 		if (!peer || !is_online(doctor, xml_get(peer, "name")))
 			continue;
+		if (split_brain_is_published(doctor->cib, cut->resource)) {
+			doctor_find(doctor, "DRBD resource '%s' is in a split brain with '%s'",
+				cut->resource, xml_get(peer, "name"));
+			doctor_shell(doctor, "relevo recover %s", name);
+			continue;
+		}
 		doctor_find(doctor, "DRBD resource '%s' has no connection with '%s': %s",
 			cut->resource, xml_get(peer, "name"), cut->state);
 		if (strcmp(cut->state, "StandAlone") == 0)

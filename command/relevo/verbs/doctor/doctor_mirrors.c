@@ -19,6 +19,7 @@
 #include "cli/words.h"
 #include "cluster/history.h"
 #include "cluster/node_status.h"
+#include "cluster/replica_state.h"
 #include "drbd/drbd.h"
 #include "guest/drbd_config.h"
 #include "verbs/doctor/doctor_facts.h"
@@ -356,6 +357,15 @@ void check_only_copy(struct doctor *doctor)
 			(node = cib_next_node(doctor->cib, node))) {
 			if (!history_attribute(doctor->cib, xml_get(node, "uname"), name))
 				continue;
+			if (split_brain_is_published(doctor->cib, resource)) {
+				doctor_find(doctor,
+					"the replicas of %s have diverged in a split brain",
+					resource);
+				doctor_advise(doctor,
+					"choose the data to keep with `relevo recover %s`",
+					resource);
+				break;
+			}
 			doctor_find(doctor, "%s's only UpToDate replica is on '%s'", resource,
 				xml_get(node, "uname"));
 			doctor_advise(doctor,

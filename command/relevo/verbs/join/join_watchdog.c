@@ -307,7 +307,8 @@ void join_describe_watchdog(struct join *join)
 	if (join_options.disk)
 		puts("A lost host fails over automatically, even without power: its watchdog resets it if it cannot read the disk.");
 	if (state->is_chosen && state->change.wanted)
-		printf("Watchdog fencing: a lost host that no fence device can reach counts as off after %ld s.\n"
+		printf("Watchdog fencing: if no fence device can reach a lost host, the cluster "
+		       "waits %ld s for the host to reset itself.\n"
 		       "A host that stalls for %ld s or loses quorum resets itself.\n",
 			timeouts->wait_s, timeouts->watchdog_s);
 	else if (state->was_on && !state->change.wanted)
