@@ -230,7 +230,7 @@ corosync.create_configuration(ringXaddr=[\"$NETWORK.1\"], mcastport=[5405], tran
 	lab run a sed -i /last_man_standing/d /etc/corosync/corosync.conf
 	run -0 lab run a sh -c "relevo $(sockets | sed 's/power.sock/& passwd=s3cret/g') --print"
 	[[ $output == *PASSWORD* && $output != *s3cret* ]] || fail "$output"
-	for words in "adding the new hosts" "pacemaker start" ""; do
+	for words in "adding the new hosts" "starting Corosync" ""; do
 		if [ -n "$words" ]; then cut_off "$words" "$(sockets)"; else lab run a sh -c "relevo $(sockets)"; fi
 	done
 	online b "a b"
