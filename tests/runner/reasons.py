@@ -37,8 +37,8 @@ def plain(literals: str) -> str:
 
 def shown(text: str) -> str:
     """As lib/base/log.c shortens it, with names and numbers in their places."""
-    text = re.sub(r"^(cannot|must not|%s)[^:]* (balancer|guest|mirror) '[^']*'[^:]*: |"
-                  r"^(address|balancer|guest|mirror) '[^']*' |^cannot [^:]*: ", "", text)
+    text = re.sub(r"^(cannot|must not|%s)[^:]* (balancer|guest|mirror|DRBD resource) '[^']*'[^:]*: |"
+                  r"^(address|balancer|guest|mirror|DRBD resource) '[^']*' |^cannot [^:]*: ", "", text)
     text = re.sub(r"(\([^()]*?); [^()]*\)$", r"\1)", text)
     text = re.sub(r"'[^' ]*/[^' ]*'", f"'{NAME}'", text)
     return re.sub(r"%[-.0-9]*l*[dux]", "1234", re.sub(r"%[-.0-9]*s", NAME, text)).replace("%%", "%")
