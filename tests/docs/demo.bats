@@ -10,6 +10,11 @@ load ../support/paths.bash
 
 demo=$TESTS/demo
 
+# A demo that outlived a failed test would keep its lab from the next test.
+teardown() {
+	[ -z "${waiting-}" ] || ! kill -INT -- "-$waiting" 2>/dev/null || wait "$waiting" || :
+}
+
 python() {
 	python3 -B -c "import sys; sys.path.insert(0, '$demo'); $1"
 }
@@ -202,7 +207,8 @@ assert r['move_bytes_wrong'] == 0, r" "$BATS_TEST_TMPDIR/out/report.json"
 	[ "$(wc -l <"$BATS_TEST_TMPDIR/to-try")" = 3 ]
 	sed -i '/ drill /s/$/ --yes/' "$BATS_TEST_TMPDIR/to-try"
 	run bash "$BATS_TEST_TMPDIR/to-try" </dev/null
-	[[ $output == *"moves to b in"* && $output == *"guest went from a to b, and is back"* ]]
+	[[ $output == *"moves to b in"* && $output == *"guest went from a to b live, and is back"* ]] ||
+		{ echo "$output" && false; }
 	kill -INT -- "-$waiting"
 	wait "$waiting" || { cat "$BATS_TEST_TMPDIR/said" && false; }
 	[ "$(value ok)" = true ]

@@ -237,22 +237,17 @@ cluster_is_whole() {
 	until_true 120 is_primary a
 }
 
-says_it_waits() { # NODE: its handler, after --timeout
-	lab run "$1" grep -qa "I/O is suspended until .*: the peer is lost and not fenced yet" /var/log/messages
-}
-
-@test "a peer that is lost and that nobody can fence: I/O waits until a person says that it is off" {
-	configure a resource-and-stonith '--timeout 8s'
+# Without such a majority I/O stays suspended, as in watchdog-qnetd.
+@test "a peer that is lost and cannot be fenced: I/O resumes once a majority stores the constraint" {
+	configure a resource-and-stonith
 	lab run c crm_resource --resource fencing --set-parameter socket --parameter-value /none
 	broken=$(returned a 1)
 	lab kill b
-	until_true 60 says_it_waits a
-	lab run a drbdsetup events2 --now r0 | grep -q 'suspended:fencing'
-	explained 'b is lost and was not fenced'
-	no_constraint
-	lab run c stonith_admin --confirm b
-	write_to a confirmed
+	until_true 60 lab run a grep -qa "returns 4 .*a majority of the nodes stores the constraint" /var/log/messages
+	write_to a unfenced
 	is_for a
+	lab run c crm_mon -1 | grep -q 'Node b: UNCLEAN'
+	lab run c stonith_admin --confirm b
 	[ "$(returned a 1)" = "$broken" ]
 	lab run c crm_resource --resource fencing --set-parameter socket \
 		--parameter-value /run/lab/power.sock

@@ -405,7 +405,7 @@ write_cib_without_b() {
 @test "while I/O is frozen the handler goes on after its time, until the peer is fenced" {
 	write_cib_without_b
 	call_handler c --timeout 1 >"$BATS_TEST_TMPDIR/said" 2>&1 3>&- &
-	until_true 20 grep -q "I/O is suspended until .* 'c': the peer is lost and not fenced yet" "$BATS_TEST_TMPDIR/said"
+	until_true 20 grep -q "I/O is suspended until .* 'c' is known: the peer is lost and not fenced yet" "$BATS_TEST_TMPDIR/said"
 	run ! grep -q "$ID" "$CIB_file"
 	run -0 with_drbd9 a $HANDLER --explain r0 c
 	[[ $output == *"I/O         is suspended until "*": stonith_admin --confirm c"* ]] || fail "$output"
