@@ -285,7 +285,7 @@ on_link() { # NUMBER CODE ACTION
 }
 
 label_of() { # LINK
-	ip -4 -o addr show dev "$1" to "${OCF_RESKEY_ip%/*}" | sed -n 's/.*scope [a-z]* \(secondary \)*\([^\]*\)\\.*/\2/p'
+	ip -4 -o addr show dev "$1" to "${OCF_RESKEY_ip%/*}" | sed -n 's/.* \([^ \]*\)\\.*/\1/p'
 }
 
 @test "an address that is there without its label gets it; one that is too long is told its length" {
