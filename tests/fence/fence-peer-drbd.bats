@@ -195,9 +195,10 @@ cluster_is_whole() {
 }
 
 @test "a peer whose power was cut and that the cluster has fenced: 7" {
-	before=$(returned a 7)
+	before=$(returned a '[47]') # 4 if a majority stores the constraint before the fencing ends
 	lab kill b
-	until_true 90 returned_more a 7 "$before"
+	until_true 90 returned_more a '[47]' "$before"
+	until_true 90 explained 'b has left the cluster'
 	is_for a
 	write_to a survivor
 	run -7 call a fence-peer
