@@ -69,7 +69,7 @@ act() { # ACTION
 	sed -i s/suspended:fencing/suspended:quorum/ "$BATS_TEST_TMPDIR/events"
 	run -1 act demote
 	output=${output#*ocf-exit-reason:} # of which pacemaker keeps 127 bytes
-	[[ ${output:0:127} == *"drbdadm secondary --force r0 ends"* ]] || fail "${output:0:127}"
+	[[ ${output:0:127} == *"drbdadm secondary --force r0 fails"* ]] || fail "${output:0:127}"
 }
 
 # drbdsetup of a secondary: what it is asked is in "asked", and "down" does what standard input says.
