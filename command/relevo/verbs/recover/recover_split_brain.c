@@ -107,6 +107,14 @@ static enum exit_code choose_side(struct recovery *recovery, const char *keep)
 	return EXIT_OK;
 }
 
+/* The clone of the service's DRBD resource number `index`. */
+static const struct cluster_service *find_clone(const struct recovery *recovery, int index)
+{
+	const struct cluster_state *cluster = recovery->cluster;
+
+	return &cluster->service[cluster->mirror[recovery->service->mirror[index]].service];
+}
+
 static void add_ban(xmlNode *constraints, const char *service, const char *resource,
 	const char *role, const struct side *side)
 {
@@ -120,7 +128,6 @@ static void add_ban(xmlNode *constraints, const char *service, const char *resou
 /* Keeps the service from using the replicas that are discarded, and from starting too early. */
 static const char *write_bans(const struct recovery *recovery)
 {
-	const struct cluster_state *cluster = recovery->cluster;
 	const struct cluster_service *service = recovery->service;
 	xmlDoc *document = xml_read("<constraints/>", strlen("<constraints/>"));
 	xmlNode *constraints = xmlDocGetRootElement(document);
@@ -131,8 +138,7 @@ static const char *write_bans(const struct recovery *recovery)
 	if (service->drbd < 0 && !recovery->kept->runs_service)
 		add_ban(constraints, service->name, service->name, NULL, recovery->kept);
 	for (int i = 0; i < service->mirrors; i++) {
-		const struct cluster_service *clone =
-			&cluster->service[cluster->mirror[service->mirror[i]].service];
+		const struct cluster_service *clone = find_clone(recovery, i);
 
 		if (clone->promotable) /* the schemas before 3.7 know only the old name */
 			add_ban(constraints, service->name, clone->name, "Master",
@@ -202,9 +208,7 @@ static void plan_recovery(struct recovery *recovery)
 	step = plan_add_commands(plan, plan->self, (struct commands){ 0 });
 	for (int i = 0; i < service->mirrors; i++)
 		shell_add(&step->run, "crm_resource --quiet --cleanup --resource %s",
-			recovery->cluster
-				->service[recovery->cluster->mirror[service->mirror[i]].service]
-				.name);
+			find_clone(recovery, i)->name);
 }
 
 static enum exit_code run_recovery(struct recovery *recovery, const char *self)
