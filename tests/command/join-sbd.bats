@@ -56,7 +56,7 @@ sees() { # WORDS: of the cluster, on a
 
 @test "one command makes the cluster, and each host's sbd reads the disk" {
 	run -0 lab run a relevo join b --disk=/dev/nbd0 --yes --timeout=60s
-	[[ $output == *"will use softdog"*"its watchdog resets it if it cannot read the disk"*"a wins"* &&
+	[[ $output == *"has no hardware watchdog and will use softdog"*"its watchdog resets it if it cannot read the disk"*"a wins"* &&
 		$output == *"sbd on a reads the disks"*"sbd on b reads the disks"* ]] || fail "$output"
 	[[ $output == *"a has joined"*"b has joined"*"run on 'a': relevo drill cut b --really"* ]] || fail "$output"
 	sees 'Online: . a b '

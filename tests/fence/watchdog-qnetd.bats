@@ -53,7 +53,7 @@ votes_are() { # NODE OWN EXPECTED
 	run -1 on $A relevo status $SLOW
 	[[ $output == *"a change of watchdog fencing has not finished"* ]] || fail "$output"
 	run -0 on $A relevo join $B --watchdog --yes $SLOW
-	[[ $output =~ $A\ +"has no hardware watchdog" ]] || fail "$output"
+	[[ $output =~ $A\ +"has no hardware watchdog and will use softdog" ]] || fail "$output"
 	until_true 30 is_healthy
 	grep -E "vm-1 .*moves to $B in 9\+? s +moves to $B in 3[56]\+? s" "$STATE/status"
 	[ "$(starts)" = 2 ]
