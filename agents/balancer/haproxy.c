@@ -25,6 +25,8 @@
 
 /* The pause before a reload is asked for again, in ms. */
 #define PAUSE 20
+/* The time that the master gets to refuse a repeated reload, in ms. */
+#define REFUSAL_TIMEOUT 1000
 /* The most bytes that are read of the master's environment. */
 #define ENVIRONMENT_MAX (4 * 1024 * 1024)
 
@@ -708,15 +710,18 @@ static int haproxy_reload(const struct balancer *balancer, const struct deadline
 		auto_free char *answer = NULL;
 		ssize_t r = send_command(balancer->socket, false, "reload", deadline, &answer);
 
-		/* Before version 2.7 the master may be gone from the socket before it answers. */
-		if (r == -ECONNRESET || r == -EPIPE)
+		/*
+		 * The reload has begun although there is no answer. Before version 2.7 the master
+		 * may close the socket first; later versions answer when the reload is complete.
+		 */
+		if (r == -ECONNRESET || r == -EPIPE || r == -ETIMEDOUT)
 			return 0;
 		if (r < 0)
 			return (int)r;
 		/* Since version 3.1 it refuses one while it starts the worker of another. */
 		if (!strstr(answer, "Another reload is still in progress"))
 			return 0;
-		if (deadline_left(deadline) == 0)
+		if (deadline_left(deadline) < REFUSAL_TIMEOUT)
 			return -EBUSY;
 		poll(NULL, 0, PAUSE);
 	}
