@@ -13,7 +13,6 @@
 #define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <fcntl.h>
-#include <linux/fs.h>
 #include <linux/input.h>
 #include <net/if.h>
 #include <poll.h>

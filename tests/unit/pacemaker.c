@@ -33,7 +33,8 @@ static void test_ends(void)
 
 static void test_words(void)
 {
-	struct pacemaker_call call = { .argv = (const char *[]){ "crm_nothing", NULL } };
+	const char *argv[] = { "crm_nothing", NULL };
+	struct pacemaker_call call = { .argv = argv };
 	struct deadline deadline = deadline_in(60000);
 	auto_free char *text = NULL;
 

@@ -309,7 +309,8 @@ static void test_challenge(void)
 static void forge(const struct xvm_key *with)
 {
 	size_t hashed = with->size + XVM_CHALLENGE_SIZE, padded = (hashed + 9 + 63) / 64 * 64;
-	uint8_t response[XVM_CHALLENGE_SIZE], *end = packet + (padded - with->size);
+	size_t end = padded - with->size;
+	uint8_t response[XVM_CHALLENGE_SIZE];
 	struct sha256_ctx hash = { .count = padded / SHA256_BLOCK_SIZE };
 
 	xvm_respond(packet, with, response);
@@ -319,8 +320,8 @@ static void forge(const struct xvm_key *with)
 	memset(packet + 64, 0, 112);
 	packet[64] = 0x80;
 	for (int i = 0; i < 3; i++)
-		end[-1 - i] = (uint8_t)(hashed * 8 >> 8 * i);
-	digest_update(&hash, end, (size_t)(packet + sizeof(packet) - end));
+		packet[end - 1 - i] = (uint8_t)(hashed * 8 >> 8 * i);
+	digest_update(&hash, packet + end, sizeof(packet) - end);
 	digest_finish(&hash, packet + 112);
 }
 
