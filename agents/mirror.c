@@ -827,7 +827,7 @@ static const struct ra_agent agent = {
 		"when the problem began. Drop-in replacement for ocf:linbit:drbd. Data is safe "
 		"only with fencing in both DRBD (fencing resource-and-stonith) and the cluster.",
 	.example = "drbd_resource=r1",
-	.clone = "promotable=true notify=true clone-max=2",
+	.clone = "promotable=true notify=true clone-max=2 interleave=true",
 	.params = mirror_params,
 	.actions = actions,
 	.call = &call,
