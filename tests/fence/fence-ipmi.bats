@@ -401,14 +401,16 @@ ask_through_noise() { # SEED NAME=VALUE...
 
 # Runs the fence agent through a BMC that says TIMES times that it cannot now.
 fence_busy() { # CODE KIND TIMES NAME=VALUE...
-	local port answers
+	local port answers relay
 	coproc BUSY { PYTHONDONTWRITEBYTECODE=1 "$TESTS/support/busy.py" 9623 "$2" "$3" 3>&-; }
+	relay=$!
 	exec {answers}<&"${BUSY[0]}" # bash closes its own one as soon as the program has ended
 	read -r port <&"$answers"
 	fence "$1" ipport="$port" "${@:4}"
 	exec {BUSY[1]}>&-
 	read -r refused <&"$answers"
 	exec {answers}<&-
+	wait "$relay" # otherwise its exit may unset the BUSY of the next call
 }
 
 # bats test_tags=night
