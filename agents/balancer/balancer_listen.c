@@ -316,8 +316,9 @@ bool balancer_listen_add_holder(char reason[BALANCER_REASON_MAX], const struct d
 	char lines[256], name[32] = "?", *end;
 	pid_t pid;
 
-	if (!address++)
+	if (!address)
 		return false;
+	address++;
 	length = (int)strcspn(address, "]");
 	end = reason + (address - reason) + length + (address[length] == ']');
 	snprintf(lines, sizeof(lines), "bind %.*s\ndgram-bind %.*s", length, address, length,
