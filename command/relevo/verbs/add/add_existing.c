@@ -210,8 +210,9 @@ static void rename_file(const struct add *add, xmlNode *element, const char *att
 	const char *path = xml_get(element, attribute), *name = strrchr(path, '/');
 	size_t length = strlen(add_options.like);
 
-	if (!name++)
+	if (!name)
 		return;
+	name++;
 	if (strncmp(name, add_options.like, length) == 0 && name[length] &&
 		strchr(".-_", name[length]))
 		xml_set(element, attribute,
