@@ -220,8 +220,9 @@ static void collect_problem(void *data, const struct problem *problem)
 	if (!command)
 		return;
 	plain_format(command, size, problem->command);
-	for (struct problem_group *one = list->problem_group;
-		one < list->problem_group + list->count; one++)
+	for (int i = 0; i < list->count; i++) {
+		struct problem_group *one = &list->problem_group[i];
+
 		if (*problem->about && strcmp(one->advice, problem->advice) == 0 &&
 			have_same_text(one->text, problem->text)) {
 			one->differs = one->differs || strcmp(one->text, problem->text) != 0;
@@ -231,6 +232,7 @@ static void collect_problem(void *data, const struct problem *problem)
 				append(&one->commands, "\n", command);
 			return;
 		}
+	}
 	more = realloc(list->problem_group, ((size_t)list->count + 1) * sizeof(*more));
 	if (!more)
 		return;
