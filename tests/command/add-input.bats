@@ -274,7 +274,11 @@ file_disk() { # [MORE [DRIVER-OPTIONS]]
 		refused "${pair#*:}" add db $IMAGE "--key=${pair%:*}"
 	done
 	for _ in $(seq 80); do echo "ssh-rsa $(head -c 535 /dev/urandom | base64 -w0) user"; done >team
-	(ulimit -d 200000 && plan add db $IMAGE --key=team)
+	(
+		# AddressSanitizer reserves far more than this limit.
+		grep -q __asan_init "$(command -v relevo)" || ulimit -d 200000
+		plan add db $IMAGE --key=team
+	)
 	has "$(cat said)" "only 0 of the 80 keys"
 }
 
