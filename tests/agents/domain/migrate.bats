@@ -145,8 +145,10 @@ daemon() { # HOST SIGNAL
 	export OCF_RESKEY_migration_speed=1 OCF_RESKEY_migration_post_copy=1
 	export OCF_RESKEY_migrate_options="--unsafe --postcopy-bandwidth 1"
 	on a "$DOMAIN" migrate_to 3>&- &
+	until_true 40 grep -q 'ms: pass [1-9]' "$OCF_TRACE_FILE"
+	on b pkill -STOP -f 'guest=gues[t],' # otherwise the post-copy ends within a second
 	until_true 40 virsh -q -c $A migrate-postcopy guest 2>/dev/null
-	until_true 20 sh -c "virsh -c $B domstate guest --reason | grep -q 'running (post-copy)'"
+	until_true 20 sh -c "virsh -c $A domstate guest --reason | grep -q 'paused (post-copy)'"
 	on a pkill -KILL -x 'domain|migrate'
 	on b pkill -KILL -f 'guest=gues[t],'
 	until_true 20 sh -c "virsh -c $A domstate guest --reason | grep -q 'post-copy failed'"
