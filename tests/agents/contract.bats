@@ -326,6 +326,11 @@ set_required() {
 	done
 }
 
+# Pacemaker 2.0 rejects the roles in the metadata of mirror; docs/platforms.md says what to type instead.
+has_old_role_names() {
+	cibadmin --version | grep -q '^Pacemaker 2\.0\.'
+}
+
 # bats test_tags=night,slow
 @test "what the manual pages have one type for crm and pcs makes the same resource; they name pages that exist" {
 	for page in /usr/share/man/man7/ocf_relevo_* /usr/share/man/man8/{fence_{ipmi,domain,pill,ring},relevo,ringd}.8; do
@@ -337,6 +342,11 @@ set_required() {
 		sed -n '/^.SH EXAMPLES/,/^.fi/p' "$page" | sed 's/\\-/-/g; s/\\&//g; s/\\e/\\/g' >"$BATS_TEST_TMPDIR/examples"
 		[ -s "$BATS_TEST_TMPDIR/examples" ] || fail "$page has no examples"
 		grep -q '^pcs ' "$BATS_TEST_TMPDIR/examples" || continue
+		if has_old_role_names; then
+			sed -i 's/role=Promoted/role=Master/; s/role=Unpromoted/role=Slave/
+				/^pcs .*:mirror /s/ clone / op monitor interval=10s role=Master monitor interval=20s role=Slave&/' \
+				"$BATS_TEST_TMPDIR/examples"
+		fi
 		for tool in crm pcs; do
 			cibadmin --empty >"$BATS_TEST_TMPDIR/$tool.xml"
 			CIB_file=$BATS_TEST_TMPDIR/$tool.xml crm_attribute --name stonith-enabled --update false
@@ -460,6 +470,9 @@ dark() {
 	local a name made
 	for a in "${agents[@]}"; do
 		name=${a##*/}
+		if [ "$name" = mirror ] && has_old_role_names; then
+			continue
+		fi
 		set_required "$a"
 		options=()
 		for parameter in $(required "$a"); do
@@ -468,9 +481,7 @@ dark() {
 		done
 		unset "${!OCF_RESKEY_@}"
 		for cib in plain deep; do
-			echo '<cib crm_feature_set="3.13.0" validate-with="pacemaker-3.9" epoch="1" num_updates="0"
-				admin_epoch="0"><configuration><crm_config/><nodes/><resources/><constraints/>
-				</configuration><status/></cib>' >"$BATS_TEST_TMPDIR/$cib"
+			cibadmin --empty >"$BATS_TEST_TMPDIR/$cib"
 		done
 		pcs -f "$BATS_TEST_TMPDIR/plain" resource create x "ocf:relevo:$name" "${options[@]}"
 		run ! grep OCF_CHECK_LEVEL "$BATS_TEST_TMPDIR/plain"
