@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+import shutil
 from functools import partial
 from pathlib import Path
 from typing import Iterator
@@ -90,11 +91,14 @@ def suite(item: Suite, build: str, without: tuple[str, ...], **variables: str) -
 
 def in_shared_lab(items: list[Suite], without: tuple[str, ...]) -> list[Outcome]:
     """One after the other, in a lab that is up for all of them."""
-    lab: list[command.Word] = [LAB, "--state", ROOT / "build/lab/shared"]
+    state = ROOT / "build/lab/shared"
+    lab: list[command.Word] = [LAB, "--state", state]
+    if command.run("shared lab's status", [*lab, "status"]).code:  # not up: an earlier run's disks may be full
+        shutil.rmtree(state, ignore_errors=True)
     outcomes = [command.run("shared lab", [*lab, "--name", "shared", "--token", "1000", "up"])]
     if outcomes[0].code == 0:
         for item in items:
-            outcomes.append(suite(item, GCC, without, SHARED_LAB=str(lab[-1])))
+            outcomes.append(suite(item, GCC, without, SHARED_LAB=str(state)))
             if outcomes[-1].code:  # it may not have cleaned up
                 command.run("shared lab's reset", [*lab, "reset"])
         outcomes.append(command.run("shared lab's end", [*lab, "down"]))
