@@ -142,7 +142,7 @@ daemon() { # HOST SIGNAL
 # bats test_tags=night
 @test "stop on the source ends a guest whose post-copy has failed, with no agent left to see that" {
 	start_busy_guest
-	export OCF_RESKEY_migration_speed=1 OCF_RESKEY_migration_post_copy=1
+	export OCF_RESKEY_migration_speed=1 OCF_RESKEY_migration_downtime=10 OCF_RESKEY_migration_post_copy=1
 	export OCF_RESKEY_migrate_options="--unsafe --postcopy-bandwidth 1"
 	on a "$DOMAIN" migrate_to 3>&- &
 	until_true 40 grep -q 'ms: pass [1-9]' "$OCF_TRACE_FILE"
