@@ -141,14 +141,20 @@ daemon() { # HOST SIGNAL
 # Its memory is partly here and partly there then, and the cluster has given its agent up.
 # bats test_tags=night
 @test "stop on the source ends a guest whose post-copy has failed, with no agent left to see that" {
-	start_busy_guest
-	export OCF_RESKEY_migration_speed=1 OCF_RESKEY_migration_downtime=10 OCF_RESKEY_migration_post_copy=1
+	# Empty pages are not sent. These take 48 s at 1 MiB/s, so the post-copy cannot finish early.
+	head -c 48M /dev/urandom >"$BATS_TEST_TMPDIR/pages"
+	memory=64 guest_with $BUSY
+	sed -i "s|<domain type='qemu'|& xmlns:qemu='http://libvirt.org/schemas/domain/qemu/1.0'|
+		s|</domain>|<qemu:commandline><qemu:arg value='-device'/>\
+		<qemu:arg value='loader,file=$BATS_TEST_TMPDIR/pages,addr=0x200000,force-raw=on'/>\
+		</qemu:commandline></domain>|" "$OCF_RESKEY_config"
+	start_guest
+	until_true 30 is_busy
+	export OCF_RESKEY_migration_speed=1 OCF_RESKEY_migration_post_copy=1
 	export OCF_RESKEY_migrate_options="--unsafe --postcopy-bandwidth 1"
 	on a "$DOMAIN" migrate_to 3>&- &
-	until_true 40 grep -q 'ms: pass [1-9]' "$OCF_TRACE_FILE"
-	on b pkill -STOP -f 'guest=gues[t],' # otherwise the post-copy ends within a second
 	until_true 40 virsh -q -c $A migrate-postcopy guest 2>/dev/null
-	until_true 20 sh -c "virsh -c $A domstate guest --reason | grep -q 'paused (post-copy)'"
+	until_true 20 sh -c "virsh -c $B domstate guest --reason | grep -q 'running (post-copy)'"
 	on a pkill -KILL -x 'domain|migrate'
 	on b pkill -KILL -f 'guest=gues[t],'
 	# qemu is asked, because Debian 11's libvirt does not notice the failure.
