@@ -157,8 +157,9 @@ daemon() { # HOST SIGNAL
 	until_true 20 sh -c "virsh -c $B domstate guest --reason | grep -q 'running (post-copy)'"
 	on a pkill -KILL -x 'domain|migrate'
 	on b pkill -KILL -f 'guest=gues[t],'
-	# qemu is asked, because Debian 11's libvirt does not notice the failure.
 	until_true 20 sh -c "virsh -c $A qemu-monitor-command guest --hmp 'info migrate' | grep -q postcopy-paused"
+	[[ $(virsh --version) == 7.* ]] || # Debian 11's libvirt does not notice the failure
+		until_true 20 sh -c "virsh -c $A domstate guest --reason | grep -q 'post-copy failed'"
 	with_timeout 20 on a "$DOMAIN" stop
 	[ "$status" = 0 ] || fail "$stderr"
 	[ "$(qemus_on a)" = 0 ]
