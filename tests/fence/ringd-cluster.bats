@@ -278,8 +278,8 @@ not_in_node() {
 	! in_node "$@"
 }
 
-end_in_node() { # HOST DAEMON
-	lab run $1 pkill -TERM -x $2
+end_in_node() { # HOST DAEMON [SIGNAL]
+	lab run $1 pkill "-${3-TERM}" -x $2
 	until_true 60 not_in_node $1 $2
 }
 
@@ -402,7 +402,7 @@ fenced() { # HOST TIMES
 	done
 	[ "$(copies)" = 1 ]
 	# Another one that is restarted has not forgotten that there was a host b.
-	lab run c pkill -KILL -x ringd
+	end_in_node c ringd KILL
 	start_ringd c
 	until_true 30 shows c "s['quorate'] and s['guests_known']"
 	fence c -1 action=off plug=$GUEST $SOON
