@@ -54,6 +54,7 @@ join() { # WORDS
 
 # Kills a call on a as soon as it says these words, or sends it another SIGNAL.
 cut_off() { # WORDS VERB...
+	lab run a truncate -s 0 /var/log/said # grep may read it before the background job opens it
 	lab run a sh -c "relevo ${*:2} 2>/var/log/said & left=4000; until grep -q '$1' /var/log/said; do
 		left=\$((left - 1)); [ \$left != 0 ] || { cat /var/log/said; exit 1; }; sleep 0.02; done; kill -${SIGNAL-KILL} \$!"
 }
@@ -296,7 +297,8 @@ cut_power() { # NODE
 	install_anew
 	# shellcheck disable=SC2086
 	SIGNAL=HUP cut_off "certificates for" join b --vote=c $BMCS
-	until_true 10 lab run a grep -q "run the same command again to resume" /var/log/said
+	until_true 10 lab run a grep -q "run the same command again to resume" /var/log/said ||
+		fail "$(lab run a cat /var/log/said)"
 	for cut in "a starting Corosync" "b hosts to join" "a reach the fence device of b"; do
 		# shellcheck disable=SC2086
 		SIGNAL=STOP cut_off "${cut#* }" join b --vote=c $BMCS </dev/null >/dev/null 3>&-
@@ -362,6 +364,8 @@ is_fenced() { # NODE: by its outlet, and by no other one
 
 	is_fenced c
 	lab run a relevo leave c --yes
+	# Pacemaker lists the deleted fence device as an orphan until it has stopped it.
+	until_true 60 lab run b sh -c '! crm_mon -1 | grep -q ORPHANED'
 	run -0 lab run b pcs status
 	[[ $output == *"2 nodes configured"* && $output != *fence-c* ]] || fail "$output"
 	now=$(lab run a sh -c "pgrep -x 'corosync|pacemakerd'; stat -c '%i %z' /run/Dummy-work.state")
