@@ -42,7 +42,9 @@ page() {
 }
 
 @test "relevo console reaches its serial port from the other host" {
-	run -0 on b "(sleep 8; printf '\035') | script -qec 'relevo console $VM --timeout=60s' /dev/null"
+	# Ctrl-] is lost until virsh has opened the console, so repeat it.
+	run -0 on b "while printf '\035'; do sleep 1; done 2>/dev/null |
+		script -qec 'relevo console $VM --timeout=60s' /dev/null"
 	[[ $output == *"Connected to domain '$VM'"* ]] || fail "$output"
 }
 
