@@ -29,6 +29,16 @@ start_libvirtd() {
 	until_true 60 virsh_works qemu:///system
 }
 
+libvirtd_has_exited() {
+	! pgrep -x libvirtd >/dev/null
+}
+
+# Waits for the exit, because a new libvirtd refuses to start while the old one holds the pid file.
+kill_libvirtd() {
+	pkill -KILL -x libvirtd
+	until_true 20 libvirtd_has_exited
+}
+
 # The guests of libvirt's test driver live while a connection to it is open: from when this returns.
 keep_test_driver() { # URI
 	((echo uri && sleep 3600) | virsh -c "$1") >"$BATS_FILE_TMPDIR/kept" 2>&1 3>&- &

@@ -278,7 +278,7 @@ with_timeout() { # SECONDS COMMAND...: as the cluster would call it; fails when 
 @test "a dead libvirtd changes nothing for monitor, and stop goes round it" {
 	deaf_xml guest "$UUID" >"$OCF_RESKEY_config"
 	run -0 "$DOMAIN" start
-	pkill -KILL -x libvirtd
+	kill_libvirtd
 	run -0 "$DOMAIN" monitor
 	with_timeout 5 "$DOMAIN" stop
 	[ "$status" = 0 ]
@@ -292,7 +292,7 @@ with_timeout() { # SECONDS COMMAND...: as the cluster would call it; fails when 
 # bats test_tags=slow
 @test "start waits for a libvirtd that restarts" {
 	deaf_xml guest "$UUID" >"$OCF_RESKEY_config"
-	pkill -KILL -x libvirtd
+	kill_libvirtd
 	"$DOMAIN" start 3>&- &
 	start=$!
 	until_true 10 grep -q '^name=guest' /run/relevo/domain-guest # it has come to libvirt
@@ -311,7 +311,7 @@ with_timeout() { # SECONDS COMMAND...: as the cluster would call it; fails when 
 		[ "\$2" != prepare ] || timeout 120 sh -c 'until [ -e $go ]; do sleep 0.1; done'
 	SH
 	chmod 755 /etc/libvirt/hooks/qemu
-	pkill -KILL -x libvirtd
+	kill_libvirtd
 	start_libvirtd
 	keep_test_driver "$TEST_URI"
 	with_timeout 4 "$DOMAIN" start
@@ -330,7 +330,7 @@ with_timeout() { # SECONDS COMMAND...: as the cluster would call it; fails when 
 	[ -z "$(qemu_pid)" ]
 	run -7 "$DOMAIN" monitor
 	rm /etc/libvirt/hooks/qemu
-	pkill -KILL -x libvirtd
+	kill_libvirtd
 	start_libvirtd
 	keep_test_driver "$TEST_URI"
 }
@@ -437,7 +437,7 @@ is_starting() {
 	mkdir -p /etc/libvirt/hooks
 	printf '#!/bin/sh\n[ "$2" != prepare ] || kill -KILL $(pidof libvirtd)\n' >/etc/libvirt/hooks/qemu
 	chmod 755 /etc/libvirt/hooks/qemu
-	pkill -KILL -x libvirtd
+	kill_libvirtd
 	start_libvirtd
 	deaf_xml guest "$UUID" >"$OCF_RESKEY_config"
 	run --separate-stderr -1 "$DOMAIN" start
@@ -470,6 +470,7 @@ is_at_start() { # libvirtd has written the guest's file, and is kept there
 	pkill -KILL -x libvirtd
 	pkill -KILL -x strace # it would hold what is left of it
 	wait $! || true
+	until_true 20 libvirtd_has_exited
 	start_libvirtd
 	keep_test_driver "$TEST_URI"
 	if ! grep -q "pid='0'" $FILES/guest.xml; then # an older libvirt writes it only once qemu runs
@@ -486,7 +487,7 @@ is_at_start() { # libvirtd has written the guest's file, and is kept there
 	[ "$status" = 1 ] || fail "$status: $stderr"
 	reason_has "libvirtd considers it running because of '$FILES/guest.xml' (stop libvirtd, remove that file, start libvirtd; "
 	[ ! -e /run/relevo/domain-guest ]
-	pkill -KILL -x libvirtd
+	kill_libvirtd
 	rm $FILES/guest.xml
 	start_libvirtd
 	keep_test_driver "$TEST_URI"
