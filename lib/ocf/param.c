@@ -278,11 +278,13 @@ static void format_duration(long ms, char *text, size_t size)
 		snprintf(text, size, "%ldms", ms);
 }
 
-/* What is no multiple of what a number alone counts was given in units, the least of them KiB. */
+/* If the default unit is larger than a byte, the size is printed rounded down to whole KiB. */
 static void format_size(const struct param *row, char *text, size_t size)
 {
 	long long bytes = *row->bytes, bare = row->bare ? row->bare : 1;
 
+	if (bare > 1)
+		bytes -= bytes % 1024;
 	if (bytes % bare == 0)
 		snprintf(text, size, "%lld", bytes / bare);
 	else

@@ -78,7 +78,10 @@ const char *param_given(const struct param *row);
 const char *param_content_type(const struct param *row);
 const char *param_takes(const struct param *row);
 
-/* The value that a row's destination holds, as text that parses to the same; "(secret)" if so. */
+/*
+ * A parameter's current value as text, or "(secret)" for a secret. The text parses to the same
+ * value, except that a size with a default unit larger than a byte is rounded down to whole KiB.
+ */
 void param_format(const struct param *row, char *text, size_t size);
 
 #endif
