@@ -87,7 +87,7 @@ store_has() { # TEXT
 	until_true 5 store_has first
 	pid=$(replicator)
 	run -0 "$DOMAIN" stop
-	until_true 5 test ! -e "/proc/$pid/fd/0"
+	until_true 5 has_exited "$pid"
 	cp $TPM "$BATS_TEST_TMPDIR/tpm"
 	write_variables stale
 	echo stale >$TPM
@@ -102,9 +102,7 @@ store_has() { # TEXT
 	run -0 strace -f -qq -e trace=execve,clone,clone3,fork,vfork -o "$BATS_TEST_TMPDIR/calls" "$DOMAIN" monitor
 	[ "$(wc -l <"$BATS_TEST_TMPDIR/calls")" = 1 ]
 	for action in monitor stop; do
-		pid=$(replicator)
-		kill -KILL "$pid"
-		until_true 5 test ! -e "/proc/$pid/fd/0"
+		kill_and_wait "$(replicator)"
 		write_variables "before $action"
 		run -0 "$DOMAIN" $action
 		store_has "before $action"

@@ -367,7 +367,7 @@ counts() { # BEYOND
 	done
 	[[ $spoil == *6c1f* && $(sha1sum <"$BATS_TEST_TMPDIR/good") = "$sum" ]]
 	cp "$BATS_TEST_TMPDIR/good" "$BATS_TEST_TMPDIR/guest.state"
-	kill -KILL "$(daemon)"
+	kill_and_wait "$(daemon)"
 	run --separate-stderr -1 "$DOMAIN" start
 	[[ $stderr != *"remove that file"* ]] || fail "$stderr"
 	start_libvirtd

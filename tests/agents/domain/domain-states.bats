@@ -32,7 +32,7 @@ setup() {
 
 teardown() {
 	kill -CONT "$(daemon)" || true
-	kill -0 "$(daemon)" || start_libvirtd
+	if has_exited "$(daemon)"; then start_libvirtd; fi
 	[ -z "${poser-}" ] || kill -KILL "$poser" || true
 	end_host peer
 	kill_guest || true
@@ -136,8 +136,7 @@ pose() {
 @test "a guest that powers itself off while libvirtd is dead has shut down; stop clears it away" {
 	guest_with $WAIT$OFF
 	start_guest
-	kill -KILL "$(daemon)"
-	until_true 10 virsh_is_gone
+	kill_and_wait "$(daemon)"
 	monitor_is_silent 0
 	until_true 20 has_shut_down
 	guest_pid
@@ -217,8 +216,7 @@ hold_in_save() {
 	guest_with $IDLE
 	start_guest
 	virsh -c $URI suspend guest
-	kill -KILL "$(daemon)"
-	until_true 10 virsh_is_gone
+	kill_and_wait "$(daemon)"
 	monitor_is_silent 0
 	file_has "state='paused' reason='user'"
 	kill_guest
@@ -226,10 +224,6 @@ hold_in_save() {
 	monitor_is_silent 7
 	with_timeout 10 "$DOMAIN" stop
 	[ "$status" = 0 ] || fail "$stderr"
-}
-
-virsh_is_gone() {
-	! kill -0 "$(daemon)" 2>/dev/null
 }
 
 @test "a file of another process is not believed" {
@@ -252,8 +246,7 @@ virsh_is_gone() {
 @test "with all of libvirt's files and state gone the guest is found, and stop ends it" {
 	guest_with $IDLE
 	start_guest
-	kill -KILL "$(daemon)"
-	until_true 10 virsh_is_gone
+	kill_and_wait "$(daemon)"
 	cp -a $FILES "$BATS_TEST_TMPDIR/kept"
 	rm -r $FILES /run/relevo
 	monitor_is_silent 0
@@ -284,7 +277,7 @@ virsh_is_gone() {
 
 @test "qemu as another user is the guest, also when libvirtd has been restarted" {
 	sed -i 's/^user = .*/user = "libvirt-qemu"/' /etc/libvirt/qemu.conf
-	kill -KILL "$(daemon)"
+	kill_and_wait "$(daemon)"
 	PYTHONPATH=$ROOT/tests/lab python3 -c "import hypervisor; hypervisor.start()" 3>&- &
 	until_true 60 virsh_works $URI
 	guest_with $IDLE
@@ -292,8 +285,7 @@ virsh_is_gone() {
 	chmod 666 "$disk"
 	start_guest
 	[ "$(stat -c %U "/proc/$(cat $FILES/guest.pid)")" = libvirt-qemu ]
-	kill -KILL "$(daemon)"
-	until_true 10 virsh_is_gone
+	kill_and_wait "$(daemon)"
 	mv $FILES "$BATS_TEST_TMPDIR/kept"
 	rm -r /run/relevo
 	monitor_is_silent 0
@@ -429,7 +421,7 @@ virsh_is_gone() {
 @test "level 10 of a guest that libvirt has forgotten is degraded" {
 	guest_with $IDLE
 	start_guest
-	kill -KILL "$(daemon)"
+	kill_and_wait "$(daemon)"
 	mv $FILES/guest.xml "$BATS_TEST_TMPDIR/kept"
 	start_libvirtd
 	monitor_is_silent 0
@@ -444,7 +436,7 @@ virsh_is_gone() {
 	guest_with $IDLE
 	start_guest
 	for round in 1 2 3; do
-		kill -KILL "$(daemon)"
+		kill_and_wait "$(daemon)"
 		monitor_is_silent 0
 		PYTHONPATH=$ROOT/tests/lab python3 -c "import hypervisor; hypervisor.start()" 3>&- &
 		for look in {1..20}; do
@@ -452,7 +444,7 @@ virsh_is_gone() {
 		done
 		until_true 60 virsh_works $URI
 	done
-	kill -KILL "$(daemon)"
+	kill_and_wait "$(daemon)"
 	PYTHONPATH=$ROOT/tests/lab python3 -c "import hypervisor; hypervisor.start()" 3>&- &
 	OCF_RESKEY_force_stop=1 with_timeout 20 "$DOMAIN" stop
 	[ "$status" = 0 ] || fail "$stderr"
