@@ -35,13 +35,13 @@ file_disk() { # [MORE [DRIVER-OPTIONS]]
 }
 
 @test "it gets the model's general settings, and nothing that identifies the model" {
-	write_cib "$(guest_entries g1 m1 r1 probe=http://192.0.2.10/ name=g1 cpus=2-3 monitor_scripts=/g1 migration_speed=99)"
+	write_cib "$(guest_entries g1 m1 r1 probe=http://192.0.2.10/ name=g1 cpus=2,5 monitor_scripts=/g1 migration_speed=99)"
 	domain g1 "<serial type='file'><source path='/var/log/g1.console'/></serial><vsock model='virtio'><cid address='7'/></vsock>
 		<hostdev mode='subsystem' type='pci'><source><address bus='6' slot='2'/></source></hostdev>" '<title>Shop</title>' >/etc/relevo/g1.xml
 	for like in --vcpus=1 --like=g1; do
 		plan add db $IMAGE $like
 		has "$(input ^cibadmin)" 'name="migration_speed" value="99"'
-		lacks "$(cat plan)" 192.0.2.10 g1 2-3 hostdev Shop 'address="7"'
+		lacks "$(cat plan)" 192.0.2.10 g1 2,5 hostdev Shop 'address="7"'
 	done
 	has "$(cat said plan)" "'probe' of 'g1' is not copied" "<hostdev> of 'g1' is not copied" /var/log/db.console
 }

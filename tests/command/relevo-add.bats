@@ -80,7 +80,7 @@ has_size() { # NAME ADDRESS BYTES
 # Fails if something of the guest is left on either host.
 gone() { # NAME
 	for node in a b; do
-		run lab run $node sh -c "ls /etc/relevo /var/lib/libvirt/images $(realpath "$STATE")/shared
+		run lab run $node sh -c "ls /etc/relevo /var/lib/libvirt/images; ls $(realpath "$STATE")/shared
 			virsh list --all --name; cibadmin --query --scope configuration"
 		[[ ! $output =~ $1 ]] || fail "$node: $output"
 	done
