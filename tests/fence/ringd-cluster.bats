@@ -86,8 +86,14 @@ virsh_on() { # HOST ARGUMENTS
 	lab run "$1" virsh -c qemu:///system "${@:2}"
 }
 
-# Starts the guest, transient, on one host.
+has_no_transient_guest() { # HOST
+	local names
+	names=$(virsh_on "$1" list --all --transient --name) && [ -z "$names" ]
+}
+
+# Starts the guest, transient, on one host. libvirt refuses while it still removes the previous one.
 create() { # HOST [FILE]
+	until_true 20 has_no_transient_guest "$1"
 	virsh_on $1 create /run/lab/${2-idle}.xml >/dev/null
 	for host in $HOSTS; do
 		until_true 20 knows $host "$1"
