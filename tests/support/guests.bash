@@ -132,11 +132,14 @@ on() { # NAME COMMAND...
 	nsenter --target "$first" --root --mount --pid --wd="$PWD" "$@"
 }
 
-with_timeout() { # SECONDS COMMAND...: as the cluster would call it; fails when it takes longer
-	local seconds=$1 begin=$SECONDS
+# Runs an action as the cluster would, and fails if it overruns its timeout. One more second is allowed
+# for bats's own work on a busy machine.
+with_timeout() { # SECONDS COMMAND...
+	local seconds=$1 began=${EPOCHREALTIME/[.,]/} took
 	shift
 	OCF_RESKEY_CRM_meta_timeout=${seconds}000 run --separate-stderr "$@"
-	((SECONDS - begin <= seconds)) || fail "took $((SECONDS - begin)) s of $seconds"
+	took=$(((${EPOCHREALTIME/[.,]/} - began) / 1000))
+	((took < (seconds + 1) * 1000)) || fail "took $took ms with a timeout of $seconds s: $stderr"
 }
 
 start_guest() {

@@ -103,13 +103,6 @@ monitor_is_silent() { # LEVEL CODE
 	[ -z "$stderr" ] || fail "$stderr"
 }
 
-with_timeout() { # SECONDS COMMAND...: as the cluster would call it; fails when it takes longer
-	local seconds=$1 begin=$SECONDS
-	shift
-	OCF_RESKEY_CRM_meta_timeout=${seconds}000 run --separate-stderr "$@"
-	((SECONDS - begin <= seconds)) || fail "took $((SECONDS - begin)) s of $seconds"
-}
-
 script() { # NAME: an executable of standard input
 	{ echo '#!/bin/sh' && cat; } >"$BATS_TEST_TMPDIR/$1"
 	chmod 755 "$BATS_TEST_TMPDIR/$1"

@@ -57,13 +57,6 @@ qemu_pid() {
 	pgrep -f "guest=${1-guest}," | head -n 1
 }
 
-with_timeout() { # SECONDS COMMAND...: as the cluster would call it; fails when it takes longer
-	local seconds=$1 begin=$SECONDS
-	shift
-	OCF_RESKEY_CRM_meta_timeout=${seconds}000 run --separate-stderr "$@"
-	((SECONDS - begin <= seconds)) || fail "took $((SECONDS - begin)) s of $seconds"
-}
-
 @test "the life of a guest, with qemu: 7, start, 0, start again, stop, 7, stop again" {
 	deaf_xml guest "$UUID" >"$OCF_RESKEY_config"
 	export OCF_RESKEY_force_stop=true
@@ -512,7 +505,7 @@ is_at_start() { # libvirtd has written the guest's file, and is kept there
 	echo $qemu >$FILES/guest.pid
 	until_true 20 sh -c "readlink /proc/$qemu/fd/* | grep -q hung/disk"
 	run -0 "$DOMAIN" monitor
-	with_timeout 8 "$DOMAIN" stop
+	with_timeout 15 "$DOMAIN" stop # gives up 1.5 s early, the largest margin that an agent keeps
 	[ "$status" = 1 ] || fail "$status: $stderr"
 	reason_has "process $qemu does not exit after SIGKILL"
 	grep -q '^State:.Z' /proc/$qemu/status
