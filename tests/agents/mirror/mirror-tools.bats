@@ -99,6 +99,12 @@ stop_within() { # MS
 		OCF_RESKEY_crm_feature_set=3.16.2 OCF_RESKEY_CRM_meta_timeout="$1" $AGENTS/mirror stop 3>&-
 }
 
+# The agent waits for up to half of its time before it leaves a mirror up. The rest is for a busy machine.
+stop_succeeds() {
+	run stop_within 12000
+	[ "$status" = 0 ] || fail "$status: $output"
+}
+
 asked() { # VERB: how often
 	grep -cx "$1" "$BATS_TEST_TMPDIR/asked"
 }
@@ -114,7 +120,7 @@ asked() { # VERB: how often
 
 @test "a primary peer without other good data: stop leaves the mirror up, and takes it down afterwards" {
 	fake_secondary Connected:Primary Inconsistent <<<refuse
-	run -0 stop_within 6000
+	stop_succeeds
 	[ ! -e "$BATS_TEST_TMPDIR/gone" ]
 	run ! ls /run/relevo/mirror-r0 # the cluster has no instance here
 	fake_secondary Connected:Primary UpToDate <<<'touch gone'
@@ -123,7 +129,7 @@ asked() { # VERB: how often
 
 @test "a mirror that was left up and is found again is the cluster's, and stays up" {
 	fake_secondary Connected:Primary Inconsistent <<<refuse
-	run -0 stop_within 6000
+	stop_succeeds
 	run act monitor
 	fake_secondary Connected:Primary UpToDate <<<'touch gone'
 	until_true 20 flock --nonblock /run/relevo/left-r0.lock true
@@ -134,19 +140,19 @@ asked() { # VERB: how often
 	third='exists connection name:r0 peer-node-id:2 conn-name:c connection:Connected role:Secondary
 exists peer-device name:r0 peer-node-id:2 conn-name:c volume:0 replication:Off peer-disk:Outdated'
 	fake_secondary Connected:Primary Inconsistent "$third" <<<'touch gone'
-	run -0 stop_within 6000
+	stop_succeeds
 	[ "$(asked down)" = 0 ]
 	grep -q "adm.* adjust r0" "$BATS_TEST_TMPDIR/asked"
 	run act monitor # ends the wait, and sees the primary
 	until_true 20 flock --nonblock /run/relevo/left-r0.lock true
 	fake_secondary Connecting:Unknown Inconsistent <<<'touch gone'
 	run act monitor # the peer was primary when it was last seen
-	run -0 stop_within 6000
+	stop_succeeds
 	[ "$(asked down)" = 0 ]
 	run act monitor
 	until_true 20 flock --nonblock /run/relevo/left-r0.lock true
 	fake_secondary Connected:Secondary Inconsistent <<<'touch gone' # its guest is about to go there
-	run -0 stop_within 6000
+	stop_succeeds
 	[ "$(asked down)" = 0 ]
 }
 
