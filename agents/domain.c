@@ -89,7 +89,7 @@ static const char *resume_guest(struct domain *domain)
 /* Reports the condition of a guest that is here. */
 static enum ocf report_condition(struct domain *domain, enum domain_condition condition)
 {
-	struct domain_verdict verdict = domain_verdict(condition, call.probe, guest.on_io_error);
+	struct domain_verdict verdict = domain_verdict(condition, call.recurring, guest.on_io_error);
 	bool has_cause = condition == DOMAIN_SILENT || condition == DOMAIN_DIVERTED ||
 			 condition == DOMAIN_MIRRORS_DUE || condition == DOMAIN_UNREPLICATED;
 	const char *cause = has_cause ? domain->why : NULL;
@@ -114,7 +114,7 @@ static bool is_diverted(struct domain *domain, const struct deadline *deadline)
 /* Goes on with a change of mirrors that a reload could not end. True if it is unfinished still. */
 static bool lacks_mirrors(struct domain *domain)
 {
-	return !call.probe && !call.fault.code && domain_mirrors_are_due(call.state) &&
+	return call.recurring && !call.fault.code && domain_mirrors_are_due(call.state) &&
 	       domain_mirrors_reload(domain, &guest.mirrors, call.state,
 		       deadline_within_part(&call.deadline, REQUEST_PART)) < 0;
 }

@@ -16,7 +16,7 @@
 #include "ocf/ocf.h"
 
 struct domain_verdict domain_verdict(
-	enum domain_condition condition, bool probe, enum domain_on_io_error on_io_error)
+	enum domain_condition condition, bool recurring, enum domain_on_io_error on_io_error)
 {
 	static const struct domain_verdict verdicts[] = {
 		[DOMAIN_UNKNOWN] = { OCF_ERR_GENERIC, "is in an unknown state", NULL },
@@ -51,7 +51,7 @@ struct domain_verdict domain_verdict(
 		"is only partly here: a migration has not finished", "stop removes that part" };
 	struct domain_verdict verdict = verdicts[condition];
 
-	if (condition == DOMAIN_MIGRATING && probe)
+	if (condition == DOMAIN_MIGRATING && !recurring)
 		return partly_here;
 	if (condition == DOMAIN_IO_ERROR && on_io_error != DOMAIN_IO_FAIL)
 		verdict.code = OCF_DEGRADED;

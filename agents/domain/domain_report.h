@@ -22,11 +22,11 @@ struct domain_verdict {
 };
 
 /*
- * Pure. A probe that finds a guest paused for a migration is a failure, so that the cluster stops
- * what a broken migration left; in a later monitor an administrator may be migrating it.
+ * Pure. A probe or a start that finds a guest paused for a migration fails, so that the cluster
+ * stops what a broken migration left; in a recurring monitor an administrator may be migrating it.
  */
 struct domain_verdict domain_verdict(
-	enum domain_condition condition, bool probe, enum domain_on_io_error on_io_error);
+	enum domain_condition condition, bool recurring, enum domain_on_io_error on_io_error);
 
 /*
  * Reports a verdict that is not OCF_SUCCESS, with its cause (or NULL). `is_new`: the problem was

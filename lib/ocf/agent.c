@@ -169,6 +169,7 @@ static void fill_call(struct call *call, const struct ra_agent *agent,
 {
 	const char *instance = getenv("OCF_RESOURCE_INSTANCE");
 	long timeout = value_environment("OCF_RESKEY_CRM_meta_timeout", 0);
+	bool is_monitor = strcmp(action->name, "monitor") == 0;
 
 	if (!instance || !*instance)
 		instance = request->instance ? request->instance : "default";
@@ -176,7 +177,8 @@ static void fill_call(struct call *call, const struct ra_agent *agent,
 	call->action = request->action;
 	call->instance = instance;
 	call->positional = request->positional;
-	call->probe = value_environment("OCF_RESKEY_CRM_meta_interval", 0) == 0;
+	call->recurring = is_monitor && value_environment("OCF_RESKEY_CRM_meta_interval", 0) != 0;
+	call->probe = is_monitor && !call->recurring;
 	call->check_level = value_environment("OCF_CHECK_LEVEL", 0);
 	call->deadline = deadline_start(timeout > 0 ? timeout : action->timeout * 1000L);
 }

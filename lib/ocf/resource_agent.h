@@ -24,6 +24,7 @@ struct call {
 	const char *instance;     /* OCF_RESOURCE_INSTANCE, else the first positional's value */
 	char state[160];          /* name for state.h: "vip-web" */
 	bool probe;               /* a monitor that does not recur */
+	bool recurring;           /* a monitor that does; any other action is neither */
 	bool positional;          /* heartbeat calls: parameters by position */
 	long check_level;         /* OCF_CHECK_LEVEL */
 	struct deadline deadline; /* of OCF_RESKEY_CRM_meta_timeout, else the advertised timeout */

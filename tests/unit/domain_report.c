@@ -97,7 +97,7 @@ int main(void)
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
 		for (int probe = 0; probe < 2; probe++) {
 			struct domain_verdict verdict =
-				domain_verdict(rows[i].condition, probe, DOMAIN_IO_FAIL);
+				domain_verdict(rows[i].condition, !probe, DOMAIN_IO_FAIL);
 			bool plain = verdict.code == OCF_SUCCESS || verdict.code == OCF_NOT_RUNNING;
 
 			ok(verdict.code == (probe ? rows[i].probe : rows[i].monitor),
