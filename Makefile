@@ -137,7 +137,7 @@ $(fakes): $(B)/fakes/%: tests/fakes/%.c $(B)/lib.a $(B)/flags
 		$$(pkg-config --libs fuse3) $(LDLIBS)
 
 # Wherever it is built, it is the same. GCC 7, as in SLES 15, knows no -ffile-prefix-map, nor C17.
-nowhere := -fdebug-prefix-map=$(CURDIR)=.
+nowhere := '-fdebug-prefix-map=$(subst ','\'',$(CURDIR))=.'
 
 # A model checker: unoptimized and instrumented for the fuzzer, it would take a minute.
 ifneq ($(findstring fuzzer-no-link,$(CFLAGS)),)
