@@ -378,6 +378,14 @@ const struct doctor_check doctor_checks[] = {
 		check_drbd_handler,
 	},
 	{
+		"drbd-peer",
+		SEVERITY_ERROR,
+		"A DRBD peer is floating, or its name is not that of exactly one cluster node.",
+		"When the peer is lost, DRBD suspends I/O indefinitely, or the fence-peer handler "
+		"judges the wrong node.",
+		check_drbd_peer,
+	},
+	{
 		"drbd-primaries",
 		SEVERITY_WARNING,
 		"DRBD always allows two primaries.",

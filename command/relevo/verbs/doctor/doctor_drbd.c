@@ -22,6 +22,7 @@
 #include "cluster/replica_state.h"
 #include "guest/drbd_config.h"
 #include "guest/drbd_edit.h"
+#include "verbs/doctor/doctor_drbd_peers.h"
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"
 
@@ -194,6 +195,21 @@ static void find_handler(struct doctor *doctor, const xmlNode *mirror, const xml
 void check_drbd_handler(struct doctor *doctor)
 {
 	each_mirror(doctor, find_handler);
+}
+
+static void find_unidentified_peer(
+	struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource)
+{
+	const char *handler = drbd_config_option(resource, "handlers", "fence-peer");
+
+	(void)mirror;
+	if (resource && has_policy(resource) && runs_program(handler, "mirror-fence-peer"))
+		report_unidentified_peer(doctor, resource);
+}
+
+void check_drbd_peer(struct doctor *doctor)
+{
+	each_mirror(doctor, find_unidentified_peer);
 }
 
 static void find_two_primaries(
