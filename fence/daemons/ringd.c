@@ -25,6 +25,7 @@
 #include "base/file.h"
 #include "base/log.h"
 #include "base/secret.h"
+#include "base/standard_streams.h"
 #include "fencing/fencing.h"
 #include "net/prefix.h"
 #include "ocf/metadata.h"
@@ -350,6 +351,7 @@ int main(int argc, char **argv)
 	const struct ring_settings *settings;
 	int r;
 
+	standard_streams_reserve();
 	self.rows = ring_settings_rows(&settings);
 	self.settings = self.ring.settings = settings;
 	r = read_settings(argc, argv);

@@ -24,6 +24,7 @@
 #include "base/cleanup.h"
 #include "base/helper.h"
 #include "base/log.h"
+#include "base/standard_streams.h"
 #include "base/state.h"
 #include "drbd/fence_view.h"
 #include "drbd/mirror_record.h"
@@ -428,6 +429,7 @@ int main(int argc, char **argv)
 {
 	struct handler_options *options = &fence.options;
 
+	standard_streams_reserve();
 	handler_options_read(options, argc, argv, getenv("OCF_RESKEY_unfence_extra_args"));
 	if (options->help)
 		return usage(stdout, 0);

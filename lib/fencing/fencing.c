@@ -15,6 +15,7 @@
 #include "base/cleanup.h"
 #include "base/log.h"
 #include "base/secret.h"
+#include "base/standard_streams.h"
 #include "base/value.h"
 #include "fencing.h"
 #include "ocf/agent.h"
@@ -544,6 +545,7 @@ int fencing_main(const struct fence_agent *agent, int argc, char **argv)
 	struct param_fault fault;
 	int code;
 
+	standard_streams_reserve();
 	signal(SIGPIPE, SIG_IGN);
 	secret_guard();
 	log_open(agent->name, "");

@@ -12,6 +12,7 @@
 #include "agent.h"
 #include "base/cleanup.h"
 #include "base/log.h"
+#include "base/standard_streams.h"
 #include "base/state.h"
 #include "base/value.h"
 #include "metadata.h"
@@ -307,6 +308,7 @@ int agent_main(const struct ra_agent *agent, int argc, char **argv)
 	enum ocf code;
 	int answered;
 
+	standard_streams_reserve();
 	signal(SIGPIPE, SIG_IGN); /* a reason that nobody reads changes no exit code */
 	log_open(agent->name, "");
 	if (argc < 2)

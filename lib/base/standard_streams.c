@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* standard_streams: puts a placeholder on each standard descriptor that is closed. */
+#include "standard_streams.h"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+void standard_streams_reserve(void)
+{
+	/*
+	 * open() returns the lowest free descriptor. One with O_PATH can be neither read nor
+	 * written, and needs no /dev.
+	 */
+	for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
+		if (fcntl(fd, F_GETFD) < 0 && open("/", O_PATH) < 0)
+			return;
+}
