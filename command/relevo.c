@@ -4,6 +4,7 @@
  * in relevo/verbs/.
  */
 #include <errno.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,9 +13,10 @@
 #include "base/child.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
+#include "base/standard_streams.h"
 #include "cli/message.h"
+#include "cli/options.h"
 #include "cli/subcommand.h"
-#include "fencing/fencing.h"
 #include "ocf/metadata.h"
 #include "ocf/param.h"
 #include "verbs/subcommands.h"
@@ -181,65 +183,46 @@ static int run_global_option(const char *word)
 	return 0;
 }
 
-/* The option parser needs the subcommand's options and the common options in one table. */
-static const struct param *merge_option_tables(const struct subcommand *subcommand)
+/* Returns the exit code for a call whose output is its result. */
+static enum exit_code finish_printing(enum exit_code code)
 {
-	static struct param rows[FENCING_ROWS];
-	int count = 0;
-
-	for (const struct param *row = subcommand->options; row->name && count < FENCING_ROWS - 1;
-		row++)
-		rows[count++] = *row;
-	for (const struct param *row = common_options; row->name && count < FENCING_ROWS - 1; row++)
-		rows[count++] = *row;
-	return rows;
+	if (fflush(stdout) != 0 || ferror(stdout))
+		return cli_error(errno, NULL, "cannot write");
+	return code;
 }
 
-/* Parses the options. *ret_operands points to the remaining arguments in `argv`. */
-static enum exit_code read_options(
-	const struct subcommand *subcommand, int argc, char **argv, char ***ret_operands)
+/*
+ * A change does not depend on anybody reading about it. It continues if the output is closed, full
+ * or a broken pipe, and its exit code tells what was done.
+ */
+static enum exit_code run_change(const struct subcommand *subcommand, char *const operands[],
+	const struct deadline *deadline)
 {
-	static struct fencing_input input;
-	struct param_fault fault;
-	char problem[128], hint[64];
-	int count;
+	enum exit_code code;
 
-	snprintf(hint, sizeof(hint), "relevo %s --help lists the options", subcommand->name);
-	input.rows = merge_option_tables(subcommand);
-	input.operands = argv + argc;
-	if (fencing_take_arguments(&input, argc, argv, problem, sizeof(problem)) < 0)
-		return cli_error(0, hint, "%s", problem);
-	if (input.empty)
-		return cli_error(0, "give one, or leave out the option", "option '%s' has no value",
-			input.empty);
-	param_load_from(input.rows, fencing_value, &input, &fault);
-	if (fault.code)
-		return cli_error(0, *fault.hint ? fault.hint : NULL, "%s", fault.text);
-	if (cli_options.timeout == 0)
-		return cli_error(0, "the default is 10s", "--timeout=0 leaves the cluster no time");
-	count = (int)(argv + argc - input.operands);
-	if (!cli_options.help && (count < subcommand->least || count > subcommand->most))
-		return cli_error(0, hint, "%s takes %s, not %d operand%s", subcommand->name,
-			*subcommand->operands ? subcommand->operands : "options alone", count,
-			count == 1 ? "" : "s");
-	*ret_operands = input.operands;
-	return EXIT_OK;
+	signal(SIGPIPE, SIG_IGN);
+	code = subcommand->run(operands, deadline);
+	if (fflush(stdout) != 0 || ferror(stdout))
+		cli_report("relevo", "some messages could not be written to standard output");
+	return code;
 }
 
 static enum exit_code run_subcommand(const struct subcommand *subcommand, int argc, char **argv)
 {
+	struct command_line line;
 	struct deadline deadline;
-	char **operands;
-	enum exit_code code = read_options(subcommand, argc, argv, &operands);
+	enum exit_code code = options_read(subcommand, argc, argv, &line);
 
 	if (code != EXIT_OK)
 		return code;
 	if (cli_options.help) {
 		print_subcommand_help(subcommand, stdout);
-		return EXIT_OK;
+		return finish_printing(EXIT_OK);
 	}
 	deadline = deadline_in(cli_options.timeout);
-	return subcommand->run(operands, &deadline);
+	if (line.only_prints)
+		return finish_printing(subcommand->run(line.operands, &deadline));
+	return run_change(subcommand, line.operands, &deadline);
 }
 
 /* The PATH of cron, and of ordinary users on Debian, lacks the directories of the cluster tools. */
@@ -257,21 +240,17 @@ static void extend_path(void)
 int main(int argc, char **argv)
 {
 	const struct subcommand *subcommand;
-	int code;
 
+	standard_streams_reserve();
 	extend_path();
 	if (argc < 2) {
 		print_help(stderr);
 		return EXIT_REFUSED;
 	}
-	code = run_global_option(argv[1]);
-	if (code != 0) {
-		subcommand = find_subcommand(argv[1]);
-		code = subcommand
-			       ? (int)run_subcommand(subcommand, argc - 1, argv + 1)
-			       : (int)cli_error(0, HELP_HINT, "'%s' is not a subcommand", argv[1]);
-	}
-	if (fflush(stdout) != 0 || ferror(stdout))
-		return cli_error(errno, NULL, "cannot write");
-	return code;
+	if (run_global_option(argv[1]) == 0)
+		return finish_printing(EXIT_OK);
+	subcommand = find_subcommand(argv[1]);
+	if (!subcommand)
+		return cli_error(0, HELP_HINT, "'%s' is not a subcommand", argv[1]);
+	return run_subcommand(subcommand, argc - 1, argv + 1);
 }

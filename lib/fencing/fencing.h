@@ -159,6 +159,14 @@ struct fencing_input {
 	bool has_action;        /* by this name, and not by its old one */
 	const char *fixed_plug; /* the plug by an old name, such as port, or NULL */
 	char **operands;        /* not NULL: a command line may have some; gets the first */
+	/*
+	 * NULL, or a function that sees each value of a command line before it replaces `earlier`
+	 * (NULL: none). `is_next_word` is true for "--name value". The function may change *value,
+	 * and returns NULL, or the reason to refuse the command line.
+	 */
+	const char *(*review)(struct fencing_input *input, const struct param *row,
+		const char *earlier, char **value, bool is_next_word);
+	void *review_data;
 };
 
 /*

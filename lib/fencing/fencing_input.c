@@ -248,12 +248,22 @@ int fencing_take_arguments(
 	optind = 0;
 	while (r == 0 &&
 		(code = getopt_long(argc, argv, spelling->letters, spelling->options, NULL)) >= 0) {
+		const struct param *row;
+		const char *refusal = NULL;
+		char *value = optarg;
+
 		if (code == ':' || code == '?')
 			return refuse_option(argv, code, problem, size);
-		r = take_argument(input,
-			code >= LONG_OPTION ? input->rows + (code - LONG_OPTION)
-					    : find_letter(input, code),
-			optarg);
+		row = code >= LONG_OPTION ? input->rows + (code - LONG_OPTION)
+					  : find_letter(input, code);
+		if (input->review && value)
+			refusal = input->review(input, row, input->values[row - input->rows],
+				&value, value == argv[optind - 1]);
+		if (refusal) {
+			snprintf(problem, size, "%s", refusal);
+			return -EINVAL;
+		}
+		r = take_argument(input, row, value);
 	}
 	if (r == 0 && input->operands) {
 		input->operands = argv + optind;

@@ -38,6 +38,8 @@ struct param {
 	enum ocf scope; /* code for a bad value; 0: wrong on every node, OCF_ERR_CONFIGURED */
 	bool required, reloadable, secret;
 	char letter;              /* of a fence agent's command line, or 0 */
+	char separator;           /* of a list that a repeated option of relevo extends, or 0 */
+	bool once;                /* relevo refuses a second, different value */
 	const struct param *more; /* of the empty row: the table that goes on */
 };
 

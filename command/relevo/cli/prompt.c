@@ -18,6 +18,9 @@ enum exit_code cli_confirm(bool yes, const char *word, FILE *output)
 	if (!isatty(STDIN_FILENO))
 		return cli_error(0, "add --yes to skip the confirmation",
 			"cannot prompt: standard input is not a terminal");
+	if (ferror(output))
+		return cli_error(0, "add --yes to skip the confirmation",
+			"nothing was done: the plan could not be shown");
 	if (word)
 		fprintf(output, "Type %s to begin: ", word);
 	else

@@ -30,6 +30,7 @@ struct subcommand {
 	const struct argument_help *arguments;
 	const char *examples;                      /* commands, each followed by a newline */
 	const char *exit_status[EXIT_REFUSED + 1]; /* the meaning of each exit code */
+	bool read_only; /* it changes nothing, and fails if its output cannot be written */
 	/* The subcommand's own options. The last row links to common_options. */
 	const struct param *options;
 	/* Returns the exit code. `operands` ends with NULL; `deadline` is that of --timeout. */

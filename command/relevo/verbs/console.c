@@ -211,6 +211,7 @@ const struct subcommand console_subcommand = {
 		"The session failed. Any status of virsh, ssh or virt-viewer is passed on.",
 	.exit_status[EXIT_REFUSED] =
 		"Invalid usage, or the VM does not run or has no such console.",
+	.read_only = true,
 	.options = rows,
 	.run = run_console,
 };

@@ -200,6 +200,7 @@ const struct subcommand metrics_subcommand = {
 	.exit_status[EXIT_OK] = "The metrics were written.",
 	.exit_status[EXIT_PROBLEM] = "The cluster did not answer.",
 	.exit_status[EXIT_REFUSED] = "Invalid usage, or the output cannot be written.",
+	.read_only = true,
 	.options = options,
 	.run = run,
 };

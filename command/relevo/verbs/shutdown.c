@@ -4,6 +4,7 @@
  * before the next begins. So no VM migrates, both replicas see each VM's last write, and no node
  * loses quorum while its Pacemaker runs, which would make its watchdog reset it.
  */
+#include <ctype.h>
 #include <libxml/tree.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -16,6 +17,7 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/subcommand.h"
+#include "cli/words.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/cold_start.h"
 #include "cluster/votes.h"
@@ -48,10 +50,11 @@ static const struct param rows[] = {
 	},
 	{
 		.name = "reboot",
-		.value_name = "NODE",
+		.value_name = "NODE,...",
 		.str = &options.reboot,
+		.separator = ',',
 		.summary =
-			"Reboot this node instead of powering it off: a quorum node that keeps its power.",
+			"Reboot these nodes instead of powering them off, such as a quorum node that keeps its power.",
 	},
 	{
 		.name = "cancel",
@@ -65,8 +68,9 @@ static const struct param rows[] = {
 
 struct shutdown {
 	char self[CLUSTER_NAME_MAX];
-	struct votes votes; /* Corosync's members, which it knows even if Pacemaker hangs */
-	xmlDoc *cib;        /* NULL if Pacemaker does not answer */
+	struct votes votes;   /* Corosync's members, which it knows even if Pacemaker hangs */
+	xmlDoc *cib;          /* NULL if Pacemaker does not answer */
+	struct words reboots; /* the members that --reboot names */
 	struct plan plan;
 };
 
@@ -97,9 +101,12 @@ static const char *write_standby(const xmlDoc *cib)
 	return text;
 }
 
-static bool reboots(const char *host)
+static bool reboots(const struct shutdown *shutdown, const char *host)
 {
-	return options.reboot && host_name_equal(host, options.reboot);
+	for (int i = 0; i < shutdown->reboots.count; i++)
+		if (host_name_equal(shutdown->reboots.word[i], host))
+			return true;
+	return false;
 }
 
 /* The other hosts that reboot, or those that power off. */
@@ -110,7 +117,7 @@ static const char *list_other_hosts(const struct shutdown *shutdown, bool reboot
 	for (int i = 0; i < shutdown->votes.count; i++) {
 		const char *host = shutdown->votes.node[i].name;
 
-		if (!host_name_equal(host, shutdown->self) && reboots(host) == reboot)
+		if (!host_name_equal(host, shutdown->self) && reboots(shutdown, host) == reboot)
 			list = arena_printf("%s%s%s", list, *list ? " " : "", host);
 	}
 	return list;
@@ -152,7 +159,7 @@ static void plan_shutdown(struct shutdown *shutdown, long left_ms, long guests_m
 	plan_end(plan, list_other_hosts(shutdown, false), false, guests_ms + 8 * tenth);
 	plan_end(plan, list_other_hosts(shutdown, true), true, guests_ms + 9 * tenth);
 	/* This one has no time limit, because being late is better than staying on. */
-	plan_end(plan, shutdown->self, reboots(shutdown->self), 0);
+	plan_end(plan, shutdown->self, reboots(shutdown, shutdown->self), 0);
 }
 
 static enum exit_code cancel_shutdown(struct shutdown *shutdown)
@@ -188,24 +195,47 @@ static enum exit_code find_hosts(struct shutdown *shutdown, const struct deadlin
 	return EXIT_OK;
 }
 
-/* A wrong name is only a warning, because a UPS daemon must be able to go on. */
-static void describe_shutdown(const struct shutdown *shutdown, long guests_ms)
+/* Adds the members for which `matches` is true to those that reboot, and returns their number. */
+static int add_reboots(
+	struct shutdown *shutdown, const char *name, bool (*matches)(const char *, const char *))
 {
-	bool is_member = !options.reboot;
+	int before = shutdown->reboots.count;
 
 	for (int i = 0; i < shutdown->votes.count; i++)
-		is_member = is_member || reboots(shutdown->votes.node[i].name);
-	if (!is_member)
-		cli_report("cluster",
-			"--reboot=%s has no effect: that is not a member of the cluster now",
-			options.reboot);
+		if (matches(shutdown->votes.node[i].name, name))
+			words_add(&shutdown->reboots, shutdown->votes.node[i].name);
+	return shutdown->reboots.count - before;
+}
+
+/* An unknown name is only a warning, because the node may be down, and a UPS cannot wait. */
+static enum exit_code find_reboots(struct shutdown *shutdown)
+{
+	const struct words *names = words_split_list(options.reboot ? options.reboot : "");
+
+	for (int i = 0; i < names->count; i++) {
+		const char *name = names->word[i];
+
+		if (!isalnum((unsigned char)*name) && *name != '_')
+			return cli_error(0, "give the name of a node",
+				"nothing was done: --reboot has '%s'", name);
+		if (add_reboots(shutdown, name, host_name_equal) == 0 &&
+			add_reboots(shutdown, name, host_name_matches) == 0)
+			cli_report("cluster",
+				"--reboot=%s has no effect: that is not a member of the cluster now",
+				name);
+	}
+	return EXIT_OK;
+}
+
+static void describe_shutdown(const struct shutdown *shutdown, long guests_ms)
+{
 	if (plan_options.print)
 		return;
 	printf("All VMs stop, and have %ld s for that. Then DRBD and Pacemaker stop.\n",
 		guests_ms / 1000);
 	for (int i = 0; i < shutdown->votes.count; i++)
 		cli_print_line(stdout, "  %s %s", shutdown->votes.node[i].name,
-			reboots(shutdown->votes.node[i].name) ? "reboots" : "powers off");
+			reboots(shutdown, shutdown->votes.node[i].name) ? "reboots" : "powers off");
 	puts("Everything starts again when the hosts are switched on.");
 }
 
@@ -241,6 +271,8 @@ static enum exit_code run_shutdown(char *const operands[], const struct deadline
 	cluster_own_name(shutdown.self, deadline_within_part(&query, 2));
 	if (options.cancel)
 		return cancel_shutdown(&shutdown);
+	if (find_reboots(&shutdown) != EXIT_OK)
+		return EXIT_REFUSED;
 	if (cluster_read(CLUSTER_CIB, &query, &shutdown.cib, why) < 0)
 		cli_report("cluster", "continuing without standby: %s", why);
 	code = shut_down(&shutdown, options.within - (long)(deadline_now() - began));

@@ -177,6 +177,7 @@ const struct subcommand status_subcommand = {
 		"The cluster has problems or did not answer, or --watch was interrupted.",
 	.exit_status[EXIT_REFUSED] =
 		"Invalid usage, no cluster runs here, or the output cannot be written.",
+	.read_only = true,
 	.options = options,
 	.run = run,
 };

@@ -56,6 +56,7 @@ static const struct param rows[] = {
 		.name = "image",
 		.value_name = "FILE,...",
 		.str = &add_options.image,
+		.once = true,
 		.summary =
 			"Copy these disk images with an installed system, such as a cloud image, in any format that qemu-img reads.",
 	},
@@ -91,6 +92,7 @@ static const struct param rows[] = {
 		.name = "cdrom",
 		.value_name = "FILE",
 		.path = &add_options.cdrom,
+		.once = true,
 		.summary =
 			"An ISO image for an additional CD drive, such as the virtio drivers for Windows.",
 	},

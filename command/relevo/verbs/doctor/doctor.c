@@ -63,6 +63,7 @@ static const struct param options[] = {
 		.name = "skip",
 		.value_name = "CHECK,...",
 		.str = &doctor_options.skip,
+		.separator = ',',
 		.fallback = "",
 		.summary = "Skip these checks.",
 	},
@@ -495,6 +496,7 @@ const struct subcommand doctor_subcommand = {
 	.exit_status[EXIT_OK] = "No finding has the severity of --least or higher.",
 	.exit_status[EXIT_PROBLEM] = "At least one finding has that severity or higher.",
 	.exit_status[EXIT_REFUSED] = "Invalid usage, or the configuration cannot be read.",
+	.read_only = true,
 	.options = options,
 	.run = run,
 };

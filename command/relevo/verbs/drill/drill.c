@@ -72,6 +72,7 @@ static const struct param rows[] = {
 		.name = "address",
 		.value_name = "ADDRESS[:PORT],...",
 		.str = &options.addresses,
+		.separator = ',',
 		.summary = "Addresses to probe in addition to the cluster's virtual IPs.",
 	},
 	{

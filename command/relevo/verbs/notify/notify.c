@@ -43,6 +43,7 @@ static const struct param rows[] = {
 		.name = "mail",
 		.value_name = "ADDRESS,...",
 		.str = &options.config.target[CHANNEL_MAIL],
+		.separator = ',',
 		.summary = "Send mail to these addresses.",
 	},
 	{
