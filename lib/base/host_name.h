@@ -5,6 +5,9 @@
 
 #include <stdbool.h>
 
+/* The most Corosync nodes in a cluster. Guest nodes and remote nodes do not count. */
+#define CLUSTER_HOSTS_MAX 32
+
 /* For two names of cluster nodes, or a node and a name that the user typed. */
 bool host_name_equal(const char *one, const char *other);
 

@@ -11,8 +11,9 @@
 #include <sys/types.h>
 
 #include "deadline.h"
+#include "host_name.h"
 
-#define PARALLEL_MAX 32
+#define PARALLEL_MAX CLUSTER_HOSTS_MAX /* a process for each host */
 
 /*
  * Calls `work` for 0 to count-1; each fills a result of `size` bytes, which comes to its place in

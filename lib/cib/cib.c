@@ -46,6 +46,15 @@ const xmlNode *cib_next_node(const xmlNode *cib, const xmlNode *last)
 	return node;
 }
 
+int cib_count_nodes(const xmlNode *cib)
+{
+	int count = 0;
+
+	cib_each_node (node, cib)
+		count++;
+	return count;
+}
+
 bool cib_node_has_state(const xmlNode *state, const char *name, const char *word)
 {
 	const char *value = xml_get(state, name);

@@ -33,6 +33,7 @@ const char *cib_property(const xmlNode *cib, const char *name);
 
 /* The nodes, without remote ones: the one after `last`, the first with NULL. */
 const xmlNode *cib_next_node(const xmlNode *cib, const xmlNode *last);
+int cib_count_nodes(const xmlNode *cib);
 
 /*
  * True if an attribute of a <node_state> has this word or, since Pacemaker 2.1.7, the time at which

@@ -11,6 +11,7 @@
 #include <stddef.h>
 
 #include "base/deadline.h"
+#include "base/host_name.h"
 #include "drbd.h"
 
 /* The state of the peer's node in the CIB. */
@@ -102,8 +103,9 @@ int fence_forget_notes(const char *resource);
  * (schemas pacemaker-1.2 to 4), and the constraint written.
  */
 
-#define FENCE_CIB_MAX   (64 * 1024 * 1024)
-#define FENCE_HOSTS_MAX (32 * DRBD_NAME_MAX) /* bytes of a list of hosts, blanks between */
+#define FENCE_CIB_MAX (64 * 1024 * 1024)
+#define FENCE_HOSTS_MAX                                                                            \
+	(CLUSTER_HOSTS_MAX * DRBD_NAME_MAX) /* bytes of a list of hosts, blanks between */
 
 /* What to look for. A text that is not given is "". */
 struct fence_question {

@@ -9,8 +9,9 @@
 #include <stdbool.h>
 
 #include "base/deadline.h"
+#include "base/host_name.h"
 
-#define HOSTS_MAX       16
+#define HOSTS_MAX       CLUSTER_HOSTS_MAX
 #define HOSTS_LIST_SIZE 262144 /* bytes of a host's list: some thousand guests */
 
 /* What a host says about a guest. Zero: it did not answer. */

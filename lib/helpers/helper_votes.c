@@ -19,12 +19,13 @@
 #include "base/cleanup.h"
 #include "base/helper.h"
 
-#define NODES     64
-#define NODE_NAME 64
+#define NODES     384 /* PROCESSOR_COUNT_MAX of Corosync */
+#define NODE_NAME 256
 
 static struct {
 	uint32_t count, id[NODES], expected, device_votes;
 	bool has_device_vote[NODES];
+	bool too_many;
 	bool told, ties; /* auto_tie_breaker is on */
 } ring;
 
@@ -34,10 +35,15 @@ static void take_nodes(votequorum_handle_t handle, uint64_t context, uint32_t qu
 	(void)handle;
 	(void)context;
 	(void)quorate;
-	for (uint32_t i = 0; i < count && ring.count < NODES; i++)
-		if (nodes[i].state == VOTEQUORUM_NODESTATE_MEMBER &&
-			nodes[i].nodeid != VOTEQUORUM_QDEVICE_NODEID)
+	for (uint32_t i = 0; i < count; i++) {
+		if (nodes[i].state != VOTEQUORUM_NODESTATE_MEMBER ||
+			nodes[i].nodeid == VOTEQUORUM_QDEVICE_NODEID)
+			continue;
+		if (ring.count < NODES)
 			ring.id[ring.count++] = nodes[i].nodeid;
+		else
+			ring.too_many = true;
+	}
 	ring.told = true;
 }
 
@@ -173,11 +179,15 @@ int main(void)
 		error = cmap_initialize(&map);
 	if (error == CS_OK)
 		error = find_nodes(handle);
+	if (ring.too_many)
+		return helper_answer(E2BIG, "corosync has more than %d members", NODES);
 	if (error == CS_OK)
 		error = find_votes(handle, named ? &map : NULL, text, sizeof(text));
 	if (error != CS_OK)
 		return helper_answer(EIO, "corosync does not report its votes: error %d", error);
 	add_tie(text, sizeof(text));
 	add_device(text, sizeof(text));
-	return helper_answer(0, "%s", text);
+	/* helper_answer() would cut a long list of names. */
+	printf("ok %s\n", text);
+	return fflush(stdout) == 0 ? 0 : 1;
 }

@@ -117,10 +117,10 @@ run_step() { # PATTERN
 	running 'ring0_addr: 192.0.2.N'
 	refused "corosync.conf' does not name its nodes" kvm-02 --vote=kvm-03
 	running "$NODE"
-	for number in {5..11}; do
+	for number in {5..35}; do
 		sed -i "/^nodelist/a node {\nname: host$number\nnodeid: $number\nring0_addr: 192.0.2.$number\n}" $CONF
 	done
-	refused "at most 8 hosts" kvm-02
+	refused "at most 32" kvm-02
 }
 
 @test "a member is not added again under another of its names" {

@@ -118,13 +118,13 @@ static void test_picture(void)
 	same(picture.services, 3, "three services, as a fence device is none");
 	same_text(service_kind_name(guest), "guest", "a guest");
 	same_text(service_kind_name(web), "group", "a group");
-	same(guest->on, 1, "it runs on a");
+	same(guest->on.word[0], 1, "it runs on a");
 	same(guest->since, 1000, "since it was started");
 	same(web->since, 1200, "a group, since its last part was started");
 	same(guest->mirrors, 1, "by the colocation it is on a mirror");
 	same_text(picture.mirror[guest->mirror[0]].resource, "data", "which DRBD calls so");
-	same(picture.service[1].on, 1, "that is promoted on a");
-	same(picture.service[1].copies, 2, "and has a copy on b");
+	same(picture.service[1].on.word[0], 1, "that is promoted on a");
+	same(picture.service[1].copies.word[0], 2, "and has a copy on b");
 	ok(!picture.node[2].runs, "the arbitrator runs nothing");
 }
 
@@ -300,7 +300,7 @@ static void test_remote(void)
 
 	cluster_state_free(&picture);
 	cluster_state_read(&picture, root(CIB("", GOOD_B)), root(there), "");
-	same(picture.service[0].on, 2, "a service runs on a remote node");
+	same(picture.service[0].on.word[0], 2, "a service runs on a remote node");
 }
 
 /* A cluster of one site, and another has the service when this one has not its ticket. */
@@ -372,10 +372,10 @@ int main(void)
 	predict(CIB("", GOOD_B), then, true);
 	test_picture();
 	same(result[0].kind, FORECAST_MOVES, "the guest moves");
-	same(result[0].on, 2, "to b");
+	same(result[0].on.word[0], 2, "to b");
 	same(result[0].ms, 5000, "when the mirror was promoted and it was started, as last time");
 	same(result[2].ms, 1520, "the group at the same time");
-	same(result[1].on, 2, "the mirror is promoted there");
+	same(result[1].on.word[0], 2, "the mirror is promoted there");
 	predict(CIB("", GOOD_B), part, true);
 	same(result[2].kind, FORECAST_ENDS, "a group of which only a part starts does not serve");
 	predict(CIB("", GOOD_B), nothing, false);

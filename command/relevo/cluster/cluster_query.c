@@ -23,6 +23,7 @@
 #include "cluster/forecast.h"
 #include "cluster/history.h"
 #include "cluster/local_firmware.h"
+#include "cluster/node_status.h"
 #include "cluster/scheduler.h"
 #include "cluster/votes.h"
 #include "fencing/sbd_config.h"
@@ -34,9 +35,14 @@
 
 static xmlDoc *keep_document(struct cluster_query *query, xmlDoc *document)
 {
+	if (!document)
+		return NULL;
 	xml_freeze(document);
-	if (document)
-		query->documents[query->document_count++] = document;
+	query->documents =
+		reallocarray(query->documents, (size_t)query->document_count + 1, sizeof(xmlDoc *));
+	if (!query->documents)
+		abort();
+	query->documents[query->document_count++] = document;
 	return document;
 }
 
@@ -115,14 +121,14 @@ static bool shares_site(const xmlNode *cib, const xmlNode *node)
  * Chooses the failures to simulate: each site that runs a resource according to the operation
  * history, and then each such host that shares its site with another.
  */
-static int choose_simulations(const struct cluster_query *query, const xmlNode *cib,
-	struct simulation simulations[QUERY_SIMULATIONS_MAX])
+static int choose_simulations(
+	const struct cluster_query *query, const xmlNode *cib, struct simulation simulations[])
 {
 	int count = 0, hosts = 0;
 
 	cib_each_node (node, cib) {
 		const char *site = cib_site(node);
-		bool known = count == QUERY_SITES_MAX;
+		bool known = false;
 
 		for (int i = 0; i < count; i++)
 			known = known || strcmp(simulations[i].site, site) == 0;
@@ -132,7 +138,7 @@ static int choose_simulations(const struct cluster_query *query, const xmlNode *
 	cib_each_node (node, cib) {
 		const char *name = xml_get(node, "uname");
 
-		if (hosts < QUERY_SITES_MAX && shares_site(cib, node) && history_runs(cib, name))
+		if (shares_site(cib, node) && history_runs(cib, name))
 			simulations[count + hosts++] =
 				(struct simulation){ .site = cib_site(node), .host = name };
 	}
@@ -172,13 +178,18 @@ static int run_simulations(struct cluster_query *query, const char *text,
 	const struct deadline *deadline, char why[REASON_MAX])
 {
 	const xmlNode *cib = xmlDocGetRootElement(query->documents[0]);
-	auto_free struct simulation *simulations =
-		calloc(QUERY_SIMULATIONS_MAX, sizeof(*simulations));
-	struct cluster_call calls[QUERY_SIMULATIONS_MAX];
-	int count = simulations ? choose_simulations(query, cib, simulations) : 0;
+	size_t most = 2 * (size_t)cib_count_nodes(cib) + 1; /* each host, and its site */
+	auto_free struct simulation *simulations = calloc(most, sizeof(*simulations));
+	auto_free struct cluster_call *calls = calloc(most, sizeof(*calls));
+	int count;
 
-	if (!simulations)
-		return -ENOMEM;
+	free(query->site);
+	free(query->host);
+	query->site = calloc(most, sizeof(*query->site));
+	query->host = calloc(most, sizeof(*query->host));
+	if (!simulations || !calls || !query->site || !query->host)
+		abort();
+	count = choose_simulations(query, cib, simulations);
 	query->sites = query->hosts = 0;
 	if (count == 0)
 		count = 1; /* only the current state */
@@ -233,7 +244,7 @@ const struct forecast_site *cluster_query_forecast(
 	const struct cluster_node *failing = &query->cluster.node[node];
 
 	if (failure == FAILURE_HOST &&
-		cluster_site_nodes(&query->cluster, failing->site) != 1ULL << node) {
+		node_set_count(cluster_site_nodes(&query->cluster, failing->site)) > 1) {
 		for (int i = 0; i < query->hosts; i++)
 			if (host_name_equal(query->host[i].host, failing->name))
 				return &query->host[i];
@@ -291,6 +302,8 @@ int cluster_query_run(
 	if (r == -EIO && quick)
 		r = run_simulations(ret, text, deadline, why);
 	if (r == 0)
+		r = status_check_size(scheduler_status(ret->documents[1]), why);
+	if (r == 0)
 		r = cluster_state_read(&ret->cluster, xmlDocGetRootElement(ret->documents[0]),
 			scheduler_status(ret->documents[1]), ret->fencings ? ret->fencings : "");
 	if (r == 0 && !cluster_from_file())
@@ -308,9 +321,12 @@ void cluster_query_free(struct cluster_query *query)
 		free(query->site[i].result);
 	for (int i = 0; i < query->hosts; i++)
 		free(query->host[i].result);
+	free(query->site);
+	free(query->host);
 	free(query->corosync_conf);
 	for (int i = 0; i < query->document_count; i++)
 		xml_free_frozen(query->documents[i]);
+	free(query->documents);
 	free(query->fencings);
 	free(query->ring);
 	*query = (struct cluster_query){ 0 };

@@ -16,17 +16,14 @@
 #include "cluster/forecast.h"
 #include "cluster/votes.h"
 
-#define QUERY_SITES_MAX       16 /* simulated sites, and as many hosts of multi-host sites */
-#define QUERY_SIMULATIONS_MAX (2 * QUERY_SITES_MAX)
-
 struct cluster_query {
 	struct cluster_state cluster;
-	struct votes votes; /* total is 0 if Corosync did not answer */
-	struct forecast_site site[QUERY_SITES_MAX], host[QUERY_SITES_MAX];
+	struct votes votes;                /* total is 0 if Corosync did not answer */
+	struct forecast_site *site, *host; /* `host`: the hosts of sites that have several */
 	int sites, hosts;
 	char *corosync_conf; /* NULL: it cannot be read, or the CIB is from a file */
 	char *ring;          /* ringd's status in JSON; NULL: it does not run here */
-	xmlDoc *documents[2 + 2 * QUERY_SIMULATIONS_MAX]; /* frozen: see xml_freeze() */
+	xmlDoc **documents;  /* frozen: see xml_freeze() */
 	int document_count;
 	char *fencings;
 	bool fencer_hangs, corosync_hangs; /* they did not answer in time */

@@ -261,18 +261,33 @@ int service_failback_node(
 {
 	int home = service->home ? cluster_node_number(cluster, service->home) : -1;
 
-	if (home < 0 || !service->on || service->lost || !service->managed)
+	if (home < 0 || !node_set_any(service->on) || service->lost || !service->managed)
 		return -1;
-	return service->on >> home & 1 ? -1 : home;
+	return node_set_has(service->on, home) ? -1 : home;
+}
+
+node_set service_nodes(const struct cluster_service *service)
+{
+	return node_set_or(service->on, service->copies);
+}
+
+node_set cluster_hosts(const struct cluster_state *cluster)
+{
+	node_set set = { 0 };
+
+	for (int i = 0; i < cluster->nodes; i++)
+		if (cluster->node[i].is_host)
+			node_set_add(&set, i);
+	return set;
 }
 
 node_set cluster_members(const struct cluster_state *cluster)
 {
-	node_set set = 0;
+	node_set set = { 0 };
 
 	for (int i = 0; i < cluster->nodes; i++)
 		if (cluster->node[i].state != NODE_OFF && cluster->node[i].state != NODE_LOST)
-			set |= 1ULL << i;
+			node_set_add(&set, i);
 	return set;
 }
 
@@ -280,16 +295,16 @@ node_set cluster_mirror_nodes(const struct cluster_state *cluster, int mirror)
 {
 	const struct cluster_service *service = &cluster->service[cluster->mirror[mirror].service];
 
-	return (service->on | service->copies) & cluster_members(cluster);
+	return node_set_and(service_nodes(service), cluster_members(cluster));
 }
 
 node_set cluster_site_nodes(const struct cluster_state *cluster, const char *site)
 {
-	node_set set = 0;
+	node_set set = { 0 };
 
 	for (int i = 0; i < cluster->nodes; i++)
 		if (strcmp(cluster->node[i].site, site) == 0)
-			set |= 1ULL << i;
+			node_set_add(&set, i);
 	return set;
 }
 
@@ -308,11 +323,11 @@ static void read_locations(struct cluster_service *service, const struct cluster
 		places = status_places(cluster->status, element);
 	service->promotable = xml_is(element, "multi_state", "true");
 	service->on = service->promotable ? places.promoted : places.all;
-	service->copies = places.some & ~service->on;
+	service->copies = node_set_minus(places.some, service->on);
 	service->starting = !service->clone && status_is_starting(element);
-	service->lost = service->on;
+	service->lost = node_set_any(service->on);
 	for (int i = 0; i < cluster->nodes; i++)
-		if (service->on >> i & 1 && cluster->node[i].state != NODE_LOST)
+		if (node_set_has(service->on, i) && cluster->node[i].state != NODE_LOST)
 			service->lost = false;
 }
 
@@ -385,12 +400,13 @@ static void add_site(struct cluster_state *cluster, const char *site)
 static void read_nodes(struct cluster_state *cluster, const char *fencings)
 {
 	status_each_node (node, cluster->status) {
-		if (cluster->nodes == CLUSTER_NODES_MAX)
-			break;
+
 		cluster->node[cluster->nodes++] = (struct cluster_node){
 			.name = node.name,
 			.site = find_site(cluster->cib, node.name),
 			.id = node.id,
+			.is_host = node.is_member,
+			.is_guest = node.is_guest,
 			.state = read_state(&node),
 			.fenced = *fencings ? fence_history_read(
 						      fencings, strlen(fencings), node.name)
@@ -405,14 +421,14 @@ static void read_nodes(struct cluster_state *cluster, const char *fencings)
 static long long find_start_time(
 	const struct cluster_state *cluster, const struct cluster_service *service)
 {
-	bool spread = service->clone && (service->on & (service->on - 1));
+	bool spread = service->clone && node_set_count(service->on) > 1;
 	long long found = 0;
 
 	for (int i = 0; i < cluster->nodes; i++) {
 		long long since = 0;
 
 		for (const xmlNode *part = cib_next_part(service->resource, NULL);
-			part && service->on >> i & 1;
+			part && node_set_has(service->on, i);
 			part = cib_next_part(service->resource, part)) {
 			long long when = history_since(
 				cluster->cib, cluster->node[i].name, xml_get(part, "id"));
@@ -428,15 +444,15 @@ static long long find_start_time(
 static node_set find_degraded(
 	const struct cluster_state *cluster, const struct cluster_service *service)
 {
-	node_set degraded = 0;
+	node_set degraded = { 0 };
 
 	for (int i = 0; i < cluster->nodes; i++)
 		for (const xmlNode *part = cib_next_part(service->resource, NULL);
-			part && (service->on | service->copies) >> i & 1;
+			part && node_set_has(service_nodes(service), i);
 			part = cib_next_part(service->resource, part))
 			if (history_degraded(
 				    cluster->cib, cluster->node[i].name, xml_get(part, "id"), NULL))
-				degraded |= 1ULL << i;
+				node_set_add(&degraded, i);
 	return degraded;
 }
 
@@ -516,7 +532,7 @@ static int read_services(struct cluster_state *cluster)
 			continue;
 		key_table_add(cluster->services_by_name, service->name, cluster->services++);
 		for (int i = 0; i < cluster->nodes; i++)
-			if ((service->on | service->copies) >> i & 1)
+			if (node_set_has(service_nodes(service), i))
 				cluster->node[i].runs = true;
 	}
 	return 0;
@@ -535,6 +551,8 @@ int cluster_state_read(
 		.has_history = *fencings,
 		.oldest_operation = history_oldest(cib, NULL),
 	};
+	if (status_count_nodes(status) > CLUSTER_NODES_MAX)
+		return -E2BIG;
 	read_nodes(ret, fencings);
 	r = read_services(ret);
 	if (r < 0)

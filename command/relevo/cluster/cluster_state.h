@@ -29,6 +29,8 @@ struct cluster_node {
 	const char *name, *site;
 	long id;
 	enum node_state state;
+	bool is_host;     /* a Corosync node, as opposed to a remote or guest node */
+	bool is_guest;    /* a remote node inside a VM or a container that is a cluster resource */
 	bool runs;        /* it runs a service or a clone instance */
 	long long fenced; /* when it was last fenced; 0: not known to have been */
 };
@@ -78,7 +80,8 @@ struct cluster_state {
 
 /*
  * Builds the state from a <cib> and a <cluster_status>, for cluster_state_free(). `fencings` is the
- * fencing history as stonith_admin prints it, or "". Returns 0 or -errno.
+ * fencing history as stonith_admin prints it, or "". Returns 0 or -errno: -E2BIG for more than
+ * CLUSTER_NODES_MAX nodes.
  */
 int cluster_state_read(
 	struct cluster_state *ret, const xmlNode *cib, const xmlNode *status, const char *fencings);
@@ -97,6 +100,12 @@ long service_open_connections(
 /* The number of the preferred node, if a managed service runs elsewhere; otherwise -1. */
 int service_failback_node(
 	const struct cluster_state *cluster, const struct cluster_service *service);
+
+/* The nodes with an instance of the service, in any role. */
+node_set service_nodes(const struct cluster_service *service);
+
+/* The Corosync nodes, without remote and guest nodes. */
+node_set cluster_hosts(const struct cluster_state *cluster);
 
 /* The nodes that are neither off nor lost. */
 node_set cluster_members(const struct cluster_state *cluster);

@@ -14,10 +14,13 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/log.h"
 #include "base/xml.h"
 #include "cib/pacemaker.h"
+
+#define CLUSTER_AT_ONCE 32 /* tools that run at the same time */
 
 static const char *const commands[][6] = {
 	[CLUSTER_CIB] = { PACEMAKER_CIB },
@@ -77,8 +80,8 @@ static int make_call(struct cluster_call *call, const struct deadline *deadline)
 void cluster_at_once(void *(*work)(void *job), void *jobs, size_t size, int count)
 {
 	struct sigaction ignore = { .sa_handler = SIG_IGN }, old;
-	pthread_t threads[CLUSTER_AT_ONCE];
-	bool started[CLUSTER_AT_ONCE];
+	auto_free pthread_t *threads = calloc((size_t)count + 1, sizeof(*threads));
+	int started = 0;
 
 	/*
 	 * child_run() ignores SIGPIPE too, but one thread would restore it too early for another.
@@ -88,13 +91,14 @@ void cluster_at_once(void *(*work)(void *job), void *jobs, size_t size, int coun
 		void *job = (char *)jobs + (size_t)i * size;
 
 		/* The last one needs no thread. */
-		started[i] = i < count - 1 && pthread_create(&threads[i], NULL, work, job) == 0;
-		if (!started[i])
+		if (threads && i < count - 1 &&
+			pthread_create(&threads[started], NULL, work, job) == 0)
+			started++;
+		else
 			work(job);
 	}
-	for (int i = 0; i < count; i++)
-		if (started[i])
-			pthread_join(threads[i], NULL);
+	for (int i = 0; i < started; i++)
+		pthread_join(threads[i], NULL);
 	sigaction(SIGPIPE, &old, NULL);
 }
 

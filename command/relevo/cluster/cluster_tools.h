@@ -12,7 +12,7 @@
 #include "base/deadline.h"
 #include "base/log.h"
 
-#define CLUSTER_NAME_MAX 72
+#define CLUSTER_NAME_MAX 256        /* bytes of a DNS name */
 #define CLUSTER_CIB_MAX  (64 << 20) /* bytes of a CIB in a file */
 
 enum cluster_document {
@@ -35,9 +35,8 @@ struct cluster_call {
 
 /*
  * Calls `work` in a thread for each job of `size` bytes, and waits for all. The jobs may start
- * child processes. `count` is at most CLUSTER_AT_ONCE.
+ * child processes.
  */
-#define CLUSTER_AT_ONCE 32
 void cluster_at_once(void *(*work)(void *job), void *jobs, size_t size, int count);
 
 /*

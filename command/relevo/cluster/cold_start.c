@@ -12,7 +12,7 @@
 bool cluster_is_shutting_down(const struct cluster_state *cluster)
 {
 	for (int i = 0; i < cluster->nodes; i++)
-		if (cluster_members(cluster) >> i & 1 &&
+		if (node_set_has(cluster_members(cluster), i) &&
 			history_attribute(cluster->cib, cluster->node[i].name, SHUTDOWN_ATTRIBUTE))
 			return true;
 	return false;
@@ -24,14 +24,14 @@ static bool lacks_usable_replica(const struct cluster_state *cluster, int mirror
 	node_set nodes = cluster_mirror_nodes(cluster, mirror);
 
 	for (int i = 0; i < cluster->nodes; i++)
-		if (nodes >> i & 1 && !replica_state(cluster, mirror, i).blocks_failover)
+		if (node_set_has(nodes, i) && !replica_state(cluster, mirror, i).blocks_failover)
 			return false;
-	return nodes != 0;
+	return node_set_any(nodes);
 }
 
 int service_awaited_node(const struct cluster_state *cluster, const struct cluster_service *service)
 {
-	if (service->on || !service->wanted)
+	if (node_set_any(service->on) || !service->wanted)
 		return -1;
 	for (int i = 0; i < service->mirrors; i++) {
 		const struct cluster_drbd *mirror = &cluster->mirror[service->mirror[i]];
@@ -39,7 +39,7 @@ int service_awaited_node(const struct cluster_state *cluster, const struct clust
 		if (!lacks_usable_replica(cluster, service->mirror[i]))
 			continue;
 		for (int node = 0; node < cluster->nodes; node++)
-			if (!(cluster_members(cluster) >> node & 1) &&
+			if (!node_set_has(cluster_members(cluster), node) &&
 				!constraints_forbid(mirror->primitive, cluster->node[node].name))
 				return node;
 	}

@@ -141,18 +141,19 @@ static node_set node_of(
 	for (; *operations && node < 0; operations++)
 		if (xml_is(action, "operation", *operations))
 			node = cluster_node_number(cluster, xml_get(action, "on_node"));
-	return node < 0 ? 0 : 1ULL << node;
+	return node_set_of(node);
 }
 
 /* The nodes that would be fenced. */
 static node_set graph_fenced(const struct graph *graph, const struct cluster_state *cluster)
 {
 	static const char *const fencing[] = { "stonith", NULL };
-	node_set fenced = 0;
+	node_set fenced = { 0 };
 
 	for (long id = 0; id < graph->count; id++)
 		if (graph->actions[id].xml)
-			fenced |= node_of(graph->actions[id].xml, cluster, fencing);
+			fenced = node_set_or(
+				fenced, node_of(graph->actions[id].xml, cluster, fencing));
 	return fenced;
 }
 
@@ -167,18 +168,18 @@ static node_set graph_final_nodes(const struct graph *graph, const struct cluste
 	static const char *const stop[] = { "stop", NULL };
 	static const char *const promote[] = { "promote", NULL };
 	static const char *const demote[] = { "demote", "stop", NULL };
-	node_set begun = 0, ended = graph->fenced;
+	node_set begun = { 0 }, ended = graph->fenced;
 
 	key_table_each (id, graph->by_resource, primitive, graph->count) {
 		const xmlNode *action = graph->actions[id].xml;
 
 		if (!xml_named(action, "rsc_op") || !is_instance_of(action, primitive))
 			continue;
-		begun |= node_of(action, cluster, promoted ? promote : start);
-		ended |= node_of(action, cluster, promoted ? demote : stop);
+		begun = node_set_or(begun, node_of(action, cluster, promoted ? promote : start));
+		ended = node_set_or(ended, node_of(action, cluster, promoted ? demote : stop));
 	}
 	/* Where both happen it is a restart. */
-	return (now & ~ended) | begun;
+	return node_set_or(node_set_minus(now, ended), begun);
 }
 
 /*
@@ -244,7 +245,8 @@ bool forecast_quorate(
 	int count = 0;
 
 	cib_each_node (node, cib)
-		if (forecast_fails(node, site, host) && count < VOTES_NODES)
+		if (forecast_fails(node, site, host) &&
+			votes_has_member(votes, atol(xml_get(node, "id"))) && count < votes->count)
 			lost[count++] = atol(xml_get(node, "id"));
 	return votes->total ? votes_suffice(votes, lost, count) : cluster_is_quorate(cib);
 }
@@ -267,12 +269,7 @@ static node_set failing_nodes(const struct cluster_state *cluster, const struct 
 {
 	int host = site->host ? cluster_node_number(cluster, site->host) : -1;
 
-	return host < 0 ? cluster_site_nodes(cluster, site->site) : 1ULL << host;
-}
-
-static int first_node(node_set set)
-{
-	return set ? __builtin_ctzll(set) : -1;
+	return host < 0 ? cluster_site_nodes(cluster, site->site) : node_set_of(host);
 }
 
 /* The time until the last member of a service has started. */
@@ -324,7 +321,7 @@ static bool loses_data(const struct cluster_state *cluster, const struct cluster
 	for (int i = 0; i < service->mirrors; i++) {
 		int node = last_good_replica(cluster, service->mirror[i]);
 
-		if (node < 0 || !(lost >> node & 1))
+		if (node < 0 || !node_set_has(lost, node))
 			continue;
 		ret->cause = CAUSE_MIRROR;
 		ret->blamed = node;
@@ -340,8 +337,8 @@ static bool loses_data(const struct cluster_state *cluster, const struct cluster
 static int find_unavailable_node(const struct cluster_state *cluster, node_set lost)
 {
 	for (int i = 0; i < cluster->nodes; i++)
-		if (!(lost >> i & 1) && (cluster->node[i].state == NODE_STANDBY ||
-						cluster->node[i].state == NODE_MAINTENANCE))
+		if (!node_set_has(lost, i) && (cluster->node[i].state == NODE_STANDBY ||
+						      cluster->node[i].state == NODE_MAINTENANCE))
 			return i;
 	return -1;
 }
@@ -350,12 +347,12 @@ static int find_unavailable_node(const struct cluster_state *cluster, node_set l
 static bool is_unclean(const struct cluster_state *cluster, const struct forecast_site *site,
 	const struct graph *graph)
 {
-	node_set unfenced = failing_nodes(cluster, site) & ~graph->fenced;
+	node_set unfenced = node_set_minus(failing_nodes(cluster, site), graph->fenced);
 
 	for (int i = 0; cluster->fencing && i < cluster->nodes; i++) {
 		enum node_state state = cluster->node[i].state;
 
-		if (unfenced >> i & 1 && state != NODE_OFF && state != NODE_JOINING)
+		if (node_set_has(unfenced, i) && state != NODE_OFF && state != NODE_JOINING)
 			return true;
 	}
 	return false;
@@ -366,14 +363,16 @@ static node_set find_final_nodes(const struct cluster_state *cluster,
 	const struct cluster_service *service, const struct graph *graph)
 {
 	bool promoted = service->promotable;
-	node_set all = promoted ? 0 : ~0ULL;
+	node_set all = { 0 };
+	bool is_first = true;
 
 	cib_each_part (part, service->resource) {
 		const char *id = xml_get(part, "id");
 		node_set places = graph_final_nodes(graph, cluster, id, promoted,
 			service_part_nodes(cluster, service, id, promoted));
 
-		all = promoted ? all | places : all & places;
+		all = promoted || is_first ? node_set_or(all, places) : node_set_and(all, places);
+		is_first = false;
 	}
 	return all;
 }
@@ -410,7 +409,7 @@ static void explain_outage(const struct cluster_state *cluster, const struct for
 		return;
 	}
 	for (int i = 0; i < cluster->nodes; i++)
-		if (!(lost >> i & 1) && cluster->node[i].state == NODE_ONLINE &&
+		if (!node_set_has(lost, i) && cluster->node[i].state == NODE_ONLINE &&
 			cluster->node[i].runs && find_blocking_replica(cluster, service, i, ret))
 			return;
 	idle = find_unavailable_node(cluster, lost);
@@ -426,7 +425,7 @@ static void explain_outage(const struct cluster_state *cluster, const struct for
 
 static bool is_whole_cluster(const struct cluster_state *cluster, node_set lost)
 {
-	return cluster->nodes > 0 && !(~lost & ~0ULL >> (CLUSTER_NODES_MAX - cluster->nodes));
+	return cluster->nodes > 0 && node_set_count(lost) == cluster->nodes;
 }
 
 /* True for the booth daemon of a site, which cannot run anywhere else. */
@@ -449,29 +448,29 @@ static void forecast_service(const struct cluster_state *cluster, const struct f
 	*ret = (struct forecast){ .ms = -1 };
 	if (is_whole_cluster(cluster, lost) && has_booth(service))
 		return;
-	if (service->on && service->ticket && is_whole_cluster(cluster, lost)) {
+	if (node_set_any(service->on) && service->ticket && is_whole_cluster(cluster, lost)) {
 		ret->kind = FORECAST_LEAVES;
 		snprintf(ret->reason, sizeof(ret->reason), "ticket %.200s", service->ticket);
 		return;
 	}
-	if (!graph || !service->on)
+	if (!graph || !node_set_any(service->on))
 		return;
-	ret->on = find_final_nodes(cluster, service, graph) & ~lost;
-	arrived = ret->on & ~service->on;
-	if (!ret->on) {
+	ret->on = node_set_minus(find_final_nodes(cluster, service, graph), lost);
+	arrived = node_set_minus(ret->on, service->on);
+	if (!node_set_any(ret->on)) {
 		ret->kind = FORECAST_ENDS;
 		explain_outage(cluster, site, service, graph, ret);
 	} else if (loses_data(cluster, service, lost, ret)) {
 		ret->kind = FORECAST_ENDS;
-		ret->on = 0;
-	} else if (service->on & ~lost & ret->on) {
+		ret->on = (node_set){ 0 };
+	} else if (node_set_overlaps(service->on, ret->on)) {
 		ret->kind = FORECAST_STAYS;
-	} else if (find_blocking_replica(cluster, service, first_node(arrived), ret)) {
+	} else if (find_blocking_replica(cluster, service, node_set_first(arrived), ret)) {
 		ret->kind = FORECAST_ENDS;
-		ret->on = 0;
+		ret->on = (node_set){ 0 };
 	} else if (service->firmware != LOCAL_FIRMWARE_NONE) {
 		ret->kind = FORECAST_ENDS;
-		ret->on = 0;
+		ret->on = (node_set){ 0 };
 		set_cause(ret, CAUSE_FIRMWARE, "%s", local_firmware_explain(service->firmware));
 	} else {
 		ret->kind = FORECAST_MOVES;

@@ -2,11 +2,14 @@
 /* node_status: reads the <node> elements of the scheduler and of crm_mon. */
 #include "cluster/node_status.h"
 
+#include <errno.h>
 #include <libxml/tree.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/host_name.h"
 #include "base/xml.h"
+#include "cluster/node_set.h"
 
 struct node_status status_next_node(const xmlNode *status, const xmlNode *previous)
 {
@@ -19,6 +22,8 @@ struct node_status status_next_node(const xmlNode *status, const xmlNode *previo
 		.feature_set = xml_get(node, "feature_set"),
 		.id = atol(xml_get(node, "id")),
 		.is_member = xml_is(node, "type", "member"),
+		.is_guest = *xml_get(node, "id_as_resource"),
+		.runs_resources = atol(xml_get(node, "resources_running")) > 0,
 		.online = xml_is(node, "online", "true"),
 		.unclean = xml_is(node, "unclean", "true"),
 		.pending = xml_is(node, "pending", "true"),
@@ -27,6 +32,27 @@ struct node_status status_next_node(const xmlNode *status, const xmlNode *previo
 		.standby = xml_is(node, "standby", "true"),
 		.standby_after_failure = xml_is(node, "standby_onfail", "true"),
 	};
+}
+
+int status_count_nodes(const xmlNode *status)
+{
+	int count = 0;
+
+	xml_each (node, xml_child(status, "nodes"), "node")
+		count++;
+	return count;
+}
+
+int status_check_size(const xmlNode *status, char why[REASON_MAX])
+{
+	int count = status_count_nodes(status);
+
+	if (count <= CLUSTER_NODES_MAX)
+		return 0;
+	snprintf(why, REASON_MAX,
+		"the cluster has %d nodes including guest and remote nodes, and relevo handles at most %d",
+		count, CLUSTER_NODES_MAX);
+	return -E2BIG;
 }
 
 struct node_status status_find_node(const xmlNode *status, const char *name)

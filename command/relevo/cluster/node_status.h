@@ -10,6 +10,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "base/log.h"
+
 /* The strings belong to the document. For an unknown node they are empty, and all flags are false.
  */
 struct node_status {
@@ -18,6 +20,8 @@ struct node_status {
 	const char *feature_set;
 	long id;
 	bool is_member; /* a Corosync node, as opposed to a remote or guest node */
+	bool is_guest;  /* a remote node inside a VM or a container that is a cluster resource */
+	bool runs_resources;
 	bool online;
 	bool unclean; /* it must be fenced; an unclean node may still be online */
 	bool pending; /* it is joining Pacemaker */
@@ -32,6 +36,11 @@ struct node_status status_next_node(const xmlNode *status, const xmlNode *previo
 #define status_each_node(node, status)                                                             \
 	for (struct node_status node = status_next_node(status, NULL); (node).element;             \
 		(node) = status_next_node(status, (node).element))
+
+int status_count_nodes(const xmlNode *status);
+
+/* Returns 0, or -E2BIG and a reason if the status has more nodes than a node_set holds. */
+int status_check_size(const xmlNode *status, char why[REASON_MAX]);
 
 /* Finds a node by name, ignoring case. */
 struct node_status status_find_node(const xmlNode *status, const char *name);

@@ -19,7 +19,7 @@ struct notifier notifier_of_node(const struct cluster_state *cluster, int node)
 	struct notifier notifier = { .reason = "" };
 	char *end;
 
-	if (!value || !*value || !(cluster_members(cluster) >> node & 1))
+	if (!value || !*value || !node_set_has(cluster_members(cluster), node))
 		return notifier;
 	notifier.is_active = true;
 	if (strncmp(value, NOTIFIER_FAILING, strlen(NOTIFIER_FAILING)) != 0)

@@ -100,13 +100,14 @@ static bool is_peer_gone(
 {
 	const struct cluster_service *service = &cluster->service[cluster->mirror[mirror].service];
 	int number = cluster_node_number(cluster, peer);
-	node_set gone = ~cluster_members(cluster);
+	node_set members = cluster_members(cluster);
 
 	if (number >= 0)
-		return gone >> number & 1;
+		return !node_set_has(members, number);
 	if (*peer && strcmp(peer, "peer") != 0)
 		return false;
-	return !((service->on | service->copies) & ~gone & ~(1ULL << node));
+	return !node_set_overlaps(
+		node_set_minus(members, node_set_of(node)), service_nodes(service));
 }
 
 static void apply_code(const struct cluster_state *cluster, int mirror, int node,
@@ -173,7 +174,7 @@ struct replica_state replica_state(const struct cluster_state *cluster, int mirr
 	const struct cluster_service *service = &cluster->service[drbd->service];
 	struct replica_state state;
 
-	if (!((service->on | service->copies) >> node & 1))
+	if (!node_set_has(service_nodes(service), node))
 		return unusable("does not run");
 	state = read_codes(cluster, mirror, node);
 	if (!state.has_problem && has_low_score(cluster, drbd, node))

@@ -18,8 +18,7 @@ static int node_number(const xmlNode *status, const char *name)
 	xml_each (node, xml_child(status, "nodes"), "node") {
 		if (host_name_equal(xml_get(node, "name"), name))
 			return number;
-		if (++number == CLUSTER_NODES_MAX)
-			break;
+		number++;
 	}
 	return -1;
 }
@@ -27,13 +26,13 @@ static int node_number(const xmlNode *status, const char *name)
 void status_format_nodes(const xmlNode *status, node_set nodes, char *text, size_t size)
 {
 	size_t used = 0;
+	int number = 0;
 
 	*text = '\0';
 	xml_each (node, xml_child(status, "nodes"), "node") {
-		if (nodes & 1 && used < size)
+		if (node_set_has(nodes, number++) && used < size)
 			used += (size_t)snprintf(text + used, size - used, "%s%s", used ? " " : "",
 				xml_get(node, "name"));
-		nodes >>= 1;
 	}
 }
 
@@ -52,16 +51,12 @@ const xmlNode *status_find_resource(const xmlNode *parent, const char *id)
 static struct resource_places leaf_places(const xmlNode *status, const xmlNode *leaf)
 {
 	struct resource_places places = { 0 };
-	node_set active = 0;
+	node_set active = { 0 };
 
 	if (!xml_is(leaf, "active", "true"))
 		return places;
-	xml_each (node, leaf, "node") {
-		int number = node_number(status, xml_get(node, "name"));
-
-		if (number >= 0)
-			active |= 1ULL << number;
-	}
+	xml_each (node, leaf, "node")
+		node_set_add(&active, node_number(status, xml_get(node, "name")));
 	if (!xml_is(leaf, "failed", "true"))
 		places.all = places.some = active;
 	if (!xml_is(leaf, "role", "Starting"))
@@ -76,10 +71,10 @@ static struct resource_places leaf_places(const xmlNode *status, const xmlNode *
 /* Adds all sets but `all`, whose meaning depends on the kind of the parent. */
 static void add_places(struct resource_places *sum, struct resource_places part)
 {
-	sum->some |= part.some;
-	sum->promoted |= part.promoted;
-	sum->started |= part.started;
-	sum->started_promoted |= part.started_promoted;
+	sum->some = node_set_or(sum->some, part.some);
+	sum->promoted = node_set_or(sum->promoted, part.promoted);
+	sum->started = node_set_or(sum->started, part.started);
+	sum->started_promoted = node_set_or(sum->started_promoted, part.started_promoted);
 }
 
 /*
@@ -89,25 +84,25 @@ static void add_places(struct resource_places *sum, struct resource_places part)
 static struct resource_places replica_places(const xmlNode *status, const xmlNode *replica)
 {
 	struct resource_places places = { 0 };
-	node_set guests = 0;
+	node_set guests = { 0 };
 	bool whole = true;
 
 	xml_each (child, replica, NULL) {
 		struct resource_places part = leaf_places(status, child);
-		int guest = node_number(status, xml_get(child, "id"));
 
-		guests |= guest < 0 ? 0 : 1ULL << guest;
+		node_set_add(&guests, node_number(status, xml_get(child, "id")));
 		add_places(&places, part);
-		whole = whole && part.some;
+		whole = whole && node_set_any(part.some);
 	}
-	places.all = whole ? places.some & guests : 0;
+	if (whole)
+		places.all = node_set_and(places.some, guests);
 	return places;
 }
 
 struct resource_places status_places(const xmlNode *status, const xmlNode *element)
 {
 	bool together = xml_named(element, "group");
-	struct resource_places places = { .all = together ? ~0ULL : 0 };
+	struct resource_places places = { 0 };
 
 	if (xml_named(element, "resource"))
 		return leaf_places(status, element);
@@ -116,10 +111,13 @@ struct resource_places status_places(const xmlNode *status, const xmlNode *eleme
 	xml_each (child, element, NULL) {
 		struct resource_places part = status_places(status, child);
 
-		places.all = together ? places.all & part.all : places.all | part.all;
+		if (together && child != xml_child(element, NULL))
+			places.all = node_set_and(places.all, part.all);
+		else
+			places.all = node_set_or(places.all, part.all);
 		add_places(&places, part);
 	}
-	places.all &= places.some;
+	places.all = node_set_and(places.all, places.some);
 	return places;
 }
 
@@ -137,8 +135,8 @@ struct resource_places status_part_places(
 	xml_each (child, element, NULL) {
 		struct resource_places part = status_part_places(status, child, primitive);
 
-		places.all |= part.all;
-		places.promoted |= part.promoted;
+		places.all = node_set_or(places.all, part.all);
+		places.promoted = node_set_or(places.promoted, part.promoted);
 	}
 	return places;
 }

@@ -7,10 +7,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#define CLUSTER_NODES_MAX 64
-
-/* A bit for each node, in the order of the status. */
-typedef unsigned long long node_set;
+#include "cluster/node_set.h"
 
 struct resource_places {
 	/* Failed instances do not count in these. */

@@ -157,6 +157,24 @@ enum simulation_depth {
 	SIMULATE_OUTCOME, /* and the state after them, which takes as long again */
 };
 
+/* Appends a copy of the argument. This moves simulation->argv. */
+static void add_argument(struct simulation *simulation, const char *argument)
+{
+	char **argv = reallocarray(simulation->argv, (size_t)simulation->argc + 2, sizeof(*argv));
+	char *copy = strdup(argument);
+
+	if (!argv || !copy)
+		abort();
+	argv[simulation->argc++] = copy;
+	argv[simulation->argc] = NULL;
+	simulation->argv = argv;
+}
+
+static struct cluster_call finish_call(const struct simulation *simulation, const char *cib)
+{
+	return (struct cluster_call){ .argv = (const char *const *)simulation->argv, .input = cib };
+}
+
 /* Has crm_simulate write to a file in memory, which disappears with both processes. */
 static void add_file(struct simulation *simulation, const char *option, struct simulation_file *ret)
 {
@@ -165,7 +183,7 @@ static void add_file(struct simulation *simulation, const char *option, struct s
 		return;
 	snprintf(ret->option, sizeof(ret->option), "%s/proc/%d/fd/%d", option, (int)getpid(),
 		ret->fd);
-	simulation->argv[simulation->argc++] = ret->option;
+	add_argument(simulation, ret->option);
 }
 
 /* NULL if crm_simulate has written nothing. */
@@ -182,32 +200,27 @@ static char *read_file(const struct simulation_file *file, size_t *ret_size)
 }
 
 /* Begins the command line. Without `cib`, crm_simulate reads the live cluster. */
-static struct cluster_call begin_call(
-	struct simulation *simulation, const char *cib, enum simulation_depth depth)
+static void begin_call(struct simulation *simulation, const char *cib, enum simulation_depth depth)
 {
-	simulation->argc = simulation->failing = 0;
+
 	simulation->saved.fd = -1;
-	simulation->argv[simulation->argc++] = "crm_simulate";
-	simulation->argv[simulation->argc++] = cib ? "--xml-pipe" : "--live-check";
-	simulation->argv[simulation->argc++] = "--output-as=xml";
+	add_argument(simulation, "crm_simulate");
+	add_argument(simulation, cib ? "--xml-pipe" : "--live-check");
+	add_argument(simulation, "--output-as=xml");
 	/* Otherwise it creates a file in Pacemaker's directory, and leaves it there if it is
 	 * killed. */
 	add_file(simulation, SAVE "output=", &simulation->cib);
 	if (depth != SIMULATE_STATUS)
-		simulation->argv[simulation->argc++] =
-			depth == SIMULATE_ACTIONS ? "--run" : "--simulate";
-	return (struct cluster_call){ .argv = simulation->argv, .input = cib };
+		add_argument(simulation, depth == SIMULATE_ACTIONS ? "--run" : "--simulate");
 }
 
 static void add_failure(struct simulation *simulation, const char *node)
 {
-	char *option;
+	auto_free char *option = NULL;
 
-	if (simulation->failing == CLUSTER_NODES_MAX)
-		return;
-	option = simulation->fail[simulation->failing++];
-	snprintf(option, SIMULATION_OPTION_MAX, "--node-fail=%s", node);
-	simulation->argv[simulation->argc++] = option;
+	if (asprintf(&option, "--node-fail=%s", node) < 0)
+		abort();
+	add_argument(simulation, option);
 }
 
 /*
@@ -233,18 +246,16 @@ static void remove_old_copies(void)
 static struct cluster_call prepare_forecast(
 	struct simulation *simulation, const xmlNode *cib, const char *text)
 {
-	struct cluster_call call =
-		begin_call(simulation, text, simulation->site ? SIMULATE_ACTIONS : SIMULATE_STATUS);
-
+	begin_call(simulation, text, simulation->site ? SIMULATE_ACTIONS : SIMULATE_STATUS);
 	if (!simulation->site)
-		return call;
+		return finish_call(simulation, text);
 	if (!simulation->quorate)
-		simulation->argv[simulation->argc++] = "--quorum=0";
+		add_argument(simulation, "--quorum=0");
 	add_file(simulation, SAVE "graph=", &simulation->saved);
 	cib_each_node (node, cib)
 		if (forecast_fails(node, simulation->site, simulation->host))
 			add_failure(simulation, xml_get(node, "uname"));
-	return call;
+	return finish_call(simulation, text);
 }
 
 void scheduler_simulate_all(struct simulation simulations[], struct cluster_call calls[], int count,
@@ -279,6 +290,9 @@ void scheduler_simulate_all(struct simulation simulations[], struct cluster_call
 
 void simulation_free(struct simulation *simulation)
 {
+	for (int i = 0; i < simulation->argc; i++)
+		free(simulation->argv[i]);
+	free(simulation->argv);
 	free(simulation->graph);
 	if (simulation->cib.fd >= 0)
 		close(simulation->cib.fd);
@@ -298,10 +312,11 @@ static int simulate_once(xmlDoc *cib, const char *failing, bool wants_cib,
 
 	if (cib)
 		xmlDocDumpMemory(cib, &input, &(int){ 0 });
-	call = begin_call(&simulation, (const char *)input,
+	begin_call(&simulation, (const char *)input,
 		failing || wants_cib ? SIMULATE_OUTCOME : SIMULATE_ACTIONS);
 	if (failing)
 		add_failure(&simulation, failing);
+	call = finish_call(&simulation, (const char *)input);
 	cluster_call_all(&call, 1, deadline);
 	xmlFree(input);
 	if (wants_cib) {

@@ -11,8 +11,7 @@
 #include "cluster/cluster_tools.h"
 #include "cluster/resource_status.h"
 
-#define SIMULATION_OPTION_MAX 320 /* bytes of an option with a node's name */
-#define SIMULATION_KEY_MAX    65  /* bytes of a cache key, with its terminator */
+#define SIMULATION_KEY_MAX 65 /* bytes of a cache key, with its terminator */
 
 /* One run of crm_simulate. The caller sets the first three fields. */
 struct simulation {
@@ -22,9 +21,8 @@ struct simulation {
 
 	char *graph; /* the <transition_graph> after the failure, as text; NULL: not known */
 	char key[SIMULATION_KEY_MAX];
-	char fail[CLUSTER_NODES_MAX][SIMULATION_OPTION_MAX];
-	const char *argv[CLUSTER_NODES_MAX + 8];
-	int argc, failing;
+	char **argv;
+	int argc;
 	struct simulation_file {
 		char option[64]; /* that names it to crm_simulate */
 		int fd;          /* -1: none */

@@ -4,9 +4,10 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/deadline.h"
-#include "base/helper.h"
+#include "base/host_name.h"
 #include "cluster/cluster_tools.h"
 
 /* The index of a member, or -1. */
@@ -38,25 +39,42 @@ static void read_device(struct votes *votes, const char *text)
 			votes->node[find_member(votes, id)].has_device_vote = true;
 }
 
+/* Reads " 1:1:a 2:1:b". Returns the text after the members, or NULL if they do not fit. */
+static const char *read_members(struct votes *votes, const char *text)
+{
+	int count, used = 0;
+	long id;
+
+	while (sscanf(text, " %ld:%d:%n", &id, &count, &used) == 2 && used) {
+		size_t length = strcspn(text + used, " \n");
+
+		if (!length || length >= CLUSTER_NAME_MAX || votes->count == VOTES_NODES)
+			return NULL;
+		votes->node[votes->count].id = id;
+		votes->node[votes->count].votes = count;
+		memcpy(votes->node[votes->count++].name, text + used, length);
+		text += used + length;
+		used = 0;
+	}
+	return text;
+}
+
 /* Such as "3 2 1:1:a 2:1:b 3:1:c" (lib/helpers/helper_votes.c). */
 bool votes_read(struct votes *ret, const char *line)
 {
-	struct answer answer;
-	const char *text;
+	struct votes votes = { 0 };
+	const char *text = line;
 	int used = 0;
 
-	*ret = (struct votes){ 0 };
-	if (helper_parse(line, &answer) < 0)
+	*ret = votes;
+	/* helper_parse() would cut a long list of names. */
+	if (!strchr(line, '\n') ||
+		sscanf(text, "ok %d %d%n", &votes.total, &votes.quorum, &used) != 2)
 		return false;
-	text = answer.text;
-	if (sscanf(text, "%d %d%n", &ret->total, &ret->quorum, &used) != 2)
+	text = read_members(&votes, text + used);
+	if (!text)
 		return false;
-	for (text += used; ret->count < VOTES_NODES; ret->count++) {
-		if (sscanf(text, " %ld:%d:%63s%n", &ret->node[ret->count].id,
-			    &ret->node[ret->count].votes, ret->node[ret->count].name, &used) != 3)
-			break;
-		text += used;
-	}
+	*ret = votes;
 	ret->expected = ret->total;
 	if (sscanf(text, " expected:%d%n", &ret->expected, &used) == 1)
 		text += used;

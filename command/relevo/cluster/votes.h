@@ -6,9 +6,11 @@
 #include <stdbool.h>
 
 #include "base/deadline.h"
+#include "base/host_name.h"
 #include "cluster/cluster_tools.h"
 
-#define VOTES_NODES 64
+/* Twice the hosts that relevo changes, so that status can still report on a larger cluster. */
+#define VOTES_NODES (2 * CLUSTER_HOSTS_MAX)
 
 struct votes {
 	int total, quorum; /* as this node counts them; 0: not known */
@@ -20,7 +22,7 @@ struct votes {
 		long id; /* the node id in Corosync and Pacemaker */
 		int votes;
 		bool has_device_vote;
-		char name[64];
+		char name[CLUSTER_NAME_MAX];
 	} node[VOTES_NODES];
 };
 

@@ -10,6 +10,7 @@
 #include <stdbool.h>
 
 #include "cluster/cluster_tools.h"
+#include "cluster/node_set.h"
 #include "drbd/drbd.h"
 #include "remote/host_facts.h"
 #include "remote/ssh.h"
@@ -61,12 +62,13 @@ struct guest {
 	const char *id;           /* the primitive's id, or else the VM's name */
 	char file[512], uri[128]; /* the path of the definition, and libvirt's URI */
 
-	const char *hosts[PLAN_HOSTS]; /* those that may run this VM, then other VM hosts */
+	/* The at most PLAN_HOSTS that may run this VM; then other VM hosts, also remote nodes. */
+	const char *hosts[PLAN_HOSTS + CLUSTER_NODES_MAX];
 	struct host_facts facts[PLAN_HOSTS];
-	char *reply[PLAN_HOSTS]; /* each host's reply to relevo_guest_facts */
+	char *reply[PLAN_HOSTS + CLUSTER_NODES_MAX]; /* each host's reply to relevo_guest_facts */
 	int count, queried;      /* hosts that may run this VM, and all that were queried */
 	const char *unreachable; /* another VM host that did not answer, or NULL */
-	char all[PLAN_HOSTS * CLUSTER_NAME_MAX]; /* the hosts that may run this VM, "a b" */
+	const char *all;         /* the hosts that may run this VM, "a b" */
 
 	char on[CLUSTER_NAME_MAX]; /* the host that runs the VM, or "" */
 	xmlDoc *xml;               /* the definition; NULL if no host has it */

@@ -90,9 +90,7 @@ static bool is_listed(const char *list, const char *host)
 static void add_host(struct guest *guest, const char *name)
 {
 	guest->hosts[guest->count++] = name;
-	if (*guest->all)
-		strcat(guest->all, " ");
-	strncat(guest->all, name, CLUSTER_NAME_MAX - 2);
+	guest->all = arena_printf("%s%s%s", guest->all, *guest->all ? " " : "", name);
 }
 
 /* Drops the hosts on which libvirt does not run, such as a quorum node. */
@@ -106,7 +104,7 @@ static void keep_hypervisors(struct guest *guest, const struct deadline *deadlin
 			.commands = shell_command("relevo_probe_libvirt") };
 	host_call_all(guest->self, calls, count, deadline);
 	guest->count = 0;
-	*guest->all = '\0';
+	guest->all = "";
 	for (int i = 0; i < count; i++) {
 		if (strcmp(calls[i].text, "none\n") != 0)
 			add_host(guest, calls[i].host);
@@ -115,13 +113,14 @@ static void keep_hypervisors(struct guest *guest, const struct deadline *deadlin
 }
 
 /* Chooses the listed hosts, or else those that may run this VM, the VM `like`, or any VM. */
-static void find_hosts(struct guest *guest, const char *like, const char *hosts)
+static enum exit_code find_hosts(struct guest *guest, const char *like, const char *hosts)
 {
 	const xmlNode *cib = xmlDocGetRootElement(guest->cib), *node = NULL;
 	const xmlNode *model =
 		guest->primitive || !like ? guest->primitive : find_primitive(cib, like);
+	struct words chosen = { 0 };
 
-	while ((node = cib_next_node(cib, node)) && guest->count < PLAN_HOSTS) {
+	while ((node = cib_next_node(cib, node))) {
 		const char *name = xml_get(node, "uname");
 		bool is_chosen;
 
@@ -132,8 +131,13 @@ static void find_hosts(struct guest *guest, const char *like, const char *hosts)
 		else
 			is_chosen = may_run_guests(cib, name);
 		if (is_chosen)
-			add_host(guest, name);
+			words_add(&chosen, name);
 	}
+	if (plan_check_hosts(chosen.count) != EXIT_OK)
+		return EXIT_REFUSED;
+	for (int i = 0; i < chosen.count; i++)
+		add_host(guest, chosen.word[i]);
+	return EXIT_OK;
 }
 
 static void read_xml(struct guest *guest, int host)
@@ -175,6 +179,19 @@ static struct commands facts_command(const struct guest *guest)
 		"relevo_guest_facts %s %s %s %p", guest->file, guest->uri, guest->name, &others);
 }
 
+/* A guest node is itself a VM or a container, and is a host only if a VM runs inside it. */
+static bool is_host(const xmlNode *status, const xmlNode *cib, const struct node_status *node)
+{
+	if (!node->is_guest)
+		return true;
+	if (!node->runs_resources)
+		return false;
+	cib_each_of_agent (primitive, cib, guest_agents)
+		if (strcmp(status_active_node(status, xml_get(primitive, "id")), node->name) == 0)
+			return true;
+	return false;
+}
+
 /*
  * VMs on other hosts may use the same storage. A host that does not answer is no reason to refuse,
  * because it may have nothing but the cluster software.
@@ -182,13 +199,14 @@ static struct commands facts_command(const struct guest *guest)
 static void query_other_hosts(struct guest *guest, struct commands query)
 {
 	const xmlNode *cib = xmlDocGetRootElement(guest->cib);
-	struct host_call calls[PLAN_HOSTS] = { 0 };
+	const xmlNode *status = monitor_status(guest->monitor);
+	struct host_call *calls = arena_alloc((size_t)status_count_nodes(status) * sizeof(*calls));
 	struct deadline deadline = deadline_in(20000);
 	int count = 0;
 
-	status_each_node (node, monitor_status(guest->monitor))
-		if (guest->count + count < PLAN_HOSTS && node.online &&
-			guest_host_number(guest, node.name) < 0 && may_run_guests(cib, node.name))
+	status_each_node (node, status)
+		if (node.online && guest_host_number(guest, node.name) < 0 &&
+			is_host(status, cib, &node) && may_run_guests(cib, node.name))
 			calls[count++] = (struct host_call){ .host = node.name, .commands = query };
 	host_call_all(guest->self, calls, count, &deadline);
 	for (int i = 0; i < count; i++) {
@@ -236,8 +254,7 @@ static enum exit_code check_nodes(const struct guest *guest)
 	return EXIT_OK;
 }
 
-static enum exit_code read_cluster(
-	struct guest *guest, const char *like, const char *hosts, const struct deadline *deadline)
+static enum exit_code read_cluster(struct guest *guest, const struct deadline *deadline)
 {
 	struct cluster_call calls[] = { cluster_call_for(CLUSTER_CIB),
 		cluster_call_for(CLUSTER_MONITOR) };
@@ -250,6 +267,8 @@ static enum exit_code read_cluster(
 		r = cluster_parse(&calls[1], &guest->monitor);
 	free(calls[0].text);
 	free(calls[1].text);
+	if (r == 0)
+		r = status_check_size(monitor_status(guest->monitor), calls[1].why);
 	if (r < 0)
 		return cli_error(0, r == -ETIMEDOUT ? "--timeout=60s gives it more time" : NULL,
 			"%s", *calls[0].why ? calls[0].why : calls[1].why);
@@ -268,7 +287,6 @@ static enum exit_code read_cluster(
 	if (guest->primitive && *cib_parameter(guest->primitive, "hypervisor"))
 		snprintf(guest->uri, sizeof(guest->uri), "%s",
 			cib_parameter(guest->primitive, "hypervisor"));
-	find_hosts(guest, like, hosts);
 	snprintf(guest->on, sizeof(guest->on), "%s",
 		status_active_node(monitor_status(guest->monitor), guest->id));
 	return EXIT_OK;
@@ -294,7 +312,7 @@ static enum exit_code check_listed(const struct guest *guest, const char *list)
 
 static enum exit_code begin_guest(struct guest *ret, const char *name)
 {
-	*ret = (struct guest){ .name = name };
+	*ret = (struct guest){ .name = name, .all = "" };
 	/* The name becomes part of paths and XPath expressions. */
 	if (!*name || strpbrk(name, "/ \t\r\n'\"\\$`;&|<>()[]{}*?#~!") || *name == '-' ||
 		*name == '.' || strlen(name) > 200)
@@ -307,7 +325,7 @@ enum exit_code guest_locate(struct guest *ret, const char *name, const struct de
 {
 	enum exit_code code = begin_guest(ret, name);
 
-	return code == EXIT_OK ? read_cluster(ret, NULL, NULL, deadline) : code;
+	return code == EXIT_OK ? read_cluster(ret, deadline) : code;
 }
 
 static enum exit_code read_guest(struct guest *ret, const char *name, const char *like,
@@ -319,7 +337,9 @@ static enum exit_code read_guest(struct guest *ret, const char *name, const char
 		return code;
 	code = plan_refuse_saved_cib();
 	if (code == EXIT_OK)
-		code = read_cluster(ret, like, hosts, deadline);
+		code = read_cluster(ret, deadline);
+	if (code == EXIT_OK)
+		code = find_hosts(ret, like, hosts);
 	if (code == EXIT_OK)
 		code = check_nodes(ret);
 	if (code == EXIT_OK)

@@ -140,7 +140,7 @@ static void report_unreachable(const struct guest *guest, const char *host)
 const char *guest_find_overlay_user(const struct guest *guest)
 {
 	struct deadline deadline = deadline_in(60000);
-	struct host_call calls[PLAN_HOSTS] = { 0 };
+	struct host_call *calls = arena_alloc((size_t)guest->queried * sizeof(*calls));
 	struct words files = { 0 };
 	const char *found = NULL;
 

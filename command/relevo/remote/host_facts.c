@@ -10,6 +10,7 @@
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/xml.h"
+#include "cli/arena.h"
 #include "cli/message.h"
 #include "net/prefix.h"
 #include "remote/reply.h"
@@ -160,7 +161,7 @@ void host_facts_parse(struct host_facts *ret, const char *host, const char *text
 enum exit_code host_facts_read(
 	struct host_facts ret[], const char *self, const char *const hosts[], int count)
 {
-	struct host_call calls[PLAN_HOSTS] = { 0 };
+	struct host_call *calls = arena_alloc((size_t)count * sizeof(*calls));
 	enum exit_code code =
 		host_ask_all(calls, self, hosts, count, shell_command("relevo_host_facts"));
 

@@ -12,6 +12,8 @@
 
 #include "remote/shell.h"
 
+enum step_outcome { STEP_NOT_RUN, STEP_RAN, STEP_SKIPPED };
+
 struct plan_step {
 	const char *hosts; /* "a b": it runs on all of them in parallel */
 	const char *title; /* reported when it starts; NULL for a quick step */
@@ -30,7 +32,8 @@ struct plan_step {
 	bool is_required;    /* its failure also ends a best-effort plan */
 	bool follows_guest;  /* it runs on the host that has the VM by then */
 
-	unsigned ran_on, skipped_on; /* a bit for each of `hosts` */
+	enum step_outcome *outcomes; /* one for each of `hosts`, once the step has begun */
+	bool took_effect;            /* it ran, or was already done, on at least one host */
 	struct plan_step *next;
 };
 

@@ -48,18 +48,24 @@ const char *plan_host_list(const struct cluster_state *cluster, node_set nodes)
 	const char *list = "";
 
 	for (int i = 0; i < cluster->nodes; i++)
-		if (nodes >> i & 1)
+		if (node_set_has(nodes, i))
 			list = arena_printf(
 				"%s%s%s", list, *list ? " " : "", cluster->node[i].name);
 	return list;
 }
 
+enum exit_code plan_check_hosts(int count)
+{
+	if (count <= CLUSTER_HOSTS_MAX)
+		return EXIT_OK;
+	return cli_error(0, "use crm or pcs for a larger cluster",
+		"nothing was done: this concerns %d hosts, and relevo handles at most %d", count,
+		CLUSTER_HOSTS_MAX);
+}
+
 enum exit_code plan_check_host_count(node_set nodes)
 {
-	if (__builtin_popcountll(nodes) <= PLAN_HOSTS)
-		return EXIT_OK;
-	return cli_error(0, NULL, "this concerns %d nodes, and relevo handles at most %d at once",
-		__builtin_popcountll(nodes), PLAN_HOSTS);
+	return plan_check_hosts(node_set_count(nodes));
 }
 
 int plan_find_node(const struct cluster_state *cluster, const char *name)

@@ -23,7 +23,8 @@ enum exit_code plan_query_cluster(struct cluster_query *ret, char ret_self[CLUST
 /* The names of these nodes for a plan: "a b". */
 const char *plan_host_list(const struct cluster_state *cluster, node_set nodes);
 
-/* Refuses more nodes than one step can address. */
+/* Refuses more than CLUSTER_HOSTS_MAX hosts. */
+enum exit_code plan_check_hosts(int count);
 enum exit_code plan_check_host_count(node_set nodes);
 
 /* The number of the node that the user has named, or -1 after an error message. */

@@ -55,7 +55,7 @@ static void note_signal(int number)
 
 /* The same commands for several hosts. */
 struct host_batch {
-	struct host_call calls[PLAN_HOSTS];
+	struct host_call *calls;
 	int count;
 };
 
@@ -63,9 +63,10 @@ static void prepare_batch(const char *hosts, struct commands commands, struct ho
 {
 	const struct words *names = words_split(hosts);
 
-	for (ret->count = 0; ret->count < names->count && ret->count < PLAN_HOSTS; ret->count++)
-		ret->calls[ret->count] =
-			(struct host_call){ .host = names->word[ret->count], .commands = commands };
+	ret->count = names->count;
+	ret->calls = arena_alloc((size_t)ret->count * sizeof(*ret->calls));
+	for (int i = 0; i < ret->count; i++)
+		ret->calls[i] = (struct host_call){ .host = names->word[i], .commands = commands };
 }
 
 static const char *lock_path(const char *subject, const char *host)
@@ -105,13 +106,20 @@ static void report_line(void *subject, const char *line)
 	cli_report(subject, "%s", line);
 }
 
+static enum step_outcome find_outcome(const struct plan_step *step, int status)
+{
+	if (status == SKIPPED)
+		return STEP_SKIPPED;
+	return step->atomic && status > 0 ? STEP_NOT_RUN : STEP_RAN;
+}
+
 /* Returns 0, or reports the first failure and returns -1. */
 static int run_step(struct plan *plan, struct plan_step *step, long long began, int stop)
 {
 	struct deadline deadline =
 		deadline_in(step->end_ms ? began + step->end_ms - deadline_now() : FOREVER_MS);
 	struct progress progress = { .what = plan->subject, .since = deadline_now() };
-	struct lines lines[PLAN_HOSTS] = { 0 };
+
 	struct host_batch batch;
 	int r = 0;
 
@@ -126,24 +134,23 @@ static int run_step(struct plan *plan, struct plan_step *step, long long began, 
 			batch.calls[i].take = progress_parse;
 			batch.calls[i].data = &progress;
 		} else if (step->shows_output) {
-			lines[i] = (struct lines){ .take = report_line,
+			struct lines *lines = arena_alloc(sizeof(*lines));
+
+			*lines = (struct lines){ .take = report_line,
 				.data = (void *)plan->subject };
 			batch.calls[i].take = lines_add;
-			batch.calls[i].data = &lines[i];
+			batch.calls[i].data = lines;
 		}
 	}
-	step->ran_on = (1U << batch.count) - 1;
+	step->outcomes = arena_alloc((size_t)batch.count * sizeof(*step->outcomes));
 	host_call_all(plan->self, batch.calls, batch.count, &deadline);
 	for (int i = 0; i < batch.count; i++) {
 		struct host_call *call = &batch.calls[i];
 
 		free(call->text);
-		if (call->status == SKIPPED) {
-			step->ran_on &= ~(1U << i);
-			step->skipped_on |= 1U << i;
-		} else if (call->status != 0) {
-			if (step->atomic && call->status > 0)
-				step->ran_on &= ~(1U << i);
+		step->outcomes[i] = find_outcome(step, call->status);
+		step->took_effect |= step->outcomes[i] != STEP_NOT_RUN;
+		if (call->status != 0 && call->status != SKIPPED) {
 			if (r == 0)
 				cli_error(0, NULL, "%s on %s: %s",
 					step->title ? step->title : step->run.text, call->host,
@@ -158,18 +165,19 @@ static int run_step(struct plan *plan, struct plan_step *step, long long began, 
 static bool undo_step(struct plan *plan, struct plan_step *step)
 {
 	struct deadline deadline = deadline_in(UNDO_MS);
-	unsigned on = step->ran_on | (plan->resumes ? step->skipped_on : 0);
+
 	struct host_batch batch;
 	int count = 0;
 	bool clean = true;
 
-	if (!on || !step->undo.text)
+	if (!step->took_effect || !step->undo.text)
 		return true;
 	follow_guest(plan, step);
 	prepare_step(plan, step->hosts, (struct commands){ 0 }, step->undo, &batch);
 	for (int i = 0; i < batch.count; i++) {
 		batch.calls[i].input = step->undo_input;
-		if (on & 1U << i)
+		if (step->outcomes[i] == STEP_RAN ||
+			(step->outcomes[i] == STEP_SKIPPED && plan->resumes))
 			batch.calls[count++] = batch.calls[i];
 	}
 	host_call_all(plan->self, batch.calls, count, &deadline);
@@ -207,9 +215,9 @@ static bool is_irreversible(const struct plan *plan, const struct plan_step *las
 {
 	const struct plan_step *step = plan->steps;
 
-	while (step != last && !(step->no_rollback && (step->ran_on | step->skipped_on)))
+	while (step != last && !(step->no_rollback && step->took_effect))
 		step = step->next;
-	return step->no_rollback && (step->ran_on | step->skipped_on);
+	return step->no_rollback && step->took_effect;
 }
 
 static void abort_plan(struct plan *plan, struct plan_step *last)

@@ -148,10 +148,11 @@ static void *run_job(void *data)
 void host_call_all(
 	const char *self, struct host_call calls[], int count, const struct deadline *deadline)
 {
-	struct job jobs[PLAN_HOSTS];
+	auto_free struct job *jobs = calloc((size_t)count + 1, sizeof(*jobs));
 
+	if (!jobs)
+		abort();
 	mkdir(STATE_DIR, 0700); /* for ssh's control sockets */
-	count = count < PLAN_HOSTS ? count : PLAN_HOSTS;
 	for (int i = 0; i < count; i++)
 		jobs[i] = (struct job){
 			.call = &calls[i],

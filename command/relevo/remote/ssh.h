@@ -6,10 +6,11 @@
 #include <stddef.h>
 
 #include "base/deadline.h"
+#include "base/host_name.h"
 #include "base/log.h"
 #include "remote/shell.h"
 
-#define PLAN_HOSTS 8 /* that one call addresses */
+#define PLAN_HOSTS CLUSTER_HOSTS_MAX /* the size of a table with a row for each host */
 
 struct host_call {
 	const char *host; /* its name in the cluster, by which ssh finds it */

@@ -124,7 +124,7 @@ static struct sum count_services(const struct cluster_state *cluster)
 			continue;
 		if (one->lost)
 			sum.lost++;
-		else if (one->on)
+		else if (node_set_any(one->on))
 			sum.runs++;
 		else if (sum.down++ == 0)
 			sum.first = one->name;

@@ -42,7 +42,7 @@ static bool is_quorum_site(const struct cluster_state *cluster, const char *site
 	node_set nodes = cluster_site_nodes(cluster, site);
 
 	for (int i = 0; i < cluster->nodes; i++)
-		for (int j = 0; nodes >> i & 1 && j < cluster->services; j++)
+		for (int j = 0; node_set_has(nodes, i) && j < cluster->services; j++)
 			if (cluster->node[i].runs ||
 				!constraints_forbid(
 					cluster->service[j].resource, cluster->node[i].name))
@@ -93,7 +93,7 @@ static void print_nodes(
 {
 	html_printf(to, "<ul class=\"nodes\">\n");
 	for (int i = 0; i < cluster->nodes; i++)
-		if (nodes >> i & 1)
+		if (node_set_has(nodes, i))
 			print_node(cluster, &cluster->node[i], now, to);
 	html_printf(to, "</ul>\n");
 }
@@ -102,20 +102,21 @@ static void print_nodes(
 static bool are_lost(const struct cluster_state *cluster, node_set nodes)
 {
 	for (int i = 0; i < cluster->nodes; i++)
-		if (nodes >> i & 1 && cluster->node[i].state != NODE_LOST)
+		if (node_set_has(nodes, i) && cluster->node[i].state != NODE_LOST)
 			return false;
-	return nodes;
+	return node_set_any(nodes);
 }
 
 /* Prints a running service; with `many`, only its name unless it has a problem. */
 static void print_service(const struct cluster_state *cluster,
 	const struct cluster_service *service, node_set nodes, bool many, long long now, FILE *to)
 {
-	bool lost = are_lost(cluster, service->on & nodes), cares = service->degraded & nodes;
+	node_set here = node_set_and(service->on, nodes);
+	bool lost = are_lost(cluster, here), cares = node_set_overlaps(service->degraded, nodes);
 	char place[CELL], mirror[CELL], age[64];
 	bool is_redundant = status_mirror(cluster, service, mirror);
 
-	status_nodes(cluster, service->on & nodes, place, sizeof(place));
+	status_nodes(cluster, here, place, sizeof(place));
 	html_printf(to, "<li class=\"%s\"><b>%s%s</b>",
 		lost                         ? "down"
 		: cares || !service->managed ? "care"
@@ -126,7 +127,7 @@ static void print_service(const struct cluster_state *cluster,
 		service->name);
 	if (!many || lost || cares) {
 		html_printf(to, " <small>%s", service_kind_name(service));
-		if (nodes & (nodes - 1))
+		if (node_set_count(nodes) > 1)
 			html_printf(to, " on %s", place);
 		if (lost)
 			html_printf(to, ", state unknown");
@@ -147,14 +148,16 @@ static void print_services(
 	int count = 0;
 
 	for (int i = 0; i < cluster->services; i++)
-		count += cluster->service[i].on & nodes && !status_is_below(cluster, i);
+		count += node_set_overlaps(cluster->service[i].on, nodes) &&
+			 !status_is_below(cluster, i);
 	if (!count) {
 		html_printf(to, "<p class=\"empty\">Nothing runs here.</p>\n");
 		return;
 	}
 	html_printf(to, "<ul class=\"services%s\">\n", count > COMPACT_THRESHOLD ? " many" : "");
 	for (int i = 0; i < cluster->services; i++)
-		if (cluster->service[i].on & nodes && !status_is_below(cluster, i))
+		if (node_set_overlaps(cluster->service[i].on, nodes) &&
+			!status_is_below(cluster, i))
 			print_service(cluster, &cluster->service[i], nodes,
 				count > COMPACT_THRESHOLD, now, to);
 	html_printf(to, "</ul>\n");
@@ -176,7 +179,7 @@ static bool is_affected(
 	const struct cluster_service *one = &query->cluster.service[service];
 
 	return !status_is_below(&query->cluster, service) &&
-	       (one->on & cluster_site_nodes(&query->cluster, site->site) ||
+	       (node_set_overlaps(one->on, cluster_site_nodes(&query->cluster, site->site)) ||
 		       site->result[service].kind == FORECAST_ENDS);
 }
 
@@ -194,7 +197,8 @@ static struct outcome count_outcome(
 		all.ends += one->kind == FORECAST_ENDS;
 		all.leaves += one->kind == FORECAST_LEAVES;
 		all.stays += one->kind == FORECAST_STAYS;
-		all.to |= one->kind == FORECAST_MOVES ? one->on : 0;
+		if (one->kind == FORECAST_MOVES)
+			all.to = node_set_or(all.to, one->on);
 		all.untimed |= one->kind == FORECAST_MOVES && one->ms < 0;
 		if (one->kind == FORECAST_MOVES && one->ms > all.ms)
 			all.ms = one->ms;
@@ -202,12 +206,22 @@ static struct outcome count_outcome(
 	return all;
 }
 
+static bool has_node_of_site(const struct cluster_state *cluster, node_set nodes, const char *site)
+{
+	for (int i = node_set_first(nodes); i >= 0; i = node_set_first(nodes)) {
+		if (strcmp(cluster->node[i].site, site) == 0)
+			return true;
+		nodes = node_set_minus(nodes, node_set_of(i));
+	}
+	return false;
+}
+
 /* The numbers of the cards to which a service would move, for dashboard.js. */
 static void print_targets(const struct cluster_state *cluster, node_set nodes, FILE *to)
 {
 	html_printf(to, " data-to=\"");
 	for (int i = 0; i < cluster->sites; i++)
-		if (nodes & cluster_site_nodes(cluster, cluster->site[i]))
+		if (has_node_of_site(cluster, nodes, cluster->site[i]))
 			html_printf(to, "%d ", i);
 	html_printf(to, "\"");
 }
@@ -277,7 +291,7 @@ static void print_summary(const struct cluster_state *cluster, const struct outc
 	if (all->moves + all->leaves)
 		html_printf(to, "%d move%s", all->moves + all->leaves,
 			all->moves + all->leaves == 1 ? "s" : "");
-	if (all->to && !(all->to & (all->to - 1))) {
+	if (node_set_count(all->to) == 1) {
 		status_nodes(cluster, all->to, names, sizeof(names));
 		html_printf(to, " to %s", names);
 	}
@@ -324,7 +338,7 @@ static void print_site(const struct cluster_query *query, int number, long long 
 	const struct cluster_state *cluster = &query->cluster;
 	const char *site = cluster->site[number];
 	node_set nodes = cluster_site_nodes(cluster, site);
-	bool up = (nodes & cluster_members(cluster)) != 0;
+	bool up = node_set_overlaps(nodes, cluster_members(cluster));
 
 	html_printf(to, "<section class=\"site%s\" id=\"site-%d\">\n<h3>Site %s</h3>\n",
 		up ? "" : " off", number, site);
@@ -354,7 +368,7 @@ static void print_mirror(
 	for (int i = 0; i < cluster->nodes; i++) {
 		struct replica_state replica;
 
-		if (!((own->on | own->copies) >> i & 1))
+		if (!node_set_has(service_nodes(own), i))
 			continue;
 		replica = replica_state(cluster, mirror, i);
 		if (replica.blocks_failover)
@@ -424,7 +438,7 @@ static void print_inactive(const struct cluster_state *cluster, FILE *to)
 		bool down = one->wanted && !one->away;
 		char place[CELL];
 
-		if (one->on || status_is_below(cluster, i))
+		if (node_set_any(one->on) || status_is_below(cluster, i))
 			continue;
 		if (count++ == 0)
 			html_printf(to,

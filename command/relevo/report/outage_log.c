@@ -288,7 +288,7 @@ static void set_number(json_t *entry, const char *name, double value)
 static const char *first_active_node(
 	const struct cluster_state *cluster, const struct cluster_service *service)
 {
-	return service->on ? cluster->node[__builtin_ctzll(service->on)].name : "";
+	return node_set_any(service->on) ? cluster->node[node_set_first(service->on)].name : "";
 }
 
 /* When the last start of the service's members completed. */
@@ -451,7 +451,7 @@ static void update_service(json_t *entry, const struct cluster_state *cluster,
 	const struct cluster_service *service, double now)
 {
 	prune_months(get_object(entry, "months"), now);
-	if (!service->wanted || (service->away && !service->on)) {
+	if (!service->wanted || (service->away && !node_set_any(service->on))) {
 		update_disabled(entry, now);
 		return;
 	}
@@ -464,7 +464,7 @@ static void update_service(json_t *entry, const struct cluster_state *cluster,
 		json_object_set_new(entry, "lost", json_true());
 		return;
 	}
-	if (service->on)
+	if (node_set_any(service->on))
 		update_running(entry, cluster, service, now);
 	else if (get_number(entry, "down") <= 0 && get_number(entry, "seen") > 0)
 		set_number(entry, "down", find_outage_start(entry, cluster, service, now));

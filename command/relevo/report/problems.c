@@ -149,7 +149,7 @@ static bool has_last_good_replica(const struct cluster_state *cluster, int mirro
 
 	return last_good_replica(cluster, mirror) == node &&
 	       !mirror_has_split_brain(cluster, mirror) &&
-	       (service->on | service->copies) & ~(1ULL << node);
+	       node_set_any(node_set_minus(service_nodes(service), node_set_of(node)));
 }
 
 /* This is a warning against draining or rebooting the node. */
@@ -302,7 +302,7 @@ static void find_degraded(struct finder *finder, const struct cluster_service *s
 
 	for (int i = 0; i < cluster->nodes; i++)
 		for (const xmlNode *part = cib_next_part(service->resource, NULL);
-			part && service->degraded >> i & 1;
+			part && node_set_has(service->degraded, i);
 			part = cib_next_part(service->resource, part)) {
 			const char *reason = history_degraded(
 				cluster->cib, cluster->node[i].name, xml_get(part, "id"), NULL);
@@ -325,7 +325,7 @@ static const struct cluster_service *find_missing_mirror(
 		const struct cluster_service *mirror =
 			&cluster->service[cluster->mirror[service->mirror[i]].service];
 
-		if (mirror != service && !mirror->on && !mirror->copies)
+		if (mirror != service && !node_set_any(mirror->on) && !node_set_any(mirror->copies))
 			return mirror;
 	}
 	return NULL;
@@ -363,9 +363,9 @@ static void report_not_running(struct finder *finder, const struct cluster_servi
 		set_advice(finder, "This shows why it cannot run.", "crm_resource", "--why",
 			"--resource", mirror ? mirror->name : service->name, NULL);
 	report_problem(finder, service->name, "%s%s",
-		!service->copies ? "does not run"
-		: service->clone ? "is promoted nowhere"
-				 : "runs only in part",
+		!node_set_any(service->copies) ? "does not run"
+		: service->clone               ? "is promoted nowhere"
+					       : "runs only in part",
 		words);
 }
 
@@ -381,7 +381,7 @@ static void report_unmanaged(struct finder *finder, const struct cluster_service
 	if (cib_is_true(cib_property(cluster->cib, "maintenance-mode")))
 		set_advice(finder, back, "crm_attribute", "--name", "maintenance-mode", "--update",
 			"false", NULL);
-	else if (node < cluster->nodes && (service->on | service->copies) >> node & 1)
+	else if (node < cluster->nodes && node_set_has(service_nodes(service), node))
 		set_advice(finder, back, "crm_attribute", "--node", cluster->node[node].name,
 			"--name", "maintenance", "--update", "false", NULL);
 	else
@@ -421,7 +421,7 @@ static void find_in_services(struct finder *finder)
 
 		if (awaited >= 0)
 			report_waiting(finder, service->name, cluster->node[awaited].name);
-		else if (service->wanted && !service->on && !service->away)
+		else if (service->wanted && !node_set_any(service->on) && !service->away)
 			report_not_running(finder, service);
 		if (!service->managed)
 			report_unmanaged(finder, service);
@@ -511,7 +511,7 @@ static void advise_outage(struct finder *finder, const char *service, const stru
 {
 	const struct cluster_state *cluster = &finder->query->cluster;
 	const char *node = cluster->nodes ? cluster->node[end->blamed].name : "";
-	bool missing = __builtin_popcountll(cluster_members(cluster)) < cluster->nodes;
+	bool missing = node_set_count(cluster_members(cluster)) < cluster->nodes;
 
 	if (end->cause == CAUSE_QUORUM)
 		set_advice(finder,

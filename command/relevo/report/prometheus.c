@@ -112,7 +112,7 @@ static void show_service_up(const struct view *view)
 {
 	EACH_SERVICE(view, service)
 	sample(view, LABELS("service", service->name, "kind", service_kind_name(service)),
-		service->on && !service->lost);
+		node_set_any(service->on) && !service->lost);
 }
 
 static void show_wanted(const struct view *view)
@@ -124,24 +124,24 @@ static void show_wanted(const struct view *view)
 static void show_degraded(const struct view *view)
 {
 	EACH_SERVICE(view, service)
-	sample(view, LABELS("service", service->name), service->degraded != 0);
+	sample(view, LABELS("service", service->name), node_set_any(service->degraded));
 }
 
 static void show_places(const struct view *view)
 {
 	EACH_SERVICE(view, service)
 	for (int i = 0; i < view->cluster->nodes; i++)
-		if ((service->on | service->copies) >> i & 1)
+		if (node_set_has(service_nodes(service), i))
 			sample(view,
 				LABELS("service", service->name, "node",
 					view->cluster->node[i].name),
-				service->on >> i & 1);
+				node_set_has(service->on, i));
 }
 
 static void show_since(const struct view *view)
 {
 	EACH_SERVICE(view, service)
-	if (service->on && service->since)
+	if (node_set_any(service->on) && service->since)
 		sample(view, LABELS("service", service->name), (double)service->since);
 }
 
@@ -244,7 +244,7 @@ static void show_replicas(const struct view *view)
 		const struct cluster_service *service = &view->cluster->service[one->service];
 
 		for (int i = 0; i < view->cluster->nodes; i++) {
-			if (!((service->on | service->copies) >> i & 1))
+			if (!node_set_has(service_nodes(service), i))
 				continue;
 			sample(view,
 				LABELS("mirror", one->resource, "node",

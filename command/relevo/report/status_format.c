@@ -19,13 +19,23 @@
 
 void status_nodes(const struct cluster_state *cluster, node_set set, char *text, size_t size)
 {
+	int left = node_set_count(set);
 	size_t used = 0;
 
 	*text = '\0';
-	for (int i = 0; i < cluster->nodes && used < size; i++)
-		if (set >> i & 1)
-			used += (size_t)snprintf(text + used, size - used, "%s%s", used ? ", " : "",
-				cluster->node[i].name);
+	for (int i = 0; i < cluster->nodes && used < size; i++) {
+		const char *name = cluster->node[i].name;
+		size_t reserve = left > 1 ? sizeof(" and 1000 more") : 1;
+
+		if (!node_set_has(set, i))
+			continue;
+		if (used && used + strlen(", ") + strlen(name) + reserve > size) {
+			snprintf(text + used, size - used, " and %d more", left);
+			return;
+		}
+		used += (size_t)snprintf(text + used, size - used, "%s%s", used ? ", " : "", name);
+		left--;
+	}
 }
 
 bool status_mirror(
@@ -53,7 +63,7 @@ bool status_mirror(
 		for (int node = 0; node < cluster->nodes; node++) {
 			bool blocks;
 
-			if (!((own->on | own->copies) >> node & 1) ||
+			if (!node_set_has(service_nodes(own), node) ||
 				cluster->node[node].state == NODE_LOST)
 				continue;
 			copies++;
@@ -80,26 +90,27 @@ bool status_mirror(
 void status_place(
 	const struct cluster_state *cluster, const struct cluster_service *service, char *cell)
 {
-	status_nodes(cluster, service->on, cell, CELL);
+	status_nodes(cluster, service->on, cell, CELL / 2); /* the rest is for remarks */
 	if (service->lost)
 		strncat(cell, " (lost)", CELL - strlen(cell) - 1);
 	for (int i = 0; i < cluster->nodes; i++) {
 		long left = service_open_connections(cluster, service, i);
 		size_t used = strlen(cell);
 
-		if (!service->lost && service->on >> i & 1 && cluster->node[i].state == NODE_LOST)
+		if (!service->lost && node_set_has(service->on, i) &&
+			cluster->node[i].state == NODE_LOST)
 			snprintf(cell + used, CELL - used, " (%.64s is lost)",
 				cluster->node[i].name);
 		else if (left > 0)
 			snprintf(cell + used, CELL - used, " (%ld connection%s still on %.64s)",
 				left, left == 1 ? "" : "s", cluster->node[i].name);
 	}
-	if (!service->on)
+	if (!node_set_any(service->on))
 		snprintf(cell, CELL, "%s",
-			!service->wanted  ? "(stopped)"
-			: service->away   ? "(no ticket)"
-			: service->copies ? "IN PART"
-					  : "NOWHERE");
+			!service->wanted                ? "(stopped)"
+			: service->away                 ? "(no ticket)"
+			: node_set_any(service->copies) ? "IN PART"
+							: "NOWHERE");
 }
 
 bool status_is_below(const struct cluster_state *cluster, int service)

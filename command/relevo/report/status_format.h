@@ -11,9 +11,9 @@
 #include "cluster/cluster_state.h"
 #include "cluster/resource_status.h"
 
-#define CELL 256
+#define CELL 512
 
-/* "a, b" */
+/* "a, b"; or "a, b and 7 more" if not all fit. */
 void status_nodes(const struct cluster_state *cluster, node_set set, char *text, size_t size);
 
 /* Where a service runs, or why it does not. */

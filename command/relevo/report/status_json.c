@@ -22,7 +22,7 @@ static json_t *names_json(const struct cluster_state *cluster, node_set set)
 	json_t *names = json_array();
 
 	for (int i = 0; i < cluster->nodes; i++)
-		if (set >> i & 1)
+		if (node_set_has(set, i))
 			json_array_append_new(names, json_string(cluster->node[i].name));
 	return names;
 }
@@ -65,7 +65,7 @@ static json_t *mirrors_json(
 		for (int node = 0; node < cluster->nodes; node++) {
 			struct replica_state replica;
 
-			if (!((own->on | own->copies) >> node & 1))
+			if (!node_set_has(service_nodes(own), node))
 				continue;
 			replica = replica_state(cluster, mirror, node);
 			if (replica.has_problem)

@@ -66,9 +66,13 @@ static void print_table(row *rows, int count, FILE *to)
 
 static void show_nodes(const struct cluster_state *cluster, long long now, FILE *to)
 {
-	row rows[CLUSTER_NODES_MAX + 1] = { { "NODE", "SITE", "STATE", "FENCED" } };
+	static const row heading = { "NODE", "SITE", "STATE", "FENCED" };
+	auto_free row *rows = calloc((size_t)cluster->nodes + 1, sizeof(*rows));
 	char age[64];
 
+	if (!rows)
+		abort();
+	memcpy(rows[0], heading, sizeof(heading));
 	for (int i = 0; i < cluster->nodes; i++) {
 		const struct cluster_node *node = &cluster->node[i];
 
@@ -92,10 +96,12 @@ static const struct forecast_site *find_worst(
 	const struct forecast_site *worst = NULL;
 
 	for (int i = 0; i < query->cluster.nodes; i++) {
-		const struct forecast_site *one = cluster_query_forecast(query, i, failure);
+		const struct forecast_site *one;
 
-		if (one && query->cluster.service[service].on >> i & 1 &&
-			(!worst || one->result[service].kind > worst->result[service].kind))
+		if (!node_set_has(query->cluster.service[service].on, i))
+			continue;
+		one = cluster_query_forecast(query, i, failure);
+		if (one && (!worst || one->result[service].kind > worst->result[service].kind))
 			worst = one;
 	}
 	return worst;
@@ -154,7 +160,7 @@ static void show_services(const struct cluster_query *query, long long now, FILE
 		status_place(cluster, service, (*cells)[2]);
 		if (service->starting)
 			snprintf((*cells)[3], CELL, "starting");
-		else if (service->since && service->on)
+		else if (service->since && node_set_any(service->on))
 			format_age(now - service->since, (*cells)[3], CELL);
 		status_mirror(cluster, service, (*cells)[4]);
 		show_forecast(query, i, FAILURE_HOST, (*cells)[5]);
@@ -247,7 +253,7 @@ static void show_queue(const struct cluster_state *cluster, FILE *to)
 	for (int i = 0; i < cluster->services; i++) {
 		const struct cluster_service *service = &cluster->service[i];
 
-		waits |= service->wanted && !service->on && !service->away;
+		waits |= service->wanted && !node_set_any(service->on) && !service->away;
 		works |= service->starting;
 	}
 	if (waits && works)
@@ -289,13 +295,14 @@ static void show_awaited_node(const struct cluster_state *cluster, FILE *to)
 static void show_silent_nodes(const struct cluster_state *cluster, FILE *to)
 {
 	char names[CELL];
-	node_set active = 0, silent;
+	node_set active = { 0 }, silent;
 
 	for (int i = 0; i < cluster->nodes; i++)
 		if (notifier_of_node(cluster, i).is_active)
-			active |= 1ULL << i;
-	silent = cluster_members(cluster) & ~active;
-	if (!active || !silent)
+			node_set_add(&active, i);
+	silent = node_set_minus(
+		node_set_and(cluster_members(cluster), cluster_hosts(cluster)), active);
+	if (!node_set_any(active) || !node_set_any(silent))
 		return;
 	status_nodes(cluster, silent, names, sizeof(names));
 	fputs("(Notifications are not running on ", to);

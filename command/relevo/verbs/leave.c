@@ -39,6 +39,7 @@
 #include "relocate/service_moves.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
+#include "remote/plan_cluster.h"
 #include "remote/plan_run.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
@@ -121,8 +122,8 @@ static bool is_qnetd_host(const struct leave *leave, const struct deadline *dead
 /* Finds the remaining hosts. All must be online, because each has to learn of the change. */
 static enum exit_code find_remaining_hosts(struct leave *leave, const struct deadline *deadline)
 {
-	struct corosync_node nodes[PLAN_HOSTS + 1];
-	int count = corosync_conf_hosts(leave->conf, nodes, PLAN_HOSTS + 1);
+	struct corosync_node nodes[PLAN_HOSTS];
+	int count = corosync_conf_hosts(leave->conf, nodes, PLAN_HOSTS);
 	const xmlNode *status = monitor_status(leave->monitor);
 	struct node_status node = status_find_node(status, leave->name);
 	char hint[NAME_LIST_MAX] = "";
@@ -134,8 +135,8 @@ static enum exit_code find_remaining_hosts(struct leave *leave, const struct dea
 	leave->remaining = "";
 	leave->is_qnetd = !node.element && is_qnetd_host(leave, deadline);
 	known = node.element || leave->is_qnetd;
-	if (count > PLAN_HOSTS)
-		return cli_error(0, NULL, "a cluster of more than %d hosts", PLAN_HOSTS);
+	if (plan_check_hosts(corosync_conf_count(leave->conf)) != EXIT_OK)
+		return EXIT_REFUSED;
 	corosync_nodes_name(nodes, count, leave->cib);
 	for (int i = 0; i < count; i++) {
 		name_list_add(hint, "there are ", nodes[i].name);
@@ -533,7 +534,7 @@ static void plan_corosync(struct leave *leave)
 }
 
 /* Removes the host from a fence device's list, "a b c", or from its map, "a:1;b:2,3;c:4". */
-static void plan_host_list(
+static void plan_fence_host_list(
 	struct leave *leave, const xmlNode *device, const char *name, const char *separators)
 {
 	const char *list = cib_parameter(device, name), *kept = "";
@@ -614,8 +615,8 @@ static bool plan_fence_devices(struct leave *leave)
 			ids[count++] = xml_get(device, "id");
 			continue;
 		}
-		plan_host_list(leave, device, "pcmk_host_list", " ,;\t");
-		plan_host_list(leave, device, "pcmk_host_map", " ;\t");
+		plan_fence_host_list(leave, device, "pcmk_host_list", " ,;\t");
+		plan_fence_host_list(leave, device, "pcmk_host_map", " ;\t");
 	}
 	plan_fencing_delay(leave);
 	if (!count)

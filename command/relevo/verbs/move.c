@@ -145,9 +145,9 @@ static enum exit_code choose_named(struct move *move, int number)
 			       : cli_error(0, "name a node in place of --home",
 					 "'%s' has no preferred node: no location constraint prefers one node",
 					 service->name);
-	if (!service->on || service->lost)
+	if (!node_set_any(service->on) || service->lost)
 		return cli_error(0, "relevo status shows why", "'%s' does not run", service->name);
-	if (service->on >> target & 1)
+	if (node_set_has(service->on, target))
 		return EXIT_OK;
 	if (!service->managed)
 		return cli_error(0, "end the maintenance first",
@@ -203,7 +203,7 @@ static int report_skipped(const struct move *move)
 		int home = service_failback_node(state, service);
 
 		if (service->home && service->wanted && !service->away &&
-			(!service->on || service->lost))
+			(!node_set_any(service->on) || service->lost))
 			cli_error(0, "relevo status shows why", "'%s' does not run", service->name);
 		else if (home >= 0 && move->target[i] < 0)
 			cli_error(0, "run this again when it is online",
@@ -452,7 +452,8 @@ static void describe_migration_risk(
 		const struct cluster_service *service = &state->service[i];
 
 		if (strcmp(service->name, live->top) == 0 &&
-			(find_service_delay(state, service, node, reason) || service->degraded))
+			(find_service_delay(state, service, node, reason) ||
+				node_set_any(service->degraded)))
 			cli_print_line(to, "    or it stops and starts, because %s", reason);
 	}
 }

@@ -35,12 +35,11 @@
 #include "relocate/health_checks.h"
 #include "relocate/relocate.h"
 #include "remote/plan.h"
+#include "remote/plan_cluster.h"
 #include "remote/plan_run.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
 #include "verbs/drain/drain_host.h"
-
-#define HOSTS_MAX 32
 
 #define STATE_ATTRIBUTE "relevo-upgrade" /* a permanent node attribute */
 
@@ -86,7 +85,7 @@ struct host {
 };
 
 struct upgrade {
-	struct host host[HOSTS_MAX];
+	struct host host[CLUSTER_HOSTS_MAX + 1]; /* the nodes, and the host of qnetd */
 	int count;
 	char self[CLUSTER_NAME_MAX];
 	char cluster[256];    /* the name by which qnetd knows the cluster */
@@ -111,8 +110,7 @@ static void add_qnetd_host(struct upgrade *upgrade)
 	char value[256];
 	auto_free char *conf = corosync_conf_load();
 
-	if (!conf || upgrade->count == HOSTS_MAX ||
-		!corosync_conf_get(conf, "quorum.device.net.host", value))
+	if (!conf || !corosync_conf_get(conf, "quorum.device.net.host", value))
 		return;
 	snprintf(host->name, sizeof(host->name), "%.*s", (int)sizeof(host->name) - 1, value);
 	corosync_conf_get(conf, "totem.cluster_name", upgrade->cluster);
@@ -126,11 +124,11 @@ static enum exit_code find_hosts(struct upgrade *upgrade, const char *name, cons
 	char hint[NAME_LIST_MAX] = "";
 	bool found = false;
 
+	if (plan_check_hosts(cib_count_nodes(xmlDocGetRootElement(cib))) != EXIT_OK)
+		return EXIT_REFUSED;
 	cib_each_node (node, xmlDocGetRootElement(cib)) {
 		struct host *host = &upgrade->host[upgrade->count];
 
-		if (upgrade->count == HOSTS_MAX)
-			return cli_error(0, NULL, "a cluster of more than %d hosts", HOSTS_MAX);
 		upgrade->count++;
 		snprintf(host->name, sizeof(host->name), "%s", xml_get(node, "uname"));
 		host->state = read_state(node);

@@ -30,6 +30,7 @@
 #include "net/prefix.h"
 #include "ocf/param.h"
 #include "remote/plan.h"
+#include "remote/plan_cluster.h"
 #include "remote/plan_run.h"
 #include "remote/ssh.h"
 #include "remote/watchdog_plan.h"
@@ -186,11 +187,17 @@ static bool has_host(const struct corosync_node nodes[], int count, const char *
 	return false;
 }
 
-static enum exit_code refuse_size(void)
+/* The size of the cluster afterwards. `nodes` are the first `count` of those that it has now. */
+static int count_future_nodes(
+	const struct join *join, const struct corosync_node nodes[], int count)
 {
-	return cli_error(0, "use crm or pcs for a larger cluster",
-		"nothing was done: relevo join sets up at most %d hosts, including that of qnetd",
-		PLAN_HOSTS);
+	int total = count ? corosync_conf_count(join->old_conf) : 0;
+
+	if (total > count)
+		return total;
+	for (int i = 0; i < join->count; i++)
+		total += join->host[i].is_node && !has_host(nodes, count, join->host[i].name);
+	return total;
 }
 
 /* Adds the existing nodes. Nodes that were not named matter only if the configuration changes. */
@@ -201,9 +208,14 @@ static enum exit_code add_existing_nodes(struct join *join)
 		join->is_new_cluster ? 0 : corosync_conf_hosts(join->old_conf, nodes, PLAN_HOSTS);
 	bool had_qdevice = count && corosync_conf_has_qdevice(join->old_conf), grows;
 
-	if (count && corosync_conf_count(join->old_conf) > PLAN_HOSTS)
-		return refuse_size();
 	corosync_nodes_name(nodes, count, join->cib);
+	for (int i = 0; i < count; i++)
+		if (!*nodes[i].name)
+			return cli_error(0,
+				"give each node there a name and a nodeid, on all hosts",
+				"nothing was done: '" COROSYNC_CONF "' does not name its nodes");
+	if (plan_check_hosts(count_future_nodes(join, nodes, count)) != EXIT_OK)
+		return EXIT_REFUSED;
 	join->has_qnetd = join->by_qnetd || had_qdevice;
 	grows = join->is_resumed || !has_host(nodes, count, join->joining->name) ||
 		(join->by_qnetd ? !had_qdevice
@@ -214,14 +226,9 @@ static enum exit_code add_existing_nodes(struct join *join)
 
 		while (host < end && !host_name_equal(host->name, nodes[i].name))
 			host++;
-		if (!*nodes[i].name)
-			return cli_error(0,
-				"give each node there a name and a nodeid, on all hosts",
-				"nothing was done: '" COROSYNC_CONF "' does not name its nodes");
 		if (host == end && !grows && !join->watchdog.is_chosen)
 			continue;
-		if (host == end && join->count == PLAN_HOSTS)
-			return refuse_size();
+
 		if (host == end) {
 			host = add_host(join, arena_printf("%s", nodes[i].name));
 			host->runs_guests =

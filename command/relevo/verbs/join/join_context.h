@@ -25,6 +25,8 @@
 /* Pacemaker's CIB on disk, if a cluster runs or has run on the host. */
 #define JOIN_CIB "/var/lib/pacemaker/cib/cib.xml"
 
+#define JOIN_HOSTS (CLUSTER_HOSTS_MAX + 1) /* the nodes, and the host of qnetd */
+
 struct join_options {
 	const char *vote, *overwrite;
 	const char *bmc, *bmc_user, *bmc_password, *fence, *disk;
@@ -55,7 +57,7 @@ struct join_watchdog {
 };
 
 struct join {
-	struct join_host host[PLAN_HOSTS];
+	struct join_host host[JOIN_HOSTS];
 	int count;
 	char self[CLUSTER_NAME_MAX];
 	/* This host, the host that joins, and the host of --vote or NULL. */

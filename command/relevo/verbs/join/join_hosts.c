@@ -444,8 +444,8 @@ static enum exit_code check_distinct(const struct join *join)
 
 enum exit_code join_read_hosts(struct join *join, const struct deadline *deadline)
 {
-	const char *hosts[PLAN_HOSTS];
-	struct host_call calls[PLAN_HOSTS] = { 0 };
+	const char *hosts[JOIN_HOSTS];
+	struct host_call calls[JOIN_HOSTS] = { 0 };
 	enum exit_code code;
 
 	(void)deadline; /* a distant host may need longer than the local cluster */

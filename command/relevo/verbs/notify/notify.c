@@ -14,7 +14,6 @@
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/cluster_tools.h"
-#include "cluster/node_status.h"
 #include "cluster/notifier_state.h"
 #include "cluster/resource_status.h"
 #include "ocf/param.h"
@@ -214,16 +213,16 @@ static void plan_removal(struct plan *plan)
 
 static enum exit_code change_nodes(const struct cluster_state *cluster, const char *self)
 {
-	node_set members = cluster_members(cluster);
+	/* A remote node cannot read the cluster's votes. */
+	node_set hosts = cluster_hosts(cluster);
+	node_set members = node_set_and(hosts, cluster_members(cluster));
 	struct plan plan = { .subject = "relevo-notify", .self = self };
 
 	for (int i = 0; i < cluster->nodes; i++)
-		if (!(members >> i & 1))
+		if (node_set_has(hosts, i) && !node_set_has(members, i))
 			cli_report(plan.subject,
 				"%s is missing: repeat this command when it is back",
 				cluster->node[i].name);
-		else if (!status_find_node(cluster->status, cluster->node[i].name).is_member)
-			members &= ~(1ULL << i); /* a remote node cannot read the cluster's votes */
 	if (plan_check_host_count(members) != EXIT_OK)
 		return EXIT_REFUSED;
 	plan.hosts = plan_host_list(cluster, members);

@@ -50,13 +50,13 @@ const char *event_name(enum event event)
 bool service_is_down(const struct cluster_service *service)
 {
 	return service->wanted && !service->away && !service->is_below &&
-	       (!service->on || service->lost || service->starting);
+	       (!node_set_any(service->on) || service->lost || service->starting);
 }
 
 static bool is_degraded(const struct cluster_state *cluster, int mirror)
 {
 	for (int node = 0; node < cluster->nodes; node++)
-		if (cluster_mirror_nodes(cluster, mirror) >> node & 1 &&
+		if (node_set_has(cluster_mirror_nodes(cluster, mirror), node) &&
 			replica_state(cluster, mirror, node).has_problem)
 			return true;
 	return false;
@@ -72,7 +72,7 @@ struct health health_read(const struct cluster_query *query)
 		const struct cluster_node *node = &cluster->node[i];
 
 		health.fenced = node->fenced > health.fenced ? node->fenced : health.fenced;
-		health.nodes_missing += !(cluster_members(cluster) >> i & 1);
+		health.nodes_missing += !node_set_has(cluster_members(cluster), i);
 		health.is_fencing |= node->state == NODE_LOST;
 		health.lacks_redundancy |= votes_lacks_device(&query->votes, node->id);
 		/* Otherwise each retry that succeeds would be followed by "resolved". */

@@ -45,7 +45,7 @@ static const char *describe_failover(
 {
 	char when[PROBLEM_TIME_MAX], names[CELL];
 	long long first = 0;
-	node_set fenced = 0;
+	node_set fenced = { 0 };
 	int started = 0;
 
 	for (int i = 0; i < cluster->nodes; i++) {
@@ -56,12 +56,12 @@ static const char *describe_failover(
 		add_line(to, "%s was fenced at %s.", node->name,
 			problem_time((time_t)node->fenced, when));
 		first = first && first < node->fenced ? first : node->fenced;
-		fenced |= 1ULL << i;
+		node_set_add(&fenced, i);
 	}
 	for (int i = 0; i < cluster->services; i++) {
 		const struct cluster_service *service = &cluster->service[i];
 
-		if (service->is_below || !service->on || service_is_down(service) ||
+		if (service->is_below || !node_set_any(service->on) || service_is_down(service) ||
 			service->since < first - CLOCK_SLACK)
 			continue;
 		if (!started++)

@@ -25,7 +25,7 @@ static bool needs_replicas(const struct cluster_state *cluster,
 	const struct cluster_service *service, const char *self, const char *missing)
 {
 	if (!service->mirrors || service->is_below || !service->wanted || service->away ||
-		(service->on && !service->lost))
+		(node_set_any(service->on) && !service->lost))
 		return false;
 	return !constraints_forbid(service->resource, self) &&
 	       !constraints_forbid(cluster->mirror[service->mirror[0]].primitive, missing);
@@ -58,7 +58,7 @@ static enum exit_code check_cluster(const struct cluster_query *query, int node)
 {
 	const struct cluster_node *missing = &query->cluster.node[node];
 
-	if (cluster_members(&query->cluster) >> node & 1 ||
+	if (node_set_has(cluster_members(&query->cluster), node) ||
 		votes_has_member(&query->votes, missing->id))
 		return cli_error(0, "name the host that is off", "'%s' is a member of the cluster",
 			missing->name);

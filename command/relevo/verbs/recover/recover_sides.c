@@ -91,7 +91,7 @@ static enum exit_code read_sides(struct side ret[2], const struct cluster_state 
 
 		ret[i] = (struct side){ .host = found[i]->host,
 			.node = node,
-			.runs_service = service->on >> node & 1 && !service->starting &&
+			.runs_service = node_set_has(service->on, node) && !service->starting &&
 					(service->drbd < 0 || service->promotable) };
 		for (int j = 0; j < service->mirrors; j++)
 			if (read_replica(&ret[i].replica[j], found[i], found[1 - i],
@@ -113,7 +113,7 @@ enum exit_code sides_read(struct side ret[2], const struct cluster_state *cluste
 	if (code != EXIT_OK)
 		return code;
 	for (int i = 0; i < cluster->nodes; i++)
-		if (nodes >> i & 1)
+		if (node_set_has(nodes, i))
 			hosts[count++] = cluster->node[i].name;
 	code = host_facts_read(facts, self, hosts, count);
 	if (code == EXIT_OK)

@@ -111,8 +111,9 @@ static bool passes_filter(const struct verify *verify, int mirror)
 
 	if (options.overwrite)
 		return record.result == VERIFY_DIFFERENT || record.result == VERIFY_UNREADABLE;
-	return !options.due || (self >= 0 && cluster_mirror_nodes(cluster, mirror) >> self & 1 &&
-				       llabs(time(NULL) - record.time) >= DUE_SECONDS);
+	return !options.due ||
+	       (self >= 0 && node_set_has(cluster_mirror_nodes(cluster, mirror), self) &&
+		       llabs(time(NULL) - record.time) >= DUE_SECONDS);
 }
 
 /* Returns the number of resources, or -1 after an error message. */
@@ -129,7 +130,8 @@ static int choose_resources(struct verify *verify, char *const names[])
 		verify->is_chosen[i] =
 			(verify->is_chosen[i] || !names[0]) && passes_filter(verify, i);
 		if (verify->is_chosen[i])
-			verify->nodes |= cluster_mirror_nodes(cluster, i);
+			verify->nodes =
+				node_set_or(verify->nodes, cluster_mirror_nodes(cluster, i));
 		count += verify->is_chosen[i];
 	}
 	return count;
@@ -276,7 +278,7 @@ static enum exit_code repair_replicas(const struct verify *verify)
 			return cli_error(0, "overwrite that one, or replace its disk",
 				"'%s' would lose its readable replica: only the replica on '%s' could not be read",
 				resource, unreadable);
-		if (!(cluster_mirror_nodes(cluster, i) >> node & 1))
+		if (!node_set_has(cluster_mirror_nodes(cluster, i), node))
 			return cli_error(0, NULL, "'%s' is not up on '%s'", resource, host);
 		step = plan_add_step(&plan, host, "relevo_replica_overwrite %s", resource);
 		shell_add(&step->run, "relevo_drbd_await_sync %s", resource);
