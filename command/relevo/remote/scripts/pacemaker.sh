@@ -132,7 +132,8 @@ relevo_forget_node() (
 
 # FILE: removes a password file that no fence device uses.
 relevo_remove_unused_password() (
-	cibadmin --query --scope resources | grep -qF "$1\"" || rm -f "$1"
+	resources=$(cibadmin --query --scope resources) || exit
+	case $resources in *"$1\""*) ;; *) rm -f "$1" ;; esac
 )
 
 # NODE: stops waiting for a node that is known to be off, in Corosync and in Pacemaker.

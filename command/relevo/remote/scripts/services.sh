@@ -105,6 +105,18 @@ relevo_check_libvirt() (
 	done
 )
 
+# HOST: before HOST gets this host's VM and DRBD definitions, keeps a copy of each of its own that has
+# the same name and other content. It may be that of another VM.
+relevo_keep_differing_definitions() (
+	for file in /etc/relevo/*.xml /etc/drbd.d/*.res; do
+		[ ! -f "$file" ] || sha256sum "$file"
+	done | ssh "$1" 'LC_ALL=C sha256sum --check --ignore-missing 2>/dev/null' | sed -n 's/: FAILED$//p' |
+		while IFS= read -r file; do
+			printf '%s\0' "$file" "$file.replaced" | ssh "$1" xargs -0 cp -pL --backup=numbered || exit
+			echo "$file was different on $1, and is kept there as $file.replaced"
+		done
+)
+
 # HOST: copies the files that VMs have beside their disks, such as seeds and UEFI variables.
 relevo_copy_guest_files() (
 	grep -ohsE "/var/lib/libvirt/[^'\"<]*" /etc/relevo/*.xml | sort -u |

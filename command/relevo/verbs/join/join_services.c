@@ -53,6 +53,9 @@ static void plan_file_copies(struct join *join)
 		plan_add_step(plan, join->self, "scp -rpq /etc/pki/CA " PKI " %s:/etc/pki/", name);
 		if (!join->lacks_files || &join->host[i] != join->joining)
 			continue;
+		step = plan_add_step(
+			plan, join->self, "relevo_keep_differing_definitions %s", name);
+		step->shows_output = true;
 		step = plan_add_step(plan, join->self,
 			"relevo_copy_existing %s /etc /etc/relevo /etc/drbd.d /etc/drbd.conf /etc/pacemaker",
 			name);
