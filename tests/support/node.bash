@@ -4,6 +4,8 @@ bats_require_minimum_version 1.5.0
 load "${BASH_SOURCE[0]%/*}/paths.bash"
 
 AGENTS=/usr/lib/ocf/resource.d/relevo
+# The same agents, called with the environment that Pacemaker gives to each action (pacemaker.bash).
+AS_PACEMAKER=$TESTS/support/as-pacemaker
 # That of a lab which suites share (begin_lab), and of any that sets no other: each has a switch of its own.
 NETWORK=${NETWORK-10.77.0}
 
