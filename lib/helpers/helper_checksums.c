@@ -20,16 +20,19 @@
 #include "base/value.h"
 #include "drbd/replica_checksums.h"
 
-static int print_checksum(int fd, void *buffer, long long offset, size_t length)
+/* Reads whole blocks, because direct I/O cannot read 512 bytes of a disk with larger sectors. */
+static int print_checksum(int fd, uint8_t *buffer, long long offset, size_t length)
 {
+	size_t skip = (size_t)(offset % CHECKSUM_BLOCK);
+	size_t blocks = (skip + length + CHECKSUM_BLOCK - 1) / CHECKSUM_BLOCK;
+	ssize_t size = pread(fd, buffer, blocks * CHECKSUM_BLOCK, (off_t)offset - (off_t)skip);
 	uint8_t digest[SHA256_DIGEST_SIZE];
-	ssize_t size = pread(fd, buffer, length, (off_t)offset);
 	struct sha256_ctx hash;
 
-	if (size != (ssize_t)length)
+	if (size < (ssize_t)(skip + length))
 		return size < 0 ? -errno : -ENODATA;
 	sha256_init(&hash);
-	digest_update(&hash, buffer, length);
+	digest_update(&hash, buffer + skip, length);
 	digest_finish(&hash, digest);
 	for (int i = 0; i < CHECKSUM_DIGITS / 2; i++)
 		printf("%02x", digest[i]);
@@ -39,7 +42,8 @@ static int print_checksum(int fd, void *buffer, long long offset, size_t length)
 
 static int print_checksums(const char *device, int fd, long long rate)
 {
-	auto_free void *buffer = aligned_alloc(CHECKSUM_BLOCK, CHECKSUM_REGION_MAX);
+	auto_free void *buffer =
+		aligned_alloc(CHECKSUM_BLOCK, CHECKSUM_REGION_MAX + CHECKSUM_BLOCK);
 	long long began = deadline_now(), total = 0;
 	char line[64];
 

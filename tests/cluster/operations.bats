@@ -66,8 +66,13 @@ read_block() { # HOST DEVICE
 	until_true 30 eval '[ "$(on $B drbdadm dstate web-02)" = UpToDate/UpToDate ]'
 	[ "$(read_block $B /dev/vg/web-02)" = corrupt ]
 	run -2 relevo verify web-01 --overwrite=$B
-	relevo verify web-02 --overwrite=$B --settle=3s
+	run -0 relevo verify web-02 --overwrite=$B --settle=3s
+	[[ $output == *"$B (secondary)"*"$A (primary)"* ]] || fail "$output"
 	[ -z "$(read_block $B /dev/vg/web-02)" ]
+	# As if the command had been interrupted in the resync.
+	on $A crm_resource -r web-02-mirror --meta -p relevo-last-verify -v "1 $(date +%s) different 4"
+	run -0 relevo verify web-02 --overwrite=$B --settle=3s
+	[[ $output != *"overwriting web-02"* ]] || fail "$output"
 	settle
 }
 

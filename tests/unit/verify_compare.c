@@ -18,6 +18,7 @@ struct fault {
 	long long offset, length;
 	int equal_after; /* so many pauses; 0: never */
 	bool is_busy;    /* it has other contents at each read */
+	int equal_from;  /* so many samples catch the same contents on both; 0: none do */
 };
 
 struct disks {
@@ -27,7 +28,7 @@ struct disks {
 	bool is_out_of_range;
 };
 
-static int read_regions(void *data, struct region regions[], int count)
+static int read_regions(void *data, struct region regions[], int count, int samples)
 {
 	struct disks *disks = data;
 
@@ -36,7 +37,7 @@ static int read_regions(void *data, struct region regions[], int count)
 	for (struct region *region = regions; region < regions + count; region++) {
 		disks->is_out_of_range |=
 			region->length <= 0 || region->offset + region->length > disks->size;
-		disks->bytes_read += region->length;
+		disks->bytes_read += (long long)region->length * samples;
 		region->differs = false;
 		region->signature = 0;
 		for (const struct fault *fault = disks->faults;
@@ -45,8 +46,8 @@ static int read_regions(void *data, struct region regions[], int count)
 				fault->offset + fault->length <= region->offset ||
 				(fault->equal_after && disks->pauses >= fault->equal_after))
 				continue;
-			region->differs = true;
-			region->signature = fault->is_busy ? (uint64_t)disks->reads : 1;
+			region->differs |= !fault->equal_from || samples < fault->equal_from;
+			region->signature += fault->is_busy ? (uint64_t)disks->reads : 1;
 		}
 	}
 	return 0;
@@ -74,25 +75,51 @@ static bool finds_random_faults(unsigned seed)
 	struct disks disks = {
 		.faults = faults, .count = 20, .size = 20 * (100 * MIB + CHECKSUM_BLOCK)
 	};
-	long long lasting = 0;
+	long long lasting = 0, undecided = 0;
+	struct comparison result;
 
 	for (int i = 0; i < disks.count; i++) {
-		int kind = rand_r(&seed) % 3;
+		int kind = rand_r(&seed) % 4;
 
 		faults[i] = (struct fault){ .offset = i * (100 * MIB) + rand_r(&seed) % (99 * MIB),
 			.length = 1,
 			.equal_after = kind == 1 ? 1 + rand_r(&seed) % COMPARE_REREADS : 0,
-			.is_busy = kind == 2 };
+			.is_busy = kind >= 2,
+			.equal_from = kind == 3 ? 100 : 0 };
 		lasting += kind == 0 ? CHECKSUM_BLOCK : 0;
+		undecided += kind == 2 ? 512 : 0;
 	}
-	return compare(&disks, 0).different_bytes == lasting;
+	result = compare(&disks, 0);
+	return result.different_bytes == lasting && result.undecided_bytes == undecided;
+}
+
+static void test_shared_block(void)
+{
+	const struct fault faults[] = {
+		{ .offset = MIB + 512, .length = 512, .is_busy = true, .equal_from = 1 },
+		{ .offset = MIB + 1024, .length = 1 },
+	};
+	struct disks disks = { .faults = faults, .count = 2, .size = 4 * MIB };
+	struct comparison result = compare(&disks, 0);
+	int reads = disks.reads, failures = 0;
+
+	ok(result.different_bytes == 512 && result.first_difference == MIB + 1024 &&
+			!result.undecided_bytes,
+		"a damaged sector is found beside a busy sector");
+	for (int read = 1; read <= reads; read++) {
+		disks = (struct disks){
+			.faults = faults, .count = 2, .size = 4 * MIB, .fail_at = read
+		};
+		failures += compare(&disks, -EIO).different_bytes != 0;
+	}
+	same(failures, 0, "any of its reads may fail");
 }
 
 static void test_sizes(void)
 {
 	const struct fault last = { .offset = 3 * GIB + 511, .length = 1 };
-	const struct fault all = { .length = 1000 * GIB },
-			   busy = { .length = 300 * MIB, .is_busy = true };
+	const struct fault all = { .length = 1000 * GIB };
+	struct fault busy = { .length = 300 * MIB, .is_busy = true };
 	struct disks disks = { .faults = &last, .count = 1, .size = 3 * GIB + 512 };
 	struct comparison result = compare(&disks, 0);
 
@@ -104,9 +131,15 @@ static void test_sizes(void)
 		"unrelated replicas end the comparison early, which is reported");
 	disks = (struct disks){ .faults = &busy, .count = 1, .size = 2 * GIB };
 	result = compare(&disks, 0);
-	ok(!result.is_partial && !result.different_bytes &&
+	ok(!result.is_partial && !result.different_bytes && result.undecided_bytes == 300 * MIB &&
+			!result.rewritten_blocks,
+		"more busy blocks than fit in memory do not, and none of them counts as equal");
+	busy.equal_from = 2;
+	disks = (struct disks){ .faults = &busy, .count = 1, .size = 2 * GIB };
+	result = compare(&disks, 0);
+	ok(!result.different_bytes && !result.undecided_bytes &&
 			result.rewritten_blocks == 300 * MIB / CHECKSUM_BLOCK,
-		"more busy blocks than fit in memory do not");
+		"... unless their samples are equal");
 }
 
 int main(void)
@@ -119,8 +152,10 @@ int main(void)
 		"equal replicas are read once, without a pause");
 	for (unsigned seed = 0; seed < 20; seed++)
 		failures += !finds_random_faults(seed);
-	same(failures, 0, "lasting differences count, and blocks that are rewritten do not");
+	same(failures, 0,
+		"lasting differences count, and busy blocks are equal only if seen equal");
 	test_sizes();
+	test_shared_block();
 	for (int read = 1; read <= 2 + COMPARE_REREADS; read++) {
 		disks = (struct disks){
 			.faults = &one, .count = 1, .size = 4 * MIB, .fail_at = read

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* data_records: the formats are "1 TIME" for a backup, and "1 TIME RESULT KIB [HOST]" for a
+/* data_records: the formats are "1 TIME" for a backup, and "1 TIME RESULT KIB [HOST,...]" for a
  * verification.
  */
 #include "cluster/data_records.h"
@@ -16,6 +16,7 @@
 #include "base/log.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cli/arena.h"
 #include "cli/subcommand.h"
 #include "cluster/cluster_state.h"
 #include "cluster/cluster_tools.h"
@@ -115,10 +116,9 @@ static int write_record(
 
 int verify_record_write(const xmlNode *primitive, struct verify_record record, char why[REASON_MAX])
 {
-	char value[80 + CLUSTER_NAME_MAX];
-
-	snprintf(value, sizeof(value), "1 %lld %s %lld%s%s", record.time,
+	const char *value = arena_printf("1 %lld %s %lld%s%s", record.time,
 		result_names[record.result], record.kib, *record.host ? " " : "", record.host);
+
 	return write_record(primitive, VERIFY_ATTRIBUTE, value, why);
 }
 

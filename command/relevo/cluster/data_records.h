@@ -23,7 +23,7 @@ struct verify_record {
 	enum verify_result result;
 	long long time;   /* as time(2) */
 	long long kib;    /* that differ */
-	const char *host; /* with the read error; otherwise "" */
+	const char *host; /* those with a read error, "a" or "a,b"; otherwise "" */
 };
 
 /* "never", "equal", "different" or "unreadable" */

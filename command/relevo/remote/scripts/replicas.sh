@@ -8,12 +8,20 @@ relevo_replicas_check_in_sync() (
 		relevo_fail "its replicas are not connected and UpToDate (drbdadm status $1)"
 )
 
+# MINOR: in bytes.
+relevo_replica_volume_size() (
+	sectors=$(cat "/sys/block/drbd$1/size")
+	echo $((sectors * 512))
+)
+
 # RESOURCE: prints the bytes of each volume, or nothing on a node without a disk.
 relevo_replica_sizes() (
 	[ "$(relevo_drbd_disk_state "$1")" != Diskless ] || exit 0
 	relevo_replicas_check_in_sync "$1"
-	for minor in $(drbdadm sh-minor "$1"); do
-		echo $(($(cat "/sys/block/drbd$minor/size") * 512))
+	minors=$(drbdadm sh-minor "$1")
+	for minor in $minors; do
+		size=$(relevo_replica_volume_size "$minor")
+		printf '%s ' "$size"
 	done
 )
 
@@ -25,10 +33,23 @@ relevo_replica_checksums() (
 	relevo_replicas_check_in_sync "$2"
 )
 
-# RESOURCE: copies the peer's replica over this one. Without the check, DRBD would also invalidate
-# a disconnected replica.
+# HELPER RESOURCE RATE: reads all volumes of this replica. A read error during a resync would detach
+# its source, and leave no usable replica.
+relevo_replica_check_readable() (
+	[ -x "$1" ] || relevo_fail 'its relevo is too old for this: upgrade it'
+	minors=$(drbdadm sh-minor "$2") volume=0
+	for minor in $minors; do
+		volume=$((volume + 1)) size=$(relevo_replica_volume_size "$minor")
+		awk -v size="$size" -v step=1048576 'BEGIN {
+			for (at = 0; at < size; at += step) printf "%.0f %d\n", at, (size - at < step ? size - at : step) }' |
+			"$1" "$(drbdadm sh-ll-dev "$2" </dev/null | sed -n "${volume}p")" "$3" >/dev/null
+	done
+)
+
+# RESOURCE: copies the peer's replica over this one, unless a resync does that already. Without the
+# check, DRBD would also invalidate a disconnected replica.
 relevo_replica_overwrite() (
-	[ "$(relevo_drbd_disk_state "$1")" != Inconsistent ] || exit 0
+	! relevo_drbd_disk_state "$1" | grep -qx Inconsistent || exit 0
 	relevo_replicas_check_in_sync "$1"
 	drbdadm invalidate "$1"
 )

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* relevo verify: compares the replicas of DRBD resources, records the result, and repairs on
  * request. */
-#include <errno.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -9,8 +8,6 @@
 
 #include "base/cleanup.h"
 #include "base/deadline.h"
-#include "base/host_name.h"
-#include "base/log.h"
 #include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/message.h"
@@ -25,10 +22,10 @@
 #include "remote/plan.h"
 #include "remote/plan_cluster.h"
 #include "remote/plan_run.h"
-#include "remote/shell.h"
 #include "verbs/subcommands.h"
-#include "verbs/verify/verify_compare.h"
+#include "verbs/verify/verify_overwrite.h"
 #include "verbs/verify/verify_replicas.h"
+#include "verbs/verify/verify_resource.h"
 
 #define DUE_SECONDS (30 * 86400LL)
 #define RATE_MIN    (1 << 20)
@@ -69,17 +66,10 @@ static const struct param rows[] = {
 		.value_name = "HOST",
 		.str = &options.overwrite,
 		.summary =
-			"Repair the resources that failed their last verification: overwrite this host's replica with its peer's.",
+			"Repair the resources that failed their last verification: overwrite this host's replica with its peer's, if they still differ and the peer's can be read.",
 	},
 	PLAN_OPTIONS,
 	{ .more = common_options },
-};
-
-struct verify {
-	struct cluster_query query;
-	char self[CLUSTER_NAME_MAX];
-	bool *is_chosen; /* for each DRBD resource */
-	node_set nodes;  /* of the chosen ones */
 };
 
 static enum exit_code choose_named(struct verify *verify, const char *name)
@@ -137,79 +127,21 @@ static int choose_resources(struct verify *verify, char *const names[])
 	return count;
 }
 
-static int find_replicas(const struct verify *verify, int mirror, struct replicas *ret)
-{
-	const struct cluster_state *cluster = &verify->query.cluster;
-
-	*ret = (struct replicas){ .resource = cluster->mirror[mirror].resource,
-		.self = verify->self,
-		.rate = options.rate,
-		.settle_ms = options.settle };
-	return replicas_find(ret, plan_host_list(cluster, cluster_mirror_nodes(cluster, mirror)));
-}
-
-static void print_result(const struct replicas *replicas, const struct comparison *result)
-{
-	char size[24];
-
-	if (!result->different_bytes) {
-		cli_print_line(stdout,
-			"%s: the replicas are equal (%s; blocks that were being rewritten: %lld)",
-			replicas->resource, format_bytes(size, replicas->total_size),
-			result->rewritten_blocks);
-		return;
-	}
-	cli_print_line(stdout,
-		"%s: the replicas differ in %s%s, first at byte %lld. Nothing was changed.",
-		replicas->resource, result->is_partial ? "at least " : "",
-		format_bytes(size, result->different_bytes), result->first_difference);
-	cli_print_line(stdout,
-		"  Find the host with the faulty disk, and then run: relevo verify %s --overwrite=HOST",
-		replicas->resource);
-}
-
-static enum exit_code verify_resource(const struct verify *verify, int mirror)
-{
-	struct verify_record record = { .result = VERIFY_UNREADABLE, .host = "" };
-	struct comparison result = { 0 };
-	struct replicas replicas;
-	char why[REASON_MAX];
-	int r = find_replicas(verify, mirror, &replicas);
-
-	if (r == 0)
-		r = replicas_compare(&replicas, &result);
-	if (r < 0)
-		cli_error(0, NULL, "cannot verify '%s': %s", replicas.resource, replicas.why);
-	if (r < 0 && r != -EIO)
-		return EXIT_PROBLEM;
-	if (r == 0) {
-		print_result(&replicas, &result);
-		record.result = result.different_bytes ? VERIFY_DIFFERENT : VERIFY_EQUAL;
-		record.kib = (result.different_bytes + 1023) / 1024;
-	} else {
-		record.host = replicas.failed_host;
-	}
-	record.time = time(NULL);
-	if (verify_record_write(verify->query.cluster.mirror[mirror].primitive, record, why) == 0)
-		return record.result == VERIFY_EQUAL ? EXIT_OK : EXIT_PROBLEM;
-	cli_error(0, NULL, "cannot record the result for '%s': %s", replicas.resource, why);
-	return EXIT_PROBLEM;
-}
-
 static enum exit_code verify_resources(const struct verify *verify)
 {
-	const struct cluster_state *cluster = &verify->query.cluster;
-	const struct plan plan = { .subject = "relevo-verify",
-		.self = verify->self,
-		.hosts = plan_host_list(cluster, verify->nodes) };
-	auto_close int lock = plan_lock(&plan);
+	auto_close int lock = verify_lock(verify);
 	enum exit_code code = EXIT_OK;
 
 	if (lock < 0)
 		return EXIT_REFUSED;
-	for (int i = 0; i < cluster->mirrors; i++)
-		if (verify->is_chosen[i] && verify_resource(verify, i) != EXIT_OK)
-			code = EXIT_PROBLEM;
+	for (int i = 0; i < verify->query.cluster.mirrors; i++) {
+		struct verdict verdict;
+
+		if (!verify->is_chosen[i] || verify_resource(verify, i, &verdict) == EXIT_OK)
+			continue;
+		verdict_print_advice(&verdict);
+		code = EXIT_PROBLEM;
+	}
 	return code;
 }
 
@@ -222,7 +154,7 @@ static void describe_resource(const struct verify *verify, int mirror)
 	struct replicas replicas;
 	char size[24], duration[64];
 
-	if (find_replicas(verify, mirror, &replicas) < 0) {
+	if (verify_find_replicas(verify, mirror, &replicas) < 0) {
 		cli_report(replicas.resource, "cannot be verified now: %s", replicas.why);
 	} else if (plan_options.print) {
 		for (int i = 0; i < replicas.volumes; i++)
@@ -254,45 +186,6 @@ static enum exit_code confirm_and_verify(const struct verify *verify)
 								      : EXIT_REFUSED;
 }
 
-/* One resource after another, so that only one lacks redundancy at a time. */
-static enum exit_code repair_replicas(const struct verify *verify)
-{
-	const struct cluster_state *cluster = &verify->query.cluster;
-	int node = plan_find_node(cluster, options.overwrite);
-	const char *host = node < 0 ? "" : cluster->node[node].name;
-	struct plan plan = {
-		.subject = "relevo-verify", .self = verify->self, .hosts = host, .confirm = host
-	};
-	enum exit_code code;
-
-	if (node < 0)
-		return EXIT_REFUSED;
-	for (int i = 0; i < cluster->mirrors; i++) {
-		const char *resource = cluster->mirror[i].resource;
-		const char *unreadable = verify_record_read(cluster->mirror[i].primitive).host;
-		struct plan_step *step;
-
-		if (!verify->is_chosen[i])
-			continue;
-		if (*unreadable && !host_name_equal(unreadable, host))
-			return cli_error(0, "overwrite that one, or replace its disk",
-				"'%s' would lose its readable replica: only the replica on '%s' could not be read",
-				resource, unreadable);
-		if (!node_set_has(cluster_mirror_nodes(cluster, i), node))
-			return cli_error(0, NULL, "'%s' is not up on '%s'", resource, host);
-		step = plan_add_step(&plan, host, "relevo_replica_overwrite %s", resource);
-		shell_add(&step->run, "relevo_drbd_await_sync %s", resource);
-		step->title = arena_printf("overwriting %s", resource);
-		step->no_rollback = step->shows_output = true;
-		if (!plan_options.print)
-			cli_print_line(stdout,
-				"The replica of %s on %s is overwritten. It has no redundancy until that resync has finished.",
-				resource, host);
-	}
-	code = plan_execute(&plan);
-	return code == EXIT_OK && !plan_options.print ? verify_resources(verify) : code;
-}
-
 static enum exit_code verify_chosen(struct verify *verify, char *const names[])
 {
 	int count = choose_resources(verify, names);
@@ -308,7 +201,8 @@ static enum exit_code verify_chosen(struct verify *verify, char *const names[])
 		return cli_error(0, NULL, "the cluster has no DRBD resources");
 	if (count == 0)
 		return EXIT_OK;
-	return options.overwrite ? repair_replicas(verify) : confirm_and_verify(verify);
+	return options.overwrite ? verify_overwrite(verify, options.overwrite)
+				 : confirm_and_verify(verify);
 }
 
 static enum exit_code run_verify(char *const operands[], const struct deadline *deadline)
@@ -321,6 +215,8 @@ static enum exit_code run_verify(char *const operands[], const struct deadline *
 	if (options.overwrite && (!operands[0] || options.due))
 		return cli_error(0, "relevo verify NAME --overwrite=HOST",
 			"--overwrite needs the name of a VM or DRBD resource, and excludes --due");
+	verify.rate = options.rate;
+	verify.settle_ms = options.settle;
 	code = plan_query_cluster(&verify.query, verify.self, deadline);
 	if (code == EXIT_OK)
 		code = verify_chosen(&verify, operands);

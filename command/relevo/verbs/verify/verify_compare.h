@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * Compares the replicas of one volume while it is in use. A block that is being written differs for
- * a moment, so a difference counts only if all replicas keep their contents over several reads.
+ * a moment, so a difference counts only if all replicas keep their contents over several reads. A
+ * block counts as equal only if all replicas were seen with the same contents. Otherwise it is
+ * undecided.
  */
 #ifndef RELEVO_VERIFY_COMPARE_H
 #define RELEVO_VERIFY_COMPARE_H
@@ -14,18 +16,23 @@ struct region {
 	int length;
 	bool differs;       /* between the replicas, at the last read */
 	uint64_t signature; /* changes if the region changes on any replica */
+	bool has_changed;   /* since it was first read */
 };
 
 struct comparison {
-	/* Reads the regions on all replicas, and sets `differs` and `signature`. 0 or -errno. */
-	int (*read)(void *data, struct region regions[], int count);
+	/*
+	 * Reads each region `samples` times on all replicas, and sets `differs` and `signature`. A
+	 * region differs unless the replicas have a sample in common. Returns 0 or -errno.
+	 */
+	int (*read)(void *data, struct region regions[], int count, int samples);
 	void (*pause)(void *data); /* waits between two reads of a block that differs */
 	void *data;
 
 	/* The results add up over several volumes. */
 	long long different_bytes;
 	long long first_difference; /* its offset in the first volume that has one */
-	long long rewritten_blocks; /* that differed, and then changed */
+	long long rewritten_blocks; /* that differed, and were equal later */
+	long long undecided_bytes;  /* that differed at every read, but kept changing */
 	bool is_partial;            /* so much differs that the rest was not compared */
 };
 

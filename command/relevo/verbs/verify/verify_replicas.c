@@ -12,6 +12,7 @@
 
 #include "base/cleanup.h"
 #include "base/deadline.h"
+#include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
 #include "drbd/drbd.h"
@@ -23,58 +24,58 @@
 #define QUERY_MS     60000
 #define SLOW_DISK_MS 1800000 /* that a read may take beyond what the rate allows */
 #define PROGRESS_MS  60000
+#define SAMPLE_MS    1000 /* the least time for repeated samples, so that the hosts overlap */
 #define LINE_LENGTH  (CHECKSUM_DIGITS + 1)
 
-static int fail_on_host(struct replicas *replicas, const struct host_call *call)
+static int fail_on_host(struct replicas *replicas, const char *host, const char *why)
 {
-	replicas->failed_host = call->host;
-	snprintf(replicas->why, sizeof(replicas->why), "on %s: %s", call->host,
-		call->status ? call->why : "the reply is incomplete");
-	return call->status == CHECKSUM_READ_ERROR ? -EIO : -ECOMM;
+	snprintf(replicas->why, sizeof(replicas->why), "on %s: %s", host, why);
+	return -ECOMM;
 }
 
 /* While a volume grows, the hosts may disagree on its size. */
-static void read_sizes(struct replicas *replicas, const char *text)
+static int read_sizes(struct replicas *replicas, const struct host_call *call)
 {
-	const struct words *lines;
-	char copy[DRBD_VOLUMES * 24];
+	const struct words *sizes = words_split(call->text);
 
-	snprintf(copy, sizeof(copy), "%s", text);
-	for (char *end = strchr(copy, '\n'); end; end = strchr(end, '\n'))
-		*end = ' ';
-	lines = words_split(copy);
+	if (sizes->count > DRBD_VOLUMES)
+		return fail_on_host(replicas, call->host,
+			arena_printf("it has more than %d volumes", DRBD_VOLUMES));
+	if (replicas->volumes && replicas->volumes != sizes->count)
+		return fail_on_host(replicas, call->host, "it has a different number of volumes");
 	replicas->total_size = 0;
-	for (int i = 0; i < lines->count && i < DRBD_VOLUMES; i++) {
-		long long size = strtoll(lines->word[i], NULL, 10);
+	for (int i = 0; i < sizes->count; i++) {
+		long long size = strtoll(sizes->word[i], NULL, 10);
 
-		if (i >= replicas->volumes || size < replicas->size[i])
+		if (size <= 0)
+			return fail_on_host(replicas, call->host, "a volume has no size");
+		if (!replicas->volumes || size < replicas->size[i])
 			replicas->size[i] = size;
 		replicas->total_size += replicas->size[i];
 	}
-	replicas->volumes = lines->count < DRBD_VOLUMES ? lines->count : DRBD_VOLUMES;
+	replicas->volumes = sizes->count;
+	words_add(&replicas->hosts, call->host);
+	return 0;
 }
 
 int replicas_find(struct replicas *replicas, const char *hosts)
 {
 	const struct words *names = words_split(hosts);
 	struct deadline deadline = deadline_in(QUERY_MS);
-	struct host_call calls[PLAN_HOSTS];
-	int count = 0, r = 0;
+	struct host_call *calls = arena_alloc((size_t)names->count * sizeof(*calls));
+	int r = 0;
 
 	replicas->hosts = (struct words){ 0 };
 	replicas->volumes = 0;
-	for (; count < names->count && count < PLAN_HOSTS; count++)
-		calls[count] = (struct host_call){ .host = names->word[count],
+	for (int i = 0; i < names->count; i++)
+		calls[i] = (struct host_call){ .host = names->word[i],
 			.commands = shell_command("relevo_replica_sizes %s", replicas->resource) };
-	host_call_all(replicas->self, calls, count, &deadline);
-	for (int i = 0; i < count; i++) {
-		if (calls[i].status != 0) {
-			fail_on_host(replicas, &calls[i]);
-			r = -ECOMM;
-		} else if (*calls[i].text) {
-			words_add(&replicas->hosts, calls[i].host);
-			read_sizes(replicas, calls[i].text);
-		}
+	host_call_all(replicas->self, calls, names->count, &deadline);
+	for (int i = 0; i < names->count; i++) {
+		if (r == 0 && calls[i].status != 0)
+			r = fail_on_host(replicas, calls[i].host, calls[i].why);
+		else if (r == 0 && calls[i].size)
+			r = read_sizes(replicas, &calls[i]);
 		free(calls[i].text);
 	}
 	if (r < 0 || replicas->hosts.count >= 2)
@@ -83,19 +84,37 @@ int replicas_find(struct replicas *replicas, const char *hosts)
 	return -ENODEV;
 }
 
+const char *replicas_role(const struct replicas *replicas, const char *host)
+{
+	auto_free char *reply = host_run(replicas->self, host,
+		shell_command("drbdadm role %s", replicas->resource), QUERY_MS, NULL);
+	enum drbd_role role = reply ? drbd_read_role(reply, strcspn(reply, "/\n")) : DRBD_UNKNOWN;
+
+	if (role == DRBD_UNKNOWN)
+		return "role unknown";
+	return role == DRBD_PRIMARY ? "primary" : "secondary";
+}
+
+static struct commands checksum_command(const char *resource, int volume, long long rate)
+{
+	return shell_command("relevo_replica_checksums %s %s %d %lld", CHECKSUM_HELPER, resource,
+		volume + 1, rate);
+}
+
 struct commands replicas_checksum_command(const struct replicas *replicas, int volume)
 {
-	return shell_command("relevo_replica_checksums %s %s %d %lld", RELEVO_LIBEXEC "/checksums",
-		replicas->resource, volume + 1, replicas->rate);
+	return checksum_command(replicas->resource, volume, replicas->rate);
 }
 
 struct reader {
 	struct replicas *replicas;
-	int volume;
+	struct host_call *calls; /* one for each host that has had no read error */
+	int hosts, volume;
 	long long reported; /* when the progress was last reported */
 };
 
-static char *list_regions(const struct region regions[], int count, long long *ret_bytes)
+static char *list_regions(
+	const struct region regions[], int count, int samples, long long *ret_bytes)
 {
 	char *text;
 	size_t size;
@@ -104,27 +123,51 @@ static char *list_regions(const struct region regions[], int count, long long *r
 	if (!to)
 		abort();
 	*ret_bytes = 0;
-	for (int i = 0; i < count; i++) {
-		fprintf(to, "%lld %d\n", regions[i].offset, regions[i].length);
-		*ret_bytes += regions[i].length;
+	for (int i = 0; i < count * samples; i++) {
+		fprintf(to, "%lld %d\n", regions[i % count].offset, regions[i % count].length);
+		*ret_bytes += regions[i % count].length;
 	}
 	fclose(to);
 	return text;
 }
 
-static void store_checksums(
-	struct region regions[], int count, const struct host_call calls[], int hosts)
+static uint64_t checksum_in_line(const struct host_call *call, int line)
 {
-	for (int i = 0; i < count; i++) {
-		size_t line = (size_t)i * LINE_LENGTH;
+	return strtoull(call->text + (size_t)line * LINE_LENGTH, NULL, 16);
+}
 
+static int order_checksums(const void *one, const void *other)
+{
+	uint64_t left = *(const uint64_t *)one, right = *(const uint64_t *)other;
+
+	return (left > right) - (left < right);
+}
+
+/* Compares the samples of each host with those of the first host. */
+static void store_checksums(
+	const struct reader *reader, struct region regions[], int count, int samples)
+{
+	auto_free uint64_t *first = calloc((size_t)samples, sizeof(*first));
+
+	if (!first)
+		abort();
+	for (int i = 0; i < count; i++) {
+		for (int j = 0; j < samples; j++)
+			first[j] = checksum_in_line(&reader->calls[0], j * count + i);
+		qsort(first, (size_t)samples, sizeof(*first), order_checksums);
 		regions[i].differs = false;
 		regions[i].signature = 0;
-		for (int host = 0; host < hosts; host++) {
-			regions[i].differs |= memcmp(calls[host].text + line, calls[0].text + line,
-						      LINE_LENGTH) != 0;
-			regions[i].signature = regions[i].signature * 31 +
-					       strtoull(calls[host].text + line, NULL, 16);
+		for (int host = 0; host < reader->hosts; host++) {
+			uint64_t checksum = 0;
+			bool is_shared = false;
+
+			for (int j = 0; j < samples && !is_shared; j++) {
+				checksum = checksum_in_line(&reader->calls[host], j * count + i);
+				is_shared = bsearch(&checksum, first, (size_t)samples,
+					sizeof(*first), order_checksums);
+			}
+			regions[i].differs |= !is_shared;
+			regions[i].signature = regions[i].signature * 31 + checksum;
 		}
 	}
 }
@@ -142,29 +185,57 @@ static void report_progress(struct reader *reader, const struct region *region)
 	reader->reported = deadline_now();
 }
 
-static int read_regions(void *data, struct region regions[], int count)
+/* Drops the hosts that had a read error. Fails unless all others have sent `lines` checksums. */
+static int check_replies(struct reader *reader, int lines)
+{
+	struct replicas *replicas = reader->replicas;
+	int kept = 0, r = 0;
+
+	for (int i = 0; i < reader->hosts; i++) {
+		struct host_call *call = &reader->calls[i];
+
+		if (call->status == CHECKSUM_READ_ERROR) {
+			cli_error(0, NULL, "cannot verify '%s': on %s: %s", replicas->resource,
+				call->host, call->why);
+			words_add(&replicas->unreadable, call->host);
+			free(call->text);
+			continue;
+		}
+		if (call->status != 0)
+			r = fail_on_host(replicas, call->host, call->why);
+		else if (call->size != (size_t)lines * LINE_LENGTH)
+			r = fail_on_host(replicas, call->host, "the reply is incomplete");
+		reader->calls[kept++] = *call;
+	}
+	reader->hosts = kept;
+	if (kept)
+		return r;
+	snprintf(replicas->why, sizeof(replicas->why), "no replica can be read to its end");
+	return -EIO;
+}
+
+static int read_regions(void *data, struct region regions[], int count, int samples)
 {
 	struct reader *reader = data;
 	struct replicas *replicas = reader->replicas;
-	long long bytes;
-	auto_free char *input = list_regions(regions, count, &bytes);
-	struct deadline deadline = deadline_in(bytes * 1000 / replicas->rate + SLOW_DISK_MS);
-	struct host_call calls[PLAN_HOSTS];
-	int hosts = replicas->hosts.count, r = 0;
+	long long bytes, rate = replicas->rate;
+	auto_free char *input = list_regions(regions, count, samples, &bytes);
+	struct deadline deadline = deadline_in(bytes * 1000 / rate + SLOW_DISK_MS);
+	int r;
 
+	if (samples > 1 && bytes * 1000 / SAMPLE_MS < rate)
+		rate = bytes * 1000 / SAMPLE_MS;
 	report_progress(reader, regions);
-	for (int i = 0; i < hosts; i++)
-		calls[i] = (struct host_call){ .host = replicas->hosts.word[i],
+	for (int i = 0; i < reader->hosts; i++)
+		reader->calls[i] = (struct host_call){ .host = reader->calls[i].host,
 			.input = input,
-			.commands = replicas_checksum_command(replicas, reader->volume) };
-	host_call_all(replicas->self, calls, hosts, &deadline);
-	for (int i = 0; i < hosts && r != -EIO; i++)
-		if (calls[i].status != 0 || calls[i].size != (size_t)count * LINE_LENGTH)
-			r = fail_on_host(replicas, &calls[i]);
+			.commands = checksum_command(replicas->resource, reader->volume, rate) };
+	host_call_all(replicas->self, reader->calls, reader->hosts, &deadline);
+	r = check_replies(reader, count * samples);
 	if (r == 0)
-		store_checksums(regions, count, calls, hosts);
-	for (int i = 0; i < hosts; i++)
-		free(calls[i].text);
+		store_checksums(reader, regions, count, samples);
+	for (int i = 0; i < reader->hosts; i++)
+		free(reader->calls[i].text);
 	return r;
 }
 
@@ -177,9 +248,15 @@ static void pause_between_reads(void *data)
 
 int replicas_compare(struct replicas *replicas, struct comparison *ret)
 {
-	struct reader reader = { .replicas = replicas, .reported = deadline_now() };
+	struct reader reader = { .replicas = replicas,
+		.calls = arena_alloc((size_t)replicas->hosts.count * sizeof(*reader.calls)),
+		.hosts = replicas->hosts.count,
+		.reported = deadline_now() };
 	int r = 0;
 
+	for (int i = 0; i < reader.hosts; i++)
+		reader.calls[i].host = replicas->hosts.word[i];
+	replicas->unreadable = (struct words){ 0 };
 	*ret = (struct comparison){
 		.read = read_regions, .pause = pause_between_reads, .data = &reader
 	};

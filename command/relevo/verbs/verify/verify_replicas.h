@@ -17,7 +17,7 @@ struct replicas {
 	struct words hosts; /* those with a disk */
 	long long size[DRBD_VOLUMES], total_size;
 	int volumes;
-	const char *failed_host; /* on which the last error was */
+	struct words unreadable; /* the hosts on which the comparison had a read error */
 	char why[2 * REASON_MAX];
 };
 
@@ -27,7 +27,13 @@ int replicas_find(struct replicas *replicas, const char *hosts);
 /* The command that prints checksums of a volume on one host. */
 struct commands replicas_checksum_command(const struct replicas *replicas, int volume);
 
-/* Returns 0, or -errno and `why`: -EIO if a backing device cannot be read. */
+/* "primary", "secondary" or "role unknown". */
+const char *replicas_role(const struct replicas *replicas, const char *host);
+
+/*
+ * A replica with a read error is reported and added to `unreadable`, and the other replicas are
+ * still read to their end. Returns 0, or -errno and `why`: -EIO if no replica is left.
+ */
 int replicas_compare(struct replicas *replicas, struct comparison *ret);
 
 #endif
