@@ -46,19 +46,19 @@ relevo_replica_check_readable() (
 	done
 )
 
+# RESOURCE: succeeds if all volumes of this replica can be the source of a resync.
+relevo_replica_check_usable() (
+	states=$(relevo_drbd_disk_state "$1")
+	! printf '%s\n' "$states" | grep -Eqvx 'UpToDate|Consistent|Outdated' ||
+		relevo_fail "the replica of $1 is not usable here, and cannot be kept (drbdadm status $1)"
+)
+
 # RESOURCE: copies the peer's replica over this one, unless a resync does that already. Without the
 # check, DRBD would also invalidate a disconnected replica.
 relevo_replica_overwrite() (
 	! relevo_drbd_disk_state "$1" | grep -qx Inconsistent || exit 0
 	relevo_replicas_check_in_sync "$1"
 	drbdadm invalidate "$1"
-)
-
-# DOMAIN: when libvirt last started it on this host, in seconds since the epoch, or nothing.
-relevo_last_start() (
-	when=$(cat "/var/log/libvirt/qemu/$1.log.0" "/var/log/libvirt/qemu/$1.log" 2>/dev/null |
-		sed -n 's/^\([0-9-]* [0-9:.+]*\): starting up.*/\1/p' | tail -n 1)
-	[ -z "$when" ] || date --date="$when" +%s
 )
 
 # CONNECTION: a resource, or RESOURCE:PEER.

@@ -23,7 +23,7 @@ static const struct param rows[] = {
 		.value_name = "HOST",
 		.str = &options.keep,
 		.summary =
-			"The host whose data is kept after a split brain. Without it, the host where the VM ran last is proposed.",
+			"The host whose data is kept after a split brain. It is required unless the VM runs on exactly one host.",
 	},
 	{
 		.name = "without",
@@ -68,8 +68,8 @@ const struct subcommand recover_subcommand = {
 	.operands = "[NAME]",
 	.most = 1,
 	.summary = "Resolve a split brain, or start without a host that stays off",
-	.text = "After a split brain, shows what each host would lose and where the VM ran "
-		"last. After you confirm, it keeps the same host's data for all of the VM's "
+	.text = "After a split brain, shows what each host would lose and which services that "
+		"concerns. After you confirm, it keeps the same host's data for all of their "
 		"disks.\n"
 		"With --without, it starts the services that wait for a missing host after a "
 		"cold start. Run it on the host that is up.",

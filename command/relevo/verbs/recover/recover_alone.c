@@ -31,11 +31,11 @@ static bool needs_replicas(const struct cluster_state *cluster,
 	       !constraints_forbid(cluster->mirror[service->mirror[0]].primitive, missing);
 }
 
-/* Returns the names of the services: "web, db". */
-static const char *plan_replicas(
+/* Returns the names of the services. */
+static struct words plan_replicas(
 	struct plan *plan, const struct cluster_state *cluster, const char *missing)
 {
-	const char *names = "";
+	struct words names = { 0 };
 
 	for (int i = 0; i < cluster->services; i++) {
 		const struct cluster_service *service = &cluster->service[i];
@@ -49,7 +49,7 @@ static const char *plan_replicas(
 		step = plan_add_step(plan, plan->self, "relevo_replicas_accept %s %p",
 			service->name, &resources);
 		step->title = arena_printf("accepting the replicas of %s", service->name);
-		names = arena_printf("%s%s%s", names, *names ? ", " : "", service->name);
+		words_add(&names, service->name);
 	}
 	return names;
 }
@@ -81,7 +81,7 @@ enum exit_code recover_alone(
 	};
 	int node = plan_find_node(cluster, missing);
 	struct plan_step *step;
-	const char *services;
+	struct words services;
 
 	if (node < 0 || check_cluster(query, node) != EXIT_OK)
 		return EXIT_REFUSED;
@@ -100,10 +100,12 @@ enum exit_code recover_alone(
 		cli_print_line(stdout,
 			"Continue only if you have seen that %s is off. If it runs, services will run twice.",
 			missing);
-		if (*services)
+		if (services.count)
 			cli_print_line(stdout,
-				"These start with the data on %s: %s. Whatever %s has written alone will be a split brain when it returns.",
-				self, services, missing);
+				"Whatever %s has written alone will be a split brain when it returns. These start with the data on %s:",
+				missing, self);
+		for (int i = 0; i < services.count; i++)
+			cli_print_line(stdout, "  %s", services.word[i]);
 	}
 	return plan_execute(&plan);
 }

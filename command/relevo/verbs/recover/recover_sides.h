@@ -1,16 +1,19 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* The two sides of a split brain: each host's replicas of a service's DRBD resources. */
+/* The two sides of a split brain: each host's replicas of the DRBD resources in a scope. */
 #ifndef RELEVO_RECOVER_SIDES_H
 #define RELEVO_RECOVER_SIDES_H
 
 #include <stdbool.h>
+#include <stdio.h>
 
 #include "cli/message.h"
 #include "cluster/cluster_state.h"
 #include "drbd/drbd.h"
+#include "verbs/recover/recover_scope.h"
 
 struct side_replica {
-	enum drbd_disk disk;
+	enum drbd_disk disk; /* the worst of its volumes */
+	bool is_primary;
 	bool is_connected;      /* to the other side */
 	long long changed_kib;  /* written here since the connection was lost */
 	const char *connection; /* drbdadm's name for the connection to the other side */
@@ -19,20 +22,26 @@ struct side_replica {
 struct side {
 	const char *host;
 	int node;
-	bool runs_service;
-	long long last_start; /* of the service, as time(2); 0: not known */
-	struct side_replica replica[SERVICE_MIRRORS];
+	struct side_replica *replica; /* for each resource of the scope, in the arena */
 };
 
 /* Queries both hosts, and reports a failure. */
-enum exit_code sides_read(struct side ret[2], const struct cluster_state *cluster,
-	const struct cluster_service *service, const char *self);
+enum exit_code sides_read(struct side ret[2], const struct scope *scope, const char *self);
 
-/* The index of the side where the service ran last, or -1 if that is not known. */
-int sides_find_last(const struct side sides[2]);
+/* True if the whole service runs on this side. A DRBD resource runs where it is promoted. */
+bool side_runs(const struct side *side, const struct cluster_service *service);
 
-/* Prints what each side would lose, and where the service ran last. */
-void sides_print(const struct side sides[2], const struct cluster_state *cluster,
-	const struct cluster_service *service);
+/* True if any part of the service runs or starts on this side. */
+bool side_is_active(const struct side *side, const struct cluster_service *service);
+
+/*
+ * The index of the side on which all users run, while nothing uses the other side; or -1. Nothing
+ * tells where a stopped service has its current data: the copy that started last is usually the
+ * wrong one, and a power failure leaves no end time in any log.
+ */
+int sides_find_used(const struct side sides[2], const struct scope *scope);
+
+/* Prints what runs on each side, and what each side would lose. */
+void sides_print(const struct side sides[2], const struct scope *scope, FILE *to);
 
 #endif

@@ -1,0 +1,220 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * recover_plan: the choice is stored in the CIB before any data is discarded. So a repeated command
+ * cannot take some disks from one host and the rest from the other. The record of the resync is a
+ * separate attribute, because a choice that remained would decide a later split brain.
+ */
+#include "verbs/recover/recover_plan.h"
+
+#include <libxml/tree.h>
+#include <stdbool.h>
+#include <string.h>
+
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cli/arena.h"
+#include "cluster/cluster_state.h"
+#include "cluster/replica_state.h"
+#include "drbd/replica_checksums.h"
+#include "guest/xml_edit.h"
+#include "remote/plan.h"
+#include "remote/shell.h"
+
+#define RECORD_VERSION "1 "
+#define BAN_PREFIX     "relevo-recover-"
+#define FULL_SPEED     (1LL << 40) /* bytes per second */
+
+/* Meta attributes of the service that was named, "1 HOST". */
+static const char *const record_names[] = {
+	[RECOVERY_DISCARDING] = "relevo-recover-keep",
+	[RECOVERY_RESYNCING] = "relevo-recover-resync",
+};
+
+const char *recovery_read_record(const struct cluster_service *service, enum recovery_stage stage)
+{
+	const char *value = cib_option(service->resource, "meta_attributes", record_names[stage]);
+
+	if (!value || strncmp(value, RECORD_VERSION, strlen(RECORD_VERSION)) != 0)
+		return NULL;
+	return value + strlen(RECORD_VERSION);
+}
+
+const char *recovery_find_record(const struct scope *scope, enum recovery_stage stage)
+{
+	const char *host = NULL;
+
+	for (int i = 0; i < scope->users && !host; i++)
+		host = recovery_read_record(scope->user[i], stage);
+	return host;
+}
+
+static struct commands write_record(const struct recovery *recovery, enum recovery_stage stage)
+{
+	return shell_command(
+		"crm_resource --quiet --resource %s --meta --set-parameter %s --parameter-value %s",
+		recovery->scope.user[0]->name, record_names[stage],
+		arena_printf(RECORD_VERSION "%s", recovery->kept->host));
+}
+
+/* An interrupted run may have been given the name of another user. */
+static struct commands delete_records(const struct scope *scope, enum recovery_stage stage)
+{
+	struct commands commands = { 0 };
+
+	for (int i = 0; i < scope->users; i++)
+		if (i == 0 || recovery_read_record(scope->user[i], stage))
+			shell_add(&commands,
+				"crm_resource --quiet --resource %s --meta --delete-parameter %s",
+				scope->user[i]->name, record_names[stage]);
+	return commands;
+}
+
+static void add_ban(xmlNode *constraints, const struct scope *scope, const char *resource,
+	const char *role, const struct side *side)
+{
+	xmlNode *ban = xml_add(constraints, "rsc_location", "id",
+		arena_printf(BAN_PREFIX "%s--%s-%d", scope->user[0]->name, resource, side->node),
+		"rsc", resource, "node", side->host, "score", "-INFINITY", NULL);
+
+	xml_set(ban, "role", role);
+}
+
+/*
+ * Keeps the users away from the replicas that are discarded, and from starting too early. Pacemaker
+ * stops their dependents with them.
+ */
+static const char *write_bans(const struct recovery *recovery)
+{
+	const struct scope *scope = &recovery->scope;
+	xmlDoc *document = xml_read("<constraints/>", strlen("<constraints/>"));
+	xmlNode *constraints = xmlDocGetRootElement(document);
+	const char *text;
+
+	for (int i = 0; i < scope->users; i++) {
+		const struct cluster_service *user = scope->user[i];
+
+		if (user->drbd >= 0)
+			continue;
+		add_ban(constraints, scope, user->name, NULL, recovery->discarded);
+		if (!side_runs(recovery->kept, user))
+			add_ban(constraints, scope, user->name, NULL, recovery->kept);
+	}
+	for (int i = 0; i < scope->mirrors; i++) {
+		const struct cluster_service *clone = scope_clone(scope, i);
+
+		if (clone->promotable) /* the schemas before 3.7 know only the old name */
+			add_ban(constraints, scope, clone->name, "Master", recovery->discarded);
+	}
+	text = arena_printf("%s\n", xml_dump(constraints, true));
+	xmlFreeDoc(document);
+	return text;
+}
+
+static struct commands delete_bans(const struct scope *scope)
+{
+	struct commands commands = { 0 };
+
+	for (int i = 0; i < scope->users; i++)
+		shell_add(&commands, "relevo_cib_delete %s",
+			arena_printf("//rsc_location[starts-with(@id,'" BAN_PREFIX "%s--')]",
+				scope->user[i]->name));
+	return commands;
+}
+
+/* DRBD heeds --discard-my-data only in a split brain, so any other replica is invalidated. */
+static bool is_copied_in_full(const struct scope *scope, int index)
+{
+	return !mirror_has_split_brain(scope->cluster, scope->mirror[index]);
+}
+
+/* This can take long, so it comes before anything is stopped. */
+static void plan_reading(struct recovery *recovery)
+{
+	const struct scope *scope = &recovery->scope;
+
+	for (int i = 0; i < scope->mirrors; i++) {
+		const char *resource = scope_resource(scope, i);
+
+		if (!is_copied_in_full(scope, i) || recovery->discarded->replica[i].is_connected)
+			continue;
+		plan_add_step(&recovery->plan, recovery->kept->host,
+			"relevo_replica_check_readable %s %s %lld", CHECKSUM_HELPER, resource,
+			FULL_SPEED)
+			->title = arena_printf("reading %s", resource);
+	}
+}
+
+static void plan_stop(struct recovery *recovery)
+{
+	const struct scope *scope = &recovery->scope;
+	struct plan *plan = &recovery->plan;
+	struct plan_step *step = plan_add_step(plan, plan->self,
+		"cibadmin --modify --allow-create --scope constraints --xml-pipe");
+	bool is_active = false;
+
+	step->input = write_bans(recovery);
+	step->undo = delete_bans(scope);
+	for (int i = 0; i < scope->users; i++)
+		is_active |= side_is_active(recovery->discarded, scope->user[i]);
+	step = plan_add_commands(plan, recovery->discarded->host, (struct commands){ 0 });
+	if (is_active)
+		step->title =
+			arena_printf("stopping the services on %s", recovery->discarded->host);
+	for (int i = 0; i < scope->mirrors; i++)
+		shell_add(
+			&step->run, "relevo_replica_await_secondary %s", scope_resource(scope, i));
+}
+
+void recovery_plan_discard(struct recovery *recovery)
+{
+	const struct scope *scope = &recovery->scope;
+	const struct side *kept = recovery->kept, *discarded = recovery->discarded;
+	struct commands check = { 0 }, discard = { 0 }, connect = { 0 };
+	struct plan *plan = &recovery->plan;
+
+	for (int i = 0; i < scope->mirrors; i++) {
+		const char *resource = scope_resource(scope, i);
+
+		shell_add(&check, "relevo_replica_check_usable %s", resource);
+		shell_add(&discard, "relevo_replica_discard %s %s %s", resource,
+			discarded->replica[i].connection,
+			is_copied_in_full(scope, i) ? "all" : "changes");
+		shell_add(&connect, "relevo_replica_reconnect %s", kept->replica[i].connection);
+	}
+	plan_reading(recovery);
+	plan_stop(recovery);
+	plan->steps->no_rollback = recovery_find_record(scope, RECOVERY_DISCARDING);
+	/* The prompt and the stop can take minutes, in which a disk may have failed. */
+	plan_add_commands(plan, kept->host, check)->title = "checking the replicas";
+	plan_add_commands(plan, plan->self, write_record(recovery, RECOVERY_DISCARDING))
+		->no_rollback = true;
+	plan_add_commands(plan, discarded->host, discard)->title =
+		arena_printf("discarding the changes on %s", discarded->host);
+	plan_add_commands(plan, kept->host, connect)->title = "connecting the replicas";
+}
+
+void recovery_plan_resync(struct recovery *recovery)
+{
+	const struct scope *scope = &recovery->scope;
+	struct plan *plan = &recovery->plan;
+	struct plan_step *step =
+		plan_add_commands(plan, plan->self, write_record(recovery, RECOVERY_RESYNCING));
+
+	step->no_rollback = true;
+	shell_append(&step->run, delete_records(scope, RECOVERY_DISCARDING));
+	shell_append(&step->run, delete_bans(scope));
+	for (int i = 0; i < scope->users; i++)
+		shell_add(&step->run, "crm_resource --quiet --cleanup --resource %s",
+			scope->user[i]->name);
+	step = plan_add_commands(plan, recovery->kept->host, (struct commands){ 0 });
+	step->title = "waiting for the resync";
+	step->shows_output = true;
+	for (int i = 0; i < scope->mirrors; i++)
+		shell_add(&step->run, "relevo_drbd_await_sync %s", scope_resource(scope, i));
+	/* Pacemaker keeps degraded results as failures, and status would show the last of them. */
+	step = plan_add_commands(plan, plan->self, (struct commands){ 0 });
+	for (int i = 0; i < scope->mirrors; i++)
+		shell_add(&step->run, "crm_resource --quiet --cleanup --resource %s",
+			scope_clone(scope, i)->name);
+	shell_append(&step->run, delete_records(scope, RECOVERY_RESYNCING));
+}

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The steps that resolve a split brain, and the records by which an interrupted run is resumed. */
+#ifndef RELEVO_RECOVER_PLAN_H
+#define RELEVO_RECOVER_PLAN_H
+
+#include "cluster/cluster_state.h"
+#include "remote/plan.h"
+#include "verbs/recover/recover_scope.h"
+#include "verbs/recover/recover_sides.h"
+
+/* How far an interrupted recovery has come. */
+enum recovery_stage {
+	RECOVERY_DISCARDING, /* the choice of the host is final */
+	RECOVERY_RESYNCING,  /* DRBD has fixed the direction, and nothing is left to discard */
+};
+
+struct recovery {
+	struct scope scope;
+	struct side sides[2];
+	const struct side *kept, *discarded;
+	struct plan plan;
+};
+
+/* The host that is kept, if the service has a record of this stage; otherwise NULL. */
+const char *recovery_read_record(const struct cluster_service *service, enum recovery_stage stage);
+
+/* The same for the first user that has such a record. */
+const char *recovery_find_record(const struct scope *scope, enum recovery_stage stage);
+
+/* Adds the steps up to the reconnection. */
+void recovery_plan_discard(struct recovery *recovery);
+
+/* Adds the remaining steps, which change no data. */
+void recovery_plan_resync(struct recovery *recovery);
+
+#endif
