@@ -27,12 +27,13 @@
 #include "base/file.h"
 #include "base/helper.h"
 #include "base/xml.h"
+#include "guest/firmware_file.h"
 #include "guest/guest_status.h"
 #include "libvirt/virt_helper.h"
 #include "libvirt/virt_xml.h"
 
-/* UEFI's variables have half a megabyte, on other processors up to 64. */
-#define FIRMWARE_MAX (128 << 20)
+/* How long the firmware may take to complete a write of its variables, in ms. */
+#define FIRMWARE_TIMEOUT 45000
 
 /* How long libvirt may take to end a backup, and a guest to be thawed, in ms. */
 #define END_TIMEOUT   20000
@@ -78,21 +79,16 @@ static int write_file(const char *folder, const char *name, const char *text, si
 	return file_write(path, text, size, 0600);
 }
 
-/* Copies a file that the guest may change: until two looks at it are the same. 0 or -errno. */
+/* Copies a file that the guest may change, but never in the middle of a change. 0 or -errno. */
 static int copy_file(const char *from, const char *folder, const char *name)
 {
-	size_t size, before_size = 0;
-	auto_free char *text = file_text_of_others(from, FIRMWARE_MAX, &size);
+	enum firmware_item item =
+		strcmp(name, FIRMWARE_VARIABLES_NAME) == 0 ? FIRMWARE_VARIABLES : FIRMWARE_TPM;
+	struct deadline deadline = deadline_in(FIRMWARE_TIMEOUT);
+	auto_firmware_file struct firmware_file file = { 0 };
+	int r = firmware_file_await(&file, item, from, &deadline);
 
-	for (int i = 0; text && i < 10; i++) {
-		auto_free char *before = text;
-
-		before_size = size;
-		text = file_text_of_others(from, FIRMWARE_MAX, &size);
-		if (text && size == before_size && memcmp(text, before, size) == 0)
-			return write_file(folder, name, text, size);
-	}
-	return text ? -EBUSY : -errno;
+	return r < 0 ? r : write_file(folder, name, file.data, file.size);
 }
 
 static void add_rest(const struct domain_rest *rest, void *data)
@@ -399,7 +395,8 @@ static int do_begin(virDomainPtr domain, const struct virt_request *request)
 	add_names(&list, "disk", backup.disks);
 	add_names(&list, "shared", backup.shared);
 	r = write_rest(definition, running, request->argument, &list, &what);
-	return r < 0 ? helper_answer(-r, "its %s cannot be copied: %s", what, strerror(-r))
+	return r < 0 ? helper_answer(
+			       -r, "its %s cannot be copied: %s", what, firmware_file_error(r))
 		     : helper_answer(0, "%s", list.text);
 }
 
