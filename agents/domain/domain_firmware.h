@@ -12,9 +12,12 @@
 #include "base/deadline.h"
 #include "domain.h"
 
-/* Writes the files of the VM that `file` defines. Returns 0, or -errno and the reason. */
+/*
+ * Writes the files of the VM that `file` defines, after another attempt at a last save that has
+ * failed. Returns 0, or -errno and the reason.
+ */
 int domain_firmware_restore(struct domain *domain, const char *store, const char *file,
-	const struct deadline *deadline);
+	const char *name, const struct deadline *deadline);
 
 /* True if the replicator runs for this store, and has no problem. */
 bool domain_firmware_is_replicated(const char *store, const char *name);
@@ -27,8 +30,9 @@ int domain_firmware_replicate(struct domain *domain, const char *store, const ch
 	const struct deadline *deadline);
 
 /*
- * Has the replicator save once more and end, so that the store's DRBD resource can be demoted. One
- * that writes to the store `except` (or NULL) continues. Errors are only logged.
+ * Ends the replicator, so that the store's DRBD resource can be demoted. One that writes to the
+ * store `except` (or NULL) continues. If this node was the store's last writer, the last changes
+ * are saved, also without a replicator. Errors are only logged.
  */
 void domain_firmware_stop(const struct domain *domain, const char *except, const char *name,
 	const struct deadline *deadline);

@@ -530,7 +530,7 @@ static int start_from(struct domain *domain, const char *path, const char *name,
 	}
 	domain_firmware_stop(domain, NULL, name, deadline); /* of a guest that ended by itself */
 	if (guest.firmware_store && domain_firmware_restore(domain, guest.firmware_store,
-					    guest.claim.config, deadline) < 0)
+					    guest.claim.config, name, deadline) < 0)
 		r = DOMAIN_REFUSED;
 	else
 		r = restore_or_create(domain, path, deadline, ret_notes);

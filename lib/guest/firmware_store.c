@@ -6,6 +6,7 @@
 #include <endian.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -222,6 +223,33 @@ static int write_slot(
 	if (r == 0)
 		*copy = describe_slot(store->image + offset, slot);
 	return r;
+}
+
+struct firmware_copy firmware_store_older_copy(
+	const struct firmware_store *store, enum firmware_item item)
+{
+	int slot = !store->copy[item].slot;
+	const char *begin = store->image + slot_offset(item, slot);
+	struct header header;
+
+	memcpy(&header, begin, sizeof(header));
+	if (!is_valid(&header, begin + FIRMWARE_BLOCK, item))
+		return (struct firmware_copy){ 0 };
+	return describe_slot(begin, slot);
+}
+
+char *firmware_digest(const char *data, size_t size, char ret[FIRMWARE_DIGEST_MAX])
+{
+	uint8_t digest[SHA256_DIGEST_SIZE];
+	struct sha256_ctx hash;
+
+	sha256_init(&hash);
+	if (size)
+		digest_update(&hash, data, size);
+	digest_finish(&hash, digest);
+	for (size_t i = 0; i < sizeof(digest); i++)
+		snprintf(ret + 2 * i, 3, "%02x", digest[i]);
+	return ret;
 }
 
 bool firmware_store_has(

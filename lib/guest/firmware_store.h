@@ -63,6 +63,14 @@ int firmware_store_parse(const char *image, struct firmware_copy ret[FIRMWARE_IT
 int firmware_store_open(struct firmware_store *ret, const char *path);
 void firmware_store_close(struct firmware_store *store);
 
+/* The copy in the item's other slot. Its `data` is NULL if that slot is not valid. */
+struct firmware_copy firmware_store_older_copy(
+	const struct firmware_store *store, enum firmware_item item);
+
+/* Pure: the SHA-256 of a file in hexadecimal, which identifies a copy. Returns `ret`. */
+#define FIRMWARE_DIGEST_MAX 65
+char *firmware_digest(const char *data, size_t size, char ret[FIRMWARE_DIGEST_MAX]);
+
 /* True if the store's copy is this file. */
 bool firmware_store_has(
 	const struct firmware_store *store, const char *name, const char *data, size_t size);

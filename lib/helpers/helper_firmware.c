@@ -2,8 +2,9 @@
 /*
  * firmware: copies a VM's UEFI variables and TPM state between their files and its firmware store
  * (firmware_store.h). The agent's request has an action, the store, and then:
- * - restore: the VM's definition. Writes the files, before the VM starts.
+ * - restore: the VM's definition. Writes the files, before the VM starts. Answers warnings.
  * - replicate: the VM's name, its qemu process, and the name of a record. Starts the replicator.
+ * - finish: the name of the record. Does the last save, if the replicator has not done it.
  *
  * From a shell, "firmware get STORE NAME" prints a file, and "firmware put STORE NAME" saves
  * standard input.
@@ -19,6 +20,8 @@
 #include "base/process.h"
 #include "base/xml.h"
 #include "firmware/firmware_replicator.h"
+#include "firmware/firmware_restore.h"
+#include "guest/firmware_check.h"
 #include "guest/firmware_store.h"
 #include "guest/guest_status.h"
 #include "libvirt/virt_files.h"
@@ -97,10 +100,11 @@ static bool find_path(struct definition *definition, enum firmware_item item,
 	return firmware->has_variables;
 }
 
-/* The store always wins. If it has no copy yet, this node's file stays. */
+/* If the store has no copy yet, this node's file stays. */
 static int restore_files(const struct firmware_store *store, struct definition *definition)
 {
 	const struct domain_firmware *firmware = &definition->firmware;
+	char warnings[FIRMWARE_ITEMS][REASON_MAX] = { "" };
 
 	for (int item = 0; item < FIRMWARE_ITEMS; item++) {
 		const struct firmware_copy *copy = &store->copy[item];
@@ -114,11 +118,12 @@ static int restore_files(const struct firmware_store *store, struct definition *
 				firmware_item_title(item));
 		if (!copy->data || !find_path(definition, item, copy, path))
 			continue;
-		r = virt_write_firmware_file(firmware, path, copy->data, copy->size, FILE_TO_OWNER);
+		r = firmware_restore(store, item, firmware, path, warnings[item]);
 		if (r < 0)
-			return helper_answer(-r, "cannot write '%s': %s", path, strerror(-r));
+			return helper_answer(-r, "%s", warnings[item]);
 	}
-	return helper_answer(0, "restored");
+	return helper_answer(
+		0, "restored\t%s\t%s", warnings[FIRMWARE_VARIABLES], warnings[FIRMWARE_TPM]);
 }
 
 static int do_restore(const char *store_path, const char *file)
@@ -142,7 +147,7 @@ static int do_restore(const char *store_path, const char *file)
 static int do_replicate(const char *store, const char *name, const char *qemu, const char *record)
 {
 	static struct replicator_settings settings;
-	struct replicator_file *variables = &settings.file[FIRMWARE_VARIABLES];
+	struct firmware_place *variables = &settings.file[FIRMWARE_VARIABLES];
 	struct definition definition = { 0 };
 	char path[PATH_MAX];
 	const char *why;
@@ -170,6 +175,14 @@ static int do_replicate(const char *store, const char *name, const char *qemu, c
 	return helper_answer(0, "started");
 }
 
+static int do_finish(const char *record)
+{
+	char problem[REASON_MAX];
+	int r = replicator_finish(record, problem);
+
+	return r < 0 ? helper_answer(-r, "%s", problem) : helper_answer(0, "finished");
+}
+
 /* Returns NULL, or why it has failed. */
 static const char *get_file(const struct firmware_store *store, const char *name)
 {
@@ -188,11 +201,17 @@ static const char *put_file(struct firmware_store *store, const char *name)
 {
 	static char data[FIRMWARE_FILE_MAX + 1];
 	size_t size = fread(data, 1, sizeof(data), stdin);
+	struct firmware_check check = firmware_check(firmware_item_by_name(name), data, size);
 	int r;
 
 	if (ferror(stdin) || size == 0)
 		return "standard input is empty or cannot be read";
 	r = firmware_store_save(store, name, data, size);
+	/* It may be the only copy of an imported VM, so it is not refused. */
+	if (r == 0 && firmware_is_torn(&check))
+		fprintf(stderr,
+			"firmware: '%s' is saved, but is incomplete: a start prefers an intact copy\n",
+			name);
 	return r < 0 ? firmware_store_error(r) : NULL;
 }
 
@@ -234,5 +253,7 @@ int main(int argc, char **argv)
 		return do_restore(fields[1], fields[2]);
 	if (strcmp(fields[0], "replicate") == 0)
 		return do_replicate(fields[1], fields[2], fields[3], fields[4]);
+	if (strcmp(fields[0], "finish") == 0)
+		return do_finish(fields[2]);
 	return helper_answer(EPROTO, "the request is malformed");
 }

@@ -230,6 +230,7 @@ figures_of_agents() {
 	says troubleshooting "Pacemaker keeps only $reason bytes"
 	slot=$((1 << $(after 'define FIRMWARE_SLOT \(\(size_t\)1 <<' <lib/guest/firmware_store.h)))
 	says virtual-machines "a DRBD resource of $(($(after 'define FIRMWARE_STORE_SIZE' <lib/guest/firmware_store.h) * slot >> 20)) MiB"
+	says virtual-machines "up to $(const lib/helpers/firmware/firmware_replaced.h FIRMWARE_REPLACED_MAX) copies"
 	says virtual-machines "can be up to $((slot / 1024 - $(const lib/guest/firmware_store.h FIRMWARE_BLOCK 1024))) KiB"
 	says virtual-machines "is left ($(const lib/base/deadline.c RESERVE_MAX 1000) s at most)"
 	says live-migration "allows $(const $moves FIRST_DOWNTIME) ms for these changes at first, $(const $moves SECOND_DOWNTIME) ms"

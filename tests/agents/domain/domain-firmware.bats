@@ -10,6 +10,7 @@ load ../../support/uefi.bash
 HELPER=/usr/libexec/relevo/firmware
 VARIABLES=/var/lib/libvirt/qemu/nvram/guest_VARS.fd
 TPM=/var/lib/libvirt/swtpm/$UUID/tpm2/tpm2-00.permall
+TEMPLATE=/usr/share/OVMF/OVMF_VARS_4M.fd
 EMULATOR="<tpm model='tpm-crb'><backend type='emulator' version='2.0'/></tpm>"
 
 setup_file() {
@@ -35,7 +36,7 @@ teardown() {
 }
 
 forget_files() {
-	rm -rf $VARIABLES /var/lib/libvirt/swtpm
+	rm -rf $VARIABLES* /var/lib/libvirt/swtpm
 }
 
 disk_bytes() {
@@ -62,6 +63,55 @@ write_variables() { # TEXT
 
 store_has() { # TEXT
 	[ "$($HELPER get "$store" nvram | head -c ${#1})" = "$1" ]
+}
+
+# The same VM with OVMF's real template, for tests/support/flash.py.
+flash_guest() { # [DEVICES]
+	idle_guest "${1-}"
+	cp $TEMPLATE "$BATS_TEST_TMPDIR/template"
+}
+
+flash() { # ACTION ARGUMENT...
+	python3 -B "$TESTS/support/flash.py" "${file-$VARIABLES}" "$@"
+}
+
+is_stored() { # [FILE]
+	$HELPER get "$store" nvram | cmp -s - "${1-$VARIABLES}"
+}
+
+store_contains() { # TEXT
+	$HELPER get "$store" nvram | grep -a "$1" >/dev/null
+}
+
+bytes_read() {
+	awk '$1 == "rchar:" { print $2 }' "/proc/$(replicator)/io"
+}
+
+has_read() { # BYTES
+	(($(bytes_read) >= $1))
+}
+
+# Changes the variables, and waits until the replicator has read them.
+flash_and_wait() { # ACTION ARGUMENT...
+	local pid before
+	pid=$(replicator)
+	kill -STOP "$pid"
+	flash "$@"
+	before=$(bytes_read)
+	kill -CONT "$pid"
+	until_true 10 has_read $((before + 2 * $(stat -c %s $VARIABLES))) # twice, so it has judged them
+}
+
+power_off() {
+	virsh -q -c qemu:///system destroy guest
+}
+
+# Writes the template with these variables to a file, and prints its path.
+variables_with() { # TEXT...
+	local file=$BATS_TEST_TMPDIR/with-${*: -1}
+	cp $TEMPLATE "$file"
+	flash add "$@"
+	echo "$file"
 }
 
 # bats test_tags=night
@@ -163,4 +213,212 @@ store_has() { # TEXT
 		[ "$(cksum <"${row%%:*}")" = "$before" ]
 	done
 	run -7 "$DOMAIN" monitor
+}
+
+@test "no state in the middle of a write is saved, while the VM runs or at its stop" {
+	flash_guest
+	run -0 "$DOMAIN" start
+	flash add entry
+	until_true 5 is_stored
+	cp $VARIABLES "$BATS_TEST_TMPDIR/good"
+	flash_and_wait compact 100 # like the template, but for the unfinished write
+	is_stored "$BATS_TEST_TMPDIR/good"
+	run -0 "$DOMAIN" monitor
+	flash resume
+	until_true 5 is_stored
+	cp $VARIABLES "$BATS_TEST_TMPDIR/good"
+	for row in "tear half" "compact 40"; do
+		kill -STOP "$(replicator)"
+		# shellcheck disable=SC2086 # two arguments
+		flash $row
+		kill -CONT "$(replicator)"
+		run -0 "$DOMAIN" stop
+		[[ $output == *"$VARIABLES"* ]] || fail "$row: no warning: $output"
+		run -0 "$DOMAIN" start
+		cmp $VARIABLES "$BATS_TEST_TMPDIR/good"
+	done
+}
+
+@test "a VM that never pauses its writes is saved, with few reads" {
+	flash_guest
+	run -0 "$DOMAIN" start
+	before=$(bytes_read) begin=$SECONDS
+	python3 -B "$TESTS/support/flash.py" $VARIABLES steady 3>&- &
+	writer=$!
+	until_true 10 has_read $((before + 1000000))
+	until_true 10 store_contains steady
+	kill $writer # fails if it has ended
+	((($(bytes_read) - before) >> 20 <= 10 * (SECONDS - begin + 1)))
+}
+
+# bats test_tags=night
+@test "an empty store gets no torn file, which is reported; a new template is saved" {
+	flash_guest
+	OCF_RESKEY_firmware_store= run -0 "$DOMAIN" start
+	flash add entry
+	flash compact 0
+	run -0 "$DOMAIN" reload-agent
+	is_degraded() { [ "$("$DOMAIN" monitor >&2; echo $?)" = 190 ]; }
+	until_true 15 is_degraded
+	run -1 $HELPER get "$store" nvram
+	flash resume
+	until_true 5 is_stored
+	until_true 5 "$DOMAIN" monitor
+	for template in /usr/share/OVMF/OVMF_VARS*.fd; do
+		dd if="$template" of=$VARIABLES status=none
+		until_true 10 is_stored
+	done
+	qemu-img convert -f raw -O qcow2 -o cluster_size=4096 $TEMPLATE "$BATS_TEST_TMPDIR/qcow2"
+	dd if="$BATS_TEST_TMPDIR/qcow2" of=$VARIABLES status=none
+	until_true 10 is_stored
+}
+
+@test "a stop saves what a dead replicator has missed, unless another node has written since" {
+	flash_guest "$EMULATOR"
+	run -0 "$DOMAIN" start
+	virsh -q -c qemu:///system suspend guest
+	kill_and_wait "$(replicator)"
+	flash add "before the pause"
+	run -0 "$DOMAIN" stop
+	is_stored
+
+	run -0 "$DOMAIN" start
+	kill_and_wait "$(replicator)"
+	flash add "before the power-off"
+	power_off
+	printf '\1' | dd of=$TPM bs=1 seek=100 conv=notrunc status=none
+	cp $TPM "$BATS_TEST_TMPDIR/tpm"
+	run -0 "$DOMAIN" stop
+	is_stored
+	$HELPER get "$store" tpm2-00.permall | cmp - "$BATS_TEST_TMPDIR/tpm"
+
+	flash_guest
+	run -0 "$DOMAIN" start
+	kill_and_wait "$(replicator)"
+	flash add outdated
+	power_off
+	$HELPER put "$store" nvram <"$(variables_with elsewhere)"
+	run -0 "$DOMAIN" stop
+	[[ $output == *"$VARIABLES"* ]] || fail "no warning: $output"
+	run -0 "$DOMAIN" stop
+	is_stored "$BATS_TEST_TMPDIR/with-elsewhere"
+}
+
+@test "a last save that fails is reported, and repeated by the next start but by no other stop" {
+	flash_guest
+	run -0 "$DOMAIN" start
+	kill_and_wait "$(replicator)"
+	flash add late
+	power_off
+	mv "$store" "$store.away"
+	run -0 "$DOMAIN" stop
+	[[ $output == *"$store"* ]] || fail "no warning: $output"
+	mv "$store.away" "$store"
+	run -0 "$DOMAIN" stop
+	is_stored $TEMPLATE
+	run -0 "$DOMAIN" start
+	grep -qa late $VARIABLES
+	is_stored
+}
+
+@test "after a power cut the node's file is kept, and outdated files do not displace it" {
+	flash_guest
+	run -0 "$DOMAIN" start
+	kill_and_wait "$(replicator)"
+	flash add unsaved
+	power_off
+	rm /run/relevo/domain-guest*
+	run -0 "$DOMAIN" start
+	[[ $output == *"$VARIABLES.replaced"* ]] || fail "no warning: $output"
+	cmp $VARIABLES $TEMPLATE
+	grep -qa unsaved $VARIABLES.replaced
+	run -0 "$DOMAIN" stop
+	for round in 1 2 3 4 5 6 7; do
+		$HELPER put "$store" nvram <"$(variables_with "round$round")"
+		run -0 $HELPER < <(printf '%s\n' restore "$store" "$OCF_RESKEY_config")
+		is_stored
+	done
+	grep -qa round6 $VARIABLES.replaced
+	grep -qa unsaved $VARIABLES.replaced.4
+	[ ! -e $VARIABLES.replaced.5 ]
+}
+
+@test "a torn copy in the store does not replace an intact file, and a broken one is never started" {
+	flash_guest
+	old=$(variables_with one) new=$(variables_with one two) other=$(variables_with other)
+	cp "$new" "$BATS_TEST_TMPDIR/erased"
+	file=$BATS_TEST_TMPDIR/erased flash compact 0
+	$HELPER put "$store" nvram <"$BATS_TEST_TMPDIR/erased"
+	run -1 --separate-stderr "$DOMAIN" start
+	reason_has "damaged"
+	cp "$other" $VARIABLES
+	run -0 "$DOMAIN" start
+	is_stored "$other"
+	run -0 "$DOMAIN" stop
+	$HELPER put "$store" nvram <"$new"
+	$HELPER put "$store" nvram <"$BATS_TEST_TMPDIR/erased"
+	# This node's file, and which one is used. The store's other slot is $new.
+	for row in "$old:$new" "$BATS_TEST_TMPDIR/erased:$new" "$other:$other"; do
+		cp "${row%:*}" $VARIABLES
+		run -0 $HELPER < <(printf '%s\n' restore "$store" "$OCF_RESKEY_config")
+		cmp $VARIABLES "${row#*:}"
+	done
+	cmp $VARIABLES.replaced "$new"
+}
+
+@test "a replicator with the record of release 0.19.0 is replaced by the first monitor" {
+	flash_guest
+	run -0 "$DOMAIN" start
+	pid=$(replicator)
+	kill -STOP "$pid"
+	sed -i -E '/^(qemu|variables\.[a-z]*)=/d' /run/relevo/domain-guest.replicator
+	flash add upgraded
+	run -0 "$DOMAIN" monitor
+	has_exited "$pid"
+	is_stored
+}
+
+@test "a backup waits for the end of a compaction" {
+	flash_guest
+	run -0 "$DOMAIN" start
+	flash add entry
+	flash compact 100
+	mkdir "$BATS_TEST_TMPDIR/backups"
+	strace -f -qq -e trace=openat -o "$BATS_TEST_TMPDIR/calls" relevo backup guest "$BATS_TEST_TMPDIR/backups" \
+		>"$BATS_TEST_TMPDIR/path" 3>&- &
+	backup=$!
+	has_read_thrice() { (($(grep -c '"guest_VARS.fd", O_RDONLY|O_NONBLOCK' "$BATS_TEST_TMPDIR/calls") >= 3)); }
+	until_true 20 has_read_thrice
+	flash resume
+	wait $backup
+	cmp -n 262144 "$(cat "$BATS_TEST_TMPDIR/path")/nvram" $VARIABLES
+}
+
+# bats test_tags=night
+@test "the store has no state from the middle of a real compaction, and the VM boots from its result" {
+	"$TESTS/lab/uefi-guest" "$disk" "$disk.2"
+	plain_definition guest "$disk" "$disk.2" | with_firmware $UUID |
+		sed "s|<os firmware.*</firmware>|<os><loader readonly='yes' type='pflash'>${TEMPLATE/VARS/CODE}</loader><nvram template='$TEMPLATE'/>|" \
+			>"$OCF_RESKEY_config"
+	full=$(variables_with survivor)
+	file=$full flash fill
+	$HELPER put "$store" nvram <"$full"
+	run -0 "$DOMAIN" start
+	# The first byte of the write queue is 0xff before the compaction, and 0xf8 after it.
+	queue() { od -An -tx1 -j $((0x41020)) -N1 | tr -d ' '; }
+	sample() {
+		queue <$VARIABLES >>"$BATS_TEST_TMPDIR/local"
+		$HELPER get "$store" nvram >"$BATS_TEST_TMPDIR/sample"
+		queue <"$BATS_TEST_TMPDIR/sample" >>"$BATS_TEST_TMPDIR/stored"
+		has_counted 1 2
+	}
+	until_true 600 sample
+	echo "# the replicator has read $(($(bytes_read) >> 20)) MiB" >&3
+	grep -qx fc "$BATS_TEST_TMPDIR/local"
+	[ "$(uniq "$BATS_TEST_TMPDIR/stored" | xargs)" = "ff f8" ]
+	run -0 "$DOMAIN" stop
+	forget_files
+	run -0 "$DOMAIN" start
+	booted_with_state 2 1
+	grep -qa survivor $VARIABLES
 }
