@@ -7,6 +7,8 @@ load ../../support/node.bash
 load ../../support/guests.bash
 load ../../support/uefi.bash
 
+export FULL_REASONS=1
+DOMAIN=$AS_PACEMAKER/domain
 HELPER=/usr/libexec/relevo/firmware
 VARIABLES=/var/lib/libvirt/qemu/nvram/guest_VARS.fd
 TPM=/var/lib/libvirt/swtpm/$UUID/tpm2/tpm2-00.permall
@@ -14,8 +16,7 @@ TEMPLATE=/usr/share/OVMF/OVMF_VARS_4M.fd
 EMULATOR="<tpm model='tpm-crb'><backend type='emulator' version='2.0'/></tpm>"
 
 setup_file() {
-	export OCF_ROOT=/usr/lib/ocf OCF_RESKEY_force_stop=1 OCF_RESOURCE_INSTANCE=guest OCF_RESKEY_crm_feature_set=3.16.2
-	export OCF_RESKEY_CRM_meta_interval=10000 OCF_RESKEY_CRM_meta_timeout=120000
+	export OCF_RESKEY_force_stop=1 OCF_RESOURCE_INSTANCE=guest META_interval=10000 META_timeout=120000
 	start_libvirtd
 }
 
@@ -149,7 +150,7 @@ variables_with() { # TEXT...
 @test "a healthy monitor starts no program; a dead replicator is replaced by a monitor and by a stop" {
 	idle_guest
 	run -0 "$DOMAIN" start
-	run -0 strace -f -qq -e trace=execve,clone,clone3,fork,vfork -o "$BATS_TEST_TMPDIR/calls" "$DOMAIN" monitor
+	UNDER="strace -f -qq -e trace=execve,clone,clone3,fork,vfork -o $BATS_TEST_TMPDIR/calls" run -0 "$DOMAIN" monitor
 	[ "$(wc -l <"$BATS_TEST_TMPDIR/calls")" = 1 ]
 	for action in monitor stop; do
 		kill_and_wait "$(replicator)"
