@@ -6,6 +6,7 @@
 #include "verbs/add/add_image.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <jansson.h>
 #include <stdbool.h>
 #include <stdlib.h>
@@ -22,6 +23,7 @@
 #include "cli/message.h"
 #include "cli/words.h"
 #include "guest/image.h"
+#include "guest/image_source.h"
 #include "verbs/add/add_context.h"
 
 #define SECTOR    512
@@ -95,17 +97,6 @@ static enum exit_code check_raw(const char *path, long long size)
 		return cli_error(0, "download it again",
 			"'%s' is truncated: a partition ends beyond it", path);
 	return EXIT_OK;
-}
-
-/* The arguments by which qemu-img opens a file. `format` may be NULL. */
-static const struct words *name_image(const char *path, const char *format)
-{
-	struct words *image = words_split(format ? "-f" : "");
-
-	if (format)
-		words_add(image, format);
-	words_add(image, path);
-	return image;
 }
 
 static const char *const *make_argv(const char *command, const struct words *image)
@@ -186,6 +177,21 @@ static bool is_differencing_vhd(const char *path)
 	       header[63] == VHD_DIFFERENCING;
 }
 
+bool add_is_fixed_vhd(const char *path, long long offset, long long length)
+{
+	auto_close int fd = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	unsigned char footer[VHD_FOOTER_SIZE];
+
+	if (fd < 0)
+		return false;
+	if (!length)
+		length = lseek(fd, 0, SEEK_END);
+	return length > VHD_FOOTER_SIZE &&
+	       pread(fd, footer, sizeof(footer), offset + length - VHD_FOOTER_SIZE) ==
+		       VHD_FOOTER_SIZE &&
+	       image_is_fixed_vhd(footer, length);
+}
+
 /* This opens no backing file. Reports a failure, and returns NULL. */
 static json_t *read_info(const char *name, const struct words *image)
 {
@@ -244,12 +250,12 @@ static enum exit_code check_reference(
 	return EXIT_OK;
 }
 
-static enum exit_code check_layer(
-	struct add *add, const struct disk_source *source, const char *path, const json_t *info)
+static enum exit_code check_layer(struct add *add, const struct disk_source *source,
+	const struct image_source *layer, const json_t *info)
 {
+	const char *path = layer->path;
 	const json_t *details = json_object_get(json_object_get(info, "format-specific"), "data");
 	const json_t *extents = json_object_get(details, "extents");
-	const char *format = get_string(info, "format");
 	enum exit_code code = check_reference(add, source, get_string(details, "data-file"));
 	struct stat status;
 
@@ -263,40 +269,79 @@ static enum exit_code check_layer(
 	if (json_is_true(json_object_get(info, "encrypted")))
 		return cli_error(
 			0, "qemu-img convert decrypts it", "the image '%s' is encrypted", path);
-	if (!format || strcmp(format, "raw") == 0)
+	if (strcmp(layer->format, "raw") == 0 ||
+		(strcmp(layer->format, "vpc") == 0 && add_is_fixed_vhd(path, 0, 0)))
 		return check_raw(path, get_size(info));
 	if (stat(path, &status) < 0 || !S_ISREG(status.st_mode))
 		return EXIT_OK;
 	if (is_differencing_vhd(path))
 		return cli_error(0, "delete the VM's checkpoints in Hyper-V, which merges them",
 			"'%s' has only the changes to another disk", path);
-	return check_data(path, name_image(path, format), info, status.st_size);
+	return check_data(path, image_source_arguments(layer), info, status.st_size);
 }
 
-/* Checks the image and each of its backing files, and notes its format and size. */
+static const struct words *open_image(const struct image_source *image)
+{
+	const struct words *arguments = image_source_arguments(image);
+
+	if (!arguments)
+		cli_error(0, "copy it to a file first", "cannot read all of the VHD '%s'",
+			image->path);
+	return arguments;
+}
+
+/* Finds the format if it is unknown, and reads the image in that format. NULL after a failure. */
+static json_t *read_layer(struct image_source *layer, bool is_backing_file)
+{
+	const struct words *arguments;
+
+	/* qemu probes only the beginning of a file, and so takes a fixed VHD for a raw disk. */
+	if (!layer->format && !is_backing_file && add_is_fixed_vhd(layer->path, 0, 0))
+		layer->format = "vpc";
+	if (!layer->format) {
+		struct words path = { 0 };
+		json_auto_t *info = NULL;
+
+		words_add(&path, layer->path);
+		info = read_info(layer->path, &path);
+		if (!info)
+			return NULL;
+		layer->format = get_string(info, "format") ? get_string(info, "format") : "raw";
+	}
+	arguments = open_image(layer);
+	return arguments ? read_info(layer->path, arguments) : NULL;
+}
+
+/* Checks the image and each of its backing files, and notes its format, size and arguments. */
 static enum exit_code check_chain(struct add *add, struct disk_source *source)
 {
-	const char *path = source->path, *format = source->format;
+	struct image_source layer = { .path = source->path, .format = source->format };
+	struct image_source whole = layer;
+	const struct words *arguments;
 
-	for (int depth = 0; path; depth++) {
-		json_auto_t *info =
-			depth < CHAIN_MAX ? read_info(path, name_image(path, format)) : NULL;
+	for (int depth = 0; layer.path; depth++) {
+		json_auto_t *info = depth < CHAIN_MAX ? read_layer(&layer, depth > 0) : NULL;
 
 		if (depth == CHAIN_MAX)
 			return cli_error(0, "qemu-img convert makes one image of them",
 				"'%s' has more than %d backing files", source->name, CHAIN_MAX - 1);
-		if (!info || check_layer(add, source, path, info) != EXIT_OK)
+		if (!info || check_layer(add, source, &layer, info) != EXIT_OK)
 			return EXIT_REFUSED;
 		if (depth == 0) {
-			source->format =
-				get_string(info, "format") ? get_string(info, "format") : "raw";
+			whole.format = source->format = layer.format;
 			source->size = get_size(info);
 			source->snapshot = get_string(
 				json_array_get(json_object_get(info, "snapshots"), 0), "name");
 		}
-		path = get_string(info, "full-backing-filename");
-		format = get_string(info, "backing-filename-format");
+		if (strcmp(layer.format, "vpc") == 0)
+			whole.vhd_depth = depth;
+		layer.path = get_string(info, "full-backing-filename");
+		layer.format = get_string(info, "backing-filename-format");
 	}
+	arguments = open_image(&whole);
+	if (!arguments)
+		return EXIT_REFUSED;
+	source->arguments = *arguments;
 	return EXIT_OK;
 }
 

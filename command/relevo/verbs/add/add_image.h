@@ -3,11 +3,16 @@
 #ifndef RELEVO_ADD_IMAGE_H
 #define RELEVO_ADD_IMAGE_H
 
+#include <stdbool.h>
+
 #include "cli/message.h"
 #include "verbs/add/add_context.h"
 
 /* The last byte of the disk type in the header of a VHD that has only the changes to another. */
 #define VHD_DIFFERENCING 4
+
+/* True if these bytes of a file are a fixed VHD. With `length` 0 it is the whole file. */
+bool add_is_fixed_vhd(const char *path, long long offset, long long length);
 
 /* Adds a disk for each image of --image, or refuses one. */
 enum exit_code add_read_images(struct add *add);

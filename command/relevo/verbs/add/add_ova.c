@@ -20,6 +20,7 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
+#include "guest/image_source.h"
 #include "guest/ovf.h"
 #include "verbs/add/add_context.h"
 #include "verbs/add/add_image.h"
@@ -155,19 +156,6 @@ static const char *probe_format(const unsigned char start[TAR_BLOCK])
 	return "raw";
 }
 
-/* In qemu's options a comma is written twice. */
-static const char *escape_commas(const char *text)
-{
-	char *escaped = arena_alloc(2 * strlen(text) + 1), *at = escaped;
-
-	for (; *text; text++) {
-		*at++ = *text;
-		if (*text == ',')
-			*at++ = ',';
-	}
-	return escaped;
-}
-
 static enum exit_code open_disk(
 	const struct ovf_disk *disk, const struct extent *extent, struct disk_source *ret)
 {
@@ -196,14 +184,15 @@ static enum exit_code open_disk(
 		return cli_error(0,
 			"if it is compressed, unpack the package and the disk, and import the .ovf file",
 			"the disk '%s' is truncated, or has an unknown format", disk->file);
-	words_add(&ret->arguments, "--image-opts");
-	words_add(&ret->arguments,
-		arena_printf(
-			"driver=%s,%sfile.driver=raw,file.offset=%lld,file.size=%lld,file.file.driver=file,file.file.filename=%s",
-			ret->format,
-			strcmp(ret->format, "vpc") == 0 ? "force_size_calc=current_size," : "",
-			extent->offset, (extent->size + TAR_BLOCK - 1) / TAR_BLOCK * TAR_BLOCK,
-			escape_commas(extent->path)));
+	if (strcmp(ret->format, "raw") == 0 &&
+		add_is_fixed_vhd(extent->path, extent->offset, extent->size))
+		ret->format = "vpc";
+	ret->arguments = *image_source_arguments(&(struct image_source){
+		.path = extent->path,
+		.format = ret->format,
+		.offset = extent->offset,
+		.length = (extent->size + TAR_BLOCK - 1) / TAR_BLOCK * TAR_BLOCK,
+	});
 	return add_check_packaged_image(ret, extent->size);
 }
 
