@@ -44,9 +44,13 @@ int guest_xml_read(const char *text, size_t size, struct guest_xml *ret)
 	document = xml_read(text, size);
 	devices = xml_child(xmlDocGetRootElement(document), "devices");
 	ret->count = 0;
-	for (const xmlNode *disk = xml_child(devices, "disk"); disk && ret->count < GUEST_XML_DISKS;
-		disk = xml_next(disk, "disk"))
+	xml_each (disk, devices, "disk") {
+		if (ret->count == GUEST_XML_DISKS) {
+			xmlFreeDoc(document);
+			return -E2BIG;
+		}
 		read_disk(disk, &ret->disks[ret->count++]);
+	}
 	xmlFreeDoc(document);
 	memcpy(ret->name, domain.name, sizeof(ret->name));
 	memcpy(ret->uuid, domain.uuid, sizeof(ret->uuid));

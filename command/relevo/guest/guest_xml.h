@@ -28,7 +28,7 @@ struct guest_xml {
 	int count;
 };
 
-/* Parses a definition. CDs count as disks. Returns 0 or -EBADMSG. */
+/* Parses a definition. CDs count as disks. Returns 0, -EBADMSG, or -E2BIG for too many. */
 int guest_xml_read(const char *text, size_t size, struct guest_xml *ret);
 
 /*

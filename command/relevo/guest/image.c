@@ -19,6 +19,7 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "cli/progress.h"
+#include "cli/words.h"
 
 #define ARGUMENTS_MAX 128
 #define SUMS_MAX      (1 << 20)
@@ -63,8 +64,11 @@ int image_copy(const char *label, const char *const arguments[], char why[REASON
 	struct deadline deadline = deadline_in(FOREVER);
 	int r;
 
-	for (int i = 0; arguments[i] && i < ARGUMENTS_MAX - 4; i++)
+	for (int i = 0; arguments[i]; i++) {
+		if (i == ARGUMENTS_MAX - 4)
+			return explain_failure(-E2BIG, &child, "qemu-img", why);
 		argv[i + 3] = arguments[i];
+	}
 	r = child_run(&child, &deadline);
 	r = explain_failure(r, &child, "qemu-img", why);
 	if (r < 0 && isatty(STDERR_FILENO) && progress.next > 0 && progress.next <= 100)
@@ -111,19 +115,20 @@ static int run_sha256sum(const char *directory, const char *const argv[], char *
 
 int image_write_sums(const char *directory, char why[REASON_MAX])
 {
-	const char *argv[ARGUMENTS_MAX] = { "sha256sum", "--" };
+	struct words *argv = words_split("sha256sum --");
 	struct dirent **names = NULL;
-	int count = scandir(directory, &names, NULL, alphasort), used = 2, r;
+	int count = scandir(directory, &names, NULL, alphasort), r;
 	auto_free char *text = NULL;
 	char path[PATH_MAX];
 	size_t size;
 
 	r = count < 0 ? -errno : 0;
 	for (int i = 0; i < count; i++)
-		if (names[i]->d_name[0] != '.' && used < ARGUMENTS_MAX - 1)
-			argv[used++] = names[i]->d_name;
+		if (names[i]->d_name[0] != '.')
+			words_add(argv, names[i]->d_name);
+	words_add(argv, NULL);
 	if (r == 0)
-		r = run_sha256sum(directory, argv, &text, &size, why);
+		r = run_sha256sum(directory, argv->word, &text, &size, why);
 	else
 		snprintf(why, REASON_MAX, "%s", strerror(-r));
 	for (int i = 0; i < count; i++)

@@ -10,6 +10,7 @@
 #include "cli/message.h"
 #include "guest/firmware_store.h"
 #include "guest/guest_firmware.h"
+#include "guest/guest_xml.h"
 #include "guest/xml_edit.h"
 #include "libvirt/virt_files.h"
 #include "libvirt/virt_xml.h"
@@ -76,6 +77,7 @@ enum exit_code add_take_devices(struct add *add, const xmlNode *domain,
 		struct add *add, const xmlNode *element, struct disk_source *ret))
 {
 	const xmlNode *devices = xml_child(domain, "devices");
+	int drives = 0;
 
 	xml_each (device, devices, NULL)
 		if (find_dependency(device))
@@ -87,6 +89,9 @@ enum exit_code add_take_devices(struct add *add, const xmlNode *domain,
 	xml_each (device, devices, "disk") {
 		struct add_disk *disk;
 
+		if (++drives > GUEST_XML_DISKS)
+			return cli_error(0, "remove some of them first",
+				"'%s' has more than %d drives", add->name, GUEST_XML_DISKS);
 		if (!add_is_disk(device))
 			continue;
 		disk = add_append_disk(add);

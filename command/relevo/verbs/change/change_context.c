@@ -8,7 +8,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/log.h"
 #include "base/value.h"
 #include "base/xml.h"
 #include "cli/arena.h"
@@ -18,11 +17,11 @@
 
 void change_describe(struct change *change, const char *what, const char *format, ...)
 {
-	char line[REASON_MAX];
+	const char *line;
 	va_list args;
 
 	va_start(args, format);
-	vsnprintf(line, sizeof(line), format, args);
+	line = arena_vprintf(format, args);
 	va_end(args);
 	fprintf(change->summary, "  %-7s ", what);
 	plain_print(change->summary, line);
