@@ -72,8 +72,8 @@ void guest_choose_machine(xmlNode *domain, const struct capabilities *hosts)
 		xml_set(type, "machine", arena_printf("pc-i440fx%s", strrchr(oldest, '-')));
 }
 
-static enum exit_code add_baseline(
-	xmlNode *cpu, const struct capabilities *hosts, const char *option)
+/* Returns NULL, or why the hosts have no baseline. */
+static const char *add_baseline(xmlNode *cpu, const struct capabilities *hosts)
 {
 	const char *self = hosts->guest->hosts[0];
 	struct host_call call = {
@@ -82,30 +82,24 @@ static enum exit_code add_baseline(
 	struct deadline deadline = deadline_in(BASELINE_MS);
 	xmlDoc *baseline;
 
-	for (int i = 0; i < hosts->guest->count; i++) {
-		if (!*hosts->cpu[i])
-			return cli_error(0, "systemctl status libvirtd",
-				"libvirt on '%s' does not describe its CPU",
-				hosts->guest->hosts[i]);
+	for (int i = 0; i < hosts->guest->count; i++)
 		call.input = arena_printf("%s%s", call.input, hosts->text[i]);
-	}
 	host_call_all(hosts->guest->self, &call, 1, &deadline);
 	baseline = call.status == 0 ? xml_read_bare(call.text, call.size) : NULL;
 	free(call.text);
 	if (!baseline)
-		return cli_error(0,
-			arena_printf("name one that both can run, such as %sWestmere", option),
+		return arena_printf(
 			"libvirt finds no CPU model that the hosts have in common: %s", call.why);
 	/* libvirt refuses to migrate a VM with invtsc, but version 9.0 leaves it in a baseline. */
 	xml_each (part, xmlDocGetRootElement(baseline), NULL)
 		if (!xml_is(part, "name", "invtsc"))
 			xml_add_copy(cpu, part);
 	xmlFreeDoc(baseline);
-	return EXIT_OK;
+	return NULL;
 }
 
-enum exit_code guest_set_cpu(
-	xmlNode *domain, const struct capabilities *hosts, const char *model, const char *option)
+/* Returns the <cpu>. With "auto" it has no model yet. */
+static xmlNode *replace_cpu(xmlNode *domain, const char *model)
 {
 	static const char *const replaced[] = { "model", "vendor", "feature", "cache",
 		"maxphysaddr" };
@@ -121,8 +115,39 @@ enum exit_code guest_set_cpu(
 	xml_set(cpu, "check",
 		strcmp(model, "qemu64") == 0 || xml_is(domain, "type", "qemu") ? "none"
 									       : "partial");
-	if (strcmp(model, "auto") == 0)
-		return add_baseline(cpu, hosts, option);
-	xml_set(xml_set_child(cpu, "model", model), "fallback", "forbid");
-	return EXIT_OK;
+	if (strcmp(model, "auto") != 0)
+		xml_set(xml_set_child(cpu, "model", model), "fallback", "forbid");
+	return cpu;
+}
+
+enum exit_code guest_set_cpu(
+	xmlNode *domain, const struct capabilities *hosts, const char *model, const char *option)
+{
+	xmlNode *cpu = replace_cpu(domain, model);
+	const char *why;
+
+	if (strcmp(model, "auto") != 0)
+		return EXIT_OK;
+	for (int i = 0; i < hosts->guest->count; i++)
+		if (!*hosts->cpu[i])
+			return cli_error(0, "systemctl status libvirtd",
+				"libvirt on '%s' does not describe its CPU",
+				hosts->guest->hosts[i]);
+	why = add_baseline(cpu, hosts);
+	if (!why)
+		return EXIT_OK;
+	return cli_error(0, arena_printf("name one that both can run, such as %sWestmere", option),
+		"%s", why);
+}
+
+const char *guest_set_common_cpu(xmlNode *domain, const struct capabilities *hosts)
+{
+	const char *why = add_baseline(replace_cpu(domain, "auto"), hosts);
+
+	/* qemu64 includes svm. A VM that has got it on an AMD host cannot migrate to an Intel host.
+	 */
+	if (why)
+		xml_add(replace_cpu(domain, "qemu64"), "feature", "policy", "disable", "name",
+			"svm", NULL);
+	return why;
 }

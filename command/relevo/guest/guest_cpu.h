@@ -34,4 +34,10 @@ void guest_choose_machine(xmlNode *domain, const struct capabilities *hosts);
 enum exit_code guest_set_cpu(
 	xmlNode *domain, const struct capabilities *hosts, const char *model, const char *option);
 
+/*
+ * Like "auto", for hosts that all describe their CPU. If they have no model in common, as Intel and
+ * AMD, the domain gets qemu64 and the reason is returned. Otherwise returns NULL.
+ */
+const char *guest_set_common_cpu(xmlNode *domain, const struct capabilities *hosts);
+
 #endif

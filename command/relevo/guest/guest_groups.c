@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* guest_groups: hosts share a volume group if they report the same UUID for it. */
+#include "guest/guest_groups.h"
+
+#include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/deadline.h"
+#include "cli/arena.h"
+#include "cli/message.h"
+#include "cli/words.h"
+#include "cluster/node_status.h"
+#include "guest/guest.h"
+#include "guest/guest_parts.h"
+#include "remote/host_facts.h"
+#include "remote/shell.h"
+#include "remote/ssh.h"
+
+#define QUERY_MS 20000
+
+/* The groups of the nodes that do not run the VM: host[i] has the group uuid[i]. */
+static struct {
+	bool is_read;
+	struct words host, uuid;
+} other_groups;
+
+/* A node that does not answer is no reason to refuse, because a quorum node need not allow ssh. */
+static void read_other_groups(const struct guest *guest)
+{
+	struct deadline deadline = deadline_in(QUERY_MS);
+	struct words nodes = { 0 };
+	struct host_call *calls;
+
+	other_groups.is_read = true;
+	status_each_node (node, monitor_status(guest->monitor))
+		if (node.online && !node.is_guest && guest_host_number(guest, node.name) < 0)
+			words_add(&nodes, node.name);
+	if (!nodes.count)
+		return;
+	calls = arena_alloc((size_t)nodes.count * sizeof(*calls));
+	for (int i = 0; i < nodes.count; i++)
+		calls[i] = (struct host_call){ .host = nodes.word[i],
+			.commands = shell_command("relevo_group_facts") };
+	host_call_all(guest->self, calls, nodes.count, &deadline);
+	for (int i = 0; i < nodes.count; i++) {
+		struct host_facts facts;
+
+		host_facts_parse(&facts, calls[i].host, calls[i].text);
+		for (int j = 0; j < facts.groups; j++) {
+			words_add(&other_groups.host, calls[i].host);
+			words_add(&other_groups.uuid, arena_printf("%s", facts.group[j].uuid));
+		}
+		host_facts_free(&facts, 1);
+		free(calls[i].text);
+	}
+}
+
+const char *guest_find_group_sharer(
+	const struct guest *guest, const struct host_facts *host, const char *group)
+{
+	const struct host_group *own = host_find_group(host, group);
+
+	if (!own || !*own->uuid)
+		return NULL;
+	for (const struct host_facts *other = guest->facts; other < guest->facts + guest->count;
+		other++)
+		for (int i = 0; i < other->groups && other != host; i++)
+			if (strcmp(other->group[i].uuid, own->uuid) == 0)
+				return other->host;
+	if (!other_groups.is_read)
+		read_other_groups(guest);
+	for (int i = 0; i < other_groups.uuid.count; i++)
+		if (strcmp(other_groups.uuid.word[i], own->uuid) == 0)
+			return other_groups.host.word[i];
+	return NULL;
+}
+
+enum exit_code guest_check_group_local(const struct guest *guest, const struct host_facts *host,
+	const char *group, const char *action, const char *hint)
+{
+	const char *sharer = guest_find_group_sharer(guest, host, group);
+
+	if (!sharer)
+		return EXIT_OK;
+	return cli_error(0, hint,
+		"cannot %s: '%s' and '%s' share the volume group '%s', which relevo does not support",
+		action, host->host, sharer, group);
+}
