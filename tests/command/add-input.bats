@@ -149,7 +149,12 @@ file_disk() { # [MORE [DRIVER-OPTIONS]]
 	plan add old --adopt
 	has "$(cat plan said)" host-passthrough 'name="allow-migrate" value="false"' --cpu=auto
 	touch vendors
-	refused "CPU vendors do not match" add db $IMAGE
+	refused "CPU vendors do not match" add db $IMAGE --cpu=auto
+	plan add db $IMAGE
+	has "$(cat said)" qemu64 "CPU vendors do not match" --cpu=
+	has "$(input ^cibadmin)" 'name="allow-migrate" value="true"'
+	input ^relevo_write_private | sed 's/type="kvm"/type="qemu"/' >db.xml
+	/usr/bin/virsh domxml-to-native qemu-argv db.xml | grep -e '-cpu qemu64,svm=off '
 	plan add db $IMAGE --cpu=Westmere
 	has "$(cat plan)" '>Westmere<'
 }
@@ -211,7 +216,8 @@ file_disk() { # [MORE [DRIVER-OPTIONS]]
 		plan add db "--image=${image#*:}"
 		truncate -s 9M disk
 		sh -ec "$(grep '^qemu-img convert' plan | sed s,/dev/drbd1,disk,)"
-		has "$(cat plan)" "-f ${image%%:*} " 'blkdiscard --zeroout /dev/vg/db'
+		grep -Eq "(-f |driver=)${image%%:*}[ ,]" plan
+		has "$(cat plan)" 'blkdiscard --zeroout /dev/vg/db'
 	done
 }
 

@@ -241,7 +241,7 @@ static char *write_cluster(const char *name, const char *like)
 	make_hosts(&add.guest, name, "", 1);
 	add.disk->mirror = new_mirror(name);
 	add.disks = 1;
-	add.model = add_find_model(xmlDocGetRootElement(add.guest.cib), like);
+	add_choose_model(&add);
 	code = add_write_cluster(&add);
 	guest_free(&add.guest);
 	return code == EXIT_OK ? strdup(add.cib_xml) : NULL;

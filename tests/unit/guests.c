@@ -487,12 +487,19 @@ static void test_files(void)
 		"<source file='/srv/iso/debian-12.iso'/></disk><disk type='file' device='cdrom'>"
 		"<source file='/var/lib/libvirt/images/debian-seed.iso'/></disk><disk type='file'>"
 		"<source file='/dev/sdb'/></disk></devices></domain>";
-	struct guest guest = { .name = "debian", .domain = "debian" };
+	struct guest guest = {
+		.name = "debian", .domain = "debian", .uuid = "12-ab", .count = 2, .queried = 2
+	};
 
+	guest.reply[0] = strdup("\1seed\n12-ab\n");
+	guest.reply[1] = strdup("\1seed\n12-ac\n");
 	guest.xml = xml_read(text, strlen(text));
 	guest_find_parts(&guest);
 	ok(guest.disks == 3 && !guest.disk[0].own, "the CD of an installation is anybody's");
-	ok(guest.disk[1].own, "the one with its keys and addresses is the guest's own");
+	ok(guest_owns_image(&guest, 0, &guest.disk[1]),
+		"the seed with its UUID is the guest's own");
+	ok(!guest_owns_image(&guest, 1, &guest.disk[1]),
+		"but not a seed with another UUID at that path");
 	same(guest.disk[2].place, GUEST_ELSEWHERE, "a device is no file, whatever its guest says");
 	guest_free(&guest);
 }

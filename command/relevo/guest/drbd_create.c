@@ -22,6 +22,7 @@
 #include "guest/drbd_model.h"
 #include "guest/drbd_template.h"
 #include "guest/guest.h"
+#include "guest/guest_groups.h"
 #include "guest/guest_parts.h"
 #include "guest/new_drbd.h"
 #include "remote/host_facts.h"
@@ -250,6 +251,22 @@ static enum exit_code check_free_space(
 		mirror->group, facts->host, format_bytes(size, needed - available));
 }
 
+/* Neither the new volumes nor the leftovers, which are removed, may be in a shared group. */
+static enum exit_code check_groups_local(
+	const struct new_drbd *mirror, const struct guest *guest, const struct host_facts *facts)
+{
+	enum exit_code code = guest_check_group_local(guest, facts, mirror->group,
+		arena_printf("create the volumes of '%s'", mirror->name),
+		"DRBD needs a local group on each host; relevo add also takes --folder or --volume-group");
+
+	for (int i = 0; i < facts->volumes && code == EXIT_OK; i++)
+		if (is_leftover(mirror, guest, &facts->volume[i]))
+			code = guest_check_group_local(guest, facts, facts->volume[i].group,
+				arena_printf("remove the leftover '%s'", facts->volume[i].path),
+				"deactivate it on all hosts with lvchange -an, then lvremove it");
+	return code;
+}
+
 /* Finds another resource in the new resource's file, /etc/drbd.d/NAME.res, or returns NULL. */
 static const xmlNode *find_other_resource_in_file(
 	const struct new_drbd *mirror, const struct host_facts *facts)
@@ -324,6 +341,8 @@ enum exit_code drbd_allocate(struct new_drbd *mirror, const struct guest *guest)
 		code = drbd_find_model(mirror, guest);
 	if (code == EXIT_OK)
 		code = choose_volume_group(mirror, guest);
+	for (int i = 0; i < 2 && code == EXIT_OK; i++)
+		code = check_groups_local(mirror, guest, &guest->facts[mirror->host[i]]);
 	for (int i = 0; i < 2 && code == EXIT_OK; i++)
 		code = check_free_space(mirror, guest, &guest->facts[mirror->host[i]]);
 	if (code == EXIT_OK)
@@ -440,17 +459,48 @@ static const char *write_file(const struct guest *guest, const struct new_drbd *
 	return drbd_template_write(guest, &quoted);
 }
 
+/*
+ * The cleanup removes NAME.res. check_name() has proven a resource of that name on the two hosts to
+ * be a leftover. A file without such a resource is someone else's.
+ */
+static void check_leftover_files(
+	struct plan *plan, const struct guest *guest, const struct new_drbd *mirror)
+{
+	const struct host_facts *first = &guest->facts[mirror->host[0]];
+	const struct host_facts *const hosts[] = { first, &guest->facts[mirror->host[1]],
+		&mirror->tiebreaker.facts };
+
+	for (int i = 0; i < (mirror->tiebreaker.node ? 3 : 2); i++) {
+		const xmlNode *resource = drbd_config_find(hosts[i]->drbd, mirror->name);
+		const char *host = i < 2 ? hosts[i]->host : mirror->tiebreaker.node;
+
+		if (!resource || !drbd_config_own_host(resource, first))
+			plan_add_check(plan, host, "a file is in the way",
+				shell_command(
+					"relevo_check_empty /etc/drbd.d/%s.res", mirror->name));
+		else if (i == 2)
+			plan_add_check(plan, host,
+				"its DRBD resource shares a file with another one",
+				shell_command("relevo_drbd_has_own_file %s", mirror->name));
+	}
+}
+
 /* Leftovers of an interrupted run would conflict with the new file, and are removed first. */
 static void plan_checks(struct plan *plan, const struct guest *guest, const struct new_drbd *mirror,
 	const char *file)
 {
 	const char *hosts = drbd_all_hosts(guest, mirror), *name = mirror->name;
+	struct commands check_absent = shell_command(
+		"relevo_check_absent /etc/drbd.d/%s.res /etc/drbd.d/%s.new", name, name);
 
-	if (mirror->has_leftovers)
+	/* A rollback removes these files. Another command may have created them since the checks.
+	 */
+	plan_add_commands(plan, hosts, check_absent);
+	if (mirror->has_leftovers) {
+		check_leftover_files(plan, guest, mirror);
 		return;
-	plan_add_check(plan, hosts, "a file is in the way",
-		shell_command(
-			"relevo_check_absent /etc/drbd.d/%s.res /etc/drbd.d/%s.new", name, name));
+	}
+	plan_add_check(plan, hosts, "a file is in the way", check_absent);
 	plan_add_check(plan, hosts, "drbdadm refuses the new resource",
 		shell_command("relevo_drbd_check_file"))
 		->input = file;

@@ -12,6 +12,7 @@
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/message.h"
+#include "cli/words.h"
 #include "guest/drbd_config.h"
 #include "guest/guest.h"
 #include "guest/guest_parts.h"
@@ -219,7 +220,13 @@ void drbd_plan_tiebreaker_removal(
 struct commands drbd_remove_state(const struct guest *guest, const char *resource)
 {
 	const xmlNode *primitive = guest_mirror_primitive(guest, resource);
+	const char *id = primitive ? xml_get(primitive, "id") : resource;
+	const char *prefix = arena_printf("%s.", id);
+	struct words instances = { 0 };
 
-	return shell_command("relevo_drbd_remove_state %s %s", resource,
-		primitive ? xml_get(primitive, "id") : resource);
+	words_add(&instances, id);
+	cib_each_of_agent (other, xmlDocGetRootElement(guest->cib), mirror_agents)
+		if (strncmp(xml_get(other, "id"), prefix, strlen(prefix)) == 0)
+			words_add(&instances, xml_get(other, "id"));
+	return shell_command("relevo_drbd_remove_state %s %p", resource, &instances);
 }

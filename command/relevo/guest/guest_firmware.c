@@ -14,6 +14,7 @@
 #include "cli/message.h"
 #include "guest/guest.h"
 #include "guest/xml_edit.h"
+#include "libvirt/virt_files.h"
 #include "libvirt/virt_xml.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
@@ -89,6 +90,20 @@ void guest_check_firmware_hosts(struct plan *plan, const struct guest *guest, co
 	if (xml_is(xml_child(domain, "os"), "firmware", "efi"))
 		shell_add(&commands, "relevo_check_uefi %s", guest->uri);
 	plan_add_check(plan, guest->all, "the VM could not start with its firmware", commands);
+}
+
+const char *guest_variables_file(const xmlNode *domain)
+{
+	const xmlNode *nvram = xml_child(xml_child(domain, "os"), "nvram");
+	struct domain_firmware firmware;
+
+	if (!domain || !guest_read_firmware(domain, &firmware) || !firmware.has_variables ||
+		firmware.variables_are_no_file)
+		return NULL;
+	if (*firmware.variables)
+		return arena_printf("%s", firmware.variables);
+	return arena_printf(DOMAIN_NVRAM_FOLDER "/%s_VARS.%s", xml_text(xml_child(domain, "name")),
+		xml_is(nvram, "format", "qcow2") ? "qcow2" : "fd");
 }
 
 const char *guest_firmware_file(const char *name, const char *disk)

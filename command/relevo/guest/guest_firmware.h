@@ -35,4 +35,7 @@ void guest_check_firmware_hosts(
 /* The path of a store for a VM whose first disk is this file. */
 const char *guest_firmware_file(const char *name, const char *disk);
 
+/* The file of a definition's UEFI variables, also where libvirt chooses it. NULL without one. */
+const char *guest_variables_file(const xmlNode *domain);
+
 #endif

@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/cleanup.h"
 #include "base/host_name.h"
@@ -18,6 +19,7 @@
 #include "drbd/drbd.h"
 #include "guest/drbd_config.h"
 #include "guest/guest.h"
+#include "guest/guest_identity.h"
 #include "remote/host_facts.h"
 #include "remote/reply.h"
 #include "remote/volume.h"
@@ -40,7 +42,7 @@ static void add_mirror(struct guest *guest, const char *name)
 	for (int i = 0; i < guest->mirrors; i++)
 		if (strcmp(guest->mirror[i], name) == 0)
 			return;
-	if (guest->mirrors < GUEST_MIRRORS)
+	if (guest->mirrors < GUEST_MIRRORS && strlen(name) < DRBD_NAME_MAX)
 		snprintf(guest->mirror[guest->mirrors++], DRBD_NAME_MAX, "%s", name);
 	else
 		guest->too_large = true;
@@ -63,17 +65,13 @@ bool guest_has_original(const struct guest *guest)
 	return false;
 }
 
-/*
- * True for the ISO that `relevo add` creates. The VM's name alone proves nothing, because a shared
- * ISO such as "debian-12.iso" may begin with it too.
- */
+/* True if a host has the seed that `relevo add` has made. An adopted VM brings its own. */
 static bool is_seed(const struct guest *guest, const char *path)
 {
-	const char *slash = strrchr(path, '/'), *name = slash ? slash + 1 : path;
-	size_t length = strlen(guest->domain);
-
-	return strncmp(name, guest->domain, length) == 0 &&
-	       strcmp(name + length, "-seed.iso") == 0 && !guest_has_original(guest);
+	for (int i = 0; i < guest->count; i++)
+		if (guest_has_seed(guest, i, path))
+			return !guest_has_original(guest);
+	return false;
 }
 
 static void read_disk(struct guest *guest, const xmlNode *element)
@@ -84,7 +82,8 @@ static void read_disk(struct guest *guest, const xmlNode *element)
 
 	if (!*path)
 		path = xml_get(source, "file");
-	if (guest->disks == GUEST_DISKS) {
+	if (guest->disks == GUEST_DISKS || strlen(path) >= sizeof(disk->path) ||
+		strlen(xml_get(xml_child(element, "target"), "dev")) >= sizeof(disk->name)) {
 		guest->too_large = true;
 		return;
 	}
@@ -94,7 +93,7 @@ static void read_disk(struct guest *guest, const xmlNode *element)
 	snprintf(disk->path, sizeof(disk->path), "%s", path);
 	disk->read_only = strcmp(device, "cdrom") == 0 || strcmp(device, "floppy") == 0 ||
 			  xml_child(element, "readonly");
-	disk->own = disk->read_only && is_seed(guest, path);
+	disk->own = is_seed(guest, path);
 	disk->place = *xml_get(source, "file") && strncmp(path, "/dev/", 5) != 0 ? GUEST_IN_FILE
 										 : GUEST_ELSEWHERE;
 	volume = guest_find_drbd_volume(guest, path);
@@ -188,7 +187,11 @@ static void read_replica(struct guest *guest, const struct host_facts *host, con
 	if (strcmp(replica.backing, "none") == 0)
 		*replica.backing = '\0';
 	sscanf(xml_get(resource, "conf-file-line"), "%255[^:]:%d", replica.file, &replica.line);
-	if (guest->replicas < GUEST_REPLICAS)
+	/* A path that fills its buffer may be truncated, and then names something else. */
+	if (guest->replicas < GUEST_REPLICAS &&
+		strlen(replica.backing) + 1 < sizeof(replica.backing) &&
+		strlen(replica.meta) + 1 < sizeof(replica.meta) &&
+		strlen(replica.file) + 1 < sizeof(replica.file))
 		guest->replica[guest->replicas++] = replica;
 	else
 		guest->too_large = true;
@@ -228,12 +231,12 @@ void guest_find_parts(struct guest *guest)
 	const xmlNode *devices =
 		guest->xml ? xml_child(xmlDocGetRootElement(guest->xml), "devices") : NULL;
 	const char *list = guest->primitive ? cib_parameter(guest->primitive, "mirrors") : "";
-	char name[DRBD_NAME_MAX];
+	char name[DRBD_NAME_MAX + 1];
 	int length;
 
 	for (const xmlNode *disk = xml_child(devices, "disk"); disk; disk = xml_next(disk, "disk"))
 		read_disk(guest, disk);
-	for (; sscanf(list, " %127s%n", name, &length) == 1; list += length)
+	for (; sscanf(list, " %128s%n", name, &length) == 1; list += length)
 		add_mirror(guest, name);
 	for (int i = 0; i < guest->count; i++)
 		visit_replicas(guest, &guest->facts[i], add_tagged_mirror);
@@ -397,6 +400,18 @@ long long guest_disk_size(const struct guest *guest, const struct guest_disk *di
 		if (sscanf(line, " %31s %lld", name, &bytes) == 2 && strcmp(name, disk->name) == 0)
 			return bytes;
 	return 0;
+}
+
+bool guest_owns_image(const struct guest *guest, int host, const struct guest_disk *disk)
+{
+	const char *suffix = strrchr(disk->path, '.');
+
+	if (disk->place != GUEST_IN_FILE)
+		return false;
+	/* Some VMs have their seed as a writable disk. */
+	if (disk->read_only || (suffix && strcasecmp(suffix, ".iso") == 0))
+		return disk->own && guest_has_seed(guest, host, disk->path);
+	return true;
 }
 
 const struct guest_disk *guest_find_disk(const struct guest *guest, const char *name)

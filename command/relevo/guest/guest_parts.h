@@ -47,6 +47,9 @@ const struct guest_disk *guest_find_disk(const struct guest *guest, const char *
 /* The disk's capacity in bytes, from `virsh domblkinfo --all`; 0 if it is unknown. */
 long long guest_disk_size(const struct guest *guest, const struct guest_disk *disk);
 
+/* True if a drive's file on this host is the VM's own: a writable image, or its proven seed. */
+bool guest_owns_image(const struct guest *guest, int host, const struct guest_disk *disk);
+
 /* True if a file is named after the VM, as "g5-vdb.raw" and "g5.log" are after g5. */
 bool guest_owns_file(const struct guest *guest, const char *path);
 

@@ -27,10 +27,13 @@
 #include "guest/drbd_edit.h"
 #include "guest/guest.h"
 #include "guest/guest_firmware.h"
+#include "guest/guest_groups.h"
+#include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
 #include "guest/guest_steps.h"
 #include "guest/guest_users.h"
+#include "guest/guest_xen.h"
 #include "libvirt/virt_files.h"
 #include "libvirt/virt_xml.h"
 #include "ocf/param.h"
@@ -76,18 +79,9 @@ static int find_keeping_host(const struct guest *guest)
 	return found;
 }
 
-/* True for a volume group on shared storage that an earlier host in the list sees too. */
-static bool is_shared_with_earlier_host(const struct guest *guest, int host, const char *name)
+static bool is_shared(const struct guest *guest, int host, const struct host_volume *volume)
 {
-	const struct host_group *group = host_find_group(&guest->facts[host], name);
-
-	for (int i = 0; i < host && group; i++) {
-		const struct host_group *other = host_find_group(&guest->facts[i], name);
-
-		if (other && strcmp(other->uuid, group->uuid) == 0)
-			return true;
-	}
-	return false;
+	return guest_find_group_sharer(guest, &guest->facts[host], volume->group);
 }
 
 /* True for a volume that holds only DRBD metadata. */
@@ -99,14 +93,18 @@ static bool is_metadata_volume(const struct guest *guest, const char *path)
 	return false;
 }
 
-/* A volume is kept with --keep-disk, or if it existed before an unfinished --adopt. */
+/*
+ * A volume is kept with --keep-disk, or if it existed before an unfinished --adopt. A shared volume
+ * is the same on all hosts, and so is kept on all of them.
+ */
 static bool is_volume_kept(const struct guest *guest, int host, const struct host_volume *volume)
 {
 	return (host == find_keeping_host(guest) && !is_metadata_volume(guest, volume->path)) ||
+	       (options.keep && is_shared(guest, host, volume)) ||
 	       guest_has_tag(guest, volume, GUEST_TAG_ADOPTED);
 }
 
-/* The VM's volumes on a host that are kept, or those that are removed. */
+/* The VM's local volumes on a host that are kept, or those that are removed. */
 static struct words list_volumes(const struct guest *guest, int host, bool kept)
 {
 	const struct host_facts *facts = &guest->facts[host];
@@ -114,10 +112,10 @@ static struct words list_volumes(const struct guest *guest, int host, bool kept)
 
 	for (int i = 0; i < facts->volumes; i++) {
 		const struct host_volume *volume = &facts->volume[i];
-		bool is_kept = is_volume_kept(guest, host, volume);
 
-		if (is_kept == kept && guest_has_volume(guest, host, volume) &&
-			!is_shared_with_earlier_host(guest, host, volume->group))
+		if (guest_has_volume(guest, host, volume) &&
+			is_volume_kept(guest, host, volume) == kept &&
+			!is_shared(guest, host, volume))
 			words_add(&list, volume->path);
 	}
 	return list;
@@ -272,10 +270,10 @@ static void plan_volumes(struct plan *plan, const struct guest *guest)
 	guest_plan_steps(plan, guest, &steps, NULL, true);
 }
 
-/* True for an image that belongs to the VM and is not kept. */
-static bool is_image_removed(const struct guest_disk *disk)
+/* True for an image on a host that belongs to the VM and is not kept. */
+static bool is_image_removed(const struct guest *guest, int host, const struct guest_disk *disk)
 {
-	return disk->place == GUEST_IN_FILE && !options.keep && (!disk->read_only || disk->own);
+	return !options.keep && guest_owns_image(guest, host, disk);
 }
 
 /* The firmware store if it is a file of the VM, or NULL. An unfinished VM has no resource yet. */
@@ -283,19 +281,31 @@ static const char *find_store_file(const struct guest *guest)
 {
 	const char *path =
 		guest->primitive ? cib_parameter(guest->primitive, "firmware_store") : "";
+	struct domain_firmware firmware;
 
 	if (!guest->primitive && guest_is_unfinished(guest) && guest->disks &&
-		guest->disk->place == GUEST_IN_FILE)
+		guest->disk->place == GUEST_IN_FILE &&
+		guest_read_firmware(xmlDocGetRootElement(guest->xml), &firmware))
 		return guest_firmware_file(guest->domain, guest->disk->path);
 	return strncmp(path, "/dev/", 5) != 0 && guest_owns_file(guest, path) ? path : NULL;
 }
 
-/* The files that the definition names and that belong to the VM: logs, images, UEFI variables. */
+/* False if another VM refers to the path or UUID too, as a copied definition does. */
+static bool is_exclusive(const struct guest *guest, const char *value)
+{
+	const char *other = guest_find_referrer(guest, value);
+
+	if (other)
+		cli_report(guest->name, "the files of '%s' stay, because '%s' uses them too", value,
+			other);
+	return !other;
+}
+
+/* The files besides its disks to which the VM writes by its definition: logs, firmware store. */
 static struct words list_files(const struct guest *guest)
 {
 	const xmlNode *root = guest->xml ? xmlDocGetRootElement(guest->xml) : NULL;
-	auto_free char *text = guest->xml ? xml_write(guest->xml) : strdup("");
-	struct domain_firmware firmware;
+	const char *store = options.keep ? NULL : find_store_file(guest);
 	struct words files = { 0 };
 
 	xml_each (device, xml_child(root, "devices"), NULL) {
@@ -303,18 +313,22 @@ static struct words list_files(const struct guest *guest)
 
 		if (xml_is(device, "type", "file") && !xml_named(device, "disk"))
 			path = xml_get(xml_child(device, "source"), "path");
-		if (*path && guest_owns_file(guest, path))
+		if (*path && guest_owns_file(guest, path) && !guest_has_original(guest) &&
+			!words_contain(&files, path) && is_exclusive(guest, path))
 			words_add(&files, path);
 	}
-	for (int i = 0; i < guest->disks; i++)
-		if (is_image_removed(&guest->disk[i]))
-			words_add(&files, guest->disk[i].path);
-	if (find_store_file(guest) && !options.keep)
-		words_add(&files, find_store_file(guest));
-	if (domain_firmware_parse(text, strlen(text), &firmware) == 0 && *firmware.variables &&
-		!guest_has_original(guest))
-		words_add(&files, arena_printf("%s", firmware.variables));
+	if (store && is_exclusive(guest, store))
+		words_add(&files, store);
 	return files;
+}
+
+/* The file of the VM's UEFI variables if it is removed, or NULL. */
+static const char *find_variables(const struct guest *guest)
+{
+	const char *path =
+		guest->xml ? guest_variables_file(xmlDocGetRootElement(guest->xml)) : NULL;
+
+	return path && !guest_has_original(guest) && is_exclusive(guest, path) ? path : NULL;
 }
 
 /*
@@ -327,35 +341,67 @@ static bool must_undefine(const struct guest *guest, int host)
 	size_t size;
 
 	reply_part(guest->reply[host], "file", &size);
-	return size && guest_is_defined(guest, host) && !guest_is_unfinished(guest);
+	return size && guest_is_defined(guest, host) && !guest_is_unfinished(guest) &&
+	       guest_identify_domain(guest, host) == GUEST_OWN_DOMAIN;
+}
+
+/* Removes what a host's libvirt keeps under the VM's name, unless another VM has that name there.
+ */
+static struct commands remove_domain(const struct guest *guest, int host, const char *variables)
+{
+	const char *qcow2 = arena_printf(DOMAIN_NVRAM_FOLDER "/%s_VARS.qcow2", guest->domain);
+	struct commands commands = { 0 };
+
+	if (guest_has_original(guest))
+		return commands;
+	if (guest_identify_domain(guest, host) == GUEST_OTHER_DOMAIN) {
+		cli_report(guest->name,
+			"libvirt's domain '%s' on '%s' stays, because it is another VM",
+			guest->domain, guest->hosts[host]);
+		return commands;
+	}
+	if (must_undefine(guest, host))
+		shell_add(&commands,
+			"virsh -c %s undefine %s %s --managed-save --snapshots-metadata --checkpoints-metadata",
+			guest->uri, guest->domain, variables ? "--nvram" : "--keep-nvram");
+	if (variables)
+		shell_add(&commands, "rm -f %s", variables);
+	/* Where libvirt chooses the file, newer versions may choose this format. */
+	if (variables && !xml_child(xml_child(xmlDocGetRootElement(guest->xml), "os"), "nvram") &&
+		is_exclusive(guest, qcow2))
+		shell_add(&commands, "rm -f %s", qcow2);
+	shell_add(&commands, "relevo_remove_domain_state %s", guest->domain);
+	return commands;
 }
 
 /* The definition is removed last, because it names the other files. */
 static void plan_files(struct plan *plan, const struct guest *guest)
 {
+	const char *variables = find_variables(guest);
 	struct words files = list_files(guest);
 	struct guest_steps steps = { 0 };
 	struct commands common = { 0 };
 
 	/* A TPM directory that the definition names may contain other data, and is kept. */
-	if (strlen(guest->uuid) == 36 && !guest_has_original(guest))
+	if (strlen(guest->uuid) == 36 && !guest_has_original(guest) &&
+		is_exclusive(guest, guest->uuid))
 		shell_add(&common, "rm -rf " DOMAIN_TPM_FOLDER "/%s", guest->uuid);
 	if (files.count)
 		shell_add(&common, "rm -f %p", &files);
-	if (!guest_has_original(guest))
-		shell_add(&common,
-			"rm -f " DOMAIN_NVRAM_FOLDER "/%s_VARS.fd " DOMAIN_NVRAM_FOLDER
-			"/%s_VARS.qcow2",
-			guest->domain, guest->domain);
 	shell_add(&common, "relevo_remove_guest_state %s %s", guest->domain, guest->id);
 	for (int i = 0; i < guest->mirrors; i++)
 		shell_append(&common, drbd_remove_state(guest, guest->mirror[i]));
-	shell_add(&common, "relevo_remove_replaced %s", guest->file);
+	if (!guest_has_xl_file(guest, guest->primitive))
+		shell_add(&common, "relevo_remove_replaced %s", guest->file);
 	for (int i = 0; i < guest->count; i++) {
-		if (must_undefine(guest, i))
-			shell_add(&steps.run[i],
-				"virsh -c %s undefine %s --nvram --managed-save --snapshots-metadata --checkpoints-metadata",
-				guest->uri, guest->domain);
+		struct words images = { 0 };
+
+		for (int j = 0; j < guest->disks; j++)
+			if (is_image_removed(guest, i, &guest->disk[j]))
+				words_add(&images, guest->disk[j].path);
+		steps.run[i] = remove_domain(guest, i, variables);
+		if (images.count)
+			shell_add(&steps.run[i], "rm -f %p", &images);
 		shell_append(&steps.run[i], common);
 	}
 	guest_plan_steps(plan, guest, &steps, NULL, true);
@@ -432,6 +478,39 @@ static enum exit_code check_snapshots(const struct guest *guest, int host)
 	return EXIT_OK;
 }
 
+/* Other hosts would keep a device that leads into the extents of the next new volume. */
+static enum exit_code check_groups(const struct guest *guest, int host)
+{
+	const struct host_facts *facts = &guest->facts[host];
+	enum exit_code code = EXIT_OK;
+
+	for (int i = 0; i < facts->volumes && code == EXIT_OK; i++) {
+		const struct host_volume *volume = &facts->volume[i];
+
+		if (guest_has_volume(guest, host, volume) && !is_volume_kept(guest, host, volume))
+			code = guest_check_group_local(guest, facts, volume->group,
+				arena_printf("remove '%s'", volume->path),
+				"use --keep-disk; then run lvchange -an on all hosts, and lvremove on one");
+	}
+	return code;
+}
+
+/* The disks in an xl configuration are unknown, and a libvirt file of its name is not this VM's. */
+static enum exit_code check_definition(const struct guest *guest)
+{
+	if (!guest_has_xl_file(guest, guest->primitive))
+		return guest_check_own_definition(guest);
+	if (guest->xml)
+		return cli_error(0, "move that file away first",
+			"'%s' stays: it is a Xen VM with an xl configuration, but there is a '%s' too",
+			guest->name, guest->file);
+	if (options.keep)
+		return EXIT_OK;
+	return cli_error(0, "use --keep-disk, then delete its disks and its xl file by hand",
+		"'%s' stays: it is a Xen VM, and relevo does not find the disks in an xl configuration",
+		guest->name);
+}
+
 /* True if libvirt runs the VM on a host although the CIB has no resource for it. */
 static bool runs_outside_cluster(const struct guest *guest, int host)
 {
@@ -468,7 +547,7 @@ static enum exit_code check_removal(const struct guest *guest)
 			return cli_error(0, "see drbdadm dump-xml there",
 				"'%s' stays: DRBD's configuration on '%s' cannot be read",
 				guest->name, guest->hosts[i]);
-		if (check_snapshots(guest, i) != EXIT_OK)
+		if (check_groups(guest, i) != EXIT_OK || check_snapshots(guest, i) != EXIT_OK)
 			return EXIT_REFUSED;
 	}
 	if (!exists)
@@ -500,11 +579,11 @@ static const char *describe_volumes(const struct guest *guest, int host)
 
 	for (int i = 0; i < facts->volumes; i++) {
 		const struct host_volume *volume = &facts->volume[i];
-		bool is_kept = is_volume_kept(guest, host, volume);
 
 		if (guest_has_volume(guest, host, volume))
 			line = arena_printf("%s%s%s (%s%s)", line, *line ? ", " : "", volume->path,
-				format_bytes(size, volume->size), is_kept ? ", which stays" : "");
+				format_bytes(size, volume->size),
+				is_volume_kept(guest, host, volume) ? ", which stays" : "");
 	}
 	return line;
 }
@@ -521,32 +600,44 @@ static const char *find_adopted_volume(const struct guest *guest, const char **r
 	return NULL;
 }
 
-/* Prints what will be removed, with sizes. */
-static void describe_plan(const struct guest *guest)
+/* Lists the VM's files on a host, and the media that stay. */
+static const char *describe_files(const struct guest *guest, int host)
 {
-	const char *lines[PLAN_HOSTS] = { NULL }, *files[PLAN_HOSTS] = { NULL };
-	const char *list = guest->file, *host, *adopted = find_adopted_volume(guest, &host);
+	const char *list = guest->file, *kept = "";
 	char size[24];
 
-	printf("%s %s%s. This removes it permanently%s.\n", guest->name,
-		*guest->on ? "runs on " : "does not run", guest->on,
-		options.keep || adopted ? "; its disks stay" : ": its data cannot be recovered");
+	if (guest_has_xl_file(guest, guest->primitive))
+		return "its xl configuration stays";
 	for (int i = 0; i < guest->disks; i++) {
 		const struct guest_disk *disk = &guest->disk[i];
 		long long bytes = guest_disk_size(guest, disk);
 
-		if (is_image_removed(disk))
+		if (is_image_removed(guest, host, disk))
 			list = arena_printf(bytes ? "%s, %s (%s)" : "%s, %s", list, disk->path,
 				format_bytes(size, bytes));
+		else if (disk->place == GUEST_IN_FILE)
+			kept = arena_printf("%s; %s stays", kept, disk->path);
 		else if (disk->place == GUEST_ELSEWHERE && *disk->path)
-			list = arena_printf(
-				"%s; %s stays, because it is not a volume", list, disk->path);
+			kept = arena_printf(
+				"%s; %s stays, because it is not a volume", kept, disk->path);
 	}
+	return arena_printf("%s%s", list, kept);
+}
+
+/* Prints what will be removed, with sizes. */
+static void describe_plan(const struct guest *guest)
+{
+	const char *lines[PLAN_HOSTS] = { NULL }, *files[PLAN_HOSTS] = { NULL };
+	const char *host, *adopted = find_adopted_volume(guest, &host);
+
+	printf("%s %s%s. This removes it permanently%s.\n", guest->name,
+		*guest->on ? "runs on " : "does not run", guest->on,
+		options.keep || adopted ? "; its disks stay" : ": its data cannot be recovered");
 	for (int i = 0; i < guest->count; i++) {
 		const char *line = describe_volumes(guest, i);
 
 		lines[i] = *line ? line : NULL;
-		files[i] = list;
+		files[i] = describe_files(guest, i);
 	}
 	guest_print_lines(guest, lines);
 	guest_print_lines(guest, files);
@@ -558,8 +649,10 @@ static void describe_plan(const struct guest *guest)
 
 enum exit_code remove_plan(struct plan *plan, const struct guest *guest)
 {
-	enum exit_code code = check_removal(guest);
+	enum exit_code code = check_definition(guest);
 
+	if (code == EXIT_OK)
+		code = check_removal(guest);
 	if (code != EXIT_OK)
 		return code;
 	plan_stop(plan, guest);

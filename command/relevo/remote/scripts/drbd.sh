@@ -78,10 +78,19 @@ relevo_drbd_remove_lines() (
 	sed -i "$3,$4d" "$2"
 )
 
-# RESOURCE INSTANCE: removes what the agents keep about a resource.
+# RESOURCE INSTANCE OTHER...: removes what the agents keep about a resource. The names of the OTHER
+# instances begin with INSTANCE, and their files stay.
 relevo_drbd_remove_state() (
 	cd /run/relevo 2>/dev/null || exit 0
-	rm -f "mirror-$2" "mirror-$2"[.:]* "mirror-of-$1.lock" "fence-$1.lock" "unfenced-$1" "unfencing-$1.lock"
+	resource=$1 instance=$2
+	shift 2
+	for file in "mirror-$instance" "mirror-$instance"[.:]*; do
+		for other; do
+			case $file in "mirror-$other" | "mirror-$other"[.:]*) continue 2 ;; esac
+		done
+		rm -f "$file"
+	done
+	rm -f "mirror-of-$resource.lock" "fence-$resource.lock" "unfenced-$resource" "unfencing-$resource.lock"
 )
 
 # RESOURCE

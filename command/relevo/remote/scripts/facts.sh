@@ -7,14 +7,20 @@ relevo_addresses() (
 	ip -o address show 2>/dev/null | awk '{ sub("/.*", "", $4); print $4 }'
 )
 
+# The host's volume groups.
+relevo_group_facts() (
+	relevo_part groups
+	! command -v vgs >/dev/null ||
+		vgs -o vg_name,vg_uuid,vg_free,vg_extent_size --noheadings --nosuffix --units b --separator '|'
+)
+
 # A tool that is installed must answer, because a volume that is not seen would be forgotten.
 # A quorum node may have neither LVM nor DRBD.
 relevo_host_facts() (
 	set -- --noheadings --nosuffix --units b --separator '|'
 	relevo_part volumes
 	! command -v lvs >/dev/null || lvs -o lv_path,vg_name,lv_size,lv_tags,origin,pool_lv "$@"
-	relevo_part groups
-	! command -v vgs >/dev/null || vgs -o vg_name,vg_uuid,vg_free,vg_extent_size "$@"
+	relevo_group_facts
 	relevo_part sectors
 	! command -v vgs >/dev/null || vgs -o vg_name,pv_name "$@" | while IFS='|' read -r group disk; do
 		[ ! -b "$disk" ] || echo "$group|$(blockdev --getss "$disk")"
@@ -42,6 +48,8 @@ relevo_guest_facts() (
 	shift 3
 	relevo_part file
 	cat "$file" 2>/dev/null || :
+	relevo_part seed
+	relevo_seed_owner "/var/lib/libvirt/images/$domain-seed.iso"
 	relevo_part bridges
 	ls -d /sys/class/net/*/bridge 2>/dev/null || :
 	relevo_part job

@@ -123,10 +123,13 @@ relevo_announce_size() (
 	virsh -c "$1" blockresize "$2" "$3" "$(blockdev --getsize64 "$4")B" >/dev/null
 )
 
-# FILE FORMAT: fails if the image exists and has data.
+# FILE OPTIONS: fails if the image, which qemu opens by OPTIONS, exists and has data or snapshots.
 relevo_check_image_empty() (
-	[ ! -s "$1" ] || qemu-img compare -q -f raw -F "$2" /dev/null "$1" ||
-		relevo_fail 'there is a disk with data already: move it away, or remove it'
+	[ -s "$1" ] || exit 0
+	if ! qemu-img compare -q --image-opts driver=raw,file.filename=/dev/null "$2" ||
+		[ -n "$(qemu-img snapshot -l --image-opts "$2" 2>/dev/null)" ]; then
+		relevo_fail "'$1' has data already: move it away, or remove it"
+	fi
 )
 
 # NAME IMAGE FILE...: prints NAME if one of the files is in the backing chain of the image.
@@ -173,12 +176,24 @@ relevo_undefine() (
 	fi
 )
 
-# DOMAIN INSTANCE: removes what libvirt and the agent keep under the VM's name.
+# DOMAIN: removes what libvirt keeps under the VM's name. "web.logs.log" is the log of another VM.
+relevo_remove_domain_state() (
+	log=/var/log/libvirt/qemu/$1.log
+	rm -f "/var/lib/libvirt/qemu/save/$1.save" "/var/lib/libvirt/qemu/save/$1.save.unused"
+	for file in "$log" "$log"[.-][0-9]*; do
+		case $file in "$log"*.log*) ;; *) rm -f "$file" ;; esac
+	done
+)
+
+# DOMAIN INSTANCE: removes what the agent and relevo backup keep about the VM.
 relevo_remove_guest_state() (
-	rm -f "/var/lib/libvirt/qemu/save/$1.save"* \
-		"/var/log/libvirt/qemu/$1.log"* \
-		"/run/relevo/domain-$2" "/run/relevo/domain-$2.utilization" "/run/relevo/domain-$2.lock" \
+	rm -f "/run/relevo/domain-$2" "/run/relevo/domain-$2.utilization" "/run/relevo/domain-$2.lock" \
 		"/run/relevo/domain-$2.replicator" "/run/relevo/domain-$2.replicator.lock" "/run/relevo/backup-$1.lock"
+)
+
+# ID: the VM that was unfinished when the plan was made may have been completed since.
+relevo_check_not_in_cluster() (
+	! relevo_cib_has "//primitive[@id='$1']" || relevo_fail "the cluster has got a resource '$1' meanwhile"
 )
 
 # LINE FILE
@@ -189,7 +204,7 @@ relevo_delete_line() (
 # NAME: on the source host of --from, ends the export of relevo_open_tunnel.
 relevo_stop_export() (
 	kill "$(cat "/run/$1.nbd.pid")" 2>/dev/null || :
-	rm -f "/run/$1.nbd"*
+	rm -f "/run/$1.nbd" "/run/$1.nbd.pid"
 )
 
 # NAME STOP SSH_ARGUMENT...: closes the tunnel, and runs the program STOP on the source host.
@@ -219,6 +234,52 @@ relevo_copy_user_data() (
 # DIRECTORY: packs it into DIRECTORY.iso, which may contain passwords.
 relevo_pack_seed() (
 	umask 077
-	xorrisofs -quiet -o "$1.iso" -V cidata -r -J "$1"
+	relevo_check_absent "$1.iso"
+	xorrisofs -quiet -o "$1.iso" -V cidata -r -J "$1" || {
+		rm -f "$1.iso"
+		exit 1
+	}
 	rm -r "$1"
+)
+
+# PATH: prints the UUID of the VM for which relevo add has made this seed, packed or not. That is the
+# instance-id of meta-data in the form of write_meta_data(). Prints nothing for any other file.
+relevo_seed_owner() (
+	export LC_ALL=C
+	file=$1
+	[ ! -L "$1" ] || exit 0
+	if [ -d "$1" ]; then
+		file=$1/meta-data
+	elif [ -f "$1" ]; then
+		# The volume and the data preparer in the primary volume descriptor of ISO 9660.
+		[ "$(head -c 32814 "$1" | tail -c 6 | tr -d '\0')" = cidata ] || exit 0
+		[ "$(head -c 33221 "$1" | tail -c 7 | tr -d '\0')" = XORRISO ] || exit 0
+	fi
+	[ -f "$file" ] || exit 0
+	head -c 2097152 "$file" | tr -s '\0' '\n' |
+		sed -n "/^instance-id: /{N;s/^instance-id: \([0-9a-f-]*\)\nlocal-hostname: '.*'\$/\1/p;q;}"
+)
+
+# UUID PATH: succeeds for this VM's seed, and for a file or directory that a crash has left empty.
+relevo_is_own_seed() (
+	[ -n "$1" ] && [ -e "$2" ] && [ ! -L "$2" ] || exit 1
+	[ "$(relevo_seed_owner "$2")" = "$1" ] || [ -z "$(find "$2" ! -type d ! -empty)" ]
+)
+
+# UUID PATH...: fails if one of them exists, and is not from an interrupted run for this VM.
+relevo_check_seed_replaceable() (
+	uuid=$1
+	shift
+	for path; do
+		relevo_is_own_seed "$uuid" "$path" || relevo_check_absent "$path"
+	done
+)
+
+# UUID PATH...: removes those that are this VM's seed.
+relevo_remove_seed() (
+	uuid=$1
+	shift
+	for path; do
+		if relevo_is_own_seed "$uuid" "$path"; then rm -rf "$path"; fi
+	done
 )

@@ -9,9 +9,21 @@ relevo_ensure_volume() (
 	lvcreate --quiet --yes "$@"
 )
 
-# PATH
+# PATH TAG
+relevo_volume_has_tag() (
+	lvs --noheadings -o lv_path "@$2" | tr -d ' ' | grep -qxF "$1"
+)
+
+# PATH TAG LVCREATE_ARGUMENT...: creates a volume with the tag, unless an interrupted run has done so.
+relevo_ensure_tagged_volume() (
+	! relevo_volume_has_tag "$1" "$2" || exit 0
+	shift
+	lvcreate --quiet --yes --addtag "$@"
+)
+
+# PATH TAG: removes the volume if it has the tag.
 relevo_remove_volume() (
-	[ ! -e "$1" ] || lvremove --quiet --yes "$1"
+	! relevo_volume_has_tag "$1" "$2" || lvremove --quiet --yes "$1"
 )
 
 # TAG

@@ -42,6 +42,13 @@ relevo_check_absent() (
 	done
 )
 
+# PATH...: the same for a path with content. A power failure can leave an empty file.
+relevo_check_empty() (
+	for path; do
+		[ ! -s "$path" ] || relevo_check_absent "$path"
+	done
+)
+
 # LOCK
 relevo_create_lock() (
 	umask 077
@@ -97,7 +104,7 @@ relevo_replace_private() (
 
 # FILE: removes it, and what an interrupted relevo_replace_private has left.
 relevo_remove_replaced() (
-	rm -f "$1" "$1".*new
+	rm -f "$1" "$1.$(uname -n).new"
 )
 
 # HOST DIRECTORY PATH...: copies those of the paths that exist, with their owners, which scp drops.

@@ -31,7 +31,6 @@
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
 #include "guest/new_drbd.h"
-#include "libvirt/virt_files.h"
 #include "libvirt/virt_xml.h"
 #include "net/prefix.h"
 #include "ocf/param.h"
@@ -306,9 +305,9 @@ static enum exit_code check_name_unused(const struct guest *guest)
 		const char *reply = guest->reply[i];
 		auto_free char *element = NULL;
 		size_t size;
+		const char *file = reply_part(reply, "file", &size);
 
-		reply_part(reply, "file", &size);
-		if (size && !guest_is_unfinished(guest))
+		if (size && !memmem(file, size, GUEST_UNFINISHED, strlen(GUEST_UNFINISHED)))
 			return cli_error(0, "choose another name, or remove it",
 				"there is a file '%s' on '%s'", guest->file, guest->hosts[i]);
 		if (add_options.adopt && host_name_equal(guest->hosts[i], guest->self))
@@ -426,7 +425,8 @@ static enum exit_code choose_placement(struct add *add)
 {
 	enum exit_code code = check_name_unused(&add->guest);
 
-	add->model = add_find_model(xmlDocGetRootElement(add->guest.cib), add_options.like);
+	if (code == EXIT_OK)
+		code = add_choose_model(add);
 	if (code == EXIT_OK)
 		code = choose_home(add);
 	if (code == EXIT_OK)
@@ -475,6 +475,61 @@ static void plan_start(struct add *add)
 	step->next->no_rollback = true;
 }
 
+/* Removes the definition, which has the mark, and the seed if it was made for this UUID. */
+static struct commands remove_files(struct add *add, const char *uuid, bool with_seed)
+{
+	struct words seed = add_seed_files(add);
+	struct commands commands = { 0 };
+
+	if (with_seed)
+		shell_add(&commands, "relevo_remove_seed %s %p", uuid, &seed);
+	shell_add(&commands, "rm -f %s", add->guest.file);
+	return commands;
+}
+
+/* The first start would take over UEFI variables that an earlier VM of this name has left. */
+static bool creates_variables(const struct add *add)
+{
+	return add->variables && !add_options.adopt;
+}
+
+/*
+ * Makes sure that the files which the plan writes, and a rollback removes, do not exist: before the
+ * user is asked, and again under the lock, because another command may have run meanwhile.
+ */
+static void plan_free_paths(struct add *add)
+{
+	const struct guest *guest = &add->guest;
+	struct words seed = add_seed_files(add), files = { 0 };
+	struct commands check = { 0 };
+	bool is_unfinished = guest_is_unfinished(guest);
+
+	if (creates_variables(add))
+		shell_add(&check, "relevo_check_absent %s", add->variables);
+	if (!is_unfinished)
+		shell_add(&check, "relevo_check_absent %s", guest->file);
+	if (add_has_seed())
+		shell_add(&check, "relevo_check_seed_replaceable %s %p", guest->uuid, &seed);
+	if (check.text)
+		plan_add_check(&add->plan, guest->all, "a file is in the way", check);
+	if (is_unfinished) {
+		const char *hosts;
+		struct commands remove_disks = add_remove_disks(add, &hosts);
+
+		plan_add_step(&add->plan, guest->self, "relevo_check_not_in_cluster %s", add->name);
+		plan_add_commands(&add->plan, hosts, remove_disks)->title =
+			"cleaning up after an earlier run";
+		plan_add_commands(&add->plan, guest->all,
+			remove_files(add, guest->uuid, !guest_has_original(guest)));
+	}
+	for (int i = 0; i < add_count_volumes(add) && add_options.directory; i++)
+		words_add(&files, add->disk[i].path);
+	if (files.count)
+		shell_add(&check, "relevo_check_absent %p", &files);
+	if (check.text)
+		plan_add_commands(&add->plan, guest->all, check);
+}
+
 /*
  * The definition names the disk, so that `relevo remove` finds it, and is marked as unfinished
  * until the end. The volumes are created before the definition, and have their own tag.
@@ -483,31 +538,16 @@ static void make_plan(struct add *add)
 {
 	struct plan *plan = &add->plan;
 	const char *both_hosts = add->guest.all;
-	struct words files = add_seed_files(add);
-	struct commands remove_files;
 	struct plan_step *step;
 
-	words_add(&files, add->guest.file);
-	/* The first start would take over a file that an earlier VM of this name has left. */
-	if (add->has_variables && !add_options.adopt)
-		words_add(&files, arena_printf(DOMAIN_NVRAM_FOLDER "/%s_VARS.fd", add->name));
-	remove_files = shell_command("rm -rf %p", &files);
-	if (guest_is_unfinished(&add->guest)) {
-		const char *hosts;
-		struct commands remove_disks = add_remove_disks(add, &hosts);
-
-		step = plan_add_commands(plan, hosts, remove_disks);
-		shell_append(&step->run, remove_files);
-		step->title = "cleaning up after an earlier run";
-	} else { /* a rollback removes them, so they must be this command's own */
-		plan_add_check(plan, both_hosts, "a file is in the way",
-			shell_command("relevo_check_absent %p", &files));
-	}
+	plan_free_paths(add);
 	add_plan_disks(add);
 	step = plan_add_step(plan, both_hosts, "mkdir -p /etc/relevo /var/lib/libvirt/images");
 	shell_add(&step->run, "relevo_write_private %s", add->guest.file);
 	step->input = add->definition;
-	step->undo = remove_files;
+	step->undo = remove_files(add, add->uuid, add_has_seed());
+	if (creates_variables(add))
+		shell_add(&step->undo, "rm -f %s", add->variables);
 	if (add_has_seed())
 		add_plan_seed(add);
 	add_plan_content(add);

@@ -11,10 +11,12 @@
 
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cib/constraints.h"
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
 #include "guest/cib_entries.h"
+#include "guest/guest_xen.h"
 #include "guest/xml_edit.h"
 #include "verbs/add/add_context.h"
 
@@ -56,13 +58,39 @@ static const xmlNode *find_mirror_primitive(const xmlNode *primitive)
 	return found && cib_clone(found) ? found : NULL;
 }
 
-const xmlNode *add_find_model(const xmlNode *cib, const char *like)
+static const xmlNode *find_model(const struct guest *guest)
 {
-	cib_each_of_agent (node, cib, domain_agent)
-		if (like ? xml_is(node, "id", like)
-			 : add_options.directory || find_mirror_primitive(node))
+	cib_each_of_agent (node, xmlDocGetRootElement(guest->cib), domain_agent)
+		if (add_options.like ? xml_is(node, "id", add_options.like)
+				     : (add_options.directory || find_mirror_primitive(node)) &&
+					       !guest_is_xen(guest, node))
 			return node;
 	return NULL;
+}
+
+/* Without a KVM model, a Xen VM that may run on one of the hosts shows that the host runs Xen. */
+static bool is_xen_model(const struct add *add, const xmlNode *primitive)
+{
+	const struct guest *guest = &add->guest;
+
+	if (cib_kind(primitive) != KIND_GUEST || !guest_is_xen(guest, primitive))
+		return false;
+	if (add_options.like)
+		return xml_is(primitive, "id", add_options.like);
+	return !add->model && (!constraints_forbid(primitive, guest->hosts[0]) ||
+				      !constraints_forbid(primitive, guest->hosts[1]));
+}
+
+enum exit_code add_choose_model(struct add *add)
+{
+	add->model = find_model(&add->guest);
+	cib_each_primitive (primitive, xmlDocGetRootElement(add->guest.cib))
+		if (is_xen_model(add, primitive))
+			return cli_error(0,
+				"add a Xen VM by hand, see docs/xen.md; or choose KVM hosts with --hosts, and ban the Xen VMs from them",
+				"'%s' is a Xen VM, and relevo add creates only KVM VMs",
+				xml_get(primitive, "id"));
+	return EXIT_OK;
 }
 
 /* Copies an element with its children, and gives each a new id. */

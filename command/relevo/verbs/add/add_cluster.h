@@ -3,8 +3,6 @@
 #ifndef RELEVO_ADD_CLUSTER_H
 #define RELEVO_ADD_CLUSTER_H
 
-#include <libxml/tree.h>
-
 #include "cli/message.h"
 #include "verbs/add/add_context.h"
 
@@ -14,7 +12,7 @@
  */
 enum exit_code add_write_cluster(struct add *add);
 
-/* The VM that --like names, or else the first VM on DRBD. NULL if there is none. */
-const xmlNode *add_find_model(const xmlNode *cib, const char *like);
+/* Sets the model: the VM that --like names, or the first KVM VM on DRBD, or none. Refuses Xen. */
+enum exit_code add_choose_model(struct add *add);
 
 #endif

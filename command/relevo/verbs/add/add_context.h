@@ -31,7 +31,7 @@ extern struct add_options add_options;
 struct disk_source {
 	const char *name; /* as the user or the definition has it; NULL for an empty disk */
 	const char *path, *format; /* as qemu-img takes them */
-	struct words arguments;    /* by which qemu-img opens it; empty: by the two above */
+	struct words arguments;    /* by which qemu opens all of it, on the host that has it */
 	const char *snapshot;      /* one of its internal snapshots, or NULL */
 	long long size;            /* bytes */
 };
@@ -62,9 +62,9 @@ struct add {
 	long long memory;        /* bytes */
 	long vcpus;
 	char uuid[37], mac[18], bridge[64];
-	bool has_variables;  /* it boots with UEFI */
-	bool cannot_migrate; /* its CPU is that of its host, and the hosts differ */
-	struct words notes;  /* what the user should know before agreeing */
+	const char *variables; /* the file of its UEFI variables, or NULL */
+	bool cannot_migrate;   /* its CPU is that of its host, and the hosts differ */
+	struct words notes;    /* what the user should know before agreeing */
 	const struct words *keys;
 	bool has_binary_user_data;
 	const char *definition; /* the domain XML */

@@ -47,11 +47,14 @@ static const char *next_line(const char *text, char ret[256])
 /* True if an interrupted run has created this file: the unfinished definition names it. */
 static bool is_leftover(const struct guest *guest, const char *path)
 {
+	struct domain_firmware firmware;
 	bool named = guest->disks &&
+		     guest_read_firmware(xmlDocGetRootElement(guest->xml), &firmware) &&
 		     strcmp(path, guest_firmware_file(guest->name, guest->disk->path)) == 0;
 
 	for (int i = 0; i < guest->disks; i++)
-		named = named || volume_same(guest->disk[i].path, path);
+		named = named ||
+			(!guest->disk[i].read_only && volume_same(guest->disk[i].path, path));
 	return named && guest_is_unfinished(guest);
 }
 

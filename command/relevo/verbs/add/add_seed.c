@@ -21,14 +21,12 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
+#include "guest/guest_identity.h"
 #include "net/prefix.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
 #include "verbs/add/add_context.h"
 #include "verbs/add/add_keys.h"
-
-/* libvirt's AppArmor profile does not let a VM read below /etc. */
-#define IMAGE_DIRECTORY "/var/lib/libvirt/images"
 
 #define RESOLV_CONF_MAX 65536
 #define USER_DATA_MAX   (1 << 20)
@@ -97,10 +95,13 @@ bool add_has_seed(void)
 
 const char *add_seed_path(struct add *add)
 {
-	return arena_printf(IMAGE_DIRECTORY "/%s-seed.iso", add->name);
+	return guest_seed_path(add->name);
 }
 
-/* Underscores and dots in the VM's name become hyphens, because a host name cannot have them. */
+/*
+ * Underscores and dots in the VM's name become hyphens, because a host name cannot have them.
+ * relevo_seed_owner recognizes the seeds of all releases by the first two lines.
+ */
 static const char *write_meta_data(struct add *add)
 {
 	auto_free char *text = NULL;
@@ -162,11 +163,12 @@ void add_plan_seed(struct add *add)
 {
 	struct plan *plan = &add->plan;
 	const char *self = add->guest.self,
-		   *directory = arena_printf(IMAGE_DIRECTORY "/%s-seed", add->name);
+		   *directory = arena_printf(GUEST_SEED_DIRECTORY "/%s-seed", add->name);
 	const char *other = host_name_equal(add->home, self) ? add->peer : add->home;
 	struct plan_step *step;
 
-	step = plan_add_step(plan, self, "mkdir -p -m 700 %s", directory);
+	step = plan_add_step(plan, self, "relevo_check_absent %s", directory);
+	shell_add(&step->run, "mkdir -p -m 700 %s", directory);
 	shell_add(&step->run, "relevo_write_file %s/meta-data", directory);
 	step->input = write_meta_data(add);
 	if (add->has_binary_user_data)
@@ -182,16 +184,14 @@ void add_plan_seed(struct add *add)
 		plan_add_step(plan, self, "relevo_write_file %s/network-config", directory)->input =
 			write_network_config(add);
 	step = plan_add_step(plan, self, "relevo_pack_seed %s", directory);
-	shell_add(&step->run, "scp -pq %s.iso %s:" IMAGE_DIRECTORY "/", directory, other);
+	shell_add(&step->run, "scp -pq %s.iso %s:" GUEST_SEED_DIRECTORY "/", directory, other);
 }
 
 struct words add_seed_files(struct add *add)
 {
 	struct words files = { 0 };
 
-	if (add_has_seed()) {
-		words_add(&files, add_seed_path(add));
-		words_add(&files, arena_printf(IMAGE_DIRECTORY "/%s-seed", add->name));
-	}
+	words_add(&files, add_seed_path(add));
+	words_add(&files, arena_printf(GUEST_SEED_DIRECTORY "/%s-seed", add->name));
 	return files;
 }

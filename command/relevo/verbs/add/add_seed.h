@@ -17,7 +17,7 @@ bool add_has_seed(void);
 const char *add_seed_path(struct add *add);
 void add_plan_seed(struct add *add);
 
-/* What add_plan_seed() creates: nothing for a VM without a seed. */
+/* The ISO and the directory that add_plan_seed() creates. */
 struct words add_seed_files(struct add *add);
 
 #endif

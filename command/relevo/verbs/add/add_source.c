@@ -6,6 +6,7 @@
  */
 #include "verbs/add/add_source.h"
 
+#include <jansson.h>
 #include <libxml/tree.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -14,12 +15,16 @@
 
 #include "base/cleanup.h"
 #include "base/deadline.h"
+#include "base/json.h"
 #include "base/log.h"
 #include "base/xml.h"
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
 #include "guest/firmware_store.h"
+#include "guest/guest_identity.h"
+#include "guest/guest_parts.h"
+#include "guest/image_source.h"
 #include "remote/plan.h"
 #include "remote/reply.h"
 #include "remote/shell.h"
@@ -50,15 +55,47 @@ static const char *source_uri(void)
 	return add_options.from ? add_options.from : LOCAL_URI;
 }
 
+/* The words that run a command on the host that has the source VM. */
+static const struct words *run_on_source(const struct words *command)
+{
+	const struct words *login = add_options.from ? ssh_arguments() : NULL;
+	struct words *remote = words_split("ssh -n");
+
+	if (!login)
+		return command;
+	for (int i = 0; i < login->count; i++)
+		words_add(remote, login->word[i]);
+	words_add(remote, shell_command("env LC_ALL=C %p", command).text);
+	return remote;
+}
+
 const struct words *add_read_command(const char *path)
 {
-	struct words *command = words_split(add_options.from ? "ssh -n" : "cat --");
-	const struct words *login = add_options.from ? ssh_arguments() : NULL;
+	struct words *command = words_split("cat --");
 
-	for (int i = 0; login && i < login->count; i++)
-		words_add(command, login->word[i]);
-	words_add(command, login ? shell_command("env LC_ALL=C cat -- %s", path).text : path);
-	return command;
+	words_add(command, path);
+	return run_on_source(command);
+}
+
+/* libvirt reports the size that qemu assumes, which for a VHD may lack the end of the disk. */
+static enum exit_code read_vhd_size(struct disk_source *source)
+{
+	struct words *command = words_split("qemu-img info --force-share --output=json");
+	auto_free char *reply = NULL;
+	json_auto_t *info = NULL;
+	char why[REASON_MAX] = "";
+
+	for (int i = 0; i < source->arguments.count; i++)
+		words_add(command, source->arguments.word[i]);
+	reply = host_run(
+		LOCAL_URI, LOCAL_URI, shell_command("%p", run_on_source(command)), 60000, why);
+	/* A login script may print a greeting first. */
+	info = reply && strchr(reply, '{') ? json_read(strchr(reply, '{')) : NULL;
+	source->size = (long long)json_number_value(json_object_get(info, "virtual-size"));
+	if (source->size > 0)
+		return EXIT_OK;
+	return cli_error(0, NULL, "qemu-img does not report the size of '%s'%s%s", source->path,
+		reply ? "" : ": ", reply ? "" : why);
 }
 
 /* Asks libvirt for the disk's capacity, and for the path of a volume in one of its pools. */
@@ -67,6 +104,7 @@ static enum exit_code read_disk(struct add *add, const xmlNode *disk, struct dis
 	const xmlNode *source = xml_child(disk, "source");
 	const char *format = xml_get(xml_child(disk, "driver"), "type"), *path;
 	struct words arguments = { 0 };
+	const struct words *image;
 	auto_free char *reply = NULL;
 	char why[REASON_MAX];
 	size_t size;
@@ -89,7 +127,13 @@ static enum exit_code read_disk(struct add *add, const xmlNode *disk, struct dis
 		     : arena_printf(
 			       "%s", xml_get(source, *xml_get(source, "dev") ? "dev" : "file"));
 	ret->format = arena_printf("%s", *format ? format : "raw");
-	return EXIT_OK;
+	image = image_source_arguments(
+		&(struct image_source){ .path = ret->path, .format = ret->format });
+	if (!image)
+		return cli_error(
+			0, "copy it to a file first", "cannot read all of the VHD '%s'", ret->path);
+	ret->arguments = *image;
+	return strcmp(ret->format, "vpc") == 0 ? read_vhd_size(ret) : EXIT_OK;
 }
 
 static void skip_firmware(struct add *add, enum firmware_item item)
@@ -135,7 +179,12 @@ static enum exit_code parse_source(struct add *add, const char *reply)
 
 	if (!document)
 		return cli_error(0, NULL, "libvirt does not describe '%s'", add->name);
-	code = add_take_devices(add, xmlDocGetRootElement(document), read_disk);
+	if (xml_is(xmlDocGetRootElement(document), "type", "xen"))
+		code = cli_error(0,
+			"convert it with virt-v2v, and use --import; or see docs/xen.md",
+			"'%s' is a Xen VM, and relevo add supports only KVM", add->name);
+	else
+		code = add_take_devices(add, xmlDocGetRootElement(document), read_disk);
 	if (code == EXIT_OK)
 		code = add_check_firmware_files(add);
 	add->source_xml = strndup(text, size);
@@ -216,8 +265,8 @@ static struct commands plan_tunnel(struct add *add, const struct add_disk *disk)
 	const struct words *login = ssh_arguments();
 	const char *name = disk->mirror.name;
 	struct commands export = shell_command(
-		"qemu-nbd --fork --pid-file=/run/%s.nbd.pid --read-only --format=%s --socket=/run/%s.nbd %s",
-		name, disk->source.format, name, disk->source.path);
+		"qemu-nbd --fork --pid-file=/run/%s.nbd.pid --read-only --socket=/run/%s.nbd %p",
+		name, name, &disk->source.arguments);
 	const char *stop = shell_program(shell_command("relevo_stop_export %s", name));
 	struct commands close_tunnel =
 		shell_command("relevo_close_tunnel %s %s %p", name, stop, login);
@@ -232,25 +281,25 @@ static struct commands plan_tunnel(struct add *add, const struct add_disk *disk)
 const struct words *add_plan_source(
 	struct add *add, const struct add_disk *disk, struct commands *ret_close)
 {
-	struct words *arguments = words_split("-f");
+	struct words *arguments = words_split("-f raw");
 
 	*ret_close = (struct commands){ 0 };
-	if (disk->source.arguments.count)
+	if (!add_options.from)
 		return &disk->source.arguments;
-	if (add_options.from) {
-		*ret_close = plan_tunnel(add, disk);
-		words_add(arguments, "raw");
-		words_add(arguments,
-			arena_printf("nbd+unix:///?socket=/run/%s.nbd", disk->mirror.name));
-	} else {
-		words_add(arguments, disk->source.format);
-		words_add(arguments, disk->source.path);
-	}
+	*ret_close = plan_tunnel(add, disk);
+	words_add(arguments, arena_printf("nbd+unix:///?socket=/run/%s.nbd", disk->mirror.name));
 	return arguments;
 }
 
 void add_plan_release(struct add *add)
 {
+	const struct guest *guest = &add->guest;
+	int self = guest_host_number(guest, guest->self);
+
+	/* A resumed run has not read the source, and this host may have another VM of that name. */
+	if (guest->primitive && self >= 0 &&
+		guest_identify_domain(guest, self) == GUEST_OTHER_DOMAIN)
+		return;
 	if (add_options.adopt)
 		plan_add_step(&add->plan, add->guest.self, "relevo_undefine %s", add->name);
 }

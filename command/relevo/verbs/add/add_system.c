@@ -326,8 +326,15 @@ static enum exit_code choose_cpu(struct add *add, xmlNode *domain, const struct 
 	if (!xml_is(domain, "type", "kvm") || !capabilities_differ(hosts) ||
 		(!is_new && !follows_host))
 		return EXIT_OK;
-	if (!add->source_xml)
-		return guest_set_cpu(domain, hosts, "auto", "--cpu=");
+	if (!add->source_xml) {
+		const char *why = guest_set_common_cpu(domain, hosts);
+
+		if (why)
+			add_note(add,
+				"it gets the basic CPU model qemu64, which Intel and AMD hosts both provide, because %s (systems that need x86-64-v2, such as RHEL 9, need --cpu=Westmere or better)",
+				why);
+		return EXIT_OK;
+	}
 	add->cannot_migrate = true;
 	add_note(add,
 		"it will stop and start instead of migrating live, because its CPU is %s and the hosts' CPUs differ (--cpu=auto gives it one that both have)",
@@ -367,13 +374,41 @@ static enum exit_code choose_firmware(struct add *add, xmlNode *domain)
 	return EXIT_OK;
 }
 
+/* A VM that was renamed keeps the path of its variables, which has its old name. */
+static const char *find_variables_user(const struct add *add)
+{
+	for (int i = 0; i < add->guest.count; i++) {
+		size_t size;
+
+		for (const char *at = add->guest.reply[i]; *(at = reply_part(at, "other", &size));
+			at += size) {
+			struct domain_firmware firmware;
+			struct domain_xml other;
+			const char *why;
+
+			if (domain_xml_parse(at, size, &other, &why) == 0 &&
+				strcmp(other.name, add->name) != 0 &&
+				domain_firmware_parse(at, size, &firmware) == 0 &&
+				strcmp(firmware.variables, add->variables) == 0)
+				return arena_printf("%s", other.name);
+		}
+	}
+	return NULL;
+}
+
 static enum exit_code add_firmware_store(struct add *add, const xmlNode *domain)
 {
 	struct domain_firmware firmware;
+	const char *user;
 
 	if (!guest_read_firmware(domain, &firmware))
 		return EXIT_OK;
-	add->has_variables = firmware.has_variables;
+	add->variables = guest_variables_file(domain);
+	user = add->variables ? find_variables_user(add) : NULL;
+	if (user)
+		return cli_error(0, "give that VM a file of its own with virsh edit",
+			"'%s' would overwrite '%s', the UEFI variables of '%s'", add->name,
+			add->variables, user);
 	guest_check_firmware_hosts(&add->plan, &add->guest, domain);
 	return add_place_store(add);
 }

@@ -23,9 +23,11 @@
 #include "guest/guest.h"
 #include "guest/guest_check.h"
 #include "guest/guest_cpu.h"
+#include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
 #include "guest/guest_steps.h"
+#include "guest/guest_xen.h"
 #include "guest/xml_edit.h"
 #include "ocf/param.h"
 #include "remote/plan.h"
@@ -149,8 +151,34 @@ static enum exit_code change_cpu_model(struct change *change, const char *model)
 	return code;
 }
 
+/* What a change would do with QEMU's means, which Xen lacks. NULL if it works with Xen too. */
+static const char *find_qemu_dependency(const struct guest *guest, enum change_kind kind)
+{
+	const xmlNode *nic =
+		xml_child(xml_child(xmlDocGetRootElement(guest->xml), "devices"), "interface");
+
+	switch (kind) {
+	case CHANGE_DISK_SIZE:
+		return "grow a disk";
+	case CHANGE_CPU_MODEL:
+		return "set the CPU model";
+	case CHANGE_FIRMWARE:
+		return "replicate the firmware state";
+	case CHANGE_ADD_NIC: /* without a model to copy, the card would be virtio */
+		return xml_child(nic, "model") ? NULL : "add a network card";
+	default:
+		return NULL;
+	}
+}
+
 enum exit_code change_plan(struct change *change, const struct change_request *request)
 {
+	const struct guest *guest = &change->guest;
+	const char *action = find_qemu_dependency(guest, request->kind);
+
+	if (action && guest_is_xen(guest, guest->primitive))
+		return cli_error(0, "change it by hand on all hosts, see docs/xen.md",
+			"relevo cannot %s for '%s', because it is a Xen VM", action, guest->name);
 	switch (request->kind) {
 	case CHANGE_DISK_SIZE:
 		return change_disk_size(change, request);
@@ -176,6 +204,10 @@ static enum exit_code check_guest(const struct guest *guest)
 	if (!guest->primitive)
 		return cli_error(0, "relevo status lists them", "the cluster has no guest '%s'",
 			guest->name);
+	if (guest_has_xl_file(guest, guest->primitive))
+		return cli_error(0, "edit that file on all hosts, see docs/xen.md",
+			"relevo cannot change '%s', because it is a Xen VM with an xl configuration",
+			guest->name);
 	if (!guest->xml)
 		return cli_error(0, "copy it from a backup, or fix it",
 			"'%s' of guest '%s' is missing, or is not a libvirt definition",
@@ -185,7 +217,7 @@ static enum exit_code check_guest(const struct guest *guest)
 			return cli_error(0, "try again when the job has finished",
 				"'%s' has a libvirt job on '%s': %s", guest->name, guest->hosts[i],
 				guest_job(guest, i));
-	return EXIT_OK;
+	return guest_check_own_definition(guest);
 }
 
 /*

@@ -17,9 +17,12 @@
 #include "cli/message.h"
 #include "cli/words.h"
 #include "guest/guest.h"
+#include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_pci.h"
+#include "guest/guest_steps.h"
 #include "guest/guest_users.h"
+#include "guest/image_source.h"
 #include "guest/xml_edit.h"
 #include "remote/plan.h"
 #include "remote/reply.h"
@@ -256,14 +259,15 @@ static xmlNode *find_unplugged_disk(
 	return NULL;
 }
 
-/* Chooses "vdb" after "vda", or the next unused name. */
-static void find_free_name(const xmlDoc *definition, const struct guest_disk *first, char ret[32])
+/* Chooses "vdb" after "vda", or the next unused name. Returns false if there is none. */
+static bool find_free_name(const xmlDoc *definition, const struct guest_disk *first, char ret[32])
 {
 	size_t last = strlen(first->name) - 1;
 
 	memcpy(ret, first->name, sizeof(first->name));
 	for (ret[last] = 'b'; ret[last] < 'z' && find_disk(definition, ret, NULL); ret[last]++)
 		;
+	return !find_disk(definition, ret, NULL);
 }
 
 /* Adds a <disk> with the same settings as the first disk. */
@@ -301,8 +305,9 @@ static struct plan_step *plan_image(struct change *change, const xmlNode *disk, 
 	const char *format = *kind ? kind : "raw";
 	const char *host = *change->guest.on ? change->guest.on : change->guest.self;
 
-	plan_add_step(plan, host, "relevo_check_image_empty %s %s", path, format)->title =
-		arena_printf("checking %s", path);
+	plan_add_step(plan, host, "relevo_check_image_empty %s %s", path,
+		image_source_options(&(struct image_source){ .path = path, .format = format }))
+		->title = arena_printf("checking %s", path);
 	return plan_add_step(plan, host, "relevo_privately qemu-img create -q -f %s %s %lld",
 		format, path, size);
 }
@@ -313,10 +318,13 @@ static enum exit_code create_disk(struct change *change, const struct change_req
 {
 	const struct guest *guest = &change->guest;
 	const struct guest_disk *first = guest->disk;
-	const char *dot = strrchr(first->path, '.'), *slash = strrchr(first->path, '/'), *path;
+	const char *dot = strrchr(first->path, '.'), *slash = strrchr(first->path, '/'), *path,
+		   *user;
 	char name[32];
 
-	find_free_name(definition, first, name);
+	if (!*first->name || !find_free_name(definition, first, name))
+		return cli_error(0, "add the disk to its definition by hand",
+			"'%s' has no free name for a disk", guest->name);
 	if (first->place == GUEST_ON_MIRROR) {
 		enum exit_code code = change_add_mirror(change, request->amount, name, &path);
 
@@ -326,6 +334,11 @@ static enum exit_code create_disk(struct change *change, const struct change_req
 	} else {
 		path = arena_printf("%.*s%s-%s%s", (int)(slash - first->path + 1), first->path,
 			guest->domain, name, dot && dot > slash ? dot : "");
+		user = find_disk(definition, NULL, path) ? guest->name
+							 : guest_find_referrer(guest, path);
+		if (user)
+			return cli_error(0, "rename that file first",
+				"'%s' is a disk of '%s' already", path, user);
 	}
 	if (!*ret)
 		*ret = copy_disk(definition, first, name, path);
@@ -369,12 +382,23 @@ static enum exit_code add_disk(struct change *change, const struct change_reques
 	return code;
 }
 
-/* The image is removed while the definition still names it, so that a repeated command finds it. */
-static void plan_image_removal(struct change *change, const struct guest_disk *disk)
+/*
+ * The image is removed while the definition still names it, so that a repeated command finds it.
+ * Returns false if the file stays, because it is not the VM's own.
+ */
+static bool plan_image_removal(struct change *change, const struct guest_disk *disk)
 {
-	if (!disk->read_only || disk->own)
-		plan_add_step(&change->early, change->guest.all, "rm -f %s", disk->path)
-			->no_rollback = true;
+	const struct guest *guest = &change->guest;
+	struct guest_steps steps = { 0 };
+	bool is_deleted = false;
+
+	for (int i = 0; i < guest->count; i++)
+		if (guest_owns_image(guest, i, disk)) {
+			steps.run[i] = shell_command("rm -f %s", disk->path);
+			is_deleted = true;
+		}
+	guest_plan_steps(&change->early, guest, &steps, NULL, true);
+	return is_deleted;
 }
 
 /*
@@ -429,13 +453,14 @@ static enum exit_code remove_disk(struct change *change, const struct change_req
 			change, request->disk, "the leftovers of an earlier run are removed");
 		return EXIT_OK;
 	}
-	change_describe(change, disk->name, "is deleted permanently, with %s: %s",
-		format_bytes(size, guest_disk_size(guest, disk)), disk->path);
 	plugged = running ? find_disk(running, NULL, disk->path) : NULL;
 	if (plugged)
 		plan_hotplug(change, &change->early, plugged, false);
-	if (!mirror)
-		plan_image_removal(change, disk);
+	if (mirror || plan_image_removal(change, disk))
+		change_describe(change, disk->name, "is deleted permanently, with %s: %s",
+			format_bytes(size, guest_disk_size(guest, disk)), disk->path);
+	else
+		change_describe(change, disk->name, "is detached, and %s stays", disk->path);
 	xmlUnlinkNode(element);
 	xmlFreeNode(element);
 	return EXIT_OK;

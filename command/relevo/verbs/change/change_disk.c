@@ -15,6 +15,7 @@
 #include "cli/format.h"
 #include "cli/message.h"
 #include "guest/guest.h"
+#include "guest/guest_groups.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_steps.h"
 #include "remote/host_facts.h"
@@ -102,7 +103,7 @@ struct growth {
 	bool has_metadata; /* at the end of the volume */
 };
 
-/* Rounds the size to whole extents, and checks that the volume group has the space. */
+/* Rounds the size to whole extents, and checks that the volume can grow in its group. */
 static enum exit_code check_free_space(
 	const struct guest *guest, struct growth *growth, long long size)
 {
@@ -113,6 +114,12 @@ static enum exit_code check_free_space(
 	char text[24];
 
 	growth->size = (size + extent - 1) / extent * extent;
+	if (growth->size > growth->volume->size &&
+		guest_check_group_local(guest, facts, growth->volume->group,
+			arena_printf("grow '%s'", growth->volume->path),
+			"lvextend it on one host and lvchange --refresh it on all others; then give relevo change the new size") !=
+			EXIT_OK)
+		return EXIT_REFUSED;
 	missing = growth->size - growth->volume->size - (group ? group->free_bytes : 0);
 	if (missing <= 0)
 		return EXIT_OK;
@@ -322,7 +329,10 @@ static enum exit_code grow_shared_disk(
 
 	if (disk->place == GUEST_ON_VOLUME) {
 		growth.volume = host_find_volume(&guest->facts[host], disk->path);
-		code = growth.volume ? check_free_space(guest, &growth, target) : EXIT_REFUSED;
+		if (!growth.volume)
+			return cli_error(0, NULL, "'%s' on '%s' is not an LVM volume", disk->path,
+				guest->on);
+		code = check_free_space(guest, &growth, target);
 		if (code == EXIT_OK && growth.size > growth.volume->size) {
 			step = plan_add_commands(
 				plan, guest->on, extend_volume(growth.volume->path, growth.size));

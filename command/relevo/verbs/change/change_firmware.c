@@ -17,7 +17,9 @@
 #include "guest/firmware_store.h"
 #include "guest/guest.h"
 #include "guest/guest_firmware.h"
+#include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
+#include "guest/image_source.h"
 #include "libvirt/virt_xml.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
@@ -56,10 +58,20 @@ static enum exit_code plan_store(struct change *change, const char **ret_path)
 {
 	const struct guest *guest = &change->guest;
 	char name[32] = FIRMWARE_SUFFIX;
+	const char *user;
 
 	if (guest->disk->place == GUEST_ON_MIRROR)
 		return change_add_mirror(change, FIRMWARE_STORE_SIZE, name, ret_path);
 	*ret_path = guest_firmware_file(guest->domain, guest->disk->path);
+	user = guest_find_referrer(guest, *ret_path);
+	if (user)
+		return cli_error(0, "set the parameter firmware_store to another file by hand",
+			"'%s' belongs to '%s'", *ret_path, user);
+	/* A store has no UUID, so one with content may be that of an earlier VM of this name. */
+	plan_add_check(&change->early, guest->on, "a file is in the way",
+		shell_command("relevo_check_image_empty %s %s", *ret_path,
+			image_source_options(
+				&(struct image_source){ .path = *ret_path, .format = "raw" })));
 	plan_add_step(&change->early, guest->on, "relevo_create_firmware_store %s", *ret_path);
 	return EXIT_OK;
 }

@@ -30,6 +30,7 @@
 #include "guest/drbd_edit.h"
 #include "guest/guest.h"
 #include "guest/guest_firmware.h"
+#include "guest/guest_groups.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_steps.h"
 #include "guest/new_drbd.h"
@@ -307,6 +308,17 @@ static enum exit_code check_removal(const struct guest *guest, const char *mirro
 				"'%s' on '%s' would be lost, because it is a snapshot of '%s'",
 				host_find_snapshot(replica->host, volume)->path,
 				replica->host->host, disk);
+	}
+	for (int i = 0; i < guest->count; i++) {
+		struct words volumes = list_volumes(guest, i, mirror, disk);
+
+		for (int j = 0; j < volumes.count; j++)
+			if (guest_check_group_local(guest, &guest->facts[i],
+				    host_find_volume(&guest->facts[i], volumes.word[j])->group,
+				    arena_printf("remove '%s'", volumes.word[j]),
+				    "remove the disk by hand, and run lvchange -an on all hosts before lvremove") !=
+				EXIT_OK)
+				return EXIT_REFUSED;
 	}
 	return EXIT_OK;
 }

@@ -17,6 +17,7 @@
 #include "cli/words.h"
 #include "guest/drbd_create.h"
 #include "guest/guest.h"
+#include "guest/guest_groups.h"
 #include "guest/guest_parts.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
@@ -29,6 +30,8 @@ struct volume_move {
 	const struct host_volume *old; /* NULL if the volume is already in the target group */
 	const char *configured;        /* its path as DRBD's file spells it */
 	const char *path;              /* the new path */
+	const char *tag;               /* of the new volume */
+	bool is_configured; /* an interrupted run has already put the new path into DRBD's file */
 };
 
 /* "/dev/vg-ssd/r1" for "/dev/vg/r1"; NULL if the path is not that of a volume. */
@@ -51,14 +54,31 @@ static const struct host_volume *find_old_volume(
 	return volume_same(configured, path) ? NULL : host_find_volume(facts, configured);
 }
 
-static enum exit_code prepare_volume_move(const struct change_request *request,
-	const struct host_facts *facts, const char *configured, const char *tag,
-	struct volume_move *ret)
+/* The tag of a new volume until the old one is removed. It must not contain the old one's tag. */
+#define TARGET_SUFFIX ".target"
+
+static enum exit_code check_groups_local(const struct guest *guest, const struct host_facts *facts,
+	const struct host_volume *old, const char *group)
+{
+	const char *action = arena_printf("move '%s'", old->path);
+	const char *hint = "both groups must be local; otherwise move the replica by hand";
+	enum exit_code code = guest_check_group_local(guest, facts, old->group, action, hint);
+
+	return code == EXIT_OK ? guest_check_group_local(guest, facts, group, action, hint) : code;
+}
+
+static enum exit_code prepare_volume_move(const struct guest *guest,
+	const struct change_request *request, const struct host_facts *facts,
+	const char *configured, const char *tag, struct volume_move *ret)
 {
 	const struct host_group *group = host_find_group(facts, request->argument);
+	const char *suffix = arena_printf(".%s" TARGET_SUFFIX, request->disk);
+	auto_free char *base_tag = guest_tag(guest->name);
+	const struct host_volume *target;
 	char text[24];
 
 	*ret = (struct volume_move){ .configured = configured,
+		.tag = arena_printf("%s%s", base_tag, suffix),
 		.path = path_in_group(configured, request->argument) };
 	if (!group)
 		return cli_error(0, "vgcreate makes one", "there is no volume group '%s' on '%s'",
@@ -71,9 +91,16 @@ static enum exit_code prepare_volume_move(const struct change_request *request,
 		return cli_error(0, "lvremove it first, if it is no longer needed",
 			"'%s' on '%s' would be lost, because it is a snapshot of '%s'",
 			host_find_snapshot(facts, ret->old)->path, facts->host, ret->old->path);
-	if (!ret->old || strstr(ret->old->tags, tag))
+	if (!ret->old)
 		return EXIT_OK;
-	if (host_find_volume(facts, ret->path))
+	if (check_groups_local(guest, facts, ret->old, group->name) != EXIT_OK)
+		return EXIT_REFUSED;
+	target = host_find_volume(facts, ret->path);
+	ret->is_configured = volume_same(configured, ret->path);
+	if (ret->is_configured ||
+		(strstr(ret->old->tags, tag) && guest_has_tag(guest, target, suffix)))
+		return EXIT_OK;
+	if (target)
 		return cli_error(0, "lvrename or lvremove it", "there is a volume '%s' on '%s'",
 			ret->path, facts->host);
 	if (drbd_check_sectors(facts, ret->old->group, facts, group->name) != EXIT_OK)
@@ -90,11 +117,13 @@ static void plan_new_volume(
 	struct plan_step *step, const struct volume_move *move, const char *group, const char *tag)
 {
 	shell_add(&step->run, "lvchange --quiet --addtag %s %s", tag, move->old->path);
+	if (move->is_configured)
+		return;
 	shell_add(&step->run,
-		"relevo_ensure_volume %s --wipesignatures n --size %lldb --name %s %s", move->path,
-		move->old->size, strrchr(move->path, '/') + 1, group);
+		"relevo_ensure_tagged_volume %s %s --wipesignatures n --size %lldb --name %s %s",
+		move->path, move->tag, move->old->size, strrchr(move->path, '/') + 1, group);
 	shell_add(&step->run, "sync %s", move->path);
-	shell_add(&step->undo, "relevo_remove_volume %s", move->path);
+	shell_add(&step->undo, "relevo_remove_volume %s %s", move->path, move->tag);
 	shell_add(&step->undo, "lvchange --quiet --deltag %s %s", tag, move->old->path);
 }
 
@@ -132,7 +161,8 @@ static void plan_replica(struct change *change, const struct change_request *req
 	step = plan_add_step(plan, host, "relevo_drbd_await_sync %s", volume);
 	step->title = arena_printf("resynchronising %s on %s", request->disk, host);
 	step->shows_output = true;
-	step = plan_add_step(plan, host, "lvremove --quiet --yes %p", &old_volumes);
+	step = plan_add_step(plan, host, "relevo_remove_tags %s", moves[0].tag);
+	shell_add(&step->run, "lvremove --quiet --yes %p", &old_volumes);
 	shell_add(&step->run, "sync %s", disk);
 }
 
@@ -145,15 +175,16 @@ static enum exit_code move_replica(struct change *change, const struct change_re
 	const struct host_volume *meta = host_find_volume(replica->host, replica->meta);
 	int host = (int)(replica->host - change->guest.facts);
 	struct volume_move moves[2] = { 0 };
-	enum exit_code code =
-		prepare_volume_move(request, replica->host, replica->backing, tag, &moves[0]);
+	enum exit_code code = prepare_volume_move(
+		&change->guest, request, replica->host, replica->backing, tag, &moves[0]);
 
 	if (code == EXIT_OK && meta && !guest_has_volume(&change->guest, host, meta))
 		return cli_error(0, "give this resource its own metadata volume first",
 			"'%s' on '%s' also holds the metadata of other DRBD resources",
 			replica->meta, replica->host->host);
 	if (code == EXIT_OK && *replica->meta)
-		code = prepare_volume_move(request, replica->host, replica->meta, tag, &moves[1]);
+		code = prepare_volume_move(
+			&change->guest, request, replica->host, replica->meta, tag, &moves[1]);
 	if (code != EXIT_OK || (!moves[0].old && !moves[1].old))
 		return code;
 	for (int i = 0; i < 2; i++)

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Proves that a definition or a file is this VM's before it is deleted or overwritten. Pure. */
+#ifndef RELEVO_GUEST_IDENTITY_H
+#define RELEVO_GUEST_IDENTITY_H
+
+#include <stdbool.h>
+
+#include "cli/message.h"
+#include "guest/guest.h"
+
+/* libvirt's AppArmor profile does not let a VM read below /etc. */
+#define GUEST_SEED_DIRECTORY "/var/lib/libvirt/images"
+
+/* Where `relevo add` puts the cloud-init seed of a VM. */
+const char *guest_seed_path(const char *name);
+
+/* True if the file on this host is the seed that `relevo add` has made for the VM's UUID. */
+bool guest_has_seed(const struct guest *guest, int host, const char *path);
+
+/* What a host's libvirt knows under the VM's name. */
+enum guest_domain { GUEST_NO_DOMAIN, GUEST_OWN_DOMAIN, GUEST_OTHER_DOMAIN };
+enum guest_domain guest_identify_domain(const struct guest *guest, int host);
+
+/* Another VM or resource that refers to a path or a UUID, or NULL. */
+const char *guest_find_referrer(const struct guest *guest, const char *value);
+
+/* Refuses if the VM's file defines another VM on some host, or is that of another resource too. */
+enum exit_code guest_check_own_definition(const struct guest *guest);
+
+#endif

@@ -1,0 +1,313 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: GPL-2.0-or-later
+# in: node
+# guest-safety: relevo add, change and remove destroy only what is the VM's, copy all of an image, and
+# refuse what they cannot do safely (offline-hosts.bash).
+load ../support/offline-hosts.bash
+
+IMAGES=/var/lib/libvirt/images
+NVRAM=/var/lib/libvirt/qemu/nvram
+UUID=7d2f6c11-9a0b-4b7e-8c52-3a5d8c1a7d01
+OTHER_UUID=7d2f6c11-9a0b-4b7e-8c52-3a5d8c1a7d02
+HOSTS='on kvm-01 { address 192.0.2.1:7788; } on kvm-02 { address 192.0.2.2:7788; }'
+
+drive() { # PATH TARGET [DEVICE [FORMAT]]
+	local type=file source=file
+	[[ $1 != /dev/* ]] || type=block source=dev
+	echo "<disk type='$type' device='${3-disk}'><driver name='qemu' type='${4-raw}'/><source $source='$1'/><target dev='$2'/></disk>"
+}
+
+primitive() { # ID NAME=VALUE...
+	local pair options=
+	for pair in "${@:2}"; do
+		options+="<nvpair id='$1.${pair%%=*}' name='${pair%%=*}' value='${pair#*=}'/>"
+	done
+	echo "<primitive id='$1' class='ocf' provider='relevo' type='domain'><instance_attributes id='$1.o'>$options</instance_attributes></primitive>"
+}
+
+# The cluster has the stopped VM shop.
+shop() { # DEVICES [CONSTRAINTS [NODES]]
+	domain shop "$1" "<uuid>$UUID</uuid>" >/etc/relevo/shop.xml
+	write_cib "$(primitive shop config=/etc/relevo/shop.xml)" "${@:2}"
+	stand_in crm_resource 'case $* in *--locate*) echo "resource shop is NOT running" >&2 ;; esac'
+}
+
+# The cluster has started it on kvm-01, with a vda of 1 GiB.
+shop_runs() {
+	sed -i "/<status>/s|/>|><lrm id='1'><lrm_resources><lrm_resource id='shop' class='ocf' provider='relevo' type='domain'><lrm_rsc_op \
+id='shop_last_0' operation='start' interval='0' op-force-restart=' config ' call-id='2' rc-code='0' op-status='0' \
+transition-key='2:5:0:11111111-1111-1111-1111-111111111111'/></lrm_resource></lrm_resources></lrm></node_state>|" cib.xml
+	stand_in virsh 'case $* in *dumpxml*) cat /etc/relevo/shop.xml ;; *domblkinfo*) echo vda 1073741824 ;; esac'
+}
+
+make_seed() { # FILE META-DATA
+	mkdir -p seed
+	printf '%b' "$2" >seed/meta-data
+	xorrisofs -quiet -o "$1" -V cidata -r -J seed 2>/dev/null
+}
+
+# Besides its local vg, each of these hosts has the same group san.
+share_group() { # HOST...
+	stand_in vgs "case \$* in *pv_name*) exit 0 ;; esac
+		echo \"vg|\$(uname -n)|107374182400|4194304\"
+		case ' $* ' in *\" \$(uname -n) \"*) echo 'san|one-uuid|107374182400|4194304' ;; esac"
+}
+
+volumes() { # GROUP/NAME...
+	local volume
+	for volume; do
+		echo "/dev/$volume|${volume%/*}|${SIZE-1073741824}|${TAGS-}||"
+	done | tee volumes-kvm-01 >volumes-kvm-02
+}
+
+@test "remove deletes the seed that add has made, and keeps and names any other ISO" {
+	run -0 relevo add shop --image=system.qcow2 --folder="$WORK/shared" --yes
+	cp -p $IMAGES/shop-seed.iso made.iso
+	stand_in crm_resource 'case $* in *--locate*) echo "resource shop is NOT running" >&2 ;; esac'
+	run -0 relevo remove shop --yes
+	[ -z "$(find $IMAGES shared -type f)" ]
+
+	make_seed by-hand.iso "instance-id: $UUID\nlocal-hostname: shop\n"
+	make_seed copy.iso "instance-id: $UUID\nlocal-hostname: 'shop'\n"
+	for row in "made.iso $IMAGES cdrom" "by-hand.iso $IMAGES cdrom" "by-hand.iso $IMAGES disk" "copy.iso $WORK cdrom"; do
+		read -r file directory device <<<"$row"
+		cp "$file" "$directory/shop-seed.iso"
+		shop "$(drive "$WORK/shared/shop.raw" vda)$(drive "$directory/shop-seed.iso" sda "$device")"
+		plan change shop sda=-
+		lacks "$(grep '^rm ' plan)" shop-seed
+		run -0 relevo remove shop --yes
+		has "$output" "$directory/shop-seed.iso"
+		cmp "$file" "$directory/shop-seed.iso"
+	done
+}
+
+@test "remove keeps the files and the libvirt domain of other VMs" {
+	mkdir -p $NVRAM /var/log/libvirt/qemu /var/lib/libvirt/qemu/save /run/relevo
+	others=("$NVRAM/shop_VARS.fd" /var/log/libvirt/qemu/shop.log{s,.1}.log /var/lib/libvirt/qemu/save/shop.saved.save
+		/etc/relevo/shop.xml.new "$WORK/shop-2.log")
+	touch "${others[@]}" /var/log/libvirt/qemu/shop.log{,.0} shop.log
+	logs="<serial type='file'><source path='$WORK/shop-2.log'/></serial>"
+	define shop-2 "$logs"
+	shop "$logs<serial type='file'><source path='$WORK/shop.log'/></serial>"
+	run -0 relevo remove shop --yes
+	ls "${others[@]}"
+	[ -z "$(find . /var/log/libvirt -name shop.log -o -name shop.log.0)" ]
+
+	for row in "$OTHER_UUID lacks" "$UUID has"; do
+		define shop "" "<uuid>${row% *}</uuid>"
+		shop ""
+		plan remove shop
+		"${row#* }" "$(sed -n '/^# on kvm-01/,/^# on kvm-02/p' plan | grep -E '^(virsh|relevo_remove_domain_state) ')" undefine relevo_remove_domain_state
+		virsh -q undefine shop
+	done
+
+	sed -i "s,</os>,<loader type='pflash'>/OVMF.fd</loader><nvram>$NVRAM/shop_VARS.fd</nvram>&," /etc/relevo/shop.xml
+	plan remove shop
+	has "$(cat plan)" shop_VARS.fd
+	sed "s/>shop</>renamed</; s/$UUID/$OTHER_UUID/" /etc/relevo/shop.xml >/etc/relevo/renamed.xml
+	write_cib "$(primitive shop config=/etc/relevo/shop.xml; primitive renamed config=/etc/relevo/renamed.xml)"
+	plan remove shop
+	lacks "$(cat plan)" shop_VARS.fd
+	has "$(cat said)" shop_VARS.fd renamed
+
+	write_cib "$(guest_entries shop r0.c r0; mirror_entries r0.c.p.2 r1)"
+	touch /run/relevo/mirror-r0.c.p{,.lock,.2.p,.2.p.lock}
+	plan remove shop
+	run_steps ^relevo_drbd_remove_state
+	[ "$(cd /run/relevo && echo mirror-*)" = "mirror-r0.c.p.2.p mirror-r0.c.p.2.p.lock" ]
+}
+
+@test "a definition that is also another VM's is neither deleted nor replaced" {
+	shop ""
+	mkdir peer
+	sed "s/$UUID/$OTHER_UUID/" /etc/relevo/shop.xml >peer/shop.xml
+	sed -i "s,mount -t tmpfs,mount --bind $WORK/peer /etc/relevo; &," bin/ssh
+	refused kvm-02 remove shop
+	refused kvm-02 change shop memory=64M
+	cp /etc/relevo/shop.xml peer/
+	write_cib "$(primitive shop config=/etc/relevo/shop.xml; primitive twin config=/etc/relevo/shop.xml)"
+	refused twin remove shop
+}
+
+@test "a repeated add removes only the leftovers of the interrupted run" {
+	mkdir -p $NVRAM
+	rm -f $NVRAM/*
+	TAGS=relevo.shop volumes vg/shop
+	for file in /etc/relevo/shop.xml /etc/drbd.d/shop.res $IMAGES/shop-seed.iso $NVRAM/shop_VARS.fd; do
+		echo '# mine' >"$file"
+		refused "$file" add shop --image=system.qcow2 --uefi
+		rm "$file"
+	done
+	rm volumes-*
+	{ echo '<!-- unfinished: relevo add -->'; domain shop "$(drive $IMAGES/shop-seed.iso sda cdrom)" "<uuid>$UUID</uuid>"; } >/etc/relevo/shop.xml
+	make_seed $IMAGES/shop-seed.iso "instance-id: $OTHER_UUID\nlocal-hostname: 'shop'\n"
+	refused shop-seed.iso add shop --image=system.qcow2 --folder="$WORK/shared"
+	make_seed $IMAGES/shop-seed.iso "instance-id: $UUID\nlocal-hostname: 'shop'\n"
+	mv seed $IMAGES/shop-seed
+	run -0 relevo add shop --image=system.qcow2 --folder="$WORK/shared" --yes
+	grep -qa "instance-id: $(xmllint --xpath 'string(//uuid)' /etc/relevo/shop.xml)" $IMAGES/shop-seed.iso
+}
+
+@test "add neither overwrites nor rolls back a file that has appeared since its checks" {
+	for row in "$IMAGES/shop-seed.iso --folder=$WORK/shared" "$WORK/shared/shop.qcow2 --folder=$WORK/shared" "/etc/drbd.d/shop.res --vcpus=1"; do
+		read -r file option <<<"$row"
+		stand_in flock "[ -e $file ] || echo '# mine' >$file; exec /usr/bin/flock \"\$@\""
+		run -1 relevo add shop --image=system.qcow2 "$option" --yes
+		[ "$(cat "$file")" = '# mine' ]
+		rm "$file"
+	done
+}
+
+@test "change creates no disk, firmware store or volume over one that is not the VM's" {
+	shop "$(drive "$WORK/shared/shop.raw" vda)<tpm><backend type='emulator' version='2.0'/></tpm>"
+	define shop-vdb "$(drive "$WORK/shared/shop-vdb.raw" vda)"
+	shop_runs
+	refused shop-vdb change shop disk=+1G
+	echo keys >shared/shop-firmware.raw
+	refused shop-firmware.raw change shop firmware=replicated
+
+	shop "$(drive /dev/drbd0 vda)"
+	echo "resource r0 { device /dev/drbd0; disk /dev/old/r0; meta-disk internal; $HOSTS }" >/etc/drbd.d/r0.res
+	printf '%s\n' '/dev/old/r0|old|4194304|relevo.shop.vda.moves||' '/dev/vg/r0|vg|4194304|||' | tee volumes-kvm-01 >volumes-kvm-02
+	refused /dev/vg/r0 change shop vda@vg
+	sed -i '2s/|||/|relevo.shop.vda.target||/' volumes-*
+	plan change shop vda@vg
+}
+
+# disk.raw as a VHD of another program, with the geometry that the specification computes.
+make_vhd() { # FILE SUBFORMAT CREATOR
+	qemu-img convert -O vpc -o "force_size=on,subformat=$2" disk.raw "$1"
+	python3 - "$@" <<-'END'
+		import struct, sys
+		with open(sys.argv[1], "r+b") as file:
+		    file.seek(-512, 2)
+		    footer = bytearray(file.read())
+		    footer[28:32] = sys.argv[3].encode().ljust(4, b"\0")
+		    footer[56:60], footer[64:68] = struct.pack(">HBB", 240, 4, 17), bytes(4)
+		    footer[64:68] = struct.pack(">I", ~sum(footer) & 0xffffffff)
+		    for place in [(-512, 2)] + [(0, 0)] * (sys.argv[2] == "dynamic"):
+		        file.seek(*place)
+		        file.write(footer)
+	END
+}
+
+copies_whole_disk() { # ARGUMENT...
+	plan add shop --folder="$WORK/shared" "$@"
+	run_steps 'qemu-img (convert|resize) ' >/dev/null
+	qemu-img convert -O raw shared/shop.qcow2 copy.raw
+	cmp disk.raw copy.raw
+	rm shared/shop.qcow2
+}
+
+@test "a VHD keeps its end, however it is imported" {
+	truncate -s 8M disk.raw
+	echo 'the last sector' | dd of=disk.raw bs=512 seek=16383 conv=notrunc status=none
+	make_vhd dynamic.vhd dynamic vbox
+	make_vhd 'fixed,1.img' fixed wa
+	qemu-img create -q -f qcow2 -b dynamic.vhd -F vpc middle.qcow2 8M
+	qemu-img create -q -f qcow2 -b middle.qcow2 -F qcow2 top.qcow2
+	for image in dynamic.vhd fixed,1.img top.qcow2; do
+		copies_whole_disk "--image=$image"
+	done
+	for image in dynamic.vhd fixed,1.img; do
+		domain shop "$(drive "$WORK/$image" vda disk vpc)" >shop.xml
+		copies_whole_disk --import=shop.xml
+	done
+	cp fixed,1.img fixed.vhd
+	echo "<Envelope><References><File id='f' href='fixed.vhd'/></References><DiskSection><Disk diskId='d' fileRef='f' capacity='8388608'/></DiskSection>
+		<VirtualSystem><VirtualHardwareSection><Item><ResourceType>17</ResourceType><HostResource>ovf:/disk/d</HostResource></Item>
+		</VirtualHardwareSection></VirtualSystem></Envelope>" >shop.ovf
+	tar --format=ustar -cf shop.ova shop.ovf fixed.vhd
+	copies_whole_disk --import=shop.ova
+	define shop "$(drive "$WORK/dynamic.vhd" vda disk vpc)"
+	copies_whole_disk --adopt
+}
+
+@test "no volume is created, grown, moved or removed in a shared volume group" {
+	share_group kvm-01 kvm-02
+	refused "'san'" add shop --image=system.qcow2 --volume-group=san
+	plan add shop --image=system.qcow2 --volume-group=vg
+
+	shop "$(drive /dev/san/shop vda)"
+	volumes san/shop
+	refused "'san'" remove shop
+	shop_runs
+	refused "'san'" change shop vda=+1G
+	plan change shop memory=64M
+	SIZE=2147483648 volumes san/shop
+	plan change shop vda=2G
+	has "$(cat plan)" 'blockresize shop vda 2147483648B'
+	plan remove shop --keep-disk
+	lacks "$(cat plan)" lvremove
+	# The other host is the one that keeps its volumes.
+	sed -i 's/$/relevo.shop.kept/; s/|||relevo.shop.kept/|relevo.shop.kept||/' volumes-kvm-02
+	plan remove shop --keep-disk
+	lacks "$(cat plan)" lvremove
+
+	shop "$(drive /dev/drbd0 vda)$(drive /dev/drbd1 vdb)"
+	write_cib "$(guest_entries shop m0 'r0 r1')"
+	echo "resource r0 { device /dev/drbd0; disk /dev/vg/r0; meta-disk internal; $HOSTS }" >/etc/drbd.d/r0.res
+	echo "resource r1 { device /dev/drbd1; disk /dev/san/r1; meta-disk internal; ${HOSTS//7788/7789} }" >/etc/drbd.d/r1.res
+	volumes vg/r0 san/r1
+	for change in vda@san vdb@vg vdb=-; do
+		refused "'san'" change shop $change
+	done
+}
+
+@test "a volume group is also shared with a node that does not run the VM" {
+	share_group kvm-01 kvm-03
+	shop "$(drive /dev/san/shop vda)" "<rsc_location id='ban' rsc='shop' node='kvm-03' score='-INFINITY'/>" 3
+	volumes san/shop
+	refused kvm-03 remove shop
+	share_group kvm-01
+	plan remove shop
+	has "$(cat plan)" lvremove
+}
+
+@test "add takes no Xen VM as its model or source" {
+	add=(add db --image=system.qcow2 "--folder=$WORK/shared")
+	domain mail "" | sed s/qemu/xen/ >/etc/relevo/mail.xml
+	echo 'name = "mail"' >mail.cfg
+	for parameters in config=/etc/relevo/mail.xml "xmfile=$WORK/mail.cfg" "config=$WORK/mail.cfg" "config=/missing hypervisor=xen:///"; do
+		write_cib "$(primitive mail $parameters)"
+		refused "'mail'" "${add[@]}"
+	done
+	refused "'mail'" add db --image=system.qcow2
+	write_cib "$(primitive mail config=/etc/relevo/mail.xml hypervisor=xen:///system; primitive shop config=/etc/relevo/shop.xml)"
+	refused "'mail'" "${add[@]}" --like=mail
+	plan "${add[@]}"
+	lacks "$(cat plan)" xen:
+	domain db "$(drive "$WORK/system.qcow2" xvda)" | sed "s/type='qemu'/type='xen'/" >db.xml
+	stand_in virsh 'case $* in *--inactive*) cat db.xml ;; *domstate*) echo "shut off" ;; *domblkinfo*) echo "Capacity: 8388608" ;; esac'
+	refused Xen add db --from=xen+ssh://kvm-02/system
+}
+
+@test "change and remove do to a Xen VM only what works with Xen" {
+	shop "$(drive "$WORK/shared/shop.raw" vda)"
+	sed -i "s/type='qemu'/type='xen'/" /etc/relevo/shop.xml
+	shop_runs
+	for change in vda=+1G cpu=Westmere net=+br0 firmware=replicated; do
+		refused Xen change shop $change
+	done
+	plan change shop memory=64M
+	plan remove shop
+
+	echo 'name = "shop"' >shop.cfg
+	write_cib "$(primitive shop "xmfile=$WORK/shop.cfg")"
+	refused /etc/relevo/shop.xml remove shop --keep-disk
+	rm /etc/relevo/shop.xml
+	for parameter in xmfile config; do
+		write_cib "$(primitive shop "$parameter=$WORK/shop.cfg" hypervisor=xen:///)"
+		refused --keep-disk remove shop
+		refused Xen change shop memory=64M
+		plan remove shop --keep-disk
+		lacks "$(cat plan)" relevo_remove_replaced
+	done
+}
+
+@test "a VM with more drives or longer paths than relevo handles is refused" {
+	domain shop "$(drive "$WORK/system.qcow2" vda disk qcow2; for n in {1..64}; do drive /cd.iso "sd$n" cdrom; done)" >shop.xml
+	refused 64 add shop --import=shop.xml
+	shop "$(drive "$WORK/$(printf 'directory/%.0s' {1..60})shop.raw" vda)"
+	refused "'shop'" remove shop
+}
