@@ -5,7 +5,7 @@
     flash.py FILE tear TEXT       the same, but stops before the variable is valid
     flash.py FILE compact BYTES   begins a compaction, and stops after writing back BYTES
     flash.py FILE resume          completes that compaction
-    flash.py FILE steady          appends a variable every 10 ms, until it is killed
+    flash.py FILE steady          appends a variable every 5 ms, until it is killed
     flash.py FILE fill            leaves no free space, so that the firmware has to compact
 """
 import os
@@ -27,12 +27,14 @@ def find_end(flash):
     return at
 
 
-def append(flash, data, state=ADDED):
-    at = find_end(flash)
+def append(flash, data, state=ADDED, at=None):
+    """Returns the offset of the next variable."""
+    at = at or find_end(flash)
     os.pwrite(flash, HEADER.pack(0x55AA, 0xFF, 0, 7, len(NAME), len(data), b"relevo's tests.."), at)
     os.pwrite(flash, bytes([HEADER_ONLY]), at + 2)
     os.pwrite(flash, NAME + data, at + HEADER.size)
     os.pwrite(flash, bytes([state]), at + 2)
+    return at + (HEADER.size + len(NAME) + len(data) + 3) // 4 * 4
 
 
 def compact(flash, written):
@@ -62,9 +64,10 @@ def main(path, action, *arguments):
     elif action == "resume":
         resume(flash)
     elif action == "steady":
-        while find_end(flash) < STORE_END - 100:
-            append(flash, b"steady")
-            time.sleep(0.01)
+        at = find_end(flash)
+        while at < STORE_END - 100:
+            at = append(flash, b"steady", at=at)
+            time.sleep(0.005)
     elif action == "fill":
         while find_end(flash) < STORE_END - 200:
             append(flash, b"x" * min(4000, STORE_END - 180 - find_end(flash)), DELETED)

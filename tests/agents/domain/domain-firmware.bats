@@ -244,10 +244,12 @@ variables_with() { # TEXT...
 	flash_guest
 	run -0 "$DOMAIN" start
 	before=$(bytes_read) begin=$SECONDS
-	python3 -B "$TESTS/support/flash.py" $VARIABLES steady 3>&- &
+	nice -n -20 python3 -B "$TESTS/support/flash.py" $VARIABLES steady 3>&- &
 	writer=$!
-	until_true 10 has_read $((before + 1000000))
 	until_true 10 store_contains steady
+	first=$($HELPER get "$store" nvram | cksum)
+	has_changed() { [ "$($HELPER get "$store" nvram | cksum)" != "$first" ]; }
+	until_true 5 has_changed
 	kill $writer # fails if it has ended
 	((($(bytes_read) - before) >> 20 <= 10 * (SECONDS - begin + 1)))
 }
