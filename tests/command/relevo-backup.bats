@@ -5,6 +5,7 @@
 # `relevo restore` brings the guest back. With a real libvirtd and qemu.
 load ../support/node.bash
 load ../support/guests.bash
+load ../support/offline-cluster.bash
 
 URI=qemu:///system
 # Prints the first 8 bytes of its disk's second sector to its serial port. Then writes "written " there,
@@ -293,7 +294,10 @@ begin_slow_backup() {
 	guest_with $IDLE
 	start_guest
 	mkdir "$precious" "$folder"/guest-{2,3,4}.unfinished
-	touch "$precious/file" "$folder"/guest-{2,3,4}.unfinished/file
+	touch "$precious/file" "$folder"/guest-{2,3}.unfinished/file "$folder"/guest-4.unfinished/hda.qcow2
+	for name in "$folder"/guest-{2,3,4}.unfinished; do
+		cp "$OCF_RESKEY_config" "$name"
+	done
 	touch "$folder"/guest-{2,4}.unfinished/.lock
 	ln -s ../precious "$folder/guest-1.unfinished"
 	chown -hR nobody "$folder"/guest-{1,2}.unfinished
@@ -401,22 +405,141 @@ begin_slow_backup() {
 	nothing_left
 }
 
+# Starts a VM, and makes the backup that old_backup copies.
+prepare_old_backups() {
+	guest_with $IDLE
+	start_guest
+	template=$(relevo backup guest "$BATS_TEST_TMPDIR")
+}
+
+sum_again() { # DIRECTORY
+	(cd "$1" && rm SHA256SUMS && sums=$(sha256sum -- *) && echo "$sums" >SHA256SUMS)
+}
+
+# A backup of this day of January 2020, or of this date. Without a number it has no backup.json.
+old_backup() { # DAY [SEQUENCE]
+	local date=$1
+	((${#date} == 8)) || date=202001$1
+	old=$folder/guest-${date}T000000Z
+	cp -a "$template" "$old"
+	rm "$old/backup.json"
+	[ -z "${2-}" ] || echo "{\"version\": 1, \"time\": $(date -u -d "$date" +%s), \"sequence\": $2}" >"$old/backup.json"
+	sum_again "$old"
+}
+
+# Makes a backup, and compares what remains beside it. Days of January 2020 are just their number.
+keep_leaves() { # COUNT NAMES
+	local left
+	run --separate-stderr -0 relevo backup guest "$folder" --keep="$1"
+	(cd "$output" && sha256sum --check --quiet SHA256SUMS)
+	mv "$output" "$BATS_TEST_TMPDIR/newest"
+	left=$(LC_ALL=C ls "$folder" | sed 's/^guest-//; s/^202001//; s/T000000Z//' | xargs)
+	[ "$left" = "$2" ] || fail "$left: $stderr"
+}
+
 @test "--keep removes only this VM's older backups, and only after a complete one" {
-	start_counting_guest
-	for name in guest-2020010{1,2,3}T000000Z guest-20990101T000000Z guest-2-20200101T000000Z guest-before-upgrade; do
-		mkdir "$folder/$name"
-		touch "$folder/$name/SHA256SUMS"
+	prepare_old_backups
+	for day in 01 02 03 04 05 06 07 08; do
+		old_backup $day
 	done
-	mkdir "$folder/guest-20190101T000000Z"
-	ln -s guest-before-upgrade "$folder/guest-20180101T000000Z"
+	sed -i "s/$UUID/${UUID%1}2/" "$folder"/guest-202001{01,08}T000000Z/guest.xml
+	sed -i "/<uuid>/d" "$folder/guest-20200102T000000Z/guest.xml"
+	echo '{"version": 2}' >"$folder/guest-20200103T000000Z/backup.json"
+	for day in 01 02 03 08; do
+		sum_again "$folder/guest-202001${day}T000000Z"
+	done
+	cp -a "$template" "$folder/guest-2-20200101T000000Z"
+	cp -a "$template" "$folder/guest-before-upgrade"
+	ln -s guest-before-upgrade "$folder/guest-20200109T000000Z"
 	run ! relevo backup guest "$folder" --keep=1 --scratch=/nonexistent
 	run -2 relevo backup guest "$folder" --keep=0
-	[ "$(ls "$folder" | wc -l)" = 8 ]
-	path=$(relevo backup guest "$folder" --keep=3)
-	[ "$(LC_ALL=C ls "$folder" | xargs)" = "guest-2-20200101T000000Z guest-20180101T000000Z guest-20190101T000000Z \
-guest-20200103T000000Z ${path##*/} guest-20990101T000000Z guest-before-upgrade" ]
-	path=$(relevo backup guest "$folder" --keep=1)
-	[ -e "$path/hda.qcow2" ] && [ ! -e "$folder/guest-20990101T000000Z" ]
+	[ "$(ls "$folder" | wc -l)" = 11 ]
+	keep_leaves 3 "2-20200101 01 02 03 06 07 08 09 before-upgrade"
+	grep "guest-20200108T000000Z.*${UUID%1}2" <<<"$stderr"
+}
+
+@test "--keep leaves a backup whole that has a user's files, or that a VM uses" {
+	local overlay=$BATS_TEST_TMPDIR/overlay before
+	prepare_old_backups
+	old_backup 01
+	old_backup 02
+	echo mine >"$old/NOTES"
+	sum_again "$old"
+	old_backup 03
+	mkdir "$old/mine"
+	old_backup 04
+	ln -s "$disk" "$old/nvram"
+	old_backup 05
+	qemu-io -c 'write 0 512' "$old/hda.qcow2"
+	old_backup 06
+	qemu-img create -q -f qcow2 -F qcow2 -b "$old/hda.qcow2" "$overlay.1"
+	qemu-img create -q -f qcow2 -F qcow2 -b overlay.1 "$overlay.2"
+	bare_guest copy "${UUID%1}2" | sed "s|</devices>|<disk type='file'><driver name='qemu' type='qcow2'/>\
+		<source file='$overlay.2'/><target dev='vda'/></disk>&|" | virsh -c $URI define /dev/stdin
+	old_backup 07
+	ln -s "$old/hda.qcow2" "$BATS_TEST_TMPDIR/link"
+	sed "s|$disk|$BATS_TEST_TMPDIR/link|; s|>guest<|>db<|; /<uuid>/d" "$OCF_RESKEY_config" >"$BATS_TEST_TMPDIR/db.xml"
+	offline_cluster
+	add_resource db domain config="$BATS_TEST_TMPDIR/db.xml"
+	old_backup 08 # leftovers: of another VM, with a user's file, and an ordinary one
+	sed -i "s/$UUID/${UUID%1}2/" "$old/guest.xml"
+	old_backup 09
+	echo mine >"$old/vdz.qcow2"
+	old_backup 10
+	touch "$old/nvram.0123abcd"
+	for old in "$folder"/guest-202001{08,09,10}T000000Z; do
+		mv "$old/SHA256SUMS" "$old/.lock"
+		mv "$old" "$old.unfinished"
+	done
+	before=$(find "$folder"/guest-2020010[2-9]* | sort)
+	keep_leaves 1 "02 03 04 05 06 07 08.unfinished 09.unfinished"
+	[ "$(find "$folder"/* | sort)" = "$before" ]
+	grep "guest-20200102T000000Z.*'NOTES'" <<<"$stderr"
+	grep "guest-20200106T000000Z.*'copy'" <<<"$stderr"
+	grep "guest-20200107T000000Z.*'db'" <<<"$stderr"
+}
+
+@test "--keep does not count damaged backups, and no wrong clock costs a recent one" {
+	prepare_old_backups
+	old_backup 19700102 9 # the most recent
+	old_backup 01 1
+	rm "$old/hda.qcow2"
+	old_backup 02 2
+	old_backup 03 3
+	old_backup 04 4
+	truncate -s 65M "$old/hda.qcow2" # too large to be read each time
+	sum_again "$old"
+	echo damage | dd of="$old/hda.qcow2" conv=notrunc status=none
+	touch -r "$template/hda.qcow2" "$old/hda.qcow2"
+	old_backup 05 5
+	rm "$old/hda.qcow2"
+	sum_again "$old"
+	old_backup 06 6
+	rm "$old/SHA256SUMS"
+	old_backup 20990101 7
+	old_backup 20990102 8
+	keep_leaves 2 "19700102 03 04 05 06 20990101 20990102"
+	grep -q '"sequence": 10,' "$BATS_TEST_TMPDIR/newest/backup.json"
+	grep "guest-20200104T000000Z.*'hda.qcow2'" <<<"$stderr"
+}
+
+@test "--all --keep spares the backups of a VM that is empty now, and says so" {
+	local key=1:0:0:$UUID
+	prepare_old_backups
+	old_backup 01
+	dd if=/dev/zero of="$disk" bs=512 count=1 conv=notrunc status=none
+	offline_cluster
+	add_resource guest domain config="$OCF_RESKEY_config"
+	cibadmin --replace --xml-text "<status><node_state id='1' uname='$(uname -n)' in_ccm='true' crmd='online'
+		join='member' expected='member'><lrm id='1'><lrm_resources><lrm_resource id='guest' class='ocf'
+		provider='relevo' type='domain'><lrm_rsc_op id='last' operation='start' operation_key='guest_start_0'
+		call-id='1' rc-code='0' op-status='0' interval='0' transition-key='$key' transition-magic='0:0;$key'/>
+		</lrm_resource></lrm_resources></lrm></node_state></status>"
+	run -0 relevo backup --all "$folder" --keep=1 --yes
+	[ -e "$old/hda.qcow2" ]
+	[[ $output = *"${old##*/}"* && $output = *"guest: $folder/guest-"* ]] || fail "$output"
+	run -1 relevo backup --all /nowhere --yes
+	[[ $output = *"'/nowhere'"* ]] || fail "$output"
 }
 
 @test "a backup has a version; a newer one is refused, and one without a version restores" {

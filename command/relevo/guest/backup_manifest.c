@@ -13,23 +13,43 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 
-#define MANIFEST     "backup.json"
 #define MANIFEST_MAX 65536
 #define VERSION      1
 
-int backup_manifest_write(const char *guest, long long time)
+int backup_manifest_write(const char *guest, long long time, long long sequence)
 {
-	json_auto_t *manifest = json_pack("{s:i, s:o, s:I, s:s}", "version", VERSION, "guest",
-		json_text(guest), "time", (json_int_t)time, "relevo", RELEVO_VERSION);
+	json_auto_t *manifest = json_pack("{s:i, s:o, s:I, s:I, s:s}", "version", VERSION, "guest",
+		json_text(guest), "time", (json_int_t)time, "sequence", (json_int_t)sequence,
+		"relevo", RELEVO_VERSION);
 	auto_free char *json = json_dumps(manifest, JSON_INDENT(2));
 	const char *text = json ? arena_printf("%s\n", json) : NULL;
 
-	return text ? file_write("./" MANIFEST, text, strlen(text), 0600) : -ENOMEM;
+	return text ? file_write("./" BACKUP_MANIFEST, text, strlen(text), 0600) : -ENOMEM;
+}
+
+static long long read_number(const json_t *manifest, const char *key)
+{
+	double number = json_number_value(json_object_get(manifest, key));
+
+	return number > 0 && number < 0x1p52 ? (long long)number : 0;
+}
+
+void backup_manifest_read(int directory_fd, struct backup_manifest *ret)
+{
+	const char *path = arena_printf("/proc/self/fd/%d/" BACKUP_MANIFEST, directory_fd);
+	size_t size;
+	auto_free char *text = file_text(path, MANIFEST_MAX, &size);
+	bool is_missing = !text && errno == ENOENT;
+	json_auto_t *manifest = text ? json_read(text) : NULL;
+
+	ret->is_known = is_missing || read_number(manifest, "version") == VERSION;
+	ret->time = read_number(manifest, "time");
+	ret->sequence = read_number(manifest, "sequence");
 }
 
 enum exit_code backup_manifest_check(const char *directory)
 {
-	const char *path = arena_printf("%s/" MANIFEST, directory);
+	const char *path = arena_printf("%s/" BACKUP_MANIFEST, directory);
 	size_t size;
 	auto_free char *text = file_text(path, MANIFEST_MAX, &size);
 	json_auto_t *manifest = NULL;

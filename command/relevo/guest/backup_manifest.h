@@ -3,10 +3,23 @@
 #ifndef RELEVO_BACKUP_MANIFEST_H
 #define RELEVO_BACKUP_MANIFEST_H
 
+#include <stdbool.h>
+
 #include "cli/message.h"
 
-/* Writes the file into the current directory. `time` is that of the copy. Returns 0 or -errno. */
-int backup_manifest_write(const char *guest, long long time);
+#define BACKUP_MANIFEST "backup.json"
+
+struct backup_manifest {
+	bool is_known;      /* this release knows the format */
+	long long time;     /* of the copy; 0 if it is not recorded */
+	long long sequence; /* orders a VM's backups in one directory without the clock; or 0 */
+};
+
+/* Writes the file into the current directory. Returns 0 or -errno. */
+int backup_manifest_write(const char *guest, long long time, long long sequence);
+
+/* Reads the file in an open directory. */
+void backup_manifest_read(int directory_fd, struct backup_manifest *ret);
 
 /* Refuses a backup whose format this release does not know. */
 enum exit_code backup_manifest_check(const char *directory);

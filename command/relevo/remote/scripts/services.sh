@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-2.0-or-later
-# The other services of a host: libvirt's TLS, ringd and sbd.
+# The other services of a host: libvirt's TLS, ringd, sbd and backups.
 
 # Prints the path of the CA's key, which need not exist.
 relevo_ca_key() (
@@ -172,4 +172,21 @@ relevo_sbd_has_disks() (
 
 relevo_check_sbd() (
 	systemctl is-active --quiet sbd || relevo_fail 'sbd does not run, so nothing would reset this host when it is lost'
+)
+
+# DOMAIN DIRECTORY OPTION...: runs relevo backup, and prints its messages, such as which old backups
+# it has kept, on standard output. Only errors stay on standard error.
+relevo_back_up() (
+	domain=$1 directory=$2 status=0
+	shift 2
+	output=$(relevo backup "$@" -- "$domain" "$directory" 2>&1) || status=$?
+	printf '%s\n' "$output" | while IFS= read -r line; do
+		case $line in
+		"$domain: disk "*" %") ;;
+		"$domain: "*) printf '%s\n' "${line#"$domain: "}" ;;
+		/*) printf '%s\n' "$line" ;;
+		*) printf '%s\n' "$line" >&2 ;;
+		esac
+	done
+	exit "$status"
 )

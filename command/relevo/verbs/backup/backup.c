@@ -4,7 +4,6 @@
  * libvirt export the disks from qemu, and qemu-img copies them. A separate process, the guard,
  * cleans up. It reads the backup's phases from a pipe, which closes when the backup process exits.
  */
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -34,7 +33,9 @@
 #include "cli/message.h"
 #include "cli/subcommand.h"
 #include "cli/words.h"
+#include "guest/backup_files.h"
 #include "guest/backup_manifest.h"
+#include "guest/guest_xml.h"
 #include "guest/image.h"
 #include "ocf/param.h"
 #include "remote/plan_run.h"
@@ -75,9 +76,6 @@ struct backup_guard {
 	pid_t pid;
 };
 
-#define LOCK            ".lock"
-#define DIRECTORY_FLAGS (O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)
-
 /* libvirt and the guest agent may be slow, even to refuse. */
 #define END_TIMEOUT_MS 60000
 
@@ -110,19 +108,6 @@ static const char *base_name(const char *path)
 	return strrchr(path, '/') + 1;
 }
 
-/* Removes the files in an open directory, and then the directory, unless it was renamed. */
-static void remove_directory(int target_fd, const char *name, int directory_fd)
-{
-	DIR *directory = fdopendir(openat(directory_fd, ".", DIRECTORY_FLAGS));
-	const struct dirent *entry;
-
-	while (directory && (entry = readdir(directory)))
-		unlinkat(directory_fd, entry->d_name, 0); /* fails harmlessly for "." and ".." */
-	if (directory)
-		closedir(directory);
-	unlinkat(target_fd, name, AT_REMOVEDIR);
-}
-
 static void clean_up(const struct backup_guard *guard)
 {
 	struct answer answer;
@@ -132,7 +117,8 @@ static void clean_up(const struct backup_guard *guard)
 	if (guard->phase != BACKUP_FILES)
 		backup_guard_end_job(guard->guest,
 			guard->phase == BACKUP_FREEZE || guard->scratch->frozen, &answer);
-	remove_directory(guard->target_fd, base_name(guard->directory), guard->directory_fd);
+	backup_remove_unfinished(
+		guard->target_fd, base_name(guard->directory), guard->directory_fd);
 }
 
 /* Ctrl-C and a service manager's SIGTERM are meant for the backup process, not for the guard. */
@@ -253,50 +239,6 @@ static void backup_guard_end(struct backup_guard *guard)
 		clean_up(guard);
 }
 
-/* Matches GUEST-TIME.unfinished. TIME has no '-', because another VM may be called GUEST-2. */
-static bool is_leftover(const char *name, const char *guest)
-{
-	size_t length = strlen(guest);
-	const char *dot = strrchr(name, '.');
-
-	return dot && strcmp(dot, BACKUP_UNFINISHED) == 0 && strncmp(name, guest, length) == 0 &&
-	       name[length] == '-' &&
-	       !memchr(name + length + 1, '-', (size_t)(dot - name) - length - 1);
-}
-
-/*
- * Removes the directory if a killed backup has left it: it has a lock file, which a finished backup
- * does not; no process holds the lock; and it has the same owner as this process's own directory.
- */
-static void remove_leftover(const struct backup_guard *guard, const char *name)
-{
-	auto_close int directory_fd = openat(guard->target_fd, name, DIRECTORY_FLAGS), lock = -1;
-	struct stat other, ours;
-
-	if (directory_fd < 0 || fstat(directory_fd, &other) < 0 ||
-		fstat(guard->directory_fd, &ours) < 0 || other.st_uid != ours.st_uid)
-		return;
-	lock = openat(directory_fd, LOCK, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
-	if (lock >= 0 && flock(lock, LOCK_EX | LOCK_NB) == 0)
-		remove_directory(guard->target_fd, name, directory_fd);
-	else if (lock < 0)
-		unlinkat(guard->target_fd, name,
-			AT_REMOVEDIR); /* killed before it created the lock */
-}
-
-static void remove_leftovers(const struct backup_guard *guard)
-{
-	DIR *list = fdopendir(openat(guard->target_fd, ".", DIRECTORY_FLAGS));
-	const struct dirent *entry;
-
-	while (list && (entry = readdir(list)))
-		if (is_leftover(entry->d_name, guard->guest) &&
-			strcmp(entry->d_name, base_name(guard->directory)) != 0)
-			remove_leftover(guard, entry->d_name);
-	if (list)
-		closedir(list);
-}
-
 /*
  * If other users may write to the parent, they may replace the new directory before it is opened.
  * So check that the lock file just created has the directory's owner, and that the directory holds
@@ -313,10 +255,7 @@ static int check_directory(int directory_fd, int lock)
 		       : -EPERM;
 }
 
-/*
- * Creates and opens the directory, and removes those that killed backups of this VM have left next
- * to it. Returns 0 or -errno.
- */
+/* Creates and opens the directory. Returns 0 or -errno. */
 static int backup_guard_make_directory(struct backup_guard *guard)
 {
 	const char *name = base_name(guard->directory);
@@ -324,17 +263,16 @@ static int backup_guard_make_directory(struct backup_guard *guard)
 
 	if (mkdirat(guard->target_fd, name, 0700) < 0)
 		return -errno;
-	guard->directory_fd = openat(guard->target_fd, name, DIRECTORY_FLAGS);
+	guard->directory_fd = openat(guard->target_fd, name, BACKUP_OPEN_FLAGS);
 	if (guard->directory_fd < 0)
 		return -errno;
-	guard->lock = openat(guard->directory_fd, LOCK,
+	guard->lock = openat(guard->directory_fd, BACKUP_LOCK,
 		O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
 	r = guard->lock < 0 ? -errno : check_directory(guard->directory_fd, guard->lock);
 	if (r < 0)
 		return r;
 	/* Some network file systems have no locks. Leftovers there are not removed. */
 	flock(guard->lock, LOCK_EX | LOCK_NB);
-	remove_leftovers(guard);
 	return 0;
 }
 
@@ -346,31 +284,13 @@ static int backup_guard_finish_directory(struct backup_guard *guard, char ret[PA
 {
 	snprintf(ret, PATH_MAX, "%.*s", (int)(strrchr(guard->directory, '.') - guard->directory),
 		guard->directory);
-	if (unlinkat(guard->directory_fd, LOCK, 0) < 0 || fsync(guard->directory_fd) < 0)
+	if (unlinkat(guard->directory_fd, BACKUP_LOCK, 0) < 0 || fsync(guard->directory_fd) < 0)
 		return -errno;
 	if (renameat(guard->target_fd, base_name(guard->directory), guard->target_fd,
 		    base_name(ret)) < 0)
 		return -errno;
 	backup_guard_set_phase(guard, BACKUP_DONE);
 	return fsync(guard->target_fd) < 0 ? -errno : 0;
-}
-
-/*
- * Turns a complete backup into a leftover, and removes that. An interruption then leaves no damaged
- * backup. Returns 0 or -errno.
- */
-static int backup_guard_remove_backup(const struct backup_guard *guard, const char *name)
-{
-	const char *leftover = arena_printf("%s" BACKUP_UNFINISHED, name);
-	auto_close int directory_fd = openat(guard->target_fd, name, DIRECTORY_FLAGS), lock = -1;
-
-	if (directory_fd >= 0)
-		lock = openat(directory_fd, LOCK, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
-	if (lock < 0 || renameat(guard->target_fd, name, guard->target_fd, leftover) < 0)
-		return -errno;
-	close(steal_fd(&lock)); /* NFS cannot remove an open file */
-	remove_directory(guard->target_fd, leftover, directory_fd);
-	return faccessat(guard->target_fd, leftover, F_OK, 0) == 0 ? -ENOTEMPTY : 0;
 }
 
 /* The time allowed to freeze the VM and begin the job. */
@@ -404,7 +324,7 @@ static const struct param rows[] = {
 		.min = 1,
 		.max = 100000,
 		.summary =
-			"After a successful backup, remove all but this many of the VM's backups in DIRECTORY.",
+			"After a successful backup, remove all but this many of the VM's intact backups in DIRECTORY. Backups of a VM with another UUID are kept, and so are those that are in use or contain other files.",
 	},
 	{
 		.name = "rate",
@@ -439,6 +359,7 @@ struct backup {
 	char target[PATH_MAX - 64]; /* the directory for backups */
 	long long time;             /* of the copy */
 	struct backup_guard guard;
+	struct backup_series series;
 	struct answer job; /* the helper's reply to "begin", with NULs in place of tabs */
 };
 
@@ -500,8 +421,8 @@ static enum exit_code check_arguments(struct backup *backup, const char *directo
 	return EXIT_OK;
 }
 
-/* Checks that the VM runs here, before anything is created. */
-static enum exit_code check_guest(const struct backup *backup, const struct deadline *deadline)
+/* Checks that the VM runs here, before anything is created, and finds its UUID. */
+static enum exit_code check_guest(struct backup *backup, const struct deadline *deadline)
 {
 	const char *fields[] = { "look", "qemu:///system", "", backup->guest, NULL };
 	struct answer answer;
@@ -514,6 +435,14 @@ static enum exit_code check_guest(const struct backup *backup, const struct dead
 		return cli_error(0,
 			"virsh list shows the names; call this on the node where it runs",
 			"guest '%s' does not run here", backup->guest);
+	fields[0] = "identify";
+	if (helper_ask("virt", fields, NULL, deadline, &answer) < 0 || !strchr(answer.text, '\t'))
+		return cli_error(0, NULL, "cannot ask libvirt for guest '%s': %s", backup->guest,
+			answer.text);
+	backup->series = (struct backup_series){ .target_fd = backup->guard.target_fd,
+		.target = backup->target,
+		.guest = backup->guest,
+		.uuid = arena_printf("%s", strchr(answer.text, '\t') + 1) };
 	return EXIT_OK;
 }
 
@@ -550,6 +479,8 @@ static int make_directory(struct backup *backup)
 		poll(NULL, 0, 100); /* the last backup began in the same second */
 	if (r == 0)
 		r = backup_guard_make_directory(&backup->guard);
+	if (r == 0)
+		backup_remove_leftovers(&backup->series, base_name(backup->guard.directory));
 	return r == 0 && fchdir(backup->guard.directory_fd) < 0 ? -errno : r;
 }
 
@@ -679,6 +610,19 @@ static enum exit_code copy_disk(const struct backup *backup, const char *disk)
 	return image_copy(label, arguments, why) == 0 ? EXIT_OK : abort_copy(backup, disk, why);
 }
 
+/* A backup that relevo restore would refuse must not replace older ones. */
+static enum exit_code check_disk_count(const struct backup *backup)
+{
+	struct backup_files files;
+
+	backup_files_read(backup->guard.directory_fd, &files);
+	if (files.drives <= GUEST_XML_DISKS)
+		return EXIT_OK;
+	cli_error(0, NULL, "cannot back up guest '%s': it has %d drives, and the limit is %d",
+		backup->guest, files.drives, GUEST_XML_DISKS);
+	return EXIT_PROBLEM;
+}
+
 static enum exit_code copy_disks(struct backup *backup)
 {
 	enum exit_code code = begin_job(backup);
@@ -686,6 +630,8 @@ static enum exit_code copy_disks(struct backup *backup)
 	struct answer answer;
 	int r;
 
+	if (code == EXIT_OK)
+		code = check_disk_count(backup);
 	setpriority(PRIO_PROCESS, 0, NICE);
 	while (code == EXIT_OK && (item = next_value(backup, "disk", item)))
 		code = copy_disk(backup, value_of(item));
@@ -717,24 +663,6 @@ static int sync_images(const struct backup *backup)
 	return 0;
 }
 
-static enum exit_code remove_expired(const struct backup *backup, const char *newest)
-{
-	struct words expired = { 0 };
-	int r = backup_list_expired(
-		backup->guard.target_fd, backup->guest, newest, options.keep, &expired);
-
-	for (int i = 0; i < expired.count && r == 0; i++) {
-		r = backup_guard_remove_backup(&backup->guard, expired.word[i]);
-		if (r == 0)
-			cli_report(backup->guest, "removed the old backup %s", expired.word[i]);
-	}
-	if (r == 0)
-		return EXIT_OK;
-	cli_error(-r, NULL, "the backup is complete, but older ones in '%s' cannot be removed",
-		backup->target);
-	return EXIT_PROBLEM;
-}
-
 static enum exit_code take_backup(struct backup *backup)
 {
 	enum exit_code code = copy_disks(backup);
@@ -745,7 +673,8 @@ static enum exit_code take_backup(struct backup *backup)
 		return code;
 	r = sync_images(backup);
 	if (r == 0)
-		r = backup_manifest_write(backup->guest, backup->time);
+		r = backup_manifest_write(
+			backup->guest, backup->time, backup_next_sequence(&backup->series));
 	if (r == 0)
 		r = image_write_sums(".", why);
 	if (r == 0)
@@ -754,7 +683,9 @@ static enum exit_code take_backup(struct backup *backup)
 		puts(path);
 		fflush(stdout);
 		backup_record(backup->guest, backup->time);
-		return options.keep ? remove_expired(backup, base_name(path)) : EXIT_OK;
+		return options.keep ? backup_remove_expired(
+					      &backup->series, base_name(path), options.keep)
+				    : EXIT_OK;
 	}
 	cli_error(*why ? 0 : -r, NULL, "cannot finish the backup in '%s'%s%s", backup->target,
 		*why ? ": " : "", why);

@@ -114,8 +114,8 @@ static enum exit_code back_up_guest(struct backup_run *run, const xmlNode *primi
 		cli_options.timeout, why);
 	if (!definition)
 		return cli_error(0, NULL, "cannot back up '%s': %s", id, why);
-	step = plan_add_step(&plan, host, "relevo backup %p -- %s %s", run->options,
-		find_domain_name(primitive, definition), run->directory);
+	step = plan_add_step(&plan, host, "relevo_back_up %s %s %p",
+		find_domain_name(primitive, definition), run->directory, run->options);
 	step->title = "backing up";
 	step->follows_guest = step->shows_output = true;
 	if (plan_options.print) {

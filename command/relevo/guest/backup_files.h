@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Which files of a directory are a backup, and of which VM. Backups of every release have the VM's
+ * definition and SHA256SUMS, so these two decide. All results are in the arena.
+ */
+#ifndef RELEVO_BACKUP_FILES_H
+#define RELEVO_BACKUP_FILES_H
+
+#include <stdbool.h>
+
+#include "cli/words.h"
+
+struct backup_files {
+	const char *uuid;    /* of the VM; "" if the definition is missing or has none */
+	int drives;          /* in the definition, with CDs */
+	struct words images; /* that a complete backup has: "vda.qcow2" */
+	struct words
+		names; /* all that relevo backup may write for this VM, in the order of removal */
+	bool has_sums; /* SHA256SUMS exists, and is well-formed */
+	struct words listed, digests; /* its lines */
+};
+
+/* Reads the definition and the checksums in an open directory. */
+void backup_files_read(int directory_fd, struct backup_files *ret);
+
+/* A line of SHA256SUMS. Its texts have no end of their own. */
+struct backup_sum {
+	const char *digest, *name;
+	int name_length;
+};
+
+/* Pure: parses the next line and advances `text`. Returns 1, 0 at the end, or -EBADMSG. */
+int backup_sum_next(const char **text, struct backup_sum *ret);
+
+/* True if the name is a regular file whose content has the listed checksum. */
+bool backup_file_matches(int directory_fd, const struct backup_files *files, const char *name);
+
+/* True if an image or a disk is proven to contain only zeroes. */
+bool backup_disk_is_empty(const char *path, const char *format);
+
+#endif

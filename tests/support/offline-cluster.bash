@@ -1,0 +1,25 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+# offline-cluster: Pacemaker's real tools answer from a file, as if a cluster ran on this node.
+
+offline_cluster() {
+	local tool
+	python3 -B "$TESTS/support/cib.py" empty "$(uname -n)" >"$BATS_TEST_TMPDIR/cib.xml"
+	mkdir -p "$BATS_TEST_TMPDIR/bin"
+	for tool in cibadmin crm_mon; do
+		printf '#!/bin/sh\nCIB_file=%s exec %s "$@"\n' "$BATS_TEST_TMPDIR/cib.xml" "$(command -v $tool)" \
+			>"$BATS_TEST_TMPDIR/bin/$tool"
+		chmod 755 "$BATS_TEST_TMPDIR/bin/$tool"
+	done
+	PATH=$BATS_TEST_TMPDIR/bin:$PATH
+}
+
+# Adds a resource that is stopped on purpose.
+add_resource() { # ID TYPE [PARAMETER=VALUE]...
+	local pair pairs=""
+	for pair in "${@:3}"; do
+		pairs+="<nvpair id='$1-${pair%%=*}' name='${pair%%=*}' value='${pair#*=}'/>"
+	done
+	cibadmin --create --scope resources --xml-text "<primitive id='$1' class='ocf' provider='relevo' type='$2'>
+		<instance_attributes id='$1-parameters'>$pairs</instance_attributes><meta_attributes id='$1-meta'>
+		<nvpair id='$1-role' name='target-role' value='Stopped'/></meta_attributes></primitive>"
+}
