@@ -5,6 +5,7 @@
 # and a backup as `relevo backup` makes it; relevo-backup.bats has both with a guest that runs.
 load ../support/node.bash
 load ../support/guests.bash
+load ../support/offline-cluster.bash
 
 setup_file() {
 	start_libvirtd
@@ -30,6 +31,7 @@ teardown() {
 	for name in $(virsh list --all --name); do
 		virsh undefine "$name" --keep-nvram
 	done
+	rm -f /etc/drbd.d/db.res /var/lib/pacemaker/cib/cib.xml
 	! mountpoint -q "$BATS_TEST_TMPDIR/mount" || umount "$BATS_TEST_TMPDIR/mount" # frees the disk
 	losetup -j "$disk.device" | cut -d: -f1 | xargs -r -n 1 losetup -d
 }
@@ -316,4 +318,178 @@ refused() { # WORDS ARGUMENT...
 	rm "$backup/hda.qcow2"
 	refused "is damaged: hda.qcow2: FAILED" "$backup" --replace
 	[ -z "$(virsh list --all --name)" ]
+}
+
+# Writes NAME.xml, the present definition of a VM, and gives each of its disks the VM's name as data.
+present() { # NAME UUID [TARGET=PATH | ELEMENT]...
+	local item devices=""
+	for item in "${@:3}"; do
+		if [[ $item = "<"* ]]; then
+			devices+=$item
+			continue
+		fi
+		devices+="<disk type='file'><source file='${item#*=}'/><target dev='${item%%=*}'/></disk>"
+		[ -b "${item#*=}" ] || echo "$1" >"${item#*=}"
+	done
+	bare_guest "$1" "$2" | sed "s|</devices>|$devices&|" >"$BATS_TEST_TMPDIR/$1.xml"
+}
+
+# A stopped VM of the cluster.
+clustered() { # NAME [PARAMETER=VALUE]...
+	add_resource "$1" domain config="$BATS_TEST_TMPDIR/$1.xml" "${@:2}"
+}
+
+has_backup_data() { # FILE [TARGET]
+	qemu-img compare -q -F raw "$backup/${2-hda}.qcow2" "$1"
+}
+
+add_disk_to_backup() { # TARGET PATH
+	cp "$backup/hda.qcow2" "$backup/$1.qcow2"
+	change_backup "</devices>" "<disk type='file'><source file='$2'/><target dev='$1'/></disk></devices>"
+}
+
+@test "disks go to the VM's present disks of the same names, not to their old paths" {
+	add_disk_to_backup hdb "$disk.removed"
+	present db "${UUID%1}2" hda="$disk"
+	present renamed "$UUID" hda="$disk.now" hdc="$disk.added"
+	offline_cluster
+	clustered db
+	clustered renamed
+	echo unknown >"$disk.removed"
+	refused "hdb=$disk.removed" "$backup" --replace
+	[ "$(cat "$disk.now" "$disk.removed" | xargs)" = "renamed unknown" ]
+	refused "'$disk.added'" "$backup" --replace hdb="$disk.added"
+	run -0 relevo restore "$backup" --replace hdb="$disk.elsewhere"
+	[[ $output = *"$disk.added"* ]] || fail "$output"
+	has_backup_data "$disk.now"
+	has_backup_data "$disk.elsewhere" hdb
+	[ "$(cat "$disk" "$disk.added" "$disk.removed" | xargs)" = "db renamed unknown" ]
+	[ -z "$(virsh list --all --name)" ]
+}
+
+@test "a VM of libvirt is restored to its present disk, in that disk's format" {
+	present guest "$UUID" "<disk type='file'><driver name='qemu' type='qcow2'/><source file='$disk.now'/><target dev='hda'/></disk>"
+	qemu-img create -q -f qcow2 "$disk.now" 2M
+	virsh define "$BATS_TEST_TMPDIR/guest.xml"
+	echo unknown >"$disk"
+	run -0 relevo restore "$backup" --replace --stopped
+	[[ $output = *1048576*2097152* ]] || fail "$output"
+	qemu-img compare -F qcow2 "$backup/hda.qcow2" "$disk.now"
+	[ "$(cat "$disk")" = unknown ]
+	virsh dumpxml guest | grep -q "<source file='$disk.now'"
+}
+
+@test "what another VM or resource uses is not written, under none of its names" {
+	local device
+	ln -s "$disk" "$disk.link"
+	ln "$disk" "$disk.hard"
+	present db "${UUID%1}2" hda="$disk.link"
+	virsh define "$BATS_TEST_TMPDIR/db.xml"
+	refused "'db'" "$backup" --replace --stopped
+	refused "'db'" "$backup" --replace --name=copy hda="$disk.hard"
+	truncate -s 1M "$disk.device"
+	device=$(losetup -f --show "$disk.device")
+	offline_cluster
+	qemu-img create -q -f qcow2 -F raw -b "$disk.device" "$disk.overlay"
+	present clone "${UUID%1}3" "<disk type='file'><driver type='qcow2'/><source file='$disk.overlay'/><target dev='hda'/></disk>"
+	clustered clone firmware_store="$disk.store"
+	add_resource files Dummy state="$disk.state"
+	refused "'clone'" "$backup" --name=copy hda="$device"
+	refused "'clone'" "$backup" --name=copy hda="$disk.store"
+	refused "'files'" "$backup" --name=copy hda="$disk.state"
+	refused "'$backup/hda.qcow2'" "$backup" --name=copy --replace hda="$backup/hda.qcow2"
+	virsh undefine db
+	clustered elsewhere # this host has no definition of it
+	refused "'elsewhere'" "$backup" --replace --stopped
+	[ "$(cat "$disk")" = db ]
+}
+
+@test "while Pacemaker is stopped, its saved configuration protects the other VMs" {
+	present db "${UUID%1}2" hda="$disk"
+	(offline_cluster && clustered db)
+	cp "$BATS_TEST_TMPDIR/cib.xml" /var/lib/pacemaker/cib
+	refused "'db'" "$backup" --replace --stopped
+}
+
+@test "neither the device of another VM's DRBD resource nor a backing disk is written" {
+	offline_cluster
+	cat >/etc/drbd.d/db.res <<-END
+		resource db {
+			device /dev/drbd7; disk /dev/db-backing; meta-disk internal;
+			on $(uname -n) { address 127.0.0.1:7787; }
+			on other { address 127.0.0.2:7787; }
+		}
+	END
+	present db "${UUID%1}2" "<disk type='block'><source dev='/dev/drbd/by-res/db/0'/><target dev='hda'/></disk>"
+	clustered db
+	refused "resource 'db' uses '/dev/drbd7'" "$backup" --replace hda=/dev/drbd7
+	refused "DRBD resource 'db'" "$backup" --replace hda=/dev/db-backing
+}
+
+@test "a VM of the same name with another UUID is overwritten only if it is empty, or on request" {
+	present guest "${UUID%1}2" hda="$disk"
+	offline_cluster
+	clustered guest
+	refused "${UUID%1}2" "$backup" --replace
+	[ "$(cat "$disk")" = guest ]
+	run -0 relevo restore "$backup" --replace hda="$disk"
+	has_backup_data "$disk"
+	head -c 1M /dev/zero >"$disk"
+	run -0 relevo restore "$backup" --replace
+	has_backup_data "$disk"
+}
+
+@test "UEFI variables and TPM state go where the VM has them now, and never to another VM" {
+	local old=$BATS_TEST_TMPDIR/old_VARS.fd new=$BATS_TEST_TMPDIR/new_VARS.fd tpms=/var/lib/libvirt/swtpm
+	local tpm="<tpm model='tpm-tis'><backend type='emulator' version='2.0'/></tpm>"
+	change_backup "</os>" "<nvram>$old</nvram></os>"
+	change_backup "</devices>" "$tpm</devices>"
+	echo before | tee "$backup/nvram" >"$backup/tpm2-00.permall"
+	sum_backup
+	echo db >"$old"
+	present db "${UUID%1}3"
+	sed -i "s|</os>|<nvram>$old</nvram>&|" "$BATS_TEST_TMPDIR/db.xml"
+	truncate -s 4M "$disk.store"
+	offline_cluster
+	clustered db firmware_store="$disk.store"
+	refused "'db'" "$backup" --replace --stopped
+	present guest "${UUID%1}2" hda="$disk" "$tpm"
+	sed -i "s|</os>|<nvram>$new</nvram>&|" "$BATS_TEST_TMPDIR/guest.xml"
+	clustered guest firmware_store="$disk.store"
+	refused "'$disk.store': resource 'db'" "$backup" --replace hda="$disk"
+	CIB_file=$BATS_TEST_TMPDIR/cib.xml crm_resource --resource db --delete-parameter firmware_store
+	refused "${UUID%1}2" "$backup" --replace hda="$disk.elsewhere"
+	mkdir -p $tpms
+	run -0 relevo restore "$backup" --replace hda="$disk"
+	[ "$(cat "$old" "$new" "$tpms/${UUID%1}2/tpm2/tpm2-00.permall" | xargs)" = "db before before" ]
+}
+
+@test "no disk is written unless all images have a checksum and can be read" {
+	local device
+	head -c 1M /dev/urandom | tee "$disk.before" >"$disk.device"
+	device=$(losetup -f --show "$disk.device")
+	add_disk_to_backup hdb "$disk.second"
+	sed -i /hdb.qcow2/d "$backup/SHA256SUMS"
+	refused hdb.qcow2 "$backup" --stopped hda="$device"
+	qemu-img convert -O qcow2 "$disk.before" "$backup/hdb.qcow2"
+	truncate -s 512K "$backup/hdb.qcow2"
+	sum_backup
+	refused hdb.qcow2 "$backup" --stopped hda="$device"
+	base64 "$disk.before" >"$disk.text"
+	qemu-img convert -c -O qcow2 "$disk.text" "$backup/hdb.qcow2"
+	dd if=/dev/zero of="$backup/hdb.qcow2" bs=64K seek=8 count=2 conv=notrunc status=none
+	sum_backup
+	refused hdb.qcow2 "$backup" --stopped hda="$device"
+	cmp "$disk.before" "$device"
+}
+
+@test "a user's file with the name of the temporary file survives" {
+	echo mine >"$disk.unfinished"
+	run -0 relevo restore "$backup" --replace --stopped
+	[ "$(cat "$disk".unfinished*)" = mine ]
+}
+
+@test "a backup with more drives than a restore can handle is refused" {
+	change_backup "</devices>" "$(printf "<disk device='cdrom'><target dev='sd%s'/></disk>" {a..h}{a..h})</devices>"
+	refused 65 "$backup" --replace --stopped
 }

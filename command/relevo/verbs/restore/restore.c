@@ -19,16 +19,21 @@
 #include "base/file.h"
 #include "base/helper.h"
 #include "base/log.h"
+#include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/subcommand.h"
+#include "cli/words.h"
+#include "guest/backup_files.h"
 #include "guest/backup_manifest.h"
 #include "guest/guest_xml.h"
 #include "guest/image.h"
+#include "guest/storage_users.h"
 #include "libvirt/virt_xml.h"
 #include "ocf/param.h"
 #include "verbs/restore/restore_context.h"
 #include "verbs/restore/restore_firmware.h"
 #include "verbs/restore/restore_place.h"
+#include "verbs/restore/restore_targets.h"
 #include "verbs/restore/restore_use.h"
 #include "verbs/subcommands.h"
 
@@ -74,11 +79,38 @@ static void name_image(const struct restore *restore, const char *disk, char ret
 	snprintf(ret, PATH_MAX + 64, "%s/%s.qcow2", restore->directory, disk);
 }
 
+/* Keeps only the disks that have an image. */
+static enum exit_code find_images(struct restore *restore)
+{
+	struct guest_xml *guest = &restore->guest;
+	char path[PATH_MAX + 64];
+	int count = 0;
+
+	for (int i = 0; i < guest->count; i++) {
+		const struct guest_xml_disk *disk = &guest->disks[i];
+
+		name_image(restore, disk->name, path);
+		if (access(path, R_OK) == 0) {
+			guest->disks[count++] = *disk;
+		} else if (options.name && !disk->read_only) {
+			return cli_error(0,
+				"restore another backup, or delete that <disk> in this one's XML and SHA256SUMS",
+				"the backup has no image of '%s', so the copy would write to the disk of '%s'",
+				disk->name, guest->name);
+		} else if (!disk->read_only) {
+			words_add(&restore->omitted, arena_printf("%s", disk->name));
+			words_add(&restore->omitted_paths, arena_printf("%s", disk->place));
+		}
+	}
+	guest->count = count;
+	return EXIT_OK;
+}
+
 static enum exit_code read_backup(struct restore *restore, const char *directory)
 {
 	const char *missing = image_missing_program(), *end;
+	auto_close int directory_fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	char path[PATH_MAX + 64];
-	int count = 0;
 
 	if (missing)
 		return cli_error(0, NULL, "there is no %s", missing);
@@ -98,20 +130,14 @@ static enum exit_code read_backup(struct restore *restore, const char *directory
 	if (!restore->text)
 		return cli_error(errno, "name the directory that relevo backup has printed",
 			"'%s' is not a backup: cannot read '%s'", directory, path);
+	backup_files_read(directory_fd, &restore->files);
+	if (restore->files.drives > GUEST_XML_DISKS)
+		return cli_error(0, "copy the images with qemu-img convert",
+			"the backup '%s' has %d drives, and the limit is %d", directory,
+			restore->files.drives, GUEST_XML_DISKS);
 	if (guest_xml_read(restore->text, restore->size, &restore->guest) < 0)
 		return cli_error(0, NULL, "'%s' is not the XML of a guest", path);
-	for (int i = 0; i < restore->guest.count; i++) {
-		name_image(restore, restore->guest.disks[i].name, path);
-		if (access(path, R_OK) == 0)
-			restore->guest.disks[count++] = restore->guest.disks[i];
-		else if (options.name && !restore->guest.disks[i].read_only)
-			return cli_error(0,
-				"restore another backup, or delete that <disk> in this one's XML and SHA256SUMS",
-				"the backup has no image of '%s', so the copy would write to the disk of '%s'",
-				restore->guest.disks[i].name, restore->guest.name);
-	}
-	restore->guest.count = count;
-	return EXIT_OK;
+	return find_images(restore);
 }
 
 static struct guest_xml_disk *find_disk(struct restore *restore, const char *word, size_t length)
@@ -166,7 +192,7 @@ static enum exit_code check_distinct_places(const struct guest_xml *guest)
 			return cli_error(0, "--disks=DIRECTORY, or DISK=PLACE for each",
 				"there is no destination for disk '%s'", disk->name);
 		for (int j = 0; j < i; j++)
-			if (file_is_same(guest->disks[j].place, disk->place))
+			if (storage_overlaps(guest->disks[j].place, disk->place))
 				return cli_error(0, NULL,
 					"disks '%s' and '%s' would both go to '%s'",
 					guest->disks[j].name, disk->name, disk->place);
@@ -197,7 +223,7 @@ static enum exit_code place_disks(struct restore *restore, char *const words[])
 	}
 	while (code == EXIT_OK && *words)
 		code = parse_disk_place(restore, *words++);
-	return code == EXIT_OK ? check_distinct_places(&restore->guest) : code;
+	return code;
 }
 
 /* Replaces the file name in a path, and keeps the directory. An empty path stays empty. */
@@ -226,6 +252,15 @@ static void rename_copy(struct guest_xml *guest, const char *name)
 	}
 }
 
+/* True if rename_copy() can name a firmware file in the directory of this one after the VM. */
+static bool has_room(const char *path, const char *name)
+{
+	const char *slash = strrchr(path, '/');
+
+	return !slash || (size_t)(slash + 1 - path) + strlen(name) + sizeof("_VARS.fd") <=
+				 sizeof((struct domain_firmware){ 0 }.variables);
+}
+
 static enum exit_code name_guest(struct restore *restore)
 {
 	struct guest_xml *guest = &restore->guest;
@@ -234,6 +269,11 @@ static enum exit_code name_guest(struct restore *restore)
 		return EXIT_OK;
 	if (strchr(options.name, '/') || strlen(options.name) >= sizeof(guest->name) - 16)
 		return cli_error(0, NULL, "'%s' cannot be a guest's name", options.name);
+	if (!has_room(guest->firmware.variables, options.name) ||
+		(guest->firmware.kind == DOMAIN_TPM_FILE &&
+			!has_room(guest->firmware.tpm, options.name)))
+		return cli_error(ENAMETOOLONG, "choose a shorter --name",
+			"cannot name the firmware files of '%s'", options.name);
 	restore->is_copy = true;
 	rename_copy(guest, options.name);
 	return EXIT_OK;
@@ -337,9 +377,14 @@ static enum exit_code check_places(struct restore *restore)
 /* Checks that nothing uses the VM or the targets of its disks. */
 static enum exit_code check_preconditions(struct restore *restore, long timeout_ms)
 {
-	struct deadline deadline = deadline_in(timeout_ms);
-	enum exit_code code = restore_check_use(restore, &deadline);
+	enum exit_code code;
 
+	restore->guest = restore->requested;
+	code = restore_check_use(restore, timeout_ms);
+	if (code == EXIT_OK)
+		code = check_distinct_places(&restore->guest);
+	if (code == EXIT_OK)
+		code = restore_check_targets(restore);
 	if (code == EXIT_OK)
 		code = check_start(restore);
 	if (code == EXIT_OK)
@@ -347,13 +392,47 @@ static enum exit_code check_preconditions(struct restore *restore, long timeout_
 	return code == EXIT_OK ? check_places(restore) : code;
 }
 
-/* This reads all images completely, so it comes after the other checks. */
-static enum exit_code verify_checksums(const struct restore *restore)
+/* sha256sum checks only the files that are listed. Returns 0, or -EBADMSG and the reason. */
+static int check_listed(const struct restore *restore, char why[REASON_MAX])
 {
-	char why[REASON_MAX];
+	struct words names = { 0 };
 
+	for (int i = 0; i < restore->guest.count; i++)
+		words_add(&names, arena_printf("%s.qcow2", restore->guest.disks[i].name));
+	for (int i = 0; i < restore->files.names.count; i++)
+		words_add(&names, restore->files.names.word[i]);
+	for (int i = 0; i < names.count; i++) {
+		const char *name = names.word[i];
+
+		if (strcmp(name, IMAGE_SUMS) == 0 || strcmp(name, BACKUP_MANIFEST) == 0 ||
+			words_contain(&restore->files.listed, name) ||
+			access(arena_printf("%s/%s", restore->directory, name), F_OK) < 0)
+			continue;
+		snprintf(why, REASON_MAX, IMAGE_SUMS " has no checksum of %s", name);
+		return -EBADMSG;
+	}
+	return 0;
+}
+
+/* This reads all images completely, so it comes after the other checks. */
+static enum exit_code verify_backup(const struct restore *restore)
+{
+	char image[PATH_MAX + 64], why[REASON_MAX];
+	bool has_device = false;
+	int r;
+
+	/* A file survives a copy that fails halfway, but a device does not. */
+	for (int i = 0; i < restore->guest.count; i++)
+		has_device |= restore->guest.disks[i].block;
 	cli_report(restore->guest.name, "comparing checksums");
-	if (image_check_sums(restore->directory, why) == 0)
+	r = image_check_sums(restore->directory, why);
+	if (r == 0)
+		r = check_listed(restore, why);
+	for (int i = 0; r == 0 && i < restore->guest.count; i++) {
+		name_image(restore, restore->guest.disks[i].name, image);
+		r = restore_check_image(image, has_device, why);
+	}
+	if (r == 0)
 		return EXIT_OK;
 	return cli_error(
 		0, "use another backup", "the backup '%s' is damaged: %s", restore->directory, why);
@@ -367,6 +446,7 @@ static enum exit_code write_disks(struct restore *restore)
 	sigset_t all, old_mask;
 	int r = 0, i;
 
+	restore_report_targets(restore);
 	restore_place_catch_signals();
 	for (i = 0; r == 0 && i < guest->count; i++) {
 		name_image(restore, guest->disks[i].name, image);
@@ -432,6 +512,7 @@ static enum exit_code run_restore(char *const operands[], const struct deadline 
 	enum exit_code code = read_backup(&restore, operands[0]);
 
 	restore.replace = options.replace;
+	restore.has_disk_directory = options.disks;
 	/* Only the live cluster can tell whether the VM is stopped, not a CIB file. */
 	unsetenv("CIB_file");
 	unsetenv("CIB_shadow");
@@ -439,10 +520,11 @@ static enum exit_code run_restore(char *const operands[], const struct deadline 
 		code = name_guest(&restore);
 	if (code == EXIT_OK)
 		code = place_disks(&restore, operands + 1);
+	restore.requested = restore.guest;
 	if (code == EXIT_OK)
 		code = check_preconditions(&restore, timeout_ms);
 	if (code == EXIT_OK)
-		code = verify_checksums(&restore);
+		code = verify_backup(&restore);
 	/* Check again, because someone may have started the VM while large images were verified. */
 	if (code == EXIT_OK)
 		code = check_preconditions(&restore, timeout_ms);
@@ -457,7 +539,7 @@ static enum exit_code run_restore(char *const operands[], const struct deadline 
 static const struct argument_help argument_help[] = {
 	{ "BACKUP", "The directory that relevo backup printed." },
 	{ "DISK=PLACE",
-		"Restore this disk, such as vda, to a file or block device. The default is a file in the directory of --disks, or else the disk's original location." },
+		"Restore this disk, such as vda, to a file or block device. The default is a file in the directory of --disks, or else the VM's present disk of this name, or else the disk's original location." },
 	{ 0 },
 };
 
@@ -468,7 +550,7 @@ const struct subcommand restore_subcommand = {
 	.most = 1 + GUEST_XML_DISKS,
 	.summary = "Restore a VM from a backup",
 	.text = "Restores the VM in place, or with --name as a copy beside the original. A "
-		"disk that is in use is never overwritten. The VM is then defined in libvirt "
+		"disk that is in use, or that belongs to another VM, is never overwritten. The VM is then defined in libvirt "
 		"and started, unless it is a cluster resource, which only the cluster starts.",
 	.arguments = argument_help,
 	.examples = "relevo restore web-20261220T115942Z --replace\n"

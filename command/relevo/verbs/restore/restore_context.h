@@ -7,19 +7,28 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "cli/words.h"
+#include "guest/backup_files.h"
 #include "guest/guest_xml.h"
+#include "guest/storage_users.h"
 
 struct restore {
 	char directory[PATH_MAX];
 	char *text; /* the domain XML in the backup */
 	size_t size;
-	struct guest_xml guest; /* the VM as it will be restored */
-	bool replace;           /* overwrite the VM's present data */
-	bool is_copy;           /* it will exist next to the original VM */
-	bool is_clustered;      /* a cluster resource runs it */
-	char resource[256];
-	char firmware_store[PATH_MAX]; /* of that resource, or "" */
-	bool warned;                   /* the warning about its unknown state was printed */
+	struct backup_files files;
+	struct words omitted, omitted_paths; /* its writable disks without an image */
+	struct guest_xml requested; /* the VM according to the backup and the command line */
+	struct guest_xml guest;     /* the VM as it will be restored */
+	struct storage_users users;
+	const struct storage_user *present; /* the VM as it is defined now, or NULL */
+	bool replace;                       /* overwrite the VM's present data */
+	bool has_disk_directory;            /* --disks was given */
+	bool is_copy;                       /* it will exist next to the original VM */
+	bool is_clustered;                  /* a cluster resource runs it */
+	const char *resource;
+	const char *firmware_store; /* of that resource, or "" */
+	bool warned;                /* the warning about its unknown state was printed */
 };
 
 #endif

@@ -12,23 +12,37 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
+#include "base/child.h"
 #include "base/cleanup.h"
+#include "base/deadline.h"
 #include "base/file.h"
 #include "base/log.h"
-#include "base/process.h"
+#include "cli/arena.h"
+#include "cli/message.h"
 #include "guest/guest_xml.h"
 #include "guest/image.h"
 
 #define UNFINISHED ".unfinished"
 
+/* The extended attribute that proves a temporary file to be ours. */
+#define UNFINISHED_TAG "user.relevo.unfinished"
+
+/* The exit code of qemu-img check for unused clusters, which do no harm. */
+#define CHECK_FOUND_LEAKS 3
+
+/* Reading an image to its end may take hours. */
+#define READ_TIMEOUT_MS (1LL << 40)
+
 /* The targets that are being written. The signal handler reads them too. */
 static struct place {
 	const struct guest_xml_disk *disk;
 	int directory, fd; /* `directory` is -1 for a device */
-	char name[NAME_MAX + 1], temporary[NAME_MAX + sizeof(UNFINISHED)];
+	char name[NAME_MAX + 1], temporary[NAME_MAX + sizeof(UNFINISHED) + 16];
 } places[GUEST_XML_DISKS];
 static int place_count;
 
@@ -36,7 +50,7 @@ static int place_count;
 static void remove_unfinished(int number)
 {
 	for (int i = 0; i < place_count; i++)
-		if (places[i].directory >= 0)
+		if (places[i].directory >= 0 && places[i].fd >= 0)
 			unlinkat(places[i].directory, places[i].temporary, 0);
 	raise(number);
 }
@@ -56,6 +70,29 @@ static int refuse(int error, char why[REASON_MAX], const char *message)
 {
 	snprintf(why, REASON_MAX, "%s", message ? message : strerror(error));
 	return -error;
+}
+
+/* A checksum does not show that the image was valid when it was summed. */
+int restore_check_image(const char *image, bool read_data, char why[REASON_MAX])
+{
+	const char *check[] = { "qemu-img", "check", "-q", "-f", "qcow2", image, NULL };
+	const char *convert[] = { "qemu-img", "convert", "-n", "--target-is-zero", "-f", "qcow2",
+		image, "--target-image-opts", "driver=null-co,size=1P", NULL };
+	struct deadline deadline = deadline_in(READ_TIMEOUT_MS);
+	struct child child = { .argv = check };
+	int r = child_run(&child, &deadline);
+
+	if (r == 0 && child.status == CHECK_FOUND_LEAKS)
+		child.status = 0;
+	if (r == 0 && child.status == 0 && read_data) {
+		child = (struct child){ .argv = convert };
+		r = child_run(&child, &deadline);
+	}
+	if (r == 0 && child.status == 0)
+		return 0;
+	return refuse(r < 0 ? -r : EBADMSG, why,
+		arena_printf("%s cannot be read: %s", strrchr(image, '/') + 1,
+			r < 0 ? strerror(-r) : child.first));
 }
 
 /* O_EXCL fails if the device is mounted, or another device is stacked on it. */
@@ -81,7 +118,7 @@ static int check_device(const char *path, const char *image, char why[REASON_MAX
 int restore_place_check(
 	const struct guest_xml_disk *disk, const char *image, bool replace, char why[REASON_MAX])
 {
-	char user[256], name[NAME_MAX + 1];
+	char name[NAME_MAX + 1];
 	auto_close int directory = -1;
 	struct stat info;
 
@@ -91,10 +128,6 @@ int restore_place_check(
 		if (disk->block ? !S_ISBLK(info.st_mode) : !S_ISREG(info.st_mode))
 			return refuse(EINVAL, why,
 				disk->block ? "it is not a block device" : "it is not a file");
-		if (opener_find(disk->place, user, sizeof(user))) {
-			snprintf(why, REASON_MAX, "%s uses it", user);
-			return -EBUSY;
-		}
 		if (!replace && !(disk->block && disk->explicit_path))
 			return refuse(EEXIST, why, "it exists (--replace overwrites it)");
 		return disk->block ? check_device(disk->place, image, why) : 0;
@@ -108,6 +141,42 @@ int restore_place_check(
 		directory == -ELOOP ? FILE_LINK_HINT : "there is no such directory");
 }
 
+/* Removes the temporary file if a killed restore has left it: it has our tag, and no lock. */
+static void remove_leftover(const struct place *place)
+{
+	auto_close int fd = openat(
+		place->directory, place->temporary, O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+
+	if (fd >= 0 && fgetxattr(fd, UNFINISHED_TAG, NULL, 0) >= 0 &&
+		flock(fd, LOCK_EX | LOCK_NB) == 0)
+		unlinkat(place->directory, place->temporary, 0);
+}
+
+/* Creates NAME.unfinished, or NAME.unfinished.2 and so on if others have that name. */
+static int create_temporary(struct place *place)
+{
+	for (int number = 1;; number++) {
+		const char *suffix = number > 1 ? arena_printf(".%d", number) : "";
+
+		snprintf(place->temporary, sizeof(place->temporary), "%s",
+			arena_printf("%s" UNFINISHED "%s", place->name, suffix));
+		remove_leftover(place);
+		place->fd = openat(place->directory, place->temporary,
+			O_RDWR | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
+		if (place->fd >= 0)
+			break;
+		if (errno != EEXIST)
+			return -errno;
+		cli_report(place->disk->name,
+			"kept '%s' next to the disk; delete it if an interrupted restore has left it",
+			place->temporary);
+	}
+	/* On a file system without these two features, a leftover is only reported. */
+	if (flock(place->fd, LOCK_EX | LOCK_NB) == 0)
+		fsetxattr(place->fd, UNFINISHED_TAG, "", 0, 0);
+	return 0;
+}
+
 /* Opens the device, or a temporary file next to the target. Returns 0 or -errno. */
 static int open_place(struct place *place)
 {
@@ -118,13 +187,7 @@ static int open_place(struct place *place)
 		return place->fd < 0 ? place->fd : 0;
 	}
 	place->directory = file_folder(path, place->name);
-	if (place->directory < 0)
-		return place->directory;
-	strcat(strcpy(place->temporary, place->name), UNFINISHED);
-	unlinkat(place->directory, place->temporary, 0); /* left by a restore that was killed */
-	place->fd = openat(place->directory, place->temporary,
-		O_RDWR | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
-	return place->fd < 0 ? -errno : 0;
+	return place->directory < 0 ? place->directory : create_temporary(place);
 }
 
 int restore_place_write(const struct guest_xml_disk *disk, const char *image, const char *label,
@@ -165,6 +228,7 @@ static int put_in_place(const struct place *place, bool replace)
 		(fchown(place->fd, old.st_uid, old.st_gid) < 0 ||
 			fchmod(place->fd, old.st_mode & 0777) < 0))
 		return -errno;
+	fremovexattr(place->fd, UNFINISHED_TAG);
 	if (fsync(place->fd) < 0)
 		return -errno;
 	if (!replace)

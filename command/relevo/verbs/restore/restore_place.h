@@ -12,7 +12,13 @@
 #include "guest/guest_xml.h"
 
 /*
- * Checks that a disk can be written to its target. Refuses a target that is in use, and a device
+ * Checks the structure of an image, and with `read_data` that all its data can be decompressed.
+ * Returns 0, or -errno and the reason.
+ */
+int restore_check_image(const char *image, bool read_data, char why[REASON_MAX]);
+
+/*
+ * Checks that a disk can be written to its target. Refuses a device
  * that is too small for the image. Without `replace`, it also refuses an existing file, and a
  * device that the user has not named. Returns 0, or -errno and the reason.
  */

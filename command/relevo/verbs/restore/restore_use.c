@@ -7,115 +7,95 @@
 
 #include <errno.h>
 #include <libxml/tree.h>
-#include <limits.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
 
-#include "base/cleanup.h"
 #include "base/deadline.h"
-#include "base/file.h"
 #include "base/helper.h"
-#include "base/log.h"
-#include "base/xml.h"
-#include "cib/cib.h"
+#include "cli/arena.h"
 #include "cli/message.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/node_status.h"
 #include "cluster/resource_status.h"
 #include "guest/guest_xml.h"
-#include "libvirt/virt_xml.h"
+#include "guest/storage_users.h"
 #include "verbs/restore/restore_context.h"
+#include "verbs/restore/restore_targets.h"
 
-/* The cluster resource that runs a VM. */
-struct cluster_guest {
-	char resource[256]; /* "" if no resource runs this VM */
-	char firmware_store[PATH_MAX];
-	bool stopped; /* the cluster runs it nowhere, and will not start it by itself */
-};
-
-static bool runs_guest(const xmlNode *primitive, const char *guest)
+/* 0 for another VM. The UUID counts more than the name, which a VM may have changed. */
+static int rank_user(const struct restore *restore, const struct storage_user *user)
 {
-	const char *name = cib_parameter(primitive, "name"), *why;
-	const char *path = cib_parameter(primitive, "config");
-	struct domain_xml domain;
-	auto_free char *text = NULL;
-	size_t size;
+	bool same_name = strcmp(user->name, restore->guest.name) == 0;
+	bool same_uuid = *user->uuid && strcmp(user->uuid, restore->guest.uuid) == 0;
 
-	if (!*path)
-		path = cib_parameter(primitive, "xmfile");
-	if (*name)
-		return strcmp(name, guest) == 0;
-	text = *path ? file_text(path, DOMAIN_XML_MAX, &size) : NULL;
-	if (!text || domain_xml_parse(text, size, &domain, &why) < 0)
-		return xml_is(primitive, "id", guest);
-	return strcmp(domain.name, guest) == 0;
-}
-
-/*
- * Finds the resource that runs a VM, by the VM's name. Returns 0, -ENOENT if Pacemaker is not
- * installed, or another -errno and the reason. If this node lacks a resource's definition, the
- * resource's id counts as the VM's name.
- */
-static int find_resource(const char *guest, const struct deadline *deadline,
-	struct cluster_guest *ret, char why[REASON_MAX])
-{
-	const xmlNode *cib, *found = NULL;
-	xmlDoc *document;
-	int r = cluster_read(CLUSTER_CIB, deadline, &document, why);
-
-	if (r < 0)
-		return r;
-	cib = xmlDocGetRootElement(document);
-	do
-		found = cib_next_primitive(cib, found);
-	while (found && !(cib_kind(found) == KIND_GUEST && runs_guest(found, guest)));
-	snprintf(ret->resource, sizeof(ret->resource), "%s", found ? xml_get(found, "id") : "");
-	snprintf(ret->firmware_store, sizeof(ret->firmware_store), "%s",
-		found ? cib_parameter(found, "firmware_store") : "");
-	xmlFreeDoc(document);
-	ret->stopped = true;
-	if (!*ret->resource)
+	if (*user->resource && (same_name || same_uuid))
+		return 2 + 2 * same_uuid + same_name;
+	/* Only a running cluster's resource may have another name or UUID than the backup. */
+	if (restore->is_copy || !same_name || (*user->uuid && !same_uuid))
 		return 0;
-	r = cluster_read(CLUSTER_MONITOR, deadline, &document, why);
-	if (r < 0)
-		return r;
-	ret->stopped = status_stays_stopped(monitor_status(document), ret->resource);
-	xmlFreeDoc(document);
-	return 0;
+	return user->source == STORAGE_BY_RESOURCE ? 2 : 1;
 }
 
-/* The VM must not run here, and no cluster may start it while its disks are written. */
-static enum exit_code check_stopped(struct restore *restore, const struct deadline *deadline)
+/* Finds the VM's present definition: that of its resource, or else that of libvirt. */
+static void find_present(struct restore *restore)
+{
+	int best = 0;
+
+	restore->present = NULL;
+	for (const struct storage_user *user = restore->users.first; user; user = user->next)
+		if (rank_user(restore, user) > best) {
+			best = rank_user(restore, user);
+			restore->present = user;
+		}
+	restore->resource = restore->present ? restore->present->resource : "";
+	restore->is_clustered = *restore->resource;
+	restore->firmware_store = restore->is_clustered ? restore->present->firmware_store : "";
+	if (restore->is_clustered)
+		snprintf(restore->guest.name, sizeof(restore->guest.name), "%s",
+			restore->present->name);
+}
+
+/* No cluster may start the VM while its disks are written. */
+static enum exit_code check_cluster(struct restore *restore, const struct deadline *deadline)
 {
 	const char *name = restore->guest.name;
-	const char *fields[] = { "look", "qemu:///system", "", name, NULL };
-	struct cluster_guest found = { .stopped = true };
-	struct deadline cluster_deadline = deadline_part(deadline, 2); /* leave time for libvirt */
-	char why[REASON_MAX];
-	struct answer answer;
-	int r = find_resource(name, &cluster_deadline, &found, why);
+	char *why = restore->users.cluster_why;
+	int r = restore->users.cluster_error;
+	bool stopped = true;
+	xmlDoc *document;
 
+	if (restore->is_clustered)
+		r = cluster_read(CLUSTER_MONITOR, deadline, &document, why);
+	if (restore->is_clustered && r == 0) {
+		stopped = status_stays_stopped(monitor_status(document), restore->resource);
+		xmlFreeDoc(document);
+	}
 	/* The cluster may run it elsewhere, on the same disks, and start it a second time. */
-	if (r < 0 && (*found.resource || (r == -ETIMEDOUT && !restore->is_copy)))
+	if (r < 0 && (restore->is_clustered || (r == -ETIMEDOUT && !restore->is_copy)))
 		return cli_error(0, "wait until it answers, or stop it on this node",
 			"pacemaker does not report whether the cluster runs guest '%s': %s", name,
 			why);
 	if (r < 0 && r != -ENOENT && !restore->is_copy && !restore->warned)
 		cli_report(name, "cannot determine whether it runs on another node: %s", why);
 	restore->warned = true;
-	restore->is_clustered = *found.resource;
-	snprintf(restore->resource, sizeof(restore->resource), "%s", found.resource);
-	memcpy(restore->firmware_store, found.firmware_store, sizeof(found.firmware_store));
-	if (!found.stopped) {
-		snprintf(why, sizeof(why),
+	if (stopped)
+		return EXIT_OK;
+	return cli_error(0,
+		arena_printf(
 			"stop it first: crm_resource --resource %s --meta --set-parameter target-role --parameter-value Stopped",
-			found.resource);
-		return cli_error(0, why, "the cluster runs guest '%s'", name);
-	}
-	r = helper_ask("backup", fields, NULL, deadline, &answer);
-	if (r < 0)
+			restore->resource),
+		"the cluster runs guest '%s'", name);
+}
+
+static enum exit_code check_stopped(const struct restore *restore, const struct deadline *deadline)
+{
+	const char *name = restore->guest.name;
+	const char *fields[] = { "look", "qemu:///system", "", name, NULL };
+	struct answer answer;
+
+	if (helper_ask("backup", fields, NULL, deadline, &answer) < 0)
 		return cli_error(
 			0, NULL, "cannot ask libvirt for guest '%s': %s", name, answer.text);
 	if (strcmp(answer.text, "running") == 0)
@@ -172,54 +152,40 @@ static enum exit_code check_identity(const struct restore *restore, const struct
 	return code;
 }
 
-/* Finds a disk's path in a tab-separated list of "vda=PATH", or returns NULL. Modifies the list. */
-static const char *find_disk_path(char *list, const char *disk)
-{
-	size_t length = strlen(disk);
-	char *item;
-
-	while ((item = strsep(&list, "\t")))
-		if (strncmp(item, disk, length) == 0 && item[length] == '=')
-			return item + length + 1;
-	return NULL;
-}
-
 /*
  * Refuses new paths for an existing VM, which would otherwise next start from the restored disks
  * although the user only wanted to inspect them.
  */
-static enum exit_code check_disk_paths(
-	const struct restore *restore, const struct deadline *deadline)
+static enum exit_code check_disk_paths(const struct restore *restore)
 {
 	const struct guest_xml *guest = &restore->guest;
-	const char *fields[] = { "disks", "qemu:///system", guest->uuid, guest->name, NULL };
-	struct answer answer, list;
 
-	if (restore->is_clustered || restore->is_copy || restore->replace)
+	if (restore->is_clustered || !restore->present || restore->replace)
 		return EXIT_OK;
-	if (helper_ask("backup", fields, NULL, deadline, &answer) < 0)
-		return cli_error(
-			0, NULL, "cannot ask libvirt for guest '%s': %s", guest->name, answer.text);
-	for (int i = 0; i < guest->count; i++) {
-		const struct guest_xml_disk *disk = &guest->disks[i];
-		const char *current;
-
-		list = answer;
-		current = find_disk_path(list.text, disk->name);
-		if (current && strcmp(current, disk->place) != 0)
-			return cli_error(0,
-				"--name=NAME restores a second guest, --replace changes this one",
-				"guest '%s' has its disk '%s' at '%s', and not at '%s'",
-				guest->name, disk->name, current, disk->place);
-	}
+	for (const struct storage_use *use = restore->present->uses; use; use = use->next)
+		for (int i = 0; i < guest->count && use->role == STORAGE_DISK; i++)
+			if (strcmp(use->target, guest->disks[i].name) == 0 &&
+				strcmp(use->path, guest->disks[i].place) != 0)
+				return cli_error(0,
+					"--name=NAME restores a second guest, --replace changes this one",
+					"guest '%s' has its disk '%s' at '%s', and not at '%s'",
+					guest->name, use->target, use->path, guest->disks[i].place);
 	return EXIT_OK;
 }
 
-enum exit_code restore_check_use(struct restore *restore, const struct deadline *deadline)
+enum exit_code restore_check_use(struct restore *restore, long timeout_ms)
 {
-	enum exit_code code = check_stopped(restore, deadline);
+	struct deadline deadline = deadline_in(timeout_ms / 2);
+	enum exit_code code;
 
+	storage_users_read(&restore->users, &deadline);
+	find_present(restore);
+	restore_map_targets(restore);
+	deadline = deadline_in(timeout_ms);
+	code = check_cluster(restore, deadline_within_part(&deadline, 2));
 	if (code == EXIT_OK)
-		code = check_identity(restore, deadline);
-	return code == EXIT_OK ? check_disk_paths(restore, deadline) : code;
+		code = check_stopped(restore, &deadline);
+	if (code == EXIT_OK)
+		code = check_identity(restore, &deadline);
+	return code == EXIT_OK ? check_disk_paths(restore) : code;
 }

@@ -3,14 +3,14 @@
 #ifndef RELEVO_RESTORE_USE_H
 #define RELEVO_RESTORE_USE_H
 
-#include "base/deadline.h"
 #include "cli/message.h"
 #include "verbs/restore/restore_context.h"
 
 /*
  * Refuses if the VM runs here or in the cluster, if libvirt has given its name or UUID to another
- * domain, or if its disks have moved. Records the VM's cluster resource.
+ * domain, or if its disks have moved. Records the VM's present definition and its cluster resource,
+ * and maps the targets to that definition.
  */
-enum exit_code restore_check_use(struct restore *restore, const struct deadline *deadline);
+enum exit_code restore_check_use(struct restore *restore, long timeout_ms);
 
 #endif

@@ -1,0 +1,327 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* restore_targets: where there is no proof, the user decides by naming the target as DISK=PLACE. */
+#include "verbs/restore/restore_targets.h"
+
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+#include <unistd.h>
+
+#include "base/cleanup.h"
+#include "base/file.h"
+#include "base/process.h"
+#include "cli/arena.h"
+#include "cli/words.h"
+#include "guest/backup_files.h"
+#include "guest/image.h"
+#include "guest/storage_users.h"
+
+/* Linux's devices.txt */
+#define DRBD_MAJOR 147
+
+static const struct storage_use *find_present_disk(const struct restore *restore, const char *name)
+{
+	const struct storage_use *use = restore->present ? restore->present->uses : NULL;
+
+	while (use && !(use->role == STORAGE_DISK && strcmp(use->target, name) == 0))
+		use = use->next;
+	return use;
+}
+
+static bool has_disk(const struct guest_xml *guest, const char *name)
+{
+	for (int i = 0; i < guest->count; i++)
+		if (strcmp(guest->disks[i].name, name) == 0)
+			return true;
+	return false;
+}
+
+static bool is_present_disk(const struct restore *restore, const struct guest_xml_disk *disk)
+{
+	const struct storage_use *present = find_present_disk(restore, disk->name);
+
+	return present && file_is_same(present->path, disk->place);
+}
+
+static bool has_other_uuid(const struct restore *restore)
+{
+	return restore->present && *restore->present->uuid && *restore->guest.uuid &&
+	       strcmp(restore->present->uuid, restore->guest.uuid) != 0;
+}
+
+/* The cluster keeps its definition, whereas libvirt gets that of the backup. */
+static void map_firmware(struct restore *restore)
+{
+	const struct domain_firmware *present = &restore->present->firmware;
+	struct domain_firmware *firmware = &restore->guest.firmware;
+
+	if (restore->is_clustered || (*firmware->variables && *present->variables))
+		memcpy(firmware->variables, present->variables, sizeof(firmware->variables));
+	if (!restore->is_clustered)
+		return;
+	/* Without a UUID, the definition does not determine libvirt's directory for the TPM. */
+	if (*present->tpm && present->kind == DOMAIN_TPM_LIBVIRTS && !*restore->present->uuid)
+		return;
+	memcpy(firmware->tpm, present->tpm, sizeof(firmware->tpm));
+	firmware->kind = present->kind;
+}
+
+void restore_map_targets(struct restore *restore)
+{
+	if (!restore->present || !restore->present->has_definition)
+		return;
+	for (int i = 0; i < restore->guest.count; i++) {
+		struct guest_xml_disk *disk = &restore->guest.disks[i];
+		const struct storage_use *present = find_present_disk(restore, disk->name);
+		bool is_chosen = disk->explicit_path || restore->has_disk_directory;
+
+		if (!present || (is_chosen && !is_present_disk(restore, disk)) ||
+			strlen(present->path) >= sizeof(disk->place) ||
+			strlen(present->format) >= sizeof(disk->format))
+			continue;
+		snprintf(disk->place, sizeof(disk->place), "%s", present->path);
+		snprintf(disk->format, sizeof(disk->format), "%s", present->format);
+		disk->block = present->block;
+	}
+	map_firmware(restore);
+}
+
+/* A VM may be known twice: by its resource, and by libvirt. */
+static bool is_this_guest(const struct restore *restore, const struct storage_user *user)
+{
+	const struct storage_user *present = restore->present;
+
+	if (!present || user == present)
+		return user == present;
+	return !*user->resource && strcmp(user->name, present->name) == 0 &&
+	       (!*present->uuid || !*user->uuid || strcmp(user->uuid, present->uuid) == 0);
+}
+
+/* True if this use is no obstacle to a write in the given role. `disk` is NULL for firmware. */
+static bool is_allowed(const struct restore *restore, const struct storage_use *use,
+	enum storage_role role, const struct guest_xml_disk *disk)
+{
+	if (!is_this_guest(restore, use->user))
+		return disk && disk->explicit_path && disk->shareable && use->shareable;
+	if (!disk)
+		return use->role == role;
+	if (use->role != STORAGE_DISK && use->role != STORAGE_LAYER)
+		return false;
+	if (!*use->target || strcmp(use->target, disk->name) == 0)
+		return true;
+	return !restore->is_clustered && has_disk(&restore->guest, use->target);
+}
+
+static bool is_file_of_backup(const char *path)
+{
+	auto_free char *real = realpath(path, NULL);
+	const char *name = real ? strrchr(real, '/') + 1 : NULL;
+	struct backup_files files;
+	auto_close int directory_fd = -1;
+
+	if (name)
+		directory_fd = open(arena_printf("%.*s", (int)(name - real), real),
+			O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (directory_fd < 0)
+		return false;
+	backup_files_read(directory_fd, &files);
+	return *files.uuid && files.has_sums && words_contain(&files.names, name);
+}
+
+static enum exit_code check_unused(const struct restore *restore, const char *what,
+	const char *path, enum storage_role role, const struct guest_xml_disk *disk)
+{
+	const struct storage_use *use = NULL;
+	const char *hint = disk ? arena_printf("%s=PLACE restores it elsewhere", disk->name)
+				: "give each VM its own";
+
+	if (!*path)
+		return EXIT_OK;
+	while ((use = storage_next_use(&restore->users, path, use)))
+		if (!is_allowed(restore, use, role, disk))
+			return cli_error(0, hint, "cannot restore %s to '%s': %s uses '%s'%s%s",
+				what, path, use->user->title, use->path,
+				*use->target ? " for its disk " : "", use->target);
+	if (is_file_of_backup(path))
+		return cli_error(
+			0, hint, "cannot restore %s to '%s': it is part of a backup", what, path);
+	return EXIT_OK;
+}
+
+static const struct storage_user *find_unknown_guest(const struct storage_users *users)
+{
+	const struct storage_user *user = users->first;
+
+	while (user && !(*user->name && !user->has_definition))
+		user = user->next;
+	return user;
+}
+
+/* Why an existing target is not proven to be this VM's, or NULL. */
+static const char *find_doubt(
+	const struct restore *restore, const struct guest_xml_disk *disk, const struct stat *info)
+{
+	const struct storage_user *present = restore->present;
+	const struct storage_user *unknown = find_unknown_guest(&restore->users);
+
+	if (is_present_disk(restore, disk) && has_other_uuid(restore) &&
+		!backup_disk_is_empty(disk->place, disk->format))
+		return arena_printf(
+			"%s has the UUID %s, the backup has %s, and the disk is not known to be empty",
+			present->title, present->uuid, restore->guest.uuid);
+	if (is_present_disk(restore, disk))
+		return NULL;
+	if (restore->users.failure)
+		return arena_printf("it is unknown who uses it: %s", restore->users.failure);
+	if (restore->has_disk_directory)
+		return NULL;
+	if (present && present->has_definition)
+		return arena_printf("%s no longer has this disk", present->title);
+	if (unknown)
+		return arena_printf("this host has no readable definition of %s", unknown->title);
+	if (S_ISBLK(info->st_mode) && major(info->st_rdev) == DRBD_MAJOR)
+		return "no definition of the VM names it, and DRBD devices get new owners";
+	return NULL;
+}
+
+static enum exit_code check_disk(const struct restore *restore, const struct guest_xml_disk *disk)
+{
+	const char *what = arena_printf("disk '%s'", disk->name), *doubt;
+	char opener[256];
+	struct stat info;
+	bool exists =
+		stat(disk->place, &info) == 0 && (S_ISREG(info.st_mode) || S_ISBLK(info.st_mode));
+
+	if (exists && opener_find(disk->place, opener, sizeof(opener)))
+		return cli_error(0, NULL, "cannot restore %s to '%s': %s uses it", what,
+			disk->place, opener);
+	if (check_unused(restore, what, disk->place, STORAGE_DISK, disk) != EXIT_OK)
+		return EXIT_REFUSED;
+	if (!restore->replace || disk->explicit_path || !exists)
+		return EXIT_OK;
+	doubt = find_doubt(restore, disk, &info);
+	if (!doubt)
+		return EXIT_OK;
+	return cli_error(0,
+		arena_printf("if it is the right disk, add %s=%s; or name another place",
+			disk->name, disk->place),
+		"cannot restore %s to '%s': %s", what, disk->place, doubt);
+}
+
+/* The backup's definition would give libvirt the old path of a disk that has no image. */
+static enum exit_code check_omitted_disks(const struct restore *restore)
+{
+	for (int i = 0; i < restore->omitted.count && !restore->is_clustered; i++) {
+		const char *path = restore->omitted_paths.word[i];
+		const struct storage_use *use = NULL;
+
+		while (*path && (use = storage_next_use(&restore->users, path, use)))
+			if (!is_this_guest(restore, use->user) && !use->shareable)
+				return cli_error(0, "restore another backup",
+					"the backup has no image of '%s', so the VM would write to '%s', which %s uses",
+					restore->omitted.word[i], path, use->user->title);
+	}
+	return EXIT_OK;
+}
+
+/* The firmware of a VM with another UUID is replaced only together with one of its disks. */
+static enum exit_code check_firmware_owner(const struct restore *restore)
+{
+	const struct domain_firmware *firmware = &restore->guest.firmware;
+
+	if (!has_other_uuid(restore) || (!*firmware->variables && !*firmware->tpm))
+		return EXIT_OK;
+	for (int i = 0; i < restore->guest.count; i++)
+		if (is_present_disk(restore, &restore->guest.disks[i]))
+			return EXIT_OK;
+	return cli_error(0, "--name=NAME restores a second guest",
+		"cannot restore the firmware state of %s: it has the UUID %s, and the backup has %s",
+		restore->present->title, restore->present->uuid, restore->guest.uuid);
+}
+
+enum exit_code restore_check_targets(const struct restore *restore)
+{
+	const struct domain_firmware *firmware = &restore->guest.firmware;
+	enum exit_code code = check_omitted_disks(restore);
+	char path[PATH_MAX];
+	const char *name;
+
+	for (int i = 0; code == EXIT_OK && i < restore->guest.count; i++)
+		code = check_disk(restore, &restore->guest.disks[i]);
+	if (code == EXIT_OK)
+		code = check_unused(
+			restore, "the UEFI variables", firmware->variables, STORAGE_FIRMWARE, NULL);
+	for (int i = 0; code == EXIT_OK && domain_firmware_tpm_file(firmware, i, &name, path); i++)
+		code = check_unused(restore, "the TPM", path, STORAGE_FIRMWARE, NULL);
+	if (code == EXIT_OK && (*firmware->variables || *firmware->tpm))
+		code = check_unused(restore, "the firmware store", restore->firmware_store,
+			STORAGE_STORE, NULL);
+	return code == EXIT_OK ? check_firmware_owner(restore) : code;
+}
+
+static void report_size(const struct restore *restore, const struct guest_xml_disk *disk)
+{
+	char why[REASON_MAX];
+	long long size =
+		image_size(arena_printf("%s/%s.qcow2", restore->directory, disk->name), why);
+	auto_close int fd = open(disk->place, O_RDONLY | O_CLOEXEC);
+	long long present = fd < 0 ? -1 : lseek(fd, 0, SEEK_END);
+
+	if (fd >= 0 && strcmp(disk->format, "raw") != 0)
+		present = image_size(disk->place, why);
+	if (size < 0 || present < 0 || present == size)
+		return;
+	cli_report(restore->guest.name,
+		"disk %s has %lld bytes in the backup, and '%s' has %lld: %s", disk->name, size,
+		disk->place, present,
+		disk->block ? "the device keeps its size" : "the file gets the backup's size");
+}
+
+static void report_firmware(const struct restore *restore)
+{
+	const struct domain_firmware *before = &restore->requested.firmware;
+	const struct domain_firmware *now = &restore->guest.firmware;
+
+	if (*before->variables && !*now->variables)
+		cli_report(restore->guest.name,
+			"the UEFI variables are not restored, because the VM has no file for them now");
+	if (*before->tpm && !*now->tpm)
+		cli_report(restore->guest.name,
+			"the TPM is not restored, because the VM has none now");
+}
+
+void restore_report_targets(const struct restore *restore)
+{
+	const struct storage_use *use = restore->present ? restore->present->uses : NULL;
+	const struct guest_xml *guest = &restore->guest;
+
+	for (int i = 0; i < guest->count; i++) {
+		const struct guest_xml_disk *disk = &guest->disks[i];
+
+		if (strcmp(disk->place, restore->requested.disks[i].place) != 0)
+			cli_report(guest->name, "disk %s goes to '%s', where the VM has it now",
+				disk->name, disk->place);
+		if (restore->is_clustered && restore->present && restore->present->has_definition &&
+			!is_present_disk(restore, disk))
+			cli_report(guest->name,
+				"disk %s goes to '%s', which the cluster's definition does not use",
+				disk->name, disk->place);
+		report_size(restore, disk);
+	}
+	for (int i = 0; i < restore->omitted.count; i++)
+		cli_report(guest->name,
+			"the backup has no image of disk %s, which is left as it is",
+			restore->omitted.word[i]);
+	for (; use; use = use->next)
+		if (use->role == STORAGE_DISK && !has_disk(guest, use->target) &&
+			!words_contain(&restore->omitted, use->target))
+			cli_report(guest->name,
+				"disk %s is not in the backup: '%s' is left as it is%s",
+				use->target, use->path,
+				restore->is_clustered ? "" : ", and detached");
+	report_firmware(restore);
+}
