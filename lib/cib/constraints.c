@@ -4,6 +4,8 @@
  * several if it has sets. A resource in a group or a clone is as good as the whole of it.
  */
 #include <regex.h>
+#include <search.h>
+#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -11,9 +13,6 @@
 #include "base/xml_index.h"
 #include "cib/cib.h"
 #include "cib/constraints.h"
-
-/* So many resources may stand between two. */
-#define STEPS 4
 
 /* A kind of constraint that ties two resources: the element, and what names them. */
 struct tie {
@@ -106,23 +105,33 @@ bool constraints_may_wait(const xmlNode *resource)
 	       xml_lookup(&by_dependent, constraints_of(top), xml_get(top, "id"), NULL);
 }
 
-static bool leads(const struct tie *tie, const xmlNode *from, const xmlNode *to, int steps);
+/* A search for a chain of constraints, of any length, that ends at `to`. */
+struct search {
+	const struct tie *tie;
+	const xmlNode *to;
+	void *visited; /* the resources that were searched from, for tsearch(3) */
+};
 
-/* True if `id` names a resource that is `to`, or is tied to it. */
-static bool arrives(const struct tie *tie, const xmlNode *constraint, const char *id,
-	const xmlNode *from, const xmlNode *to, int steps)
+static int compare_addresses(const void *a, const void *b)
+{
+	return ((uintptr_t)a > (uintptr_t)b) - ((uintptr_t)a < (uintptr_t)b);
+}
+
+static bool leads(struct search *search, const xmlNode *from);
+
+/* True if `id` names the resource that is searched for, or is tied to it. */
+static bool arrives(struct search *search, const xmlNode *constraint, const char *id)
 {
 	const xmlNode *next;
 
-	if (cib_has(to, id))
+	if (cib_has(search->to, id))
 		return true;
-	next = steps > 1 ? find_top(constraint, id) : NULL;
-	return next && next != from && leads(tie, next, to, steps - 1);
+	next = find_top(constraint, id);
+	return next && leads(search, next);
 }
 
 /* True if a constraint with sets has `from`, and after it what leads to `to`. */
-static bool sets_lead(const struct tie *tie, const xmlNode *constraint, const xmlNode *from,
-	const xmlNode *to, int steps)
+static bool sets_lead(struct search *search, const xmlNode *constraint, const xmlNode *from)
 {
 	bool has_from = false, has_to = false;
 
@@ -130,26 +139,46 @@ static bool sets_lead(const struct tie *tie, const xmlNode *constraint, const xm
 		xml_each (member, set, "resource_ref") {
 			const char *id = xml_get(member, "id");
 
-			if (has_from && arrives(tie, constraint, id, from, to, steps))
+			if (has_from && arrives(search, constraint, id))
 				return true;
 			has_from |= cib_has(from, id);
-			has_to |= cib_has(to, id);
+			has_to |= cib_has(search->to, id);
 		}
-	return tie->either && has_from && has_to;
+	return search->tie->either && has_from && has_to;
 }
 
-static bool leads(const struct tie *tie, const xmlNode *from, const xmlNode *to, int steps)
+static bool leads(struct search *search, const xmlNode *from)
 {
+	const struct tie *tie = search->tie;
+
+	if (tfind(from, &search->visited, compare_addresses))
+		return false;
+	if (!tsearch(from, &search->visited, compare_addresses))
+		abort();
 	constraints_each (constraint, from, tie->element) {
 		if (!tie->counts(constraint))
 			continue;
-		if (sets_lead(tie, constraint, from, to, steps))
+		if (sets_lead(search, constraint, from))
 			return true;
 		if (cib_has(from, xml_get(constraint, tie->from)) &&
-			arrives(tie, constraint, xml_get(constraint, tie->to), from, to, steps))
+			arrives(search, constraint, xml_get(constraint, tie->to)))
 			return true;
 	}
 	return false;
+}
+
+static void keep_node(void *node)
+{
+	(void)node;
+}
+
+static bool is_tied(const struct tie *tie, const xmlNode *from, const xmlNode *to)
+{
+	struct search search = { .tie = tie, .to = to };
+	bool found = leads(&search, from);
+
+	tdestroy(search.visited, keep_node);
+	return found;
 }
 
 /* A group starts its members from the first to the last. */
@@ -166,14 +195,14 @@ bool constraints_order(const xmlNode *first, const xmlNode *then)
 {
 	const xmlNode *top = cib_top(first), *other = cib_top(then);
 
-	return top == other ? is_member_before(top, first, then) : leads(&order, top, other, STEPS);
+	return top == other ? is_member_before(top, first, then) : is_tied(&order, top, other);
 }
 
 bool constraints_join(const xmlNode *resource, const xmlNode *with)
 {
 	resource = cib_top(resource);
 	with = cib_top(with);
-	return resource == with || leads(&colocation, resource, with, STEPS);
+	return resource == with || is_tied(&colocation, resource, with);
 }
 
 bool constraints_need(const xmlNode *resource, const xmlNode *other)

@@ -90,6 +90,31 @@ static void test_group(void)
 	xmlFreeDoc(document);
 }
 
+/* r0 to r20 are ordered one after another, and r10 also comes before r5. */
+static void test_long_chain(void)
+{
+	char resources[1024] = "", orders[2048] = "", text[4096];
+	const xmlNode *first, *last;
+	xmlDoc *document;
+
+	for (int i = 0, r = 0, o = 0; i < 20; i++) {
+		r += snprintf(
+			resources + r, sizeof(resources) - (size_t)r, "<primitive id='r%d'/>", i);
+		o += snprintf(orders + o, sizeof(orders) - (size_t)o,
+			"<rsc_order first='r%d' then='r%d'/>", i, i + 1);
+	}
+	snprintf(text, sizeof(text),
+		"<cib><configuration><resources>%s<primitive id='r20'/></resources><constraints>"
+		"<rsc_order first='r10' then='r5'/>%s</constraints></configuration></cib>",
+		resources, orders);
+	document = xml_read(text, strlen(text));
+	first = cib_find_primitive(xmlDocGetRootElement(document), "r0");
+	last = cib_find_primitive(xmlDocGetRootElement(document), "r20");
+	ok(constraints_order(first, last), "a long chain of orders is followed, also past a cycle");
+	ok(!constraints_order(last, first), "... in its direction");
+	xmlFreeDoc(document);
+}
+
 #define AT(id, resource, node, score)                                                              \
 	"<rsc_location id='" id "' rsc='" resource "' node='" node "' score='" score "'/>"
 
@@ -203,6 +228,7 @@ int main(void)
 {
 	test_order();
 	test_group();
+	test_long_chain();
 	test_home();
 	test_colocation();
 	test_location();
