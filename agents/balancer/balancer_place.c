@@ -318,7 +318,7 @@ void balancer_plan_scan(const char *text, struct balancer_plan_given *given)
 	}
 }
 
-#define MASK_MAX 256
+#define MASK_MAX (CPU_MAX / 32 * 9) /* eight digits and a comma for 32 CPUs */
 
 /* Removes leading zeros: "00000000,0000008c" becomes "8c". */
 static void shorten_mask(char *mask)

@@ -25,12 +25,12 @@ struct child {
 	void (*take)(void *data, const char *bytes, size_t size);
 	void *data;
 
-	int status;        /* its exit code, or 128 and the signal that ended it */
-	bool abandoned;    /* could not be killed and was left behind */
-	char output[8448]; /* the start of its standard output */
-	char first[256];   /* the first line of its standard error */
-	char error[256];   /* the last one */
-	char errors[1024]; /* the end of it, several lines */
+	int status;         /* its exit code, or 128 and the signal that ended it */
+	bool abandoned;     /* could not be killed and was left behind */
+	char output[20736]; /* the start of its standard output */
+	char first[256];    /* the first line of its standard error */
+	char error[256];    /* the last one */
+	char errors[1024];  /* the end of it, several lines */
 };
 
 /*

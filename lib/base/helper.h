@@ -13,7 +13,7 @@
 #include "deadline.h"
 
 #define HELPER_FIELDS     16
-#define HELPER_ANSWER_MAX 8192
+#define HELPER_ANSWER_MAX 20480 /* enough for the topology of CPU_MAX CPUs */
 
 /* What a helper answered: its text, or why there is none. */
 struct answer {

@@ -11,8 +11,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* CPU numbers are below this. */
-#define CPU_MAX 512
+/* CPU numbers are below this, which is the size of a cpu_set_t. */
+#define CPU_MAX 1024
 
 struct cpu {
 	int id, core, cache, node; /* each core, cache and node has its own number */

@@ -72,6 +72,7 @@ int main(void)
 	hwloc_topology_t topology;
 	struct cpu cpus[CPU_MAX];
 	cpu_set_t interrupted;
+	bool fits;
 	int count;
 
 	if (helper_request(request, sizeof(request), fields) < 0)
@@ -82,9 +83,10 @@ int main(void)
 	hwloc_topology_set_flags(topology, HWLOC_TOPOLOGY_FLAG_INCLUDE_DISALLOWED);
 	if (hwloc_topology_load(topology) < 0)
 		return helper_answer(errno, "hwloc cannot read this machine's CPUs");
+	fits = hwloc_bitmap_last(hwloc_topology_get_topology_cpuset(topology)) < CPU_MAX;
 	count = list_cpus(topology, &interrupted, cpus);
 	hwloc_topology_destroy(topology);
-	if (cpu_format(cpus, count, text, sizeof(text)) < 0)
+	if (!fits || cpu_format(cpus, count, text, sizeof(text)) < 0)
 		return helper_answer(EMSGSIZE, "this machine has too many CPUs");
 	return helper_answer(0, "%s", text);
 }

@@ -317,7 +317,7 @@ static int do_list(const struct virt_request *request)
 	virDomainPtr *domains = NULL;
 	int count = virConnectListAllDomains(request->connection, &domains, 0), i = 0;
 	auto_free struct guest *guests = calloc((size_t)count + 1, sizeof(*guests));
-	char page[HELPER_ANSWER_MAX - 64] = "";
+	char page[8128] = ""; /* as much as every release of ringd reads */
 	const char *last = "";
 	size_t used = 0;
 

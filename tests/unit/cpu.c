@@ -15,7 +15,7 @@ static void test_lists(void)
 		{ "2-5,8", "2-5,8", NULL },
 		{ "8,5,2-3", "2-3,5,8", NULL },
 		{ "3-3", "3", NULL },
-		{ "0-511", "0-511", NULL },
+		{ "0-1023", "0-1023", NULL },
 		{ "007", "7", NULL },
 		{ "", NULL, "not a list" },
 		{ ",", NULL, "not a list" },
@@ -33,7 +33,7 @@ static void test_lists(void)
 		{ "5-2", NULL, "backwards" },
 		{ "2-5,8,4", NULL, "twice" },
 		{ "1,1", NULL, "twice" },
-		{ "512", NULL, "too high" },
+		{ "1024", NULL, "too high" },
 		{ "0-99999999999999999999", NULL, "too high" },
 	};
 
@@ -74,7 +74,7 @@ static void test_topology(void)
 {
 	static const char *const wrong[] = { "", " ", "0", "0:0:0", "0:0:0:", "0:0:0:0 ",
 		"0:0:0:0y", " 0:0:0:0", "0:0:0:0  1:1:0:0", "0:0:0:0,1:1:0:0", "0:0:0:0 0:1:0:0",
-		"512:0:0:0", "-1:0:0:0", "0:0:0:0:0" };
+		"1024:0:0:0", "-1:0:0:0", "0:0:0:0:0" };
 	struct cpu cpus[CPU_MAX];
 	char text[64];
 

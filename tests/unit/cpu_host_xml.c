@@ -23,7 +23,7 @@ int main(void)
 	static const char *const bad[] = { "", "x", "<capabilities/>", HOST(""),
 		HOST("<cell id='0'/>"),
 		HOST("<cell id='x'><cpus>" CPU("0", "0", "0") "</cpus></cell>"),
-		HOST("<cell id='0'><cpus>" CPU("512", "0", "0") "</cpus></cell>"),
+		HOST("<cell id='0'><cpus>" CPU("1024", "0", "0") "</cpus></cell>"),
 		HOST("<cell id='0'><cpus><cpu/></cpus></cell>"),
 		"<domain><host><topology><cells><cell id='0'><cpus>" CPU(
 			"0", "0", "0") "</cpus></cell></cells></topology></host></domain>" };
