@@ -41,7 +41,9 @@ int fence_view_parse(struct fence_view *ret, const char *text)
 	struct fence_view view = { 0 };
 	int promoted, quorate, majority, stonith, state, ban, end = 0;
 
-	if (sscanf(text, "%127s %391s %127s %1023s %1d %1d %1d %1d %1d %1d %18lld%n", view.clone,
+	_Static_assert(sizeof(view.keepers) == 4096, "the width in the format");
+
+	if (sscanf(text, "%127s %391s %127s %4095s %1d %1d %1d %1d %1d %1d %18lld%n", view.clone,
 		    view.constraint, view.peer, view.keepers, &promoted, &quorate, &majority,
 		    &stonith, &state, &ban, &view.fenced, &end) != 11 ||
 		(text[end] && text[end] != ' ') || state < 0 || state > PEER_BACK || ban < 0 ||

@@ -14,6 +14,9 @@
 #include "base/host_name.h"
 #include "drbd.h"
 
+/* Bytes of a list of hosts, with a separator between them. */
+#define FENCE_HOSTS_MAX (CLUSTER_HOSTS_MAX * DRBD_NAME_MAX)
+
 /* The state of the peer's node in the CIB. */
 enum fence_peer {
 	PEER_MEMBER, /* in the cluster */
@@ -40,9 +43,9 @@ enum fence_ban {
 struct fence_view {
 	char clone[DRBD_NAME_MAX];              /* id of the mirror's clone */
 	char constraint[3 * DRBD_NAME_MAX + 8]; /* id that the constraint has or is to have */
-	char peer[DRBD_NAME_MAX]; /* "" if DRBD does not name it and there are several nodes */
-	char keepers[8 * DRBD_NAME_MAX]; /* "a,c": who the constraint lets be promoted */
-	bool promoted;                   /* this CIB calls the role Promoted, not Master */
+	char peer[DRBD_NAME_MAX];      /* "" if DRBD does not name it and there are several nodes */
+	char keepers[FENCE_HOSTS_MAX]; /* "a,c": who the constraint lets be promoted */
+	bool promoted;                 /* this CIB calls the role Promoted, not Master */
 	bool quorate;
 	bool majority; /* more than half of the nodes are here, whatever else gives a quorum */
 	bool stonith;  /* the cluster fences nodes */
@@ -104,8 +107,6 @@ int fence_forget_notes(const char *resource);
  */
 
 #define FENCE_CIB_MAX (64 * 1024 * 1024)
-#define FENCE_HOSTS_MAX                                                                            \
-	(CLUSTER_HOSTS_MAX * DRBD_NAME_MAX) /* bytes of a list of hosts, blanks between */
 
 /* What to look for. A text that is not given is "". */
 struct fence_question {

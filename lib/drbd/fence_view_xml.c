@@ -250,12 +250,15 @@ static bool lets_through(const struct reader *reader, const xmlNode *rule, const
 	return false;
 }
 
-static void add_word(char *list, size_t size, const char *separator, const char *word)
+/* False if the word does not fit. */
+static bool add_word(char *list, size_t size, const char *separator, const char *word)
 {
 	size_t used = strlen(list);
 
-	if (used + strlen(separator) + strlen(word) < size)
-		snprintf(list + used, size - used, "%s%s", used ? separator : "", word);
+	if (used + strlen(separator) + strlen(word) >= size)
+		return false;
+	snprintf(list + used, size - used, "%s%s", used ? separator : "", word);
+	return true;
 }
 
 /* Reads whom the rule lets be promoted. False if no handler writes such a rule. */
@@ -275,7 +278,8 @@ static bool read_rule(struct reader *reader, const xmlNode *rule)
 			(!xml_is(node, "attribute", "#uname") &&
 				!xml_is(node, "attribute", reader->names.attribute)))
 			return false;
-		add_word(view->keepers, sizeof(view->keepers), ",", value);
+		if (!add_word(view->keepers, sizeof(view->keepers), ",", value))
+			return false;
 	}
 	return *view->keepers && !xml_is(rule, "boolean-op", "or");
 }

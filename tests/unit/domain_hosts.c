@@ -36,7 +36,8 @@ static void views(void)
 static void parse(void)
 {
 	char two[] = " qemu:///system,\txen+ssh://b/ ",
-	     many[] = "a: a: a: a: a: a: a: a: a: a: a: a: "
+	     many[] = "a: a: a: a: a: a: a: a: a: a: a: a: a: a: a: a: "
+		      "a: a: a: a: a: a: a: a: a: a: a: a: "
 		      "a: a: a: a: a:";
 	struct hosts hosts;
 

@@ -335,6 +335,27 @@ static void several(void)
 		FOUND_NO_PEER, "a mirror's only peer is always looked for");
 }
 
+/* The constraint lets all other hosts of the largest cluster be promoted. */
+static void many_keepers(void)
+{
+	static char expressions[8192], cib[16384];
+	struct fence_view view, parsed;
+	char name[DRBD_NAME_MAX], text[8192];
+	int used = 0;
+
+	for (int i = 2; i < CLUSTER_HOSTS_MAX; i++) {
+		snprintf(name, sizeof(name), "h%099d", i);
+		used += snprintf(
+			expressions + used, sizeof(expressions) - (size_t)used, NOT("%s"), name);
+	}
+	snprintf(cib, sizeof(cib), BAN(RULE("Promoted", NOT("a") "%s")), expressions);
+	view = taken(cib, "a constraint for 31 hosts with long names");
+	same(view.ban, BAN_PEER, "... bans the peer");
+	fence_view_format(&view, text, sizeof(text));
+	same(fence_view_parse(&parsed, text), 0, "... reaches the handler");
+	ok(strstr(parsed.keepers, name), "... with its last host");
+}
+
 int main(void)
 {
 	several();
@@ -344,5 +365,6 @@ int main(void)
 	peers();
 	bans();
 	constraints();
+	many_keepers();
 	return done();
 }

@@ -357,7 +357,7 @@ bool fence_is_overwritten(const struct drbd *drbd)
 
 static bool is_listed(const char *keepers, const char *host)
 {
-	char list[8 * DRBD_NAME_MAX], *rest = list, *name;
+	char list[FENCE_HOSTS_MAX], *rest = list, *name;
 
 	snprintf(list, sizeof(list), "%s", keepers);
 	while ((name = strsep(&rest, ",")))
