@@ -74,7 +74,11 @@ static void add_facts(struct guest *guest, const char *name, const char *volumes
 static void make_hosts(struct guest *guest, const char *name, const char *volumes, long long room)
 {
 	*guest = (struct guest){
-		.name = name, .self = "a", .all = "a b", .file = "/etc/relevo/g5.xml"
+		.name = name,
+		.self = "a",
+		.all = "a b",
+		.file = "/etc/relevo/g5.xml",
+		.uri = "",
 	};
 	guest->cib = xml_read(cib_text, strlen(cib_text));
 	add_facts(guest, "a", "", 100LL << 30);

@@ -517,6 +517,18 @@ static void test_words(void)
 	same(change_parse("vda@vg2", &wish) == EXIT_OK && wish.kind == CHANGE_MOVE, 1, "vda@vg2");
 }
 
+/* A cut tag could be taken for that of another VM. */
+static void test_many_tags(void)
+{
+	struct host_facts facts;
+	char text[512];
+
+	snprintf(text, sizeof(text), "\1volumes\n  /dev/vg/r5|vg|4194304|%0245d,relevo.g50||\n", 0);
+	host_facts_parse(&facts, "a", text);
+	same_text(strchr(facts.volume[0].tags, ','), ",relevo.g50", "a long list of tags is whole");
+	host_facts_free(&facts, 1);
+}
+
 int main(void)
 {
 	test_cut();
@@ -538,5 +550,6 @@ int main(void)
 	test_cpus();
 	test_card();
 	test_add_disk();
+	test_many_tags();
 	return done();
 }

@@ -3,6 +3,34 @@
 #include "command/relevo/cluster/votes.h"
 #include "tap.h"
 
+/* Returns the answer for so many members, whose names have `length` characters. */
+static const char *answer_for(int count, int length)
+{
+	static char text[32768];
+	int used = snprintf(text, sizeof(text), "ok %d %d", count, count / 2 + 1);
+
+	for (int i = 1; i <= count; i++)
+		used += snprintf(
+			text + used, sizeof(text) - (size_t)used, " %d:1:%0*d", i, length, i);
+	snprintf(text + used, sizeof(text) - (size_t)used, " tie:7\n");
+	return text;
+}
+
+static void test_large_clusters(void)
+{
+	struct votes votes;
+
+	ok(votes_read(&votes, answer_for(CLUSTER_HOSTS_MAX, 253)),
+		"the most hosts, with long names");
+	same(votes.count, CLUSTER_HOSTS_MAX, "... are all there");
+	same((long long)strlen(votes.node[CLUSTER_HOSTS_MAX - 1].name), 253,
+		"... with whole names");
+	same(votes.tie, 7, "... and what follows them");
+	ok(!votes_read(&votes, answer_for(VOTES_NODES + 1, 2)), "too many members are not dropped");
+	ok(!votes_read(&votes, answer_for(1, CLUSTER_NAME_MAX)),
+		"a name that is too long is not cut");
+}
+
 int main(void)
 {
 	static const long both[] = { 1, 7 }, last[] = { 3, 4, 5 }, absent = 4;
@@ -39,5 +67,6 @@ int main(void)
 	ok(!votes_read(&votes, "ok error\n"), "no number");
 	ok(!votes_read(&votes, "error 5 no corosync\n"), "an error");
 	ok(!votes_read(&votes, ""), "nothing");
+	test_large_clusters();
 	return done();
 }

@@ -7,8 +7,10 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup.h"
 #include "base/log.h"
 #include "cli/plain.h"
 
@@ -56,11 +58,18 @@ void name_list_add(char list[NAME_LIST_MAX], const char *prefix, const char *nam
 
 void cli_print_line(FILE *to, const char *format, ...)
 {
-	char line[1024];
+	auto_free char *line = NULL;
 	va_list args;
+	size_t size;
 
 	va_start(args, format);
-	reason_format(line, sizeof(line), 0, NULL, format, args);
+	size = (size_t)vsnprintf(NULL, 0, format, args) + 1;
+	va_end(args);
+	line = malloc(size);
+	if (!line)
+		abort();
+	va_start(args, format);
+	reason_format(line, size, 0, NULL, format, args);
 	va_end(args);
 	plain_print(to, line);
 	fputc('\n', to);

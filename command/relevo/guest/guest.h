@@ -60,7 +60,7 @@ struct guest {
 	xmlDoc *cib, *monitor;
 	const xmlNode *primitive; /* NULL if the VM is not in the CIB */
 	const char *id;           /* the primitive's id, or else the VM's name */
-	char file[512], uri[128]; /* the path of the definition, and libvirt's URI */
+	const char *file, *uri;   /* the path of the definition, and libvirt's URI */
 
 	/* The at most PLAN_HOSTS that may run this VM; then other VM hosts, also remote nodes. */
 	const char *hosts[PLAN_HOSTS + CLUSTER_NODES_MAX];

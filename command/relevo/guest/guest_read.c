@@ -279,14 +279,12 @@ static enum exit_code read_cluster(struct guest *guest, const struct deadline *d
 	if (strcmp(guest->id, guest->name) != 0 && next_by_file(cib, guest->primitive, guest->name))
 		return cli_error(0, "use the name of its cluster resource",
 			"there are several guests with a file '%s.xml'", guest->name);
-	snprintf(guest->file, sizeof(guest->file), DEFAULT_FILE, guest->name);
-	snprintf(guest->uri, sizeof(guest->uri), "qemu:///system");
+	guest->file = arena_printf(DEFAULT_FILE, guest->name);
+	guest->uri = "qemu:///system";
 	if (guest->primitive && *cib_parameter(guest->primitive, "config"))
-		snprintf(guest->file, sizeof(guest->file), "%s",
-			cib_parameter(guest->primitive, "config"));
+		guest->file = cib_parameter(guest->primitive, "config");
 	if (guest->primitive && *cib_parameter(guest->primitive, "hypervisor"))
-		snprintf(guest->uri, sizeof(guest->uri), "%s",
-			cib_parameter(guest->primitive, "hypervisor"));
+		guest->uri = cib_parameter(guest->primitive, "hypervisor");
 	snprintf(guest->on, sizeof(guest->on), "%s",
 		status_active_node(monitor_status(guest->monitor), guest->id));
 	return EXIT_OK;

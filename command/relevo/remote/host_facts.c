@@ -48,7 +48,9 @@ static void read_volume(struct host_facts *facts, char *line)
 	snprintf(volume->path, sizeof(volume->path), "%s", path);
 	snprintf(volume->group, sizeof(volume->group), "%s", next_field(&line));
 	volume->size = atoll(next_field(&line));
-	snprintf(volume->tags, sizeof(volume->tags), "%s", next_field(&line));
+	volume->tags = strdup(next_field(&line));
+	if (!volume->tags)
+		abort();
 	snprintf(volume->origin, sizeof(volume->origin), "%s", next_field(&line));
 	volume->is_thin = *next_field(&line);
 	if (volume->is_thin) /* a thin snapshot outlives its origin */
@@ -196,6 +198,8 @@ void host_facts_free(struct host_facts facts[], int count)
 			xmlFreeDoc(facts[i].drbd);
 		free(facts[i].states);
 		free(facts[i].ports);
+		for (int j = 0; j < facts[i].volumes; j++)
+			free(facts[i].volume[j].tags);
 		free(facts[i].volume);
 		free(facts[i].group);
 	}

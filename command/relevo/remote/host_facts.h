@@ -15,7 +15,7 @@
 struct host_volume {
 	char path[256]; /* "/dev/vg/g5" */
 	char group[128];
-	char tags[256];   /* separated by commas */
+	char *tags;       /* separated by commas */
 	char origin[128]; /* if it is a snapshot that is removed with its origin, else "" */
 	long long size;   /* bytes */
 	bool is_thin;

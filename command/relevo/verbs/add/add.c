@@ -654,7 +654,7 @@ static void report_location(const struct add *add, const char *suffix)
 	const char *at = reply ? strstr(reply, "running on: ") : NULL;
 
 	if (at)
-		sscanf(at, "running on: %71s", on);
+		sscanf(at, "running on: %255s", on);
 	if (add_options.adopt)
 		cli_report(add->name, "runs%s%s%s%s%s", *on ? " on " : "", on, suffix,
 			*old ? ". Its old disk is kept, but no longer needed: " : "", old);

@@ -16,6 +16,7 @@
 #include "cib/constraints.h"
 #include "cib/fence_devices.h"
 #include "cib/fence_levels.h"
+#include "cli/message.h"
 #include "cluster/history.h"
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"
@@ -313,20 +314,17 @@ void check_fence_test(struct doctor *doctor)
 {
 	const xmlNode *history = xml_child(doctor->monitor, "fence_history");
 	const char *first = NULL;
-	char names[512] = "";
+	char names[NAME_LIST_MAX] = "";
 
 	/* Without a history there was no fencing; with a status, pacemaker could not be asked. */
 	if (!doctor->monitor || !next_device(doctor, NULL) || has_just_joined(doctor) ||
 		(*xml_get(history, "status") && !xml_is(history, "status", "0")))
 		return;
 	cib_each_node (node, doctor->cib) {
-		size_t used = strlen(names);
-
 		if (is_tested(doctor, history, node))
 			continue;
 		first = first ? first : xml_get(node, "uname");
-		snprintf(names + used, sizeof(names) - used, "%s%s", used ? ", " : "",
-			xml_get(node, "uname"));
+		name_list_add(names, "", xml_get(node, "uname"));
 	}
 	if (!first)
 		return;
