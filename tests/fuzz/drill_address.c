@@ -17,11 +17,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	port = probe_find_port(text, &address);
 	MUST(port >= 0 && port <= 65535);
 
-	if (!client.targets)
-		MUST(probe_open(&client) == 0);
 	client.count = 0;
 	probe_add_list(text, &client, bad);
-	MUST(client.count <= PROBE_TARGETS);
+	MUST(client.count <= client.capacity);
 	for (int i = 0; i < client.count; i++)
 		MUST(client.targets[i].port >= 0 && client.targets[i].port <= 65535);
 	free(text);

@@ -62,10 +62,9 @@ static void lists(void)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		struct probe client;
+		struct probe client = { 0 };
 		char bad[80];
 
-		probe_open(&client);
 		same(probe_add_list(rows[i].list, &client, bad), rows[i].result, rows[i].list);
 		same(client.count, rows[i].count, "... so many");
 		same_text(client.count ? client.targets[client.count - 1].name : "", rows[i].last,
@@ -114,9 +113,9 @@ static void test_errors(void)
 static void test_sparing(void)
 {
 	static struct probe_target slow, other;
-	static struct prober prober = { .count = 2,
-		.polled = { { .events = POLLIN }, { .events = POLLIN } },
-		.attempts = { { &slow, 1000 }, { &slow, 1025 } } };
+	struct prober prober = { .count = 2,
+		.polled = (struct pollfd[]){ { .events = POLLIN }, { .events = POLLIN } },
+		.attempts = (struct attempt[]){ { &slow, 1000 }, { &slow, 1025 } } };
 
 	ok(should_back_off(&prober, &slow, 1050),
 		"a server that is at two pages gets no third at once");
@@ -154,6 +153,33 @@ static void test_late(void)
 	ok(alarm(0) > 0, "a client that is late does not wait");
 }
 
+static void test_many_targets(void)
+{
+	struct probe client = { 0 };
+	struct rlimit limit = { 0 };
+	char word[32], bad[80];
+
+	for (int i = 1; i <= 40; i++) {
+		snprintf(word, sizeof(word), "127.0.2.%d", i);
+		probe_add_list(word, &client, bad);
+	}
+	same(client.count, 40, "the list of targets grows");
+	same_text(client.targets[0].name, "127.0.2.1", "... and keeps the first");
+	getrlimit(RLIMIT_NOFILE, &limit);
+	limit.rlim_cur = 1024;
+	setrlimit(RLIMIT_NOFILE, &limit);
+	same(probe_start(&client), 0, "they can be probed");
+	probe_stop(&client);
+	getrlimit(RLIMIT_NOFILE, &limit);
+	ok(limit.rlim_cur > 40 * ATTEMPTS, "... with a socket for each attempt during an outage");
+
+	client.targets[39].count = PROBE_OUTAGES;
+	client.targets[39].answered = deadline_now() - PROBE_OUTAGE_MIN_MS;
+	ok(!probe_find_overflow(&client), "a full list of outages is complete");
+	record_answer(&client.targets[39]);
+	ok(probe_find_overflow(&client) == &client.targets[39], "... until one more is lost");
+}
+
 int main(void)
 {
 	test_silences();
@@ -163,5 +189,6 @@ int main(void)
 	test_late();
 	ports();
 	lists();
+	test_many_targets();
 	return done();
 }

@@ -69,12 +69,13 @@ static char *draw(const char *service, int addresses)
 			.home = "a",
 			.change = MOVE_RESTART,
 			.stay_count = 3,
-			.stays = { { 0, "a" }, { asked + 100, "" }, { asked + 400, "b" } } },
+			.stays = (struct service_stay[]){ { 0, "a" }, { asked + 100, "" },
+				{ asked + 400, "b" } } },
 		{ .id = "g1",
 			.home = "a",
 			.change = MOVE_LIVE,
 			.stay_count = 2,
-			.stays = { { 0, "a" }, { asked + 1300, "b" } } },
+			.stays = (struct service_stay[]){ { 0, "a" }, { asked + 1300, "b" } } },
 	};
 	struct probe_target targets[] = {
 		{ .name = "192.0.2.100:80", .answered = now },

@@ -31,19 +31,21 @@ static const char *print_report(const struct relocation_record *of, char text[10
 /* A service is said to have been where it was seen, and not where it was to go. */
 static void test_places(void)
 {
+	static struct service_stay never[] = { { 0, "a" }, { 1, "" }, { 2, "a" } };
+	static struct service_stay other[] = { { 0, "a" }, { 1, "a c" }, { 2, "c" }, { 3, "a" } };
 	static struct service_move each[] = {
 		{ .id = "g1",
 			.home = "a",
 			.to = "b",
 			.change = MOVE_RESTART,
 			.stay_count = 3,
-			.stays = { { 0, "a" }, { 1, "" }, { 2, "a" } } },
+			.stays = never },
 		{ .id = "g2",
 			.home = "a",
 			.to = "b",
 			.change = MOVE_RESTART,
 			.stay_count = 4,
-			.stays = { { 0, "a" }, { 1, "a c" }, { 2, "c" }, { 3, "a" } } },
+			.stays = other },
 	};
 	char text[1024] = "";
 
@@ -121,8 +123,8 @@ static bool is_compared(const struct relocation_record *now, const struct reloca
 static void test_comparison(void)
 {
 	static struct service_move stays[] = {
-		{ .id = "g1", .home = "b", .change = MOVE_NONE },
-		{ .id = "r1", .home = "a b", .change = MOVE_PARTLY },
+		{ .id = "g1", .home = "b", .to = "", .change = MOVE_NONE },
+		{ .id = "r1", .home = "a b", .to = "", .change = MOVE_PARTLY },
 	};
 	struct relocation_record full = { .what = "cut", .name = "a", .services = record.services };
 	struct relocation_record empty = { .what = "cut", .name = "a" };

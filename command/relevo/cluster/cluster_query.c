@@ -174,7 +174,7 @@ static void store_simulation(
 }
 
 /* Simulates all failures. Returns 0 if the scheduler reported the current state, or -errno. */
-static int run_simulations(struct cluster_query *query, const char *text,
+static int run_simulations(struct cluster_query *query, const char *text, bool forecasts,
 	const struct deadline *deadline, char why[REASON_MAX])
 {
 	const xmlNode *cib = xmlDocGetRootElement(query->documents[0]);
@@ -189,7 +189,7 @@ static int run_simulations(struct cluster_query *query, const char *text,
 	query->host = calloc(most, sizeof(*query->host));
 	if (!simulations || !calls || !query->site || !query->host)
 		abort();
-	count = choose_simulations(query, cib, simulations);
+	count = forecasts ? choose_simulations(query, cib, simulations) : 0;
 	query->sites = query->hosts = 0;
 	if (count == 0)
 		count = 1; /* only the current state */
@@ -287,8 +287,8 @@ static int find_local_firmware(struct cluster_state *cluster)
 	return found ? 0 : -ENOMEM;
 }
 
-int cluster_query_run(
-	struct cluster_query *ret, const struct deadline *deadline, char why[REASON_MAX])
+static int run_query(struct cluster_query *ret, bool forecasts, const struct deadline *deadline,
+	char why[REASON_MAX])
 {
 	auto_free char *text = NULL, *quick = NULL;
 	int r;
@@ -298,9 +298,9 @@ int cluster_query_run(
 	if (r == 0)
 		quick = scheduler_skip_validation(text, xmlDocGetRootElement(ret->documents[0]));
 	if (r == 0)
-		r = run_simulations(ret, quick ? quick : text, deadline, why);
+		r = run_simulations(ret, quick ? quick : text, forecasts, deadline, why);
 	if (r == -EIO && quick)
-		r = run_simulations(ret, text, deadline, why);
+		r = run_simulations(ret, text, forecasts, deadline, why);
 	if (r == 0)
 		r = status_check_size(scheduler_status(ret->documents[1]), why);
 	if (r == 0)
@@ -312,6 +312,18 @@ int cluster_query_run(
 		return r;
 	mark_starting_nodes(ret);
 	return make_forecasts(ret);
+}
+
+int cluster_query_run(
+	struct cluster_query *ret, const struct deadline *deadline, char why[REASON_MAX])
+{
+	return run_query(ret, true, deadline, why);
+}
+
+int cluster_query_state(
+	struct cluster_query *ret, const struct deadline *deadline, char why[REASON_MAX])
+{
+	return run_query(ret, false, deadline, why);
 }
 
 void cluster_query_free(struct cluster_query *query)

@@ -36,6 +36,11 @@ struct cluster_query {
  */
 int cluster_query_run(
 	struct cluster_query *ret, const struct deadline *deadline, char why[REASON_MAX]);
+
+/* The same without forecasts, which saves a run of the scheduler for each site and host. */
+int cluster_query_state(
+	struct cluster_query *ret, const struct deadline *deadline, char why[REASON_MAX]);
+
 void cluster_query_free(struct cluster_query *query);
 
 /* The forecast for this kind of failure of a node, or NULL. */

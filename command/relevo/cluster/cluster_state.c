@@ -52,8 +52,9 @@ static void link_mirror(struct cluster_state *cluster, int service, int mirror)
 	for (int i = 0; i < one->mirrors; i++)
 		if (one->mirror[i] == mirror)
 			return;
-	if (one->mirrors == SERVICE_MIRRORS)
-		return;
+	one->mirror = reallocarray(one->mirror, (size_t)one->mirrors + 1, sizeof(*one->mirror));
+	if (!one->mirror)
+		abort();
 	one->mirror[one->mirrors++] = mirror;
 	if (cluster->mirror[mirror].service != service)
 		cluster->service[cluster->mirror[mirror].service].is_below = true;
@@ -85,13 +86,20 @@ int cluster_service_of(const struct cluster_state *cluster, const char *id)
 /* Links the services of a colocation to each mirror in it. */
 static void read_colocation(struct cluster_state *cluster, const xmlNode *constraint)
 {
-	int found[32] = { cluster_service_of(cluster, xml_get(constraint, "rsc")),
-		cluster_service_of(cluster, xml_get(constraint, "with-rsc")) };
+	auto_free int *found = NULL;
 	int count = 2;
 
 	xml_each (set, constraint, "resource_set")
-		for (const xmlNode *one = xml_child(set, "resource_ref");
-			one && count < (int)ARRAY_SIZE(found); one = xml_next(one, "resource_ref"))
+		xml_each (one, set, "resource_ref")
+			count++;
+	found = calloc((size_t)count, sizeof(*found));
+	if (!found)
+		abort();
+	count = 0;
+	found[count++] = cluster_service_of(cluster, xml_get(constraint, "rsc"));
+	found[count++] = cluster_service_of(cluster, xml_get(constraint, "with-rsc"));
+	xml_each (set, constraint, "resource_set")
+		xml_each (one, set, "resource_ref")
 			found[count++] = cluster_service_of(cluster, xml_get(one, "id"));
 	for (int i = 0; i < count; i++) {
 		int mirror = found[i] < 0 ? -1 : cluster->service[found[i]].drbd;
@@ -406,7 +414,7 @@ static void read_nodes(struct cluster_state *cluster, const char *fencings)
 			.site = find_site(cluster->cib, node.name),
 			.id = node.id,
 			.is_host = node.is_member,
-			.is_guest = node.is_guest,
+			.container = xml_get(node.element, "id_as_resource"),
 			.state = read_state(&node),
 			.fenced = *fencings ? fence_history_read(
 						      fencings, strlen(fencings), node.name)
@@ -563,6 +571,8 @@ int cluster_state_read(
 
 void cluster_state_free(struct cluster_state *cluster)
 {
+	for (int i = 0; cluster->service && i < cluster->services; i++)
+		free(cluster->service[i].mirror);
 	free(cluster->service);
 	free(cluster->mirror);
 	key_table_free(cluster->services_by_name);

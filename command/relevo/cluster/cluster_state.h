@@ -14,8 +14,6 @@
 #include "cluster/local_firmware.h"
 #include "cluster/resource_status.h"
 
-#define SERVICE_MIRRORS 16 /* as many as the agent takes */
-
 enum node_state {
 	NODE_ONLINE,
 	NODE_STANDBY,
@@ -29,10 +27,10 @@ struct cluster_node {
 	const char *name, *site;
 	long id;
 	enum node_state state;
-	bool is_host;     /* a Corosync node, as opposed to a remote or guest node */
-	bool is_guest;    /* a remote node inside a VM or a container that is a cluster resource */
-	bool runs;        /* it runs a service or a clone instance */
-	long long fenced; /* when it was last fenced; 0: not known to have been */
+	bool is_host;          /* a Corosync node, as opposed to a remote or guest node */
+	const char *container; /* the resource in which a guest node runs, or "" */
+	bool runs;             /* it runs a service or a clone instance */
+	long long fenced;      /* when it was last fenced; 0: not known to have been */
 };
 
 struct cluster_service {
@@ -44,15 +42,15 @@ struct cluster_service {
 	bool is_below;     /* it is a DRBD resource that another service uses */
 	bool clone;
 	bool promotable;
-	bool wanted;       /* not stopped by the administrator */
-	bool managed;      /* Pacemaker manages it */
-	node_set on;       /* where it is active; for a promotable clone, promoted */
-	bool lost;         /* all nodes of `on` are lost, so it may or may not run */
-	bool starting;     /* its start is pending */
-	node_set copies;   /* where its other instances run */
-	long long since;   /* when it became active, as time(2); 0: unknown */
-	node_set degraded; /* where a monitor reports it as degraded */
-	int mirrors, mirror[SERVICE_MIRRORS]; /* indexes into cluster_state.mirror */
+	bool wanted;                  /* not stopped by the administrator */
+	bool managed;                 /* Pacemaker manages it */
+	node_set on;                  /* where it is active; for a promotable clone, promoted */
+	bool lost;                    /* all nodes of `on` are lost, so it may or may not run */
+	bool starting;                /* its start is pending */
+	node_set copies;              /* where its other instances run */
+	long long since;              /* when it became active, as time(2); 0: unknown */
+	node_set degraded;            /* where a monitor reports it as degraded */
+	int mirrors, *mirror;         /* indexes into cluster_state.mirror */
 	const char *ticket;           /* needed by it or by one of its DRBD resources; or NULL */
 	const char *home;             /* the node that it prefers; NULL: none */
 	enum local_firmware firmware; /* set by cluster_query_run() */

@@ -4,6 +4,7 @@
 
 #include <libxml/tree.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -23,17 +24,23 @@ static int node_number(const xmlNode *status, const char *name)
 	return -1;
 }
 
-void status_format_nodes(const xmlNode *status, node_set nodes, char *text, size_t size)
+char *status_format_nodes(const xmlNode *status, node_set nodes)
 {
-	size_t used = 0;
-	int number = 0;
+	char *text;
+	size_t size;
+	FILE *to = open_memstream(&text, &size);
+	int number = 0, first = node_set_first(nodes);
 
-	*text = '\0';
+	if (!to)
+		abort();
 	xml_each (node, xml_child(status, "nodes"), "node") {
-		if (node_set_has(nodes, number++) && used < size)
-			used += (size_t)snprintf(text + used, size - used, "%s%s", used ? " " : "",
-				xml_get(node, "name"));
+		if (node_set_has(nodes, number))
+			fprintf(to, "%s%s", number == first ? "" : " ", xml_get(node, "name"));
+		number++;
 	}
+	if (fclose(to) != 0)
+		abort();
+	return text;
 }
 
 const xmlNode *status_find_resource(const xmlNode *parent, const char *id)

@@ -21,8 +21,8 @@ struct resource_places {
 /* The element with this id anywhere below `parent`, or NULL. */
 const xmlNode *status_find_resource(const xmlNode *parent, const char *id);
 
-/* Writes the names of some nodes: "a b". */
-void status_format_nodes(const xmlNode *status, node_set nodes, char *text, size_t size);
+/* The names of some nodes, "a b", for free(). */
+char *status_format_nodes(const xmlNode *status, node_set nodes);
 
 /* True if a resource in the element has a role such as Starting or Migrating. */
 bool status_is_changing(const xmlNode *element);

@@ -32,6 +32,7 @@
 #include "cib/cib.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/forecast.h"
+#include "cluster/node_status.h"
 #include "cluster/resource_status.h"
 
 #define CACHE_FILE     STATE_DIR "/forecast.json"
@@ -336,12 +337,19 @@ int scheduler_ask(xmlDoc *cib, const char *failing, const struct deadline *deadl
 {
 	int r = simulate_once(cib, failing, false, deadline, ret, why);
 
-	if (r < 0 || scheduler_status(*ret))
+	if (r < 0)
 		return r;
-	xmlFreeDoc(*ret);
-	*ret = NULL;
-	snprintf(why, REASON_MAX, "crm_simulate does not report the cluster's state");
-	return -EBADMSG;
+	if (scheduler_status(*ret)) {
+		r = status_check_size(scheduler_status(*ret), why);
+	} else {
+		snprintf(why, REASON_MAX, "crm_simulate does not report the cluster's state");
+		r = -EBADMSG;
+	}
+	if (r < 0) {
+		xmlFreeDoc(*ret);
+		*ret = NULL;
+	}
+	return r;
 }
 
 int scheduler_final_cib(

@@ -98,10 +98,12 @@ static const char *find_node_problem(const struct node_status *node)
 	return node->standby_after_failure ? "is on standby after a failure" : NULL;
 }
 
+/* A guest node is offline while its VM is stopped. If the VM has failed, its resource shows that.
+ */
 static void check_nodes(const xmlNode *root, struct health_problems *ret)
 {
 	status_each_node (node, root)
-		if (find_node_problem(&node))
+		if (find_node_problem(&node) && (!node.is_guest || node.online || node.unclean))
 			add_problem(ret, "node '%s' %s", node.name, find_node_problem(&node));
 }
 
@@ -346,7 +348,7 @@ static void health_check_votes(const struct votes *votes, const xmlDoc *document
 
 		while (names[i] && !xml_is(node, "uname", names[i]))
 			i++;
-		if (names[i] && count < VOTES_NODES)
+		if (names[i] && votes_has_member(votes, id) && count < votes->count)
 			lost[count++] = id;
 		else if (votes_lacks_device(votes, id))
 			without_vote = xml_get(node, "uname");

@@ -18,6 +18,7 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/types.h>
 #include <sys/wait.h>
@@ -29,6 +30,7 @@
 #include "base/value.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cluster/cluster_tools.h"
 #include "net/prefix.h"
 #include "net/service.h"
 #include "net/stream.h"
@@ -46,7 +48,8 @@
 #define STEADY_MS         1000
 #define DOWN_MS           500 /* a busy host or network may cause shorter gaps at any time */
 #define ATTEMPTS          (TIMEOUT_MS / INTERVAL_MS + 2)
-#define SLOTS             (PROBE_TARGETS * ATTEMPTS)
+#define TRIED_AT_ONCE     32
+#define OTHER_DESCRIPTORS 32 /* that the child process inherits */
 #define CONFIGURATION_MAX (1 << 20)
 
 /* A connection attempt in progress. It has the same index as its entry for poll(2). */
@@ -57,38 +60,50 @@ struct attempt {
 
 struct prober {
 	struct probe *probe;
-	struct pollfd polled[SLOTS];
-	struct attempt attempts[SLOTS];
-	int count;
+	struct pollfd *polled;
+	struct attempt *attempts;
+	int count, slots;
 };
 
-int probe_open(struct probe *probe)
+/* Makes room for another target. Shared memory cannot grow in place. Returns 0 or -errno. */
+static int reserve_target(struct probe *probe)
 {
-	void *shared = mmap(NULL, sizeof(struct probe_target) * PROBE_TARGETS,
-		PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	int capacity = probe->capacity ? 2 * probe->capacity : 4;
+	struct probe_target *larger;
 
-	*probe = (struct probe){ .targets = shared == MAP_FAILED ? NULL : shared };
-	return probe->targets ? 0 : -errno;
+	if (probe->count < probe->capacity)
+		return 0;
+	larger = mmap(NULL, (size_t)capacity * sizeof(*larger), PROT_READ | PROT_WRITE,
+		MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	if (larger == MAP_FAILED)
+		return -errno;
+	if (probe->targets) {
+		memcpy(larger, probe->targets, (size_t)probe->count * sizeof(*larger));
+		munmap(probe->targets, (size_t)probe->capacity * sizeof(*larger));
+	}
+	probe->targets = larger;
+	probe->capacity = capacity;
+	return 0;
 }
 
-/*
- * Adds a target. Returns 0, -EEXIST for a duplicate, -ENOSPC if the list is full, or -EINVAL for an
- * invalid port.
- */
+/* Adds a target, unless it is a duplicate. Returns 0 or -errno: -EINVAL for an invalid port. */
 static int probe_add_target(struct probe *probe, const struct prefix *address, long port)
 {
 	struct prefix plain = *address;
-	struct probe_target *target = &probe->targets[probe->count];
+	struct probe_target *target;
 	char text[PREFIX_TEXT_MAX];
+	int r;
 
 	if (port < 0 || port > 65535)
 		return -EINVAL;
 	for (int i = 0; i < probe->count; i++)
 		if (prefix_same_address(&probe->targets[i].address, address) &&
 			probe->targets[i].port == port)
-			return -EEXIST;
-	if (probe->count == PROBE_TARGETS)
-		return -ENOSPC;
+			return 0;
+	r = reserve_target(probe);
+	if (r < 0)
+		return r;
+	target = &probe->targets[probe->count];
 	plain.length = PREFIX_NO_LENGTH;
 	target->address = plain;
 	target->port = (int)port;
@@ -134,19 +149,28 @@ static bool speaks_http(const struct probe_target *target, int fd, const struct 
 	       memcmp(answer, "HTTP/1.", 7) == 0;
 }
 
+static void *try_target(void *data)
+{
+	struct probe_target *target = data;
+	struct deadline deadline = deadline_in(TIMEOUT_MS);
+	struct sockaddr_storage to;
+	socklen_t size = socket_address(target, &to);
+	auto_close int fd = tcp_connect_to((struct sockaddr *)&to, size, &deadline);
+
+	target->answered = 0;
+	if (fd >= 0 || (fd == -ECONNREFUSED && !target->port))
+		target->answered = deadline_now();
+	target->http = fd >= 0 && target->port && speaks_http(target, fd, &deadline);
+	return NULL;
+}
+
 void probe_try_targets(struct probe *probe)
 {
-	for (int i = 0; i < probe->count; i++) {
-		struct probe_target *target = &probe->targets[i];
-		struct deadline deadline = deadline_in(TIMEOUT_MS);
-		struct sockaddr_storage to;
-		socklen_t size = socket_address(target, &to);
-		auto_close int fd = tcp_connect_to((struct sockaddr *)&to, size, &deadline);
+	for (int first = 0; first < probe->count; first += TRIED_AT_ONCE) {
+		int left = probe->count - first;
 
-		target->answered = 0;
-		if (fd >= 0 || (fd == -ECONNREFUSED && !target->port))
-			target->answered = deadline_now();
-		target->http = fd >= 0 && target->port && speaks_http(target, fd, &deadline);
+		cluster_at_once(try_target, probe->targets + first, sizeof(*probe->targets),
+			left < TRIED_AT_ONCE ? left : TRIED_AT_ONCE);
 	}
 }
 
@@ -157,6 +181,8 @@ static void record_answer(struct probe_target *target)
 	if (now - last >= PROBE_OUTAGE_MIN_MS && target->count < PROBE_OUTAGES) {
 		target->silences[target->count] = (struct probe_outage){ last, now };
 		__atomic_store_n(&target->count, target->count + 1, __ATOMIC_RELEASE);
+	} else if (now - last >= PROBE_OUTAGE_MIN_MS) {
+		target->overflowed = true;
 	}
 	if (now > last)
 		__atomic_store_n(&target->answered, now, __ATOMIC_RELEASE);
@@ -181,7 +207,7 @@ static void start_attempt(struct prober *prober, struct probe_target *target)
 
 	if (fd < 0)
 		return;
-	if (prober->count == SLOTS ||
+	if (prober->count == prober->slots ||
 		(connect(fd, (struct sockaddr *)&to, size) < 0 && errno != EINPROGRESS)) {
 		if (errno == ECONNREFUSED && !target->port)
 			record_answer(target);
@@ -258,12 +284,11 @@ static bool should_back_off(
 	return now < target->answered || (waiting >= PENDING_MAX && is_recent);
 }
 
-static _Noreturn void run_probe(struct probe *probe)
+static _Noreturn void run_probe(struct prober prober)
 {
-	static struct prober prober;
+	struct probe *probe = prober.probe;
 	long long due = deadline_now();
 
-	prober.probe = probe;
 	while (true) {
 		for (int i = 0; i < probe->count; i++)
 			if (probe->targets[i].answered &&
@@ -276,10 +301,33 @@ static _Noreturn void run_probe(struct probe *probe)
 	}
 }
 
+/* An attempt without a socket would be recorded as an outage. Returns 0 or -errno. */
+static int allow_sockets(int count)
+{
+	rlim_t needed = (rlim_t)count + OTHER_DESCRIPTORS;
+	struct rlimit limit;
+
+	if (getrlimit(RLIMIT_NOFILE, &limit) < 0)
+		return -errno;
+	if (limit.rlim_cur >= needed)
+		return 0;
+	limit.rlim_cur = needed;
+	if (limit.rlim_max < needed)
+		limit.rlim_max = needed;
+	return setrlimit(RLIMIT_NOFILE, &limit) < 0 ? -EMFILE : 0;
+}
+
 int probe_start(struct probe *probe)
 {
+	int slots = probe->count * ATTEMPTS, r = allow_sockets(slots);
+	auto_free struct pollfd *polled = calloc((size_t)slots + 1, sizeof(*polled));
+	auto_free struct attempt *attempts = calloc((size_t)slots + 1, sizeof(*attempts));
 	pid_t parent = getpid();
 
+	if (r < 0)
+		return r;
+	if (!polled || !attempts)
+		return -ENOMEM;
 	for (int i = 0; i < probe->count; i++)
 		if (probe->targets[i].answered)
 			probe->targets[i].answered = deadline_now();
@@ -293,7 +341,8 @@ int probe_start(struct probe *probe)
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
 	if (getppid() != parent)
 		_exit(0);
-	run_probe(probe);
+	run_probe((struct prober){
+		.probe = probe, .polled = polled, .attempts = attempts, .slots = slots });
 }
 
 void probe_stop(struct probe *probe)
@@ -350,6 +399,14 @@ int probe_count_outages(const struct probe_target *target, long long now)
 {
 	return __atomic_load_n(&target->count, __ATOMIC_ACQUIRE) +
 	       (target->answered && now - target->answered >= PROBE_OUTAGE_MIN_MS);
+}
+
+const struct probe_target *probe_find_overflow(const struct probe *probe)
+{
+	for (int i = 0; i < probe->count; i++)
+		if (probe->targets[i].overflowed)
+			return &probe->targets[i];
+	return NULL;
 }
 
 long probe_longest_outage(const struct probe_target *target, long long now)
@@ -434,17 +491,19 @@ static int probe_find_port(const char *configuration, const struct prefix *addre
 	return found;
 }
 
-void probe_add_resources(const xmlDoc *document, long port, struct probe *probe)
+int probe_add_resources(const xmlDoc *document, long port, struct probe *probe)
 {
 	const xmlNode *cib = xmlDocGetRootElement(document);
 	const char *path = find_haproxy_config(cib);
 	auto_free char *text = path ? file_text(path, CONFIGURATION_MAX, &(size_t){ 0 }) : NULL;
 	struct prefix address;
+	int r = 0;
 
 	cib_each_primitive (primitive, cib)
-		if (read_address(primitive, &address))
-			probe_add_target(probe, &address,
+		if (r == 0 && read_address(primitive, &address))
+			r = probe_add_target(probe, &address,
 				port || !text ? port : probe_find_port(text, &address));
+	return r;
 }
 
 /* Parses "192.0.2.1", "192.0.2.1:80", "2001:db8::1" or "[2001:db8::1]:80". */
@@ -479,7 +538,7 @@ int probe_add_list(const char *list, struct probe *probe, char ret_bad[80])
 		r = parse_endpoint(ret_bad, &address, &port);
 		if (r == 0)
 			r = probe_add_target(probe, &address, port);
-		if (r < 0 && r != -EEXIST)
+		if (r < 0)
 			return r;
 		list += strcspn(list, ", ");
 	}

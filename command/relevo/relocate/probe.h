@@ -12,8 +12,7 @@
 
 #include "net/prefix.h"
 
-#define PROBE_TARGETS 16
-#define PROBE_OUTAGES 1024
+#define PROBE_OUTAGES 1024 /* of a target; see probe_find_overflow() */
 
 /* Shorter gaps are not recorded, because a busy host causes them too. */
 #define PROBE_OUTAGE_MIN_MS 100
@@ -34,21 +33,20 @@ struct probe_target {
 	int error;          /* an HTTP status of 500 or more since the last answer, or 0 */
 	struct probe_outage silences[PROBE_OUTAGES];
 	int count;
+	bool overflowed;
 };
 
+/* A zeroed probe has no targets. */
 struct probe {
 	struct probe_target *targets; /* shared with the child process */
-	int count;
+	int count, capacity;
 	pid_t pid;
 };
-
-/* Allocates the targets. Returns 0 or -errno. */
-int probe_open(struct probe *probe);
 
 /* Detects which targets speak HTTP. Sets `answered` to 0 for those that do not answer at all. */
 void probe_try_targets(struct probe *probe);
 
-/* Starts the child process. Returns 0 or -errno. */
+/* Starts the child process. Returns 0 or -errno: -EMFILE if it may not open enough sockets. */
 int probe_start(struct probe *probe);
 void probe_stop(struct probe *probe);
 
@@ -64,14 +62,17 @@ long probe_downtime(const struct probe_target *target, long long from, long long
 /* The number of outages, including one that has not ended. */
 int probe_count_outages(const struct probe_target *target, long long now);
 
+/* A target that has had more outages than can be recorded, or NULL. */
+const struct probe_target *probe_find_overflow(const struct probe *probe);
+
 /* The longest outage, in ms. */
 long probe_longest_outage(const struct probe_target *target, long long now);
 
 /*
  * Adds the addresses of all IP address resources. With `port` 0, uses the port of the cluster's
- * load balancer if this node has its configuration, and otherwise no port.
+ * load balancer if this node has its configuration, and otherwise no port. Returns 0 or -errno.
  */
-void probe_add_resources(const xmlDoc *cib, long port, struct probe *probe);
+int probe_add_resources(const xmlDoc *cib, long port, struct probe *probe);
 
 /*
  * Adds a list such as "192.0.2.150:80 [2001:db8::1]:443,192.0.2.7". Returns 0, or -errno and the

@@ -664,7 +664,7 @@ static void accept_current_places(struct service_moves *services)
 		struct service_move *service = &services->each[i];
 
 		if (service->change == MOVE_NONE)
-			memmove(service->home, move_current_place(service), sizeof(service->home));
+			service->home = move_current_place(service);
 	}
 }
 

@@ -24,10 +24,13 @@ enum exit_code relocate_choose_site(struct relocation *relocation)
 			all += !by_name;
 			if (by_name)
 				name_list_add(hint, "there are ", xml_get(node, "uname"));
-			if ((by_name ? xml_is(node, "uname", name)
-				     : strcmp(cib_site(node), name) == 0) &&
-				count < RELOCATE_NODES - 1)
-				relocation->constraints.nodes[count++] = xml_get(node, "uname");
+			if (by_name ? !xml_is(node, "uname", name)
+				    : strcmp(cib_site(node), name) != 0)
+				continue;
+			if (count == CLUSTER_NODES_MAX)
+				return cli_error(0, NULL, "site '%s' has more than %d nodes", name,
+					CLUSTER_NODES_MAX);
+			relocation->constraints.nodes[count++] = xml_get(node, "uname");
 		}
 	if (!count)
 		return cli_error(0, hint,

@@ -7,35 +7,47 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cleanup.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cli/arena.h"
 #include "cli/message.h"
+#include "cluster/node_status.h"
 #include "cluster/resource_status.h"
 #include "cluster/scheduler.h"
 
-/* The nodes on which a service has started, as "a b". */
-static void read_place(
-	const xmlDoc *reply, const xmlNode *element, enum move_kind kind, char place[PLACE_MAX])
+/* The nodes on which a service has started, as "a b", for free(). */
+static char *read_place(const xmlDoc *reply, const xmlNode *element, enum move_kind kind)
 {
 	const xmlNode *status = scheduler_status(reply);
 	struct resource_places places = status_places(status, element);
 
-	status_format_nodes(status,
-		kind == MOVE_PROMOTED ? places.started_promoted : places.started, place, PLACE_MAX);
+	return status_format_nodes(
+		status, kind == MOVE_PROMOTED ? places.started_promoted : places.started);
 }
 
 static void add_service(
 	struct service_moves *to, const xmlNode *element, const xmlNode *top, enum move_kind kind)
 {
 	struct service_move *service = &to->each[to->count++];
+	auto_free char *home = read_place(to->document, element, kind);
 
 	*service = (struct service_move){
 		.element = element,
 		.id = xml_get(element, "id"),
 		.top = xml_get(top, "id"),
 		.kind = kind,
+		.home = arena_printf("%s", home),
+		.to = "",
 	};
-	read_place(to->document, element, kind, service->home);
+}
+
+/* Pacemaker adds a guest node's connection by itself, and no constraint can refer to it. */
+static bool is_guest_connection(const struct service_moves *services, const xmlNode *element)
+{
+	return xml_is(element, "resource_agent", "ocf:pacemaker:remote") &&
+	       status_find_node(scheduler_status(services->document), xml_get(element, "id"))
+		       .is_guest;
 }
 
 /* Adds the services below `parent`. Before the array is allocated, only returns an upper bound. */
@@ -48,7 +60,8 @@ static int add_services(struct service_moves *to, const xmlNode *parent, const x
 			count += add_services(to, child, child);
 			continue;
 		}
-		if (strncmp(xml_get(child, "resource_agent"), "stonith:", 8) == 0)
+		if (strncmp(xml_get(child, "resource_agent"), "stonith:", 8) == 0 ||
+			is_guest_connection(to, child))
 			continue;
 		count += 2;
 		if (!to->each)
@@ -68,12 +81,15 @@ void service_moves_begin(xmlDoc *reply, struct service_moves *ret)
 	*ret = (struct service_moves){ .document = reply };
 	capacity = add_services(ret, xml_child(scheduler_status(reply), "resources"), NULL);
 	ret->each = calloc((size_t)capacity + 1, sizeof(*ret->each));
-	if (ret->each)
-		add_services(ret, xml_child(scheduler_status(reply), "resources"), NULL);
+	if (!ret->each)
+		abort();
+	add_services(ret, xml_child(scheduler_status(reply), "resources"), NULL);
 }
 
 void service_moves_free(struct service_moves *services)
 {
+	for (int i = 0; i < services->count; i++)
+		free(services->each[i].stays);
 	free(services->each);
 	xmlFreeDoc(services->document);
 	*services = (struct service_moves){ 0 };
@@ -123,10 +139,20 @@ void service_moves_predict(struct service_moves *services, const xmlDoc *reply)
 				continue;
 			change = classify_action(service, action);
 			if (change != MOVE_NONE && change != service->change)
-				snprintf(service->to, sizeof(service->to), "%s",
-					change == MOVE_STOP ? "" : find_destination(action));
+				service->to = arena_printf(
+					"%s", change == MOVE_STOP ? "" : find_destination(action));
 			service->change = change;
 		}
+}
+
+static void add_stay(struct service_move *service, const char *place, long long since)
+{
+	service->stays = reallocarray(
+		service->stays, (size_t)service->stay_count + 1, sizeof(*service->stays));
+	if (!service->stays)
+		abort();
+	service->stays[service->stay_count++] =
+		(struct service_stay){ since, arena_printf("%s", place) };
 }
 
 void service_moves_update(struct service_moves *services, const xmlDoc *reply, long long when)
@@ -135,17 +161,12 @@ void service_moves_update(struct service_moves *services, const xmlDoc *reply, l
 
 	for (int i = 0; i < services->count; i++) {
 		struct service_move *service = &services->each[i];
-		char place[PLACE_MAX];
+		auto_free char *place = read_place(
+			reply, status_find_resource(resources, service->id), service->kind);
 
-		read_place(
-			reply, status_find_resource(resources, service->id), service->kind, place);
 		service->left |= strcmp(place, service->home) != 0;
-		if (service->stay_count && strcmp(place, move_current_place(service)) == 0)
-			continue;
-		if (service->stay_count < STAYS_MAX)
-			service->stay_count++;
-		service->stays[service->stay_count - 1].since = when;
-		memcpy(service->stays[service->stay_count - 1].place, place, sizeof(place));
+		if (!service->stay_count || strcmp(place, move_current_place(service)) != 0)
+			add_stay(service, place, when);
 	}
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * Tracks where each service runs during a relocation, and where the scheduler would move it. A
- * service is a primitive, a clone, or the promoted role of a clone.
+ * service is a primitive, a clone, or the promoted role of a clone. Places are in the arena.
  */
 #ifndef RELEVO_SERVICE_MOVES_H
 #define RELEVO_SERVICE_MOVES_H
@@ -10,9 +10,6 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-#define PLACE_MAX 128
-#define STAYS_MAX 24
-
 enum move_kind { MOVE_PRIMITIVE, MOVE_CLONE, MOVE_PROMOTED };
 
 /* What the cluster will do to a service. */
@@ -20,20 +17,20 @@ enum move_change { MOVE_NONE, MOVE_LIVE, MOVE_RESTART, MOVE_STOP, MOVE_PARTLY };
 
 /* The time that a service spent in one place. It ends when the next stay begins. */
 struct service_stay {
-	long long since;       /* ms of CLOCK_MONOTONIC */
-	char place[PLACE_MAX]; /* its nodes, "a" or "a b"; "" if it is stopped */
+	long long since;   /* ms of CLOCK_MONOTONIC */
+	const char *place; /* its nodes, "a" or "a b"; "" if it is stopped */
 };
 
 struct service_move {
-	const xmlNode *element; /* in `document`, which also owns the strings */
+	const xmlNode *element; /* in `document`, which also owns `id` and `top` */
 	const char *id;
 	const char *top; /* its group, or else its own id: what constraints refer to */
 	enum move_kind kind;
-	char home[PLACE_MAX]; /* where it ran before the relocation */
+	const char *home; /* where it ran before the relocation */
 	enum move_change change;
-	char to[PLACE_MAX];
-	bool left; /* it was seen elsewhere, or stopped, since the relocation began */
-	struct service_stay stays[STAYS_MAX];
+	const char *to; /* "" if it does not start elsewhere */
+	bool left;      /* it was seen elsewhere, or stopped, since the relocation began */
+	struct service_stay *stays;
 	int stay_count;
 };
 
@@ -44,7 +41,8 @@ struct service_moves {
 };
 
 /*
- * Lists all services except fence devices, with their present nodes. Takes ownership of the reply.
+ * Lists all services except fence devices and the connections of guest nodes, with their present
+ * nodes. Takes ownership of the reply.
  */
 void service_moves_begin(xmlDoc *reply, struct service_moves *ret);
 void service_moves_free(struct service_moves *services);

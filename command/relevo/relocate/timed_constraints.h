@@ -13,9 +13,9 @@
 
 #include "base/deadline.h"
 #include "base/log.h"
+#include "cluster/node_set.h"
 #include "relocate/service_moves.h"
 
-#define RELOCATE_NODES     32
 #define RELOCATE_LIMIT_MIN 10000 /* ms */
 #define RELOCATE_BUSY                                                                              \
 	"not now: a drill or a move is under way, or was interrupted and expires in %ld s"
@@ -23,9 +23,9 @@
 struct timed_constraints {
 	const char *banned; /* the resource that must leave `nodes`; NULL: they go on standby */
 	bool promoted;      /* only its promoted instance must leave */
-	const char *nodes[RELOCATE_NODES];    /* ends with NULL */
-	time_t away_until;                    /* the end of the ban or standby */
-	time_t failback_from, failback_until; /* the period of the failback */
+	const char *nodes[CLUSTER_NODES_MAX + 1]; /* ends with NULL */
+	time_t away_until;                        /* the end of the ban or standby */
+	time_t failback_from, failback_until;     /* the period of the failback */
 };
 
 /* Adds the constraints to a <cib>. Only services that have a change get a failback constraint. */

@@ -34,7 +34,7 @@ enum exit_code plan_query_cluster(
 	*ret = (struct cluster_query){ 0 };
 	if (plan_refuse_saved_cib() != EXIT_OK)
 		return EXIT_REFUSED;
-	r = cluster_query_run(ret, deadline, why);
+	r = cluster_query_state(ret, deadline, why);
 	if (r < 0)
 		return cli_error(0,
 			r == -ETIMEDOUT ? "--timeout=60s gives it more time" : cluster_hint(r),

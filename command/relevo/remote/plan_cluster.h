@@ -14,8 +14,8 @@
 enum exit_code plan_refuse_saved_cib(void);
 
 /*
- * Queries the cluster and this node's name, and reports a failure. The caller calls
- * cluster_query_free() in any case.
+ * Queries the cluster's state, without forecasts, and this node's name, and reports a failure. The
+ * caller calls cluster_query_free() in any case.
  */
 enum exit_code plan_query_cluster(struct cluster_query *ret, char ret_self[CLUSTER_NAME_MAX],
 	const struct deadline *deadline);

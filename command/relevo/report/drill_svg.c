@@ -113,7 +113,7 @@ static void label(const struct panel *panel, double y, const char *name)
 
 static void draw_service(const struct panel *panel, double y, const struct service_move *service)
 {
-	char words[PLACE_MAX + 8];
+	char words[256]; /* more than fits into any bar */
 
 	label(panel, y, service->id);
 	for (int i = 0; i < service->stay_count; i++) {
@@ -235,7 +235,7 @@ static int count_lanes(const struct relocation_record *record)
 
 	for (int i = 0; i < record->services.count; i++)
 		lanes += is_drawn(&record->services.each[i]);
-	lanes = lanes < LANES_MAX ? lanes : LANES_MAX;
+	lanes = lanes <= LANES_MAX ? lanes : LANES_MAX + 1; /* the last one counts the others */
 	for (int i = 0; i < record->client.count; i++)
 		lanes += record->client.targets[i].answered != 0;
 	return lanes;
@@ -248,12 +248,20 @@ static void draw_panel(const struct panel *panel, const struct relocation_record
 
 	text(panel->to, MARGIN, panel->top + 26, "start", "#1f2937", 17, panel->title);
 	draw_axis(panel, y, y + count_lanes(record) * (LANE + GAP));
-	for (int i = 0; i < record->services.count && lanes < LANES_MAX; i++)
-		if (is_drawn(&record->services.each[i])) {
+	for (int i = 0; i < record->services.count; i++)
+		if (is_drawn(&record->services.each[i]) && lanes++ < LANES_MAX) {
 			draw_service(panel, y, &record->services.each[i]);
 			y += LANE + GAP;
-			lanes++;
 		}
+	if (lanes > LANES_MAX) {
+		char words[64];
+
+		snprintf(words, sizeof(words), "and %d more: see the text report",
+			lanes - LANES_MAX);
+		text(panel->to, panel->left + INDENT, y + LANE / 2.0 + 4, "start", "#1f2937", 12,
+			words);
+		y += LANE + GAP;
+	}
 	for (int i = 0; i < record->client.count; i++)
 		if (record->client.targets[i].answered) {
 			draw_client(panel, y, &record->client.targets[i]);

@@ -221,6 +221,15 @@ static void find_failed_delivery(struct finder *finder, int node)
 		problem_time((time_t)notifier.failing_since, since), notifier.reason);
 }
 
+/* True for the guest node of a VM that is meant to be stopped. */
+static bool is_switched_off(const struct cluster_state *cluster, const struct cluster_node *node)
+{
+	int service = *node->container ? cluster_service_of(cluster, node->container) : -1;
+
+	return service >= 0 &&
+	       (!cluster->service[service].wanted || cluster->service[service].away);
+}
+
 static void find_in_nodes(struct finder *finder)
 {
 	const struct cluster_state *cluster = &finder->query->cluster;
@@ -231,7 +240,7 @@ static void find_in_nodes(struct finder *finder)
 		if (node->state == NODE_LOST) {
 			advise_lost(finder, node->name);
 			report_problem(finder, node->name, "is lost, and not fenced yet");
-		} else if (node->state == NODE_OFF) {
+		} else if (node->state == NODE_OFF && !is_switched_off(cluster, node)) {
 			set_advice(finder,
 				"Check that the node has power and boots. If it is up, this makes it rejoin the cluster.",
 				"ssh", node->name, "systemctl", "start", "pacemaker", NULL);
@@ -511,7 +520,8 @@ static void advise_outage(struct finder *finder, const char *service, const stru
 {
 	const struct cluster_state *cluster = &finder->query->cluster;
 	const char *node = cluster->nodes ? cluster->node[end->blamed].name : "";
-	bool missing = node_set_count(cluster_members(cluster)) < cluster->nodes;
+	bool missing =
+		node_set_any(node_set_minus(cluster_hosts(cluster), cluster_members(cluster)));
 
 	if (end->cause == CAUSE_QUORUM)
 		set_advice(finder,
@@ -541,6 +551,12 @@ static void advise_outage(struct finder *finder, const char *service, const stru
 			"crm_resource", "--constraints", "--resource", service, NULL);
 }
 
+static void report_unanswered(struct finder *finder, const char *name)
+{
+	report_problem(finder, name,
+		"what happens if it fails is not known: pacemaker's scheduler did not answer");
+}
+
 static void find_in_forecasts(struct finder *finder)
 {
 	const struct cluster_query *query = finder->query;
@@ -554,8 +570,7 @@ static void find_in_forecasts(struct finder *finder)
 			if (result[i].kind == FORECAST_ENDS)
 				key_table_add(by_reason, result[i].reason, i);
 		if (query->site[site].unanswered)
-			report_problem(finder, query->site[site].site,
-				"what happens if it fails is not known: pacemaker's scheduler did not answer");
+			report_unanswered(finder, query->site[site].site);
 		for (int i = 0; i < query->cluster.services; i++) {
 			if (result[i].kind != FORECAST_ENDS || is_reported(result, by_reason, i))
 				continue;
@@ -566,6 +581,9 @@ static void find_in_forecasts(struct finder *finder)
 		}
 		key_table_free(by_reason);
 	}
+	for (int i = 0; i < query->hosts; i++)
+		if (query->host[i].unanswered)
+			report_unanswered(finder, query->host[i].host);
 }
 
 int problems_find(const struct cluster_query *query, problem_taker *take, void *data)

@@ -47,7 +47,6 @@
 #include "verbs/subcommands.h"
 
 #define SSH_TIMEOUT_MS 15000
-#define DEVICE_MAX     64
 
 /* The DRBD resources that a remaining host shares with the leaving host. */
 struct shared_resources {
@@ -68,11 +67,11 @@ struct leave {
 	int count;
 	struct corosync_node corosync_node; /* the leaving host's entry in corosync.conf */
 	char uname[256];                    /* its uname, if it is reachable */
-	struct words bans;           /* XPaths of the fence-peer handler's constraints against it */
-	char active_site[PLACE_MAX]; /* a remaining host that runs services, or "" */
-	bool online;                 /* the leaving host is a cluster member */
-	bool is_reachable;           /* root can log in to it */
-	bool is_qnetd;               /* it is no node, but the host of qnetd */
+	struct words bans;       /* XPaths of the fence-peer handler's constraints against it */
+	const char *active_site; /* a remaining host that runs services, or NULL */
+	bool online;             /* the leaving host is a cluster member */
+	bool is_reachable;       /* root can log in to it */
+	bool is_qnetd;           /* it is no node, but the host of qnetd */
 	bool is_removed;   /* an interrupted run has removed it, and left the watchdog suspended */
 	bool has_watchdog; /* watchdog fencing is on, and is suspended meanwhile */
 	struct watchdog_change watchdog;
@@ -198,8 +197,7 @@ static enum exit_code check_services(struct leave *leave, const struct deadline 
 			return cli_error(0, arena_printf("relevo drain %s", leave->name),
 				"nothing was done: '%s' runs on '%s'", service->id, leave->name);
 		if (*service->home)
-			snprintf(leave->active_site, sizeof(leave->active_site), "%s",
-				service->home);
+			leave->active_site = service->home;
 	}
 	free(services.each);
 	xmlFreeDoc(reply);
@@ -576,7 +574,7 @@ static bool fences_only(const struct leave *leave, const xmlNode *device, const 
 static void plan_fencing_delay(struct leave *leave)
 {
 	const xmlNode *cib = xmlDocGetRootElement(leave->cib), *device = NULL, *found = NULL;
-	const char *site = *leave->active_site ? leave->active_site : leave->self;
+	const char *site = leave->active_site ? leave->active_site : leave->self;
 	bool is_exclusive;
 
 	if (leave->count != 2 || (!leave->is_qnetd && corosync_conf_has_qdevice(leave->conf)) ||
@@ -605,23 +603,23 @@ static void plan_fencing_delay(struct leave *leave)
 static bool plan_fence_devices(struct leave *leave)
 {
 	const xmlNode *cib = xmlDocGetRootElement(leave->cib), *device = NULL;
-	const char *ids[DEVICE_MAX + 1] = { NULL };
+	struct words ids = { 0 };
 	auto_free char *patch = NULL;
 	char why[REASON_MAX];
-	int count = 0;
 
 	while ((device = fence_device_next(cib, device))) {
-		if (fences_only(leave, device, leave->name) && count < DEVICE_MAX) {
-			ids[count++] = xml_get(device, "id");
+		if (fences_only(leave, device, leave->name)) {
+			words_add(&ids, xml_get(device, "id"));
 			continue;
 		}
 		plan_fence_host_list(leave, device, "pcmk_host_list", " ,;\t");
 		plan_fence_host_list(leave, device, "pcmk_host_map", " ;\t");
 	}
 	plan_fencing_delay(leave);
-	if (!count)
+	if (!ids.count)
 		return true;
-	patch = cib_removal_patch(cib, ids, why);
+	words_add(&ids, NULL);
+	patch = cib_removal_patch(cib, ids.word, why);
 	if (!patch) {
 		cli_error(0, "give that entry its own copy first", "nothing was done: %s", why);
 		return false;

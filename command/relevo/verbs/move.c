@@ -19,6 +19,7 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cib/constraints.h"
+#include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/prompt.h"
 #include "cli/subcommand.h"
@@ -390,7 +391,7 @@ static void set_targets(const struct move *move, struct service_moves *services)
 
 		service->change = target ? MOVE_RESTART : MOVE_NONE;
 		if (target)
-			snprintf(service->home, sizeof(service->home), "%s", target);
+			service->home = arena_printf("%s", target);
 	}
 }
 

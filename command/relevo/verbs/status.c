@@ -97,7 +97,7 @@ static enum exit_code query_and_print(FILE *to, const struct deadline *deadline)
 	struct cluster_query query;
 	char why[REASON_MAX], line[REASON_MAX];
 	int r = cluster_query_run(&query, deadline, why);
-	bool none = r == -ENOENT || r == -ENOTCONN;
+	bool none = r == -ENOENT || r == -ENOTCONN || r == -E2BIG;
 	json_t *outage_log = r == 0 ? outage_log_load() : NULL;
 	int problems = 0;
 

@@ -19,6 +19,7 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cib/constraints.h"
+#include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/prompt.h"
 #include "cli/subcommand.h"
@@ -386,8 +387,7 @@ static bool find_original_nodes(struct relocation *relocation)
 			if (!xml_is(constraint, "rsc", service->top) ||
 				service->kind != (promoted ? MOVE_PROMOTED : MOVE_PRIMITIVE))
 				continue;
-			snprintf(service->home, sizeof(service->home), "%s",
-				xml_get(constraint, "node"));
+			service->home = arena_printf("%s", xml_get(constraint, "node"));
 			service->change = MOVE_RESTART;
 		}
 	}

@@ -274,14 +274,13 @@ static enum exit_code set_up_probe(const struct relocation *relocation)
 {
 	struct probe *probe = &relocation->record->client;
 	char bad[80];
-	int r = probe_open(probe);
+	int r = probe_add_resources(relocation->cib, options.port, probe);
 
 	if (r < 0)
-		return cli_error(-r, NULL, "no memory for the client");
-	probe_add_resources(relocation->cib, options.port, probe);
+		return cli_error(-r, NULL, "cannot probe the cluster's addresses");
 	r = options.addresses ? probe_add_list(options.addresses, probe, bad) : 0;
-	if (r == -ENOSPC)
-		return cli_error(0, NULL, "at most %d addresses can be probed", PROBE_TARGETS);
+	if (r < 0 && r != -EINVAL)
+		return cli_error(-r, NULL, "cannot probe '%s'", bad);
 	if (r < 0)
 		return cli_error(0, "ADDRESS, ADDRESS:PORT or [ADDRESS]:PORT",
 			"'%s' is not an address that can be probed", bad);
@@ -342,6 +341,17 @@ static enum exit_code write_report(const struct relocation_record *record)
 	return r < 0 || *record->problem ? EXIT_PROBLEM : EXIT_OK;
 }
 
+static enum exit_code finish_drill(struct relocation *relocation)
+{
+	const struct probe_target *target = probe_find_overflow(&relocation->record->client);
+
+	if (target)
+		relocate_record_problem(relocation,
+			"%s had more than %d outages, and the later ones are not in the report",
+			target->name, PROBE_OUTAGES);
+	return write_report(relocation->record);
+}
+
 static enum exit_code run_drill(char *const operands[], const struct deadline *deadline)
 {
 	static struct relocation_record record;
@@ -384,8 +394,9 @@ static enum exit_code run_drill(char *const operands[], const struct deadline *d
 		return code;
 	r = probe_start(&record.client);
 	if (r < 0)
-		return cli_error(-r, NULL, "cannot start the client");
-	code = relocate_round_trip(&relocation) ? write_report(&record) : EXIT_REFUSED;
+		return cli_error(-r, r == -EMFILE ? "raise the limit with ulimit -n" : NULL,
+			"nothing was done: cannot probe %d addresses", record.client.count);
+	code = relocate_round_trip(&relocation) ? finish_drill(&relocation) : EXIT_REFUSED;
 	probe_stop(&record.client);
 	return code;
 }
