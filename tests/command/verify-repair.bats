@@ -155,6 +155,13 @@ interrupt_repair() {
 	recorded 'equal 0'
 }
 
+@test "... and fails instead of waiting forever if a disk is detached" {
+	interrupt_repair
+	echo Diskless >r0/b.1.state
+	run -1 timeout 60 relevo verify web --overwrite=a --yes
+	gave_up 'a r0 invalidate'
+}
+
 # Rewrites the second sector of both replicas all the time. The words on b end in SUFFIX.
 start_writer() { # SUFFIX
 	python3 -c 'import itertools, os, sys, time

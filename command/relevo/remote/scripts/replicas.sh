@@ -66,6 +66,16 @@ relevo_replica_is_connected() (
 	drbdadm cstate "$1" | grep -Eq '^(Connected|Sync|PausedSync)'
 )
 
+# RESOURCE: waits until the replicas are in sync. Fails if a disk is detached, which ends a resync.
+relevo_replica_await_resync() (
+	until relevo_drbd_is_in_sync "$1"; do
+		! drbdadm dstate "$1" | grep -Eq '^Diskless/|^[^/]*/Diskless$' ||
+			relevo_fail "a disk of $1 is detached, so the resync cannot finish (read the kernel logs of both hosts)"
+		relevo_replica_is_connected "$1" || relevo_drbd_await_sync "$1"
+		sleep 1
+	done
+)
+
 # RESOURCE CONNECTION changes|all: gives up this replica, and connects it. DRBD heeds
 # --discard-my-data only in a split brain. Otherwise it copies from whichever side has written.
 relevo_replica_discard() (

@@ -210,7 +210,7 @@ void recovery_plan_resync(struct recovery *recovery)
 	step->title = "waiting for the resync";
 	step->shows_output = true;
 	for (int i = 0; i < scope->mirrors; i++)
-		shell_add(&step->run, "relevo_drbd_await_sync %s", scope_resource(scope, i));
+		shell_add(&step->run, "relevo_replica_await_resync %s", scope_resource(scope, i));
 	/* Pacemaker keeps degraded results as failures, and status would show the last of them. */
 	step = plan_add_commands(plan, plan->self, (struct commands){ 0 });
 	for (int i = 0; i < scope->mirrors; i++)

@@ -98,7 +98,7 @@ static void plan_resync(struct plan *plan, const struct repair *repair, struct c
 {
 	struct plan_step *step = plan_add_commands(plan, repair->target, start);
 
-	shell_add(&step->run, "relevo_drbd_await_sync %s", repair->resource);
+	shell_add(&step->run, "relevo_replica_await_resync %s", repair->resource);
 	step->title = arena_printf("%s %s",
 		start.text ? "overwriting" : "waiting for the resync of", repair->resource);
 	step->no_rollback = step->shows_output = true;
