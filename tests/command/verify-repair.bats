@@ -89,6 +89,7 @@ overwrites() { # RUN-ON TARGET SOURCE
 	gave_up
 }
 
+# bats test_tags=night
 @test "nor does a comparison that has stopped early" {
 	make_cluster 2 $((66 << 20))
 	yes | head -c 66M >r0/a.0
@@ -183,6 +184,7 @@ for count in itertools.count():
 	recorded 'different 1'
 }
 
+# bats test_tags=night
 @test "a sector that changes and always differs is neither equal nor a reason to overwrite" {
 	make_cluster
 	record 'different 4'
