@@ -313,3 +313,10 @@ knows_guest_nodes() { # COUNT
 	status_json
 	[ "$(json "[len(one['mirrors']) for one in it['services'] if one['name'] == 'vip']")" = '[40]' ]
 }
+
+@test "the topology of a host has all of 1024 CPUs, and more are an error" {
+	answer=$(echo | HWLOC_SYNTHETIC='package:2 l3:32 core:8 pu:2' /usr/libexec/relevo/topology)
+	[[ $answer == 'ok '* && $(wc -w <<<"$answer") = 1025 ]] || fail "${answer:0:200}"
+	answer=$(echo | HWLOC_SYNTHETIC='package:2 l3:33 core:8 pu:2' /usr/libexec/relevo/topology)
+	[[ $answer == 'error '* ]] || fail "${answer:0:200}"
+}

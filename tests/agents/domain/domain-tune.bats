@@ -282,7 +282,7 @@ logged() { # WORDS
 	for value in 513 -1 two 1.5; do
 		OCF_RESKEY_vcpus=$value refused 6 validate-all "'vcpus'"
 	done
-	for value in 5-2 1,1 1, x '0 1' 512; do
+	for value in 5-2 1,1 1, x '0 1' 1024; do
 		OCF_RESKEY_cpus=$value refused 6 start "'cpus'"
 	done
 	export OCF_RESKEY_cpus=0,511
