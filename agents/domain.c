@@ -19,6 +19,7 @@
 #include "domain/domain_mirrors.h"
 #include "domain/domain_power.h"
 #include "domain/domain_report.h"
+#include "domain/domain_search.h"
 #include "domain/domain_service.h"
 #include "domain/domain_settings.h"
 #include "domain/domain_tuning.h"
@@ -89,7 +90,8 @@ static const char *resume_guest(struct domain *domain)
 /* Reports the condition of a guest that is here. */
 static enum ocf report_condition(struct domain *domain, enum domain_condition condition)
 {
-	struct domain_verdict verdict = domain_verdict(condition, call.recurring, guest.on_io_error);
+	struct domain_verdict verdict =
+		domain_verdict(condition, call.recurring, guest.on_io_error);
 	bool has_cause = condition == DOMAIN_SILENT || condition == DOMAIN_DIVERTED ||
 			 condition == DOMAIN_MIRRORS_DUE || condition == DOMAIN_UNREPLICATED;
 	const char *cause = has_cause ? domain->why : NULL;
@@ -380,6 +382,7 @@ static enum ocf stop(void)
 	if (r < 0)
 		return ocf_fail(OCF_ERR_GENERIC, 0, NULL, "guest '%s' does not run, but %s",
 			domain.name, domain.why);
+	domain_search_expect(call.state, false);
 	agent_forget(&call);
 	return OCF_SUCCESS;
 }
@@ -459,8 +462,11 @@ static enum ocf migrate_from(void)
 	const char *source = getenv("OCF_RESKEY_CRM_meta_migrate_source");
 	struct domain domain = unknown_guest();
 	enum ocf code;
-	int r = domain_await_arrival(&domain, &guest.claim, call.state, &call.deadline);
+	int r;
 
+	/* If the guest is not found now, the stop that follows must know that it was sent. */
+	domain_search_expect(call.state, guest.claim.config != NULL);
+	r = domain_await_arrival(&domain, &guest.claim, call.state, &call.deadline);
 	if (r < 0)
 		return domain_report_unknown(r, &domain, call.state);
 	if (r == 0)
@@ -469,6 +475,7 @@ static enum ocf migrate_from(void)
 			domain.evidence.process > 0 ? ", except for a part (stop removes that)"
 						    : "");
 	code = check_guest(&domain);
+	domain_search_expect(call.state, false);
 	return code == OCF_SUCCESS || code == OCF_DEGRADED
 		       ? tune_and_await_service(&domain, "received")
 		       : code;

@@ -17,6 +17,7 @@
 #include "domain_condition.h"
 #include "domain_find.h"
 #include "domain_helper.h"
+#include "domain_search.h"
 #include "guest/guest_claim.h"
 
 /* Reads a helper's answer: the name, a tab and the UUID, which may be empty. */
@@ -137,7 +138,7 @@ int domain_remember(struct domain *domain, const char *problem, const char *name
 
 /*
  * True if the file is missing, describes no guest, or may not be read even by root (on NFS with
- * root_squash): then there is no guest to look for, as none could be started from it.
+ * root_squash): then it does not tell which guest to look for.
  */
 static bool describes_no_guest(int r)
 {
@@ -182,13 +183,15 @@ int domain_find(struct domain *ret, const struct domain_claim *claim, const char
 	if (kept == 1)
 		r = find_remembered(ret, keep_uri, deadline);
 	*ret_kept = kept < 0 ? kept : 0;
+	if (!domain_is_claimed(claim) && r == 0)
+		return domain_search(ret, claim, NULL, name, deadline);
 	if (!domain_is_claimed(claim) || (kept >= 0 && r != 0))
 		return r;
 	/* If reading the file hangs, there is time left to say what is known without it. */
 	reading = deadline_part(deadline, 2);
 	r = domain_read(&named, claim, &reading);
 	if (r < 0 && (ret->name[0] || describes_no_guest(r)))
-		return *ret_kept;
+		return kept < 0 ? kept : domain_search(ret, claim, NULL, name, deadline);
 	if (r == 0 && (strcmp(named.uuid, ret->uuid) != 0 || strcmp(named.name, ret->name) != 0))
 		r = domain_is_running(&named, deadline);
 	else if (r == 0) {
@@ -196,5 +199,5 @@ int domain_find(struct domain *ret, const struct domain_claim *claim, const char
 		named.evidence = ret->evidence;
 	}
 	*ret = named;
-	return r;
+	return r == 0 ? domain_search(ret, claim, named.name, name, deadline) : r;
 }

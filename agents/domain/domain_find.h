@@ -32,9 +32,9 @@ int domain_remember(struct domain *domain, const char *problem, const char *name
 
 /*
  * Looks for the guest that the state called `name` remembers and, if that does not run here, for
- * the one of `claim`. If the state cannot be read, only for the latter, and `ret_kept` is the
- * -errno, else 0. `ret` comes with a URI and a guard; the remembered URI is tried before that one,
- * and if `keep_uri` no other.
+ * the one of `claim`, and last among all guests (domain_search.h). If the state cannot be read,
+ * `ret_kept` is the -errno, else 0. `ret` comes with a URI and a guard; the remembered URI is tried
+ * before that one, and if `keep_uri` no other.
  *
  * 1 and the guest; 0 and the guest that was looked for last (without a name: neither state nor
  * claim names one); or -errno, the reason, and what is known of the guest. -EPROTONOSUPPORT if this

@@ -52,7 +52,7 @@ int domain_ask_helper(struct domain *domain, const char *helper, const char *ver
 	const char *argument, const struct deadline *deadline, struct answer *ret)
 {
 	const char *const fields[] = { verb, domain->uri, domain->uuid, domain->name, argument,
-		NULL };
+		domain->guard, NULL };
 	struct answer answer;
 	int r;
 

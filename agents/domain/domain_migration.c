@@ -178,11 +178,14 @@ static int run_migrate(struct domain *domain, const struct domain_migration *mig
 	long left = deadline_left(deadline);
 	struct deadline patience =
 		deadline_slice(&reserve, left + (deadline_left(&reserve) - left) / 2);
+	const struct domain_claim *claim = &guest.claim;
 	char budget[24], speed[24], downtime[24], max_downtime[24];
 	const char *const fields[] = { "migrate", domain->uri, domain->uuid, domain->name, remote,
 		data, migration->options, budget, speed, downtime, max_downtime,
 		migration->auto_converge ? "yes" : "", migration->post_copy ? "yes" : "",
-		migration->mirrors ? migration->mirrors : "", NULL };
+		migration->mirrors ? migration->mirrors : "", domain->guard,
+		claim->config ? claim->config : "", claim->name ? claim->name : "", claim->instance,
+		NULL };
 
 	snprintf(budget, sizeof(budget), "%ld", left);
 	snprintf(speed, sizeof(speed), "%ld", migration->speed);
@@ -363,7 +366,9 @@ static struct domain_claim find_arriving(
 		domain_read(described, claim, deadline_within_part(deadline, 2)) < 0 ||
 		!*described->uuid)
 		return *claim;
-	return (struct domain_claim){ .uuid = described->uuid };
+	return (struct domain_claim){
+		.uuid = described->uuid, .name = described->name, .instance = claim->instance
+	};
 }
 
 int domain_await_arrival(struct domain *ret, const struct domain_claim *claim, const char *name,

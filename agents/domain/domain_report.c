@@ -78,6 +78,9 @@ enum ocf domain_report_unknown(int r, const struct domain *domain, const char *s
 			"wait for its end; aborting it would lose the guest",
 			"guest '%s' is in the post-copy phase of a migration, and runs on the target",
 			domain->name);
+	if (r == -ENOTUNIQ)
+		return ocf_fail(OCF_ERR_GENERIC, 0, "copy its definition here, or stop the guest",
+			"guest '%s' runs here, and may belong to this resource", domain->name);
 	if (r == -EPROTONOSUPPORT)
 		return ocf_fail(OCF_ERR_INSTALLED, 0,
 			"correct the parameter hypervisor, or install libvirt's driver for it",

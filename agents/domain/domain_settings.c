@@ -57,7 +57,8 @@ const struct param domain_params[] = {
 		.summary = "Path of the guest's XML or xl file, the same on every node.",
 		.text = "Absolute path of the guest's definition: libvirt XML, or for Xen an xl "
 			"configuration, which libvirt converts to XML at each start. Every node "
-			"that may run the guest needs the file for a start, but not for a stop, "
+			"that may run the guest needs the file for a start or an incoming "
+			"migration, but not for a stop, "
 			"because the name and UUID of a running guest are recorded in " STATE_DIR
 			". Without config, libvirt must define the guest, and "
 			"name or uuid must be given.",

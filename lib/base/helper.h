@@ -12,7 +12,7 @@
 
 #include "deadline.h"
 
-#define HELPER_FIELDS     16
+#define HELPER_FIELDS     20
 #define HELPER_ANSWER_MAX 20480 /* enough for the topology of CPU_MAX CPUs */
 
 /* What a helper answered: its text, or why there is none. */

@@ -26,6 +26,7 @@
 #include "guest/guest_migrate.h"
 #include "libvirt/virt_helper.h"
 #include "libvirt/virt_xml.h"
+#include "migrate/target_definition.h"
 #include "migrate/undelivered.h"
 #include "migrate/virt_migration.h"
 
@@ -43,6 +44,10 @@ enum {
 	AUTO_CONVERGE,
 	POST_COPY,
 	MIRRORS,
+	RESOURCE, /* for the guest's tag (guest_tag.h) */
+	CONFIG,   /* the path of its definition, or empty; as in struct domain_claim */
+	NAME,     /* the same */
+	INSTANCE, /* the same */
 };
 
 /* How often the mirrors are checked, in ms. */
@@ -418,6 +423,30 @@ static int find_new_socket(const bool open[DESCRIPTORS])
 	return -1;
 }
 
+/*
+ * 0, or -ENOENT and the reason. A target whose libvirt cannot show the file gets the guest with a
+ * warning: its agent recognises the guest by the tag.
+ */
+static int check_definition(struct job *job, const struct virt_request *request,
+	const struct deadline *deadline, const char **ret_warning, struct answer *ret_why)
+{
+	const char *const *field = request->rest;
+	const struct domain_claim claim = {
+		.config = field[CONFIG], .name = field[NAME], .instance = field[INSTANCE]
+	};
+	enum target_definition result;
+
+	if (!*claim.config)
+		return 0;
+	result = target_definition_check(job->target, job->domain, &claim, deadline, ret_why);
+	if (result == TARGET_DEFINITION_UNKNOWN) {
+		fprintf(stderr, "%s\n", ret_why->text);
+		if (!**ret_warning)
+			*ret_warning = "its definition there could not be checked through libvirt";
+	}
+	return result == TARGET_DEFINITION_WRONG ? -ENOENT : 0;
+}
+
 /* Checks the target and both ways to it, before anything is sent. 0, or -errno after the answer. */
 static int check_target(
 	struct job *job, const struct virt_request *request, const char **ret_warning)
@@ -454,6 +483,9 @@ static int check_target(
 	set_timeout(budget / 8, "the target's name cannot be looked up in time");
 	if (r == 0 && !(job->flags & VIR_MIGRATE_TUNNELLED) && !job->options.direct)
 		r = virt_target_reach(job->target, request->rest[DATA_URI], &deadline, &why);
+	set_timeout(budget / 8, "the target cannot read its definition in time");
+	if (r == 0)
+		r = check_definition(job, request, &deadline, ret_warning, &why);
 	clear_timeout();
 	if (r < 0)
 		helper_answer(EHOSTUNREACH, "%s", why.text);
@@ -481,6 +513,7 @@ static int do_migrate(virDomainPtr domain, const struct virt_request *request)
 		return helper_answer(EINVAL, "'%s' cannot be passed to libvirt", bad);
 	if (check_target(&job, request, &warning) == 0) {
 		end_backup(domain, to_number(request->rest[BUDGET]));
+		virt_set_tag(domain, request->rest[RESOURCE]);
 		r = run_job(&job, request, warning);
 	}
 	virTypedParamsFree(job.params.list, job.params.count);

@@ -3,7 +3,7 @@
  * virt: asks libvirt for the state of a guest, and starts and ends it. The request (virt_helper.h)
  * has for create the path of the guest's XML or xl configuration, for start "boot" if a managed
  * save is to be kept, for shutdown the modes (guest_claim.h; none: libvirt chooses), and for list
- * the UUID after which to go on.
+ * the UUID after which to go on. For create and start, the resource for the guest's tag may follow.
  */
 #include <errno.h>
 #include <libvirt/virterror.h>
@@ -114,6 +114,7 @@ static int answer_started(
 
 	if (virDomainGetUUIDString(domain, uuid) < 0)
 		return virt_answer_error();
+	virt_set_tag(domain, request->rest[0]);
 	virt_note_start(domain, request, notes);
 	return helper_answer(0, "%s%s", uuid, notes->text);
 }

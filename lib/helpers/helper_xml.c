@@ -14,6 +14,7 @@
 #include "base/file.h"
 #include "base/helper.h"
 #include "guest/xl_config.h"
+#include "libvirt/virt_definition.h"
 #include "libvirt/virt_xml.h"
 
 static int answer_size(const char *text, size_t size)
@@ -47,26 +48,12 @@ static int answer_disks(const char *text, size_t size)
 	return helper_answer(0, "%s", paths);
 }
 
-static int answer_xl(const char *text, size_t size, const char *name, const char *default_name)
-{
-	char why[XL_CONFIG_WHY] = "out of memory";
-	struct xl_config guest;
-	int r = xl_config_parse(text, size, &guest, why);
-
-	if (r < 0)
-		return helper_answer(-r, "it is not XML, and as an xl configuration %s", why);
-	if (!*name)
-		name = *guest.name ? guest.name : default_name;
-	if (!*name)
-		return helper_answer(EINVAL, "it has no name");
-	return helper_answer(0, "%s\t%s", name, guest.uuid);
-}
-
-static int answer_xml(const char *text, size_t size)
+static int answer_identity(
+	const char *text, size_t size, const char *name, const char *default_name)
 {
 	struct domain_xml domain;
-	const char *why;
-	int r = domain_xml_parse(text, size, &domain, &why);
+	char why[256];
+	int r = domain_definition_parse(text, size, name, default_name, &domain, why, sizeof(why));
 
 	if (r < 0)
 		return helper_answer(-r, "%s", why);
@@ -89,7 +76,5 @@ int main(void)
 		return answer_size(text, (size_t)size);
 	if (strcmp(fields[1], "disks") == 0)
 		return answer_disks(text, (size_t)size);
-	if (size > DOMAIN_XML_MAX || !xl_config_is(text, (size_t)size))
-		return answer_xml(text, (size_t)size);
-	return answer_xl(text, (size_t)size, fields[2], fields[3]);
+	return answer_identity(text, (size_t)size, fields[2], fields[3]);
 }

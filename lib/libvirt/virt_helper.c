@@ -15,6 +15,7 @@
 #include "base/file.h"
 #include "base/helper.h"
 #include "base/xml.h"
+#include "guest/guest_tag.h"
 #include "guest/xl_config.h"
 #include "virt_helper.h"
 #include "virt_xml.h"
@@ -121,6 +122,18 @@ int virt_serve(const struct virt_verb *verbs)
 	r = run_verb(verbs, &request);
 	virConnectClose(request.connection);
 	return r;
+}
+
+void virt_set_tag(virDomainPtr domain, const char *resource)
+{
+	char uuid[VIR_UUID_STRING_BUFLEN], tag[GUEST_TAG_MAX];
+
+	if (!*resource)
+		return;
+	if (virDomainGetUUIDString(domain, uuid) < 0 || guest_tag_format(uuid, resource, tag) < 0 ||
+		virDomainSetMetadata(domain, VIR_DOMAIN_METADATA_ELEMENT, tag, GUEST_TAG_PREFIX,
+			GUEST_TAG_NAMESPACE, VIR_DOMAIN_AFFECT_LIVE) < 0)
+		fprintf(stderr, "cannot tag the guest: %s\n", virGetLastErrorMessage());
 }
 
 bool virt_connects_to_xen(virConnectPtr connection)

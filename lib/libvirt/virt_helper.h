@@ -49,6 +49,12 @@ bool virt_connection_broke(void);
 /* Answers with libvirt's last error: as ECONNRESET if the connection broke, else EIO. */
 int virt_answer_error(void);
 
+/*
+ * Tags a running VM as that of `resource` (guest_tag.h), unless that is empty. A failure only goes
+ * to standard error, because the agent has weaker ways to recognise the VM.
+ */
+void virt_set_tag(virDomainPtr domain, const char *resource);
+
 /* True if libvirt's driver for Xen answers there. */
 bool virt_connects_to_xen(virConnectPtr connection);
 

@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* domain_search: looks through libvirt's status files, so it needs no running libvirt daemon. */
+#include <dirent.h>
+#include <errno.h>
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+#include <syslog.h>
+
+#include "base/cleanup.h"
+#include "base/file.h"
+#include "base/log.h"
+#include "base/process.h"
+#include "base/state.h"
+#include "domain_condition.h"
+#include "domain_search.h"
+#include "guest/guest_status.h"
+#include "guest/guest_tag.h"
+#include "guest/qemu.h"
+#include "guest/xen.h"
+
+/* A status file holds the definition, of up to 1 MiB, and libvirt's own data. */
+#define STATUS_FILE_MAX (4 * 1024 * 1024)
+
+/* What connects a running VM with the resource. */
+struct clues {
+	enum guest_tag_owner tag;
+	bool has_defined_name; /* the name in the definition, though not its UUID */
+	bool has_likely_name;  /* the name of the resource, or of the definition's file */
+	bool migrated;         /* it came to this node by a migration */
+	bool undefined;        /* this node has no usable definition */
+	bool expected;         /* the cluster has sent the resource's VM here */
+};
+
+enum ownership { OWNERSHIP_NONE, OWNERSHIP_POSSIBLE, OWNERSHIP_PROVEN };
+
+struct search {
+	const struct domain_claim *claim;
+	const char *defined, *state;
+	const char *directory;           /* of libvirt's status files */
+	char file_stem[DOMAIN_NAME_MAX]; /* "web" for /etc/relevo/web.xml */
+	bool expected;
+	const struct deadline *deadline;
+	struct domain *found;
+	int result; /* so far, as domain_search() returns it */
+};
+
+static enum ownership judge_clues(const struct clues *clues)
+{
+	if (clues->tag != GUEST_TAG_NONE)
+		return clues->tag == GUEST_TAG_OURS ? OWNERSHIP_PROVEN : OWNERSHIP_NONE;
+	if (clues->expected && clues->migrated)
+		return clues->has_defined_name || clues->has_likely_name ? OWNERSHIP_PROVEN
+									 : OWNERSHIP_POSSIBLE;
+	if (clues->has_defined_name && (clues->migrated || clues->expected))
+		return OWNERSHIP_POSSIBLE;
+	if (clues->has_likely_name && (clues->undefined || clues->expected))
+		return OWNERSHIP_POSSIBLE;
+	return OWNERSHIP_NONE;
+}
+
+static int load_expectation(struct state *ret, const char *state, char ret_name[NAME_MAX])
+{
+	snprintf(ret_name, NAME_MAX, "%s.expected", state);
+	return state_load(ret, ret_name);
+}
+
+void domain_search_expect(const char *state, bool expected)
+{
+	struct state record;
+	char name[NAME_MAX];
+	int r = load_expectation(&record, state, name);
+
+	if (expected == (r != -ENOENT))
+		return;
+	r = expected ? state_save(&record) : state_remove(name);
+	if (r < 0)
+		log_line(LOG_WARNING, "cannot update the state file '" STATE_DIR "/%s': %s", name,
+			strerror(-r));
+}
+
+/* True if the state of some resource has this very process or Xen domain. */
+static bool is_managed(const struct domain *domain)
+{
+	const char *key = domain->process.pid ? "process" : "xen";
+	char wanted[PROCESS_TEXT_MAX], value[PROCESS_TEXT_MAX];
+	DIR *directory = opendir(STATE_DIR);
+	const struct dirent *entry;
+	bool found = false;
+
+	if (!directory)
+		return false;
+	if (domain->process.pid)
+		process_format(&domain->process, wanted);
+	else
+		snprintf(wanted, sizeof(wanted), "%d", domain->xen);
+	while (!found && (entry = readdir(directory))) {
+		struct state state;
+
+		found = strncmp(entry->d_name, "domain-", strlen("domain-")) == 0 &&
+			state_load(&state, entry->d_name) == 0 &&
+			state_get(&state, key, value, sizeof(value)) && strcmp(value, wanted) == 0;
+	}
+	closedir(directory);
+	return found;
+}
+
+static bool was_migrated(const struct search *search, const char *name)
+{
+	struct domain_status status;
+
+	return domain_status_load(search->directory, name, &status) == 0 &&
+	       (strcmp(status.reason, "migrated") == 0 || strcmp(status.reason, "migration") == 0 ||
+		       strncmp(status.reason, "post-copy", strlen("post-copy")) == 0);
+}
+
+static enum guest_tag_owner read_tag(
+	const struct search *search, const char *name, char ret_uuid[37])
+{
+	auto_free char *xml = NULL;
+	char path[PATH_MAX];
+	size_t size;
+
+	snprintf(path, sizeof(path), "%s/%s.xml", search->directory, name);
+	xml = file_text(path, STATUS_FILE_MAX, &size);
+	return xml ? guest_tag_read(xml, size, search->state, ret_uuid) : GUEST_TAG_NONE;
+}
+
+static bool is_same_name(const char *name, const char *other)
+{
+	return other && strcmp(name, other) == 0;
+}
+
+/* Checks the VM of this name, if there is one, and updates the result. */
+static void examine_vm(struct search *search, const char *name)
+{
+	const struct domain_claim *claim = search->claim;
+	struct domain vm = { .uri = search->found->uri,
+		.guard = search->found->guard,
+		.patience = search->found->patience };
+	struct clues clues = { .undefined = !search->defined, .expected = search->expected };
+	enum ownership ownership;
+	int r;
+
+	if (search->result == 1 || !name || !domain_is_name(name))
+		return;
+	clues.tag = read_tag(search, name, vm.uuid);
+	clues.migrated = was_migrated(search, name);
+	clues.has_defined_name = is_same_name(name, search->defined);
+	clues.has_likely_name = is_same_name(name, claim->instance) ||
+				is_same_name(name, claim->name) ||
+				is_same_name(name, search->file_stem);
+	ownership = judge_clues(&clues);
+	if (ownership == OWNERSHIP_NONE)
+		return;
+	snprintf(vm.name, sizeof(vm.name), "%s", name);
+	r = domain_is_running(&vm, search->deadline);
+	if (r == 0 || (r == 1 && is_managed(&vm)))
+		return;
+	*search->found = vm;
+	search->result = r == 1 && ownership == OWNERSHIP_POSSIBLE ? -ENOTUNIQ : r;
+}
+
+/* Copies a file's name without directory and extension; "" if it is too long for a VM's name. */
+static void copy_stem(const char *path, char ret[DOMAIN_NAME_MAX])
+{
+	const char *slash = strrchr(path, '/');
+	const char *name = slash ? slash + 1 : path;
+	const char *dot = strrchr(name, '.');
+	size_t length = dot ? (size_t)(dot - name) : strlen(name);
+
+	snprintf(ret, DOMAIN_NAME_MAX, "%.*s", length < DOMAIN_NAME_MAX ? (int)length : 0, name);
+}
+
+static void examine_status_files(struct search *search)
+{
+	DIR *directory = opendir(search->directory);
+	const struct dirent *entry;
+
+	if (!directory)
+		return;
+	while ((entry = readdir(directory))) {
+		const char *extension = strrchr(entry->d_name, '.');
+		char name[DOMAIN_NAME_MAX];
+
+		if (!extension || strcmp(extension, ".xml") != 0)
+			continue;
+		copy_stem(entry->d_name, name);
+		examine_vm(search, name);
+	}
+	closedir(directory);
+}
+
+int domain_search(struct domain *ret, const struct domain_claim *claim, const char *defined,
+	const char *state, const struct deadline *deadline)
+{
+	struct domain found = *ret;
+	struct search search = { .claim = claim,
+		.defined = defined,
+		.state = state,
+		.deadline = deadline,
+		.found = &found };
+	struct state record;
+	char name[NAME_MAX];
+
+	if (qemu_is_here(ret->uri))
+		search.directory = DOMAIN_STATUS_DIR;
+	else if (xen_is_here(ret->uri))
+		search.directory = DOMAIN_STATUS_XEN;
+	else
+		return 0;
+	search.expected = load_expectation(&record, state, name) == 0;
+	if (claim->config)
+		copy_stem(claim->config, search.file_stem);
+	examine_status_files(&search);
+	/* A VM that xl has started, or that libvirt has forgotten, has no status file. */
+	examine_vm(&search, claim->instance);
+	examine_vm(&search, claim->name);
+	examine_vm(&search, search.file_stem);
+	if (search.result != 0)
+		*ret = found;
+	return search.result;
+}
