@@ -33,8 +33,8 @@ lab() {
 script() { # HOST OTHER <<SCRIPT
 	steps "$1" <<-END
 		$(declare -f refused probe saves without unknown_there kill_agent note_move)
-		export OCF_RESKEY_migration_transport=tcp OCF_RESKEY_crm_feature_set=3.16.1
-		export OCF_RESKEY_CRM_meta_migrate_source=$1 OCF_RESKEY_CRM_meta_migrate_target=$2
+		export OCF_RESKEY_migration_transport=tcp
+		export META_migrate_source=$1 META_migrate_target=$2
 		export LIBVIRT_DEFAULT_URI=xen:///system THERE=xen+tcp://$2/system
 		$(cat)
 	END
@@ -47,12 +47,12 @@ refused() { # NAME WORDS
 	((SECONDS < 30)) || fail "after $SECONDS s"
 	said "$2"
 	[ "$(grep -c ocf-exit-reason /tmp/said)" = 1 ]
-	try 0 "$1" monitor OCF_RESKEY_CRM_meta_interval=10000
+	try 0 "$1" monitor META_interval=10000
 }
 
 # In a host.
 probe() { # CODE NAME
-	try "$1" "$2" monitor OCF_RESKEY_CRM_meta_interval=0
+	try "$1" "$2" monitor META_interval=0
 }
 
 # In a host: a guest is being sent away.
@@ -81,7 +81,7 @@ kill_agent() {
 		probe 1 move
 		said "is only partly here: a migration has not finished"
 		try 0 move migrate_from
-		try 0 move monitor OCF_RESKEY_CRM_meta_interval=10000
+		try 0 move monitor META_interval=10000
 	END
 	script x1 x2 <<-'END'
 		try 0 move migrate_to
@@ -128,7 +128,7 @@ kill_agent() {
 	script x1 x2 <<-'END'
 		tc qdisc replace dev eth0 root netem rate 4mbit limit 20
 		SECONDS=0
-		try 1 move migrate_to OCF_RESKEY_CRM_meta_timeout=75000
+		try 1 move migrate_to META_timeout=75000
 		((SECONDS < 75)) || fail "after $SECONDS s"
 		tc qdisc del dev eth0 root
 		said "it was aborted because it did not finish in"
@@ -187,11 +187,11 @@ kill_agent() {
 @test "the target loses power in the middle: the guest goes on where it was" {
 	script x1 x2 <<-'END' 3>&- &
 		SECONDS=0
-		try 1 move migrate_to OCF_RESKEY_CRM_meta_timeout=75000
+		try 1 move migrate_to META_timeout=75000
 		((SECONDS < 75)) || fail "after $SECONDS s"
 		said "it keeps running here"
 		probe 0 move
-		try 0 move monitor OCF_RESKEY_CRM_meta_interval=10000
+		try 0 move monitor META_interval=10000
 		virsh domstate move | grep running
 	END
 	script x1 x2 <<<'until_true 30 saves'

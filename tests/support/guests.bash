@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # guests: tiny guests of a real qemu, and hosts for them, for suites that run in a throw-away node.
 
-DOMAIN=$AGENTS/domain
+DOMAIN=$AS_PACEMAKER/domain
 ROOT=$TESTS/..
 FILES=/run/libvirt/qemu
 UUID=5c1f3e9a-6a4b-4f0e-9a52-0d5d8c1a7b01
@@ -137,7 +137,7 @@ on() { # NAME COMMAND...
 with_timeout() { # SECONDS COMMAND...
 	local seconds=$1 began=${EPOCHREALTIME/[.,]/} took
 	shift
-	OCF_RESKEY_CRM_meta_timeout=${seconds}000 run --separate-stderr "$@"
+	META_timeout=${seconds}000 run --separate-stderr "$@"
 	took=$(((${EPOCHREALTIME/[.,]/} - began) / 1000))
 	((took < (seconds + 1) * 1000)) || fail "took $took ms with a timeout of $seconds s: $stderr"
 }

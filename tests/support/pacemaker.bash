@@ -12,6 +12,10 @@
 #   META_promoted_max          makes the clone promotable
 #   META_notify_type, META_notify_operation, and lists such as META_notify_promoted_uname
 
+# For hosts that do not see this file, and get the functions from `declare -f`.
+# shellcheck disable=SC2034 # used by xen.bash
+PACEMAKER_FUNCTIONS=(export_meta export_notify_lists export_clone_meta export_timeout pacemaker_environment)
+
 # Exports a meta attribute with the value that the test has given, or else with the default.
 export_meta() { # NAME [DEFAULT]
 	local given=META_$1

@@ -40,7 +40,7 @@ move_live() { # [TEXT]
 		def vip(action, space, ip):
 		    subprocess.run([os.environ["VIP"], action], check=True, env={
 		        **os.environ, "OCF_RESOURCE_INSTANCE": space, "OCF_RESKEY_ip": ip, "OCF_RESKEY_nic": "eth0",
-		        "OCF_RESKEY_network_namespace": space, "OCF_RESKEY_CRM_meta_migrate_source": "other"})
+		        "OCF_RESKEY_network_namespace": space, "META_migrate_source": "other"})
 		def connect(ip):
 		    until = time.monotonic() + 20
 		    while True:

@@ -120,13 +120,14 @@ class Resource:
     def __init__(self, ip, host="old", **parameters):
         Resource.count += 1
         self.name, self.ip, self.host = f"{RUN}-{Resource.count}", ip, host
-        self.parameters = {"ip": ip, "nic": "eth0", "CRM_meta_migrate_source": "other", **parameters}
+        self.parameters = {"ip": ip, "nic": "eth0", **parameters}
         self.call("start", host)
 
     def call(self, action, host):
         parameters = {f"OCF_RESKEY_{name}": value for name, value in self.parameters.items()}
         subprocess.run(["ip", "netns", "exec", host, os.environ["VIP"], action], check=True, env={
-            **os.environ, **parameters, "OCF_RESOURCE_INSTANCE": f"{host}-{self.name}"})
+            **os.environ, **parameters, "OCF_RESOURCE_INSTANCE": f"{host}-{self.name}",
+            "META_migrate_source": "other"})
 
     def move(self, target="new"):
         self.call("migrate_to", self.host)

@@ -5,6 +5,7 @@
 
 GUESTS=/etc/guests # in the hosts
 DOMAIN=$AGENTS/domain
+load "${BASH_SOURCE[0]%/*}/pacemaker.bash"
 
 on() { # HOST COMMAND...
 	lab run "$@"
@@ -48,39 +49,30 @@ uuid_of() { # NAME
 	echo "${sum:0:8}-${sum:8:4}-4${sum:13:3}-8${sum:17:3}-${sum:20:12}"
 }
 
-# One action as the cluster calls it. The last VAR wins.
-agent() { # HOST NAME ACTION [VAR=VALUE...]
-	local host=$1 name=$2 action=$3
-	shift 3
-	on "$host" env OCF_ROOT=/usr/lib/ocf OCF_RA_VERSION_MAJOR=1 OCF_RA_VERSION_MINOR=1 \
-		OCF_RESOURCE_INSTANCE="$name" OCF_RESKEY_config="$GUESTS/$name.xml" \
-		OCF_RESKEY_hypervisor=xen:///system OCF_RESKEY_CRM_meta_timeout=90000 "$@" \
-		"$DOMAIN" "$action"
-}
-
 # Runs a script of bash in a host, until a command of it fails. It has the functions named here.
 steps() { # HOST <<SCRIPT
 	on "$1" bash -c "
 		GUESTS=$GUESTS DOMAIN=$DOMAIN PAUSE=0.2
-		$(declare -f fail until_true uuid_of "${IN_HOST[@]}")
+		$(declare -f fail until_true uuid_of "${IN_HOST[@]}" "${PACEMAKER_FUNCTIONS[@]}")
 		set -eE
 		trap 'echo \"failed: \$BASH_COMMAND\" >&2' ERR
 		$(cat)"
 }
 IN_HOST=(act try said id_of domains xl_file)
 
-# In a host: as agent(). What it said is in $said, or /tmp/said. VAR=: it is not set. UNDER: words before the
-# agent.
+# In a host: one action as Pacemaker calls it, but with its full reason. What it said is in $said, or
+# /tmp/said. The last VAR wins; VAR=: it is not set. UNDER: words before the agent.
 act() { # NAME ACTION [VAR=VALUE...]
 	local name=$1 action=$2
 	shift 2
 	(
-		export OCF_ROOT=/usr/lib/ocf OCF_RA_VERSION_MAJOR=1 OCF_RA_VERSION_MINOR=1
 		export OCF_RESOURCE_INSTANCE=$name OCF_RESKEY_config=$GUESTS/$name.xml
-		export OCF_RESKEY_hypervisor=xen:///system OCF_RESKEY_CRM_meta_timeout=90000
+		export OCF_RESKEY_hypervisor=xen:///system META_timeout=90000
 		for word; do
 			if [ "${word#*=}" ]; then export "${word?}"; else unset "${word%=}"; fi
 		done
+		pacemaker_environment "$DOMAIN" "$action" || exit 99
+		unset OCF_EXIT_REASON_PREFIX
 		# shellcheck disable=SC2086 # words
 		exec ${UNDER-} "$DOMAIN" "$action"
 	) >"${said-/tmp/said}" 2>&1

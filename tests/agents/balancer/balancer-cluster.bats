@@ -79,7 +79,7 @@ answers_from() { # ADDRESS NODE
 # Servers and peers, as the agent itself sees them: pacemaker goes on showing what was degraded.
 is_whole() { # NODE
 	lab run "$1" env OCF_RESKEY_config=/run/lab/haproxy.cfg OCF_RESOURCE_INSTANCE=balancer \
-		OCF_RESKEY_crm_feature_set=3.16.2 OCF_CHECK_LEVEL=10 $AGENTS/balancer monitor
+		OCF_CHECK_LEVEL=10 FULL_REASONS=1 "$AS_PACEMAKER/balancer" monitor
 }
 
 cluster_says() { # NODE WORDS

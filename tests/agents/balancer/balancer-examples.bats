@@ -5,13 +5,14 @@
 # reloads and stops, and HAProxy answers as it should.
 load ../../support/node.bash
 
-BALANCER=$AGENTS/balancer
+export FULL_REASONS=1
+BALANCER=$AS_PACEMAKER/balancer
 CONFIG=/etc/balancer.cfg
 
 setup() {
 	unset "${!OCF_@}"
 	export OCF_RESKEY_config=$CONFIG OCF_RESOURCE_INSTANCE=web
-	export OCF_RESKEY_crm_feature_set=3.16.2 OCF_RESKEY_CRM_meta_timeout=60000 OCF_RESKEY_CRM_meta_interval=10000
+	export META_timeout=60000 META_interval=10000
 	cat >"$BATS_TEST_TMPDIR/server.cfg" <<-'END'
 		defaults
 		 mode http

@@ -6,7 +6,8 @@
 # (tests/fakes/pound.c), as Debian 12 has no pound.
 load ../../support/node.bash
 
-BALANCER=$AGENTS/balancer
+export FULL_REASONS=1
+BALANCER=$AS_PACEMAKER/balancer
 POUND=$TESTS/../build/fakes/pound
 CONFIG=/etc/pound.cfg
 URL=http://127.0.0.1:8080
@@ -14,7 +15,7 @@ URL=http://127.0.0.1:8080
 setup() {
 	unset "${!OCF_@}"
 	export OCF_RESKEY_program=pound OCF_RESKEY_config=$CONFIG OCF_RESKEY_binary=$POUND
-	export OCF_RESOURCE_INSTANCE=web OCF_RESKEY_crm_feature_set=3.16.2 OCF_RESKEY_CRM_meta_timeout=60000
+	export OCF_RESOURCE_INSTANCE=web META_timeout=60000
 	cat >$CONFIG <<-END
 		Control "/run/pound.sock"
 		ListenHTTP
@@ -54,7 +55,7 @@ unserve() { # PORT
 }
 
 level() { # LEVEL CODE: a recurring monitor
-	run --separate-stderr env OCF_CHECK_LEVEL="$1" OCF_RESKEY_CRM_meta_interval=10000 $BALANCER monitor
+	run --separate-stderr env OCF_CHECK_LEVEL="$1" META_interval=10000 $BALANCER monitor
 	[ "$status" = "$2" ] || fail "level $1: $status, not $2: $stderr"
 }
 
@@ -139,7 +140,7 @@ level() { # LEVEL CODE: a recurring monitor
 @test "one that hangs fails in time; stop lets sessions end, or ends all" {
 	$BALANCER start
 	kill -STOP "$(cat /run/relevo/balancer-web.pid)"
-	OCF_RESKEY_CRM_meta_timeout=6000 level 0 1
+	META_timeout=6000 level 0 1
 	reason_has "does not answer on its socket in time"
 	kill -CONT "$(cat /run/relevo/balancer-web.pid)"
 	until_true 20 $BALANCER monitor

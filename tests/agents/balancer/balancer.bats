@@ -4,14 +4,15 @@
 # balancer: the agent balancer with real HAProxy, in front of servers that are HAProxy, too.
 load ../../support/node.bash
 
-BALANCER=$AGENTS/balancer
+export FULL_REASONS=1
+BALANCER=$AS_PACEMAKER/balancer
 CONFIG=/etc/balancer.cfg
 URL=http://127.0.0.1:8080
 
 setup() {
 	unset "${!OCF_@}"
 	export OCF_RESKEY_config=$CONFIG OCF_RESOURCE_INSTANCE=web
-	export OCF_RESKEY_crm_feature_set=3.16.2 OCF_RESKEY_CRM_meta_timeout=60000
+	export META_timeout=60000
 	write_config >$CONFIG
 }
 
@@ -104,13 +105,13 @@ reloads() { # HAProxy before 2.5 has another column, with 0, before them
 }
 
 level() { # LEVEL CODE: a recurring monitor
-	run --separate-stderr env OCF_CHECK_LEVEL="$1" OCF_RESKEY_CRM_meta_interval=10000 $BALANCER monitor
+	run --separate-stderr env OCF_CHECK_LEVEL="$1" META_interval=10000 $BALANCER monitor
 	[ "$status" = "$2" ] || fail "level $1: $status, not $2: $stderr"
 }
 
 ends_with() { # CODE LEVEL
 	local code=0
-	OCF_CHECK_LEVEL=$2 OCF_RESKEY_CRM_meta_interval=10000 $BALANCER monitor 2>/dev/null || code=$?
+	OCF_CHECK_LEVEL=$2 META_interval=10000 $BALANCER monitor 2>/dev/null || code=$?
 	[ $code = "$1" ]
 }
 
@@ -153,12 +154,12 @@ ended() { # PID
 
 @test "a recurring monitor starts no process at any level" {
 	serve_both
-	export OCF_RESKEY_probe=$URL/ OCF_RESKEY_CRM_meta_interval=10000
+	export OCF_RESKEY_probe=$URL/ META_interval=10000
 	$BALANCER start
 	until_true 20 ends_with 0 20
 	for check in 0 10 20; do
-		OCF_CHECK_LEVEL=$check strace -f -o "$BATS_TEST_TMPDIR/strace" \
-			-e trace=execve,fork,vfork,clone,clone3 $BALANCER monitor
+		UNDER="strace -f -o $BATS_TEST_TMPDIR/strace -e trace=execve,fork,vfork,clone,clone3" \
+			OCF_CHECK_LEVEL=$check $BALANCER monitor
 		[ "$(grep -c execve "$BATS_TEST_TMPDIR/strace")" = 1 ]
 		run ! grep -E 'fork|clone' "$BATS_TEST_TMPDIR/strace"
 	done
@@ -206,7 +207,7 @@ ended() { # PID
 	sed -i 's#^global#&\n stats socket /nonexistent/stats.sock#' $CONFIG
 	refused 2 "cannot bind UNIX socket"
 	mkfifo "$BATS_TEST_TMPDIR/endless"
-	OCF_RESKEY_config=$BATS_TEST_TMPDIR/endless OCF_RESKEY_CRM_meta_timeout=4000 refused 1 "it does not exit in time"
+	OCF_RESKEY_config=$BATS_TEST_TMPDIR/endless META_timeout=4000 refused 1 "it does not exit in time"
 	: >$CONFIG
 	refused 2 "balancer '$CONFIG': "
 	OCF_RESKEY_binary=/nonexistent refused 5 "'/nonexistent': No such file"
@@ -233,7 +234,7 @@ resolves_later() { # NAME
 		$BALANCER stop
 	done
 	printf 'backend never\n server s never.test:80\n' >>$CONFIG
-	OCF_RESKEY_CRM_meta_timeout=5000 refused 1 "could not resolve address 'never.test'. (check DNS or /etc/hosts)"
+	META_timeout=5000 refused 1 "could not resolve address 'never.test'. (check DNS or /etc/hosts)"
 	OCF_CHECK_LEVEL=10 run --separate-stderr -1 $BALANCER validate-all
 	reason_has "never.test"
 	cp "$BATS_TEST_TMPDIR/hosts" /etc/hosts
@@ -641,7 +642,7 @@ listens_on() { # BIND LINES...: instead of that of write_config
 	sed -i 's/127.0.0.1:8080/192.0.2.77:8080/' $CONFIG
 	run -1 --separate-stderr $BALANCER start
 	reason_has "$CONFIG': 192.0.2.77:8080 is not a local address: "
-	OCF_EXIT_REASON_PREFIX=ocf-exit-reason: run -1 --separate-stderr $BALANCER start
+	FULL_REASONS= run -1 --separate-stderr $BALANCER start
 	[ "${#stderr}" -le 143 ] # with the prefix: pacemaker keeps 127
 	[[ $stderr == *"192.0.2.77:8080 is not a local address: "*" (add 'transparent' to its bind line)" ]] || fail "$stderr"
 	sed -i 's/192.0.2.77:8080/& transparent/' $CONFIG
@@ -675,7 +676,7 @@ listens_on() { # BIND LINES...: instead of that of write_config
 	reason_has "has backends without a server that is up: 'guests'; servers that are not up: guests/one, guests/two"
 	OCF_RESKEY_min_up=1 level 10 1
 	reason_has "'guests' 0 of 2"
-	unset OCF_RESKEY_crm_feature_set # who does not know the code
+	export OCF_RESKEY_crm_feature_set=3.0.9 # a Pacemaker that does not know the code
 	level 10 0
 }
 
@@ -768,7 +769,7 @@ end_long_reload() {
 	haproxy -vv | grep -q '+LUA' || skip "needs HAProxy with Lua"
 	start_with_gate
 	timeout 20 sh -c 'echo go >"$1"' x "$gate" 3>&- & # for the check of the configuration
-	OCF_RESKEY_CRM_meta_timeout=8000 run --separate-stderr -0 $BALANCER reload-agent
+	META_timeout=8000 run --separate-stderr -0 $BALANCER reload-agent
 	reason_has "balancer '$CONFIG' is still reloading: its previous worker serves until the new one is ready"
 	grep -q '^reloading=' /run/relevo/balancer-web
 	end_long_reload
@@ -780,7 +781,7 @@ has_two_workers() {
 }
 
 is_reloading() {
-	OCF_RESKEY_CRM_meta_timeout=4000 ends_with 190 0
+	META_timeout=4000 ends_with 190 0
 }
 
 # bats test_tags=slow
@@ -866,7 +867,7 @@ is_reloading() {
 	for who in master worker; do
 		kill -STOP "$($who)"
 		begin=$SECONDS
-		OCF_RESKEY_CRM_meta_timeout=4000 level 0 1
+		META_timeout=4000 level 0 1
 		reason_has "does not answer on its socket in time"
 		((SECONDS - begin < 20))
 		kill -CONT "$(master)" "$($who)" 2>/dev/null || true
@@ -1016,10 +1017,10 @@ at_once() { # ACTION
 # bats test_tags=slow
 @test "who may not see its processes is not told that it does not run" {
 	$BALANCER start
-	run --separate-stderr -1 setpriv --reuid 65534 --regid 65534 --clear-groups $BALANCER monitor
+	as_nobody="setpriv --reuid 65534 --regid 65534 --clear-groups"
+	UNDER=$as_nobody run --separate-stderr -1 $BALANCER monitor
 	reason_has "Permission denied"
-	OCF_RESKEY_drain=0 run --separate-stderr -1 setpriv --reuid 65534 --regid 65534 --clear-groups \
-		env OCF_RESKEY_CRM_meta_timeout=4000 $BALANCER stop
+	UNDER=$as_nobody OCF_RESKEY_drain=0 META_timeout=4000 run --separate-stderr -1 $BALANCER stop
 	level 0 0
 }
 
@@ -1069,7 +1070,7 @@ at_once() { # ACTION
 	printf '%s\n' '#!/bin/bash' 'for word; do case $word in -S) skip=1 ;; *) [ "$skip" ] || words+=("$word"); skip= ;; esac; done' \
 		'exec haproxy "${words[@]}"' >"$BATS_TEST_TMPDIR/haproxy"
 	chmod +x "$BATS_TEST_TMPDIR/haproxy"
-	export OCF_RESKEY_binpath=$BATS_TEST_TMPDIR/haproxy OCF_RESKEY_CRM_meta_timeout=8000
+	export OCF_RESKEY_binpath=$BATS_TEST_TMPDIR/haproxy META_timeout=8000
 	run --separate-stderr -1 $BALANCER start
 	reason_has "does not listen on its socket"
 	[[ $stderr != *unix-bind* ]]
@@ -1142,7 +1143,7 @@ has_sessions() {
 	write_config >$CONFIG
 	$BALANCER start
 	rm -r /run/relevo # as a reboot does; its process does not outlive one
-	OCF_RESKEY_CRM_meta_timeout=4000 level 0 1
+	META_timeout=4000 level 0 1
 	$BALANCER stop
 	nobody_serves
 	# With a configuration that is not understood, another one's process is nobody's.
@@ -1417,7 +1418,7 @@ write_master() {
 
 	END
 	echo "Unknown command, but maybe one of the following ones is a better match:" >logs
-	OCF_RESKEY_CRM_meta_timeout=8000 $BALANCER start
+	META_timeout=8000 $BALANCER start
 	level 0 0
 	cat >proc <<-END
 		#<PID>          <type>          <relative PID>  <reloads>       <uptime>        <version>
@@ -1505,10 +1506,10 @@ write_second_proc() { # what it says while a new worker reads the configuration
 	$BALANCER start
 	write_second_proc
 	touch silent
-	OCF_RESKEY_CRM_meta_timeout=4000 level 0 190
+	META_timeout=4000 level 0 190
 	reason_has "is still reloading, since 20"
 	sed -i 's/Stopping: 0/Stopping: 1/' proc
-	OCF_RESKEY_CRM_meta_timeout=4000 level 0 1
+	META_timeout=4000 level 0 1
 	reason_has "does not answer on its socket in time"
 	rm silent
 	$BALANCER stop
@@ -1522,7 +1523,7 @@ write_second_proc() { # what it says while a new worker reads the configuration
 	$BALANCER start
 	write_second_proc
 	echo "Another reload is still in progress." >busy
-	export OCF_RESKEY_CRM_meta_timeout=8000
+	export META_timeout=8000
 	run --separate-stderr -0 $BALANCER reload-agent
 	reason_has "an earlier reload is still under way (try again afterwards)"
 	run --separate-stderr -1 $BALANCER reload
@@ -1536,7 +1537,7 @@ write_second_proc() { # what it says while a new worker reads the configuration
 }
 
 @test "ocf-tester passes it" {
-	run ocf-tester -n web -o "config=$CONFIG" $BALANCER
+	run ocf-tester -n web -o "config=$CONFIG" $AGENTS/balancer
 	[ "$status" = 0 ] || fail "$output"
 	[[ $output == *"passed all tests"* ]]
 }

@@ -7,14 +7,14 @@
 load ../../support/node.bash
 load ../../support/guests.bash
 
+export FULL_REASONS=1
 A=qemu+tcp://127.0.0.1:16509/system
 B=qemu+tcp://127.0.0.1:16510/system
 FOLDER=/var/lib/libvirt # of which each host has its own
 
 setup_file() {
 	export OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=guest OCF_RESKEY_force_stop=1
-	export OCF_RESKEY_crm_feature_set=3.16.1
-	export OCF_RESKEY_CRM_meta_migrate_source=a OCF_RESKEY_CRM_meta_migrate_target=b
+	export META_migrate_source=a META_migrate_target=b
 	export OCF_RESKEY_remoteuri=$B OCF_RESKEY_migrateuri=tcp://127.0.0.1
 	export OCF_RESKEY_migrate_options=--unsafe # the hosts share the folder of the disks
 	# libvirtd looks for it when it starts; not every kernel has huge pages.

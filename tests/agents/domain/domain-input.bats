@@ -5,6 +5,7 @@
 load ../../support/node.bash
 load ../../support/guests.bash
 
+export FULL_REASONS=1
 URI=qemu:///system
 OTHER_UUID=11111111-2222-4333-8444-555555555555
 
@@ -198,7 +199,7 @@ refused() { # CODE WORDS: a start fails so, and leaves nothing
 			reason_has "cannot tell whether guest 'guest' runs: "
 		done
 	done
-	OCF_RESKEY_CRM_meta_timeout=5000 OCF_RESKEY_hypervisor="$URI?socket=/nowhere" refused 1 "libvirtd must run there"
+	META_timeout=5000 OCF_RESKEY_hypervisor="$URI?socket=/nowhere" refused 1 "libvirtd must run there"
 }
 
 @test "a guest does not end when hypervisor is changed: monitor and start see it, stop ends it" {
@@ -253,7 +254,7 @@ refused() { # CODE WORDS: a start fails so, and leaves nothing
 @test "who is not root is told so, and starts nothing" {
 	guest_xml >"$OCF_RESKEY_config"
 	chmod 755 "$BATS_RUN_TMPDIR" "$BATS_TEST_TMPDIR"
-	run --separate-stderr -4 setpriv --reuid=65534 --regid=65534 --clear-groups "$DOMAIN" start
+	UNDER="setpriv --reuid=65534 --regid=65534 --clear-groups" run --separate-stderr -4 "$DOMAIN" start
 	reason_has "(run it as root)"
 	no_qemu
 }
@@ -263,8 +264,8 @@ refused() { # CODE WORDS: a start fails so, and leaves nothing
 	chmod -R a+rX "$BATS_TEST_TMPDIR"
 	run -0 "$DOMAIN" start
 	SECONDS=0
-	run --separate-stderr -4 setpriv --reuid 65534 --regid 65534 --clear-groups \
-		env OCF_RESKEY_CRM_meta_timeout=30000 "$DOMAIN" stop
+	UNDER="setpriv --reuid 65534 --regid 65534 --clear-groups" META_timeout=30000 \
+		run --separate-stderr -4 "$DOMAIN" stop
 	reason_has "(run stop as root)"
 	((SECONDS < 15))
 }

@@ -7,11 +7,12 @@
 load ../../support/node.bash
 load ../../support/guests.bash
 
+export FULL_REASONS=1
 URI=qemu:///system
 SAVE=/var/lib/libvirt/qemu/save/guest.save
 
 setup_file() {
-	export OCF_ROOT=/usr/lib/ocf OCF_RESKEY_force_stop=1
+	export OCF_RESKEY_force_stop=1
 	start_libvirtd
 }
 
@@ -20,7 +21,7 @@ teardown_file() {
 }
 
 setup() {
-	export OCF_RESOURCE_INSTANCE=guest OCF_RESKEY_config=$BATS_TEST_TMPDIR/guest.xml
+	export OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=guest OCF_RESKEY_config=$BATS_TEST_TMPDIR/guest.xml
 	disk=$BATS_TEST_TMPDIR/disk
 	: >/var/log/messages
 }
@@ -167,7 +168,7 @@ save_is_aside() {
 
 # As on NFS with root_squash, where root is nobody.
 as_nobody_there() {
-	setpriv --bounding-set -dac_override,-dac_read_search --inh-caps -dac_override,-dac_read_search "$@"
+	UNDER="setpriv --bounding-set -dac_override,-dac_read_search --inh-caps -dac_override,-dac_read_search" "$@"
 }
 
 @test "a file that root may not read: start fails, and the guest is found and ended all the same" {

@@ -5,6 +5,7 @@
 load ../../support/node.bash
 load ../../support/guests.bash
 
+export FULL_REASONS=1
 FILES=/run/libvirt/qemu
 URI=qemu:///system
 SERVICE=http://127.0.0.1:8000
@@ -80,7 +81,7 @@ daemon() { # its pid
 
 setup() {
 	export OCF_RESOURCE_INSTANCE=guest OCF_RESKEY_config=$BATS_TEST_TMPDIR/guest.xml
-	export OCF_RESKEY_crm_feature_set=3.16.1 OCF_RESKEY_CRM_meta_interval=10000
+	export META_interval=10000
 	rm -rf /run/relevo /run/serves
 	disk=$BATS_TEST_TMPDIR/disk
 	vcpus=2
@@ -149,7 +150,7 @@ logged() { # WORDS COUNT: so often, in the system log
 @test "each way to answer is told from the others" {
 	guest_with $IDLE
 	start_guest
-	export OCF_RESKEY_probe_timeout=30s OCF_RESKEY_probe_failures=1 OCF_RESKEY_CRM_meta_timeout=90000
+	export OCF_RESKEY_probe_timeout=30s OCF_RESKEY_probe_failures=1 META_timeout=90000
 	serves() { # PROBE
 		OCF_RESKEY_probe=$1 monitor_is_silent 20 0
 	}
@@ -254,7 +255,7 @@ logged() { # WORDS COUNT: so often, in the system log
 	OCF_RESKEY_monitor_scripts='no-such-script' monitor_is 20 1 "cannot be run: No such file"
 	OCF_RESKEY_monitor_scripts='echo;touch$IFS/run/serves' monitor_is 20 1 "cannot be run"
 	[ ! -e /run/serves ]
-	export OCF_RESKEY_CRM_meta_timeout=6000
+	export META_timeout=6000
 	OCF_RESKEY_monitor_scripts=$BATS_TEST_TMPDIR/hangs monitor_is 20 1 "did not finish in time"
 	run ! pgrep -f "$BATS_TEST_TMPDIR/hangs"
 	OCF_RESKEY_monitor_scripts=$BATS_TEST_TMPDIR/bad monitor_is_silent 0 0
@@ -294,7 +295,7 @@ logged() { # WORDS COUNT: so often, in the system log
 	ip link set br0 up
 	ip addr replace 10.77.0.2/24 dev br0
 	ip route replace 10.77.0.70 dev br0
-	export OCF_RESKEY_probe=http://10.77.0.70/ OCF_RESKEY_CRM_meta_timeout=120000
+	export OCF_RESKEY_probe=http://10.77.0.70/ META_timeout=120000
 	run --separate-stderr "$DOMAIN" start
 	[ "$status" = 0 ] || fail "$stderr"
 	curl -s -m 30 -o /dev/null http://10.77.0.70/
@@ -560,8 +561,8 @@ written() { # the last word about it
 }
 
 children() { # LEVEL: of a monitor, as many lines
-	OCF_CHECK_LEVEL=$1 strace -f -qq -e trace=fork,vfork,clone,clone3,execve,connect \
-		-o "$BATS_TEST_TMPDIR/s" "$DOMAIN" monitor
+	UNDER="strace -f -qq -e trace=fork,vfork,clone,clone3,execve,connect -o $BATS_TEST_TMPDIR/s" \
+		OCF_CHECK_LEVEL=$1 "$DOMAIN" monitor
 	[ "$(grep -c . "$BATS_TEST_TMPDIR/s")" = 1 ] || fail "$(cat "$BATS_TEST_TMPDIR/s")"
 }
 
@@ -601,7 +602,7 @@ children() { # LEVEL: of a monitor, as many lines
 	start_guest
 	children 0
 	cib
-	OCF_RESKEY_CRM_meta_interval=0 run -0 "$DOMAIN" monitor
+	META_interval=0 run -0 "$DOMAIN" monitor
 	export OCF_RESKEY_autoset_utilization_cpu=false OCF_RESKEY_autoset_utilization_hv_memory=0
 	run -0 "$DOMAIN" monitor
 	until_true 20 written

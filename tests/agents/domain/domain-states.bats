@@ -5,6 +5,7 @@
 load ../../support/node.bash
 load ../../support/guests.bash
 
+export FULL_REASONS=1
 URI=qemu:///system
 # A second libvirtd, with files and a process list of its own, as another host has them.
 PEER=qemu+tcp://127.0.0.1:16510/system
@@ -25,7 +26,7 @@ daemon() { # its pid
 
 setup() {
 	export OCF_RESOURCE_INSTANCE=guest OCF_RESKEY_config=$BATS_TEST_TMPDIR/guest.xml
-	export OCF_RESKEY_crm_feature_set=3.16.1 OCF_RESKEY_CRM_meta_interval=10000
+	export META_interval=10000
 	rm -rf /run/relevo
 	disk=$BATS_TEST_TMPDIR/disk
 }
@@ -56,7 +57,7 @@ monitor_is_silent() { # CODE
 
 # After a stop that failed, heartbeat resets a node that has its guest; else another node starts it.
 heartbeat_owns() {
-	ln -sf "$DOMAIN" /etc/ha.d/resource.d/domain
+	ln -sf $AGENTS/domain /etc/ha.d/resource.d/domain
 	env -u OCF_RESKEY_config /usr/share/heartbeat/ResourceManager status "domain::$OCF_RESKEY_config"
 }
 
@@ -201,7 +202,7 @@ hold_in_save() {
 	virsh -c $URI migrate --live --unsafe --bandwidth 1 guest $PEER tcp://127.0.0.1:49152 3>&- &
 	migration=$!
 	until_true 30 on peer grep -qs "^<domstatus state='paused' reason='migration'" $FILES/guest.xml
-	OCF_RESKEY_CRM_meta_interval=0 run --separate-stderr -1 on peer "$DOMAIN" monitor
+	META_interval=0 run --separate-stderr -1 on peer "$DOMAIN" monitor
 	reason_has "is only partly here: a migration has not finished"
 	monitor_is_silent 0
 	with_timeout 30 on peer "$DOMAIN" stop
@@ -455,8 +456,8 @@ hold_in_save() {
 @test "a recurring monitor reads few files of /proc; a probe that says 7 looks at each process" {
 	guest_with $IDLE
 	start_guest
-	strace -f -qq -e trace=openat,fork,vfork,clone,clone3,execve,connect \
-		-o "$BATS_TEST_TMPDIR/s" "$DOMAIN" monitor
+	UNDER="strace -f -qq -e trace=openat,fork,vfork,clone,clone3,execve,connect -o $BATS_TEST_TMPDIR/s" \
+		"$DOMAIN" monitor
 	run grep -c '"/proc/[0-9]*/' "$BATS_TEST_TMPDIR/s"
 	[ "$output" = 2 ] || fail "$(cat "$BATS_TEST_TMPDIR/s")"
 	run -1 grep -E 'fork|clone|connect|"/proc"' "$BATS_TEST_TMPDIR/s"

@@ -5,6 +5,7 @@
 load ../../support/node.bash
 load ../../support/guests.bash
 
+export FULL_REASONS=1
 URI=qemu:///system
 TEST_URI="test+unix:///default?socket=/run/libvirt/libvirt-sock"
 ADDRESS=10.77.0.70
@@ -141,7 +142,7 @@ logged() { # WORDS
 
 @test "a guest starts with less, grows and shrinks while it runs, and sees so from inside" {
 	linux "" -e "s|<memory unit='MiB'>96|<memory unit='MiB'>160|"
-	export OCF_RESKEY_memory=128M OCF_RESKEY_CRM_meta_timeout=60000
+	export OCF_RESKEY_memory=128M META_timeout=60000
 	run -0 "$DOMAIN" start
 	until_true 60 inside_is 60000 95000
 	OCF_RESKEY_memory=160M run -0 "$DOMAIN" reload-agent
@@ -161,7 +162,7 @@ logged() { # WORDS
 	linux "<maxMemory slots='4' unit='MiB'>512</maxMemory>" \
 		-e "s|<vcpu>1</vcpu>|<vcpu current='1'>2</vcpu>|" \
 		-e "s|<model fallback='forbid'>qemu64</model>|&<numa><cell id='0' cpus='0-1' memory='96' unit='MiB'/></numa>|"
-	export OCF_RESKEY_vcpus=1 OCF_RESKEY_CRM_meta_timeout=120000
+	export OCF_RESKEY_vcpus=1 META_timeout=120000
 	run -0 "$DOMAIN" start
 	written_anew
 	full=$(inside_memory)

@@ -5,6 +5,7 @@
 load ../../support/node.bash
 load ../../support/guests.bash
 
+export FULL_REASONS=1
 TEST_URI="test+unix:///default?socket=/run/libvirt/libvirt-sock"
 TEST_UUID=6695eb01-f6a4-8304-79aa-97f2502e193f # of the guest 'test' that libvirt's test driver has
 
@@ -204,7 +205,7 @@ traced() { # LINE: of the last call
 
 @test "node_ip_attribute: a migration goes to the address that the target's node has, else to its name" {
 	export OCF_RESKEY_migration_transport=tcp OCF_RESKEY_node_ip_attribute=migration-ip
-	export OCF_RESKEY_CRM_meta_migrate_target=n2.invalid CIB_file=$BATS_TEST_TMPDIR/cib.xml
+	export META_migrate_target=n2.invalid CIB_file=$BATS_TEST_TMPDIR/cib.xml
 	bare_guest guest $UUID >"$OCF_RESKEY_config"
 	run -0 "$DOMAIN" start
 	cibadmin --empty >"$CIB_file"

@@ -10,7 +10,7 @@ load ../../support/ocft.bash
 
 XEN_HOSTS=(x1) # for xen_guest
 # A monitor of the cluster's, which knows the code for degraded: 190.
-RECURRING="OCF_RESKEY_CRM_meta_interval=10000 OCF_RESKEY_crm_feature_set=3.16"
+RECURRING="META_interval=10000"
 
 setup_file() {
 	[ "$(id -u)" = 0 ] || skip "needs root, to make namespaces"
@@ -70,7 +70,7 @@ logged() { # WORDS
 		[ "$(id_of pv)" = "$id" ]
 		[ "$(domains)" = 1 ]
 		try 0 pv monitor
-		try 0 pv monitor OCF_CHECK_LEVEL=10 OCF_RESKEY_crm_feature_set=3.16
+		try 0 pv monitor OCF_CHECK_LEVEL=10
 	SH
 	until_true 30 is_up x1 pv
 	steps x1 <<-'SH'
@@ -91,7 +91,7 @@ logged() { # WORDS
 		try 7 pvh monitor $as_xen
 		try 0 pvh start $as_xen
 		try 0 pvh start $as_xen
-		try 0 pvh monitor OCF_CHECK_LEVEL=10 OCF_RESKEY_crm_feature_set=3.16 $as_xen
+		try 0 pvh monitor OCF_CHECK_LEVEL=10 $as_xen
 	SH
 	until_true 60 is_up x1 pvh
 	steps x1 <<-'SH'
@@ -132,7 +132,7 @@ logged() { # WORDS
 	steps x1 <<-SH
 		pkill -STOP -x libvirtd
 		try 0 pv monitor $RECURRING
-		try 190 pv monitor OCF_CHECK_LEVEL=10 OCF_RESKEY_CRM_meta_timeout=20000 $RECURRING
+		try 190 pv monitor OCF_CHECK_LEVEL=10 META_timeout=20000 $RECURRING
 		said "runs, but libvirt does not answer"
 		try 0 pv stop
 		[ "\$(domains)" = 0 ]
@@ -218,9 +218,9 @@ logged() { # WORDS
 	until_true 30 is_up x1 mute
 	steps x1 <<-SH
 		begin=\$SECONDS
-		act deaf stop OCF_RESKEY_CRM_meta_timeout=30000 &
+		act deaf stop META_timeout=30000 &
 		said=/tmp/said-of-mute
-		try 0 mute stop OCF_RESKEY_shutdown_timeout=3s OCF_RESKEY_CRM_meta_timeout=300000
+		try 0 mute stop OCF_RESKEY_shutdown_timeout=3s META_timeout=300000
 		((SECONDS - begin >= 3 && SECONDS - begin <= 60)) || fail "mute: \$((SECONDS - begin)) s"
 		wait %1 || fail "deaf: \$(</tmp/said)"
 		((SECONDS - begin <= 30)) || fail "deaf: \$((SECONDS - begin)) s"
@@ -337,7 +337,7 @@ logged() { # WORDS
 		(until_true 20 pgrep -x virt && >/tmp/go) &
 		try 0 slow start
 		[ "\$(domains)" = 1 ]
-		try 0 slow monitor OCF_CHECK_LEVEL=10 OCF_RESKEY_crm_feature_set=3.16
+		try 0 slow monitor OCF_CHECK_LEVEL=10
 		try 0 slow stop OCF_RESKEY_force_stop=true
 		begin
 		(until_true 20 pgrep -x virt && >/tmp/go) &
@@ -390,16 +390,16 @@ logged() { # WORDS
 		id=\$(id_of pv)
 		pkill -STOP -x xenstored
 		for action in monitor stop; do
-			try 1 pv \$action OCF_RESKEY_CRM_meta_timeout=12000
+			try 1 pv \$action META_timeout=12000
 			said "cannot ask Xen"
 		done
 		pkill -CONT -x xenstored
 		try 0 pv monitor
-		try 0 pv monitor OCF_CHECK_LEVEL=10 OCF_RESKEY_crm_feature_set=3.16
+		try 0 pv monitor OCF_CHECK_LEVEL=10
 		[ "\$(id_of pv)" = \$id ]
 		pkill -KILL -x xenstored
 		for action in monitor stop start; do
-			try 1 pv \$action OCF_RESKEY_CRM_meta_timeout=12000
+			try 1 pv \$action META_timeout=12000
 			said "cannot ask Xen"
 		done
 	SH

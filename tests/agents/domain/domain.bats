@@ -5,6 +5,7 @@
 load ../../support/node.bash
 load ../../support/guests.bash
 
+export FULL_REASONS=1
 PEER=/usr/lib/ocf/resource.d/heartbeat/VirtualDomain
 SOCKET=/run/libvirt/libvirt-sock
 TEST_URI="test+unix:///default?socket=$SOCKET"
@@ -121,7 +122,7 @@ qemu_pid() {
 	ip route replace 10.77.0.70 dev br0
 	run -0 "$DOMAIN" start
 	until_true 60 curl -s -m 1 -o /dev/null http://10.77.0.70/
-	OCF_RESOURCE_INSTANCE=guest OCF_RESKEY_CRM_meta_timeout=120000 run -0 "$DOMAIN" stop
+	OCF_RESOURCE_INSTANCE=guest META_timeout=120000 run -0 "$DOMAIN" stop
 	[ -z "$(qemu_pid)" ]
 	until_true 10 grep -qa "domain(guest).*guest 'guest' has shut down" /var/log/messages
 	ip link del br0
@@ -156,7 +157,7 @@ qemu_pid() {
 	run -0 "$DOMAIN" start
 	unset OCF_RESKEY_config
 	OCF_RESKEY_force_stop=perhaps run -0 "$DOMAIN" monitor
-	OCF_RESKEY_CRM_meta_timeout=5000 run -0 "$DOMAIN" stop
+	META_timeout=5000 run -0 "$DOMAIN" stop
 	[ -z "$(qemu_pid)" ]
 }
 
@@ -574,8 +575,8 @@ is_at_start() { # libvirtd has written the guest's file, and is kept there
 @test "the recurring monitor starts no child and asks nobody" {
 	deaf_xml guest "$UUID" >"$OCF_RESKEY_config"
 	run -0 "$DOMAIN" start
-	OCF_RESKEY_CRM_meta_interval=10000 run -0 strace -f -qq \
-		-e trace=fork,vfork,clone,clone3,execve,connect -o "$BATS_TEST_TMPDIR/s" "$DOMAIN" monitor
+	UNDER="strace -f -qq -e trace=fork,vfork,clone,clone3,execve,connect -o $BATS_TEST_TMPDIR/s" \
+		META_interval=10000 run -0 "$DOMAIN" monitor
 	[ "$(grep -c . "$BATS_TEST_TMPDIR/s")" = 1 ] || fail "$(cat "$BATS_TEST_TMPDIR/s")"
 }
 
@@ -600,7 +601,7 @@ is_at_start() { # libvirtd has written the guest's file, and is kept there
 # bats test_tags=slow
 @test "ocf-tester passes it, with libvirt's test driver" {
 	test_xml >"$OCF_RESKEY_config"
-	run ocf-tester -n guest -o "config=$OCF_RESKEY_config" -o "hypervisor=$TEST_URI" "$DOMAIN"
+	run ocf-tester -n guest -o "config=$OCF_RESKEY_config" -o "hypervisor=$TEST_URI" $AGENTS/domain
 	[ "$status" = 0 ] || fail "$output"
 	[[ $output == *"passed all tests"* ]]
 }
@@ -608,7 +609,7 @@ is_at_start() { # libvirtd has written the guest's file, and is kept there
 # bats test_tags=night
 @test "ocf-tester passes it, with qemu" {
 	deaf_xml guest "$UUID" >"$OCF_RESKEY_config"
-	run ocf-tester -n guest -o "config=$OCF_RESKEY_config" -o force_stop=true "$DOMAIN"
+	run ocf-tester -n guest -o "config=$OCF_RESKEY_config" -o force_stop=true $AGENTS/domain
 	[ "$status" = 0 ] || fail "$output"
 	[[ $output == *"passed all tests"* ]]
 	[ -z "$(qemu_pid)" ]

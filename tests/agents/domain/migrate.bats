@@ -5,6 +5,7 @@
 load ../../support/node.bash
 load ../../support/guests.bash
 
+export FULL_REASONS=1
 A=qemu+tcp://127.0.0.1:16509/system
 B=qemu+tcp://127.0.0.1:16510/system
 
@@ -21,8 +22,8 @@ teardown_file() {
 
 setup() {
 	export OCF_RESOURCE_INSTANCE=guest OCF_RESKEY_config=$BATS_TEST_TMPDIR/guest.xml
-	export OCF_RESKEY_crm_feature_set=3.16.1 OCF_RESKEY_CRM_meta_interval=10000
-	export OCF_RESKEY_CRM_meta_migrate_source=a OCF_RESKEY_CRM_meta_migrate_target=b
+	export META_interval=10000
+	export META_migrate_source=a META_migrate_target=b
 	export OCF_RESKEY_remoteuri=$B OCF_RESKEY_migrateuri=tcp://127.0.0.1
 	export OCF_RESKEY_migrate_options=--unsafe
 	export OCF_TRACE_RA=1 OCF_TRACE_FILE=$BATS_TEST_TMPDIR/trace
@@ -258,7 +259,7 @@ write_certificates() {
 	run --separate-stderr -1 on a "$DOMAIN" migrate_to
 	reason_has "it does not run here"
 	for target in '' 'a/b' 'a@b'; do
-		OCF_RESKEY_CRM_meta_migrate_target=$target run --separate-stderr -2 on a "$DOMAIN" migrate_to
+		META_migrate_target=$target run --separate-stderr -2 on a "$DOMAIN" migrate_to
 		reason_has "no target node is given"
 	done
 }
@@ -299,7 +300,7 @@ s = socket.create_server(("127.0.0.1", 16598)); time.sleep(600)' 3>&- &
 		}
 	NFT
 	migrate_fails 20 "port 49152 of '127.0.0.1', for the guest's data, cannot be reached: nothing answers"
-	OCF_RESKEY_migrateuri=tcp://%n:49200 OCF_RESKEY_CRM_meta_migrate_target=127.0.0.1 \
+	OCF_RESKEY_migrateuri=tcp://%n:49200 META_migrate_target=127.0.0.1 \
 		migrate_fails 20 "port 49200 of '127.0.0.1', for the guest's data, cannot be reached: No route"
 	nft delete table inet block
 	[ "$(qemus_on b)" = 0 ]
@@ -492,7 +493,7 @@ start_weak_link() { # CALL|ANSWER
 			on a pkill -KILL -f 'domain migrate_t[o]'
 			wait $! || true
 			run -0 on a "$DOMAIN" monitor
-			OCF_RESKEY_CRM_meta_interval=0 with_timeout 30 on a "$DOMAIN" monitor
+			META_interval=0 with_timeout 30 on a "$DOMAIN" monitor
 			[ "$status" = 0 ] || fail "$stderr"
 			until_true 20 runs_only_on a
 			virsh -c $A domjobinfo guest | grep -q 'None'
@@ -565,7 +566,7 @@ under_way() {
 	daemon a CONT
 	[ "$status" = 1 ] || fail "$status: $stderr"
 	reason_has "libvirt does not answer, so that the migration cannot be aborted and may continue"
-	OCF_RESKEY_CRM_meta_interval=0 run -0 on a "$DOMAIN" monitor
+	META_interval=0 run -0 on a "$DOMAIN" monitor
 	until_true 20 runs_only_on a
 }
 
@@ -608,7 +609,7 @@ print('relevo-state 1', 'window=guest\ttarget\tb\t/etc/drbd.conf\tCr0', f'until=
 	on a [ ! -e /run/relevo/window-guest ]
 	on a grep -qx 'mirrors=r0 r1' /run/relevo/domain-guest
 	write_journal
-	OCF_RESKEY_CRM_meta_interval=0 run -0 on a "$DOMAIN" monitor
+	META_interval=0 run -0 on a "$DOMAIN" monitor
 	on a [ -e /run/relevo/window-guest ]
 	end_guest a
 	on a [ ! -e /run/relevo/window-guest ]

@@ -12,12 +12,12 @@ HANDLER=/usr/lib/drbd/mirror-fence-peer
 CONSTRAINT=drbd-fence-by-handler-r0-m0
 CONSUMER=/usr/lib/ocf/resource.d/test/consumer
 HAND="OCF_RESKEY_drbd_resource=r0 OCF_RESKEY_drbdconf=/var/log/drbd.conf OCF_RESOURCE_INSTANCE=r0"
-PACEMAKER="$HAND OCF_RESKEY_crm_feature_set=3.16.2 OCF_RESKEY_CRM_meta_timeout=15000"
-PLAIN="$PACEMAKER OCF_RESKEY_role_by=consumer OCF_RESKEY_CRM_meta_clone_max=2 OCF_RESKEY_wfc_timeout=0"
-RECURRING="$PLAIN OCF_RESKEY_CRM_meta_interval=10000"
-STARTING="$PLAIN OCF_RESKEY_CRM_meta_notify_type=pre OCF_RESKEY_CRM_meta_notify_operation=start"
-TWO="$PACEMAKER OCF_RESKEY_CRM_meta_clone_max=2 OCF_RESKEY_CRM_meta_promoted_max=2
-	OCF_RESKEY_CRM_meta_notify=true OCF_RESKEY_CRM_meta_interval=10000"
+PACEMAKER="$HAND META_timeout=15000 FULL_REASONS=1"
+PLAIN="$PACEMAKER OCF_RESKEY_role_by=consumer META_clone_max=2 OCF_RESKEY_wfc_timeout=0"
+RECURRING="$PLAIN META_interval=10000"
+STARTING="$PLAIN META_notify=true META_notify_type=pre META_notify_operation=start"
+TWO="$PACEMAKER META_clone_max=2 META_promoted_max=2
+	META_notify=true META_interval=10000"
 
 setup_file() {
 	export STATE=$BATS_FILE_TMPDIR/state
@@ -59,8 +59,12 @@ call_is() {
 	[ "$status" = "$2" ] || fail "${*:3}: $status, not $2: $stderr"
 }
 
+agent_for() { # "VARIABLES": Pacemaker's, or those of a call by hand
+	if [[ $1 == *META_* ]]; then echo "$AS_PACEMAKER/mirror"; else echo $AGENTS/mirror; fi
+}
+
 mirror_is() { # CODE NODE "VARIABLES" ACTION
-	call_is $AGENTS/mirror "$@"
+	call_is "$(agent_for "$3")" "$@"
 }
 
 consumer_is() { # CODE NODE ACTION ["VARIABLES"]
@@ -70,7 +74,7 @@ consumer_is() { # CODE NODE ACTION ["VARIABLES"]
 ends_with() { # CODE NODE "VARIABLES" ACTION
 	local code=0
 	# shellcheck disable=SC2086 # a list
-	lab run "$2" env $3 $AGENTS/mirror "$4" 2>/dev/null || code=$?
+	lab run "$2" env $3 "$(agent_for "$3")" "$4" 2>/dev/null || code=$?
 	[ $code = "$1" ]
 }
 
@@ -90,7 +94,7 @@ cluster_says() { # NODE WORDS
 		echo "on a { address $REPLICATION.1:7799; } on b { address $REPLICATION.2:7799; } }"
 	} >"$STATE/log/a/many.conf"
 	many="$PLAIN OCF_RESKEY_drbd_resource=many OCF_RESKEY_drbdconf=/var/log/many.conf
-		OCF_RESOURCE_INSTANCE=many OCF_RESKEY_CRM_meta_timeout=120000"
+		OCF_RESOURCE_INSTANCE=many META_timeout=120000"
 	lab run a drbdadm -c /var/log/many.conf create-md --force many
 	mirror_is 0 a "$many" start
 	[ "$(lab run a drbdsetup events2 --now --statistics many | wc -c)" -gt 8448 ]
@@ -103,7 +107,7 @@ cluster_says() { # NODE WORDS
 }
 
 @test "a plain clone's instance starts without notify, and refuses a role with what to do" {
-	mirror_is 6 a "$PLAIN OCF_RESKEY_CRM_meta_promoted_max=1" start
+	mirror_is 6 a "$PLAIN META_promoted_max=1" start
 	reason_has "with role_by=consumer the clone must not be promotable"
 	mirror_is 6 a "$PLAIN OCF_RESKEY_role_by=nobody" start
 	for node in a b; do
@@ -126,7 +130,7 @@ cluster_says() { # NODE WORDS
 	for node in a b; do
 		mirror_is 0 $node "$PLAIN" monitor
 		mirror_is 0 $node "$RECURRING" monitor
-		mirror_is 0 $node "$PLAIN OCF_RESKEY_CRM_meta_notify_type=post" notify
+		mirror_is 0 $node "$PLAIN META_notify=true META_notify_type=post" notify
 		run ! lab run a crm_attribute --promotion=r0 --node $node --query --quiet
 	done
 	mirror_is 0 a "$PLAIN" start
@@ -239,7 +243,7 @@ split_brains() { # NODE: how often it has met one
 @test "two primaries: only if DRBD allows them, of two nodes, and not out of each other's sight" {
 	mirror_is 2 a "$TWO" start
 	reason_has "does not set allow-two-primaries"
-	mirror_is 6 a "$TWO OCF_RESKEY_CRM_meta_clone_max=3" start
+	mirror_is 6 a "$TWO META_clone_max=3" start
 	reason_has "clone-max must be 2"
 	configure "" "allow-two-primaries yes;"
 	for node in a b; do

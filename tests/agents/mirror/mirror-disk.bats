@@ -8,8 +8,8 @@ load ../../support/drbd.bash
 
 REPLICATION=10.114.1
 RECURRING="OCF_RESKEY_drbd_resource=r0 OCF_RESKEY_drbdconf=/var/log/drbd.conf
-	OCF_RESOURCE_INSTANCE=r0 OCF_RESKEY_crm_feature_set=3.16.2 OCF_RESKEY_wfc_timeout=0
-	OCF_RESKEY_CRM_meta_interval=10000"
+	OCF_RESOURCE_INSTANCE=r0 FULL_REASONS=1 OCF_RESKEY_wfc_timeout=0
+	META_clone_max=2 META_promoted_max=1 META_notify=true META_interval=10000"
 
 setup_file() {
 	export STATE=$BATS_FILE_TMPDIR/state
@@ -30,7 +30,7 @@ teardown_file() {
 
 mirror() { # NODE ACTION
 	# shellcheck disable=SC2086 # a list
-	lab run "$1" env $RECURRING $AGENTS/mirror "$2"
+	lab run "$1" env $RECURRING "$AS_PACEMAKER/mirror" "$2"
 }
 
 ends_with() { # CODE NODE
@@ -125,7 +125,7 @@ only_copy() { # NODE
 	until_true 30 says a 'cs:SyncTarget ro:Primary/Secondary ds:Inconsistent/UpToDate'
 	is 190 b "synchronises 'peer'"
 	until_true 30 only_copy b
-	lab run b env OCF_RESKEY_CRM_meta_timeout=20000 $RECURRING $AGENTS/mirror stop
+	lab run b env META_timeout=20000 $RECURRING "$AS_PACEMAKER/mirror" stop
 	says a 'cs:SyncTarget ro:Primary/Secondary'
 	write_to a on
 	lab run a drbdadm -c /var/log/drbd.conf disk-options --resync-rate=100M r0

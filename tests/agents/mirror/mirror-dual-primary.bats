@@ -10,13 +10,13 @@ load ../../support/drbd.bash
 ROOT=$TESTS/..
 UUID=7d2f6c11-9a0b-4b7e-8c52-3a5d8c1a7b09
 ADDRESS=$NETWORK.150
-DOMAIN=$AGENTS/domain
+DOMAIN=$AS_PACEMAKER/domain
 GUEST="OCF_RESOURCE_INSTANCE=vm OCF_RESKEY_config=/var/log/vm.xml OCF_RESKEY_mirrors='r0 r1'
 	OCF_RESKEY_drbdconf=/var/log/drbd.conf
-	OCF_RESKEY_migration_transport=tcp OCF_RESKEY_crm_feature_set=3.16.2
+	OCF_RESKEY_migration_transport=tcp FULL_REASONS=1
 	OCF_RESKEY_shutdown_timeout=5 OCF_RESKEY_autoset_utilization_cpu=false
 	OCF_RESKEY_autoset_utilization_host_memory=false OCF_RESKEY_autoset_utilization_hv_memory=false
-	OCF_RESKEY_CRM_meta_migrate_source=a OCF_RESKEY_CRM_meta_migrate_target=b"
+	META_migrate_source=a META_migrate_target=b"
 
 mirrors() { # DRBD's configuration of both
 	local handler=/usr/lib/drbd/mirror-fence-peer number
@@ -113,7 +113,7 @@ ringd_is_ready() {
 # PROGRAM's exit CODE on NODE: guest_is CODE NODE ACTION ["VARIABLES"]
 guest_is() {
 	run --separate-stderr lab run "$2" sh -c "env $(tr '\n\t' '  ' <<<"$GUEST") \
-		OCF_RESKEY_CRM_meta_timeout=${SECONDS_GIVEN-120}000 ${4-} $DOMAIN $3"
+		META_timeout=${SECONDS_GIVEN-120}000 ${4-} $DOMAIN $3"
 	[ "$status" = "$1" ] || fail "${*:2}: $status, not $1: $stderr"
 }
 
@@ -249,7 +249,7 @@ reloads_with() { # COMMANDS
 }
 
 @test "a mirror that a reload could not give the guest: monitors say so, and try again" {
-	local recurring=OCF_RESKEY_CRM_meta_interval=10000
+	local recurring=META_interval=10000
 	reloads_with 'echo "refused for the test" >&2; exit 10'
 	SECONDS_GIVEN=20 guest_is 190 a monitor $recurring
 	reason_has "has not applied its new list of DRBD resources"
@@ -299,7 +299,7 @@ reloads_with() { # COMMANDS
 	guest_is 0 a stop
 	goes_on b
 	[ "$(stamp_count b)" -gt "$before" ]
-	guest_is 0 b migrate_to "OCF_RESKEY_CRM_meta_migrate_target=a"
+	guest_is 0 b migrate_to "META_migrate_target=a"
 	guest_is 0 a migrate_from
 	goes_on a
 	ready
@@ -361,7 +361,7 @@ refused() { # WORDS: and it goes on here, with nothing left open
 
 @test "the replication link cut as the target opens its end: a stop there is not held up" {
 	breaks b drbdsetup "primary 0" "touch /run/held; until [ -e /run/go ]; do sleep 0.1; done"
-	lab run a sh -c "env $(tr '\n\t' '  ' <<<"$GUEST") OCF_RESKEY_CRM_meta_timeout=120000 \
+	lab run a sh -c "env $(tr '\n\t' '  ' <<<"$GUEST") META_timeout=120000 \
 		setsid $DOMAIN migrate_to >/var/log/migrate 2>&1 </dev/null & echo \$! >/run/agent"
 	until_true 30 lab run b test -e /run/held
 	lab cut b replication
@@ -382,7 +382,7 @@ refused() { # WORDS: and it goes on here, with nothing left open
 
 @test "the replication link cut as the guest arrives: the target goes on with it" {
 	breaks a drbdsetup "secondary 0" "touch /run/leaves; until [ -e /run/left ]; do sleep 0.1; done"
-	lab run a sh -c "env $(tr '\n\t' '  ' <<<"$GUEST") OCF_RESKEY_CRM_meta_timeout=120000 \
+	lab run a sh -c "env $(tr '\n\t' '  ' <<<"$GUEST") META_timeout=120000 \
 		setsid $DOMAIN migrate_to >/var/log/migrate 2>&1 </dev/null & echo \$! >/run/agent"
 	until_true 60 lab run a test -e /run/leaves
 	lab cut b replication
@@ -396,7 +396,7 @@ refused() { # WORDS: and it goes on here, with nothing left open
 	goes_on b
 	lab heal b replication
 	until_true 120 is_closed b
-	guest_is 0 b migrate_to "OCF_RESKEY_CRM_meta_migrate_target=a"
+	guest_is 0 b migrate_to "META_migrate_target=a"
 	guest_is 0 a migrate_from
 	guest_is 0 b stop
 	until_true 60 ready
@@ -418,7 +418,7 @@ both_primary() {
 # In the middle of a slow migration: its agent's pid on a is in /run/agent.
 begin_slowly() {
 	lab run a sh -c "env $(tr '\n\t' '  ' <<<"$GUEST") OCF_RESKEY_migration_speed=1 \
-		OCF_RESKEY_CRM_meta_timeout=${1-120}000 setsid $DOMAIN migrate_to \
+		META_timeout=${1-120}000 setsid $DOMAIN migrate_to \
 		>/var/log/migrate 2>&1 </dev/null & echo \$! >/run/agent"
 	until_true 30 both_primary
 	until_true 30 is_at_both
@@ -434,7 +434,7 @@ agent_is_gone() {
 
 @test "an agent that is killed in the middle: the next probe ends it, and the window is closed on both sides" {
 	begin_slowly
-	guest_is 0 b monitor "OCF_RESKEY_CRM_meta_interval=10000" || true # half of it is there
+	guest_is 0 b monitor "META_interval=10000" || true # half of it is there
 	lab run a sh -c 'kill -KILL -$(cat /run/agent)'
 	until_true 10 agent_is_gone
 	guest_is 0 a monitor # a probe

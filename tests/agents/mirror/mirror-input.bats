@@ -9,10 +9,10 @@ load ../../support/node.bash
 
 LAB=$TESTS/lab/lab
 LOG=/var/log # in the node; outside it is $HERE
-AGENT="$AGENTS/mirror"
-CALL="OCF_RESKEY_drbd_resource=r0 OCF_RESOURCE_INSTANCE=r0 OCF_RESKEY_crm_feature_set=3.16.2
-	OCF_RESKEY_drbdconf=$LOG/good.conf OCF_RESKEY_wfc_timeout=0"
-CLONE="OCF_RESKEY_CRM_meta_clone_max=2 OCF_RESKEY_CRM_meta_notify=true"
+AGENT=$AS_PACEMAKER/mirror
+CALL="OCF_RESKEY_drbd_resource=r0 OCF_RESOURCE_INSTANCE=r0 FULL_REASONS=1
+	OCF_RESKEY_drbdconf=$LOG/good.conf OCF_RESKEY_wfc_timeout=0
+	META_clone_max=2 META_promoted_max=1 META_notify=true"
 
 setup_file() {
 	export STATE=$BATS_FILE_TMPDIR/state
@@ -118,7 +118,7 @@ named() {
 	refused 5 "give an absolute path" OCF_RESKEY_drbdconf=drbd.conf
 	lab run a mkfifo /run/fifo
 	refused 1 "drbdadm: it did not finish in time" OCF_RESKEY_drbdconf=/run/fifo \
-		OCF_RESKEY_CRM_meta_timeout=6000
+		META_timeout=6000
 }
 
 @test "a disk that is not there, is in use, has no metadata or is too small" {
@@ -169,7 +169,9 @@ named() {
 }
 
 @test "the clone's meta attributes, under old names and new" {
-	local meta=OCF_RESKEY_CRM_meta_
+	# These are also the environments of other Pacemaker releases, so the test makes its own.
+	local AGENT=$AGENTS/mirror meta=OCF_RESKEY_CRM_meta_
+	local CALL="$CALL OCF_RESKEY_crm_feature_set=3.16.2" CLONE="${meta}clone_max=2 ${meta}notify=true"
 	# shellcheck disable=SC2086 # a list
 	{
 		refused 6 "notify=true" ${meta}clone_max=2
@@ -218,7 +220,7 @@ named() {
 	[ "$code $status" = "0 6" ] || [ "$code $status" = "6 0" ]
 	lab run a flock /run/relevo/mirror-of-r0.lock sleep 1000 3>&- &
 	until_true 20 lab run a pgrep -x sleep
-	is 1 start "another start is still running" OCF_RESKEY_CRM_meta_timeout=6000
+	is 1 start "another start is still running" META_timeout=6000
 	lab run a pkill -x sleep
 	wait $! || true
 }
@@ -226,7 +228,7 @@ named() {
 @test "start waits as wfc_timeout says, in all of its forms" {
 	local begin
 	for form in 0 no 30x -1 infinite; do # else it waited for what is left of 240 s
-		is 0 start - OCF_RESKEY_wfc_timeout=$form OCF_RESKEY_CRM_meta_timeout=240000
+		is 0 start - OCF_RESKEY_wfc_timeout=$form META_timeout=240000
 		is 0 stop -
 	done
 	for form in 3 3s 3000ms; do
@@ -288,8 +290,7 @@ FAKED=PATH=/run/fake:/usr/sbin:/usr/bin:/sbin:/bin
 		echo "State change failed: (-2) Need access to UpToDate data" >&2
 		exit 17
 	fi'
-	is 1 promote "Need access to UpToDate data" \
-		env -u OCF_RESKEY_crm_feature_set OCF_RESKEY_promote_alone=yes $FAKED
+	AGENT=$AGENTS/mirror is 1 promote "Need access to UpToDate data" OCF_RESKEY_promote_alone=yes $FAKED
 	[ "$(lab run a cat /run/fake/tries | wc -l)" = 1 ]
 }
 
@@ -303,14 +304,14 @@ FAKED=PATH=/run/fake:/usr/sbin:/usr/bin:/sbin:/bin
 		exit 11
 	fi'
 	is 1 demote "cannot demote DRBD resource 'r0': it is held open by the kernel" $FAKED \
-		OCF_RESKEY_CRM_meta_timeout=6000
+		META_timeout=6000
 }
 
 @test "a tool that cannot be killed is left behind, and no second one is started beside it" {
 	is 0 start -
 	lab run a sh -c 'drbdsetup primary 0 --force; drbdsetup suspend-io 0'
 	fake_drbdsetup 'exec dd if=/dev/zero of=/dev/drbd0 bs=4096 count=1 oflag=direct'
-	is 1 monitor "drbdsetup: it hangs and cannot be killed" $FAKED OCF_RESKEY_CRM_meta_timeout=6000
+	is 1 monitor "drbdsetup: it hangs and cannot be killed" $FAKED META_timeout=6000
 	is 1 monitor "drbdsetup: an earlier one hangs and cannot be killed" $FAKED
 	[ "$(lab run a pgrep -cx dd)" = 1 ]
 	lab run a drbdsetup resume-io 0
@@ -341,7 +342,7 @@ FAKED=PATH=/run/fake:/usr/sbin:/usr/bin:/sbin:/bin
 	for garbage in 'head -c 3000 /dev/urandom' 'head -c 9000 /dev/zero' true \
 		'printf "relevo-state 1\nresource=r0\nminors=-1 99999999 x\nsince=no\n"'; do
 		lab run a sh -c "$garbage >$state"
-		is 190 monitor "mirror 'r0'" OCF_RESKEY_CRM_meta_interval=10000
+		is 190 monitor "mirror 'r0'" META_interval=10000
 		lab run a sh -c "$garbage >$state"
 		is 0 demote -
 	done
@@ -362,17 +363,17 @@ FAKED=PATH=/run/fake:/usr/sbin:/usr/bin:/sbin:/bin
 	local outdates="OCF_RESKEY_stop_outdates_secondary=true"
 	is 0 start -
 	lab run a sh -c 'drbdsetup primary 0 --force; drbdsetup secondary 0'
-	is 0 stop - $outdates OCF_RESKEY_CRM_meta_notify_master_uname=a
+	is 0 stop - $outdates META_notify_promoted_uname=a
 	is 0 start -
 	lab run a grep -q ' ds:UpToDate/' /proc/drbd
-	is 0 stop - OCF_RESKEY_CRM_meta_notify_master_uname=b
+	is 0 stop - META_notify_promoted_uname=b
 	is 0 start -
 	lab run a grep -q ' ds:UpToDate/' /proc/drbd
-	is 0 stop - $outdates OCF_RESKEY_CRM_meta_notify_master_uname=b
+	is 0 stop - $outdates META_notify_promoted_uname=b
 	is 0 start -
 	lab run a grep -q ' ds:Outdated/' /proc/drbd
 	lab run a sh -c 'drbdsetup primary 0 --force; drbdsetup secondary 0'
-	is 0 notify - $outdates OCF_RESKEY_CRM_meta_notify_promoted_uname=b \
-		OCF_RESKEY_CRM_meta_notify_type=post OCF_RESKEY_CRM_meta_notify_operation=promote
+	is 0 notify - $outdates META_notify_promoted_uname=b \
+		META_notify_type=post META_notify_operation=promote
 	lab run a grep -q ' ds:Outdated/' /proc/drbd
 }

@@ -12,7 +12,7 @@ load ../../support/drbd9.bash
 STORIES=$TESTS/fakes/three-nodes
 RECORDED=$TESTS/recorded/drbd9
 export DRBD_NOW=$BATS_TEST_TMPDIR/now
-HURRY=OCF_RESKEY_CRM_meta_timeout=5000 # for what fails only once its time is over
+HURRY=META_timeout=5000 # for what fails only once its time is over
 
 setup() {
 	mkdir -p "$BATS_TEST_TMPDIR/bin"
@@ -43,9 +43,9 @@ agent() {
 	export DRBD_NODE="$1" OCF_RESOURCE_INSTANCE=r0 OCF_RESKEY_drbd_resource=r0 \
 		OCF_RESKEY_drbdconf=/dev/null OCF_RESKEY_diskless="${DISKLESS-tiebreaker}" \
 		OCF_RESKEY_fail_promote_early_if_peer_primary=true OCF_RESKEY_wfc_timeout=0 \
-		OCF_RESKEY_crm_feature_set=3.16.2 OCF_RESKEY_CRM_meta_timeout=20000 \
-		OCF_RESKEY_CRM_meta_clone_max=3 OCF_RESKEY_CRM_meta_notify=true "${@:3}"
-	exec $AGENTS/mirror "$2"
+		FULL_REASONS=1 META_timeout=20000 \
+		META_clone_max=3 META_promoted_max=1 META_notify=true "${@:3}"
+	exec "$AS_PACEMAKER/mirror" "$2"
 }
 
 # Calls it.
@@ -138,7 +138,7 @@ in_drbd9() {
 	names=$(declare -F | cut -d ' ' -f 3)
 	# shellcheck disable=SC2086 # a list
 	export -f $names
-	export AGENTS STORIES RECORDED HURRY
+	export AS_PACEMAKER STORIES RECORDED HURRY
 	with_drbd9 a bash -ec "$*"
 }
 
@@ -239,7 +239,7 @@ live() {
 	is 0 - a monitor
 	is 0 - a promote
 	is 8 - a monitor
-	is 0 - a notify OCF_RESKEY_CRM_meta_notify_type=post OCF_RESKEY_CRM_meta_notify_operation=promote
+	is 0 - a notify META_notify_type=post META_notify_operation=promote
 	is 0 - a demote
 	is 0 - a monitor
 	is 0 - a stop
@@ -360,10 +360,10 @@ tell_scores() {
 tell_stranded() {
 	forget
 	echo "bc PU- SUq SDq" >"$DRBD_NOW"
-	act a monitor OCF_RESKEY_CRM_meta_on_node=a
+	act a monitor META_on_node=a
 	until_true 20 grep -q "master-r0 .*--update 10000" "$BATS_TEST_TMPDIR/told"
 	fake attrd_updater <<<"echo 'name=\"master-r0\" host=\"b\" value=\"1000\"'"
-	act a monitor OCF_RESKEY_CRM_meta_on_node=a
+	act a monitor META_on_node=a
 	until_true 20 grep -q "master-r0 .*--delete" "$BATS_TEST_TMPDIR/told"
 }
 

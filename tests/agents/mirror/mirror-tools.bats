@@ -6,6 +6,8 @@
 load ../../support/node.bash
 load ../../support/drbd9.bash
 
+CLONE="META_clone_max=2 META_promoted_max=1 META_notify=true FULL_REASONS=1"
+
 names() { # AGENT
 	OCF_ROOT=/usr/lib/ocf "/usr/lib/ocf/resource.d/$1" meta-data |
 		xmllint --nonet --xpath '//parameter/@name' - | sort
@@ -37,7 +39,7 @@ started() { # [VARIABLE...]
 # An action on a mirror that is up.
 act() { # ACTION
 	with_drbd9 a env OCF_RESKEY_drbd_resource=r0 OCF_RESOURCE_INSTANCE=r0 OCF_RESKEY_drbdconf=/dev/null \
-		OCF_RESKEY_crm_feature_set=3.16.2 OCF_RESKEY_CRM_meta_timeout=6000 $AGENTS/mirror "$1"
+		$CLONE META_timeout=6000 "$AS_PACEMAKER/mirror" "$1"
 }
 
 @test "DRBD 9: a mirror is found among a hundred others, whose events take 60 KiB" {
@@ -96,7 +98,7 @@ fake_secondary() { # PEER'S CONNECTION:ROLE DISK [LINES OF EVENTS]
 
 stop_within() { # MS
 	with_drbd9 a env OCF_RESKEY_drbd_resource=r0 OCF_RESOURCE_INSTANCE=r0 OCF_RESKEY_drbdconf=/dev/null \
-		OCF_RESKEY_crm_feature_set=3.16.2 OCF_RESKEY_CRM_meta_timeout="$1" $AGENTS/mirror stop 3>&-
+		$CLONE META_timeout="$1" "$AS_PACEMAKER/mirror" stop 3>&-
 }
 
 # The agent waits for up to half of its time before it leaves a mirror up. The rest is for a busy machine.

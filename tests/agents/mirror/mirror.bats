@@ -8,8 +8,8 @@ load ../../support/drbd.bash
 REPLICATION=10.98.1
 # What an agent gets from pacemaker; the names of nodes are those of the lab.
 HAND="OCF_RESKEY_drbd_resource=r0 OCF_RESKEY_drbdconf=/var/log/drbd.conf OCF_RESOURCE_INSTANCE=r0"
-PACEMAKER="$HAND OCF_RESKEY_crm_feature_set=3.16.2"
-RECURRING="$PACEMAKER OCF_RESKEY_CRM_meta_interval=10000"
+PACEMAKER="$HAND META_clone_max=2 META_promoted_max=1 META_notify=true FULL_REASONS=1"
+RECURRING="$PACEMAKER META_interval=10000"
 
 setup_file() {
 	export STATE=$BATS_FILE_TMPDIR/state
@@ -24,8 +24,10 @@ teardown_file() {
 
 # Calls the agent in a node: mirror NODE "VARIABLES" ACTION
 mirror() {
+	local agent=$AGENTS/mirror # by hand
+	[[ $2 != *META_* ]] || agent=$AS_PACEMAKER/mirror
 	# shellcheck disable=SC2086 # a list
-	lab run "$1" env $2 $AGENTS/mirror "$3"
+	lab run "$1" env $2 "$agent" "$3"
 }
 
 # The same, and it must end with this code: mirror_is CODE NODE "VARIABLES" ACTION
@@ -85,7 +87,7 @@ start_both() {
 	reason_has "'nobody' not defined"
 	mirror_is 5 a "$PACEMAKER OCF_RESKEY_require_drbd_module_version_ge=9.0.0" start
 	reason_has "module is 8.4.11"
-	mirror_is 6 a "$PACEMAKER OCF_RESKEY_CRM_meta_clone_max=2" start
+	mirror_is 6 a "$PACEMAKER META_notify=false" start
 	reason_has "notify=true"
 	for name in all ../r0 -r0 "$(printf 'r%.0s' {1..200})"; do
 		mirror_is 6 a "$PACEMAKER OCF_RESKEY_drbd_resource=$name" start
@@ -122,10 +124,10 @@ start_both() {
 	done
 	says a 'ro:Primary/Secondary'
 	mirror_is 0 b "$RECURRING" monitor
-	mirror_is 1 b "$PACEMAKER OCF_RESKEY_CRM_meta_timeout=900000
+	mirror_is 1 b "$PACEMAKER META_timeout=900000
 		OCF_RESKEY_fail_promote_early_if_peer_primary=yes" promote # else it would try that long
 	reason_has "the peer is primary"
-	mirror_is 1 b "$PACEMAKER OCF_RESKEY_CRM_meta_timeout=6000" promote
+	mirror_is 1 b "$PACEMAKER META_timeout=6000" promote
 	says b 'ro:Secondary/Primary'
 	for _ in 1 2; do
 		mirror_is 0 a "$PACEMAKER" demote
@@ -152,7 +154,7 @@ waits() { # NODE WORDS
 	until_true 20 score_is a 10000
 	lab run a crm_attribute --promotion=r0 --lifetime reboot --delete
 	mirror a "$RECURRING" monitor # nothing has changed for it
-	mirror a "$PACEMAKER OCF_RESKEY_CRM_meta_notify_type=post" notify
+	mirror a "$PACEMAKER META_notify_type=post" notify
 	until_true 20 score_is a 10000
 	lab run a crm_attribute --promotion=r0 --lifetime reboot --delete
 	mirror a "$PACEMAKER" monitor
@@ -169,13 +171,13 @@ waits() { # NODE WORDS
 @test "a primary peer that the cluster does not know of takes the score away, if that is wanted" {
 	mirror a "$PACEMAKER" promote
 	unless="OCF_RESKEY_remove_master_score_if_peer_primary=unexpected"
-	notified="$PACEMAKER $unless OCF_RESKEY_CRM_meta_notify_type=post"
-	mirror b "$notified OCF_RESKEY_CRM_meta_notify_promoted_uname=b" notify
+	notified="$PACEMAKER $unless META_notify_type=post"
+	mirror b "$notified META_notify_promoted_uname=b" notify
 	until_true 20 score_is b ""
-	mirror b "$notified OCF_RESKEY_CRM_meta_notify_promoted_uname=a" notify
+	mirror b "$notified META_notify_promoted_uname=a" notify
 	until_true 20 score_is b 10000
 	mirror b "$RECURRING $unless" monitor # which has no notification to look at
-	mirror b "$notified OCF_RESKEY_CRM_meta_notify_promoted_uname=b" notify
+	mirror b "$notified META_notify_promoted_uname=b" notify
 	until_true 20 score_is b ""
 	mirror b "$RECURRING" monitor
 	until_true 20 score_is b 10000
@@ -184,11 +186,11 @@ waits() { # NODE WORDS
 # bats test_tags=night
 @test "a score is not told while this node is to be promoted, but after it" {
 	lab run a crm_attribute --promotion=r0 --lifetime reboot --delete
-	notified="$PACEMAKER OCF_RESKEY_CRM_meta_notify_promote_uname=a OCF_RESKEY_CRM_meta_notify_type=post"
-	lab run a strace -f -o /var/log/strace -e trace=fork,vfork,clone,clone3 \
-		env $notified OCF_RESKEY_CRM_meta_notify_operation=stop $AGENTS/mirror notify
+	notified="$PACEMAKER META_notify_promote_uname=a META_notify_type=post"
+	lab run a env UNDER="strace -f -o /var/log/strace -e trace=fork,vfork,clone,clone3" \
+		$notified META_notify_operation=stop "$AS_PACEMAKER/mirror" notify
 	run ! grep -E 'fork|clone' "$STATE/log/a/strace"
-	mirror a "$notified OCF_RESKEY_CRM_meta_notify_operation=promote" notify
+	mirror a "$notified META_notify_operation=promote" notify
 	until_true 20 score_is a 10000
 }
 
@@ -200,7 +202,7 @@ waits() { # NODE WORDS
 	mirror_is 0 b "$PACEMAKER" stop
 	mirror_is 190 a "$RECURRING" monitor
 	lab cut a replication
-	mirror b "$PACEMAKER OCF_RESKEY_wfc_timeout=100 OCF_RESKEY_CRM_meta_timeout=240000" start 3>&- &
+	mirror b "$PACEMAKER OCF_RESKEY_wfc_timeout=100 META_timeout=240000" start 3>&- &
 	until_true 30 says b 'cs:WFConnection'
 	lab heal a replication
 	wait $!
@@ -215,10 +217,10 @@ waits() { # NODE WORDS
 		lab run $node drbdadm -c /var/log/two.conf adjust r0
 	done
 	mirror a "$PACEMAKER" promote
-	mirror_is 1 b "$PACEMAKER OCF_RESKEY_CRM_meta_timeout=6000" promote
+	mirror_is 1 b "$PACEMAKER META_timeout=6000" promote
 	reason_has "the peer is primary"
 	says b 'ro:Secondary/Primary'
-	two="$PACEMAKER OCF_RESKEY_CRM_meta_promoted_max=2"
+	two="$PACEMAKER META_promoted_max=2"
 	mirror_is 2 b "$two" promote # the file that it is given does not say so
 	reason_has "does not set allow-two-primaries"
 	mirror_is 0 b "$two OCF_RESKEY_drbdconf=/var/log/two.conf" promote
@@ -262,10 +264,10 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 
 # bats test_tags=night
 @test "a recurring monitor runs no other program" {
-	run lab run a env $RECURRING $AGENTS/mirror monitor
+	run mirror a "$RECURRING" monitor
 	until_true 20 lab run a grep -q constraint=none /run/relevo/unfenced-r0 # looked for once after a start
-	lab run a env $RECURRING strace -f -o /var/log/strace -e trace=execve,fork,vfork,clone,clone3 \
-		$AGENTS/mirror monitor
+	lab run a env $RECURRING UNDER="strace -f -o /var/log/strace -e trace=execve,fork,vfork,clone,clone3" \
+		"$AS_PACEMAKER/mirror" monitor
 	[ "$(grep -c execve "$STATE/log/a/strace")" = 1 ]
 	run ! grep -E 'fork|clone' "$STATE/log/a/strace"
 }
@@ -275,7 +277,7 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 	mirror a "$PACEMAKER" promote
 	lab run a sh -c 'sleep 1000 <>/dev/drbd0 & echo $! >/var/log/opener'
 	for action in demote stop; do
-		mirror_is 1 a "$PACEMAKER OCF_RESKEY_CRM_meta_timeout=7000" $action
+		mirror_is 1 a "$PACEMAKER META_timeout=7000" $action
 		reason_has "$action DRBD resource 'r0': it is held open by process $(cat "$STATE/log/a/opener") (sleep)"
 		mirror_is 8 a "$RECURRING" monitor
 	done
@@ -283,7 +285,7 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 	mirror_is 0 a "$PACEMAKER" demote
 	mirror a "$PACEMAKER" promote
 	lab run a sh -c 'mkfs.ext2 -q /dev/drbd0 && mkdir -p /run/m && mount /dev/drbd0 /run/m'
-	mirror_is 1 a "$PACEMAKER OCF_RESKEY_CRM_meta_timeout=7000" demote
+	mirror_is 1 a "$PACEMAKER META_timeout=7000" demote
 	reason_has "held open by the mount '/run/m'"
 	lab run a umount /run/m # frees the disk
 	mirror_is 0 a "$PACEMAKER" demote
@@ -294,7 +296,7 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 	lab run a sh -c 'mkdir -p /run/hung; for tool in drbdsetup drbdadm; do
 		printf "#!/bin/sh\ntrap : TERM\nsleep 1000\nsleep 1000\n" >/run/hung/$tool
 		chmod 755 /run/hung/$tool; done'
-	hung="PATH=/run/hung:/usr/sbin:/usr/bin:/sbin:/bin OCF_RESKEY_CRM_meta_timeout=6000"
+	hung="PATH=/run/hung:/usr/sbin:/usr/bin:/sbin:/bin META_timeout=6000"
 	begin=$SECONDS
 	mirror_is 1 a "$PACEMAKER $hung" monitor
 	reason_has "drbdsetup: it did not finish in time"
@@ -319,7 +321,7 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 	reason_has "has a disk that is Outdated since"
 	mirror_is 1 b "$PACEMAKER" promote
 	reason_has "neither the disk here nor the disk of a connected peer is UpToDate"
-	mirror b "$PACEMAKER OCF_RESKEY_CRM_meta_notify_type=pre OCF_RESKEY_CRM_meta_notify_operation=start" notify
+	mirror b "$PACEMAKER META_notify_type=pre META_notify_operation=start" notify
 	until_true 30 ends_with 0 b "$RECURRING" monitor
 	lab run a drbdsetup detach 0
 	mirror_is 191 a "$RECURRING" monitor
@@ -394,7 +396,7 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 	mirror_is 0 a "$PACEMAKER OCF_RESKEY_drbdconf=/nonexistent" stop
 	run ! says a '0: cs:'
 	mirror_is 7 a "$PACEMAKER" monitor
-	mirror_is 0 b "HOME=/ OCF_RESOURCE_INSTANCE=r0 OCF_RESKEY_crm_feature_set=3.16.2" stop
+	mirror_is 0 b "HOME=/ OCF_RESOURCE_INSTANCE=r0 META_clone_max=2" stop
 	run ! says b '0: cs:'
 	until_true 20 score_is a ""
 	run ! lab run a sh -c 'cat /run/relevo/mirror-r0'

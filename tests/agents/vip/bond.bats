@@ -6,7 +6,8 @@
 # and leg1, whose cables end at far0 and far1.
 load ../../support/node.bash
 
-VIP=$AGENTS/vip
+export FULL_REASONS=1
+VIP=$AS_PACEMAKER/vip
 
 setup_file() {
 	modprobe bonding max_bonds=0
@@ -83,7 +84,6 @@ has() { # ADDRESS/LENGTH
 }
 
 @test "a dead leg degrades the resource, on the bond and on a vlan of it, and names the leg" {
-	export OCF_RESKEY_crm_feature_set=3.16.1
 	ip link add link bond0 name vlan7 type vlan id 7
 	ip link set vlan7 up
 	until_true 10 carries vlan7

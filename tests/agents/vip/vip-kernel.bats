@@ -8,7 +8,7 @@
 load ../../support/node.bash
 load ../../support/vip-move.bash
 
-VIP=$AGENTS/vip
+VIP=$AS_PACEMAKER/vip
 
 setup() {
 	export OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=kernel OCF_RESKEY_ip=10.77.0.50
@@ -47,7 +47,7 @@ teardown() {
 	ip link set peer0 down
 	ip link set eth0 down
 	ip link set eth0 up
-	OCF_RESKEY_CRM_meta_timeout=8000 run -0 "$VIP" start
+	META_timeout=8000 run -0 "$VIP" start
 	run -0 "$VIP" monitor
 	ip link set peer0 up
 	until_true 10 eval '! ip -6 addr show dev eth0 tentative | grep fd99::50'

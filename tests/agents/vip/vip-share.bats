@@ -5,7 +5,8 @@
 # address, and each answers a part of the clients. A switch connects them with the `client`.
 load ../../support/node.bash
 
-VIP=$AGENTS/vip
+export FULL_REASONS=1
+VIP=$AS_PACEMAKER/vip
 PORT=8000
 
 setup_file() {
@@ -42,10 +43,10 @@ teardown_file() {
 }
 
 setup() {
-	export OCF_ROOT=/usr/lib/ocf OCF_RESKEY_ip=10.77.0.50 OCF_RESKEY_cidr_netmask=24
+	export OCF_RESKEY_ip=10.77.0.50 OCF_RESKEY_cidr_netmask=24
 	export OCF_RESKEY_clusterip_hash=sourceip
-	export OCF_RESKEY_CRM_meta_clone_max=2 OCF_RESKEY_CRM_meta_clone_node_max=2
-	export OCF_RESKEY_CRM_meta_globally_unique=true
+	export META_clone_max=2 META_clone_node_max=2
+	export META_globally_unique=true
 	rm -rf /run/relevo
 }
 
@@ -58,7 +59,7 @@ teardown() {
 
 part() { # NUMBER [second] ACTION
 	local node=${2:+ip netns exec $2}
-	OCF_RESOURCE_INSTANCE=web$2:$1 OCF_RESKEY_CRM_meta_clone=$1 $node "$VIP" "$3"
+	OCF_RESOURCE_INSTANCE=web$2:$1 META_clone=$1 $node "$VIP" "$3"
 }
 
 # Who answers each client by TCP, in one line.
@@ -222,9 +223,9 @@ for number in range(101, 113):
 }
 
 @test "stop removes the rules after the clone was dissolved, and only with the last part the address" {
-	unset OCF_RESKEY_CRM_meta_clone_max OCF_RESKEY_CRM_meta_clone_node_max OCF_RESKEY_CRM_meta_globally_unique
+	unset META_clone_max META_clone_node_max META_globally_unique
 	for number in 0 1; do
-		OCF_RESKEY_CRM_meta_clone_max=2 OCF_RESKEY_CRM_meta_globally_unique=true run -0 part $number '' start
+		META_clone_max=2 META_globally_unique=true run -0 part $number '' start
 	done
 	OCF_RESOURCE_INSTANCE=web:1 run -0 "$VIP" stop
 	[ -n "$(ip addr show to 10.77.0.50)" ]
@@ -235,7 +236,7 @@ for number in range(101, 113):
 }
 
 @test "what cannot be shared is refused, with what to do instead" {
-	OCF_RESKEY_CRM_meta_globally_unique=false run --separate-stderr -6 part 0 '' start
+	META_globally_unique=false run --separate-stderr -6 part 0 '' start
 	reason_has "every node would answer for it (give the clone globally-unique=true"
 	OCF_RESKEY_ip=fd99::50 OCF_RESKEY_cidr_netmask=64 OCF_RESKEY_nic=eth0 run --separate-stderr -6 part 0 '' start
 	reason_has "that needs IPv4, an Ethernet link and no virtual_mac (use nic=lo behind a director"

@@ -6,7 +6,7 @@
 # belongs to red, and its cable ends in another host, `neighbour` (192.0.2.2).
 load ../../support/node.bash
 
-VIP=$AGENTS/vip
+VIP=$AS_PACEMAKER/vip
 
 setup() {
 	export OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=web OCF_RESKEY_ip=192.0.2.50/24

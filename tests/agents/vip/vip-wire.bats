@@ -6,7 +6,8 @@
 load ../../support/node.bash
 load ../../support/vip-move.bash
 
-VIP=$AGENTS/vip
+export FULL_REASONS=1
+VIP=$AS_PACEMAKER/vip
 N='ip netns exec neighbour'
 
 setup_file() {
@@ -21,7 +22,7 @@ setup_file() {
 }
 
 setup() {
-	export OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=web OCF_RESKEY_CRM_meta_interval=10000
+	export OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=web META_interval=10000
 	export OCF_RESKEY_ip=10.77.0.50
 	mac=$(cat /sys/class/net/eth0/address)
 	other=$($N cat /sys/class/net/peer0/address)
@@ -116,7 +117,6 @@ read_wire() {
 }
 
 @test "an announcement that fails degrades the resource, with the time and the reason" {
-	export OCF_RESKEY_crm_feature_set=3.16.1
 	OCF_RESKEY_arp_count=1 OCF_RESKEY_arp_interval=1 run -0 "$VIP" start
 	run -0 "$VIP" monitor
 	ip link set eth0 down
@@ -245,7 +245,7 @@ announced_again() { # COUNT
 		OCF_RESKEY_arp_count=0 run -0 "$VIP" start
 		capture 'arp or (icmp6 and ip6[40] == 136 and ip6 dst ff02::1)'
 		export OCF_RESKEY_arp_count_refresh=3 OCF_RESKEY_arp_interval=10
-		OCF_RESKEY_CRM_meta_interval=0 run -0 "$VIP" monitor
+		META_interval=0 run -0 "$VIP" monitor
 		run -0 "$VIP" monitor
 		read_wire 3 "who-has 10.77.0.50 \|is-at\|tgt is fd99::50"
 		[ "$(grep -c "who-has 10.77.0.50 \|is-at\|tgt is fd99::50" "$BATS_TEST_TMPDIR/wire")" = 3 ]
@@ -284,7 +284,6 @@ announced_again() { # COUNT
 	[ "$($N ip neigh show 10.77.0.50 | grep -o 'lladdr [0-9a-f:]*')" = "lladdr $mac" ]
 	ip route del default
 	# nobody is 10.77.0.77: monitor shows it
-	export OCF_RESKEY_crm_feature_set=3.16.1
 	until_true 20 grep -q failure /run/relevo/vip-web+announced
 	run --separate-stderr -190 "$VIP" monitor
 	reason_has "announcing it to 10.77.0.77 fails since"
@@ -341,7 +340,7 @@ announced_again() { # COUNT
 	ip route add default via 10.77.0.2 dev eth0
 	for ip in 10.77.0.50/24 fd99::50/64; do
 		export OCF_RESKEY_ip=$ip
-		OCF_RESKEY_crm_feature_set=3.16.1 OCF_RESKEY_arp_targets= run -0 "$VIP" start
+		OCF_RESKEY_arp_targets= run -0 "$VIP" start
 		OCF_CHECK_LEVEL=10 OCF_RESKEY_arp_targets= run -0 "$VIP" monitor
 		$N ip addr add $ip dev twin nodad noprefixroute
 		OCF_CHECK_LEVEL=10 run --separate-stderr -1 "$VIP" monitor
@@ -353,7 +352,7 @@ announced_again() { # COUNT
 		fi
 	done
 	$N ip link del twin
-	export OCF_RESKEY_ip=10.77.0.50 OCF_RESKEY_crm_feature_set=3.16.1
+	export OCF_RESKEY_ip=10.77.0.50
 	run -0 "$VIP" start
 	until_true 10 eval 'grep -q sent=5 /run/relevo/vip-web+announced'
 	run -0 "$VIP" monitor

@@ -4,7 +4,8 @@
 # vip: its behaviour on eth0 (10.77.0.1/24) of a node whose cable ends at peer0.
 load ../../support/node.bash
 
-VIP=$AGENTS/vip
+export FULL_REASONS=1
+VIP=$AS_PACEMAKER/vip
 PEER=/usr/lib/ocf/resource.d/heartbeat/IPaddr2
 
 setup() {
@@ -233,7 +234,7 @@ on_link() { # NUMBER CODE ACTION
 		on_link 2 7 monitor
 		on_link 1 0 start
 		on_link 2 7 monitor
-		OCF_RESKEY_CRM_meta_interval=10000 on_link 2 7 monitor
+		META_interval=10000 on_link 2 7 monitor
 		on_link 2 0 stop
 		on_link 1 0 monitor
 		on_link 2 0 start
@@ -289,7 +290,7 @@ label_of() { # LINK
 }
 
 @test "an address that is there without its label gets it; one that is too long is told its length" {
-	export OCF_RESKEY_iflabel=web OCF_RESKEY_crm_feature_set=3.16.2
+	export OCF_RESKEY_iflabel=web
 	for label in eth0 eth0:old; do
 		ip addr add 10.77.0.50/24 dev eth0 label $label
 		run --separate-stderr -190 "$VIP" monitor
@@ -551,8 +552,8 @@ fill_run() { # so that no state can be written
 # bats test_tags=slow
 @test "no action runs a program, and only the announcer is a process of its own" {
 	for action in start monitor validate-all reload-agent stop; do
-		run -0 timeout 60 strace -f -qq -e trace=fork,vfork,clone,clone3,execve \
-			-o "$BATS_TEST_TMPDIR/s" "$VIP" $action
+		UNDER="strace -f -qq -e trace=fork,vfork,clone,clone3,execve -o $BATS_TEST_TMPDIR/s" \
+			run -0 timeout 60 "$VIP" $action
 		[ "$(grep -c execve "$BATS_TEST_TMPDIR/s")" = 1 ]
 		clones=$(grep -cE 'fork|clone' "$BATS_TEST_TMPDIR/s" || true)
 		[ "$clones" = "$([ $action = start ] && echo 1 || echo 0)" ] || fail "$action: $clones"
@@ -690,7 +691,7 @@ fill_run() { # so that no state can be written
 	exec 9<>"$BATS_TEST_TMPDIR/full"
 	timeout 5 dd if=/dev/zero of="$BATS_TEST_TMPDIR/full" oflag=nonblock 2>/dev/null || true
 	begin=$SECONDS
-	OCF_RESKEY_CRM_meta_timeout=4000 OCF_RESKEY_ip=bad run -1 timeout 60 \
+	META_timeout=4000 OCF_RESKEY_ip=bad run -1 timeout 60 \
 		sh -c "'$VIP' start 2>'$BATS_TEST_TMPDIR/full'"
 	((SECONDS - begin <= 20)) || fail "start took $((SECONDS - begin)) s"
 	exec 9>&-
@@ -714,7 +715,7 @@ fill_run() { # so that no state can be written
 }
 
 @test "ocf-tester passes it" {
-	run ocf-tester -n web -o ip=10.77.0.62 -o cidr_netmask=24 -o nic=eth0 "$VIP"
+	run ocf-tester -n web -o ip=10.77.0.62 -o cidr_netmask=24 -o nic=eth0 $AGENTS/vip
 	[ "$status" = 0 ] || fail "$output"
 	[[ $output == *"passed all tests"* ]]
 	run ! has 10.77.0.62/24
@@ -889,7 +890,7 @@ fill_run() { # so that no state can be written
 }
 
 @test "a clone: on lo a plain address, on a real link refused, unless each has its own" {
-	export OCF_RESKEY_CRM_meta_clone=1 OCF_RESKEY_CRM_meta_clone_max=2
+	export META_clone=1 META_clone_max=2
 	OCF_RESKEY_nic=lo OCF_RESKEY_cidr_netmask=32 run -0 "$VIP" start
 	has 10.77.0.50/32 lo
 	OCF_RESKEY_nic=lo run -0 "$VIP" stop
@@ -899,7 +900,7 @@ fill_run() { # so that no state can be written
 	export OCF_RESKEY_unique_clone_address=1
 	run --separate-stderr -6 "$VIP" start
 	reason_has "globally-unique=true"
-	export OCF_RESKEY_CRM_meta_globally_unique=true
+	export META_globally_unique=true
 	run -0 "$VIP" start
 	has 10.77.0.51/24
 	run -0 "$VIP" monitor
@@ -931,7 +932,10 @@ fill_run() { # so that no state can be written
 	while read -r own shown settings; do
 		[[ $own != \#* ]] || continue
 		ip addr add "$own" dev eth0 nodad
-		for setting in $settings; do export "OCF_RESKEY_$setting"; done
+		for setting in $settings; do
+			[[ $setting == META_* ]] || setting=OCF_RESKEY_$setting
+			export "${setting?}"
+		done
 		for action in monitor start monitor reload-agent monitor; do
 			run "$VIP" $action
 			[ "$status" = "$([ $action$count != monitor0 ] && echo 0 || echo 7)" ] || fail "$settings: $action $status: $output"
@@ -942,7 +946,7 @@ fill_run() { # so that no state can be written
 		run -7 "$VIP" monitor
 		has "$own"
 		ip addr del "$own" dev eth0
-		for setting in $(compgen -v OCF_RESKEY_); do unset "$setting"; done
+		for setting in "${!OCF_RESKEY_@}" "${!META_@}"; do unset "$setting"; done
 		count=0
 	done <<-END
 		# examples of the metadata
@@ -952,7 +956,7 @@ fill_run() { # so that no state can be written
 		# ClusterLabs: Clusters from Scratch, three editions
 		192.168.122.101/24 192.168.122.120/24 ip=192.168.122.120 cidr_netmask=24
 		192.168.122.101/24 192.168.122.120/32 ip=192.168.122.120 cidr_netmask=32
-		192.168.122.101/24 192.168.122.120/32 ip=192.168.122.120 cidr_netmask=32 CRM_meta_clone=0 CRM_meta_clone_max=2 CRM_meta_clone_node_max=2 CRM_meta_globally_unique=true clusterip_hash=sourceip
+		192.168.122.101/24 192.168.122.120/32 ip=192.168.122.120 cidr_netmask=32 META_clone=0 META_clone_max=2 META_clone_node_max=2 META_globally_unique=true clusterip_hash=sourceip
 		# pcs(8), and Red Hat: a web server, an NFS server
 		192.168.0.1/24 192.168.0.99/32 ip=192.168.0.99 cidr_netmask=32 nic=eth2
 		198.51.100.1/24 198.51.100.3/24 ip=198.51.100.3 cidr_netmask=24
@@ -981,7 +985,7 @@ fill_run() { # so that no state can be written
 }
 
 @test "check_link_status: fail, degrade, ignore, as start and monitor see it" {
-	export OCF_RESKEY_crm_feature_set=3.16.1 OCF_RESKEY_nic=eth0
+	export OCF_RESKEY_nic=eth0
 	run -0 "$VIP" start
 	ip link set peer0 down
 	until_true 10 eval '! carrier'
@@ -1010,7 +1014,7 @@ fill_run() { # so that no state can be written
 	ip link set peer0 down
 	ip link set eth0 down # after a carrier that was lost, the kernel still checks for duplicates
 	ip link set eth0 up
-	OCF_RESKEY_CRM_meta_timeout=8000 run -0 "$VIP" start
+	META_timeout=8000 run -0 "$VIP" start
 	has fd99::50/64
 	python3 -c 'import socket; socket.socket(socket.AF_INET6).bind(("fd99::50", 0))'
 	run -0 "$VIP" monitor
@@ -1027,7 +1031,7 @@ fill_run() { # so that no state can be written
 	export OCF_RESKEY_ip=10.96.0.50/24 OCF_RESKEY_nic=gone0
 	run -0 "$VIP" start
 	ip link del gone0
-	OCF_RESKEY_CRM_meta_interval=10000 run --separate-stderr -1 "$VIP" monitor
+	META_interval=10000 run --separate-stderr -1 "$VIP" monitor
 	reason_has "gone with link 'gone0'"
 	run -7 "$VIP" monitor
 	run -0 "$VIP" stop
