@@ -51,6 +51,7 @@ static bool wait_for_libvirtd(const struct domain *domain)
 int domain_ask_helper(struct domain *domain, const char *helper, const char *verb,
 	const char *argument, const struct deadline *deadline, struct answer *ret)
 {
+	/* The guard is the name of the resource's state, which is also that in the guest's tag. */
 	const char *const fields[] = { verb, domain->uri, domain->uuid, domain->name, argument,
 		domain->guard, NULL };
 	struct answer answer;

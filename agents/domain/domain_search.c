@@ -99,7 +99,10 @@ static bool is_managed(const struct domain *domain)
 
 		found = strncmp(entry->d_name, "domain-", strlen("domain-")) == 0 &&
 			state_load(&state, entry->d_name) == 0 &&
-			state_get(&state, key, value, sizeof(value)) && strcmp(value, wanted) == 0;
+			state_get(
+				&state, "uri", value, sizeof(value)) && /* not a helper's record */
+			state_get(&state, key, value, sizeof(value)) &&
+			strcmp(value, wanted) == 0;
 	}
 	closedir(directory);
 	return found;

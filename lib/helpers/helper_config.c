@@ -3,7 +3,8 @@
  * config: writes a running guest's XML back to its file (keep: "kept", or "same" if nothing has
  * changed), tells whether that is missing after a snapshot (overlay: nothing, or what), and starts
  * the storage pools and networks that a guest needs (resources, or without a file
- * resources-of-defined: "started"). The request (virt_helper.h) has the path of the file.
+ * resources-of-defined: "started"). The request (virt_helper.h) has the path of the file, and
+ * the resource for the guest's tag.
  *
  * So that keep does not undo what somebody has changed in the file since, the guest carries the
  * file's digest in its metadata, to which mark sets it after a start ("marked").
@@ -133,9 +134,11 @@ static int do_keep(virDomainPtr domain, const struct virt_request *request)
 	edited = has_other_mark(domain, mark);
 	if (!edited)
 		set_mark(domain, NULL); /* which does not belong into the file */
+	virt_remove_tag(domain);        /* nor does that */
 	fresh = read_running(domain);
 	if (!fresh)
 		return virt_answer_error();
+	virt_set_tag(domain, request->rest[0]);
 	r = replace_text(request->argument, old, size, fresh, edited, &why);
 	if (r == 1)
 		format_mark(fresh, strlen(fresh), mark);

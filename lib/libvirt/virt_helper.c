@@ -136,6 +136,12 @@ void virt_set_tag(virDomainPtr domain, const char *resource)
 		fprintf(stderr, "cannot tag the guest: %s\n", virGetLastErrorMessage());
 }
 
+void virt_remove_tag(virDomainPtr domain)
+{
+	virDomainSetMetadata(domain, VIR_DOMAIN_METADATA_ELEMENT, NULL, NULL, GUEST_TAG_NAMESPACE,
+		VIR_DOMAIN_AFFECT_LIVE);
+}
+
 bool virt_connects_to_xen(virConnectPtr connection)
 {
 	const char *type = virConnectGetType(connection);

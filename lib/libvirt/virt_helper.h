@@ -54,6 +54,7 @@ int virt_answer_error(void);
  * to standard error, because the agent has weaker ways to recognise the VM.
  */
 void virt_set_tag(virDomainPtr domain, const char *resource);
+void virt_remove_tag(virDomainPtr domain);
 
 /* True if libvirt's driver for Xen answers there. */
 bool virt_connects_to_xen(virConnectPtr connection);

@@ -463,5 +463,7 @@ hold_in_save() {
 	run -1 grep -E 'fork|clone|connect|"/proc"' "$BATS_TEST_TMPDIR/s"
 	rm -r /run/relevo
 	rm "$OCF_RESKEY_config"
+	run -0 "$DOMAIN" monitor
+	kill_guest
 	run -7 "$DOMAIN" monitor
 }
