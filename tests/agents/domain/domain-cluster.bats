@@ -471,6 +471,17 @@ teardown() {
 	[ "$(boots g1)" = 1 ]
 }
 
+@test "the target lacks its definition: it never runs there, and runs once" {
+	begin_migrations g1
+	mv "$STATE/log/$there/g1.xml" "$STATE/log/$there/g1.xml.away"
+	move g1 "$there"
+	until_true 60 was_done g1 start
+	ends_well g1
+	mv "$STATE/log/$there/g1.xml.away" "$STATE/log/$there/g1.xml"
+	is_on g1 "$here"
+	none_done g1 migrate_from
+}
+
 # bats test_tags=night
 @test "the migration's port is blocked: that is said, and the guest runs once" {
 	begin_migrations g1

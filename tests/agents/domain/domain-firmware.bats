@@ -8,7 +8,6 @@ load ../../support/guests.bash
 load ../../support/uefi.bash
 
 export FULL_REASONS=1
-DOMAIN=$AS_PACEMAKER/domain
 HELPER=/usr/libexec/relevo/firmware
 VARIABLES=/var/lib/libvirt/qemu/nvram/guest_VARS.fd
 TPM=/var/lib/libvirt/swtpm/$UUID/tpm2/tpm2-00.permall

@@ -31,6 +31,10 @@ lab() {
 	until_true 30 is_up x1 pv
 	steps x1 <<-'SH'
 		try 0 pv monitor
+		# Without state and definition, as after a migration, it is found by its tag.
+		mv $GUESTS/pv.xml /tmp/pv.xml
+		rm /run/relevo/domain-pv
+		try 7 stranger monitor
 		try 0 pv stop
 		[ "$(domains)" = 0 ]
 		try 7 pv monitor
