@@ -12,7 +12,7 @@ TPMS=/var/lib/libvirt/swtpm
 EMULATOR="<tpm model='tpm-tis'><backend type='emulator' version='2.0'/></tpm>"
 
 setup_file() {
-	export OCF_ROOT=/usr/lib/ocf OCF_RESKEY_force_stop=1 OCF_RESOURCE_INSTANCE=guest
+	export OCF_RESKEY_force_stop=1 OCF_RESOURCE_INSTANCE=guest
 	start_libvirtd
 }
 
