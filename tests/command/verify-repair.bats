@@ -160,6 +160,7 @@ interrupt_repair() {
 	interrupt_repair
 	echo Diskless >r0/b.1.state
 	run -1 timeout 60 relevo verify web --overwrite=a --yes
+	output_has detached
 	gave_up 'a r0 invalidate'
 }
 

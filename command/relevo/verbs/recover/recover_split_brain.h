@@ -6,7 +6,7 @@
 #include "cli/message.h"
 #include "cluster/cluster_state.h"
 
-/* Without `keep` it proposes the host where the service ran last. */
+/* Without `keep` it proposes a host only if all services on the resources run there. */
 enum exit_code recover_split_brain(
 	const struct cluster_state *cluster, const char *self, const char *name, const char *keep);
 
