@@ -45,3 +45,18 @@ call() { # FUNCTION ARGUMENT...
 	call relevo_remove_unused_password /etc/relevo/bmc-b
 	[ ! -e /etc/relevo/bmc-b ]
 }
+
+@test "an interrupted join may overwrite its disk again, but not another disk that has got its name" {
+	mknod disk b 7 999
+	stand_in blockdev 'echo 4096'
+	stand_in wipefs 'echo ext4'
+	stand_in lsblk "cat $PWD/serial"
+	echo ' S1 ' >serial
+	[ "$(call relevo_inspect_disks claimed disk)" = "4096 ext4" ]
+	call relevo_claim_disk claimed disk
+	[ "$(call relevo_inspect_disks claimed disk)" = 4096 ]
+	echo ' S2 ' >serial
+	[ "$(call relevo_inspect_disks claimed disk)" = "4096 ext4" ]
+	echo disk >claimed # as release 0.19.0 writes it
+	[ "$(call relevo_inspect_disks claimed disk)" = 4096 ]
+}

@@ -64,6 +64,13 @@ relevo_sector_sizes() (
 	done
 )
 
+# DISK: prints its path, and its hardware's identity if it has one, because /dev/sdb may be another
+# disk after a reboot.
+relevo_identify_disk() (
+	identity=$(lsblk --nodeps --noheadings --raw --output WWN,SERIAL,PARTUUID "$1" 2>/dev/null | tr -d ' ')
+	echo "$1${identity:+ $identity}"
+)
+
 # LIST DISK...: a line for each with its size (0: missing) and the kind of its content, if any.
 # Disks in the file LIST count as empty. wipefs recognizes partitions, LVM, file systems and DRBD's
 # metadata; other content shows in the first MiB.
@@ -76,7 +83,7 @@ relevo_inspect_disks() (
 			continue
 		fi
 		content=
-		if ! grep -qsxF "$disk" "$list"; then
+		if ! grep -qsxF -e "$disk" -e "$(relevo_identify_disk "$disk")" "$list"; then
 			content=$(wipefs --no-act --noheadings --output TYPE "$disk" | head -1)
 			[ -n "$content" ] || cmp -sn 1048576 "$disk" /dev/zero || content=data
 		fi
@@ -86,7 +93,7 @@ relevo_inspect_disks() (
 
 # LIST DISK: notes that an interrupted command may overwrite the disk again.
 relevo_claim_disk() (
-	echo "$2" >>"$1"
+	relevo_identify_disk "$2" >>"$1"
 )
 
 # FILTER: succeeds if this filter of lvm.conf rejects DRBD devices. For each name of a device the
