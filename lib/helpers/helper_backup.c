@@ -9,8 +9,7 @@
  * the guest that is in none of the files.
  *
  * end ends the reading ("ended", or "none" if somebody else has) and thaws the guest if asked to by
- * "thaw"; EIO if what was read is not of one moment. look answers "running" or "stopped", and disks
- * "vda=PLACE" for each disk that its definition has in a file or a device, with tabs between.
+ * "thaw"; EIO if what was read is not of one moment. look answers "running" or "stopped".
  * check, try and define have the path of an XML: whether libvirt would start such a guest
  * (virt_helper.h), whether it would define it, and that it does so; with "start" it then starts the
  * guest.
@@ -427,28 +426,6 @@ static int do_look(virDomainPtr domain, const struct virt_request *request)
 	return helper_answer(0, virDomainIsActive(domain) == 0 ? "stopped" : "running");
 }
 
-static int do_disks(virDomainPtr domain, const struct virt_request *request)
-{
-	auto_free char *xml = virDomainGetXMLDesc(domain, VIR_DOMAIN_XML_INACTIVE);
-	xmlDoc *document = xml ? xml_read(xml, strlen(xml)) : NULL;
-	const xmlNode *disk =
-		xml_child(xml_child(xmlDocGetRootElement(document), "devices"), "disk");
-	struct list list = { "" };
-
-	(void)request;
-	if (!xml)
-		return virt_answer_error();
-	for (; disk; disk = xml_next(disk, "disk")) {
-		const xmlNode *source = xml_child(disk, "source");
-		const char *file = xml_get(source, "file");
-
-		add(&list, "%s=%s", xml_get(xml_child(disk, "target"), "dev"),
-			*file ? file : xml_get(source, "dev"));
-	}
-	xmlFreeDoc(document);
-	return helper_answer(0, "%s", list.text);
-}
-
 static int do_thaw(virDomainPtr domain, const struct virt_request *request)
 {
 	(void)request;
@@ -504,7 +481,6 @@ int main(void)
 		{ "begin", .run = do_begin },
 		{ "end", .run = do_end },
 		{ "look", .run = do_look },
-		{ "disks", .run = do_disks },
 		{ "thaw", .run = do_thaw },
 		{ "check", .connected = do_check },
 		{ "try", .connected = do_try },
