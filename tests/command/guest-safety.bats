@@ -104,6 +104,10 @@ volumes() { # GROUP/NAME...
 	sed -i "s,</os>,<loader type='pflash'>/OVMF.fd</loader><nvram>$NVRAM/shop_VARS.fd</nvram>&," /etc/relevo/shop.xml
 	plan remove shop
 	has "$(cat plan)" shop_VARS.fd
+	touch $NVRAM/shop_VARS.fd.{replaced,replaced.4,mine}
+	run_steps ^relevo_remove_variables
+	[ "$(echo $NVRAM/shop_VARS.fd*)" = $NVRAM/shop_VARS.fd.mine ]
+	touch $NVRAM/shop_VARS.fd
 	sed "s/>shop</>renamed</; s/$UUID/$OTHER_UUID/" /etc/relevo/shop.xml >/etc/relevo/renamed.xml
 	write_cib "$(primitive shop config=/etc/relevo/shop.xml; primitive renamed config=/etc/relevo/renamed.xml)"
 	plan remove shop

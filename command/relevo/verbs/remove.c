@@ -365,11 +365,11 @@ static struct commands remove_domain(const struct guest *guest, int host, const 
 			"virsh -c %s undefine %s %s --managed-save --snapshots-metadata --checkpoints-metadata",
 			guest->uri, guest->domain, variables ? "--nvram" : "--keep-nvram");
 	if (variables)
-		shell_add(&commands, "rm -f %s", variables);
+		shell_add(&commands, "relevo_remove_variables %s", variables);
 	/* Where libvirt chooses the file, newer versions may choose this format. */
 	if (variables && !xml_child(xml_child(xmlDocGetRootElement(guest->xml), "os"), "nvram") &&
 		is_exclusive(guest, qcow2))
-		shell_add(&commands, "rm -f %s", qcow2);
+		shell_add(&commands, "relevo_remove_variables %s", qcow2);
 	shell_add(&commands, "relevo_remove_domain_state %s", guest->domain);
 	return commands;
 }

@@ -176,6 +176,11 @@ relevo_undefine() (
 	fi
 )
 
+# FILE: removes a VM's UEFI variables, and the copies that its starts have kept.
+relevo_remove_variables() (
+	rm -f "$1" "$1.replaced" "$1.replaced".[1-4]
+)
+
 # DOMAIN: removes what libvirt keeps under the VM's name. "web.logs.log" is the log of another VM.
 relevo_remove_domain_state() (
 	log=/var/log/libvirt/qemu/$1.log
