@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* ovf: any bytes, also as the values of a well-formed descriptor. No disk's name leaves the
  * package. */
-#include "guest/ovf.h"
+#include "verbs/add/ovf.h"
 #include "base/cleanup.h"
 #include "input.h"
 

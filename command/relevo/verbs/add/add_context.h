@@ -12,9 +12,9 @@
 #include "guest/firmware_store.h"
 #include "guest/guest.h"
 #include "guest/new_drbd.h"
-#include "guest/ovf.h"
 #include "net/prefix.h"
 #include "remote/plan.h"
+#include "verbs/add/ovf.h"
 
 struct add_options {
 	const char *image, *iso, *cdrom, *from, *import, *like, *key, *user_data;

@@ -20,7 +20,6 @@
 #include "cli/message.h"
 #include "guest/firmware_store.h"
 #include "guest/image.h"
-#include "guest/ovf.h"
 #include "guest/xml_edit.h"
 #include "libvirt/virt_xml.h"
 #include "remote/shell.h"
@@ -29,6 +28,7 @@
 #include "verbs/add/add_image.h"
 #include "verbs/add/add_ova.h"
 #include "verbs/add/add_source.h"
+#include "verbs/add/ovf.h"
 
 /* The definition and its files may have been copied from another directory or host. */
 static const char *find_moved(const char *path)

@@ -21,9 +21,9 @@
 #include "cli/message.h"
 #include "cli/words.h"
 #include "guest/image_source.h"
-#include "guest/ovf.h"
 #include "verbs/add/add_context.h"
 #include "verbs/add/add_image.h"
+#include "verbs/add/ovf.h"
 
 #define TAR_TYPE    156 /* offsets in a member's header */
 #define TAR_MAGIC   257

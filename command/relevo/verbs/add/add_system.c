@@ -27,7 +27,6 @@
 #include "guest/guest_firmware.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_xml.h"
-#include "guest/ovf.h"
 #include "guest/xml_edit.h"
 #include "libvirt/virt_xml.h"
 #include "remote/reply.h"
@@ -35,6 +34,7 @@
 #include "verbs/add/add_disk.h"
 #include "verbs/add/add_existing.h"
 #include "verbs/add/add_seed.h"
+#include "verbs/add/ovf.h"
 
 /* Selects the devices that any current Linux supports. */
 #define DEFAULT_OSINFO "linux2022"

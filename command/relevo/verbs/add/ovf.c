@@ -3,7 +3,7 @@
  * ovf: elements and attributes are matched without their namespaces, which differ between the
  * versions of OVF.
  */
-#include "guest/ovf.h"
+#include "verbs/add/ovf.h"
 
 #include <ctype.h>
 #include <libxml/tree.h>
