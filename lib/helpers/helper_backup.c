@@ -9,7 +9,8 @@
  * the guest that is in none of the files.
  *
  * end ends the reading ("ended", or "none" if somebody else has) and thaws the guest if asked to by
- * "thaw"; EIO if what was read is not of one moment. look answers "running" or "stopped".
+ * "thaw"; EIO if what was read is not of one moment. look answers "running" or "stopped". unsave
+ * sets a managed save aside, and answers "done", with a note after a tab if there was one.
  * check, try and define have the path of an XML: whether libvirt would start such a guest
  * (virt_helper.h), whether it would define it, and that it does so; with "start" it then starts the
  * guest.
@@ -426,6 +427,15 @@ static int do_look(virDomainPtr domain, const struct virt_request *request)
 	return helper_answer(0, virDomainIsActive(domain) == 0 ? "stopped" : "running");
 }
 
+static int do_unsave(virDomainPtr domain, const struct virt_request *request)
+{
+	struct virt_notes notes = { .text = "" };
+
+	if (virt_set_save_aside(domain, request, &notes) < 0)
+		return 0;
+	return helper_answer(0, "done%s", notes.text);
+}
+
 static int do_thaw(virDomainPtr domain, const struct virt_request *request)
 {
 	(void)request;
@@ -481,6 +491,7 @@ int main(void)
 		{ "begin", .run = do_begin },
 		{ "end", .run = do_end },
 		{ "look", .run = do_look },
+		{ "unsave", .run = do_unsave },
 		{ "thaw", .run = do_thaw },
 		{ "check", .connected = do_check },
 		{ "try", .connected = do_try },

@@ -493,3 +493,21 @@ add_disk_to_backup() { # TARGET PATH
 	change_backup "</devices>" "$(printf "<disk device='cdrom'><target dev='sd%s'/></disk>" {a..h}{a..h})</devices>"
 	refused 65 "$backup" --replace --stopped
 }
+
+@test "saved memory is not resumed on the restored disks" {
+	virsh define "$OCF_RESKEY_config"
+	virsh start guest
+	virsh managedsave guest
+	relevo restore "$backup" --replace
+	state=$(virsh domstate guest --reason)
+	virsh destroy guest
+	[[ $state = *booted* ]]
+	rm /var/lib/libvirt/qemu/save/guest.save.unused
+
+	offline_cluster
+	add_resource vm domain config="$OCF_RESKEY_config" snapshot="$BATS_TEST_TMPDIR"
+	echo memory >"$BATS_TEST_TMPDIR/guest.state"
+	relevo restore "$backup" --replace
+	[ ! -e "$BATS_TEST_TMPDIR/guest.state" ]
+	[ "$(cat "$BATS_TEST_TMPDIR/guest.state.unused")" = memory ]
+}

@@ -32,6 +32,7 @@
 #include "ocf/param.h"
 #include "verbs/restore/restore_context.h"
 #include "verbs/restore/restore_firmware.h"
+#include "verbs/restore/restore_memory.h"
 #include "verbs/restore/restore_place.h"
 #include "verbs/restore/restore_targets.h"
 #include "verbs/restore/restore_use.h"
@@ -528,6 +529,8 @@ static enum exit_code run_restore(char *const operands[], const struct deadline 
 	/* Check again, because someone may have started the VM while large images were verified. */
 	if (code == EXIT_OK)
 		code = check_preconditions(&restore, timeout_ms);
+	if (code == EXIT_OK)
+		code = restore_set_memory_aside(&restore, timeout_ms);
 	if (code == EXIT_OK)
 		code = write_disks(&restore);
 	if (code == EXIT_OK)

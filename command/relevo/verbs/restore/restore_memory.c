@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * restore_memory: a resumed kernel would write its cached view of the old file systems over the
+ * restored ones. The files are kept, because the restore may yet fail and leave the old disks.
+ */
+#include "verbs/restore/restore_memory.h"
+
+#include <errno.h>
+#include <libxml/tree.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/deadline.h"
+#include "base/file.h"
+#include "base/helper.h"
+#include "base/log.h"
+#include "cib/cib.h"
+#include "cli/arena.h"
+#include "cluster/cluster_tools.h"
+
+static enum exit_code set_managed_save_aside(const char *name, const struct deadline *deadline)
+{
+	const char *fields[] = { "unsave", "qemu:///system", "", name, NULL };
+	const char *note;
+	struct answer answer;
+
+	if (helper_ask("backup", fields, NULL, deadline, &answer) < 0)
+		return cli_error(0, NULL, "nothing was done: guest '%s': %s", name, answer.text);
+	note = strchr(answer.text, '\t');
+	if (note)
+		cli_report(name, "%s", note + 1);
+	return EXIT_OK;
+}
+
+/* All nodes see the directory that the resource's parameter `snapshot` names. */
+static enum exit_code set_snapshot_aside(
+	const struct restore *restore, const struct deadline *deadline)
+{
+	const char *name = restore->guest.name, *directory, *path, *unused;
+	char why[REASON_MAX];
+	xmlDoc *cib;
+	int r;
+
+	if (cluster_read(CLUSTER_CIB, deadline, &cib, why) < 0)
+		return cli_error(0, NULL, "nothing was done: %s", why);
+	directory = arena_printf("%s",
+		cib_parameter(cib_find_primitive(xmlDocGetRootElement(cib), restore->resource),
+			"snapshot"));
+	xmlFreeDoc(cib);
+	if (!*directory)
+		return EXIT_OK;
+	path = arena_printf("%s/%s.state", directory, name);
+	unused = arena_printf("%s.unused", path);
+	if (rename(path, unused) < 0)
+		return errno == ENOENT
+			       ? EXIT_OK
+			       : cli_error(errno, "remove it",
+					 "nothing was done: cannot rename the saved memory '%s'",
+					 path);
+	r = file_sync_folder(unused);
+	if (r < 0)
+		return cli_error(-r, NULL, "cannot flush the renaming of '%s'", path);
+	cli_report(name, "boots at its next start; its saved memory is now '%s'", unused);
+	return EXIT_OK;
+}
+
+enum exit_code restore_set_memory_aside(const struct restore *restore, long timeout_ms)
+{
+	struct deadline deadline = deadline_in(timeout_ms);
+
+	if (restore->is_clustered && set_snapshot_aside(restore, &deadline) != EXIT_OK)
+		return EXIT_REFUSED;
+	return set_managed_save_aside(restore->guest.name, &deadline);
+}
