@@ -197,7 +197,7 @@ run_step() { # PATTERN
 	run ! grep '"password"' cib.xml
 }
 
-@test "a replaced host gets all volumes of 70 VMs, and an inactive one is not taken for empty" {
+@test "a replaced host gets all volumes of 70 VMs, but no data is replaced unless a good copy remains" {
 	running "$NODE"
 	sed -i '/<node_state id="2"/s/in_ccm.*"member"/in_ccm="false" crmd="offline" join="down" expected="down"/' cib.xml
 	cp cib.xml /var/lib/pacemaker/cib/
@@ -216,6 +216,16 @@ run_step() { # PATTERN
 	[ "$(grep -cE '^relevo_.* --name web-[0-9]+(\.md)? ' plan)" = 140 ] || fail "$(grep web-70 plan)"
 	tail -n 1 volumes-kvm-01 >volumes-kvm-02
 	refused "'/dev/vg/web-70.md' on 'kvm-02' is not active, and may hold data" kvm-02
+
+	rm /etc/drbd.d/web-{2..70}.res
+	: >volumes-kvm-02
+	mknod data b 7 999
+	sed -i "s,disk /dev/vg/web-1;,disk $PWD/data;," /etc/drbd.d/web-1.res
+	stand_in wipefs 'echo ext4'
+	refused "--overwrite=$PWD/data" kvm-02
+	plan kvm-02 --overwrite="$PWD/data"
+	sed -i s,UpToDate/,Outdated/, bin/drbdadm
+	refused "drbdadm dstate web-1" kvm-02 --overwrite="$PWD/data"
 }
 
 findings() { # CHECK
