@@ -153,6 +153,16 @@ proposes() { # KEPT DISCARDED
 	gave_up
 }
 
+@test "... also if only its changes are copied" {
+	add_drbd r0 split
+	add_vm web r0
+	write_cib
+	truncate -s -512 r0/b.0
+	run -1 relevo recover web --keep=b --yes
+	output_has r0/b.0
+	gave_up
+}
+
 @test "an interrupted recovery binds each VM on the resource, also if an earlier release began it" {
 	add_drbd r0 split
 	add_vm web r0 a

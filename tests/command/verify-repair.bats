@@ -89,7 +89,6 @@ overwrites() { # RUN-ON TARGET SOURCE
 	gave_up
 }
 
-# bats test_tags=night
 @test "nor does a comparison that has stopped early" {
 	make_cluster 2 $((66 << 20))
 	yes | head -c 66M >r0/a.0

@@ -127,7 +127,10 @@ static bool is_copied_in_full(const struct scope *scope, int index)
 	return !mirror_has_split_brain(scope->cluster, scope->mirror[index]);
 }
 
-/* This can take long, so it comes before anything is stopped. */
+/*
+ * A read error during the resync would leave no usable replica. Reading can take long, so it comes
+ * before anything is stopped.
+ */
 static void plan_reading(struct recovery *recovery)
 {
 	const struct scope *scope = &recovery->scope;
@@ -135,7 +138,7 @@ static void plan_reading(struct recovery *recovery)
 	for (int i = 0; i < scope->mirrors; i++) {
 		const char *resource = scope_resource(scope, i);
 
-		if (!is_copied_in_full(scope, i) || recovery->discarded->replica[i].is_connected)
+		if (recovery->discarded->replica[i].is_connected)
 			continue;
 		plan_add_step(&recovery->plan, recovery->kept->host,
 			"relevo_replica_check_readable %s %s %lld", CHECKSUM_HELPER, resource,
