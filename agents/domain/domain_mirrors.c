@@ -30,6 +30,9 @@
 #define KEY     "mirrors"
 #define KEY_DUE "mirrors-due"
 
+/* Bytes for the longest value of KEY, with its end. */
+#define NOTE_MAX (DOMAIN_MIRRORS_NOTED * DRBD_NAME_MAX)
+
 /* How long something may hold a mirror open after its guest has ended, in ms. */
 #define DEMOTE_TIMEOUT 10000
 
@@ -39,7 +42,7 @@
 /* How long closing a window may take, in ms; ringd and the next action try again. */
 #define CLOSE_TIMEOUT 10000
 
-const char *domain_mirrors_parse(struct domain_mirrors *mirrors)
+static const char *parse_names(struct domain_mirrors *mirrors, int limit)
 {
 	const char *at = mirrors->text ? mirrors->text : "";
 
@@ -48,7 +51,7 @@ const char *domain_mirrors_parse(struct domain_mirrors *mirrors)
 		size_t length = strcspn(at, " \t\n");
 		char *name = mirrors->names[mirrors->count];
 
-		if (mirrors->count == WINDOW_MIRRORS)
+		if (mirrors->count == limit)
 			return "has too many names";
 		if (length >= DRBD_NAME_MAX)
 			return "has a name that is too long";
@@ -63,6 +66,11 @@ const char *domain_mirrors_parse(struct domain_mirrors *mirrors)
 		at += length;
 	}
 	return NULL;
+}
+
+const char *domain_mirrors_parse(struct domain_mirrors *mirrors)
+{
+	return parse_names(mirrors, WINDOW_MIRRORS);
 }
 
 /* One of them by its number, for a call of DRBD's tools; `guard` is for it. */
@@ -92,23 +100,28 @@ static int domain_mirrors_demote_one(
 		domain, r, "DRBD resource '%s' is held open by %s", mirror->resource, holder);
 }
 
-void domain_mirrors_list(const struct domain_mirrors *mirrors, char list[WINDOW_TEXT_MAX])
+static void join_names(const struct domain_mirrors *mirrors, char *list, size_t size)
 {
 	size_t used = 0;
 
 	list[0] = '\0';
-	for (int i = 0; i < mirrors->count && used < WINDOW_TEXT_MAX; i++)
-		used += (size_t)snprintf(list + used, WINDOW_TEXT_MAX - used, "%s%s", i ? " " : "",
-			mirrors->names[i]);
+	for (int i = 0; i < mirrors->count && used < size; i++)
+		used += (size_t)snprintf(
+			list + used, size - used, "%s%s", i ? " " : "", mirrors->names[i]);
+}
+
+void domain_mirrors_list(const struct domain_mirrors *mirrors, char list[WINDOW_TEXT_MAX])
+{
+	join_names(mirrors, list, WINDOW_TEXT_MAX);
 }
 
 int domain_mirrors_note(const struct domain_mirrors *mirrors, const char *name)
 {
-	char list[WINDOW_TEXT_MAX], kept[WINDOW_TEXT_MAX] = "";
+	char list[NOTE_MAX], kept[NOTE_MAX] = "";
 	struct state state;
 	int r = state_load(&state, name);
 
-	domain_mirrors_list(mirrors, list);
+	join_names(mirrors, list, sizeof(list));
 	state_get(&state, KEY, kept, sizeof(kept));
 	if (r < 0 || strcmp(kept, list) == 0)
 		return r;
@@ -118,14 +131,14 @@ int domain_mirrors_note(const struct domain_mirrors *mirrors, const char *name)
 
 /* Fills the mirrors of the state called `name`, or those of the parameters if it has none. */
 static void recall_mirrors(struct domain_mirrors *ret, const struct domain_mirrors *mirrors,
-	const char *name, char text[WINDOW_TEXT_MAX])
+	const char *name, char text[NOTE_MAX])
 {
 	struct state state;
 
 	*ret = (struct domain_mirrors){ .config = mirrors->config };
-	if (state_load(&state, name) == 0 && state_get(&state, KEY, text, WINDOW_TEXT_MAX))
+	if (state_load(&state, name) == 0 && state_get(&state, KEY, text, NOTE_MAX))
 		ret->text = text;
-	if (!ret->text || domain_mirrors_parse(ret))
+	if (!ret->text || parse_names(ret, DOMAIN_MIRRORS_NOTED))
 		*ret = *mirrors;
 }
 
@@ -178,7 +191,7 @@ int domain_mirrors_demote(struct domain *domain, const struct domain_mirrors *mi
 	const char *name, const char *instance, const struct deadline *deadline)
 {
 	struct domain_mirrors recalled;
-	char text[WINDOW_TEXT_MAX];
+	char text[NOTE_MAX];
 	int r;
 
 	recall_mirrors(&recalled, mirrors, name, text);
@@ -542,36 +555,60 @@ bool domain_mirrors_are_due(const char *name)
 }
 
 /* Notes which mirrors a stop has to make secondary, and whether a change of them is unfinished. */
-static void note_change(const struct domain_mirrors *mirrors, bool due, const char *name)
+static int note_change(const struct domain_mirrors *mirrors, bool due, const char *name)
 {
-	char list[WINDOW_TEXT_MAX];
+	char list[NOTE_MAX];
 	struct state state;
+	int r = state_load(&state, name);
 
-	if (state_load(&state, name) < 0)
-		return;
-	domain_mirrors_list(mirrors, list);
-	state_set(&state, KEY, *list ? list : NULL);
-	state_set(&state, KEY_DUE, due ? "yes" : NULL);
-	state_save_changes(&state);
+	join_names(mirrors, list, sizeof(list));
+	if (r == 0)
+		r = state_set(&state, KEY, *list ? list : NULL);
+	if (r == 0)
+		r = state_set(&state, KEY_DUE, due ? "yes" : NULL);
+	return r < 0 ? r : state_save_changes(&state);
+}
+
+/* Adds the `noted` ones to `all` and notes these, so that a stop demotes each. 0 or -errno. */
+static int begin_change(struct domain *domain, struct domain_mirrors *all,
+	const struct domain_mirrors *noted, const char *name)
+{
+	int r;
+
+	for (int i = 0; i < noted->count; i++) {
+		if (find_name(all, noted->names[i]) >= 0)
+			continue;
+		if (all->count == DOMAIN_MIRRORS_NOTED)
+			return domain_fail(domain, -E2BIG,
+				"its previous and new DRBD resources are more than %d (restart it)",
+				DOMAIN_MIRRORS_NOTED);
+		strcpy(all->names[all->count++], noted->names[i]);
+	}
+	r = note_change(all, true, name);
+	if (r < 0)
+		return domain_fail(domain, r, "cannot write the state file '" STATE_DIR "/%s': %s",
+			name, strerror(-r));
+	return 0;
 }
 
 int domain_mirrors_reload(struct domain *domain, const struct domain_mirrors *mirrors,
 	const char *name, const struct deadline *deadline)
 {
-	char list[WINDOW_TEXT_MAX], text[WINDOW_TEXT_MAX] = "";
+	char list[NOTE_MAX], text[NOTE_MAX] = "";
 	struct domain_mirrors noted = { .text = text }, all = *mirrors;
 	bool due = domain_mirrors_are_due(name);
 	struct state state;
 	int r = state_load(&state, name);
 
-	domain_mirrors_list(mirrors, list);
+	join_names(mirrors, list, sizeof(list));
 	state_get(&state, KEY, text, sizeof(text));
-	if (r < 0 || (!due && strcmp(text, list) == 0) || domain_mirrors_parse(&noted))
+	if (r < 0 || (!due && strcmp(text, list) == 0) || parse_names(&noted, DOMAIN_MIRRORS_NOTED))
 		return 0;
-	for (int i = 0; i < noted.count && all.count < WINDOW_MIRRORS; i++)
-		if (find_name(&all, noted.names[i]) < 0)
-			strcpy(all.names[all.count++], noted.names[i]);
-	note_change(&all, true, name);
+	r = begin_change(domain, &all, &noted, name);
+	if (r < 0) {
+		note_change(&noted, true, name);
+		return r;
+	}
 	for (int i = all.count - 1; i >= 0; i--) {
 		bool wanted = find_name(mirrors, all.names[i]) >= 0;
 		bool had = find_name(&noted, all.names[i]) >= 0, pending;

@@ -15,11 +15,14 @@
 #include "drbd/drbd.h"
 #include "drbd/window.h"
 
+/* The parameter names at most WINDOW_MIRRORS; during a reload the previous ones count, too. */
+#define DOMAIN_MIRRORS_NOTED (2 * WINDOW_MIRRORS)
+
 struct domain_mirrors {
 	const char *text, *config; /* the list as given; path of DRBD's configuration */
 	const char *store;         /* the firmware store, which counts as a disk; or NULL */
 	int count;
-	char names[WINDOW_MIRRORS][DRBD_NAME_MAX];
+	char names[DOMAIN_MIRRORS_NOTED][DRBD_NAME_MAX];
 };
 
 /* Pure: reads `text`, names with blanks between. NULL, or what is wrong with it. */
@@ -43,7 +46,7 @@ int domain_mirrors_note(const struct domain_mirrors *mirrors, const char *name);
 /*
  * For a running guest: makes those primary that the state called `name` does not have yet, and
  * those secondary that only it has, unless the guest still uses them. 0, or -errno and the last
- * reason.
+ * reason. No role changes unless the state can hold the names of both.
  */
 int domain_mirrors_reload(struct domain *domain, const struct domain_mirrors *mirrors,
 	const char *name, const struct deadline *deadline);

@@ -2,11 +2,49 @@
 /* domain_mirrors: the list of names, and what is noted of it. */
 #include <sys/stat.h>
 
-#include "agents/domain/domain_mirrors.h"
+/* This test plays DRBD. */
+#define mirror_look             fake_look
+#define mirror_opener           fake_opener
+#define mirror_become_primary   fake_promote
+#define mirror_become_secondary fake_demote
+
+#include "agents/domain/domain_mirrors.c"
 #include "base/state.h"
 #include "drbd/drbd.h"
 #include "drbd/window.h"
 #include "private.h"
+
+/* The resources' names are numbers. */
+static bool is_primary[3 * WINDOW_MIRRORS], held_open;
+
+int fake_look(struct mirror *mirror, bool by_name, const struct deadline *deadline)
+{
+	(void)mirror, (void)by_name, (void)deadline;
+	return 1;
+}
+
+void fake_opener(const struct mirror *mirror, char *text, size_t size)
+{
+	(void)mirror;
+	snprintf(text, size, "qemu");
+}
+
+enum mirror_role_change fake_promote(struct mirror *mirror, const struct mirror_wish *wish,
+	const struct deadline *deadline, const char **ret_hint)
+{
+	(void)wish, (void)deadline, (void)ret_hint;
+	is_primary[atoi(mirror->resource)] = true;
+	return ROLE_CHANGED;
+}
+
+enum mirror_role_change fake_demote(struct mirror *mirror, const struct deadline *deadline)
+{
+	(void)deadline;
+	if (held_open)
+		return ROLE_HELD;
+	is_primary[atoi(mirror->resource)] = false;
+	return ROLE_CHANGED;
+}
 
 static int count(const char *text)
 {
@@ -50,6 +88,52 @@ static void test_note(void)
 	ok(state_get(&state, "name", (char[8]){ 0 }, 8) != NULL, "the rest stays");
 }
 
+static int count_primaries(void)
+{
+	int primaries = 0;
+
+	for (size_t i = 0; i < ARRAY_SIZE(is_primary); i++)
+		primaries += is_primary[i];
+	return primaries;
+}
+
+/* Reloads, or stops, with 16 resources from number `first` on, whose names have `width` digits. */
+static int act_on(int first, int width, bool stop)
+{
+	struct deadline deadline = deadline_start(10000);
+	struct domain domain = { 0 };
+	char text[NOTE_MAX] = "";
+	struct domain_mirrors mirrors = { .text = text };
+
+	for (int i = first; i < first + WINDOW_MIRRORS; i++)
+		snprintf(text + strlen(text), sizeof(text) - strlen(text), "%0*d ", width, i);
+	domain_mirrors_parse(&mirrors);
+	return stop ? domain_mirrors_demote(&domain, &mirrors, "domain-vm", "vm", &deadline)
+		    : domain_mirrors_reload(&domain, &mirrors, "domain-vm", &deadline);
+}
+
+static void test_full_lists(void)
+{
+	noted("");
+	same(act_on(0, 1, false), 0, "a reload adds 16 resources");
+	same(act_on(1, 1, false), 0, "... and another replaces one");
+	ok(!is_primary[0] && count_primaries() == 16, "... which is demoted");
+	held_open = true;
+	same(act_on(16, 1, false), -EBUSY, "15 are replaced while they are open");
+	same(count_primaries(), 31, "... and stay primary");
+	same(act_on(32, 1, false), -E2BIG, "16 more do not fit");
+	same(count_primaries(), 31, "... and are not promoted");
+	held_open = false;
+	same(act_on(32, 1, true), 0, "a stop");
+	same(count_primaries(), 0, "... demotes all");
+	noted("");
+	same(act_on(0, DRBD_NAME_MAX - 1, false), 0, "16 of the longest names");
+	same(act_on(16, DRBD_NAME_MAX - 1, false), -ENOSPC, "... leave no room for 16 more");
+	same(count_primaries(), 16, "... which are not promoted");
+	same(act_on(16, DRBD_NAME_MAX - 1, true), 0, "a stop");
+	same(count_primaries(), 0, "... demotes all of these, too");
+}
+
 int main(void)
 {
 	struct domain_mirrors mirrors = { .text = " r1\tweb.disk-2\nr3  " };
@@ -77,5 +161,6 @@ int main(void)
 	if (!private_folder("/run"))
 		return skip_rest("no folder of its own");
 	test_note();
+	test_full_lists();
 	return done();
 }
