@@ -420,6 +420,16 @@ static int plan_auto(struct domain *domain, struct plan *plan, const struct dead
 	return 0;
 }
 
+/* How many of the guest's vCPUs a plan can hold. */
+static int limit_vcpus(const struct domain *domain, int vcpus)
+{
+	if (vcpus <= CPU_MAX)
+		return vcpus;
+	log_line(LOG_WARNING, "'cpus' applies only to the first %d of the %d vCPUs of guest '%s'",
+		CPU_MAX, vcpus, domain->name);
+	return CPU_MAX;
+}
+
 /* A CPU of the list for each vCPU; the emulator gets those that are left over, or all. */
 static int plan_list(
 	struct domain *domain, const char *cpus, struct plan *plan, const struct deadline *deadline)
@@ -433,7 +443,7 @@ static int plan_list(
 	if (r < 0)
 		return r;
 	if (vcpus)
-		plan->count = vcpus < CPU_MAX ? vcpus : CPU_MAX;
+		plan->count = limit_vcpus(domain, vcpus);
 	count = cpu_list_parse(cpus, ids, &why);
 	CPU_ZERO(&plan->emulator);
 	for (int i = 0; i < plan->count; i++) {
@@ -456,7 +466,7 @@ static int plan_off(struct domain *domain, struct plan *plan, const struct deadl
 	if (r < 0)
 		return r;
 	if (vcpus)
-		plan->count = vcpus < CPU_MAX ? vcpus : CPU_MAX;
+		plan->count = limit_vcpus(domain, vcpus);
 	for (int i = 0; i < plan->count; i++)
 		plan->vcpus[i] = plan->emulator;
 	return 0;

@@ -1,10 +1,19 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* domain_pinning: which words name a place. */
-#include "agents/domain/domain.h"
-#include "agents/domain/domain_tuning.h"
+#define log_line count_warning
+
+#include "agents/domain/domain_tuning.c"
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "tap.h"
+
+static int warnings;
+
+void count_warning(int priority, const char *format, ...)
+{
+	(void)format;
+	warnings += priority == LOG_WARNING;
+}
 
 int main(void)
 {
@@ -22,5 +31,7 @@ int main(void)
 	same(domain_pinning_check(&domain, "0", &deadline), 0, "so is a first CPU");
 	ok(domain_pinning_check(&domain, "0,511", &deadline) < 0, "but no 512 of them");
 	same_text(domain.why, "CPU 511 of cpus=0,511 is not online here", "which is said");
+	ok(limit_vcpus(&domain, CPU_MAX) == CPU_MAX && warnings == 0, "1024 vCPUs fit");
+	ok(limit_vcpus(&domain, CPU_MAX + 1) == CPU_MAX && warnings == 1, "one more is reported");
 	return done();
 }
