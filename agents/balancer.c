@@ -76,7 +76,7 @@ static void use_parameters(void)
 /* Finds the running balancer by its state file, else by the parameters. 1, 0 or -errno. */
 static int find_balancer(void)
 {
-	struct process list[BALANCER_PROCESSES];
+	auto_free struct process *list = NULL;
 	int r;
 
 	use_parameters();
@@ -85,7 +85,7 @@ static int find_balancer(void)
 		log_line(LOG_WARNING, "cannot use the state file '" STATE_DIR "/%s'", call.state);
 	if (r == 1 && balancer_lives(&balancer))
 		return 1;
-	r = balancer_find(&balancer, list);
+	r = balancer_find(&balancer, &list);
 	if (r > 0)
 		balancer_find_socket(&balancer);
 	return r > 0 ? 1 : r;

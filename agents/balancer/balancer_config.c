@@ -39,12 +39,6 @@ static char *find_end(char *path)
 	return path + strlen(path);
 }
 
-static void add_path(struct balancer_files *files, const char *path)
-{
-	if (files->count < BALANCER_FILES)
-		files->paths[files->count++] = path;
-}
-
 void balancer_files_split(const char *config, struct balancer_files *ret)
 {
 	char *path = ret->text;
@@ -54,7 +48,7 @@ void balancer_files_split(const char *config, struct balancer_files *ret)
 	while (*path) {
 		char *end = find_end(path);
 
-		add_path(ret, path);
+		ret->paths[ret->count++] = path;
 		path = end + strspn(end, " \t");
 		*end = '\0';
 	}
@@ -390,16 +384,23 @@ static int add_options(const char *name, struct balancer_environment *environmen
 	const char *value = find_value(environment, name);
 	char *rest = value ? strdup(value) : NULL;
 	bool skipping = false;
+	const char **larger;
 
 	if (!value)
 		return 0;
 	if (!rest)
 		return -ENOMEM;
 	environment->texts[environment->text_count++] = rest;
+	/* Each word but the last takes at least two bytes. */
+	larger = reallocarray(environment->options,
+		(size_t)environment->option_count + strlen(rest) / 2 + 2, sizeof(*larger));
+	if (!larger)
+		return -ENOMEM;
+	environment->options = larger;
 	for (char *word; (word = strsep(&rest, BLANKS));) {
 		if (*word == '-')
 			skipping = balancer_sets_option(word) || strcmp(word, "-q") == 0;
-		if (*word && !skipping && environment->option_count < BALANCER_OPTIONS)
+		if (*word && !skipping)
 			environment->options[environment->option_count++] = word;
 	}
 	environment->options[environment->option_count] = NULL;
@@ -470,5 +471,6 @@ void balancer_environment_free(struct balancer_environment *environment)
 	for (int i = 0; i < environment->text_count; i++)
 		free(environment->texts[i]);
 	free(environment->list);
+	free(environment->options);
 	*environment = (struct balancer_environment){ 0 };
 }

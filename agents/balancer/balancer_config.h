@@ -14,16 +14,13 @@
  * systemd's EnvironmentFile= reads it (systemd.exec(5)); no shell is involved.
  */
 
-/* The most options that are taken out of the file. */
-#define BALANCER_OPTIONS 64
-
 /* Pure: true for an option that the agent sets, or that keeps the program in the foreground. */
 bool balancer_sets_option(const char *word);
 
 struct balancer_environment {
 	char **list; /* "NAME=VALUE" of each variable; ends with NULL */
 	size_t count;
-	const char *options[BALANCER_OPTIONS + 1]; /* ends with NULL */
+	const char **options; /* ends with NULL; may be NULL if there is none */
 	int option_count;
 	char *texts[2]; /* what the options point into */
 	int text_count;
@@ -46,8 +43,8 @@ void balancer_environment_free(struct balancer_environment *environment);
  * 'extraconf' are read before them or after them.
  */
 
-/* The most paths that 'config' may name. */
-#define BALANCER_FILES 32
+/* As many paths as 'config' can hold: each takes at least a '/' and a space. */
+#define BALANCER_FILES (PATH_MAX / 2)
 
 struct balancer_files {
 	const char *paths[BALANCER_FILES + 1]; /* ends with NULL */
@@ -57,7 +54,7 @@ struct balancer_files {
 
 /*
  * Pure: splits "/etc/a.cfg /etc/conf.d" into its paths. Each of them begins with '/', so that other
- * blanks belong to a path. Paths beyond BALANCER_FILES are left out.
+ * blanks belong to a path.
  */
 void balancer_files_split(const char *config, struct balancer_files *ret);
 

@@ -51,13 +51,13 @@ static void cut_ending(char *path)
 /* True if one of the instance's processes has this socket open. */
 static bool is_ours(const struct comparison *all, unsigned long inode)
 {
-	struct process list[BALANCER_PROCESSES];
+	auto_free struct process *list = NULL;
 	struct balancer balancer = *all->balancer;
 	int count;
 
 	if (listener_user_has(&all->worker, inode))
 		return true;
-	count = balancer_find(&balancer, list);
+	count = balancer_find(&balancer, &list);
 	for (int i = 0; i < count; i++) {
 		auto_listener_user struct listener_user user = { 0 };
 

@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <syslog.h>
 #include <unistd.h>
 
 #include "balancer_config.h"
@@ -175,26 +176,40 @@ struct search {
 	const struct balancer *balancer;
 	struct process *list;
 	int count;
+	bool incomplete; /* there was no memory for one */
 };
 
 /* Stores each process that matches; never true, so that the search goes on. */
 static bool add_process(pid_t pid, const char *cmdline, size_t size, const void *data)
 {
 	struct search *search = *(struct search *const *)data;
+	struct process process, *larger;
 
-	if (search->count < BALANCER_PROCESSES &&
-		balancer_matches(pid, cmdline, size, search->balancer) &&
-		process_look(pid, &search->list[search->count]) == 0)
-		search->count++;
+	if (!balancer_matches(pid, cmdline, size, search->balancer) ||
+		process_look(pid, &process) < 0)
+		return false;
+	larger = reallocarray(search->list, (size_t)search->count + 1, sizeof(*larger));
+	if (larger) {
+		search->list = larger;
+		larger[search->count++] = process;
+	}
+	search->incomplete |= !larger;
 	return false;
 }
 
-int balancer_find(struct balancer *balancer, struct process ret[BALANCER_PROCESSES])
+int balancer_find(struct balancer *balancer, struct process **list)
 {
-	struct search search = { balancer, ret, 0 }, *data = &search;
-	struct process none;
+	struct search search = { .balancer = balancer, .list = *list }, *data = &search;
+	struct process none, *ret;
 	int r = process_find(add_process, &data, &none), first = 0;
 
+	/* A stop goes on with those that were found, and searches again. */
+	if (search.incomplete) {
+		log_line(LOG_WARNING, "no memory to list all processes of balancer '%s'",
+			balancer->config);
+		r = -ENOMEM;
+	}
+	*list = ret = search.list;
 	if (r < 0 && search.count == 0)
 		return r;
 	for (int i = 1; i < search.count; i++)
@@ -300,8 +315,8 @@ void balancer_read_config(
 
 bool balancer_is_reloading(struct balancer *balancer, const struct deadline *deadline)
 {
-	struct process list[BALANCER_PROCESSES];
-	int count = balancer->program->is_reloading ? balancer_find(balancer, list) : 0;
+	auto_free struct process *list = NULL;
+	int count = balancer->program->is_reloading ? balancer_find(balancer, &list) : 0;
 
 	return count > 1 &&
 	       balancer->program->is_reloading(balancer, list + 1, count - 1, deadline);

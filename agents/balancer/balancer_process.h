@@ -18,8 +18,6 @@
 #include "base/deadline.h"
 #include "base/process.h"
 
-#define BALANCER_PROCESSES 128
-
 /* Bytes for the reason of a failure with its end. */
 #define BALANCER_REASON_MAX 448
 
@@ -115,8 +113,9 @@ enum balancer_result balancer_fail(
 /*
  * Finds all processes of the instance, also those that a reload replaced. Their count, or -errno
  * when /proc cannot be read. The first one found is the main process, and is stored as such.
+ * `*list` is NULL or the result of an earlier call; the caller frees it, also after an error.
  */
-int balancer_find(struct balancer *balancer, struct process ret[BALANCER_PROCESSES]);
+int balancer_find(struct balancer *balancer, struct process **list);
 
 /* True if the main process that is stored still runs. */
 bool balancer_lives(const struct balancer *balancer);

@@ -28,7 +28,9 @@
 
 /* The most bytes that are read of the program's messages. */
 #define MESSAGES_MAX (1024 * 1024)
-#define ARGUMENTS    (BALANCER_WORDS + BALANCER_OPTIONS + 2 * BALANCER_FILES + 20)
+
+/* The most arguments of the program, without the options of its environment file. */
+#define ARGUMENTS (BALANCER_WORDS + 2 * BALANCER_FILES + 20)
 
 /* The pause before it is asked again, in ms. */
 #define PAUSE 10
@@ -79,7 +81,7 @@ static bool has_file(const char **argv, int count, const char *path)
  */
 static int add_options(const char **argv, int count, const char *const *options)
 {
-	for (; *options; options++) {
+	for (; options && *options; options++) {
 		if (strcmp(*options, "-f") == 0 && options[1] && has_file(argv, count, options[1]))
 			options++;
 		else
@@ -184,11 +186,12 @@ static enum balancer_result read_messages(const struct balancer *balancer, int f
 static enum balancer_result run_program(const struct balancer *balancer, const char *const *options,
 	int fd, const struct deadline *deadline, char ret_reason[BALANCER_REASON_MAX])
 {
-	const char *argv[ARGUMENTS];
+	auto_free const char **argv =
+		calloc(ARGUMENTS + (size_t)balancer->environment.option_count, sizeof(*argv));
 	struct balancer_files files;
 	char path[PATH_MAX], **own = environ;
 	struct child child = { .argv = argv, .all = fd };
-	int r = fd < 0 ? -errno : program_find(balancer->binary, path);
+	int r = !argv ? -ENOMEM : fd < 0 ? -errno : program_find(balancer->binary, path);
 
 	if (r == 0) {
 		make_arguments(balancer, path, options, &files, argv);
@@ -248,12 +251,12 @@ static enum balancer_result wait_for_main(struct balancer *balancer,
 	const struct deadline *deadline, char ret_reason[BALANCER_REASON_MAX])
 {
 	struct deadline start = deadline_slice(deadline, START_TIMEOUT);
-	struct process list[BALANCER_PROCESSES];
+	auto_free struct process *list = NULL;
 
 	for (;;) {
 		if (read_pid(balancer->pid_file, &balancer->main) == 0 && balancer_lives(balancer))
 			return BALANCER_OK;
-		if (deadline_left(&start) == 0 && balancer_find(balancer, list) == 0)
+		if (deadline_left(&start) == 0 && balancer_find(balancer, &list) == 0)
 			return balancer_fail(BALANCER_FAILED, ret_reason,
 				"it exited immediately after starting");
 		if (deadline_left(deadline) == 0)
@@ -480,18 +483,18 @@ enum balancer_result balancer_end(struct balancer *balancer, long drain,
 	char ret_reason[BALANCER_REASON_MAX])
 {
 	struct deadline last = deadline_reserve(deadline);
-	struct process list[BALANCER_PROCESSES];
-	int count = balancer_find(balancer, list);
+	auto_free struct process *list = NULL;
+	int count = balancer_find(balancer, &list);
 
 	*ret_closed = count > 0 && drain == 0 ? -1 : 0;
 	if (count > 0 && drain > 0 &&
 		drain_sessions(balancer, list, count, drain, deadline, ret_closed) == 0)
-		count = balancer_find(balancer, list);
+		count = balancer_find(balancer, &list);
 	for (int signal = SIGTERM; count > 0 && deadline_left(&last) > 0; signal = SIGKILL) {
 		for (int i = 0; i < count; i++)
 			process_signal(&list[i], signal);
 		wait_for_end(list, count, deadline_within(&last, SIGNAL_TIMEOUT));
-		count = balancer_find(balancer, list);
+		count = balancer_find(balancer, &list);
 	}
 	if (count < 0)
 		return balancer_fail(BALANCER_FAILED, ret_reason,

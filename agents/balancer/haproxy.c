@@ -35,8 +35,6 @@
 
 #define SECONDS_OF_DAY 86400
 
-#define HAPROXY_WORKERS 64
-
 static bool begins(const char *text, const char *with)
 {
 	return strncmp(text, with, strlen(with)) == 0;
@@ -110,11 +108,9 @@ static bool read_process(const char *line, const char *type, bool relative, stru
  * "# workers" in versions 2.5 to 3.0, and under "# old workers" in all others.
  */
 struct haproxy_processes {
-	pid_t master, worker;       /* worker: the one under "# workers"; 0: none */
-	long reloads, failed;       /* failed: how many reloads in a row (since 2.5) */
-	pid_t old[HAPROXY_WORKERS]; /* those under "# old workers" */
-	int old_count;
-	pid_t newest_old; /* the one of them with the fewest reloads; 0: none */
+	pid_t master, worker; /* worker: the one under "# workers"; 0: none */
+	long reloads, failed; /* failed: how many reloads in a row (since 2.5) */
+	pid_t newest_old;     /* the one under "# old workers" with the fewest reloads; 0: none */
 };
 
 static void add_old_worker(struct haproxy_processes *found, const struct row *row, long *fewest)
@@ -123,11 +119,9 @@ static void add_old_worker(struct haproxy_processes *found, const struct row *ro
 		found->newest_old = (pid_t)row->pid;
 		*fewest = row->reloads;
 	}
-	if (found->old_count < HAPROXY_WORKERS)
-		found->old[found->old_count++] = (pid_t)row->pid;
 }
 
-/* 0, or -EBADMSG. Workers beyond HAPROXY_WORKERS are left out. */
+/* 0, or -EBADMSG. */
 static int haproxy_parse_processes(const char *text, struct haproxy_processes *ret)
 {
 	static const char column[] = "<relative PID>"; /* before version 2.5 */

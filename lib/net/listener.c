@@ -293,8 +293,15 @@ static bool add_descriptor(int descriptor, const char *link, void *data)
 	unsigned long inode = listener_parse_link(link);
 	struct listener_user *user = data;
 
-	if (is_network(link) && user->network_count < LISTENER_NETWORKS)
+	if (is_network(link)) {
+		int *larger = reallocarray(
+			user->networks, (size_t)user->network_count + 1, sizeof(*larger));
+
+		if (!larger)
+			return true;
+		user->networks = larger;
 		user->networks[user->network_count++] = descriptor;
+	}
 	if (!inode)
 		return false;
 	if (user->count == user->room) {
@@ -327,8 +334,10 @@ int listener_user_read(pid_t pid, struct listener_user *ret)
 void listener_user_free(struct listener_user *user)
 {
 	free(user->sockets);
+	free(user->networks);
 	user->sockets = NULL;
-	user->count = user->room = 0;
+	user->networks = NULL;
+	user->count = user->room = user->network_count = 0;
 }
 
 bool listener_user_has(const struct listener_user *user, unsigned long inode)

@@ -17,9 +17,6 @@
 /* Bytes for the text of a listener, or the path of a Unix socket, with its end. */
 #define LISTENER_TEXT_MAX (sizeof(((struct sockaddr_un *)0)->sun_path) + 1)
 
-/* The most other network namespaces of a process in which its listeners are found. */
-#define LISTENER_NETWORKS 64
-
 struct listener {
 	int protocol; /* IPPROTO_TCP, IPPROTO_UDP, or 0 for a Unix socket */
 	unsigned long inode;
@@ -44,7 +41,7 @@ struct listener_user {
 		*sockets; /* the inodes of all its sockets, also of those that do not listen */
 	int count, room;
 	/* Its descriptors of network namespaces, in which it may have sockets, too. */
-	int networks[LISTENER_NETWORKS];
+	int *networks;
 	int network_count;
 };
 

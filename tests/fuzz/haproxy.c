@@ -17,7 +17,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	long long value;
 
 	if (haproxy_parse_processes(text, &found) == 0)
-		MUST(found.master > 0 && found.old_count <= HAPROXY_WORKERS);
+		MUST(found.master > 0);
 	haproxy_parse_info(text, "Pid", &value);
 	haproxy_parse_stat_head(text, columns);
 	if (haproxy_parse_stat(text, columns, &stat))

@@ -2,6 +2,7 @@
 /* balancer: which command lines are an instance's, what its health says, and the paths it gets. */
 #include <errno.h>
 #include <poll.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "agents/balancer/balancer_health.h"
@@ -235,6 +236,38 @@ static void late_answers(void)
 		"one that needs seven of ten seconds for an answer has them");
 }
 
+/* Shells with a balancer's command line stand for workers of earlier reloads. */
+static void many_processes(void)
+{
+	struct balancer balancer = { .program = &haproxy_program, .binary = "haproxy" };
+	auto_free struct process *list = NULL;
+	int input[2], started[2];
+	pid_t children[130];
+	char byte;
+
+	snprintf(balancer.config, sizeof(balancer.config), "/nonexistent/%d.cfg", (int)getpid());
+	ok(pipe2(input, O_CLOEXEC) == 0 && pipe2(started, O_CLOEXEC) == 0, "two pipes");
+	for (size_t i = 0; i < ARRAY_SIZE(children); i++) {
+		children[i] = fork();
+		if (children[i] != 0)
+			continue;
+		dup2(input[0], STDIN_FILENO);
+		dup2(started[1], STDOUT_FILENO);
+		execl("/bin/sh", "haproxy", "-ec", "exec >&-; read line", "-f", balancer.config,
+			NULL);
+		_exit(1);
+	}
+	close(started[1]);
+	same(read(started[0], &byte, 1), 0, "130 processes have started");
+	same(balancer_find(&balancer, &list), ARRAY_SIZE(children), "... and all are found");
+	close(input[1]);
+	for (size_t i = 0; i < ARRAY_SIZE(children); i++)
+		waitpid(children[i], NULL, 0);
+	same(balancer_find(&balancer, &list), 0, "... until they have ended");
+	close(input[0]);
+	close(started[0]);
+}
+
 int main(void)
 {
 	command_lines();
@@ -242,6 +275,7 @@ int main(void)
 	healths();
 	resting();
 	many();
+	many_processes();
 	paths();
 	if (!private_folder("/run"))
 		return skip_rest("needs root");

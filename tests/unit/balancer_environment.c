@@ -90,6 +90,22 @@ static void reading(void)
 	balancer_environment_free(&environment);
 }
 
+static void many_options(void)
+{
+	char path[] = "/tmp/relevo-environment-XXXXXX";
+	struct balancer_environment environment;
+	int fd = mkstemp(path);
+
+	dprintf(fd, "OPTIONS=-de\nEXTRAOPTS=");
+	for (int i = 0; i < 100; i++)
+		dprintf(fd, "-f /%d.cfg ", i);
+	close(fd);
+	same(balancer_environment_read(path, &environment), 0, "a file with 201 words");
+	same(environment.option_count, 201, "... of which all are taken");
+	balancer_environment_free(&environment);
+	unlink(path);
+}
+
 /* As HAProxy's master process is after a reload. */
 static void copying(void)
 {
@@ -126,6 +142,7 @@ int main(void)
 {
 	parsing();
 	reading();
+	many_options();
 	copying();
 	return done();
 }

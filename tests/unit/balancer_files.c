@@ -36,10 +36,10 @@ static void splitting(void)
 		balancer_files_split(rows[i].config, &files);
 		same_text(join(&files, text), rows[i].paths, rows[i].config);
 	}
-	for (int i = 0; i < 100; i++)
-		strcat(many, "/a ");
+	for (int i = 0; i < PATH_MAX - 1; i++)
+		many[i] = i % 2 ? ' ' : '/';
 	balancer_files_split(many, &files);
-	same(files.count, BALANCER_FILES, "a hundred paths are cut");
+	same(files.count, PATH_MAX / 2, "as many paths as the parameter can hold");
 }
 
 /* Writes a file into the folder and returns its path. */

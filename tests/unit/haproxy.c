@@ -25,11 +25,10 @@ static void processes(void)
 	same(found.reloads, 2, "... its reloads");
 	same(found.failed, 1, "... those that failed");
 	same(found.worker, 32, "... its worker");
-	same(found.old_count, 2, "... the old workers");
-	ok(found.old[0] == 11 && found.old[1] == 12, "... theirs");
+	same(found.newest_old, 11, "... the newest of the old workers");
 	same(haproxy_parse_processes("8 master 0 0d 2.4\n# workers\n# programs\n", &found), 0,
 		"a master without a worker is one, also of an older version");
-	ok(found.worker == 0 && found.failed == 0 && found.old_count == 0, "... and has none");
+	ok(found.worker == 0 && found.failed == 0 && found.newest_old == 0, "... and has none");
 	found.master = 77;
 	for (size_t i = 0; i < sizeof(bad) / sizeof(*bad); i++)
 		ok(haproxy_parse_processes(bad[i], &found) == -EBADMSG && found.master == 77,
@@ -115,10 +114,10 @@ static void many_workers(void)
 	struct haproxy_processes found;
 
 	for (int i = 0; i < 100; i++)
-		snprintf(text + strlen(text), sizeof(text) - strlen(text), "%d worker 1\n",
-			1000 + i);
+		snprintf(text + strlen(text), sizeof(text) - strlen(text), "%d worker %d\n",
+			1000 + i, 100 - i);
 	same(haproxy_parse_processes(text, &found), 0, "a hundred old workers");
-	same(found.old_count, HAPROXY_WORKERS, "... of which as many are kept as there is room");
+	same(found.newest_old, 1099, "... of which the last is the newest");
 }
 
 static void info(void)

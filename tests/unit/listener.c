@@ -224,17 +224,22 @@ static void unix_ones(void)
 /* A namespace that this process has open, but is not in. */
 static void other_network(void)
 {
-	int home = open("/proc/self/ns/net", O_RDONLY), there, fd;
+	int home = open("/proc/self/ns/net", O_RDONLY), there, fd, others[70];
 	auto_free struct listener *list = NULL;
 
+	for (size_t i = 0; i < ARRAY_SIZE(others); i++)
+		others[i] = dup(home);
 	unshare(CLONE_NEWNET);
 	there = open("/proc/self/ns/net", O_RDONLY);
 	fd = listen_on(AF_INET6, 8082);
 	ok(fd >= 0 && there >= 0 && setns(home, CLONE_NEWNET) == 0, "one in another namespace");
-	same(list_mine(&list), 1, "... is listed, because this process has that open");
+	same(list_mine(&list), 1,
+		"... is listed, because this process has that open, after 70 others");
 	ok(list && list[0].port == 8082 && list[0].network != namespace_inode(), "... as such");
 	close(fd);
 	close(there);
+	for (size_t i = 0; i < ARRAY_SIZE(others); i++)
+		close(others[i]);
 	close(home);
 }
 
