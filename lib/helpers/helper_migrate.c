@@ -252,14 +252,15 @@ static void *run_migration(void *data)
 static struct undelivered *watch_taps(virDomainPtr domain)
 {
 	virDomainPtr domains[] = { domain, NULL };
-	const char *taps[UNDELIVERED_TAPS + 1] = { 0 };
+	auto_free const char **taps = NULL;
 	virDomainStatsRecordPtr *records = NULL;
 	struct undelivered *all = NULL;
 	int count = 0;
 
 	if (virDomainListGetStats(domains, VIR_DOMAIN_STATS_INTERFACE, &records, 0) <= 0)
 		return NULL;
-	for (int i = 0; i < records[0]->nparams && count < UNDELIVERED_TAPS; i++) {
+	taps = calloc((size_t)records[0]->nparams + 1, sizeof(*taps));
+	for (int i = 0; taps && i < records[0]->nparams; i++) {
 		const virTypedParameter *param = &records[0]->params[i];
 		size_t length = strlen(param->field);
 
@@ -267,7 +268,7 @@ static struct undelivered *watch_taps(virDomainPtr domain)
 			strcmp(param->field + length - 5, ".name") == 0)
 			taps[count++] = param->value.s;
 	}
-	all = undelivered_begin(taps);
+	all = taps ? undelivered_begin(taps) : NULL;
 	virDomainStatsRecordListFree(records);
 	return all;
 }

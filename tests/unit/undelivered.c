@@ -108,6 +108,18 @@ static void a_guest_that_stays(int tap, int peer)
 	same(undelivered_end(NULL), 0, "... which ends at once");
 }
 
+static void a_guest_with_nine_taps(void)
+{
+	const char *taps[10] = { 0 };
+	struct undelivered *all;
+
+	for (size_t i = 0; i + 1 < ARRAY_SIZE(taps); i++)
+		taps[i] = "vnet0";
+	all = undelivered_begin(taps);
+	same(all ? all->count : 0, 9, "the ninth tap is watched, too");
+	undelivered_end(all);
+}
+
 int main(void)
 {
 	auto_close int tap = -1, peer = -1;
@@ -121,5 +133,6 @@ int main(void)
 	peer = peer_socket(ETH_P_ALL);
 	a_guest_that_leaves(tap, peer);
 	a_guest_that_stays(tap, peer);
+	a_guest_with_nine_taps();
 	return done();
 }

@@ -19,10 +19,15 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <syslog.h>
 
 #include "base/cleanup.h"
+#include "base/log.h"
 #include "net/link.h"
 #include "undelivered.h"
+
+/* Each tap takes four descriptors, and the migration needs some of the usual 1024, too. */
+#define UNDELIVERED_TAPS 64
 
 /* How many frames are kept for a tap: as many as it has room for itself. */
 #define KEPT 1000
@@ -335,6 +340,10 @@ struct undelivered *undelivered_begin(const char *const taps[])
 			all->taps[all->count] = make_tap(&netlink, *taps);
 			all->count += all->taps[all->count] != NULL;
 		}
+	if (all->count == UNDELIVERED_TAPS && *taps)
+		log_line(LOG_WARNING,
+			"the VM has more than %d network interfaces: '%s' and later ones may lose packets at the end of the migration",
+			UNDELIVERED_TAPS, *taps);
 	if (all->count > 0 && pthread_create(&all->thread, NULL, tend_all, all) == 0)
 		return all;
 	free_all(all);

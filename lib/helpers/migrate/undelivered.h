@@ -10,15 +10,12 @@
 
 #include <stdbool.h>
 
-/* The most taps of a guest that are looked after. */
-#define UNDELIVERED_TAPS 8
-
 struct undelivered;
 
 /*
  * Begins to look after the guest's taps, in a thread of its own; NULL ends the list. Left out is
  * what is no tap on a bridge of Linux, or on one that tells VLANs apart. NULL if there is none, or
- * if this cannot be done.
+ * if this cannot be done. A warning is logged for taps beyond the first 64.
  */
 struct undelivered *undelivered_begin(const char *const taps[]);
 
