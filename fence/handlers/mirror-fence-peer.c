@@ -441,6 +441,8 @@ int main(int argc, char **argv)
 	for (int i = 0; i < options->ignored_count; i++)
 		report(LOG_NOTICE, "ignores '%s': %s", options->ignored[i].option,
 			options->ignored[i].why);
+	if (options->ignored_more)
+		report(LOG_NOTICE, "ignores %d more arguments", options->ignored_more);
 	uname(&fence.host);
 	fence.inquiry.options = options;
 	fence.inquiry.host = fence.host.nodename;

@@ -75,6 +75,20 @@ static void bad(void)
 		"more");
 }
 
+static void many(void)
+{
+	char more[1024] = "", *argv[] = { (char *)"handler", NULL };
+	struct handler_options options;
+	size_t used = 0;
+
+	for (int i = 0; i < 200; i++)
+		used += (size_t)snprintf(more + used, sizeof(more) - used, "-x ");
+	snprintf(more + used, sizeof(more) - used, "-r r1");
+	handler_options_read(&options, 1, argv, more);
+	same_text(options.resource, "r1", "an option after 200 words");
+	same(options.ignored_count + options.ignored_more, 200, "... which are all counted");
+}
+
 int main(void)
 {
 	takes("fence-peer", 0);
@@ -92,5 +106,6 @@ int main(void)
 	takes("-- fence-peer", 0);
 	values();
 	bad();
+	many();
 	return done();
 }

@@ -38,6 +38,7 @@ struct handler_options {
 		const char *option, *why;
 	} ignored[OPTIONS_IGNORED];
 	int ignored_count;
+	int ignored_more; /* how many others are ignored, for which that table has no room */
 };
 
 /*

@@ -14,8 +14,6 @@
 #include "drbd/drbd.h"
 #include "handler.h"
 
-#define WORDS_MAX 128
-
 enum {
 	WORD = 1, /* getopt's own, as are ':' and '?' */
 	RESOURCE = 'r',
@@ -65,8 +63,10 @@ static const struct option options[] = {
 
 static void ignore(struct handler_options *ret, const char *option, const char *why)
 {
-	if (ret->ignored_count == OPTIONS_IGNORED)
+	if (ret->ignored_count == OPTIONS_IGNORED) {
+		ret->ignored_more++;
 		return;
+	}
 	ret->ignored[ret->ignored_count].option = option;
 	ret->ignored[ret->ignored_count++].why = why;
 }
@@ -188,16 +188,16 @@ static void take_word(struct handler_options *ret, const char *word, bool may_be
 }
 
 /* As main() gets them: the program's name, the arguments, and the words in `more`. */
-static int join_words(char *words[WORDS_MAX + 1], int argc, char **argv, char *more)
+static int join_words(char **words, int argc, char **argv, char *more)
 {
 	int count = 0;
 	char *word;
 
-	while (count < argc && count < WORDS_MAX) {
+	while (count < argc) {
 		words[count] = argv[count];
 		count++;
 	}
-	while (count < WORDS_MAX && (word = strsep(&more, " \t\n")))
+	while ((word = strsep(&more, " \t\n")))
 		if (*word)
 			words[count++] = word;
 	words[count] = NULL;
@@ -206,13 +206,18 @@ static int join_words(char *words[WORDS_MAX + 1], int argc, char **argv, char *m
 
 void handler_options_read(struct handler_options *ret, int argc, char **argv, char *more)
 {
-	char *words[WORDS_MAX + 1];
-	int count = join_words(words, argc, argv, more), which, at = 1;
+	/* Each word of `more` but the last takes at least two bytes. */
+	auto_free char **joined =
+		more ? calloc((size_t)argc + strlen(more) / 2 + 2, sizeof(*joined)) : NULL;
+	char **words = joined ? joined : argv;
+	int count = joined ? join_words(joined, argc, argv, more) : argc, which, at = 1;
 	bool unknown = false;
 
 	*ret = (struct handler_options){
 		.clone = "", .prefix = "", .attribute = "", .timeout = 90000, .facility = LOG_DAEMON
 	};
+	if (more && !joined)
+		ignore(ret, more, "there is no memory for it");
 	optind = 0; /* begins anew, as glibc has it */
 	opterr = 0;
 	while ((which = getopt_long(count, words, "-:hr:i:l:a:p:t:d:", options, NULL)) != -1) {
