@@ -54,8 +54,20 @@ static int fence(void)
 	return outcome.result;
 }
 
+static void many_nodes(void)
+{
+	static struct ring large;
+	uint32_t nodes[100];
+
+	for (uint32_t i = 0; i < 100; i++)
+		nodes[i] = i + 1;
+	ring_members_set_nodes(&large, nodes, 100);
+	ok(ring_node_is_up(&large, 100), "Corosync's hundredth member is not taken for lost");
+}
+
 int main(void)
 {
+	many_nodes();
 	ring.loop = qb_loop_create();
 	ring.queue.transmit = transmit;
 	ring.id = 1;

@@ -21,6 +21,8 @@
 
 #define RING_MS 1000000ULL /* a millisecond in ns, as qb_loop_timer_add() counts */
 
+#define RING_NODES 384 /* the most members that Corosync has: PROCESSOR_COUNT_MAX */
+
 /* What was received, and what was dropped of it, since ringd started. */
 struct ring_counters {
 	unsigned long packets, malformed, unsigned_packets, forged, misplaced, repeated, crowded;
@@ -68,7 +70,7 @@ struct ring {
 	bool joined, quorate;
 	bool guests_known;          /* libvirt has listed all guests of this host */
 	bool crowded;               /* the table has no room for all hosts of the group */
-	uint32_t nodes[RING_HOSTS]; /* corosync's members, with or without a ringd */
+	uint32_t nodes[RING_NODES]; /* corosync's members, with or without a ringd */
 	size_t node_count;
 	struct ring_queue queue;
 	struct ring_group *group;

@@ -80,6 +80,10 @@ static void change_members(cpg_handle_t handle, const struct cpg_name *name,
 	ring = context;
 	for (size_t i = 0; i < count && kept < RING_HOSTS; i++)
 		ids[kept++] = members[i].nodeid;
+	if (kept < count)
+		log_line(LOG_WARNING,
+			"%zu hosts run ringd, but only %d are asked: a VM on another host may be reported as off (run VMs and ringd on at most %d hosts)",
+			count, RING_HOSTS, RING_HOSTS);
 	for (size_t i = 0; i < left_count; i++)
 		if (left[i].reason == CPG_REASON_LEAVE)
 			ring_members_left_cleanly(ring, left[i].nodeid);

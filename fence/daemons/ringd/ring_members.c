@@ -97,8 +97,8 @@ void ring_members_set_nodes(struct ring *ring, const uint32_t *nodes, size_t cou
 {
 	bool changed = false, joined = false;
 
-	if (count > RING_HOSTS)
-		count = RING_HOSTS;
+	if (count > RING_NODES)
+		count = RING_NODES;
 	for (size_t i = 0; i < count; i++)
 		joined |= !ring_node_is_up(ring, nodes[i]);
 	for (int i = 0; i < ring->table.count; i++) {

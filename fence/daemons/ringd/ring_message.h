@@ -13,7 +13,7 @@
 #include "ring/ring_ask.h"
 
 #define RING_MESSAGE_MAX  8192
-#define RING_HOSTS        64 /* more than corosync takes */
+#define RING_HOSTS        64 /* twice as many as Pacemaker supports */
 #define RING_TEXT_MAX     200
 #define RING_FINGERPRINT  32
 #define RING_GUESTS_BYTES (RING_MESSAGE_MAX - 64) /* of the records in one message */
