@@ -10,6 +10,7 @@
 #include "command/relevo/cli/arena.h"
 #include "command/relevo/cli/message.h"
 #include "command/relevo/cluster/cib_remove.h"
+#include "command/relevo/guest/drbd_config.h"
 #include "command/relevo/guest/guest.h"
 #include "command/relevo/guest/guest_parts.h"
 #include "command/relevo/guest/guest_read.h"
@@ -20,6 +21,7 @@
 #include "command/relevo/verbs/change/change_context.h"
 #include "command/relevo/verbs/remove.h"
 #include "command/relevo/verbs/subcommands.h"
+#include "drbd/drbd.h"
 #include "plan_text.h"
 #include "tap.h"
 
@@ -529,6 +531,30 @@ static void test_many_tags(void)
 	host_facts_free(&facts, 1);
 }
 
+/* A resource of DRBD 8.4 whose last volume is Inconsistent. */
+static void test_many_volumes(int count)
+{
+	char config[8192] = "<config><resource name='r0'><host name='a'>";
+	char proc[8192] = "version: 8.4.11 (api:1/proto:86-101)\n";
+	struct host_facts facts = { .host = "a", .states = proc };
+	struct drbd drbd;
+
+	for (int i = 0; i < count; i++) {
+		snprintf(config + strlen(config), sizeof(config) - strlen(config),
+			"<volume vnr='%d'><device minor='%d'/></volume>", i, i);
+		snprintf(proc + strlen(proc), sizeof(proc) - strlen(proc),
+			"%2d: cs:Connected ro:Secondary/Secondary ds:%s/UpToDate C r-----\n", i,
+			i + 1 < count ? "UpToDate" : "Inconsistent");
+	}
+	strcat(config, "</host></resource></config>");
+	facts.drbd = xml_read(config, strlen(config));
+	ok(drbd_read_host_state(&facts, "r0", &drbd) && drbd.disk == DRBD_INCONSISTENT,
+		"the last of %d volumes counts", count);
+	same(drbd_has_too_many_volumes(&facts, "r0"), count > 64,
+		"... and more than 64 are too many");
+	xmlFreeDoc(facts.drbd);
+}
+
 int main(void)
 {
 	test_cut();
@@ -551,5 +577,7 @@ int main(void)
 	test_card();
 	test_add_disk();
 	test_many_tags();
+	test_many_volumes(64);
+	test_many_volumes(65);
 	return done();
 }

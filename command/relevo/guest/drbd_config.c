@@ -72,17 +72,36 @@ const xmlNode *drbd_config_own_host(const xmlNode *resource, const struct host_f
 	return found ? found : drbd_config_host(resource, facts->host);
 }
 
+bool drbd_has_too_many_volumes(const struct host_facts *facts, const char *resource)
+{
+	const xmlNode *host = drbd_config_own_host(drbd_config_find(facts->drbd, resource), facts);
+	int count = 0;
+
+	xml_each (volume, host, "volume")
+		count++;
+	return count > DRBD_VOLUMES;
+}
+
 bool drbd_read_host_state(const struct host_facts *facts, const char *resource, struct drbd *ret)
 {
 	const xmlNode *host = drbd_config_own_host(drbd_config_find(facts->drbd, resource), facts);
 	int minors[DRBD_VOLUMES], count = 0;
+	enum drbd_disk worst = DRBD_UPTODATE; /* of the volumes that do not fit */
 
-	xml_each (volume, host, "volume")
+	xml_each (volume, host, "volume") {
+		int minor = (int)strtol(xml_get(xml_child(volume, "device"), "minor"), NULL, 10);
+		struct drbd one;
+
 		if (count < DRBD_VOLUMES)
-			minors[count++] = (int)strtol(
-				xml_get(xml_child(volume, "device"), "minor"), NULL, 10);
-	return drbd_parse_proc(facts->states, minors, count, ret) == 1 ||
-	       drbd_parse_events(facts->states, resource, ret) == 1;
+			minors[count++] = minor;
+		else if (drbd_parse_proc(facts->states, &minor, 1, &one) == 1 && one.disk < worst)
+			worst = one.disk;
+	}
+	if (drbd_parse_proc(facts->states, minors, count, ret) != 1)
+		return drbd_parse_events(facts->states, resource, ret) == 1;
+	if (worst < ret->disk)
+		ret->disk = worst;
+	return true;
 }
 
 const char *drbd_volume_resource(const xmlNode *volume)

@@ -28,7 +28,14 @@ const xmlNode *drbd_config_host(const xmlNode *resource, const char *host);
 /* The same by either name of a host: its uname or its name in the cluster. */
 const xmlNode *drbd_config_own_host(const xmlNode *resource, const struct host_facts *facts);
 
-/* Parses the state of a resource from a host's facts. Returns false if it is not up there. */
+/* True if the resource has more than DRBD_VOLUMES volumes on that host. */
+bool drbd_has_too_many_volumes(const struct host_facts *facts, const char *resource);
+
+/*
+ * Parses the state of a resource from a host's facts. Returns false if it is not up there. With too
+ * many volumes it also returns false, except on DRBD 8.4: there `disk` is the worst of all volumes,
+ * and the rest describes only the first DRBD_VOLUMES.
+ */
 bool drbd_read_host_state(const struct host_facts *facts, const char *resource, struct drbd *ret);
 
 /* True if `path` names the DRBD device of this <volume>, or `minor` (-1: unknown) is its minor. */

@@ -319,7 +319,11 @@ const char *guest_mirror_problem(const struct guest *guest, const char *mirror)
 			continue;
 		*why = '\0';
 		if (!drbd_read_host_state(replica->host, mirror, &drbd))
-			snprintf(why, sizeof(why), "is not up on '%s'", replica->host->host);
+			snprintf(why, sizeof(why),
+				drbd_has_too_many_volumes(replica->host, mirror)
+					? "has too many volumes on '%s'"
+					: "is not up on '%s'",
+				replica->host->host);
 		else if (!drbd_is_connected(&drbd))
 			snprintf(why, sizeof(why), "is not connected on '%s'", replica->host->host);
 		else if (*replica->backing && drbd.disk != DRBD_UPTODATE)

@@ -45,6 +45,10 @@ static enum exit_code find_hosts(const struct host_facts *ret[2], const char *re
 	int found = 0;
 
 	for (int i = 0; i < count; i++) {
+		if (drbd_has_too_many_volumes(&facts[i], resource))
+			return cli_error(0, "resolve it with drbdadm; see docs/split-brain.md",
+				"cannot compare the replicas of '%s': it has more than %d volumes",
+				resource, DRBD_VOLUMES);
 		if (!drbd_read_host_state(&facts[i], resource, &drbd))
 			continue;
 		if (drbd.client && drbd.role == DRBD_PRIMARY)
