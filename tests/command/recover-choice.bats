@@ -132,6 +132,24 @@ proposes() { # KEPT DISCARDED
 	gave_up
 }
 
+@test "... or that DRBD 9 would not make an UpToDate sync source" {
+	add_drbd r0 split
+	add_drbd r1 StandAlone
+	add_vm web 'r0 r1'
+	write_cib
+	stand_in sed "[ \"\$3\" != /proc/drbd ] || set -- \"\$1\" \"\$2\" $WORK/module; exec /usr/bin/sed \"\$@\""
+	echo 'version: 9.0.32-1 (api:2/proto:86-120)' >module
+	run -1 relevo recover web --keep=b --yes
+	gave_up
+	echo 'version: 9.2.16 (api:2/proto:118-123)' >module
+	echo Outdated >r0/b.0.state
+	run -1 relevo recover web --keep=b --yes
+	gave_up
+	echo UpToDate >r0/b.0.state
+	relevo recover web --keep=b --yes
+	gave_up "a r0 discard" "a r1 invalidate" "a r1 discard"
+}
+
 @test "... or whose disk fails while the services stop" {
 	add_drbd r0 split 2
 	add_vm web r0

@@ -53,6 +53,18 @@ relevo_replica_check_usable() (
 		relevo_fail "the replica of $1 is not usable here, and cannot be kept (drbdadm status $1)"
 )
 
+# RESOURCE changes|all: fails if DRBD 9 would not make this replica an UpToDate sync source. It leaves an
+# Outdated source Outdated, and before protocol 121 it copies from the side that has written, even if that
+# side is invalidated.
+relevo_replica_check_drbd9_source() (
+	protocol=$(sed -n 's/^version: 9\..*proto:.*-\([0-9]*\)).*/\1/p' /proc/drbd 2>/dev/null) || :
+	[ -n "$protocol" ] || exit 0
+	! relevo_drbd_disk_state "$1" | grep -qx Outdated ||
+		relevo_fail "$1 is Outdated here: to keep it anyway, first run drbdadm primary --force $1; drbdadm secondary $1"
+	[ "$2" = changes ] || [ "$protocol" -ge 121 ] ||
+		relevo_fail "this DRBD may resync $1 in the wrong direction: upgrade it, or see docs/split-brain.md"
+)
+
 # RESOURCE: copies the peer's replica over this one, unless a resync does that already. Without the
 # check, DRBD would also invalidate a disconnected replica.
 relevo_replica_overwrite() (
@@ -69,7 +81,7 @@ relevo_replica_is_connected() (
 # RESOURCE: waits until the replicas are in sync. Fails if a disk is detached, which ends a resync.
 relevo_replica_await_resync() (
 	until relevo_drbd_is_in_sync "$1"; do
-		! drbdadm dstate "$1" | grep -Eq '^Diskless/|^[^/]*/Diskless$' ||
+		! drbdadm dstate "$1" | grep -Eq '^Diskless/|^[^/]*(/Diskless)+$' ||
 			relevo_fail "a disk of $1 is detached, so the resync cannot finish (read the kernel logs of both hosts)"
 		relevo_replica_is_connected "$1" || relevo_drbd_await_sync "$1"
 		sleep 1

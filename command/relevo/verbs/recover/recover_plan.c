@@ -177,11 +177,14 @@ void recovery_plan_discard(struct recovery *recovery)
 
 	for (int i = 0; i < scope->mirrors; i++) {
 		const char *resource = scope_resource(scope, i);
+		const char *extent = is_copied_in_full(scope, i) ? "all" : "changes";
 
 		shell_add(&check, "relevo_replica_check_usable %s", resource);
+		if (!discarded->replica[i].is_connected)
+			shell_add(&check, "relevo_replica_check_drbd9_source %s %s", resource,
+				extent);
 		shell_add(&discard, "relevo_replica_discard %s %s %s", resource,
-			discarded->replica[i].connection,
-			is_copied_in_full(scope, i) ? "all" : "changes");
+			discarded->replica[i].connection, extent);
 		shell_add(&connect, "relevo_replica_reconnect %s", kept->replica[i].connection);
 	}
 	plan_reading(recovery);
