@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* guest_groups: hosts share a volume group if they report the same UUID for it. */
+/* guest_groups: hosts share a volume group if they report the same UUID for it, unless it is on
+ * different disks, as on hosts that were installed from one image. */
 #include "guest/guest_groups.h"
 
 #include <stdbool.h>
@@ -19,10 +20,10 @@
 
 #define QUERY_MS 20000
 
-/* The groups of the nodes that do not run the VM: host[i] has the group uuid[i]. */
+/* The groups of the nodes that do not run the VM: host[i] has the group uuid[i], on wwns[i]. */
 static struct {
 	bool is_read;
-	struct words host, uuid;
+	struct words host, uuid, wwns;
 } other_groups;
 
 /* A node that does not answer is no reason to refuse, because a quorum node need not allow ssh. */
@@ -50,10 +51,26 @@ static void read_other_groups(const struct guest *guest)
 		for (int j = 0; j < facts.groups; j++) {
 			words_add(&other_groups.host, calls[i].host);
 			words_add(&other_groups.uuid, arena_printf("%s", facts.group[j].uuid));
+			words_add(&other_groups.wwns, arena_printf("%s", facts.group[j].wwns));
 		}
 		host_facts_free(&facts, 1);
 		free(calls[i].text);
 	}
+}
+
+static bool is_same_group(const struct host_group *own, const char *uuid, const char *wwns)
+{
+	const struct words *own_disks = words_split(own->wwns), *disks = words_split(wwns);
+
+	if (strcmp(uuid, own->uuid) != 0)
+		return false;
+	if (!own_disks->count || !disks->count || words_contain(own_disks, "?") ||
+		words_contain(disks, "?"))
+		return true;
+	for (int i = 0; i < disks->count; i++)
+		if (words_contain(own_disks, disks->word[i]))
+			return true;
+	return false;
 }
 
 const char *guest_find_group_sharer(
@@ -66,12 +83,12 @@ const char *guest_find_group_sharer(
 	for (const struct host_facts *other = guest->facts; other < guest->facts + guest->count;
 		other++)
 		for (int i = 0; i < other->groups && other != host; i++)
-			if (strcmp(other->group[i].uuid, own->uuid) == 0)
+			if (is_same_group(own, other->group[i].uuid, other->group[i].wwns))
 				return other->host;
 	if (!other_groups.is_read)
 		read_other_groups(guest);
 	for (int i = 0; i < other_groups.uuid.count; i++)
-		if (strcmp(other_groups.uuid.word[i], own->uuid) == 0)
+		if (is_same_group(own, other_groups.uuid.word[i], other_groups.wwns.word[i]))
 			return other_groups.host.word[i];
 	return NULL;
 }

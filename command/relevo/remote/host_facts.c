@@ -78,6 +78,20 @@ static void read_sector(struct host_facts *facts, char *line)
 		group->sector = sector;
 }
 
+static void read_hardware(struct host_facts *facts, char *line)
+{
+	struct host_group *group = (struct host_group *)host_find_group(facts, next_field(&line));
+	const char *wwns = next_field(&line);
+	size_t used, room;
+
+	if (!group)
+		return;
+	used = strlen(group->wwns);
+	room = sizeof(group->wwns) - used;
+	if ((size_t)snprintf(group->wwns + used, room, " %s", wwns) >= room)
+		snprintf(group->wwns, sizeof(group->wwns), "?");
+}
+
 static void parse_lines(struct host_facts *facts, const char *text, const char *part,
 	void (*parse_line)(struct host_facts *facts, char *line))
 {
@@ -145,6 +159,7 @@ void host_facts_parse(struct host_facts *ret, const char *host, const char *text
 	*ret = (struct host_facts){ .host = host };
 	parse_lines(ret, text, "volumes", read_volume);
 	parse_lines(ret, text, "groups", read_group);
+	parse_lines(ret, text, "hardware", read_hardware);
 	parse_lines(ret, text, "sectors", read_sector);
 	parse_lines(ret, text, "memory", read_memory);
 	part = reply_part(text, "states", &size);

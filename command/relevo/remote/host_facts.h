@@ -25,7 +25,8 @@ struct host_volume {
 struct host_group {
 	char name[128], uuid[64];     /* hosts that share the storage see the same UUID */
 	long long free_bytes, extent; /* bytes */
-	int sector; /* the largest logical sector of its disks, in bytes; 0 if it is unknown */
+	int sector;     /* the largest logical sector of its disks, in bytes; 0 if it is unknown */
+	char wwns[512]; /* of its disks, with spaces between; has a "?" if some are not known */
 };
 
 struct host_facts {

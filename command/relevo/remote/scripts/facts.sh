@@ -12,6 +12,16 @@ relevo_group_facts() (
 	relevo_part groups
 	! command -v vgs >/dev/null ||
 		vgs -o vg_name,vg_uuid,vg_free,vg_extent_size --noheadings --nosuffix --units b --separator '|'
+	relevo_part hardware
+	! command -v vgs >/dev/null || vgs -o vg_name,pv_name --noheadings --separator '|' | while IFS='|' read -r group disk; do
+		echo "$group|$(relevo_disk_wwns "$disk")"
+	done
+)
+
+# DEVICE: prints the WWNs of the disks below it, or "?" if one has none, as with DRBD or a loop device.
+relevo_disk_wwns() (
+	lsblk --inverse --noheadings --raw --output TYPE,WWN "$1" 2>/dev/null |
+		awk '$1 == "disk" || $1 == "loop" { list = list " " $2; unknown += $2 == "" } END { print (unknown || !list) ? "?" : substr(list, 2) }'
 )
 
 # A tool that is installed must answer, because a volume that is not seen would be forgotten.
