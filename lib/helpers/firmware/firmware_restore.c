@@ -62,7 +62,7 @@ static int use_local_file(enum firmware_item item, const char *path,
 		return r;
 	}
 	snprintf(ret_message, REASON_MAX,
-		"its copy of the %s is incomplete, so this node's '%.300s' is used, which may be older%s",
+		"its copy of the %s is incomplete, so this node's '%.300s' is used (may be older)%s",
 		firmware_item_title(item), path,
 		r ? " (the store's copy is kept beside it, as " FIRMWARE_REPLACED_SUFFIX ")" : "");
 	return 0;
@@ -116,7 +116,7 @@ int firmware_restore(const struct firmware_store *store, enum firmware_item item
 		return use_local_file(item, path, &local, usable ? usable : newest, ret_message);
 	if (!usable) {
 		snprintf(ret_message, REASON_MAX,
-			"its copy of the %s is damaged, and this node has no intact file (start the VM where it ran before, or restore a backup)",
+			"its copy of the %s is damaged, and no file here is intact (start it where it last ran, or restore a backup)",
 			firmware_item_title(item));
 		return -EBADMSG;
 	}
