@@ -366,6 +366,8 @@ static enum ocf stop(void)
 		if (code != OCF_SUCCESS)
 			return code;
 		save_state(&domain, NULL); /* a start that became a process is over */
+		/* The VM that was sent here has been found, so no other VM can be that one. */
+		domain_search_expect(call.state, false);
 		r = find_guest_at(&domain, true, &proof);
 	}
 	if (r < 0 && r != -EPROTONOSUPPORT)

@@ -5,6 +5,7 @@
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <syslog.h>
 
 #include "base/cleanup.h"
@@ -22,6 +23,12 @@
 /* A status file holds the definition, of up to 1 MiB, and libvirt's own data. */
 #define STATUS_FILE_MAX (4 * 1024 * 1024)
 
+/*
+ * libvirt rewrites a VM's status file when the VM arrives, and migrate_from follows within so many
+ * seconds, even if Pacemaker queues it behind other actions.
+ */
+#define ARRIVAL_DELAY_MAX 3600
+
 /* What connects a running VM with the resource. */
 struct clues {
 	enum guest_tag_owner tag;
@@ -29,7 +36,7 @@ struct clues {
 	bool has_likely_name;  /* the name of the resource, or of the definition's file */
 	bool migrated;         /* it came to this node by a migration */
 	bool undefined;        /* this node has no usable definition */
-	bool expected;         /* the cluster has sent the resource's VM here */
+	bool expected;         /* the resource's VM was sent here, and this VM may be that new */
 };
 
 enum ownership { OWNERSHIP_NONE, OWNERSHIP_POSSIBLE, OWNERSHIP_PROVEN };
@@ -39,7 +46,7 @@ struct search {
 	const char *defined, *state;
 	const char *directory;           /* of libvirt's status files */
 	char file_stem[DOMAIN_NAME_MAX]; /* "web" for /etc/relevo/web.xml */
-	bool expected;
+	time_t expected_since;           /* when migrate_from began; 0 if no VM is expected */
 	const struct deadline *deadline;
 	struct domain *found;
 	int result; /* so far, as domain_search() returns it */
@@ -49,9 +56,12 @@ static enum ownership judge_clues(const struct clues *clues)
 {
 	if (clues->tag != GUEST_TAG_NONE)
 		return clues->tag == GUEST_TAG_OURS ? OWNERSHIP_PROVEN : OWNERSHIP_NONE;
-	if (clues->expected && clues->migrated)
-		return clues->has_defined_name || clues->has_likely_name ? OWNERSHIP_PROVEN
-									 : OWNERSHIP_POSSIBLE;
+	if (clues->expected && clues->migrated &&
+		(clues->has_defined_name || clues->has_likely_name))
+		return OWNERSHIP_PROVEN;
+	/* Only without a definition may the resource's VM have any name. */
+	if (clues->expected && clues->migrated && clues->undefined)
+		return OWNERSHIP_POSSIBLE;
 	if (clues->has_defined_name && (clues->migrated || clues->expected))
 		return OWNERSHIP_POSSIBLE;
 	if (clues->has_likely_name && (clues->undefined || clues->expected))
@@ -108,13 +118,24 @@ static bool is_managed(const struct domain *domain)
 	return found;
 }
 
-static bool was_migrated(const struct search *search, const char *name)
+/* Fills in `migrated` and `expected`, from the VM's status file if it has one. */
+static void read_arrival(const struct search *search, const char *name, struct clues *clues)
 {
 	struct domain_status status;
+	char path[PATH_MAX];
+	struct stat file;
 
-	return domain_status_load(search->directory, name, &status) == 0 &&
-	       (strcmp(status.reason, "migrated") == 0 || strcmp(status.reason, "migration") == 0 ||
-		       strncmp(status.reason, "post-copy", strlen("post-copy")) == 0);
+	clues->expected = search->expected_since != 0;
+	if (domain_status_load(search->directory, name, &status) < 0)
+		return;
+	clues->migrated = strcmp(status.reason, "migrated") == 0 ||
+			  strcmp(status.reason, "migration") == 0 ||
+			  strncmp(status.reason, "post-copy", strlen("post-copy")) == 0;
+	snprintf(path, sizeof(path), "%s/%s.xml", search->directory, name);
+	if (strcmp(status.reason, "booted") == 0 ||
+		(stat(path, &file) == 0 &&
+			file.st_mtime < search->expected_since - ARRIVAL_DELAY_MAX))
+		clues->expected = false;
 }
 
 static enum guest_tag_owner read_tag(
@@ -141,14 +162,14 @@ static void examine_vm(struct search *search, const char *name)
 	struct domain vm = { .uri = search->found->uri,
 		.guard = search->found->guard,
 		.patience = search->found->patience };
-	struct clues clues = { .undefined = !search->defined, .expected = search->expected };
+	struct clues clues = { .undefined = !search->defined };
 	enum ownership ownership;
 	int r;
 
 	if (search->result == 1 || !name || !domain_is_name(name))
 		return;
 	clues.tag = read_tag(search, name, vm.uuid);
-	clues.migrated = was_migrated(search, name);
+	read_arrival(search, name, &clues);
 	clues.has_defined_name = is_same_name(name, search->defined);
 	clues.has_likely_name = is_same_name(name, claim->instance) ||
 				is_same_name(name, claim->name) ||
@@ -205,6 +226,7 @@ int domain_search(struct domain *ret, const struct domain_claim *claim, const ch
 		.found = &found };
 	struct state record;
 	char name[NAME_MAX];
+	struct stat file;
 
 	if (qemu_is_here(ret->uri))
 		search.directory = DOMAIN_STATUS_DIR;
@@ -212,7 +234,8 @@ int domain_search(struct domain *ret, const struct domain_claim *claim, const ch
 		search.directory = DOMAIN_STATUS_XEN;
 	else
 		return 0;
-	search.expected = load_expectation(&record, state, name) == 0;
+	if (load_expectation(&record, state, name) == 0 && stat(record.path, &file) == 0)
+		search.expected_since = file.st_mtime;
 	if (claim->config)
 		copy_stem(claim->config, search.file_stem);
 	examine_status_files(&search);
