@@ -65,6 +65,9 @@ enum {
  */
 #define DRAIN_TIMEOUT 3000
 
+/* The check of the target's definition may take a tenth of the budget, and at most so many ms. */
+#define DEFINITION_TIMEOUT 5000
+
 static const char frozen[] = "its I/O was suspended meanwhile";
 
 /* More than this process ever has open. */
@@ -425,13 +428,14 @@ static int find_new_socket(const bool open[DESCRIPTORS])
 }
 
 /*
- * 0, or -ENOENT and the reason. A target whose libvirt cannot show the file gets the guest with a
+ * 0, or -ENOENT and the reason. If the result is unknown, the target gets the guest with a
  * warning: its agent recognises the guest by the tag.
  */
 static int check_definition(struct job *job, const struct virt_request *request,
-	const struct deadline *deadline, const char **ret_warning, struct answer *ret_why)
+	const char **ret_warning, struct answer *ret_why)
 {
 	const char *const *field = request->rest;
+	const struct deadline tenth = deadline_in(to_number(field[BUDGET]) / 10);
 	const struct domain_claim claim = {
 		.config = field[CONFIG], .name = field[NAME], .instance = field[INSTANCE]
 	};
@@ -439,11 +443,12 @@ static int check_definition(struct job *job, const struct virt_request *request,
 
 	if (!*claim.config)
 		return 0;
-	result = target_definition_check(job->target, job->domain, &claim, deadline, ret_why);
+	result = target_definition_check(job->target_uri, job->domain, &claim,
+		deadline_within(&tenth, DEFINITION_TIMEOUT), ret_why);
 	if (result == TARGET_DEFINITION_UNKNOWN) {
 		fprintf(stderr, "%s\n", ret_why->text);
 		if (!**ret_warning)
-			*ret_warning = "its definition there could not be checked through libvirt";
+			*ret_warning = "its definition there could not be checked";
 	}
 	return result == TARGET_DEFINITION_WRONG ? -ENOENT : 0;
 }
@@ -484,10 +489,9 @@ static int check_target(
 	set_timeout(budget / 8, "the target's name cannot be looked up in time");
 	if (r == 0 && !(job->flags & VIR_MIGRATE_TUNNELLED) && !job->options.direct)
 		r = virt_target_reach(job->target, request->rest[DATA_URI], &deadline, &why);
-	set_timeout(budget / 8, "the target cannot read its definition in time");
-	if (r == 0)
-		r = check_definition(job, request, &deadline, ret_warning, &why);
 	clear_timeout();
+	if (r == 0)
+		r = check_definition(job, request, ret_warning, &why);
 	if (r < 0)
 		helper_answer(EHOSTUNREACH, "%s", why.text);
 	return r;
@@ -547,7 +551,7 @@ static int do_settle(const struct virt_request *request)
 	return migration_settle_apply(request, verdict, &source);
 }
 
-int main(void)
+int main(int argc, char **argv)
 {
 	static const struct virt_verb verbs[] = {
 		{ "migrate", .run = do_migrate },
@@ -556,6 +560,8 @@ int main(void)
 		{ 0 },
 	};
 
+	if (argc > 1)
+		return target_definition_main(argc, argv);
 	started = deadline_now();
 	set_timeout(10000, "libvirt on this node does not answer");
 	return virt_serve(verbs);

@@ -1,201 +1,157 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * target_definition: libvirt lets a client read a file as a volume of a storage pool. So the file's
- * directory is a transient pool of type dir for a moment, unless it is a pool already. Starting and
- * destroying such a pool changes nothing in the directory (libvirt.org/storage.html).
+ * target_definition: the check has its own process, session and connection. If it is slow, the
+ * migration proceeds without it, and the process outlives the action to remove its storage pool.
  */
 #include <errno.h>
-#include <libvirt/virterror.h>
-#include <libxml/entities.h>
+#include <fcntl.h>
 #include <limits.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
+#include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/parallel.h"
+#include "base/state.h"
+#include "definition_path.h"
 #include "libvirt/virt_definition.h"
-#include "libvirt/virt_xml.h"
+#include "remote_file.h"
 #include "target_definition.h"
 
-/* Concurrent migrations use the same pool, and one may destroy it while another is reading. */
-#define ATTEMPTS    5
-#define RETRY_PAUSE 100 /* ms */
+/* Seconds after which the process stops waiting for a target that does not answer. */
+#define PROCESS_LIFETIME 3600
 
-struct remote_file {
-	virConnectPtr target;
-	char directory[PATH_MAX];
-	const char *name;
-	char pool_name[64]; /* has the VM's UUID, so that no other pool is taken for this one */
-	char *text;         /* has room for DOMAIN_XML_MAX + 1 bytes */
-	size_t size;
-	char why[512];
-};
+/* The arguments of the process. The budget is in ms; the last three are the claim. */
+enum { ARG_URI = 1, ARG_BUDGET, ARG_UUID, ARG_VM, ARG_CONFIG, ARG_NAME, ARG_INSTANCE, ARG_COUNT };
 
-/* Keeps libvirt's last error. -ENOENT if it is about the file, else -ENOTSUP or -EAGAIN. */
-static int keep_error(struct remote_file *file)
+/*
+ * One check at a time for each target, because a check that hangs occupies one of the few worker
+ * threads of libvirt there. As state_lock().
+ */
+static int lock_target(const char *uri, const struct deadline *deadline)
 {
-	const virError *error = virGetLastError();
-	bool is_system =
-		error && error->code == VIR_ERR_SYSTEM_ERROR && error->domain != VIR_FROM_RPC;
-	int number = is_system ? error->int1 : 0;
+	char name[160];
 
-	if (error && error->code == VIR_ERR_NO_STORAGE_VOL) {
-		snprintf(file->why, sizeof(file->why), "it is missing or unreadable");
-		return -ENOENT;
-	}
-	snprintf(file->why, sizeof(file->why), "%s", virGetLastErrorMessage());
-	/* Only if it is about this directory, and not about one of libvirt's own files. */
-	if ((number == ENOENT || number == ENOTDIR) && strstr(file->why, file->directory))
-		return -ENOENT;
-	return error && error->code == VIR_ERR_NO_SUPPORT ? -ENOTSUP : -EAGAIN;
+	snprintf(name, sizeof(name), "definition-check-%.128s", uri);
+	return state_lock(name, deadline);
 }
 
-static virStoragePoolPtr create_pool(const struct remote_file *file)
-{
-	xmlChar *path = xmlEncodeSpecialChars(NULL, (const xmlChar *)file->directory);
-	virStoragePoolPtr pool = NULL;
-	char *xml;
-
-	if (path &&
-		asprintf(&xml,
-			"<pool type='dir'><name>%s</name><target><path>%s</path></target></pool>",
-			file->pool_name, (const char *)path) >= 0) {
-		pool = virStoragePoolCreateXML(file->target, xml, 0);
-		free(xml);
-	}
-	xmlFree(path);
-	return pool;
-}
-
-static int download_volume(struct remote_file *file, virStorageVolPtr volume)
-{
-	virStreamPtr stream = virStreamNew(file->target, 0);
-	int r = stream ? virStorageVolDownload(volume, stream, 0, DOMAIN_XML_MAX, 0) : -1;
-
-	file->size = 0;
-	while (r >= 0 && (r = virStreamRecv(stream, file->text + file->size,
-				  DOMAIN_XML_MAX + 1 - file->size)) > 0)
-		file->size += (size_t)r;
-	if (r == 0)
-		r = virStreamFinish(stream);
-	if (r < 0)
-		r = keep_error(file);
-	if (stream)
-		virStreamFree(stream);
-	return r;
-}
-
-static int read_volume(struct remote_file *file, virStoragePoolPtr pool)
-{
-	virStorageVolPtr volume = virStorageVolLookupByName(pool, file->name);
-	virStorageVolInfo info;
-	int r;
-
-	if (!volume)
-		return keep_error(file);
-	if (virStorageVolGetInfo(volume, &info) < 0) {
-		r = keep_error(file);
-	} else if (info.type != VIR_STORAGE_VOL_FILE || info.capacity > DOMAIN_XML_MAX) {
-		snprintf(file->why, sizeof(file->why), "it is not a regular file, or too large");
-		r = -ENOENT;
-	} else {
-		r = download_volume(file, volume);
-	}
-	virStorageVolFree(volume);
-	return r;
-}
-
-/* 0, or as keep_error(). */
-static int read_through_pool(struct remote_file *file)
-{
-	virStoragePoolPtr pool = virStoragePoolLookupByTargetPath(file->target, file->directory);
-	bool existed = pool;
-	int r;
-
-	if (!existed)
-		pool = create_pool(file);
-	if (!pool)
-		return keep_error(file);
-	if (existed && virStoragePoolRefresh(pool, 0) < 0)
-		r = keep_error(file);
-	else
-		r = read_volume(file, pool);
-	if (strcmp(virStoragePoolGetName(pool), file->pool_name) == 0)
-		virStoragePoolDestroy(pool);
-	virStoragePoolFree(pool);
-	return r;
-}
-
-static int read_remote_file(
-	struct remote_file *file, const char *path, const struct deadline *deadline)
-{
-	const char *slash = strrchr(path, '/');
-	int r;
-
-	if (!file->text || !slash || slash - path >= PATH_MAX) {
-		snprintf(
-			file->why, sizeof(file->why), "%s", strerror(file->text ? EINVAL : ENOMEM));
-		return -EAGAIN;
-	}
-	snprintf(file->directory, sizeof(file->directory), "%.*s",
-		slash == path ? 1 : (int)(slash - path), path);
-	file->name = slash + 1;
-	r = read_through_pool(file);
-	for (int i = 1; r == -EAGAIN && i < ATTEMPTS && deadline_left(deadline) > 0; i++) {
-		deadline_pause(deadline, RETRY_PAUSE);
-		r = read_through_pool(file);
-	}
-	return r;
-}
-
-/* True if the file describes this VM. */
-static bool describes_vm(struct remote_file *file, const struct domain_claim *claim,
-	const char *uuid, const char *name)
+/* A file that has only the VM's name will do, because the agent there finds the VM by its tag. */
+static bool describes_vm(struct remote_file *file, char **argv)
 {
 	struct domain_xml described;
 
-	if (domain_definition_parse(file->text, file->size, claim->name, claim->instance,
+	if (domain_definition_parse(file->text, file->size, argv[ARG_NAME], argv[ARG_INSTANCE],
 		    &described, file->why, sizeof(file->why)) < 0)
 		return false;
-	if (*described.uuid ? strcmp(described.uuid, uuid) == 0 : strcmp(described.name, name) == 0)
+	if (strcasecmp(described.uuid, argv[ARG_UUID]) == 0 ||
+		strcmp(described.name, argv[ARG_VM]) == 0)
 		return true;
-	snprintf(file->why, sizeof(file->why), "it describes another guest, '%s'%s%s",
-		described.name, *described.uuid ? " with the UUID " : "", described.uuid);
+	snprintf(file->why, sizeof(file->why), "it describes another guest, '%s'", described.name);
 	return false;
 }
 
-/* Other drivers, such as those for ESX and VirtualBox, have storage pools of their own kind. */
-static bool has_host_storage(virConnectPtr target)
+static enum remote_file_result read_definition(
+	char **argv, const struct deadline *deadline, struct remote_file *ret)
 {
-	const char *type = virConnectGetType(target);
+	auto_close int lock = lock_target(argv[ARG_URI], deadline);
+	enum remote_file_result result;
+	virConnectPtr target;
 
-	return type && (strcmp(type, "QEMU") == 0 || strcmp(type, "Xen") == 0);
+	if (lock == -ETIMEDOUT) {
+		snprintf(ret->why, sizeof(ret->why), "an earlier check has not ended");
+		return REMOTE_FILE_UNKNOWN;
+	}
+	target = virConnectOpen(argv[ARG_URI]);
+	if (!target) {
+		snprintf(ret->why, sizeof(ret->why), "libvirt refuses a second connection");
+		return REMOTE_FILE_UNKNOWN;
+	}
+	result = remote_file_read(target, argv[ARG_CONFIG], argv[ARG_UUID], ret);
+	virConnectClose(target);
+	return result;
 }
 
-enum target_definition target_definition_check(virConnectPtr target, virDomainPtr domain,
+/* Answers like a helper: ENOENT if the definition is wrong, EAGAIN if that is unknown. */
+int target_definition_main(int argc, char **argv)
+{
+	static struct remote_file file;
+	enum remote_file_result result;
+	struct domain_claim claim;
+	struct deadline deadline;
+
+	if (argc != ARG_COUNT)
+		return helper_answer(EPROTO, "the request is malformed");
+	signal(SIGPIPE, SIG_IGN);
+	alarm(PROCESS_LIFETIME);
+	claim = (struct domain_claim){ .config = argv[ARG_CONFIG], .instance = argv[ARG_INSTANCE] };
+	deadline = deadline_in(strtol(argv[ARG_BUDGET], NULL, 10));
+	result = read_definition(argv, &deadline, &file);
+	if (result == REMOTE_FILE_READ && describes_vm(&file, argv))
+		return helper_answer(0, "found");
+	if (result == REMOTE_FILE_UNKNOWN)
+		return helper_answer(
+			EAGAIN, "its definition there could not be checked: %s", file.why);
+	if (definition_path_may_vary(&claim, &deadline))
+		return helper_answer(EAGAIN, "the cluster may give the target another definition");
+	return helper_answer(ENOENT,
+		"the target lacks its definition '%.300s': %s (copy the file there)", claim.config,
+		file.why);
+}
+
+/* The descriptor on which the new process answers, or -1. */
+static int start_process(const char *const argv[])
+{
+	auto_close int null = open("/dev/null", O_RDWR | O_CLOEXEC);
+	int ends[2];
+	pid_t pid;
+
+	if (null < 0 || pipe2(ends, O_CLOEXEC) < 0)
+		return -1;
+	pid = fork();
+	if (pid == 0) {
+		if (setsid() >= 0 && dup2(null, STDIN_FILENO) >= 0 &&
+			dup2(ends[1], STDOUT_FILENO) >= 0 && dup2(null, STDERR_FILENO) >= 0) {
+			descriptor_close_range(3, ~0U);
+			execv("/proc/self/exe", (char *const *)argv);
+		}
+		_exit(1);
+	}
+	close(ends[1]); /* if fork() failed, the reader gets end of file */
+	return ends[0];
+}
+
+/* As helper_parse(). An answer is short enough to arrive in one piece. */
+static int await_answer(int fd, const struct deadline *deadline, struct answer *ret)
+{
+	struct pollfd polled = { .fd = fd, .events = POLLIN };
+	char line[PIPE_BUF] = "";
+
+	if (fd >= 0 && deadline_poll(deadline, &polled, 1) > 0 &&
+		read(fd, line, sizeof(line) - 1) > 0)
+		return helper_parse(line, ret);
+	snprintf(ret->text, sizeof(ret->text), "its definition there could not be checked in time");
+	return -ETIMEDOUT;
+}
+
+enum target_definition target_definition_check(const char *uri, virDomainPtr domain,
 	const struct domain_claim *claim, const struct deadline *deadline, struct answer *ret_why)
 {
-	auto_free char *text = calloc(1, DOMAIN_XML_MAX + 2);
-	struct remote_file file = { .target = target, .text = text };
-	char uuid[VIR_UUID_STRING_BUFLEN] = "";
+	char uuid[VIR_UUID_STRING_BUFLEN] = "", budget[24];
+	const char *const argv[ARG_COUNT + 1] = { "relevo-definition-check", [ARG_URI] = uri,
+		[ARG_BUDGET] = budget, [ARG_UUID] = uuid, [ARG_VM] = virDomainGetName(domain),
+		[ARG_CONFIG] = claim->config, [ARG_NAME] = claim->name,
+		[ARG_INSTANCE] = claim->instance };
+	auto_close int answer = -1;
 	int r;
 
-	if (!has_host_storage(target)) {
-		snprintf(ret_why->text, sizeof(ret_why->text),
-			"libvirt's driver there does not show the files of its host");
-		return TARGET_DEFINITION_UNKNOWN;
-	}
 	virDomainGetUUIDString(domain, uuid);
-	snprintf(file.pool_name, sizeof(file.pool_name), "relevo-%s", uuid);
-	r = read_remote_file(&file, claim->config, deadline);
-	if (r == 0 && describes_vm(&file, claim, uuid, virDomainGetName(domain)))
+	snprintf(budget, sizeof(budget), "%d", deadline_left(deadline));
+	answer = start_process(argv);
+	r = await_answer(answer, deadline, ret_why);
+	if (r == 0)
 		return TARGET_DEFINITION_FOUND;
-	if (r < 0 && r != -ENOENT) {
-		snprintf(ret_why->text, sizeof(ret_why->text),
-			"its definition there could not be checked: %s", file.why);
-		return TARGET_DEFINITION_UNKNOWN;
-	}
-	snprintf(ret_why->text, sizeof(ret_why->text),
-		"the target lacks its definition '%.300s': %s (copy the file there)", claim->config,
-		file.why);
-	return TARGET_DEFINITION_WRONG;
+	return r == -ENOENT ? TARGET_DEFINITION_WRONG : TARGET_DEFINITION_UNKNOWN;
 }

@@ -10,7 +10,7 @@ A=qemu+tcp://127.0.0.1:16509/system
 B=qemu+tcp://127.0.0.1:16510/system
 OTHER_UUID=5c1f3e9a-6a4b-4f0e-9a52-0d5d8c1a7b02
 DEFINITIONS=/run/definitions # each host has its own
-DEFECTS=(no-directory missing empty broken directory dangling other-uuid other-name other-vm)
+DEFECTS=(no-directory missing empty broken directory dangling other-name other-vm)
 
 setup_file() {
 	local host
@@ -43,6 +43,10 @@ teardown() {
 			virsh -q -c "$uri" destroy "$name"
 		done
 	done
+	[ -z "${hung-}" ] || kill -KILL "$hung"
+	for name in $(virsh -c $B pool-list --name); do
+		virsh -q -c $B pool-destroy "$name"
+	done
 	on a sh -c 'rm -rf /run/relevo/*'
 	forget_on_b
 }
@@ -65,6 +69,7 @@ define() { # HOST DEFECT
 	other-vm) bare_guest stranger $OTHER_UUID | on "$1" tee "$file" ;;
 	renamed) bare_guest renamed $UUID | on "$1" tee "$file" ;;
 	no-uuid) bare_guest guest '' | grep -v uuid | on "$1" tee "$file" ;;
+	xl) echo 'name = "guest"' | on "$1" tee "$file" ;;
 	intact) bare_guest guest $UUID | on "$1" tee "$file" ;;
 	esac >/dev/null
 }
@@ -86,6 +91,31 @@ migrate_by_hand() { # NAME
 	virsh -q -c $A migrate --live "$1" $B tcp://127.0.0.1
 }
 
+pools_are() { # NAMES
+	[ "$(virsh -c $B pool-list --name | sort | xargs)" = "$1" ]
+}
+
+# Runs only the check that precedes a migration, which is cheaper than a migration.
+check_says() { # found|wrong|unknown
+	local -A answers=([found]='ok *' [wrong]='error 2 *' [unknown]='error 11 *')
+	local answer
+	answer=$(PATH=$BATS_TEST_TMPDIR:$PATH on a "$ROOT/build/helpers/migrate" $B 20000 $UUID guest \
+		"$OCF_RESKEY_config" '' resource)
+	# shellcheck disable=SC2053 # a pattern
+	[[ $answer == ${answers[$1]} ]] || fail "expected $1: $answer"
+}
+
+# For check_says, the cluster has these resources.
+cib_has() { # XML
+	echo "<cib><configuration><resources>$1</resources></configuration></cib>" >"$BATS_TEST_TMPDIR/cib.xml"
+	printf '#!/bin/sh\nexec cat %s\n' "$BATS_TEST_TMPDIR/cib.xml" >"$BATS_TEST_TMPDIR/cibadmin"
+	chmod +x "$BATS_TEST_TMPDIR/cibadmin"
+}
+
+parameter_set() { # NAME VALUE [RULE]
+	echo "<instance_attributes id='$1-set'>${3-}<nvpair id='$1' name='$1' value='$2'/></instance_attributes>"
+}
+
 @test "a migration to a host without the definition is refused before it begins" {
 	on a "$DOMAIN" start
 	for defect in "${DEFECTS[@]}"; do
@@ -102,8 +132,8 @@ migrate_by_hand() { # NAME
 }
 
 # bats test_tags=night
-@test "a definition with the VM's UUID, or with its name and no UUID, lets it migrate" {
-	for variant in renamed no-uuid; do
+@test "a definition with the VM's UUID or name lets it migrate" {
+	for variant in renamed no-uuid other-uuid; do
 		define b $variant
 		on a "$DOMAIN" start
 		on a "$DOMAIN" migrate_to
@@ -115,28 +145,80 @@ migrate_by_hand() { # NAME
 	[ -z "$(virsh -c $B pool-list --all --name)" ]
 }
 
-# bats test_tags=night
-@test "a storage pool that the target has on that directory is used, and stays" {
-	define b missing
-	virsh -q -c $B pool-create-as own dir --target "${OCF_RESKEY_config%/*}"
-	on a "$DOMAIN" start
-	run -1 on a "$DOMAIN" migrate_to
-	define b intact
-	on a "$DOMAIN" migrate_to
-	running_are '' guest
-	virsh -q -c $B pool-destroy own
+@test "a definition that differs but has the VM's UUID or name is accepted, also an xl file" {
+	for variant in renamed no-uuid other-uuid xl; do
+		define b $variant
+		check_says found
+	done
 }
 
-# An inactive pool on the directory keeps libvirt from starting another one there.
-@test "a target whose libvirt cannot show the file gets the VM, and recognises it" {
+@test "a missing file proves nothing if rules choose the path, or the cluster mounts it" {
+	local rule="<rule id='r' score='0'><expression id='e' attribute='#uname' operation='eq' value='b'/></rule>"
+	local vm="<primitive id='resource' class='ocf' provider='relevo' type='domain'>"
+	local mount="<primitive id='fs' class='ocf' provider='heartbeat' type='Filesystem'>"
+	local per_node resources
+	per_node=$(parameter_set config /etc/b.xml "$rule")
 	define b missing
-	virsh -q -c $B pool-define-as inactive dir --target "${OCF_RESKEY_config%/*}"
-	create_by_hand $A guest $UUID
-	run on a "$DOMAIN" migrate_to
+	for resources in "$vm$per_node</primitive>" \
+		"<group id='g'>$per_node$vm</primitive></group>" \
+		"<template id='t' type='domain'>$per_node</template><primitive id='resource' template='t'/>" \
+		"<primitive id='other'>$per_node</primitive>$vm<instance_attributes id-ref='config-set'/></primitive>" \
+		"$vm</primitive><clone id='c'>$mount$(parameter_set directory $DEFINITIONS/)</primitive></clone>" \
+		"<broken"; do
+		cib_has "$resources"
+		check_says unknown
+	done
+	for resources in "$vm$(parameter_set force_stop 1 "$rule")$(parameter_set config /x)</primitive>" \
+		"<primitive id='other'>$per_node</primitive>$vm</primitive>" \
+		"$vm</primitive>$mount$(parameter_set directory $DEFINITIONS/vm)</primitive>"; do
+		cib_has "$resources"
+		check_says wrong
+	done
+}
+
+# A refresh would fail on the truncated image, and libvirt would then stop the pool.
+@test "the target's own storage pool is only read, and a miss in it proves nothing" {
+	local directory=${OCF_RESKEY_config%/*}
+	virsh -q -c $B pool-create-as own dir --target "$directory"
+	qemu-img create -q -f qcow2 "$BATS_TEST_TMPDIR/image" 1G
+	head -c 90 "$BATS_TEST_TMPDIR/image" | on b tee "$directory/half.qcow2" >/dev/null
+	check_says found
+	on b cp "$OCF_RESKEY_config" "$directory/new.xml"
+	OCF_RESKEY_config=$directory/new.xml check_says unknown
+	pools_are own
+}
+
+@test "a check conflicts with no other pool, and removes only the pools that earlier checks left" {
+	local directory=${OCF_RESKEY_config%/*} concurrent=relevo-check-$EPOCHSECONDS-$OTHER_UUID
+	virsh -q -c $B pool-create-as "$concurrent" dir --target "$directory/."
+	virsh -q -c $B pool-create-as relevo-check-1000-$OTHER_UUID dir --target "$directory/./."
+	virsh -q -c $B pool-create-as relevo-check-1 dir --target $DEFINITIONS
+	virsh -q -c $B pool-define-as inactive dir --target "$directory"
+	run check_says found
 	virsh -q -c $B pool-undefine inactive
 	[ "$status" = 0 ] || fail "$output"
+	pools_are "relevo-check-1 $concurrent"
+}
+
+# libvirt reads every file in the directory of a pool.
+@test "a check that hangs lets the VM migrate, and removes its pool afterwards" {
+	define b missing
+	on b ln -s $DEFINITIONS/hung/file "${OCF_RESKEY_config%/*}/slow"
+	on b mkdir -p $DEFINITIONS/hung
+	nsenter --target "$(pgrep -P "$(cat "$BATS_FILE_TMPDIR/host-b")")" --root --mount \
+		"$ROOT/build/fakes/hungfs" -f $DEFINITIONS/hung 3>&- &
+	hung=$!
+	until_true 20 on b mountpoint -q $DEFINITIONS/hung
+	create_by_hand $A guest $UUID
+	META_timeout=30000 on a "$DOMAIN" migrate_to
 	on b "$DOMAIN" migrate_from
 	running_are '' guest
+	on b sh -c 'ls /run/libvirt/storage/relevo-check-*'
+	on b rm "${OCF_RESKEY_config%/*}/slow"
+	on b umount -l $DEFINITIONS/hung
+	kill -KILL "$hung"
+	hung=
+	until_true 20 pools_are ''
 	on b "$DOMAIN" stop
 	running_are '' ''
 }
@@ -205,4 +287,25 @@ migrate_by_hand() { # NAME
 	on b "$DOMAIN" stop
 	running_are '' ''
 	on b [ ! -e /run/relevo/domain-resource.expected ]
+}
+
+@test "after a failed migrate_from, a VM that cannot be the resource's does not make the stop fail" {
+	create_by_hand $A bystander ${UUID%?}3
+	migrate_by_hand bystander
+	create_by_hand $B resource ${UUID%?}4
+	# The definition names another VM than the one that was migrated, or the one that booted here.
+	META_timeout=1000 run -1 on b "$DOMAIN" migrate_from
+	on b "$DOMAIN" stop
+	virsh -q -c $B destroy resource
+	# The resource's own VM turns up.
+	define b missing
+	META_timeout=1000 run -1 on b "$DOMAIN" migrate_from
+	on a "$DOMAIN" start
+	migrate_by_hand guest
+	on b "$DOMAIN" stop
+	# The other VM arrived long ago.
+	on b touch -d '2 hours ago' $FILES/bystander.xml
+	META_timeout=1000 run -1 on b "$DOMAIN" migrate_from
+	on b "$DOMAIN" stop
+	running_are '' bystander
 }

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * What one node sees at the path of a VM's definition on another node is not always what the agent
+ * there will see: the cluster may give that agent other parameters, or mount a file system first.
+ */
+#ifndef RELEVO_DEFINITION_PATH_H
+#define RELEVO_DEFINITION_PATH_H
+
+#include <stdbool.h>
+
+#include "base/deadline.h"
+#include "guest/guest_claim.h"
+
+/* False if the CIB rules out both, or if no cluster runs here. True if the CIB cannot be read. */
+bool definition_path_may_vary(const struct domain_claim *claim, const struct deadline *deadline);
+
+#endif
