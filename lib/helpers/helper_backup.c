@@ -29,6 +29,7 @@
 #include "base/xml.h"
 #include "guest/firmware_file.h"
 #include "guest/guest_status.h"
+#include "guest/guest_tag.h"
 #include "libvirt/virt_helper.h"
 #include "libvirt/virt_xml.h"
 
@@ -358,6 +359,30 @@ static int clear_the_way(virDomainPtr domain, const char *socket)
 											 : 0;
 }
 
+/*
+ * Removes the agent's tag, which belongs to the running VM and not to its definition. Frees `text`
+ * if it returns another one; NULL stays NULL.
+ */
+static char *drop_tag(char *text)
+{
+	xmlDoc *document = text ? xml_read(text, strlen(text)) : NULL;
+	xmlNode *metadata = document ? xml_child(xmlDocGetRootElement(document), "metadata") : NULL;
+	xmlNode *tag = metadata ? xml_child(metadata, NULL) : NULL;
+
+	while (tag && !(tag->ns && xmlStrEqual(tag->ns->href, BAD_CAST GUEST_TAG_NAMESPACE)))
+		tag = xml_next(tag, NULL);
+	if (tag) {
+		xmlNode *removed = xmlChildElementCount(metadata) == 1 ? metadata : tag;
+
+		xmlUnlinkNode(removed);
+		xmlFreeNode(removed);
+		free(text);
+		text = xml_write(document);
+	}
+	xmlFreeDoc(document);
+	return text;
+}
+
 static int do_begin(virDomainPtr domain, const struct virt_request *request)
 {
 	auto_free char *definition = NULL, *running = NULL, *text = NULL;
@@ -373,6 +398,7 @@ static int do_begin(virDomainPtr domain, const struct virt_request *request)
 		return helper_answer(0, "stopped");
 	definition = domain_firmware_drop_features(
 		virDomainGetXMLDesc(domain, VIR_DOMAIN_XML_SECURE | VIR_DOMAIN_XML_INACTIVE));
+	definition = drop_tag(definition);
 	running = definition ? virDomainGetXMLDesc(domain, VIR_DOMAIN_XML_SECURE) : NULL;
 	if (!running)
 		return virt_answer_error();
