@@ -235,6 +235,7 @@ figures_of_agents() {
 	says virtual-machines "is left ($(const lib/base/deadline.c RESERVE_MAX 1000) s at most)"
 	says live-migration "allows $(const $moves FIRST_DOWNTIME) ms for these changes at first, $(const $moves SECOND_DOWNTIME) ms"
 	says live-migration "QEMU's default of $(const $moves DEFAULT_DOWNTIME) ms"
+	says live-migration "The check takes more than $(const lib/helpers/helper_migrate.c DEFINITION_TIMEOUT 1000) s"
 	says virtual-ip "\`drain\` time, $($AGENTS/balancer --help | after ' drain How') s"
 	says virtual-ip "rules for table $(const lib/net/route.h ROUTE_TABLE)"
 	says drbd "and at least $(const fence/handlers/mirror-fence-peer.c TOOLS_TIME 1000) s"

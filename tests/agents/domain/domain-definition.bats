@@ -43,7 +43,7 @@ teardown() {
 			virsh -q -c "$uri" destroy "$name"
 		done
 	done
-	[ -z "${hung-}" ] || kill -KILL "$hung"
+	[ -z "${hung-}" ] || kill -KILL "$hung" 2>/dev/null || true
 	for name in $(virsh -c $B pool-list --name); do
 		virsh -q -c $B pool-destroy "$name"
 	done
@@ -200,25 +200,26 @@ parameter_set() { # NAME VALUE [RULE]
 	pools_are "relevo-check-1 $concurrent"
 }
 
-# libvirt reads every file in the directory of a pool.
+# libvirt reads every file in the directory of a pool. One is on a file system whose server is stopped.
 @test "a check that hangs lets the VM migrate, and removes its pool afterwards" {
 	define b missing
 	on b ln -s $DEFINITIONS/hung/file "${OCF_RESKEY_config%/*}/slow"
-	on b mkdir -p $DEFINITIONS/hung
+	on b mkdir -p $DEFINITIONS/hung $DEFINITIONS/served
+	echo text | on b tee $DEFINITIONS/served/file >/dev/null
 	nsenter --target "$(pgrep -P "$(cat "$BATS_FILE_TMPDIR/host-b")")" --root --mount \
-		"$ROOT/build/fakes/hungfs" -f $DEFINITIONS/hung 3>&- &
+		"$ROOT/build/fakes/lossy" -f $DEFINITIONS/hung $DEFINITIONS/served 3>&- &
 	hung=$!
 	until_true 20 on b mountpoint -q $DEFINITIONS/hung
+	kill -STOP "$hung"
 	create_by_hand $A guest $UUID
 	META_timeout=30000 on a "$DOMAIN" migrate_to
 	on b "$DOMAIN" migrate_from
 	running_are '' guest
 	on b sh -c 'ls /run/libvirt/storage/relevo-check-*'
-	on b rm "${OCF_RESKEY_config%/*}/slow"
+	kill -CONT "$hung"
+	until_true 20 on b sh -c '! ls /run/libvirt/storage/relevo-check-*'
+	pools_are ''
 	on b umount -l $DEFINITIONS/hung
-	kill -KILL "$hung"
-	hung=
-	until_true 20 pools_are ''
 	on b "$DOMAIN" stop
 	running_are '' ''
 }
