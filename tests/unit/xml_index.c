@@ -169,7 +169,7 @@ static void test_drbd(bool frozen)
 {
 	xmlDoc *config = read_document(
 		"<config><resource name='x'/><config><resource name='r'>"
-		"<host name='a'><volume vnr='0'><device minor='7'>/dev/drbd_r</device>"
+		"<host name='bb a'><volume vnr='0'><device minor='7'>/dev/drbd_r</device>"
 		"<disk>/dev/vg/a-b</disk></volume></host></resource></config></config>",
 		frozen);
 	const xmlNode *volume =

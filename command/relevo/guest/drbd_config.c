@@ -57,10 +57,24 @@ const xmlNode *drbd_config_find(const xmlDoc *config, const char *name)
 	return NULL;
 }
 
+/* A section `on a b`, or one that is stacked on a resource of these hosts, has the name "a b". */
+static bool names_host(const char *names, const char *host)
+{
+	char name[256];
+	int length;
+
+	if (host_name_equal(names, host))
+		return true;
+	for (; sscanf(names, "%255s%n", name, &length) == 1; names += length)
+		if (host_name_matches(name, host))
+			return true;
+	return false;
+}
+
 const xmlNode *drbd_config_host(const xmlNode *resource, const char *host)
 {
 	xml_each (element, resource, "host")
-		if (host_name_matches(xml_get(element, "name"), host))
+		if (names_host(xml_get(element, "name"), host))
 			return element;
 	return NULL;
 }
