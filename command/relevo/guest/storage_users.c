@@ -30,6 +30,8 @@
 #include "guest/xl_config.h"
 #include "guest/xml_edit.h"
 #include "libvirt/virt_files.h"
+#include "remote/host_facts.h"
+#include "remote/ssh.h"
 #include "remote/volume.h"
 
 #define SAVED_CIB       "/var/lib/pacemaker/cib/cib.xml"
@@ -49,8 +51,8 @@ static const char *copy(const char *text)
 	return arena_printf("%s", text);
 }
 
-/* A tool's output for free(). NULL if it is not installed or fails, as for a missing image. */
-static char *run_tool(struct reader *reader, const char *const argv[])
+/* A tool's output for free(), or NULL. If it `must_succeed`, its error makes the list unknown. */
+static char *run_tool(struct reader *reader, const char *const argv[], bool must_succeed)
 {
 	struct deadline deadline = deadline_in(TOOL_TIMEOUT_MS);
 	struct child child = { .argv = argv };
@@ -62,6 +64,8 @@ static char *run_tool(struct reader *reader, const char *const argv[])
 		return text;
 	if (r < 0 && r != -ENOENT)
 		reader->users->failure = arena_printf("%s: %s", argv[0], strerror(-r));
+	if (r == 0 && must_succeed)
+		reader->users->failure = arena_printf("%s failed: %s", argv[0], child.first);
 	free(text);
 	return NULL;
 }
@@ -90,6 +94,8 @@ static void append_use(struct reader *reader, struct storage_use use, const char
 	added->path = copy(path);
 	added->target = copy(use.target ? use.target : "");
 	added->format = copy(use.format ? use.format : "");
+	added->serial = copy(use.serial ? use.serial : "");
+	added->wwn = copy(use.wwn ? use.wwn : "");
 	added->user = reader->user;
 	added->next = reader->user->uses;
 	reader->user->uses = added;
@@ -127,7 +133,9 @@ static void add_backing_files(struct reader *reader, struct storage_use use, con
 
 	while (*path == '/' && strcmp(use.format, "raw") != 0 && !words_contain(&seen, path)) {
 		const char *argv[] = { "qemu-img", "info", "-U", "--output=json", path, NULL };
-		auto_free char *text = run_tool(reader, argv);
+		struct stat file; /* an image may be missing, or be a DRBD secondary */
+		auto_free char *text =
+			run_tool(reader, argv, stat(path, &file) == 0 && S_ISREG(file.st_mode));
 		json_auto_t *info = text ? json_read(text) : NULL;
 		const json_t *details =
 			json_object_get(json_object_get(info, "format-specific"), "data");
@@ -146,7 +154,7 @@ static const char *find_volume(struct reader *reader, const char *pool, const ch
 {
 	const char *argv[] = { "virsh", "-c", "qemu:///system", "vol-path", "--pool", pool, "--vol",
 		volume, NULL };
-	char *text = run_tool(reader, argv);
+	char *text = run_tool(reader, argv, false);
 	const xmlNode *target;
 	xmlDoc *document;
 	const char *path;
@@ -192,6 +200,8 @@ static void add_disk(struct reader *reader, const xmlNode *disk)
 		.block = *xml_get(source, "dev") ||
 			 (*xml_get(source, "volume") && stat(path, &info) == 0 &&
 				 S_ISBLK(info.st_mode)),
+		.serial = xml_text(xml_child(disk, "serial")),
+		.wwn = xml_text(xml_child(disk, "wwn")),
 		.shareable = xml_child(disk, "shareable"),
 	};
 
@@ -369,11 +379,24 @@ static void add_guest(struct reader *reader, const xmlNode *primitive)
 		add_mirrors(reader, cib_parameter(primitive, "mirrors"));
 }
 
+/* SBD is the only fence device that stores data on its disks. */
+static bool is_watcher(const xmlNode *primitive)
+{
+	const xmlNode *agent = cib_agent(primitive);
+	const char *type = xml_get(agent, "type");
+
+	if (xml_is(agent, "class", "stonith"))
+		return !strstr(type, "sbd");
+	return words_contain(
+		words_split("storage-mon HealthSMART diskd sg_persist mpathpersist"), type);
+}
+
 static void add_parameter(const char *name, void *data)
 {
 	struct reader *reader = data;
+	enum storage_role role = is_watcher(reader->primitive) ? STORAGE_WATCHED : STORAGE_OTHER;
 
-	add_path(reader, strcmp(name, "firmware_store") == 0 ? STORAGE_STORE : STORAGE_OTHER,
+	add_path(reader, strcmp(name, "firmware_store") == 0 ? STORAGE_STORE : role,
 		cib_parameter(reader->primitive, name));
 }
 
@@ -395,13 +418,72 @@ static void add_resources(struct reader *reader, const xmlNode *cib)
 	}
 }
 
+/* While this host has none of the floating addresses, any floating section may become its own. */
 static void add_drbd_resources(struct reader *reader)
 {
 	drbd_config_each (resource, reader->drbd) {
+		const xmlNode *own = drbd_config_host(resource, reader->host.nodename);
+
 		add_user(reader, STORAGE_BY_DRBD, "DRBD resource", xml_get(resource, "name"));
-		xml_each (volume, drbd_config_host(resource, reader->host.nodename), "volume") {
-			add_path(reader, STORAGE_OTHER, xml_text(xml_child(volume, "disk")));
-			add_path(reader, STORAGE_OTHER, xml_text(xml_child(volume, "meta-disk")));
+		xml_each (section, resource, "host") {
+			if (own ? section != own : !*xml_get(section, "floating"))
+				continue;
+			xml_each (volume, section, "volume") {
+				add_path(
+					reader, STORAGE_OTHER, xml_text(xml_child(volume, "disk")));
+				add_path(reader, STORAGE_OTHER,
+					xml_text(xml_child(volume, "meta-disk")));
+			}
+		}
+	}
+}
+
+/* Adds the output of drbdadm dump-xml. It also fails if no file matches `pattern`. */
+static void add_drbd_config(struct reader *reader, const char *const argv[], const char *pattern)
+{
+	const char *host = reader->host.nodename;
+	auto_free char *text = NULL, *addresses = NULL;
+	glob_t found = { 0 };
+	xmlDoc *config;
+	xmlNode *root;
+
+	text = run_tool(reader, argv, glob(pattern, 0, NULL, &found) != GLOB_NOMATCH);
+	globfree(&found);
+	if (!text || !*text)
+		return;
+	config = host_parse_drbd(text, strlen(text));
+	if (!config) {
+		reader->users->failure = "the output of drbdadm dump-xml is not XML";
+		return;
+	}
+	root = xmlDocGetRootElement(config);
+	if (strstr(text, "<host floating="))
+		addresses = host_run(
+			host, host, shell_command("relevo_addresses"), TOOL_TIMEOUT_MS, NULL);
+	host_name_floating(root, host, addresses ? addresses : "");
+	if (!reader->drbd) {
+		reader->drbd = config;
+		return;
+	}
+	xmlAddChild(xmlDocGetRootElement(reader->drbd), xmlDocCopyNode(root, reader->drbd, 1));
+	xmlFreeDoc(config);
+}
+
+/* Reads /etc/drbd.conf, or a variant such as drbd-84.conf, and each file that a resource names. */
+static void read_drbd(struct reader *reader, const xmlNode *cib)
+{
+	static const char *const dump[] = { "drbdadm", "dump-xml", NULL };
+	struct words files = { 0 };
+
+	add_drbd_config(reader, dump, "/etc/drbd*.conf");
+	words_add(&files, "/etc/drbd.conf");
+	cib_each_primitive (primitive, cib) {
+		const char *file = cib_parameter(primitive, "drbdconf");
+		const char *argv[] = { "drbdadm", "-c", file, "dump-xml", NULL };
+
+		if (*file && !words_contain(&files, file)) {
+			words_add(&files, file);
+			add_drbd_config(reader, argv, file);
 		}
 	}
 }
@@ -421,16 +503,13 @@ static xmlDoc *read_cib(struct storage_users *users, const struct deadline *dead
 
 void storage_users_read(struct storage_users *ret, const struct deadline *deadline)
 {
-	static const char *const dump_drbd[] = { "drbdadm", "dump-xml", NULL };
 	struct reader reader = { .users = ret };
-	auto_free char *drbd = NULL;
 	xmlDoc *cib;
 
 	*ret = (struct storage_users){ 0 };
 	cib = read_cib(ret, deadline);
 	uname(&reader.host);
-	drbd = run_tool(&reader, dump_drbd);
-	reader.drbd = drbd ? xml_read(drbd, strlen(drbd)) : NULL;
+	read_drbd(&reader, cib ? xmlDocGetRootElement(cib) : NULL);
 	add_domain_files(&reader, STORAGE_BY_LIBVIRT, "/etc/libvirt/qemu/*.xml");
 	add_domain_files(&reader, STORAGE_BY_LIBVIRT, "/etc/libvirt/libxl/*.xml");
 	add_domain_files(&reader, STORAGE_BY_LIBVIRT, DOMAIN_STATUS_DIR "/*.xml");
@@ -441,6 +520,16 @@ void storage_users_read(struct storage_users *ret, const struct deadline *deadli
 	add_drbd_resources(&reader);
 	xmlFreeDoc(reader.drbd);
 	xmlFreeDoc(cib);
+}
+
+const struct storage_user *storage_read_definition(const char *text)
+{
+	struct storage_users users = { 0 };
+	struct reader reader = { .users = &users };
+
+	add_user(&reader, STORAGE_BY_LIBVIRT, "guest", "");
+	add_definition(&reader, text);
+	return users.first;
 }
 
 /* The path without links in its directory, because the file itself may not exist. */

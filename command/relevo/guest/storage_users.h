@@ -18,6 +18,7 @@ enum storage_role {
 	STORAGE_LAYER,    /* a backing file or data file of such a disk, or another name of it */
 	STORAGE_FIRMWARE, /* UEFI variables or TPM state */
 	STORAGE_STORE,    /* a firmware store */
+	STORAGE_WATCHED,  /* named by a resource that only monitors or fences */
 	STORAGE_OTHER,
 };
 
@@ -27,6 +28,7 @@ struct storage_use {
 	enum storage_role role;
 	const char *path;
 	const char *target, *format; /* of a disk: "vda", "raw"; otherwise "" */
+	const char *serial, *wwn;    /* of a disk that has them; otherwise "" */
 	bool block, shareable;
 };
 
@@ -57,6 +59,9 @@ struct storage_users {
 
 /* The deadline is for the cluster's answer. */
 void storage_users_read(struct storage_users *ret, const struct deadline *deadline);
+
+/* What a VM with this libvirt XML would use. */
+const struct storage_user *storage_read_definition(const char *text);
 
 /* The next use after `last` (NULL: the first) that overlaps with `path`, or NULL. */
 const struct storage_use *storage_next_use(
