@@ -356,15 +356,82 @@ add_disk_to_backup() { # TARGET PATH
 	clustered db
 	clustered renamed
 	echo unknown >"$disk.removed"
-	refused "hdb=$disk.removed" "$backup" --replace
+	refused "'$disk.removed'" "$backup" --replace
 	[ "$(cat "$disk.now" "$disk.removed" | xargs)" = "renamed unknown" ]
-	refused "'$disk.added'" "$backup" --replace hdb="$disk.added"
 	run -0 relevo restore "$backup" --replace hdb="$disk.elsewhere"
 	[[ $output = *"$disk.added"* ]] || fail "$output"
 	has_backup_data "$disk.now"
 	has_backup_data "$disk.elsewhere" hdb
 	[ "$(cat "$disk" "$disk.added" "$disk.removed" | xargs)" = "db renamed unknown" ]
 	[ -z "$(virsh list --all --name)" ]
+}
+
+# Prints a <disk>.
+disk_xml() { # TARGET PATH [ELEMENTS]
+	echo "<disk type='file'><source file='$2'/><target dev='$1'/>${3-}</disk>"
+}
+
+@test "a disk that only has the target name of a backed-up disk must be empty, or be named" {
+	add_disk_to_backup hdb "$disk.old"
+	present guest "$UUID" hda="$disk" hdb="$disk.new"
+	offline_cluster
+	clustered guest
+	refused "hdb=$disk.new" "$backup" --replace
+	present db "${UUID%1}2" hda="$disk.old" # the detached disk went to another VM
+	clustered db
+	refused "hdb=$disk.new" "$backup" --replace
+	[ "$(cat "$disk" "$disk.new" | xargs)" = "guest guest" ]
+	run -0 relevo restore "$backup" --replace hdb="$disk.new"
+	has_backup_data "$disk.new" hdb
+	head -c 1M /dev/zero >"$disk.new"
+	run -0 relevo restore "$backup" --replace
+	has_backup_data "$disk.new" hdb
+}
+
+@test "a serial number or a backing file identifies a disk that has moved" {
+	cp "$backup/hda.qcow2" "$backup/hdb.qcow2"
+	change_backup "</devices>" "$(disk_xml hdb "$disk.old" "<serial>one</serial>")</devices>"
+	qemu-img create -q -f qcow2 -F raw -b "$disk" "$disk.overlay"
+	qemu-io -c 'write -P 7 0 512' "$disk.overlay"
+	echo newer | tee "$disk.old" >"$disk.moved"
+	offline_cluster
+	clustered guest
+	present guest "$UUID" hda="$disk" "$(disk_xml hdb "$disk.old" "<serial>two</serial>")"
+	refused "hdb=$disk.old" "$backup" --replace
+	present guest "$UUID" "$(disk_xml hda "$disk.overlay" "<driver type='qcow2'/>")" hdb="$disk.old" \
+		"$(disk_xml hdc "$disk.moved" "<serial>one</serial>")"
+	run -0 relevo restore "$backup" --replace
+	qemu-img compare -F qcow2 "$backup/hda.qcow2" "$disk.overlay"
+	has_backup_data "$disk.moved" hdb
+	[ "$(cat "$disk.old")" = guest ]
+}
+
+@test "a disk with a new target name is found by its path, or must be named" {
+	present guest "$UUID" vda="$disk"
+	offline_cluster
+	clustered guest
+	run -0 relevo restore "$backup" --replace
+	has_backup_data "$disk"
+	rm "$disk"
+	present guest "${UUID%1}2" vda="$disk.new" # it was lost, and added again
+	refused "'$disk.new'" "$backup" --replace
+	[ ! -e "$disk" ]
+	run -0 relevo restore "$backup" --replace hda="$disk.new"
+	has_backup_data "$disk.new"
+}
+
+@test "a resource that watches or fences the VM's disk does not prevent its restore" {
+	present guest "$UUID" hda="$disk"
+	offline_cluster
+	clustered guest
+	add_resource monitor storage-mon drives="$disk"
+	add_resource fence fence_scsi devices="$disk"
+	sed -i "/id=.fence. /s/class=.ocf. provider=.relevo./class='stonith'/" "$BATS_TEST_TMPDIR/cib.xml"
+	run -0 relevo restore "$backup" --replace
+	has_backup_data "$disk"
+	add_resource unknown Dummy device="$disk"
+	refused "'unknown'" "$backup" --replace
+	run -0 relevo restore "$backup" --replace hda="$disk"
 }
 
 @test "a VM of libvirt is restored to its present disk, in that disk's format" {
@@ -424,6 +491,29 @@ add_disk_to_backup() { # TARGET PATH
 	clustered db
 	refused "resource 'db' uses '/dev/drbd7'" "$backup" --replace hda=/dev/drbd7
 	refused "DRBD resource 'db'" "$backup" --replace hda=/dev/db-backing
+}
+
+@test "DRBD's backing disks are protected in each kind of section, and if drbdadm fails" {
+	local sections own="address 127.0.0.1:7787;" peer="address 192.0.2.2:7787;"
+	echo replica >"$disk"
+	for sections in "on old $(uname -n) { $own } on other { $peer }" \
+		"floating 192.0.2.2:7787 { disk /dev/other; } floating 127.0.0.1:7787;" \
+		"floating 192.0.2.2:7787 { disk /dev/other; } floating 192.0.2.1:7787;"; do
+		echo "resource db { device /dev/drbd7; disk $disk; meta-disk internal; $sections }" >/etc/drbd.d/db.res
+		refused "DRBD resource 'db'" "$backup" --replace --stopped
+	done
+	mv /etc/drbd.d/db.res "$BATS_TEST_TMPDIR"
+	offline_cluster
+	add_resource mirror mirror drbd_resource=db drbdconf="$BATS_TEST_TMPDIR/db.res"
+	refused "DRBD resource 'db'" "$backup" --replace --stopped
+	rm "$BATS_TEST_TMPDIR/db.res"
+	echo "resource typo {" >/etc/drbd.d/db.res
+	refused drbdadm "$backup" --replace --stopped
+	[ "$(cat "$disk")" = replica ]
+	mv /etc/drbd.conf "$BATS_TEST_TMPDIR"
+	run relevo restore "$backup" --replace --stopped
+	mv "$BATS_TEST_TMPDIR/drbd.conf" /etc
+	has_backup_data "$disk"
 }
 
 @test "a VM of the same name with another UUID is overwritten only if it is empty, or on request" {

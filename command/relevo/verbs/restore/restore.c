@@ -138,6 +138,7 @@ static enum exit_code read_backup(struct restore *restore, const char *directory
 			restore->files.drives, GUEST_XML_DISKS);
 	if (guest_xml_read(restore->text, restore->size, &restore->guest) < 0)
 		return cli_error(0, NULL, "'%s' is not the XML of a guest", path);
+	restore->original = storage_read_definition(restore->text);
 	return find_images(restore);
 }
 
@@ -542,7 +543,7 @@ static enum exit_code run_restore(char *const operands[], const struct deadline 
 static const struct argument_help argument_help[] = {
 	{ "BACKUP", "The directory that relevo backup printed." },
 	{ "DISK=PLACE",
-		"Restore this disk, such as vda, to a file or block device. The default is a file in the directory of --disks, or else the VM's present disk of this name, or else the disk's original location." },
+		"Restore this disk, such as vda, to a file or block device. The default is a file in the directory of --disks, or else the same disk in the VM's present definition, or else the disk's original location." },
 	{ 0 },
 };
 

@@ -21,11 +21,12 @@ struct restore {
 	struct guest_xml requested; /* the VM according to the backup and the command line */
 	struct guest_xml guest;     /* the VM as it will be restored */
 	struct storage_users users;
-	const struct storage_user *present; /* the VM as it is defined now, or NULL */
-	bool replace;                       /* overwrite the VM's present data */
-	bool has_disk_directory;            /* --disks was given */
-	bool is_copy;                       /* it will exist next to the original VM */
-	bool is_clustered;                  /* a cluster resource runs it */
+	const struct storage_user *original; /* the VM as the backup defines it */
+	const struct storage_user *present;  /* the VM as it is defined now, or NULL */
+	bool replace;                        /* overwrite the VM's present data */
+	bool has_disk_directory;             /* --disks was given */
+	bool is_copy;                        /* it will exist next to the original VM */
+	bool is_clustered;                   /* a cluster resource runs it */
 	const char *resource;
 	const char *firmware_store; /* of that resource, or "" */
 	bool warned;                /* the warning about its unknown state was printed */

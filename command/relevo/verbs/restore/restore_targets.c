@@ -12,39 +12,41 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
-#include "base/file.h"
 #include "base/process.h"
 #include "cli/arena.h"
 #include "cli/words.h"
 #include "guest/backup_files.h"
 #include "guest/image.h"
 #include "guest/storage_users.h"
+#include "verbs/restore/restore_match.h"
 
 /* Linux's devices.txt */
 #define DRBD_MAJOR 147
 
-static const struct storage_use *find_present_disk(const struct restore *restore, const char *name)
-{
-	const struct storage_use *use = restore->present ? restore->present->uses : NULL;
-
-	while (use && !(use->role == STORAGE_DISK && strcmp(use->target, name) == 0))
-		use = use->next;
-	return use;
-}
-
-static bool has_disk(const struct guest_xml *guest, const char *name)
-{
-	for (int i = 0; i < guest->count; i++)
-		if (strcmp(guest->disks[i].name, name) == 0)
-			return true;
-	return false;
-}
-
 static bool is_present_disk(const struct restore *restore, const struct guest_xml_disk *disk)
 {
-	const struct storage_use *present = find_present_disk(restore, disk->name);
+	return restore_find_disk_at(restore, disk->place);
+}
 
-	return present && file_is_same(present->path, disk->place);
+static bool is_chosen(const struct restore *restore, const struct guest_xml_disk *disk)
+{
+	return disk->explicit_path || restore->has_disk_directory;
+}
+
+/* True for a present disk to which nothing is restored, and which the backup has not omitted. */
+static bool is_left_over(const struct restore *restore, const struct storage_use *use)
+{
+	for (int i = 0; i < restore->guest.count; i++)
+		if (restore_find_disk_at(restore, restore->guest.disks[i].place) == use)
+			return false;
+	return use->role == STORAGE_DISK && !words_contain(&restore->omitted, use->target);
+}
+
+/* True if the cluster's definition, which a restore does not change, lacks this place. */
+static bool is_unread(const struct restore *restore, const struct guest_xml_disk *disk)
+{
+	return restore->is_clustered && restore->present && restore->present->has_definition &&
+	       !is_present_disk(restore, disk);
 }
 
 static bool has_other_uuid(const struct restore *restore)
@@ -76,11 +78,11 @@ void restore_map_targets(struct restore *restore)
 		return;
 	for (int i = 0; i < restore->guest.count; i++) {
 		struct guest_xml_disk *disk = &restore->guest.disks[i];
-		const struct storage_use *present = find_present_disk(restore, disk->name);
-		bool is_chosen = disk->explicit_path || restore->has_disk_directory;
+		const struct storage_use *present =
+			is_chosen(restore, disk) ? restore_find_disk_at(restore, disk->place)
+						 : restore_match_disk(restore, disk->name);
 
-		if (!present || (is_chosen && !is_present_disk(restore, disk)) ||
-			strlen(present->path) >= sizeof(disk->place) ||
+		if (!present || strlen(present->path) >= sizeof(disk->place) ||
 			strlen(present->format) >= sizeof(disk->format))
 			continue;
 		snprintf(disk->place, sizeof(disk->place), "%s", present->path);
@@ -90,30 +92,39 @@ void restore_map_targets(struct restore *restore)
 	map_firmware(restore);
 }
 
-/* A VM may be known twice: by its resource, and by libvirt. */
-static bool is_this_guest(const struct restore *restore, const struct storage_user *user)
+/*
+ * Any agent may name a disk only to watch it. For agents that are not known to, the user decides by
+ * naming the VM's own disk.
+ */
+static bool may_ignore_user(const struct restore *restore, const struct storage_use *use,
+	const struct guest_xml_disk *disk)
 {
-	const struct storage_user *present = restore->present;
-
-	if (!present || user == present)
-		return user == present;
-	return !*user->resource && strcmp(user->name, present->name) == 0 &&
-	       (!*present->uuid || !*user->uuid || strcmp(user->uuid, present->uuid) == 0);
+	if (use->role == STORAGE_WATCHED)
+		return disk->explicit_path || is_present_disk(restore, disk);
+	if (use->user->source == STORAGE_BY_RESOURCE && !*use->user->name)
+		return disk->explicit_path && is_present_disk(restore, disk);
+	return disk->explicit_path && disk->shareable && use->shareable;
 }
 
 /* True if this use is no obstacle to a write in the given role. `disk` is NULL for firmware. */
 static bool is_allowed(const struct restore *restore, const struct storage_use *use,
 	enum storage_role role, const struct guest_xml_disk *disk)
 {
-	if (!is_this_guest(restore, use->user))
-		return disk && disk->explicit_path && disk->shareable && use->shareable;
+	const struct storage_use *own = disk ? restore_find_disk_at(restore, disk->place) : NULL;
+
+	if (!restore_is_this_guest(restore, use->user))
+		return disk && may_ignore_user(restore, use, disk);
 	if (!disk)
 		return use->role == role;
 	if (use->role != STORAGE_DISK && use->role != STORAGE_LAYER)
 		return false;
 	if (!*use->target || strcmp(use->target, disk->name) == 0)
 		return true;
-	return !restore->is_clustered && has_disk(&restore->guest, use->target);
+	/* libvirt's definition may have other target names than the resource's. */
+	if (!own || (use->role == STORAGE_LAYER && use->user == own->user &&
+			    strcmp(use->target, own->target) != 0))
+		return false;
+	return disk->explicit_path || restore_is_same_disk(restore, disk->name, own);
 }
 
 static bool is_file_of_backup(const char *path)
@@ -161,20 +172,32 @@ static const struct storage_user *find_unknown_guest(const struct storage_users 
 	return user;
 }
 
+/* Why a present disk may have data that the backup does not replace, or NULL. */
+static const char *find_doubt_about_own(const struct restore *restore,
+	const struct guest_xml_disk *disk, const struct storage_use *own)
+{
+	bool is_same = is_chosen(restore, disk) || restore_is_same_disk(restore, disk->name, own);
+
+	if ((is_same && !has_other_uuid(restore)) ||
+		backup_disk_is_empty(disk->place, disk->format))
+		return NULL;
+	if (has_other_uuid(restore))
+		return arena_printf(
+			"%s has the UUID %s, the backup has %s, and the disk is not known to be empty",
+			own->user->title, own->user->uuid, restore->guest.uuid);
+	return "it may be another disk than the one in the backup, and is not known to be empty";
+}
+
 /* Why an existing target is not proven to be this VM's, or NULL. */
 static const char *find_doubt(
 	const struct restore *restore, const struct guest_xml_disk *disk, const struct stat *info)
 {
 	const struct storage_user *present = restore->present;
 	const struct storage_user *unknown = find_unknown_guest(&restore->users);
+	const struct storage_use *own = restore_find_disk_at(restore, disk->place);
 
-	if (is_present_disk(restore, disk) && has_other_uuid(restore) &&
-		!backup_disk_is_empty(disk->place, disk->format))
-		return arena_printf(
-			"%s has the UUID %s, the backup has %s, and the disk is not known to be empty",
-			present->title, present->uuid, restore->guest.uuid);
-	if (is_present_disk(restore, disk))
-		return NULL;
+	if (own)
+		return find_doubt_about_own(restore, disk, own);
 	if (restore->users.failure)
 		return arena_printf("it is unknown who uses it: %s", restore->users.failure);
 	if (restore->has_disk_directory)
@@ -186,6 +209,20 @@ static const char *find_doubt(
 	if (S_ISBLK(info->st_mode) && major(info->st_rdev) == DRBD_MAJOR)
 		return "no definition of the VM names it, and DRBD devices get new owners";
 	return NULL;
+}
+
+static enum exit_code refuse_unread(
+	const struct restore *restore, const struct guest_xml_disk *disk)
+{
+	const struct storage_use *use = restore->present->uses;
+	const char *others = "";
+
+	for (; use; use = use->next)
+		if (is_left_over(restore, use))
+			others = arena_printf("; its %s is '%s'%s", use->target, use->path, others);
+	return cli_error(0, arena_printf("name its place with %s=PLACE%s", disk->name, others),
+		"cannot restore disk '%s' to '%s': %s does not have this disk", disk->name,
+		disk->place, restore->present->title);
 }
 
 static enum exit_code check_disk(const struct restore *restore, const struct guest_xml_disk *disk)
@@ -201,6 +238,8 @@ static enum exit_code check_disk(const struct restore *restore, const struct gue
 			disk->place, opener);
 	if (check_unused(restore, what, disk->place, STORAGE_DISK, disk) != EXIT_OK)
 		return EXIT_REFUSED;
+	if (!is_chosen(restore, disk) && is_unread(restore, disk))
+		return refuse_unread(restore, disk);
 	if (!restore->replace || disk->explicit_path || !exists)
 		return EXIT_OK;
 	doubt = find_doubt(restore, disk, &info);
@@ -220,7 +259,7 @@ static enum exit_code check_omitted_disks(const struct restore *restore)
 		const struct storage_use *use = NULL;
 
 		while (*path && (use = storage_next_use(&restore->users, path, use)))
-			if (!is_this_guest(restore, use->user) && !use->shareable)
+			if (!restore_is_this_guest(restore, use->user) && !use->shareable)
 				return cli_error(0, "restore another backup",
 					"the backup has no image of '%s', so the VM would write to '%s', which %s uses",
 					restore->omitted.word[i], path, use->user->title);
@@ -305,8 +344,10 @@ void restore_report_targets(const struct restore *restore)
 		if (strcmp(disk->place, restore->requested.disks[i].place) != 0)
 			cli_report(guest->name, "disk %s goes to '%s', where the VM has it now",
 				disk->name, disk->place);
-		if (restore->is_clustered && restore->present && restore->present->has_definition &&
-			!is_present_disk(restore, disk))
+		if (restore->users.failure && !is_present_disk(restore, disk))
+			cli_report(guest->name, "it is unknown who else uses '%s': %s", disk->place,
+				restore->users.failure);
+		if (is_unread(restore, disk))
 			cli_report(guest->name,
 				"disk %s goes to '%s', which the cluster's definition does not use",
 				disk->name, disk->place);
@@ -317,10 +358,9 @@ void restore_report_targets(const struct restore *restore)
 			"the backup has no image of disk %s, which is left as it is",
 			restore->omitted.word[i]);
 	for (; use; use = use->next)
-		if (use->role == STORAGE_DISK && !has_disk(guest, use->target) &&
-			!words_contain(&restore->omitted, use->target))
+		if (is_left_over(restore, use))
 			cli_report(guest->name,
-				"disk %s is not in the backup: '%s' is left as it is%s",
+				"nothing is restored to disk %s: '%s' is left as it is%s",
 				use->target, use->path,
 				restore->is_clustered ? "" : ", and detached");
 	report_firmware(restore);

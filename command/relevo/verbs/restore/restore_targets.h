@@ -9,7 +9,7 @@
 #include "cli/message.h"
 #include "verbs/restore/restore_context.h"
 
-/* Sends each disk to the VM's present disk of the same name, unless the user has chosen a place. */
+/* Sends each disk to its match among the VM's present disks, unless the user has chosen a place. */
 void restore_map_targets(struct restore *restore);
 
 /* Refuses a target that others use, or that exists and is not proven to be this VM's. */

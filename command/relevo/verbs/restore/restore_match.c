@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* restore_match: a target name is no identity, because the next attached disk gets a free one. */
+#include "verbs/restore/restore_match.h"
+
+#include <string.h>
+#include <strings.h>
+
+#include "base/file.h"
+
+static const struct storage_use *find_named_disk(const struct storage_user *user, const char *name)
+{
+	const struct storage_use *use = user ? user->uses : NULL;
+
+	while (use && !(use->role == STORAGE_DISK && strcmp(use->target, name) == 0))
+		use = use->next;
+	return use;
+}
+
+static bool is_same_path(const char *one, const char *other)
+{
+	return strcmp(one, other) == 0 || file_is_same(one, other);
+}
+
+const struct storage_use *restore_find_disk_at(const struct restore *restore, const char *path)
+{
+	const struct storage_use *use = restore->present ? restore->present->uses : NULL;
+
+	while (use && !(use->role == STORAGE_DISK && is_same_path(use->path, path)))
+		use = use->next;
+	return use;
+}
+
+bool restore_is_this_guest(const struct restore *restore, const struct storage_user *user)
+{
+	const struct storage_user *present = restore->present;
+
+	if (!present || user == present)
+		return user == present;
+	return !*user->resource && strcmp(user->name, present->name) == 0 &&
+	       (!*present->uuid || !*user->uuid || strcmp(user->uuid, present->uuid) == 0);
+}
+
+/* True if the path is the disk itself, or one of its backing files. */
+static bool has_layer(const struct storage_use *disk, const char *path)
+{
+	for (const struct storage_use *use = disk->user->uses; use; use = use->next)
+		if (strcmp(use->target, disk->target) == 0 && is_same_path(use->path, path))
+			return true;
+	return false;
+}
+
+/* 1 if the WWN or else the serial number is the same, -1 if it differs, and 0 if it is unknown. */
+static int compare_serials(const struct storage_use *one, const struct storage_use *other)
+{
+	if (*one->wwn && *other->wwn)
+		return strcasecmp(one->wwn, other->wwn) == 0 ? 1 : -1;
+	if (*one->serial && *other->serial)
+		return strcmp(one->serial, other->serial) == 0 ? 1 : -1;
+	return 0;
+}
+
+/*
+ * True if the system disk was renumbered, as in a cluster that was set up again. This proves
+ * nothing for further disks: one may have been detached, and its path given to another VM.
+ */
+static bool is_renumbered(const struct restore *restore, const struct storage_use *old)
+{
+	const struct storage_use *use = NULL;
+
+	if (strcmp(old->target, restore->guest.disks[0].name) != 0)
+		return false;
+	while ((use = storage_next_use(&restore->users, old->path, use)))
+		if (*use->user->name && !restore_is_this_guest(restore, use->user))
+			return true;
+	return false;
+}
+
+bool restore_is_same_disk(
+	const struct restore *restore, const char *name, const struct storage_use *present)
+{
+	const struct storage_use *old = find_named_disk(restore->original, name);
+
+	if (!old)
+		return false;
+	if (compare_serials(old, present) != 0)
+		return compare_serials(old, present) > 0;
+	if (has_layer(present, old->path))
+		return true;
+	return strcmp(present->target, name) == 0 &&
+	       (has_layer(old, present->path) || is_renumbered(restore, old));
+}
+
+/* The only present disk that is proven to be `old`, or NULL. */
+static const struct storage_use *find_same_disk(
+	const struct restore *restore, const struct storage_use *old, bool by_serial)
+{
+	const struct storage_use *found = NULL;
+
+	for (const struct storage_use *use = restore->present->uses; use; use = use->next) {
+		if (use->role != STORAGE_DISK || !restore_is_same_disk(restore, old->target, use) ||
+			(by_serial && compare_serials(old, use) == 0))
+			continue;
+		if (found)
+			return NULL;
+		found = use;
+	}
+	return found;
+}
+
+/* If the name leads to one disk and the path to another, the disks may have been renumbered. */
+const struct storage_use *restore_match_disk(const struct restore *restore, const char *name)
+{
+	const struct storage_use *old = find_named_disk(restore->original, name);
+	const struct storage_use *named = find_named_disk(restore->present, name);
+	const struct storage_use *found;
+
+	if (!old || !restore->present)
+		return named;
+	found = find_same_disk(restore, old, true);
+	if (found)
+		return found;
+	return named ? named : find_same_disk(restore, old, false);
+}
