@@ -458,6 +458,28 @@ keep_leaves() { # COUNT NAMES
 	grep "guest-20200108T000000Z.*${UUID%1}2" <<<"$stderr"
 }
 
+@test "--keep recognizes a clustered VM without a UUID, but no VM that has its own" {
+	local own other first
+	guest_with $IDLE
+	offline_cluster
+	add_resource guest domain config="$OCF_RESKEY_config"
+	start_guest
+	own=$(relevo backup guest "$folder")
+	"$DOMAIN" stop
+	sed -i "/<uuid>/d" "$OCF_RESKEY_config"
+	start_guest
+	first=$(relevo backup guest "$folder")
+	CIB_file=$BATS_TEST_TMPDIR/cib.xml crm_attribute --name cluster-name --update other
+	other=$(relevo backup guest "$folder")
+	CIB_file=$BATS_TEST_TMPDIR/cib.xml crm_attribute --name cluster-name --delete
+	"$DOMAIN" stop
+	start_guest
+	run --separate-stderr -0 relevo backup guest "$folder" --keep=1
+	[ ! -e "$first" ]
+	[ "$(echo "$folder"/*)" = "$own $other $output" ]
+	run -1 grep identity "$own/backup.json"
+}
+
 @test "--keep leaves a backup whole that has a user's files, or that a VM uses" {
 	local overlay=$BATS_TEST_TMPDIR/overlay before
 	prepare_old_backups

@@ -16,11 +16,13 @@
 #define MANIFEST_MAX 65536
 #define VERSION      1
 
-int backup_manifest_write(const char *guest, long long time, long long sequence)
+int backup_manifest_write(
+	const char *guest, const char *identity, long long time, long long sequence)
 {
-	json_auto_t *manifest = json_pack("{s:i, s:o, s:I, s:I, s:s}", "version", VERSION, "guest",
-		json_text(guest), "time", (json_int_t)time, "sequence", (json_int_t)sequence,
-		"relevo", RELEVO_VERSION);
+	json_auto_t *manifest = json_pack("{s:i, s:o, s:I, s:I, s:s, s:s*}", "version", VERSION,
+		"guest", json_text(guest), "time", (json_int_t)time, "sequence",
+		(json_int_t)sequence, "relevo", RELEVO_VERSION, "identity",
+		*identity ? identity : NULL);
 	auto_free char *json = json_dumps(manifest, JSON_INDENT(2));
 	const char *text = json ? arena_printf("%s\n", json) : NULL;
 
@@ -43,6 +45,7 @@ void backup_manifest_read(int directory_fd, struct backup_manifest *ret)
 	json_auto_t *manifest = text ? json_read(text) : NULL;
 
 	ret->is_known = is_missing || read_number(manifest, "version") == VERSION;
+	ret->identity = arena_printf("%s", json_member(manifest, "identity"));
 	ret->time = read_number(manifest, "time");
 	ret->sequence = read_number(manifest, "sequence");
 }

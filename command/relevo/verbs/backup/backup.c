@@ -40,6 +40,7 @@
 #include "ocf/param.h"
 #include "remote/plan_run.h"
 #include "verbs/backup/backup_cluster.h"
+#include "verbs/backup/backup_identity.h"
 #include "verbs/backup/backup_retention.h"
 #include "verbs/subcommands.h"
 
@@ -671,10 +672,11 @@ static enum exit_code take_backup(struct backup *backup)
 
 	if (code != EXIT_OK)
 		return code;
+	backup->series.identity = backup_identity(backup->guest);
 	r = sync_images(backup);
 	if (r == 0)
-		r = backup_manifest_write(
-			backup->guest, backup->time, backup_next_sequence(&backup->series));
+		r = backup_manifest_write(backup->guest, backup->series.identity, backup->time,
+			backup_next_sequence(&backup->series));
 	if (r == 0)
 		r = image_write_sums(".", why);
 	if (r == 0)

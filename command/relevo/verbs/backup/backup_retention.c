@@ -348,7 +348,8 @@ static const char *read_backup(
 	backup_files_read(fd, &ret->files);
 	backup_manifest_read(fd, &manifest);
 	why = check_owner(retention->series, &ret->files);
-	if (why)
+	if (why && !(*manifest.identity &&
+			   strcmp(manifest.identity, retention->series->identity) == 0))
 		return why;
 	if (!manifest.is_known)
 		return "its " BACKUP_MANIFEST " is damaged, or of a newer release";

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Everything that `relevo backup` deletes. A directory is deleted only if it has this VM's UUID,
- * holds nothing but a backup's files, and nothing uses them. Otherwise it is left whole, and the
- * reason is reported.
+ * Everything that `relevo backup` deletes. A directory is deleted only if it has this VM's UUID
+ * or identity, holds nothing but a backup's files, and nothing uses them. Otherwise it is left
+ * whole, and the reason is reported.
  */
 #ifndef RELEVO_BACKUP_RETENTION_H
 #define RELEVO_BACKUP_RETENTION_H
@@ -21,6 +21,7 @@ struct backup_series {
 	int target_fd;
 	const char *target; /* the path of that directory */
 	const char *guest, *uuid;
+	const char *identity; /* see backup_identity(); NULL until the disks are copied */
 };
 
 /* The sequence number of the next backup. */

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* backup_identity: only the resource's definition file shows that a UUID was invented. */
+#include "verbs/backup/backup_identity.h"
+
+#include <libxml/tree.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/cleanup.h"
+#include "base/deadline.h"
+#include "base/digest.h"
+#include "base/file.h"
+#include "base/log.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cli/arena.h"
+#include "cli/words.h"
+#include "cluster/cluster_tools.h"
+#include "guest/storage_users.h"
+#include "libvirt/virt_xml.h"
+
+#define CIB_TIMEOUT_MS 10000
+
+static int compare_words(const void *one, const void *other)
+{
+	return strcmp(*(const char *const *)one, *(const char *const *)other);
+}
+
+static const char *join_sorted(struct words *words)
+{
+	const char *text = "";
+
+	if (words->count > 1)
+		qsort((void *)words->word, (size_t)words->count, sizeof(*words->word),
+			compare_words);
+	for (int i = 0; i < words->count; i++)
+		text = arena_printf("%s%s\n", text, words->word[i]);
+	return text;
+}
+
+static const char *list_disks(const char *definition)
+{
+	struct words paths = { 0 };
+
+	for (const struct storage_use *use = storage_read_definition(definition)->uses; use;
+		use = use->next)
+		if (use->role == STORAGE_DISK)
+			words_add(&paths, use->path);
+	return join_sorted(&paths);
+}
+
+/* Guest nodes and remote nodes come and go, so only Corosync's nodes count. */
+static const char *list_nodes(const xmlNode *cib)
+{
+	struct words names = { 0 };
+
+	cib_each_node (node, cib)
+		if (!xml_is(node, "type", "remote"))
+			words_add(&names, xml_get(node, "uname"));
+	return join_sorted(&names);
+}
+
+static bool has_resource_without_uuid(const xmlNode *cib, const char *guest, const char *disks)
+{
+	cib_each_primitive (primitive, cib) {
+		const char *path = cib_parameter(primitive, "config"), *why;
+		auto_free char *text = NULL;
+		struct domain_xml domain;
+		size_t size;
+
+		if (cib_kind(primitive) == KIND_GUEST && !*cib_parameter(primitive, "uuid") &&
+			*path)
+			text = file_text(path, DOMAIN_XML_MAX, &size);
+		if (text && domain_xml_parse(text, size, &domain, &why) == 0 &&
+			strcmp(domain.name, guest) == 0)
+			return !*domain.uuid && strcmp(list_disks(text), disks) == 0;
+	}
+	return false;
+}
+
+static const char *format_digest(const char *text)
+{
+	uint8_t digest[SHA256_DIGEST_SIZE];
+	struct sha256_ctx hash;
+	const char *digits = "";
+
+	sha256_init(&hash);
+	digest_update(&hash, text, strlen(text));
+	digest_finish(&hash, digest);
+	for (size_t i = 0; i < sizeof(digest); i++)
+		digits = arena_printf("%s%02x", digits, digest[i]);
+	return digits;
+}
+
+const char *backup_identity(const char *guest)
+{
+	struct deadline deadline = deadline_in(CIB_TIMEOUT_MS);
+	const char *file = access("domain.xml", F_OK) == 0 ? "./domain.xml" : "./guest.xml";
+	size_t size;
+	auto_free char *running = file_text(file, DOMAIN_XML_MAX, &size);
+	const char *identity = "", *disks;
+	char why[REASON_MAX];
+	const xmlNode *cib;
+	xmlDoc *document;
+
+	/* A domain that is defined in libvirt keeps its UUID. */
+	if (!running || access(arena_printf("/etc/libvirt/qemu/%s.xml", guest), F_OK) == 0 ||
+		cluster_read(CLUSTER_CIB, &deadline, &document, why) != 0)
+		return "";
+	cib = xmlDocGetRootElement(document);
+	disks = list_disks(running);
+	if (*disks && has_resource_without_uuid(cib, guest, disks))
+		identity = format_digest(arena_printf("%s\n%s\n%s\n%s",
+			cib_property(cib, "cluster-name"), list_nodes(cib), guest, disks));
+	xmlFreeDoc(document);
+	return identity;
+}
