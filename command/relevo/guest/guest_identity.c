@@ -90,6 +90,11 @@ static enum guest_domain identify(const struct guest *guest, const char *text, s
 	return is_same_guest(guest, &domain, text, size) ? GUEST_OWN_DOMAIN : GUEST_OTHER_DOMAIN;
 }
 
+bool guest_is_own_definition(const struct guest *guest, const char *text, size_t size)
+{
+	return identify(guest, text, size) == GUEST_OWN_DOMAIN;
+}
+
 enum guest_domain guest_identify_domain(const struct guest *guest, int host)
 {
 	size_t size;

@@ -4,6 +4,7 @@
 #define RELEVO_GUEST_IDENTITY_H
 
 #include <stdbool.h>
+#include <stddef.h>
 
 #include "cli/message.h"
 #include "guest/guest.h"
@@ -16,6 +17,9 @@ const char *guest_seed_path(const char *name);
 
 /* True if the file on this host is the seed that `relevo add` has made for the VM's UUID. */
 bool guest_has_seed(const struct guest *guest, int host, const char *path);
+
+/* True if the XML defines this VM, and not just one of its name. */
+bool guest_is_own_definition(const struct guest *guest, const char *text, size_t size);
 
 /* What a host's libvirt knows under the VM's name. */
 enum guest_domain { GUEST_NO_DOMAIN, GUEST_OWN_DOMAIN, GUEST_OTHER_DOMAIN };

@@ -6,7 +6,6 @@
 #include "guest/guest_parts.h"
 
 #include <libxml/tree.h>
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -20,6 +19,7 @@
 #include "guest/drbd_config.h"
 #include "guest/guest.h"
 #include "guest/guest_identity.h"
+#include "guest/xml_edit.h"
 #include "remote/host_facts.h"
 #include "remote/reply.h"
 #include "remote/volume.h"
@@ -271,40 +271,49 @@ bool guest_is_unfinished(const struct guest *guest)
 	return false;
 }
 
-/* True if another VM's resource keeps its metadata there too: "meta-disk /dev/vg/meta[3]". */
-static bool has_other_metadata(const struct guest *guest, int host, const char *path)
+bool guest_has_mirror(const struct guest *guest, const char *name)
+{
+	for (int i = 0; i < guest->mirrors; i++)
+		if (strcmp(guest->mirror[i], name) == 0)
+			return true;
+	return false;
+}
+
+/* True if another VM's resource has its data there, or its metadata: "meta-disk /dev/vg/meta[3]".
+ */
+static bool backs_other_resource(const struct guest *guest, int host, const char *path)
 {
 	drbd_config_each (resource, guest->facts[host].drbd) {
-		bool own = false;
-
-		for (int i = 0; i < guest->mirrors; i++)
-			own = own || xml_is(resource, "name", guest->mirror[i]);
-		xml_each (volume, drbd_config_own_host(resource, &guest->facts[host]), "volume") {
-			char meta[PATH_MAX];
-
-			xml_copy_text(meta, sizeof(meta), xml_child(volume, "meta-disk"));
-			if (!own && volume_same(meta, path))
+		if (guest_has_mirror(guest, xml_get(resource, "name")))
+			continue;
+		xml_each (volume, drbd_config_own_host(resource, &guest->facts[host]), "volume")
+			if (volume_same(xml_text(xml_child(volume, "disk")), path) ||
+				volume_same(xml_text(xml_child(volume, "meta-disk")), path))
 				return true;
-		}
 	}
+	return false;
+}
+
+/* True if the VM's definition or one of its DRBD resources names the volume on this host. */
+static bool names_volume(const struct guest *guest, int host, const char *path)
+{
+	for (int i = 0; i < guest->replicas; i++)
+		if (guest->replica[i].host == &guest->facts[host] &&
+			(volume_same(guest->replica[i].backing, path) ||
+				volume_same(guest->replica[i].meta, path)))
+			return true;
+	for (int i = 0; i < guest->disks; i++)
+		if (guest->disk[i].place == GUEST_ON_VOLUME && !guest->disk[i].read_only &&
+			volume_same(guest->disk[i].path, path))
+			return true;
 	return false;
 }
 
 bool guest_has_volume(const struct guest *guest, int host, const struct host_volume *volume)
 {
-	if (is_tagged(guest, volume) || guest_has_tag(guest, volume, GUEST_TAG_KEPT))
-		return true;
-	for (int i = 0; i < guest->replicas; i++)
-		if (guest->replica[i].host == &guest->facts[host] &&
-			(volume_same(guest->replica[i].backing, volume->path) ||
-				(volume_same(guest->replica[i].meta, volume->path) &&
-					!has_other_metadata(guest, host, volume->path))))
-			return true;
-	for (int i = 0; i < guest->disks; i++)
-		if (guest->disk[i].place == GUEST_ON_VOLUME && !guest->disk[i].read_only &&
-			volume_same(guest->disk[i].path, volume->path))
-			return true;
-	return false;
+	return is_tagged(guest, volume) || guest_has_tag(guest, volume, GUEST_TAG_KEPT) ||
+	       (names_volume(guest, host, volume->path) &&
+		       !backs_other_resource(guest, host, volume->path));
 }
 
 const char *guest_mirror_problem(const struct guest *guest, const char *mirror)

@@ -32,6 +32,9 @@ char *guest_find_pending_disk(const struct guest *guest, const char *suffix);
 /* True if `relevo add` was interrupted. A libvirt domain of that name must then not be removed. */
 bool guest_is_unfinished(const struct guest *guest);
 
+/* True if the DRBD resource with this name belongs to the VM. */
+bool guest_has_mirror(const struct guest *guest, const char *name);
+
 /* True if a volume on the host with this index belongs to the VM. */
 bool guest_has_volume(const struct guest *guest, int host, const struct host_volume *volume);
 

@@ -14,34 +14,51 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
+#include "guest/drbd_config.h"
 #include "guest/guest.h"
+#include "guest/guest_identity.h"
+#include "guest/guest_kept.h"
 #include "guest/guest_parts.h"
+#include "guest/xml_edit.h"
+#include "remote/host_facts.h"
 #include "remote/reply.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
 #include "remote/volume.h"
 
-/* Parses the next part "other" of a host's reply, from `*at` on. Returns NULL after the last. */
-static xmlDoc *next_other_definition(const char **at, size_t *size)
+/* Parses the next definition of another VM in a host's reply, from `*at` on. NULL after the last.
+ */
+static xmlDoc *next_other_definition(const struct guest *guest, const char **at)
 {
-	while (*(*at = reply_part(*at, "other", size))) {
-		xmlDoc *document = xml_read(*at, *size);
+	for (;;) {
+		size_t size;
+		const char *text = reply_part(*at, "other", &size);
+		xmlDoc *document;
 
-		*at += *size;
-		if (document)
+		if (!*text) /* these parts follow the others */
+			text = reply_part(*at, "domain", &size);
+		if (!*text)
+			return NULL;
+		*at = text + size;
+		document = xml_read(text, size);
+		if (document && !guest_is_own_definition(guest, text, size))
 			return document;
+		xmlFreeDoc(document);
 	}
-	return NULL;
+}
+
+static bool is_own_drbd_device(const struct guest *guest, const char *path)
+{
+	const xmlNode *volume = guest_find_drbd_volume(guest, path);
+
+	return volume && guest_has_mirror(guest, drbd_volume_resource(volume));
 }
 
 /* True if the path names one of the VM's disks, or a DRBD device or backing disk below one. */
 static bool is_guest_disk(const struct guest *guest, const char *path)
 {
-	const xmlNode *volume = guest_find_drbd_volume(guest, path);
-
-	for (int i = 0; i < guest->mirrors && volume; i++)
-		if (xml_is(volume->parent->parent, "name", guest->mirror[i]))
-			return true;
+	if (is_own_drbd_device(guest, path))
+		return true;
 	for (int i = 0; i < guest->disks; i++)
 		if (volume_same(guest->disk[i].path, path) &&
 			(!guest->disk[i].read_only || guest->disk[i].own))
@@ -57,15 +74,13 @@ static bool find_other_guest(const struct guest *guest, const char *reply, char 
 {
 	bool found = false;
 	xmlDoc *other;
-	size_t size;
 
-	while (!found && (other = next_other_definition(&reply, &size))) {
+	while (!found && (other = next_other_definition(guest, &reply))) {
 		const xmlNode *root = xmlDocGetRootElement(other);
 		const xmlNode *disk = xml_child(xml_child(root, "devices"), "disk");
 
 		xml_copy_text(ret, 256, xml_child(root, "name"));
-		for (; disk && !found && strcmp(ret, guest->domain) != 0;
-			disk = xml_next(disk, "disk")) {
+		for (; disk && !found; disk = xml_next(disk, "disk")) {
 			const xmlNode *source = xml_child(disk, "source");
 
 			found = is_guest_disk(guest, xml_get(source, "dev")) ||
@@ -107,29 +122,160 @@ const char *guest_find_disk_user(const struct guest *guest)
 	return NULL;
 }
 
-/* Commands that print the other VMs of a host whose images are based on one of `files`. */
-static struct commands overlay_query(
-	const struct guest *guest, const char *reply, const struct words *files)
+/* What one host is asked. */
+struct query {
+	const struct guest *guest;
+	const struct host_facts *facts; /* NULL if the VM does not run there */
+	struct words doomed;            /* the paths that the removal takes away there */
+	struct words users;             /* the names that the numbers in `lines` stand for */
+	struct words lines;             /* the input of relevo_list_layers */
+};
+
+static struct words list_doomed(const struct guest *guest, int host, bool keep_disks)
 {
-	struct commands query = { 0 };
-	xmlDoc *other;
-	size_t size;
+	struct words paths = { 0 };
 
-	while ((other = next_other_definition(&reply, &size))) {
-		const xmlNode *root = xmlDocGetRootElement(other);
-		char name[256];
+	for (int i = 0; i < guest->disks && !keep_disks; i++)
+		if (guest_owns_image(guest, host, &guest->disk[i]))
+			words_add(&paths, guest->disk[i].path);
+	if (host >= guest->count)
+		return paths;
+	for (int i = 0; i < guest->facts[host].volumes; i++) {
+		const struct host_volume *volume = &guest->facts[host].volume[i];
 
-		xml_copy_text(name, sizeof(name), xml_child(root, "name"));
-		xml_each (disk, xml_child(root, "devices"), "disk") {
-			const char *image = xml_get(xml_child(disk, "source"), "file");
+		if (guest_has_volume(guest, host, volume) &&
+			!guest_keeps_volume(guest, keep_disks, host, volume))
+			words_add(&paths, volume->path);
+	}
+	for (int i = 0; i < guest->replicas; i++)
+		if (guest->replica[i].host == &guest->facts[host])
+			words_add(&paths, arena_printf("/dev/drbd%d", guest->replica[i].minor));
+	return paths;
+}
 
-			if (*image && strcmp(name, guest->domain) != 0)
-				shell_add(&query, "relevo_print_if_based_on %s %s %p", name, image,
-					files);
+static bool is_doomed(const struct query *query, const char *path)
+{
+	for (int i = 0; i < query->doomed.count; i++)
+		if (volume_same(query->doomed.word[i], path))
+			return true;
+	return query->facts && is_own_drbd_device(query->guest, path);
+}
+
+static void ask(struct query *query, const char *user, const char *format, const char *pool,
+	const char *path)
+{
+	words_add(&query->lines,
+		arena_printf("%d\t%s\t%s\t%s", query->users.count, format, pool, path));
+	words_add(&query->users, arena_printf("%s", user));
+}
+
+/* A raw volume or DRBD device that is known to be another one needs no question. */
+static void ask_about_path(
+	struct query *query, const char *user, const char *format, const char *path)
+{
+	if (*path != '/')
+		return;
+	if (strcmp(format, "raw") == 0 && query->facts && !is_doomed(query, path) &&
+		(host_find_volume(query->facts, path) ||
+			strncmp(path, "/dev/drbd", strlen("/dev/drbd")) == 0))
+		return;
+	ask(query, user, format, "/", path);
+}
+
+/* Asks about each <source> below the element, which includes those of <backingStore>. */
+static void ask_about_sources(struct query *query, const char *user, const xmlNode *element)
+{
+	const char *format = xml_get(xml_child(element, "driver"), "type");
+
+	xml_each (child, element, NULL) {
+		const char *file = xml_get(child, "file");
+
+		ask_about_sources(query, user, child);
+		if (!xml_named(child, "source"))
+			continue;
+		if (!*format)
+			format = *file ? "unknown" : "raw";
+		if (*xml_get(child, "volume"))
+			ask(query, user, format, xml_get(child, "pool"), xml_get(child, "volume"));
+		else
+			ask_about_path(query, user, format, *file ? file : xml_get(child, "dev"));
+	}
+}
+
+static void ask_about_resources(struct query *query)
+{
+	const struct guest *guest = query->guest;
+
+	cib_each_primitive (primitive, xmlDocGetRootElement(guest->cib))
+		xml_each (set, primitive, "instance_attributes")
+			xml_each (pair, set, "nvpair")
+				if (primitive != guest->primitive &&
+					!xml_is(pair, "name", "config"))
+					ask_about_path(query, xml_get(primitive, "id"), "raw",
+						xml_get(pair, "value"));
+	drbd_config_each (resource, query->facts ? query->facts->drbd : NULL) {
+		const char *name = xml_get(resource, "name");
+
+		if (guest_has_mirror(guest, name))
+			continue;
+		xml_each (volume, drbd_config_own_host(resource, query->facts), "volume") {
+			ask_about_path(query, name, "raw", xml_text(xml_child(volume, "disk")));
+			ask_about_path(
+				query, name, "raw", xml_text(xml_child(volume, "meta-disk")));
 		}
+	}
+}
+
+static struct query make_query(const struct guest *guest, int host, bool keep_disks)
+{
+	struct query query = {
+		.guest = guest,
+		.facts = host < guest->count ? &guest->facts[host] : NULL,
+		.doomed = list_doomed(guest, host, keep_disks),
+	};
+	const char *reply = guest->reply[host];
+	xmlDoc *other;
+
+	if (!query.doomed.count)
+		return query;
+	while ((other = next_other_definition(guest, &reply))) {
+		const xmlNode *root = xmlDocGetRootElement(other);
+
+		ask_about_sources(&query, xml_text(xml_child(root, "name")), root);
 		xmlFreeDoc(other);
 	}
+	ask_about_resources(&query);
 	return query;
+}
+
+static const char *join_lines(const struct words *lines)
+{
+	size_t size = 1;
+	char *text, *end;
+
+	for (int i = 0; i < lines->count; i++)
+		size += strlen(lines->word[i]) + 1;
+	text = end = arena_alloc(size);
+	for (int i = 0; i < lines->count; i++)
+		end = stpcpy(stpcpy(end, lines->word[i]), "\n");
+	return text;
+}
+
+/* The first user in a reply of relevo_list_layers that would lose its storage, or NULL. */
+static const char *find_user(const struct query *query, const char *reply, const char **ret_path)
+{
+	char *rest = (char *)arena_printf("%s", reply), *line, *path;
+
+	while ((line = strsep(&rest, "\n"))) {
+		long number = strtol(line, &path, 10);
+
+		if (*path == ' ' && number >= 0 && number < query->users.count &&
+			is_doomed(query, path + 1)) {
+			*ret_path = path + 1;
+			return query->users.word[number];
+		}
+	}
+	return NULL;
 }
 
 static void report_unreachable(const struct guest *guest, const char *host)
@@ -137,32 +283,52 @@ static void report_unreachable(const struct guest *guest, const char *host)
 	cli_report(guest->name, "'%s' does not report whether its guests use the same disks", host);
 }
 
-const char *guest_find_overlay_user(const struct guest *guest)
+static enum exit_code check_reply(const struct query *query, const struct host_call *call)
 {
-	struct deadline deadline = deadline_in(60000);
+	const char *name = query->guest->name, *path;
+	const char *user = find_user(query, call->text, &path);
+
+	if (user)
+		return cli_error(0,
+			"remove that first, give it a disk of its own, or qemu-img rebase it",
+			"'%s' on '%s' uses or is based on '%s', a disk of '%s'", user, call->host,
+			path, name);
+	if (call->status != 0 && query->facts)
+		return cli_error(0, "try again when it answers",
+			"'%s' does not report whether its guests use a disk of '%s': %s",
+			call->host, name, call->why);
+	if (call->status != 0)
+		report_unreachable(query->guest, call->host);
+	return EXIT_OK;
+}
+
+enum exit_code guest_check_indirect_users(const struct guest *guest, bool keep_disks)
+{
+	struct deadline deadline = deadline_in(120000);
 	struct host_call *calls = arena_alloc((size_t)guest->queried * sizeof(*calls));
-	struct words files = { 0 };
-	const char *found = NULL;
+	struct query *queries = arena_alloc((size_t)guest->queried * sizeof(*queries));
+	enum exit_code code = EXIT_OK;
+	int count = 0;
 
 	if (guest->unreachable)
 		report_unreachable(guest, guest->unreachable);
-	for (int i = 0; i < guest->disks; i++)
-		if (guest->disk[i].place == GUEST_IN_FILE && !guest->disk[i].read_only)
-			words_add(&files, guest->disk[i].path);
-	if (!files.count)
-		return NULL;
 	for (int i = 0; i < guest->queried; i++) {
-		calls[i].host = guest->hosts[i];
-		calls[i].commands = overlay_query(guest, guest->reply[i], &files);
+		queries[count] = make_query(guest, i, keep_disks);
+		if (!queries[count].lines.count)
+			continue;
+		calls[count] = (struct host_call){
+			.host = guest->hosts[i],
+			.commands = shell_command("relevo_list_layers %p", &queries[count].doomed),
+			.input = join_lines(&queries[count].lines),
+		};
+		count++;
 	}
-	host_call_all(guest->self, calls, guest->queried, &deadline);
-	for (int i = 0; i < guest->queried; i++) {
-		if (calls[i].status != 0)
-			report_unreachable(guest, calls[i].host);
-		if (*calls[i].text && !found)
-			found = arena_printf(
-				"%.*s", (int)strcspn(calls[i].text, "\n"), calls[i].text);
+	if (count)
+		host_call_all(guest->self, calls, count, &deadline);
+	for (int i = 0; i < count; i++) {
+		if (code == EXIT_OK)
+			code = check_reply(&queries[i], &calls[i]);
 		free(calls[i].text);
 	}
-	return found;
+	return code;
 }

@@ -3,14 +3,18 @@
 #ifndef RELEVO_GUEST_USERS_H
 #define RELEVO_GUEST_USERS_H
 
+#include <stdbool.h>
+
+#include "cli/message.h"
 #include "guest/guest.h"
 
 /* Another VM or resource that uses one of the VM's disks, or NULL. Valid until the next call. */
 const char *guest_find_disk_user(const struct guest *guest);
 
 /*
- * Another VM whose image has one of this VM's files as a backing file, or NULL. Queries the hosts.
+ * Refuses if another VM or resource reaches a disk of the VM through a link, a storage pool or a
+ * backing file. Each host resolves its own paths. With `keep_disks`, what stays does not count.
  */
-const char *guest_find_overlay_user(const struct guest *guest);
+enum exit_code guest_check_indirect_users(const struct guest *guest, bool keep_disks);
 
 #endif

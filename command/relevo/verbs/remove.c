@@ -14,7 +14,6 @@
 
 #include "base/cleanup.h"
 #include "base/deadline.h"
-#include "base/host_name.h"
 #include "base/log.h"
 #include "base/xml.h"
 #include "cib/cib.h"
@@ -29,6 +28,7 @@
 #include "guest/guest_firmware.h"
 #include "guest/guest_groups.h"
 #include "guest/guest_identity.h"
+#include "guest/guest_kept.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
 #include "guest/guest_steps.h"
@@ -43,7 +43,6 @@
 #include "remote/reply.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
-#include "remote/volume.h"
 #include "verbs/subcommands.h"
 
 static struct {
@@ -55,53 +54,20 @@ static const struct param rows[] = {
 		.name = "keep-disk",
 		.flag = &options.keep,
 		.fallback = "false",
-		.summary = "Keep the data volumes on the host that runs the VM.",
+		.summary = "Keep one copy of each disk, the TPM state and the UEFI variables.",
 	},
 	PLAN_OPTIONS,
 	{ .more = common_options },
 };
-
-/* The host that keeps its volumes, which an interrupted run may already have chosen; or -1. */
-static int find_keeping_host(const struct guest *guest)
-{
-	const char *preferred = *guest->on ? guest->on : guest->self;
-	int found = 0;
-
-	if (!options.keep)
-		return -1;
-	for (int i = 0; i < guest->count; i++)
-		if (host_name_equal(guest->hosts[i], preferred))
-			found = i;
-	for (int i = 0; i < guest->count; i++)
-		for (int j = 0; j < guest->facts[i].volumes; j++)
-			if (guest_has_tag(guest, &guest->facts[i].volume[j], GUEST_TAG_KEPT))
-				found = i;
-	return found;
-}
 
 static bool is_shared(const struct guest *guest, int host, const struct host_volume *volume)
 {
 	return guest_find_group_sharer(guest, &guest->facts[host], volume->group);
 }
 
-/* True for a volume that holds only DRBD metadata. */
-static bool is_metadata_volume(const struct guest *guest, const char *path)
-{
-	for (int i = 0; i < guest->replicas; i++)
-		if (volume_same(guest->replica[i].meta, path))
-			return true;
-	return false;
-}
-
-/*
- * A volume is kept with --keep-disk, or if it existed before an unfinished --adopt. A shared volume
- * is the same on all hosts, and so is kept on all of them.
- */
 static bool is_volume_kept(const struct guest *guest, int host, const struct host_volume *volume)
 {
-	return (host == find_keeping_host(guest) && !is_metadata_volume(guest, volume->path)) ||
-	       (options.keep && is_shared(guest, host, volume)) ||
-	       guest_has_tag(guest, volume, GUEST_TAG_ADOPTED);
+	return guest_keeps_volume(guest, options.keep, host, volume);
 }
 
 /* The VM's local volumes on a host that are kept, or those that are removed. */
@@ -248,26 +214,31 @@ static void plan_mirrors(struct plan *plan, const struct guest *guest)
 	guest_plan_steps(plan, guest, &steps, "removing its disks", true);
 }
 
+/* The kept volumes lose their tags last, because those show a repeated command what to remove. */
 static void plan_volumes(struct plan *plan, const struct guest *guest)
 {
-	struct guest_steps steps = { 0 };
+	struct guest_steps remove = { 0 }, untag = { 0 };
 	auto_free char *tag = guest_tag(guest->name);
 
 	for (int i = 0; i < guest->count; i++) {
 		struct words removed = list_volumes(guest, i, false),
 			     kept = list_volumes(guest, i, true);
 
-		if (removed.count)
-			shell_add(&steps.run[i], "lvremove --quiet --yes %p", &removed);
-		if (kept.count)
-			shell_add(&steps.run[i],
+		if (removed.count) {
+			shell_add(&remove.run[i], "lvremove --quiet --yes %p", &removed);
+			shell_add(&remove.run[i], "relevo_flush_lvm");
+		}
+		if (kept.count) {
+			shell_add(&untag.run[i],
 				"lvchange --quiet --deltag %s --deltag %s" GUEST_TAG_KEPT
-				" --deltag %s" GUEST_TAG_ADOPTED " %p",
-				tag, tag, tag, &kept);
-		if (removed.count || kept.count)
-			shell_add(&steps.run[i], "relevo_flush_lvm");
+				" --deltag %s" GUEST_TAG_ADOPTED " --deltag %s" GUEST_TAG_REMOVING
+				" %p",
+				tag, tag, tag, tag, &kept);
+			shell_add(&untag.run[i], "relevo_flush_lvm");
+		}
 	}
-	guest_plan_steps(plan, guest, &steps, NULL, true);
+	guest_plan_steps(plan, guest, &remove, NULL, true);
+	guest_plan_steps(plan, guest, &untag, NULL, true);
 }
 
 /* True for an image on a host that belongs to the VM and is not kept. */
@@ -322,7 +293,7 @@ static struct words list_files(const struct guest *guest)
 	return files;
 }
 
-/* The file of the VM's UEFI variables if it is removed, or NULL. */
+/* The file of the VM's UEFI variables unless another VM needs it, or NULL. */
 static const char *find_variables(const struct guest *guest)
 {
 	const char *path =
@@ -345,6 +316,63 @@ static bool must_undefine(const struct guest *guest, int host)
 	       guest_identify_domain(guest, host) == GUEST_OWN_DOMAIN;
 }
 
+/* Where kept UEFI variables end up. A later VM of this name needs their place in libvirt's
+ * directory. */
+static const char *kept_variables_path(const char *path)
+{
+	return strncmp(path, DOMAIN_NVRAM_FOLDER "/", strlen(DOMAIN_NVRAM_FOLDER "/")) == 0
+		       ? arena_printf("%s.kept", path)
+		       : path;
+}
+
+static struct commands release_variables(const char *path)
+{
+	if (!options.keep)
+		return shell_command("relevo_remove_variables %s", path);
+	if (strcmp(kept_variables_path(path), path) == 0)
+		return (struct commands){ 0 };
+	return shell_command("relevo_rename_if_present %s %s", path, kept_variables_path(path));
+}
+
+static struct domain_firmware read_firmware(const struct guest *guest)
+{
+	struct domain_firmware firmware = { 0 };
+
+	if (guest->xml)
+		guest_read_firmware(xmlDocGetRootElement(guest->xml), &firmware);
+	if (firmware.kind == DOMAIN_TPM_LIBVIRTS && strlen(guest->uuid) != 36)
+		*firmware.tpm = '\0'; /* that would be the directory of all VMs */
+	return firmware;
+}
+
+/*
+ * libvirt deletes the TPM state with the domain, and knows --keep-tpm only since version 8.9. So
+ * its own directory is renamed meanwhile. A definition can name another one since version 10.10.
+ */
+static struct commands undefine(const struct guest *guest, int host, const char *variables)
+{
+	struct domain_firmware firmware = read_firmware(guest);
+	bool hides_tpm = options.keep && *firmware.tpm && firmware.kind == DOMAIN_TPM_LIBVIRTS;
+	struct commands commands = { 0 };
+	struct words flags = { 0 };
+
+	words_add(&flags, variables && !options.keep ? "--nvram" : "--keep-nvram");
+	if (firmware.kind != DOMAIN_TPM_LIBVIRTS && options.keep)
+		words_add(&flags, "--keep-tpm");
+	if (must_undefine(guest, host)) {
+		if (hides_tpm)
+			shell_add(&commands, "relevo_rename_if_present %s %s.kept", firmware.tpm,
+				firmware.tpm);
+		shell_add(&commands,
+			"virsh -c %s undefine %s %p --managed-save --snapshots-metadata --checkpoints-metadata",
+			guest->uri, guest->domain, &flags);
+	}
+	if (hides_tpm)
+		shell_add(&commands, "relevo_rename_if_present %s.kept %s", firmware.tpm,
+			firmware.tpm);
+	return commands;
+}
+
 /* Removes what a host's libvirt keeps under the VM's name, unless another VM has that name there.
  */
 static struct commands remove_domain(const struct guest *guest, int host, const char *variables)
@@ -360,16 +388,13 @@ static struct commands remove_domain(const struct guest *guest, int host, const 
 			guest->domain, guest->hosts[host]);
 		return commands;
 	}
-	if (must_undefine(guest, host))
-		shell_add(&commands,
-			"virsh -c %s undefine %s %s --managed-save --snapshots-metadata --checkpoints-metadata",
-			guest->uri, guest->domain, variables ? "--nvram" : "--keep-nvram");
+	commands = undefine(guest, host, variables);
 	if (variables)
-		shell_add(&commands, "relevo_remove_variables %s", variables);
+		shell_append(&commands, release_variables(variables));
 	/* Where libvirt chooses the file, newer versions may choose this format. */
 	if (variables && !xml_child(xml_child(xmlDocGetRootElement(guest->xml), "os"), "nvram") &&
 		is_exclusive(guest, qcow2))
-		shell_add(&commands, "relevo_remove_variables %s", qcow2);
+		shell_append(&commands, release_variables(qcow2));
 	shell_add(&commands, "relevo_remove_domain_state %s", guest->domain);
 	return commands;
 }
@@ -383,7 +408,7 @@ static void plan_files(struct plan *plan, const struct guest *guest)
 	struct commands common = { 0 };
 
 	/* A TPM directory that the definition names may contain other data, and is kept. */
-	if (strlen(guest->uuid) == 36 && !guest_has_original(guest) &&
+	if (!options.keep && strlen(guest->uuid) == 36 && !guest_has_original(guest) &&
 		is_exclusive(guest, guest->uuid))
 		shell_add(&common, "rm -rf " DOMAIN_TPM_FOLDER "/%s", guest->uuid);
 	if (files.count)
@@ -446,18 +471,39 @@ static void plan_locks(struct plan *plan, const struct guest *guest)
  * The replica that --keep-disk leaves must be UpToDate, because the other one is removed. An
  * interrupted run has already checked that, and may have taken the resource down.
  */
-static const char *find_degraded_mirror(const struct guest *guest, const char **ret_problem)
+static bool needs_sync(const struct guest *guest)
 {
 	for (int i = 0; i < guest->count; i++)
 		for (int j = 0; j < guest->facts[i].volumes; j++)
 			if (guest_has_tag(guest, &guest->facts[i].volume[j], GUEST_TAG_KEPT))
-				return NULL;
-	for (int i = 0; i < guest->mirrors && options.keep; i++) {
+				return false;
+	return options.keep;
+}
+
+static const char *find_degraded_mirror(const struct guest *guest, const char **ret_problem)
+{
+	for (int i = 0; i < guest->mirrors && needs_sync(guest); i++) {
 		*ret_problem = guest_mirror_problem(guest, guest->mirror[i]);
 		if (*ret_problem)
 			return guest->mirror[i];
 	}
 	return NULL;
+}
+
+/* A replica may have failed while the user was asked. */
+static void plan_sync_check(struct plan *plan, const struct guest *guest)
+{
+	struct guest_steps steps = { 0 };
+
+	for (int i = 0; i < guest->replicas && needs_sync(guest); i++) {
+		const struct drbd_replica *replica = &guest->replica[i];
+
+		if (*replica->backing)
+			shell_add(&steps.run[replica->host - guest->facts],
+				"relevo_drbd_check_still_in_sync %s/%d", replica->mirror,
+				replica->number);
+	}
+	guest_plan_steps(plan, guest, &steps, NULL, false);
 }
 
 /* LVM removes a volume's snapshots with it, and a snapshot may be someone's backup. */
@@ -526,7 +572,6 @@ static bool runs_outside_cluster(const struct guest *guest, int host)
 static enum exit_code check_removal(const struct guest *guest)
 {
 	const char *disk_user = guest_find_disk_user(guest), *problem;
-	const char *overlay_user = options.keep ? NULL : guest_find_overlay_user(guest);
 	const char *degraded = find_degraded_mirror(guest, &problem);
 	bool exists = guest->primitive || guest->xml || guest->replicas;
 
@@ -559,10 +604,6 @@ static enum exit_code check_removal(const struct guest *guest)
 	if (disk_user)
 		return cli_error(0, "remove that first, or give it a disk of its own",
 			"'%s' stays: '%s' uses its disk, too", guest->name, disk_user);
-	if (overlay_user)
-		return cli_error(0, "remove that first, or qemu-img rebase its disk",
-			"'%s' stays: the disk of '%s' is based on its disk", guest->name,
-			overlay_user);
 	if (degraded)
 		return cli_error(0, "try again when it is up and UpToDate on all sites",
 			"'%s' stays: cannot decide which replica to keep, because DRBD resource '%s' %s",
@@ -624,6 +665,22 @@ static const char *describe_files(const struct guest *guest, int host)
 	return arena_printf("%s%s", list, kept);
 }
 
+/* The TPM may hold the key of an encrypted disk. */
+static void describe_kept_firmware(const struct guest *guest)
+{
+	struct domain_firmware firmware = read_firmware(guest);
+	const char *store = find_store_file(guest);
+	const char *variables =
+		guest->xml ? guest_variables_file(xmlDocGetRootElement(guest->xml)) : NULL;
+
+	if (*firmware.tpm)
+		printf("Its TPM state stays in %s.\n", firmware.tpm);
+	if (variables && !guest_has_original(guest) && !guest_find_referrer(guest, variables))
+		printf("Its UEFI variables stay in %s.\n", kept_variables_path(variables));
+	if (store)
+		printf("Its firmware store %s stays.\n", store);
+}
+
 /* Prints what will be removed, with sizes. */
 static void describe_plan(const struct guest *guest)
 {
@@ -641,6 +698,8 @@ static void describe_plan(const struct guest *guest)
 	}
 	guest_print_lines(guest, lines);
 	guest_print_lines(guest, files);
+	if (options.keep)
+		describe_kept_firmware(guest);
 	if (adopted)
 		printf("%s was being adopted: its old disk %s stays, with what was written since, and on %s"
 		       " 'virsh start %s' starts it from there.\n",
@@ -655,6 +714,7 @@ enum exit_code remove_plan(struct plan *plan, const struct guest *guest)
 		code = check_removal(guest);
 	if (code != EXIT_OK)
 		return code;
+	plan_sync_check(plan, guest);
 	plan_stop(plan, guest);
 	plan_tags(plan, guest);
 	plan_mirrors(plan, guest);
@@ -679,6 +739,8 @@ static enum exit_code run_remove(char *const operands[], const struct deadline *
 
 	if (code == EXIT_OK)
 		code = remove_plan(&plan, &guest);
+	if (code == EXIT_OK)
+		code = guest_check_indirect_users(&guest, options.keep);
 	if (code == EXIT_OK) {
 		if (!plan_options.print)
 			describe_plan(&guest);

@@ -150,6 +150,12 @@ relevo_drbd_disk_state() (
 	drbdadm dstate "$1" 2>/dev/null | cut -d/ -f1 | sort -u
 )
 
+# VOLUME: for one that was in sync a moment ago. One that is down has not been written to since.
+relevo_drbd_check_still_in_sync() (
+	case $(relevo_drbd_disk_state "$1") in '' | Unconfigured) exit 0 ;; esac
+	relevo_drbd_is_in_sync "$1" || relevo_fail "the replicas of '$1' are no longer in sync (drbdadm status)"
+)
+
 # RESOURCE...: prints those that are not UpToDate on this host.
 relevo_drbd_list_stale() (
 	for resource; do
@@ -217,6 +223,14 @@ relevo_drbd_uses_disk() (
 	drbdadm sh-ll-dev "$1" | grep -qxF "$2" && ! drbdadm dstate "$1" | grep -q ^Diskless
 )
 
+# VOLUME: fails unless a connected peer has an UpToDate replica of it.
+relevo_drbd_check_peer() (
+	if ! drbdadm dstate "$1" | grep -Eq '/UpToDate(/|$)' ||
+		! drbdadm cstate "${1%/*}" | grep -Eqv 'StandAlone|Unconnected|Connecting|WFConnection'; then
+		relevo_fail "the other replica of '$1' is not connected and UpToDate, so this one stays (drbdadm status)"
+	fi
+)
+
 # VOLUME FILE DISK OLD NEW [OLD NEW]: replaces paths in FILE, and attaches the volume to DISK.
 relevo_drbd_switch_disk() (
 	volume=$1 file=$2 disk=$3 edits=
@@ -225,6 +239,7 @@ relevo_drbd_switch_disk() (
 		edits="${edits}s|$1\\([;\" ]\\)|$2\\1|;"
 		shift 2
 	done
+	relevo_drbd_check_peer "$volume"
 	drbdadm dstate "$volume" | grep -q ^Diskless || drbdadm detach "$volume"
 	sed -i "$edits" "$file"
 	if ! drbdadm sh-ll-dev "$volume" | grep -qxF "$disk"; then

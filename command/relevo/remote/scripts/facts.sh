@@ -74,6 +74,11 @@ relevo_guest_facts() (
 		relevo_part other "$file"
 		cat "$file" 2>/dev/null || :
 	done
+	# A VM that runs need not be defined, or may have been given more disks since it was.
+	for file in /etc/libvirt/libxl/*.xml /run/libvirt/qemu/*.xml; do
+		relevo_part domain "$file"
+		sed -n '/^ *<domain /,/^ *<\/domain>/p' "$file" 2>/dev/null || :
+	done
 	drbdadm dump-xml 2>/dev/null | sed -n 's/.*conf-file-line="\([^:]*\):.*/\1/p' | sort -u |
 		while read -r file; do
 			relevo_part "$file"

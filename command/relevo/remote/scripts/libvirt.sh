@@ -132,17 +132,41 @@ relevo_check_image_empty() (
 	fi
 )
 
-# NAME IMAGE FILE...: prints NAME if one of the files is in the backing chain of the image.
-relevo_print_if_based_on() (
-	name=$1 image=$2
-	shift 2
-	qemu-img info -U --backing-chain "$image" 2>/dev/null | sed -n 's/^image: //p' |
-		while read -r layer; do
-			for file; do
+# POOL VOLUME: prints its path. libvirt knows the volumes of an active pool only.
+relevo_pool_path() (
+	timeout 20 virsh -c qemu:///system vol-path --pool "$1" --vol "$2" 2>/dev/null && exit
+	directory=$(sed -n '/<target>/,/<\/target>/s|.*<path>\(.*\)</path>.*|\1|p' "/etc/libvirt/storage/$1.xml" 2>/dev/null) || :
+	[ -z "$directory" ] || printf '%s\n' "$directory/$2"
+)
+
+# FORMAT PATH: prints the path, and those of its backing files and data files. qemu-img's own
+# --backing-chain prints nothing if one layer cannot be opened, such as a DRBD device on a Secondary.
+relevo_image_layers() (
+	format=$1 path=$2 depth=0
+	while [ -n "$path" ] && [ $((depth += 1)) -le 200 ]; do
+		printf '%s\n' "$path"
+		if [ "$format" = raw ] || [ ! -e "$path" ]; then break; fi
+		info=$(qemu-img info -U "$path" 2>/dev/null) || break
+		printf '%s\n' "$info" | sed -n 's/^ *data file: //p'
+		format=$(printf '%s\n' "$info" | sed -n 's/^backing file format: //p')
+		path=$(printf '%s\n' "$info" | sed -n 's/^backing file: .* (actual path: \(.*\))$/\1/p; t; s/^backing file: //p')
+	done
+)
+
+# KNOWN_PATH...: reads lines with a number, a format, a pool or "/", and a volume or path, separated
+# by tabs. Prints the number with each layer of that disk, under its known path if it has one.
+relevo_list_layers() (
+	tab=$(printf '\t')
+	while IFS=$tab read -r number format pool path; do
+		[ "$pool" = / ] || path=$(relevo_pool_path "$pool" "$path" </dev/null)
+		relevo_image_layers "$format" "$path" </dev/null | while IFS= read -r layer; do
+			for known; do
 				# shellcheck disable=SC3013 # dash, bash and busybox have -ef
-				if [ "$layer" -ef "$file" ]; then echo "$name"; fi
+				if [ "$layer" -ef "$known" ]; then layer=$known; fi
 			done
+			printf '%s %s\n' "$number" "$layer"
 		done
+	done
 )
 
 # DOMAIN
@@ -179,6 +203,11 @@ relevo_undefine() (
 # FILE: removes a VM's UEFI variables, and the copies that its starts have kept.
 relevo_remove_variables() (
 	rm -f "$1" "$1.replaced" "$1.replaced".[1-4]
+)
+
+# PATH NEW_PATH: something that is at the new path already gets a numbered name.
+relevo_rename_if_present() (
+	[ ! -e "$1" ] || mv -T --backup=numbered "$1" "$2" || [ ! -e "$1" ]
 )
 
 # DOMAIN: removes what libvirt keeps under the VM's name. "web.logs.log" is the log of another VM.

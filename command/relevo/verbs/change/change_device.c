@@ -429,7 +429,6 @@ static enum exit_code remove_disk(struct change *change, const struct change_req
 	const struct guest_disk *disk = guest_find_disk(guest, request->disk);
 	const char *mirror = find_mirror(guest, request->disk),
 		   *disk_user = guest_find_disk_user(guest);
-	const char *overlay_user = guest_find_overlay_user(guest);
 	xmlNode *element = find_disk(definition, request->disk, NULL), *plugged;
 	enum exit_code code = EXIT_OK;
 	char size[24];
@@ -440,9 +439,8 @@ static enum exit_code remove_disk(struct change *change, const struct change_req
 			"'%s' has no disk '%s' that relevo removes", guest->name, request->disk);
 	if (disk_user)
 		return cli_error(0, NULL, "'%s' uses a disk of '%s', too", disk_user, guest->name);
-	if (overlay_user)
-		return cli_error(0, "qemu-img rebase that one first",
-			"the disk of '%s' is based on one of '%s'", overlay_user, guest->name);
+	if (guest_check_indirect_users(guest, false) != EXIT_OK)
+		return EXIT_REFUSED;
 	if (mirror)
 		code = change_remove_mirror(change, mirror, request->disk);
 	if (code != EXIT_OK)

@@ -290,6 +290,27 @@ static struct words list_volumes(
 /*
  * LVM removes snapshots with their origin, and a DRBD resource is removed with all of its volumes.
  */
+/* The resource is removed as a whole, and another volume may be the firmware store, for example. */
+static enum exit_code check_single_volume(
+	const struct guest *guest, const char *mirror, const char *disk)
+{
+	const struct drbd_replica *first = NULL;
+
+	for (int i = 0; i < guest->replicas; i++) {
+		const struct drbd_replica *replica = &guest->replica[i];
+
+		if (strcmp(replica->mirror, mirror) != 0)
+			continue;
+		if (!first)
+			first = replica;
+		if (replica->number != first->number)
+			return cli_error(0, "remove the disk and its volume by hand",
+				"'%s' stays: its DRBD resource '%s' has both /dev/drbd%d and /dev/drbd%d",
+				disk, mirror, first->minor, replica->minor);
+	}
+	return EXIT_OK;
+}
+
 static enum exit_code check_removal(const struct guest *guest, const char *mirror, const char *disk)
 {
 	for (int i = 0; i < guest->disks; i++)
@@ -422,6 +443,8 @@ enum exit_code change_remove_mirror(struct change *change, const char *mirror, c
 
 	if (code == EXIT_OK)
 		code = check_removal(guest, mirror, disk);
+	if (code == EXIT_OK)
+		code = check_single_volume(guest, mirror, disk);
 	if (code == EXIT_OK)
 		code = drbd_check_removable(guest, mirror);
 	if (code != EXIT_OK)

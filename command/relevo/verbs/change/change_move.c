@@ -15,6 +15,8 @@
 #include "cli/format.h"
 #include "cli/message.h"
 #include "cli/words.h"
+#include "drbd/drbd.h"
+#include "guest/drbd_config.h"
 #include "guest/drbd_create.h"
 #include "guest/guest.h"
 #include "guest/guest_groups.h"
@@ -193,6 +195,24 @@ static enum exit_code move_replica(struct change *change, const struct change_re
 	return EXIT_OK;
 }
 
+/* The order of the replicas. Each is resynchronized from the other, which must be complete by then.
+ */
+enum turn { TURN_STALE, TURN_INTERRUPTED, TURN_SECONDARY, TURN_PRIMARY, TURNS };
+
+static enum turn find_turn(
+	const struct guest *guest, const struct drbd_replica *replica, const char *tag)
+{
+	const struct host_facts *facts = replica->host;
+	struct drbd drbd;
+
+	if (drbd_read_host_state(facts, replica->mirror, &drbd) && drbd.disk != DRBD_UPTODATE)
+		return TURN_STALE;
+	for (int i = 0; i < facts->volumes; i++)
+		if (strstr(facts->volume[i].tags, tag))
+			return TURN_INTERRUPTED;
+	return host_name_equal(facts->host, guest->on) ? TURN_PRIMARY : TURN_SECONDARY;
+}
+
 enum exit_code change_move(struct change *change, const struct change_request *request)
 {
 	const struct guest *guest = &change->guest;
@@ -206,12 +226,12 @@ enum exit_code change_move(struct change *change, const struct change_request *r
 	if (!disk || disk->place != GUEST_ON_MIRROR)
 		return cli_error(
 			0, NULL, "'%s' has no disk '%s' on DRBD", guest->name, request->disk);
-	for (int i = 0; i < 2 * guest->replicas && code == EXIT_OK; i++) {
+	for (int i = 0; i < TURNS * guest->replicas && code == EXIT_OK; i++) {
 		const struct drbd_replica *replica = &guest->replica[i % guest->replicas];
-		bool runs_guest = host_name_equal(replica->host->host, guest->on);
 
 		if (strcmp(replica->mirror, disk->mirror) == 0 && replica->number == disk->number &&
-			*replica->backing && runs_guest == (i >= guest->replicas))
+			*replica->backing &&
+			(int)find_turn(guest, replica, tag) == i / guest->replicas)
 			code = move_replica(change, request, replica, tag, &unfinished);
 	}
 	if (code != EXIT_OK)
