@@ -90,7 +90,7 @@ static char *draw(const char *service, int addresses)
 		.asked = asked,
 		.returned = asked + 3400,
 		.services = { services, 2, NULL },
-		.client = { targets, addresses, 0 } };
+		.client = { .targets = targets, .count = addresses } };
 	char *text;
 	size_t size;
 	FILE *to = open_memstream(&text, &size);
