@@ -476,6 +476,14 @@ disk_xml() { # TARGET PATH [ELEMENTS]
 	(offline_cluster && clustered db)
 	cp "$BATS_TEST_TMPDIR/cib.xml" /var/lib/pacemaker/cib
 	refused "'db'" "$backup" --replace --stopped
+
+	present guest "$UUID" hda="$disk"
+	echo 'written on another node' >"$disk"
+	(offline_cluster && clustered guest)
+	cp "$BATS_TEST_TMPDIR/cib.xml" /var/lib/pacemaker/cib
+	refused "'guest'" "$backup" --replace
+	[ "$(cat "$disk")" = 'written on another node' ]
+	relevo restore "$backup" --name=copy --disks="$BATS_TEST_TMPDIR" --stopped
 }
 
 @test "neither the device of another VM's DRBD resource nor a backing disk is written" {

@@ -498,7 +498,9 @@ static xmlDoc *read_cib(struct storage_users *users, const struct deadline *dead
 	if (users->cluster_error == 0)
 		return cib;
 	text = file_text(SAVED_CIB, CLUSTER_CIB_MAX, &size);
-	return text ? xml_read_bare(text, size) : NULL;
+	cib = text ? xml_read_bare(text, size) : NULL;
+	users->is_saved_cib = cib != NULL;
+	return cib;
 }
 
 void storage_users_read(struct storage_users *ret, const struct deadline *deadline)

@@ -53,6 +53,7 @@ struct storage_user {
 struct storage_users {
 	struct storage_user *first;
 	int cluster_error; /* of cluster_read(); the saved configuration was read instead */
+	bool is_saved_cib; /* Pacemaker does not answer, and the resources are those of its file */
 	char cluster_why[REASON_MAX];
 	const char *failure; /* why the list may be incomplete, or NULL */
 };

@@ -72,9 +72,14 @@ static enum exit_code check_cluster(struct restore *restore, const struct deadli
 		stopped = status_stays_stopped(monitor_status(document), restore->resource);
 		xmlFreeDoc(document);
 	}
+	if (restore->users.is_saved_cib && restore->present &&
+		restore->present->source == STORAGE_BY_RESOURCE)
+		return cli_error(0, "start Pacemaker here, or restore a copy with --name",
+			"guest '%s' is a cluster resource, and may run on another node: %s", name,
+			why);
 	/* The cluster may run it elsewhere, on the same disks, and start it a second time. */
 	if (r < 0 && (restore->is_clustered || (r == -ETIMEDOUT && !restore->is_copy)))
-		return cli_error(0, "wait until it answers, or stop it on this node",
+		return cli_error(0, "wait until it answers",
 			"pacemaker does not report whether the cluster runs guest '%s': %s", name,
 			why);
 	if (r < 0 && r != -ENOENT && !restore->is_copy && !restore->warned)
