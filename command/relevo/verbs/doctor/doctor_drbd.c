@@ -265,7 +265,7 @@ static const xmlNode *find_peer(
 	if (host)
 		return host;
 	host = xml_child(resource, "host");
-	while (host && host_name_matches(xml_get(host, "name"), doctor->facts->node))
+	while (host && host == drbd_config_host(resource, doctor->facts->node))
 		host = xml_next(host, "host");
 	return host;
 }
