@@ -157,6 +157,21 @@ writes_in_order() { # FIRST LAST
 	lab run a sh -c 'crm_resource --clear --resource g5; crm_resource --wait'
 }
 
+@test "move and drain refuse a target without the definition" {
+	local from to=a
+	from=$(lab run a crm_resource --quiet --locate --resource g5)
+	[ "$from" != a ] || to=b
+	lab run a crm_resource --resource g5 --meta --set-parameter allow-migrate --parameter-value true
+	lab run a crm_resource --resource g5 --meta --set-parameter resource-stickiness --parameter-value 200
+	lab run $to mv /etc/relevo/g5.xml /etc/relevo/g5.away
+	run -2 lab run a relevo move g5 $to --yes --timeout=60s
+	[[ $output == *"'$to'"*/etc/relevo/g5.xml* ]] || fail "$output"
+	run -2 lab run a relevo drain "$from" --yes --timeout=60s
+	[[ $output == *"'$to'"*/etc/relevo/g5.xml* ]] || fail "$output"
+	lab run $to mv /etc/relevo/g5.away /etc/relevo/g5.xml
+	lab run a crm_resource --resource g5 --meta --delete-parameter allow-migrate
+}
+
 @test "doctor finds a guest's file that is another one on the other node" {
 	run ! grep guest-copies <(lab run a relevo doctor)
 	lab run b sh -c 'echo >>/etc/relevo/g5.xml'

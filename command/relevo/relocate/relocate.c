@@ -572,6 +572,11 @@ static void await_failover(struct relocation *relocation)
 			relocate_record_problem(relocation,
 				"'%s' runs nowhere: it did not start on '%s'", service->id,
 				service->to);
+		else if (*service->to && service->kind == MOVE_PRIMITIVE && move_leaves(service) &&
+			 move_is_home(service) && !relocation->fence_target)
+			relocate_record_problem(relocation,
+				"'%s' is back on '%s': it did not start on '%s'", service->id,
+				service->home, service->to);
 	}
 	if (r == 0)
 		record->away = deadline_now();

@@ -31,6 +31,7 @@
 #include "cluster/replica_state.h"
 #include "cluster/scheduler.h"
 #include "ocf/param.h"
+#include "relocate/migration_targets.h"
 #include "relocate/relocate.h"
 #include "relocate/relocation_record.h"
 #include "relocate/service_moves.h"
@@ -495,6 +496,8 @@ static enum exit_code make_plan(struct move *move)
 		code = cli_error(0, NULL, "cannot predict what would happen: %s", why);
 	else
 		code = check_outcome(move, &after);
+	if (code == EXIT_OK)
+		code = migration_targets_check(&move->predicted, cib);
 	if (code == EXIT_OK) {
 		describe_moves(move, &move->predicted, to);
 		describe_moves(move, &after, to);

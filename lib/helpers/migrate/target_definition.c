@@ -15,7 +15,7 @@
 #include "base/cleanup.h"
 #include "base/parallel.h"
 #include "base/state.h"
-#include "definition_path.h"
+#include "guest/definition_path.h"
 #include "libvirt/virt_definition.h"
 #include "remote_file.h"
 #include "target_definition.h"

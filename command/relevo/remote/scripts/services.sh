@@ -190,3 +190,14 @@ relevo_back_up() (
 	done
 	exit "$status"
 )
+
+# FILE...: prints "present FILE" or "missing FILE" for each. Only root can tell that a file is missing.
+relevo_show_presence() (
+	for file; do
+		if [ -s "$file" ]; then
+			printf 'present %s\n' "$file"
+		elif [ "$(id -u)" = 0 ]; then
+			printf 'missing %s\n' "$file"
+		fi
+	done
+)

@@ -29,6 +29,7 @@
 #include "cluster/history.h"
 #include "cluster/scheduler.h"
 #include "relocate/health_checks.h"
+#include "relocate/migration_targets.h"
 #include "relocate/relocate.h"
 #include "relocate/relocate_site.h"
 #include "relocate/relocation_record.h"
@@ -348,6 +349,8 @@ static enum exit_code drain_nodes(struct relocation *relocation, enum drain_acti
 	enum exit_code code = predict_moves(relocation);
 	char why[REASON_MAX];
 
+	if (code == EXIT_OK)
+		code = migration_targets_check(&relocation->record->services, relocation->cib);
 	if (code == EXIT_OK && action != DRAIN_START)
 		code = confirm_drain(relocation, action);
 	if (code != EXIT_OK || action == DRAIN_PREVIEW || moves_nothing(relocation))

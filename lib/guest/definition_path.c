@@ -85,17 +85,17 @@ static bool may_mount(const xmlNode *primitive, const char *path, const char *re
 	       (resolved && resolved_directory && is_below(resolved, resolved_directory));
 }
 
-static bool may_vary_in_cib(const xmlNode *cib, const struct domain_claim *claim)
+bool definition_path_may_vary_in(const xmlNode *cib, const char *instance, const char *config)
 {
 	/* An instance of a unique clone is called ID:NUMBER. */
-	auto_free char *id = strndup(claim->instance, strcspn(claim->instance, ":"));
-	auto_free char *resolved = realpath(claim->config, NULL);
+	auto_free char *id = strndup(instance, strcspn(instance, ":"));
+	auto_free char *resolved = realpath(config, NULL);
 	const xmlNode *own = id ? cib_find_primitive(cib, id) : NULL;
 
 	if (!id || (own && claim_may_vary(own)))
 		return true;
 	cib_each_primitive (primitive, cib)
-		if (may_mount(primitive, claim->config, resolved))
+		if (may_mount(primitive, config, resolved))
 			return true;
 	return false;
 }
@@ -112,7 +112,8 @@ bool definition_path_may_vary(const struct domain_claim *claim, const struct dea
 	if (r != PACEMAKER_DONE)
 		return r != PACEMAKER_AWAY && r != -ENOENT;
 	document = xml_read(text, call.size);
-	may_vary = !document || may_vary_in_cib(xmlDocGetRootElement(document), claim);
+	may_vary = !document || definition_path_may_vary_in(xmlDocGetRootElement(document),
+					claim->instance, claim->config);
 	xmlFreeDoc(document);
 	return may_vary;
 }

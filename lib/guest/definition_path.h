@@ -6,6 +6,7 @@
 #ifndef RELEVO_DEFINITION_PATH_H
 #define RELEVO_DEFINITION_PATH_H
 
+#include <libxml/tree.h>
 #include <stdbool.h>
 
 #include "base/deadline.h"
@@ -13,5 +14,8 @@
 
 /* False if the CIB rules out both, or if no cluster runs here. True if the CIB cannot be read. */
 bool definition_path_may_vary(const struct domain_claim *claim, const struct deadline *deadline);
+
+/* The same for a CIB that has been read. */
+bool definition_path_may_vary_in(const xmlNode *cib, const char *instance, const char *config);
 
 #endif
