@@ -558,6 +558,21 @@ static const char *explain_error(int r)
 	}
 }
 
+/* A fenced node may be back by now, and have its services again. */
+static void report_failed_start(struct relocation *relocation, const struct service_move *service)
+{
+	if (!*service->to || service->change == MOVE_PARTLY)
+		return;
+	if (!*move_current_place(service))
+		relocate_record_problem(relocation, "'%s' runs nowhere: it did not start on '%s'",
+			service->id, service->to);
+	else if (service->kind == MOVE_PRIMITIVE && move_leaves(service) && move_is_home(service) &&
+		 strcmp(service->to, service->home) != 0 && !relocation->fence_target)
+		relocate_record_problem(relocation,
+			"'%s' is back on '%s': it did not start on '%s'", service->id,
+			service->home, service->to);
+}
+
 static void await_failover(struct relocation *relocation)
 {
 	struct relocation_record *record = relocation->record;
@@ -565,19 +580,8 @@ static void await_failover(struct relocation *relocation)
 
 	if (r == 0)
 		r = poll_until(relocation, is_away, 0);
-	for (int i = 0; i < record->services.count && r == 0; i++) {
-		const struct service_move *service = &record->services.each[i];
-
-		if (*service->to && service->change != MOVE_PARTLY && !*move_current_place(service))
-			relocate_record_problem(relocation,
-				"'%s' runs nowhere: it did not start on '%s'", service->id,
-				service->to);
-		else if (*service->to && service->kind == MOVE_PRIMITIVE && move_leaves(service) &&
-			 move_is_home(service) && !relocation->fence_target)
-			relocate_record_problem(relocation,
-				"'%s' is back on '%s': it did not start on '%s'", service->id,
-				service->home, service->to);
-	}
+	for (int i = 0; i < record->services.count && r == 0; i++)
+		report_failed_start(relocation, &record->services.each[i]);
 	if (r == 0)
 		record->away = deadline_now();
 	else if (!*record->problem)
