@@ -38,7 +38,7 @@ static int lock_target(const char *uri, const struct deadline *deadline)
 	return state_lock(name, deadline);
 }
 
-/* A file that has only the VM's name will do, because the agent there finds the VM by its tag. */
+/* The name counts only in a file without a UUID, because that is how the agent there looks. */
 static bool describes_vm(struct remote_file *file, char **argv)
 {
 	struct domain_xml described;
@@ -47,9 +47,10 @@ static bool describes_vm(struct remote_file *file, char **argv)
 		    &described, file->why, sizeof(file->why)) < 0)
 		return false;
 	if (strcasecmp(described.uuid, argv[ARG_UUID]) == 0 ||
-		strcmp(described.name, argv[ARG_VM]) == 0)
+		(!*described.uuid && strcmp(described.name, argv[ARG_VM]) == 0))
 		return true;
-	snprintf(file->why, sizeof(file->why), "it describes another guest, '%s'", described.name);
+	snprintf(file->why, sizeof(file->why), "it describes another guest, '%s' %s",
+		described.name, described.uuid);
 	return false;
 }
 

@@ -146,10 +146,12 @@ parameter_set() { # NAME VALUE [RULE]
 }
 
 @test "a definition that differs but has the VM's UUID or name is accepted, also an xl file" {
-	for variant in renamed no-uuid other-uuid xl; do
+	for variant in renamed no-uuid xl; do
 		define b $variant
 		check_says found
 	done
+	define b other-uuid
+	check_says wrong
 }
 
 @test "a missing file proves nothing if rules choose the path, or the cluster mounts it" {
