@@ -143,7 +143,9 @@ proposes() { # KEPT DISCARDED
 	gave_up
 	echo 'version: 9.2.16 (api:2/proto:118-123)' >module
 	echo Outdated >r0/b.0.state
+	cp cib.xml before.xml
 	run -1 relevo recover web --keep=b --yes
+	cmp cib.xml before.xml # nothing was stopped
 	gave_up
 	echo UpToDate >r0/b.0.state
 	relevo recover web --keep=b --yes

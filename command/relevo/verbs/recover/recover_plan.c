@@ -187,11 +187,12 @@ void recovery_plan_discard(struct recovery *recovery)
 			discarded->replica[i].connection, extent);
 		shell_add(&connect, "relevo_replica_reconnect %s", kept->replica[i].connection);
 	}
+	plan_add_commands(plan, kept->host, check)->title = "checking the replicas";
 	plan_reading(recovery);
 	plan_stop(recovery);
 	plan->steps->no_rollback = recovery_find_record(scope, RECOVERY_DISCARDING);
 	/* The prompt and the stop can take minutes, in which a disk may have failed. */
-	plan_add_commands(plan, kept->host, check)->title = "checking the replicas";
+	plan_add_commands(plan, kept->host, check)->title = "checking the replicas again";
 	plan_add_commands(plan, plan->self, write_record(recovery, RECOVERY_DISCARDING))
 		->no_rollback = true;
 	plan_add_commands(plan, discarded->host, discard)->title =
