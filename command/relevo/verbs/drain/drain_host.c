@@ -371,12 +371,28 @@ static enum exit_code drain_nodes(struct relocation *relocation, enum drain_acti
 	return EXIT_OK;
 }
 
+/* Adds the service's way back to `node`, if that is a live migration. */
+static void add_migration(struct service_moves *migrations, const xmlDoc *cib,
+	const struct service_move *service, const char *node)
+{
+	const xmlNode *primitive = cib_find_primitive(xmlDocGetRootElement(cib), service->id);
+
+	if (service->change == MOVE_NONE && *service->home && primitive &&
+		cib_is_true(cib_meta(primitive, "allow-migrate")))
+		migrations->each[migrations->count++] = (struct service_move){
+			.id = service->id, .change = MOVE_LIVE, .home = service->home, .to = node
+		};
+}
+
 /* Sets each service's `home` to its node before the drain. Returns false if nothing was drained. */
-static bool find_original_nodes(struct relocation *relocation)
+static bool find_original_nodes(struct relocation *relocation, struct service_moves *ret_migrations)
 {
 	struct service_moves *services = &relocation->record->services;
 	bool found = false;
 
+	*ret_migrations = (struct service_moves){
+		.each = arena_alloc((size_t)(services->count + 1) * sizeof(*services->each))
+	};
 	for (const xmlNode *constraint = drain_next_constraint(relocation->cib, NULL); constraint;
 		constraint = drain_next_constraint(relocation->cib, constraint)) {
 		bool promoted = *xml_get(constraint, "role");
@@ -390,6 +406,8 @@ static bool find_original_nodes(struct relocation *relocation)
 			if (!xml_is(constraint, "rsc", service->top) ||
 				service->kind != (promoted ? MOVE_PROMOTED : MOVE_PRIMITIVE))
 				continue;
+			add_migration(ret_migrations, relocation->cib, service,
+				xml_get(constraint, "node"));
 			service->home = arena_printf("%s", xml_get(constraint, "node"));
 			service->change = MOVE_RESTART;
 		}
@@ -400,13 +418,16 @@ static bool find_original_nodes(struct relocation *relocation)
 static enum exit_code end_drain(struct relocation *relocation, enum drain_action action)
 {
 	const char *name = relocation->record->name;
-	bool drained = find_original_nodes(relocation);
+	struct service_moves migrations;
+	bool drained = find_original_nodes(relocation, &migrations);
 	int r;
 
 	if (!drained && action == DRAIN_END) {
 		cli_print_line(stdout, "%s is not drained", name);
 		return EXIT_OK;
 	}
+	if (migration_targets_check(&migrations, relocation->cib) != EXIT_OK)
+		return action == DRAIN_END ? EXIT_REFUSED : EXIT_PROBLEM;
 	r = drained ? relocate_fail_back(relocation, remove_constraints)
 		    : relocate_await_health(relocation);
 	if (r == -EINPROGRESS)
