@@ -484,6 +484,29 @@ disk_xml() { # TARGET PATH [ELEMENTS]
 	refused "'guest'" "$backup" --replace
 	[ "$(cat "$disk")" = 'written on another node' ]
 	relevo restore "$backup" --name=copy --disks="$BATS_TEST_TMPDIR" --stopped
+
+	present guest "${UUID%1}2" hda="$disk.new" # added again
+	refused "'guest' is a cluster resource" "$backup" --replace
+
+	rm /var/lib/pacemaker/cib/cib.xml # as on a Pacemaker Remote node
+	mkdir -p /etc/relevo /etc/pacemaker
+	cp "$backup/guest.xml" /etc/relevo
+	touch /etc/pacemaker/authkey
+	run -2 relevo restore "$backup" --replace
+	rm /etc/relevo/guest.xml /etc/pacemaker/authkey
+	[ "$(cat "$disk")" = 'written on another node' ]
+}
+
+@test "a disk that relevo change has added is not the one that had its path before" {
+	local serial="<serial>relevo-0123456789ab</serial>"
+	present guest "$UUID" hda="$disk"
+	offline_cluster
+	clustered guest
+	sed -i "s,</disk>,$serial&," "$BATS_TEST_TMPDIR/guest.xml"
+	echo 'never backed up' >"$disk"
+	refused "hda=" "$backup" --replace
+	[ "$(cat "$disk")" = 'never backed up' ]
+	relevo restore "$backup" --replace hda="$disk"
 }
 
 @test "neither the device of another VM's DRBD resource nor a backing disk is written" {

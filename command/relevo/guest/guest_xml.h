@@ -9,6 +9,9 @@
 
 #include "libvirt/virt_xml.h"
 
+/* Begins the <serial> of a disk that relevo change has added. */
+#define GUEST_SERIAL_PREFIX "relevo-"
+
 #define GUEST_XML_DISKS 64
 
 struct guest_xml_disk {

@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "base/file.h"
+#include "guest/guest_xml.h"
 
 static const struct storage_use *find_named_disk(const struct storage_user *user, const char *name)
 {
@@ -50,12 +51,15 @@ static bool has_layer(const struct storage_use *disk, const char *path)
 }
 
 /* 1 if the WWN or else the serial number is the same, -1 if it differs, and 0 if it is unknown. */
-static int compare_serials(const struct storage_use *one, const struct storage_use *other)
+static int compare_serials(const struct storage_use *old, const struct storage_use *present)
 {
-	if (*one->wwn && *other->wwn)
-		return strcasecmp(one->wwn, other->wwn) == 0 ? 1 : -1;
-	if (*one->serial && *other->serial)
-		return strcmp(one->serial, other->serial) == 0 ? 1 : -1;
+	if (*old->wwn && *present->wwn)
+		return strcasecmp(old->wwn, present->wwn) == 0 ? 1 : -1;
+	if (*old->serial && *present->serial)
+		return strcmp(old->serial, present->serial) == 0 ? 1 : -1;
+	/* relevo change gives one to each new disk, which may get the path of a removed disk. */
+	if (strncmp(present->serial, GUEST_SERIAL_PREFIX, strlen(GUEST_SERIAL_PREFIX)) == 0)
+		return -1;
 	return 0;
 }
 

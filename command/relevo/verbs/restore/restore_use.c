@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
+#include <unistd.h>
 
 #include "base/deadline.h"
 #include "base/helper.h"
@@ -57,6 +58,24 @@ static void find_present(struct restore *restore)
 			restore->present->name);
 }
 
+/* A Pacemaker Remote node has no CIB of its own, and a reinstalled host has none yet. */
+static bool is_cluster_host(const struct restore *restore)
+{
+	return restore->users.is_saved_cib || access("/etc/pacemaker/authkey", F_OK) == 0 ||
+	       access("/etc/corosync/authkey", F_OK) == 0;
+}
+
+/* The VM may have been renamed, or added again with another UUID. */
+static bool has_namesake_resource(const struct restore *restore)
+{
+	for (const struct storage_user *user = restore->users.first; user; user = user->next)
+		if (user->source == STORAGE_BY_RESOURCE &&
+			(strcmp(user->name, restore->guest.name) == 0 ||
+				(*user->uuid && strcmp(user->uuid, restore->guest.uuid) == 0)))
+			return true;
+	return false;
+}
+
 /* No cluster may start the VM while its disks are written. */
 static enum exit_code check_cluster(struct restore *restore, const struct deadline *deadline)
 {
@@ -72,8 +91,7 @@ static enum exit_code check_cluster(struct restore *restore, const struct deadli
 		stopped = status_stays_stopped(monitor_status(document), restore->resource);
 		xmlFreeDoc(document);
 	}
-	if (restore->users.is_saved_cib && restore->present &&
-		restore->present->source == STORAGE_BY_RESOURCE)
+	if (r < 0 && is_cluster_host(restore) && has_namesake_resource(restore))
 		return cli_error(0, "start Pacemaker here, or restore a copy with --name",
 			"guest '%s' is a cluster resource, and may run on another node: %s", name,
 			why);
