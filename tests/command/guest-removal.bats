@@ -204,3 +204,26 @@ steps() { # PATTERN
 	done
 	[ -e changed ]
 }
+
+@test "a repeated --keep-disk does not delete a replica that has become the only good one" {
+	shop "$(drive /dev/drbd0 vda)" r0
+	resource 0 1 /dev/vg/r0 2 /dev/vg/r0
+	volumes 1 vg/r0:kept
+	volumes 2 vg/r0:going
+	replicas kvm-01
+	refused r0 remove shop --keep-disk
+	stand_in drbdsetup : # down, as the interrupted run has left it
+	plan remove shop --keep-disk
+	[ "$(steps lvremove)" = "kvm-02 lvremove /dev/vg/r0" ]
+}
+
+@test "change removes a disk although another VM is based on a different one, and numbers a new disk" {
+	truncate -s 1M shared/{a,b,c}.raw
+	qemu-img create -q -f qcow2 -b "$WORK/shared/c.raw" -F raw shared/clone.qcow2
+	shop "$(drive "$WORK/shared/a.raw" vda; drive "$WORK/shared/b.raw" vdb; drive "$WORK/shared/c.raw" vdc)"
+	define clone "$(drive "$WORK/shared/clone.qcow2" vda qcow2; drive "$WORK/shared/a.raw" vdb)"
+	plan change shop vdb=-
+	refused clone change shop vdc=-
+	plan change shop disk=+1G
+	grep -qE '<serial>relevo-[0-9a-f]{12}</serial>' plan
+}

@@ -324,7 +324,7 @@ static void test_remove_shared(void)
 		    "</devices></domain>",
 		    reply) < 0)
 		exit(1);
-	same_text(guest_find_disk_user(&guest), "x",
+	same_text(guest_find_disk_user(&guest, NULL), "x",
 		"another guest on one of the hosts has its disk");
 	same(remove_plan(&plan, &guest), EXIT_REFUSED, "then it stays");
 	same_text(plan.steps ? "something" : "nothing", "nothing", "and nothing would be typed");

@@ -47,6 +47,26 @@ static xmlDoc *next_other_definition(const struct guest *guest, const char **at)
 	}
 }
 
+static bool is_mirror_in_scope(const struct guest_disk *only, const char *mirror)
+{
+	return !only || (only->place == GUEST_ON_MIRROR && strcmp(only->mirror, mirror) == 0);
+}
+
+/* True if the path is the disk `only` or one of its replicas; always without such a disk. */
+static bool is_in_scope(const struct guest *guest, const struct guest_disk *only, const char *path)
+{
+	const xmlNode *volume;
+
+	if (!only || volume_same(only->path, path))
+		return true;
+	for (int i = 0; i < guest->replicas; i++)
+		if (volume_same(guest->replica[i].backing, path) &&
+			is_mirror_in_scope(only, guest->replica[i].mirror))
+			return true;
+	volume = guest_find_drbd_volume(guest, path);
+	return volume && is_mirror_in_scope(only, drbd_volume_resource(volume));
+}
+
 static bool is_own_drbd_device(const struct guest *guest, const char *path)
 {
 	const xmlNode *volume = guest_find_drbd_volume(guest, path);
@@ -55,8 +75,11 @@ static bool is_own_drbd_device(const struct guest *guest, const char *path)
 }
 
 /* True if the path names one of the VM's disks, or a DRBD device or backing disk below one. */
-static bool is_guest_disk(const struct guest *guest, const char *path)
+static bool is_guest_disk(
+	const struct guest *guest, const struct guest_disk *only, const char *path)
 {
+	if (!is_in_scope(guest, only, path))
+		return false;
 	if (is_own_drbd_device(guest, path))
 		return true;
 	for (int i = 0; i < guest->disks; i++)
@@ -70,7 +93,8 @@ static bool is_guest_disk(const struct guest *guest, const char *path)
 }
 
 /* Finds another VM on a host that uses one of this VM's disks, and returns its name in `ret`. */
-static bool find_other_guest(const struct guest *guest, const char *reply, char ret[256])
+static bool find_other_guest(
+	const struct guest *guest, const struct guest_disk *only, const char *reply, char ret[256])
 {
 	bool found = false;
 	xmlDoc *other;
@@ -83,8 +107,8 @@ static bool find_other_guest(const struct guest *guest, const char *reply, char 
 		for (; disk && !found; disk = xml_next(disk, "disk")) {
 			const xmlNode *source = xml_child(disk, "source");
 
-			found = is_guest_disk(guest, xml_get(source, "dev")) ||
-				is_guest_disk(guest, xml_get(source, "file"));
+			found = is_guest_disk(guest, only, xml_get(source, "dev")) ||
+				is_guest_disk(guest, only, xml_get(source, "file"));
 		}
 		xmlFreeDoc(other);
 	}
@@ -92,32 +116,34 @@ static bool find_other_guest(const struct guest *guest, const char *reply, char 
 }
 
 /* True if a parameter of the resource names one of the VM's disks or DRBD resources. */
-static bool refers_to_guest_disk(const struct guest *guest, const xmlNode *primitive)
+static bool refers_to_guest_disk(
+	const struct guest *guest, const struct guest_disk *only, const xmlNode *primitive)
 {
 	const char *list = cib_parameter(primitive, "mirrors");
 	const xmlNode *set = xml_child(primitive, "instance_attributes");
 
 	for (int i = 0; i < guest->mirrors; i++)
-		if (value_has_word(list, guest->mirror[i], strlen(guest->mirror[i])))
+		if (is_mirror_in_scope(only, guest->mirror[i]) &&
+			value_has_word(list, guest->mirror[i], strlen(guest->mirror[i])))
 			return true;
 	for (; set; set = xml_next(set, "instance_attributes"))
 		for (const xmlNode *pair = xml_child(set, "nvpair"); pair;
 			pair = xml_next(pair, "nvpair"))
-			if (is_guest_disk(guest, xml_get(pair, "value")))
+			if (is_guest_disk(guest, only, xml_get(pair, "value")))
 				return true;
 	return false;
 }
 
-const char *guest_find_disk_user(const struct guest *guest)
+const char *guest_find_disk_user(const struct guest *guest, const struct guest_disk *only)
 {
 	const xmlNode *cib = xmlDocGetRootElement(guest->cib), *node = NULL;
 	static char name[256];
 
 	while ((node = cib_next_primitive(cib, node)))
-		if (node != guest->primitive && refers_to_guest_disk(guest, node))
+		if (node != guest->primitive && refers_to_guest_disk(guest, only, node))
 			return xml_get(node, "id");
 	for (int i = 0; i < guest->queried; i++)
-		if (find_other_guest(guest, guest->reply[i], name))
+		if (find_other_guest(guest, only, guest->reply[i], name))
 			return name;
 	return NULL;
 }
@@ -125,6 +151,7 @@ const char *guest_find_disk_user(const struct guest *guest)
 /* What one host is asked. */
 struct query {
 	const struct guest *guest;
+	const struct guest_disk *only;  /* the disk that is removed, or NULL for all */
 	const struct host_facts *facts; /* NULL if the VM does not run there */
 	struct words doomed;            /* the paths that the removal takes away there */
 	struct words users;             /* the names that the numbers in `lines` stand for */
@@ -155,6 +182,8 @@ static struct words list_doomed(const struct guest *guest, int host, bool keep_d
 
 static bool is_doomed(const struct query *query, const char *path)
 {
+	if (!is_in_scope(query->guest, query->only, path))
+		return false;
 	for (int i = 0; i < query->doomed.count; i++)
 		if (volume_same(query->doomed.word[i], path))
 			return true;
@@ -226,10 +255,12 @@ static void ask_about_resources(struct query *query)
 	}
 }
 
-static struct query make_query(const struct guest *guest, int host, bool keep_disks)
+static struct query make_query(
+	const struct guest *guest, const struct guest_disk *only, int host, bool keep_disks)
 {
 	struct query query = {
 		.guest = guest,
+		.only = only,
 		.facts = host < guest->count ? &guest->facts[host] : NULL,
 		.doomed = list_doomed(guest, host, keep_disks),
 	};
@@ -302,7 +333,8 @@ static enum exit_code check_reply(const struct query *query, const struct host_c
 	return EXIT_OK;
 }
 
-enum exit_code guest_check_indirect_users(const struct guest *guest, bool keep_disks)
+enum exit_code guest_check_indirect_users(
+	const struct guest *guest, const struct guest_disk *only, bool keep_disks)
 {
 	struct deadline deadline = deadline_in(120000);
 	struct host_call *calls = arena_alloc((size_t)guest->queried * sizeof(*calls));
@@ -313,7 +345,7 @@ enum exit_code guest_check_indirect_users(const struct guest *guest, bool keep_d
 	if (guest->unreachable)
 		report_unreachable(guest, guest->unreachable);
 	for (int i = 0; i < guest->queried; i++) {
-		queries[count] = make_query(guest, i, keep_disks);
+		queries[count] = make_query(guest, only, i, keep_disks);
 		if (!queries[count].lines.count)
 			continue;
 		calls[count] = (struct host_call){

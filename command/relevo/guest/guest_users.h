@@ -8,13 +8,17 @@
 #include "cli/message.h"
 #include "guest/guest.h"
 
-/* Another VM or resource that uses one of the VM's disks, or NULL. Valid until the next call. */
-const char *guest_find_disk_user(const struct guest *guest);
+/*
+ * Another VM or resource that uses the disk `only`, or any of the VM's disks if that is NULL.
+ * Returns NULL if there is none. Valid until the next call.
+ */
+const char *guest_find_disk_user(const struct guest *guest, const struct guest_disk *only);
 
 /*
  * Refuses if another VM or resource reaches a disk of the VM through a link, a storage pool or a
  * backing file. Each host resolves its own paths. With `keep_disks`, what stays does not count.
  */
-enum exit_code guest_check_indirect_users(const struct guest *guest, bool keep_disks);
+enum exit_code guest_check_indirect_users(
+	const struct guest *guest, const struct guest_disk *only, bool keep_disks);
 
 #endif

@@ -23,6 +23,7 @@
 #include "cli/subcommand.h"
 #include "cli/words.h"
 #include "cluster/cib_remove.h"
+#include "guest/drbd_config.h"
 #include "guest/drbd_edit.h"
 #include "guest/guest.h"
 #include "guest/guest_firmware.h"
@@ -467,22 +468,47 @@ static void plan_locks(struct plan *plan, const struct guest *guest)
 		->no_rollback = true;
 }
 
-/*
- * The replica that --keep-disk leaves must be UpToDate, because the other one is removed. An
- * interrupted run has already checked that, and may have taken the resource down.
- */
-static bool needs_sync(const struct guest *guest)
+static bool is_resumed_keep(const struct guest *guest)
 {
 	for (int i = 0; i < guest->count; i++)
 		for (int j = 0; j < guest->facts[i].volumes; j++)
 			if (guest_has_tag(guest, &guest->facts[i].volume[j], GUEST_TAG_KEPT))
-				return false;
-	return options.keep;
+				return true;
+	return false;
+}
+
+/* True if a replica that would be deleted is up and UpToDate, and so may have the newest data. */
+static bool deletes_live_replica(const struct guest *guest, const char *mirror)
+{
+	for (int i = 0; i < guest->replicas; i++) {
+		const struct drbd_replica *replica = &guest->replica[i];
+		const struct host_volume *volume =
+			host_find_volume(replica->host, replica->backing);
+		struct drbd state;
+
+		if (volume && strcmp(replica->mirror, mirror) == 0 &&
+			!is_volume_kept(guest, (int)(replica->host - guest->facts), volume) &&
+			drbd_read_host_state(replica->host, mirror, &state) &&
+			state.disk == DRBD_UPTODATE)
+			return true;
+	}
+	return false;
+}
+
+/*
+ * The replica that --keep-disk leaves must be UpToDate, because the other one is removed. An
+ * interrupted run has already checked that, which holds only if the resource has been down since.
+ */
+static bool needs_sync(const struct guest *guest, const char *mirror)
+{
+	return options.keep && (!is_resumed_keep(guest) || deletes_live_replica(guest, mirror));
 }
 
 static const char *find_degraded_mirror(const struct guest *guest, const char **ret_problem)
 {
-	for (int i = 0; i < guest->mirrors && needs_sync(guest); i++) {
+	for (int i = 0; i < guest->mirrors; i++) {
+		if (!needs_sync(guest, guest->mirror[i]))
+			continue;
 		*ret_problem = guest_mirror_problem(guest, guest->mirror[i]);
 		if (*ret_problem)
 			return guest->mirror[i];
@@ -495,10 +521,10 @@ static void plan_sync_check(struct plan *plan, const struct guest *guest)
 {
 	struct guest_steps steps = { 0 };
 
-	for (int i = 0; i < guest->replicas && needs_sync(guest); i++) {
+	for (int i = 0; i < guest->replicas; i++) {
 		const struct drbd_replica *replica = &guest->replica[i];
 
-		if (*replica->backing)
+		if (*replica->backing && needs_sync(guest, replica->mirror))
 			shell_add(&steps.run[replica->host - guest->facts],
 				"relevo_drbd_check_still_in_sync %s/%d", replica->mirror,
 				replica->number);
@@ -571,7 +597,7 @@ static bool runs_outside_cluster(const struct guest *guest, int host)
 /* Refuses a VM whose disks must not or cannot be removed. */
 static enum exit_code check_removal(const struct guest *guest)
 {
-	const char *disk_user = guest_find_disk_user(guest), *problem;
+	const char *disk_user = guest_find_disk_user(guest, NULL), *problem;
 	const char *degraded = find_degraded_mirror(guest, &problem);
 	bool exists = guest->primitive || guest->xml || guest->replicas;
 
@@ -740,7 +766,7 @@ static enum exit_code run_remove(char *const operands[], const struct deadline *
 	if (code == EXIT_OK)
 		code = remove_plan(&plan, &guest);
 	if (code == EXIT_OK)
-		code = guest_check_indirect_users(&guest, options.keep);
+		code = guest_check_indirect_users(&guest, NULL, options.keep);
 	if (code == EXIT_OK) {
 		if (!plan_options.print)
 			describe_plan(&guest);

@@ -2,6 +2,7 @@
 /* change_device: adds and removes NICs and disks, in the definition and in the running VM. */
 #include "verbs/change/change_device.h"
 
+#include <errno.h>
 #include <libxml/tree.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -22,6 +23,7 @@
 #include "guest/guest_pci.h"
 #include "guest/guest_steps.h"
 #include "guest/guest_users.h"
+#include "guest/guest_xml.h"
 #include "guest/image_source.h"
 #include "guest/xml_edit.h"
 #include "remote/plan.h"
@@ -347,6 +349,25 @@ static enum exit_code create_disk(struct change *change, const struct change_req
 	return EXIT_OK;
 }
 
+/*
+ * A new disk may get the name and path of a removed one, so relevo restore tells them apart by the
+ * serial number. A disk that an interrupted run has plugged in keeps what the VM has seen.
+ */
+static enum exit_code set_serial(xmlNode *disk, const xmlNode *plugged)
+{
+	const char *serial = xml_text(xml_child(plugged, "serial"));
+	unsigned long long number = 0;
+
+	if (xml_child(disk, "serial") || xml_is(disk, "device", "lun") || (plugged && !*serial))
+		return EXIT_OK;
+	if (!plugged && getrandom(&number, sizeof(number), 0) < 0)
+		return cli_error(errno, NULL, "cannot make a serial number");
+	if (!plugged) /* virtio takes 20 characters */
+		serial = arena_printf(GUEST_SERIAL_PREFIX "%012llx", number >> 16);
+	xml_set_child(disk, "serial", serial);
+	return EXIT_OK;
+}
+
 static enum exit_code add_disk(struct change *change, const struct change_request *request,
 	xmlDoc *definition, const xmlDoc *running)
 {
@@ -368,6 +389,8 @@ static enum exit_code add_disk(struct change *change, const struct change_reques
 	if (code != EXIT_OK)
 		return code;
 	path = xml_get(xml_child(disk, "source"), first->place == GUEST_IN_FILE ? "file" : "dev");
+	if (set_serial(disk, running ? find_disk(running, NULL, path) : NULL) != EXIT_OK)
+		return EXIT_REFUSED;
 	change_describe(change, xml_get(xml_child(disk, "target"), "dev"),
 		"a new disk of %s, %s: %s%s", format_bytes(size, request->amount),
 		running ? "now" : "at its next start",
@@ -428,7 +451,7 @@ static enum exit_code remove_disk(struct change *change, const struct change_req
 	const struct guest *guest = &change->guest;
 	const struct guest_disk *disk = guest_find_disk(guest, request->disk);
 	const char *mirror = find_mirror(guest, request->disk),
-		   *disk_user = guest_find_disk_user(guest);
+		   *disk_user = guest_find_disk_user(guest, disk);
 	xmlNode *element = find_disk(definition, request->disk, NULL), *plugged;
 	enum exit_code code = EXIT_OK;
 	char size[24];
@@ -439,7 +462,7 @@ static enum exit_code remove_disk(struct change *change, const struct change_req
 			"'%s' has no disk '%s' that relevo removes", guest->name, request->disk);
 	if (disk_user)
 		return cli_error(0, NULL, "'%s' uses a disk of '%s', too", disk_user, guest->name);
-	if (guest_check_indirect_users(guest, false) != EXIT_OK)
+	if (guest_check_indirect_users(guest, disk, false) != EXIT_OK)
 		return EXIT_REFUSED;
 	if (mirror)
 		code = change_remove_mirror(change, mirror, request->disk);
