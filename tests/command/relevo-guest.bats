@@ -184,7 +184,7 @@ writes_in_order() { # FIRST LAST
 	sed "s,$FOLDER/g5.raw,/var/log/heir.qcow2,; s/g5/heir/; s/<uuid>.*uuid>//" "$STATE/g5.xml" >"$STATE/log/b/heir.xml"
 	lab run b virsh define /var/log/heir.xml
 	run -2 --separate-stderr lab run a relevo remove g5 --yes --timeout=60s
-	[[ ${stderr-} == *"'g5' stays: the disk of 'heir' is based on its disk"* ]] || fail "$output ${stderr-}"
+	[[ ${stderr-} == *"'heir'"*"$FOLDER/g5.raw"* ]] || fail "$output ${stderr-}"
 	lab run b virsh undefine heir
 }
 

@@ -222,8 +222,10 @@ static void ask_about_sources(struct query *query, const char *user, const xmlNo
 		ask_about_sources(query, user, child);
 		if (!xml_named(child, "source"))
 			continue;
-		if (!*format)
-			format = *file ? "unknown" : "raw";
+		if (*file) /* an image that is declared raw by mistake still has its backing file */
+			format = "unknown";
+		else if (!*format)
+			format = "raw";
 		if (*xml_get(child, "volume"))
 			ask(query, user, format, xml_get(child, "pool"), xml_get(child, "volume"));
 		else
