@@ -89,7 +89,7 @@ teardown_file() {
 	lab run a crm_attribute --node b --name standby --update on
 	settle_after single.b.stop
 	for node in a b; do
-		lab run $node umount --lazy $RECORDER
+		lab run $node umount -l $RECORDER
 	done
 	end_lab
 }

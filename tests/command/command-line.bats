@@ -19,7 +19,7 @@ setup_file() {
 }
 
 teardown_file() {
-	umount /usr/libexec/relevo/votes
+	umount -l /usr/libexec/relevo/votes
 }
 
 # shellcheck disable=SC2016 # the stand-ins expand their own variables

@@ -43,7 +43,7 @@ setup() {
 
 teardown() {
 	for path in /etc/relevo /usr/libexec/relevo/votes; do
-		while mountpoint -q $path; do umount $path; done
+		while mountpoint -q $path; do umount -l $path; done
 	done
 	rm -f /etc/corosync/corosync.conf
 }

@@ -70,6 +70,16 @@ type_block() { # PAGE-NUMBER [WHAT sed CHANGES]
 	[ "$(curl -s http://127.0.0.1:8080/)" = new ]
 }
 
+@test "guests: a kept copy of the UEFI variables replaces those in the firmware store" {
+	local firmware=/usr/libexec/relevo/firmware kept=/var/lib/libvirt/qemu/nvram/g1_VARS.fd.replaced
+	truncate -s 4M store
+	$firmware put store nvram </usr/share/OVMF/OVMF_VARS_4M.fd
+	install -D /usr/share/OVMF/OVMF_VARS_4M.ms.fd $kept
+	type_block virtual-machines-2 "/^drbdadm/d; s,^store=.*,store=$PWD/store,; s,/root/,$PWD/,"
+	cmp g1-nvram.old /usr/share/OVMF/OVMF_VARS_4M.fd
+	$firmware get store nvram | cmp - $kept
+}
+
 @test "guests: the file of a guest that libvirt has serves the agent, and only root" {
 	disk=/run/web.img OCF_RESKEY_config=$PWD/web.xml guest_with $IDLE
 	sed -i 's,<name>guest<,<name>web<,' web.xml

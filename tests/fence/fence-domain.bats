@@ -316,7 +316,7 @@ fake_move() {
 }
 
 @test "uri: nonsense, too many, and fence_virsh's way to say it" {
-	for uri in qemu '/system' ' , ' "$(printf 'qemu:///%s ' {1..17})"; do
+	for uri in qemu '/system' ' , ' "$(printf 'qemu:///%s ' {1..33})"; do
 		fence -1 action=status uri="$uri"
 		[[ $stderr == *"'uri'"* ]]
 	done
