@@ -20,7 +20,6 @@
 #include "guest/guest.h"
 #include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
-#include "guest/guest_pci.h"
 #include "guest/guest_steps.h"
 #include "guest/guest_users.h"
 #include "guest/guest_xml.h"
@@ -31,6 +30,7 @@
 #include "remote/shell.h"
 #include "verbs/change/change_context.h"
 #include "verbs/change/change_mirror.h"
+#include "verbs/change/guest_pci.h"
 
 #define TEXT(text) ((const xmlChar *)(text))
 

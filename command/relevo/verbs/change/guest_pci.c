@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* guest_pci: matches the devices of a definition with those in the XML of the running VM. */
-#include "guest/guest_pci.h"
+#include "verbs/change/guest_pci.h"
 
 #include <libxml/tree.h>
 #include <stdlib.h>
