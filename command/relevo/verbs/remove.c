@@ -477,22 +477,27 @@ static bool is_resumed_keep(const struct guest *guest)
 	return false;
 }
 
-/* True if a replica that would be deleted is up and UpToDate, and so may have the newest data. */
-static bool deletes_live_replica(const struct guest *guest, const char *mirror)
+/* True if a replica is still to be deleted, and either that one is up or the kept one is not good.
+ */
+static bool risks_good_replica(const struct guest *guest, const char *mirror)
 {
+	bool deletes = false, is_doubtful = false;
+
 	for (int i = 0; i < guest->replicas; i++) {
 		const struct drbd_replica *replica = &guest->replica[i];
 		const struct host_volume *volume =
 			host_find_volume(replica->host, replica->backing);
 		struct drbd state;
+		bool is_kept;
 
-		if (volume && strcmp(replica->mirror, mirror) == 0 &&
-			!is_volume_kept(guest, (int)(replica->host - guest->facts), volume) &&
-			drbd_read_host_state(replica->host, mirror, &state) &&
-			state.disk == DRBD_UPTODATE)
-			return true;
+		if (!volume || strcmp(replica->mirror, mirror) != 0)
+			continue;
+		is_kept = is_volume_kept(guest, (int)(replica->host - guest->facts), volume);
+		deletes |= !is_kept;
+		if (drbd_read_host_state(replica->host, mirror, &state))
+			is_doubtful |= !is_kept || state.disk != DRBD_UPTODATE;
 	}
-	return false;
+	return deletes && is_doubtful;
 }
 
 /*
@@ -501,7 +506,7 @@ static bool deletes_live_replica(const struct guest *guest, const char *mirror)
  */
 static bool needs_sync(const struct guest *guest, const char *mirror)
 {
-	return options.keep && (!is_resumed_keep(guest) || deletes_live_replica(guest, mirror));
+	return options.keep && (!is_resumed_keep(guest) || risks_good_replica(guest, mirror));
 }
 
 static const char *find_degraded_mirror(const struct guest *guest, const char **ret_problem)
