@@ -475,7 +475,7 @@ disk_xml() { # TARGET PATH [ELEMENTS]
 	present db "${UUID%1}2" hda="$disk"
 	(offline_cluster && clustered db)
 	cp "$BATS_TEST_TMPDIR/cib.xml" /var/lib/pacemaker/cib
-	refused "'db'" "$backup" --replace --stopped
+	refused "'db'" "$backup" --name=copy --replace --stopped hda="$disk"
 
 	present guest "$UUID" hda="$disk"
 	echo 'written on another node' >"$disk"
@@ -486,14 +486,17 @@ disk_xml() { # TARGET PATH [ELEMENTS]
 	relevo restore "$backup" --name=copy --disks="$BATS_TEST_TMPDIR" --stopped
 
 	present guest "${UUID%1}2" hda="$disk.new" # added again
-	refused "'guest' is a cluster resource" "$backup" --replace
+	refused "'guest' may be a cluster resource" "$backup" --replace
 
 	rm /var/lib/pacemaker/cib/cib.xml # as on a Pacemaker Remote node
-	mkdir -p /etc/relevo /etc/pacemaker
+	local wants=/etc/systemd/system/multi-user.target.wants
+	mkdir -p /etc/relevo $wants
 	cp "$backup/guest.xml" /etc/relevo
-	touch /etc/pacemaker/authkey
+	touch $wants/pacemaker_remote.service
 	run -2 relevo restore "$backup" --replace
-	rm /etc/relevo/guest.xml /etc/pacemaker/authkey
+	rm /etc/relevo/guest.xml
+	run -2 relevo restore "$backup" --replace
+	rm $wants/pacemaker_remote.service
 	[ "$(cat "$disk")" = 'written on another node' ]
 }
 

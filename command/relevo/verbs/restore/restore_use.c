@@ -58,10 +58,13 @@ static void find_present(struct restore *restore)
 			restore->present->name);
 }
 
-/* A Pacemaker Remote node has no CIB of its own, and a reinstalled host has none yet. */
+/* A Pacemaker Remote node has no CIB of its own, and a reinstalled host has none yet. Pacemaker's
+ * authkey proves nothing, because Debian's package creates one. */
 static bool is_cluster_host(const struct restore *restore)
 {
-	return restore->users.is_saved_cib || access("/etc/pacemaker/authkey", F_OK) == 0 ||
+	return restore->users.is_saved_cib ||
+	       access("/etc/systemd/system/multi-user.target.wants/pacemaker_remote.service",
+		       F_OK) == 0 ||
 	       access("/etc/corosync/authkey", F_OK) == 0;
 }
 
@@ -73,7 +76,15 @@ static bool has_namesake_resource(const struct restore *restore)
 			(strcmp(user->name, restore->guest.name) == 0 ||
 				(*user->uuid && strcmp(user->uuid, restore->guest.uuid) == 0)))
 			return true;
-	return false;
+	return access(arena_printf("/etc/relevo/%s.xml", restore->guest.name), F_OK) == 0;
+}
+
+/* Without Pacemaker, only libvirt's own definition shows that the data to replace is not a
+ * resource's. */
+static bool may_be_resource(const struct restore *restore)
+{
+	return has_namesake_resource(restore) ||
+	       (restore->replace && !restore->is_copy && !restore->present);
 }
 
 /* No cluster may start the VM while its disks are written. */
@@ -91,9 +102,9 @@ static enum exit_code check_cluster(struct restore *restore, const struct deadli
 		stopped = status_stays_stopped(monitor_status(document), restore->resource);
 		xmlFreeDoc(document);
 	}
-	if (r < 0 && is_cluster_host(restore) && has_namesake_resource(restore))
+	if (r < 0 && is_cluster_host(restore) && may_be_resource(restore))
 		return cli_error(0, "start Pacemaker here, or restore a copy with --name",
-			"guest '%s' is a cluster resource, and may run on another node: %s", name,
+			"guest '%s' may be a cluster resource that runs on another node: %s", name,
 			why);
 	/* The cluster may run it elsewhere, on the same disks, and start it a second time. */
 	if (r < 0 && (restore->is_clustered || (r == -ETIMEDOUT && !restore->is_copy)))
