@@ -300,13 +300,14 @@ static char *keep(const char *tags, const char *state)
 static void test_remove_keep(void)
 {
 	auto_free char *whole = keep("", good), *replica = keep("", lost);
-	auto_free char *again = keep("relevo.g5.kept", lost);
+	auto_free char *again = keep("relevo.g5.kept", ""), *used = keep("relevo.g5.kept", lost);
 
 	ok(whole && strstr(whole, "# on b\nlvremove --quiet --yes /dev/vg/r5\n") &&
 			!strstr(whole, "# on a\nlvremove"),
 		"a disk can stay where its guest runs");
 	ok(!replica, "but not half of a mirror that may lack data");
 	ok(again, "an earlier call that was cut off has taken the mirror down");
+	ok(!used, "... but its check does not count for a resource that is up again");
 }
 
 static void test_remove_shared(void)
