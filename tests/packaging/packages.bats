@@ -155,10 +155,10 @@ act() { # AGENT ACTION
 }
 
 @test "another folder and another day give the same bytes" {
-	make_packages "$MADE/elsewhere/two"
-	cmp "$MADE/one/relevo-$VERSION.tar.xz" "$MADE/elsewhere/two/relevo-$VERSION.tar.xz"
+	make_packages "$MADE/else where/two"
+	cmp "$MADE/one/relevo-$VERSION.tar.xz" "$MADE/else where/two/relevo-$VERSION.tar.xz"
 	for name in "${PACKAGES[@]}"; do
-		cmp "$(package "$name" "$MADE/one")" "$(package "$name" "$MADE/elsewhere/two")"
+		cmp "$(package "$name" "$MADE/one")" "$(package "$name" "$MADE/else where/two")"
 	done
 }
 
