@@ -12,7 +12,7 @@ import once
 import once_uml
 import once_xen
 from environment import CLEAN
-from lab import Lab, LabError, need_installed
+from lab import TOOLS, Lab, LabError, need_installed
 
 ONCE = {"ns": once, "uml": once_uml, "xen": once_xen}
 USAGE, FAILURE = 2, 1
@@ -116,6 +116,7 @@ def run_once(options, *command):
     for layer in layers:
         if not layer.is_dir():
             raise LabError(f"there is no folder '{layer}' to lay over /usr")
+    layers.append(TOOLS)
     if (lab.stage / "usr").is_dir():
         layers.append(lab.stage / "usr")
     kind = ONCE[lab.config["kind"]]

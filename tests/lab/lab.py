@@ -25,6 +25,7 @@ from environment import CLEAN, lacking
 
 HERE = Path(__file__).resolve().parent
 REPOSITORY = HERE.parent.parent
+TOOLS = HERE / "usr"  # what each test host has in its /usr for the tests
 KINDS = ("ns", "uml", "xen", "booted")
 NAME = re.compile(r"[a-z][a-z0-9-]{0,11}\Z")  # a host's name and a network port's
 RESERVED = ("client", "switch", "lo")
@@ -231,10 +232,10 @@ class Lab:
             (self.path / old).unlink(missing_ok=True)
         for node in self.config["nodes"] + ["client"]:
             self.log_dir(node).mkdir(parents=True)
-        for folder in ("pid", "usr/sbin", "way"):
+        for folder in ("pid", "way"):
             (self.path / folder).mkdir(parents=True)
+        shutil.copytree(TOOLS, self.path / "usr")
         shutil.copy(compiled(HERE / "fence_lab.c"), self.path / "usr/sbin/fence_lab")
-        shutil.copy(HERE / "is_idle", self.path / "usr/sbin/is_idle")
         self._lay_out_disks()
         if self.config["kind"] == "booted":
             booted.create_disks(self.config, self.path / "disk")

@@ -72,12 +72,6 @@ has_exited() { # PID
 	! grep -qs '^State:.[^Z]' "/proc/$1"/task/*/status
 }
 
-# kill returns before the process has exited and released its locks.
-kill_and_wait() { # PID
-	kill -KILL "$1"
-	until_true 20 has_exited "$1"
-}
-
 # A lab of the suite's own, or the one that the runner has up for several.
 begin_lab() { # OPTIONS OF lab up
 	export STATE=${SHARED_LAB:-$BATS_FILE_TMPDIR/state}

@@ -152,7 +152,7 @@ variables_with() { # TEXT...
 	UNDER="strace -f -qq -e trace=execve,clone,clone3,fork,vfork -o $BATS_TEST_TMPDIR/calls" run -0 "$DOMAIN" monitor
 	[ "$(wc -l <"$BATS_TEST_TMPDIR/calls")" = 1 ]
 	for action in monitor stop; do
-		kill_and_wait "$(replicator)"
+		kill_and_wait -KILL --pid "$(replicator)"
 		write_variables "before $action"
 		run -0 "$DOMAIN" $action
 		store_has "before $action"
@@ -279,13 +279,13 @@ variables_with() { # TEXT...
 	flash_guest "$EMULATOR"
 	run -0 "$DOMAIN" start
 	virsh -q -c qemu:///system suspend guest
-	kill_and_wait "$(replicator)"
+	kill_and_wait -KILL --pid "$(replicator)"
 	flash add "before the pause"
 	run -0 "$DOMAIN" stop
 	is_stored
 
 	run -0 "$DOMAIN" start
-	kill_and_wait "$(replicator)"
+	kill_and_wait -KILL --pid "$(replicator)"
 	flash add "before the power-off"
 	power_off
 	printf '\1' | dd of=$TPM bs=1 seek=100 conv=notrunc status=none
@@ -296,7 +296,7 @@ variables_with() { # TEXT...
 
 	flash_guest
 	run -0 "$DOMAIN" start
-	kill_and_wait "$(replicator)"
+	kill_and_wait -KILL --pid "$(replicator)"
 	flash add outdated
 	power_off
 	$HELPER put "$store" nvram <"$(variables_with elsewhere)"
@@ -309,7 +309,7 @@ variables_with() { # TEXT...
 @test "a last save that fails is reported, and repeated by the next start but by no other stop" {
 	flash_guest
 	run -0 "$DOMAIN" start
-	kill_and_wait "$(replicator)"
+	kill_and_wait -KILL --pid "$(replicator)"
 	flash add late
 	power_off
 	mv "$store" "$store.away"
@@ -326,7 +326,7 @@ variables_with() { # TEXT...
 @test "after a power cut the node's file is kept, and outdated files do not displace it" {
 	flash_guest
 	run -0 "$DOMAIN" start
-	kill_and_wait "$(replicator)"
+	kill_and_wait -KILL --pid "$(replicator)"
 	flash add unsaved
 	power_off
 	rm /run/relevo/domain-guest*

@@ -361,7 +361,7 @@ counts() { # BEYOND
 	done
 	[[ $spoil == *6c1f* && $(sha1sum <"$BATS_TEST_TMPDIR/good") = "$sum" ]]
 	cp "$BATS_TEST_TMPDIR/good" "$BATS_TEST_TMPDIR/guest.state"
-	kill_and_wait "$(daemon)"
+	kill_and_wait -KILL --pid "$(daemon)"
 	run --separate-stderr -1 "$DOMAIN" start
 	[[ $stderr != *"remove that file"* ]] || fail "$stderr"
 	start_libvirtd

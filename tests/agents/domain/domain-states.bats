@@ -137,7 +137,7 @@ pose() {
 @test "a guest that powers itself off while libvirtd is dead has shut down; stop clears it away" {
 	guest_with $WAIT$OFF
 	start_guest
-	kill_and_wait "$(daemon)"
+	kill_and_wait -KILL --pid "$(daemon)"
 	monitor_is_silent 0
 	until_true 20 has_shut_down
 	guest_pid
@@ -217,7 +217,7 @@ hold_in_save() {
 	guest_with $IDLE
 	start_guest
 	virsh -c $URI suspend guest
-	kill_and_wait "$(daemon)"
+	kill_and_wait -KILL --pid "$(daemon)"
 	monitor_is_silent 0
 	file_has "state='paused' reason='user'"
 	kill_guest
@@ -247,7 +247,7 @@ hold_in_save() {
 @test "with all of libvirt's files and state gone the guest is found, and stop ends it" {
 	guest_with $IDLE
 	start_guest
-	kill_and_wait "$(daemon)"
+	kill_and_wait -KILL --pid "$(daemon)"
 	cp -a $FILES "$BATS_TEST_TMPDIR/kept"
 	rm -r $FILES /run/relevo
 	monitor_is_silent 0
@@ -278,7 +278,7 @@ hold_in_save() {
 
 @test "qemu as another user is the guest, also when libvirtd has been restarted" {
 	sed -i 's/^user = .*/user = "libvirt-qemu"/' /etc/libvirt/qemu.conf
-	kill_and_wait "$(daemon)"
+	kill_and_wait -KILL --pid "$(daemon)"
 	PYTHONPATH=$ROOT/tests/lab python3 -c "import hypervisor; hypervisor.start()" 3>&- &
 	until_true 60 virsh_works $URI
 	guest_with $IDLE
@@ -286,7 +286,7 @@ hold_in_save() {
 	chmod 666 "$disk"
 	start_guest
 	[ "$(stat -c %U "/proc/$(cat $FILES/guest.pid)")" = libvirt-qemu ]
-	kill_and_wait "$(daemon)"
+	kill_and_wait -KILL --pid "$(daemon)"
 	mv $FILES "$BATS_TEST_TMPDIR/kept"
 	rm -r /run/relevo
 	monitor_is_silent 0
@@ -422,7 +422,7 @@ hold_in_save() {
 @test "level 10 of a guest that libvirt has forgotten is degraded" {
 	guest_with $IDLE
 	start_guest
-	kill_and_wait "$(daemon)"
+	kill_and_wait -KILL --pid "$(daemon)"
 	mv $FILES/guest.xml "$BATS_TEST_TMPDIR/kept"
 	start_libvirtd
 	monitor_is_silent 0
@@ -437,7 +437,7 @@ hold_in_save() {
 	guest_with $IDLE
 	start_guest
 	for round in 1 2 3; do
-		kill_and_wait "$(daemon)"
+		kill_and_wait -KILL --pid "$(daemon)"
 		monitor_is_silent 0
 		PYTHONPATH=$ROOT/tests/lab python3 -c "import hypervisor; hypervisor.start()" 3>&- &
 		for look in {1..20}; do
@@ -445,7 +445,7 @@ hold_in_save() {
 		done
 		until_true 60 virsh_works $URI
 	done
-	kill_and_wait "$(daemon)"
+	kill_and_wait -KILL --pid "$(daemon)"
 	PYTHONPATH=$ROOT/tests/lab python3 -c "import hypervisor; hypervisor.start()" 3>&- &
 	OCF_RESKEY_force_stop=1 with_timeout 20 "$DOMAIN" stop
 	[ "$status" = 0 ] || fail "$stderr"
