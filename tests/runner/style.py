@@ -11,6 +11,7 @@ import command
 import house
 import reasons
 import shell_scripts
+import suite_rules
 import tidy
 from suites import ROOT
 from tally import Outcome
@@ -89,6 +90,8 @@ def results() -> Iterator[tuple[str, str]]:
     yield "call cycles", "\n".join(house.call_cycles(needs))
     yield "functions of remote scripts", "\n".join(shell_scripts.function_complaints(ROOT))
     yield "shell programs in C strings", "\n".join(shell_scripts.programs_in_strings(ROOT))
+    suite_files = [name for name in files if name.startswith("tests/") and name.endswith(suite_rules.SUFFIXES)]
+    yield "assertions and kills in suites", "\n".join(suite_rules.complaints(ROOT, suite_files))
     yield "clang-tidy's exemptions", "\n".join(tidy.exemption_complaints(ROOT))
     yield "clang-tidy", "\n".join(tidy.findings(ROOT))
     yield "reasons", "\n".join(reasons.complaints(ROOT))
