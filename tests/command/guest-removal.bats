@@ -212,6 +212,7 @@ steps() { # PATTERN
 	volumes 2 vg/r0:going
 	replicas kvm-01
 	refused r0 remove shop --keep-disk
+	# shellcheck disable=SC2016 # for the stand-in's shell
 	sed -i '1a [ $(uname -n) = kvm-01 ] || exit 0' bin/drbdsetup
 	refused r0 remove shop --keep-disk
 	stand_in drbdsetup : # down, as the interrupted run has left it

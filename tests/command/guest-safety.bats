@@ -273,6 +273,7 @@ copies_whole_disk() { # ARGUMENT...
 	domain mail "" | sed s/qemu/xen/ >/etc/relevo/mail.xml
 	echo 'name = "mail"' >mail.cfg
 	for parameters in config=/etc/relevo/mail.xml "xmfile=$WORK/mail.cfg" "config=$WORK/mail.cfg" "config=/missing hypervisor=xen:///"; do
+		# shellcheck disable=SC2086 # several words
 		write_cib "$(primitive mail $parameters)"
 		refused "'mail'" "${add[@]}"
 	done

@@ -21,9 +21,10 @@ setup_file() {
 }
 
 setup() {
-	cd "$BATS_TEST_TMPDIR"
+	cd "$BATS_TEST_TMPDIR" || return
 	PATH=$PWD/bin:$PATH
 	mkdir bin
+	# shellcheck disable=SC2016 # for the stand-in's shell
 	stand_in ssh 'while [ "$1" != -- ]; do [ "$1" != -Oexit ] || exit 0; shift; done
 		echo "$2" >>'"$PWD"'/reached
 		exec unshare -mu sh -c "hostname ${2%%.*}; mount --bind '"$PWD"'/host/$2 /etc/relevo || exit 255; $3"'
@@ -33,6 +34,7 @@ setup() {
 	stand_in crm_simulate 'case " $* " in *" --live-check "*) export CIB_file='"$PWD"'/cib.xml ;; esac
 		exec /usr/sbin/crm_simulate "$@"'
 	stand_in crm_node "echo h01.$DOMAIN"
+	# shellcheck disable=SC2016 # for the stand-in's shell
 	stand_in stonith_admin 'case $1 in --list) echo fence ;; esac'
 	stand_in stat 'case $* in "-f -c %T "*) echo nfs ;; *) exec /usr/bin/stat "$@" ;; esac'
 	stand_in drbdadm 'echo "<config/>"'
@@ -60,7 +62,7 @@ primitive() { # ID TYPE NAME=VALUE [META-NAME=VALUE...]
 
 # Corosync's members, as the helper reports them, and its configuration.
 write_membership() {
-	local votes="ok ${#HOSTS[@]} $((${#HOSTS[@]} / 2 + 1))" nodes= i
+	local votes="ok ${#HOSTS[@]} $((${#HOSTS[@]} / 2 + 1))" nodes='' i
 	for i in "${!HOSTS[@]}"; do
 		votes+=" $((i + 1)):1:${HOSTS[i]}"
 		nodes+="node {\nname: ${HOSTS[i]}\nnodeid: $((i + 1))\nring0_addr: 192.0.2.$((i + 1))\n}\n"
@@ -73,7 +75,7 @@ write_membership() {
 
 # Sets HOSTS, and starts the resources. With SITES, the hosts take turns in so many sites.
 cluster() { # COUNT [RESOURCES [CONSTRAINTS]]
-	local nodes= states= site= i
+	local nodes='' states='' site='' i
 	mapfile -t HOSTS < <(seq -f "h%02g.$DOMAIN" "$1")
 	mkdir -p "${HOSTS[@]/#/host/}"
 	mount --bind "host/${HOSTS[0]}" /etc/relevo
@@ -165,6 +167,7 @@ remove_asks_last() { # COUNT [CONSTRAINTS]
 # bats test_tags=night
 @test "a change that fails on the 32nd host is rolled back on all" {
 	cluster_with_vm 32
+	# shellcheck disable=SC2016 # for the stand-in's shell
 	stand_in mv '[ "$(uname -n)" != h32 ] && exec /bin/mv "$@"'
 	run -1 relevo change web memory=128M --yes
 	[[ $output == *"${HOSTS[31]}"* ]] || fail "$output"
@@ -175,6 +178,7 @@ remove_asks_last() { # COUNT [CONSTRAINTS]
 	cluster 32
 	stand_in curl :
 	for command in shutdown 'notify --webhook=http://127.0.0.1/' "leave ${HOSTS[31]}"; do
+		# shellcheck disable=SC2086 # several words
 		relevo $command --print >plan 2>said || fail "$command: $(cat said)"
 		grep '^# on ' plan >hosts
 		names_all hosts "${HOSTS[@]}"
@@ -188,6 +192,7 @@ remove_asks_last() { # COUNT [CONSTRAINTS]
 	cluster_with_vm 33
 	for command in 'change web memory=128M' 'remove web' 'add new --image=data.img' 'notify --off' "leave ${HOSTS[32]}" \
 		"join ${HOSTS[1]}" 'drain --upgrade'; do
+		# shellcheck disable=SC2086 # several words
 		run -2 relevo $command --yes
 		[[ $output == *' 33 '*' 32'* && ${#lines[@]} = 1 ]] || fail "$command: $output"
 	done
@@ -247,6 +252,7 @@ knows_guest_nodes() { # COUNT
 # bats test_tags=night
 @test "the commands work with 130 guest nodes, and log in to none of them" {
 	knows_guest_nodes 130
+	# shellcheck disable=SC2094 # the first is a subcommand
 	relevo metrics --timeout=120s >metrics
 	names_all metrics app130 "${HOSTS[@]}"
 	relevo status --html --timeout=120s >dashboard || [ $? = 1 ]
@@ -274,6 +280,7 @@ knows_guest_nodes() { # COUNT
 @test "drain and drill move a VM that is a guest node" {
 	cluster 3 "$(guest_nodes 3)"
 	for command in drain "drill --folder=$PWD/drills site"; do
+		# shellcheck disable=SC2086 # several words
 		run -2 relevo $command "${HOSTS[1]}" </dev/null
 		[[ $output == *" vm"[123]" "*"${HOSTS[1]}"* && $output != *app[123]* ]] || fail "$command: $output"
 	done
@@ -292,6 +299,7 @@ knows_guest_nodes() { # COUNT
 	mv bin/crm_simulate bin/scheduler
 	stand_in crm_simulate "$PWD/bin/scheduler \"\$@\" | sed -f $PWD/more.sed"
 	for command in status "drill site ${HOSTS[1]} --folder=$PWD/drills"; do
+		# shellcheck disable=SC2086 # several words
 		run -2 relevo $command </dev/null
 		[[ $output == *1025*1024* ]] || fail "$command: $output"
 	done

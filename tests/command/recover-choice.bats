@@ -187,6 +187,7 @@ proposes() { # KEPT DISCARDED
 	add_drbd r0 split
 	add_vm web r0 a
 	add_vm accounts r0 a
+	# shellcheck disable=SC2034 # replicas.bash reads it
 	CONSTRAINTS="<rsc_location id='relevo-recover-web--web-0' rsc='web' node='a' score='-INFINITY'/>"
 	write_cib
 	set_meta web relevo-recover-keep '1 b'

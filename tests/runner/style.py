@@ -7,9 +7,11 @@ import time
 from pathlib import Path
 from typing import Iterator
 
+import absent_phrases
 import command
 import house
 import reasons
+import shell_lint
 import shell_scripts
 import suite_rules
 import tidy
@@ -72,7 +74,7 @@ def begins(name: str, size: int = 200) -> str:
 def results() -> Iterator[tuple[str, str]]:
     """Name and complaint, empty if there is none, of each check."""
     files = tracked()
-    scripts = [name for name in files if begins(name).startswith("#!/bin/sh\n")]
+    scripts = shell_lint.checked_files(ROOT, files)
     pythons = [name for name in files
                if name.endswith(".py") or begins(name).startswith("#!/usr/bin/env python3\n")]
     linters: tuple[list[command.Word], ...] = (
@@ -92,12 +94,14 @@ def results() -> Iterator[tuple[str, str]]:
     yield "shell programs in C strings", "\n".join(shell_scripts.programs_in_strings(ROOT))
     suite_files = [name for name in files if name.startswith("tests/") and name.endswith(suite_rules.SUFFIXES)]
     yield "assertions and kills in suites", "\n".join(suite_rules.complaints(ROOT, suite_files))
-    yield "clang-tidy's exemptions", "\n".join(tidy.exemption_complaints(ROOT))
+    yield "phrases that tests expect to be absent", "\n".join(absent_phrases.complaints(ROOT, files))
+    yield "shellcheck's exemptions", "\n".join(shell_lint.EXEMPTIONS.complaints(ROOT))
+    yield "clang-tidy's exemptions", "\n".join(tidy.EXEMPTIONS.complaints(ROOT))
     yield "clang-tidy", "\n".join(tidy.findings(ROOT))
     yield "reasons", "\n".join(reasons.complaints(ROOT))
     yield "gcc's warnings", "\n".join(warnings("build"))
-    yield "licence lines", "\n".join(name for name in files if name.endswith(LICENSED) and
-                                     "SPDX-License-Identifier" not in begins(name))
+    licensed = {name for name in files if name.endswith(LICENSED)} | set(shell_lint.new_bash_files(ROOT, files))
+    yield "licence lines", "\n".join(name for name in sorted(licensed) if "SPDX-License-Identifier" not in begins(name))
 
 
 def check() -> Outcome:

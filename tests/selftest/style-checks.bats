@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: GPL-2.0-or-later
-# style-checks: the checks of `make style` for layers, cycles, shell code and clang-tidy, each on a small tree that
-# breaks its rule.
+# style-checks: the checks of `make style` for layers, cycles, shell code, suites and clang-tidy, each on a small tree
+# that breaks its rule.
 load ../support/node.bash
 
 C=command/relevo
@@ -28,9 +28,10 @@ write_object() { # SOURCE [FUNCTION...]
 # Runs a check on the tree in this directory.
 check() { # EXPRESSION
 	run -0 env PYTHONPATH="$TESTS/runner" python3 -Bc "
-import house, pathlib, shell_scripts, tidy
+import absent_phrases, dataclasses, house, pathlib, shell_lint, shell_scripts, suite_rules, tidy
 root = pathlib.Path('.')
 sources = sorted(map(str, root.rglob('*.c')))
+files = sorted(str(path) for path in root.rglob('*') if path.is_file())
 for complaint in $1:
     print(complaint)"
 }
@@ -157,12 +158,110 @@ complaints_are() { # LINE...
 	complaints_are $C/verbs/bad.c:{1,2,4,6}:
 }
 
+# Checks the suite on standard input: exactly its lines that end in "# bad" are reported. Each line has a margin,
+# up to "|", so that neither bats nor `make style` takes it for a part of this file. PKILL is the command.
+marked_lines_are_reported() {
+	sed 's/^| \?//; s/PKILL/\L&/; s/KILLALL/\L&/' >sample.bats
+	check 'suite_rules.complaints(root, ["sample.bats"])'
+	diff <(grep -n '# bad$' sample.bats | cut -d: -f1) <(printf '%s\n' "${lines[@]}" | cut -d: -f2) || fail "$output"
+}
+
+@test "a negation or an && list is reported where bats ignores its failure" {
+	marked_lines_are_reported <<-'END'
+		| @test "ignored" {
+		|   ! grep -q a file # bad
+		|   true; ! true | cat # bad
+		|   [ -e a ] && [ -e b ] # bad
+		|   [[ $a =~ ^(b|c)$ && $d ]] && # bad
+		|     echo yes
+		|   is_up a && is_up b # bad
+		|   true || ! true # bad
+		|   { ((a << 1)) && true; } >file # bad
+		|   if true; then ! true; fi # bad
+		|   case a in a | b) ! true ;; esac # bad
+		|   a=$(! true; echo ")") # bad
+		|   for a in 1 2; do test -e $a && test -s $a; done # bad
+		| }
+		| @test "used" {
+		|   run ! true
+		|   [ ! -e a ]
+		|   ! true || fail "a && b"
+		|   [ -e a ] && [ -e b ] \
+		|     || return
+		|   [ -e a ] && continue
+		|   mkdir a && cd a
+		|   if ! true && [ -e a ]; then true; fi
+		|   while ! true; do true; done
+		|   (true; ! true)
+		|   { true; ! true; } || fail no
+		|   coproc NAME { true; }
+		|   ! true
+		| }
+		| is_ready() {
+		|   if true; then [ -e a ] && [ -e b ]; else ! true; fi
+		| }
+	END
+}
+
+@test "quoted scripts and here-documents are checked, other text is not, and bad syntax is reported" {
+	marked_lines_are_reported <<-'END'
+		| on a <<'SCRIPT'
+		| ! saves # bad
+		| [ -e a ] && exec b
+		| ! last
+		| SCRIPT
+		| sh -ec '[ -e a ] && [ -e b ] # bad
+		|   ! last'
+		| cat <<TEXT
+		| ! it's no script
+		| TEXT
+		| echo "it's $(echo "a; ! b")" ${#a} # ! a; b
+		| ! true # bad
+	END
+	marked_lines_are_reported <<-'END'
+		| if true; then true
+		| done # bad
+	END
+}
+
+@test "a kill by name that does not wait needs a reason" {
+	marked_lines_are_reported <<-'END'
+		| PKILL -x a # bad
+		| lab run a sh -c 'true # a comment
+		|   /usr/bin/KILLALL b' # bad
+		| PKILL -x a # no wait: it ignores the signal
+		| PKILL -x \
+		|   a # no wait: it ignores the signal
+		| kill_and_wait -KILL -x a # unlike PKILL
+	END
+}
+
+@test "a test may not demand the absence of a phrase that only a comment of the product has" {
+	write_file lib/report.c '/* added up */' 'puts("total of "' '"its outages");'
+	write_file tests/unit/report.c 'ok(!strstr(text, "of its outages"), "a");' 'ok(!strstr(print(1, text), "added up"), "b");'
+	write_file tests/command/report.bats '[[ $output != *"added up"* ]]' '[[ $output != *"outages of web-01"* ]]' \
+		'echo own words' '[[ $output != *"own words"* ]]'
+	check 'absent_phrases.complaints(root, files)'
+	output=$(cut -d' ' -f1 <<<"$output")
+	complaints_are tests/unit/report.c:2: tests/command/report.bats:1:
+}
+
+@test "shellcheck gets every sh script, and the bash and bats files that are not exempt" {
+	write_file tests/runner/shellcheck-exempt old.bats 'before.bash moved.bash' old-script 'clean.bats -'
+	touch {old,new,clean}.bats {moved,new}.bash notes
+	write_file old-script '#!/bin/bash'
+	write_file new-script '#!/bin/bash'
+	write_file posix '#!/bin/sh'
+	check 'shell_lint.checked_files(root, files)'
+	complaints_are {new,clean}.bats new.bash new-script posix
+}
+
 EXEMPT=tests/runner/tidy-exempt
 
 # Writes the list, and sets DIGEST to that of its first column.
 exempt() { # LINE...
 	write_file $EXEMPT '# a comment' "$@"
-	check '[tidy.digest(tidy.read_exemptions(root))]'
+	check '[tidy.EXEMPTIONS.digest(root)]'
 	DIGEST=$output
 }
 
@@ -196,13 +295,13 @@ commit_all() {
 	write_file lib/old.c
 	write_file lib/new.c
 	exempt lib/old.c lib/gone.c
-	check "tidy.exemption_complaints(root, '$DIGEST')"
+	check "dataclasses.replace(tidy.EXEMPTIONS, base_digest='$DIGEST').complaints(root)"
 	[[ ${#lines[@]} = 1 && $output == *"lib/gone.c does not exist"* ]] || fail "$output"
 	sed -i 's,lib/gone.c,& -,' $EXEMPT
-	check "tidy.exemption_complaints(root, '$DIGEST')"
+	check "dataclasses.replace(tidy.EXEMPTIONS, base_digest='$DIGEST').complaints(root)"
 	complaints_are
 	echo lib/new.c >>$EXEMPT
-	check "tidy.exemption_complaints(root, '$DIGEST')"
+	check "dataclasses.replace(tidy.EXEMPTIONS, base_digest='$DIGEST').complaints(root)"
 	[[ $output == *"the first column has changed"* ]] || fail "$output"
 }
 
@@ -216,12 +315,12 @@ commit_all() {
 	git rm --quiet lib/gone.c
 	write_file lib/new.c 'void fresh(void);'
 	commit_all
-	check 'tidy.update_exemptions(root)'
+	check 'tidy.EXEMPTIONS.update(root)'
 	diff $EXEMPT <(printf '%s\n' '# a comment' 'lib/gone.c -' 'lib/old.c lib/moved.c')
 	commit_all
-	check "tidy.exemption_complaints(root, '$DIGEST')"
+	check "dataclasses.replace(tidy.EXEMPTIONS, base_digest='$DIGEST').complaints(root)"
 	complaints_are
 	sed -i 's, -$, lib/new.c,' $EXEMPT
-	check "tidy.exemption_complaints(root, '$DIGEST')"
+	check "dataclasses.replace(tidy.EXEMPTIONS, base_digest='$DIGEST').complaints(root)"
 	[[ $output == *"lib/gone.c had ended, and cannot be restored" ]] || fail "$output"
 }

@@ -23,6 +23,7 @@ setup() {
 	mkdir bin
 	ln -s "$TESTS/fakes/two-replicas" bin/drbdadm
 	ln -s "$TESTS/fakes/two-replicas" bin/drbdsetup
+	# shellcheck disable=SC2016 # for the stand-in's shell
 	stand_in ssh 'while [ "$1" != -- ]; do [ "$1" != -Oexit ] || exit 0; shift; done
 		exec unshare -u sh -c "hostname $2; $3"'
 	for tool in cibadmin crm_mon crm_simulate; do
@@ -30,19 +31,20 @@ setup() {
 	done
 	stand_in crm_resource "case \$* in *--cleanup*) echo \"\$*\" >>$WORK/cleanups; exit ;; esac
 		CIB_file=$WORK/cib.xml exec /usr/sbin/crm_resource \"\$@\""
+	# shellcheck disable=SC2016 # for the stand-in's shell
 	stand_in crm_node 'case $1 in -q | --quorum) echo 1 ;; *) uname -n ;; esac'
 	for tool in lvs vgs modinfo; do
 		stand_in $tool :
 	done
 	echo 'global { usage-count no; }' >drbd.conf
 	: >given-up
-	RESOURCES= CONSTRAINTS= MINOR=0
+	RESOURCES='' CONSTRAINTS='' MINOR=0
 	declare -gA HISTORY=() ATTRIBUTES=()
 }
 
 # Each host's volumes begin with its name, unless the resource is Connected.
 add_drbd() { # RESOURCE Connected|StandAlone|split [VOLUMES [SIZE]]
-	local host volume volumes= size=${4-1048576} code=0
+	local host volume volumes='' size=${4-1048576} code=0
 	mkdir -p "$1"
 	echo "${2/split/StandAlone}" >"$1/cstate"
 	for ((volume = 0; volume < ${3-1}; volume++, MINOR++)); do
@@ -85,7 +87,7 @@ add_vm() { # NAME DRBD-RESOURCES [HOST...]
 }
 
 write_cib() {
-	local host id=0 nodes= states=
+	local host id=0 nodes='' states=''
 	for host in $(printf '%s\n' "${!HISTORY[@]}" | sort); do
 		nodes+="<node id='$((++id))' uname='$host'/>"
 		states+="<node_state id='$id' uname='$host' in_ccm='true' crmd='online' join='member' expected='member'>
@@ -108,6 +110,7 @@ gave_up() { # LINE...: exactly these replicas, as "HOST RESOURCE discard|invalid
 output_has() { # WORDS...
 	local words
 	for words; do
+		# shellcheck disable=SC2154 # bats' run sets it
 		[[ $output == *"$words"* ]] || fail "no '$words' in: $output" || return
 	done
 }

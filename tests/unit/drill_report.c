@@ -101,7 +101,7 @@ static void test_silences(void)
 
 	ok(strstr(print_silences(3, text), "total of its 3 outages: 0.90 s during failover"),
 		"a sum says of how many waits it is");
-	ok(!strstr(print_silences(1, text), "added up"), "one wait has no sum");
+	ok(!strstr(print_silences(1, text), "total of its"), "one wait has no sum");
 	ok(strstr(text, "fencing took 12.00 s") && !strstr(text, "failover"),
 		"a node that ran nothing is only fenced");
 }
