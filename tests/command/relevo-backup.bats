@@ -259,7 +259,7 @@ begin_slow_backup() {
 	sleep 60 3>&- <"$disk" &
 	run -2 relevo restore "$path" --replace
 	[[ $output = *"process $! (sleep) uses it"* ]]
-	kill $!
+	kill_and_wait -TERM --pid $!
 	run -0 relevo restore "$path" --replace --stopped
 	is_written "$disk"
 	virsh -c $URI undefine guest
@@ -279,7 +279,7 @@ begin_slow_backup() {
 @test "what a backup leaves that is killed with its guard, the next one cleans up" {
 	start_counting_guest
 	begin_slow_backup
-	pkill -KILL -x relevo
+	kill_and_wait -KILL -x relevo
 	run -1 nothing_left
 	run -0 "$DOMAIN" monitor
 	relevo backup guest "$folder"

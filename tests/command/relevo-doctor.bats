@@ -417,7 +417,7 @@ edit() {
 	finds_alone pill-time "pcmk_reboot_timeout is 80 s, and a poison pill takes effect after 90 s"
 	property stonith-timeout 60s
 	run -0 doctor
-	kill $!
+	kill_and_wait -TERM --pid $!
 	run -1 relevo doctor --cib="$CIB_file" --skip=clock
 	[[ $output == *"(ringd): ringd does not run on 'a'"*"  run:  systemctl enable --now ringd"* ]]
 }

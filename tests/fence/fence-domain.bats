@@ -20,7 +20,7 @@ setup_file() {
 
 teardown_file() {
 	end_host there
-	pkill -KILL -x libvirtd || true
+	kill_and_wait -KILL -x libvirtd || true
 }
 
 setup() {
@@ -30,7 +30,7 @@ setup() {
 
 teardown() {
 	local uri name
-	pkill -CONT -x 'libvirtd|qemu-system-x86' || true
+	kill_and_wait -CONT -x 'libvirtd|qemu-system-x86' || true
 	nft delete table ip hosts 2>/dev/null || true
 	umount -l /usr/libexec/relevo/virt 2>/dev/null || true
 	pidof libvirtd >/dev/null || start_libvirtd
@@ -252,7 +252,7 @@ fake_move() {
 	fence -1 action=off uri="$HERE $THERE" login_timeout=1 shell_timeout=2 power_timeout=1
 	((SECONDS < 30))
 	nft delete table ip hosts
-	pkill -STOP -x libvirtd
+	kill_and_wait -STOP -x libvirtd
 	SECONDS=0
 	for action in off reboot status monitor; do
 		fence -1 action=$action uri="$HERE" login_timeout=1 shell_timeout=1 power_timeout=1
@@ -268,7 +268,7 @@ fake_move() {
 	start $HERE guest
 	pid=$(guest_pid)
 	# It takes no SIGTERM: libvirt waits for ten seconds, then ends it for good.
-	kill -STOP "$pid"
+	kill_and_wait -STOP --pid "$pid"
 	fence -0 action=status
 	fence -1 action=off login_timeout=1 shell_timeout=1 power_timeout=1
 	kill -0 "$pid"
@@ -372,7 +372,7 @@ ssh_that_says() { # WORDS
 }
 
 @test "what the fencer ends leaves no process behind" {
-	pkill -STOP -x libvirtd
+	kill_and_wait -STOP -x libvirtd
 	"$FENCE" -n guest -o off --uri="$HERE $THERE" --disable-timeout=true 3>&- &
 	local pid=$!
 	until_true 20 pgrep -f libexec/relevo/vir[t]

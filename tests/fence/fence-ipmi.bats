@@ -115,7 +115,7 @@ drop_packets() { # RULE
 		[[ $stderr == *"cannot prove that it is off"*"chassis power is on"* ]]
 		((SECONDS < 20))
 	done
-	! grep -q "power 1" $CHASSIS
+	run -1 grep "power 1" $CHASSIS
 	until_true 10 receipt_has result failed
 	receipt_has state unknown
 }

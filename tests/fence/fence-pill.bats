@@ -19,7 +19,7 @@ setup() {
 }
 
 teardown() {
-	pkill -KILL -x hungfs || true
+	kill_and_wait -KILL -x hungfs || true
 	umount -l "$BATS_TEST_TMPDIR/hung" 2>/dev/null || true
 	umount -l /usr/libexec/relevo/quorum 2>/dev/null || true
 	rm -rf /etc/default/sbd /run/disks
@@ -373,7 +373,7 @@ fails_in_time() { # WORDS NAME=VALUE...
 		fence -1 action=monitor devices="$hung/x"
 	done
 	[ "$(pgrep -c -x fence_pill)" = 1 ]
-	pkill -KILL -x hungfs
+	kill_and_wait -KILL -x hungfs
 	until_true 30 run ! pgrep -x fence_pill
 	umount -l "$hung" || true
 	make_disks "$hung/x"

@@ -38,7 +38,7 @@ connect_client() {
 
 teardown_file() {
 	stop_ringd
-	pkill -KILL -x libvirtd || true
+	kill_and_wait -KILL -x libvirtd || true
 }
 
 setup() {
@@ -51,7 +51,7 @@ teardown() {
 	stop_ringd
 	umount -l $WINDOW 2>/dev/null || true
 	rm -f /run/relevo/window-*
-	pkill -CONT -x 'libvirtd|qemu-system-x86' || true
+	kill_and_wait -CONT -x 'libvirtd|qemu-system-x86' || true
 	pidof libvirtd >/dev/null || start_libvirtd
 	for name in $(virsh -c $HERE list --all --name); do
 		virsh -c $HERE destroy "$name" >/dev/null 2>&1 || true
@@ -264,7 +264,7 @@ begin_hearing() {
 }
 
 end_hearing() {
-	kill $hearing
+	kill_and_wait -TERM --pid $hearing
 	mv /run/heard /run/old
 }
 
@@ -339,7 +339,7 @@ serves_tcp() { # ADDRESS
 	start_other_ringd
 	virsh -c $HERE start guest >/dev/null
 	replay tcp 0.0.0.0 $HOST $OTHER
-	kill $other
+	kill_and_wait -TERM --pid $other
 	ip address del $OTHER/24 dev guests
 	[ "$output" = "the challenge is refused" ] || fail "$output"
 	stop_ringd
@@ -460,7 +460,7 @@ refuses() { # CODE WORDS LINE...: of its file
 		until_true 20 test -e /run/bound
 		says 1 "P port 1229" --config $config
 		[[ $output == *"Address already in use (stop fence_virtd if it runs, or set ipport)" ]]
-		kill $!
+		kill_and_wait -TERM --pid $!
 		rm /run/bound
 	done
 }
@@ -587,14 +587,14 @@ all_counted() {
 @test "libvirt's process that watches dies or hangs: another one comes, and knows what happened" {
 	define guest $UUID
 	start_ringd
-	pkill -KILL -f libexec/relevo/watc[h]
+	kill_and_wait -KILL -f libexec/relevo/watc[h]
 	virsh -c $HERE start guest >/dev/null
 	until_true 20 shows watch_starts 2
 	until_true 20 xvm -o status -H guest
 	# Both while it is new and when it has been there for a while.
 	for starts in 2 3; do
 		until_true 20 xvm -o status -H guest
-		pkill -STOP -f libexec/relevo/watc[h]
+		kill_and_wait -STOP -f libexec/relevo/watc[h]
 		until_true 20 more_starts $starts
 	done
 	run -0 virt -o off -H guest
@@ -687,7 +687,7 @@ write_cib() { # PRIMITIVES
 	run -1 fence_ring -o off -n guest --power-timeout=3
 	kill -0 $left # ringd may not end it
 	logged "libvirt has forgotten it, but its process $left runs"
-	kill -KILL $left
+	kill_and_wait -KILL --pid $left
 	run -0 fence_ring -o off -n guest
 	rm $FILES/guest.pid
 }
@@ -699,7 +699,7 @@ write_cib() { # PRIMITIVES
 	virsh -c $HERE start guest >/dev/null
 	virsh -c $HERE start other >/dev/null
 	start_ringd
-	kill -STOP "$(cat $FILES/guest.pid)"
+	kill_and_wait -STOP --pid "$(cat $FILES/guest.pid)"
 	virsh -c $HERE domblkstat guest >/dev/null 2>&1 3>&- & # as a program does that monitors guests
 	until_true 20 is_occupied guest
 	run -0 fence_ring -o status -n other

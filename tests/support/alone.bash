@@ -17,7 +17,7 @@ begin_cluster() { # NETWORK [WORDS...]
 
 # bats waits for all that it has started; such a node has nothing else of these names.
 end_cluster() {
-	pkill -KILL 'corosync|pacemaker' || true
+	kill_and_wait -KILL 'corosync|pacemaker' || true
 }
 
 is_online() {

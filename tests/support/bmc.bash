@@ -67,6 +67,6 @@ start_bmc() {
 }
 
 stop_bmc() {
-	[ ! -s $BMC_FOLDER/pid ] || kill -KILL "$(cat $BMC_FOLDER/pid)" 2>/dev/null || true
+	[ ! -s $BMC_FOLDER/pid ] || kill_and_wait -KILL --pid "$(cat $BMC_FOLDER/pid)" || true
 	rm -f $BMC_FOLDER/pid
 }

@@ -30,7 +30,7 @@ setup() {
 teardown() {
 	local pid
 	for pid in $(pidof haproxy); do
-		kill -KILL "$pid" 2>/dev/null || true
+		kill_and_wait -KILL --pid "$pid" || true
 	done
 	rm -rf /run/relevo
 }

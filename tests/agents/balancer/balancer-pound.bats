@@ -38,7 +38,7 @@ setup() {
 teardown() {
 	local pid
 	for pid in $(pidof pound) $(cat "$BATS_TEST_TMPDIR"/*.pid 2>/dev/null); do
-		kill -KILL "$pid" 2>/dev/null || true
+		kill_and_wait -KILL --pid "$pid" || true
 	done
 	rm -rf /run/relevo
 }
@@ -50,7 +50,7 @@ serve() { # PORT
 }
 
 unserve() { # PORT
-	kill -KILL "$(cat "$BATS_TEST_TMPDIR/$1.pid")"
+	kill_and_wait -KILL --pid "$(cat "$BATS_TEST_TMPDIR/$1.pid")"
 	rm "$BATS_TEST_TMPDIR/$1.pid"
 }
 
@@ -139,7 +139,7 @@ level() { # LEVEL CODE: a recurring monitor
 
 @test "one that hangs fails in time; stop lets sessions end, or ends all" {
 	$BALANCER start
-	kill -STOP "$(cat /run/relevo/balancer-web.pid)"
+	kill_and_wait -STOP --pid "$(cat /run/relevo/balancer-web.pid)"
 	META_timeout=6000 level 0 1
 	reason_has "does not answer on its socket in time"
 	kill -CONT "$(cat /run/relevo/balancer-web.pid)"
@@ -151,7 +151,7 @@ level() { # LEVEL CODE: a recurring monitor
 	[ "$(cat "$BATS_TEST_TMPDIR/slow")" = slowly ]
 	$BALANCER start
 	pid=$(cat /run/relevo/balancer-web.pid)
-	kill -STOP "$pid"
+	kill_and_wait -STOP --pid "$pid"
 	OCF_RESKEY_drain=300ms $BALANCER stop
 	run ! grep -q '^State:.[^Z]' "/proc/$pid/status"
 }

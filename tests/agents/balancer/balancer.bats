@@ -20,7 +20,7 @@ setup() {
 teardown() {
 	local pid
 	for pid in $(pidof haproxy) $(cat "$BATS_TEST_TMPDIR"/*.pid 2>/dev/null); do
-		kill -KILL "$pid" 2>/dev/null || true
+		kill_and_wait -KILL --pid "$pid" || true
 	done
 	until_true 30 nobody haproxy
 	rm -rf /run/relevo
@@ -72,7 +72,7 @@ serve() { # NAME PORT
 }
 
 unserve() { # NAME
-	kill -KILL "$(cat "$BATS_TEST_TMPDIR/$1.pid")"
+	kill_and_wait -KILL --pid "$(cat "$BATS_TEST_TMPDIR/$1.pid")"
 	rm "$BATS_TEST_TMPDIR/$1.pid"
 }
 
@@ -251,7 +251,10 @@ made() { # FOLDER OWNER MODE
 	sed -i 's#^global#&\n stats socket /run/haproxy/admin.sock mode 660 level admin\n stats socket /run/a/b/c.sock#' $CONFIG
 	printf 'listen more\n bind unix@/var/run/web/web.sock\n' >>$CONFIG
 	OCF_RESKEY_pid=/run/pids/web.pid run --separate-stderr -0 $BALANCER start
-	[ -S /run/haproxy/admin.sock ] && [ -S /run/a/b/c.sock ] && [ -S /run/web/web.sock ] && [ -s /run/pids/web.pid ]
+	[ -S /run/haproxy/admin.sock ]
+	[ -S /run/a/b/c.sock ]
+	[ -S /run/web/web.sock ]
+	[ -s /run/pids/web.pid ]
 	made /run/haproxy haproxy:haproxy 2775
 	made /run/a/b root:root 755
 	made /run/pids root:root 755
@@ -395,7 +398,8 @@ write_sites() { # a folder with the sites, which need the defaults of $CONFIG
 	$BALANCER start
 	until_true 20 curl -fs $URL
 	tr '\0' ' ' <"/proc/$(master)/cmdline" | grep -q -- ' -L somebody'
-	[ ! -e /run/touched ] && [ ! -e /run/haproxy-master.sock ]
+	[ ! -e /run/touched ]
+	[ ! -e /run/haproxy-master.sock ]
 	$BALANCER reload
 	level 0 0
 	$BALANCER stop
@@ -601,7 +605,7 @@ listens_on() { # BIND LINES...: instead of that of write_config
 	sed -i "s#^global#&\n chroot $root\n log /dev/log local0#" $CONFIG
 	strace -qq -o /dev/null -e trace=mount -e inject=mount:delay_exit=60000000 $BALANCER start 3>&- &
 	until_true 30 grep -q "$root" /proc/self/mountinfo
-	kill -KILL "$(pidof balancer)" $! # without its tracer nothing holds it
+	kill_and_wait -KILL --pid "$(pidof balancer)" $! # without its tracer nothing holds it
 	$BALANCER stop
 	run ! grep "$root" /proc/self/mountinfo
 	$BALANCER start
@@ -865,17 +869,17 @@ is_reloading() {
 	serve_both
 	$BALANCER start
 	for who in master worker; do
-		kill -STOP "$($who)"
+		kill_and_wait -STOP --pid "$($who)"
 		begin=$SECONDS
 		META_timeout=4000 level 0 1
 		reason_has "does not answer on its socket in time"
 		((SECONDS - begin < 20))
 		kill -CONT "$(master)" "$($who)" 2>/dev/null || true
-		pkill -CONT -P "$(master)" || true
+		kill_and_wait -CONT -P "$(master)" || true
 		until_true 20 ends_with 0 0
 	done
 	pids="$(master) $(worker)"
-	kill -STOP $pids
+	kill_and_wait -STOP --pid $pids
 	OCF_RESKEY_drain=500ms $BALANCER stop
 	for pid in $pids; do
 		ended "$pid"

@@ -171,8 +171,10 @@ for number in range(101, 113):
 @test "mac and clusterip_hash_seed are used, and starts at once do not disturb each other" {
 	export OCF_RESKEY_mac=01:00:5e:7f:00:01 OCF_RESKEY_clusterip_hash_seed=0x1234
 	part 0 '' start 3>&- &
+	local first=$!
 	part 1 '' start 3>&- &
-	wait -n && wait -n
+	wait $!
+	wait $first
 	run -0 part 0 '' monitor
 	run -0 part 1 '' monitor
 	nft list ruleset | grep -q 'jhash ip saddr mod 2 seed 0x1234'

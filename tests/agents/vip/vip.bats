@@ -179,7 +179,7 @@ time.sleep(600)' 3>&- &
 	run -0 "$VIP" stop
 	has 10.77.0.1/24
 	OCF_RESKEY_ip=192.0.2.8 run -0 "$VIP" monitor
-	kill $ring
+	kill_and_wait -TERM --pid $ring
 	ip addr del 10.77.0.1/24 dev eth0
 	run -0 "$VIP" stop
 	[ -z "$(ls /run/relevo)" ] || fail "left: $(ls /run/relevo)"
@@ -825,7 +825,7 @@ fill_run() { # so that no state can be written
 	run -0 "$VIP" monitor
 	run -0 "$VIP" stop
 	run ! grep -qw 10.97.0.50/24 <(nsenter -t $tenant -n ip -br addr)
-	kill $tenant
+	kill_and_wait -TERM --pid $tenant
 	run -0 "$VIP" stop
 	run -7 "$VIP" monitor
 	run --separate-stderr -1 "$VIP" start
