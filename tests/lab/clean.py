@@ -11,7 +11,7 @@ import xml.etree.ElementTree as ElementTree
 from typing import Any
 
 import cluster
-import online
+import waits
 from lab import Lab, LabError
 
 REST_SECONDS = 120
@@ -39,18 +39,8 @@ def _said(lab: Lab, node: str, *command: str, **options: str) -> str:
 
 
 def _missing(lab: Lab) -> list[str]:
-    """Each node is asked: for a token's time the others take one for online whose power was cut."""
     nodes = lab.config["nodes"]
-    return lab.missing(len(nodes)) or [
-        words for node in nodes for words in online.missing(online.ask(lab, node), nodes, len(nodes), node)]
-
-
-def _is_fenced(lab: Lab, asked: str, off: list[str]) -> bool:
-    """Whether the cluster has finished fencing the nodes that are off."""
-    status = ElementTree.fromstring(_said(lab, asked, "crm_mon", "-1", "--output-as=xml"))
-    fenced = {node.get("name") for node in status.findall("nodes/node")
-              if node.get("online") == "false" and node.get("unclean") == "false"}
-    return fenced >= set(off) and _is_idle(lab, asked)
+    return lab.missing(len(nodes)) or waits.missing_online(lab, nodes) or waits.missing_idle(lab, nodes[0])
 
 
 def _may_start(lab: Lab, off: list[str]) -> list[str]:
@@ -61,10 +51,7 @@ def _may_start(lab: Lab, off: list[str]) -> list[str]:
     lacking = len(nodes) // 2 + 1 - len(running)
     if lacking > 0:
         return off[:lacking]
-    with contextlib.suppress(NotClean):  # Pacemaker is still starting
-        if _is_fenced(lab, running[0], off):
-            return off
-    return []
+    return [] if any(waits.missing_fenced(lab, node) for node in off) else off
 
 
 def _power(lab: Lab) -> None:
@@ -78,21 +65,15 @@ def _power(lab: Lab) -> None:
     while True:
         waited = time.monotonic() - began
         missing = off = [node for node in nodes if not lab.is_on(node)]
-        with contextlib.suppress(LabError):  # a node was fenced while it was asked
+        with contextlib.suppress(LabError, waits.NoAnswer):  # a node is starting, or was just fenced
             if off:
                 for node in off if waited > FENCE_SECONDS else _may_start(lab, off):
                     lab.on(node)
-            elif not (missing := _missing(lab)) and _is_idle(lab, nodes[0]):
+            elif not (missing := _missing(lab)):
                 return
         if waited > REST_SECONDS:
             raise NotClean(f"not all nodes are online: {'; '.join(missing)}")
         time.sleep(0.3)
-
-
-def _is_idle(lab: Lab, node: str) -> bool:
-    """Without a controller beside it crmadmin (2.1.5) asks for ever, and takes a CPU for that."""
-    done = lab.run(node, ["timeout", "10", "is_idle"], stderr=subprocess.DEVNULL)
-    return done.returncode == 0
 
 
 def seed(config: dict[str, Any]) -> str:
@@ -121,15 +102,14 @@ def active(text: str) -> list[str]:
 
 def _await_rest(lab: Lab, node: str) -> None:
     """What was taken out of the configuration is stopped by the cluster."""
-    end = time.monotonic() + REST_SECONDS
-    while True:
-        idle = _is_idle(lab, node)
-        left = active(_said(lab, node, "crm_mon", "-1", "--inactive", "--output-as=xml"))
-        if idle and not left:
-            return
-        if time.monotonic() > end:
-            raise NotClean(f"the cluster does not come to rest: {', '.join(left) or 'busy'}")
-        time.sleep(0.3)
+    def look() -> list[str]:
+        return waits.missing_idle(lab, node) or active(
+            _said(lab, node, "crm_mon", "-1", "--inactive", "--output-as=xml"))
+
+    try:
+        waits.wait(lab, "the cluster is not at rest", look, REST_SECONDS)
+    except LabError as error:
+        raise NotClean(str(error)) from None
 
 
 def _configure(lab: Lab, node: str) -> None:
@@ -154,7 +134,7 @@ def remains(text: str) -> list[str]:
     return sorted(name for name in names - {"sh", "ps", "ls"} if not name.startswith(DAEMONS))
 
 
-def _clean_once(lab: Lab) -> None:
+def clean(lab: Lab) -> None:
     first = lab.config["nodes"][0]
     _power(lab)
     _configure(lab, first)
@@ -169,13 +149,3 @@ def _clean_once(lab: Lab) -> None:
         if left:
             raise NotClean(f"there is still something on {node}: {', '.join(left)}")
     (lab.path / "power.log").write_text("")
-
-
-def clean(lab: Lab) -> None:
-    """On a busy machine a node may miss a token and be fenced at any time. Then all is done again."""
-    try:
-        _clean_once(lab)
-    except (LabError, NotClean):
-        if all(map(lab.is_on, lab.config["nodes"])):
-            raise
-        _clean_once(lab)

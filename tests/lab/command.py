@@ -11,6 +11,7 @@ import clean
 import once
 import once_uml
 import once_xen
+import waits
 from environment import CLEAN
 from lab import TOOLS, Lab, LabError, need_installed
 
@@ -92,6 +93,47 @@ def wait_online(options):
     print(f"online after {running(options).wait_online():.2f} s")
 
 
+def with_pacemaker(options: argparse.Namespace) -> Lab:
+    lab = running(options)
+    if lab.config["haresources"]:
+        raise LabError(f"{options.verb} needs Pacemaker, but this lab runs Heartbeat", USAGE)
+    return lab
+
+
+def seconds(options: argparse.Namespace, default: float) -> float:
+    return default if options.timeout is None else options.timeout
+
+
+def wait_fenced(options: argparse.Namespace, node: str) -> None:
+    lab = with_pacemaker(options)
+    waits.wait(lab, "not fenced", lambda: waits.missing_fenced(lab, node),
+               seconds(options, waits.CLUSTER_SECONDS))
+
+
+def wait_idle(options: argparse.Namespace, node: str = "") -> None:
+    lab = with_pacemaker(options)
+    waits.wait(lab, "not idle", lambda: waits.missing_idle(lab, node),
+               seconds(options, waits.CLUSTER_SECONDS))
+
+
+def wait_gone(options: argparse.Namespace, kind: str, name: str, node: str = "") -> None:
+    limit = seconds(options, waits.GONE_SECONDS)
+    if kind == "resource" and not node:
+        lab = with_pacemaker(options)
+        waits.wait(lab, "not gone", lambda: waits.missing_resource_gone(lab, name), limit)
+    elif kind == "vm" and node:
+        lab = running(options)
+        waits.wait(lab, "not gone", lambda: waits.missing_vm_gone(lab, name, node), limit)
+    else:
+        complain(f"usage: lab [options] {VERBS['wait-gone'][3]}", USAGE)
+
+
+def wait_usable(options: argparse.Namespace, *nodes: str) -> None:
+    lab = running(options)
+    waits.wait_usable(lab, nodes or lab.config["nodes"],
+                      seconds(options, waits.USABLE_SECONDS[lab.config["kind"]]))
+
+
 def status(options):
     lab = running(options)
     for node, state in lab.status().items():
@@ -136,6 +178,14 @@ VERBS = {
               "delay or lose what leaves by a link: delay 5ms loss 1%"),
     "run": (run, 2, None, "run NODE CMD...", "run a command in a node, or in 'client'"),
     "wait-online": (wait_online, 0, 0, "wait-online", "wait until all nodes are online"),
+    "wait-fenced": (wait_fenced, 1, 1, "wait-fenced NODE",
+                    "wait until it is off and Pacemaker has finished fencing it: then `on` is safe"),
+    "wait-idle": (wait_idle, 0, 1, "wait-idle [NODE]",
+                  "wait until Pacemaker has nothing to do; NODE is asked"),
+    "wait-gone": (wait_gone, 2, 3, "wait-gone resource NAME | vm NAME NODE",
+                  "wait until the name is nowhere in the CIB, or libvirt has removed the VM"),
+    "wait-usable": (wait_usable, 0, None, "wait-usable [NODE...]",
+                    "wait until the nodes are online and idle; fail at once if one is off"),
     "reset": (reset, 0, 0, "reset", "make it as clean as a fresh one, but quicker"),
     "status": (status, 0, 0, "status", "list the nodes, their power and addresses"),
     "once": (run_once, 1, None, "once [--overlay DIR] CMD...",
@@ -192,6 +242,9 @@ def build_parser():
                         help="uml, booted: a node's memory (default: 512)")
     parser.add_argument("--stage", metavar="DIR",
                         help="where this build is installed (default: build/stage)")
+    parser.add_argument("--timeout", type=float, metavar="SECONDS",
+                        help=f"for wait-fenced and wait-idle (default: {waits.CLUSTER_SECONDS}), "
+                             f"wait-gone ({waits.GONE_SECONDS}) and wait-usable")
     parser.add_argument("verb", nargs="?", help=argparse.SUPPRESS)
     parser.add_argument("words", nargs=argparse.REMAINDER, help=argparse.SUPPRESS)
     return parser
