@@ -8,6 +8,7 @@
 # balancer.
 load ../support/node.bash
 
+LAB_SECONDS=90
 VIP=10.79.0.50
 RESOURCE=${RESOURCE-vip::$VIP/24/br0}
 BALANCER=balancer::/run/lab/haproxy.cfg
@@ -39,10 +40,6 @@ teardown() {
 	for watcher in ${WATCHERS-}; do
 		kill "$watcher" 2>/dev/null || true
 	done
-}
-
-lab() {
-	timeout 90 "$CODE/lab" --state "$STATE" "$@"
 }
 
 # Prints on how many links of a node the address is; nothing if the node doesn't say.

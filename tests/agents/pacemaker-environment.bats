@@ -10,10 +10,6 @@ load ../support/pacemaker.bash
 RECORDER=/usr/lib/ocf/resource.d/pacemaker/Dummy # is covered by the recording agent
 COMPARED='^(OCF_|HA_LOGFILE=|PCMK_service=)'     # agents read no others of Pacemaker's variables
 
-lab() {
-	timeout 150 "$TESTS/lab/lab" --state "$STATE" "$@"
-}
-
 write_recorder() {
 	cat <<-'SH'
 		#!/bin/bash
@@ -61,7 +57,7 @@ was_called() { # RESOURCE.NODE.ACTION
 
 settle_after() { # RESOURCE.NODE.ACTION
 	until_true 60 was_called "$1"
-	until_true 60 lab run c is_idle
+	lab wait-idle c
 }
 
 setup_file() {

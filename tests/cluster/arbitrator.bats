@@ -6,7 +6,7 @@
 # who has quorum when a node is cut off.
 load ../support/node.bash
 
-LAB=$TESTS/lab/lab
+LAB_SECONDS=60
 NETWORK=10.114.30
 
 setup_file() {
@@ -23,10 +23,6 @@ setup_file() {
 
 teardown_file() {
 	lab down
-}
-
-lab() {
-	timeout 60 "$LAB" --state "$STATE" "$@"
 }
 
 # Whether a node sees as many, and has quorum with them: sees NODE COUNT Yes|No

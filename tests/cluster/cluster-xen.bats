@@ -8,7 +8,7 @@ load ../support/node.bash
 load ../support/xen.bash
 load ../support/counting.bash
 
-LAB=$TESTS/lab
+LAB_SECONDS=300
 XEN_HOSTS=(x1 x2)
 
 setup_file() {
@@ -23,10 +23,6 @@ setup_file() {
 
 teardown_file() {
 	lab down
-}
-
-lab() {
-	timeout 300 "$LAB/lab" --state "$STATE" "$@"
 }
 
 # As steps(), with what the cluster and the parameters say of a migration to the other host, and more.

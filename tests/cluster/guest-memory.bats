@@ -28,10 +28,6 @@ teardown_file() {
 	end_lab
 }
 
-lab() {
-	timeout 150 "$LAB/lab" --state "$STATE" "$@"
-}
-
 write_guests() {
 	local guest
 	for guest in "${GUESTS[@]}"; do

@@ -7,6 +7,7 @@
 load ../support/node.bash
 
 LAB=$TESTS/lab/lab
+LAB_SECONDS=60
 NETWORK=10.125.0
 NOWHERE=02:00:00:00:00:fe # no node's
 
@@ -31,10 +32,6 @@ setup_file() {
 
 teardown_file() {
 	lab down
-}
-
-lab() {
-	timeout 60 "$LAB" --state "$STATE" "$@"
 }
 
 # What a node's corosync sees, and whether it has quorum with that: sees NODE NODES VOTES Yes|No

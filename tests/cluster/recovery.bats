@@ -89,7 +89,7 @@ is_back() { # NODE
 	until_true 60 is_back "$there"
 	shown "No space left on device"
 	lab run "$here" rm /run/relevo/full
-	settled
+	lab wait-idle
 	is_back "$there"
 }
 
@@ -99,7 +99,7 @@ is_back() { # NODE
 	kill_daemon b
 	kill -KILL "$pid"
 	until_true 120 shown "systemctl start libvirtd"
-	settled
+	lab wait-idle
 	run ! pids g1
 	start_daemon a
 	start_daemon b

@@ -142,7 +142,7 @@ setup() {
 	askers=()
 	until_true 60 load_is_known a
 	until_true 60 load_is_known b
-	settled
+	lab wait-idle
 	here=$(place g1)
 	there=$(other "$here")
 	all_on "$here"
@@ -173,7 +173,7 @@ start_pacemaker() { # NODE
 
 # What each way to drain $here has led to: the same guests there, and none of them failed.
 drained() {
-	settled
+	lab wait-idle
 	none_lost "$here"
 	[ "$(most_at_once)" = $AT_ONCE ] || fail "$(most_at_once) at once"
 	same_boots
@@ -188,7 +188,7 @@ drained() {
 	until_true 120 all_on "$there"
 	drained
 	lab run c crm node online "$here"
-	settled
+	lab wait-idle
 	all_on "$there"
 }
 
@@ -200,6 +200,6 @@ drained() {
 	drained
 	start_pacemaker "$here"
 	lab wait-online
-	settled
+	lab wait-idle
 	all_on "$there"
 }

@@ -34,10 +34,6 @@ teardown_file() {
 	lab down
 }
 
-lab() {
-	timeout 150 "$LAB/lab" --state "$STATE" "$@"
-}
-
 # What the page has the reader write, on each of the three.
 write_files() {
 	local kind node

@@ -5,16 +5,14 @@
 # votes: what corosync's own settings say of a ring that falls apart in halves.
 load ../support/node.bash
 
+LAB_SECONDS=60
+
 setup_file() {
 	begin_lab --name votes --network 10.129.0 --nodes a,b --plain a,b
 }
 
 teardown_file() {
 	lab down
-}
-
-lab() {
-	timeout 60 "$TESTS/lab/lab" --state "$STATE" "$@"
 }
 
 votes() {

@@ -7,7 +7,7 @@
 load ../support/node.bash
 load ../support/bare.bash
 
-LAB=$TESTS/lab/lab
+LAB_SECONDS=400
 NETWORK=10.129.8
 TOKEN=5000
 
@@ -30,10 +30,6 @@ teardown() {
 	echo "${output-}"
 	tail -n 8 "$STATE"/log/[ab]/{console,sbd} || true
 	grep -ah sbd "$STATE"/log/[ab]/messages | tail -n 30
-}
-
-lab() {
-	timeout 400 "$LAB" --state "$STATE" "$@"
 }
 
 # /dev/nbd0 is the disk of both, /run/own its own.

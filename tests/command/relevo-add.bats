@@ -7,7 +7,7 @@
 load ../support/node.bash
 load ../support/cut.bash
 
-LAB=$TESTS/lab/lab
+LAB_SECONDS=300
 NETWORK=10.153.0
 IMAGE=$TESTS/../build/guest/cloud.qcow2
 
@@ -30,10 +30,6 @@ setup_file() {
 
 teardown_file() {
 	lab down
-}
-
-lab() {
-	timeout 300 "$LAB" --state "$STATE" "$@"
 }
 
 # The words for a guest, for a shell in node a.

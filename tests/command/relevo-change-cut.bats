@@ -27,5 +27,5 @@ load ../support/cut.bash
 @test "... and the guest goes without a trace" {
 	until_whole 1 remove g5 --yes --timeout=60s
 	[ -z "$(volumes a)$(volumes b)" ]
-	until_true 20 is_forgotten g5
+	lab wait-gone resource g5
 }

@@ -66,7 +66,7 @@ has_no_old_data() {
 	relevo change g5 vdb=-
 	[ "$(volumes a) $(volumes b)" = "vg g5 vg g5.md vg g5 vg g5.md" ]
 	[ "$(lab run a virsh domblklist g5 | grep -c drbd)" = 1 ]
-	until_true 20 is_forgotten vdb
+	lab wait-gone resource vdb
 	same_boot
 }
 
@@ -84,7 +84,7 @@ has_no_old_data() {
 @test "a guest is removed without a trace, though the first call was killed" {
 	cut_off g5.going remove g5
 	relevo remove g5
-	until_true 20 is_forgotten g5
+	lab wait-gone resource g5
 	for node in a b; do
 		run lab run $node sh -c "lvs --noheadings; ls /etc/drbd.d /etc/relevo /run/relevo /run/lock \
 			/var/lib/libvirt/images /var/log/libvirt/qemu; cibadmin --query; cat /proc/drbd; virsh list --all"

@@ -5,7 +5,6 @@
 # ends as was foretold, and what is shown while half the cluster is gone, and while pacemaker hangs.
 load ../support/node.bash
 
-LAB=$TESTS/lab/lab
 ADDRESS=10.122.0.50
 
 setup_file() {
@@ -35,10 +34,6 @@ setup_file() {
 
 teardown_file() {
 	lab down
-}
-
-lab() {
-	timeout 150 "$LAB" --state "$STATE" "$@"
 }
 
 # Where a service runs by what NODE says, as Python has a list.
@@ -80,6 +75,7 @@ row() { # WORDS AS grep -E HAS THEM
 		"$BATS_TEST_TMPDIR/metrics"
 	run -1 lab run b relevo status
 	row '^Down since .*: .*web [1-9][0-9]* s'
+	lab wait-fenced a
 	lab on a
 	lab wait-online
 	until_true 60 is_on here "['a']" c

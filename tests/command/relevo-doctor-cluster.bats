@@ -5,7 +5,7 @@
 # machine's own.
 load ../support/node.bash
 
-LAB=$TESTS/lab/lab
+LAB_SECONDS=120
 GUEST='<primitive id="g1" class="ocf" provider="relevo" type="domain"><instance_attributes id="g1-i">
 	<nvpair id="g1-config" name="config" value="/run/g1.xml"/>
 	<nvpair id="g1-transport" name="migration_transport" value="tls"/></instance_attributes><meta_attributes id="g1-m">
@@ -21,10 +21,6 @@ setup_file() {
 
 teardown_file() {
 	lab down
-}
-
-lab() {
-	timeout 120 "$LAB" --state "$STATE" "$@"
 }
 
 doctor() { # NODE OPTIONS...

@@ -6,7 +6,6 @@
 # is where it was, and nothing of the drill is left in the configuration.
 load ../support/node.bash
 
-LAB=$TESTS/lab
 ADDRESS=$NETWORK.50
 FOLDER=/var/log/drills
 
@@ -28,7 +27,7 @@ setup_file() {
 		location not-on-c /^(site|job)$/ resource-discovery=never -inf: c
 	END
 	lab run a crm configure load update /run/lab/cluster.crm
-	settled
+	lab wait-idle
 	lab run a cibadmin --query --scope configuration >"$STATE/configuration.xml"
 }
 
@@ -36,18 +35,8 @@ teardown_file() {
 	end_lab
 }
 
-lab() {
-	timeout 150 "$LAB/lab" --state "$STATE" "$@"
-}
-
 drill() { # WORDS: on c, which runs none of the services
 	lab run c relevo drill "$@" --folder=$FOLDER
-}
-
-settled() {
-	until_true 60 lab run a is_idle
-	sleep 0.3
-	until_true 60 lab run a is_idle
 }
 
 place() { # RESOURCE
@@ -83,7 +72,7 @@ teardown() {
 
 setup() {
 	until_true 60 all_home
-	settled
+	lab wait-idle
 }
 
 # The value of an expression about the newest report, as `r`.
@@ -95,7 +84,7 @@ report() { # WHAT-NAME EXPRESSION
 # Begins a drill in the background, and waits until its address is on b. There web takes some seconds.
 begin_drill() { # WORDS
 	lab run b crm_resource --resource web --set-parameter op_sleep --parameter-value 3
-	settled
+	lab wait-idle
 	drill "$@" --yes >"$BATS_TEST_TMPDIR/said" 2>&1 3>&- &
 	drill=$!
 	until_true 30 is_on address b
@@ -103,7 +92,7 @@ begin_drill() { # WORDS
 
 stickiness() { # RESOURCE SCORE
 	lab run a crm_resource --resource "$1" --meta --set-parameter resource-stickiness --parameter-value "$2"
-	settled
+	lab wait-idle
 }
 
 refuses() { # WHAT IT SAYS, WORDS OF THE CALL
@@ -192,7 +181,7 @@ refuses() { # WHAT IT SAYS, WORDS OF THE CALL
 	lab run a crm_attribute --node b --name standby --update on
 	refuses "node 'b' is on standby" move web --yes
 	lab run a crm_attribute --node b --name standby --delete
-	settled
+	lab wait-idle
 	lab run a crm_resource --fail --resource job --node a
 	until_true 30 failed
 	refuses "job_asyncmon_0 on 'a' returned" move web --yes
@@ -219,7 +208,7 @@ failed() {
 @test "a node's power is cut: its services run elsewhere, and come back with it" {
 	local said=$BATS_TEST_TMPDIR/said
 	lab run c crm_resource --resource fencing --set-parameter pcmk_reboot_action --parameter-value off
-	settled
+	lab wait-idle
 	drill cut a --yes --really >"$said" 2>&1 3>&- &
 	drill=$!
 	until_true 60 grep -q "The failback begins" "$said" || fail "$(<"$said")"
@@ -242,7 +231,7 @@ failed() {
 	done
 	lab run a crm --force configure primitive slow ocf:heartbeat:Xen meta resource-stickiness=100
 	lab run client ip address add "$NETWORK.60/24" dev br0
-	settled
+	lab wait-idle
 	drill move slow --yes --address="$NETWORK.60" >"$said" 2>&1 3>&- &
 	drill=$!
 	until_true 30 grep -q "Then everything" "$said"
@@ -262,6 +251,7 @@ failed() {
 	lab kill c
 	wait $drill || true
 	until_true 60 all_home
+	lab wait-fenced c
 	lab on c
 	lab wait-online
 	run -0 lab run b crm_mon -1
@@ -288,7 +278,7 @@ no_move() { # WHAT IT SAYS, WORDS OF THE CALL
 	run -0 move web b --yes
 	[[ $output == *"address stops on a and starts on b"*"site runs on b." ]] || fail "$output"
 	no_trace
-	settled
+	lab wait-idle
 	is_on job b && is_on web b
 	run -0 move job b
 	[ "$output" = "job is there already." ]
@@ -364,7 +354,7 @@ assert [one['home'] for one in json.load(sys.stdin)['services']] == ['a', 'a']"
 @test "Ctrl-C does not call back a move, and status says that a service is starting" {
 	local mover
 	lab run b crm_resource --resource web --set-parameter op_sleep --parameter-value 3
-	settled
+	lab wait-idle
 	move site b --yes >"$BATS_TEST_TMPDIR/said" 2>&1 3>&- &
 	mover=$!
 	until_true 30 is_on address b
@@ -388,7 +378,7 @@ drain() { # WORDS
 	run -0 drain a --yes
 	[[ $output == *"job live-migrates from a to b"*"clients of site wait for about "*"a is drained after "*"relevo drain a --end"* ]] || fail "$output"
 	is_on address b && is_on web b && is_on job b
-	settled
+	lab wait-idle
 	is_on job b
 	refuses "'a' is drained (relevo drain --end" site b --yes
 	no_move "'a' is drained (relevo drain NODE --end" --home --yes
@@ -424,7 +414,7 @@ class Guest(socketserver.StreamRequestHandler):
         self.rfile.read()
 socketserver.ThreadingTCPServer((\"\", 7007), Guest).serve_forever()" >/dev/null 2>&1 </dev/null &'
 	done
-	settled
+	lab wait-idle
 	is_on front a
 	lab run client timeout "$1" bash -c "exec 5<>/dev/tcp/$NETWORK.51/7007 && read -r <&5" 3>&- &
 	visit=$!
@@ -435,7 +425,7 @@ end_visits() {
 	lab run a crm --force configure delete front-home front
 	lab run a pkill -f socketserver || true
 	lab run b pkill -f socketserver || true
-	settled
+	lab wait-idle
 }
 
 # bats test_tags=night
@@ -459,7 +449,7 @@ end_visits() {
 	until_true 60 is_on job a
 	until_true 60 is_on web a
 	lab run c crm_attribute --node b --name standby --delete
-	settled
+	lab wait-idle
 	until_true 60 is_on job b
 	run -0 drain a --end
 	all_home
@@ -469,7 +459,7 @@ end_visits() {
 @test "Ctrl-C while a host is emptied: the same command goes on" {
 	local code=0
 	lab run b crm_resource --resource web --set-parameter op_sleep --parameter-value 3
-	settled
+	lab wait-idle
 	drain a --yes >"$BATS_TEST_TMPDIR/said" 2>&1 3>&- &
 	drain=$!
 	until_true 30 is_on address b

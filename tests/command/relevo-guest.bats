@@ -33,10 +33,6 @@ teardown_file() {
 	lab down
 }
 
-lab() {
-	timeout 150 "$LAB/lab" --state "$STATE" "$@"
-}
-
 write_guest() {
 	PYTHONPATH=$LAB python3 -B - "$NETWORK" "$FOLDER/g5.raw" "$(realpath "$LAB/../../build/guest")" <<-'END' |
 		import sys
@@ -191,7 +187,7 @@ writes_in_order() { # FIRST LAST
 @test "a guest is removed without a trace, and its part of a constraint" {
 	relevo remove g5
 	[ -z "$(ls "$FOLDER")" ]
-	until_true 20 is_forgotten g5
+	lab wait-gone resource g5
 	for node in a b; do
 		run lab run $node sh -c 'ls /etc/relevo /run/relevo /run/lock /var/log/libvirt/qemu; cibadmin --query; virsh list --all'
 		[[ ! $output =~ g5 ]] || fail "$node: $output"

@@ -8,6 +8,7 @@
 load ../support/node.bash
 
 LAB=$TESTS/lab/lab
+LAB_SECONDS=300
 NETWORK=10.155.0
 LOG=/var/log/relevo-upgrade.log
 
@@ -73,20 +74,12 @@ lay() { # NAME FOLDER TEXT: a program of the nodes' own
 	chmod 755 "$stage/usr/$2/$1"
 }
 
-lab() {
-	timeout 300 "$LAB" --state "$STATE" "$@"
-}
-
 place() { # RESOURCE
 	lab run c crm_resource --quiet --locate --resource "$1"
 }
 
 all_home() {
 	[ "$(place address) $(place web) $(place job)" = "a a b" ]
-}
-
-settled() {
-	until_true 60 lab run a is_idle
 }
 
 ended() { # NODE: its pacemaker is
@@ -125,7 +118,7 @@ setup() {
 	switch=$!
 	lab wait-online
 	until_true 60 all_home
-	settled
+	lab wait-idle
 }
 
 teardown() {
@@ -475,6 +468,6 @@ refuses() { # WORDS, WORDS OF THE CALL
 	[ "$status" = 1 ] || fail "$output"
 	run -0 lab run a corosync-quorumtool -s
 	[[ $output == *"Expected votes:   1"*"Quorate:"*"Yes"* || $output == *"Quorate:"*"Yes"* ]] || fail "$output"
-	settled
+	lab wait-idle
 	[ "$(lab run a crm_resource --quiet --locate --resource address)" = a ]
 }

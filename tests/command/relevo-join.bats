@@ -7,7 +7,7 @@
 load ../support/node.bash
 load ../support/bare.bash
 
-LAB=$TESTS/lab/lab
+LAB_SECONDS=400
 NETWORK=10.154.0
 
 setup_file() {
@@ -21,10 +21,6 @@ setup_file() {
 
 teardown_file() {
 	lab down
-}
-
-lab() {
-	timeout 400 "$LAB" --state "$STATE" "$@"
 }
 
 make_host() { # NODE: it has two networks
@@ -324,8 +320,7 @@ is_fenced() { # NODE: by its outlet, and by no other one
 	lab run a stonith_admin --fence "$1"
 	[ "$(cat "$STATE/switched")" = "off $1" ] || fail "$(cat "$STATE/switched")"
 	lab status | grep -q "^$1 off "
-	# The cluster may fence it once more when it misses it.
-	until_true 60 lab run a sh -c "! corosync-quorumtool -l | grep -qw $1 && is_idle && crm_mon -1 | grep -q 'OFFLINE: . $1 '"
+	lab wait-fenced "$1"
 }
 
 # bats test_tags=night

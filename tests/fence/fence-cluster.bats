@@ -39,10 +39,6 @@ duel() {
 	timeout 500 "$SOAK/fence" --state "$STATE" "$@"
 }
 
-lab() {
-	timeout 150 "$LAB/lab" --state "$STATE" "$@"
-}
-
 port() { # NODE
 	[ "$1" = a ] && echo 9001 || echo 9002
 }

@@ -4,10 +4,6 @@
 # fence-peer-ring: what the handler's helper says of the quorum in a real ring, whose token takes its time.
 load ../support/node.bash
 
-lab() {
-	timeout 150 "$TESTS/lab/lab" --state "$STATE" "$@"
-}
-
 # A mirror that is stopped everywhere; a has lost its power, and is fenced.
 setup_file() {
 	export STATE=$BATS_FILE_TMPDIR/state

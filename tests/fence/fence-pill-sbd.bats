@@ -8,6 +8,7 @@
 load ../support/node.bash
 
 LAB=$TESTS/lab/lab
+LAB_SECONDS=300
 FENCE=/usr/sbin/fence_pill
 DISKS=/dev/nbd0,/dev/nbd1,/dev/nbd2
 EACH=(-d /dev/nbd0 -d /dev/nbd1 -d /dev/nbd2)
@@ -27,10 +28,6 @@ setup_file() {
 
 teardown_file() {
 	lab down
-}
-
-lab() {
-	timeout 300 "$LAB" --state "$STATE" "$@"
 }
 
 # Serves the disks from the client.

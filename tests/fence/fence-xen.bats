@@ -8,7 +8,7 @@ load ../support/node.bash
 load ../support/xen.bash
 load ../support/counting.bash
 
-LAB=$TESTS/lab
+LAB_SECONDS=300
 XEN_HOSTS=(x1 x2)
 PAUSE=0.2
 
@@ -23,10 +23,6 @@ setup_file() {
 
 teardown_file() {
 	lab down
-}
-
-lab() {
-	timeout 300 "$LAB/lab" --state "$STATE" "$@"
 }
 
 # In a host.
@@ -211,6 +207,7 @@ stays_away_until_fenced() { # HOST
 	stays_away_until_fenced "$here"
 	until_true 120 has_numbers "$there" served 5
 	[ "$(boots)" = 2 ]
+	lab wait-fenced "$here"
 	lab on "$here"
 	lab wait-online
 	before=$(numbers "$here" served | wc -l)

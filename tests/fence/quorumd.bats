@@ -5,13 +5,9 @@
 # nothing, so the tests count how often it is lost. watchdog-qnetd has the same with sbd.
 load ../support/node.bash
 
-LAB=$TESTS/lab/lab
+LAB_SECONDS=90
 NETWORK=10.125.1
 MARK=/var/lib/corosync/relevo-last-node
-
-lab() {
-	timeout 90 "$LAB" --state "$STATE" "$@"
-}
 
 # corosync-qdevice is restarted, as its unit has it.
 start_ring() { # NODE

@@ -7,7 +7,6 @@
 load ../support/node.bash
 load ../support/guests.bash
 
-LAB=$TESTS/lab
 NETWORK=10.94.0
 HOSTS="a b c"
 GUEST=5c1f3e9a-6a4b-4f0e-9a52-0d5d8c1a7b11
@@ -32,10 +31,6 @@ setup_file() {
 
 teardown_file() {
 	lab down
-}
-
-lab() {
-	timeout 150 "$LAB/lab" --state "$STATE" "$@"
 }
 
 write_files() { # HOST
@@ -86,14 +81,9 @@ virsh_on() { # HOST ARGUMENTS
 	lab run "$1" virsh -c qemu:///system "${@:2}"
 }
 
-has_no_transient_guest() { # HOST
-	local names
-	names=$(virsh_on "$1" list --all --transient --name) && [ -z "$names" ]
-}
-
 # Starts the guest, transient, on one host. libvirt refuses while it still removes the previous one.
 create() { # HOST [FILE]
-	until_true 20 has_no_transient_guest "$1"
+	lab wait-gone vm guest "$1"
 	virsh_on $1 create /run/lab/${2-idle}.xml >/dev/null
 	for host in $HOSTS; do
 		until_true 20 knows $host "$1"
@@ -299,11 +289,6 @@ sees_a() { # STATE
 	shows c "[h['state'] for h in s['hosts'] if h['name'] == 'a'] == ['$1']"
 }
 
-# How often the test or the fencer has switched the host off.
-power_cuts() { # HOST
-	grep -c "off $1" "$STATE/power.log" || true
-}
-
 fenced() { # HOST TIMES
 	[ "$(power_cuts "$1")" -ge "$2" ]
 }
@@ -315,10 +300,9 @@ fenced() { # HOST TIMES
 	vip start
 	until_true 20 lab run a grep -qx sent=2 /run/relevo/vip-web+announced
 	lab run client timeout 100 tcpdump -lni br0 arp host $NETWORK.50 >"$BATS_TEST_TMPDIR/heard" 2>/dev/null 3>&- &
-	cuts=$(power_cuts b)
 	lab kill b
 	until_true 60 shows a "sum(h['state'] == 'member' for h in s['hosts']) == 2"
-	until_true 60 fenced b $((cuts + 2)) # or the fencer switches it off again
+	lab wait-fenced b
 	run ! grep -q 'is-at' "$BATS_TEST_TMPDIR/heard"
 	lab on b
 	until_true 60 grep -q "Reply $NETWORK.50 is-at" "$BATS_TEST_TMPDIR/heard"
@@ -435,6 +419,7 @@ fenced() { # HOST TIMES
 	grep -a '{"fencing"' "$STATE/log/c/messages" | tail -n 1 | grep -qF "b: fenced"
 	fenced b $((cuts + 2))
 	fence a -2 action=status
+	lab wait-fenced b
 	lab on b
 	lab wait-online
 	# It is back, and may get what nobody sees: that it was fenced proves nothing any more.
@@ -482,6 +467,7 @@ is_past() { # SECONDS
 	write_history $EPOCHSECONDS
 	fence c action=off
 	end_in_node c ringd
+	lab wait-fenced b
 	lab on b
 	lab wait-online
 	start_ringd b

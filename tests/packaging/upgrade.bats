@@ -74,7 +74,7 @@ state() {
 }
 
 @test "each host in turn gets this release, and the older one again, and nothing else changes" {
-	settled
+	lab wait-idle
 	before=$(state)
 	for release in new old new; do
 		for node in c b a; do

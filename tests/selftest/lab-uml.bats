@@ -43,20 +43,9 @@ trip() { # FROM ADDRESS
 }
 
 # Cuts a node's power and waits until the cluster has fenced it, or that would come later.
-power_cut() { # NODE, but c, which is asked when the cluster has come to rest
-	local before
-	before=$(times_off "$1")
+power_cut() { # NODE
 	lab kill "$1"
-	until_true 60 was_off "$1" $((before + 2))
-	lab run c crm_resource --wait --timeout 100 # some fencings are asked for twice
-}
-
-times_off() { # NODE
-	grep -c " off $1 OK " "$STATE/power.log" || true
-}
-
-was_off() { # NODE TIMES
-	[ "$(times_off "$1")" -ge "$2" ]
+	lab wait-fenced "$1"
 }
 
 # The processes on this machine that belong to the lab.

@@ -5,6 +5,7 @@
 # lab-xen: hosts with a real Xen do what those of namespaces do, and have guests of their own kind.
 load ../support/node.bash
 
+LAB_SECONDS=240
 NETWORK=10.97.0
 PAUSE=0.5 # a look into such a node costs more than others
 
@@ -19,10 +20,6 @@ teardown_file() {
 
 teardown() {
 	[ -z "${SECOND-}" ] || STATE=$SECOND lab down
-}
-
-lab() {
-	timeout 240 "$TESTS/lab/lab" --state "$STATE" "$@"
 }
 
 answers() { # FROM ADDRESS

@@ -4,6 +4,7 @@
 # have all that differs from the page.
 load "${BASH_SOURCE[0]%/*}/by-hand.bash"
 
+LAB_SECONDS=3600
 PAGE=$TESTS/../docs/two-sites.md
 RELEASE=${RELEASE-13}
 IMAGES=${BOOTED_CACHE:-$TESTS/../build/booted}
@@ -23,10 +24,6 @@ if [ "$RELEASE" = 12 ]; then
 else
 	VOTE=c NODES="a b c"
 fi
-
-lab() {
-	timeout 3600 "$LAB" --state "$STATE" "$@"
-}
 
 typed() {
 	local bmcs="--bmc=a:$NETWORK.21,b:$NETWORK.22"

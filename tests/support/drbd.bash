@@ -4,11 +4,8 @@
 load "${BASH_SOURCE[0]%/*}/node.bash"
 
 LAB=$TESTS/lab/lab
+LAB_SECONDS=600
 PAUSE=0.3 # a look into such a node costs more than others
-
-lab() {
-	timeout 600 "$LAB" --state "$STATE" "$@"
-}
 
 # DRBD's configuration of it: drbd_config [DISK OPTIONS [NET OPTIONS [SECTIONS]]]
 drbd_config() {

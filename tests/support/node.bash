@@ -72,6 +72,20 @@ has_exited() { # PID
 	! grep -qs '^State:.[^Z]' "/proc/$1"/task/*/status
 }
 
+# The lab in STATE. A call is ended after LAB_SECONDS, except the waits that have a limit of their own and
+# then report what is missing.
+lab() {
+	case $1 in
+	wait-fenced | wait-idle | wait-gone | wait-usable) "$TESTS/lab/lab" --state "$STATE" "$@" ;;
+	*) timeout "${LAB_SECONDS-150}" "$TESTS/lab/lab" --state "$STATE" "$@" ;;
+	esac
+}
+
+# How often a test or a fence agent has switched the node off. `lab kill` counts too.
+power_cuts() { # NODE
+	grep -c " off $1 OK " "$STATE/power.log" || true
+}
+
 # A lab of the suite's own, or the one that the runner has up for several.
 begin_lab() { # OPTIONS OF lab up
 	export STATE=${SHARED_LAB:-$BATS_FILE_TMPDIR/state}
@@ -83,10 +97,37 @@ end_lab() {
 	if [ -n "${SHARED_LAB-}" ]; then lab reset; else lab down; fi
 }
 
-# Pacemaker forgets what it did with a resource a moment after that has left the configuration.
-is_forgotten() { # RESOURCE
-	local cib
-	cib=$(lab run a cibadmin --query) && [[ $cib != *"$1"* ]]
+# For the first line of `setup` in a suite whose tests share a lab. It costs nothing while tests pass. After
+# a test has failed and its teardown has run, the lab is checked: `lab wait-usable` for LAB_NODES (default:
+# all), then COMMAND. If the lab is broken, that test prints the reason, and the remaining tests are skipped.
+require_lab() { # [COMMAND...]
+	if [ -e "$BATS_FILE_TMPDIR/broken-lab" ]; then
+		eval 'teardown() { :; }'
+		skip "not run: $(<"$BATS_FILE_TMPDIR/broken-lab")"
+	fi
+	suite_check=("$@")
+	# Only teardown learns the result of a test, and bats has no second hook beside the suite's own.
+	eval "suite_$(declare -f teardown)"
+	eval 'teardown() { teardown_and_check_lab; }'
+}
+
+teardown_and_check_lab() {
+	local code=0 reason
+	suite_teardown || code=$?
+	if [ -z "${BATS_TEST_COMPLETED-}" ] || [ "$code" != 0 ]; then
+		if ! reason=$(check_lab 2>&1); then
+			reason=${reason##*$'\n'}
+			echo "${reason:-the lab is not usable}" | tee "$BATS_FILE_TMPDIR/broken-lab" >&2
+		fi
+	fi
+	return "$code"
+}
+
+# The last line of its output is the reason of a failure.
+check_lab() {
+	# shellcheck disable=SC2086 # a list
+	lab wait-usable ${LAB_NODES-} || return
+	[ ${#suite_check[@]} = 0 ] || until_true 5 "${suite_check[@]}"
 }
 
 # Runs a shell's command here whose ssh and scp lead into the nodes of a lab (LAB, STATE, NETWORK), by

@@ -24,10 +24,6 @@ teardown_file() {
 	end_lab
 }
 
-lab() {
-	timeout 150 "$LAB/lab" --state "$STATE" "$@"
-}
-
 # Its XML is on each node under the same path, /var/log/gN.xml, and tells it there what its host is.
 # Its disk is for both nodes, and nothing locks it; libvirt takes such a file for one that is not
 # shared, so its migration counts as unsafe.
@@ -104,18 +100,6 @@ failures() {
 no_failure() {
 	run failures
 	[ -z "$output" ] || fail "$output"
-}
-
-# The cluster has nothing to do, at two looks: a change may be a moment on its way. (crm_resource
-# --wait looks every two seconds.)
-settled() {
-	until_true 120 idle
-	sleep 0.3
-	until_true 120 idle
-}
-
-idle() {
-	lab run c is_idle
 }
 
 other() { # NODE

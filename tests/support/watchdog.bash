@@ -6,16 +6,13 @@ load "${BASH_SOURCE[0]%/*}/node.bash"
 load "${BASH_SOURCE[0]%/*}/bare.bash"
 
 LAB=$TESTS/lab/lab
+LAB_SECONDS=900
 REPOSITORY=$(realpath "$TESTS/..")
 PAUSE=0.5
 A=kvm-01 B=kvm-02 C=witness
 ADDRESS=$NETWORK.100
 BMCS="--bmc=$A:$NETWORK.21,$B:$NETWORK.22 --bmc-password-file=/etc/bmc"
 SLOW=--timeout=60s
-
-lab() {
-	timeout 900 "$LAB" --state "$STATE" "$@"
-}
 
 on() { # NODE COMMAND...
 	lab run "$1" "$REPOSITORY/tests/lab/systemd-host" "${@:2}"

@@ -6,7 +6,7 @@
 # balancers, and one address with one. The servers are on the third node, a client asks from outside.
 load ../../support/node.bash
 
-LAB=$TESTS/lab/lab
+LAB_SECONDS=120
 ONE=$NETWORK.101
 TWO=$NETWORK.102
 
@@ -21,10 +21,6 @@ setup_file() {
 
 teardown_file() {
 	end_lab
-}
-
-lab() {
-	timeout 120 "$LAB" --state "$STATE" "$@"
 }
 
 write_balancer() {
@@ -267,7 +263,7 @@ interpose() { # NODE SCRIPT
 
 # A node that came back before its fencing would lose its power again.
 bring_back() { # NODE
-	until_true 60 cluster_says c "OFFLINE: \[ $1 \]"
+	lab wait-fenced "$1"
 	lab on "$1"
 	until_true 60 is_whole "$1"
 }

@@ -165,7 +165,7 @@ move() { # GUEST NODE
 
 # All is at rest after a migration, or what became of it: nobody fenced, one copy.
 ends_well() { # GUEST
-	settled
+	lab wait-idle
 	lab run c crm_resource --clear --resource "$1"
 	until_true 90 only_pid "$1"
 	runs_once "$1"
@@ -290,7 +290,7 @@ teardown() {
 	lab run c crm_resource --clear --resource g1
 	meta g2 target-role Stopped
 	until_true 20 lab run c crm_resource --cleanup
-	settled
+	lab wait-idle
 	no_failure
 }
 
@@ -299,7 +299,7 @@ teardown() {
 	[[ $output == "guest $here boot "* ]]
 	meta g1 target-role Stopped
 	until_true 60 is_gone g1
-	settled
+	lab wait-idle
 	meta g1 target-role Started
 	until_true 60 serves g1
 	runs_once g1
@@ -326,7 +326,7 @@ teardown() {
 	[[ $output = *"the cluster runs guest 'g1' (stop it first: crm_resource --resource g1 --meta "* ]]
 	meta g1 target-role Stopped
 	until_true 60 is_gone g1
-	settled
+	lab wait-idle
 	run -0 lab run "$here" relevo restore "$backup" --replace
 	lab run "$here" sh -c "$(tail -n 1 <<<"$output")"
 	until_true 60 serves g1
@@ -366,7 +366,7 @@ teardown() {
 	[ "$(boots g1)" = 1 ]
 	meta g1 target-role Stopped
 	until_true 60 is_gone g1
-	settled
+	lab wait-idle
 	no_failure
 	send_daemon CONT "$here"
 	meta g1 target-role Started
@@ -384,9 +384,10 @@ teardown() {
 	[ "$(boots g1)" = 2 ]
 	[ "$(news power.log " off $here OK" | wc -l)" -ge 2 ] # the cut, and the fencing after it
 	never_twice
+	lab wait-fenced "$here"
 	lab on "$here"
 	lab wait-online
-	settled
+	lab wait-idle
 	only_pid g1
 	no_failure
 }
@@ -421,7 +422,7 @@ teardown() {
 	run -0 ran_twice g2
 	until_true 60 failures
 	meta g2 is-managed true
-	settled
+	lab wait-idle
 	lab run "$there" virsh -q undefine g2
 	until_true 60 only_pid g2
 	runs_once g2 "$(stamps g2)"
@@ -519,7 +520,7 @@ migrating_agent() { # NODE
 	lab run c crm_resource --resource g1 --set-parameter migration_speed --parameter-value 8
 	for round in 1 2; do
 		lab run c crm_resource --cleanup
-		settled
+		lab wait-idle
 		begin_migrations g1
 		move g1 "$there"
 		until_true 60 migrating_agent "$here"

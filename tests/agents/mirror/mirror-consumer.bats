@@ -339,7 +339,7 @@ cluster_is_whole() {
 	says b 'ro:Secondary'
 	lab run a crm_resource --resource top --clear
 	lab kill a
-	until_true 60 grep -q ' off a OK' "$STATE/power.log"
+	lab wait-fenced a
 	lab run b crm_resource --cleanup --resource top
 	until_true 60 not_made
 	says b 'ro:Secondary'

@@ -117,11 +117,6 @@ guest_is() {
 	[ "$status" = "$1" ] || fail "${*:2}: $status, not $1: $stderr"
 }
 
-# The cluster has nothing to do.
-settled() {
-	lab run c is_idle
-}
-
 serves() {
 	[[ $(lab run client curl -sm 2 "http://$ADDRESS/") == "guest "* ]]
 }
@@ -311,7 +306,7 @@ reloads_with() { # COMMANDS
 
 maintenance() { # true|false
 	lab run c crm_attribute --type crm_config --name maintenance-mode --update "$1"
-	until_true 60 settled
+	lab wait-idle c
 }
 
 refused() { # WORDS: and it goes on here, with nothing left open
@@ -341,7 +336,7 @@ refused() { # WORDS: and it goes on here, with nothing left open
 	maintenance false
 	# pacemaker does not begin a monitor again that has a failure on record.
 	lab run c crm_resource --cleanup
-	until_true 60 settled
+	lab wait-idle c
 	lab run a drbdadm net-options --allow-two-primaries=yes r0
 	refused "DRBD resource 'r0': it allows two primaries already"
 	lab run a drbdadm net-options --allow-two-primaries=no r0

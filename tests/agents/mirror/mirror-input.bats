@@ -7,7 +7,7 @@
 # with the code that fits; nothing is lost, and what a start could not do the next one can.
 load ../../support/node.bash
 
-LAB=$TESTS/lab/lab
+LAB_SECONDS=120
 LOG=/var/log # in the node; outside it is $HERE
 AGENT=$AS_PACEMAKER/mirror
 CALL="OCF_RESKEY_drbd_resource=r0 OCF_RESOURCE_INSTANCE=r0 FULL_REASONS=1
@@ -29,10 +29,6 @@ teardown_file() {
 # Each test begins with nothing up.
 setup() {
 	lab run a sh -c 'umount -lq /proc/drbd; drbdsetup down r0 && drbdsetup down r1'
-}
-
-lab() {
-	timeout 120 "$LAB" --state "$STATE" "$@"
 }
 
 write_config() { # RESOURCE MINOR DISK

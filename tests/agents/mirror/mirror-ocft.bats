@@ -6,7 +6,7 @@
 # one node, ours in another with a kernel and a disk of its own. They come without a second host.
 load ../../support/ocft.bash
 
-LAB=$TESTS/lab/lab
+LAB_SECONDS=800
 
 setup_file() {
 	export STATE=$BATS_FILE_TMPDIR/state
@@ -21,10 +21,6 @@ setup_file() {
 
 teardown_file() {
 	lab down
-}
-
-lab() {
-	timeout 800 "$LAB" --state "$STATE" "$@"
 }
 
 on_purpose() {

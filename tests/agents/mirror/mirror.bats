@@ -436,6 +436,7 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 	until_true 30 eval 'lab run b attrd_updater --name mirror-r0-state --query | grep "value=.1 peer-lost:peer"'
 	run -1 lab run b relevo status --timeout=60s
 	[[ $output == *"ONE REPLICA"*"(a is off"*"relevo join a)"* ]] || fail "$output"
+	lab wait-fenced a
 	lab on a
 	until_true 90 says b 'ds:UpToDate/UpToDate'
 	until_true 60 says a 'ro:.*Secondary\|ro:Primary'

@@ -5,7 +5,7 @@
 # vip-cluster: a Cluster IP under pacemaker, as Clusters from Scratch makes it, and a power cut.
 load ../../support/node.bash
 
-LAB=$TESTS/lab/lab
+LAB_SECONDS=120
 ADDRESS=10.121.0.50
 
 setup_file() {
@@ -18,10 +18,6 @@ setup_file() {
 
 teardown_file() {
 	lab down
-}
-
-lab() {
-	timeout 120 "$LAB" --state "$STATE" "$@"
 }
 
 # How many of the client's ten addresses get an answer.
@@ -54,6 +50,7 @@ holders() {
 	lab kill "$lost"
 	until_true 60 all_answered
 	[[ $(holders) != *"$lost"* ]]
+	lab wait-fenced "$lost"
 	lab on "$lost"
 	lab wait-online
 	lab run a crm_resource --resource shared --meta --set-parameter target-role --parameter-value Stopped

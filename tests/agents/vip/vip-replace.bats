@@ -9,6 +9,7 @@
 load ../../support/node.bash
 
 LAB=$TESTS/lab/lab
+LAB_SECONDS=120
 ADDRESS=10.83.0.100
 
 setup_file() {
@@ -34,10 +35,6 @@ teardown() {
 	((${#observers[@]} == 0)) || kill "${observers[@]}" 2>/dev/null || true
 	lab run a crm configure property maintenance-mode=false
 	lab run a crm_resource --cleanup
-}
-
-lab() {
-	timeout 120 "$LAB" --state "$STATE" "$@"
 }
 
 # The cluster
