@@ -68,7 +68,7 @@ unknown_there() { # NAME
 
 # In a host: the agent and its helper are killed.
 kill_agent() {
-	pkill -KILL -f '^/usr/(lib/ocf/resource.d|libexec)/relevo/(domain|migrate)'
+	kill_and_wait -KILL -f '^/usr/(lib/ocf/resource.d|libexec)/relevo/(domain|migrate)'
 }
 
 @test "a PVH guest goes over live, and back: it counts on" {
@@ -112,7 +112,7 @@ kill_agent() {
 		refused move "MiB free, and 0 MiB that dom0 can give"
 		virsh -c $THERE destroy big
 	END
-	script x2 x1 <<<'kill $(pidof libvirtd); until_true 20 sh -c "! pidof libvirtd"'
+	script x2 x1 <<<'kill_and_wait -TERM -x libvirtd'
 	script x1 x2 <<-'END'
 		refused move "cannot reach libvirt at 'xen+tcp://x2/system' (port 16509)"
 	END

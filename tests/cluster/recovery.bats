@@ -51,7 +51,7 @@ start_daemon() { # NODE
 }
 
 kill_daemon() { # NODE
-	lab run "$1" sh -c 'kill -KILL $(cat /run/libvirt/qemu/driver.pid)'
+	lab run "$1" sh -c 'kill_and_wait -KILL --pid $(cat /run/libvirt/qemu/driver.pid)'
 }
 
 fill_run() { # NODE

@@ -194,7 +194,7 @@ drained() {
 
 @test "pacemaker is ended, as systemd does at shutdown: they leave live, then it ends" {
 	ask_all_the_time
-	lab run "$here" pkill -TERM -x pacemakerd
+	lab run "$here" pkill -TERM -x pacemakerd # no wait: the shutdown includes live migrations, and is observed
 	until_true 120 no_pacemaker "$here"
 	all_on "$there"
 	drained

@@ -23,12 +23,12 @@ votes() {
 votes_with() { # WHICH NODE BREAKS TIES
 	local node
 	for node in a b; do
-		lab run $node sh -c 'kill -KILL $(pgrep -x pacemakerd)' || true
+		lab run $node kill_and_wait -KILL -x pacemakerd || true
 	done
 	for node in a b; do
 		lab run $node sed -i "/two_node\|auto_tie_breaker/d; s/provider: .*/&\n\tauto_tie_breaker: 1\n\tauto_tie_breaker_node: $1/" \
 			/etc/corosync/corosync.conf
-		lab run $node sh -c 'kill -KILL $(pgrep -x corosync)'
+		lab run $node kill_and_wait -KILL -x corosync
 		until_true 20 lab run $node corosync
 	done
 	until_true 30 eval '[[ $(votes) == "ok 2 2 "*" "* ]]'

@@ -93,11 +93,11 @@ row() { # WORDS AS grep -E HAS THEM
 }
 
 @test "while a daemon of pacemaker hangs it ends in time, and shows what others know" {
-	run -1 lab run c sh -c 'kill -STOP $(pidof pacemaker-based); relevo status --timeout=6
+	run -1 lab run c sh -c 'kill_and_wait -STOP --pid $(pidof pacemaker-based); relevo status --timeout=6
 		code=$?; kill -CONT $(pidof pacemaker-based); exit $code'
 	row 'cibadmin: Connection timed out'
 	row '^b +is a member, according to corosync$'
-	run lab run c sh -c 'kill -STOP $(pidof pacemaker-fenced); relevo status --timeout=6
+	run lab run c sh -c 'kill_and_wait -STOP --pid $(pidof pacemaker-fenced); relevo status --timeout=6
 		code=$?; kill -CONT $(pidof pacemaker-fenced); exit $code'
 	row '^web +group +'
 	row "^! pacemaker's fencer did not answer"

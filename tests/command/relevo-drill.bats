@@ -133,7 +133,7 @@ refuses() { # WHAT IT SAYS, WORDS OF THE CALL
 @test "Ctrl-C in the middle: all is led back" {
 	local code=0
 	begin_drill site a
-	lab run c pkill -INT --oldest --exact relevo
+	lab run c pkill -INT --oldest --exact relevo # no wait: the command handles Ctrl-C
 	wait $drill || code=$?
 	[ $code = 1 ] || fail "$code: $(cat "$BATS_TEST_TMPDIR/said")"
 	grep -q interrupted "$BATS_TEST_TMPDIR/said"
@@ -145,10 +145,10 @@ refuses() { # WHAT IT SAYS, WORDS OF THE CALL
 @test "Ctrl-C twice while pacemaker hangs: the rest is left to the cluster" {
 	local code=0 began
 	begin_drill site a --limit=10s --timeout=5s
-	lab run c sh -c 'kill -STOP $(pidof pacemaker-based)'
-	lab run c pkill -INT --oldest --exact relevo
+	lab run c sh -c 'kill_and_wait -STOP --pid $(pidof pacemaker-based)'
+	lab run c pkill -INT --oldest --exact relevo # no wait: the command handles Ctrl-C
 	until_true 20 grep -q "The failback begins" "$BATS_TEST_TMPDIR/said"
-	lab run c pkill -INT --oldest --exact relevo
+	lab run c pkill -INT --oldest --exact relevo # no wait: the command handles Ctrl-C
 	began=$SECONDS
 	wait $drill || code=$?
 	lab run c sh -c 'kill -CONT $(pidof pacemaker-based)'
@@ -358,7 +358,7 @@ assert [one['home'] for one in json.load(sys.stdin)['services']] == ['a', 'a']"
 	move site b --yes >"$BATS_TEST_TMPDIR/said" 2>&1 3>&- &
 	mover=$!
 	until_true 30 is_on address b
-	lab run c pkill -INT --oldest --exact relevo
+	lab run c pkill -INT --oldest --exact relevo # no wait: the command handles Ctrl-C
 	until_true 10 eval 'lab run b relevo status | grep -E "^site +group +b +starting"'
 	wait $mover || fail "$(cat "$BATS_TEST_TMPDIR/said")"
 	grep -q "cannot be cancelled" "$BATS_TEST_TMPDIR/said"
@@ -423,8 +423,8 @@ socketserver.ThreadingTCPServer((\"\", 7007), Guest).serve_forever()" >/dev/null
 
 end_visits() {
 	lab run a crm --force configure delete front-home front
-	lab run a pkill -f socketserver || true
-	lab run b pkill -f socketserver || true
+	lab run a kill_and_wait -TERM -f socketserver || true
+	lab run b kill_and_wait -TERM -f socketserver || true
 	lab wait-idle
 }
 
@@ -463,7 +463,7 @@ end_visits() {
 	drain a --yes >"$BATS_TEST_TMPDIR/said" 2>&1 3>&- &
 	drain=$!
 	until_true 30 is_on address b
-	lab run c pkill -INT --oldest --exact relevo
+	lab run c pkill -INT --oldest --exact relevo # no wait: the command handles Ctrl-C
 	wait $drain || code=$?
 	[ $code = 1 ] || fail "$code: $(cat "$BATS_TEST_TMPDIR/said")"
 	grep -q "a is not fully drained (run the same command again to resume, or add --end to move the services back" "$BATS_TEST_TMPDIR/said" ||

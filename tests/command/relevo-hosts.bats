@@ -28,8 +28,7 @@ setup_file() {
 		esac
 		[ "$*" != "start corosync-qdevice" ] || exec corosync-qdevice
 		[ $1 = disable ] || exit 0
-		pkill -x $unit
-		while pgrep -x $unit >/dev/null; do sleep 0.1; done'
+		kill_and_wait -TERM -x $unit || [ $? = 1 ]'
 	lay dpkg bin 'exit 0'
 	# What was upgraded stands in /var/log, which is the node's own and outlives its restart.
 	lay apt-get bin '
@@ -97,8 +96,7 @@ restart_nodes() {
 	while sleep 0.2; do
 		for node in a b c client; do
 			[ -e "$STATE/reboot-$node" ] || continue
-			lab run $node sh -c 'pkill -TERM -x pacemakerd || true'
-			until_true 60 ended $node
+			lab run $node sh -c 'kill_and_wait -TERM -x pacemakerd || [ $? = 1 ]'
 			lab kill $node
 			rm "$STATE/reboot-$node"
 			echo $node >>"$STATE/restarted"
@@ -171,7 +169,7 @@ kill_when() { # NODE CONDITION...
 	shift
 	lab run "$node" relevo drain --upgrade --yes >"$BATS_TEST_TMPDIR/said" 2>&1 3>&- &
 	until_true 60 "$@"
-	lab run "$node" pkill -KILL -x relevo
+	lab run "$node" kill_and_wait -KILL -x relevo
 	wait $! || true
 }
 
@@ -239,7 +237,7 @@ is_due() { # NODE: by what the upgrade would do there
 	lab run c sh -c 'mount -t tmpfs none /usr/local && cp /usr/bin/sleep /usr/local/service &&
 		setsid -f /usr/local/service 600 </dev/null >/dev/null 2>&1 && sleep 0.2 && rm /usr/local/service'
 	is_due c
-	lab run c sh -c 'pkill -x service; umount -l /usr/local'
+	lab run c sh -c 'kill_and_wait -TERM -x service; umount -l /usr/local'
 	# Another one has apt's lists for a while.
 	lab run b sh -c 'mount -t tmpfs none /var/lib/apt && mkdir /var/lib/apt/lists && exec python3 -c "
 import fcntl, pathlib, time
@@ -442,7 +440,7 @@ refuses() { # WORDS, WORDS OF THE CALL
 	run -0 lab run a relevo drain b --yes
 	leave b --yes >"$BATS_TEST_TMPDIR/said" 2>&1 3>&- &
 	until_true 60 ended b
-	lab run a pkill -KILL -x relevo
+	lab run a kill_and_wait -KILL -x relevo
 	wait $! || true
 	# As if it had been cut off later: the ring's new file is there, and nobody has read it.
 	lab run a sed -i '/node {/{N;N;N;N;/name: b\n/d}' /etc/corosync/corosync.conf

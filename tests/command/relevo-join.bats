@@ -181,8 +181,7 @@ sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))" "$@"
 			-pidfile /run/$machine.pid </dev/null 3>&-
 	done
 	refused "'b' is not off, 1 guests or DRBD resources are in use there" join b --yes
-	lab run b pkill --pidfile /run/pc.pid
-	until_true 10 lab run b test ! -e /run/pc.pid
+	lab run b kill_and_wait -TERM --pidfile /run/pc.pid
 	lab run a sh -c 'cat >/etc/drbd.d/r0.res' <<-END
 		resource r0 {
 			device /dev/drbd0;
@@ -278,7 +277,7 @@ corosync.create_configuration(ringXaddr=[\"$NETWORK.1\"], mcastport=[5405], tran
 
 # The lab's nodes lose all with their power. This one gets back what a disk would have, and boots from that.
 cut_power() { # NODE
-	lab run "$1" sh -c 'pkill -STOP -x "relevo|corosync|pacemaker-based"; cd /; tar -cf - $(ls -d etc/bmc etc/corosync \
+	lab run "$1" sh -c 'kill_and_wait -STOP -x "relevo|corosync|pacemaker-based"; cd /; tar -cf - $(ls -d etc/bmc etc/corosync \
 		etc/hosts etc/libvirt/libvirtd.conf etc/pki etc/relevo var/lib/pacemaker var/lib/enabled-units 2>/dev/null)' >"$STATE/disk.tar"
 	lab kill "$1"
 	lab on "$1"
@@ -299,7 +298,7 @@ cut_power() { # NODE
 		# shellcheck disable=SC2086
 		SIGNAL=STOP cut_off "${cut#* }" join b --vote=c $BMCS </dev/null >/dev/null 3>&-
 		cut_power "${cut%% *}"
-		lab run a sh -c 'pkill -KILL -x relevo || :'
+		lab run a sh -c 'kill_and_wait -KILL -x relevo || :'
 	done
 	until_true 60 online a "a b c"
 	join b --vote=c

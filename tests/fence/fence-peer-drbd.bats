@@ -216,7 +216,7 @@ cluster_is_whole() {
 	until_true 90 explained 'b has left the cluster'
 	power_on b
 	healed
-	lab run b sh -c 'kill $(pidof pacemakerd); while pidof pacemakerd; do sleep 0.2; done'
+	lab run b env KILL_WAIT_SECONDS=$LAB_SECONDS kill_and_wait -TERM -x pacemakerd
 	until_true 60 explained 'b was down, and is joining'
 	lab run a date -s '90 seconds ago' # its fencing was just now
 	run -7 call a fence-peer

@@ -20,7 +20,7 @@ start() { # NODE DAEMON
 }
 
 stop() { # NODE DAEMON
-	lab run "$1" sh -c "pkill -x $2; while pgrep -x $2 >/dev/null; do sleep 0.1; done"
+	lab run "$1" kill_and_wait -TERM -x "$2"
 }
 
 setup_file() {
@@ -75,7 +75,7 @@ losses() { # NODE
 	stop b corosync
 	until_true 30 eval 'lab run a corosync-quorumtool -s | grep -qE "^ +1 +2 .*\(local\)"'
 	until_true 30 lab run a test -e $MARK
-	lab run a pkill -KILL -x relevo-quorumd
+	lab run a kill_and_wait -KILL -x relevo-quorumd
 	lab cut c
 	until_true 30 eval 'lab run a corosync-quorumtool -s | grep -q "NV.*(local)"'
 	votes a 2 3 Yes
@@ -111,8 +111,7 @@ losses() { # NODE
 	stop b pacemakerd
 	stop b corosync
 	until_true 30 lab run a test -e $MARK
-	lab run a pkill -KILL 'corosync$|pacemaker'
-	until_true 10 eval '! lab run a pgrep -x corosync'
+	lab run a kill_and_wait -KILL 'corosync$|pacemaker'
 	start_ring a
 	until_true 30 votes a 2 3 Yes
 	lab run a test -e $MARK

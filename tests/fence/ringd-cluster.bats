@@ -244,15 +244,15 @@ orders() { # HOST: how often it was told to end the guest, by c
 
 @test "a libvirtd that hangs: no answer in bounded time; it goes on, or is restarted: one" {
 	create b
-	lab run b pkill -STOP -x libvirtd
+	lab run b kill_and_wait -STOP -x libvirtd
 	SECONDS=0
 	fence c -1 action=off $SOON
 	[[ $output == *"'b' "* ]] || fail "$output"
 	((SECONDS < 60))
 	[ "$(copies)" = 1 ]
-	lab run b pkill -CONT -x libvirtd
+	lab run b kill_and_wait -CONT -x libvirtd
 	until_true 60 works c
-	lab run b pkill -KILL -x libvirtd
+	lab run b kill_and_wait -KILL -x libvirtd
 	fence a -1 action=off $SOON
 	until_true 60 shows a "[h['state'] for h in s['hosts'] if h['name'] == 'b'] == ['blind']"
 	lab run b sh -c 'setsid -f libvirtd --listen >/var/log/libvirtd.again 2>&1'
@@ -275,8 +275,7 @@ not_in_node() {
 }
 
 end_in_node() { # HOST DAEMON [SIGNAL]
-	lab run $1 pkill "-${3-TERM}" -x $2
-	until_true 60 not_in_node $1 $2
+	lab run $1 kill_and_wait "-${3-TERM}" -x $2
 }
 
 start_corosync() { # HOST
@@ -333,7 +332,7 @@ fenced() { # HOST TIMES
 	[[ $output == *"is in the cluster"* ]] || fail "$output"
 	start_ringd a
 	until_true 60 all_together
-	lab run a sh -c 'pkill -TERM -x ringd && pkill -TERM -x corosync'
+	lab run a sh -c 'pkill -TERM -x ringd && pkill -TERM -x corosync' # no wait: both end together, as in a shutdown
 	until_true 30 sees_a lost
 	fence c action=off
 	is_gone
@@ -348,12 +347,12 @@ fenced() { # HOST TIMES
 
 @test "a guest that goes from a host that answers late to one that has answered is on" {
 	create a
-	lab run a pkill -STOP -x ringd
+	lab run a kill_and_wait -STOP -x ringd
 	lab run c sh -c "printf 'plug=guest\naction=status\nshell_timeout=60\n' | fence_ring" >"$STATE/fence" 2>&1 3>&- &
 	local asked=$!
 	until_true 20 shows c "s['requests'] == 1"
 	virsh_on a migrate --live --p2p --unsafe guest "qemu+tcp://$NETWORK.2/system"
-	lab run a pkill -CONT -x ringd
+	lab run a kill_and_wait -CONT -x ringd
 	wait $asked || fail "$(cat "$STATE/fence")"
 	[ "$(copies)" = 1 ]
 }
@@ -382,7 +381,7 @@ fenced() { # HOST TIMES
 
 @test "a host whose ringd is gone and that was not fenced: no success for its guest" {
 	create b
-	lab run b pkill -KILL -x ringd
+	lab run b kill_and_wait -KILL -x ringd
 	until_true 30 shows c "sum(h['state'] == 'member' for h in s['hosts']) == 2"
 	for action in off reboot status; do
 		SECONDS=0
@@ -405,7 +404,7 @@ fenced() { # HOST TIMES
 
 @test "a host loses power in the middle of a request: it succeeds once the host was fenced" {
 	create b
-	lab run b pkill -STOP -f "uuid $GUEST"
+	lab run b kill_and_wait -STOP -f "uuid $GUEST"
 	printf '%s\n' plug=guest action=off power_timeout=200 shell_timeout=180 \
 		>"$STATE/log/c/options"
 	lab run c sh -c "fence_ring </var/log/options" >"$STATE/fence" 2>&1 3>&- &

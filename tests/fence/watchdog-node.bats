@@ -98,7 +98,7 @@ all_run_on() { # NODE
 }
 
 @test "a host whose Pacemaker hangs is reset by its sbd" {
-	on $C pkill -STOP pacemaker
+	on $C kill_and_wait -STOP pacemaker
 	until_true 30 has_ended $C 1
 	PAUSE=3 until_true 90 is_cleaned_up
 }

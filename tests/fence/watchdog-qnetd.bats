@@ -36,7 +36,7 @@ votes_are() { # NODE OWN EXPECTED
 	on $B sh -c 'touch /dev/watchdog9; setsid -f sleep 600 3</dev/watchdog9 >/dev/null 2>&1' </dev/null
 	run -2 on $A relevo join $B --watchdog --yes $SLOW
 	[[ $output == *"sleep uses the watchdog of '$B'"* ]] || fail "$output"
-	on $B sh -c "pkill -xf 'sleep 600'; rm /dev/watchdog9"
+	on $B sh -c "kill_and_wait -TERM -xf 'sleep 600'; rm /dev/watchdog9"
 	on $B systemctl stop corosync-qdevice
 	run -2 on $A relevo join $B --watchdog --yes $SLOW
 	[[ $output == *"qnetd does not vote for '$B'"* ]] || fail "$output"

@@ -96,7 +96,7 @@ start_cluster() { # NODE
 
 start_libvirtd() { # NODE
 	lab run "$1" sh -ec 'sed -i "s/listen_tls = 0/listen_tls = 1/; s/listen_tcp = 1/listen_tcp = 0/" /etc/libvirt/libvirtd.conf
-		pkill -x libvirtd; while pgrep -x libvirtd >/dev/null; do sleep 0.2; done; libvirtd --listen --daemon'
+		kill_and_wait -TERM -x libvirtd; libvirtd --listen --daemon'
 }
 
 start_ringd() { # NODE

@@ -153,7 +153,7 @@ cluster_says() { # NODE WORDS
 	mirror_is 1 a "$PLAIN" stop
 	reason_has "stop DRBD resource 'r0': it is held open by process $(cat "$STATE/log/a/opener") (sleep)"
 	consumer_is 1 a stop
-	lab run a sh -c 'kill $(cat /var/log/opener)'
+	lab run a sh -c 'kill_and_wait -TERM --pid $(cat /var/log/opener)'
 	consumer_is 0 a stop
 	consumer_is 0 b start
 	says a 'ro:Secondary/Primary'

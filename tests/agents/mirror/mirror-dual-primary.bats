@@ -98,12 +98,7 @@ start_ringd() { # NODE
 }
 
 end_ringd() { # NODE
-	lab run "$1" pkill -x ringd
-	until_true 20 no_ringd "$1"
-}
-
-no_ringd() {
-	! lab run "$1" pgrep -x ringd >/dev/null
+	lab run "$1" kill_and_wait -TERM -x ringd
 }
 
 ringd_is_ready() {
@@ -224,7 +219,7 @@ ready() {
 	lab run a sh -c 'sleep 1000 </dev/drbd1 & echo $! >/run/holder'
 	guest_is 1 a stop "OCF_RESKEY_force_stop=1"
 	reason_has "guest 'vm' does not run, but DRBD resource 'r1' is held open by process"
-	lab run a sh -c 'kill $(cat /run/holder)'
+	lab run a sh -c 'kill_and_wait -TERM --pid $(cat /run/holder)'
 	guest_is 0 a stop "OCF_RESKEY_mirrors=" # those that it was started with
 	says a 'ro:Secondary/Secondary'
 	guest_is 7 a monitor
@@ -476,9 +471,9 @@ is_not_waited_for() { # WORDS
 
 @test "a target that does not answer any more: it is not waited for, as the cluster could not fence it" {
 	begin_slowly 900
-	lab run b pkill -STOP -x libvirtd
+	lab run b kill_and_wait -STOP -x libvirtd
 	is_not_waited_for '\(libvirt on the target does not answer\|its I/O was suspended meanwhile\); it keeps running here'
-	lab run b pkill -CONT -x libvirtd
+	lab run b kill_and_wait -CONT -x libvirtd
 	until_true 120 ready
 	goes_on a
 }
@@ -494,13 +489,13 @@ is_paused_on_a() {
 @test "the same when it has all of the guest: what it does with that ends with its stop" {
 	begin_slowly 900
 	until_true 60 is_sending
-	lab run b pkill -STOP -x libvirtd
+	lab run b kill_and_wait -STOP -x libvirtd
 	lab run a virsh migrate-setspeed vm 1000
 	until_true 120 is_paused_on_a
 	is_not_waited_for "libvirt on the target does not answer; it is here, paused"
 	guest_is 0 b stop
 	guest_is 0 a stop
-	lab run b pkill -CONT -x libvirtd
+	lab run b kill_and_wait -CONT -x libvirtd
 	until_true 120 says a ' 0: .*ds:UpToDate/UpToDate'
 	until_true 120 says a ' 1: .*ds:UpToDate/UpToDate'
 	guest_is 0 a start
@@ -511,13 +506,13 @@ is_paused_on_a() {
 # As a qemu does whose disk is frozen until the peer is fenced.
 @test "nor is the guest's own qemu, if it answers nobody: the next probe ends the migration" {
 	begin_slowly 900
-	lab run a pkill -STOP -x qemu-system-x86
+	lab run a kill_and_wait -STOP -x qemu-system-x86
 	lab cut b replication
 	until_true 120 agent_is_gone
 	lab run a grep -q "cannot be aborted and may continue; it keeps running here" /var/log/migrate ||
 		fail "$(lab run a cat /var/log/migrate)"
 	lab heal b replication
-	lab run a pkill -CONT -x qemu-system-x86
+	lab run a kill_and_wait -CONT -x qemu-system-x86
 	guest_is 0 a monitor
 	until_true 60 is_only_on a
 	until_true 120 ready

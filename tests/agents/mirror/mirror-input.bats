@@ -217,7 +217,7 @@ named() {
 	lab run a flock /run/relevo/mirror-of-r0.lock sleep 1000 3>&- &
 	until_true 20 lab run a pgrep -x sleep
 	is 1 start "another start is still running" META_timeout=6000
-	lab run a pkill -x sleep
+	lab run a kill_and_wait -TERM -x sleep
 	wait $! || true
 }
 

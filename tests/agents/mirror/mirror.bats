@@ -281,7 +281,7 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 		reason_has "$action DRBD resource 'r0': it is held open by process $(cat "$STATE/log/a/opener") (sleep)"
 		mirror_is 8 a "$RECURRING" monitor
 	done
-	lab run a sh -c 'kill $(cat /var/log/opener)'
+	lab run a sh -c 'kill_and_wait -TERM --pid $(cat /var/log/opener)'
 	mirror_is 0 a "$PACEMAKER" demote
 	mirror a "$PACEMAKER" promote
 	lab run a sh -c 'mkfs.ext2 -q /dev/drbd0 && mkdir -p /run/m && mount /dev/drbd0 /run/m'
