@@ -154,7 +154,7 @@ kill_agent() {
 		kill_agent
 		wait $!
 		probe 0 move
-		! saves
+		! saves || fail "the migration is still running"
 		unknown_there move
 	END
 	script x1 x2 <<<'probe 7 move; try 0 move stop'

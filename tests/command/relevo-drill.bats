@@ -217,7 +217,7 @@ failed() {
 	lab run c crm_resource --resource fencing --delete-parameter pcmk_reboot_action
 	[[ $(<"$said") == *"The fence device of a works"*"address went from a to b, and is back"* ]] || fail "$(<"$said")"
 	[ "$(report cut-a "0 < r['fenced_s'] <= r['started_s'] <= r['away_s']")" = True ]
-	grep -q ' a OK' "$STATE/power.log"
+	[ "$(power_cuts a)" -ge 1 ]
 	all_home
 	no_trace
 }
@@ -279,7 +279,8 @@ no_move() { # WHAT IT SAYS, WORDS OF THE CALL
 	[[ $output == *"address stops on a and starts on b"*"site runs on b." ]] || fail "$output"
 	no_trace
 	lab wait-idle
-	is_on job b && is_on web b
+	is_on job b
+	is_on web b
 	run -0 move job b
 	[ "$output" = "job is there already." ]
 	run -0 lab run c relevo status
@@ -377,7 +378,9 @@ drain() { # WORDS
 @test "a drained host is empty until its end, and all is home after that" {
 	run -0 drain a --yes
 	[[ $output == *"job live-migrates from a to b"*"clients of site wait for about "*"a is drained after "*"relevo drain a --end"* ]] || fail "$output"
-	is_on address b && is_on web b && is_on job b
+	is_on address b
+	is_on web b
+	is_on job b
 	lab wait-idle
 	is_on job b
 	refuses "'a' is drained (relevo drain --end" site b --yes

@@ -165,7 +165,8 @@ for events, client in (([cut], heard), ([cut], []), ([], [])):
 
 @test "whoever is not root is told so in one line, and a report is written" {
 	[ "$(id -u)" = 0 ] || skip "only root can become somebody else"
-	chmod 755 "$BATS_RUN_TMPDIR" "$BATS_TEST_TMPDIR" && install -d -m 777 "$BATS_TEST_TMPDIR/out"
+	chmod 755 "$BATS_RUN_TMPDIR" "$BATS_TEST_TMPDIR"
+	install -d -m 777 "$BATS_TEST_TMPDIR/out"
 	# The clone may lie where only root can read.
 	run -1 setpriv --reuid 65534 --clear-groups --inh-caps=+dac_read_search \
 		--ambient-caps=+dac_read_search /usr/bin/python3 "$demo/demo" \

@@ -186,10 +186,10 @@ on_both() { # WORDS OF A SHELL
 		disk=$(losetup -f --show /run/used.img)
 		mkfs.ext4 -q $disk
 		mount -t ext4 $disk /mnt
-		! '$FENCE' -I 60 -d $disk -f create 2>/run/words
+		! '$FENCE' -I 60 -d $disk -f create 2>/run/words || exit 1
 		grep -q "is in use" /run/words
 		umount /mnt # frees the disk
-		! '$FENCE' -I 60 -d $disk create 2>/run/words
+		! '$FENCE' -I 60 -d $disk create 2>/run/words || exit 1
 		grep -q "holds other data" /run/words
 		mount -t ext4 $disk /mnt
 		umount /mnt # frees the disk

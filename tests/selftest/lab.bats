@@ -129,7 +129,9 @@ teardown() {
 
 @test "what a node changes in /etc, /dev and /var/lib is its own" {
 	lab run a sh -c 'echo mine >/etc/lab-test; mkdir /var/lib/lab-test; touch /dev/lab-test'
-	[ ! -e /etc/lab-test ] && [ ! -e /var/lib/lab-test ] && [ ! -e /dev/lab-test ]
+	[ ! -e /etc/lab-test ]
+	[ ! -e /var/lib/lab-test ]
+	[ ! -e /dev/lab-test ]
 	run -1 lab run b test -e /etc/lab-test
 }
 

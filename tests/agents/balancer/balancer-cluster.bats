@@ -208,7 +208,8 @@ nothing_remains() {
 @test "a planned move there and back: no visitor waits in vain, and those who stay are served on" {
 	visit 200 4 $ONE
 	move vip1 b
-	[ -n "$(remains a)" ] && [ -n "$(remains b)" ]
+	[ -n "$(remains a)" ]
+	[ -n "$(remains b)" ]
 	answers_from $ONE b
 	lab run b env OCF_RESOURCE_INSTANCE=vip1 OCF_RESKEY_ip=$ONE OCF_RESKEY_nic=br0 OCF_CHECK_LEVEL=10 $AGENTS/vip monitor
 	move vip1 a
@@ -314,13 +315,14 @@ nothing_is_passed() {
 	for _ in {1..5}; do
 		[ "$(ask $ONE)" = "$server" ]
 	done
+	cuts=$(power_cuts a)
 	lab kill a
 	until_true 90 answers_from $ONE b
 	answers_from $TWO b
 	for _ in {1..5}; do
 		[ "$(ask $ONE)" = "$server" ]
 	done
-	grep -q ' off a OK' "$STATE/power.log"
+	[ "$(power_cuts a)" -ge $((cuts + 2)) ] # the cut, and the fencing after it
 	until_true 60 cluster_says b 'has peers that are not connected: a'
 	bring_back a
 	answers_from $ONE b

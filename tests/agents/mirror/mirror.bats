@@ -426,7 +426,7 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 	lab run a sh -c 'echo record | dd of=/dev/drbd0 bs=4096 conv=sync oflag=direct'
 	lab kill a
 	until_true 90 says b 'ro:Primary/'
-	grep -q ' off a OK' "$STATE/power.log"
+	[ "$(power_cuts a)" -ge 2 ] # the cut, and the fencing after it
 	[ "$(lab run b dd if=/dev/drbd0 bs=4096 count=1 status=none | tr -d '\0')" = record ]
 	until_true 30 cluster_says b "has lost 'peer'\|degraded"
 	lab run b drbdsetup suspend-io 0 # degraded as before, so pacemaker keeps the first reason
