@@ -52,6 +52,10 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab
+}
+
 # A file of the example, with the lab's addresses and folder.
 ours() {
 	sed "s,192\.0\.2\.,$NETWORK.,g; s,/etc/relevo/,/var/log/," "$EXAMPLES/heartbeat/$1"

@@ -35,6 +35,10 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab
+}
+
 teardown() {
 	local watcher
 	for watcher in ${WATCHERS-}; do

@@ -90,6 +90,10 @@ teardown_file() {
 	end_lab
 }
 
+setup() {
+	require_lab
+}
+
 # Describes the resource as a suite does: with everything at once, whatever the action is. Only values that
 # Pacemaker chooses come from the recorded call.
 describe() { # RESOURCE NODE CALL

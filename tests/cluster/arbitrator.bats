@@ -25,6 +25,10 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab
+}
+
 # Whether a node sees as many, and has quorum with them: sees NODE COUNT Yes|No
 sees() {
 	local told

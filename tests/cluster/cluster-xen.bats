@@ -25,6 +25,10 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab
+}
+
 # As steps(), with what the cluster and the parameters say of a migration to the other host, and more.
 script() { # HOST OTHER <<SCRIPT
 	steps "$1" <<-END

@@ -28,6 +28,10 @@ teardown_file() {
 	end_lab
 }
 
+setup() {
+	require_lab
+}
+
 write_guests() {
 	local guest
 	for guest in "${GUESTS[@]}"; do

@@ -52,6 +52,7 @@ turns() { # NODE
 }
 
 setup() {
+	require_lab
 	until_true 60 both_see 2 3 Yes
 	a_turns=$(turns a)
 	b_turns=$(turns b)

@@ -25,6 +25,7 @@ write_guests() {
 }
 
 setup() {
+	require_lab
 	until_true 60 serves g1
 	pid=$(only_pid g1)
 	here=$(place g1)

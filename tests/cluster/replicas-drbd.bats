@@ -46,6 +46,10 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab
+}
+
 teardown() {
 	[ -z "${BATS_TEST_COMPLETED-}" ] || return 0
 	for node in a b; do

@@ -139,6 +139,7 @@ none_lost() { # NODE that they left
 setup() {
 	local guest node
 	declare -gA begin said
+	require_lab
 	askers=()
 	until_true 60 load_is_known a
 	until_true 60 load_is_known b

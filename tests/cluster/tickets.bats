@@ -34,6 +34,10 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab
+}
+
 # What the page has the reader write, on each of the three.
 write_files() {
 	local kind node

@@ -25,6 +25,10 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab
+}
+
 teardown() {
 	[ -z "${BATS_TEST_COMPLETED-}" ] || return 0
 	echo "${output-}"

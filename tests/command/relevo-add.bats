@@ -32,6 +32,10 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab
+}
+
 # The words for a guest, for a shell in node a.
 words() { # NAME ADDRESS
 	echo "relevo add $1 --image=$IMAGE --size=48M --memory=128M --vcpus=1 --system=linux2016 --home=b" \

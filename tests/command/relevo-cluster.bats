@@ -36,6 +36,10 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab
+}
+
 # Where a service runs by what NODE says, as Python has a list.
 place() { # SERVICE NODE
 	lab run "$2" relevo status --json | python3 -c "import json, sys

@@ -23,6 +23,10 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab
+}
+
 doctor() { # NODE OPTIONS...
 	run lab run "$1" relevo doctor --skip=clock,start-failure,guest-stop,timeout,guest-file "${@:2}"
 }

@@ -71,6 +71,7 @@ teardown() {
 }
 
 setup() {
+	require_lab
 	until_true 60 all_home
 	lab wait-idle
 }

@@ -33,6 +33,10 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab
+}
+
 write_guest() {
 	PYTHONPATH=$LAB python3 -B - "$NETWORK" "$FOLDER/g5.raw" "$(realpath "$LAB/../../build/guest")" <<-'END' |
 		import sys

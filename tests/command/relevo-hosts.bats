@@ -108,6 +108,7 @@ restart_nodes() {
 }
 
 setup() {
+	require_lab
 	rm -f "$STATE"/{fetched,upgraded,restarted,fail,kernel,reboot-*} "$STATE"/log/*/{new,relevo-upgrade.log}
 	printf '%s\n' a b c client >"$STATE/kernel" # who has to restart
 	touch "$STATE/upgraded" "$STATE/restarted"

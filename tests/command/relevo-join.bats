@@ -23,6 +23,10 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab
+}
+
 make_host() { # NODE: it has two networks
 	make_bare "$1"
 	lab run "$1" ip addr add 10.155.0.$(($(printf '%d' "'$1") - 96))/24 dev br0

@@ -17,6 +17,10 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab
+}
+
 @test "packages" {
 	step 1
 }

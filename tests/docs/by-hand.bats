@@ -17,6 +17,10 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab
+}
+
 @test "each step of the page has a check; what is left out here is as much as this knows of" {
 	run -0 steps
 	[ "$(grep '^check' <<<"$output" | cut -f2 | sort -u | xargs)" = "1 2 3 4 5 6 7 8 link passive" ]

@@ -41,6 +41,10 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab
+}
+
 mirror_config() { # FENCING [HANDLER OPTIONS]
 	drbd_config "fencing $1;" "connect-int 3;" "handlers {
 		fence-peer \"$HANDLER $2 fence-peer\"; unfence-peer \"$HANDLER unfence-peer\"; }"

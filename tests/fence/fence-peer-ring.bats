@@ -23,6 +23,11 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	LAB_NODES="b c"
+	require_lab
+}
+
 # Prints 1 if the handler on b would take its part for quorate.
 quorate() { # VERB
 	printf '%s\n' "$1" r0 b a b 60000 | lab run b /usr/libexec/relevo/constraint | awk '$1 == "ok" { print $7 }'

@@ -30,6 +30,10 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab
+}
+
 # Serves the disks from the client.
 serve() {
 	local words=()

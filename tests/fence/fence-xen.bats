@@ -25,6 +25,10 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab
+}
+
 # In a host.
 fence() { # CODE NAME=VALUE...: the options on standard input
 	local want=$1 code=0

@@ -44,6 +44,14 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab has_all_votes
+}
+
+has_all_votes() {
+	votes a 3 3 Yes && votes b 3 3 Yes
+}
+
 votes() { # NODE TOTAL EXPECTED Yes|No
 	local told
 	told=$(lab run "$1" corosync-quorumtool -s || true)

@@ -33,6 +33,10 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab is_ready
+}
+
 write_files() { # HOST
 	printf '%s\n' key_file=/run/lab/xvm.key interface=br0 listen=true >"$STATE/log/$1/ringd.conf"
 }
@@ -74,6 +78,15 @@ all_together() {
 	for host in $HOSTS; do
 		shows $host "s['quorate'] and sum(h['state'] == 'member' for h in s['hosts']) == 3" ||
 			return 1
+	done
+}
+
+# What each test expects at its start.
+is_ready() {
+	local host
+	all_together || return
+	for host in $HOSTS; do
+		lab --timeout 5 wait-gone vm guest "$host" || return
 	done
 }
 

@@ -25,6 +25,10 @@ setup_file() {
 	until_true 60 answers
 }
 
+setup() {
+	require_lab
+}
+
 write_guests() {
 	write_xml g1
 	printf '%s\n' 'global' ' maxconn 100' 'defaults' ' mode http' ' timeout client 9s' ' timeout connect 9s' \

@@ -30,6 +30,10 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab
+}
+
 relevo() {
 	lab run a relevo "$@" --yes --timeout=60s
 }

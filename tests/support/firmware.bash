@@ -25,7 +25,7 @@ teardown_file() {
 
 # Each test continues where the last one has ended.
 setup() {
-	[ ! -e "$STATE/failed" ] || fail "a test before it has failed"
+	[ ! -e "$STATE/failed" ] || skip "not run: it continues a test that has failed"
 }
 
 teardown() {

@@ -94,10 +94,14 @@ begin_lab() { # OPTIONS OF lab up
 
 # Ends what the suite has left running there, too, or bats would wait for it.
 end_lab() {
-	if [ -n "${SHARED_LAB-}" ]; then lab reset; else lab down; fi
+	if [ -n "${SHARED_LAB-}" ]; then
+		lab reset || [ -e "$BATS_FILE_TMPDIR/broken-lab" ] # a test has reported that already
+	else
+		lab down
+	fi
 }
 
-# For the first line of `setup` in a suite whose tests share a lab. It costs nothing while tests pass. After
+# For the start of `setup` in a suite whose tests share a lab. It costs nothing while tests pass. After
 # a test has failed and its teardown has run, the lab is checked: `lab wait-usable` for LAB_NODES (default:
 # all), then COMMAND. If the lab is broken, that test prints the reason, and the remaining tests are skipped.
 require_lab() { # [COMMAND...]

@@ -87,7 +87,7 @@ replace() { # NODE
 
 # Each test goes on where the last one has ended.
 setup() {
-	[ ! -e "$STATE/failed" ] || fail "a test before it has failed"
+	[ ! -e "$STATE/failed" ] || skip "not run: it continues a test that has failed"
 }
 
 teardown() {

@@ -75,7 +75,7 @@ teardown_file() {
 
 # Each test goes on where the last one has ended.
 setup() {
-	[ ! -e "$STATE/failed" ]
+	[ ! -e "$STATE/failed" ] || skip "not run: it continues a test that has failed"
 }
 
 teardown() {

@@ -23,6 +23,10 @@ teardown_file() {
 	end_lab
 }
 
+setup() {
+	require_lab
+}
+
 write_balancer() {
 	cat <<-END
 		global

@@ -260,6 +260,7 @@ begin_guest() { # GUEST
 setup() {
 	local file
 	declare -gA begin lines_before
+	require_lab
 	asker=
 	begin_guest g1
 	for file in copies power.log log/{a,b}/{messages,pacemaker/pacemaker.log}; do

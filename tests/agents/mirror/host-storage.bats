@@ -32,6 +32,7 @@ on() { # COMMANDS
 }
 
 setup() {
+	require_lab
 	# The last test's signatures go first, or udev assembles them when drbdmeta closes the volume.
 	on "wipefs -a $VOLUME; drbdadm create-md --force r0 </dev/null; udevadm settle; drbdadm up r0; drbdadm primary --force r0"
 }

@@ -34,6 +34,10 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab
+}
+
 write_config() { # [DISK OPTIONS [NET OPTIONS]]
 	drbd_config "$1" "connect-int 3; $2" "handlers {
 		fence-peer \"$HANDLER fence-peer\"; unfence-peer \"$HANDLER unfence-peer\"; }"

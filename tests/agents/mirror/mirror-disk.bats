@@ -28,6 +28,10 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab
+}
+
 mirror() { # NODE ACTION
 	# shellcheck disable=SC2086 # a list
 	lab run "$1" env $RECURRING "$AS_PACEMAKER/mirror" "$2"

@@ -165,6 +165,10 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab
+}
+
 # PROGRAM on NODE fails at what has these WORDS, or does something before, until it is mended.
 breaks() { # NODE PROGRAM WORDS [COMMANDS]
 	lab run "$1" sh -c 'mkdir -p /run/real; cp "$(realpath "/usr/sbin/$0")" "/run/real/$0"

@@ -20,6 +20,10 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab
+}
+
 adm() { # NODE WORDS...
 	lab run "$1" drbdadm -c /var/log/drbd.conf "${@:2}"
 }

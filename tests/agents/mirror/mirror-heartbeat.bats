@@ -26,6 +26,10 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab
+}
+
 logged() { # NODE WORDS
 	grep -q "$2" "$STATE/log/$1/ha-log"
 }

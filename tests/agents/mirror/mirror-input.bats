@@ -28,6 +28,7 @@ teardown_file() {
 
 # Each test begins with nothing up.
 setup() {
+	require_lab
 	lab run a sh -c 'umount -lq /proc/drbd; drbdsetup down r0 && drbdsetup down r1'
 }
 

@@ -22,6 +22,10 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab
+}
+
 # Calls the agent in a node: mirror NODE "VARIABLES" ACTION
 mirror() {
 	local agent=$AGENTS/mirror # by hand

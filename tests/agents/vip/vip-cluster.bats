@@ -20,6 +20,10 @@ teardown_file() {
 	lab down
 }
 
+setup() {
+	require_lab
+}
+
 # How many of the client's ten addresses get an answer.
 answered() {
 	lab run client sh -c 'for i in $(seq 210 219); do

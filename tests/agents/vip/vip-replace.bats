@@ -27,6 +27,7 @@ teardown_file() {
 }
 
 setup() {
+	require_lab
 	observers=()
 	mark=0
 }
