@@ -56,11 +56,11 @@ results_are() { # RESULTS
 	[ -e "$STATE/held" ]
 
 	lab run a crm_resource --resource held --clear
+	lab run a crm_attribute --name stop-orphan-resources --update false # holds the history
 	lab run a crm_resource --resource held --delete --resource-type primitive
-	lab wait-idle
 	run -1 lab --timeout 0 wait-gone resource held
 	[[ $output == *lrm_resource* ]]
-	lab run a crm_resource --resource held --refresh
+	lab run a crm_attribute --name stop-orphan-resources --delete
 	lab wait-gone resource held
 }
 
@@ -91,16 +91,22 @@ results_are() { # RESULTS
 
 @test "wait-fenced waits for the fencing, and the node then stays on" {
 	run -1 lab --timeout 0 wait-fenced c
+	cat >"$STATE/held-fence" <<-'END'
+		#!/bin/sh
+		while [ -e /run/lab/hold ]; do sleep 0.1; done
+		exec /run/lab/usr/sbin/fence_lab "$@"
+	END
+	chmod 755 "$STATE/held-fence"
 	for node in a b; do
-		lab run $node kill_and_wait -STOP -x pacemaker-fence # holds the fencing
+		lab run $node mount --bind /run/lab/held-fence /usr/sbin/fence_lab
 	done
+	touch "$STATE/hold"
 	lab kill c
-	run -1 lab --timeout 2 wait-fenced c
+	until_true 20 lab run a sh -c 'crm_mon -1 | grep UNCLEAN'
+	run -1 lab --timeout 1 wait-fenced c
 	[[ $output == *"'c'"* ]]
 	[ "$(power_cuts c)" = 1 ]
-	for node in a b; do
-		lab run $node kill_and_wait -CONT -x pacemaker-fence
-	done
+	rm "$STATE/hold"
 	lab wait-fenced c
 	cuts=$(power_cuts c)
 	[ "$cuts" -ge 2 ]
