@@ -37,6 +37,15 @@ ExecStartPre=ip link set enp0s4 up
 WorkingDirectory=/srv
 ExecStart=python3 -SB -c "import gate; gate.serve(*gate.listen('/run/power.sock'))"
 """
+# With LAB_EVIDENCE. The journal has the kernel's messages too, and is on a disk that is not kept.
+JOURNAL_UNIT = """[Unit]
+DefaultDependencies=no
+After=systemd-journald.service
+[Service]
+Environment=SYSTEMD_COLORS=0
+ExecStart=-journalctl --boot --follow --lines=all --no-pager --output=short-unix
+StandardOutput=file:/dev/ttyS1
+"""
 
 
 def images(config: Config) -> Path:
@@ -75,6 +84,7 @@ def installer_files(config: Config, number: int) -> dict[str, str]:
         "/etc/network/interfaces": "auto lo br0\niface lo inet loopback\niface br0 inet static\n"
                                    f"\taddress {wire.address(network, number)}/24\n\tbridge_ports enp0s3\n",
         "/etc/systemd/system/lab-gate.service": GATE_UNIT,
+        **({"/etc/systemd/system/lab-journal.service": JOURNAL_UNIT} if config["evidence"] else {}),
         "/srv/gate.py": (HERE / "gate.py").read_text(),
     }
 
@@ -84,7 +94,8 @@ def customize(disk: Path, files: dict[str, str]) -> None:
     key = "/etc/ssh/ssh_host_ed25519_key"
     commands = [f"rm {path}" for path in ("/usr/sbin/policy-rc.d", "/var/lib/dbus/machine-id")]
     commands += [f"rm /etc/ssh/ssh_host_{kind}_key{end}" for kind in ("rsa", "ecdsa") for end in ("", ".pub")]
-    commands.append("symlink /etc/systemd/system/sysinit.target.wants/lab-gate.service ../lab-gate.service")
+    commands += [f"symlink /etc/systemd/system/sysinit.target.wants/{unit} ../{unit}"
+                 for unit in (Path(path).name for path in files if path.endswith(".service"))]
     with tempfile.TemporaryDirectory() as work:
         subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", f"{work}/key"], check=True)
         sources = {key: f"{work}/key", f"{key}.pub": f"{work}/key.pub"}

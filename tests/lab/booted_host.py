@@ -20,7 +20,7 @@ import wire
 Config = dict[str, Any]
 Cards = list[tuple[str, str]]
 
-DISKS = "/run/disks"
+DISKS, LOGS = "/run/disks", "/run/log"
 # With SVM and nested paging, all in software, the node has a /dev/kvm of its own.
 PROCESSOR = "qemu64,+svm,+npt,+rdrand,+ssse3,+sse4.1,+sse4.2,+popcnt"
 # Programs at other addresses each time would have to be translated each time.
@@ -38,13 +38,15 @@ def connect(config: Config, number: int) -> Cards:
 
 
 def furnish(_config: Config, name: str) -> int:
-    """qemu can write to the node's disks, and to nothing else. Returns a descriptor of the lab's folder."""
+    """qemu can write to the node's disks and logs, and to nothing else. Returns a descriptor of the lab's folder."""
     state = tree.hold(tree.LAB)
     tree.own_mounts()
     disks = tree.hold(f"{tree.LAB}/disk/{name}")
+    logs = tree.hold(f"{tree.LAB}/log/{name}")
     kernel.make_read_only("/")
     tree.tmpfs("/run")
     uml_host.bind_writable(disks, DISKS)
+    uml_host.bind_writable(logs, LOGS)
     kernel.mount("proc", "/proc", "proc")
     return state
 
@@ -57,6 +59,8 @@ def devices(config: Config, cards: Cards) -> list[str]:
     for disk in ("system", *range(config["disks"])):
         words += ["-drive", f"if=none,id=disk-{disk},format=raw,cache=unsafe,discard=unmap,file={DISKS}/{disk}",
                   "-device", f"scsi-hd,drive=disk-{disk},serial=disk-{disk}"]
+    if config["evidence"]:  # the second serial line, for booted.JOURNAL_UNIT
+        words += ["-chardev", f"file,id=journal,path={LOGS}/journal.log,append=on", "-serial", "chardev:journal"]
     return words
 
 

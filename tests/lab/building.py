@@ -9,8 +9,10 @@ import selectors
 import signal
 import sys
 import traceback
+from pathlib import Path
 
 import environment
+import evidence
 import init
 import kernel
 import power
@@ -208,6 +210,8 @@ def live(state, leash, parent_lives, started):
     os.dup2(log, 1)
     os.dup2(log, 2)
     building.run(switch, leash)
+    if config["evidence"]:  # nobody has called down
+        evidence.remove_images(Path(config["evidence"]))
 
 
 def main(state, leash):

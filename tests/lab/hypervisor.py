@@ -4,12 +4,17 @@ import os
 import subprocess
 import time
 
+import evidence
+
 SOCKET = "/run/libvirt/libvirt-sock"
 CACHE = "/var/cache/libvirt/qemu/capabilities"
 START_SECONDS = 20
 
 
 def libvirtd_conf(address, number):
+    outputs = "2:file:/var/log/libvirt/libvirtd.log"
+    if evidence.is_kept() and os.path.ismount("/var/log/libvirt"):  # a host inside a host, on a tmpfs
+        outputs += f" 2:file:/var/log/libvirtd-{number}.log"
     return f"""listen_tls = 0
 listen_tcp = 1
 listen_addr = "{address}"
@@ -18,7 +23,7 @@ auth_unix_rw = "none"
 auth_unix_ro = "none"
 unix_sock_group = "root"
 host_uuid = "00000000-0000-4000-8000-{number:012d}"
-log_outputs = "2:file:/var/log/libvirt/libvirtd.log"
+log_outputs = "{outputs}"
 """
 
 

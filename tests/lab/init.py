@@ -1,12 +1,15 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """init: what process 1 of a node does once the node is up: it reaps the dead and writes what
 programs say by syslog(3) to /var/log/messages, a line each: epoch seconds, severity, text."""
+import contextlib
 import os
 import re
 import selectors
 import signal
 import socket
 import time
+
+import evidence
 
 SEVERITIES = ("emerg", "alert", "crit", "err", "warning", "notice", "info", "debug")
 # RFC 3164 as glibc writes it: <priority>Mmm dd hh:mm:ss tag[pid]: text
@@ -30,12 +33,14 @@ def open_log():
     return log
 
 
-def drain(log, file):
+def drain(log, files):
     while True:
         try:
-            file.write(line(log.recv(65536), time.time()))
+            text = line(log.recv(65536), time.time())
         except BlockingIOError:
             return
+        for file in files:
+            file.write(text)
 
 
 def reap(awaited):
@@ -65,10 +70,12 @@ def serve(log, wake, awaited=None):
     events = selectors.DefaultSelector()
     events.register(log, selectors.EVENT_READ)
     events.register(wake, selectors.EVENT_READ)
-    with open("/var/log/messages", "a", buffering=1) as file:
+    names = [evidence.FULL_SYSLOG, "messages"] if evidence.is_kept() else ["messages"]
+    with contextlib.ExitStack() as stack:
+        files = [stack.enter_context(open(f"/var/log/{name}", "a", buffering=1)) for name in names]
         while True:
             code = reap(awaited)
-            drain(log, file)
+            drain(log, files)
             if code is not None:
                 return code
             for key, _ in events.select():

@@ -15,6 +15,7 @@ import time
 from pathlib import Path
 
 import booted
+import evidence
 import heartbeat
 import hypervisor
 import online
@@ -225,13 +226,18 @@ class Lab:
             raise LabError(f"nothing is built: no '{self.stage}/usr' (run make first)")
 
     def _lay_out(self):
-        """The state folder of a fresh lab; the logs of the one before end here."""
+        """The state folder of a fresh lab; the logs of the one before end here, unless they are evidence."""
+        if (self.path / "log").is_symlink():
+            self._remove_images()
+            (self.path / "log").unlink()
         for old in ("log", "pid", "usr", "way"):
             shutil.rmtree(self.path / old, ignore_errors=True)
         for old in ("power.log", "building.log"):
             (self.path / old).unlink(missing_ok=True)
-        for node in self.config["nodes"] + ["client"]:
-            self.log_dir(node).mkdir(parents=True)
+        hosts = self.config["nodes"] + ["client"]
+        self.config["evidence"] = evidence.begin_lab(self.path, self.config["name"], hosts)
+        for node in hosts:
+            self.log_dir(node).mkdir(parents=True, exist_ok=True)
         for folder in ("pid", "way"):
             (self.path / folder).mkdir(parents=True)
         shutil.copytree(TOOLS, self.path / "usr")
@@ -299,9 +305,14 @@ class Lab:
         for name in (power.SOCKET, "building.pid"):
             (self.path / name).unlink(missing_ok=True)
         shutil.rmtree(self.path / "pid", ignore_errors=True)
+        self._remove_images()
         if self._leash is not None:
             os.close(self._leash)
             self._leash = None
+
+    def _remove_images(self) -> None:
+        if (self.path / "log").is_symlink():
+            evidence.remove_images(self.path / "log")
 
     # Power and cables
 

@@ -7,6 +7,7 @@ import sys
 
 import environment
 import kernel
+import kernel_log
 import tree
 
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -95,5 +96,6 @@ def take_root(logs=None):
         os.mkdir("/run/log")
         kernel.mount("none", "/run/log", "hostfs", 0, logs)
         tree.own_folders(tree.hold("/run/log"))
+        kernel_log.keep()
     else:
         tree.own_folders()

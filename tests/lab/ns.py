@@ -44,7 +44,11 @@ def start(state, leash):
         starter.kill()  # no effect once it ended; before that the building dies with it
         starter.wait()
     lines = said.strip().splitlines() or ["it ended without a word"]
-    return None if lines[-1] == "ready" else lines[-1]
+    if lines[-1] == "ready":
+        return None
+    with open(f"{state}/building.log", "a") as log:
+        log.write(said)
+    return lines[-1]
 
 
 def pid(state):

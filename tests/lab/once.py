@@ -8,6 +8,7 @@ import sys
 import traceback
 
 import environment
+import evidence
 import init
 import kernel
 import tree
@@ -21,7 +22,7 @@ def missing():
 
 def furnish(network, layers):
     here = os.getcwd()
-    tree.build(layers)
+    tree.build(layers, logs=evidence.begin_once())
     kernel.sethostname("once")
     wire.configure_alone(f"{wire.address(network, 1)}/24")
     os.chdir(here)  # through the new mounts

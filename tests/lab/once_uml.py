@@ -13,12 +13,15 @@ import traceback
 import tty
 
 import environment
+import evidence
 import kernel
 import machine
 import once
+import tree
 import wire
 
 JOB = f"{machine.PLACE}/job"
+LOGS = f"{machine.PLACE}/log"
 LINES = ("/dev/ttyS0", "/dev/ttyS1", "/dev/ttyS2")  # output, errors, and at last the exit code
 
 missing = machine.missing
@@ -32,6 +35,7 @@ def write_job(command, network):
         "command": command,
         "network": network,
         "folder": os.getcwd(),
+        "logs": LOGS if os.path.isdir(LOGS) else None,
         "environment": dict(os.environ),
         "one_output": os.path.sameopenfile(1, 2),  # so that what is written keeps its order
     }
@@ -66,10 +70,18 @@ def hand_on(takers, running):
 
 def start(command, network, layers):
     """Starts the node. Returns its kernel and what can be read: LINES, then the kernel's words."""
+    logs = evidence.begin_once()
+    held = tree.hold(logs) if logs else None
     machine.furnish(layers)
+    if held is not None:
+        tree.bind(held, LOGS)
+        kernel.make_writable(LOGS)
     write_job(command, network)
     pipes = [os.pipe() for _ in (*LINES, "console")]
     *lines, console = [writer for _, writer in pipes]
+    if logs:
+        os.close(console)
+        console = os.open(f"{LOGS}/console", os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o644)
     running = machine.boot("once_uml.py", lines, console)
     for fd in (*lines, console):
         os.close(fd)
@@ -91,6 +103,9 @@ def live(command, network, layers):
     except BrokenPipeError:
         return 128 + signal.SIGPIPE
     if not code:
+        if os.path.isdir(LOGS):
+            with open(f"{LOGS}/console", "rb") as file:
+                console.extend(file.read())
         print(f"{console.decode(errors='replace')}\nlab: the node ended before its command did "
               "(above is what its kernel said)", file=sys.stderr, flush=True)
         return 1
@@ -117,7 +132,7 @@ def open_lines():
 
 
 def furnish(job):
-    machine.take_root()
+    machine.take_root(job["logs"])
     kernel.sethostname("once")
     wire.configure_alone(f"{wire.address(job['network'], 1)}/24")
     os.chdir(job["folder"])

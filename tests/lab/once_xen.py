@@ -5,11 +5,14 @@ import os
 import sys
 
 import emulator
+import evidence
 import gate
+import kernel
 import once
+import tree
 
 NAME = "once"
-CONSOLE = f"{emulator.PLACE}/console"
+CONSOLE = f"{emulator.LOGS}/console"
 
 missing = emulator.missing
 
@@ -18,7 +21,12 @@ def start(network, layers):
     """Boots the host and waits for it. Returns what is wrong with it, or None."""
     cards = emulator.cards_alone()
     config = {"network": network, "nodes": [NAME], "links": [], "plain": [], "cluster": False}
+    logs = evidence.begin_once()
+    held = tree.hold(logs) if logs else None
     emulator.furnish_node(layers, {"name": NAME, "config": config})
+    if held is not None:
+        tree.bind(held, emulator.LOGS)
+        kernel.make_writable(emulator.LOGS)
     with open(CONSOLE, "wb") as console:
         line = emulator.boot(cards, console)
     said = line.makefile("rb").readline().decode(errors="replace").strip()

@@ -13,6 +13,7 @@ import gate
 import hypervisor
 import init
 import kernel
+import kernel_log
 import node
 import power
 import tree
@@ -27,6 +28,7 @@ def furnish(job):
     tree.lay_over_usr([tree.hold(f"{share}/layer{number}") for number in range(job["layers"])])
     tree.bind(tree.hold(f"{share}/repository"), job["repository"])
     tree.own_folders(tree.hold(emulator.LOGS))
+    kernel_log.keep()
     os.makedirs("/var/log/xen/console", exist_ok=True)
     os.makedirs(tree.LAB)
     with open(f"{tree.LAB}/lab.json", "w") as file:
