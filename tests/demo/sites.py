@@ -252,7 +252,7 @@ class Sites:
 
     def start_ringd(self, site):
         self.tell(site, "sh", "-c",
-                  "setsid ringd --multicast=false >/var/log/ringd 2>&1 </dev/null &")
+                  "setsid ringd --multicast=false >>/var/log/ringd 2>&1 </dev/null &")
         self.wait(lambda: "joined, quorate" in (self.says(site, "ringd --status") or ""), 120,
                   f"ringd on {site}")
 

@@ -89,7 +89,7 @@ class Broken(Acts):
 
     def kill(self, site, pattern):
         """True if there was one."""
-        return self.says(site, f"pkill -KILL {pattern}") is not None
+        return self.says(site, f"kill_and_wait -KILL {pattern}") is not None
 
     # -- the acts ----------------------------------------------------------------------------
 

@@ -37,7 +37,7 @@ exec python3 -S -E -B {code}/chassis.py hook "$@"
 
 HYPERVISOR = """cd {code} && python3 -B -c "import hypervisor; hypervisor.configure('{address}', 200)"
 mkdir -p /etc/libvirt/hooks && cp /run/lab/hook /etc/libvirt/hooks/qemu
-setsid -f libvirtd --listen >/var/log/libvirtd.out 2>&1
+setsid -f libvirtd --listen >>/var/log/libvirtd.out 2>&1
 """
 
 GUEST = """primitive guest ocf:relevo:domain params config=/var/log/guest.xml \\

@@ -3,7 +3,6 @@
 by themselves are replaced by a fresh lab; the logs of the old one are kept beside it."""
 import itertools
 import json
-import random
 import shutil
 import signal
 import time
@@ -61,9 +60,11 @@ class Hour:
         chaos, self.chaos = self.chaos, None
         if number is not None:
             kept = chaos.lab.path.with_name(f"{chaos.lab.path.name}-round-{number}")
+            logs = (chaos.lab.path / "log").resolve()
             shutil.rmtree(kept, ignore_errors=True)
-            shutil.copytree(chaos.lab.path / "log", kept)
-            self.say(f"the sites' logs of this round: {kept}")
+            kept.unlink(missing_ok=True)
+            kept.symlink_to(logs)
+            self.say(f"the sites' logs of this round: {logs}")
         chaos.close()
 
     def play(self, number, steps):
@@ -96,7 +97,7 @@ class Hour:
 
 def soak(options, count, minutes, path):
     """All rounds, with a report, also if it is interrupted."""
-    seed = options.seed if options.seed is not None else random.randrange(10 ** 6)
+    seed = options.seed
     end = time.monotonic() + float(minutes) * 60 if float(minutes) else None
     Path(path).parent.mkdir(parents=True, exist_ok=True)
     with open(Path(path).with_name(f"{NAME}.log"), "w") as log:

@@ -14,6 +14,7 @@ import time
 from pathlib import Path
 
 import acts_report
+import failed_run
 from lab import LabError
 from scenario import FAILURES
 from screen import Screen
@@ -123,13 +124,13 @@ def parser(name, network, description):
     return found
 
 
-def run(name, play):
+def run(name, options, play, variables=()):
     """The exit code; play() is true if all was well."""
     if os.geteuid() != 0:
         sys.exit(f"{name}: it makes nodes of namespaces and needs root")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     try:
-        return 0 if play() else 1
+        return 0 if failed_run.soak(name, options, play, variables) else 1
     except LabError as error:
         print(f"{name}: {error}", file=sys.stderr)
         return 1
@@ -137,4 +138,4 @@ def run(name, play):
 
 def main(story, description):
     options = parser(story.name, story.network, description).parse_args()
-    return run(story.name, lambda: soak(story, options, *options.words))
+    return run(story.name, options, lambda: soak(story, options, *options.words))
