@@ -130,6 +130,7 @@ sys.exit(not failed_run.soak("scenario", options, play))' "$STATE" "$1"
 	run -1 lab --kind uml once python3 -c 'import os, syslog
 kernel, reset = (os.open(path, os.O_WRONLY) for path in ("/dev/kmsg", "/proc/sysrq-trigger"))
 os.write(kernel, b"<6>of-the-kernel\n")
+os.sched_setscheduler(0, os.SCHED_RR, os.sched_param(50))  # as a cluster daemon
 syslog.syslog("last-line")
 os.write(reset, b"b")'
 	[[ $output == *of-the-kernel* ]]
