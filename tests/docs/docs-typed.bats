@@ -19,13 +19,13 @@ setup() {
 # Such a node has nothing else of these names.
 teardown() {
 	for name in ringd heartbeat haproxy qemu; do
-		pkill -KILL $name || true
+		kill_and_wait -KILL $name || [ $? = 1 ]
 	done
 	end_cluster
 }
 
 teardown_file() {
-	! is_throw_away || pkill -KILL virt || true
+	! is_throw_away || kill_and_wait -KILL virt || [ $? = 1 ]
 }
 
 # This host has no systemd: the units must be there, and two of them start.
@@ -102,8 +102,7 @@ type_block() { # PAGE-NUMBER [WHAT sed CHANGES]
 	type_block ringd-1
 	until_true 20 ringd --status
 	run ! grep ':1229 ' <(ss -Hlnu)
-	pkill ringd
-	until_true 20 eval '! pgrep ringd'
+	kill_and_wait -TERM ringd
 	ip link add br0 up type bridge
 	ip address add 192.0.2.2/32 dev br0
 	type_block ringd-2

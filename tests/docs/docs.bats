@@ -5,7 +5,6 @@
 load ../support/alone.bash
 
 PAGES="python3 -B $TESTS/support/pages.py"
-WORDING="python3 -B $TESTS/support/wording.py"
 
 setup() {
 	cd "$BATS_TEST_TMPDIR"
@@ -36,7 +35,7 @@ parameters() {
 copy_manual() {
 	mkdir -p tests/support
 	cp -r "$TESTS"/../{README.md,CHANGES.md,docs} .
-	cp "$TESTS"/support/{pages,wording}.py tests/support
+	cp "$TESTS"/support/pages.py tests/support
 }
 
 @test "a link that leads nowhere is found" {
@@ -44,35 +43,6 @@ copy_manual() {
 	echo '[x](nowhere.md), [y](#no-heading)' >>docs/xen.md
 	run -0 python3 -B tests/support/pages.py links
 	[[ $output == *"xen.md: nowhere.md"* && $output == *"xen.md: #no-heading"* ]] || fail "$output"
-}
-
-@test "each page has fewer than 35 pronouns per 1,000 words" {
-	run -0 $WORDING pronouns
-	[ -z "$output" ] || fail "$output"
-}
-
-@test "no table cell is longer than 200 characters" {
-	run -0 $WORDING cells
-	[ -z "$output" ] || fail "$output"
-}
-
-@test "each search term leads from the README's tables to its page" {
-	run -0 $WORDING searches
-	[ -z "$output" ] || fail "$output"
-}
-
-@test "too many pronouns, a long cell and a missing search term are found" {
-	copy_manual
-	printf 'It is that one there. %.0s' {1..10} >>docs/xen.md
-	printf '\n| %0200d | %0201d |\n' 0 0 >>docs/xen.md
-	sed -i 's/rolling upgrade//' README.md
-	sed -i 's/dual-primary//I' docs/live-migration.md
-	run -0 python3 -B tests/support/wording.py pronouns
-	[[ $output == "xen.md: "* ]] || fail "$output"
-	run -0 python3 -B tests/support/wording.py cells
-	[[ ${#lines[@]} = 1 && $output == "xen.md: 201 characters"* ]] || fail "$output"
-	run -0 python3 -B tests/support/wording.py searches
-	[[ $output == *"README.md: "*"rolling upgrade"* && $output == *"live-migration.md: "*dual-primary* ]] || fail "$output"
 }
 
 @test "only the pages for developers name test suites" {

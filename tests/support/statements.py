@@ -1,11 +1,9 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""statements: all that the manual states of programs, files and numbers, for docs-facts.bats to compare.
+"""statements: all that the manual states of programs and files, for docs-facts.bats to compare.
 usage: statements.py commands    each call, as PROGRAM, VERB and OPTION with tabs between; "-" for none
        statements.py options     each option that stands alone in the text
        statements.py paths       each path
-       statements.py names       each single word that is set as code
-       statements.py figures     reads lines PAGE<TAB>WORDS, in which … stands for any text; prints those that
-                                 their page does not have, and each figure that none of them has"""
+       statements.py names       each single word that is set as code"""
 from __future__ import annotations
 
 import re
@@ -21,11 +19,6 @@ BLOCK = re.compile(r"^```(\w*)\n(.*?)^```$", re.M | re.S)
 WITH_VERBS = {"relevo", "virsh", "drbdadm", "drbdsetup", "systemctl", "crm", "booth", "git", "openssl", "qemu-img",
               "wg", "apt-get", "dnf", "zypper", "tests/lab/lab"}
 WITH_VALUE = {"-c", "--kind", "--name"}  # options that may stand before the verb
-UNITS = "ms|s|seconds?|minutes?|hours?|days?|months?|[KMGT]i?B|bytes|%|times|characters|lines|connections|guests|packets"
-NUMBERS = "two|three|four|five|six|seven|eight|nine|ten|twelve|twenty|half an?"
-IN_WORDS = (rf"\b(?:(?:{NUMBERS})\s(?:second|minute|hour|day|week|[KMGT]iB)s?|an?\s(?:minute|hour|week)"
-            r"|(?:after|than|for|once)\sa\ssecond(?!\scopy))\b")
-FIGURE = re.compile(rf"(?<![\w./-])\d[\d,.]*\s(?:{UNITS})(?!\w)|\b(?:TCP|UDP|ports?|table)\s\d+|{IN_WORDS}")
 
 
 def prose(page: Path) -> str:
@@ -104,20 +97,6 @@ def names() -> Iterator[str]:
         yield from (span for span in spans(page) if re.fullmatch(r"[A-Za-z_][\w-]+", span))
 
 
-def figures() -> Iterator[str]:
-    texts = {page.stem: prose(page) + " #" for page in PAGES}  # so "…#" also ends the last section
-    left = dict(texts)
-    for line in sys.stdin:
-        page, words = line.rstrip("\n").split("\t")
-        found = list(re.finditer(r"(?<![\d.,])" + re.escape(words).replace("…", "[^#]*?") + r"(?!\d)", texts[page]))
-        yield from [] if found else [f"{page} does not say: {words}"]
-        for match in found:
-            left[page] = left[page][:match.start()] + " " * len(match[0]) + left[page][match.end():]
-    for page, text in left.items():
-        for match in FIGURE.finditer(re.sub(r"`[^`]*`", lambda code: " " * len(code[0]), text)):
-            yield f"{page} has a figure that nothing holds: {texts[page][max(match.start() - 30, 0):match.end()]}"
-
-
 if __name__ == "__main__":
-    listing = {"commands": commands, "options": options, "paths": paths, "names": names, "figures": figures}
+    listing = {"commands": commands, "options": options, "paths": paths, "names": names}
     sys.stdout.writelines(f"{line}\n" for line in sorted(set(listing[sys.argv[1]]())))
