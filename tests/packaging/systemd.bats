@@ -32,8 +32,8 @@ setup() {
 
 teardown() {
 	end_manager
-	pkill -KILL 'corosync|pacema' || true
-	pkill -KILL 'libvirtd|qemu' || true
+	kill_and_wait -KILL 'corosync|pacema' || [ $? = 1 ]
+	kill_and_wait -KILL 'libvirtd|qemu' || [ $? = 1 ]
 }
 
 service() { # NAME LINES of [Unit]

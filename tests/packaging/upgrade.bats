@@ -57,7 +57,7 @@ install_on() { # NODE old|new
 	cp $debs "$STATE/log/$1/$2"
 	lab run "$1" sh -c "dpkg -i /var/log/$2/*.deb" >>"$STATE/log/$1/dpkg" 2>&1
 	[ "$1" != c ] || return 0
-	lab run "$1" sh -c 'kill $(pidof ringd) 2>/dev/null; while pidof ringd >/dev/null; do sleep 0.1; done
+	lab run "$1" sh -c 'kill_and_wait -TERM -x ringd || [ $? = 1 ] || exit
 		setsid -f ringd --multicast=false >>/var/log/ringd.out 2>&1' 3>&-
 }
 
