@@ -70,7 +70,7 @@ texts   := $(patsubst %,$(B)/texts/%.h,$(wildcard command/*/*/*.css command/*/*/
 sources  = $(shell find agents fence command lib tests -name '*.[ch]')
 
 .PHONY: all help programs units fuzzers fakes explore install stage deps-build deps-deb deps-demo deps-check deps-night deps-bench deps \
-	lab-guest lab-uml demo check style check-all check-release check-platforms check-fast bench soak dist deb rpm format clean FORCE
+	lab-guest lab-uml demo check style check-all check-release check-platforms check-fast check-unprivileged bench soak dist deb rpm format clean FORCE
 .DELETE_ON_ERROR:
 .SECONDARY:
 
@@ -283,6 +283,10 @@ check-fast: deps-check
 	@$(MAKE) --no-print-directory $(parallel) all fakes
 	@tests/lab/guest
 	@tests/run --fast
+
+# What a package build runs: it installs nothing, and needs no root and no test host.
+check-unprivileged: programs $(B)/units
+	@LDLIBS='$(LDLIBS)' tests/unprivileged/run $(B) $(CC) $(CPPFLAGS) $(CFLAGS) $(LDFLAGS)
 
 bench: deps-bench
 	@$(MAKE) --no-print-directory all

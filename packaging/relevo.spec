@@ -2,6 +2,8 @@
 # For Fedora, RHEL and SUSE. `make rpm` builds it; the version is put in by `make dist`.
 %{!?_unitdir:%global _unitdir %{_prefix}/lib/systemd/system}
 %global places sbin=%{_sbindir} libexec=%{_libexecdir}/relevo man=%{_mandir}
+# rpmbuild --with check runs the tests. They need bats, which RHEL has only in EPEL.
+%bcond_with check
 
 Name: relevo
 Version: 0
@@ -26,6 +28,14 @@ BuildRequires: pkgconfig(libvotequorum)
 BuildRequires: pkgconfig(libxml-2.0)
 BuildRequires: pkgconfig(nettle)
 BuildRequires: systemd-rpm-macros
+%if %{with check}
+BuildRequires: bats
+BuildRequires: diffutils
+BuildRequires: python3
+BuildRequires: /usr/bin/groff
+BuildRequires: /usr/bin/script
+BuildRequires: /usr/bin/xmllint
+%endif
 Recommends: pacemaker
 Recommends: relevo-libvirt = %{version}-%{release}
 Suggests: curl
@@ -101,6 +111,13 @@ for package in relevo relevo-libvirt relevo-ringd; do
 	# The manual's pages are compressed later.
 	packaging/files %{buildroot} $package %{_libexecdir}/relevo | sed 's|^|/|; s|^%{_mandir}/.*|&*|' >$package.files
 done
+
+%check
+%if %{with check}
+%{?set_build_flags}
+export CFLAGS="${CFLAGS:-%{optflags}}" LDFLAGS="${LDFLAGS:-%{?build_ldflags}}"
+make %{?_smp_mflags} check-unprivileged %{places}
+%endif
 
 %post
 %{?systemd_post:%systemd_post relevo-metrics.socket relevo-quorumd.service relevo-notify.timer relevo-verify.timer}

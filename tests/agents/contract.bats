@@ -2,8 +2,11 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # in: node
 # contract: every agent that is installed is found here and held to the OCF contract.
+# Tests with the tag "unprivileged" also run in a package build, with the programs below $INSTALLED.
 load ../support/node.bash
+load ../support/anyone.bash
 
+AGENTS=${INSTALLED-}$AGENTS
 RNG=/usr/share/pcs/data/ocf-1.1.rng
 DTD=/usr/share/resource-agents
 # A library that an agent may link for its monitor and metadata; heavier ones are helpers' matter.
@@ -16,7 +19,7 @@ setup_file() {
 setup() {
 	agents=("$AGENTS"/*)
 	[ -x "${agents[0]}" ] || fail "no agent in $AGENTS"
-	rm -rf /run/relevo
+	! is_throw_away || rm -rf /run/relevo
 }
 
 xpath() { # AGENT EXPRESSION
@@ -64,10 +67,18 @@ set_required() {
 	needed[$1]=${needed[$1]//declare -x /export }
 }
 
+# bats test_tags=unprivileged
 @test "there are agents, and vip and domain are among them" {
 	[ "${#agents[@]}" -ge 2 ]
 	[ -x "$AGENTS/vip" ]
 	[ -x "$AGENTS/domain" ]
+}
+
+# bats test_tags=unprivileged
+@test "metadata is valid for the project's own schema" {
+	for a in "${agents[@]}"; do
+		"$a" meta-data | xmllint --nowarning --noout --relaxng "$TESTS/support/resource-agent.rng" - || fail "$a"
+	done
 }
 
 @test "metadata is valid for the OCF 1.1 schema" {
@@ -117,6 +128,7 @@ set_required() {
 }
 
 # As the peers have it: else a cluster that changes the agent has a resource that starts nowhere.
+# bats test_tags=unprivileged
 @test "a parameter that is empty counts as not given" {
 	for a in "${agents[@]}"; do
 		set_required "$a"
@@ -131,20 +143,23 @@ set_required() {
 	done
 }
 
+# bats test_tags=unprivileged
 @test "metadata is printed for any user with an empty environment" {
 	for a in "${agents[@]}"; do
-		setpriv --reuid=65534 --regid=65534 --clear-groups env -i "$a" meta-data >"$BATS_TEST_TMPDIR/out" ||
+		as_anyone env -i "$a" meta-data >"$BATS_TEST_TMPDIR/out" ||
 			fail "$a"
 		grep -q '</resource-agent>' "$BATS_TEST_TMPDIR/out" || fail "$a"
 	done
 }
 
+# bats test_tags=unprivileged
 @test "metadata that cannot be written is a failure" {
 	for a in "${agents[@]}"; do
 		run -1 sh -c "'$a' meta-data >/dev/full"
 	done
 }
 
+# bats test_tags=unprivileged
 @test "metadata names the program itself, and the standard's version" {
 	for a in "${agents[@]}"; do
 		[ "$(names "$a" '/resource-agent/@name')" = "${a##*/}" ] || fail "$a"
@@ -152,7 +167,7 @@ set_required() {
 	done
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,unprivileged
 @test "mandatory actions are advertised, each with a timeout in seconds" {
 	for a in "${agents[@]}"; do
 		for action in start stop monitor meta-data; do
@@ -162,6 +177,7 @@ set_required() {
 	done
 }
 
+# bats test_tags=unprivileged
 @test "an unknown action is 3, no action is 2, and each says so" {
 	for a in "${agents[@]}"; do
 		run --separate-stderr -3 "$a" jump
@@ -171,6 +187,7 @@ set_required() {
 	done
 }
 
+# bats test_tags=unprivileged
 @test "another major version of the API is refused" {
 	for a in "${agents[@]}"; do
 		OCF_RA_VERSION_MAJOR=2 run --separate-stderr -2 "$a" monitor
@@ -178,6 +195,7 @@ set_required() {
 	done
 }
 
+# bats test_tags=unprivileged
 @test "arguments after the action are ignored, parameters among them are taken" {
 	for a in "${agents[@]}"; do
 		set_required "$a"
@@ -188,11 +206,12 @@ set_required() {
 	done
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,unprivileged
 @test "a default parses to itself" {
 	each_parameter defaults
 }
 
+# bats test_tags=unprivileged
 @test "a required parameter that is missing is 6 and is named" {
 	for a in "${agents[@]}"; do
 		for name in $(required "$a"); do
@@ -206,20 +225,22 @@ set_required() {
 	done
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,unprivileged
 @test "bad values are refused by start and named; stop and probe go by the evidence" {
 	each_parameter bad
 }
 
+# bats test_tags=unprivileged
 @test "what pacemaker keeps of a refusal has the parameter, its value and the cause" {
 	each_parameter reasons
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,unprivileged
 @test "every spelling of a boolean that pacemaker takes is taken" {
 	each_parameter booleans
 }
 
+# bats test_tags=unprivileged
 @test "without configuration and state: stop is 0, a probe is 7, and both are silent" {
 	for a in "${agents[@]}"; do
 		unset "${!OCF_RESKEY_@}"
@@ -230,6 +251,7 @@ set_required() {
 	done
 }
 
+# bats test_tags=unprivileged
 @test "a person whose parameters are no use is told so by stop and monitor" {
 	for a in "${agents[@]}"; do
 		unset "${!OCF_RESKEY_@}"
@@ -240,6 +262,7 @@ set_required() {
 	done
 }
 
+# bats test_tags=unprivileged
 @test "a person who leaves out a parameter's name is told so" {
 	for a in "${agents[@]}"; do
 		unset "${!OCF_RESKEY_@}"
@@ -248,6 +271,7 @@ set_required() {
 	done
 }
 
+# bats test_tags=unprivileged
 @test "a person who writes blanks around '=' is told so" {
 	for a in "${agents[@]}"; do
 		unset "${!OCF_RESKEY_@}"
@@ -259,6 +283,7 @@ set_required() {
 	done
 }
 
+# bats test_tags=unprivileged
 @test "the reason has the prefix that the cluster asks for" {
 	for a in "${agents[@]}"; do
 		OCF_EXIT_REASON_PREFIX='why>' run --separate-stderr -3 "$a" jump
@@ -276,7 +301,7 @@ set_required() {
 	done
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,unprivileged
 @test "status prints running or stopped for heartbeat, and other actions print nothing" {
 	for a in "${agents[@]}"; do
 		set_required "$a"
@@ -309,7 +334,7 @@ set_required() {
 	done
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,unprivileged
 @test "help and the manual page name every parameter; the page is clean troff" {
 	for a in "${agents[@]}"; do
 		"$a" --help >"$BATS_TEST_TMPDIR/help"
@@ -321,7 +346,7 @@ set_required() {
 		run groff -man -Tutf8 -ww "$BATS_TEST_TMPDIR/man"
 		[ "$status" = 0 ]
 		[[ $output != *warning:* && $output != *error:* ]] || fail "$output"
-		[ -s "/usr/share/man/man7/ocf_relevo_${a##*/}.7" ] || fail "no installed page of $a"
+		[ -s "${INSTALLED-}/usr/share/man/man7/ocf_relevo_${a##*/}.7" ] || fail "no installed page of $a"
 		[[ $("$a" --version) == "relevo ${a##*/} "[0-9]* ]] || fail "$a --version"
 	done
 }
@@ -359,6 +384,7 @@ has_old_role_names() {
 	done
 }
 
+# bats test_tags=unprivileged
 @test "no agent is linked to a heavy library" {
 	for a in "${agents[@]}"; do
 		for library in $(readelf -d "$a" | sed -n 's/.*NEEDED.*\[\(.*\)\]/\1/p'); do

@@ -2,7 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # in: node
 # contract-fence: every fence agent of the project is found here and held to the fence agent API.
+# Tests with the tag "unprivileged" also run in a package build, with the programs below $INSTALLED.
 load ../support/node.bash
+load ../support/anyone.bash
 
 RNG=$TESTS/support/fence-agent.rng
 LOGGED=/var/log/messages
@@ -14,7 +16,7 @@ VALUES=(192.0.2.9 /dev/null/none qemu+tcp://192.0.2.9/system 1 web)
 setup() {
 	fences=()
 	for source in "$TESTS"/../fence/*.c; do
-		fences+=("/usr/sbin/$(basename "$source" .c)")
+		fences+=("${INSTALLED-}/usr/sbin/$(basename "$source" .c)")
 	done
 	[ -x "${fences[0]}" ] || fail "no ${fences[0]}"
 	unset PCMK_service
@@ -61,6 +63,7 @@ call() { # PROGRAM NAME=VALUE...
 	run --separate-stderr "$program" < <(printf '%s\n' "$@")
 }
 
+# bats test_tags=unprivileged
 @test "metadata is valid, and names the program itself" {
 	for f in "${fences[@]}"; do
 		"$f" -o metadata | xmllint --noout --relaxng "$RNG" - || fail "$f"
@@ -70,10 +73,11 @@ call() { # PROGRAM NAME=VALUE...
 	done
 }
 
+# bats test_tags=unprivileged
 @test "metadata and the manual page need no other option, no environment and no rights" {
 	for f in "${fences[@]}"; do
 		for action in metadata manpage; do
-			setpriv --reuid=65534 --regid=65534 --clear-groups env -i "$f" -o $action \
+			as_anyone env -i "$f" -o $action \
 				>"$BATS_TEST_TMPDIR/out" || fail "$f $action"
 			[ -s "$BATS_TEST_TMPDIR/out" ]
 			run -1 sh -c "'$f' -o $action >/dev/full"
@@ -81,7 +85,7 @@ call() { # PROGRAM NAME=VALUE...
 	done
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,unprivileged
 @test "the API's actions are there, and the common parameters under all their names" {
 	for f in "${fences[@]}"; do
 		missing=$(printf '%s\n' on off reboot status monitor metadata manpage validate-all | sort |
@@ -124,6 +128,7 @@ table() { # PROGRAM
 	done
 }
 
+# bats test_tags=unprivileged
 @test "no two options have one letter" {
 	for f in "${fences[@]}"; do
 		letters=$(names "$f" "//parameter[not(@deprecated)]/getopt/@mixed" |
@@ -132,6 +137,7 @@ table() { # PROGRAM
 	done
 }
 
+# bats test_tags=unprivileged
 @test "an unknown action is 1 and named, and actions are known in upper case too" {
 	for f in "${fences[@]}"; do
 		call "$f" action=jump
@@ -141,7 +147,7 @@ table() { # PROGRAM
 	done
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,unprivileged
 @test "unknown options: ignored on standard input, refused on the command line, never shown whole" {
 	for f in "${fences[@]}"; do
 		set_required "$f"
@@ -156,7 +162,7 @@ table() { # PROGRAM
 	done
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,unprivileged
 @test "what is not understood never becomes a reboot, which is the action if none is given" {
 	local line
 	for f in "${fences[@]}"; do
@@ -172,11 +178,12 @@ table() { # PROGRAM
 	done
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,unprivileged
 @test "standard input and the command line mean the same, by each name of a parameter" {
 	each_parameter line
 }
 
+# bats test_tags=unprivileged
 @test "the trace shows no password, under no name" {
 	for f in "${fences[@]}"; do
 		set_required "$f"
@@ -186,17 +193,17 @@ table() { # PROGRAM
 	done
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,unprivileged
 @test "a default parses to itself" {
 	each_parameter defaults
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,unprivileged
 @test "a bad value is named; it is 1 where the verdict depends on it, and else ignored" {
 	each_parameter bad
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,unprivileged
 @test "what is only about the trace stops no fencing: verbose=2, debug=1, a relative path" {
 	for f in "${fences[@]}"; do
 		set_required "$f"
@@ -209,7 +216,7 @@ table() { # PROGRAM
 	done
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,unprivileged
 @test "hexadecimal numbers, and words in any case, where there is only one meaning" {
 	for f in "${fences[@]}"; do
 		set_required "$f"
@@ -224,6 +231,7 @@ table() { # PROGRAM
 	done
 }
 
+# bats test_tags=unprivileged
 @test "input that is no text or too long is 1" {
 	for f in "${fences[@]}"; do
 		run -1 sh -c "printf 'action=metadata\n\0\n' | '$f'"
@@ -335,7 +343,7 @@ note_guests() { # NAME...
 	done
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,unprivileged
 @test "a plug must be named, and none may be empty" {
 	for f in "${fences[@]}"; do
 		[ "$(xpath "$f" "string(//parameter[@name='plug']/@required)")" = 1 ] || continue
@@ -350,7 +358,7 @@ note_guests() { # NAME...
 	done
 }
 
-# bats test_tags=slow
+# bats test_tags=slow,unprivileged
 @test "help and the manual page name every parameter; the page is clean troff" {
 	for f in "${fences[@]}"; do
 		"$f" --help >"$BATS_TEST_TMPDIR/help"
@@ -360,22 +368,23 @@ note_guests() { # NAME...
 		run groff -man -Tutf8 -ww "$BATS_TEST_TMPDIR/man"
 		[ "$status" = 0 ]
 		[[ $output != *warning:* && $output != *error:* ]] || fail "$output"
-		[ -s "/usr/share/man/man8/${f##*/}.8" ] || fail "no installed page of $f"
+		[ -s "${INSTALLED-}/usr/share/man/man8/${f##*/}.8" ] || fail "no installed page of $f"
 		[[ $("$f" --version) == "relevo ${f##*/} "[0-9]* ]] || fail "$f --version"
 	done
 }
 
 # What bash offers for the last word; '=' is a word of its own there.
 offered() { # WORD...
-	bash -c '. "/usr/share/bash-completion/completions/$1"
+	bash -c '. "${INSTALLED-}/usr/share/bash-completion/completions/$1"
 		compopt() { echo "compopt $*"; }
 		COMP_WORDS=("$@") COMP_CWORD=$(($# - 1))
 		_relevo_"$1"
 		echo "${COMPREPLY[*]}"' bash "$@"
 }
 
+# bats test_tags=unprivileged
 @test "bash completes options, actions and the words of a list" {
-	for f in "${fences[@]}" /usr/sbin/ringd; do
+	for f in "${fences[@]}" "${INSTALLED-}/usr/sbin/ringd"; do
 		diff <(offered "${f##*/}" -- | tail -n 1 | tr ' ' '\n' | tr -d =) \
 			<("$f" --help | grep -oP '^  (-., )?\K--[a-z0-9-]+') || fail "$f"
 	done
@@ -389,6 +398,7 @@ offered() { # WORD...
 	[ "$(offered fence_pill -d /dev/v)" = "compopt -o default" ]
 }
 
+# bats test_tags=unprivileged
 @test "no fence agent is linked to a heavy library" {
 	for f in "${fences[@]}"; do
 		for library in $(readelf -d "$f" | sed -n 's/.*NEEDED.*\[\(.*\)\]/\1/p'); do

@@ -9,7 +9,7 @@ load ../support/packages.bash
 
 setup_file() {
 	export MADE=$BATS_FILE_TMPDIR
-	make_packages "$MADE/one"
+	make_packages "$MADE/one" tested
 	eval "$WRITABLE_USR"
 }
 
@@ -20,6 +20,12 @@ teardown() {
 # All files but what dpkg notes for itself.
 files() {
 	find /usr /etc /var/lib /var/cache -path /var/lib/dpkg -prune -o -path /var/cache/man -prune -o -print | sort
+}
+
+@test "the build has run the unit tests and both contracts, and not as root" {
+	grep -E '^units as user [1-9][0-9]*: [1-9][0-9]+ passed, .* 0 failed' "$MADE/one/deb/log"
+	[ "$(grep -cE '^1\.\.[1-9][0-9]+$' "$MADE/one/deb/log")" = 2 ]
+	run -1 grep '^not ok' "$MADE/one/deb/log"
 }
 
 @test "the files of make install make way for the packages, and are gone with them" {
@@ -156,6 +162,7 @@ act() { # AGENT ACTION
 
 @test "another folder and another day give the same bytes" {
 	make_packages "$MADE/else where/two"
+	run -1 grep '^units as user' "$MADE/else where/two/deb/log" # nocheck
 	cmp "$MADE/one/relevo-$VERSION.tar.xz" "$MADE/else where/two/relevo-$VERSION.tar.xz"
 	for name in "${PACKAGES[@]}"; do
 		cmp "$(package "$name" "$MADE/one")" "$(package "$name" "$MADE/else where/two")"

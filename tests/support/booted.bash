@@ -75,7 +75,8 @@ build_packages() {
 	local work=$STATE/packages
 	git clone -q "$TESTS/.." "$work"
 	git -C "$TESTS/.." diff --binary HEAD | git -C "$work" apply --allow-empty
-	"$TESTS/lab/booted-image" "$RELEASE" run "$work" "make deb; tests/support/site-initramfs.sh" >&2
+	"$TESTS/lab/booted-image" "$RELEASE" run "$work" \
+		"DEB_BUILD_OPTIONS='noautodbgsym nocheck parallel=$(nproc)' make deb; tests/support/site-initramfs.sh" >&2
 	(cd "$work" && tar -c build/deb/*.deb)
 }
 

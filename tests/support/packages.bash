@@ -5,9 +5,13 @@ PACKAGES=(relevo relevo-libvirt relevo-ringd)
 HERE=$TESTS/..
 VERSION=$(sed -n 's/^VERSION := //p' "$HERE/Makefile")
 
-make_packages() { # FOLDER
+# The build runs its tests only if asked to.
+make_packages() { # FOLDER [tested]
+	local options
+	options="noautodbgsym parallel=$(nproc)"
+	[ "${2-}" = tested ] || options+=" nocheck"
 	"$HERE/packaging/dist" "$VERSION" "$1"
-	"$HERE/packaging/deb" "$1/relevo-$VERSION.tar.xz" "$1/deb" >&2
+	DEB_BUILD_OPTIONS=$options "$HERE/packaging/deb" "$1/relevo-$VERSION.tar.xz" "$1/deb" >&2
 }
 
 package() { # NAME FOLDER
