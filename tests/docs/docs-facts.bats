@@ -97,8 +97,13 @@ check_commands() {
 		for verb in $(stated commands | awk -F '\t' '$1 == "relevo" && $2 != "-" { print $2 }' | uniq); do
 			relevo "$verb" --help
 		done
-		ringd --help && tests/lab/lab --help && build/explore --help && crm_resource --help-all && virsh help migrate
-		/usr/lib/drbd/mirror-fence-peer --help && cat /usr/lib/drbd/crm-fence-peer.9.sh
+		ringd --help
+		tests/lab/lab --help
+		build/explore --help
+		crm_resource --help-all
+		virsh help migrate
+		/usr/lib/drbd/mirror-fence-peer --help
+		cat /usr/lib/drbd/crm-fence-peer.9.sh
 	} >"$all"
 	for option in $(stated options); do
 		has_option "$all" "$option" || fail "nothing has $option"

@@ -83,7 +83,9 @@ type_block() { # PAGE-NUMBER [WHAT sed CHANGES]
 @test "guests: the file of a guest that libvirt has serves the agent, and only root" {
 	disk=/run/web.img OCF_RESKEY_config=$PWD/web.xml guest_with $IDLE
 	sed -i 's,<name>guest<,<name>web<,' web.xml
-	virsh define web.xml && virsh autostart web && virsh start web
+	virsh define web.xml
+	virsh autostart web
+	virsh start web
 	type_block virtual-machines-1
 	$DOMAIN monitor config=/etc/relevo/web.xml
 	[ "$(stat -c %a /etc/relevo/web.xml)" = 600 ]
