@@ -351,7 +351,7 @@ static int ask_until_reloaded(
 		if ((r == 0 && ret->worker) || (r < 0 && !may_be_reloading(r)) ||
 			!process_alive(&balancer->main) || deadline_left(&reload) == 0)
 			return r;
-		poll(NULL, 0, PAUSE);
+		deadline_pause(&reload, PAUSE);
 	}
 }
 

@@ -5,17 +5,25 @@
 #include <time.h>
 
 #include "deadline.h"
+#include "deadline_clock.h"
 
 #define RESERVE_MIN 2000
 #define RESERVE_MAX 15000
 #define TIMEOUT_MAX 1000000000 /* eleven days */
 
-long long deadline_now(void)
+static long long monotonic_now(void)
 {
 	struct timespec now;
 
 	clock_gettime(CLOCK_MONOTONIC, &now);
 	return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
+}
+
+struct deadline_clock deadline_clock = { monotonic_now, poll };
+
+long long deadline_now(void)
+{
+	return deadline_clock.now();
 }
 
 static long reserve_of(long timeout)
@@ -87,7 +95,7 @@ struct deadline deadline_reserve(const struct deadline *deadline)
 int deadline_poll(const struct deadline *deadline, struct pollfd *polled, unsigned count)
 {
 	for (;;) {
-		int ready = poll(polled, count, deadline_left(deadline));
+		int ready = deadline_clock.poll(polled, count, deadline_left(deadline));
 
 		if (ready > 0)
 			return ready;

@@ -10,6 +10,7 @@
 #include "agents/balancer/balancer_record.h"
 #include "agents/balancer/haproxy.h"
 #include "base/cleanup.h"
+#include "fake_clock.h"
 #include "private.h"
 #include "tap.h"
 
@@ -209,7 +210,7 @@ static int answer_late(
 		return -ECONNREFUSED;
 	}
 	if (deadline_left(deadline) < late.time) {
-		poll(NULL, 0, deadline_left(deadline));
+		deadline_poll(deadline, NULL, 0);
 		return -ETIMEDOUT;
 	}
 	*ret = (struct balancer_view){ .main = balancer->main.pid, .worker = 1 };
@@ -221,7 +222,7 @@ static void late_answers(void)
 {
 	static const struct balancer_program program = { .get_view = answer_late };
 	struct balancer balancer = { .program = &program, .socket = "/run/web.sock" };
-	struct deadline deadline = deadline_start(12500); /* of which 10 s are for work */
+	struct deadline deadline = fake_clock_action(12500); /* of which 10 s are for work */
 	char reason[BALANCER_REASON_MAX];
 	struct balancer_view view;
 
@@ -234,6 +235,7 @@ static void late_answers(void)
 	late.time = 7000;
 	same(balancer_get_view(&balancer, &deadline, &view, reason), BALANCER_OK,
 		"one that needs seven of ten seconds for an answer has them");
+	fake_clock_stop();
 }
 
 /* Shells with a balancer's command line stand for workers of earlier reloads. */

@@ -8,6 +8,7 @@
 
 #include "base/cleanup.h"
 #include "base/deadline.h"
+#include "fake_clock.h"
 #include "tap.h"
 
 /* A machine that is busy may be this late, in ms. */
@@ -42,82 +43,70 @@ static void reserves(void)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		long long before = deadline_now();
-		struct deadline deadline = deadline_start(rows[i].timeout);
-		long long after = deadline_now();
+		struct deadline deadline = fake_clock_action(rows[i].timeout);
 
 		same(deadline.end - deadline.work, rows[i].reserve, rows[i].what);
-		ok(deadline.end >= before + rows[i].timeout &&
-				deadline.end <= after + rows[i].timeout,
+		same(deadline.end - deadline_now(), rows[i].timeout,
 			"... and the end is the timeout from now");
 	}
 }
 
 static void left(void)
 {
-	long long now = deadline_now();
-	struct deadline past = { .work = now - 5, .end = now + 100 };
-	struct deadline far = { .work = now + (1LL << 40), .end = now + (1LL << 41) };
-	struct deadline soon = { .work = now + 60000, .end = now + 70000 };
+	struct deadline deadline = fake_clock_action(60000), far = deadline_in(1LL << 40);
 
-	same(deadline_left(&past), 0, "a deadline that is over has nothing left");
-	same(deadline_left(&far), INT_MAX, "one that is far away has what poll(2) can wait");
-	ok(deadline_left(&soon) <= 60000 && deadline_left(&soon) > 60000 - LATE,
-		"else what is left until the end of work");
-	ok(deadline_now() >= now, "the clock does not go back");
+	same(deadline_left(&far), INT_MAX, "a deadline that is far away has what poll(2) can wait");
+	far = deadline_start(LONG_MAX);
+	same(far.end - deadline_now(), 1000000000, "a timeout is eleven days at most");
+	fake_clock_elapsed = 47999;
+	same(deadline_left(&deadline), 1, "what is left is the time until the end of work");
+	fake_clock_elapsed = 48005;
+	same(deadline_left(&deadline), 0, "a deadline that is over has nothing left");
 }
 
 static void slices(void)
 {
-	struct deadline whole = deadline_start(60000);
+	struct deadline whole = fake_clock_action(60000);
 	struct deadline slice = deadline_slice(&whole, 1000);
-	struct deadline longer = deadline_slice(&whole, 100000), none = deadline_slice(&whole, -1);
 
-	struct deadline half = deadline_part(&whole, 2);
-
-	ok(deadline_left(&half) <= 24000 && deadline_left(&half) > 24000 - LATE,
-		"half of the rest");
-	ok(deadline_left(&slice) <= 1000 && slice.work >= whole.work - 48000 + 1000,
-		"a slice ends its work sooner");
+	same(deadline_left(&slice), 1000, "a slice ends its work sooner");
 	same(slice.end, whole.end, "... and has the same end");
-	same(longer.work, whole.work, "a longer slice is the whole");
-	same(deadline_left(&none), 0, "a slice of less than nothing is over");
+	same(deadline_slice(&whole, 100000).work, whole.work, "a longer slice is the whole");
+	same(deadline_left(deadline_within(&whole, -1)), 0, "a slice of less than nothing is over");
+	same(deadline_left(deadline_within_part(&whole, 2)), 24000, "half of the time");
+	fake_clock_elapsed = 18000;
+	same(deadline_left(deadline_within_part(&whole, 3)), 10000, "a third of the rest");
+	deadline_pause(&whole, 500);
+	same(fake_clock_elapsed, 18500, "a pause takes its time");
+	deadline_pause(&whole, 100000);
+	same(fake_clock_elapsed, 48000, "... but none of the reserve");
+}
+
+/* The time that is left for cleaning up. */
+static int cleanup_left(struct deadline deadline)
+{
+	struct deadline cleaning = deadline_reserve(&deadline);
+
+	return deadline_left(&cleaning);
 }
 
 static void reserve(void)
 {
-	long long now = deadline_now();
-	struct deadline late = { .work = now - 1, .end = now + 10000 };
-	struct deadline over = { .work = now - 10, .end = now - 5 };
-	static const long timeouts[] = { 1, 5000, 90000, 240000, 400000, 86400000 };
-	struct deadline cleaning = deadline_reserve(&late);
-	long long after = deadline_now();
+	static const long rows[][2] = { { 1, 1 }, { 5000, 4500 }, { 15000, 13500 },
+		{ 90000, 88500 }, { 86400000, 86398500 } };
+	struct deadline deadline;
 
-	ok(cleaning.work >= now + 9500 && cleaning.work < late.end,
-		"cleaning up may use the reserve but its last twentieth");
-	ok(cleaning.work <= late.end - (late.end - after) / 20, "... of what is left now");
-	same(cleaning.end, late.end, "... and the end stays");
-	cleaning = deadline_reserve(&over);
-	same(deadline_left(&cleaning), 0, "after the end there is no reserve");
-	for (size_t i = 0; i < ARRAY_SIZE(timeouts); i++) {
-		struct deadline deadline = deadline_start(timeouts[i]);
-
-		cleaning = deadline_reserve(&deadline);
-		ok(cleaning.end - cleaning.work <= (deadline.end - deadline.work + 1) / 2 + 1,
-			"of a timeout of %ld ms most of the reserve is for cleaning up",
-			timeouts[i]);
-	}
-}
-
-/* A step that begins to clean up late must end before the action is cut off, too. */
-static void late_reserve(void)
-{
-	struct deadline deadline = deadline_start(8000);
-	struct deadline first = deadline_reserve(&deadline), later;
-
-	poll(NULL, 0, 300);
-	later = deadline_reserve(&deadline);
-	same(later.work, first.work, "cleaning up that begins later ends at the same instant");
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
+		same(cleanup_left(fake_clock_action(rows[i][0])), rows[i][1],
+			"cleaning up ends a tenth of the timeout early, 1.5 s at most");
+	deadline = fake_clock_action(8000);
+	same(deadline_reserve(&deadline).end, deadline.end, "... and the end stays");
+	same(cleanup_left(deadline_slice(&deadline, 100)), 7200, "a slice has the same reserve");
+	fake_clock_elapsed = 7000;
+	same(cleanup_left(deadline), 200, "cleaning up that begins later ends at the same instant");
+	same(cleanup_left(deadline_in(10000)), 9500, "without a reserve a twentieth is kept");
+	same(cleanup_left(deadline_in(60000)), 59250, "... of 15 s at most");
+	same(cleanup_left(deadline_in(-5)), 0, "after the end there is no reserve");
 }
 
 /* How long a poll of `fd` takes and what it returns, with `ms` to wait. */
@@ -141,14 +130,14 @@ static void polls(void)
 		ok(false, "the test needs a pipe");
 	took = poll_for(ends[0], 200, &r);
 	same(r, -ETIMEDOUT, "a pipe that says nothing is too late");
-	ok(took >= 200 && took < 200 + LATE, "... in time, after %lld ms", took);
+	same(took, 200, "... at the deadline");
 	took = poll_for(ends[0], 0, &r);
 	same(r, -ETIMEDOUT, "without time it is too late at once");
-	ok(took < LATE, "... after %lld ms", took);
+	same(took, 0, "... without a wait");
 	ok(write(ends[1], "x", 1) == 1, "a byte is written");
 	took = poll_for(ends[0], 60000, &r);
 	same(r, 1, "then the pipe is ready");
-	ok(took < LATE, "... after %lld ms", took);
+	same(took, 0, "... without a wait");
 	took = poll_for(ends[0], -5, &r);
 	same(r, 1, "what is ready is seen even when it is late");
 	close(ends[1]);
@@ -156,9 +145,10 @@ static void polls(void)
 	same(deadline_poll(&(struct deadline){ 0 }, NULL, 4), -EFAULT,
 		"poll's own error is passed on");
 	took = poll_for(-1, 100, &r);
-	ok(r == -ETIMEDOUT && took >= 100, "no descriptor: a pause");
+	ok(r == -ETIMEDOUT && took == 100, "no descriptor: a pause");
 }
 
+/* On the real clock. */
 static void signals(void)
 {
 	const struct itimerval often = { { 0, 10000 }, { 0, 10000 } }, never = { 0 };
@@ -185,8 +175,8 @@ int main(void)
 	left();
 	slices();
 	reserve();
-	late_reserve();
 	polls();
+	fake_clock_stop();
 	signals();
 	return done();
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* fencing_delay: the busier a node, the sooner it shoots; and no sooner. */
 #include "base/deadline.h"
+#include "fake_clock.h"
 #include "fencing/fencing.h"
 #include "private.h"
 #include "tap.h"
@@ -26,11 +27,14 @@ int main(void)
 		"nothing else does");
 	if (!private_folder("/run"))
 		return skip_rest("it needs root for a /run where nothing runs");
+	fake_clock_start();
 	begin = deadline_now();
 	fencing_delay(begin);
+	same(fake_clock_elapsed, 0, "without a delay nothing is waited for");
+	fake_clock_elapsed = 100; /* since the agent began */
 	fencing_settings.delay = 300;
 	fencing_settings.role_delay = 400;
 	fencing_delay(begin);
-	ok(deadline_now() - begin >= 700, "both are waited for, one after the other");
+	same(fake_clock_elapsed, 700, "both are waited for, one after the other");
 	return done();
 }

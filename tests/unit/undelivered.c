@@ -5,6 +5,7 @@
 #include <sys/ioctl.h>
 
 #include "base/cleanup.h"
+#include "fake_clock.h"
 #include "helpers/migrate/undelivered.c"
 #include "tap.h"
 #include "wire.h"
@@ -76,7 +77,7 @@ static void a_guest_that_leaves(int tap, int peer)
 	say(peer, guest, client, '1');
 	say(peer, guest, client, '2');
 	same_text(heard(tap, text), "12", "the guest reads two frames");
-	usleep(1100000);
+	fake_clock_elapsed += 1100;
 	say(peer, guest, client, '3');
 	say(peer, all_hosts, client, '4');
 	say(peer, guest, client, '5');
@@ -131,6 +132,7 @@ int main(void)
 		return skip_rest("it needs /dev/net/tun");
 	ok(lay_bridge(), "a bridge with a guest's tap and a cable to another host");
 	peer = peer_socket(ETH_P_ALL);
+	fake_clock_start();
 	a_guest_that_leaves(tap, peer);
 	a_guest_that_stays(tap, peer);
 	a_guest_with_nine_taps();
