@@ -642,14 +642,24 @@ static void watch_left(void *data)
 	} while (!finish_stop(&left) && poll(NULL, 0, LEFT_PAUSE) == 0);
 }
 
+/* For a step that follows take_down(), which may have used all time but the reserve. */
+static struct deadline half_of_rest(void)
+{
+	struct deadline last = deadline_reserve(&call.deadline);
+
+	return deadline_part(&last, 2);
+}
+
 /*
  * After a stop while a peer needs this node. To fail would have this node fenced, and to go would
  * take the data from the peer's guest; so the mirror stays up until it is not needed.
  */
 static void leave_up(void)
 {
+	struct deadline deadline = half_of_rest();
+
 	if (mirror_is_9(&mirror) && mirror.drbd.peers > 1 &&
-		mirror_adjust(&mirror, &call.deadline) < 0) /* connections that DRBD gave up */
+		mirror_adjust(&mirror, &deadline) < 0) /* connections that DRBD gave up */
 		log_line(LOG_WARNING, "cannot reconnect DRBD resource '%s': %s", mirror.resource,
 			mirror.why);
 	log_line(LOG_WARNING,
@@ -683,7 +693,9 @@ static enum ocf take_down(bool *ret_left)
 /* For stop_outdates_secondary. */
 static void outdate(void)
 {
-	if (mirror_outdate(&mirror, &call.deadline) < 0)
+	struct deadline deadline = half_of_rest();
+
+	if (mirror_outdate(&mirror, &deadline) < 0)
 		log_line(LOG_WARNING, "cannot mark the data of DRBD resource '%s' as Outdated: %s",
 			mirror.resource, mirror.why);
 	else

@@ -200,14 +200,20 @@ int mirror_take_down(struct mirror *mirror, bool follows, const struct deadline 
 {
 	struct deadline half = deadline_part(deadline, 2);
 	struct deadline needed = deadline_slice(&half, NEEDED);
+	struct deadline last = deadline_reserve(deadline);
 	int r = try_down(mirror, follows, deadline);
 
-	while ((r == -EBUSY || r == -EAGAIN || r == -ENODATA) && deadline_left(deadline) >= PAUSE) {
+	while (r == -EBUSY || r == -EAGAIN || r == -ENODATA) {
 		struct deadline pause = deadline_slice(deadline, r == -EBUSY ? PAUSE : DOWN_PAUSE);
+		bool late = deadline_left(deadline) < PAUSE;
 
-		if (r != -EBUSY && deadline_left(&needed) == 0 &&
-			stays_needed(mirror, follows, deadline))
+		/* Also after the last try, and in the reserve: a failed stop gets the node fenced.
+		 */
+		if (r != -EBUSY && (late || deadline_left(&needed) == 0) &&
+			stays_needed(mirror, follows, &last))
 			return -EINPROGRESS;
+		if (late)
+			break;
 		deadline_poll(&pause, NULL, 0);
 		r = try_down(mirror, follows, deadline);
 	}

@@ -101,9 +101,9 @@ stop_within() { # MS
 		$CLONE META_timeout="$1" "$AS_PACEMAKER/mirror" stop 3>&-
 }
 
-# The agent waits for up to half of its time before it leaves a mirror up. The rest is for a busy machine.
+# The agent leaves the resource up after 2 s, and has until 5.4 s (tests/unit/mirror_stop_time.c).
 stop_succeeds() {
-	run stop_within 12000
+	run stop_within 6000
 	[ "$status" = 0 ] || fail "$status: $output"
 }
 
