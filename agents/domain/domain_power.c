@@ -318,17 +318,14 @@ int domain_end(struct domain *domain, const char *modes, bool at_once, long pati
 	const struct deadline *deadline)
 {
 	struct deadline asking = patience ? deadline_slice(deadline, patience) : *deadline;
-	struct deadline rest = *deadline;
+	struct deadline rest = deadline_reserve(deadline);
 	bool by_itself;
 	int r;
 
 	if (domain_mode_parse(modes) < 0)
 		modes = "";
-	if (!at_once && !domain_is_deaf(domain, deadline)) {
-		if (shut_down(domain, modes, &asking) == 0)
-			return DOMAIN_SHUT_DOWN;
-		rest = deadline_reserve(deadline);
-	}
+	if (!at_once && !domain_is_deaf(domain, deadline) && shut_down(domain, modes, &asking) == 0)
+		return DOMAIN_SHUT_DOWN;
 	/* Then the guest has ended, and only has to be removed. */
 	by_itself = domain_judge(&domain->evidence) == DOMAIN_ENDED;
 	r = destroy_guest(domain, &rest);
