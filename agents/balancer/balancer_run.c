@@ -491,9 +491,12 @@ enum balancer_result balancer_end(struct balancer *balancer, long drain,
 		drain_sessions(balancer, list, count, drain, deadline, ret_closed) == 0)
 		count = balancer_find(balancer, &list);
 	for (int signal = SIGTERM; count > 0 && deadline_left(&last) > 0; signal = SIGKILL) {
+		/* However short the reserve is, half of it remains for SIGKILL. */
+		struct deadline share = deadline_part(&last, signal == SIGTERM ? 2 : 1);
+
 		for (int i = 0; i < count; i++)
 			process_signal(&list[i], signal);
-		wait_for_end(list, count, deadline_within(&last, SIGNAL_TIMEOUT));
+		wait_for_end(list, count, deadline_within(&share, SIGNAL_TIMEOUT));
 		count = balancer_find(balancer, &list);
 	}
 	if (count < 0)
