@@ -25,6 +25,10 @@
 
 #define TRACE_DIR "/var/lib/heartbeat/trace_ra"
 
+/* Between two interruptions of a syslog(3) that blocks, in microseconds. */
+#define SYSLOG_INTERVAL_MIN 1000
+#define SYSLOG_INTERVAL_MAX 250000
+
 static char ident[128];
 static FILE *trace;
 static long long trace_start_ms;
@@ -40,15 +44,52 @@ static void interrupt(int signal)
 	(void)signal;
 }
 
+static long long microseconds(struct timeval time)
+{
+	return time.tv_sec * 1000000LL + time.tv_usec;
+}
+
+/*
+ * The timer that interrupts syslog(3). Shortly before the caller's own timer expires, a line may
+ * take only a quarter of what is left, so that logging alone does not get an action aborted.
+ */
+static struct itimerval syslog_limit(void)
+{
+	struct itimerval own = { 0 };
+	long long interval;
+
+	getitimer(ITIMER_REAL, &own);
+	interval = microseconds(own.it_value) / 8;
+	if (!timerisset(&own.it_value) || interval > SYSLOG_INTERVAL_MAX)
+		interval = SYSLOG_INTERVAL_MAX;
+	if (interval < SYSLOG_INTERVAL_MIN)
+		interval = SYSLOG_INTERVAL_MIN;
+	return (struct itimerval){ { 0, interval }, { 0, interval } };
+}
+
+/* Arms the caller's timer again, less the `ms` for which it was suspended. */
+static void resume_timer(struct itimerval timer, long long ms)
+{
+	long long left = microseconds(timer.it_value) - ms * 1000;
+
+	if (!timerisset(&timer.it_value))
+		return;
+	if (left < 1)
+		left = 1; /* 0 would disarm it */
+	timer.it_value = (struct timeval){ left / 1000000, left % 1000000 };
+	setitimer(ITIMER_REAL, &timer, NULL);
+}
+
 /*
  * send(2) to /dev/log blocks while the system log's queue is full. A timer that interrupts it
  * twice ends that: glibc's syslog tries once more after the first failure, then gives up.
  */
 void log_line(int priority, const char *format, ...)
 {
-	const struct itimerval limit = { { 0, 250000 }, { 0, 250000 } };
+	const struct itimerval limit = syslog_limit();
 	struct sigaction quiet = { .sa_handler = interrupt }, old_action;
 	struct itimerval old_timer;
+	long long began;
 	char line[1024];
 	va_list args;
 
@@ -57,11 +98,12 @@ void log_line(int priority, const char *format, ...)
 	va_end(args);
 	log_trace("log: %s", line);
 	sigaction(SIGALRM, &quiet, &old_action);
+	began = deadline_now();
 	setitimer(ITIMER_REAL, &limit, &old_timer);
 	syslog(priority, "%s", line);
 	setitimer(ITIMER_REAL, &(struct itimerval){ 0 }, NULL);
 	sigaction(SIGALRM, &old_action, NULL);
-	setitimer(ITIMER_REAL, &old_timer, NULL);
+	resume_timer(old_timer, deadline_now() - began);
 }
 
 /* A new file for this action in the peers' trace folder. A descriptor or -errno. */
