@@ -5,11 +5,6 @@
 
 #include "ocf/agent.c"
 
-static enum ocf succeed(void)
-{
-	return OCF_SUCCESS;
-}
-
 /* The times are in ms. */
 static const struct row {
 	const char *timeout; /* as Pacemaker passes it */
@@ -28,13 +23,10 @@ static const struct row {
 
 int main(void)
 {
-	static struct call call;
-	static const struct param params[] = { { 0 } };
-	static const struct ra_action actions[] = { { "stop", succeed, .timeout = 20 }, { 0 } };
-	static const struct ra_agent agent = {
-		.name = "unit", .params = params, .actions = actions, .call = &call
-	};
-	char name[] = "unit", action[] = "stop";
+	const struct ra_action action = { .name = "stop", .timeout = 20 };
+	const struct ra_agent agent = { .name = "unit" };
+	struct request request = { .action = "stop" };
+	struct call call = { 0 };
 
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++) {
 		const struct row *row = &rows[i];
@@ -42,10 +34,11 @@ int main(void)
 
 		fake_clock_start();
 		setenv("OCF_RESKEY_CRM_meta_timeout", row->timeout, 1);
-		ok(agent_main(&agent, 2, (char *[]){ name, action, NULL }) == OCF_SUCCESS,
-			"an action with the timeout '%s'", row->timeout);
+		fill_call(&call, &agent, &action, &request);
+		arm_last_resort(&call.deadline);
 		reserve = deadline_reserve(&call.deadline);
-		same(fake_clock_due(&call.deadline), row->work, "... the end of its work");
+		ok(fake_clock_due(&call.deadline) == row->work,
+			"the end of work with the timeout '%s'", row->timeout);
 		same(fake_clock_due(&reserve), row->cleanup, "... the end of its cleanup");
 		same(fake_timer_due / 1000, row->abort, "... when it is aborted");
 		same(call.deadline.end - FAKE_CLOCK_START, row->end, "... when Pacemaker gives up");

@@ -13,7 +13,7 @@ static const struct row {
 	const char *what;
 	long timeout, drain;
 	int obeys; /* the signal that ends the process */
-	long exit; /* how long it then takes to exit */
+	int exit;  /* how long it then takes to exit */
 	enum balancer_result result;
 	const char *events;
 } rows[] = {

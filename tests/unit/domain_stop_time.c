@@ -14,10 +14,10 @@
 static const struct row {
 	const char *what;
 	long timeout, patience;
-	long spent; /* by the earlier steps of the action */
-	bool at_once, io_error, libvirt_hangs;
+	long spent;        /* by the earlier steps of the action */
 	const char *obeys; /* the request or signal that ends qemu */
 	long exit;         /* how long qemu then takes to exit */
+	bool at_once, io_error, libvirt_hangs;
 	int result;
 	const char *events;
 } rows[] = {
