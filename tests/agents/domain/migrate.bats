@@ -33,8 +33,10 @@ setup() {
 teardown() {
 	grep -v parameter "$OCF_TRACE_FILE" >&2 || true
 	nft delete table inet block 2>/dev/null || true # of a test that failed
+	[ -z "${relay-}" ] || end_relay
+	on a kill_and_wait -KILL -x hungfs || true # a qemu that waits for it cannot exit
 	for host in a b; do
-		on $host sh -c 'kill -CONT $(cat /run/libvirt/libvirtd.pid); pkill -KILL -f guest=gues[t],; rm -rf /run/relevo/*'
+		on $host sh -c 'kill -CONT $(cat /run/libvirt/libvirtd.pid); kill_and_wait -KILL -f guest=gues[t],; rm -rf /run/relevo/*'
 	done
 	until_true 20 no_guest_on $A
 	until_true 20 no_guest_on $B
@@ -92,7 +94,30 @@ no_way() {
 }
 
 daemon() { # HOST SIGNAL
-	on "$1" sh -c "kill -$2 \$(cat /run/libvirt/libvirtd.pid)"
+	on "$1" sh -c "kill_and_wait -$2 --pid \$(cat /run/libvirt/libvirtd.pid)"
+}
+
+# Sends the migration data through a relay, which forwards nothing before it gets SIGCONT, and nothing after
+# the switch to post-copy. The send buffer is made too small for the memory of even an idle VM.
+hold_migration() {
+	send_buffer=$(cat /proc/sys/net/ipv4/tcp_wmem)
+	echo 4096 16384 16384 >/proc/sys/net/ipv4/tcp_wmem
+	python3 "$TESTS/support/migration_relay.py" 127.0.0.1 127.0.0.2 49300 3>&- &
+	relay=$!
+	disown
+	until_true 20 relay_holds
+	export OCF_RESKEY_migrateuri=tcp://127.0.0.1:49300
+	OCF_RESKEY_migrate_options+=" --listen-address 127.0.0.2"
+}
+
+relay_holds() {
+	grep -q '^State:.T' "/proc/$relay/status"
+}
+
+end_relay() {
+	kill_and_wait -KILL --pid "$relay" || true
+	echo "$send_buffer" >/proc/sys/net/ipv4/tcp_wmem
+	relay=
 }
 
 @test "a guest goes over, directly, by libvirtd and tunnelled; stop on the source is nothing then" {
@@ -142,22 +167,17 @@ daemon() { # HOST SIGNAL
 # Its memory is partly here and partly there then, and the cluster has given its agent up.
 # bats test_tags=night
 @test "stop on the source ends a guest whose post-copy has failed, with no agent left to see that" {
-	# Empty pages are not sent. These take 48 s at 1 MiB/s, so the post-copy cannot finish early.
-	head -c 48M /dev/urandom >"$BATS_TEST_TMPDIR/pages"
-	memory=64 guest_with $BUSY
-	sed -i "s|<domain type='qemu'|& xmlns:qemu='http://libvirt.org/schemas/domain/qemu/1.0'|
-		s|</domain>|<qemu:commandline><qemu:arg value='-device'/>\
-		<qemu:arg value='loader,file=$BATS_TEST_TMPDIR/pages,addr=0x200000,force-raw=on'/>\
-		</qemu:commandline></domain>|" "$OCF_RESKEY_config"
+	guest_with $IDLE
 	start_guest
-	until_true 30 is_busy
-	export OCF_RESKEY_migration_speed=1 OCF_RESKEY_migration_post_copy=1
-	export OCF_RESKEY_migrate_options="--unsafe --postcopy-bandwidth 1"
-	on a "$DOMAIN" migrate_to 3>&- &
+	hold_migration
+	OCF_RESKEY_migration_speed=1 OCF_RESKEY_migration_post_copy=1 on a "$DOMAIN" migrate_to 3>&- &
 	until_true 40 virsh -q -c $A migrate-postcopy guest 2>/dev/null
-	until_true 20 sh -c "virsh -c $B domstate guest --reason | grep -q 'running (post-copy)'"
-	on a pkill -KILL -x 'domain|migrate'
-	on b pkill -KILL -f 'guest=gues[t],'
+	kill -CONT "$relay"
+	until_true 20 relay_holds
+	until_true 20 sh -c "virsh -c $A domstate guest --reason | grep -q 'paused (post-copy)'"
+	on a kill_and_wait -KILL -x 'domain|migrate'
+	on b kill_and_wait -KILL -f 'guest=gues[t],'
+	end_relay
 	until_true 20 sh -c "virsh -c $A qemu-monitor-command guest --hmp 'info migrate' | grep -q postcopy-paused"
 	[[ $(virsh --version) == 7.* ]] || # Debian 11's libvirt does not notice the failure
 		until_true 20 sh -c "virsh -c $A domstate guest --reason | grep -q 'post-copy failed'"
@@ -357,8 +377,7 @@ pretend_memory() { # HOST FREE SWAP
 restart_with() { # HOST LINES
 	daemon "$1" KILL
 	on "$1" sh -c 'echo "$0" >>/etc/libvirt/qemu.conf' "$2"
-	# The killed daemon holds the lock on its pid file until it has exited.
-	until_true 20 on "$1" libvirtd --listen --daemon --pid-file /run/libvirt/libvirtd.pid 3>&-
+	on "$1" libvirtd --listen --daemon --pid-file /run/libvirt/libvirtd.pid 3>&-
 	until_true 60 virsh_works "$(uri_of "$1")"
 }
 
@@ -483,14 +502,15 @@ start_weak_link() { # CALL|ANSWER
 
 # bats test_tags=night
 @test "an agent killed at any moment: after a probe and a stop the guest runs once, or not at all" {
+	guest_with $IDLE
+	hold_migration
 	for options in "" --p2p; do
 		for moment in 0.05 0.3 1 2.5; do
-			start_busy_guest
-			OCF_RESKEY_migration_speed=1 OCF_RESKEY_migration_downtime=1 \
-				OCF_RESKEY_migrate_options="--unsafe $options" on a "$DOMAIN" migrate_to 3>&- &
+			start_guest
+			OCF_RESKEY_migrate_options="$OCF_RESKEY_migrate_options $options" on a "$DOMAIN" migrate_to 3>&- &
 			until_true 20 on a pgrep -f 'domain migrate_t[o]'
 			sleep $moment
-			on a pkill -KILL -f 'domain migrate_t[o]'
+			on a kill_and_wait -KILL -f 'domain migrate_t[o]'
 			wait $! || true
 			run -0 on a "$DOMAIN" monitor
 			META_interval=0 with_timeout 30 on a "$DOMAIN" monitor
@@ -499,11 +519,10 @@ start_weak_link() { # CALL|ANSWER
 			virsh -c $A domjobinfo guest | grep -q 'None'
 			on a sh -c '! grep -q migrating /run/relevo/domain-guest'
 			until_true 20 no_guest_on $B
-			OCF_RESKEY_migration_speed=1 OCF_RESKEY_migration_downtime=1 \
-				OCF_RESKEY_migrate_options="--unsafe $options" on a "$DOMAIN" migrate_to 3>&- &
+			OCF_RESKEY_migrate_options="$OCF_RESKEY_migrate_options $options" on a "$DOMAIN" migrate_to 3>&- &
 			until_true 20 on a pgrep -f 'domain migrate_t[o]'
 			sleep $moment
-			on a pkill -KILL -f 'domain migrate_t[o]'
+			on a kill_and_wait -KILL -f 'domain migrate_t[o]'
 			wait $! || true
 			OCF_RESKEY_force_stop=1 with_timeout 30 on a "$DOMAIN" stop
 			[ "$status" = 0 ] || fail "$stderr"
@@ -519,15 +538,16 @@ under_way() {
 
 # bats test_tags=night
 @test "a helper that is killed or stopped in the middle: what it began is aborted" {
+	guest_with $IDLE
+	hold_migration
 	for options in "" --p2p; do
 		for signal in KILL STOP; do
-			start_busy_guest
+			start_guest
 			(
 				until_true 20 under_way
-				on a pkill -$signal -f 'relevo/migrat[e]'
+				on a kill_and_wait -$signal -f 'relevo/migrat[e]'
 			) 3>&- &
-			OCF_RESKEY_migrate_options="--unsafe $options" OCF_RESKEY_migration_speed=1 \
-				OCF_RESKEY_migration_downtime=1 with_timeout 40 on a "$DOMAIN" migrate_to
+			OCF_RESKEY_migrate_options="$OCF_RESKEY_migrate_options $options" with_timeout 40 on a "$DOMAIN" migrate_to
 			[ "$status" = 1 ] || fail "$status: $stderr"
 			reason_has "it was aborted, because the program that sent it failed"
 			until_true 20 no_guest_on $B
@@ -540,8 +560,9 @@ under_way() {
 
 # bats test_tags=night
 @test "a second migrate_to meanwhile is refused, and takes nothing from the first" {
-	start_busy_guest
-	export OCF_RESKEY_migration_speed=1 OCF_RESKEY_migration_downtime=1
+	guest_with $IDLE
+	hold_migration
+	start_guest
 	on a "$DOMAIN" migrate_to 3>&- &
 	agent=$!
 	until_true 20 under_way
@@ -556,13 +577,14 @@ under_way() {
 
 # bats test_tags=night
 @test "libvirtd of the source that hangs in the middle is told, in time" {
-	start_busy_guest
+	guest_with $IDLE
+	hold_migration
+	start_guest
 	(
 		until_true 20 sh -c "virsh -c $A domjobinfo guest | grep -q Iteration"
 		daemon a STOP
 	) 3>&- &
-	OCF_RESKEY_migration_speed=1 OCF_RESKEY_migration_downtime=1 \
-		with_timeout 20 on a "$DOMAIN" migrate_to
+	with_timeout 20 on a "$DOMAIN" migrate_to
 	daemon a CONT
 	[ "$status" = 1 ] || fail "$status: $stderr"
 	reason_has "libvirt does not answer, so that the migration cannot be aborted and may continue"
@@ -572,14 +594,15 @@ under_way() {
 
 # bats test_tags=night
 @test "libvirtd of the target that ends in the middle: the guest goes on at the source" {
+	guest_with $IDLE
+	hold_migration
 	for options in "" --p2p; do
-		start_busy_guest
+		start_guest
 		(
 			until_true 20 sh -c "virsh -c $A domjobinfo guest | grep -q Iteration"
 			daemon b KILL
 		) 3>&- &
-		OCF_RESKEY_migrate_options="--unsafe $options" OCF_RESKEY_migration_speed=1 \
-			OCF_RESKEY_migration_downtime=1 with_timeout 40 on a "$DOMAIN" migrate_to
+		OCF_RESKEY_migrate_options="$OCF_RESKEY_migrate_options $options" with_timeout 40 on a "$DOMAIN" migrate_to
 		[ "$status" = 1 ] || fail "$status: $stderr"
 		reason_has "it keeps running here"
 		[ -n "$options" ] || reason_has "the connection to libvirt on the target broke"
@@ -661,7 +684,7 @@ print('relevo-state 1', 'window=guest\ttarget\tb\t/etc/drbd.conf\tCr0', f'until=
 	run -0 on b "$DOMAIN" migrate_from
 	with_timeout 20 on a "$DOMAIN" stop
 	[ "$status" = 1 ] || fail "$stderr"
-	on a pkill -KILL -x hungfs
+	on a kill_and_wait -KILL -x hungfs
 	with_timeout 20 on a "$DOMAIN" stop
 	[ "$status" = 0 ] || fail "$stderr"
 	runs_only_on b

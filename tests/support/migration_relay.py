@@ -1,0 +1,46 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""migration_relay: a TCP relay that holds qemu's migration stream at two points.
+
+usage: migration_relay.py LISTEN-ADDRESS DESTINATION-ADDRESS PORT
+
+It stops itself as soon as it listens. After SIGCONT it forwards the stream up to the command that
+starts the VM on the destination in post-copy, and stops itself again.
+"""
+import os
+import signal
+import socket
+import sys
+
+# QEMU_VM_COMMAND with MIG_CMD_PING 3, then with MIG_CMD_POSTCOPY_RUN (postcopy_start() in qemu).
+POSTCOPY_RUN = bytes.fromhex("08 0002 0004 00000003  08 0005 0000")
+CHUNK = 4096
+
+
+def accept_stream(server: socket.socket) -> socket.socket:
+    """Skips the empty connection with which the agent checks that the address is reachable."""
+    while True:
+        connection, _ = server.accept()
+        if connection.recv(1, socket.MSG_PEEK):
+            return connection
+        connection.close()
+
+
+def forward_until_postcopy(source: socket.socket, destination: socket.socket) -> None:
+    recent = b""
+    while POSTCOPY_RUN not in recent and (data := source.recv(CHUNK)):
+        destination.sendall(data)
+        recent = recent[-len(POSTCOPY_RUN):] + data
+
+
+def main(listen_address: str, destination_address: str, port: str) -> None:
+    server = socket.create_server((listen_address, int(port)))
+    server.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4 * CHUNK)
+    os.kill(os.getpid(), signal.SIGSTOP)
+    source = accept_stream(server)
+    destination = socket.create_connection((destination_address, int(port)))
+    forward_until_postcopy(source, destination)
+    os.kill(os.getpid(), signal.SIGSTOP)
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])
