@@ -11,7 +11,8 @@ UUID=5c1f3e9a-6a4b-4f0e-9a52-0d5d8c1a7b01
 IDLE=f4ebfd
 WRITE=31c08ec0bb007cb80103b90201ba8000cd13ebf3
 OFF=ba0406b80020eff4ebfd
-WAIT=fbb95b00f4e2fd # for 5 s, before any of these
+# Before any of these: polls the second sector of its disk until release_guest has written to it.
+WAIT=fb31c08ec0f4b80102bb0080b90200ba8000cd1326803e00800074e9
 PANIC=ba0505b001eef4ebfd
 # It tells the processor's cache of each page (invlpg), as qemu else misses writes after a while.
 BUSY=b800108ed831ff0f013dff0581c7001075f50500103d008072e9ebe4
@@ -35,8 +36,8 @@ libvirtd_has_exited() {
 
 # Waits for the exit, because a new libvirtd refuses to start while the old one holds the pid file.
 kill_libvirtd() {
-	pkill -KILL -x libvirtd
-	until_true 20 libvirtd_has_exited
+	kill_and_wait -KILL -x libvirtd
+	until_true 20 libvirtd_has_exited # pidof and pgrep list it until it is reaped
 }
 
 # The guests of libvirt's test driver live while a connection to it is open: from when this returns.
@@ -53,6 +54,10 @@ write_disk() { # SECTOR FILE
 		    file.write(bytes.fromhex(sys.argv[1]).ljust(510, b"\0") + b"\x55\xaa")
 		os.truncate(sys.argv[2], 1 << 20)
 	PY
+}
+
+release_guest() {
+	printf 1 | dd of="$disk" bs=512 seek=1 conv=notrunc status=none
 }
 
 # A guest that boots from a disk with this sector; further elements of <devices>.
@@ -156,8 +161,7 @@ no_guest() {
 }
 
 kill_guest() {
-	pkill -KILL -f 'guest=gues[t],'
-	until_true 20 no_guest
+	kill_and_wait -KILL -f 'guest=gues[t],'
 }
 
 # A process as libvirt leaves it behind when it forgets a guest: qemu's arguments, and its pid file.

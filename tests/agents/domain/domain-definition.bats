@@ -212,7 +212,7 @@ parameter_set() { # NAME VALUE [RULE]
 		"$ROOT/build/fakes/lossy" -f $DEFINITIONS/hung $DEFINITIONS/served 3>&- &
 	hung=$!
 	until_true 20 on b mountpoint -q $DEFINITIONS/hung
-	kill -STOP "$hung"
+	kill_and_wait -STOP --pid "$hung"
 	create_by_hand $A guest $UUID
 	META_timeout=30000 on a "$DOMAIN" migrate_to
 	on b "$DOMAIN" migrate_from

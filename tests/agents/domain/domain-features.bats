@@ -46,7 +46,7 @@ uri_of() { # HOST
 
 # The guest ends as it does when its node loses power, and the node comes back.
 cut_power() { # HOST
-	on "$1" sh -c 'pkill -KILL -f guest=gues[t],; rm -rf /run/relevo/*'
+	on "$1" sh -c 'kill_and_wait -KILL -f guest=gues[t],; rm -rf /run/relevo/*'
 	until_true 20 sh -c "! virsh -c $(uri_of "$1") list --name | grep -q ."
 }
 

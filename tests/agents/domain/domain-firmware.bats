@@ -95,7 +95,7 @@ has_read() { # BYTES
 flash_and_wait() { # ACTION ARGUMENT...
 	local pid before
 	pid=$(replicator)
-	kill -STOP "$pid"
+	kill_and_wait -STOP --pid "$pid"
 	flash "$@"
 	before=$(bytes_read)
 	kill -CONT "$pid"
@@ -163,7 +163,7 @@ variables_with() { # TEXT...
 	idle_guest
 	run -0 "$DOMAIN" start
 	pid=$(replicator)
-	kill -STOP "$pid"
+	kill_and_wait -STOP --pid "$pid"
 	sed -i 's/^expires=.*/expires=1/' /run/relevo/domain-guest.replicator # instead of waiting a minute
 	run --separate-stderr "$DOMAIN" monitor
 	kill -CONT "$pid"
@@ -228,7 +228,7 @@ variables_with() { # TEXT...
 	until_true 5 is_stored
 	cp $VARIABLES "$BATS_TEST_TMPDIR/good"
 	for row in "tear half" "compact 40"; do
-		kill -STOP "$(replicator)"
+		kill_and_wait -STOP --pid "$(replicator)"
 		# shellcheck disable=SC2086 # two arguments
 		flash $row
 		kill -CONT "$(replicator)"
@@ -372,7 +372,7 @@ variables_with() { # TEXT...
 	flash_guest
 	run -0 "$DOMAIN" start
 	pid=$(replicator)
-	kill -STOP "$pid"
+	kill_and_wait -STOP --pid "$pid"
 	sed -i -E '/^(qemu|variables\.[a-z]*)=/d' /run/relevo/domain-guest.replicator
 	flash add upgraded
 	run -0 "$DOMAIN" monitor

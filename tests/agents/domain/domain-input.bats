@@ -26,7 +26,7 @@ setup() {
 }
 
 teardown() {
-	pkill -KILL -x qemu-system-x86 || true
+	kill_and_wait -KILL -x qemu-system-x86 || true
 	until_true 20 no_domain
 }
 

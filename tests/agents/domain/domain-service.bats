@@ -89,7 +89,7 @@ setup() {
 
 teardown() {
 	kill -CONT "$(daemon)" || true
-	kill -0 "$(daemon)" || start_libvirtd
+	if has_exited "$(daemon)"; then start_libvirtd; fi
 	kill_guest || true
 	until_true 20 sh -c "! virsh -c $URI list --name | grep -q ."
 }
@@ -141,7 +141,7 @@ logged() { # WORDS COUNT: so often, in the system log
 
 @test "a guest that ends before it serves is a failed start at once" {
 	guest_with $IDLE
-	script kills <<<"pkill -KILL -f 'guest=gues[t],'; exit 1"
+	script kills <<<"kill_and_wait -KILL -f 'guest=gues[t],'; exit 1"
 	OCF_RESKEY_monitor_scripts=$BATS_TEST_TMPDIR/kills with_timeout 40 "$DOMAIN" start
 	[ "$status" = 1 ]
 	reason_has "guest 'guest' stopped before its service responded"
@@ -217,7 +217,7 @@ logged() { # WORDS COUNT: so often, in the system log
 	OCF_RESKEY_probe=$SERVICE/status/503 monitor_is 20 190 "No space left on device"
 	OCF_RESKEY_probe=$SERVICE/status/503 OCF_RESKEY_probe_failures=1 monitor_is 20 1 "does not serve"
 	umount -l /run/relevo
-	kill -KILL $left
+	kill_and_wait -KILL --pid $left
 	rm $FILES/guest.pid
 }
 
@@ -229,7 +229,7 @@ logged() { # WORDS COUNT: so often, in the system log
 	virsh -c $URI suspend guest
 	monitor_is 20 190 "is paused"
 	virsh -c $URI resume guest
-	kill -STOP "$(daemon)"
+	kill_and_wait -STOP --pid "$(daemon)"
 	OCF_RESKEY_probe_failures=1 monitor_is 20 1 "answers 503"
 	touch /run/serves
 	monitor_is 20 190 "libvirt does not answer"
@@ -409,7 +409,7 @@ counts() { # BEYOND
 	[ "$status" = 0 ] || fail "$stderr"
 	until_true 10 logged "cannot save guest 'guest' in '$BATS_TEST_TMPDIR/none'" 1
 	start_guest
-	kill -STOP "$(daemon)"
+	kill_and_wait -STOP --pid "$(daemon)"
 	with_timeout 12 "$DOMAIN" stop
 	[ "$status" = 0 ] || fail "$stderr"
 	no_guest

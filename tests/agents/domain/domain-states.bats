@@ -123,8 +123,9 @@ pose() {
 }
 
 @test "a guest that powers itself off runs until its process has ended, then it does not" {
-	guest_with $WAIT$OFF # otherwise it may be gone before start has returned
-	run -0 "$DOMAIN" start
+	guest_with $WAIT$OFF
+	start_guest
+	release_guest
 	while pid=$(guest_pid); do
 		run "$DOMAIN" monitor
 		# In the moment between these lines it may have ended; nobody need have buried it.
@@ -139,6 +140,7 @@ pose() {
 	start_guest
 	kill_and_wait -KILL --pid "$(daemon)"
 	monitor_is_silent 0
+	release_guest
 	until_true 20 has_shut_down
 	guest_pid
 	with_timeout 20 "$DOMAIN" stop
@@ -409,7 +411,7 @@ hold_in_save() {
 	guest_with $IDLE
 	start_guest
 	OCF_CHECK_LEVEL=10 monitor_is_silent 0
-	kill -STOP "$(daemon)"
+	kill_and_wait -STOP --pid "$(daemon)"
 	monitor_is_silent 0
 	OCF_CHECK_LEVEL=10 with_timeout 8 "$DOMAIN" monitor
 	[ "$status" = 190 ]

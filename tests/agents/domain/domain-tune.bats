@@ -17,7 +17,7 @@ setup_file() {
 
 # bats waits for what setup_file left in the background.
 teardown_file() {
-	pkill -KILL -x 'libvirtd|virsh|sleep' || true
+	kill_and_wait -KILL -x 'libvirtd|virsh|sleep' || true
 }
 
 setup() {
@@ -28,8 +28,8 @@ setup() {
 }
 
 teardown() {
-	pkill -CONT -x libvirtd || true
-	pkill -KILL -f 'gues[t]=(guest|other|third),' || true
+	kill_and_wait -CONT -x libvirtd || true
+	kill_and_wait -KILL -f 'gues[t]=(guest|other|third),' || true
 	until_true 20 sh -c "! virsh -c $URI list --name | grep -q ."
 	for file in /proc/meminfo /sys/devices/system/cpu/online; do
 		umount -l $file 2>/dev/null || true
@@ -224,7 +224,7 @@ logged() { # WORDS
 	OCF_RESKEY_memory=24M run -7 "$DOMAIN" reload-agent
 	run -0 "$DOMAIN" start
 	run -0 "$DOMAIN" reload-agent
-	pkill -STOP -x libvirtd
+	kill_and_wait -STOP -x libvirtd
 	run -0 "$DOMAIN" reload-agent
 	export OCF_RESKEY_cpus=0
 	with_timeout 6 "$DOMAIN" reload-agent

@@ -16,7 +16,7 @@ setup_file() {
 
 # bats waits for what setup_file left in the background.
 teardown_file() {
-	pkill -KILL -x 'libvirtd|virsh|sleep' || true
+	kill_and_wait -KILL -x 'libvirtd|virsh|sleep' || true
 }
 
 setup() {
@@ -26,9 +26,8 @@ setup() {
 }
 
 teardown() {
-	pkill -x virsh || true
-	pkill -KILL -f 'gues[t]=guest,' || true
-	until_true 20 no_guest
+	kill_and_wait -TERM -x virsh || true
+	kill_and_wait -KILL -f 'gues[t]=guest,' || true
 }
 
 # An xl configuration; further lines.

@@ -34,7 +34,7 @@ teardown() {
 		return
 	fi
 	steps x1 <<-'SH'
-		pkill -CONT -x 'xenstored|libvirtd' || true
+		kill_and_wait -CONT -x 'xenstored|libvirtd' || true
 		while read -r id; do
 			[ "$id" = 0 ] || xl destroy "$id"
 		done < <(xl list | awk 'NR > 1 { print $2 }')
@@ -130,14 +130,14 @@ logged() { # WORDS
 	run ! grep -E 'fork|clone' "$BATS_TEST_TMPDIR/trace"
 	until_true 30 is_up x1 pv
 	steps x1 <<-SH
-		pkill -STOP -x libvirtd
+		kill_and_wait -STOP -x libvirtd
 		try 0 pv monitor $RECURRING
 		try 190 pv monitor OCF_CHECK_LEVEL=10 META_timeout=20000 $RECURRING
 		said "runs, but libvirt does not answer"
 		try 0 pv stop
 		[ "\$(domains)" = 0 ]
 		try 7 pv monitor $RECURRING
-		pkill -CONT -x libvirtd
+		kill_and_wait -CONT -x libvirtd
 		until_true 20 [ ! -e /run/libvirt/libxl/pv.xml ]
 		try 7 pv monitor
 		try 0 pv start
@@ -238,7 +238,7 @@ logged() { # WORDS
 	SH
 	until_true 30 is_up x1 pv
 	steps x1 <<-SH
-		pkill -KILL -x libvirtd
+		kill_and_wait -KILL -x libvirtd
 		try 0 pv monitor $RECURRING
 		try 190 pv monitor OCF_CHECK_LEVEL=10 $RECURRING
 		said "runs, but libvirt does not answer"
@@ -327,7 +327,7 @@ logged() { # WORDS
 			rm -f /tmp/go /tmp/at-it
 			act slow start &
 			until_true 30 [ -e /tmp/at-it ]
-			pkill -KILL -x domain
+			kill_and_wait -KILL -x domain
 			wait || true
 			[ "\$(domains)" = 1 ]
 		}
@@ -388,16 +388,16 @@ logged() { # WORDS
 	steps x1 <<-SH
 		try 0 pv start
 		id=\$(id_of pv)
-		pkill -STOP -x xenstored
+		kill_and_wait -STOP -x xenstored
 		for action in monitor stop; do
 			try 1 pv \$action META_timeout=12000
 			said "cannot ask Xen"
 		done
-		pkill -CONT -x xenstored
+		kill_and_wait -CONT -x xenstored
 		try 0 pv monitor
 		try 0 pv monitor OCF_CHECK_LEVEL=10
 		[ "\$(id_of pv)" = \$id ]
-		pkill -KILL -x xenstored
+		kill_and_wait -KILL -x xenstored
 		for action in monitor stop start; do
 			try 1 pv \$action META_timeout=12000
 			said "cannot ask Xen"

@@ -18,7 +18,7 @@ setup_file() {
 
 # bats waits for what setup_file left in the background.
 teardown_file() {
-	pkill -KILL -x 'libvirtd|virsh|sleep' || true
+	kill_and_wait -KILL -x 'libvirtd|virsh|sleep' || true
 }
 
 setup() {
@@ -28,12 +28,11 @@ setup() {
 }
 
 teardown() {
-	pkill -CONT -x libvirtd || true
+	kill_and_wait -CONT -x libvirtd || true
 	pidof libvirtd >/dev/null || { start_libvirtd && keep_test_driver "$TEST_URI"; }
-	pkill -KILL -f 'guest=(guest|other)' || true
-	until_true 20 sh -c '! pgrep -f "guest=(guest|other)"'
+	kill_and_wait -KILL -x hungfs || true # first, because a process that waits for it cannot exit
+	kill_and_wait -KILL -f 'guest=(guest|other)' || true
 	until_true 20 sh -c '! virsh -c qemu:///system list --name | grep -q .'
-	pkill -KILL -x hungfs || true
 	umount -l "$BATS_TEST_TMPDIR/hung" 2>/dev/null || true
 }
 
@@ -251,7 +250,7 @@ qemu_pid() {
 @test "a stopped libvirtd changes nothing for monitor, and stop goes round it" {
 	deaf_xml guest "$UUID" >"$OCF_RESKEY_config"
 	run -0 "$DOMAIN" start
-	pkill -STOP -x libvirtd
+	kill_and_wait -STOP -x libvirtd
 	with_timeout 10 "$DOMAIN" monitor
 	[ "$status" = 0 ]
 	OCF_RESKEY_force_stop=1 with_timeout 10 "$DOMAIN" stop
@@ -461,8 +460,8 @@ is_at_start() { # libvirtd has written the guest's file, and is kept there
 	until_true 20 is_traced
 	with_timeout 20 "$DOMAIN" start 3>&- &
 	until_true 20 is_at_start
-	pkill -KILL -x libvirtd
-	pkill -KILL -x strace # it would hold what is left of it
+	pkill -KILL -x libvirtd # no wait: it cannot exit while strace holds it
+	kill_and_wait -KILL -x strace || true # it may have ended with libvirtd
 	wait $! || true
 	until_true 20 libvirtd_has_exited
 	start_libvirtd
@@ -506,12 +505,14 @@ is_at_start() { # libvirtd has written the guest's file, and is kept there
 	echo $qemu >$FILES/guest.pid
 	until_true 20 sh -c "readlink /proc/$qemu/fd/* | grep -q hung/disk"
 	run -0 "$DOMAIN" monitor
-	with_timeout 15 "$DOMAIN" stop # gives up 1.5 s early, the largest margin that an agent keeps
+	# This stop waits for as long as it may. It then has a twentieth of the timeout to report why, before its
+	# own timer aborts it with another reason. That margin is largest, 750 ms, from 15 s on.
+	with_timeout 15 "$DOMAIN" stop
 	[ "$status" = 1 ] || fail "$status: $stderr"
 	reason_has "process $qemu does not exit after SIGKILL"
 	grep -q '^State:.Z' /proc/$qemu/status
 	run -0 "$DOMAIN" monitor
-	kill -KILL $hungfs
+	kill_and_wait -KILL --pid $hungfs
 	with_timeout 8 "$DOMAIN" stop
 	[ "$status" = 0 ] || fail "$stderr"
 	rm $FILES/guest.pid
@@ -590,7 +591,7 @@ is_at_start() { # libvirtd has written the guest's file, and is kept there
 
 @test "an agent that is killed takes its child with it" {
 	test_xml >"$OCF_RESKEY_config"
-	pkill -STOP -x libvirtd
+	kill_and_wait -STOP -x libvirtd
 	OCF_RESKEY_hypervisor=$TEST_URI "$DOMAIN" monitor 2>/dev/null 3>&- &
 	agent=$!
 	until_true 20 pgrep -x virt
