@@ -29,7 +29,10 @@ setup() {
 
 teardown() {
 	kill_and_wait -CONT -x libvirtd || true
-	pidof libvirtd >/dev/null || { start_libvirtd && keep_test_driver "$TEST_URI"; }
+	if libvirtd_has_exited; then
+		start_libvirtd
+		keep_test_driver "$TEST_URI"
+	fi
 	kill_and_wait -KILL -x hungfs || true # first, because a process that waits for it cannot exit
 	kill_and_wait -KILL -f 'guest=(guest|other)' || true
 	until_true 20 sh -c '! virsh -c qemu:///system list --name | grep -q .'
@@ -556,7 +559,7 @@ is_at_start() { # libvirtd has written the guest's file, and is kept there
 	check_xml "its name"
 	echo '<domain><name>a</name><uuid>1234</uuid></domain>' >"$OCF_RESKEY_config"
 	check_xml "its UUID"
-	{ echo '<domain>' && head -c 2000000 /dev/zero | tr '\0' ' ' && echo '</domain>'; } >"$OCF_RESKEY_config"
+	printf '<domain>\n%2000000s</domain>\n' '' >"$OCF_RESKEY_config"
 	check_xml "over 1 MiB"
 	rm "$OCF_RESKEY_config"
 	mkdir "$OCF_RESKEY_config"
