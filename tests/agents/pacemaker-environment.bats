@@ -134,6 +134,7 @@ describe() { # RESOURCE NODE CALL
 	done
 	for resource in single plain roles; do
 		grep -q _interval= "$STATE/calls/$resource".*.monitor.*
+		# shellcheck disable=SC2143 # the status of grep -L differs between versions
 		[ -n "$(grep -L _interval= "$STATE/calls/$resource".*.monitor.*)" ] || fail "no probe of $resource"
 	done
 	run -1 grep --recursive --exclude='*.monitor.*' _interval= "$STATE/calls"

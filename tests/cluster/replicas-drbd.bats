@@ -7,7 +7,7 @@
 load ../support/drbd.bash
 
 REPLICATION=10.173.1
-VERIFY='verify r0 --settle=1s'
+VERIFY=(verify r0 --settle=1s)
 
 setup_file() {
 	export STATE=$BATS_FILE_TMPDIR/state
@@ -102,19 +102,19 @@ interrupt_at() { # WORDS ARGUMENT...
 
 @test "a replica is not overwritten from a source that has had a bad sector since the verification" {
 	write_block b /dev/vda corrupt
-	run -1 relevo $VERIFY
+	run -1 relevo "${VERIFY[@]}"
 	load_table a '0 16384 linear /dev/vdb 0' '16384 8 error' '16392 16376 linear /dev/vdb 16392'
-	run -1 relevo $VERIFY --overwrite=b
+	run -1 relevo "${VERIFY[@]}" --overwrite=b
 	[[ $output == *"b (secondary)"*"a (primary)"*/dev/mapper/second* ]] || fail "$output"
 	[ "$(count_resyncs)" = 0 ]
 	load_table a '0 32768 linear /dev/vdb 0'
 }
 
 @test "an interrupted repair is finished without a second resync" {
-	run -1 relevo $VERIFY
-	interrupt_at overwriting $VERIFY --overwrite=b
+	run -1 relevo "${VERIFY[@]}"
+	interrupt_at overwriting "${VERIFY[@]}" --overwrite=b
 	until_true 60 eval '! says a Inconsistent'
-	relevo $VERIFY --overwrite=b
+	relevo "${VERIFY[@]}" --overwrite=b
 	[ "$(count_resyncs)" = 2 ]
 	both_have '' /dev/vda
 }

@@ -63,14 +63,14 @@ define() { # HOST DEFECT
 	directory) on "$1" mkdir "$file" ;;
 	dangling) on "$1" ln -s nowhere "$file" ;;
 	empty) on "$1" touch "$file" ;;
-	broken) bare_guest guest $UUID | head -n 4 | on "$1" tee "$file" ;;
+	broken) bare_guest guest "$UUID" | head -n 4 | on "$1" tee "$file" ;;
 	other-uuid) bare_guest guest $OTHER_UUID | on "$1" tee "$file" ;;
 	other-name) bare_guest stranger '' | grep -v uuid | on "$1" tee "$file" ;;
 	other-vm) bare_guest stranger $OTHER_UUID | on "$1" tee "$file" ;;
-	renamed) bare_guest renamed $UUID | on "$1" tee "$file" ;;
+	renamed) bare_guest renamed "$UUID" | on "$1" tee "$file" ;;
 	no-uuid) bare_guest guest '' | grep -v uuid | on "$1" tee "$file" ;;
 	xl) echo 'name = "guest"' | on "$1" tee "$file" ;;
-	intact) bare_guest guest $UUID | on "$1" tee "$file" ;;
+	intact) bare_guest guest "$UUID" | on "$1" tee "$file" ;;
 	esac >/dev/null
 }
 
@@ -99,7 +99,7 @@ pools_are() { # NAMES
 check_says() { # found|wrong|unknown
 	local -A answers=([found]='ok *' [wrong]='error 2 *' [unknown]='error 11 *')
 	local answer
-	answer=$(PATH=$BATS_TEST_TMPDIR:$PATH on a "$ROOT/build/helpers/migrate" $B 20000 $UUID guest \
+	answer=$(PATH=$BATS_TEST_TMPDIR:$PATH on a "$ROOT/build/helpers/migrate" $B 20000 "$UUID" guest \
 		"$OCF_RESKEY_config" '' resource)
 	# shellcheck disable=SC2053 # a pattern
 	[[ $answer == ${answers[$1]} ]] || fail "expected $1: $answer"
@@ -213,7 +213,7 @@ parameter_set() { # NAME VALUE [RULE]
 	hung=$!
 	until_true 20 on b mountpoint -q $DEFINITIONS/hung
 	kill_and_wait -STOP --pid "$hung"
-	create_by_hand $A guest $UUID
+	create_by_hand $A guest "$UUID"
 	META_timeout=30000 on a "$DOMAIN" migrate_to
 	on b "$DOMAIN" migrate_from
 	running_are '' guest
@@ -227,7 +227,7 @@ parameter_set() { # NAME VALUE [RULE]
 }
 
 @test "probe, monitor, migrate_from and stop find the VM by its tag, and leave others alone" {
-	create_by_hand $B bystander ${UUID%?}3
+	create_by_hand $B bystander "${UUID%?}3"
 	on a "$DOMAIN" start
 	migrate_by_hand guest
 	for defect in "${DEFECTS[@]}"; do
@@ -246,13 +246,13 @@ parameter_set() { # NAME VALUE [RULE]
 }
 
 @test "a host with only other VMs answers probe with 7 and stop with 0" {
-	create_by_hand $A bystander ${UUID%?}3
+	create_by_hand $A bystander "${UUID%?}3"
 	migrate_by_hand bystander
 	# Named like the resource, but managed by another one: with a tag, and from an older release.
-	bare_guest resource ${UUID%?}4 >"$BATS_TEST_TMPDIR/tagged.xml"
+	bare_guest resource "${UUID%?}4" >"$BATS_TEST_TMPDIR/tagged.xml"
 	OCF_RESOURCE_INSTANCE=other OCF_RESKEY_config=$BATS_TEST_TMPDIR/tagged.xml on b "$DOMAIN" start
 	forget_on_b
-	create_by_hand $B file ${UUID%?}5
+	create_by_hand $B file "${UUID%?}5"
 	OCF_RESOURCE_INSTANCE=older OCF_RESKEY_config=$BATS_TEST_TMPDIR/by-hand.xml on b "$DOMAIN" monitor
 	for defect in "${DEFECTS[@]}"; do
 		define b "$defect"
@@ -265,7 +265,7 @@ parameter_set() { # NAME VALUE [RULE]
 @test "an untagged VM with the name of the resource or of its file makes probe and stop fail" {
 	define b missing
 	for name in resource file; do
-		create_by_hand $B $name $UUID
+		create_by_hand $B $name "$UUID"
 		for action in monitor stop; do
 			run --separate-stderr -1 on b "$DOMAIN" $action
 			reason_has "'$name'"
@@ -276,7 +276,7 @@ parameter_set() { # NAME VALUE [RULE]
 
 @test "an untagged VM that was migrated here is taken by its name, or makes the stop fail" {
 	define b other-uuid
-	create_by_hand $A guest $UUID
+	create_by_hand $A guest "$UUID"
 	migrate_by_hand guest
 	run -1 on b "$DOMAIN" stop
 	run -0 on b "$DOMAIN" migrate_from
@@ -293,9 +293,9 @@ parameter_set() { # NAME VALUE [RULE]
 }
 
 @test "after a failed migrate_from, a VM that cannot be the resource's does not make the stop fail" {
-	create_by_hand $A bystander ${UUID%?}3
+	create_by_hand $A bystander "${UUID%?}3"
 	migrate_by_hand bystander
-	create_by_hand $B resource ${UUID%?}4
+	create_by_hand $B resource "${UUID%?}4"
 	# The definition names another VM than the one that was migrated, or the one that booted here.
 	META_timeout=1000 run -1 on b "$DOMAIN" migrate_from
 	on b "$DOMAIN" stop
@@ -307,7 +307,7 @@ parameter_set() { # NAME VALUE [RULE]
 	migrate_by_hand guest
 	on b "$DOMAIN" stop
 	# The other VM arrived long ago.
-	on b touch -d '2 hours ago' $FILES/bystander.xml
+	on b touch -d '2 hours ago' "$FILES/bystander.xml"
 	META_timeout=1000 run -1 on b "$DOMAIN" migrate_from
 	on b "$DOMAIN" stop
 	running_are '' bystander
