@@ -70,7 +70,7 @@ texts   := $(patsubst %,$(B)/texts/%.h,$(wildcard command/*/*/*.css command/*/*/
 sources  = $(shell find agents fence command lib tests -name '*.[ch]')
 
 .PHONY: all help programs units fuzzers fakes explore install stage deps-build deps-deb deps-demo deps-check deps-night deps-bench deps \
-	lab-guest lab-uml demo check style check-all check-release check-platforms check-fast check-unprivileged bench soak dist deb rpm format clean FORCE
+	lab-guest lab-uml demo check style check-all check-list check-release check-platforms check-fast check-unprivileged bench soak dist deb rpm format clean FORCE
 .DELETE_ON_ERROR:
 .SECONDARY:
 
@@ -233,6 +233,7 @@ make         builds all programs, under build/
 make install PREFIX=/usr DESTDIR=
 make demo    shows a failover on this machine
 make check   the tests (check-fast: a minute of them; check ONLY=vip: one suite)
+make check-all  all tests, for hours; resumes (MINUTES=60: a time limit; check-list: what has passed)
 make style   what the tests refuse without running anything
 make deb     packages, in build/deb (make rpm: in build/rpm)
 make clean   removes build/
@@ -255,16 +256,27 @@ demo: deps-demo
 lab-guest lab-uml: lab-%:
 	@tests/lab/$*
 
+# A variable as an option of the runner. FILTER, MINUTES and AGAIN count only on the command line, so that
+# a variable of the environment cannot shorten a run.
+comma := ,
+option = $(if $(and $(value $1),$(filter command,$(origin $1))),--$2='$(subst ','\'',$(value $1))')
+selection = $(if $(ONLY),--only '$(ONLY)') $(call option,FILTER,filter) $(call option,MINUTES,minutes)
+is_set = $(and $(filter command,$(origin $1)),$(filter-out 0 no,$($1)))
+
 # What a change is likely to break; with ONLY=NAME one suite, whole. A suite that was renamed
 # (tests/runner/suites.py) is listed here under both names.
-check: deps-$(if $(filter benchmarks booted% operations% import dashboard page docs-% relevo-hosts relevo-join,$(ONLY)),night,check)
+night_only := benchmarks booted% operations% import dashboard page docs-% relevo-hosts relevo-join
+deps_of_only := deps-$(if $(filter $(night_only),$(subst $(comma), ,$(ONLY))),night,check)
+check: $(deps_of_only)
 	@$(MAKE) --no-print-directory $(parallel) lab-guest lab-uml all fakes explore
-	@tests/run $(if $(ONLY),--only $(ONLY))
+	@tests/run $(selection)
 
+# Continues where the last run on this code stopped.
 check-all: deps-night
 	@$(MAKE) --no-print-directory $(parallel) lab-guest lab-uml all fakes explore
-	@tests/lab/dom0
-	@code=0; tests/run --all || code=1; tests/platforms || code=1; exit $$code
+	@tests/run --all $(selection) $(if $(call is_set,AGAIN),--again)
+check-list:
+	@tests/run --list $(if $(ONLY),--only '$(ONLY)')
 
 # What tells one release of a distribution from another: here, and inside roots of others.
 check-release: deps-check
@@ -295,13 +307,13 @@ bench: deps-bench
 	@tests/lab/dom0
 	@tests/bench/bench $(if $(ONLY),--only $(ONLY)) $(if $(RUNS),--runs $(RUNS))
 
-soak: deps-check
-	@$(MAKE) --no-print-directory all
+soak: $(deps_of_only)
+	@$(MAKE) --no-print-directory $(parallel) all fakes explore
 	@tests/lab/guest
 	@tests/lab/uml
 	@tests/soak/soak $(if $(ONLY),--only $(ONLY)) $(if $(RUNS),--runs $(RUNS)) \
 		$(if $(MINUTES),--minutes $(MINUTES)) $(if $(SEED),--seed $(SEED)) \
-		$(if $(FIRST),--first $(FIRST))
+		$(if $(FIRST),--first $(FIRST)) $(if $(call is_set,BUSY),--busy)
 
 # A release's sources, and packages made of them.
 dist:

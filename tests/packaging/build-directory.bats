@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: GPL-2.0-or-later
+# compiles: one file, in several directories
 # build-directory: the sources compile to the same bytes in a directory of any name.
 load ../support/node.bash
 

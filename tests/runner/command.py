@@ -6,13 +6,13 @@ import os
 import re
 import signal
 import subprocess
+import threading
 import time
 from pathlib import Path
-from types import FrameType
 from typing import Sequence, Union
 
+from results import Outcome
 from suites import ROOT
-from tally import Outcome
 
 Word = Union[str, Path]
 LONGEST_MINUTES = 30
@@ -27,33 +27,37 @@ ENVIRONMENT = dict(os.environ, PATH=f"{SYSTEM}:{os.environ.get('PATH', '')}",
                    ASAN_OPTIONS="detect_leaks=0:abort_on_error=0",
                    UBSAN_OPTIONS="print_stacktrace=1")
 _running: set[subprocess.Popen[bytes]] = set()
+_starting = threading.Lock()  # end_all() takes it for good, so that nothing starts afterwards
 
 
 def run(name: str, words: Sequence[Word], tap: bool = False, minutes: int = LONGEST_MINUTES,
-        **variables: str) -> Outcome:
+        evidence: Path | None = None, **variables: str) -> Outcome:
     """With an end, in case what is tested has none: SIGINT, as bats tidies up after that alone.
-    What it says can be read in SAID while it runs."""
+    What it says can be read in SAID while it runs. evidence: the directory that also gets that, and
+    the logs of its test hosts."""
     began = time.monotonic()
     SAID.mkdir(parents=True, exist_ok=True)
     said = SAID / re.sub(r"[^\w.-]+", "-", name)
+    said.unlink(missing_ok=True)  # the evidence of an earlier run may be a link to it
     line = ["timeout", "-s", "INT", "-k", "60", f"{minutes}m", *map(str, words)]
-    with open(said, "w") as file, subprocess.Popen(
-            line, cwd=ROOT, env={**ENVIRONMENT, **variables}, stdin=subprocess.DEVNULL,
-            stdout=file, stderr=subprocess.STDOUT) as process:
+    with open(said, "w") as file, _starting:
+        if evidence:
+            os.link(said, evidence / f"{said.name}.out")
+            variables["LAB_EVIDENCE"] = str(evidence)
+        process = subprocess.Popen(line, cwd=ROOT, env={**ENVIRONMENT, **variables}, stdin=subprocess.DEVNULL,
+                                   stdout=file, stderr=subprocess.STDOUT)
         _running.add(process)
-        process.wait()
-        _running.discard(process)
-    return Outcome(name, said.read_text(errors="replace"), process.returncode,
-                   time.monotonic() - began, tap)
-
-
-def interrupt(_number: int, _frame: FrameType | None) -> None:
-    """What runs has process groups of its own, which hear of this from here, and clean up."""
-    end_all()
-    os._exit(130)
+    process.wait()
+    _running.discard(process)
+    output = said.read_text(errors="replace")
+    if process.returncode and time.monotonic() - began >= minutes * 60:
+        output += f"\nrun: {name} was stopped after {minutes} minutes\n"
+    return Outcome(name, output, process.returncode, time.monotonic() - began, tap)
 
 
 def end_all() -> None:
+    """What runs has process groups of its own, which hear of this from here, and clean up."""
+    _starting.acquire()
     end = time.monotonic() + GRACE_SECONDS
     for process in list(_running):
         process.send_signal(signal.SIGINT)

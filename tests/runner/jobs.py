@@ -4,27 +4,29 @@ from __future__ import annotations
 
 import os
 import re
-import shutil
 from functools import partial
 from pathlib import Path
-from typing import Iterator
 
 import command
-from room import HEAVY, LIGHT, Room
+import style
+from results import BEHAVIOUR, FUZZ, PLATFORM, SIMULATION, STATIC, UNIT, Case, cases_of, part_cases
+from room import ALONE, COMPILE, COMPUTE, EXCLUSIVE, HEAVY, LIGHT, SUITES, Job
+from shared_lab import LAB, SharedLab
 from suites import ROOT, Suite
-from tally import Outcome, Tally
 
-LAB = ROOT / "tests/lab/lab"
-DOM0 = ROOT / "tests/lab/dom0"
 LONGEST = ("mirror", "migrate", "relevo-join", "relevo-drill", "balancer", "domain", "fence-pill", "fence-domain",
            "relevo-hosts", "ringd", "relevo-add", "domain-service", "fence-peer", "vip",
            "domain-states", "domain-xen-smoke")
+PLATFORMS = ("debian-11", "debian-12", "debian-13", "debian-testing")
+PLATFORM_MINUTES = 180
 GCC, SANITIZED = "build", "build/sanitized"
 # One build for the sanitizers and for the fuzzer's eyes. What runs for hours is worth an optimizer's time.
 SANITIZERS = ("-g1 {} -fno-omit-frame-pointer -fno-sanitize-recover=undefined -Werror "
               "-fsanitize=fuzzer-no-link,address,undefined")
 UNIT_SECONDS = 300
-SHARES = 4  # nodes that units or fuzz targets are spread over
+SHARES = 4  # nodes that the units or fuzz targets of make check are spread over
+# For each target, which is enough when the first of both is reached.
+SHORT_FUZZ, LONG_FUZZ = "-runs=20000 -max_total_time=1", "-max_total_time=30"
 CORPUS = ROOT / "build/corpus"  # what fuzzing has found of use, from one run to the next
 
 # Runs parts of a program (tests/support/parts.c) one after the other; what each said is between two lines of ours.
@@ -54,121 +56,107 @@ for PART; do
 done"""
 
 
-def make(*targets: str, build: str = GCC, optimized: bool = False) -> Outcome:
-    """Compilers can wait for the CPU; what runs beside them has deadlines."""
-    words = ["nice", "make", "-j2", f"B={build}", *targets]
-    if build == SANITIZED:
+def one_command(name: str, words: list[command.Word], evidence: Path, tap: bool = False,
+                minutes: int = command.LONGEST_MINUTES) -> list[Case]:
+    return cases_of(command.run(name, words, tap, minutes, evidence))
+
+
+def build(name: str, directory: str, *targets: str, optimized: bool = False) -> Job:
+    words: list[command.Word] = ["make", f"-j{len(os.sched_getaffinity(0))}", f"B={directory}", *targets]
+    if directory == SANITIZED:
         words += ["CC=clang", f"CFLAGS={SANITIZERS.format('-O1' if optimized else '-O0')}"]
-    return command.run(f"{build}: {' '.join(Path(target).name for target in targets)}", words)
+    return Job(name, STATIC, partial(one_command, name, words), COMPILE, variant=" ".join(map(str, words[2:])))
 
 
-def in_node(build: str, *words: command.Word, kind: str = "ns") -> list[command.Word]:
-    return [LAB, "--stage", ROOT / build / "stage", "--kind", kind, "once", *words]
+def xen_image() -> Job:
+    return Job("dom0", STATIC, partial(one_command, "dom0", [ROOT / "tests/lab/dom0"]), COMPILE)
 
 
-def suite(item: Suite, build: str, without: tuple[str, ...], **variables: str) -> Outcome:
-    """without: the tags of tests that are left out."""
-    image_seconds = 0.0
-    if item.kind == "xen":  # built here and not by make, so that other suites run meanwhile
-        image = command.run(f"{item.name}: dom0", [DOM0])
-        if image.code:
-            return image
-        image_seconds = image.seconds
-    words: list[command.Word] = ["bats", "--tap", "--timing"]
-    if without:
-        words += ["--filter-tags", ",".join(f"!{tag}" for tag in without)]
-    words.append(item.path)
+def style_checks() -> Job:
+    return Job("style", STATIC, lambda _: cases_of(style.check()), COMPILE)
+
+
+def compiler_warnings() -> Job:
+    return Job("warnings", STATIC, lambda _: cases_of(style.built_without_warning()._replace(name="style")), COMPILE)
+
+
+def explore(is_deep: bool) -> Job:
+    """Every order of faults on the decisions, in a simulated world. It has no deadline."""
+    words: list[command.Word] = ["sh", "-c", f"make -s explore && exec {GCC}/explore{' --all' if is_deep else ''}"]
+    return Job("explore", SIMULATION, partial(one_command, "explore", words, tap=True), COMPILE,
+               variant="deep" if is_deep else "")
+
+
+def platform(name: str) -> Job:
+    work = partial(one_command, name, [ROOT / "tests/platforms", name], minutes=PLATFORM_MINUTES)
+    return Job(name, PLATFORM, work, EXCLUSIVE, ALONE)
+
+
+def in_node(directory: str, *words: command.Word, kind: str = "ns") -> list[command.Word]:
+    return [LAB, "--stage", ROOT / directory / "stage", "--kind", kind, "once", *words]
+
+
+def parts(folder: str) -> list[str]:
+    """The units or the fuzz targets."""
+    return [source.stem for source in sorted((ROOT / "tests" / folder).glob("*.c"))]
+
+
+def _in_turn(name: str, folder: str, names: list[str], words: list[command.Word], evidence: Path) -> list[Case]:
+    outcome = command.run(name, in_node(GCC, "sh", "-c", *words, *names), folder == "unit", evidence=evidence)
+    return part_cases(outcome, folder, len(names))
+
+
+def units(name: str, names: list[str], directory: str, built_by: Job) -> Job:
+    words: list[command.Word] = [IN_TURN, name, ROOT / directory / "units", str(UNIT_SECONDS)]
+    return Job(name, UNIT, partial(_in_turn, name, "unit", names, words), COMPUTE,
+               variant=built_by.variant, needs=(built_by.name,))
+
+
+def fuzzing(name: str, names: list[str], length: str, built_by: Job) -> Job:
+    """length: libFuzzer's options for when a target has had enough."""
+    words: list[command.Word] = [FUZZ_IN_TURN, name, ROOT / SANITIZED / "fuzzers", CORPUS, length]
+    return Job(name, FUZZ, partial(_in_turn, name, "fuzz", names, words), COMPUTE,
+               variant=f"{built_by.variant} {length}", needs=(built_by.name,))
+
+
+def _weight(item: Suite) -> int:
+    if item.mark("alone"):
+        return ALONE
+    return HEAVY if item.kind in ("uml", "xen", "booted") and not item.mark("light") else LIGHT
+
+
+def _bats(item: Suite, directory: str, options: list[str], evidence: Path, **variables: str) -> list[Case]:
+    words: list[command.Word] = ["bats", "--tap", "--timing", *options, item.path]
     if item.node:
-        words = in_node(build, *words, kind=item.node)
-    if weight(item) == HEAVY:  # its hosts need the CPU to keep their own time
+        words = in_node(directory, *words, kind=item.node)
+    if item.kind in ("uml", "xen", "booted") and not item.mark("light"):  # they need the CPU to keep their time
         words = ["nice", "-n", "-5", *words]
     if item.release:
         variables["RELEASE"] = item.release
     minutes = max(int(item.mark("minutes") or command.LONGEST_MINUTES), int(os.environ.get("SOAK_MINUTES", 0)))
-    outcome = command.run(item.name, words, True, minutes, **variables)
-    return outcome._replace(seconds=outcome.seconds + image_seconds)
+    return cases_of(command.run(item.name, words, True, minutes, evidence, **variables))
 
 
-def in_shared_lab(items: list[Suite], without: tuple[str, ...]) -> list[Outcome]:
-    """One after the other, in a lab that is up for all of them."""
-    state = ROOT / "build/lab/shared"
-    lab: list[command.Word] = [LAB, "--state", state]
-    if command.run("shared lab's status", [*lab, "status"]).code:  # not up: an earlier run's disks may be full
-        shutil.rmtree(state, ignore_errors=True)
-    outcomes = [command.run("shared lab", [*lab, "--name", "shared", "--token", "1000", "up"])]
-    if outcomes[0].code == 0:
-        for item in items:
-            outcomes.append(suite(item, GCC, without, SHARED_LAB=str(state)))
-            if outcomes[-1].code:  # it may not have cleaned up
-                command.run("shared lab's reset", [*lab, "reset"])
-        outcomes.append(command.run("shared lab's end", [*lab, "down"]))
-    return outcomes
+def suite(item: Suite, without: tuple[str, ...] = (), text: str = "", built_by: Job | None = None,
+          shared: SharedLab | None = None) -> Job:
+    """without: the tags of tests that are left out. text: what the names of the tests must contain.
+    built_by: the build with the sanitizers, if the suite is to run its programs."""
+    options = []
+    if tags := [f"!{tag}" for tag in without if item.has_tag(tag)]:
+        options += ["--filter-tags", ",".join(tags)]
+    if text:
+        options += ["--filter", re.sub(r"([][\\.^$*+?(){}|])", r"\\\1", text)]
+    work = partial(_bats, item, SANITIZED if built_by else GCC, options)
+    lab = shared if item.mark("shares") else None
+    if lab:
+        work = partial(lab.lend, item.name, work)
+    needs = (*([built_by.name] if built_by else []), *(["dom0"] if item.kind == "xen" else []))
+    stage = EXCLUSIVE if item.mark("alone") else COMPILE if item.mark("compiles") else SUITES
+    return Job(item.name, BEHAVIOUR, work, stage, _weight(item), " ".join([*options, *needs]), needs, lab,
+               is_divisible=not item.lab)
 
 
-def weight(item: Suite) -> int:
-    return HEAVY if item.kind in ("uml", "xen", "booted") and not item.mark("light") else LIGHT
-
-
-def add_suites(room: Room, items: list[Suite], build: str = GCC,
-               without: tuple[str, ...] = ()) -> None:
+def in_order(items: list[Suite]) -> list[Suite]:
     """The heavy ones and the long ones first: none of those should be left alone at the end."""
-    items = sorted(items, key=lambda item: (-weight(item), item.name not in LONGEST, -item.length))
-    sharing = [item for item in items if item.mark("shares")]
-    if sharing:
-        room.add(LIGHT, partial(in_shared_lab, sharing, without))
-    for item in items:
-        if item not in sharing:
-            room.add(weight(item), partial(suite, item, build, without))
-
-
-def add_parts(room: Room, name: str, program: Path, folder: str, script: str, *words: command.Word) -> None:
-    """What a program has of a folder, spread over a few nodes."""
-    parts = [source.stem for source in sorted((ROOT / "tests" / folder).glob("*.c"))]
-    for share in range(SHARES):
-        line = in_node(GCC, "sh", "-c", script, name, program, *words, *parts[share::SHARES])
-        room.add(LIGHT, partial(command.run, f"{name} {share + 1}", line))
-
-
-def add_units(room: Room, build: str) -> None:
-    add_parts(room, "units", ROOT / build / "units", "unit", IN_TURN, str(UNIT_SECONDS))
-
-
-def explore(night: bool) -> Outcome:
-    """Every order of faults on the decisions, in a simulated world."""
-    built = make("explore")
-    if built.code:
-        return built
-    words: list[command.Word] = ["nice", ROOT / GCC / "explore"]
-    return command.run("explore", words + (["--all"] if night else []), tap=True)
-
-
-def add_fuzzing(room: Room, *length: str) -> None:
-    """length: libFuzzer's options for when a target has had enough."""
-    CORPUS.mkdir(parents=True, exist_ok=True)
-    add_parts(room, "fuzzing", ROOT / SANITIZED / "fuzzers", "fuzz", FUZZ_IN_TURN, CORPUS, " ".join(length))
-
-
-def programs(output: str) -> Iterator[tuple[str, str, int]]:
-    """Name, words and exit code of each program that ran in turn; 1 for one that did not end."""
-    for part in re.split(r"^== begins ", output, flags=re.M)[1:]:
-        name, _, said = part.partition("\n")
-        ended = re.search(r"^== ends (\d+)$", said, re.M)
-        yield name, said[:ended.start()] if ended else said, int(ended.group(1)) if ended else 1
-
-
-def take(tally: Tally, outcome: Outcome) -> None:
-    """Counts it: a suite and the units by their tests, all else by its end."""
-    kind = outcome.name.partition(" ")[0]
-    if kind not in ("units", "fuzzing"):
-        tally.take(outcome)
-        return
-    tally.tell(outcome)
-    ran = 0
-    for name, said, code in programs(outcome.output):
-        ran += 1
-        if kind == "units":
-            tally.tap(f"unit {name}", said, code)
-        else:
-            tally.note(f"fuzz {name}", code == 0, said)
-    if outcome.code or not ran:
-        tally.note(outcome.name, False, outcome.output[-2000:])
+    return sorted(items, key=lambda item: (not item.mark("shares"), -_weight(item), item.name not in LONGEST,
+                                           -item.length))

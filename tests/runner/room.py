@@ -6,48 +6,63 @@ from __future__ import annotations
 
 import os
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
-from typing import Callable, Iterator, List, Union
+from pathlib import Path
+from typing import Callable, Iterator, NamedTuple, Protocol, TypeVar
 
-from tally import Outcome
+from results import Case
 
-Work = Callable[[], Union[Outcome, List[Outcome]]]
 LIGHT, HEAVY = 1, 4
-SPACE = 5 * max(1, (os.cpu_count() or 2) // 2)  # in the weights above
+SPACE = 5 * max(1, len(os.sched_getaffinity(0)) // 2)  # in the weights above
+ALONE = SPACE
+# The passes of a run. One begins when the one before has ended, so that no test with a deadline
+# competes with a compiler, a linter or a fuzzer. nice cannot ensure that: the kernel shares the CPUs
+# between sessions first (sched(7), "autogroup"), and each lab and daemon has a session of its own.
+COMPILE, COMPUTE, SUITES, EXCLUSIVE = range(4)
+Result = TypeVar("Result")
 
 
-class Room:
-    def __init__(self, space: int = SPACE) -> None:
-        self._space = space
-        self._waiting: list[tuple[int, Work]] = []
-        self._running: dict[Future[Outcome | list[Outcome]], int] = {}
+class Lab(Protocol):
+    def end(self) -> None: ...
 
-    def add(self, weight: int, work: Work) -> None:
-        self._waiting.append((weight, work))
 
-    def _fits(self, weight: int) -> bool:
-        """Light jobs leave the space that a heavy one waits for."""
-        running = list(self._running.values())
-        heavy_waits = any(waiting == HEAVY for waiting, _ in self._waiting)
-        if weight == LIGHT and heavy_waits and running.count(LIGHT) >= self._space - HEAVY:
-            return False
-        return not running or sum(running) + weight <= self._space
+class Job(NamedTuple):
+    name: str
+    kind: str  # of its tests (results.py)
+    work: Callable[[Path], list[Case]]  # it gets the directory for the logs of its test hosts
+    stage: int = SUITES  # the pass
+    weight: int = LIGHT
+    variant: str = ""  # how this job differs from others of its name, such as by its build
+    needs: tuple[str, ...] = ()  # jobs of an earlier pass that build what this one runs
+    lab: Lab | None = None  # one that it shares with other jobs, so that they run one after the other
+    is_divisible: bool = False  # each of its tests can run without those before it
 
-    def _start(self, pool: ThreadPoolExecutor) -> None:
-        """All that there is space for, in the order in which they came."""
-        for job in list(self._waiting):
-            weight, work = job
-            if self._fits(weight):
-                self._waiting.remove(job)
-                self._running[pool.submit(work)] = weight
 
-    def outcomes(self) -> Iterator[Outcome]:
-        """As they come; more may be added meanwhile."""
-        with ThreadPoolExecutor(self._space) as pool:
-            self._start(pool)
-            while self._running:
-                done, _ = wait(self._running, return_when=FIRST_COMPLETED)
-                for future in done:
-                    del self._running[future]
-                    result = future.result()
-                    yield from result if isinstance(result, list) else [result]
-                self._start(pool)
+def _fits(job: Job, running: list[Job], waiting: list[Job], space: int) -> bool:
+    """Light jobs leave the space that a heavy one waits for."""
+    if not running:
+        return True
+    if job.lab and any(other.lab is job.lab for other in running):
+        return False
+    weights = [other.weight for other in running]
+    heavy_waits = any(other.weight == HEAVY for other in waiting)
+    if job.weight == LIGHT and heavy_waits and weights.count(LIGHT) >= space - HEAVY:
+        return False
+    return sum(weights) + job.weight <= space
+
+
+def side_by_side(jobs: list[Job], perform: Callable[[Job], Result], space: int = SPACE) -> Iterator[Result]:
+    """Starts the jobs in their order, as far as there is space, and yields the results as they come."""
+    waiting = list(jobs)
+    running: dict[Future[Result], Job] = {}
+    pool = ThreadPoolExecutor(space)  # without "with", which would make an interruption wait for the jobs
+    while waiting or running:
+        for job in list(waiting):
+            if _fits(job, list(running.values()), waiting, space):
+                waiting.remove(job)
+                running[pool.submit(perform, job)] = job
+        for future in wait(running, return_when=FIRST_COMPLETED).done:
+            del running[future]
+            yield future.result()
+    pool.shutdown()
+    for lab in {job.lab for job in jobs if job.lab}:
+        lab.end()

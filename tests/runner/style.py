@@ -15,8 +15,8 @@ import shell_lint
 import shell_scripts
 import suite_rules
 import tidy
+from results import Outcome
 from suites import ROOT
-from tally import Outcome
 
 LONGEST_FUNCTION = 60  # lines
 SOURCES = ("agents", "fence", "command", "lib")

@@ -5,11 +5,11 @@ The head of each says, in lines of a word and a colon, how it runs:
     lab: KIND           it makes a lab of that kind: ns, uml, xen or booted
     shares: a lab       ... or gets the one, made clean, that all who say so have in turn
     alone: WHY          beside no other
+    compiles: WHAT      it runs a compiler or a linter, and has no deadline: it runs with the builds
     light: WHY          of kind uml or xen, but scheduled like a suite in namespaces (room.py)
     night: WHY          in check-all only; for a single test: # bats test_tags=night
     minutes: N          it may take so long, in place of half an hour
     releases: 12 13     it runs for each release of Debian, as NAME-12 with RELEASE=12 and so on
-    soak: WHY           too long for that, too: make soak ONLY=NAME
 Tests that check-fast has no time for have the tag slow."""
 from __future__ import annotations
 
@@ -55,6 +55,9 @@ class Suite:
     def kind(self) -> str:
         """Of what it runs on."""
         return self.lab or self.node
+
+    def has_tag(self, tag: str) -> bool:
+        return bool(re.search(rf"^\s*# bats \w+_tags=.*\b{tag}\b", self.path.read_text(), re.M))
 
     def has_kind(self, kind: str) -> bool:
         return kind in (self.lab, self.node)

@@ -3,78 +3,109 @@
 from __future__ import annotations
 
 import re
+import shlex
 import time
-from typing import NamedTuple
+from collections import Counter
+from pathlib import Path
+from typing import Iterator, NamedTuple
+
+from results import FAILED, NOT_RUN, PASSED, TEST_KINDS, Case
+from room import Job
 
 SLOWEST = 10
+MOST_NAMED = 5  # failures of one job, and jobs that did not run, that the summary names
+SOME_FAILED, UNFINISHED = 1, 3  # exit codes
 
 
-class Outcome(NamedTuple):
-    """What came of a job. A stream of TAP (tap) has a count of its own, else it is one test."""
+class Report(NamedTuple):
+    job: Job
+    cases: list[Case]
+    seconds: float = 0.0
+    evidence: Path | None = None  # of a job that failed or was interrupted
+    is_earlier: bool = False  # it passed in an earlier run on the same code
 
-    name: str
-    output: str
-    code: int
-    seconds: float
-    tap: bool = True
+
+def not_run(job: Job, reason: str) -> Report:
+    return Report(job, [Case(job.name, "", NOT_RUN, output=reason)])
 
 
 def say(words: str) -> None:
     print(f"== {words}", flush=True)
 
 
+def _title(case: Case) -> str:
+    return f"{case.group}: {case.name}" if case.name else case.group
+
+
 class Tally:
-    def __init__(self) -> None:
-        self.passed = self.failed = 0
-        self.began = time.monotonic()
-        self.seconds: dict[str, float] = {}
+    def __init__(self, target: str = "check") -> None:
+        """target: of make, for the commands that repeat a test."""
+        self.reports: list[Report] = []
+        self._target = target
+        self._began = time.monotonic()
 
-    def note(self, name: str, good: bool, words: str = "") -> None:
-        self.passed += good
-        self.failed += not good
-        if not good:
-            print(f"not ok - {name}\n{words.rstrip()}", flush=True)
+    @property
+    def seconds(self) -> float:
+        return time.monotonic() - self._began
 
-    def tell(self, outcome: Outcome) -> None:
-        say(f"{outcome.name}, {outcome.seconds:.0f} s")
-        self.seconds[outcome.name] = outcome.seconds
+    def take(self, report: Report) -> None:
+        self.reports.append(report)
+        if report.is_earlier or report.cases[0].state == NOT_RUN:
+            return
+        say(f"{report.job.name}, {report.seconds:.0f} s")
+        for case in report.cases:
+            if case.state == FAILED:
+                print(f"not ok - {_title(case)}\n{case.output.rstrip()}", flush=True)
 
-    def take(self, outcome: Outcome) -> None:
-        self.tell(outcome)
-        if outcome.tap:
-            self.tap(outcome.name, outcome.output, outcome.code)
-        else:
-            self.note(outcome.name, outcome.code == 0, outcome.output)
+    def _repeat(self, job: Job, case: Case) -> str:
+        line = f"make {self._target} ONLY={case.group}"
+        if not job.is_divisible or not case.name:
+            return line
+        # make and bats would each expand the characters at which this splits.
+        text = max(re.split(r"""[$`"\\]""", case.name), key=len).strip()
+        return f"{line} FILTER={shlex.quote(text)}"
 
-    def tap(self, name: str, output: str, code: int) -> None:
-        """Counts the lines of a TAP stream, and if one fails shows it with all that is no TAP. A skip is
-        a failure: on the machines that the tests are for, everything is there."""
-        before = self.failed
-        tests = planned = 0
-        failing = False
-        shown: list[str] = []
-        for line in output.splitlines(keepends=True):
-            plan = re.match(r"1\.\.(\d+)", line)
-            result = re.match(r"(not )?ok \d+", line)
-            if plan:
-                planned = int(plan.group(1))
-            elif result:
-                tests += 1
-                failing = bool(result.group(1)) or "# skip" in line.lower()
-                self.passed += not failing
-                self.failed += failing
-            if failing or not (plan or result or line.startswith("#") or line.isspace()):
-                shown.append(line)
-        is_whole = tests == planned and tests and not (code and self.failed == before)
-        if self.failed > before or not is_whole:
-            print(f"# in {name}:\n" + "".join(shown), end="", flush=True)
-        if not is_whole:
-            self.note(name, False, f"# {tests} of {planned} tests ran, exit {code}")
+    def _failures(self) -> Iterator[str]:
+        for report in self.reports:
+            failed = [case for case in report.cases if case.state == FAILED]
+            for case in failed[:MOST_NAMED]:
+                yield f"failed: {_title(case)}"
+                yield f"    repeat: {self._repeat(report.job, case)}"
+            if len(failed) > MOST_NAMED:
+                yield f"failed: {len(failed) - MOST_NAMED} more in {report.job.name}"
+            if report.evidence:
+                yield f"    logs of {report.job.name}: {report.evidence}"
+
+    def _omissions(self) -> Iterator[str]:
+        reasons: dict[str, list[str]] = {}
+        for report in self.reports:
+            if report.cases[0].state == NOT_RUN:
+                reasons.setdefault(report.cases[0].output, []).append(report.job.name)
+        for reason, names in reasons.items():
+            more = f" and {len(names) - MOST_NAMED} more" if len(names) > MOST_NAMED else ""
+            yield f"not run ({reason}): {', '.join(names[:MOST_NAMED])}{more}"
+        if earlier := sum(report.is_earlier for report in self.reports):
+            yield f"{earlier} of {len(self.reports)} jobs passed earlier on the same code; the counts include them"
+
+    def _kinds(self) -> Iterator[str]:
+        """A job that did not run is named above; how many tests it has is not known."""
+        for kind in TEST_KINDS:
+            states = Counter(case.state for report in self.reports for case in report.cases
+                             if report.job.kind == kind and report.cases[0].state != NOT_RUN)
+            if states:
+                left = f", {states[NOT_RUN]} not run" if states[NOT_RUN] else ""
+                yield f"{kind}: {states[PASSED]} ok, {states[FAILED]} not ok{left}"
 
     def close(self) -> int:
         """The closing lines; the exit code."""
-        slowest = sorted(self.seconds.items(), key=lambda suite: -suite[1])[:SLOWEST]
-        say("the slowest: " + ", ".join(f"{name} {taken:.0f} s" for name, taken in slowest))
-        say(f"{time.monotonic() - self.began:.0f} s")
-        print(f"{self.passed} passed, {self.failed} failed", flush=True)
-        return 1 if self.failed or not self.passed else 0
+        ran = [report for report in self.reports if report.seconds and not report.is_earlier]
+        slowest = sorted(ran, key=lambda report: -report.seconds)[:SLOWEST]
+        if slowest:
+            say("the slowest: " + ", ".join(f"{report.job.name} {report.seconds:.0f} s" for report in slowest))
+        for line in (f"{self.seconds:.0f} s", *self._failures(), *self._omissions(), *self._kinds()):
+            say(line)
+        states = Counter(case.state for report in self.reports for case in report.cases)
+        print(f"{states[PASSED]} passed, {states[FAILED]} failed", flush=True)
+        if states[FAILED] or not states:
+            return SOME_FAILED
+        return UNFINISHED if states[NOT_RUN] else 0

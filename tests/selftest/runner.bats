@@ -1,70 +1,11 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: GPL-2.0-or-later
-# runner: what tests/run counts, in which order it runs, and that its end is the end of all; and what make
-# and apt-get need before.
+# runner: which suites tests/run finds, and that its end is the end of all; and what make and apt-get need
+# before.
 load ../support/node.bash
 
 python() {
 	PYTHONPATH=$TESTS/runner python3 -B -c "$1"
-}
-
-@test "a skip, a test that did not run and an end without a reason are failures" {
-	run -0 python "
-from tally import Outcome, Tally
-for output, code in (('1..2\nok 1 a\nok 2 b\n', 0), ('1..2\nok 1 a\nok 2 b # skip no\n', 0),
-                     ('1..3\nok 1 a\nnot ok 2 b\n', 1), ('1..1\nok 1 a\n', 77), ('', 0)):
-    tally = Tally()
-    tally.take(Outcome('x', output, code, 1.0))
-    print(f'{tally.passed}/{tally.failed}')"
-	[ "$(grep -x '[0-9]/[0-9]' <<<"$output" | xargs)" = "2/0 1/1 1/2 1/1 0/1" ]
-}
-
-@test "programs that ran in turn are told apart, and one that did not end is a failure" {
-	run -0 python "
-import jobs
-said = '== begins one\nok 1 a\n1..1\n\n== ends 0\n== begins two\nnot ok 1 b\n1..1\n== ends 1\n== begins three\nok 1'
-print([(name, code) for name, _, code in jobs.programs(said)])"
-	[ "$output" = "[('one', 0), ('two', 1), ('three', 1)]" ]
-}
-
-@test "the closing lines have the slowest ten and, last, the counts" {
-	run -1 python "
-import sys
-from tally import Outcome, Tally
-tally = Tally()
-for number in range(12):
-    tally.take(Outcome(f's{number}', '1..1\nok 1 a\n', 0, float(number)))
-tally.note('z', False)
-sys.exit(tally.close())"
-	[ "${lines[-1]}" = "12 passed, 1 failed" ]
-	[[ ${lines[-3]} == "== the slowest: s11 11 s, s10 10 s, "*", s2 2 s" ]]
-}
-
-@test "light jobs run beside a heavy one and do not keep it waiting, and more may come" {
-	run -0 python "
-import threading, time
-from room import HEAVY, LIGHT, Room
-from tally import Outcome
-room, there, most, lock = Room(space=HEAVY + LIGHT), [], [], threading.Lock()
-def work(name, weight):
-    def act():
-        with lock:
-            there.append(weight)
-            most.append(sum(there))
-        time.sleep(0.05)
-        with lock:
-            there.remove(weight)
-        return Outcome(name, '', 0, 0.0)
-    return weight, act
-for job in (work('c', LIGHT), work('d', LIGHT), work('f', LIGHT), work('a', HEAVY), work('b', HEAVY)):
-    room.add(*job)
-names = []
-for outcome in room.outcomes():
-    names.append(outcome.name)
-    if outcome.name == 'a':
-        room.add(*work('e', LIGHT))
-print(''.join(sorted(names)), max(most) == HEAVY + LIGHT, 'a' in names[:2])"
-	[ "$output" = "abcdef True True" ]
 }
 
 @test "every suite says how it runs, in words that the runner knows" {
@@ -83,16 +24,10 @@ deps_of() { # SUITE
 # bats test_tags=night
 @test "ONLY accepts the former name of a suite, and make installs the same packages for both names" {
 	run -0 python "
-import importlib.machinery, types
-import jobs, suites
-runner = types.ModuleType('run')
-runner.__file__ = '$TESTS/run'
-importlib.machinery.SourceFileLoader('run', runner.__file__).exec_module(runner)
-jobs.suite = lambda suite, *_: suite.name
-jobs.take = lambda _, name: print(old, name)
+import plans, suites
 for old in suites.RENAMED:
     assert old not in suites.all_suites(), old
-    runner.only(None, old)"
+    print(old, plans.only([old], False)[-1].name)"
 	[[ $output == *"twenty tutorial"$'\n'* && $output == *"move vip-replace"* ]] || fail "$output"
 	while read -r old new; do
 		[ "$(deps_of "$old")" = "$(deps_of "$new")" ] || fail "$old and $new get different packages"

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: GPL-2.0-or-later
+# compiles: small files, and runs clang-tidy
 # style-checks: the checks of `make style` for layers, cycles, shell code, suites and clang-tidy, each on a small tree
 # that breaks its rule.
 load ../support/node.bash

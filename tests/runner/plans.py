@@ -1,0 +1,106 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""plans: the jobs of each make target."""
+from __future__ import annotations
+
+import shutil
+
+import jobs
+from jobs import GCC, SANITIZED, SHARES
+from room import Job
+from shared_lab import SharedLab
+from suites import KINDS, RENAMED, Suite, all_suites
+
+FAST = ("contract", "contract-fence", "balancer", "domain", "vip")
+# The programs as this release's libraries and daemons meet them, and a cluster with a power cut.
+RELEASE = ("contract", "contract-fence", "vip", "balancer", "balancer-examples", "domain", "migrate",
+           "fence-domain", "fence-ipmi", "ringd", "domain-cluster")
+
+
+class NoSuchTest(Exception):
+    """Its argument is one line for the user."""
+
+
+def _suites(items: list[Suite], without: tuple[str, ...] = (), text: str = "",
+            sanitized: Job | None = None) -> list[Job]:
+    """sanitized: the build whose programs throw-away nodes get. No address sanitizer starts under a kernel
+    of kind uml. A suite that is the only one to ask for the shared lab makes its own."""
+    users = sum(bool(item.mark("shares")) for item in items)
+    shared = SharedLab() if users > 1 else None
+    return [jobs.suite(item, without, text, sanitized if item.node == "ns" and not item.mark("alone") else None, shared)
+            for item in jobs.in_order(items)]
+
+
+def _named(names: tuple[str, ...]) -> list[Suite]:
+    suites = all_suites()
+    return [suites[name] for name in names]
+
+
+def _units(directory: str, built_by: Job) -> list[Job]:
+    return [jobs.units(f"units-{share + 1}", jobs.parts("unit")[share::SHARES], directory, built_by)
+            for share in range(SHARES)]
+
+
+def _short_fuzzing(built_by: Job) -> list[Job]:
+    return [jobs.fuzzing(f"fuzzing-{share + 1}", jobs.parts("fuzz")[share::SHARES], jobs.SHORT_FUZZ, built_by)
+            for share in range(SHARES)]
+
+
+def _sanitized_build(is_night: bool) -> Job:
+    targets = [f"{SANITIZED}/units", f"{SANITIZED}/fuzzers", *(["stage"] if is_night else [])]
+    return jobs.build("sanitized-build", SANITIZED, *targets, optimized=is_night)
+
+
+def fast() -> list[Job]:
+    """The units, the contract and the agents, as gcc built them."""
+    build = jobs.build("units-build", GCC, f"{GCC}/units", "fakes")
+    return [build, jobs.explore(False), *_units(GCC, build), *_suites(_named(FAST), ("slow", "night"))]
+
+
+def release() -> list[Job]:
+    """Of the distribution that this runs in; the sanitizers and the rest are alike everywhere."""
+    # `make deps` installs swtpm wherever it is a package; Debian 11 has none, and so no TPM for guests.
+    without = () if shutil.which("swtpm") else ("tpm",)
+    build = jobs.build("units-build", GCC, f"{GCC}/units")
+    return [build, jobs.compiler_warnings(), *_units(GCC, build), *_suites(_named(RELEASE), without)]
+
+
+def standard() -> list[Job]:
+    build = _sanitized_build(False)
+    suites = [item for item in all_suites().values() if not item.mark("night")]
+    return [build, jobs.style_checks(), jobs.explore(False), jobs.xen_image(), *_units(SANITIZED, build),
+            *_short_fuzzing(build), *_suites(suites, ("night",))]
+
+
+def _others(is_night: bool) -> list[Job]:
+    """All that is no suite. Each fuzz target is a job, so that an interruption loses little."""
+    build = _sanitized_build(is_night)
+    length = jobs.LONG_FUZZ if is_night else jobs.SHORT_FUZZ
+    return [build, jobs.style_checks(), jobs.explore(True), jobs.xen_image(), *_units(SANITIZED, build),
+            *(jobs.fuzzing(f"fuzz-{name}", [name], length, build) for name in jobs.parts("fuzz"))]
+
+
+def everything() -> list[Job]:
+    others = _others(True)
+    return [*others, *_suites(list(all_suites().values()), sanitized=others[0]), *map(jobs.platform, jobs.PLATFORMS)]
+
+
+def only(names: list[str], is_night: bool, text: str = "") -> list[Job]:
+    """names: of jobs, of units, and of kinds of lab, which stand for every suite that runs on them."""
+    suites, others = all_suites(), _others(is_night)
+    build = others[0]
+    known = {job.name: job for job in (*others, *_short_fuzzing(build), *map(jobs.platform, jobs.PLATFORMS))}
+    for name in jobs.parts("unit"):
+        known[f"unit-{name}"] = jobs.units(f"unit-{name}", [name], SANITIZED, build)
+    items: dict[str, Suite] = {}
+    chosen: dict[str, Job] = {}
+    for name in (RENAMED.get(name, name) for name in names):
+        matches = {item.name: item for item in suites.values() if name == item.name or name in KINDS and item.has_kind(name)}
+        if not matches and name not in known:
+            raise NoSuchTest(f"there is no test '{name}' (ONLY takes explore, style, unit-NAME, fuzz-NAME, "
+                             f"{', '.join([*jobs.PLATFORMS, *KINDS, *suites])})")
+        items.update(matches)
+        if not matches:
+            chosen[name] = known[name]
+    plan = [*chosen.values(), *_suites(list(items.values()), (), text, build if is_night else None)]
+    needed = {name for job in plan for name in job.needs} - set(chosen)
+    return [*(known[name] for name in sorted(needed)), *plan]

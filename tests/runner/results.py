@@ -1,0 +1,96 @@
+# SPDX-License-Identifier: GPL-2.0-or-later
+"""results: what a job's output means: which of its tests passed, failed or did not run."""
+from __future__ import annotations
+
+import re
+from typing import Iterator, NamedTuple
+
+PASSED, FAILED, NOT_RUN = "passed", "failed", "not run"
+# The kinds of tests, in the summary's order.
+BEHAVIOUR, UNIT, SIMULATION = "behaviour tests", "unit assertions", "simulation results"
+FUZZ, STATIC, PLATFORM = "fuzz targets", "style and build checks", "platforms"
+TEST_KINDS = (BEHAVIOUR, UNIT, SIMULATION, FUZZ, STATIC, PLATFORM)
+TAP_RESULT = re.compile(r"(not )?ok \d+(?: -)? ?(.*?)(?: in (\d+)ms)?(?: # (?i:skip) ?(.*))?$")
+TAIL = 2000  # characters that are shown of a job that ends without a reason
+
+
+class Outcome(NamedTuple):
+    """Of a command. A stream of TAP (tap) has a count of its own, else it is one test."""
+
+    name: str
+    output: str
+    code: int
+    seconds: float
+    tap: bool = True
+
+
+class Case(NamedTuple):
+    group: str  # the suite, unit or fuzz target, by the name that ONLY takes
+    name: str  # empty if the case is about the whole group
+    state: str
+    seconds: float = 0.0
+    output: str = ""  # unless it passed
+
+
+def tap_cases(group: str, output: str, code: int) -> list[Case]:
+    """A skip is a failure: on the machines that the tests are for, everything is there. The exception
+    is a test that says "not run:" after a failure has left the suite's lab unusable."""
+    cases: list[Case] = []
+    planned, has_failed = 0, False
+    other: list[str] = []  # lines that are no TAP, such as a sanitizer's report
+    for line in output.split("\n"):
+        if plan := re.match(r"1\.\.(\d+)", line):
+            planned = int(plan[1])
+        elif result := TAP_RESULT.match(line):
+            failed, name, milliseconds, skipped = result.groups()
+            state = FAILED if failed or skipped is not None else PASSED
+            if has_failed and not failed and (skipped or "").startswith("not run:"):
+                state = NOT_RUN
+            has_failed = has_failed or state == FAILED
+            said = "" if skipped is None else f"# skip {skipped}\n"
+            cases.append(Case(group, name, state, int(milliseconds or 0) / 1000, said))
+        elif cases and cases[-1].state == FAILED:
+            cases[-1] = cases[-1]._replace(output=f"{cases[-1].output}{line}\n")
+        elif line.strip() and not line.startswith("#"):
+            other.append(line + "\n")
+    said = "".join(other)
+    problem = f"# {len(cases)} of {planned} tests ran, exit {code}\n"
+    if has_failed:
+        first = next(number for number, case in enumerate(cases) if case.state == FAILED)
+        said += problem if len(cases) != planned else ""
+        cases[first] = cases[first]._replace(output=cases[first].output + said)
+        cases += [Case(group, f"test {number + 1}", NOT_RUN) for number in range(len(cases), planned)]
+    elif code or not cases or len(cases) != planned:
+        cases.append(Case(group, "", FAILED, output=said + problem))
+    return cases
+
+
+def cases_of(outcome: Outcome) -> list[Case]:
+    if outcome.tap:
+        return tap_cases(outcome.name, outcome.output, outcome.code)
+    if outcome.code:
+        return [Case(outcome.name, "", FAILED, outcome.seconds, f"{outcome.output}# exit {outcome.code}\n")]
+    return [Case(outcome.name, "", PASSED, outcome.seconds)]
+
+
+def programs(output: str) -> Iterator[tuple[str, str, int]]:
+    """Name, output and exit code of each program that ran in turn; 1 for one that did not end."""
+    for part in re.split(r"^== begins ", output, flags=re.M)[1:]:
+        name, _, said = part.partition("\n")
+        ended = re.search(r"^== ends (\d+)$", said, re.M)
+        yield name, said[:ended.start()] if ended else said, int(ended.group(1)) if ended else 1
+
+
+def part_cases(outcome: Outcome, prefix: str, expected: int) -> list[Case]:
+    """Of units or fuzz targets that ran in turn. outcome.tap tells whether each of them prints TAP."""
+    parts = list(programs(outcome.output))
+    cases = [case for name, said, code in parts
+             for case in cases_of(Outcome(f"{prefix}-{name}", said, code, 0.0, outcome.tap))]
+    if outcome.code or len(parts) != expected:
+        said = f"{outcome.output[-TAIL:]}# {len(parts)} of {expected} programs ran, exit {outcome.code}\n"
+        cases.append(Case(outcome.name, "", FAILED, output=said))
+    return cases
+
+
+def all_passed(cases: list[Case]) -> bool:
+    return bool(cases) and all(case.state == PASSED for case in cases)
