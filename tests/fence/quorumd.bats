@@ -116,7 +116,6 @@ losses() { # NODE
 }
 
 @test "the last host gets quorum alone after a crash" {
-	stop b pacemakerd
 	stop b corosync
 	until_true 30 lab run a test -e $MARK
 	lab run a kill_and_wait -KILL 'corosync$|pacemaker'
