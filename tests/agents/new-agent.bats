@@ -11,7 +11,7 @@ setup_file() {
 	cd "$TESTS/.." || return
 	git ls-files -z --cached --others --exclude-standard | tar c --null -T - | tar x -C "$CLONE"
 	# What is built already is not built again: only the new file is.
-	tar c --exclude={lab,check,corpus,sanitized,guest,xen,uml,demo,soak} build | tar x -C "$CLONE"
+	tar c --exclude={lab,check,evidence,history,corpus,sanitized,guest,xen,uml,demo,soak} build | tar x -C "$CLONE"
 	marker >"$CLONE/agents/marker.c"
 	sed -i 's/^| `ocf:relevo:domain` .*/&\n| `ocf:relevo:marker` | Marks this node with a file. | |/' "$CLONE/README.md"
 	make -C "$CLONE" -j2 >&2
