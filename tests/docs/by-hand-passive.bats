@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: GPL-2.0-or-later
 # lab: uml
-# soak: ten minutes, most of it a host that boots or waits for its DC
+# night: ten minutes, most of it a host that boots or waits for its DC
 # by-hand-passive: docs/manual-setup.md, active/passive (by-hand.bash).
 NETWORK=10.129.2
 EXAMPLE=active-passive

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: GPL-2.0-or-later
 # lab: uml
-# soak: ten minutes and more, most of it a host that boots, waits for its DC, or encrypts a guest's memory
+# night: ten minutes and more, most of it a host that boots, waits for its DC, or encrypts a guest's memory
 # by-hand: docs/manual-setup.md, active/active with an encrypted link (by-hand.bash).
 NETWORK=10.129.0
 EXAMPLE=active-active

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: GPL-2.0-or-later
 # lab: uml
-# soak: ten minutes; mirror, fence-peer-drbd and mirror-links have the power cuts and cut links, and
+# night: ten minutes; mirror, fence-peer-drbd and mirror-links have the power cuts and cut links, and
 # make soak ONLY=mirror has these faults by chance
 # mirror-faults: the nodes of a mirror that is written to lose power, in each order; and so with the
 # peer's agent.
