@@ -191,7 +191,7 @@ is_name() { # NAME KNOWN
 
 @test "each default beside a parameter or an option is that of the program" {
 	run -0 python3 -B tests/support/defaults.py list
-	[ -n "$output" ]
+	((${#lines[@]} >= 10)) || fail "too few defaults are recognized: $output"
 	run -0 python3 -B tests/support/defaults.py check
 	[ -z "$output" ] || fail "$output"
 }
@@ -209,4 +209,12 @@ is_name() { # NAME KNOWN
 	END
 	run -0 python3 -B tests/support/defaults.py check "$BATS_TEST_TMPDIR/page.md"
 	[ "$(cut -d' ' -f2 <<<"$output" | LC_ALL=C sort | xargs)" = "--limit --settle drain hypervisor ipport patience" ] || fail "$output"
+}
+
+@test "a wrong default is found in each spelling, and a short row or a Latin-1 byte does no harm" {
+	printf '%b\n' '`drain` (default 99 s), `handover` (Default: 99 s), `dump_wait` (default: 99 s, at most 5) \xe9' \
+		'`--limit MINUTES` (default: 99)' '' '| name | meaning | default |' '|---|---|---|' '| `lanplus` |' \
+		'| `ipport` | no newline follows | 99 |\c' >"$BATS_TEST_TMPDIR/page.md"
+	run -0 python3 -B tests/support/defaults.py check "$BATS_TEST_TMPDIR/page.md"
+	[ "$(cut -d' ' -f2 <<<"$output" | LC_ALL=C sort | xargs)" = "--limit drain dump_wait handover ipport" ] || fail "$output"
 }

@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """defaults: compares the defaults in the manual with the installed programs' metadata and --help.
 A page states a default in one of these forms, whatever the words around it:
-    `NAME` (default: VALUE)
+    `NAME` (default: VALUE)    also "Default", without the colon, and with a remark after a comma or semicolon
     `NAME` (NUMBER UNIT)       if NAME is a parameter or an option of this project
     a table with a column "Default", and `NAME` in its first column
+NAME may have its argument with it, as in `--limit MINUTES`.
 A VALUE is compared if it is a number or is set as code. Where programs differ in the default of a name, those
 that the page names count.
 usage: defaults.py list [PAGE...]     prints each default that is compared
@@ -21,7 +22,7 @@ from parameters import parameters
 from statements import BLOCK
 
 AGENTS = Path("/usr/lib/ocf/resource.d/relevo")
-NAME = r"`((?:--)?[a-z][a-z0-9_-]*)(?:=[^`]*)?`"
+NAME = r"`((?:--)?[a-z][a-z0-9_-]*)(?:=[^`]*| [A-Z][A-Z_]*)?`"
 SCALES = {"ms": 0.001, "": 1, "s": 1, "second": 1, "m": 60, "min": 60, "minute": 60, "h": 3600, "hour": 3600,
           "K": 2**10, "KiB": 2**10, "M": 2**20, "MiB": 2**20, "G": 2**30, "GiB": 2**30}
 
@@ -77,24 +78,27 @@ def is_literal(value: str) -> bool:
 
 
 def find_in_sentences(text: str) -> Iterator[Statement]:
-    for found in re.finditer(rf"{NAME}\s+\((default:\s+)?([^()]+)\)", text):
+    for found in re.finditer(rf"{NAME}\s+\(([Dd]efault(?::\s*|\s+))?([^()]+)\)", text):
         name, label, value = found.groups()
+        if label and not is_literal(value):
+            value = re.split(r"[,;]\s", value)[0]
         if is_literal(value) and (label or not value.isdigit()):
             yield Statement(name, value, bool(label))
 
 
 def find_in_tables(text: str) -> Iterator[Statement]:
-    for table in re.finditer(r"(?:^\|.*\n)+", text, re.M):
+    for table in re.finditer(r"(?:^\|.*\n?)+", text, re.M):
         head, *rows = [[cell.strip() for cell in re.split(r"(?<!\\)\|", row)[1:]] for row in table[0].splitlines()]
-        for row in rows if "Default" in head else []:
-            value = row[head.index("Default")]
+        titles = [title.lower() for title in head]
+        for row in rows if "default" in titles else []:
+            value = dict(zip(titles, row)).get("default", "")
             for name in re.findall(NAME, row[0]) if is_literal(value) else []:
                 yield Statement(name, value, True)
 
 
 def find_expected(page: Path, defaults: dict[str, str]) -> list[str]:
     """The defaults of the programs that the page names; if it names none, those of all."""
-    text = page.read_text()
+    text = page.read_text(errors="replace")
     named = {value for program, value in defaults.items() if re.search(rf"\b{program}\b", text)}
     return sorted(named or set(defaults.values()))
 
@@ -102,7 +106,7 @@ def find_expected(page: Path, defaults: dict[str, str]) -> list[str]:
 def main(action: str, *files: str) -> None:
     known = read_programs()
     for page in [Path(name) for name in files] or PAGES:
-        text = BLOCK.sub("", page.read_text())
+        text = BLOCK.sub("", page.read_text(errors="replace"))
         for statement in [*find_in_sentences(text), *find_in_tables(text)]:
             name, value = statement.name, " ".join(statement.value.split())
             if name not in known and not statement.explicit:
