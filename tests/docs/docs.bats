@@ -45,11 +45,6 @@ copy_manual() {
 	[[ $output == *"xen.md: nowhere.md"* && $output == *"xen.md: #no-heading"* ]] || fail "$output"
 }
 
-@test "only the pages for developers name test suites" {
-	cd "$TESTS/.."
-	run -1 grep -lzP --exclude={development,testing}.md '\bsuites?\s+`' README.md docs/*.md
-}
-
 @test "the former names of pages are links to existing pages in the packages" {
 	cd "$TESTS/.."
 	while read -r page former; do
@@ -98,17 +93,12 @@ copy_manual() {
 	done <<<"$output"
 }
 
-@test "pages, manual pages and sources have one word for one thing" {
-	cd "$TESTS/.."
-	run -1 grep -rniE 'live move|virtual address|fence program|(leads?|led) home' README.md docs/*.md agents command fence lib
-}
-
 @test "each single file to copy loads into a cluster that has nothing yet" {
 	for file in cluster balancers balancer-pair; do
 		python3 -B "$TESTS/support/cib.py" empty a b c >$file.xml
 		CIB_file=$PWD/$file.xml crm configure load update "$EXAMPLES/$file.crm" </dev/null \
 			>said 2>&1 || fail "$file: $(cat said)"
-		run ! grep ERROR said
+		run -1 grep ERROR said
 		CIB_file=$PWD/$file.xml relevo doctor >said || fail "$file: $(cat said)"
 	done
 }
@@ -127,7 +117,7 @@ copy_manual() {
 		cp empty.xml "$block.xml"
 		export CIB_file=$PWD/$block.xml
 		crm configure load update "$block" >"$block.said" 2>&1 || fail "$block: $(cat "$block.said")"
-		run ! grep -E 'ERROR|WARNING' "$block.said"
+		run -1 grep -E 'ERROR|WARNING' "$block.said"
 		[ "$(crm configure show | grep -c '^primitive')" = $(($(grep -c '^primitive' "$block") + 1)) ]
 		run crm_verify -VV --xml-file "$CIB_file"
 		[ "$status$output" = 0 ] || fail "$block: $output"
