@@ -510,7 +510,7 @@ dark() {
 			cibadmin --empty >"$BATS_TEST_TMPDIR/$cib"
 		done
 		pcs -f "$BATS_TEST_TMPDIR/plain" resource create x "ocf:relevo:$name" "${options[@]}"
-		run ! grep OCF_CHECK_LEVEL "$BATS_TEST_TMPDIR/plain"
+		run -1 grep OCF_CHECK_LEVEL "$BATS_TEST_TMPDIR/plain"
 		made=$(xmllint --xpath 'count(//op[@name="monitor"])' "$BATS_TEST_TMPDIR/plain")
 		[ "$made" = "$(xpath "$a" 'count(//action[@name="monitor"])')" ] || fail "$name: $made monitors"
 		pcs -f "$BATS_TEST_TMPDIR/deep" resource create x "ocf:relevo:$name" "${options[@]}" \

@@ -240,7 +240,7 @@ start_nut() { # HOST
 	await_power_off $C $A $B
 	note "all hosts were off after $((SECONDS - began)) s"
 	grep 'web-03 has not shut down in time' "$STATE/log/$B/shutdown"
-	run ! grep ^relevo: "$STATE/log/$B/shutdown"
+	run -1 grep ^relevo: "$STATE/log/$B/shutdown"
 	for vm in $VMS; do
 		read -r count boots shutdowns <<<"${before[$vm]}"
 		[ "$vm" = web-03 ] || shutdowns=$((shutdowns + 1))

@@ -85,7 +85,7 @@ furnish() { # NODE
 # As systemd starts it.
 begin_arbitrator() {
 	lab run c sh -c "setsid -f $(sed -n 's/^ExecStart=//p' /lib/systemd/system/booth-arbitrator.service) \
-		>/var/log/booth 2>&1"
+		>>/var/log/booth 2>&1"
 }
 
 # The site whose ticket it is, as a host knows it: an address, or none.
@@ -130,7 +130,7 @@ lasts_until() { # SECONDS
 }
 
 teardown() {
-	run ! grep -E 'TWICE|migrated' "$STATE/copies"
+	run -1 grep -E 'TWICE|migrated' "$STATE/copies"
 }
 
 @test "a service runs only at the site that has its ticket" {

@@ -29,9 +29,9 @@ votes_with() { # WHICH NODE BREAKS TIES
 		lab run $node sed -i "/two_node\|auto_tie_breaker/d; s/provider: .*/&\n\tauto_tie_breaker: 1\n\tauto_tie_breaker_node: $1/" \
 			/etc/corosync/corosync.conf
 		lab run $node kill_and_wait -KILL -x corosync
-		until_true 20 lab run $node corosync
+		until_true 20 lab run $node corosync || return
 	done
-	until_true 30 eval '[[ $(votes) == "ok 2 2 "*" "* ]]'
+	until_true 30 eval '[[ $(votes) == "ok 2 2 "*" "* ]]' || return
 	votes
 }
 

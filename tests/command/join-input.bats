@@ -126,7 +126,7 @@ run_step() { # PATTERN
 @test "a member is not added again under another of its names" {
 	running "$NODE"
 	plan KVM-02
-	run ! grep relevo_forget_cluster plan
+	run -1 grep relevo_forget_cluster plan
 	refused "both have the host name 'kvm-02'" kvm-02.example.org
 	refused "both have the host name 'kvm-02'" 192.0.2.2
 }
@@ -171,7 +171,7 @@ run_step() { # PATTERN
 		stand_in "$agent" "input=\$(cat); case \$input in action=metadata*) echo \"\$input\" | $(command -v "$agent") ;; esac"
 		plan kvm-02 "--fence=kvm-01: $agent ip=192.0.2.21 $name=Xk29vQpL; kvm-02: $agent ip=192.0.2.22 $name=Xk29vQpL"
 		grep -qF "$expected" plan || fail "$(grep nvpair plan)"
-		run ! grep -e Xk29vQpL -e "name=\"$name\"" plan said
+		run -1 grep -e Xk29vQpL -e "name=\"$name\"" plan said
 		grep -q '^relevo_install_password /etc/relevo/bmc-kvm-01 ' plan
 	done 4<<-'END'
 		fence_ipmi password name="password_file" value="/etc/relevo/bmc-kvm-02"
@@ -194,7 +194,7 @@ run_step() { # PATTERN
 	plan kvm-02 '--fence=kvm-02: fence_ipmi ip=192.0.2.22 password=new'
 	run_step '^relevo_cib_delete .*fence-kvm-02'
 	grep fence-kvm-02-params cib.xml
-	run ! grep '"password"' cib.xml
+	run -1 grep '"password"' cib.xml
 }
 
 @test "a replaced host gets all volumes of 70 VMs, but no data is replaced unless a good copy remains" {
@@ -304,7 +304,7 @@ for finding in json.load(sys.stdin)["findings"]:
 	cibadmin --create --scope resources --xml-text '<primitive id="group" class="ocf" provider="heartbeat" type="LVM-activate"/>'
 	[ -z "$(findings lvm-filter)" ]
 	plan kvm-02
-	run ! grep relevo_hide_drbd_from_lvm plan
+	run -1 grep relevo_hide_drbd_from_lvm plan
 }
 
 @test "a host that is named with its domain keeps it" {

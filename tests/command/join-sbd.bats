@@ -51,7 +51,7 @@ sees() { # WORDS: of the cluster, on a
 @test "a disk that the other host does not see is refused before sbd needs it" {
 	run -1 lab run a relevo join b --disk=/run/own --yes --timeout=60s
 	[[ $output == *"on b: it has another disk there, or none"* ]] || fail "$output"
-	run ! lab run a grep '^SBD_DEVICE' /etc/default/sbd
+	run -1 lab run a grep '^SBD_DEVICE' /etc/default/sbd
 }
 
 @test "one command makes the cluster, and each host's sbd reads the disk" {

@@ -10,7 +10,7 @@ all_have() { # HOST FILE...: the data that this host had
 }
 
 left_nothing() {
-	run ! grep -o 'relevo-recover[^"]*' cib.xml
+	run -1 grep -o 'relevo-recover[^"]*' cib.xml
 }
 
 # Types a host's name at the prompt.

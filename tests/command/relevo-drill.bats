@@ -330,10 +330,10 @@ assert [one['home'] for one in json.load(sys.stdin)['services']] == ['a', 'a']"
 @test "an answer counts only for the plan that it was given for" {
 	local mover said=$BATS_TEST_TMPDIR/said
 	{
-		until_true 30 grep -qs "Begin?" "$said"
+		until_true 30 grep -qs "Begin?" "$said" || exit
 		lab run a crm_resource --resource job --meta --set-parameter allow-migrate --parameter-value false >/dev/null </dev/null
 		echo y
-		until_true 30 grep -q "job stops" "$said"
+		until_true 30 grep -q "job stops" "$said" || exit
 		echo n
 	} | lab run c script -qec "relevo move job b" /dev/null >"$said" || mover=$?
 	lab run a crm_resource --resource job --meta --set-parameter allow-migrate --parameter-value true

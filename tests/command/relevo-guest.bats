@@ -173,7 +173,7 @@ writes_in_order() { # FIRST LAST
 }
 
 @test "doctor finds a guest's file that is another one on the other node" {
-	run ! grep guest-copies <(lab run a relevo doctor)
+	run -1 grep guest-copies <(lab run a relevo doctor)
 	lab run b sh -c 'echo >>/etc/relevo/g5.xml'
 	run -0 grep guest-copies <(lab run a relevo doctor)
 	[[ $output == *"'/etc/relevo/g5.xml' of guest 'g5' differs on 'b'"* ]] || fail "$output"

@@ -141,7 +141,7 @@ sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))" "$@"
 		online $node "a b c"
 		is_sound $node
 		[ "$(lab run $node sh -c 'crm_attribute -qGn load-threshold; crm_attribute -qGn transition-delay' | xargs)" = "1000% 100ms" ]
-		run ! lab run $node grep -r unfinished /etc/corosync
+		run -1 lab run $node grep -r unfinished /etc/corosync
 		run -0 lab run $node corosync-cfgtool -s
 		[ "$(grep -c '[[:blank:]]connected' <<<"$output")" = 4 ] || fail "$output"
 	done
@@ -161,7 +161,7 @@ sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))" "$@"
 	lab run a sed -i '1i # unfinished: relevo join' /etc/corosync/corosync.conf
 	join b --vote=c
 	[ "$(pids a) $(pids b) $(pids c)" = "$before" ]
-	run ! lab run a grep unfinished /etc/corosync/corosync.conf
+	run -1 lab run a grep unfinished /etc/corosync/corosync.conf
 }
 
 # bats test_tags=night

@@ -233,7 +233,7 @@ help_section() { # HEADING
 	grep -qE '^g1 +guest +a .* UpToDate +moves to b in 3 s +manual failover$' <<<"$output"
 	grep -qE '^g3 +guest +b .* UpToDate +moves to a in 3 s +manual failover$' <<<"$output"
 	grep -qE '^balancers +balancer +a, b .* keeps running +keeps running$' <<<"$output"
-	run ! grep -E 'room-|fence-|m1' <<<"$output"
+	run -1 grep -E 'room-|fence-|m1' <<<"$output"
 }
 
 @test "status says when the seconds leave out the start, and that old connections end by themselves" {
@@ -346,7 +346,7 @@ monitor_is() { # CODE REASON [RESOURCE]
 	run -1 relevo status
 	[[ $output == *"! pair: is unmanaged: "* ]] || fail "$output"
 	grep -qE '^ones +Dummy +\(stopped\)' <<<"$output" || fail "$output"
-	run ! grep -E '^! (ones|halves):' <<<"$output"
+	run -1 grep -E '^! (ones|halves):' <<<"$output"
 	[ "$(service halves "(one['wanted'], one['managed'])")" = "(False, True)" ]
 }
 
@@ -356,7 +356,7 @@ monitor_is() { # CODE REASON [RESOURCE]
 	crm_simulate --xml-file cib.xml --simulate --save-output cib.xml >/dev/null
 	run relevo status
 	grep -qE '^web +Dummy +web-0 ' <<<"$output" || fail "$output"
-	run ! grep '^! web:' <<<"$output"
+	run -1 grep '^! web:' <<<"$output"
 }
 
 @test "a node that is lost and not fenced: nobody says that its services run" {
@@ -719,7 +719,7 @@ month() { # MONTHS BEFORE THIS ONE
 	grep -qx 'relevo_service_outage_seconds_total{service="vip1"} 7.5' metrics
 	grep -qx "relevo_service_month_outage_seconds{service=\"vip1\",month=\"$(month 0)\"} 4.5" metrics
 	grep -qx "relevo_service_month_outage_seconds{service=\"g1\",month=\"$(month 0)\"} 0" metrics
-	run ! grep "$(month 20)" metrics
+	run -1 grep "$(month 20)" metrics
 	run -0 relevo status
 	[[ $output == *$'\n'"Down in $(month 0): vip1 5 s"$'\n'"Down in $(month 1): vip1 3725 s"* ]] || fail "$output"
 	[ "$(service vip1 "one['outage_seconds'] == {'$(month 0)': 4.5, '$(month 1)': 3725}")" = True ]

@@ -43,7 +43,7 @@ overwrites() { # RUN-ON TARGET SOURCE
 	run -0 verify --overwrite="$2"
 	output_has "$2 (secondary)" "$3 (primary)"
 	gave_up "$2 r0 invalidate"
-	run ! grep damaged r0/[ab].1
+	run -1 grep damaged r0/[ab].1
 	recorded 'equal 0'
 }
 

@@ -84,8 +84,8 @@ setup() {
 }
 
 move_g1() { # NODE
-	do_line c "crm resource move g1 $1"
-	check_line c "crm_resource --locate --resource g1" says "running on: $1"
+	do_line c "crm resource move g1 $1" || return
+	check_line c "crm_resource --locate --resource g1" says "running on: $1" || return
 	do_line c "crm resource clear g1"
 }
 

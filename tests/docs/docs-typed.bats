@@ -33,7 +33,7 @@ systemctl() {
 	local unit
 	for unit in "${@:2}"; do
 		[[ $unit = -* ]] || ls /lib/systemd/system/"$unit"* >/dev/null || return
-		[ "$unit" != ringd ] || setsid -f ringd >/var/log/ringd 2>&1
+		[ "$unit" != ringd ] || setsid -f ringd >>/var/log/ringd 2>&1
 		[ "$unit" != heartbeat ] || /usr/libexec/heartbeat/heartbeat
 	done 3>&- 4>&-
 }
@@ -103,7 +103,7 @@ type_block() { # PAGE-NUMBER [WHAT sed CHANGES]
 @test "ringd: both configurations start it, the second one for the guests' fence_xvm" {
 	type_block ringd-1
 	until_true 20 ringd --status
-	run ! grep ':1229 ' <(ss -Hlnu)
+	run -1 grep ':1229 ' <(ss -Hlnu)
 	kill_and_wait -TERM ringd
 	ip link add br0 up type bridge
 	ip address add 192.0.2.2/32 dev br0

@@ -82,7 +82,7 @@ planned() { # WORDS
 }
 
 not_planned() { # WORDS
-	run ! grep -E "$1" <<<"$summary"
+	run -1 grep -E "$1" <<<"$summary"
 }
 
 is_on() { # EXAMPLE NODES RESOURCE...

@@ -339,7 +339,7 @@ note_guests() { # NAME...
 			[ "$status" = 0 ] || fail "$f: $stderr"
 			[[ $output == *"wait 60 s (delay)"*"until it is off"*"fenced"*"on"* ]] || fail "$output"
 		done
-		run ! grep -aq "${f##*/}\[.*explained" "$LOGGED"
+		run -1 grep -aq "${f##*/}\[.*explained" "$LOGGED"
 	done
 }
 

@@ -70,7 +70,7 @@ start_bmc_of() { # NODE
 }
 
 stop_bmc_of() { # NODE
-	lab run client kill -KILL "$(cat "$STATE/bmc-$1/pid")"
+	lab run client kill_and_wait -KILL --pid "$(cat "$STATE/bmc-$1/pid")"
 	rm "$STATE/bmc-$1/pid"
 }
 
@@ -268,7 +268,7 @@ another_fences() { # PROGRAM PID
 	to_libvirtd CONT
 	ends_well
 	until_true 10 receipt fence_domain '"result":"done"'
-	run ! grep -arq wr0ng-one "$STATE/log"
+	run -1 grep -arq wr0ng-one "$STATE/log"
 }
 
 @test "the ring is cut, and both want to fence: only the node with the guest survives" {

@@ -368,7 +368,7 @@ ssh_that_says() { # WORDS
 		fence -2 action=status $name=s3cret
 		[ -z "$stderr" ]
 	done
-	run ! grep -aq s3cret "$LOGGED"
+	run -1 grep -aq s3cret "$LOGGED"
 }
 
 @test "what the fencer ends leaves no process behind" {

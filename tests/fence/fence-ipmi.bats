@@ -162,11 +162,11 @@ offers() { # NAMES TAKEN [NAME=VALUE]
 	: >"$out" # the one before was ready, too
 	"$TESTS/support/cipher_suites.py" 9624 "$1" "$2" ${BREAKS-} >"$out" 3>&- &
 	bmc=$!
-	until_true 60 grep -q ready "$out"
+	until_true 60 grep -q ready "$out" || return
 	printf '%s\n' action=status ip=127.0.0.1 ipport=9624 username=a password=b login_timeout=60 "${@:3}" |
 		"$FENCE" >/dev/null 2>&1 3>&- &
 	fencing=$!
-	until_true 90 sh -c "grep -qx '$2' '$out' || ! kill -0 $fencing 2>/dev/null"
+	until_true 90 sh -c "grep -qx '$2' '$out' || ! kill -0 $fencing 2>/dev/null" || return
 	kill $fencing $bmc 2>/dev/null || true
 	wait $fencing $bmc || true
 	sed "1d; /^$2\$/q" "$out" | uniq | xargs
@@ -386,7 +386,7 @@ ask_through_noise() { # SEED NAME=VALUE...
 			((seed % 6)) || wait
 		done
 		wait
-		run ! grep -xv "[1$([ $power = 1 ] && echo 0 || echo 2)]" "$BATS_TEST_TMPDIR"/code.$power*
+		run -1 grep -xv "[1$([ $power = 1 ] && echo 0 || echo 2)]" "$BATS_TEST_TMPDIR"/code.$power*
 	done
 	grep -qx '[02]' "$BATS_TEST_TMPDIR"/code.*
 	[ "$(cat "$BATS_TEST_TMPDIR"/spoiled.* | awk "{ all += \$1 } END { print all }")" -gt 100 ]
@@ -524,13 +524,13 @@ fence_busy() { # CODE KIND TIMES NAME=VALUE...
 	local pid=$!
 	until_true 20 pgrep -P $pid
 	for folder in /proc/$pid /proc/"$(pgrep -P $pid)"; do
-		run ! grep -aq pass-w0rd "$folder/cmdline"
-		run ! grep -aq pass-w0rd "$folder/environ"
+		run -1 grep -aq pass-w0rd "$folder/cmdline"
+		run -1 grep -aq pass-w0rd "$folder/environ"
 	done
 	wait $pid
 	grep -q "parameter password='(secret)'" "$BATS_TEST_TMPDIR/out"
-	run ! grep -q pass-w0rd "$BATS_TEST_TMPDIR/out"
-	run ! grep -aq pass-w0rd "$LOGGED"
+	run -1 grep -q pass-w0rd "$BATS_TEST_TMPDIR/out"
+	run -1 grep -aq pass-w0rd "$LOGGED"
 }
 
 @test "a password that was typed in the place of an option is in no log" {
@@ -543,7 +543,7 @@ fence_busy() { # CODE KIND TIMES NAME=VALUE...
 	done
 	logger -t fence_ipmi "$end"
 	until_true 10 grep -aqF "$end" "$LOGGED"
-	run ! grep -aqE "[ps]ass-w0rd" "$LOGGED"
+	run -1 grep -aqE "[ps]ass-w0rd" "$LOGGED"
 }
 
 @test "what the fencer ends leaves no process behind" {

@@ -63,7 +63,7 @@ whole_life() { # ROLE
 	[ "$(allowed)" = a ]
 	run -0 ask remove a b a
 	[[ $output == "ok ms $ID b - "* ]]
-	run ! grep -q "$ID" "$CIB_file"
+	run -1 grep -q "$ID" "$CIB_file"
 	run -0 ask remove a b a
 	[[ $output == "ok "* ]]
 }
@@ -248,7 +248,7 @@ set_properties() {
 	SUSPENDED=no fake_disks DUnknown
 	run -1 call_handler c --timeout 1
 	[[ $output == *"the peer is lost and not fenced yet"* ]]
-	run ! grep -q "$ID" "$CIB_file"
+	run -1 grep -q "$ID" "$CIB_file"
 	write_cib pacemaker-3.9
 	set_properties stonith-enabled=false
 	run -5 call_handler c --timeout 1
@@ -308,7 +308,7 @@ set_properties() {
 	run -4 call_handler b --fencing-attribute site
 	fake_disks UpToDate
 	run -0 call_handler b --fencing-attribute site unfence-peer
-	run ! grep -q "$ID" "$CIB_file"
+	run -1 grep -q "$ID" "$CIB_file"
 }
 
 # c is at another site and is gone; then b, of this node's site, must be excluded, too.
@@ -339,7 +339,7 @@ set_properties() {
 	END
 	run -1 call_handler b --network-hickup 60
 	[[ $output == *"the peer is connected again and UpToDate"* ]]
-	run ! grep -q "$ID" "$CIB_file"
+	run -1 grep -q "$ID" "$CIB_file"
 }
 
 @test "the cluster's names of the nodes need not be the hosts' names" {
@@ -406,7 +406,7 @@ write_cib_without_b() {
 	write_cib_without_b
 	call_handler c --timeout 1 >"$BATS_TEST_TMPDIR/said" 2>&1 3>&- &
 	until_true 20 grep -q "I/O is suspended until .* 'c' is known: the peer is lost and not fenced yet" "$BATS_TEST_TMPDIR/said"
-	run ! grep -q "$ID" "$CIB_file"
+	run -1 grep -q "$ID" "$CIB_file"
 	run -0 with_drbd9 a $HANDLER --explain r0 c
 	[[ $output == *"I/O         is suspended until "*": stonith_admin --confirm c"* ]] || fail "$output"
 	fence_twice "2026-11-21 11:40:25Z" "$(date -u '+%F %TZ')"
@@ -490,7 +490,7 @@ write_cib_without_b() {
 	sed -i 's/have-quorum="1"/have-quorum="0"/' "$CIB_file"
 	run -0 ask place a b a
 	[[ $output == "error "*"this partition is not quorate" ]]
-	run ! grep -q "id=\"$ID\"" "$CIB_file"
+	run -1 grep -q "id=\"$ID\"" "$CIB_file"
 }
 
 # The agent's recurring monitor, with the real drbdadm.
@@ -541,7 +541,7 @@ is_noted() { # none | perhaps
 		no_constraint
 	done
 	monitor strace -f -o "$BATS_TEST_TMPDIR/trace" -e trace=execve
-	run ! grep drbdadm "$BATS_TEST_TMPDIR/trace"
+	run -1 grep drbdadm "$BATS_TEST_TMPDIR/trace"
 }
 
 @test "... and while this node is given the data of its peer, which could not be promoted with them" {
@@ -564,14 +564,16 @@ is_noted() { # none | perhaps
 	fake_whole Secondary
 	monitor OCF_RESKEY_crm_feature_set= env -u OCF_RESKEY_crm_feature_set strace -f \
 		-o "$BATS_TEST_TMPDIR/trace" -e trace=execve
-	run ! grep drbdadm "$BATS_TEST_TMPDIR/trace"
+	run -1 grep drbdadm "$BATS_TEST_TMPDIR/trace"
 	monitor
 	until_true 20 is_noted none
 	[ "$(allowed)" = a ]
 	rm /run/relevo/unfenced-r0
 	fake_disks Outdated
+	rm "$BATS_TEST_TMPDIR/trace"
 	run monitor strace -f -o "$BATS_TEST_TMPDIR/trace" -e trace=execve
-	run ! grep drbdadm "$BATS_TEST_TMPDIR/trace"
+	grep -q 'execve.*/mirror' "$BATS_TEST_TMPDIR/trace"
+	run -1 grep drbdadm "$BATS_TEST_TMPDIR/trace"
 }
 
 # The page's lines for drbd.conf, as drbdadm reads them and calls the handler.
@@ -590,7 +592,7 @@ is_noted() { # none | perhaps
 		[[ $output != *ignores* ]]
 		case $event/$status in
 		fence-peer/4) [ "$(allowed)" = a ] ;;
-		unfence-peer/0) run ! grep -q "$ID" "$CIB_file" ;;
+		unfence-peer/0) run -1 grep -q "$ID" "$CIB_file" ;;
 		*) fail "$line: $status: $output" ;;
 		esac
 		count=$((count + 1))
@@ -605,7 +607,7 @@ is_noted() { # none | perhaps
 	ln -s $HANDLER "$BATS_TEST_TMPDIR/crm-unfence-peer.9.sh"
 	PROGRAM=$BATS_TEST_TMPDIR/crm-unfence-peer.9.sh run -0 call_handler b
 	[[ $output == *"removes the constraint '$ID'"* ]]
-	run ! grep -q "$ID" "$CIB_file"
+	run -1 grep -q "$ID" "$CIB_file"
 }
 
 @test "what ocf:linbit:drbd adds for the unfence-peer handler counts, too" {

@@ -140,8 +140,8 @@ teardown() {
 		grep -a ringd "$STATE/log/$host/messages" 2>/dev/null | tail -n 20 >&2 || true
 	done
 	pids | xargs -r ps -o pid,etime,args -p >&2 || true
-	pids | xargs -r kill -KILL 2>/dev/null || true
-	until_true 20 is_gone
+	pids | xargs -r "$TESTS/lab/usr/sbin/kill_and_wait" -KILL --pid || true
+	is_gone
 }
 
 served() { # the sum over all hosts
@@ -315,7 +315,7 @@ fenced() { # HOST TIMES
 	lab kill b
 	until_true 60 shows a "sum(h['state'] == 'member' for h in s['hosts']) == 2"
 	lab wait-fenced b
-	run ! grep -q 'is-at' "$BATS_TEST_TMPDIR/heard"
+	run -1 grep -q 'is-at' "$BATS_TEST_TMPDIR/heard"
 	lab on b
 	until_true 60 grep -q "Reply $NETWORK.50 is-at" "$BATS_TEST_TMPDIR/heard"
 	vip stop

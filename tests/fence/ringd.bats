@@ -439,7 +439,7 @@ refuses() { # CODE WORDS LINE...: of its file
 	says 1 "no lost host has this name" --forget b
 	run -0 ringd --status
 	[[ $output == *"all guests known"*"requests served"* ]]
-	run ! grep "others can read" "$BATS_TEST_TMPDIR/ringd"
+	run -1 grep "others can read" "$BATS_TEST_TMPDIR/ringd"
 	stop_ringd
 	chmod 644 $KEY
 	start_ringd
@@ -609,7 +609,7 @@ more_starts() { # THAN
 @test "the service: systemd takes its file, hears that it is ready and that it lives" {
 	unit=/usr/lib/systemd/system/ringd.service
 	systemd-analyze verify --man=no $unit 2>"$BATS_TEST_TMPDIR/verify" || true
-	run ! grep -i "ringd.*\(unknown\|ignoring\|failed\|error\)" "$BATS_TEST_TMPDIR/verify"
+	run -1 grep -i "ringd.*\(unknown\|ignoring\|failed\|error\)" "$BATS_TEST_TMPDIR/verify"
 	python3 - $config <<-'PY'
 		import os, socket, subprocess, sys
 		end = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)

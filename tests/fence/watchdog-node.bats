@@ -34,7 +34,7 @@ all_run_on() { # NODE
 }
 
 @test "hosts without any BMC form a cluster" {
-	run ! grep warning "$STATE/joined"
+	run -1 grep warning "$STATE/joined"
 	levels_are $A watchdog
 	grep -E "vm-20 .*moves to $A in [0-9]+\+? s +moves to $A in [0-9]+\+? s" "$STATE/status"
 	run -0 on $B relevo doctor --skip=clock,fence-test,softdog,drbd-secret $SLOW
@@ -141,7 +141,8 @@ all_run_on() { # NODE
 	done
 	until_true 30 is_healthy
 	[ "$(starts)" = "$before" ]
-	run ! grep -a 'Result of demote operation for state' "$STATE"/log/*/messages
+	# Pacemaker logs "Result of demote operation for state" when it demotes that resource.
+	run -1 grep -a 'Result of demote operation for state' "$STATE"/log/*/messages
 	run -0 on $B relevo doctor --skip=clock,fence-test,softdog,drbd-secret $SLOW
 }
 

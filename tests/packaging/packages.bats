@@ -93,8 +93,9 @@ note_services() {
 	rm -f /usr/sbin/policy-rc.d
 	printf '#!/bin/sh\necho "$*" >>%s/calls\ncase $* in *$FAILS*) exit 1 ;; esac\necho enabled\n' "$PWD" >bin/systemctl
 	chmod +x bin/systemctl
+	: >calls
 	for fails in is-enabled is-active nothing; do
-		run ! grep 'start corosync-qdevice' calls
+		run -1 grep 'start corosync-qdevice' calls
 		FAILS=$fails PATH=$PWD/bin:$PATH dpkg --triggers -i qdevice.deb
 	done
 	rm -r /run/systemd/system
@@ -146,7 +147,7 @@ note_services() {
 	act vip stop
 	act balancer stop
 	run -1 pidof haproxy
-	run ! grep -F 10.77.0.50 <(ip address)
+	run -1 grep -F 10.77.0.50 <(ip address)
 }
 
 # Both agents get what either needs.

@@ -166,7 +166,7 @@ inhabitants() {
 	lab run x1 virsh -q -c xen:/// migrate --live pvh xen+tcp://x2/
 	counted=$(count_of x1 pvh)
 	until_true 30 counts_beyond x2 pvh "$counted"
-	run ! grep -q "guest is up" <(console x2 pvh)
+	run -1 grep -q "guest is up" <(console x2 pvh)
 	is_gone x1 pvh
 	until_true 20 answers client $NETWORK.51
 	lab run x2 virsh -q -c xen:/// destroy pvh

@@ -91,7 +91,7 @@ on() { # NODE COMMAND: as root's shell in the clone does it
 
 start_cluster() { # NODE
 	lab run "$1" sh -ec 'corosync; until corosync-cfgtool -s >/dev/null; do sleep 0.2; done
-		PCMK_logfacility=none setsid pacemakerd >/var/log/pacemakerd 2>&1 </dev/null &'
+		PCMK_logfacility=none setsid pacemakerd >>/var/log/pacemakerd 2>&1 </dev/null &'
 }
 
 start_libvirtd() { # NODE
@@ -100,7 +100,7 @@ start_libvirtd() { # NODE
 }
 
 start_ringd() { # NODE
-	lab run "$1" sh -c 'setsid ringd >/var/log/ringd 2>&1 </dev/null &'
+	lab run "$1" sh -c 'setsid ringd >>/var/log/ringd 2>&1 </dev/null &'
 }
 
 copy() { # NODE "scp OPTION [HOST:]FILE [HOST:]FOLDER"
@@ -150,7 +150,7 @@ boot() { # NODE
 	lab run "$1" tar -C / -xf - <"$STATE/etc-$1.tar"
 	lab run "$1" test ! -e /etc/wireguard/wg0.conf </dev/null || start_tunnel "$1"
 	start_cluster "$1"
-	[ $EXAMPLE = active-active ] || start_qdevice "$1"
+	[ $EXAMPLE = active-active ] || start_qdevice "$1" || return
 	start_libvirtd "$1"
 	start_ringd "$1"
 	rm "$STATE/etc-$1.tar"
@@ -195,8 +195,8 @@ do_line() { # "NODES" COMMAND
 }
 
 is_seen() { # NODE COMMAND says|only WORDS
-	boot a
-	boot b
+	boot a || return
+	boot b || return
 	seen=$(on "$1" "$2" 2>&1)
 	if [ "$3" = only ]; then
 		[ "$seen" = "$4" ]
@@ -225,7 +225,7 @@ step() { # NUMBER [UP TO BEFORE THE LINE WITH THESE WORDS [OR FROM THAT LINE ON]
 		$2 == step && upto != "" && index($4, upto) == 1 { exit }
 		$2 == step && from != "" && index($4, from) == 1 { from = "" }
 		$2 == step && from == ""' >"$lines"
-	[ -s "$lines" ]
+	[ -s "$lines" ] || return
 	while IFS=$'\t' read -r what number nodes command how pattern <&4; do
 		nodes=$(hosts "$number" "$nodes")
 		case $what in
@@ -256,19 +256,19 @@ readable() { # COMMAND...
 	nsenter --target "$around" --net tcpdump -i eth0 -Z root -U -w - "host $NETWORK.1 and host $NETWORK.2" \
 		2>"$BATS_TEST_TMPDIR/tcpdump" 3>&- > >(grep -aoE 'known pattern|stamp [ab] |Linux version ' >"$BATS_TEST_TMPDIR/read") &
 	tcpdump=$!
-	until_true 10 grep -q 'listening on' "$BATS_TEST_TMPDIR/tcpdump"
+	until_true 10 grep -q 'listening on' "$BATS_TEST_TMPDIR/tcpdump" || return
 	"$@" >&2 || return 1
 	kill $tcpdump
 	wait $tcpdump || true
-	grep -q '^[1-9][0-9]* packets captured' "$BATS_TEST_TMPDIR/tcpdump"
+	grep -q '^[1-9][0-9]* packets captured' "$BATS_TEST_TMPDIR/tcpdump" || return
 	cut -d' ' -f1 "$BATS_TEST_TMPDIR/read" | sort -u | xargs
 }
 
 # To a mirror that is down, and so that it is on b.
 write_known() {
-	do_line "a b" "drbdadm up r1"
-	check_line a "drbdadm cstate r1" only Connected
-	do_line a "drbdadm primary r1; yes known pattern | dd of=/dev/drbd1 bs=4096 count=16 iflag=fullblock oflag=direct; drbdadm secondary r1"
-	do_line b "drbdadm primary r1; dd if=/dev/drbd1 bs=4096 count=16 iflag=direct | grep -q 'known pattern'; drbdadm secondary r1"
+	do_line "a b" "drbdadm up r1" || return
+	check_line a "drbdadm cstate r1" only Connected || return
+	do_line a "drbdadm primary r1 && yes known pattern | dd of=/dev/drbd1 bs=4096 count=16 iflag=fullblock oflag=direct && drbdadm secondary r1" || return
+	do_line b "drbdadm primary r1 && dd if=/dev/drbd1 bs=4096 count=16 iflag=direct | grep -q 'known pattern' && drbdadm secondary r1" || return
 	do_line "a b" "drbdadm down r1"
 }

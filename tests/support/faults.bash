@@ -10,6 +10,10 @@ setup_file() {
 	mirror --name "$LAB_NAME" --network "$LAB_NETWORK" --agent "${AGENT:-relevo}" up
 }
 
+setup() {
+	require_lab
+}
+
 teardown_file() {
 	mirror down
 }

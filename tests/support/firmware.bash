@@ -16,7 +16,7 @@ set_up_hosts() { # [DISK-MIB [MEMORY-MIB]]
 }
 
 start_ringd() { # NODE
-	on "$1" 'setsid ringd --multicast=false >/var/log/ringd 2>&1 &'
+	on "$1" 'setsid ringd --multicast=false >>/var/log/ringd 2>&1 &'
 }
 
 teardown_file() {

@@ -25,7 +25,7 @@ virsh_works() { # URI
 start_libvirtd() {
 	PYTHONPATH=$ROOT/tests/lab python3 -c \
 		"import hypervisor; hypervisor.configure('127.0.0.1', 1); hypervisor.start()" \
-		>/var/log/libvirt/out 2>&1 3>&- &
+		>>/var/log/libvirt/out 2>&1 3>&- &
 	disown
 	until_true 60 virsh_works qemu:///system
 }
@@ -121,12 +121,18 @@ start_host() { # NAME PORT
 	unshare --mount --pid --fork --mount-proc --kill-child sh "$BATS_FILE_TMPDIR/host" "$ROOT" \
 		"$1" "$2" >"/var/log/host-$1" 2>&1 3>&- &
 	echo $! >"$BATS_FILE_TMPDIR/host-$1"
+	disown
 	until_true 60 virsh_works "qemu+tcp://127.0.0.1:$2/system"
 }
 
 # With all that runs on it.
 end_host() { # NAME
-	[ ! -s "$BATS_FILE_TMPDIR/host-$1" ] || kill -KILL "$(cat "$BATS_FILE_TMPDIR/host-$1")" || true
+	local outer
+	if [ -s "$BATS_FILE_TMPDIR/host-$1" ]; then
+		outer=$(<"$BATS_FILE_TMPDIR/host-$1")
+		# The child is the host's first process, which exits after all the others.
+		kill_and_wait -KILL --pid "$(pgrep -P "$outer")" "$outer" || [ $? = 1 ] || return
+	fi
 	rm -f "$BATS_FILE_TMPDIR/host-$1"
 }
 

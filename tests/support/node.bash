@@ -34,7 +34,7 @@ reason_has() {
 	while read -r line; do
 		[[ $line != ocf-exit-reason:* ]] || count=$((count + 1))
 	done <<<"$stderr"
-	[ "$count" = 1 ] || fail "$count reason lines: $stderr"
+	[ "$count" = 1 ] || fail "$count reason lines: $stderr" || return
 	[[ ${stderr##*$'\n'} == ocf-exit-reason:*"$1"* ]] || fail "no '$1' in the last line of: $stderr"
 }
 

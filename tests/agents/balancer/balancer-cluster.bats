@@ -201,7 +201,7 @@ remains() { # NODE
 		done | grep -v "lookup [lmd]"
 		ip -o addr show dev lo to '"$NETWORK"'.0/24
 		nft list tables | grep move
-		cd /run/relevo && ls | grep -E "leaving|passing"
+		ls /run/relevo | grep -E "leaving|passing"
 		grep -lsE "vip-(leave|pass)" /proc/[0-9]*/comm' 2>/dev/null
 }
 

@@ -153,7 +153,7 @@ level() { # LEVEL CODE: a recurring monitor
 	pid=$(cat /run/relevo/balancer-web.pid)
 	kill_and_wait -STOP --pid "$pid"
 	OCF_RESKEY_drain=300ms $BALANCER stop
-	run ! grep -q '^State:.[^Z]' "/proc/$pid/status"
+	has_exited "$pid"
 }
 
 has_child() {

@@ -161,7 +161,7 @@ ended() { # PID
 		UNDER="strace -f -o $BATS_TEST_TMPDIR/strace -e trace=execve,fork,vfork,clone,clone3" \
 			OCF_CHECK_LEVEL=$check $BALANCER monitor
 		[ "$(grep -c execve "$BATS_TEST_TMPDIR/strace")" = 1 ]
-		run ! grep -E 'fork|clone' "$BATS_TEST_TMPDIR/strace"
+		run -1 grep -E 'fork|clone' "$BATS_TEST_TMPDIR/strace"
 	done
 }
 
@@ -584,11 +584,11 @@ listens_on() { # BIND LINES...: instead of that of write_config
 	$BALANCER reload
 	[ "$(grep -c "$root" /proc/self/mountinfo)" = 1 ]
 	$BALANCER stop
-	run ! grep "$root" /proc/self/mountinfo
+	run -1 grep "$root" /proc/self/mountinfo
 	rm "$root/dev/log"
 	python3 -c 'import socket, sys; socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM).bind(sys.argv[1])' "$root/dev/log"
 	$BALANCER start # that of a syslog daemon stays as it is
-	run ! grep "$root" /proc/self/mountinfo
+	run -1 grep "$root" /proc/self/mountinfo
 	$BALANCER stop
 	rm -r "$root/dev"
 	mkdir "$root.outside"
@@ -596,7 +596,7 @@ listens_on() { # BIND LINES...: instead of that of write_config
 	chown -hR nobody "$root" # whose programs run in it
 	$BALANCER start
 	[ -z "$(ls "$root.outside")" ]
-	run ! grep "$root" /proc/self/mountinfo
+	run -1 grep "$root" /proc/self/mountinfo
 }
 
 @test "the log's mount in a chroot ends with stop when start was killed, and follows a new /dev/log" {
@@ -607,7 +607,7 @@ listens_on() { # BIND LINES...: instead of that of write_config
 	until_true 30 grep -q "$root" /proc/self/mountinfo
 	kill_and_wait -KILL --pid "$(pidof balancer)" $! # without its tracer nothing holds it
 	$BALANCER stop
-	run ! grep "$root" /proc/self/mountinfo
+	run -1 grep "$root" /proc/self/mountinfo
 	$BALANCER start
 	python3 -c 'import socket, sys; socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM).bind(sys.argv[1])' /run/new.log
 	mount --bind /run/new.log /dev/log
@@ -616,7 +616,7 @@ listens_on() { # BIND LINES...: instead of that of write_config
 	umount -l /dev/log
 	[ "$seen" = "$(stat -c %i /run/new.log)" ]
 	$BALANCER stop
-	run ! grep "$root" /proc/self/mountinfo
+	run -1 grep "$root" /proc/self/mountinfo
 }
 
 @test "a Unix socket with the same path and file number in a container takes nothing" {
@@ -764,7 +764,7 @@ end_long_reload() {
 		level 0 0
 	fi
 	end_long_reload
-	run ! grep reloading /run/relevo/balancer-web
+	run -1 grep reloading /run/relevo/balancer-web
 	wait
 }
 
@@ -1122,7 +1122,7 @@ at_once() { # ACTION
 	for pid in $pids; do
 		ended "$pid"
 	done
-	run ! grep -q . <&9
+	[ -z "$(cat <&9)" ] # closed or reset, without an answer
 	exec 9>&-
 }
 

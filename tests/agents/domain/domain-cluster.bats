@@ -231,15 +231,10 @@ limit_memory() { # NODE BYTES
 	lab run "$1" prlimit --pid "$(daemon "$1")" --data="$2:"
 }
 
-is_dead() { # NODE PID
-	! lab run "$1" kill -0 "$2" 2>/dev/null
-}
-
 kill_daemon() { # NODE
 	local pid
 	pid=$(daemon "$1")
-	lab run "$1" kill -KILL "$pid"
-	until_true 10 is_dead "$1" "$pid"
+	lab run "$1" kill_and_wait -KILL --pid "$pid"
 }
 
 is_up() { # NODE

@@ -178,7 +178,7 @@ has_shut_down() {
 # Starts a guest and saves it; stops its process as soon as it is paused for that. Fails if that
 # came too late.
 hold_in_save() {
-	run -0 "$DOMAIN" start
+	run -0 "$DOMAIN" start || return
 	rm -f "$BATS_TEST_TMPDIR/looks"
 	python3 - $FILES/guest.xml "$(cat $FILES/guest.pid)" "$BATS_TEST_TMPDIR/looks" 3>&- <<-'PY' &
 		import os, signal, sys, time
@@ -191,7 +191,7 @@ hold_in_save() {
 		sys.exit("never seen")
 	PY
 	holder=$!
-	until_true 20 test -e "$BATS_TEST_TMPDIR/looks"
+	until_true 20 test -e "$BATS_TEST_TMPDIR/looks" || return
 	virsh -c $URI save guest "$BATS_TEST_TMPDIR/image" 3>&- &
 	save=$!
 	wait $holder || { wait $save; return 1; }

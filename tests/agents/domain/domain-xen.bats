@@ -24,6 +24,7 @@ teardown_file() {
 }
 
 setup() {
+	require_lab
 	LOG_FROM=$(($(wc -l <"$STATE/log/x1/messages") + 1))
 }
 
@@ -127,7 +128,7 @@ logged() { # WORDS
 	[ "$(grep -c execve "$BATS_TEST_TMPDIR/trace")" = 1 ]
 	[ "$(grep -c connect "$BATS_TEST_TMPDIR/trace")" = 1 ]
 	grep -q 'connect.*/run/xenstored/socket' "$BATS_TEST_TMPDIR/trace"
-	run ! grep -E 'fork|clone' "$BATS_TEST_TMPDIR/trace"
+	run -1 grep -E 'fork|clone' "$BATS_TEST_TMPDIR/trace"
 	until_true 30 is_up x1 pv
 	steps x1 <<-SH
 		kill_and_wait -STOP -x libvirtd

@@ -352,7 +352,7 @@ is_starting() {
 	until_true 20 is_starting
 	OCF_TRACE_RA=1 OCF_TRACE_FILE=$BATS_TEST_TMPDIR/trace with_timeout 20 "$DOMAIN" stop
 	[ "$status" = 0 ] || fail "$stderr"
-	run ! grep "shutdown 'guest'" "$BATS_TEST_TMPDIR/trace"
+	run -1 grep "shutdown 'guest'" "$BATS_TEST_TMPDIR/trace"
 	run -7 "$DOMAIN" monitor
 }
 

@@ -56,9 +56,9 @@ uri_of() { # HOST
 
 runs_only_on() { # HOST
 	[ "$(qemus_on a) $(qemus_on b)" = "$([ "$1" = a ] && echo 1 0 || echo 0 1)" ] ||
-		fail "$(qemus_on a) on a, $(qemus_on b) on b"
-	run -0 on "$1" "$DOMAIN" monitor
-	run -0 virsh -c "$(uri_of "$1")" domstate guest
+		fail "$(qemus_on a) on a, $(qemus_on b) on b" || return
+	run -0 on "$1" "$DOMAIN" monitor || return
+	run -0 virsh -c "$(uri_of "$1")" domstate guest || return
 	[[ $output = running* ]] || fail "$output"
 }
 

@@ -93,7 +93,7 @@ setup_file() {
 }
 
 start_ringd() { # NODE
-	lab run "$1" sh -c 'setsid ringd --multicast=false >/var/log/ringd 2>&1 </dev/null &'
+	lab run "$1" sh -c 'setsid ringd --multicast=false >>/var/log/ringd 2>&1 </dev/null &'
 	until_true 30 ringd_is_ready "$1"
 }
 
@@ -188,7 +188,7 @@ is_alone() { # NODE
 }
 
 ready() {
-	is_only_on a || fail "it is on: $(place)"
+	is_only_on a || fail "it is on: $(place)" || return
 	is_closed a || fail "$(lab run a cat /proc/drbd; lab run b cat /proc/drbd)"
 }
 

@@ -53,7 +53,7 @@ is() {
 	run --separate-stderr lab run a env $CALL "$@" $AGENT "$action"
 	[ "$status" = "$code" ] || fail "$action $*: $status, not $code: $stderr"
 	if [ "$words" = - ]; then
-		run ! grep -q ocf-exit-reason <<<"$stderr"
+		run -1 grep -q ocf-exit-reason <<<"$stderr"
 	else
 		reason_has "$words"
 	fi
@@ -63,7 +63,7 @@ is() {
 left_nothing() {
 	is 7 monitor - "$@"
 	is 0 stop - "$@"
-	run ! lab run a grep -q 'cs:[^U]' /proc/drbd # Unconfigured is none
+	run -1 lab run a grep -q 'cs:[^U]' /proc/drbd # Unconfigured is none
 }
 
 # A start must fail so and leave nothing: refused CODE WORDS [VARIABLE...]
@@ -198,7 +198,7 @@ named() {
 	is 6 start "is not a version such as 8.4.11" OCF_RESKEY_require_drbd_module_version_lt=9
 	is 190 monitor "mirror 'r0'" OCF_RESKEY_adjust_master_score=x
 	is 0 stop - OCF_RESKEY_adjust_master_score=x
-	run ! lab run a grep -q 'cs:[^U]' /proc/drbd # Unconfigured is none
+	run -1 lab run a grep -q 'cs:[^U]' /proc/drbd # Unconfigured is none
 }
 
 @test "two resources of the cluster's for one mirror: the second is refused, and leaves it alone" {
@@ -345,7 +345,7 @@ FAKED=PATH=/run/fake:/usr/sbin:/usr/bin:/sbin:/bin
 	done
 	lab run a sh -c "head -c 3000 /dev/urandom >$state"
 	is 0 stop -
-	run ! lab run a grep -q 'cs:[^U]' /proc/drbd # Unconfigured is none
+	run -1 lab run a grep -q 'cs:[^U]' /proc/drbd # Unconfigured is none
 }
 
 @test "connect_only_after_promote: start brings up the disk, and promote connects" {

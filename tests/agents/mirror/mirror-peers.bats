@@ -83,13 +83,13 @@ check_score() { # STATE
 check_monitor() { # NODE CODE LINKS
 	local peer
 	act "$1" monitor
-	[ "$status" = "$2" ] || fail "$fails: monitor on $1: $status, not $2: $stderr"
+	[ "$status" = "$2" ] || fail "$fails: monitor on $1: $status, not $2: $stderr" || return
 	for peer in a b c; do
 		[ "$peer" != "$1" ] || continue
 		if [[ $3 == *$1$peer* || $3 == *$peer$1* ]] && [[ ${now[$peer]} != --- ]]; then
-			[[ $stderr != *"has lost '$peer'"* ]] || fail "$fails: $1 sees $peer: $stderr"
+			[[ $stderr != *"has lost '$peer'"* ]] || fail "$fails: $1 sees $peer: $stderr" || return
 		else
-			[[ $stderr == *"has lost '$peer'"* ]] || fail "$fails: $1 has lost $peer: $stderr"
+			[[ $stderr == *"has lost '$peer'"* ]] || fail "$fails: $1 has lost $peer: $stderr" || return
 		fi
 	done
 	[[ ${now[$1]} != P?- || $stderr == *"has lost DRBD's quorum, and its I/O waits"* ]] ||
@@ -103,7 +103,7 @@ check_promotion() { # NODE MAY
 		[ "$status" = 0 ] || fail "$fails: $1 may be promoted: $stderr"
 		return
 	fi
-	[ "$status" = 1 ] || fail "$fails: promote on $1: $status: $stderr"
+	[ "$status" = 1 ] || fail "$fails: promote on $1: $status: $stderr" || return
 	case $1${now[$1]} in
 	b??-) reason_has "DRBD has no quorum without the peer" ;;
 	b?O*) reason_has "(here Outdated; " && reason_has "'a' not connected" ;;

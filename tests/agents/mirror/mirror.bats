@@ -193,7 +193,7 @@ waits() { # NODE WORDS
 	notified="$PACEMAKER META_notify_promote_uname=a META_notify_type=post"
 	lab run a env UNDER="strace -f -o /var/log/strace -e trace=fork,vfork,clone,clone3" \
 		$notified META_notify_operation=stop "$AS_PACEMAKER/mirror" notify
-	run ! grep -E 'fork|clone' "$STATE/log/a/strace"
+	run -1 grep -E 'fork|clone' "$STATE/log/a/strace"
 	mirror a "$notified META_notify_operation=promote" notify
 	until_true 20 score_is a 10000
 }
@@ -273,7 +273,7 @@ unfenced_with() { # ARGUMENTS: in the last call of the handler
 	lab run a env $RECURRING UNDER="strace -f -o /var/log/strace -e trace=execve,fork,vfork,clone,clone3" \
 		"$AS_PACEMAKER/mirror" monitor
 	[ "$(grep -c execve "$STATE/log/a/strace")" = 1 ]
-	run ! grep -E 'fork|clone' "$STATE/log/a/strace"
+	run -1 grep -E 'fork|clone' "$STATE/log/a/strace"
 }
 
 # bats test_tags=night

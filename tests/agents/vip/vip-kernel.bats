@@ -37,7 +37,7 @@ teardown() {
 		--timeout 600 >/dev/null
 	run -0 "$VIP" stop
 	conntrack -L 2>/dev/null >"$BATS_TEST_TMPDIR/flows"
-	run ! grep dst=10.77.0.50 "$BATS_TEST_TMPDIR/flows"
+	run -1 grep dst=10.77.0.50 "$BATS_TEST_TMPDIR/flows"
 	until_true 10 grep -qa "vip(kernel).*cannot close the connections of '10.77.0.50'" /var/log/messages
 	[ "$(grep -ca "vip(kernel).*cannot close the connections" /var/log/messages)" = 1 ]
 }

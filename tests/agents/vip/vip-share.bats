@@ -127,7 +127,7 @@ datagrams() {
 		END
 		pids+=" $!"
 	done
-	until_true 10 eval "[ \$(grep -c ready '$got') = 2 ]"
+	until_true 10 eval "[ \$(grep -c ready '$got') = 2 ]" || return
 	ip netns exec client python3 -c 'import socket
 for number in range(101, 113):
     client = socket.socket(type=socket.SOCK_DGRAM)

@@ -82,7 +82,7 @@ read_wire() {
 	OCF_RESKEY_arp_count=0 OCF_RESKEY_ip=10.77.0.51 OCF_RESOURCE_INSTANCE=two run -0 "$VIP" start
 	OCF_RESKEY_arp_count=3 OCF_RESKEY_arp_interval=400 run -0 "$VIP" start
 	read_wire 6 'who-has 10.77.0.50 \|10.77.0.50 is-at'
-	run ! grep -q 10.77.0.51 "$BATS_TEST_TMPDIR/wire"
+	run -1 grep -q 10.77.0.51 "$BATS_TEST_TMPDIR/wire"
 	awk '/10.77.0.50/ {t[n++] = $1} END {
 		ok = n == 6 && t[1] - t[0] >= 0.39 && t[2] - t[1] >= 0.39
 		exit !(ok && t[3] - t[2] >= 4.9 && t[3] - t[2] < 30 && t[4] - t[3] >= 0.39)
@@ -316,7 +316,7 @@ announced_again() { # COUNT
 	$N ip addr add 10.77.0.50/24 dev peer0
 	OCF_RESKEY_run_arping=true run --separate-stderr -1 "$VIP" start
 	reason_has "another host answers for '10.77.0.50' on 'eth0': $other"
-	run ! grep -qw 10.77.0.50/24 <(ip -br addr show dev eth0)
+	run -1 grep -qw 10.77.0.50/24 <(ip -br addr show dev eth0)
 	$N ip addr del 10.77.0.50/24 dev peer0
 	OCF_RESKEY_run_arping=true run -0 "$VIP" start
 	ip -br addr show dev eth0 | grep -qw 10.77.0.50/24
@@ -393,7 +393,7 @@ announced_again() { # COUNT
 	ip -d link show type macvlan | grep -q "$virtual"
 	OCF_RESOURCE_INSTANCE=six OCF_RESKEY_ip=fd99::50/64 run -0 "$VIP" start
 	[ "$(ip -br link show type macvlan | wc -l)" = 1 ]
-	run ! grep -q 'fe80::' <(ip -6 addr show dev "$(ip -br link show type macvlan | sed 's/[@ ].*//')")
+	run -1 grep -q 'fe80::' <(ip -6 addr show dev "$(ip -br link show type macvlan | sed 's/[@ ].*//')")
 	for ip in 10.77.0.50 fd99::50; do
 		$N ping -qc 3 -i 0.2 -W 5 $ip
 		[ "$($N ip neigh show $ip | grep -o 'lladdr [0-9a-f:]*')" = "lladdr $virtual" ] ||
@@ -404,7 +404,7 @@ announced_again() { # COUNT
 	$N ping -qc 1 -W 5 10.77.0.1
 	[ "$($N ip neigh show 10.77.0.1 | grep -o 'lladdr [0-9a-f:]*')" = "lladdr $mac" ]
 	read_wire 3 "$virtual > ff:ff:ff:ff:ff:ff.*10.77.0.50 is-at $virtual\|$virtual > ff:ff:ff:ff:ff:ff.*tell 10.77.0.50"
-	run ! grep -q "10.77.0.50 is-at $mac" "$BATS_TEST_TMPDIR/wire"
+	run -1 grep -q "10.77.0.50 is-at $mac" "$BATS_TEST_TMPDIR/wire"
 	run -0 "$VIP" stop
 	[ "$(ip -br link show type macvlan | wc -l)" = 1 ]
 	OCF_RESOURCE_INSTANCE=six OCF_RESKEY_ip=fd99::50/64 run -0 "$VIP" stop
@@ -473,7 +473,7 @@ connect() { # ADDRESS
 	done
 	run -0 "$VIP" stop
 	conntrack -L 2>/dev/null >"$BATS_TEST_TMPDIR/flows"
-	run ! grep -q dst=10.77.0.50 "$BATS_TEST_TMPDIR/flows"
+	run -1 grep -q dst=10.77.0.50 "$BATS_TEST_TMPDIR/flows"
 	grep -q dst=10.77.0.1 "$BATS_TEST_TMPDIR/flows"
 }
 

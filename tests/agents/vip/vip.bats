@@ -262,7 +262,7 @@ on_link() { # NUMBER CODE ACTION
 		on_link 1 0 monitor
 		on_link 1 0 stop
 		run ! has "$ip" isp1
-		[[ $ip != *:* ]] || run ! grep -q fd99::10/128 <(ip addrlabel list)
+		[[ $ip != *:* ]] || run -1 grep -q fd99::10/128 <(ip addrlabel list)
 		until_true 10 sh -c "! kill -0 $peer 2>/dev/null"
 		rm /run/connected
 	done
@@ -336,7 +336,7 @@ label_of() { # LINK
 	export OCF_RESKEY_ip=fd99::50/64 OCF_RESKEY_nic=eth0
 	run -0 "$VIP" start
 	ip -6 addr show dev eth0 | grep 'fd99::50/64' >"$BATS_TEST_TMPDIR/a"
-	run ! grep -q tentative "$BATS_TEST_TMPDIR/a"
+	run -1 grep -q tentative "$BATS_TEST_TMPDIR/a"
 	OCF_RESKEY_ip=fd99:0:0::50 run -0 "$VIP" monitor
 	run -0 "$VIP" stop
 	run -7 "$VIP" monitor
@@ -763,7 +763,7 @@ fill_run() { # so that no state can be written
 		ip addr show dev eth0 to "$address" | grep -q deprecated
 		run -0 "$VIP" reload-agent
 		ip addr show dev eth0 to "$address" | grep -q "preferred_lft forever"
-		run ! grep -q deprecated <(ip addr show dev eth0 to "$address")
+		run -1 grep -q deprecated <(ip addr show dev eth0 to "$address")
 		OCF_RESKEY_preferred_lft=600 run -0 "$VIP" reload-agent
 	done
 	ip addr show dev eth0 to fd99::50 | grep -qE 'valid_lft forever preferred_lft (600|5[0-9][0-9])sec'
@@ -797,7 +797,7 @@ fill_run() { # so that no state can be written
 	ip addr add fd99::50/64 dev eth0
 	ip -6 addr show dev eth0 to fd99::50 | grep -q tentative
 	OCF_RESKEY_ip=fd99::50 run -0 "$VIP" monitor
-	run ! grep -q tentative <(ip -6 addr show dev eth0 to fd99::50)
+	run -1 grep -q tentative <(ip -6 addr show dev eth0 to fd99::50)
 }
 
 @test "network_namespace: the link and the address of another namespace" {
@@ -811,11 +811,11 @@ fill_run() { # so that no state can be written
 	ip -n elsewhere -br addr show dev e1 | grep -qw 10.97.0.50/24
 	run -0 "$VIP" monitor
 	run -0 "$VIP" stop
-	run ! grep -qw 10.97.0.50/24 <(ip -n elsewhere -br addr)
+	run -1 grep -qw 10.97.0.50/24 <(ip -n elsewhere -br addr)
 	run -0 "$VIP" start
 	# without the parameters, by the record
 	run -0 env -u OCF_RESKEY_ip -u OCF_RESKEY_nic -u OCF_RESKEY_network_namespace "$VIP" stop
-	run ! grep -qw 10.97.0.50/24 <(ip -n elsewhere -br addr)
+	run -1 grep -qw 10.97.0.50/24 <(ip -n elsewhere -br addr)
 	run -0 "$VIP" start
 	# its name is gone, but a process lives in it
 	ip netns exec elsewhere sleep 600 3>&- &
@@ -824,7 +824,7 @@ fill_run() { # so that no state can be written
 	ip netns del elsewhere
 	run -0 "$VIP" monitor
 	run -0 "$VIP" stop
-	run ! grep -qw 10.97.0.50/24 <(nsenter -t $tenant -n ip -br addr)
+	run -1 grep -qw 10.97.0.50/24 <(nsenter -t $tenant -n ip -br addr)
 	kill_and_wait -TERM --pid $tenant
 	run -0 "$VIP" stop
 	run -7 "$VIP" monitor
@@ -884,7 +884,7 @@ fill_run() { # so that no state can be written
 	run -0 "$VIP" start
 	ip addrlabel list | grep -q 'fd99::50/128 label 99'
 	run -0 "$VIP" stop
-	run ! grep -q fd99::50 <(ip addrlabel list)
+	run -1 grep -q fd99::50 <(ip addrlabel list)
 	fill_run
 	run -0 "$VIP" start
 }
