@@ -14,8 +14,9 @@ import shell_scripts
 
 PRODUCT = ("agents/", "fence/", "command/", "lib/")
 TESTS = ("tests/unit/", "tests/agents/", "tests/fence/", "tests/command/", "tests/cluster/")
-PHRASE = r'"( ?[A-Za-z]+(?: [A-Za-z]+)+ ?)"'
-ABSENCE = re.compile(rf'!strstr\((?:[^()"]|\([^()]*\))*,\s*{PHRASE}\)|!= \*{PHRASE}\*')
+PHRASE = r"""["']( ?[A-Za-z]+(?: [A-Za-z]+)+ ?)["']"""
+ABSENCE = re.compile(rf'!strstr\((?:[^()"]|\([^()]*\))*,\s*{PHRASE}\)|!= \*{PHRASE}\*'
+                     rf'|\brun -1 grep (?:-[aEFiqrw]+ )*{PHRASE}(?!\S)')
 
 
 def printable_text(path: Path) -> str:
@@ -31,7 +32,7 @@ def complaints(root: Path, files: Sequence[str]) -> Iterator[str]:
         text = (root / name).read_text(errors="replace") if name.startswith(TESTS) else ""
         other_uses = ABSENCE.sub("", text)
         for absence in ABSENCE.finditer(text):
-            phrase = (absence[1] or absence[2]).strip()
+            phrase = (absence[1] or absence[2] or absence[3]).strip()
             if phrase.lower() not in product and phrase not in other_uses:
                 line = text.count("\n", 0, absence.start()) + 1
                 yield f"{name}:{line}: '{phrase}' is always absent: neither the product nor this test has it"

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass, field
+from typing import Iterator
 
 BLANKS = re.compile(r"(?:[ \t]|\\\n)*(?:#.*)?")
 TOKEN = re.compile(r";;&?|;&|&&|\|[|&]?|\(\(|[;&()\n]|[^\s;&|()<>]*")
@@ -252,6 +253,16 @@ class Script:
     substitutions: list[list[Statement]]  # each $(...) and <(...), wherever it is
     comments: set[int]  # where each begins
     quoted: dict[int, str]  # by offset: the text of here-documents and quoted arguments, which may be scripts
+
+
+def all_statements(statements: list[Statement]) -> Iterator[Statement]:
+    """Also the nested ones, but not those of substitutions."""
+    for statement in statements:
+        yield statement
+        for pipeline in statement.pipelines:
+            for command in pipeline.commands:
+                for inner in (*command.conditions, *command.bodies):
+                    yield from all_statements(inner)
 
 
 def parse(text: str) -> Script:

@@ -225,6 +225,78 @@ marked_lines_are_reported() {
 	END
 }
 
+@test "where a caller tests the status, each check but the last must return" {
+	marked_lines_are_reported <<-'END'
+		| until_true() { shift; until "$@"; do sleep 1; done; }
+		| inner() {
+		|   [ -e a ] || fail no # bad
+		|   [ -e b ]
+		| }
+		| waited_for() {
+		|   inner # bad
+		|   run -0 true # bad
+		|   for a in 1 2; do grep -q $a file; done # bad
+		|   [ -e a ] || fail no || return
+		|   if [ -e a ]; then [ -e b ]; return; fi
+		|   [ -e a ] || { fail no; return 1; }
+		|   [ -e a ] || touch a
+		|   grep a file
+		|   [ -e b ]
+		| }
+		| negated() { [ -e a ]; true; } # bad
+		| condition() { [ -e a ]; true; } # bad
+		| before_or() { [ -e a ]; true; } # bad
+		| under_run() { [ -e a ]; true; } # bad
+		| substituted() { [ -e a ]; echo a; } # bad
+		| plain() { [ -e a ]; [ -e b ]; }
+		| @test "callers" {
+		|   until_true 5 waited_for
+		|   if condition; then plain; fi
+		|   before_or || fail no
+		|   run -0 under_run
+		|   a=$(substituted)
+		|   plain || true
+		|   { [ -e a ]; [ -e b ]; } || fail no # bad
+		|   ([ -e a ]; [ -e b ]) || fail no # bad
+		|   for a in 1 2; do [ -e $a ]; done || fail no # bad
+		|   ! negated
+		| }
+	END
+}
+
+@test "a function of a loaded file is reported once, and only if a suite tests its status" {
+	write_file support/inner.bash 'tested() { [ -e a ]; true; }' 'plain() { [ -e a ]; true; } # '$'\xe9'
+	write_file support/outer.bash 'load "${BASH_SOURCE[0]%/*}/inner.bash"'
+	write_file one.bats 'load support/outer.bash' 'run -0 tested' plain
+	cp one.bats two.bats
+	check 'suite_rules.complaints(root, files)'
+	output=$(cut -d' ' -f1 <<<"$output")
+	complaints_are support/inner.bash:1:
+}
+
+@test "a check is reported if a list, a shell without -e or run hides its failure" {
+	marked_lines_are_reported <<-'END'
+		| @test "hidden" {
+		|   a=$(false) && [ "$a" = 1 ] # bad
+		|   [ -e a ] && [ -e b ] || echo no # bad
+		|   [ -e a ] && echo yes || echo no
+		|   sh -c '[ -e a ]; [ -e b ]' # bad
+		|   sh -ec '[ -e a ]; [ -e b ]'
+		|   sh -c "[ \$(wc -l <a) = 2 ] || exit; [ -e b ]"
+		|   sh -ec "! grep -q \"a\" file; true" # bad
+		|   sh -ec '! grep -q '$a' file; true' # bad
+		|   run ! grep a file # bad
+		|   run ! lab run a grep a file # bad
+		|   run -1 grep a file
+		|   run true | cat # bad
+		|   run [ -e a ] # bad
+		|   run grep a file
+		|   [ "$status" = 1 ]
+		|   run grep a file # bad
+		| }
+	END
+}
+
 @test "a kill by name that does not wait needs a reason" {
 	marked_lines_are_reported <<-'END'
 		| PKILL -x a # bad
@@ -241,10 +313,11 @@ marked_lines_are_reported() {
 	write_file lib/report.c '/* added up */' 'puts("total of "' '"its outages");'
 	write_file tests/unit/report.c 'ok(!strstr(text, "of its outages"), "a");' 'ok(!strstr(print(1, text), "added up"), "b");'
 	write_file tests/command/report.bats '[[ $output != *"added up"* ]]' '[[ $output != *"outages of web-01"* ]]' \
-		'echo own words' '[[ $output != *"own words"* ]]'
+		'echo own words' '[[ $output != *"own words"* ]]' "run -1 grep -q 'added up' log" \
+		'run -1 grep "of its outages" log' "[[ \$output != *'added up'* ]]"
 	check 'absent_phrases.complaints(root, files)'
 	output=$(cut -d' ' -f1 <<<"$output")
-	complaints_are tests/unit/report.c:2: tests/command/report.bats:1:
+	complaints_are tests/unit/report.c:2: tests/command/report.bats:{1,5,7}:
 }
 
 @test "shellcheck gets every sh script, and the bash and bats files that are not exempt" {
