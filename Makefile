@@ -256,12 +256,12 @@ demo: deps-demo
 lab-guest lab-uml: lab-%:
 	@tests/lab/$*
 
-# A variable as an option of the runner. FILTER, MINUTES and AGAIN count only on the command line, so that
-# a variable of the environment cannot shorten a run.
+# A variable as an option of the runner. It counts only on the command line, so that a variable
+# of the environment cannot shorten a run.
 comma := ,
 option = $(if $(and $(value $1),$(filter command,$(origin $1))),--$2='$(subst ','\'',$(value $1))')
-selection = $(if $(ONLY),--only '$(ONLY)') $(call option,FILTER,filter) $(call option,MINUTES,minutes)
-is_set = $(and $(filter command,$(origin $1)),$(filter-out 0 no,$($1)))
+selection = $(call option,FILTER,filter) $(call option,MINUTES,minutes)
+is_set = $(filter-out 0 no false off,$($1))
 
 # What a change is likely to break; with ONLY=NAME one suite, whole. A suite that was renamed
 # (tests/runner/suites.py) is listed here under both names.
@@ -269,12 +269,12 @@ night_only := benchmarks booted% operations% import dashboard page docs-% relevo
 deps_of_only := deps-$(if $(filter $(night_only),$(subst $(comma), ,$(ONLY))),night,check)
 check: $(deps_of_only)
 	@$(MAKE) --no-print-directory $(parallel) lab-guest lab-uml all fakes explore
-	@tests/run $(selection)
+	@tests/run $(if $(ONLY),--only '$(ONLY)') $(selection)
 
 # Continues where the last run on this code stopped.
 check-all: deps-night
 	@$(MAKE) --no-print-directory $(parallel) lab-guest lab-uml all fakes explore
-	@tests/run --all $(selection) $(if $(call is_set,AGAIN),--again)
+	@tests/run --all $(call option,ONLY,only) $(selection) $(if $(call is_set,AGAIN),--again)
 check-list:
 	@tests/run --list $(if $(ONLY),--only '$(ONLY)')
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # in: node
 # night: the whole is compiled twice
-# compiles: the packages
+# alone: it compiles, and then runs tests with deadlines
 # packages: what `make deb` makes, as dpkg installs, upgrades and removes it beside the packages of this
 # machine, on a /usr that is the node's own.
 load ../support/node.bash

@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: GPL-2.0-or-later
 # lab: ns
+# alone: it compiles, and then runs a cluster
 # night: two releases are compiled, and three hosts change them under load
 # upgrade: hosts with a guest, an address, a balancer and ringd get the packages one after the other,
 # from those of an older release to this one's and back. Nothing restarts but ringd, and nothing is fenced.

@@ -39,20 +39,26 @@ def run(name: str, words: Sequence[Word], tap: bool = False, minutes: int = LONG
     SAID.mkdir(parents=True, exist_ok=True)
     said = SAID / re.sub(r"[^\w.-]+", "-", name)
     said.unlink(missing_ok=True)  # the evidence of an earlier run may be a link to it
-    line = ["timeout", "-s", "INT", "-k", "60", f"{minutes}m", *map(str, words)]
-    with open(said, "w") as file, _starting:
-        if evidence:
-            os.link(said, evidence / f"{said.name}.out")
-            variables["LAB_EVIDENCE"] = str(evidence)
-        process = subprocess.Popen(line, cwd=ROOT, env={**ENVIRONMENT, **variables}, stdin=subprocess.DEVNULL,
-                                   stdout=file, stderr=subprocess.STDOUT)
-        _running.add(process)
-    process.wait()
-    _running.discard(process)
-    output = said.read_text(errors="replace")
+    line = ["setpriv", "--pdeathsig", "INT", "timeout", "-s", "INT", "-k", "60", f"{minutes}m", *map(str, words)]
+    with open(said, "w") as file, open(said, errors="replace") as reader:  # another run may replace the path
+        with _starting:
+            if evidence:
+                os.link(said, evidence / f"{said.name}.out")
+                variables["LAB_EVIDENCE"] = str(evidence)
+            process = subprocess.Popen(line, cwd=ROOT, env={**ENVIRONMENT, **variables}, stdin=subprocess.DEVNULL,
+                                       stdout=file, stderr=subprocess.STDOUT)
+            _running.add(process)
+        process.wait()
+        _running.discard(process)
+        output = reader.read()
     if process.returncode and time.monotonic() - began >= minutes * 60:
         output += f"\nrun: {name} was stopped after {minutes} minutes\n"
     return Outcome(name, output, process.returncode, time.monotonic() - began, tap)
+
+
+def output_in(evidence: Path) -> str:
+    """What the commands of a job have said so far."""
+    return "".join(path.read_text(errors="replace") for path in evidence.glob("*.out"))
 
 
 def end_all() -> None:

@@ -13,11 +13,13 @@ import time
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from results import FAILED, PASSED, Case
-from room import Job
+from results import FAILED, PASSED, Case, all_passed
+from room import PARTIAL, Job
 
 VERSION = 1
 INTERRUPTED = "interrupted"
+SETTING = re.compile(rb"""(?:\$\{(?=\w+:?[-+=])|environ\.get\(")([A-Z][A-Z0-9_]*)""")  # read with a default
+ORDINARY = {b"PATH", b"HOME", b"TMPDIR", b"TERM", b"MAKEFLAGS", b"SOAK_MINUTES"}
 
 
 class Run(NamedTuple):
@@ -38,28 +40,37 @@ def _git(root: Path, *words: str) -> str:
 
 
 def tested_files(root: Path) -> list[Path]:
-    """The sources, tests and manual, and the installed programs: those may be older than the sources."""
+    """The sources, tests and manual, and the installed programs: those may be older than the sources.
+    Other files at the top, such as the log of this run, and hidden ones such as an editor's, do not count."""
     names = _git(root, "ls-files", "-z", "--cached", "--others", "--exclude-standard").split("\0")[:-1]
     tops = [root / "build/stage"]
     if not names:
         tops += [top for top in root.iterdir() if top.name not in ("build", ".git")]
-    paths = {*(root / name for name in names), *tops, *(path for top in tops for path in top.rglob("*"))}
-    return sorted(path for path in paths if path.is_file())
+    paths = {*(root / name for name in names), *(path for top in tops for path in top.rglob("*"))}
+    inner = {path for path in paths if path.parent != root and not path.name.startswith(".")}
+    at_top = {path for pattern in ("Makefile", "*.md", ".clang-*") for path in root.glob(pattern)}
+    return sorted(path for path in inner | at_top if path.is_file())
 
 
-def _stamps(paths: list[Path]) -> list[tuple[Path, int]]:
+def _stamp(path: Path) -> int:
     try:
-        return [(path, path.stat().st_ctime_ns) for path in paths]
+        return path.stat().st_ctime_ns
     except FileNotFoundError:
-        return []
+        return 0
 
 
 def _digest(root: Path, paths: list[Path]) -> str:
+    """Also of the variables with which the caller changes what tests do, such as AGENT or CUTS."""
     digest = hashlib.sha256()
+    settings: set[bytes] = set()
     for path in paths:
         content = path.read_bytes()
         digest.update(b"%s\0%d %d\0" % (bytes(path.relative_to(root)), os.access(path, os.X_OK), len(content)))
         digest.update(content)
+        if path.is_relative_to(root / "tests"):
+            settings.update(SETTING.findall(content))
+    for name in sorted(settings & set(os.environb) - ORDINARY):
+        digest.update(b"%s=%s\0" % (name, os.environb[name]))
     return digest.hexdigest()
 
 
@@ -67,7 +78,7 @@ class History:
     def __init__(self, root: Path) -> None:
         self._root = root
         paths = tested_files(root)
-        self._stamps = _stamps(paths)
+        self._stamps = {path: _stamp(path) for path in paths}
         self.code = _digest(root, paths)
         commit = _git(root, "rev-parse", "--short=8", "HEAD").strip()
         self.commit = commit + ("+" if commit and _git(root, "status", "--porcelain") else "")
@@ -83,39 +94,46 @@ class History:
                 return {}
             return {variant: {which: _decode(run) for which, run in runs.items()}
                     for variant, runs in stored["variants"].items()}
-        except (OSError, ValueError, KeyError, TypeError, AttributeError):
+        except (OSError, ValueError, KeyError, TypeError, AttributeError, OverflowError):
             return {}
 
     def on_this_code(self, job: Job) -> Run | None:
         """The job's last run, if it tested what is here now. So a failure cancels an earlier pass."""
         last = self.variants(job).get(job.variant, {}).get("last")
-        return last if last and last.code == self.code else None
+        is_valid = last and last.code == self.code and (last.result != PASSED or all_passed(last.cases))
+        return last if is_valid else None
 
     def expected_seconds(self, job: Job) -> float:
         """What the job is known to need at least; 0 if nothing is known."""
         runs = self.variants(job).get(job.variant, {}).values()
         return max((run.seconds for run in runs if run.result != FAILED), default=0.0)
 
-    def record(self, job: Job, result: str, seconds: float, cases: list[Case]) -> None:
-        is_unchanged = _stamps([path for path, _ in self._stamps]) == self._stamps
-        run = Run(result, round(seconds, 1), round(time.time()), self.commit, self.code if is_unchanged else "",
+    def record(self, job: Job, result: str, seconds: float, cases: list[Case]) -> Path | None:
+        """Returns a file that has changed since the start, if any: the run then counts for no code."""
+        changed = next((path for path, stamp in self._stamps.items() if _stamp(path) != stamp), None)
+        run = Run(result, round(seconds, 1), round(time.time()), self.commit, "" if changed else self.code,
                   cases if result == PASSED else [])
         variants = self.variants(job)
-        runs = variants.setdefault(job.variant, {})
-        runs["last"] = run
-        if result == PASSED:
-            runs["passed"] = run._replace(cases=[])
+        if job.variant != PARTIAL:
+            variants.setdefault(job.variant, {})["last"] = run
+            if result == PASSED:
+                variants[job.variant]["passed"] = run._replace(cases=[])
+        if result == FAILED:  # in whichever variant, the job is to run again
+            for runs in variants.values():
+                runs["last"] = run
         stored = {variant: {which: run._asdict() for which, run in runs.items()} for variant, runs in variants.items()}
         path = self._path(job)
         path.parent.mkdir(parents=True, exist_ok=True)
         fresh = path.with_suffix(f".{os.getpid()}")
         fresh.write_text(json.dumps({"version": VERSION, "variants": stored}) + "\n")
         fresh.replace(path)
+        return changed
 
 
 def _decode(stored: dict[str, Any]) -> Run:
     run = Run(**stored)
-    return run._replace(seconds=float(run.seconds), ended=float(run.ended), cases=[Case(*case) for case in run.cases])
+    return run._replace(seconds=round(run.seconds * 10) / 10, ended=int(run.ended),
+                        cases=[Case(*case) for case in run.cases])
 
 
 def _clock(seconds: float) -> str:
@@ -136,6 +154,8 @@ def listing(history: History, jobs: list[Job]) -> str:
             form = "{}" if job.variant in passes else "({})"
             when = time.strftime("%Y-%m-%d %H:%M", time.localtime(passed.ended))
             columns = (form.format(_clock(passed.seconds)), form.format(when), passed.commit or "-")
+        elif seconds := history.expected_seconds(job):
+            columns = (f">{_clock(seconds)}", "never", "-")
         rows.append((job.name, *columns, now.result if now else "to run"))
         if not now or now.result != PASSED:
             left.append(passed.seconds if passed else -1)

@@ -9,8 +9,8 @@ from pathlib import Path
 
 import command
 import style
-from results import BEHAVIOUR, FUZZ, PLATFORM, SIMULATION, STATIC, UNIT, Case, cases_of, part_cases
-from room import ALONE, COMPILE, COMPUTE, EXCLUSIVE, HEAVY, LIGHT, SUITES, Job
+from results import BEHAVIOUR, FAILED, FUZZ, PLATFORM, SIMULATION, STATIC, UNIT, Case, cases_of, part_cases
+from room import ALONE, COMPILE, COMPUTE, EXCLUSIVE, HEAVY, LIGHT, PARTIAL, SUITES, Job
 from shared_lab import LAB, SharedLab
 from suites import ROOT, Suite
 
@@ -134,7 +134,10 @@ def _bats(item: Suite, directory: str, options: list[str], evidence: Path, **var
     if item.release:
         variables["RELEASE"] = item.release
     minutes = max(int(item.mark("minutes") or command.LONGEST_MINUTES), int(os.environ.get("SOAK_MINUTES", 0)))
-    return cases_of(command.run(item.name, words, True, minutes, evidence, **variables))
+    outcome = command.run(item.name, words, True, minutes, evidence, **variables)
+    if "--filter" in options and outcome.output == "1..0\n":
+        return [Case(item.name, "", FAILED, output=f"no test's name contains the text of FILTER (see {item.path})")]
+    return cases_of(outcome)
 
 
 def suite(item: Suite, without: tuple[str, ...] = (), text: str = "", built_by: Job | None = None,
@@ -145,15 +148,16 @@ def suite(item: Suite, without: tuple[str, ...] = (), text: str = "", built_by: 
     if tags := [f"!{tag}" for tag in without if item.has_tag(tag)]:
         options += ["--filter-tags", ",".join(tags)]
     if text:
-        options += ["--filter", re.sub(r"([][\\.^$*+?(){}|])", r"\\\1", text)]
+        # In parentheses, because bats splits a word that begins with a dash into options.
+        options += ["--filter", "(" + re.sub(r"([][\\.^$*+?(){}|])", r"\\\1", text) + ")"]
     work = partial(_bats, item, SANITIZED if built_by else GCC, options)
     lab = shared if item.mark("shares") else None
     if lab:
         work = partial(lab.lend, item.name, work)
     needs = (*([built_by.name] if built_by else []), *(["dom0"] if item.kind == "xen" else []))
     stage = EXCLUSIVE if item.mark("alone") else COMPILE if item.mark("compiles") else SUITES
-    return Job(item.name, BEHAVIOUR, work, stage, _weight(item), " ".join([*options, *needs]), needs, lab,
-               is_divisible=not item.lab)
+    variant = PARTIAL if text else " ".join([*options, *needs])
+    return Job(item.name, BEHAVIOUR, work, stage, _weight(item), variant, needs, lab, is_divisible=not item.lab)
 
 
 def in_order(items: list[Suite]) -> list[Suite]:

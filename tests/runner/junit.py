@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import re
 import xml.etree.ElementTree as ElementTree
+from collections import Counter
 from pathlib import Path
 
 from results import FAILED, NOT_RUN, Case
@@ -25,13 +26,18 @@ def _counts(cases: list[Case], seconds: float) -> dict[str, str]:
 
 def write(path: Path, reports: list[Report], seconds: float) -> None:
     root = ElementTree.Element("testsuites", _counts([case for report in reports for case in report.cases], seconds))
+    del root.attrib["skipped"]  # the schema of Jenkins has it only for a testsuite
     for report in reports:
         suite = ElementTree.SubElement(root, "testsuite", _counts(report.cases, report.seconds), name=report.job.name)
         properties = ElementTree.SubElement(suite, "properties")
         ElementTree.SubElement(properties, "property", name="kind", value=report.job.kind)
+        seen: Counter[tuple[str, str]] = Counter()
         for case in report.cases:
-            element = ElementTree.SubElement(suite, "testcase", classname=case.group,
-                                             name=_text(case.name or case.group), time=f"{case.seconds:.3f}")
+            seen[case.group, case.name] += 1
+            count = seen[case.group, case.name]  # readers merge cases of one name
+            name = (case.name or case.group) + (f" ({count})" if count > 1 else "")
+            element = ElementTree.SubElement(suite, "testcase", classname=case.group, name=_text(name),
+                                             time=f"{case.seconds:.3f}")
             if case.state == FAILED:
                 message = _text(f"logs: {report.evidence}")
                 ElementTree.SubElement(element, "failure", message=message).text = _text(case.output)

@@ -26,7 +26,8 @@ def _suites(items: list[Suite], without: tuple[str, ...] = (), text: str = "",
     of kind uml. A suite that is the only one to ask for the shared lab makes its own."""
     users = sum(bool(item.mark("shares")) for item in items)
     shared = SharedLab() if users > 1 else None
-    return [jobs.suite(item, without, text, sanitized if item.node == "ns" and not item.mark("alone") else None, shared)
+    plain = {item for item in items if item.node != "ns" or item.mark("alone") or item.mark("compiles")}
+    return [jobs.suite(item, without, text, None if item in plain else sanitized, shared)
             for item in jobs.in_order(items)]
 
 

@@ -10,7 +10,7 @@ PASSED, FAILED, NOT_RUN = "passed", "failed", "not run"
 BEHAVIOUR, UNIT, SIMULATION = "behaviour tests", "unit assertions", "simulation results"
 FUZZ, STATIC, PLATFORM = "fuzz targets", "style and build checks", "platforms"
 TEST_KINDS = (BEHAVIOUR, UNIT, SIMULATION, FUZZ, STATIC, PLATFORM)
-TAP_RESULT = re.compile(r"(not )?ok \d+(?: -)? ?(.*?)(?: in (\d+)ms)?(?: # (?i:skip) ?(.*))?$")
+TAP_RESULT = re.compile(r"(not )?ok (\d+)(?: - | |$)(.*?)(?: in (\d+)ms)?(?: # (?i:skip)\b ?(.*))?$")
 TAIL = 2000  # characters that are shown of a job that ends without a reason
 
 
@@ -36,32 +36,36 @@ def tap_cases(group: str, output: str, code: int) -> list[Case]:
     """A skip is a failure: on the machines that the tests are for, everything is there. The exception
     is a test that says "not run:" after a failure has left the suite's lab unusable."""
     cases: list[Case] = []
-    planned, has_failed = 0, False
+    planned, is_in_order = 0, True
+    shown: dict[int, list[str]] = {}  # for each failed case, the lines that follow it
     other: list[str] = []  # lines that are no TAP, such as a sanitizer's report
     for line in output.split("\n"):
         if plan := re.match(r"1\.\.(\d+)", line):
             planned = int(plan[1])
         elif result := TAP_RESULT.match(line):
-            failed, name, milliseconds, skipped = result.groups()
+            failed, number, name, milliseconds, skipped = result.groups()
             state = FAILED if failed or skipped is not None else PASSED
-            if has_failed and not failed and (skipped or "").startswith("not run:"):
+            if shown and not failed and (skipped or "").startswith("not run:"):
                 state = NOT_RUN
-            has_failed = has_failed or state == FAILED
+            if state == FAILED:
+                shown[len(cases)] = []
             said = "" if skipped is None else f"# skip {skipped}\n"
             cases.append(Case(group, name, state, int(milliseconds or 0) / 1000, said))
-        elif cases and cases[-1].state == FAILED:
-            cases[-1] = cases[-1]._replace(output=f"{cases[-1].output}{line}\n")
+            is_in_order = is_in_order and int(number) == len(cases)
+        elif len(cases) - 1 in shown:
+            shown[len(cases) - 1].append(line + "\n")
         elif line.strip() and not line.startswith("#"):
             other.append(line + "\n")
-    said = "".join(other)
-    problem = f"# {len(cases)} of {planned} tests ran, exit {code}\n"
-    if has_failed:
-        first = next(number for number, case in enumerate(cases) if case.state == FAILED)
-        said += problem if len(cases) != planned else ""
-        cases[first] = cases[first]._replace(output=cases[first].output + said)
-        cases += [Case(group, f"test {number + 1}", NOT_RUN) for number in range(len(cases), planned)]
-    elif code or not cases or len(cases) != planned:
-        cases.append(Case(group, "", FAILED, output=said + problem))
+            is_in_order = is_in_order and not line.startswith(("not ok", "Bail out!"))
+    if not is_in_order or len(cases) != planned or not shown:
+        other.append(f"# {len(cases)} of {planned} tests ran, exit {code}\n")
+    if shown:
+        shown[min(shown)] += other
+        for index, lines in shown.items():
+            cases[index] = cases[index]._replace(output=cases[index].output + "".join(lines))
+        cases += [Case(group, f"test {index + 1}", NOT_RUN) for index in range(len(cases), planned)]
+    elif code or not cases or len(cases) != planned or not is_in_order:
+        cases.append(Case(group, "", FAILED, output="".join(other)))
     return cases
 
 

@@ -18,6 +18,7 @@ ALONE = SPACE
 # competes with a compiler, a linter or a fuzzer. nice cannot ensure that: the kernel shares the CPUs
 # between sessions first (sched(7), "autogroup"), and each lab and daemon has a session of its own.
 COMPILE, COMPUTE, SUITES, EXCLUSIVE = range(4)
+PARTIAL = "partial"  # the variant of a job that runs only some of its tests
 Result = TypeVar("Result")
 
 

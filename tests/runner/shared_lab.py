@@ -9,6 +9,7 @@ from typing import Callable
 import command
 from results import FAILED, NOT_RUN, Case, Outcome, all_passed
 from suites import ROOT
+from tally import say
 
 LAB = ROOT / "tests/lab/lab"
 STATE = ROOT / "build/lab/shared"
@@ -23,22 +24,23 @@ class SharedLab:
     def _lab(self, *words: str, evidence: Path | None = None) -> Outcome:
         return command.run(f"shared lab {words[-1]}", [LAB, "--state", STATE, *words], evidence=evidence)
 
-    def _start(self) -> Outcome:
+    def _start(self, evidence: Path) -> Outcome:
         if self._lab("status").code == 0:
             return Outcome("", f"another run uses the lab in {STATE} (wait for it)\n", 1, 0.0)
         for old in (STATE, LOGS):  # an earlier run's disks may be full
             shutil.rmtree(old, ignore_errors=True)
         LOGS.mkdir(parents=True)
-        return self._lab("--name", "shared", "--token", "1000", "up", evidence=LOGS)
+        started = self._lab("--name", "shared", "--token", "1000", "up", evidence=LOGS)
+        if started.code:
+            LOGS.rename(evidence / "shared-lab")
+        return started
 
     def lend(self, name: str, work: Callable[..., list[Case]], evidence: Path) -> list[Case]:
         """After a failure the next suite gets a new lab. If none starts, only the first suite fails."""
         if self._cannot_start:
             return [Case(name, "", NOT_RUN, output="the shared lab does not start")]
-        if not self._is_up and (started := self._start()).code:
+        if not self._is_up and (started := self._start(evidence)).code:
             self._cannot_start = True
-            if LOGS.exists():
-                shutil.copytree(LOGS, evidence, symlinks=True, dirs_exist_ok=True)
             return [Case(name, "", FAILED, output=f"the shared lab does not start: {started.output}")]
         self._is_up = True
         cases = work(evidence, SHARED_LAB=str(STATE))
@@ -49,5 +51,5 @@ class SharedLab:
 
     def end(self) -> None:
         if self._is_up and (ended := self._lab("down")).code:
-            print(ended.output, end="", flush=True)
+            say(ended.output.strip())
         self._is_up = False

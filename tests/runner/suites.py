@@ -42,7 +42,7 @@ class Suite:
         self.release = release
         self.name = f"{path.stem}-{release}" if release else path.stem
         self.length = path.stat().st_size
-        self._head = path.read_text()[:HEAD]
+        self._head = path.read_text(errors="replace")[:HEAD]
         self.node = {"node": "ns"}.get(self.mark("in"), self.mark("in"))
         self.lab = self.mark("lab")
 
@@ -57,7 +57,7 @@ class Suite:
         return self.lab or self.node
 
     def has_tag(self, tag: str) -> bool:
-        return bool(re.search(rf"^\s*# bats \w+_tags=.*\b{tag}\b", self.path.read_text(), re.M))
+        return bool(re.search(rf"^\s*# bats \w+_tags=.*\b{tag}\b", self.path.read_text(errors="replace"), re.M))
 
     def has_kind(self, kind: str) -> bool:
         return kind in (self.lab, self.node)

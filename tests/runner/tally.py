@@ -2,8 +2,11 @@
 """tally: what passed and what failed, said as it comes, and the closing lines."""
 from __future__ import annotations
 
+import os
 import re
 import shlex
+import signal
+import sys
 import time
 from collections import Counter
 from pathlib import Path
@@ -29,8 +32,17 @@ def not_run(job: Job, reason: str) -> Report:
     return Report(job, [Case(job.name, "", NOT_RUN, output=reason)])
 
 
+def show(text: str) -> None:
+    """If the output has no reader any more, or no space, the run ends as after a signal."""
+    try:
+        print(text, flush=True)
+    except OSError:
+        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+        signal.raise_signal(signal.SIGTERM)
+
+
 def say(words: str) -> None:
-    print(f"== {words}", flush=True)
+    show(f"== {words}")
 
 
 def _title(case: Case) -> str:
@@ -55,11 +67,11 @@ class Tally:
         say(f"{report.job.name}, {report.seconds:.0f} s")
         for case in report.cases:
             if case.state == FAILED:
-                print(f"not ok - {_title(case)}\n{case.output.rstrip()}", flush=True)
+                show(f"not ok - {_title(case)}\n{case.output.rstrip()}")
 
     def _repeat(self, job: Job, case: Case) -> str:
         line = f"make {self._target} ONLY={case.group}"
-        if not job.is_divisible or not case.name:
+        if not job.is_divisible or case.name in ("", "setup_file failed", "teardown_file failed"):
             return line
         # make and bats would each expand the characters at which this splits.
         text = max(re.split(r"""[$`"\\]""", case.name), key=len).strip()
@@ -105,7 +117,7 @@ class Tally:
         for line in (f"{self.seconds:.0f} s", *self._failures(), *self._omissions(), *self._kinds()):
             say(line)
         states = Counter(case.state for report in self.reports for case in report.cases)
-        print(f"{states[PASSED]} passed, {states[FAILED]} failed", flush=True)
+        show(f"{states[PASSED]} passed, {states[FAILED]} failed")
         if states[FAILED] or not states:
             return SOME_FAILED
         return UNFINISHED if states[NOT_RUN] else 0

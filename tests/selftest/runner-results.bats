@@ -10,6 +10,7 @@ python() {
 
 setup() {
 	TREE=$BATS_TEST_TMPDIR/tree
+	HOLD="until test -e '$TREE/build/gate'; do sleep 0.1; done"
 	mkdir -p "$TREE"/{tests,build}
 	cp -r "$TESTS"/{run,runner} "$TREE/tests"
 	cp "$TESTS/../Makefile" "$TREE"
@@ -45,9 +46,10 @@ from results import tap_cases
 for output, code in (('1..2\nok 1 a\nok 2 b\n', 0), ('1..2\nok 1 a\nok 2 b # skip no\n', 0),
                      ('1..3\nok 1 a\nnot ok 2 b\n', 1), ('1..1\nok 1 a\n', 77), ('', 0), ('1..2\nok 1 a\n', 0),
                      ('1..1\nok 1 a in 3ms # skip\n', 0), ('1..1\nok 1 a # skip not run: x\n', 0),
-                     ('1..2\nnot ok 1 a\nok 2 b in 1ms # skip not run: x\n', 1)):
+                     ('1..2\nnot ok 1 a\nok 2 b in 1ms # skip not run: x\n', 1),
+                     ('1..2\nok 1 a\nok 1 a\n', 0), ('1..1\nok 1 a\nBail out!\n', 0)):
     print(''.join(case.state[0] for case in tap_cases('x', output, code)), end=' ')"
-	[ "$output" = "pp pf pfn pf f pf f f fn " ]
+	[ "$output" = "pp pf pfn pf f pf f f fn ppf pf " ]
 }
 
 @test "programs that ran in turn are told apart, and one that did not end or begin is a failure" {
@@ -148,15 +150,18 @@ assert set(known) <= {job.name for job in plans.everything()}"
 	touch "$TREE/build/repaired"
 	run -0 runner --all --only good,bad
 	[ "$(ran) ${lines[-1]}" = "bad 2 passed, 0 failed" ]
+	echo 'of this run' >"$TREE/all.log"
 	run -0 runner --all --only good,bad
 	[ "$(ran)$(junit 'count(//testcase)')" = 2 ]
 
 	rm "$TREE/build/repaired"
-	run -1 runner --all --again --only bad
+	run -1 runner --all --only bad --filter one
 	echo '{"version": 1, "variants": {"": {"last": [' >"$TREE/build/history/good.json"
 	run -1 runner --all --only good,bad
 	[ "$(ran)" = "bad bad good" ]
 
+	run -0 runner --all --again --only good
+	[ "$(ran)" = good ]
 	for changed in Makefile build/stage/program; do
 		mkdir -p "$TREE/build/stage"
 		echo '# more' >>"$TREE/$changed"
@@ -165,7 +170,7 @@ assert set(known) <= {job.name for job in plans.everything()}"
 	done
 }
 
-@test "a part of a suite, or a run during which the code changed, does not count as a pass" {
+@test "a part of a suite, a run with other settings, or one during which the code changed, does not count as a pass" {
 	write_suite two <<<$'one: true\ntwo: true'
 	run -0 runner --all --only two --filter one
 	run -0 runner --all --only two
@@ -174,18 +179,19 @@ assert set(known) <= {job.name for job in plans.everything()}"
 	run -0 runner --all --only edits
 	run -0 runner --all --only edits
 	[ "$(ran)" = "edits edits" ]
+	write_suite rounds <<<"one: test \${ROUNDS-9} = 1"
+	run -0 env -i PATH=/usr/bin:/bin ROUNDS=1 "$TREE/tests/run" --all --only rounds 3>&-
+	run -1 runner --all --only rounds
 }
 
-# The second pass holds until the test opens the pipe.
+# The second pass holds until the test opens the gate.
 write_held_suites() {
-	mkfifo "$TREE/build/gate"
 	write_suite first "# compiles: nothing" <<<"one: true"
-	write_suite held <<<"one: touch '$TREE/build/holds'; test -f '$TREE/build/gate' || read -r _ <'$TREE/build/gate'"
+	write_suite held <<<"one: touch '$TREE/build/holds'; $HOLD"
 	write_suite last "# alone: it is the last" <<<"one: true"
 }
 
 open_gate() {
-	rm "$TREE/build/gate"
 	touch "$TREE/build/gate"
 }
 
@@ -207,6 +213,42 @@ open_gate() {
 	[ "$(ran) ${lines[-1]}" = "held last 3 passed, 0 failed" ]
 }
 
+is_held() {
+	pgrep -f "$TREE/tests/held.bats" >/dev/null
+}
+
+has_ended() {
+	! is_held
+}
+
+@test "no suite goes on when the runner is killed, or its output has no reader" {
+	local pid
+	write_held_suites
+	runner --only held >/dev/null &
+	pid=$!
+	until_true 15 test -e "$TREE/build/holds"
+	is_held
+	kill -KILL "$pid"
+	until_true 15 has_ended
+
+	rm "$TREE/build/holds"
+	write_suite quick <<<"one: until test -e '$TREE/build/holds'; do sleep 0.1; done"
+	(runner --only held,quick) | true
+	[ "${PIPESTATUS[0]}" = 130 ]
+	until_true 15 has_ended
+}
+
+@test "under nohup a hangup does not end the run" {
+	local pid
+	write_held_suites
+	(trap '' HUP; runner --only held) >/dev/null &
+	pid=$!
+	until_true 15 test -e "$TREE/build/holds"
+	kill -HUP "$pid"
+	open_gate
+	wait "$pid"
+}
+
 @test "the time limit ends a run as unfinished, and the next one leaves out what is known not to fit" {
 	write_held_suites
 	run -3 runner --all --only held,last --minutes 0.02
@@ -219,6 +261,18 @@ open_gate() {
 	for minutes in 0 -1 nan inf 1h; do
 		run -2 runner --all --minutes="$minutes"
 	done
+}
+
+@test "a test that has failed before the time limit stays a failure, and keeps its logs" {
+	local pid code=0
+	write_suite held <<<$'one: false\n'"two: $HOLD"
+	runner --all --only held --minutes 60 >"$BATS_TEST_TMPDIR/said" &
+	pid=$!
+	until_true 15 grep -qs '^not ok' "$TREE/build/check/held"
+	kill -ALRM "$pid"
+	wait "$pid" || code=$?
+	[ "$code $(tail -n 1 "$BATS_TEST_TMPDIR/said")" = "1 0 passed, 1 failed" ]
+	test -s "$TREE"/build/evidence/*/held.out
 }
 
 @test "a shared lab is replaced after a failure, and one that does not start fails once" {
