@@ -546,9 +546,9 @@ static enum ocf start(void)
 	return OCF_SUCCESS;
 }
 
-static enum ocf make_secondary(void)
+static enum ocf make_secondary(const struct deadline *deadline)
 {
-	enum mirror_role_change r = mirror_become_secondary(&mirror, &call.deadline);
+	enum mirror_role_change r = mirror_become_secondary(&mirror, deadline);
 
 	if (r == ROLE_NOT_UP)
 		return OCF_NOT_RUNNING;
@@ -568,7 +568,7 @@ static enum ocf demote(void)
 		return refuse_role_change();
 	if (record.secondary && read_state(false) == 1 && is_left_primary())
 		return OCF_SUCCESS;
-	code = make_secondary();
+	code = make_secondary(&call.deadline);
 	if (code == OCF_SUCCESS)
 		note_secondary(true);
 	return code;
@@ -675,7 +675,7 @@ static enum ocf take_down(bool *ret_left)
 	struct deadline last;
 	int r;
 
-	mirror_become_secondary(&mirror, &call.deadline); /* if this fails, so does the next */
+	mirror_become_secondary(&mirror, &call.deadline); /* the next step tries again */
 	r = mirror_take_down(&mirror, record.follows, &call.deadline);
 	*ret_left = r == -EINPROGRESS;
 	if (*ret_left)
@@ -704,8 +704,10 @@ static void outdate(void)
 			mirror.resource);
 }
 
+/* A failed stop gets the node fenced, so every step that it cannot do without has the reserve. */
 static enum ocf stop(void)
 {
+	struct deadline last = deadline_reserve(&call.deadline);
 	char rival[256];
 	enum ocf code = OCF_SUCCESS;
 	bool left = false;
@@ -714,10 +716,10 @@ static enum ocf stop(void)
 	if (!find_resource())
 		return OCF_SUCCESS;
 	if (call.positional) {
-		code = make_secondary(); /* it stays up and connected, as with drbddisk */
+		code = make_secondary(&last); /* it stays up and connected, as with drbddisk */
 		return code == OCF_NOT_RUNNING ? OCF_SUCCESS : code;
 	}
-	r = read_state(true);
+	r = mirror_look(&mirror, true, &last);
 	if (r < 0)
 		return fail_unknown_state();
 	if (r == 1 && mirror_record_rival(&mirror, call.state, rival)) {

@@ -158,13 +158,13 @@ enum mirror_role_change mirror_become_secondary(
 }
 
 /*
- * True if a secondary has the only good copy, and a peer is being given one: a guest may run there,
+ * True if this node has the only good copy, and a peer is being given one: a guest may run there,
  * or be about to. After its connection was lost such a peer is still known as Inconsistent: if it
  * was primary it can only go on with this node's data.
  */
 static bool is_needed(const struct drbd *drbd, bool follows)
 {
-	if (!drbd_is_only_copy(drbd) || drbd->role == DRBD_PRIMARY)
+	if (!drbd_is_only_copy(drbd))
 		return false;
 	for (int i = 0; i < drbd->peers; i++)
 		if (drbd->peer[i].connection == DRBD_CONNECTED
@@ -176,17 +176,23 @@ static bool is_needed(const struct drbd *drbd, bool follows)
 
 /*
  * One try. DRBD refuses only for a peer that is primary by now, and with several peers it has given
- * up connections to others before: it is asked if there is one peer, and that can refuse.
+ * up connections to others before: it is asked if there is one peer, and that can refuse. A needed
+ * mirror is demoted separately, because "down" would demote it and go on.
  */
 static int try_down(struct mirror *mirror, bool follows, const struct deadline *deadline)
 {
-	struct deadline last = deadline_reserve(deadline);
+	if (!is_needed(&mirror->drbd, follows))
+		return mirror_down(mirror, deadline);
+	if (mirror->drbd.role == DRBD_PRIMARY) {
+		int r = mirror_secondary(mirror, deadline);
 
-	if (is_needed(&mirror->drbd, follows) &&
-		(mirror->drbd.peers > 1 || !drbd_peer_is_primary(&mirror->drbd)))
-		return fail(
-			mirror, -EAGAIN, "its only UpToDate replica is here, and a peer needs it");
-	return mirror_down(mirror, &last);
+		if (r < 0)
+			return r;
+		mirror->drbd.role = DRBD_SECONDARY;
+	}
+	if (mirror->drbd.peers == 1 && drbd_peer_is_primary(&mirror->drbd))
+		return mirror_down(mirror, deadline);
+	return fail(mirror, -EAGAIN, "its only UpToDate replica is here, and a peer needs it");
 }
 
 /* True if it must stay up for the sake of a peer. */
@@ -201,21 +207,23 @@ int mirror_take_down(struct mirror *mirror, bool follows, const struct deadline 
 	struct deadline half = deadline_part(deadline, 2);
 	struct deadline needed = deadline_slice(&half, NEEDED);
 	struct deadline last = deadline_reserve(deadline);
-	int r = try_down(mirror, follows, deadline);
+	int r = try_down(mirror, follows, &last);
 
 	while (r == -EBUSY || r == -EAGAIN || r == -ENODATA) {
-		struct deadline pause = deadline_slice(deadline, r == -EBUSY ? PAUSE : DOWN_PAUSE);
-		bool late = deadline_left(deadline) < PAUSE;
+		char why[sizeof(mirror->why)];
+		int refusal = r;
 
-		/* Also after the last try, and in the reserve: a failed stop gets the node fenced.
-		 */
-		if (r != -EBUSY && (late || deadline_left(&needed) == 0) &&
+		snprintf(why, sizeof(why), "%s", mirror->why);
+		if (r != -EBUSY && deadline_left(&needed) == 0 &&
 			stays_needed(mirror, follows, &last))
 			return -EINPROGRESS;
-		if (late)
+		if (deadline_left(&last) < 2 * PAUSE)
 			break;
-		deadline_poll(&pause, NULL, 0);
-		r = try_down(mirror, follows, deadline);
+		/* Most of the remaining time is for the try and the steps after it. */
+		deadline_pause(deadline_within_part(&last, 4), r == -EBUSY ? PAUSE : DOWN_PAUSE);
+		r = try_down(mirror, follows, &last);
+		if (r == -ETIMEDOUT && deadline_left(&last) == 0)
+			return fail(mirror, refusal, why); /* it says more than the timeout */
 	}
 	return r;
 }

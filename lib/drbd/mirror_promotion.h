@@ -24,10 +24,10 @@ enum mirror_role_change mirror_become_secondary(
 	struct mirror *mirror, const struct deadline *deadline);
 
 /*
- * Takes a mirror down that is secondary, and tries again until the deadline while DRBD refuses for
- * a reason that may pass. As mirror_down(); or -EINPROGRESS: a peer needs this node, and the mirror
- * stays up. That is waited for only a few seconds, as a resync may take hours. `follows` is that of
- * its record.
+ * Takes a mirror down, and tries again while DRBD refuses for a reason that may pass, also in the
+ * reserve of the deadline. As mirror_down(); or -EINPROGRESS: a peer needs this node, and the
+ * mirror stays up as a secondary. That is waited for only a few seconds, as a resync may take
+ * hours. `follows` is that of its record.
  */
 int mirror_take_down(struct mirror *mirror, bool follows, const struct deadline *deadline);
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* mirror_stop_time: how the stop of a DRBD resource divides its timeout, on a fake clock. */
-#define mirror_down stub_down
-#define mirror_look stub_look
+#define mirror_down      stub_down
+#define mirror_look      stub_look
+#define mirror_secondary stub_secondary
 #include "drbd/mirror_promotion.c"
 
 #include "fake_clock.h"
@@ -15,7 +16,33 @@ struct script {
 	enum drbd_role peer; /* a primary peer needs this node */
 };
 
+/* This node has the only UpToDate replica, and a secondary peer syncs from it. */
+struct resync {
+	long long until;
+	enum drbd_role role; /* as it was read last */
+	long long open;      /* until when a demotion is refused */
+};
+
 static struct script script;
+static struct resync resync;
+static enum drbd_role role;
+
+static void set_peer_disk(struct drbd *drbd)
+{
+	drbd->peer[0].disk = fake_clock_elapsed < resync.until ? DRBD_INCONSISTENT : DRBD_UPTODATE;
+	drbd->peer[0].disks[0] = drbd->peer[0].disk;
+}
+
+int stub_secondary(struct mirror *mirror, const struct deadline *deadline)
+{
+	(void)mirror;
+	if (fake_clock_spend(deadline, 10) < 0)
+		return -ETIMEDOUT;
+	if (fake_clock_elapsed < resync.open)
+		return -EBUSY;
+	role = DRBD_SECONDARY;
+	return 0;
+}
 
 int stub_down(struct mirror *mirror, const struct deadline *deadline)
 {
@@ -27,9 +54,12 @@ int stub_down(struct mirror *mirror, const struct deadline *deadline)
 
 int stub_look(struct mirror *mirror, bool by_name, const struct deadline *deadline)
 {
-	(void)mirror;
 	(void)by_name;
-	return fake_clock_spend(deadline, script.look) < 0 ? -ETIMEDOUT : 1;
+	if (fake_clock_spend(deadline, script.look) < 0)
+		return -ETIMEDOUT;
+	mirror->drbd.role = role;
+	set_peer_disk(&mirror->drbd);
+	return 1;
 }
 
 static const struct row {
@@ -44,10 +74,14 @@ static const struct row {
 		{ -EAGAIN, 1500, 0, 0, DRBD_SECONDARY }, 0, 2000 },
 	{ "an open device is retried every 100 ms", 20000, 0, { -EBUSY, 250, 0, 0, DRBD_SECONDARY },
 		0, 300 },
-	{ "a lasting refusal fails when the reserve begins", 6000, 0,
-		{ -EAGAIN, FOREVER, 0, 0, DRBD_SECONDARY }, -EAGAIN, 4000 },
+	{ "a lasting refusal is retried until the reserve is nearly used", 6000, 0,
+		{ -EAGAIN, FOREVER, 0, 0, DRBD_SECONDARY }, -EAGAIN, 5207 },
+	{ "a retry that is cut short reports the refusal", 6000, 0,
+		{ -EBUSY, FOREVER, 2000, 0, DRBD_SECONDARY }, -EBUSY, 5400 },
+	{ "a device that is open briefly in the reserve", 100000, 85000,
+		{ -EBUSY, 85250, 0, 0, DRBD_SECONDARY }, 0, 85300 },
 	{ "a device that stays open fails, even with a primary peer", 6000, 0,
-		{ -EBUSY, FOREVER, 0, 0, DRBD_PRIMARY }, -EBUSY, 4000 },
+		{ -EBUSY, FOREVER, 0, 0, DRBD_PRIMARY }, -EBUSY, 5231 },
 	{ "drbdsetup down may use the reserve", 6000, 0, { 0, 0, 5000, 0, DRBD_SECONDARY }, 0,
 		5000 },
 	{ "a drbdsetup down that hangs", 6000, 0, { 0, 0, FOREVER, 0, DRBD_SECONDARY }, -ETIMEDOUT,
@@ -57,7 +91,7 @@ static const struct row {
 	{ "a needed replica stays up after 5 s at most", 100000, 0,
 		{ -EAGAIN, FOREVER, 0, 0, DRBD_PRIMARY }, -EINPROGRESS, 5000 },
 	{ "a needed replica stays up if less than one pause is left", 6000, 3500,
-		{ -EAGAIN, FOREVER, 0, 10, DRBD_PRIMARY }, -EINPROGRESS, 4010 },
+		{ -EAGAIN, FOREVER, 0, 10, DRBD_PRIMARY }, -EINPROGRESS, 3985 },
 	{ "a needed replica stays up if only the reserve is left", 100000, 85000,
 		{ -EAGAIN, FOREVER, 10, 10, DRBD_PRIMARY }, -EINPROGRESS, 85020 },
 	{ "a needed replica stays up if the refusal comes late", 6000, 0,
@@ -68,17 +102,51 @@ static const struct row {
 		{ -EAGAIN, FOREVER, 0, FOREVER, DRBD_PRIMARY }, -EAGAIN, 5400 },
 };
 
+static const struct resync_row {
+	const char *what;
+	long spent; /* of a timeout of 6 s */
+	struct resync resync;
+	int result;
+	long ends;
+} resync_rows[] = {
+	{ "a resync that has ended unseen by the time of the reserve", 4000,
+		{ 3000, DRBD_SECONDARY, 0 }, 0, 4350 },
+	{ "a needed replica stays up if it was last seen as primary", 4000,
+		{ FOREVER, DRBD_PRIMARY, 0 }, -EINPROGRESS, 4010 },
+	{ "a needed replica stays up if it is closed only in the reserve", 4000,
+		{ FOREVER, DRBD_PRIMARY, 4100 }, -EINPROGRESS, 4120 },
+	{ "a needed replica that stays primary fails the stop", 4000,
+		{ FOREVER, DRBD_PRIMARY, FOREVER }, -EBUSY, 5254 },
+};
+
+static int take_down(long timeout, long spent)
+{
+	struct deadline deadline = fake_clock_action(timeout);
+	struct mirror mirror = { .drbd = { .role = role, .peers = 1, .volumes = 1 } };
+
+	mirror.drbd.disks[0] = DRBD_UPTODATE;
+	mirror.drbd.peer[0].connection = DRBD_CONNECTED;
+	mirror.drbd.peer[0].role = script.peer;
+	set_peer_disk(&mirror.drbd);
+	fake_clock_elapsed = spent;
+	return mirror_take_down(&mirror, false, &deadline);
+}
+
 int main(void)
 {
+	role = DRBD_SECONDARY;
 	for (const struct row *row = rows; row < rows + ARRAY_SIZE(rows); row++) {
-		struct deadline deadline = fake_clock_action(row->timeout);
-		struct mirror mirror = { .drbd = { .role = DRBD_SECONDARY, .peers = 1 } };
-
 		script = row->script;
-		mirror.drbd.peer[0].connection = DRBD_CONNECTED;
-		mirror.drbd.peer[0].role = script.peer;
-		fake_clock_elapsed = row->spent;
-		same(mirror_take_down(&mirror, false, &deadline), row->result, row->what);
+		same(take_down(row->timeout, row->spent), row->result, row->what);
+		same(fake_clock_elapsed, row->ends, "... and when");
+	}
+	script = (struct script){ .peer = DRBD_SECONDARY };
+	for (size_t i = 0; i < ARRAY_SIZE(resync_rows); i++) {
+		const struct resync_row *row = &resync_rows[i];
+
+		resync = row->resync;
+		role = resync.role;
+		same(take_down(6000, row->spent), row->result, row->what);
 		same(fake_clock_elapsed, row->ends, "... and when");
 	}
 	return done();

@@ -158,6 +158,31 @@ exists peer-device name:r0 peer-node-id:2 conn-name:c volume:0 replication:Off p
 	[ "$(asked down)" = 0 ]
 }
 
+# Makes the first call of drbdsetup end in the reserve of a timeout of 4 s, which is from 2 s to 3.6 s.
+delay_first_look() {
+	sed -i '/>>asked$/i [ -e asked ] || sleep 2' "$BATS_TEST_TMPDIR/bin/drbdsetup"
+}
+
+@test "a stop whose first look ends in the reserve reconnects a needed replica and leaves it up" {
+	fake_secondary Connected:Secondary Inconsistent \
+		'exists connection name:r0 peer-node-id:2 conn-name:c connection:StandAlone role:Unknown' <<<'touch gone'
+	delay_first_look
+	run -0 stop_within 4000
+	[ "$(asked down)" = 0 ]
+	grep -q "adm.* adjust r0" "$BATS_TEST_TMPDIR/asked"
+	run act monitor # ends the wait
+	until_true 20 flock --nonblock /run/relevo/left-r0.lock true
+}
+
+@test "a stop whose first look ends in the reserve takes the mirror down and outdates it" {
+	fake_secondary Connected:Primary UpToDate <<<'touch gone'
+	delay_first_look
+	CLONE+=" OCF_RESKEY_stop_outdates_secondary=true META_notify_promoted_uname=b"
+	run -0 stop_within 4000
+	[ -e "$BATS_TEST_TMPDIR/gone" ]
+	grep -q "adm.* outdate r0" "$BATS_TEST_TMPDIR/asked"
+}
+
 @test "a full /run keeps no promotion score back, and no old one in force" {
 	fake_disks DUnknown
 	fake crm_attribute <<<'echo "$*" >>"${0%/*}/../asked"'
