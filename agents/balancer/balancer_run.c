@@ -41,6 +41,9 @@
 /* How long its processes may take to end after a signal, in ms. */
 #define SIGNAL_TIMEOUT 1000
 
+/* How long they are waited for even if the time is over, in ms. */
+#define SIGNAL_TIMEOUT_MIN 100
+
 /* How long it may take, in ms, to answer whether it still reloads. */
 #define RELOAD_ANSWER_TIMEOUT 1000
 
@@ -478,6 +481,18 @@ static int drain_sessions(const struct balancer *balancer, const struct process 
 	return -ETIMEDOUT;
 }
 
+/* Signals these processes, and waits up to `ms` for their end. As balancer_find() after that. */
+static int end_by_signal(
+	struct balancer *balancer, struct process **list, int count, int signal, int ms)
+{
+	struct deadline wait = deadline_in(ms > SIGNAL_TIMEOUT_MIN ? ms : SIGNAL_TIMEOUT_MIN);
+
+	for (int i = 0; i < count; i++)
+		process_signal(&(*list)[i], signal);
+	wait_for_end(*list, count, deadline_within(&wait, SIGNAL_TIMEOUT));
+	return balancer_find(balancer, list);
+}
+
 enum balancer_result balancer_end(struct balancer *balancer, long drain,
 	const struct deadline *deadline, long long *ret_closed,
 	char ret_reason[BALANCER_REASON_MAX])
@@ -490,14 +505,12 @@ enum balancer_result balancer_end(struct balancer *balancer, long drain,
 	if (count > 0 && drain > 0 &&
 		drain_sessions(balancer, list, count, drain, deadline, ret_closed) == 0)
 		count = balancer_find(balancer, &list);
-	for (int signal = SIGTERM; count > 0 && deadline_left(&last) > 0; signal = SIGKILL) {
-		/* However short the reserve is, half of it remains for SIGKILL. */
-		struct deadline share = deadline_part(&last, signal == SIGTERM ? 2 : 1);
-
-		for (int i = 0; i < count; i++)
-			process_signal(&list[i], signal);
-		wait_for_end(list, count, deadline_within(&share, SIGNAL_TIMEOUT));
-		count = balancer_find(balancer, &list);
+	if (count > 0)
+		count = end_by_signal(balancer, &list, count, SIGTERM, deadline_left(&last) / 2);
+	while (count > 0) {
+		count = end_by_signal(balancer, &list, count, SIGKILL, deadline_left(&last));
+		if (deadline_left(&last) == 0)
+			break;
 	}
 	if (count < 0)
 		return balancer_fail(BALANCER_FAILED, ret_reason,

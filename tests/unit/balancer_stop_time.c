@@ -16,18 +16,22 @@ static const struct row {
 	int exit;  /* how long it then takes to exit */
 	enum balancer_result result;
 	const char *events;
+	long stall; /* of the agent, when it sends SIGTERM */
 } rows[] = {
-	{ "sessions that end in time", 20000, 5000, SIGUSR1, 3000, BALANCER_OK, "USR1@0 end@3000" },
+	{ "sessions that end in time", 20000, 5000, SIGUSR1, 3000, BALANCER_OK, "USR1@0 end@3000",
+		0 },
 	{ "sessions are closed after the drain time", 20000, 5000, SIGTERM, 0, BALANCER_OK,
-		"USR1@0 TERM@5000 end@5000" },
+		"USR1@0 TERM@5000 end@5000", 0 },
 	{ "a drain time that is too long leaves the reserve", 20000, 60000, SIGTERM, 0, BALANCER_OK,
-		"USR1@0 TERM@16000 end@16000" },
+		"USR1@0 TERM@16000 end@16000", 0 },
 	{ "SIGKILL follows SIGTERM after a second", 20000, 0, SIGKILL, 10, BALANCER_OK,
-		"TERM@0 KILL@1000 end@1010" },
+		"TERM@0 KILL@1000 end@1010", 0 },
 	{ "a short reserve has time for SIGKILL", 10000, 60000, SIGKILL, 10, BALANCER_OK,
-		"USR1@0 TERM@8000 KILL@8500 end@8510" },
+		"USR1@0 TERM@8000 KILL@8500 end@8510", 0 },
 	{ "a process that never exits", 20000, 60000, 0, 0, BALANCER_FAILED,
-		"USR1@0 TERM@16000 KILL@17000 KILL@18000 end@18500" },
+		"USR1@0 TERM@16000 KILL@17000 KILL@18000 end@18500", 0 },
+	{ "SIGKILL is sent and waited for after the reserve, too", 10000, 60000, SIGKILL, 10,
+		BALANCER_OK, "USR1@0 TERM@8000 KILL@9000 end@9010", 1000 },
 };
 
 static const struct row *row;
@@ -56,6 +60,8 @@ int stub_signal(const struct process *process, int signal)
 	record(signal == SIGKILL ? "KILL" : signal == SIGTERM ? "TERM" : "USR1");
 	if (exits_at == FOREVER && signal == row->obeys)
 		exits_at = fake_clock_elapsed + row->exit;
+	if (signal == SIGTERM)
+		fake_clock_elapsed += row->stall;
 	return 0;
 }
 
