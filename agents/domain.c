@@ -61,11 +61,11 @@ static int find_guest_at(struct domain *ret, bool keep_uri, const struct deadlin
 }
 
 /* Looks for the guest, and waits for one that reboots. As domain_find(). */
-static int find_guest(struct domain *ret)
+static int find_guest(struct domain *ret, const struct deadline *deadline)
 {
-	int r = find_guest_at(ret, call.fault.code != 0, &call.deadline);
+	int r = find_guest_at(ret, call.fault.code != 0, deadline);
 
-	return domain_xen_await_reboot(ret, r, &call.deadline);
+	return domain_xen_await_reboot(ret, r, deadline);
 }
 
 /* Saves the guest's state with its problem (or NULL). True if that was not logged before. */
@@ -177,26 +177,27 @@ static enum ocf check_guest(struct domain *domain)
  * Aborts a migration that its agent left behind (with `every` any migration), then looks for the
  * guest again. As domain_find(), and -EINPROGRESS in post-copy.
  */
-static int find_settled_guest(struct domain *domain, bool every)
+static int find_settled_guest(struct domain *domain, bool every, const struct deadline *deadline)
 {
-	int r = find_guest(domain), ended;
+	int r = find_guest(domain, deadline), ended;
 
 	if (!every)
-		domain_window_sweep(call.instance, domain->guard, &call.deadline);
+		domain_window_sweep(call.instance, domain->guard, deadline);
 	if (r != 1)
 		return r;
-	ended = domain_abort_migration(domain, call.state, every, &call.deadline);
+	ended = domain_abort_migration(domain, call.state, every, deadline);
 	if (ended == 0)
 		return r;
 	log_line(LOG_WARNING, "guest '%s' was still being migrated: %s", domain->name,
 		ended < 0 ? domain->why : "that has ended");
-	return ended == -EINPROGRESS ? ended : find_guest(domain);
+	return ended == -EINPROGRESS ? ended : find_guest(domain, deadline);
 }
 
 static enum ocf monitor(void)
 {
 	struct domain domain;
-	int r = call.probe ? find_settled_guest(&domain, false) : find_guest(&domain);
+	int r = call.probe ? find_settled_guest(&domain, false, &call.deadline)
+			   : find_guest(&domain, &call.deadline);
 
 	if (r < 0)
 		return domain_report_unknown(r, &domain, call.state);
@@ -290,7 +291,7 @@ static enum ocf start(void)
 {
 	struct domain domain;
 	enum ocf code;
-	int r = find_guest(&domain);
+	int r = find_guest(&domain, &call.deadline);
 
 	if (r < 0)
 		return domain_report_unknown(r, &domain, call.state);
@@ -358,8 +359,11 @@ static enum ocf stop(void)
 	struct deadline proof = deadline_reserve(&call.deadline);
 	struct domain domain;
 	enum ocf code;
-	int r = find_settled_guest(&domain, true);
+	int r = find_settled_guest(&domain, true, &call.deadline);
 
+	/* Half of the reserve remains for ending the guest. */
+	if (r == -ETIMEDOUT && deadline_left(&call.deadline) == 0)
+		r = find_settled_guest(&domain, true, deadline_within_part(&proof, 2));
 	/* At most twice: the guest that state remembers, and then the one that the file names. */
 	for (int i = 0; r == 1 && i < 2; i++) {
 		code = end_guest(&domain);
@@ -398,7 +402,7 @@ static enum ocf stop(void)
 static enum ocf reload(void)
 {
 	struct domain domain;
-	int r = find_guest(&domain);
+	int r = find_guest(&domain, &call.deadline);
 
 	if (r < 0)
 		return domain_report_unknown(r, &domain, call.state);
@@ -449,7 +453,7 @@ static enum ocf migrate_to(void)
 	if (!target || !migrate_uri_is_node(target))
 		return ocf_fail(OCF_ERR_ARGS, 0, "the cluster gives it as CRM_meta_migrate_target",
 			"cannot migrate a guest: no target node is given");
-	r = find_settled_guest(&domain, false);
+	r = find_settled_guest(&domain, false, &call.deadline);
 	if (r < 0)
 		return domain_report_unknown(r, &domain, call.state);
 	if (r == 0)

@@ -34,6 +34,8 @@
 #define SHUTDOWN_INTERVAL 5000
 /* One such request may take this long, in ms, before it counts as hung. */
 #define SHUTDOWN_TIMEOUT 5000
+/* How long qemu is waited for after SIGKILL even if the time is over, in ms. */
+#define KILL_TIMEOUT_MIN 100
 /* How often a guest is looked for, in ms, where no event tells of a change. */
 #define LOOK_INTERVAL 300
 /* How long libvirtd may take to notice that a guest's qemu has died, in ms. */
@@ -203,9 +205,13 @@ static int kill_qemu(struct domain *domain, const struct deadline *deadline)
 	if (r == 0)
 		r = process_wait(&domain->process, deadline_within_part(deadline, 3));
 	if (r == -ETIMEDOUT) {
+		int left = deadline_left(deadline);
+		struct deadline wait =
+			deadline_in(left > KILL_TIMEOUT_MIN ? left : KILL_TIMEOUT_MIN);
+
 		r = process_signal(&domain->process, SIGKILL);
 		if (r == 0)
-			r = process_wait(&domain->process, deadline);
+			r = process_wait(&domain->process, &wait);
 	}
 	if (r < 0)
 		domain_fail(domain, r, "process %d does not exit%s%s", (int)domain->process.pid,

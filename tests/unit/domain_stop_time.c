@@ -44,6 +44,9 @@ static const struct row {
 	{ "force_stop has the reserve if earlier steps took all other time", 120000,
 		.spent = 105000, .at_once = true, .obeys = "destroy", .exit = 200,
 		.result = DOMAIN_DESTROYED, .events = "destroy@105000 end@105200" },
+	{ "SIGKILL is waited for after the reserve, too", 120000, .spent = 118500, .at_once = true,
+		.obeys = "KILL", .exit = 50, .result = DOMAIN_KILLED,
+		.events = "destroy@118500 TERM@118500 KILL@118500 end@118550" },
 };
 
 static const struct row *row;
