@@ -216,7 +216,11 @@ static void give_up(int signal)
 static void arm_last_resort(const struct deadline *deadline)
 {
 	struct deadline reserve = deadline_reserve(deadline);
-	/* Half of the time in which an action says how it ended. */
+	/*
+	 * Half of the time in which an action says how it ended. Pacemaker 3.0 uses
+	 * g_timeout_add_seconds(), which may fire 250 ms early: with a timeout of 5 s or less, it
+	 * may come first. The action has failed either way, and only its exit reason is lost.
+	 */
 	int left = deadline_left(&reserve) + (int)(reserve.end - reserve.work) / 2;
 	struct itimerval timer = { .it_value = { left / 1000, left % 1000 * 1000 + 1 } };
 
