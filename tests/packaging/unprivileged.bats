@@ -28,6 +28,40 @@ setup_file() {
 	done
 }
 
+# Runs tests/unprivileged/run on a build of empty files, so that any test that it starts fails.
+run_on_empty_build() { # WRAPPER...
+	local build=$BATS_TEST_TMPDIR/build
+	mkdir -p "$build"/{helpers,daemons,man,completions}
+	touch "$build"/{units,helpers/a,daemons/a,man/a.7,man/a.8,completions/a}
+	"$@" "$TESTS/unprivileged/run" "$build" cc
+}
+
+@test "root in a user namespace with one user runs no test, and the build goes on" {
+	run -77 unshare -r "$CONFINE" echo started
+	[[ $output != *started* ]]
+	run -0 run_on_empty_build unshare -r
+	[[ $output == *"NOT RUN"*nobody* ]]
+}
+
+@test "without seccomp the command is not run, and the exit code says why" {
+	cc -shared -fPIC -o "$BATS_TEST_TMPDIR/prctl.so" -x c - <<<'int prctl(void) { return -1; }'
+	run -77 env LD_PRELOAD="$BATS_TEST_TMPDIR/prctl.so" "$CONFINE" echo started
+	[[ $output == *seccomp* && $output != *started* ]]
+}
+
+@test "the option nocheck also selects the build profile that needs no test tools" {
+	cd "$BATS_TEST_TMPDIR"
+	mkdir -p bin relevo-1/packaging/debian
+	tar -cf source.tar relevo-1
+	printf '#!/bin/sh\nprintenv DEB_BUILD_PROFILES >../profiles.deb\nexit 0\n' >bin/dpkg-buildpackage
+	chmod +x bin/dpkg-buildpackage
+	PATH=$PWD/bin:$PATH
+	DEB_BUILD_OPTIONS=nocheck DEB_BUILD_PROFILES=cross "$TESTS/../packaging/deb" source.tar out
+	[ "$(cat out/profiles.deb)" = "cross nocheck" ]
+	DEB_BUILD_OPTIONS=terse DEB_BUILD_PROFILES=cross "$TESTS/../packaging/deb" source.tar out
+	[ "$(cat out/profiles.deb)" = cross ]
+}
+
 # Runs tests/unprivileged/units with one unit, named demo, that is this shell script.
 run_unit() { # SCRIPT [LINE OF exceptions.txt]
 	cd "$BATS_TEST_TMPDIR" || return

@@ -20,6 +20,9 @@
 
 #define NOBODY 65534
 
+/* The exit code if this system cannot confine the command, which is then not run. */
+#define EXIT_UNSUPPORTED 77
+
 #define NUMBER offsetof(struct seccomp_data, nr)
 /* Its lower 32 bits. */
 #define FIRST_ARGUMENT (offsetof(struct seccomp_data, args) + (BYTE_ORDER == BIG_ENDIAN ? 4 : 0))
@@ -67,11 +70,11 @@ int main(int argc, char **argv)
 	}
 	if (drop_root() < 0) {
 		perror("confine: cannot become the user nobody");
-		return 1;
+		return EXIT_UNSUPPORTED;
 	}
 	if (refuse_connections() < 0) {
 		perror("confine: cannot install a seccomp filter");
-		return 1;
+		return EXIT_UNSUPPORTED;
 	}
 	execvp(argv[1], argv + 1);
 	perror(argv[1]);
