@@ -7,12 +7,15 @@ It stops itself as soon as it listens. After SIGCONT it forwards the stream up t
 starts the VM on the destination in post-copy, and stops itself again.
 """
 import os
+import re
 import signal
 import socket
 import sys
 
-# QEMU_VM_COMMAND with MIG_CMD_PING 3, then with MIG_CMD_POSTCOPY_RUN (postcopy_start() in qemu).
-POSTCOPY_RUN = bytes.fromhex("08 0002 0004 00000003  08 0005 0000")
+# QEMU_VM_COMMAND with MIG_CMD_PING, then with MIG_CMD_POSTCOPY_RUN (postcopy_start() in qemu).
+# The ping has the value 3, or 0x42 since qemu 10.2. Replies are not forwarded, so that version stays
+# in the state postcopy-device, where it waits for the pong.
+POSTCOPY_RUN = re.compile(rb"\x08\0\x02\0\x04\0\0\0[\x03\x42]\x08\0\x05\0\0")
 CHUNK = 4096
 
 
@@ -27,9 +30,9 @@ def accept_stream(server: socket.socket) -> socket.socket:
 
 def forward_until_postcopy(source: socket.socket, destination: socket.socket) -> None:
     recent = b""
-    while POSTCOPY_RUN not in recent and (data := source.recv(CHUNK)):
+    while not POSTCOPY_RUN.search(recent) and (data := source.recv(CHUNK)):
         destination.sendall(data)
-        recent = recent[-len(POSTCOPY_RUN):] + data
+        recent = recent[-CHUNK:] + data
 
 
 def main(listen_address: str, destination_address: str, port: str) -> None:
