@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: GPL-2.0-or-later
 # lab: ns
+# alone: it compiles, and then runs tests with deadlines
 # new-agent: an agent that is one new file is built, installed and held to the contract, and a
 # faulty one is found out, with no other edit.
 load ../support/node.bash

@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: GPL-2.0-or-later
 # in: node
+# compiles: one small file
 # unprivileged: the guards of make check-unprivileged. The suite packages runs the target itself.
 load ../support/node.bash
 

@@ -27,7 +27,7 @@ setup() {
 
 teardown() {
 	kill_and_wait -TERM -x virsh || true
-	kill_and_wait -KILL -f 'gues[t]=guest,' || true
+	kill_and_wait -KILL -f 'gues[t]=guest,' || [ $? = 1 ]
 }
 
 # An xl configuration; further lines.

@@ -25,8 +25,8 @@ started() { # [VARIABLE...]
 	fake drbdadm <<<'echo "${*#-c}" >>"${0%/*}/../asked"'
 	rm -f "$BATS_TEST_TMPDIR/asked"
 	run -1 with_drbd9 a env OCF_RESKEY_drbd_resource=r0 OCF_RESOURCE_INSTANCE=r0 \
-		OCF_RESKEY_drbdconf=/dev/null "$@" $AGENTS/mirror start
-	[[ $output == *"is not up after drbdadm adjust"* ]] || fail "$output"
+		OCF_RESKEY_drbdconf=/dev/null "$@" $AGENTS/mirror start || return
+	[[ $output == *"is not up after drbdadm adjust"* ]] || fail "$output" || return
 	sed 's|.*/dev/null ||' "$BATS_TEST_TMPDIR/asked" | paste -sd ,
 }
 
