@@ -6,8 +6,10 @@ usage: python3 tests/runner/tidy.py update    follows moved and removed files in
 The files that existed before clang-tidy was introduced are exempt: see exemptions.py."""
 from __future__ import annotations
 
+import hashlib
 import os
 import shlex
+import shutil
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
@@ -37,11 +39,29 @@ def compiler_flags(root: Path) -> list[str]:
             if word.startswith(("-std=", *with_argument)) or before in with_argument]
 
 
+def _mark_of_pass(root: Path, path: str, flags: Sequence[str]) -> Path | None:
+    """A file whose name stands for all that the result depends on. None if the source does not preprocess."""
+    done = subprocess.run(["cc", "-E", "-C", "-dD", "-xc", path, *flags], cwd=root, stdin=subprocess.DEVNULL,
+                          capture_output=True, check=False)
+    program = shutil.which("clang-tidy")
+    if done.returncode or not program:
+        return None
+    parts = (done.stdout, (root / path).read_bytes(), (root / ".clang-tidy").read_bytes(),
+             f"{flags} {os.path.realpath(program)} {os.stat(program).st_mtime_ns}".encode())
+    return root / "build/tidy" / hashlib.sha256(b"\0".join(parts)).hexdigest()
+
+
 def check_file(root: Path, path: str, flags: Sequence[str]) -> str:
     """A header is checked as a file of its own, so findings in exempt headers do not show up."""
-    words = ["nice", "timeout", str(LONGEST_SECONDS), "clang-tidy", "--quiet", path, "--", "-xc", *flags]
+    mark = _mark_of_pass(root, path, flags)
+    if mark and mark.exists():
+        return ""
+    words = ["timeout", str(LONGEST_SECONDS), "clang-tidy", "--quiet", path, "--", "-xc", *flags]
     done = subprocess.run(words, cwd=root, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
     if done.returncode == 0:
+        if mark:
+            mark.parent.mkdir(exist_ok=True)
+            mark.touch()
         return ""
     return done.stdout.rstrip() or f"{path}: clang-tidy exited with {done.returncode}: {done.stderr.rstrip()}"
 

@@ -355,6 +355,12 @@ commit_all() {
 	check 'tidy.findings(root)'
 	complaints_are
 
+	# An earlier pass does not count after a header has changed.
+	write_file lib/base/old.h "$bad" '#undef VERSION'
+	check 'tidy.findings(root)'
+	[[ $output == *good.c* ]] || fail "$output"
+	write_file lib/base/old.h "$bad"
+
 	write_file lib/base/retired.c "$bad"
 	write_file lib/base/new.h "$bad"
 	write_file tests/unit/null.c 'int main(void) { int *none = 0; return *none; }'
