@@ -70,7 +70,7 @@ texts   := $(patsubst %,$(B)/texts/%.h,$(wildcard command/*/*/*.css command/*/*/
 sources  = $(shell find agents fence command lib tests -name '*.[ch]')
 
 .PHONY: all help programs units fuzzers fakes explore install stage deps-build deps-deb deps-demo deps-check deps-night deps-bench deps \
-	lab-guest lab-uml demo check style check-all check-list check-release check-platforms check-fast check-unprivileged bench soak dist deb rpm format clean FORCE
+	lab-guest lab-uml lab-bytecode demo check style check-all check-list check-release check-platforms check-fast check-unprivileged bench soak dist deb rpm format clean FORCE
 .DELETE_ON_ERROR:
 .SECONDARY:
 
@@ -255,6 +255,9 @@ demo: deps-demo
 # What the test hosts boot: most of the time that takes is a download's, so compilers run beside it.
 lab-guest lab-uml: lab-%:
 	@tests/lab/$*
+# The tests start the lab's Python a thousand times, mostly where it must not write its bytecode.
+lab-bytecode:
+	@PATH=/usr/bin:$$PATH python3 -m compileall -q tests/lab tests/support
 
 # A variable as an option of the runner. It counts only on the command line, so that a variable
 # of the environment cannot shorten a run.
@@ -268,12 +271,12 @@ is_set = $(filter-out 0 no false off,$($1))
 night_only := benchmarks booted% operations% import dashboard page docs-% relevo-hosts relevo-join
 deps_of_only := deps-$(if $(filter $(night_only),$(subst $(comma), ,$(ONLY))),night,check)
 check: $(deps_of_only)
-	@$(MAKE) --no-print-directory $(parallel) lab-guest lab-uml all fakes explore
+	@$(MAKE) --no-print-directory $(parallel) lab-guest lab-uml lab-bytecode all fakes explore
 	@tests/run $(if $(ONLY),--only '$(ONLY)') $(selection)
 
 # Continues where the last run on this code stopped.
 check-all: deps-night
-	@$(MAKE) --no-print-directory $(parallel) lab-guest lab-uml all fakes explore
+	@$(MAKE) --no-print-directory $(parallel) lab-guest lab-uml lab-bytecode all fakes explore
 	@tests/run --all $(call option,ONLY,only) $(selection) $(if $(call is_set,AGAIN),--again)
 check-list:
 	@tests/run --list $(if $(ONLY),--only '$(ONLY)')
@@ -308,7 +311,7 @@ bench: deps-bench
 	@tests/bench/bench $(if $(ONLY),--only $(ONLY)) $(if $(RUNS),--runs $(RUNS))
 
 soak: $(deps_of_only)
-	@$(MAKE) --no-print-directory $(parallel) all fakes explore
+	@$(MAKE) --no-print-directory $(parallel) lab-bytecode all fakes explore
 	@tests/lab/guest
 	@tests/lab/uml
 	@tests/soak/soak $(if $(ONLY),--only $(ONLY)) $(if $(RUNS),--runs $(RUNS)) \

@@ -47,7 +47,7 @@ def tested_files(root: Path) -> list[Path]:
     if not names:
         tops += [top for top in root.iterdir() if top.name not in ("build", ".git")]
     paths = {*(root / name for name in names), *(path for top in tops for path in top.rglob("*"))}
-    inner = {path for path in paths if path.parent != root and not path.name.startswith(".")}
+    inner = {path for path in paths if path.parent != root and not path.name.startswith(".") and path.suffix != ".pyc"}
     at_top = {path for pattern in ("Makefile", "*.md", ".clang-*") for path in root.glob(pattern)}
     return sorted(path for path in inner | at_top if path.is_file())
 

@@ -14,9 +14,11 @@ from room import ALONE, COMPILE, COMPUTE, EXCLUSIVE, HEAVY, LIGHT, PARTIAL, SUIT
 from shared_lab import LAB, SharedLab
 from suites import ROOT, Suite
 
-LONGEST = ("mirror", "migrate", "relevo-join", "relevo-drill", "balancer", "domain", "fence-pill", "fence-domain",
-           "relevo-hosts", "ringd", "relevo-add", "domain-service", "fence-peer", "vip",
-           "domain-states", "domain-xen-smoke")
+# The suites that take more than about a minute. They start first, in this order.
+LONGEST = ("balancer", "relevo-hosts", "relevo-join", "domain", "add-input", "relevo-restore", "relevo", "fence-pill",
+           "domain-service", "domain-states", "vip", "relevo-add", "migrate", "ringd", "guest-safety", "relevo-doctor",
+           "fence-domain", "vip-wire", "fence-ipmi", "import-input", "relevo-backup", "domain-xen-smoke", "examples",
+           "fence-peer", "verify-repair", "domain-firmware", "waits", "runner-results", "mirror-tools")
 PLATFORMS = ("debian-11", "debian-12", "debian-13", "debian-testing")
 PLATFORM_MINUTES = 180
 GCC, SANITIZED = "build", "build/sanitized"
@@ -162,5 +164,6 @@ def suite(item: Suite, without: tuple[str, ...] = (), text: str = "", built_by: 
 
 def in_order(items: list[Suite]) -> list[Suite]:
     """The heavy ones and the long ones first: none of those should be left alone at the end."""
-    return sorted(items, key=lambda item: (not item.mark("shares"), -_weight(item), item.name not in LONGEST,
+    rank = {name: number for number, name in enumerate(LONGEST)}
+    return sorted(items, key=lambda item: (not item.mark("shares"), -_weight(item), rank.get(item.name, len(rank)),
                                            -item.length))

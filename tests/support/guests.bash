@@ -48,7 +48,7 @@ keep_test_driver() { # URI
 
 # A disk to boot from.
 write_disk() { # SECTOR FILE
-	python3 - "$1" "$2" <<-'PY'
+	python3 -S - "$1" "$2" <<-'PY'
 		import os, sys
 		with open(sys.argv[2], "wb") as file:
 		    file.write(bytes.fromhex(sys.argv[1]).ljust(510, b"\0") + b"\x55\xaa")

@@ -51,15 +51,16 @@ missing_in() { # FILE
 }
 
 # Waits until a command succeeds: until_true SECONDS COMMAND...; SECONDS are for a quiet machine, a
-# busy one has four times as long. Between two looks it sleeps for PAUSE and for as long as a look took:
-# what is waited for needs the CPU, too.
+# busy one has four times as long. Between two looks it sleeps for PAUSE and for as long as a look took,
+# or three times a short look after the first two seconds: what is waited for needs the CPU, too.
 until_true() {
-	local end=$((SECONDS + 4 * ${SLOWDOWN-1} * $1)) began took
+	local end=$((SECONDS + 4 * ${SLOWDOWN-1} * $1)) patient=$((SECONDS + 2)) began took
 	shift
 	began=${EPOCHREALTIME/[.,]/}
 	until "$@"; do
 		((SECONDS < end)) || fail "still not: $*" || return 1
 		took=$((${EPOCHREALTIME/[.,]/} - began))
+		((SECONDS <= patient || took > 300000)) || took=$((3 * took))
 		printf -v took '%d.%06d' $((took / 1000000)) $((took % 1000000))
 		sleep "${PAUSE-0.05}" "$took"
 		began=${EPOCHREALTIME/[.,]/}

@@ -14,7 +14,7 @@
 
 # For hosts that do not see this file, and get the functions from `declare -f`.
 # shellcheck disable=SC2034 # used by xen.bash
-PACEMAKER_FUNCTIONS=(export_meta export_notify_lists export_clone_meta export_timeout pacemaker_environment)
+PACEMAKER_FUNCTIONS=(export_meta export_notify_lists export_clone_meta read_actions export_timeout pacemaker_environment)
 
 # Exports a meta attribute with the value that the test has given, or else with the default.
 export_meta() { # NAME [DEFAULT]
@@ -70,9 +70,20 @@ export_clone_meta() { # ACTION
 	esac
 }
 
+# Sets `actions`. Asking the agent costs as much as most actions do, so the answer is kept for the suite.
+read_actions() { # AGENT
+	local kept=${BATS_FILE_TMPDIR-}/actions${1//\//-}
+	[[ -d ${BATS_FILE_TMPDIR-} && $kept -nt $1 && -r $kept ]] && read -r actions <"$kept" && return
+	actions=$("$1" meta-data)
+	[[ ! $actions =~ \<actions\>.* ]] || actions=${BASH_REMATCH[0]}
+	actions=${actions//$'\n'/}
+	# A reader that finds no complete line asks the agent itself.
+	[[ ! -w ${BATS_FILE_TMPDIR-} ]] || { echo "$actions" >"$kept"; } 2>/dev/null || true
+}
+
 export_timeout() { # AGENT ACTION
-	local advice="<action name=\"$2\" timeout=\"([0-9]+)s\""
-	if [[ -z ${META_timeout-} && $("$1" meta-data) =~ $advice ]]; then
+	local actions advice="<action name=\"$2\" timeout=\"([0-9]+)s\""
+	if [[ -z ${META_timeout-} ]] && read_actions "$1" && [[ $actions =~ $advice ]]; then
 		export_meta timeout "${BASH_REMATCH[1]}000"
 	else
 		export_meta timeout 20000
