@@ -15,6 +15,7 @@
 #include "domain/domain_condition.h"
 #include "domain/domain_find.h"
 #include "domain/domain_firmware.h"
+#include "domain/domain_helper.h"
 #include "domain/domain_migration.h"
 #include "domain/domain_mirrors.h"
 #include "domain/domain_power.h"
@@ -354,6 +355,18 @@ static enum ocf end_guest(struct domain *domain)
 	return OCF_SUCCESS;
 }
 
+/* Repeats a search that ran out of time. Half of the reserve remains for ending the guest. */
+static int find_in_reserve(struct domain *domain, const struct deadline *reserve)
+{
+	struct deadline half = deadline_part(reserve, 2);
+	int r = find_settled_guest(domain, true, &half);
+
+	/* Xen has no domain during a reboot, and the wait for a new one was cut short. */
+	if (r == 0 && domain->xen && deadline_left(&half) == 0)
+		return domain_fail(domain, -ETIMEDOUT, "it may be rebooting");
+	return r;
+}
+
 static enum ocf stop(void)
 {
 	struct deadline proof = deadline_reserve(&call.deadline);
@@ -361,9 +374,8 @@ static enum ocf stop(void)
 	enum ocf code;
 	int r = find_settled_guest(&domain, true, &call.deadline);
 
-	/* Half of the reserve remains for ending the guest. */
 	if (r == -ETIMEDOUT && deadline_left(&call.deadline) == 0)
-		r = find_settled_guest(&domain, true, deadline_within_part(&proof, 2));
+		r = find_in_reserve(&domain, &proof);
 	/* At most twice: the guest that state remembers, and then the one that the file names. */
 	for (int i = 0; r == 1 && i < 2; i++) {
 		code = end_guest(&domain);

@@ -691,10 +691,8 @@ static enum ocf take_down(bool *ret_left)
 }
 
 /* For stop_outdates_secondary. */
-static void outdate(void)
+static void outdate(struct deadline deadline)
 {
-	struct deadline deadline = half_of_rest();
-
 	if (mirror_outdate(&mirror, &deadline) < 0)
 		log_line(LOG_WARNING, "cannot mark the data of DRBD resource '%s' as Outdated: %s",
 			mirror.resource, mirror.why);
@@ -704,7 +702,8 @@ static void outdate(void)
 			mirror.resource);
 }
 
-/* A failed stop gets the node fenced, so every step that it cannot do without has the reserve. */
+/* A failed stop gets the node fenced, so the steps that it cannot do without may use the reserve.
+ */
 static enum ocf stop(void)
 {
 	struct deadline last = deadline_reserve(&call.deadline);
@@ -740,7 +739,7 @@ static enum ocf stop(void)
 		return code;
 	if (r == 1 && !left && mirror_settings.outdates_at_stop &&
 		mirror_meta_other_stays_promoted())
-		outdate();
+		outdate(half_of_rest());
 	agent_forget(&call);
 	mirror_set_problem(call.state, &mirror, NULL);
 	mirror_set_state(call.state, &mirror, NULL);
@@ -775,7 +774,7 @@ static enum ocf notify(void)
 		return OCF_SUCCESS; /* monitor reports what is wrong */
 	record.expected = mirror_meta_other_promoted();
 	if (mirror_settings.outdates_at_stop && mirror_meta_is_post() && is_left_behind()) {
-		outdate();
+		outdate(call.deadline);
 		if (read_state(false) != 1)
 			return OCF_SUCCESS;
 	}

@@ -196,10 +196,10 @@ static int try_down(struct mirror *mirror, bool follows, const struct deadline *
 }
 
 /* True if it must stay up for the sake of a peer. */
-static bool stays_needed(struct mirror *mirror, bool follows, const struct deadline *deadline)
+static bool stays_needed(const struct drbd *drbd, bool follows)
 {
-	return read_state(mirror, deadline) > 0 && mirror->drbd.role != DRBD_PRIMARY &&
-	       (drbd_peer_is_primary(&mirror->drbd) || is_needed(&mirror->drbd, follows));
+	return drbd->role != DRBD_PRIMARY &&
+	       (drbd_peer_is_primary(drbd) || is_needed(drbd, follows));
 }
 
 int mirror_take_down(struct mirror *mirror, bool follows, const struct deadline *deadline)
@@ -207,19 +207,24 @@ int mirror_take_down(struct mirror *mirror, bool follows, const struct deadline 
 	struct deadline half = deadline_part(deadline, 2);
 	struct deadline needed = deadline_slice(&half, NEEDED);
 	struct deadline last = deadline_reserve(deadline);
+	/* Half of the reserve remains for the last try and the steps after it. */
+	struct deadline retries =
+		deadline_slice(&last, ((long)deadline_left(deadline) + deadline_left(&last)) / 2);
 	int r = try_down(mirror, follows, &last);
 
-	while (r == -EBUSY || r == -EAGAIN || r == -ENODATA) {
+	while (r == -EBUSY || r == -EAGAIN || r == -ENODATA || r == -ETIMEDOUT) {
 		char why[sizeof(mirror->why)];
-		int refusal = r;
+		int refusal = r, state;
 
 		snprintf(why, sizeof(why), "%s", mirror->why);
-		if (r != -EBUSY && deadline_left(&needed) == 0 &&
-			stays_needed(mirror, follows, &last))
+		state = read_state(mirror, &last); /* a peer may have come to need it */
+		if (state == ROLE_NOT_UP)
+			return 0;
+		if (state > 0 && r != -EBUSY && deadline_left(&needed) == 0 &&
+			stays_needed(&mirror->drbd, follows))
 			return -EINPROGRESS;
-		if (deadline_left(&last) < 2 * PAUSE)
-			break;
-		/* Most of the remaining time is for the try and the steps after it. */
+		if (deadline_left(&retries) == 0)
+			return fail(mirror, refusal, why);
 		deadline_pause(deadline_within_part(&last, 4), r == -EBUSY ? PAUSE : DOWN_PAUSE);
 		r = try_down(mirror, follows, &last);
 		if (r == -ETIMEDOUT && deadline_left(&last) == 0)

@@ -24,8 +24,8 @@ enum mirror_role_change mirror_become_secondary(
 	struct mirror *mirror, const struct deadline *deadline);
 
 /*
- * Takes a mirror down, and tries again while DRBD refuses for a reason that may pass, also in the
- * reserve of the deadline. As mirror_down(); or -EINPROGRESS: a peer needs this node, and the
+ * Takes a mirror down, and tries again while DRBD refuses for a reason that may pass, also in half
+ * of the deadline's reserve. As mirror_down(); or -EINPROGRESS: a peer needs this node, and the
  * mirror stays up as a secondary. That is waited for only a few seconds, as a resync may take
  * hours. `follows` is that of its record.
  */

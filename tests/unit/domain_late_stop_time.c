@@ -21,10 +21,15 @@ static const struct row {
 	long spent, look;
 	enum ocf code;
 	long ends;
+	bool xen;
 } rows[] = {
-	{ "a look in time", 0, 100, OCF_SUCCESS, 100 },
-	{ "a look that the deadline cuts short is repeated", 84950, 100, OCF_SUCCESS, 85100 },
-	{ "a look that hangs leaves half of the reserve", 0, FOREVER, OCF_ERR_GENERIC, 91750 },
+	{ "a look in time", 0, 100, OCF_SUCCESS, 100, false },
+	{ "a look that the deadline cuts short is repeated", 84950, 100, OCF_SUCCESS, 85100,
+		false },
+	{ "a look that hangs leaves half of the reserve", 0, FOREVER, OCF_ERR_GENERIC, 91750,
+		false },
+	{ "a Xen guest that is absent when that time ends may be rebooting", 85000, 6750,
+		OCF_ERR_GENERIC, 91750, true },
 };
 
 static const struct row *row;
@@ -32,7 +37,7 @@ static const struct row *row;
 int stub_find(struct domain *ret, const struct domain_claim *claim, const char *name, bool keep_uri,
 	int *ret_kept, const struct deadline *deadline)
 {
-	(void)ret;
+	*ret = (struct domain){ .xen = row->xen };
 	(void)claim;
 	(void)name;
 	(void)keep_uri;

@@ -26,17 +26,21 @@ struct resync {
 static struct script script;
 static struct resync resync;
 static enum drbd_role role;
+static long long resync_begins, demotion_hangs_until, gone_from = FOREVER;
 
 static void set_peer_disk(struct drbd *drbd)
 {
-	drbd->peer[0].disk = fake_clock_elapsed < resync.until ? DRBD_INCONSISTENT : DRBD_UPTODATE;
+	bool syncs = fake_clock_elapsed >= resync_begins && fake_clock_elapsed < resync.until;
+
+	drbd->peer[0].disk = syncs ? DRBD_INCONSISTENT : DRBD_UPTODATE;
 	drbd->peer[0].disks[0] = drbd->peer[0].disk;
 }
 
 int stub_secondary(struct mirror *mirror, const struct deadline *deadline)
 {
 	(void)mirror;
-	if (fake_clock_spend(deadline, 10) < 0)
+	if (fake_clock_spend(deadline_within(deadline, 10000),
+		    fake_clock_elapsed < demotion_hangs_until ? FOREVER : 10) < 0)
 		return -ETIMEDOUT;
 	if (fake_clock_elapsed < resync.open)
 		return -EBUSY;
@@ -57,6 +61,8 @@ int stub_look(struct mirror *mirror, bool by_name, const struct deadline *deadli
 	(void)by_name;
 	if (fake_clock_spend(deadline, script.look) < 0)
 		return -ETIMEDOUT;
+	if (fake_clock_elapsed >= gone_from)
+		return 0;
 	mirror->drbd.role = role;
 	set_peer_disk(&mirror->drbd);
 	return 1;
@@ -74,14 +80,14 @@ static const struct row {
 		{ -EAGAIN, 1500, 0, 0, DRBD_SECONDARY }, 0, 2000 },
 	{ "an open device is retried every 100 ms", 20000, 0, { -EBUSY, 250, 0, 0, DRBD_SECONDARY },
 		0, 300 },
-	{ "a lasting refusal is retried until the reserve is nearly used", 6000, 0,
-		{ -EAGAIN, FOREVER, 0, 0, DRBD_SECONDARY }, -EAGAIN, 5207 },
+	{ "a lasting refusal is retried for half of the reserve", 6000, 0,
+		{ -EAGAIN, FOREVER, 0, 0, DRBD_SECONDARY }, -EAGAIN, 4794 },
 	{ "a retry that is cut short reports the refusal", 6000, 0,
 		{ -EBUSY, FOREVER, 2000, 0, DRBD_SECONDARY }, -EBUSY, 5400 },
 	{ "a device that is open briefly in the reserve", 100000, 85000,
 		{ -EBUSY, 85250, 0, 0, DRBD_SECONDARY }, 0, 85300 },
 	{ "a device that stays open fails, even with a primary peer", 6000, 0,
-		{ -EBUSY, FOREVER, 0, 0, DRBD_PRIMARY }, -EBUSY, 5231 },
+		{ -EBUSY, FOREVER, 0, 0, DRBD_PRIMARY }, -EBUSY, 4700 },
 	{ "drbdsetup down may use the reserve", 6000, 0, { 0, 0, 5000, 0, DRBD_SECONDARY }, 0,
 		5000 },
 	{ "a drbdsetup down that hangs", 6000, 0, { 0, 0, FOREVER, 0, DRBD_SECONDARY }, -ETIMEDOUT,
@@ -91,13 +97,13 @@ static const struct row {
 	{ "a needed replica stays up after 5 s at most", 100000, 0,
 		{ -EAGAIN, FOREVER, 0, 0, DRBD_PRIMARY }, -EINPROGRESS, 5000 },
 	{ "a needed replica stays up if less than one pause is left", 6000, 3500,
-		{ -EAGAIN, FOREVER, 0, 10, DRBD_PRIMARY }, -EINPROGRESS, 3985 },
+		{ -EAGAIN, FOREVER, 0, 10, DRBD_PRIMARY }, -EINPROGRESS, 3992 },
 	{ "a needed replica stays up if only the reserve is left", 100000, 85000,
 		{ -EAGAIN, FOREVER, 10, 10, DRBD_PRIMARY }, -EINPROGRESS, 85020 },
 	{ "a needed replica stays up if the refusal comes late", 6000, 0,
 		{ -EAGAIN, FOREVER, 4500, 10, DRBD_PRIMARY }, -EINPROGRESS, 4510 },
 	{ "a needed replica stays up if its state is slow to read", 6000, 0,
-		{ -EAGAIN, FOREVER, 0, 2500, DRBD_PRIMARY }, -EINPROGRESS, 4500 },
+		{ -EAGAIN, FOREVER, 0, 2500, DRBD_PRIMARY }, -EINPROGRESS, 2500 },
 	{ "a state that cannot be read is no reason to stay up", 6000, 0,
 		{ -EAGAIN, FOREVER, 0, FOREVER, DRBD_PRIMARY }, -EAGAIN, 5400 },
 };
@@ -116,7 +122,7 @@ static const struct resync_row {
 	{ "a needed replica stays up if it is closed only in the reserve", 4000,
 		{ FOREVER, DRBD_PRIMARY, 4100 }, -EINPROGRESS, 4120 },
 	{ "a needed replica that stays primary fails the stop", 4000,
-		{ FOREVER, DRBD_PRIMARY, FOREVER }, -EBUSY, 5254 },
+		{ FOREVER, DRBD_PRIMARY, FOREVER }, -EBUSY, 4780 },
 };
 
 static int take_down(long timeout, long spent)
@@ -130,6 +136,26 @@ static int take_down(long timeout, long spent)
 	set_peer_disk(&mirror.drbd);
 	fake_clock_elapsed = spent;
 	return mirror_take_down(&mirror, false, &deadline);
+}
+
+static void test_changes_meanwhile(void)
+{
+	script = (struct script){ -EBUSY, 2000, 0, 0, DRBD_SECONDARY };
+	resync = (struct resync){ FOREVER, DRBD_PRIMARY, 2000 };
+	role = DRBD_PRIMARY;
+	resync_begins = 1000;
+	same(take_down(100000, 0), -EINPROGRESS, "a resync begins while the device is open");
+
+	role = DRBD_PRIMARY;
+	resync_begins = 0;
+	demotion_hangs_until = 15000;
+	same(take_down(100000, 0), -EINPROGRESS, "a slow demotion is repeated");
+
+	role = DRBD_PRIMARY;
+	demotion_hangs_until = 0;
+	resync.open = FOREVER;
+	gone_from = 500;
+	same(take_down(100000, 0), 0, "somebody else takes the resource down");
 }
 
 int main(void)
@@ -149,5 +175,6 @@ int main(void)
 		same(take_down(6000, row->spent), row->result, row->what);
 		same(fake_clock_elapsed, row->ends, "... and when");
 	}
+	test_changes_meanwhile();
 	return done();
 }
