@@ -202,6 +202,13 @@ static bool stays_needed(const struct drbd *drbd, bool follows)
 	       (drbd_peer_is_primary(drbd) || is_needed(drbd, follows));
 }
 
+/* A demotion has a limit of its own, and may be repeated. A "down" that hangs uses all time. */
+static bool may_pass(int r, const struct deadline *deadline)
+{
+	return r == -EBUSY || r == -EAGAIN || r == -ENODATA ||
+	       (r == -ETIMEDOUT && deadline_left(deadline) > 0);
+}
+
 int mirror_take_down(struct mirror *mirror, bool follows, const struct deadline *deadline)
 {
 	struct deadline half = deadline_part(deadline, 2);
@@ -211,24 +218,29 @@ int mirror_take_down(struct mirror *mirror, bool follows, const struct deadline 
 	struct deadline retries =
 		deadline_slice(&last, ((long)deadline_left(deadline) + deadline_left(&last)) / 2);
 	int r = try_down(mirror, follows, &last);
+	bool is_last = false;
 
-	while (r == -EBUSY || r == -EAGAIN || r == -ENODATA || r == -ETIMEDOUT) {
+	while (!is_last && may_pass(r, &last)) {
 		char why[sizeof(mirror->why)];
-		int refusal = r, state;
+		bool is_for_peer = r == -EAGAIN || r == -ENODATA;
+		int refusal = r, state = 1;
 
 		snprintf(why, sizeof(why), "%s", mirror->why);
-		state = read_state(mirror, &last); /* a peer may have come to need it */
+		deadline_pause(deadline_within_part(&last, 4), is_for_peer ? DOWN_PAUSE : PAUSE);
+		is_last = deadline_left(&retries) == 0;
+		/* At first the old state is kept: a link may be down just when it is read. */
+		if (!is_for_peer || deadline_left(&needed) == 0)
+			state = read_state(mirror, &last);
 		if (state == ROLE_NOT_UP)
 			return 0;
-		if (state > 0 && r != -EBUSY && deadline_left(&needed) == 0 &&
+		if (state > 0 && is_for_peer && deadline_left(&needed) == 0 &&
 			stays_needed(&mirror->drbd, follows))
 			return -EINPROGRESS;
-		if (deadline_left(&retries) == 0)
-			return fail(mirror, refusal, why);
-		deadline_pause(deadline_within_part(&last, 4), r == -EBUSY ? PAUSE : DOWN_PAUSE);
-		r = try_down(mirror, follows, &last);
-		if (r == -ETIMEDOUT && deadline_left(&last) == 0)
-			return fail(mirror, refusal, why); /* it says more than the timeout */
+		if (state > 0)
+			r = try_down(mirror, follows, &last);
+		if (state < 0 || (r == -ETIMEDOUT && deadline_left(&last) == 0))
+			r = fail(mirror, refusal, why); /* it says more than these failures */
+		is_last |= deadline_left(&last) == 0;
 	}
 	return r;
 }

@@ -26,7 +26,7 @@ struct resync {
 static struct script script;
 static struct resync resync;
 static enum drbd_role role;
-static long long resync_begins, demotion_hangs_until, gone_from = FOREVER;
+static long long resync_begins, demotion_hangs_until, link_down_until, gone_from = FOREVER;
 
 static void set_peer_disk(struct drbd *drbd)
 {
@@ -64,6 +64,8 @@ int stub_look(struct mirror *mirror, bool by_name, const struct deadline *deadli
 	if (fake_clock_elapsed >= gone_from)
 		return 0;
 	mirror->drbd.role = role;
+	mirror->drbd.peer[0].connection =
+		fake_clock_elapsed < link_down_until ? DRBD_CONNECTING : DRBD_CONNECTED;
 	set_peer_disk(&mirror->drbd);
 	return 1;
 }
@@ -92,18 +94,20 @@ static const struct row {
 		5000 },
 	{ "a drbdsetup down that hangs", 6000, 0, { 0, 0, FOREVER, 0, DRBD_SECONDARY }, -ETIMEDOUT,
 		5400 },
+	{ "... fails also with a primary peer", 6000, 0, { 0, 0, FOREVER, 0, DRBD_PRIMARY },
+		-ETIMEDOUT, 5400 },
 	{ "a needed replica stays up after half of the time", 6000, 0,
 		{ -EAGAIN, FOREVER, 0, 0, DRBD_PRIMARY }, -EINPROGRESS, 2000 },
 	{ "a needed replica stays up after 5 s at most", 100000, 0,
 		{ -EAGAIN, FOREVER, 0, 0, DRBD_PRIMARY }, -EINPROGRESS, 5000 },
 	{ "a needed replica stays up if less than one pause is left", 6000, 3500,
-		{ -EAGAIN, FOREVER, 0, 10, DRBD_PRIMARY }, -EINPROGRESS, 3992 },
+		{ -EAGAIN, FOREVER, 0, 10, DRBD_PRIMARY }, -EINPROGRESS, 3985 },
 	{ "a needed replica stays up if only the reserve is left", 100000, 85000,
-		{ -EAGAIN, FOREVER, 10, 10, DRBD_PRIMARY }, -EINPROGRESS, 85020 },
+		{ -EAGAIN, FOREVER, 10, 10, DRBD_PRIMARY }, -EINPROGRESS, 86020 },
 	{ "a needed replica stays up if the refusal comes late", 6000, 0,
-		{ -EAGAIN, FOREVER, 4500, 10, DRBD_PRIMARY }, -EINPROGRESS, 4510 },
+		{ -EAGAIN, FOREVER, 4500, 10, DRBD_PRIMARY }, -EINPROGRESS, 4735 },
 	{ "a needed replica stays up if its state is slow to read", 6000, 0,
-		{ -EAGAIN, FOREVER, 0, 2500, DRBD_PRIMARY }, -EINPROGRESS, 2500 },
+		{ -EAGAIN, FOREVER, 0, 2500, DRBD_PRIMARY }, -EINPROGRESS, 4500 },
 	{ "a state that cannot be read is no reason to stay up", 6000, 0,
 		{ -EAGAIN, FOREVER, 0, FOREVER, DRBD_PRIMARY }, -EAGAIN, 5400 },
 };
@@ -118,9 +122,9 @@ static const struct resync_row {
 	{ "a resync that has ended unseen by the time of the reserve", 4000,
 		{ 3000, DRBD_SECONDARY, 0 }, 0, 4350 },
 	{ "a needed replica stays up if it was last seen as primary", 4000,
-		{ FOREVER, DRBD_PRIMARY, 0 }, -EINPROGRESS, 4010 },
+		{ FOREVER, DRBD_PRIMARY, 0 }, -EINPROGRESS, 4357 },
 	{ "a needed replica stays up if it is closed only in the reserve", 4000,
-		{ FOREVER, DRBD_PRIMARY, 4100 }, -EINPROGRESS, 4120 },
+		{ FOREVER, DRBD_PRIMARY, 4100 }, -EINPROGRESS, 4440 },
 	{ "a needed replica that stays primary fails the stop", 4000,
 		{ FOREVER, DRBD_PRIMARY, FOREVER }, -EBUSY, 4780 },
 };
@@ -151,8 +155,14 @@ static void test_changes_meanwhile(void)
 	demotion_hangs_until = 15000;
 	same(take_down(100000, 0), -EINPROGRESS, "a slow demotion is repeated");
 
-	role = DRBD_PRIMARY;
+	role = DRBD_SECONDARY;
 	demotion_hangs_until = 0;
+	script.refusal = 0;
+	link_down_until = 3000;
+	same(take_down(100000, 0), -EINPROGRESS, "the link of a resync is down for a moment");
+
+	role = DRBD_PRIMARY;
+	link_down_until = 0;
 	resync.open = FOREVER;
 	gone_from = 500;
 	same(take_down(100000, 0), 0, "somebody else takes the resource down");
