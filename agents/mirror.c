@@ -646,8 +646,9 @@ static void watch_left(void *data)
 static struct deadline half_of_rest(void)
 {
 	struct deadline last = deadline_reserve(&call.deadline);
+	struct deadline half = deadline_part(&last, 2);
 
-	return deadline_part(&last, 2);
+	return half.work > call.deadline.work ? half : call.deadline;
 }
 
 /*

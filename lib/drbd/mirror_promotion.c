@@ -195,18 +195,23 @@ static int try_down(struct mirror *mirror, bool follows, const struct deadline *
 	return fail(mirror, -EAGAIN, "its only UpToDate replica is here, and a peer needs it");
 }
 
-/* True if it must stay up for the sake of a peer. */
-static bool stays_needed(const struct drbd *drbd, bool follows)
+/* True for the results of try_down() that a peer may be the cause of. */
+static bool is_for_peer(int r)
 {
-	return drbd->role != DRBD_PRIMARY &&
+	return r == -EAGAIN || r == -ENODATA;
+}
+
+/* True if it must stay up for the sake of a peer, after a try with this result. */
+static bool must_stay(int r, const struct drbd *drbd, bool follows)
+{
+	return is_for_peer(r) && drbd->role != DRBD_PRIMARY &&
 	       (drbd_peer_is_primary(drbd) || is_needed(drbd, follows));
 }
 
 /* A demotion has a limit of its own, and may be repeated. A "down" that hangs uses all time. */
 static bool may_pass(int r, const struct deadline *deadline)
 {
-	return r == -EBUSY || r == -EAGAIN || r == -ENODATA ||
-	       (r == -ETIMEDOUT && deadline_left(deadline) > 0);
+	return r == -EBUSY || is_for_peer(r) || (r == -ETIMEDOUT && deadline_left(deadline) > 0);
 }
 
 int mirror_take_down(struct mirror *mirror, bool follows, const struct deadline *deadline)
@@ -222,25 +227,29 @@ int mirror_take_down(struct mirror *mirror, bool follows, const struct deadline 
 
 	while (!is_last && may_pass(r, &last)) {
 		char why[sizeof(mirror->why)];
-		bool is_for_peer = r == -EAGAIN || r == -ENODATA;
 		int refusal = r, state = 1;
+		bool has_waited;
 
 		snprintf(why, sizeof(why), "%s", mirror->why);
-		deadline_pause(deadline_within_part(&last, 4), is_for_peer ? DOWN_PAUSE : PAUSE);
+		deadline_pause(deadline_within_part(&last, 4), is_for_peer(r) ? DOWN_PAUSE : PAUSE);
 		is_last = deadline_left(&retries) == 0;
+		has_waited = deadline_left(&needed) == 0;
 		/* At first the old state is kept: a link may be down just when it is read. */
-		if (!is_for_peer || deadline_left(&needed) == 0)
+		if (has_waited || !is_for_peer(r))
 			state = read_state(mirror, &last);
 		if (state == ROLE_NOT_UP)
 			return 0;
-		if (state > 0 && is_for_peer && deadline_left(&needed) == 0 &&
-			stays_needed(&mirror->drbd, follows))
+		if (state < 0) {
+			fail(mirror, refusal, why);
+			continue;
+		}
+		if (has_waited && must_stay(r, &mirror->drbd, follows))
 			return -EINPROGRESS;
-		if (state > 0)
-			r = try_down(mirror, follows, &last);
-		if (state < 0 || (r == -ETIMEDOUT && deadline_left(&last) == 0))
-			r = fail(mirror, refusal, why); /* it says more than these failures */
-		is_last |= deadline_left(&last) == 0;
+		r = try_down(mirror, follows, &last);
+		if (is_last && must_stay(r, &mirror->drbd, follows))
+			return -EINPROGRESS;
+		if (r == -ETIMEDOUT && deadline_left(&last) == 0)
+			return fail(mirror, refusal, why); /* it says more than the timeout */
 	}
 	return r;
 }

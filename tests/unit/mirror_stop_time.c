@@ -125,6 +125,8 @@ static const struct resync_row {
 		{ FOREVER, DRBD_PRIMARY, 0 }, -EINPROGRESS, 4357 },
 	{ "a needed replica stays up if it is closed only in the reserve", 4000,
 		{ FOREVER, DRBD_PRIMARY, 4100 }, -EINPROGRESS, 4440 },
+	{ "a needed replica stays up if it is closed just before the last try", 4000,
+		{ FOREVER, DRBD_PRIMARY, 4700 }, -EINPROGRESS, 4780 },
 	{ "a needed replica that stays primary fails the stop", 4000,
 		{ FOREVER, DRBD_PRIMARY, FOREVER }, -EBUSY, 4780 },
 };
