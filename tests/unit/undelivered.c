@@ -59,6 +59,7 @@ static bool lay_bridge(void)
 	return shell("mount -t sysfs sysfs /sys && "
 		     "ip link add br0 type bridge forward_delay 0 && "
 		     "echo 1 >/proc/sys/net/ipv6/conf/all/disable_ipv6 && "
+		     "echo 0 >/proc/sys/net/ipv4/igmp_link_local_mcast_reports && "
 		     "ip link set vnet0 address " TAP " master br0 up && "
 		     "ip link set eth0 master br0 && ip link set br0 up") &&
 	       wait_for("ip -d link show vnet0 | grep -q 'state forwarding'") &&
@@ -71,6 +72,7 @@ static void a_guest_that_leaves(int tap, int peer)
 	struct undelivered *all;
 	char text[16];
 
+	heard(tap, text); /* a running guest has read what came before */
 	say(tap, all_hosts, guest, 'a'); /* the bridge learns where it is */
 	all = undelivered_begin(taps);
 	ok(all && all->count == 1, "the tap is looked after, and not what is none");
