@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """room: jobs side by side. Most of them wait most of the time, so more than the machine has CPUs. Hosts
 with kernels of their own, or emulated ones, can use two CPUs, and lose sight of each other on a machine
-that is busy: a lab of such has one light job beside it."""
+that is busy: a lab of such has two light jobs beside it."""
 from __future__ import annotations
 
 import os
@@ -11,7 +11,7 @@ from typing import Callable, Iterator, NamedTuple, Protocol, TypeVar
 
 from results import Case
 
-LIGHT, HEAVY = 1, 4
+LIGHT, HEAVY = 1, 3
 SPACE = 5 * max(1, len(os.sched_getaffinity(0)) // 2)  # in the weights above
 ALONE = SPACE
 # The passes of a run. One begins when the one before has ended, so that no test with a deadline
