@@ -19,17 +19,17 @@ int main(int argc, char **argv);
 static const struct row {
 	const char *what;
 	long spent, look;
-	enum ocf code;
 	long ends;
+	enum ocf code;
 	bool xen;
 } rows[] = {
-	{ "a look in time", 0, 100, OCF_SUCCESS, 100, false },
-	{ "a look that the deadline cuts short is repeated", 84950, 100, OCF_SUCCESS, 85100,
+	{ "a look in time", 0, 100, 100, OCF_SUCCESS, false },
+	{ "a look that the deadline cuts short is repeated", 84950, 100, 85100, OCF_SUCCESS,
 		false },
-	{ "a look that hangs leaves half of the reserve", 0, FOREVER, OCF_ERR_GENERIC, 91750,
+	{ "a look that hangs leaves half of the reserve", 0, FOREVER, 91750, OCF_ERR_GENERIC,
 		false },
-	{ "a Xen guest that is absent when that time ends may be rebooting", 85000, 6750,
-		OCF_ERR_GENERIC, 91750, true },
+	{ "a Xen guest that is absent when that time ends may be rebooting", 85000, 6750, 91750,
+		OCF_ERR_GENERIC, true },
 };
 
 static const struct row *row;

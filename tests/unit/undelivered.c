@@ -72,7 +72,7 @@ static void a_guest_that_leaves(int tap, int peer)
 	struct undelivered *all;
 	char text[16];
 
-	heard(tap, text); /* a running guest has read what came before */
+	heard(tap, text);                /* a running guest has read what came before */
 	say(tap, all_hosts, guest, 'a'); /* the bridge learns where it is */
 	all = undelivered_begin(taps);
 	ok(all && all->count == 1, "the tap is looked after, and not what is none");
