@@ -22,6 +22,7 @@ from tally import Report, Tally, not_run, say
 
 SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP, signal.SIGQUIT, signal.SIGALRM)
 BY_SIGNAL = 130  # exit code
+MARGIN = 1.1  # or a job that the time limit has cut off would be started again with the same limit, for ever
 NO_TIME = "no time left"
 
 
@@ -69,9 +70,9 @@ class Session:
         if missing := [name for name in job.needs if name not in passed]:
             return f"without {missing[0]}"
         if self._limit and job.name not in builds:
-            expected = self._history.expected_seconds(job)
+            expected = self._history.expected_seconds(job) * MARGIN
             if expected > self._limit:
-                return "known to need more than the whole time limit, see make check-list"
+                return "too long for this time limit, see make check-list"
             if expected > self._limit - self._tally.seconds:
                 return NO_TIME
         return ""

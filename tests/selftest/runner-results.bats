@@ -254,7 +254,7 @@ has_ended() {
 	run -3 runner --all --only held,last --minutes 0.02
 	[ "${lines[-1]}" = "0 passed, 0 failed" ]
 	[ -z "$(ls "$TREE/build/evidence")" ]
-	sed -i -E 's/"seconds": [0-9.]+/"seconds": 7200/' "$TREE/build/history/held.json"
+	sed -i -E 's/"seconds": [0-9.]+/"seconds": 3590/' "$TREE/build/history/held.json"
 	ran
 	run -3 runner --all --only held,last --minutes 60
 	[ "$(ran) ${lines[-1]}" = "last 1 passed, 0 failed" ]
