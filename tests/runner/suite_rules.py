@@ -113,6 +113,8 @@ def run_findings(words: list[str], is_piped: bool, following_text: str) -> Itera
     name = next((word for word in words[1:] if not word.startswith("-")), "")
     if is_piped:
         yield "the result of `run` is lost in a pipeline (put the pipeline into a function or `sh -c`)"
+    elif name == "wait":
+        yield "`run wait` is in a subshell, which cannot wait for this shell's child (use `wait PID || status=$?`)"
     elif name in CHECKS and not expects_status(words) and not RESULTS.search(END_OF_RESULTS.split(following_text)[0]):
         yield "nothing reads the result of this `run` (use `run -0` or `run -1`)"
 

@@ -159,7 +159,8 @@ print(harm.FILL.format('/run'), harm.EMPTY.format('/run'), harm.KILL_AGENT, harm
 	bash -c 'exec -a /usr/lib/ocf/resource.d/relevo/domain sleep 100' &
 	run -0 timeout 10 sh 3
 	[ "$output" = "domain 100 killed" ]
-	run -137 wait $!
+	wait $! || status=$?
+	[ "$status" = 137 ]
 }
 
 @test "a slow disk is served in turns, and goes on when the fault has ended" {

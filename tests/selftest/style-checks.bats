@@ -289,6 +289,7 @@ marked_lines_are_reported() {
 		|   run ! lab run a grep a file # bad
 		|   run -1 grep a file
 		|   run true | cat # bad
+		|   run -137 wait $! # bad
 		|   run [ -e a ] # bad
 		|   run grep a file
 		|   [ "$status" = 1 ]
