@@ -19,9 +19,11 @@ setup_file() {
 }
 
 @test "it migrates live there and back, and its host's store follows" {
+	host=a
 	for node in b a; do
+		hold_variable 1 $VM
 		migrate_to $node
-		keeps_counting
+		hold_variable 0 $VM
 		[ "$boots" = 1 ]
 		on "$(peer_of $node)" '! pgrep -x relevo-firmware && ! grep -q ro:Primary /proc/drbd'
 	done

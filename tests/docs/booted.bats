@@ -184,12 +184,13 @@ disk_bytes() {
 @test "under AppArmor that VM keeps its UEFI variables and its TPM through two live migrations and a power cut" {
 	host=a
 	until_true 300 has_counted 1 2
+	hold_variable 1 win-01
 	for target in $B $A; do
 		on a "relevo move win-01 $target --yes $SLOW"
 		keeps_counting
 	done
 	settle
-	keeps_counting
+	hold_variable 0 win-01
 	[ "$boots" = 1 ]
 	run -1 denials a
 	host=b

@@ -23,6 +23,7 @@
 // clang-format on
 
 #define RECORD_SECTOR 12288 /* at 6 MiB, after the file system */
+#define HOLD_SECTOR   12296 /* while it begins with "1", the UEFI variable is not written */
 #define ROUND_100NS   20000000
 #define SECRET        0x5ec2e7edU
 
@@ -214,6 +215,15 @@ static void read_disks(EFI_BOOT_SERVICES *services)
 	}
 }
 
+static BOOLEAN is_variable_held(void)
+{
+	static char sector[512] __attribute__((aligned(4096)));
+
+	disks[0]->ReadBlocks(
+		disks[0], disks[0]->Media->MediaId, HOLD_SECTOR, sizeof(sector), sector);
+	return *sector == '1';
+}
+
 static char *print(char *at, const char *label, UINT32 value)
 {
 	UINT32 place = 1;
@@ -270,8 +280,9 @@ EFI_STATUS efi_main(EFI_HANDLE image, EFI_SYSTEM_TABLE *system)
 	found[4] = unseal(record, parent);
 	for (;;) {
 		record->counter++;
-		system->RuntimeServices->SetVariable(variable_name, &own_guid, attributes,
-			sizeof(record->counter), &record->counter);
+		if (!is_variable_held())
+			system->RuntimeServices->SetVariable(variable_name, &own_guid, attributes,
+				sizeof(record->counter), &record->counter);
 		write_tpm(record->counter);
 		write_disks(record, found);
 		services->SetTimer(timer, TimerRelative, ROUND_100NS);

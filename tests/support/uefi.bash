@@ -45,6 +45,13 @@ keeps_counting() {
 	[ "$boots" = "$before" ] || fail "it has booted again"
 }
 
+# qemu can lose a write to the UEFI variables during a live migration (docs/virtual-machines.md), so the VM
+# makes none between hold_variable 1 and hold_variable 0. It must run on $host.
+hold_variable() { # 1|0 DRBD-RESOURCE
+	on "$host" "printf $1 | dd of=\$(drbdadm sh-dev $2) bs=512 seek=12296 conv=sync,nocreat oflag=direct status=none"
+	keeps_counting
+}
+
 # Waits for a boot. The VM writes the variable and the TPM before the first disk, and that before the second.
 booted_with_state() { # BOOT [CHANGES THAT MAY BE LOST]
 	until_true 300 has_counted "$1" 0
