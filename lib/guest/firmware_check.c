@@ -44,6 +44,8 @@
 #define VARIABLE_AUTH_SIZE    60
 #define VARIABLE_SIZES_AT_END 24
 #define VARIABLE_NOT_ADDED    0x40
+#define VARIABLE_ADDED        0x3f
+#define VARIABLE_DELETE_BITS  0x03
 
 /* EFI_FAULT_TOLERANT_WORKING_BLOCK_HEADER, _WRITE_HEADER and _WRITE_RECORD */
 #define WORK_STATE        20
@@ -174,6 +176,19 @@ static size_t measure_variable(
 }
 
 /*
+ * Looks for a variable behind the end of the list, where the firmware cannot find it. The state is
+ * written last, so the first one may have nothing else of its header.
+ */
+static bool has_unreachable_variable(const uint8_t *flash, size_t list_end, size_t end)
+{
+	for (size_t at = list_end; at + VARIABLE_STATE < end; at += 4)
+		if ((flash[at + VARIABLE_STATE] | VARIABLE_DELETE_BITS) == VARIABLE_ADDED &&
+			(at == list_end || read_little(flash + at, 2) == VARIABLE_START))
+			return true;
+	return false;
+}
+
+/*
  * Only the last variable can be the one that is being written. The firmware skips an incomplete
  * variable that an earlier power failure has left, and appends behind it.
  */
@@ -190,6 +205,7 @@ static void check_variables(
 		ret->used = at;
 		at += measure_variable(flash + at, end - at, header_size, &is_complete);
 	}
+	ret->has_gap = has_unreachable_variable(flash, at, end);
 	ret->state = is_complete ? FIRMWARE_COMPLETE : FIRMWARE_UNFINISHED;
 	if (!is_complete)
 		return;
@@ -289,6 +305,8 @@ enum firmware_moment firmware_choose_moment(enum firmware_item item,
 		return FIRMWARE_SAVE_NOW;
 	if (stored->state != FIRMWARE_COMPLETE)
 		return file->state == FIRMWARE_COMPLETE ? FIRMWARE_SAVE_NOW : FIRMWARE_SAVE_AT_REST;
+	if (file->has_gap)
+		return FIRMWARE_SAVE_NEVER;
 	/* The same flash does not change to another format. */
 	if (file->state == FIRMWARE_UNKNOWN)
 		return file->size == stored->size ? FIRMWARE_SAVE_NEVER : FIRMWARE_SAVE_LONG_REST;

@@ -23,6 +23,12 @@ struct firmware_check {
 	size_t size;     /* of the file */
 	size_t used;     /* offset at which the variables end, without an unfinished one */
 	size_t rewrites; /* completed entries in the queue of fault-tolerant writes */
+	/*
+	 * qemu does not mark written flash as dirty (pflash_cfi01.c), so a live migration can lose
+	 * a write. The firmware goes on behind the gap, and deletes the old value of each variable
+	 * that it changes. At its next boot it discards all that is behind the gap.
+	 */
+	bool has_gap;
 };
 
 struct firmware_check firmware_check(enum firmware_item item, const char *data, size_t size);

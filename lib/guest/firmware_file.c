@@ -74,13 +74,25 @@ int firmware_file_await(struct firmware_file *file, enum firmware_item item, con
 		if (update_time(path, &modified))
 			written = deadline_now();
 		if (deadline_left(deadline) == 0 || deadline_now() - written >= FIRMWARE_STALLED_MS)
-			return is_torn ? -EUCLEAN : -EAGAIN;
+			return is_torn ? firmware_file_damage(file) : -EAGAIN;
 		deadline_pause(deadline, RETRY_MS);
 	}
 }
 
+int firmware_file_damage(const struct firmware_file *file)
+{
+	return file->check.has_gap ? -EILSEQ : -EUCLEAN;
+}
+
+bool firmware_is_damage(int error)
+{
+	return error == -EILSEQ || error == -EUCLEAN;
+}
+
 const char *firmware_file_error(int error)
 {
+	if (error == -EILSEQ)
+		return "a live migration has lost a write to the file (stop and start the VM; do not reboot it from inside)";
 	if (error == -EUCLEAN)
 		return "the file is damaged, or in the middle of a write";
 	return error == -EAGAIN ? "the file keeps changing" : strerror(-error);

@@ -35,11 +35,16 @@ int firmware_file_read(struct firmware_file *file, enum firmware_item item, cons
 bool firmware_file_is_unchanged(const struct firmware_file *file, const char *path);
 
 /*
- * Reads the file as soon as it is not in the middle of a write. Returns 0 or -errno: -EUCLEAN if
- * the file stays torn, and -EAGAIN if it keeps changing until the deadline.
+ * Reads the file as soon as it is not in the middle of a write. Returns 0 or -errno: that of
+ * firmware_file_damage() if the file stays torn, and -EAGAIN if it keeps changing until the
+ * deadline.
  */
 int firmware_file_await(struct firmware_file *file, enum firmware_item item, const char *path,
 	const struct deadline *deadline);
+
+/* The error for a file that must not be saved: -EILSEQ if it has a gap, and otherwise -EUCLEAN. */
+int firmware_file_damage(const struct firmware_file *file);
+bool firmware_is_damage(int error);
 
 /* Explains an error of these functions. */
 const char *firmware_file_error(int error);

@@ -81,7 +81,7 @@ static int write_file(const char *folder, const char *name, const char *text, si
 }
 
 /* Copies a file that the guest may change, but never in the middle of a change. 0 or -errno. */
-static int copy_file(const char *from, const char *folder, const char *name)
+static int copy_file(const char *from, const char *folder, const char *name, struct list *list)
 {
 	enum firmware_item item =
 		strcmp(name, FIRMWARE_VARIABLES_NAME) == 0 ? FIRMWARE_VARIABLES : FIRMWARE_TPM;
@@ -89,6 +89,9 @@ static int copy_file(const char *from, const char *folder, const char *name)
 	auto_firmware_file struct firmware_file file = { 0 };
 	int r = firmware_file_await(&file, item, from, &deadline);
 
+	if (r == 0 && file.check.has_gap)
+		add(list, "rest=the UEFI variables that changed since a live migration damaged %s",
+			from);
 	return r < 0 ? r : write_file(folder, name, file.data, file.size);
 }
 
@@ -102,7 +105,7 @@ static void add_rest(const struct domain_rest *rest, void *data)
 static int copy_state(
 	const char *from, const char *folder, const char *name, const char *what, struct list *list)
 {
-	int r = copy_file(from, folder, name);
+	int r = copy_file(from, folder, name, list);
 
 	if (r == -EINVAL) /* a block device: none is written at a restore */
 		add(list, "rest=%s %s", what, from);

@@ -3,6 +3,7 @@
 
     flash.py FILE add TEXT...     appends a variable for each text
     flash.py FILE tear TEXT       the same, but stops before the variable is valid
+    flash.py FILE gap TEXT        appends a variable behind one that a live migration has lost
     flash.py FILE compact BYTES   begins a compaction, and stops after writing back BYTES
     flash.py FILE resume          completes that compaction
     flash.py FILE steady          appends a variable every 5 ms, until it is killed
@@ -59,6 +60,8 @@ def main(path, action, *arguments):
     if action in ("add", "tear"):
         for text in arguments:
             append(flash, text.encode(), ADDED if action == "add" else HEADER_ONLY)
+    elif action == "gap":
+        append(flash, arguments[0].encode(), at=find_end(flash) + HEADER.size + 16)
     elif action == "compact":
         compact(flash, int(arguments[0]))
     elif action == "resume":

@@ -193,6 +193,37 @@ static void compares_with_the_store(void)
 	same(moment(&stored), FIRMWARE_SAVE_LONG_REST, "another format of another size does");
 }
 
+/* A live migration loses the first bytes of a variable, but not its state, which is written last.
+ */
+static void refuses_a_gap(void)
+{
+	struct firmware_check stored;
+	size_t at, next;
+	int saved = 0;
+
+	load_template();
+	at = add_variable(FIRST_VARIABLE);
+	stored = check();
+	next = add_variable(at);
+	ok(!check().has_gap, "variables in a row have no gap");
+	for (size_t lost = 1; lost <= VARIABLE_SIZE; lost++) {
+		memset(flash + at, 0xff, lost);
+		flash[at + 2] = '\x3f';
+		saved += moment(&stored) != FIRMWARE_SAVE_NEVER;
+	}
+	same(saved, 0, "a variable without its beginning is never saved");
+	flash[at + 2] = '\xff';
+	ok(!check().has_gap, "a variable that is lost whole leaves no trace");
+	add_variable(next);
+	same(moment(&stored), FIRMWARE_SAVE_NEVER, "until the next one, which is not saved");
+	flash[next + 2] = '\x3c';
+	same(moment(&stored), FIRMWARE_SAVE_NEVER, "even if that is deleted again");
+	same(moment(&(struct firmware_check){ 0 }), FIRMWARE_SAVE_NOW,
+		"an empty store gets the variables before the gap");
+	compact(0, at);
+	same(moment(&stored), FIRMWARE_SAVE_NOW, "a compaction closes the gap");
+}
+
 static void checks_tpm(void)
 {
 	static const char state[] = "\2\1\0\x0a\0\0\0\0\0\x0e"
@@ -216,6 +247,7 @@ int main(void)
 	finds_broken_headers();
 	accepts_leftovers();
 	compares_with_the_store();
+	refuses_a_gap();
 	checks_tpm();
 	return done();
 }

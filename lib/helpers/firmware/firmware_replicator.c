@@ -159,7 +159,7 @@ static void read_events(struct replicator *replicator)
 	}
 }
 
-/* Returns 0 if the file may be saved now, -EAGAIN if it has to rest first, or -EUCLEAN. */
+/* Returns 0 if the file may be saved now, -EAGAIN if it has to rest first, or its damage. */
 static int check_moment(
 	struct replicator *replicator, enum firmware_item item, const struct firmware_file *content)
 {
@@ -168,7 +168,7 @@ static int check_moment(
 	long long rest;
 
 	if (moment == FIRMWARE_SAVE_NEVER)
-		return -EUCLEAN;
+		return firmware_file_damage(content);
 	if (moment == FIRMWARE_SAVE_NOW) {
 		const char *path = replicator->settings->file[item].path;
 
@@ -219,7 +219,7 @@ static bool has_problem(const struct watched_file *file)
 {
 	long long now = deadline_now();
 
-	if (file->error != -EAGAIN && file->error != -EUCLEAN)
+	if (file->error != -EAGAIN && !firmware_is_damage(file->error))
 		return file->error < 0;
 	return now - file->written >= FIRMWARE_STALLED_MS ||
 	       now - file->pending_since >= OVERDUE_MS;

@@ -114,7 +114,7 @@ static int save_if_writer(struct state *record, const char *store_path, enum fir
 		 !has_digest(record, item, "saving", copy->data, copy->size))
 		r = -EREMCHG;
 	else if (writer_choose_moment(&store, item, file) == FIRMWARE_SAVE_NEVER)
-		r = -EUCLEAN;
+		r = firmware_file_damage(file);
 	else
 		r = writer_save(record, &store, item, place, file);
 	firmware_store_close(&store);
@@ -172,7 +172,8 @@ int writer_finish(struct state *record, char ret_problem[REASON_MAX])
 			result = r;
 			writer_explain(r, place.path, store, ret_problem);
 		}
-		if (!is_running && (r == 0 || r == -EUCLEAN || r == -EREMCHG || r == -EFBIG))
+		if (!is_running &&
+			(r == 0 || firmware_is_damage(r) || r == -EREMCHG || r == -EFBIG))
 			set_field(record, item, "stored", NULL);
 		else
 			is_finished = false;
@@ -189,7 +190,7 @@ void writer_explain(int error, const char *path, const char *store, char ret[REA
 {
 	const char *why = firmware_store_error(error);
 
-	if (error == -EUCLEAN || error == -EAGAIN)
+	if (firmware_is_damage(error) || error == -EAGAIN)
 		why = firmware_file_error(error);
 	else if (error == -EREMCHG)
 		why = "another node has written to the store since";

@@ -102,6 +102,10 @@ flash_and_wait() { # ACTION ARGUMENT...
 	until_true 10 has_read $((before + 2 * $(stat -c %s $VARIABLES))) # twice, so it has judged them
 }
 
+is_degraded() {
+	[ "$("$DOMAIN" monitor >&2; echo $?)" = 190 ]
+}
+
 power_off() {
 	virsh -q -c qemu:///system destroy guest
 }
@@ -239,6 +243,26 @@ variables_with() { # TEXT...
 	done
 }
 
+@test "variables that a live migration has damaged are reported, and a restart returns to the intact ones" {
+	flash_guest
+	run -0 "$DOMAIN" start
+	flash add entry
+	until_true 5 is_stored
+	cp $VARIABLES "$BATS_TEST_TMPDIR/good"
+	kill_and_wait -STOP --pid "$(replicator)"
+	flash gap unreachable
+	kill -CONT "$(replicator)"
+	until_true 20 is_degraded
+	mkdir "$BATS_TEST_TMPDIR/backups"
+	run -0 relevo backup guest "$BATS_TEST_TMPDIR/backups"
+	[[ $output == *"$VARIABLES"* ]] || fail "no warning: $output"
+	run -0 "$DOMAIN" stop
+	run -0 "$DOMAIN" start
+	cmp $VARIABLES "$BATS_TEST_TMPDIR/good"
+	grep -qa unreachable $VARIABLES.replaced
+	run -0 "$DOMAIN" monitor
+}
+
 @test "a VM that never pauses its writes is saved, with few reads" {
 	flash_guest
 	run -0 "$DOMAIN" start
@@ -260,7 +284,6 @@ variables_with() { # TEXT...
 	flash add entry
 	flash compact 0
 	run -0 "$DOMAIN" reload-agent
-	is_degraded() { [ "$("$DOMAIN" monitor >&2; echo $?)" = 190 ]; }
 	until_true 15 is_degraded
 	run -1 $HELPER get "$store" nvram
 	flash resume
