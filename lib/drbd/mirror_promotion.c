@@ -228,14 +228,15 @@ int mirror_take_down(struct mirror *mirror, bool follows, const struct deadline 
 	while (!is_last && may_pass(r, &last)) {
 		char why[sizeof(mirror->why)];
 		int refusal = r, state = 1;
-		bool has_waited;
+		bool has_waited, is_read;
 
 		snprintf(why, sizeof(why), "%s", mirror->why);
 		deadline_pause(deadline_within_part(&last, 4), is_for_peer(r) ? DOWN_PAUSE : PAUSE);
 		is_last = deadline_left(&retries) == 0;
 		has_waited = deadline_left(&needed) == 0;
 		/* At first the old state is kept: a link may be down just when it is read. */
-		if (has_waited || !is_for_peer(r))
+		is_read = has_waited || !is_for_peer(r);
+		if (is_read)
 			state = read_state(mirror, &last);
 		if (state == ROLE_NOT_UP)
 			return 0;
@@ -246,7 +247,7 @@ int mirror_take_down(struct mirror *mirror, bool follows, const struct deadline 
 		if (has_waited && must_stay(r, &mirror->drbd, follows))
 			return -EINPROGRESS;
 		r = try_down(mirror, follows, &last);
-		if (is_last && must_stay(r, &mirror->drbd, follows))
+		if (is_read && deadline_left(&needed) == 0 && must_stay(r, &mirror->drbd, follows))
 			return -EINPROGRESS;
 		if (r == -ETIMEDOUT && deadline_left(&last) == 0)
 			return fail(mirror, refusal, why); /* it says more than the timeout */

@@ -98,6 +98,8 @@ static const struct row {
 		-ETIMEDOUT, 5400 },
 	{ "a needed replica stays up after half of the time", 6000, 0,
 		{ -EAGAIN, FOREVER, 0, 0, DRBD_PRIMARY }, -EINPROGRESS, 2000 },
+	{ "... also if DRBD refuses for lack of other UpToDate data", 6000, 0,
+		{ -ENODATA, FOREVER, 0, 0, DRBD_PRIMARY }, -EINPROGRESS, 2000 },
 	{ "a needed replica stays up after 5 s at most", 100000, 0,
 		{ -EAGAIN, FOREVER, 0, 0, DRBD_PRIMARY }, -EINPROGRESS, 5000 },
 	{ "a needed replica stays up if less than one pause is left", 6000, 3500,
@@ -124,7 +126,7 @@ static const struct resync_row {
 	{ "a needed replica stays up if it was last seen as primary", 4000,
 		{ FOREVER, DRBD_PRIMARY, 0 }, -EINPROGRESS, 4357 },
 	{ "a needed replica stays up if it is closed only in the reserve", 4000,
-		{ FOREVER, DRBD_PRIMARY, 4100 }, -EINPROGRESS, 4440 },
+		{ FOREVER, DRBD_PRIMARY, 4100 }, -EINPROGRESS, 4120 },
 	{ "a needed replica stays up if it is closed just before the last try", 4000,
 		{ FOREVER, DRBD_PRIMARY, 4700 }, -EINPROGRESS, 4780 },
 	{ "a needed replica that stays primary fails the stop", 4000,
@@ -170,6 +172,19 @@ static void test_changes_meanwhile(void)
 	same(take_down(100000, 0), 0, "somebody else takes the resource down");
 }
 
+static void test_demotion(void)
+{
+	script = (struct script){ .look = 810, .peer = DRBD_SECONDARY };
+	resync = (struct resync){ FOREVER, DRBD_PRIMARY, 4000 };
+	role = DRBD_PRIMARY;
+	same(take_down(6000, 3600), -EINPROGRESS, "no time to read the state after the demotion");
+
+	script = (struct script){ -EAGAIN, FOREVER, 0, 0, DRBD_PRIMARY };
+	resync.until = 0;
+	role = DRBD_PRIMARY;
+	same(take_down(6000, 0), -EAGAIN, "a primary is never left up for its peer");
+}
+
 int main(void)
 {
 	role = DRBD_SECONDARY;
@@ -187,6 +202,7 @@ int main(void)
 		same(take_down(6000, row->spent), row->result, row->what);
 		same(fake_clock_elapsed, row->ends, "... and when");
 	}
+	test_demotion();
 	test_changes_meanwhile();
 	return done();
 }
