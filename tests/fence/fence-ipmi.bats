@@ -26,6 +26,7 @@ setup() {
 }
 
 teardown() {
+	[ ! -s $BMC_FOLDER/pid ] || kill -CONT "$(cat $BMC_FOLDER/pid)" || true
 	! grep -q '^bmc_key' $BMC_FOLDER/lan.conf || stop_bmc
 	rm -f $BMC_FOLDER/{stubborn,slow,mute}
 	umount -l /usr/libexec/relevo/ipmi 2>/dev/null || true
@@ -518,7 +519,7 @@ fence_busy() { # CODE KIND TIMES NAME=VALUE...
 }
 
 @test "the password is in no argument vector, environment, trace or log" {
-	echo 1 >$BMC_FOLDER/slow
+	kill_and_wait -STOP --pid "$(cat $BMC_FOLDER/pid)"
 	"$FENCE" --ip=127.0.0.1 --ipport=9623 -l admin -p pass-w0rd -o status -v --disable-timeout=true \
 		>"$BATS_TEST_TMPDIR/out" 2>&1 3>&- &
 	local pid=$!
@@ -527,6 +528,7 @@ fence_busy() { # CODE KIND TIMES NAME=VALUE...
 		run -1 grep -aq pass-w0rd "$folder/cmdline"
 		run -1 grep -aq pass-w0rd "$folder/environ"
 	done
+	kill -CONT "$(cat $BMC_FOLDER/pid)"
 	wait $pid
 	grep -q "parameter password='(secret)'" "$BATS_TEST_TMPDIR/out"
 	run -1 grep -q pass-w0rd "$BATS_TEST_TMPDIR/out"

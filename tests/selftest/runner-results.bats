@@ -10,7 +10,8 @@ python() {
 
 setup() {
 	TREE=$BATS_TEST_TMPDIR/tree
-	HOLD="until test -e '$TREE/build/gate'; do sleep 0.1; done"
+	# In a shell of its own, because bats survives a SIGINT that arrives between two commands.
+	HOLD="sh -c \"touch '$TREE/build/holds'; until test -e '$TREE/build/gate'; do sleep 0.1; done\""
 	mkdir -p "$TREE"/{tests,build}
 	cp -r "$TESTS"/{run,runner} "$TREE/tests"
 	cp "$TESTS/../Makefile" "$TREE"
@@ -187,7 +188,7 @@ assert set(known) <= {job.name for job in plans.everything()}"
 # The second pass holds until the test opens the gate.
 write_held_suites() {
 	write_suite first "# compiles: nothing" <<<"one: true"
-	write_suite held <<<"one: touch '$TREE/build/holds'; $HOLD"
+	write_suite held <<<"one: $HOLD"
 	write_suite last "# alone: it is the last" <<<"one: true"
 }
 

@@ -174,7 +174,8 @@ with subprocess.Popen(['bash', '-c', harm.SLOW], stdin=subprocess.PIPE) as slow:
     while not {'S', 'T'} <= seen and time.monotonic() < end:
         seen.add(open('/proc/$disk/stat').read().split()[2])
     slow.stdin.close()
-time.sleep(0.1)
+while open('/proc/$disk/stat').read().split()[2] == 'R':
+    time.sleep(0.01)
 print('T' in seen, open('/proc/$disk/stat').read().split()[2])"
 	kill $disk
 	[ "$output" = "True S" ]

@@ -125,8 +125,9 @@ pose() {
 @test "a guest that powers itself off runs until its process has ended, then it does not" {
 	guest_with $WAIT$OFF
 	start_guest
+	pid=$(guest_pid)
 	release_guest
-	while pid=$(guest_pid); do
+	until has_exited "$pid"; do
 		run "$DOMAIN" monitor
 		# In the moment between these lines it may have ended; nobody need have buried it.
 		[ "$status" = 0 ] || ! grep -qs '^State:.[^ZX]' "/proc/$pid/status" || fail "$status: $output"

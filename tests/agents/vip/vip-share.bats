@@ -109,9 +109,10 @@ who_answers() { # [PORT]
 datagrams() {
 	local node got=$BATS_TEST_TMPDIR/got pids=
 	: >"$got"
+	rm -f "$got.sent"
 	for node in '' 'ip netns exec second'; do
 		$node python3 - "$got" 3>&- <<-'END' &
-			import socket, sys
+			import os, socket, sys
 			server = socket.socket(type=socket.SOCK_DGRAM)
 			server.bind(("", 8002))
 			server.settimeout(1)
@@ -119,20 +120,23 @@ datagrams() {
 			    with open(sys.argv[1], "a") as file:
 			        print(word, file=file)
 			tell("ready")
-			try:
-			    while True:
+			while True:
+			    is_sent = os.path.exists(sys.argv[1] + ".sent")
+			    try:
 			        tell(server.recvfrom(9)[1][0])
-			except OSError:
-			    pass
+			    except OSError:
+			        if is_sent:
+			            break
 		END
 		pids+=" $!"
 	done
-	until_true 10 eval "[ \$(grep -c ready '$got') = 2 ]" || return
+	until_true 10 eval "[ \$(grep -c ready '$got') = 2 ]" || { kill $pids; return 1; }
 	ip netns exec client python3 -c 'import socket
 for number in range(101, 113):
     client = socket.socket(type=socket.SOCK_DGRAM)
     client.bind((f"10.77.0.{number}", 0))
     client.sendto(b"", ("10.77.0.50", 8002))'
+	touch "$got.sent"
 	wait $pids
 	grep -v ready "$got" | sort | uniq -c | awk '{ print $1 }' | xargs
 }
