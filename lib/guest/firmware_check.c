@@ -315,6 +315,27 @@ enum firmware_moment firmware_choose_moment(enum firmware_item item,
 	return FIRMWARE_SAVE_NOW;
 }
 
+static bool only_clears_bits(const char *earlier, const char *later, size_t size)
+{
+	for (size_t i = 0; i < size; i++)
+		if (later[i] & ~earlier[i])
+			return false;
+	return true;
+}
+
+bool firmware_has_lost_write(
+	const char *earlier, size_t earlier_size, const char *later, size_t later_size)
+{
+	struct firmware_check before = firmware_check(FIRMWARE_VARIABLES, earlier, earlier_size);
+	struct firmware_check after = firmware_check(FIRMWARE_VARIABLES, later, later_size);
+
+	if (earlier_size != later_size || before.state != FIRMWARE_COMPLETE || before.has_gap)
+		return false;
+	return after.has_gap ||
+	       (after.state == FIRMWARE_COMPLETE && after.rewrites == before.rewrites &&
+		       !only_clears_bits(earlier, later, before.used));
+}
+
 bool firmware_is_continuation(
 	const char *earlier, size_t earlier_size, const char *later, size_t later_size)
 {
@@ -324,8 +345,5 @@ bool firmware_is_continuation(
 	/* The last variable may be followed by up to 3 bytes of padding. */
 	if (earlier_size != later_size || !before.used || after.used <= (before.used + 3) / 4 * 4)
 		return false;
-	for (size_t i = 0; i < before.used; i++)
-		if (later[i] & ~earlier[i])
-			return false;
-	return true;
+	return only_clears_bits(earlier, later, before.used);
 }

@@ -48,6 +48,13 @@ enum firmware_moment {
 enum firmware_moment firmware_choose_moment(enum firmware_item item,
 	const struct firmware_check *stored, const struct firmware_check *file);
 
+/*
+ * True if the UEFI variables `later` lack a write of the intact `earlier`: they have a gap, or a
+ * bit is set again although there was no compaction.
+ */
+bool firmware_has_lost_write(
+	const char *earlier, size_t earlier_size, const char *later, size_t later_size);
+
 /* True if `later` is provably the UEFI variables `earlier`, with more variables written since. */
 bool firmware_is_continuation(
 	const char *earlier, size_t earlier_size, const char *later, size_t later_size);

@@ -81,18 +81,18 @@ int firmware_file_await(struct firmware_file *file, enum firmware_item item, con
 
 int firmware_file_damage(const struct firmware_file *file)
 {
-	return file->check.has_gap ? -EILSEQ : -EUCLEAN;
+	return file->check.has_gap ? -ENOTRECOVERABLE : -EUCLEAN;
 }
 
 bool firmware_is_damage(int error)
 {
-	return error == -EILSEQ || error == -EUCLEAN;
+	return error == -ENOTRECOVERABLE || error == -EUCLEAN;
 }
 
 const char *firmware_file_error(int error)
 {
-	if (error == -EILSEQ)
-		return "a live migration has lost a write to the file (stop and start the VM; do not reboot it from inside)";
+	if (error == -ENOTRECOVERABLE)
+		return "a write was lost in a live migration of the VM (stop and start it, no reboot inside)";
 	if (error == -EUCLEAN)
 		return "the file is damaged, or in the middle of a write";
 	return error == -EAGAIN ? "the file keeps changing" : strerror(-error);

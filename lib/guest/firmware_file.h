@@ -42,7 +42,8 @@ bool firmware_file_is_unchanged(const struct firmware_file *file, const char *pa
 int firmware_file_await(struct firmware_file *file, enum firmware_item item, const char *path,
 	const struct deadline *deadline);
 
-/* The error for a file that must not be saved: -EILSEQ if it has a gap, and otherwise -EUCLEAN. */
+/* The error for a file that must not be saved: -ENOTRECOVERABLE if it has a gap, and otherwise
+ * -EUCLEAN. */
 int firmware_file_damage(const struct firmware_file *file);
 bool firmware_is_damage(int error);
 

@@ -212,6 +212,10 @@ static const char *put_file(struct firmware_store *store, const char *name)
 		fprintf(stderr,
 			"firmware: '%s' is saved, but is incomplete: a start prefers an intact copy\n",
 			name);
+	else if (r == 0 && check.has_gap)
+		fprintf(stderr,
+			"firmware: '%s' is saved, but a live migration has damaged it (prefer an earlier copy)\n",
+			name);
 	return r < 0 ? firmware_store_error(r) : NULL;
 }
 

@@ -216,12 +216,40 @@ static void refuses_a_gap(void)
 	ok(!check().has_gap, "a variable that is lost whole leaves no trace");
 	add_variable(next);
 	same(moment(&stored), FIRMWARE_SAVE_NEVER, "until the next one, which is not saved");
+	memmove(flash + next + 4, flash + next, VARIABLE_SIZE);
+	memset(flash + next, 0xff, 4);
+	next += 4;
+	ok(check().has_gap, "at any aligned offset");
+	flash[next] = 0;
+	ok(!check().has_gap, "other bytes in the free space are no variable");
+	flash[next] = '\xaa';
 	flash[next + 2] = '\x3c';
 	same(moment(&stored), FIRMWARE_SAVE_NEVER, "even if that is deleted again");
 	same(moment(&(struct firmware_check){ 0 }), FIRMWARE_SAVE_NOW,
 		"an empty store gets the variables before the gap");
 	compact(0, at);
 	same(moment(&stored), FIRMWARE_SAVE_NOW, "a compaction closes the gap");
+}
+
+static void finds_lost_writes(void)
+{
+	size_t at, next;
+
+	load_template();
+	at = add_variable(FIRST_VARIABLE);
+	memcpy(before, flash, size);
+	flash[FIRST_VARIABLE + 2] = '\x3c';
+	ok(!firmware_has_lost_write(before, size, flash, size), "a deletion is no loss");
+	ok(firmware_has_lost_write(flash, size, before, size), "a deletion that is undone is one");
+	flash[FIRST_VARIABLE + 2] = '\x3f';
+	next = add_variable(at);
+	ok(firmware_has_lost_write(flash, size, before, size), "so is a missing variable");
+	before[WORKING_BLOCK + QUEUE] = '\xf8';
+	ok(!firmware_has_lost_write(flash, size, before, size), "but not after a compaction");
+	add_variable(next + VARIABLE_SIZE);
+	ok(firmware_has_lost_write(before, size, flash, size), "a gap is a loss");
+	ok(!firmware_has_lost_write(flash, size, flash, size), "unless the store has it too");
+	ok(!firmware_has_lost_write(NULL, 0, flash, size), "or is empty");
 }
 
 static void checks_tpm(void)
@@ -248,6 +276,7 @@ int main(void)
 	accepts_leftovers();
 	compares_with_the_store();
 	refuses_a_gap();
+	finds_lost_writes();
 	checks_tpm();
 	return done();
 }

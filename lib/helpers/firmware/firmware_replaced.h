@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Content that a start would destroy is kept beside its file: the latest as FILE.replaced, earlier
- * ones as FILE.replaced.1 and so on. After most failovers that is an outdated file, which the store
- * once had. Such a copy never displaces one that the store never had.
+ * Content that a start or a lost write would destroy is kept beside its file: the latest as
+ * FILE.replaced, earlier ones as FILE.replaced.1 and so on. After most failovers that is an
+ * outdated file, which the store once had. Such a copy never displaces one that the store never
+ * had.
  */
 #ifndef RELEVO_FIRMWARE_REPLACED_H
 #define RELEVO_FIRMWARE_REPLACED_H

@@ -21,6 +21,7 @@
 #include "base/log.h"
 #include "base/process.h"
 #include "base/state.h"
+#include "firmware_replaced.h"
 #include "firmware_replicator.h"
 #include "firmware_writer.h"
 #include "guest/firmware_file.h"
@@ -52,6 +53,7 @@ struct replicator {
 	struct watched_file file[FIRMWARE_ITEMS];
 	char problem[REASON_MAX]; /* as the record has it */
 	long long recorded;       /* when the record was last renewed */
+	bool has_seen_loss;       /* of a write to the UEFI variables */
 };
 
 static int write_record(struct replicator *replicator)
@@ -165,20 +167,46 @@ static int check_moment(
 {
 	enum firmware_moment moment = writer_choose_moment(&replicator->store, item, content);
 	const struct watched_file *file = &replicator->file[item];
+	const char *path = replicator->settings->file[item].path;
 	long long rest;
 
+	/* A read that the VM's writes overtake also shows a gap. */
+	if (content->check.has_gap && !firmware_file_is_unchanged(content, path))
+		return -EAGAIN;
 	if (moment == FIRMWARE_SAVE_NEVER)
 		return firmware_file_damage(content);
-	if (moment == FIRMWARE_SAVE_NOW) {
-		const char *path = replicator->settings->file[item].path;
-
+	if (moment == FIRMWARE_SAVE_NOW)
 		return firmware_file_is_unchanged(content, path) ? 0 : -EAGAIN;
-	}
 	read_events(replicator); /* of writes during the read */
 	rest = file->read - file->written;
 	return rest >= (moment == FIRMWARE_SAVE_AT_REST ? FIRMWARE_REST_MS : LONG_REST_MS)
 		       ? 0
 		       : -EAGAIN;
+}
+
+/*
+ * The store follows the VM as soon as its variables are consistent again, as after a reboot from
+ * inside. So the copy from before a lost write is kept at the first sign of the loss.
+ */
+static void keep_copy_before_loss(
+	struct replicator *replicator, const struct firmware_file *content)
+{
+	const struct firmware_copy *copy = &replicator->store.copy[FIRMWARE_VARIABLES];
+	const char *path = replicator->settings->file[FIRMWARE_VARIABLES].path;
+	int r;
+
+	if (replicator->has_seen_loss ||
+		!firmware_has_lost_write(copy->data, copy->size, content->data, content->size) ||
+		!firmware_file_is_unchanged(content, path))
+		return;
+	replicator->has_seen_loss = true;
+	r = firmware_keep_replaced(FIRMWARE_VARIABLES, path, copy->data, copy->size);
+	log_line(LOG_WARNING,
+		"'%s' has lost a write, probably in a live migration; the store's copy %s%s", path,
+		r > 0 ? "is kept beside it, as " : "cannot be kept beside it: ",
+		r > 0   ? FIRMWARE_REPLACED_SUFFIX
+		: r < 0 ? strerror(-r)
+			: "too many copies");
 }
 
 /* A missing file is no change: libvirt deletes the TPM of a VM that has migrated. */
@@ -196,8 +224,13 @@ static int save_item(struct replicator *replicator, enum firmware_item item)
 	r = firmware_file_read(&content, item, place->path);
 	if (r < 0)
 		return r == -ENOENT && store->copy[item].data ? 0 : r;
+	if (item == FIRMWARE_VARIABLES)
+		keep_copy_before_loss(replicator, &content);
 	r = check_moment(replicator, item, &content);
-	return r < 0 ? r : writer_save(&replicator->record, store, item, place, &content);
+	if (r == 0)
+		r = writer_save(&replicator->record, store, item, place, &content);
+	/* An empty store takes a file with a gap, which is still to be reported. */
+	return r == 0 && content.check.has_gap ? firmware_file_damage(&content) : r;
 }
 
 /* swtpm's file is complete at once, so it need not come to rest. */
@@ -219,7 +252,7 @@ static bool has_problem(const struct watched_file *file)
 {
 	long long now = deadline_now();
 
-	if (file->error != -EAGAIN && !firmware_is_damage(file->error))
+	if (file->error != -EAGAIN && file->error != -EUCLEAN)
 		return file->error < 0;
 	return now - file->written >= FIRMWARE_STALLED_MS ||
 	       now - file->pending_since >= OVERDUE_MS;

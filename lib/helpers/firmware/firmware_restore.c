@@ -124,5 +124,8 @@ int firmware_restore(const struct firmware_store *store, enum firmware_item item
 		snprintf(ret_message, REASON_MAX,
 			"its newest copy of the %s is incomplete, so the one before is used",
 			firmware_item_title(item));
+	else if (check.has_gap)
+		snprintf(ret_message, REASON_MAX,
+			"a live migration has damaged its copy of the UEFI variables (check the boot entries and keys)");
 	return use_copy(item, firmware, path, &local, usable, ret_message);
 }

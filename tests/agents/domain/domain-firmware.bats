@@ -185,6 +185,9 @@ variables_with() { # TEXT...
 	run -0 "$DOMAIN" reload-agent
 	run -190 --separate-stderr "$DOMAIN" monitor
 	reason_has "its firmware state is not replicated"
+	yes | head -c 4M >"$store"
+	blames_the_store() { "$DOMAIN" monitor 2>&1 | grep -q "other data"; }
+	until_true 5 blames_the_store
 	mv "$store.away" "$store"
 	until_true 5 "$DOMAIN" monitor
 	store_has mine
@@ -252,7 +255,14 @@ variables_with() { # TEXT...
 	kill_and_wait -STOP --pid "$(replicator)"
 	flash gap unreachable
 	kill -CONT "$(replicator)"
-	until_true 20 is_degraded
+	until_true 5 is_degraded
+	run -190 --separate-stderr env -u FULL_REASONS "$DOMAIN" monitor
+	reason_has reboot
+	truncate -s 4M "$store.empty"
+	OCF_RESKEY_firmware_store=$store.empty run -190 "$DOMAIN" monitor
+	store=$store.empty is_stored
+	run -190 "$DOMAIN" monitor
+	cmp $VARIABLES.replaced "$BATS_TEST_TMPDIR/good"
 	mkdir "$BATS_TEST_TMPDIR/backups"
 	run -0 relevo backup guest "$BATS_TEST_TMPDIR/backups"
 	[[ $output == *"$VARIABLES"* ]] || fail "no warning: $output"
@@ -261,6 +271,8 @@ variables_with() { # TEXT...
 	cmp $VARIABLES "$BATS_TEST_TMPDIR/good"
 	grep -qa unreachable $VARIABLES.replaced
 	run -0 "$DOMAIN" monitor
+	run -0 $HELPER put "$store.empty" nvram <$VARIABLES.replaced
+	[[ $output == *nvram* ]] || fail "no warning: $output"
 }
 
 @test "a VM that never pauses its writes is saved, with few reads" {
