@@ -270,6 +270,7 @@ has_ended() {
 	runner --all --only held --minutes 60 >"$BATS_TEST_TMPDIR/said" &
 	pid=$!
 	until_true 15 grep -qs '^not ok' "$TREE/build/check/held"
+	until_true 15 test -e "$TREE/build/holds"
 	kill -ALRM "$pid"
 	wait "$pid" || code=$?
 	[ "$code $(tail -n 1 "$BATS_TEST_TMPDIR/said")" = "1 0 passed, 1 failed" ]

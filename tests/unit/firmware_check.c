@@ -244,8 +244,10 @@ static void finds_lost_writes(void)
 	flash[FIRST_VARIABLE + 2] = '\x3f';
 	next = add_variable(at);
 	ok(firmware_has_lost_write(flash, size, before, size), "so is a missing variable");
+	before[WORKING_BLOCK + QUEUE] = '\xfc';
+	ok(!firmware_has_lost_write(flash, size, before, size), "but not during a compaction");
 	before[WORKING_BLOCK + QUEUE] = '\xf8';
-	ok(!firmware_has_lost_write(flash, size, before, size), "but not after a compaction");
+	ok(!firmware_has_lost_write(flash, size, before, size), "nor after it");
 	add_variable(next + VARIABLE_SIZE);
 	ok(firmware_has_lost_write(before, size, flash, size), "a gap is a loss");
 	ok(!firmware_has_lost_write(flash, size, flash, size), "unless the store has it too");

@@ -123,6 +123,8 @@ static const struct resync_row {
 } resync_rows[] = {
 	{ "a resync that has ended unseen by the time of the reserve", 4000,
 		{ 3000, DRBD_SECONDARY, 0 }, 0, 4350 },
+	{ "a resync that ends soon after the demotion is waited for", 0, { 1500, DRBD_PRIMARY, 50 },
+		0, 2120 },
 	{ "a needed replica stays up if it was last seen as primary", 4000,
 		{ FOREVER, DRBD_PRIMARY, 0 }, -EINPROGRESS, 4357 },
 	{ "a needed replica stays up if it is closed only in the reserve", 4000,

@@ -53,7 +53,7 @@ struct replicator {
 	struct watched_file file[FIRMWARE_ITEMS];
 	char problem[REASON_MAX]; /* as the record has it */
 	long long recorded;       /* when the record was last renewed */
-	bool has_seen_loss;       /* of a write to the UEFI variables */
+	int kept; /* the copy from before a lost write: 1, -errno, or 0 without a loss */
 };
 
 static int write_record(struct replicator *replicator)
@@ -171,7 +171,8 @@ static int check_moment(
 	long long rest;
 
 	/* A read that the VM's writes overtake also shows a gap. */
-	if (content->check.has_gap && !firmware_file_is_unchanged(content, path))
+	if (content->check.has_gap && file->error != -ENOTRECOVERABLE &&
+		!firmware_file_is_unchanged(content, path))
 		return -EAGAIN;
 	if (moment == FIRMWARE_SAVE_NEVER)
 		return firmware_file_damage(content);
@@ -195,18 +196,19 @@ static void keep_copy_before_loss(
 	const char *path = replicator->settings->file[FIRMWARE_VARIABLES].path;
 	int r;
 
-	if (replicator->has_seen_loss ||
+	if (replicator->kept > 0 ||
 		!firmware_has_lost_write(copy->data, copy->size, content->data, content->size) ||
 		!firmware_file_is_unchanged(content, path))
 		return;
-	replicator->has_seen_loss = true;
 	r = firmware_keep_replaced(FIRMWARE_VARIABLES, path, copy->data, copy->size);
-	log_line(LOG_WARNING,
-		"'%s' has lost a write, probably in a live migration; the store's copy %s%s", path,
-		r > 0 ? "is kept beside it, as " : "cannot be kept beside it: ",
-		r > 0   ? FIRMWARE_REPLACED_SUFFIX
-		: r < 0 ? strerror(-r)
-			: "too many copies");
+	if (r == 0) /* all places have more valuable copies */
+		r = -EEXIST;
+	if (r != replicator->kept)
+		log_line(LOG_WARNING,
+			"'%s' has lost a write, probably in a live migration (stop and start the VM); the store's copy %s%s",
+			path, r > 0 ? "is kept beside it, as " : "cannot be kept beside it: ",
+			r > 0 ? FIRMWARE_REPLACED_SUFFIX : strerror(-r));
+	replicator->kept = r;
 }
 
 /* A missing file is no change: libvirt deletes the TPM of a VM that has migrated. */

@@ -273,6 +273,12 @@ variables_with() { # TEXT...
 	run -0 "$DOMAIN" monitor
 	run -0 $HELPER put "$store.empty" nvram <$VARIABLES.replaced
 	[[ $output == *nvram* ]] || fail "no warning: $output"
+
+	# A variable that is lost whole leaves no gap yet.
+	: >/var/log/messages
+	dd if=$TEMPLATE of=$VARIABLES bs=1M conv=notrunc status=none
+	until_true 5 grep -qa "$VARIABLES.*\.replaced" /var/log/messages
+	until_true 5 cmp -s $VARIABLES.replaced "$BATS_TEST_TMPDIR/good"
 }
 
 @test "a VM that never pauses its writes is saved, with few reads" {
