@@ -205,6 +205,8 @@ static void check_variables(
 		ret->used = at;
 		at += measure_variable(flash + at, end - at, header_size, &is_complete);
 	}
+	if (at < end && is_filled(flash + at, end - at, ERASED))
+		end = at; /* as usual, which saves both searches */
 	ret->has_gap = has_unreachable_variable(flash, at, end);
 	ret->state = is_complete ? FIRMWARE_COMPLETE : FIRMWARE_UNFINISHED;
 	if (!is_complete)
