@@ -139,9 +139,9 @@ $(fakes): $(B)/fakes/%: tests/fakes/%.c $(B)/lib.a $(B)/flags
 # Wherever it is built, it is the same. GCC 7, as in SLES 15, knows no -ffile-prefix-map, nor C17.
 nowhere := '-fdebug-prefix-map=$(subst ','\'',$(CURDIR))=.'
 
-# A model checker: unoptimized and instrumented for the fuzzer, it would take a minute.
+# A model checker: unoptimized and instrumented, it would take a minute. The code that it tests keeps all sanitizers.
 ifneq ($(findstring fuzzer-no-link,$(CFLAGS)),)
-$(B)/obj/tests/unit/extra_vote.o: private override CFLAGS += -O2 -fno-sanitize=fuzzer-no-link
+$(B)/obj/tests/unit/extra_vote.o: private override CFLAGS += -O2 -fno-sanitize=fuzzer-no-link,address
 endif
 
 # What the compiler says stays beside the object: the tests want nothing of it.

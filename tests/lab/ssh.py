@@ -23,6 +23,7 @@ Subsystem sftp /usr/lib/openssh/sftp-server
 """
 CLIENT = f"""IdentityFile {KEY}
 GlobalKnownHostsFile {KEY}.known
+KexAlgorithms curve25519-sha256
 """
 
 

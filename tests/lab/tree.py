@@ -12,6 +12,7 @@ CHANGEABLE = ("/etc", "/var/lib", "/var/cache")
 PRIVATE = (
     ("/dev/shm", 0o1777, None),
     ("/etc/corosync", 0o755, None),
+    ("/etc/ssl/certs", 0o755, None),  # HAProxy parses every public CA at each start and each check
     ("/var/lib/corosync", 0o755, None),
     ("/var/lib/pacemaker", 0o750, "hacluster"),
     ("/etc/libvirt", 0o755, None),

@@ -14,11 +14,12 @@ from room import ALONE, COMPILE, COMPUTE, EXCLUSIVE, HEAVY, LIGHT, PARTIAL, SUIT
 from shared_lab import LAB, SharedLab
 from suites import ROOT, Suite
 
-# The suites that take more than about a minute. They start first, in this order.
+# The suites that take about a minute or more, or mostly wait. They start first, in this order.
 LONGEST = ("balancer", "relevo-hosts", "relevo-join", "domain", "add-input", "relevo-restore", "relevo", "fence-pill",
            "domain-service", "domain-states", "vip", "relevo-add", "migrate", "ringd", "guest-safety", "relevo-doctor",
            "fence-domain", "vip-wire", "fence-ipmi", "import-input", "relevo-backup", "domain-xen-smoke", "examples",
-           "fence-peer", "verify-repair", "domain-firmware", "waits", "runner-results", "mirror-tools")
+           "fence-peer", "verify-repair", "domain-firmware", "waits", "runner-results", "mirror-tools",
+           "relevo-guest", "recover-choice", "relevo-cluster", "quorumd", "relevo-doctor-cluster", "fence-peer-ring")
 PLATFORMS = ("debian-11", "debian-12", "debian-13", "debian-testing")
 PLATFORM_MINUTES = 180
 GCC, SANITIZED = "build", "build/sanitized"
