@@ -22,6 +22,7 @@
 #include "cli/words.h"
 #include "guest/backup_files.h"
 #include "guest/backup_manifest.h"
+#include "guest/firmware_file.h"
 #include "guest/image.h"
 #include "guest/storage_users.h"
 
@@ -38,6 +39,7 @@ struct retention {
 	const struct backup_series *series;
 	uid_t owner;
 	bool is_newest_empty;
+	bool newest_has_gap;
 	bool has_users;
 	struct storage_users users;
 };
@@ -428,6 +430,16 @@ static bool is_empty(const struct retention *retention, const char *name)
 	return true;
 }
 
+/* True if a live migration had damaged the UEFI variables that this backup has. */
+static bool has_gap(const struct retention *retention, const char *name)
+{
+	const char *path =
+		arena_printf("%s/%s/" FIRMWARE_VARIABLES_NAME, retention->series->target, name);
+	auto_firmware_file struct firmware_file file = { 0 };
+
+	return firmware_file_read(&file, FIRMWARE_VARIABLES, path) == 0 && file.check.has_gap;
+}
+
 /*
  * Turns a backup into a leftover, and removes that. An interruption then leaves no damaged backup.
  * Returns 0, also if there is a reason to keep the backup, or -errno.
@@ -445,6 +457,8 @@ static int remove_backup(struct retention *retention, const struct old_backup *b
 	/* A lost VM may have been set up again with its old definition, and not be restored yet. */
 	if (!why && retention->is_newest_empty && !is_empty(retention, backup->name))
 		why = "it has data, and the VM's disks are empty now";
+	if (!why && retention->newest_has_gap && !has_gap(retention, backup->name))
+		why = "the VM's UEFI variables are damaged now, and were not then";
 	if (why) {
 		report_kept(series, backup->name, why);
 		return 0;
@@ -489,6 +503,7 @@ enum exit_code backup_remove_expired(
 			count++;
 	}
 	retention.is_newest_empty = count >= keep && is_empty(&retention, newest);
+	retention.newest_has_gap = count >= keep && has_gap(&retention, newest);
 	mark_newest(&retention, backups, count, keep - 1);
 	for (int i = 0; i < count; i++) {
 		const struct old_backup *backup = &backups[i];
