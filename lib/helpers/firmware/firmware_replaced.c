@@ -88,9 +88,10 @@ static int shift_copies(const char *path, int last)
 	return 0;
 }
 
-int firmware_keep_replaced(enum firmware_item item, const char *path, const char *data, size_t size)
+static int keep_copy(
+	enum firmware_item item, const char *path, const char *data, size_t size, enum worth worth)
 {
-	enum worth worth = judge_content(item, path, data, size), least = WORTH_UNIQUE;
+	enum worth least = WORTH_UNIQUE;
 	char copy[PATH_MAX];
 	int place = 0, r;
 
@@ -110,7 +111,18 @@ int firmware_keep_replaced(enum firmware_item item, const char *path, const char
 		r = file_write(name_copy(path, 0, copy), data, size, 0600);
 	if (r < 0)
 		return r;
-	if (firmware_is_marked_saved(path, data, size))
+	if (worth == WORTH_LITTLE && firmware_is_marked_saved(path, data, size))
 		firmware_mark_saved(copy, data, size);
 	return 1;
+}
+
+int firmware_keep_replaced(enum firmware_item item, const char *path, const char *data, size_t size)
+{
+	return keep_copy(item, path, data, size, judge_content(item, path, data, size));
+}
+
+int firmware_keep_last_copy(
+	enum firmware_item item, const char *path, const char *data, size_t size)
+{
+	return keep_copy(item, path, data, size, WORTH_UNIQUE);
 }

@@ -29,4 +29,8 @@ bool firmware_is_marked_saved(const char *path, const char *data, size_t size);
 int firmware_keep_replaced(
 	enum firmware_item item, const char *path, const char *data, size_t size);
 
+/* The same for content that the store is about to lose. It displaces the oldest copy if it must. */
+int firmware_keep_last_copy(
+	enum firmware_item item, const char *path, const char *data, size_t size);
+
 #endif

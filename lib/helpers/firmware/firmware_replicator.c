@@ -200,12 +200,10 @@ static void keep_copy_before_loss(
 		!firmware_has_lost_write(copy->data, copy->size, content->data, content->size) ||
 		!firmware_file_is_unchanged(content, path))
 		return;
-	r = firmware_keep_replaced(FIRMWARE_VARIABLES, path, copy->data, copy->size);
-	if (r == 0) /* all places have more valuable copies */
-		r = -EEXIST;
+	r = firmware_keep_last_copy(FIRMWARE_VARIABLES, path, copy->data, copy->size);
 	if (r != replicator->kept)
 		log_line(LOG_WARNING,
-			"'%s' has lost a write, probably in a live migration (stop and start the VM); the store's copy %s%s",
+			"'%s' was replaced, or has lost a write in a live migration (stop and start the VM); the store's copy %s%s",
 			path, r > 0 ? "is kept beside it, as " : "cannot be kept beside it: ",
 			r > 0 ? FIRMWARE_REPLACED_SUFFIX : strerror(-r));
 	replicator->kept = r;
@@ -231,6 +229,9 @@ static int save_item(struct replicator *replicator, enum firmware_item item)
 	r = check_moment(replicator, item, &content);
 	if (r == 0)
 		r = writer_save(&replicator->record, store, item, place, &content);
+	if (r == 0 && item == FIRMWARE_VARIABLES)
+		replicator->kept =
+			0; /* the store has a new copy, which a later loss would destroy */
 	/* An empty store takes a file with a gap, which is still to be reported. */
 	return r == 0 && content.check.has_gap ? firmware_file_damage(&content) : r;
 }

@@ -72,6 +72,7 @@ static int use_copy(enum firmware_item item, const struct domain_firmware *firmw
 	const char *path, const struct firmware_file *local, const struct firmware_copy *copy,
 	char *ret_message)
 {
+	size_t used = strlen(ret_message); /* by a warning about the copy */
 	int r;
 
 	if (local->size && differs(local, copy)) {
@@ -83,10 +84,10 @@ static int use_copy(enum firmware_item item, const struct domain_firmware *firmw
 			return r;
 		}
 		if (r > 0 && !firmware_is_marked_saved(path, local->data, local->size))
-			snprintf(ret_message, REASON_MAX,
-				"it replaces this node's %s, which may have had later changes (the file is kept as '%.300s" FIRMWARE_REPLACED_SUFFIX
+			snprintf(ret_message + used, REASON_MAX - used,
+				"%sit replaces this node's %s, which may have had later changes (the file is kept as '%.300s" FIRMWARE_REPLACED_SUFFIX
 				"')",
-				firmware_item_title(item), path);
+				used ? "; " : "", firmware_item_title(item), path);
 	}
 	r = virt_write_firmware_file(firmware, path, copy->data, copy->size, FILE_TO_OWNER);
 	if (r < 0)

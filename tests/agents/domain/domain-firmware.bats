@@ -281,6 +281,52 @@ variables_with() { # TEXT...
 	until_true 5 cmp -s $VARIABLES.replaced "$BATS_TEST_TMPDIR/good"
 }
 
+@test "the store's copy is kept before each lost write, also if five copies exist" {
+	local number text
+	flash_guest
+	run -0 "$DOMAIN" start
+	for number in '' .1 .2 .3 .4; do
+		cp "$(variables_with "old$number")" "$VARIABLES.replaced$number"
+	done
+	for text in first second; do
+		flash add $text
+		until_true 5 is_stored
+		cp $VARIABLES "$BATS_TEST_TMPDIR/good"
+		dd if=$TEMPLATE of=$VARIABLES bs=1M conv=notrunc status=none
+		until_true 10 is_stored
+		cmp $VARIABLES.replaced "$BATS_TEST_TMPDIR/good"
+	done
+	grep -qa first $VARIABLES.replaced.1
+}
+
+@test "a start warns of a damaged copy in the store, and also of the file that it replaces" {
+	flash_guest
+	damaged=$(variables_with entry)
+	file=$damaged flash gap unreachable
+	$HELPER put "$store" nvram <"$damaged"
+	cp "$(variables_with local)" $VARIABLES
+	run -0 "$DOMAIN" start
+	until_true 5 grep -qa "migration.*$VARIABLES\.replaced" /var/log/messages
+}
+
+@test "--keep deletes no backup with intact variables for one with damaged variables" {
+	local backups=$BATS_TEST_TMPDIR/backups intact damaged
+	mkdir "$backups"
+	flash_guest
+	run -0 "$DOMAIN" start
+	flash add entry
+	intact=$(relevo backup guest "$backups" --keep=1)
+	flash gap unreachable
+	damaged=$(relevo backup guest "$backups" --keep=1)
+	run -0 relevo backup guest "$backups" --keep=1
+	[ -s "$intact/nvram" ]
+	[ ! -e "$damaged" ]
+	run -0 "$DOMAIN" stop
+	run -0 "$DOMAIN" start
+	run -0 relevo backup guest "$backups" --keep=1
+	[ ! -e "$intact" ]
+}
+
 @test "a VM that never pauses its writes is saved, with few reads" {
 	flash_guest
 	run -0 "$DOMAIN" start
