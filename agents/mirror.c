@@ -31,6 +31,9 @@
 #define LEFT_PAUSE 2000
 #define LEFT_ALONE 60000
 
+/* Between two attempts of a stop to read the state, in ms. */
+#define STOP_READ_PAUSE 500
+
 static struct call call;
 static struct mirror mirror;
 static struct mirror_record record;
@@ -671,9 +674,21 @@ static void leave_up(void)
 			mirror.resource);
 }
 
+/* As mirror_look(). One call of drbdsetup has a short limit, which a busy host can exceed. */
+static int read_state_for_stop(void)
+{
+	struct deadline last = deadline_reserve(&call.deadline);
+	int r = mirror_look(&mirror, true, &last);
+
+	while (r == -ETIMEDOUT && deadline_left(&call.deadline) > 0) {
+		deadline_pause(&call.deadline, STOP_READ_PAUSE);
+		r = mirror_look(&mirror, true, &last);
+	}
+	return r;
+}
+
 static enum ocf take_down(bool *ret_left)
 {
-	struct deadline last;
 	int r;
 
 	mirror_become_secondary(&mirror, &call.deadline); /* the next step tries again */
@@ -683,8 +698,10 @@ static enum ocf take_down(bool *ret_left)
 		return OCF_SUCCESS;
 	if (r < 0)
 		return fail_held(r, "stop");
-	last = deadline_reserve(&call.deadline);
-	if (mirror_look(&mirror, true, &last) != 0)
+	r = read_state_for_stop();
+	if (r < 0)
+		return fail_unknown_state();
+	if (r > 0)
 		return ocf_fail(OCF_ERR_GENERIC, 0, NULL,
 			"DRBD resource '%s' is still up after drbdsetup down", mirror.resource);
 	log_line(LOG_INFO, "stopped DRBD resource '%s'", mirror.resource);
@@ -703,8 +720,7 @@ static void outdate(struct deadline deadline)
 			mirror.resource);
 }
 
-/* A failed stop gets the node fenced, so the steps that it cannot do without may use the reserve.
- */
+/* A failed stop gets the node fenced, so its essential steps may use the reserve. */
 static enum ocf stop(void)
 {
 	struct deadline last = deadline_reserve(&call.deadline);
@@ -719,7 +735,7 @@ static enum ocf stop(void)
 		code = make_secondary(&last); /* it stays up and connected, as with drbddisk */
 		return code == OCF_NOT_RUNNING ? OCF_SUCCESS : code;
 	}
-	r = mirror_look(&mirror, true, &last);
+	r = read_state_for_stop();
 	if (r < 0)
 		return fail_unknown_state();
 	if (r == 1 && mirror_record_rival(&mirror, call.state, rival)) {

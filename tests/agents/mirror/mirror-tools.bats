@@ -167,8 +167,10 @@ delay_first_look() {
 	fake_secondary Connected:Secondary Inconsistent \
 		'exists connection name:r0 peer-node-id:2 conn-name:c connection:StandAlone role:Unknown' <<<'touch gone'
 	delay_first_look
+	CLONE+=" OCF_RESKEY_stop_outdates_secondary=true META_notify_promoted_uname=b"
 	run -0 stop_within 4000
 	[ "$(asked down)" = 0 ]
+	run -1 grep outdate "$BATS_TEST_TMPDIR/asked"
 	grep -q "adm.* adjust r0" "$BATS_TEST_TMPDIR/asked"
 	run act monitor # ends the wait
 	until_true 20 flock --nonblock /run/relevo/left-r0.lock true
@@ -181,6 +183,28 @@ delay_first_look() {
 	run -0 stop_within 4000
 	[ -e "$BATS_TEST_TMPDIR/gone" ]
 	grep -q "adm.* outdate r0" "$BATS_TEST_TMPDIR/asked"
+}
+
+@test "without a promoted peer, a stop does not outdate the data" {
+	fake_secondary Connected:Secondary UpToDate <<<'touch gone'
+	CLONE+=" OCF_RESKEY_stop_outdates_secondary=true"
+	stop_succeeds
+	[ -e "$BATS_TEST_TMPDIR/gone" ]
+	run -1 grep outdate "$BATS_TEST_TMPDIR/asked"
+}
+
+@test "a stop reads the state again if drbdsetup hangs once, before or after down" {
+	fake_secondary Connected:Primary UpToDate <<<'touch gone; rm hung'
+	sed -i '/>>asked$/i [ -e hung ] || { touch hung; echo hang >>asked; exec sleep 1000; }' "$BATS_TEST_TMPDIR/bin/drbdsetup"
+	run -0 stop_within 100000
+	[ "$(asked hang) $(asked down)" = "2 1" ]
+}
+
+@test "a stop that cannot read the state after down fails, and names drbdsetup's error" {
+	fake_secondary Connected:Primary UpToDate <<<'touch gone; exit'
+	sed -i '/>>asked$/i [ ! -e gone ] || { echo netlink-error >&2; exit 20; }' "$BATS_TEST_TMPDIR/bin/drbdsetup"
+	run -1 stop_within 20000
+	[[ $output == *netlink-error* ]] || fail "$output"
 }
 
 @test "a full /run keeps no promotion score back, and no old one in force" {
