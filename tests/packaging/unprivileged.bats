@@ -44,6 +44,17 @@ run_on_empty_build() { # WRAPPER...
 	[[ $output == *"NOT RUN"*nobody* ]]
 }
 
+@test "a host that runs relevo, or whose /tmp is noexec, runs no test, and the build goes on" {
+	run run_on_empty_build
+	[[ $status != 0 && $output != *"NOT RUN"* ]]
+	run -0 run_on_empty_build unshare -m sh -ec 'mount --rbind /tmp /tmp; mount -o remount,bind,noexec /tmp; exec "$@"' sh
+	[[ $output == *"NOT RUN"*confine* ]]
+	mkdir -m 700 /run/relevo
+	run run_on_empty_build
+	rmdir /run/relevo
+	[[ $status == 0 && $output == *"NOT RUN"*/run/relevo* ]]
+}
+
 @test "without seccomp the command is not run, and the exit code says why" {
 	cc -shared -fPIC -o "$BATS_TEST_TMPDIR/prctl.so" -x c - <<<'int prctl(void) { return -1; }'
 	run -77 env LD_PRELOAD="$BATS_TEST_TMPDIR/prctl.so" "$CONFINE" echo started
