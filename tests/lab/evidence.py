@@ -49,6 +49,12 @@ def begin_lab(state: Path, name: str, hosts: list[str]) -> str | None:
     return str(logs)
 
 
+def is_linked(state: Path) -> bool:
+    """Whether the state's `log` is a link that begin_lab() has made, and not one of the user's."""
+    links = [state / log for log in LAB_LOGS]
+    return all(link.is_symlink() and link.resolve().parent == (state / "log").resolve() for link in links)
+
+
 def begin_once() -> str | None:
     """Creates the /var/log of a host of `lab once`. None without LAB_EVIDENCE."""
     if not os.environ.get(VARIABLE):

@@ -311,7 +311,7 @@ class Lab:
             self._leash = None
 
     def _remove_images(self) -> None:
-        if (self.path / "log").is_symlink():
+        if evidence.is_linked(self.path):
             evidence.remove_images(self.path / "log")
 
     # Power and cables

@@ -88,6 +88,14 @@ sys.exit(not failed_run.soak("scenario", options, play))' "$STATE" "$1"
 	run -1 grep -r plain "$LAB_EVIDENCE"
 }
 
+@test "down deletes nothing behind a link that the lab has not made" {
+	mkdir "$STATE" "$BATS_TEST_TMPDIR/mine"
+	touch "$BATS_TEST_TMPDIR/mine/old.tar"
+	ln -s ../mine "$STATE/log"
+	lab down
+	[ -e "$BATS_TEST_TMPDIR/mine/old.tar" ]
+}
+
 @test "the logs of a running lab are copied by evidence.py, and before a reset" {
 	start_lab
 	log_on b present
@@ -123,6 +131,12 @@ sys.exit(not failed_run.soak("scenario", options, play))' "$STATE" "$1"
 	[ "$(cat "$STATE"-logs-1/lab-1/a/seed)" = "$seed" ]
 	[ ! -e "$STATE-logs-2" ]
 	[ -s "$STATE/log/a/seed" ]
+	touch "$LAB_EVIDENCE/callers"
+	PYTHONPATH=$TESTS/lab python3 -B -c '
+import failed_run, pathlib, sys
+state = pathlib.Path(sys.argv[1])
+failed_run.Run(state.parent, "logs", []).discard(state)' "$STATE"
+	[ -e "$LAB_EVIDENCE/callers" ]
 }
 
 # bats test_tags=night

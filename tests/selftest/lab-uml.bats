@@ -205,7 +205,7 @@ inhabitants() {
 }
 
 @test "the machine's files cannot be changed from a node, and its log outlives it" {
-	run ! lab run a sh -c 'echo x >>/etc/hostname.lab && test -e /proc/1/root/nothing'
+	lab run a sh -c 'echo x >>/etc/hostname.lab'
 	[ ! -e /etc/hostname.lab ]
 	lab run a sh -c 'echo kept >/var/log/kept'
 	[ "$(cat "$STATE/log/a/kept")" = kept ]
