@@ -217,8 +217,10 @@ class Parser:
             if opener in ("while", "until"):
                 command.conditions.append(self.statements("do"))
             else:
-                self.skip_words(";", "\n")
-                self.skip_words("do")
+                self.word()  # the variable, which may be called do
+                if not self.accept("do"):
+                    self.skip_words(";", "\n")
+                    self.skip_words("do")
             command.bodies.append(self.statements("done"))
         while self.redirection():
             pass

@@ -90,9 +90,21 @@ def assertion_findings(script: Script, is_quoted: bool) -> Iterator[Finding]:
                 yield from [(begin + offset, complaint) for offset, complaint in assertion_findings(parse(text), True)]
 
 
+def printed_findings(script: Script) -> Iterator[Finding]:
+    """In a test. A helper may print the result of a check for its caller."""
+    for top in script.statements:
+        command = top.pipelines[0].commands[0]
+        for statement in all_statements(command.bodies[0]) if command.words[:1] == ["@test"] else []:
+            first, *rest = statement.pipelines
+            if is_check(first) and [(other.operator, program(other)) for other in rest] == [("||", "echo")]:
+                yield statement.offset, "`CHECK || echo` cannot fail (use `|| fail`, or `if`)"
+
+
 def shell_findings(words: list[str]) -> Iterator[str]:
     """For a command with `sh -c SCRIPT` in it."""
-    for shell, options, word in zip(words, words[1:], words[2:]):
+    words = re.sub(r"\0-o\0pipefail(?=\0)", "", "\0".join(words)).split("\0")
+    for path, options, word in zip(words, words[1:], words[2:]):
+        shell = os.path.basename(path)
         if shell not in ("sh", "bash") or not re.fullmatch(r"-[a-z]*c[a-z]*", options):
             continue
         with contextlib.suppress(ParseError, ValueError):  # its quoting is beyond shlex
@@ -138,14 +150,14 @@ def kill_findings(text: str, script: Script) -> Iterator[Finding]:
             yield kill.start(), f"{kill[0]} does not wait (use kill_and_wait, or add `# no wait: REASON`)"
 
 
-def loaded_files(root: Path, name: str) -> Iterator[str]:
+def loaded_files(root: Path, name: str, loaders: tuple[str, ...] = ()) -> Iterator[str]:
     """Those that it loads, at any depth, and then the file itself."""
     for path in LOAD.findall((root / name).read_text(errors="replace")):
         beside = os.path.normpath(Path(name).parent / path.lstrip("/"))
         candidates = (beside, f"tests/support/{Path(path).name}")
         loaded = next((other for other in candidates if other != name and (root / other).is_file()), None)
-        if loaded:
-            yield from loaded_files(root, loaded)
+        if loaded and loaded not in loaders:
+            yield from loaded_files(root, loaded, (*loaders, name))
     yield name
 
 
@@ -160,7 +172,8 @@ def complaints(root: Path, files: Iterable[str]) -> Iterator[str]:
         except ParseError as error:
             found.add((name, error.offset, f"cannot be parsed: {error}"))
             continue
-        findings = [*assertion_findings(script, False), *command_findings(text, script), *kill_findings(text, script)]
+        findings = [*assertion_findings(script, False), *printed_findings(script), *command_findings(text, script),
+                    *kill_findings(text, script)]
         found.update((name, *finding) for finding in findings)
     reported = {(name, offset) for name, offset, _ in found}
     for names in suites.values():

@@ -274,6 +274,13 @@ marked_lines_are_reported() {
 	complaints_are support/inner.bash:1:
 }
 
+@test "two files may load each other" {
+	write_file one.bash 'load two.bash' '! true'
+	write_file two.bash 'load one.bash'
+	check 'suite_rules.complaints(root, files)'
+	[[ ${#lines[@]} == 1 && $output == one.bash:2:* ]]
+}
+
 @test "a check is reported if a list, a shell without -e or run hides its failure" {
 	marked_lines_are_reported <<-'END'
 		| @test "hidden" {
@@ -282,6 +289,8 @@ marked_lines_are_reported() {
 		|   [ -e a ] && echo yes || echo no
 		|   sh -c '[ -e a ]; [ -e b ]' # bad
 		|   sh -ec '[ -e a ]; [ -e b ]'
+		|   /bin/bash -o pipefail -c '[ -e a ]; true' # bad
+		|   for a do grep -q "$a" file || echo missing; done # bad
 		|   sh -c "[ \$(wc -l <a) = 2 ] || exit; [ -e b ]"
 		|   sh -ec "! grep -q \"a\" file; true" # bad
 		|   sh -ec '! grep -q '$a' file; true' # bad
