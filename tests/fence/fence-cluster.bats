@@ -96,6 +96,7 @@ stonith_action() { # ACTION
 # Whatever the test before left: all is healthy.
 setup() {
 	local node
+	require_lab
 	rm -f "$STATE"/slow-{a,b}
 	write_password pass-w0rd
 	for node in a b; do

@@ -104,9 +104,17 @@ class History:
         return last if is_valid else None
 
     def expected_seconds(self, job: Job) -> float:
-        """What the job is known to need at least; 0 if nothing is known."""
+        """What the job is known to need at least; 0 if nothing is known. On other code it may have hung."""
         runs = self.variants(job).get(job.variant, {}).values()
-        return max((run.seconds for run in runs if run.result != FAILED), default=0.0)
+        return max((run.seconds for run in runs
+                    if run.result == PASSED or run.result == INTERRUPTED and run.code == self.code), default=0.0)
+
+    def cancel_pass(self, job: Job) -> None:
+        """So that the job runs again, even if this run ends before its turn."""
+        variants = self.variants(job)
+        if (last := self.on_this_code(job)) and last.result == PASSED:
+            variants[job.variant]["last"] = last._replace(code="")
+            self._store(job, variants)
 
     def record(self, job: Job, result: str, seconds: float, cases: list[Case]) -> Path | None:
         """Returns a file that has changed since the start, if any: the run then counts for no code."""
@@ -121,17 +129,21 @@ class History:
         if result == FAILED:  # in whichever variant, the job is to run again
             for runs in variants.values():
                 runs["last"] = run
+        self._store(job, variants)
+        return changed
+
+    def _store(self, job: Job, variants: dict[str, dict[str, Run]]) -> None:
         stored = {variant: {which: run._asdict() for which, run in runs.items()} for variant, runs in variants.items()}
         path = self._path(job)
         path.parent.mkdir(parents=True, exist_ok=True)
         fresh = path.with_suffix(f".{os.getpid()}")
         fresh.write_text(json.dumps({"version": VERSION, "variants": stored}) + "\n")
         fresh.replace(path)
-        return changed
 
 
 def _decode(stored: dict[str, Any]) -> Run:
     run = Run(**stored)
+    time.localtime(run.ended)  # raises if the listing could not show it
     return run._replace(seconds=round(run.seconds * 10) / 10, ended=int(run.ended),
                         cases=[Case(*case) for case in run.cases])
 
@@ -156,7 +168,10 @@ def listing(history: History, jobs: list[Job]) -> str:
             columns = (form.format(_clock(passed.seconds)), form.format(when), passed.commit or "-")
         elif seconds := history.expected_seconds(job):
             columns = (f">{_clock(seconds)}", "never", "-")
-        rows.append((job.name, *columns, now.result if now else "to run"))
+        state = now.result if now else "to run"
+        if now and now.result == INTERRUPTED:
+            state += f" after {_clock(now.seconds)}"
+        rows.append((job.name, *columns, state))
         if not now or now.result != PASSED:
             left.append(passed.seconds if passed else -1)
     widths = [max(map(len, column)) for column in zip(*rows)]

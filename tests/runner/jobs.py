@@ -9,7 +9,7 @@ from pathlib import Path
 
 import command
 import style
-from results import BEHAVIOUR, FAILED, FUZZ, PLATFORM, SIMULATION, STATIC, UNIT, Case, cases_of, part_cases
+from results import BEHAVIOUR, FUZZ, NOT_RUN, PLATFORM, SIMULATION, STATIC, UNIT, Case, cases_of, part_cases
 from room import ALONE, COMPILE, COMPUTE, EXCLUSIVE, HEAVY, LIGHT, PARTIAL, SUITES, Job
 from shared_lab import LAB, SharedLab
 from suites import ROOT, Suite
@@ -139,7 +139,7 @@ def _bats(item: Suite, directory: str, options: list[str], evidence: Path, **var
     minutes = max(int(item.mark("minutes") or command.LONGEST_MINUTES), int(os.environ.get("SOAK_MINUTES", 0)))
     outcome = command.run(item.name, words, True, minutes, evidence, **variables)
     if "--filter" in options and outcome.output == "1..0\n":
-        return [Case(item.name, "", FAILED, output=f"no test's name contains the text of FILTER (see {item.path})")]
+        return [Case(item.name, "", NOT_RUN, output="no test's name contains the text of FILTER")]
     return cases_of(outcome)
 
 

@@ -51,9 +51,13 @@ def _sanitized_build(is_night: bool) -> Job:
     return jobs.build("sanitized-build", SANITIZED, *targets, optimized=is_night)
 
 
+def _gcc_build() -> Job:
+    return jobs.build("units-build", GCC, f"{GCC}/units", "fakes")
+
+
 def fast() -> list[Job]:
     """The units, the contract and the agents, as gcc built them."""
-    build = jobs.build("units-build", GCC, f"{GCC}/units", "fakes")
+    build = _gcc_build()
     return [build, jobs.explore(False), *_units(GCC, build), *_suites(_named(FAST), ("slow", "night"))]
 
 
@@ -61,7 +65,7 @@ def release() -> list[Job]:
     """Of the distribution that this runs in; the sanitizers and the rest are alike everywhere."""
     # `make deps` installs swtpm wherever it is a package; Debian 11 has none, and so no TPM for guests.
     without = () if shutil.which("swtpm") else ("tpm",)
-    build = jobs.build("units-build", GCC, f"{GCC}/units")
+    build = _gcc_build()
     return [build, jobs.compiler_warnings(), *_units(GCC, build), *_suites(_named(RELEASE), without)]
 
 
@@ -89,7 +93,8 @@ def only(names: list[str], is_night: bool, text: str = "") -> list[Job]:
     """names: of jobs, of units, and of kinds of lab, which stand for every suite that runs on them."""
     suites, others = all_suites(), _others(is_night)
     build = others[0]
-    known = {job.name: job for job in (*others, *_short_fuzzing(build), *map(jobs.platform, jobs.PLATFORMS))}
+    known = {job.name: job for job in (*others, _gcc_build(), *_short_fuzzing(build),
+                                       *map(jobs.platform, jobs.PLATFORMS))}
     for name in jobs.parts("unit"):
         known[f"unit-{name}"] = jobs.units(f"unit-{name}", [name], SANITIZED, build)
     items: dict[str, Suite] = {}

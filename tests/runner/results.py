@@ -10,7 +10,8 @@ PASSED, FAILED, NOT_RUN = "passed", "failed", "not run"
 BEHAVIOUR, UNIT, SIMULATION = "behaviour tests", "unit assertions", "simulation results"
 FUZZ, STATIC, PLATFORM = "fuzz targets", "style and build checks", "platforms"
 TEST_KINDS = (BEHAVIOUR, UNIT, SIMULATION, FUZZ, STATIC, PLATFORM)
-TAP_RESULT = re.compile(r"(not )?ok (\d+)(?: - | |$)(.*?)(?: in (\d+)ms)?(?: # (?i:skip)\b ?(.*))?$")
+TAP_RESULT = re.compile(r"(not )?ok (\d+)(?: - | |$)(.*?)(?: in (\d+)ms)?(?: # timeout after \d+s)?"
+                        r"(?: # (?i:skip)\b ?(.*))?$")
 TAIL = 2000  # characters that are shown of a job that ends without a reason
 
 
@@ -63,10 +64,10 @@ def tap_cases(group: str, output: str, code: int) -> list[Case]:
         shown[min(shown)] += other
         for index, lines in shown.items():
             cases[index] = cases[index]._replace(output=cases[index].output + "".join(lines))
-        cases += [Case(group, f"test {index + 1}", NOT_RUN) for index in range(len(cases), planned)]
     elif code or not cases or len(cases) != planned or not is_in_order:
+        # If tests are missing, this stands for the one that was running.
         cases.append(Case(group, "", FAILED, output="".join(other)))
-    return cases
+    return cases + [Case(group, f"test {index + 1}", NOT_RUN) for index in range(len(cases), planned)]
 
 
 def cases_of(outcome: Outcome) -> list[Case]:

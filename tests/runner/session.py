@@ -147,6 +147,7 @@ class Session:
         except Stop as stop:
             stopped_by = stop.args[0]
             self._abandon(jobs, stopped_by == signal.SIGALRM)
+        signal.setitimer(signal.ITIMER_REAL, 0)
         try:
             junit.write(xml, self._tally.reports, self._tally.seconds)
         except OSError as error:

@@ -48,9 +48,13 @@ for output, code in (('1..2\nok 1 a\nok 2 b\n', 0), ('1..2\nok 1 a\nok 2 b # ski
                      ('1..3\nok 1 a\nnot ok 2 b\n', 1), ('1..1\nok 1 a\n', 77), ('', 0), ('1..2\nok 1 a\n', 0),
                      ('1..1\nok 1 a in 3ms # skip\n', 0), ('1..1\nok 1 a # skip not run: x\n', 0),
                      ('1..2\nnot ok 1 a\nok 2 b in 1ms # skip not run: x\n', 1),
-                     ('1..2\nok 1 a\nok 1 a\n', 0), ('1..1\nok 1 a\nBail out!\n', 0)):
+                     ('1..2\nok 1 a\nok 1 a\n', 0), ('1..1\nok 1 a\nBail out!\n', 0), ('1..3\nok 1 a\n', 1)):
     print(''.join(case.state[0] for case in tap_cases('x', output, code)), end=' ')"
-	[ "$output" = "pp pf pfn pf f pf f f fn ppf pf " ]
+	[ "$output" = "pp pf pfn pf f pf f f fn ppf pf pfn " ]
+	run -0 python "
+from results import tap_cases
+print(tap_cases('x', '1..1\nnot ok 1 slow in 1026ms # timeout after 1s', 1)[0].name)"
+	[ "$output" = slow ]
 }
 
 @test "programs that ran in turn are told apart, and one that did not end or begin is a failure" {
@@ -171,6 +175,18 @@ assert set(known) <= {job.name for job in plans.everything()}"
 	done
 }
 
+@test "a filter that matches nothing cancels no pass, and an impossible date in the history does" {
+	write_suite good <<<"one: true"
+	run -0 runner --all --only good
+	run -3 runner --only good --filter typo
+	run -0 runner --all --only good
+	[ "$(ran)" = good ]
+	sed -i -E 's/"ended": [0-9]+/"ended": 1e18/' "$TREE/build/history/good.json"
+	run -0 runner --list --only good
+	run -0 runner --all --only good
+	[ "$(ran)" = good ]
+}
+
 @test "a part of a suite, a run with other settings, or one during which the code changed, does not count as a pass" {
 	write_suite two <<<$'one: true\ntwo: true'
 	run -0 runner --all --only two --filter one
@@ -208,10 +224,27 @@ open_gate() {
 	[ "$(junit 'count(//skipped)')" = 2 ]
 	run -0 runner --list --only first,held,last
 	grep -qE "^first +0:[0-9]{2} +$(date +%Y)-.* passed$" <<<"$output"
-	grep -qE '^held .* interrupted$' <<<"$output"
+	grep -qE '^held .* interrupted .*[0-9]:[0-9]{2}$' <<<"$output"
 	open_gate
 	run -0 runner --all --only first,held,last
 	[ "$(ran) ${lines[-1]}" = "held last 3 passed, 0 failed" ]
+}
+
+@test "an interrupted AGAIN=1 continues with the jobs that it has not repeated" {
+	local pid
+	write_held_suites
+	open_gate
+	run -0 runner --all --only first,held,last
+	rm "$TREE"/build/{gate,holds,ran}
+	runner --all --again --only first,held,last >/dev/null &
+	pid=$!
+	until_true 15 test -e "$TREE/build/holds"
+	kill -TERM "$pid"
+	wait "$pid" || true
+	[ "$(ran)" = "first held" ]
+	open_gate
+	run -0 runner --all --only first,held,last
+	[ "$(ran)" = "held last" ]
 }
 
 is_held() {
@@ -259,6 +292,9 @@ has_ended() {
 	ran
 	run -3 runner --all --only held,last --minutes 60
 	[ "$(ran) ${lines[-1]}" = "last 1 passed, 0 failed" ]
+	open_gate
+	echo '# repaired' >>"$TREE/tests/held.bats"
+	run -0 runner --all --only held --minutes 60
 	for minutes in 0 -1 nan inf 1h; do
 		run -2 runner --all --minutes="$minutes"
 	done
@@ -292,6 +328,8 @@ has_ended() {
 	run -1 runner --only a,b,c
 	[ "$(xargs <"$TREE/build/lab.log") ${lines[-1]}" = "up down up down 2 passed, 1 failed" ]
 	test -e "$TREE"/build/evidence/*-a-*/shared-lab/console
+	run -3 flock "$TREE/build/lab/shared.lock" env -i PATH=/usr/bin:/bin "$TREE/tests/run" --only a,b,c 3>&-
+	[ "$(xargs <"$TREE/build/lab.log")" = "up down up down" ]
 	touch "$TREE/build/broken"
 	run -1 runner --only a,b,c
 	[ "${lines[-1]}" = "0 passed, 1 failed" ]
