@@ -99,7 +99,9 @@ static int run_events(struct mirror *mirror, const struct deadline *deadline, st
 	const char *words[] = { "drbdsetup", "events2", "--now", "--statistics", mirror->resource,
 		NULL };
 	struct child child = { .take = lines_add, .data = lines };
-	int r = run_tool(mirror, &child, words, QUICK(deadline), NULL);
+	long limit = mirror->read_timeout > MIRROR_TOOL_TIMEOUT ? mirror->read_timeout
+								: MIRROR_TOOL_TIMEOUT;
+	int r = run_tool(mirror, &child, words, deadline_within(deadline, limit), NULL);
 
 	return r > 0 ? fail_tool(mirror, "drbdsetup events2", &child) : r;
 }

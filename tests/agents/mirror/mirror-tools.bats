@@ -193,11 +193,31 @@ delay_first_look() {
 	run -1 grep outdate "$BATS_TEST_TMPDIR/asked"
 }
 
-@test "a stop reads the state again if drbdsetup hangs once, before or after down" {
-	fake_secondary Connected:Primary UpToDate <<<'touch gone; rm hung'
-	sed -i '/>>asked$/i [ -e hung ] || { touch hung; echo hang >>asked; exec sleep 1000; }' "$BATS_TEST_TMPDIR/bin/drbdsetup"
+@test "a stop waits for a drbdsetup that needs more than its usual 10 s" {
+	fake_secondary Connected:Primary UpToDate <<<'touch gone'
+	sed -i '/>>asked$/i [ -e asked ] || sleep 11' "$BATS_TEST_TMPDIR/bin/drbdsetup"
 	run -0 stop_within 100000
-	[ "$(asked hang) $(asked down)" = "2 1" ]
+	[ "$(asked down)" = 1 ]
+}
+
+# Makes the first call of drbdsetup hang for which the shell's condition holds.
+hang_once() { # CONDITION
+	sed -i "/>>asked$/i if $1 && mkdir hung 2>/dev/null; then exec sleep 1000; fi" "$BATS_TEST_TMPDIR/bin/drbdsetup"
+}
+
+@test "a stop reads the state again if drbdsetup hangs once after down" {
+	fake_secondary Connected:Primary UpToDate <<<'touch gone; exit'
+	hang_once 'test -e gone'
+	run -0 stop_within 30000
+	[ -e "$BATS_TEST_TMPDIR/hung" ]
+}
+
+@test "Heartbeat's stop tries again if drbdsetup hangs once" {
+	fake_secondary Connected:Primary UpToDate <<<'touch gone'
+	hang_once true
+	run -0 with_drbd9 a env OCF_RESKEY_drbdconf=/dev/null $AGENTS/mirror r0 stop
+	[ -e "$BATS_TEST_TMPDIR/hung" ]
+	[ "$(asked down)" = 0 ]
 }
 
 @test "a stop that cannot read the state after down fails, and names drbdsetup's error" {
