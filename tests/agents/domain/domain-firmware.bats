@@ -323,7 +323,9 @@ variables_with() { # TEXT...
 	[ ! -e "$damaged" ]
 	run -0 "$DOMAIN" stop
 	run -0 "$DOMAIN" start
-	run -0 relevo backup guest "$backups" --keep=1
+	run -0 relevo backup guest "$backups" --keep=2
+	[ -s "$intact/nvram" ]
+	run -0 relevo backup guest "$backups" --keep=2
 	[ ! -e "$intact" ]
 }
 

@@ -39,7 +39,7 @@ struct retention {
 	const struct backup_series *series;
 	uid_t owner;
 	bool is_newest_empty;
-	bool newest_has_gap;
+	bool keeps_damaged_variables; /* in one of the backups that --keep counts */
 	bool has_users;
 	struct storage_users users;
 };
@@ -430,14 +430,28 @@ static bool is_empty(const struct retention *retention, const char *name)
 	return true;
 }
 
-/* True if a live migration had damaged the UEFI variables that this backup has. */
-static bool has_gap(const struct retention *retention, const char *name)
+/* 1 if a live migration had damaged this backup's UEFI variables; 0, also without any; or -errno.
+ */
+static int has_gap(const struct retention *retention, const char *name)
 {
 	const char *path =
 		arena_printf("%s/%s/" FIRMWARE_VARIABLES_NAME, retention->series->target, name);
 	auto_firmware_file struct firmware_file file = { 0 };
+	int r = firmware_file_read(&file, FIRMWARE_VARIABLES, path);
 
-	return firmware_file_read(&file, FIRMWARE_VARIABLES, path) == 0 && file.check.has_gap;
+	if (r < 0)
+		return r == -ENOENT ? 0 : r;
+	return file.check.has_gap;
+}
+
+/* A later backup without a gap proves nothing: a reboot closes the gap by dropping variables. */
+static bool keeps_damaged_variables(const struct retention *retention, const char *newest,
+	const struct old_backup backups[], int count)
+{
+	for (int i = 0; i < count; i++)
+		if (backups[i].is_kept && has_gap(retention, backups[i].name) > 0)
+			return true;
+	return has_gap(retention, newest) != 0;
 }
 
 /*
@@ -457,8 +471,8 @@ static int remove_backup(struct retention *retention, const struct old_backup *b
 	/* A lost VM may have been set up again with its old definition, and not be restored yet. */
 	if (!why && retention->is_newest_empty && !is_empty(retention, backup->name))
 		why = "it has data, and the VM's disks are empty now";
-	if (!why && retention->newest_has_gap && !has_gap(retention, backup->name))
-		why = "the VM's UEFI variables are damaged now, and were not then";
+	if (!why && retention->keeps_damaged_variables && has_gap(retention, backup->name) <= 0)
+		why = "the UEFI variables of a later backup are damaged";
 	if (why) {
 		report_kept(series, backup->name, why);
 		return 0;
@@ -503,8 +517,9 @@ enum exit_code backup_remove_expired(
 			count++;
 	}
 	retention.is_newest_empty = count >= keep && is_empty(&retention, newest);
-	retention.newest_has_gap = count >= keep && has_gap(&retention, newest);
 	mark_newest(&retention, backups, count, keep - 1);
+	retention.keeps_damaged_variables =
+		count >= keep && keeps_damaged_variables(&retention, newest, backups, count);
 	for (int i = 0; i < count; i++) {
 		const struct old_backup *backup = &backups[i];
 
