@@ -420,6 +420,16 @@ leave() { # WORDS
 	lab run a relevo leave "$@"
 }
 
+# As on a busy host, crm_node disconnects before the controller gets a CPU: they share one, and it has priority.
+leave_before_controller() { # WORDS
+	lab run a sh -ec 'cpu=$(taskset -cp $$ | grep -o "[0-9]*$")
+		taskset -cp $cpu $(pidof pacemaker-controld) >/dev/null
+		mkdir /run/hasty
+		printf "#!/bin/sh\nexec taskset -c $cpu chrt --fifo 1 /usr/sbin/crm_node \"\$@\"\n" >/run/hasty/crm_node
+		chmod 755 /run/hasty/crm_node
+		PATH=/run/hasty:$PATH exec relevo leave "$@"' sh "$@"
+}
+
 refuses() { # WORDS, WORDS OF THE CALL
 	run -2 leave "${@:2}"
 	[[ $output == *"$1"* ]] || fail "$output"
@@ -461,7 +471,7 @@ refuses() { # WORDS, WORDS OF THE CALL
 	until_true 30 is_off c
 	lab run a sed -i '/provider:/a device {\n model: net\n net {\n host: client\n algorithm: ffsplit\n }\n }' /etc/corosync/corosync.conf
 	refuses "it can gain quorum and fence a (wipe or unplug its disks, then --is-wiped)" c --yes
-	run -0 leave c --yes --is-wiped
+	run -0 leave_before_controller c --yes --is-wiped
 	[[ $output == *"a continues alone"*"It is off"* ]] || fail "$output"
 	run remembers a c
 	[ "$status" = 1 ] || fail "$output"

@@ -120,14 +120,26 @@ relevo_restore_quorum_policy() (
 )
 
 # NODE
-# crm_node of Pacemaker 2.0.5 to 2.1.6 may disconnect before the controller has read the request.
-# The controller reads it in time if crm_node has the lowest priority.
+relevo_is_forgotten() {
+	! crm_node --list | grep -qF " $1 "
+}
+
+# NODE
+# crm_node of Pacemaker 2.0.5 to 2.1.6 disconnects without waiting for the controller, which then drops
+# the request; on a busy host it nearly always does. So the second call is held just before it
+# disconnects: it logs a line there, to a pipe that stays full until the controller has acted.
 relevo_forget_node() (
-	for _ in $(seq 20); do
-		chrt --idle 0 crm_node --force --remove "$1" >/dev/null
-		crm_node --list | grep -qF " $1 " || exit 0
-	done
-	echo "pacemaker may list $1 again, until it is restarted: then run the same command again"
+	crm_node --force --remove "$1" >/dev/null
+	! relevo_is_forgotten "$1" || exit 0
+	{
+		dd if=/dev/zero of=/dev/stdout bs=4096 oflag=nonblock 2>/dev/null || true
+		PCMK_stderr=1 PCMK_trace_functions=pcmk_free_ipc_api crm_node --force --remove "$1" 2>&1
+	} | {
+		relevo_await 20 1 relevo_is_forgotten "$1" || true
+		cat >/dev/null
+	}
+	relevo_is_forgotten "$1" ||
+		echo "pacemaker may list $1 again, until it is restarted: then run the same command again"
 )
 
 # FILE: removes a password file that no fence device uses.
