@@ -28,7 +28,8 @@ setup_file() {
 		esac
 		[ "$*" != "start corosync-qdevice" ] || exec corosync-qdevice
 		[ $1 = disable ] || exit 0
-		kill_and_wait -TERM -x $unit || [ $? = 1 ]'
+		kill_and_wait -TERM -x $unit || [ $? = 1 ] || exit
+		while [ $unit = corosync ] && [ -e /run/lab/hold-stop ]; do sleep 0.1; done'
 	lay dpkg bin 'exit 0'
 	# What was upgraded stands in /var/log, which is the node's own and outlives its restart.
 	lay apt-get bin '
@@ -449,9 +450,11 @@ refuses() { # WORDS, WORDS OF THE CALL
 	lab run a crm configure primitive fence-b stonith:fence_lab params pcmk_host_list=b socket=/run/lab/power.sock
 	lab run a crm configure location fence-b-elsewhere fence-b -inf: b
 	run -0 lab run a relevo drain b --yes
+	touch "$STATE/hold-stop"
 	leave b --yes >"$BATS_TEST_TMPDIR/said" 2>&1 3>&- &
 	until_true 60 ended b
 	lab run a kill_and_wait -KILL -x relevo
+	rm "$STATE/hold-stop"
 	wait $! || true
 	# As if it had been cut off later: the ring's new file is there, and nobody has read it.
 	lab run a sed -i '/node {/{N;N;N;N;/name: b\n/d}' /etc/corosync/corosync.conf
