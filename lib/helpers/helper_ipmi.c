@@ -329,7 +329,7 @@ static int try_sessions(const char *const fields[])
 		left = deadline_left(&deadline);
 		if (r == 0)
 			return end_session(bmc, answer_success(fields, &session));
-		if (left >= FIRST_SESSION / 2 && is_busy(bmc)) {
+		if (left >= BUSY_PAUSE + FIRST_SESSION / 2 && is_busy(bmc)) {
 			ipmi_ctx_destroy(bmc); /* closes its session, too: a BMC allows only few */
 			deadline_poll(&pause, NULL, 0);
 			continue;
