@@ -31,8 +31,8 @@
 #define LEFT_PAUSE 2000
 #define LEFT_ALONE 60000
 
-/* Before a stop repeats a step that has timed out, in ms. */
-#define STOP_PAUSE 500
+/* Between two attempts of a stop to read the state, in ms. */
+#define STOP_READ_PAUSE 500
 
 static struct call call;
 static struct mirror mirror;
@@ -549,8 +549,10 @@ static enum ocf start(void)
 	return OCF_SUCCESS;
 }
 
-static enum ocf report_demotion(enum mirror_role_change r)
+static enum ocf make_secondary(const struct deadline *deadline)
 {
+	enum mirror_role_change r = mirror_become_secondary(&mirror, deadline);
+
 	if (r == ROLE_NOT_UP)
 		return OCF_NOT_RUNNING;
 	if (r < 0)
@@ -569,7 +571,7 @@ static enum ocf demote(void)
 		return refuse_role_change();
 	if (record.secondary && read_state(false) == 1 && is_left_primary())
 		return OCF_SUCCESS;
-	code = report_demotion(mirror_become_secondary(&mirror, &call.deadline));
+	code = make_secondary(&call.deadline);
 	if (code == OCF_SUCCESS)
 		note_secondary(true);
 	return code;
@@ -672,40 +674,17 @@ static void leave_up(void)
 			mirror.resource);
 }
 
-/*
- * True, after a pause, if a stop is to repeat the step with this result. A call of drbdsetup has a
- * limit of its own, and is refused at once while an earlier one hangs in the kernel.
- */
-static bool repeats_step(int r)
-{
-	if (r != -ETIMEDOUT || deadline_left(&call.deadline) == 0)
-		return false;
-	deadline_pause(&call.deadline, STOP_PAUSE);
-	return true;
-}
-
-/* As mirror_look(). */
+/* As mirror_look(), which also times out, and at once, while an earlier drbdsetup hangs. */
 static int read_state_for_stop(void)
 {
 	struct deadline last = deadline_reserve(&call.deadline);
-	int r;
+	int r = mirror_look(&mirror, true, &last);
 
-	do
+	while (r == -ETIMEDOUT && deadline_left(&call.deadline) > 0) {
+		deadline_pause(&call.deadline, STOP_READ_PAUSE);
 		r = mirror_look(&mirror, true, &last);
-	while (repeats_step(r));
+	}
 	return r;
-}
-
-/* Under Heartbeat the resource stays up and connected, as with drbddisk. */
-static enum ocf stop_as_secondary(void)
-{
-	struct deadline last = deadline_reserve(&call.deadline);
-	enum mirror_role_change r;
-
-	do
-		r = mirror_become_secondary(&mirror, &last);
-	while (repeats_step(r));
-	return r == ROLE_NOT_UP ? OCF_SUCCESS : report_demotion(r);
 }
 
 static enum ocf take_down(bool *ret_left)
@@ -744,6 +723,7 @@ static void outdate(struct deadline deadline)
 /* A failed stop gets the node fenced, so its essential steps may use the reserve. */
 static enum ocf stop(void)
 {
+	struct deadline last = deadline_reserve(&call.deadline);
 	char rival[256];
 	enum ocf code = OCF_SUCCESS;
 	bool left = false;
@@ -751,9 +731,11 @@ static enum ocf stop(void)
 
 	if (!find_resource())
 		return OCF_SUCCESS;
-	mirror.read_timeout = deadline_left(&call.deadline) / 3;
-	if (call.positional)
-		return stop_as_secondary();
+	mirror.tool_timeout = deadline_left(&call.deadline) / 3; /* for a busy host */
+	if (call.positional) {
+		code = make_secondary(&last); /* it stays up and connected, as with drbddisk */
+		return code == OCF_NOT_RUNNING ? OCF_SUCCESS : code;
+	}
 	r = read_state_for_stop();
 	if (r < 0)
 		return fail_unknown_state();

@@ -29,7 +29,13 @@
 #define EXIT_NO_UPTODATE 17
 
 /* For one call of a tool that only reads, or sets what DRBD need not ask its peer for. */
-#define QUICK(deadline) deadline_within(deadline, MIRROR_TOOL_TIMEOUT)
+#define QUICK(mirror, deadline) deadline_within(deadline, tool_timeout(mirror))
+
+static long tool_timeout(const struct mirror *mirror)
+{
+	return mirror->tool_timeout > MIRROR_TOOL_TIMEOUT ? mirror->tool_timeout
+							  : MIRROR_TOOL_TIMEOUT;
+}
 
 /* Sets `why` to "WHAT: REASON", or "WHAT" if the reason is empty, and returns `error`. */
 static int fail(struct mirror *mirror, int error, const char *what, const char *reason)
@@ -99,9 +105,7 @@ static int run_events(struct mirror *mirror, const struct deadline *deadline, st
 	const char *words[] = { "drbdsetup", "events2", "--now", "--statistics", mirror->resource,
 		NULL };
 	struct child child = { .take = lines_add, .data = lines };
-	long limit = mirror->read_timeout > MIRROR_TOOL_TIMEOUT ? mirror->read_timeout
-								: MIRROR_TOOL_TIMEOUT;
-	int r = run_tool(mirror, &child, words, deadline_within(deadline, limit), NULL);
+	int r = run_tool(mirror, &child, words, QUICK(mirror, deadline), NULL);
 
 	return r > 0 ? fail_tool(mirror, "drbdsetup events2", &child) : r;
 }
@@ -185,7 +189,7 @@ int mirror_read_policy(
 	auto_free char *text = NULL;
 	struct child child = { 0 };
 	struct drbd_policy policy;
-	int r = run_tool(mirror, &child, words, QUICK(deadline), &text);
+	int r = run_tool(mirror, &child, words, QUICK(mirror, deadline), &text);
 
 	if (r > 0)
 		return fail_tool(mirror, "drbdsetup show", &child);
@@ -288,7 +292,7 @@ static int name_disk_holder(struct mirror *mirror, int error, const struct deadl
 	if (error != -EIO ||
 		!(strstr(mirror->why, "Can not open backing device") ||
 			strstr(mirror->why, "Device or resource busy")) ||
-		run_drbdadm(&query, "sh-ll-dev", NULL, QUICK(deadline), &disks) < 0)
+		run_drbdadm(&query, "sh-ll-dev", NULL, QUICK(mirror, deadline), &disks) < 0)
 		return error;
 	for (const char *disk = strtok_r(disks, "\n", &rest); disk;
 		disk = strtok_r(NULL, "\n", &rest)) {
@@ -327,13 +331,13 @@ int mirror_attach(struct mirror *mirror, const struct deadline *deadline)
 
 int mirror_outdate(struct mirror *mirror, const struct deadline *deadline)
 {
-	return run_drbdadm(mirror, "outdate", NULL, QUICK(deadline), NULL);
+	return run_drbdadm(mirror, "outdate", NULL, QUICK(mirror, deadline), NULL);
 }
 
 int mirror_connect(
 	struct mirror *mirror, const struct drbd_peer *peer, const struct deadline *deadline)
 {
-	return run_drbdadm_for(mirror, peer, "connect", NULL, QUICK(deadline), NULL);
+	return run_drbdadm_for(mirror, peer, "connect", NULL, QUICK(mirror, deadline), NULL);
 }
 
 int mirror_dump(struct mirror *mirror, const struct deadline *deadline, char **ret_text)
@@ -341,7 +345,7 @@ int mirror_dump(struct mirror *mirror, const struct deadline *deadline, char **r
 	/* Else it leaves out what DRBD's configuration has in "common". */
 	static const char *const options[] = { "--verbose", NULL };
 	auto_free char *text = NULL;
-	int r = run_drbdadm(mirror, "dump", options, QUICK(deadline), &text);
+	int r = run_drbdadm(mirror, "dump", options, QUICK(mirror, deadline), &text);
 
 	if (r == 0) {
 		*ret_text = text;
@@ -363,7 +367,7 @@ int mirror_set_net(struct mirror *mirror, const struct drbd_peer *peer, char pro
 		NULL };
 
 	option[sizeof(option) - 2] = protocol;
-	return run_drbdadm_for(mirror, peer, "net-options", options, QUICK(deadline), NULL);
+	return run_drbdadm_for(mirror, peer, "net-options", options, QUICK(mirror, deadline), NULL);
 }
 
 int mirror_unfence(struct mirror *mirror, const char *arguments, const struct deadline *deadline)
@@ -420,7 +424,7 @@ int mirror_primary(struct mirror *mirror, const struct deadline *deadline)
 
 int mirror_secondary(struct mirror *mirror, const struct deadline *deadline)
 {
-	return change_role(mirror, "secondary", QUICK(deadline));
+	return change_role(mirror, "secondary", QUICK(mirror, deadline));
 }
 
 int mirror_down(struct mirror *mirror, const struct deadline *deadline)

@@ -24,8 +24,9 @@ struct mirror {
 	const char *config;              /* path of DRBD's configuration */
 	const char *guard;               /* as in child.h */
 	int minors[DRBD_VOLUMES], count; /* of its volumes, if an earlier call found them; else 0 */
-	int devices;       /* that a module 8.4 had then, of all mirrors; 0: not known */
-	long read_timeout; /* in ms, for reading the state; counts if above MIRROR_TOOL_TIMEOUT */
+	int devices; /* that a module 8.4 had then, of all mirrors; 0: not known */
+	/* In ms. It replaces MIRROR_TOOL_TIMEOUT if it is longer. */
+	long tool_timeout;
 
 	unsigned version; /* of DRBD's module; 0: it is not loaded */
 	struct drbd drbd; /* its state when it was last read */

@@ -200,24 +200,20 @@ delay_first_look() {
 	[ "$(asked down)" = 1 ]
 }
 
-# Makes the first call of drbdsetup hang for which the shell's condition holds.
-hang_once() { # CONDITION
-	sed -i "/>>asked$/i if $1 && mkdir hung 2>/dev/null; then exec sleep 1000; fi" "$BATS_TEST_TMPDIR/bin/drbdsetup"
-}
-
 @test "a stop reads the state again if drbdsetup hangs once after down" {
 	fake_secondary Connected:Primary UpToDate <<<'touch gone; exit'
-	hang_once 'test -e gone'
+	sed -i '/>>asked$/i if [ -e gone ] && mkdir hung 2>/dev/null; then exec sleep 1000; fi' "$BATS_TEST_TMPDIR/bin/drbdsetup"
 	run -0 stop_within 30000
 	[ -e "$BATS_TEST_TMPDIR/hung" ]
 }
 
-@test "Heartbeat's stop tries again if drbdsetup hangs once" {
-	fake_secondary Connected:Primary UpToDate <<<'touch gone'
-	hang_once true
+@test "Heartbeat's stop waits for a demotion that needs more than 10 s" {
+	fake_secondary Connected:Secondary UpToDate <<<'touch gone'
+	sed -i '/^exists resource/s/Secondary/$(cat role)/
+		/>>asked$/a [ $1 != secondary ] || { sleep 11; echo Secondary >role; exit; }' "$BATS_TEST_TMPDIR/bin/drbdsetup"
+	echo Primary >"$BATS_TEST_TMPDIR/role"
 	run -0 with_drbd9 a env OCF_RESKEY_drbdconf=/dev/null $AGENTS/mirror r0 stop
-	[ -e "$BATS_TEST_TMPDIR/hung" ]
-	[ "$(asked down)" = 0 ]
+	[ "$(asked secondary) $(asked down)" = "1 0" ]
 }
 
 @test "a stop that cannot read the state after down fails, and names drbdsetup's error" {
