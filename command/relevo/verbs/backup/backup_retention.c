@@ -449,7 +449,7 @@ static bool keeps_damaged_variables(const struct retention *retention, const cha
 	const struct old_backup backups[], int count)
 {
 	for (int i = 0; i < count; i++)
-		if (backups[i].is_kept && has_gap(retention, backups[i].name) > 0)
+		if (backups[i].is_kept && has_gap(retention, backups[i].name) != 0)
 			return true;
 	return has_gap(retention, newest) != 0;
 }
