@@ -342,7 +342,7 @@ static int try_sessions(const char *const fields[])
 			}
 			continue;
 		}
-		if (left < FIRST_SESSION / 2 || session.opened || !other)
+		if (left < FIRST_SESSION / 2 || session.opened || !other || is_busy(bmc))
 			return answer_error(refused ? refused : bmc, error);
 		if (ipmi_ctx_errnum(bmc) != IPMI_ERR_CIPHER_SUITE_ID_UNAVAILABLE)
 			refused = bmc;
