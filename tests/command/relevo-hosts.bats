@@ -475,7 +475,7 @@ refuses() { # WORDS, WORDS OF THE CALL
 	lab run a sed -i '/provider:/a device {\n model: net\n net {\n host: client\n algorithm: ffsplit\n }\n }' /etc/corosync/corosync.conf
 	refuses "it can gain quorum and fence a (wipe or unplug its disks, then --is-wiped)" c --yes
 	run -0 leave_before_controller c --yes --is-wiped
-	[[ $output == *"a continues alone"*"It is off"* ]] || fail "$output"
+	[[ $output == *"a continues alone"*"It is off"* && $output != *"may list"* ]] || fail "$output"
 	run remembers a c
 	[ "$status" = 1 ] || fail "$output"
 	run -0 lab run a corosync-quorumtool -s

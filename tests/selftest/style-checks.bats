@@ -123,11 +123,12 @@ complaints_are() { # LINE...
 	check 'shell_scripts.function_complaints(root)'
 	complaints_are
 
-	printf '%s\n' '# unlike relevo_gro' 'relevo_gro() (' '	relevo_inner' ')' 'relevo_inner() (' '	relevo_gro' ')' >>$script
+	printf '%s\n' '# unlike relevo_gro' 'relevo_gro() (' '	relevo_inner' ')' 'relevo_inner() {' '	relevo_gro' '}' >>$script
 	write_file $C/remote/scripts/more.sh 'relevo_fail() (' '	exit 2' ')'
 	write_file $C/verbs/add.c '/* "relevo_gro" */' 'shell_command("relevo_grwo %s", volume);'
 	check 'shell_scripts.function_complaints(root)'
 	complaints_are "$script: relevo_gro is not used" "$script: relevo_inner is not used" \
+		"$script: relevo_inner is never sent to a host (write \`relevo_inner() (\`)" \
 		"$C/verbs/add.c:2: no script defines relevo_grwo" \
 		"$C/remote/scripts/more.sh does not begin with #!/bin/sh, so shellcheck does not check it" \
 		"$C/remote/scripts/more.sh: relevo_fail is also defined in $script"

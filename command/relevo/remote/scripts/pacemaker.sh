@@ -120,9 +120,10 @@ relevo_restore_quorum_policy() (
 )
 
 # NODE
-relevo_is_forgotten() {
-	! crm_node --list | grep -qF " $1 "
-}
+relevo_is_forgotten() (
+	nodes=$(crm_node --list) || exit
+	case $nodes in *" $1 "*) exit 1 ;; esac
+)
 
 # NODE
 # crm_node of Pacemaker 2.0.5 to 2.1.6 disconnects without waiting for the controller, which then drops
