@@ -320,10 +320,14 @@ outlets() {
 
 is_fenced() { # NODE: by its outlet, and by no other one
 	: >"$STATE/switched"
+	# If the node is missed before this fencing has ended, Pacemaker fences it too, and must not switch it on.
+	lab run a crm_attribute --name stonith-action --update off
+	lab wait-idle
 	lab run a stonith_admin --fence "$1"
 	[ "$(cat "$STATE/switched")" = "off $1" ] || fail "$(cat "$STATE/switched")"
 	lab status | grep -q "^$1 off "
 	lab wait-fenced "$1"
+	lab run a crm_attribute --name stonith-action --delete
 }
 
 # bats test_tags=night
