@@ -229,9 +229,9 @@ static int save_item(struct replicator *replicator, enum firmware_item item)
 	r = check_moment(replicator, item, &content);
 	if (r == 0)
 		r = writer_save(&replicator->record, store, item, place, &content);
+	/* The store has a new copy, which a later loss would destroy. */
 	if (r == 0 && item == FIRMWARE_VARIABLES)
-		replicator->kept =
-			0; /* the store has a new copy, which a later loss would destroy */
+		replicator->kept = 0;
 	/* An empty store takes a file with a gap, which is still to be reported. */
 	return r == 0 && content.check.has_gap ? firmware_file_damage(&content) : r;
 }

@@ -430,8 +430,7 @@ static bool is_empty(const struct retention *retention, const char *name)
 	return true;
 }
 
-/* 1 if a live migration had damaged this backup's UEFI variables; 0, also without any; or -errno.
- */
+/* 1 if this backup's UEFI variables have a gap; 0 if not, or if it has none; or -errno. */
 static int has_gap(const struct retention *retention, const char *name)
 {
 	const char *path =
