@@ -13,6 +13,7 @@ from pathlib import Path
 
 import environment
 import evidence
+import faults
 import init
 import kernel
 import power
@@ -76,6 +77,7 @@ class Node:
         os.close(go_reader)
         for link, network in zip(self.plugged, self.building.networks()):
             wire.plug(self.name, link, pid, wire.mac(network, self.number), self.plugged[link])
+        self.building.faults.apply()
         os.write(go, b"go")
         os.close(go)
         return ready
@@ -108,6 +110,7 @@ class Building:
         self.nodes = {name: Node(self, name, number)
                       for number, name in enumerate(config["nodes"], 1)}
         self.nodes["client"] = Node(self, "client", wire.CLIENT)
+        self.faults = faults.Faults({name: list(node.plugged) for name, node in self.nodes.items()})
 
     def networks(self):
         """Those of the links, in their order."""
@@ -159,7 +162,7 @@ class Building:
         """Switches, then all nodes at once."""
         wire.build_switches(self.config["links"])
         server = power.listen(f"{tree.LAB}/{power.SOCKET}")
-        switch = power.Switch(server, self.nodes, f"{tree.LAB}/power.log")
+        switch = power.Switch(server, self.nodes, f"{tree.LAB}/power.log", self.faults)
         waiting = [(node, node.begin()) for node in self.nodes.values()]
         for node, ready in waiting:
             node.await_ready(ready)

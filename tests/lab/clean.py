@@ -136,6 +136,7 @@ def remains(text: str) -> list[str]:
 
 def clean(lab: Lab) -> None:
     first = lab.config["nodes"][0]
+    lab.repair_network()
     _power(lab)
     _configure(lab, first)
     for node in lab.config["nodes"] + ["client"]:

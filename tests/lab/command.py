@@ -71,6 +71,33 @@ def heal(options, node, link=""):
     running(options).heal(node, link)
 
 
+def number(text: str) -> float:
+    try:
+        return float(text)
+    except ValueError:
+        raise LabError(f"'{text}' is not a number (lab --help)", USAGE) from None
+
+
+def lose(options: argparse.Namespace, paths: str, percent: str, link: str = "") -> None:
+    running(options).lose(paths, number(percent), link)
+
+
+def pause(options: argparse.Namespace, paths: str, length: str, link: str = "") -> None:
+    running(options).pause(paths, number(length), link)
+
+
+def flap(options: argparse.Namespace, paths: str, down: str, up: str, times: str, link: str = "") -> None:
+    running(options).flap(paths, number(down), abs(number(up)), int(number(times)), link)
+
+
+def delay(options: argparse.Namespace, paths: str, ms: str, link: str = "") -> None:
+    running(options).delay(paths, number(ms), link)
+
+
+def distances(options: argparse.Namespace) -> None:
+    running(options).set_distances()
+
+
 def shape(options, node, link, *words):
     running(options).shape(node, link, *words)
 
@@ -174,6 +201,12 @@ VERBS = {
     "on": (on, 1, 1, "on NODE", "give it power again: it boots and joins its cluster"),
     "cut": (cut, 1, 2, "cut NODE [LINK]", "pull the node's cable: ring, replication, or all"),
     "heal": (heal, 1, 2, "heal NODE [LINK]", "plug it in again"),
+    "lose": (lose, 2, 3, "lose PATHS PERCENT [LINK]",
+             "drop packets: 100 cuts, 0 repairs; PATHS: all, a, a,b, or a:b for one direction"),
+    "pause": (pause, 2, 3, "pause PATHS SECONDS [LINK]", "drop all packets for this long"),
+    "flap": (flap, 4, 5, "flap PATHS DOWN UP TIMES [LINK]", "repeat a pause; DOWN and UP are seconds"),
+    "delay": (delay, 2, 3, "delay PATHS MS [LINK]", "delay each packet"),
+    "distances": (distances, 0, 0, "distances", "delay 1 ms between the sites, and 20 ms to the third node"),
     "shape": (shape, 2, None, "shape NODE LINK [NETEM...]",
               "delay or lose what leaves by a link: delay 5ms loss 1%"),
     "run": (run, 2, None, "run NODE CMD...", "run a command in a node, or in 'client'"),

@@ -16,6 +16,7 @@ from pathlib import Path
 
 import booted
 import evidence
+import faults
 import heartbeat
 import hypervisor
 import online
@@ -33,6 +34,7 @@ RESERVED = ("client", "switch", "lo")
 MOST_NODES = 16
 POWER_SECONDS = 290  # more than a node has to be ready
 TARGET = '"$target"'  # the variable of `lab` that has the pid of a node's process 1
+SITE_MS, THIRD_LOCATION_MS = 1, 20  # in each direction
 ONLINE_SECONDS = {"ns": 60, "uml": 600, "xen": 180}
 
 
@@ -232,7 +234,7 @@ class Lab:
             (self.path / "log").unlink()
         for old in ("log", "pid", "usr", "way"):
             shutil.rmtree(self.path / old, ignore_errors=True)
-        for old in ("power.log", "building.log"):
+        for old in ("power.log", "building.log", faults.DELAY_LINE):
             (self.path / old).unlink(missing_ok=True)
         hosts = self.config["nodes"] + ["client"]
         self.config["evidence"] = evidence.begin_lab(self.path, self.config["name"], hosts)
@@ -339,6 +341,49 @@ class Lab:
 
     def heal(self, node, link=""):
         self._ask("heal", node, link)
+
+    def _ask_fault(self, verb: str, paths: str, amount: float, most: float, link: str) -> None:
+        if not 0 <= amount <= most:
+            raise LabError(f"cannot {verb} '{paths}': {amount:g} is not between 0 and {most:g}", 2)
+        self._need_up()
+        need_installed(lacking(("nft",)))
+        try:
+            power.ask(str(self.path / power.SOCKET), f"{verb} {paths} {amount} {link}".strip(),
+                      timeout=POWER_SECONDS)
+        except power.PowerError as error:
+            raise LabError(f"cannot {verb} '{paths}': {error}") from None
+
+    def lose(self, paths: str, percent: float, link: str = "") -> None:
+        """Drops a share of the packets from now on: 100 cuts the paths, and 0 repairs them.
+        paths: all; a, to and from all others; a,b, both directions; a:b, from a to b."""
+        self._ask_fault("lose", paths, percent, 100, link)
+
+    def pause(self, paths: str, seconds: float, link: str = "") -> None:
+        """Drops all packets for this long, and returns afterwards."""
+        self._ask_fault("pause", paths, seconds, 3600, link)
+        time.sleep(seconds)
+
+    def flap(self, paths: str, down: float, up: float, times: int, link: str = "") -> None:
+        for _ in range(times):
+            self.pause(paths, down, link)
+            time.sleep(up)
+
+    def delay(self, paths: str, ms: float, link: str = "") -> None:
+        self._need_up()
+        if not (self.path / faults.DELAY_LINE).exists():
+            shutil.copy(compiled(HERE / "delay_line.c"), self.path / faults.DELAY_LINE)
+        self._ask_fault("delay", paths, ms, 60000, link)
+
+    def repair_network(self) -> None:
+        """Ends all loss, pauses and delays."""
+        power.ask(str(self.path / power.SOCKET), "repair", timeout=POWER_SECONDS)
+
+    def set_distances(self) -> None:
+        """The first two nodes are the sites, and a third one is at the third location."""
+        first, second, *others = self.config["nodes"]
+        self.delay(f"{first},{second}", SITE_MS)
+        for third in others[:1]:
+            self.delay(third, THIRD_LOCATION_MS)
 
     def shape(self, node, link, *delay):
         """Makes what leaves the node by a link slow or lossy, in words of tc-netem(8); none: as it

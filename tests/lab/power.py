@@ -5,6 +5,7 @@ One request a connection on a unix socket, one line as the answer:
     ring -> "a c": those that have power, and whose cable to the ring is plugged
     cut NODE [LINK], heal NODE [LINK] -> "OK": the cable of a link, or all of the node's, pulled and
     plugged at the switch
+    lose PATHS PERCENT [LINK], pause PATHS SECONDS [LINK], delay PATHS MS [LINK], repair -> "OK": see faults.py
 and "ERROR why" to what can't be done. Both ends are here; what a node is, is the kind's."""
 import os
 import socket
@@ -80,13 +81,15 @@ VERBS = {
 }
 
 LINK_VERBS = ("cut", "heal")
+FAULT_VERBS = ("lose", "pause", "delay")
 
 
 class Switch:
     """Answers requests about nodes and logs those that change something: epoch seconds at which
     it began, request, answer, seconds it took."""
 
-    def __init__(self, server, nodes, log_path):
+    def __init__(self, server, nodes, log_path, faults):
+        self.faults = faults
         self.server = server
         self.nodes = nodes
         self.log = open(log_path, "a", buffering=1)
@@ -108,7 +111,7 @@ class Switch:
         began, start = time.time(), time.monotonic()
         try:
             answer = self.obey(*request.split()) or "OK"
-        except (PowerError, RuntimeError, OSError) as error:
+        except (PowerError, RuntimeError, OSError, ValueError) as error:
             answer = f"ERROR {error}"
         if not request.startswith(("status", "list", "ring")):
             self.log.write(f"{began:.3f} {request} {answer} {time.monotonic() - start:.3f}\n")
@@ -119,6 +122,10 @@ class Switch:
             return " ".join(f"{node}={_status(self.nodes[node])}" for node in self.nodes)
         if verb == "ring":
             return " ".join(name for name, node in self.nodes.items() if node.is_on() and node.plugged["ring"])
+        if verb == "repair":
+            return self.faults.repair()
+        if verb in FAULT_VERBS and len(more) in (1, 2):
+            return getattr(self.faults, verb)(name, *more)
         if verb not in VERBS or (more and (verb not in LINK_VERBS or len(more) > 1)):
             raise PowerError(f"cannot do '{verb}' (list, or one of {', '.join(VERBS)} and a node)")
         if name not in self.nodes:

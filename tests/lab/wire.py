@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """wire: the lab's network: a switch (a bridge), cables (veth pairs), the nodes' ends (eth0)."""
+import socket
 import subprocess
 
 SWITCH = "switch"
@@ -57,6 +58,10 @@ def plug(name, link, pid, hardware, connected=True):
 def unplug(name, link):
     """Takes the cable away. The far end goes with it, whoever still holds its namespace."""
     subprocess.run(["ip", "link", "del", "dev", port(name, link)], stderr=subprocess.DEVNULL)
+
+
+def devices() -> set[str]:
+    return {name for _, name in socket.if_nameindex()}
 
 
 def exists(name, link):
