@@ -30,8 +30,12 @@ static bool has_quorum(const struct world *world)
 	bool has_a = is_in_ring(world, 0) || seen[0] == SEEN_MEMBER;
 	bool has_b = is_in_ring(world, 1) || seen[1] == SEEN_MEMBER;
 
+	if (setup->watchdog && setup->qnetd && has_a != has_b)
+		return is_quorate_alone(world, has_a ? 0 : 1);
 	if (setup->watchdog && setup->qnetd)
-		return has_a == has_b ? has_a : is_quorate_alone(world, has_a ? 0 : 1);
+		return has_a && is_quorate_together(world);
+	if (world->pause == PAUSE_LONG)
+		return false;
 	if (world->voteless)
 		return seen[0] == SEEN_MEMBER && seen[1] == SEEN_MEMBER;
 	return has_a || has_b;
@@ -176,7 +180,7 @@ bool cut_ring(struct world *world, int i)
 {
 	if (world->node[i].cut || !is_in_ring(world, i))
 		return false;
-	if (!world->node[i].watchdog.extra_vote)
+	if (!world->node[i].watchdog.keeps_vote)
 		drop_out(world, i);
 	world->node[i].cut = true;
 	return true;
@@ -228,13 +232,13 @@ static bool silence_controller(struct world *world, int i)
 	return true;
 }
 
-static bool return_power(struct world *world, int i)
+bool return_power(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
 
 	if (!node->off)
 		return false;
-	node->off = node->dark = false;
+	node->off = node->dark = node->watchdog.reboots = false;
 	node->ring = RING_OUT;
 	node->cib.seen[0] = node->cib.seen[1] = SEEN_LOST;
 	return true;
@@ -282,6 +286,16 @@ static bool confirm(struct world *world, int i)
 	return true;
 }
 
+void find_itself_alone(struct world *world, int i)
+{
+	struct node *node = &world->node[i];
+
+	node->ring = RING_OUT;
+	node->stale = !setup->nine && node->cib.seen[!i] == SEEN_MEMBER;
+	if (node->cib.seen[!i] == SEEN_MEMBER)
+		node->cib.seen[!i] = SEEN_LOST;
+}
+
 /* corosync's token is lost: the node finds itself alone, and the others miss it. */
 static bool lose_token(struct world *world, int i)
 {
@@ -290,12 +304,9 @@ static bool lose_token(struct world *world, int i)
 
 	if (missed)
 		world->cib.seen[i] = SEEN_LOST;
-	if (node->ring != RING_SILENT || is_stalled(world, i))
+	if (node->ring != RING_SILENT || is_stalled(world, i) || (setup->late_vote && node->cut))
 		return missed;
-	node->ring = RING_OUT;
-	node->stale = !setup->nine && node->cib.seen[!i] == SEEN_MEMBER;
-	if (node->cib.seen[!i] == SEEN_MEMBER)
-		node->cib.seen[!i] = SEEN_LOST;
+	find_itself_alone(world, i);
 	return true;
 }
 
@@ -349,10 +360,10 @@ static bool enter_ring(struct world *world, int i)
 		return false;
 
 	if (node->off || node->ring != RING_OUT || node->stale || node->cut ||
-		((world->line || world->node[!i].cut) && is_in_ring(world, !i)) ||
+		((world->line || world->apart || world->node[!i].cut) && is_in_ring(world, !i)) ||
 		world->cib.seen[i] == SEEN_MEMBER)
 		return false;
-	if (!watchdog_allows_entry(world, i))
+	if (world->pause || !watchdog_allows_entry(world, i))
 		return false;
 	node->ring = RING_IN;
 	world->proven[i] = world->clean[i] = false;
@@ -369,7 +380,7 @@ bool can_fence(const struct world *world, int i)
 	const struct node *node = &world->node[i];
 	bool is_isolated = setup->watchdog && world->line && (node->cut || world->node[!i].cut);
 
-	return !node->dark && !is_isolated && !node->watchdog.awaited &&
+	return !node->dark && !is_isolated && !world->pause && !node->watchdog.awaited &&
 	       can_request_fencing(world, i);
 }
 
@@ -432,7 +443,8 @@ static bool shut_down_both(struct world *world, int i)
 }
 
 const struct event cluster_events[] = {
-	{ "link", "the replication link is cut", cut_link, .kind = FAULT, .common = true },
+	{ "link", "the replication link is cut", cut_link, .kind = FAULT, .common = true,
+		.tolerated = true },
 	{ "link-mended", "the replication link is mended", mend_link, .kind = REPAIR,
 		.common = true },
 	{ "power", "@ loses its power", cut_power, .kind = FAULT },
@@ -441,7 +453,8 @@ const struct event cluster_events[] = {
 	{ "ring", "@ is cut off from the ring", cut_ring, .kind = FAULT },
 	{ "line", "the line between the sites is cut; the third vote is with ~", cut_line,
 		.kind = FAULT },
-	{ "vote", "c, the third vote, is lost", lose_vote, .kind = FAULT, .common = true },
+	{ "vote", "c, the third vote, is lost", lose_vote, .kind = FAULT, .common = true,
+		.tolerated = true },
 	{ "vote-back", "c is back", regain_vote, .kind = REPAIR, .common = true },
 	{ "deaf", "@ is so busy that its controller does not answer", silence_controller,
 		.kind = FAULT },

@@ -35,7 +35,8 @@ bool drbd_reaches_peer(const struct world *world, int i)
 {
 	const struct node *other = &world->node[!i];
 
-	return !world->link && !other->off && other->up && other->link && !is_stalled(world, !i);
+	return !world->link && !world->pause && !other->off && other->up && other->link &&
+	       !is_stalled(world, !i);
 }
 
 /* conn_try_outdate_peer(); by highest_fencing_policy() no handler for a node that has no data. */
@@ -222,7 +223,7 @@ static bool can_connect(const struct world *world, int i)
 
 bool drbd_is_connecting(const struct world *world)
 {
-	return !world->link && can_connect(world, 0) && can_connect(world, 1);
+	return !world->link && !world->pause && can_connect(world, 0) && can_connect(world, 1);
 }
 
 /* Its options go with the connection: a new one has those of the configuration. */

@@ -12,16 +12,18 @@ static const struct {
 	bool mirrors;     /* of each mirror */
 	bool eight, nine; /* with this version of DRBD */
 	bool watchdog;    /* only with watchdog fencing */
+	bool network;     /* only in a set-up with network faults */
 } tables[] = {
-	{ drbd_events, true, true, false, false },
-	{ guest_events, true, true, false, false },
-	{ handler_events, true, true, false, false },
-	{ move_events, true, true, false, false },
-	{ cluster_events, false, true, true, false },
-	{ ring_events, false, true, false, false },
-	{ watchdog_events, false, true, false, true },
-	{ nine_events, false, false, true, false },
-	{ three_events, false, false, true, false },
+	{ drbd_events, .mirrors = true, .eight = true },
+	{ guest_events, .mirrors = true, .eight = true },
+	{ handler_events, .mirrors = true, .eight = true },
+	{ move_events, .mirrors = true, .eight = true },
+	{ cluster_events, .eight = true, .nine = true },
+	{ ring_events, .eight = true },
+	{ watchdog_events, .watchdog = true },
+	{ network_events, .network = true },
+	{ nine_events, .nine = true },
+	{ three_events, .nine = true },
 };
 
 static void swap(void *a, void *b, size_t size)
@@ -74,7 +76,7 @@ static void turn_cib(struct cib *cib)
 void turn_sites(struct world *world)
 {
 	uint8_t *names[] = { &world->moving, &world->stops, &world->query.by,
-		&world->query.answered };
+		&world->query.answered, &world->running_site };
 	uint8_t *pairs[] = { world->proven, world->clean, world->query.state };
 	struct aside *aside = &world->aside;
 	uint8_t(*meshed)[2] = (uint8_t(*)[2]) & world->mesh; /* all of it is such pairs */
@@ -113,6 +115,8 @@ static bool uses_table(size_t at)
 {
 	if (tables[at].watchdog)
 		return setup->watchdog;
+	if (tables[at].network)
+		return setup->network;
 	return setup->nine ? tables[at].nine : tables[at].eight;
 }
 
@@ -135,12 +139,12 @@ static int find_chances(struct chance chances[ROOM])
 
 const struct chance *chance_at(int number)
 {
-	static struct chance chances[4][ROOM];
-	static int counts[4];
+	static struct chance chances[6][ROOM];
+	static int counts[6];
 	int kind = setup->nine ? 2 : has_two_mirrors();
 
-	if (setup->watchdog)
-		kind = 3; /* always with one mirror */
+	if (setup->watchdog || setup->network) /* always with one mirror */
+		kind = 2 + setup->watchdog + 2 * setup->network;
 	if (!counts[kind])
 		counts[kind] = find_chances(chances[kind]);
 	return number < counts[kind] ? &chances[kind][number] : NULL;
@@ -150,6 +154,8 @@ bool chance_happens(struct world *world, const struct chance *chance)
 {
 	if (chance->local && world->node[chance->node].watchdog.stalled)
 		return false;
+	if (setup->network)
+		network_protect_site(world, chance->event);
 	if (chance->mirror)
 		turn_mirrors(world);
 	if (!chance->event->happen(world, chance->node))
@@ -159,6 +165,8 @@ bool chance_happens(struct world *world, const struct chance *chance)
 	each_mirror(world, chance->event->retries, setup->nine ? end_event_of_three : end_event);
 	if (setup->watchdog)
 		watchdog_follow_quorum(world);
+	if (setup->network)
+		network_check_site(world);
 	forget(world);
 	return true;
 }

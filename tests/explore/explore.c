@@ -167,6 +167,95 @@ static const struct setup setups[] = {
 		.limits = 1 << OLD_CONSTRAINT | 1 << OLD_COPY | 1 << SPLIT_BRAIN | 1 << TWO_WRITERS,
 	},
 	{
+		.name = "watchdog-qnetd-late-vote",
+		.words =
+			"watchdog fencing and qnetd, where a node that was cut off gets the vote within sync_timeout",
+		.consumer = true,
+		.qnetd = true,
+		.votes = true,
+		.watchdog = true,
+		.late_vote = true,
+	},
+	{
+		.name = "watchdog-quorumd",
+		.words =
+			"a plain clone with watchdog fencing, qnetd and relevo-quorumd instead of lms",
+		.consumer = true,
+		.qnetd = true,
+		.votes = true,
+		.watchdog = true,
+		.quorumd = true,
+		.faults = 2,
+		.night = 3,
+		.limits = 1 << OLD_CONSTRAINT,
+	},
+	{
+		.name = "network",
+		.words = "network faults with watchdog fencing and a quorum node",
+		.consumer = true,
+		.votes = true,
+		.watchdog = true,
+		.network = true,
+		.faults = 2,
+		.night = 3,
+		.limits = 1 << OLD_CONSTRAINT,
+	},
+	{
+		.name = "network-qnetd",
+		.words = "network faults with watchdog fencing and qnetd",
+		.consumer = true,
+		.qnetd = true,
+		.votes = true,
+		.watchdog = true,
+		.network = true,
+		.faults = 2,
+		.night = 3,
+		.limits = 1 << OLD_CONSTRAINT,
+	},
+	{
+		.name = "network-promotable",
+		.words =
+			"network faults with a promotable clone, watchdog fencing and a quorum node",
+		.votes = true,
+		.watchdog = true,
+		.network = true,
+		.faults = 2,
+		.night = 3,
+		.limits = 1 << GUEST_DOWN,
+	},
+	{
+		.name = "network-moves",
+		.words = "network faults with live migration, watchdog fencing and qnetd",
+		.consumer = true,
+		.moves = true,
+		.qnetd = true,
+		.votes = true,
+		.watchdog = true,
+		.network = true,
+		.faults = 2,
+		.night = 3,
+		.limits = 1 << OLD_CONSTRAINT,
+	},
+	{
+		.name = "network-bmc",
+		.words = "network faults with a quorum node and without watchdog fencing",
+		.consumer = true,
+		.votes = true,
+		.network = true,
+		.faults = 2,
+		.night = 3,
+	},
+	{
+		.name = "network-bmc-qnetd",
+		.words = "network faults with qnetd and without watchdog fencing",
+		.consumer = true,
+		.qnetd = true,
+		.votes = true,
+		.network = true,
+		.faults = 2,
+		.night = 3,
+	},
+	{
 		.name = "three",
 		.words = "DRBD 9 with its quorum, and a tiebreaker that can be lost",
 		.votes = true,
@@ -236,6 +325,10 @@ static const struct mutation {
 		NO_FAILOVER },
 	{ "wait-for-all", "corosync grants quorum again to a node that has not seen its peer",
 		MUTANT_WAIT_FOR_ALL, "watchdog-qnetd", 0, OLD_COPY },
+	{ "rank", "a quorum node ignores which site runs the guest", MUTANT_RANK, "network", 1,
+		RUNNING_SITE_STOPPED },
+	{ "rank-qnetd", "qnetd has no heuristic for the site that runs the guest", MUTANT_RANK,
+		"network-qnetd", 1, RUNNING_SITE_STOPPED },
 	{ "epoch", "with qnetd fence-peer does not increment the CIB's epoch", MUTANT_EPOCH,
 		"consumer-qnetd", 2, OLD_COPY },
 	{ "round-remove", "unfence-peer does not ask corosync after removing its constraint",
@@ -354,10 +447,14 @@ static const struct known {
 		"link ring:a power:b power-back:a power-back:b ring-mended:a" },
 	{ "round-remove", "a node is cut off while it removes its constraint", "sites",
 		"link link-mended line:a line-mended" },
+	{ "flap", "the link between the sites drops again while the excluded site returns",
+		"network", "cut:b power-back:b line-mended cut:b line-mended" },
+	{ "flap-qnetd", "with qnetd the link drops again while the excluded site returns",
+		"network-qnetd", "cut:b power-back:b line-mended cut:b line-mended" },
 	{ 0 },
 };
 
-/* Sequences of three faults that break a promise, as docs/drbd.md describes them. */
+/* Sequences of faults that break a promise, as docs/drbd.md describes them. */
 static const struct limit {
 	struct known story;
 	enum promise breaks;
@@ -370,6 +467,14 @@ static const struct limit {
 		  "with qnetd a node returns without a reset, and its peer fails before it has the CIB",
 		  "watchdog-qnetd-unguarded", "line:b no-reset:b line-mended power:a" },
 		OLD_COPY },
+	{ { "late-vote",
+		  "with lms a node gets the vote of qnetd late, and its peer has kept the vote",
+		  "watchdog-qnetd-late-vote", "isolate:b ring:a ring-mended:b" },
+		TWO_QUORATE },
+	{ { "late-wake",
+		  "with lms a node wakes from a short stall, and its peer has kept the vote without qnetd",
+		  "watchdog-qnetd-late-vote", "stall:b ring:a wake:b" },
+		TWO_QUORATE },
 	{ { 0 }, KEPT },
 };
 
@@ -565,15 +670,15 @@ static bool has_event(const struct setup *of, const struct event *event)
 	return false;
 }
 
-/* Those that the first set-up has as well are not listed again. */
-static void list_events(const struct setup *of)
+/* Those that the set-up `listed` has as well are not listed again; it may be NULL. */
+static void list_events(const struct setup *of, const struct setup *listed)
 {
 	const struct event *event, *last = NULL;
 	const struct chance *chance;
 
 	for (int number = 0; setup = of, (chance = chance_at(number)); number++, last = event) {
 		event = chance->event;
-		if (event != last && event->words && (of == setups || !has_event(setups, event)))
+		if (event != last && event->words && (!listed || !has_event(listed, event)))
 			printf("%c %-18s %s\n",
 				event->kind == FAULT    ? '!'
 				: event->kind == REPAIR ? '+'
@@ -588,11 +693,13 @@ static int list(void)
 	for (const struct setup *at = setups; at->name; at++)
 		printf("  %-18s %s\n", at->name, at->words);
 	puts("faults (!), repairs (+) and what follows (-), at the node '@', 'a' in \"power:a\":");
-	list_events(setups);
+	list_events(setups, NULL);
 	puts("... and with watchdog fencing:");
-	list_events(find_setup("watchdog"));
+	list_events(find_setup("watchdog"), setups);
+	puts("... and in the set-ups with network faults:");
+	list_events(find_setup("network"), find_setup("watchdog"));
 	puts("... instead of all but the cluster's with --setup three:");
-	list_events(find_setup("three"));
+	list_events(find_setup("three"), setups);
 	puts("checks that can be taken out:");
 	for (const struct mutation *at = mutations; at->name; at++)
 		printf("  %-18s %s\n", at->name, at->words);

@@ -18,6 +18,12 @@ static bool cib_claims_quorum(const struct world *world, int i)
 	       (is_member(world, i) && is_quorate(world, i));
 }
 
+/* During a short pause the helper's calls time out, because corosync delivers no message. */
+static bool cib_answers(const struct world *world)
+{
+	return world->pause != PAUSE_SHORT;
+}
+
 /* has_majority() of fence_view_xml.c. A stale CIB is assumed to list the quorum node as a member.
  */
 static bool cib_claims_majority(struct world *world, int i)
@@ -119,8 +125,8 @@ static void read_disks(const struct world *world, int i, struct fence_answer *re
 
 static bool peer_answers(const struct world *world, int i)
 {
-	return mutant == MUTANT_ANSWER ||
-	       (is_member(world, 0) && is_member(world, 1) && !world->node[!i].deaf);
+	return mutant == MUTANT_ANSWER || (is_member(world, 0) && is_member(world, 1) &&
+						  !world->node[!i].deaf && !world->pause);
 }
 
 /*
@@ -132,7 +138,7 @@ static bool exclude_peer(struct world *world, int i)
 	uint8_t only = cib_of(world, i)->only;
 	bool replaces = world->node[i].fence.course.facts.cluster.ban == BAN_US;
 
-	if (!cib_claims_quorum(world, i) || (only == 2 - i && !replaces))
+	if (!cib_answers(world) || !cib_claims_quorum(world, i) || (only == 2 - i && !replaces))
 		return false;
 	world->node[i].placed = true;
 	if (only != 1 + i) {
@@ -146,7 +152,7 @@ static bool readmit_peer(struct world *world, int i)
 {
 	uint8_t only = cib_of(world, i)->only;
 
-	if (!cib_claims_quorum(world, i))
+	if (!cib_answers(world) || !cib_claims_quorum(world, i))
 		return false;
 	if (only == 1 + i) {
 		set_only(world, i, 0);
@@ -163,6 +169,8 @@ static struct fence_answer answer_read(struct world *world, int i, enum fence_st
 
 	if (step == FENCE_ASK_DISKS)
 		read_disks(world, i, &answer);
+	else if (step == FENCE_LOOK && !cib_answers(world))
+		answer.failed = true;
 	else if (step == FENCE_LOOK)
 		answer.cluster = look(world, i);
 	else
@@ -217,7 +225,8 @@ static bool run_unfence(struct world *world, int i)
 	if (!node->unfence)
 		return false;
 	node->unfence = false;
-	if (node->disk == DRBD_UPTODATE && node->pdsk == DRBD_UPTODATE && look(world, i).quorate) {
+	if (node->disk == DRBD_UPTODATE && node->pdsk == DRBD_UPTODATE && cib_answers(world) &&
+		look(world, i).quorate) {
 		bool asks = cib_of(world, i)->only == 1 + i && mutant != MUTANT_ROUND_REMOVE;
 
 		readmit_peer(world, i);

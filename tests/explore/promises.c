@@ -35,6 +35,10 @@ static const char *const words[PROMISES] = {
 	[ARRIVAL_FROZEN] = "the link was cut just when the guest arrived, and its I/O stays frozen",
 	[GUEST_DOWN] = "the guest runs nowhere, though a node has the data and may go on",
 	[NOT_IN_SYNC] = "all is well, but the copies are not in sync",
+	[RUNNING_SITE_STOPPED] =
+		"a network fault stops the guest, although the other site runs nothing",
+	[TWO_QUORATE] =
+		"both sites are quorate, and each will assume that the other one has reset itself",
 };
 
 const char *promise_words(enum promise promise)
@@ -156,7 +160,7 @@ static bool is_whole(const struct world *world)
 		if (world->node[i].off || world->node[i].cut || world->node[i].deaf ||
 			is_stalled(world, i))
 			return false;
-	return !world->link && !world->line && !world->voteless;
+	return !world->link && !world->line && !world->apart && !world->voteless;
 }
 
 static bool has_guest(const struct node *node)
@@ -224,7 +228,7 @@ static enum promise judge_mirror(const struct world *world)
 
 	if (node[0].split || node[1].split)
 		return KEPT; /* a person has to choose */
-	if (has_broken_watchdog(world))
+	if (has_broken_watchdog(world) || world->pause)
 		return KEPT;
 	if (setup->watchdog && needs_person(world))
 		return NO_FAILOVER;

@@ -45,7 +45,7 @@ static void write_node(const struct world *world, int i)
 		const char *words;
 	} rest[] = {
 		{ node->watchdog.stalled, "stalled" },
-		{ node->watchdog.extra_vote, "has the extra vote" },
+		{ node->watchdog.keeps_vote, "quorate without qnetd" },
 		{ node->alone, "StandAlone" },
 		{ node->guest, "has the guest" },
 		{ node->frozen, "its I/O is frozen" },

@@ -2,12 +2,13 @@
 /*
  * watchdog: fencing in two levels. If the BMC fails, Pacemaker waits stonith-watchdog-timeout and
  * then assumes that the node has reset itself (remote_op_watchdog_done() in fenced_remote.c). With
- * qnetd the cluster also has wait_for_all and relevo-quorumd. Only their effect on quorum is
- * modelled here; tests/unit/extra_vote.c explores the daemon's steps.
+ * qnetd the cluster also has wait_for_all, and the algorithm lms or, if it was not converted,
+ * relevo-quorumd. Only the daemon's effect on quorum is modelled here; tests/unit/extra_vote.c
+ * explores its steps.
  */
 #include "world.h"
 
-static bool has_extra_votes(void)
+static bool has_wait_for_all(void)
 {
 	return setup->watchdog && setup->qnetd;
 }
@@ -21,9 +22,21 @@ bool is_quorate_alone(const struct world *world, int i)
 {
 	const struct watchdog *watchdog = &world->node[i].watchdog;
 
-	if (watchdog->extra_vote)
+	if (watchdog->keeps_vote)
 		return true;
-	return !world->voteless && (!watchdog->waits_for_all || watchdog->last_node);
+	if (world->voteless || world->pause == PAUSE_LONG)
+		return false;
+	return !watchdog->waits_for_all || watchdog->last_node;
+}
+
+/*
+ * wait_for_all counts the vote of qnetd too (are_we_quorate() in votequorum.c), but a quorate node
+ * cancels the wait of a node that joins it (message_handler_req_exec_votequorum_nodeinfo()).
+ */
+bool is_quorate_together(const struct world *world)
+{
+	return !world->voteless || setup->quorumd || !world->node[0].watchdog.waits_for_all ||
+	       !world->node[1].watchdog.waits_for_all;
 }
 
 /*
@@ -55,8 +68,8 @@ void watchdog_lose_power(struct node *node)
 	struct watchdog *watchdog = &node->watchdog;
 
 	watchdog->had_quorum = watchdog->broken = watchdog->overdue = false;
-	watchdog->stalled = watchdog->woken = watchdog->extra_vote = false;
-	watchdog->waits_for_all = has_extra_votes();
+	watchdog->stalled = watchdog->woken = watchdog->keeps_vote = false;
+	watchdog->waits_for_all = has_wait_for_all();
 }
 
 /*
@@ -68,10 +81,22 @@ static void update_wait_for_all(struct world *world, int i)
 {
 	struct watchdog *watchdog = &world->node[i].watchdog;
 
-	if (is_in_ring(world, 0) && is_in_ring(world, 1))
-		watchdog->waits_for_all = watchdog->extra_vote = false;
+	if (is_in_ring(world, 0) && is_in_ring(world, 1) && is_quorate_together(world))
+		watchdog->waits_for_all = watchdog->keeps_vote = false;
 	else if (!is_quorate(world, i) && !watchdog->woken && mutant != MUTANT_WAIT_FOR_ALL)
 		watchdog->waits_for_all = true;
+}
+
+/*
+ * With lms, a node that is quorate alone keeps the vote when it loses qnetd, even before its peer
+ * is fenced (qdevice_net_algo_lms_disconnected()). A change of its membership ends that
+ * (qdevice_model_net_votequorum_node_list_notify()), and so does a stall.
+ */
+static void update_lms_vote(struct world *world, int i)
+{
+	world->node[i].watchdog.keeps_vote = is_in_ring(world, i) && !is_in_ring(world, !i) &&
+					     world->cib.seen[!i] != SEEN_MEMBER &&
+					     is_quorate_alone(world, i);
 }
 
 void watchdog_follow_quorum(struct world *world)
@@ -79,7 +104,9 @@ void watchdog_follow_quorum(struct world *world)
 	for (int i = 0; i < 2; i++) {
 		struct watchdog *watchdog = &world->node[i].watchdog;
 
-		if (has_extra_votes())
+		if (has_wait_for_all() && !setup->quorumd)
+			update_lms_vote(world, i);
+		if (has_wait_for_all())
 			update_wait_for_all(world, i);
 		if (is_in_ring(world, i))
 			watchdog->woken = false;
@@ -174,8 +201,8 @@ static bool waits_needlessly(struct world *world, int i)
 {
 	const struct node *node = &world->node[i];
 
-	return !setup->qnetd && is_member(world, i) && !is_in_ring(world, !i) && node->frozen &&
-	       !node->parted && !node->journal && node->disk == DRBD_UPTODATE &&
+	return !setup->qnetd && !world->pause && is_member(world, i) && !is_in_ring(world, !i) &&
+	       node->frozen && !node->parted && !node->journal && node->disk == DRBD_UPTODATE &&
 	       world->cib.only != 2 - i && node->fence.course.step == FENCE_REST &&
 	       rests_on(world, i);
 }
@@ -216,10 +243,10 @@ static bool take_extra_vote(struct world *world, int i)
 {
 	struct watchdog *watchdog = &world->node[i].watchdog;
 
-	if (!has_extra_votes() || watchdog->extra_vote || !is_member(world, i) ||
+	if (!setup->quorumd || watchdog->keeps_vote || !is_member(world, i) ||
 		!is_quorate(world, i) || world->cib.seen[!i] != SEEN_DOWN || is_in_ring(world, !i))
 		return false;
-	watchdog->extra_vote = watchdog->last_node = true;
+	watchdog->keeps_vote = watchdog->last_node = true;
 	return true;
 }
 
@@ -230,6 +257,34 @@ static bool forget_last_node(struct world *world, int i)
 	if (!watchdog->last_node || !is_in_ring(world, 0) || !is_in_ring(world, 1))
 		return false;
 	watchdog->last_node = false;
+	return true;
+}
+
+/*
+ * A node that has lost its peer waits up to sync_timeout for qnetd (votequorum_sync_init()). If the
+ * peer has got the vote and then lost qnetd meanwhile, the peer keeps the vote, and qnetd grants it
+ * again to the only partition that it sees (do_lms_algorithm()). The model has only one quorate
+ * partition, so the story ends here. In other set-ups the wait is over at once.
+ */
+static bool take_late_vote(struct world *world, int i)
+{
+	const struct node *node = &world->node[i], *other = &world->node[!i];
+
+	if (!setup->late_vote || node->ring != RING_SILENT || node->cut || is_stalled(world, i) ||
+		node->watchdog.overdue || !is_quorate_alone(world, i) || !other->cut ||
+		!other->watchdog.keeps_vote)
+		return false;
+	break_promise(TWO_QUORATE);
+	world->over = true;
+	return true;
+}
+
+static bool end_vote_wait(struct world *world, int i)
+{
+	if (!setup->late_vote || world->node[i].ring != RING_SILENT || !world->node[i].cut ||
+		is_stalled(world, i))
+		return false;
+	find_itself_alone(world, i);
 	return true;
 }
 
@@ -250,6 +305,10 @@ const struct event watchdog_events[] = {
 		.kind = STEP, .common = true },
 	{ "extra-vote", "relevo-quorumd on @ takes the extra vote", take_extra_vote, .kind = STEP },
 	{ "not-last", "relevo-quorumd on @ records that ~ has returned", forget_last_node,
+		.kind = STEP },
+	{ "late-vote", "@ reaches qnetd within sync_timeout, and gets the vote that ~ has kept",
+		take_late_vote, .kind = HASTE },
+	{ "no-vote", "sync_timeout expires on @ without the vote of qnetd", end_vote_wait,
 		.kind = STEP },
 	{ 0 },
 };

@@ -5,9 +5,9 @@
  * what does not matter any more is set to 0, so that they often are the same.
  *
  * What can happen is in the tables of events at the end of drbd.c, cluster.c, guests.c,
- * handler.c, moves.c, ringd.c and watchdog.c, whose functions name the source of their rules. What
- * must never be is a promise. With DRBD 9 and three nodes drbd9.c and three.c take the place of all
- * but cluster.c.
+ * handler.c, moves.c, network.c, ringd.c and watchdog.c, whose functions name the source of their
+ * rules. What must never be is a promise. With DRBD 9 and three nodes drbd9.c and three.c take the
+ * place of all but cluster.c.
  */
 #ifndef RELEVO_EXPLORE_WORLD_H
 #define RELEVO_EXPLORE_WORLD_H
@@ -31,6 +31,9 @@ enum reach {
 enum seen { SEEN_MEMBER, SEEN_LOST, SEEN_DOWN };
 
 enum link { LINK_NONE, LINK_WHOLE, LINK_SOURCE, LINK_TARGET };
+
+/* Of all links. A long one changes the membership. */
+enum pause { PAUSE_NONE, PAUSE_SHORT, PAUSE_LONG };
 
 struct cib {
 	uint8_t only;    /* the handlers' constraint lets this node alone be promoted: 1 or 2 */
@@ -64,11 +67,12 @@ struct watchdog {
 	bool overdue : 1;    /* it has lost quorum or is considered fenced, and is not reset yet */
 	bool stalled : 1;    /* nothing runs on it */
 	bool woken : 1;      /* it has been outside the membership since a stall */
+	bool reboots : 1;    /* a long pause resets it, and it boots without a person */
 
 	/* With qnetd. */
 	bool waits_for_all : 1; /* corosync grants no quorum until it has seen the peer */
 	bool last_node : 1;     /* relevo-quorumd's file exists, which cancels that wait */
-	bool extra_vote : 1;
+	bool keeps_vote : 1;    /* it stays quorate without qnetd: lms, or the extra vote */
 };
 
 struct node {
@@ -150,15 +154,18 @@ struct query {
 
 struct world {
 	struct node node[2];
-	struct cib cib;    /* of the part with the third vote */
-	struct cib third;  /* the arbitrator's own, while it is lost */
-	uint8_t voteless;  /* the third vote is lost */
-	uint8_t link;      /* the replication link is cut */
-	uint8_t line;      /* ... and the ring between the sites */
-	uint8_t moving;    /* a live move is under way from this node: 1 or 2 */
-	uint8_t stops;     /* a bit for each node where pacemaker has to stop the guest first */
-	uint8_t proven[2]; /* for ringd: fenced since it was last in the ring */
-	uint8_t clean[2];  /* ... and shut down since then */
+	struct cib cib;       /* of the part with the third vote */
+	struct cib third;     /* the arbitrator's own, while it is lost */
+	uint8_t voteless;     /* the third vote is lost */
+	uint8_t link;         /* the replication link is cut */
+	uint8_t line;         /* ... and the ring between the sites */
+	uint8_t apart;        /* only the ring between the sites is cut */
+	uint8_t pause;        /* enum pause */
+	uint8_t running_site; /* only tolerated faults have hit the guest on this node: 1 or 2 */
+	uint8_t moving;       /* a live move is under way from this node: 1 or 2 */
+	uint8_t stops;        /* a bit for each node where pacemaker has to stop the guest first */
+	uint8_t proven[2];    /* for ringd: fenced since it was last in the ring */
+	uint8_t clean[2];     /* ... and shut down since then */
 	struct query query;
 	uint8_t faults; /* so many have happened */
 	uint8_t told;   /* ... of a story's faults and repairs */
@@ -187,6 +194,9 @@ struct setup {
 	bool guide; /* ... which knows less of who is out of sight, as in DRBD's User's Guide */
 	bool watchdog;    /* the second fencing level, and no-quorum-policy=suicide */
 	bool unguarded;   /* ... with the two orders of is_guarded() in watchdog.c */
+	bool quorumd;     /* ... with qnetd's ffsplit and relevo-quorumd instead of lms */
+	bool late_vote;   /* ... with the order of take_late_vote() in watchdog.c */
+	bool network;     /* the faults of network.c; with one mirror */
 	int faults;       /* to try in every order; 0: none */
 	int night;        /* ... instead in `make check-all` */
 	int calm;         /* ... and there one at a time, too */
@@ -236,6 +246,8 @@ enum promise {
 	ARRIVAL_FROZEN,
 	GUEST_DOWN,
 	NOT_IN_SYNC,
+	RUNNING_SITE_STOPPED,
+	TWO_QUORATE,
 	PROMISES,
 };
 void break_promise(enum promise promise);
@@ -291,6 +303,7 @@ enum mutant {
 	MUTANT_OVERTAKEN,    /* ... the cluster has watchdog fencing */
 	MUTANT_NO_LEVEL,     /* configuration: the watchdog is the second fencing level */
 	MUTANT_WAIT_FOR_ALL, /* ... corosync has wait_for_all */
+	MUTANT_RANK,         /* relevo-tiebreak: the host runs VMs */
 	MUTANTS,
 };
 extern enum mutant mutant;
@@ -311,11 +324,12 @@ struct event {
 	/* False if it cannot happen now; the world may be changed then. */
 	bool (*happen)(struct world *world, int i);
 	enum kind kind;
-	bool common;  /* not of a node */
-	bool remote;  /* of a mirror's events: it also happens while the node is stalled */
-	bool retries; /* changes nothing for what was tried in vain: enum tried */
+	bool common;    /* not of a node */
+	bool remote;    /* of a mirror's events: it also happens while the node is stalled */
+	bool retries;   /* changes nothing for what was tried in vain: enum tried */
+	bool tolerated; /* of a fault: it must not stop the guest on the only running site */
 };
-extern const struct event cluster_events[], ring_events[], watchdog_events[];
+extern const struct event cluster_events[], network_events[], ring_events[], watchdog_events[];
 /* Of each mirror, and the guest on it. */
 extern const struct event drbd_events[], guest_events[], handler_events[], move_events[];
 /* Instead of these, of a mirror with three nodes. */
@@ -374,15 +388,24 @@ bool can_fence(const struct world *world, int i);
 void take_off(struct world *world, int i);
 void take_as_fenced(struct world *world, int i);
 void stop_power(struct world *world, int i);
+bool return_power(struct world *world, int i);
 void drop_out(struct world *world, int i);
+/* A node that is out of reach forms a membership of its own. */
+void find_itself_alone(struct world *world, int i);
 bool cut_ring(struct world *world, int i);
 /* Pacemaker gives up a live migration from this node. */
 void abort_migration(struct world *world, int i);
+
+/* network.c: before and after each event, for the promise RUNNING_SITE_STOPPED. */
+void network_protect_site(struct world *world, const struct event *event);
+void network_check_site(struct world *world);
 
 /* watchdog.c */
 bool is_stalled(const struct world *world, int i);
 /* With qnetd: true if this node is quorate in a membership without the peer. */
 bool is_quorate_alone(const struct world *world, int i);
+/* With qnetd: true if the two nodes are quorate in a membership of both. */
+bool is_quorate_together(const struct world *world);
 /* False if the node is reset before it can enter a membership. */
 bool watchdog_allows_entry(const struct world *world, int i);
 /* True if the node gets the peer's CIB in the moment that it enters the membership. */
