@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # relevo: finds the programs, builds everything under build/, tests, demo, install.
 
-VERSION := 0.20.2
+VERSION := 0.21.0
 B       ?= build
 PREFIX  ?= /usr
 DESTDIR ?=
@@ -33,7 +33,7 @@ by_hand := $(filter command environment,$(origin LDLIBS))
 override CFLAGS  += -std=gnu11 -D_GNU_SOURCE -iquote lib -iquote . -iquote command/relevo -iquote $(B)/texts -MMD -MP $(WARN)
 # An agent of others may still name a header without its room: "agent.h" for "ocf/agent.h".
 override CFLAGS  += $(addprefix -idirafter ,$(sort $(dir $(wildcard lib/*/*.h))))
-override CFLAGS  += -DRELEVO_VERSION='"$(VERSION)"' -DRELEVO_LIBEXEC='"$(libexec)"'
+override CFLAGS  += -DRELEVO_VERSION='"$(VERSION)"' -DRELEVO_LIBEXEC='"$(libexec)"' -DRELEVO_SBIN='"$(sbin)"'
 override CFLAGS  += $(shell pkg-config --cflags $(PKGS) 2>/dev/null)
 override LDFLAGS += -Wl,--as-needed
 override LDLIBS  += $(shell pkg-config --libs $(PKGS) 2>/dev/null)

@@ -21,6 +21,7 @@ static struct {
 	bool rmcp_plus;
 	int authentication, privilege, method;
 	long cipher, target, target_channel;
+	long silence_ms; /* 0 once the BMC has answered */
 	const char *key, *workarounds;
 } bmc = { .cipher = IPMI_CIPHER_BEST };
 
@@ -104,6 +105,16 @@ static const struct param params[] = {
 		.text = "They are " IPMI_WORKAROUNDS ".",
 	},
 	{
+		.name = "silence_timeout",
+		.ms = &bmc.silence_ms,
+		.max = 3600000,
+		.fallback = "0",
+		.scope = FENCING_MINOR,
+		.summary = "Give up after this time if the BMC does not answer at all. 0 waits for "
+			   "login_timeout and shell_timeout.",
+		.text = "This starts the next fencing level sooner. A slow BMC keeps its time.",
+	},
+	{
 		.name = "dump_wait",
 		.ms = &fencing_settings.dump_wait,
 		.max = 3600000,
@@ -155,13 +166,13 @@ static void keep_cipher(char *text)
 static int ask_bmc(const char *verb, const struct deadline *deadline, struct answer *said,
 	struct fence_answer *answer)
 {
-	char host[IPMI_HOST_MAX + 16], numbers[4][16], left[16];
+	char host[IPMI_HOST_MAX + 16], numbers[4][24], left[16];
 	const long values[] = { bmc.rmcp_plus ? bmc.cipher : IPMI_CIPHER_NONE, bmc.target,
-		bmc.target_channel };
+		bmc.target_channel, bmc.silence_ms };
 	const char *fields[] = { verb, host, text_or_empty(fencing_login.username),
 		text_or_empty(fencing_login.password), text_or_empty(bmc.key),
 		authentications[bmc.authentication], privileges[bmc.privilege], numbers[0],
-		numbers[1], numbers[2], left, text_or_empty(bmc.workarounds), NULL };
+		numbers[1], numbers[2], left, text_or_empty(bmc.workarounds), numbers[3], NULL };
 	int r = ipmi_host_format(fencing_login.ip, fencing_login.port, host);
 
 	for (size_t i = 0; i < ARRAY_SIZE(values); i++)
@@ -170,8 +181,10 @@ static int ask_bmc(const char *verb, const struct deadline *deadline, struct ans
 	snprintf(left, sizeof(left), "%d", deadline_left(deadline) / 20 * 19);
 	if (r == 0)
 		r = helper_ask("ipmi", fields, NULL, deadline, said);
-	if (r == 0)
+	if (r == 0) {
 		keep_cipher(said->text);
+		bmc.silence_ms = 0;
+	}
 	snprintf(answer->text, sizeof(answer->text), "BMC '%s': %.400s", fencing_login.ip,
 		r == -EINVAL ? "that is not an address or host name" : said->text);
 	return r;

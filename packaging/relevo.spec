@@ -120,13 +120,13 @@ make %{?_smp_mflags} check-unprivileged %{places}
 %endif
 
 %post
-%{?systemd_post:%systemd_post relevo-metrics.socket relevo-quorumd.service relevo-notify.timer relevo-verify.timer}
+%{?systemd_post:%systemd_post relevo-metrics.socket relevo-quorumd.service relevo-tiebreak.service relevo-notify.timer relevo-verify.timer}
 
 %preun
-%{?systemd_preun:%systemd_preun relevo-metrics.socket relevo-quorumd.service relevo-notify.timer relevo-verify.timer}
+%{?systemd_preun:%systemd_preun relevo-metrics.socket relevo-quorumd.service relevo-tiebreak.service relevo-notify.timer relevo-verify.timer}
 
 %postun
-%{?systemd_postun_with_restart:%systemd_postun_with_restart relevo-metrics.socket relevo-quorumd.service}
+%{?systemd_postun_with_restart:%systemd_postun_with_restart relevo-metrics.socket relevo-quorumd.service relevo-tiebreak.service}
 
 %post ringd
 %{?systemd_post:%systemd_post ringd.service}

@@ -43,8 +43,9 @@ static const char description[] =
 	"other node as shut down or fenced, so that an outage of qnetd does not reset it. It restores "
 	"normal voting when the other node returns. It needs wait_for_all and expected_votes in "
 	"corosync.conf, and "
-	"cancels that wait on the node that ran last. It runs in the foreground; "
-	"relevo join --watchdog enables its service.";
+	"cancels that wait on the node that ran last. It runs in the foreground. Only clusters that were "
+	"set up before release 0.21 use it; relevo join converts them to the quorum device's "
+	"algorithm lms.";
 
 static const char *const action_texts[] = {
 	[VOTE_RECORD_LAST_NODE] = "recording that this node is the last one",
@@ -143,8 +144,8 @@ static int adjust_votes(struct vote_session *session, enum vote_action *paused_f
 	if (action == VOTE_KEEP)
 		return POLL_MS;
 	if (extra_vote_needs_pause(action) && action != previous) {
-		poll(NULL, 0, vote_session_round_trip_ms(session));
-		*paused_for = action;
+		if (vote_session_await_peer(session))
+			*paused_for = action;
 		return 0;
 	}
 	failure = carry_out(session, action);

@@ -26,6 +26,7 @@
 #include "base/log.h"
 #include "base/secret.h"
 #include "base/standard_streams.h"
+#include "base/systemd.h"
 #include "fencing/fencing.h"
 #include "net/prefix.h"
 #include "ocf/metadata.h"

@@ -3,7 +3,8 @@
  * ipmi: reads or switches the power of a machine through its BMC, by libfreeipmi. The request has
  * the verb (status, on, off, diag), HOST:PORT, username, password, BMC key in hexadecimal digits,
  * authentication type for IPMI 1.5, privilege level, cipher suite (or IPMI_CIPHER_NONE or _BEST),
- * the target's address and channel, the time in ms, and flags for the BMC's faults.
+ * the target's address and channel, the time in ms, flags for the BMC's faults, and the time in ms
+ * for a BMC that does not answer at all, or 0.
  */
 #include <errno.h>
 #include <freeipmi/freeipmi.h>
@@ -36,6 +37,7 @@ enum {
 	CHANNEL,
 	TIME,
 	WORKAROUNDS,
+	SILENCE,
 };
 
 #define FIRST_SESSION  1500   /* ms for the first session; each further one has twice the time */
@@ -307,6 +309,8 @@ static int answer_success(const char *const fields[], const struct session *sess
 static int try_sessions(const char *const fields[])
 {
 	struct deadline deadline = deadline_in(atoi(fields[TIME]));
+	const struct deadline silence = deadline_in(atoi(fields[SILENCE]));
+	bool may_give_up = atoi(fields[SILENCE]) > 0;
 	struct session session = { .cipher = atoi(fields[CIPHER]), .words = "" };
 	ipmi_ctx_t refused = NULL; /* the session with the suite that was found */
 	int other = 0;
@@ -323,12 +327,18 @@ static int try_sessions(const char *const fields[])
 
 		if (!bmc)
 			return helper_answer(ENOMEM, "out of memory");
+		if (may_give_up && deadline_left(&silence) > time)
+			time = deadline_left(&silence);
 		session.time = left < time + FIRST_SESSION ? left + 1 : time;
 		r = run_session(bmc, fields, &session);
 		error = errno;
 		left = deadline_left(&deadline);
 		if (r == 0)
 			return end_session(bmc, answer_success(fields, &session));
+		/* libfreeipmi has this code only if the first request of a session got no reply. */
+		if (may_give_up && ipmi_ctx_errnum(bmc) == IPMI_ERR_CONNECTION_TIMEOUT)
+			return answer_error(bmc, error);
+		may_give_up = false;
 		if (left >= BUSY_PAUSE + FIRST_SESSION / 2 && is_busy(bmc)) {
 			ipmi_ctx_destroy(bmc); /* closes its session, too: a BMC allows only few */
 			deadline_poll(&pause, NULL, 0);

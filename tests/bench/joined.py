@@ -14,27 +14,24 @@ from watchdog import FIRST_BMC, Bmcs
 TESTS = Path(__file__).resolve().parent.parent
 FIRST, SECOND, THIRD = NODES = ("kvm-01", "kvm-02", "quorum")
 HOSTS = (FIRST, SECOND)
-# Debian's file with a log for the benchmarks to read. relevo join keeps the log, and a token if there is one.
-COROSYNC_CONF = """totem {{
+# Debian's file with a log for the benchmarks to read. relevo join keeps the log.
+COROSYNC_CONF = """totem {
 	version: 2
 	cluster_name: debian
-	{token}
-}}
-logging {{
+}
+logging {
 	to_logfile: yes
 	logfile: /var/log/corosync/corosync.log
 	timestamp: hires
-}}
-nodelist {{
-	node {{
+}
+nodelist {
+	node {
 		name: node1
 		nodeid: 1
 		ring0_addr: 127.0.0.1
-	}}
-}}
+	}
+}
 """
-# A host of kind uml has one slow CPU, and stalls for more than the default token while VMs start.
-UML_TOKEN_MS = 5000
 SYSTEMCTL = "cp /var/log/systemctl /run/ && mount --bind /run/systemctl /usr/bin/systemctl"
 # A test host loses these at a power cut.
 SYSTEM_FILES = ("etc/corosync etc/drbd.d etc/hosts etc/libvirt etc/lvm etc/pki etc/relevo "
@@ -89,8 +86,7 @@ class JoinedCluster:
         for node in NODES:
             shutil.copy(TESTS / "lab/systemctl", self.lab.log_dir(node))
             self.run(node, SYSTEMCTL)
-            self.write(node, "/etc/corosync/corosync.conf",
-                       COROSYNC_CONF.format(token=f"token: {UML_TOKEN_MS}" if self.has_drbd else ""))
+            self.write(node, "/etc/corosync/corosync.conf", COROSYNC_CONF)
         for node in NODES:
             wait_until(f"sshd on {node}", lambda: self.succeeds(FIRST, f"ssh {node} true"))
         bmcs = ",".join(f"{node}:{self.lab.config['network']}.{number}"

@@ -9,7 +9,7 @@ load ../support/bare.bash
 
 LAB_SECONDS=400
 NETWORK=10.129.8
-TOKEN=5000
+SLOW_HOSTS=1
 
 setup_file() {
 	export STATE=$BATS_FILE_TMPDIR/state

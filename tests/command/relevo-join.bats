@@ -285,7 +285,7 @@ cut_power() { # NODE
 		etc/hosts etc/libvirt/libvirtd.conf etc/pki etc/relevo var/lib/pacemaker var/lib/enabled-units 2>/dev/null)' >"$STATE/disk.tar"
 	lab kill "$1"
 	lab on "$1"
-	TOKEN=1000 make_host "$1" # which starts no ring
+	SLOW_HOSTS=1 make_host "$1" # which starts no ring
 	lab run "$1" tar -C / -xpf - <"$STATE/disk.tar"
 	lab run "$1" sh -c '! grep -qx libvirtd-tls.socket /var/lib/enabled-units || systemctl restart libvirtd
 		systemctl start corosync pacemaker'

@@ -68,8 +68,8 @@ demo() { # EXPRESSION of tests/demo/watchdog.py
 	PYTHONPATH=$TESTS/demo:$TESTS/lab python3 -B -c "from watchdog import *; import sys; print($1)"
 }
 
-@test "the demo has the fencing that relevo join --watchdog writes" {
-	printf 'totem {\nversion: 2\ntoken: 1000\ntoken_coefficient: 0\n}\nquorum {\nprovider: corosync_votequorum\n}\n' >/etc/corosync/corosync.conf
+@test "the demo has the fencing and the timeouts that relevo join --watchdog writes" {
+	printf 'totem {\nversion: 2\n}\nquorum {\nprovider: corosync_votequorum\n}\n' >/etc/corosync/corosync.conf
 	printf 'nodelist {\nnode {\nnodeid: 1\nname: a\nring0_addr: 127.0.0.1\n}\n}\n' >>/etc/corosync/corosync.conf
 	# shellcheck disable=SC2086 # a list of words
 	relevo join b --vote=c $BMCS --watchdog --print >printed
@@ -83,8 +83,11 @@ demo() { # EXPRESSION of tests/demo/watchdog.py
 	CIB_file=demo.xml print_fencing | diff joined -
 	grep -qx 'level a 2 watchdog' joined
 	sh -ec "$(grep -o '[^ ]*watchdog-host set [A-Z_=a-z0-9 ]*' printed)"
-	demo '*(f"{name}={value}" for name, value in sbd_settings(1000).items() if "DEV" not in name), sep="\n"' | sort >demo
+	demo '*(f"{name}={value}" for name, value in sbd_settings(TOKEN_MS).items() if "DEV" not in name), sep="\n"' | sort >demo
 	grep -E '^SBD_(WATCHDOG_TIMEOUT|PACEMAKER|DELAY_START)=' /etc/default/sbd | sort | diff demo -
+	demo '__import__("cluster").corosync_conf({"name": "x", "nodes": "abc", "network": "192.0.2", "sbd": True,
+		"token_ms": TOKEN_MS, "consensus_ms": None})' | grep -oE '(token|knet)[a-z_]*: [0-9]+' | sort >demo
+	grep -oE '(token|knet)[a-z_]*: [0-9]+' printed | sort -u | diff demo -
 }
 
 @test "sbd gets its node's name, and keeps its other options" {
@@ -123,7 +126,7 @@ except OSError:
 
 @test "the dialogue offers it with its cost, and Enter accepts" {
 	run -0 answer '' '' '' '' n
-	[[ $output == *"The cost: a host that stalls for 10 s"*"[Y/n]"*"BMC address of a"*"has the watchdog iTCO_wdt"*"Begin?"* ]] ||
+	[[ $output == *"resets itself"*"[Y/n]"*"BMC address of a"*"has the watchdog iTCO_wdt"*"Begin?"* ]] ||
 		fail "$output"
 	run -0 answer n ''
 	[[ $output == *"nothing can prove that 'a' is off"* ]] || fail "$output"

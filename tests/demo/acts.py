@@ -12,6 +12,7 @@ NAMES = {  # in the order in which they are played
     "power_cut": "site a loses power",
     "rejoin": "site a has power again: it rejoins, and DRBD resynchronises",
     "live_move": "failback: the virtual IP and g1 return to site a while clients download",
+    "network_pause": "the whole network pauses for 4 s, as when a switch fails over",
     "ring_cut": "the Corosync link between the sites fails; the quorum node reaches both",
     "replication_cut": "the replication link fails",
     "site_lost": "all of site a is lost, including its BMC",
@@ -19,6 +20,7 @@ NAMES = {  # in the order in which they are played
 CUT = "power cut"
 SLOWEST = 120  # seconds: a guest that boots, or a mirror that catches up
 MORE_RECORDS = 5
+NETWORK_PAUSE_S = 4  # what relevo join promises
 # Of tests/lab/uml. Without it the nodes have a kernel that cannot pass open connections on: they are only counted.
 NEWER_KERNEL = Path(__file__).resolve().parents[2] / "build/uml"
 
@@ -162,9 +164,23 @@ class Acts(Sites):
                     action for action in self.actions(self.events[first:])
                     if action["resource"] in DISKS]}
 
+    def network_pause(self) -> dict[str, bool]:
+        boots, places = self.boots(), self.places()
+        self.event("client", "cut", "no switch forwards a packet")
+        self.lab.pause("all", NETWORK_PAUSE_S)
+        self.event("client", "healed", "the network is back")
+        self.counted = {"s": NETWORK_PAUSE_S}
+        try:
+            self.records_go_on()
+            self.await_whole(SLOWEST)
+        finally:
+            self.counted["resets"] = len(self.without_power())
+        return {"nobody_reset": not self.counted["resets"], "guests_ran_on": self.boots() == boots,
+                "nothing_moved": self.places() == places}
+
     def ring_cut(self):
         boots = self.boots()
-        self.part_sites()
+        self.lab.lose("a,b", 100, "ring")
         self.event("c", "cut", "a and b cannot reach each other")
         self.wait(self.without_power, 60, "one of the sites is fenced", every=0.2)
         loser = self.without_power()[0]
@@ -173,7 +189,7 @@ class Acts(Sites):
         self.wait(lambda: self.all_at(other(loser)), SLOWEST, "all served by one site")
         stayed = [guest for guest, site in GUESTS.items() if site == other(loser)]
         is_only_one = self.without_power() == [loser]
-        self.join_sites()
+        self.lab.lose("a,b", 0, "ring")
         self.power_on(loser)
         self.await_whole(SLOWEST)
         return {"one_site_fenced": is_only_one and not self.without_power(),

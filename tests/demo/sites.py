@@ -26,7 +26,6 @@ PATIENCE = 3  # waits are for a quiet machine; a busy one has so many times as l
 FRESH_S = 2.0
 ASKING = ["--path", "/stamp", "--interval", "0.1", "--echoes", "4", "--timeout", "2"]
 CONSTRAINT = "drbd-fence-by-handler-"
-NOWHERE = "02:00:00:00:00:fe"  # no card has this address
 
 
 def make_lab(with_watchdog=False, **options):
@@ -311,17 +310,6 @@ class Sites:
         self.booting.discard(site)
         self.event(site, "joined", f"site {site}: ringd has rejoined")
 
-    def part_sites(self):
-        """Neither site's ring packets find the other one; the arbitrator hears both."""
-        for site in SITES:
-            peer = self.lab.address(other(site))
-            self.tell(site, "ip", "neigh", "replace", peer, "lladdr", NOWHERE, "dev", "br0",
-                      "nud", "permanent")
-
-    def join_sites(self):
-        for site in filter(self.lab.is_on, SITES):
-            self.says(site, f"ip neigh del {self.lab.address(other(site))} dev br0")
-
     def set_up(self):
         self.step("three machines start: a and b (the sites), c (the quorum node)")
         self.lab.up()
@@ -329,6 +317,7 @@ class Sites:
         sites_files.write(self.lab, self.protocol)
         if self.lab.config["sbd"]:
             self.bmcs.install()
+            self.lab.set_distances()
         for site in SITES:
             self.prepare(site)
         self.step("the DRBD resources are created")

@@ -14,8 +14,9 @@ from lab import Lab
 
 TESTS = Path(__file__).resolve().parent.parent
 PASSWORD = "pass-w0rd"  # of bmc.bash
+TOKEN_MS = 3000
 FIRST_BMC = 21  # as in the example
-DEVICE_OPTIONS = "pcmk_reboot_retries=1 pcmk_off_retries=1 pcmk_monitor_retries=1"
+DEVICE_OPTIONS = "pcmk_reboot_retries=1 pcmk_off_retries=1 pcmk_monitor_retries=1 silence_timeout=3"
 PROPERTIES = "no-quorum-policy=suicide stonith-watchdog-timeout=20s stonith-timeout=120s"
 
 

@@ -1,8 +1,8 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: GPL-2.0-or-later
 # lab: ns
-# quorumd: relevo-quorumd with corosync, qdevice, qnetd and Pacemaker. Without sbd a lost quorum resets
-# nothing, so the tests count how often it is lost. watchdog-qnetd has the same with sbd.
+# quorumd: relevo-quorumd with corosync, qdevice, qnetd and Pacemaker, as release 0.20 has set them up. Without
+# sbd a lost quorum resets nothing, so the tests count how often it is lost.
 load ../support/node.bash
 
 LAB_SECONDS=90
@@ -28,7 +28,7 @@ setup_file() {
 	lab --name quorumd --network $NETWORK --no-cluster --plain a,b,c up
 	lab run c sh -c 'mkdir /run/corosync-qnetd && corosync-qnetd -s off'
 	for node in a b; do
-		sed "s,192\.0\.2\.,$NETWORK.,; /crypto_/d; s,tls: required,tls: off,
+		sed "s,192\.0\.2\.,$NETWORK.,; /crypto_/d; s,token: 3000,token: 1000,; /^\tinterface {/,/}/d; /heuristics {/,/}/d; s,tls: required,tls: off,
 			s,^\tdevice {,\twait_for_all: 1\n\texpected_votes: 3\n&\n\t\ttimeout: 2000\n\t\tsync_timeout: 4000,
 			s,to_syslog: yes,to_logfile: yes\n\tlogfile: /var/log/corosync/log," \
 			"$EXAMPLES/active-passive/corosync.conf" | lab run $node sh -c 'cat >/etc/corosync/corosync.conf'

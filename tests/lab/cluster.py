@@ -35,10 +35,23 @@ def fast_totem(token):
 	}}"""
 
 
+def knet_timeouts(token: int) -> str:
+    """What relevo join writes."""
+    return f"""
+	interface {{
+		linknumber: 0
+		knet_ping_interval: 200
+		knet_ping_timeout: {token // 2}
+		knet_pong_count: 2
+	}}"""
+
+
 def ring_member(config, number, name):
+    """With sbd, the third node is a quorum node, and has the ID that relevo join gives it."""
+    node_id = {2: 3, 3: 2}.get(number, number) if config.get("sbd") and len(config["nodes"]) == 3 else number
     return f"""
 	node {{
-		nodeid: {number}
+		nodeid: {node_id}
 		name: {name}
 		ring0_addr: {wire.address(config["network"], number)}
 	}}"""
@@ -47,6 +60,7 @@ def ring_member(config, number, name):
 def corosync_conf(config):
     token = config["token_ms"]
     nodes = config["nodes"]
+    links = knet_timeouts(token) if config.get("sbd") else ""
     members = "".join(ring_member(config, i, name) for i, name in enumerate(nodes, config.get("first", 1)))
     return f"""totem {{
 	version: 2
@@ -56,7 +70,7 @@ def corosync_conf(config):
 	crypto_hash: none
 	token: {token}
 	token_coefficient: 0
-	consensus: {config["consensus_ms"] or token * 12 // 10}{fast_totem(token) if token < 1000 else ""}
+	consensus: {config["consensus_ms"] or token * 12 // 10}{fast_totem(token) if token < 1000 else links}
 }}
 nodelist {{{members}
 }}
@@ -174,6 +188,7 @@ def await_members(config):
 def start(config):
     """Doesn't return: the process becomes pacemakerd."""
     if config.get("sbd"):
+        subprocess.run(["setsid", "--fork", "relevo-tiebreak"], check=True)  # as relevo join enables it
         sbd.await_uptime(config["sbd"])
     subprocess.run(["corosync"], check=True)
     await_members(config)

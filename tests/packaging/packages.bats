@@ -191,7 +191,7 @@ write_old_compiler() { # FILE
 	rpmspec --parse "$HERE/packaging/relevo.spec" >"$BATS_TEST_TMPDIR/parsed"
 	run -1 grep -n '%{' "$BATS_TEST_TMPDIR/parsed"
 	rpmspec --parse --define 'systemd_preun() stops %*' "$HERE/packaging/relevo.spec" | grep -A1 '^%preun' |
-		diff - <(printf '%s\n' %preun 'stops relevo-metrics.socket relevo-quorumd.service relevo-notify.timer relevo-verify.timer' \
+		diff - <(printf '%s\n' %preun 'stops relevo-metrics.socket relevo-quorumd.service relevo-tiebreak.service relevo-notify.timer relevo-verify.timer' \
 			-- '%preun ringd' 'stops ringd.service')
 	diff <(sed -n 's/^PKGS := //p' "$HERE/Makefile" | tr ' ' '\n' | sort) \
 		<(rpmspec -q --buildrequires "$HERE/packaging/relevo.spec" | sed -n 's/^pkgconfig(\(.*\))$/\1/p' | sort)

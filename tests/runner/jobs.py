@@ -15,7 +15,7 @@ from shared_lab import LAB, SharedLab
 from suites import ROOT, Suite
 
 # The suites that take about a minute or more, or mostly wait. They start first, in this order.
-LONGEST = ("balancer", "relevo-hosts", "relevo-join", "domain", "add-input", "relevo-restore", "relevo", "fence-pill",
+LONGEST = ("balancer", "relevo-hosts", "relevo-join", "network-short", "domain", "add-input", "relevo-restore", "relevo", "fence-pill",
            "domain-service", "domain-states", "vip", "relevo-add", "migrate", "ringd", "guest-safety", "relevo-doctor",
            "fence-domain", "vip-wire", "fence-ipmi", "import-input", "relevo-backup", "domain-xen-smoke", "examples",
            "fence-peer", "verify-repair", "domain-firmware", "waits", "runner-results", "mirror-tools",

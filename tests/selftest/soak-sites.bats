@@ -20,7 +20,7 @@ import harm, plan
 def draw(seed):
     return [list(map(str, steps)) for steps in itertools.islice(plan.rounds(seed), 100)]
 print(draw(7) == draw(7), draw(7) != draw(8))
-kinds = [step.kind for steps in itertools.islice(plan.rounds(7), 100) for step in steps]
+kinds = [step.kind for steps in itertools.islice(plan.rounds(7), 150) for step in steps]
 counts = [kinds.count(name) for name in harm.KINDS]
 print(min(counts) > 5, max(counts) - min(counts) <= 1)
 only = {step.kind for steps in itertools.islice(plan.rounds(7, ['ring_cut']), 9) for step in steps}
@@ -131,6 +131,18 @@ for kind, where, begin, said in (('corosync_killed', 'a', 99, ''), ('libvirtd_ki
     site.history.append([harm.KINDS[kind], step, begin, begin, said])
 print(*(site.excused(*end) for end in ((100, 'a'), (200, 'a'), (400, 'b'), (600, 'b'), (800, 'b'))))"
 	[ "$output" = "True False True False True" ]
+}
+
+@test "a short pause alone excuses no reset, and a flapping third location only its own" {
+	run -0 python "
+import chaos, harm
+from plan import Step
+site = chaos.Chaos(None, None, 0, None)
+for kind, where, begin in (('network_paused', 'all', 99), ('vote_flapping', 'b,c', 299),
+                           ('power_cut', 'a', 495), ('network_paused', 'all', 499)):
+    site.history.append([harm.KINDS[kind], Step(0, kind, where, '', 0, 0), begin, begin + 4, ''])
+print(*(site.excused(*end) for end in ((105, 'a'), (305, 'b'), (305, 'c'), (505, 'b'))))"
+	[ "$output" = "False False True True" ]
 }
 
 @test "a stalled site counts as a second primary unless it resets itself when it wakes" {

@@ -8,7 +8,7 @@ import time
 
 import leftovers
 import plan
-from harm import STALLED
+from harm import PAUSED, STALLED
 from lab import LabError
 from pacemaker import ClusterError
 from scenario import StepFailed
@@ -19,6 +19,7 @@ from witnesses import Copies, Owners
 HEALTHY_S = 180
 SETTLED_S = 12  # longer than a monitor's interval
 GRACE_S = 60  # a site may be fenced so long after its fault has ended
+MEMBERSHIP_S = 9  # from a fault to the new membership
 REBOOT_S = 3  # a site that was fenced has its power again after that
 INSIST_S = 180  # an administrator tries a command so long
 ORDER_S = 200  # a command that is still at work then is ended
@@ -135,9 +136,16 @@ class Chaos(Sites):
 
     def was_harmed(self, when: float, node: str) -> bool:
         """Whether somebody lost the node, or had its agent's stop killed, at about that time."""
-        return any(step.where == node and begin - 1 <= when <= (end or when) + GRACE_S and (
-            kind.fences or " stop" in said or " demote" in said)
+        return any(node in (kind.victims or (step.where,)) and begin - 1 <= when <= (end or when) + GRACE_S and (
+            kind.fences or " stop" in said or " demote" in said or self.was_prolonged(step, begin))
             for kind, step, begin, end, said in self.history)
+
+    def was_prolonged(self, step: plan.Step, begin: float) -> bool:
+        """Whether a short pause came while a membership was changing anyway, which uses up the tolerance."""
+        return step.kind == PAUSED and any(
+            other_step != step and (kind.fences or other_step.kind == PAUSED) and
+            other_begin - MEMBERSHIP_S <= begin <= other_begin + MEMBERSHIP_S
+            for kind, other_step, other_begin, _, _ in self.history)
 
     def excused(self, when, node):
         """A node also resets itself when it has lost both others, and so its quorum."""

@@ -1,9 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """harm: the faults that tests/soak/sites does to a site, and how each ends. What may come of them
 is the business of chaos.py."""
+import threading
 from dataclasses import dataclass
 from typing import Callable
 
+from lab import THIRD_LOCATION_MS
 from sites_files import ARBITRATOR, GUESTS, SITES, uuid
 
 PACEMAKER = ("pacemakerd", *(f"pacemaker-{name}" for name in (
@@ -46,13 +48,14 @@ pkill -STOP -x linux.uml; read -r _"""
 @dataclass(frozen=True)
 class Kind:
     """begin and end take the chaos and the step; end is None if there is nothing to end. fences:
-    whether the site may be fenced for it."""
+    whether the site may be fenced for it. victims: who may be, if the place is not a single node."""
     begin: Callable
     end: Callable = None
     places: tuple = SITES
     parts: tuple = ("",)
     lasts: tuple = (0, 0)
     fences: bool = False
+    victims: tuple = ()
 
 
 def daemon(name):
@@ -89,6 +92,34 @@ def cut_link(chaos, step):
 
 def heal_link(chaos, step):
     chaos.lab.heal(step.where, step.part)
+
+
+def pause_network(chaos, step) -> None:
+    threading.Thread(target=chaos.lab.pause, args=(step.where, step.lasts), daemon=True).start()
+
+
+def flap_network(chaos, step) -> None:
+    """The part is the seconds for which the link is down each time."""
+    down = float(step.part)
+    threading.Thread(target=chaos.lab.flap, daemon=True,
+                     args=(step.where, down, FLAP_UP_S, int(step.lasts // (down + FLAP_UP_S)))).start()
+
+
+def ends_by_itself(chaos, step) -> None:
+    """Only the time of the end is recorded."""
+
+
+def lose_packets(percent: float) -> tuple[Callable, Callable]:
+    return (lambda chaos, step: chaos.lab.lose(step.where, percent),
+            lambda chaos, step: chaos.lab.lose(step.where, 0))
+
+
+def slow_down(chaos, step) -> None:
+    chaos.lab.delay(step.where, float(step.part))
+
+
+def speed_up(chaos, step) -> None:
+    chaos.lab.delay(step.where, THIRD_LOCATION_MS)
 
 
 def without_bmc(begin: Callable, end: Callable) -> tuple[Callable, Callable]:
@@ -145,7 +176,8 @@ def end_other(chaos, step):
     chaos.end_process(step)
 
 
-REPLACED, STALLED = "disk_replaced", "site_stalled"
+REPLACED, STALLED, PAUSED = "disk_replaced", "site_stalled", "network_paused"
+FLAP_UP_S = 2
 STOPPED_S, CUT_S, FULL_S, LOST_S = (3, 40), (5, 40), (10, 40), (5, 70)
 KINDS = {
     "power_cut": Kind(cut_power, give_power, lasts=CUT_S, fences=True),
@@ -157,6 +189,18 @@ KINDS = {
     STALLED: Kind(*without_bmc(stall, end_other), lasts=LOST_S, fences=True),
     "vote_lost": Kind(*without_bmc(cut_power, give_power), places=(ARBITRATOR,), lasts=CUT_S,
                       fences=True),
+    PAUSED: Kind(pause_network, ends_by_itself, places=("all", "a,b", *SITES), lasts=(1, 4),
+                 victims=(*SITES, ARBITRATOR)),
+    "network_down": Kind(pause_network, ends_by_itself, places=("all",), lasts=(10, 60), fences=True,
+                         victims=(*SITES, ARBITRATOR)),
+    "packets_lost": Kind(*lose_packets(2), places=("all",), lasts=(30, 60)),
+    "sites_parted": Kind(*lose_packets(100), places=("a,b", "a:b", "b:a"), lasts=(20, 120), fences=True,
+                         victims=SITES),
+    "sites_flapping": Kind(flap_network, ends_by_itself, places=("a,b",), parts=("1", "5", "9"),
+                           lasts=(25, 60), fences=True, victims=SITES),
+    "vote_flapping": Kind(flap_network, ends_by_itself, places=(ARBITRATOR, "a,c", "b,c"),
+                          parts=("1", "5", "9"), lasts=(25, 60), fences=True, victims=(ARBITRATOR,)),
+    "vote_slow": Kind(slow_down, speed_up, places=(ARBITRATOR,), parts=("100", "300"), lasts=FULL_S),
     **{f"{name}_killed": Kind(signal_daemon("KILL"), parts=parts, fences=name in FENCED_FOR)
        for name, parts in DAEMONS.items()},
     **{f"{name}_stopped": Kind(signal_daemon("STOP"), signal_daemon("CONT"), parts=parts,

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # bare: hosts of a lab (--no-cluster --ssh) as the installer leaves them, with the packages: a ring of one
-# host each, Debian's /etc/hosts, and BMCs in the client. A suite sets NETWORK and STATE, and TOKEN for slow
+# host each, Debian's /etc/hosts, and BMCs in the client. A suite sets NETWORK and STATE, and SLOW_HOSTS for slow
 # hosts, which are spared that ring.
 load "${BASH_SOURCE[0]%/*}/bmc.bash"
 
@@ -13,7 +13,7 @@ make_bare() { # NODE
 		printf '%s\n' '127.0.0.1 localhost' '127.0.1.1 $1.example.org $1' >/etc/hosts
 		[ $1 != a ] || printf '%s\n' '$NETWORK.2 b' '$NETWORK.3 c' >>/etc/hosts
 		cat >/etc/corosync/corosync.conf
-		[ -n '${TOKEN-}' ] || systemctl start corosync pacemaker" <<-END
+		[ -n '${SLOW_HOSTS-}' ] || systemctl start corosync pacemaker" <<-END
 		# Please read the corosync.conf.5 manual page
 		totem {
 			version: 2
@@ -21,7 +21,6 @@ make_bare() { # NODE
 			cluster_name: debian
 			crypto_cipher: none
 			crypto_hash: none
-			${TOKEN:+token: $TOKEN}
 		}
 		logging {
 			to_logfile: yes

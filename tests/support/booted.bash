@@ -17,7 +17,6 @@ PAUSE=10
 PAGE_SECONDS=30 # how long boot_of waits for a VM's page
 A=kvm-01.example.org B=kvm-02.example.org C=kvm-03.example.org
 SLOW=--timeout=120s
-TOKEN=3000 # an emulated host can stall for more than a second; relevo join keeps this
 # Each release has another kind of quorum vote.
 if [ "$RELEASE" = 12 ]; then
 	VOTE=qnetd:c NODES="a b"
@@ -96,7 +95,6 @@ prepare_hosts() {
 		until_true 150 is_up $node
 		lab run $node sh -ec "printf '%s\n' '$NETWORK.1 $A' '$NETWORK.2 $B' '$NETWORK.3 $C' >>/etc/hosts
 			mkdir -p $CLONE /root/.ssh; cat >/srv/packages.tar; umask 077; echo pass-w0rd >/etc/bmc
-			[ ! -e /etc/corosync/corosync.conf ] || sed -i 's/^\tversion: 2/&\n\ttoken: $TOKEN/' /etc/corosync/corosync.conf
 			loginctl enable-linger root; apt-get update -qq" <"$STATE/packages.tar"
 	done
 	for node in a b; do

@@ -59,7 +59,7 @@ files() { # FOLDER
 	for file in corosync.conf drbd.res cluster.crm addresses.crm haproxy.cfg; do
 		sed "s/192\.0\.2\./$NETWORK./g" "$DEMO/$EXAMPLE/$file" >"$1/$file"
 	done
-	sed -i 's/token: 1000/token: 3000/; s,to_syslog: yes,to_logfile: yes\n\tlogfile: /var/log/corosync/log,' \
+	sed -i 's,to_syslog: yes,to_logfile: yes\n\tlogfile: /var/log/corosync/log,' \
 		"$1/corosync.conf"
 	sed -i '/^resource r['$LEFT_OUT'] /,/^}/d; s,/dev/vg/r1;,/dev/vda;,; s,/dev/vg/r[23];,/dev/vdb;,
 		s/net { /&connect-int 3; /' "$1/drbd.res"

@@ -18,21 +18,6 @@ make_image() { # NUMBER
 
 join_hosts() { # NAME VOTE
 	MEMORY=1600 set_up_hosts "$1" 400
-	# Emulated VMs can stall a host for more than a second. relevo join keeps this token timeout.
-	on $A sh -c 'cat >/etc/corosync/corosync.conf' <<-END
-		totem {
-			version: 2
-			cluster_name: debian
-			token: 5000
-		}
-		nodelist {
-			node {
-				name: node1
-				nodeid: 1
-				ring0_addr: 127.0.0.1
-			}
-		}
-	END
 	# shellcheck disable=SC2086 # a list of words
 	relevo join $B --vote="$2" $BMCS --watchdog-timeout=30s
 }

@@ -5,7 +5,7 @@ load "${BASH_SOURCE[0]%/*}/by-hand.bash"
 
 PAGE=$TESTS/../docs/two-sites.md
 IMAGE=$TESTS/../build/guest/cloud.qcow2
-TOKEN=5000
+SLOW_HOSTS=1
 EXAMPLE=${EXAMPLE-active-active}
 LEFT_OUT=24 # guests: the lab has g1 and g3
 SKIPPED='^(apt-get install|make deb|systemctl disable)'

@@ -3,7 +3,8 @@
 #include <stdlib.h>
 
 #include "base/cleanup.h"
-#include "command/relevo/cluster/watchdog_timeouts.h"
+#include "command/relevo/cluster/cluster_timeouts.h"
+#include "command/relevo/cluster/quorum_settings.h"
 #include "command/relevo/verbs/doctor/doctor_facts.h"
 #include "command/relevo/verbs/doctor/doctor_findings.h"
 #include "command/relevo/verbs/doctor/doctor_watchdog.h"
@@ -22,7 +23,8 @@ static const char *finds(const char *options, const char *levels, const char *co
 {
 	static void (*const checks[])(struct doctor * doctor) = { check_watchdog,
 		check_watchdog_idle, check_watchdog_policy, check_watchdog_reset,
-		check_watchdog_level, check_watchdog_margin, check_softdog };
+		check_watchdog_level, check_watchdog_margin, check_watchdog_network,
+		check_softdog };
 	static const struct doctor_check row = { .name = "test" };
 	static char what[1024];
 	auto_free char *copy = strdup(conf);
@@ -41,16 +43,17 @@ static const char *finds(const char *options, const char *levels, const char *co
 /* Sets the facts as relevo join would, and returns its corosync.conf. */
 static char *join(long seconds, const char *conf)
 {
-	struct watchdog_timeouts times = watchdog_timeouts(seconds, conf);
+	struct cluster_timeouts times = cluster_timeouts(NETWORK_WAN, seconds, conf);
 
 	facts = (struct doctor_facts){
 		.node = "kvm-1",
 		.watchdog = seconds,
 		.sbd_start_delay = times.start_delay_s,
 		.sbd_runs = KNOWN_YES,
-		.quorumd_runs = KNOWN_YES,
+		.quorumd_runs = KNOWN_NO,
+		.tiebreak_runs = KNOWN_YES,
 	};
-	return watchdog_add_to_corosync(strdup(conf), &times);
+	return watchdog_add_to_corosync(timeouts_write_totem(strdup(conf), &times), &times);
 }
 
 static void test_what_join_writes(const char *conf)
@@ -58,7 +61,7 @@ static void test_what_join_writes(const char *conf)
 	int found = 0;
 
 	for (long seconds = WATCHDOG_LEAST_S; seconds <= WATCHDOG_MOST_S; seconds++) {
-		struct watchdog_timeouts times = watchdog_timeouts(seconds, conf);
+		struct cluster_timeouts times = cluster_timeouts(NETWORK_WAN, seconds, conf);
 		auto_free char *joined = join(seconds, conf);
 		char options[512];
 
@@ -101,13 +104,32 @@ static void test_quorum(void)
 		"two hosts have watchdog fencing and no quorum node or device", "two_node");
 }
 
+/* What relevo join of release 0.20 has written. */
+#define OLD_QNETD                                                                                  \
+	"wait_for_all: 1\nexpected_votes: 3\n" QNETD(                                              \
+		"votes: 1\ntimeout: 5000\nsync_timeout: 8000\n", "ffsplit")
+#define OLD_TOTEM "token: 1000\ntoken_coefficient: 0\n"
+#define LAN       PAIR("relevo-network", "lan")
+
+static void test_older_clusters(void)
+{
+	static const char node[] = RING(OLD_TOTEM, "", RING_NODE("3"));
+	static const char qnetd[] = RING(OLD_TOTEM, OLD_QNETD, "");
+
+	ok(strstr(finds(OPTIONS, LEVELS, node), "500 ms"), "a short token timeout with a watchdog");
+	same_text(finds("", "", node), "", "without a watchdog it resets nothing");
+	same_text(finds(OPTIONS LAN, LEVELS, node), "", "--network=lan was a choice");
+	facts.tiebreak_runs = KNOWN_NO;
+	ok(strstr(finds(OPTIONS LAN, LEVELS, node), "relevo-tiebreak"), "a quorum node needs it");
+	ok(strstr(finds(OPTIONS LAN, LEVELS, qnetd), "without relevo-quorumd"), "it is stopped");
+	facts.quorumd_runs = KNOWN_YES;
+	ok(strstr(finds(OPTIONS LAN, LEVELS, qnetd), "lms"), "it runs, and lms should replace it");
+}
+
 static void test_host(const char *conf)
 {
 	facts.has_softdog = KNOWN_YES;
 	same_text(finds(OPTIONS, LEVELS, conf), "sbd on 'kvm-1' uses softdog", "softdog");
-	facts.quorumd_runs = KNOWN_NO;
-	ok(strstr(finds(OPTIONS, LEVELS, conf), "without relevo-quorumd, 'kvm-1' resets itself"),
-		"relevo-quorumd is stopped");
 	facts.sbd_start_delay = 20;
 	same_text(finds(OPTIONS, LEVELS, conf),
 		"SBD_DELAY_START is 20 s, and the fencing of this host can take 44 s",
@@ -131,6 +153,7 @@ int main(void)
 	conf = join(10, qnetd);
 	test_cluster(conf);
 	test_quorum();
+	test_older_clusters();
 	test_host(conf);
 	return done();
 }

@@ -6,7 +6,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "fence/daemons/ringd/daemon.h"
+#include "base/systemd.h"
 #include "tap.h"
 
 static int listen_at(const char *name, size_t length)

@@ -87,8 +87,8 @@ static int link_number(const struct conf_line *line)
 	return number >= 0 && number < COROSYNC_LINKS ? number : -1;
 }
 
-/* A bit for each link number in the node list. All nodes must have the same ones. */
-static unsigned find_links(const char *text)
+/* All nodes must have the same link numbers. */
+unsigned corosync_conf_links(const char *text)
 {
 	struct conf_line line = { 0 };
 	unsigned links = 0;
@@ -128,7 +128,7 @@ int corosync_conf_count(const char *text)
 int corosync_conf_hosts(const char *text, struct corosync_node ret[], int most)
 {
 	struct conf_line line = { 0 };
-	unsigned links = find_links(text);
+	unsigned links = corosync_conf_links(text);
 	int count = 0;
 
 	while (next_line(text, &line)) {
@@ -248,10 +248,76 @@ char *corosync_conf_set(char *text, const char *key, const char *value)
 	return value ? insert_into_section(text, section, words) : text;
 }
 
+long corosync_conf_number(const char *text, const char *key, long fallback)
+{
+	char value[256];
+
+	return corosync_conf_get(text, key, value) ? atol(value) : fallback;
+}
+
+char *corosync_conf_set_number(char *text, const char *key, long number)
+{
+	char value[24];
+
+	if (corosync_conf_number(text, key, -1) == number)
+		return text;
+	snprintf(value, sizeof(value), "%ld", number);
+	return corosync_conf_set(text, key, value);
+}
+
+/* Finds a key in the interface section of a link, or else the section's end. False without one. */
+static bool find_link_line(const char *text, int link, const char *key, struct conf_line *ret)
+{
+	struct conf_line line = { 0 }, pair = { 0 };
+	long number = 0;
+
+	while (next_line(text, &line)) {
+		if (strcmp(line.path, "totem.interface") != 0 || line.kind == LINE_OTHER)
+			continue;
+		if (line.kind == LINE_OPENS) {
+			pair.kind = LINE_OTHER;
+			number = 0;
+		} else if (line.kind == LINE_CLOSES && number == link) {
+			*ret = pair.kind == LINE_PAIR ? pair : line;
+			return true;
+		} else if (line.kind == LINE_PAIR && strcmp(line.key, key) == 0) {
+			pair = line;
+		} else if (line.kind == LINE_PAIR && (strcmp(line.key, "linknumber") == 0 ||
+							     strcmp(line.key, "ringnumber") == 0)) {
+			number = atol(line.value);
+		}
+	}
+	return false;
+}
+
+bool corosync_conf_get_link(const char *text, int link, const char *key, char ret[256])
+{
+	struct conf_line line;
+	bool found = find_link_line(text, link, key, &line) && line.kind == LINE_PAIR;
+
+	snprintf(ret, 256, "%s", found ? line.value : "");
+	return found;
+}
+
+char *corosync_conf_set_link(char *text, int link, const char *key, const char *value)
+{
+	struct conf_line line;
+	char words[512];
+
+	if (!find_link_line(text, link, key, &line)) {
+		snprintf(words, sizeof(words),
+			"\tinterface {\n\t\tlinknumber: %d\n\t\t%s: %s\n\t}\n", link, key, value);
+		return insert_into_section(text, "totem", words);
+	}
+	snprintf(words, sizeof(words), "\t\t%s: %s\n", key, value);
+	return replace_range(
+		text, line.begin, line.kind == LINE_PAIR ? line.end : line.begin, words);
+}
+
 char *corosync_conf_add(char *text, const struct corosync_node *host)
 {
 	char words[3072];
-	unsigned links = find_links(text);
+	unsigned links = corosync_conf_links(text);
 	int used = snprintf(words, sizeof(words), "\tnode {\n\t\tnodeid: %d\n\t\tname: %s\n",
 		host->number, host->name);
 

@@ -40,6 +40,17 @@ bool corosync_conf_get(const char *text, const char *key, char ret[256]);
 /* Sets a key, whose sections are made if they are missing; NULL removes it. */
 char *corosync_conf_set(char *text, const char *key, const char *value);
 
+/* The same for a number. A line that has the value already stays as it is. */
+long corosync_conf_number(const char *text, const char *key, long fallback);
+char *corosync_conf_set_number(char *text, const char *key, long number);
+
+/* A bit for each link number that the nodes have. */
+unsigned corosync_conf_links(const char *text);
+
+/* Reads or sets a key, such as "knet_pong_count", in the section totem.interface of a link. */
+bool corosync_conf_get_link(const char *text, int link, const char *key, char ret[256]);
+char *corosync_conf_set_link(char *text, int link, const char *key, const char *value);
+
 /* Adds a node with the link numbers of the other nodes, or removes a node by its name or id. */
 char *corosync_conf_add(char *text, const struct corosync_node *host);
 char *corosync_conf_remove(char *text, const char *name);

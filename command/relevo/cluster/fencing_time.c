@@ -13,7 +13,9 @@
 #include "cib/cib.h"
 #include "cib/fence_devices.h"
 #include "cib/fence_levels.h"
-#include "cluster/watchdog_timeouts.h"
+#include "cluster/cluster_timeouts.h"
+#include "cluster/corosync_conf.h"
+#include "cluster/quorum_settings.h"
 
 /* An assumption: a device that answers has switched a host off and on after this time. */
 #define SWITCH_MS 2000
@@ -56,8 +58,12 @@ static long silent_attempt_ms(const xmlNode *cib, const xmlNode *device)
 	long limit_ms = read_ms(cib_property(cib, fence_timeout_option(cib)), FENCE_TIMEOUT_MS);
 	bool ignores_timeouts = true;
 
-	if (fence_device_is_own(device))
-		return login_ms + read_parameter(device, "shell_timeout", 3000);
+	if (fence_device_is_own(device)) {
+		long ms = login_ms + read_parameter(device, "shell_timeout", 3000);
+		long silent_ms = read_parameter(device, "silence_timeout", 0);
+
+		return silent_ms && silent_ms < ms ? silent_ms : ms;
+	}
 	value_bool(cib_parameter(device, "disable_timeout"), &ignores_timeouts);
 	if (ignores_timeouts)
 		return read_parameter(device, "pcmk_reboot_timeout", limit_ms);
@@ -157,8 +163,8 @@ long fencing_time_of_both(long one, long other)
 	return one > other ? one : other;
 }
 
-/* The first two nodes are the sites in a cluster of relevo join. */
-void fencing_watchdog_command(const xmlNode *cib, const char *conf, char *text, size_t size)
+/* Names the two nodes with the lowest IDs. */
+static void find_lowest_nodes(const xmlNode *cib, const char *ret_names[2])
 {
 	const xmlNode *first = NULL, *second = NULL;
 
@@ -172,7 +178,21 @@ void fencing_watchdog_command(const xmlNode *cib, const char *conf, char *text, 
 			second = node;
 		}
 	}
-	snprintf(text, size, "on %s, run: relevo join %s%s --watchdog", xml_get(first, "uname"),
-		second ? xml_get(second, "uname") : "HOST",
-		!second || (conf && !watchdog_suits_quorum(conf)) ? " --vote=qnetd:HOST" : "");
+	ret_names[0] = xml_get(first, "uname");
+	ret_names[1] = second ? xml_get(second, "uname") : NULL;
+}
+
+/* relevo join lists the sites first in corosync.conf. Any member would do in the command. */
+void fencing_watchdog_command(const xmlNode *cib, const char *conf, char *text, size_t size)
+{
+	struct corosync_node listed[2];
+	const char *names[2];
+
+	find_lowest_nodes(cib, names);
+	if (conf && names[1] && corosync_conf_hosts(conf, listed, 2) == 2 &&
+		strcmp(listed[0].name, names[0]) == 0 && *listed[1].name)
+		names[1] = listed[1].name;
+	snprintf(text, size, "on %s, run: relevo join %s%s --watchdog", names[0],
+		names[1] ? names[1] : "HOST",
+		!names[1] || (conf && !watchdog_suits_quorum(conf)) ? " --vote=qnetd:HOST" : "");
 }

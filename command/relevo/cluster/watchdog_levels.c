@@ -114,6 +114,9 @@ static void add_device_options(xmlNode *update, const xmlNode *device)
 	for (size_t i = 0; i < ARRAY_SIZE(retries); i++)
 		if (!*cib_parameter(device, retries[i]))
 			add_option(update, device, "instance_attributes", retries[i], "1");
+	if (xml_is(device, "type", "fence_ipmi") && !*cib_parameter(device, "silence_timeout") &&
+		!*cib_parameter(device, "login_timeout"))
+		add_option(update, device, "instance_attributes", "silence_timeout", "3");
 	/* Under Pacemaker, the agents of the package fence-agents ignore their own timeouts. */
 	if (!fence_device_is_own(device) && !*cib_parameter(device, "disable_timeout"))
 		add_option(update, device, "instance_attributes", "disable_timeout", "false");

@@ -3,12 +3,13 @@
 #include "cluster/watchdog_state.h"
 
 #include <libxml/tree.h>
+#include <string.h>
 
 #include "base/value.h"
 #include "cib/cib.h"
 #include "cib/fence_levels.h"
 #include "cli/message.h"
-#include "cluster/watchdog_timeouts.h"
+#include "cluster/cluster_timeouts.h"
 #include "fencing/sbd_config.h"
 
 long watchdog_pending(const xmlNode *cib)
@@ -28,6 +29,12 @@ long watchdog_kept_timeout(const xmlNode *cib)
 	if (seconds <= 0 && fence_watchdog_wait(cib) != 0)
 		seconds = sbd_config_watchdog();
 	return seconds > WATCHDOG_LEAST_S ? seconds : WATCHDOG_LEAST_S;
+}
+
+enum network watchdog_kept_network(const xmlNode *cib)
+{
+	return strcmp(cib_property(cib, NETWORK_PROPERTY), "lan") == 0 ? NETWORK_UNCHANGED
+								       : NETWORK_WAN;
 }
 
 enum exit_code watchdog_check_maintenance(const xmlNode *cib)

@@ -6,6 +6,10 @@
 #include <libxml/tree.h>
 
 #include "cli/message.h"
+#include "cluster/cluster_timeouts.h"
+
+/* The cluster property with the last value of relevo join --network. */
+#define NETWORK_PROPERTY "relevo-network"
 
 /*
  * The watchdog timeout that an interrupted change was to set: 0 if it was to remove watchdog
@@ -15,6 +19,9 @@ long watchdog_pending(const xmlNode *cib);
 
 /* The timeout that a cluster with watchdog fencing keeps across a change. */
 long watchdog_kept_timeout(const xmlNode *cib);
+
+/* The timeouts that watchdog fencing needs: those for a WAN, unless --network=lan was chosen. */
+enum network watchdog_kept_network(const xmlNode *cib);
 
 /* Refuses if the administrator has set maintenance mode, because the change would clear it. */
 enum exit_code watchdog_check_maintenance(const xmlNode *cib);

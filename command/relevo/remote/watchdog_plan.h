@@ -13,7 +13,7 @@
 #include <stdbool.h>
 
 #include "cli/message.h"
-#include "cluster/watchdog_timeouts.h"
+#include "cluster/cluster_timeouts.h"
 #include "remote/plan.h"
 
 #define WATCHDOG_HOST RELEVO_LIBEXEC "/watchdog-host"
@@ -21,7 +21,7 @@
 /* The target state of watchdog fencing. */
 struct watchdog_change {
 	bool wanted;
-	struct watchdog_timeouts timeouts;
+	struct cluster_timeouts timeouts;
 	const char *hosts; /* all nodes afterwards, "a b c" */
 	const char *conf;  /* corosync.conf afterwards */
 };
@@ -37,7 +37,7 @@ void watchdog_plan_prepare(
 /* Sets each host's node name in its sbd configuration. This also applies to sbd with disks. */
 void watchdog_plan_names(struct plan *plan, const char *hosts);
 
-/* Enables relevo-quorumd on these hosts if the cluster needs it. */
+/* Enables relevo-quorumd on these hosts if the cluster has not been converted to lms yet. */
 void watchdog_plan_quorumd(struct plan *plan, const char *conf, const char *hosts);
 
 /*

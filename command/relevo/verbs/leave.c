@@ -25,14 +25,15 @@
 #include "cli/subcommand.h"
 #include "cli/words.h"
 #include "cluster/cib_remove.h"
+#include "cluster/cluster_timeouts.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/corosync_conf.h"
 #include "cluster/drain_state.h"
 #include "cluster/node_status.h"
+#include "cluster/quorum_settings.h"
 #include "cluster/scheduler.h"
 #include "cluster/watchdog_levels.h"
 #include "cluster/watchdog_state.h"
-#include "cluster/watchdog_timeouts.h"
 #include "guest/drbd_edit.h"
 #include "ocf/param.h"
 #include "relocate/health_checks.h"
@@ -406,8 +407,8 @@ static const char *write_corosync_conf(struct leave *leave)
 		conf = corosync_conf_remove_number(conf, leave->corosync_node.number);
 	if (leave->count == 1 || leave->is_qnetd)
 		conf = corosync_conf_cut(conf, "quorum.device");
-	leave->watchdog.timeouts =
-		watchdog_timeouts(watchdog_kept_timeout(xmlDocGetRootElement(leave->cib)), conf);
+	leave->watchdog.timeouts = cluster_timeouts(
+		NETWORK_UNCHANGED, watchdog_kept_timeout(xmlDocGetRootElement(leave->cib)), conf);
 	if (leave->watchdog.wanted)
 		conf = watchdog_add_to_corosync(conf, &leave->watchdog.timeouts);
 	conf = corosync_conf_finish(conf);

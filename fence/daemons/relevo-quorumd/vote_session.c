@@ -2,6 +2,8 @@
 /* vote_session: by libvotequorum and libcmap. None of the changes outlives corosync. */
 #include "vote_session.h"
 
+#include <corosync/cpg.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -153,12 +155,41 @@ cs_error_t vote_session_change(struct vote_session *session, enum vote_action ac
 	return CS_ERR_INVALID_PARAM;
 }
 
-/* Each direction takes one rotation of the token. A slower one changes the membership. */
-int vote_session_round_trip_ms(const struct vote_session *session)
+static void ignore_members(cpg_handle_t handle, const struct cpg_name *group,
+	const struct cpg_address *members, size_t count, const struct cpg_address *left,
+	size_t left_count, const struct cpg_address *joined, size_t joined_count)
+{
+	(void)handle, (void)group, (void)members, (void)count;
+	(void)left, (void)left_count, (void)joined, (void)joined_count;
+}
+
+/* Joining a group takes a rotation of the token, or else a new membership. */
+static cs_error_t await_token(void)
+{
+	static const struct cpg_name group = { sizeof("relevo-quorumd"), "relevo-quorumd" };
+	cpg_callbacks_t callbacks = { .cpg_confchg_fn = ignore_members };
+	cpg_handle_t handle;
+	cs_error_t error = cpg_initialize(&handle, &callbacks);
+
+	if (error != CS_OK)
+		return error;
+	error = cpg_join(handle, &group);
+	if (error == CS_OK)
+		error = cpg_dispatch(handle, CS_DISPATCH_ONE);
+	cpg_finalize(handle);
+	return error;
+}
+
+/*
+ * Each direction takes one rotation of the token. A peer that has died meanwhile is still a member,
+ * until consensus has timed out as well. The last rotation finds that out.
+ */
+bool vote_session_await_peer(const struct vote_session *session)
 {
 	uint32_t token;
 
 	if (cmap_get_uint32(session->cmap, "runtime.config.totem.token", &token) != CS_OK)
 		token = 3000; /* corosync.conf(5) */
-	return 2 * (int)token;
+	poll(NULL, 0, 2 * (int)token);
+	return await_token() == CS_OK;
 }

@@ -28,7 +28,10 @@ cs_error_t vote_session_read(
 /* Carries out an action that changes corosync. */
 cs_error_t vote_session_change(struct vote_session *session, enum vote_action action);
 
-/* The longest time in which the peer hears a message, and what it had sent by then arrives here. */
-int vote_session_round_trip_ms(const struct vote_session *session);
+/*
+ * Waits until the peer has heard all messages and its replies have arrived, or until it is no
+ * longer a member. False if Corosync does not answer.
+ */
+bool vote_session_await_peer(const struct vote_session *session);
 
 #endif

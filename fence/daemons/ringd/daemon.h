@@ -1,16 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* What a service does: it tells systemd how it is (sd_notify(3)), and drops what it needn't be. */
+/* How ringd drops the privileges that it does not need. */
 #ifndef RELEVO_DAEMON_H
 #define RELEVO_DAEMON_H
 
 #include <linux/capability.h>
 #include <stdint.h>
-
-/* Tells it, "READY=1" say. 0, also without a systemd that listens, or -errno. */
-int notify_send(const char *text);
-
-/* How often, in ms, systemd is to hear "WATCHDOG=1": half of what it waits. 0: it does not wait. */
-long notify_watchdog(void);
 
 /* A privilege is what root may do beyond other users (capabilities(7)). */
 #define PRIVILEGE(capability) (UINT64_C(1) << (capability))

@@ -50,7 +50,8 @@ relevo_disable_units() (
 
 # Makes this host forget the cluster, which it would otherwise look for at its next boot.
 relevo_forget_cluster() (
-	relevo_disable_units pacemaker ringd corosync-qdevice corosync
+	relevo_disable_units pacemaker ringd corosync-qdevice corosync relevo-tiebreak
+	rm -f /etc/systemd/system/corosync-qdevice.service.d/relevo-priority.conf
 	rm -f /etc/corosync/authkey /etc/corosync/corosync.conf /var/lib/pacemaker/cib/*
 )
 
@@ -124,6 +125,29 @@ relevo_restore_device_vote() (
 # A daemon without the vote may have an old certificate.
 relevo_start_qdevice() (
 	relevo_has_device_vote || systemctl restart corosync-qdevice
+)
+
+# Corosync drops the device's vote if corosync-qdevice stalls, and spins at real-time priority while it
+# waits for the vote. The child process runs the heuristics. CPUSchedulingPolicy would keep the daemon
+# from starting where a control group has no real-time budget.
+relevo_prioritize_qdevice() (
+	directory=/etc/systemd/system/corosync-qdevice.service.d
+	mkdir -p $directory
+	cat >$directory/relevo-priority.conf <<-'END'
+		# Written by relevo join.
+		[Service]
+		ExecStartPost=-/bin/sh -c 'for pid in $$MAINPID $$(pgrep -P $$MAINPID); do chrt --rr --pid 99 $$pid; done'
+		MemorySwapMax=0
+	END
+	systemctl daemon-reload
+	for pid in $(pgrep -x corosync-qdevic); do
+		chrt --rr --pid 99 "$pid" 2>/dev/null || :
+	done
+)
+
+# A host with a release before 0.21 lacks the unit. relevo doctor reports that after its upgrade.
+relevo_enable_tiebreak() (
+	! systemctl cat relevo-tiebreak >/dev/null 2>&1 || systemctl enable --quiet --now relevo-tiebreak
 )
 
 relevo_qnetd_options_file() (

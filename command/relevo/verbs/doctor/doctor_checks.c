@@ -119,6 +119,14 @@ const struct doctor_check doctor_checks[] = {
 		check_watchdog_margin,
 	},
 	{
+		"watchdog-network",
+		SEVERITY_WARNING,
+		"An ordinary network fault can take the cluster down.",
+		"Links pause, flap, or fail between two of three places. relevo join converts the "
+		"cluster while the VMs run; add --network=lan to keep short timeouts.",
+		check_watchdog_network,
+	},
+	{
 		"softdog",
 		SEVERITY_NOTICE,
 		"Watchdog fencing relies on a timer of the kernel.",

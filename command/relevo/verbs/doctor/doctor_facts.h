@@ -116,7 +116,7 @@ struct doctor_facts {
 	const char *node; /* this one, as pacemaker calls it */
 	time_t now;
 	enum known clock_is_set, two_node, ringd_runs, sbd_runs;
-	enum known quorumd_runs;
+	enum known quorumd_runs, tiebreak_runs;
 	enum known has_softdog; /* it is the watchdog that relevo has chosen for sbd */
 	char sbd_node[256];     /* the node that sbd takes this one for; "": not known */
 	bool sbd_lacks_watchdog, lvm_reads_drbd;

@@ -369,6 +369,7 @@ static void gather_sbd(
 	sbd_config_node(facts->sbd_node, sizeof(facts->sbd_node));
 	facts->sbd_lacks_watchdog = sbd_config_lacks_watchdog();
 	facts->quorumd_runs = find_program("relevo-quorumd");
+	facts->tiebreak_runs = find_program("relevo-tiebreak");
 	if (child_run(&child, deadline) == 0 && child.status == 0)
 		facts->has_softdog =
 			strncmp(child.output, "softdog", 7) == 0 ? KNOWN_YES : KNOWN_NO;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
  * doctor_watchdog: whether watchdog fencing resets a lost host in time, and spares a healthy one.
- * The right values are those of watchdog_timeouts(), which relevo join sets.
+ * The right values are those of cluster_timeouts(), which relevo join sets.
  */
 #include "verbs/doctor/doctor_watchdog.h"
 
@@ -15,8 +15,11 @@
 #include "cib/cib.h"
 #include "cib/fence_devices.h"
 #include "cib/fence_levels.h"
+#include "cluster/cluster_timeouts.h"
+#include "cluster/corosync_conf.h"
 #include "cluster/fencing_time.h"
-#include "cluster/watchdog_timeouts.h"
+#include "cluster/quorum_settings.h"
+#include "cluster/watchdog_state.h"
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"
 
@@ -26,13 +29,13 @@ static const char *corosync_conf(const struct doctor *doctor)
 }
 
 /* The timeouts that go with this node's watchdog. False if that is not known. */
-static bool find_timeouts(const struct doctor *doctor, struct watchdog_timeouts *ret)
+static bool find_timeouts(const struct doctor *doctor, struct cluster_timeouts *ret)
 {
 	const char *conf = corosync_conf(doctor);
 
 	if (!doctor->facts || !doctor->facts->watchdog)
 		return false;
-	*ret = watchdog_timeouts(doctor->facts->watchdog, conf ? conf : "");
+	*ret = cluster_timeouts(NETWORK_UNCHANGED, doctor->facts->watchdog, conf ? conf : "");
 	return true;
 }
 
@@ -53,7 +56,7 @@ void check_watchdog(struct doctor *doctor)
 {
 	const char *name = fence_watchdog_option(doctor->cib);
 	long wait_s = fence_watchdog_wait(doctor->cib);
-	struct watchdog_timeouts right;
+	struct cluster_timeouts right;
 	char value[32];
 
 	/* A negative value means twice the watchdog's timeout. */
@@ -93,17 +96,22 @@ void check_watchdog_policy(struct doctor *doctor)
 }
 
 /* sbd distrusts a quorum device that is slower than its watchdog, with disks as well. */
-static void check_qdevice(struct doctor *doctor, const struct watchdog_timeouts *right)
+static void check_qdevice(struct doctor *doctor, const struct cluster_timeouts *right)
 {
+	bool is_lms = timeouts_are_for_lms(corosync_conf(doctor));
 	long timeout_ms, sync_ms;
 
-	if (!watchdog_read_qdevice(corosync_conf(doctor), &timeout_ms, &sync_ms))
+	if (!timeouts_read_qdevice(corosync_conf(doctor), &timeout_ms, &sync_ms))
 		return;
 	if (sync_ms / 1000 > right->watchdog_s)
 		doctor_find(doctor,
 			"the quorum device's sync_timeout is %ld ms, and sbd's watchdog has only %ld s",
 			sync_ms, right->watchdog_s);
-	else if (relies_on_watchdog(doctor) && timeout_ms * 12 / 10 >= sync_ms)
+	else if (relies_on_watchdog(doctor) && is_lms && !timeouts_suit_lms(corosync_conf(doctor)))
+		doctor_find(doctor,
+			"with lms, a timeout of %ld ms and a sync_timeout of %ld ms can give the vote to both hosts or to neither",
+			timeout_ms, sync_ms);
+	else if (relies_on_watchdog(doctor) && !is_lms && timeout_ms * 12 / 10 >= sync_ms)
 		doctor_find(doctor,
 			"qnetd drops a lost host after %ld ms, and the survivor waits only %ld ms for the vote",
 			timeout_ms * 12 / 10, sync_ms);
@@ -112,12 +120,13 @@ static void check_qdevice(struct doctor *doctor, const struct watchdog_timeouts 
 	doctor_advise(doctor,
 		"set timeout: %ld and sync_timeout: %ld in quorum.device of corosync.conf on all hosts, "
 		"run corosync-cfgtool -R, and restart corosync-qdevice on each",
-		right->qdevice_ms, right->qdevice_sync_ms);
+		is_lms ? right->lms_ms : right->qdevice_ms,
+		is_lms ? right->lms_sync_ms : right->qdevice_sync_ms);
 }
 
 void check_watchdog_reset(struct doctor *doctor)
 {
-	struct watchdog_timeouts right;
+	struct cluster_timeouts right;
 
 	if (!corosync_conf(doctor) || !find_timeouts(doctor, &right))
 		return;
@@ -133,7 +142,7 @@ void check_watchdog_margin(struct doctor *doctor)
 {
 	const struct doctor_facts *facts = doctor->facts;
 	const char *conf = corosync_conf(doctor);
-	struct watchdog_timeouts right;
+	struct cluster_timeouts right;
 
 	if (!relies_on_watchdog(doctor) || !find_timeouts(doctor, &right))
 		return;
@@ -148,12 +157,37 @@ void check_watchdog_margin(struct doctor *doctor)
 			facts->sbd_start_delay, right.start_delay_s);
 		advise_join(doctor);
 	}
-	if (conf && watchdog_needs_quorumd(conf) &&
-		(facts->quorumd_runs == KNOWN_NO || !watchdog_waits_for_all(conf))) {
+	if (conf && quorum_is_qnetd_pair(conf) && !quorum_keeps_last_node(conf) &&
+		(!quorum_needs_quorumd(conf) || facts->quorumd_runs == KNOWN_NO)) {
 		doctor_find(doctor,
 			"without %s, '%s' resets itself if qnetd is unreachable while the other host is off",
-			watchdog_waits_for_all(conf) ? "relevo-quorumd" : "wait_for_all",
+			quorum_needs_quorumd(conf) ? "relevo-quorumd" : "lms and wait_for_all",
 			facts->node);
+		advise_join(doctor);
+	}
+}
+
+void check_watchdog_network(struct doctor *doctor)
+{
+	const char *conf = corosync_conf(doctor);
+
+	if (!conf || !relies_on_watchdog(doctor))
+		return;
+	if (cluster_timeouts(watchdog_kept_network(doctor->cib), 0, conf).changes_totem) {
+		doctor_find(doctor,
+			"Corosync's timeouts tolerate a network pause of only %ld ms, and a longer one can reset all hosts",
+			cluster_timeouts(NETWORK_UNCHANGED, 0, conf).pause_ms);
+		advise_join(doctor);
+	}
+	if (quorum_needs_quorumd(conf)) {
+		doctor_find(doctor,
+			"the cluster relies on relevo-quorumd instead of the quorum device's algorithm lms");
+		advise_join(doctor);
+	}
+	if (corosync_conf_count(conf) > 2 && doctor->facts->tiebreak_runs == KNOWN_NO) {
+		doctor_find(doctor,
+			"relevo-tiebreak does not run on '%s', so a cut between two nodes can block the cluster",
+			doctor->facts->node);
 		advise_join(doctor);
 	}
 }
@@ -161,7 +195,7 @@ void check_watchdog_margin(struct doctor *doctor)
 void check_watchdog_level(struct doctor *doctor)
 {
 	const char *name = fence_timeout_option(doctor->cib);
-	struct watchdog_timeouts right;
+	struct cluster_timeouts right;
 	long ms = FENCE_TIMEOUT_MS;
 
 	cib_each_node (node, doctor->cib) {

@@ -10,6 +10,7 @@ void check_watchdog_idle(struct doctor *doctor);
 void check_watchdog_policy(struct doctor *doctor);
 void check_watchdog_reset(struct doctor *doctor);
 void check_watchdog_margin(struct doctor *doctor);
+void check_watchdog_network(struct doctor *doctor);
 void check_watchdog_level(struct doctor *doctor);
 void check_softdog(struct doctor *doctor);
 

@@ -39,6 +39,7 @@
 #include "verbs/join/join_disks.h"
 #include "verbs/join/join_fence.h"
 #include "verbs/join/join_hosts.h"
+#include "verbs/join/join_network.h"
 #include "verbs/join/join_services.h"
 #include "verbs/join/join_watchdog.h"
 #include "verbs/subcommands.h"
@@ -103,6 +104,13 @@ static const struct param rows[] = {
 		.ms = &join_options.watchdog_timeout,
 		.summary = "Like --watchdog, for hosts that may stall longer than 10s. Each extra "
 			   "second delays the failover of a lost site by two seconds.",
+	},
+	{
+		.name = "network",
+		.value_name = "wan|lan",
+		.str = &join_options.network,
+		.summary =
+			"Corosync's timeouts. wan, the default of a new cluster, tolerates network pauses of 4 s. lan fails over 4 s sooner, but a pause of a second can stop all VMs.",
 	},
 	{
 		.name = "is-off",
@@ -226,7 +234,7 @@ static enum exit_code add_existing_nodes(struct join *join)
 
 		while (host < end && !host_name_equal(host->name, nodes[i].name))
 			host++;
-		if (host == end && !grows && !join->watchdog.is_chosen)
+		if (host == end && !grows && !join->watchdog.is_chosen && !join_options.network)
 			continue;
 
 		if (host == end) {
@@ -335,6 +343,7 @@ static void describe_plan(struct join *join)
 			"all");
 	join_describe_disks(join);
 	join_describe_fencing(join);
+	join_describe_network(join);
 	join_describe_watchdog(join);
 	if (join->is_new_cluster && !join->quorum_host)
 		printf("Without a quorum node or device (--vote), %s wins when the two hosts lose contact, and "
@@ -500,11 +509,14 @@ static void report_result(struct join *join)
 static enum exit_code run_join(char *const operands[], const struct deadline *deadline)
 {
 	static struct join join;
+	const char *network = join_options.network;
 	enum exit_code code;
 
 	if (cluster_from_file())
 		return cli_error(0, "unset CIB_file CIB_shadow",
 			"it needs the running cluster, and pacemaker's tools are set to a file");
+	if (network && strcmp(network, "wan") != 0 && strcmp(network, "lan") != 0)
+		return cli_error(0, "choose wan or lan", "--network does not know '%s'", network);
 	read_local_conf(&join, deadline);
 	join.plan = (struct plan){ .subject = "cluster", .self = join.self };
 	code = add_named_hosts(&join, operands[0]);
@@ -546,7 +558,8 @@ const struct subcommand join_subcommand = {
 		"libvirt's certificates for live migration, and checks each fence device. A "
 		"cluster created with crm or pcs is only extended. Watchdog fencing can also "
 		"be added to a running cluster: resources keep running while Pacemaker "
-		"restarts.\n"
+		"restarts. Watchdog fencing that a short network pause would trigger is converted "
+		"in the same way.\n"
 		"A reinstalled host gets its configuration from the surviving host, and its "
 		"DRBD replicas are synchronised while the VMs run. Replicas on replaced "
 		"disks, and replicas removed by relevo leave, are rebuilt in the same way.\n"

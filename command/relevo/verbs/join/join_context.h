@@ -29,6 +29,7 @@
 
 struct join_options {
 	const char *vote, *overwrite;
+	const char *network; /* "wan", "lan" or NULL */
 	const char *bmc, *bmc_user, *bmc_password, *fence, *disk;
 	bool is_off, watchdog, no_watchdog;
 	long watchdog_timeout; /* ms; 0: not given */
@@ -72,6 +73,7 @@ struct join {
 	bool lacks_files;      /* the joining host lacks the files of DRBD and the VMs */
 	char *old_conf, *conf; /* this host's corosync.conf, and the new one */
 	bool changes_votes;    /* the new one adds a node or a quorum device */
+	bool changes_network;  /* it has other timeouts or heuristics */
 	xmlDoc *cib, *monitor; /* NULL for a new cluster */
 	struct join_watchdog watchdog;
 	struct plan plan;

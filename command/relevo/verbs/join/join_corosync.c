@@ -26,6 +26,7 @@
 #include "remote/shell.h"
 #include "remote/ssh.h"
 #include "verbs/join/join_context.h"
+#include "verbs/join/join_network.h"
 #include "verbs/join/join_qnetd.h"
 #include "verbs/join/join_watchdog.h"
 
@@ -48,9 +49,8 @@ static char *write_new_conf(const char *old, const char *name)
 {
 	const char *const options[][2] = { { "totem.version", "2" }, { "totem.cluster_name", name },
 		{ "totem.transport", "knet" }, { "totem.crypto_cipher", "aes256" },
-		{ "totem.crypto_hash", "sha256" }, { "totem.token", "1000" },
-		{ "totem.token_coefficient", "0" }, { "quorum.provider", "corosync_votequorum" },
-		{ "logging.to_syslog", "yes" } };
+		{ "totem.crypto_hash", "sha256" }, { "totem.token_coefficient", "0" },
+		{ "quorum.provider", "corosync_votequorum" }, { "logging.to_syslog", "yes" } };
 	char *text = corosync_conf_cut(strdup(old), "nodelist.node");
 
 	for (size_t i = 0; i < ARRAY_SIZE(options); i++)
@@ -86,11 +86,20 @@ static int rate_node_id(const struct join *join, const char *conf, const char *n
 	return rating;
 }
 
-/* The node ID that the host had before, or else the lowest unused one. */
+/*
+ * The node ID that the host had before, or else the lowest unused one.
+ *
+ * A new cluster's quorum node gets the ID between those of the sites. If the nodes with the IDs 2
+ * and 3 lose each other, Corosync always excludes node 2: node 1 keeps sending it a commit token,
+ * which stops its consensus timer (totemsrp.c).
+ */
 static int choose_node_id(const struct join *join, const char *conf, const char *name)
 {
 	int found = 0;
 
+	if (join->is_new_cluster && join->quorum_host && !join->by_qnetd &&
+		host_name_equal(name, join->joining->name))
+		return 3;
 	for (int number = NODE_ID_MAX; number > 0; number--) {
 		int rating = rate_node_id(join, conf, name, number);
 
@@ -157,7 +166,7 @@ enum exit_code join_write_corosync_conf(struct join *join)
 			arena_printf("first relevo join %s, then with --vote", join->joining->name),
 			"nothing was done: only one vote can be added at a time");
 	text = join_adjust_corosync_conf(join, text);
-	if (join->changes_votes || join->watchdog.changes_corosync)
+	if (join->changes_votes || join->changes_network || join->watchdog.changes_corosync)
 		text = corosync_conf_finish(text);
 	join->conf = prepend_marker(join, text, added);
 	return EXIT_OK;
@@ -280,13 +289,15 @@ void join_plan_corosync(struct join *join)
 	bool in_maintenance = join->watchdog.restarts; /* then nothing stops without quorum */
 	bool grows = (join->changes_votes || join->is_resumed || in_maintenance) && *old_nodes;
 	bool may_lose_quorum = grows && *new_nodes && !in_maintenance;
+	/* An interrupted run may have changed only this host's file. */
+	bool reloads = grows || (join_options.network && *old_nodes);
 
 	if (join->is_new_cluster)
 		plan_add_step(plan, join->self, "corosync-keygen")->done =
 			shell_command("test -s /etc/corosync/authkey");
 	if (join->by_qnetd)
 		join_plan_qnetd(join);
-	if (*new_nodes || grows)
+	if (*new_nodes || reloads)
 		plan_add_step(plan, nodes, "relevo_write_file " JOIN_CONF)->input = join->conf;
 	for (int i = 0; i < join->count; i++)
 		if ((join->host[i].is_new || join->by_qnetd) && join->host[i].is_node &&
@@ -296,7 +307,7 @@ void join_plan_corosync(struct join *join)
 				join->host[i].name);
 	if (may_lose_quorum)
 		plan_quorum_policy(join, true);
-	if (grows) {
+	if (reloads) {
 		plan_add_step(plan, old_nodes, "relevo_install_corosync_conf");
 		plan_add_step(plan, join->self, "corosync-cfgtool -R")->title =
 			join->changes_votes || join->is_resumed ? "adding the new hosts to Corosync"
@@ -312,6 +323,7 @@ void join_plan_corosync(struct join *join)
 	if (may_lose_quorum || (join->is_resumed && !in_maintenance))
 		plan_quorum_policy(join, false);
 	plan_cluster_options(join);
+	join_plan_network(join);
 	plan_finish(join, join_names(join, JOIN_OTHERS));
 	plan_finish(join, join->self);
 }

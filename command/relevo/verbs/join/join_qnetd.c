@@ -145,8 +145,11 @@ void join_plan_qdevice(struct join *join)
 	struct plan_step *step = plan_add_step(&join->plan, join_names(join, JOIN_NODES),
 		"systemctl enable --quiet corosync-qdevice");
 
-	if (join->by_qnetd && join->changes_votes)
+	/* corosync-qdevice reads its heuristics when it starts. */
+	if ((join->by_qnetd && join->changes_votes) ||
+		(join->changes_network && !join->watchdog.restarts))
 		shell_add(&step->run, "systemctl restart corosync-qdevice");
 	else
 		shell_add(&step->run, "relevo_start_qdevice");
+	shell_add(&step->run, "relevo_prioritize_qdevice");
 }

@@ -20,10 +20,11 @@
 #include "cib/fence_devices.h"
 #include "cli/arena.h"
 #include "cli/message.h"
+#include "cluster/cluster_timeouts.h"
 #include "cluster/corosync_conf.h"
+#include "cluster/quorum_settings.h"
 #include "cluster/watchdog_levels.h"
 #include "cluster/watchdog_state.h"
-#include "cluster/watchdog_timeouts.h"
 #include "fencing/sbd_config.h"
 #include "remote/plan.h"
 #include "remote/plan_run.h"
@@ -31,6 +32,7 @@
 #include "remote/watchdog_plan.h"
 #include "verbs/join/join_context.h"
 #include "verbs/join/join_fence.h"
+#include "verbs/join/join_network.h"
 
 static const xmlNode *cib_root(const struct join *join)
 {
@@ -81,7 +83,7 @@ static bool prompt_for_watchdog(void)
 	char answer[64];
 
 	puts("Watchdog fencing lets a lost site fail over automatically, although its BMC is lost, too.\n"
-	     "The cost: a host that stalls for 10 s or loses quorum resets itself.");
+	     "The cost: a host that hangs or loses quorum resets itself. In a long network outage, all hosts do.");
 	for (;;) {
 		fputs("Add watchdog fencing? [Y/n] ", stdout);
 		fflush(stdout);
@@ -140,10 +142,12 @@ enum exit_code join_choose_watchdog(struct join *join)
 		state->change.wanted = is_on;
 		state->is_chosen = is_on && (join_options.bmc || join_options.fence) &&
 				   watchdog_levels_exist(cib_root(join));
+		if (is_on && (join_options.network || join_should_convert(join)))
+			state->is_chosen = true;
 	}
 	/* Replacing a host must not need the third node as well. */
 	if (join->is_replacement && pending < 0 && state->change.wanted == is_on &&
-		!join_options.watchdog_timeout)
+		!join_options.watchdog_timeout && !join_options.network)
 		state->is_chosen = false;
 	if (state->change.wanted && !has_third_vote(join))
 		return cli_error(0,
@@ -165,21 +169,22 @@ char *join_adjust_corosync_conf(struct join *join, char *conf)
 	auto_free char *before = strdup(conf);
 	long seconds = join_options.watchdog_timeout / 1000;
 
-	if (uses_sbd_disks(join) && join->changes_votes) {
-		seconds = join_options.disk ? SBD_DEFAULT_S : sbd_config_watchdog();
-		change->timeouts = watchdog_timeouts(seconds ? seconds : SBD_DEFAULT_S, conf);
-		return watchdog_fit_qdevice(conf, &change->timeouts);
-	}
 	state->is_chosen =
 		state->is_chosen || (state->was_on && (join->changes_votes || join->is_resumed));
+	conf = join_fit_network(join, conf);
+	if (uses_sbd_disks(join) && join->changes_votes) {
+		seconds = join_options.disk ? SBD_DEFAULT_S : sbd_config_watchdog();
+		change->timeouts = cluster_timeouts(
+			NETWORK_UNCHANGED, seconds ? seconds : SBD_DEFAULT_S, conf);
+		return timeouts_write_qdevice(conf, &change->timeouts);
+	}
 	if (!state->is_chosen)
 		return conf;
 	if (!seconds)
 		seconds = join->cib ? watchdog_kept_timeout(cib_root(join)) : WATCHDOG_LEAST_S;
-	change->timeouts = watchdog_timeouts(seconds, conf);
-	if (state->was_on && watchdog_needs_quorumd(join->old_conf) &&
-		!watchdog_needs_quorumd(conf))
-		conf = corosync_conf_set(conf, "quorum.wait_for_all", NULL);
+	change->timeouts = cluster_timeouts(NETWORK_UNCHANGED, seconds, conf);
+	if (state->was_on && quorum_is_qnetd_pair(join->old_conf) && !quorum_is_qnetd_pair(conf))
+		conf = quorum_restore_ffsplit(conf);
 	if (change->wanted)
 		conf = watchdog_add_to_corosync(conf, &change->timeouts);
 	else if (state->was_on || join->is_new_cluster || watchdog_pending(cib_root(join)) >= 0)
@@ -242,7 +247,7 @@ static bool runs_as_wanted(struct join *join, const struct join_host *host)
 	return !host->is_new && is_fact(host, "enabled") && is_fact(host, "prepared") &&
 	       is_fact(host, "running") && host_name_equal(read_fact(host, "name"), host->name) &&
 	       atol(read_fact(host, "timeout")) == change->timeouts.watchdog_s &&
-	       (!watchdog_needs_quorumd(join->conf) || is_fact(host, "wait_for_all"));
+	       (!quorum_is_qnetd_pair(join->conf) || is_fact(host, "wait_for_all"));
 }
 
 enum exit_code join_check_watchdog(struct join *join)
@@ -301,7 +306,7 @@ static void describe_devices(struct join *join)
 void join_describe_watchdog(struct join *join)
 {
 	const struct join_watchdog *state = &join->watchdog;
-	const struct watchdog_timeouts *timeouts = &state->change.timeouts;
+	const struct cluster_timeouts *timeouts = &state->change.timeouts;
 
 	describe_devices(join);
 	if (join_options.disk)
@@ -309,7 +314,7 @@ void join_describe_watchdog(struct join *join)
 	if (state->is_chosen && state->change.wanted)
 		printf("Watchdog fencing: if no fence device can reach a lost host, the cluster "
 		       "waits %ld s for the host to reset itself.\n"
-		       "A host that stalls for %ld s or loses quorum resets itself.\n",
+		       "A host resets itself if it loses quorum, or if its Pacemaker hangs for %ld s.\n",
 			timeouts->wait_s, timeouts->watchdog_s);
 	else if (state->was_on && !state->change.wanted)
 		puts("Watchdog fencing is removed.");

@@ -1,0 +1,255 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* cluster_timeouts: each relation comes from the source of the program that depends on it. */
+#include "cluster/cluster_timeouts.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cluster/corosync_conf.h"
+
+#define QDEVICE_TIMEOUT "quorum.device.timeout"
+#define QDEVICE_SYNC    "quorum.device.sync_timeout"
+
+#define WAN_TOKEN_MS 3000
+#define LAN_TOKEN_MS 1000
+
+#define KNET_TICK_MS    200 /* knet sends a ping only this often */
+#define KNET_PONG_COUNT 2   /* Corosync's default */
+
+/* If a neighbour entry expires during a pause, Linux asks again only once a second. */
+#define ARP_RETRY_MS 1000
+
+#define LMS_MARGIN_MS 400
+
+/* The longest that fence_ipmi waits for a BMC by default: login_timeout and shell_timeout. */
+#define SLOW_BMC_S 8
+
+static long larger(long one, long other)
+{
+	return one > other ? one : other;
+}
+
+static long read_link_number(const char *conf, int link, const char *key, long fallback)
+{
+	char value[256];
+
+	corosync_conf_get_link(conf, link, key, value);
+	return atol(value) > 0 ? atol(value) : fallback;
+}
+
+static long whole_token_ms(const struct totem_timeouts *totem)
+{
+	return totem->token_ms + totem->extra_token_ms;
+}
+
+/* knet uses a link again after one pong more than knet_pong_count (threads_rx.c). */
+static long link_recovery_ms(const struct totem_timeouts *totem)
+{
+	long ticks = (totem->ping_ms + KNET_TICK_MS - 1) / KNET_TICK_MS;
+
+	return (totem->pong_count + 1) * ticks * KNET_TICK_MS;
+}
+
+static bool uses_knet(const char *conf)
+{
+	char transport[256];
+
+	return !corosync_conf_get(conf, "totem.transport", transport) ||
+	       strcmp(transport, "knet") == 0;
+}
+
+/* The defaults are those of corosync.conf(5). The link that recovers last counts. */
+static struct totem_timeouts read_totem(const char *conf)
+{
+	struct totem_timeouts totem = {
+		.token_ms = corosync_conf_number(conf, "totem.token", 3000),
+		.extra_token_ms = larger(corosync_conf_count(conf) - 2, 0) *
+				  corosync_conf_number(conf, "totem.token_coefficient", 650),
+	};
+	long token_ms = whole_token_ms(&totem);
+	unsigned links = uses_knet(conf) ? corosync_conf_links(conf) : 0;
+
+	totem.consensus_ms = corosync_conf_number(conf, "totem.consensus", token_ms * 12 / 10);
+	for (int link = 0; link < COROSYNC_LINKS; link++) {
+		struct totem_timeouts own = totem;
+
+		if (!(links >> link & 1))
+			continue;
+		own.pong_count = read_link_number(conf, link, "knet_pong_count", KNET_PONG_COUNT);
+		own.ping_ms = read_link_number(
+			conf, link, "knet_ping_interval", token_ms / own.pong_count / 2);
+		own.ping_timeout_ms = read_link_number(
+			conf, link, "knet_ping_timeout", token_ms / own.pong_count);
+		if (link_recovery_ms(&own) > link_recovery_ms(&totem))
+			totem = own;
+	}
+	return totem;
+}
+
+/*
+ * A lost token is harmless: the membership shrinks only if the links are still down when consensus
+ * times out. The token timer may have run for a fifth of its time before the pause, while an idle
+ * cluster held the token. In a pause below half the token timeout, knet keeps the links up.
+ */
+static long tolerated_pause_ms(const struct totem_timeouts *totem)
+{
+	long token_ms = whole_token_ms(totem);
+
+	return larger(token_ms / 2,
+		token_ms * 4 / 5 + totem->consensus_ms - link_recovery_ms(totem) - ARP_RETRY_MS);
+}
+
+/* By default knet pings four times in a token timeout, and needs most of one to recover a link. */
+static struct totem_timeouts derive_totem(enum network network, struct totem_timeouts totem)
+{
+	if (network == NETWORK_LAN) {
+		totem.token_ms = LAN_TOKEN_MS;
+		totem.extra_token_ms = totem.consensus_ms = 0;
+	} else {
+		totem.token_ms = larger(totem.token_ms, WAN_TOKEN_MS);
+	}
+	totem.consensus_ms = larger(totem.consensus_ms, whole_token_ms(&totem) * 12 / 10);
+	if (totem.ping_ms) {
+		totem.ping_ms = KNET_TICK_MS;
+		totem.ping_timeout_ms = whole_token_ms(&totem) / 2;
+		totem.pong_count = KNET_PONG_COUNT;
+	}
+	return totem;
+}
+
+/*
+ * With lms, a host keeps the vote when it loses qnetd. If qnetd dropped that host while the other
+ * one still waits for a vote, both would have one. qnetd drops it 1.2 times the timeout after the
+ * vote at the earliest, and the other host may have begun to wait a token's hold time later.
+ */
+static long longest_lms_sync_ms(long timeout_ms, const struct totem_timeouts *totem)
+{
+	return larger(timeout_ms * 12 / 10 - whole_token_ms(totem) / 5 - LMS_MARGIN_MS,
+		timeout_ms * 8 / 10);
+}
+
+struct cluster_timeouts cluster_timeouts(enum network network, long watchdog_s, const char *conf)
+{
+	const struct totem_timeouts old = read_totem(conf);
+	struct cluster_timeouts timeouts = { .totem = old, .watchdog_s = watchdog_s };
+
+	if (network == NETWORK_LAN ||
+		(network == NETWORK_WAN && tolerated_pause_ms(&old) < WAN_PAUSE_MS))
+		timeouts.totem = derive_totem(network, old);
+	timeouts.changes_totem = memcmp(&timeouts.totem, &old, sizeof(old)) != 0;
+	timeouts.membership_ms = whole_token_ms(&timeouts.totem) + timeouts.totem.consensus_ms;
+	timeouts.pause_ms = tolerated_pause_ms(&timeouts.totem);
+	/* sbd stops feeding the watchdog while sync_timeout is longer than the watchdog timeout. */
+	timeouts.qdevice_sync_ms = watchdog_s * 800;
+	/* qnetd drops a silent host after 1.2 times this, and the survivor waits sync_timeout. */
+	timeouts.qdevice_ms = watchdog_s * 500;
+	/* With lms the survivor waits less, so qnetd has to use the time until the new membership.
+	 */
+	timeouts.lms_ms = timeouts.qdevice_ms < 2 * timeouts.membership_ms
+				  ? timeouts.qdevice_ms
+				  : 2 * timeouts.membership_ms;
+	timeouts.lms_sync_ms = longest_lms_sync_ms(timeouts.lms_ms, &timeouts.totem);
+	/* A host learns that it has lost quorum up to sync_timeout late. Then its watchdog runs. */
+	timeouts.wait_s = 2 * watchdog_s;
+	/*
+	 * Before 2.1.6, Pacemaker allows all levels together 1.2 times the timeout of the device.
+	 * If the device hangs for all of its time, the wait must fit into the remaining fifth.
+	 */
+	timeouts.fencing_timeout_s = 6 * timeouts.wait_s;
+	/* A host that rejoins before the wait has ended is told that it was fenced, and stops. */
+	timeouts.start_delay_s = (timeouts.membership_ms + timeouts.qdevice_sync_ms + 999) / 1000 +
+				 SLOW_BMC_S + timeouts.wait_s + 1;
+	return timeouts;
+}
+
+long corosync_membership_ms(const char *conf)
+{
+	return cluster_timeouts(NETWORK_UNCHANGED, 0, conf).membership_ms;
+}
+
+bool timeouts_read_qdevice(const char *conf, long *ret_timeout_ms, long *ret_sync_ms)
+{
+	if (!corosync_conf_has_qdevice(conf))
+		return false;
+	*ret_timeout_ms = corosync_conf_number(conf, QDEVICE_TIMEOUT, 10000);
+	*ret_sync_ms = corosync_conf_number(conf, QDEVICE_SYNC, 30000);
+	return true;
+}
+
+bool timeouts_are_for_lms(const char *conf)
+{
+	char algorithm[256];
+
+	corosync_conf_get(conf, "quorum.device.net.algorithm", algorithm);
+	return corosync_conf_count(conf) == 2 && strcmp(algorithm, "lms") == 0 &&
+	       corosync_conf_number(conf, "quorum.wait_for_all", 0);
+}
+
+/* After it has dropped a host, qnetd decides within a fifth of the timeout. */
+bool timeouts_suit_lms(const char *conf)
+{
+	struct totem_timeouts totem = read_totem(conf);
+	long timeout_ms = 0, sync_ms = 0;
+
+	timeouts_read_qdevice(conf, &timeout_ms, &sync_ms);
+	return sync_ms <= longest_lms_sync_ms(timeout_ms, &totem) &&
+	       timeout_ms * 14 / 10 < whole_token_ms(&totem) * 4 / 5 + totem.consensus_ms + sync_ms;
+}
+
+long failure_detection_ms(const char *conf)
+{
+	long timeout_ms = 0, sync_ms;
+
+	timeouts_read_qdevice(conf, &timeout_ms, &sync_ms);
+	return larger(timeout_ms * 12 / 10, corosync_membership_ms(conf));
+}
+
+static char *set_link_number(char *conf, int link, const char *key, long number)
+{
+	char value[24];
+
+	snprintf(value, sizeof(value), "%ld", number);
+	return corosync_conf_set_link(conf, link, key, value);
+}
+
+char *timeouts_write_totem(char *conf, const struct cluster_timeouts *timeouts)
+{
+	const struct totem_timeouts *totem = &timeouts->totem;
+	unsigned links = totem->ping_ms ? corosync_conf_links(conf) : 0;
+
+	if (!timeouts->changes_totem)
+		return conf;
+	conf = corosync_conf_set_number(conf, "totem.token", totem->token_ms);
+	if (!totem->extra_token_ms)
+		conf = corosync_conf_set_number(conf, "totem.token_coefficient", 0);
+	/* Without the key, consensus follows the token timeout when nodes are added. */
+	if (totem->consensus_ms == whole_token_ms(totem) * 12 / 10)
+		conf = corosync_conf_set(conf, "totem.consensus", NULL);
+	for (int link = 0; link < COROSYNC_LINKS; link++) {
+		if (!(links >> link & 1))
+			continue;
+		conf = set_link_number(conf, link, "knet_ping_interval", totem->ping_ms);
+		conf = set_link_number(conf, link, "knet_ping_timeout", totem->ping_timeout_ms);
+		conf = set_link_number(conf, link, "knet_pong_count", totem->pong_count);
+	}
+	return conf;
+}
+
+char *timeouts_write_qdevice(char *conf, const struct cluster_timeouts *timeouts)
+{
+	bool is_lms = timeouts_are_for_lms(conf);
+
+	if (!corosync_conf_has_qdevice(conf))
+		return conf;
+	conf = corosync_conf_set_number(
+		conf, QDEVICE_TIMEOUT, is_lms ? timeouts->lms_ms : timeouts->qdevice_ms);
+	return corosync_conf_set_number(
+		conf, QDEVICE_SYNC, is_lms ? timeouts->lms_sync_ms : timeouts->qdevice_sync_ms);
+}
+
+char *timeouts_remove_qdevice(char *conf)
+{
+	conf = corosync_conf_set(conf, QDEVICE_TIMEOUT, NULL);
+	return corosync_conf_set(conf, QDEVICE_SYNC, NULL);
+}

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* How `relevo join` prepares a cluster for a network that pauses, or fails between two sites. */
+#ifndef RELEVO_JOIN_NETWORK_H
+#define RELEVO_JOIN_NETWORK_H
+
+#include <stdbool.h>
+
+#include "verbs/join/join_context.h"
+
+/* True if the cluster's watchdog fencing has the settings of a release before 0.21. */
+bool join_should_convert(const struct join *join);
+
+/* Takes corosync.conf, and returns it with the timeouts for the network, and qnetd's heuristics. */
+char *join_fit_network(struct join *join, char *conf);
+
+void join_describe_network(const struct join *join);
+
+/* The steps for the running cluster: relevo-tiebreak, and the record of --network. */
+void join_plan_network(struct join *join);
+
+#endif

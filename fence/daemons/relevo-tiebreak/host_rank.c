@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* host_rank: from the state files of the agent domain, and from DRBD. */
+#include "host_rank.h"
+
+#include <dirent.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/child.h"
+#include "base/state.h"
+#include "drbd/drbd.h"
+
+#define DRBDSETUP_MS 1000
+#define EXCLUDED_MS  60000
+
+/* The node that is excluded resets itself later by this much, for each step of its rank. */
+#define RANK_STEP_MAX_MS 1000
+
+static bool has_prefix(const char *line, const char *prefix)
+{
+	return strncmp(line, prefix, strlen(prefix)) == 0;
+}
+
+void rank_facts_add_drbd(void *data, const char *line)
+{
+	struct rank_facts *facts = data;
+
+	if (has_prefix(line, "exists resource ")) {
+		facts->has_replica = true;
+		facts->is_primary |= strstr(line, " role:Primary") != NULL;
+	} else if (has_prefix(line, "exists device ")) {
+		facts->lacks_data |= strstr(line, " disk:Inconsistent") != NULL;
+	} else if (has_prefix(line, "exists peer-device ")) {
+		facts->peer_lacks_data |= strstr(line, " peer-disk:Inconsistent") != NULL;
+	}
+}
+
+/* The agent keeps a record with the key "uri" from a VM's start until its stop. */
+static bool runs_vm(void)
+{
+	DIR *directory = opendir(STATE_DIR);
+	const struct dirent *entry;
+	bool found = false;
+
+	while (directory && !found && (entry = readdir(directory))) {
+		char value[STATE_MAX];
+		struct state state;
+
+		found = has_prefix(entry->d_name, "domain-") &&
+			state_load(&state, entry->d_name) == 0 &&
+			state_get(&state, "uri", value, sizeof(value));
+	}
+	if (directory)
+		closedir(directory);
+	return found;
+}
+
+struct rank_facts rank_facts_read(void)
+{
+	const char *const argv[] = { "drbdsetup", "events2", "--now", "all", NULL };
+	struct rank_facts facts = { .runs_vm = runs_vm() };
+	struct lines lines = { .take = rank_facts_add_drbd, .data = &facts };
+	struct child child = {
+		.argv = argv, .guard = "tiebreak-drbdsetup", .take = lines_add, .data = &lines
+	};
+	struct deadline deadline = deadline_in(DRBDSETUP_MS);
+
+	/* drbdsetup would load the module. If it fails, the VMs decide alone. */
+	if (access(DRBD_PROC, F_OK) == 0)
+		child_run(&child, &deadline);
+	return facts;
+}
+
+/* A VM on an Inconsistent replica does not survive the loss of the other host. */
+enum host_rank host_rank(const struct rank_facts *facts)
+{
+	if (!facts->lacks_data && (facts->runs_vm || facts->is_primary || facts->peer_lacks_data))
+		return RANK_ACTIVE;
+	return facts->has_replica ? RANK_STANDBY : RANK_EMPTY;
+}
+
+uint32_t host_consensus_ms(uint32_t configured_ms, bool quorate, enum host_rank rank)
+{
+	uint32_t step_ms = configured_ms / 5;
+
+	if (step_ms > RANK_STEP_MAX_MS)
+		step_ms = RANK_STEP_MAX_MS;
+	if (!quorate && configured_ms < EXCLUDED_MS)
+		return EXCLUDED_MS;
+	return configured_ms + step_ms * (uint32_t)rank;
+}

@@ -1,0 +1,167 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: GPL-2.0-or-later
+# lab: ns
+# network-short: a pause, and a cut between the sites, in the clusters that relevo join creates. These hosts
+# cannot run sbd, so the tests count each loss of quorum, which would be a reset. The suite network has sbd.
+load ../support/node.bash
+load ../support/bare.bash
+
+LAB_SECONDS=200
+NETWORK=10.129.26
+BMCS="--bmc=a:$NETWORK.21,b:$NETWORK.22,c:$NETWORK.23 --bmc-password-file=/etc/bmc"
+
+setup_file() {
+	export STATE=$BATS_FILE_TMPDIR/state
+	lab --name netshort --network $NETWORK --no-cluster --ssh up
+	for node in a b c; do make_bare $node; done
+	make_bmc a 21
+	make_bmc b 22
+	make_bmc c 23
+	lab run a sh -c 'umask 077; echo pass-w0rd >/etc/bmc'
+}
+
+teardown_file() {
+	lab down
+}
+
+setup() {
+	require_lab
+}
+
+logged() { # NODE TEXT: prints how often
+	grep -c "$2" "$STATE/log/$1/corosync/corosync.log" || true
+}
+
+has_logged_more() { # NODE TEXT COUNT
+	(($(logged "$1" "$2") > $3))
+}
+
+# Without latency, relevo-tiebreak may have to end a Corosync that cannot report its loss of quorum.
+is_excluded() { # NODE LOSSES
+	has_logged_more "$1" non-primary "$2" || ! lab run "$1" pgrep -x corosync >/dev/null
+}
+
+losses() {
+	echo "$(logged a non-primary) $(logged b non-primary) $(logged c non-primary)"
+}
+
+has_votes() { # NODE TOTAL
+	lab run "$1" timeout 3 corosync-quorumtool -s | tr -s ' \n' ' ' | grep -q "Quorate: Yes .* Total votes: $2 "
+}
+
+has_consensus() { # NODE MS
+	[ "$(lab run "$1" corosync-cmapctl -g runtime.config.totem.consensus | sed 's/.* //')" = "$2" ]
+}
+
+# The VM is paused, so it costs no CPU time. It runs on b, because a tie goes to the lower node ID.
+start_vm_on_b() {
+	lab run b sh -ec 'cat >/etc/idle.xml' <<-END
+		<domain type='qemu' xmlns:qemu='http://libvirt.org/schemas/domain/qemu/1.0'>
+		<name>idle</name><uuid>5b0c1f0e-81aa-4c5e-9d11-0a0b0c0d0e0f</uuid>
+		<memory unit='MiB'>16</memory><os><type arch='x86_64'>hvm</type></os></domain>
+	END
+	lab run b env OCF_RESOURCE_INSTANCE=idle OCF_RESKEY_config=/etc/idle.xml "$AS_PACEMAKER/domain" start
+	lab run b virsh suspend idle
+}
+
+pause_keeps_quorum() {
+	local before syncs
+	before=$(losses) syncs=$(logged a 'Completed service')
+	lab pause all 4
+	until_true 10 has_logged_more a 'Completed service' "$syncs"
+	until_true 20 has_votes a 3
+	until_true 20 has_votes b 3
+	[ "$(losses)" = "$before" ]
+}
+
+# The BMC of a is lost with the link, so a keeps running.
+cut_keeps_b() {
+	local own other
+	own=$(logged b non-primary) other=$(logged a non-primary)
+	lab lose client 100
+	lab lose a,b 100
+	until_true 15 is_excluded a "$other"
+	until_true 15 has_votes b 2
+	[ "$(logged b non-primary)" = "$own" ]
+}
+
+@test "with qnetd, a pause of 4 s costs no quorum" {
+	# shellcheck disable=SC2086 # a list of words
+	run -0 lab run a relevo join b --vote=qnetd:c ${BMCS/,c:$NETWORK.23/} --yes
+	[[ $output == *"up to 4 s"* ]]
+	start_vm_on_b
+	pause_keeps_quorum
+}
+
+@test "corosync-qdevice and its heuristics have Corosync's priority" {
+	[ "$(lab run b ps -o cls=,rtprio= -C corosync-qdevice | xargs)" = 'RR 99 RR 99' ]
+}
+
+@test "--network selects the short timeouts in a running cluster, and the long ones again" {
+	before=$(losses)
+	run -0 lab run a relevo join b --network=lan --yes
+	has_consensus b 1200
+	run -0 lab run a relevo join b --network=wan --yes
+	has_consensus b 3600
+	[ "$(losses)" = "$before" ]
+	run -2 lab run a relevo join b --network=fast --yes
+	[[ $output == *"'fast'"* ]]
+}
+
+@test "with qnetd, the site that runs the VM wins a cut between the sites" {
+	cut_keeps_b
+}
+
+@test "with a quorum node, a pause of 4 s costs no quorum" {
+	lab lose all 0
+	for node in a b c; do lab kill $node; done
+	for node in a b c; do
+		lab on $node
+		make_bare $node
+	done
+	lab run a sh -c 'umask 077; echo pass-w0rd >/etc/bmc'
+	# shellcheck disable=SC2086 # a list of words
+	run -0 lab run a relevo join b --vote=c $BMCS --yes
+	start_vm_on_b
+	pause_keeps_quorum
+}
+
+@test "relevo-tiebreak restores the consensus timeout when it ends, also after a kill or a reload" {
+	until_true 10 has_consensus c 5040
+	lab run c kill_and_wait -KILL -x relevo-tiebreak
+	lab run c systemctl start relevo-tiebreak
+	lab run c corosync-cfgtool -R
+	until_true 10 has_consensus c 5040
+	lab run c kill_and_wait -KILL -x relevo-tiebreak
+	lab run c systemctl start relevo-tiebreak
+	until_true 10 lab run c sh -c 'ls -l /proc/$(pgrep -x relevo-tiebreak)/map_files | grep -q cmap'
+	lab run c systemctl stop relevo-tiebreak
+	has_consensus c 3600
+	lab run c systemctl start relevo-tiebreak
+}
+
+@test "with a quorum node, the site that runs the VM wins a cut, and the other one leaves it in peace" {
+	until_true 10 has_consensus b 3600
+	until_true 10 has_consensus a 5040
+	until_true 10 has_consensus c 5040
+	memberships=$(logged b 'new membership') own=$(logged b non-primary)
+	cut_keeps_b
+	lab run a systemctl start corosync # as the restart of Pacemaker's unit would
+	# Without relevo-tiebreak, b forms a membership every 3.6 s and completes few of these writes.
+	end=$((SECONDS + 20))
+	while ((SECONDS < end)); do
+		lab run b timeout 10 crm_attribute --name network-test --update $SECONDS
+		sleep 1
+	done
+	(($(logged b 'new membership') <= memberships + 3))
+	lab lose a,b 0
+	until_true 15 has_votes a 3
+	[ "$(logged b non-primary)" = "$own" ]
+}
+
+@test "a cut between the second site and the quorum node excludes the quorum node" {
+	before="$(logged a non-primary) $(logged b non-primary)" own=$(logged c non-primary)
+	lab lose b,c 100
+	until_true 15 is_excluded c "$own"
+	[ "$(logged a non-primary) $(logged b non-primary)" = "$before" ]
+}
