@@ -254,6 +254,7 @@ cluster_is_whole() {
 	lab run c crm_mon -1 | grep -q 'Node b: UNCLEAN'
 	lab run c stonith_admin --confirm b
 	[ "$(returned a 1)" = "$broken" ]
+	lab wait-fenced b # Pacemaker's own attempt outlasts the confirmation, and would use the repaired device
 	lab run c crm_resource --resource fencing --set-parameter socket \
 		--parameter-value /run/lab/power.sock
 	power_on b
