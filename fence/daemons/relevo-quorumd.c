@@ -43,9 +43,8 @@ static const char description[] =
 	"other node as shut down or fenced, so that an outage of qnetd does not reset it. It restores "
 	"normal voting when the other node returns. It needs wait_for_all and expected_votes in "
 	"corosync.conf, and "
-	"cancels that wait on the node that ran last. It runs in the foreground. Only clusters that were "
-	"set up before release 0.21 use it; relevo join converts them to the quorum device's "
-	"algorithm lms.";
+	"cancels that wait on the node that ran last. It runs in the foreground; "
+	"relevo join --watchdog enables its service.";
 
 static const char *const action_texts[] = {
 	[VOTE_RECORD_LAST_NODE] = "recording that this node is the last one",

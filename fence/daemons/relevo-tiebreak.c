@@ -5,19 +5,24 @@
  * end. The daemon only adjusts this node's consensus timeout; Corosync still decides about quorum.
  */
 #include <corosync/cmap.h>
+#include <corosync/quorum.h>
 #include <corosync/votequorum.h>
 #include <errno.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <syslog.h>
 
+#include "base/cleanup.h"
 #include "base/deadline.h"
+#include "base/file.h"
 #include "base/log.h"
 #include "base/process.h"
 #include "base/state.h"
 #include "base/systemd.h"
+#include "cib/corosync_conf.h"
 #include "ocf/metadata.h"
 #include "relevo-tiebreak/host_rank.h"
 #include "relevo-tiebreak/stale_quorum.h"
@@ -28,11 +33,8 @@
 
 #define CONSENSUS_KEY "totem.consensus"
 
-/*
- * The configured value, for the daemon's next start. Corosync deletes this key at a reload, when it
- * also resets the timeout.
- */
-#define CONFIGURED_KEY "totem.relevo_configured_consensus"
+#define COROSYNC_PID "/run/corosync.pid"
+#define SBD_PID      "/run/sbd.pid"
 
 #define RANK_MS 5000 /* between two looks at the VMs and DRBD */
 #define POLL_MS 500
@@ -46,18 +48,23 @@ static const char description[] =
 	"If two nodes lose each other but reach a third, " NAME " makes Corosync exclude the one "
 	"without VMs, and keeps the excluded node from disturbing the others. For this it adjusts "
 	"the consensus timeout of the local Corosync, and restores the value when it ends. If "
-	"Corosync is excluded but still reports quorum, it kills Corosync. It runs "
+	"Corosync is excluded but still reports quorum, and sbd runs, it kills Corosync. It runs "
 	"in the foreground; relevo join enables its service in clusters of three or more nodes. "
 	"With --is-active, it only exits with 0 if this host runs VMs or has the only usable "
 	"replica, and otherwise with 1. corosync-qdevice calls this as a heuristic.";
 
 static volatile sig_atomic_t is_stopping;
 
+/* votequorum also answers during a synchronisation; quorum has what Pacemaker believes. */
 struct session {
+	quorum_handle_t quorum;
 	votequorum_handle_t votequorum;
 	cmap_handle_t cmap;
-	int fd; /* readable after a change of quorum */
+	int fd;       /* readable after a change of quorum */
+	bool quorate; /* as last reported */
 };
+
+static struct session session;
 
 static void request_stop(int number)
 {
@@ -65,117 +72,137 @@ static void request_stop(int number)
 	is_stopping = 1;
 }
 
-static cs_error_t open_session(struct session *session)
+static void note_quorum(
+	quorum_handle_t handle, uint32_t quorate, uint64_t ring, uint32_t count, uint32_t *members)
 {
-	votequorum_callbacks_t callbacks = { 0 };
-	cs_error_t error = votequorum_initialize(&session->votequorum, &callbacks);
+	(void)handle, (void)ring, (void)count, (void)members;
+	session.quorate = quorate;
+}
+
+static cs_error_t open_session(void)
+{
+	quorum_callbacks_t callbacks = { .quorum_notify_fn = note_quorum };
+	votequorum_callbacks_t no_callbacks = { 0 };
+	uint32_t type;
+	int quorate = 0;
+	cs_error_t error = quorum_initialize(&session.quorum, &callbacks, &type);
 
 	if (error == CS_OK)
-		error = cmap_initialize(&session->cmap);
+		error = votequorum_initialize(&session.votequorum, &no_callbacks);
 	if (error == CS_OK)
-		error = votequorum_trackstart(session->votequorum, 0, CS_TRACK_CHANGES);
+		error = cmap_initialize(&session.cmap);
 	if (error == CS_OK)
-		error = votequorum_fd_get(session->votequorum, &session->fd);
+		error = quorum_trackstart(session.quorum, CS_TRACK_CHANGES);
+	if (error == CS_OK)
+		error = quorum_getquorate(session.quorum, &quorate);
+	if (error == CS_OK)
+		error = quorum_fd_get(session.quorum, &session.fd);
+	session.quorate = quorate;
 	return error;
 }
 
-static void close_session(const struct session *session)
+static void close_session(void)
 {
-	if (session->cmap)
-		cmap_finalize(session->cmap);
-	if (session->votequorum)
-		votequorum_finalize(session->votequorum);
+	if (session.cmap)
+		cmap_finalize(session.cmap);
+	if (session.votequorum)
+		votequorum_finalize(session.votequorum);
+	if (session.quorum)
+		quorum_finalize(session.quorum);
+	session = (struct session){ 0 };
 }
 
-static cs_error_t set_consensus(cmap_handle_t cmap, bool quorate, enum host_rank rank)
+/* From the file, because the running value may be one that this daemon has set. */
+static uint32_t read_configured_ms(uint32_t token_ms)
+{
+	auto_free char *conf = corosync_conf_load();
+	long ms = corosync_conf_number(conf ? conf : "", CONSENSUS_KEY, 0);
+
+	return ms > 0 ? (uint32_t)ms : token_ms * 12 / 10;
+}
+
+static cs_error_t adjust_consensus(enum host_rank rank)
 {
 	static const char *const reasons[] = {
 		[RANK_ACTIVE] = "as configured",
 		[RANK_STANDBY] = "while this host is on standby",
-		[RANK_EMPTY] = "while this host has no VM and no replica",
+		[RANK_EMPTY] = "while this host has no VM and no data that a VM could use",
 	};
-	uint32_t current = 0, configured, wanted;
-	cs_error_t error = cmap_get_uint32(cmap, "runtime.config." CONSENSUS_KEY, &current);
+	uint32_t third_node, token = 0, current = 0, wanted;
+	bool quorate = session.quorate || is_stopping;
+	cs_error_t error = cmap_get_uint32(session.cmap, "nodelist.node.2.nodeid", &third_node);
 
-	configured = current;
+	if (error == CS_ERR_NOT_EXIST) /* the reload that removed the node has reset the timeout */
+		return CS_OK;
 	if (error == CS_OK)
-		error = cmap_get_uint32(cmap, CONFIGURED_KEY, &configured);
-	if (error != CS_OK && error != CS_ERR_NOT_EXIST)
+		error = cmap_get_uint32(session.cmap, "runtime.config.totem.token", &token);
+	if (error == CS_OK)
+		error = cmap_get_uint32(session.cmap, "runtime.config." CONSENSUS_KEY, &current);
+	if (error != CS_OK)
 		return error;
-	wanted = host_consensus_ms(configured, quorate, rank);
+	rank = is_stopping ? RANK_ACTIVE : rank;
+	wanted = host_consensus_ms(read_configured_ms(token), quorate, rank);
 	if (wanted == current)
 		return CS_OK;
-	/* Before and after, because a reload or the daemon's death may come between the writes. */
-	error = cmap_set_uint32(cmap, CONFIGURED_KEY, configured);
-	if (error == CS_OK)
-		error = cmap_set_uint32(cmap, CONSENSUS_KEY, wanted);
-	if (error == CS_OK)
-		error = cmap_set_uint32(cmap, CONFIGURED_KEY, configured);
+	error = cmap_set_uint32(session.cmap, CONSENSUS_KEY, wanted);
 	if (error == CS_OK)
 		log_line(LOG_INFO, "the consensus timeout is %u ms %s", wanted,
 			quorate ? reasons[rank] : "while this host has no quorum");
 	return error;
 }
 
-/* Two nodes have no third one to disturb. */
-static cs_error_t adjust_consensus(cmap_handle_t cmap, bool quorate, enum host_rank rank)
+static bool find_daemon(const char *pid_file, struct process *ret)
 {
-	uint32_t third_node;
-	cs_error_t error = cmap_get_uint32(cmap, "nodelist.node.2.nodeid", &third_node);
+	size_t size;
+	auto_free char *text = file_text(pid_file, 64, &size);
+	int pid = text ? atoi(text) : 0;
 
-	if (error == CS_ERR_NOT_EXIST || is_stopping)
-		return set_consensus(cmap, true, RANK_ACTIVE);
-	return error == CS_OK ? set_consensus(cmap, quorate, rank) : error;
+	return pid > 1 && process_look(pid, ret) == 0;
 }
 
-static bool is_corosync(pid_t pid, const char *cmdline, size_t size, const void *data)
-{
-	const char *name = memchr(cmdline, '\0', size) ? basename(cmdline) : "";
-
-	(void)data;
-	return strcmp(name, "corosync") == 0 && process_is_local(pid);
-}
-
-/* Corosync neither reports the loss nor shuts down while its synchronisation is unfinished. */
+/*
+ * Corosync neither reports the loss nor shuts down while its synchronisation is unfinished. Without
+ * sbd the majority uses a fence device, and relies on nothing that this node does.
+ */
 static void end_corosync(void)
 {
-	struct process corosync;
+	struct process corosync, sbd;
 
+	if (!find_daemon(SBD_PID, &sbd))
+		return;
 	log_line(LOG_CRIT, "ending Corosync: this node is excluded, but still claims quorum");
-	if (process_find(is_corosync, NULL, &corosync) <= 0 ||
-		process_signal(&corosync, SIGKILL) < 0)
+	if (!find_daemon(COROSYNC_PID, &corosync) || process_signal(&corosync, SIGKILL) < 0)
 		log_line(LOG_CRIT, "cannot end Corosync (power this host off)");
 }
 
 /* Until Corosync stops, or until a signal came and the timeout is restored. */
-static void follow_corosync(const struct session *session)
+static void follow_corosync(void)
 {
-	struct pollfd changed = { .fd = session->fd, .events = POLLIN };
+	struct pollfd changed = { .fd = session.fd, .events = POLLIN };
 	struct deadline next_look = deadline_in(0), patience = deadline_in(STALE_QUORUM_MS);
 	enum host_rank rank = RANK_EMPTY;
 	bool was_quorate = false, is_adjusted = false;
-	struct votequorum_info info;
 
-	while (votequorum_dispatch(session->votequorum, CS_DISPATCH_ALL) == CS_OK) {
-		cs_error_t error =
-			votequorum_getinfo(session->votequorum, 0, &info); /* this node */
+	while (quorum_dispatch(session.quorum, CS_DISPATCH_ALL) == CS_OK) {
 		bool is_last_round = is_stopping;
-		bool quorate = error == CS_OK && info.flags & VOTEQUORUM_INFO_QUORATE;
+		struct votequorum_info info;
+		cs_error_t error = votequorum_getinfo(session.votequorum, 0, &info); /* this node */
 
 		notify_send("WATCHDOG=1");
-		if (error != CS_OK || !has_stale_quorum(&info)) {
+		if (error != CS_OK || !has_stale_quorum(session.quorate, &info)) {
 			patience = deadline_in(STALE_QUORUM_MS);
 		} else if (deadline_left(&patience) <= 0) {
 			end_corosync();
-			return;
+			patience = deadline_in(STALE_QUORUM_MS);
 		}
-		if (error == CS_OK && (!is_adjusted || quorate != was_quorate || is_last_round)) {
-			error = adjust_consensus(session->cmap, quorate, rank);
+		if (error == CS_OK &&
+			(!is_adjusted || session.quorate != was_quorate || is_last_round)) {
+			error = adjust_consensus(rank);
 			is_adjusted = error == CS_OK;
-			was_quorate = quorate;
+			was_quorate = session.quorate;
 		}
 		if (error == CS_ERR_TRY_AGAIN) { /* a new membership is being synchronised */
-			poll(NULL, 0, POLL_MS / 5);
+			poll(&changed, 1, POLL_MS / 5);
 		} else if (error != CS_OK || is_last_round) {
 			return;
 		} else if (deadline_left(&next_look) <= 0) {
@@ -206,11 +233,9 @@ static int serve(void)
 	sigaction(SIGINT, &stop, NULL);
 	log_open(NAME, "");
 	while (!is_stopping) {
-		struct session session = { 0 };
-
-		if (open_session(&session) == CS_OK)
-			follow_corosync(&session);
-		close_session(&session);
+		if (open_session() == CS_OK)
+			follow_corosync();
+		close_session();
 		notify_send("WATCHDOG=1");
 		if (!is_stopping)
 			poll(NULL, 0, 2 * POLL_MS);

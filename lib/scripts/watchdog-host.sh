@@ -8,7 +8,7 @@
 #        watchdog-host name NODE          tells sbd this host's name in the cluster
 #        watchdog-host enable             sbd starts with the cluster from now on
 #        watchdog-host disable
-#        watchdog-host enable-quorumd     for two hosts with qnetd and ffsplit
+#        watchdog-host enable-quorumd     for two hosts with qnetd
 #        watchdog-host disable-quorumd
 #        watchdog-host start-sbd          restarts Pacemaker with sbd
 #        watchdog-host can-stop           fails if a stop of sbd would reset this host

@@ -36,11 +36,6 @@ has_logged_more() { # NODE TEXT COUNT
 	(($(logged "$1" "$2") > $3))
 }
 
-# Without latency, relevo-tiebreak may have to end a Corosync that cannot report its loss of quorum.
-is_excluded() { # NODE LOSSES
-	has_logged_more "$1" non-primary "$2" || ! lab run "$1" pgrep -x corosync >/dev/null
-}
-
 losses() {
 	echo "$(logged a non-primary) $(logged b non-primary) $(logged c non-primary)"
 }
@@ -76,11 +71,10 @@ pause_keeps_quorum() {
 
 # The BMC of a is lost with the link, so a keeps running.
 cut_keeps_b() {
-	local own other
-	own=$(logged b non-primary) other=$(logged a non-primary)
+	local own
+	own=$(logged b non-primary)
 	lab lose client 100
 	lab lose a,b 100
-	until_true 15 is_excluded a "$other"
 	until_true 15 has_votes b 2
 	[ "$(logged b non-primary)" = "$own" ]
 }
@@ -109,7 +103,9 @@ cut_keeps_b() {
 }
 
 @test "with qnetd, the site that runs the VM wins a cut between the sites" {
+	other=$(logged a non-primary)
 	cut_keeps_b
+	until_true 15 has_logged_more a non-primary "$other"
 }
 
 @test "with a quorum node, a pause of 4 s costs no quorum" {
@@ -132,6 +128,9 @@ cut_keeps_b() {
 	lab run c systemctl start relevo-tiebreak
 	lab run c corosync-cfgtool -R
 	until_true 10 has_consensus c 5040
+	# A reload that fails leaves the adjusted timeout in place.
+	lab run c sh -c 'cd /etc/corosync; cp corosync.conf good; sed -i "s/token: 3000/token: 1/" corosync.conf
+		corosync-cfgtool -R; mv good corosync.conf'
 	lab run c kill_and_wait -KILL -x relevo-tiebreak
 	lab run c systemctl start relevo-tiebreak
 	until_true 10 lab run c sh -c 'ls -l /proc/$(pgrep -x relevo-tiebreak)/map_files | grep -q cmap'
@@ -140,28 +139,32 @@ cut_keeps_b() {
 	lab run c systemctl start relevo-tiebreak
 }
 
-@test "with a quorum node, the site that runs the VM wins a cut, and the other one leaves it in peace" {
+@test "with a quorum node, the site that runs the VM wins a cut, and the other one leaves it in peace after a boot" {
 	until_true 10 has_consensus b 3600
 	until_true 10 has_consensus a 5040
 	until_true 10 has_consensus c 5040
-	memberships=$(logged b 'new membership') own=$(logged b non-primary)
+	own=$(logged b non-primary)
 	cut_keeps_b
-	lab run a systemctl start corosync # as the restart of Pacemaker's unit would
+	# a boots again, as after its fencing.
+	lab run a kill_and_wait -KILL -x 'corosync|pacemaker.*'
+	memberships=$(logged b 'new membership')
+	lab run a systemctl start corosync
 	# Without relevo-tiebreak, b forms a membership every 3.6 s and completes few of these writes.
 	end=$((SECONDS + 20))
 	while ((SECONDS < end)); do
 		lab run b timeout 10 crm_attribute --name network-test --update $SECONDS
 		sleep 1
 	done
-	(($(logged b 'new membership') <= memberships + 3))
+	(($(logged b 'new membership') <= memberships + 2))
 	lab lose a,b 0
 	until_true 15 has_votes a 3
 	[ "$(logged b non-primary)" = "$own" ]
 }
 
 @test "a cut between the second site and the quorum node excludes the quorum node" {
-	before="$(logged a non-primary) $(logged b non-primary)" own=$(logged c non-primary)
+	before="$(logged a non-primary) $(logged b non-primary)"
 	lab lose b,c 100
-	until_true 15 is_excluded c "$own"
+	until_true 15 has_votes b 2
+	until_true 15 has_votes a 2
 	[ "$(logged a non-primary) $(logged b non-primary)" = "$before" ]
 }

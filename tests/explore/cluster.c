@@ -304,7 +304,7 @@ static bool lose_token(struct world *world, int i)
 
 	if (missed)
 		world->cib.seen[i] = SEEN_LOST;
-	if (node->ring != RING_SILENT || is_stalled(world, i) || (setup->late_vote && node->cut))
+	if (node->ring != RING_SILENT || is_stalled(world, i) || (setup->lms && node->cut))
 		return missed;
 	find_itself_alone(world, i);
 	return true;

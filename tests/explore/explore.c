@@ -167,27 +167,14 @@ static const struct setup setups[] = {
 		.limits = 1 << OLD_CONSTRAINT | 1 << OLD_COPY | 1 << SPLIT_BRAIN | 1 << TWO_WRITERS,
 	},
 	{
-		.name = "watchdog-qnetd-late-vote",
+		.name = "watchdog-lms",
 		.words =
-			"watchdog fencing and qnetd, where a node that was cut off gets the vote within sync_timeout",
+			"watchdog fencing and qnetd with the algorithm lms, which relevo does not use",
 		.consumer = true,
 		.qnetd = true,
 		.votes = true,
 		.watchdog = true,
-		.late_vote = true,
-	},
-	{
-		.name = "watchdog-quorumd",
-		.words =
-			"a plain clone with watchdog fencing, qnetd and relevo-quorumd instead of lms",
-		.consumer = true,
-		.qnetd = true,
-		.votes = true,
-		.watchdog = true,
-		.quorumd = true,
-		.faults = 2,
-		.night = 3,
-		.limits = 1 << OLD_CONSTRAINT,
+		.lms = true,
 	},
 	{
 		.name = "network",
@@ -454,7 +441,7 @@ static const struct known {
 	{ 0 },
 };
 
-/* Sequences of faults that break a promise, as docs/drbd.md describes them. */
+/* Sequences of faults that break a promise, as docs/drbd.md and docs/watchdog.md describe them. */
 static const struct limit {
 	struct known story;
 	enum promise breaks;
@@ -469,11 +456,11 @@ static const struct limit {
 		OLD_COPY },
 	{ { "late-vote",
 		  "with lms a node gets the vote of qnetd late, and its peer has kept the vote",
-		  "watchdog-qnetd-late-vote", "isolate:b ring:a ring-mended:b" },
+		  "watchdog-lms", "isolate:b ring:a ring-mended:b" },
 		TWO_QUORATE },
 	{ { "late-wake",
 		  "with lms a node wakes from a short stall, and its peer has kept the vote without qnetd",
-		  "watchdog-qnetd-late-vote", "stall:b ring:a wake:b" },
+		  "watchdog-lms", "stall:b ring:a wake:b" },
 		TWO_QUORATE },
 	{ { 0 }, KEPT },
 };

@@ -13,8 +13,9 @@ static enum host_rank find_rank(const struct node *node)
 	const struct rank_facts facts = {
 		.runs_vm = node->guest,
 		.has_replica = node->up,
-		.is_primary = node->primary,
-		.lacks_data = node->up && node->disk == DRBD_INCONSISTENT,
+		.has_primary = node->primary,
+		.has_stale_replica = node->up && node->disk != DRBD_UPTODATE,
+		.needs_peer = node->primary && node->disk != DRBD_UPTODATE,
 		.peer_lacks_data = node->up && node->pdsk == DRBD_INCONSISTENT,
 	};
 	enum host_rank rank = host_rank(&facts);

@@ -2,8 +2,8 @@
 /*
  * watchdog: fencing in two levels. If the BMC fails, Pacemaker waits stonith-watchdog-timeout and
  * then assumes that the node has reset itself (remote_op_watchdog_done() in fenced_remote.c). With
- * qnetd the cluster also has wait_for_all, and the algorithm lms or, if it was not converted,
- * relevo-quorumd. Only the daemon's effect on quorum is modelled here; tests/unit/extra_vote.c
+ * qnetd the cluster also has wait_for_all and relevo-quorumd, or for comparison the algorithm
+ * lms. Only the daemon's effect on quorum is modelled here; tests/unit/extra_vote.c
  * explores its steps.
  */
 #include "world.h"
@@ -35,7 +35,7 @@ bool is_quorate_alone(const struct world *world, int i)
  */
 bool is_quorate_together(const struct world *world)
 {
-	return !world->voteless || setup->quorumd || !world->node[0].watchdog.waits_for_all ||
+	return !world->voteless || !setup->lms || !world->node[0].watchdog.waits_for_all ||
 	       !world->node[1].watchdog.waits_for_all;
 }
 
@@ -104,7 +104,7 @@ void watchdog_follow_quorum(struct world *world)
 	for (int i = 0; i < 2; i++) {
 		struct watchdog *watchdog = &world->node[i].watchdog;
 
-		if (has_wait_for_all() && !setup->quorumd)
+		if (has_wait_for_all() && setup->lms)
 			update_lms_vote(world, i);
 		if (has_wait_for_all())
 			update_wait_for_all(world, i);
@@ -243,7 +243,7 @@ static bool take_extra_vote(struct world *world, int i)
 {
 	struct watchdog *watchdog = &world->node[i].watchdog;
 
-	if (!setup->quorumd || watchdog->keeps_vote || !is_member(world, i) ||
+	if (!has_wait_for_all() || setup->lms || watchdog->keeps_vote || !is_member(world, i) ||
 		!is_quorate(world, i) || world->cib.seen[!i] != SEEN_DOWN || is_in_ring(world, !i))
 		return false;
 	watchdog->keeps_vote = watchdog->last_node = true;
@@ -270,7 +270,7 @@ static bool take_late_vote(struct world *world, int i)
 {
 	const struct node *node = &world->node[i], *other = &world->node[!i];
 
-	if (!setup->late_vote || node->ring != RING_SILENT || node->cut || is_stalled(world, i) ||
+	if (!setup->lms || node->ring != RING_SILENT || node->cut || is_stalled(world, i) ||
 		node->watchdog.overdue || !is_quorate_alone(world, i) || !other->cut ||
 		!other->watchdog.keeps_vote)
 		return false;
@@ -281,7 +281,7 @@ static bool take_late_vote(struct world *world, int i)
 
 static bool end_vote_wait(struct world *world, int i)
 {
-	if (!setup->late_vote || world->node[i].ring != RING_SILENT || !world->node[i].cut ||
+	if (!setup->lms || world->node[i].ring != RING_SILENT || !world->node[i].cut ||
 		is_stalled(world, i))
 		return false;
 	find_itself_alone(world, i);

@@ -194,8 +194,7 @@ struct setup {
 	bool guide; /* ... which knows less of who is out of sight, as in DRBD's User's Guide */
 	bool watchdog;    /* the second fencing level, and no-quorum-policy=suicide */
 	bool unguarded;   /* ... with the two orders of is_guarded() in watchdog.c */
-	bool quorumd;     /* ... with qnetd's ffsplit and relevo-quorumd instead of lms */
-	bool late_vote;   /* ... with the order of take_late_vote() in watchdog.c */
+	bool lms;         /* ... with qnetd's algorithm lms instead of relevo-quorumd */
 	bool network;     /* the faults of network.c; with one mirror */
 	int faults;       /* to try in every order; 0: none */
 	int night;        /* ... instead in `make check-all` */

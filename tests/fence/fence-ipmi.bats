@@ -320,6 +320,15 @@ fake_bmc() {
 	fence -1 action=status ip=no.such.host.invalid login_timeout=1 shell_timeout=1
 }
 
+@test "silence_timeout ends the wait for a BMC that does not answer at all" {
+	fence -0 action=status silence_timeout=3
+	drop_packets ""
+	for lanplus in 0 1; do
+		run -1 timeout 30 "$FENCE" <<<"$(printf '%s\n' "${BMC[@]}" action=off login_timeout=60 \
+			silence_timeout=1 lanplus=$lanplus)"
+	done
+}
+
 @test "a dead BMC fails in time under pacemaker's fencer too, and whoever wants waits" {
 	drop_packets ""
 	export PCMK_service=pacemaker-fenced

@@ -1,8 +1,8 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: GPL-2.0-or-later
 # lab: ns
-# quorumd: relevo-quorumd with corosync, qdevice, qnetd and Pacemaker, as release 0.20 has set them up. Without
-# sbd a lost quorum resets nothing, so the tests count how often it is lost.
+# quorumd: relevo-quorumd with corosync, qdevice, qnetd and Pacemaker. Without sbd a lost quorum resets
+# nothing, so the tests count how often it is lost. watchdog-qnetd has the same with sbd.
 load ../support/node.bash
 
 LAB_SECONDS=90

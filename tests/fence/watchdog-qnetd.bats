@@ -14,12 +14,10 @@ setup_file() {
 	add_services 2
 }
 
-has_quorum() { # NODE Yes|No
-	on "$1" corosync-quorumtool -s </dev/null | grep -q "^Quorate: *$2"
-}
-
-has_device_vote() { # NODE
-	on "$1" corosync-quorumtool -s </dev/null 2>/dev/null | grep -q 'A,V,.*(local)'
+votes_are() { # NODE OWN EXPECTED
+	on "$1" corosync-quorumtool -s </dev/null >"$STATE/votes"
+	grep -qE "^ +[0-9]+ +$2 .*\(local\)" "$STATE/votes" && grep -q "^Highest expected: *$3" "$STATE/votes" &&
+		grep -qE '^ +0 +[01] +Qdevice( \(votes 1\))?$' "$STATE/votes" && grep -q '^Quorate: *Yes' "$STATE/votes"
 }
 
 @test "without the option join warns, and status and doctor say that site failover is manual" {
@@ -70,23 +68,16 @@ has_device_vote() { # NODE
 	[ "$(on $B pgrep -x pacemakerd)" = "$pid" ]
 }
 
-@test "a cluster of release 0.20 keeps working, doctor reports it, and relevo join converts it" {
+@test "doctor reports the timeouts of release 0.20, and relevo join converts them while the writers run" {
 	for node in $A $B; do
-		on $node sed -i 's/token: 3000/token: 1000/; s/algorithm: lms/algorithm: ffsplit/
-			s/sync_timeout: .*/sync_timeout: 8000/
-			/interface {/,/}/d; /heuristics {/,/}/d' /etc/corosync/corosync.conf
-		on $node /usr/libexec/relevo/watchdog-host enable-quorumd
+		on $node sed -i 's/token: 3000/token: 1000/; /interface {/,/}/d; /heuristics {/,/}/d' /etc/corosync/corosync.conf
 	done
 	on $A corosync-cfgtool -R
-	for node in $A $B; do on $node systemctl stop corosync-qdevice; done
-	for node in $A $B; do on $node systemctl start corosync-qdevice; done
-	until_true 30 eval "has_device_vote $A && has_device_vote $B"
 	run -1 on $B relevo doctor --skip=clock,fence-test,softdog,drbd-secret $SLOW
-	[[ $output == *"500 ms"*relevo-quorumd* ]] || fail "$output"
-	run -0 on $A relevo join $B --yes $SLOW
+	[[ $output == *"250 ms"*"relevo join $B --watchdog"* ]] || fail "$output"
+	run -0 on $A relevo join $B --watchdog --yes $SLOW
 	for node in $A $B; do
-		run -1 on $node pgrep -x relevo-quorumd
-		on $node corosync-qdevice-tool -s | grep 'Algorithm:.*LMS'
+		on $node corosync-qdevice-tool -s | grep 'Heuristics result:.*Pass'
 		on $node corosync-cmapctl -g runtime.config.totem.token | grep '= 3000'
 		[ "$(on $node ps -o cls=,rtprio= -C corosync-qdevice | xargs)" = 'RR 99 RR 99' ]
 	done
@@ -112,30 +103,29 @@ has_device_vote() { # NODE
 	has_ended $B 0
 }
 
-@test "the last host outlives qnetd, and its restart" {
-	on $C systemctl restart corosync-qnetd
-	until_true 20 eval "on $C corosync-qnetd-tool -l | grep -q 'Vote:.*ACK'"
+@test "the last host outlives qnetd, also with its daemon killed, and starts alone after a crash" {
+	until_true 10 votes_are $B 2 3
+	on $B systemctl kill --signal=KILL relevo-quorumd
 	lab cut $C
+	until_true 20 eval 'on $B corosync-quorumtool -s | grep -q "NV.*(local)"'
 	count=$(records $B 2)
-	until_true 60 writes_more_than $((count + 300)) $B 2 # three times the watchdog's timeout
+	until_true 60 writes_more_than $((count + 200)) $B 2 # twice the watchdog's timeout
 	has_ended $B 0
 	lab heal $C
-}
-
-@test "after a crash the last host waits for the other one, or for relevo recover" {
 	lab kill $B
 	until_true 10 has_ended $B 1
-	PAUSE=3 until_true 60 eval 'on $B relevo status $SLOW 2>&1 </dev/null | grep -q "relevo recover --without"'
-	has_quorum $B No
-	PAUSE=3 until_true 20 on $B relevo recover --without=$A --yes $SLOW
 	until_true 90 writes $B 1
+	until_true 30 votes_are $B 2 3
 }
 
-@test "the other host returns while qnetd is away" {
+@test "the other host returns while qnetd is away: normal voting is back before it runs a resource" {
 	lab cut $C
 	restore_bmc $A
 	power_on $A
-	until_true 90 has_quorum $A Yes
+	until_true 90 votes_are $A 1 3
+	until_true 5 votes_are $B 1 3
+	run ! on $A drbdsetup status r1
+	run ! on $B test -e /var/lib/corosync/relevo-last-node
 	lab heal $C
 	go_home
 	has_ended $A 1
@@ -162,12 +152,11 @@ has_device_vote() { # NODE
 
 @test "a host that was shut down gets no quorum by qnetd while the last one is cut off" {
 	on $B systemctl stop pacemaker corosync
-	until_true 30 eval 'on $A corosync-quorumtool -s | grep -q "^Nodes: *1"'
-	until_true 30 has_device_vote $A
+	until_true 30 votes_are $A 2 3
 	lab cut $A
 	on $B systemctl start --no-block corosync corosync-qdevice pacemaker
-	until_true 60 has_device_vote $B
-	has_quorum $B No
+	until_true 60 eval 'on $B corosync-quorumtool -s 2>/dev/null | grep -q "A,V,.*(local)"'
+	on $B corosync-quorumtool -s | grep '^Quorate: *No'
 	writes $A 2
 	lab heal $A
 	go_home

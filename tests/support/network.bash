@@ -16,6 +16,7 @@ set_up_cluster() { # NAME VOTE
 no_write_is_lost() {
 	local writer twice
 	for writer in 1 2; do
+		(($(total_records $writer) > 0)) || fail "writer $writer has no records" || return
 		twice=$(cat "$STATE"/log/*/acked-$writer | awk 'NF == 2 && seen[$2]++ { print $2; exit }')
 		[ -z "$twice" ] || fail "record $twice of writer $writer was acknowledged twice" || return
 	done

@@ -3,8 +3,8 @@
 #include <stdlib.h>
 
 #include "base/cleanup.h"
+#include "cib/corosync_conf.h"
 #include "command/relevo/cluster/cluster_timeouts.h"
-#include "command/relevo/cluster/corosync_conf.h"
 #include "command/relevo/cluster/quorum_settings.h"
 #include "fencing_cib.h"
 #include "tap.h"
@@ -20,6 +20,8 @@ static bool is_safe(long seconds, const char *conf)
 	return times.qdevice_sync_ms / 1000 <= seconds &&
 	       times.qdevice_ms * 12 / 10 < times.qdevice_sync_ms &&
 	       times.wait_s * 1000 > times.qdevice_sync_ms + seconds * 1000 &&
+	       (corosync_conf_count(conf) == 2 ||
+		       times.wait_s * 1000 > times.totem.consensus_ms + 5000 + seconds * 1000) &&
 	       times.fencing_timeout_s * 12 / 10 > times.fencing_timeout_s + times.wait_s &&
 	       times.start_delay_s * 1000 >
 		       corosync_membership_ms(conf) + (times.wait_s + 8) * 1000;
@@ -103,7 +105,12 @@ static void test_written_timeouts(void)
 		fit(NETWORK_WAN, RING(LINK("2", "knet_link_priority: 5\n"), "", TWO_LINKS));
 	char value[256];
 
-	same(pause_ms(ffsplit), 500, "a token timeout of 1 s tolerates half a second");
+	same(pause_ms(ffsplit), 250, "a token timeout of 1 s tolerates hardly any pause");
+	ok(pause_ms(RING(
+		   "token: 10000\n" LINK("0",
+			   "knet_ping_interval: 1000\nknet_ping_timeout: 2000\nknet_pong_count: 20\n"),
+		   "", "")) < WAN_PAUSE_MS,
+		"a long token timeout does not help a link that fails early and recovers late");
 	ok(pause_ms(three) < WAN_PAUSE_MS, "with Corosync's defaults, knet recovers too slowly");
 	same(corosync_membership_ms(plain), 6600, "a WAN has Corosync's default token timeout");
 	same_text(kept, slow, "a longer token timeout is left alone");
@@ -118,21 +125,11 @@ static void test_written_timeouts(void)
 
 static void test_quorum(void)
 {
-	static const char old[] =
-		RING("", "wait_for_all: 1\nexpected_votes: 3\n" QNETD("votes: 1\n", "ffsplit"), "");
-	struct cluster_timeouts times = cluster_timeouts(NETWORK_UNCHANGED, 10, old);
-	auto_free char *converted = watchdog_add_to_corosync(strdup(old), &times);
-
 	ok(!watchdog_suits_quorum(two), "two hosts alone cannot have watchdog fencing");
 	ok(watchdog_suits_quorum(three) && watchdog_suits_quorum(ffsplit),
 		"with a third vote they can");
-	ok(quorum_needs_quorumd(old), "a cluster of release 0.20 needs relevo-quorumd");
-	ok(!quorum_needs_quorumd(converted) && quorum_keeps_last_node(converted),
-		"after its conversion it does not");
-	ok(quorum_keeps_last_node(RING("", "wait_for_all: 1\n" QNETD("", "lms"), "")),
-		"Corosync expects three votes by itself if the device has none");
-	ok(!quorum_keeps_last_node(RING("", "wait_for_all: 1\n" QNETD("votes: 1\n", "lms"), "")),
-		"with the device's votes alone, one node and the device count as all");
+	ok(watchdog_needs_quorumd(ffsplit), "two hosts with ffsplit need relevo-quorumd");
+	ok(!watchdog_needs_quorumd(three) && !watchdog_needs_quorumd(lms), "others do not");
 }
 
 static void test_changes(void)
@@ -146,54 +143,28 @@ static void test_changes(void)
 	long timeout_ms = 0, sync_ms = 0;
 
 	timeouts_read_qdevice(added, &timeout_ms, &sync_ms);
-	ok(timeout_ms == 4400 && sync_ms == 4680 && quorum_keeps_last_node(added),
-		"qnetd gets its timeouts, lms and wait_for_all");
+	ok(timeout_ms == 5000 && sync_ms == 8000 && watchdog_waits_for_all(added),
+		"qnetd gets its timeouts and wait_for_all");
 	same_text(again, added, "a second call changes nothing");
 	timeouts_read_qdevice(removed, &timeout_ms, &sync_ms);
-	ok(timeout_ms == 10000 && sync_ms == 30000 && !quorum_waits_for_all(removed) &&
-			strstr(removed, "algorithm: ffsplit"),
+	ok(timeout_ms == 10000 && sync_ms == 30000 && !strstr(removed, "wait_for_all") &&
+			!strstr(removed, "expected_votes"),
 		"the removal restores the defaults");
 	same_text(nodes, three, "a quorum node needs no change");
-	ok(quorum_keeps_last_node(other), "lms gets wait_for_all");
-}
-
-#define LMS(timeout, sync)                                                                         \
-	RING("",                                                                                   \
-		"wait_for_all: 1\n" QNETD(                                                         \
-			"timeout: " timeout "\nsync_timeout: " sync "\n", "lms"),                  \
-		"")
-
-static void test_lms_timeouts(void)
-{
-	int unsafe = 0;
-
-	for (long seconds = WATCHDOG_LEAST_S; seconds <= WATCHDOG_MOST_S; seconds++)
-		for (enum network network = NETWORK_WAN; network <= NETWORK_LAN; network++) {
-			struct cluster_timeouts times = cluster_timeouts(network, seconds, ffsplit);
-			auto_free char *conf =
-				watchdog_add_to_corosync(fit(network, ffsplit), &times);
-
-			unsafe += !timeouts_suit_lms(conf) ||
-				  times.lms_sync_ms > times.qdevice_sync_ms ||
-				  times.lms_sync_ms + times.totem.token_ms / 5 >=
-					  times.lms_ms * 12 / 10;
-		}
-	same(unsafe, 0, "with lms, the loser stops waiting before qnetd can drop the winner");
-	ok(timeouts_suit_lms(LMS("5000", "5000")), "the defaults of relevo join");
-	ok(!timeouts_suit_lms(LMS("5000", "8000")), "both hosts could get the vote");
-	ok(!timeouts_suit_lms(LMS("10000", "5000")), "the survivor would not wait for it");
+	ok(!watchdog_waits_for_all(other) && strstr(other, "sync_timeout: 8000"),
+		"lms gets the timeouts, and no wait_for_all");
 }
 
 static void test_heuristics(void)
 {
-	static const char own[] = RING("",
-		QNETD("heuristics {\nmode: on\nexec_ping: /bin/ping -c1 192.0.2.254\n}\n", "lms"),
-		"");
+	static const char own[] = RING(
+		"", QNETD("heuristics {\nexec_ping: /bin/ping -c1 192.0.2.254\n}\n", "lms"), "");
 	auto_free char *added = quorum_prefer_active_site(strdup(ffsplit));
 	auto_free char *kept = quorum_prefer_active_site(strdup(own));
 	auto_free char *nodes = quorum_prefer_active_site(strdup(three));
 
-	ok(strstr(added, "/relevo-tiebreak --is-active\n"), "qnetd learns which site is active");
+	ok(strstr(added, "mode: sync\n") && strstr(added, "/relevo-tiebreak --is-active\n"),
+		"qnetd learns which site is active");
 	same_text(kept, own, "an administrator's heuristics stay");
 	same_text(nodes, three, "a quorum node has none");
 }
@@ -206,7 +177,6 @@ int main(void)
 	test_written_timeouts();
 	test_quorum();
 	test_changes();
-	test_lms_timeouts();
 	test_heuristics();
 	return done();
 }

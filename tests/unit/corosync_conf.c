@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "command/relevo/cluster/corosync_conf.h"
+#include "cib/corosync_conf.h"
 #include "tap.h"
 
 /* As crmsh writes it, with an editor's ends of lines in one place. */

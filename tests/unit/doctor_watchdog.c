@@ -50,7 +50,7 @@ static char *join(long seconds, const char *conf)
 		.watchdog = seconds,
 		.sbd_start_delay = times.start_delay_s,
 		.sbd_runs = KNOWN_YES,
-		.quorumd_runs = KNOWN_NO,
+		.quorumd_runs = KNOWN_YES,
 		.tiebreak_runs = KNOWN_YES,
 	};
 	return watchdog_add_to_corosync(timeouts_write_totem(strdup(conf), &times), &times);
@@ -105,31 +105,27 @@ static void test_quorum(void)
 }
 
 /* What relevo join of release 0.20 has written. */
-#define OLD_QNETD                                                                                  \
-	"wait_for_all: 1\nexpected_votes: 3\n" QNETD(                                              \
-		"votes: 1\ntimeout: 5000\nsync_timeout: 8000\n", "ffsplit")
 #define OLD_TOTEM "token: 1000\ntoken_coefficient: 0\n"
 #define LAN       PAIR("relevo-network", "lan")
 
 static void test_older_clusters(void)
 {
 	static const char node[] = RING(OLD_TOTEM, "", RING_NODE("3"));
-	static const char qnetd[] = RING(OLD_TOTEM, OLD_QNETD, "");
 
-	ok(strstr(finds(OPTIONS, LEVELS, node), "500 ms"), "a short token timeout with a watchdog");
+	ok(strstr(finds(OPTIONS, LEVELS, node), "250 ms"), "a short token timeout with a watchdog");
 	same_text(finds("", "", node), "", "without a watchdog it resets nothing");
 	same_text(finds(OPTIONS LAN, LEVELS, node), "", "--network=lan was a choice");
 	facts.tiebreak_runs = KNOWN_NO;
 	ok(strstr(finds(OPTIONS LAN, LEVELS, node), "relevo-tiebreak"), "a quorum node needs it");
-	ok(strstr(finds(OPTIONS LAN, LEVELS, qnetd), "without relevo-quorumd"), "it is stopped");
-	facts.quorumd_runs = KNOWN_YES;
-	ok(strstr(finds(OPTIONS LAN, LEVELS, qnetd), "lms"), "it runs, and lms should replace it");
 }
 
 static void test_host(const char *conf)
 {
 	facts.has_softdog = KNOWN_YES;
 	same_text(finds(OPTIONS, LEVELS, conf), "sbd on 'kvm-1' uses softdog", "softdog");
+	facts.quorumd_runs = KNOWN_NO;
+	ok(strstr(finds(OPTIONS, LEVELS, conf), "without relevo-quorumd, 'kvm-1' resets itself"),
+		"relevo-quorumd is stopped");
 	facts.sbd_start_delay = 20;
 	same_text(finds(OPTIONS, LEVELS, conf),
 		"SBD_DELAY_START is 20 s, and the fencing of this host can take 44 s",

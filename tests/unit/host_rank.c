@@ -31,7 +31,21 @@ static void test_ranks(void)
 	same(RANK(false, RESOURCE("Secondary"), DEVICE("UpToDate"), PEER_DEVICE("Inconsistent")),
 		RANK_ACTIVE, "the source of a resync");
 	same(RANK(true, RESOURCE("Primary"), DEVICE("Inconsistent"), PEER_DEVICE("DUnknown")),
-		RANK_STANDBY, "the target of a resync, although it runs the VM");
+		RANK_EMPTY, "the target of a resync, although it runs the VM");
+	same(RANK(true, RESOURCE("Primary"), DEVICE("Diskless"), PEER_DEVICE("UpToDate")),
+		RANK_EMPTY, "a primary whose disk has failed");
+	same(RANK(false, RESOURCE("Secondary"), DEVICE("UpToDate"), PEER_DEVICE("Diskless")),
+		RANK_ACTIVE, "its peer");
+	same(RANK(true, RESOURCE("Primary"), DEVICE("UpToDate"), RESOURCE("Secondary"),
+		     DEVICE("Inconsistent")),
+		RANK_ACTIVE, "a stale replica that no VM uses does not count against the VMs");
+	same(RANK(false, RESOURCE("Secondary"), DEVICE("Outdated"), RESOURCE("Secondary"),
+		     DEVICE("UpToDate"), PEER_DEVICE("Inconsistent")),
+		RANK_STANDBY, "the source of one resync, which could not start the other VM");
+	same(RANK(false, RESOURCE("Secondary"),
+		     "exists device name:r0 volume:0 minor:0 disk:Diskless client:yes",
+		     PEER_DEVICE("Inconsistent")),
+		RANK_EMPTY, "a diskless tiebreaker of DRBD 9");
 }
 
 static void test_consensus(void)
@@ -46,7 +60,7 @@ static void test_consensus(void)
 
 static bool is_stale(unsigned votes, unsigned flags)
 {
-	return has_stale_quorum(
+	return has_stale_quorum(flags & VOTEQUORUM_INFO_QUORATE,
 		&(struct votequorum_info){ .total_votes = votes, .quorum = 2, .flags = flags });
 }
 

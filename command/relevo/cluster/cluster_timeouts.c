@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cluster/corosync_conf.h"
+#include "cib/corosync_conf.h"
 
 #define QDEVICE_TIMEOUT "quorum.device.timeout"
 #define QDEVICE_SYNC    "quorum.device.sync_timeout"
@@ -20,7 +20,9 @@
 /* If a neighbour entry expires during a pause, Linux asks again only once a second. */
 #define ARP_RETRY_MS 1000
 
-#define LMS_MARGIN_MS 400
+/* For relevo-tiebreak: the longer consensus timeout of a low rank, and the end of a stale quorum.
+ */
+#define TIEBREAK_MS 5500
 
 /* The longest that fence_ipmi waits for a BMC by default: login_timeout and shell_timeout. */
 #define SLOW_BMC_S 8
@@ -90,13 +92,16 @@ static struct totem_timeouts read_totem(const char *conf)
 /*
  * A lost token is harmless: the membership shrinks only if the links are still down when consensus
  * times out. The token timer may have run for a fifth of its time before the pause, while an idle
- * cluster held the token. In a pause below half the token timeout, knet keeps the links up.
+ * cluster held the token. In a short pause, knet keeps the links up.
  */
 static long tolerated_pause_ms(const struct totem_timeouts *totem)
 {
 	long token_ms = whole_token_ms(totem);
+	long unnoticed_ms = token_ms / 2;
 
-	return larger(token_ms / 2,
+	if (totem->ping_ms && totem->ping_timeout_ms - totem->ping_ms < unnoticed_ms)
+		unnoticed_ms = larger(totem->ping_timeout_ms - totem->ping_ms, 0);
+	return larger(unnoticed_ms,
 		token_ms * 4 / 5 + totem->consensus_ms - link_recovery_ms(totem) - ARP_RETRY_MS);
 }
 
@@ -105,28 +110,17 @@ static struct totem_timeouts derive_totem(enum network network, struct totem_tim
 {
 	if (network == NETWORK_LAN) {
 		totem.token_ms = LAN_TOKEN_MS;
-		totem.extra_token_ms = totem.consensus_ms = 0;
+		totem.extra_token_ms = totem.consensus_ms = totem.ping_timeout_ms = 0;
 	} else {
 		totem.token_ms = larger(totem.token_ms, WAN_TOKEN_MS);
 	}
 	totem.consensus_ms = larger(totem.consensus_ms, whole_token_ms(&totem) * 12 / 10);
 	if (totem.ping_ms) {
 		totem.ping_ms = KNET_TICK_MS;
-		totem.ping_timeout_ms = whole_token_ms(&totem) / 2;
+		totem.ping_timeout_ms = larger(totem.ping_timeout_ms, whole_token_ms(&totem) / 2);
 		totem.pong_count = KNET_PONG_COUNT;
 	}
 	return totem;
-}
-
-/*
- * With lms, a host keeps the vote when it loses qnetd. If qnetd dropped that host while the other
- * one still waits for a vote, both would have one. qnetd drops it 1.2 times the timeout after the
- * vote at the earliest, and the other host may have begun to wait a token's hold time later.
- */
-static long longest_lms_sync_ms(long timeout_ms, const struct totem_timeouts *totem)
-{
-	return larger(timeout_ms * 12 / 10 - whole_token_ms(totem) / 5 - LMS_MARGIN_MS,
-		timeout_ms * 8 / 10);
 }
 
 struct cluster_timeouts cluster_timeouts(enum network network, long watchdog_s, const char *conf)
@@ -144,14 +138,13 @@ struct cluster_timeouts cluster_timeouts(enum network network, long watchdog_s, 
 	timeouts.qdevice_sync_ms = watchdog_s * 800;
 	/* qnetd drops a silent host after 1.2 times this, and the survivor waits sync_timeout. */
 	timeouts.qdevice_ms = watchdog_s * 500;
-	/* With lms the survivor waits less, so qnetd has to use the time until the new membership.
-	 */
-	timeouts.lms_ms = timeouts.qdevice_ms < 2 * timeouts.membership_ms
-				  ? timeouts.qdevice_ms
-				  : 2 * timeouts.membership_ms;
-	timeouts.lms_sync_ms = longest_lms_sync_ms(timeouts.lms_ms, &timeouts.totem);
 	/* A host learns that it has lost quorum up to sync_timeout late. Then its watchdog runs. */
 	timeouts.wait_s = 2 * watchdog_s;
+	/* A host that still reaches a third node is alone one consensus timeout after its
+	 * exclusion. */
+	if (corosync_conf_count(conf) > 2)
+		timeouts.wait_s = larger(timeouts.wait_s,
+			watchdog_s + (timeouts.totem.consensus_ms + TIEBREAK_MS + 999) / 1000);
 	/*
 	 * Before 2.1.6, Pacemaker allows all levels together 1.2 times the timeout of the device.
 	 * If the device hangs for all of its time, the wait must fit into the remaining fifth.
@@ -177,26 +170,6 @@ bool timeouts_read_qdevice(const char *conf, long *ret_timeout_ms, long *ret_syn
 	return true;
 }
 
-bool timeouts_are_for_lms(const char *conf)
-{
-	char algorithm[256];
-
-	corosync_conf_get(conf, "quorum.device.net.algorithm", algorithm);
-	return corosync_conf_count(conf) == 2 && strcmp(algorithm, "lms") == 0 &&
-	       corosync_conf_number(conf, "quorum.wait_for_all", 0);
-}
-
-/* After it has dropped a host, qnetd decides within a fifth of the timeout. */
-bool timeouts_suit_lms(const char *conf)
-{
-	struct totem_timeouts totem = read_totem(conf);
-	long timeout_ms = 0, sync_ms = 0;
-
-	timeouts_read_qdevice(conf, &timeout_ms, &sync_ms);
-	return sync_ms <= longest_lms_sync_ms(timeout_ms, &totem) &&
-	       timeout_ms * 14 / 10 < whole_token_ms(&totem) * 4 / 5 + totem.consensus_ms + sync_ms;
-}
-
 long failure_detection_ms(const char *conf)
 {
 	long timeout_ms = 0, sync_ms;
@@ -220,8 +193,12 @@ char *timeouts_write_totem(char *conf, const struct cluster_timeouts *timeouts)
 
 	if (!timeouts->changes_totem)
 		return conf;
+	if (totem->token_ms != read_totem(conf).token_ms) { /* Corosync derives these again */
+		conf = corosync_conf_set(conf, "totem.hold", NULL);
+		conf = corosync_conf_set(conf, "totem.token_retransmit", NULL);
+	}
 	conf = corosync_conf_set_number(conf, "totem.token", totem->token_ms);
-	if (!totem->extra_token_ms)
+	if (!totem->extra_token_ms && corosync_conf_count(conf) > 2)
 		conf = corosync_conf_set_number(conf, "totem.token_coefficient", 0);
 	/* Without the key, consensus follows the token timeout when nodes are added. */
 	if (totem->consensus_ms == whole_token_ms(totem) * 12 / 10)
@@ -238,14 +215,10 @@ char *timeouts_write_totem(char *conf, const struct cluster_timeouts *timeouts)
 
 char *timeouts_write_qdevice(char *conf, const struct cluster_timeouts *timeouts)
 {
-	bool is_lms = timeouts_are_for_lms(conf);
-
 	if (!corosync_conf_has_qdevice(conf))
 		return conf;
-	conf = corosync_conf_set_number(
-		conf, QDEVICE_TIMEOUT, is_lms ? timeouts->lms_ms : timeouts->qdevice_ms);
-	return corosync_conf_set_number(
-		conf, QDEVICE_SYNC, is_lms ? timeouts->lms_sync_ms : timeouts->qdevice_sync_ms);
+	conf = corosync_conf_set_number(conf, QDEVICE_TIMEOUT, timeouts->qdevice_ms);
+	return corosync_conf_set_number(conf, QDEVICE_SYNC, timeouts->qdevice_sync_ms);
 }
 
 char *timeouts_remove_qdevice(char *conf)

@@ -40,13 +40,12 @@ struct cluster_timeouts {
 	long membership_ms; /* from a node's failure to the new membership */
 	long pause_ms;      /* the longest network pause that keeps the membership */
 
-	long watchdog_s;          /* SBD_WATCHDOG_TIMEOUT */
-	long qdevice_ms;          /* quorum.device.timeout */
-	long qdevice_sync_ms;     /* quorum.device.sync_timeout */
-	long lms_ms, lms_sync_ms; /* the same two with the algorithm lms */
-	long wait_s;              /* stonith-watchdog-timeout */
-	long fencing_timeout_s;   /* the least stonith-timeout */
-	long start_delay_s;       /* SBD_DELAY_START */
+	long watchdog_s;        /* SBD_WATCHDOG_TIMEOUT */
+	long qdevice_ms;        /* quorum.device.timeout */
+	long qdevice_sync_ms;   /* quorum.device.sync_timeout */
+	long wait_s;            /* stonith-watchdog-timeout */
+	long fencing_timeout_s; /* the least stonith-timeout */
+	long start_delay_s;     /* SBD_DELAY_START */
 };
 
 /* The timeouts for a network and a watchdog timeout, in the cluster of this corosync.conf. */
@@ -60,12 +59,6 @@ long failure_detection_ms(const char *conf);
 
 /* Reads the quorum device's two timeouts from corosync.conf. False if there is no device. */
 bool timeouts_read_qdevice(const char *conf, long *ret_timeout_ms, long *ret_sync_ms);
-
-/* True if the device has lms with wait_for_all for two nodes, which needs other timeouts. */
-bool timeouts_are_for_lms(const char *conf);
-
-/* With lms: true if the device's timeouts give the vote to a survivor, and never to both hosts. */
-bool timeouts_suit_lms(const char *conf);
 
 /* These take corosync.conf and return it changed, as the functions of corosync_conf.h do. */
 

@@ -11,10 +11,10 @@
 #include "base/value.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cib/corosync_conf.h"
 #include "cib/fence_devices.h"
 #include "cib/fence_levels.h"
 #include "cluster/cluster_timeouts.h"
-#include "cluster/corosync_conf.h"
 #include "cluster/quorum_settings.h"
 
 /* An assumption: a device that answers has switched a host off and on after this time. */

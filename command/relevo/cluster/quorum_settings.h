@@ -16,24 +16,13 @@
  */
 bool watchdog_suits_quorum(const char *conf);
 
-/* True for two nodes with qnetd and the algorithm ffsplit or lms. */
-bool quorum_is_qnetd_pair(const char *conf);
-
-/* True if a node that starts has no quorum until it has seen the other one. */
-bool quorum_waits_for_all(const char *conf);
-
-/* True for such a pair with lms and wait_for_all: its last node stays quorate without qnetd. */
-bool quorum_keeps_last_node(const char *conf);
-
-/* True for such a pair with ffsplit and wait_for_all, as releases before 0.21 have set it up. */
-bool quorum_needs_quorumd(const char *conf);
+/* True for two nodes with qnetd and ffsplit: these need wait_for_all and relevo-quorumd. */
+bool watchdog_needs_quorumd(const char *conf);
+bool watchdog_waits_for_all(const char *conf);
 
 /* Adds or removes all that diskless sbd needs. */
 char *watchdog_add_to_corosync(char *conf, const struct cluster_timeouts *timeouts);
 char *watchdog_remove_from_corosync(char *conf);
-
-/* Undoes lms and wait_for_all, which suit only a pair. */
-char *quorum_restore_ffsplit(char *conf);
 
 /* Lets qnetd prefer the site that runs the VMs, unless the device has heuristics already. */
 char *quorum_prefer_active_site(char *conf);

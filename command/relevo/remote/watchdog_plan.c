@@ -8,12 +8,11 @@
 #include "base/value.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cib/corosync_conf.h"
 #include "cib/fence_levels.h"
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
-#include "cluster/cluster_timeouts.h"
-#include "cluster/corosync_conf.h"
 #include "cluster/quorum_settings.h"
 #include "cluster/watchdog_levels.h"
 #include "remote/plan.h"
@@ -67,7 +66,7 @@ static void plan_settings(
 
 void watchdog_plan_quorumd(struct plan *plan, const char *conf, const char *hosts)
 {
-	if (quorum_needs_quorumd(conf))
+	if (watchdog_needs_quorumd(conf))
 		plan_add_step(plan, hosts, WATCHDOG_HOST " enable-quorumd");
 }
 
@@ -76,6 +75,7 @@ void watchdog_plan_prepare(
 {
 	plan_settings(plan, change, hosts);
 	plan_add_step(plan, hosts, WATCHDOG_HOST " enable")->shows_output = true;
+	watchdog_plan_quorumd(plan, change->conf, hosts);
 }
 
 /* Without qnetd's vote, the loss of one host would reset the other. */
@@ -88,7 +88,10 @@ static void plan_await_vote(struct plan *plan, const struct watchdog_change *cha
 
 void watchdog_plan_resume(struct plan *plan, const struct watchdog_change *change)
 {
-	plan_add_step(plan, change->hosts, WATCHDOG_HOST " disable-quorumd");
+	if (change->wanted && watchdog_needs_quorumd(change->conf))
+		watchdog_plan_quorumd(plan, change->conf, change->hosts);
+	else
+		plan_add_step(plan, change->hosts, WATCHDOG_HOST " disable-quorumd");
 	if (corosync_conf_has_qdevice(change->conf)) {
 		plan_add_step(plan, change->hosts, "systemctl restart corosync-qdevice");
 		plan_host_by_host(plan, change->hosts, "restart-corosync",

@@ -37,7 +37,7 @@ void watchdog_plan_prepare(
 /* Sets each host's node name in its sbd configuration. This also applies to sbd with disks. */
 void watchdog_plan_names(struct plan *plan, const char *hosts);
 
-/* Enables relevo-quorumd on these hosts if the cluster has not been converted to lms yet. */
+/* Enables relevo-quorumd on these hosts if the cluster needs it. */
 void watchdog_plan_quorumd(struct plan *plan, const char *conf, const char *hosts);
 
 /*

@@ -238,12 +238,11 @@ static void show_wait_for_all(const struct cluster_query *query, FILE *to)
 {
 	const char *conf = query->corosync_conf;
 
-	if (!query->cluster.quorate && conf && quorum_is_qnetd_pair(conf) &&
-		quorum_waits_for_all(conf))
-		fprintf(to,
-			"(This node waits for the other one%s. Only if you have seen that "
-			"the other node is off and stays off, run relevo recover --without=HOST with its name.)\n",
-			quorum_needs_quorumd(conf) ? ", or for qnetd if it ran last" : "");
+	if (!query->cluster.quorate && conf && watchdog_needs_quorumd(conf) &&
+		watchdog_waits_for_all(conf))
+		fputs("(This node waits for the other one, or for qnetd if it ran last. Only if you have seen that "
+		      "the other node is off and stays off, run relevo recover --without=HOST with its name.)\n",
+			to);
 }
 
 /* Pacemaker limits the number of concurrent actions on a node. */

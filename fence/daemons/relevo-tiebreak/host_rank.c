@@ -21,17 +21,23 @@ static bool has_prefix(const char *line, const char *prefix)
 	return strncmp(line, prefix, strlen(prefix)) == 0;
 }
 
+/* A resource's line comes before those of its devices. A client has no disk by configuration. */
 void rank_facts_add_drbd(void *data, const char *line)
 {
 	struct rank_facts *facts = data;
 
 	if (has_prefix(line, "exists resource ")) {
+		facts->is_primary_lines = strstr(line, " role:Primary") != NULL;
+		facts->has_primary |= facts->is_primary_lines;
+	} else if (has_prefix(line, "exists device ") && !strstr(line, " client:yes")) {
+		bool is_stale = !strstr(line, " disk:UpToDate");
+
 		facts->has_replica = true;
-		facts->is_primary |= strstr(line, " role:Primary") != NULL;
-	} else if (has_prefix(line, "exists device ")) {
-		facts->lacks_data |= strstr(line, " disk:Inconsistent") != NULL;
-	} else if (has_prefix(line, "exists peer-device ")) {
-		facts->peer_lacks_data |= strstr(line, " peer-disk:Inconsistent") != NULL;
+		facts->has_stale_replica |= is_stale;
+		facts->needs_peer |= is_stale && facts->is_primary_lines;
+	} else if (has_prefix(line, "exists peer-device ") && !strstr(line, " peer-client:yes")) {
+		facts->peer_lacks_data |= strstr(line, " peer-disk:Inconsistent") ||
+					  strstr(line, " peer-disk:Diskless");
 	}
 }
 
@@ -71,12 +77,16 @@ struct rank_facts rank_facts_read(void)
 	return facts;
 }
 
-/* A VM on an Inconsistent replica does not survive the loss of the other host. */
+/* A VM that reads its data from the other host does not survive the loss of that host. */
 enum host_rank host_rank(const struct rank_facts *facts)
 {
-	if (!facts->lacks_data && (facts->runs_vm || facts->is_primary || facts->peer_lacks_data))
+	if (facts->needs_peer)
+		return RANK_EMPTY;
+	if (facts->runs_vm || facts->has_primary)
 		return RANK_ACTIVE;
-	return facts->has_replica ? RANK_STANDBY : RANK_EMPTY;
+	if (!facts->has_replica)
+		return RANK_EMPTY;
+	return facts->peer_lacks_data && !facts->has_stale_replica ? RANK_ACTIVE : RANK_STANDBY;
 }
 
 uint32_t host_consensus_ms(uint32_t configured_ms, bool quorate, enum host_rank rank)

@@ -10,14 +10,17 @@
 enum host_rank {
 	RANK_ACTIVE,  /* it runs VMs, or has data that no other host has */
 	RANK_STANDBY, /* it has replicas */
-	RANK_EMPTY,   /* a quorum node, or a host that has just booted */
+	RANK_EMPTY, /* a quorum node, a host that has just booted, or one that needs its peer's disk
+		     */
 };
 
 struct rank_facts {
 	bool runs_vm;
-	bool has_replica, is_primary;
-	bool lacks_data;      /* a replica here is Inconsistent */
-	bool peer_lacks_data; /* a replica of a peer is Inconsistent */
+	bool has_replica, has_primary;
+	bool has_stale_replica;
+	bool needs_peer;       /* a primary's own disk is not UpToDate */
+	bool peer_lacks_data;  /* a replica of a peer is Inconsistent or Diskless */
+	bool is_primary_lines; /* the lines at hand describe a primary resource */
 };
 
 /* Pure: adds a line of `drbdsetup events2 --now all` to a struct rank_facts. */

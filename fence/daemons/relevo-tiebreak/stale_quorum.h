@@ -12,11 +12,11 @@
 #include <stdbool.h>
 
 /* Pure. With a quorum device or auto_tie_breaker, the votes of the members do not decide alone. */
-static inline bool has_stale_quorum(const struct votequorum_info *info)
+static inline bool has_stale_quorum(bool claims_quorum, const struct votequorum_info *info)
 {
 	if (info->flags & (VOTEQUORUM_INFO_QDEVICE_REGISTERED | VOTEQUORUM_INFO_AUTO_TIE_BREAKER))
 		return false;
-	return info->flags & VOTEQUORUM_INFO_QUORATE && info->total_votes < info->quorum;
+	return claims_quorum && info->total_votes < info->quorum;
 }
 
 #endif

@@ -13,10 +13,10 @@
 #include "base/value.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cib/corosync_conf.h"
 #include "cib/fence_devices.h"
 #include "cib/fence_levels.h"
 #include "cluster/cluster_timeouts.h"
-#include "cluster/corosync_conf.h"
 #include "cluster/fencing_time.h"
 #include "cluster/quorum_settings.h"
 #include "cluster/watchdog_state.h"
@@ -98,7 +98,6 @@ void check_watchdog_policy(struct doctor *doctor)
 /* sbd distrusts a quorum device that is slower than its watchdog, with disks as well. */
 static void check_qdevice(struct doctor *doctor, const struct cluster_timeouts *right)
 {
-	bool is_lms = timeouts_are_for_lms(corosync_conf(doctor));
 	long timeout_ms, sync_ms;
 
 	if (!timeouts_read_qdevice(corosync_conf(doctor), &timeout_ms, &sync_ms))
@@ -107,11 +106,7 @@ static void check_qdevice(struct doctor *doctor, const struct cluster_timeouts *
 		doctor_find(doctor,
 			"the quorum device's sync_timeout is %ld ms, and sbd's watchdog has only %ld s",
 			sync_ms, right->watchdog_s);
-	else if (relies_on_watchdog(doctor) && is_lms && !timeouts_suit_lms(corosync_conf(doctor)))
-		doctor_find(doctor,
-			"with lms, a timeout of %ld ms and a sync_timeout of %ld ms can give the vote to both hosts or to neither",
-			timeout_ms, sync_ms);
-	else if (relies_on_watchdog(doctor) && !is_lms && timeout_ms * 12 / 10 >= sync_ms)
+	else if (relies_on_watchdog(doctor) && timeout_ms * 12 / 10 >= sync_ms)
 		doctor_find(doctor,
 			"qnetd drops a lost host after %ld ms, and the survivor waits only %ld ms for the vote",
 			timeout_ms * 12 / 10, sync_ms);
@@ -120,8 +115,7 @@ static void check_qdevice(struct doctor *doctor, const struct cluster_timeouts *
 	doctor_advise(doctor,
 		"set timeout: %ld and sync_timeout: %ld in quorum.device of corosync.conf on all hosts, "
 		"run corosync-cfgtool -R, and restart corosync-qdevice on each",
-		is_lms ? right->lms_ms : right->qdevice_ms,
-		is_lms ? right->lms_sync_ms : right->qdevice_sync_ms);
+		right->qdevice_ms, right->qdevice_sync_ms);
 }
 
 void check_watchdog_reset(struct doctor *doctor)
@@ -157,11 +151,11 @@ void check_watchdog_margin(struct doctor *doctor)
 			facts->sbd_start_delay, right.start_delay_s);
 		advise_join(doctor);
 	}
-	if (conf && quorum_is_qnetd_pair(conf) && !quorum_keeps_last_node(conf) &&
-		(!quorum_needs_quorumd(conf) || facts->quorumd_runs == KNOWN_NO)) {
+	if (conf && watchdog_needs_quorumd(conf) &&
+		(facts->quorumd_runs == KNOWN_NO || !watchdog_waits_for_all(conf))) {
 		doctor_find(doctor,
 			"without %s, '%s' resets itself if qnetd is unreachable while the other host is off",
-			quorum_needs_quorumd(conf) ? "relevo-quorumd" : "lms and wait_for_all",
+			watchdog_waits_for_all(conf) ? "relevo-quorumd" : "wait_for_all",
 			facts->node);
 		advise_join(doctor);
 	}
@@ -175,13 +169,8 @@ void check_watchdog_network(struct doctor *doctor)
 		return;
 	if (cluster_timeouts(watchdog_kept_network(doctor->cib), 0, conf).changes_totem) {
 		doctor_find(doctor,
-			"Corosync's timeouts tolerate a network pause of only %ld ms, and a longer one can reset all hosts",
+			"with these Corosync timeouts, a network pause of more than %ld ms can reset all hosts",
 			cluster_timeouts(NETWORK_UNCHANGED, 0, conf).pause_ms);
-		advise_join(doctor);
-	}
-	if (quorum_needs_quorumd(conf)) {
-		doctor_find(doctor,
-			"the cluster relies on relevo-quorumd instead of the quorum device's algorithm lms");
 		advise_join(doctor);
 	}
 	if (corosync_conf_count(conf) > 2 && doctor->facts->tiebreak_runs == KNOWN_NO) {

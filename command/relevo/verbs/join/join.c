@@ -20,12 +20,12 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cib/constraints.h"
+#include "cib/corosync_conf.h"
 #include "cib/fence_devices.h"
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/subcommand.h"
 #include "cluster/cluster_tools.h"
-#include "cluster/corosync_conf.h"
 #include "cluster/node_status.h"
 #include "net/prefix.h"
 #include "ocf/param.h"
@@ -110,7 +110,7 @@ static const struct param rows[] = {
 		.value_name = "wan|lan",
 		.str = &join_options.network,
 		.summary =
-			"Corosync's timeouts. wan, the default of a new cluster, tolerates network pauses of 4 s. lan fails over 4 s sooner, but a pause of a second can stop all VMs.",
+			"Corosync's timeouts. wan, the default of a new cluster, tolerates network pauses of 4 s. lan fails over up to 4 s sooner, but a pause of a second can stop all VMs.",
 	},
 	{
 		.name = "is-off",
@@ -289,7 +289,9 @@ static enum exit_code check_membership(struct join *join)
 			continue;
 		if (host != join->joining)
 			return cli_error(0,
-				arena_printf("relevo join %s adds it again", host->name),
+				arena_printf(
+					"start it; if it was reinstalled, relevo join %s adds it again",
+					host->name),
 				"nothing was done: '%s' is off, and part of the cluster",
 				host->name);
 		join->is_replacement = true;
@@ -558,8 +560,8 @@ const struct subcommand join_subcommand = {
 		"libvirt's certificates for live migration, and checks each fence device. A "
 		"cluster created with crm or pcs is only extended. Watchdog fencing can also "
 		"be added to a running cluster: resources keep running while Pacemaker "
-		"restarts. Watchdog fencing that a short network pause would trigger is converted "
-		"in the same way.\n"
+		"restarts. --watchdog also lengthens timeouts that a short network pause would "
+		"exceed, unless --network=lan was chosen.\n"
 		"A reinstalled host gets its configuration from the surviving host, and its "
 		"DRBD replicas are synchronised while the VMs run. Replicas on replaced "
 		"disks, and replicas removed by relevo leave, are rebuilt in the same way.\n"

@@ -6,8 +6,8 @@
 #include <libxml/tree.h>
 #include <stdbool.h>
 
+#include "cib/corosync_conf.h"
 #include "cluster/cluster_tools.h"
-#include "cluster/corosync_conf.h"
 #include "remote/plan.h"
 #include "remote/ssh.h"
 #include "remote/watchdog_plan.h"

@@ -15,10 +15,10 @@
 #include "base/host_name.h"
 #include "base/value.h"
 #include "cib/cib.h"
+#include "cib/corosync_conf.h"
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
-#include "cluster/corosync_conf.h"
 #include "cluster/tuned_properties.h"
 #include "net/prefix.h"
 #include "remote/plan.h"
@@ -166,8 +166,12 @@ enum exit_code join_write_corosync_conf(struct join *join)
 			arena_printf("first relevo join %s, then with --vote", join->joining->name),
 			"nothing was done: only one vote can be added at a time");
 	text = join_adjust_corosync_conf(join, text);
-	if (join->changes_votes || join->changes_network || join->watchdog.changes_corosync)
+	if (join->changes_network && !*added) /* so that a plain relevo join resumes the change */
+		added = "--network";
+	if (join->changes_votes)
 		text = corosync_conf_finish(text);
+	else if (join->changes_network || join->watchdog.changes_corosync)
+		text = corosync_conf_next_version(text);
 	join->conf = prepend_marker(join, text, added);
 	return EXIT_OK;
 }
@@ -308,6 +312,8 @@ void join_plan_corosync(struct join *join)
 	if (may_lose_quorum)
 		plan_quorum_policy(join, true);
 	if (reloads) {
+		if (join->changes_network) /* other settings may not suit the new timeouts */
+			plan_add_step(plan, join->self, "corosync -t -c " JOIN_CONF);
 		plan_add_step(plan, old_nodes, "relevo_install_corosync_conf");
 		plan_add_step(plan, join->self, "corosync-cfgtool -R")->title =
 			join->changes_votes || join->is_resumed ? "adding the new hosts to Corosync"

@@ -11,39 +11,12 @@
 #include <string.h>
 
 #include "base/cleanup.h"
-#include "base/xml.h"
-#include "cib/cib.h"
+#include "cib/corosync_conf.h"
+#include "cli/words.h"
 #include "cluster/cluster_timeouts.h"
-#include "cluster/corosync_conf.h"
-#include "cluster/node_status.h"
 #include "cluster/quorum_settings.h"
 #include "cluster/watchdog_state.h"
 #include "remote/plan.h"
-
-static const xmlNode *cib_root(const struct join *join)
-{
-	return join->cib ? xmlDocGetRootElement(join->cib) : NULL;
-}
-
-/* A conversion needs all nodes, and ends maintenance mode. */
-static bool can_convert(const struct join *join)
-{
-	cib_each_node (node, cib_root(join))
-		if (!xml_is(node, "type", "remote") &&
-			!status_find_node(monitor_status(join->monitor), xml_get(node, "uname"))
-				 .online)
-			return false;
-	return !cib_is_true(cib_property(cib_root(join), "maintenance-mode"));
-}
-
-bool join_should_convert(const struct join *join)
-{
-	enum network network = watchdog_kept_network(cib_root(join));
-
-	return (cluster_timeouts(network, 0, join->old_conf).changes_totem ||
-		       quorum_needs_quorumd(join->old_conf)) &&
-	       can_convert(join);
-}
 
 static enum network choose_network(const struct join *join)
 {
@@ -52,7 +25,8 @@ static enum network choose_network(const struct join *join)
 	if (join_options.network)
 		return strcmp(join_options.network, "lan") == 0 ? NETWORK_LAN : NETWORK_WAN;
 	if (join->watchdog.is_chosen && join->watchdog.change.wanted)
-		return join->cib ? watchdog_kept_network(cib_root(join)) : NETWORK_WAN;
+		return join->cib ? watchdog_kept_network(xmlDocGetRootElement(join->cib))
+				 : NETWORK_WAN;
 	if (join->is_new_cluster && !corosync_conf_get(join->old_conf, "totem.token", token))
 		return NETWORK_WAN;
 	return NETWORK_UNCHANGED;
@@ -85,8 +59,14 @@ void join_describe_network(const struct join *join)
 
 void join_plan_network(struct join *join)
 {
-	if (corosync_conf_count(join->conf) > 2)
-		plan_add_step(&join->plan, join_names(join, JOIN_NODES), "relevo_enable_tiebreak");
+	const char *hosts = join_names(join, JOIN_NODES);
+	int count = corosync_conf_count(join->conf);
+
+	/* The ranks compare the nodes, so an older cluster gets the service on all or on none. */
+	if (words_split(hosts)->count < count)
+		hosts = join_names(join, JOIN_NEW);
+	if (count > 2 && *hosts)
+		plan_add_step(&join->plan, hosts, "relevo_enable_tiebreak");
 	if (join_options.network)
 		plan_add_step(&join->plan, join->self,
 			"crm_attribute --name " NETWORK_PROPERTY " --update %s",

@@ -3,12 +3,7 @@
 #ifndef RELEVO_JOIN_NETWORK_H
 #define RELEVO_JOIN_NETWORK_H
 
-#include <stdbool.h>
-
 #include "verbs/join/join_context.h"
-
-/* True if the cluster's watchdog fencing has the settings of a release before 0.21. */
-bool join_should_convert(const struct join *join);
 
 /* Takes corosync.conf, and returns it with the timeouts for the network, and qnetd's heuristics. */
 char *join_fit_network(struct join *join, char *conf);

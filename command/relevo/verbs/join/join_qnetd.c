@@ -9,9 +9,9 @@
 
 #include "base/cleanup.h"
 #include "base/host_name.h"
+#include "cib/corosync_conf.h"
 #include "cli/arena.h"
 #include "cli/message.h"
-#include "cluster/corosync_conf.h"
 #include "net/prefix.h"
 #include "remote/plan.h"
 #include "remote/reply.h"
@@ -145,9 +145,7 @@ void join_plan_qdevice(struct join *join)
 	struct plan_step *step = plan_add_step(&join->plan, join_names(join, JOIN_NODES),
 		"systemctl enable --quiet corosync-qdevice");
 
-	/* corosync-qdevice reads its heuristics when it starts. */
-	if ((join->by_qnetd && join->changes_votes) ||
-		(join->changes_network && !join->watchdog.restarts))
+	if (join->by_qnetd && join->changes_votes)
 		shell_add(&step->run, "systemctl restart corosync-qdevice");
 	else
 		shell_add(&step->run, "relevo_start_qdevice");

@@ -17,11 +17,11 @@
 #include "base/host_name.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cib/corosync_conf.h"
 #include "cib/fence_devices.h"
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cluster/cluster_timeouts.h"
-#include "cluster/corosync_conf.h"
 #include "cluster/quorum_settings.h"
 #include "cluster/watchdog_levels.h"
 #include "cluster/watchdog_state.h"
@@ -142,7 +142,7 @@ enum exit_code join_choose_watchdog(struct join *join)
 		state->change.wanted = is_on;
 		state->is_chosen = is_on && (join_options.bmc || join_options.fence) &&
 				   watchdog_levels_exist(cib_root(join));
-		if (is_on && (join_options.network || join_should_convert(join)))
+		if (is_on && join_options.network)
 			state->is_chosen = true;
 	}
 	/* Replacing a host must not need the third node as well. */
@@ -183,8 +183,9 @@ char *join_adjust_corosync_conf(struct join *join, char *conf)
 	if (!seconds)
 		seconds = join->cib ? watchdog_kept_timeout(cib_root(join)) : WATCHDOG_LEAST_S;
 	change->timeouts = cluster_timeouts(NETWORK_UNCHANGED, seconds, conf);
-	if (state->was_on && quorum_is_qnetd_pair(join->old_conf) && !quorum_is_qnetd_pair(conf))
-		conf = quorum_restore_ffsplit(conf);
+	if (state->was_on && watchdog_needs_quorumd(join->old_conf) &&
+		!watchdog_needs_quorumd(conf))
+		conf = corosync_conf_set(conf, "quorum.wait_for_all", NULL);
 	if (change->wanted)
 		conf = watchdog_add_to_corosync(conf, &change->timeouts);
 	else if (state->was_on || join->is_new_cluster || watchdog_pending(cib_root(join)) >= 0)
@@ -247,7 +248,7 @@ static bool runs_as_wanted(struct join *join, const struct join_host *host)
 	return !host->is_new && is_fact(host, "enabled") && is_fact(host, "prepared") &&
 	       is_fact(host, "running") && host_name_equal(read_fact(host, "name"), host->name) &&
 	       atol(read_fact(host, "timeout")) == change->timeouts.watchdog_s &&
-	       (!quorum_is_qnetd_pair(join->conf) || is_fact(host, "wait_for_all"));
+	       (!watchdog_needs_quorumd(join->conf) || is_fact(host, "wait_for_all"));
 }
 
 enum exit_code join_check_watchdog(struct join *join)

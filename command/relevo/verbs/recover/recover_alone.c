@@ -65,7 +65,7 @@ static enum exit_code check_cluster(const struct cluster_query *query, int node)
 	if (query->lacks_dc)
 		return cli_error(0, "try again in a minute", "Pacemaker is still starting");
 	if (!query->cluster.quorate &&
-		!(query->corosync_conf && quorum_waits_for_all(query->corosync_conf)))
+		!(query->corosync_conf && watchdog_waits_for_all(query->corosync_conf)))
 		return cli_error(0, "start the quorum node or qnetd first",
 			"this host has no quorum, and would have none without '%s' either",
 			missing->name);

@@ -3,7 +3,7 @@
  * corosync_conf: reads and edits corosync.conf line by line, like Corosync's parser: a line opens a
  * section, closes one, or has a key and its value.
  */
-#include "cluster/corosync_conf.h"
+#include "cib/corosync_conf.h"
 
 #include <ctype.h>
 #include <libxml/tree.h>
@@ -370,9 +370,19 @@ char *corosync_conf_cut(char *text, const char *section)
 	return remove_sections(text, section, NULL, NULL);
 }
 
-char *corosync_conf_finish(char *text)
+char *corosync_conf_next_version(char *text)
 {
 	char value[256], version[32];
+
+	if (!corosync_conf_get(text, "totem.config_version", value))
+		return text;
+	snprintf(version, sizeof(version), "%lld", atoll(value) + 1);
+	return corosync_conf_set(text, "totem.config_version", version);
+}
+
+char *corosync_conf_finish(char *text)
+{
+	char value[256];
 	bool is_pair = corosync_conf_count(text) == 2;
 	bool has_device = corosync_conf_has_qdevice(text);
 
@@ -382,11 +392,7 @@ char *corosync_conf_finish(char *text)
 	corosync_conf_get(text, "quorum.expected_votes", value);
 	if (!is_pair || !has_device || strcmp(value, "3") != 0)
 		text = corosync_conf_set(text, "quorum.expected_votes", NULL);
-	if (corosync_conf_get(text, "totem.config_version", value)) {
-		snprintf(version, sizeof(version), "%lld", atoll(value) + 1);
-		text = corosync_conf_set(text, "totem.config_version", version);
-	}
-	return text;
+	return corosync_conf_next_version(text);
 }
 
 void corosync_nodes_name(struct corosync_node ring[], int count, const xmlDoc *cib)

@@ -59,9 +59,12 @@ char *corosync_conf_remove_number(char *text, int number);
 /* Removes all sections at this path, such as "quorum.device". */
 char *corosync_conf_cut(char *text, const char *section);
 
+/* Increments config_version if the file has one. */
+char *corosync_conf_next_version(char *text);
+
 /*
  * Call this after changing nodes or the quorum device. It sets two_node exactly for two nodes
- * without a quorum device, and increments config_version if the file has one.
+ * without a quorum device, and increments config_version.
  */
 char *corosync_conf_finish(char *text);
 
