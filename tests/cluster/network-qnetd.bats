@@ -5,7 +5,7 @@
 # alone: sbd resets a host that other suites stall
 # minutes: 60
 # network-qnetd: network faults in a cluster with qnetd and watchdog fencing.
-NETWORK=10.129.25
+export NETWORK=10.129.25
 load ../support/network.bash
 
 setup_file() {

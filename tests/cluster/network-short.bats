@@ -6,7 +6,7 @@
 load ../support/node.bash
 load ../support/bare.bash
 
-LAB_SECONDS=200
+export LAB_SECONDS=200
 NETWORK=10.129.26
 BMCS="--bmc=a:$NETWORK.21,b:$NETWORK.22,c:$NETWORK.23 --bmc-password-file=/etc/bmc"
 
@@ -133,7 +133,7 @@ cut_keeps_b() {
 		corosync-cfgtool -R; mv good corosync.conf'
 	lab run c kill_and_wait -KILL -x relevo-tiebreak
 	lab run c systemctl start relevo-tiebreak
-	until_true 10 lab run c sh -c 'ls -l /proc/$(pgrep -x relevo-tiebreak)/map_files | grep -q cmap'
+	until_true 10 lab run c sh -c "pgrep -x relevo-tiebreak | xargs -I PID cat /proc/PID/maps | grep -q 'qb-request-cmap'"
 	lab run c systemctl stop relevo-tiebreak
 	has_consensus c 3600
 	lab run c systemctl start relevo-tiebreak

@@ -5,7 +5,7 @@
 # alone: sbd resets a host that other suites stall
 # minutes: 60
 # network: network faults in a cluster with a quorum node and watchdog fencing.
-NETWORK=10.129.24
+export NETWORK=10.129.27
 load ../support/network.bash
 
 setup_file() {

@@ -15,6 +15,7 @@ static enum host_rank find_rank(const struct node *node)
 		.has_replica = node->up,
 		.has_primary = node->primary,
 		.has_stale_replica = node->up && node->disk != DRBD_UPTODATE,
+		.lacks_data = node->up && node->disk == DRBD_INCONSISTENT,
 		.needs_peer = node->primary && node->disk != DRBD_UPTODATE,
 		.peer_lacks_data = node->up && node->pdsk == DRBD_INCONSISTENT,
 	};

@@ -13,9 +13,9 @@ from pathlib import Path
 
 import environment
 import evidence
-import faults
 import init
 import kernel
+import link_faults
 import power
 import process
 import tree
@@ -110,7 +110,7 @@ class Building:
         self.nodes = {name: Node(self, name, number)
                       for number, name in enumerate(config["nodes"], 1)}
         self.nodes["client"] = Node(self, "client", wire.CLIENT)
-        self.faults = faults.Faults({name: list(node.plugged) for name, node in self.nodes.items()})
+        self.faults = link_faults.Faults({name: list(node.plugged) for name, node in self.nodes.items()})
 
     def networks(self):
         """Those of the links, in their order."""

@@ -16,9 +16,9 @@ from pathlib import Path
 
 import booted
 import evidence
-import faults
 import heartbeat
 import hypervisor
+import link_faults
 import online
 import power
 import ssh
@@ -234,7 +234,7 @@ class Lab:
             (self.path / "log").unlink()
         for old in ("log", "pid", "usr", "way"):
             shutil.rmtree(self.path / old, ignore_errors=True)
-        for old in ("power.log", "building.log", faults.DELAY_LINE):
+        for old in ("power.log", "building.log", link_faults.DELAY_LINE):
             (self.path / old).unlink(missing_ok=True)
         hosts = self.config["nodes"] + ["client"]
         self.config["evidence"] = evidence.begin_lab(self.path, self.config["name"], hosts)
@@ -370,8 +370,8 @@ class Lab:
 
     def delay(self, paths: str, ms: float, link: str = "") -> None:
         self._need_up()
-        if not (self.path / faults.DELAY_LINE).exists():
-            shutil.copy(compiled(HERE / "delay_line.c"), self.path / faults.DELAY_LINE)
+        if not (self.path / link_faults.DELAY_LINE).exists():
+            shutil.copy(compiled(HERE / "delay_line.c"), self.path / link_faults.DELAY_LINE)
         self._ask_fault("delay", paths, ms, 60000, link)
 
     def repair_network(self) -> None:

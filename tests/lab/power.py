@@ -5,7 +5,7 @@ One request a connection on a unix socket, one line as the answer:
     ring -> "a c": those that have power, and whose cable to the ring is plugged
     cut NODE [LINK], heal NODE [LINK] -> "OK": the cable of a link, or all of the node's, pulled and
     plugged at the switch
-    lose PATHS PERCENT [LINK], pause PATHS SECONDS [LINK], delay PATHS MS [LINK], repair -> "OK": see faults.py
+    lose PATHS PERCENT [LINK], pause PATHS SECONDS [LINK], delay PATHS MS [LINK], repair -> "OK": see link_faults.py
 and "ERROR why" to what can't be done. Both ends are here; what a node is, is the kind's."""
 import os
 import socket

@@ -38,7 +38,10 @@ static void test_ranks(void)
 		RANK_ACTIVE, "its peer");
 	same(RANK(true, RESOURCE("Primary"), DEVICE("UpToDate"), RESOURCE("Secondary"),
 		     DEVICE("Inconsistent")),
-		RANK_ACTIVE, "a stale replica that no VM uses does not count against the VMs");
+		RANK_STANDBY, "it runs a VM, but only the peer could run both");
+	same(RANK(true, RESOURCE("Primary"), DEVICE("UpToDate"), RESOURCE("Secondary"),
+		     DEVICE("Outdated")),
+		RANK_ACTIVE, "an Outdated secondary does not count against the VMs");
 	same(RANK(false, RESOURCE("Secondary"), DEVICE("Outdated"), RESOURCE("Secondary"),
 		     DEVICE("UpToDate"), PEER_DEVICE("Inconsistent")),
 		RANK_STANDBY, "the source of one resync, which could not start the other VM");

@@ -182,16 +182,18 @@ static void find_lowest_nodes(const xmlNode *cib, const char *ret_names[2])
 	ret_names[1] = second ? xml_get(second, "uname") : NULL;
 }
 
-/* relevo join lists the sites first in corosync.conf. Any member would do in the command. */
+/* relevo join lists the sites first in corosync.conf, but the quorum node can have a lower ID. */
 void fencing_watchdog_command(const xmlNode *cib, const char *conf, char *text, size_t size)
 {
 	struct corosync_node listed[2];
 	const char *names[2];
 
 	find_lowest_nodes(cib, names);
-	if (conf && names[1] && corosync_conf_hosts(conf, listed, 2) == 2 &&
-		strcmp(listed[0].name, names[0]) == 0 && *listed[1].name)
+	if (conf && names[1] && corosync_conf_hosts(conf, listed, 2) == 2 && *listed[0].name &&
+		*listed[1].name) {
+		names[0] = listed[0].name;
 		names[1] = listed[1].name;
+	}
 	snprintf(text, size, "on %s, run: relevo join %s%s --watchdog", names[0],
 		names[1] ? names[1] : "HOST",
 		!names[1] || (conf && !watchdog_suits_quorum(conf)) ? " --vote=qnetd:HOST" : "");

@@ -34,6 +34,8 @@ void rank_facts_add_drbd(void *data, const char *line)
 
 		facts->has_replica = true;
 		facts->has_stale_replica |= is_stale;
+		facts->lacks_data |=
+			strstr(line, " disk:Inconsistent") || strstr(line, " disk:Diskless");
 		facts->needs_peer |= is_stale && facts->is_primary_lines;
 	} else if (has_prefix(line, "exists peer-device ") && !strstr(line, " peer-client:yes")) {
 		facts->peer_lacks_data |= strstr(line, " peer-disk:Inconsistent") ||
@@ -82,6 +84,8 @@ enum host_rank host_rank(const struct rank_facts *facts)
 {
 	if (facts->needs_peer)
 		return RANK_EMPTY;
+	if (facts->lacks_data && !facts->peer_lacks_data)
+		return RANK_STANDBY;
 	if (facts->runs_vm || facts->has_primary)
 		return RANK_ACTIVE;
 	if (!facts->has_replica)

@@ -9,7 +9,7 @@
 
 enum host_rank {
 	RANK_ACTIVE,  /* it runs VMs, or has data that no other host has */
-	RANK_STANDBY, /* it has replicas */
+	RANK_STANDBY, /* it has replicas, or could not run the VMs of its peer */
 	RANK_EMPTY, /* a quorum node, a host that has just booted, or one that needs its peer's disk
 		     */
 };
@@ -17,10 +17,11 @@ enum host_rank {
 struct rank_facts {
 	bool runs_vm;
 	bool has_replica, has_primary;
-	bool has_stale_replica;
-	bool needs_peer;       /* a primary's own disk is not UpToDate */
-	bool peer_lacks_data;  /* a replica of a peer is Inconsistent or Diskless */
-	bool is_primary_lines; /* the lines at hand describe a primary resource */
+	bool has_stale_replica; /* one is not UpToDate */
+	bool lacks_data;        /* one is Inconsistent or Diskless */
+	bool needs_peer;        /* a primary's own disk is not UpToDate */
+	bool peer_lacks_data;   /* a replica of a peer is Inconsistent or Diskless */
+	bool is_primary_lines;  /* the lines at hand describe a primary resource */
 };
 
 /* Pure: adds a line of `drbdsetup events2 --now all` to a struct rank_facts. */

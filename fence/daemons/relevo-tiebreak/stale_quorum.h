@@ -12,11 +12,15 @@
 #include <stdbool.h>
 
 /* Pure. With a quorum device or auto_tie_breaker, the votes of the members do not decide alone. */
-static inline bool has_stale_quorum(bool claims_quorum, const struct votequorum_info *info)
-{
-	if (info->flags & (VOTEQUORUM_INFO_QDEVICE_REGISTERED | VOTEQUORUM_INFO_AUTO_TIE_BREAKER))
-		return false;
-	return claims_quorum && info->total_votes < info->quorum;
-}
+bool has_stale_quorum(bool claims_quorum, const struct votequorum_info *info);
+
+/*
+ * Kills a Corosync that stays in this state, if sbd runs. Returns when Corosync stops, or when
+ * `should_stop` is true. It calls that function twice a second, also during a synchronisation.
+ */
+void stale_quorum_follow(bool (*should_stop)(void));
+
+/* True if sbd was killed, which is how Pacemaker resets a host without quorum. */
+bool is_host_resetting(void);
 
 #endif

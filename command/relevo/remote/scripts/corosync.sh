@@ -10,6 +10,14 @@ relevo_install_corosync_conf() (
 	mv $conf~ $conf
 )
 
+# Fails if Corosync would not start with the file on standard input.
+relevo_check_corosync_conf() (
+	file=$(mktemp)
+	trap 'rm -f "$file"' EXIT
+	cat >"$file"
+	corosync -t -c "$file"
+)
+
 # Succeeds if the cluster already runs on this host with corosync.conf.new.
 relevo_runs_new_conf() (
 	conf=/etc/corosync/corosync.conf

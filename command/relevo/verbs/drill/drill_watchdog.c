@@ -69,7 +69,9 @@ static enum exit_code check_node(struct relocation *relocation)
 	char why[REASON_MAX];
 
 	if (!fence_has_watchdog(cib, name)) {
-		fencing_watchdog_command(cib, NULL, why, sizeof(why));
+		auto_free char *conf = corosync_conf_load();
+
+		fencing_watchdog_command(cib, conf, why, sizeof(why));
 		return cli_error(0, why, "'%s' has no watchdog fencing", name);
 	}
 	state = call_host(relocation, name, shell_command(SCRIPT " state"), why);

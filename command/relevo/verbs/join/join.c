@@ -160,6 +160,11 @@ static void read_local_conf(struct join *join, const struct deadline *deadline)
 		memmove(join->old_conf, join->old_conf + strlen(JOIN_MARKER_NEW),
 			strlen(join->old_conf + strlen(JOIN_MARKER_NEW)) +
 				1); /* finished by hand */
+	join->changes_network =
+		strncmp(join->old_conf, JOIN_MARKER_NETWORK, strlen(JOIN_MARKER_NETWORK)) == 0;
+	if (join->changes_network)
+		memmove(join->old_conf, join->old_conf + strlen(JOIN_MARKER_NETWORK),
+			strlen(join->old_conf + strlen(JOIN_MARKER_NETWORK)) + 1);
 	count = corosync_conf_hosts(join->old_conf, hosts, PLAN_HOSTS);
 	join->is_resumed =
 		strncmp(join->old_conf, JOIN_MARKER_ADDED, strlen(JOIN_MARKER_ADDED) - 1) == 0;
@@ -234,7 +239,8 @@ static enum exit_code add_existing_nodes(struct join *join)
 
 		while (host < end && !host_name_equal(host->name, nodes[i].name))
 			host++;
-		if (host == end && !grows && !join->watchdog.is_chosen && !join_options.network)
+		if (host == end && !grows && !join->watchdog.is_chosen && !join_options.network &&
+			!join->changes_network)
 			continue;
 
 		if (host == end) {
@@ -409,6 +415,10 @@ static enum exit_code make_plan(struct join *join)
 	join->plan.hosts = join_names(join, JOIN_ALL);
 	if (join->needs_confirmation)
 		plan_confirm_fencing(join);
+	if (join->changes_network &&
+		!join->is_new_cluster) /* other keys may not suit the timeouts */
+		plan_add_step(&join->plan, join->self, "relevo_check_corosync_conf")->input =
+			join->conf;
 	join_plan_names(join);
 	join_plan_fencing_files(join);
 	join_plan_services(join);

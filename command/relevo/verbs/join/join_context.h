@@ -19,6 +19,9 @@
 #define JOIN_MARKER_NEW   "# unfinished: relevo join\n"
 #define JOIN_MARKER_ADDED "# unfinished: relevo join "
 
+/* This one stays until all nodes run with new timeouts, if nothing else changes. */
+#define JOIN_MARKER_NETWORK JOIN_MARKER_ADDED "--network\n"
+
 /* The new corosync.conf until the join has finished. */
 #define JOIN_CONF COROSYNC_CONF ".new"
 

@@ -95,10 +95,18 @@ static int rate_node_id(const struct join *join, const char *conf, const char *n
  */
 static int choose_node_id(const struct join *join, const char *conf, const char *name)
 {
-	int found = 0;
+	struct corosync_node begun[PLAN_HOSTS];
+	int found = 0, count = 0;
 
+	if (join->is_new_cluster && join->is_resumed)
+		count = corosync_conf_hosts(join->old_conf, begun, PLAN_HOSTS);
+	for (int i = 0; i < count; i++)
+		if (host_name_equal(begun[i].name, name) &&
+			rate_node_id(join, conf, name, begun[i].number) >= 0)
+			return begun[i].number;
 	if (join->is_new_cluster && join->quorum_host && !join->by_qnetd &&
-		host_name_equal(name, join->joining->name))
+		host_name_equal(name, join->joining->name) &&
+		rate_node_id(join, conf, name, 3) >= 0)
 		return 3;
 	for (int number = NODE_ID_MAX; number > 0; number--) {
 		int rating = rate_node_id(join, conf, name, number);
@@ -168,9 +176,9 @@ enum exit_code join_write_corosync_conf(struct join *join)
 	text = join_adjust_corosync_conf(join, text);
 	if (join->changes_network && !*added) /* so that a plain relevo join resumes the change */
 		added = "--network";
-	if (join->changes_votes)
+	if (join->changes_votes || join->watchdog.changes_corosync)
 		text = corosync_conf_finish(text);
-	else if (join->changes_network || join->watchdog.changes_corosync)
+	else if (join->changes_network)
 		text = corosync_conf_next_version(text);
 	join->conf = prepend_marker(join, text, added);
 	return EXIT_OK;
@@ -293,8 +301,7 @@ void join_plan_corosync(struct join *join)
 	bool in_maintenance = join->watchdog.restarts; /* then nothing stops without quorum */
 	bool grows = (join->changes_votes || join->is_resumed || in_maintenance) && *old_nodes;
 	bool may_lose_quorum = grows && *new_nodes && !in_maintenance;
-	/* An interrupted run may have changed only this host's file. */
-	bool reloads = grows || (join_options.network && *old_nodes);
+	bool reloads = grows || (join->changes_network && *old_nodes);
 
 	if (join->is_new_cluster)
 		plan_add_step(plan, join->self, "corosync-keygen")->done =
@@ -312,8 +319,6 @@ void join_plan_corosync(struct join *join)
 	if (may_lose_quorum)
 		plan_quorum_policy(join, true);
 	if (reloads) {
-		if (join->changes_network) /* other settings may not suit the new timeouts */
-			plan_add_step(plan, join->self, "corosync -t -c " JOIN_CONF);
 		plan_add_step(plan, old_nodes, "relevo_install_corosync_conf");
 		plan_add_step(plan, join->self, "corosync-cfgtool -R")->title =
 			join->changes_votes || join->is_resumed ? "adding the new hosts to Corosync"

@@ -41,7 +41,7 @@ char *join_fit_network(struct join *join, char *conf)
 	if (join->changes_votes || join_options.network ||
 		(join->watchdog.is_chosen && join->watchdog.change.wanted))
 		conf = quorum_prefer_active_site(conf);
-	join->changes_network = strcmp(before, conf) != 0;
+	join->changes_network |= strcmp(before, conf) != 0;
 	return conf;
 }
 

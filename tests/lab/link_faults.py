@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""faults: packet loss and delay between the ports of the lab's switches. Runs in the building.
+"""link_faults: packet loss and delay between the ports of the lab's switches. Runs in the building.
 A path is one direction between two ports of one link. The carrier stays up, as it does when the
 fault is in a distant switch, and a fault outlives a power cut of the nodes."""
 import itertools
