@@ -161,10 +161,18 @@ cut_keeps_b() {
 	[ "$(logged b non-primary)" = "$own" ]
 }
 
-@test "a cut between the second site and the quorum node excludes the quorum node" {
-	before="$(logged a non-primary) $(logged b non-primary)"
+# The trace log slows c down, so that the join messages of a abort each of its synchronisations. Its Corosync
+# then never reports the loss of quorum. A process that sleeps stands in for sbd.
+@test "a cut between the second site and the quorum node excludes the quorum node, which cannot keep its quorum" {
+	before="$(logged a non-primary) $(logged b non-primary)" own=$(logged c non-primary)
+	lab run c sh -c "setsid -f sh -c 'echo \$\$ >/run/sbd.pid; exec sleep 600' >/dev/null 2>&1"
+	lab run c corosync-cmapctl -s logging.debug str trace
 	lab lose b,c 100
 	until_true 15 has_votes b 2
 	until_true 15 has_votes a 2
+	until_true 10 eval "has_logged_more c non-primary $own || grep -q 'ending Corosync' '$STATE/log/c/messages'"
+	has_logged_more c non-primary "$own" || until_true 5 eval '! lab run c pgrep -x corosync'
 	[ "$(logged a non-primary) $(logged b non-primary)" = "$before" ]
+	run -1 grep 'ending Corosync' "$STATE"/log/[ab]/messages
+	grep -h 'ending Corosync' "$STATE/log/c/messages" | sed 's/^/# /' >&3
 }

@@ -20,6 +20,22 @@ setup_file() {
 	packet_loss_changes_nothing
 }
 
+@test "the third location is slow, flaps and is lost: nothing happens to the writers" {
+	third_location_changes_nothing
+}
+
+@test "all links pause for 10 s: everything runs again without a person" {
+	recovers_from_long_pause 10
+}
+
+@test "all links pause for 60 s: everything runs again without a person" {
+	recovers_from_long_pause 60
+}
+
+@test "one direction between the sites fails: one runs all, also after the other has booted" {
+	cut_has_one_result "$B:$A"
+}
+
 @test "the sites lose each other and their BMCs: one runs all, also after the other has booted" {
 	lose_bmcs
 	cut_has_one_result "$A,$B"
@@ -31,20 +47,4 @@ setup_file() {
 
 @test "the link flaps while that site returns: the running site is never reset" {
 	running_site_survives_flaps
-}
-
-@test "the third location is slow, flaps and is lost: nothing happens to the writers" {
-	third_location_changes_nothing
-}
-
-@test "one direction between the sites fails: one runs all, also after the other has booted" {
-	cut_has_one_result "$B:$A"
-}
-
-@test "all links pause for 10 s: everything runs again without a person" {
-	recovers_from_long_pause 10
-}
-
-@test "all links pause for 60 s: everything runs again without a person" {
-	recovers_from_long_pause 60
 }

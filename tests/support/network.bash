@@ -55,7 +55,9 @@ is_redundant() {
 }
 
 recovers() {
-	PAUSE=2 until_true 90 is_redundant && PAUSE=3 until_true 60 is_healthy && both_write && no_write_is_lost
+	PAUSE=2 until_true 90 is_redundant || return
+	PAUSE=3 until_true 60 is_healthy || fail "$(cat "$STATE/status")" || return
+	both_write && no_write_is_lost
 }
 
 logged() { # NODE PATTERN: prints how often
@@ -122,8 +124,8 @@ cut_has_one_result() { # PATHS
 		keeps_writing "$winner" 1
 		on "$winner" timeout 15 crm_attribute --name network-test --update "$(now)" </dev/null
 	done
-	restore_bmcs
 	lab lose "$1" 0
+	restore_bmcs
 	recovers
 	[ "$(ends "$winner") $(starts)" = "$before" ]
 	go_home
@@ -136,16 +138,22 @@ lose_bmcs() {
 }
 
 restore_bmcs() {
+	local device
 	[ -e "$STATE/without-bmcs" ] || return 0
 	rm "$STATE/without-bmcs"
 	restore_bmc "$A"
 	restore_bmc "$B"
+	PAUSE=2 until_true 90 is_redundant
+	# relevo status reports the failed monitors of the fence devices until then.
+	for device in "fence-$A" "fence-$B"; do
+		on "$B" crm_resource --cleanup --resource "$device" </dev/null
+	done
 }
 
 # B takes over, although a tie would go to the lower node ID of A.
 lost_site_fails_over() {
 	local began
-	lose_bmcs
+	lose_bmc "$A"
 	began=$(now)
 	power_off "$A"
 	writes "$B" 1
@@ -158,6 +166,7 @@ lost_site_fails_over() {
 running_site_survives_flaps() {
 	local before joins
 	before="$(ends "$B") $(starts)" joins=$(logged "$B" 'Members joined: 1')
+	restore_bmc "$A"
 	power_on "$A"
 	PAUSE=0.1 until_true 60 has_logged_more "$B" 'Members joined: 1' "$joins"
 	lab flap "$A,$B" 9 3 2
@@ -167,7 +176,6 @@ running_site_survives_flaps() {
 	# Now A is a full member without VMs, as after a drain.
 	lab flap "$A,$B" 15 2 2
 	all_write_on "$B"
-	restore_bmcs
 	recovers
 	[ "$(ends "$B") $(starts)" = "$before" ]
 	go_home
