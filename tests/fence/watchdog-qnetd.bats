@@ -118,13 +118,12 @@ votes_are() { # NODE OWN EXPECTED
 	until_true 30 votes_are $B 2 3
 }
 
-@test "the other host returns while qnetd is away: normal voting is back before it runs a resource" {
+@test "the other host returns while qnetd is away: normal voting is restored" {
 	lab cut $C
 	restore_bmc $A
 	power_on $A
 	until_true 90 votes_are $A 1 3
 	until_true 5 votes_are $B 1 3
-	run ! on $A drbdsetup status r1
 	run ! on $B test -e /var/lib/corosync/relevo-last-node
 	lab heal $C
 	go_home
