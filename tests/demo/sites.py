@@ -317,7 +317,6 @@ class Sites:
         sites_files.write(self.lab, self.protocol)
         if self.lab.config["sbd"]:
             self.bmcs.install()
-            self.lab.set_distances()
         for site in SITES:
             self.prepare(site)
         self.step("the DRBD resources are created")

@@ -295,6 +295,7 @@ class Chaos(Sites):
 
     def set_up(self):
         super().set_up()
+        self.lab.set_distances()
         self.witnesses = [Owners(self.lab, self.promises), Copies(self.lab, SITES, self.promises)]
         for site in SITES:
             self.fresh[site] = self.says(site, leftovers.LIST) or ""
