@@ -2,7 +2,7 @@
 /*
  * relevo-tiebreak: gives a cut between two nodes, which both reach a third, one stable result.
  * Corosync assumes that connectivity is transitive, and otherwise forms new memberships without
- * end. The daemon only adjusts this node's consensus timeout; Corosync still decides about quorum.
+ * end. The daemon adjusts this node's consensus timeout, and ends a Corosync whose quorum is stale.
  */
 #include <errno.h>
 #include <poll.h>
