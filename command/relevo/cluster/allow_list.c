@@ -21,11 +21,32 @@ const xmlNode *allow_list_find(const xmlNode *resource)
 	return NULL;
 }
 
-bool allow_list_is_pool(const xmlNode *location)
+static bool is_of_kind(const xmlNode *location, const char *kind)
 {
 	const char *suffix = strrchr(xml_get(location, "id"), '.');
 
-	return suffix && strcmp(suffix, ALLOW_LIST_POOL) == 0;
+	return suffix && strcmp(suffix, kind) == 0;
+}
+
+bool allow_list_is_pool(const xmlNode *location)
+{
+	return is_of_kind(location, ALLOW_LIST_POOL);
+}
+
+bool allow_list_is_local(const xmlNode *location)
+{
+	return is_of_kind(location, ALLOW_LIST_LOCAL);
+}
+
+/* A list to which the administrator has added a host is an ordinary fixed one. */
+const char *allow_list_local_host(const xmlNode *resource)
+{
+	const xmlNode *list = resource ? allow_list_find(resource) : NULL;
+	xmlNode *entry = xml_child(xml_child(list, "rule"), "expression");
+
+	if (!allow_list_is_local(list) || xml_next(entry, "expression"))
+		return NULL;
+	return xml_get(entry, "value");
 }
 
 static bool is_forbidden_without_list(const xmlNode *vm, const char *host)

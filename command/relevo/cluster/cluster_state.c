@@ -15,11 +15,13 @@
 #include <time.h>
 
 #include "base/cleanup.h"
+#include "base/host_name.h"
 #include "base/key_table.h"
 #include "base/value.h"
 #include "base/xml.h"
 #include "base/xml_index.h"
 #include "cib/cib.h"
+#include "cluster/allow_list.h"
 #include "cluster/constraints.h"
 #include "cluster/history.h"
 #include "cluster/node_status.h"
@@ -272,6 +274,18 @@ int service_failback_node(
 	if (home < 0 || !node_set_any(service->on) || service->lost || !service->managed)
 		return -1;
 	return node_set_has(service->on, home) ? -1 : home;
+}
+
+bool service_waits_for_host(
+	const struct cluster_state *cluster, const struct cluster_service *service)
+{
+	if (!service->local_host || (node_set_any(service->on) && !service->lost))
+		return false;
+	for (int i = 0; i < cluster->nodes; i++)
+		if (host_name_equal(cluster->node[i].name, service->local_host))
+			return cluster->node[i].state != NODE_ONLINE &&
+			       cluster->node[i].state != NODE_MAINTENANCE;
+	return false;
 }
 
 node_set service_nodes(const struct cluster_service *service)
@@ -565,6 +579,7 @@ static bool describe_service(
 		.agent = group ? "" : xml_get(agent, "type"),
 		.clone = xml_named(resource, "clone") || xml_named(resource, "master"),
 		.home = constraints_home(resource),
+		.local_host = allow_list_local_host(resource),
 		.wanted = is_wanted(resource),
 		.managed = status_is_managed(find_status(cluster, xml_get(resource, "id"))),
 	};

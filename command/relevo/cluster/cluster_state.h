@@ -56,6 +56,7 @@ struct cluster_service {
 	int mirrors, *mirror;         /* indexes into cluster_state.mirror */
 	const char *ticket;           /* needed by it or by one of its DRBD resources; or NULL */
 	const char *home;             /* the node that it prefers; NULL: none */
+	const char *local_host;       /* see allow_list_local_host(); NULL: it should fail over */
 	enum local_firmware firmware; /* set by cluster_query_run() */
 	bool away;                    /* that ticket is not granted to this cluster */
 };
@@ -106,6 +107,10 @@ long service_open_connections(
 
 /* The number of the preferred node, if a managed service runs elsewhere; otherwise -1. */
 int service_failback_node(
+	const struct cluster_state *cluster, const struct cluster_service *service);
+
+/* True for a VM without failover that does not run because its host is off, lost or in standby. */
+bool service_waits_for_host(
 	const struct cluster_state *cluster, const struct cluster_service *service);
 
 /* The nodes with an instance of the service, in any role. */

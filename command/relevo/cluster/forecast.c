@@ -522,6 +522,11 @@ static void explain_outage(const struct cluster_state *cluster, const struct for
 	enum node_state state;
 	int idle;
 
+	if (service->local_host && node_set_overlaps(service->on, lost)) {
+		set_cause(ret, CAUSE_LOCAL, "it has no failover, its disks are on %.60s alone",
+			service->local_host);
+		return;
+	}
 	if (node_set_count(allowed) > 1 && !node_set_any(others) &&
 		has_surviving_host(cluster, lost) && !is_banned_for_now(cluster, service) &&
 		!has_pool_elsewhere(cluster, service, lost)) {

@@ -35,7 +35,8 @@ enum forecast_cause {
 	CAUSE_NODE_MAINTENANCE,
 	CAUSE_MEMORY,      /* it has no room; with FORECAST_MOVES, it overcommits its new host */
 	CAUSE_UTILIZATION, /* it has no room by another attribute, such as cpu */
-	CAUSE_SITE, /* its several hosts are all at the lost site, and the cluster has others */
+	CAUSE_SITE,  /* its several hosts are all at the lost site, and the cluster has others */
+	CAUSE_LOCAL, /* it has no failover by intent, and its host is lost */
 };
 
 struct forecast {

@@ -116,6 +116,8 @@ const char *host_list_unchanged_xpath(const xmlNode *resource)
 
 enum host_list_kind host_list_kind(const xmlNode *location)
 {
+	if (allow_list_is_local(location))
+		return HOST_LIST_LOCAL;
 	return allow_list_is_pool(location) ? HOST_LIST_POOL : HOST_LIST_FIXED;
 }
 
@@ -134,8 +136,10 @@ static const char *encode_host(const char *host)
 xmlNode *host_list_write(xmlNode *constraints, const char *resource, enum host_list_kind kind,
 	const struct words *hosts)
 {
-	const char *id = arena_printf(
-		"%s%s", resource, kind == HOST_LIST_POOL ? ALLOW_LIST_POOL : ALLOW_LIST_FIXED);
+	static const char *const suffixes[] = { [HOST_LIST_FIXED] = ALLOW_LIST_FIXED,
+		[HOST_LIST_POOL] = ALLOW_LIST_POOL,
+		[HOST_LIST_LOCAL] = ALLOW_LIST_LOCAL };
+	const char *id = arena_printf("%s%s", resource, suffixes[kind]);
 	xmlNode *location = xml_add(constraints, "rsc_location", "id", id, "rsc", resource,
 		"resource-discovery", "never", NULL);
 	xmlNode *rule = xml_add(location, "rule", "id", arena_printf("%s-rule", id), "score",

@@ -11,10 +11,12 @@
 
 #include "cli/words.h"
 
-/* Stored as the suffix of the constraint's id: RESOURCE.allowed-hosts or RESOURCE.allowed-pool. */
+/* Stored as the suffix of the constraint's id: RESOURCE.allowed-hosts, -pool or -local. */
 enum host_list_kind {
 	HOST_LIST_FIXED, /* the hosts have its replicas, or the user has chosen them */
 	HOST_LIST_POOL,  /* relevo join adds each host of the zone that it has prepared */
+	HOST_LIST_LOCAL, /* one host has its disks, so it has no failover: allow_list_local_host()
+			  */
 };
 
 /* The cluster nodes on which all constraints together let a resource run, in the CIB's order. */

@@ -391,7 +391,8 @@ static void find_in_services(struct finder *finder)
 			report_out_of_date(finder, service->name, cluster->node[awaited].name);
 		else if (awaited >= 0)
 			report_waiting(finder, service->name, cluster->node[awaited].name);
-		else if (service->wanted && !node_set_any(service->on) && !service->away)
+		else if (service->wanted && !node_set_any(service->on) && !service->away &&
+			 !service_waits_for_host(cluster, service))
 			report_not_running(finder, service);
 		if (!service->managed)
 			report_unmanaged(finder, service);
@@ -542,7 +543,7 @@ static bool is_outage(
 	const struct forecast *one = &site->result[service];
 
 	return one->kind == FORECAST_ENDS && one->cause != CAUSE_MEMORY &&
-	       one->cause != CAUSE_SITE &&
+	       one->cause != CAUSE_SITE && one->cause != CAUSE_LOCAL &&
 	       (!site->host || is_bound_to_site(query, site->site, service));
 }
 
