@@ -3,6 +3,7 @@
 #include "remote/host_facts.h"
 
 #include <libxml/tree.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,6 +13,7 @@
 #include "base/xml.h"
 #include "cli/arena.h"
 #include "cli/message.h"
+#include "guest/hypervisor_uri.h"
 #include "net/prefix.h"
 #include "remote/reply.h"
 #include "remote/shell.h"
@@ -119,6 +121,62 @@ static void read_memory(struct host_facts *facts, char *line)
 		facts->free_memory = size << 10;
 }
 
+/* The value of a line "name : value" in the part "xen", or "". */
+static const char *find_xen_value(const char *lines, const char *name)
+{
+	const char *line = strstr(lines, arena_printf("\n%s ", name));
+
+	if (!line)
+		return "";
+	line += 1 + strlen(name);
+	line += strspn(line, " :");
+	return arena_printf("%.*s", (int)strcspn(line, "\n"), line);
+}
+
+/* libvirt takes memory for a VM from dom0, unless libxl.conf or else Xen's dom0_mem forbids it. */
+static bool balloons_dom0(const char *lines)
+{
+	const char *setting = find_xen_value(lines, "autoballoon");
+
+	if (*setting)
+		return strtol(setting, NULL, 10) != 0;
+	return !strstr(find_xen_value(lines, "xen_commandline"), "dom0_mem=");
+}
+
+static long long find_xen_bytes(const char *lines, const char *name)
+{
+	long long mebibytes = strtoll(find_xen_value(lines, name), NULL, 10);
+
+	return mebibytes > 0 && mebibytes <= INT_MAX ? mebibytes << 20 : 0;
+}
+
+/* Xen's figures replace those of /proc/meminfo, which describe only dom0. */
+static void read_hypervisor(struct host_facts *facts, const char *text)
+{
+	size_t size;
+	const char *part = reply_part(text, "xen", &size);
+	const char *lines = arena_printf("\n%.*s", (int)size, part);
+
+	facts->is_xen = size > 0;
+	reply_part(text, "unbooted", &size);
+	facts->has_unbooted_xen = size > 0;
+	facts->cpus = atoi(reply_part(text, "cpus", &size));
+	if (!facts->is_xen)
+		return;
+	facts->cpus = atoi(find_xen_value(lines, "nr_cpus"));
+	facts->memory = find_xen_bytes(lines, "total_memory");
+	if (!balloons_dom0(lines)) {
+		facts->memory -= find_xen_bytes(lines, "dom0_memory");
+		facts->free_memory = 0;
+	}
+	facts->free_memory += find_xen_bytes(lines, "free_memory");
+}
+
+const char *host_libvirt_uri(const struct host_facts *facts)
+{
+	return facts->is_xen ? HYPERVISOR_XEN_URI : HYPERVISOR_KVM_URI;
+}
+
 static bool has_address(const char *lines, const xmlNode *element)
 {
 	struct prefix wanted, own;
@@ -166,6 +224,7 @@ void host_facts_parse(struct host_facts *ret, const char *host, const char *text
 	parse_lines(ret, text, "hardware", read_hardware);
 	parse_lines(ret, text, "sectors", read_sector);
 	parse_lines(ret, text, "memory", read_memory);
+	read_hypervisor(ret, text);
 	part = reply_part(text, "states", &size);
 	ret->states = strndup(part, size);
 	part = reply_part(text, "ports", &size);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* The LVM volumes, DRBD resources, memory and ports of a host. */
+/* The hypervisor, LVM volumes, DRBD resources, memory and ports of a host. */
 #ifndef RELEVO_HOST_FACTS_H
 #define RELEVO_HOST_FACTS_H
 
@@ -37,7 +37,12 @@ struct host_facts {
 	char *ports;      /* /proc/net/tcp and tcp6 */
 	char name[256];   /* the host's uname, which DRBD's configuration uses */
 	char module[32];  /* the version of DRBD's kernel module, "8.4.11", or "" */
-	long long memory, free_memory; /* bytes: MemTotal and MemAvailable */
+	/* Bytes: MemTotal and MemAvailable. With Xen the machine's, less what dom0 never gives up.
+	 */
+	long long memory, free_memory;
+	int cpus;              /* of the machine; 0 if it is unknown */
+	bool is_xen;           /* the host is Xen's dom0; any other host uses KVM */
+	bool has_unbooted_xen; /* Xen is installed, but the host has booted without it */
 	struct host_volume *volume;
 	struct host_group *group;
 	int volumes, groups;
@@ -54,6 +59,9 @@ enum exit_code host_facts_read(
 	struct host_facts ret[], const char *self, const char *const hosts[], int count);
 void host_facts_parse(struct host_facts *ret, const char *host, const char *text);
 void host_facts_free(struct host_facts facts[], int count);
+
+/* libvirt's URI for the host's hypervisor, as relevo_libvirt_uri prints it there. */
+const char *host_libvirt_uri(const struct host_facts *facts);
 
 /* Parses the output of `drbdadm dump-xml`. Returns NULL if it is not XML. */
 xmlDoc *host_parse_drbd(const char *text, size_t size);

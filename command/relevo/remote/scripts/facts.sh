@@ -7,6 +7,34 @@ relevo_addresses() (
 	ip -o address show 2>/dev/null | awk '{ sub("/.*", "", $4); print $4 }'
 )
 
+# Succeeds in Xen's dom0. A guest of Xen has /proc/xen too, and may run KVM. xl answers only in dom0,
+# also where /proc/xen is not mounted.
+relevo_is_xen_host() (
+	grep -qs control_d /proc/xen/capabilities || timeout 20 xl info >/dev/null 2>&1 </dev/null
+)
+
+# Prints libvirt's URI for this host's hypervisor.
+relevo_libvirt_uri() (
+	if relevo_is_xen_host; then echo xen:///system; else echo qemu:///system; fi
+)
+
+# The hypervisor, memory and CPUs. The kernel of a Xen host knows only those of dom0.
+relevo_hypervisor_facts() (
+	relevo_part memory
+	cat /proc/meminfo
+	relevo_part cpus
+	getconf _NPROCESSORS_ONLN 2>/dev/null || :
+	if relevo_is_xen_host; then
+		relevo_part xen
+		timeout 20 xl info </dev/null || relevo_fail 'it runs Xen, but xl info fails (systemctl status xen)'
+		timeout 20 xl list 0 </dev/null | awk '$2 == "0" { print "dom0_memory :", $3 }'
+		sed -n 's/^[[:space:]]*autoballoon[[:space:]]*=/autoballoon :/p' /etc/libvirt/libxl.conf 2>/dev/null || :
+	elif [ ! -e /proc/xen ]; then
+		relevo_part unbooted
+		ls /boot/xen*.gz 2>/dev/null || :
+	fi
+)
+
 # The host's volume groups.
 relevo_group_facts() (
 	relevo_forget_lvm_hints
@@ -39,8 +67,7 @@ relevo_host_facts() (
 	done
 	relevo_part addresses
 	relevo_addresses
-	relevo_part memory
-	cat /proc/meminfo
+	relevo_hypervisor_facts
 	relevo_part states
 	cat /proc/drbd 2>/dev/null || :
 	grep -q '^version: 8' /proc/drbd 2>/dev/null || drbdsetup events2 --now --statistics 2>/dev/null || :

@@ -2,14 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # Prepares a host for the VMs of its zone.
 
-# Reports the memory in KiB, what is set up for VMs, and the definitions whose paths are on standard
-# input. /proc/meminfo of a Xen host shows only dom0.
+# Reports the hypervisor, what is set up for VMs, and the definitions whose paths are on standard input.
 relevo_pool_facts() (
-	relevo_part total
-	if [ -e /proc/xen/capabilities ]; then
-		timeout 9 xl info 2>/dev/null </dev/null | awk '$1 == "total_memory" { printf "%.0f\n", $3 * 1024 }'
-	fi
-	awk '$1 == "MemTotal:" { print $2 }' /proc/meminfo
+	relevo_hypervisor_facts
 	relevo_part hypervisor
 	command -v libvirtd || command -v xl || :
 	relevo_part certificate

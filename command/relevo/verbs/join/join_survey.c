@@ -138,8 +138,6 @@ static const char *list_files(struct survey *survey, const xmlNode *cib)
 
 static enum exit_code take_reply(struct survey_node *node, const struct host_call *call)
 {
-	size_t size;
-
 	node->answers = call->status == 0;
 	if (!node->answers && node->host && node->host->is_named)
 		return cli_error(
@@ -147,8 +145,8 @@ static enum exit_code take_reply(struct survey_node *node, const struct host_cal
 	if (!node->answers)
 		return EXIT_OK;
 	node->reply = arena_printf("%s", call->text);
-	node->memory = strtoll(reply_part(node->reply, "total", &size), NULL, 10) >> 10;
 	host_facts_parse(&node->facts, node->name, node->reply);
+	node->memory = node->facts.memory >> 20;
 	return EXIT_OK;
 }
 

@@ -16,7 +16,7 @@ struct survey_node {
 	const struct join_host *host; /* NULL if the join does not concern it otherwise */
 	bool answers;                 /* if not, nothing below is known */
 	const char *reply;
-	struct host_facts facts; /* only if the cluster has VMs or DRBD resources */
+	struct host_facts facts; /* storage only if the cluster has VMs or DRBD resources */
 	long long memory;        /* MiB */
 	bool is_vm_host;
 };
