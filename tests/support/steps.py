@@ -3,7 +3,7 @@
     do      STEP NODES COMMAND
     check   STEP NODES COMMAND says|only WORDS
 with tabs between. A step begins at a heading "## 2. Configure Corosync"; "## Encrypt the replication link"
-is the step link, and "## Active/passive" the step passive.
+is the step link, "## Active/passive" the step passive, and "## B. A hosting centre" the step B.
 A block's comment "# on a and b" names the nodes of the lines below it; what is to be seen is in the words
 "Check on a: `COMMAND` prints `WORDS`" ("prints only": and nothing else).
 usage: steps.py PAGE"""
@@ -13,13 +13,15 @@ import re
 import sys
 from typing import Iterator
 
-PART = re.compile(r"^## (?:(\d+)\.|(Encrypt the replication link|Active/passive)$)|^```sh\n(.*?)^```$|^(Check on .*?)\n\n", re.M | re.S)
+PART = re.compile(r"^## (?:(\d+|[A-Z])\.|(Encrypt the replication link|Active/passive)$)|^```sh\n(.*?)^```$|^(Check on .*?)\n\n", re.M | re.S)
 CHECK = re.compile(r"Check on ([abc, and]+): |`([^`]+)` prints (only )?`([^`]+)`")
 Line = tuple[str, ...]
 
 
 def nodes(words: str) -> str:
-    return " ".join(re.findall(r"\b[abc]\b", words))
+    """Of the list at the start: "a, b and c, because ..."."""
+    listed = re.split(", | and ", re.findall(r"^\w+(?:(?:, \w+)* and \w+)?", words)[0])
+    return " ".join(listed)
 
 
 def commands(step: str, text: str) -> Iterator[Line]:
