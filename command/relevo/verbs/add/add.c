@@ -99,6 +99,13 @@ static const struct param rows[] = {
 			"An ISO image for an additional CD drive, such as the virtio drivers for Windows.",
 	},
 	{
+		.name = "xen",
+		.value_name = "KIND",
+		.str = &add_options.xen,
+		.summary =
+			"The kind of guest on Xen hosts: pv, pvh or hvm. The default is hvm, or is taken from --like.",
+	},
+	{
 		.name = "uefi",
 		.flag = &add_options.uefi,
 		.fallback = "false",
@@ -144,6 +151,12 @@ static const struct param rows[] = {
 		.min = 1,
 		.max = 512,
 		.summary = "Number of virtual CPUs. The default is 2, or is taken from --like.",
+	},
+	{
+		.name = "pin",
+		.flag = &add_options.pin,
+		.fallback = "false",
+		.summary = "Pin the virtual CPUs to CPUs of the host. Only for a VM with one host.",
 	},
 	{
 		.name = "cpu",

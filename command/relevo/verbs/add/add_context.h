@@ -18,7 +18,8 @@
 
 struct add_options {
 	const char *image, *iso, *cdrom, *from, *import, *like, *key, *user_data;
-	bool adopt, uefi, secure_boot, tpm;
+	bool adopt, uefi, secure_boot, tpm, pin;
+	const char *xen;
 	const char *home, *hosts, *group, *directory, *bridge, *system, *cpu;
 	const char *zone, *apart, *priority;
 	const char *size_text, *memory_text, *max_memory_text;
