@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # lab: uml
 # night: three hosts with their own kernels
-# san: a pool of three hosts on one shared disk, with real LVM and real VMs (san.bash). Each test continues the
+# san: system B, three hosts on one shared disk, with real LVM and real VMs (san.bash). Each test continues the
 # last one, and ends by checking that no volume was ever active on two hosts outside a migration.
 # SAN_STORAGE=iscsi runs all of it over iSCSI.
 export NETWORK=10.183.1 STORAGE=${SAN_STORAGE-disk}
@@ -14,7 +14,7 @@ load ../support/uefi.bash
 }
 
 @test "a new VM's volume is active only on its host" {
-	add_vm g1 --home=b --max-memory=256M
+	add_vm g1 --home=b
 	has_disk_of g1 48
 	only_active b:g1
 }
@@ -48,7 +48,7 @@ load ../support/uefi.bash
 	boot=$(page g1) memory=$(page g1 size)
 	relevo change g1 vda=+16M
 	until_true 30 has_disk_of g1 64
-	relevo change g1 memory=192M
+	reference B ' change '
 	until_true 30 page_differs g1 size "$memory"
 	on "$(host_of g1)" "virsh dommemstat g1 | grep -x 'actual $((192 << 10))'"
 	[ "$(page g1)" = "$boot" ]

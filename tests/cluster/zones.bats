@@ -4,13 +4,11 @@
 # night: it runs nine hosts, and each of them fails
 # alone: nine hosts need the machine
 # minutes: 60
-# zones: relevo's commands alone build a pool of three zones, each with two hosts and a spare, and 64 VMs on a
-# shared directory. The VMs are stand-ins. ZONES and VMS make it smaller, and LOSE names the hosts that fail.
-load ../support/node.bash
-load ../support/bare.bash
+# zones: system C of docs/reference-systems.md: three zones, each with two hosts and a spare, and 64 stand-in VMs on
+# a shared directory. ZONES (intranet and at least one more) and VMS make it smaller, and LOSE names the hosts that fail.
+load ../support/stand-ins.bash
 
-export LAB_SECONDS=600 SLOW_HOSTS=1
-NETWORK=10.183.0
+export NETWORK=10.183.0
 read -ra ZONE <<<"${ZONES-intranet admin dmz}"
 VMS=${VMS-64}
 HOSTS=()
@@ -21,46 +19,20 @@ FIRST=${HOSTS[0]}
 MEMORY=$((((VMS - 1) / ${#ZONE[@]} / 2 + 1) * 64))
 
 setup_file() {
-	export STATE=$BATS_FILE_TMPDIR/state
-	lab --name zones --network $NETWORK --nodes "$(IFS=,; echo "${HOSTS[*]}")" --plain '' --no-cluster --ssh up
-	mkdir "$STATE"/{shared,bin}
-	qemu-img create -q -f qcow2 "$STATE/system.qcow2" 1M
+	begin_stand_ins zones
+	mkdir "$STATE/shared"
 	ssh-keygen -q -t ed25519 -N '' -f "$STATE/key"
 	printf '#!/bin/sh\necho nfs\n' >"$STATE/bin/stat"
-	cat >"$STATE/bin/virt-install" <<-'END'
-		#!/bin/sh
-		while [ $# -gt 0 ]; do case $1 in --name) name=$2 ;; --uuid) uuid=$2 ;; esac; shift; done
-		echo "<domain type='qemu'><name>$name</name><uuid>$uuid</uuid><memory>65536</memory><vcpu>1</vcpu>
-		<os><type arch='x86_64' machine='q35'>hvm</type></os><devices/></domain>"
-	END
-	cp "$TESTS/support/stand-in-domain" "$STATE/bin/domain"
-	chmod 755 "$STATE"/bin/*
-	for host in "${HOSTS[@]}"; do install_host "$host"; done
-	for i in "${!HOSTS[@]}"; do echo "$NETWORK.$((i + 1)) ${HOSTS[i]}"; done | sed 1d | lab run "$FIRST" sh -c 'cat >>/etc/hosts'
+	chmod 755 "$STATE/bin/stat"
+	for host in "${HOSTS[@]}"; do mount_share "$host"; done
 }
 
-teardown_file() {
-	lab down
+mount_share() { # HOST
+	lab run "$1" mount --bind /run/lab/bin/stat /usr/bin/stat
 }
 
-setup() {
-	[ ! -e "$STATE/broken" ] || fail "an earlier test has failed"
-}
-
-teardown() {
-	[ -n "${BATS_TEST_COMPLETED-}" ] || touch "$STATE/broken"
-}
-
-install_host() { # HOST
-	make_bare "$1"
-	lab run "$1" sh -ec "mkdir /run/real; cp $AGENTS/domain /run/real/; mount --bind /run/lab/bin/domain $AGENTS/domain
-		mount --bind /run/lab/bin/stat /usr/bin/stat; mount --bind /run/lab/bin/virt-install /usr/bin/virt-install"
-}
-
-# The administrator's command lines, which are counted.
 admin() { # SUBCOMMAND ARGUMENT...
-	echo "$*" >>"$STATE/commands"
-	lab run "$FIRST" relevo "$@" --yes --timeout=120s >"$STATE/said" 2>&1 || fail "$*: $(cat "$STATE/said")"
+	relevo_on "$FIRST" "$@"
 }
 
 # shellcheck disable=SC2016 # for the host's shell
@@ -69,18 +41,35 @@ kill_at() { # WORDS SUBCOMMAND ARGUMENT...
 		grep -qm 1 "$0" /run/said.fifo && kill -KILL $!' "$@"
 }
 
-fence() { # HOST...
-	echo "--fence=$(printf '%s: fence_lab socket=/run/lab/power.sock;' "$@")"
+# A smaller run leaves out zones, and the last VMs of each zone.
+in_lab() { # HOST SUBCOMMAND ARGUMENT...
+	local i
+	for i in "${!ZONE[@]}"; do
+		[[ "$* " != *" --zone=${ZONE[i]} "* ]] || "$2_in_lab" "$i" "$@" || return
+	done
 }
 
-# The device switches the host on again, so `lab wait-fenced` would not find it off.
-was_fenced() { # HOST WITNESS
-	lab run "$2" stonith_admin --history "$1" --output-as=xml | grep -q 'status="success"'
+add_in_lab() { # ZONE-NUMBER HOST add VM OPTION...
+	local added key=()
+	added=$(grep -c " add ${ZONE[$1]}-" "$STATE/commands")
+	((added * ${#ZONE[@]} + $1 < VMS)) || return 0
+	[[ $4 != *-dns? ]] || key=(--key=/run/lab/key.pub)
+	set -- "${@/\/srv\/vms//run/lab/shared}"
+	relevo_on "${@:2}" --memory=64M --vcpus=1 --system=linux2016 "${key[@]}"
 }
 
-# Writes the file status.json.
-ask_status() { # HOST
-	lab run "$1" relevo status --json --timeout=120s >"$STATE/status.json" || [ $? = 1 ]
+# In the last zone, the first command is killed and repeated, and the spare is too small.
+join_in_lab() { # ZONE-NUMBER HOST join HOST... OPTION...
+	local zone=${ZONE[$1]} memory=$MEMORY words=("${@:3}")
+	if [[ $* == *--spare* ]]; then
+		[ "$zone" != "${ZONE[-1]}" ] || memory=64
+		relevo_on "$2" "${words[@]}" --host-memory="${memory}M" "$(fence "${zone}3")" || return
+		run -1 grep 'cannot run' "$STATE/said"
+	else
+		words+=(--host-memory="${memory}M" "$(fence "$zone"{1,2})")
+		[ "$zone" != "${ZONE[-1]}" ] || kill_at "waiting for the hosts" "${words[@]}" || return
+		relevo_on "$2" "${words[@]}"
+	fi
 }
 
 # Prints "VM HOST" for each VM, with "-" for none: now, or as forecast for the loss of a host.
@@ -96,37 +85,16 @@ places() { # [HOST]
 	END
 }
 
-# The same from the hosts themselves, for the VMs that run.
-running() { # HOST...
-	local host
-	for host; do
-		lab run "$host" find /run -maxdepth 1 -name 'stand-in-*' -printf "%f $host\n"
-	done | sed 's/^stand-in-//' | sort
-}
-
 @test "the commands build the zones, their VMs and then the spares" {
-	local i zone options
-	admin join "${HOSTS[1]}" "${HOSTS[3]}" --zone="${ZONE[0]}" --host-memory=${MEMORY}M "$(fence "${HOSTS[@]:0:2}" "${HOSTS[3]}")"
-	for zone in "${ZONE[@]:1}"; do # the first of these hosts changes its zone
-		options=("$zone"{1,2} --zone="$zone" --host-memory="${MEMORY}M" "$(fence "$zone"{1,2})")
-		[ "$zone" != "${ZONE[-1]}" ] || kill_at "waiting for the hosts" join "${options[@]}"
-		admin join "${options[@]}"
-	done
-	for ((i = 0; i < VMS; i++)); do
-		zone=${ZONE[i % ${#ZONE[@]}]} options=()
-		((i >= 2 * ${#ZONE[@]})) || options=(--apart="dns-$zone" --priority=10 --key=/run/lab/key.pub)
-		admin add "$zone-vm$i" --image=/run/lab/system.qcow2 --folder=/run/lab/shared --memory=64M --vcpus=1 \
-			--system=linux2016 --zone="$zone" "${options[@]}"
-	done
-	for zone in "${ZONE[@]}"; do # the last spare is too small
-		admin join "${zone}3" --zone="$zone" --spare "$(fence "${zone}3")" \
-			--host-memory="$([ "$zone" = "${ZONE[-1]}" ] && echo 64 || echo $MEMORY)M"
-		run -1 grep 'cannot run' "$STATE/said"
-	done
+	local zone
+	reference C " join ${HOSTS[1]} "
+	# The page's next command then changes the zone of this member.
+	admin join "${HOSTS[3]}" --zone="${ZONE[0]}" --host-memory=${MEMORY}M "$(fence "${HOSTS[3]}")"
+	reference C " (add|join [a-z]+[13]) "
 	(($(wc -l <"$STATE/commands") <= 80))
 	lab wait-idle
 	running "${HOSTS[@]}" >"$STATE/running"
-	[ "$(grep -cE '^([a-z]+)-vm[0-9]+ \1[12]$' "$STATE/running") $(wc -l <"$STATE/running")" = "$VMS $VMS" ] || fail "$(cat "$STATE/running")"
+	[ "$(grep -cE '^([a-z]+)-(dns|vm)[0-9]+ \1[12]$' "$STATE/running") $(wc -l <"$STATE/running")" = "$VMS $VMS" ] || fail "$(cat "$STATE/running")"
 	for zone in "${ZONE[@]}"; do
 		[ "$(lab run "${zone}3" sh -c 'cd /etc/relevo; echo *.xml' | xargs -n1 | sort | xargs)" = \
 			"$(sed -n "s/^\($zone-.*\) .*/\1.xml/p" "$STATE/running" | sort | xargs)" ]
@@ -153,12 +121,11 @@ running() { # HOST...
 		mapfile -t others < <(printf '%s\n' "${HOSTS[@]}" | grep -vx "$host")
 		ask_status "${others[0]}"
 		places "$host" | grep -v ' -$' >"$STATE/forecast"
-		lab kill "$host"
-		until_true 60 was_fenced "$host" "${others[0]}"
-		lab wait-idle "${others[0]}"
+		lose "$host" "${others[0]}"
 		diff "$STATE/forecast" <(running "${others[@]}") || fail "after the loss of $host"
 		until_true 30 lab run "$host" true
-		install_host "$host"
+		install_stand_ins "$host"
+		mount_share "$host"
 		FIRST=${others[0]} admin join "$host"
 		run -1 grep 'cannot run' "$STATE/said"
 		lab run "$host" sh -c "ls /etc/relevo/${host%?}-*.xml && ! ls /etc/relevo/*.xml | grep -v /${host%?}-" >/dev/null

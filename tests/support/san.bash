@@ -1,14 +1,14 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-# san: three hosts a, b and c with kernels of their own and shared storage, from which relevo join and relevo add
-# make a pool. A suite sets NETWORK, and STORAGE to disk (one that all have), iscsi or nfs (served by host d).
+# san: three hosts a, b and c with kernels of their own and shared storage, which become system B of
+# docs/reference-systems.md. A suite sets NETWORK, and STORAGE to disk (one that all have), iscsi or nfs (served by host d).
 # With SAN_LAB=DIRECTORY the lab stays up there, and the next run continues in it, for example with --filter.
 load "${BASH_SOURCE[0]%/*}/node.bash"
 load "${BASH_SOURCE[0]%/*}/bare.bash"
+load "${BASH_SOURCE[0]%/*}/reference.bash"
 load "${BASH_SOURCE[0]%/*}/san-storage.bash"
 
-IMAGE=$TESTS/../build/guest/cloud.qcow2
 HOSTS=(a b c)
-export LAB_SECONDS=600 PAUSE=0.5 SLOW_HOSTS=1
+export LAB_SECONDS=600 PAUSE=0.5 SLOW_HOSTS=1 RELEVO_TIMEOUT=60s IMAGE=$TESTS/../build/guest/cloud.qcow2
 
 setup_file() {
 	export STATE=${SAN_LAB:-$BATS_FILE_TMPDIR/state}
@@ -58,15 +58,25 @@ attach() { # HOST
 	on "$1" "setsid -f python3 -S -B $(realpath "$TESTS")/lab/volume_watch.py record /var/log/volumes >/dev/null 2>&1"
 }
 
+# A command of the page with the lab's BMCs, storage and sizes.
+lab_words() { # SUBCOMMAND ARGUMENT...
+	local script="s/^join .*/& --bmc=a:$NETWORK.21,b:$NETWORK.22,c:$NETWORK.23 --bmc-password-file=\/etc\/bmc/
+		s/^add .*/& --size=48M --vcpus=1 --system=linux2016/; s/=2G/=128M/; s/=4G/=192M/; s/=8G/=256M/"
+	[ "$STORAGE" != nfs ] || script+="; s,--volume-group=san,--folder=/srv/vms,"
+	sed "$script" <<<"$*"
+}
+
+in_lab() { # HOST SUBCOMMAND ARGUMENT...
+	# shellcheck disable=SC2046 # a list of words
+	relevo_on "$1" $(lab_words "${@:2}")
+}
+
 join_hosts() {
-	relevo join b c --bmc="a:$NETWORK.21,b:$NETWORK.22,c:$NETWORK.23" --bmc-password-file=/etc/bmc
+	reference B ' join '
 }
 
 add_words() { # VM
-	local place=--volume-group=san
-	[ "$STORAGE" != nfs ] || place=--folder=/srv/vms
-	echo "add $1 --image=$(realpath "$IMAGE") $place --size=48M --memory=128M --vcpus=1" \
-		"--system=linux2016 --address=$NETWORK.15${1#g}/24"
+	lab_words "$(reference_commands B | grep -o "add $1 .*")"
 }
 
 add_vm() { # VM OPTION...
