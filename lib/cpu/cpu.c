@@ -331,6 +331,60 @@ int cpu_plan(const struct cpu *cpus, int count, int workers, cpu_set_t *ret)
 	return done ? 0 : -ENOSPC;
 }
 
+/* The load of a CPU's core. Of equal cores, that with fewer of the `placed` workers is lower. */
+static long rate_core(const struct cpu *cpus, int count, const int load[], int number,
+	const cpu_set_t placed[], int workers)
+{
+	int others = 0, own = 0;
+
+	for (int i = 0; i < count; i++)
+		if (cpus[i].online && cpus[i].core == cpus[number].core && load[i] > others)
+			others = load[i];
+	for (int i = 0; i < workers; i++)
+		own += CPU_ISSET((size_t)cpus[number].id, &placed[i]) != 0;
+	return (long)(others + own) * (CPU_MAX + 1) + own;
+}
+
+static int count_free_cores(const struct cpu *cpus, int count)
+{
+	int cores = 0;
+
+	for (int i = 0; i < count; i++) {
+		bool is_first = cpus[i].online && !cpus[i].taken;
+
+		for (int j = 0; j < i && is_first; j++)
+			is_first = !cpus[j].online || cpus[j].core != cpus[i].core;
+		cores += is_first;
+	}
+	return cores;
+}
+
+int cpu_spread(const struct cpu *cpus, int count, const int load[], int workers, cpu_set_t *ret)
+{
+	struct cpu least[CPU_MAX];
+	long ratings[CPU_MAX], lowest = 0;
+
+	for (int placed = 0, round, r; placed < workers; placed += round) {
+		lowest = LONG_MAX;
+		for (int i = 0; i < count; i++) {
+			ratings[i] = rate_core(cpus, count, load, i, ret, placed);
+			if (cpus[i].online && ratings[i] < lowest)
+				lowest = ratings[i];
+		}
+		for (int i = 0; i < count; i++) {
+			least[i] = cpus[i];
+			least[i].taken = ratings[i] > lowest;
+		}
+		round = count_free_cores(least, count);
+		if (round > workers - placed)
+			round = workers - placed;
+		r = round ? cpu_plan(least, count, round, ret + placed) : -ENOSPC;
+		if (r < 0)
+			return r;
+	}
+	return (int)(lowest / (CPU_MAX + 1)) + 1;
+}
+
 void cpu_rest(const struct cpu *cpus, int count, const cpu_set_t *used, cpu_set_t *ret)
 {
 	CPU_ZERO(ret);

@@ -59,6 +59,13 @@ bool cpu_is_everywhere(const struct cpu *cpus, int count, const cpu_set_t *set);
 int cpu_plan(const struct cpu *cpus, int count, int workers, cpu_set_t *ret);
 
 /*
+ * Like cpu_plan(), but shares cores if too few are free. `load` has the number of other workers on
+ * each of `cpus`. Each worker gets a whole core with the least load, so that the loads of the cores
+ * stay even. Returns the highest load of these cores afterwards, or -errno.
+ */
+int cpu_spread(const struct cpu *cpus, int count, const int load[], int workers, cpu_set_t *ret);
+
+/*
  * The CPUs for threads that work for these workers but must not disturb them: the free ones of the
  * same NUMA nodes, or `used` itself if there are none.
  */
