@@ -23,6 +23,7 @@
 #include "cib/cib.h"
 #include "cluster/allow_list.h"
 #include "cluster/constraints.h"
+#include "cluster/drain_state.h"
 #include "cluster/history.h"
 #include "cluster/node_status.h"
 #include "cluster/resource_status.h"
@@ -276,16 +277,35 @@ int service_failback_node(
 	return node_set_has(service->on, home) ? -1 : home;
 }
 
+/* The state of the host of a VM without failover that does not run; otherwise NODE_ONLINE. */
+static enum node_state find_awaited_state(
+	const struct cluster_state *cluster, const struct cluster_service *service)
+{
+	const xmlDoc *cib = service->resource->doc;
+
+	if (!service->local_host || (node_set_any(service->on) && !service->lost))
+		return NODE_ONLINE;
+	for (const xmlNode *drain = drain_next_constraint(cib, NULL); drain;
+		drain = drain_next_constraint(cib, drain))
+		if (xml_is(drain, "rsc", service->name))
+			return NODE_STANDBY;
+	for (int i = 0; i < cluster->nodes; i++)
+		if (host_name_equal(cluster->node[i].name, service->local_host))
+			return cluster->node[i].state;
+	return NODE_ONLINE;
+}
+
 bool service_waits_for_host(
 	const struct cluster_state *cluster, const struct cluster_service *service)
 {
-	if (!service->local_host || (node_set_any(service->on) && !service->lost))
-		return false;
-	for (int i = 0; i < cluster->nodes; i++)
-		if (host_name_equal(cluster->node[i].name, service->local_host))
-			return cluster->node[i].state != NODE_ONLINE &&
-			       cluster->node[i].state != NODE_MAINTENANCE;
-	return false;
+	enum node_state state = find_awaited_state(cluster, service);
+
+	return state != NODE_ONLINE && state != NODE_MAINTENANCE;
+}
+
+bool service_is_drained(const struct cluster_state *cluster, const struct cluster_service *service)
+{
+	return find_awaited_state(cluster, service) == NODE_STANDBY;
 }
 
 node_set service_nodes(const struct cluster_service *service)

@@ -109,9 +109,12 @@ long service_open_connections(
 int service_failback_node(
 	const struct cluster_state *cluster, const struct cluster_service *service);
 
-/* True for a VM without failover that does not run because its host is off, lost or in standby. */
+/* True for a VM without failover that does not run because its host is down or drained. */
 bool service_waits_for_host(
 	const struct cluster_state *cluster, const struct cluster_service *service);
+
+/* True if it waits by the administrator's choice: its host is drained or in standby. */
+bool service_is_drained(const struct cluster_state *cluster, const struct cluster_service *service);
 
 /* The nodes with an instance of the service, in any role. */
 node_set service_nodes(const struct cluster_service *service);

@@ -90,7 +90,8 @@ const struct subcommand drain_subcommand = {
 	.most = 1,
 	.summary = "Drain a host or a site for maintenance, or run a rolling upgrade",
 	.text = "Lists the affected services and asks for confirmation. VMs are then "
-		"live-migrated, one at a time unless migration-limit is set, and other services restart elsewhere. A drain is refused "
+		"live-migrated, one at a time unless migration-limit is set, and other services restart elsewhere. "
+		"A VM without failover stops until --end. A drain is refused "
 		"while the other nodes could not take over, or while another host is drained. "
 		"A drained host may be rebooted, and runs services again if the others fail."
 		"\n"

@@ -2,7 +2,8 @@
 /*
  * drain_host: drains a host or a site for maintenance, and fails its services back afterwards. The
  * constraints that keep the services away also record where they were. They are only preferences:
- * if the other nodes are lost, the drained node runs services again.
+ * if the other nodes are lost, the drained node runs services again. But a VM without failover is
+ * banned, so that it shuts down before the maintenance and starts only after it.
  */
 #include "verbs/drain/drain_host.h"
 
@@ -31,6 +32,7 @@
 #include "cluster/drain_state.h"
 #include "cluster/history.h"
 #include "cluster/memory_use.h"
+#include "cluster/resource_status.h"
 #include "cluster/scheduler.h"
 #include "relocate/health_checks.h"
 #include "relocate/migration_estimate.h"
@@ -144,6 +146,12 @@ static void add_bans(const struct relocation *relocation, xmlNode *constraints)
 	}
 }
 
+static bool is_local_vm(const struct relocation *relocation, const struct service_move *service)
+{
+	return allow_list_local_host(
+		cib_find_primitive(xmlDocGetRootElement(relocation->cib), service->id));
+}
+
 /* Records where each leaving service was. Pins the others, which the empty node would attract. */
 static void add_constraints(const struct relocation *relocation, xmlNode *constraints)
 {
@@ -155,6 +163,12 @@ static void add_constraints(const struct relocation *relocation, xmlNode *constr
 		bool leaves = must_leave(relocation, i);
 		const char *to = leaves ? service->to : service->home;
 
+		if (is_local_vm(relocation, service)) {
+			if (leaves)
+				add_constraint(constraints, service, DRAIN_HOME_PREFIX,
+					service->home, -CIB_INFINITY);
+			continue;
+		}
 		if (service->kind == MOVE_CLONE || !is_first_of_group(services, i) || !*to ||
 			strchr(to, ' ') || is_drained_node(relocation, to))
 			continue;
@@ -440,7 +454,12 @@ static void describe_moves(const struct relocation *relocation, const struct wor
 	for (int i = 0; i < services->count; i++) {
 		const struct service_move *service = &services->each[i];
 
-		move_describe(service, stdout);
+		if (service->change == MOVE_STOP && is_local_vm(relocation, service))
+			cli_print_line(stdout,
+				"  %s has no failover: it stops, and starts again when the drain ends",
+				service->id);
+		else
+			move_describe(service, stdout);
 		if (stays(relocation, service))
 			cli_print_line(stdout, "  %s stays: no other node %s", service->id,
 				words_contain(unfit, service->id) ? "has room for it"
@@ -612,6 +631,8 @@ static bool find_original_nodes(struct relocation *relocation, struct service_mo
 
 			if (!xml_is(constraint, "rsc", service->top) ||
 				service->kind != (promoted ? MOVE_PROMOTED : MOVE_PRIMITIVE))
+				continue;
+			if (status_stays_stopped(service->element, service->id))
 				continue;
 			add_migration(ret_migrations, relocation->cib, service,
 				xml_get(constraint, "node"));
