@@ -15,6 +15,7 @@
 #include "base/xml_index.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
+#include "cluster/allow_list.h"
 #include "cluster/cluster_state.h"
 #include "cluster/constraints.h"
 #include "cluster/forecast.h"
@@ -37,7 +38,8 @@ struct shortfall {
 
 struct assessment {
 	bool is_known;
-	bool moves_vm; /* even without a failure */
+	bool moves_vm;     /* even without a failure */
+	bool has_failover; /* a VM that should fail over runs on one of the hosts that are tried */
 	struct shortfall *shortfalls;
 	struct words failures; /* the values of `failed` */
 	long long left;        /* the least that stays free for the VMs of a failed host */
@@ -172,8 +174,9 @@ static void sum_up_host(const struct cluster_state *cluster, int host, struct as
 		const struct cluster_service *vm = &cluster->service[i];
 		node_set targets;
 
-		if (!vm->memory || vm->clone || !node_set_has(vm->on, host))
+		if (!vm->memory || vm->clone || vm->local_host || !node_set_has(vm->on, host))
 			continue;
+		result->has_failover = true;
 		targets = memory_candidates(cluster, vm, node_set_of(host));
 		if (!node_set_any(targets)) {
 			add_shortfall(
@@ -420,6 +423,14 @@ static bool risks_quorum_after(const xmlNode *before, const xmlNode *after)
 	return members < nodes && 2 * (members - 1 + votes.device) <= nodes + votes.device;
 }
 
+static bool has_local_vm(const xmlNode *cib)
+{
+	cib_each_of_agent (vm, cib, guest_agents)
+		if (allow_list_local_host(vm))
+			return true;
+	return false;
+}
+
 struct capacity_change capacity_compare(
 	const xmlNode *before, const xmlNode *after, const char *hosts)
 {
@@ -448,6 +459,8 @@ struct capacity_change capacity_compare(
 	change.stops_vm = is_enforced && has_new_shortfall(&present, &planned, true);
 	for (int i = 0; i < planned.failures.count; i++)
 		describe_failure(&planned, planned.failures.word[i], is_enforced, &change.lines);
+	if (!planned.shortfalls && !planned.has_failover && has_local_vm(after))
+		return change;
 	if (!planned.shortfalls && risks_quorum_after(before, after))
 		words_add(&change.lines,
 			"The memory suffices for N+1, but the next failure of a host can cost quorum.");

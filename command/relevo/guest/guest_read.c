@@ -21,6 +21,7 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
+#include "cluster/allow_list.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/constraints.h"
 #include "cluster/node_status.h"
@@ -37,6 +38,7 @@
 #include "remote/ssh.h"
 
 #define DEFAULT_FILE "/etc/relevo/%s.xml"
+#define MODEL_MS     20000
 
 /* The next VM resource after `node` (NULL: the first) whose definition is called NAME.xml. */
 static const xmlNode *next_by_file(const xmlNode *cib, const xmlNode *node, const char *name)
@@ -63,17 +65,31 @@ static const xmlNode *find_primitive(const xmlNode *cib, const char *name)
 	return node && cib_kind(node) == KIND_GUEST ? node : next_by_file(cib, NULL, name);
 }
 
-/* In a cluster that has no VM host yet, any node may become one. */
+/* VMs without failover are banned from all hosts but one, so they do not show the VM hosts. */
+static bool knows_vm_hosts(const xmlNode *cib)
+{
+	cib_each_node (node, cib)
+		if (cib_memory(node) >= 0)
+			return true;
+	cib_each_primitive (primitive, cib)
+		if (cib_kind(primitive) == KIND_GUEST && !allow_list_local_host(primitive))
+			return true;
+	return false;
+}
+
+/* In a cluster that has no VM host yet, any node but a director may become one. */
 static struct words list_vm_hosts(const xmlNode *cib)
 {
 	struct words hosts = { 0 }, all = { 0 };
 
 	cib_each_node (node, cib) {
+		if (host_list_is_director(node))
+			continue;
 		words_add(&all, xml_get(node, "uname"));
 		if (host_list_is_vm_host(node))
 			words_add(&hosts, xml_get(node, "uname"));
 	}
-	return hosts.count ? hosts : all;
+	return hosts.count && knows_vm_hosts(cib) ? hosts : all;
 }
 
 /* In a cluster without VMs, any node may have some that the cluster does not manage. */
@@ -279,9 +295,32 @@ static enum exit_code query_hosts(struct guest *guest, bool is_new)
 				"libvirt on '%s' does not report on '%s'", guest->on, guest->name);
 	}
 	guest->queried = guest->count;
-	if (code == EXIT_OK && !is_new)
+	/* On another host, the paths of a local disk lead to other data. */
+	if (code == EXIT_OK && !is_new && !(guest->primitive && guest_is_local(guest)))
 		query_other_hosts(guest, query);
 	return code;
+}
+
+/* Only its own host has the definition of a VM without failover, which --like needs. */
+static enum exit_code fetch_model(struct guest *guest, const char *like)
+{
+	const xmlNode *model = find_primitive(xmlDocGetRootElement(guest->cib), like);
+	const char *host = allow_list_local_host(model), *file;
+	auto_free char *text = NULL;
+	char why[REASON_MAX], *reply;
+
+	if (!host || host_name_equal(host, guest->hosts[0]))
+		return EXIT_OK;
+	file = cib_parameter(model, "config");
+	text = host_run(guest->self, host, shell_command("cat %s", file), MODEL_MS, why);
+	if (!text)
+		return cli_error(0, "name another VM with --like",
+			"cannot read the definition of '%s' on '%s': %s", like, host, why);
+	if (asprintf(&reply, "\1other %s\n%s%s", file, text, guest->reply[0]) < 0)
+		abort();
+	free(guest->reply[0]);
+	guest->reply[0] = reply;
+	return EXIT_OK;
 }
 
 /* All of the VM's hosts must be online, because a missing host would return with outdated parts. */
@@ -390,6 +429,74 @@ enum exit_code guest_locate(struct guest *ret, const char *name, const struct de
 	return code == EXIT_OK ? read_cluster(ret, deadline) : code;
 }
 
+bool guest_is_local(const struct guest *guest)
+{
+	return guest->count == 1 && (!guest->primitive || allow_list_local_host(guest->primitive));
+}
+
+/*
+ * True if one host is what the user has asked for, or all that the cluster can have. A second host
+ * that is off, in another zone or not set up for VMs must not cost a VM its failover.
+ */
+static bool wants_one_host(const struct guest *guest, const struct guest_wish *wish)
+{
+	const xmlNode *cib = xmlDocGetRootElement(guest->cib);
+	int others = 0;
+
+	if (guest->primitive)
+		return guest_is_local(guest);
+	if (wish->hosts)
+		return words_split_list(wish->hosts)->count == 1;
+	if (wish->like && !wish->zone && allow_list_local_host(find_primitive(cib, wish->like)))
+		return true;
+	cib_each_node (node, cib)
+		others += !host_list_is_director(node) &&
+			  guest_host_number(guest, xml_get(node, "uname")) < 0;
+	return !others;
+}
+
+static enum exit_code check_host_count(const struct guest *guest, const struct guest_wish *wish)
+{
+	const char *hint = wish->zone ? "relevo join HOST --zone=ZONE puts a host into a zone"
+				      : "name two cluster nodes, such as --hosts=a,b, or a --zone";
+
+	if (guest->count > 1 || (guest->count == 1 && wants_one_host(guest, wish)))
+		return EXIT_OK;
+	if (guest->count == 1 && !wish->hosts)
+		hint = arena_printf(
+			"%s; --hosts=%s creates it without failover", hint, guest->hosts[0]);
+	return cli_error(0, hint, "'%s' needs two hosts, and not %d", guest->name, guest->count);
+}
+
+/* True if a host has the definition of the VM, or a volume with one of its tags. */
+static bool has_leftover(const struct guest *guest, int host)
+{
+	size_t size;
+
+	reply_part(guest->reply[host], "file", &size);
+	for (int i = 0; i < guest->facts[host].volumes; i++)
+		if (guest_has_tag(guest, &guest->facts[host].volume[i], ""))
+			return true;
+	return size > 0;
+}
+
+/*
+ * An interrupted relevo add has no allow list yet. If it has left something on one host only, the
+ * volumes and files that have the same paths on other hosts are not those of this VM.
+ */
+static void narrow_to_leftovers(struct guest *guest)
+{
+	struct words hosts = { 0 };
+
+	if (guest->primitive || !guest->xml || guest->mirrors || !guest_is_unfinished(guest))
+		return;
+	for (int i = 0; i < guest->count; i++)
+		if (has_leftover(guest, i))
+			words_add(&hosts, guest->hosts[i]);
+	if (hosts.count == 1)
+		guest_keep_hosts(guest, &hosts);
+}
+
 static enum exit_code read_guest(struct guest *ret, const char *name, const struct guest_wish *wish,
 	const struct deadline *deadline)
 {
@@ -412,17 +519,18 @@ static enum exit_code read_guest(struct guest *ret, const char *name, const stru
 		code = check_listed(ret, hosts);
 	if (code == EXIT_OK && is_new && !hosts && ret->count > 2)
 		keep_hypervisors(ret, deadline);
-	if (code == EXIT_OK && is_new && ret->count < 2)
-		code = cli_error(0,
-			wish->zone ? "relevo join HOST --zone=ZONE puts a host into a zone"
-				   : "name two cluster nodes, such as --hosts=a,b, or a --zone",
-			"'%s' needs two hosts, and not %d", name, ret->count);
+	if (code == EXIT_OK && is_new)
+		code = check_host_count(ret, wish);
 	if (code == EXIT_OK)
 		code = query_hosts(ret, is_new);
+	if (code == EXIT_OK && is_new && wish->like)
+		code = fetch_model(ret, wish->like);
 	if (code != EXIT_OK)
 		return code;
 	read_definition(ret);
 	guest_find_parts(ret);
+	if (!is_new)
+		narrow_to_leftovers(ret);
 	if (ret->too_large)
 		return cli_error(0, NULL,
 			"'%s' has more than the %d disks, %d DRBD resources or %d replicas that relevo handles",
@@ -457,6 +565,8 @@ void guest_keep_hosts(struct guest *guest, const struct words *hosts)
 		guest->reply[guest->count] = guest->reply[i];
 		add_host(guest, guest->hosts[i]);
 	}
+	for (int i = count; i < guest->queried; i++)
+		free(guest->reply[i]);
 	guest->queried = guest->count;
 	guest_groups_forget();
 	free(guest->text);

@@ -3,6 +3,8 @@
 #ifndef RELEVO_GUEST_READ_H
 #define RELEVO_GUEST_READ_H
 
+#include <stdbool.h>
+
 #include "base/deadline.h"
 #include "cli/message.h"
 #include "cli/words.h"
@@ -23,11 +25,15 @@ struct guest_wish {
 };
 
 /*
- * The same for a VM that will be created. Its hosts are the candidates, at least two: those that
- * the user wants, or else the VM hosts in this host's zone that are online and have libvirt.
+ * The same for a VM that will be created. Its hosts are the candidates: those that the user wants,
+ * or else the VM hosts in this host's zone that are online and have libvirt. There are at least
+ * two, unless the user has chosen a single one or the cluster has no other.
  */
 enum exit_code guest_read_new(struct guest *ret, const char *name, const struct guest_wish *wish,
 	const struct deadline *deadline);
+
+/* True for a VM without failover, on the local disks of its one host; also for such a new VM. */
+bool guest_is_local(const struct guest *guest);
 
 /* Reduces such a new VM to some of its hosts, without another query. */
 void guest_keep_hosts(struct guest *guest, const struct words *hosts);

@@ -160,6 +160,13 @@ const char *host_list_xpath(const char *host)
 		encode_host(host));
 }
 
+bool host_list_is_director(const xmlNode *node)
+{
+	const char *role = node ? cib_option(node, "instance_attributes", "role") : NULL;
+
+	return role && strcmp(role, "balancer") == 0;
+}
+
 bool host_list_may_have_vms(const xmlNode *cib, const char *node)
 {
 	if (cib_memory(cib_node_by_name(cib, node)) >= 0)

@@ -15,8 +15,7 @@
 enum host_list_kind {
 	HOST_LIST_FIXED, /* the hosts have its replicas, or the user has chosen them */
 	HOST_LIST_POOL,  /* relevo join adds each host of the zone that it has prepared */
-	HOST_LIST_LOCAL, /* one host has its disks, so it has no failover: allow_list_local_host()
-			  */
+	HOST_LIST_LOCAL, /* no failover by intent: only its one host has the disks */
 };
 
 /* The cluster nodes on which all constraints together let a resource run, in the CIB's order. */
@@ -48,6 +47,9 @@ xmlNode *host_list_write(xmlNode *constraints, const char *resource, enum host_l
 
 /* An XPath for a host's entries in all allow lists. The last entry of a list cannot be deleted. */
 const char *host_list_xpath(const char *host);
+
+/* True for a node that runs only addresses and load balancers, and never a VM. */
+bool host_list_is_director(const xmlNode *node);
 
 /* True if relevo join has set the node up for VMs, or if some VM is not banned there. */
 bool host_list_is_vm_host(const xmlNode *node);

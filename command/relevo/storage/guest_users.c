@@ -11,6 +11,7 @@
 #include "base/value.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cib/node_verdict.h"
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
@@ -19,6 +20,7 @@
 #include "guest/guest_identity.h"
 #include "guest/guest_kept.h"
 #include "guest/guest_parts.h"
+#include "guest/guest_read.h"
 #include "guest/xml_edit.h"
 #include "remote/host_facts.h"
 #include "remote/reply.h"
@@ -140,13 +142,21 @@ static bool refers_to_guest_disk(
 	return false;
 }
 
+/* False for the VM itself, and for a resource that never runs on the host with its local disks. */
+static bool may_reach_disks(const struct guest *guest, const xmlNode *primitive)
+{
+	return primitive != guest->primitive &&
+	       (!guest_is_local(guest) ||
+		       node_verdict_lasting(primitive, guest->hosts[0]) != NODE_BANNED);
+}
+
 const char *guest_find_disk_user(const struct guest *guest, const struct guest_disk *only)
 {
 	const xmlNode *cib = xmlDocGetRootElement(guest->cib), *node = NULL;
 	static char name[256];
 
 	while ((node = cib_next_primitive(cib, node)))
-		if (node != guest->primitive && refers_to_guest_disk(guest, only, node))
+		if (refers_to_guest_disk(guest, only, node) && may_reach_disks(guest, node))
 			return xml_get(node, "id");
 	for (int i = 0; i < guest->queried; i++)
 		if (find_other_guest(guest, only, guest->reply[i], name))
@@ -246,8 +256,9 @@ static void ask_about_resources(struct query *query)
 	cib_each_primitive (primitive, xmlDocGetRootElement(guest->cib))
 		xml_each (set, primitive, "instance_attributes")
 			xml_each (pair, set, "nvpair")
-				if (primitive != guest->primitive &&
-					!xml_is(pair, "name", "config"))
+				if (*xml_get(pair, "value") == '/' &&
+					!xml_is(pair, "name", "config") &&
+					may_reach_disks(guest, primitive))
 					ask_about_path(query, xml_get(primitive, "id"), "raw",
 						xml_get(pair, "value"));
 	drbd_config_each (resource, query->facts ? query->facts->drbd : NULL) {

@@ -15,6 +15,7 @@
 #include "cli/message.h"
 #include "cli/words.h"
 #include "guest/guest_groups.h"
+#include "guest/guest_read.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
 #include "remote/plan_run.h"
@@ -39,6 +40,7 @@ struct shared_group shared_group_find(const struct guest *guest, const char *nam
 		hosts = guest_group_hosts(guest, found.facts, name);
 	found.hosts = words_join(&hosts, " ");
 	found.is_shared = hosts.count > 1;
+	found.is_local = !found.is_shared && guest_is_local(guest);
 	return found;
 }
 
@@ -82,7 +84,8 @@ struct commands shared_group_locked(const struct shared_group *group, struct com
 struct plan_step *shared_group_change(
 	struct plan *plan, const struct shared_group *group, struct commands run)
 {
-	struct words hosts = guest_answering_hosts(group->guest);
+	struct words hosts =
+		group->is_local ? *words_split(group->hosts) : guest_answering_hosts(group->guest);
 
 	plan_add_lock(plan, lock_name(group),
 		arena_printf("the volume group '%s'", group->group->name), words_join(&hosts, " "));
@@ -102,9 +105,12 @@ void shared_group_create(struct plan *plan, const struct shared_group *group, co
 	storage_access_require_group(plan, group->hosts, group->group->name);
 	step->undo =
 		shared_group_locked(group, shell_command("relevo_remove_volume %s %s", path, tag));
-	step = plan_add_step(plan, guest->all, "relevo_check_volume_shared %s %s", path, tag);
-	shell_add(&step->run, "relevo_enable_shared_volumes");
-	step->shows_output = true;
+	if (!group->is_local) {
+		step = plan_add_step(
+			plan, guest->all, "relevo_check_volume_shared %s %s", path, tag);
+		shell_add(&step->run, "relevo_enable_shared_volumes");
+		step->shows_output = true;
+	}
 	step = plan_add_step(plan, group->hosts, "relevo_deactivate_volumes %s", path);
 	step->undo = step->run;
 	step->undo_required = true;

@@ -22,6 +22,7 @@ struct shared_group {
 	const struct host_group *group;
 	const char *hosts; /* all that are known to see it, "a b c" */
 	bool is_shared;    /* false if that is one host */
+	bool is_local;     /* that is by intent, because the VM has no failover */
 };
 
 /* The group as the VM's present host or else one of its others sees it. Without `group`, none has

@@ -1,16 +1,23 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
  * storage: a volume group with one UUID on several hosts is shared. One name with different UUIDs
- * is replicated by DRBD. A directory must be on a network or cluster file system.
+ * is replicated by DRBD. A directory must be on a network or cluster file system. A VM with one
+ * host has the same kinds of disks as on shared storage, in a place that only this host has.
  */
 #include "storage/storage.h"
 
 #include <stdbool.h>
+#include <string.h>
 
+#include "base/xml.h"
 #include "cib/cib.h"
+#include "cli/arena.h"
+#include "cli/message.h"
 #include "cli/words.h"
 #include "guest/guest_groups.h"
 #include "guest/guest_parts.h"
+#include "guest/guest_read.h"
+#include "guest/host_list.h"
 #include "remote/host_facts.h"
 #include "storage/drbd_disks.h"
 #include "storage/storage_directory.h"
@@ -60,6 +67,80 @@ static const char *choose_group(const struct guest *guest, const xmlNode *model)
 	return model && *cib_parameter(model, "mirrors") ? NULL : find_only_shared_group(guest);
 }
 
+/* Another host that has this group of the VM's only host, even if it is off now; or NULL. */
+static const char *find_sharer(const struct guest *guest, const char *group)
+{
+	cib_each_of_agent (vm, xmlDocGetRootElement(guest->cib), guest_agents) {
+		struct words hosts = { 0 };
+
+		if (strcmp(cib_parameter(vm, "volume_group"), group) == 0)
+			hosts = host_list_holders(vm);
+		if (hosts.count > 1 && words_contain(&hosts, guest->hosts[0]))
+			return hosts.word[strcmp(hosts.word[0], guest->hosts[0]) == 0];
+	}
+	return guest_find_group_sharer(guest, guest->facts, group);
+}
+
+static enum exit_code refuse_shared(const struct guest *guest, const char *why)
+{
+	return cli_error(0, "name more hosts, or a local --volume-group or --folder",
+		"'%s' needs two hosts, and not 1: %s", guest->name, why);
+}
+
+/* The group of the model, or else the only one that is not shared. */
+static enum exit_code choose_local_group(
+	const char **ret, const struct guest *guest, const xmlNode *model)
+{
+	const struct host_facts *own = guest->facts;
+	struct words local = { 0 };
+
+	for (int i = 0; i < own->groups; i++)
+		if (!find_sharer(guest, own->group[i].name))
+			words_add(&local, own->group[i].name);
+	if (model && words_contain(&local, cib_parameter(model, "volume_group")))
+		*ret = cib_parameter(model, "volume_group");
+	else if (local.count)
+		*ret = local.count == 1 ? local.word[0] : NULL;
+	else if (own->groups)
+		*ret = own->group[0].name;
+	else
+		return cli_error(0, "create one with vgcreate, or name a directory with --folder",
+			"'%s' has no volume group", own->host);
+	return *ret ? EXIT_OK
+		    : cli_error(0, arena_printf("there are %s", words_join(&local, ", ")),
+			      "select a volume group with --volume-group=NAME");
+}
+
+static enum exit_code discover_local_group(struct storage_choice *ret, const struct guest *guest,
+	const char *group, const xmlNode *model)
+{
+	const char *host = guest->hosts[0], *sharer;
+
+	if (!group && choose_local_group(&group, guest, model) != EXIT_OK)
+		return EXIT_REFUSED;
+	if (!host_find_group(guest->facts, group))
+		return cli_error(0, "--volume-group=NAME names another one",
+			"there is no volume group '%s' on '%s'", group, host);
+	sharer = find_sharer(guest, group);
+	if (sharer)
+		return refuse_shared(
+			guest, arena_printf("'%s' shares the volume group '%s' with '%s'", host,
+				       group, sharer));
+	*ret = (struct storage_choice){ .kind = &storage_lvm, .place = group };
+	words_add(&ret->hosts, host);
+	return EXIT_OK;
+}
+
+static enum exit_code discover_directory(struct storage_choice *ret, const struct guest *guest)
+{
+	enum exit_code code = storage_directory_hosts(&ret->hosts, guest, ret->place);
+
+	if (code == EXIT_OK && guest_is_local(guest) && ret->hosts.count)
+		return refuse_shared(
+			guest, arena_printf("'%s' is on a shared file system", ret->place));
+	return code;
+}
+
 enum exit_code storage_discover(struct storage_choice *ret, const struct guest *guest,
 	const char *directory, const char *group, const xmlNode *model)
 {
@@ -68,7 +149,9 @@ enum exit_code storage_discover(struct storage_choice *ret, const struct guest *
 
 	*ret = (struct storage_choice){ .kind = &storage_directory, .place = directory };
 	if (directory)
-		return storage_directory_hosts(&ret->hosts, guest, directory);
+		return discover_directory(ret, guest);
+	if (guest_is_local(guest))
+		return discover_local_group(ret, guest, group, model);
 	ret->place = group ? group : choose_group(guest, model);
 	if (ret->place)
 		sharers = guest_group_hosts(guest, own, ret->place);

@@ -12,6 +12,7 @@
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/message.h"
+#include "cluster/allow_list.h"
 #include "cluster/constraints.h"
 #include "guest/host_list.h"
 #include "remote/reply.h"
@@ -89,7 +90,7 @@ static struct requirements list_requirements(
 
 	if (*group && !strchr(group, '\n'))
 		require(&found.needed, "group", group);
-	if (*group && question->is_live)
+	if (*group && question->is_live && !allow_list_local_host(vm))
 		require(&found.needed, "hook", question->host);
 	for (int i = 0; is_pool && i < needs.groups.count; i++)
 		require(&found.needed, "group", needs.groups.word[i]);
@@ -235,7 +236,7 @@ void storage_access_plan_hook(struct plan *plan, const xmlNode *cib, const char 
 	cib_each_of_agent (vm, cib, guest_agents) {
 		struct words hosts = { 0 };
 
-		if (*cib_parameter(vm, "volume_group"))
+		if (*cib_parameter(vm, "volume_group") && !allow_list_local_host(vm))
 			hosts = host_list_of(vm);
 		if (!words_contain(&hosts, host))
 			continue;

@@ -16,6 +16,7 @@
 #include "guest/guest_firmware.h"
 #include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
+#include "guest/guest_read.h"
 #include "guest/guest_steps.h"
 #include "guest/image_source.h"
 #include "remote/host_facts.h"
@@ -84,7 +85,7 @@ static enum exit_code check_directory(
 	if (!*type)
 		return cli_error(0, "mount it there", "there is no directory '%s' on '%s'",
 			disk->place, call->host);
-	if (!is_shared_type(type))
+	if (!is_shared_type(type) && !guest_is_local(guest))
 		return cli_error(0, "without --folder its disk is replicated by DRBD",
 			"'%s' on '%s' is not a shared directory, but on a local file system (%s)",
 			disk->place, call->host, type);
@@ -126,9 +127,8 @@ static void describe(const struct new_disk *disk, const struct guest *guest, int
 {
 	char size[24];
 
-	(void)guest;
-	printf("  %-*s  %s, up to %s\n", width, "shared", disk->path,
-		format_bytes(size, disk->size));
+	printf("  %-*s  %s, up to %s\n", width, guest_is_local(guest) ? guest->all : "shared",
+		disk->path, format_bytes(size, disk->size));
 }
 
 static void plan_cleanup(struct plan *plan, const struct guest *guest, const struct new_disk *last)

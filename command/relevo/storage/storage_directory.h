@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Each disk is an image in a directory that the hosts share, as by NFS. */
+/* Each disk is an image in a directory that the hosts share, as by NFS, or of the only host. */
 #ifndef RELEVO_STORAGE_DIRECTORY_H
 #define RELEVO_STORAGE_DIRECTORY_H
 

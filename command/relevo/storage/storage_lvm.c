@@ -25,6 +25,7 @@
 #include "guest/guest_groups.h"
 #include "guest/guest_kept.h"
 #include "guest/guest_parts.h"
+#include "guest/guest_read.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
@@ -33,6 +34,7 @@
 #include "storage/lvm_grow.h"
 #include "storage/shared_group.h"
 #include "storage/storage_access.h"
+#include "storage/storage_proof.h"
 
 static const char *unfinished_tag(const struct guest *guest, const char *suffix)
 {
@@ -112,6 +114,37 @@ static enum exit_code check_new_volume(
 	return check_space(group, needed - left_over);
 }
 
+/* A raw volume in the VM's local group stays its disk. Any other is copied. */
+static enum exit_code adopt_volume(struct new_disk *disk, const struct shared_group *group)
+{
+	const struct host_volume *volume = disk->old_volume;
+
+	if (strcmp(volume->group, disk->place) != 0) {
+		if (disk->is_old_raw)
+			words_add(disk->notes,
+				arena_printf(
+					"'%s' is copied, because it is not in '%s' (see --volume-group)",
+					volume->path, disk->place));
+		return EXIT_OK;
+	}
+	if (!disk->is_old_raw) {
+		if (strcmp(strrchr(volume->path, '/') + 1, disk->name) == 0)
+			disk->name = arena_printf("%s.raw", disk->name);
+		return EXIT_OK;
+	}
+	if (*shared_group_owner(volume) && !guest_has_tag(group->guest, volume, GUEST_TAG_ADOPTED))
+		return cli_error(0, "if that VM is gone, remove the tag with lvchange --deltag",
+			"cannot adopt '%s': its tag says that it belongs to the VM %s",
+			volume->path, shared_group_owner(volume));
+	if (disk->size > volume->size)
+		words_add(disk->notes,
+			"--size has no effect on a volume that is adopted: relevo change makes it larger afterwards");
+	disk->path = volume->path;
+	disk->size = volume->size;
+	disk->is_adopted = true;
+	return shared_group_check_unmanaged(group);
+}
+
 static enum exit_code allocate(struct new_disk *disk, const struct guest *guest)
 {
 	struct shared_group group = shared_group_find(guest, disk->place);
@@ -123,19 +156,28 @@ static enum exit_code allocate(struct new_disk *disk, const struct guest *guest)
 		return cli_error(0, arena_printf("run it on %s", guest->hosts[0]),
 			"'%s' does not share the volume group '%s', to which it would copy the disk",
 			guest->self, disk->place);
+	if (group.is_local && disk->old_volume && adopt_volume(disk, &group) != EXIT_OK)
+		return EXIT_REFUSED;
+	if (disk->is_adopted)
+		return EXIT_OK;
 	for (const struct new_disk *other = disk; other; other = other->previous)
-		needed += round_to_extents(&group, other->size);
+		needed += other->is_adopted ? 0 : round_to_extents(&group, other->size);
 	disk->path = arena_printf("/dev/%s/%s", disk->place, disk->name);
 	return check_new_volume(&group, disk->path, "", needed);
 }
 
 static void describe(const struct new_disk *disk, const struct guest *guest, int width)
 {
+	struct shared_group group = shared_group_find(guest, disk->place);
+	const char *where = group.is_local ? guest->all : "shared";
 	char size[24], available[24];
 
-	printf("  %-*s  volume %s/%s, %s (free: %s)\n", width, "shared", disk->place, disk->name,
-		format_bytes(size, disk->size),
-		format_bytes(available, shared_group_find(guest, disk->place).group->free_bytes));
+	format_bytes(size, disk->size);
+	if (disk->is_adopted)
+		printf("  %-*s  %s, %s, as it is\n", width, where, disk->path, size);
+	else
+		printf("  %-*s  volume %s/%s, %s (free: %s)\n", width, where, disk->place,
+			disk->name, size, format_bytes(available, group.group->free_bytes));
 }
 
 static void plan_cleanup(struct plan *plan, const struct guest *guest, const struct new_disk *last)
@@ -151,10 +193,29 @@ static void plan_cleanup(struct plan *plan, const struct guest *guest, const str
 		step->no_rollback = false;
 }
 
+/* The agent deactivates the volume when it stops the VM, and the original VM needs it again. */
+static void plan_adoption(
+	struct plan *plan, const struct shared_group *group, const struct new_disk *disk)
+{
+	const char *tag = unfinished_tag(group->guest, GUEST_TAG_ADOPTED);
+	struct commands run = proof_check_volume(disk->old_volume);
+	struct commands undo = shell_command("lvchange --quiet --activate y %s", disk->path);
+
+	shell_add(&run, "lvchange --quiet --addtag %s --addtag " SHARED_OWNER_TAG "%s %s", tag,
+		disk->owner, disk->path);
+	shell_add(&undo, "lvchange --quiet --deltag %s --deltag " SHARED_OWNER_TAG "%s %s", tag,
+		disk->owner, disk->path);
+	shared_group_change(plan, group, run)->undo = shared_group_locked(group, undo);
+}
+
 static void plan_create(struct plan *plan, const struct guest *guest, const struct new_disk *disk)
 {
 	struct shared_group group = shared_group_find(guest, disk->place);
 
+	if (disk->is_adopted) {
+		plan_adoption(plan, &group, disk);
+		return;
+	}
 	shared_group_create(plan, &group, disk->name, disk->size, unfinished_tag(guest, ""));
 	shared_group_change(plan, &group,
 		shell_command("lvchange --quiet --addtag " SHARED_OWNER_TAG "%s %s", disk->owner,
@@ -178,10 +239,13 @@ static void add_entries(const struct cib_entries *entries, const struct guest *g
 static void plan_finish(struct plan *plan, const struct guest *guest, const struct new_disk *last)
 {
 	struct shared_group group = find_group_of(guest, last->path);
+	struct words tags = { 0 };
 
+	words_add(&tags, unfinished_tag(guest, ""));
+	if (group.is_local)
+		words_add(&tags, unfinished_tag(guest, GUEST_TAG_ADOPTED));
 	if (group.group)
-		shared_group_change(plan, &group,
-			shell_command("relevo_remove_tags %s", unfinished_tag(guest, "")));
+		shared_group_change(plan, &group, shell_command("relevo_remove_tags %p", &tags));
 }
 
 /* Refuses a volume whose data LVM keeps in more than its own metadata, which only one host may have
@@ -256,7 +320,7 @@ static enum exit_code add_disk(struct disk_change *change, struct added_disk *ad
 	suffix = arena_printf(".%s" GUEST_TAG_ADDING_DISK, added->name);
 	tag = unfinished_tag(guest, suffix);
 	added->path = arena_printf("/dev/%s/%s", group.group->name, name);
-	added->summary = "a shared volume, ";
+	added->summary = group.is_local ? "a local volume, " : "a shared volume, ";
 	if (check_new_volume(&group, added->path, suffix, round_to_extents(&group, added->size)) !=
 		EXIT_OK)
 		return EXIT_REFUSED;
@@ -320,7 +384,8 @@ static const struct host_volume *find_leftover(const struct guest *guest, const 
 				guest_pending_disk(guest, volume, GUEST_TAG_REMOVING_DISK);
 
 			if (disk && strcmp(disk, name) == 0 &&
-				guest_find_group_sharer(guest, &guest->facts[i], volume->group))
+				(guest_is_local(guest) || guest_find_group_sharer(guest,
+								  &guest->facts[i], volume->group)))
 				return volume;
 		}
 	return NULL;
@@ -343,7 +408,7 @@ static enum exit_code remove_disk(
 	struct shared_group group = find_group_of(guest, path);
 	struct words paths = { 0 };
 
-	volume = group.is_shared ? host_find_volume(group.facts, path) : NULL;
+	volume = group.is_shared || group.is_local ? host_find_volume(group.facts, path) : NULL;
 	if (!volume || (disk && disk->read_only))
 		return cli_error(0, "detach it by hand",
 			"'%s' is not a writable volume of a shared volume group", path);
@@ -407,10 +472,53 @@ static enum exit_code check_one_group(const struct shared_group *group)
 	return EXIT_OK;
 }
 
+/* True for a volume of a VM without failover. drbd_removal.h deletes it, or else it is kept. */
+static bool is_local_volume(const struct guest *guest, const struct host_volume *volume)
+{
+	return guest_is_local(guest) && guest_has_volume(guest, 0, volume) &&
+	       shared_group_find(guest, volume->group).is_local;
+}
+
+static enum exit_code check_local_removal(const struct guest *guest, bool keep)
+{
+	enum exit_code code = EXIT_OK;
+
+	for (int i = 0; i < guest->facts->volumes && code == EXIT_OK; i++) {
+		const struct host_volume *volume = &guest->facts->volume[i];
+		struct shared_group group;
+
+		if (!is_local_volume(guest, volume) || guest_keeps_volume(guest, keep, 0, volume))
+			continue;
+		group = shared_group_find(guest, volume->group);
+		code = check_deletion(&group, volume);
+	}
+	return code;
+}
+
+/* A local volume that is kept becomes an ordinary one, which LVM activates at each boot. */
+static void plan_local_release(struct plan *plan, const struct guest *guest, bool keep)
+{
+	for (int i = 0; i < guest->facts->volumes; i++) {
+		const struct host_volume *volume = &guest->facts->volume[i];
+		struct plan_step *step;
+
+		if (!is_local_volume(guest, volume) ||
+			!guest_keeps_volume(guest, keep, 0, volume) ||
+			strcasecmp(shared_group_owner(volume), guest->uuid) != 0 || !*guest->uuid)
+			continue;
+		step = plan_add_step(
+			plan, guest->all, "lvchange --quiet --activate y %s", volume->path);
+		shell_add(&step->run,
+			"lvchange --quiet --setautoactivation y --deltag " SHARED_OWNER_TAG "%s %s",
+			shared_group_owner(volume), volume->path);
+		step->no_rollback = true;
+	}
+}
+
 static enum exit_code check_removal(struct plan *plan, const struct guest *guest, bool keep)
 {
 	struct words names = list_groups(guest);
-	enum exit_code code = EXIT_OK;
+	enum exit_code code = check_local_removal(guest, keep);
 
 	(void)plan;
 	for (int i = 0; i < names.count && !keep && code == EXIT_OK; i++) {
@@ -429,6 +537,7 @@ static void plan_removal(struct plan *plan, const struct guest *guest, bool keep
 {
 	struct words names = list_groups(guest);
 
+	plan_local_release(plan, guest, keep);
 	for (int i = 0; i < names.count; i++) {
 		struct shared_group group = shared_group_find(guest, names.word[i]);
 		struct words paths = list_volumes(&group), tags = { 0 };

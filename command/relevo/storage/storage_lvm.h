@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* Each disk is a volume of a group that the hosts share, as on a SAN. */
+/* Each disk is a volume of a group that the hosts share, as on a SAN, or of the only host. */
 #ifndef RELEVO_STORAGE_LVM_H
 #define RELEVO_STORAGE_LVM_H
 

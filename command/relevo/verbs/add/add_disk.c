@@ -15,6 +15,7 @@
 #include "guest/guest.h"
 #include "guest/guest_firmware.h"
 #include "guest/guest_parts.h"
+#include "guest/guest_read.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
@@ -168,9 +169,13 @@ void add_describe_disks(const struct add *add, int width)
 	struct words first = *words_split(guest->all);
 
 	first.count--;
-	printf("%s will be a guest %s %s and %s, and run on %s:\n", add->name,
-		add->storage.kind->is_shared ? "of" : "with DRBD replicas on",
-		words_join(&first, ", "), guest->hosts[guest->count - 1], add->home);
+	if (guest_is_local(guest))
+		printf("%s will run on %s alone. It has no failover, and its disks have no second copy:\n",
+			add->name, add->home);
+	else
+		printf("%s will be a guest %s %s and %s, and run on %s:\n", add->name,
+			add->storage.kind->is_shared ? "of" : "with DRBD replicas on",
+			words_join(&first, ", "), guest->hosts[guest->count - 1], add->home);
 	for (int i = 0; i < add_count_volumes(add); i++)
 		add->storage.kind->describe(&add->disk[i].target, guest, width);
 }

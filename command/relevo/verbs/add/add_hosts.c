@@ -16,6 +16,7 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
+#include "cluster/allow_list.h"
 #include "cluster/constraints.h"
 #include "cluster/node_status.h"
 #include "cluster/resource_status.h"
@@ -39,13 +40,15 @@ static const xmlNode *find_storage_model(const struct guest *guest)
 {
 	int self = guest_host_number(guest, guest->self);
 
-	cib_each_of_agent (vm, xmlDocGetRootElement(guest->cib), domain_agent)
-		if (add_options.like ? xml_is(vm, "id", add_options.like)
-				     : (*cib_parameter(vm, "mirrors") ||
-					       *cib_parameter(vm, "volume_group")) &&
-					       !constraints_forbid(
-						       vm, guest->hosts[self < 0 ? 0 : self]))
+	cib_each_of_agent (vm, xmlDocGetRootElement(guest->cib), domain_agent) {
+		bool suits =
+			(*cib_parameter(vm, "mirrors") || *cib_parameter(vm, "volume_group")) &&
+			(allow_list_local_host(vm) != NULL) == guest_is_local(guest) &&
+			!constraints_forbid(vm, guest->hosts[self < 0 ? 0 : self]);
+
+		if (add_options.like ? xml_is(vm, "id", add_options.like) : suits)
 			return vm;
+	}
 	return NULL;
 }
 
@@ -203,7 +206,9 @@ static enum host_list_kind choose_list_kind(const struct add *add)
 			: NULL;
 	const xmlNode *list = like ? host_list_find(like) : NULL;
 
-	if (!add->storage.kind->is_shared || add_options.hosts)
+	if (guest_is_local(&add->guest))
+		return HOST_LIST_LOCAL;
+	if (!add->storage.kind->is_shared || add_options.hosts || allow_list_is_local(list))
 		return HOST_LIST_FIXED;
 	return list ? host_list_kind(list) : HOST_LIST_POOL;
 }
@@ -219,6 +224,10 @@ enum exit_code add_choose_hosts(struct add *add, const struct deadline *deadline
 
 	if (code != EXIT_OK || guest->primitive)
 		return code;
+	if (guest_is_local(guest) && guest_host_number(guest, guest->self) < 0)
+		return cli_error(0, arena_printf("run the command on %s", guest->hosts[0]),
+			"'%s' will have its disks on '%s' alone, and this is '%s'", add->name,
+			guest->hosts[0], guest->self);
 	code = storage_discover(&add->storage, guest, add_options.directory, add_options.group,
 		find_storage_model(guest));
 	hosts = add->storage.hosts;

@@ -23,7 +23,9 @@
 #include "guest/xml_edit.h"
 #include "verbs/add/add_context.h"
 
-#define HOME_SCORE      "100"
+#define HOME_SCORE "100"
+/* Of VMs with one priority, Pacemaker first places those with the highest score on their host. */
+#define LOCAL_SCORE     "INFINITY"
 #define NOT_SPARE_SCORE "50"
 /* More than the stickiness, so that VMs separate when a host returns. */
 #define APART_SCORE "-1000"
@@ -161,15 +163,16 @@ void add_write_placement(
 {
 	xmlNode *home = entries_add(
 		entries, entries->constraints, "rsc_location", arena_printf("%s-home", add->name));
+	bool is_local = add->host_list == HOST_LIST_LOCAL;
 
 	xml_set(home, "rsc", add->name);
 	xml_set(home, "node", add->home);
-	xml_set(home, "score", HOME_SCORE);
+	xml_set(home, "score", is_local ? LOCAL_SCORE : HOME_SCORE);
 	entries_restrict(entries, add->name, add->guest.all, add->host_list);
 	if (*add->zone)
 		add_unequal(entries, add_rule(entries, add->name, "-zone", "-INFINITY"), "zone",
 			add->zone);
-	if (add->storage.kind->is_shared)
+	if (add->storage.kind->is_shared && !is_local)
 		add_unequal(entries, add_rule(entries, add->name, "-spare-last", NOT_SPARE_SCORE),
 			"spare", "true");
 	entries_set(entries, primitive, "meta_attributes", "priority", add_options.priority);
