@@ -25,6 +25,7 @@ static const char library[] =
 #include "command/relevo/remote/scripts/services.sh.h"
 #include "command/relevo/remote/scripts/shared_storage.sh.h"
 #include "command/relevo/remote/scripts/shutdown.sh.h"
+#include "command/relevo/remote/scripts/snapshots.sh.h"
 #include "command/relevo/remote/scripts/step.sh.h"
 #include "command/relevo/remote/scripts/upgrade.sh.h"
 	;
