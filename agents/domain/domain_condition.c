@@ -7,7 +7,10 @@
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/cleanup.h"
@@ -16,6 +19,7 @@
 #include "base/json.h"
 #include "base/log.h"
 #include "base/process.h"
+#include "base/state.h"
 #include "domain.h"
 #include "domain_condition.h"
 #include "domain_helper.h"
@@ -32,6 +36,9 @@
 /* How often it is looked for meanwhile, and libvirt asked, in ms. */
 #define LOOK_INTERVAL 100
 #define ASK_INTERVAL  1000
+
+/* Twice the limit of relevo_while_paused, in snapshots.sh of the command. */
+#define BACKUP_PAUSE_SECONDS 60
 
 /* How long qemu may take to say what its guest does, in ms. */
 #define MONITOR_TIMEOUT 1000
@@ -213,11 +220,23 @@ static bool is_arriving(const struct domain *domain, const struct xen_guest *fou
 	       xen_restore_runs(found->id) == 1;
 }
 
+/* relevo backup touches this file, and then pauses the guest while LVM creates its snapshots. */
+static bool is_paused_by_backup(int id)
+{
+	struct stat mark;
+	char path[64];
+
+	snprintf(path, sizeof(path), STATE_DIR "/xen-%d.paused", id);
+	return stat(path, &mark) == 0 && llabs(time(NULL) - mark.st_mtime) < BACKUP_PAUSE_SECONDS;
+}
+
 static void copy_evidence(struct domain *domain, const struct xen_guest *found)
 {
 	domain->xen = found->id;
 	domain->evidence.xen = found->state;
 	domain->evidence.moving = found->moving || is_arriving(domain, found);
+	if (found->state.paused && is_paused_by_backup(found->id))
+		domain->evidence.xen.paused = false;
 	/* It may have been found by its UUID alone. */
 	if (*found->name && !found->moving)
 		snprintf(domain->name, sizeof(domain->name), "%s", found->name);

@@ -326,7 +326,8 @@ int virt_check_start(virConnectPtr connection, const char *xml)
 	}
 	xmlDocDumpMemory(document, &text, &length);
 	xmlFreeDoc(document);
-	command = virConnectDomainXMLToNative(connection, "qemu-argv", (const char *)text, 0);
+	command = virConnectDomainXMLToNative(connection,
+		virt_connects_to_xen(connection) ? "xen-xl" : "qemu-argv", (const char *)text, 0);
 	r = command ? helper_answer(0, "fine") : virt_answer_error();
 	free(command);
 	xmlFree(text);
@@ -340,7 +341,11 @@ int virt_check_definition(virConnectPtr connection, const char *xml)
 
 	if (!domain)
 		return virt_answer_error();
-	r = virDomainUndefineFlags(domain, VIR_DOMAIN_UNDEFINE_KEEP_NVRAM | UNDEFINE_KEEP_TPM);
+	if (virt_connects_to_xen(connection)) /* its driver takes no flags */
+		r = virDomainUndefine(domain);
+	else
+		r = virDomainUndefineFlags(
+			domain, VIR_DOMAIN_UNDEFINE_KEEP_NVRAM | UNDEFINE_KEEP_TPM);
 	if (r < 0 && virGetLastErrorCode() == VIR_ERR_INVALID_ARG) /* an older one */
 		r = virDomainUndefineFlags(domain, VIR_DOMAIN_UNDEFINE_KEEP_NVRAM);
 	r = r < 0 ? virt_answer_error() : helper_answer(0, "fine");

@@ -7,13 +7,19 @@
 #include <stddef.h>
 #include <strings.h>
 
+#include "base/cleanup.h"
 #include "base/host_name.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "guest/hypervisor_uri.h"
+#include "guest/xen.h"
 #include "guest/xl_config.h"
 #include "remote/reply.h"
+#include "remote/shell.h"
+#include "remote/ssh.h"
+
+#define QUERY_TIMEOUT_MS 60000
 
 const struct hypervisor hypervisor_kvm = {
 	.name = "KVM",
@@ -31,7 +37,8 @@ const struct hypervisor hypervisor_kvm = {
 	.remove_domain_state = "relevo_remove_domain_state",
 };
 
-/* The driver phy is the kernel's blkback, which needs no QEMU. It reaches a file by a loop device. */
+/* The driver phy is the kernel's blkback, which needs no QEMU. It reaches a file by a loop device.
+ */
 const struct hypervisor hypervisor_xen = {
 	.name = "Xen",
 	.uri = HYPERVISOR_XEN_URI,
@@ -71,6 +78,17 @@ const struct hypervisor *hypervisor_of_domain(const xmlNode *domain)
 {
 	return xml_is(domain, "type", hypervisor_xen.domain_type) ? &hypervisor_xen
 								  : &hypervisor_kvm;
+}
+
+/* A guest of Xen may be a KVM host, so being on Xen only says that it is worth asking. */
+const struct hypervisor *hypervisor_of_this_host(void)
+{
+	auto_free char *uri = NULL;
+
+	if (xen_is_here(hypervisor_xen.uri))
+		uri = host_run("localhost", "localhost", shell_command("relevo_libvirt_uri"),
+			QUERY_TIMEOUT_MS, NULL);
+	return hypervisor_of_uri(uri ? uri : "");
 }
 
 static bool has_xl_parameters(const xmlNode *primitive)

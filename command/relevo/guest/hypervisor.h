@@ -15,7 +15,7 @@ enum hypervisor_feature {
 	FEATURE_CPU_MODEL,
 	FEATURE_FIRMWARE_STATE, /* UEFI variables that last, Secure Boot and a TPM */
 	FEATURE_OPTIONAL_MEDIUM,
-	FEATURE_IMAGE_GROWTH,   /* of a file, while the VM runs */
+	FEATURE_IMAGE_GROWTH,    /* of a file, while the VM runs */
 	FEATURE_IMAGE_MIGRATION, /* live, with a disk in a file */
 	FEATURE_HIDDEN_GROWTH,   /* a running VM sees a larger volume only when it is told to */
 	HYPERVISOR_FEATURES
@@ -44,12 +44,16 @@ const struct hypervisor *hypervisor_of_uri(const char *uri);
 const struct hypervisor *hypervisor_of_host(const struct host_facts *facts);
 const struct hypervisor *hypervisor_of_domain(const xmlNode *domain);
 
+/* Of the host on which this command runs. */
+const struct hypervisor *hypervisor_of_this_host(void);
+
 /* The URI that the agent of a VM's resource uses, and the path of its file or "". */
 const char *hypervisor_resource_uri(const xmlNode *primitive);
 const char *hypervisor_resource_file(const xmlNode *primitive);
 
 /* Of any VM in the CIB, by its parameters or by its file on the hosts of `guest`. */
-const struct hypervisor *hypervisor_of_resource(const struct guest *guest, const xmlNode *primitive);
+const struct hypervisor *hypervisor_of_resource(
+	const struct guest *guest, const xmlNode *primitive);
 
 /* Of this VM. One that is not in the CIB has that of this host, or else of its first host. */
 const struct hypervisor *guest_hypervisor(const struct guest *guest);

@@ -271,8 +271,17 @@ static void add_xl_disks(struct reader *reader, const char *text)
 {
 	size_t size = strlen(text);
 	char *paths = arena_alloc(size + 1);
+	char why[XL_CONFIG_WHY];
+	struct xl_config config;
 	const char *path;
 
+	reader->user->has_xl_file = true;
+	if (xl_config_parse(text, size, &config, why) == 0) {
+		if (*config.name)
+			reader->user->name = copy(config.name);
+		if (*config.uuid)
+			reader->user->uuid = copy(config.uuid);
+	}
 	if (domain_disks_parse(text, size, paths, size + 1) < 0)
 		return;
 	reader->user->has_definition = true;
@@ -515,6 +524,7 @@ void storage_users_read(struct storage_users *ret, const struct deadline *deadli
 	add_domain_files(&reader, STORAGE_BY_LIBVIRT, "/etc/libvirt/qemu/*.xml");
 	add_domain_files(&reader, STORAGE_BY_LIBVIRT, "/etc/libvirt/libxl/*.xml");
 	add_domain_files(&reader, STORAGE_BY_LIBVIRT, DOMAIN_STATUS_DIR "/*.xml");
+	add_domain_files(&reader, STORAGE_BY_LIBVIRT, DOMAIN_STATUS_XEN "/*.xml");
 	if (cib)
 		add_resources(&reader, xmlDocGetRootElement(cib));
 	else

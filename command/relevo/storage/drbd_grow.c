@@ -96,6 +96,11 @@ static enum exit_code find_growths(const struct guest *guest, const struct guest
 			return cli_error(0, "make it larger by hand, then: drbdadm resize",
 				"'%s' on '%s' is not an LVM volume", replica->backing,
 				replica->host->host);
+		if (host_find_snapshot(replica->host, growth->volume))
+			return cli_error(0, "wait until its backup ends, or lvremove the snapshot",
+				"'%s' on '%s' cannot grow while it has the snapshot '%s'",
+				replica->backing, replica->host->host,
+				host_find_snapshot(replica->host, growth->volume)->path);
 		code = check_free_space(
 			guest, growth, *replica->meta ? target : add_metadata_size(target));
 		if (code == EXIT_OK)

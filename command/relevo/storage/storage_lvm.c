@@ -277,6 +277,10 @@ static enum exit_code grow_disk(struct disk_change *change, const struct grown_d
 	if (check_plain(&group, volume) != EXIT_OK ||
 		check_space(&group, size - volume->size) != EXIT_OK)
 		return EXIT_REFUSED;
+	if (host_find_snapshot(group.facts, volume))
+		return cli_error(0, "wait until its backup ends, or lvremove the snapshot",
+			"'%s' cannot grow while it has the snapshot '%s'", volume->path,
+			host_find_snapshot(group.facts, volume)->path);
 	change->new_size = lvm_grow_plan(change->plan, &group, volume, grown, size);
 	return EXIT_OK;
 }

@@ -144,9 +144,10 @@ void check_left_restore(struct doctor *doctor)
 
 		if (strncmp(id, CONSTRAINT_RESTORE, strlen(CONSTRAINT_RESTORE)) != 0)
 			continue;
-		doctor_find(doctor, "a restore bans '%s' from all nodes", xml_get(location, "rsc"));
+		doctor_find(doctor, "a backup or a restore bans '%s' from all nodes",
+			xml_get(location, "rsc"));
 		doctor_advise(doctor,
-			"if no restore runs on any host, delete the ban, and restore again before you start the VM");
+			"if neither runs on any host, delete the ban; repeat an interrupted restore before you start the VM");
 		doctor_command(doctor, "cibadmin", "--delete", "--xml-text",
 			arena_printf("<rsc_location id=\"%s\"/>", id), NULL);
 	}
