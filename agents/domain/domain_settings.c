@@ -190,11 +190,12 @@ const struct param domain_params[] = {
 		.str = &guest.tuning.cpus,
 		.fallback = "",
 		.reloadable = true,
-		.summary = "CPU pinning of the guest's vCPUs: auto, off or a list.",
+		.summary = "CPU pinning of the guest's vCPUs: auto, spread, off or a list.",
 		.text = "Host CPUs to which the guest's vCPUs are pinned. With auto, each vCPU "
 			"gets a core that no other guest is pinned to and that, if possible, "
 			"handles no network interrupts. All cores share a cache or a NUMA node. "
-			"If there are too few such cores, the guest is not pinned. A list such as "
+			"If there are too few such cores, the guest is not pinned. spread is like auto, "
+			"but then takes the cores with the fewest pinned vCPUs. A list such as "
 			"2-5,8 assigns a CPU to each vCPU in order, and repeats if there are more "
 			"vCPUs. The start fails with code 5 on a node that lacks a listed CPU. "
 			"off allows any CPU, and an empty value keeps the pinning in the XML. The "

@@ -276,7 +276,7 @@ static bool is_word(const char *cpus, const char *word)
 
 static bool is_list(const char *cpus)
 {
-	return *cpus && !is_word(cpus, "off") && !is_word(cpus, "auto");
+	return *cpus && !is_word(cpus, "off") && !is_word(cpus, "auto") && !is_word(cpus, "spread");
 }
 
 const char *domain_pinning_fault(const char *cpus)
@@ -318,8 +318,11 @@ static int ask_for_vcpus(struct domain *domain, int *ret_vcpus, struct answer *r
 	return r;
 }
 
-/* Marks the CPUs that other guests are pinned to: the lists after the first word of `pins`. */
-static void mark_taken(struct cpu *cpus, int count, char *pins)
+/*
+ * Marks the CPUs that other guests are pinned to, and adds their vCPUs to `load`: the lists after
+ * the first word of `pins`.
+ */
+static void mark_taken(struct cpu *cpus, int count, char *pins, int load[])
 {
 	char *list;
 
@@ -329,8 +332,10 @@ static void mark_taken(struct cpu *cpus, int count, char *pins)
 
 		if (cpu_set_parse(list, &set) < 0 || cpu_is_everywhere(cpus, count, &set))
 			continue;
-		for (int i = 0; i < count; i++)
-			cpus[i].taken |= CPU_ISSET((size_t)cpus[i].id, &set) != 0;
+		for (int i = 0; i < count; i++) {
+			load[i] += CPU_ISSET((size_t)cpus[i].id, &set) != 0;
+			cpus[i].taken = load[i] > 0;
+		}
 	}
 }
 
@@ -395,10 +400,15 @@ static void collect_used(const struct plan *plan, cpu_set_t *ret)
 		CPU_OR(ret, ret, &plan->vcpus[i]);
 }
 
-/* CPUs for each vCPU that no other guest is pinned to. 0; 1 if there are too few; or -errno. */
-static int plan_auto(struct domain *domain, struct plan *plan, const struct deadline *deadline)
+/*
+ * CPUs for each vCPU that no other guest is pinned to, or with `may_share` the least used cores. 0;
+ * 1 if there are too few; or -errno.
+ */
+static int plan_auto(
+	struct domain *domain, bool may_share, struct plan *plan, const struct deadline *deadline)
 {
 	struct cpu cpus[CPU_MAX];
+	int load[CPU_MAX] = { 0 };
 	int count = read_topology(domain, cpus, deadline), vcpus, r;
 	struct answer pins;
 	cpu_set_t used;
@@ -410,8 +420,14 @@ static int plan_auto(struct domain *domain, struct plan *plan, const struct dead
 		return r;
 	if (vcpus)
 		plan->count = vcpus;
-	mark_taken(cpus, count, pins.text);
-	if (plan->count > CPU_MAX || cpu_plan(cpus, count, plan->count, plan->vcpus) < 0)
+	mark_taken(cpus, count, pins.text, load);
+	if (plan->count <= CPU_MAX)
+		r = may_share ? cpu_spread(cpus, count, load, plan->count, plan->vcpus)
+			      : cpu_plan(cpus, count, plan->count, plan->vcpus);
+	if (r > 1)
+		log_line(LOG_INFO, "guest '%s' shares cores: up to %d vCPUs are pinned to one",
+			domain->name, r);
+	if (plan->count > CPU_MAX || r < 0)
 		return domain_fail(domain, 1,
 			"this node has fewer than %d CPUs to which no other guest is pinned",
 			plan->count);
@@ -475,8 +491,8 @@ static int plan_off(struct domain *domain, struct plan *plan, const struct deadl
 static int make_plan(
 	struct domain *domain, const char *cpus, struct plan *plan, const struct deadline *deadline)
 {
-	if (is_word(cpus, "auto"))
-		return plan_auto(domain, plan, deadline);
+	if (is_word(cpus, "auto") || is_word(cpus, "spread"))
+		return plan_auto(domain, is_word(cpus, "spread"), plan, deadline);
 	if (is_word(cpus, "off"))
 		return plan_off(domain, plan, deadline);
 	return plan_list(domain, cpus, plan, deadline);

@@ -10,9 +10,9 @@
 
 /*
  * Pinning: on which CPUs of the node a guest runs, by the parameter cpus. "": as its XML says;
- * "off": on all; "auto": each vCPU on CPUs that no other guest is pinned to (cpu.h); or a list,
- * whose first CPU is for the first vCPU and so on, and again from the start if there are more
- * vCPUs. The guest's emulator runs on CPUs beside these.
+ * "off": on all; "auto": each vCPU on CPUs that no other guest is pinned to (cpu.h); "spread": on
+ * the least used cores; or a list, whose first CPU is for the first vCPU and so on, and again from
+ * the start if there are more vCPUs. The guest's emulator runs on CPUs beside these.
  */
 
 /* Pure: what is wrong with a value of cpus, in words that follow "which"; NULL if nothing. */

@@ -8,12 +8,18 @@
 
 #include "base/cleanup.h"
 #include "base/deadline.h"
+#include "base/host_name.h"
 #include "base/xml.h"
+#include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/message.h"
+#include "cluster/allow_list.h"
 #include "guest/guest.h"
+#include "guest/guest_read.h"
 #include "guest/xml_edit.h"
+#include "libvirt/virt_xml.h"
 #include "remote/host_facts.h"
+#include "remote/reply.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
 
@@ -150,4 +156,39 @@ const char *guest_set_common_cpu(xmlNode *domain, const struct capabilities *hos
 		xml_add(replace_cpu(domain, "qemu64"), "feature", "policy", "disable", "name",
 			"svm", NULL);
 	return why;
+}
+
+bool guest_is_pinned(const xmlNode *primitive)
+{
+	return primitive && strcmp(cib_parameter(primitive, "cpus"), GUEST_PINNED) == 0;
+}
+
+enum exit_code guest_check_pinnable(const struct guest *guest)
+{
+	if (guest_is_local(guest))
+		return EXIT_OK;
+	return cli_error(0, "only a VM that was added with one host in --hosts can be pinned",
+		"cannot pin '%s': it has failover, and another host may lack the same cores",
+		guest->name);
+}
+
+const char *guest_note_shared_cores(const struct guest *guest, long vcpus)
+{
+	cib_each_of_agent (vm, xmlDocGetRootElement(guest->cib), domain_agent) {
+		const char *host = allow_list_local_host(vm), *text;
+		struct domain_size size;
+		size_t length;
+
+		if (vm == guest->primitive || !guest_is_pinned(vm) || !host ||
+			!host_name_equal(host, guest->hosts[0]))
+			continue;
+		text = reply_part(guest->reply[0],
+			arena_printf("other %s", cib_parameter(vm, "config")), &length);
+		if (domain_size_parse(text, length, &size) == 0)
+			vcpus += (long)size.cpus;
+	}
+	if (!guest->facts->cpus || vcpus <= guest->facts->cpus)
+		return NULL;
+	return arena_printf("the %ld pinned vCPUs on %s share its %d CPU%s evenly", vcpus,
+		guest->hosts[0], guest->facts->cpus, guest->facts->cpus == 1 ? "" : "s");
 }

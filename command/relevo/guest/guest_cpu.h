@@ -40,4 +40,18 @@ enum exit_code guest_set_cpu(
  */
 const char *guest_set_common_cpu(xmlNode *domain, const struct capabilities *hosts);
 
+/* The agent's parameter "cpus" of a VM that relevo has pinned. */
+#define GUEST_PINNED "spread"
+
+/* False for NULL. */
+bool guest_is_pinned(const xmlNode *primitive);
+
+/* Refuses a VM with failover: a live migration takes the pins to a host that may lack those CPUs.
+ */
+enum exit_code guest_check_pinnable(const struct guest *guest);
+
+/* A note if the VM's host has too few CPUs for its `vcpus` and those of other pinned VMs; or NULL.
+ */
+const char *guest_note_shared_cores(const struct guest *guest, long vcpus);
+
 #endif

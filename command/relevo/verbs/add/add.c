@@ -81,7 +81,7 @@ static const struct param rows[] = {
 		.flag = &add_options.adopt,
 		.fallback = "false",
 		.summary =
-			"Import a VM from this host's libvirt, shutting it down first. An LVM volume becomes a DRBD replica. Any other disk is copied, and the original is kept.",
+			"Import a VM from this host's libvirt, shutting it down first. An LVM volume becomes a DRBD replica, or stays the disk of a VM without failover. Any other disk is copied, and the original is kept.",
 	},
 	{
 		.name = "import",
@@ -208,7 +208,7 @@ static const struct param rows[] = {
 		.value_name = "HOST,...",
 		.str = &add_options.hosts,
 		.summary =
-			"The hosts of the VM: two for DRBD, and any number for shared storage. The default is this host and the best peer for DRBD, and otherwise all hosts of the zone that have the storage.",
+			"The hosts of the VM: two for DRBD, any number for shared storage, or one for a VM without failover on a local disk. The default is this host and the best peer for DRBD, and otherwise all hosts of the zone that have the storage.",
 	},
 	{
 		.name = "zone",
@@ -242,7 +242,8 @@ static const struct param rows[] = {
 		.name = "folder",
 		.value_name = "DIRECTORY",
 		.path = &add_options.directory,
-		.summary = "Store the disks as files in this shared directory instead of on DRBD.",
+		.summary =
+			"Store the disks as files in this directory, which the hosts must share.",
 	},
 	{
 		.name = "bridge",
@@ -612,13 +613,18 @@ static void describe_plan(const struct add *add)
 		add->model ? xml_get(add->model, "id") : "");
 	add_describe_apart(add);
 	describe_memory(add);
+	if (add_is_pinned(add))
+		printf("Its vCPUs are pinned to cores of %s.\n", add->home);
 	if (add->store)
-		printf("Its firmware state (UEFI variables, TPM) is replicated to %s.\n",
+		printf("Its firmware state (UEFI variables, TPM) is %s %s.\n",
+			guest_is_local(guest) ? "kept in" : "replicated to",
 			add->store->target.path);
-	if (add_adopts_volume(add))
+	if (add_adopts_volume(add) && !guest_is_local(guest))
 		printf("The replica on %s is synchronised while %s runs; until then %s depends on %s alone.\n",
 			find_peer(add), add->name, add->name, add->home);
-	if (is_emulated(add))
+	if (is_emulated(add) && guest_is_local(guest))
+		printf("%s runs without KVM, so it is slow.\n", add->name);
+	else if (is_emulated(add))
 		printf("%s runs without KVM: it is slow, and with qemu before 9.0 a live migration can crash it.\n"
 		       "Switch on virtualisation in the hosts' firmware first. Or disable its live migration afterwards:\n"
 		       "  crm_resource --resource %s --meta --set-parameter allow-migrate --parameter-value false\n",
@@ -792,6 +798,7 @@ const struct subcommand add_subcommand = {
 	.examples = "relevo add web --image=debian-12.qcow2 --size=20G --key=id_ed25519.pub\n"
 		    "relevo add win --iso=/srv/win11.iso --size=80G --memory=8G --system=win11\n"
 		    "relevo add dns2 --image=dns.qcow2 --volume-group=san --zone=dmz --apart=dns\n"
+		    "relevo add w1 --image=web.qcow2 --hosts=s1 --pin\n"
 		    "relevo add db --import=db.ova --print\n",
 	.exit_status[EXIT_OK] = "The VM runs in the cluster.",
 	.exit_status[EXIT_PROBLEM] =

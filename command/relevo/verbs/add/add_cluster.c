@@ -17,6 +17,7 @@
 #include "cli/words.h"
 #include "cluster/constraints.h"
 #include "guest/cib_entries.h"
+#include "guest/guest_cpu.h"
 #include "guest/guest_memory.h"
 #include "guest/guest_xen.h"
 #include "guest/host_list.h"
@@ -172,6 +173,8 @@ static void copy_utilization(
 
 static void note_uncopied(const char *name, void *data)
 {
+	if (strcmp(name, "cpus") == 0 && add_is_pinned(data))
+		return;
 	if (!words_contain(
 		    words_split(arena_printf("%s %s config mirrors volume_group firmware_store",
 			    parameters, size_parameters)),
@@ -229,6 +232,18 @@ static void write_memory(
 			"autoset_utilization_host_memory", "false");
 }
 
+static void write_pinning(struct add *add, const struct cib_entries *entries, xmlNode *primitive)
+{
+	const char *note;
+
+	if (!add_is_pinned(add))
+		return;
+	entries_set(entries, primitive, "instance_attributes", "cpus", GUEST_PINNED);
+	note = guest_note_shared_cores(&add->guest, add->vcpus);
+	if (note)
+		add_note(add, "%s", note);
+}
+
 static xmlNode *write_guest(struct add *add, const struct cib_entries *entries)
 {
 	xmlNode *primitive = entries_add_primitive(entries->resources, add->name, "domain");
@@ -257,6 +272,7 @@ static xmlNode *write_guest(struct add *add, const struct cib_entries *entries)
 	xmlUnlinkNode(primitive);
 	xmlAddChild(entries->resources, primitive);
 	write_memory(add, entries, primitive);
+	write_pinning(add, entries, primitive);
 	entries_add_operations(entries, primitive, operations, add->model);
 	return primitive;
 }

@@ -20,6 +20,7 @@
 #include "cluster/constraints.h"
 #include "cluster/node_status.h"
 #include "cluster/resource_status.h"
+#include "guest/guest_cpu.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
 #include "guest/host_list.h"
@@ -224,6 +225,8 @@ enum exit_code add_choose_hosts(struct add *add, const struct deadline *deadline
 
 	if (code != EXIT_OK || guest->primitive)
 		return code;
+	if (add_options.pin && guest_check_pinnable(guest) != EXIT_OK)
+		return EXIT_REFUSED;
 	if (guest_is_local(guest) && guest_host_number(guest, guest->self) < 0)
 		return cli_error(0, arena_printf("run the command on %s", guest->hosts[0]),
 			"'%s' will have its disks on '%s' alone, and this is '%s'", add->name,

@@ -20,6 +20,7 @@
 #include "cli/message.h"
 #include "cli/words.h"
 #include "guest/cib_entries.h"
+#include "guest/guest_cpu.h"
 #include "guest/xml_edit.h"
 #include "verbs/add/add_context.h"
 
@@ -190,4 +191,10 @@ bool add_is_placement(const xmlNode *constraint, const char *id)
 		if (strncmp(own + strlen(id), suffixes[i], strlen(suffixes[i])) == 0)
 			return true;
 	return false;
+}
+
+bool add_is_pinned(const struct add *add)
+{
+	return add->host_list == HOST_LIST_LOCAL &&
+	       (add_options.pin || (add_options.like && guest_is_pinned(add->model)));
 }

@@ -26,4 +26,7 @@ void add_write_placement(
 /* True for a constraint that this has written for the VM with that id. */
 bool add_is_placement(const xmlNode *constraint, const char *id);
 
+/* True with --pin, and for a copy of a pinned VM that has no failover either. */
+bool add_is_pinned(const struct add *add);
+
 #endif

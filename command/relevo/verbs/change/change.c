@@ -90,6 +90,17 @@ static enum exit_code parse_nic(const char *word, const char *text, struct chang
 		"'%s' has neither + nor -", word);
 }
 
+static enum exit_code parse_pin(const char *word, const char *text, struct change_request *ret)
+{
+	bool is_wanted;
+
+	if (value_bool(text, &is_wanted) < 0)
+		return cli_error(0, "pin=on or pin=off", "'%s' is not a valid change", word);
+	ret->kind = CHANGE_PIN;
+	ret->amount = is_wanted;
+	return EXIT_OK;
+}
+
 enum exit_code change_parse(const char *word, struct change_request *ret)
 {
 	size_t length = strcspn(word, "=@");
@@ -106,6 +117,8 @@ enum exit_code change_parse(const char *word, struct change_request *ret)
 	}
 	if (strcasecmp(ret->disk, "net") == 0)
 		return parse_nic(word, value, ret);
+	if (strcasecmp(ret->disk, "pin") == 0)
+		return parse_pin(word, value, ret);
 	if (strcasecmp(ret->disk, "after") == 0 || strcasecmp(ret->disk, "replica") == 0) {
 		ret->kind = strcasecmp(ret->disk, "after") == 0 ? CHANGE_ORDER : CHANGE_REPLICA;
 		ret->argument = value;
@@ -200,6 +213,8 @@ enum exit_code change_plan(struct change *change, const struct change_request *r
 		return change_cpu_model(change, request->argument);
 	case CHANGE_FIRMWARE:
 		return change_firmware(change);
+	case CHANGE_PIN:
+		return change_pin(change, request->amount);
 	case CHANGE_ORDER:
 		return change_order(change, request->argument);
 	case CHANGE_REPLICA:
@@ -496,6 +511,8 @@ static const struct argument_help argument_help[] = {
 	{ "vcpus=COUNT", "Set the number of virtual CPUs." },
 	{ "cpu=MODEL",
 		"Set the CPU model for the next start. auto selects the best model that all of the VM's hosts provide." },
+	{ "pin=on|off",
+		"Pin the virtual CPUs of a VM without failover to cores, or release them." },
 	{ "net=+BRIDGE", "Add a network card." },
 	{ "net=-MAC", "Remove the network card with this MAC address." },
 	{ "firmware=replicated",

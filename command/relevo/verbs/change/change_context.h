@@ -27,6 +27,7 @@ enum change_kind {
 	CHANGE_ORDER,       /* after=db */
 	CHANGE_MOVE,        /* vda@vg-ssd */
 	CHANGE_REPLICA,     /* replica=c */
+	CHANGE_PIN,         /* pin=on */
 };
 
 struct change_request {

@@ -21,6 +21,7 @@
 #include "cli/message.h"
 #include "cluster/memory_use.h"
 #include "guest/guest.h"
+#include "guest/guest_cpu.h"
 #include "guest/guest_memory.h"
 #include "guest/guest_parts.h"
 #include "libvirt/virt_xml.h"
@@ -262,6 +263,14 @@ static const char *format_amount(char ret[24], const struct quantity *quantity, 
 	return ret;
 }
 
+/* libvirt would leave the new vCPUs of a pinned VM unpinned. */
+static bool needs_repinning(
+	const struct guest *guest, const struct quantity *quantity, long long wanted)
+{
+	return quantity == &cpus && guest_is_pinned(guest->primitive) && *guest->on &&
+	       fits_live(guest, quantity, wanted);
+}
+
 /* Plans the change, and describes when it takes effect. */
 static void plan_size(struct change *change, const struct quantity *quantity,
 	const struct setting *setting, long long current, long long wanted)
@@ -283,7 +292,7 @@ static void plan_size(struct change *change, const struct quantity *quantity,
 		plan_room(change, wanted);
 	if (fits && setting->nvpair)
 		plan_setting(change, setting, value);
-	else if (fits && running)
+	else if (fits && running && !needs_repinning(&change->guest, quantity, wanted))
 		plan_live_change(change, quantity, current, wanted);
 	else if (!fits && setting->nvpair && !setting->has_rule)
 		plan_setting(change, setting, NULL);
@@ -336,6 +345,54 @@ static enum exit_code check_cpus(const struct guest *guest, long long wanted)
 		wanted, MAX_CPUS_WITHOUT_IOMMU);
 }
 
+static struct commands set_parameter(const struct guest *guest, const char *name, const char *value)
+{
+	struct commands commands =
+		*value ? shell_command(
+				 "crm_resource --quiet --resource %s --set-parameter %s --parameter-value %s",
+				 guest->id, name, value)
+		       : shell_command("crm_resource --quiet --resource %s --delete-parameter %s",
+				 guest->id, name);
+
+	shell_add(&commands, WAIT_FOR_CLUSTER);
+	return commands;
+}
+
+static enum exit_code plan_parameter(struct change *change, const char *name, const char *value)
+{
+	const struct guest *guest = &change->guest;
+
+	plan_add_commands(&change->plan, guest->self, set_parameter(guest, name, value))->undo =
+		set_parameter(guest, name, cib_parameter(guest->primitive, name));
+	return guest_check_reload(guest, name);
+}
+
+enum exit_code change_pin(struct change *change, bool wanted)
+{
+	const struct guest *guest = &change->guest;
+	const char *present = cib_parameter(guest->primitive, "cpus"), *note;
+	struct domain_size size = { 0 };
+
+	if (!cib_is_agent(guest->primitive, domain_agent))
+		return cli_error(0, "see docs/replace-an-agent.md",
+			"only ocf:relevo:domain pins vCPUs, and '%s' has another agent",
+			guest->name);
+	if (wanted && guest_check_pinnable(guest) != EXIT_OK)
+		return EXIT_REFUSED;
+	if (wanted ? guest_is_pinned(guest->primitive) : strcmp(present, "off") == 0) {
+		change_describe(change, "pin", "is %s already", wanted ? "on" : "off");
+		return EXIT_OK;
+	}
+	change_describe(change, "pin", "its vCPUs %s %s",
+		wanted ? "are pinned to cores" : "may use any core",
+		*guest->on ? "now" : "from its next start");
+	domain_size_parse(guest->text, strlen(guest->text), &size);
+	note = wanted ? guest_note_shared_cores(guest, (long)size.cpus) : NULL;
+	if (note)
+		change_describe(change, "", "%s", note);
+	return plan_parameter(change, "cpus", wanted ? GUEST_PINNED : "off");
+}
+
 enum exit_code change_size(struct change *change, const struct change_request *request)
 {
 	const struct quantity *quantity = request->kind == CHANGE_MEMORY ? &memory : &cpus;
@@ -363,6 +420,8 @@ enum exit_code change_size(struct change *change, const struct change_request *r
 		(wanted < current && !fits_live(guest, quantity, wanted)) ||
 		!guest_definitions_match(guest))
 		code = change_definition(change, quantity, wanted);
+	if (code == EXIT_OK && !setting.nvpair && needs_repinning(guest, quantity, wanted))
+		code = plan_parameter(change, "vcpus", arena_printf("%lld", wanted));
 	if (code != EXIT_OK)
 		return code;
 	plan_size(change, quantity, &setting, current, wanted);

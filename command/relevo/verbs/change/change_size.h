@@ -9,4 +9,7 @@
 /* Plans the request, or refuses it. */
 enum exit_code change_size(struct change *change, const struct change_request *request);
 
+/* Lets the agent pin the vCPUs of a VM without failover to cores, or release them. */
+enum exit_code change_pin(struct change *change, bool wanted);
+
 #endif
