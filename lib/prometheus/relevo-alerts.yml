@@ -5,21 +5,34 @@ groups:
   - name: relevo
     rules:
       - alert: ServiceDown
-        expr: max by (service) (relevo_service_up) == 0 and max by (service) (relevo_service_wanted) == 1
+        expr: >-
+          max by (service) (relevo_service_up) == 0 and max by (service) (relevo_service_wanted) == 1
+          unless on (service) relevo_service_waits_for_host == 1
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.service }} runs nowhere"
+      - alert: HostDownWithItsVMs
+        expr: >-
+          max by (node) (relevo_service_waits_for_host) == 1
+          and on (node) relevo_node_state{state=~"off|lost"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} is down, and so are its VMs without failover"
       - alert: ServiceWouldNotSurvive
         expr: >-
           min by (service, site) (relevo_service_survives_site_loss) == 0
           unless on (site) relevo_site_loss_needs_person == 1
+          unless on (service) relevo_service_waits_for_host
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.service }} would not start if {{ $labels.site }} failed now; relevo status shows why"
       - alert: ServiceWouldNotSurviveItsHost
-        expr: min by (service, node) (relevo_service_survives_host_failure) == 0
+        expr: >-
+          min by (service, node) (relevo_service_survives_host_failure) == 0
+          unless on (service) relevo_service_waits_for_host
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -120,7 +120,8 @@ static struct sum count_services(const struct cluster_state *cluster)
 	for (int i = 0; i < cluster->services; i++) {
 		const struct cluster_service *one = &cluster->service[i];
 
-		if (!one->wanted || one->away || status_is_below(cluster, i))
+		if (!one->wanted || one->away || status_is_below(cluster, i) ||
+			service_is_drained(cluster, one))
 			continue;
 		if (one->lost)
 			sum.lost++;

@@ -510,7 +510,7 @@ static void print_inactive(const struct cluster_state *cluster, FILE *to)
 
 	for (int i = 0; i < cluster->services; i++) {
 		const struct cluster_service *one = &cluster->service[i];
-		bool down = one->wanted && !one->away;
+		bool down = one->wanted && !one->away && !service_waits_for_host(cluster, one);
 		char place[CELL];
 
 		if (node_set_any(one->on) || status_is_below(cluster, i))

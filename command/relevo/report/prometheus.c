@@ -153,6 +153,14 @@ static void show_wanted(const struct view *view)
 	sample(view, LABELS("service", service->name), service->wanted);
 }
 
+static void show_waits_for_host(const struct view *view)
+{
+	EACH_SERVICE(view, service)
+	if (service->local_host)
+		sample(view, LABELS("service", service->name, "node", service->local_host),
+			service_waits_for_host(view->cluster, service));
+}
+
 static void show_degraded(const struct view *view)
 {
 	EACH_SERVICE(view, service)
@@ -437,6 +445,9 @@ static const struct {
 	{ "relevo_service_up", "gauge", "Whether the service runs somewhere.", show_service_up },
 	{ "relevo_service_wanted", "gauge", "0 if an administrator has stopped the service.",
 		show_wanted },
+	{ "relevo_service_waits_for_host", "gauge",
+		"Only for a VM without failover: 1 while its host is down or drained.",
+		show_waits_for_host },
 	{ "relevo_service_degraded", "gauge",
 		"Whether the service runs, but its agent has found a problem.", show_degraded },
 	{ "relevo_service_node", "gauge",

@@ -135,7 +135,10 @@ void status_place(
 			snprintf(cell + used, CELL - used, " (%ld connection%s still on %.64s)",
 				left, left == 1 ? "" : "s", cluster->node[i].name);
 	}
-	if (!node_set_any(service->on))
+	if (!node_set_any(service->on) && service->wanted &&
+		service_waits_for_host(cluster, service))
+		snprintf(cell, CELL, "(waits for %.128s)", service->local_host);
+	else if (!node_set_any(service->on))
 		snprintf(cell, CELL, "%s",
 			!service->wanted                ? "(stopped)"
 			: service->away                 ? "(no ticket)"

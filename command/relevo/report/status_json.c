@@ -112,6 +112,7 @@ static const char *cause_name(const struct forecast *one)
 		[CAUSE_MEMORY] = "memory",
 		[CAUSE_UTILIZATION] = "other",
 		[CAUSE_SITE] = "site",
+		[CAUSE_LOCAL] = "local",
 	};
 
 	return one->kind == FORECAST_ENDS || one->cause == CAUSE_MEMORY ? words[one->cause] : NULL;
@@ -220,6 +221,9 @@ static json_t *services_json(
 				number(backup, backup > 0), "backup_max_age_seconds",
 				backup_limit_json(one), "memory_mib",
 				number(one->memory, one->memory > 0)));
+		json_object_update_new(json_array_get(services, (size_t)i),
+			json_pack("{s:s?, s:b}", "local_host", one->local_host, "waits_for_host",
+				service_waits_for_host(cluster, one)));
 	}
 	return services;
 }

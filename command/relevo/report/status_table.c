@@ -141,6 +141,8 @@ static void show_forecast(
 				memory_format(size, one->missing));
 		else if (one->cause == CAUSE_SITE)
 			snprintf(cell, CELL, "stops with its site");
+		else if (one->cause == CAUSE_LOCAL)
+			snprintf(cell, CELL, "stops (no failover)");
 		else
 			snprintf(cell, CELL, "would NOT start");
 		break;
@@ -289,7 +291,8 @@ static void show_queue(const struct cluster_state *cluster, FILE *to)
 	for (int i = 0; i < cluster->services; i++) {
 		const struct cluster_service *service = &cluster->service[i];
 
-		waits |= service->wanted && !node_set_any(service->on) && !service->away;
+		waits |= service->wanted && !node_set_any(service->on) && !service->away &&
+			 !service_waits_for_host(cluster, service);
 		works |= service->starting;
 	}
 	if (waits && works)

@@ -156,6 +156,10 @@ static enum exit_code choose_named(struct move *move, int number)
 	if (!service->managed)
 		return cli_error(0, "end the maintenance first",
 			"'%s' is not managed by the cluster", service->name);
+	if (service->local_host)
+		return cli_error(0, NULL,
+			"'%s' cannot move: it has no failover, and its disks are on '%s' alone",
+			service->name, service->local_host);
 	if (find_banned(state, service, target))
 		return cli_error(0, "crm_resource --constraints --resource NAME lists why",
 			"'%s' may not run on '%s'", find_banned(state, service, target),
@@ -207,6 +211,7 @@ static int report_skipped(const struct move *move)
 		int home = service_failback_node(state, service);
 
 		if (service->home && service->wanted && !service->away &&
+			!service_waits_for_host(state, service) &&
 			(!node_set_any(service->on) || service->lost))
 			cli_error(0, "relevo status shows why", "'%s' does not run", service->name);
 		else if (home >= 0 && move->target[i] < 0)

@@ -22,6 +22,7 @@
 #include "cli/message.h"
 #include "cli/prompt.h"
 #include "cli/subcommand.h"
+#include "cluster/allow_list.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/drain_state.h"
 #include "cluster/node_status.h"
@@ -156,6 +157,11 @@ static enum exit_code choose_move(struct relocation *relocation)
 			"'%s' runs on several nodes at once", name);
 	if (!*found->home || strchr(found->home, ' '))
 		return cli_error(0, NULL, "'%s' does not run on one node", name);
+	if (allow_list_local_host(
+		    cib_find_primitive(xmlDocGetRootElement(relocation->cib), found->id)))
+		return cli_error(0, NULL,
+			"'%s' cannot move: it has no failover, and its disks are on '%s' alone",
+			name, found->home);
 	relocation->constraints.banned = found->top;
 	relocation->constraints.promoted = found->kind == MOVE_PROMOTED;
 	relocation->constraints.nodes[0] = found->home;

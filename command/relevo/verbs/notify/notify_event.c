@@ -79,6 +79,7 @@ bool service_is_suspended(
 bool service_is_down(const struct cluster_state *cluster, const struct cluster_service *service)
 {
 	return service->wanted && !service->away && !service->is_below &&
+	       !service_is_drained(cluster, service) &&
 	       (!node_set_any(service->on) || service->lost || service->starting ||
 		       service_is_suspended(cluster, service));
 }

@@ -143,8 +143,11 @@ static void describe_risk(
 		bool is_suspended = !service->lost && service_is_suspended(cluster, service);
 
 		if (service_is_down(cluster, service))
-			add_line(to, "%s: %s", is_suspended ? "Disk I/O suspended" : "Not running",
-				service->name);
+			add_line(to, "%s: %s%s",
+				is_suspended ? "Disk I/O suspended" : "Not running", service->name,
+				service_waits_for_host(cluster, service)
+					? " (it has no failover, and starts when its host returns)"
+					: "");
 	}
 	if (health->lacks_redundancy)
 		add_line(to,
