@@ -18,6 +18,7 @@
 #include "cli/arena.h"
 #include "cli/quote.h"
 #include "cli/words.h"
+#include "cluster/allow_list.h"
 #include "cluster/local_firmware.h"
 #include "drbd/drbd.h"
 #include "guest/drbd_config.h"
@@ -40,6 +41,7 @@ static void check_disk(
 
 	if (!mirror_of_disk(doctor, disk, name)) {
 		if (disk->shared || *cib_parameter(resource, "volume_group") ||
+			allow_list_local_host(resource) ||
 			drbd_config_backing(doctor->facts->drbd, doctor->facts->node, disk->path))
 			return;
 		doctor_find(doctor, "no DRBD resource covers disk '%s' of guest '%s'", disk->path,
@@ -351,7 +353,8 @@ void check_guest_firmware(struct doctor *doctor)
 	for (int i = 0; doctor->facts && i < doctor->facts->guests; i++) {
 		const struct doctor_guest *guest = &doctor->facts->guest[i];
 
-		if (guest->firmware == LOCAL_FIRMWARE_NONE)
+		if (guest->firmware == LOCAL_FIRMWARE_NONE ||
+			allow_list_local_host(cib_find_primitive(doctor->cib, guest->resource)))
 			continue;
 		doctor_find(doctor, "guest '%s': %s", guest->resource,
 			local_firmware_explain(guest->firmware));

@@ -15,6 +15,7 @@
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/words.h"
+#include "cluster/allow_list.h"
 #include "cluster/constraints.h"
 #include "cluster/memory_use.h"
 #include "guest/guest_groups.h"
@@ -206,7 +207,7 @@ static void require_storage(const struct join *join, const struct target *target
 		require_all(target, "path", "-", &needs->files);
 	require_all(target, "path", "-", &needs->paths);
 	require_all(target, "layers", "-", &needs->images);
-	if (*activated)
+	if (*activated && !allow_list_local_host(vm))
 		fputs("activation - -\n", target->table);
 }
 
@@ -323,7 +324,8 @@ static void consider(
 		else if (is_vm && target->node->host == join->joining &&
 			 !join_is_in_zone(list, host))
 			words_add(&join->foreign_files, survey_definition_path(primitive));
-		else if (is_vm && join_is_in_zone(list, host) && !vm_needs_mirrors(primitive).count)
+		else if (is_vm && join_is_in_zone(list, host) &&
+			 !vm_needs_mirrors(primitive).count && !allow_list_local_host(primitive))
 			target->fixed =
 				arena_printf("%s %s", target->fixed ? target->fixed : "", id);
 	}

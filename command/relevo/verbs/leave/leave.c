@@ -76,6 +76,7 @@ struct leave {
 	int count;
 	struct corosync_node corosync_node; /* the leaving host's entry in corosync.conf */
 	char uname[256];                    /* its uname, if it is reachable */
+	struct words local_vms;             /* see leave_list_local_vms() */
 	struct words bans;       /* XPaths of the fence-peer handler's constraints against it */
 	const char *active_site; /* a remaining host that runs services, or NULL */
 	bool online;             /* the leaving host is a cluster member */
@@ -218,7 +219,7 @@ static enum exit_code check_services(struct leave *leave, const struct deadline 
 		const xmlNode *primitive = cib_find_primitive(cib, service->id);
 		bool has_other_node = !primitive;
 
-		if (service->kind == MOVE_CLONE)
+		if (service->kind == MOVE_CLONE || words_contain(&leave->local_vms, service->id))
 			continue;
 		for (int j = 0; j < leave->count; j++)
 			has_other_node =
@@ -382,6 +383,11 @@ static enum exit_code check_cluster(struct leave *leave, const struct deadline *
 	if (!leave->online && node.unclean)
 		return cli_error(0, arena_printf("stonith_admin --fence %s", leave->name),
 			"nothing was done: the cluster cannot know that '%s' is off", leave->name);
+	leave->local_vms = leave_list_local_vms(leave->cib, leave->name);
+	if (leave->online && leave->local_vms.count)
+		return cli_error(0, "relevo remove them first, with --keep-disk to keep their data",
+			"nothing was done: '%s' has VMs without failover: %s", leave->name,
+			words_join(&leave->local_vms, ", "));
 	if (check_drain(leave) != EXIT_OK)
 		return EXIT_REFUSED;
 	if (leave->online)
@@ -651,13 +657,13 @@ static void plan_fencing_delay(struct leave *leave)
 }
 
 /*
- * Deletes the host's own fence devices, and removes it from the lists of shared devices. Reports a
- * failure, and returns false.
+ * Deletes the host's own fence devices and VMs, and removes it from the lists of shared devices.
+ * Reports a failure, and returns false.
  */
 static bool plan_fence_devices(struct leave *leave)
 {
 	const xmlNode *cib = xmlDocGetRootElement(leave->cib), *device = NULL;
-	struct words ids = { 0 };
+	struct words ids = leave_list_local_vms(leave->cib, leave->name);
 	auto_free char *patch = NULL;
 	char why[REASON_MAX];
 
@@ -780,6 +786,9 @@ static void describe_plan(const struct leave *leave)
 			printf(" %s", names->word[j]);
 		putchar('\n');
 	}
+	if (leave->local_vms.count)
+		printf("These VMs have no failover, and leave the cluster with it; their disks stay there: %s\n",
+			words_join(&leave->local_vms, " "));
 	if (!leave->is_qnetd && !leave->is_removed && leave->count > 1)
 		leave_describe_guests(leave->cib, leave->name);
 	if (leave->has_watchdog)

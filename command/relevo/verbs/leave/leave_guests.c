@@ -10,6 +10,7 @@
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/words.h"
+#include "cluster/allow_list.h"
 #include "cluster/capacity.h"
 #include "cluster/constraints.h"
 #include "cluster/drain_state.h"
@@ -28,12 +29,23 @@ static int count_entries(const xmlNode *list, const char *host, bool is_named)
 	return count;
 }
 
+struct words leave_list_local_vms(const xmlDoc *cib, const char *host)
+{
+	struct words ids = { 0 };
+
+	cib_each_of_agent (vm, xmlDocGetRootElement(cib), guest_agents)
+		if (allow_list_local_host(vm) && host_name_equal(allow_list_local_host(vm), host))
+			words_add(&ids, xml_get(vm, "id"));
+	return ids;
+}
+
 enum exit_code leave_check_lists(const xmlDoc *cib, const char *host)
 {
 	cib_each_primitive (primitive, xmlDocGetRootElement(cib)) {
 		const xmlNode *list = host_list_find(primitive);
 
-		if (count_entries(list, host, true) && !count_entries(list, host, false))
+		if (count_entries(list, host, true) && !count_entries(list, host, false) &&
+			!allow_list_local_host(primitive))
 			return cli_error(0, "give it another host first, or relevo remove it",
 				"nothing was done: '%s' could run nowhere without '%s'",
 				xml_get(list, "rsc"), host);

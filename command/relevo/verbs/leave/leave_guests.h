@@ -6,6 +6,11 @@
 #include <libxml/tree.h>
 
 #include "cli/message.h"
+#include "cli/words.h"
+
+/* The VMs without failover on this host. If it is off, their resources leave the cluster with it.
+ */
+struct words leave_list_local_vms(const xmlDoc *cib, const char *host);
 
 /* Refuses if the host is the only one in an allow list. */
 enum exit_code leave_check_lists(const xmlDoc *cib, const char *host);
