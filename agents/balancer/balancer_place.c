@@ -449,21 +449,45 @@ static int restore_value(const struct setting *setting, struct state *state)
 	return strcmp(now, setting->wanted) == 0 ? write_value(setting->path, old) : 0;
 }
 
+/* Finds the state of another balancer that steers the same link. */
+static bool find_other_steering(const char *name, const char *link, struct state *ret)
+{
+	static const char ending[] = ".steering";
+	DIR *directory = opendir(STATE_DIR);
+	struct dirent *entry;
+	bool is_found = false;
+
+	while (directory && !is_found && (entry = readdir(directory))) {
+		const char *dot = strrchr(entry->d_name, '.');
+		char other[IF_NAMESIZE];
+
+		is_found = dot && strcmp(dot, ending) == 0 && strcmp(entry->d_name, name) != 0 &&
+			   state_load(ret, entry->d_name) == 0 &&
+			   state_get(ret, "link", other, sizeof(other)) && strcmp(other, link) == 0;
+	}
+	if (directory)
+		closedir(directory);
+	return is_found;
+}
+
 /*
  * Restores the values from the state file, except those that somebody else has changed meanwhile,
- * and removes the file. 0, also if there is no file or the link is gone, or -errno.
+ * and removes the file. While another balancer steers the link, its values are set instead. 0, also
+ * if there is no file or the link is gone, or -errno.
  */
 static int steering_restore(const char *root, const char *name)
 {
 	char link[IF_NAMESIZE] = "", mask[MASK_MAX];
-	struct state state;
+	struct state state, other;
 	int r = state_load(&state, name);
 
 	if (r == -ENOENT)
 		return 0;
 	if (r == 0 && state_get(&state, "link", link, sizeof(link)) &&
 		state_get(&state, "mask", mask, sizeof(mask)))
-		r = walk_queues(root, link, &state, restore_value);
+		r = find_other_steering(name, link, &other)
+			    ? walk_queues(root, link, &other, set_value)
+			    : walk_queues(root, link, &state, restore_value);
 	if (r < 0 && r != -ENODEV && r != -EBADMSG)
 		return r;
 	return state_remove(name);
@@ -477,7 +501,7 @@ static int steering_restore(const char *root, const char *name)
 static int steering_set(const char *root, const char *link, const cpu_set_t *cpus, const char *name)
 {
 	char mask[MASK_MAX], old[IF_NAMESIZE] = "";
-	struct state state;
+	struct state state, other;
 	int r = cpu_mask_format(cpus, mask, sizeof(mask));
 
 	if (r == 0 && state_load(&state, name) == 0 &&
@@ -485,8 +509,10 @@ static int steering_set(const char *root, const char *link, const cpu_set_t *cpu
 		r = steering_restore(root, name);
 	if (r < 0)
 		return r;
+	/* The values from before the first balancer are restored by the last one that stops. */
 	if (state_load(&state, name) < 0)
-		state.text[0] = '\0';
+		snprintf(state.text, sizeof(state.text), "%s",
+			find_other_steering(name, link, &other) ? other.text : "");
 	r = walk_queues(root, link, &state, save_value);
 	if (r == 0)
 		r = -EOPNOTSUPP;
