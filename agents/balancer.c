@@ -16,6 +16,7 @@
 #include "balancer/balancer_monitor.h"
 #include "balancer/balancer_place.h"
 #include "balancer/balancer_process.h"
+#include "balancer/balancer_publish.h"
 #include "balancer/balancer_record.h"
 #include "balancer/balancer_run.h"
 #include "balancer/balancer_settings.h"
@@ -257,10 +258,15 @@ static enum ocf report_loss(void)
 static enum ocf monitor(void)
 {
 	int r = find_balancer();
+	enum ocf code;
 
 	if (r < 0)
 		return fail_unseen(r);
-	return r ? report_health() : report_loss();
+	if (r == 0)
+		return report_loss();
+	code = report_health();
+	balancer_publish(&balancer, &call);
+	return code;
 }
 
 static struct balancer_placement get_placement(void)
@@ -317,6 +323,7 @@ static void clean_up(void)
 	unlink(path);
 	unlink(balancer.first);
 	unlink(balancer.last);
+	balancer_publish_end(&call);
 	agent_forget(&call);
 }
 
@@ -572,6 +579,7 @@ static enum ocf reload_config(enum ocf refused)
 	if (result == BALANCER_RELOADING) /* monitor sees to it that it ends */
 		return ocf_fail(OCF_SUCCESS, 0, NULL, "balancer '%.200s' is still reloading: %s",
 			balancer.config, reason);
+	balancer_publish_again(&balancer, &call);
 	log_line(LOG_INFO, "reloaded balancer '%s'", balancer.config);
 	return OCF_SUCCESS;
 }

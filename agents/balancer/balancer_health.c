@@ -44,13 +44,23 @@ void balancer_health_end(struct balancer_health *health)
 void balancer_health_add_server(struct balancer_health *health, const char *backend,
 	const char *server, enum server_state state)
 {
+	static const enum backend_state reported[] = {
+		[SERVER_UP] = BACKEND_UP,
+		[SERVER_DOWN] = BACKEND_DOWN,
+		[SERVER_RESTING] = BACKEND_RESTING,
+		[SERVER_UNCHECKED] = BACKEND_UNCHECKED,
+		[SERVER_PENDING] = BACKEND_UNCHECKED,
+	};
 	char words[136];
 
+	if (state != SERVER_UNUSED)
+		backend_report_add(&health->report, backend, server, reported[state]);
+	health->pending += state == SERVER_PENDING;
 	if (strcmp(health->backend, backend) != 0)
 		balancer_health_end(health);
 	snprintf(health->backend, sizeof(health->backend), "%s", backend);
 	health->servers++;
-	health->up += state == SERVER_UP;
+	health->up += state == SERVER_UP || state == SERVER_UNCHECKED || state == SERVER_PENDING;
 	health->resting += state == SERVER_RESTING;
 	snprintf(words, sizeof(words), "%.64s/%.64s", backend, server);
 	if (state == SERVER_DOWN && !add_to_list(health->down, sizeof(health->down), words))

@@ -9,6 +9,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "net/backend_report.h"
+
 enum health {
 	HEALTH_GOOD,
 	HEALTH_DEGRADED, /* it serves, with less than all of its servers or peers */
@@ -21,6 +23,9 @@ enum server_state {
 	SERVER_DOWN,
 	SERVER_RESTING, /* a person or the server itself has taken it out of service */
 	SERVER_UNUSED,  /* a free slot of a server-template */
+	/* These get requests, and so count as up for the health. */
+	SERVER_UNCHECKED, /* it has no health check */
+	SERVER_PENDING,   /* its first health check has not ended */
 };
 
 struct balancer_health {
@@ -36,6 +41,10 @@ struct balancer_health {
 	int empty_more, down_more, peers_more, certificates_more;
 	char backend[64]; /* the one that is being counted */
 	int servers, up, resting;
+
+	bool servers_only; /* peers and certificates are not asked for; set by the caller */
+	struct backend_report report; /* of all backends */
+	int pending;                  /* servers in SERVER_PENDING */
 };
 
 /* Counts a server. Those of a backend must come one after the other. */

@@ -200,7 +200,13 @@ static const char *read_field(const char *at, char *ret, size_t size)
 }
 
 /* The columns of a haproxy_stat in the answer, which is CSV. */
-enum haproxy_column { HAPROXY_PROXY, HAPROXY_SERVER, HAPROXY_STATUS, HAPROXY_COLUMNS };
+enum haproxy_column {
+	HAPROXY_PROXY,
+	HAPROXY_SERVER,
+	HAPROXY_STATUS,
+	HAPROXY_CHECK,
+	HAPROXY_COLUMNS
+};
 
 /* Reads the first line, which names the columns. False if that is no such line. */
 static bool haproxy_parse_stat_head(const char *line, int ret_columns[HAPROXY_COLUMNS])
@@ -209,9 +215,11 @@ static bool haproxy_parse_stat_head(const char *line, int ret_columns[HAPROXY_CO
 		[HAPROXY_PROXY] = "pxname",
 		[HAPROXY_SERVER] = "svname",
 		[HAPROXY_STATUS] = "status",
+		[HAPROXY_CHECK] = "check_status",
 	};
-	int found = 0;
+	int found = 1 << HAPROXY_CHECK; /* optional */
 
+	ret_columns[HAPROXY_CHECK] = -1;
 	if (!begins(line, "# "))
 		return false;
 	line += 2;
@@ -233,6 +241,7 @@ static bool haproxy_parse_stat_head(const char *line, int ret_columns[HAPROXY_CO
 struct haproxy_stat {
 	char proxy[64], server[64]; /* server: FRONTEND or BACKEND for a proxy as a whole */
 	char status[32];            /* "UP", "DOWN 1/2", "no check", "MAINT", "DRAIN", "OPEN" ... */
+	char check[16];             /* "L7OK"; "INI" or "* INI" before the first result */
 };
 
 /* Reads one of the other lines. False if it is empty. */
@@ -246,6 +255,7 @@ static bool haproxy_parse_stat(
 		[HAPROXY_PROXY] = { ret->proxy, sizeof(ret->proxy) },
 		[HAPROXY_SERVER] = { ret->server, sizeof(ret->server) },
 		[HAPROXY_STATUS] = { ret->status, sizeof(ret->status) },
+		[HAPROXY_CHECK] = { ret->check, sizeof(ret->check) },
 	};
 	char unused[1];
 
@@ -535,6 +545,10 @@ static enum server_state get_state(struct report *report, const struct haproxy_s
 {
 	enum server_state state = haproxy_server_state(stat);
 
+	if (state == SERVER_UP && strcmp(stat->status, "no check") == 0)
+		return SERVER_UNCHECKED;
+	if (state == SERVER_UP && strstr(stat->check, "INI"))
+		return SERVER_PENDING;
 	if (state != SERVER_UNUSED)
 		return state;
 	if (!report->templates.read)
@@ -690,6 +704,8 @@ static int haproxy_get_health(const struct balancer *balancer, const struct dead
 	if (r == 0 && !report.valid)
 		r = -EBADMSG;
 	balancer_health_end(ret);
+	if (ret->servers_only)
+		return r;
 	if (r == 0)
 		r = control_lines(
 			balancer->socket, peers, strlen(peers), deadline, read_peer, &report);

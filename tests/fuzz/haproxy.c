@@ -11,7 +11,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct haproxy_templates templates = { 0 };
 	struct haproxy_processes found;
 	static const struct process worker = { 1, 1 };
-	int columns[HAPROXY_COLUMNS] = { 0, 1, 2 };
+	int columns[HAPROXY_COLUMNS] = { 0, 1, 2, 3 };
 	struct haproxy_stat stat;
 	struct haproxy_peer peer;
 	long long value;

@@ -14,6 +14,12 @@ setup() {
 	export OCF_RESKEY_config=$CONFIG OCF_RESOURCE_INSTANCE=web
 	export META_timeout=60000
 	write_config >$CONFIG
+	# No Pacemaker runs here. Each call is a line of the file `sent`.
+	mkdir "$BATS_TEST_TMPDIR/bin"
+	printf '#!/bin/sh\ncd %s && echo "$*" >>sent && [ ! -e refuses ]\n' "$BATS_TEST_TMPDIR" \
+		>"$BATS_TEST_TMPDIR/bin/attrd_updater"
+	chmod 755 "$BATS_TEST_TMPDIR/bin/attrd_updater"
+	PATH=$BATS_TEST_TMPDIR/bin:$PATH
 }
 
 # Whatever a test left behind; the node's own processes alone are seen here.
@@ -82,10 +88,10 @@ serve_both() {
 }
 
 ask() { # COMMAND: of the master's socket
-	python3 - "$1" <<-'PY'
+	python3 - "$1" "${INSTANCE-web}" <<-'PY'
 		import socket, sys
 		to = socket.socket(socket.AF_UNIX)
-		to.connect("/run/relevo/balancer-web.sock")
+		to.connect(f"/run/relevo/balancer-{sys.argv[2]}.sock")
 		to.sendall(sys.argv[1].encode() + b"\n")
 		to.shutdown(socket.SHUT_WR)
 		print(to.makefile().read())
@@ -152,11 +158,55 @@ ended() { # PID
 	[ -z "$(ls /run/relevo)" ]
 }
 
+has_sent() { # WORDS: of the last call of attrd_updater, which has ended
+	[ "$(tail -n 1 "$BATS_TEST_TMPDIR/sent")" = "--private --name relevo-backends-web $1" ] &&
+		[ ! -e /run/relevo/balancer-web.backends.lock ]
+}
+
+publishes() { # REPORT: after a recurring monitor
+	ends_with 0 0 && has_sent "--update $1"
+}
+
+@test "a recurring monitor publishes each change of the servers, and stop withdraws the report" {
+	serve one 9001
+	$BALANCER start
+	$BALANCER monitor
+	[ ! -e "$BATS_TEST_TMPDIR/sent" ]
+	until_true 20 publishes "1 1 1 0 0 -guests/two +guests/one"
+	serve two 9002
+	touch "$BATS_TEST_TMPDIR/refuses"
+	until_true 20 publishes "1 2 0 0 0 +guests/one +guests/two"
+	rm "$BATS_TEST_TMPDIR"/{refuses,sent}
+	until_true 20 publishes "1 2 0 0 0 +guests/one +guests/two"
+	# A pacemaker-attrd that has restarted gets the report again after a minute.
+	rm "$BATS_TEST_TMPDIR/sent"
+	sed -i 's/^sent=.*/sent=-60000/' /run/relevo/balancer-web.backends
+	until_true 20 publishes "1 2 0 0 0 +guests/one +guests/two"
+	ask '@1 set server guests/one state maint'
+	until_true 20 publishes "1 1 0 1 0 +guests/one +guests/two"
+	$BALANCER stop
+	until_true 20 has_sent --delete
+}
+
+@test "a reload publishes its servers, and none counts as up before its first health check" {
+	sed -i '/ server /d' $CONFIG
+	$BALANCER start
+	until_true 20 publishes "1 0 0 0 0"
+	[ "$(curl -s -o /dev/null -w '%{http_code}' $URL)" = 503 ]
+	# HAProxy spreads the first checks over their interval.
+	printf ' server %s\n' "plain 127.0.0.1:9001" "one 127.0.0.1:9001 check inter 2s" \
+		"two 127.0.0.1:9002 check inter 2s" >>$CONFIG
+	env -u META_timeout /usr/lib/ocf/resource.d/relevo/balancer reload
+	until_true 20 has_sent "--update 1 0 2 0 1 -guests/one -guests/two +guests/plain"
+	run -1 grep -- '--update 1 [1-9]' "$BATS_TEST_TMPDIR/sent"
+}
+
 @test "a recurring monitor starts no process at any level" {
 	serve_both
 	export OCF_RESKEY_probe=$URL/ META_interval=10000
 	$BALANCER start
 	until_true 20 ends_with 0 20
+	until_true 20 publishes "1 2 0 0 0 +guests/one +guests/two"
 	for check in 0 10 20; do
 		UNDER="strace -f -o $BATS_TEST_TMPDIR/strace -e trace=execve,fork,vfork,clone,clone3" \
 			OCF_CHECK_LEVEL=$check $BALANCER monitor
@@ -1204,6 +1254,55 @@ has_sessions() {
 		s/server me/server me 127.0.0.1:1234/; s/server other.*/server other/' $CONFIG >"$BATS_TEST_TMPDIR/other.cfg"
 	haproxy -D -L other -p "$BATS_TEST_TMPDIR/other.pid" -f "$BATS_TEST_TMPDIR/other.cfg" 3>&-
 	until_true 30 ends_with 0 10
+}
+
+has_stuck() { # INSTANCE: its table has the client, with the second server
+	INSTANCE=$1 ask '@1 show table guests' | grep -q 'key=127.0.0.1 .*server_key=two'
+}
+
+# bats test_tags=night
+@test "a sticky client keeps its server over a reload that renumbers the servers, and when its balancer is killed" {
+	local other=$BATS_TEST_TMPDIR/other.cfg
+	printf 'peers nodes\n peer %s 127.0.0.1:1234\n peer other 127.0.0.1:1235\n' "$(uname -n)" >>$CONFIG
+	sed -i 's/ balance roundrobin/ balance first\n stick-table type ip size 1k peers nodes\n stick on src/' $CONFIG
+	sed 's/:8080/:8081/; s/^global/&\n localpeer other/' $CONFIG >"$other"
+	serve_both
+	$BALANCER start
+	OCF_RESOURCE_INSTANCE=other OCF_RESKEY_config=$other $BALANCER start
+	until_true 30 ends_with 0 10
+	ask '@1 set server guests/one state maint'
+	[ "$(curl -fs $URL)" = "I am two" ]
+	sed -i 's/^ server one.*/ server new 127.0.0.1:9001\n&/' $CONFIG
+	$BALANCER reload
+	until_true 20 has_stuck web
+	[ "$(curl -fs $URL)" = "I am two" ]
+	until_true 20 has_stuck other
+	kill_and_wait -KILL --pid "$(worker)"
+	[ "$(curl -fs http://127.0.0.1:8081)" = "I am two" ]
+}
+
+# bats test_tags=night
+@test "two balancers with cpus=auto run on a host of one or two cores, on addresses that come later" {
+	local cores other=$BATS_TEST_TMPDIR/other.cfg
+	sed 's/bind .*/bind [2001:db8::80]:8080 transparent/' $CONFIG >"$other"
+	serve_both
+	ip link add pinned0 up type bridge
+	export OCF_RESKEY_cpus=auto OCF_RESKEY_nic=pinned0
+	for cores in 1 2; do
+		export HWLOC_SYNTHETIC="core:$cores pu:1"
+		$BALANCER start
+		OCF_RESOURCE_INSTANCE=other OCF_RESKEY_config=$other $BALANCER start
+		curl -fs $URL
+		$BALANCER stop
+		ip address add 2001:db8::80/64 dev lo nodad
+		curl -fs 'http://[2001:db8::80]:8080'
+		ip address del 2001:db8::80/64 dev lo
+		[ "$(tr -d '0,\n' </sys/class/net/pinned0/queues/rx-0/rps_cpus)" = "${cores#1}" ]
+		OCF_RESOURCE_INSTANCE=other OCF_RESKEY_config=$other $BALANCER stop
+		[ -z "$(tr -d '0,\n' </sys/class/net/pinned0/queues/rx-0/rps_cpus)" ]
+	done
+	ip link del pinned0
+	[ -z "$(ls /run/relevo)" ]
 }
 
 @test "its files are as many as it is told" {
