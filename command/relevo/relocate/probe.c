@@ -24,6 +24,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "balancing/served.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/file.h"
@@ -420,21 +421,16 @@ long probe_longest_outage(const struct probe_target *target, long long now)
 	return longest < PROBE_OUTAGE_MIN_MS ? 0 : (long)longest;
 }
 
-/* The configuration file of the cluster's last load balancer, or NULL if it has none. */
-static const char *find_haproxy_config(const xmlNode *cib)
+/* The configuration file of a load balancer, or NULL for another resource. */
+static const char *find_haproxy_config(const xmlNode *primitive)
 {
-	const char *path = NULL;
+	const char *path = cib_parameter(primitive, "config");
 
-	cib_each_primitive (primitive, cib) {
-		if (!xml_is(primitive, "type", "balancer") && !xml_is(primitive, "type", "haproxy"))
-			continue;
-		path = cib_parameter(primitive, "config");
-		if (!*path)
-			path = cib_parameter(primitive, "conffile");
-		if (!*path)
-			path = "/etc/haproxy/haproxy.cfg";
-	}
-	return path;
+	if (!xml_is(primitive, "type", "balancer") && !xml_is(primitive, "type", "haproxy"))
+		return NULL;
+	if (!*path)
+		path = cib_parameter(primitive, "conffile");
+	return *path ? path : "/etc/haproxy/haproxy.cfg";
 }
 
 /* Reads the IP address that a primitive manages. Returns false for other resources. */
@@ -491,18 +487,38 @@ static int probe_find_port(const char *configuration, const struct prefix *addre
 	return found;
 }
 
+/* The port of an address's service, or else of the last balancer that listens there; or 0. */
+static long find_address_port(const xmlNode *cib, const char *id, const struct prefix *address)
+{
+	struct served served;
+	long port = 0;
+
+	if (served_find_by_member(cib, id, &served) && served.balancer &&
+		value_integer(served_setting(&served, "port"), &port) == 0)
+		return port;
+	cib_each_primitive (primitive, cib) {
+		const char *path = find_haproxy_config(primitive);
+		auto_free char *text =
+			path ? file_text(path, CONFIGURATION_MAX, &(size_t){ 0 }) : NULL;
+		int found = text ? probe_find_port(text, address) : 0;
+
+		if (found)
+			port = found;
+	}
+	return port;
+}
+
 int probe_add_resources(const xmlDoc *document, long port, struct probe *probe)
 {
 	const xmlNode *cib = xmlDocGetRootElement(document);
-	const char *path = find_haproxy_config(cib);
-	auto_free char *text = path ? file_text(path, CONFIGURATION_MAX, &(size_t){ 0 }) : NULL;
 	struct prefix address;
 	int r = 0;
 
 	cib_each_primitive (primitive, cib)
 		if (r == 0 && read_address(primitive, &address))
 			r = probe_add_target(probe, &address,
-				port || !text ? port : probe_find_port(text, &address));
+				port ? port
+				     : find_address_port(cib, xml_get(primitive, "id"), &address));
 	return r;
 }
 

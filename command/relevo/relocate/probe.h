@@ -69,8 +69,9 @@ const struct probe_target *probe_find_overflow(const struct probe *probe);
 long probe_longest_outage(const struct probe_target *target, long long now);
 
 /*
- * Adds the addresses of all IP address resources. With `port` 0, uses the port of the cluster's
- * load balancer if this node has its configuration, and otherwise no port. Returns 0 or -errno.
+ * Adds the addresses of all IP address resources. With `port` 0, uses the port of a service of
+ * relevo serve, or of a load balancer whose configuration this node has, and otherwise no port.
+ * Returns 0 or -errno.
  */
 int probe_add_resources(const xmlDoc *cib, long port, struct probe *probe);
 

@@ -13,6 +13,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "balancing/served.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/log.h"
@@ -172,11 +173,31 @@ static enum exit_code choose_named(struct move *move, int number)
 	return EXIT_OK;
 }
 
+/* The balancer of such a service runs on all its hosts, so only the addresses move. */
+static enum exit_code choose_addresses(struct move *move, const struct served *served)
+{
+	enum exit_code code = EXIT_OK;
+
+	if (!served->addresses)
+		return cli_error(0, "relevo status shows why", "'%s' has no address", served->name);
+	for (int i = 0; i < served->addresses && code == EXIT_OK; i++) {
+		int number =
+			cluster_service_of(&move->query.cluster, xml_get(served->address[i], "id"));
+
+		if (number >= 0 && move->target[number] < 0)
+			code = choose_named(move, number);
+	}
+	return code;
+}
+
 static enum exit_code choose_one(struct move *move)
 {
 	const struct cluster_state *state = &move->query.cluster;
 	char hint[NAME_LIST_MAX] = "";
+	struct served served;
 
+	if (served_find(state->cib, move->name, &served))
+		return choose_addresses(move, &served);
 	for (int i = 0; i < state->services; i++) {
 		if (cib_has(state->service[i].resource, move->name))
 			return choose_named(move, i);
@@ -301,16 +322,26 @@ static enum move_delay find_service_delay(const struct cluster_state *state,
 	return DELAY_NONE;
 }
 
+static bool is_named(const struct move *move, const struct service_move *service)
+{
+	const xmlNode *cib = move->query.cluster.cib;
+	struct served served;
+
+	if (service->kind == MOVE_PRIMITIVE && served_find_by_member(cib, service->id, &served) &&
+		strcmp(served.name, move->name) == 0)
+		return true;
+	return xml_is(cib_find_top(cib, move->name), "id", service->top);
+}
+
 /* True if the cluster is moving or restarting the service that the user has named. */
 static bool is_named_service_moving(const struct move *move)
 {
-	const xmlNode *top = cib_find_top(move->query.cluster.cib, move->name);
 	const struct service_moves *services = &move->record.services;
 
 	for (int i = 0; i < services->count; i++) {
 		const struct service_move *service = &services->each[i];
 
-		if (xml_is(top, "id", service->top) &&
+		if (is_named(move, service) &&
 			(move_leaves(service) || status_is_changing(service->element)))
 			return true;
 	}
@@ -639,7 +670,7 @@ static enum exit_code run_move(char *const operands[], const struct deadline *de
 
 static const struct argument_help argument_help[] = {
 	{ "SERVICE",
-		"A service that relevo status lists. With --home, the default is all services." },
+		"A service that relevo status lists. For one of relevo serve, all its addresses move; NAME-ip2 moves only the second. With --home, the default is all services." },
 	{ "NODE", "The target node. Omit it with --home." },
 	{ 0 },
 };

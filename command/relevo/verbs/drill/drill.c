@@ -14,6 +14,7 @@
 #include <strings.h>
 #include <time.h>
 
+#include "balancing/served.h"
 #include "base/deadline.h"
 #include "base/host_name.h"
 #include "base/log.h"
@@ -92,7 +93,7 @@ static const struct param rows[] = {
 		.max = 65535,
 		.fallback = "0",
 		.summary =
-			"TCP port to probe at the virtual IPs. 0 selects the load balancer's port, if its configuration is on this node.",
+			"TCP port to probe at the virtual IPs. 0 selects the port of a service of relevo serve, or that of a load balancer whose configuration is on this node.",
 	},
 	{
 		.name = "folder",
@@ -135,11 +136,10 @@ static enum exit_code choose_node_to_fence(struct relocation *relocation)
 	return relocation->fault ? relocation->fault->check(relocation) : EXIT_OK;
 }
 
-static enum exit_code choose_move(struct relocation *relocation)
+static enum exit_code choose_resource(struct relocation *relocation, const char *name)
 {
 	const struct service_moves *services = &relocation->record->services;
 	const struct service_move *found = NULL;
-	const char *name = relocation->record->name;
 	char hint[NAME_LIST_MAX] = "";
 
 	for (int i = 0; i < services->count; i++) {
@@ -166,6 +166,23 @@ static enum exit_code choose_move(struct relocation *relocation)
 	relocation->constraints.promoted = found->kind == MOVE_PROMOTED;
 	relocation->constraints.nodes[0] = found->home;
 	return EXIT_OK;
+}
+
+/* The name of a service of relevo serve stands for its address, if it has only one. */
+static enum exit_code choose_move(struct relocation *relocation)
+{
+	const char *name = relocation->record->name;
+	char hint[NAME_LIST_MAX] = "";
+	struct served served;
+
+	if (!served_find(xmlDocGetRootElement(relocation->cib), name, &served))
+		return choose_resource(relocation, name);
+	if (served.addresses == 1)
+		return choose_resource(relocation, xml_get(served.address[0], "id"));
+	for (int i = 0; i < served.addresses; i++)
+		name_list_add(hint, "name one of ", xml_get(served.address[i], "id"));
+	return cli_error(0, *hint ? hint : "relevo status shows why",
+		"'%s' has %d addresses, and this drill moves one", name, served.addresses);
 }
 
 static const struct drill_kind {
@@ -460,7 +477,8 @@ static enum exit_code run_drill(char *const operands[], const struct deadline *d
 }
 
 static const struct argument_help argument_help[] = {
-	{ "move RESOURCE", "Move a resource to another node and back." },
+	{ "move RESOURCE",
+		"Move a resource, or the address of a service of relevo serve, to another node and back." },
 	{ "site NAME", "Drain a node, or all nodes whose attribute \"site\" is NAME." },
 	{ "cut NODE", "Have the cluster fence a node (STONITH)." },
 	{ "watchdog NODE", "Drain a node, and verify that its watchdog device resets it." },
