@@ -20,6 +20,8 @@
 /* With a thousand CPUs, each of the hundreds of lines has about ten kilobytes. */
 #define TEXT_MAX (16 * 1024 * 1024)
 
+#define LINK_DEPTH_MAX 8 /* as the kernel's MAX_NEST_DEV */
+
 /* Reads a number and moves `*text` behind it. -EINVAL if there is none; at most `max`. */
 static int read_number(const char **text, int max)
 {
@@ -569,6 +571,27 @@ static void add_link(const char *root, const char *link, const char *text, cpu_s
 			add_cpus(root, &interrupt, ret);
 }
 
+/* The same for a link and those below it, as the ports of a bridge or a bond, or a VLAN's parent.
+ */
+static void add_lower_links(
+	const char *root, const char *link, const char *text, int depth, cpu_set_t *ret)
+{
+	static const char prefix[] = "lower_";
+	char path[PATH_MAX];
+	struct dirent *entry;
+	DIR *directory;
+
+	add_link(root, link, text, ret);
+	snprintf(path, sizeof(path), "%s/sys/class/net/%s", root, link);
+	directory = depth < LINK_DEPTH_MAX ? opendir(path) : NULL;
+	if (!directory)
+		return;
+	while ((entry = readdir(directory)))
+		if (strncmp(entry->d_name, prefix, strlen(prefix)) == 0)
+			add_lower_links(root, entry->d_name + strlen(prefix), text, depth + 1, ret);
+	closedir(directory);
+}
+
 int interrupt_cpus(const char *root, cpu_set_t *ret)
 {
 	char path[PATH_MAX];
@@ -605,6 +628,6 @@ int interrupt_link_cpus(const char *root, const char *link, cpu_set_t *ret)
 	text = read_text(path);
 	if (!text)
 		return -errno;
-	add_link(root, link, text, ret);
+	add_lower_links(root, link, text, 0, ret);
 	return 0;
 }

@@ -84,7 +84,7 @@ void cpu_rest(const struct cpu *cpus, int count, const cpu_set_t *used, cpu_set_
  */
 int interrupt_cpus(const char *root, cpu_set_t *ret);
 
-/* The same for one link; a virtual link has none. -ENODEV if the link does not exist. */
+/* The same for one link, or the cards below a virtual one. -ENODEV if it does not exist. */
 int interrupt_link_cpus(const char *root, const char *link, cpu_set_t *ret);
 
 #endif

@@ -109,6 +109,14 @@ static void test_machine(void)
 	same(interrupt_cpus(root, &cpus), 0, "with an affinity of one");
 	ok(CPU_COUNT(&cpus) == 2 && CPU_ISSET(6, &cpus) && CPU_ISSET(3, &cpus),
 		"that one goes there, and nobody else's counts");
+	put(root, "/sys/class/net/br0/lower_bond0", "");
+	put(root, "/sys/class/net/bond0/lower_eth0", "");
+	put(root, "/sys/class/net/br1/lower_eth1", "");
+	ok(interrupt_link_cpus(root, "br0", &cpus) == 0 && CPU_COUNT(&cpus) == 2 &&
+			CPU_ISSET(6, &cpus) && CPU_ISSET(3, &cpus),
+		"a bridge has those of the card below its bond");
+	ok(interrupt_link_cpus(root, "br1", &cpus) == 0 && CPU_COUNT(&cpus) == 0,
+		"and not those of another bridge's card");
 	snprintf(path, sizeof(path), "rm -r %s", root);
 	ok(system(path) == 0, "no folder");
 }
