@@ -9,6 +9,10 @@
  * may not have lasted), "hangs=" if the guest may still be frozen, and "rest=WHAT" of each thing of
  * the guest that is in none of the files.
  *
+ * describe only writes the XML into the folder, for Xen. It takes that from the file that the
+ * request names next, or with "" from libvirt. It answers "id=NUMBER" of the domain, or 0 if it is
+ * stopped, and the items shared and rest.
+ *
  * end ends the reading ("ended", or "none" if somebody else has) and thaws the guest if asked to by
  * "thaw"; EIO if what was read is not of one moment. look answers "running" or "stopped". unsave
  * sets a managed save aside, and answers "done", with a note after a tab if there was one.
@@ -441,8 +445,6 @@ static int do_begin(virDomainPtr domain, const struct virt_request *request)
 	struct list list = { "" };
 	int r;
 
-	if (virt_is_xen(domain))
-		return helper_answer(ENOTSUP, "libvirt cannot do it for Xen guests");
 	if (virDomainIsActive(domain) != 1)
 		return helper_answer(0, "stopped");
 	definition = domain_firmware_drop_features(
@@ -475,6 +477,69 @@ static int do_begin(virDomainPtr domain, const struct virt_request *request)
 	return r < 0 ? helper_answer(
 			       -r, "its %s cannot be copied: %s", what, firmware_file_error(r))
 		     : helper_answer(0, "%s", list.text);
+}
+
+/* Returns the exit code. `running` is the same as `definition` for a stopped guest. */
+static int describe(const char *definition, const char *running, int id, const char *folder)
+{
+	struct domain_backup backup;
+	auto_free char *text = plan_backup(definition, running, "", "", &backup);
+	struct list list = { "" };
+	int r;
+
+	if (!text)
+		return 0;
+	r = write_file(folder, "guest.xml", definition, strlen(definition));
+	if (r < 0)
+		return helper_answer(-r, "its XML cannot be copied: %s", strerror(-r));
+	add(&list, "id=%d", id);
+	add_names(&list, "shared", backup.shared);
+	domain_backup_rest(running, strlen(running), add_rest, &list);
+	return helper_answer(0, "%s", list.text);
+}
+
+/* The paths in the definition are read, so they must be those that the guest writes to. */
+static bool has_same_devices(const char *definition, const char *running)
+{
+	static char defined[DOMAIN_XML_MAX], used[DOMAIN_XML_MAX];
+
+	return domain_disks_copied(definition, "", defined, sizeof(defined)) == 0 &&
+	       domain_disks_copied(running, "", used, sizeof(used)) == 0 &&
+	       strcmp(defined, used) == 0;
+}
+
+static int describe_domain(virDomainPtr domain, const char *folder)
+{
+	auto_free char *definition = drop_tag(
+		virDomainGetXMLDesc(domain, VIR_DOMAIN_XML_SECURE | VIR_DOMAIN_XML_INACTIVE));
+	auto_free char *running =
+		definition ? virDomainGetXMLDesc(domain, VIR_DOMAIN_XML_SECURE) : NULL;
+	int id = (int)virDomainGetID(domain);
+
+	if (!running)
+		return virt_answer_error();
+	if (!has_same_devices(definition, running))
+		return helper_answer(ENOTSUP,
+			"it runs with other devices than its definition has (virsh attach-disk or detach-disk with --config makes them the same)");
+	return describe(definition, running, id > 0 ? id : 0, folder);
+}
+
+static int do_describe(const struct virt_request *request)
+{
+	auto_free char *xml = NULL;
+	virDomainPtr domain;
+	int r;
+
+	if (**request->rest) {
+		xml = virt_xml_read(request, *request->rest);
+		return xml ? describe(xml, xml, 0, request->argument) : 0;
+	}
+	r = virt_find_guest(request, &domain);
+	if (r <= 0)
+		return r == 0 ? helper_answer(ENOENT, "it has just stopped") : virt_answer_error();
+	r = describe_domain(domain, request->argument);
+	virDomainFree(domain);
+	return r;
 }
 
 static int do_end(virDomainPtr domain, const struct virt_request *request)
@@ -566,6 +631,7 @@ int main(void)
 {
 	static const struct virt_verb verbs[] = {
 		{ "begin", .run = do_begin },
+		{ "describe", .connected = do_describe },
 		{ "end", .run = do_end },
 		{ "look", .run = do_look },
 		{ "unsave", .run = do_unsave },

@@ -42,17 +42,18 @@ relevo_backing_device() (
 	echo "$number"
 )
 
-# GROUP local|unknown: refuses a group that another host may use. That host would write to a volume
-# without updating its snapshot, and change LVM's metadata at the same time.
+# GROUP VOLUME local|unknown: refuses a group that another host may use. That host would write to a
+# volume without updating its snapshot, and change LVM's metadata at the same time.
 relevo_check_group_private() (
-	hint='(stop the VM to back it up)'
 	# shellcheck disable=SC2046 # LVM's devices have no spaces
 	layers=$(lsblk --inverse --noheadings --raw -o MAJ:MIN,TYPE,TRAN $(vgs --noheadings -o pv_name "$1" | grep /)) || exit
-	if [ "$(vgs --noheadings --binary -o vg_shared "$1")" -ne 0 ] || lvs --noheadings -o lv_tags "$1" | grep -q 'relevo:vm='; then
-		relevo_fail "a snapshot is unsafe in the shared volume group '$1' $hint"
+	if [ "$(vgs --noheadings --binary -o vg_shared "$1")" -ne 0 ]; then
+		relevo_fail "a snapshot is unsafe in the shared volume group '$1'"
+	elif [ "$3" != local ] && lvs --noheadings -o lv_tags "$2" | grep -q 'relevo:vm='; then
+		relevo_fail "'$2' belongs to a VM of the cluster, and may be shared (start Pacemaker on this host)"
 	elif printf '%s\n' "$layers" | grep -q '^147:'; then
-		relevo_fail "the volume group '$1' is on DRBD, and a snapshot in it would block a failover $hint"
-	elif [ "$2" != local ] && printf '%s\n' "$layers" | grep -Eq ' (mpath|iscsi|fc|fcoe)( |$)'; then
+		relevo_fail "the volume group '$1' is on DRBD, and a snapshot in it would block a failover"
+	elif [ "$3" != local ] && printf '%s\n' "$layers" | grep -Eq ' (mpath|iscsi|fc|fcoe)( |$)'; then
 		relevo_fail "the volume group '$1' is on a SAN, where a snapshot is unsafe if another host uses the group"
 	fi
 )
@@ -73,7 +74,7 @@ relevo_find_origin() (
 	# shellcheck disable=SC2086 # four words
 	set -- "$1" $row
 	[ $# = 5 ] || relevo_fail "'$1' is not on an LVM volume, so it cannot have a snapshot" || exit
-	relevo_check_group_private "${2%/*}" "$scope" || exit
+	relevo_check_group_private "${2%/*}" "$2" "$scope" || exit
 	echo "$2 $((sectors * 512)) $3 $4 $5"
 )
 

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * relevo backup: makes a point-in-time copy of a running VM's disks. The helper `backup` has
- * libvirt export the disks from qemu, and qemu-img copies them. A separate process, the guard,
- * cleans up. It reads the backup's phases from a pipe, which closes when the backup process exits.
+ * relevo backup: makes a point-in-time copy of a VM's disks. The helper `backup` has libvirt export
+ * the disks from qemu, or backup_xen.h provides them, and qemu-img copies them. A separate process,
+ * the guard, cleans up. It reads the backup's phases from a pipe, which closes when the backup
+ * process exits.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -34,16 +35,19 @@
 #include "cli/subcommand.h"
 #include "cli/words.h"
 #include "guest/guest_xml.h"
+#include "guest/hypervisor.h"
 #include "guest/image.h"
 #include "ocf/param.h"
 #include "remote/plan_run.h"
 #include "storage/backup_files.h"
 #include "storage/backup_manifest.h"
 #include "verbs/backup/backup_cluster.h"
+#include "verbs/backup/backup_domain.h"
 #include "verbs/backup/backup_identity.h"
 #include "verbs/backup/backup_max_age.h"
 #include "verbs/backup/backup_resource.h"
 #include "verbs/backup/backup_retention.h"
+#include "verbs/backup/backup_xen.h"
 #include "verbs/subcommands.h"
 
 /*
@@ -95,7 +99,7 @@ struct backup_guard {
  */
 static int backup_guard_end_job(const char *guest, bool thaw, struct answer *ret)
 {
-	const char *fields[] = { "end", "qemu:///system", "", guest, thaw ? "thaw" : "", NULL };
+	const char *fields[] = { "end", hypervisor_kvm.uri, "", guest, thaw ? "thaw" : "", NULL };
 	struct deadline deadline = deadline_start(END_TIMEOUT_MS);
 	int r = helper_ask("backup", fields, NULL, &deadline, ret);
 
@@ -168,7 +172,7 @@ static void check_scratch_space(const struct backup_guard *guard)
 
 static void thaw_guest(const struct backup_guard *guard)
 {
-	const char *fields[] = { "thaw", "qemu:///system", "", guard->guest, NULL };
+	const char *fields[] = { "thaw", hypervisor_kvm.uri, "", guard->guest, NULL };
 	struct deadline deadline = deadline_start(END_TIMEOUT_MS);
 	struct answer answer;
 
@@ -304,7 +308,7 @@ static int backup_guard_finish_directory(struct backup_guard *guard, char ret[PA
 
 static struct {
 	const char *scratch, *max_age;
-	long long rate;
+	long long rate, snapshot_size;
 	long keep;
 	int compress;
 	bool all, no_freeze;
@@ -351,7 +355,15 @@ static const struct param rows[] = {
 		.value_name = "DIRECTORY",
 		.path = &options.scratch,
 		.summary =
-			"Directory for blocks that the VM overwrites during the backup. It must be on a local disk, because the VM hangs if this directory does. The default is the VM's directory in /var/lib/libvirt/qemu.",
+			"Directory for blocks that a KVM guest overwrites during the backup. It must be on a local disk, because the VM hangs if this directory does. The default is the VM's directory in /var/lib/libvirt/qemu.",
+	},
+	{
+		.name = "snapshot_size",
+		.value_name = "SIZE",
+		.bytes = &options.snapshot_size,
+		.fallback = "0",
+		.summary =
+			"Space in the volume group for the blocks that a Xen guest overwrites on each disk during the backup. 0 means a fifth of the disk, and at least 1 GiB.",
 	},
 	{
 		.name = "no_freeze",
@@ -377,7 +389,9 @@ struct backup {
 	long long time;             /* of the copy */
 	struct backup_guard guard;
 	struct backup_series series;
-	struct answer job; /* the helper's reply to "begin", with NULs in place of tabs */
+	struct answer job;      /* the helper's reply to "begin", with NULs in place of tabs */
+	struct xen_backup *xen; /* NULL for KVM */
+	struct words images;    /* the files that were written */
 };
 
 /* The next "key=value" with this key after `at` (NULL: from the start); NULL after the last. */
@@ -438,29 +452,29 @@ static enum exit_code check_arguments(struct backup *backup, const char *directo
 	return EXIT_OK;
 }
 
-/* Checks that the VM runs here, before anything is created, and finds its UUID. */
+/* Checks that the VM can be backed up here, before anything is created, and finds its UUID. */
 static enum exit_code check_guest(struct backup *backup, const struct deadline *deadline)
 {
-	const char *fields[] = { "look", "qemu:///system", "", backup->guest, NULL };
-	struct answer answer;
-	int r = helper_ask("backup", fields, NULL, deadline, &answer);
+	struct backup_series *series = &backup->series;
+	bool is_running;
 
-	if (r < 0)
-		return cli_error(0, NULL, "cannot ask libvirt for guest '%s': %s", backup->guest,
-			answer.text);
-	if (strcmp(answer.text, "running") != 0)
-		return cli_error(0,
-			"virsh list shows the names; call this on the node where it runs",
-			"guest '%s' does not run here", backup->guest);
-	fields[0] = "identify";
-	if (helper_ask("virt", fields, NULL, deadline, &answer) < 0 || !strchr(answer.text, '\t'))
-		return cli_error(0, NULL, "cannot ask libvirt for guest '%s': %s", backup->guest,
-			answer.text);
-	backup->series = (struct backup_series){ .target_fd = backup->guard.target_fd,
+	*series = (struct backup_series){ .target_fd = backup->guard.target_fd,
 		.target = backup->target,
-		.guest = backup->guest,
-		.uuid = arena_printf("%s", strchr(answer.text, '\t') + 1) };
-	return EXIT_OK;
+		.guest = backup->guest };
+	if (hypervisor_of_this_host() == &hypervisor_xen &&
+		backup_xen_find(backup->guest, deadline, &backup->xen) != EXIT_OK)
+		return EXIT_REFUSED;
+	if (backup->xen) {
+		series->uuid = backup->xen->uuid;
+		return EXIT_OK;
+	}
+	if (backup_identify_domain(hypervisor_kvm.uri, backup->guest, deadline, &is_running,
+		    &series->uuid) != EXIT_OK)
+		return EXIT_REFUSED;
+	if (is_running)
+		return EXIT_OK;
+	return cli_error(0, "virsh list shows the names; call this on the node where it runs",
+		"guest '%s' does not run here", backup->guest);
 }
 
 /*
@@ -531,17 +545,15 @@ static void report_consistency(const struct backup *backup)
 	const char *item = NULL;
 
 	while ((item = next_value(backup, "shared", item)))
-		cli_report(backup->guest,
-			"disk %s is shareable; if another guest writes to it, too, the copy is not consistent",
-			value_of(item));
+		backup_report_item(backup->guest, "shared", value_of(item));
 	while ((item = next_value(backup, "rest", item)))
-		cli_report(backup->guest, "not in the backup: %s", value_of(item));
+		backup_report_item(backup->guest, "rest", value_of(item));
 	report_freeze(backup);
 }
 
 static enum exit_code begin_job(struct backup *backup)
 {
-	const char *fields[] = { "begin", "qemu:///system", "", backup->guest, ".",
+	const char *fields[] = { "begin", hypervisor_kvm.uri, "", backup->guest, ".",
 		options.scratch ? options.scratch : "", options.no_freeze ? "no-freeze" : "",
 		NULL };
 	struct deadline deadline = deadline_start(BEGIN_TIMEOUT_MS);
@@ -602,45 +614,88 @@ static enum exit_code abort_copy(
 }
 
 /* A comma ends an option of qemu-img, and ",," is a literal comma. */
-static void escape_commas(const char *text, char *ret, size_t size)
+static const char *escape_commas(const char *text)
 {
-	size_t used = 0;
+	char *escaped = arena_alloc(2 * strlen(text) + 1), *at = escaped;
 
-	for (; *text && used + 2 < size; text++) {
+	for (; *text; text++) {
 		if (*text == ',')
-			ret[used++] = ',';
-		ret[used++] = *text;
+			*at++ = ',';
+		*at++ = *text;
 	}
-	ret[used] = '\0';
+	return escaped;
 }
 
-static enum exit_code copy_disk(const struct backup *backup, const char *disk)
+/* Writes the image of a disk. `from` has the options of qemu-img for it. 0, or -EIO and why. */
+static int write_image(
+	struct backup *backup, const char *disk, const char *from, char why[REASON_MAX])
 {
-	char socket[PATH_MAX], from[PATH_MAX + 128], to[PATH_MAX + 64], rate[32], label[300],
-		type[64], why[REASON_MAX];
-	const char *arguments[16] = { "-W", "-m", "8", "-O", "qcow2" };
-	int count = 5;
+	struct words *arguments = words_split("-W -m 8 -O qcow2");
+	const char *to = arena_printf("./%s.qcow2", disk);
 
-	escape_commas(value_of(next_value(backup, "socket", NULL)), socket, sizeof(socket));
-	snprintf(from, sizeof(from), "driver=nbd,export=%s,server.type=unix,server.path=%s", disk,
-		socket);
-	snprintf(to, sizeof(to), "./%s.qcow2", disk);
-	snprintf(rate, sizeof(rate), "%lld", options.rate);
-	snprintf(type, sizeof(type), "compression_type=%s", compressions[options.compress]);
-	snprintf(label, sizeof(label), "%s: disk %s", backup->guest, disk);
 	if (options.rate) {
-		arguments[count++] = "-r";
-		arguments[count++] = rate;
+		words_add(arguments, "-r");
+		words_add(arguments, arena_printf("%lld", options.rate));
 	}
 	if (options.compress != COMPRESS_NONE) {
-		arguments[count++] = "-c";
-		arguments[count++] = "-o";
-		arguments[count++] = type;
+		words_add(arguments, "-c");
+		words_add(arguments, "-o");
+		words_add(arguments,
+			arena_printf("compression_type=%s", compressions[options.compress]));
 	}
-	arguments[count++] = "--image-opts";
-	arguments[count++] = from;
-	arguments[count] = to;
-	return image_copy(label, arguments, why) == 0 ? EXIT_OK : abort_copy(backup, disk, why);
+	/* qemu's image lock would keep a stopped VM from starting. */
+	if (backup->xen)
+		words_add(arguments, "--force-share");
+	words_add(arguments, "--image-opts");
+	words_add(arguments, from);
+	words_add(arguments, to);
+	words_add(arguments, NULL);
+	words_add(&backup->images, to);
+	return image_copy(arena_printf("%s: disk %s", backup->guest, disk), arguments->word, why);
+}
+
+static enum exit_code copy_disk(struct backup *backup, const char *disk)
+{
+	const char *from = arena_printf("driver=nbd,export=%s,server.type=unix,server.path=%s",
+		disk, escape_commas(value_of(next_value(backup, "socket", NULL))));
+	char why[REASON_MAX];
+
+	return write_image(backup, disk, from, why) == 0 ? EXIT_OK : abort_copy(backup, disk, why);
+}
+
+/* A device is read past the page cache, which does not see the writes of Xen or of other hosts. */
+static const char *describe_source(const struct xen_disk *disk)
+{
+	const char *format = escape_commas(disk->format), *path = escape_commas(disk->path);
+
+	if (disk->is_file)
+		return arena_printf("driver=%s,file.driver=file,file.filename=%s", format, path);
+	return arena_printf("driver=%s,file.driver=raw%s,file.file.driver=host_device,"
+			    "file.file.cache.direct=on,file.file.filename=%s",
+		format, disk->size ? arena_printf(",file.size=%lld", disk->size) : "", path);
+}
+
+/* An overflow of a snapshot also fails the copy, and is then the better reason. */
+static enum exit_code copy_xen_disks(struct backup *backup)
+{
+	struct xen_backup *xen = backup->xen;
+	enum exit_code code = backup_xen_begin(xen, options.snapshot_size);
+	char why[REASON_MAX], spoilt[REASON_MAX];
+	int r = 0, ended, i;
+
+	setpriority(PRIO_PROCESS, 0, NICE);
+	for (i = 0; code == EXIT_OK && r == 0 && i < xen->count; i++)
+		r = write_image(backup, xen->disks[i].name, describe_source(&xen->disks[i]), why);
+	ended = backup_xen_end(xen, spoilt);
+	if (code != EXIT_OK || (r == 0 && ended == 0))
+		return code;
+	if (ended < 0)
+		cli_error(0, NULL, "the backup of guest '%s' is incomplete: %s", backup->guest,
+			spoilt);
+	else
+		cli_error(0, NULL, "cannot copy disk '%s' of guest '%s': %s",
+			xen->disks[i - 1].name, backup->guest, why);
+	return EXIT_PROBLEM;
 }
 
 /* A backup that relevo restore would refuse must not replace older ones. */
@@ -682,14 +737,9 @@ static enum exit_code copy_disks(struct backup *backup)
 /* Flushes the images to disk. Returns 0 or -errno. */
 static int sync_images(const struct backup *backup)
 {
-	const char *item = NULL;
-	char name[PATH_MAX];
+	for (int i = 0; i < backup->images.count; i++) {
+		auto_close int fd = open(backup->images.word[i], O_RDONLY | O_CLOEXEC);
 
-	while ((item = next_value(backup, "disk", item))) {
-		auto_close int fd = -1;
-
-		snprintf(name, sizeof(name), "./%s.qcow2", value_of(item));
-		fd = open(name, O_RDONLY | O_CLOEXEC);
 		if (fd < 0 || fsync(fd) < 0)
 			return -errno;
 	}
@@ -698,7 +748,7 @@ static int sync_images(const struct backup *backup)
 
 static enum exit_code take_backup(struct backup *backup)
 {
-	enum exit_code code = copy_disks(backup);
+	enum exit_code code = backup->xen ? copy_xen_disks(backup) : copy_disks(backup);
 	char why[REASON_MAX] = "", path[PATH_MAX];
 	int r;
 
@@ -771,6 +821,8 @@ static const struct words *list_options(void)
 		words_add(&list, arena_printf("--keep=%ld", options.keep));
 	if (options.scratch)
 		words_add(&list, arena_printf("--scratch=%s", options.scratch));
+	if (options.snapshot_size)
+		words_add(&list, arena_printf("--snapshot-size=%lld", options.snapshot_size));
 	if (options.no_freeze)
 		words_add(&list, "--no-freeze");
 	return &list;
@@ -781,7 +833,8 @@ static enum exit_code set_max_age(char *const operands[], const struct deadline 
 	bool has_directory =
 		operands[0] && (operands[1] || options.all || strchr(operands[0], '/'));
 
-	if (has_directory || options.keep || options.rate || options.scratch || options.no_freeze)
+	if (has_directory || options.keep || options.rate || options.scratch || options.no_freeze ||
+		options.snapshot_size)
 		return cli_error(0, "run it once, without DIRECTORY and the options of a backup",
 			"--max-age only changes a setting, and makes no backup");
 	return backup_set_max_age(operands[0], options.max_age, deadline);
@@ -824,6 +877,8 @@ const struct subcommand backup_subcommand = {
 		"Anything else that the VM uses is reported. If the VM has a guest agent, its "
 		"file systems are frozen briefly. If the VM stops or migrates, the backup is "
 		"aborted and deleted.\n"
+		"A Xen guest is copied from LVM snapshots, also if it stops or migrates "
+		"meanwhile. One with disks in files or in a shared volume group must be stopped.\n"
 		"relevo restore restores a backup, and relevo status shows the age of the "
 		"last backups.",
 	.arguments = argument_help,

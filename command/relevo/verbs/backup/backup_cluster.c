@@ -22,16 +22,18 @@
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/cluster_tools.h"
+#include "guest/hypervisor.h"
 #include "remote/plan.h"
 #include "remote/plan_cluster.h"
 #include "remote/plan_run.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
 #include "verbs/backup/backup_resource.h"
+#include "verbs/backup/backup_snapshots.h"
 
 /* What the backup of a VM needs from the CIB. */
 struct listed_guest {
-	const char *id, *name, *config;
+	const char *id, *name, *config, *uri;
 	const char *host;           /* "": it does not run */
 	bool is_stopped_on_purpose; /* or removed from the cluster */
 	struct listed_guest *next;
@@ -56,8 +58,9 @@ static void describe_guest(const struct cluster_state *cluster, struct listed_gu
 		!primitive || cluster_primitive_stays_stopped(cluster, guest->id);
 	if (!primitive)
 		return;
-	guest->name = arena_printf("%s", backup_configured_name(primitive));
-	guest->config = arena_printf("%s", cib_parameter(primitive, "config"));
+	guest->name = arena_printf("%s", cib_parameter(primitive, "name"));
+	guest->config = arena_printf("%s", hypervisor_resource_file(primitive));
+	guest->uri = arena_printf("%s", hypervisor_resource_uri(primitive));
 }
 
 /* Each VM needs child processes, and the time of a fork grows with the memory in use. */
@@ -92,13 +95,14 @@ static const char *read_domain_name(
 	auto_free char *definition = host_run(run->self, guest->host,
 		shell_command("relevo_definition %s", guest->config), cli_options.timeout, why);
 
-	return definition ? backup_domain_name(definition, guest->name) : NULL;
+	return definition ? backup_domain_name(definition, guest->name, guest->id) : NULL;
 }
 
-static bool is_active(const struct backup_run *run, const char *host, const char *domain)
+static bool is_active(
+	const struct backup_run *run, const struct listed_guest *guest, const char *domain)
 {
-	auto_free char *id = host_run(run->self, host,
-		shell_command("virsh --connect qemu:///system domid --domain %s", domain),
+	auto_free char *id = host_run(run->self, guest->host,
+		shell_command("virsh --connect %s domid --domain %s", guest->uri, domain),
 		cli_options.timeout, NULL);
 
 	return id && isdigit((unsigned char)*id);
@@ -113,7 +117,7 @@ static const char *find_domain(
 {
 	const char *domain = read_domain_name(run, guest, why);
 
-	if (plan_options.print || (domain && is_active(run, guest->host, domain)))
+	if (plan_options.print || (domain && is_active(run, guest, domain)))
 		return domain;
 	locate_guests(run, guest);
 	return *guest->host ? read_domain_name(run, guest, why) : NULL;
@@ -162,6 +166,18 @@ static enum exit_code confirm_backups(const struct backup_run *run)
 	return cli_confirm(plan_options.yes, NULL, stdout);
 }
 
+/* A host that has failed during a backup keeps its snapshots, and may run no VM afterwards. */
+static void remove_old_snapshots(const struct backup_run *run)
+{
+	const struct words *nodes = words_split(run->nodes);
+	const struct listed_guest *guest = run->guests;
+
+	while (guest && hypervisor_of_uri(guest->uri) != &hypervisor_xen)
+		guest = guest->next;
+	for (int i = 0; guest && i < nodes->count; i++)
+		backup_snapshots_remove_old(run->self, nodes->word[i]);
+}
+
 static enum exit_code back_up_guests(struct backup_run *run)
 {
 	int failures = 0;
@@ -170,6 +186,8 @@ static enum exit_code back_up_guests(struct backup_run *run)
 		return cli_error(0, NULL, "the cluster has no VMs");
 	if (!plan_options.print && confirm_backups(run) != EXIT_OK)
 		return EXIT_REFUSED;
+	if (!plan_options.print)
+		remove_old_snapshots(run);
 	for (struct listed_guest *guest = run->guests; guest; guest = guest->next)
 		if (!run->interrupted && back_up_guest(run, guest) != EXIT_OK)
 			failures++;

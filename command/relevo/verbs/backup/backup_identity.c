@@ -17,7 +17,10 @@
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/words.h"
+#include "guest/hypervisor.h"
 #include "guest/storage_users.h"
+#include "guest/xl_config.h"
+#include "libvirt/virt_definition.h"
 #include "libvirt/virt_xml.h"
 #include "verbs/backup/backup_resource.h"
 
@@ -62,18 +65,33 @@ static const char *list_nodes(const xmlNode *cib)
 	return join_sorted(&names);
 }
 
+/* The disks of an xl configuration are not parsed, but each path is in its text. */
+static bool has_disks(const char *text, size_t size, const char *disks)
+{
+	char *rest = (char *)arena_printf("%s", disks);
+	const char *path;
+
+	if (!xl_config_is(text, size))
+		return strcmp(list_disks(text), disks) == 0;
+	while ((path = strsep(&rest, "\n")))
+		if (!strstr(text, path))
+			return false;
+	return true;
+}
+
 static bool has_resource_without_uuid(const xmlNode *cib, const char *guest, const char *disks)
 {
 	const xmlNode *primitive = backup_find_resource(cib, guest);
 	auto_free char *text = NULL;
 	struct domain_xml domain;
-	const char *why;
+	char why[REASON_MAX];
 	size_t size;
 
 	if (primitive && !*cib_parameter(primitive, "uuid"))
-		text = file_text(cib_parameter(primitive, "config"), DOMAIN_XML_MAX, &size);
-	return text && domain_xml_parse(text, size, &domain, &why) == 0 && !*domain.uuid &&
-	       strcmp(list_disks(text), disks) == 0;
+		text = file_text(hypervisor_resource_file(primitive), DOMAIN_XML_MAX, &size);
+	return text &&
+	       domain_definition_parse(text, size, guest, "", &domain, why, sizeof(why)) == 0 &&
+	       !*domain.uuid && has_disks(text, size, disks);
 }
 
 static const char *format_digest(const char *text)
@@ -103,6 +121,7 @@ const char *backup_identity(const char *guest)
 
 	/* A domain that is defined in libvirt keeps its UUID. */
 	if (!running || access(arena_printf("/etc/libvirt/qemu/%s.xml", guest), F_OK) == 0 ||
+		access(arena_printf("/etc/libvirt/libxl/%s.xml", guest), F_OK) == 0 ||
 		backup_read_cib(guest, &deadline, &document, why) != 0)
 		return "";
 	cib = xmlDocGetRootElement(document);

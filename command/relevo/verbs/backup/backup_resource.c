@@ -19,33 +19,30 @@
 #include "cli/subcommand.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/data_records.h"
+#include "guest/hypervisor.h"
+#include "libvirt/virt_definition.h"
 #include "libvirt/virt_xml.h"
 
-const char *backup_domain_name(const char *definition, const char *fallback)
+const char *backup_domain_name(const char *definition, const char *name, const char *id)
 {
 	struct domain_xml domain;
-	const char *why;
+	char why[REASON_MAX];
 
-	if (definition && domain_xml_parse(definition, strlen(definition), &domain, &why) == 0)
+	if (definition && domain_definition_parse(definition, strlen(definition), name, id, &domain,
+				  why, sizeof(why)) == 0)
 		return arena_printf("%s", domain.name);
-	return fallback;
-}
-
-const char *backup_configured_name(const xmlNode *primitive)
-{
-	const char *name = cib_parameter(primitive, "name");
-
-	return *name ? name : xml_get(primitive, "id");
+	return *name ? name : id;
 }
 
 static bool runs_domain(const xmlNode *primitive, const char *domain)
 {
 	size_t size;
 	auto_free char *definition =
-		file_text(cib_parameter(primitive, "config"), DOMAIN_XML_MAX, &size);
+		file_text(hypervisor_resource_file(primitive), DOMAIN_XML_MAX, &size);
+	const char *name = backup_domain_name(
+		definition, cib_parameter(primitive, "name"), xml_get(primitive, "id"));
 
-	return strcmp(backup_domain_name(definition, backup_configured_name(primitive)), domain) ==
-	       0;
+	return strcmp(name, domain) == 0;
 }
 
 /* A resource is usually named after its domain, and then no other definition has to be read. */

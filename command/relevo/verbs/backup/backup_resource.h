@@ -11,11 +11,11 @@
 /* --all names the resource in this variable, because an older release would refuse an option. */
 #define BACKUP_RESOURCE_VARIABLE "RELEVO_BACKUP_RESOURCE"
 
-/* libvirt's name for a VM, which may differ from its resource's. `definition` may be NULL. */
-const char *backup_domain_name(const char *definition, const char *fallback);
-
-/* The fallback for that name. */
-const char *backup_configured_name(const xmlNode *primitive);
+/*
+ * libvirt's name for a VM, which may differ from its resource's `id`. `definition` may be NULL, and
+ * the parameter `name` may be "".
+ */
+const char *backup_domain_name(const char *definition, const char *name, const char *id);
 
 /*
  * As cluster_read(), but the CIB may have only the cluster's options, its nodes, and the primitive

@@ -25,11 +25,13 @@
 #include "cli/words.h"
 #include "cluster/cluster_tools.h"
 #include "guest/guest_xml.h"
+#include "guest/hypervisor.h"
 #include "guest/image.h"
 #include "guest/storage_users.h"
 #include "libvirt/virt_xml.h"
 #include "ocf/param.h"
 #include "remote/operation.h"
+#include "remote/volume_hold.h"
 #include "storage/backup_files.h"
 #include "storage/backup_manifest.h"
 #include "verbs/restore/restore_context.h"
@@ -39,6 +41,7 @@
 #include "verbs/restore/restore_targets.h"
 #include "verbs/restore/restore_use.h"
 #include "verbs/restore/restore_volumes.h"
+#include "verbs/restore/restore_xen.h"
 #include "verbs/subcommands.h"
 
 #define START_TIMEOUT_MS 60000
@@ -54,14 +57,14 @@ static const struct param rows[] = {
 		.value_name = "NAME",
 		.str = &options.name,
 		.summary =
-			"Restore as a new VM with this name, and its own UUID and MAC addresses. Its network links are down, because it has the IP addresses of the original.",
+			"Restore as a new VM with this name, and its own UUID and MAC addresses. Its network links are down, or with Xen removed, because it has the IP addresses of the original.",
 	},
 	{
 		.name = "disks",
 		.value_name = "DIRECTORY",
 		.path = &options.disks,
 		.summary =
-			"Directory for the disks, which are named NAME-DISK.qcow2, or .raw if VMs share the disk.",
+			"Directory for the disks, which are named NAME-DISK.qcow2, or .raw with Xen or if VMs share the disk.",
 	},
 	{
 		.name = "replace",
@@ -216,7 +219,7 @@ static enum exit_code place_disks(struct restore *restore, char *const words[])
 		if (options.disks) {
 			disk->block = false;
 			snprintf(disk->format, sizeof(disk->format), "%s",
-				disk->shareable ? "raw" : "qcow2");
+				disk->shareable ? "raw" : restore->hypervisor->image_format);
 			if (snprintf(disk->place, sizeof(disk->place), "%s/%s-%s.%s", options.disks,
 				    restore->guest.name, disk->name,
 				    disk->format) >= (int)sizeof(disk->place))
@@ -290,9 +293,10 @@ static enum exit_code name_guest(struct restore *restore)
 static int call_helper_with_xml(const struct restore *restore, const char *action,
 	const struct guest_xml *guest, bool is_copy, bool start, struct answer *answer)
 {
-	auto_free char *text = guest_xml_write(restore->text, restore->size, guest, is_copy);
+	auto_free char *text = restore_xen_adapt(
+		guest_xml_write(restore->text, restore->size, guest, is_copy), is_copy);
 	char path[] = "/run/relevo-restore.XXXXXX";
-	const char *fields[] = { action, "qemu:///system", "", guest->name, path,
+	const char *fields[] = { action, restore->hypervisor->uri, "", guest->name, path,
 		start ? "start" : "", NULL };
 	struct deadline deadline = deadline_start(START_TIMEOUT_MS);
 	auto_close int fd = text ? mkostemp(path, O_CLOEXEC) : -1;
@@ -351,6 +355,8 @@ static enum exit_code check_start(const struct restore *restore)
 
 	if (restore->is_clustered)
 		return EXIT_OK;
+	if (restore_check_hypervisor(restore) != EXIT_OK)
+		return EXIT_REFUSED;
 	if (!options.stopped)
 		domain_backup_rest(restore->text, restore->size, find_missing, &missing);
 	if (*missing.what)
@@ -513,6 +519,15 @@ static enum exit_code define_guest(const struct restore *restore)
 	return EXIT_PROBLEM;
 }
 
+static const char *describe_network(const struct restore *restore)
+{
+	if (!restore->is_copy)
+		return "";
+	if (restore->hypervisor == &hypervisor_xen)
+		return "; it has no network cards (virsh attach-interface adds one)";
+	return "; its network cards are unplugged (virsh domif-setlink plugs one in)";
+}
+
 static enum exit_code finish_restore(const struct restore *restore)
 {
 	enum exit_code code = restore_write_firmware(restore);
@@ -523,10 +538,7 @@ static enum exit_code finish_restore(const struct restore *restore)
 		code = define_guest(restore);
 		if (code == EXIT_OK)
 			cli_report(restore->guest.name, "restored%s%s",
-				options.stopped ? "" : ", and runs",
-				restore->is_copy
-					? "; its network cards are unplugged (virsh domif-setlink plugs one in)"
-					: "");
+				options.stopped ? "" : ", and runs", describe_network(restore));
 		return code;
 	}
 	cli_report(restore->guest.name,
@@ -555,6 +567,7 @@ static enum exit_code run_restore(char *const operands[], const struct deadline 
 	long timeout_ms = deadline_left(deadline);
 	enum exit_code code = read_backup(&restore, operands[0]);
 
+	restore.hypervisor = hypervisor_of_this_host();
 	restore.replace = options.replace;
 	restore.has_disk_directory = options.disks;
 	/* Only the live cluster can tell whether the VM is stopped, not a CIB file. */
@@ -567,7 +580,7 @@ static enum exit_code run_restore(char *const operands[], const struct deadline 
 	restore.requested = restore.guest;
 	if (code == EXIT_OK)
 		code = check_preconditions(&restore, timeout_ms);
-	restore_release_volumes();
+	volume_hold_end();
 	if (code == EXIT_OK)
 		code = verify_backup(&restore);
 	/* Check again, because someone may have started the VM while large images were verified. */
@@ -577,7 +590,7 @@ static enum exit_code run_restore(char *const operands[], const struct deadline 
 		code = restore_set_memory_aside(&restore, timeout_ms);
 	if (code == EXIT_OK)
 		code = write_guest(&restore);
-	restore_release_volumes();
+	volume_hold_end();
 	free(restore.text);
 	return code;
 }

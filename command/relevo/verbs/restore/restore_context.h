@@ -9,6 +9,7 @@
 
 #include "cli/words.h"
 #include "guest/guest_xml.h"
+#include "guest/hypervisor.h"
 #include "guest/storage_users.h"
 #include "storage/backup_files.h"
 
@@ -20,6 +21,7 @@ struct restore {
 	struct words omitted, omitted_paths; /* its writable disks without an image */
 	struct guest_xml requested; /* the VM according to the backup and the command line */
 	struct guest_xml guest;     /* the VM as it will be restored */
+	const struct hypervisor *hypervisor; /* of this host */
 	struct storage_users users;
 	const struct storage_user *original; /* the VM as the backup defines it */
 	const struct storage_user *present;  /* the VM as it is defined now, or NULL */

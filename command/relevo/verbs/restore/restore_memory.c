@@ -18,9 +18,11 @@
 #include "cli/arena.h"
 #include "cluster/cluster_tools.h"
 
-static enum exit_code set_managed_save_aside(const char *name, const struct deadline *deadline)
+static enum exit_code set_managed_save_aside(
+	const struct restore *restore, const struct deadline *deadline)
 {
-	const char *fields[] = { "unsave", "qemu:///system", "", name, NULL };
+	const char *name = restore->guest.name;
+	const char *fields[] = { "unsave", restore->hypervisor->uri, "", name, NULL };
 	const char *note;
 	struct answer answer;
 
@@ -70,5 +72,5 @@ enum exit_code restore_set_memory_aside(const struct restore *restore, long time
 
 	if (restore->is_clustered && set_snapshot_aside(restore, &deadline) != EXIT_OK)
 		return EXIT_REFUSED;
-	return set_managed_save_aside(restore->guest.name, &deadline);
+	return set_managed_save_aside(restore, &deadline);
 }

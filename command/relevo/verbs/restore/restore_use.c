@@ -24,6 +24,7 @@
 #include "guest/storage_users.h"
 #include "verbs/restore/restore_context.h"
 #include "verbs/restore/restore_targets.h"
+#include "verbs/restore/restore_xen.h"
 
 /* 0 for another VM. The UUID counts more than the name, which a VM may have changed. */
 static int rank_user(const struct restore *restore, const struct storage_user *user)
@@ -125,7 +126,7 @@ enum exit_code restore_check_cluster(struct restore *restore, const struct deadl
 static enum exit_code check_stopped(const struct restore *restore, const struct deadline *deadline)
 {
 	const char *name = restore->guest.name;
-	const char *fields[] = { "look", "qemu:///system", "", name, NULL };
+	const char *fields[] = { "look", restore->hypervisor->uri, "", name, NULL };
 	struct answer answer;
 
 	if (helper_ask("backup", fields, NULL, deadline, &answer) < 0)
@@ -134,6 +135,8 @@ static enum exit_code check_stopped(const struct restore *restore, const struct 
 	if (strcmp(answer.text, "running") == 0)
 		return cli_error(0, "shut it down, or restore it under another --name",
 			"guest '%s' runs", name);
+	if (restore_xen_check_stopped(restore, deadline) != EXIT_OK)
+		return EXIT_REFUSED;
 	if (restore->is_copy && (strcmp(answer.text, "absent") != 0 || restore->is_clustered))
 		return cli_error(0, "choose another --name", "there is a guest '%s' already", name);
 	return EXIT_OK;
@@ -142,11 +145,11 @@ static enum exit_code check_stopped(const struct restore *restore, const struct 
 /*
  * Finds a libvirt domain by UUID, or by name if `uuid` is empty. Both results are "" without one.
  */
-static enum exit_code identify_domain(const char *uuid, const char *name,
-	const struct deadline *deadline, struct answer *answer, const char **ret_name,
-	const char **ret_uuid)
+static enum exit_code identify_domain(const struct restore *restore, const char *uuid,
+	const char *name, const struct deadline *deadline, struct answer *answer,
+	const char **ret_name, const char **ret_uuid)
 {
-	const char *fields[] = { "identify", "qemu:///system", uuid, name, NULL };
+	const char *fields[] = { "identify", restore->hypervisor->uri, uuid, name, NULL };
 	char *tab;
 
 	if (helper_ask("virt", fields, NULL, deadline, answer) < 0)
@@ -171,13 +174,13 @@ static enum exit_code check_identity(const struct restore *restore, const struct
 
 	if (restore->is_clustered)
 		return EXIT_OK;
-	code = identify_domain("", guest->name, deadline, &answer, &name, &uuid);
+	code = identify_domain(restore, "", guest->name, deadline, &answer, &name, &uuid);
 	if (code == EXIT_OK && *uuid && strcasecmp(uuid, guest->uuid) != 0)
 		return cli_error(0, hint,
 			"cannot restore guest '%s': libvirt has another guest of this name, with UUID %s",
 			guest->name, uuid);
 	if (code == EXIT_OK)
-		code = identify_domain(guest->uuid, "", deadline, &answer, &name, &uuid);
+		code = identify_domain(restore, guest->uuid, "", deadline, &answer, &name, &uuid);
 	if (code == EXIT_OK && *name && strcmp(name, guest->name) != 0)
 		return cli_error(0, hint,
 			"cannot restore guest '%s': libvirt has a guest '%s' with the same UUID",

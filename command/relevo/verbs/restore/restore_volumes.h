@@ -8,11 +8,9 @@
 
 /*
  * Refuses targets that are another VM's volumes, and activates those of the VM's resource, which it
- * bans from all nodes. Both are undone by restore_release_volumes(), or else when this process ends
+ * bans from all nodes. Both are undone by volume_hold_end(), or else when this process ends
  * in any way.
  */
 enum exit_code restore_hold_volumes(struct restore *restore, long timeout_ms);
-
-void restore_release_volumes(void);
 
 #endif

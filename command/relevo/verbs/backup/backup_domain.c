@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* backup_domain: the answers are described in helper_backup.c. */
+#include "verbs/backup/backup_domain.h"
+
+#include <string.h>
+
+#include "base/helper.h"
+#include "cli/arena.h"
+
+enum exit_code backup_identify_domain(const char *uri, const char *guest,
+	const struct deadline *deadline, bool *ret_is_running, const char **ret_uuid)
+{
+	const char *fields[] = { "look", uri, "", guest, NULL }, *tab;
+	struct answer answer;
+	int r = helper_ask("backup", fields, NULL, deadline, &answer);
+	bool is_running = r == 0 && strcmp(answer.text, "running") == 0;
+
+	fields[0] = "identify";
+	if (r == 0 && strcmp(answer.text, "absent") != 0)
+		r = helper_ask("virt", fields, NULL, deadline, &answer);
+	if (r < 0)
+		return cli_error(
+			0, NULL, "cannot ask libvirt for guest '%s': %s", guest, answer.text);
+	tab = strchr(answer.text, '\t');
+	*ret_is_running = is_running && tab;
+	*ret_uuid = tab ? arena_printf("%s", tab + 1) : "";
+	return EXIT_OK;
+}
+
+void backup_report_item(const char *guest, const char *key, const char *value)
+{
+	if (strcmp(key, "shared") == 0)
+		cli_report(guest,
+			"disk %s is shareable; if another guest writes to it, too, the copy is not consistent",
+			value);
+	else if (strcmp(key, "rest") == 0)
+		cli_report(guest, "not in the backup: %s", value);
+}

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* What libvirt tells about a VM that is backed up, on either hypervisor. */
+#ifndef RELEVO_BACKUP_DOMAIN_H
+#define RELEVO_BACKUP_DOMAIN_H
+
+#include <stdbool.h>
+
+#include "base/deadline.h"
+#include "cli/message.h"
+
+/* Finds a domain on this host. Its UUID is "" if libvirt does not know it. */
+enum exit_code backup_identify_domain(const char *uri, const char *guest,
+	const struct deadline *deadline, bool *ret_is_running, const char **ret_uuid);
+
+/* Reports an item of the helper's answer, if it names something that the backup may lack. */
+void backup_report_item(const char *guest, const char *key, const char *value);
+
+#endif

@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* backup_snapshots: the work is done by remote/scripts/snapshots.sh. */
+#include "verbs/backup/backup_snapshots.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "base/cleanup.h"
+#include "cli/arena.h"
+#include "cli/message.h"
+#include "remote/script_library.h"
+#include "remote/shell.h"
+#include "remote/ssh.h"
+
+#define LVM_TIMEOUT_MS 300000
+
+/* host_run() needs no ssh for a host that has this name too. */
+#define THIS_HOST "localhost"
+
+int backup_snapshots_plan(
+	struct backup_snapshots *snapshots, bool is_local, long long size, char why[REASON_MAX])
+{
+	auto_free char *reply = host_run(THIS_HOST, THIS_HOST,
+		shell_command("relevo_plan_snapshots %s %lld %p", is_local ? "local" : "unknown",
+			size, &snapshots->devices),
+		LVM_TIMEOUT_MS, why);
+	char *rest = reply;
+
+	for (int i = 0; reply && i < snapshots->devices.count; i++) {
+		const struct words *row = words_split(rest ? strsep(&rest, "\n") : "");
+		struct backup_snapshot *snapshot = &snapshots->snapshot[i];
+
+		if (row->count != 3) {
+			snprintf(why, REASON_MAX, "LVM does not report the volume of '%s'",
+				snapshots->devices.word[i]);
+			return -1;
+		}
+		snapshot->group =
+			arena_printf("%.*s", (int)strcspn(row->word[0], "/"), row->word[0]);
+		snapshot->path = arena_printf(
+			"/dev/%s/backup-%s-%d", snapshot->group, snapshots->uuid, i + 1);
+		snapshot->size = strtoll(row->word[1], NULL, 10);
+		words_add(&snapshots->arguments, snapshots->devices.word[i]);
+		words_add(&snapshots->arguments, row->word[0]);
+		words_add(&snapshots->arguments, row->word[2]);
+	}
+	return reply ? 0 : -1;
+}
+
+/* An lvcreate that is killed can leave the VM's volume suspended, and its I/O would hang. */
+static _Noreturn void run_shell(const char *program, int fd)
+{
+	static const int ignored[] = { SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGPIPE };
+
+	setsid();
+	for (size_t i = 0; i < ARRAY_SIZE(ignored); i++)
+		signal(ignored[i], SIG_IGN);
+	for (int standard = 0; standard < 3; standard++)
+		dup2(fd, standard);
+	if (chdir("/") == 0)
+		execl("/bin/sh", "sh", "-c", program, "sh", "", (char *)NULL);
+	_exit(1);
+}
+
+/* Returns 0 or -errno. */
+static int start_shell(struct backup_snapshots *snapshots, struct commands commands)
+{
+	const char *program = arena_printf("%s%s", script_preamble, shell_program(commands));
+	auto_close int own = -1, other = -1;
+	int ends[2];
+	pid_t pid;
+
+	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) < 0)
+		return -errno;
+	own = ends[0];
+	other = ends[1];
+	pid = fork();
+	if (pid == 0)
+		run_shell(program, other);
+	if (pid < 0)
+		return -errno;
+	snapshots->pid = pid;
+	snapshots->replies = fdopen(steal_fd(&own), "r");
+	if (!snapshots->replies)
+		abort();
+	return 0;
+}
+
+/* The rest of the next line that begins with `word`; or NULL at the end, and the first message. */
+static const char *await_reply(
+	const struct backup_snapshots *snapshots, const char *word, char why[REASON_MAX])
+{
+	char line[REASON_MAX];
+
+	*why = '\0';
+	while (fgets(line, sizeof(line), snapshots->replies)) {
+		line[strcspn(line, "\n")] = '\0';
+		if (strncmp(line, word, strlen(word)) == 0)
+			return arena_printf("%s", line + strlen(word));
+		if (!*why)
+			memcpy(why, line, sizeof(line));
+		else if (*line)
+			cli_report(snapshots->guest, "%s", line);
+	}
+	if (!*why)
+		snprintf(why, REASON_MAX, "the shell that holds its snapshots was killed");
+	return NULL;
+}
+
+static void await_shell(struct backup_snapshots *snapshots)
+{
+	char line[REASON_MAX];
+
+	while (fgets(line, sizeof(line), snapshots->replies))
+		cli_report(snapshots->guest, "%.*s", (int)strcspn(line, "\n"), line);
+	fclose(snapshots->replies);
+	while (waitpid(snapshots->pid, NULL, 0) < 0 && errno == EINTR)
+		continue;
+	snapshots->pid = 0;
+}
+
+long backup_snapshots_create(struct backup_snapshots *snapshots, int id, char why[REASON_MAX])
+{
+	int r = start_shell(snapshots, shell_command("relevo_hold_snapshots %s %d %p",
+					       snapshots->uuid, id, &snapshots->arguments));
+	const char *took;
+
+	if (r < 0) {
+		snprintf(why, REASON_MAX, "cannot start a process: %s", strerror(-r));
+		return -1;
+	}
+	took = await_reply(snapshots, "ready ", why);
+	if (took)
+		return labs(strtol(took, NULL, 10));
+	await_shell(snapshots);
+	return -1;
+}
+
+int backup_snapshots_remove(struct backup_snapshots *snapshots, char why[REASON_MAX])
+{
+	bool is_valid;
+
+	if (!snapshots->pid)
+		return 0;
+	shutdown(fileno(snapshots->replies), SHUT_WR);
+	is_valid = await_reply(snapshots, "valid", why);
+	await_shell(snapshots);
+	return is_valid ? 0 : -1;
+}
+
+void backup_snapshots_remove_old(const char *self, const char *host)
+{
+	auto_free char *reply = host_run(
+		self, host, shell_command("relevo_remove_old_snapshots"), LVM_TIMEOUT_MS, NULL);
+
+	for (char *rest = reply, *line; (line = strsep(&rest, "\n"));)
+		if (*line)
+			cli_report(host, "%s", line);
+}

@@ -1,0 +1,405 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * backup_xen: a snapshot is below DRBD and needs no VM, so it neither delays a migration, a stop or
+ * a failover, nor is it spoilt by one.
+ */
+#include "verbs/backup/backup_xen.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <libxml/tree.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/sysmacros.h>
+#include <sys/utsname.h>
+#include <unistd.h>
+
+#include "base/cleanup.h"
+#include "base/file.h"
+#include "base/helper.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cli/arena.h"
+#include "cli/subcommand.h"
+#include "cluster/allow_list.h"
+#include "cluster/cluster_tools.h"
+#include "cluster/node_status.h"
+#include "cluster/resource_status.h"
+#include "drbd/drbd.h"
+#include "guest/hypervisor.h"
+#include "guest/xen.h"
+#include "guest/xl_config.h"
+#include "libvirt/virt_definition.h"
+#include "libvirt/virt_xml.h"
+#include "remote/volume_hold.h"
+#include "storage/backup_files.h"
+#include "storage/shared_group.h"
+#include "verbs/backup/backup_domain.h"
+#include "verbs/backup/backup_resource.h"
+
+#define ASK_TIMEOUT_MS 60000
+#define STOP_HINT      "stop the VM to back it up"
+
+static const char *copy(const char *text)
+{
+	return arena_printf("%s", text);
+}
+
+static void read_resource(struct xen_backup *xen, const xmlNode *cib)
+{
+	const xmlNode *primitive = backup_find_resource(cib, xen->guest);
+	int nodes = 0;
+
+	cib_each_primitive (other, cib) {
+		words_add(&xen->managed_groups, copy(shared_group_of_resource(other)));
+		if (cib_is_agent(other, guest_agents) && !allow_list_local_host(other))
+			words_add(&xen->managed_groups, copy(cib_parameter(other, "volume_group")));
+	}
+	if (!primitive)
+		return;
+	cib_each_node (node, cib)
+		nodes++;
+	xen->resource = copy(xml_get(primitive, "id"));
+	xen->uri = copy(hypervisor_resource_uri(primitive));
+	xen->uuid = copy(cib_parameter(primitive, "uuid"));
+	xen->file = copy(hypervisor_resource_file(primitive));
+	xen->volume_group = copy(cib_parameter(primitive, "volume_group"));
+	xen->is_local = allow_list_local_host(primitive);
+	xen->may_fail_over = nodes > 1 && !xen->is_local;
+}
+
+static enum exit_code read_cluster(struct xen_backup *xen, const struct deadline *deadline)
+{
+	char why[REASON_MAX];
+	xmlDoc *cib;
+	int r = cluster_read(CLUSTER_CIB, deadline, &cib, why);
+
+	if (r == -ENOENT || r == -ENOTCONN)
+		return EXIT_OK;
+	if (r < 0)
+		return cli_error(0, "wait until it answers",
+			"cannot tell whether other hosts share the disks of guest '%s': %s",
+			xen->guest, why);
+	read_resource(xen, xmlDocGetRootElement(cib));
+	xmlFreeDoc(cib);
+	return EXIT_OK;
+}
+
+/* Why the VM is not proven to be stopped on all hosts, or NULL. */
+static const char *find_activity(const struct xen_backup *xen)
+{
+	struct deadline deadline = deadline_in(ASK_TIMEOUT_MS + cli_options.timeout);
+	struct xen_guest found;
+	int r = xen_find_guest(hypervisor_xen.uri, xen->guest, &deadline, &found);
+	char why[REASON_MAX];
+	xmlDoc *status;
+	bool is_stopped;
+
+	if (r != 0)
+		return r < 0 ? arena_printf("Xen does not answer: %s", strerror(-r))
+			     : "it was started";
+	if (!xen->resource)
+		return NULL;
+	if (cluster_read(CLUSTER_MONITOR, &deadline, &status, why) < 0)
+		return copy(why);
+	is_stopped = status_stays_stopped(monitor_status(status), xen->resource);
+	xmlFreeDoc(status);
+	return is_stopped ? NULL : "the cluster runs it, or is about to start it";
+}
+
+/* libvirt has no domain of a stopped resource. It invents a UUID for an xl configuration. */
+static enum exit_code identify_by_file(struct xen_backup *xen)
+{
+	size_t size;
+	auto_free char *text = file_text(xen->file, DOMAIN_XML_MAX, &size);
+	struct domain_xml domain;
+	char why[REASON_MAX];
+
+	if (!text)
+		return cli_error(errno, "run this on one of its hosts",
+			"cannot read '%s', the definition of guest '%s'", xen->file, xen->guest);
+	if (domain_definition_parse(text, size, xen->guest, "", &domain, why, sizeof(why)) < 0)
+		return cli_error(0, NULL, "cannot read '%s': %s", xen->file, why);
+	if (!*domain.uuid && !xl_config_is(text, size))
+		return cli_error(0, "add a <uuid>, or back it up while it runs",
+			"the stopped guest '%s' has no UUID in '%s'", xen->guest, xen->file);
+	if (!*domain.uuid && !*xen->uuid)
+		guest_new_uuid(domain.uuid);
+	if (*domain.uuid)
+		xen->uuid = copy(domain.uuid);
+	return EXIT_OK;
+}
+
+static enum exit_code identify_guest(struct xen_backup *xen, const struct deadline *deadline)
+{
+	static const char hint[] =
+		"virsh list shows the names; call this on the node where it runs";
+	struct xen_guest found;
+	const char *activity, *uuid;
+
+	if (backup_identify_domain(xen->uri, xen->guest, deadline, &xen->is_running, &uuid) !=
+		EXIT_OK)
+		return EXIT_REFUSED;
+	if (xen->is_running || !*xen->file)
+		xen->uuid = uuid;
+	if (xen->is_running)
+		return EXIT_OK;
+	if (xen_find_guest(hypervisor_xen.uri, xen->guest, deadline, &found) == 1)
+		return cli_error(0, "start it through libvirt or ocf:relevo:domain",
+			"guest '%s' was started with xl, so libvirt cannot describe it",
+			xen->guest);
+	if (!*uuid && !*xen->file)
+		return cli_error(0, hint, "guest '%s' does not run here", xen->guest);
+	activity = find_activity(xen);
+	if (activity)
+		return cli_error(0, hint, "guest '%s' does not run here: %s", xen->guest, activity);
+	return *xen->file ? identify_by_file(xen) : EXIT_OK;
+}
+
+enum exit_code backup_xen_find(
+	const char *guest, const struct deadline *deadline, struct xen_backup **ret)
+{
+	struct xen_backup *xen = arena_alloc(sizeof(*xen));
+
+	xen->guest = guest;
+	xen->uri = hypervisor_xen.uri;
+	xen->uuid = xen->file = xen->volume_group = "";
+	if (read_cluster(xen, deadline) != EXIT_OK)
+		return EXIT_REFUSED;
+	*ret = hypervisor_of_uri(xen->uri) == &hypervisor_xen ? xen : NULL;
+	return *ret ? identify_guest(xen, deadline) : EXIT_OK;
+}
+
+/* Has the helper write guest.xml. `ret_id` is the number of the running domain, or 0. */
+static enum exit_code write_definition(const struct xen_backup *xen, int *ret_id)
+{
+	const char *fields[] = { "describe", xen->uri, xen->uuid, xen->guest, ".",
+		xen->is_running ? "" : xen->file, NULL };
+	struct deadline deadline = deadline_in(ASK_TIMEOUT_MS);
+	struct answer answer;
+	char *rest = answer.text, *item;
+
+	if (helper_ask("backup", fields, NULL, &deadline, &answer) < 0)
+		return cli_error(0, NULL, "cannot back up guest '%s': %s", xen->guest, answer.text);
+	*ret_id = 0;
+	while ((item = strsep(&rest, "\t"))) {
+		const char *key = strsep(&item, "=");
+
+		if (item && strcmp(key, "id") == 0)
+			*ret_id = (int)strtol(item, NULL, 10);
+		else if (item)
+			backup_report_item(xen->guest, key, item);
+	}
+	if (xen->is_running == (*ret_id > 0))
+		return EXIT_OK;
+	return cli_error(0, "try again", "guest '%s' has just started or stopped", xen->guest);
+}
+
+static enum exit_code read_disks(struct xen_backup *xen)
+{
+	auto_close int directory_fd = open(".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	struct guest_xml *guest = arena_alloc(sizeof(*guest));
+	size_t size;
+	auto_free char *text = file_text("./guest.xml", DOMAIN_XML_MAX, &size);
+	struct backup_files files;
+
+	backup_files_read(directory_fd, &files);
+	if (files.drives > GUEST_XML_DISKS)
+		return cli_error(0, NULL,
+			"cannot back up guest '%s': it has %d drives, and the limit is %d",
+			xen->guest, files.drives, GUEST_XML_DISKS);
+	if (!text || guest_xml_read(text, size, guest) < 0)
+		return cli_error(0, NULL, "cannot read the definition of guest '%s'", xen->guest);
+	for (int i = 0; i < guest->count; i++) {
+		const struct guest_xml_disk *disk = &guest->disks[i];
+
+		if (!words_contain(&files.images, arena_printf("%s.qcow2", disk->name)))
+			continue;
+		if (*disk->place != '/')
+			return cli_error(0, NULL,
+				"cannot back up guest '%s': its disk '%s' is not named by the path of a file or device",
+				xen->guest, disk->name);
+		xen->disks[xen->count++] = (struct xen_disk){ .name = disk->name,
+			.path = disk->place,
+			.format = strcmp(disk->format, "vhd") == 0 ? "vpc" : disk->format };
+	}
+	return EXIT_OK;
+}
+
+/*
+ * The first device that the VM's other hosts reach without DRBD, or that the agent has deactivated;
+ * or NULL.
+ */
+static const struct xen_disk *find_shared_device(const struct xen_backup *xen)
+{
+	bool may_be_shared =
+		xen->may_fail_over || (*xen->volume_group && !(xen->is_local && xen->is_running));
+
+	for (int i = 0; may_be_shared && i < xen->count; i++) {
+		const char *path = xen->disks[i].path;
+		struct stat info;
+
+		if (stat(path, &info) < 0
+				? *xen->volume_group
+				: S_ISBLK(info.st_mode) && major(info.st_rdev) != DRBD_MAJOR)
+			return &xen->disks[i];
+	}
+	return NULL;
+}
+
+static enum exit_code hold_volumes(const struct xen_backup *xen, const struct xen_disk *shared)
+{
+	const char *activity;
+
+	if (xen->is_running)
+		return cli_error(0, STOP_HINT,
+			"cannot back up guest '%s' while it runs: other hosts share its disk '%s', so a snapshot is unsafe",
+			xen->guest, shared->path);
+	if (volume_hold_begin(xen->resource, xen->uuid, xen->volume_group) != EXIT_OK)
+		return EXIT_REFUSED;
+	activity = find_activity(xen);
+	if (activity)
+		return cli_error(0, NULL, "cannot back up guest '%s': %s", xen->guest, activity);
+	cli_report(xen->guest, "the cluster cannot start it until its disks are copied");
+	return *xen->volume_group ? volume_hold_activate(xen->guest) : EXIT_OK;
+}
+
+/* Opening a file makes NFS fetch its attributes. Returns 0 or -errno. */
+static int read_attributes(const char *path, struct stat *ret)
+{
+	auto_close int fd = -1;
+
+	if (stat(path, ret) < 0)
+		return -errno;
+	if (!S_ISREG(ret->st_mode))
+		return 0;
+	fd = open(path, O_RDONLY | O_CLOEXEC);
+	return fd < 0 || fstat(fd, ret) < 0 ? -errno : 0;
+}
+
+static enum exit_code check_files(struct xen_backup *xen)
+{
+	for (int i = 0; i < xen->count; i++) {
+		struct xen_disk *disk = &xen->disks[i];
+		int r = read_attributes(disk->path, &disk->file);
+
+		if (r < 0)
+			return cli_error(-r, NULL, "cannot back up guest '%s': cannot read '%s'",
+				xen->guest, disk->path);
+		disk->is_file = !S_ISBLK(disk->file.st_mode);
+		if (disk->is_file && xen->is_running)
+			return cli_error(0, STOP_HINT ", or put its disks on LVM",
+				"cannot back up guest '%s' while it runs: its disk '%s' is a file, of which Xen takes no snapshot",
+				xen->guest, disk->path);
+	}
+	return EXIT_OK;
+}
+
+static enum exit_code plan_snapshots(struct xen_backup *xen, long long size)
+{
+	struct backup_snapshots *snapshots = &xen->snapshots;
+	char why[REASON_MAX];
+	struct utsname host;
+
+	uname(&host);
+	backup_snapshots_remove_old(host.nodename, host.nodename);
+	if (backup_snapshots_plan(snapshots, xen->is_local, size, why) < 0)
+		return cli_error(0, NULL, "cannot back up guest '%s': %s", xen->guest, why);
+	for (int i = 0; i < snapshots->devices.count; i++)
+		if (words_contain(&xen->managed_groups, snapshots->snapshot[i].group))
+			return cli_error(0, NULL,
+				"cannot back up guest '%s': the cluster activates the volumes of '%s', where a snapshot is unsafe",
+				xen->guest, snapshots->snapshot[i].group);
+	return EXIT_OK;
+}
+
+/* The snapshot of a single volume is of one instant without a pause. */
+static enum exit_code take_snapshots(struct xen_backup *xen, int id, long long size)
+{
+	struct backup_snapshots *snapshots = &xen->snapshots;
+	const struct backup_snapshot *snapshot = snapshots->snapshot;
+	char why[REASON_MAX];
+	const char *problem;
+	long took;
+
+	snapshots->guest = xen->guest;
+	snapshots->uuid = xen->uuid;
+	for (int i = 0; i < xen->count; i++)
+		if (!xen->disks[i].is_file)
+			words_add(&snapshots->devices, xen->disks[i].path);
+	if (!snapshots->devices.count)
+		return EXIT_OK;
+	if (plan_snapshots(xen, size) != EXIT_OK)
+		return EXIT_REFUSED;
+	took = backup_snapshots_create(snapshots, xen->count > 1 ? id : 0, why);
+	problem = took < 0 ? why : NULL;
+	if (!problem && !xen->is_running)
+		problem = find_activity(xen);
+	if (problem) {
+		cli_error(0, NULL, "cannot back up guest '%s': %s", xen->guest, problem);
+		return EXIT_PROBLEM;
+	}
+	if (id && xen->count > 1)
+		cli_report(xen->guest, "it was paused for %ld ms", took);
+	for (int i = 0; i < xen->count; i++)
+		if (!xen->disks[i].is_file) {
+			xen->disks[i].path = snapshot->path;
+			xen->disks[i].size = snapshot++->size;
+		}
+	return EXIT_OK;
+}
+
+enum exit_code backup_xen_begin(struct xen_backup *xen, long long snapshot_size)
+{
+	const struct xen_disk *shared;
+	enum exit_code code;
+	int id = 0;
+
+	if (write_definition(xen, &id) != EXIT_OK || read_disks(xen) != EXIT_OK)
+		return EXIT_REFUSED;
+	shared = find_shared_device(xen);
+	code = shared ? hold_volumes(xen, shared) : EXIT_OK;
+	if (code == EXIT_OK)
+		code = check_files(xen);
+	if (code == EXIT_OK && !shared)
+		code = take_snapshots(xen, id, snapshot_size);
+	if (code == EXIT_OK && xen->is_running)
+		cli_report(xen->guest,
+			"its file systems are only crash-consistent, because Xen cannot freeze them");
+	return code;
+}
+
+/* No program can write to a file without changing its change time. */
+static bool has_changed(const struct xen_disk *disk)
+{
+	struct stat now;
+
+	return read_attributes(disk->path, &now) < 0 || now.st_ino != disk->file.st_ino ||
+	       now.st_ctim.tv_sec != disk->file.st_ctim.tv_sec ||
+	       now.st_ctim.tv_nsec != disk->file.st_ctim.tv_nsec;
+}
+
+/* Why a disk that was read without a snapshot may have changed meanwhile, or NULL. */
+static const char *find_change(const struct xen_backup *xen)
+{
+	bool is_direct = false;
+
+	for (int i = 0; i < xen->count; i++) {
+		if (xen->disks[i].is_file && has_changed(&xen->disks[i]))
+			return arena_printf("'%s' has changed during the copy", xen->disks[i].path);
+		is_direct |= xen->disks[i].size == 0;
+	}
+	return is_direct && !xen->is_running ? find_activity(xen) : NULL;
+}
+
+int backup_xen_end(struct xen_backup *xen, char why[REASON_MAX])
+{
+	int r = backup_snapshots_remove(&xen->snapshots, why);
+	const char *change = r == 0 ? find_change(xen) : NULL;
+
+	volume_hold_end();
+	if (change)
+		snprintf(why, REASON_MAX, "%s", change);
+	return change ? -1 : r;
+}

@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Makes the disks of a Xen VM readable as they are at one instant. Volumes get LVM snapshots. Files
+ * and shared volumes cannot, so they are read while the VM is stopped.
+ */
+#ifndef RELEVO_BACKUP_XEN_H
+#define RELEVO_BACKUP_XEN_H
+
+#include <stdbool.h>
+#include <sys/stat.h>
+
+#include "base/deadline.h"
+#include "base/log.h"
+#include "cli/message.h"
+#include "cli/words.h"
+#include "guest/guest_xml.h"
+#include "verbs/backup/backup_snapshots.h"
+
+struct xen_disk {
+	const char *name, *path, *format;
+	bool is_file;
+	struct stat file; /* before the copy */
+	long long size;   /* bytes to read at `path`; 0: all */
+};
+
+struct xen_backup {
+	const char *guest, *uri, *uuid;
+	bool is_running;
+
+	const char *resource;     /* its id in the cluster, or NULL */
+	const char *file;         /* the resource's definition, or "" */
+	const char *volume_group; /* the resource's parameter, or "" */
+	bool is_local;            /* it has no failover by intent */
+	bool may_fail_over;
+	struct words managed_groups; /* shared volume groups, and those of LVM resources */
+
+	struct xen_disk disks[GUEST_XML_DISKS];
+	int count;
+	struct backup_snapshots snapshots;
+};
+
+/* Finds the VM on this Xen host, and changes nothing. `*ret` is NULL if its resource is KVM's. */
+enum exit_code backup_xen_find(
+	const char *guest, const struct deadline *deadline, struct xen_backup **ret);
+
+/* Writes the definition into the current directory, and fills `disks`. Needs backup_xen_end(). */
+enum exit_code backup_xen_begin(struct xen_backup *xen, long long snapshot_size);
+
+/* Releases the disks. Returns 0 if what was read is of one instant, or else -1 and the reason. */
+int backup_xen_end(struct xen_backup *xen, char why[REASON_MAX]);
+
+#endif

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* What a restore must know about Xen, whose guests libvirt and /proc may not show. */
+#ifndef RELEVO_RESTORE_XEN_H
+#define RELEVO_RESTORE_XEN_H
+
+#include <stdbool.h>
+
+#include "base/deadline.h"
+#include "cli/message.h"
+#include "verbs/restore/restore_context.h"
+
+/* Refuses if Xen has a domain with the VM's name or UUID, such as one that xl has started. */
+enum exit_code restore_xen_check_stopped(
+	const struct restore *restore, const struct deadline *deadline);
+
+/* Names the Xen domain to which the kernel serves this file or device, for a message; or NULL. */
+const char *restore_xen_find_user(const char *path);
+
+/* Refuses the definition in the backup if it is for another hypervisor than this host's. */
+enum exit_code restore_check_hypervisor(const struct restore *restore);
+
+/* Takes a definition for free(), or NULL, and returns one. A Xen VM's copy gets no network cards.
+ */
+char *restore_xen_adapt(char *text, bool is_copy);
+
+#endif
