@@ -28,6 +28,7 @@
 #include "cluster/scheduler.h"
 #include "cluster/votes.h"
 #include "fencing/sbd_config.h"
+#include "net/backend_report.h"
 #include "ring/ring_ask.h"
 
 #define RESERVE_DIVISOR                                                                            \
@@ -294,6 +295,36 @@ static int find_local_firmware(struct cluster_state *cluster)
 	return found ? 0 : -ENOMEM;
 }
 
+#define BACKENDS_MS 3000
+
+/* The reports are private attributes, which the CIB does not have. One that fails is left out. */
+static char *read_backend_reports(const xmlNode *cib)
+{
+	static const char *const agent[] = { "ocf:relevo:balancer", NULL };
+	struct deadline deadline = deadline_in(BACKENDS_MS);
+	char *text = NULL, name[512];
+	size_t size;
+	FILE *to = open_memstream(&text, &size);
+
+	if (!to)
+		abort();
+	cib_each_of_agent (primitive, cib, agent) {
+		const char *const argv[] = { "attrd_updater", "--query", "--all", "--name", name,
+			NULL };
+		struct cluster_call call = { .argv = argv };
+
+		snprintf(name, sizeof(name), BACKEND_REPORT_ATTRIBUTE "%s",
+			xml_get(primitive, "id"));
+		cluster_call_all(&call, 1, &deadline);
+		if (call.error == 0 && call.status == 0)
+			fputs(call.text, to);
+		free(call.text);
+	}
+	if (fclose(to) != 0)
+		abort();
+	return text;
+}
+
 static int run_query(struct cluster_query *ret, bool forecasts, const struct deadline *deadline,
 	char why[REASON_MAX])
 {
@@ -319,6 +350,8 @@ static int run_query(struct cluster_query *ret, bool forecasts, const struct dea
 		return r;
 	if (forecasts)
 		operations_read(&ret->operations, ret->cluster.cib);
+	if (forecasts && !cluster_from_file())
+		ret->backend_reports = read_backend_reports(ret->cluster.cib);
 	mark_starting_nodes(ret);
 	return make_forecasts(ret, forecasts);
 }
@@ -349,6 +382,7 @@ void cluster_query_free(struct cluster_query *query)
 		xml_free_frozen(query->documents[i]);
 	free(query->documents);
 	free(query->fencings);
+	free(query->backend_reports);
 	operations_free(&query->operations);
 	free(query->ring);
 	*query = (struct cluster_query){ 0 };

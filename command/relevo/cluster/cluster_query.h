@@ -28,6 +28,8 @@ struct cluster_query {
 	xmlDoc **documents;  /* frozen: see xml_freeze() */
 	int document_count;
 	char *fencings;
+	/* What attrd_updater prints of the balancers' reports; NULL: it was not asked. */
+	char *backend_reports;
 	struct operations operations;
 	bool fencer_hangs, corosync_hangs; /* they did not answer in time */
 	bool lacks_dc; /* Corosync runs, and Pacemaker's election has not ended */
