@@ -493,9 +493,8 @@ static long find_address_port(const xmlNode *cib, const char *id, const struct p
 	struct served served;
 	long port = 0;
 
-	if (served_find_by_member(cib, id, &served) && served.balancer &&
-		value_integer(served_setting(&served, "port"), &port) == 0)
-		return port;
+	if (served_find_by_member(cib, id, &served) && served.balancer)
+		return strtol(served_setting(&served, "port"), NULL, 10); /* of a list, the first */
 	cib_each_primitive (primitive, cib) {
 		const char *path = find_haproxy_config(primitive);
 		auto_free char *text =
