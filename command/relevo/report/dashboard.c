@@ -26,6 +26,7 @@
 #include "report/dashboard_sites.h"
 #include "report/html.h"
 #include "report/problems.h"
+#include "report/status_backends.h"
 #include "report/status_format.h"
 
 /* Generated from the CSS and JavaScript files at build time. */
@@ -133,12 +134,22 @@ static struct sum count_services(const struct cluster_state *cluster)
 	return sum;
 }
 
+/* The first load balancer that has no backend up, or NULL. */
+static const char *find_without_backends(const struct cluster_query *query)
+{
+	for (struct balanced one = { 0 }; balanced_next(query, &one);)
+		if (balanced_has_no_backend_up(&one))
+			return one.name;
+	return NULL;
+}
+
 /* Chooses the summary at the top of the dashboard. */
 static enum mood summarize_health(
 	const struct cluster_query *query, int problems, char *verdict, size_t size)
 {
 	const struct cluster_state *cluster = &query->cluster;
 	struct sum sum = count_services(cluster);
+	const char *empty = find_without_backends(query);
 	int all = sum.runs + sum.lost + sum.down, node = 0;
 
 	while (node < cluster->nodes - 1 && cluster->node[node].state != NODE_LOST)
@@ -153,6 +164,8 @@ static enum mood summarize_health(
 		snprintf(verdict, size, "%.200s does not run", sum.first);
 	else if (sum.down)
 		snprintf(verdict, size, "%d of %d services do not run", sum.down, all);
+	else if (empty)
+		snprintf(verdict, size, "%.200s has no backend that is up", empty);
 	else if (problems)
 		snprintf(verdict, size, "All services run, but %s",
 			problems == 1 ? "something needs attention" : "some things need attention");
@@ -167,7 +180,9 @@ static enum mood summarize_health(
 			"No problems, and all services would survive a site failure");
 	else
 		snprintf(verdict, size, "No problems");
-	return sum.lost || sum.down || !cluster->quorate ? DOWN : problems ? CARE : WELL;
+	if (sum.lost || sum.down || empty || !cluster->quorate)
+		return DOWN;
+	return problems ? CARE : WELL;
 }
 
 /* Equal problems are grouped, because 200 DRBD resources may be degraded for one reason. */

@@ -27,6 +27,7 @@
 #include "cluster/resource_status.h"
 #include "cluster/votes.h"
 #include "report/html.h"
+#include "report/status_backends.h"
 #include "report/status_format.h"
 #include "report/status_memory.h"
 
@@ -476,6 +477,41 @@ static void print_mirrors(const struct cluster_state *cluster, FILE *to)
 	html_printf(to, "</ul>\n</section>\n");
 }
 
+static void print_balanced(const struct balanced *one, FILE *to)
+{
+	char addresses[CELL], count[CELL], down[CELL];
+	const char *mood = "runs";
+
+	balanced_format_addresses(one, addresses);
+	balanced_format_count(one, count);
+	balanced_format_down(one, down);
+	if (balanced_has_no_backend_up(one))
+		mood = "down";
+	else if (!balanced_is_known(one))
+		mood = "rests";
+	else if (*down)
+		mood = "care";
+	html_printf(to, "<li class=\"%s\"><b>%s</b> <small>%s%sbackends up: %s%s%s</small></li>\n",
+		mood, one->name, addresses, *addresses ? ", " : "", count, *down ? "; down: " : "",
+		down);
+}
+
+static void print_balancers(const struct cluster_query *query, FILE *to)
+{
+	int count = 0;
+
+	for (struct balanced one = { 0 }; balanced_next(query, &one);) {
+		if (!one.balancer || (!one.is_served && !query->backend_reports))
+			continue;
+		if (count++ == 0)
+			html_printf(to,
+				"<section class=\"balancers\">\n<h3>Load balancers</h3>\n<ul class=\"services\">\n");
+		print_balanced(&one, to);
+	}
+	if (count)
+		html_printf(to, "</ul>\n</section>\n");
+}
+
 /* Prints the quorum nodes, and whether the cluster has quorum. */
 static void print_votes(const struct cluster_query *query, long long now, FILE *to)
 {
@@ -587,5 +623,6 @@ void dashboard_print_sites(const struct cluster_query *query, long long now, FIL
 	else
 		print_pair(query, now, to);
 	html_printf(to, "</div>\n");
+	print_balancers(query, to);
 	print_votes(query, now, to);
 }

@@ -17,8 +17,10 @@
 #include "cluster/forecast.h"
 #include "cluster/memory_use.h"
 #include "cluster/replica_state.h"
+#include "net/backend_report.h"
 #include "report/outage_log.h"
 #include "report/problems.h"
+#include "report/status_backends.h"
 
 #define MIB (1024.0 * 1024.0)
 
@@ -366,6 +368,37 @@ static void show_overdue_backups(const struct view *view)
 	}
 }
 
+static void show_known_backends(const struct view *view)
+{
+	for (struct balanced one = { 0 }; balanced_next(view->query, &one);)
+		for (int i = 0; i < view->cluster->nodes; i++)
+			if (node_set_has(one.nodes, i))
+				sample(view,
+					LABELS("service", one.name, "node",
+						view->cluster->node[i].name),
+					node_set_has(one.known, i));
+}
+
+static void sample_backends(const struct view *view, const struct balanced *one, int node)
+{
+	struct backend_report report;
+
+	if (!balanced_read_report(view->query, one, node, &report))
+		return;
+	for (enum backend_state state = 0; state < BACKEND_STATES; state++)
+		sample(view,
+			LABELS("service", one->name, "node", view->cluster->node[node].name,
+				"state", backend_state_name(state)),
+			report.count[state]);
+}
+
+static void show_backends(const struct view *view)
+{
+	for (struct balanced one = { 0 }; balanced_next(view->query, &one);)
+		for (int i = 0; i < view->cluster->nodes; i++)
+			sample_backends(view, &one, i);
+}
+
 static struct outage_totals get_outage_totals(
 	const struct view *view, const struct cluster_service *service)
 {
@@ -489,6 +522,12 @@ static const struct {
 		"Downtime of the service in a calendar month.", show_months },
 	{ "relevo_service_last_outage_seconds", "gauge", "Duration of the last completed outage.",
 		show_last_outage },
+	{ "relevo_balancer_backends", "gauge",
+		"Backends in each state, as the load balancer on the node sees them.",
+		show_backends },
+	{ "relevo_balancer_backends_known", "gauge",
+		"Whether the state of the backends is known for the load balancer on the node.",
+		show_known_backends },
 	{ "relevo_mirror_copy_good", "gauge",
 		"Whether the node's DRBD replica is ready for a failover.", show_replicas },
 	{ "relevo_mirror_resync_ratio", "gauge", "Fraction of the DRBD resource that is in sync.",

@@ -18,6 +18,7 @@
 #include "cluster/resource_status.h"
 #include "report/outage_log.h"
 #include "report/problems.h"
+#include "report/status_backends.h"
 #include "report/status_fencing.h"
 #include "report/status_operations.h"
 #include "report/status_relocations.h"
@@ -246,6 +247,7 @@ int status_print_json(
 		"nodes", nodes_json(query), "services", services_json(query, outage_log, now),
 		"problems", problems);
 
+	json_object_set_new(all, "balancers", balanced_json(query));
 	json_object_set_new(all, "operations", operations_json(query));
 	json_object_set_new(all, "relocations", status_relocations_json(&query->cluster, now));
 	if (!all || json_dumpf(all, to, JSON_COMPACT) < 0)

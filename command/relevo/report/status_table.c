@@ -29,6 +29,7 @@
 #include "report/notifier_state.h"
 #include "report/outage_log.h"
 #include "report/problems.h"
+#include "report/status_backends.h"
 #include "report/status_data.h"
 #include "report/status_fencing.h"
 #include "report/status_format.h"
@@ -205,6 +206,32 @@ static void show_services(const struct cluster_query *query, long long now, FILE
 			if (host == order[group] && !status_is_below(cluster, i))
 				fill_service_row(query, i, now, &rows[count++]);
 		}
+	print_table(rows, count, to);
+}
+
+/* A CIB file has no reports, so a row for a balancer alone would say nothing then. */
+static void show_balanced(const struct cluster_query *query, FILE *to)
+{
+	static const row heading = { "SERVICE", "ADDRESSES", "BACKENDS UP", "DOWN" };
+	auto_free row *rows = NULL;
+	int count = 1;
+
+	for (struct balanced one = { 0 }; balanced_next(query, &one);) {
+		if (!one.is_served && !query->backend_reports)
+			continue;
+		rows = reallocarray(rows, (size_t)count + 1, sizeof(*rows));
+		if (!rows)
+			abort();
+		memset(rows[count], 0, sizeof(*rows));
+		snprintf(rows[count][0], CELL, "%s", one.name);
+		balanced_format_addresses(&one, rows[count][1]);
+		balanced_format_count(&one, rows[count][2]);
+		balanced_format_down(&one, rows[count++][3]);
+	}
+	if (!rows)
+		return;
+	memcpy(rows[0], heading, sizeof(heading));
+	fputc('\n', to);
 	print_table(rows, count, to);
 }
 
@@ -469,6 +496,7 @@ int status_print_table(
 	show_forecast_notes(query, to);
 	fencing_print_notes(query, to);
 	show_connections_note(&query->cluster, to);
+	show_balanced(query, to);
 	show_data_records(&query->cluster, now, to);
 	fputc('\n', to);
 	count = problems_find(query, print_problem, to);

@@ -1,0 +1,368 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * status_backends: the agent writes a report only when it changes, so a report has no age. It
+ * counts as current while the cluster runs a recurring monitor of the balancer on that node.
+ */
+#include "report/status_backends.h"
+
+#include <jansson.h>
+#include <libxml/tree.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "balancing/served.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cluster/cluster_query.h"
+#include "cluster/cluster_state.h"
+#include "cluster/history.h"
+#include "net/backend_report.h"
+#include "report/problem_finder.h"
+#include "report/status_format.h"
+
+#define NAMES_SHOWN 8
+
+static const char *const balancer_agent[] = { "ocf:relevo:balancer", NULL };
+
+/* "a, b and 3 more". A zeroed list is empty. */
+struct name_list {
+	char text[CELL];
+	int shown;
+};
+
+static void add_name(struct name_list *list, const char *name)
+{
+	size_t used = strlen(list->text);
+
+	if (list->shown == NAMES_SHOWN ||
+		used + strlen(name) + sizeof(",  and 100000000 more") > CELL)
+		return;
+	snprintf(list->text + used, CELL - used, "%s%s", used ? ", " : "", name);
+	list->shown++;
+}
+
+static const char *finish_list(struct name_list *list, int count)
+{
+	size_t used = strlen(list->text);
+
+	if (count > list->shown)
+		snprintf(list->text + used, CELL - used, "%s%d more", used ? " and " : "",
+			count - list->shown);
+	return list->text;
+}
+
+static const struct cluster_service *find_service(
+	const struct cluster_state *cluster, const char *id)
+{
+	int number = cluster_service_of(cluster, id);
+
+	return number < 0 ? NULL : &cluster->service[number];
+}
+
+/* Pacemaker deletes the record RESOURCE_monitor_INTERVAL when it cancels that monitor. */
+static bool is_monitored(const struct cluster_state *cluster, const char *id, int node)
+{
+	const xmlNode *state = history_node(cluster->cib, cluster->node[node].name);
+	const struct cluster_service *service = find_service(cluster, id);
+
+	if (!service || !service->managed || cluster->node[node].state == NODE_MAINTENANCE)
+		return false;
+	xml_each (resource, xml_child(xml_child(state, "lrm"), "lrm_resources"), "lrm_resource") {
+		if (!xml_is(resource, "id", id))
+			continue;
+		xml_each (record, resource, "lrm_rsc_op")
+			if (xml_is(record, "operation", "monitor") &&
+				!xml_is(record, "interval", "0") &&
+				xml_is(record, "id", xml_get(record, "operation_key")))
+				return true;
+	}
+	return false;
+}
+
+bool balanced_read_report(const struct cluster_query *query, const struct balanced *one, int node,
+	struct backend_report *ret)
+{
+	const char *id = xml_get(one->balancer, "id"), *value;
+	char start[1024];
+
+	if (!query->backend_reports || !node_set_has(one->nodes, node) ||
+		!is_monitored(&query->cluster, id, node))
+		return false;
+	snprintf(start, sizeof(start),
+		"name=\"" BACKEND_REPORT_ATTRIBUTE "%s\" host=\"%s\" value=\"", id,
+		query->cluster.node[node].name);
+	value = strstr(query->backend_reports, start);
+	if (!value)
+		return false;
+	value += strlen(start);
+	return backend_report_parse(value, strcspn(value, "\"\n"), ret);
+}
+
+/* A server is taken to be the VM of its name, which ":PORT" may follow. */
+static bool is_down_by_intent(const struct cluster_state *cluster, const char *server)
+{
+	const struct cluster_service *vm;
+	const xmlNode *primitive;
+	char id[BACKEND_NAME_MAX];
+
+	snprintf(id, sizeof(id), "%.*s", (int)strcspn(server, ":"), server);
+	primitive = cib_find_primitive(cluster->cib, id);
+	vm = find_service(cluster, id);
+	return vm && primitive && cib_kind(primitive) == KIND_GUEST &&
+	       (!vm->wanted || service_waits_for_host(cluster, vm));
+}
+
+/* A balancer that was configured by hand may have equal server names in several backends. */
+static const char *display_name(const struct balanced *one, const char *name)
+{
+	return one->is_served ? backend_server_name(name) : name;
+}
+
+/* Lists the servers that are down but should not be, and returns their number. */
+static int list_failed(const struct cluster_state *cluster, const struct balanced *one,
+	const struct backend_report *report, struct name_list *ret)
+{
+	int count = report->count[BACKEND_DOWN];
+	char name[BACKEND_NAME_MAX];
+
+	for (const char *list = report->down; backend_list_next(&list, name);) {
+		if (is_down_by_intent(cluster, backend_server_name(name)))
+			count--;
+		else
+			add_name(ret, display_name(one, name));
+	}
+	return count;
+}
+
+static bool has_usable_server(const struct backend_report *report)
+{
+	return report->count[BACKEND_UP] || report->count[BACKEND_UNCHECKED];
+}
+
+static bool is_worse(const struct cluster_state *cluster, const struct balanced *one,
+	const struct backend_report *report)
+{
+	struct name_list unused = { 0 };
+	int failed = list_failed(cluster, one, report, &unused);
+	int failed_before = list_failed(cluster, one, &one->report, &unused);
+
+	if (has_usable_server(report) != has_usable_server(&one->report))
+		return !has_usable_server(report);
+	if (failed != failed_before)
+		return failed > failed_before;
+	return report->count[BACKEND_UP] < one->report.count[BACKEND_UP];
+}
+
+static void read_reports(const struct cluster_query *query, struct balanced *one)
+{
+	const struct cluster_state *cluster = &query->cluster;
+	const char *id = xml_get(one->balancer, "id");
+	const struct cluster_service *service = one->balancer ? find_service(cluster, id) : NULL;
+	struct backend_report report;
+
+	one->worst = -1;
+	if (!service)
+		return;
+	one->nodes = node_set_and(
+		service_part_nodes(cluster, service, id, false), cluster_members(cluster));
+	for (int i = 0; i < cluster->nodes; i++) {
+		if (!balanced_read_report(query, one, i, &report))
+			continue;
+		node_set_add(&one->known, i);
+		one->views_differ |= one->worst >= 0 && strcmp(report.down, one->report.down) != 0;
+		if (one->worst < 0 || is_worse(cluster, one, &report)) {
+			one->worst = i;
+			one->report = report;
+		}
+	}
+}
+
+static bool advance(const struct cluster_state *cluster, struct balanced *one)
+{
+	const xmlNode *primitive = one->is_served ? NULL : one->balancer;
+	struct served served = one->served;
+
+	if (!primitive && served_next(cluster->cib, &served)) {
+		*one = (struct balanced){
+			.name = served.name,
+			.is_served = true,
+			.served = served,
+			.balancer = served.balancer,
+		};
+		return true;
+	}
+	do
+		primitive = cib_next_of_agent(cluster->cib, balancer_agent, primitive);
+	while (primitive && served_find_by_member(cluster->cib, xml_get(primitive, "id"), &served));
+	if (primitive)
+		*one = (struct balanced){ .name = xml_get(primitive, "id"), .balancer = primitive };
+	return primitive != NULL;
+}
+
+bool balanced_next(const struct cluster_query *query, struct balanced *one)
+{
+	if (!advance(&query->cluster, one))
+		return false;
+	read_reports(query, one);
+	return true;
+}
+
+bool balanced_is_known(const struct balanced *one)
+{
+	return one->worst >= 0 && !node_set_any(node_set_minus(one->nodes, one->known));
+}
+
+/* A configuration of one's own may need no servers, for example if it only redirects. */
+bool balanced_has_no_backend_up(const struct balanced *one)
+{
+	return one->worst >= 0 && !has_usable_server(&one->report) &&
+	       (one->is_served || backend_report_total(&one->report) > 0);
+}
+
+/* Output */
+
+void balanced_format_addresses(const struct balanced *one, char *cell)
+{
+	struct name_list list = { 0 };
+
+	for (int i = 0; i < one->served.addresses; i++)
+		add_name(&list, cib_parameter(one->served.address[i], "ip"));
+	snprintf(cell, CELL, "%s", finish_list(&list, one->served.addresses));
+}
+
+void balanced_format_count(const struct balanced *one, char *cell)
+{
+	const int *count = one->report.count;
+	size_t used;
+
+	if (!balanced_is_known(one)) {
+		snprintf(cell, CELL, "%s", one->balancer ? "unknown" : "");
+		return;
+	}
+	used = (size_t)snprintf(
+		cell, CELL, "%d of %d", count[BACKEND_UP], backend_report_total(&one->report));
+	if (count[BACKEND_RESTING])
+		used += (size_t)snprintf(
+			cell + used, CELL - used, ", %d in maintenance", count[BACKEND_RESTING]);
+	if (count[BACKEND_UNCHECKED])
+		snprintf(cell + used, CELL - used, ", %d not checked", count[BACKEND_UNCHECKED]);
+}
+
+void balanced_format_down(const struct balanced *one, char *cell)
+{
+	struct name_list names = { 0 };
+	char name[BACKEND_NAME_MAX];
+
+	for (const char *list = one->report.down; backend_list_next(&list, name);)
+		add_name(&names, display_name(one, name));
+	snprintf(cell, CELL, "%s", finish_list(&names, one->report.count[BACKEND_DOWN]));
+}
+
+const char *backend_state_name(enum backend_state state)
+{
+	static const char *const words[BACKEND_STATES] = {
+		[BACKEND_UP] = "up",
+		[BACKEND_DOWN] = "down",
+		[BACKEND_RESTING] = "maintenance",
+		[BACKEND_UNCHECKED] = "unchecked",
+	};
+
+	return words[state];
+}
+
+static json_t *report_json(const struct balanced *one, const struct backend_report *report)
+{
+	json_t *down = json_array();
+	json_t *all = json_pack("{s:i}", "total", backend_report_total(report));
+	char name[BACKEND_NAME_MAX];
+
+	for (enum backend_state state = 0; state < BACKEND_STATES; state++)
+		json_object_set_new(
+			all, backend_state_name(state), json_integer(report->count[state]));
+	for (const char *list = report->down; backend_list_next(&list, name);)
+		json_array_append_new(down, json_string(display_name(one, name)));
+	json_object_set_new(all, "down_names", down);
+	return all;
+}
+
+json_t *balanced_json(const struct cluster_query *query)
+{
+	json_t *list = json_array();
+	struct backend_report report;
+
+	for (struct balanced one = { 0 }; balanced_next(query, &one);) {
+		json_t *addresses = json_array(), *nodes = json_object();
+
+		for (int i = 0; i < one.served.addresses; i++)
+			json_array_append_new(
+				addresses, json_string(cib_parameter(one.served.address[i], "ip")));
+		for (int i = 0; i < query->cluster.nodes; i++)
+			if (node_set_has(one.nodes, i))
+				json_object_set_new(nodes, query->cluster.node[i].name,
+					balanced_read_report(query, &one, i, &report)
+						? report_json(&one, &report)
+						: json_null());
+		json_array_append_new(
+			list, json_pack("{s:s, s:s?, s:o, s:o, s:o}", "name", one.name, "resource",
+				      one.balancer ? xml_get(one.balancer, "id") : NULL,
+				      "addresses", addresses, "backends",
+				      balanced_is_known(&one) ? report_json(&one, &one.report)
+							      : json_null(),
+				      "backends_by_node", nodes));
+	}
+	return list;
+}
+
+/* Problems */
+
+static void find_failed_backends(struct finder *finder, const struct balanced *one)
+{
+	static const char advice[] =
+		"Check that the servers run, and that they answer the balancer's health check.";
+	const struct cluster_state *cluster = &finder->query->cluster;
+	int total = backend_report_total(&one->report);
+	struct name_list names = { 0 };
+	int failed = list_failed(cluster, one, &one->report, &names);
+	char from[CELL] = "";
+
+	if (one->views_differ)
+		snprintf(from, sizeof(from), ", seen from %s", cluster->node[one->worst].name);
+	if (balanced_has_no_backend_up(one) && total == 0) {
+		set_advice(finder, "Add a VM whose name matches the service's pattern.", NULL);
+		report_problem(finder, one->name, "has no backends, and so answers no request");
+	} else if (balanced_has_no_backend_up(one)) {
+		set_advice(finder, advice, NULL);
+		report_problem(finder, one->name, "none of its %d backends is up%s", total, from);
+	} else if (one->is_served && total > 0 && !one->report.count[BACKEND_UP]) {
+		set_advice(
+			finder, "This is normal for two seconds after a start or a reload.", NULL);
+		report_problem(finder, one->name, "no backend has passed a health check yet");
+	} else if (failed > 0) {
+		set_advice(finder, advice, NULL);
+		report_problem(finder, one->name, "%d of %d backends %s down%s: %s", failed, total,
+			failed == 1 ? "is" : "are", from, finish_list(&names, failed));
+	}
+}
+
+/* A balancer that was configured by hand may have no monitor, or an agent of an older release. */
+static void find_unknown_backends(struct finder *finder, const struct balanced *one)
+{
+	node_set unknown = node_set_minus(one->nodes, one->known);
+	char nodes[CELL];
+
+	if (!one->is_served || !finder->query->backend_reports || !node_set_any(unknown))
+		return;
+	status_nodes(&finder->query->cluster, unknown, nodes, sizeof(nodes));
+	set_advice(finder,
+		"The balancer's monitor reports them within a minute, unless the cluster does not manage the balancer there, or that node has an older release of relevo.",
+		NULL);
+	report_problem(finder, one->name, "the state of its backends is unknown on %s", nodes);
+}
+
+void find_backend_problems(struct finder *finder)
+{
+	for (struct balanced one = { 0 }; balanced_next(finder->query, &one);) {
+		find_failed_backends(finder, &one);
+		find_unknown_backends(finder, &one);
+	}
+}
