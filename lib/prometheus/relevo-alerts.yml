@@ -20,6 +20,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} is down, and so are its VMs without failover"
+      - alert: NoBackendUp
+        expr: >-
+          max by (service, node) (relevo_balancer_backends{state=~"up|unchecked"}) == 0
+          and max by (service, node) (relevo_balancer_backends{state="down"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The load balancer of {{ $labels.service }} on {{ $labels.node }} has no backend that is up"
       - alert: ServiceWouldNotSurvive
         expr: >-
           min by (service, site) (relevo_service_survives_site_loss) == 0

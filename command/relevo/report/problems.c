@@ -33,6 +33,7 @@
 #include "report/notifier_state.h"
 #include "report/power_state.h"
 #include "report/problem_finder.h"
+#include "report/status_backends.h"
 #include "report/status_fencing.h"
 #include "report/status_format.h"
 #include "report/status_memory.h"
@@ -591,6 +592,7 @@ int problems_find(const struct cluster_query *query, problem_taker *take, void *
 	fencing_find_problems(&finder);
 	find_in_ringd(&finder);
 	find_in_services(&finder);
+	find_backend_problems(&finder);
 	find_uncounted_guests(&finder);
 	find_failures(&finder);
 	find_failed_migrations(&finder, time(NULL));
