@@ -144,8 +144,7 @@ static bool read_statement(struct reader *reader)
 	return true;
 }
 
-/* Reads all statements, as "KEY=VALUE\n" each. For free(); NULL with errno and the reason. */
-static char *read_statements(const char *text, size_t size, char why[XL_CONFIG_WHY])
+char *xl_config_statements(const char *text, size_t size, char why[XL_CONFIG_WHY])
 {
 	auto_free char *all = malloc(size + 2); /* the last line may have no end */
 	struct reader reader = { .at = text, .end = text + size, .to = all, .line = 1 };
@@ -235,7 +234,7 @@ static const char *store_value(
 
 int xl_config_parse(const char *text, size_t size, struct xl_config *ret, char why[XL_CONFIG_WHY])
 {
-	auto_free char *all = read_statements(text, size, why);
+	auto_free char *all = xl_config_statements(text, size, why);
 	struct xl_config config = { 0 };
 	struct sizes sizes = { 0 };
 	char *rest = all, *line;
@@ -278,7 +277,7 @@ static void reverse_lines(const char *all, char *to)
 char *xl_config_native(const char *text, size_t size, const char *name, const char *uuid)
 {
 	char why[XL_CONFIG_WHY];
-	auto_free char *all = read_statements(text, size, why);
+	auto_free char *all = xl_config_statements(text, size, why);
 	char quote = strchr(name, '"') ? '\'' : '"', *native;
 	size_t room;
 

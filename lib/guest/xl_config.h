@@ -23,6 +23,12 @@ struct xl_config {
 bool xl_config_is(const char *text, size_t size);
 
 /*
+ * All statements without spaces and comments, as "KEY=VALUE\n" or "KEY+=VALUE\n" each. For free();
+ * NULL with errno and the reason.
+ */
+char *xl_config_statements(const char *text, size_t size, char why[XL_CONFIG_WHY]);
+
+/*
  * Reads the guest's name, UUID and size. 0; or -EBADMSG if it is no xl configuration, -EINVAL for a
  * name or UUID that libvirt would refuse, both with the reason in `why`; or -ENOMEM.
  */

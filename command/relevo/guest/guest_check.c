@@ -10,13 +10,14 @@
 #include "base/xml.h"
 #include "cli/arena.h"
 #include "guest/guest.h"
+#include "guest/hypervisor.h"
 #include "guest/xml_edit.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
 
 /*
  * libvirt creates the tap device of a NIC even for a trial, and runs its script. So the trial has
- * no NICs. Returns NULL for a VM of Xen.
+ * no NICs.
  */
 static const char *prepare_trial(const char *definition)
 {
@@ -25,9 +26,7 @@ static const char *prepare_trial(const char *definition)
 	const char *text;
 
 	xml_remove_all(xml_child(domain, "devices"), "interface");
-	text = !domain                         ? definition
-	       : xml_is(domain, "type", "xen") ? NULL
-					       : xml_dump(domain, false);
+	text = domain ? xml_dump(domain, false) : definition;
 	xmlFreeDoc(document);
 	return text;
 }
@@ -37,10 +36,9 @@ void guest_check_definition(struct plan *plan, const struct guest *guest, const 
 	const char *trial = prepare_trial(definition);
 	const char *old = guest->primitive && guest->text ? prepare_trial(guest->text) : NULL;
 
-	if (trial)
-		plan_add_check(plan, guest->all, "libvirt could not start the VM",
-			shell_command("relevo_check_definition %s", guest->uri))
-			->input = arena_printf("%s\n<!-- before -->\n%s", trial, old ? old : "");
+	plan_add_check(plan, guest->all, "libvirt could not start the VM",
+		shell_command("relevo_check_definition %s", guest->uri))
+		->input = arena_printf("%s\n<!-- before -->\n%s", trial, old ? old : "");
 }
 
 static void check_interface(
@@ -69,7 +67,7 @@ void guest_check_dependencies(struct plan *plan, const struct guest *guest, cons
 	for (size_t i = 0; i < ARRAY_SIZE(boot_files); i++) {
 		const char *path = xml_text(xml_child(xml_child(domain, "os"), boot_files[i]));
 
-		if (*path == '/')
+		if (*path == '/' && !hypervisor_is_xen_grub(path)) /* add names its package */
 			shell_add(&commands, "relevo_check_path %s", path);
 	}
 	if (*template)

@@ -16,6 +16,7 @@
 #include "cluster/allow_list.h"
 #include "guest/guest.h"
 #include "guest/guest_read.h"
+#include "guest/hypervisor.h"
 #include "guest/xml_edit.h"
 #include "libvirt/virt_xml.h"
 #include "remote/host_facts.h"
@@ -43,7 +44,7 @@ enum exit_code capabilities_read(struct capabilities *ret, const struct guest *g
 {
 	struct host_call calls[PLAN_HOSTS] = { 0 };
 	enum exit_code code = host_ask_all(calls, guest->self, guest->hosts, guest->count,
-		shell_command("relevo_domain_capabilities"));
+		shell_command("relevo_domain_capabilities %s", hypervisor_kvm.uri));
 
 	ret->guest = guest;
 	for (int i = 0; i < guest->count; i++) {
@@ -82,9 +83,9 @@ void guest_choose_machine(xmlNode *domain, const struct capabilities *hosts)
 static const char *add_baseline(xmlNode *cpu, const struct capabilities *hosts)
 {
 	const char *self = hosts->guest->hosts[0];
-	struct host_call call = {
-		.host = self, .commands = shell_command("relevo_cpu_baseline"), .input = ""
-	};
+	struct host_call call = { .host = self,
+		.commands = shell_command("relevo_cpu_baseline %s", hypervisor_kvm.uri),
+		.input = "" };
 	struct deadline deadline = deadline_in(BASELINE_MS);
 	xmlDoc *baseline;
 

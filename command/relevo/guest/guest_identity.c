@@ -16,6 +16,9 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "guest/guest.h"
+#include "guest/hypervisor.h"
+#include "guest/xl_config.h"
+#include "guest/xl_definition.h"
 #include "guest/xml_edit.h"
 #include "libvirt/virt_xml.h"
 #include "remote/reply.h"
@@ -131,14 +134,87 @@ const char *guest_find_referrer(const struct guest *guest, const char *value)
 	return NULL;
 }
 
+/* The parameter name replaces the name in the file, as a later statement does. */
+static const char *convert_own_file(const struct guest *guest, const char *text, size_t size)
+{
+	const char *name = cib_parameter(guest->primitive, "name");
+	struct xl_definition xl;
+
+	text = arena_printf(*name ? "%.*s\nname = \"%s\"\n" : "%.*s%s", (int)size, text, name);
+	if (xl_definition_read(text, strlen(text), guest->id, &xl) || xl.has_unknown_disk)
+		return "";
+	return xl.xml;
+}
+
+const char *guest_host_definition(const struct guest *guest, int host, size_t *ret_size)
+{
+	const char *text = reply_part(guest->reply[host], "file", ret_size);
+
+	if (!xl_config_is(text, *ret_size) || !guest_has_xl_file(guest, guest->primitive))
+		return text;
+	text = convert_own_file(guest, text, *ret_size);
+	*ret_size = strlen(text);
+	return text;
+}
+
+/* relevo_xl_definitions adds a newline to each file. */
+static bool is_own_xl_file(const struct guest *guest, const char *text, size_t size)
+{
+	for (int i = 0; i < guest->count; i++) {
+		size_t own_size;
+		const char *own = reply_part(guest->reply[i], "file", &own_size);
+
+		if (own_size && size == own_size + 1 && memcmp(text, own, own_size) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* Xen runs only one VM of a name. The file of an adopted VM still names its old disks. */
+const char *guest_other_xl_definition(
+	const struct guest *guest, const char *text, size_t size, bool is_of_resource)
+{
+	static const char unnamed[] = "a VM of an xl file";
+	struct xl_definition xl;
+	struct domain_xml domain;
+	const char *why;
+
+	if (!is_of_resource && is_own_xl_file(guest, text, size))
+		return NULL;
+	if (xl_definition_read(text, size, unnamed, &xl) ||
+		domain_xml_parse(xl.xml, strlen(xl.xml), &domain, &why) < 0)
+		return xl_definition_guess(text, size, unnamed);
+	if (is_of_resource || strcmp(domain.name, guest->domain) != 0 ||
+		(*domain.uuid && *guest->uuid && strcmp(domain.uuid, guest->uuid) != 0))
+		return xl.xml;
+	return NULL;
+}
+
+/* An xl file need not have a UUID, so its copies must say the same. */
+static enum exit_code check_xl_copies(const struct guest *guest)
+{
+	for (int i = 0; guest->xml && i < guest->count; i++) {
+		size_t size;
+
+		reply_part(guest->reply[i], "file", &size);
+		if (size && strcmp(guest_host_definition(guest, i, &size), guest->text) != 0)
+			return cli_error(0, "copy the right one to all hosts",
+				"'%s' differs between '%s' and '%s'", guest->file,
+				guest->hosts[guest->source], guest->hosts[i]);
+	}
+	return EXIT_OK;
+}
+
 enum exit_code guest_check_own_definition(const struct guest *guest)
 {
 	cib_each_primitive (primitive, xmlDocGetRootElement(guest->cib))
 		if (primitive != guest->primitive && cib_kind(primitive) == KIND_GUEST &&
-			strcmp(cib_parameter(primitive, "config"), guest->file) == 0)
+			strcmp(hypervisor_resource_file(primitive), guest->file) == 0)
 			return cli_error(0, "give each of them a definition of its own",
 				"'%s' is the definition of both '%s' and '%s'", guest->file,
 				guest->id, xml_get(primitive, "id"));
+	if (guest_has_xl_file(guest, guest->primitive))
+		return check_xl_copies(guest);
 	for (int i = 0; guest->xml && i < guest->count; i++) {
 		size_t size;
 		const char *text = reply_part(guest->reply[i], "file", &size), *why;

@@ -31,4 +31,14 @@ const char *guest_find_referrer(const struct guest *guest, const char *value);
 /* Refuses if the VM's file defines another VM on some host, or is that of another resource too. */
 enum exit_code guest_check_own_definition(const struct guest *guest);
 
+/*
+ * The VM's file on a host as libvirt XML, which need not end in a null byte. An xl configuration is
+ * converted, and gives an empty text unless all of its disks are known.
+ */
+const char *guest_host_definition(const struct guest *guest, int host, size_t *ret_size);
+
+/* An xl file of a host or of another resource as libvirt XML, or NULL if it describes this VM. */
+const char *guest_other_xl_definition(
+	const struct guest *guest, const char *text, size_t size, bool is_of_resource);
+
 #endif

@@ -5,6 +5,7 @@
 #include <libxml/tree.h>
 #include <stdbool.h>
 #include <stddef.h>
+#include <string.h>
 #include <strings.h>
 
 #include "base/cleanup.h"
@@ -209,4 +210,29 @@ enum exit_code hypervisor_require(
 		return EXIT_OK;
 	return cli_error(0, "leave it out; docs/xen.md lists what Xen cannot do",
 		"%s is not possible for '%s': %s", request, guest->name, why);
+}
+
+bool hypervisor_is_xen_grub(const char *kernel)
+{
+	return strncmp(kernel, XEN_GRUB_DIRECTORY, strlen(XEN_GRUB_DIRECTORY)) == 0;
+}
+
+/* For a guest, "hdc", "xvdc" and the partition "xvdc1" are the same drive. */
+static bool has_drive_letter(const xmlDoc *definition, char letter)
+{
+	xml_each (disk, xml_child(xmlDocGetRootElement(definition), "devices"), "disk") {
+		const char *name = strchr(xml_get(xml_child(disk, "target"), "dev"), 'd');
+
+		if (name && name[1] == letter && (name[2] < 'a' || name[2] > 'z'))
+			return true;
+	}
+	return false;
+}
+
+const char *hypervisor_free_xen_target(const xmlDoc *definition, char first, char last)
+{
+	for (char letter = first; letter <= last; letter++)
+		if (!has_drive_letter(definition, letter))
+			return arena_printf("%s%c", hypervisor_xen.disk_prefix, letter);
+	return NULL;
 }

@@ -11,6 +11,9 @@
 #include "guest/guest.h"
 #include "remote/host_facts.h"
 
+/* Debian's package grub-xen-host has the kernels with which PV and PVH guests start. */
+#define XEN_GRUB_DIRECTORY "/usr/lib/grub-xen/"
+
 enum hypervisor_feature {
 	FEATURE_CPU_MODEL,
 	FEATURE_FIRMWARE_STATE, /* UEFI variables that last, Secure Boot and a TPM */
@@ -67,6 +70,11 @@ enum exit_code hypervisor_check_host(const struct guest *guest, const struct hos
 /* Refuses `request`, such as "--tpm", if the VM's hypervisor lacks the feature. */
 enum exit_code hypervisor_require(
 	const struct guest *guest, enum hypervisor_feature feature, const char *request);
+
+bool hypervisor_is_xen_grub(const char *kernel);
+
+/* The first name from "xvdFIRST" to "xvdLAST" whose letter no drive has, or NULL. */
+const char *hypervisor_free_xen_target(const xmlDoc *definition, char first, char last);
 
 /* True if the file of a resource (or NULL) is an xl configuration. */
 bool guest_has_xl_file(const struct guest *guest, const xmlNode *primitive);

@@ -27,7 +27,9 @@
 #include "cluster/cluster_tools.h"
 #include "guest/drbd_config.h"
 #include "guest/guest_status.h"
+#include "guest/hypervisor.h"
 #include "guest/xl_config.h"
+#include "guest/xl_definition.h"
 #include "guest/xml_edit.h"
 #include "libvirt/virt_files.h"
 #include "remote/host_facts.h"
@@ -152,8 +154,8 @@ static void add_backing_files(struct reader *reader, struct storage_use use, con
 /* libvirt knows the volumes of an active pool only. Most are named after the pool's directory. */
 static const char *find_volume(struct reader *reader, const char *pool, const char *volume)
 {
-	const char *argv[] = { "virsh", "-c", "qemu:///system", "vol-path", "--pool", pool, "--vol",
-		volume, NULL };
+	const char *argv[] = { "virsh", "-c", "storage:///system", "vol-path", "--pool", pool,
+		"--vol", volume, NULL };
 	char *text = run_tool(reader, argv, false);
 	const xmlNode *target;
 	xmlDoc *document;
@@ -269,24 +271,16 @@ static void add_definition(struct reader *reader, const char *text)
 
 static void add_xl_disks(struct reader *reader, const char *text)
 {
-	size_t size = strlen(text);
-	char *paths = arena_alloc(size + 1);
-	char why[XL_CONFIG_WHY];
-	struct xl_config config;
-	const char *path;
+	struct xl_definition xl;
+	xmlDoc *document;
 
-	reader->user->has_xl_file = true;
-	if (xl_config_parse(text, size, &config, why) == 0) {
-		if (*config.name)
-			reader->user->name = copy(config.name);
-		if (*config.uuid)
-			reader->user->uuid = copy(config.uuid);
-	}
-	if (domain_disks_parse(text, size, paths, size + 1) < 0)
-		return;
-	reader->user->has_definition = true;
-	while ((path = strsep(&paths, "\t")))
-		add_path(reader, STORAGE_OTHER, path);
+	if (xl_definition_read(text, strlen(text), "", &xl) || xl.has_unknown_disk)
+		xl.xml = xl_definition_guess(text, strlen(text), "");
+	document = xml_read(xl.xml, strlen(xl.xml));
+	reader->user->has_definition = document != NULL;
+	xml_each (disk, xml_child(xmlDocGetRootElement(document), "devices"), "disk")
+		add_path(reader, STORAGE_OTHER, source_path(reader, xml_child(disk, "source")));
+	xmlFreeDoc(document);
 }
 
 /* Reads a <domain>, or the <domstatus> around it that libvirt keeps of a running VM. */
@@ -361,7 +355,7 @@ static void add_mirrors(struct reader *reader, const char *list)
 
 static void add_guest(struct reader *reader, const xmlNode *primitive)
 {
-	const char *path = cib_parameter(primitive, "config");
+	const char *path = hypervisor_resource_file(primitive);
 	const char *name = cib_parameter(primitive, "name");
 	char *uuid = (char *)copy(cib_parameter(primitive, "uuid"));
 	struct storage_user *user = reader->user;
@@ -373,8 +367,6 @@ static void add_guest(struct reader *reader, const xmlNode *primitive)
 	user->uuid = uuid;
 	user->name = copy(*name ? name : xml_get(primitive, "id"));
 	user->firmware_store = copy(cib_parameter(primitive, "firmware_store"));
-	if (!*path)
-		path = cib_parameter(primitive, "xmfile");
 	text = *path ? file_text(path, DOMAIN_XML_MAX, &size) : NULL;
 	if (text && xl_config_is(text, size))
 		add_xl_disks(reader, text);

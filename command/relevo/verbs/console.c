@@ -22,6 +22,8 @@
 #include "cli/words.h"
 #include "guest/guest.h"
 #include "guest/guest_read.h"
+#include "guest/hypervisor.h"
+#include "libvirt/virt_definition.h"
 #include "libvirt/virt_xml.h"
 #include "ocf/param.h"
 #include "remote/shell.h"
@@ -49,11 +51,17 @@ static const struct param rows[] = {
 	{ .more = common_options },
 };
 
+/* ocf:heartbeat:Xen starts a VM without libvirt, which then does not know it. */
+static bool is_run_by_xl(const struct guest *guest)
+{
+	return xml_is(cib_agent(guest->primitive), "type", "Xen");
+}
+
 /* libvirt's name for the VM, which may differ from that of its resource. */
 static enum exit_code find_domain(
 	const struct guest *guest, const struct deadline *deadline, const char **ret)
 {
-	const char *name = cib_parameter(guest->primitive, "name"), *why;
+	const char *name = cib_parameter(guest->primitive, "name");
 	const char *uuid = cib_parameter(guest->primitive, "uuid");
 	struct domain_xml domain;
 	char reason[REASON_MAX];
@@ -63,9 +71,11 @@ static enum exit_code find_domain(
 
 	if (!text)
 		return cli_error(0, NULL, "cannot reach '%s': %s", guest->name, reason);
-	if (*cib_parameter(guest->primitive, "config") &&
-		domain_xml_parse(text, strlen(text), &domain, &why) == 0)
-		*ret = arena_printf("%s", *domain.uuid ? domain.uuid : domain.name);
+	if (*hypervisor_resource_file(guest->primitive) &&
+		domain_definition_parse(
+			text, strlen(text), name, guest->id, &domain, reason, sizeof(reason)) == 0)
+		*ret = arena_printf(
+			"%s", *domain.uuid && !is_run_by_xl(guest) ? domain.uuid : domain.name);
 	else if (*uuid || *name)
 		*ret = *uuid ? uuid : name;
 	else
@@ -113,26 +123,35 @@ static const char *join_quoted(const struct words *arguments)
 	return shell_command("%p", arguments).text;
 }
 
+static struct words *build_client(const struct guest *guest, const char *domain)
+{
+	struct words *client = words_split(is_run_by_xl(guest) ? "xl console" : "virsh -c");
+
+	if (!is_run_by_xl(guest)) {
+		words_add(client, guest->uri);
+		words_add(client, "console");
+		words_add(client, "--domain");
+	}
+	words_add(client, domain);
+	if (options.force)
+		words_add(client, "--force");
+	return client;
+}
+
 static enum exit_code open_serial(const struct guest *guest, const char *domain)
 {
-	struct words *virsh = words_split("virsh -c"),
-		     *ssh = words_split("ssh -t -oConnectTimeout=10 --");
+	struct words *client = build_client(guest, domain);
+	struct words *ssh = words_split("ssh -t -oConnectTimeout=10 --");
 
 	if (!isatty(STDIN_FILENO))
 		return cli_error(0, "with ssh, add its option -t",
 			"cannot open a console: standard input is not a terminal");
-	words_add(virsh, guest->uri);
-	words_add(virsh, "console");
-	words_add(virsh, "--domain");
-	words_add(virsh, domain);
-	if (options.force)
-		words_add(virsh, "--force");
 	cli_report(guest->name, "runs on %s. Press Enter for a prompt, and Ctrl-] to leave",
 		guest->on);
 	if (host_name_equal(guest->on, guest->self))
-		return execute(virsh);
+		return execute(client);
 	words_add(ssh, guest->on);
-	words_add(ssh, join_quoted(virsh));
+	words_add(ssh, join_quoted(client));
 	return execute(ssh);
 }
 
@@ -172,8 +191,14 @@ static enum exit_code open_console(const struct guest *guest, const struct deadl
 			guest->name);
 	if (!*guest->on)
 		return cli_error(0, "relevo status shows why", "'%s' does not run", guest->name);
+	if (is_run_by_xl(guest) && options.screen)
+		return cli_error(0, "use xl vncviewer on its host",
+			"--screen needs libvirt, which does not know '%s'", guest->name);
+	if (options.force && is_run_by_xl(guest))
+		return cli_error(0, "end the other xl console",
+			"--force needs libvirt, which does not know '%s'", guest->name);
 	if (find_domain(guest, deadline, &domain) != EXIT_OK ||
-		check_device(guest, domain, deadline) != EXIT_OK)
+		(!is_run_by_xl(guest) && check_device(guest, domain, deadline) != EXIT_OK))
 		return EXIT_REFUSED;
 	return options.screen ? open_screen(guest, domain) : open_serial(guest, domain);
 }

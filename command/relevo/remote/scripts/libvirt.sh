@@ -4,32 +4,33 @@
 
 # Prints "none" on a host where libvirt does not run.
 relevo_probe_libvirt() (
-	virsh -c qemu:///system uri >/dev/null 2>&1 || echo none
+	virsh -c "$(relevo_libvirt_uri)" uri >/dev/null 2>&1 || echo none
 )
 
-# Prints nothing if libvirt does not answer, which relevo_check_definition reports.
+# URI: prints nothing if libvirt does not answer, which relevo_check_definition reports.
 relevo_domain_capabilities() (
-	virsh -c qemu:///system uri >/dev/null 2>&1 || exit 0
-	virsh -c qemu:///system domcapabilities --machine q35 2>/dev/null || virsh -c qemu:///system domcapabilities
+	virsh -c "$1" uri >/dev/null 2>&1 || exit 0
+	virsh -c "$1" domcapabilities --machine q35 2>/dev/null || virsh -c "$1" domcapabilities
 )
 
-# Prints the CPU that all hosts can provide whose <domainCapabilities> are on standard input.
+# URI: prints the CPU that all hosts can provide whose <domainCapabilities> are on standard input.
 relevo_cpu_baseline() (
 	file=$(mktemp -p /run)
 	trap 'rm "$file"' EXIT
 	cat >"$file"
-	virsh -c qemu:///system hypervisor-cpu-baseline "$file" --migratable
+	virsh -c "$1" hypervisor-cpu-baseline "$file" --migratable
 )
 
-# URI: succeeds if libvirt could start qemu with the definition on standard input, which covers its
+# URI: succeeds if libvirt could start a VM with the definition on standard input, which covers its
 # machine type and CPU. A change is not blamed if libvirt refuses the definition before it, too.
 relevo_check_definition() (
 	file=$(mktemp -p /run)
 	trap 'rm -f "$file" "$file.old"' EXIT
 	awk -v file="$file" '$0 == "<!-- before -->" { file = file ".old"; next } { print >file }'
 	virsh -c "$1" uri >/dev/null 2>&1 || relevo_unchecked 'libvirt does not answer (systemctl status libvirtd)'
-	reason=$(relevo_quietly virsh -c "$1" domxml-to-native qemu-argv "$file" 2>&1) && exit
-	[ ! -s "$file.old" ] || virsh -c "$1" domxml-to-native qemu-argv "$file.old" >/dev/null 2>&1 || exit 0
+	case $1 in xen*) format=xen-xl ;; *) format=qemu-argv ;; esac
+	reason=$(relevo_quietly virsh -c "$1" domxml-to-native $format "$file" 2>&1) && exit
+	[ ! -s "$file.old" ] || virsh -c "$1" domxml-to-native $format "$file.old" >/dev/null 2>&1 || exit 0
 	relevo_fail "$reason"
 )
 
@@ -70,11 +71,17 @@ relevo_check_uefi() (
 	esac
 )
 
+# Prints the path of relevo's hook for this host's hypervisor.
+relevo_libvirt_hook() (
+	if relevo_is_xen_host; then driver=libxl; else driver=qemu; fi
+	echo "/etc/libvirt/hooks/$driver.d/relevo"
+)
+
 # Installs the hook that activates a VM's shared volumes when it migrates to this host. AppArmor lets
 # libvirtd read the helper, but not execute it. libvirtd looks for hooks at its start and at SIGHUP.
-# A different file of that name is kept outside of qemu.d, where libvirtd would run it.
+# A different file of that name is kept outside of the directory in which libvirtd would run it.
 relevo_enable_shared_volumes() (
-	hook=/etc/libvirt/hooks/qemu.d/relevo kept=/etc/libvirt/hooks/relevo.replaced reloaded=/run/relevo/libvirt-hook
+	hook=$(relevo_libvirt_hook) kept=/etc/libvirt/hooks/relevo.replaced reloaded=/run/relevo/libvirt-hook
 	command=$(command -v relevo) || relevo_fail 'relevo is not installed'
 	helper=$(realpath -m "${command%/*}/../libexec/relevo/shared-volumes")
 	[ -x "$helper" ] || relevo_fail 'its relevo is too old for shared volume groups (upgrade it)'
@@ -83,20 +90,20 @@ relevo_enable_shared_volumes() (
 [ \"\$2 \$3\" = 'migrate begin' ] && [ -e '$helper' ] || exit 0
 set -- receive
 . '$helper'"
-	if [ -s $hook ] && [ "$(cat $hook)" != "$text" ]; then
-		cp -pL --backup=numbered $hook $kept
+	if [ -s "$hook" ] && [ "$(cat "$hook")" != "$text" ]; then
+		cp -pL --backup=numbered "$hook" $kept
 		sync $kept
 		echo "$hook was different on $(uname -n), and is kept there as $kept"
 	fi
-	if [ ! -x $hook ] || [ "$(cat $hook)" != "$text" ]; then
+	if [ ! -x "$hook" ] || [ "$(cat "$hook")" != "$text" ]; then
 		rm -f $reloaded
 		mkdir -p "${hook%/*}"
 		printf '%s\n' "$text" | install -m 755 /dev/stdin /etc/libvirt/hooks/relevo.new
 		sync /etc/libvirt/hooks/relevo.new
-		mv /etc/libvirt/hooks/relevo.new $hook
+		mv /etc/libvirt/hooks/relevo.new "$hook"
 	fi
 	[ ! -e $reloaded ] || exit 0
-	pkill -HUP --ns $$ --nslist pid -x 'libvirtd|virtqemud' || [ $? = 1 ]
+	pkill -HUP --ns $$ --nslist pid -x 'libvirtd|virtqemud|virtxend' || [ $? = 1 ]
 	mkdir -p "${reloaded%/*}"
 	: >$reloaded
 )
@@ -180,7 +187,7 @@ relevo_check_image_empty() (
 
 # POOL VOLUME: prints its path. libvirt knows the volumes of an active pool only.
 relevo_pool_path() (
-	timeout 20 virsh -c qemu:///system vol-path --pool "$1" --vol "$2" 2>/dev/null && exit
+	timeout 20 virsh -c storage:///system vol-path --pool "$1" --vol "$2" 2>/dev/null && exit
 	directory=$(sed -n '/<target>/,/<\/target>/s|.*<path>\(.*\)</path>.*|\1|p' "/etc/libvirt/storage/$1.xml" 2>/dev/null) || :
 	[ -z "$directory" ] || printf '%s\n' "$directory/$2"
 )
@@ -217,13 +224,13 @@ relevo_list_layers() (
 
 # DOMAIN
 relevo_is_shut_off() (
-	timeout --foreground 60 virsh -c qemu:///system domstate "$1" | grep -q 'shut off'
+	timeout --foreground 60 virsh -c "$(relevo_libvirt_uri)" domstate "$1" | grep -q 'shut off'
 )
 
 # DOMAIN: succeeds if the VM is off, and otherwise asks it to shut down.
 relevo_request_shutdown() (
 	! relevo_is_shut_off "$1" || exit 0
-	timeout --foreground 60 virsh -c qemu:///system shutdown "$1"
+	timeout --foreground 60 virsh -c "$(relevo_libvirt_uri)" shutdown "$1"
 	exit 1
 )
 
@@ -236,13 +243,13 @@ relevo_shut_down() (
 relevo_start_again() (
 	relevo_await 180 1 relevo_is_shut_off "$1" ||
 		relevo_fail 'it still runs, but may yet shut down: virsh start starts it then'
-	virsh -c qemu:///system start "$1"
+	virsh -c "$(relevo_libvirt_uri)" start "$1"
 )
 
 # DOMAIN: libvirt refuses to undefine a VM with UEFI variables unless it is told what to do with them.
 relevo_undefine() (
-	if virsh -c qemu:///system list --all --persistent --name | grep -qxF "$1"; then
-		virsh -c qemu:///system undefine "$1" --keep-nvram
+	if virsh -c "$(relevo_libvirt_uri)" list --all --persistent --name | grep -qxF "$1"; then
+		virsh -c "$(relevo_libvirt_uri)" undefine "$1" --keep-nvram
 	fi
 )
 

@@ -51,6 +51,8 @@
 #include "verbs/add/add_seed.h"
 #include "verbs/add/add_source.h"
 #include "verbs/add/add_system.h"
+#include "verbs/add/add_xen.h"
+#include "verbs/add/add_xl.h"
 #include "verbs/subcommands.h"
 
 static const struct param rows[] = {
@@ -81,14 +83,14 @@ static const struct param rows[] = {
 		.flag = &add_options.adopt,
 		.fallback = "false",
 		.summary =
-			"Import a VM from this host's libvirt, shutting it down first. An LVM volume becomes a DRBD replica, or stays the disk of a VM without failover. Any other disk is copied, and the original is kept.",
+			"Import a VM from this host's libvirt or xl, shutting it down first. An LVM volume becomes a DRBD replica, or stays the disk of a VM without failover. Any other disk is copied, and the original is kept.",
 	},
 	{
 		.name = "import",
 		.value_name = "FILE",
 		.str = &add_options.import,
 		.summary =
-			"Import an OVA, an OVF descriptor, or a libvirt definition such as virt-v2v writes. The disks are copied.",
+			"Import an OVA, an OVF descriptor, a libvirt definition such as virt-v2v writes, or an xl configuration. The disks are copied. With --adopt, it names the xl file.",
 	},
 	{
 		.name = "cdrom",
@@ -321,10 +323,12 @@ static enum exit_code check_options(struct add *add)
 			SIZE_OF_MEMORY, &add_options.max_memory);
 	if (code == EXIT_OK)
 		code = add_check_placement();
+	if (code == EXIT_OK)
+		code = add_check_xen_option();
 	if (code != EXIT_OK)
 		return code;
-	if (!!add_options.image + !!add_options.iso + !!add_options.from + !!add_options.import +
-			add_options.adopt !=
+	if (!!add_options.image + !!add_options.iso + !!add_options.from +
+			(add_options.import || add_options.adopt) !=
 		1)
 		return cli_error(0, "one of --image, --iso, --import, --from and --adopt",
 			"'%s' needs exactly one source for its system", name);
@@ -448,9 +452,11 @@ static enum exit_code choose_placement(struct add *add)
 /* Runs all checks, so that nothing has to be refused after the first change. */
 static enum exit_code prepare_add(struct add *add)
 {
-	enum exit_code code = EXIT_OK;
+	enum exit_code code = add_check_hypervisor(add);
 
-	if (add_is_import())
+	if (code == EXIT_OK && add_options.adopt && !add_options.import && add_is_xen(add))
+		code = add_find_xl_file(add);
+	if (code == EXIT_OK && add_is_import())
 		code = add_options.import ? add_read_import(add) : add_read_source(add);
 	if (code == EXIT_OK)
 		code = choose_disk_size(add);
@@ -561,8 +567,10 @@ static void describe_memory(const struct add *add)
 	char size[24];
 
 	if (home->free_memory < add->memory && !add->was_running)
-		printf("'%s' has only %s of memory free now: its kernel may kill another guest for this one.\n",
-			add->home, format_bytes(size, home->free_memory));
+		printf("'%s' has only %s of memory free now: %s.\n", add->home,
+			format_bytes(size, home->free_memory),
+			home->is_xen ? "Xen may refuse to start this guest"
+				     : "its kernel may kill another guest for this one");
 	for (int i = 0; i < add->capacity.count; i++)
 		puts(add->capacity.word[i]);
 }
@@ -671,9 +679,11 @@ static void report_access(const struct add *add)
 		cli_report(
 			add->name, "to see the installer: relevo console %s --screen", add->name);
 	else
-		cli_report(add->name,
-			"its serial console: relevo console %s; add --screen for its screen",
-			add->name);
+		cli_report(add->name, "its serial console: relevo console %s%s", add->name,
+			add_is_xen(add) &&
+					!strstr(add->definition ? add->definition : "", "<graphics")
+				? ""
+				: "; add --screen for its screen");
 }
 
 /* Reports where the VM runs, and the progress of the resync. */
@@ -799,6 +809,7 @@ const struct subcommand add_subcommand = {
 		    "relevo add win --iso=/srv/win11.iso --size=80G --memory=8G --system=win11\n"
 		    "relevo add dns2 --image=dns.qcow2 --volume-group=san --zone=dmz --apart=dns\n"
 		    "relevo add w1 --image=web.qcow2 --hosts=s1 --pin\n"
+		    "relevo add old --image=old.raw --xen=pvh\n"
 		    "relevo add db --import=db.ova --print\n",
 	.exit_status[EXIT_OK] = "The VM runs in the cluster.",
 	.exit_status[EXIT_PROBLEM] =

@@ -19,8 +19,8 @@
 #include "guest/cib_entries.h"
 #include "guest/guest_cpu.h"
 #include "guest/guest_memory.h"
-#include "guest/guest_xen.h"
 #include "guest/host_list.h"
+#include "guest/hypervisor.h"
 #include "guest/xml_edit.h"
 #include "verbs/add/add_context.h"
 #include "verbs/add/add_placement.h"
@@ -61,7 +61,8 @@ static const xmlNode *find_model(const struct add *add)
 		if (add_options.like
 				? !xml_is(node, "id", add_options.like)
 				: (!add->storage.kind->is_shared && !entries_find_mirror(node)) ||
-					  guest_is_xen(guest, node))
+					  hypervisor_of_resource(guest, node) !=
+						  guest_hypervisor(guest))
 			continue;
 		if (!constraints_forbid(node, guest->hosts[0]))
 			return node;
@@ -71,12 +72,16 @@ static const xmlNode *find_model(const struct add *add)
 	return found;
 }
 
-/* Without a KVM model, a Xen VM that may run on one of the hosts shows that the host runs Xen. */
-static bool is_xen_model(const struct add *add, const xmlNode *primitive)
+/*
+ * Without a model of the hosts' hypervisor, a VM of the other one that may run on them shows that
+ * they have not booted what they are meant to.
+ */
+static bool is_foreign_model(const struct add *add, const xmlNode *primitive)
 {
 	const struct guest *guest = &add->guest;
 
-	if (cib_kind(primitive) != KIND_GUEST || !guest_is_xen(guest, primitive))
+	if (cib_kind(primitive) != KIND_GUEST ||
+		hypervisor_of_resource(guest, primitive) == guest_hypervisor(guest))
 		return false;
 	if (add_options.like)
 		return xml_is(primitive, "id", add_options.like);
@@ -88,13 +93,22 @@ static bool is_xen_model(const struct add *add, const xmlNode *primitive)
 
 enum exit_code add_choose_model(struct add *add)
 {
+	const struct guest *guest = &add->guest;
+
 	add->model = find_model(add);
-	cib_each_primitive (primitive, xmlDocGetRootElement(add->guest.cib))
-		if (is_xen_model(add, primitive))
+	cib_each_primitive (primitive, xmlDocGetRootElement(guest->cib))
+		if (is_foreign_model(add, primitive))
 			return cli_error(0,
-				"add a Xen VM by hand, see docs/xen.md; or choose KVM hosts with --hosts, and ban the Xen VMs from them",
-				"'%s' is a Xen VM, and relevo add creates only KVM VMs",
-				xml_get(primitive, "id"));
+				add_options.like
+					? "leave --like out, or choose its hosts"
+					: "boot the hosts with that hypervisor, or ban that VM from them",
+				"'%s' is a %s VM, and '%s' is a %s host", xml_get(primitive, "id"),
+				hypervisor_of_resource(guest, primitive)->name, guest->hosts[0],
+				guest_hypervisor(guest)->name);
+	if (add_options.like && guest_has_xl_file(guest, add->model))
+		return cli_error(0, "give --xen, --memory and --vcpus instead",
+			"--like needs a libvirt definition, and '%s' has an xl configuration",
+			add_options.like);
 	return EXIT_OK;
 }
 
@@ -244,6 +258,27 @@ static void write_pinning(struct add *add, const struct cib_entries *entries, xm
 		add_note(add, "%s", note);
 }
 
+/* Whether a Xen VM can migrate depends on its own kind and storage, and not on the model's. */
+static void write_migration(struct add *add, const struct cib_entries *entries, xmlNode *primitive)
+{
+	bool is_own = !add->model || (add_is_xen(add) && !add_options.like);
+
+	if (add_is_xen(add))
+		entries_set(entries, primitive, "instance_attributes", "hypervisor",
+			hypervisor_xen.uri);
+	if (is_own && !*cib_parameter(primitive, "migration_transport") &&
+		!*cib_parameter(primitive, "remoteuri"))
+		entries_set(
+			entries, primitive, "instance_attributes", "migration_transport", "tls");
+	if (is_own)
+		entries_set(entries, primitive, "meta_attributes", "allow-migrate", "true");
+	else if (!add_options.like && !cib_is_true(cib_meta(add->model, "allow-migrate")))
+		add_note(add, "it will not migrate live, because '%s' has no allow-migrate=true",
+			xml_get(add->model, "id"));
+	if (add->cannot_migrate)
+		entries_set(entries, primitive, "meta_attributes", "allow-migrate", "false");
+}
+
 static xmlNode *write_guest(struct add *add, const struct cib_entries *entries)
 {
 	xmlNode *primitive = entries_add_primitive(entries->resources, add->name, "domain");
@@ -256,18 +291,9 @@ static xmlNode *write_guest(struct add *add, const struct cib_entries *entries)
 	if (add->store)
 		entries_set(entries, primitive, "instance_attributes", "firmware_store",
 			add->store->target.path);
-	if (add->model) {
+	if (add->model)
 		copy_settings(add, entries, primitive);
-	} else {
-		entries_set(
-			entries, primitive, "instance_attributes", "migration_transport", "tls");
-		entries_set(entries, primitive, "meta_attributes", "allow-migrate", "true");
-	}
-	if (!add_options.like && add->model && !cib_is_true(cib_meta(add->model, "allow-migrate")))
-		add_note(add, "it will not migrate live, because '%s' has no allow-migrate=true",
-			xml_get(add->model, "id"));
-	if (add->cannot_migrate)
-		entries_set(entries, primitive, "meta_attributes", "allow-migrate", "false");
+	write_migration(add, entries, primitive);
 	/* Pacemaker places resources in the order of the CIB, so the VM follows its storage. */
 	xmlUnlinkNode(primitive);
 	xmlAddChild(entries->resources, primitive);

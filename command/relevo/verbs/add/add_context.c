@@ -5,11 +5,13 @@
 #include <stdarg.h>
 #include <string.h>
 
+#include "base/xml.h"
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
 #include "guest/guest.h"
 #include "guest/guest_parts.h"
+#include "guest/hypervisor.h"
 #include "remote/reply.h"
 
 struct add_options add_options;
@@ -17,6 +19,26 @@ struct add_options add_options;
 bool add_is_import(void)
 {
 	return add_options.from || add_options.adopt || add_options.import;
+}
+
+bool add_is_xen(const struct add *add)
+{
+	return guest_hypervisor(&add->guest) == &hypervisor_xen;
+}
+
+enum exit_code add_check_source_type(const struct add *add, const xmlNode *domain)
+{
+	const struct hypervisor *own = guest_hypervisor(&add->guest);
+
+	if (xml_is(domain, "type", own->domain_type) ||
+		(own == &hypervisor_kvm && xml_is(domain, "type", "qemu")))
+		return EXIT_OK;
+	return cli_error(0,
+		own == &hypervisor_kvm ? "virt-v2v -i libvirtxml FILE -o local converts it"
+				       : "give its disks to --image",
+		"'%s' is a VM of the hypervisor '%s', and '%s' is a %s host",
+		add_options.import ? add_options.import : add->name, xml_get(domain, "type"),
+		add->guest.hosts[0], own->name);
 }
 
 struct add_disk *add_append_disk(struct add *add)

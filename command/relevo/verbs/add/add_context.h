@@ -51,6 +51,13 @@ struct firmware_source {
 	const char *path;
 };
 
+/* A VM that an xl file describes. */
+struct xl_source {
+	const char *file;       /* NULL for any other VM */
+	const char *name;       /* by which xl knows it */
+	struct words autostart; /* the entries by which xendomains starts it */
+};
+
 struct add {
 	const char *name;
 	struct guest guest;
@@ -67,7 +74,7 @@ struct add {
 	long vcpus;
 	char uuid[37], mac[18], bridge[64];
 	const char *variables;  /* the file of its UEFI variables, or NULL */
-	bool cannot_migrate;    /* its CPU is that of its host, and the hosts differ */
+	bool cannot_migrate;    /* live; a note has the reason */
 	struct words notes;     /* what the user should know before agreeing */
 	struct words capacity;  /* what the scheduler says about N+1 */
 	struct words resources; /* the ids of the VM and of its clones */
@@ -80,12 +87,18 @@ struct add {
 	/* Of an imported VM: its definition or its package, and its previous state. */
 	char *source_xml;
 	const struct ovf *ovf;
+	struct xl_source xl;
 	struct firmware_source firmware[FIRMWARE_ITEMS];
 	bool was_running, was_autostarted;
 };
 
 /* True if the VM exists already: in libvirt on this host or another one, or as a file. */
 bool add_is_import(void);
+
+bool add_is_xen(const struct add *add);
+
+/* Refuses an existing VM of another hypervisor than that of the hosts. */
+enum exit_code add_check_source_type(const struct add *add, const xmlNode *domain);
 
 /* Appends a disk. Reports that there are too many, and returns NULL. */
 struct add_disk *add_append_disk(struct add *add);

@@ -4,6 +4,7 @@
 
 #include <libxml/tree.h>
 #include <limits.h>
+#include <string.h>
 
 #include "base/xml.h"
 #include "cli/arena.h"
@@ -20,6 +21,13 @@ bool add_is_disk(const xmlNode *element)
 {
 	return xml_named(element, "disk") && !xml_is(element, "device", "cdrom") &&
 	       !xml_is(element, "device", "floppy");
+}
+
+const char *add_disk_format(const char *type)
+{
+	if (strcmp(type, "vhd") == 0)
+		return "vpc";
+	return *type ? arena_printf("%s", type) : "raw";
 }
 
 /* What ties a disk to its host or to other VMs, or NULL. */
@@ -46,6 +54,8 @@ static const char *find_dependency(const xmlNode *device)
 		return "a device of its host";
 	if (xml_named(device, "tpm") && !xml_is(xml_child(device, "backend"), "type", "emulator"))
 		return "a TPM that libvirt does not emulate";
+	if (xml_child(device, "backenddomain"))
+		return "a device that another domain provides";
 	return add_is_disk(device) ? find_disk_dependency(device) : NULL;
 }
 

@@ -17,6 +17,7 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "guest/guest_xml.h"
+#include "guest/hypervisor.h"
 #include "guest/xml_edit.h"
 #include "libvirt/virt_files.h"
 #include "libvirt/virt_xml.h"
@@ -79,23 +80,34 @@ static void apply_options(struct add *add, xmlNode *domain)
 		add_note(add, "--system has no effect, because the VM's devices are given");
 }
 
-/* Changes where the disk is. libvirt migrates a VM live only if the host does not cache its disk.
- */
+/* libvirt migrates a KVM VM live only if the host does not cache its disk. blkback has no cache. */
+static void set_driver(struct add *add, xmlNode *driver)
+{
+	if (add_is_xen(add)) {
+		while (driver->properties)
+			xmlRemoveProp(driver->properties);
+		xml_set(driver, "name", hypervisor_xen.disk_driver);
+		xml_set(driver, "discard", "ignore");
+	} else if (!xml_is(driver, "cache", "none") && !xml_is(driver, "cache", "directsync")) {
+		add_note(add, "its disk gets cache='none'%s%s, which a live migration needs",
+			*xml_get(driver, "cache") ? " in place of " : "", xml_get(driver, "cache"));
+		xml_set(driver, "cache", "none");
+	}
+}
+
+/* Changes where the disk is. */
 static void move_disk(struct add *add, xmlNode *disk, const struct add_disk *new)
 {
 	xmlNode *driver = xml_child(disk, "driver") ? xml_child(disk, "driver")
 						    : xml_add(disk, "driver", "name", "qemu", NULL);
 	xmlNode *source = xml_child(disk, "source");
 	const struct storage_kind *kind = add->storage.kind;
-	const char *format = kind->format;
+	const char *format =
+		kind->is_block ? kind->format : guest_hypervisor(&add->guest)->image_format;
 
 	if (strcmp(format, new->source.format) != 0)
 		add_note(add, "its disk is converted from %s to %s", new->source.format, format);
-	if (!xml_is(driver, "cache", "none") && !xml_is(driver, "cache", "directsync")) {
-		add_note(add, "its disk gets cache='none'%s%s, which a live migration needs",
-			*xml_get(driver, "cache") ? " in place of " : "", xml_get(driver, "cache"));
-		xml_set(driver, "cache", "none");
-	}
+	set_driver(add, driver);
 	if (strcmp(format, "qcow2") != 0 &&
 		(xml_child(driver, "metadata_cache") || *xml_get(driver, "discard_no_unref"))) {
 		add_note(add, "the settings of its disk that only qcow2 has are dropped");
@@ -120,6 +132,9 @@ static void loosen_medium(struct add *add, xmlNode *drive)
 	const char *target = xml_get(xml_child(drive, "target"), "dev");
 
 	if (!source || xml_is(source, "startupPolicy", "optional"))
+		return;
+	if (*xml_get(source, "file") &&
+		guest_hypervisor(&add->guest)->lacks[FEATURE_OPTIONAL_MEDIUM])
 		return;
 	if (*xml_get(source, "file")) {
 		xml_set(source, "startupPolicy", "optional");
@@ -178,6 +193,20 @@ static void drop_firmware_choice(xmlNode *os)
 	xml_remove_all(os, "firmware");
 }
 
+/* These paths have the version of Xen. Without them, each host uses its own. */
+static void drop_xen_paths(xmlNode *domain)
+{
+	xmlNode *os = xml_child(domain, "os"), *devices = xml_child(domain, "devices");
+	const char *emulator = xml_text(xml_child(devices, "emulator"));
+
+	if (strstr(xml_text(xml_child(os, "loader")), "hvmloader"))
+		xml_remove_all(os, "loader");
+	if (strncmp(emulator, "/usr/lib", 8) == 0 && strstr(emulator, "xen"))
+		xml_remove_all(devices, "emulator");
+	if (strstr(xml_text(xml_child(domain, "bootloader")), "/pygrub"))
+		xml_set_child(domain, "bootloader", "pygrub");
+}
+
 xmlDoc *add_import_definition(struct add *add)
 {
 	xmlDoc *document = add_options.import
@@ -192,6 +221,8 @@ xmlDoc *add_import_definition(struct add *add)
 			move_disk(add, drive, disk++);
 		else
 			loosen_medium(add, drive);
+	if (add_is_xen(add))
+		drop_xen_paths(domain);
 	move_nvram(add, xml_child(domain, "os"));
 	drop_firmware_choice(xml_child(domain, "os"));
 	xml_remove_all(xml_child(xml_child(devices, "tpm"), "backend"),
@@ -281,7 +312,8 @@ xmlDoc *add_copy_definition(struct add *add)
 	xml_remove_all(domain, "description");
 	xmlAddPrevSibling(xml_child(domain, NULL), xml_child(domain, "uuid"));
 	xmlAddPrevSibling(xml_child(domain, NULL), xml_child(domain, "name"));
-	if (xml_child(xml_child(domain, "os"), "kernel"))
+	if (xml_child(xml_child(domain, "os"), "kernel") &&
+		!hypervisor_is_xen_grub(xml_text(xml_child(xml_child(domain, "os"), "kernel"))))
 		add_note(add, "it boots the kernel '%s', as '%s' does",
 			xml_text(xml_child(xml_child(domain, "os"), "kernel")), add_options.like);
 	nvram = xml_child(xml_child(domain, "os"), "nvram");

@@ -20,6 +20,7 @@
 #include "cli/message.h"
 #include "guest/firmware_store.h"
 #include "guest/image.h"
+#include "guest/xl_config.h"
 #include "guest/xml_edit.h"
 #include "libvirt/virt_xml.h"
 #include "remote/shell.h"
@@ -28,6 +29,7 @@
 #include "verbs/add/add_image.h"
 #include "verbs/add/add_ova.h"
 #include "verbs/add/add_source.h"
+#include "verbs/add/add_xl.h"
 #include "verbs/add/ovf.h"
 
 /* The definition and its files may have been copied from another directory or host. */
@@ -50,7 +52,7 @@ static enum exit_code read_disk(struct add *add, const xmlNode *element, struct 
 		return cli_error(0, "virsh vol-path prints the path to put into the definition",
 			"a disk of '%s' is a volume in a storage pool", add_options.import);
 	ret->name = find_moved(arena_printf("%s", path));
-	ret->format = *format ? arena_printf("%s", format) : "raw";
+	ret->format = add_disk_format(format);
 	if (add_check_image(add, ret) != EXIT_OK)
 		return EXIT_REFUSED;
 	if (!ret->snapshot)
@@ -72,11 +74,9 @@ static enum exit_code read_definition(struct add *add, const xmlNode *domain)
 		abort();
 	if (domain_xml_parse(add->source_xml, strlen(add->source_xml), &identity, &why) < 0)
 		return cli_error(0, NULL, "cannot import '%s': %s", add_options.import, why);
-	if (!xml_is(domain, "type", "kvm") && !xml_is(domain, "type", "qemu"))
-		return cli_error(0, "virt-v2v -i libvirtxml FILE -o local converts it",
-			"'%s' defines a VM of the hypervisor '%s'", add_options.import,
-			xml_get(domain, "type"));
-	code = add_take_devices(add, domain, read_disk);
+	code = add_check_source_type(add, domain);
+	if (code == EXIT_OK)
+		code = add_take_devices(add, domain, read_disk);
 	if (code != EXIT_OK)
 		return code;
 	for (int item = 0; item < FIRMWARE_ITEMS; item++)
@@ -85,13 +85,40 @@ static enum exit_code read_definition(struct add *add, const xmlNode *domain)
 	return add_check_firmware_files(add);
 }
 
-static enum exit_code refuse_file(const char *path)
+static enum exit_code read_xl_file(struct add *add, const char *text, size_t size)
+{
+	xmlDoc *document = add_convert_xl(add, text, size);
+	enum exit_code code =
+		document ? read_definition(add, xmlDocGetRootElement(document)) : EXIT_REFUSED;
+
+	xmlFreeDoc(document);
+	return code;
+}
+
+/* A VMware file has the same syntax, but for the dots in its keys. */
+static bool is_xl_file(const char *path, const char *text, size_t size)
+{
+	const char *suffix = strrchr(path, '.');
+
+	return text && strlen(text) == size && xl_config_is(text, size) && strchr(text, '=') &&
+	       !(suffix && strcasecmp(suffix, ".vmx") == 0);
+}
+
+static enum exit_code refuse_adoption(const char *path)
+{
+	return cli_error(0, "give one of --import and --adopt",
+		"--adopt takes a file only if it is an xl configuration, unlike '%s'", path);
+}
+
+static enum exit_code refuse_file(const char *path, bool is_xl)
 {
 	const char *suffix = strrchr(path, '.');
 	const char *hint = "--image takes a disk; unpack a compressed file first";
 
 	if (suffix && strcasecmp(suffix, ".vmx") == 0)
 		hint = "virt-v2v -i vmx FILE -o local converts it";
+	else if (is_xl)
+		hint = "an xl configuration needs Xen hosts; --image takes its disks";
 	return cli_error(0, hint,
 		"'%s' is neither an OVA, an OVF descriptor nor a libvirt definition", path);
 }
@@ -115,18 +142,22 @@ enum exit_code add_read_import(struct add *add)
 	if (image_missing_program())
 		return cli_error(0, NULL, "there is no %s", image_missing_program());
 	if (add_is_tar_header(start))
-		return add_read_ova(add);
+		return add_options.adopt ? refuse_adoption(path) : add_read_ova(add);
 	text = file_text(path, OVF_MAX, &size);
 	document = text ? xml_read_bare(text, size) : NULL;
 	root = document ? xmlDocGetRootElement(document) : NULL;
-	if (xml_named(root, "domain"))
+	if (add_is_xen(add) && is_xl_file(path, text, size))
+		code = read_xl_file(add, text, size);
+	else if (add_options.adopt && root)
+		code = refuse_adoption(path);
+	else if (xml_named(root, "domain"))
 		code = read_definition(add, root);
 	else if (xml_named(root, "Envelope"))
 		code = add_read_ovf(add, text, size);
 	else if (!root && text && *start == '<')
 		code = cli_error(0, "xmllint shows where", "'%s' is not well-formed XML", path);
 	else
-		code = refuse_file(path);
+		code = refuse_file(path, is_xl_file(path, text, size));
 	xmlFreeDoc(document);
 	return code;
 }

@@ -24,6 +24,7 @@
 #include "guest/firmware_store.h"
 #include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
+#include "guest/hypervisor.h"
 #include "guest/image_source.h"
 #include "remote/plan.h"
 #include "remote/reply.h"
@@ -31,8 +32,7 @@
 #include "remote/ssh.h"
 #include "verbs/add/add_context.h"
 #include "verbs/add/add_devices.h"
-
-#define LOCAL_URI "qemu:///system"
+#include "verbs/add/add_xl.h"
 
 /* The arguments of ssh for --from: "-p", "22", "root@kvm1". NULL if the URI does not use ssh. */
 static const struct words *ssh_arguments(void)
@@ -50,9 +50,9 @@ static const struct words *ssh_arguments(void)
 	return arguments;
 }
 
-static const char *source_uri(void)
+static const char *source_uri(const struct add *add)
 {
-	return add_options.from ? add_options.from : LOCAL_URI;
+	return add_options.from ? add_options.from : guest_hypervisor(&add->guest)->uri;
 }
 
 /* The words that run a command on the host that has the source VM. */
@@ -77,8 +77,8 @@ const struct words *add_read_command(const char *path)
 	return run_on_source(command);
 }
 
-/* libvirt reports the size that qemu assumes, which for a VHD may lack the end of the disk. */
-static enum exit_code read_vhd_size(struct disk_source *source)
+/* For Xen libvirt reports no size, and that of a VHD may lack the end of the disk. */
+static enum exit_code read_image_size(const struct add *add, struct disk_source *source)
 {
 	struct words *command = words_split("qemu-img info --force-share --output=json");
 	auto_free char *reply = NULL;
@@ -87,8 +87,8 @@ static enum exit_code read_vhd_size(struct disk_source *source)
 
 	for (int i = 0; i < source->arguments.count; i++)
 		words_add(command, source->arguments.word[i]);
-	reply = host_run(
-		LOCAL_URI, LOCAL_URI, shell_command("%p", run_on_source(command)), 60000, why);
+	reply = host_run(add->guest.self, add->guest.self,
+		shell_command("%p", run_on_source(command)), 60000, why);
 	/* A login script may print a greeting first. */
 	info = reply && strchr(reply, '{') ? json_read(strchr(reply, '{')) : NULL;
 	source->size = (long long)json_number_value(json_object_get(info, "virtual-size"));
@@ -99,12 +99,11 @@ static enum exit_code read_vhd_size(struct disk_source *source)
 }
 
 /* Asks libvirt for the disk's capacity, and for the path of a volume in one of its pools. */
-static enum exit_code read_disk(struct add *add, const xmlNode *disk, struct disk_source *ret)
+static enum exit_code ask_libvirt(struct add *add, const xmlNode *disk, struct disk_source *ret)
 {
 	const xmlNode *source = xml_child(disk, "source");
-	const char *format = xml_get(xml_child(disk, "driver"), "type"), *path;
+	const char *path;
 	struct words arguments = { 0 };
-	const struct words *image;
 	auto_free char *reply = NULL;
 	char why[REASON_MAX];
 	size_t size;
@@ -114,26 +113,39 @@ static enum exit_code read_disk(struct add *add, const xmlNode *disk, struct dis
 		words_add(&arguments, xml_get(source, "pool"));
 		words_add(&arguments, xml_get(source, "volume"));
 	}
-	reply = host_run(LOCAL_URI, LOCAL_URI,
-		shell_command("relevo_source_disk %s %s %p", source_uri(), add->name, &arguments),
+	reply = host_run(add->guest.self, add->guest.self,
+		shell_command(
+			"relevo_source_disk %s %s %p", source_uri(add), add->name, &arguments),
 		60000, why);
 	if (!reply || sscanf(reply_part(reply, "size", &size), "%*s %lld", &ret->size) != 1)
 		return cli_error(0, NULL,
 			"libvirt does not report the size of the disk of '%s'%s%s", add->name,
 			reply ? "" : ": ", reply ? "" : why);
 	path = reply_part(reply, "path", &size);
-	ret->name = ret->path =
-		size ? arena_printf("%.*s", (int)strcspn(path, "\n"), path)
-		     : arena_printf(
-			       "%s", xml_get(source, *xml_get(source, "dev") ? "dev" : "file"));
-	ret->format = arena_printf("%s", *format ? format : "raw");
+	if (size)
+		ret->path = arena_printf("%.*s", (int)strcspn(path, "\n"), path);
+	return EXIT_OK;
+}
+
+static enum exit_code read_disk(struct add *add, const xmlNode *disk, struct disk_source *ret)
+{
+	const xmlNode *source = xml_child(disk, "source");
+	const char *format = xml_get(xml_child(disk, "driver"), "type");
+	const struct words *image;
+
+	ret->path = arena_printf("%s", xml_get(source, *xml_get(source, "dev") ? "dev" : "file"));
+	if (!add_is_xen(add) && ask_libvirt(add, disk, ret) != EXIT_OK)
+		return EXIT_REFUSED;
+	ret->name = ret->path;
+	ret->format = add_disk_format(format);
 	image = image_source_arguments(
 		&(struct image_source){ .path = ret->path, .format = ret->format });
 	if (!image)
 		return cli_error(
 			0, "copy it to a file first", "cannot read all of the VHD '%s'", ret->path);
 	ret->arguments = *image;
-	return strcmp(ret->format, "vpc") == 0 ? read_vhd_size(ret) : EXIT_OK;
+	return add_is_xen(add) || strcmp(ret->format, "vpc") == 0 ? read_image_size(add, ret)
+								  : EXIT_OK;
 }
 
 static void skip_firmware(struct add *add, enum firmware_item item)
@@ -157,7 +169,7 @@ enum exit_code add_check_firmware_files(struct add *add)
 
 		if (!add->firmware[item].name)
 			continue;
-		reply = host_run(LOCAL_URI, LOCAL_URI,
+		reply = host_run(add->guest.self, add->guest.self,
 			shell_command("relevo_probe_file %p", add_read_command(path)), 60000, why);
 		if (!reply)
 			return cli_error(0, "the VM needs this file; with --from, log in as root",
@@ -179,11 +191,8 @@ static enum exit_code parse_source(struct add *add, const char *reply)
 
 	if (!document)
 		return cli_error(0, NULL, "libvirt does not describe '%s'", add->name);
-	if (xml_is(xmlDocGetRootElement(document), "type", "xen"))
-		code = cli_error(0,
-			"convert it with virt-v2v, and use --import; or see docs/xen.md",
-			"'%s' is a Xen VM, and relevo add supports only KVM", add->name);
-	else
+	code = add_check_source_type(add, xmlDocGetRootElement(document));
+	if (code == EXIT_OK)
 		code = add_take_devices(add, xmlDocGetRootElement(document), read_disk);
 	if (code == EXIT_OK)
 		code = add_check_firmware_files(add);
@@ -200,9 +209,15 @@ static bool has_managed_save(const char *state)
 	return word && strncmp(word + 13 + strspn(word + 13, " "), "yes", 3) == 0;
 }
 
+static const char *adoption_hint(const struct add *add)
+{
+	return add_is_xen(add) ? "run this on the VM's host; --import=FILE names its xl file"
+			       : "run this on the VM's host; virsh list --all shows the names";
+}
+
 enum exit_code add_read_source(struct add *add)
 {
-	struct host_call call = { .host = LOCAL_URI };
+	struct host_call call = { .host = add->guest.self };
 	struct deadline deadline = deadline_in(60000);
 	const char *state;
 	enum exit_code code;
@@ -212,14 +227,12 @@ enum exit_code add_read_source(struct add *add)
 	if (add_options.from && !ssh_arguments())
 		return cli_error(0, "such as qemu+ssh://kvm1/system",
 			"--from needs a libvirt URI that uses ssh");
-	call.commands = shell_command("relevo_source_facts %s %s", source_uri(), add->name);
-	host_call_all(LOCAL_URI, &call, 1, &deadline);
+	call.commands = shell_command("%s %s %s", hypervisor_of_uri(source_uri(add))->source_facts,
+		source_uri(add), add->name);
+	host_call_all(add->guest.self, &call, 1, &deadline);
 	if (call.status != 0) {
 		free(call.text);
-		return cli_error(0,
-			add_options.adopt
-				? "run this on the VM's host; virsh list --all shows the names"
-				: NULL,
+		return cli_error(0, add_options.adopt ? adoption_hint(add) : NULL,
 			"cannot import '%s': %s", add->name, call.why);
 	}
 	state = reply_part(call.text, "state", &size);
@@ -247,10 +260,14 @@ void add_plan_shutdown(struct add *add)
 {
 	struct plan_step *step;
 
+	if (add->xl.file) {
+		add_plan_xl_shutdown(add);
+		return;
+	}
 	if (add->was_autostarted) {
 		step = plan_add_step(&add->plan, add->guest.self,
-			"virsh -c " LOCAL_URI " autostart --disable %s", add->name);
-		step->undo = shell_command("virsh -c " LOCAL_URI " autostart %s", add->name);
+			"virsh -c %s autostart --disable %s", source_uri(add), add->name);
+		step->undo = shell_command("virsh -c %s autostart %s", source_uri(add), add->name);
 	}
 	if (add->was_running) {
 		step = plan_add_step(&add->plan, add->guest.self, "relevo_shut_down %s", add->name);
@@ -300,6 +317,6 @@ void add_plan_release(struct add *add)
 	if (guest->primitive && self >= 0 &&
 		guest_identify_domain(guest, self) == GUEST_OTHER_DOMAIN)
 		return;
-	if (add_options.adopt)
+	if (add_options.adopt && !add->xl.file)
 		plan_add_step(&add->plan, add->guest.self, "relevo_undefine %s", add->name);
 }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * add_system: builds the domain XML. virt-install chooses the devices for an operating system, and
- * only prints them. It gets no disk, because it would create storage pools for one. The disk is
- * added afterwards, with a machine type and a CPU that both hosts support, for live migration.
+ * add_system: builds the domain XML. For KVM, virt-install chooses the devices for an operating
+ * system, and only prints them. It gets no disk, because it would create storage pools for one. The
+ * disk is added afterwards, with a machine type and a CPU that both hosts support, for live
+ * migration.
  */
 #include "verbs/add/add_system.h"
 
@@ -28,6 +29,7 @@
 #include "guest/guest_firmware.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_xml.h"
+#include "guest/hypervisor.h"
 #include "guest/xml_edit.h"
 #include "libvirt/virt_xml.h"
 #include "remote/reply.h"
@@ -35,6 +37,7 @@
 #include "verbs/add/add_disk.h"
 #include "verbs/add/add_existing.h"
 #include "verbs/add/add_seed.h"
+#include "verbs/add/add_xen.h"
 #include "verbs/add/ovf.h"
 
 /* Selects the devices that any current Linux supports. */
@@ -101,7 +104,8 @@ static void choose_mac(const struct add *add, char ret[18])
 		char id[37];
 
 		guest_new_uuid(id);
-		snprintf(ret, 18, "52:54:00:%.2s:%.2s:%.2s", id, id + 2, id + 4);
+		snprintf(ret, 18, "%s:%.2s:%.2s:%.2s", guest_hypervisor(&add->guest)->mac_prefix,
+			id, id + 2, id + 4);
 	} while (add_is_in_use(add, ret));
 }
 
@@ -147,7 +151,7 @@ static void write_packaged_nics(const struct add *add, xmlNode *devices)
 static xmlDoc *run_virt_install(const struct add *add)
 {
 	char path[PATH_MAX], name[300], memory[32], vcpus[32], nic[128];
-	const char *const argv[] = { path, "--connect", "qemu:///system", "--print-xml", "1",
+	const char *const argv[] = { path, "--connect", hypervisor_kvm.uri, "--print-xml", "1",
 		"--import", "--disk", "none", "--check", "all=off", "--graphics", "vnc", "--osinfo",
 		choose_system(add), "--name", name, "--uuid", add->uuid, "--memory", memory,
 		"--vcpus", vcpus, "--network", nic, NULL };
@@ -292,12 +296,33 @@ static xmlDoc *make_unpluggable(xmlDoc *document, long vcpus)
 }
 
 /* Reports a failure, and returns NULL. */
+static xmlDoc *build_xen_definition(struct add *add)
+{
+	xmlDoc *document;
+
+	if (add_options.like)
+		document = add_copy_definition(add);
+	else
+		document = choose_bridge(add) == EXIT_OK ? add_xen_definition(add) : NULL;
+	if (!document)
+		return NULL;
+	if (!add_options.like)
+		write_lifecycle_actions(xmlDocGetRootElement(document));
+	add_write_xen_drives(add, xmlDocGetRootElement(document));
+	if (xml_has_text(xml_child(xml_child(xmlDocGetRootElement(document), "os"), "type"), "hvm"))
+		write_boot_order(xmlDocGetRootElement(document));
+	return document;
+}
+
+/* Reports a failure, and returns NULL. */
 static xmlDoc *build_definition(struct add *add, const struct capabilities *hosts)
 {
 	xmlDoc *document;
 
 	if (add->source_xml)
 		return add_import_definition(add);
+	if (add_is_xen(add))
+		return build_xen_definition(add);
 	if (add_options.like)
 		document = add_copy_definition(add);
 	else
@@ -471,23 +496,33 @@ static enum exit_code set_max_memory(const struct add *add, xmlNode *domain)
 	return EXIT_OK;
 }
 
-/* What the options and the kind of source add to any definition. */
-static enum exit_code complete_definition(
+static enum exit_code complete_kvm(
 	struct add *add, xmlNode *domain, const struct capabilities *hosts)
 {
 	xmlNode *devices = xml_child(domain, "devices"),
 		*type = xml_child(xml_child(domain, "os"), "type");
+	enum exit_code code;
 
 	if (add_options.cdrom)
 		write_drive(devices, add_options.cdrom, find_free_target(devices, "sd", 'd'),
 			"sata", true);
-	if (add_options.import)
-		complete_macs(add, domain);
 	if (add_options.import && (xml_is(type, "machine", "q35") || xml_is(type, "machine", "pc")))
 		guest_choose_machine(domain, hosts);
+	code = choose_firmware(add, domain);
+	if (code == EXIT_OK)
+		code = choose_cpu(add, domain, hosts);
+	return code == EXIT_OK ? add_firmware_store(add, domain) : code;
+}
+
+/* What the options and the kind of source add to any definition. */
+static enum exit_code complete_definition(
+	struct add *add, xmlNode *domain, const struct capabilities *hosts)
+{
+	if (add_options.import)
+		complete_macs(add, domain);
 	if (add_options.max_memory && set_max_memory(add, domain) != EXIT_OK)
 		return EXIT_REFUSED;
-	return choose_firmware(add, domain);
+	return add_is_xen(add) ? add_complete_xen(add, domain) : complete_kvm(add, domain, hosts);
 }
 
 /* An imported VM brings its own UUID. */
@@ -502,8 +537,8 @@ static void keep_uuid(struct add *add, const xmlNode *domain)
 
 enum exit_code add_write_definition(struct add *add)
 {
-	struct capabilities hosts;
-	enum exit_code code = capabilities_read(&hosts, &add->guest);
+	struct capabilities hosts = { 0 };
+	enum exit_code code = add_is_xen(add) ? EXIT_OK : capabilities_read(&hosts, &add->guest);
 	xmlDoc *document;
 	xmlNode *domain;
 
@@ -515,10 +550,6 @@ enum exit_code add_write_definition(struct add *add)
 	domain = xmlDocGetRootElement(document);
 	keep_uuid(add, domain);
 	code = complete_definition(add, domain, &hosts);
-	if (code == EXIT_OK)
-		code = choose_cpu(add, domain, &hosts);
-	if (code == EXIT_OK)
-		code = add_firmware_store(add, domain);
 	add->definition = arena_printf("%s\n%s\n", GUEST_UNFINISHED, xml_dump(domain, true));
 	guest_check_dependencies(&add->plan, &add->guest, domain);
 	guest_check_definition(&add->plan, &add->guest, add->definition);

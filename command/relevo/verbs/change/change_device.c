@@ -21,6 +21,7 @@
 #include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_xml.h"
+#include "guest/hypervisor.h"
 #include "guest/xml_edit.h"
 #include "remote/plan.h"
 #include "remote/reply.h"
@@ -64,27 +65,30 @@ static bool is_in_other_definition(
 }
 
 /* 52:54:00 is the MAC prefix of libvirt and qemu. */
-static void generate_mac(char ret[18])
+static void generate_mac(const struct guest *guest, char ret[18])
 {
 	unsigned char bytes[3];
 
 	while (getrandom(bytes, sizeof(bytes), 0) != sizeof(bytes))
 		;
-	snprintf(ret, 18, "52:54:00:%02x:%02x:%02x", bytes[0], bytes[1], bytes[2]);
+	snprintf(ret, 18, "%s:%02x:%02x:%02x", guest_hypervisor(guest)->mac_prefix, bytes[0],
+		bytes[1], bytes[2]);
 }
 
-/* Adds a NIC on a bridge, with the same model as the VM's first NIC. */
+/* Adds a NIC on a bridge, with the model of the VM's first NIC. Xen hot-plugs no emulated model. */
 static xmlNode *add_nic(const xmlDoc *document, const char *bridge, const char *address)
 {
 	xmlNode *devices = xml_child(xmlDocGetRootElement(document), "devices");
 	const xmlNode *first = xml_child(devices, "interface");
 	const char *model = xml_get(xml_child(first, "model"), "type");
+	const char *standard = hypervisor_of_domain(xmlDocGetRootElement(document))->nic_model;
 	xmlNode *nic = xmlNewNode(NULL, TEXT("interface"));
 
 	xmlSetProp(nic, TEXT("type"), TEXT("bridge"));
 	xml_add(nic, "source", "bridge", bridge, NULL);
 	xml_add(nic, "mac", "address", address, NULL);
-	xml_add(nic, "model", "type", *model ? model : "virtio", NULL);
+	if (standard)
+		xml_add(nic, "model", "type", *model ? model : standard, NULL);
 	xmlAddChild(devices, xmlNewText(TEXT("  ")));
 	xmlAddChild(devices, nic);
 	xmlAddChild(devices, xmlNewText(TEXT("\n  ")));
@@ -184,7 +188,7 @@ static enum exit_code attach_nic(
 	char address[18];
 
 	if (!nic) {
-		generate_mac(address);
+		generate_mac(&change->guest, address);
 		nic = add_nic(definition, bridge, change->goal ? change->goal : address);
 	}
 	change->goal = arena_printf("%s", xml_get(xml_child(nic, "mac"), "address"));
@@ -236,11 +240,22 @@ static xmlNode *find_target(const xmlDoc *document, const char *name)
 	return guest_disk_element(document, name, NULL);
 }
 
+static bool is_xen(const xmlDoc *definition)
+{
+	return hypervisor_of_domain(xmlDocGetRootElement(definition)) == &hypervisor_xen;
+}
+
 /* Chooses "vdb" after "vda", or the next unused name. Returns false if there is none. */
 static bool find_free_name(const xmlDoc *definition, const struct guest_disk *first, char ret[32])
 {
 	size_t last = strlen(first->name) - 1;
 
+	if (is_xen(definition)) {
+		const char *name = hypervisor_free_xen_target(definition, 'b', 'z');
+
+		snprintf(ret, 32, "%s", name ? name : "");
+		return name;
+	}
 	memcpy(ret, first->name, sizeof(first->name));
 	for (ret[last] = 'b'; ret[last] < 'z' && guest_disk_element(definition, ret, NULL);
 		ret[last]++)
@@ -263,6 +278,8 @@ static xmlNode *copy_disk(
 			xmlFreeNode(part);
 		}
 	xmlSetProp(xml_child(disk, "target"), TEXT("dev"), TEXT(name));
+	if (is_xen(definition)) /* the only bus that it hot-plugs */
+		xml_set(xml_child(disk, "target"), "bus", hypervisor_xen.disk_bus);
 	part = xml_child(disk, "source");
 	xmlSetProp(part, TEXT(*xml_get(part, "file") ? "file" : "dev"), TEXT(path));
 	xmlAddNextSibling(model, disk);
@@ -371,6 +388,19 @@ static void require_confirmation(struct change *change, const char *name)
 		arena_printf("%s%s%s", before ? before : "", before ? " " : "", name);
 }
 
+static enum exit_code plan_unplug_disk(struct change *change, const xmlNode *disk)
+{
+	const xmlNode *target = xml_child(disk, "target");
+
+	if (is_xen(disk->doc) && (!xml_is(target, "bus", hypervisor_xen.disk_bus) ||
+					 xml_is(disk, "device", "cdrom")))
+		return cli_error(0, "stop the VM first",
+			"Xen cannot unplug '%s', because it is an emulated drive",
+			xml_get(target, "dev"));
+	plan_hotplug(change, &change->early, disk, false);
+	return EXIT_OK;
+}
+
 static enum exit_code remove_disk(struct change *change, const struct change_request *request,
 	xmlDoc *definition, const xmlDoc *running)
 {
@@ -401,8 +431,8 @@ static enum exit_code remove_disk(struct change *change, const struct change_req
 	if (guest_check_indirect_users(guest, disk, false) != EXIT_OK)
 		return EXIT_REFUSED;
 	plugged = running && disk ? guest_disk_element(running, NULL, disk->path) : NULL;
-	if (plugged)
-		plan_hotplug(change, &change->early, plugged, false);
+	if (plugged && plan_unplug_disk(change, plugged) != EXIT_OK)
+		return EXIT_REFUSED;
 	if (kind && kind->remove_disk(change_disks(change), request->disk, &is_deleted) != EXIT_OK)
 		return EXIT_REFUSED;
 	require_confirmation(change, request->disk);

@@ -11,11 +11,13 @@
 #include <string.h>
 
 #include "base/cleanup.h"
+#include "base/xml.h"
 #include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/message.h"
 #include "guest/guest.h"
 #include "guest/guest_parts.h"
+#include "guest/hypervisor.h"
 #include "remote/host_facts.h"
 #include "storage/storage.h"
 #include "verbs/change/change_context.h"
@@ -88,13 +90,38 @@ static enum exit_code choose_target_size(const struct change *change,
 	return EXIT_OK;
 }
 
+/* Xen grows no image. Only blkback notices that a device has grown, and a loop device does not. */
+static enum exit_code check_backend(
+	const struct guest *guest, const struct guest_disk *disk, bool *ret_is_live)
+{
+	auto_free char *text = guest_running_xml(guest);
+	xmlDoc *running = text ? xml_read(text, strlen(text)) : NULL;
+	const xmlNode *element =
+		running ? guest_disk_element(running, disk->name, disk->path) : NULL;
+	const xmlNode *driver = xml_child(element, "driver");
+	bool is_raw = element && (!*xml_get(driver, "type") || xml_is(driver, "type", "raw"));
+	bool is_kernel =
+		!*xml_get(driver, "name") || xml_is(driver, "name", hypervisor_xen.disk_driver);
+
+	xmlFreeDoc(running);
+	*ret_is_live = true;
+	if (!guest_hypervisor(guest)->lacks[FEATURE_IMAGE_GROWTH])
+		return EXIT_OK;
+	*ret_is_live = is_kernel && disk->place != GUEST_IN_FILE;
+	if (is_raw)
+		return EXIT_OK;
+	return cli_error(0, "stop the VM, and use qemu-img resize",
+		"Xen cannot grow '%s', because '%s' does not run with it as a raw disk", disk->name,
+		guest->name);
+}
+
 enum exit_code change_disk_size(struct change *change, const struct change_request *request)
 {
 	const struct guest *guest = &change->guest;
 	const struct guest_disk *disk = guest_find_disk(guest, request->disk);
 	char list[NAME_LIST_MAX] = "", old[24], new[24];
 	auto_free char *tag = NULL;
-	bool is_resumed;
+	bool is_resumed, is_live;
 	enum exit_code code;
 	long long current, target, increment, pending_target;
 
@@ -107,7 +134,9 @@ enum exit_code change_disk_size(struct change *change, const struct change_reque
 	if (!*guest->on || !current)
 		return cli_error(0, "start it first",
 			"a disk grows while its guest runs, and '%s' does not", guest->name);
-	code = choose_target_size(change, request, current, &target);
+	code = check_backend(guest, disk, &is_live);
+	if (code == EXIT_OK)
+		code = choose_target_size(change, request, current, &target);
 	if (code != EXIT_OK)
 		return code;
 	change->goal = arena_printf("%lld", target);
@@ -121,8 +150,9 @@ enum exit_code change_disk_size(struct change *change, const struct change_reque
 	code = storage_of_disk(disk)->grow_disk(change_disks(change),
 		&(struct grown_disk){
 			.disk = disk, .target = target, .tag = tag, .is_resumed = is_resumed });
-	change_describe(change, disk->name, "%s now. It cannot be made smaller again.",
+	change_describe(change, disk->name, "%s %s. It cannot be made smaller again.",
 		change_format_transition(
-			format_bytes(old, current), format_bytes(new, change->disks.new_size)));
+			format_bytes(old, current), format_bytes(new, change->disks.new_size)),
+		is_live ? "now" : "at its next start");
 	return code;
 }

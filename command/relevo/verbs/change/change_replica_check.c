@@ -29,6 +29,7 @@
 #include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
 #include "guest/host_list.h"
+#include "guest/hypervisor.h"
 #include "guest/xml_edit.h"
 #include "remote/host_facts.h"
 #include "remote/shell.h"
@@ -218,7 +219,7 @@ static enum exit_code check_node(const struct guest *guest)
 	if (guest_identify_domain(guest, MOVE_TARGET) == GUEST_OTHER_DOMAIN)
 		return cli_error(0, "rename or undefine it", "libvirt on '%s' has another VM '%s'",
 			facts->host, guest->domain);
-	return EXIT_OK;
+	return hypervisor_check_host(guest, facts);
 }
 
 /* The target's address on the Corosync link on which the kept host has `own`; or NULL. */

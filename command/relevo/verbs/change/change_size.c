@@ -24,6 +24,7 @@
 #include "guest/guest_cpu.h"
 #include "guest/guest_memory.h"
 #include "guest/guest_parts.h"
+#include "guest/hypervisor.h"
 #include "libvirt/virt_xml.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
@@ -112,7 +113,7 @@ static long long find_live_minimum(const char *running, const struct quantity *q
 	const xmlNode *domain = document ? xmlDocGetRootElement(document) : NULL;
 	struct domain_size size = { 0 };
 
-	if (domain && !xml_is(domain, "type", "xen") &&
+	if (domain && hypervisor_of_domain(domain) != &hypervisor_xen &&
 		domain_size_parse(running, strlen(running), &size) == 0)
 		xml_each (vcpu, xml_child(domain, "vcpus"), "vcpu")
 			size.cpus -= xml_is(vcpu, "enabled", "yes") &&
@@ -337,7 +338,7 @@ static enum exit_code check_cpus(const struct guest *guest, long long wanted)
 {
 	const xmlNode *domain = xmlDocGetRootElement(guest->xml);
 
-	if (wanted <= MAX_CPUS_WITHOUT_IOMMU || xml_is(domain, "type", "xen") ||
+	if (wanted <= MAX_CPUS_WITHOUT_IOMMU || hypervisor_of_domain(domain) == &hypervisor_xen ||
 		xml_child(xml_child(domain, "devices"), "iommu"))
 		return EXIT_OK;
 	return cli_error(0, "choose fewer, or give it an <iommu> in its file",

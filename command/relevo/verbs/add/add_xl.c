@@ -1,0 +1,221 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* add_xl: the xl file is only read. It stays, so that a rollback can start the VM from it. */
+#include "verbs/add/add_xl.h"
+
+#include <errno.h>
+#include <libxml/tree.h>
+#include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "base/file.h"
+#include "base/log.h"
+#include "base/xml.h"
+#include "cli/arena.h"
+#include "cli/message.h"
+#include "cli/words.h"
+#include "guest/hypervisor.h"
+#include "guest/xl_definition.h"
+#include "guest/xml_edit.h"
+#include "remote/plan.h"
+#include "remote/reply.h"
+#include "remote/shell.h"
+#include "remote/ssh.h"
+
+#define QUERY_MS       120000
+#define DEFAULT_BRIDGE "xenbr0" /* of libxl */
+
+static struct words split_lines(const char *text, size_t size)
+{
+	char *rest = (char *)arena_printf("%.*s", (int)size, text), *line;
+	struct words lines = { 0 };
+
+	while ((line = strsep(&rest, "\n")))
+		if (*line)
+			words_add(&lines, line);
+	return lines;
+}
+
+static struct words read_lines(const char *reply, const char *part)
+{
+	size_t size;
+	const char *text = reply_part(reply, part, &size);
+
+	return split_lines(text, size);
+}
+
+static const char *read_line(const char *reply, const char *part, const char *fallback)
+{
+	struct words lines = read_lines(reply, part);
+
+	return lines.count ? lines.word[0] : fallback;
+}
+
+enum exit_code add_find_xl_file(const struct add *add)
+{
+	char why[REASON_MAX];
+	auto_free char *reply = host_run(add->guest.self, add->guest.self,
+		shell_command("relevo_xl_find %s %s", hypervisor_xen.uri, add->name), QUERY_MS,
+		why);
+	struct words files;
+
+	if (!reply)
+		return cli_error(0, NULL, "cannot look for '%s': %s", add->name, why);
+	files = split_lines(reply, strlen(reply));
+	if (files.count > 1)
+		return cli_error(0, "name the right one with --import=FILE",
+			"several xl files describe '%s': %s", add->name, words_join(&files, ", "));
+	if (files.count)
+		add_options.import = files.word[0];
+	return EXIT_OK;
+}
+
+static bool has_disk(const xmlNode *devices, const char *path)
+{
+	xml_each (disk, devices, "disk") {
+		const xmlNode *source = xml_child(disk, "source");
+		const char *own = xml_get(source, *xml_get(source, "dev") ? "dev" : "file");
+
+		if (strcmp(own, path) == 0 || file_is_same(own, path))
+			return true;
+	}
+	return false;
+}
+
+/* The disks also show that the VM which runs under this name is that of the file. */
+static enum exit_code check_state(const struct add *add, const xmlNode *devices, const char *reply)
+{
+	struct words disks = read_lines(reply, "disks");
+	const char *saved = read_line(reply, "saved", NULL);
+
+	if (saved)
+		return cli_error(0, arena_printf("xl restore %s, and delete that file", saved),
+			"'%s' is suspended: its saved memory depends on its disk", add->xl.name);
+	if (add->was_running && !add_options.adopt)
+		return cli_error(0, "add --adopt, or stop it with xl shutdown",
+			"'%s' still runs under xl", add->xl.name);
+	for (int i = 0; i < disks.count; i++)
+		if (!has_disk(devices, disks.word[i]))
+			return cli_error(0, "add the disk to the file, or detach it",
+				"'%s' runs with the disk '%s', which '%s' does not name",
+				add->xl.name, disks.word[i], add->xl.file);
+	return EXIT_OK;
+}
+
+/* libvirt does not read xl.conf. A script such as vif-route needs no bridge. */
+static void complete_nics(struct add *add, xmlNode *devices, const char *reply)
+{
+	const char *bridge = read_line(reply, "bridge", DEFAULT_BRIDGE);
+
+	for (xmlNode *nic = xml_child(devices, "interface"); nic;
+		nic = xml_next(nic, "interface")) {
+		const char *own = xml_get(xml_child(nic, "script"), "path");
+		const char *script = *own ? own : read_line(reply, "script", "vif-bridge");
+
+		if (!*own && strcmp(script, "vif-bridge") != 0)
+			script = xml_get(xml_add(nic, "script", "path", script, NULL), "path");
+		if (xml_child(nic, "source"))
+			continue;
+		if (strstr(script, "bridge") || strstr(script, "openvswitch")) {
+			xml_add(nic, "source", "bridge", bridge, NULL);
+		} else {
+			xml_set(nic, "type", "ethernet");
+			add_note(add,
+				"its card keeps the script %s, whose routes do not follow it to another host",
+				script);
+		}
+	}
+}
+
+static void note_changes(struct add *add, const struct xl_definition *xl, const xmlNode *domain)
+{
+	const char *kernel = xml_text(xml_child(xml_child(domain, "os"), "kernel"));
+
+	if (xl->dropped.count)
+		add_note(add, "these settings of '%s' are not carried over: %s", add->xl.file,
+			words_join(&xl->dropped, ", "));
+	if (*kernel == '/' && !hypervisor_is_xen_grub(kernel))
+		add_note(add, "it boots the kernel '%s' of its host: keep that file on all hosts",
+			kernel);
+	for (int i = 0; i < add->xl.autostart.count; i++)
+		add_note(add,
+			add_options.adopt
+				? "'%s' is moved away, so that xendomains does not start it"
+				: "xendomains still starts the original by '%s'",
+			add->xl.autostart.word[i]);
+	if (add_options.adopt)
+		add_note(add, "'%s' is kept, but never start the VM with xl create again",
+			add->xl.file);
+}
+
+static enum exit_code read_state(struct add *add, const struct xl_definition *xl, xmlNode *domain)
+{
+	char why[REASON_MAX];
+	auto_free char *reply = host_run(add->guest.self, add->guest.self,
+		shell_command("relevo_xl_facts %s %s", add->xl.file, xl->name), QUERY_MS, why);
+
+	if (!reply)
+		return cli_error(
+			0, "run this on a Xen host", "cannot ask xl about '%s': %s", xl->name, why);
+	add->was_running = strcmp(read_line(reply, "state", ""), "off") != 0;
+	add->xl.autostart = read_lines(reply, "autostart");
+	complete_nics(add, xml_child(domain, "devices"), reply);
+	note_changes(add, xl, domain);
+	return check_state(add, xml_child(domain, "devices"), reply);
+}
+
+xmlDoc *add_convert_xl(struct add *add, const char *text, size_t size)
+{
+	const char *path = add_options.import;
+	auto_free char *real = realpath(path, NULL);
+	struct xl_definition xl;
+	const char *why = real ? xl_definition_read(text, size, add->name, &xl) : strerror(errno);
+	xmlDoc *document;
+
+	if (why) {
+		cli_error(0, "xl create -n checks it",
+			"cannot read '%s' as an xl configuration: %s", path, why);
+		return NULL;
+	}
+	if (xl.obstacle) {
+		cli_error(0, "change that in the file first; see docs/xen.md",
+			"'%s' cannot be imported: it has %s", path, xl.obstacle);
+		return NULL;
+	}
+	add->xl.file = arena_printf("%s", real);
+	add->xl.name = xl.name;
+	document = xml_read_bare(xl.xml, strlen(xl.xml));
+	if (!document)
+		cli_error(0, NULL, "'%s' has characters that XML cannot have", path);
+	if (document && read_state(add, &xl, xmlDocGetRootElement(document)) == EXIT_OK)
+		return document;
+	xmlFreeDoc(document);
+	return NULL;
+}
+
+/* The entries move last, and so return first, because one of them may be the file itself. */
+void add_plan_xl_shutdown(struct add *add)
+{
+	struct plan_step *step;
+
+	if (add->was_running) {
+		step = plan_add_step(
+			&add->plan, add->guest.self, "relevo_xl_shut_down %s", add->xl.name);
+		step->title = "shutting down the VM";
+		step->undo =
+			shell_command("relevo_xl_start_again %s %s", add->xl.name, add->xl.file);
+	} else {
+		plan_add_step(&add->plan, add->guest.self, "relevo_xl_check_off %s", add->xl.name);
+	}
+	for (int i = 0; i < add->xl.autostart.count && add_options.adopt; i++) {
+		const char *entry = add->xl.autostart.word[i], *slash = strrchr(entry, '/');
+		const char *disabled =
+			arena_printf("%.*s.disabled%s", (int)(slash - entry), entry, slash);
+
+		step = plan_add_step(
+			&add->plan, add->guest.self, "relevo_xl_move_entry %s %s", entry, disabled);
+		step->undo = shell_command("relevo_xl_move_entry %s %s", disabled, entry);
+		step->atomic = true;
+	}
+}
