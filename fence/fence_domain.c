@@ -11,10 +11,10 @@
 #include "base/value.h"
 #include "fencing/fencing.h"
 #include "guest/guest_hosts.h"
+#include "guest/hypervisor_uri.h"
 #include "guest/xen.h"
 
-#define DEFAULT_URI "qemu:///system"
-#define NO_SHELL    "Accepted for fence_virsh configurations, without effect: no shell is used."
+#define NO_SHELL "Accepted for fence_virsh configurations, without effect: no shell is used."
 #define NO_PASSWORD                                                                                \
 	"Accepted for fence_virsh configurations, without effect: ssh logs in with a key."
 
@@ -42,7 +42,7 @@ static const struct param params[] = {
 		.str = &domains.uris,
 		.summary =
 			"libvirt URIs of all hosts that may run the guest, separated by spaces or commas.",
-		.text = "All hosts are queried in parallel. The default is " DEFAULT_URI
+		.text = "All hosts are queried in parallel. The default is " HYPERVISOR_KVM_URI
 			", or the host in ip over ssh.",
 	},
 	{
@@ -357,7 +357,7 @@ static void check(struct param_fault *fault)
 		write_uri();
 	else
 		snprintf(domains.text, sizeof(domains.text), "%s",
-			domains.uris ? domains.uris : DEFAULT_URI);
+			domains.uris ? domains.uris : HYPERVISOR_KVM_URI);
 	r = hosts_parse(&domains.hosts, domains.text);
 	if (r < 0)
 		param_blame(fault, fencing_row("uri"), NULL, "%s",

@@ -13,6 +13,7 @@
 #include "domain_tuning.h"
 #include "guest/guest_claim.h"
 #include "guest/guest_migrate.h"
+#include "guest/hypervisor_uri.h"
 #include "guest/qemu.h"
 #include "guest/shared_volumes.h"
 #include "ocf/ocf.h"
@@ -88,7 +89,7 @@ const struct param domain_params[] = {
 	{
 		.name = "hypervisor",
 		.str = &guest.hypervisor,
-		.fallback = "qemu:///system",
+		.fallback = HYPERVISOR_KVM_URI,
 		.summary = "Connection URI of libvirt.",
 		.text = "Connection URI of libvirt. If the guest's file is given as xmfile, the "
 			"default is xen:///.",
@@ -659,7 +660,7 @@ void domain_settings_check(struct param_fault *fault)
 		blame_parameter(fault, "config", NULL, "is missing, and so are name and uuid");
 	if (!domain_is_uri(guest.hypervisor)) {
 		blame_parameter(fault, "hypervisor", guest.hypervisor,
-			"is not a connection URI such as qemu:///system");
+			"is not a connection URI such as " HYPERVISOR_KVM_URI);
 		guest.hypervisor = param_find(domain_params, "hypervisor")->fallback;
 	}
 	if (claim->name && !domain_is_name(claim->name))

@@ -28,8 +28,10 @@
 #include "cluster/resource_status.h"
 #include "guest/guest.h"
 #include "guest/guest_groups.h"
+#include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
 #include "guest/host_list.h"
+#include "guest/hypervisor.h"
 #include "libvirt/virt_xml.h"
 #include "remote/host_facts.h"
 #include "remote/plan_cluster.h"
@@ -189,7 +191,7 @@ static enum exit_code find_hosts(struct guest *guest, const struct guest_wish *w
 static void read_xml(struct guest *guest, int host)
 {
 	size_t size;
-	const char *text = reply_part(guest->reply[host], "file", &size), *why;
+	const char *text = guest_host_definition(guest, host, &size), *why;
 	struct domain_xml domain;
 
 	if (domain_xml_parse(text, size, &domain, &why) < 0)
@@ -232,8 +234,8 @@ static struct commands facts_command(const struct guest *guest)
 
 	cib_each_primitive (other, xmlDocGetRootElement(guest->cib))
 		if (other != guest->primitive && cib_kind(other) == KIND_GUEST &&
-			*cib_parameter(other, "config"))
-			words_add(&others, cib_parameter(other, "config"));
+			*hypervisor_resource_file(other))
+			words_add(&others, hypervisor_resource_file(other));
 	return shell_command(
 		"relevo_guest_facts %s %s %s %p", guest->file, guest->uri, guest->name, &others);
 }
@@ -278,11 +280,14 @@ static void query_other_hosts(struct guest *guest, struct commands query)
 
 static enum exit_code query_hosts(struct guest *guest, bool is_new)
 {
-	struct commands query = facts_command(guest);
+	struct commands query;
 	struct host_call calls[PLAN_HOSTS] = { 0 };
 	enum exit_code code =
 		host_facts_read(guest->facts, guest->self, guest->hosts, guest->count);
 
+	if (!guest->primitive)
+		guest->uri = guest_hypervisor(guest)->uri;
+	query = facts_command(guest);
 	if (code == EXIT_OK)
 		code = host_ask_all(calls, guest->self, guest->hosts, guest->count, query);
 	for (int i = 0; i < guest->count; i++) {
@@ -365,11 +370,10 @@ static enum exit_code read_cluster(struct guest *guest, const struct deadline *d
 		return cli_error(0, "use the name of its cluster resource",
 			"there are several guests with a file '%s.xml'", guest->name);
 	guest->file = arena_printf(DEFAULT_FILE, guest->name);
-	guest->uri = "qemu:///system";
-	if (guest->primitive && *cib_parameter(guest->primitive, "config"))
-		guest->file = cib_parameter(guest->primitive, "config");
-	if (guest->primitive && *cib_parameter(guest->primitive, "hypervisor"))
-		guest->uri = cib_parameter(guest->primitive, "hypervisor");
+	guest->uri =
+		guest->primitive ? hypervisor_resource_uri(guest->primitive) : hypervisor_kvm.uri;
+	if (guest->primitive && *hypervisor_resource_file(guest->primitive))
+		guest->file = hypervisor_resource_file(guest->primitive);
 	snprintf(guest->on, sizeof(guest->on), "%s",
 		status_active_node(monitor_status(guest->monitor), guest->id));
 	return EXIT_OK;
@@ -497,6 +501,15 @@ static void narrow_to_leftovers(struct guest *guest)
 		guest_keep_hosts(guest, &hosts);
 }
 
+/* A cluster may have both KVM and Xen hosts. With fewer than two left, relevo add says why. */
+static void keep_same_hypervisor(struct guest *guest)
+{
+	struct words hosts = hypervisor_list_hosts(guest);
+
+	if (hosts.count >= 2 && hosts.count < guest->count)
+		guest_keep_hosts(guest, &hosts);
+}
+
 static enum exit_code read_guest(struct guest *ret, const char *name, const struct guest_wish *wish,
 	const struct deadline *deadline)
 {
@@ -529,6 +542,8 @@ static enum exit_code read_guest(struct guest *ret, const char *name, const stru
 		return code;
 	read_definition(ret);
 	guest_find_parts(ret);
+	if (is_new && !hosts && !ret->primitive)
+		keep_same_hypervisor(ret);
 	if (!is_new)
 		narrow_to_leftovers(ret);
 	if (ret->too_large)

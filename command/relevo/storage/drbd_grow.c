@@ -13,6 +13,7 @@
 #include "guest/guest_groups.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_steps.h"
+#include "guest/hypervisor.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
@@ -179,7 +180,7 @@ static bool plan_zeroes(struct disk_change *change, const struct guest_disk *dis
 	return equal;
 }
 
-/* Resizes the DRBD device, notifies the VM through qemu, and removes the tags. */
+/* Resizes the DRBD device, notifies the VM, and removes the tags. */
 static void plan_mirror(struct disk_change *change, const struct guest_disk *disk, long long target,
 	const struct growth growths[], int count, const char *tag)
 {
@@ -197,8 +198,8 @@ static void plan_mirror(struct disk_change *change, const struct guest_disk *dis
 	step->title = arena_printf(
 		equal ? "growing %s" : "growing %s, and synchronising the new part", disk->name);
 	step->shows_output = step->no_rollback = step->follows_guest = true;
-	plan_add_step(plan, guest->on, "relevo_announce_size %s %s %s %s", guest->uri,
-		guest->domain, disk->name, device)
+	plan_add_step(plan, guest->on, "%s %s %s %s %s", guest_hypervisor(guest)->announce_size,
+		guest->uri, guest->domain, disk->name, device)
 		->follows_guest = true;
 	for (int i = 0; i < count; i++)
 		tags.run[growths[i].host] = shell_command(

@@ -21,6 +21,7 @@
 #include "guest/guest_kept.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
+#include "guest/xl_config.h"
 #include "guest/xml_edit.h"
 #include "remote/host_facts.h"
 #include "remote/reply.h"
@@ -36,6 +37,7 @@ static xmlDoc *next_other_definition(const struct guest *guest, const char **at)
 	for (;;) {
 		size_t size;
 		const char *text = reply_part(*at, "other", &size);
+		bool is_of_resource = *text;
 		xmlDoc *document;
 
 		if (!*text) /* these parts follow the others */
@@ -43,6 +45,13 @@ static xmlDoc *next_other_definition(const struct guest *guest, const char **at)
 		if (!*text)
 			return NULL;
 		*at = text + size;
+		if (xl_config_is(text, size)) {
+			text = guest_other_xl_definition(guest, text, size, is_of_resource);
+			document = text ? xml_read(text, strlen(text)) : NULL;
+			if (document)
+				return document;
+			continue;
+		}
 		document = xml_read(text, size);
 		if (document && !guest_is_own_definition(guest, text, size))
 			return document;
@@ -258,6 +267,7 @@ static void ask_about_resources(struct query *query)
 			xml_each (pair, set, "nvpair")
 				if (*xml_get(pair, "value") == '/' &&
 					!xml_is(pair, "name", "config") &&
+					!xml_is(pair, "name", "xmfile") &&
 					may_reach_disks(guest, primitive))
 					ask_about_path(query, xml_get(primitive, "id"), "raw",
 						xml_get(pair, "value"));

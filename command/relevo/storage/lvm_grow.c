@@ -17,6 +17,7 @@
 #include "cli/message.h"
 #include "cli/words.h"
 #include "guest/guest_parts.h"
+#include "guest/hypervisor.h"
 #include "remote/shell.h"
 #include "storage/guest_users.h"
 #include "storage/storage_proof.h"
@@ -99,6 +100,8 @@ static const char *find_doubt(const struct extension *extension)
 		return "the volume is larger than requested already";
 	if (extension->from == extension->to)
 		return "the volume has that size already";
+	if (guest_hypervisor(guest)->lacks[FEATURE_HIDDEN_GROWTH])
+		return guest_hypervisor(guest)->lacks[FEATURE_HIDDEN_GROWTH];
 	if (user)
 		return arena_printf("'%s' uses the volume too", user);
 	if (guest->unreachable)

@@ -18,6 +18,7 @@
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
 #include "guest/guest_steps.h"
+#include "guest/hypervisor.h"
 #include "guest/image_source.h"
 #include "remote/host_facts.h"
 #include "remote/plan.h"
@@ -110,7 +111,8 @@ static enum exit_code allocate(struct new_disk *disk, const struct guest *guest)
 	if (guest_host_number(guest, guest->self) < 0)
 		words_add(&hosts, guest->self);
 	disk->path = disk->is_store ? guest_firmware_file(guest->name, disk->previous->path)
-				    : arena_printf("%s/%s.qcow2", disk->place, disk->name);
+				    : arena_printf("%s/%s.%s", disk->place, disk->name,
+					      guest_hypervisor(guest)->image_format);
 	code = host_ask_all(calls, guest->self, hosts.word, hosts.count,
 		shell_command("relevo_directory_facts %s %s", disk->place, disk->path));
 	for (int i = 0; i < hosts.count; i++) {
@@ -160,18 +162,21 @@ static struct plan_step *plan_write(struct plan *plan, const struct guest *guest
 	return step;
 }
 
+/* The suffix of an image is its format. qemu-img warns if it has to guess that a file is raw. */
 static struct commands fill(const struct new_disk *disk, const struct words *source)
 {
+	const char *format = strrchr(disk->path, '.') + 1;
 	struct commands commands;
 
 	if (disk->is_store)
 		return shell_command("relevo_create_firmware_store %s", disk->path);
 	if (!source)
-		return shell_command("relevo_privately qemu-img create -q -f qcow2 %s %lld",
+		return shell_command("relevo_privately qemu-img create -q -f %s %s %lld", format,
 			disk->path, disk->size);
 	commands = shell_command(
-		"relevo_privately qemu-img convert -p -O qcow2 %p %s", source, disk->path);
-	shell_add(&commands, "qemu-img resize -q %s %lld", disk->path, disk->size);
+		"relevo_privately qemu-img convert -p -O %s %p %s", format, source, disk->path);
+	shell_add(&commands, "qemu-img resize -q %p %s %lld",
+		words_split(strcmp(format, "raw") == 0 ? "-f raw" : ""), disk->path, disk->size);
 	return commands;
 }
 

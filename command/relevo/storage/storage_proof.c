@@ -13,6 +13,7 @@
 #include "cli/arena.h"
 #include "guest/guest_parts.h"
 #include "guest/host_list.h"
+#include "guest/hypervisor.h"
 #include "remote/reply.h"
 #include "remote/ssh.h"
 
@@ -34,8 +35,8 @@ struct commands proof_check_size(const struct host_volume *volume)
 void proof_grow_disk(
 	struct plan *plan, const struct guest *guest, const struct guest_disk *disk, long long size)
 {
-	struct plan_step *step = plan_add_step(plan, guest->on, "relevo_grow_disk %s %s %s %lld",
-		guest->uri, guest->domain, disk->name, size);
+	struct plan_step *step = plan_add_step(plan, guest->on, "%s %s %s %s %lld",
+		guest_hypervisor(guest)->grow_disk, guest->uri, guest->domain, disk->name, size);
 
 	step->title = arena_printf("growing %s", disk->name);
 	step->no_rollback = step->atomic = step->follows_guest = true;

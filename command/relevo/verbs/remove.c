@@ -30,8 +30,8 @@
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
 #include "guest/guest_steps.h"
-#include "guest/guest_xen.h"
 #include "guest/host_list.h"
+#include "guest/hypervisor.h"
 #include "libvirt/virt_files.h"
 #include "libvirt/virt_xml.h"
 #include "ocf/param.h"
@@ -253,6 +253,11 @@ static struct commands undefine(const struct guest *guest, int host, const char 
 	struct commands commands = { 0 };
 	struct words flags = { 0 };
 
+	if (guest_hypervisor(guest) == &hypervisor_xen) /* its driver knows no other flag */
+		return must_undefine(guest, host)
+			       ? shell_command("virsh -c %s undefine %s --managed-save", guest->uri,
+					 guest->domain)
+			       : commands;
 	words_add(&flags, variables && !options.keep ? "--nvram" : "--keep-nvram");
 	if (firmware.kind != DOMAIN_TPM_LIBVIRTS && options.keep)
 		words_add(&flags, "--keep-tpm");
@@ -292,8 +297,14 @@ static struct commands remove_domain(const struct guest *guest, int host, const 
 	if (variables && !xml_child(xml_child(xmlDocGetRootElement(guest->xml), "os"), "nvram") &&
 		is_exclusive(guest, qcow2))
 		shell_append(&commands, release_variables(qcow2));
-	shell_add(&commands, "relevo_remove_domain_state %s", guest->domain);
+	shell_add(&commands, "%s %s", guest_hypervisor(guest)->remove_domain_state, guest->domain);
 	return commands;
+}
+
+/* With its disks, an xl file can start the VM again. */
+static bool keeps_file(const struct guest *guest)
+{
+	return options.keep && guest_has_xl_file(guest, guest->primitive);
 }
 
 /* The definition is removed last, because it names the other files. */
@@ -313,7 +324,9 @@ static void plan_files(struct plan *plan, const struct guest *guest)
 	shell_add(&common, "relevo_remove_guest_state %s %s", guest->domain, guest->id);
 	for (int i = 0; i < guest->mirrors; i++)
 		shell_append(&common, drbd_remove_state(guest, guest->mirror[i]));
-	if (!guest_has_xl_file(guest, guest->primitive))
+	if (guest_has_xl_file(guest, guest->primitive) && !options.keep)
+		shell_add(&common, "relevo_xl_remove_links %s", guest->file);
+	if (!keeps_file(guest))
 		shell_add(&common, "relevo_remove_replaced %s", guest->file);
 	for (int i = 0; i < guest->count; i++) {
 		steps.run[i] = remove_domain(guest, i, variables);
@@ -375,20 +388,20 @@ static enum exit_code check_snapshots(const struct guest *guest, int host)
 	return EXIT_OK;
 }
 
-/* The disks in an xl configuration are unknown, and a libvirt file of its name is not this VM's. */
+/* An interrupted run may have deleted the xl file already. */
 static enum exit_code check_definition(const struct guest *guest)
 {
-	if (!guest_has_xl_file(guest, guest->primitive))
-		return guest_check_own_definition(guest);
-	if (guest->xml)
-		return cli_error(0, "move that file away first",
-			"'%s' stays: it is a Xen VM with an xl configuration, but there is a '%s' too",
-			guest->name, guest->file);
-	if (options.keep)
-		return EXIT_OK;
-	return cli_error(0, "use --keep-disk, then delete its disks and its xl file by hand",
-		"'%s' stays: it is a Xen VM, and relevo does not find the disks in an xl configuration",
-		guest->name);
+	for (int i = 0; i < guest->count && !guest->xml && !options.keep; i++) {
+		size_t size;
+
+		reply_part(guest->reply[i], "file", &size);
+		if (size && guest_has_xl_file(guest, guest->primitive))
+			return cli_error(0,
+				"use --keep-disk, then delete its disks and its xl file by hand",
+				"'%s' stays: relevo cannot tell all of its disks from the xl file '%s'",
+				guest->name, guest->file);
+	}
+	return guest_check_own_definition(guest);
 }
 
 /* True if libvirt runs the VM on a host although the CIB has no resource for it. */
@@ -488,8 +501,8 @@ static const char *describe_files(const struct guest *guest, int host)
 	const char *list = guest->file, *kept = "";
 	char size[24];
 
-	if (guest_has_xl_file(guest, guest->primitive))
-		return "its xl configuration stays";
+	if (keeps_file(guest))
+		list = arena_printf("its xl configuration %s stays", guest->file);
 	for (int i = 0; i < guest->disks; i++) {
 		const struct guest_disk *disk = &guest->disk[i];
 		long long bytes = guest_disk_size(guest, disk);
@@ -549,8 +562,9 @@ static void describe_plan(const struct guest *guest)
 		describe_kept_firmware(guest);
 	if (adopted)
 		printf("%s was being adopted: its old disk %s stays, with what was written since, and on %s"
-		       " 'virsh start %s' starts it from there.\n",
-			guest->name, adopted, host, guest->domain);
+		       " 'virsh start %s'%s starts it from there.\n",
+			guest->name, adopted, host, guest->domain,
+			guest_hypervisor(guest) == &hypervisor_xen ? " or xl create" : "");
 }
 
 enum exit_code remove_plan(struct plan *plan, const struct guest *guest)

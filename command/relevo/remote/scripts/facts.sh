@@ -96,20 +96,24 @@ relevo_guest_facts() (
 	relevo_part job
 	timeout 20 virsh -c "$uri" domjobinfo "$domain" 2>/dev/null || :
 	relevo_part disks
-	timeout 20 virsh -c "$uri" domblkinfo "$domain" --all 2>/dev/null || :
+	case $uri in
+	xen*) relevo_xen_disk_sizes "$uri" "$domain" ;;
+	*) timeout 20 virsh -c "$uri" domblkinfo "$domain" --all ;;
+	esac 2>/dev/null || :
 	relevo_part running
 	timeout 20 virsh -c "$uri" dumpxml "$domain" 2>/dev/null || :
 	relevo_part defined
 	timeout 20 virsh -c "$uri" list --all --name --persistent 2>/dev/null || :
-	for file in "$@" /etc/libvirt/qemu/*.xml; do
+	for file in "$@" /etc/libvirt/qemu/*.xml /etc/libvirt/libxl/*.xml; do
 		relevo_part other "$file"
 		cat "$file" 2>/dev/null || :
 	done
 	# A VM that runs need not be defined, or may have been given more disks since it was.
-	for file in /etc/libvirt/libxl/*.xml /run/libvirt/qemu/*.xml; do
+	for file in /run/libvirt/libxl/*.xml /run/libvirt/qemu/*.xml; do
 		relevo_part domain "$file"
 		sed -n '/^ *<domain /,/^ *<\/domain>/p' "$file" 2>/dev/null || :
 	done
+	relevo_xl_definitions
 	drbdadm dump-xml 2>/dev/null | sed -n 's/.*conf-file-line="\([^:]*\):.*/\1/p' | sort -u |
 		while read -r file; do
 			relevo_part "$file"

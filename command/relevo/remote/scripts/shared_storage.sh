@@ -113,7 +113,7 @@ relevo_check_storage() (
 	group) relevo_reach_group "$2" ;;
 	shared | present) relevo_reach_file "$1" "$2" ;;
 	hook)
-		[ -x /etc/libvirt/hooks/qemu.d/relevo ] ||
+		[ -x "$(relevo_libvirt_hook)" ] ||
 			relevo_fail "libvirt lacks the hook that activates shared volumes (on another host, run relevo join $2)"
 		;;
 	locks) relevo_check_file_locks "$2" ;;

@@ -30,8 +30,8 @@
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
 #include "guest/guest_steps.h"
-#include "guest/guest_xen.h"
 #include "guest/host_list.h"
+#include "guest/hypervisor.h"
 #include "guest/xml_edit.h"
 #include "ocf/param.h"
 #include "remote/operation.h"
@@ -171,36 +171,16 @@ static enum exit_code change_cpu_model(struct change *change, const char *model)
 	return code;
 }
 
-/* What a change would do with QEMU's means, which Xen lacks. NULL if it works with Xen too. */
-static const char *find_qemu_dependency(const struct guest *guest, enum change_kind kind)
-{
-	const xmlNode *nic =
-		xml_child(xml_child(xmlDocGetRootElement(guest->xml), "devices"), "interface");
-
-	switch (kind) {
-	case CHANGE_DISK_SIZE:
-		return "grow a disk";
-	case CHANGE_CPU_MODEL:
-		return "set the CPU model";
-	case CHANGE_FIRMWARE:
-		return "replicate the firmware state";
-	case CHANGE_REPLICA:
-		return "move a replica";
-	case CHANGE_ADD_NIC: /* without a model to copy, the card would be virtio */
-		return xml_child(nic, "model") ? NULL : "add a network card";
-	default:
-		return NULL;
-	}
-}
-
 enum exit_code change_plan(struct change *change, const struct change_request *request)
 {
 	const struct guest *guest = &change->guest;
-	const char *action = find_qemu_dependency(guest, request->kind);
 
-	if (action && guest_is_xen(guest, guest->primitive))
-		return cli_error(0, "change it by hand on all hosts, see docs/xen.md",
-			"relevo cannot %s for '%s', because it is a Xen VM", action, guest->name);
+	if ((request->kind == CHANGE_CPU_MODEL &&
+		    hypervisor_require(guest, FEATURE_CPU_MODEL, request->word) != EXIT_OK) ||
+		(request->kind == CHANGE_FIRMWARE &&
+			hypervisor_require(guest, FEATURE_FIRMWARE_STATE, request->word) !=
+				EXIT_OK))
+		return EXIT_REFUSED;
 	switch (request->kind) {
 	case CHANGE_DISK_SIZE:
 		return change_disk_size(change, request);
