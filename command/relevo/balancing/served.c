@@ -59,11 +59,11 @@ bool served_next(const xmlNode *cib, struct served *service)
 
 bool served_find(const xmlNode *cib, const char *name, struct served *ret)
 {
-	served_each(service, cib) if (strcmp(service.name, name) == 0)
-	{
-		*ret = service;
-		return true;
-	}
+	served_each (service, cib)
+		if (strcmp(service.name, name) == 0) {
+			*ret = service;
+			return true;
+		}
 	return false;
 }
 
@@ -77,11 +77,11 @@ static bool has_member(const struct served *service, const char *id)
 
 bool served_find_by_member(const xmlNode *cib, const char *id, struct served *ret)
 {
-	served_each(service, cib) if (has_member(&service, id))
-	{
-		*ret = service;
-		return true;
-	}
+	served_each (service, cib)
+		if (has_member(&service, id)) {
+			*ret = service;
+			return true;
+		}
 	return false;
 }
 

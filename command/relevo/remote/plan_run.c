@@ -266,9 +266,11 @@ int plan_open_lock(const char *path)
 	return open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
 }
 
-/* Takes the lock on this host first, and then tests it on the others. So two commands never both
- * get it. */
-static int take_lock(const struct plan *plan, const struct plan_lock *lock)
+/*
+ * Takes the lock on this host first, and then tests it on the others. So two commands never both
+ * get it. Reports a failure, except that another command has the lock: `ret_busy` names its host.
+ */
+static int try_lock(const struct plan *plan, const struct plan_lock *lock, const char **ret_busy)
 {
 	struct deadline deadline = deadline_in(QUERY_MS);
 	const char *path = lock_path(lock->name, plan->self), *busy = NULL, *why = NULL;
@@ -303,13 +305,41 @@ static int take_lock(const struct plan *plan, const struct plan_lock *lock)
 	}
 	if (why)
 		cli_error(0, NULL, "nothing was done: %s", why);
-	else if (busy)
-		cli_error(0, "wait for it",
-			"nothing was done: another relevo command is changing %s on %s", lock->what,
-			busy);
+	else
+		*ret_busy = busy;
 	if (why || busy)
 		close(steal_fd(&fd));
 	return fd;
+}
+
+/* The pauses differ, so that two commands do not keep each other out again and again. */
+int plan_await_lock(const struct plan *plan, const struct plan_lock *lock, long wait_ms)
+{
+	struct deadline deadline = deadline_in(wait_ms);
+
+	for (int attempt = 0;; attempt++) {
+		const char *busy = NULL;
+		int fd = try_lock(plan, lock, &busy);
+
+		if (!busy)
+			return fd;
+		if (deadline_left(&deadline) <= 0) {
+			cli_error(0, "wait for it",
+				"nothing was done: another relevo command is changing %s on %s",
+				lock->what, busy);
+			return -1;
+		}
+		if (attempt == 0)
+			cli_report(plan->subject,
+				"waiting for another relevo command, which is changing %s on %s",
+				lock->what, busy);
+		deadline_pause(&deadline, 200 + (int)((deadline_now() * getpid()) % 997));
+	}
+}
+
+static int take_lock(const struct plan *plan, const struct plan_lock *lock)
+{
+	return plan_await_lock(plan, lock, 0);
 }
 
 int plan_lock(const struct plan *plan)

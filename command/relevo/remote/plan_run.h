@@ -39,6 +39,9 @@ int plan_open_lock(const char *path);
  */
 int plan_lock(const struct plan *plan);
 
+/* The same for any lock, but it waits while another command has it. */
+int plan_await_lock(const struct plan *plan, const struct plan_lock *lock, long wait_ms);
+
 /* Runs the plan's checks, and reports the first that fails. */
 enum exit_code plan_verify(const struct plan *plan);
 

@@ -11,6 +11,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "balancing/service_command.h"
+#include "balancing/service_follow.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/log.h"
@@ -625,7 +627,9 @@ static enum exit_code remove_guest(struct plan *plan, const struct guest *guest)
 		plan_locks(plan, guest);
 		return plan_conclude(plan);
 	}
-	code = remove_plan(plan, guest);
+	code = services_plan_without_vm(plan, guest->cib, guest->id);
+	if (code == EXIT_OK)
+		code = remove_plan(plan, guest);
 	if (code == EXIT_OK)
 		code = guest_check_indirect_users(guest, NULL, options.keep);
 	if (code != EXIT_OK)
@@ -638,15 +642,15 @@ static enum exit_code remove_guest(struct plan *plan, const struct guest *guest)
 	return code;
 }
 
-static enum exit_code run_remove(char *const operands[], const struct deadline *deadline)
+static enum exit_code read_and_remove_guest(const char *name, const struct deadline *deadline)
 {
 	static struct guest guest;
-	enum exit_code code = guest_read(&guest, operands[0], deadline);
+	enum exit_code code = guest_read(&guest, name, deadline);
 	struct plan plan = {
-		.subject = operands[0],
+		.subject = name,
 		.self = guest.self,
 		.hosts = guest.all,
-		.confirm = operands[0],
+		.confirm = name,
 	};
 
 	if (code == EXIT_OK)
@@ -657,9 +661,19 @@ static enum exit_code run_remove(char *const operands[], const struct deadline *
 	return code;
 }
 
+static enum exit_code run_remove(char *const operands[], const struct deadline *deadline)
+{
+	if (!service_exists(operands[0], deadline))
+		return read_and_remove_guest(operands[0], deadline);
+	if (options.keep)
+		return cli_error(0, "leave --keep-disk out", "'%s' is a service, and has no disk",
+			operands[0]);
+	return service_remove(operands[0], deadline);
+}
+
 static const struct argument_help argument_help[] = {
 	{ "GUEST",
-		"The name of the VM. It may have been configured manually, or be left over from an interrupted relevo add." },
+		"The name of the VM. It may have been configured manually, or be left over from an interrupted relevo add. The name of a service of relevo serve removes its addresses and its balancer." },
 	{ 0 },
 };
 
@@ -668,11 +682,11 @@ const struct subcommand remove_subcommand = {
 	.operands = "GUEST",
 	.least = 1,
 	.most = 1,
-	.summary = "Remove a VM with its disks",
+	.summary = "Remove a VM with its disks, or a service",
 	.text = "Stops the VM, and deletes its Pacemaker resources, DRBD resources, volumes, "
 		"definition and libvirt state on all hosts. It first lists them, and asks for "
 		"the VM's name as confirmation. After an interruption, run the same command "
-		"again to resume.",
+		"again to resume. A VM behind a balancer of relevo serve first finishes its requests.",
 	.arguments = argument_help,
 	.examples = "relevo remove web\n"
 		    "relevo remove web --keep-disk --print\n",

@@ -14,6 +14,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "balancing/service_command.h"
+#include "balancing/service_follow.h"
 #include "base/deadline.h"
 #include "base/value.h"
 #include "base/xml.h"
@@ -432,7 +434,7 @@ static enum exit_code execute_plan(struct change *change, char *const summaries[
 	return code;
 }
 
-static enum exit_code run_change(char *const operands[], const struct deadline *deadline)
+static enum exit_code change_guest(char *const operands[], const struct deadline *deadline)
 {
 	static struct change change;
 	struct change_request requests[REQUESTS_MAX];
@@ -478,8 +480,29 @@ static enum exit_code run_change(char *const operands[], const struct deadline *
 	return code;
 }
 
+static enum exit_code run_change(char *const operands[], const struct deadline *deadline)
+{
+	const char *address = NULL;
+	struct words changes = { 0 };
+
+	for (int i = 1; operands[i]; i++) {
+		words_add(&changes, operands[i]);
+		if (strncasecmp(operands[i], "address=", strlen("address=")) == 0)
+			address = operands[i] + strlen("address=");
+	}
+	if (service_exists(operands[0], deadline))
+		return service_change(operands[0], &changes, deadline);
+	if (address && changes.count > 1)
+		return cli_error(0, "run one command for each",
+			"'%s' is not a service, and a VM's address= cannot be combined with another change",
+			operands[0]);
+	if (address)
+		return services_set_vm_address(operands[0], address, deadline);
+	return change_guest(operands, deadline);
+}
+
 static const struct argument_help argument_help[] = {
-	{ "GUEST", "The name of the VM." },
+	{ "GUEST", "The name of the VM, or of a service of relevo serve." },
 	{ "CHANGE", "One of the following. DISK is a target name such as vda." },
 	{ "DISK=[+]SIZE", "Grow a disk to SIZE, or with + by SIZE, while the VM runs." },
 	{ "disk=+SIZE", "Add a disk." },
@@ -499,6 +522,10 @@ static const struct argument_help argument_help[] = {
 		"Replicate the UEFI variables and the TPM state of a running VM." },
 	{ "after=SERVICE,...",
 		"Start the VM after these services whenever they start together. after=- removes the order." },
+	{ "address=ADDRESS",
+		"Tell the balancers of relevo serve the VM's address. With address=- they look up its name." },
+	{ "OPTION=VALUE",
+		"For a service: set an option of relevo serve, such as to='web*:80' or sticky=yes (or no, cookie). In a list, +ITEM adds and -ITEM removes an item. The value - clears the option." },
 	{ 0 },
 };
 
@@ -507,7 +534,7 @@ const struct subcommand change_subcommand = {
 	.operands = "GUEST CHANGE ...",
 	.least = 2,
 	.most = 1 + REQUESTS_MAX,
-	.summary = "Change a VM's disks, memory, CPUs and network cards",
+	.summary = "Change a VM's disks, memory, CPUs and network cards, or a service",
 	.text = "Applies each CHANGE, and updates the VM's definition on all nodes. It first "
 		"shows whether a change takes effect at once or at the VM's next start, and "
 		"asks for confirmation. After an interruption, run the same command again to "
@@ -516,6 +543,7 @@ const struct subcommand change_subcommand = {
 	.examples = "relevo change web vda=+10G\n"
 		    "relevo change web memory=4G vcpus=4\n"
 		    "relevo change web replica=c\n"
+		    "relevo change www address=+192.0.2.102/24 check=/health\n"
 		    "relevo change web disk=+20G --print\n",
 	.exit_status[EXIT_OK] = "The changes are applied, or saved for the next start.",
 	.exit_status[EXIT_PROBLEM] =

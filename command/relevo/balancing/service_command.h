@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* What `relevo serve`, `change` and `remove` do with the service that the user names. */
+#ifndef RELEVO_SERVICE_COMMAND_H
+#define RELEVO_SERVICE_COMMAND_H
+
+#include <stdbool.h>
+
+#include "base/deadline.h"
+#include "cli/message.h"
+#include "cli/words.h"
+
+/* True if the name is a service's. False also if the CIB cannot be read. */
+bool service_exists(const char *name, const struct deadline *deadline);
+
+/*
+ * Both take words such as "to=web*:80". The first creates a service, or brings one with the same
+ * settings up to date.
+ */
+enum exit_code service_create(
+	const char *name, const struct words *options, const struct deadline *deadline);
+enum exit_code service_change(
+	const char *name, const struct words *changes, const struct deadline *deadline);
+
+enum exit_code service_remove(const char *name, const struct deadline *deadline);
+
+#endif

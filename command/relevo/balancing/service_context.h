@@ -1,0 +1,99 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* A service as a command wants it, and what the cluster and the hosts have of it now. */
+#ifndef RELEVO_SERVICE_CONTEXT_H
+#define RELEVO_SERVICE_CONTEXT_H
+
+#include <libxml/tree.h>
+#include <stdbool.h>
+
+#include "balancing/served.h"
+#include "balancing/service_backends.h"
+#include "balancing/service_file.h"
+#include "balancing/service_settings.h"
+#include "base/deadline.h"
+#include "cli/message.h"
+#include "cli/words.h"
+#include "cluster/cluster_tools.h"
+#include "remote/plan.h"
+
+/*
+ * Beside the user's settings, the property set has these keys:
+ *   backends  the servers in the file
+ *   holders   the hosts that may have the file and the certificate
+ *   state     a checksum once a plan has finished, none while it runs, or SERVICE_REMOVING
+ */
+#define SERVICE_REMOVING "removing"
+
+/* The first line of a certificate that relevo has written, before the service's name. */
+#define SERVICE_CERTIFICATE_MARK "# relevo certificate of the service "
+
+/* The kind of a service's operation. */
+#define SERVICE_OPERATION "service"
+
+/* One lock for all services, because they compete for addresses and ports. */
+#define SERVICE_LOCK      ".services"
+#define SERVICE_LOCK_WHAT "a service"
+
+struct service_cluster {
+	xmlDoc *document, *monitor;
+	xmlNode *cib;
+	char self[CLUSTER_NAME_MAX];
+};
+
+/* What a host has answered. */
+struct service_host {
+	const char *name;
+	const char *hostname;           /* by which HAProxy finds its own entry among the peers */
+	const char *version;            /* of HAProxy; "" if it is not installed */
+	const char *sums;               /* of both files */
+	const char *text, *certificate; /* NULL if there is no such file */
+	struct service_file file;
+	struct words ports, unresolved; /* listening TCP ports, and names of backends */
+};
+
+struct service {
+	const struct service_cluster *cluster;
+	const char *name, *path, *certificate_path;
+	struct served present; /* zeroed for a new service */
+
+	/* What is wanted. */
+	struct service_settings settings;
+	struct words homes;      /* for each address, if the user names them */
+	const char *certificate; /* a new one with its mark, or NULL */
+	bool keeps_hosts;        /* the allow list stays as it is */
+
+	/* What follows from that. */
+	struct words hosts;
+	struct backends backends;
+	struct service_host
+		*host; /* of a balancer's `hosts`, then of former hosts that are online */
+	int queried;
+	struct words notes; /* warnings for the user */
+};
+
+/* Reads the CIB and the status, and reports a failure or a lack of quorum. Free it in any case. */
+enum exit_code service_cluster_read(struct service_cluster *ret, const struct deadline *deadline);
+void service_cluster_free(struct service_cluster *cluster);
+bool service_cluster_is_online(const struct service_cluster *cluster, const char *host);
+
+/* The online hosts on which another command may hold SERVICE_LOCK, "a b". */
+const char *service_lock_hosts(const struct service_cluster *cluster);
+
+/* Begins with the settings that the CIB has, if any. Refuses those of a newer release. */
+enum exit_code service_open(
+	struct service *ret, const struct service_cluster *cluster, const char *name);
+
+/* An empty plan with the service's operation. */
+struct plan service_new_plan(const struct service *service);
+
+/* True if the CIB has the record of an unfinished command for the service. */
+bool service_is_interrupted(const xmlDoc *cib, const char *name);
+
+/* True if the CIB has the service, or such a record. */
+bool service_is_known(const xmlDoc *cib, const char *name);
+
+/* True if the last plan has finished. */
+bool service_is_settled(const struct served *service);
+bool service_is_being_removed(const struct served *service);
+
+#endif

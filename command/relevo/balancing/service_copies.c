@@ -1,0 +1,333 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* service_copies: the certificate has a private key, so it is only ever the input of a command. */
+#include "balancing/service_copies.h"
+
+#include <string.h>
+
+#include "balancing/service_haproxy.h"
+#include "balancing/service_hosts.h"
+#include "balancing/service_resources.h"
+#include "base/state.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cli/arena.h"
+#include "remote/plan_run.h"
+#include "remote/shell.h"
+
+#define REQUEST_SECONDS 60 /* how long a backend that is taken out may finish its requests */
+
+#define HIDDEN_CERTIFICATE "PUT-THE-CERTIFICATE-AND-ITS-KEY-HERE\n"
+
+void service_require_same_copies(const struct service *service, struct plan *plan)
+{
+	struct words known = { 0 };
+
+	for (int i = 0; i < service->queried; i++) {
+		const char *sums = service->host[i].sums;
+		struct words hosts = { 0 };
+
+		if (words_contain(&known, sums))
+			continue;
+		words_add(&known, sums);
+		for (int j = i; j < service->queried; j++)
+			if (strcmp(service->host[j].sums, sums) == 0)
+				words_add(&hosts, service->host[j].name);
+		plan_add_check(plan, words_join(&hosts, " "), "a file has changed",
+			shell_command("relevo_check_same_files %s %s %s", sums, service->path,
+				service->certificate_path))
+			->needs_locks = true;
+	}
+}
+
+static enum exit_code check_host(const struct service *service, int index)
+{
+	const struct service_host *host = &service->host[index];
+
+	if (!*host->version)
+		return cli_error(0, "install it, or name the hosts of the service",
+			"'%s' has no HAProxy for '%s'", host->name, service->name);
+	for (int i = 0; i < index && service->settings.value[SERVICE_PEERS_PORT]; i++)
+		if (strcmp(service->host[i].hostname, host->hostname) == 0)
+			return cli_error(0, "HAProxy tells its peers by that name: change one",
+				"'%s' and '%s' have the same host name", service->host[i].name,
+				host->name);
+	switch (host->file.state) {
+	case SERVICE_FILE_FOREIGN:
+		return cli_error(0, "move it away, or choose another name",
+			"relevo did not write '%s' on '%s', and does not overwrite it",
+			service->path, host->name);
+	case SERVICE_FILE_NEWER:
+		return cli_error(0, "upgrade relevo on this host",
+			"a newer relevo has written '%s' on '%s'", service->path, host->name);
+	case SERVICE_FILE_EDITED:
+		return cli_error(0,
+			"move your lines below the block, and delete the checksum from its first line to let relevo rewrite it",
+			"relevo's block at line %d of '%s' on '%s' was edited", host->file.line,
+			service->path, host->name);
+	case SERVICE_FILE_BROKEN:
+		return cli_error(0, "restore the line, or move the file away to get a new one",
+			"a line '# relevo ...' is missing or misplaced at line %d of '%s' on '%s'",
+			host->file.line, service->path, host->name);
+	default:
+		return EXIT_OK;
+	}
+}
+
+static enum exit_code choose_additions(struct service *service, struct service_additions *ret)
+{
+	struct service_file *files = arena_alloc((size_t)service->queried * sizeof(*files));
+	int chosen, conflict;
+
+	for (int i = 0; i < service->queried; i++)
+		files[i] = service->host[i].file;
+	chosen = service_additions_choose(files, service->queried, ret, &conflict);
+	if (conflict >= 0)
+		return cli_error(0, "merge them into one file, and copy that to the other host",
+			"'%s' has different additions on '%s' and on '%s'", service->path,
+			service->host[chosen].name, service->host[conflict].name);
+	if (ret->is_edited)
+		words_add(&service->notes, arena_printf("all hosts get your additions to %s on %s",
+						   service->path, service->host[chosen].name));
+	return EXIT_OK;
+}
+
+static const char *certificate_mark(const struct service *service)
+{
+	return arena_printf(SERVICE_CERTIFICATE_MARK "%s\n", service->name);
+}
+
+static bool is_own_certificate(const struct service *service, const char *text)
+{
+	const char *mark = certificate_mark(service);
+
+	return text && strncmp(text, mark, strlen(mark)) == 0;
+}
+
+static bool runs_balancer(const struct service *service, const char *host)
+{
+	return service->present.balancer && served_has_host(&service->present, host);
+}
+
+/* The new certificate, or else the one that a host of the service uses; or NULL. */
+static const char *find_certificate(const struct service *service)
+{
+	const char *found = service->certificate;
+
+	for (int i = 0; i < service->queried && !found; i++)
+		if (runs_balancer(service, service->host[i].name))
+			found = service->host[i].certificate;
+	for (int i = 0; i < service->queried && !found; i++)
+		if (is_own_certificate(service, service->host[i].certificate))
+			found = service->host[i].certificate;
+	if (!found || is_own_certificate(service, found))
+		return found;
+	return arena_printf("%s%s%s", certificate_mark(service), found,
+		found[strlen(found) - 1] == '\n' ? "" : "\n");
+}
+
+static bool is_same(const char *one, const char *other)
+{
+	return one && other ? strcmp(one, other) == 0 : one == other;
+}
+
+/* Hosts that had the same text share a step, because its rollback restores that text. */
+static void plan_writes(const struct service *service, struct plan *plan, const char *path,
+	const char *input, const char *const old[], const struct words *hosts)
+{
+	const xmlNode *balancer = service->present.balancer;
+	struct words parameters = balancer ? service_parameters(balancer) : (struct words){ 0 };
+	struct words planned = { 0 };
+
+	for (int i = 0; i < hosts->count; i++) {
+		struct words group = { 0 };
+		struct plan_step *step;
+
+		if (words_contain(&planned, hosts->word[i]))
+			continue;
+		for (int j = i; j < hosts->count; j++)
+			if (is_same(old[i], old[j])) {
+				words_add(&group, hosts->word[j]);
+				words_add(&planned, hosts->word[j]);
+			}
+		step = plan_add_step(plan, words_join(&group, " "), "mkdir -p /etc/relevo");
+		shell_add(&step->run, "relevo_replace_private %s", path);
+		step->input = input;
+		step->undo_input = old[i];
+		if (!old[i])
+			step->undo = shell_command("relevo_remove_replaced %s", path);
+		else if (!balancer)
+			step->undo = shell_command("relevo_replace_private %s", path);
+		else
+			step->undo = shell_command("relevo_restore_and_reload %s %s %p", path,
+				xml_get(balancer, "id"), &parameters);
+	}
+}
+
+/* A certificate that a host uses stays unless there is a new one: the user may have renewed it. */
+static enum exit_code plan_certificate(
+	struct service *service, struct plan *plan, const char *wanted)
+{
+	const char **old = arena_alloc((size_t)service->hosts.count * sizeof(*old));
+	struct words hosts = { 0 };
+
+	for (int i = 0; i < service->hosts.count; i++) {
+		const struct service_host *host = &service->host[i];
+
+		if (host->certificate && !service->certificate &&
+			runs_balancer(service, host->name)) {
+			if (!strstr(wanted, host->certificate))
+				words_add(&service->notes,
+					arena_printf(
+						"warning: %s has another certificate (relevo change %s certificate=FILE replaces all)",
+						host->name, service->name));
+			continue;
+		}
+		if (is_same(host->certificate, wanted))
+			continue;
+		if (host->certificate && !is_own_certificate(service, host->certificate))
+			return cli_error(0, "move it away",
+				"relevo did not write '%s' on '%s', and does not overwrite it",
+				service->certificate_path, host->name);
+		old[hosts.count] = host->certificate;
+		words_add(&hosts, host->name);
+	}
+	if (plan_options.print)
+		wanted = arena_printf("%s" HIDDEN_CERTIFICATE, certificate_mark(service));
+	plan_writes(service, plan, service->certificate_path, wanted, old, &hosts);
+	return EXIT_OK;
+}
+
+static void plan_file(const struct service *service, struct plan *plan, const char *wanted)
+{
+	const char **old = arena_alloc((size_t)service->hosts.count * sizeof(*old));
+	struct words hosts = { 0 };
+
+	for (int i = 0; i < service->hosts.count; i++) {
+		if (is_same(service->host[i].text, wanted))
+			continue;
+		old[hosts.count] = service->host[i].text;
+		words_add(&hosts, service->host[i].name);
+	}
+	plan_writes(service, plan, service->path, wanted, old, &hosts);
+}
+
+static bool loses_backend(const struct service *service)
+{
+	const struct words *old = words_split_list(served_setting(&service->present, "backends"));
+
+	for (int i = 0; i < old->count; i++)
+		if (!words_contain(&service->backends.names, old->word[i]))
+			return true;
+	return false;
+}
+
+static void plan_reload(const struct service *service, struct plan *plan)
+{
+	const xmlNode *balancer = service->present.balancer;
+	const char *id = xml_get(balancer, "id"), *pid_file = cib_parameter(balancer, "pid");
+	struct words parameters = service_parameters(balancer), hosts = { 0 };
+	struct plan_step *step;
+
+	for (int i = 0; i < service->hosts.count; i++)
+		if (runs_balancer(service, service->hosts.word[i]))
+			words_add(&hosts, service->hosts.word[i]);
+	if (!hosts.count)
+		return;
+	plan_add_step(
+		plan, words_join(&hosts, " "), "relevo_reload_balancer %s %p", id, &parameters)
+		->title = arena_printf("reloading %s", id);
+	if (!loses_backend(service))
+		return;
+	step = plan_add_step(plan, words_join(&hosts, " "), "relevo_await_requests %s %d",
+		*pid_file ? pid_file : arena_printf(STATE_DIR "/balancer-%s.pid", id),
+		REQUEST_SECONDS);
+	step->title = "waiting for open requests";
+	step->shows_output = true;
+}
+
+static void plan_haproxy_check(
+	const struct service *service, struct plan *plan, const char *file, const char *certificate)
+{
+	int lines = 0;
+
+	for (const char *at = file; *at; at++)
+		lines += *at == '\n';
+	plan_add_check(plan, words_join(&service->hosts, " "), "HAProxy refuses the configuration",
+		shell_command("relevo_check_haproxy %s %s %d", service->path,
+			service->certificate_path, lines))
+		->input = arena_printf("%s%s", file, certificate ? certificate : "");
+}
+
+enum exit_code service_plan_copies(struct service *service, struct plan *plan)
+{
+	const char *certificate =
+		service->settings.value[SERVICE_TLS] ? find_certificate(service) : NULL;
+	struct plan_step **end = plan->end;
+	struct service_additions additions;
+	struct words peers = { 0 };
+	enum exit_code code = EXIT_OK;
+	const char *file;
+
+	for (int i = 0; i < service->hosts.count && code == EXIT_OK; i++)
+		code = check_host(service, i);
+	if (code == EXIT_OK)
+		code = choose_additions(service, &additions);
+	if (code == EXIT_OK && service->settings.value[SERVICE_PEERS_PORT])
+		code = service_find_peers(service, &peers);
+	if (code == EXIT_OK && service->settings.value[SERVICE_TLS] && !certificate)
+		code = cli_error(0,
+			arena_printf("relevo change %s certificate=FILE", service->name),
+			"no host has the certificate of '%s'", service->name);
+	if (code == EXIT_OK && certificate)
+		code = plan_certificate(service, plan, certificate);
+	if (code != EXIT_OK)
+		return code;
+	file = service_haproxy_file(service, &peers, &additions);
+	plan_haproxy_check(service, plan, file, certificate);
+	plan_file(service, plan, file);
+	if (service->present.balancer &&
+		(plan->end != end || !service_is_settled(&service->present)))
+		plan_reload(service, plan);
+	return EXIT_OK;
+}
+
+/* The hosts that keep the service have got the additions of an intact file. */
+static struct commands remove_file(struct service *service, const struct service_host *host)
+{
+	enum service_file_state state = host->file.state;
+
+	if (state == SERVICE_FILE_ABSENT)
+		return (struct commands){ 0 };
+	if (state == SERVICE_FILE_FOREIGN || state == SERVICE_FILE_NEWER) {
+		words_add(&service->notes,
+			arena_printf("%s on %s stays, because this relevo did not write it",
+				service->path, host->name));
+		return (struct commands){ 0 };
+	}
+	if (state == SERVICE_FILE_INTACT &&
+		(service->settings.value[SERVICE_TO] ||
+			service_additions_are_empty(&host->file.additions)))
+		return shell_command("relevo_remove_marked %s %s", service->path,
+			arena_printf("# relevo service %s ", service->name));
+	words_add(&service->notes, arena_printf("your lines are kept on %s in %s.replaced",
+					   host->name, service->path));
+	return shell_command("relevo_keep_replaced %s", service->path);
+}
+
+void service_plan_cleanup(struct service *service, struct plan *plan)
+{
+	const char *const *value = service->settings.value;
+
+	for (int i = 0; i < service->queried; i++) {
+		const struct service_host *host = &service->host[i];
+		bool stays = value[SERVICE_TO] && i < service->hosts.count;
+		struct commands run = stays ? (struct commands){ 0 } : remove_file(service, host);
+
+		if (!(stays && value[SERVICE_TLS]) &&
+			is_own_certificate(service, host->certificate))
+			shell_add(&run, "relevo_remove_marked %s %s", service->certificate_path,
+				SERVICE_CERTIFICATE_MARK);
+		if (run.text)
+			plan_add_commands(plan, host->name, run)->no_rollback = true;
+	}
+}

@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* service_haproxy: each block ends inside the section that the user's next lines extend. */
+#include "balancing/service_haproxy.h"
+
+#include <string.h>
+
+#include "cli/arena.h"
+
+#define add_line(lines, ...) words_add(lines, arena_printf(__VA_ARGS__))
+
+static bool is_sticky_by(const struct service *service, const char *key)
+{
+	const char *value = service->settings.value[SERVICE_STICKY];
+
+	return value && strcmp(value, key) == 0;
+}
+
+static void write_global(struct words *lines)
+{
+	add_line(lines, "global");
+	add_line(lines, "\tlog /dev/log local0 notice");
+	add_line(lines, "\tuser haproxy");
+	add_line(lines, "\tgroup haproxy");
+}
+
+/* Later releases close idle connections at a reload, and with them a request that is on its way. */
+static bool knows_idle_close(const struct service *service)
+{
+	for (int i = 0; i < service->hosts.count; i++)
+		if (strverscmp(service->host[i].version, "2.4.11") < 0)
+			return false;
+	return true;
+}
+
+/* A connection that a lost backend does not accept is retried on another one. */
+static void write_defaults(struct words *lines, const struct service *service)
+{
+	bool is_tcp = service->settings.value[SERVICE_TCP];
+
+	add_line(lines, "defaults");
+	add_line(lines, "\tmode %s", is_tcp ? "tcp" : "http");
+	add_line(lines, "\tlog global");
+	add_line(lines, "\tretries 3");
+	add_line(lines, "\toption redispatch 1");
+	add_line(lines, "\ttimeout connect 2s");
+	add_line(lines, "\ttimeout client %s", is_tcp ? "1h" : "60s");
+	add_line(lines, "\ttimeout server %s", is_tcp ? "1h" : "60s");
+	if (is_tcp)
+		return;
+	add_line(lines, "\ttimeout tunnel 1h");
+	add_line(lines, "\ttimeout http-request 10s");
+	add_line(lines, "\ttimeout http-keep-alive 10s");
+	if (knows_idle_close(service))
+		add_line(lines, "\toption idle-close-on-response");
+}
+
+/* With a single host, the old process still hands its table to the new one through this section. */
+static void write_peers(
+	struct words *lines, const struct service *service, const struct words *peers)
+{
+	add_line(lines, "peers %s", service->name);
+	for (int i = 0; i < peers->count; i++)
+		add_line(lines, "\tpeer %s %s", service->host[i].hostname,
+			service_endpoint(
+				peers->word[i], service->settings.value[SERVICE_PEERS_PORT]));
+	words_add(lines, "");
+}
+
+/* "transparent" binds an address that is on another host, so that HAProxy is ready when it moves.
+ */
+static void write_frontend(struct words *lines, const struct service *service)
+{
+	const struct service_settings *settings = &service->settings;
+	const struct words *addresses = service_list(settings, SERVICE_ADDRESS);
+	const struct words *ports = service_list(settings, SERVICE_PORT);
+	const char *tls = arena_printf(" ssl crt %s", service->certificate_path);
+
+	add_line(lines, "frontend %s", service->name);
+	for (int i = 0; i < addresses->count; i++)
+		for (int j = 0; j < ports->count; j++)
+			add_line(lines, "\tbind %s transparent%s",
+				service_endpoint(
+					service_bare_address(addresses->word[i]), ports->word[j]),
+				service_port_has_tls(settings, ports->word[j]) ? tls : "");
+	if (!settings->value[SERVICE_TCP]) {
+		add_line(lines, "\toption forwardfor");
+		add_line(lines, "\thttp-request set-header X-Forwarded-Proto https if { ssl_fc }");
+		add_line(lines,
+			"\thttp-request set-header X-Forwarded-Proto http unless { ssl_fc }");
+	}
+	add_line(lines, "\tdefault_backend %s-servers", service->name);
+}
+
+/* A table of type ipv6 holds IPv4 clients too. A name that does not resolve stops no other server.
+ */
+static void write_backend(struct words *lines, const struct service *service)
+{
+	const char *const *value = service->settings.value;
+
+	add_line(lines, "backend %s-servers", service->name);
+	add_line(lines, "\tbalance %s", value[SERVICE_TCP] ? "leastconn" : "roundrobin");
+	if (value[SERVICE_CHECK])
+		add_line(lines, "\toption httpchk GET '%s'", value[SERVICE_CHECK]);
+	if (is_sticky_by(service, "source")) {
+		add_line(
+			lines, "\tstick-table type ipv6 size 1m expire 8h peers %s", service->name);
+		add_line(lines, "\tstick on src");
+	}
+	if (is_sticky_by(service, "cookie"))
+		add_line(lines, "\tcookie relevo-%s insert indirect nocache httponly",
+			service->name);
+	add_line(lines,
+		"\tdefault-server check inter 2s fastinter 500ms downinter 1s fall 3 rise 2 init-addr libc,none");
+}
+
+static void write_servers(struct words *lines, const struct service *service)
+{
+	for (struct backend *server = service->backends.first; server; server = server->next) {
+		const char *cookie = arena_printf(
+			" cookie %08x", (unsigned)words_hash(&(struct words){ &server->name, 1 }));
+
+		add_line(lines, "\tserver %s %s%s", server->name,
+			service_endpoint(server->host, server->port),
+			is_sticky_by(service, "cookie") ? cookie : "");
+	}
+}
+
+const char *service_haproxy_file(const struct service *service, const struct words *peers,
+	const struct service_additions *additions)
+{
+	struct words lines[SERVICE_BLOCKS] = { 0 };
+	const char *blocks[SERVICE_BLOCKS];
+
+	write_global(&lines[BLOCK_GLOBAL]);
+	write_defaults(&lines[BLOCK_DEFAULTS], service);
+	if (is_sticky_by(service, "source"))
+		write_peers(&lines[BLOCK_FRONTEND], service, peers);
+	write_frontend(&lines[BLOCK_FRONTEND], service);
+	write_backend(&lines[BLOCK_BACKEND], service);
+	write_servers(&lines[BLOCK_SERVERS], service);
+	for (int i = 0; i < SERVICE_BLOCKS; i++)
+		blocks[i] = lines[i].count ? arena_printf("%s\n", words_join(&lines[i], "\n")) : "";
+	return service_file_format(service->name, blocks, additions);
+}

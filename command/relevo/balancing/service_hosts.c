@@ -1,0 +1,244 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* service_hosts: a host's name is always spelled as in the CIB. */
+#include "balancing/service_hosts.h"
+
+#include <netdb.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#include "base/cleanup.h"
+#include "base/host_name.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cib/corosync_conf.h"
+#include "cli/arena.h"
+#include "guest/host_list.h"
+#include "net/prefix.h"
+#include "remote/host_facts.h"
+#include "remote/plan_cluster.h"
+#include "remote/reply.h"
+#include "remote/shell.h"
+#include "remote/ssh.h"
+
+struct words service_present_hosts(const struct service *service)
+{
+	struct words hosts = { 0 };
+
+	cib_each_node (node, service->cluster->cib)
+		if (served_has_host(&service->present, xml_get(node, "uname")))
+			words_add(&hosts, xml_get(node, "uname"));
+	return hosts;
+}
+
+/* A name that is no longer a node's is skipped. */
+static struct words select_nodes(const xmlNode *cib, const struct words *names)
+{
+	struct words hosts = { 0 };
+
+	cib_each_node (node, cib)
+		for (int i = 0; i < names->count; i++)
+			if (host_name_equal(names->word[i], xml_get(node, "uname")) &&
+				!words_contain(&hosts, xml_get(node, "uname")))
+				words_add(&hosts, xml_get(node, "uname"));
+	return hosts;
+}
+
+/* In a cluster that has no VM host, any node may serve. */
+static struct words list_candidates(const xmlNode *cib, const char *zone)
+{
+	struct words directors = { 0 }, vm_hosts = { 0 }, all = { 0 };
+	bool has_vm_hosts = false;
+
+	cib_each_node (node, cib) {
+		has_vm_hosts = has_vm_hosts || host_list_is_vm_host(node);
+		if (!cib_is_in_zone(node, zone))
+			continue;
+		words_add(&all, xml_get(node, "uname"));
+		if (served_is_director(node))
+			words_add(&directors, xml_get(node, "uname"));
+		else if (host_list_is_vm_host(node))
+			words_add(&vm_hosts, xml_get(node, "uname"));
+	}
+	if (directors.count)
+		return directors;
+	return has_vm_hosts ? vm_hosts : all;
+}
+
+static struct words choose_candidates(struct service *service)
+{
+	const char *zone = service->settings.value[SERVICE_ZONE];
+	struct words all = list_candidates(service->cluster->cib, zone ? zone : ""), hosts = { 0 };
+
+	for (int i = 0; i < all.count; i++)
+		if (service_cluster_is_online(service->cluster, all.word[i]) ||
+			served_has_host(&service->present, all.word[i]))
+			words_add(&hosts, all.word[i]);
+		else
+			words_add(&service->notes,
+				arena_printf(
+					"%s is left out, because it is not online (relevo serve %s adds it later)",
+					all.word[i], service->name));
+	return hosts;
+}
+
+enum exit_code service_choose_hosts(struct service *service)
+{
+	const char **named = &service->settings.value[SERVICE_HOSTS];
+
+	if (service->keeps_hosts && service_is_settled(&service->present)) {
+		service->hosts = service_present_hosts(service);
+	} else if (*named) {
+		service->hosts = select_nodes(service->cluster->cib, words_split_list(*named));
+		*named = words_join(&service->hosts, ",");
+	} else {
+		service->hosts = choose_candidates(service);
+	}
+	if (!service->hosts.count)
+		return cli_error(0, "name its hosts, or another zone",
+			"no host that is online can serve '%s'", service->name);
+	return plan_check_hosts(service->hosts.count);
+}
+
+const char *service_find_missing_host(const struct service *service)
+{
+	for (int i = 0; i < service->hosts.count; i++)
+		if (!service_cluster_is_online(service->cluster, service->hosts.word[i]))
+			return service->hosts.word[i];
+	return NULL;
+}
+
+struct words service_holders(const struct service *service)
+{
+	return select_nodes(service->cluster->cib,
+		words_split_list(served_setting(&service->present, "holders")));
+}
+
+static const char *part_text(const char *reply, const char *name)
+{
+	size_t size;
+	const char *text = reply_part(reply, name, &size);
+
+	return arena_printf("%.*s", (int)size, text);
+}
+
+static struct words part_words(const char *reply, const char *name)
+{
+	char *text = (char *)part_text(reply, name);
+
+	for (char *end = strchr(text, '\n'); end; end = strchr(end, '\n'))
+		*end = ' ';
+	return *words_split(text);
+}
+
+static const char *word_at(const struct words list, int index)
+{
+	return index < list.count ? list.word[index] : "";
+}
+
+/* A file with the bytes 0 or 1 does not arrive complete, and is not one of ours. */
+static const char *read_file(const char *reply, const char *part, const char *size)
+{
+	const char *text = part_text(reply, part);
+
+	if (strcmp(size, arena_printf("%zu", strlen(text))) != 0)
+		return "(not a text file)\n";
+	return *text ? text : NULL;
+}
+
+static struct service_host parse_host(const char *name, const struct host_call *call)
+{
+	const struct words sums = part_words(call->text, "sums");
+	struct service_host host = {
+		.name = arena_printf("%s", call->host),
+		.hostname = word_at(part_words(call->text, "hostname"), 0),
+		.version = word_at(part_words(call->text, "version"), 0),
+		.sums = part_text(call->text, "sums"),
+		.text = read_file(call->text, "file", word_at(sums, 1)),
+		.certificate = read_file(call->text, "certificate", word_at(sums, 3)),
+		.ports = part_words(call->text, "ports"),
+		.unresolved = part_words(call->text, "unresolved"),
+	};
+
+	if (host.text)
+		host.file = service_file_parse(name, host.text, strlen(host.text));
+	return host;
+}
+
+enum exit_code service_query_hosts(struct service *service, const struct words *hosts)
+{
+	const struct words holders = service_holders(service);
+	struct words all = *words_split(words_join(hosts, " ")), names = { 0 };
+	struct host_call *calls;
+	enum exit_code code;
+
+	for (int i = 0; i < holders.count; i++)
+		if (!words_contain(&all, holders.word[i]) &&
+			service_cluster_is_online(service->cluster, holders.word[i]))
+			words_add(&all, holders.word[i]);
+	for (const struct backend *server = service->backends.first; server; server = server->next)
+		if (server->needs_lookup)
+			words_add(&names, server->host);
+	calls = arena_alloc((size_t)(all.count + 1) * sizeof(*calls));
+	service->host = arena_alloc((size_t)(all.count + 1) * sizeof(*service->host));
+	service->queried = all.count;
+	code = host_ask_all(calls, service->cluster->self, all.word, all.count,
+		shell_command("relevo_service_facts %s %s %p", service->path,
+			service->certificate_path, &names));
+	for (int i = 0; i < all.count; i++) {
+		service->host[i] = parse_host(service->name, &calls[i]);
+		free(calls[i].text);
+	}
+	return code;
+}
+
+/* Debian gives a host's own name a loopback address, which is of no use to the others. */
+static const char *resolve(const char *name)
+{
+	struct addrinfo *list = NULL;
+	const char *found = NULL;
+
+	if (getaddrinfo(name, NULL, &(struct addrinfo){ .ai_socktype = SOCK_STREAM }, &list) != 0)
+		return NULL;
+	for (const struct addrinfo *at = list; at && !found; at = at->ai_next) {
+		char text[NI_MAXHOST];
+		struct prefix address;
+
+		if (getnameinfo(at->ai_addr, at->ai_addrlen, text, sizeof(text), NULL, 0,
+			    NI_NUMERICHOST) == 0 &&
+			prefix_parse(text, &address) == 0 && !prefix_loopback(&address))
+			found = service_host_address(text);
+	}
+	freeaddrinfo(list);
+	return found;
+}
+
+enum exit_code service_find_peers(const struct service *service, struct words *ret)
+{
+	auto_free char *conf = corosync_conf_load();
+	int count = conf ? corosync_conf_count(conf) : 0;
+	struct corosync_node *nodes = arena_alloc((size_t)(count + 1) * sizeof(*nodes));
+
+	if (count > 0) {
+		count = corosync_conf_hosts(conf, nodes, count);
+		corosync_nodes_name(nodes, count, service->cluster->document);
+	}
+	for (int i = 0; i < service->hosts.count; i++) {
+		const char *name = service->hosts.word[i], *address;
+
+		for (int j = 0; j < count; j++)
+			if (host_name_equal(nodes[j].name, service->hosts.word[i]) &&
+				nodes[j].links)
+				name = nodes[j].address[0];
+		address = resolve(name);
+		/* A cluster of one host may have no other address. */
+		if (!address && service->hosts.count == 1)
+			address = "127.0.0.1";
+		if (!address)
+			return cli_error(0, "give it one in /etc/hosts",
+				"'%s' has no address at which the other balancers can reach it",
+				name);
+		words_add(ret, address);
+	}
+	return EXIT_OK;
+}

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The hosts of a service: which they are, and what they have of it. */
+#ifndef RELEVO_SERVICE_HOSTS_H
+#define RELEVO_SERVICE_HOSTS_H
+
+#include "balancing/service_context.h"
+#include "cli/message.h"
+#include "cli/words.h"
+
+/* The hosts in the service's allow list, in the CIB's order. */
+struct words service_present_hosts(const struct service *service);
+
+/*
+ * Sets `hosts`: those that the user has named, or else the directors of the service's zone, or else
+ * its VM hosts. One that is not online is not added.
+ */
+enum exit_code service_choose_hosts(struct service *service);
+
+/* The first of `hosts` that is not online, or NULL. */
+const char *service_find_missing_host(const struct service *service);
+
+/* The cluster's nodes that may have files of the service. */
+struct words service_holders(const struct service *service);
+
+/* Sets `host`: it queries these hosts, and after them the other holders that are online. */
+enum exit_code service_query_hosts(struct service *service, const struct words *hosts);
+
+/* The address of each of `hosts` in the cluster's own network. */
+enum exit_code service_find_peers(const struct service *service, struct words *ret);
+
+#endif

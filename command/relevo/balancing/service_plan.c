@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* service_plan: whatever is deleted comes last, so that everything before can be rolled back. */
+#include "balancing/service_plan.h"
+
+#include <string.h>
+
+#include "balancing/cib_draft.h"
+#include "balancing/service_conflicts.h"
+#include "balancing/service_copies.h"
+#include "balancing/service_hosts.h"
+#include "balancing/service_resources.h"
+#include "cli/arena.h"
+#include "guest/xml_edit.h"
+#include "remote/plan_run.h"
+#include "remote/shell.h"
+
+static const char *find_resolver_failure(const struct service *service, const char *name)
+{
+	for (int i = 0; i < service->hosts.count; i++)
+		if (words_contain(&service->host[i].unresolved, name))
+			return service->host[i].name;
+	return NULL;
+}
+
+/* A host name that has never resolved is a typing error. */
+static enum exit_code check_backends(struct service *service)
+{
+	const struct words *old = words_split_list(served_setting(&service->present, "backends"));
+
+	for (const struct backend *server = service->backends.first; server;
+		server = server->next) {
+		const char *host = find_resolver_failure(service, server->host);
+
+		if (host && !server->vm && !words_contain(old, server->name) &&
+			!service->keeps_hosts)
+			return cli_error(0, "give its address",
+				"the name '%s' does not resolve on '%s'", server->host, host);
+		if (host && server->vm)
+			words_add(&service->notes,
+				arena_printf(
+					"warning: %s gets no requests, because its address is unknown and its name does not resolve on %s (relevo change %s address=ADDRESS)",
+					server->vm, host, server->vm));
+		else if (host)
+			words_add(&service->notes,
+				arena_printf("warning: the name %s does not resolve on %s",
+					server->host, host));
+	}
+	for (int i = 0; i < service->backends.unmatched.count && !service->keeps_hosts; i++)
+		words_add(&service->notes,
+			arena_printf(
+				"'%s' matches no VM yet; relevo add makes a matching VM a backend",
+				service->backends.unmatched.word[i]));
+	return EXIT_OK;
+}
+
+static enum exit_code check_hosts(const struct service *service)
+{
+	const char *missing = service_find_missing_host(service);
+
+	if (missing && service->settings.value[SERVICE_TO])
+		return cli_error(0,
+			service->present.settings
+				? arena_printf(
+					  "try again when it is back, or after relevo change %s hosts=-%s",
+					  service->name, missing)
+				: "try again when it is back",
+			"'%s' is missing: it would return with an outdated configuration of '%s'",
+			missing, service->name);
+	for (int i = 0; i < service->homes.count; i++)
+		if (!words_contain(&service->hosts, service->homes.word[i]))
+			return cli_error(0,
+				arena_printf("its hosts are %s", words_join(&service->hosts, ", ")),
+				"'%s' cannot be a home of '%s'", service->homes.word[i],
+				service->name);
+	return EXIT_OK;
+}
+
+static enum exit_code survey(struct service *service)
+{
+	bool has_balancer = service->settings.value[SERVICE_TO];
+	enum exit_code code = service_choose_hosts(service);
+
+	service->backends = backends_find(service->cluster->cib, &service->settings);
+	if (code == EXIT_OK)
+		code = check_hosts(service);
+	if (code == EXIT_OK)
+		code = service_query_hosts(
+			service, has_balancer ? &service->hosts : &(struct words){ 0 });
+	if (code != EXIT_OK)
+		return code;
+	service_choose_peers_port(service);
+	return check_backends(service);
+}
+
+/* A former host stays a holder until it has been cleaned up, which needs it online. */
+static const char *list_holders(const struct service *service, bool is_cleaned)
+{
+	struct words old = service_holders(service), holders = { 0 };
+
+	for (int i = 0; i < service->hosts.count && service->settings.value[SERVICE_TO]; i++)
+		words_add(&holders, service->hosts.word[i]);
+	for (int i = 0; i < old.count; i++)
+		if (!words_contain(&holders, old.word[i]) &&
+			(!is_cleaned || !service_cluster_is_online(service->cluster, old.word[i])))
+			words_add(&holders, old.word[i]);
+	return words_join(&holders, ",");
+}
+
+static void plan_beginning(
+	const struct service *service, struct cib_draft *draft, struct plan *plan)
+{
+	service_store(service, draft, "version", SERVED_VERSION);
+	for (int key = 0; key < SERVICE_KEYS; key++)
+		service_store(service, draft, service_key_name(key), service->settings.value[key]);
+	service_store(service, draft, "holders", list_holders(service, false));
+	service_store(service, draft, "state", NULL);
+	draft_commit(draft, plan, NULL);
+}
+
+static void plan_end(const struct service *service, struct cib_draft *draft, struct plan *plan)
+{
+	const char *backends = words_join(&service->backends.names, ",");
+	struct words all = { 0 };
+
+	for (int key = 0; key < SERVICE_KEYS; key++)
+		if (service->settings.value[key])
+			words_add(&all, arena_printf("%d %s", key, service->settings.value[key]));
+	words_add(&all, backends);
+	words_add(&all, words_join(&service->hosts, " "));
+	service_store(service, draft, "backends", backends);
+	service_store(service, draft, "holders", list_holders(service, true));
+	service_store(service, draft, "state", arena_printf("%08x", (unsigned)words_hash(&all)));
+	draft_commit(draft, plan, NULL);
+}
+
+/* `ret_has_work` is false if the steps would only note their own beginning and end. */
+static enum exit_code plan_steps(
+	struct service *service, struct cib_draft *draft, struct plan *plan, bool *ret_has_work)
+{
+	enum exit_code code = service_check_ids(service, draft);
+	struct plan_step **begun;
+
+	if (code == EXIT_OK)
+		code = service_check_addresses(service, plan);
+	plan_beginning(service, draft, plan);
+	begun = plan->end;
+	if (code == EXIT_OK && service->settings.value[SERVICE_TO])
+		code = service_plan_copies(service, plan);
+	if (code != EXIT_OK)
+		return code;
+	service_plan_resources(service, draft, plan);
+	code = service_plan_deletion(service, draft, plan);
+	service_plan_cleanup(service, plan);
+	*ret_has_work = plan->end != begun;
+	plan_end(service, draft, plan);
+	*ret_has_work = *ret_has_work || draft_patch(service->cluster->cib, draft->cib);
+	plan_add_check(plan, plan->self, "Pacemaker refuses the new entries",
+		shell_command("relevo_check_cib"))
+		->input = xml_dump(draft->cib, false);
+	return code;
+}
+
+enum exit_code service_plan(struct service *service, struct plan *plan)
+{
+	struct plan own = { .subject = service->name, .self = plan->self };
+	enum exit_code code = survey(service);
+	bool has_work = false;
+	struct cib_draft draft;
+
+	if (code != EXIT_OK)
+		return code;
+	draft = draft_begin(service->cluster->cib);
+	code = plan_steps(service, &draft, &own, &has_work);
+	draft_free(&draft);
+	if (code != EXIT_OK || !has_work)
+		return code;
+	code = plan_verify(&own);
+	service_require_same_copies(service, plan);
+	*(plan->end ? plan->end : &plan->steps) = own.steps;
+	plan->end = own.end;
+	return code;
+}
+
+enum exit_code service_plan_removal(struct service *service, struct plan *plan)
+{
+	const struct words holders = service_holders(service);
+	enum exit_code code = service_query_hosts(service, &(struct words){ 0 });
+	struct cib_draft draft;
+
+	if (code != EXIT_OK)
+		return code;
+	for (int i = 0; i < holders.count; i++)
+		if (!service_cluster_is_online(service->cluster, holders.word[i]))
+			words_add(&service->notes,
+				arena_printf("%s is not online: delete %s and %s there by hand",
+					holders.word[i], service->path, service->certificate_path));
+	service->settings = (struct service_settings){ 0 };
+	service_require_same_copies(service, plan);
+	draft = draft_begin(service->cluster->cib);
+	service_store(service, &draft, "state", SERVICE_REMOVING);
+	draft_commit(&draft, plan, NULL);
+	code = service_plan_deletion(service, &draft, plan);
+	service_plan_cleanup(service, plan);
+	xml_remove(draft_child(draft_section(&draft, "crm_config"),
+		arena_printf(SERVED_SETTINGS "%s", service->name)));
+	draft_commit(&draft, plan, NULL);
+	draft_free(&draft);
+	return code;
+}
+
+void service_report_notes(const struct service *service)
+{
+	for (int i = 0; i < service->notes.count; i++)
+		cli_report(service->name, "%s", service->notes.word[i]);
+}

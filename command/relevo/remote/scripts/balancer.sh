@@ -1,0 +1,147 @@
+#!/bin/sh
+# SPDX-License-Identifier: GPL-2.0-or-later
+# The addresses, files and balancers of relevo serve.
+
+# FILE...: prints one line that changes with their content.
+relevo_sum_files() (
+	for file; do
+		if [ -e "$file" ] || [ -L "$file" ]; then
+			cksum <"$file"
+		else
+			echo absent 0
+		fi
+	done | tr '\n' ' '
+)
+
+# FILE CERTIFICATE NAME...: see struct service_host.
+relevo_service_facts() (
+	file=$1 certificate=$2
+	shift 2
+	relevo_part hostname
+	uname -n
+	relevo_part version
+	haproxy -v 2>/dev/null | sed -n '1s/.* version \([0-9.]*\).*/\1/p'
+	relevo_part ports
+	ss -Hltn | awk '{ sub(/.*:/, "", $4); print $4 }'
+	relevo_part unresolved
+	for name; do
+		timeout 10 getent ahosts "$name" >/dev/null || echo "$name" &
+	done
+	wait
+	relevo_part sums
+	relevo_sum_files "$file" "$certificate"
+	relevo_part certificate
+	if [ -e "$certificate" ] || [ -L "$certificate" ]; then cat "$certificate"; fi
+	relevo_part file
+	if [ -e "$file" ] || [ -L "$file" ]; then cat "$file"; fi
+)
+
+# SUMS FILE CERTIFICATE
+relevo_check_same_files() (
+	[ "$(relevo_sum_files "$2" "$3")" = "$1" ] ||
+		relevo_fail "'$2' or its certificate is not what this command has read (run the command again)"
+)
+
+# XPATH
+relevo_check_same_services() (
+	relevo_cib_has "$1" || relevo_fail 'its services or VMs are not those that this command has read (run the command again)'
+)
+
+# FILE CERTIFICATE LINES: lets HAProxy check standard input, whose first LINES are meant for FILE, and
+# the others for CERTIFICATE.
+relevo_check_haproxy() (
+	directory=$(mktemp -d -p /run 2>/dev/null) || relevo_unchecked 'cannot write to /run'
+	trap 'rm -rf "$directory"' EXIT
+	cat >"$directory/input"
+	head -n "$3" "$directory/input" | sed "s| crt $2| crt $directory/pem|" >"$directory/cfg"
+	tail -n "+$(($3 + 1))" "$directory/input" >"$directory/pem"
+	# The agent gives HAProxy the same variables.
+	for variables in /etc/default/haproxy /etc/sysconfig/haproxy; do
+		[ -r "$variables" ] || continue
+		sed -n 's/^\([A-Za-z_][A-Za-z_0-9]*\)=["'\'']\{0,1\}\([^"'\'']*\).*/\1=\2/p' "$variables"
+	done >"$directory/variables"
+	while IFS= read -r variable; do
+		export "${variable?}"
+	done <"$directory/variables"
+	output=$(haproxy -c -f "$directory/cfg" 2>&1) ||
+		relevo_fail "$(printf '%s\n' "$output" | sed -n '/^\[ALERT\]/{s/^[^:]*: *//;p;q;}' |
+			sed "s|$directory/cfg|$1|g; s|$directory/pem|$2|g")"
+)
+
+# PARAMETER...: fails if the vip agent finds no interface for the address.
+relevo_check_network() (
+	output=$(OCF_CHECK_LEVEL=10 "${OCF_ROOT:-/usr/lib/ocf}/resource.d/relevo/vip" validate-all "$@" 2>&1) ||
+		relevo_fail "$(printf '%s\n' "$output" | sed -n '$s/^\(ocf-exit-reason:\|vip: \)*//p')"
+)
+
+# ADDRESS
+relevo_check_not_local() (
+	[ -z "$(ip -o address show to "$1")" ] || relevo_fail "this host has $1 (choose another address)"
+)
+
+# ADDRESS: a datagram to the discard port makes the kernel ask by ARP or neighbour discovery, which a
+# machine answers even behind a firewall.
+relevo_check_unanswered() (
+	ip neighbour flush to "$1" 2>/dev/null || relevo_unchecked 'only root can look for an address conflict'
+	# shellcheck disable=SC2016 # for bash
+	bash -c 'echo >"/dev/udp/$1/9"' - "$1" 2>/dev/null || exit 0
+	sleep 0.5
+	owner=$(ip neighbour show to "$1" | sed -n 's/.* lladdr \([^ ]*\).*/\1/p')
+	[ -z "$owner" ] || relevo_fail "the machine with the MAC address $owner has $1 (choose another address)"
+)
+
+# RESOURCE PARAMETER...: reloads a balancer, unless it does not run here.
+relevo_reload_balancer() (
+	export OCF_RESOURCE_INSTANCE="$1"
+	shift
+	code=0
+	output=$("${OCF_ROOT:-/usr/lib/ocf}/resource.d/relevo/balancer" reload "$@" 2>&1 </dev/null) || code=$?
+	[ $code = 0 ] || [ $code = 7 ] || relevo_fail "$(printf '%s\n' "$output" | tail -n 1)"
+)
+
+# FILE RESOURCE PARAMETER...: puts standard input back into the file, for a rollback.
+relevo_restore_and_reload() (
+	relevo_replace_private "$1"
+	shift
+	relevo_reload_balancer "$@"
+)
+
+# PID_FILE: succeeds if HAProxy's master process has no workers from before a reload.
+relevo_has_one_worker() (
+	master=$(cat "$1" 2>/dev/null) || exit 0
+	[ "$(grep -ls "^PPid:[[:space:]]*$master\$" /proc/[0-9]*/status | wc -l)" -le 1 ]
+)
+
+# PID_FILE SECONDS: waits for the requests that the previous configuration has accepted.
+relevo_await_requests() (
+	relevo_await "$2" 0.2 relevo_has_one_worker "$1" ||
+		echo "$(uname -n) still has connections from before the change after $2 s"
+)
+
+# Applies the patch on standard input, and waits until the cluster has acted on it.
+relevo_patch_and_wait() (
+	cibadmin --patch --xml-pipe
+	crm_resource --wait --timeout=600
+)
+
+# RESOURCE NODE...
+relevo_check_started_on() (
+	resource=$1
+	shift
+	for node; do
+		relevo_locate "$resource" | grep -qwF -- "$node" ||
+			relevo_fail "$resource does not start on $node: $(crm_mon --one-shot --exclude=all --include=failures | grep -F "${resource%s}" | head -n 1)"
+	done
+)
+
+# FILE MARK: deletes a file that has a line with the mark, and what an interrupted write has left.
+relevo_remove_marked() (
+	if [ ! -e "$1" ] || grep -qF -- "$2" "$1"; then
+		relevo_remove_replaced "$1"
+	fi
+)
+
+# FILE: renames a file with the user's additions.
+relevo_keep_replaced() (
+	[ ! -e "$1" ] || mv --backup=numbered "$1" "$1.replaced"
+)
