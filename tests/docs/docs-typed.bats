@@ -47,6 +47,7 @@ type_block() { # PAGE-NUMBER [WHAT sed CHANGES]
 		'README-1'                    # these tests, and demo
 		'README-2|platforms-.'        # packages; what rpm's distributions need was not tried, as the page says
 		'manual-setup-.*|two-sites-.' # by-hand, tutorial
+		'reference-systems-.'         # reference-a, san, zones, reference-d, reference-e
 		'replace-an-agent-.'          # docs
 		'(development|testing)-.'     # new-agent, packages, and the runner itself
 		'import-.'                    # import, import-input; virt-v2v was not run, as the page says

@@ -46,9 +46,9 @@ starts_alone() { # RECORD
 	until_true 120 boot_of g1
 }
 
-@test "the page has at most five lines from the packages to the example" {
+@test "the page has at most three lines from the packages to the example" {
 	run -0 steps
-	[ "$(grep -c '^do	passive	' <<<"$output")" -le 5 ]
+	[ "$(grep -c '^do	passive	' <<<"$output")" -le 3 ]
 }
 
 @test "two sites and qnetd, a guest, and an address before it" {

@@ -16,9 +16,9 @@ teardown_file() {
 	lab down
 }
 
-@test "the page has at most five lines from the packages to the example" {
+@test "the page has at most four lines from the packages to the example" {
 	run -0 steps
-	[ "$(grep -cE '^do	[234]	' <<<"$output")" -le 5 ]
+	[ "$(grep -cE '^do	[234]	' <<<"$output")" -le 4 ]
 }
 
 @test "the cluster, guests, and addresses that balance" {

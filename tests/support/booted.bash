@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # booted: types README's install lines and docs/two-sites.md into hosts that have booted Debian RELEASE. The
-# hosts a, b and c are called kvm-01.example.org and so on, the VMs web-01 and web-03. typed() and own_way()
-# have all that differs from the page.
+# hosts a, b and c are called kvm-01.example.org and so on, the VMs web-01 and web-03. typed()
+# has all that differs from the page.
 load "${BASH_SOURCE[0]%/*}/by-hand.bash"
 
 LAB_SECONDS=3600
@@ -28,10 +28,10 @@ typed() {
 	local bmcs="--bmc=a:$NETWORK.21,b:$NETWORK.22"
 	[ $VOTE != c ] || bmcs+=,c:$NETWORK.23
 	sed -E "s/make deb/tar -xf \/srv\/packages.tar/
-		s/for i in 1 2;/for i in 1;/; s/for i in 3 4;/for i in 3;/; s/\bg([13]|\\\$i)\b/web-0\1/g
+		s/for i in 1 2;/for i in 1;/; s/for i in 3 4;/for i in 3;/; s/\bg([13]|\\\$i)\b/web-0\1/g; s/'g\*:/'web-*:/
 		s/relevo add [^;]*/& --memory=192M --vcpus=1 $SLOW/
 		s;--vote=c ;--vote=$VOTE $bmcs --bmc-password-file=/etc/bmc ;
-		s/relevo (join|move|drill).*/& --yes $SLOW/
+		s/relevo (join|move|drill|serve).*/& --yes $SLOW/
 		$([ $VOTE = c ] || echo 's/\[ a b c \]/[ a b ]/; s/ sbd curl/& corosync-qdevice/')
 		s/\ba\b/$A/g; s/\bb\b/$B/g; s/\bc\b/$C/g" <<<"$1"
 }
@@ -40,14 +40,7 @@ hosts() { # STEP "NODES"
 	if [ "$1" = 1 ] && [ $VOTE != c ]; then echo "${2% c}"; else echo "$2"; fi
 }
 
-# The edits that step 4 describes in words.
-own_way() { # NODE COMMAND
-	[[ $2 == "scp -p /etc/relevo/haproxy.cfg "* ]] || return 3
-	on "$1" "sed -i '/server g[24] /d; s/inter 1s/inter 5s/' /etc/relevo/haproxy.cfg
-		sed -i 's/: a\$/: $A/; s/: b\$/: $B/; s/: c\$/: $C/' /etc/relevo/addresses.crm
-		[ $VOTE = c ] || sed -i '\$d' /etc/relevo/addresses.crm
-		$2"
-}
+own_way() { return 3; }
 
 boot() { :; }
 

@@ -56,7 +56,7 @@ files() { # FOLDER
 	local file
 	mkdir -p "$1" "$1/../active-active"
 	cp "$DEMO/active-active/g1.xml" "$1/../active-active/"
-	for file in corosync.conf drbd.res cluster.crm addresses.crm haproxy.cfg; do
+	for file in corosync.conf drbd.res cluster.crm haproxy.cfg; do
 		sed "s/192\.0\.2\./$NETWORK./g" "$DEMO/$EXAMPLE/$file" >"$1/$file"
 	done
 	sed -i 's,to_syslog: yes,to_logfile: yes\n\tlogfile: /var/log/corosync/log,' \

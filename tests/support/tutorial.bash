@@ -1,32 +1,27 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # tutorial: types docs/two-sites.md into hosts with kernels of their own, as the installer leaves them: real
-# DRBD, LVM, libvirt and guests from an image. typed() and own_way() have all that the lab does otherwise.
+# DRBD, LVM, libvirt and guests from an image. typed() has all that the lab does otherwise.
 load "${BASH_SOURCE[0]%/*}/by-hand.bash"
 
 PAGE=$TESTS/../docs/two-sites.md
 IMAGE=$TESTS/../build/guest/cloud.qcow2
 SLOW_HOSTS=1
 EXAMPLE=${EXAMPLE-active-active}
-LEFT_OUT=24 # guests: the lab has g1 and g3
 SKIPPED='^(apt-get install|make deb|systemctl disable)'
 
 # BMCs are what a person would be asked for; the lab's guests are small, and its hosts slow.
 typed() {
-	sed -E "s/192\.0\.2\./$NETWORK./g; s,/usr/share/doc/relevo/examples,$CLONE/docs/examples,g
+	sed -E "s/192\.0\.2\./$NETWORK./g
 		s/for i in 1 2;/for i in 1;/; s/for i in 3 4;/for i in 3;/; s,debian-12.qcow2,$(realpath "$IMAGE"),
 		s/relevo add [^;]*/& --size=48M --memory=128M --vcpus=1 --system=linux2016 --timeout=60s/
-		s;relevo join .*--vote.*;& $BMCS;; s/relevo (join|move).*/& --yes --timeout=60s/" <<<"$1"
+		s;relevo join .*--vote.*;& $BMCS;; s/relevo (join|move|serve).*/& --yes --timeout=60s/" <<<"$1"
 }
 
 hosts() { # STEP "NODES"
 	echo "$2"
 }
 
-# crm works in the client, which has the machine's own speed.
-own_way() { # NODE COMMAND
-	[[ $2 == *" && crm configure load update "* ]] || return 3
-	on "$1" "${2% && crm*}" && load_crm "$1" "${2##* }"
-}
+own_way() { return 3; }
 
 # Nothing of a host comes back by itself.
 boot() { :; }
@@ -35,8 +30,7 @@ prepare() { # NODE...
 	local node
 	for node; do
 		make_bare "$node"
-		files "$STATE/log/$node/clone/docs/examples/$EXAMPLE"
-		lab run "$node" sh -c "(umask 077; echo pass-w0rd >/etc/bmc)
+		lab run "$node" sh -c "mkdir -p $CLONE; (umask 077; echo pass-w0rd >/etc/bmc)
 			mkdir -p /etc/modprobe.d; echo options softdog soft_panic=1 >/etc/modprobe.d/lab.conf"
 	done
 }
