@@ -154,7 +154,8 @@ class Building:
         os.set_inheritable(go, True)
         os.set_inheritable(ready, True)
         kernel.drop_capabilities()
-        program = PROGRAMS["ns" if name == "client" else self.config["kind"]]
+        kind = "uml" if name in self.config["uml"] else self.config["kind"]
+        program = PROGRAMS["ns" if name == "client" else kind]
         os.execve(sys.executable, [sys.executable, "-S", "-E", "-B", f"{HERE}/{program}", name,
                                    str(go), str(ready)], environment.CLEAN)
 

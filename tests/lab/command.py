@@ -36,7 +36,7 @@ def configured(options):
                options.cluster, options.consensus, options.disks, options.disk_mib,
                options.memory_mib, stonith=options.stonith, alone=words(options.alone),
                volumes=options.volumes, with_ssh=options.ssh, release=options.release,
-               bare=words(options.bare), shared_mib=options.shared_mib)
+               bare=words(options.bare), shared_mib=options.shared_mib, uml_nodes=words(options.uml))
 
 
 def running(options):
@@ -244,6 +244,8 @@ def build_parser():
                         help="booted: Debian's release, 12 (default) or 13")
     parser.add_argument("--bare", metavar="NAME,...", default="",
                         help="booted: nodes without any package of a cluster")
+    parser.add_argument("--uml", metavar="NAME,...", default="",
+                        help="xen: nodes that are of kind uml instead")
     parser.add_argument("--nodes", default="a,b,c", metavar="NAME,...", help="default: a,b,c")
     parser.add_argument("--plain", metavar="NAME,...",
                         help="nodes without libvirtd (default: the last of three)")
@@ -264,15 +266,15 @@ def build_parser():
     parser.add_argument("--transition-delay", type=int, default=50, metavar="MS",
                         help="pacemaker's transition-delay (default: 50)")
     parser.add_argument("--disks", type=int, default=0, metavar="N",
-                        help="uml, booted: empty disks of each node (default: 0)")
+                        help="uml, xen, booted: empty disks of each node (default: 0)")
     parser.add_argument("--disk-mib", type=int, default=64, metavar="MIB",
-                        help="uml, booted: their size (default: 64)")
+                        help="uml, xen, booted: their size (default: 64)")
     parser.add_argument("--volumes", action="store_true",
-                        help="uml: the last disk of each node is LVM's volume group vg")
+                        help="uml, xen: the last disk of each node is LVM's volume group vg")
     parser.add_argument("--shared-mib", type=int, default=0, metavar="MIB",
                         help="uml: the size of /dev/ubda, a disk that all nodes share (default: none)")
     parser.add_argument("--ssh", action="store_true",
-                        help="ns, uml: root gets from each node into the others by ssh and scp")
+                        help="ns, uml, xen: root gets from each node into the others by ssh and scp")
     parser.add_argument("--memory-mib", type=int, default=512, metavar="MIB",
                         help="uml, booted: a node's memory (default: 512)")
     parser.add_argument("--stage", metavar="DIR",

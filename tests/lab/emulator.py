@@ -8,6 +8,7 @@ import os
 import socket
 import subprocess
 import time
+from typing import NamedTuple, Sequence
 
 import environment
 import gate
@@ -17,11 +18,9 @@ import wire
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 REPOSITORY = os.path.dirname(os.path.dirname(HERE))
-IMAGES = f"{REPOSITORY}/build/xen/images"
 PROGRAM = "qemu-system-x86_64"
 PLACE = "/run/host"  # on the machine's side, and in dom0
 SHARE, LOGS = f"{PLACE}/share", f"{PLACE}/log"
-MEMORY, DOM0_MEMORY = 1024, 384  # MiB
 # The only emulated one that has what PVH guests need: SVM with nested pages.
 PROCESSOR = "Opteron_G3,+npt,-rdtscp"
 # No memory is wiped, nothing is done about the faults of real processors.
@@ -35,15 +34,36 @@ SAVE_SECONDS = 600  # it boots beside other suites
 SPARE = "spare", "02:00:00:00:00:01"  # a card that leads nowhere
 
 
-def missing():
+class Model(NamedTuple):
+    """A saved host fits only the machine on which it has booted."""
+    folder: str
+    builder: str
+    memory_mib: int
+    dom0_mib: int
+    drives: int  # beside the root disk
+
+    @property
+    def images(self) -> str:
+        return f"{self.folder}/images"
+
+
+BASIC = Model(f"{REPOSITORY}/build/xen", "tests/lab/dom0", 1024, 384, 0)
+FULL = Model(f"{REPOSITORY}/build/xen/full", "tests/lab/dom0 full", 2048, 896, 2)
+
+
+def choose_model(config: dict) -> Model:
+    return FULL if config.get("ssh") or config.get("disks") else BASIC
+
+
+def missing(model: Model = BASIC) -> list[str]:
     """What the machine lacks for such hosts."""
     lacking = environment.lacking(["ip", PROGRAM])
-    if not os.path.exists(IMAGES):
-        lacking.append(f"{IMAGES} (tests/lab/dom0 builds it)")
+    if not os.path.exists(model.images):
+        lacking.append(f"{model.images} ({model.builder} builds it)")
     return lacking
 
 
-def furnish(folders=(), images=IMAGES):
+def furnish(images, folders=()):
     """The mounts that the emulator starts from: as machine.furnish(), and below PLACE the images
     and the folders that dom0 sees in SHARE, which it can't change: (name there, folder)."""
     tree.own_mounts()
@@ -63,7 +83,8 @@ def furnish(folders=(), images=IMAGES):
 
 def furnish_node(layers, job):
     """For a host that begins. job: what xen_node.py does there."""
-    furnish([("code", HERE), ("repository", REPOSITORY),
+    furnish(choose_model(job["config"]).images,
+            [("code", HERE), ("repository", REPOSITORY),
              *((f"layer{number}", layer) for number, layer in enumerate(layers))])
     with open(f"{SHARE}/job", "w") as file:
         json.dump(dict(job, repository=REPOSITORY, layers=len(layers)), file)
@@ -79,25 +100,34 @@ def card(number, tap, hardware):
             "-device", f"virtio-net-pci,netdev=net{number},mac={hardware},romfile="]
 
 
-def memory_words(shared):
+def drive_words(model: Model, disks: Sequence[str]) -> list[str]:
+    """Each drive of the model has one of these files, or a placeholder."""
+    words = []
+    for number in range(model.drives):
+        source = f"file={disks[number]},format=raw" if number < len(disks) else "driver=null-co,read-zeroes=on"
+        words += ["-drive", f"{source},if=none,id=drive{number}", "-device", f"virtio-blk-pci,drive=drive{number}"]
+    return words
+
+
+def memory_words(model, shared):
     """The memory is the image itself, or begins as a copy of it."""
-    return ["-object", f"memory-backend-file,id=memory,size={MEMORY}M,"
+    return ["-object", f"memory-backend-file,id=memory,size={model.memory_mib}M,"
                        f"mem-path={PLACE}/images/memory,share={'on' if shared else 'off'}",
             "-machine", "pc,memory-backend=memory"]
 
 
-def machine(cards, line, monitor, console, *more):
+def machine(model, cards, line, monitor, console, *more):
     """Starts qemu. line, monitor: sockets that become the second serial line and qemu's monitor;
     cards: tap and hardware address of two, the gate's and the node's. A host that reboots ends."""
     images = f"{PLACE}/images"
     command = [
         PROGRAM, "-accel", "tcg,thread=multi,tb-size=256", "-cpu", PROCESSOR, "-smp", "1",
-        "-m", f"{MEMORY}", "-nodefaults", "-no-user-config", "-display", "none", "-no-reboot",
+        "-m", f"{model.memory_mib}", "-nodefaults", "-no-user-config", "-display", "none", "-no-reboot",
         "-chardev", "file,id=console,path=/proc/self/fd/1,append=on", "-serial", "chardev:console",
         "-chardev", f"socket,id=line,fd={line.fileno()}", "-serial", "chardev:line",
         "-chardev", f"socket,id=monitor,fd={monitor.fileno()}", "-mon", "monitor,mode=control",
         "-kernel", f"{images}/hypervisor",
-        "-append", HYPERVISOR_WORDS.format(memory=DOM0_MEMORY),
+        "-append", HYPERVISOR_WORDS.format(memory=model.dom0_mib),
         "-initrd", f"{images}/kernel {KERNEL_WORDS},{images}/initrd",
         "-drive", f"file={images}/disk,format=raw,if=none,id=disk,snapshot=on,cache=unsafe",
         "-device", "virtio-blk-pci,drive=disk",
@@ -145,11 +175,11 @@ class Monitor:
                  capabilities=[{"capability": "x-ignore-shared", "state": True}])
 
 
-def begin(cards, console, *more):
+def begin(model, cards, console, *more):
     """Starts qemu; returns the line, its other end in dom0, and qemu's monitor."""
     said, line = socket.socketpair()
     ours, theirs = socket.socketpair()
-    machine(cards, line, theirs, console, *more)
+    machine(model, cards, line, theirs, console, *more)
     line.close()
     theirs.close()
     return said, Monitor(ours)
@@ -161,9 +191,10 @@ def cards_alone():
     return [gate.CARD, SPARE]
 
 
-def boot(cards, console=1):
+def boot(cards, console=1, model=BASIC, disks=()):
     """Starts a host. Returns a socket where it says that it is ready or why not."""
-    said, monitor = begin(cards, console, *memory_words(False), "-incoming", "defer")
+    said, monitor = begin(model, cards, console, *memory_words(model, False), *drive_words(model, disks),
+                          "-incoming", "defer")
     monitor.leave_memory_out()
     monitor.ask("migrate-incoming", uri=f"exec:cat {PLACE}/images/state")
     monitor.wait("RESUME")  # a saved line takes nothing
@@ -172,9 +203,9 @@ def boot(cards, console=1):
     return said
 
 
-def save(cards, console):
+def save(model, cards, console):
     """Boots a host from new images and saves it as it waits, to begin all others with."""
-    said, monitor = begin(cards, console, *memory_words(True))
+    said, monitor = begin(model, cards, console, *memory_words(model, True), *drive_words(model, ()))
     said.settimeout(SAVE_SECONDS)
     if said.makefile("rb").readline().strip() != b"who":
         raise RuntimeError("a host does not boot")

@@ -15,6 +15,7 @@ import time
 from pathlib import Path
 
 import booted
+import emulator
 import evidence
 import heartbeat
 import hypervisor
@@ -22,7 +23,9 @@ import link_faults
 import online
 import power
 import ssh
+import uml
 import wire
+import xen
 from environment import CLEAN, lacking
 
 HERE = Path(__file__).resolve().parent
@@ -77,7 +80,8 @@ class Lab:
                  nodes=("a", "b", "c"), token_ms=300, transition_delay_ms=50, stage=None,
                  plain=None, haresources=(), cluster=None, consensus_ms=None, disks=0,
                  disk_mib=64, memory_mib=512, die_with_parent=False, stonith=False, alone=(),
-                 volumes=False, with_ssh=False, sbd=None, release=12, bare=(), shared_mib=0):
+                 volumes=False, with_ssh=False, sbd=None, release=12, bare=(), shared_mib=0,
+                 uml_nodes=()):
         """plain: nodes without libvirtd, by default the last of three (the arbitrator).
         haresources: lines for heartbeat, which then runs in place of corosync and pacemaker.
         stonith: whether heartbeat has one, the power switch.
@@ -90,6 +94,8 @@ class Lab:
         libvirtd, if plain doesn't say otherwise; sbd: settings of a diskless sbd on each node, and
         the cluster then begins without a fence device; shared_mib: the size of /dev/ubda, a disk
         that all nodes share, as on a SAN.
+        Of kind xen only: uml_nodes: nodes that are of kind uml, which costs less. It takes one disk
+        and volumes, too. With a disk or ssh, its hosts are full ones (xen_system.py).
         Of kind booted only: release: Debian's; bare: nodes without any package of a cluster. It
         takes disks and memory_mib, too, and starts no cluster."""
         if plain is None:
@@ -120,6 +126,7 @@ class Lab:
             "sbd": sbd,
             "release": release,
             "bare": list(bare),
+            "uml": list(uml_nodes),
             "created": time.time(),
         }
         self._check()
@@ -148,7 +155,7 @@ class Lab:
         except ValueError:
             raise LabError(f"'{config['network']}' is no network (three numbers, as 10.77.0)", 2)
         self._check_nodes(config["nodes"])
-        for node in config["plain"] + config["alone"] + config["bare"]:
+        for node in config["plain"] + config["alone"] + config["bare"] + config["uml"]:
             self._known(node)
         if config["alone"] and (config["kind"] != "ns" or config["haresources"]):
             raise LabError("only nodes of kind 'ns', without heartbeat, can be a cluster each", 2)
@@ -156,7 +163,7 @@ class Lab:
             raise LabError("nodes of kind 'xen' have no heartbeat (--kind ns, uml)", 2)
         for line in config["haresources"]:
             self._check_haresource(line)
-        if config["disks"] and config["kind"] not in ("uml", "booted"):
+        if config["disks"] and config["kind"] == "ns":
             raise LabError(f"nodes of kind '{config['kind']}' have no disks (--kind uml)", 2)
         if config["kind"] == "booted":
             self._check_booted(config)
@@ -166,8 +173,10 @@ class Lab:
             raise LabError("a shared disk needs nodes with kernels of their own (--kind uml)", 2)
         if config["volumes"] and not config["disks"]:
             raise LabError("a volume group needs a disk (--disks 1)", 2)
-        if config["ssh"] and config["kind"] == "xen":
-            raise LabError("nodes of kind 'xen' have no ssh (--kind ns, uml)", 2)
+        if config["disks"] > 1 and config["kind"] == "xen":
+            raise LabError("nodes of kind 'xen' have at most one disk (--disks 1)", 2)
+        if config["uml"] and config["kind"] != "xen":
+            raise LabError("only a lab of kind 'xen' takes nodes of another kind (leave out --uml)", 2)
         for key, least in (("token_ms", 70), ("consensus_ms", 31), ("transition_delay_ms", 0),
                            ("disks", 0), ("disk_mib", 1), ("shared_mib", 0), ("memory_mib", 128)):
             if key == "consensus_ms" and config[key] is None:
@@ -258,12 +267,15 @@ class Lab:
         with open(self.path / "lab.json", "w") as file:
             json.dump(self.config, file, indent="\t")
 
+    def _way(self, node: str, target: str) -> list[str]:
+        return (uml if node in self.config["uml"] else self.kind).way(node, target)
+
     def _lay_out_ways(self):
         """The way into each node in a shell's words, for the command `lab`: see there."""
         clean = ["env", "-i", *(f"{name}={value}" for name, value in CLEAN.items())]
         for node in self.config["nodes"] + ["client"]:
             words = [*map(shlex.quote, clean), *(word if word == TARGET else shlex.quote(word)
-                                                 for word in self.kind.way(node, TARGET))]
+                                                 for word in self._way(node, TARGET))]
             (self.path / "way" / node).write_text(" ".join(words) + "\n")
 
     def _lay_out_disks(self):
@@ -273,12 +285,15 @@ class Lab:
             (self.path / "disk" / ".shared").mkdir(parents=True)
             with open(self.path / "disk" / ".shared" / "0", "wb") as disk:
                 disk.truncate(self.config["shared_mib"] << 20)
-        if not self.config["disks"]:
+        has_system_disk = self.config["kind"] == "xen" and emulator.choose_model(self.config) == emulator.FULL
+        if not self.config["disks"] and not has_system_disk:
             return
         shutil.copy(compiled(HERE.parent / "fakes/lossy.c", "fuse3"), self.path / "lossy")
         for node in self.config["nodes"]:
             folder = self.path / "disk" / node
             folder.mkdir(parents=True)
+            if has_system_disk:
+                xen.create_system_disk(folder)
             for number in range(self.config["disks"]):
                 with open(folder / str(number), "wb") as disk:
                     disk.truncate(self.config["disk_mib"] << 20)
@@ -420,7 +435,7 @@ class Lab:
         target = self.kind.node_pid(str(self.path), node)
         if target is None:
             raise LabError(f"node '{node}' is off (lab on {node} gives it power)")
-        return self.kind.way(node, str(target)) + [str(word) for word in command]
+        return self._way(node, str(target)) + [str(word) for word in command]
 
     def run(self, node, command, **options):
         options.setdefault("env", CLEAN)

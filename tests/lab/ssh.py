@@ -15,7 +15,6 @@ KEY = "/etc/ssh/lab"
 SERVER = f"""HostKey {KEY}
 AuthorizedKeysFile {KEY}.pub
 PasswordAuthentication no
-UsePAM yes
 PrintMotd no
 PrintLastLog no
 SetEnv SHLVL=1
@@ -37,13 +36,13 @@ def make_key() -> dict[str, str]:
         return {"": key.read_text(), ".pub": public, ".known": f"* {public}"}
 
 
-def configure(key: dict[str, str]) -> None:
-    """In the node's own /etc."""
+def configure(key: dict[str, str], with_pam: bool = True) -> None:
+    """In the node's own /etc. PAM needs files that only the scripts of its packages write."""
     os.umask(0o022)
     for ending, text in key.items():
         Path(f"{KEY}{ending}").write_text(text)
     os.chmod(KEY, 0o600)
-    Path("/etc/ssh/sshd_config").write_text(SERVER)
+    Path("/etc/ssh/sshd_config").write_text(f"{SERVER}UsePAM {'yes' if with_pam else 'no'}\n")
     Path("/etc/ssh/ssh_config").write_text(CLIENT)
 
 

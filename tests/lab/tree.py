@@ -91,11 +91,11 @@ def lay_over_usr(layers):
         kernel.unmount(name)
 
 
-def keep_changes(path):
-    """The folder as the machine has it; changes go to the node's /run."""
-    place = f"/run/.changes{path}"
-    os.makedirs(f"{place}/upper")
-    os.makedirs(f"{place}/work")
+def keep_changes(path, changes="/run/.changes"):
+    """The folder as the machine has it; changes go to the node's /run, or to another folder."""
+    place = f"{changes}{path}"
+    os.makedirs(f"{place}/upper", exist_ok=True)
+    os.makedirs(f"{place}/work", exist_ok=True)
     kernel.mount("overlay", path, "overlay", 0,
                  f"lowerdir={path},upperdir={place}/upper,workdir={place}/work")
 

@@ -19,15 +19,11 @@ import sbd
 import ssh
 import tree
 import uml_host
+import volumes
 import wire
 
 READY = "/dev/ttyS0"
 MODULES = ("bridge", "sch_netem")
-# These hosts have no udev.
-LVM_CONF = """activation { udev_sync = 0 udev_rules = 0 monitoring = 0 }
-devices { use_devicesfile = 0 obtain_device_list_from_udev = 0 external_device_info_source = "none" }
-global { use_lvmpolld = 0 }
-"""
 
 
 def open_ready():
@@ -54,20 +50,6 @@ def connect(config, number):
     wire.ip(f"addr add {gate.NODE}/{gate.LENGTH} dev {gate.LINK}", f"link set dev {gate.LINK} up")
 
 
-def prepare_lvm() -> None:
-    with open("/etc/lvm/lvm.conf", "w") as file:
-        file.write(LVM_CONF)
-    subprocess.run(["modprobe", "dm_mod"], check=True)
-
-
-def own_volumes(disk):
-    """The volume group of this disk, with the volumes that it has from an earlier boot."""
-    if subprocess.run(["pvs", disk], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL).returncode:
-        subprocess.run(["vgcreate", "vg", disk], check=True)
-        subprocess.run(["sync", disk], check=True)
-    subprocess.run(["vgchange", "--activate", "y", "vg"], check=True)
-
-
 def boot(name, config):
     machine.take_root(uml_host.LOGS)
     own_lab(config)
@@ -81,9 +63,9 @@ def boot(name, config):
         with open(f"/sys/block/vd{chr(ord('a') + disk)}/cache_type", "w") as file:
             file.write("write back")  # else each write is flushed
     if config["volumes"] or config["shared_mib"]:
-        prepare_lvm()
+        volumes.configure_lvm()
     if config["volumes"]:
-        own_volumes(f"/dev/vd{chr(ord('a') + config['disks'] - 1)}")
+        volumes.activate_group(f"/dev/vd{chr(ord('a') + config['disks'] - 1)}")
     connect(config, number)
     if config["ssh"]:
         ssh.configure(config["ssh"])

@@ -16,8 +16,10 @@ import kernel
 import kernel_log
 import node
 import power
+import ssh
 import tree
 import wire
+import xen_system
 
 
 def furnish(job):
@@ -55,19 +57,37 @@ def start_libvirtd():
         time.sleep(0.2)
 
 
+def install(config: dict, name: str) -> None:
+    """Writes the lab's configuration files."""
+    number = node.number_of(config, name)
+    node.write_hosts(config)
+    if config["cluster"]:
+        cluster.configure(config)
+    if name not in config["plain"]:
+        hypervisor.configure(wire.address(config["network"], number), number)
+    if config.get("ssh"):
+        ssh.configure(config["ssh"], with_pam=False)
+
+
 def boot(job):
     name, config = job["name"], job["config"]
     number = node.number_of(config, name)
     furnish(job)
+    is_full = emulator.choose_model(config) == emulator.FULL
+    if is_full:
+        xen_system.mount_disks(config)
     node.write_name(name)
-    node.write_hosts(config)
     connect(config, number)
+    if not xen_system.is_installed():
+        install(config, name)
+        if is_full:
+            xen_system.finish_installation()
     if config["cluster"]:
         cluster.DAEMON_ENVIRONMENT["PCMK_logpriority"] = "notice"  # each line costs
-        cluster.configure(config)
     if name not in config["plain"]:
-        hypervisor.configure(wire.address(config["network"], number), number)
         start_libvirtd()
+    if config.get("ssh"):
+        node.start("sshd", ssh.start)
 
 
 def main(ready):
@@ -88,6 +108,8 @@ def main(ready):
     node.start("the gate", lambda: gate.serve(*ways))
     if job["config"]["cluster"]:
         node.start("the cluster", lambda: cluster.start(job["config"]))
+    if xen_system.is_installed():
+        node.start("the enabled units", xen_system.start_units)
     os.write(ready, b"ready\n")
     init.serve(log, wake)
 

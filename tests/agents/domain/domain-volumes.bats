@@ -11,7 +11,7 @@ TAG=relevo:vm=$UUID
 
 setup_file() {
 	export OCF_RESKEY_force_stop=1 OCF_RESOURCE_INSTANCE=guest OCF_RESKEY_volume_group=my-san META_timeout=60000
-	PYTHONPATH=$TESTS/lab python3 -c 'import uml_node; uml_node.prepare_lvm()'
+	PYTHONPATH=$TESTS/lab python3 -c 'import volumes; volumes.configure_lvm()'
 	modprobe loop
 	truncate -s 64M /run/lun
 	LUN=$(losetup --find --show /run/lun)
