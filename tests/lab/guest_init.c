@@ -8,7 +8,7 @@
  * boot and number of the last stamp that its disk has taken. The power button works. With the word
  * cloud it is a cloud image's system: name and address come from a NoCloud seed, which it shows
  * below /seed; it stamps the disk's second partition, and /disk tells a size only after the last
- * sector has taken a write.
+ * sector has taken a write. disk=NAME is the first disk, if that is not vda.
  */
 #define _GNU_SOURCE
 #include <arpa/inet.h>
@@ -35,6 +35,7 @@
 #define BUTTONS 4
 
 static char host[128], address[64], writer[32], pause_s[32] = "0.2", boot[64];
+static char first_disk[16] = "vda";
 static bool cloud;
 
 static void read_file(const char *path, char *text, size_t size)
@@ -72,6 +73,7 @@ static void read_words(void)
 		{ "host=", host, sizeof(host) },
 		{ "ip4=", address, sizeof(address) },
 		{ "writer=", writer, sizeof(writer) },
+		{ "disk=", first_disk, sizeof(first_disk) },
 		{ "pause=", pause_s, sizeof(pause_s) },
 	};
 	char line[4096], *rest = NULL;
@@ -116,7 +118,8 @@ static bool is_seed(const char *disk)
 /* An emulated drive's disc may take a moment to be found. */
 static bool mount_seed(void)
 {
-	static const char *const disks[] = { "/dev/vdb", "/dev/vdc", "/dev/sr0", "/dev/sr1" };
+	static const char *const disks[] = { "/dev/vdb", "/dev/vdc", "/dev/sr0", "/dev/sr1",
+		"/dev/xvdb", "/dev/xvdc", "/dev/xvdd" };
 
 	mkdir("/www/seed", 0755);
 	for (int look = 0; look < 50; look++) {
@@ -167,7 +170,7 @@ static void read_address(const char *path)
 static void read_seed(void)
 {
 	load_modules("/modules/cloud");
-	strcpy(writer, "vda2");
+	snprintf(writer, sizeof(writer), "%s2", first_disk);
 	if (!mount_seed()) {
 		printf("no seed: no disk is called cidata\n");
 		return;
@@ -260,7 +263,8 @@ static void stamp(void)
 
 	snprintf(path, sizeof(path), "/dev/%s", writer);
 	/* Flushed: a disk may lose what is only in its cache when the power is cut. */
-	fd = open(path, O_RDWR | O_DIRECT | O_DSYNC | O_CLOEXEC);
+	while ((fd = open(path, O_RDWR | O_DIRECT | O_DSYNC | O_CLOEXEC)) < 0)
+		nanosleep(&pause, NULL); /* Xen's disks appear in the background */
 	place = count_stamps(fd, chunk);
 	for (int count = 1;; count++) {
 		while (pread(fd, chunk, SECTOR, place * SECTOR) == SECTOR && is_stamp(chunk))
@@ -301,10 +305,12 @@ static void write_size(void)
 /* Whether the last sector of the first disk can be written to. */
 static bool mark_end(off_t size)
 {
-	char *sector = aligned_alloc(4096, SECTOR);
-	int fd = open("/dev/vda", O_RDWR | O_DIRECT | O_DSYNC | O_CLOEXEC);
+	char path[64], *sector = aligned_alloc(4096, SECTOR);
 	bool marked;
+	int fd;
 
+	snprintf(path, sizeof(path), "/dev/%s", first_disk);
+	fd = open(path, O_RDWR | O_DIRECT | O_DSYNC | O_CLOEXEC);
 	memset(sector, 0, SECTOR);
 	snprintf(sector, SECTOR, "end of %s\n", host);
 	marked = pwrite(fd, sector, SECTOR, size - SECTOR) == SECTOR;
@@ -316,10 +322,11 @@ static bool mark_end(off_t size)
 static void write_disk(void)
 {
 	static off_t told;
-	char sectors[32];
+	char path[64], sectors[32];
 	off_t size;
 
-	read_file("/sys/block/vda/size", sectors, sizeof(sectors));
+	snprintf(path, sizeof(path), "/sys/block/%s/size", first_disk);
+	read_file(path, sectors, sizeof(sectors));
 	size = atoll(sectors) * SECTOR;
 	if (size == told || (cloud && !mark_end(size)))
 		return;
