@@ -35,7 +35,7 @@ iscsi_serve() {
 
 iscsi_attach() { # HOST
 	unpack_tools "$1"
-	on "$1" "PYTHONPATH=$(realpath "$TESTS")/lab python3 -B -c 'import uml_node; uml_node.prepare_lvm()'
+	on "$1" "PYTHONPATH=$(realpath "$TESTS")/lab python3 -B -c 'import volumes; volumes.configure_lvm()'
 		modprobe -a iscsi_tcp sd_mod; mkdir -p /run/lock/iscsi
 		echo InitiatorName=${TARGET%:*}:$1 >/etc/iscsi/initiatorname.iscsi; iscsid
 		iscsiadm --mode discovery --type sendtargets --portal $NETWORK.4 --login"
