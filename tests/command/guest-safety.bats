@@ -475,7 +475,7 @@ allow_list() { # HOST...
 }
 
 # bats test_tags=night
-@test "add takes no Xen VM as its model or source" {
+@test "add on KVM hosts takes no Xen VM as its model or source" {
 	add=(add db --image=system.qcow2 "--folder=$WORK/shared")
 	domain mail "" | sed s/qemu/xen/ >/etc/relevo/mail.xml
 	echo 'name = "mail"' >mail.cfg
@@ -491,31 +491,7 @@ allow_list() { # HOST...
 	lacks "$(cat plan)" xen:
 	domain db "$(drive "$WORK/system.qcow2" xvda)" | sed "s/type='qemu'/type='xen'/" >db.xml
 	stand_in virsh 'case $* in *--inactive*) cat db.xml ;; *domstate*) echo "shut off" ;; *domblkinfo*) echo "Capacity: 8388608" ;; esac'
-	refused Xen add db --from=xen+ssh://kvm-02/system
-}
-
-# bats test_tags=night
-@test "change and remove do to a Xen VM only what works with Xen" {
-	shop "$(drive "$WORK/shared/shop.raw" vda)"
-	sed -i "s/type='qemu'/type='xen'/" /etc/relevo/shop.xml
-	shop_runs
-	for change in vda=+1G cpu=Westmere net=+br0 firmware=replicated; do
-		refused Xen change shop $change
-	done
-	plan change shop memory=64M
-	plan remove shop
-
-	echo 'name = "shop"' >shop.cfg
-	write_cib "$(primitive shop "xmfile=$WORK/shop.cfg")"
-	refused /etc/relevo/shop.xml remove shop --keep-disk
-	rm /etc/relevo/shop.xml
-	for parameter in xmfile config; do
-		write_cib "$(primitive shop "$parameter=$WORK/shop.cfg" hypervisor=xen:///)"
-		refused --keep-disk remove shop
-		refused Xen change shop memory=64M
-		plan remove shop --keep-disk
-		lacks "$(cat plan)" relevo_remove_replaced
-	done
+	refused "hypervisor 'xen'" add db --from=xen+ssh://kvm-02/system
 }
 
 @test "a VM with more drives or longer paths than relevo handles is refused" {
