@@ -7,6 +7,10 @@ GRUB=/usr/lib/grub-xen
 
 # Files in $WORK: kvm-hosts, virt-caps[-HOST], xl-running (lines NAME DISK), libvirt-running.xml, libvirt-defined.xml.
 use_xen() {
+	if [ ! -d /run/xen-usr ]; then
+		mkdir -p /run/xen-usr/{upper,work}
+		mount -t overlay -o lowerdir=/usr,upperdir=/run/xen-usr/upper,workdir=/run/xen-usr/work overlay /usr
+	fi
 	rm -rf /etc/xen /var/lib/xen /etc/libvirt/libxl
 	mkdir -p /etc/xen/auto $GRUB /usr/lib/xen-4.17/bin /usr/libexec
 	touch $GRUB/grub-x86_64-xen.bin $GRUB/grub-i386-xen_pvh.bin kvm-hosts xl-running
