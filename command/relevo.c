@@ -37,6 +37,7 @@ static const struct subcommand *const subcommands[] = {
 	&add_subcommand,
 	&change_subcommand,
 	&remove_subcommand,
+	&serve_subcommand,
 	&console_subcommand,
 	&notify_subcommand,
 	&shutdown_subcommand,

@@ -12,6 +12,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "balancing/service_follow.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/host_name.h"
@@ -716,6 +717,8 @@ static enum exit_code resume_add(struct add *add)
 	if (!guest_is_unfinished(guest) && operation->is_repeated &&
 		words_contain(&operation->earlier_notes, guest->uuid))
 		return plan_conclude(&add->plan);
+	if (!guest_is_unfinished(guest) && services_lack_vm(guest->cib, guest->id))
+		return EXIT_OK;
 	if (!guest_is_unfinished(guest))
 		return cli_error(0, "relevo change changes it", "there is a guest '%s'", add->name);
 	words_add(&operation->notes, guest->uuid);
@@ -731,8 +734,11 @@ static enum exit_code resume_add(struct add *add)
 
 static enum exit_code create_guest(struct add *add)
 {
-	enum exit_code code = prepare_add(add);
+	enum exit_code code =
+		services_check_new_vm(add->guest.cib, add->name, &add_options.address);
 
+	if (code == EXIT_OK)
+		code = prepare_add(add);
 	if (code != EXIT_OK)
 		return code;
 	words_add(&add->plan.operation->notes, add->uuid);
@@ -778,6 +784,8 @@ static enum exit_code run_add(char *const operands[], const struct deadline *dea
 		operation_warn_of_join(add.guest.cib);
 		code = add.guest.primitive ? resume_add(&add) : create_guest(&add);
 	}
+	if (code == EXIT_OK)
+		code = services_follow_new_vm(add.guest.id, &add_options.address);
 	free(add.source_xml);
 	for (int i = 0; i < add_count_volumes(&add); i++)
 		host_facts_free(&add.disk[i].target.mirror.tiebreaker.facts, 1);

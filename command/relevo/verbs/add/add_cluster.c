@@ -9,6 +9,8 @@
 #include <stdbool.h>
 #include <string.h>
 
+#include "balancing/served.h"
+#include "balancing/service_follow.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cib/node_rules.h"
@@ -294,6 +296,8 @@ static xmlNode *write_guest(struct add *add, const struct cib_entries *entries)
 	if (add->model)
 		copy_settings(add, entries, primitive);
 	write_migration(add, entries, primitive);
+	entries_set(entries, primitive, "meta_attributes", SERVED_VM_ADDRESS,
+		services_format_address(&add_options.address));
 	/* Pacemaker places resources in the order of the CIB, so the VM follows its storage. */
 	xmlUnlinkNode(primitive);
 	xmlAddChild(entries->resources, primitive);
