@@ -29,6 +29,7 @@ static const char library[] =
 #include "command/relevo/remote/scripts/snapshots.sh.h"
 #include "command/relevo/remote/scripts/step.sh.h"
 #include "command/relevo/remote/scripts/upgrade.sh.h"
+#include "command/relevo/remote/scripts/xen.sh.h"
 	;
 
 /* The body of a function up to its closing parenthesis, or NULL if there is no such function. */
