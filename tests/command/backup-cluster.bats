@@ -183,3 +183,20 @@ write_vms() { # COUNT HOST
 	[ "$(xargs <copies)" = 'vm1:a vm2:a vm3:b vm4:b vm5:b vm6:b' ] || fail "$(<copies)"
 	[ "$(wc -l <reads)" = $((2 * once)) ] || fail "$(<reads)"
 }
+
+# shellcheck disable=SC2016 # for the stand-ins' shell
+@test "--all finds a Xen VM by its xl file and its URI, and first removes old snapshots on each host" {
+	local uuid=5c1f0000-1111-4222-8333-444444444444
+	write_vms 1 a
+	echo "name = 'mail'" >mail.cfg
+	sed -i "s|name='mirrors' value=''|name='xmfile' value='$WORK/mail.cfg'|" cib.xml
+	stand_in virsh 'echo "$2" >>"$WORK/calls"; echo 7'
+	stand_in relevo 'echo "$*" | grep -o -- "--snapshot-size.*" >>"$WORK/calls"'
+	stand_in lvs '[ "$(uname -n)" = b ] || exit 0
+		case $* in *lv_tags*) echo "  relevo:backup='$uuid'" ;; *) echo "  vg/backup-'$uuid'-1" ;; esac'
+	stand_in lvremove 'echo "$(uname -n):$2" >>"$WORK/calls"'
+	run -0 /usr/sbin/relevo backup --all /srv --print
+	[ ! -e calls ]
+	run -0 /usr/sbin/relevo backup --all /srv --yes --snapshot-size=1M
+	[ "$(xargs <calls)" = "b:vg/backup-$uuid-1 xen:///system --snapshot-size=1048576 -- mail /srv" ] || fail "$(<calls)"
+}

@@ -146,6 +146,7 @@ start_drbd() {
 @test "the VM is resumed while LVM hangs" {
 	exec 6<>/run/lock/lvm/V_vg
 	flock 6
+	# shellcheck disable=SC2016 # for that script's shell
 	printf '#!/bin/sh\necho "$1" >>/run/calls\n' >"$BATS_TEST_TMPDIR/xl"
 	chmod +x "$BATS_TEST_TMPDIR/xl"
 	PATH=$BATS_TEST_TMPDIR:$PATH call relevo_hold_snapshots "$UUID" 7 /dev/vg/one vg/one 1 </dev/null >/run/replies 2>&1 3>&- 6<&- &

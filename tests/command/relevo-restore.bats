@@ -690,3 +690,28 @@ disk_xml() { # TARGET PATH [ELEMENTS]
 	losetup -d "$device"
 	run -1 grep relevo-unfinished "$BATS_TEST_TMPDIR/cib.xml"
 }
+
+@test "a disk that Xen's kernel backend has open is refused, although no process has it" {
+	local backend=/sys/bus/xen-backend/devices/vbd-12-51712 device
+	head -c 4M /dev/zero >"$disk.device"
+	device=$(losetup --find --show "$disk.device")
+	mount -t tmpfs none /sys/bus
+	mkdir -p $backend
+	stat -c %t:%T "$device" >$backend/physical_device
+	run relevo restore "$backup" --replace --stopped hda="$disk.device"
+	umount -l /sys/bus
+	[[ $status = 2 && $output = *'Xen domain 12 uses it'* ]] || fail "$output"
+	cmp -n 4M "$disk.device" /dev/zero
+}
+
+@test "a disk of a resource with an xl configuration must be named" {
+	printf '%s\n' "name = 'guest'" "disk = ['file:$disk,xvda,w']" >"$BATS_TEST_TMPDIR/old.cfg"
+	echo present >"$disk"
+	offline_cluster
+	add_resource legacy domain xmfile="$BATS_TEST_TMPDIR/old.cfg"
+	refused "hda=$disk" "$backup" --replace
+	[ "$(<"$disk")" = present ]
+	run -0 relevo restore "$backup" --replace hda="$disk"
+	[[ $output = *'--resource legacy '* ]] || fail "$output"
+	has_backup_data "$disk"
+}

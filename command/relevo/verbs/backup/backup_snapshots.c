@@ -3,6 +3,7 @@
 #include "verbs/backup/backup_snapshots.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -135,10 +136,14 @@ long backup_snapshots_create(struct backup_snapshots *snapshots, int id, char wh
 		return -1;
 	}
 	took = await_reply(snapshots, "ready ", why);
-	if (took)
-		return labs(strtol(took, NULL, 10));
-	await_shell(snapshots);
-	return -1;
+	if (!took) {
+		await_shell(snapshots);
+		return -1;
+	}
+	/* The agent's stop deactivates a local volume, and with it each snapshot that is closed. */
+	for (int i = 0; i < snapshots->devices.count; i++)
+		snapshots->snapshot[i].fd = open(snapshots->snapshot[i].path, O_RDONLY | O_CLOEXEC);
+	return labs(strtol(took, NULL, 10));
 }
 
 int backup_snapshots_remove(struct backup_snapshots *snapshots, char why[REASON_MAX])
@@ -147,6 +152,9 @@ int backup_snapshots_remove(struct backup_snapshots *snapshots, char why[REASON_
 
 	if (!snapshots->pid)
 		return 0;
+	for (int i = 0; i < snapshots->devices.count; i++)
+		if (snapshots->snapshot[i].fd >= 0)
+			close(snapshots->snapshot[i].fd);
 	shutdown(fileno(snapshots->replies), SHUT_WR);
 	is_valid = await_reply(snapshots, "valid", why);
 	await_shell(snapshots);

@@ -17,6 +17,7 @@
 struct backup_snapshot {
 	const char *group, *path;
 	long long size; /* bytes of the device; DRBD's internal metadata may follow them */
+	int fd;
 };
 
 struct backup_snapshots {
