@@ -1,14 +1,21 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* ring_settings: the table of options, and the help and the manual page that are made of it. */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/cleanup.h"
+#include "base/file.h"
+#include "guest/hypervisor_uri.h"
 #include "ocf/metadata.h"
 #include "ocf/param.h"
 #include "ring_settings.h"
 
 #define RING_CONFIG "/etc/relevo/ringd.conf"
+
+/* Words of 8 hexadecimal digits, the lowest last. The bit is XENFEAT_dom0 of xen/features.h. */
+#define XEN_FEATURES     "/sys/hypervisor/properties/features"
+#define XEN_FEATURE_DOM0 (1UL << 11)
 
 static struct ring_settings settings;
 
@@ -25,8 +32,8 @@ static const struct param rows[] = {
 		.name = "uri",
 		.value_name = "URI",
 		.str = &settings.uri,
-		.fallback = "qemu:///system",
-		.summary = "URI of this host's libvirt.",
+		.summary = "URI of this host's libvirt (default: " HYPERVISOR_XEN_URI
+			   " in Xen's dom0, else " HYPERVISOR_KVM_URI ").",
 	},
 	{
 		.name = "node",
@@ -171,8 +178,21 @@ static const struct param rows[] = {
 	{ 0 },
 };
 
+/* Unlike /proc/xen, this needs no mount, which may come after ringd's start. */
+static bool is_dom0(void)
+{
+	char text[128] = "";
+	size_t length;
+
+	if (file_read(XEN_FEATURES, text, sizeof(text) - 1) <= 0)
+		return false;
+	length = strspn(text, "0123456789abcdef");
+	return length >= 8 && (strtoul(text + length - 8, NULL, 16) & XEN_FEATURE_DOM0);
+}
+
 const struct param *ring_settings_rows(const struct ring_settings **ret)
 {
+	settings.uri = is_dom0() ? HYPERVISOR_XEN_URI : HYPERVISOR_KVM_URI;
 	*ret = &settings;
 	return rows;
 }
