@@ -366,3 +366,78 @@ for finding in json.load(sys.stdin)["findings"]:
 		[[ $output == *"apt-get update cannot fetch all package lists"* ]] || fail "$source: $output"
 	done
 }
+
+# bats test_tags=night
+@test "--alone makes a cluster without fencing, at an address that a second host can reach" {
+	plan --alone
+	[[ $(planned_conf) == *"ring0_addr: 192.0.2.1"* && $(planned_conf | grep -c _addr) = 1 ]] || fail "$(planned_conf)"
+	[ "$(grep stonith-enabled plan)" = 'crm_attribute --name stonith-enabled --update false' ]
+	echo '198.51.100.1 kvm-01' >/etc/hosts
+	plan --alone
+	[[ $(planned_conf) == *"ring0_addr: 198.51.100.1"* ]]
+	refused "needs the name of a host"
+	refused "--alone takes no other host" --alone kvm-02
+	refused "needs no fencing" --alone "$SOCKETS"
+	running "$NODE"
+	refused "in a cluster with other hosts" --alone
+}
+
+@test "a single host enables fencing before Corosync learns of a second one" {
+	running "$NODE" ''
+	sed -i '/^node {$/{N;/kvm-02/{N;N;N;d}}' $CONF
+	sed -i 's|<node id="2"[^>]*>||; s|<node_state id="2"[^>]*>||' cib.xml
+	cibadmin --delete --xpath //primitive
+	mv cib.xml single.xml
+	sed -i 's/cib\.xml/single.xml/' bin/{cibadmin,crm_mon,crm_simulate}
+	refused "its fence device is missing" kvm-02
+	plan kvm-02 "$SOCKETS"
+	[[ $(grep -m 1 -E '^(crm_attribute --name stonith-enabled|relevo_write_file /etc/corosync)' plan) == *'--update true' ]]
+	grep 'fence-kvm-01-pcmk_delay_base' plan
+}
+
+# bats test_tags=night
+@test "a director needs HAProxy and fencing, and a VM host needs no HAProxy" {
+	plan kvm-02 "$SOCKETS" --role=balancer
+	[ "$(grep -c 'name="role" value="balancer"' plan)" = 2 ]
+	run -1 grep -E '^(relevo_(issue_certificate|start_ringd|hide_drbd_from_lvm) ?[^(]*$|.*host_memory)' plan
+	refused "its fence device is missing" kvm-02 --role=balancer
+	refused "--role does not know 'web'" kvm-02 --role=web
+	refused "a director runs no VMs" kvm-02 --role=balancer --spare
+	rm bin/haproxy
+	unshare -m bash -ec 'mount --bind /dev/null "$(realpath /usr/sbin/haproxy)"
+		relevo join kvm-02 "$0" --no-watchdog --print >/dev/null
+		relevo join kvm-02 "$0" --no-watchdog --print --role=balancer 2>&1 | grep "apt-get install -y haproxy"' "$SOCKETS"
+}
+
+# HOSTS is a pattern for the names of the hosts that are dom0.
+run_xen() { # HOSTS
+	stand_in xl "case \$(uname -n) in $1) ;; *) exit 1 ;; esac
+		case \$* in
+		info) printf '%s : %s\n' total_memory 36864 free_memory 32000 hw_caps \$(uname -n) xen_commandline dom0_mem=4G ;;
+		'list 0') printf 'Name ID Mem\nDomain-0 0 4096\n' ;;
+		esac"
+}
+
+# bats test_tags=night
+@test "Xen hosts get Xen's memory and URI, and xendomains saves no VM" {
+	run_xen 'kvm-0[12]'
+	plan kvm-02 "$SOCKETS"
+	[ "$(grep -c 'name="host_memory" value="30720"' plan)" = 2 ]
+	grep -x 'relevo_check_libvirt xen+tls://kvm-01/system xen+tls://kvm-02/system' plan
+	grep "the CPUs of 'kvm-02' and 'kvm-01' differ" said
+	printf 'XENDOMAINS_SAVE=/var/lib/xen/save' >/etc/default/xendomains
+	for _ in 1 2; do run_step '^relevo_restrain_xendomains$'; done
+	[ "$(sh -c '. /etc/default/xendomains; echo "[$XENDOMAINS_SAVE]"') $(grep -c SAVE /etc/default/xendomains)" = '[] 2' ]
+	stand_in virsh 'exit 1'
+	refused "apt-get install -y libvirt-daemon-driver-xen" kvm-02 "$SOCKETS"
+}
+
+# bats test_tags=night
+@test "a host that has not booted its Xen does not join a Xen host" {
+	run_xen kvm-01
+	plan kvm-02 "$SOCKETS"
+	grep "'kvm-02' runs KVM and 'kvm-01' does not" said
+	grep -x 'relevo_check_libvirt xen+tls://kvm-01/system qemu+tls://kvm-02/system' plan
+	stand_in ls 'case $1 in /boot/xen*) echo /boot/xen-4.17-amd64.gz ;; *) exec /bin/ls "$@" ;; esac'
+	refused "'kvm-02' has booted without it" kvm-02 "$SOCKETS"
+}

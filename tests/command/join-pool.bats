@@ -738,3 +738,104 @@ forget() { # HOST
 	join h3
 	has_list web hosts "h1 h3"
 }
+
+allow() { # RESOURCE KIND HOST...
+	local host
+	CONSTRAINTS+="<rsc_location id='$1.allowed-$2' rsc='$1' resource-discovery='never'><rule id='$1.rule' score='-INFINITY' boolean-op='and'>"
+	for host in "${@:3}"; do
+		CONSTRAINTS+="<expression id='$1.allows.$host' attribute='#uname' operation='ne' value='$host'/>"
+	done
+	CONSTRAINTS+="</rule></rsc_location>"
+}
+
+run_xen() { # HOSTS
+	stand_in xl "case \$(uname -n):\$1 in $1:info) echo 'total_memory : 8192' ;; *) exit 1 ;; esac"
+	stand_in virsh 'case $* in *xen:*) ;; *) exec /usr/bin/virsh "$@" ;; esac'
+}
+
+# bats test_tags=night
+@test "a VM gets only new hosts of its hypervisor, and one without failover gets none" {
+	vm kvm "$PWD/shared/kvm"
+	HOLDERS=h2 vm xen "$PWD/shared/xen" hypervisor=xen:///system
+	HOLDERS=h1 vm own "$PWD/local/own"
+	allow kvm pool h1
+	allow xen pool h2
+	allow own local h1
+	run_xen 'h[23]'
+	cluster 2
+	join h3 h4
+	has_list kvm pool "h1 h4"
+	has_list xen pool "h2 h3"
+	has_list own local h1
+	grep "'kvm' cannot run on 'h3': it is a Xen host" said
+	grep "'xen' cannot run on 'h4': it is not a Xen host" said
+	run -1 grep -w own said
+}
+
+# bats test_tags=night
+@test "a director gets no VM, and no member changes its role" {
+	vm web "$PWD/shared/web"
+	cluster 2
+	join h3 --role=balancer
+	settle 3
+	is "$(attribute h3 role)/$(attribute h3 host_memory)/$(attribute h1 role)" balancer//
+	join h3
+	is "$(attribute h3 host_memory)" ''
+	has_list web pool "h1 h2"
+	refused "'h2' is a VM host, and a member cannot change its role" join h2 --role=balancer
+	refused "'h3' is a director, and a member cannot" join h2 --vote=h3
+	refused "'h3' is a director, and runs no VMs" join h3 --host-memory=1G
+	run -2 on h3 'relevo join h4 --print'
+	[[ $output == *"cannot set up a VM host (run it on 'h1')"* ]] || fail "$output"
+}
+
+service() { # HOST...
+	local host
+	RESOURCES+="<clone id='www-balancers'><primitive id='www-balancer' class='ocf' provider='relevo' type='balancer'>
+		<instance_attributes id='www.o'><nvpair id='www.c' name='config' value='/etc/relevo/www.cfg'/></instance_attributes></primitive></clone>"
+	allow www-balancers hosts "$@"
+	for host; do echo global >"host/$host/relevo/www.cfg"; done
+	cluster 3
+	cibadmin --modify --allow-create --xml-text "<cib><configuration><crm_config><cluster_property_set id='relevo-service-www'>
+		<nvpair id='www.v' name='relevo-service-www.version' value='1'/></cluster_property_set></crm_config>
+		<tags><tag id='www'><obj_ref id='www-balancers'/></tag></tags></configuration></cib>"
+}
+
+findings() { # CHECK
+	on h1 'relevo doctor --json --timeout=60' | python3 -c 'import json, sys
+print(*(one["what"] for one in json.load(sys.stdin)["findings"] if one["check"] == sys.argv[1]), sep="; ")' "$1"
+}
+
+@test "a replaced host leaves the list of a service before it starts" {
+	service h1 h2
+	sed -i '/<node_state id="2"/s/in_ccm.*"member"/in_ccm="false" crmd="offline" join="down" expected="down"/' cib.xml
+	/usr/sbin/crm_simulate --xml-file cib.xml --simulate --save-output cib.xml >/dev/null
+	rm host/h2/{relevo,corosync}/*
+	plan join h2
+	apply relevo_start_cluster
+	has_list www-balancers hosts h1
+}
+
+# bats test_tags=night
+@test "doctor finds a service's file that differs or is missing" {
+	service h1 h2
+	touch said
+	is "$(findings service-file)" ''
+	echo more >>host/h2/relevo/www.cfg
+	is "$(findings service-file)" "'/etc/relevo/www.cfg' of service 'www' differs on 'h2'"
+	rm host/h1/relevo/www.cfg
+	is "$(findings service-file)$(findings agent)" "'/etc/relevo/www.cfg' of service 'www' is missing on 'h1'"
+}
+
+# bats test_tags=night
+@test "doctor finds the wrong hypervisor, and an xendomains that saves VMs" {
+	vm mail "$PWD/shared/mail" hypervisor=xen:///system
+	cluster 2
+	touch said
+	echo XENDOMAINS_SAVE=/var/lib/xen/save >/etc/default/xendomains
+	is "$(findings hypervisor)$(findings xendomains)" "'h1' does not run Xen, which these VMs need: mail"
+	run_xen h1
+	is "$(findings hypervisor)$(findings xendomains)" "xendomains saves or migrates the VMs that still run when 'h1' shuts down"
+	on h1 'relevo doctor --timeout=60' | sed -n 's/^  run:  \(.*xendomains\)$/\1/p' | sh -e
+	is "$(findings xendomains)" ''
+}

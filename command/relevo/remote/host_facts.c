@@ -164,9 +164,13 @@ static void read_hypervisor(struct host_facts *facts, const char *text)
 	if (!facts->is_xen)
 		return;
 	facts->cpus = atoi(find_xen_value(lines, "nr_cpus"));
+	snprintf(facts->xen_features, sizeof(facts->xen_features), "%s",
+		find_xen_value(lines, "hw_caps"));
 	facts->memory = find_xen_bytes(lines, "total_memory");
 	if (!balloons_dom0(lines)) {
-		facts->memory -= find_xen_bytes(lines, "dom0_memory");
+		long long kept = find_xen_bytes(lines, "dom0_memory");
+
+		facts->memory = facts->memory > kept ? facts->memory - kept : 0;
 		facts->free_memory = 0;
 	}
 	facts->free_memory += find_xen_bytes(lines, "free_memory");

@@ -40,9 +40,10 @@ struct host_facts {
 	/* Bytes: MemTotal and MemAvailable. With Xen the machine's, less what dom0 never gives up.
 	 */
 	long long memory, free_memory;
-	int cpus;              /* of the machine; 0 if it is unknown */
-	bool is_xen;           /* the host is Xen's dom0; any other host uses KVM */
-	bool has_unbooted_xen; /* Xen is installed, but the host has booted without it */
+	int cpus;               /* of the machine; 0 if it is unknown */
+	bool is_xen;            /* the host is Xen's dom0; any other host uses KVM */
+	char xen_features[160]; /* of the CPU: hw_caps of xl info; "" without Xen */
+	bool has_unbooted_xen;  /* Xen is installed, but the host has booted without it */
 	struct host_volume *volume;
 	struct host_group *group;
 	int volumes, groups;

@@ -234,6 +234,10 @@ relevo_join_facts() (
 	echo "$SSH_CONNECTION"
 	relevo_part addresses
 	ip -o addr show scope global | grep -v ' virbr' || :
+	relevo_part uplink
+	ip -o route show default 2>/dev/null | sed -n '1s/.* dev \([^ ]*\).*/\1/p'
+	relevo_part uri
+	relevo_libvirt_uri
 	relevo_part ring
 	cat /etc/corosync/corosync.conf 2>/dev/null || :
 	relevo_part qnetd
@@ -261,8 +265,20 @@ relevo_join_facts() (
 	} | wc -l
 	relevo_part lacks
 	for entry; do
-		command -v "${entry%%:*}" >/dev/null || echo "$entry"
+		case $entry in
+		libxl:*) ! relevo_lacks_xen_driver ;;
+		*) command -v "${entry%%:*}" >/dev/null ;;
+		esac || echo "$entry"
 	done
+)
+
+# Succeeds on a Xen host whose libvirt has no driver for Xen.
+relevo_lacks_xen_driver() (
+	relevo_is_xen_host || exit 1
+	for file in /usr/lib*/libvirt /usr/lib/*/libvirt; do
+		[ ! -e "$file/connection-driver/libvirt_driver_libxl.so" ] || exit 1
+	done
+	! timeout 20 virsh -c xen:///system uri >/dev/null 2>&1
 )
 
 # FILE...: the checksums of those that exist.

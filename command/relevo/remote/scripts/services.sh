@@ -87,21 +87,22 @@ relevo_load_new_certificate() (
 	[ -z "$(find /etc/pki/libvirt/servercert.pem -newer /run/libvirtd.pid)" ] || systemctl restart libvirtd
 )
 
-# HOST
+# URI
 relevo_libvirt_answers() (
-	timeout 60 virsh -c "qemu+tls://$1/system" hostname >/dev/null
+	timeout 60 virsh -c "$1" hostname >/dev/null
 )
 
-# HOST: restarts this host's libvirtd if it still uses an old certificate.
+# URI: restarts this host's libvirtd if it still uses an old certificate.
 relevo_reload_certificate() (
 	relevo_libvirt_answers "$1" || systemctl restart libvirtd
 )
 
-# HOST...
+# URI...
 relevo_check_libvirt() (
-	for host; do
-		relevo_libvirt_answers "$host" ||
-			relevo_fail "libvirt on $host does not answer: is TCP port 16514 open, and are the clocks right?"
+	for uri; do
+		host=${uri#*://}
+		relevo_libvirt_answers "$uri" ||
+			relevo_fail "libvirt on ${host%/*} does not answer: is TCP port 16514 open, and are the clocks right?"
 	done
 )
 
@@ -151,6 +152,22 @@ relevo_start_ringd() (
 	[ -e /etc/relevo/ringd.conf ] || echo multicast=false >/etc/relevo/ringd.conf
 	modprobe --quiet drbd || :
 	systemctl enable --quiet --now ringd
+)
+
+# Prints the file by which xendomains saves or migrates the VMs that are left at a shutdown, as in
+# maintenance mode. It would restore a saved VM at the next boot, although that may run elsewhere.
+relevo_find_xendomains_saving() (
+	for file in /etc/default/xendomains /etc/sysconfig/xendomains; do
+		[ -f $file ] || continue
+		[ -z "$(bash -c '. "$0"; printf %s "$XENDOMAINS_SAVE$XENDOMAINS_MIGRATE"' $file)" ] || echo $file
+	done
+)
+
+relevo_restrain_xendomains() (
+	for file in $(relevo_find_xendomains_saving); do
+		printf '\n%s\n' '# Added by relevo join: only the cluster starts and moves its VMs.' >>"$file"
+		printf '%s\n' XENDOMAINS_SAVE= XENDOMAINS_MIGRATE= >>"$file"
+	done
 )
 
 # A host with relevo 0.19.0 or older has no such timer.

@@ -15,6 +15,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "balancing/served.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/json.h"
@@ -23,6 +24,7 @@
 #include "base/xml_index.h"
 #include "cib/cib.h"
 #include "cib/fence_forecast.h"
+#include "cib/single_node.h"
 #include "cli/message.h"
 #include "cli/plain.h"
 #include "cli/subcommand.h"
@@ -177,7 +179,8 @@ static bool is_quorum_node(const xmlNode *cib, const char *node)
 {
 	bool has_services = false;
 
-	if (cib_memory(cib_node_by_name(cib, node)) >= 0)
+	if (cib_memory(cib_node_by_name(cib, node)) >= 0 ||
+		served_is_director(cib_node_by_name(cib, node)))
 		return false;
 	cib_each_primitive (resource, cib) {
 		if (cib_is_agent(resource, fence_agents))
@@ -241,6 +244,8 @@ static void print_failover(const struct doctor *doctor, FILE *to)
 	const char *conf = doctor->facts ? doctor->facts->corosync_conf : NULL;
 	char command[REASON_MAX];
 
+	if (cib_has_single_node(doctor->cib))
+		fputs("The cluster has one host, so nothing fails over.\n", to);
 	for (enum failure failure = 0; failure < FAILURES && has_failover(doctor); failure++) {
 		long ms = slowest_fencing(doctor, failure);
 

@@ -11,6 +11,7 @@
 #include "verbs/doctor/doctor_fencing.h"
 #include "verbs/doctor/doctor_findings.h"
 #include "verbs/doctor/doctor_guests.h"
+#include "verbs/doctor/doctor_hypervisor.h"
 #include "verbs/doctor/doctor_mirrors.h"
 #include "verbs/doctor/doctor_node.h"
 #include "verbs/doctor/doctor_placement.h"
@@ -265,6 +266,27 @@ const struct doctor_check doctor_checks[] = {
 		"A guest's definition is not the same on all nodes.",
 		"After a failover the guest has other devices, or an old size.",
 		check_guest_copies,
+	},
+	{
+		"service-file",
+		SEVERITY_ERROR,
+		"The HAProxy file of a service is missing, or is not the same on all of its hosts.",
+		"After a failover the service does not start, or has other backends.",
+		check_service_files,
+	},
+	{
+		"hypervisor",
+		SEVERITY_ERROR,
+		"This node does not run the hypervisor of a VM that may run here.",
+		"The VM cannot start here, so a failover to this node fails.",
+		check_hypervisor,
+	},
+	{
+		"xendomains",
+		SEVERITY_WARNING,
+		"Xen's service xendomains saves VMs at a shutdown.",
+		"After a shutdown in maintenance mode, it restores a VM that may run on another node by then.",
+		check_xendomains,
 	},
 	{
 		"shared-storage",

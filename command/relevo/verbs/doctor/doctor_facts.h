@@ -90,9 +90,10 @@ struct doctor_agent {
 	bool silent;       /* it did not answer in time */
 };
 
-/* A VM definition that differs or is missing on another node. */
+/* A VM's definition or a service's file that differs or is missing on a node. */
 struct doctor_copy {
 	const char *resource, *file, *node;
+	const char *service; /* of relevo serve, or NULL for a VM */
 	bool missing;
 };
 
@@ -119,8 +120,11 @@ struct doctor_facts {
 	time_t now;
 	enum known clock_is_set, two_node, ringd_runs, sbd_runs;
 	enum known quorumd_runs, tiebreak_runs;
-	enum known has_softdog; /* it is the watchdog that relevo has chosen for sbd */
-	char sbd_node[256];     /* the node that sbd takes this one for; "": not known */
+	enum known is_xen;
+	bool has_unbooted_xen;
+	const char *xendomains_file; /* the one that makes xendomains save VMs, or NULL */
+	enum known has_softdog;      /* it is the watchdog that relevo has chosen for sbd */
+	char sbd_node[256];          /* the node that sbd takes this one for; "": not known */
 	bool sbd_lacks_watchdog, lvm_reads_drbd;
 	char *corosync_conf; /* NULL if it cannot be read */
 	struct votes votes;

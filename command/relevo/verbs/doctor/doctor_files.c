@@ -28,6 +28,7 @@
 #include "cli/words.h"
 #include "cluster/constraints.h"
 #include "drbd/drbd.h"
+#include "guest/hypervisor_uri.h"
 #include "guest/xl_config.h"
 #include "libvirt/virt_xml.h"
 #include "verbs/doctor/doctor_facts.h"
@@ -123,9 +124,9 @@ static void find_autostart(struct doctor_guest *guest, const char *name)
 		const char *directory, *name, *suffix, *command;
 	} rows[] = {
 		{ "/etc/libvirt/qemu/autostart", name, ".xml",
-			"virsh --connect=qemu:///system autostart --disable" },
+			"virsh --connect=" HYPERVISOR_KVM_URI " autostart --disable" },
 		{ "/etc/libvirt/libxl/autostart", name, ".xml",
-			"virsh --connect=xen:///system autostart --disable" },
+			"virsh --connect=" HYPERVISOR_XEN_URI " autostart --disable" },
 		{ "/etc/xen/auto", slash ? slash + 1 : guest->file, "", "rm" },
 	};
 

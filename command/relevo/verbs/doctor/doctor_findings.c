@@ -12,6 +12,7 @@
 #include "base/cleanup.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cib/single_node.h"
 #include "cli/message.h"
 #include "cli/quote.h"
 #include "cluster/constraints.h"
@@ -112,6 +113,8 @@ void doctor_suggest_join(struct doctor *doctor)
 {
 	const xmlNode *guest = cib_next_of_agent(doctor->cib, guest_agents, NULL);
 
+	if (cib_has_single_node(doctor->cib))
+		doctor_shell(doctor, "relevo join --alone");
 	cib_each_node (node, doctor->cib) {
 		const char *name = xml_get(node, "uname");
 

@@ -17,6 +17,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "balancing/served.h"
 #include "base/child.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
@@ -40,6 +41,7 @@
 #include "drbd/mirror_tools.h"
 #include "fencing/sbd_config.h"
 #include "guest/guest_migrate.h"
+#include "guest/hypervisor.h"
 #include "net/stream.h"
 #include "remote/host_facts.h"
 #include "remote/shell.h"
@@ -49,6 +51,7 @@
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_files.h"
 #include "verbs/doctor/doctor_findings.h"
+#include "verbs/doctor/doctor_hypervisor.h"
 #include "verbs/doctor/doctor_jobs.h"
 #include "verbs/doctor/doctor_links.h"
 #include "verbs/doctor/doctor_shared.h"
@@ -394,9 +397,8 @@ static void add_ports(struct doctor_facts *facts, const xmlNode *guest, const ch
 {
 	const char *const own[] = { "node_ip_attribute", "migration_network_suffix", "remoteuri",
 		"migrateuri", "migrateport", "migrate_options", "migration_uri" };
-	const char *hypervisor = cib_parameter(guest, "hypervisor");
 	struct migrate_uri_parts parts = {
-		.hypervisor = *hypervisor ? hypervisor : "qemu:///system",
+		.hypervisor = hypervisor_resource_uri(guest),
 		.target = node,
 		.transport = cib_parameter(guest, "migration_transport"),
 	};
@@ -411,7 +413,8 @@ static void add_ports(struct doctor_facts *facts, const xmlNode *guest, const ch
 	port = migrate_uri_control_port(uri);
 	if (port)
 		add_port(facts, node, port);
-	if (strncmp(parts.hypervisor, "qemu", 4) == 0 && !migrate_has_place())
+	if (hypervisor_of_uri(parts.hypervisor) == &hypervisor_xen ||
+		(strncmp(parts.hypervisor, "qemu", 4) == 0 && !migrate_has_place()))
 		add_port(facts, node, DATA_PORT);
 }
 
@@ -459,18 +462,45 @@ static void gather_ports(struct doctor_facts *facts, const xmlNode *cib, const x
 		facts->port[i].error = errors[i];
 }
 
-/*
- * Fetches the checksums of the VM definitions from nodes that allow root to log in without a
- * prompt.
- */
-static void fetch_checksums(const struct doctor_facts *facts, struct host_call calls[], int count,
-	const struct deadline *deadline)
+/* The files of this node that must be the same on the other nodes of their resources. */
+struct replicated_files {
+	struct doctor_copy *file;
+	int count;
+};
+
+static struct replicated_files list_replicated_files(
+	const struct doctor_facts *facts, const xmlNode *cib)
+{
+	struct replicated_files list = { 0 };
+
+	for (int i = 0; i < facts->guests; i++) {
+		list.file = doctor_add(list.file, &list.count, sizeof(*list.file));
+		list.file[list.count - 1] =
+			(struct doctor_copy){ .resource = facts->guest[i].resource,
+				.file = facts->guest[i].file };
+	}
+	served_each(service, cib)
+	{
+		if (!service.balancer || !served_has_host(&service, facts->node))
+			continue;
+		list.file = doctor_add(list.file, &list.count, sizeof(*list.file));
+		list.file[list.count - 1] =
+			(struct doctor_copy){ .resource = xml_get(service.balancer, "id"),
+				.file = service.file,
+				.service = service.name };
+	}
+	return list;
+}
+
+/* Fetches the checksums from nodes that allow root to log in without a prompt. */
+static void fetch_checksums(const struct doctor_facts *facts, const struct replicated_files *list,
+	struct host_call calls[], int count, const struct deadline *deadline)
 {
 	struct deadline slice = deadline_slice(deadline, COPY_TIMEOUT);
 	struct words files = { 0 };
 
-	for (int i = 0; i < facts->guests; i++)
-		words_add(&files, facts->guest[i].file);
+	for (int i = 0; i < list->count; i++)
+		words_add(&files, list->file[i].file);
 	for (int i = 0; i < count; i++)
 		calls[i].commands = shell_command("relevo_checksums %p", &files);
 	host_call_all(facts->node, calls, count, &slice);
@@ -506,36 +536,37 @@ static const char *find_sum(
 	return NULL;
 }
 
+/* With `there` the same as `here`, it finds the services' files that are missing on this node. */
 static void compare_copies(struct doctor_facts *facts, const xmlNode *cib,
-	const struct host_call *here, const struct host_call *there)
+	const struct replicated_files *list, const struct host_call *here,
+	const struct host_call *there)
 {
-	struct key_table *local_lines = index_sums(here->text, facts->guests);
-	struct key_table *remote_lines = index_sums(there->text, facts->guests);
+	struct key_table *local_lines = index_sums(here->text, list->count);
+	struct key_table *remote_lines = index_sums(there->text, list->count);
 
-	for (int i = 0; i < facts->guests; i++) {
-		const struct doctor_guest *guest = &facts->guest[i];
-		const char *local = find_sum(here, local_lines, guest->file);
-		const char *remote = find_sum(there, remote_lines, guest->file);
+	for (int i = 0; i < list->count; i++) {
+		struct doctor_copy copy = list->file[i];
+		const char *local = find_sum(here, local_lines, copy.file);
+		const char *remote = find_sum(there, remote_lines, copy.file);
+		bool is_wrong = local ? !remote || memcmp(local, remote, SUM_LENGTH) != 0
+				      : here == there && copy.service;
 
-		if (!local || (remote && memcmp(local, remote, SUM_LENGTH) == 0) ||
-			!constraints_allow(cib_find_primitive(cib, guest->resource), there->host))
+		if (!is_wrong ||
+			!constraints_allow(cib_find_primitive(cib, copy.resource), there->host))
 			continue;
-		facts->copy = doctor_add(facts->copy, &facts->copies, sizeof(*facts->copy));
-		facts->copy[facts->copies - 1] = (struct doctor_copy){
-			.resource = guest->resource,
-			.file = guest->file,
-			.node = there->host,
-			.missing = !remote,
-		};
+		copy.node = there->host;
+		copy.missing = !remote;
+		facts->copy = doctor_add(facts->copy, &facts->copies, sizeof(copy));
+		facts->copy[facts->copies - 1] = copy;
 	}
 	key_table_free(local_lines);
 	key_table_free(remote_lines);
 }
 
-static bool may_run_guests(const struct doctor_facts *facts, const xmlNode *cib, const char *node)
+static bool needs_files(const struct replicated_files *list, const xmlNode *cib, const char *node)
 {
-	for (int i = 0; i < facts->guests; i++)
-		if (constraints_allow(cib_find_primitive(cib, facts->guest[i].resource), node))
+	for (int i = 0; i < list->count; i++)
+		if (constraints_allow(cib_find_primitive(cib, list->file[i].resource), node))
 			return true;
 	return false;
 }
@@ -545,32 +576,35 @@ static void gather_copies(struct doctor_facts *facts, const xmlNode *cib, const 
 	const struct deadline *deadline)
 {
 	struct host_call calls[PLAN_HOSTS] = { { .host = facts->node } };
+	const struct replicated_files list = list_replicated_files(facts, cib);
+	auto_free struct doctor_copy *owner = list.file;
+	const char *what = facts->guests ? "the VM definitions" : "the files of the services";
 	int count = 1;
 
-	if (geteuid() != 0 || !facts->guests)
+	if (geteuid() != 0 || !owner)
 		return;
 	status_each_node (node, monitor) {
-		if (!is_online_peer(facts, &node) || !may_run_guests(facts, cib, node.name))
+		if (!is_online_peer(facts, &node) || !needs_files(&list, cib, node.name))
 			continue;
 		if (count < PLAN_HOSTS)
 			calls[count++].host = node.name;
 		else
-			add_skipped_check(facts,
-				arena_printf("the VM definitions on '%s': run relevo doctor there",
-					node.name));
+			add_skipped_check(facts, arena_printf("%s on '%s': run relevo doctor there",
+							 what, node.name));
 	}
-	if (count == 1)
+	if (count == 1 && list.count == facts->guests)
 		return;
-	fetch_checksums(facts, calls, count, deadline);
+	fetch_checksums(facts, &list, calls, count, deadline);
+	if (calls[0].status == 0)
+		compare_copies(facts, cib, &list, &calls[0], &calls[0]);
 	for (int i = 1; i < count; i++)
 		if (calls[0].status == 0 && calls[i].status == 0 &&
 			doctor_compare_sectors(facts, calls[i].host, deadline) == 0)
-			compare_copies(facts, cib, &calls[0], &calls[i]);
+			compare_copies(facts, cib, &list, &calls[0], &calls[i]);
 		else
-			add_skipped_check(facts,
-				arena_printf(
-					"the VM definitions on '%s': ssh fails, or is too slow",
-					calls[i].host));
+			add_skipped_check(
+				facts, arena_printf("%s on '%s': ssh fails, or is too slow", what,
+					       calls[i].host));
 	for (int i = 0; i < count; i++)
 		free(calls[i].text);
 }
@@ -661,6 +695,8 @@ void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *
 	unchecked = doctor_gather_storage(ret, cib, deadline_within_part(deadline, 4));
 	if (unchecked)
 		add_failed_check(ret, unchecked);
+	if (ret->guests && !doctor_gather_hypervisor(ret, deadline_within_part(deadline, 4)))
+		add_failed_check(ret, "the hypervisor: xl does not answer");
 	gather_saved(ret, cib, &first_part);
 	gather_drbd_state(ret, cib, &first_part);
 	doctor_gather_paths(ret, &first_part);

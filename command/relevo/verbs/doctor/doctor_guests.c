@@ -119,9 +119,25 @@ void check_guest_copies(struct doctor *doctor)
 	for (int i = 0; doctor->facts && i < doctor->facts->copies; i++) {
 		const struct doctor_copy *copy = &doctor->facts->copy[i];
 
+		if (copy->service)
+			continue;
 		doctor_find(doctor, "'%s' of guest '%s' %s '%s'", copy->file, copy->resource,
 			copy->missing ? "is missing on" : "differs on", copy->node);
 		doctor_advise(doctor, "copy the right one to the other node");
+	}
+}
+
+void check_service_files(struct doctor *doctor)
+{
+	for (int i = 0; doctor->facts && i < doctor->facts->copies; i++) {
+		const struct doctor_copy *copy = &doctor->facts->copy[i];
+
+		if (!copy->service)
+			continue;
+		doctor_find(doctor, "'%s' of service '%s' %s '%s'", copy->file, copy->service,
+			copy->missing ? "is missing on" : "differs on", copy->node);
+		doctor_advise(doctor, "on a host that has the right one");
+		doctor_command(doctor, "relevo", "serve", copy->service, NULL);
 	}
 }
 
@@ -289,6 +305,10 @@ static bool is_explained(const struct doctor_facts *facts, const char *resource)
 {
 	key_table_each (i, facts->guests_by_resource, resource, facts->guests)
 		if (*facts->guest[i].problem && strcmp(facts->guest[i].resource, resource) == 0)
+			return true;
+	for (int i = 0; i < facts->copies; i++)
+		if (strcmp(facts->copy[i].node, facts->node) == 0 &&
+			strcmp(facts->copy[i].resource, resource) == 0)
 			return true;
 	for (int i = 0; i < facts->links; i++)
 		if (*facts->link[i].problem && strcmp(facts->link[i].resource, resource) == 0)

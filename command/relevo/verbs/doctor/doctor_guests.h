@@ -7,6 +7,7 @@
 
 void check_guest_file(struct doctor *doctor);
 void check_guest_copies(struct doctor *doctor);
+void check_service_files(struct doctor *doctor);
 void check_guest_disks(struct doctor *doctor);
 void check_disk_below(struct doctor *doctor);
 void check_guest_twins(struct doctor *doctor);

@@ -48,12 +48,28 @@
 #include "verbs/join/join_nodes.h"
 #include "verbs/join/join_operation.h"
 #include "verbs/join/join_pool.h"
+#include "verbs/join/join_roles.h"
 #include "verbs/join/join_services.h"
 #include "verbs/join/join_survey.h"
 #include "verbs/join/join_watchdog.h"
+#include "verbs/join/join_xen.h"
 #include "verbs/subcommands.h"
 
 static const struct param rows[] = {
+	{
+		.name = "alone",
+		.flag = &join_options.alone,
+		.fallback = "false",
+		.summary = "Create a cluster of this host alone, without failover or fencing.",
+	},
+	{
+		.name = "role",
+		.value_name = "balancer",
+		.str = &join_options.role,
+		.summary =
+			"Make the hosts directors, which run the services of relevo serve and no "
+			"VMs. In a new cluster it also applies to this host.",
+	},
 	{
 		.name = "vote",
 		.value_name = "[qnetd:]HOST",
@@ -366,16 +382,20 @@ static const char *describe_role(const struct join_host *host)
 {
 	if (host->runs_guests)
 		return "runs guests";
+	if (host->is_director)
+		return "is a director, without guests";
 	return host->is_node ? "is a quorum node, without guests" : "is the quorum device (qnetd)";
 }
 
-static void describe_plan(struct join *join)
+static void describe_hosts(struct join *join)
 {
 	const struct join_host *joining = join->joining;
 	const struct words *new = words_split(join_names(join, JOIN_NEW_NAMED));
 	const char *named = join_names(join, JOIN_NAMED);
 
-	if (join->is_new_cluster)
+	if (join->is_new_cluster && join_options.alone)
+		printf("This host will be a cluster of its own, without failover or fencing:\n");
+	else if (join->is_new_cluster)
 		printf("These hosts will be a cluster: %s\n", join_names(join, JOIN_NODES));
 	else if (join->is_replacement)
 		printf("The cluster knows %s, which is off%s. It rejoins as a new installation:\n",
@@ -396,14 +416,21 @@ static void describe_plan(struct join *join)
 			host->corosync.links > 1 ? host->corosync.address[1] : "",
 			describe_role(host));
 	}
-	if (new->count)
+	if (new->count && !join_options.alone)
 		printf("  %-8s have each other's names in /etc/hosts, and no line for 127.0.1.1\n",
 			"all");
+}
+
+static void describe_plan(struct join *join, const struct survey *survey)
+{
+	describe_hosts(join);
 	join_describe_nodes();
 	join_describe_lists();
 	join_describe_pool();
 	join_describe_disks(join);
 	join_describe_fencing(join);
+	join_describe_xen(survey);
+	join_describe_services(join);
 	join_describe_network(join);
 	join_describe_watchdog(join);
 	if (join->is_new_cluster && !join->quorum_host && join->count > 2 && join->count % 2 == 0)
@@ -416,8 +443,12 @@ static void describe_plan(struct join *join)
 
 static enum exit_code find_hosts(struct join *join)
 {
-	enum exit_code code = add_existing_nodes(join);
+	enum exit_code code;
 
+	if (join_options.alone && !join->is_new_cluster && corosync_conf_count(join->old_conf) > 1)
+		return cli_error(0, "relevo leave removes the other hosts",
+			"nothing was done: '%s' is in a cluster with other hosts", join->self);
+	code = add_existing_nodes(join);
 	if (code != EXIT_OK)
 		return code;
 	if (!join->is_new_cluster)
@@ -444,6 +475,8 @@ static enum exit_code check_placement(struct join *join, struct survey *survey)
 	if (code == EXIT_OK)
 		code = join_check_nodes(join, survey);
 	if (code == EXIT_OK)
+		code = join_check_hypervisors(join, survey);
+	if (code == EXIT_OK)
 		code = join_check_disks(join);
 	if (code == EXIT_OK)
 		join_check_pool(join, survey);
@@ -461,6 +494,8 @@ static enum exit_code prepare_join(
 		code = join_choose_watchdog(join);
 	if (code == EXIT_OK && join->watchdog.is_chosen) /* that concerns all nodes */
 		code = find_hosts(join);
+	if (code == EXIT_OK)
+		code = join_assign_roles(join);
 	if (code == EXIT_OK)
 		code = join_read_hosts(join, deadline);
 	if (code == EXIT_OK)
@@ -502,8 +537,10 @@ static enum exit_code make_plan(struct join *join, const struct survey *survey)
 			join->conf;
 	join_plan_names(join);
 	join_plan_lists(join);
+	join_plan_service_lists(join);
 	join_plan_fencing_files(join);
 	join_plan_services(join);
+	join_plan_xen(join, survey);
 	join_plan_disks(join);
 	join_plan_watchdog_before(join);
 	join_plan_corosync(join);
@@ -547,7 +584,8 @@ static enum exit_code add_named_hosts(struct join *join, char *const names[])
 	if (plan_check_hosts(1 + count + (vote && !join->by_qnetd)) != EXIT_OK)
 		return EXIT_REFUSED;
 	join->local = add_host(join, join->self);
-	join->joining = join->local + 1;
+	join->local->is_named = join_options.alone;
+	join->joining = join_options.alone ? join->local : join->local + 1;
 	for (int i = 0; i < count; i++) {
 		if (check_new_name(join, names[i]) != EXIT_OK)
 			return EXIT_REFUSED;
@@ -597,6 +635,12 @@ static void report_result(struct join *join)
 {
 	const char *name = join->joining->name;
 
+	if (join_options.alone) {
+		cli_report("cluster",
+			"%s is a cluster of one host, without failover (relevo join HOST adds another)",
+			name);
+		return;
+	}
 	for (int i = 0; i < join->count; i++)
 		if (join->host[i].is_named || (join->is_new_cluster && join->host[i].is_node))
 			cli_report("cluster", "%s has joined", join->host[i].name);
@@ -629,7 +673,7 @@ static enum exit_code run_join(char *const operands[], const struct deadline *de
 			"it needs the running cluster, and pacemaker's tools are set to a file");
 	if (network && strcmp(network, "wan") != 0 && strcmp(network, "lan") != 0)
 		return cli_error(0, "choose wan or lan", "--network does not know '%s'", network);
-	if (join_check_node_options() != EXIT_OK)
+	if (join_check_role_options(operands) != EXIT_OK || join_check_node_options() != EXIT_OK)
 		return EXIT_REFUSED;
 	read_local_conf(&join, deadline);
 	join.plan = (struct plan){ .subject = "cluster", .self = join.self };
@@ -640,7 +684,7 @@ static enum exit_code run_join(char *const operands[], const struct deadline *de
 		code = make_plan(&join, &survey);
 	if (code == EXIT_OK) {
 		if (!plan_options.print)
-			describe_plan(&join);
+			describe_plan(&join, &survey);
 		code = plan_execute(&join.plan);
 		if (code == EXIT_OK && !plan_options.print)
 			report_result(&join);
@@ -667,8 +711,8 @@ static const struct argument_help argument_help[] = {
 
 const struct subcommand join_subcommand = {
 	.name = "join",
-	.operands = "HOST...",
-	.least = 1,
+	.operands = "[HOST...]",
+	.least = 0,
 	.most = INT_MAX,
 	.summary = "Create a cluster, add hosts, or replace a failed host",
 	.text = "Sets up Corosync, the quorum node or quorum device, Pacemaker's options and "
@@ -693,6 +737,8 @@ const struct subcommand join_subcommand = {
 		    "relevo join b --bmc=a:192.0.2.21,b:192.0.2.22 --bmc-password-file=/root/bmc\n"
 		    "relevo join h2 h3 h4 --vote=q --watchdog\n"
 		    "relevo join d3 --zone=dmz --spare\n"
+		    "relevo join lb1 lb2 --role=balancer\n"
+		    "relevo join --alone\n"
 		    "relevo join b --watchdog --print\n",
 	.exit_status[EXIT_OK] = "The hosts are in the cluster.",
 	.exit_status[EXIT_PROBLEM] = "A step failed. Run the same command again to resume.",

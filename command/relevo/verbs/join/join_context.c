@@ -24,7 +24,7 @@ bool join_needs_sbd(const struct join *join, const struct join_host *host)
 	if (join->watchdog.is_chosen)
 		return join->watchdog.change.wanted && host->is_node;
 	if (!host->is_node || !host->is_new || !cib)
-		return join_options.disk && host->runs_guests;
+		return join_options.disk && (host->runs_guests || host->is_director);
 	while ((device = fence_device_next(cib, device)))
 		if (cib_is_agent(device, pill_agents) && fence_device_is_for(device, host->name))
 			return true;
@@ -48,6 +48,8 @@ static bool is_in_set(const struct join *join, const struct join_host *host, enu
 		return host->is_node && !host->is_new;
 	case JOIN_SITES:
 		return host->runs_guests;
+	case JOIN_WORKERS:
+		return host->runs_guests || host->is_director;
 	case JOIN_SBD:
 		return join_needs_sbd(join, host);
 	case JOIN_ALL:

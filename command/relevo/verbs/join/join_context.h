@@ -38,8 +38,8 @@ struct join_options {
 	const char *vote, *overwrite;
 	const char *network; /* "wan", "lan" or NULL */
 	const char *bmc, *bmc_user, *bmc_password, *fence, *disk;
-	const char *zone, *site, *host_memory;
-	bool is_off, watchdog, no_watchdog, spare, no_spare;
+	const char *zone, *site, *host_memory, *role;
+	bool alone, is_off, watchdog, no_watchdog, spare, no_spare;
 	long watchdog_timeout; /* ms; 0: not given */
 };
 extern struct join_options join_options;
@@ -55,7 +55,8 @@ struct join_host {
 	bool is_new;                   /* it is not a member yet, or replaces a dead host */
 	bool is_named;                 /* it is an operand of the command */
 	bool runs_guests;
-	bool was_member; /* the old corosync.conf lists it */
+	bool is_director; /* it runs addresses and load balancers, and no VMs */
+	bool was_member;  /* the old corosync.conf lists it */
 };
 
 struct join_watchdog {
@@ -70,7 +71,8 @@ struct join {
 	struct join_host host[JOIN_HOSTS];
 	int count;
 	char self[CLUSTER_NAME_MAX];
-	/* This host, the first of the named hosts, and the host of --vote or NULL. */
+	/* This host, the first of the named hosts (this one with --alone), and that of --vote or
+	 * NULL. */
 	struct join_host *local, *joining, *quorum_host;
 	bool by_qnetd;       /* the host of --vote runs qnetd, and is no node */
 	bool has_qnetd;      /* the cluster has a quorum device, or will have one */
@@ -98,7 +100,8 @@ enum join_set {
 	JOIN_OTHERS,
 	JOIN_NEW,
 	JOIN_EXISTING,
-	JOIN_SITES,
+	JOIN_SITES,   /* the VM hosts */
+	JOIN_WORKERS, /* the VM hosts and the directors */
 	JOIN_SBD,
 	JOIN_ALL
 };

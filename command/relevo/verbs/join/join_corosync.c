@@ -28,6 +28,7 @@
 #include "remote/shell.h"
 #include "remote/ssh.h"
 #include "verbs/join/join_context.h"
+#include "verbs/join/join_fence.h"
 #include "verbs/join/join_network.h"
 #include "verbs/join/join_nodes.h"
 #include "verbs/join/join_qnetd.h"
@@ -395,6 +396,7 @@ void join_plan_corosync(struct join *join)
 			plan_add_step(plan, join->self,
 				"relevo_copy_existing %s /etc/corosync /etc/corosync/authkey /etc/corosync/qdevice /etc/corosync/uidgid.d",
 				join->host[i].name);
+	join_plan_early_fencing(join);
 	if (may_lose_quorum)
 		plan_quorum_policy(join, true);
 	if (grows)
@@ -415,6 +417,7 @@ void join_plan_corosync(struct join *join)
 	plan_cluster_options(join);
 	join_plan_network(join);
 	join_plan_nodes(join);
-	plan_finish(join, join_names(join, JOIN_OTHERS));
+	if (!join_options.alone)
+		plan_finish(join, join_names(join, JOIN_OTHERS));
 	plan_finish(join, join->self);
 }

@@ -411,6 +411,8 @@ enum exit_code join_check_disks(struct join *join)
 	enum exit_code code;
 	size_t size;
 
+	if (join_options.alone || join->joining->is_director)
+		return EXIT_OK;
 	if (join->is_replacement && !join->local->runs_guests && has_guests(join))
 		return cli_error(0, "run it on a host that has them",
 			"nothing was done: '%s' has no guests and DRBD resources to give to '%s'",

@@ -27,6 +27,7 @@
 #include "base/state.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cib/corosync_conf.h"
 #include "cib/fence_devices.h"
 #include "cib/fence_forecast.h"
 #include "cli/arena.h"
@@ -334,7 +335,8 @@ static bool has_device(const struct join *join, const struct join_host *host)
 {
 	const xmlNode *cib = join->cib ? xmlDocGetRootElement(join->cib) : NULL, *idle = NULL;
 
-	if (!host->is_node || find_device(host->name) || (join_options.disk && host->runs_guests) ||
+	if (!host->is_node || find_device(host->name) ||
+		(join_options.disk && (host->runs_guests || host->is_director)) ||
 		(cib && fence_forecast_find_device(cib, host->name, &idle)))
 		return true;
 	/* The device of a single node is idle until another node joins that can run it. */
@@ -414,6 +416,8 @@ enum exit_code join_check_fencing(struct join *join)
 	enum exit_code code = parse_device_list(join, "bmc", join_options.bmc, ",");
 	bool may_ask = !plan_options.yes && !plan_options.print && isatty(STDIN_FILENO);
 
+	if (join_options.alone)
+		return EXIT_OK;
 	join_remove_typed_passwords(); /* those of a run that was killed */
 	for (int i = 0; i < 3 && may_ask; i++)
 		signal((int[]){ SIGINT, SIGTERM, SIGHUP }[i], abort_prompt);
@@ -471,7 +475,7 @@ void join_describe_fencing(const struct join *join)
 	}
 	if (join_options.disk)
 		printf("  %-8s are fenced by sbd on %s, and their watchdogs\n",
-			join_names((struct join *)join, JOIN_SITES), join_options.disk);
+			join_names((struct join *)join, JOIN_WORKERS), join_options.disk);
 }
 
 /* Installs the password files on this host. The other hosts get them with the remaining files. */
@@ -511,9 +515,13 @@ static void print_primitive_start(FILE *to, const char *id, const char *agent)
 		id, agent, id, id);
 }
 
+/* True for a new cluster of two, and for a single host that gets its second one. */
 static bool is_new_pair(const struct join *join)
 {
-	return join->is_new_cluster && join->count == 2;
+	if (join->count != 2 || join->is_new_cluster)
+		return join->count == 2;
+	return !join->has_qnetd && corosync_conf_count(join->conf) == 2 &&
+	       (join->changes_votes || join->is_resumed);
 }
 
 /* Prints the device as in the examples. Without a third vote, a delay decides the fencing race. */
@@ -557,7 +565,7 @@ const char *join_write_devices(struct join *join)
 	if (join_options.disk) {
 		print_primitive_start(to, "fence-disks", "fence_pill");
 		print_nvpair(to, "fence-disks", "devices", join_options.disk);
-		print_nvpair(to, "fence-disks", "pcmk_host_list", join_names(join, JOIN_SITES));
+		print_nvpair(to, "fence-disks", "pcmk_host_list", join_names(join, JOIN_WORKERS));
 		if (is_new_pair(join))
 			print_nvpair(to, "fence-disks", "pcmk_delay_base",
 				arena_printf("%s:5s;%s:0s", join->self, join->joining->name));
@@ -592,7 +600,7 @@ static const char *list_other_nodes(struct join *join, const char *target)
 /* Another host writes a test message into each host's slot, which its sbd must read. */
 static void plan_sbd_test(struct join *join)
 {
-	const struct words *sites = words_split(join_names(join, JOIN_SITES));
+	const struct words *sites = words_split(join_names(join, JOIN_WORKERS));
 
 	for (int i = 0; i < sites->count; i++)
 		plan_add_step(&join->plan, sites->word[!i], "fence_pill -d %s message %s test",
@@ -613,8 +621,31 @@ static void plan_warnings(struct join *join)
 	}
 }
 
+/*
+ * Running resources continue, but Pacemaker starts none until there is a fence device. So an
+ * interrupted join cannot leave two nodes that start VMs without fencing.
+ */
+void join_plan_early_fencing(struct join *join)
+{
+	if (join->cib && join->changes_votes && corosync_conf_count(join->old_conf) == 1)
+		plan_add_step(&join->plan, join->self,
+			"crm_attribute --name stonith-enabled --update true");
+}
+
+/* With fencing enabled, Pacemaker starts nothing unless it has a fence device. */
+static void plan_no_fencing(struct join *join)
+{
+	if (!join->cib || !fence_device_next(xmlDocGetRootElement(join->cib), NULL))
+		plan_add_step(&join->plan, join->self,
+			"crm_attribute --name stonith-enabled --update false");
+}
+
 void join_plan_fencing(struct join *join)
 {
+	if (join_options.alone) {
+		plan_no_fencing(join);
+		return;
+	}
 	if (join_options.disk)
 		plan_sbd_test(join);
 	for (int i = 0; i < fencing.count; i++) {

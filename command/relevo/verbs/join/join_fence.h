@@ -27,4 +27,7 @@ void join_remove_typed_passwords(void);
 const char *join_write_devices(struct join *join);
 bool join_adds_devices(void);
 
+/* Enables fencing in a cluster of one host, before Corosync learns of another. */
+void join_plan_early_fencing(struct join *join);
+
 #endif

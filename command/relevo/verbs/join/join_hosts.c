@@ -32,10 +32,11 @@
 	"fence_ipmi:relevo tar:tar "
 #define FOR_VM_HOST                                                                                \
 	"ringd:relevo-ringd drbdadm:drbd-utils libvirtd:libvirt-daemon-system "                    \
-	"virsh:libvirt-clients qemu-img:qemu-utils lvs:lvm2 openssl:openssl haproxy:haproxy "
-#define FOR_QDEVICE "corosync-qdevice:corosync-qdevice "
-#define FOR_QNETD   "corosync-qnetd:corosync-qnetd "
-#define FOR_SBD     "sbd:sbd "
+	"virsh:libvirt-clients qemu-img:qemu-utils lvs:lvm2 openssl:openssl libxl:libvirt-daemon-driver-xen "
+#define FOR_DIRECTOR "haproxy:haproxy openssl:openssl "
+#define FOR_QDEVICE  "corosync-qdevice:corosync-qdevice "
+#define FOR_QNETD    "corosync-qnetd:corosync-qnetd "
+#define FOR_SBD      "sbd:sbd "
 
 /* Copies the first line of a part of a host's reply. */
 static void copy_line(const struct join_host *host, const char *name, char *ret, size_t size)
@@ -84,6 +85,8 @@ static const char *list_required_programs(const struct join *join, const struct 
 {
 	if (!host->is_node)
 		return FOR_QNETD;
+	if (host->is_director)
+		return join->has_qnetd ? FOR_NODE FOR_DIRECTOR FOR_QDEVICE : FOR_NODE FOR_DIRECTOR;
 	if (!host->runs_guests)
 		return FOR_NODE;
 	return join->has_qnetd ? FOR_NODE FOR_VM_HOST FOR_QDEVICE : FOR_NODE FOR_VM_HOST;
@@ -111,6 +114,14 @@ static enum exit_code check_packages(const struct join *join, const struct join_
 	for (char *comma = list; (comma = strstr(comma, ", "));)
 		memmove(comma, comma + 1, strlen(comma));
 	return *list ? cli_error(0, list, "'%s' lacks packages", host->name) : EXIT_OK;
+}
+
+const char *join_tls_uri(const struct join_host *host)
+{
+	char uri[32];
+
+	copy_line(host, "uri", uri, sizeof(uri));
+	return arena_printf("%.*s+tls://%s/system", (int)strcspn(uri, ":"), uri, host->name);
 }
 
 bool join_has_address(const struct join_host *host, const char *address)
@@ -399,12 +410,50 @@ static void find_second_link(struct join *join)
 	}
 }
 
+/*
+ * A single host gets an address that later hosts can reach: that of its name, else one on the
+ * interface of its default route, else the first.
+ */
+static enum exit_code find_own_link(struct join_host *host)
+{
+	size_t size;
+	const char *part = reply_part(host->reply, "addresses", &size), *end = part + size;
+	char text[64], uplink[64], interface[64];
+	int best = -1;
+
+	copy_line(host, "uplink", uplink, sizeof(uplink));
+	for (; part < end; part += strcspn(part, "\n") + 1) {
+		struct prefix address;
+		int rank;
+
+		if (!read_address(part, text) || sscanf(part, "%*s %63s", interface) != 1)
+			continue;
+		text[strcspn(text, "/")] = '\0';
+		if (prefix_parse(arena_printf("%s/%d", text, strchr(text, ':') ? 128 : 32),
+			    &address) < 0)
+			continue;
+		rank = 2 * network_has(&address, host->name) + (strcmp(interface, uplink) == 0);
+		if (rank <= best)
+			continue;
+		best = rank;
+		snprintf(host->corosync.address[0], sizeof(host->corosync.address[0]), "%s", text);
+		host->corosync.links = 1;
+	}
+	if (best >= 0)
+		return EXIT_OK;
+	return cli_error(
+		0, "give it a permanent one", "'%s' has no address for Corosync", host->name);
+}
+
 /* In an existing cluster, a new node needs an address for each link. */
 static enum exit_code find_links(struct join *join)
 {
 	int links = join->local->corosync.links;
-	enum exit_code code = find_first_link(join);
+	enum exit_code code;
 
+	if (join_options.alone)
+		return join->is_new_cluster ? find_own_link(join->local) : EXIT_OK;
+	code = find_first_link(join);
 	if (code == EXIT_OK && join->is_new_cluster)
 		find_second_link(join);
 	if (code != EXIT_OK || join->is_new_cluster)
@@ -457,7 +506,7 @@ enum exit_code join_read_hosts(struct join *join, const struct deadline *deadlin
 		hosts[i] = join->host[i].name;
 	code = host_ask_all(calls, join->self, hosts, join->count,
 		shell_command("relevo_join_facts " JOIN_CIB " " WATCHDOG_HOST
-			      " " FOR_NODE FOR_VM_HOST FOR_QDEVICE FOR_QNETD FOR_SBD));
+			      " " FOR_NODE FOR_VM_HOST FOR_DIRECTOR FOR_QDEVICE FOR_QNETD FOR_SBD));
 	for (int i = 0; i < join->count; i++) {
 		struct join_host *host = &join->host[i];
 

@@ -18,4 +18,7 @@ bool join_has_address(const struct join_host *host, const char *address);
 /* Finds the joining host's address in the same network as this host's address `own`. */
 bool join_find_peer_address(const struct join *join, const char *own, char ret[256]);
 
+/* The URI by which other hosts reach this host's libvirt. */
+const char *join_tls_uri(const struct join_host *host);
+
 #endif

@@ -50,7 +50,8 @@ void join_describe_network(const struct join *join)
 	struct cluster_timeouts timeouts = cluster_timeouts(NETWORK_UNCHANGED, 0, join->conf);
 	long pause_ms = timeouts.pause_ms;
 
-	if (!join->is_new_cluster && !join_options.network && !join->watchdog.is_chosen)
+	if (join_options.alone ||
+		(!join->is_new_cluster && !join_options.network && !join->watchdog.is_chosen))
 		return;
 	pause_ms -= pause_ms % (pause_ms < 1000 ? 10 : 1000);
 	printf("The cluster tolerates network pauses of up to %g s, and notices a failed host after %.1f s.\n",

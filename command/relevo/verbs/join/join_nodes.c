@@ -16,6 +16,7 @@
 #include "guest/xml_edit.h"
 #include "storage/vm_needs.h"
 #include "verbs/join/join_future.h"
+#include "verbs/join/join_roles.h"
 #include "verbs/join/join_zone.h"
 
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_."
@@ -140,6 +141,8 @@ static bool update_node(const struct join *join, const struct survey_node *node,
 	xml_set(entry, "uname", xml_get(old, "uname"));
 	if (node->host && node->host == join->quorum_host && cib_memory(old) < 0)
 		set_value(entry, old, sets, JOIN_QUORUM_ATTRIBUTE, "true");
+	if (node->host && node->host->is_director)
+		set_value(entry, old, sets, "role", JOIN_ROLE_BALANCER);
 	if (node->is_vm_host)
 		changes = set_utilization(join, node, old, entry);
 	if (!takes_options(join, node))
@@ -256,6 +259,12 @@ static enum exit_code check_roles(const struct join *join, const struct survey *
 		const struct survey_node *node = &survey->node[i];
 
 		if (!node->host || !node->host->is_named || node->is_vm_host)
+			continue;
+		if (node->host->is_director && (nodes.memory || join_options.spare))
+			return cli_error(0, "leave out --spare and --host-memory",
+				"nothing was done: '%s' is a director, and runs no VMs",
+				node->name);
+		if (node->host->is_director)
 			continue;
 		if (nodes.memory || join_options.spare || join_options.zone)
 			return cli_error(0,

@@ -30,7 +30,7 @@ static unsigned find_parts(void)
 	if (join_options.network)
 		parts |= PART_NETWORK;
 	if (join_options.zone || join_options.site || join_options.host_memory ||
-		join_options.spare || join_options.no_spare)
+		join_options.role || join_options.spare || join_options.no_spare)
 		parts |= PART_ATTRIBUTES;
 	return parts;
 }

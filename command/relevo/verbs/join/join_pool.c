@@ -21,6 +21,7 @@
 #include "guest/guest_groups.h"
 #include "guest/host_list.h"
 #include "guest/host_vacancy.h"
+#include "guest/hypervisor.h"
 #include "guest/xml_edit.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
@@ -31,6 +32,7 @@
 #include "verbs/join/join_hold.h"
 #include "verbs/join/join_lists.h"
 #include "verbs/join/join_marks.h"
+#include "verbs/join/join_xen.h"
 
 #define QUERY_MS 60000
 #define ARCHIVE  STATE_DIR "/join-files-%d.tar"
@@ -215,7 +217,7 @@ static void require_storage(const struct join *join, const struct target *target
 static void require_vm(const struct join *join, struct target *target, const xmlNode *vm)
 {
 	const struct survey_node *source = find_source(join, target, vm);
-	const char *path = survey_definition_path(vm), *uri = cib_parameter(vm, "hypervisor");
+	const char *path = survey_definition_path(vm), *uri = hypervisor_resource_uri(vm);
 	struct vm_needs needs;
 
 	if (!source) {
@@ -224,7 +226,8 @@ static void require_vm(const struct join *join, struct target *target, const xml
 		return;
 	}
 	needs = vm_needs_read(vm, survey_definition(target->survey, source, vm));
-	uri = *uri && !strpbrk(uri, " \n") ? uri : "qemu:///system";
+	if (strpbrk(uri, " \n"))
+		uri = host_libvirt_uri(&target->node->facts);
 	if (strncmp(path, "/etc/", 5) == 0)
 		send_file(target, source, path);
 	fprintf(target->table, "path - %s\n", path);
@@ -239,6 +242,16 @@ static void require_vm(const struct join *join, struct target *target, const xml
 	require_all(target, "secret", uri, &needs.secrets);
 	if (needs.trial)
 		fprintf(target->table, "definition %s %s\n", uri, needs.trial);
+}
+
+/* Returns false, and keeps the VM off the host, if that has another hypervisor. */
+static bool check_hypervisor(const struct target *target, const xmlNode *vm)
+{
+	const char *reason = join_find_wrong_hypervisor(target->node, vm);
+
+	if (reason)
+		fprintf(target->table, "missing - %s\n", reason);
+	return !reason;
 }
 
 /* True if the host has, or gets, a replica of each DRBD resource of a VM or a DRBD primitive. */
@@ -322,7 +335,7 @@ static void consider(
 				: vacancy || has_replicas(join, target, primitive))
 			constraints = extend_list(trial, list, node);
 		else if (is_vm && target->node->host == join->joining &&
-			 !join_is_in_zone(list, host))
+			 (!join_is_in_zone(list, host) || allow_list_is_local(list)))
 			words_add(&join->foreign_files, survey_definition_path(primitive));
 		else if (is_vm && join_is_in_zone(list, host) &&
 			 !vm_needs_mirrors(primitive).count && !allow_list_local_host(primitive))
@@ -337,7 +350,8 @@ static void consider(
 			"warning", "'%s' cannot run on '%s': a constraint bans it there", id, host);
 		return;
 	}
-	if (is_vm && *survey_definition_path(primitive) && !vm_needs_other_resources(primitive))
+	if (is_vm && check_hypervisor(target, primitive) && *survey_definition_path(primitive) &&
+		!vm_needs_other_resources(primitive))
 		require_vm(join, target, primitive);
 	if (is_vm) {
 		warn_of_utilization(primitive, node);

@@ -44,6 +44,9 @@ const char *join_choose_cluster_name(const struct join *join)
 	sha256_init(&context);
 	sha256_update(&context, strlen(identity), (const uint8_t *)identity);
 	sha256_digest(&context, sizeof(digest), digest);
+	if (join_options.alone)
+		return arena_printf("%s-%02x%02x%02x", shorten_name(join->local->name), digest[0],
+			digest[1], digest[2]);
 	return arena_printf("%s-%s-%02x%02x%02x", shorten_name(join->local->name),
 		shorten_name(join->joining->name), digest[0], digest[1], digest[2]);
 }

@@ -16,6 +16,7 @@
 #include "remote/shell.h"
 #include "remote/watchdog_plan.h"
 #include "verbs/join/join_context.h"
+#include "verbs/join/join_hosts.h"
 
 #define PKI "/etc/pki/libvirt"
 
@@ -85,7 +86,7 @@ static void plan_sbd_copy(struct join *join)
 static void plan_sbd(struct join *join)
 {
 	struct plan *plan = &join->plan;
-	const char *disks = join_options.disk, *sites = join_names(join, JOIN_SITES);
+	const char *disks = join_options.disk, *sites = join_names(join, JOIN_WORKERS);
 	struct plan_step *step = plan_add_step(plan, join->self, "fence_pill -d %s create", disks);
 
 	step->done = shell_command("fence_pill -d %s dump", disks);
@@ -122,18 +123,14 @@ static bool has_own_volumes_on_drbd(const struct join *join)
 					     storage_agents, NULL));
 }
 
-void join_plan_services(struct join *join)
+static void plan_vm_hosts(struct join *join)
 {
 	struct plan *plan = &join->plan;
 	const char *sites = join_names(join, JOIN_SITES);
+	struct words uris = { 0 };
 	bool adds_site = false;
 	struct plan_step *step;
 
-	if (join_options.disk)
-		plan_sbd(join);
-	else if (!join->watchdog.is_chosen)
-		plan_sbd_copy(join);
-	plan_passwords(join);
 	if (!has_own_volumes_on_drbd(join))
 		plan_add_step(plan, sites, "relevo_hide_drbd_from_lvm")->done =
 			shell_command("relevo_lvm_ignores_drbd");
@@ -144,13 +141,29 @@ void join_plan_services(struct join *join)
 	shell_add(&step->run, "systemctl start libvirtd-tls.socket libvirtd");
 	step->done = shell_command("systemctl is-active --quiet libvirtd-tls.socket");
 	plan_add_step(plan, sites, "relevo_load_new_certificate");
-	for (const struct join_host *host = join->host; host < join->host + join->count; host++)
-		if (host->is_named && host->is_new && host->runs_guests) {
-			plan_add_step(plan, host->name, "relevo_reload_certificate %s", host->name);
+	for (const struct join_host *host = join->host; host < join->host + join->count; host++) {
+		if (!host->runs_guests)
+			continue;
+		words_add(&uris, join_tls_uri(host));
+		if (host->is_named && host->is_new) {
+			plan_add_step(plan, host->name, "relevo_reload_certificate %s",
+				join_tls_uri(host));
 			adds_site = true;
 		}
-	plan_add_step(plan, sites, "relevo_check_libvirt %p", words_split(sites));
+	}
+	plan_add_step(plan, sites, "relevo_check_libvirt %p", &uris);
 	plan_add_step(plan, sites, "relevo_start_ringd");
 	if (adds_site)
 		plan_add_step(plan, sites, "relevo_enable_verify_timer");
+}
+
+void join_plan_services(struct join *join)
+{
+	if (join_options.disk)
+		plan_sbd(join);
+	else if (!join->watchdog.is_chosen)
+		plan_sbd_copy(join);
+	plan_passwords(join);
+	if (*join_names(join, JOIN_SITES))
+		plan_vm_hosts(join);
 }

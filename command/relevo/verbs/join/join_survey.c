@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "balancing/served.h"
 #include "base/deadline.h"
 #include "base/host_name.h"
 #include "base/xml.h"
@@ -82,7 +83,8 @@ static bool is_vm_host(const struct join *join, const struct survey *survey,
 	const xmlNode *entry = cib_node_by_name(cib, node->name);
 	const struct join_host *host = node->host;
 
-	if ((host && host == join->quorum_host) || join_is_quorum_node(entry))
+	if ((host && (host == join->quorum_host || host->is_director)) ||
+		join_is_quorum_node(entry) || served_is_director(entry))
 		return false;
 	if (cib_memory(entry) >= 0)
 		return true;

@@ -729,10 +729,25 @@ static bool plan_watchdog(struct leave *leave)
 	return true;
 }
 
+/* Pacemaker starts nothing while fencing is enabled and it has no fence device. */
+static void plan_last_host(struct leave *leave)
+{
+	const xmlNode *cib = xmlDocGetRootElement(leave->cib), *device = NULL;
+
+	if (leave->count != 1 || cib_next_of_agent(cib, remote_agents, NULL))
+		return;
+	while ((device = fence_device_next(cib, device)))
+		if (!fences_only(leave, device, leave->name))
+			return;
+	add_step(leave, leave->self,
+		shell_command("crm_attribute --name stonith-enabled --update false"));
+}
+
 static void plan_removal(struct leave *leave)
 {
 	const char *name = leave->name;
 
+	plan_last_host(leave);
 	plan_constraints(leave);
 	add_step(leave, leave->remaining,
 		shell_command("relevo_remove_unused_password /etc/relevo/bmc-%s", name));

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "balancing/served.h"
 #include "base/host_name.h"
 #include "base/xml.h"
 #include "cib/cib.h"
@@ -43,12 +44,16 @@ enum exit_code leave_check_lists(const xmlDoc *cib, const char *host)
 {
 	cib_each_primitive (primitive, xmlDocGetRootElement(cib)) {
 		const xmlNode *list = host_list_find(primitive);
+		const char *name = xml_get(list, "rsc");
+		struct served service;
 
+		if (served_find_by_member(xmlDocGetRootElement(cib), name, &service))
+			name = service.name;
 		if (count_entries(list, host, true) && !count_entries(list, host, false) &&
 			!allow_list_local_host(primitive))
 			return cli_error(0, "give it another host first, or relevo remove it",
-				"nothing was done: '%s' could run nowhere without '%s'",
-				xml_get(list, "rsc"), host);
+				"nothing was done: '%s' could run nowhere without '%s'", name,
+				host);
 	}
 	return EXIT_OK;
 }

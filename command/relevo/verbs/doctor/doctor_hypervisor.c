@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* doctor_hypervisor: the facts come from the scripts that relevo join uses. */
+#include "verbs/doctor/doctor_hypervisor.h"
+
+#include <string.h>
+#include <unistd.h>
+
+#include "base/cleanup.h"
+#include "cib/cib.h"
+#include "cli/arena.h"
+#include "cli/message.h"
+#include "guest/hypervisor.h"
+#include "remote/host_facts.h"
+#include "remote/reply.h"
+#include "remote/shell.h"
+#include "remote/ssh.h"
+
+bool doctor_gather_hypervisor(struct doctor_facts *facts, const struct deadline *deadline)
+{
+	struct commands commands = shell_command("relevo_hypervisor_facts");
+	auto_free char *reply = NULL;
+	struct host_facts host;
+	const char *file;
+	size_t size;
+
+	if (geteuid() != 0)
+		return true;
+	shell_add(&commands, "relevo_part xendomains");
+	shell_add(&commands, "relevo_find_xendomains_saving");
+	reply = host_run(facts->node, facts->node, commands, deadline_left(deadline), NULL);
+	if (!reply)
+		return false;
+	host_facts_parse(&host, facts->node, reply);
+	facts->is_xen = host.is_xen ? KNOWN_YES : KNOWN_NO;
+	facts->has_unbooted_xen = host.has_unbooted_xen;
+	file = reply_part(reply, "xendomains", &size);
+	if (host.is_xen && size)
+		facts->xendomains_file = arena_printf("%.*s", (int)strcspn(file, "\n"), file);
+	host_facts_free(&host, 1);
+	return true;
+}
+
+void check_hypervisor(struct doctor *doctor)
+{
+	const struct doctor_facts *facts = doctor->facts;
+	const struct hypervisor *missing;
+	char names[NAME_LIST_MAX] = "";
+
+	if (!facts || facts->is_xen == KNOWN_NOT)
+		return;
+	missing = facts->is_xen == KNOWN_YES ? &hypervisor_kvm : &hypervisor_xen;
+	for (int i = 0; i < facts->guests; i++) {
+		const xmlNode *vm = cib_find_primitive(doctor->cib, facts->guest[i].resource);
+
+		if (hypervisor_of_uri(hypervisor_resource_uri(vm)) == missing)
+			name_list_add(names, "", facts->guest[i].resource);
+	}
+	if (!*names)
+		return;
+	doctor_find(doctor, "'%s' does not run %s, which these VMs need: %s", facts->node,
+		missing->name, names);
+	if (facts->has_unbooted_xen)
+		doctor_advise(doctor,
+			"Xen is installed: make it the default of the boot loader, and reboot");
+	else
+		doctor_advise(doctor,
+			"boot the host with %s, or correct the VMs' parameter hypervisor",
+			missing->name);
+}
+
+void check_xendomains(struct doctor *doctor)
+{
+	if (!doctor->facts || !doctor->facts->xendomains_file)
+		return;
+	doctor_find(doctor,
+		"xendomains saves or migrates the VMs that still run when '%s' shuts down",
+		doctor->facts->node);
+	doctor_shell(doctor, "printf '\\nXENDOMAINS_SAVE=\\nXENDOMAINS_MIGRATE=\\n' >>%s",
+		doctor->facts->xendomains_file);
+}

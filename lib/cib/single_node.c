@@ -1,0 +1,10 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* single_node: a remote node can take over resources too. */
+#include "single_node.h"
+
+#include "cib.h"
+
+bool cib_has_single_node(const xmlNode *cib)
+{
+	return cib_count_nodes(cib) == 1 && !cib_next_of_agent(cib, remote_agents, NULL);
+}
