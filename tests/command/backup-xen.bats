@@ -245,15 +245,13 @@ resource() { # NAME CONSTRAINTS PARAMETER=VALUE...
 	SH
 }
 
-@test "a resource with an xl configuration is backed up, and restored to the places that are named" {
+@test "a resource with an xl configuration is backed up and restored" {
 	steps x1 <<-'SH'
 		xl_file old "disk = ['phy:/dev/drbd3,xvda,w']"
 		resource legacy '' xmfile="$GUESTS/old.cfg"
 		exits 0 relevo backup old /srv/backups
 		dd if=/dev/urandom of=/dev/drbd3 bs=1M count=1 oflag=direct status=none
-		exits 2 relevo restore /srv/backups/old-* --replace
-		said 'xl configuration'
-		exits 0 relevo restore /srv/backups/old-* --replace xvda=/dev/drbd3
+		exits 0 relevo restore /srv/backups/old-* --replace
 		qemu-img compare -F raw /srv/backups/old-*/xvda.qcow2 /dev/drbd3
 	SH
 }

@@ -704,14 +704,14 @@ disk_xml() { # TARGET PATH [ELEMENTS]
 	cmp -n 4M "$disk.device" /dev/zero
 }
 
-@test "a disk of a resource with an xl configuration must be named" {
-	printf '%s\n' "name = 'guest'" "disk = ['file:$disk,xvda,w']" >"$BATS_TEST_TMPDIR/old.cfg"
-	echo present >"$disk"
+@test "a resource with an xl configuration is found by the name in that file, and so are its disks" {
+	printf '%s\n' "name = 'guest'" "kernel = '/boot/kernel'" "disk = ['file:$disk.now,hda,w']" >"$BATS_TEST_TMPDIR/old.cfg"
+	echo other >"$disk"
+	: >"$disk.now"
 	offline_cluster
 	add_resource legacy domain xmfile="$BATS_TEST_TMPDIR/old.cfg"
-	refused "hda=$disk" "$backup" --replace
-	[ "$(<"$disk")" = present ]
-	run -0 relevo restore "$backup" --replace hda="$disk"
+	run -0 relevo restore "$backup" --replace
 	[[ $output = *'--resource legacy '* ]] || fail "$output"
-	has_backup_data "$disk"
+	has_backup_data "$disk.now"
+	[ "$(<"$disk")" = other ]
 }

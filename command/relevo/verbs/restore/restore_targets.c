@@ -43,16 +43,11 @@ static bool is_left_over(const struct restore *restore, const struct storage_use
 	return use->role == STORAGE_DISK && !words_contain(&restore->omitted, use->target);
 }
 
-static bool has_xl_file(const struct restore *restore)
-{
-	return restore->present && restore->present->has_xl_file;
-}
-
 /* True if the cluster's definition, which a restore does not change, lacks this place. */
 static bool is_unread(const struct restore *restore, const struct guest_xml_disk *disk)
 {
 	return restore->is_clustered && restore->present && restore->present->has_definition &&
-	       !has_xl_file(restore) && !is_present_disk(restore, disk);
+	       !is_present_disk(restore, disk);
 }
 
 static bool has_other_uuid(const struct restore *restore)
@@ -122,8 +117,6 @@ static bool is_allowed(const struct restore *restore, const struct storage_use *
 		return disk && may_ignore_user(restore, use, disk);
 	if (!disk)
 		return use->role == role;
-	if (use->user->has_xl_file)
-		return disk->explicit_path;
 	if (use->role != STORAGE_DISK && use->role != STORAGE_LAYER)
 		return false;
 	if (!*use->target || strcmp(use->target, disk->name) == 0)
@@ -249,11 +242,6 @@ static enum exit_code check_disk(const struct restore *restore, const struct gue
 	if (xen_user)
 		return cli_error(0, "xl list shows its name",
 			"cannot restore %s to '%s': %s uses it", what, disk->place, xen_user);
-	if (has_xl_file(restore) && !is_chosen(restore, disk))
-		return cli_error(0,
-			arena_printf("name its place, as in %s=%s", disk->name, disk->place),
-			"cannot restore %s: %s has an xl configuration, in which relevo does not match disks",
-			what, restore->present->title);
 	if (check_unused(restore, what, disk->place, STORAGE_DISK, disk) != EXIT_OK)
 		return EXIT_REFUSED;
 	if (!is_chosen(restore, disk) && is_unread(restore, disk))
