@@ -274,8 +274,12 @@ static void add_xl_disks(struct reader *reader, const char *text)
 	struct xl_definition xl;
 	xmlDoc *document;
 
-	if (xl_definition_read(text, strlen(text), "", &xl) || xl.has_unknown_disk)
-		xl.xml = xl_definition_guess(text, strlen(text), "");
+	if (!xl_definition_read(text, strlen(text), reader->user->name, &xl) &&
+		!xl.has_unknown_disk)
+		add_definition(reader, xl.xml);
+	if (reader->user->has_definition)
+		return;
+	xl.xml = xl_definition_guess(text, strlen(text), "");
 	document = xml_read(xl.xml, strlen(xl.xml));
 	reader->user->has_definition = document != NULL;
 	xml_each (disk, xml_child(xmlDocGetRootElement(document), "devices"), "disk")

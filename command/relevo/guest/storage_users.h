@@ -46,7 +46,6 @@ struct storage_user {
 	const char *name, *uuid; /* of a VM; "" if it is none, or if that is unknown */
 	const char *firmware_store;
 	bool has_definition; /* false for a VM whose disks this host does not know */
-	bool has_xl_file;    /* only its devices are known, and not which disks they are */
 	struct domain_firmware firmware;
 	struct storage_use *uses;
 };
