@@ -6,8 +6,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#define VERSION   "1"
-#define COUNT_MAX 100000000
+#define VERSION       "1"
+#define COUNT_MAX     100000000
+#define NAME_PART_MAX 63 /* bytes that the agent reads of the name of a backend or a server */
 
 static bool is_name_character(char c)
 {
@@ -29,9 +30,9 @@ void backend_report_add(struct backend_report *report, const char *backend, cons
 	enum backend_state state)
 {
 	char name[BACKEND_NAME_MAX];
-	size_t slash = strnlen(backend, 64);
+	size_t slash = strnlen(backend, NAME_PART_MAX);
 
-	snprintf(name, sizeof(name), "%.64s/%.64s", backend, server);
+	snprintf(name, sizeof(name), "%.*s/%.*s", NAME_PART_MAX, backend, NAME_PART_MAX, server);
 	for (size_t i = 0; name[i]; i++)
 		if (i != slash && !is_name_character(name[i]))
 			name[i] = '_';
@@ -146,7 +147,7 @@ bool backend_report_lacks(const struct backend_report *report, const char *serve
 
 	for (size_t i = 0; i < sizeof(lists) / sizeof(*lists); i++)
 		for (; backend_list_next(&lists[i], name); listed++)
-			if (strcmp(backend_server_name(name), server) == 0)
+			if (strncmp(backend_server_name(name), server, NAME_PART_MAX) == 0)
 				return false;
 	return listed == backend_report_total(report);
 }

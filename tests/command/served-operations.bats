@@ -39,7 +39,7 @@ start_farm() { # ADDRESS...
 	setting version 1
 	setting port 8080,8443
 	setting to 'w*:80'
-	setting backends w1=192.0.2.11,w2=192.0.2.12,w3=192.0.2.13
+	setting state 0000abcd
 	stand_in attrd_updater "case \$* in *--query*--all*) cat $PWD/reports ;; *) exit 78 ;; esac"
 	report "3 0 0 0 +www/w1 +www/w2 +www/w3"
 }
@@ -100,6 +100,19 @@ live() { # EXIT-CODE SUBCOMMAND [OPTION...]
 	live 1 status
 	has '^www +192.0.2.100 +1 of 3 ' '^! lb2: if it failed now, .*www-ip1.* would not run'
 	run -1 grep '^! www:' <<<"$output"
+}
+
+# bats test_tags=night
+@test "status names a VM that a balancer lacks, and a change that has not finished" {
+	start_farm 192.0.2.100
+	report "3 0 0 0 +www/w1 +www/w2 +www/w3" "3 0 0 0 +www/w1 +www/w3 +www/own"
+	live 1 status
+	has '^! www: its balancer on lb2 is out of date, and lacks w2: run relevo serve www$'
+	setting to '[2001:db8::7]:80,w1:80,w[3-9]:80'
+	live 0 status
+	crm_attribute --type crm_config --name relevo-service-www.state --delete
+	live 1 status
+	has '^! www: its last change has not finished: run relevo serve www$'
 }
 
 # bats test_tags=night

@@ -11,11 +11,14 @@
 #include <string.h>
 
 #include "balancing/served.h"
+#include "balancing/service_backends.h"
+#include "balancing/service_context.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/history.h"
+#include "cluster/operation_state.h"
 #include "net/backend_report.h"
 #include "report/problem_finder.h"
 #include "report/status_format.h"
@@ -359,10 +362,80 @@ static void find_unknown_backends(struct finder *finder, const struct balanced *
 	report_problem(finder, one->name, "the state of its backends is unknown on %s", nodes);
 }
 
+/* relevo serve spells a name with other than ASCII characters differently for HAProxy. */
+static bool is_ascii(const char *name)
+{
+	while (*name && (unsigned char)*name < 128)
+		name++;
+	return !*name;
+}
+
+/* True if the balancer on this node runs without a VM that the service selects. */
+static bool report_missing_backends(struct finder *finder, const struct balanced *one, int node)
+{
+	const struct cluster_state *cluster = &finder->query->cluster;
+	struct name_list names = { 0 };
+	struct backend_report report;
+	int count = 0;
+
+	if (!balanced_read_report(finder->query, one, node, &report))
+		return false;
+	cib_each_primitive (vm, cluster->cib) {
+		const char *id = xml_get(vm, "id");
+
+		if (cib_kind(vm) != KIND_GUEST || !is_ascii(id) ||
+			!backends_select(served_setting(&one->served, "to"), id) ||
+			!backend_report_lacks(&report, id))
+			continue;
+		add_name(&names, id);
+		count++;
+	}
+	if (!count)
+		return false;
+	set_advice(finder, "This writes its file again, and reloads its balancers.", "relevo",
+		"serve", one->name, NULL);
+	report_problem(finder, one->name,
+		"its balancer on %s is out of date, and lacks %s: run relevo serve %s",
+		cluster->node[node].name, finish_list(&names, count), one->name);
+	return true;
+}
+
+static bool has_operation(const struct operations *operations, enum operation_state state)
+{
+	for (int i = 0; i < operations->count; i++)
+		if (operations->each[i].state == state)
+			return true;
+	return false;
+}
+
+/* A command that runs is about to update the service, and an interrupted one is reported already.
+ */
+static void find_outdated_service(struct finder *finder, const struct balanced *one)
+{
+	const struct operations *operations = &finder->query->operations;
+	const char *subcommand = service_is_being_removed(&one->served) ? "remove" : "serve";
+
+	if (!served_is_supported(&one->served) || has_operation(operations, OPERATION_RUNNING))
+		return;
+	if (service_is_settled(&one->served)) {
+		for (int i = 0; i < finder->query->cluster.nodes; i++)
+			if (report_missing_backends(finder, one, i))
+				break;
+	} else if (!has_operation(operations, OPERATION_INTERRUPTED)) {
+		set_advice(
+			finder, "This finishes the change.", "relevo", subcommand, one->name, NULL);
+		report_problem(finder, one->name,
+			"its last change has not finished: run relevo %s %s", subcommand,
+			one->name);
+	}
+}
+
 void find_backend_problems(struct finder *finder)
 {
 	for (struct balanced one = { 0 }; balanced_next(finder->query, &one);) {
 		find_failed_backends(finder, &one);
 		find_unknown_backends(finder, &one);
+		if (one.is_served)
+			find_outdated_service(finder, &one);
 	}
 }
