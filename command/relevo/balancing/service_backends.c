@@ -5,9 +5,11 @@
 
 #include <ctype.h>
 #include <fnmatch.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "balancing/served.h"
+#include "base/cleanup.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
@@ -17,18 +19,20 @@ static bool selects(const struct service_target *target, const char *vm)
 	return target->kind != TARGET_ADDRESS && fnmatch(target->host, vm, 0) == 0;
 }
 
+/* Without the arena, because relevo status --watch calls it without end. */
 bool backends_select(const char *targets, const char *vm)
 {
-	const struct words *items = words_split_list(targets);
+	while (*targets) {
+		size_t length = strcspn(targets, ",");
+		const char *colon = memrchr(targets, ':', length);
+		auto_free char *host = strndup(targets, colon ? (size_t)(colon - targets) : 0);
 
-	for (int i = 0; i < items->count; i++) {
-		struct service_target target;
-
-		if (!strchr(items->word[i], ':'))
-			continue;
-		target = service_target(items->word[i]);
-		if (selects(&target, vm))
+		if (!host)
+			abort();
+		/* No id begins with a digit, so only an IPv6 address could match by accident. */
+		if (!strchr(host, ':') && fnmatch(host, vm, 0) == 0)
 			return true;
+		targets += length + (targets[length] == ',');
 	}
 	return false;
 }
