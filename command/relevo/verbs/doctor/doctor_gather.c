@@ -479,8 +479,7 @@ static struct replicated_files list_replicated_files(
 			(struct doctor_copy){ .resource = facts->guest[i].resource,
 				.file = facts->guest[i].file };
 	}
-	served_each(service, cib)
-	{
+	served_each (service, cib) {
 		if (!service.balancer || !served_has_host(&service, facts->node))
 			continue;
 		list.file = doctor_add(list.file, &list.count, sizeof(*list.file));

@@ -12,6 +12,7 @@
 #include <string.h>
 #include <sys/utsname.h>
 
+#include "balancing/service_follow.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/file.h"
@@ -690,6 +691,8 @@ static enum exit_code run_join(char *const operands[], const struct deadline *de
 			report_result(&join);
 		if (code == EXIT_PROBLEM && join.watchdog.restarts)
 			watchdog_warn_unfinished();
+		if (code == EXIT_OK)
+			code = services_follow_hosts();
 	}
 	join_remove_typed_passwords();
 	for (int i = 0; i < join.count; i++)

@@ -127,8 +127,7 @@ void join_plan_service_lists(struct join *join)
 
 	if (!join->is_replacement)
 		return;
-	served_each(service, xmlDocGetRootElement(join->cib))
-	{
+	served_each (service, xmlDocGetRootElement(join->cib)) {
 		if (!served_has_host(&service, host))
 			continue;
 		add_entry(&xpaths, service.balancer, host);
@@ -145,7 +144,8 @@ void join_describe_services(const struct join *join)
 
 	if (!join->cib)
 		return;
-	served_each(service, xmlDocGetRootElement(join->cib)) words_add(&names, service.name);
+	served_each (service, xmlDocGetRootElement(join->cib))
+		words_add(&names, service.name);
 	if (names.count)
 		printf("Afterwards the hosts of these services are updated, and a service that gets directors moves to them: %s\n",
 			words_join(&names, " "));

@@ -13,6 +13,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "balancing/service_follow.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/host_name.h"
@@ -849,7 +850,7 @@ static enum exit_code remove_host(struct leave *leave, const struct deadline *de
 			leave->is_qnetd ? "" : ". Its disks still have the cluster's keys");
 	if (code == EXIT_PROBLEM && leave->has_watchdog)
 		watchdog_warn_unfinished();
-	return code;
+	return code == EXIT_OK ? services_follow_hosts() : code;
 }
 
 static enum exit_code run_leave(char *const operands[], const struct deadline *deadline)
