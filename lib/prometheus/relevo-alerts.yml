@@ -52,7 +52,7 @@ groups:
         annotations:
           summary: "If site {{ $labels.site }} is lost, failover is manual; relevo join --watchdog changes that"
       - alert: ClusterWithoutFencing
-        expr: min(relevo_cluster_fencing_enabled) == 0
+        expr: min(relevo_cluster_fencing_enabled) == 0 unless count(count by (node) (relevo_node_state)) == 1
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -23,6 +23,7 @@ static enum host_rank rank_of(bool runs_vm, const char *const lines[])
 static void test_ranks(void)
 {
 	same(RANK(false, "exists -"), RANK_EMPTY, "a quorum node");
+	same(host_rank(&(struct rank_facts){ .serves = true }), RANK_STANDBY, "a director");
 	same(RANK(true, "exists -"), RANK_ACTIVE, "a VM on shared storage");
 	same(RANK(false, RESOURCE("Primary"), DEVICE("UpToDate")), RANK_ACTIVE, "a primary");
 	same(RANK(false, RESOURCE("Secondary"), PEER("Primary"), DEVICE("UpToDate"),

@@ -19,6 +19,7 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cib/fence_devices.h"
+#include "cib/single_node.h"
 #include "cli/format.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
@@ -59,7 +60,7 @@ static void find_in_cluster(struct finder *finder)
 			NULL);
 		report_problem(finder, "", "the cluster has not elected its coordinator (DC) yet");
 	}
-	if (!cluster->fencing) {
+	if (!cluster->fencing && !cib_has_single_node(cluster->cib)) {
 		set_advice(finder,
 			"Enable fencing once each node has a working fence device; relevo doctor checks the devices.",
 			"crm_attribute", "--name",

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* host_rank: from the state files of the agent domain, and from DRBD. */
+/* host_rank: from the state files of the agents, and from DRBD. */
 #include "host_rank.h"
 
 #include <dirent.h>
@@ -43,8 +43,8 @@ void rank_facts_add_drbd(void *data, const char *line)
 	}
 }
 
-/* The agent keeps a record with the key "uri" from a VM's start until its stop. */
-static bool runs_vm(void)
+/* Each agent keeps a record with such a key from a resource's start until its stop. */
+static bool has_record(const char *prefix, const char *key)
 {
 	DIR *directory = opendir(STATE_DIR);
 	const struct dirent *entry;
@@ -54,9 +54,9 @@ static bool runs_vm(void)
 		char value[STATE_MAX];
 		struct state state;
 
-		found = has_prefix(entry->d_name, "domain-") &&
+		found = has_prefix(entry->d_name, prefix) &&
 			state_load(&state, entry->d_name) == 0 &&
-			state_get(&state, "uri", value, sizeof(value));
+			state_get(&state, key, value, sizeof(value));
 	}
 	if (directory)
 		closedir(directory);
@@ -66,7 +66,10 @@ static bool runs_vm(void)
 struct rank_facts rank_facts_read(void)
 {
 	const char *const argv[] = { "drbdsetup", "events2", "--now", "all", NULL };
-	struct rank_facts facts = { .runs_vm = runs_vm() };
+	struct rank_facts facts = {
+		.runs_vm = has_record("domain-", "uri"),
+		.serves = has_record("vip-", "address") || has_record("balancer-", "process"),
+	};
 	struct lines lines = { .take = rank_facts_add_drbd, .data = &facts };
 	struct child child = {
 		.argv = argv, .guard = "tiebreak-drbdsetup", .take = lines_add, .data = &lines
@@ -89,7 +92,7 @@ enum host_rank host_rank(const struct rank_facts *facts)
 	if (facts->runs_vm || facts->has_primary)
 		return RANK_ACTIVE;
 	if (!facts->has_replica)
-		return RANK_EMPTY;
+		return facts->serves ? RANK_STANDBY : RANK_EMPTY;
 	return facts->peer_lacks_data && !facts->has_stale_replica ? RANK_ACTIVE : RANK_STANDBY;
 }
 

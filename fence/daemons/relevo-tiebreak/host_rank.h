@@ -9,13 +9,14 @@
 
 enum host_rank {
 	RANK_ACTIVE,  /* it runs VMs, or has data that no other host has */
-	RANK_STANDBY, /* it has replicas, or could not run the VMs of its peer */
+	RANK_STANDBY, /* it has replicas or services, or could not run the VMs of its peer */
 	RANK_EMPTY, /* a quorum node, a host that has just booted, or one that needs its peer's disk
 		     */
 };
 
 struct rank_facts {
 	bool runs_vm;
+	bool serves; /* it runs an address or a load balancer, as a director does */
 	bool has_replica, has_primary;
 	bool has_stale_replica; /* one is not UpToDate */
 	bool lacks_data;        /* one is Inconsistent or Diskless */
