@@ -2,12 +2,12 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # lab: ns
 # join-roles: a cluster of one host gets a second VM host and a director, and its service follows.
-# bats file_tags=night
+# night: it joins three hosts one after the other
 load ../support/node.bash
 load ../support/bare.bash
 
 LAB_SECONDS=400
-NETWORK=10.187.0
+NETWORK=10.193.0
 
 setup_file() {
 	export STATE=$BATS_FILE_TMPDIR/state
