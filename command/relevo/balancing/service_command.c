@@ -226,6 +226,7 @@ static enum exit_code execute(const struct service *service, struct plan *plan, 
 		cli_report(service->name, "nothing to do");
 		return EXIT_OK;
 	}
+	plan->hosts = service_lock_hosts(service->cluster, &service->hosts);
 	plan_add_lock(plan, SERVICE_LOCK, SERVICE_LOCK_WHAT, plan->hosts);
 	plan_share_lock(plan, "cluster", "the cluster's hosts", plan->hosts);
 	service_require_same_cib(service->cluster->cib, plan, service->settings.value[SERVICE_TO]);

@@ -58,7 +58,7 @@ static bool serves(const xmlNode *cib, const char *host)
 }
 
 /* A quorum node need not accept ssh. */
-const char *service_lock_hosts(const struct service_cluster *cluster)
+const char *service_lock_hosts(const struct service_cluster *cluster, const struct words *more)
 {
 	struct words hosts = { 0 };
 
@@ -67,7 +67,7 @@ const char *service_lock_hosts(const struct service_cluster *cluster)
 
 		if (service_cluster_is_online(cluster, name) &&
 			(served_is_director(node) || host_list_is_vm_host(node) ||
-				serves(cluster->cib, name)))
+				serves(cluster->cib, name) || (more && words_contain(more, name))))
 			words_add(&hosts, name);
 	}
 	return words_join(&hosts, " ");
@@ -110,7 +110,7 @@ struct plan service_new_plan(const struct service *service)
 	return (struct plan){
 		.subject = service->name,
 		.self = service->cluster->self,
-		.hosts = service_lock_hosts(service->cluster),
+		.hosts = service_lock_hosts(service->cluster, NULL),
 		.operation = new_operation(service->cluster->document, service->name),
 		.cleanup_hint = "run the same command again",
 	};

@@ -76,8 +76,8 @@ enum exit_code service_cluster_read(struct service_cluster *ret, const struct de
 void service_cluster_free(struct service_cluster *cluster);
 bool service_cluster_is_online(const struct service_cluster *cluster, const char *host);
 
-/* The online hosts on which another command may hold SERVICE_LOCK, "a b". */
-const char *service_lock_hosts(const struct service_cluster *cluster);
+/* The online hosts on which another command may hold SERVICE_LOCK, with `more` or NULL: "a b". */
+const char *service_lock_hosts(const struct service_cluster *cluster, const struct words *more);
 
 /* Begins with the settings that the CIB has, if any. Refuses those of a newer release. */
 enum exit_code service_open(

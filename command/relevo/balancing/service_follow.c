@@ -124,9 +124,9 @@ static enum exit_code report_outdated(const char *name, const char *vm)
 static enum exit_code update_all(const struct service_cluster *first, const char *vm)
 {
 	const struct words names = list_services(first->cib, vm);
-	const struct plan_lock lock = {
-		.name = SERVICE_LOCK, .what = SERVICE_LOCK_WHAT, .hosts = service_lock_hosts(first)
-	};
+	const struct plan_lock lock = { .name = SERVICE_LOCK,
+		.what = SERVICE_LOCK_WHAT,
+		.hosts = service_lock_hosts(first, NULL) };
 	auto_close int fd = -1;
 	enum exit_code result = EXIT_OK;
 
@@ -274,7 +274,8 @@ static enum exit_code plan_services(
 				plan->operation, SERVICE_OPERATION, names.word[i], NULL);
 	}
 	if (names.count) {
-		plan_add_lock(plan, SERVICE_LOCK, SERVICE_LOCK_WHAT, service_lock_hosts(cluster));
+		plan_add_lock(
+			plan, SERVICE_LOCK, SERVICE_LOCK_WHAT, service_lock_hosts(cluster, NULL));
 		service_require_same_cib(cluster->cib, plan, false);
 	}
 	return code;
@@ -302,7 +303,7 @@ static enum exit_code change_address(
 {
 	struct plan plan = { .subject = vm,
 		.self = cluster->self,
-		.hosts = service_lock_hosts(cluster),
+		.hosts = service_lock_hosts(cluster, NULL),
 		.operation = operation_new(cluster->document, "vm", vm, "address") };
 	struct cib_draft draft = draft_begin(cluster->cib);
 	enum exit_code code;

@@ -1,0 +1,259 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: GPL-2.0-or-later
+# in: node
+# serve: relevo serve, and what change, add and remove do with a service (offline-services.bash). The suite
+# serve-cluster has a running cluster.
+load ../support/offline-services.bash
+load ../support/interrupt.bash
+
+@test "a service gets its resources and the same file on each host, and a repeated command does nothing" {
+	with_hosts 2 web1=192.0.2.151 db=192.0.2.160 web2=2001:db8::152
+	relevo serve "${WWW[@]}" --yes
+	[ "$(servers)" = 'web1=192.0.2.151:80 web2=[2001:db8::152]:80' ]
+	cmp kvm-0[12]/www.cfg
+	[ "$(in_cib '//tag[@id="www"]/*/@id')" = 'www-balancers www-ip1' ]
+	[ "$(hosts_of www-ip1), $(hosts_of www-balancers)" = 'kvm-01 kvm-02, kvm-01 kvm-02' ]
+	before=$(snapshot)
+	run -0 relevo serve "${WWW[@]}"
+	[ "$output" = 'www: nothing to do' ]
+	[ "$(snapshot)" = "$before" ]
+}
+
+@test "a file that relevo did not write is neither overwritten nor deleted" {
+	with_hosts 2
+	make_certificate own
+	echo global >kvm-02/www.cfg
+	changes_nothing "did not write '$FILE' on 'kvm-02'" serve "${WWW[@]}"
+	mv kvm-02/www.cfg mine.cfg
+	cp own.pem kvm-02/www.pem
+	changes_nothing "did not write '/etc/relevo/www.pem' on 'kvm-02'" serve "${WWW[@]}" --certificate=own.pem
+	relevo serve "${WWW[@]}" --yes
+	cp mine.cfg kvm-02/www.cfg
+	relevo remove www --yes
+	cmp mine.cfg kvm-02/www.cfg
+	cmp own.pem kvm-02/www.pem
+	[ ! -e $FILE ]
+	run -1 grep www cib.xml
+}
+
+@test "additions on one host reach all hosts, and outlive a change and the removal" {
+	with_hosts 2 web1=192.0.2.151
+	relevo serve "${WWW[@]}" --yes
+	sed -i 's/^# relevo end frontend/&\n\tmaxconn 77/' kvm-02/www.cfg
+	relevo change www port=81 --yes
+	cmp kvm-0[12]/www.cfg
+	grep -A1 'end frontend' $FILE | grep 'maxconn 77'
+	sed -i 's/^\tbalance .*/\tbalance first/' kvm-02/www.cfg
+	changes_nothing "on 'kvm-02' was edited" change www port=82
+	relevo remove www --yes
+	grep 'maxconn 77' $FILE.replaced
+	grep 'balance first' kvm-02/www.cfg.replaced
+}
+
+@test "a file that changes while the user is asked is not overwritten" {
+	with_hosts 2
+	# The lock is tested between the plan and its first step.
+	stand_in flock "[ -e $WORK/kvm-02/www.cfg ] || echo global >$WORK/kvm-02/www.cfg; exec /usr/bin/flock \"\$@\""
+	mkdir -p /run/relevo
+	touch /run/relevo/plan-www@kvm-01.step
+	run -2 relevo serve "${WWW[@]}" --yes
+	has "$output" "a file has changed on 'kvm-02'"
+	[ "$(cat kvm-02/www.cfg)" = global ]
+}
+
+# bats test_tags=night
+@test "different additions on two hosts, and additions that HAProxy refuses, change nothing" {
+	with_hosts 2
+	relevo serve "${WWW[@]}" --yes
+	echo '# one' >>kvm-01/www.cfg
+	echo 'nonsense' >>kvm-02/www.cfg
+	changes_nothing 'different additions' serve www
+	cp kvm-02/www.cfg kvm-01/www.cfg
+	changes_nothing "$FILE:$(wc -l <$FILE)" serve www
+}
+
+# bats test_tags=night
+@test "bad input gets one line, and changes nothing" {
+	with_hosts 2 web1=192.0.2.151
+	make_certificate one
+	make_certificate other
+	openssl pkey -in one.key -aes128 -passout pass:word -out locked.key
+	while IFS='|' read -r words options; do
+		read -ra options <<<"$options"
+		changes_nothing "$words" serve "${options[@]}" </dev/null
+	done <<-'END'
+		needs an address|www
+		lacks the length|www --address=192.0.2.100
+		there is a VM|web1 --address=192.0.2.100/24
+		cannot be the name|../www --address=192.0.2.100/24
+		'web1' has the address|www --address=192.0.2.151/24
+		this host has 192.0.2.2|www --address=192.0.2.2/24
+		has no network|www --address=198.51.100.1/24
+		has no port|www --address=192.0.2.100/24 --to=web1
+		different ports|www --address=192.0.2.100/24 --to=a:80,b:81
+		its own address|www --address=192.0.2.100/24 --to=192.0.2.100:80
+		does not resolve|www --address=192.0.2.100/24 --to=web.invalid:80
+		is for a balancer|www --address=192.0.2.100/24 --sticky
+		needs HTTP|www --address=192.0.2.100/24 --to=web1:80 --tcp --cookie
+		not the path|www --address=192.0.2.100/24 --to=web1:80 --check=/a'b
+		no node 'x'|www --address=192.0.2.100/24 --hosts=x
+		no host|www --address=192.0.2.100/24 --zone=dmz
+		cannot be a home|www --address=192.0.2.100/24 --hosts=kvm-01 --home=kvm-02
+		lacks the certificate or its key|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.crt
+		is encrypted|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.crt,locked.key
+		HAProxy refuses|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.crt,other.key
+	END
+	relevo serve "${WWW[@]}" --yes
+	changes_nothing "another value for 'tcp'" serve "${WWW[@]}" --tcp
+	changes_nothing "'www' has the address" serve shop --address=192.0.2.100/24
+	changes_nothing 'not a valid change' change www memory=1G
+	changes_nothing 'not in the list' change www address=-192.0.2.101
+	changes_nothing 'nothing would be left' change www address=-192.0.2.100
+	changes_nothing "there is a service 'www'" add www --image=system.qcow2 --folder="$WORK/shared"
+	changes_nothing "'www' has the address" change web1 address=192.0.2.100
+	crm_attribute --name relevo-service-www.version --update 2
+	changes_nothing "version '2'" change www port=81
+}
+
+# bats test_tags=night
+@test "the key is only in files that root alone can read, and a new host gets it too" {
+	with_hosts 3
+	make_certificate one
+	make_certificate two
+	plan serve "${WWW[@]}" --certificate=one.pem
+	run -1 grep -F "$(sed -n 2p one.key)" plan said
+	relevo serve "${WWW[@]}" --certificate=one.pem --hosts=kvm-01,kvm-02 --yes
+	grep 'bind 192.0.2.100:443 transparent ssl' $FILE
+	sed '1s/^/\xef\xbb\xbf/; s/$/\r/' two.crt | head -c -2 >windows.crt
+	relevo change www certificate=windows.crt,two.key --yes
+	relevo change www hosts=+kvm-03,-kvm-01 --yes
+	[ "$(sed 1d kvm-03/www.pem)" = "$(cat two.pem)" ]
+	[ "$(/usr/bin/stat -c %a kvm-03/www.pem)" = 600 ]
+	[ -z "$(ls kvm-01/)" ]
+	run -1 grep -F "$(sed -n 2p two.key)" cib.xml
+	relevo change www certificate=- port=80 --yes
+	[ "$(ls kvm-03)" = www.cfg ]
+}
+
+# bats test_tags=night
+@test "addresses are spread over sites, and a service moves to the directors" {
+	with_hosts 3
+	for host in kvm-01 kvm-02; do
+		crm_attribute --node $host --name site --update north
+	done
+	relevo serve www --address=192.0.2.101/24,192.0.2.102/24 --to='web*:80' --sticky --pin --yes
+	relevo serve shop --address=192.0.2.103/24 --to='web*:80' --sticky --yes
+	[ "$(in_cib '//rsc_location[contains(@id,"-home")]/@node')" = 'kvm-01 kvm-03' ]
+	[ "$(grep -h 'peer kvm-03' kvm-01/{www,shop}.cfg | xargs)" = 'peer kvm-03 192.0.2.3:10240 peer kvm-03 192.0.2.3:10241' ]
+	[ "$(in_cib '//nvpair[@name="cpus"]/@value')" = auto ]
+	crm_resource --resource www-ip1 --set-parameter arp_targets --parameter-value gateway
+	crm_attribute --node kvm-02 --name role --update balancer
+	relevo serve www --yes
+	[ "$(hosts_of www-ip2) $(hosts_of www-balancers)" = 'kvm-02 kvm-02' ]
+	[ ! -e $FILE ]
+	relevo change www to=- address=-192.0.2.102 --yes
+	[ "$(in_cib '//tag[@id="www"]/*/@id') $(in_cib '//nvpair[@name="arp_targets"]/@value')" = 'www-ip1 gateway' ]
+	[ "$(ls kvm-02)" = shop.cfg ]
+}
+
+# bats test_tags=night
+@test "a missing host must be left out first, and gets the present file when it is added again" {
+	with_hosts 2 web1=192.0.2.151
+	relevo serve "${WWW[@]}" --yes
+	set_offline kvm-02
+	changes_nothing "'kvm-02' is missing" change www port=81
+	echo '# mine' >>$FILE
+	relevo change www hosts=-kvm-02 port=81 --yes
+	[ "$(hosts_of www-balancers)" = kvm-01 ]
+	set_online kvm-02
+	relevo change www hosts=- --yes
+	cmp kvm-0[12]/www.cfg
+	grep '# mine' kvm-02/www.cfg
+}
+
+# bats test_tags=night
+@test "a service that does not start, and a change that fails, are rolled back" {
+	with_hosts 2 web1=192.0.2.151
+	make_certificate one
+	before=$(snapshot)
+	BROKEN=www-ip1 run -1 relevo serve "${WWW[@]}" --certificate=one.pem --yes
+	has "$output" 'all changes were rolled back'
+	[ "$(snapshot)" = "$before" ]
+	relevo serve "${WWW[@]}" --yes
+	before=$(snapshot)
+	BROKEN=www-ip2 run -1 relevo change www address=+192.0.2.101/24 sticky=yes --yes
+	[ "$(snapshot)" = "$before" ]
+}
+
+# bats test_tags=night
+@test "a VM without a known address is listed by name, with a warning, until the user states it" {
+	with_hosts 2 web1
+	run -0 relevo serve "${WWW[@]}" --yes
+	has "$output" 'relevo change web1 address='
+	[ "$(servers)" = web1=web1:80 ]
+	relevo change web1 address=192.0.2.151 --yes
+	[ "$(servers kvm-02)" = web1=192.0.2.151:80 ]
+}
+
+add_web() { # NUMBER [OPTION...]
+	relevo add "web$1" --image=system.qcow2 --folder="$WORK/shared" --address="192.0.2.15$1/24" "${@:2}"
+}
+
+# bats test_tags=night
+@test "add waits for another command and keeps its backend, and remove takes a VM out before it stops" {
+	with_hosts 2
+	relevo serve "${WWW[@]}" --yes
+	add_web 1 --print | grep 'server web1 192.0.2.151:80'
+	# The CIB file has no lock, so the other command is a VM that appears while add waits.
+	exec 7>/run/relevo/plan-.services@kvm-02
+	flock 7
+	add_web 1 --yes >said 2>&1 7>&- 3>&- &
+	until_true 20 grep -q 'waiting for another relevo command' said
+	cibadmin --create --scope resources --xml-text '<primitive id="web9" class="ocf" provider="relevo" type="domain"/>'
+	exec 7>&-
+	wait $!
+	[ "$(servers kvm-02)" = 'web1=192.0.2.151:80 web9=web9:80' ]
+	plan remove web1
+	[ "$(grep -oE '^(relevo_reload_balancer |relevo_await_requests |crm_resource.*Stopped)' plan | cut -d' ' -f1 | xargs)" = \
+		'relevo_reload_balancer relevo_await_requests crm_resource' ]
+	relevo remove web1 --yes
+	[ "$(servers kvm-02)" = web9=web9:80 ]
+}
+
+# bats test_tags=night
+@test "a VM stays if it cannot become a backend, and a repeated add makes it one" {
+	with_hosts 2
+	relevo serve "${WWW[@]}" --yes
+	cp kvm-02/www.cfg good.cfg
+	echo nonsense >>kvm-02/www.cfg
+	run -1 add_web 1 --yes
+	has "$output" 'not yet a backend of www'
+	[ "$(in_cib '//primitive[@type="domain"]/@id')" = web1 ]
+	cp good.cfg kvm-02/www.cfg
+	add_web 1 --yes
+	[ "$(servers)" = web1=192.0.2.151:80 ]
+	run -2 add_web 1 --yes
+}
+
+# bats test_tags=night
+@test "serve, change and remove are completed after a kill at each step" {
+	with_hosts 2 web1=192.0.2.151
+	make_certificate one
+	empty=$(snapshot)
+	interrupt_each_step 'serve www --address=192.0.2.100/24 --to=web1:80 --sticky --certificate=one.pem' 8
+	run -0 relevo serve www
+	[ "$output" = 'www: nothing to do' ]
+	interrupt_each_step 'change www address=+192.0.2.101/24,-192.0.2.100 hosts=kvm-02' 8
+	[ "$(in_cib '//nvpair[@name="ip"]/@value') $(hosts_of www-balancers)" = '192.0.2.101 kvm-02' ]
+	[ -z "$(ls kvm-01/)" ]
+	interrupt_each_step 'remove www' 6
+	[ "$(snapshot)" = "$empty" ]
+}
+
+# bats test_tags=night
+@test "a signal at any step rolls a change back" {
+	with_hosts 2 web1=192.0.2.151
+	relevo serve "${WWW[@]}" --yes
+	SIGNAL=TERM interrupt_each_step 'change www address=+192.0.2.101/24 port=81' 5
+	[ "$(grep -c ':81 transparent' kvm-02/www.cfg)" = 2 ]
+}
