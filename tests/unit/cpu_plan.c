@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* cpu_plan: who gets which CPUs, on machines of many kinds, as the helper topology shows them. */
 #include <errno.h>
+#include <limits.h>
 
 #include "base/cleanup.h"
 #include "cpu/cpu.h"
@@ -133,6 +134,51 @@ static void test_everywhere(void)
 	ok(!cpu_is_everywhere(cpus, count, &set), "without one of them it is a place");
 }
 
+/* Starts `guests` VMs one after the other, and returns what the last one gets. */
+static int spread(const char *machine, int guests, int vcpus, char text[128], int *ret_gap)
+{
+	static cpu_set_t plan[CPU_MAX];
+	int load[CPU_MAX] = { 0 }, least = INT_MAX, most = 0, r = 0;
+	struct cpu cpus[CPU_MAX];
+	int count = cpu_parse(machine, cpus);
+
+	while (guests-- > 0 && (r = cpu_spread(cpus, count, load, vcpus, plan)) > 0)
+		for (int i = 0; i < count * vcpus; i++)
+			load[i % count] +=
+				CPU_ISSET((size_t)cpus[i % count].id, &plan[i / count]) != 0;
+	for (int i = 0; i < count; i++) {
+		if (cpus[i].online && load[i] < least)
+			least = load[i];
+		most = load[i] > most ? load[i] : most;
+	}
+	*ret_gap = most - least;
+	show(plan, vcpus, text, 128);
+	return r == most ? r : -1;
+}
+
+static void test_spread(void)
+{
+	static const char *const machines[] = { OPTERON, THREADS, TWO_CACHES, SMALL, HOLES,
+		UNEVEN };
+	char text[128];
+	int gap, uneven = 0;
+
+	same(spread(OPTERON, 4, 4, text, &gap), 1, "four VMs of four vCPUs share no core");
+	same_text(text, "4/5/7/6", "and the last one gets the node with the interrupt");
+	same(spread(OPTERON, 8, 4, text, &gap), 2, "eight share each core in pairs");
+	same_text(text, "4/5/7/6", "each within a node");
+	spread(THREADS, 9, 1, text, &gap);
+	same_text(text, "1,9", "a shared core has all its threads");
+	spread(TWO_CACHES, 2, 4, text, &gap);
+	same_text(text, "4/5/0/1", "the free cores come first, and none is used twice by one VM");
+	for (size_t i = 0; i < ARRAY_SIZE(machines); i++)
+		for (int guests = 1; guests <= 9; guests++)
+			for (int vcpus = 1; vcpus <= 7; vcpus++)
+				uneven += spread(machines[i], guests, vcpus, text, &gap) < 1 ||
+					  gap > 1;
+	same(uneven, 0, "the loads of the cores never differ by more than one");
+}
+
 int main(void)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
@@ -140,5 +186,6 @@ int main(void)
 		test_row(&rows[i]);
 	}
 	test_everywhere();
+	test_spread();
 	return done();
 }

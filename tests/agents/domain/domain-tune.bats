@@ -347,6 +347,17 @@ logged() { # WORDS
 	[ "$(pins guest)" = "$before" ]
 }
 
+# bats test_tags=night
+@test "spread shares the cores evenly when none is free" {
+	export OCF_RESKEY_cpus=spread HWLOC_SYNTHETIC="core:2 pu:1"
+	for name in guest other third; do
+		tiny $name "" "$NO_BALLOON" >"$BATS_TEST_TMPDIR/$name.xml"
+		OCF_RESOURCE_INSTANCE=$name OCF_RESKEY_config=$BATS_TEST_TMPDIR/$name.xml "$DOMAIN" start
+	done
+	[[ "$(pins guest) $(pins other) $(pins third)" =~ ^(0 1|1 0)\ [01]$ ]] || fail "$(pins guest), $(pins other), $(pins third)"
+	logged "guest 'third' shares cores: up to 2 vCPUs"
+}
+
 @test "auto on a machine with four nodes: one of them, whatever this machine is" {
 	keep_test_driver "$TEST_URI"
 	cat >"$OCF_RESKEY_config" <<-XML
