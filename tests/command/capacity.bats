@@ -342,3 +342,17 @@ start_pool() {
 	run -1 status
 	has '^! a: .* would not run: .* utilization cpu'
 }
+
+# bats test_tags=night
+@test "the end of a drain does not wait for a displaced VM that returns to its own host" {
+	host a 8
+	host b 8
+	host c 4
+	vm big 6 a priority=10
+	vm small 4 b resource-stickiness=0
+	start_cluster placement-strategy=balanced
+	run -0 relevo drain a "${OPTIONS[@]}"
+	[ "$(places big small)" = 'b c' ]
+	run -0 relevo drain a --end "${OPTIONS[@]}" --limit=10s
+	[ "$(places big small)" = 'a b' ]
+}

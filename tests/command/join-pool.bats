@@ -696,6 +696,28 @@ describe_leave() { # HOST
 	umount -l /usr/libexec/relevo/votes
 }
 
+# bats test_tags=night
+@test "a VM without failover gets no other host, stays banned from a replaced one, and leaves only with one that is off" {
+	HOLDERS=h2 vm web "$PWD/local/web"
+	CONSTRAINTS+="<rsc_location id='web.allowed-local' rsc='web'><rule id='r' score='-INFINITY'>
+		<expression id='web.allows.h2' attribute='#uname' operation='ne' value='h2'/></rule></rsc_location>"
+	stand_in votes 'echo ok 3 2 1:1:h1 2:1:h2 3:1:h3'
+	cluster 3
+	mount --bind bin/votes /usr/libexec/relevo/votes
+	refused "'h2' has VMs without failover: web" leave h2
+	sed -i '/<node_state id="2"/s/in_ccm.*"member"/in_ccm="false" crmd="offline" join="down" expected="down"/' cib.xml
+	/usr/sbin/crm_simulate --xml-file cib.xml --simulate --save-output cib.xml >/dev/null
+	plan leave h2 --is-wiped
+	umount -l /usr/libexec/relevo/votes
+	grep -q "operation=\"delete\".*primitive\[@id=.web.\]" plan
+	plan join h3
+	run -1 grep -E 'web.allows.h3|have fixed hosts' plan said
+	rm host/h2/{relevo,corosync}/*
+	plan join h2
+	apply
+	grep web.unprepared cib.xml
+}
+
 # Forgets a node, as the last step of relevo leave does.
 forget() { # HOST
 	cibadmin --delete-all --force --xpath "//*[@uname='$1']"

@@ -473,6 +473,14 @@ static int is_ready_for_failback(struct relocation *relocation, const xmlDoc *re
 	return known && !problems.count && scheduler_is_idle(reply);
 }
 
+/* A service that a drain has displaced may return to its preferred node, or stay. */
+static bool may_run_anywhere(
+	const struct relocation *relocation, const struct service_move *service)
+{
+	return relocation->marker.kind == RELOCATION_FAILBACK && service->change == MOVE_NONE &&
+	       *move_current_place(service);
+}
+
 /* Holds once all services are on their original nodes, and the cluster is idle. */
 static int is_placed(struct relocation *relocation, const xmlDoc *reply)
 {
@@ -481,7 +489,8 @@ static int is_placed(struct relocation *relocation, const xmlDoc *reply)
 	if (!scheduler_is_idle(reply))
 		return 0;
 	for (int i = 0; i < services->count; i++)
-		if (!move_is_home(&services->each[i]))
+		if (!move_is_home(&services->each[i]) &&
+			!may_run_anywhere(relocation, &services->each[i]))
 			return 0;
 	return 1;
 }
