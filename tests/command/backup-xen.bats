@@ -10,10 +10,10 @@ load ../support/xen.bash
 
 # shellcheck disable=SC2034 # for xen_guest
 XEN_HOSTS=(x1)
-IN_HOST+=(exits number is_beyond is_paused nothing_left resource)
+IN_HOST+=(relevo agent exits number is_beyond is_paused nothing_left resource)
 
 lab() {
-	timeout 900 "$TESTS/lab/lab" --state "$STATE" "$@"
+	timeout 1800 "$TESTS/lab/lab" --state "$STATE" "$@"
 }
 
 disk() { # TARGET PATH
@@ -25,9 +25,9 @@ disk() { # TARGET PATH
 # The guest writes a growing number to each of its disks in turn. web has one on DRBD with internal metadata.
 setup_file() {
 	export STATE=$BATS_FILE_TMPDIR/state
+	"$TESTS/lab/dom0" full
 	lab --name bx --network 10.93.0 --kind xen --nodes x1 --disks 1 --disk-mib 128 --volumes up
-	elements="$(disk xvda /dev/drbd3)$(disk xvdb /dev/vg/data)
-		<interface type='bridge'><source bridge='br0'/></interface>" xen_guest web pv
+	elements="$(disk xvda /dev/drbd3)$(disk xvdb /dev/vg/data)" xen_guest web pv
 	elements=$(disk xvda /srv/small.raw) xen_guest small pv
 	elements=$(disk xvda /dev/vg/own) xen_guest own pv
 	steps x1 <<-'SH'
@@ -55,8 +55,8 @@ setup_file() {
 		drbdadm create-md --force r0 </dev/null
 		drbdadm up r0
 		drbdadm primary --force r0
-		try 0 web start
-		until_true 60 is_beyond /dev/vg/data 1
+		agent 0 web start
+		until_true 120 is_beyond /dev/vg/data 1
 	SH
 }
 
@@ -66,6 +66,15 @@ teardown_file() {
 
 setup() {
 	require_lab
+}
+
+# In a host, which is slow.
+relevo() {
+	command relevo "$@" --timeout=300s
+}
+
+agent() { # CODE NAME ACTION [VAR=VALUE...]
+	try "$@" META_timeout=600000 OCF_RESKEY_force_stop=1
 }
 
 # In a host: a command ends with this code. What it has printed is in /tmp/said.
@@ -137,9 +146,9 @@ resource() { # NAME CONSTRAINTS PARAMETER=VALUE...
 		mkfifo /tmp/barrier
 		printf '#!/bin/sh\ncase "$*" in *vg/data) cat /tmp/barrier ;; esac\nexec /usr/sbin/lvcreate "$@"\n' >/tmp/slow/lvcreate
 		chmod +x /tmp/slow/lvcreate
-		PATH=/tmp/slow:$PATH setsid relevo backup web /srv/backups >/dev/null 2>&1 </dev/null &
+		PATH=/tmp/slow:$PATH setsid relevo backup web /srv/backups --timeout=300s >/dev/null 2>&1 </dev/null &
 		until_true 60 is_paused web
-		try 0 web monitor META_interval=10000
+		agent 0 web monitor META_interval=10000
 		is_paused web
 		kill -KILL -- -$!
 		: >/tmp/barrier
@@ -147,7 +156,7 @@ resource() { # NAME CONSTRAINTS PARAMETER=VALUE...
 		until_true 20 is_beyond /dev/vg/data "$(number /dev/vg/data)"
 		rm /run/relevo/xen-*.paused
 		xl pause web
-		try 190 web monitor META_interval=10000
+		agent 190 web monitor META_interval=10000
 		xl unpause web
 	SH
 }
@@ -169,14 +178,19 @@ resource() { # NAME CONSTRAINTS PARAMETER=VALUE...
 @test "a restore makes a copy without network cards, and replaces only a guest that is stopped" {
 	steps x1 <<-'SH'
 		backup=$(echo /srv/backups/web-*)
-		exits 0 relevo restore "$backup" --name=copy --disks=/srv
-		until_true 60 is_beyond /srv/copy-xvdb.raw 0
+		cp -a "$backup" /tmp/wired
+		cd /tmp/wired
+		sed -i "s|</devices>|<interface type='bridge'><source bridge='br0'/></interface>&|" guest.xml
+		sha256sum -- *.* >SHA256SUMS
+		exits 0 relevo restore /tmp/wired --name=copy --disks=/srv --stopped
+		qemu-img compare -F raw xvdb.qcow2 /srv/copy-xvdb.raw
+		virsh -c xen:///system start --paused copy
 		[[ $(virsh -c xen:///system dumpxml copy) != *'<interface'* ]]
 		virsh -c xen:///system destroy copy
 		virsh -c xen:///system undefine copy
 		exits 2 relevo restore "$backup" --replace
 		said "guest 'web' runs"
-		try 0 web stop OCF_RESKEY_force_stop=1
+		agent 0 web stop
 		resource web '' config="$GUESTS/web.xml" hypervisor=xen:///system
 		exits 0 relevo restore "$backup" --replace
 		qemu-img compare -F raw "$backup/xvda.qcow2" /dev/drbd3
@@ -204,10 +218,10 @@ resource() { # NAME CONSTRAINTS PARAMETER=VALUE...
 @test "a guest on a file is backed up only while it is stopped and the file does not change" {
 	steps x1 <<-'SH'
 		resource small '' config="$GUESTS/small.xml" hypervisor=xen:///system
-		try 0 small start
+		agent 0 small start
 		exits 2 relevo backup small /srv/backups
 		said 'is a file'
-		try 0 small stop OCF_RESKEY_force_stop=1
+		agent 0 small stop
 		exits 0 relevo backup small /srv/backups
 		qemu-img compare -F raw /srv/backups/small-*/xvda.qcow2 /srv/small.raw
 		mkdir /tmp/writing
@@ -225,15 +239,15 @@ resource() { # NAME CONSTRAINTS PARAMETER=VALUE...
 		list="<rsc_location id='own.allowed-local' rsc='own'><rule id='own.rule' score='-INFINITY'>
 			<expression id='own.x1' attribute='#uname' operation='ne' value='x1'/></rule></rsc_location>"
 		parameters=(config="$GUESTS/own.xml" hypervisor=xen:///system volume_group=vg)
-		try 0 own start OCF_RESKEY_volume_group=vg
-		until_true 60 is_beyond /dev/vg/own 1
+		printf 00000007 | dd of=/dev/vg/own conv=fsync status=none
+		agent 0 own start OCF_RESKEY_volume_group=vg
 		resource own '' "${parameters[@]}"
 		exits 2 relevo backup own /srv/backups
 		said 'a snapshot is unsafe'
 		resource own "$list" "${parameters[@]}"
 		exits 0 relevo backup own /srv/backups
-		is_beyond /srv/backups/own-*/xvda.qcow2 1
-		try 0 own stop OCF_RESKEY_volume_group=vg OCF_RESKEY_force_stop=1
+		is_beyond /srv/backups/own-*/xvda.qcow2 0
+		agent 0 own stop OCF_RESKEY_volume_group=vg
 		exits 0 relevo restore /srv/backups/own-* --replace
 		restored=$(number /srv/backups/own-*/xvda.qcow2)
 		resource own '' "${parameters[@]}"

@@ -5,6 +5,7 @@
  */
 #include "verbs/backup/backup_xen.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <libxml/tree.h>
@@ -46,6 +47,15 @@ static const char *copy(const char *text)
 	return arena_printf("%s", text);
 }
 
+static const char *copy_lower_case(const char *text)
+{
+	char *lower = (char *)copy(text);
+
+	for (char *c = lower; *c; c++)
+		*c = (char)tolower((unsigned char)*c);
+	return lower;
+}
+
 static void read_resource(struct xen_backup *xen, const xmlNode *cib)
 {
 	const xmlNode *primitive = backup_find_resource(cib, xen->guest);
@@ -62,7 +72,7 @@ static void read_resource(struct xen_backup *xen, const xmlNode *cib)
 		nodes++;
 	xen->resource = copy(xml_get(primitive, "id"));
 	xen->uri = copy(hypervisor_resource_uri(primitive));
-	xen->uuid = copy(cib_parameter(primitive, "uuid"));
+	xen->uuid = copy_lower_case(cib_parameter(primitive, "uuid"));
 	xen->file = copy(hypervisor_resource_file(primitive));
 	xen->volume_group = copy(cib_parameter(primitive, "volume_group"));
 	xen->is_local = allow_list_local_host(primitive);
