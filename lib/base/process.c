@@ -22,6 +22,8 @@
 /* Longest command line that is searched: qemu's has a few KiB. */
 #define CMDLINE_MAX 65536
 
+#define XEN_BACKENDS "/sys/bus/xen-backend/devices"
+
 /* Reads a file of /proc/PID whole; its size or -errno, -ESRCH if the process is gone. */
 static ssize_t read_file(pid_t pid, const char *name, char *bytes, size_t size)
 {
@@ -337,6 +339,29 @@ static bool find_holder(const char *path, char *text, size_t size)
 	return holder != NULL;
 }
 
+bool opener_find_xen(const char *backends, unsigned major, unsigned minor, char *text, size_t size)
+{
+	DIR *folder = opendir(backends);
+	const char *name;
+	char wanted[24];
+	bool found = false;
+
+	snprintf(wanted, sizeof(wanted), "%x:%x\n", major, minor);
+	while (!found && (name = next_name(folder))) {
+		char path[PATH_MAX], device[sizeof(wanted)] = "";
+
+		snprintf(path, sizeof(path), "%s/%s/physical_device", backends, name);
+		found = strncmp(name, "vbd-", 4) == 0 &&
+			file_read(path, device, sizeof(device) - 1) > 0 &&
+			strcmp(device, wanted) == 0;
+		if (found)
+			snprintf(text, size, "Xen domain %ld", strtol(name + 4, NULL, 10));
+	}
+	if (folder)
+		closedir(folder);
+	return found;
+}
+
 /* What processes are searched for: a file by its path, or a device if that is NULL. */
 struct target {
 	dev_t device;
@@ -408,14 +433,22 @@ static bool find_process(const struct target *target, char *text, size_t size)
 	return found;
 }
 
+static bool find_device_user(const char *holders, dev_t device, char *text, size_t size)
+{
+	const struct target target = { .device = device };
+
+	return find_mount(major(device), minor(device), text, size) ||
+	       find_holder(holders, text, size) ||
+	       opener_find_xen(XEN_BACKENDS, major(device), minor(device), text, size) ||
+	       find_process(&target, text, size);
+}
+
 void opener_name(const char *name, unsigned major, unsigned minor, char *text, size_t size)
 {
-	struct target target = { .device = makedev(major, minor) };
 	char holders[128];
 
 	snprintf(holders, sizeof(holders), "/sys/block/%s/holders", name);
-	if (!find_mount(major, minor, text, size) && !find_holder(holders, text, size) &&
-		!find_process(&target, text, size))
+	if (!find_device_user(holders, makedev(major, minor), text, size))
 		snprintf(text, size, "the kernel");
 }
 
@@ -429,9 +462,7 @@ bool opener_find(const char *path, char *text, size_t size)
 		return false;
 	if (!S_ISBLK(status.st_mode))
 		return find_process(&target, text, size);
-	target = (struct target){ .device = status.st_rdev };
 	snprintf(holders, sizeof(holders), "/sys/dev/block/%u:%u/holders", major(status.st_rdev),
 		minor(status.st_rdev));
-	return find_mount(major(status.st_rdev), minor(status.st_rdev), text, size) ||
-	       find_holder(holders, text, size) || find_process(&target, text, size);
+	return find_device_user(holders, status.st_rdev, text, size);
 }

@@ -80,13 +80,20 @@ long long meminfo_read(const char *key);
 /* An opener is what holds a block device or a file open, so that it cannot be let go. */
 
 /*
- * Names one: "the mount '/srv'", "device dm-0", "process 123 (qemu)" or, if there is no other to
- * be seen, "the kernel". `name` is the device's below /sys/block. Looks at no device itself.
+ * Names one: "the mount '/srv'", "device dm-0", "Xen domain 3", "process 123 (qemu)" or, if there
+ * is no other to be seen, "the kernel". `name` is the device's below /sys/block. Looks at no device
+ * itself.
  */
 void opener_name(const char *name, unsigned major, unsigned minor, char *text, size_t size);
 
 /* Names one of the device or file at `path`, a mount or a device on top of it too; false: none. */
 bool opener_find(const char *path, char *text, size_t size);
+
+/*
+ * Names the Xen domain to which blkback serves the device, for which no process has it open.
+ * `backends` is a directory with an entry vbd-DOMAIN-DISK for each disk, as in sysfs.
+ */
+bool opener_find_xen(const char *backends, unsigned major, unsigned minor, char *text, size_t size);
 
 /*
  * Pure part: the mount point in a line of /proc/PID/mountinfo (proc(5)) if it is of this device.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* opener: who holds a device. */
+#include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "tap.h"
@@ -25,6 +27,28 @@ static void uses(void)
 	ok(!opener_find(path, text, sizeof(text)), "nor has a file that is not there");
 }
 
+/* blkback prints the numbers of a device in hexadecimal. */
+static void check_xen_backends(void)
+{
+	char backends[] = "/tmp/opener.XXXXXX", disk[64], path[96], text[64] = "";
+	FILE *file;
+
+	snprintf(disk, sizeof(disk), "%s/vbd-12-51712", mkdtemp(backends));
+	snprintf(path, sizeof(path), "%s/physical_device", disk);
+	mkdir(disk, 0700);
+	ok(!opener_find_xen(backends, 147, 16, text, sizeof(text)), "a backend without a device");
+	file = fopen(path, "we");
+	fputs("93:10\n", file);
+	fclose(file);
+	ok(opener_find_xen(backends, 147, 16, text, sizeof(text)), "a device that blkback serves");
+	same_text(text, "Xen domain 12", "... and to whom");
+	ok(!opener_find_xen(backends, 147, 1, text, sizeof(text)), "a minor that begins alike");
+	unlink(path);
+	rmdir(disk);
+	rmdir(backends);
+	ok(!opener_find_xen(backends, 147, 16, text, sizeof(text)), "a host without Xen");
+}
+
 int main(void)
 {
 	static const char line[] =
@@ -40,5 +64,6 @@ int main(void)
 	opener_name("no-such-device", 4000, 7, text, sizeof(text));
 	same_text(text, "the kernel", "a device that nobody has");
 	uses();
+	check_xen_backends();
 	return done();
 }
