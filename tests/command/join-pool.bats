@@ -763,7 +763,7 @@ forget() { # HOST
 
 allow() { # RESOURCE KIND HOST...
 	local host
-	CONSTRAINTS+="<rsc_location id='$1.allowed-$2' rsc='$1' resource-discovery='never'><rule id='$1.rule' score='-INFINITY' boolean-op='and'>"
+	CONSTRAINTS+="<rsc_location id='$1.allowed-$2' rsc='$1' resource-discovery='never'><rule id='$1.allowed-$2-rule' score='-INFINITY' boolean-op='and'>"
 	for host in "${@:3}"; do
 		CONSTRAINTS+="<expression id='$1.allows.$host' attribute='#uname' operation='ne' value='$host'/>"
 	done

@@ -6,8 +6,9 @@
 load ../support/node.bash
 load ../support/bare.bash
 
+# shellcheck disable=SC2034 # node.bash reads it
 LAB_SECONDS=400
-NETWORK=10.193.0
+NETWORK=10.203.0
 
 setup_file() {
 	export STATE=$BATS_FILE_TMPDIR/state
