@@ -75,7 +75,8 @@ static void add_backend(struct backends *list, struct backend backend)
 }
 
 /* False if the target selects no VM. */
-static bool add_vms(struct backends *list, const xmlNode *cib, const struct service_target *target)
+static bool add_vms(struct backends *list, const xmlNode *cib, const struct service_target *target,
+	const char *leaving)
 {
 	bool has_match = false;
 
@@ -85,6 +86,8 @@ static bool add_vms(struct backends *list, const xmlNode *cib, const struct serv
 		if (cib_kind(vm) != KIND_GUEST || !selects(target, id))
 			continue;
 		has_match = true;
+		if (leaving && strcmp(id, leaving) == 0)
+			continue;
 		address = backends_vm_address(vm);
 		add_backend(list, (struct backend){ .host = address ? address : encode_name(id),
 					  .port = target->port,
@@ -94,7 +97,8 @@ static bool add_vms(struct backends *list, const xmlNode *cib, const struct serv
 	return has_match;
 }
 
-struct backends backends_find(const xmlNode *cib, const struct service_settings *settings)
+struct backends backends_find(
+	const xmlNode *cib, const struct service_settings *settings, const char *leaving)
 {
 	const struct words *items = service_list(settings, SERVICE_TO);
 	struct backends list = { 0 };
@@ -102,7 +106,7 @@ struct backends backends_find(const xmlNode *cib, const struct service_settings 
 	for (int i = 0; i < items->count; i++) {
 		struct service_target target = service_target(items->word[i]);
 
-		if (add_vms(&list, cib, &target))
+		if (add_vms(&list, cib, &target, leaving))
 			continue;
 		if (target.kind == TARGET_VMS)
 			words_add(&list.unmatched, target.host);

@@ -23,7 +23,9 @@ struct backends {
 	struct words unmatched; /* the patterns that select no VM */
 };
 
-struct backends backends_find(const xmlNode *cib, const struct service_settings *settings);
+/* `leaving` is a VM that is left out, or NULL. */
+struct backends backends_find(
+	const xmlNode *cib, const struct service_settings *settings, const char *leaving);
 
 /* True if a list such as "web*:80,db:80" selects the VM. */
 bool backends_select(const char *targets, const char *vm);

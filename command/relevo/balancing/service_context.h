@@ -60,6 +60,7 @@ struct service {
 	struct service_settings settings;
 	struct words homes;      /* for each address, if the user names them */
 	const char *certificate; /* a new one with its mark, or NULL */
+	const char *leaving;     /* a VM that is about to be removed, or NULL */
 	bool keeps_hosts;        /* the allow list stays as it is */
 
 	/* What follows from that. */

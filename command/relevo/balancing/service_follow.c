@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/*
- * service_follow: a VM that is about to come or go is added to, or deleted from, this process's
- * copy of the CIB. The services' plans then follow from that copy as from any other.
- */
+/* service_follow: a VM that is only planned is added to this process's copy of the CIB. */
 #include "balancing/service_follow.h"
 
 #include <stdio.h>
@@ -256,7 +253,7 @@ enum exit_code services_follow_new_vm(const char *vm, const struct prefix *addre
 }
 
 static enum exit_code plan_services(
-	struct plan *plan, const struct service_cluster *cluster, const char *vm)
+	struct plan *plan, const struct service_cluster *cluster, const char *vm, bool is_leaving)
 {
 	const struct words names = list_services(cluster->cib, vm);
 	enum exit_code code = EXIT_OK;
@@ -265,6 +262,7 @@ static enum exit_code plan_services(
 		struct service service;
 
 		code = open_service(&service, cluster, names.word[i], true);
+		service.leaving = is_leaving ? vm : NULL;
 		if (code == EXIT_OK)
 			code = service_plan(&service, plan);
 		if (code == EXIT_OK)
@@ -290,10 +288,8 @@ enum exit_code services_plan_without_vm(struct plan *plan, const xmlDoc *cib, co
 	if (!names.count)
 		return EXIT_OK;
 	code = read_cluster(&cluster);
-	if (code == EXIT_OK) {
-		xml_remove((xmlNode *)cib_find_primitive(cluster.cib, vm));
-		code = plan_services(plan, &cluster, vm);
-	}
+	if (code == EXIT_OK)
+		code = plan_services(plan, &cluster, vm, true);
 	service_cluster_free(&cluster);
 	return code;
 }
@@ -312,7 +308,7 @@ static enum exit_code change_address(
 	set_address(cluster->cib, vm, address);
 	draft_commit(&draft, &plan, NULL);
 	draft_free(&draft);
-	code = plan_services(&plan, cluster, vm);
+	code = plan_services(&plan, cluster, vm, false);
 	if (code != EXIT_OK)
 		return code;
 	if (!plan.steps)

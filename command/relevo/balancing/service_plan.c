@@ -80,7 +80,8 @@ static enum exit_code survey(struct service *service)
 	bool has_balancer = service->settings.value[SERVICE_TO];
 	enum exit_code code = service_choose_hosts(service);
 
-	service->backends = backends_find(service->cluster->cib, &service->settings);
+	service->backends =
+		backends_find(service->cluster->cib, &service->settings, service->leaving);
 	if (code == EXIT_OK)
 		code = check_hosts(service);
 	if (code == EXIT_OK)
