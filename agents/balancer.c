@@ -5,6 +5,7 @@
  */
 #include <errno.h>
 #include <limits.h>
+#include <net/if.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -271,12 +272,12 @@ static enum ocf monitor(void)
 
 static struct balancer_placement get_placement(void)
 {
-	static char name[sizeof(call.state) + 16];
+	static char name[sizeof(call.state) + 16], link[IF_NAMESIZE];
 
 	snprintf(name, sizeof(name), "%s.steering", call.state);
 	return (struct balancer_placement){
 		.cpus = balancer_settings.cpus,
-		.nic = balancer_settings.nic,
+		.nic = balancer_place_find_link(balancer_settings.nic, &call.deadline, link),
 		.threads = balancer_settings.threads,
 		.name = name,
 	};

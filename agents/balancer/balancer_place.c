@@ -27,6 +27,9 @@
 #include "base/log.h"
 #include "base/state.h"
 #include "cpu/cpu.h"
+#include "net/address.h"
+#include "net/netlink.h"
+#include "net/prefix.h"
 
 struct core {
 	cpu_set_t cpus;
@@ -529,6 +532,22 @@ static int steering_set(const char *root, const char *link, const cpu_set_t *cpu
 		return 0;
 	steering_restore(root, name);
 	return r;
+}
+
+const char *balancer_place_find_link(
+	const char *nic, const struct deadline *deadline, char name[IF_NAMESIZE])
+{
+	auto_netlink struct netlink netlink = { 0 };
+	struct address neighbour;
+	struct prefix address;
+
+	if (!nic || prefix_parse(nic, &address) < 0)
+		return nic;
+	if (netlink_open(&netlink, 0, deadline) < 0 ||
+		address_neighbour(&netlink, &address, &neighbour) != 1 ||
+		!if_indextoname((unsigned)neighbour.index, name))
+		return "";
+	return name;
 }
 
 static void scan_text(const char *text, void *data)

@@ -10,6 +10,7 @@
 #ifndef RELEVO_BALANCER_PLACE_H
 #define RELEVO_BALANCER_PLACE_H
 
+#include <net/if.h>
 #include <sched.h>
 #include <stdbool.h>
 #include <stddef.h>
@@ -68,6 +69,13 @@ struct balancer_placement {
 	long threads;     /* 0: nbthread of the configuration, else as many as the plan chooses */
 	const char *name; /* of the state that has the link's previous settings */
 };
+
+/*
+ * The link that parameter 'nic' means: itself, or for an IP address the link in whose network that
+ * is, in `name`; "" if this node has no such link.
+ */
+const char *balancer_place_find_link(
+	const char *nic, const struct deadline *deadline, char name[IF_NAMESIZE]);
 
 /*
  * Plans for the CPUs of this node; changes nothing. `ret->count` is 0 if nothing is to be placed:

@@ -179,7 +179,8 @@ const struct param balancer_params[] = {
 		.summary = "Interface whose received packets are processed on CPUs near the "
 			   "threads.",
 		.text = "Received packets of this interface are processed on CPUs near the threads, if 'cpus' is set. "
-			"Sets rps_cpus of all receive queues of the interface, and rps_flow_cnt to 0; stop restores both.",
+			"Sets rps_cpus of all receive queues of the interface, and rps_flow_cnt to 0; stop restores both. "
+			"An IP address stands for the interface in whose network it is, whatever its name on each node. A node without such an interface steers no packets.",
 	},
 	{
 		.name = "threads",

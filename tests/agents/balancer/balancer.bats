@@ -1287,7 +1287,8 @@ has_stuck() { # INSTANCE: its table has the client, with the second server
 	sed 's/bind .*/bind [2001:db8::80]:8080 transparent/' $CONFIG >"$other"
 	serve_both
 	ip link add pinned0 up type bridge
-	export OCF_RESKEY_cpus=auto OCF_RESKEY_nic=pinned0
+	ip address add 198.51.100.1/24 dev pinned0
+	export OCF_RESKEY_cpus=auto OCF_RESKEY_nic=198.51.100.80
 	for cores in 1 2; do
 		export HWLOC_SYNTHETIC="core:$cores pu:1"
 		$BALANCER start
@@ -1302,6 +1303,8 @@ has_stuck() { # INSTANCE: its table has the client, with the second server
 		[ -z "$(tr -d '0,\n' </sys/class/net/pinned0/queues/rx-0/rps_cpus)" ]
 	done
 	ip link del pinned0
+	$BALANCER start
+	$BALANCER stop
 	[ -z "$(ls /run/relevo)" ]
 }
 
