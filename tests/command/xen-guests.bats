@@ -89,9 +89,11 @@ xen_tools_file() { # NAME [LINE...]
 	plan add web --image=system.qcow2 --xen=pvh
 	[ "$(planned allow-migrate)" = true ]
 
+	stand_in crm_resource 'echo "resource is running on: kvm-01"'
 	run -0 relevo add file --image=system.qcow2 --size=16M --xen=pvh --folder="$WORK/shared" --yes
 	has "$output" 'page cache'
 	has "$(qemu-img info shared/file.raw)" 'format: raw' '16 MiB'
+	use_xen
 	run -0 relevo remove file --yes
 	[ -z "$(ls shared)" ]
 }

@@ -205,6 +205,8 @@ static void convert_kernel(struct converter *converter, xmlNode *os)
 	loader = take(converter, "bootloader");
 	set_text(converter->domain, "bootloader", strstr(loader, "/pygrub") ? "pygrub" : loader);
 	set_text(converter->domain, "bootloader_args", take(converter, "bootloader_args"));
+	xmlUnlinkNode(os); /* libvirt's schema has it after the bootloader */
+	xmlAddChild(converter->domain, os);
 	if (!*kernel && !*loader)
 		obstruct(converter, "neither a kernel nor a bootloader");
 	if (*kernel && *kernel != '/' && !*loader)
