@@ -146,6 +146,7 @@ load ../support/interrupt.bash
 	[ "$(in_cib '//rsc_location[contains(@id,"-home")]/@node')" = 'kvm-01 kvm-03' ]
 	[ "$(grep -h 'peer kvm-03' kvm-01/{www,shop}.cfg | xargs)" = 'peer kvm-03 192.0.2.3:10240 peer kvm-03 192.0.2.3:10241' ]
 	[ "$(in_cib '//nvpair[@name="cpus"]/@value')" = auto ]
+	[ "$(in_cib '//nvpair[@name="nic"]/@value')" = 192.0.2.101 ]
 	crm_resource --resource www-ip1 --set-parameter arp_targets --parameter-value gateway
 	crm_attribute --node kvm-02 --name role --update balancer
 	relevo serve www --yes

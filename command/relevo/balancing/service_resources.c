@@ -139,12 +139,15 @@ static xmlNode *add_balancer(const struct service *service, struct cib_draft *dr
 	return primitive;
 }
 
-/* A list of CPUs is the user's own choice, and stays. */
+/* A list of CPUs and the name of an interface are the user's own choice, and stay. */
 static void write_pinning(
 	const struct service *service, struct cib_draft *draft, xmlNode *primitive)
 {
-	const char *cpus = cib_parameter(primitive, "cpus");
+	const char *cpus = cib_parameter(primitive, "cpus"), *nic = cib_parameter(primitive, "nic");
+	const char *address = service_list(&service->settings, SERVICE_ADDRESS)->word[0];
 
+	if (service->settings.value[SERVICE_PIN] && (!*nic || service_host_address(nic)))
+		set_parameter(draft, primitive, "nic", service_bare_address(address));
 	if (service->settings.value[SERVICE_PIN] && (!*cpus || strcmp(cpus, "off") == 0))
 		set_parameter(draft, primitive, "cpus", "auto");
 	if (!service->settings.value[SERVICE_PIN] && *served_setting(&service->present, "pin") &&
