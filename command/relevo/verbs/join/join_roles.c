@@ -53,19 +53,17 @@ static const xmlNode *find_member(const struct join *join, const struct join_hos
 static enum exit_code check_role_change(const struct join *join, const struct join_host *host)
 {
 	const xmlNode *node = find_member(join, host);
-	const char *role;
+	const char *role = NULL;
 
-	if (!node)
+	if (!node || !host->is_director)
 		return EXIT_OK;
-	if (served_is_director(node) && host == join->quorum_host)
-		role = "a director";
-	else if (served_is_director(node) || !host->is_director)
-		return EXIT_OK;
+	if (served_is_director(node))
+		role = host == join->quorum_host ? "a director" : NULL;
 	else if (join_is_quorum_node(node))
 		role = "a quorum node";
 	else if (host_list_is_vm_host(node))
 		role = "a VM host";
-	else
+	if (!role)
 		return EXIT_OK;
 	return cli_error(0, arena_printf("relevo leave %s, and then join it again", host->name),
 		"nothing was done: '%s' is %s, and a member cannot change its role", host->name,
