@@ -18,6 +18,7 @@
 #include "base/log.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cib/single_node.h"
 #include "cib/fence_devices.h"
 #include "cib/fence_levels.h"
 #include "cib/pacemaker.h"
@@ -36,8 +37,6 @@ struct rule {
 };
 
 static const struct rule option_rules[] = {
-	{ "stonith-enabled", "false",
-		"fencing is off (relevo doctor shows the command that turns it on)" },
 	{ "maintenance-mode", "true", "the cluster is in maintenance (maintenance-mode=false)" },
 	{ "stop-all-resources", "true", "all resources are to stop (stop-all-resources=false)" },
 	{ 0 },
@@ -74,10 +73,13 @@ static const char *find_violation(const xmlNode *element, const struct rule *rul
 	return rule->message;
 }
 
-static void check_options(const xmlNode *element, struct health_problems *ret)
+static void check_options(const xmlNode *element, const xmlDoc *cib, struct health_problems *ret)
 {
 	const char *message = find_violation(element, option_rules);
 
+	if (xml_is(element, "stonith-enabled", "false") &&
+		!(cib && cib_has_single_node(xmlDocGetRootElement(cib))))
+		message = "fencing is off (relevo doctor shows the command that turns it on)";
 	if (message)
 		add_problem(ret, "%s", message);
 }
@@ -246,7 +248,7 @@ void health_check(const xmlDoc *monitor, const xmlDoc *cib, struct health_proble
 
 	if (!monitor_is_quorate(monitor))
 		add_problem(ret, "the cluster has no quorum");
-	check_options(xml_child(summary, "cluster_options"), ret);
+	check_options(xml_child(summary, "cluster_options"), cib, ret);
 	check_nodes(root, ret);
 	check_failures(root, cib, false, ret);
 	check_resources(xml_child(root, "resources"), ret);
