@@ -169,7 +169,9 @@ xen_tools_file() { # NAME [LINE...]
 	echo "old $WORK/old-disk.img" >xl-running
 	echo data | dd of=old-disk.img conv=notrunc status=none
 	adopt=(relevo add old --adopt "--folder=$WORK/shared" --yes)
-	stand_in crm_resource 'case $* in *--locate*) echo "resource is NOT running" >&2 ;; esac'
+	write_cib "$(primitive managed xmfile=/etc/xen/auto/10-old)"
+	refused "the cluster resource 'managed'" add old --adopt
+	write_cib
 	run -1 "${adopt[@]}"
 	[ "$(cat xl-log)" = $'shutdown -F old\ncreate -q /etc/xen/old.cfg' ]
 	[ -e /etc/xen/auto/10-old ]

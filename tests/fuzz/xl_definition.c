@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* xl_definition: any bytes, also as a disk and a card. A disk that counts as known has a full path. */
+/* xl_definition: any bytes, also as a disk and a card. A disk that counts as known has a full path.
+ */
 #include "guest/xl_definition.h"
 #include "base/cleanup.h"
 #include "base/xml.h"

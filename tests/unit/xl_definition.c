@@ -24,29 +24,36 @@ static void converted(void)
 	static const char *const rows[][2] = {
 		{ PV, "<name>vm</name><memory unit=\"MiB\">32</memory><vcpu>1</vcpu>" },
 		{ "\xef\xbb\xbfname='a&b'\r\n" PV, "<name>a&amp;b</name>" },
-		{ PV "memory=1;memory='0x100';maxmem=512", "512</memory><currentMemory unit=\"MiB\">256<" },
+		{ PV "memory=1;memory='0x100';maxmem=512",
+			"512</memory><currentMemory unit=\"MiB\">256<" },
 		{ PV "vcpus=2\nmaxvcpus=4", "<vcpu current=\"2\">4</vcpu>" },
 		{ PV "type='pvh'", ">xenpvh</type><kernel>/k</kernel>" },
 		{ PV "root='/dev/xvda2 ro'\nextra='a'\nextra+=' b'", ">root=/dev/xvda2 ro a b<" },
 		{ "bootloader='/usr/lib/xen-4.1/bin/pygrub'", "<bootloader>pygrub<" },
-		{ HVM "kernel='/usr/lib/xen/boot/hvmloader'\nboot='dc'", "hvm</type><boot dev=\"cdrom\"/><boot dev=\"hd\"/>" },
+		{ HVM "kernel='/usr/lib/xen/boot/hvmloader'\nboot='dc'",
+			"hvm</type><boot dev=\"cdrom\"/><boot dev=\"hd\"/>" },
 		{ HVM "acpi=0\nviridian=1", "<features><pae/><apic/><viridian/></features>" },
-		{ HVM "disk=['phy:vg/a,ioemu:hda,w']", "dev=\"/dev/vg/a\"/><target dev=\"hda\" bus=\"ide\"/></disk>" },
-		{ HVM "disk=['file:/a.iso,hdc:cdrom,r']", "file=\"/a.iso\"/><target dev=\"hdc\" bus=\"ide\"/><readonly/>" },
+		{ HVM "disk=['phy:vg/a,ioemu:hda,w']",
+			"dev=\"/dev/vg/a\"/><target dev=\"hda\" bus=\"ide\"/></disk>" },
+		{ HVM "disk=['file:/a.iso,hdc:cdrom,r']",
+			"file=\"/a.iso\"/><target dev=\"hdc\" bus=\"ide\"/><readonly/>" },
 		{ HVM "disk=[',hdc:cdrom,r']", "type=\"raw\"/><target dev=\"hdc\"" },
 		{ HVM "disk=['/a.iso,,hdc,cdrom']", "device=\"cdrom\"" },
-		{ PV "disk=['tap:qcow2:/a,sda1,w']", "type=\"qcow2\"/><source file=\"/a\"/><target dev=\"sda1\" bus=\"xen\"/>" },
-		{ PV "disk=['format=raw, vdev=xvda, access=ro, target=/a,b']", "file=\"/a,b\"/><target dev=\"xvda\" bus=\"xen\"/><readonly/>" },
+		{ PV "disk=['tap:qcow2:/a,sda1,w']",
+			"type=\"qcow2\"/><source file=\"/a\"/><target dev=\"sda1\" bus=\"xen\"/>" },
+		{ PV "disk=['format=raw, vdev=xvda, access=ro, target=/a,b']",
+			"file=\"/a,b\"/><target dev=\"xvda\" bus=\"xen\"/><readonly/>" },
 		{ PV "disk=['phy:/dev/a,xvda,w!']", "<shareable/>" },
-		{ PV "vif=['ip=192.0.2.1 , bridge=br0 ']", "<ip address=\"192.0.2.1\"/><source bridge=\"br0\"/>" },
+		{ PV "vif=['ip=192.0.2.1 , bridge=br0 ']",
+			"<ip address=\"192.0.2.1\"/><source bridge=\"br0\"/>" },
 		{ HVM "vif=['type=vif']", "<model type=\"netfront\"/>" },
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		struct xl_definition xl = convert(rows[i][0]);
 
-		ok(!xl.obstacle && !xl.dropped.count && strstr(xl.xml, rows[i][1]), "%s: %s", rows[i][0],
-			xl.obstacle ? xl.obstacle : xl.xml);
+		ok(!xl.obstacle && !xl.dropped.count && strstr(xl.xml, rows[i][1]), "%s: %s",
+			rows[i][0], xl.obstacle ? xl.obstacle : xl.xml);
 	}
 }
 
@@ -89,7 +96,8 @@ static void spellings_agree(void)
 	int wrong = 0;
 
 	for (int round = 0; round < 500; round++) {
-		char path[16] = "/x", name[] = { 'x', 'v', 'd', (char)('a' + rand_r(&seed) % 26), 0 };
+		char path[16] = "/x",
+		     name[] = { 'x', 'v', 'd', (char)('a' + rand_r(&seed) % 26), 0 };
 		const char *access = rand_r(&seed) % 2 ? "w" : "r", *old, *named;
 		struct xl_definition first;
 
@@ -97,7 +105,8 @@ static void spellings_agree(void)
 			path[i] = letters[rand_r(&seed) % (sizeof(letters) - 1)];
 		first = convert(arena_printf(PV "disk=['%s,raw,%s,%s']", path, name, access));
 		old = arena_printf(PV "disk = [ \"file:%s,%s,%s\", ]", path, name, access);
-		named = arena_printf(PV "disk=[]\ndisk+=['access=%s, vdev=%s,target=%s']", access, name, path);
+		named = arena_printf(
+			PV "disk=[]\ndisk+=['access=%s, vdev=%s,target=%s']", access, name, path);
 		wrong += first.obstacle || strcmp(first.xml, convert(old).xml) != 0 ||
 			 strcmp(first.xml, convert(named).xml) != 0 ||
 			 !strstr(xl_definition_guess(old, strlen(old), "vm"), "file=\"/x");

@@ -115,7 +115,8 @@ relevo_xl_definitions() (
 
 # FILE NAME: succeeds if the xl file gives its VM this name.
 relevo_xl_has_name() (
-	[ "$(sed -n "s/^[[:space:]]*name[[:space:]]*=[[:space:]]*[\"']\([^\"']*\)[\"'].*/\1/p" "$1" 2>/dev/null | tail -n 1)" = "$2" ]
+	name=$(sed -n "s/^[[:space:]]*name[[:space:]]*=[[:space:]]*[\"']\([^\"']*\)[\"'].*/\1/p" "$1" 2>/dev/null | tail -n 1)
+	[ "$name" = "$2" ]
 )
 
 # URI NAME: prints the xl files that may describe the VM, or nothing if libvirt has its definition.

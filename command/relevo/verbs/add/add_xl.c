@@ -12,12 +12,15 @@
 #include "base/file.h"
 #include "base/log.h"
 #include "base/xml.h"
+#include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
+#include "guest/guest_parts.h"
 #include "guest/hypervisor.h"
 #include "guest/xl_definition.h"
 #include "guest/xml_edit.h"
+#include "libvirt/virt_definition.h"
 #include "remote/plan.h"
 #include "remote/reply.h"
 #include "remote/shell.h"
@@ -128,6 +131,14 @@ static void complete_nics(struct add *add, xmlNode *devices, const char *reply)
 	}
 }
 
+/* A sibling directory, in which a relative link still leads to its file. */
+static const char *disabled_path(const char *entry)
+{
+	const char *slash = strrchr(entry, '/');
+
+	return arena_printf("%.*s.disabled%s", (int)(slash - entry), entry, slash);
+}
+
 static void note_changes(struct add *add, const struct xl_definition *xl, const xmlNode *domain)
 {
 	const char *kernel = xml_text(xml_child(xml_child(domain, "os"), "kernel"));
@@ -138,15 +149,41 @@ static void note_changes(struct add *add, const struct xl_definition *xl, const 
 	if (*kernel == '/' && !hypervisor_is_xen_grub(kernel))
 		add_note(add, "it boots the kernel '%s' of its host: keep that file on all hosts",
 			kernel);
-	for (int i = 0; i < add->xl.autostart.count; i++)
-		add_note(add,
-			add_options.adopt
-				? "'%s' is moved away, so that xendomains does not start it"
-				: "xendomains still starts the original by '%s'",
-			add->xl.autostart.word[i]);
+	for (int i = 0; i < add->xl.autostart.count; i++) {
+		const char *entry = add->xl.autostart.word[i];
+
+		if (add_options.adopt)
+			add_note(add, "'%s' becomes '%s', so that xendomains does not start it",
+				entry, disabled_path(entry));
+		else
+			add_note(add, "xendomains still starts the original by '%s'", entry);
+	}
 	if (add_options.adopt)
-		add_note(add, "'%s' is kept, but never start the VM with xl create again",
-			add->xl.file);
+		add_note(add, "its xl file is kept, but never start the VM with xl create again");
+}
+
+/* Pacemaker would start such a VM again after its shutdown, on the same disks. */
+static enum exit_code check_unmanaged(const struct add *add)
+{
+	const struct guest *guest = &add->guest;
+	int self = guest_host_number(guest, guest->self);
+
+	cib_each_of_agent (vm, xmlDocGetRootElement(guest->cib), guest_agents) {
+		const char *file = hypervisor_resource_file(vm), *id = xml_get(vm, "id");
+		size_t size;
+		const char *text = reply_part(
+			guest->reply[self < 0 ? 0 : self], arena_printf("other %s", file), &size);
+		struct domain_xml domain;
+		char why[REASON_MAX];
+
+		if (file_is_same(file, add->xl.file) ||
+			(domain_definition_parse(text, size, cib_parameter(vm, "name"), id, &domain,
+				 why, sizeof(why)) == 0 &&
+				strcmp(domain.name, add->xl.name) == 0))
+			return cli_error(0, "stop and delete that resource first",
+				"'%s' is the VM of the cluster resource '%s'", add->xl.name, id);
+	}
+	return EXIT_OK;
 }
 
 static enum exit_code read_state(struct add *add, const struct xl_definition *xl, xmlNode *domain)
@@ -188,7 +225,8 @@ xmlDoc *add_convert_xl(struct add *add, const char *text, size_t size)
 	document = xml_read_bare(xl.xml, strlen(xl.xml));
 	if (!document)
 		cli_error(0, NULL, "'%s' has characters that XML cannot have", path);
-	if (document && read_state(add, &xl, xmlDocGetRootElement(document)) == EXIT_OK)
+	if (document && check_unmanaged(add) == EXIT_OK &&
+		read_state(add, &xl, xmlDocGetRootElement(document)) == EXIT_OK)
 		return document;
 	xmlFreeDoc(document);
 	return NULL;
@@ -209,9 +247,7 @@ void add_plan_xl_shutdown(struct add *add)
 		plan_add_step(&add->plan, add->guest.self, "relevo_xl_check_off %s", add->xl.name);
 	}
 	for (int i = 0; i < add->xl.autostart.count && add_options.adopt; i++) {
-		const char *entry = add->xl.autostart.word[i], *slash = strrchr(entry, '/');
-		const char *disabled =
-			arena_printf("%.*s.disabled%s", (int)(slash - entry), entry, slash);
+		const char *entry = add->xl.autostart.word[i], *disabled = disabled_path(entry);
 
 		step = plan_add_step(
 			&add->plan, add->guest.self, "relevo_xl_move_entry %s %s", entry, disabled);
