@@ -9,7 +9,7 @@ export LVM_SUPPRESS_FD_WARNINGS=1
 
 setup_file() {
 	is_throw_away
-	PYTHONPATH=$TESTS/lab python3 -B -c 'import hypervisor, uml_node; uml_node.prepare_lvm(); hypervisor.configure("127.0.0.1", 1)'
+	PYTHONPATH=$TESTS/lab python3 -B -c 'import hypervisor, volumes; volumes.configure_lvm(); hypervisor.configure("127.0.0.1", 1)'
 	modprobe loop
 	truncate -s 128M /run/disk
 	vgcreate --quiet vg "$(losetup --find --show /run/disk)"
