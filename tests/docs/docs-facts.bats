@@ -133,6 +133,8 @@ is_path() { # PATH KNOWN
 	/usr/share/doc/relevo/changelog.gz) grep -q 'dh_installchangelogs.*CHANGES.md' packaging/debian/rules ;;
 	/usr/share/doc/relevo/examples*) [ -e "docs/examples$example" ] ;;
 	/etc/network/interfaces | /etc/booth/authkey) ;; # docs-typed.bats and tickets.bats use them
+	/etc/libvirt/hooks/qemu.d/relevo) grep -qF 'hooks/$driver.d/relevo' "$2" ;;
+	/etc/relevo/www.cfg | /etc/relevo/www.pem) grep -qF "/${1##*/}" tests/command/serve.bats ;;
 	/run/relevo/window-NAME) grep -qF '"window-' "$2" ;;
 	*/NAME_VARS.fd | */g5-seed.iso | */UUID | */drills/* | */NAME.c) is_path "${1%/*}" "$2" ;;
 	*) [ -e "$1" ] || [ -e "$1.bats" ] || grep -qF -- "$1" "$2" || is_readers "$1" ;;
@@ -159,6 +161,7 @@ is_name() { # NAME KNOWN
 	efidisk0 | tpmstate0) ;; # of Proxmox
 	g5-disk2 | g5-firmware) grep -qF "VM-${1#g5-}" tests/command/firmware.bats ;;
 	g1-vdb) grep -qF "g5-vdb" tests/command/relevo-change-cut.bats ;;
+	www-*) grep -qF "$1" tests/command/serve.bats ;;
 	ring1_addr) grep -qF 'ring%u_addr' "$2" ;;
 	_*) grep -qE "\"(relevo_)?[a-z_]+$1\"" "$2" ;;
 	mirror-r[0-9]-*) grep -qE "[\"-]${1#mirror-r?-}\"" "$2" ;;

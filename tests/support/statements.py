@@ -33,8 +33,9 @@ def spans(page: Path) -> list[str]:
 def shell_lines(page: Path) -> Iterator[str]:
     for language, text in BLOCK.findall(page.read_text()):
         for line in text.replace("\\\n", "").splitlines():
-            if language == "sh" or re.match(r"(# )?(relevo|/usr/\S+) ", line):
-                yield line if language == "sh" else line.removeprefix("# ")
+            command = line.removeprefix("# ") if language == "console" else line
+            if language == "sh" or re.match(r"(relevo|/usr/\S+) ", command):
+                yield command
 
 
 def calls(line: str) -> Iterator[list[str]]:
