@@ -171,21 +171,21 @@ has_slow_request() {
 }
 
 @test "a service that does not start leaves nothing, and then works with TCP on another port" {
-	run -1 relevo serve db --address=$TWO/24 --to=$NETWORK.3:9004 --tcp --port=81 --hosts=a,b
+	run -1 relevo serve sql --address=$TWO/24 --to=$NETWORK.3:9004 --tcp --port=81 --hosts=a,b
 	[[ $output == *'does not start on b'*'all changes were rolled back' ]] || fail "$output"
-	is_gone db
-	relevo serve db --address=$TWO/24 --to=$NETWORK.3:9004 --tcp --hosts=a,b
+	is_gone sql
+	relevo serve sql --address=$TWO/24 --to=$NETWORK.3:9004 --tcp --hosts=a,b
 	[ "$(get "http://$TWO:9004/")" = '9004 ' ]
 }
 
 @test "a service moves to another host, loses its balancer, and is removed" {
-	relevo change db hosts=c port=82
+	relevo change sql hosts=c port=82
 	[ "$(holder $TWO) $(get "http://$TWO:82/")" = 'c 9004 ' ]
-	relevo change db to=-
+	relevo change sql to=-
 	[ "$(holder $TWO)" = c ]
 	run -7 get "http://$TWO:82/"
-	relevo remove db
-	is_gone db
+	relevo remove sql
+	is_gone sql
 	get "http://$ONE/"
 	relevo remove www
 	[ -z "$(holder $ONE)$(holder $SIX)" ]

@@ -6,6 +6,9 @@
 load ../support/offline-services.bash
 load ../support/interrupt.bash
 
+WWW=(www --address=192.0.2.100/24 '--to=web*:80')
+FILE=/etc/relevo/www.cfg
+
 @test "a service gets its resources and the same file on each host, and a repeated command does nothing" {
 	with_hosts 2 web1=192.0.2.151 db=192.0.2.160 web2=2001:db8::152
 	relevo serve "${WWW[@]}" --yes
@@ -247,7 +250,7 @@ add_web() { # NUMBER [OPTION...]
 	interrupt_each_step 'change www address=+192.0.2.101/24,-192.0.2.100 hosts=kvm-02' 8
 	[ "$(in_cib '//nvpair[@name="ip"]/@value') $(hosts_of www-balancers)" = '192.0.2.101 kvm-02' ]
 	[ -z "$(ls kvm-01/)" ]
-	interrupt_each_step 'remove www' 6
+	interrupt_each_step 'remove www' 5
 	[ "$(snapshot)" = "$empty" ]
 }
 

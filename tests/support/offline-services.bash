@@ -3,9 +3,6 @@
 # the agents are real, but no cluster starts them: a resource "runs" on all hosts unless it is stopped in the CIB.
 load "${BASH_SOURCE[0]%/*}/offline-hosts.bash"
 
-WWW=(www --address=192.0.2.100/24 '--to=web*:80')
-FILE=/etc/relevo/www.cfg
-
 # shellcheck disable=SC2016 # for the stand-ins' shells
 with_hosts() { # NODES [VM[=ADDRESS]...]
 	local vm resources='' meta

@@ -21,6 +21,13 @@
 #include "remote/plan_run.h"
 
 #define LOCK_WAIT_MS 900000 /* relevo remove holds the lock while a VM stops */
+#define READ_MS      60000
+
+/* The command's own work is done by now, and should not count as failed because a host is busy. */
+static struct deadline new_deadline(void)
+{
+	return deadline_in(cli_options.timeout > READ_MS ? cli_options.timeout : READ_MS);
+}
 
 static bool selects(const struct served *service, const char *vm)
 {
@@ -41,7 +48,7 @@ static struct words list_services(const xmlNode *cib, const char *vm)
 
 static enum exit_code read_cluster(struct service_cluster *ret)
 {
-	struct deadline deadline = deadline_in(cli_options.timeout);
+	struct deadline deadline = new_deadline();
 
 	return service_cluster_read(ret, &deadline);
 }
@@ -145,7 +152,7 @@ static enum exit_code update_all(const struct service_cluster *first, const char
 /* Without a service there is nothing to read but the CIB. False if that is known. */
 static bool may_have_services(const char *vm, struct words *ret_names)
 {
-	struct deadline deadline = deadline_in(cli_options.timeout);
+	struct deadline deadline = new_deadline();
 	char why[REASON_MAX];
 	xmlDoc *cib = NULL;
 

@@ -10,7 +10,6 @@
 #include <string.h>
 #include <strings.h>
 
-#include "balancing/service_hosts.h"
 #include "base/cleanup.h"
 #include "base/xml.h"
 #include "cib/cib.h"

@@ -53,8 +53,9 @@ relevo_check_haproxy() (
 	directory=$(mktemp -d -p /run 2>/dev/null) || relevo_unchecked 'cannot write to /run'
 	trap 'rm -rf "$directory"' EXIT
 	cat >"$directory/input"
-	head -n "$3" "$directory/input" | sed "s| crt $2| crt $directory/pem|" >"$directory/cfg"
+	head -n "$3" "$directory/input" >"$directory/cfg"
 	tail -n "+$(($3 + 1))" "$directory/input" >"$directory/pem"
+	[ ! -s "$directory/pem" ] || sed -i "s| crt $2| crt $directory/pem|" "$directory/cfg"
 	# The agent gives HAProxy the same variables.
 	for variables in /etc/default/haproxy /etc/sysconfig/haproxy; do
 		[ -r "$variables" ] || continue
