@@ -46,7 +46,7 @@ bool served_next(const xmlNode *cib, struct served *service)
 	if (!set)
 		return false;
 	*service = (struct served){
-		.name = after(xml_get(set, "id"), SERVED_SETTINGS),
+		.name = xml_get(set, "id") + strlen(SERVED_SETTINGS),
 		.settings = set,
 		.file = "",
 	};

@@ -214,9 +214,9 @@ static int find_item(const struct words *list, const char *item)
 static const char *add_item(struct words *list, enum service_key key, const char *text)
 {
 	const char *item = NULL, *why = parse_item(key, text, &item);
-	int index = why ? -1 : find_item(list, item);
+	int index = item ? find_item(list, item) : -1;
 
-	if (why)
+	if (!item)
 		return why;
 	if (index >= 0 && strcmp(list->word[index], item) != 0)
 		return arena_printf("'%s' is already given as '%s'", text, list->word[index]);
@@ -232,9 +232,9 @@ static const char *remove_item(
 {
 	const char *item = key == SERVICE_ADDRESS ? service_host_address(text) : NULL;
 	const char *why = item ? NULL : parse_item(key, text, &item);
-	int index = why ? -1 : find_item(list, item);
+	int index = item ? find_item(list, item) : -1;
 
-	if (why)
+	if (!item)
 		return why;
 	if (index < 0)
 		return is_repeated ? NULL : arena_printf("'%s' is not in the list", text);
