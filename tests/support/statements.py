@@ -33,9 +33,10 @@ def spans(page: Path) -> list[str]:
 def shell_lines(page: Path) -> Iterator[str]:
     for language, text in BLOCK.findall(page.read_text()):
         for line in text.replace("\\\n", "").splitlines():
-            command = line.removeprefix("# ") if language == "console" else line
-            if language == "sh" or re.match(r"(relevo|/usr/\S+) ", command):
-                yield command
+            if re.match("# relevo (begin|end) ", line):  # the marks in a file of relevo serve
+                continue
+            if language == "sh" or re.match(r"(# )?(relevo|/usr/\S+) ", line):
+                yield line if language == "sh" else line.removeprefix("# ")
 
 
 def calls(line: str) -> Iterator[list[str]]:
