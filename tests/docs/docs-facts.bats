@@ -123,7 +123,7 @@ write_known() { # FILE
 # What the reader makes himself: by a block that a test types, or under a name of his choice.
 is_readers() { # PATH
 	grep -qF -- "$1" "$BATS_TEST_TMPDIR"/sh/* ||
-		[[ $1 =~ ^/etc/(relevo/[a-z0-9]+\.xml|drbd\.d/[a-z0-9]+\.res|haproxy/(page\.pem|web\.env)|xen/mail\.cfg)$ ]] ||
+		[[ $1 =~ ^/etc/(relevo/[a-z0-9]+\.xml|drbd\.d/[a-z0-9]+\.res|haproxy/(page\.pem|web\.env)|xen/(mail|old)\.cfg)$ ]] ||
 		[[ $1 =~ ^/etc/(NetworkManager/conf|systemd/network/.*network)\.d/relevo\.conf$ ]]
 }
 
@@ -135,6 +135,7 @@ is_path() { # PATH KNOWN
 	/etc/network/interfaces | /etc/booth/authkey) ;; # docs-typed.bats and tickets.bats use them
 	/etc/libvirt/hooks/qemu.d/relevo) grep -qF 'hooks/$driver.d/relevo' "$2" ;;
 	/etc/relevo/www.cfg | /etc/relevo/www.pem) grep -qF "/${1##*/}" tests/command/serve.bats ;;
+	/etc/xen/auto.disabled) grep -qF '$auto.disabled' "$2" ;;
 	/run/relevo/window-NAME) grep -qF '"window-' "$2" ;;
 	*/NAME_VARS.fd | */g5-seed.iso | */UUID | */drills/* | */NAME.c) is_path "${1%/*}" "$2" ;;
 	*) [ -e "$1" ] || [ -e "$1.bats" ] || grep -qF -- "$1" "$2" || is_readers "$1" ;;
@@ -162,6 +163,7 @@ is_name() { # NAME KNOWN
 	g5-disk2 | g5-firmware) grep -qF "VM-${1#g5-}" tests/command/firmware.bats ;;
 	g1-vdb) grep -qF "g5-vdb" tests/command/relevo-change-cut.bats ;;
 	www-*) grep -qF "$1" tests/command/serve.bats ;;
+	xvd*) grep -qF "$1" tests/command/xen-guests.bats ;;
 	ring1_addr) grep -qF 'ring%u_addr' "$2" ;;
 	_*) grep -qE "\"(relevo_)?[a-z_]+$1\"" "$2" ;;
 	mirror-r[0-9]-*) grep -qE "[\"-]${1#mirror-r?-}\"" "$2" ;;
