@@ -58,7 +58,8 @@ static const char *encode_name(const char *name)
 
 static void add_backend(struct backends *list, struct backend backend)
 {
-	const char *name = encode_name(backend.vm ? backend.vm : backend.host);
+	const char *name = encode_name(
+		backend.vm ? backend.vm : arena_printf("%s:%s", backend.host, backend.port));
 	struct backend **end = &list->first;
 
 	for (; *end; end = &(*end)->next)

@@ -16,6 +16,12 @@
 
 #define REQUEST_SECONDS 60 /* how long a backend that is taken out may finish its requests */
 
+/*
+ * After its start, HAProxy waits 5 s for a table from an old process, and 5 s for one from a peer.
+ * A reload in that time loses the table.
+ */
+#define RESYNC_SECONDS 12
+
 #define HIDDEN_CERTIFICATE "PUT-THE-CERTIFICATE-AND-ITS-KEY-HERE\n"
 
 void service_require_same_copies(const struct service *service, struct plan *plan)
@@ -233,13 +239,19 @@ static void plan_reload(const struct service *service, struct plan *plan)
 			words_add(&hosts, service->hosts.word[i]);
 	if (!hosts.count)
 		return;
+	if (!*pid_file)
+		pid_file = arena_printf(STATE_DIR "/balancer-%s.pid", id);
+	if (service->settings.value[SERVICE_PEERS_PORT] &&
+		*served_setting(&service->present, "peers-port"))
+		plan_add_step(plan, words_join(&hosts, " "),
+			"relevo_await %d 0.5 relevo_has_run_for %s %d", 2 * RESYNC_SECONDS,
+			pid_file, RESYNC_SECONDS);
 	plan_add_step(
 		plan, words_join(&hosts, " "), "relevo_reload_balancer %s %p", id, &parameters)
 		->title = arena_printf("reloading %s", id);
 	if (!loses_backend(service))
 		return;
-	step = plan_add_step(plan, words_join(&hosts, " "), "relevo_await_requests %s %d",
-		*pid_file ? pid_file : arena_printf(STATE_DIR "/balancer-%s.pid", id),
+	step = plan_add_step(plan, words_join(&hosts, " "), "relevo_await_requests %s %d", pid_file,
 		REQUEST_SECONDS);
 	step->title = "waiting for open requests";
 	step->shows_output = true;

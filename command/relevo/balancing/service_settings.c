@@ -218,8 +218,8 @@ static const char *add_item(struct words *list, enum service_key key, const char
 
 	if (!item)
 		return why;
-	if (index >= 0 && strcmp(list->word[index], item) != 0)
-		return arena_printf("'%s' is already given as '%s'", text, list->word[index]);
+	if (index >= 0 && !words_contain(list, item))
+		return arena_printf("'%s' is already in the list with another length", text);
 	if (index < 0 && list->count == keys[key].most)
 		return arena_printf("'%s' exceeds the limit of %d items", text, keys[key].most);
 	if (index < 0)

@@ -113,6 +113,14 @@ relevo_has_one_worker() (
 	[ "$(grep -ls "^PPid:[[:space:]]*$master\$" /proc/[0-9]*/status | wc -l)" -le 1 ]
 )
 
+# PID_FILE SECONDS: succeeds unless the process is younger.
+relevo_has_run_for() (
+	master=$(cat "$1" 2>/dev/null) || exit 0
+	state=$(cat "/proc/${master:-0}/stat" 2>/dev/null) || exit 0
+	ticks=$(echo "${state##*) }" | cut -d' ' -f20)
+	[ $(($(cut -d. -f1 /proc/uptime) - ticks / $(getconf CLK_TCK))) -ge "$2" ]
+)
+
 # PID_FILE SECONDS: waits for the requests that the previous configuration has accepted.
 relevo_await_requests() (
 	relevo_await "$2" 0.2 relevo_has_one_worker "$1" ||

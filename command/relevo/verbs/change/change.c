@@ -524,7 +524,7 @@ static const struct argument_help argument_help[] = {
 		"Start the VM after these services whenever they start together. after=- removes the order." },
 	{ "address=ADDRESS",
 		"Tell the balancers of relevo serve the VM's address. With address=- they look up its name." },
-	{ "OPTION=VALUE",
+	{ "OPTION=SETTING",
 		"For a service: set an option of relevo serve, such as to='web*:80' or sticky=yes (or no, cookie). In a list, +ITEM adds and -ITEM removes an item. The value - clears the option." },
 	{ 0 },
 };
