@@ -179,4 +179,6 @@ live() { # EXIT-CODE SUBCOMMAND [OPTION...]
 	start_farm 127.0.0.2
 	live 2 drill move www --folder="$PWD" </dev/null
 	has 'www-ip1 stops on lb1 and starts on lb2' 'clients of 127.0.0.2:8080 '
+	live 0 drill move www --folder="$PWD" --yes
+	has 'www-ip1 went from lb1 to lb2, and is back'
 }
