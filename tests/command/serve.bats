@@ -14,6 +14,7 @@ FILE=/etc/relevo/www.cfg
 	relevo serve "${WWW[@]}" --yes
 	[ "$(servers)" = 'web1=192.0.2.151:80 web2=[2001:db8::152]:80' ]
 	cmp kvm-0[12]/www.cfg
+	[ "$(in_cib '//*[@id="www-ip1"]//*[@name="resource-stickiness"]/@value')" = 200 ]
 	[ "$(in_cib '//tag[@id="www"]/*/@id')" = 'www-balancers www-ip1' ]
 	[ "$(hosts_of www-ip1), $(hosts_of www-balancers)" = 'kvm-01 kvm-02, kvm-01 kvm-02' ]
 	before=$(snapshot)

@@ -217,6 +217,10 @@ static xmlNode *add_address(
 	primitive = entries_add_primitive(draft->entries.resources, id, "vip");
 	set_parameter(draft, primitive, "ip", service_bare_address(item));
 	entries_set(&draft->entries, primitive, "meta_attributes", "allow-migrate", "true");
+	/* A cluster that relevo join has not made may have no default, or RHEL's of 1. */
+	if (cib_score(cib_meta(primitive, "resource-stickiness")) <= cib_score(HOME_SCORE))
+		entries_set(&draft->entries, primitive, "meta_attributes", "resource-stickiness",
+			"200");
 	entries_add_operations(&draft->entries, primitive, address_operations, NULL);
 	add_to_tag(service, draft, id);
 	return primitive;
