@@ -70,16 +70,16 @@ enum exit_code add_check_hypervisor(const struct add *add)
 {
 	const struct guest *guest = &add->guest;
 	const struct {
-		bool is_given;
 		const char *option;
 		enum hypervisor_feature feature;
+		bool is_given;
 	} needs[] = {
-		{ add_options.cpu != NULL, "--cpu", FEATURE_CPU_MODEL },
-		{ add_options.uefi, "--uefi", FEATURE_FIRMWARE_STATE },
-		{ add_options.secure_boot, "--secure-boot", FEATURE_FIRMWARE_STATE },
-		{ add_options.tpm, "--tpm", FEATURE_FIRMWARE_STATE },
-		{ add_options.system && strncmp(add_options.system, "win11", 5) == 0,
-			"--system=win11", FEATURE_FIRMWARE_STATE },
+		{ "--cpu", FEATURE_CPU_MODEL, add_options.cpu != NULL },
+		{ "--uefi", FEATURE_FIRMWARE_STATE, add_options.uefi },
+		{ "--secure-boot", FEATURE_FIRMWARE_STATE, add_options.secure_boot },
+		{ "--tpm", FEATURE_FIRMWARE_STATE, add_options.tpm },
+		{ "--system=win11", FEATURE_FIRMWARE_STATE,
+			add_options.system && strncmp(add_options.system, "win11", 5) == 0 },
 	};
 
 	for (int i = 0; i < guest->count; i++)

@@ -2,7 +2,6 @@
 /* add_xl: the xl file is only read. It stays, so that a rollback can start the VM from it. */
 #include "verbs/add/add_xl.h"
 
-#include <errno.h>
 #include <libxml/tree.h>
 #include <stdbool.h>
 #include <stdlib.h>
@@ -207,7 +206,7 @@ xmlDoc *add_convert_xl(struct add *add, const char *text, size_t size)
 	const char *path = add_options.import;
 	auto_free char *real = realpath(path, NULL);
 	struct xl_definition xl;
-	const char *why = real ? xl_definition_read(text, size, add->name, &xl) : strerror(errno);
+	const char *why = xl_definition_read(text, size, add->name, &xl);
 	xmlDoc *document;
 
 	if (why) {
@@ -220,7 +219,7 @@ xmlDoc *add_convert_xl(struct add *add, const char *text, size_t size)
 			"'%s' cannot be imported: it has %s", path, xl.obstacle);
 		return NULL;
 	}
-	add->xl.file = arena_printf("%s", real);
+	add->xl.file = arena_printf("%s", real ? real : path);
 	add->xl.name = xl.name;
 	document = xml_read_bare(xl.xml, strlen(xl.xml));
 	if (!document)
