@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # in: node
 # xen-guests: relevo add, change, remove and console on Xen hosts (offline-xen.bash).
+# shellcheck disable=SC2016 # the stand-ins expand their own variables
 load ../support/offline-xen.bash
 
 UUID=7d2f6c11-9a0b-4b7e-8c52-3a5d8c1a7d01
