@@ -31,6 +31,17 @@ setup_file() {
 	elements=$(disk xvda /srv/small.raw) xen_guest small pv
 	elements=$(disk xvda /dev/vg/own) xen_guest own pv
 	steps x1 <<-'SH'
+		# Under emulation, Xen's own script can exceed libxl's limit of 40 s for two disks.
+		cat >/etc/xen/scripts/block <<-'END'
+			#!/bin/sh -e
+			path=$(xenstore-read "$XENBUS_PATH/params")
+			if [ "$1" = add ]; then
+				[ -b "$path" ] || path=$(losetup --find --show "$path")
+				xenstore-write "$XENBUS_PATH/physical-device" "$(stat -L -c %t:%T "$path")" "$XENBUS_PATH/hotplug-status" connected
+			elif [ -f "$path" ]; then
+				losetup --detach "$(losetup --noheadings --output NAME --associated "$path")"
+			fi
+		END
 		mkdir -p /srv/backups /tmp/root /etc/drbd.d
 		cd /tmp/root
 		cat >init <<-'END'
