@@ -20,12 +20,16 @@ setup_file() {
 	corosync 3>&-
 	until_true 60 corosync-quorumtool -s
 	pacemakerd &>/dev/null 3>&- &
+	export PACEMAKER=$!
 	until_true 120 crm_attribute --name stonith-enabled --update false
 	until_true 120 sh -c 'crm_mon -1 | grep -q "Online:"'
+	crm_attribute --type rsc_defaults --name failure-timeout --update 180s # as relevo join does
 }
 
 teardown_file() {
-	kill "$(cat /run/libvirtd.pid)"
+	kill "$PACEMAKER"
+	wait "$PACEMAKER"
+	kill "$(cat /run/corosync.pid)" "$(cat /run/libvirtd.pid)"
 }
 
 is_active() { # VOLUME
@@ -77,7 +81,7 @@ stop_at_once() { # VM
 	run -0 relevo change w1 vcpus=2 --yes --timeout=60s
 	[ "$(virsh vcpucount w1 --active --live | xargs) $(crm_resource --resource w1 --get-parameter vcpus)" = '2 2' ]
 	run relevo doctor --timeout=60s
-	[[ $output == *encing* && $output != *w1* ]] || fail "$output"
+	[[ $output == *'Errors: 0'* && $output != *w1* ]] || fail "$output"
 	crm_resource --resource w1 --meta --set-parameter target-role --parameter-value Stopped
 	crm_resource --wait
 	run -1 is_active w1
