@@ -23,7 +23,8 @@ static const char status_text[] =
 static struct health read_health(bool is_overdue, bool has_other_problem)
 {
 	const char *text = arena_printf(
-		"<cib have-quorum='1'><configuration><nodes><node id='1' uname='a'/></nodes><resources>"
+		"<cib have-quorum='1'><configuration><nodes><node id='1' uname='a'/>"
+		"<node id='2' uname='b'/></nodes><resources>"
 		"<primitive id='web' class='ocf' provider='relevo' type='domain'><meta_attributes>"
 		"<nvpair name='relevo-backup-max-age' value='1 86400'/>"
 		"<nvpair name='relevo-last-backup' value='1 %lld'/>"
