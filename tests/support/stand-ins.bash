@@ -30,7 +30,8 @@ begin_stand_ins() { # NAME [HOSTS WITHOUT LIBVIRT]
 
 install_stand_ins() { # HOST
 	make_bare "$1"
-	lab run "$1" sh -ec "mkdir /run/real; cp $AGENTS/domain /run/real/; mount --bind /run/lab/bin/domain $AGENTS/domain
+	lab run "$1" sh -ec "mkdir -p /run/real /var/lib/libvirt/images
+		cp $AGENTS/domain /run/real/; mount --bind /run/lab/bin/domain $AGENTS/domain
 		mount --bind /run/lab/bin/virt-install /usr/bin/virt-install"
 }
 
@@ -43,7 +44,9 @@ setup() {
 }
 
 teardown() {
-	[ -n "${BATS_TEST_COMPLETED-}" ] || touch "$STATE/broken"
+	[ -z "${BATS_TEST_COMPLETED-}" ] && [ ! -e "$STATE/broken" ] || return 0
+	touch "$STATE/broken"
+	lab run "${HOSTS[0]}" sh -c 'relevo status --timeout=30s; crm_mon -1 --exclude=resources' </dev/null || true
 }
 
 # The option of relevo join for the lab's power switch.
