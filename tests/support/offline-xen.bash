@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # offline-xen: makes the hosts of offline-hosts.bash Xen hosts. xl, xenstore and libvirt's driver for Xen are
 # stand-ins that refuse what the real ones lack. Definitions are judged by libvirt's schema.
-load "${BASH_SOURCE[0]%/*}/offline-hosts.bash"
 # shellcheck disable=SC2016 # the stand-ins expand their own variables
+load "${BASH_SOURCE[0]%/*}/offline-hosts.bash"
 
 GRUB=/usr/lib/grub-xen
 
