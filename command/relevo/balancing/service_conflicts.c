@@ -95,7 +95,7 @@ static void check_network(
 	if (!hosts.count)
 		return;
 	plan_add_check(plan, words_join(&hosts, " "), arena_printf("%s has no network", item),
-		shell_command("relevo_check_network %p", &parameters));
+		shell_command("relevo_check_served_network %p", &parameters));
 	if (old)
 		return;
 	plan_add_check(plan, words_join(&hosts, " "), "there is an address conflict",

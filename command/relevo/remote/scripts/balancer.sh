@@ -70,7 +70,7 @@ relevo_check_haproxy() (
 )
 
 # PARAMETER...: fails if the vip agent finds no interface for the address.
-relevo_check_network() (
+relevo_check_served_network() (
 	output=$(OCF_CHECK_LEVEL=10 "${OCF_ROOT:-/usr/lib/ocf}/resource.d/relevo/vip" validate-all "$@" 2>&1) ||
 		relevo_fail "$(printf '%s\n' "$output" | sed -n '$s/^\(ocf-exit-reason:\|vip: \)*//p')"
 )
