@@ -248,7 +248,7 @@ resource() { # NAME CONSTRAINTS PARAMETER=VALUE...
 @test "a volume gets a snapshot only if its VM has no failover, and is otherwise read while the VM is stopped" {
 	steps x1 <<-'SH'
 		list="<rsc_location id='own.allowed-local' rsc='own'><rule id='own.rule' score='-INFINITY'>
-			<expression id='own.x1' attribute='#uname' operation='ne' value='x1'/></rule></rsc_location>"
+			<expression id='own.allows.x1' attribute='#uname' operation='ne' value='x1'/></rule></rsc_location>"
 		parameters=(config="$GUESTS/own.xml" hypervisor=xen:///system volume_group=vg)
 		printf 00000007 | dd of=/dev/vg/own conv=fsync status=none
 		agent 0 own start OCF_RESKEY_volume_group=vg
