@@ -29,7 +29,8 @@ use_xen() {
 		create*) [ -f "$3" ] && echo "$*" >>xl-log ;;
 		esac'
 	stand_in xenstore-ls "cd $WORK"'; [ "$(uname -n)" = kvm-01 ] || exit 0
-		awk "{ at = \"/local/domain/0/backend/vbd/5/\" NR; print at \"/domain = \\\"\" \$1 \"\\\"\"; print at \"/params = \\\"\" \$2 \"\\\"\" }" xl-running'
+		awk "{ print \"/local/domain/0/backend/vbd/\" NR \"/51712/params = \\\"\" \$2 \"\\\"\" }" xl-running'
+	stand_in xenstore-read "cd $WORK"'; awk -v key="$1" "key == \"/local/domain/\" NR \"/name\" { print \$1 }" xl-running | grep .'
 	stand_in virsh "cd $WORK"'
 		case $* in
 		*" uri") ;;

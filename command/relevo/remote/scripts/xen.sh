@@ -88,14 +88,13 @@ relevo_xl_directory() (
 	echo "${value%/}"
 )
 
-# Prints a line for each disk of each running VM: its name, a tab and the path.
+# Prints a line for each disk of each running VM: its name, a tab and the path. A backend has only the VM's number.
 relevo_xl_running_disks() (
-	timeout 20 xenstore-ls -f /local/domain/0/backend 2>/dev/null </dev/null | awk '
-		{ key = device = $1; sub(".*/", "", key); sub("/[^/]*$", "", device) }
-		{ value = $0; sub("^[^\"]*\"", "", value); sub("\"$", "", value) }
-		key == "domain" { name[device] = value }
-		key == "params" { sub("^[a-z0-9]*:", "", value); if (value ~ "^/") path[device] = value }
-		END { for (device in path) print name[device] "\t" path[device] }'
+	timeout 20 xenstore-ls -f /local/domain/0/backend 2>/dev/null </dev/null |
+		sed -n 's|^/local/domain/0/backend/[^/ ]*/\([0-9]*\)/[0-9]*/params = "\([a-z0-9]*:\)\{0,1\}\(/.*\)"$|\1 \3|p' |
+		while read -r id path; do
+			printf '%s\t%s\n' "$(timeout 20 xenstore-read "/local/domain/$id/name" </dev/null || echo "domain-$id")" "$path"
+		done
 )
 
 # The host's xl files, and in the same syntax the disks that its VMs have now.
