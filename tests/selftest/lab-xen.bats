@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # lab: xen
 # night: the lab's own tests, on Xen
+# minutes: 60
 # lab-xen: hosts with a real Xen do what those of namespaces do, and have guests of their own kind.
 load ../support/node.bash
 
@@ -227,6 +228,32 @@ inhabitants() {
 	lab kill b
 	until_true 60 eval '[ "$(grep -c " off b OK " "$SECOND/power.log")" -ge 2 ]'
 	until_true 60 cluster_says a "OFFLINE: [ b ]"
+}
+
+# Writes a word to a volume, and waits until the disk has it or only until the disk's cache has it.
+write_word() { # VOLUME WORD [conv=fsync]
+	echo "$2" | lab run a dd of="/dev/vg/$1" bs=512 conv=sync oflag=direct status=none "${@:3}"
+}
+
+@test "a full host has ssh, LVM and DRBD, and keeps its files and what was flushed through a power cut" {
+	SECOND=$BATS_TEST_TMPDIR/second
+	STATE=$SECOND
+	"$TESTS/lab/dom0" full
+	lab --name labxenf --network 10.98.0 --kind xen --nodes a,c --uml c --plain a,c --ssh --disks 1 --volumes up
+	[ "$(lab run a ssh c grep -c 'User.Mode.Linux' /proc/cpuinfo </dev/null)" = 1 ]
+	[ "$(lab run c ssh a cat /sys/hypervisor/type </dev/null)" = xen ]
+	lab run a sh -ec 'modprobe -a drbd dm_snapshot softdog nf_tables; test -e /proc/drbd
+		lvcreate -qq -n flushed -L 4M vg; lvcreate -qq -n cached -L 4M vg
+		echo 192.0.2.9 other >>/etc/hosts; systemctl enable ringd; sync; sync /dev/vdc' </dev/null
+	write_word flushed kept conv=fsync
+	write_word cached lost
+	[ "$(lab run a head -n 1 /dev/vg/cached)" = lost ]
+	lab kill a
+	lab on a
+	[ "$(lab run a head -n 1 /dev/vg/flushed)" = kept ]
+	lab run a cmp -n 512 /dev/vg/cached /dev/zero
+	lab run a grep -q other /etc/hosts
+	until_true 30 lab run a test -e /var/log/ringd
 }
 
 @test "when the lab ends nothing of it is left" {
