@@ -412,7 +412,7 @@ static void find_second_link(struct join *join)
 
 /*
  * A single host gets an address that later hosts can reach: that of its name, else one on the
- * interface of its default route, else the first.
+ * interface of its default route, else the first. The USB link to a BMC is often link-local.
  */
 static enum exit_code find_own_link(struct join_host *host)
 {
@@ -426,7 +426,8 @@ static enum exit_code find_own_link(struct join_host *host)
 		struct prefix address;
 		int rank;
 
-		if (!read_address(part, text) || sscanf(part, "%*s %63s", interface) != 1)
+		if (!read_address(part, text) || sscanf(part, "%*s %63s", interface) != 1 ||
+			strncmp(text, "169.254.", 8) == 0)
 			continue;
 		text[strcspn(text, "/")] = '\0';
 		if (prefix_parse(arena_printf("%s/%d", text, strchr(text, ':') ? 128 : 32),
