@@ -136,15 +136,18 @@ live() { # EXIT-CODE SUBCOMMAND [OPTION...]
 }
 
 # bats test_tags=night
-@test "a balancer that was configured by hand has its backends counted too" {
+@test "a balancer that was configured by hand has its backends counted, and is a problem only if none is up" {
 	host lb1 -
 	host lb2 -
 	balancer own owns
 	start_cluster
 	stand_in attrd_updater "cat $PWD/reports"
 	BALANCER=own report "1 1 0 1 -api/s1 +web/s1 +web/s2"
+	live 0 status
+	has '^own +1 of 3, 1 not checked +api/s1$'
+	BALANCER=own report "0 1 0 0 -api/s1"
 	live 1 status
-	has '^own +1 of 3, 1 not checked +api/s1$' '^! own: 1 of 3 backends is down: api/s1$'
+	has '^! own: none of its 1 backends is up$'
 	BALANCER=own report "0 0 0 0"
 	live 0 status
 	rm reports

@@ -318,6 +318,7 @@ json_t *balanced_json(const struct cluster_query *query)
 
 /* Problems */
 
+/* In a configuration of one's own, a server may be down by design, like a database's standby. */
 static void find_failed_backends(struct finder *finder, const struct balanced *one)
 {
 	static const char advice[] =
@@ -328,6 +329,8 @@ static void find_failed_backends(struct finder *finder, const struct balanced *o
 	int failed = list_failed(cluster, one, &one->report, &names);
 	char from[CELL] = "";
 
+	if (!one->is_served && !(failed > 0 && balanced_has_no_backend_up(one)))
+		return;
 	if (one->views_differ)
 		snprintf(from, sizeof(from), ", seen from %s", cluster->node[one->worst].name);
 	if (balanced_has_no_backend_up(one) && total == 0) {
