@@ -13,6 +13,7 @@ FILE=/etc/relevo/www.cfg
 	with_hosts 2 web1=192.0.2.151 db=192.0.2.160 web2=2001:db8::152
 	relevo serve "${WWW[@]}" --yes
 	[ "$(servers)" = 'web1=192.0.2.151:80 web2=[2001:db8::152]:80' ]
+	grep -x '.max-spread-checks 1ms' $FILE
 	cmp kvm-0[12]/www.cfg
 	[ "$(in_cib '//*[@id="www-ip1"]//*[@name="resource-stickiness"]/@value')" = 200 ]
 	[ "$(in_cib '//tag[@id="www"]/*/@id')" = 'www-balancers www-ip1' ]
@@ -52,6 +53,19 @@ FILE=/etc/relevo/www.cfg
 	relevo remove www --yes
 	grep 'maxconn 77' $FILE.replaced
 	grep 'balance first' kvm-02/www.cfg.replaced
+}
+
+@test "a backend keeps its last address without DNS, and a section that would take the servers is refused" {
+	with_hosts 2 web1
+	echo '192.0.2.151 web1' >>/etc/hosts
+	relevo serve "${WWW[@]}" --yes
+	grep -x '.server web1 web1:80 init-addr libc,192.0.2.151' $FILE
+	grep -v web1 /etc/hosts >hosts
+	cat hosts >/etc/hosts
+	run -0 relevo serve www
+	has "$output" 'nothing to do'
+	sed -i 's/^# relevo end backend/&\nlisten stats\n\tbind :8404/' $FILE
+	changes_nothing "'listen stats' in '$FILE' on 'kvm-01' separates" serve www
 }
 
 @test "a file that changes while the user is asked is not overwritten" {
@@ -105,6 +119,7 @@ FILE=/etc/relevo/www.cfg
 		cannot be a home|www --address=192.0.2.100/24 --hosts=kvm-01 --home=kvm-02
 		lacks the certificate or its key|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.crt
 		is encrypted|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.crt,locked.key
+		several keys|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.pem,other.pem
 		HAProxy refuses|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.crt,other.key
 	END
 	relevo serve "${WWW[@]}" --yes
@@ -196,8 +211,13 @@ FILE=/etc/relevo/www.cfg
 	run -0 relevo serve "${WWW[@]}" --yes
 	has "$output" 'relevo change web1 address='
 	[ "$(servers)" = web1=web1:80 ]
+	echo '192.0.2.152 web1' >>/etc/hosts
+	plan serve www
+	grep '^relevo_reload_balancer ' plan
 	relevo change web1 address=192.0.2.151 --yes
 	[ "$(servers kvm-02)" = web1=192.0.2.151:80 ]
+	run -0 relevo change www to=web1:443 --print
+	has "$output" 'plain HTTP on a port 443'
 }
 
 add_web() { # NUMBER [OPTION...]

@@ -14,6 +14,7 @@ struct backend {
 	const char *host, *port; /* an address, or a name that HAProxy resolves */
 	const char *vm;          /* NULL for a server outside the cluster */
 	bool needs_lookup;       /* `host` is a name */
+	const char *fallback;    /* the last known address of that name, or NULL */
 	struct backend *next;
 };
 

@@ -45,7 +45,8 @@ static enum exit_code append_pem(const char **pem, const char *path)
 		return cli_error(errno, NULL, "cannot read the certificate '%s'", path);
 	for (size_t i = value_byte_order_mark(text, size); i < size; i++) {
 		if ((unsigned char)text[i] < '\t')
-			return cli_error(0, "openssl x509 -inform DER converts it",
+			return cli_error(0,
+				"save it as ASCII text; openssl pkcs12 -nodes converts PFX, and openssl x509 DER",
 				"'%s' is not a PEM file", path);
 		if (text[i] != '\r')
 			text[length++] = text[i];
@@ -53,6 +54,16 @@ static enum exit_code append_pem(const char **pem, const char *path)
 	*pem = arena_printf("%s%.*s%s", *pem, (int)length, text,
 		length && text[length - 1] != '\n' ? "\n" : "");
 	return EXIT_OK;
+}
+
+/* A key has this text in its first and in its last line. */
+static int count_keys(const char *pem)
+{
+	int count = 0;
+
+	for (const char *at = pem; (at = strstr(at, "PRIVATE KEY-----")); at++)
+		count++;
+	return count / 2;
 }
 
 static enum exit_code set_certificate(struct service *service, const char *paths)
@@ -66,10 +77,13 @@ static enum exit_code set_certificate(struct service *service, const char *paths
 	while (rest)
 		if (append_pem(&pem, strsep(&rest, ",")) != EXIT_OK)
 			return EXIT_REFUSED;
-	if (!strstr(pem, "-----BEGIN CERTIFICATE-----") || !strstr(pem, "PRIVATE KEY-----"))
+	if (!strstr(pem, "-----BEGIN CERTIFICATE-----") || !count_keys(pem))
 		return cli_error(0,
 			"give one PEM file with both, or two: fullchain.pem,privkey.pem",
 			"'%s' lacks the certificate or its key", paths);
+	if (count_keys(pem) > 1)
+		return cli_error(0, "give one certificate that has all names",
+			"'%s' has several keys, and HAProxy would use only the first", paths);
 	if (strstr(pem, "BEGIN ENCRYPTED PRIVATE KEY") || strstr(pem, "Proc-Type: 4,ENCRYPTED"))
 		return cli_error(0, "openssl pkey removes the passphrase",
 			"the key in '%s' is encrypted, and nobody can type its passphrase at a failover",

@@ -48,7 +48,8 @@ struct service_host {
 	const char *sums;               /* of both files */
 	const char *text, *certificate; /* NULL if there is no such file */
 	struct service_file file;
-	struct words ports, unresolved; /* listening TCP ports, and names of backends */
+	struct words ports;     /* on which it listens */
+	struct words addresses; /* NAME=ADDRESS for the backends whose names resolve there */
 };
 
 struct service {

@@ -91,6 +91,11 @@ static enum exit_code choose_additions(struct service *service, struct service_a
 		return cli_error(0, "merge them into one file, and copy that to the other host",
 			"'%s' has different additions on '%s' and on '%s'", service->path,
 			service->host[chosen].name, service->host[conflict].name);
+	if (service_additions_find_section(ret))
+		return cli_error(0, "move that section to the end of the file",
+			"'%s' in '%s' on '%s' separates the backend from its servers",
+			service_additions_find_section(ret), service->path,
+			service->host[chosen].name);
 	if (ret->is_edited)
 		words_add(&service->notes, arena_printf("all hosts get your additions to %s on %s",
 						   service->path, service->host[chosen].name));

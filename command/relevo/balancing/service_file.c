@@ -130,6 +130,22 @@ static const char *word_of(const struct words *lines, int line, int number)
 	return number < words->count ? words->word[number] : "";
 }
 
+const char *service_additions_find_section(const struct service_additions *additions)
+{
+	const struct words *sections = words_split(
+		"global defaults listen frontend backend peers resolvers userlist mailers program "
+		"cache ring http-errors fcgi-app log-forward crt-store traces acme");
+	struct words lines = split_lines(additions->text[BLOCK_SERVERS]);
+
+	for (int i = 0; i < lines.count; i++) {
+		const char *line = trim(lines.word[i]);
+
+		if (words_contain(sections, arena_printf("%.*s", (int)strcspn(line, " \t#"), line)))
+			return line;
+	}
+	return NULL;
+}
+
 static bool is_frame(const struct words *lines, int line, const char *prefix, int block)
 {
 	return line < lines->count && begins_with(lines->word[line], prefix) &&

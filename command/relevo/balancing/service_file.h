@@ -49,6 +49,9 @@ const char *service_file_format(const char *name, const char *const blocks[SERVI
 
 bool service_additions_are_empty(const struct service_additions *additions);
 
+/* A line that begins a section between the backend and its servers, and so takes them; or NULL. */
+const char *service_additions_find_section(const struct service_additions *additions);
+
 /*
  * Chooses the additions for all hosts: those that were edited, or else the latest. Returns the
  * index of their copy, or -1 if there is none. `ret_conflict` is a copy whose edits would be lost,

@@ -8,6 +8,9 @@
 
 #define add_line(lines, ...) words_add(lines, arena_printf(__VA_ARGS__))
 
+/* HAProxy looks a name up only once. Without an answer, it takes the address after this. */
+#define FALLBACK " init-addr libc,"
+
 static bool is_sticky_by(const struct service *service, const char *key)
 {
 	const char *value = service->settings.value[SERVICE_STICKY];
@@ -15,12 +18,14 @@ static bool is_sticky_by(const struct service *service, const char *key)
 	return value && strcmp(value, key) == 0;
 }
 
+/* After a reload, a backend that is down gets requests until its first check. */
 static void write_global(struct words *lines)
 {
 	add_line(lines, "global");
 	add_line(lines, "\tlog /dev/log local0 notice");
 	add_line(lines, "\tuser haproxy");
 	add_line(lines, "\tgroup haproxy");
+	add_line(lines, "\tmax-spread-checks 1ms");
 }
 
 /* Later releases close idle connections at a reload, and with them a request that is on its way. */
@@ -119,10 +124,23 @@ static void write_servers(struct words *lines, const struct service *service)
 		const char *cookie = arena_printf(
 			" cookie %08x", (unsigned)words_hash(&(struct words){ &server->name, 1 }));
 
-		add_line(lines, "\tserver %s %s%s", server->name,
+		add_line(lines, "\tserver %s %s%s%s", server->name,
 			service_endpoint(server->host, server->port),
+			server->fallback ? arena_printf(FALLBACK "%s", server->fallback) : "",
 			is_sticky_by(service, "cookie") ? cookie : "");
 	}
+}
+
+const char *service_haproxy_fallback(const char *file, const struct backend *server)
+{
+	const char *start =
+		arena_printf(" %s" FALLBACK, service_endpoint(server->host, server->port));
+	const char *at = file ? strstr(file, start) : NULL;
+
+	if (!at)
+		return NULL;
+	at += strlen(start);
+	return service_host_address(arena_printf("%.*s", (int)strcspn(at, " \t\r\n"), at));
 }
 
 const char *service_haproxy_file(const struct service *service, const struct words *peers,

@@ -11,4 +11,7 @@
 const char *service_haproxy_file(const struct service *service, const struct words *peers,
 	const struct service_additions *additions);
 
+/* The fallback address that such a file, which may be NULL, has for a server; or NULL. */
+const char *service_haproxy_fallback(const char *file, const struct backend *server);
+
 #endif

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "balancing/service_haproxy.h"
 #include "base/cleanup.h"
 #include "base/host_name.h"
 #include "base/xml.h"
@@ -157,12 +158,42 @@ static struct service_host parse_host(const char *name, const struct host_call *
 		.text = read_file(call->text, "file", word_at(sums, 1)),
 		.certificate = read_file(call->text, "certificate", word_at(sums, 3)),
 		.ports = part_words(call->text, "ports"),
-		.unresolved = part_words(call->text, "unresolved"),
+		.addresses = part_words(call->text, "addresses"),
 	};
 
 	if (host.text)
 		host.file = service_file_parse(name, host.text, strlen(host.text));
 	return host;
+}
+
+const char *service_host_lookup(const struct service_host *host, const char *name)
+{
+	const char *start = arena_printf("%s=", name);
+
+	for (int i = 0; i < host->addresses.count; i++)
+		if (strncmp(host->addresses.word[i], start, strlen(start)) == 0)
+			return host->addresses.word[i] + strlen(start);
+	return NULL;
+}
+
+/* The address in the file stays while it is one of the name's, and while the name has none. */
+static const char *choose_fallback(const struct service *service, const struct backend *server)
+{
+	const char *old = NULL, *found = NULL;
+
+	for (int i = 0; i < service->queried && !old; i++)
+		old = service_haproxy_fallback(service->host[i].text, server);
+	for (int i = 0; i < service->queried; i++) {
+		const struct service_host *host = &service->host[i];
+		const char *address = service_host_lookup(host, server->host);
+
+		if (old &&
+			words_contain(&host->addresses, arena_printf("%s=%s", server->host, old)))
+			return old;
+		if (address && !found)
+			found = service_host_address(address);
+	}
+	return found ? found : old;
 }
 
 enum exit_code service_query_hosts(struct service *service, const struct words *hosts)
@@ -189,6 +220,9 @@ enum exit_code service_query_hosts(struct service *service, const struct words *
 		service->host[i] = parse_host(service->name, &calls[i]);
 		free(calls[i].text);
 	}
+	for (struct backend *server = service->backends.first; server; server = server->next)
+		if (server->needs_lookup)
+			server->fallback = choose_fallback(service, server);
 	return code;
 }
 

@@ -28,4 +28,7 @@ enum exit_code service_query_hosts(struct service *service, const struct words *
 /* The address of each of `hosts` in the cluster's own network. */
 enum exit_code service_find_peers(const struct service *service, struct words *ret);
 
+/* The first address that a backend's name has on a host, or NULL. */
+const char *service_host_lookup(const struct service_host *host, const char *name);
+
 #endif

@@ -17,7 +17,7 @@
 static const char *find_resolver_failure(const struct service *service, const char *name)
 {
 	for (int i = 0; i < service->hosts.count; i++)
-		if (words_contain(&service->host[i].unresolved, name))
+		if (!service_host_lookup(&service->host[i], name))
 			return service->host[i].name;
 	return NULL;
 }
@@ -29,13 +29,14 @@ static enum exit_code check_backends(struct service *service)
 
 	for (const struct backend *server = service->backends.first; server;
 		server = server->next) {
-		const char *host = find_resolver_failure(service, server->host);
+		const char *host =
+			server->needs_lookup ? find_resolver_failure(service, server->host) : NULL;
 
 		if (host && !server->vm && !words_contain(old, server->name) &&
 			!service->keeps_hosts)
 			return cli_error(0, "give its address",
 				"the name '%s' does not resolve on '%s'", server->host, host);
-		if (host && server->vm)
+		if (host && server->vm && !server->fallback)
 			words_add(&service->notes,
 				arena_printf(
 					"warning: %s gets no requests, because its address is unknown and its name does not resolve on %s (relevo change %s address=ADDRESS)",
@@ -51,6 +52,22 @@ static enum exit_code check_backends(struct service *service)
 				"'%s' matches no VM yet; relevo add makes a matching VM a backend",
 				service->backends.unmatched.word[i]));
 	return EXIT_OK;
+}
+
+/* Such a service passes its health checks, and yet fails each request of a browser. */
+static void warn_of_plain_http(struct service *service)
+{
+	const struct service_settings *settings = &service->settings;
+	const struct backend *server = service->backends.first;
+
+	if (settings->value[SERVICE_TCP] || service->keeps_hosts)
+		return;
+	while (server && strcmp(server->port, "443") != 0)
+		server = server->next;
+	if (server || (!settings->value[SERVICE_TLS] &&
+			      words_contain(service_list(settings, SERVICE_PORT), "443")))
+		words_add(&service->notes,
+			"warning: it uses plain HTTP on a port 443 ('tcp' passes TLS through, and 'certificate' ends it in front of backends on port 80)");
 }
 
 static enum exit_code check_hosts(const struct service *service)
@@ -90,6 +107,7 @@ static enum exit_code survey(struct service *service)
 	if (code != EXIT_OK)
 		return code;
 	service_choose_peers_port(service);
+	warn_of_plain_http(service);
 	return check_backends(service);
 }
 

@@ -23,9 +23,9 @@ relevo_service_facts() (
 	haproxy -v 2>/dev/null | sed -n '1s/.* version \([0-9.]*\).*/\1/p'
 	relevo_part ports
 	ss -Hltn | awk '{ sub(/.*:/, "", $4); print $4 }'
-	relevo_part unresolved
+	relevo_part addresses
 	for name; do
-		timeout 10 getent ahosts "$name" >/dev/null || echo "$name" &
+		timeout 10 getent ahosts "$name" | awk -v name="$name" '$2 == "STREAM" { print name "=" $1 }' &
 	done
 	wait
 	relevo_part sums
