@@ -263,6 +263,8 @@ relevo_join_facts() (
 		timeout 9 xl list 2>/dev/null | sed 1,2d
 		drbdsetup status 2>/dev/null | grep '^[^ ].*role:Primary'
 	} | wc -l
+	relevo_part xendomains
+	! relevo_xendomains_has_vms || echo yes
 	relevo_part lacks
 	for entry; do
 		case $entry in
@@ -272,9 +274,16 @@ relevo_join_facts() (
 	done
 )
 
+# Succeeds if a start of libvirtd, which any virsh can cause, would stop VMs. Its unit conflicts with
+# xendomains, and that saves or shuts down all VMs when it stops.
+relevo_xendomains_has_vms() (
+	[ -n "$(timeout 9 xl list 2>/dev/null </dev/null | sed 1,2d)" ] &&
+		systemctl is-active --quiet xendomains 2>/dev/null && ! systemctl is-active --quiet libvirtd
+)
+
 # Succeeds on a Xen host whose libvirt has no driver for Xen.
 relevo_lacks_xen_driver() (
-	relevo_is_xen_host || exit 1
+	relevo_is_xen_host && ! relevo_xendomains_has_vms || exit 1
 	for file in /usr/lib*/libvirt /usr/lib/*/libvirt; do
 		[ ! -e "$file/connection-driver/libvirt_driver_libxl.so" ] || exit 1
 	done

@@ -11,6 +11,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "balancing/served.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/host_name.h"
@@ -81,6 +82,19 @@ static bool can_run_guests(const struct join *join, const struct join_host *host
 	return memmem(part, size, word, strlen(word));
 }
 
+/* A VM host runs the cluster's load balancers unless there are directors. */
+static bool needs_haproxy(const struct join *join, const struct join_host *host)
+{
+	const xmlNode *cib = join->cib ? xmlDocGetRootElement(join->cib) : NULL;
+
+	if (!cib || !host->is_new || !cib_next_of_agent(cib, balancer_agents, NULL))
+		return false;
+	cib_each_node (node, cib)
+		if (served_is_director(node))
+			return false;
+	return true;
+}
+
 static const char *list_required_programs(const struct join *join, const struct join_host *host)
 {
 	if (!host->is_node)
@@ -89,7 +103,21 @@ static const char *list_required_programs(const struct join *join, const struct 
 		return join->has_qnetd ? FOR_NODE FOR_DIRECTOR FOR_QDEVICE : FOR_NODE FOR_DIRECTOR;
 	if (!host->runs_guests)
 		return FOR_NODE;
-	return join->has_qnetd ? FOR_NODE FOR_VM_HOST FOR_QDEVICE : FOR_NODE FOR_VM_HOST;
+	return arena_printf(FOR_NODE FOR_VM_HOST "%s%s", join->has_qnetd ? FOR_QDEVICE : "",
+		needs_haproxy(join, host) ? FOR_DIRECTOR : "");
+}
+
+/* This comes before the advice to install libvirt, because its package starts it. */
+static enum exit_code check_xendomains(const struct join_host *host)
+{
+	size_t size;
+
+	reply_part(host->reply, "xendomains", &size);
+	if (!size || !host->runs_guests)
+		return EXIT_OK;
+	return cli_error(0, "shut them down first, also before you install libvirt",
+		"nothing was done: libvirtd's start would stop xendomains on '%s', and so all VMs there",
+		host->name);
 }
 
 static enum exit_code check_packages(const struct join *join, const struct join_host *host)
@@ -519,7 +547,9 @@ enum exit_code join_read_hosts(struct join *join, const struct deadline *deadlin
 	}
 	for (int i = 0; i < join->count && code == EXIT_OK; i++) {
 		join->host[i].runs_guests = can_run_guests(join, &join->host[i]);
-		code = check_packages(join, &join->host[i]);
+		code = check_xendomains(&join->host[i]);
+		if (code == EXIT_OK)
+			code = check_packages(join, &join->host[i]);
 	}
 	if (code == EXIT_OK)
 		code = find_links(join);
