@@ -393,6 +393,48 @@ for finding in json.load(sys.stdin)["findings"]:
 	plan kvm-02 "$SOCKETS"
 	[[ $(grep -m 1 -E '^(crm_attribute --name stonith-enabled|relevo_write_file /etc/corosync)' plan) == *'--update true' ]]
 	grep 'fence-kvm-01-pcmk_delay_base' plan
+	CIB_file=single.xml crm_attribute --node kvm-01 --name role --update balancer
+	plan kvm-02 "$SOCKETS"
+	[ "$(grep -o 'fence-[^"]*-pcmk_delay_base' plan)" = fence-kvm-02-pcmk_delay_base ]
+}
+
+@test "a single node that shares a ticket with another cluster still needs fencing" {
+	running "$NODE" ''
+	sed -i '/^node {$/{N;/kvm-02/{N;N;N;d}}' $CONF
+	sed -i 's|<node id="2"[^>]*>||; s|<node_state id="2"[^>]*>||; s|class="stonith" type="fence_socket"|class="ocf" provider="pacemaker" type="Dummy"|' cib.xml
+	CIB_file=cib.xml crm_attribute --name stonith-enabled --update false
+	run env CIB_file=cib.xml relevo status
+	[[ $output == *"nothing fails over"* ]] || fail "$output"
+	cibadmin --create --scope constraints --xml-text '<rsc_ticket id="t" rsc="sockets" ticket="site" loss-policy="fence"/>'
+	run -1 env CIB_file=cib.xml relevo status
+	[[ $output == *"fencing is off"* && $output != *"nothing fails over"* ]] || fail "$output"
+	plan --alone
+	run -1 grep 'stonith-enabled --update false' plan
+}
+
+@test "a pair gets its fencing delay when the join is repeated after a device has failed" {
+	running "$NODE"
+	cibadmin --delete --xpath //primitive
+	plan kvm-02 "$SOCKETS"
+	grep 'fence-kvm-01-pcmk_delay_base' plan
+}
+
+@test "libvirtd is not started while xendomains would stop the VMs of xl" {
+	stand_in xl 'printf "Name ID\nDomain-0 0\nmail 1\n"'
+	stand_in systemctl '[ "$*" = "is-active --quiet xendomains" ]'
+	stand_in virsh "touch $PWD/started"
+	refused "would stop xendomains on 'kvm-01'" --alone
+	[ ! -e started ]
+	stand_in systemctl 'exit 3'
+	plan --alone
+}
+
+@test "a new VM host needs HAProxy if it will run the cluster's balancer" {
+	running "$NODE"
+	cibadmin --create --scope resources --xml-text '<primitive id="lb" class="ocf" provider="relevo" type="balancer"/>'
+	rm bin/haproxy
+	unshare -m bash -ec 'mount --bind /dev/null "$(realpath /usr/sbin/haproxy)"
+		relevo join kvm-03 --no-watchdog --print 2>&1 | grep "kvm-03.*apt-get install -y haproxy"'
 }
 
 # bats test_tags=night

@@ -811,6 +811,21 @@ run_xen() { # HOSTS
 	[[ $output == *"cannot set up a VM host (run it on 'h1')"* ]] || fail "$output"
 }
 
+@test "a director's vote is named, and the director loses a fencing race with the last VM host" {
+	stand_in votes 'echo ok 3 2 1:1:h1 2:1:h2 3:1:h3'
+	RESOURCES="<primitive id='fence-h2' class='stonith' type='fence_socket'><instance_attributes id='g'>
+		<nvpair id='g1' name='pcmk_host_list' value='h2'/></instance_attributes></primitive>"
+	cluster 3
+	run -2 on h1 'relevo join h4 --role=balancer' </dev/null
+	[[ $output == *"unless 3 of the 4 votes remain"* ]] || fail "$output"
+	CIB_file=cib.xml crm_attribute --node h1 --name role --update balancer
+	CIB_file=cib.xml crm_attribute --node h2 --utilization --name host_memory --update 2048
+	mount --bind bin/votes /usr/libexec/relevo/votes
+	plan leave h3
+	umount -l /usr/libexec/relevo/votes
+	grep 'fence-h2 --set-parameter pcmk_delay_base' plan
+}
+
 service() { # HOST...
 	local host
 	RESOURCES+="<clone id='www-balancers'><primitive id='www-balancer' class='ocf' provider='relevo' type='balancer'>

@@ -431,6 +431,7 @@ static void describe_plan(struct join *join, const struct survey *survey)
 	join_describe_disks(join);
 	join_describe_fencing(join);
 	join_describe_xen(survey);
+	join_describe_votes(join);
 	join_describe_services(join);
 	join_describe_network(join);
 	join_describe_watchdog(join);

@@ -30,6 +30,7 @@
 #include "cib/corosync_conf.h"
 #include "cib/fence_devices.h"
 #include "cib/fence_forecast.h"
+#include "cib/single_node.h"
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
@@ -515,13 +516,21 @@ static void print_primitive_start(FILE *to, const char *id, const char *agent)
 		id, agent, id, id);
 }
 
-/* True for a new cluster of two, and for a single host that gets its second one. */
+/* True for a new cluster of two, and for a single host that gets its second, also at a retry. */
 static bool is_new_pair(const struct join *join)
 {
 	if (join->count != 2 || join->is_new_cluster)
 		return join->count == 2;
 	return !join->has_qnetd && corosync_conf_count(join->conf) == 2 &&
-	       (join->changes_votes || join->is_resumed);
+	       (join->changes_votes || join->is_resumed ||
+		       !fence_device_next(xmlDocGetRootElement(join->cib), NULL));
+}
+
+/* The host of a pair that should win the fencing race. */
+static const struct join_host *find_favoured_host(const struct join *join)
+{
+	return join->local->is_director && !join->joining->is_director ? join->joining
+								       : join->local;
 }
 
 /* Prints the device as in the examples. Without a third vote, a delay decides the fencing race. */
@@ -541,7 +550,7 @@ static void print_device(FILE *to, struct join *join, const struct fence_device 
 	 */
 	if (*fence_params_get(params, "plug") && !*fence_params_get(params, "pcmk_host_argument"))
 		print_nvpair(to, id, "pcmk_host_argument", "plug");
-	if (is_new_pair(join) && device->target == join->local->name)
+	if (is_new_pair(join) && device->target == find_favoured_host(join)->name)
 		print_nvpair(to, id, "pcmk_delay_base", "5s");
 	fputs("</instance_attributes></primitive>\n", to);
 }
@@ -635,7 +644,9 @@ void join_plan_early_fencing(struct join *join)
 /* With fencing enabled, Pacemaker starts nothing unless it has a fence device. */
 static void plan_no_fencing(struct join *join)
 {
-	if (!join->cib || !fence_device_next(xmlDocGetRootElement(join->cib), NULL))
+	const xmlNode *cib = join->cib ? xmlDocGetRootElement(join->cib) : NULL;
+
+	if (!cib || (cib_has_single_node(cib) && !fence_device_next(cib, NULL)))
 		plan_add_step(&join->plan, join->self,
 			"crm_attribute --name stonith-enabled --update false");
 }

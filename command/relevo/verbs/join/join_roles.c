@@ -9,6 +9,7 @@
 #include "base/host_name.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cib/corosync_conf.h"
 #include "cli/arena.h"
 #include "cli/words.h"
 #include "guest/host_list.h"
@@ -134,6 +135,18 @@ void join_plan_service_lists(struct join *join)
 	}
 	if (xpaths.count)
 		plan_add_step(&join->plan, join->self, "relevo_cib_delete %p", &xpaths);
+}
+
+void join_describe_votes(const struct join *join)
+{
+	int votes = corosync_conf_count(join->conf) + join->has_qnetd;
+	bool adds_director = false;
+
+	for (int i = 0; i < join->count; i++)
+		adds_director |= join->host[i].is_director && !join->host[i].was_member;
+	if (adds_director && !join->is_new_cluster && votes > 2)
+		printf("Each director has a vote: all VMs stop unless %d of the %d votes remain, also when a site is lost.\n",
+			votes / 2 + 1, votes);
 }
 
 void join_describe_services(const struct join *join)

@@ -17,6 +17,7 @@ enum exit_code join_assign_roles(struct join *join);
 /* Keeps a replaced host from running a service before it has the service's files again. */
 void join_plan_service_lists(struct join *join);
 
+void join_describe_votes(const struct join *join);
 void join_describe_services(const struct join *join);
 
 #endif

@@ -13,6 +13,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "balancing/served.h"
 #include "balancing/service_follow.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
@@ -628,6 +629,18 @@ static bool fences_only(const struct leave *leave, const xmlNode *device, const 
 	return fence_device_is_for(device, name) && !fences_others;
 }
 
+/* Of two remaining hosts, the one that should win the fencing race: a VM host beats a director. */
+static const char *find_favoured_host(const struct leave *leave)
+{
+	const xmlNode *cib = xmlDocGetRootElement(leave->cib);
+
+	for (int i = 0; i < leave->count && leave->count == 2; i++)
+		if (served_is_director(cib_node_by_name(cib, leave->host[i])) &&
+			host_list_may_have_vms(cib, leave->host[!i]))
+			return leave->host[!i];
+	return leave->active_site ? leave->active_site : leave->self;
+}
+
 /*
  * Two nodes without a quorum device fence each other when they lose contact. Delays the fencing of
  * the node that runs services, unless a delay is already configured.
@@ -635,7 +648,7 @@ static bool fences_only(const struct leave *leave, const xmlNode *device, const 
 static void plan_fencing_delay(struct leave *leave)
 {
 	const xmlNode *cib = xmlDocGetRootElement(leave->cib), *device = NULL, *found = NULL;
-	const char *site = leave->active_site ? leave->active_site : leave->self;
+	const char *site = find_favoured_host(leave);
 	bool is_exclusive;
 
 	if (leave->count != 2 || (!leave->is_qnetd && corosync_conf_has_qdevice(leave->conf)) ||
