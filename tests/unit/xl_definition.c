@@ -80,6 +80,12 @@ static void named(void)
 
 	same_text(words_join(&xl.dropped, ", "), "discard of a disk, rate of a vif, vncpasswd",
 		"what is left out is named, without its value");
+	xl = convert(HVM "firmware='/a'\nvga='qxl'\nvif=['vifname=vif.a,ip=192.0.2.5/24 dhcp']");
+	same_text(words_join(&xl.dropped, ", "),
+		"firmware, vifname of a vif, the prefix length in ip of a vif, ip of a vif, vga",
+		"a value that libvirt would discard or refuse is named");
+	ok(strstr(xl.xml, "\"bridge\"><ip address=\"192.0.2.5\"/></interface>"),
+		"only the address is kept");
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		xl = convert(rows[i].text);
 		ok(xl.obstacle && strstr(xl.obstacle, rows[i].obstacle) &&

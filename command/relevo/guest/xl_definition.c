@@ -2,10 +2,13 @@
 /* xl_definition: follows xl.cfg(5), xl-disk-configuration(5) and xl-network-configuration(5). */
 #include "guest/xl_definition.h"
 
+#include <arpa/inet.h>
 #include <libxml/tree.h>
+#include <netinet/in.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 
 #include "base/cleanup.h"
 #include "base/value.h"
@@ -155,6 +158,16 @@ static long take_number(struct converter *converter, const char *key, long fallb
 	return fallback;
 }
 
+/* The value of a setting, which counts as left out unless it is one of `known`. */
+static const char *take_choice(struct converter *converter, const char *key, const char *known)
+{
+	const char *value = take(converter, key);
+
+	if (*value && !is_one_of(value, known))
+		drop(converter, key);
+	return value;
+}
+
 static void set_text(xmlNode *parent, const char *name, const char *text)
 {
 	if (*text)
@@ -229,8 +242,8 @@ static void convert_firmware(struct converter *converter, xmlNode *os)
 			xml_add(features, switches[i], NULL);
 	if (*viridian && strcmp(viridian, "0") != 0)
 		xml_add(features, "viridian", NULL);
-	if (is_one_of(take(converter, "bios"), "ovmf") ||
-		is_one_of(take(converter, "firmware"), "ovmf uefi"))
+	if (is_one_of(take_choice(converter, "bios", "seabios"), "ovmf") ||
+		is_one_of(take_choice(converter, "firmware", "bios seabios"), "ovmf uefi"))
 		obstruct(converter, "UEFI firmware");
 }
 
@@ -399,6 +412,30 @@ static void convert_disk(struct converter *converter, const char *text)
 		xml_add(element, "shareable", NULL);
 }
 
+/* Xen's scripts also accept a network, but libvirt passes them only addresses. */
+static void convert_addresses(struct converter *converter, xmlNode *nic, const char *list)
+{
+	const struct words *addresses = words_split(list);
+
+	for (int i = 0; i < addresses->count; i++) {
+		char *length = copy(addresses->word[i]), *address = strsep(&length, "/");
+		struct in6_addr binary;
+
+		if (inet_pton(strchr(address, ':') ? AF_INET6 : AF_INET, address, &binary) == 1)
+			xml_add(nic, "ip", "address", address, NULL);
+		else
+			drop(converter, "ip of a vif");
+		if (length)
+			drop(converter, "the prefix length in ip of a vif");
+	}
+}
+
+/* libvirt discards a name that looks like one of those that it generates. */
+static bool is_generated_name(const char *name)
+{
+	return strncmp(name, "vif", 3) == 0 || strncmp(name, "vnet", 4) == 0;
+}
+
 static void convert_nic_parameter(
 	struct converter *converter, xmlNode *nic, const char *key, const char *value)
 {
@@ -406,7 +443,7 @@ static void convert_nic_parameter(
 		xml_set(xml_set_child(nic, "mac", ""), "address", value);
 	} else if (strcmp(key, "bridge") == 0) {
 		xml_set(xml_set_child(nic, "source", ""), "bridge", value);
-	} else if (strcmp(key, "vifname") == 0) {
+	} else if (strcmp(key, "vifname") == 0 && !is_generated_name(value)) {
 		xml_set(xml_set_child(nic, "target", ""), "dev", value);
 	} else if (strcmp(key, "script") == 0) {
 		xml_set(xml_set_child(nic, "script", ""), "path", value);
@@ -416,10 +453,7 @@ static void convert_nic_parameter(
 		if (converter->is_hvm && strcmp(value, "ioemu") != 0)
 			xml_set(xml_set_child(nic, "model", ""), "type", "netfront");
 	} else if (strcmp(key, "ip") == 0) {
-		const struct words *addresses = words_split(value);
-
-		for (int i = 0; i < addresses->count; i++)
-			xml_add(nic, "ip", "address", addresses->word[i], NULL);
+		convert_addresses(converter, nic, value);
 	} else if (strcmp(key, "backend") == 0) {
 		obstruct(converter, "a vif with a backend of its own");
 	} else {
@@ -467,7 +501,8 @@ static void convert_consoles(struct converter *converter)
 	}
 	if (!converter->is_hvm)
 		return;
-	if (take_number(converter, "stdvga", 0) || is_one_of(take(converter, "vga"), "stdvga"))
+	if (take_number(converter, "stdvga", 0) ||
+		is_one_of(take_choice(converter, "vga", "stdvga cirrus"), "stdvga"))
 		xml_add(xml_add(devices, "video", NULL), "model", "type", "vga", NULL);
 	for (struct words usb = take_list(converter, "usbdevice"); usb.count; usb.count--)
 		if (is_one_of(usb.word[usb.count - 1], "tablet mouse"))
