@@ -121,6 +121,18 @@ xen_tools_file() { # NAME [LINE...]
 }
 
 # bats test_tags=night
+@test "add refuses an HVM guest while AppArmor forbids libvirtd to start its QEMU" {
+	use_xen
+	mount -t tmpfs tmpfs /sys/kernel/security
+	mkdir -p /sys/kernel/security/apparmor /etc/apparmor.d/local
+	echo 'libvirtd (enforce)' >/sys/kernel/security/apparmor/profiles
+	refused 'AppArmor forbids' add web --image=system.qcow2
+	echo '/usr/libexec/xen-qemu-system-i386 PUx,' >/etc/apparmor.d/local/usr.sbin.libvirtd
+	plan add web --image=system.qcow2
+	umount -l /sys/kernel/security
+}
+
+# bats test_tags=night
 @test "a VM gets only hosts of one hypervisor" {
 	use_xen
 	echo kvm-02 >kvm-hosts

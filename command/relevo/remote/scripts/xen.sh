@@ -7,11 +7,23 @@ relevo_xen_capabilities() (
 	timeout 20 xl info virt_caps </dev/null
 )
 
+# PROGRAM: libvirtd's profile has no rule for the place where Debian installs QEMU for Xen.
+relevo_xen_check_apparmor() (
+	profile=/etc/apparmor.d/usr.sbin.libvirtd additions=/etc/apparmor.d/local/usr.sbin.libvirtd
+	[ "$1" = /usr/libexec/xen-qemu-system-i386 ] || exit 0
+	grep -qx 'libvirtd (enforce)' /sys/kernel/security/apparmor/profiles 2>/dev/null || exit 0
+	grep -qsE '^[^#]*(xen-qemu|/usr/libexec/\*)' $profile $additions ||
+		relevo_fail "AppArmor forbids libvirtd to start QEMU (add the line '$1 PUx,' to $additions, and run apparmor_parser -r $profile)"
+)
+
 # The device model of HVM guests and screens. Its place depends on the distribution.
 relevo_xen_check_qemu() (
 	for program in /usr/libexec/xen-qemu-system-i386 /usr/lib*/xen*/bin/qemu-system-i386 /usr/bin/qemu-system-i386; do
 		# Debian's program for KVM has the last of these names, and no support for Xen.
-		if "$program" -accel help 2>/dev/null | grep -qx xen; then exit 0; fi
+		if "$program" -accel help 2>/dev/null | grep -qx xen; then
+			relevo_xen_check_apparmor "$program"
+			exit
+		fi
 	done
 	relevo_fail 'there is no QEMU for Xen (install the package qemu-system-xen)'
 )
