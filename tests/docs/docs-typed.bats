@@ -53,6 +53,7 @@ type_block() { # PAGE-NUMBER [WHAT sed CHANGES]
 		'import-.'                    # import, import-input; virt-v2v was not run, as the page says
 		'maintenance-.'               # relevo-hosts, relevo-join
 		'shutdown-.'                  # operations, operations-qnetd
+		'xen-.'                       # xen-guests
 	)
 	for block in $(ls "$BATS_FILE_TMPDIR" | grep -E -- '-[0-9]+$' | grep -vxE "$(IFS='|' && echo "${elsewhere[*]}")"); do
 		grep -qE "^[^#]*type_block $block\b" "$BATS_TEST_FILENAME" || fail "nobody types $block"
