@@ -79,6 +79,62 @@ FILE=/etc/relevo/www.cfg
 	[ "$(cat kvm-02/www.cfg)" = global ]
 }
 
+@test "a change does not stop or delete what is still in use" {
+	with_hosts 2 web1=192.0.2.151
+	make_certificate one
+	relevo serve "${WWW[@]}" --certificate=one.pem --yes
+	changes_nothing 'nothing would be left' change www 'to=-web*:80' to=+web1:80
+	printf 'frontend mine\n\tbind :8443 ssl crt /etc/relevo/www.pem\n' >>$FILE
+	changes_nothing 'which would be deleted' change www certificate=- port=80
+	cibadmin --create --scope constraints --xml-text '<rsc_colocation id="mine" rsc="web1" with-rsc="www-ip1" score="INFINITY"/>'
+	changes_nothing "'web1' would stop together with 'www-ip1'" remove www
+	crm_attribute --node kvm-02 --name standby --update on
+	changes_nothing "'www' would stop" change www hosts=kvm-02
+	crm_attribute --name maintenance-mode --update true
+	changes_nothing 'the cluster is in maintenance' change www hosts=kvm-01
+}
+
+# bats test_tags=night
+@test "what is unmanaged only gets new files, a stopped service is pointed out, and an address may need a VM" {
+	with_hosts 2 web1=192.0.2.151
+	relevo serve "${WWW[@]}" --yes
+	crm_attribute --node kvm-02 --name maintenance --update true
+	changes_nothing 'kvm-02 is in maintenance' change www hosts=kvm-01
+	crm_attribute --node kvm-02 --name maintenance --delete
+	crm_resource --resource www-balancers --meta --set-parameter is-managed --parameter-value false
+	changes_nothing 'www-balancer is in maintenance or unmanaged' remove www
+	relevo change www port=81 --yes
+	crm_resource --resource www-balancers --meta --delete-parameter is-managed
+	crm_resource --resource www-ip1 --meta --set-parameter target-role --parameter-value Stopped
+	run -0 relevo serve www
+	has "$output" 'www-ip1 stays stopped'
+	cibadmin --create --scope constraints --xml-text '<rsc_order id="mine" first="www-ip1" then="web1"/>'
+	changes_nothing "'web1' would stop" change www address=192.0.2.101/24
+	relevo change www to=- --yes
+	cibadmin --replace --scope constraints --xml-text \
+		'<constraints><rsc_colocation id="mine" rsc="www-ip1" with-rsc="web1" score="INFINITY"/></constraints>'
+	relevo remove www --yes
+}
+
+# bats test_tags=night
+@test "a replaced host gets the file and a new start, and a file from the past is pointed out" {
+	with_hosts 2 web1=192.0.2.151
+	relevo serve "${WWW[@]}" --yes
+	echo '# mine' >>$FILE
+	rm kvm-02/www.cfg
+	plan serve www
+	[ "$(grep -e --cleanup plan)" = 'crm_resource --quiet --cleanup --resource www-balancer --node kvm-02' ]
+	relevo serve www --yes
+	set_offline kvm-02
+	relevo remove www --yes
+	set_online kvm-02
+	run -0 relevo serve "${WWW[@]}" --hosts=kvm-02 --yes
+	has "$output" 'additions in an earlier'
+	set_offline kvm-02
+	run -0 relevo change www hosts=kvm-01 --yes
+	has "$output" 'missing or outdated'
+}
+
 # bats test_tags=night
 @test "different additions on two hosts, and additions that HAProxy refuses, change nothing" {
 	with_hosts 2

@@ -141,7 +141,7 @@ static enum exit_code set_value(
 		value[key] = words_join(&present, ",");
 	}
 	why = service_set(&service->settings, key, text, is_repeated);
-	if (!why && is_relative && !value[key] && key != SERVICE_TO)
+	if (!why && is_relative && !value[key])
 		why = "nothing would be left";
 	if (why)
 		return cli_error(0,

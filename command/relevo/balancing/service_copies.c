@@ -275,6 +275,47 @@ static void plan_haproxy_check(
 		->input = arena_printf("%s%s", file, certificate ? certificate : "");
 }
 
+/* The additions and the certificate exist only on the hosts, so the user has to know their source.
+ */
+static void note_source(struct service *service, const struct service_additions *additions)
+{
+	bool is_current = false;
+
+	for (int i = 0; i < service->queried; i++)
+		is_current |= runs_balancer(service, service->host[i].name) &&
+			      service->host[i].file.state == SERVICE_FILE_INTACT;
+	if (service->present.balancer && !is_current)
+		words_add(&service->notes,
+			arena_printf(
+				"warning: none of its present hosts can supply %s, so your additions or the certificate may be missing or outdated",
+				service->path));
+	if (!service->present.balancer && !service_additions_are_empty(additions))
+		words_add(&service->notes,
+			arena_printf("warning: it takes over the additions in an earlier %s",
+				service->path));
+}
+
+/* HAProxy's check would pass, because the certificate is deleted only at the end. */
+static enum exit_code check_unused_certificate(const struct service *service, const char *file)
+{
+	for (int i = 0; i < service->queried && strstr(file, service->certificate_path); i++)
+		if (is_own_certificate(service, service->host[i].certificate))
+			return cli_error(0, "give them a copy under another name",
+				"your lines in '%s' use '%s', which would be deleted",
+				service->path, service->certificate_path);
+	return EXIT_OK;
+}
+
+/* After a start without the file, or one that was rolled back, the cluster would not try again. */
+static void plan_forgetting(const struct service *service, struct plan *plan)
+{
+	for (int i = 0; i < service->hosts.count; i++)
+		if (!service->host[i].text || !runs_balancer(service, service->host[i].name))
+			plan_add_step(plan, plan->self,
+				"crm_resource --quiet --cleanup --resource %s --node %s",
+				xml_get(service->present.balancer, "id"), service->host[i].name);
+}
+
 enum exit_code service_plan_copies(struct service *service, struct plan *plan)
 {
 	const char *certificate =
@@ -300,11 +341,16 @@ enum exit_code service_plan_copies(struct service *service, struct plan *plan)
 	if (code != EXIT_OK)
 		return code;
 	file = service_haproxy_file(service, &peers, &additions);
+	if (!certificate && check_unused_certificate(service, file) != EXIT_OK)
+		return EXIT_REFUSED;
+	note_source(service, &additions);
 	plan_haproxy_check(service, plan, file, certificate);
 	plan_file(service, plan, file);
 	if (service->present.balancer &&
 		(plan->end != end || !service_is_settled(&service->present)))
 		plan_reload(service, plan);
+	if (service->present.balancer)
+		plan_forgetting(service, plan);
 	return EXIT_OK;
 }
 

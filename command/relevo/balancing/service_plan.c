@@ -7,6 +7,7 @@
 #include "balancing/cib_draft.h"
 #include "balancing/service_conflicts.h"
 #include "balancing/service_copies.h"
+#include "balancing/service_guards.h"
 #include "balancing/service_hosts.h"
 #include "balancing/service_resources.h"
 #include "cli/arena.h"
@@ -152,6 +153,14 @@ static void plan_end(const struct service *service, struct cib_draft *draft, str
 	draft_commit(draft, plan, NULL);
 }
 
+static enum exit_code plan_deletion(
+	const struct service *service, struct cib_draft *draft, struct plan *plan)
+{
+	enum exit_code code = service_check_dependents(service, draft);
+
+	return code == EXIT_OK ? service_plan_deletion(service, draft, plan) : code;
+}
+
 /* `ret_has_work` is false if the steps would only note their own beginning and end. */
 static enum exit_code plan_steps(
 	struct service *service, struct cib_draft *draft, struct plan *plan, bool *ret_has_work)
@@ -160,7 +169,10 @@ static enum exit_code plan_steps(
 	struct plan_step **begun;
 
 	if (code == EXIT_OK)
+		code = service_check_placement(service);
+	if (code == EXIT_OK)
 		code = service_check_addresses(service, plan);
+	service_note_stopped(service);
 	plan_beginning(service, draft, plan);
 	begun = plan->end;
 	if (code == EXIT_OK && service->settings.value[SERVICE_TO])
@@ -168,7 +180,7 @@ static enum exit_code plan_steps(
 	if (code != EXIT_OK)
 		return code;
 	service_plan_resources(service, draft, plan);
-	code = service_plan_deletion(service, draft, plan);
+	code = plan_deletion(service, draft, plan);
 	service_plan_cleanup(service, plan);
 	*ret_has_work = plan->end != begun;
 	plan_end(service, draft, plan);
@@ -218,7 +230,9 @@ enum exit_code service_plan_removal(struct service *service, struct plan *plan)
 	draft = draft_begin(service->cluster->cib);
 	service_store(service, &draft, "state", SERVICE_REMOVING);
 	draft_commit(&draft, plan, NULL);
-	code = service_plan_deletion(service, &draft, plan);
+	code = service_check_placement(service);
+	if (code == EXIT_OK)
+		code = plan_deletion(service, &draft, plan);
 	service_plan_cleanup(service, plan);
 	xml_remove(draft_child(draft_section(&draft, "crm_config"),
 		arena_printf(SERVED_SETTINGS "%s", service->name)));

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* service_guards: a plan that only rewrites files and reloads needs nothing of the scheduler. */
+#include "balancing/service_guards.h"
+
+#include <strings.h>
+
+#include "balancing/service_hosts.h"
+#include "balancing/service_resources.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cli/arena.h"
+#include "cluster/constraints.h"
+#include "cluster/node_status.h"
+
+/* The service's primitives from 0: the addresses, then the balancer, then NULL. */
+static const xmlNode *member_at(const struct served *present, int index)
+{
+	if (index < present->addresses)
+		return present->address[index];
+	return index == present->addresses ? present->balancer : NULL;
+}
+
+static bool is_kept(const struct service *service, const xmlNode *member)
+{
+	const struct words *items = service_list(&service->settings, SERVICE_ADDRESS);
+
+	for (int i = 0; i < items->count; i++)
+		if (service_find_address(&service->present, items->word[i]) == member)
+			return true;
+	return member == service->present.balancer && service->settings.value[SERVICE_TO];
+}
+
+static bool is_stopped(const xmlNode *primitive)
+{
+	const char *role = cib_meta(primitive, "target-role");
+
+	return role && strcasecmp(role, "Stopped") == 0;
+}
+
+static bool changes_resources(const struct service *service)
+{
+	const struct words hosts = service_present_hosts(service);
+	const struct served *present = &service->present;
+
+	for (int i = 0; member_at(present, i); i++)
+		if (!is_kept(service, member_at(present, i)))
+			return true;
+	for (int i = 0; i < hosts.count; i++)
+		if (!words_contain(&service->hosts, hosts.word[i]))
+			return true;
+	return hosts.count != service->hosts.count ||
+	       present->addresses != service_list(&service->settings, SERVICE_ADDRESS)->count ||
+	       (!present->balancer && service->settings.value[SERVICE_TO]);
+}
+
+static struct node_status find_node(const struct service *service, const char *host)
+{
+	return status_find_node(monitor_status(service->cluster->monitor), host);
+}
+
+static bool has_active_host(const struct service *service)
+{
+	for (int i = 0; i < service->hosts.count; i++) {
+		struct node_status node = find_node(service, service->hosts.word[i]);
+
+		if (node.online && !node.standby && !node.maintenance)
+			return true;
+	}
+	return false;
+}
+
+static enum exit_code refuse_maintenance(const struct service *service, const char *what)
+{
+	return cli_error(0, "end that first",
+		"%s is in maintenance or unmanaged, so nothing of '%s' would start, stop or move",
+		what, service->name);
+}
+
+enum exit_code service_check_placement(const struct service *service)
+{
+	const struct words hosts = service_present_hosts(service);
+
+	if (!changes_resources(service))
+		return EXIT_OK;
+	if (cib_is_true(cib_property(service->cluster->cib, "maintenance-mode")))
+		return refuse_maintenance(service, "the cluster");
+	for (int i = 0; member_at(&service->present, i); i++) {
+		const xmlNode *member = member_at(&service->present, i);
+		const char *managed = cib_meta(member, "is-managed");
+		const char *maintenance = cib_meta(member, "maintenance");
+
+		if ((managed && !cib_is_true(managed)) || (maintenance && cib_is_true(maintenance)))
+			return refuse_maintenance(service, xml_get(member, "id"));
+	}
+	for (int i = 0; i < hosts.count; i++) {
+		struct node_status node = find_node(service, hosts.word[i]);
+
+		if (!node.online || words_contain(&service->hosts, hosts.word[i]))
+			continue;
+		if (node.maintenance)
+			return refuse_maintenance(service, hosts.word[i]);
+		if (!node.standby && service->hosts.count && !has_active_host(service))
+			return cli_error(0, "try again when one of them can run services",
+				"'%s' would stop: its new hosts (%s) are offline, in standby or in maintenance",
+				service->name, words_join(&service->hosts, ", "));
+	}
+	return EXIT_OK;
+}
+
+static const xmlNode *find_dependent(
+	const struct service *service, const xmlNode *cib, const xmlNode *member)
+{
+	cib_each_primitive (other, cib) {
+		bool is_own = false;
+
+		for (int i = 0; member_at(&service->present, i); i++)
+			is_own |=
+				xml_is(member_at(&service->present, i), "id", xml_get(other, "id"));
+		if (!is_own && !is_stopped(other) && constraints_need(other, member))
+			return other;
+	}
+	return NULL;
+}
+
+enum exit_code service_check_dependents(
+	const struct service *service, const struct cib_draft *draft)
+{
+	for (int i = 0; member_at(&service->present, i); i++) {
+		const xmlNode *member = member_at(&service->present, i), *dependent;
+		const char *id = xml_get(member, "id");
+
+		if (is_kept(service, member))
+			continue;
+		dependent = find_dependent(service, draft->cib, cib_find_primitive(draft->cib, id));
+		if (dependent)
+			return cli_error(0,
+				"first delete the constraint or the group that ties them",
+				"'%s' would stop together with '%s'", xml_get(dependent, "id"), id);
+	}
+	return EXIT_OK;
+}
+
+void service_note_stopped(struct service *service)
+{
+	for (int i = 0; member_at(&service->present, i); i++) {
+		const xmlNode *member = member_at(&service->present, i);
+		const char *id = xml_get(member, "id");
+
+		if (is_kept(service, member) && is_stopped(member))
+			words_add(&service->notes,
+				arena_printf(
+					"warning: %s stays stopped (crm_resource --resource %s --meta --set-parameter target-role --parameter-value Started)",
+					id, id));
+	}
+}
