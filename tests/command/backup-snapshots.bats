@@ -10,7 +10,7 @@ UUID=5c1f0000-1111-4222-8333-444444444444
 OTHER=0e0e0000-1111-4222-8333-444444444444
 
 setup_file() {
-	PYTHONPATH=$TESTS/lab python3 -c 'import uml_node; uml_node.prepare_lvm()'
+	PYTHONPATH=$TESTS/lab python3 -c 'import volumes; volumes.configure_lvm()'
 	modprobe -a loop dm_snapshot
 	truncate -s 64M /run/disk
 	vgcreate --quiet --physicalextentsize 1M vg "$(losetup --find --show /run/disk)"
@@ -22,7 +22,7 @@ setup_file() {
 		case $1 in
 		list) printf 'Name ID Mem VCPUs State Time\nweb 7 96 1 %s 1.0\n' "$(cat /run/state)" ;;
 		pause) echo --p--- >/run/state; sh -c "${WHILE_PAUSED-}" ;;
-		unpause) echo -b---- >/run/state ;;
+		unpause) [ -n "${STAYS_PAUSED-}" ] || echo -b---- >/run/state ;;
 		esac
 		[ "$1" = list ] || echo "$1 $(lvs --noheadings -o origin vg | grep -c '[a-z]')" >>/run/calls
 	SH
@@ -93,14 +93,23 @@ start_drbd() {
 	drbdadm up r0
 }
 
-@test "a snapshot is removed only with our tag and our name, and once its backup has ended" {
+@test "a snapshot is removed only with our tag and our name, on its own host, and once its backup has ended" {
 	snapshot "backup-$UUID-1" --addtag "relevo:backup=$UUID"
 	snapshot "backup-$UUID-2"
+	unshare --uts sh -ec 'hostname peer; "$@"' sh \
+		lvcreate --quiet --snapshot --size 1M --name "backup-$UUID-3" --addtag "relevo:backup=$UUID" vg/one
 	snapshot renamed --addtag "relevo:backup=$UUID"
 	snapshot "backup-$OTHER-1" --addtag "relevo:backup=$OTHER"
 	run -0 flock "/run/relevo/snapshots-$OTHER.lock" sh -ec '. /run/functions; relevo_remove_old_snapshots'
 	[[ $output == *"vg/backup-$UUID-1"* ]] || fail "$output"
-	[ "$(volumes)" = "backup-$OTHER-1 backup-$UUID-2 one renamed" ] || fail "$(volumes)"
+	[ "$(volumes)" = "backup-$OTHER-1 backup-$UUID-2 backup-$UUID-3 one renamed" ] || fail "$(volumes)"
+}
+
+@test "a VM that Xen does not resume fails the backup, unless it was paused before" {
+	STAYS_PAUSED=1 run -1 call relevo_while_paused 7 true
+	[[ $output == *'still paused'*'xl unpause 7'* ]] || fail "$output"
+	[ ! -e /run/relevo/xen-7.paused ]
+	STAYS_PAUSED=1 run -0 call relevo_while_paused 7 true
 }
 
 # bats test_tags=night
@@ -194,6 +203,17 @@ start_drbd() {
 	drbdadm detach r0
 	run -1 call relevo_plan_snapshots unknown 0 /dev/drbd3
 	[[ $output == *Diskless* ]] || fail "$output"
+}
+
+# bats test_tags=night
+@test "a discard on DRBD overflows the snapshot below it, and does not detach the disk" {
+	start_drbd
+	drbdadm primary --force r0
+	hold 0 /dev/drbd3 vg/replica 1
+	blkdiscard --force --length 4M /dev/drbd3
+	release
+	grep overflowed /run/replies
+	[[ $(drbdadm dstate r0) == UpToDate/* ]]
 }
 
 # bats test_tags=night

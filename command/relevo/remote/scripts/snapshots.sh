@@ -104,9 +104,11 @@ relevo_plan_snapshots() (
 
 # UUID: prints the volumes that have both the tag and the name of this VM's snapshots. After a power
 # failure, one may still be the plain volume from which lvcreate makes a snapshot.
+# It omits those that another host has created, whose kernel would go on writing to the freed extents.
 relevo_list_snapshots() (
-	rows=$(lvs --noheadings -o lv_full_name "@relevo:backup=$1") || exit
-	printf '%s\n' "$rows" | tr -d ' ' | grep -x "[^/]*/backup-$1-[0-9]*" || :
+	rows=$(lvs --noheadings -o lv_full_name,lv_host "@relevo:backup=$1") || exit
+	printf '%s\n' "$rows" | awk -v host="$(uname -n)" '$2 == host { print $1 }' |
+		grep -x "[^/]*/backup-$1-[0-9]*" || :
 )
 
 # UUID: the caller has the lock. Prints each volume that it has removed.
@@ -149,7 +151,8 @@ relevo_create_snapshots() (
 	done
 )
 
-# ID: succeeds if the Xen domain is paused, and has not shut down. xl pause does not report a failure.
+# ID: succeeds if the Xen domain is paused, and has not shut down. xl pause and xl unpause exit with 0
+# when they fail.
 relevo_is_domain_paused() (
 	xl list "$1" 2>/dev/null | awk 'NR == 2 && $(NF - 1) ~ /^[-r][-b]p---$/ { found = 1 } END { exit !found }'
 )
@@ -158,17 +161,23 @@ relevo_is_domain_paused() (
 # Unlike libvirt, Xen counts pauses, so that of an administrator outlasts this one. The agent ignores a
 # pause while the file xen-ID.paused is new.
 relevo_while_paused() (
-	id=$1
+	id=$1 was_running=
 	shift
-	relevo_is_domain_paused "$id" || touch "/run/relevo/xen-$id.paused"
+	relevo_is_domain_paused "$id" || was_running=yes
+	[ -z "$was_running" ] || touch "/run/relevo/xen-$id.paused"
 	xl pause "$id"
 	{ "$@" && echo complete; } | {
 		result=$(timeout --foreground --signal=KILL 30 cat) || result=late
 		[ "$result" != complete ] || relevo_is_domain_paused "$id" || result=gone
 		xl unpause "$id" 2>/dev/null || :
+		if [ -n "$was_running" ] && relevo_is_domain_paused "$id"; then
+			rm -f "/run/relevo/xen-$id.paused"
+			result=paused
+		fi
 		cat >/dev/null
 		case $result in
 		complete) ;;
+		paused) relevo_fail "it is still paused after its snapshots were created (xl unpause $id resumes it)" ;;
 		late) relevo_fail "LVM has not created its snapshots within 30 s, so it was resumed" ;;
 		gone) relevo_fail "it was stopped, migrated or resumed while its snapshots were created" ;;
 		*) exit 1 ;;
