@@ -19,7 +19,7 @@ stated() { # KIND
 # The shell's own words, and a line of crm's and one of DRBD's that look like commands.
 NO_PROGRAM='for|location|fence-peer'
 # What test hosts lack, or nobody should ask; and what the pages on development have one build first.
-NOT_ASKED='update-initramfs|dracut|grub-install|virt-v2v|semanage|subscription-manager|wget|man|reboot|build/(unit|sanitized)/.*'
+NOT_ASKED='apparmor_parser|update-initramfs|dracut|grub-install|virt-v2v|semanage|subscription-manager|wget|man|reboot|build/(unit|sanitized)/.*'
 OF_THE_NIGHT='dnf|zypper'
 
 help_of() { # PROGRAM VERB
@@ -123,7 +123,7 @@ write_known() { # FILE
 # What the reader makes himself: by a block that a test types, or under a name of his choice.
 is_readers() { # PATH
 	grep -qF -- "$1" "$BATS_TEST_TMPDIR"/sh/* ||
-		[[ $1 =~ ^/etc/(relevo/[a-z0-9]+\.xml|drbd\.d/[a-z0-9]+\.res|haproxy/(page\.pem|web\.env)|xen/(mail|old)\.cfg)$ ]] ||
+		[[ $1 =~ ^/etc/(relevo/[a-z0-9]+\.xml|drbd\.d/[a-z0-9]+\.res|haproxy/(page\.pem|web\.env)|ssl/backends\.pem|xen/(mail|old)\.cfg)$ ]] ||
 		[[ $1 =~ ^/etc/(NetworkManager/conf|systemd/network/.*network)\.d/relevo\.conf$ ]]
 }
 
