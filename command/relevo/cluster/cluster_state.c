@@ -287,7 +287,7 @@ static enum node_state find_awaited_state(
 		return NODE_ONLINE;
 	for (const xmlNode *drain = drain_next_constraint(cib, NULL); drain;
 		drain = drain_next_constraint(cib, drain))
-		if (xml_is(drain, "rsc", service->name))
+		if (xml_is(drain, "rsc", service->name) && cib_score(xml_get(drain, "score")) < 0)
 			return NODE_STANDBY;
 	for (int i = 0; i < cluster->nodes; i++)
 		if (host_name_equal(cluster->node[i].name, service->local_host))

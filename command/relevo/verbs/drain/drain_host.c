@@ -178,7 +178,29 @@ static void add_constraints(const struct relocation *relocation, xmlNode *constr
 	}
 }
 
-static int write_constraints(const struct relocation *relocation, char why[REASON_MAX])
+static void add_drain(const struct relocation *relocation, xmlNode *constraints)
+{
+	add_constraints(relocation, constraints);
+	relocation_marker_add(&relocation->marker, DRAIN_PREFIX, constraints);
+}
+
+/* Lifts the bans of the VMs without failover. The constraints remain as records of the drain. */
+static void add_releases(const struct relocation *relocation, xmlNode *constraints)
+{
+	for (const xmlNode *ban = drain_next_constraint(relocation->cib, NULL); ban;
+		ban = drain_next_constraint(relocation->cib, ban))
+		if (is_drained_node(relocation, xml_get(ban, "node")) &&
+			cib_score(xml_get(ban, "score")) < 0)
+			add_constraint(constraints,
+				&(struct service_move){
+					.top = xml_get(ban, "rsc"), .kind = MOVE_PRIMITIVE },
+				DRAIN_HOME_PREFIX, xml_get(ban, "node"), 0);
+}
+
+/* Writes the constraints that `add` adds, if there are any. */
+static int write_constraints(const struct relocation *relocation,
+	void (*add)(const struct relocation *relocation, xmlNode *constraints),
+	char why[REASON_MAX])
 {
 	static const char *const argv[] = { "cibadmin", "--modify", "--allow-create", "--scope",
 		"constraints", "--xml-pipe", NULL };
@@ -189,10 +211,9 @@ static int write_constraints(const struct relocation *relocation, char why[REASO
 	int r;
 
 	xmlDocSetRootElement(document, root);
-	add_constraints(relocation, root);
-	relocation_marker_add(&relocation->marker, DRAIN_PREFIX, root);
+	add(relocation, root);
 	xmlDocDumpMemory(document, &text, &(int){ 0 });
-	r = cluster_run_cibadmin((const char *)text, argv, &deadline, why);
+	r = root->children ? cluster_run_cibadmin((const char *)text, argv, &deadline, why) : 0;
 	xmlFree(text);
 	xmlFreeDoc(document);
 	return r;
@@ -541,7 +562,7 @@ static enum exit_code execute_drain(
 	int r;
 
 	relocate_set_limit(relocation);
-	r = write_constraints(relocation, why);
+	r = write_constraints(relocation, add_drain, why);
 	if (r < 0 && r != -ETIMEDOUT) /* after a timeout they may have been written */
 		relocate_remove_limit(relocation);
 	if (r < 0)
@@ -665,6 +686,7 @@ static enum exit_code end_drain(struct relocation *relocation, enum drain_action
 	struct service_moves migrations;
 	bool waits = action != DRAIN_END || has_any_left(relocation);
 	bool drained = find_original_nodes(relocation, &migrations);
+	char why[REASON_MAX];
 	int r;
 
 	if (!drained && action == DRAIN_END) {
@@ -673,6 +695,9 @@ static enum exit_code end_drain(struct relocation *relocation, enum drain_action
 	}
 	if (migration_targets_check(&migrations, relocation->cib) != EXIT_OK)
 		return action == DRAIN_END ? EXIT_REFUSED : EXIT_PROBLEM;
+	/* These VMs are down, and must not wait for a resync or for another host to return. */
+	if (waits && write_constraints(relocation, add_releases, why) < 0)
+		cli_error(0, NULL, "the VMs without failover wait for the failback: %s", why);
 	if (!waits) /* the host that they were to go to may be down */
 		relocate_remove_limit(relocation);
 	r = !waits    ? remove_constraints(relocation)
