@@ -200,7 +200,12 @@ static void plan_adoption(
 	const char *tag = unfinished_tag(group->guest, GUEST_TAG_ADOPTED);
 	struct commands run = proof_check_volume(disk->old_volume);
 	struct commands undo = shell_command("lvchange --quiet --activate y %s", disk->path);
+	const char *earlier = shared_group_owner(disk->old_volume);
 
+	/* An interrupted run may have given the VM another UUID. */
+	if (*earlier && strcmp(earlier, disk->owner) != 0)
+		shell_add(&run, "lvchange --quiet --deltag " SHARED_OWNER_TAG "%s %s", earlier,
+			disk->path);
 	shell_add(&run, "lvchange --quiet --addtag %s --addtag " SHARED_OWNER_TAG "%s %s", tag,
 		disk->owner, disk->path);
 	shell_add(&undo, "lvchange --quiet --deltag %s --deltag " SHARED_OWNER_TAG "%s %s", tag,
