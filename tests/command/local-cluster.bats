@@ -46,9 +46,11 @@ farm() {
 	allow lost a
 	vm extended 1 b
 	INFIX=.allows. rule extended .allowed-local -INFINITY '#uname' b gone
+	PARAMETER=mirrors=r0 local_vm replicated 1 c
 	start_cluster
 	run -1 status
 	has '^! a: if it failed now, lost would not run' '^! b: if it failed now, extended would not run'
+	[ "$(json "vms['replicated']['local_host']")" = None ]
 }
 
 # bats test_tags=night
@@ -95,6 +97,17 @@ farm() {
 	run -1 grep '^! w1' <<<"$output"
 	run -0 relevo drain a --end "${OPTIONS[@]}" --limit=20s
 	[ "$(places w1 db w2)" = 'a a b' ]
+}
+
+@test "the end of a drain starts it while the failback waits for another host" {
+	farm
+	run -0 relevo drain b "${OPTIONS[@]}"
+	settle --node-down c
+	relevo drain b --end "${OPTIONS[@]}" >said 2>&1 3>&- &
+	until_true 30 grep -q "Waiting: node 'c'" said || :
+	kill $!
+	wait $! || :
+	[ "$(places w2)" = b ] || fail "$(cat said)"
 }
 
 # bats test_tags=night

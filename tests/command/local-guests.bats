@@ -52,6 +52,7 @@ volume() { # HOST-NUMBER NAME [TAGS]
 
 @test "no VM loses its failover by accident" {
 	refused "cannot pin 'w1': it has failover" add w1 $IMAGE --pin
+	refused "needs two hosts, and not 1" add w1 $IMAGE --hosts=kvm-01,
 	refused "run the command on kvm-02" add w1 $IMAGE --hosts=kvm-02
 	refused "needs two hosts, and not 1: '$WORK/shared' is on a shared file system" add w1 $IMAGE $HERE --folder="$WORK/shared"
 	stand_in vgs 'echo "vg|same|4398046511104|4194304"'
@@ -65,6 +66,8 @@ volume() { # HOST-NUMBER NAME [TAGS]
 	CIB_file=cib.xml crm_attribute --node kvm-02 --name role --update balancer
 	plan add w1 $IMAGE
 	has "$(input ^cibadmin)" 'id="w1.allowed-local"'
+	write_cib "$(guest_entries db db-disk r0)" "" 1
+	refused "--hosts=kvm-01 creates it without failover" add w1 $IMAGE
 }
 
 # bats test_tags=night
@@ -94,7 +97,7 @@ volume() { # HOST-NUMBER NAME [TAGS]
 	refused "'kvm-01' has no volume group" add w3 $IMAGE
 }
 
-@test "remove deletes no volume of the same name on another host, also after an interrupted add" {
+@test "remove deletes no volume of the same name on another host, also without a resource" {
 	separate_definitions
 	plan add w1 $IMAGE $HERE
 	input ^cibadmin >entries.xml
@@ -104,11 +107,39 @@ volume() { # HOST-NUMBER NAME [TAGS]
 	plan remove w1
 	[ "$(hosts_of ^lvremove)" = kvm-01 ]
 
-	cibadmin --modify --allow-create --xml-file entries.xml
 	sed -i 1d /etc/relevo/w1.xml
+	rm volumes-kvm-01
+	volume 1 w1
+	plan remove w1
+	[ "$(hosts_of ^lvremove)" = kvm-01 ]
+
+	cibadmin --modify --allow-create --xml-file entries.xml
 	rm volumes-kvm-01
 	volume 1 w1 relevo:vm=7d2f6c11-9a0b-4b7e-8c52-3a5d8c1a7d02
 	refused 'its tag says that it belongs to the VM 7d2f6c11' remove w1
+}
+
+@test "a volume that turns out to be on a SAN stays while a VM of another host uses it" {
+	separate_definitions
+	enter w1 $HERE
+	volume 1 w1
+	domain other "<disk type='block'><source dev='/dev/vg/w1'/><target dev='vda'/></disk>" >elsewhere/other.xml
+	cibadmin --modify --allow-create --xml-text "<configuration><resources>
+		<primitive id='other' class='ocf' provider='relevo' type='domain'><instance_attributes id='o'>
+		<nvpair id='o1' name='config' value='/etc/relevo/other.xml'/></instance_attributes></primitive></resources></configuration>"
+	stand_in vgs 'echo "vg|same|4398046511104|4194304"'
+	refused "'other' uses its disk, too" remove w1
+}
+
+# bats test_tags=night
+@test "a repeated adoption leaves one owner on the volume" {
+	mkdir -p /dev/vg
+	truncate -s 8M /dev/vg/system
+	define old "<disk type='file'><driver name='qemu' type='raw'/><source file='/dev/vg/system'/><target dev='vda'/></disk>"
+	volume 1 system relevo.old:taken,relevo:vm=7d2f6c11-9a0b-4b7e-8c52-3a5d8c1a7d02
+	plan add old --adopt $HERE
+	rm -r /dev/vg
+	grep -q '^lvchange .*--deltag relevo:vm=7d2f6c11' plan || fail "$(grep lvchange plan)"
 }
 
 # bats test_tags=night

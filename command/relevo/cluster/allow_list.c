@@ -38,13 +38,14 @@ bool allow_list_is_local(const xmlNode *location)
 	return is_of_kind(location, ALLOW_LIST_LOCAL);
 }
 
-/* A list to which the administrator has added a host is an ordinary fixed one. */
+/* A list to which the administrator has added a host, or of a VM on DRBD, is a fixed one. */
 const char *allow_list_local_host(const xmlNode *resource)
 {
 	const xmlNode *list = resource ? allow_list_find(resource) : NULL;
 	xmlNode *entry = xml_child(xml_child(list, "rule"), "expression");
 
-	if (!allow_list_is_local(list) || xml_next(entry, "expression"))
+	if (!allow_list_is_local(list) || xml_next(entry, "expression") ||
+		*cib_parameter(resource, "mirrors"))
 		return NULL;
 	return xml_get(entry, "value");
 }

@@ -300,8 +300,7 @@ static enum exit_code query_hosts(struct guest *guest, bool is_new)
 				"libvirt on '%s' does not report on '%s'", guest->on, guest->name);
 	}
 	guest->queried = guest->count;
-	/* On another host, the paths of a local disk lead to other data. */
-	if (code == EXIT_OK && !is_new && !(guest->primitive && guest_is_local(guest)))
+	if (code == EXIT_OK && !is_new && !guest_has_private_disks(guest))
 		query_other_hosts(guest, query);
 	return code;
 }
@@ -438,9 +437,29 @@ bool guest_is_local(const struct guest *guest)
 	return guest->count == 1 && (!guest->primitive || allow_list_local_host(guest->primitive));
 }
 
+bool guest_has_private_disks(const struct guest *guest)
+{
+	const char *group;
+
+	if (!guest->primitive || !guest_is_local(guest))
+		return false;
+	group = cib_parameter(guest->primitive, "volume_group");
+	return !*group || !guest_find_group_sharer(guest, guest->facts, group);
+}
+
+/* True if a VM was made for several hosts, even if the others have left the cluster since. */
+static bool has_vm_with_failover(const xmlNode *cib)
+{
+	cib_each_of_agent (vm, cib, guest_agents)
+		if (*cib_parameter(vm, "mirrors") || allow_list_is_pool(allow_list_find(vm)))
+			return true;
+	return false;
+}
+
 /*
  * True if one host is what the user has asked for, or all that the cluster can have. A second host
- * that is off, in another zone or not set up for VMs must not cost a VM its failover.
+ * that is off, in another zone, not set up for VMs or not yet replaced must not cost a VM its
+ * failover. Nor must an empty variable in --hosts=$A,$B.
  */
 static bool wants_one_host(const struct guest *guest, const struct guest_wish *wish)
 {
@@ -450,13 +469,13 @@ static bool wants_one_host(const struct guest *guest, const struct guest_wish *w
 	if (guest->primitive)
 		return guest_is_local(guest);
 	if (wish->hosts)
-		return words_split_list(wish->hosts)->count == 1;
+		return !strpbrk(wish->hosts, ", ");
 	if (wish->like && !wish->zone && allow_list_local_host(find_primitive(cib, wish->like)))
 		return true;
 	cib_each_node (node, cib)
 		others += !host_list_is_director(node) &&
 			  guest_host_number(guest, xml_get(node, "uname")) < 0;
-	return !others;
+	return !others && !has_vm_with_failover(cib);
 }
 
 static enum exit_code check_host_count(const struct guest *guest, const struct guest_wish *wish)
@@ -484,21 +503,35 @@ static bool has_leftover(const struct guest *guest, int host)
 	return size > 0;
 }
 
+/* True if libvirt on a host has a domain with the VM's name. */
+static bool has_domain(const struct guest *guest, int host)
+{
+	size_t size;
+	const char *text = reply_part(guest->reply[host], "running", &size);
+
+	return memchr(text, '<', size) != NULL;
+}
+
 /*
- * An interrupted relevo add has no allow list yet. If it has left something on one host only, the
- * volumes and files that have the same paths on other hosts are not those of this VM.
+ * A VM has no allow list after an interrupted relevo add, or if its resource was deleted. If only
+ * one host has something of it, the volumes and files that have the same paths on other hosts are
+ * not its own. A VM that was complete may have users there, though.
  */
 static void narrow_to_leftovers(struct guest *guest)
 {
+	bool was_complete = !guest_is_unfinished(guest);
 	struct words hosts = { 0 };
 
-	if (guest->primitive || !guest->xml || guest->mirrors || !guest_is_unfinished(guest))
+	if (guest->primitive || !guest->xml || guest->mirrors)
 		return;
 	for (int i = 0; i < guest->count; i++)
-		if (has_leftover(guest, i))
+		if (has_leftover(guest, i) || (was_complete && has_domain(guest, i)))
 			words_add(&hosts, guest->hosts[i]);
-	if (hosts.count == 1)
-		guest_keep_hosts(guest, &hosts);
+	if (hosts.count != 1 || guest->count == 1)
+		return;
+	guest_keep_hosts(guest, &hosts);
+	if (was_complete)
+		query_other_hosts(guest, facts_command(guest));
 }
 
 /* A cluster may have both KVM and Xen hosts. With fewer than two left, relevo add says why. */

@@ -35,6 +35,12 @@ enum exit_code guest_read_new(struct guest *ret, const char *name, const struct 
 /* True for a VM without failover, on the local disks of its one host; also for such a new VM. */
 bool guest_is_local(const struct guest *guest);
 
+/*
+ * True if the paths of its disks lead to other data on other hosts. That is false for a VM without
+ * failover on a SAN, if the other hosts did not see that when the VM was added.
+ */
+bool guest_has_private_disks(const struct guest *guest);
+
 /* Reduces such a new VM to some of its hosts, without another query. */
 void guest_keep_hosts(struct guest *guest, const struct words *hosts);
 

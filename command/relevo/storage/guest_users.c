@@ -155,7 +155,7 @@ static bool refers_to_guest_disk(
 static bool may_reach_disks(const struct guest *guest, const xmlNode *primitive)
 {
 	return primitive != guest->primitive &&
-	       (!guest_is_local(guest) ||
+	       (!guest_has_private_disks(guest) ||
 		       node_verdict_lasting(primitive, guest->hosts[0]) != NODE_BANNED);
 }
 
