@@ -87,9 +87,8 @@ static enum exit_code refuse_shared(const struct guest *guest, const char *why)
 		"'%s' needs two hosts, and not 1: %s", guest->name, why);
 }
 
-/* The group of the model, or else the only one that is not shared. */
-static enum exit_code choose_local_group(
-	const char **ret, const struct guest *guest, const xmlNode *model)
+/* The group of the model, or else the only one that is not shared. Reports why it returns NULL. */
+static const char *choose_local_group(const struct guest *guest, const xmlNode *model)
 {
 	const struct host_facts *own = guest->facts;
 	struct words local = { 0 };
@@ -98,17 +97,16 @@ static enum exit_code choose_local_group(
 		if (!find_sharer(guest, own->group[i].name))
 			words_add(&local, own->group[i].name);
 	if (model && words_contain(&local, cib_parameter(model, "volume_group")))
-		*ret = cib_parameter(model, "volume_group");
-	else if (local.count)
-		*ret = local.count == 1 ? local.word[0] : NULL;
-	else if (own->groups)
-		*ret = own->group[0].name;
-	else
-		return cli_error(0, "create one with vgcreate, or name a directory with --folder",
+		return cib_parameter(model, "volume_group");
+	if (local.count > 1)
+		cli_error(0, arena_printf("there are %s", words_join(&local, ", ")),
+			"select a volume group with --volume-group=NAME");
+	else if (!own->groups)
+		cli_error(0, "create one with vgcreate, or name a directory with --folder",
 			"'%s' has no volume group", own->host);
-	return *ret ? EXIT_OK
-		    : cli_error(0, arena_printf("there are %s", words_join(&local, ", ")),
-			      "select a volume group with --volume-group=NAME");
+	else
+		return local.count ? local.word[0] : own->group[0].name;
+	return NULL;
 }
 
 static enum exit_code discover_local_group(struct storage_choice *ret, const struct guest *guest,
@@ -116,7 +114,8 @@ static enum exit_code discover_local_group(struct storage_choice *ret, const str
 {
 	const char *host = guest->hosts[0], *sharer;
 
-	if (!group && choose_local_group(&group, guest, model) != EXIT_OK)
+	group = group ? group : choose_local_group(guest, model);
+	if (!group)
 		return EXIT_REFUSED;
 	if (!host_find_group(guest->facts, group))
 		return cli_error(0, "--volume-group=NAME names another one",
