@@ -121,10 +121,3 @@ bool served_has_host(const struct served *service, const char *host)
 			return true;
 	return false;
 }
-
-bool served_is_director(const xmlNode *node)
-{
-	const char *role = node ? cib_option(node, "instance_attributes", "role") : NULL;
-
-	return role && strcmp(role, "balancer") == 0;
-}

@@ -57,7 +57,4 @@ int served_count_backends(const struct served *service);
 /* True if the allow list of the balancer, or else of an address, names this node. */
 bool served_has_host(const struct served *service, const char *host);
 
-/* True for a <node> with the attribute role=balancer. */
-bool served_is_director(const xmlNode *node);
-
 #endif

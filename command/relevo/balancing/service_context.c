@@ -66,7 +66,7 @@ const char *service_lock_hosts(const struct service_cluster *cluster, const stru
 		const char *name = xml_get(node, "uname");
 
 		if (service_cluster_is_online(cluster, name) &&
-			(served_is_director(node) || host_list_is_vm_host(node) ||
+			(host_list_is_director(node) || host_list_is_vm_host(node) ||
 				serves(cluster->cib, name) || (more && words_contain(more, name))))
 			words_add(&hosts, name);
 	}

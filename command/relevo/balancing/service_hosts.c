@@ -56,7 +56,7 @@ static struct words list_candidates(const xmlNode *cib, const char *zone)
 		if (!cib_is_in_zone(node, zone))
 			continue;
 		words_add(&all, xml_get(node, "uname"));
-		if (served_is_director(node))
+		if (host_list_is_director(node))
 			words_add(&directors, xml_get(node, "uname"));
 		else if (host_list_is_vm_host(node))
 			words_add(&vm_hosts, xml_get(node, "uname"));

@@ -15,7 +15,6 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "balancing/served.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/json.h"
@@ -32,6 +31,7 @@
 #include "cluster/constraints.h"
 #include "cluster/fencing_time.h"
 #include "drbd/cib_nodes.h"
+#include "guest/host_list.h"
 #include "ocf/param.h"
 #include "verbs/doctor/doctor_checks.h"
 #include "verbs/doctor/doctor_facts.h"
@@ -180,7 +180,7 @@ static bool is_quorum_node(const xmlNode *cib, const char *node)
 	bool has_services = false;
 
 	if (cib_memory(cib_node_by_name(cib, node)) >= 0 ||
-		served_is_director(cib_node_by_name(cib, node)))
+		host_list_is_director(cib_node_by_name(cib, node)))
 		return false;
 	cib_each_primitive (resource, cib) {
 		if (cib_is_agent(resource, fence_agents))

@@ -11,7 +11,6 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "balancing/served.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/host_name.h"
@@ -19,6 +18,7 @@
 #include "cib/corosync_conf.h"
 #include "cli/arena.h"
 #include "cli/message.h"
+#include "guest/host_list.h"
 #include "net/prefix.h"
 #include "remote/host_facts.h"
 #include "remote/reply.h"
@@ -90,7 +90,7 @@ static bool needs_haproxy(const struct join *join, const struct join_host *host)
 	if (!cib || !host->is_new || !cib_next_of_agent(cib, balancer_agents, NULL))
 		return false;
 	cib_each_node (node, cib)
-		if (served_is_director(node))
+		if (host_list_is_director(node))
 			return false;
 	return true;
 }

@@ -58,7 +58,7 @@ static enum exit_code check_role_change(const struct join *join, const struct jo
 
 	if (!node || !host->is_director)
 		return EXIT_OK;
-	if (served_is_director(node))
+	if (host_list_is_director(node))
 		role = host == join->quorum_host ? "a director" : NULL;
 	else if (join_is_quorum_node(node))
 		role = "a quorum node";
@@ -98,7 +98,7 @@ enum exit_code join_assign_roles(struct join *join)
 		bool takes_option = host->is_named || (join->is_new_cluster && host == join->local);
 
 		host->is_director = (join_options.role && takes_option) ||
-				    served_is_director(find_member(join, host));
+				    host_list_is_director(find_member(join, host));
 		host->runs_guests &= !host->is_director;
 		names_vm_host |= host->is_named && host->runs_guests;
 		if (check_role_change(join, host) != EXIT_OK)

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "balancing/served.h"
 #include "base/deadline.h"
 #include "base/host_name.h"
 #include "base/xml.h"
@@ -84,7 +83,7 @@ static bool is_vm_host(const struct join *join, const struct survey *survey,
 	const struct join_host *host = node->host;
 
 	if ((host && (host == join->quorum_host || host->is_director)) ||
-		join_is_quorum_node(entry) || served_is_director(entry))
+		join_is_quorum_node(entry) || host_list_is_director(entry))
 		return false;
 	if (cib_memory(entry) >= 0)
 		return true;

@@ -13,7 +13,6 @@
 #include <string.h>
 #include <strings.h>
 
-#include "balancing/served.h"
 #include "balancing/service_follow.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
@@ -635,7 +634,7 @@ static const char *find_favoured_host(const struct leave *leave)
 	const xmlNode *cib = xmlDocGetRootElement(leave->cib);
 
 	for (int i = 0; i < leave->count && leave->count == 2; i++)
-		if (served_is_director(cib_node_by_name(cib, leave->host[i])) &&
+		if (host_list_is_director(cib_node_by_name(cib, leave->host[i])) &&
 			host_list_may_have_vms(cib, leave->host[!i]))
 			return leave->host[!i];
 	return leave->active_site ? leave->active_site : leave->self;
