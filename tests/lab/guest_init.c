@@ -119,7 +119,7 @@ static bool is_seed(const char *disk)
 static bool mount_seed(void)
 {
 	static const char *const disks[] = { "/dev/vdb", "/dev/vdc", "/dev/sr0", "/dev/sr1",
-		"/dev/xvdb", "/dev/xvdc", "/dev/xvdd" };
+		"/dev/xvdz" };
 
 	mkdir("/www/seed", 0755);
 	for (int look = 0; look < 50; look++) {
