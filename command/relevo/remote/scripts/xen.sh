@@ -101,11 +101,18 @@ relevo_xl_directory() (
 )
 
 # Prints a line for each disk of each running VM: its name, a tab and the path. A backend has only the VM's number.
+# The key "backend" is absent while no VM runs, so its parent is listed. xenstore's tools print other bytes than ASCII
+# as \xHH, which the printf of dash does not decode.
 relevo_xl_running_disks() (
-	timeout 20 xenstore-ls -f /local/domain/0/backend 2>/dev/null </dev/null |
+	relevo_is_xen_host || exit 0
+	silent='xenstore does not tell which disks are in use (see xenstore-ls /local/domain/0)'
+	keys=$(timeout 20 xenstore-ls -f /local/domain/0 2>/dev/null </dev/null) || relevo_fail "$silent"
+	printf '%s\n' "$keys" |
 		sed -n 's|^/local/domain/0/backend/[^/ ]*/\([0-9]*\)/[0-9]*/params = "\([a-z0-9]*:\)\{0,1\}\(/.*\)"$|\1 \3|p' |
 		while read -r id path; do
-			printf '%s\t%s\n' "$(timeout 20 xenstore-read "/local/domain/$id/name" </dev/null || echo "domain-$id")" "$path"
+			# A backend may outlive its VM.
+			name=$(timeout 20 xenstore-read "/local/domain/$id/name" 2>/dev/null </dev/null) || [ $? = 1 ] || relevo_fail "$silent"
+			env printf '%b\t%b\n' "${name:-domain-$id}" "$path"
 		done
 )
 
@@ -118,7 +125,9 @@ relevo_xl_definitions() (
 		cat "$file"
 		echo
 	done
-	relevo_xl_running_disks | sed 's/["\\]/\\&/g' | while IFS=$(printf '\t') read -r name path; do
+	disks=$(relevo_xl_running_disks)
+	[ -n "$disks" ] || exit 0
+	printf '%s\n' "$disks" | sed 's/["\\]/\\&/g' | while IFS=$(printf '\t') read -r name path; do
 		relevo_part domain running
 		printf 'name = "%s"\ndisk = ["vdev=xvda, target=%s"]\n' "$name" "$path"
 	done
@@ -156,7 +165,8 @@ relevo_xl_facts() (
 	relevo_part state
 	relevo_xl_state "$2"
 	relevo_part disks
-	relevo_xl_running_disks | awk -F '\t' -v name="$2" '$1 == name { print $2 }'
+	disks=$(relevo_xl_running_disks)
+	printf '%s\n' "$disks" | awk -F '\t' -v name="$2" '$1 == name { print $2 }'
 	relevo_part saved
 	ls -d "$(relevo_xl_directory XENDOMAINS_SAVE /var/lib/xen/save)/$2" 2>/dev/null || :
 	relevo_part autostart
