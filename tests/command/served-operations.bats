@@ -130,6 +130,9 @@ live() { # EXIT-CODE SUBCOMMAND [OPTION...]
 	report "0 0 0 3 +www/w1 +www/w2 +www/w3"
 	live 1 status
 	has '^! www: no backend has passed a health check yet$'
+	report "0 3 0 1 -www/w1 -www/w2 -www/w3 +acme/certbot"
+	live 1 status
+	has '^! www: 3 of 4 backends are down: w1, w2, w3$'
 	report "0 0 0 0"
 	live 1 status --html
 	has '<header class="down">' 'www has no backend that is up' 'backends up: 0 of 0' 'has no backends'

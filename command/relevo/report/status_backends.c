@@ -339,7 +339,7 @@ static void find_failed_backends(struct finder *finder, const struct balanced *o
 	} else if (balanced_has_no_backend_up(one)) {
 		set_advice(finder, advice, NULL);
 		report_problem(finder, one->name, "none of its %d backends is up%s", total, from);
-	} else if (one->is_served && total > 0 && !one->report.count[BACKEND_UP]) {
+	} else if (one->is_served && total > 0 && !one->report.count[BACKEND_UP] && !failed) {
 		set_advice(
 			finder, "This is normal for two seconds after a start or a reload.", NULL);
 		report_problem(finder, one->name, "no backend has passed a health check yet");
