@@ -66,6 +66,8 @@ FILE=/etc/relevo/www.cfg
 	has "$output" 'nothing to do'
 	sed -i 's/^# relevo end backend/&\nlisten stats\n\tbind :8404/' $FILE
 	changes_nothing "'listen stats' in '$FILE' on 'kvm-01' separates" serve www
+	sed -i '/^listen stats/,+1d; s/^# relevo end defaults/&\ndefaults\n\tmode tcp/' $FILE
+	changes_nothing "'defaults' in '$FILE' on 'kvm-01' discards" serve www
 }
 
 @test "a file that changes while the user is asked is not overwritten" {

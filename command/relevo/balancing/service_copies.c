@@ -96,6 +96,12 @@ static enum exit_code choose_additions(struct service *service, struct service_a
 			"'%s' in '%s' on '%s' separates the backend from its servers",
 			service_additions_find_section(ret), service->path,
 			service->host[chosen].name);
+	if (service_additions_find_defaults(ret))
+		return cli_error(0,
+			"put only its settings after '# relevo end defaults', or move the section to the end of the file",
+			"'%s' in '%s' on '%s' discards the service's mode, timeouts and retries",
+			service_additions_find_defaults(ret), service->path,
+			service->host[chosen].name);
 	if (ret->is_edited)
 		words_add(&service->notes, arena_printf("all hosts get your additions to %s on %s",
 						   service->path, service->host[chosen].name));

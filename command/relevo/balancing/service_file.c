@@ -130,12 +130,10 @@ static const char *word_of(const struct words *lines, int line, int number)
 	return number < words->count ? words->word[number] : "";
 }
 
-const char *service_additions_find_section(const struct service_additions *additions)
+static const char *find_section(const char *text, const char *keywords)
 {
-	const struct words *sections = words_split(
-		"global defaults listen frontend backend peers resolvers userlist mailers program "
-		"cache ring http-errors fcgi-app log-forward crt-store traces acme");
-	struct words lines = split_lines(additions->text[BLOCK_SERVERS]);
+	const struct words *sections = words_split(keywords);
+	struct words lines = split_lines(text);
 
 	for (int i = 0; i < lines.count; i++) {
 		const char *line = trim(lines.word[i]);
@@ -144,6 +142,20 @@ const char *service_additions_find_section(const struct service_additions *addit
 			return line;
 	}
 	return NULL;
+}
+
+const char *service_additions_find_section(const struct service_additions *additions)
+{
+	return find_section(additions->text[BLOCK_SERVERS],
+		"global defaults listen frontend backend peers resolvers userlist mailers program "
+		"cache ring http-errors fcgi-app log-forward crt-store traces acme");
+}
+
+const char *service_additions_find_defaults(const struct service_additions *additions)
+{
+	const char *line = find_section(additions->text[BLOCK_FRONTEND], "defaults");
+
+	return line ? line : find_section(additions->text[BLOCK_BACKEND], "defaults");
 }
 
 static bool is_frame(const struct words *lines, int line, const char *prefix, int block)

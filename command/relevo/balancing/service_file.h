@@ -52,6 +52,9 @@ bool service_additions_are_empty(const struct service_additions *additions);
 /* A line that begins a section between the backend and its servers, and so takes them; or NULL. */
 const char *service_additions_find_section(const struct service_additions *additions);
 
+/* A line that begins new defaults for the frontend or the backend, and so drops ours; or NULL. */
+const char *service_additions_find_defaults(const struct service_additions *additions);
+
 /*
  * Chooses the additions for all hosts: those that were edited, or else the latest. Returns the
  * index of their copy, or -1 if there is none. `ret_conflict` is a copy whose edits would be lost,

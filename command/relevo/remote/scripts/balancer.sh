@@ -64,8 +64,9 @@ relevo_check_haproxy() (
 	while IFS= read -r variable; do
 		export "${variable?}"
 	done <"$directory/variables"
+	# An alert that ends in "Continuing.", as for a second user line, is not the reason.
 	output=$(haproxy -c -f "$directory/cfg" 2>&1) ||
-		relevo_fail "$(printf '%s\n' "$output" | sed -n '/^\[ALERT\]/{s/^[^:]*: *//;p;q;}' |
+		relevo_fail "$(printf '%s\n' "$output" | sed -n '/Continuing\.$/d; /^\[ALERT\]/{s/^[^:]*: *//;p;q;}' |
 			sed "s|$directory/cfg|$1|g; s|$directory/pem|$2|g")"
 )
 
