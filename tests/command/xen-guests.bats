@@ -312,6 +312,34 @@ xen_tools_file() { # NAME [LINE...]
 	[ -e install.iso ]
 }
 
+@test "remove and add go on only if xenstore tells which disks are in use" {
+	use_xen
+	xen_tools_file shop | sed s/shop-disk/café/ >/etc/xen/shop.cfg
+	mv shop-disk.img café.img
+	write_cib "$(primitive shop xmfile=/etc/xen/shop.cfg)"
+	printf '%s\n' "transient $WORK/caf\\xc3\\xa9.img" >xl-running
+	refused "'transient' uses its disk" remove shop
+	stand_in xenstore-read 'exit 124'
+	refused 'xenstore does not tell' remove shop
+	stand_in xenstore-ls 'exit 1'
+	refused 'xenstore does not tell' remove shop
+	write_cib
+	xen_tools_file old >old.cfg
+	rm -r /etc/xen # so that only the question about this guest reaches xenstore
+	refused 'xenstore does not tell' add old --adopt --import=old.cfg
+}
+
+@test "add keeps an xl guest running if libvirt refuses its card, or its entry cannot move" {
+	use_xen
+	xen_tools_file old "vif = ['mac=01:16:3e:00:00:01,bridge=br0']" >/etc/xen/old.cfg
+	echo "old $WORK/old-disk.img" >xl-running
+	sed -i '2i case $* in *domxml-to-native*) ! grep -q 01:16:3e "$5" || { echo multicast >&2; exit 1; } ;; esac' bin/virsh
+	refused multicast add old --adopt
+	xen_tools_file old | tee /etc/xen/old.cfg >/etc/xen/auto/old
+	install -D /dev/null /etc/xen/auto.disabled/old
+	refused /etc/xen/auto.disabled/old add old --adopt
+}
+
 @test "remove refuses an xl guest whose hosts name different disks" {
 	use_xen
 	xen_tools_file shop | tee /etc/xen/shop.cfg | sed s/shop-disk/db-disk/ >other.cfg

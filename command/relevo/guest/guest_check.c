@@ -16,8 +16,8 @@
 #include "remote/shell.h"
 
 /*
- * libvirt creates the tap device of a NIC even for a trial, and runs its script. So the trial has
- * no NICs.
+ * For KVM, libvirt creates the tap device of a NIC even for a trial, and runs its script. So that
+ * trial has no NICs.
  */
 static const char *prepare_trial(const char *definition)
 {
@@ -25,7 +25,8 @@ static const char *prepare_trial(const char *definition)
 	xmlNode *domain = document ? xmlDocGetRootElement(document) : NULL;
 	const char *text;
 
-	xml_remove_all(xml_child(domain, "devices"), "interface");
+	if (domain && hypervisor_of_domain(domain) != &hypervisor_xen)
+		xml_remove_all(xml_child(domain, "devices"), "interface");
 	text = domain ? xml_dump(domain, false) : definition;
 	xmlFreeDoc(document);
 	return text;

@@ -248,6 +248,8 @@ void add_plan_xl_shutdown(struct add *add)
 	for (int i = 0; i < add->xl.autostart.count && add_options.adopt; i++) {
 		const char *entry = add->xl.autostart.word[i], *disabled = disabled_path(entry);
 
+		plan_add_check(&add->plan, add->guest.self, "xendomains would still start the VM",
+			shell_command("relevo_check_absent %s", disabled));
 		step = plan_add_step(
 			&add->plan, add->guest.self, "relevo_xl_move_entry %s %s", entry, disabled);
 		step->undo = shell_command("relevo_xl_move_entry %s %s", disabled, entry);
