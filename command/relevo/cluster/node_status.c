@@ -9,6 +9,7 @@
 
 #include "base/host_name.h"
 #include "base/xml.h"
+#include "cib/cib.h"
 #include "cluster/node_set.h"
 
 struct node_status status_next_node(const xmlNode *status, const xmlNode *previous)
@@ -82,4 +83,11 @@ bool monitor_is_quorate(const xmlDoc *monitor)
 	const xmlNode *summary = xml_child(monitor_status(monitor), "summary");
 
 	return xml_is(xml_child(summary, "current_dc"), "with_quorum", "true");
+}
+
+/* A remote node can take over resources too, and by a ticket another cluster. */
+bool cluster_has_single_node(const xmlNode *cib)
+{
+	return cib_count_nodes(cib) == 1 && !cib_next_of_agent(cib, remote_agents, NULL) &&
+	       !xml_child(xml_child(cib_configuration(cib), "constraints"), "rsc_ticket");
 }

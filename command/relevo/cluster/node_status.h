@@ -54,4 +54,7 @@ const xmlNode *monitor_status(const xmlDoc *monitor);
 /* True if crm_mon's output shows a quorate partition. */
 bool monitor_is_quorate(const xmlDoc *monitor);
 
+/* True for the CIB of a cluster of one node, which has no failover and so needs no fencing. */
+bool cluster_has_single_node(const xmlNode *cib);
+
 #endif

@@ -18,7 +18,6 @@
 #include "base/log.h"
 #include "base/xml.h"
 #include "cib/cib.h"
-#include "cib/single_node.h"
 #include "cib/fence_devices.h"
 #include "cib/fence_levels.h"
 #include "cib/pacemaker.h"
@@ -78,7 +77,7 @@ static void check_options(const xmlNode *element, const xmlDoc *cib, struct heal
 	const char *message = find_violation(element, option_rules);
 
 	if (xml_is(element, "stonith-enabled", "false") &&
-		!(cib && cib_has_single_node(xmlDocGetRootElement(cib))))
+		!(cib && cluster_has_single_node(xmlDocGetRootElement(cib))))
 		message = "fencing is off (relevo doctor shows the command that turns it on)";
 	if (message)
 		add_problem(ret, "%s", message);

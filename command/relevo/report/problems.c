@@ -19,13 +19,13 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cib/fence_devices.h"
-#include "cib/single_node.h"
 #include "cli/format.h"
 #include "cluster/cluster_query.h"
 #include "cluster/cluster_state.h"
 #include "cluster/data_records.h"
 #include "cluster/forecast.h"
 #include "cluster/history.h"
+#include "cluster/node_status.h"
 #include "cluster/replica_state.h"
 #include "cluster/votes.h"
 #include "cluster/watchdog_state.h"
@@ -60,7 +60,7 @@ static void find_in_cluster(struct finder *finder)
 			NULL);
 		report_problem(finder, "", "the cluster has not elected its coordinator (DC) yet");
 	}
-	if (!cluster->fencing && !cib_has_single_node(cluster->cib)) {
+	if (!cluster->fencing && !cluster_has_single_node(cluster->cib)) {
 		set_advice(finder,
 			"Enable fencing once each node has a working fence device; relevo doctor checks the devices.",
 			"crm_attribute", "--name",

@@ -7,8 +7,8 @@
 #include "cib/cib.h"
 #include "cib/fence_devices.h"
 #include "cib/fence_forecast.h"
-#include "cib/single_node.h"
 #include "cluster/cluster_state.h"
+#include "cluster/node_status.h"
 
 /* A guest node is fenced by stopping its resource. */
 static bool needs_fencing(const struct cluster_state *cluster, int node)
@@ -52,7 +52,7 @@ void fencing_find_problems(struct finder *finder)
 
 void fencing_print_notes(const struct cluster_query *query, FILE *to)
 {
-	if (cib_has_single_node(query->cluster.cib))
+	if (cluster_has_single_node(query->cluster.cib))
 		fputs("(The cluster has one host, so nothing fails over.)\n", to);
 	for (int i = 0; i < query->cluster.nodes; i++) {
 		const struct fence_scenario question = ask_about(query, i);

@@ -23,13 +23,13 @@
 #include "base/xml_index.h"
 #include "cib/cib.h"
 #include "cib/fence_forecast.h"
-#include "cib/single_node.h"
 #include "cli/message.h"
 #include "cli/plain.h"
 #include "cli/subcommand.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/constraints.h"
 #include "cluster/fencing_time.h"
+#include "cluster/node_status.h"
 #include "drbd/cib_nodes.h"
 #include "guest/host_list.h"
 #include "ocf/param.h"
@@ -244,7 +244,7 @@ static void print_failover(const struct doctor *doctor, FILE *to)
 	const char *conf = doctor->facts ? doctor->facts->corosync_conf : NULL;
 	char command[REASON_MAX];
 
-	if (cib_has_single_node(doctor->cib))
+	if (cluster_has_single_node(doctor->cib))
 		fputs("The cluster has one host, so nothing fails over.\n", to);
 	for (enum failure failure = 0; failure < FAILURES && has_failover(doctor); failure++) {
 		long ms = slowest_fencing(doctor, failure);

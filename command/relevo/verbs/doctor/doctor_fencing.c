@@ -17,11 +17,11 @@
 #include "cib/fence_forecast.h"
 #include "cib/fence_kinds.h"
 #include "cib/fence_levels.h"
-#include "cib/single_node.h"
 #include "cli/message.h"
 #include "cluster/constraints.h"
 #include "cluster/fencing_time.h"
 #include "cluster/history.h"
+#include "cluster/node_status.h"
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"
 
@@ -54,7 +54,7 @@ void check_fencing_off(struct doctor *doctor)
 	const char *name = *cib_property(doctor->cib, "fencing-enabled") ? "fencing-enabled"
 									 : "stonith-enabled";
 
-	if (cib_fences_nodes(doctor->cib) || cib_has_single_node(doctor->cib))
+	if (cib_fences_nodes(doctor->cib) || cluster_has_single_node(doctor->cib))
 		return;
 	doctor_find(doctor, "fencing is off (%s=%s)", name, cib_property(doctor->cib, name));
 	doctor_command(doctor, "crm_attribute", "--name", name, "--update", "true", NULL);
@@ -467,7 +467,7 @@ void check_fence_test(struct doctor *doctor)
 
 	/* Without a history there was no fencing; with a status, pacemaker could not be asked. */
 	if (!doctor->monitor || !next_device(doctor, NULL) || has_just_joined(doctor) ||
-		cib_has_single_node(doctor->cib) ||
+		cluster_has_single_node(doctor->cib) ||
 		(*xml_get(history, "status") && !xml_is(history, "status", "0")))
 		return;
 	cib_each_node (node, doctor->cib) {

@@ -12,10 +12,10 @@
 #include "base/cleanup.h"
 #include "base/xml.h"
 #include "cib/cib.h"
-#include "cib/single_node.h"
 #include "cli/message.h"
 #include "cli/quote.h"
 #include "cluster/constraints.h"
+#include "cluster/node_status.h"
 
 /* vasprintf(3) that ends the program where that fails. */
 __attribute__((format(printf, 1, 0))) static char *format_text(const char *format, va_list args)
@@ -113,7 +113,7 @@ void doctor_suggest_join(struct doctor *doctor)
 {
 	const xmlNode *guest = cib_next_of_agent(doctor->cib, guest_agents, NULL);
 
-	if (cib_has_single_node(doctor->cib))
+	if (cluster_has_single_node(doctor->cib))
 		doctor_shell(doctor, "relevo join --alone");
 	cib_each_node (node, doctor->cib) {
 		const char *name = xml_get(node, "uname");

@@ -30,11 +30,11 @@
 #include "cib/corosync_conf.h"
 #include "cib/fence_devices.h"
 #include "cib/fence_forecast.h"
-#include "cib/single_node.h"
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
 #include "cluster/constraints.h"
+#include "cluster/node_status.h"
 #include "remote/plan.h"
 #include "remote/plan_run.h"
 #include "remote/ssh.h"
@@ -646,7 +646,7 @@ static void plan_no_fencing(struct join *join)
 {
 	const xmlNode *cib = join->cib ? xmlDocGetRootElement(join->cib) : NULL;
 
-	if (!cib || (cib_has_single_node(cib) && !fence_device_next(cib, NULL)))
+	if (!cib || (cluster_has_single_node(cib) && !fence_device_next(cib, NULL)))
 		plan_add_step(&join->plan, join->self,
 			"crm_attribute --name stonith-enabled --update false");
 }
