@@ -341,6 +341,13 @@ clustered() { # NAME [PARAMETER=VALUE]...
 	add_resource "$1" domain config="$BATS_TEST_TMPDIR/$1.xml" "${@:2}"
 }
 
+have_quorum() {
+	local bin=$BATS_TEST_TMPDIR/bin
+	printf '#!/bin/sh\ncase $1 in --quorum) echo 1 ;; *) uname -n ;; esac\n' >"$bin/crm_node"
+	echo '#!/bin/sh' >"$bin/attrd_updater"
+	chmod +x "$bin/crm_node" "$bin/attrd_updater"
+}
+
 has_backup_data() { # FILE [TARGET]
 	qemu-img compare -q -F raw "$backup/${2-hda}.qcow2" "$1"
 }
@@ -710,8 +717,23 @@ disk_xml() { # TARGET PATH [ELEMENTS]
 	: >"$disk.now"
 	offline_cluster
 	add_resource legacy domain xmfile="$BATS_TEST_TMPDIR/old.cfg"
+	have_quorum
 	run -0 relevo restore "$backup" --replace
 	[[ $output = *'--resource legacy '* ]] || fail "$output"
 	has_backup_data "$disk.now"
 	[ "$(<"$disk")" = other ]
+}
+
+@test "no node may start a Xen VM while its file is written" {
+	local bin=$BATS_TEST_TMPDIR/bin cib=$BATS_TEST_TMPDIR/cib.xml
+	present guest "$UUID" hda="$disk"
+	offline_cluster
+	clustered guest hypervisor=xen:///system
+	have_quorum
+	printf '#!/bin/sh\ncase $* in *" -W "*) cp %s %s.then ;; esac\nexec /usr/bin/qemu-img "$@"\n' "$cib" "$cib" >"$bin/qemu-img"
+	chmod +x "$bin/qemu-img"
+	run -0 relevo restore "$backup" --replace
+	has_backup_data "$disk"
+	grep -q relevo-restore-guest "$cib.then"
+	run -1 grep relevo-restore-guest "$cib"
 }

@@ -11,6 +11,7 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cluster/cluster_tools.h"
+#include "guest/hypervisor.h"
 #include "guest/shared_volumes.h"
 #include "remote/volume_hold.h"
 #include "verbs/restore/restore_use.h"
@@ -56,27 +57,29 @@ static bool uses_devices(const struct storage_user *user)
 	return false;
 }
 
-static enum exit_code read_group(const struct restore *restore, long timeout_ms, const char **ret)
+/* Neither a shared volume nor any disk of a Xen VM has a lock that would make its start fail. */
+static enum exit_code read_resource(
+	const struct restore *restore, long timeout_ms, const char **ret_group, bool *ret_needs_ban)
 {
 	struct deadline deadline = deadline_in(timeout_ms);
 	const xmlNode *primitive;
 	char why[REASON_MAX];
 	xmlDoc *cib;
 
-	*ret = "";
-	if (!restore->is_clustered || !uses_devices(restore->present))
-		return EXIT_OK;
 	if (cluster_read(CLUSTER_CIB, &deadline, &cib, why) < 0)
 		return cli_error(0, "wait until it answers", "cannot read resource '%s': %s",
 			restore->resource, why);
 	primitive = cib_find_primitive(xmlDocGetRootElement(cib), restore->resource);
+	if (primitive && uses_devices(restore->present))
+		*ret_group = arena_printf("%s", cib_parameter(primitive, "volume_group"));
 	if (primitive)
-		*ret = arena_printf("%s", cib_parameter(primitive, "volume_group"));
+		*ret_needs_ban = **ret_group || hypervisor_of_uri(hypervisor_resource_uri(
+							primitive)) == &hypervisor_xen;
 	xmlFreeDoc(cib);
 	return EXIT_OK;
 }
 
-static enum exit_code activate(struct restore *restore, const char *group, long timeout_ms)
+static enum exit_code hold(struct restore *restore, const char *group, long timeout_ms)
 {
 	struct deadline deadline;
 
@@ -86,17 +89,18 @@ static enum exit_code activate(struct restore *restore, const char *group, long 
 	/* Someone may have started the VM just before the ban. */
 	if (restore_check_cluster(restore, &deadline) != EXIT_OK)
 		return EXIT_REFUSED;
-	return volume_hold_activate(restore->guest.name);
+	return *group ? volume_hold_activate(restore->guest.name) : EXIT_OK;
 }
 
 enum exit_code restore_hold_volumes(struct restore *restore, long timeout_ms)
 {
 	enum exit_code code = EXIT_OK;
 	const char *group = "";
+	bool needs_ban = false;
 
 	for (int i = 0; code == EXIT_OK && i < restore->guest.count; i++)
 		code = check_target(restore, &restore->guest.disks[i]);
-	if (code == EXIT_OK)
-		code = read_group(restore, timeout_ms, &group);
-	return code == EXIT_OK && *group ? activate(restore, group, timeout_ms) : code;
+	if (code == EXIT_OK && restore->is_clustered)
+		code = read_resource(restore, timeout_ms, &group, &needs_ban);
+	return code == EXIT_OK && needs_ban ? hold(restore, group, timeout_ms) : code;
 }

@@ -8,8 +8,8 @@
 
 /*
  * Refuses targets that are another VM's volumes, and activates those of the VM's resource, which it
- * bans from all nodes. Both are undone by volume_hold_end(), or else when this process ends
- * in any way.
+ * bans from all nodes, as it does every Xen VM. Both are undone by volume_hold_end(), or else when
+ * this process ends in any way.
  */
 enum exit_code restore_hold_volumes(struct restore *restore, long timeout_ms);
 
