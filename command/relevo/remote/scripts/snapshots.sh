@@ -42,18 +42,40 @@ relevo_backing_device() (
 	echo "$number"
 )
 
+# GROUP: prints the block devices below it.
+relevo_list_group_layers() (
+	# shellcheck disable=SC2046 # LVM's devices have no spaces
+	lsblk --inverse --noheadings --raw -o MAJ:MIN,TYPE,TRAN $(vgs --noheadings -o pv_name "$1" | grep /)
+)
+
+# LAYERS
+relevo_is_on_san() (
+	printf '%s\n' "$1" | grep -Eq ' (mpath|iscsi|fc|fcoe)( |$)'
+)
+
+# GROUP: prints its UUID if it is on a SAN. The local groups of cloned hosts have the same UUID too.
+relevo_identify_san_group() (
+	layers=$(relevo_list_group_layers "$1") || exit
+	! relevo_is_on_san "$layers" || vgs --noheadings -o vg_uuid "$1"
+)
+
+# Prints the UUIDs of all groups that this host sees.
+relevo_list_group_uuids() (
+	relevo_forget_lvm_hints
+	! command -v vgs >/dev/null || vgs --noheadings -o vg_uuid
+)
+
 # GROUP VOLUME local|unknown: refuses a group that another host may use. That host would write to a
 # volume without updating its snapshot, and change LVM's metadata at the same time.
 relevo_check_group_private() (
-	# shellcheck disable=SC2046 # LVM's devices have no spaces
-	layers=$(lsblk --inverse --noheadings --raw -o MAJ:MIN,TYPE,TRAN $(vgs --noheadings -o pv_name "$1" | grep /)) || exit
+	layers=$(relevo_list_group_layers "$1") || exit
 	if [ "$(vgs --noheadings --binary -o vg_shared "$1")" -ne 0 ]; then
 		relevo_fail "a snapshot is unsafe in the shared volume group '$1'"
 	elif [ "$3" != local ] && lvs --noheadings -o lv_tags "$2" | grep -q 'relevo:vm='; then
 		relevo_fail "'$2' belongs to a VM of the cluster, and may be shared (start Pacemaker on this host)"
 	elif printf '%s\n' "$layers" | grep -q '^147:'; then
 		relevo_fail "the volume group '$1' is on DRBD, and a snapshot in it would block a failover"
-	elif [ "$3" != local ] && printf '%s\n' "$layers" | grep -Eq ' (mpath|iscsi|fc|fcoe)( |$)'; then
+	elif [ "$3" != local ] && relevo_is_on_san "$layers"; then
 		relevo_fail "the volume group '$1' is on a SAN, where a snapshot is unsafe if another host uses the group"
 	fi
 )

@@ -21,7 +21,8 @@
 #include "remote/shell.h"
 #include "remote/ssh.h"
 
-#define LVM_TIMEOUT_MS 300000
+#define LVM_TIMEOUT_MS  300000
+#define PEER_TIMEOUT_MS 30000
 
 /* host_run() needs no ssh for a host that has this name too. */
 #define THIS_HOST "localhost"
@@ -54,6 +55,40 @@ int backup_snapshots_plan(
 		words_add(&snapshots->arguments, row->word[2]);
 	}
 	return reply ? 0 : -1;
+}
+
+/* A host that is down changes no metadata, and must not prevent the backups of the others. */
+int backup_snapshots_check_group(const char *group, const struct words *peers, char why[REASON_MAX])
+{
+	auto_free char *reply = host_run(THIS_HOST, THIS_HOST,
+		shell_command("relevo_identify_san_group %s", group), LVM_TIMEOUT_MS, why);
+	struct host_call *calls = arena_alloc((size_t)peers->count * sizeof(*calls));
+	struct deadline deadline = deadline_in(PEER_TIMEOUT_MS);
+	char uuid[64];
+	int r = 0;
+
+	if (!reply)
+		return -1;
+	if (sscanf(reply, "%63s", uuid) != 1)
+		return 0;
+	for (int i = 0; i < peers->count; i++)
+		calls[i] = (struct host_call){ .host = peers->word[i],
+			.commands = shell_command("relevo_list_group_uuids") };
+	host_call_all(THIS_HOST, calls, peers->count, &deadline);
+	for (int i = 0; i < peers->count; i++) {
+		if (strstr(calls[i].text, uuid)) {
+			snprintf(why, REASON_MAX,
+				"%s sees the volume group '%s' too, so a snapshot in it is unsafe",
+				calls[i].host, group);
+			r = -1;
+		} else if (calls[i].status != 0) {
+			cli_report(calls[i].host,
+				"cannot tell whether it sees the volume group '%s': %s", group,
+				calls[i].why);
+		}
+		free(calls[i].text);
+	}
+	return r;
 }
 
 /* An lvcreate that is killed can leave the VM's volume suspended, and its I/O would hang. */

@@ -36,6 +36,10 @@ struct backup_snapshots {
 int backup_snapshots_plan(
 	struct backup_snapshots *snapshots, bool is_local, long long size, char why[REASON_MAX]);
 
+/* Returns 0, or -1 and the reason if the group is on a SAN and one of the other hosts sees it. */
+int backup_snapshots_check_group(
+	const char *group, const struct words *peers, char why[REASON_MAX]);
+
 /*
  * Creates them, and pauses the Xen domain `id` meanwhile unless that is 0. Returns how many ms it
  * took, or -1 and the reason.

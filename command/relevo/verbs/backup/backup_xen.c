@@ -19,6 +19,7 @@
 #include "base/cleanup.h"
 #include "base/file.h"
 #include "base/helper.h"
+#include "base/host_name.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
@@ -79,6 +80,16 @@ static void read_resource(struct xen_backup *xen, const xmlNode *cib)
 	xen->may_fail_over = nodes > 1 && !xen->is_local;
 }
 
+static void read_peers(struct xen_backup *xen, const xmlNode *cib, const struct deadline *deadline)
+{
+	char self[CLUSTER_NAME_MAX];
+
+	cluster_own_name(self, deadline);
+	cib_each_node (node, cib)
+		if (!host_name_equal(xml_get(node, "uname"), self))
+			words_add(&xen->peers, copy(xml_get(node, "uname")));
+}
+
 static enum exit_code read_cluster(struct xen_backup *xen, const struct deadline *deadline)
 {
 	char why[REASON_MAX];
@@ -92,6 +103,7 @@ static enum exit_code read_cluster(struct xen_backup *xen, const struct deadline
 			"cannot tell whether other hosts share the disks of guest '%s': %s",
 			xen->guest, why);
 	read_resource(xen, xmlDocGetRootElement(cib));
+	read_peers(xen, xmlDocGetRootElement(cib), deadline);
 	xmlFreeDoc(cib);
 	return EXIT_OK;
 }
@@ -316,11 +328,16 @@ static enum exit_code plan_snapshots(struct xen_backup *xen, long long size)
 	backup_snapshots_remove_old(host.nodename, host.nodename);
 	if (backup_snapshots_plan(snapshots, xen->is_local, size, why) < 0)
 		return cli_error(0, NULL, "cannot back up guest '%s': %s", xen->guest, why);
-	for (int i = 0; i < snapshots->devices.count; i++)
-		if (words_contain(&xen->managed_groups, snapshots->snapshot[i].group))
+	for (int i = 0; i < snapshots->devices.count; i++) {
+		const char *group = snapshots->snapshot[i].group;
+
+		if (words_contain(&xen->managed_groups, group))
 			return cli_error(0, NULL,
 				"cannot back up guest '%s': the cluster activates the volumes of '%s', where a snapshot is unsafe",
-				xen->guest, snapshots->snapshot[i].group);
+				xen->guest, group);
+		if (xen->peers.count && backup_snapshots_check_group(group, &xen->peers, why) < 0)
+			return cli_error(0, NULL, "cannot back up guest '%s': %s", xen->guest, why);
+	}
 	return EXIT_OK;
 }
 

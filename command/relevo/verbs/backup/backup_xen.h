@@ -32,6 +32,7 @@ struct xen_backup {
 	const char *volume_group; /* the resource's parameter, or "" */
 	bool is_local;            /* it has no failover by intent */
 	bool may_fail_over;
+	struct words peers;          /* the cluster's other nodes */
 	struct words managed_groups; /* shared volume groups, and those of LVM resources */
 
 	struct xen_disk disks[GUEST_XML_DISKS];
