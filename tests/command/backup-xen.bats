@@ -133,6 +133,8 @@ resource() { # NAME CONSTRAINTS PARAMETER=VALUE...
 		printf '#!/bin/sh\nCIB_file=/tmp/cib.xml exec /usr/sbin/%s "$@"\n' $tool >/tmp/cluster/$tool
 		chmod +x /tmp/cluster/$tool
 	done
+	printf '#!/bin/sh\ncase $1 in --quorum) echo 1 ;; *) uname -n ;; esac\n' >/tmp/cluster/crm_node
+	chmod +x /tmp/cluster/crm_node
 	PATH=/tmp/cluster:$PATH
 }
 
