@@ -119,6 +119,32 @@ volume() { # HOST-NUMBER NAME [TAGS]
 	refused 'its tag says that it belongs to the VM 7d2f6c11' remove w1
 }
 
+@test "after interrupted adds on two hosts, remove spares the volume of a third" {
+	write_cib "" "" 3
+	separate_definitions
+	plan add w1 $IMAGE $HERE
+	input ^relevo_write_private >/etc/relevo/w1.xml
+	volume 1 w1 relevo.w1
+	volume 2 w1 relevo.w1
+	volume 3 w1
+	plan remove w1
+	[ "$(hosts_of ^lvremove)" = 'kvm-01 kvm-02' ]
+}
+
+@test "an image in a directory that was shared later stays while a VM of another host uses it" {
+	separate_definitions
+	stand_in stat 'case $1 in -f) echo xfs ;; *) exec /usr/bin/stat "$@" ;; esac'
+	enter w1 $HERE --folder="$WORK/shared"
+	cp system.qcow2 shared/w1.qcow2
+	cibadmin --modify --allow-create --xml-text "<configuration><resources>
+		<primitive id='other' class='ocf' provider='relevo' type='domain'><instance_attributes id='o'>
+		<nvpair id='o1' name='config' value='/etc/relevo/other.xml'/></instance_attributes></primitive></resources></configuration>"
+	plan remove w1
+	[ "$(hosts_of .)" = kvm-01 ]
+	domain other "<disk type='file'><source file='$WORK/shared/w1.qcow2'/><target dev='vda'/></disk>" >elsewhere/other.xml
+	refused "'other' uses its disk, too" remove w1
+}
+
 @test "a volume that turns out to be on a SAN stays while a VM of another host uses it" {
 	separate_definitions
 	enter w1 $HERE

@@ -444,7 +444,8 @@ bool guest_has_private_disks(const struct guest *guest)
 	if (!guest->primitive || !guest_is_local(guest))
 		return false;
 	group = cib_parameter(guest->primitive, "volume_group");
-	return !*group || !guest_find_group_sharer(guest, guest->facts, group);
+	/* Its host cannot tell whether a directory is private: it may be exported by now. */
+	return *group && !guest_find_group_sharer(guest, guest->facts, group);
 }
 
 /* True if a VM was made for several hosts, even if the others have left the cluster since. */
@@ -513,9 +514,9 @@ static bool has_domain(const struct guest *guest, int host)
 }
 
 /*
- * A VM has no allow list after an interrupted relevo add, or if its resource was deleted. If only
- * one host has something of it, the volumes and files that have the same paths on other hosts are
- * not its own. A VM that was complete may have users there, though.
+ * A VM has no allow list after an interrupted relevo add, or if its resource was deleted. On a host
+ * that has nothing of it, the volumes and files that have the same paths are not its own. A VM that
+ * was complete, or is on several hosts, may have users there, though.
  */
 static void narrow_to_leftovers(struct guest *guest)
 {
@@ -527,10 +528,10 @@ static void narrow_to_leftovers(struct guest *guest)
 	for (int i = 0; i < guest->count; i++)
 		if (has_leftover(guest, i) || (was_complete && has_domain(guest, i)))
 			words_add(&hosts, guest->hosts[i]);
-	if (hosts.count != 1 || guest->count == 1)
+	if (!hosts.count || hosts.count == guest->count)
 		return;
 	guest_keep_hosts(guest, &hosts);
-	if (was_complete)
+	if (was_complete || hosts.count > 1)
 		query_other_hosts(guest, facts_command(guest));
 }
 
