@@ -69,12 +69,13 @@ set_role() { # VM ROLE
 	[ "$(on a head -n 1 /dev/vg/legacy-disk)" = payroll ]
 }
 
-@test "status lists the guests, and doctor finds nothing" {
+@test "status lists the guests, and doctor misses only a time server" {
 	await_no_problems a
 	for vm in old new legacy; do
 		grep -E "^$vm +[a-z]+ +a " "$STATE/status"
 	done
-	on a relevo doctor --timeout="$RELEVO_TIMEOUT"
+	run -1 on a relevo doctor --timeout="$RELEVO_TIMEOUT"
+	[[ $output == 'warning (clock)'*'Errors: 0, warnings: 1,'* ]] || fail "$output"
 }
 
 @test "console shows what a guest prints" {
@@ -111,7 +112,7 @@ memory_is_below() { # LAST-BYTE MIB
 	kept=$(last_record a /srv/copy.raw "${last% *}")
 	[ "$kept" -lt "${last#* }" ]
 	set_role new Stopped
-	timed restore relevo_on a restore "$BACKUP" --replace
+	timed restore on a relevo restore "$BACKUP" --replace --timeout="$RELEVO_TIMEOUT"
 	set_role new Started
 	until_true 180 has_rebooted $NEW "$last"
 	[ "$(last_record a /dev/vg/new "${last% *}")" = "$kept" ]
