@@ -31,6 +31,7 @@ static const char ssh[] =
 	"[ \"$1\" != gone ] || { echo 'no route to host' >&2; exit 255; }\n"
 	"[ ! -e banner ] || { cat banner; cat banner >&2; }\n"
 	"[ \"$1\" != locked ] || exit 0\n"
+	"[ ! -e cut ] || { rm cut; head -c 4 | \"$0\" \"$@\"; exit; }\n"
 	"cd \"$1\" && shift && eval \"$(printf %s \"$*\" | sed 's|/run/relevo/|./|g')\"\n";
 
 static void prepare(void)
@@ -77,6 +78,19 @@ static void test_types(void)
 	same(plan_run(&plan), EXIT_OK, "all lines are typed");
 	same_text(content("file"), "it's $HOME\nagain", "here one was not done yet");
 	same_text(content("b/file"), "it's $HOME\na 'word' of $HOME", "there it was");
+}
+
+static void test_broken_transfer(void)
+{
+	struct plan plan = new_plan();
+
+	plan_add_step(&plan, "b", "relevo_replace_private key")->input = "the new key\n";
+	file_write("b/key", "old\n", 4, 0600);
+	file_write("cut", "", 0, 0644);
+	same(plan_run(&plan), EXIT_PROBLEM, "a step fails if its input ends early");
+	same_text(content("b/key"), "old", "and has replaced nothing");
+	same(plan_run(&plan), EXIT_OK, "it can be repeated");
+	same_text(content("b/key"), "the new key", "with the whole input");
 }
 
 /* A plan whose third line fails. */
@@ -305,6 +319,7 @@ int main(void)
 {
 	prepare();
 	test_types();
+	test_broken_transfer();
 	test_takes_back();
 	test_final();
 	test_holds();

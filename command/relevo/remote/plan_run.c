@@ -77,11 +77,15 @@ static const char *lock_path(const char *subject, const char *host)
 
 /* Prepares a step's commands for its hosts, where they run under the lock of a step. */
 static void prepare_step(const struct plan *plan, const char *hosts, struct commands done,
-	struct commands run, struct host_batch *ret)
+	struct commands run, const char *input, struct host_batch *ret)
 {
+	long size = input ? (long)strlen(input) : 0;
+
 	prepare_batch(hosts, run, ret);
+	for (int i = 0; i < ret->count; i++)
+		ret->calls[i].input = input;
 	for (int i = 0; i < ret->count && !plan->best_effort; i++)
-		ret->calls[i].commands = shell_command("relevo_run_step %s.line %d %s %s",
+		ret->calls[i].commands = shell_command("relevo_run_step %ld %s.line %d %s %s", size,
 			lock_path(plan->subject, ret->calls[i].host), SKIPPED,
 			done.text ? done.text : "false", run.text);
 }
@@ -125,11 +129,10 @@ static int run_step(struct plan *plan, struct plan_step *step, long long began, 
 	int r = 0;
 
 	follow_guest(plan, step);
-	prepare_step(plan, step->hosts, step->done, step->run, &batch);
+	prepare_step(plan, step->hosts, step->done, step->run, step->input, &batch);
 	if (step->title)
 		cli_report(plan->subject, "%s", step->title);
 	for (int i = 0; i < batch.count; i++) {
-		batch.calls[i].input = step->input;
 		batch.calls[i].stop = stop;
 		if (step->shows_progress) {
 			batch.calls[i].take = progress_parse;
@@ -174,13 +177,12 @@ static bool undo_step(struct plan *plan, struct plan_step *step)
 	if (!step->took_effect || !step->undo.text)
 		return true;
 	follow_guest(plan, step);
-	prepare_step(plan, step->hosts, (struct commands){ 0 }, step->undo, &batch);
-	for (int i = 0; i < batch.count; i++) {
-		batch.calls[i].input = step->undo_input;
+	prepare_step(
+		plan, step->hosts, (struct commands){ 0 }, step->undo, step->undo_input, &batch);
+	for (int i = 0; i < batch.count; i++)
 		if (step->outcomes[i] == STEP_RAN ||
 			(step->outcomes[i] == STEP_SKIPPED && plan->resumes))
 			batch.calls[count++] = batch.calls[i];
-	}
 	host_call_all(plan->self, batch.calls, count, &deadline);
 	for (int i = 0; i < count; i++) {
 		free(batch.calls[i].text);

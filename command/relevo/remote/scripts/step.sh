@@ -77,10 +77,21 @@ relevo_is_released() (
 	relevo_is_unlocked "$1.step"
 )
 
-# LOCK SKIPPED_STATUS DONE COMMANDS: runs COMMANDS unless DONE succeeds.
+# SIZE COMMANDS: runs them once all SIZE bytes of standard input have arrived, because a broken
+# connection looks like the end of the input. The input may be secret, so it stays in memory.
+relevo_run_with_input() (
+	received=$(cat && echo .)
+	received=${received%.}
+	[ "$(printf %s "$received" | wc -c)" -eq "$1" ] || relevo_fail 'the input has arrived incomplete'
+	printf %s "$received" 2>/dev/null | eval "$2"
+)
+
+# INPUT_SIZE LOCK SKIPPED_STATUS DONE COMMANDS: runs COMMANDS unless DONE succeeds.
 # A step can outlive an interrupted run. It holds LOCK, which names its process group, so that the
 # next step can end it.
 relevo_run_step() (
+	input_size=$1
+	shift
 	relevo_create_lock "$1"
 	exec 9<>"$1"
 	flock -n 9 || {
@@ -91,7 +102,11 @@ relevo_run_step() (
 	if (eval "$3") </dev/null >/dev/null 2>&1; then
 		exit "$2"
 	fi
-	eval "$4" 9>&-
+	if [ "$input_size" = 0 ]; then
+		eval "$4" 9>&-
+	else
+		relevo_run_with_input "$input_size" "$4" 9>&-
+	fi
 )
 
 # FILE: stores standard input.
