@@ -94,6 +94,8 @@ FILE=/etc/relevo/www.cfg
 	changes_nothing "'www' would stop" change www hosts=kvm-02
 	crm_attribute --name maintenance-mode --update true
 	changes_nothing 'the cluster is in maintenance' change www hosts=kvm-01
+	cibadmin --delete --xml-text '<tag id="www"/>'
+	changes_nothing "'www-balancer' is not in the tag 'www'" remove www
 }
 
 # bats test_tags=night

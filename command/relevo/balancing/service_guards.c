@@ -122,9 +122,37 @@ static const xmlNode *find_dependent(
 	return NULL;
 }
 
+static bool deletes_file(const struct service *service)
+{
+	for (int i = 0; i < service->queried && !service->settings.value[SERVICE_TO]; i++) {
+		enum service_file_state state = service->host[i].file.state;
+
+		if (state != SERVICE_FILE_ABSENT && state != SERVICE_FILE_FOREIGN &&
+			state != SERVICE_FILE_NEWER)
+			return true;
+	}
+	return false;
+}
+
+/* The user's own balancer, or the service's after the user has deleted it from the tag. */
+static const xmlNode *find_other_reader(const struct service *service)
+{
+	cib_each_primitive (other, service->cluster->cib)
+		if (other != service->present.balancer && cib_kind(other) == KIND_BALANCER &&
+			words_contain(words_split(cib_parameter(other, "config")), service->path))
+			return other;
+	return NULL;
+}
+
 enum exit_code service_check_dependents(
 	const struct service *service, const struct cib_draft *draft)
 {
+	const xmlNode *reader = deletes_file(service) ? find_other_reader(service) : NULL;
+
+	if (reader)
+		return cli_error(0, "first delete that resource, or give it a copy of the file",
+			"'%s' is not in the tag '%s', and uses '%s', which would be deleted",
+			xml_get(reader, "id"), service->name, service->path);
 	for (int i = 0; member_at(&service->present, i); i++) {
 		const xmlNode *member = member_at(&service->present, i), *dependent;
 		const char *id = xml_get(member, "id");

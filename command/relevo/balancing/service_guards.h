@@ -10,7 +10,7 @@
 /* Refuses to start, stop or move what is in maintenance, and to move to hosts that run nothing. */
 enum exit_code service_check_placement(const struct service *service);
 
-/* Refuses to delete a resource that a foreign one needs. Call it just before the deletion. */
+/* Refuses to delete a resource or file that a foreign resource needs. Call it just before that. */
 enum exit_code service_check_dependents(
 	const struct service *service, const struct cib_draft *draft);
 

@@ -10,6 +10,7 @@
 #include "balancing/service_guards.h"
 #include "balancing/service_hosts.h"
 #include "balancing/service_resources.h"
+#include "cib/cib.h"
 #include "cli/arena.h"
 #include "guest/xml_edit.h"
 #include "remote/plan_run.h"
@@ -225,6 +226,11 @@ enum exit_code service_plan_removal(struct service *service, struct plan *plan)
 			words_add(&service->notes,
 				arena_printf("%s is not online: delete %s and %s there by hand",
 					holders.word[i], service->path, service->certificate_path));
+	if (!service->present.addresses &&
+		cib_find_primitive(service->cluster->cib, arena_printf("%s-ip1", service->name)))
+		words_add(&service->notes,
+			arena_printf("warning: %s-ip1 stays, because it is not in the tag %s",
+				service->name, service->name));
 	service->settings = (struct service_settings){ 0 };
 	service_require_same_copies(service, plan);
 	draft = draft_begin(service->cluster->cib);
