@@ -133,6 +133,7 @@ resource() { # NAME CONSTRAINTS PARAMETER=VALUE...
 		printf '#!/bin/sh\nCIB_file=/tmp/cib.xml exec /usr/sbin/%s "$@"\n' $tool >/tmp/cluster/$tool
 		chmod +x /tmp/cluster/$tool
 	done
+	# shellcheck disable=SC2016 # the stand-in expands it
 	printf '#!/bin/sh\ncase $1 in --quorum) echo 1 ;; *) uname -n ;; esac\n' >/tmp/cluster/crm_node
 	chmod +x /tmp/cluster/crm_node
 	PATH=/tmp/cluster:$PATH
