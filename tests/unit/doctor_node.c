@@ -247,7 +247,8 @@ static void test_newcomer(void)
 {
 	monitor = "<pacemaker-result/>";
 	cluster =
-		"<cib><configuration><nodes><node id='1' uname='a'/></nodes><resources>"
+		"<cib><configuration><nodes><node id='1' uname='a'/><node id='2' uname='b'/>"
+		"</nodes><resources>"
 		"<primitive id='f' class='stonith' type='fence_ipmi'/></resources></configuration>"
 		"<status>" STATE("a", "1590") STATE("b", "1000") "</status></cib>";
 	same_text(

@@ -31,7 +31,7 @@ static const char ssh[] =
 	"[ \"$1\" != gone ] || { echo 'no route to host' >&2; exit 255; }\n"
 	"[ ! -e banner ] || { cat banner; cat banner >&2; }\n"
 	"[ \"$1\" != locked ] || exit 0\n"
-	"[ ! -e cut ] || { rm cut; head -c 4 | \"$0\" \"$@\"; exit; }\n"
+	"case $* in *relevo_run_step*) ! rm cut 2>/dev/null || { head -c 4 | \"$0\" \"$@\"; exit; } ;; esac\n"
 	"cd \"$1\" && shift && eval \"$(printf %s \"$*\" | sed 's|/run/relevo/|./|g')\"\n";
 
 static void prepare(void)
