@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* standard_streams: puts a placeholder on each standard descriptor that is closed. */
+/* standard_streams: notices standard descriptors that are closed or cannot be written. */
 #include "standard_streams.h"
 
 #include <fcntl.h>
+#include <stdio.h>
 #include <unistd.h>
 
 void standard_streams_reserve(void)
@@ -14,4 +15,9 @@ void standard_streams_reserve(void)
 	for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
 		if (fcntl(fd, F_GETFD) < 0 && open("/", O_PATH) < 0)
 			return;
+}
+
+bool standard_output_is_written(void)
+{
+	return fflush(stdout) == 0 && !ferror(stdout);
 }

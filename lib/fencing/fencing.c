@@ -115,14 +115,14 @@ static int print_information(const struct fence_agent *agent, const char *action
 
 	if (fencing_settings.version) {
 		printf("relevo %s %s\n", agent->name, RELEVO_VERSION);
-		return fflush(stdout) == 0 ? DONE : FAILED;
+		return standard_output_is_written() ? DONE : FAILED;
 	}
 	if (fencing_settings.help)
 		action = "help";
 	for (size_t i = 0; i < ARRAY_SIZE(printers); i++) {
 		if (strcasecmp(action, printers[i].action) == 0) {
 			printers[i].print(agent, self.rows, stdout);
-			return fflush(stdout) == 0 ? DONE : FAILED;
+			return standard_output_is_written() ? DONE : FAILED;
 		}
 	}
 	return -1;
@@ -403,7 +403,7 @@ static int list_one(const struct fence_agent *agent, bool with_status)
 	if (power != FENCE_ON && power != FENCE_OFF)
 		return fail_read(agent);
 	print_plug(name ? name : agent->name, "", power, &with_status);
-	return fflush(stdout) == 0 ? DONE : FAILED;
+	return standard_output_is_written() ? DONE : FAILED;
 }
 
 static void ignore_plug(const char *plug, const char *alias, int power, void *data)
@@ -422,7 +422,7 @@ static int do_list(const struct fence_agent *agent, fence_each *each, bool with_
 	if (r < 0)
 		return fencing_fail(
 			agent, true, 0, NULL, "cannot list the plugs: %s", device_reason());
-	return fflush(stdout) == 0 ? DONE : FAILED;
+	return standard_output_is_written() ? DONE : FAILED;
 }
 
 static int do_monitor(const struct fence_agent *agent)
@@ -532,7 +532,7 @@ static int perform_action(const struct fence_agent *agent, const struct fencing_
 		return do_validate(agent);
 	if (fencing_settings.explain) {
 		fencing_explain(&self.plugs, action);
-		return fflush(stdout) == 0 ? DONE : FAILED;
+		return standard_output_is_written() ? DONE : FAILED;
 	}
 	code = perform_on_device(agent, action);
 	log_trace("%s ends with %d", action, code);

@@ -50,12 +50,12 @@ static int answer(const struct ra_agent *agent, const char *word)
 
 	if (strcmp(word, "--version") == 0) {
 		printf("relevo %s %s\n", agent->name, RELEVO_VERSION);
-		return fflush(stdout) == 0 ? OCF_SUCCESS : OCF_ERR_GENERIC;
+		return standard_output_is_written() ? OCF_SUCCESS : OCF_ERR_GENERIC;
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(answers); i++) {
 		if (strcmp(word, answers[i].word) == 0) {
 			answers[i].print(agent, stdout);
-			return fflush(stdout) == 0 ? OCF_SUCCESS : OCF_ERR_GENERIC;
+			return standard_output_is_written() ? OCF_SUCCESS : OCF_ERR_GENERIC;
 		}
 	}
 	return -1;
