@@ -193,7 +193,7 @@ write_vms() { # COUNT HOST
 	stand_in virsh 'echo "$2" >>"$WORK/calls"; echo 7'
 	stand_in relevo 'echo "$*" | grep -o -- "--snapshot-size.*" >>"$WORK/calls"'
 	stand_in lvs '[ "$(uname -n)" = b ] || exit 0
-		case $* in *lv_tags*) echo "  relevo:backup='$uuid'" ;; *) echo "  vg/backup-'$uuid'-1" ;; esac'
+		case $* in *lv_tags*) echo "  relevo:backup='$uuid'" ;; *) echo "  vg/backup-'$uuid'-1 b" ;; esac'
 	stand_in lvremove 'echo "$(uname -n):$2" >>"$WORK/calls"'
 	run -0 /usr/sbin/relevo backup --all /srv --print
 	[ ! -e calls ]

@@ -323,7 +323,7 @@ trust_certificate() {
 }
 
 @test "a standing problem does not hide one of another kind, which the subject names" {
-	write_cib a web
+	write_cib 'a b' web
 	configure "\"script\": \"$WORK/bin/pager\""
 	set_running a web
 	for setting in stonith-enabled=false is-managed=false; do
