@@ -76,6 +76,7 @@ def boot(job):
     is_full = emulator.choose_model(config) == emulator.FULL
     if is_full:
         xen_system.mount_disks(config)
+        xen_system.prefer_dom0()
     node.write_name(name)
     connect(config, number)
     if not xen_system.is_installed():

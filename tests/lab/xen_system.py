@@ -3,6 +3,7 @@
 outlive a power cut on a disk of their own, /dev/vdb. Its data disk is /dev/vdc. Its systemctl is the
 lab's stub, which starts the enabled units at each boot."""
 import os
+import subprocess
 from pathlib import Path
 
 import emulator
@@ -11,6 +12,7 @@ import tree
 import volumes
 
 SYSTEM_DISK, DATA_DISK = "vdb", "vdc"
+DOM0_WEIGHT = 1024  # a guest has 256
 CHANGES = "/run/system"
 INSTALLED = Path(CHANGES, "installed")
 DRIVER = Path("/sys/bus/virtio/drivers/virtio_blk")
@@ -43,6 +45,12 @@ def mount_disks(config: dict) -> None:
         volumes.configure_lvm()
     if config["volumes"]:
         volumes.activate_group(f"/dev/{DATA_DISK}")
+
+
+def prefer_dom0() -> None:
+    """dom0 shares one CPU with its guests, and GRUB polls for its disk. At Xen's default weight, a few
+    booting guests keep Pacemaker's daemons from answering."""
+    subprocess.run(["xl", "sched-credit", "-d", "0", "-w", str(DOM0_WEIGHT)], check=True)
 
 
 def is_installed() -> bool:
