@@ -4,14 +4,17 @@
  * resource up. Drop-in replacement for ocf:linbit:drbd.
  */
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <syslog.h>
+#include <unistd.h>
 
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/log.h"
 #include "base/parallel.h"
+#include "base/process.h"
 #include "base/state.h"
 #include "drbd/drbd.h"
 #include "drbd/fence_view.h"
@@ -514,6 +517,22 @@ static int lock_mirror(const struct deadline *deadline)
 	return state_lock(lock, deadline);
 }
 
+/*
+ * DRBD lends the pages of a write to its socket, which keeps them when the peer is lost. blkback
+ * then waits for the guest's pages when the guest ends, and never closes the device.
+ */
+static void disable_sendpage_on_xen(void)
+{
+	auto_close int fd = -1;
+
+	if (access(OPENER_XEN_BACKENDS, F_OK) < 0)
+		return;
+	fd = open("/sys/module/drbd/parameters/disable_sendpage", O_WRONLY | O_CLOEXEC);
+	if (fd < 0 || write(fd, "1", 1) < 0)
+		log_line(LOG_WARNING, "cannot set DRBD's disable_sendpage, which Xen needs: %s",
+			strerror(errno));
+}
+
 static enum ocf start(void)
 {
 	auto_close int locked = -1;
@@ -531,6 +550,7 @@ static enum ocf start(void)
 	code = bring_up();
 	if (code != OCF_SUCCESS)
 		return code;
+	disable_sendpage_on_xen();
 	if (call.positional)
 		return promote();
 	r = is_by_consumer() || is_left_primary()
