@@ -85,9 +85,13 @@ bool monitor_is_quorate(const xmlDoc *monitor)
 	return xml_is(xml_child(summary, "current_dc"), "with_quorum", "true");
 }
 
-/* A remote node can take over resources too, and by a ticket another cluster. */
+bool cluster_fails_over_elsewhere(const xmlNode *cib)
+{
+	return cib_next_of_agent(cib, remote_agents, NULL) ||
+	       xml_child(xml_child(cib_configuration(cib), "constraints"), "rsc_ticket");
+}
+
 bool cluster_has_single_node(const xmlNode *cib)
 {
-	return cib_count_nodes(cib) == 1 && !cib_next_of_agent(cib, remote_agents, NULL) &&
-	       !xml_child(xml_child(cib_configuration(cib), "constraints"), "rsc_ticket");
+	return cib_count_nodes(cib) == 1 && !cluster_fails_over_elsewhere(cib);
 }

@@ -54,6 +54,9 @@ const xmlNode *monitor_status(const xmlDoc *monitor);
 /* True if crm_mon's output shows a quorate partition. */
 bool monitor_is_quorate(const xmlDoc *monitor);
 
+/* True if a remote node can take over resources, or another cluster by a ticket. */
+bool cluster_fails_over_elsewhere(const xmlNode *cib);
+
 /* True for the CIB of a cluster of one node, which has no failover and so needs no fencing. */
 bool cluster_has_single_node(const xmlNode *cib);
 

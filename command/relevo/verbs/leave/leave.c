@@ -747,7 +747,7 @@ static void plan_last_host(struct leave *leave)
 {
 	const xmlNode *cib = xmlDocGetRootElement(leave->cib), *device = NULL;
 
-	if (leave->count != 1 || cib_next_of_agent(cib, remote_agents, NULL))
+	if (leave->count != 1 || cluster_fails_over_elsewhere(cib))
 		return;
 	while ((device = fence_device_next(cib, device)))
 		if (!fences_only(leave, device, leave->name))
