@@ -132,8 +132,19 @@ relevo_copy_guest_files() (
 	printf '%s\n' /etc/relevo/*.xml | grep -vxFf "$excluded" | tr '\n' '\0' |
 		xargs -0r grep -ohsE "/var/lib/libvirt/[^'\"<]*" | sort -u |
 		while read -r file; do [ ! -f "$file" ] || echo "$file"; done |
-		tar --create --file=- --absolute-names --files-from=- |
-		ssh "$host" tar --extract --file=- --absolute-names --skip-old-files
+		relevo_copy_missing "$host"
+)
+
+# HOST: copies those of the files on standard input that the host lacks. A file gets its name only when it is
+# whole, because a repeated command would keep a truncated one.
+relevo_copy_missing() (
+	missing=$(ssh "$1" 'while read -r file; do [ -e "$file" ] || [ -L "$file" ] || printf "%s\n" "$file"; done')
+	[ -n "$missing" ] || exit 0
+	printf '%s\n' "$missing" |
+		tar --create --file=- --absolute-names --verbatim-files-from --files-from=- --transform='s/$/.relevo-new/S' |
+		ssh "$1" tar --extract --file=- --absolute-names
+	printf '%s\n' "$missing" |
+		ssh "$1" 'while read -r file; do [ -L "$file.relevo-new" ] || sync "$file.relevo-new" || exit; mv -n "$file.relevo-new" "$file" || exit; done'
 )
 
 # FILE: stores the password on standard input.
