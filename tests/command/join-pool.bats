@@ -623,6 +623,33 @@ edit() { # VM SED-SCRIPT
 	run -1 grep unprepared cib.xml
 }
 
+print_step() { # FUNCTION
+	echo 'set -e'
+	sed -n '/^relevo_[a-z_]*() ($/,/^)$/p' plan
+	grep "^$1 " plan
+}
+
+@test "a VM's file that arrives in part is sent again, and one that the host has is kept" {
+	vm web "$PWD/shared/web"
+	vm db "$PWD/shared/db"
+	cluster 2
+	sed -i '/<node_state id="2"/s/in_ccm.*"member"/in_ccm="false" crmd="offline" join="down" expected="down"/' cib.xml
+	/usr/sbin/crm_simulate --xml-file cib.xml --simulate --save-output cib.xml >/dev/null
+	rm host/h2/{relevo,images,corosync}/*
+	plan join h2
+	print_step relevo_copy_guest_files >step
+	echo own >host/h2/images/db-seed.iso
+	head -c 100K /dev/urandom >host/h1/images/web-seed.iso
+	cp bin/ssh bin/whole-ssh
+	stand_in ssh 'head -c 50K | whole-ssh "$@"'
+	run ! on h1 "$(<step)"
+	[ ! -e host/h2/images/web-seed.iso ]
+	mv bin/whole-ssh bin/ssh
+	on h1 "$(<step)"
+	cmp host/h{1,2}/images/web-seed.iso
+	is "$(ls host/h2/images | xargs), $(<host/h2/images/db-seed.iso)" 'db-seed.iso web-seed.iso, own'
+}
+
 # bats test_tags=night
 @test "a replaced host is banned until it has passed the checks, and gets no definition of another zone" {
 	vm web "$PWD/shared/web"
@@ -640,7 +667,7 @@ edit() { # VM SED-SCRIPT
 	plan join h2
 	apply relevo_start_cluster
 	grep 'web.unprepared' cib.xml
-	on h1 "$(sed -n '/^relevo_[a-z_]*() ($/,/^)$/p' plan; grep '^relevo_copy_guest_files ' plan)"
+	on h1 "$(print_step relevo_copy_guest_files)"
 	is "$(cd host/h2 && echo relevo/* images/*)" "relevo/fixed.xml relevo/web.xml images/fixed-seed.iso images/web-seed.iso"
 	apply
 	run -1 grep 'web.unprepared' cib.xml
@@ -826,6 +853,22 @@ run_xen() { # HOSTS
 	grep 'fence-h2 --set-parameter pcmk_delay_base' plan
 }
 
+@test "the last host runs without fencing only if no other cluster can take over by a ticket" {
+	vm web "$PWD/shared/web"
+	ban web h2
+	stand_in votes 'echo ok 2 1 1:1:h1 2:1:h2'
+	cluster 2
+	CIB_file=cib.xml crm_resource --resource fence --set-parameter pcmk_host_list --parameter-value h2
+	mount --bind bin/votes /usr/libexec/relevo/votes
+	plan leave h2
+	mv plan alone
+	cibadmin --create --scope constraints --xml-text "<rsc_ticket id='t' rsc='web' ticket='site' loss-policy='stop'/>"
+	plan leave h2
+	umount -l /usr/libexec/relevo/votes
+	grep 'stonith-enabled --update false' alone
+	run -1 grep 'stonith-enabled --update false' plan
+}
+
 service() { # HOST...
 	local host
 	RESOURCES+="<clone id='www-balancers'><primitive id='www-balancer' class='ocf' provider='relevo' type='balancer'>
@@ -862,6 +905,21 @@ print(*(one["what"] for one in json.load(sys.stdin)["findings"] if one["check"] 
 	is "$(findings service-file)" "'/etc/relevo/www.cfg' of service 'www' differs on 'h2'"
 	rm host/h1/relevo/www.cfg
 	is "$(findings service-file)$(findings agent)" "'/etc/relevo/www.cfg' of service 'www' is missing on 'h1'"
+}
+
+# bats test_tags=night
+@test "doctor finds a service's certificate that has expired, or will within 14 days" {
+	service h1 h2
+	touch said
+	CIB_file=cib.xml crm_attribute --set-name relevo-service-www --name relevo-service-www.tls --update yes
+	openssl req -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=www -keyout key -out request 2>/dev/null
+	for days in 15 13 -1; do
+		openssl x509 -req -in request -signkey key -days $days 2>/dev/null | cat key - >host/h1/relevo/www.pem
+		findings service-certificate >"found$days"
+	done
+	is "$(<found15)" ''
+	grep "'/etc/relevo/www.pem' on 'h1' expires on" found13
+	grep "'/etc/relevo/www.pem' on 'h1' expired on" found-1
 }
 
 # bats test_tags=night

@@ -156,6 +156,7 @@ FILE=/etc/relevo/www.cfg
 	make_certificate one
 	make_certificate other
 	openssl pkey -in one.key -aes128 -passout pass:word -out locked.key
+	openssl x509 -in one.crt -signkey one.key -days -1 -out expired.crt
 	while IFS='|' read -r words options; do
 		read -ra options <<<"$options"
 		changes_nothing "$words" serve "${options[@]}" </dev/null
@@ -180,6 +181,7 @@ FILE=/etc/relevo/www.cfg
 		lacks the certificate or its key|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.crt
 		is encrypted|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.crt,locked.key
 		several keys|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.pem,other.pem
+		it expired on|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.key,expired.crt
 		HAProxy refuses|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.crt,other.key
 	END
 	relevo serve "${WWW[@]}" --yes

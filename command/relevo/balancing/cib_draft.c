@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/xml.h"
+#include "base/xml_index.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "guest/xml_edit.h"
@@ -43,11 +44,7 @@ xmlNode *draft_section(const struct cib_draft *draft, const char *name)
 
 xmlNode *draft_child(const xmlNode *parent, const char *id)
 {
-	xmlNode *child = xml_child(parent, NULL);
-
-	while (child && !xml_is(child, "id", id))
-		child = xml_next(child, NULL);
-	return child;
+	return (xmlNode *)xml_child_by_id(parent, NULL, id);
 }
 
 bool draft_has_id(const struct cib_draft *draft, const char *id)

@@ -3,6 +3,7 @@
 #include "balancing/served.h"
 
 #include <string.h>
+#include <strings.h>
 
 #include "base/cleanup.h"
 #include "base/host_name.h"
@@ -102,14 +103,18 @@ bool served_is_supported(const struct served *service)
 	return strcmp(served_setting(service, "version"), SERVED_VERSION) == 0;
 }
 
-int served_count_backends(const struct served *service)
+const xmlNode *served_member(const struct served *service, int index)
 {
-	const char *list = served_setting(service, "backends");
-	int count = *list != '\0';
+	if (index < service->addresses)
+		return service->address[index];
+	return index == service->addresses ? service->balancer : NULL;
+}
 
-	while ((list = strchr(list, ',')) && *++list)
-		count++;
-	return count;
+bool served_is_stopped(const xmlNode *primitive)
+{
+	const char *role = cib_meta(primitive, "target-role");
+
+	return role && strcasecmp(role, "Stopped") == 0;
 }
 
 bool served_has_host(const struct served *service, const char *host)

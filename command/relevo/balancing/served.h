@@ -17,6 +17,7 @@
 #define SERVED_SETTINGS      "relevo-service-"
 #define SERVED_VERSION       "1" /* of the settings, in the key "version" */
 #define SERVED_ADDRESSES_MAX 16
+#define SERVED_CERTIFICATE   "/etc/relevo/%s.pem" /* with the service's name */
 
 /* The meta-attribute of a VM with the address at which a balancer reaches it. */
 #define SERVED_VM_ADDRESS "relevo-address"
@@ -51,8 +52,11 @@ bool served_is_supported(const struct served *service);
 /* A setting, or "". The keys are listed in service_settings.c. */
 const char *served_setting(const struct served *service, const char *key);
 
-/* The number of backends that relevo has last written into the file. */
-int served_count_backends(const struct served *service);
+/* The service's primitives from 0: the addresses, then the balancer, then NULL. */
+const xmlNode *served_member(const struct served *service, int index);
+
+/* True if the primitive's target-role is Stopped. */
+bool served_is_stopped(const xmlNode *primitive);
 
 /* True if the allow list of the balancer, or else of an address, names this node. */
 bool served_has_host(const struct served *service, const char *host);

@@ -80,7 +80,7 @@ enum exit_code service_open(
 		.cluster = cluster,
 		.name = name,
 		.path = arena_printf("/etc/relevo/%s.cfg", name),
-		.certificate_path = arena_printf("/etc/relevo/%s.pem", name),
+		.certificate_path = arena_printf(SERVED_CERTIFICATE, name),
 	};
 	if (!served_find(cluster->cib, name, &ret->present))
 		return EXIT_OK;

@@ -2,8 +2,6 @@
 /* service_guards: a plan that only rewrites files and reloads needs nothing of the scheduler. */
 #include "balancing/service_guards.h"
 
-#include <strings.h>
-
 #include "balancing/service_hosts.h"
 #include "balancing/service_resources.h"
 #include "base/xml.h"
@@ -12,38 +10,13 @@
 #include "cluster/constraints.h"
 #include "cluster/node_status.h"
 
-/* The service's primitives from 0: the addresses, then the balancer, then NULL. */
-static const xmlNode *member_at(const struct served *present, int index)
-{
-	if (index < present->addresses)
-		return present->address[index];
-	return index == present->addresses ? present->balancer : NULL;
-}
-
-static bool is_kept(const struct service *service, const xmlNode *member)
-{
-	const struct words *items = service_list(&service->settings, SERVICE_ADDRESS);
-
-	for (int i = 0; i < items->count; i++)
-		if (service_find_address(&service->present, items->word[i]) == member)
-			return true;
-	return member == service->present.balancer && service->settings.value[SERVICE_TO];
-}
-
-static bool is_stopped(const xmlNode *primitive)
-{
-	const char *role = cib_meta(primitive, "target-role");
-
-	return role && strcasecmp(role, "Stopped") == 0;
-}
-
 static bool changes_resources(const struct service *service)
 {
 	const struct words hosts = service_present_hosts(service);
 	const struct served *present = &service->present;
 
-	for (int i = 0; member_at(present, i); i++)
-		if (!is_kept(service, member_at(present, i)))
+	for (int i = 0; served_member(present, i); i++)
+		if (!service_keeps(service, served_member(present, i)))
 			return true;
 	for (int i = 0; i < hosts.count; i++)
 		if (!words_contain(&service->hosts, hosts.word[i]))
@@ -84,8 +57,8 @@ enum exit_code service_check_placement(const struct service *service)
 		return EXIT_OK;
 	if (cib_is_true(cib_property(service->cluster->cib, "maintenance-mode")))
 		return refuse_maintenance(service, "the cluster");
-	for (int i = 0; member_at(&service->present, i); i++) {
-		const xmlNode *member = member_at(&service->present, i);
+	for (int i = 0; served_member(&service->present, i); i++) {
+		const xmlNode *member = served_member(&service->present, i);
 		const char *managed = cib_meta(member, "is-managed");
 		const char *maintenance = cib_meta(member, "maintenance");
 
@@ -113,10 +86,10 @@ static const xmlNode *find_dependent(
 	cib_each_primitive (other, cib) {
 		bool is_own = false;
 
-		for (int i = 0; member_at(&service->present, i); i++)
-			is_own |=
-				xml_is(member_at(&service->present, i), "id", xml_get(other, "id"));
-		if (!is_own && !is_stopped(other) && constraints_need(other, member))
+		for (int i = 0; served_member(&service->present, i); i++)
+			is_own |= xml_is(
+				served_member(&service->present, i), "id", xml_get(other, "id"));
+		if (!is_own && !served_is_stopped(other) && constraints_need(other, member))
 			return other;
 	}
 	return NULL;
@@ -153,11 +126,11 @@ enum exit_code service_check_dependents(
 		return cli_error(0, "first delete that resource, or give it a copy of the file",
 			"'%s' is not in the tag '%s', and uses '%s', which would be deleted",
 			xml_get(reader, "id"), service->name, service->path);
-	for (int i = 0; member_at(&service->present, i); i++) {
-		const xmlNode *member = member_at(&service->present, i), *dependent;
+	for (int i = 0; served_member(&service->present, i); i++) {
+		const xmlNode *member = served_member(&service->present, i), *dependent;
 		const char *id = xml_get(member, "id");
 
-		if (is_kept(service, member))
+		if (service_keeps(service, member))
 			continue;
 		dependent = find_dependent(service, draft->cib, cib_find_primitive(draft->cib, id));
 		if (dependent)
@@ -170,11 +143,11 @@ enum exit_code service_check_dependents(
 
 void service_note_stopped(struct service *service)
 {
-	for (int i = 0; member_at(&service->present, i); i++) {
-		const xmlNode *member = member_at(&service->present, i);
+	for (int i = 0; served_member(&service->present, i); i++) {
+		const xmlNode *member = served_member(&service->present, i);
 		const char *id = xml_get(member, "id");
 
-		if (is_kept(service, member) && is_stopped(member))
+		if (service_keeps(service, member) && served_is_stopped(member))
 			words_add(&service->notes,
 				arena_printf(
 					"warning: %s stays stopped (crm_resource --resource %s --meta --set-parameter target-role --parameter-value Started)",

@@ -8,7 +8,6 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
 #include "base/cleanup.h"
 #include "base/xml.h"
@@ -154,19 +153,12 @@ static void write_pinning(
 		set_parameter(draft, primitive, "cpus", "off");
 }
 
-static bool is_meant_to_run(const xmlNode *primitive)
-{
-	const char *role = cib_meta(primitive, "target-role");
-
-	return !role || strcasecmp(role, "Stopped") != 0;
-}
-
 /* The hosts on which the balancer has to run after its step. */
 static struct words list_ready_hosts(const struct service *service, const xmlNode *primitive)
 {
 	struct words ready = { 0 };
 
-	for (int i = 0; i < service->hosts.count && is_meant_to_run(primitive); i++) {
+	for (int i = 0; i < service->hosts.count && !served_is_stopped(primitive); i++) {
 		const char *host = service->hosts.word[i];
 		struct node_status node =
 			status_find_node(monitor_status(service->cluster->monitor), host);
@@ -328,8 +320,9 @@ static void plan_addresses(
 		set_parameter(draft, primitive, "cidr_netmask", strchr(items->word[i], '/') + 1);
 		restrict_to(service, draft, cib_top(primitive), &service->hosts);
 		write_ties(service, draft, xml_get(primitive, "id"));
-		if (is_meant_to_run(primitive) &&
-			(!service->present.balancer || is_meant_to_run(service->present.balancer)))
+		if (!served_is_stopped(primitive) &&
+			(!service->present.balancer ||
+				!served_is_stopped(service->present.balancer)))
 			shell_add(&checks, "relevo_check_started %s", xml_get(primitive, "id"));
 	}
 	write_homes(service, draft, primitives, items->count);
@@ -355,23 +348,24 @@ void service_plan_resources(
 	draft_commit(draft, plan, "stopping the balancer on its former hosts");
 }
 
-static struct words list_unwanted(const struct service *service)
+bool service_keeps(const struct service *service, const xmlNode *member)
 {
 	const struct words *items = service_list(&service->settings, SERVICE_ADDRESS);
-	const struct served *present = &service->present;
+
+	for (int i = 0; i < items->count; i++)
+		if (service_find_address(&service->present, items->word[i]) == member)
+			return true;
+	return member == service->present.balancer && service->settings.value[SERVICE_TO];
+}
+
+static struct words list_unwanted(const struct service *service)
+{
 	struct words ids = { 0 };
+	const xmlNode *member;
 
-	for (int i = 0; i < present->addresses; i++) {
-		bool is_wanted = false;
-
-		for (int j = 0; j < items->count; j++)
-			is_wanted |= service_find_address(present, items->word[j]) ==
-				     present->address[i];
-		if (!is_wanted)
-			words_add(&ids, xml_get(present->address[i], "id"));
-	}
-	if (present->balancer && !service->settings.value[SERVICE_TO])
-		words_add(&ids, xml_get(present->balancer, "id"));
+	for (int i = 0; (member = served_member(&service->present, i)); i++)
+		if (!service_keeps(service, member))
+			words_add(&ids, xml_get(member, "id"));
 	return ids;
 }
 

@@ -4,6 +4,7 @@
 #define RELEVO_SERVICE_RESOURCES_H
 
 #include <libxml/tree.h>
+#include <stdbool.h>
 
 #include "balancing/cib_draft.h"
 #include "balancing/service_context.h"
@@ -17,6 +18,9 @@ void service_store(
 
 /* The primitive that the service has for an item of its addresses, or NULL. */
 const xmlNode *service_find_address(const struct served *service, const char *item);
+
+/* True if the settings still ask for this address or balancer. */
+bool service_keeps(const struct service *service, const xmlNode *member);
 
 /* The agent's parameters as words "NAME=VALUE". */
 struct words service_parameters(const xmlNode *primitive);

@@ -47,6 +47,14 @@ relevo_check_same_services() (
 	relevo_cib_has "$1" || relevo_fail 'its services or VMs are not those that this command has read (run the command again)'
 )
 
+# Checks the first certificate on standard input, because HAProxy accepts one that has expired.
+relevo_check_not_expired() (
+	dates=$(openssl x509 -noout -enddate -checkend 0 2>/dev/null) && exit 0
+	end=$(printf '%s\n' "$dates" | sed -n 's/^notAfter=//p')
+	[ -n "$end" ] || relevo_unchecked 'openssl does not tell when the certificate expires'
+	relevo_fail "it expired on $end (give the renewed file, or set this host's clock)"
+)
+
 # FILE CERTIFICATE LINES: lets HAProxy check standard input, whose first LINES are meant for FILE, and
 # the others for CERTIFICATE.
 relevo_check_haproxy() (

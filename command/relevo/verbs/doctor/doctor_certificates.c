@@ -8,6 +8,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "balancing/served.h"
 #include "base/child.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
@@ -31,35 +32,62 @@ static bool read_date(const char *output, const char *key, time_t *ret)
 	return true;
 }
 
+/* Adds the first certificate of a file, if that can be read. Returns NULL, or an obstacle. */
+static const char *gather_certificate(struct doctor_facts *facts,
+	struct doctor_certificate certificate, const struct deadline *deadline)
+{
+	const char *const argv[] = { "openssl", "x509", "-noout", "-dates", "-in", certificate.file,
+		NULL };
+	const char *owner = certificate.service ? certificate.service : "libvirt";
+	struct child child = { .argv = argv };
+	int r;
+
+	if (access(certificate.file, R_OK) < 0)
+		return NULL;
+	r = child_run(&child, deadline);
+	if (r == -ETIMEDOUT)
+		return arena_printf("%s's certificates: openssl timed out", owner);
+	if (r < 0)
+		return arena_printf(
+			"%s's certificates: cannot run openssl: %s (install the package openssl)",
+			owner, strerror(-r));
+	if (!read_date(child.output, "notBefore=", &certificate.begins) ||
+		!read_date(child.output, "notAfter=", &certificate.ends))
+		certificate.ends = 0;
+	facts->certificate =
+		doctor_add(facts->certificate, &facts->certificates, sizeof(certificate));
+	facts->certificate[facts->certificates - 1] = certificate;
+	return NULL;
+}
+
 const char *doctor_gather_certificates(struct doctor_facts *facts, const struct deadline *deadline)
 {
 	static const char *const files[] = { "/etc/pki/CA/cacert.pem",
 		"/etc/pki/libvirt/servercert.pem", "/etc/pki/libvirt/clientcert.pem" };
+	const char *obstacle = NULL;
 
-	for (size_t i = 0; i < ARRAY_SIZE(files); i++) {
-		const char *const argv[] = { "openssl", "x509", "-noout", "-dates", "-in", files[i],
-			NULL };
-		struct doctor_certificate certificate = { .file = files[i] };
-		struct child child = { .argv = argv };
-		int r;
+	for (size_t i = 0; i < ARRAY_SIZE(files) && !obstacle; i++)
+		obstacle = gather_certificate(
+			facts, (struct doctor_certificate){ .file = files[i] }, deadline);
+	return obstacle;
+}
 
-		if (access(files[i], R_OK) < 0)
-			continue;
-		r = child_run(&child, deadline);
-		if (r == -ETIMEDOUT)
-			return "libvirt's certificates: openssl timed out";
-		if (r < 0)
-			return arena_printf(
-				"libvirt's certificates: cannot run openssl: %s (install the package openssl)",
-				strerror(-r));
-		if (!read_date(child.output, "notBefore=", &certificate.begins) ||
-			!read_date(child.output, "notAfter=", &certificate.ends))
-			certificate.ends = 0;
-		facts->certificate =
-			doctor_add(facts->certificate, &facts->certificates, sizeof(certificate));
-		facts->certificate[facts->certificates - 1] = certificate;
+const char *doctor_gather_service_certificates(
+	struct doctor_facts *facts, const xmlNode *cib, const struct deadline *deadline)
+{
+	const char *obstacle = NULL;
+
+	served_each (service, cib) {
+		struct doctor_certificate certificate = {
+			.file = arena_printf(SERVED_CERTIFICATE, service.name),
+			.service = service.name,
+		};
+
+		if (!obstacle && *served_setting(&service, "tls") &&
+			served_has_host(&service, facts->node))
+			obstacle = gather_certificate(facts, certificate, deadline);
 	}
-	return NULL;
+	return obstacle;
 }
 
 static const char *format_day(time_t when)
@@ -72,37 +100,58 @@ static const char *format_day(time_t when)
 	return "an unknown day";
 }
 
-/* relevo join renews in the last year. Other tools renew short-lived certificates much later. */
+/* relevo join renews libvirt's in the last year. Other tools renew certificates much later. */
 static bool expires_soon(const struct doctor_certificate *certificate, time_t now)
 {
 	time_t left = certificate->ends - now;
 
 	return left < LATE_DAYS * DAY ||
-	       (left < EARLY_DAYS * DAY && left < (certificate->ends - certificate->begins) / 4);
+	       (!certificate->service && left < EARLY_DAYS * DAY &&
+		       left < (certificate->ends - certificate->begins) / 4);
+}
+
+static void advise_renewal(struct doctor *doctor, const struct doctor_certificate *certificate)
+{
+	if (certificate->service) {
+		doctor_advise(doctor, "renew it, and run relevo change %s certificate=FILE",
+			certificate->service);
+		return;
+	}
+	doctor_advise(doctor,
+		"if you use your own CA, issue a new certificate with it; otherwise run this on a host that has the CA's key");
+	doctor_suggest_join(doctor);
+}
+
+static void check_certificate(struct doctor *doctor, const struct doctor_certificate *certificate)
+{
+	const struct doctor_facts *facts = doctor->facts;
+
+	if (!certificate->ends) {
+		doctor_find(doctor, "'%s' on '%s' is not a certificate", certificate->file,
+			facts->node);
+		doctor_advise(doctor, "copy it from another host");
+	} else if (certificate->begins > facts->now) {
+		doctor_find(doctor, "certificate '%s' on '%s' is not valid before %s",
+			certificate->file, facts->node, format_day(certificate->begins));
+		doctor_advise(doctor, "set this host's clock");
+	} else if (expires_soon(certificate, facts->now)) {
+		doctor_find(doctor, "certificate '%s' on '%s' %s on %s", certificate->file,
+			facts->node, certificate->ends < facts->now ? "expired" : "expires",
+			format_day(certificate->ends));
+		advise_renewal(doctor, certificate);
+	}
 }
 
 void check_certificates(struct doctor *doctor)
 {
-	const struct doctor_facts *facts = doctor->facts;
+	for (int i = 0; doctor->facts && i < doctor->facts->certificates; i++)
+		if (!doctor->facts->certificate[i].service)
+			check_certificate(doctor, &doctor->facts->certificate[i]);
+}
 
-	for (int i = 0; facts && i < facts->certificates; i++) {
-		const struct doctor_certificate *certificate = &facts->certificate[i];
-
-		if (!certificate->ends) {
-			doctor_find(doctor, "'%s' on '%s' is not a certificate", certificate->file,
-				facts->node);
-			doctor_advise(doctor, "copy it from another host");
-		} else if (certificate->begins > facts->now) {
-			doctor_find(doctor, "certificate '%s' on '%s' is not valid before %s",
-				certificate->file, facts->node, format_day(certificate->begins));
-			doctor_advise(doctor, "set this host's clock");
-		} else if (expires_soon(certificate, facts->now)) {
-			doctor_find(doctor, "certificate '%s' on '%s' %s on %s", certificate->file,
-				facts->node, certificate->ends < facts->now ? "expired" : "expires",
-				format_day(certificate->ends));
-			doctor_advise(doctor,
-				"if you use your own CA, issue a new certificate with it; otherwise run this on a host that has the CA's key");
-			doctor_suggest_join(doctor);
-		}
-	}
+void check_service_certificates(struct doctor *doctor)
+{
+	for (int i = 0; doctor->facts && i < doctor->facts->certificates; i++)
+		if (doctor->facts->certificate[i].service)
+			check_certificate(doctor, &doctor->facts->certificate[i]);
 }

@@ -275,6 +275,13 @@ const struct doctor_check doctor_checks[] = {
 		check_service_files,
 	},
 	{
+		"service-certificate",
+		SEVERITY_ERROR,
+		"The certificate of a service is not valid, or expires soon.",
+		"The balancer keeps running and counts as healthy, but its clients refuse to connect.",
+		check_service_certificates,
+	},
+	{
 		"hypervisor",
 		SEVERITY_ERROR,
 		"This node does not run the hypervisor of a VM that may run here.",

@@ -97,9 +97,10 @@ struct doctor_copy {
 	bool missing;
 };
 
-/* One of the certificates that libvirt uses for live migrations. */
+/* One of the certificates that libvirt uses for live migrations, or that of a service. */
 struct doctor_certificate {
 	const char *file;
+	const char *service; /* NULL for libvirt's */
 	time_t begins, ends;
 };
 

@@ -678,6 +678,9 @@ void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *
 		if (unchecked)
 			add_failed_check(ret, unchecked);
 	}
+	unchecked = doctor_gather_service_certificates(ret, cib, &first_part);
+	if (unchecked)
+		add_failed_check(ret, unchecked);
 	/* The definitions may be on a network file system that hangs. */
 	files = deadline_part(&first_part, 2);
 	gather_guests(ret, cib, &files);
