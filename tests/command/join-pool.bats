@@ -647,7 +647,7 @@ print_step() { # FUNCTION
 	mv bin/whole-ssh bin/ssh
 	on h1 "$(<step)"
 	cmp host/h{1,2}/images/web-seed.iso
-	is "$(ls host/h2/images | xargs), $(<host/h2/images/db-seed.iso)" 'db-seed.iso web-seed.iso, own'
+	is "$(cd host/h2/images && echo *), $(<host/h2/images/db-seed.iso)" 'db-seed.iso web-seed.iso, own'
 }
 
 # bats test_tags=night
