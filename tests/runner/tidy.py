@@ -6,15 +6,17 @@ usage: python3 tests/runner/tidy.py update    follows moved and removed files in
 The files that existed before clang-tidy was introduced are exempt: see exemptions.py."""
 from __future__ import annotations
 
+import functools
 import hashlib
 import os
+import re
 import shlex
 import shutil
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import Iterator, Sequence
+from typing import Container, Iterator, Sequence
 
 from exemptions import Exemptions
 from suites import ROOT
@@ -39,37 +41,62 @@ def compiler_flags(root: Path) -> list[str]:
             if word.startswith(("-std=", *with_argument)) or before in with_argument]
 
 
-def _mark_of_pass(root: Path, path: str, flags: Sequence[str]) -> Path | None:
-    """A file whose name stands for all that the result depends on. None if the source does not preprocess."""
-    done = subprocess.run(["cc", "-E", "-C", "-dD", "-xc", path, *flags], cwd=root, stdin=subprocess.DEVNULL,
-                          capture_output=True, check=False)
+def read_inputs(root: Path, path: str, flags: Sequence[str]) -> list[str]:
+    """The file and all that it includes, as the preprocessor spells them. Empty if it does not preprocess."""
+    done = subprocess.run(["cc", "-M", "-MT", "inputs", "-xc", path, *flags], cwd=root, stdin=subprocess.DEVNULL,
+                          capture_output=True, text=True, check=False)
+    words = re.findall(r"(?:\\ |[^\s\\])+", done.stdout)[1:]
+    return [] if done.returncode else [word.replace("\\ ", " ") for word in words]
+
+
+@functools.lru_cache(maxsize=None)
+def _digest(path: Path) -> str:
+    return hashlib.sha256(path.read_bytes()).hexdigest()
+
+
+def _mark_of_pass(root: Path, words: Sequence[str], inputs: Sequence[str]) -> Path | None:
+    """A file whose name stands for all that the result depends on."""
     program = shutil.which("clang-tidy")
-    if done.returncode or not program:
+    if not inputs or not program:
         return None
-    parts = (done.stdout, (root / path).read_bytes(), (root / ".clang-tidy").read_bytes(),
-             f"{flags} {os.path.realpath(program)} {os.stat(program).st_mtime_ns}".encode())
-    return root / "build/tidy" / hashlib.sha256(b"\0".join(parts)).hexdigest()
+    parts = [*words, os.path.realpath(program), str(os.stat(program).st_mtime_ns),
+             *(_digest(root / name) for name in (".clang-tidy", *inputs))]
+    return root / "build/tidy" / hashlib.sha256("\0".join(parts).encode()).hexdigest()
 
 
-def check_file(root: Path, path: str, flags: Sequence[str]) -> str:
-    """A header is checked as a file of its own, so findings in exempt headers do not show up."""
-    mark = _mark_of_pass(root, path, flags)
+def check_file(root: Path, path: str, flags: Sequence[str], headers: Container[str]) -> tuple[str, list[str]]:
+    """Returns the findings in the file and in those of the headers that it includes, and these headers."""
+    inputs = read_inputs(root, path, flags)
+    included = [name for name in inputs[1:] if os.path.normpath(name) in headers]
+    shown = [f"--header-filter=(^|/)({'|'.join(map(re.escape, included))})$"] if included else []
+    words = ["timeout", str(LONGEST_SECONDS), "clang-tidy", "--quiet", *shown, path, "--", "-xc", *flags]
+    mark = _mark_of_pass(root, words, inputs)
     if mark and mark.exists():
-        return ""
-    words = ["timeout", str(LONGEST_SECONDS), "clang-tidy", "--quiet", path, "--", "-xc", *flags]
+        return "", included
     done = subprocess.run(words, cwd=root, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
-    if done.returncode == 0:
-        if mark:
-            mark.parent.mkdir(exist_ok=True)
-            mark.touch()
-        return ""
-    return done.stdout.rstrip() or f"{path}: clang-tidy exited with {done.returncode}: {done.stderr.rstrip()}"
+    if done.returncode:
+        said = done.stdout.rstrip() or f"{path}: clang-tidy exited with {done.returncode}: {done.stderr.rstrip()}"
+        return said, included
+    if mark:
+        mark.parent.mkdir(exist_ok=True)
+        mark.touch()
+    return "", included
 
 
 def findings(root: Path, files: Sequence[str] = ()) -> Iterator[str]:
+    """Parsing takes most of the time, so a header is checked with the sources that include it. It is checked as a
+    file of its own if there is none, or if it defines a function, which the analyzer would otherwise skip."""
+    files = files or new_files(root)
     flags = compiler_flags(root)
+    headers = {path for path in files if path.endswith(".h") and "\n{\n" not in (root / path).read_text()}
+    unchecked = set(headers)
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        yield from filter(None, pool.map(lambda path: check_file(root, path, flags), files or new_files(root)))
+        for said, included in pool.map(lambda path: check_file(root, path, flags, headers),
+                                       [path for path in files if path not in headers]):
+            unchecked -= set(map(os.path.normpath, included))
+            yield from filter(None, [said])
+        for said, _ in pool.map(lambda path: check_file(root, path, flags, ()), sorted(unchecked)):
+            yield from filter(None, [said])
 
 
 def main(words: list[str]) -> int:

@@ -374,12 +374,17 @@ commit_all() {
 
 	write_file lib/base/retired.c "$bad"
 	write_file lib/base/new.h "$bad"
+	write_file lib/base/used.h '#include "old.h"' '#define TWICE(x) x * 2' 'int __hidden(void);'
+	write_file lib/base/inline.h 'static inline int first(void)' '{' 'int *none = 0;' 'return *none;' '}'
+	write_file agents/own.h '#define HALF(x) (x) / 2'
+	write_file agents/user.c '#include "base/inline.h"' '#include "base/used.h"' '#include "own.h"'
 	write_file tests/unit/null.c 'int main(void) { int *none = 0; return *none; }'
 	write_file agents/shell.c '#include <stdlib.h>' 'int run(char *text) { return system(text); }'
 	check 'tidy.findings(root)'
 	output=$(sed -nE 's/.*\/([a-z]+\.[ch]):.* error: .*\[([^],]+).*/\1 \2/p' <<<"$output")
 	complaints_are {retired.c,new.h}' bugprone-sizeof-expression' 'shell.c cert-env33-c' \
-		'null.c clang-analyzer-core.NullDereference'
+		{null.c,inline.h}' clang-analyzer-core.NullDereference' {used.h,own.h}' bugprone-macro-parentheses' \
+		'used.h clang-diagnostic-reserved-identifier'
 }
 
 @test "without git, an added exemption and one of a missing file are refused" {
