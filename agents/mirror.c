@@ -14,13 +14,13 @@
 #include "base/deadline.h"
 #include "base/log.h"
 #include "base/parallel.h"
-#include "base/process.h"
 #include "base/state.h"
 #include "drbd/drbd.h"
 #include "drbd/fence_view.h"
 #include "drbd/mirror_promotion.h"
 #include "drbd/mirror_record.h"
 #include "drbd/mirror_tools.h"
+#include "guest/xen.h"
 #include "mirror/mirror_attributes.h"
 #include "mirror/mirror_score.h"
 #include "mirror/mirror_settings.h"
@@ -352,6 +352,23 @@ static void reconnect(bool is_new)
 	}
 }
 
+/*
+ * DRBD lends the pages of a write to its socket, which keeps them when the peer is lost. blkback
+ * then waits for the guest's pages when the guest ends, and never closes the device. The monitor
+ * does this too, because a resource that is up already, as after relevo add, gets no start.
+ */
+static void disable_sendpage_on_xen(bool warns)
+{
+	auto_close int fd = -1;
+
+	if (!xen_is_running())
+		return;
+	fd = open("/sys/module/drbd/parameters/disable_sendpage", O_WRONLY | O_CLOEXEC);
+	if ((fd < 0 || write(fd, "1", 1) < 0) && warns)
+		log_line(LOG_WARNING, "cannot set DRBD's disable_sendpage, which Xen needs: %s",
+			strerror(errno));
+}
+
 static enum ocf monitor(void)
 {
 	struct mirror_verdict verdict;
@@ -368,6 +385,7 @@ static enum ocf monitor(void)
 	if (r == 0 || (call.probe && mirror_record_rival(&mirror, call.state, rival) &&
 			      mirror_is_of_cluster(rival)))
 		return OCF_NOT_RUNNING;
+	disable_sendpage_on_xen(call.probe);
 	verdict = publish_state(call.probe, &is_new);
 	mirror_set_only_copy(call.state, &mirror);
 	if (call.positional)
@@ -517,22 +535,6 @@ static int lock_mirror(const struct deadline *deadline)
 	return state_lock(lock, deadline);
 }
 
-/*
- * DRBD lends the pages of a write to its socket, which keeps them when the peer is lost. blkback
- * then waits for the guest's pages when the guest ends, and never closes the device.
- */
-static void disable_sendpage_on_xen(void)
-{
-	auto_close int fd = -1;
-
-	if (access(OPENER_XEN_BACKENDS, F_OK) < 0)
-		return;
-	fd = open("/sys/module/drbd/parameters/disable_sendpage", O_WRONLY | O_CLOEXEC);
-	if (fd < 0 || write(fd, "1", 1) < 0)
-		log_line(LOG_WARNING, "cannot set DRBD's disable_sendpage, which Xen needs: %s",
-			strerror(errno));
-}
-
 static enum ocf start(void)
 {
 	auto_close int locked = -1;
@@ -550,7 +552,7 @@ static enum ocf start(void)
 	code = bring_up();
 	if (code != OCF_SUCCESS)
 		return code;
-	disable_sendpage_on_xen();
+	disable_sendpage_on_xen(true);
 	if (call.positional)
 		return promote();
 	r = is_by_consumer() || is_left_primary()

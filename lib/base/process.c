@@ -22,6 +22,8 @@
 /* Longest command line that is searched: qemu's has a few KiB. */
 #define CMDLINE_MAX 65536
 
+#define XEN_BACKENDS "/sys/bus/xen-backend/devices"
+
 /* Reads a file of /proc/PID whole; its size or -errno, -ESRCH if the process is gone. */
 static ssize_t read_file(pid_t pid, const char *name, char *bytes, size_t size)
 {
@@ -437,7 +439,7 @@ static bool find_device_user(const char *holders, dev_t device, char *text, size
 
 	return find_mount(major(device), minor(device), text, size) ||
 	       find_holder(holders, text, size) ||
-	       opener_find_xen(OPENER_XEN_BACKENDS, major(device), minor(device), text, size) ||
+	       opener_find_xen(XEN_BACKENDS, major(device), minor(device), text, size) ||
 	       find_process(&target, text, size);
 }
 

@@ -89,8 +89,6 @@ void opener_name(const char *name, unsigned major, unsigned minor, char *text, s
 /* Names one of the device or file at `path`, a mount or a device on top of it too; false: none. */
 bool opener_find(const char *path, char *text, size_t size);
 
-#define OPENER_XEN_BACKENDS "/sys/bus/xen-backend/devices"
-
 /*
  * Names the Xen domain to which blkback serves the device, for which no process has it open.
  * `backends` is a directory with an entry vbd-DOMAIN-DISK for each disk, as in sysfs.

@@ -299,12 +299,16 @@ bool xen_is_uri(const char *uri)
 	return strncmp(uri, "xen:///", 7) == 0 || strncmp(uri, "xen+unix:///", 12) == 0;
 }
 
-bool xen_is_here(const char *uri)
+bool xen_is_running(void)
 {
 	char type[8];
 
-	return xen_is_uri(uri) && file_read(TYPE, type, sizeof(type)) == 4 &&
-	       memcmp(type, "xen\n", 4) == 0;
+	return file_read(TYPE, type, sizeof(type)) == 4 && memcmp(type, "xen\n", 4) == 0;
+}
+
+bool xen_is_here(const char *uri)
+{
+	return xen_is_uri(uri) && xen_is_running();
 }
 
 static bool is_missing(const char *path)
@@ -314,12 +318,14 @@ static bool is_missing(const char *path)
 
 /*
  * A parameter such as "?socket=" may lead to another host. Without sysfs nothing is proven. TYPE is
- * an option of the kernel, but every kernel on Xen has the bus.
+ * an option of the kernel, which its directory shows. The bus exists in every kernel that could run
+ * on Xen, also if it does not.
  */
 bool xen_is_absent(const char *uri)
 {
 	return xen_is_uri(uri) && !strchr(uri, '?') && access("/sys/kernel", F_OK) == 0 &&
-	       is_missing(TYPE) && is_missing("/sys/bus/xen") && is_missing("/proc/xen");
+	       is_missing(TYPE) && is_missing("/proc/xen") &&
+	       (is_missing("/sys/bus/xen") || access("/sys/hypervisor", F_OK) == 0);
 }
 
 /* Pure: true if a domain of this name is the guest; `moving`: as it is named during a migration. */

@@ -32,7 +32,10 @@ struct xen_guest {
 /* Pure: true if a libvirt connection URI is that of Xen on a host. */
 bool xen_is_uri(const char *uri);
 
-/* The same, and this is such a host. */
+/* True if this kernel runs on Xen. */
+bool xen_is_running(void);
+
+/* Both of the above. */
 bool xen_is_here(const char *uri);
 
 /* True if the URI is that of Xen on this host, and the kernel shows that it does not run on Xen. */

@@ -52,6 +52,7 @@ has_roles() { # HOST ROLES...
 	[ "$(guests_of a), $(guests_of b)" = 'web1 pvh, web2 pvh' ]
 	await_no_problems a
 	has_roles a Primary/Secondary Secondary/Primary
+	[ "$(on b cat /sys/module/drbd/parameters/disable_sendpage)" = Y ]
 }
 
 @test "a site loses power, and its guest starts at the other with every acknowledged record" {

@@ -161,10 +161,14 @@ traced() { # LINE: of the last call
 			codes+=" $status"
 		done
 	done
-	# shellcheck disable=SC2016 # for the inner shell
-	run unshare -m sh -c 'mount -t tmpfs bus /sys/bus && mkdir /sys/bus/xen && exec "$1" stop' - "$DOMAIN"
+	# A kernel that cannot tell, and Debian's kernel without Xen, which has the bus and an empty /sys/hypervisor.
+	for directory in kernel hypervisor; do
+		# shellcheck disable=SC2016 # for the inner shell
+		run unshare -m sh -c 'mount -t tmpfs sys /sys && mkdir -p /sys/kernel /sys/bus/xen "/sys/$2" && exec "$1" stop' - "$DOMAIN" $directory
+		codes+=" $status"
+	done
 	start_libvirtd
-	[ "$hung$codes $status" = "0 7 0 7 0 1 1 1 1 1" ] || fail "$hung$codes $status"
+	[ "$hung$codes" = "0 7 0 7 0 1 1 1 1 1 0" ] || fail "$hung$codes"
 }
 
 @test "XML given as xmfile is taken as it is" {
