@@ -737,3 +737,29 @@ disk_xml() { # TARGET PATH [ELEMENTS]
 	grep -q relevo-restore-guest "$cib.then"
 	run -1 grep relevo-restore-guest "$cib"
 }
+
+@test "a start that was asked for during a failed restore does not follow the ban" {
+	local bin=$BATS_TEST_TMPDIR/bin cib=$BATS_TEST_TMPDIR/cib.xml
+	present guest "$UUID" hda="$disk"
+	offline_cluster
+	clustered guest hypervisor=xen:///system
+	have_quorum
+	printf '#!/bin/sh\ncase $* in *" -W "*) sed -i s/Stopped/Started/ %s; exit 1 ;; esac\nexec /usr/bin/qemu-img "$@"\n' "$cib" >"$bin/qemu-img"
+	sed s/cibadmin/crm_resource/ "$bin/cibadmin" >"$bin/crm_resource"
+	chmod +x "$bin/qemu-img" "$bin/crm_resource"
+	run -1 relevo restore "$backup" --replace
+	grep 'name="target-role" value="Stopped"' "$cib"
+	run -1 grep relevo-restore-guest "$cib"
+}
+
+@test "a disk that an xl file gives to another guest is not overwritten" {
+	mkdir -p /etc/xen/auto
+	echo precious >"$disk"
+	echo "name='db'; disk=['$disk,raw,hda,w']" >/etc/xen/auto/db
+	refused "the guest in '/etc/xen/auto/db' uses" "$backup" --replace --stopped
+	sed -i s/db/guest/ /etc/xen/auto/db
+	run relevo restore "$backup" --replace --stopped
+	rm -r /etc/xen/auto
+	[ "$status" = 0 ] || fail "$output"
+	has_backup_data "$disk"
+}

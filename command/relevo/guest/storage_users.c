@@ -323,6 +323,35 @@ static void add_domain_files(struct reader *reader, enum storage_source source, 
 	globfree(&found);
 }
 
+static bool is_resource_file(const xmlNode *cib, const char *path)
+{
+	cib_each_primitive (primitive, cib)
+		if (cib_kind(primitive) == KIND_GUEST &&
+			file_is_same(hypervisor_resource_file(primitive), path))
+			return true;
+	return false;
+}
+
+static void add_xl_files(struct reader *reader, const xmlNode *cib)
+{
+	glob_t found = { 0 };
+
+	glob("/etc/xen/{*.cfg,auto/*}", GLOB_BRACE, NULL, &found);
+	for (size_t i = 0; i < found.gl_pathc; i++) {
+		const char *path = found.gl_pathv[i];
+		size_t size;
+		auto_free char *text = file_text(path, DOMAIN_XML_MAX, &size);
+
+		if (!text && errno != ENOENT && errno != EISDIR)
+			reader->users->failure = arena_printf("'%s': %s", path, strerror(errno));
+		if (!text || is_resource_file(cib, path))
+			continue;
+		add_user(reader, STORAGE_BY_XL, "the guest in", path);
+		add_xl_disks(reader, text);
+	}
+	globfree(&found);
+}
+
 /* For a resource without a file, libvirt has the definition. */
 static void adopt_domain(struct reader *reader)
 {
@@ -525,6 +554,7 @@ void storage_users_read(struct storage_users *ret, const struct deadline *deadli
 		add_resources(&reader, xmlDocGetRootElement(cib));
 	else
 		add_domain_files(&reader, STORAGE_BY_RESOURCE, "/etc/relevo/*.xml");
+	add_xl_files(&reader, cib ? xmlDocGetRootElement(cib) : NULL);
 	add_drbd_resources(&reader);
 	xmlFreeDoc(reader.drbd);
 	xmlFreeDoc(cib);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * Who uses which file or device of this host, whether it runs or not: the cluster's resources,
- * libvirt's domains, and DRBD's resources. Ask before deleting or overwriting. All results are in
- * the arena.
+ * libvirt's domains, xl files, and DRBD's resources. Ask before deleting or overwriting. All
+ * results are in the arena.
  */
 #ifndef RELEVO_STORAGE_USERS_H
 #define RELEVO_STORAGE_USERS_H
@@ -35,6 +35,7 @@ struct storage_use {
 enum storage_source {
 	STORAGE_BY_RESOURCE, /* a cluster resource, or its file while the cluster does not answer */
 	STORAGE_BY_LIBVIRT,
+	STORAGE_BY_XL, /* an xl file that no resource names */
 	STORAGE_BY_DRBD,
 };
 

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
  * volume_hold: nothing else keeps another host from using a shared volume, so the VM is banned from
- * all nodes. A forked process waits for the end of a pipe, and then deactivates the volumes and
+ * all nodes. A forked process waits for the end of a socket, and then deactivates the volumes and
  * deletes the ban.
  */
 #include "remote/volume_hold.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <libxml/tree.h>
 #include <signal.h>
 #include <stdio.h>
+#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -84,21 +84,40 @@ static void delete_ban(const char *resource)
 			"'%s' may still be banned from all nodes: %s", resource, why);
 }
 
+/* Someone may have asked for a start, which only the ban has kept from half-written disks. */
+static bool keep_stopped(const char *resource)
+{
+	const char *argv[] = { "crm_resource", "--resource", resource, "--meta", "--set-parameter",
+		"target-role", "--parameter-value", "Stopped", NULL };
+	struct deadline deadline = deadline_in(CIB_TIMEOUT_MS);
+	char why[REASON_MAX];
+
+	if (cluster_change_config(argv, &deadline, why) == 0)
+		return true;
+	cli_error(0, "relevo doctor shows how to go on",
+		"'%s' stays banned from all nodes, because its disks may be half-written: %s",
+		resource, why);
+	return false;
+}
+
 /* In a session of its own, which the signals of a terminal do not reach. */
 static _Noreturn void release_at_end(struct shared_volumes *volumes, const char *resource, int pipe)
 {
 	struct deadline deadline;
-	char byte;
+	bool is_damaged = false;
+	ssize_t size;
 
 	setsid();
 	signal(SIGTERM, SIG_IGN);
-	while (read(pipe, &byte, 1) < 0 && errno == EINTR)
-		continue;
+	do
+		size = read(pipe, &is_damaged, sizeof(is_damaged));
+	while (size > 0 || (size < 0 && errno == EINTR));
 	deadline = deadline_in(LVM_TIMEOUT_MS);
 	if (*volumes->group && shared_volumes_deactivate(volumes, &deadline) < 0)
 		cli_error(0, arena_printf("lvchange --activate n @relevo:vm=%s", volumes->uuid),
 			"the VM's volumes may still be active on this host: %s", volumes->why);
-	delete_ban(resource);
+	if (!is_damaged || keep_stopped(resource))
+		delete_ban(resource);
 	_exit(0);
 }
 
@@ -108,7 +127,7 @@ static int start_holder(struct shared_volumes *volumes, const char *resource)
 	int ends[2], error;
 	pid_t pid;
 
-	if (pipe2(ends, O_CLOEXEC) < 0)
+	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) < 0)
 		return -errno;
 	fflush(NULL);
 	pid = fork();
@@ -152,6 +171,12 @@ enum exit_code volume_hold_activate(const char *guest)
 		return EXIT_OK;
 	return cli_error(0, NULL, "cannot activate the volumes of guest '%s' in '%s': %s", guest,
 		holder.volumes.group, holder.volumes.why);
+}
+
+void volume_hold_mark_damaged(bool is_damaged)
+{
+	if (holder.pid)
+		send(holder.pipe, &is_damaged, sizeof(is_damaged), MSG_NOSIGNAL);
 }
 
 void volume_hold_end(void)

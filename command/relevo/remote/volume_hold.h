@@ -3,6 +3,8 @@
 #ifndef RELEVO_VOLUME_HOLD_H
 #define RELEVO_VOLUME_HOLD_H
 
+#include <stdbool.h>
+
 #include "cli/message.h"
 
 /*
@@ -14,7 +16,11 @@ enum exit_code volume_hold_begin(const char *resource, const char *uuid, const c
 /* Activates the VM's volumes in that group. `guest` is its name for messages. */
 enum exit_code volume_hold_activate(const char *guest);
 
-/* Undoes both, if they were done. That also happens when this process ends in any other way. */
+/* While the disks are marked as damaged, the end of the ban leaves the resource stopped. */
+void volume_hold_mark_damaged(bool is_damaged);
+
+/* Undoes the ban and the activation, if they were done. That also happens when this process ends in
+ * any other way. */
 void volume_hold_end(void);
 
 #endif

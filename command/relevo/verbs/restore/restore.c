@@ -550,10 +550,13 @@ static enum exit_code finish_restore(const struct restore *restore)
 
 static enum exit_code write_guest(struct restore *restore)
 {
-	enum exit_code code = write_disks(restore);
+	enum exit_code code;
 
+	volume_hold_mark_damaged(true);
+	code = write_disks(restore);
 	if (code == EXIT_OK)
 		code = finish_restore(restore);
+	volume_hold_mark_damaged(code != EXIT_OK);
 	if (restore->operation && code == EXIT_OK)
 		operation_finish(restore->operation);
 	else if (restore->operation)

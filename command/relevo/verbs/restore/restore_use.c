@@ -32,6 +32,8 @@ static int rank_user(const struct restore *restore, const struct storage_user *u
 	bool same_name = strcmp(user->name, restore->guest.name) == 0;
 	bool same_uuid = *user->uuid && strcmp(user->uuid, restore->guest.uuid) == 0;
 
+	if (user->source == STORAGE_BY_XL)
+		return 0;
 	if (*user->resource && (same_name || same_uuid))
 		return 2 + 2 * same_uuid + same_name;
 	/* Only a running cluster's resource may have another name or UUID than the backup. */
