@@ -145,6 +145,20 @@ volume() { # HOST-NUMBER NAME [TAGS]
 	refused "'other' uses its disk, too" remove w1
 }
 
+@test "so does an image of a VM that also has a local volume" {
+	local image="<disk type='file' device='disk'><source file='$WORK/shared/data.qcow2'/><target dev='vdb'/></disk>"
+	separate_definitions
+	enter w1 $HERE
+	volume 1 w1
+	cp system.qcow2 shared/data.qcow2
+	sed -i "s|</devices>|$image&|" /etc/relevo/w1.xml
+	cibadmin --modify --allow-create --xml-text "<configuration><resources>
+		<primitive id='other' class='ocf' provider='relevo' type='domain'><instance_attributes id='o'>
+		<nvpair id='o1' name='config' value='/etc/relevo/other.xml'/></instance_attributes></primitive></resources></configuration>"
+	domain other "$image" >elsewhere/other.xml
+	refused "'other' uses its disk, too" remove w1
+}
+
 @test "a volume that turns out to be on a SAN stays while a VM of another host uses it" {
 	separate_definitions
 	enter w1 $HERE

@@ -437,6 +437,21 @@ bool guest_is_local(const struct guest *guest)
 	return guest->count == 1 && (!guest->primitive || allow_list_local_host(guest->primitive));
 }
 
+/* Its host cannot tell whether a directory is private: it may be exported by now. */
+static bool has_image(const struct guest *guest)
+{
+	size_t size;
+	const char *text = guest_host_definition(guest, 0, &size);
+	xmlDoc *document = size ? xml_read(text, size) : NULL;
+	bool found = false;
+
+	xml_each (disk, xml_child(xmlDocGetRootElement(document), "devices"), "disk")
+		found |= !xml_is(disk, "device", "cdrom") &&
+			 *xml_get(xml_child(disk, "source"), "file");
+	xmlFreeDoc(document);
+	return found;
+}
+
 bool guest_has_private_disks(const struct guest *guest)
 {
 	const char *group;
@@ -444,8 +459,7 @@ bool guest_has_private_disks(const struct guest *guest)
 	if (!guest->primitive || !guest_is_local(guest))
 		return false;
 	group = cib_parameter(guest->primitive, "volume_group");
-	/* Its host cannot tell whether a directory is private: it may be exported by now. */
-	return *group && !guest_find_group_sharer(guest, guest->facts, group);
+	return *group && !has_image(guest) && !guest_find_group_sharer(guest, guest->facts, group);
 }
 
 /* True if a VM was made for several hosts, even if the others have left the cluster since. */

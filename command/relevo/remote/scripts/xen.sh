@@ -182,6 +182,7 @@ relevo_xl_facts() (
 
 # NAME: libvirt does not see the VMs of xl, and Xen refuses a second one with a name.
 relevo_xl_check_off() (
+	relevo_is_xen_host || exit 0
 	state=$(relevo_xl_state "$1")
 	[ "$state" = off ] || relevo_fail "Xen runs a VM '$1' (xl shutdown stops it)"
 )
