@@ -292,6 +292,16 @@ xen_tools_file() { # NAME [LINE...]
 	[ -z "$(ls "${gone[@]}" 2>/dev/null)" ]
 }
 
+# bats test_tags=night
+@test "a card's script must exist, and a bridge of Open vSwitch may have a VLAN" {
+	use_xen
+	xen_tools_file old "vif = ['bridge=br0,script=vif-mine']" >/etc/xen/old.cfg
+	refused "there is no '/etc/xen/scripts/vif-mine'" add old --adopt
+	xen_tools_file old "vif = ['script=vif-openvswitch,bridge=br0.100']" >/etc/xen/old.cfg
+	run -2 relevo add old --adopt </dev/null
+	[[ ${lines[-1]} == *--yes* ]] || fail "$output"
+}
+
 @test "remove deletes the disks of an xl guest, unless another VM has them or they are in doubt" {
 	use_xen
 	touch install.iso
@@ -307,6 +317,9 @@ xen_tools_file() { # NAME [LINE...]
 	echo "disk += ['backend=storage,vdev=xvdd,target=/dev/vg/db']" >>/etc/xen/shop.cfg
 	refused --keep-disk remove shop
 	sed -i '$d' /etc/xen/shop.cfg
+	run -2 relevo remove shop --yes
+	[[ $output == *"Xen runs a VM 'shop'"* && -e shop-disk.img ]] || fail "$output"
+	: >xl-running
 	run -0 relevo remove shop --yes
 	[ -z "$(ls shop-*.img /etc/xen/shop.cfg 2>/dev/null)$(ls /etc/xen/auto)" ]
 	[ -e install.iso ]

@@ -13,7 +13,8 @@ use_xen() {
 		mount -t overlay -o lowerdir=/usr,upperdir=/run/xen-usr/upper,workdir=/run/xen-usr/work overlay /usr
 	fi
 	rm -rf /etc/xen /var/lib/xen /etc/libvirt/libxl
-	mkdir -p /etc/xen/auto $GRUB /usr/lib/xen-4.17/bin /usr/libexec
+	mkdir -p /etc/xen/{auto,scripts} $GRUB /usr/lib/xen-4.17/bin /usr/libexec
+	touch /etc/xen/scripts/vif-{bridge,route,openvswitch}
 	touch $GRUB/grub-x86_64-xen.bin $GRUB/grub-i386-xen_pvh.bin kvm-hosts xl-running
 	install /dev/null /usr/lib/xen-4.17/bin/pygrub
 	printf '#!/bin/sh\necho xen\n' | install /dev/stdin /usr/libexec/xen-qemu-system-i386

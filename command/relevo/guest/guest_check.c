@@ -15,6 +15,8 @@
 #include "remote/plan.h"
 #include "remote/shell.h"
 
+#define XEN_SCRIPTS "/etc/xen/scripts"
+
 /*
  * For KVM, libvirt creates the tap device of a NIC even for a trial, and runs its script. So that
  * trial has no NICs.
@@ -46,12 +48,20 @@ static void check_interface(
 	struct commands *commands, const struct guest *guest, const xmlNode *interface)
 {
 	const xmlNode *source = xml_child(interface, "source");
+	const char *script = xml_get(xml_child(interface, "script"), "path");
+	const char *bridge = xml_get(source, "bridge");
 
+	if (*script && guest_hypervisor(guest) == &hypervisor_xen) {
+		shell_add(commands, "relevo_check_path %s",
+			*script == '/' ? script : arena_printf(XEN_SCRIPTS "/%s", script));
+		if (strstr(script, "openvswitch")) /* it takes BRIDGE.VLAN and BRIDGE:TRUNK */
+			bridge = arena_printf("%.*s", (int)strcspn(bridge, ".:"), bridge);
+	}
 	if (xml_is(interface, "type", "network"))
 		shell_add(commands, "relevo_check_network %s %s", guest->uri,
 			xml_get(source, "network"));
 	else if (xml_is(interface, "type", "bridge"))
-		shell_add(commands, "relevo_check_interface %s", xml_get(source, "bridge"));
+		shell_add(commands, "relevo_check_interface %s", bridge);
 	else if (xml_is(interface, "type", "direct"))
 		shell_add(commands, "relevo_check_interface %s", xml_get(source, "dev"));
 }
