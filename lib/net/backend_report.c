@@ -139,6 +139,26 @@ bool backend_report_parse(const char *text, size_t length, struct backend_report
 	return true;
 }
 
+static int count_servers(const char *list, const char *backend)
+{
+	size_t length = backend ? strnlen(backend, NAME_PART_MAX) : 0;
+	char name[BACKEND_NAME_MAX];
+	int count = 0;
+
+	while (backend_list_next(&list, name))
+		count += !backend || (strncmp(name, backend, length) == 0 && name[length] == '/');
+	return count;
+}
+
+int backend_report_all_down(const struct backend_report *report, const char *backend)
+{
+	int others = backend_report_total(report) - report->count[BACKEND_DOWN];
+
+	if (count_servers(report->others, NULL) < others || count_servers(report->others, backend))
+		return 0;
+	return count_servers(report->down, backend);
+}
+
 bool backend_report_lacks(const struct backend_report *report, const char *server)
 {
 	const char *lists[] = { report->down, report->others };

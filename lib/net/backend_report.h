@@ -48,6 +48,9 @@ bool backend_list_next(const char **list, char ret[BACKEND_NAME_MAX]);
 /* The part of such a name after the slash. */
 const char *backend_server_name(const char *name);
 
+/* If the lists show that all servers of this backend are down, how many they name; otherwise 0. */
+int backend_report_all_down(const struct backend_report *report, const char *backend);
+
 /* True if the lists certainly lack a server of this name: they are complete, and do not have it. */
 bool backend_report_lacks(const struct backend_report *report, const char *server);
 

@@ -133,6 +133,12 @@ live() { # EXIT-CODE SUBCOMMAND [OPTION...]
 	report "0 3 0 1 -www/w1 -www/w2 -www/w3 +acme/certbot"
 	live 1 status
 	has '^! www: 3 of 4 backends are down: w1, w2, w3$'
+	report "1 3 0 0 -www-servers/w1 -www-servers/w2 -www-servers/w3 +acme/certbot"
+	live 1 status
+	has '^! www: none of its 3 backends is up$'
+	report "1 3 0 0 -www-servers/w1 -www-servers/w2 -acme/certbot +www-servers/w3"
+	live 1 status
+	has '^! www: 3 of 4 backends are down: w1, w2, certbot$'
 	report "0 0 0 0"
 	live 1 status --html
 	has '<header class="down">' 'www has no backend that is up' 'backends up: 0 of 0' 'has no backends'

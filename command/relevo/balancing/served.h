@@ -18,6 +18,7 @@
 #define SERVED_VERSION       "1" /* of the settings, in the key "version" */
 #define SERVED_ADDRESSES_MAX 16
 #define SERVED_CERTIFICATE   "/etc/relevo/%s.pem" /* with the service's name */
+#define SERVED_BACKEND       "%s-servers"         /* HAProxy's section with its servers */
 
 /* The meta-attribute of a VM with the address at which a balancer reaches it. */
 #define SERVED_VM_ADDRESS "relevo-address"

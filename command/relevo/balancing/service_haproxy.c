@@ -93,7 +93,7 @@ static void write_frontend(struct words *lines, const struct service *service)
 		add_line(lines,
 			"\thttp-request set-header X-Forwarded-Proto http unless { ssl_fc }");
 	}
-	add_line(lines, "\tdefault_backend %s-servers", service->name);
+	add_line(lines, "\tdefault_backend " SERVED_BACKEND, service->name);
 }
 
 /* A table of type ipv6 holds IPv4 clients too. A name that does not resolve stops no other server.
@@ -102,7 +102,7 @@ static void write_backend(struct words *lines, const struct service *service)
 {
 	const char *const *value = service->settings.value;
 
-	add_line(lines, "backend %s-servers", service->name);
+	add_line(lines, "backend " SERVED_BACKEND, service->name);
 	add_line(lines, "\tbalance %s", value[SERVICE_TCP] ? "leastconn" : "roundrobin");
 	if (value[SERVICE_CHECK])
 		add_line(lines, "\toption httpchk GET '%s'", value[SERVICE_CHECK]);

@@ -137,9 +137,19 @@ static int list_failed(const struct cluster_state *cluster, const struct balance
 	return count;
 }
 
-static bool has_usable_server(const struct backend_report *report)
+/* A backend that the user has added to a service, as for ACME, does not answer its requests. */
+static int count_own_if_all_down(const struct balanced *one, const struct backend_report *report)
 {
-	return report->count[BACKEND_UP] || report->count[BACKEND_UNCHECKED];
+	char backend[BACKEND_NAME_MAX];
+
+	snprintf(backend, sizeof(backend), SERVED_BACKEND, one->name);
+	return one->is_served ? backend_report_all_down(report, backend) : 0;
+}
+
+static bool has_usable_server(const struct balanced *one, const struct backend_report *report)
+{
+	return (report->count[BACKEND_UP] || report->count[BACKEND_UNCHECKED]) &&
+	       !count_own_if_all_down(one, report);
 }
 
 static bool is_worse(const struct cluster_state *cluster, const struct balanced *one,
@@ -149,8 +159,8 @@ static bool is_worse(const struct cluster_state *cluster, const struct balanced 
 	int failed = list_failed(cluster, one, report, &unused);
 	int failed_before = list_failed(cluster, one, &one->report, &unused);
 
-	if (has_usable_server(report) != has_usable_server(&one->report))
-		return !has_usable_server(report);
+	if (has_usable_server(one, report) != has_usable_server(one, &one->report))
+		return !has_usable_server(one, report);
 	if (failed != failed_before)
 		return failed > failed_before;
 	return report->count[BACKEND_UP] < one->report.count[BACKEND_UP];
@@ -218,7 +228,7 @@ bool balanced_is_known(const struct balanced *one)
 /* A configuration of one's own may need no servers, for example if it only redirects. */
 bool balanced_has_no_backend_up(const struct balanced *one)
 {
-	return one->worst >= 0 && !has_usable_server(&one->report) &&
+	return one->worst >= 0 && !has_usable_server(one, &one->report) &&
 	       (one->is_served || backend_report_total(&one->report) > 0);
 }
 
@@ -337,8 +347,11 @@ static void find_failed_backends(struct finder *finder, const struct balanced *o
 		set_advice(finder, "Add a VM whose name matches the service's pattern.", NULL);
 		report_problem(finder, one->name, "has no backends, and so answers no request");
 	} else if (balanced_has_no_backend_up(one)) {
+		int own = count_own_if_all_down(one, &one->report);
+
 		set_advice(finder, advice, NULL);
-		report_problem(finder, one->name, "none of its %d backends is up%s", total, from);
+		report_problem(finder, one->name, "none of its %d backends is up%s",
+			own && total > one->report.count[BACKEND_DOWN] ? own : total, from);
 	} else if (one->is_served && total > 0 && !one->report.count[BACKEND_UP] && !failed) {
 		set_advice(
 			finder, "This is normal for two seconds after a start or a reload.", NULL);
