@@ -743,24 +743,37 @@ static bool plan_watchdog(struct leave *leave)
 }
 
 /* Pacemaker starts nothing while fencing is enabled and it has no fence device. */
-static void plan_last_host(struct leave *leave)
+static bool leaves_last_host_unfenced(const struct leave *leave)
 {
 	const xmlNode *cib = xmlDocGetRootElement(leave->cib), *device = NULL;
 
-	if (leave->count != 1 || cluster_fails_over_elsewhere(cib))
-		return;
 	while ((device = fence_device_next(cib, device)))
 		if (!fences_only(leave, device, leave->name))
-			return;
-	add_step(leave, leave->self,
-		shell_command("crm_attribute --name stonith-enabled --update false"));
+			return false;
+	return leave->count == 1;
+}
+
+/* Reports why the last host cannot go on without fencing, and returns false then. */
+static bool check_last_host(const struct leave *leave)
+{
+	const xmlNode *cib = xmlDocGetRootElement(leave->cib);
+
+	if (leave->is_qnetd || !leaves_last_host_unfenced(leave) || !cib_fences_nodes(cib) ||
+		!cluster_fails_over_elsewhere(cib))
+		return true;
+	cli_error(0, "first add a fence device for it",
+		"nothing was done: '%s' would have no fence device, and needs one because of a ticket or a remote node",
+		leave->host[0]);
+	return false;
 }
 
 static void plan_removal(struct leave *leave)
 {
 	const char *name = leave->name;
 
-	plan_last_host(leave);
+	if (leaves_last_host_unfenced(leave))
+		add_step(leave, leave->self,
+			shell_command("crm_attribute --name stonith-enabled --update false"));
 	plan_constraints(leave);
 	add_step(leave, leave->remaining,
 		shell_command("relevo_remove_unused_password /etc/relevo/bmc-%s", name));
@@ -778,6 +791,8 @@ static bool make_plan(struct leave *leave)
 		watchdog_plan_suspend(&leave->plan, &leave->watchdog, leave->remaining);
 		return plan_watchdog(leave);
 	}
+	if (!check_last_host(leave))
+		return false;
 	/* A host that never came online is unknown as soon as corosync.conf is written. */
 	if (!leave->is_qnetd && !leave->is_removed) {
 		plan_prechecks(leave);
