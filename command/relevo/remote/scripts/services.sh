@@ -138,7 +138,8 @@ relevo_copy_guest_files() (
 # HOST: copies those of the files on standard input that the host lacks. A file gets its name only when it is
 # whole, because a repeated command would keep a truncated one.
 relevo_copy_missing() (
-	missing=$(ssh "$1" 'while read -r file; do [ -e "$file" ] || [ -L "$file" ] || printf "%s\n" "$file"; done')
+	missing=$(ssh "$1" 'while read -r file; do [ -e "$file" ] || [ -L "$file" ] || printf "\nlacks %s\n" "$file"; done')
+	missing=$(printf '%s\n' "$missing" | sed -n 's/^lacks //p') # a login script may print too
 	[ -n "$missing" ] || exit 0
 	printf '%s\n' "$missing" |
 		tar --create --file=- --absolute-names --verbatim-files-from --files-from=- --transform='s/$/.relevo-new/S' |
