@@ -37,7 +37,8 @@ def compiler_flags(root: Path) -> list[str]:
     fuse = subprocess.run(["pkg-config", "--cflags", "fuse3"], capture_output=True, text=True, check=False).stdout
     words = shlex.split(f"{(root / 'build/flags').read_text()} {fuse}")
     with_argument = ("-iquote", "-idirafter", "-isystem", "-D", "-I")
-    return [word for before, word in zip(["", *words], words)
+    # clang-tidy would hide the findings in a header that is found through -idirafter, as in a system header.
+    return ["-iquote" if word == "-idirafter" else word for before, word in zip(["", *words], words)
             if word.startswith(("-std=", *with_argument)) or before in with_argument]
 
 
