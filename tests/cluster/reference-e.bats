@@ -44,9 +44,15 @@ set_role() { # VM ROLE
 	await_no_problems a
 }
 
-@test "a PVH guest is added" {
-	add_vm new $NEW --xen=pvh
-	[ "$(guests_of a)" = 'new pvh old pv' ]
+@test "a guest is HVM by default" {
+	add_vm full $FULL
+	[ "$(guests_of a)" = 'full hvm old pv' ]
+}
+
+@test "remove deletes a guest with its volume and its files" {
+	timed remove relevo_on a remove full
+	[ "$(guests_of a), $(volumes_of a)" = 'old pv, old' ]
+	[ -z "$(on a find /etc/relevo /var/lib/libvirt/images -name 'full*')" ]
 }
 
 @test "a guest that xl runs is adopted with its disk" {
@@ -64,9 +70,14 @@ set_role() { # VM ROLE
 	until_true 60 pings $LEGACY
 	timed adoption relevo_on a add legacy --adopt
 	until_true 60 pings $LEGACY
-	[ "$(guests_of a)" = 'legacy pv new pvh old pv' ]
+	[ "$(guests_of a)" = 'legacy pv old pv' ]
 	on a virsh -q -c xen:///system domblklist legacy | grep -E 'xvda +/dev/vg/legacy-disk'
 	[ "$(on a head -n 1 /dev/vg/legacy-disk)" = payroll ]
+}
+
+@test "a PVH guest is added" {
+	add_vm new $NEW --xen=pvh
+	[ "$(guests_of a)" = 'legacy pv new pvh old pv' ]
 }
 
 @test "status lists the guests, and doctor misses only a time server" {
@@ -132,16 +143,4 @@ all_are_back() { # STAMP-OF-OLD STAMP-OF-NEW
 	has_record a /dev/vg/old "$old"
 	has_record a /dev/vg/new "$new"
 	await_no_problems a
-}
-
-@test "remove deletes a guest with its volume and its files" {
-	timed remove relevo_on a remove new
-	[ "$(guests_of a)" = 'legacy pv old pv' ]
-	[ "$(volumes_of a)" = 'legacy-disk old' ]
-	[ -z "$(on a find /etc/relevo /var/lib/libvirt/images -name 'new*')" ]
-}
-
-@test "a guest is HVM by default" {
-	add_vm full $FULL
-	[ "$(guests_of a)" = 'full hvm legacy pv old pv' ]
 }
