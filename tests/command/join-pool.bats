@@ -6,6 +6,7 @@
 # interfaces in host/hN. The suite zones has real hosts.
 # shellcheck disable=SC2016,SC2030,SC2031 # stand-ins have their own shell, and each test its own CIB
 load ../support/node.bash
+load ../support/certificates.bash
 
 stand_in() { # NAME BODY
 	printf '#!/bin/sh\n%s\n' "$2" >"bin/$1"
@@ -644,7 +645,7 @@ print_step() { # FUNCTION
 	stand_in ssh 'head -c 50K | whole-ssh "$@"'
 	run ! on h1 "$(<step)"
 	[ ! -e host/h2/images/web-seed.iso ]
-	mv bin/whole-ssh bin/ssh
+	stand_in ssh 'echo Welcome; exec whole-ssh "$@"'
 	on h1 "$(<step)"
 	cmp host/h{1,2}/images/web-seed.iso
 	is "$(cd host/h2/images && echo *), $(<host/h2/images/db-seed.iso)" 'db-seed.iso web-seed.iso, own'
@@ -863,6 +864,8 @@ run_xen() { # HOSTS
 	plan leave h2
 	mv plan alone
 	cibadmin --create --scope constraints --xml-text "<rsc_ticket id='t' rsc='web' ticket='site' loss-policy='stop'/>"
+	refused "'h1' would have no fence device" leave h2
+	CIB_file=cib.xml crm_resource --resource fence --set-parameter pcmk_host_list --parameter-value 'h1 h2'
 	plan leave h2
 	umount -l /usr/libexec/relevo/votes
 	grep 'stonith-enabled --update false' alone
@@ -908,18 +911,22 @@ print(*(one["what"] for one in json.load(sys.stdin)["findings"] if one["check"] 
 }
 
 # bats test_tags=night
-@test "doctor finds a service's certificate that has expired, or will within 14 days" {
+@test "doctor finds a service's certificate that is missing, has expired, or is about to" {
 	service h1 h2
 	touch said
 	CIB_file=cib.xml crm_attribute --set-name relevo-service-www --name relevo-service-www.tls --update yes
-	openssl req -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=www -keyout key -out request 2>/dev/null
-	for days in 15 13 -1; do
-		openssl x509 -req -in request -signkey key -days $days 2>/dev/null | cat key - >host/h1/relevo/www.pem
-		findings service-certificate >"found$days"
-	done
-	is "$(<found15)" ''
-	grep "'/etc/relevo/www.pem' on 'h1' expires on" found13
-	grep "'/etc/relevo/www.pem' on 'h1' expired on" found-1
+	openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:prime256v1 -out key
+	is "$(findings service-certificate)" "certificate '/etc/relevo/www.pem' is missing on 'h1'"
+	while read -r begins ends words; do
+		dated_certificate key "$begins" "$ends" | cat key - >host/h1/relevo/www.pem
+		is "$(findings service-certificate </dev/null | sed 's/.* on .h1. //; s/ [0-9-]*$//')" "$words"
+	done <<-END
+		-75 15
+		-77 13 expires on
+		-1 5
+		-5 1 expires on
+		-91 -1 expired on
+	END
 }
 
 # bats test_tags=night

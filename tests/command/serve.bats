@@ -5,6 +5,7 @@
 # serve-cluster has a running cluster.
 load ../support/offline-services.bash
 load ../support/interrupt.bash
+load ../support/certificates.bash
 
 WWW=(www --address=192.0.2.100/24 '--to=web*:80')
 FILE=/etc/relevo/www.cfg
@@ -156,7 +157,8 @@ FILE=/etc/relevo/www.cfg
 	make_certificate one
 	make_certificate other
 	openssl pkey -in one.key -aes128 -passout pass:word -out locked.key
-	openssl x509 -in one.crt -signkey one.key -days -1 -out expired.crt
+	dated_certificate one.key -91 -1 >expired.crt
+	dated_certificate one.key 1 91 >early.crt
 	while IFS='|' read -r words options; do
 		read -ra options <<<"$options"
 		changes_nothing "$words" serve "${options[@]}" </dev/null
@@ -182,6 +184,7 @@ FILE=/etc/relevo/www.cfg
 		is encrypted|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.crt,locked.key
 		several keys|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.pem,other.pem
 		it expired on|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.key,expired.crt
+		it is not valid before|www --address=192.0.2.100/24 --to=web1:80 --certificate=early.crt,one.key
 		HAProxy refuses|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.crt,other.key
 	END
 	relevo serve "${WWW[@]}" --yes

@@ -123,7 +123,8 @@ enum exit_code service_check_dependents(
 	const xmlNode *reader = deletes_file(service) ? find_other_reader(service) : NULL;
 
 	if (reader)
-		return cli_error(0, "first delete that resource, or give it a copy of the file",
+		return cli_error(0,
+			"first delete that resource, or give it copies of the file and of the certificate in it",
 			"'%s' is not in the tag '%s', and uses '%s', which would be deleted",
 			xml_get(reader, "id"), service->name, service->path);
 	for (int i = 0; served_member(&service->present, i); i++) {

@@ -32,6 +32,13 @@ static bool read_date(const char *output, const char *key, time_t *ret)
 	return true;
 }
 
+static void add_certificate(struct doctor_facts *facts, struct doctor_certificate certificate)
+{
+	facts->certificate =
+		doctor_add(facts->certificate, &facts->certificates, sizeof(certificate));
+	facts->certificate[facts->certificates - 1] = certificate;
+}
+
 /* Adds the first certificate of a file, if that can be read. Returns NULL, or an obstacle. */
 static const char *gather_certificate(struct doctor_facts *facts,
 	struct doctor_certificate certificate, const struct deadline *deadline)
@@ -42,8 +49,12 @@ static const char *gather_certificate(struct doctor_facts *facts,
 	struct child child = { .argv = argv };
 	int r;
 
-	if (access(certificate.file, R_OK) < 0)
+	if (access(certificate.file, R_OK) < 0) {
+		certificate.is_missing = certificate.service && errno == ENOENT;
+		if (certificate.is_missing)
+			add_certificate(facts, certificate);
 		return NULL;
+	}
 	r = child_run(&child, deadline);
 	if (r == -ETIMEDOUT)
 		return arena_printf("%s's certificates: openssl timed out", owner);
@@ -54,9 +65,7 @@ static const char *gather_certificate(struct doctor_facts *facts,
 	if (!read_date(child.output, "notBefore=", &certificate.begins) ||
 		!read_date(child.output, "notAfter=", &certificate.ends))
 		certificate.ends = 0;
-	facts->certificate =
-		doctor_add(facts->certificate, &facts->certificates, sizeof(certificate));
-	facts->certificate[facts->certificates - 1] = certificate;
+	add_certificate(facts, certificate);
 	return NULL;
 }
 
@@ -104,10 +113,11 @@ static const char *format_day(time_t when)
 static bool expires_soon(const struct doctor_certificate *certificate, time_t now)
 {
 	time_t left = certificate->ends - now;
+	bool is_last_quarter = left < (certificate->ends - certificate->begins) / 4;
 
-	return left < LATE_DAYS * DAY ||
-	       (!certificate->service && left < EARLY_DAYS * DAY &&
-		       left < (certificate->ends - certificate->begins) / 4);
+	if (certificate->service) /* some last only six days */
+		return left < LATE_DAYS * DAY && is_last_quarter;
+	return left < LATE_DAYS * DAY || (left < EARLY_DAYS * DAY && is_last_quarter);
 }
 
 static void advise_renewal(struct doctor *doctor, const struct doctor_certificate *certificate)
@@ -126,7 +136,12 @@ static void check_certificate(struct doctor *doctor, const struct doctor_certifi
 {
 	const struct doctor_facts *facts = doctor->facts;
 
-	if (!certificate->ends) {
+	if (certificate->is_missing) {
+		doctor_find(doctor, "certificate '%s' is missing on '%s'", certificate->file,
+			facts->node);
+		doctor_advise(doctor, "this copies it from another host");
+		doctor_command(doctor, "relevo", "serve", certificate->service, NULL);
+	} else if (!certificate->ends) {
 		doctor_find(doctor, "'%s' on '%s' is not a certificate", certificate->file,
 			facts->node);
 		doctor_advise(doctor, "copy it from another host");

@@ -277,8 +277,8 @@ const struct doctor_check doctor_checks[] = {
 	{
 		"service-certificate",
 		SEVERITY_ERROR,
-		"The certificate of a service is not valid, or expires soon.",
-		"The balancer keeps running and counts as healthy, but its clients refuse to connect.",
+		"The certificate of a service is missing, is not valid, or expires soon.",
+		"The balancer counts as healthy, but clients refuse it. Without the file it cannot start again.",
 		check_service_certificates,
 	},
 	{

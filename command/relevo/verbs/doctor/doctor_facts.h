@@ -101,6 +101,7 @@ struct doctor_copy {
 struct doctor_certificate {
 	const char *file;
 	const char *service; /* NULL for libvirt's */
+	bool is_missing;
 	time_t begins, ends;
 };
 
