@@ -102,6 +102,7 @@ file_disk() { # [MORE [DRIVER-OPTIONS]]
 	has "$(cat plan)" 'disk-flushes no'
 }
 
+# bats test_tags=night
 @test "in an opt-in cluster it may run on its hosts, and needs the model's tickets" {
 	write_cib "$(guest_entries g1 m1 r0)" "<rsc_ticket id='t' rsc='m1' ticket='site'/>"
 	CIB_file=cib.xml crm_attribute --name symmetric-cluster --update false
@@ -117,6 +118,7 @@ file_disk() { # [MORE [DRIVER-OPTIONS]]
 	done
 }
 
+# bats test_tags=night
 @test "the first VM needs --hosts if a third node has libvirt" {
 	write_cib "" "" 3
 	refused "3 nodes qualify (choose two, for example with --hosts=kvm-01,kvm-02)" add db $IMAGE

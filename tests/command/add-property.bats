@@ -38,14 +38,14 @@ add_and_remove() { # SEED
 }
 
 @test "libvirt, Pacemaker and drbdadm accept each plan, and remove leaves all else as it was" {
-	for seed in ${SEEDS-$(seq 6)}; do
+	for seed in ${SEEDS-$(seq 2)}; do
 		add_and_remove "$seed"
 	done
 }
 
 # bats test_tags=night
 @test "the same with many more seeds" {
-	for seed in ${SEEDS-$(seq 7 150)}; do
+	for seed in ${SEEDS-$(seq 3 150)}; do
 		add_and_remove "$seed"
 	done
 }

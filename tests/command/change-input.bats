@@ -201,6 +201,7 @@ for found in json.load(sys.stdin)["findings"]:
 	has "$output" fence-device
 }
 
+# bats test_tags=night
 @test "firmware=replicated gives a running VM a store beside its first disk, and refuses what has none to keep" {
 	tpm="<tpm model='tpm-crb'><backend type='emulator' version='2.0'/></tpm>"
 	uuid='<uuid>5c1f3e9a-6a4b-4f0e-9a52-0d5d8c1a7b01</uuid>'

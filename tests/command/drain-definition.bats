@@ -86,6 +86,7 @@ for one in json.load(sys.stdin)["findings"]:
     if one["check"] == sys.argv[1]: print(one["what"], "-", one["mend"])' "$1"
 }
 
+# bats test_tags=night
 @test "no VM moves to a host that lacks its volume group, a part of it, or the hook" {
 	use_group
 	set_parameter resource-stickiness 200 --meta

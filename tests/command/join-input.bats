@@ -131,6 +131,7 @@ run_step() { # PATTERN
 	refused "both have the host name 'kvm-02'" 192.0.2.2
 }
 
+# bats test_tags=night
 @test "each new cluster has a name of its own, and qnetd must not serve that name yet" {
 	plan kvm-02 --vote=qnetd:kvm-04 "$SOCKETS"
 	first=$(planned_conf | sed -n 's/.*cluster_name: //p')

@@ -122,6 +122,7 @@ check_random_pool() { # SEED STEPS
 	has "$status $output" "2 " "would restart 'old'"
 }
 
+# bats test_tags=night
 @test "add says what --apart does, that quorum is at risk, and why there is no room" {
 	pool 4 4
 	stand_in votes 'echo ok 2 2 1:1:kvm-01 2:1:kvm-02 expected:3'
@@ -136,6 +137,7 @@ check_random_pool() { # SEED STEPS
 	has "$output" "no room for 'big': even without a failure, " 'is missing (choose'
 }
 
+# bats test_tags=night
 @test "when add or change says that N+1 holds, the loss of a host stops no VM" {
 	check_random_pool "${SEED:-1}" 5
 }

@@ -91,6 +91,7 @@ meanwhile() { # WORD COMMANDS
 	stand_in ssh "case \$* in *$1*) [ -e $WORK/interfered ] || (cd $WORK; touch interfered; $2) ;; esac; exec ssh.all \"\$@\""
 }
 
+# bats test_tags=night
 @test "a VM keeps to its zone, uses the spare last, and never a host that joins later" {
 	pool zone=office zone=dmz zone=dmz zone=dmz,spare=true
 	enter web --zone=dmz
@@ -354,6 +355,7 @@ meanwhile() { # WORD COMMANDS
 	has "$output" 'disk vda stays'
 }
 
+# bats test_tags=night
 @test "an imported VM with a setting of its host gets a fixed list" {
 	pool "" ""
 	write_source 128 128

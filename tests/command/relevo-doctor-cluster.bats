@@ -54,6 +54,7 @@ has_no_error() { # NODE
 }
 
 # The last line of the finding mends it.
+# bats test_tags=night
 @test "pacemaker has stopped saving its configuration, as its disk was full" {
 	lab run a mount -t tmpfs -o size=4k tmpfs /var/lib/pacemaker/cib
 	lab run a chown hacluster:haclient /var/lib/pacemaker/cib

@@ -161,6 +161,7 @@ refuses() { # WHAT IT SAYS, WORDS OF THE CALL
 	lab run b cibadmin --delete-all --force --xpath "//*[starts-with(@id,'relevo-drill-')]"
 }
 
+# bats test_tags=night
 @test "it refuses what the cluster could not bear, and says why" {
 	refuses "add --yes" move web </dev/null
 	refuses "'Web' is not a resource that can move (there are job, base, address, web)" move Web --yes
@@ -273,6 +274,7 @@ no_move() { # WHAT IT SAYS, WORDS OF THE CALL
 	[[ $output == *"$1"* ]] || fail "$output"
 }
 
+# bats test_tags=night
 @test "what is moved stays there, status names its home, and one command brings all back" {
 	run -0 move job b --yes
 	[[ $output == *"job live-migrates from a to b"*"job runs on b." ]] || fail "$output"

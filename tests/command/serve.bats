@@ -56,6 +56,7 @@ FILE=/etc/relevo/www.cfg
 	grep 'balance first' kvm-02/www.cfg.replaced
 }
 
+# bats test_tags=night
 @test "a backend keeps its last address without DNS, and a section that would take the servers is refused" {
 	with_hosts 2 web1
 	echo '192.0.2.151 web1' >>/etc/hosts

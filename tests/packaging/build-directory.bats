@@ -10,6 +10,7 @@ compile_in() { # DIRECTORY
 	env -u MAKEFLAGS make -s -C "$1" CFLAGS=-g build/obj/lib/base/host_name.o
 }
 
+# bats test_tags=night
 @test "spaces, quotes and shell characters in the directory's name change nothing" {
 	local name
 	cd "$BATS_TEST_TMPDIR"

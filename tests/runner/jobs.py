@@ -29,7 +29,7 @@ SANITIZERS = ("-g1 {} -fno-omit-frame-pointer -fno-sanitize-recover=undefined -W
 UNIT_SECONDS = 300
 SHARES = 4  # nodes that the units or fuzz targets of make check are spread over
 # For each target, which is enough when the first of both is reached.
-SHORT_FUZZ, LONG_FUZZ = "-runs=20000 -max_total_time=1", "-max_total_time=30"
+SHORT_FUZZ, LONG_FUZZ = "-runs=5000 -max_total_time=1", "-max_total_time=30"
 CORPUS = ROOT / "build/corpus"  # what fuzzing has found of use, from one run to the next
 
 # Runs parts of a program (tests/support/parts.c) one after the other; what each said is between two lines of ours.

@@ -65,6 +65,7 @@ complaints_are() { # LINE...
 		"$C/misc/tools.c is in none of the layers verbs, report, relocate, balancing, storage, guest, remote, cluster, cli"
 }
 
+# bats test_tags=night
 @test "the symbols show a call upward or into another subcommand that no include shows" {
 	write_object lib/base/text.c
 	write_object $C/cli/message.c text
@@ -84,6 +85,7 @@ complaints_are() { # LINE...
 		"lib/base/log.c uses message of $C/cli/message.c, which is not below it"
 }
 
+# bats test_tags=night
 @test "every call cycle is reported with its symbols, and a diamond is no cycle" {
 	write_object agents/vip/top.c left right
 	write_object agents/vip/left.c bottom
@@ -387,6 +389,7 @@ commit_all() {
 		'used.h clang-diagnostic-reserved-identifier'
 }
 
+# bats test_tags=night
 @test "without git, an added exemption and one of a missing file are refused" {
 	write_file lib/old.c
 	write_file lib/new.c
@@ -401,6 +404,7 @@ commit_all() {
 	[[ $output == *"the first column has changed"* ]] || fail "$output"
 }
 
+# bats test_tags=night
 @test "the update follows a move and ends the exemption of a removed file, which cannot be restored" {
 	git init --quiet
 	write_file lib/old.c 'int moved;'

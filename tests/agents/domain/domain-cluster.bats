@@ -468,6 +468,7 @@ teardown() {
 	[ "$(boots g1)" = 1 ]
 }
 
+# bats test_tags=night
 @test "the target lacks its definition: it never runs there, and runs once" {
 	begin_migrations g1
 	mv "$STATE/log/$there/g1.xml" "$STATE/log/$there/g1.xml.away"

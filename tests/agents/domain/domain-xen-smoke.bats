@@ -42,6 +42,7 @@ lab() {
 	until_true 10 grep -aqF "guest 'pv' has shut down" "$STATE/log/x1/messages"
 }
 
+# bats test_tags=night
 @test "dom0's image is out of date when a program links another library, and gets its package" {
 	cd "$BATS_TEST_TMPDIR"
 	cp -r "$TESTS/../build/stage" "$TESTS/../build/xen/stamp" .
