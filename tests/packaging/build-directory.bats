@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: GPL-2.0-or-later
 # compiles: one file, in several directories
+# night: it tests only the Makefile
 # build-directory: the sources compile to the same bytes in a directory of any name.
 load ../support/node.bash
 
@@ -10,7 +11,6 @@ compile_in() { # DIRECTORY
 	env -u MAKEFLAGS make -s -C "$1" CFLAGS=-g build/obj/lib/base/host_name.o
 }
 
-# bats test_tags=night
 @test "spaces, quotes and shell characters in the directory's name change nothing" {
 	local name
 	cd "$BATS_TEST_TMPDIR"
