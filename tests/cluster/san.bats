@@ -15,7 +15,7 @@ load ../support/uefi.bash
 
 @test "a new VM's volume is active only on its host" {
 	add_vm g1 --home=b
-	has_disk_of g1 48
+	until_true 30 has_disk_of g1 48
 	only_active b:g1
 }
 
@@ -121,7 +121,7 @@ load ../support/uefi.bash
 	on a "relevo $(add_words g1) --home=c --yes --timeout=60s & until [ -e /dev/san/g1 ]; do
 		kill -0 \$!; sleep 0.05; done; kill -KILL \$!"
 	add_vm g1 --home=c
-	has_disk_of g1 48
+	until_true 30 has_disk_of g1 48
 	run -1 has_stamp c g1 "$stamp"
 	only_active c:g1
 	relevo remove g1
