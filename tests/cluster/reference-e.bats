@@ -23,9 +23,10 @@ in_lab() { # HOST SUBCOMMAND ARGUMENT...
 	esac
 }
 
+# The BIOS of an HVM guest reads its kernel from an emulated IDE disk without DMA, at about 30 kB/s.
 add_vm() { # VM LAST-BYTE OPTION...
 	timed "add $1" relevo_on a add "$1" --image="$IMAGE" "${SMALL[@]}" --address="$NETWORK.$2/24" "${@:3}"
-	timed "boot of $1" until_true 180 answers "$2" "$1"
+	timed "boot of $1" until_true 450 answers "$2" "$1"
 }
 
 pings() { # LAST-BYTE
