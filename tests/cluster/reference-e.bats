@@ -57,7 +57,7 @@ set_role() { # VM ROLE
 }
 
 @test "a guest that xl runs is adopted with its disk" {
-	lab run a sh -ec 'cat >/etc/xen/legacy.cfg; lvcreate -qq -n legacy-disk -L 4M vg
+	lab run a sh -ec 'cat >/etc/xen/legacy.cfg; lvcreate -qq --yes -n legacy-disk -L 4M vg
 		echo payroll | dd of=/dev/vg/legacy-disk conv=fsync status=none
 		xl create -q /etc/xen/legacy.cfg' <<-END
 		name = 'legacy'
