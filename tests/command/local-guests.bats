@@ -145,7 +145,7 @@ volume() { # HOST-NUMBER NAME [TAGS]
 	refused "'other' uses its disk, too" remove w1
 }
 
-@test "so does an image of a VM that also has a local volume" {
+@test "so does an image or a shared volume of a VM that also has a local volume" {
 	local image="<disk type='file' device='disk'><source file='$WORK/shared/data.qcow2'/><target dev='vdb'/></disk>"
 	separate_definitions
 	enter w1 $HERE
@@ -156,6 +156,11 @@ volume() { # HOST-NUMBER NAME [TAGS]
 		<primitive id='other' class='ocf' provider='relevo' type='domain'><instance_attributes id='o'>
 		<nvpair id='o1' name='config' value='/etc/relevo/other.xml'/></instance_attributes></primitive></resources></configuration>"
 	domain other "$image" >elsewhere/other.xml
+	refused "'other' uses its disk, too" remove w1
+	sed -i "s|type='file' device='disk'><source file='$WORK/shared/data.qcow2'|type='block' device='disk'><source dev='/dev/san/data'|" \
+		/etc/relevo/w1.xml elsewhere/other.xml
+	echo '/dev/san/data|san|8388608||||uuid-s' | tee -a volumes-kvm-01 >>volumes-kvm-02
+	stand_in vgs 'echo "vg|$(uname -n)|4398046511104|4194304"; echo "san|same|4398046511104|4194304"'
 	refused "'other' uses its disk, too" remove w1
 }
 

@@ -758,6 +758,9 @@ disk_xml() { # TARGET PATH [ELEMENTS]
 	echo "name='db'; disk=['$disk,raw,hda,w']" >/etc/xen/auto/db
 	refused "the guest in '/etc/xen/auto/db' uses" "$backup" --replace --stopped
 	sed -i s/db/guest/ /etc/xen/auto/db
+	sed "s/^/uuid='7d2f6c11-9a0b-4b7e-8c52-000000000002'; /" /etc/xen/auto/db >/etc/xen/namesake
+	refused "the guest in '/etc/xen/namesake' uses" "$backup" --replace --stopped
+	rm /etc/xen/namesake
 	run relevo restore "$backup" --replace --stopped
 	rm -r /etc/xen/auto
 	[ "$status" = 0 ] || fail "$output"

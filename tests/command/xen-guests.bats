@@ -310,7 +310,10 @@ xen_tools_file() { # NAME [LINE...]
 	write_cib "$(primitive shop xmfile=/etc/xen/shop.cfg)"
 	echo "name='db'; disk=['$WORK/shop-swap.img,raw,xvda,w']" >/etc/xen/db.cfg
 	refused "'db' uses its disk" remove shop
+	sed 's/; /\n/' /etc/xen/db.cfg >/etc/xen/db
 	rm /etc/xen/db.cfg
+	refused "'db' uses its disk" remove shop
+	rm /etc/xen/db
 	echo "transient $WORK/shop-disk.img" >xl-running
 	refused "'transient' uses its disk" remove shop
 	echo "shop $WORK/shop-disk.img" >xl-running
@@ -323,6 +326,17 @@ xen_tools_file() { # NAME [LINE...]
 	run -0 relevo remove shop --yes
 	[ -z "$(ls shop-*.img /etc/xen/shop.cfg 2>/dev/null)$(ls /etc/xen/auto)" ]
 	[ -e install.iso ]
+}
+
+@test "change deletes no disk of a VM that xl runs" {
+	use_xen
+	truncate -s 8M shared/shop.raw shared/data.raw
+	xen_domain shop xen "$(drive "$WORK/shared/shop.raw" xvda)$(drive "$WORK/shared/data.raw" xvdb)" >/etc/relevo/shop.xml
+	write_cib "$(primitive shop config=/etc/relevo/shop.xml $XEN)"
+	CIB_file=cib.xml /usr/sbin/crm_resource --resource shop --meta --set-parameter target-role --parameter-value Stopped
+	echo "shop $WORK/shared/data.raw" >xl-running
+	run -2 relevo change shop xvdb=- --yes
+	[[ $output == *"Xen runs a VM 'shop'"* && -e shared/data.raw ]] || fail "$output"
 }
 
 @test "remove and add go on only if xenstore tells which disks are in use" {

@@ -38,6 +38,7 @@
 #include "remote/reply.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
+#include "remote/volume.h"
 
 #define DEFAULT_FILE "/etc/relevo/%s.xml"
 #define MODEL_MS     20000
@@ -437,17 +438,20 @@ bool guest_is_local(const struct guest *guest)
 	return guest->count == 1 && (!guest->primitive || allow_list_local_host(guest->primitive));
 }
 
-/* Its host cannot tell whether a directory is private: it may be exported by now. */
-static bool has_image(const struct guest *guest)
+/* Its host cannot tell whether an image is private: the directory may be exported by now. */
+static bool has_disk_outside(const struct guest *guest, const char *group)
 {
 	size_t size;
 	const char *text = guest_host_definition(guest, 0, &size);
 	xmlDoc *document = size ? xml_read(text, size) : NULL;
+	struct volume_id volume;
 	bool found = false;
 
 	xml_each (disk, xml_child(xmlDocGetRootElement(document), "devices"), "disk")
-		found |= !xml_is(disk, "device", "cdrom") &&
-			 *xml_get(xml_child(disk, "source"), "file");
+		if (!xml_is(disk, "device", "cdrom") && !xml_child(disk, "readonly"))
+			found |=
+				!volume_parse(xml_get(xml_child(disk, "source"), "dev"), &volume) ||
+				strcmp(volume.group, group) != 0;
 	xmlFreeDoc(document);
 	return found;
 }
@@ -459,7 +463,8 @@ bool guest_has_private_disks(const struct guest *guest)
 	if (!guest->primitive || !guest_is_local(guest))
 		return false;
 	group = cib_parameter(guest->primitive, "volume_group");
-	return *group && !has_image(guest) && !guest_find_group_sharer(guest, guest->facts, group);
+	return *group && !has_disk_outside(guest, group) &&
+	       !guest_find_group_sharer(guest, guest->facts, group);
 }
 
 /* True if a VM was made for several hosts, even if the others have left the cluster since. */

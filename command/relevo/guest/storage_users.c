@@ -336,15 +336,15 @@ static void add_xl_files(struct reader *reader, const xmlNode *cib)
 {
 	glob_t found = { 0 };
 
-	glob("/etc/xen/{*.cfg,auto/*}", GLOB_BRACE, NULL, &found);
+	glob("/etc/xen/{*,auto/*}", GLOB_BRACE, NULL, &found);
 	for (size_t i = 0; i < found.gl_pathc; i++) {
 		const char *path = found.gl_pathv[i];
 		size_t size;
 		auto_free char *text = file_text(path, DOMAIN_XML_MAX, &size);
 
-		if (!text && errno != ENOENT && errno != EISDIR)
+		if (!text && errno != ENOENT && errno != EISDIR && errno != EFBIG)
 			reader->users->failure = arena_printf("'%s': %s", path, strerror(errno));
-		if (!text || is_resource_file(cib, path))
+		if (!text || !strstr(text, "disk") || is_resource_file(cib, path))
 			continue;
 		add_user(reader, STORAGE_BY_XL, "the guest in", path);
 		add_xl_disks(reader, text);

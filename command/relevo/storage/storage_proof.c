@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "base/deadline.h"
+#include "base/host_name.h"
 #include "cli/arena.h"
 #include "guest/guest_parts.h"
 #include "guest/host_list.h"
@@ -95,6 +96,22 @@ static void require_same_hosts(struct plan *plan, const struct guest *guest)
 		->needs_locks = true;
 }
 
+/* libvirt does not see a VM that xl has started. An interrupted adoption may leave that running. */
+static void require_no_xl_guest(struct plan *plan, const struct guest *guest)
+{
+	struct words hosts = { 0 };
+
+	if (guest_hypervisor(guest) != &hypervisor_xen || guest_is_unfinished(guest))
+		return;
+	for (int i = 0; i < guest->count; i++)
+		if (!host_name_equal(guest->hosts[i], guest->on))
+			words_add(&hosts, guest->hosts[i]);
+	if (hosts.count)
+		plan_add_check(plan, words_join(&hosts, " "), "it runs outside of the cluster",
+			shell_command("relevo_xl_check_off %s", guest->domain))
+			->needs_locks = true;
+}
+
 void proof_require_same_guest(struct plan *plan, const struct guest *guest)
 {
 	if (guest->primitive)
@@ -102,6 +119,7 @@ void proof_require_same_guest(struct plan *plan, const struct guest *guest)
 	for (int i = 0; i < guest->count; i++)
 		plan_add_check(plan, guest->hosts[i], "the VM has changed", check_host(guest, i))
 			->needs_locks = true;
+	require_no_xl_guest(plan, guest);
 }
 
 /* `reply` has a line with the identity of each path. */

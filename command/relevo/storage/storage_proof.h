@@ -15,7 +15,8 @@
 
 /*
  * Makes the plan refuse to begin if the VM's definition, volumes or allow list are not those that
- * were read. It also keeps the plan from running at the same time as relevo join or leave.
+ * were read, or if xl runs it. It also keeps the plan from running at the same time as relevo join
+ * or leave.
  */
 void proof_require_same_guest(struct plan *plan, const struct guest *guest);
 

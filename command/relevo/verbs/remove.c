@@ -15,7 +15,6 @@
 #include "balancing/service_follow.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
-#include "base/host_name.h"
 #include "base/log.h"
 #include "base/xml.h"
 #include "cib/cib.h"
@@ -450,7 +449,10 @@ static enum exit_code check_removal(const struct guest *guest)
 		return cli_error(
 			0, "relevo status lists them", "there is no guest '%s'", guest->name);
 	if (disk_user)
-		return cli_error(0, "remove that first, or give it a disk of its own",
+		return cli_error(0,
+			guest_hypervisor(guest) == &hypervisor_xen
+				? "remove that first, or move its xl file out of /etc/xen if that is obsolete"
+				: "remove that first, or give it a disk of its own",
 			"'%s' stays: '%s' uses its disk, too", guest->name, disk_user);
 	return EXIT_OK;
 }
@@ -570,23 +572,6 @@ static void describe_plan(const struct guest *guest)
 			guest_hypervisor(guest) == &hypervisor_xen ? " or xl create" : "");
 }
 
-/* libvirt does not see a VM that xl has started. An interrupted adoption may leave that running. */
-static void plan_xl_check(struct plan *plan, const struct guest *guest)
-{
-	struct words hosts = { 0 };
-
-	if (guest_hypervisor(guest) != &hypervisor_xen || options.keep ||
-		guest_is_unfinished(guest))
-		return;
-	for (int i = 0; i < guest->count; i++)
-		if (!host_name_equal(guest->hosts[i], guest->on))
-			words_add(&hosts, guest->hosts[i]);
-	if (hosts.count)
-		plan_add_check(plan, words_join(&hosts, " "), "it runs outside of the cluster",
-			shell_command("relevo_xl_check_off %s", guest->domain))
-			->needs_locks = true;
-}
-
 enum exit_code remove_plan(struct plan *plan, const struct guest *guest)
 {
 	enum exit_code code = check_definition(guest);
@@ -601,7 +586,6 @@ enum exit_code remove_plan(struct plan *plan, const struct guest *guest)
 	if (guest->primitive)
 		host_list_warn_of_skipped(guest->primitive);
 	proof_require_same_guest(plan, guest);
-	plan_xl_check(plan, guest);
 	plan_stop(plan, guest);
 	for (int i = 0; storage_kinds[i]; i++)
 		storage_kinds[i]->plan_removal(plan, guest, options.keep);

@@ -36,7 +36,8 @@ bool restore_is_this_guest(const struct restore *restore, const struct storage_u
 	const struct storage_user *present = restore->present;
 
 	if (!present && user->source == STORAGE_BY_XL)
-		return !restore->is_copy && strcmp(user->name, restore->guest.name) == 0;
+		return !restore->is_copy && strcmp(user->name, restore->guest.name) == 0 &&
+		       (!*user->uuid || strcmp(user->uuid, restore->guest.uuid) == 0);
 	if (!present || user == present)
 		return user == present;
 	return !*user->resource && strcmp(user->name, present->name) == 0 &&
