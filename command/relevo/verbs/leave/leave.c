@@ -742,7 +742,7 @@ static bool plan_watchdog(struct leave *leave)
 	return true;
 }
 
-/* Pacemaker starts nothing while fencing is enabled and it has no fence device. */
+/* Pacemaker starts nothing while fencing is enabled and it has no fence device or watchdog. */
 static bool leaves_last_host_unfenced(const struct leave *leave)
 {
 	const xmlNode *cib = xmlDocGetRootElement(leave->cib), *device = NULL;
@@ -750,7 +750,7 @@ static bool leaves_last_host_unfenced(const struct leave *leave)
 	while ((device = fence_device_next(cib, device)))
 		if (!fences_only(leave, device, leave->name))
 			return false;
-	return leave->count == 1;
+	return leave->count == 1 && !leave->watchdog.wanted;
 }
 
 /* Reports why the last host cannot go on without fencing, and returns false then. */
