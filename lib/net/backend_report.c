@@ -155,7 +155,7 @@ int backend_report_all_down(const struct backend_report *report, const char *bac
 	int others = backend_report_total(report) - report->count[BACKEND_DOWN];
 
 	if (count_servers(report->others, NULL) < others || count_servers(report->others, backend))
-		return 0;
+		return -1;
 	return count_servers(report->down, backend);
 }
 

@@ -48,7 +48,7 @@ bool backend_list_next(const char **list, char ret[BACKEND_NAME_MAX]);
 /* The part of such a name after the slash. */
 const char *backend_server_name(const char *name);
 
-/* If the lists show that all servers of this backend are down, how many they name; otherwise 0. */
+/* The number of this backend's listed servers if it certainly has none that is not down, or -1. */
 int backend_report_all_down(const struct backend_report *report, const char *backend);
 
 /* True if the lists certainly lack a server of this name: they are complete, and do not have it. */

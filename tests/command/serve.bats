@@ -184,8 +184,8 @@ FILE=/etc/relevo/www.cfg
 		lacks the certificate or its key|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.crt
 		is encrypted|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.crt,locked.key
 		several keys|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.pem,other.pem
-		it expired on|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.key,expired.crt
-		it is not valid before|www --address=192.0.2.100/24 --to=web1:80 --certificate=early.crt,one.key
+		expired on|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.key,expired.crt
+		is not valid before|www --address=192.0.2.100/24 --to=web1:80 --certificate=early.crt,one.key
 		HAProxy refuses|www --address=192.0.2.100/24 --to=web1:80 --certificate=one.crt,other.key
 	END
 	relevo serve "${WWW[@]}" --yes
@@ -214,10 +214,12 @@ FILE=/etc/relevo/www.cfg
 	relevo change www hosts=+kvm-03,-kvm-01 --yes
 	[ "$(sed 1d kvm-03/www.pem)" = "$(cat two.pem)" ]
 	[ "$(/usr/bin/stat -c %a kvm-03/www.pem)" = 600 ]
+	[ "$(in_cib '//*[@name="relevo-service-www.expires"]/@value')" = "$(date +%s -d "$(openssl x509 -noout -enddate -in two.crt | cut -d= -f2)")" ]
 	[ -z "$(ls kvm-01/)" ]
 	run -1 grep -F "$(sed -n 2p two.key)" cib.xml
 	relevo change www certificate=- port=80 --yes
 	[ "$(ls kvm-03)" = www.cfg ]
+	run -1 grep www.expires cib.xml
 }
 
 # bats test_tags=night

@@ -41,7 +41,7 @@ start_farm() { # ADDRESS...
 	setting to 'w*:80'
 	setting state 0000abcd
 	stand_in attrd_updater "case \$* in *--query*--all*) cat $PWD/reports ;; *) exit 78 ;; esac"
-	report "3 0 0 0 +www/w1 +www/w2 +www/w3"
+	report "3 0 0 0 +www-servers/w1 +www-servers/w2 +www-servers/w3"
 }
 
 setting() { # KEY VALUE
@@ -62,14 +62,14 @@ live() { # EXIT-CODE SUBCOMMAND [OPTION...]
 	start_farm 192.0.2.100
 	live 0 status
 	has '^www +192.0.2.100 +3 of 3$' '^www-ip1 .* moves to lb2'
-	report "3 0 0 0 +www/w1 +www/w2 +www/w3" "1 2 0 0 -www/w1 -www/w2 +www/w3"
+	report "3 0 0 0 +www-servers/w1 +www-servers/w2 +www-servers/w3" "1 2 0 0 -www-servers/w1 -www-servers/w2 +www-servers/w3"
 	live 1 status
 	has '^www +192.0.2.100 +1 of 3 +w1, w2$' '^! www: 2 of 3 backends are down, seen from lb2: w1, w2$'
 	crm_resource --resource w1 --meta --set-parameter target-role --parameter-value Stopped
 	settle
-	report "2 1 0 0 -www/w1 +www/w2 +www/w3"
+	report "2 1 0 0 -www-servers/w1 +www-servers/w2 +www-servers/w3"
 	live 0 status
-	report "0 3 0 0 -www/w1 -www/w2 -www/w3"
+	report "0 3 0 0 -www-servers/w1 -www-servers/w2 -www-servers/w3"
 	settle --node-fail b
 	live 1 status
 	has '^! www: none of its 3 backends is up$'
@@ -89,13 +89,13 @@ live() { # EXIT-CODE SUBCOMMAND [OPTION...]
 # bats test_tags=night
 @test "VMs without failover are not missed while their host is down, and the report of a fenced director is ignored" {
 	start_farm 192.0.2.100
-	report "1 2 0 0 -www/w2 -www/w3 +www/w1"
+	report "1 2 0 0 -www-servers/w2 -www-servers/w3 +www-servers/w1"
 	live 1 status
 	has '^! www: 2 of 3 backends are down: w2, w3$'
 	settle --node-fail b
 	live 1 status
 	run -1 grep '^! www:' <<<"$output"
-	report "0 3 0 0" "1 2 0 0 -www/w2 -www/w3 +www/w1"
+	report "0 3 0 0" "1 2 0 0 -www-servers/w2 -www-servers/w3 +www-servers/w1"
 	settle --node-fail lb1
 	live 1 status
 	has '^www +192.0.2.100 +1 of 3 ' '^! lb2: if it failed now, .*www-ip1.* would not run'
@@ -105,7 +105,7 @@ live() { # EXIT-CODE SUBCOMMAND [OPTION...]
 # bats test_tags=night
 @test "status names a VM that a balancer lacks, and a change that has not finished" {
 	start_farm 192.0.2.100
-	report "3 0 0 0 +www/w1 +www/w2 +www/w3" "3 0 0 0 +www/w1 +www/w3 +www/own"
+	report "3 0 0 0 +www-servers/w1 +www-servers/w2 +www-servers/w3" "3 0 0 0 +www-servers/w1 +www-servers/w3 +www-servers/own"
 	live 1 status
 	has '^! www: its balancer on lb2 is out of date, and lacks w2: run relevo serve www$'
 	setting to '[2001:db8::7]:80,w1:80,w[3-9]:80'
@@ -115,10 +115,19 @@ live() { # EXIT-CODE SUBCOMMAND [OPTION...]
 	has '^! www: its last change has not finished: run relevo serve www$'
 }
 
+@test "an expired certificate is a problem" {
+	start_farm 192.0.2.100
+	setting expires $((EPOCHSECONDS + 3600))
+	live 0 status
+	setting expires 1700000000
+	live 1 status
+	has '^! www: its certificate expired on 2023-11-14'
+}
+
 # bats test_tags=night
 @test "JSON, the metrics and the dashboard have the backends" {
 	start_farm 192.0.2.100 2001:db8::100
-	VERSION=2 report "1 1 1 0 -www/w1 +www/w2 +www/w3"
+	VERSION=2 report "1 1 1 0 -www-servers/w1 +www-servers/w2 +www-servers/w3"
 	live 0 metrics
 	promtool check metrics <<<"$output"
 	has '^relevo_balancer_backends\{service="www",node="lb1",state="up"\} 1$' \
@@ -127,12 +136,12 @@ live() { # EXIT-CODE SUBCOMMAND [OPTION...]
 	live 1 status --json
 	has '"addresses":\["192.0.2.100","2001:db8::100"\],"backends":null' '"lb2":null' \
 		'"lb1":\{"total":3,"up":1,"down":1,"maintenance":1,"unchecked":0,"down_names":\["w1"\]\}'
-	report "0 0 0 3 +www/w1 +www/w2 +www/w3"
+	report "0 0 0 3 +www-servers/w1 +www-servers/w2 +www-servers/w3"
 	live 1 status
 	has '^! www: no backend has passed a health check yet$'
-	report "0 3 0 1 -www/w1 -www/w2 -www/w3 +acme/certbot"
+	report "1 0 0 0 +acme/certbot"
 	live 1 status
-	has '^! www: 3 of 4 backends are down: w1, w2, w3$'
+	has '^! www: has no backends'
 	report "1 3 0 0 -www-servers/w1 -www-servers/w2 -www-servers/w3 +acme/certbot"
 	live 1 status
 	has '^! www: none of its 3 backends is up$'

@@ -6,7 +6,9 @@
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
+#include <time.h>
 
+#include "balancing/certificate_dates.h"
 #include "balancing/service_conflicts.h"
 #include "balancing/service_context.h"
 #include "balancing/service_hosts.h"
@@ -21,6 +23,8 @@
 #include "remote/plan_run.h"
 
 #define CERTIFICATE_MAX (256 << 10) /* bytes */
+#define OPENSSL_MS      60000
+#define CLOCK_SLACK     3600 /* s; a certificate may have just been issued */
 
 #define CHANGES "address, to, port, tcp, check, certificate, sticky, pin, hosts, zone and home"
 
@@ -66,6 +70,27 @@ static int count_keys(const char *pem)
 	return count / 2;
 }
 
+/* HAProxy ignores the dates, and refuses what openssl cannot read. It needs only the library. */
+static enum exit_code check_dates(struct service *service, const char *pem, const char *paths)
+{
+	struct deadline deadline = deadline_in(OPENSSL_MS);
+	struct certificate_dates dates;
+
+	if (certificate_read_dates(pem, NULL, &deadline, &dates) < 0)
+		cli_report(service->name,
+			"warning: openssl does not run, so relevo status will not know when the certificate expires");
+	service->certificate_ends = dates.ends;
+	if (dates.ends && dates.ends <= time(NULL))
+		return cli_error(0, "give the renewed file, or set this host's clock",
+			"the certificate in '%s' expired on %s", paths,
+			certificate_format_day(dates.ends));
+	if (dates.begins > time(NULL) + CLOCK_SLACK)
+		return cli_error(0, "wait, or set this host's clock",
+			"the certificate in '%s' is not valid before %s", paths,
+			certificate_format_day(dates.begins));
+	return EXIT_OK;
+}
+
 static enum exit_code set_certificate(struct service *service, const char *paths)
 {
 	const char *pem = arena_printf(SERVICE_CERTIFICATE_MARK "%s\n", service->name);
@@ -90,7 +115,7 @@ static enum exit_code set_certificate(struct service *service, const char *paths
 			paths);
 	service->certificate = pem;
 	service->settings.value[SERVICE_TLS] = "yes";
-	return EXIT_OK;
+	return check_dates(service, pem, paths);
 }
 
 /* Spells each name as the cluster does. */

@@ -20,6 +20,7 @@
  * Beside the user's settings, the property set has these keys:
  *   backends  the servers in the file
  *   holders   the hosts that may have the file and the certificate
+ *   expires   when the certificate that relevo has last installed expires, as time(2)
  *   state     a checksum once a plan has finished, none while it runs, or SERVICE_REMOVING
  */
 #define SERVICE_REMOVING "removing"
@@ -59,10 +60,11 @@ struct service {
 
 	/* What is wanted. */
 	struct service_settings settings;
-	struct words homes;      /* for each address, if the user names them */
-	const char *certificate; /* a new one with its mark, or NULL */
-	const char *leaving;     /* a VM that is about to be removed, or NULL */
-	bool keeps_hosts;        /* the allow list stays as it is */
+	struct words homes;         /* for each address, if the user names them */
+	const char *certificate;    /* a new one with its mark, or NULL */
+	long long certificate_ends; /* 0 if that is unknown */
+	const char *leaving;        /* a VM that is about to be removed, or NULL */
+	bool keeps_hosts;           /* the allow list stays as it is */
 
 	/* What follows from that. */
 	struct words hosts;

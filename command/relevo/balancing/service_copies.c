@@ -351,10 +351,6 @@ enum exit_code service_plan_copies(struct service *service, struct plan *plan)
 		return EXIT_REFUSED;
 	note_source(service, &additions);
 	plan_haproxy_check(service, plan, file, certificate);
-	if (service->certificate)
-		plan_add_check(plan, plan->self, "clients would refuse the certificate",
-			shell_command("relevo_check_certificate_dates"))
-			->input = service->certificate;
 	plan_file(service, plan, file);
 	if (service->present.balancer &&
 		(plan->end != end || !service_is_settled(&service->present)))

@@ -149,6 +149,11 @@ static void plan_end(const struct service *service, struct cib_draft *draft, str
 	words_add(&all, backends);
 	words_add(&all, words_join(&service->hosts, " "));
 	service_store(service, draft, "backends", backends);
+	if (service->certificate || !service->settings.value[SERVICE_TLS])
+		service_store(service, draft, "expires",
+			service->certificate && service->certificate_ends
+				? arena_printf("%lld", service->certificate_ends)
+				: NULL);
 	service_store(service, draft, "holders", list_holders(service, true));
 	service_store(service, draft, "state", arena_printf("%08x", (unsigned)words_hash(&all)));
 	draft_commit(draft, plan, NULL);

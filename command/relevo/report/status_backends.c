@@ -8,7 +8,9 @@
 #include <jansson.h>
 #include <libxml/tree.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "balancing/served.h"
 #include "balancing/service_backends.h"
@@ -143,13 +145,13 @@ static int count_own_if_all_down(const struct balanced *one, const struct backen
 	char backend[BACKEND_NAME_MAX];
 
 	snprintf(backend, sizeof(backend), SERVED_BACKEND, one->name);
-	return one->is_served ? backend_report_all_down(report, backend) : 0;
+	return one->is_served ? backend_report_all_down(report, backend) : -1;
 }
 
 static bool has_usable_server(const struct balanced *one, const struct backend_report *report)
 {
 	return (report->count[BACKEND_UP] || report->count[BACKEND_UNCHECKED]) &&
-	       !count_own_if_all_down(one, report);
+	       count_own_if_all_down(one, report) < 0;
 }
 
 static bool is_worse(const struct cluster_state *cluster, const struct balanced *one,
@@ -335,23 +337,23 @@ static void find_failed_backends(struct finder *finder, const struct balanced *o
 		"Check that the servers run, and that they answer the balancer's health check.";
 	const struct cluster_state *cluster = &finder->query->cluster;
 	int total = backend_report_total(&one->report);
+	int own = count_own_if_all_down(one, &one->report);
 	struct name_list names = { 0 };
 	int failed = list_failed(cluster, one, &one->report, &names);
 	char from[CELL] = "";
 
 	if (!one->is_served && !(failed > 0 && balanced_has_no_backend_up(one)))
 		return;
+	if (own >= 0 && total > one->report.count[BACKEND_DOWN])
+		total = own;
 	if (one->views_differ)
 		snprintf(from, sizeof(from), ", seen from %s", cluster->node[one->worst].name);
 	if (balanced_has_no_backend_up(one) && total == 0) {
 		set_advice(finder, "Add a VM whose name matches the service's pattern.", NULL);
 		report_problem(finder, one->name, "has no backends, and so answers no request");
 	} else if (balanced_has_no_backend_up(one)) {
-		int own = count_own_if_all_down(one, &one->report);
-
 		set_advice(finder, advice, NULL);
-		report_problem(finder, one->name, "none of its %d backends is up%s",
-			own && total > one->report.count[BACKEND_DOWN] ? own : total, from);
+		report_problem(finder, one->name, "none of its %d backends is up%s", total, from);
 	} else if (one->is_served && total > 0 && !one->report.count[BACKEND_UP] && !failed) {
 		set_advice(
 			finder, "This is normal for two seconds after a start or a reload.", NULL);
@@ -446,11 +448,29 @@ static void find_outdated_service(struct finder *finder, const struct balanced *
 	}
 }
 
+static void find_expired_certificate(struct finder *finder, const struct balanced *one)
+{
+	time_t ends = (time_t)strtoll(served_setting(&one->served, "expires"), NULL, 10);
+	struct tm date;
+	char day[32];
+
+	if (!ends || ends > time(NULL) || !gmtime_r(&ends, &date) ||
+		!strftime(day, sizeof(day), "%F", &date))
+		return;
+	set_advice(finder,
+		"Clients refuse it. Name the renewed file, also if you have copied it to the hosts by hand.",
+		NULL);
+	report_problem(finder, one->name,
+		"its certificate expired on %s: run relevo change %s certificate=FILE", day,
+		one->name);
+}
+
 void find_backend_problems(struct finder *finder)
 {
 	for (struct balanced one = { 0 }; balanced_next(finder->query, &one);) {
 		find_failed_backends(finder, &one);
 		find_unknown_backends(finder, &one);
+		find_expired_certificate(finder, &one);
 		if (one.is_served)
 			find_outdated_service(finder, &one);
 	}

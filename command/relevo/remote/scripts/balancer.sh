@@ -47,18 +47,6 @@ relevo_check_same_services() (
 	relevo_cib_has "$1" || relevo_fail 'its services or VMs are not those that this command has read (run the command again)'
 )
 
-# Checks the dates of the first certificate on standard input, which HAProxy ignores. One that has just been issued
-# passes although this host's clock is some minutes slow.
-relevo_check_certificate_dates() (
-	command -v openssl >/dev/null || exit 0 # HAProxy needs only the library; doctor misses the program
-	dates=$(openssl x509 -noout -dates)
-	begins=$(printf '%s\n' "$dates" | sed -n 's/^notBefore=//p')
-	ends=$(printf '%s\n' "$dates" | sed -n 's/^notAfter=//p')
-	now=$(date +%s)
-	[ "$(date -d "$ends" +%s)" -gt "$now" ] || relevo_fail "it expired on $ends (give the renewed file, or set this host's clock)"
-	[ "$(date -d "$begins" +%s)" -lt $((now + 3600)) ] || relevo_fail "it is not valid before $begins (wait, or set this host's clock)"
-)
-
 # FILE CERTIFICATE LINES: lets HAProxy check standard input, whose first LINES are meant for FILE, and
 # the others for CERTIFICATE.
 relevo_check_haproxy() (

@@ -8,8 +8,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "balancing/certificate_dates.h"
 #include "balancing/served.h"
-#include "base/child.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "cli/arena.h"
@@ -19,18 +19,6 @@
 #define DAY        (24L * 3600)
 #define EARLY_DAYS 180
 #define LATE_DAYS  14
-
-/* Reads a line such as "notAfter=Dec 27 04:00:00 2036 GMT". */
-static bool read_date(const char *output, const char *key, time_t *ret)
-{
-	const char *line = strstr(output, key);
-	struct tm date = { 0 };
-
-	if (!line || !strptime(line + strlen(key), "%b %d %H:%M:%S %Y", &date))
-		return false;
-	*ret = timegm(&date);
-	return true;
-}
 
 static void add_certificate(struct doctor_facts *facts, struct doctor_certificate certificate)
 {
@@ -43,10 +31,7 @@ static void add_certificate(struct doctor_facts *facts, struct doctor_certificat
 static const char *gather_certificate(struct doctor_facts *facts,
 	struct doctor_certificate certificate, const struct deadline *deadline)
 {
-	const char *const argv[] = { "openssl", "x509", "-noout", "-dates", "-in", certificate.file,
-		NULL };
 	const char *owner = certificate.service ? certificate.service : "libvirt";
-	struct child child = { .argv = argv };
 	int r;
 
 	if (access(certificate.file, R_OK) < 0) {
@@ -55,16 +40,13 @@ static const char *gather_certificate(struct doctor_facts *facts,
 			add_certificate(facts, certificate);
 		return NULL;
 	}
-	r = child_run(&child, deadline);
+	r = certificate_read_dates(NULL, certificate.file, deadline, &certificate.dates);
 	if (r == -ETIMEDOUT)
 		return arena_printf("%s's certificates: openssl timed out", owner);
 	if (r < 0)
 		return arena_printf(
 			"%s's certificates: cannot run openssl: %s (install the package openssl)",
 			owner, strerror(-r));
-	if (!read_date(child.output, "notBefore=", &certificate.begins) ||
-		!read_date(child.output, "notAfter=", &certificate.ends))
-		certificate.ends = 0;
 	add_certificate(facts, certificate);
 	return NULL;
 }
@@ -99,21 +81,11 @@ const char *doctor_gather_service_certificates(
 	return obstacle;
 }
 
-static const char *format_day(time_t when)
-{
-	struct tm date;
-	char text[32] = "";
-
-	if (gmtime_r(&when, &date) && strftime(text, sizeof(text), "%F", &date))
-		return arena_printf("%s", text);
-	return "an unknown day";
-}
-
 /* relevo join renews libvirt's in the last year. Other tools renew certificates much later. */
 static bool expires_soon(const struct doctor_certificate *certificate, time_t now)
 {
-	time_t left = certificate->ends - now;
-	bool is_last_quarter = left < (certificate->ends - certificate->begins) / 4;
+	time_t left = certificate->dates.ends - now;
+	bool is_last_quarter = left < (certificate->dates.ends - certificate->dates.begins) / 4;
 
 	if (certificate->service) /* some last only six days */
 		return left < LATE_DAYS * DAY && is_last_quarter;
@@ -141,18 +113,19 @@ static void check_certificate(struct doctor *doctor, const struct doctor_certifi
 			facts->node);
 		doctor_advise(doctor, "this copies it from another host");
 		doctor_command(doctor, "relevo", "serve", certificate->service, NULL);
-	} else if (!certificate->ends) {
+	} else if (!certificate->dates.ends) {
 		doctor_find(doctor, "'%s' on '%s' is not a certificate", certificate->file,
 			facts->node);
 		doctor_advise(doctor, "copy it from another host");
-	} else if (certificate->begins > facts->now) {
+	} else if (certificate->dates.begins > facts->now) {
 		doctor_find(doctor, "certificate '%s' on '%s' is not valid before %s",
-			certificate->file, facts->node, format_day(certificate->begins));
+			certificate->file, facts->node,
+			certificate_format_day(certificate->dates.begins));
 		doctor_advise(doctor, "set this host's clock");
 	} else if (expires_soon(certificate, facts->now)) {
 		doctor_find(doctor, "certificate '%s' on '%s' %s on %s", certificate->file,
-			facts->node, certificate->ends < facts->now ? "expired" : "expires",
-			format_day(certificate->ends));
+			facts->node, certificate->dates.ends < facts->now ? "expired" : "expires",
+			certificate_format_day(certificate->dates.ends));
 		advise_renewal(doctor, certificate);
 	}
 }

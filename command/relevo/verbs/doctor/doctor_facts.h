@@ -12,6 +12,7 @@
 #include <stdbool.h>
 #include <time.h>
 
+#include "balancing/certificate_dates.h"
 #include "base/log.h"
 #include "cluster/local_firmware.h"
 #include "cluster/votes.h"
@@ -102,7 +103,7 @@ struct doctor_certificate {
 	const char *file;
 	const char *service; /* NULL for libvirt's */
 	bool is_missing;
-	time_t begins, ends;
+	struct certificate_dates dates;
 };
 
 /* A device that the host has stacked on a DRBD device, or on its backing disk. */

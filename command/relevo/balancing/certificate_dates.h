@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* The period in which a TLS certificate is valid. */
+#ifndef RELEVO_CERTIFICATE_DATES_H
+#define RELEVO_CERTIFICATE_DATES_H
+
+#include <time.h>
+
+#include "base/deadline.h"
+
+struct certificate_dates {
+	time_t begins, ends; /* `ends` is 0 if there is no certificate */
+};
+
+/* Reads the first certificate of a PEM text, or for NULL of the file. 0, or -errno from openssl's
+ * start. */
+int certificate_read_dates(const char *text, const char *file, const struct deadline *deadline,
+	struct certificate_dates *ret);
+
+/* Such as "2036-12-27", in the arena. */
+const char *certificate_format_day(time_t when);
+
+#endif
