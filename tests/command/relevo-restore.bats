@@ -760,9 +760,9 @@ disk_xml() { # TARGET PATH [ELEMENTS]
 	sed -i s/db/guest/ /etc/xen/auto/db
 	sed "s/^/uuid='7d2f6c11-9a0b-4b7e-8c52-000000000002'; /" /etc/xen/auto/db >/etc/xen/namesake
 	refused "the guest in '/etc/xen/namesake' uses" "$backup" --replace --stopped
-	rm /etc/xen/namesake
+	mv "$OCF_RESKEY_config" /etc/xen/namesake
 	run relevo restore "$backup" --replace --stopped
-	rm -r /etc/xen/auto
+	rm -r /etc/xen/auto /etc/xen/namesake
 	[ "$status" = 0 ] || fail "$output"
 	has_backup_data "$disk"
 }

@@ -310,8 +310,7 @@ xen_tools_file() { # NAME [LINE...]
 	write_cib "$(primitive shop xmfile=/etc/xen/shop.cfg)"
 	echo "name='db'; disk=['$WORK/shop-swap.img,raw,xvda,w']" >/etc/xen/db.cfg
 	refused "'db' uses its disk" remove shop
-	sed 's/; /\n/' /etc/xen/db.cfg >/etc/xen/db
-	rm /etc/xen/db.cfg
+	mv /etc/xen/db.cfg /etc/xen/db
 	refused "'db' uses its disk" remove shop
 	rm /etc/xen/db
 	echo "transient $WORK/shop-disk.img" >xl-running
@@ -337,6 +336,9 @@ xen_tools_file() { # NAME [LINE...]
 	echo "shop $WORK/shared/data.raw" >xl-running
 	run -2 relevo change shop xvdb=- --yes
 	[[ $output == *"Xen runs a VM 'shop'"* && -e shared/data.raw ]] || fail "$output"
+	stand_in crm_resource 'case $* in *--locate*) echo "resource shop is running on: kvm-01" ;; esac'
+	run relevo change shop xvdb=- --yes
+	[[ $output != *"Xen runs a VM 'shop'"* ]] || fail "$output"
 }
 
 @test "remove and add go on only if xenstore tells which disks are in use" {

@@ -344,7 +344,8 @@ static void add_xl_files(struct reader *reader, const xmlNode *cib)
 
 		if (!text && errno != ENOENT && errno != EISDIR && errno != EFBIG)
 			reader->users->failure = arena_printf("'%s': %s", path, strerror(errno));
-		if (!text || !strstr(text, "disk") || is_resource_file(cib, path))
+		if (!text || !xl_config_is(text, size) || !strstr(text, "disk") ||
+			is_resource_file(cib, path))
 			continue;
 		add_user(reader, STORAGE_BY_XL, "the guest in", path);
 		add_xl_disks(reader, text);

@@ -81,13 +81,19 @@ static struct commands check_host(const struct guest *guest, int host)
 	return commands;
 }
 
+/* The VM's own hosts have, and the others were asked whether they use its disks. */
+static bool has_answered(const struct guest *guest, int host)
+{
+	return host < guest->count || (guest->reply[host] && *guest->reply[host]);
+}
+
 /* A host that join admits meanwhile would have the old definition. */
 static void require_same_hosts(struct plan *plan, const struct guest *guest)
 {
 	struct words hosts = { 0 };
 
 	for (int i = 0; i < guest->queried; i++)
-		if (i < guest->count || (guest->reply[i] && *guest->reply[i]))
+		if (has_answered(guest, i))
 			words_add(&hosts, guest->hosts[i]);
 	plan_share_lock(plan, "cluster", "the cluster's hosts", words_join(&hosts, " "));
 	plan_add_check(plan, guest->self, "the VM has changed",
@@ -103,12 +109,13 @@ static void require_no_xl_guest(struct plan *plan, const struct guest *guest)
 
 	if (guest_hypervisor(guest) != &hypervisor_xen || guest_is_unfinished(guest))
 		return;
-	for (int i = 0; i < guest->count; i++)
-		if (!host_name_equal(guest->hosts[i], guest->on))
+	for (int i = 0; i < guest->queried; i++)
+		if (has_answered(guest, i) && !host_name_equal(guest->hosts[i], guest->on))
 			words_add(&hosts, guest->hosts[i]);
 	if (hosts.count)
 		plan_add_check(plan, words_join(&hosts, " "), "it runs outside of the cluster",
-			shell_command("relevo_xl_check_off %s", guest->domain))
+			shell_command(
+				"relevo_xl_check_not_outside %s %s", guest->domain, guest->id))
 			->needs_locks = true;
 }
 

@@ -123,7 +123,7 @@ relevo_xl_definitions() (
 		[ -f "$file" ] || continue
 		case $file in
 		*.cfg | /etc/xen/*/*) ;;
-		/etc/xen/*) grep -qI '^[[:space:]]*disk[[:space:]]*+\{0,1\}=' "$file" || continue ;;
+		/etc/xen/*) grep -qI '\(^\|;\)[[:space:]]*disk[[:space:]]*+\{0,1\}=' "$file" || continue ;;
 		esac
 		relevo_part domain "$file"
 		cat "$file"
@@ -186,9 +186,14 @@ relevo_xl_facts() (
 
 # NAME: libvirt does not see the VMs of xl, and Xen refuses a second one with a name.
 relevo_xl_check_off() (
-	relevo_is_xen_host || exit 0
 	state=$(relevo_xl_state "$1")
 	[ "$state" = off ] || relevo_fail "Xen runs a VM '$1' (xl shutdown stops it)"
+)
+
+# NAME RESOURCE: the same, unless the cluster has started it or moved it here meanwhile.
+relevo_xl_check_not_outside() (
+	relevo_is_xen_host || exit 0
+	relevo_xl_check_off "$1" 2>/dev/null || relevo_locate "$2" | tr " " "\n" | grep -qixF "$(crm_node --name)" || relevo_xl_check_off "$1"
 )
 
 # NAME: succeeds if the VM is off, and otherwise asks it to shut down, by ACPI if it has no drivers.
