@@ -16,10 +16,10 @@ struct host_call {
 	const char *host; /* its name in the cluster, by which ssh finds it */
 	struct commands commands;
 	const char *input; /* standard input, or NULL */
-	int stop;          /* as in struct child */
 	/* Receives the reply piece by piece. NULL: the reply is collected in `text`. */
 	void (*take)(void *data, const char *bytes, size_t size);
 	void *data;
+	int stop; /* as in struct child */
 
 	int status; /* the exit code; -1: the commands did not run, or not to their end */
 	char why[REASON_MAX];
