@@ -122,7 +122,6 @@ check_random_pool() { # SEED STEPS
 	has "$status $output" "2 " "would restart 'old'"
 }
 
-# bats test_tags=night
 @test "add says what --apart does, that quorum is at risk, and why there is no room" {
 	pool 4 4
 	stand_in votes 'echo ok 2 2 1:1:kvm-01 2:1:kvm-02 expected:3'
