@@ -337,8 +337,7 @@ xen_tools_file() { # NAME [LINE...]
 	run -2 relevo change shop xvdb=- --yes
 	[[ $output == *"Xen runs a VM 'shop'"* && -e shared/data.raw ]] || fail "$output"
 	stand_in crm_resource 'case $* in *--locate*) echo "resource shop is running on: kvm-01" ;; esac'
-	run relevo change shop xvdb=- --yes
-	[[ $output != *"Xen runs a VM 'shop'"* ]] || fail "$output"
+	run -0 relevo change shop xvdb=- --yes
 }
 
 @test "remove and add go on only if xenstore tells which disks are in use" {

@@ -193,7 +193,8 @@ relevo_xl_check_off() (
 # NAME RESOURCE: the same, unless the cluster has started it or moved it here meanwhile.
 relevo_xl_check_not_outside() (
 	relevo_is_xen_host || exit 0
-	relevo_xl_check_off "$1" 2>/dev/null || relevo_locate "$2" | tr " " "\n" | grep -qixF "$(crm_node --name)" || relevo_xl_check_off "$1"
+	! relevo_locate "$2" | tr -s ' ' '\n' | grep -qixF "$(crm_node --name)" || exit 0
+	relevo_xl_check_off "$1"
 )
 
 # NAME: succeeds if the VM is off, and otherwise asks it to shut down, by ACPI if it has no drivers.
