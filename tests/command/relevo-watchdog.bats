@@ -170,3 +170,23 @@ except OSError:
 	run -0 relevo leave c --no-watchdog --print
 	[[ $output != *stop-sbd* ]] || fail "it stops an sbd that reads poison pills: $output"
 }
+
+@test "a last host with a ticket needs no fence device beside its watchdog" {
+	{
+		printf 'totem {\nversion: 2\n}\nquorum {\nprovider: corosync_votequorum\ndevice {\nmodel: net\nvotes: 1\nnet {\nhost: 192.0.2.9\nalgorithm: ffsplit\n}\n}\n}\nnodelist {\n'
+		printf 'node {\nnodeid: %s\nname: %s\nring0_addr: 192.0.2.%s\n}\n' 1 a 1 2 b 2
+		echo '}'
+	} >/etc/corosync/corosync.conf
+	python3 -B "$TESTS/support/cib.py" empty a b >cib.xml
+	CIB_file=cib.xml crm_attribute --name stonith-watchdog-timeout --update 10s
+	CIB_file=cib.xml crm_attribute --name have-watchdog --update true
+	CIB_file=cib.xml cibadmin -C -o resources -X "<primitive id='d' class='ocf' provider='pacemaker' type='Dummy'/>"
+	CIB_file=cib.xml cibadmin -C -o constraints -X "<rsc_ticket id='t' rsc='d' ticket='site' loss-policy='stop'/>"
+	CIB_file=cib.xml crm_simulate --xml-file cib.xml --node-up a --node-down b --quorum true --simulate --save-output cib.xml >/dev/null
+	for tool in cibadmin crm_mon crm_simulate; do
+		stand_in $tool "CIB_file=$PWD/cib.xml exec /usr/sbin/$tool \"\$@\""
+	done
+	touch off-b
+	run -0 relevo leave b --is-wiped --print
+	[[ $output == *'watchdog-cluster arm'* ]] || fail "$output"
+}

@@ -139,6 +139,9 @@ live() { # EXIT-CODE SUBCOMMAND [OPTION...]
 	report "0 0 0 3 +www-servers/w1 +www-servers/w2 +www-servers/w3"
 	live 1 status
 	has '^! www: no backend has passed a health check yet$'
+	report "0 3 0 1 -www-servers/w1 -www-servers/w2 -www-servers/w3 +acme/certbot"
+	live 1 status
+	has '^! www: none of its 3 backends is up$'
 	report "1 0 0 0 +acme/certbot"
 	live 1 status
 	has '^! www: has no backends'
