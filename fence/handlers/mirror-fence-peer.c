@@ -26,6 +26,7 @@
 #include "base/log.h"
 #include "base/standard_streams.h"
 #include "base/state.h"
+#include "drbd/failover_marker.h"
 #include "drbd/fence_view.h"
 #include "drbd/mirror_record.h"
 #include "drbd/window.h"
@@ -63,7 +64,7 @@ static struct {
 	char peer[DRBD_NAME_MAX]; /* as the cluster calls it */
 	time_t began;
 	long long start; /* the same as an instant */
-} fence = { .inquiry.lock = -1 };
+} fence = { .inquiry.lock = -1, .poll.lock = -1 };
 
 /* Writes a message to the log, and to standard error for a person who called. --quiet: no news. */
 __attribute__((format(printf, 2, 3))) static void report(int priority, const char *format, ...)
@@ -209,9 +210,7 @@ static enum fence_verdict judge_peer(struct fence_course *course, const char **r
 	enum fence_step step;
 
 	fence.all = fence.inquiry.deadline;
-	fence.poll = shared_poll_new();
 	while ((step = fence_course_next(course, &answer, ret_why)) != FENCE_END) {
-		shared_poll_take_turn(&fence.poll, course);
 		/* The last questions come when the time is over, and need some, too. */
 		fence.inquiry.deadline =
 			deadline_left(&fence.all) > LAST_TIME ? fence.all : deadline_in(LAST_TIME);
@@ -276,6 +275,10 @@ static int fence_peer(void)
 	else
 		report(LOG_NOTICE, "returns %d for peer '%s': %s; this node's disk is %s", verdict,
 			peer, why, drbd_disk_name(course.facts.disks.here));
+	if (verdict != FENCE_FAILED && course.knows &&
+		(course.facts.cluster.state == PEER_DOWN ||
+			course.facts.cluster.state == PEER_LOST))
+		failover_marker_set();
 	if (verdict != FENCE_FAILED && course.frozen && getppid() != caller)
 		thaw();
 	return (int)verdict;

@@ -120,15 +120,20 @@ int helper_ask(const char *name, const char *const fields[], const char *guard,
 	return r;
 }
 
-int helper_request(char *buffer, size_t size, const char *fields[HELPER_FIELDS])
+void helper_read_request(char *buffer, size_t size)
 {
 	size_t used = 0;
 	ssize_t part;
-	char *at = buffer;
 
 	while (used < size - 1 && (part = read(STDIN_FILENO, buffer + used, size - 1 - used)) > 0)
 		used += (size_t)part;
 	buffer[used] = '\0';
+}
+
+int helper_split_request(char *text, const char *fields[HELPER_FIELDS])
+{
+	char *at = text;
+
 	for (int i = 0; i < HELPER_FIELDS; i++)
 		fields[i] = "";
 	for (int i = 0; i < HELPER_FIELDS && *at; i++) {
@@ -143,26 +148,38 @@ int helper_request(char *buffer, size_t size, const char *fields[HELPER_FIELDS])
 	return *at ? -EPROTO : 0;
 }
 
+int helper_request(char *buffer, size_t size, const char *fields[HELPER_FIELDS])
+{
+	helper_read_request(buffer, size);
+	return helper_split_request(buffer, fields);
+}
+
 void helper_begin(void)
 {
 	fputs(begun, stdout);
 	fflush(stdout);
 }
 
+void helper_format_answer(char *ret, size_t size, int error, const char *text)
+{
+	if (error)
+		snprintf(ret, size, "error %d %s\n", error, text);
+	else
+		snprintf(ret, size, "ok %s\n", text);
+	for (char *c = ret; c[1]; c++)
+		if (*c == '\n')
+			*c = ' ';
+}
+
 int helper_answer(int error, const char *format, ...)
 {
-	char text[HELPER_ANSWER_MAX];
+	char text[HELPER_ANSWER_MAX], line[HELPER_ANSWER_MAX + 16];
 	va_list args;
 
 	va_start(args, format);
 	vsnprintf(text, sizeof(text), format, args);
 	va_end(args);
-	for (char *c = text; *c; c++)
-		if (*c == '\n')
-			*c = ' ';
-	if (error)
-		printf("error %d %s\n", error, text);
-	else
-		printf("ok %s\n", text);
+	helper_format_answer(line, sizeof(line), error, text);
+	fputs(line, stdout);
 	return fflush(stdout) == 0 ? 0 : 1;
 }

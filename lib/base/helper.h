@@ -36,10 +36,17 @@ int helper_parse(const char *line, struct answer *ret);
 /* In a helper: reads the request; a field that was not given is "". 0 or -EPROTO. */
 int helper_request(char *buffer, size_t size, const char *fields[HELPER_FIELDS]);
 
+/* The two halves of that: reads the text, and cuts it into fields. */
+void helper_read_request(char *buffer, size_t size);
+int helper_split_request(char *text, const char *fields[HELPER_FIELDS]);
+
 /* In a helper: says that the request is passed on now, for whoever gives up before the answer. */
 void helper_begin(void);
 
 /* In a helper: answers and returns the exit code. `error` is 0 or a positive errno value. */
 int helper_answer(int error, const char *format, ...) __attribute__((format(printf, 2, 3)));
+
+/* Pure part of helper_answer(): writes the answer line. `text` must leave room for 16 bytes. */
+void helper_format_answer(char *ret, size_t size, int error, const char *text);
 
 #endif

@@ -30,10 +30,10 @@ static void remove_dash(char *name)
 
 void fence_view_format(const struct fence_view *view, char *text, size_t size)
 {
-	snprintf(text, size, "%s %s %s %s %d %d %d %d %d %d %lld %d", view->clone, view->constraint,
-		or_dash(view->peer), or_dash(view->keepers), view->promoted, view->quorate,
-		view->majority, view->stonith, view->state, view->ban, view->fenced,
-		view->watchdog);
+	snprintf(text, size, "%s %s %s %s %d %d %d %d %d %d %lld %d%s%s", view->clone,
+		view->constraint, or_dash(view->peer), or_dash(view->keepers), view->promoted,
+		view->quorate, view->majority, view->stonith, view->state, view->ban, view->fenced,
+		view->watchdog, *view->node ? " " : "", view->node);
 }
 
 int fence_view_parse(struct fence_view *ret, const char *text)
@@ -58,6 +58,7 @@ int fence_view_parse(struct fence_view *ret, const char *text)
 	view.state = (enum fence_peer)state;
 	view.ban = (enum fence_ban)ban;
 	view.watchdog = strncmp(text + end, " 1", 2) == 0;
+	sscanf(text + end, "%*d %127s", view.node);
 	*ret = view;
 	return 0;
 }

@@ -53,6 +53,7 @@ struct fence_view {
 	enum fence_ban ban;
 	long long fenced; /* when the peer was last fenced, in seconds of time(2); 0: never */
 	bool watchdog;    /* the cluster waits for the peer's watchdog if no device can fence it */
+	char node[DRBD_NAME_MAX]; /* this node, if the request did not name it; otherwise "" */
 };
 
 /*

@@ -10,7 +10,7 @@
 #include "cib/cib.h"
 #include "cib/fence_devices.h"
 #include "cib_nodes.h"
-#include "fence_view.h"
+#include "fence_view_xml.h"
 
 /* Schemas from this one on call the role Promoted (pacemaker 2.1.0). */
 #define PROMOTED_MAJOR 3
@@ -359,22 +359,30 @@ static enum fence_found read_cib(struct reader *reader)
 	return FOUND_ALL;
 }
 
-enum fence_found fence_view_read(const char *text, size_t size,
-	const struct fence_question *question, struct fence_view *ret,
-	struct fence_names *ret_names, const char **ret_why)
+enum fence_found fence_view_read_cib(const xmlNode *cib, const struct fence_question *question,
+	struct fence_view *ret, struct fence_names *ret_names, const char **ret_why)
 {
-	struct reader reader = { .question = question };
-	xmlDoc *document = xml_read(text, size);
-	enum fence_found found;
+	struct reader reader = { .question = question, .cib = cib };
+	enum fence_found found = read_cib(&reader);
 
-	reader.cib = document ? xmlDocGetRootElement(document) : NULL;
-	found = read_cib(&reader);
-	xmlFreeDoc(document);
 	*ret_why = reader.why;
 	if (found == FOUND_ALL) {
 		*ret = reader.view;
 		*ret_names = reader.names;
 	}
+	return found;
+}
+
+enum fence_found fence_view_read(const char *text, size_t size,
+	const struct fence_question *question, struct fence_view *ret,
+	struct fence_names *ret_names, const char **ret_why)
+{
+	xmlDoc *document = xml_read(text, size);
+	enum fence_found found =
+		fence_view_read_cib(document ? xmlDocGetRootElement(document) : NULL, question, ret,
+			ret_names, ret_why);
+
+	xmlFreeDoc(document);
 	return found;
 }
 

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
  * constraint: places and removes the location constraint that keeps a mirror's lost peers from
- * being promoted, for mirror-fence-peer. The request has a verb, the resource, this node, the peer
- * or nothing, the nodes that may be promoted all the same, the ms that are left; "1" if DRBD has no
- * other peer; the clone's id, the prefix and the attribute of fence_view.h, or nothing; the
- * hosts of all other peers; "1" if the peer has no disk; and "1" if this node's data may be older
- * than the peer's. The answer is what the cluster's configuration says after that (fence_view.h):
+ * being promoted, for mirror-fence-peer. The request has a verb, the resource, this node or
+ * nothing, the peer or nothing, the nodes that may be promoted all the same, the ms that are left;
+ * "1" if DRBD has no other peer; the clone's id, the prefix and the attribute of fence_view.h, or
+ * nothing; the hosts of all other peers; "1" if the peer has no disk; and "1" if this node's data
+ * may be older than the peer's. The answer is what the cluster's configuration says after that
+ * (fence_view.h):
  * - look changes nothing.
  * - place succeeds once the constraint excludes the peer.
  * - replace is the same for one that lets the peer alone be promoted: it is an old one.
@@ -13,68 +14,105 @@
  * - remove succeeds once there is no constraint.
  * They change the constraint only if it is still as they read it, and can be repeated. Without
  * quorum they fail: what is changed then is this part's own, and may win when the parts meet.
+ *
+ * Requests that wait at the same time are served as one batch (request_queue.h). They share each
+ * step of serve(), and nothing else: a constraint is changed only on the request of its own
+ * handler.
  */
 #include <errno.h>
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
+#include <unistd.h>
 
 #include "base/cleanup.h"
 #include "base/helper.h"
 #include "base/value.h"
+#include "base/xml.h"
 #include "cib/pacemaker.h"
-#include "drbd/fence_view.h"
+#include "constraint/constraint_change.h"
+#include "constraint/request_queue.h"
+#include "drbd/fence_view_xml.h"
 
-#define REQUEST_MAX  16384
-#define OWN_PATH_MAX 3072
+#define NAME_MS     5000 /* for Pacemaker to tell this node's name */
+#define LEADER_NICE (-5)
 
-static struct {
-	const char *verb;
-	struct fence_question question;
-	struct deadline deadline;
-	struct fence_view view;
-	struct fence_names names;
-	bool behind;
-	char why[512];
-} request;
+static struct queue_batch batch;
+static struct constraint_request *requests; /* one for each text of the batch */
+static struct deadline deadline;            /* of the leader */
 
-/* Runs a tool. 0, or -errno and the reason. `ret_text` gets its whole output, or is NULL. */
-static int run_program(const char *argv[], char **ret_text, size_t *ret_size)
+/* A loop over the requests that have not failed. */
+#define each_request(request)                                                                      \
+	for (struct constraint_request *request = requests; request < requests + batch.count;      \
+		request++)                                                                         \
+		if (!request->error)
+
+static void fail(struct constraint_request *request, int error, const char *why)
 {
-	struct pacemaker_call call = { .argv = argv };
-	int r = pacemaker_run(&call, &request.deadline, ret_text);
-
-	if (ret_size)
-		*ret_size = call.size;
-	if (r != PACEMAKER_DONE)
-		snprintf(request.why, sizeof(request.why), "%s", call.why);
-	return r > 0 ? -EIO : r;
+	request->error = error;
+	snprintf(request->why, sizeof(request->why), "%s", why);
 }
 
-/*
- * Reads when the peer was fenced; without a history that is not proven. A promotion waits for this,
- * so it is asked only when the verdict depends on it: the peer is down, and the constraint in
- * place. A node that may be behind needs to know before that, and so does one whose peer is on its
- * way back.
- */
-static void read_history(void)
+/* Tells the requests this node's name in the cluster. Without one, the host's name is used. */
+static void read_node_name(void)
 {
-	bool down = request.view.state == PEER_DOWN &&
-		    (request.behind || request.view.ban == BAN_PEER || request.view.ban == BAN_US);
-	const char *argv[] = { PACEMAKER_FENCINGS(request.view.peer), NULL };
+	static char name[256];
+	bool asked = false;
+
+	each_request (request) {
+		if (!request->asks_name)
+			continue;
+		if (!asked && !pacemaker_own_name(
+				      name, sizeof(name), deadline_within(&deadline, NAME_MS)))
+			*name = '\0';
+		asked = true;
+		if (drbd_name_is_good(name))
+			request->question.node = name;
+	}
+}
+
+static void read_views(void)
+{
+	struct pacemaker_call call = { .argv = (const char *[]){ PACEMAKER_CIB, NULL } };
 	auto_free char *text = NULL;
-	size_t size;
+	int r = pacemaker_run(&call, &deadline, &text);
+	xmlDoc *document = r == PACEMAKER_DONE ? xml_read_bare(text, call.size) : NULL;
+	const xmlNode *cib = document ? xmlDocGetRootElement(document) : NULL;
+	char away[CONSTRAINT_WHY_MAX];
 
-	if (request.view.stonith && *request.view.peer &&
-		(down || request.view.state == PEER_BACK) && run_program(argv, &text, &size) == 0)
-		request.view.fenced = fence_history_read(text, size, request.view.peer);
+	snprintf(away, sizeof(away), "pacemaker does not answer here (%.400s)", call.why);
+	each_request (request) {
+		const char *why = NULL;
+
+		if (r > 0 || r == -EIO)
+			fail(request, -ENOTCONN, away);
+		else if (r < 0)
+			fail(request, r, call.why);
+		else if (fence_view_read_cib(cib, &request->question, &request->view,
+				 &request->names, &why) != FOUND_ALL)
+			fail(request, -ENOENT, why);
+	}
+	xmlFreeDoc(document);
 }
 
-/* True from the peer's shutdown or fencing until it has joined again. */
-static bool is_peer_down(void)
+/* Carries out all verbs but look, and reads what has come of them. */
+static void change_constraints(void)
 {
-	return request.view.state == PEER_DOWN || request.view.state == PEER_BACK;
+	bool any = false;
+
+	each_request (request) {
+		if (request->verb != CONSTRAINT_LOOK && !request->view.quorate)
+			fail(request, -EAGAIN, "this partition is not quorate");
+		else
+			any |= request->verb != CONSTRAINT_LOOK;
+	}
+	if (!any)
+		return;
+	constraint_change_all(requests, batch.count, &deadline);
+	read_views();
+	each_request (request)
+		request->error = constraint_check_result(request);
 }
 
 /*
@@ -83,184 +121,107 @@ static bool is_peer_down(void)
  * CIB still claims quorum. Once the token has been round again, all members have what was sent
  * before. Against a peer that is not fenced yet the same check comes before the constraint, too:
  * the peer may be the one with quorum. A removal is confirmed as well, because the handler records
- * it and does not try again. A CIB in a file needs no corosync.
+ * it and does not try again.
  */
-static void confirm_quorum(void)
+static bool needs_token_round(const struct constraint_request *request)
+{
+	const struct fence_view *view = &request->view;
+	bool is_outvoted = view->state == PEER_LOST && view->majority;
+
+	return view->quorate && (is_outvoted || request->verb == CONSTRAINT_REMOVE ||
+					(constraint_is_peer_down(view) && view->ban == BAN_PEER));
+}
+
+/* A CIB in a file needs no corosync. */
+static bool is_quorate_after_round(void)
 {
 	const char *const fields[] = { "round", NULL };
-	struct fence_view *view = &request.view;
-	bool is_outvoted = view->state == PEER_LOST && view->majority;
-	bool is_removal = strcmp(request.verb, "remove") == 0;
 	struct answer answer;
-	int r;
+	int r = helper_ask("quorum", fields, NULL, &deadline, &answer);
 
-	if (!view->quorate ||
-		!(is_outvoted || is_removal || (is_peer_down() && view->ban == BAN_PEER)))
-		return;
-	r = helper_ask("quorum", fields, NULL, &request.deadline, &answer);
-	if (r != -ENOTCONN || !getenv("CIB_file"))
-		view->quorate = r == 0 && strcmp(answer.text, "yes") == 0;
+	return r == 0 ? strcmp(answer.text, "yes") == 0 : r == -ENOTCONN && getenv("CIB_file");
 }
 
-static int read_view(void)
+static void confirm_quorum(void)
 {
-	const char *argv[] = { PACEMAKER_CIB, NULL };
-	auto_free char *text = NULL;
-	const char *why = NULL;
-	size_t size;
-	int r = run_program(argv, &text, &size);
+	bool asked = false, quorate = false;
 
-	if (r == -EIO) {
-		char said[sizeof(request.why)];
-
-		memcpy(said, request.why, sizeof(said));
-		snprintf(request.why, sizeof(request.why),
-			"pacemaker does not answer here (%.400s)", said);
-		return -ENOTCONN;
+	each_request (request) {
+		if (!needs_token_round(request))
+			continue;
+		quorate = asked ? quorate : is_quorate_after_round();
+		asked = true;
+		request->view.quorate = quorate;
 	}
-	if (r < 0)
-		return r;
-	if (fence_view_read(text, size, &request.question, &request.view, &request.names, &why) !=
-		FOUND_ALL) {
-		snprintf(request.why, sizeof(request.why), "%s", why);
-		return -ENOENT;
-	}
-	return 0;
-}
-
-/* XPath's condition for an expression that lets a node through, by its name or its value. */
-static void match_node(char *text, size_t size, const char *name, const char *value)
-{
-	snprintf(text, size,
-		"[@operation='ne' and ((@attribute='#uname' and @value='%s') or (@attribute='%s' "
-		"and @value='%s'))]",
-		name, request.names.attribute, value);
-}
-
-/* The XPath of `part` of the constraint ("": all of it), if it lets this node be promoted. */
-static void write_own_path(char path[OWN_PATH_MAX], const char *part)
-{
-	char match[768];
-
-	match_node(match, sizeof(match), request.names.node, request.names.node_value);
-	snprintf(path, OWN_PATH_MAX,
-		"//constraints/rsc_location[@id='%s' and @rsc='%s' and rule/expression%s]%s",
-		request.view.constraint, request.view.clone, match, part);
-}
-
-/* Deletes that part of the constraint. The cluster checks and deletes in one step. */
-static int delete_own(const char *part)
-{
-	char path[OWN_PATH_MAX];
-
-	write_own_path(path, part);
-	return run_program(
-		(const char *[]){ "cibadmin", "--delete", "--xpath", path, NULL }, NULL, NULL);
 }
 
 /*
- * Where a quorum device votes, nobody else may have this part's configuration. A peer that was cut
- * off may have placed a constraint of its own in its last moment, and when both are back the one
- * with more changes counts. So who goes on without a peer that is down makes one more.
- * That comes first, because Pacemaker saves the epoch only with a change of the configuration.
+ * A promotion waits for the fencing history, so it is read only when the verdict depends on it: the
+ * peer is down, and the constraint in place. A node that may be behind needs to know before that,
+ * and so does one whose peer is on its way back.
  */
-static int create_constraint(void)
+static bool needs_history(const struct constraint_request *request)
 {
-	auto_free char *text = fence_constraint_write(&request.view, &request.names);
-	const char *argv[] = { "cibadmin", "--create", "--scope", "constraints", "--xml-text", text,
-		NULL };
+	const struct fence_view *view = &request->view;
+	bool down = view->state == PEER_DOWN &&
+		    (request->behind || view->ban == BAN_PEER || view->ban == BAN_US);
 
-	if (!text)
-		return -ENOMEM;
-	if (is_peer_down() && !request.view.majority)
-		run_program((const char *[]){ "cibadmin", "--bump", NULL }, NULL, NULL);
-	return run_program(argv, NULL, NULL);
+	return view->stonith && *view->peer && (down || view->state == PEER_BACK);
 }
 
-/* Deletes the exception that lets the peer be promoted, unless it is this node's as well. */
-static int exclude_peer(void)
+/* When the peer was last fenced. Without a history that is not proven, and the result is 0. */
+static long long read_fencing_time(const char *peer)
 {
-	const struct fence_names *names = &request.names;
-	bool shared = strcasecmp(names->peer_value, names->node_value) == 0;
-	char part[1024], match[768];
-
-	match_node(match, sizeof(match), request.view.peer, shared ? "" : names->peer_value);
-	snprintf(part, sizeof(part), "/rule/expression%s", match);
-	return delete_own(part);
-}
-
-/* Deletes a constraint that does not let this node through, and creates its own. */
-static int replace_constraint(void)
-{
-	char path[OWN_PATH_MAX], match[768];
-	int r;
-
-	match_node(match, sizeof(match), request.names.node, request.names.node_value);
-	snprintf(path, sizeof(path),
-		"//constraints/rsc_location[@id='%s' and @rsc='%s' and not(rule/expression%s)]",
-		request.view.constraint, request.view.clone, match);
-	r = run_program(
-		(const char *[]){ "cibadmin", "--delete", "--xpath", path, NULL }, NULL, NULL);
-	return r < 0 ? r : create_constraint();
-}
-
-/* Succeeds if the constraint excludes the peer afterwards, whoever placed it. */
-static int place_constraint(void)
-{
-	int r = 0, read;
-
-	if (request.view.ban == BAN_NONE)
-		r = create_constraint();
-	else if (request.view.ban == BAN_US && strcmp(request.verb, "replace") == 0)
-		r = replace_constraint();
-	else if (request.view.ban == BAN_OTHER)
-		r = exclude_peer();
-	read = read_view();
-	if (read < 0)
-		return read;
-	if (request.view.ban == BAN_PEER)
-		return 0;
-	return r < 0 ? r : -EEXIST;
-}
-
-/* Lets the nodes through that are shut out, if this node still is let through itself. */
-static int admit_nodes(void)
-{
-	const char *argv[] = { "cibadmin", "--modify", "--xpath", NULL, "--xml-text", NULL, NULL };
-	bool ours = request.view.ban == BAN_PEER || request.view.ban == BAN_OTHER;
+	struct pacemaker_call call = { .argv = (const char *[]){ PACEMAKER_FENCINGS(peer), NULL } };
 	auto_free char *text = NULL;
-	char path[OWN_PATH_MAX];
-	int r = 0, read;
 
-	if (ours && *request.names.shut_out) {
-		text = fence_addition_write(&request.view, &request.names);
-		write_own_path(path, "/rule");
-		argv[3] = path;
-		argv[5] = text;
-		r = text ? run_program(argv, NULL, NULL) : -ENOMEM;
-	}
-	read = read_view();
-	if (read < 0)
-		return read;
-	if (request.view.ban == BAN_US || request.view.ban == BAN_STRANGE)
-		return -EEXIST;
-	if (!*request.names.shut_out)
+	if (pacemaker_run(&call, &deadline, &text) != PACEMAKER_DONE)
 		return 0;
-	return r < 0 ? r : -EIO;
+	return fence_history_read(text, call.size, peer);
 }
 
-static int remove_constraint(void)
+static void read_history(void)
 {
-	int r = 0, read;
+	const struct fence_view *last = NULL;
 
-	if (request.view.ban == BAN_PEER || request.view.ban == BAN_OTHER)
-		r = delete_own("");
-	read = read_view();
-	if (read < 0)
-		return read;
-	if (request.view.ban == BAN_NONE)
-		return 0;
-	return r < 0 ? r : -EEXIST;
+	each_request (request) {
+		struct fence_view *view = &request->view;
+
+		if (!needs_history(request))
+			continue;
+		view->fenced = last && strcmp(last->peer, view->peer) == 0
+				       ? last->fenced
+				       : read_fencing_time(view->peer);
+		last = view;
+	}
+}
+
+static void serve(void)
+{
+	read_node_name();
+	read_views();
+	change_constraints();
+	confirm_quorum();
+	queue_release(&batch);
+	read_history();
+}
+
+/* The answer line of helper.h. */
+static void write_answer(struct constraint_request *request, char ret[QUEUE_TEXT_MAX])
+{
+	char text[8192];
+
+	if (request->asks_name)
+		snprintf(request->view.node, sizeof(request->view.node), "%s", request->names.node);
+	if (request->error == -EEXIST)
+		snprintf(text, sizeof(text), "the constraint '%s' there is not this node's",
+			request->view.constraint);
+	else if (request->error)
+		snprintf(text, sizeof(text), "%s",
+			*request->why ? request->why : strerror(-request->error));
+	else
+		fence_view_format(&request->view, text, sizeof(text));
+	helper_format_answer(ret, QUEUE_TEXT_MAX, -request->error, text);
 }
 
 static bool is_good_or_empty(const char *name)
@@ -268,10 +229,29 @@ static bool is_good_or_empty(const char *name)
 	return !*name || drbd_name_is_good(name);
 }
 
-static int read_request(const char *fields[HELPER_FIELDS])
+static enum constraint_verb read_verb(const char *word)
 {
-	struct fence_question question = { .resource = fields[1],
-		.node = fields[2],
+	static const char *const verbs[] = { [CONSTRAINT_LOOK] = "look",
+		[CONSTRAINT_PLACE] = "place",
+		[CONSTRAINT_REPLACE] = "replace",
+		[CONSTRAINT_ADMIT] = "admit",
+		[CONSTRAINT_REMOVE] = "remove" };
+
+	for (size_t i = 0; i < ARRAY_SIZE(verbs); i++)
+		if (strcmp(word, verbs[i]) == 0)
+			return (enum constraint_verb)i;
+	return CONSTRAINT_LOOK;
+}
+
+/* `text` is cut into fields, to which the request points. */
+static void read_request(char *text, struct constraint_request *ret)
+{
+	const char *fields[HELPER_FIELDS];
+	int r = helper_split_request(text, fields);
+	struct fence_question *question = &ret->question;
+
+	*question = (struct fence_question){ .resource = fields[1],
+		.node = *fields[2] ? fields[2] : ret->host,
 		.peer = fields[3],
 		.allowed = fields[4],
 		.one_peer = strcmp(fields[6], "1") == 0,
@@ -280,46 +260,65 @@ static int read_request(const char *fields[HELPER_FIELDS])
 		.attribute = fields[9],
 		.others = fields[10],
 		.client = strcmp(fields[11], "1") == 0 };
-	long ms;
+	sscanf(question->allowed, "%127s", ret->host);
+	ret->verb = read_verb(fields[0]);
+	ret->asks_name = !*fields[2];
+	ret->behind = strcmp(fields[12], "1") == 0;
+	if (r < 0 || !drbd_name_is_good(question->resource) || !drbd_name_is_good(question->node) ||
+		!is_good_or_empty(question->peer) || !is_good_or_empty(question->clone) ||
+		!is_good_or_empty(question->prefix) || !is_good_or_empty(question->attribute) ||
+		value_integer(fields[5], &ret->ms) < 0 || ret->ms <= 0)
+		fail(ret, -EPROTO, "the request is malformed");
+}
 
-	if (!drbd_name_is_good(question.resource) || !drbd_name_is_good(question.node) ||
-		!is_good_or_empty(question.peer) || !is_good_or_empty(question.clone) ||
-		!is_good_or_empty(question.prefix) || !is_good_or_empty(question.attribute) ||
-		value_integer(fields[5], &ms) < 0 || ms <= 0)
-		return -EPROTO;
-	request.verb = fields[0];
-	request.behind = strcmp(fields[12], "1") == 0;
-	request.question = question;
-	request.deadline = deadline_in(ms);
-	return 0;
+/* CIB_file, CIB_shadow and CIB_server redirect cibadmin. Such a helper must not answer others. */
+static bool uses_other_cib(void)
+{
+	for (char **variable = environ; *variable; variable++)
+		if (strncmp(*variable, "CIB_", 4) == 0)
+			return true;
+	return false;
+}
+
+/* Serves the batch, and returns the answer to the leader's own request. */
+static void lead(char ret[QUEUE_TEXT_MAX])
+{
+	requests = calloc((size_t)batch.count, sizeof(*requests));
+	if (!requests) {
+		helper_format_answer(ret, QUEUE_TEXT_MAX, ENOMEM, strerror(ENOMEM));
+		return;
+	}
+	for (int i = 0; i < batch.count; i++)
+		read_request(batch.texts[i], &requests[i]);
+	/* Many VMs may wait for this process, while their own starts compete for the CPUs. */
+	setpriority(PRIO_PROCESS, 0, LEADER_NICE);
+	serve();
+	/* If the leader's time has cut a step short, the others try again with their own. */
+	for (int i = 1; i < batch.count && deadline_left(&deadline) > 0; i++) {
+		write_answer(&requests[i], ret);
+		queue_answer(&batch, i, ret);
+	}
+	write_answer(&requests[0], ret);
 }
 
 int main(void)
 {
-	char buffer[REQUEST_MAX], text[2048];
-	const char *fields[HELPER_FIELDS];
-	int r;
+	static char text[QUEUE_TEXT_MAX], copy[QUEUE_TEXT_MAX], answer[QUEUE_TEXT_MAX];
+	static struct constraint_request own;
+	int role = QUEUE_LEADER;
 
-	if (helper_request(buffer, sizeof(buffer), fields) < 0 || read_request(fields) < 0)
-		return helper_answer(EPROTO, "the request is malformed");
-	r = read_view();
-	if (r == 0 && strcmp(request.verb, "look") != 0 && !request.view.quorate) {
-		snprintf(request.why, sizeof(request.why), "this partition is not quorate");
-		r = -EAGAIN;
-	}
-	if (r == 0 && (strcmp(request.verb, "place") == 0 || strcmp(request.verb, "replace") == 0))
-		r = place_constraint();
-	else if (r == 0 && strcmp(request.verb, "admit") == 0)
-		r = admit_nodes();
-	else if (r == 0 && strcmp(request.verb, "remove") == 0)
-		r = remove_constraint();
-	if (r == -EEXIST)
-		return helper_answer(EEXIST, "the constraint '%s' there is not this node's",
-			request.view.constraint);
-	if (r < 0)
-		return helper_answer(-r, "%s", *request.why ? request.why : strerror(-r));
-	confirm_quorum();
-	read_history();
-	fence_view_format(&request.view, text, sizeof(text));
-	return helper_answer(0, "%s", text);
+	helper_read_request(text, sizeof(text));
+	read_request(strcpy(copy, text), &own);
+	if (own.error)
+		return helper_answer(-own.error, "%s", own.why);
+	deadline = deadline_in(own.ms);
+	if (uses_other_cib())
+		queue_skip(text, &batch);
+	else
+		role = queue_enter(text, &deadline, &batch, answer);
+	if (role < 0)
+		return helper_answer(-role, "pacemaker has not answered an earlier request yet");
+	if (role == QUEUE_LEADER)
+		lead(answer);
+	return fputs(answer, stdout) < 0 || fflush(stdout) != 0;
 }

@@ -25,6 +25,8 @@ static void both_ways(void)
 	same_text(text, "ms id-r0-ms b a,c 1 0 1 1 4 4 1795261225 1", "a view as text");
 	same(fence_view_parse(&got, text), 0, "... and back");
 	ok(memcmp(&got, &view, sizeof(got)) == 0, "... is the same");
+	strcpy(view.node, "alpha");
+	fence_view_format(&view, text, sizeof(text));
 	strcat(text, " 1 more");
 	same(fence_view_parse(&got, text), 0, "what a newer helper adds");
 	ok(memcmp(&got, &view, sizeof(got)) == 0, "... changes nothing");

@@ -37,43 +37,6 @@ static bool wakes_within(int fd, int ms)
 	return poll(&(struct pollfd){ .fd = fd, .events = POLLIN }, 1, ms) == 1;
 }
 
-/* A second handler. The descriptor becomes readable when it may access the CIB. */
-static int start_reader(const struct shared_poll *first, int queue, bool frozen)
-{
-	int ends[2];
-
-	if (pipe(ends) < 0)
-		return -1;
-	if (fork() == 0) {
-		struct shared_poll second = { .lock = -1, .queue = queue, .turn = -1 };
-
-		close(first->turn);
-		shared_poll_take_turn(
-			&second, &(struct fence_course){ .step = FENCE_LOOK, .frozen = frozen });
-		_exit(write(ends[1], "", 1) != 1);
-	}
-	close(ends[1]);
-	return ends[0];
-}
-
-static void test_turns(enum fence_step last, const char *name)
-{
-	struct shared_poll first = { .lock = -1, .turn = -1 };
-	struct fence_course course = { .step = FENCE_LOOK, .frozen = true };
-	int reader;
-
-	shared_poll_take_turn(&first, &course);
-	ok(wakes_within(start_reader(&first, 0, false), 20000), "a promotion does not wait");
-	ok(wakes_within(start_reader(&first, 1, true), 20000), "nor does one of another queue");
-	reader = start_reader(&first, 0, true);
-	course.step = FENCE_EXCLUDE;
-	shared_poll_take_turn(&first, &course);
-	ok(!wakes_within(reader, 500), "frozen I/O waits while the first handler changes the CIB");
-	course.step = last;
-	shared_poll_take_turn(&first, &course);
-	ok(wakes_within(reader, 20000), "and goes on when that one %s", name);
-}
-
 int main(void)
 {
 	struct shared_poll first = { .lock = -1 }, other = { .lock = -1 };
@@ -97,7 +60,5 @@ int main(void)
 	changed.facts.cluster.quorate = true;
 	shared_poll_update(&first, &changed);
 	ok(wakes_within(sleeper, 20000) && wait(&status) > 0 && status == 0, "a change wakes it");
-	test_turns(FENCE_REST, "pauses");
-	test_turns(FENCE_ASK_PEER, "asks the peer");
 	return done();
 }

@@ -17,13 +17,11 @@
 #include "base/cleanup.h"
 #include "base/log.h"
 #include "base/state.h"
-#include "cib/pacemaker.h"
 #include "drbd/fence_view.h"
 #include "drbd/mirror_tools.h"
 #include "handler.h"
 
 #define DISKS_SLICE 5000 /* ms for drbdsetup to answer */
-#define NAME_SLICE  5000 /* ms for the cluster to tell this node's name */
 #define PEER_SLICE  2000 /* ms for the peer's controller to answer; doubled twice */
 #define ASK_PAUSE   3000 /* ms until it is asked again; doubled four times */
 #define CALLS_LEFT  3    /* drbd_set_role() asks four times for one promotion */
@@ -70,8 +68,14 @@ int fence_read_disks(struct fence_inquiry *inquiry, struct fence_disks *ret)
 {
 	struct deadline slice = deadline_slice(&inquiry->deadline, DISKS_SLICE);
 	struct mirror mirror = { .resource = inquiry->call.resource };
-	int r = mirror_look(&mirror, true, &slice);
+	/* DRBD is locked during a promotion, so the minors stay, and 8.4 needs no drbdsetup. */
+	bool same_minors =
+		inquiry->call.event == DRBD_FENCE && inquiry->drbd.role == DRBD_SECONDARY;
+	int r;
 
+	mirror.count = same_minors ? inquiry->drbd.volumes : 0;
+	memcpy(mirror.minors, inquiry->drbd.minors, sizeof(mirror.minors));
+	r = mirror_look(&mirror, !same_minors, &slice);
 	if (r == 1)
 		r = fence_disks(&mirror.drbd, inquiry->call.peer_id, ret);
 	else if (r == 0)
@@ -88,19 +92,6 @@ int fence_read_disks(struct fence_inquiry *inquiry, struct fence_disks *ret)
 			"cannot read the disk states of '%s': %s", inquiry->call.resource,
 			r == -ENOENT ? "it is not up or has no peer" : mirror.why);
 	return r;
-}
-
-/* Finds this node's name in the cluster, which the host's name need not be. */
-static void read_node_name(struct fence_inquiry *inquiry)
-{
-	char name[256];
-
-	if (pacemaker_own_name(
-		    name, sizeof(name), deadline_within(&inquiry->deadline, NAME_SLICE)) &&
-		drbd_name_is_good(name))
-		snprintf(inquiry->node, sizeof(inquiry->node), "%.127s", name);
-	if (!*inquiry->node)
-		snprintf(inquiry->node, sizeof(inquiry->node), "%s", inquiry->host);
 }
 
 static bool peer_is_client(const struct fence_inquiry *inquiry)
@@ -172,8 +163,6 @@ static int ask_helper(struct fence_inquiry *inquiry, const char *verb, struct fe
 		inquiry->behind ? "1" : "", NULL };
 	int ms, r;
 
-	if (!*inquiry->node)
-		read_node_name(inquiry);
 	fence_list_hosts(&inquiry->drbd, inquiry->call.peer_id, DRBD_DISKLESS, ENVIRONMENT, others,
 		sizeof(others));
 	fence_list_hosts(&inquiry->drbd, inquiry->call.peer_id, DRBD_UPTODATE, ENVIRONMENT, good,
@@ -187,6 +176,8 @@ static int ask_helper(struct fence_inquiry *inquiry, const char *verb, struct fe
 			"the answer of the helper 'constraint' cannot be parsed");
 		return -EPROTO;
 	}
+	if (r == 0 && *ret->node)
+		snprintf(inquiry->node, sizeof(inquiry->node), "%s", ret->node);
 	return r;
 }
 

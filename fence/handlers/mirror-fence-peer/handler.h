@@ -202,7 +202,7 @@ struct fence_inquiry {
 	struct drbd drbd;         /* as it was last read */
 	bool behind;              /* this node's data may be older than the peer's */
 	bool read, sole;          /* the disks were read; as in struct fence_disks */
-	char node[DRBD_NAME_MAX]; /* this node, as the cluster calls it */
+	char node[DRBD_NAME_MAX]; /* this node, once the helper has told its name in the cluster */
 	struct answer said;       /* the helper's last one, or why the last question failed */
 	long long ask_after; /* instant until which a peer that did not answer is not asked again */
 	int tries;           /* after which it had not answered, four at most */

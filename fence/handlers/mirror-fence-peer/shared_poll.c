@@ -4,20 +4,13 @@
 
 #include <errno.h>
 #include <stdio.h>
-#include <sys/sysinfo.h>
 #include <unistd.h>
 
 #include "base/cleanup.h"
 #include "base/state.h"
 
-/* A waiting handler goes on after these times, in case the one with the lock is stuck. */
+/* A waiting handler goes on after this time, in case the one with the lock is stuck. */
 #define LONGEST_SLEEP_MS 30000
-#define LONGEST_QUEUE_MS 60000
-
-struct shared_poll shared_poll_new(void)
-{
-	return (struct shared_poll){ .lock = -1, .queue = getpid() % get_nprocs(), .turn = -1 };
-}
 
 /* True if frozen I/O waits for the peer's node, and not for anything about this one resource. */
 static bool waits_for_node(const struct fence_course *course)
@@ -61,16 +54,4 @@ void shared_poll_update(struct shared_poll *poll, const struct fence_course *cou
 
 	if (poll->lock >= 0 && !(is_same && waits_for_node(course)))
 		close(steal_fd(&poll->lock));
-}
-
-void shared_poll_take_turn(struct shared_poll *poll, const struct fence_course *course)
-{
-	struct deadline deadline = deadline_in(LONGEST_QUEUE_MS);
-	char name[32];
-
-	snprintf(name, sizeof(name), "handler-queue-%d", poll->queue);
-	if (course->step == FENCE_LOOK && course->frozen && poll->turn < 0)
-		poll->turn = state_lock(name, &deadline);
-	if ((course->step == FENCE_REST || course->step == FENCE_ASK_PEER) && poll->turn >= 0)
-		close(steal_fd(&poll->turn));
 }

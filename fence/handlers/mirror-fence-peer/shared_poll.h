@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * When a node is lost, DRBD starts one handler for each resource, and all of them wait for the same
- * fencing. At most one per CPU accesses the CIB at a time. Only one of them polls the cluster, and
- * the others sleep until it sees a change. Otherwise twenty handlers would load Pacemaker just when
- * sbd needs it to answer quickly.
+ * fencing. Only one of them polls the cluster, and the others sleep until it sees a change.
+ * Otherwise twenty handlers would load Pacemaker just when sbd needs it to answer quickly.
  */
 #ifndef RELEVO_SHARED_POLL_H
 #define RELEVO_SHARED_POLL_H
@@ -12,13 +11,8 @@
 
 struct shared_poll {
 	int lock;                  /* held while this handler polls for all; otherwise -1 */
-	int queue;                 /* handlers with the same number take turns */
-	int turn;                  /* held while it reads or changes the CIB; otherwise -1 */
 	struct fence_cluster seen; /* what the cluster reported when the lock was taken */
 };
-
-/* A handler's initial state. There is one queue for each CPU. */
-struct shared_poll shared_poll_new(void);
 
 /*
  * Called before a pause. Sleeps while another handler polls for the same peer, and returns true
@@ -29,11 +23,5 @@ bool shared_poll_wait(
 
 /* Called before each step. Wakes the other handlers if what they wait for has changed. */
 void shared_poll_update(struct shared_poll *poll, const struct fence_course *course);
-
-/*
- * Called before each step. With frozen I/O, waits until no other handler of its queue accesses the
- * CIB. A promotion does not wait, because its time is limited.
- */
-void shared_poll_take_turn(struct shared_poll *poll, const struct fence_course *course);
 
 #endif

@@ -1,0 +1,246 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * constraint_change: each call of cibadmin is conditional, so a constraint that another node has
+ * written since the CIB was read stays as it is. A creation fails if the id exists, and a deletion
+ * or modification selects the constraint by the nodes that it allows.
+ */
+#include "constraint_change.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "cib/pacemaker.h"
+
+#define XPATH_MAX 3072
+#define MATCH_MAX 768
+
+#define CREATE "cibadmin", "--create", "--scope", "constraints"
+
+static void run_change(
+	struct constraint_request *request, const char *argv[], const struct deadline *deadline)
+{
+	struct pacemaker_call call = { .argv = argv };
+	int r = pacemaker_run(&call, deadline, NULL);
+
+	if (r != PACEMAKER_DONE)
+		snprintf(request->why, sizeof(request->why), "%s", call.why);
+	request->change_error = r > 0 ? -EIO : r;
+}
+
+/* XPath's condition for an expression that allows a node, by its name or its attribute's value. */
+static void match_node(const struct constraint_request *request, const char *name,
+	const char *value, char ret[MATCH_MAX])
+{
+	snprintf(ret, MATCH_MAX,
+		"[@operation='ne' and ((@attribute='#uname' and @value='%s') or (@attribute='%s' "
+		"and @value='%s'))]",
+		name, request->names.attribute, value);
+}
+
+/* The XPath of `part` of the constraint ("": all of it), if it `allows` this node or does not. */
+static void write_path(const struct constraint_request *request, bool allows, const char *part,
+	char ret[XPATH_MAX])
+{
+	char match[MATCH_MAX];
+
+	match_node(request, request->names.node, request->names.node_value, match);
+	snprintf(ret, XPATH_MAX,
+		"/cib/configuration/constraints/rsc_location[@id='%s' and @rsc='%s' and %s(rule/expression%s)]%s",
+		request->view.constraint, request->view.clone, allows ? "" : "not", match, part);
+}
+
+static void delete_part(struct constraint_request *request, bool allows, const char *part,
+	const struct deadline *deadline)
+{
+	char path[XPATH_MAX];
+
+	write_path(request, allows, part, path);
+	run_change(request, (const char *[]){ "cibadmin", "--delete", "--xpath", path, NULL },
+		deadline);
+}
+
+/*
+ * Where a quorum device votes, no other node may have this partition's CIB. A peer that was cut off
+ * may have placed a constraint of its own in its last moment, and when both are back the CIB with
+ * more changes wins. So a node that continues without a peer that is down makes one more change.
+ * That comes first, because Pacemaker saves the epoch only with a change of the configuration.
+ */
+static bool needs_new_epoch(const struct constraint_request *request)
+{
+	return constraint_is_peer_down(&request->view) && !request->view.majority;
+}
+
+static void raise_epoch(const struct deadline *deadline)
+{
+	struct pacemaker_call call = { .argv = (const char *[]){ "cibadmin", "--bump", NULL } };
+
+	pacemaker_run(&call, deadline, NULL);
+}
+
+static void create_constraint(struct constraint_request *request, const struct deadline *deadline)
+{
+	auto_free char *text = fence_constraint_write(&request->view, &request->names);
+
+	request->change_error = -ENOMEM;
+	if (!text)
+		return;
+	if (needs_new_epoch(request))
+		raise_epoch(deadline);
+	run_change(request, (const char *[]){ CREATE, "--xml-text", text, NULL }, deadline);
+}
+
+/* Deletes the exception that lets the peer be promoted, unless it is this node's as well. */
+static void exclude_peer(struct constraint_request *request, const struct deadline *deadline)
+{
+	const struct fence_names *names = &request->names;
+	bool shared = strcasecmp(names->peer_value, names->node_value) == 0;
+	char part[1024], match[MATCH_MAX];
+
+	match_node(request, request->view.peer, shared ? "" : names->peer_value, match);
+	snprintf(part, sizeof(part), "/rule/expression%s", match);
+	delete_part(request, true, part, deadline);
+}
+
+/* Allows the nodes that are shut out, if this node is still allowed itself. */
+static void admit_nodes(struct constraint_request *request, const struct deadline *deadline)
+{
+	auto_free char *text = fence_addition_write(&request->view, &request->names);
+	char path[XPATH_MAX];
+	const char *argv[] = { "cibadmin", "--modify", "--xpath", path, "--xml-text", text, NULL };
+
+	write_path(request, true, "/rule", path);
+	if (text)
+		run_change(request, argv, deadline);
+	else
+		request->change_error = -ENOMEM;
+}
+
+static bool wants_ban(const struct constraint_request *request)
+{
+	return request->verb == CONSTRAINT_PLACE || request->verb == CONSTRAINT_REPLACE;
+}
+
+static bool allows_this_node(const struct fence_view *view)
+{
+	return view->ban == BAN_PEER || view->ban == BAN_OTHER;
+}
+
+static bool is_creation(const struct constraint_request *request)
+{
+	return !request->error && wants_ban(request) && request->view.ban == BAN_NONE;
+}
+
+static bool is_removal(const struct constraint_request *request)
+{
+	return !request->error && request->verb == CONSTRAINT_REMOVE &&
+	       allows_this_node(&request->view);
+}
+
+static void change_one(struct constraint_request *request, const struct deadline *deadline)
+{
+	enum fence_ban ban = request->view.ban;
+
+	if (is_creation(request)) {
+		create_constraint(request, deadline);
+	} else if (is_removal(request)) {
+		delete_part(request, true, "", deadline);
+	} else if (request->verb == CONSTRAINT_REPLACE && ban == BAN_US) {
+		delete_part(request, false, "", deadline);
+		if (request->change_error == 0)
+			create_constraint(request, deadline);
+	} else if (wants_ban(request) && ban == BAN_OTHER) {
+		exclude_peer(request, deadline);
+	} else if (request->verb == CONSTRAINT_ADMIT && allows_this_node(&request->view) &&
+		   *request->names.shut_out) {
+		admit_nodes(request, deadline);
+	}
+}
+
+/* True if several constraints were created. Pacemaker creates all of them or none. */
+static bool create_together(
+	const struct constraint_request requests[], int count, const struct deadline *deadline)
+{
+	struct pacemaker_call call = { .argv = (const char *[]){ CREATE, "--xml-pipe", NULL } };
+	auto_free char *text = NULL;
+	bool new_epoch = false;
+	int found = 0;
+	size_t size;
+	FILE *all = open_memstream(&text, &size);
+
+	if (!all)
+		return false;
+	fputs("<constraints>", all);
+	for (const struct constraint_request *at = requests; at < requests + count; at++) {
+		auto_free char *one =
+			is_creation(at) ? fence_constraint_write(&at->view, &at->names) : NULL;
+
+		if (!one)
+			continue;
+		fputs(one, all);
+		new_epoch |= needs_new_epoch(at);
+		found++;
+	}
+	fputs("</constraints>", all);
+	if (fclose(all) != 0 || found < 2)
+		return false;
+	if (new_epoch)
+		raise_epoch(deadline);
+	call.input = text;
+	return pacemaker_run(&call, deadline, NULL) == PACEMAKER_DONE;
+}
+
+/* True if the removals of several requests were carried out. */
+static bool remove_together(
+	const struct constraint_request requests[], int count, const struct deadline *deadline)
+{
+	const char *argv[] = { "cibadmin", "--delete-all", "--force", "--xpath", NULL, NULL };
+	struct pacemaker_call call = { .argv = argv };
+	auto_free char *paths = NULL;
+	int found = 0;
+	size_t size;
+	FILE *all = open_memstream(&paths, &size);
+
+	if (!all)
+		return false;
+	for (const struct constraint_request *at = requests; at < requests + count; at++) {
+		char path[XPATH_MAX];
+
+		if (!is_removal(at))
+			continue;
+		write_path(at, true, "", path);
+		fprintf(all, "%s%s", found++ ? "|" : "", path);
+	}
+	if (fclose(all) != 0 || found < 2)
+		return false;
+	argv[4] = paths;
+	return pacemaker_run(&call, deadline, NULL) == PACEMAKER_DONE;
+}
+
+/* If a shared update fails, each request gets its own, so that one conflict fails only one. */
+void constraint_change_all(
+	struct constraint_request requests[], int count, const struct deadline *deadline)
+{
+	bool created = create_together(requests, count, deadline);
+	bool removed = remove_together(requests, count, deadline);
+
+	for (struct constraint_request *at = requests; at < requests + count; at++)
+		if (!at->error && !(created && is_creation(at)) && !(removed && is_removal(at)))
+			change_one(at, deadline);
+}
+
+int constraint_check_result(const struct constraint_request *request)
+{
+	enum fence_ban ban = request->view.ban;
+	int r = request->change_error;
+
+	if (request->verb == CONSTRAINT_LOOK)
+		return 0;
+	if (request->verb != CONSTRAINT_ADMIT)
+		return ban == (wants_ban(request) ? BAN_PEER : BAN_NONE) ? 0 : r < 0 ? r : -EEXIST;
+	if (ban == BAN_US || ban == BAN_STRANGE)
+		return -EEXIST;
+	return !*request->names.shut_out ? 0 : r < 0 ? r : -EIO;
+}
