@@ -290,7 +290,8 @@ static void set_score(bool always)
  */
 static struct mirror_verdict publish_state(bool always, bool *ret_is_new)
 {
-	bool was_whole = record.whole, had_problem = *record.problem;
+	bool was_whole = record.whole, was_postponed = record.postponed;
+	bool had_problem = *record.problem && !was_postponed;
 	struct mirror_verdict verdict = mirror_record_judge(&record, &mirror);
 	char reason[MIRROR_REASON_MAX];
 	int r;
@@ -299,17 +300,22 @@ static struct mirror_verdict publish_state(bool always, bool *ret_is_new)
 	record.tiebreaker = mirror_settings.diskless == MIRROR_TIEBREAKER;
 	if (mirror_is_anothers(&mirror, &record))
 		mirror_judge_anothers(&verdict);
+	record.postponed = call.recurring && mirror_postpones_report(&mirror, &record, &verdict);
 	r = mirror_record_note(&record, &mirror, &verdict, call.state);
-	if (r < 0)
+	if (r < 0) {
 		log_line(LOG_WARNING, "cannot write the state file '" STATE_DIR "/%s': %s",
 			call.state, strerror(-r));
+		record.postponed = false; /* the next monitor would not know since when */
+	}
 	*ret_is_new = r != 0;
 	set_score(always);
+	if (record.postponed)
+		return verdict;
 	mirror_set_progress(call.state, &mirror);
 	if (!*verdict.words || (had_problem && r > 0))
 		mirror_set_problem(call.state, &mirror,
 			*verdict.words ? mirror_reason(&mirror, &record, reason) : NULL);
-	if (!*verdict.codes || r > 0)
+	if (!*verdict.codes || r > 0 || was_postponed)
 		mirror_set_state(call.state, &mirror, *verdict.codes ? verdict.codes : NULL);
 	unfence(&verdict, was_whole);
 	return verdict;
@@ -387,7 +393,8 @@ static enum ocf monitor(void)
 		return OCF_NOT_RUNNING;
 	disable_sendpage_on_xen(call.probe);
 	verdict = publish_state(call.probe, &is_new);
-	mirror_set_only_copy(call.state, &mirror);
+	if (!record.postponed)
+		mirror_set_only_copy(call.state, &mirror);
 	if (call.positional)
 		verdict.code = mirror_verdict_for_heartbeat(verdict.code);
 	else if (is_by_consumer())
@@ -397,7 +404,8 @@ static enum ocf monitor(void)
 	if (!*verdict.words || verdict.code == OCF_NOT_RUNNING)
 		return verdict.code;
 	code = mirror_report(&mirror, &record, &verdict, is_new);
-	return mirror_awaits_takeover(&mirror, &record, &verdict) ? OCF_SUCCESS : code;
+	return record.postponed || mirror_awaits_takeover(&mirror, &record, &verdict) ? OCF_SUCCESS
+										      : code;
 }
 
 /* Fails if somebody else has made the mirror primary and uses it. */

@@ -13,6 +13,7 @@
 #include "base/state.h"
 #include "base/value.h"
 #include "drbd/drbd.h"
+#include "drbd/failover_marker.h"
 #include "drbd/mirror_record.h"
 #include "drbd/mirror_tools.h"
 #include "mirror_score.h"
@@ -22,6 +23,9 @@
 
 /* For how many seconds a secondary without its primary is not called degraded. */
 #define TAKEOVER 60
+
+/* For how many seconds at most a failover postpones the report of a lost peer. */
+#define LONGEST_FAILOVER 600
 
 /* The KiB that are on this node only, of the peers with a split brain. */
 static long long count_unsynced(const struct drbd *drbd, unsigned split)
@@ -69,6 +73,30 @@ bool mirror_awaits_takeover(const struct mirror *mirror, const struct mirror_rec
 	return verdict->code == OCF_DEGRADED && record->follows && !record->consumer &&
 	       !verdict->alone && !drbd_peer_is_primary(&mirror->drbd) && age >= 0 &&
 	       age < TAKEOVER;
+}
+
+/* True if nothing else is wrong, and DRBD will reconnect by itself. */
+static bool has_only_lost_peer(const struct mirror_verdict *verdict)
+{
+	struct replica_code code;
+	size_t position = 0;
+
+	return replica_codes_next(verdict->codes, &position, &code) &&
+	       code.condition == REPLICA_PEER_LOST &&
+	       !replica_codes_next(verdict->codes, &position, &code) && !verdict->alone;
+}
+
+bool mirror_postpones_report(const struct mirror *mirror, const struct mirror_record *record,
+	const struct mirror_verdict *verdict)
+{
+	long long age = record->postponed ? (long long)time(NULL) - record->since : 0;
+	bool has_lost_primary = record->follows && mirror->drbd.role != DRBD_PRIMARY;
+
+	if (!record->consumer || mirror->drbd.peers != 1 || !has_only_lost_peer(verdict) ||
+		(*record->problem && !record->postponed) || age < 0)
+		return false;
+	return (has_lost_primary && age < TAKEOVER) ||
+	       (age < LONGEST_FAILOVER && failover_marker_is_set());
 }
 
 bool mirror_is_anothers(const struct mirror *mirror, const struct mirror_record *record)

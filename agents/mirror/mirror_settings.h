@@ -98,6 +98,15 @@ bool mirror_awaits_takeover(const struct mirror *mirror, const struct mirror_rec
 	const struct mirror_verdict *verdict);
 
 /*
+ * True if the monitor of a plain clone postpones its report of a lost peer, so as not to interrupt
+ * the starts of a failover (failover_marker.h). A secondary that has lost its primary also does so
+ * for the minute in which the failover begins; if only the link has failed, the primary reports it.
+ * `record` is as the previous call left it. Once any problem is reported, none is postponed.
+ */
+bool mirror_postpones_report(const struct mirror *mirror, const struct mirror_record *record,
+	const struct mirror_verdict *verdict);
+
+/*
  * True if the mirror is primary, and the cluster has not made it so: DRBD 9 promotes a mirror that
  * is mounted (auto-promote), drbd-reactor does, or a person. It is not the cluster's to demote
  * then.

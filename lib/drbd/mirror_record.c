@@ -73,6 +73,7 @@ int mirror_record_load(struct mirror_record *ret, const char *name)
 		ret->split = read_split(text);
 	ret->expected = is_set(&state, "expected");
 	ret->follows = is_set(&state, "follows");
+	ret->postponed = is_set(&state, "postponed");
 	ret->whole = is_set(&state, "whole");
 	ret->cluster = is_set(&state, "cluster");
 	ret->consumer = is_set(&state, "consumer");
@@ -81,7 +82,8 @@ int mirror_record_load(struct mirror_record *ret, const char *name)
 	return 0;
 }
 
-/* Reads the folder up to the next record of this resource. False if there is none. */
+/* Reads the folder up to the next record of this resource, or with NULL of any. False if there is
+ * none. */
 static bool find_next(
 	DIR *folder, const char *resource, struct mirror_record *ret, const char **ret_name)
 {
@@ -91,7 +93,7 @@ static bool find_next(
 		*ret_name = entry->d_name;
 		if (strncmp(entry->d_name, PREFIX, strlen(PREFIX)) == 0 &&
 			mirror_record_load(ret, entry->d_name) == 0 &&
-			strcmp(ret->resource, resource) == 0)
+			(resource ? strcmp(ret->resource, resource) == 0 : *ret->resource))
 			return true;
 	}
 	return false;
@@ -109,6 +111,21 @@ int mirror_record_find(struct mirror_record *ret, const char *resource)
 	if (folder)
 		closedir(folder);
 	return *ret->resource ? 0 : -ENOENT;
+}
+
+bool mirror_record_any(
+	bool (*matches)(const struct mirror_record *record, const void *data), const void *data)
+{
+	DIR *folder = opendir(STATE_DIR);
+	struct mirror_record record;
+	const char *name;
+	bool found = false;
+
+	while (!found && find_next(folder, NULL, &record, &name))
+		found = matches(&record, data);
+	if (folder)
+		closedir(folder);
+	return found;
 }
 
 /* The length of an instance's name without the number of a clone's copy. */
@@ -164,6 +181,7 @@ int mirror_record_save(const struct mirror_record *record, const char *name)
 	state_set(&state, "split", record->split ? split : NULL);
 	state_set(&state, "expected", record->expected ? "yes" : NULL);
 	state_set(&state, "follows", record->follows ? "yes" : NULL);
+	state_set(&state, "postponed", record->postponed ? "yes" : NULL);
 	state_set(&state, "whole", record->whole ? "yes" : NULL);
 	state_set(&state, "cluster", record->cluster ? "yes" : NULL);
 	state_set(&state, "consumer", record->consumer ? "yes" : NULL);

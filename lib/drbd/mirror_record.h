@@ -56,6 +56,7 @@ struct mirror_record {
 	unsigned split;                 /* a bit for each peer with a split brain, by its node id */
 	bool expected;   /* pacemaker's last notification named another promoted instance */
 	bool follows;    /* a secondary, and a peer is primary or was when it was lost */
+	bool postponed;  /* the monitor has not reported `problem` yet, because of a failover */
 	bool whole;      /* this node was primary and every disk UpToDate */
 	bool cluster;    /* pacemaker has called this instance */
 	bool consumer;   /* role_by=consumer: the resource on top makes the mirror primary */
@@ -72,6 +73,10 @@ int mirror_record_load(struct mirror_record *ret, const char *name);
  * with a split brain. 0, or -ENOENT and an empty record.
  */
 int mirror_record_find(struct mirror_record *ret, const char *resource);
+
+/* True if `matches` is true for the record of any instance. */
+bool mirror_record_any(
+	bool (*matches)(const struct mirror_record *record, const void *data), const void *data);
 
 /*
  * For an instance `name` that pacemaker calls and that has no record: true if another resource of
