@@ -6,8 +6,10 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <syslog.h>
 
+#include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/log.h"
 #include "base/state.h"
@@ -23,8 +25,10 @@
 #include "domain/domain_search.h"
 #include "domain/domain_service.h"
 #include "domain/domain_settings.h"
+#include "domain/domain_takeover.h"
 #include "domain/domain_tuning.h"
 #include "domain/domain_volumes.h"
+#include "drbd/failover_marker.h"
 #include "guest/guest_migrate.h"
 #include "ocf/agent.h"
 #include "ocf/ocf.h"
@@ -36,8 +40,12 @@
 /* How long start waits for a libvirtd that is away, as while it restarts, in ms. */
 #define PATIENCE 10000
 
+/* By how much the first of several starts lowers its nice value. */
+#define PRECEDENCE 10
+
 static struct call call;
 static struct deadline patience;
+static int usual_nice;
 
 /* A guest of which nothing is known yet. */
 static struct domain unknown_guest(void)
@@ -231,6 +239,16 @@ static bool is_startable_by_name(void)
 	       !guest.mirrors.count && !*guest.volume_group;
 }
 
+/* Forgets all that the search for the guest has found, except for who it is. */
+static void keep_identity(struct domain *domain)
+{
+	struct domain known = unknown_guest();
+
+	memcpy(known.name, domain->name, sizeof(known.name));
+	memcpy(known.uuid, domain->uuid, sizeof(known.uuid));
+	*domain = known;
+}
+
 static enum ocf start_guest(struct domain *domain)
 {
 	struct deadline half = deadline_part(&call.deadline, 2);
@@ -243,6 +261,8 @@ static enum ocf start_guest(struct domain *domain)
 	if (by_name) {
 		*domain = unknown_guest();
 		domain_read(domain, &guest.claim, &call.deadline);
+	} else if (domain->from_file) {
+		keep_identity(domain);
 	} else {
 		code = identify_guest(domain);
 	}
@@ -290,7 +310,7 @@ static enum ocf tune_and_await_service(struct domain *domain, const char *how)
 	return await_service(domain);
 }
 
-static enum ocf start(void)
+static enum ocf start_or_await(void)
 {
 	struct domain domain;
 	enum ocf code;
@@ -309,6 +329,7 @@ static enum ocf start(void)
 	if (r < 0)
 		return domain_report_unknown(r, &domain, call.state);
 	code = start_guest(&domain);
+	setpriority(PRIO_PROCESS, 0, usual_nice); /* the firmware replicator would inherit it */
 	if (code != OCF_SUCCESS)
 		return code;
 	r = domain_is_running(&domain, &call.deadline);
@@ -322,6 +343,33 @@ static enum ocf start(void)
 	save_state(&domain, NULL);
 	begin_replication(&domain);
 	return tune_and_await_service(&domain, "started");
+}
+
+/*
+ * Pacemaker begins starts in the order of their priority, but a host with many cores then runs all
+ * of them at once. So a start that no other precedes gets a larger share of the CPUs.
+ */
+static int claim_precedence(void)
+{
+	struct deadline now = deadline_in(0);
+	int lock = state_lock("first-start", &now);
+
+	usual_nice = getpriority(PRIO_PROCESS, 0);
+	if (lock >= 0)
+		setpriority(PRIO_PROCESS, 0, usual_nice - PRECEDENCE);
+	return lock;
+}
+
+static enum ocf start(void)
+{
+	auto_close int first = claim_precedence();
+	enum ocf code;
+
+	failover_marker_renew();
+	code = start_or_await();
+	domain_takeover_await(&call.deadline);
+	failover_marker_renew();
+	return code;
 }
 
 /* Writes the guest's XML back to its file, in a quarter of the time. Errors are only logged. */

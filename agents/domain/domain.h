@@ -42,6 +42,7 @@ struct domain {
 	struct process process;          /* qemu's, as last seen; pid 0: none */
 	int xen;                         /* its number in Xen, as last seen; 0: none */
 	bool starting;                   /* state knows of a start, and not how it ended */
+	bool from_file;                  /* this action has read name and UUID from its file */
 	char since[PROBLEM_TIME_MAX];    /* when its problem began, after domain_remember() */
 	char why[DOMAIN_WHY_MAX];        /* the reason of the last failure */
 	struct domain_evidence evidence; /* as last seen */

@@ -46,7 +46,10 @@ static int read_file(
 	struct answer answer;
 	int r = domain_run_helper(domain, "xml", fields, deadline, &answer);
 
-	return r < 0 ? r : parse_identity(domain, &answer);
+	if (r == 0)
+		r = parse_identity(domain, &answer);
+	domain->from_file = r == 0;
+	return r;
 }
 
 /* Copies the UUID from the parameters, which then stands for the name, too, or else the name. */

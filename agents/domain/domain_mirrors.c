@@ -73,6 +73,27 @@ const char *domain_mirrors_parse(struct domain_mirrors *mirrors)
 	return parse_names(mirrors, WINDOW_MIRRORS);
 }
 
+/*
+ * The minors that check_all() has read by name. With these, the promotion that follows reads the
+ * state of DRBD 8.4 from /proc/drbd, without a drbdsetup.
+ */
+static struct minors {
+	int count, devices, minors[DRBD_VOLUMES];
+} checked[WINDOW_MIRRORS];
+
+static void remember_minors(int i, const struct mirror *mirror)
+{
+	checked[i] = (struct minors){ .count = mirror->count, .devices = mirror->devices };
+	memcpy(checked[i].minors, mirror->minors, sizeof(mirror->minors));
+}
+
+static void recall_minors(int i, struct mirror *mirror)
+{
+	mirror->count = checked[i].count;
+	mirror->devices = checked[i].devices;
+	memcpy(mirror->minors, checked[i].minors, sizeof(mirror->minors));
+}
+
 /* One of them by its number, for a call of DRBD's tools; `guard` is for it. */
 static struct mirror domain_mirrors_at(
 	const struct domain *domain, const struct domain_mirrors *mirrors, int i, char guard[300])
@@ -187,6 +208,20 @@ static int close_window(
 	return 0;
 }
 
+int domain_mirrors_release(struct domain *domain, const struct domain_mirrors *mirrors,
+	const struct deadline *deadline)
+{
+	/* DRBD may be locked for a while: by a promotion that asks what became of its peer. */
+	for (;;) {
+		struct deadline pause = deadline_slice(deadline, INTERVAL);
+		int r = demote_all(domain, mirrors, deadline);
+
+		if (r == 0 || r == -EBUSY || r == -EACCES || deadline_left(deadline) == 0)
+			return r;
+		deadline_poll(&pause, NULL, 0);
+	}
+}
+
 int domain_mirrors_demote(struct domain *domain, const struct domain_mirrors *mirrors,
 	const char *name, const char *instance, const struct deadline *deadline)
 {
@@ -195,15 +230,7 @@ int domain_mirrors_demote(struct domain *domain, const struct domain_mirrors *mi
 	int r;
 
 	recall_mirrors(&recalled, mirrors, name, text);
-	/* DRBD may be locked for a while: by a promotion that asks what became of its peer. */
-	for (;;) {
-		struct deadline pause = deadline_slice(deadline, INTERVAL);
-
-		r = demote_all(domain, &recalled, deadline);
-		if (r == 0 || r == -EBUSY || r == -EACCES || deadline_left(deadline) == 0)
-			break;
-		deadline_poll(&pause, NULL, 0);
-	}
+	r = domain_mirrors_release(domain, &recalled, deadline);
 	return r < 0 ? r : close_window(domain, instance, deadline);
 }
 
@@ -302,6 +329,7 @@ static int check_all(struct domain *domain, const struct domain_mirrors *mirrors
 		struct mirror mirror = domain_mirrors_at(domain, mirrors, i, guard);
 
 		r = check_mirror(domain, &mirror, &cover, deadline);
+		remember_minors(i, &mirror);
 	}
 	if (r == 0 && cover.surplus && (!cover.covered || cover.covered < cover.devices))
 		return domain_fail(domain, -ENODEV,
@@ -309,13 +337,11 @@ static int check_all(struct domain *domain, const struct domain_mirrors *mirrors
 	return r;
 }
 
-/* `looks`: only looks whether anything forbids it. */
-static int promote_mirror(
-	struct domain *domain, struct mirror *mirror, bool looks, const struct deadline *deadline)
+static int promote_mirror(struct domain *domain, struct mirror *mirror,
+	const struct mirror_wish *wish, const struct deadline *deadline)
 {
-	const struct mirror_wish wish = { .looks = looks };
 	const char *hint;
-	int r = mirror_become_primary(mirror, &wish, deadline, &hint);
+	int r = mirror_become_primary(mirror, wish, deadline, &hint);
 
 	if (r < 0)
 		return domain_fail(domain,
@@ -412,17 +438,19 @@ static int check_together(struct domain *domain, const struct domain_mirrors *mi
 	const struct deadline *deadline, int order[WINDOW_MIRRORS])
 {
 	const char *good = NULL, *away = NULL;
+	struct mirror_wish dry_run = mirrors->wish;
 	bool needy[WINDOW_MIRRORS];
 	char guard[300];
 	int r = 0;
 
+	dry_run.looks = true;
 	await_decision(domain, mirrors, deadline);
 	for (int i = 0; i < mirrors->count; i++) {
 		struct mirror mirror = domain_mirrors_at(domain, mirrors, i, guard);
 		const struct drbd *drbd = &mirror.drbd;
 		struct deadline slice = deadline_slice(deadline, MIRROR_TOOL_TIMEOUT);
 		struct domain other = *domain; /* the first reason is kept */
-		int one = promote_mirror(r < 0 ? &other : domain, &mirror, true, deadline);
+		int one = promote_mirror(r < 0 ? &other : domain, &mirror, &dry_run, deadline);
 
 		needy[i] = drbd->disk < DRBD_UPTODATE;
 		if (one < 0 ? drbd->disk < DRBD_CONSISTENT && !drbd_sees_copies(drbd)
@@ -486,7 +514,7 @@ int domain_mirrors_promote(struct domain *domain, const struct domain_mirrors *m
 		r = check_all(domain, mirrors, file ? disks.text : NULL, deadline);
 	if (r == 0 && mirrors->count > 1)
 		r = check_together(domain, mirrors, deadline, order);
-	if (r == 0) {
+	if (r == 0 && name) {
 		r = domain_mirrors_note(mirrors, name);
 		if (r < 0)
 			domain_fail(domain, r, "cannot write the state file '" STATE_DIR "/%s': %s",
@@ -495,7 +523,8 @@ int domain_mirrors_promote(struct domain *domain, const struct domain_mirrors *m
 	for (; promoted < mirrors->count && r == 0; promoted += r == 0) {
 		struct mirror mirror = domain_mirrors_at(domain, mirrors, order[promoted], guard);
 
-		r = promote_mirror(domain, &mirror, false, deadline);
+		recall_minors(order[promoted], &mirror);
+		r = promote_mirror(domain, &mirror, &mirrors->wish, deadline);
 	}
 	if (r < 0)
 		undo_promotion(domain, mirrors, order, promoted, deadline);
@@ -524,7 +553,7 @@ static int change_role(struct domain *domain, const struct domain_mirrors *all, 
 	int r = wanted ? check_mirror(domain, &mirror, &cover, deadline) : 0;
 
 	if (r == 0)
-		r = wanted ? promote_mirror(domain, &mirror, false, deadline)
+		r = wanted ? promote_mirror(domain, &mirror, &all->wish, deadline)
 			   : domain_mirrors_demote_one(domain, &mirror, deadline);
 	*ret_pending = mirror.pending;
 	return r;

@@ -25,6 +25,7 @@
 #include "domain_mirrors.h"
 #include "domain_power.h"
 #include "domain_settings.h"
+#include "domain_takeover.h"
 #include "domain_tuning.h"
 #include "domain_volumes.h"
 #include "guest/guest_claim.h"
@@ -532,7 +533,7 @@ static int start_from(struct domain *domain, const char *path, const char *name,
 	if (r < 0)
 		return domain_fail(domain, r, "cannot write the state file '" STATE_DIR "/%s': %s",
 			name, strerror(-r));
-	r = domain_mirrors_promote(domain, &guest.mirrors, guest.claim.config, name, deadline);
+	r = domain_takeover_promote(domain, &guest.mirrors, guest.claim.config, name, deadline);
 	if (r < 0) {
 		state_remove(name);
 		return r;

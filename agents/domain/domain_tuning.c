@@ -25,6 +25,7 @@
 #include "domain.h"
 #include "domain_helper.h"
 #include "domain_tuning.h"
+#include "drbd/failover_marker.h"
 #include "guest/guest_status.h"
 #include "guest/qemu.h"
 #include "guest/xen.h"
@@ -110,6 +111,11 @@ static bool is_due(const struct domain *domain, const struct domain_utilization 
 	else if (make_fingerprint(file, wanted, seen) < 0 ||
 		 (state_get(&state, "seen", known, sizeof(known)) && strcmp(known, seen) == 0))
 		return false;
+	if (failover_marker_is_set()) { /* a monitor does it once the other VMs run, too */
+		if (is_new)
+			state_save(&state);
+		return false;
+	}
 	if (state_get(&state, "tried", known, sizeof(known)) &&
 		deadline_now() - atoll(known) < RETRY_INTERVAL)
 		return false;

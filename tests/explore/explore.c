@@ -345,6 +345,8 @@ static const struct mutation {
 		"pair", 3, GUEST_DOWN },
 	{ "undecided", "a guest's first mirror is promoted though that has to wait for the cluster",
 		MUTANT_UNDECIDED, "pair", 3, GUEST_DOWN },
+	{ "takeover", "a takeover places its constraint without a promotion", MUTANT_TAKEOVER,
+		"votes", 3, GUEST_FROZEN },
 	{ "window-data", "a window opens for a disk that is not UpToDate", MUTANT_WINDOW_DATA,
 		"moves", 2, MOVED_TO_OLD },
 	{ "window-hold", "whatever has a mirror open is taken for the guest", MUTANT_WINDOW_HOLD,

@@ -63,6 +63,11 @@ static bool is_starting(const struct world *world, int i)
 	return world->node[i].promotion.state || (setup->pair && ASIDE(world, i, promotion.state));
 }
 
+static bool is_taking_over(const struct world *world, int i)
+{
+	return world->node[i].taking || (setup->pair && ASIDE(world, i, taking));
+}
+
 static void read_facts(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
@@ -114,7 +119,7 @@ static bool promote_pair(struct world *world, int i, int r)
 	turn_mirrors(world);
 	second = node->primary;
 	if (r >= 0 && second) {
-		node->guest = true;
+		node->guest = !node->taking;
 		node->tried = 0;
 	} else if (r >= 0) {
 		node->promotion.state = PROMOTE_READ_STATUS;
@@ -123,6 +128,31 @@ static bool promote_pair(struct world *world, int i, int r)
 	}
 	turn_mirrors(world);
 	return r >= 0 && second;
+}
+
+static bool forget_takeover(struct world *world, int i)
+{
+	world->node[i].taking = false;
+	world->node[i].tried = 0; /* the guest's own start is still to come */
+	return true;
+}
+
+static bool release_mirror(struct world *world, int i)
+{
+	world->node[i].primary = false;
+	return forget_takeover(world, i);
+}
+
+static bool each_of_guest(struct world *world, int i, bool (*call)(struct world *world, int i))
+{
+	return setup->pair ? each_mirror(world, i, call) : call(world, i);
+}
+
+/* take_over() demotes all mirrors of the guest when it has nothing more to promote. */
+static void end_takeover(struct world *world, int i)
+{
+	if (is_taking_over(world, i) && !is_starting(world, i))
+		each_of_guest(world, i, release_mirror);
 }
 
 static void end_promotion(struct world *world, int i)
@@ -137,10 +167,10 @@ static void end_promotion(struct world *world, int i)
 		window_goes_on(world, i, r);
 		return;
 	}
-	if (setup->pair && !promote_pair(world, i, r))
+	if ((setup->pair && !promote_pair(world, i, r)) || r < 0 || node->taking) {
+		end_takeover(world, i);
 		return;
-	if (r < 0)
-		return;
+	}
 	node->guest = true;
 	node->tried = 0;
 	tell(i, "the guest starts on @");
@@ -238,6 +268,7 @@ static bool go_on_promoting(struct world *world, int i, bool late)
 		promote_first(world, i);
 	else
 		node->promotion.state = 0;
+	end_takeover(world, i);
 	return true;
 }
 
@@ -283,6 +314,27 @@ static bool end_waiting(struct world *world, int i)
 	return true;
 }
 
+/* True if the start here is still to come for which the mirrors were taken over. */
+static bool keeps_plan(const struct world *world, int i)
+{
+	const struct node *node = &world->node[i];
+
+	return node->planned && is_member(world, i) && is_quorate(world, i) && node->up &&
+	       (is_taking_over(world, i) || !(node->tried & TRIED_START));
+}
+
+/*
+ * The scheduler chooses the peer after all, for example because that is back. The result is the
+ * same as if the guest had started here and been moved, so this counts as a fault, like a move.
+ */
+static bool change_plan(struct world *world, int i)
+{
+	if (!keeps_plan(world, i) || !is_member(world, !i))
+		return false;
+	world->node[i].planned = false;
+	return true;
+}
+
 /* Pacemaker has the mirror promoted, or the guest started, which promotes it. */
 static bool start_guest(struct world *world, int i)
 {
@@ -291,12 +343,13 @@ static bool start_guest(struct world *world, int i)
 
 	if (!is_member(world, i) || !is_quorate(world, i) || !node->up || node->guest ||
 		is_starting(world, i) || node->tried & TRIED_START || world->moving ||
-		world->stops || (setup->pair && world->turned))
+		world->stops || (setup->pair && world->turned) || keeps_plan(world, !i))
 		return false;
 	if (node->primary && node->link && other->primary)
 		return false; /* domain_promotion.c, check_mirror() */
 	if (world->cib.seen[!i] == SEEN_LOST ||
-		(world->cib.seen[!i] == SEEN_MEMBER && (other->guest || is_starting(world, !i))))
+		(world->cib.seen[!i] == SEEN_MEMBER &&
+			(other->guest || (is_starting(world, !i) && !is_taking_over(world, !i)))))
 		return false;
 	if (!setup->consumer) {
 		long score = score_of(world, i);
@@ -306,14 +359,70 @@ static bool start_guest(struct world *world, int i)
 	}
 	node->promotion.state = PROMOTE_READ_STATUS;
 	node->tried |= TRIED_START;
+	node->planned = other->planned = false;
 	return true;
+}
+
+/* is_orphan() in domain_takeover.c. */
+static bool is_orphan(struct world *world, int i)
+{
+	const struct node *node = &world->node[i];
+
+	return node->up && !node->primary && !node->link && node->disk == DRBD_UPTODATE;
+}
+
+static bool is_peer_outdated(struct world *world, int i)
+{
+	return world->node[i].pdsk != DRBD_DUNKNOWN;
+}
+
+static bool mark_takeover(struct world *world, int i)
+{
+	world->node[i].taking = true;
+	world->node[i].promotion.wish.once = true;
+	return true;
+}
+
+/*
+ * The start of another guest takes over this one's mirrors, because the scheduler would start it
+ * here. Pacemaker does not know of that, and may start the guest on the peer meanwhile.
+ */
+static bool take_over(struct world *world, int i)
+{
+	if (!setup->consumer || !each_of_guest(world, i, is_orphan) ||
+		each_of_guest(world, i, is_peer_outdated) || !start_guest(world, i))
+		return false;
+	world->node[i].planned = true;
+	if (mutant != MUTANT_TAKEOVER)
+		return each_of_guest(world, i, mark_takeover);
+	world->node[i].promotion.state = world->node[i].tried = 0;
+	if (world->cib.only || world->cib.seen[!i] != SEEN_DOWN)
+		return false;
+	world->node[i].placed = true;
+	set_only(world, i, 1 + i);
+	return true;
+}
+
+static bool leave_primary(struct world *world, int i)
+{
+	world->node[i].promotion = (struct promote_fsm){ 0 };
+	world->node[i].quorate = world->node[i].torn = 0;
+	return forget_takeover(world, i);
+}
+
+static bool kill_takeover(struct world *world, int i)
+{
+	const struct node *node = &world->node[i];
+
+	return node->taking && node->primary && node->promotion.state == PROMOTE_END &&
+	       each_of_guest(world, i, leave_primary);
 }
 
 static bool demote(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
 
-	node->guest = node->primary = false;
+	node->guest = node->primary = node->taking = false;
 	node->promotion = (struct promote_fsm){ 0 };
 	settle_window(world, i);
 	return true;
@@ -406,6 +515,12 @@ const struct event guest_events[] = {
 	{ "reconnect", "the mirror's monitor on @ connects it again", reconnect, .kind = STEP,
 		.retries = true },
 	{ "start", "pacemaker wants the guest on @", start_guest, .kind = STEP, .retries = true },
+	{ "takeover", "the start of another guest on @ takes over this one's data", take_over,
+		.kind = REPAIR, .retries = true },
+	{ "replan", "after the takeover on @, pacemaker places the guest on ~", change_plan,
+		.kind = FAULT, .retries = true },
+	{ "takeover-killed", "the takeover on @ is killed before its demotion", kill_takeover,
+		.kind = FAULT },
 	{ "stop", "pacemaker stops the guest on @", move_away, .kind = STEP },
 	{ "stop-all", "@ stops everything, as it has no quorum", stop_all, .kind = STEP },
 	{ "promote", NULL, begin_promotion, .kind = HASTE, .retries = true },

@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * domain_takeover: a detached process asks the scheduler, and starts one child for each VM. Each
+ * DRBD resource has a lock. A takeover holds it from its check that the replica is secondary until
+ * the demotion, and a start holds it during its promotion. So a takeover never demotes a replica
+ * that a start has promoted.
+ */
+#include "domain_takeover.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <syslog.h>
+#include <unistd.h>
+
+#include "base/cleanup.h"
+#include "base/helper.h"
+#include "base/log.h"
+#include "base/parallel.h"
+#include "base/state.h"
+#include "domain_helper.h"
+#include "drbd/failover_marker.h"
+#include "drbd/mirror_record.h"
+#include "drbd/mirror_tools.h"
+
+#define LOCK FAILOVER_TAKEOVER_LOCK /* of the detached process */
+
+#define LOCK_MS      100 /* outlasts a failover_is_taking_over() */
+#define SCHEDULER_MS 30000
+#define AWAIT_MS     30000
+/* Longer than the handler waits, because DRBD would complete a promotion that was given up. */
+#define PROMOTION_MS 300000
+#define DEMOTION_MS  60000
+
+static bool has_begun;
+
+struct locks {
+	int count, fds[DOMAIN_MIRRORS_NOTED];
+};
+
+static int lock_replica(const char *resource, const struct deadline *deadline)
+{
+	char name[DRBD_NAME_MAX + 16];
+
+	snprintf(name, sizeof(name), "promotion-%s", resource);
+	return state_lock(name, deadline);
+}
+
+static void unlock_replicas(struct locks *locks)
+{
+	while (locks->count)
+		close(locks->fds[--locks->count]);
+}
+
+/* 0, or -errno and no lock. */
+static int lock_replicas(
+	const struct domain_mirrors *mirrors, const struct deadline *deadline, struct locks *ret)
+{
+	for (ret->count = 0; ret->count < mirrors->count; ret->count++) {
+		int fd = lock_replica(mirrors->names[ret->count], deadline);
+
+		if (fd < 0) {
+			unlock_replicas(ret);
+			return fd;
+		}
+		ret->fds[ret->count] = fd;
+	}
+	return 0;
+}
+
+/* True for an UpToDate secondary of DRBD 8.4 that has lost its peer. */
+static bool is_orphan(struct mirror *mirror, const struct deadline *deadline)
+{
+	const struct drbd *drbd = &mirror->drbd;
+
+	return mirror_look(mirror, false, deadline) == 1 && !mirror_is_9(mirror) &&
+	       drbd->role == DRBD_SECONDARY && drbd->disk == DRBD_UPTODATE && drbd->peers == 1 &&
+	       drbd->peer[0].connection != DRBD_CONNECTED;
+}
+
+/* True if DRBD would call the handler to promote this orphan. */
+static bool needs_handler(const struct mirror *mirror)
+{
+	return mirror->drbd.peer[0].disk == DRBD_DUNKNOWN;
+}
+
+static bool needs_takeover(const struct domain_mirrors *mirrors, const struct deadline *deadline)
+{
+	bool any = false;
+
+	for (int i = 0; i < mirrors->count; i++) {
+		struct mirror mirror = { .resource = mirrors->names[i] };
+
+		if (!is_orphan(&mirror, deadline))
+			return false;
+		any |= needs_handler(&mirror);
+	}
+	return any;
+}
+
+/* The arguments are the VM's parameters. */
+static void take_over(const char *names, const char *file, const char *store)
+{
+	struct domain domain = { .guard = LOCK };
+	struct domain_mirrors mirrors = { .text = names,
+		.config = "/etc/drbd.conf",
+		.store = *store ? store : NULL,
+		.wish = { .once = true, .need_fencing = true } };
+	struct deadline now = deadline_in(0), deadline = deadline_start(PROMOTION_MS);
+	struct locks locks;
+
+	if (domain_mirrors_parse(&mirrors) || lock_replicas(&mirrors, &now, &locks) < 0 ||
+		!needs_takeover(&mirrors, &deadline))
+		return;
+	if (domain_mirrors_promote(&domain, &mirrors, *file ? file : NULL, NULL, &deadline) < 0)
+		log_line(LOG_INFO, "leaves DRBD resource '%s' to the start of its VM: %s", names,
+			domain.why);
+	deadline = deadline_start(DEMOTION_MS);
+	if (domain_mirrors_release(&domain, &mirrors, &deadline) < 0)
+		log_line(LOG_WARNING, "cannot demote after a takeover: %s", domain.why);
+}
+
+/* In the detached process. Its children inherit the lock, and outlive it if need be. */
+static void take_over_all(void *node)
+{
+	struct deadline deadline = deadline_in(SCHEDULER_MS);
+	auto_close int lock = state_lock(LOCK, deadline_within(&deadline, LOCK_MS));
+	char ms[16], *rest, *names, *file, *store;
+	const char *const fields[] = { node, ms, NULL };
+	struct answer starts;
+
+	if (lock < 0)
+		return;
+	snprintf(ms, sizeof(ms), "%d", SCHEDULER_MS);
+	if (helper_ask("starts", fields, LOCK, &deadline, &starts) < 0) {
+		log_line(
+			LOG_WARNING, "cannot find out which other VMs start here: %s", starts.text);
+		return;
+	}
+	rest = starts.text;
+	while ((names = strsep(&rest, "\t")) && (file = strsep(&rest, "\t")) &&
+		(store = strsep(&rest, "\t"))) {
+		if (fork() == 0) {
+			take_over(names, file, store);
+			_exit(0);
+		}
+	}
+	while (wait(NULL) > 0)
+		failover_marker_renew();
+}
+
+/* True if nothing is promoting this replica, and its promotion would call the handler. */
+static bool is_waiting(const struct mirror_record *record, const void *deadline)
+{
+	struct mirror mirror = {
+		.resource = record->resource, .count = record->count, .devices = record->devices
+	};
+	struct deadline now = deadline_in(0);
+	auto_close int lock = -1;
+
+	memcpy(mirror.minors, record->minors, sizeof(mirror.minors));
+	if (!record->consumer || !is_orphan(&mirror, deadline) || !needs_handler(&mirror))
+		return false;
+	lock = lock_replica(record->resource, &now);
+	return lock >= 0;
+}
+
+/* The scheduler is not asked without need: with one VM, or if all have started at once. */
+static void begin_takeover(const struct deadline *deadline)
+{
+	char *node = getenv("OCF_RESKEY_CRM_meta_on_node");
+	struct mirror any = { 0 };
+
+	if (node && failover_marker_is_set() && !failover_is_taking_over() &&
+		mirror_read_version(&any) == 0 && !mirror_is_9(&any) &&
+		mirror_record_any(is_waiting, deadline))
+		has_begun = detached_run(take_over_all, node, PROMOTION_MS / 1000) == 0;
+}
+
+int domain_takeover_promote(struct domain *domain, const struct domain_mirrors *mirrors,
+	const char *file, const char *name, const struct deadline *deadline)
+{
+	struct locks locks;
+	int r = lock_replicas(mirrors, deadline, &locks);
+
+	if (r == -ETIMEDOUT)
+		return domain_fail(domain, -EAGAIN,
+			"the takeover of DRBD resource '%s' has not ended (see /usr/lib/drbd/mirror-fence-peer --explain %s)",
+			mirrors->names[0], mirrors->names[0]);
+	if (r < 0)
+		return domain_fail(domain, r, "cannot lock '%s' by a file in " STATE_DIR ": %s",
+			mirrors->names[0], strerror(-r));
+	r = domain_mirrors_promote(domain, mirrors, file, name, deadline);
+	unlock_replicas(&locks);
+	if (r == 0 && mirrors->count)
+		begin_takeover(deadline);
+	return r;
+}
+
+void domain_takeover_await(const struct deadline *deadline)
+{
+	struct deadline part = deadline_part(deadline, 4);
+	auto_close int lock = has_begun ? state_lock(LOCK, deadline_within(&part, AWAIT_MS)) : -1;
+
+	(void)lock;
+}

@@ -1,0 +1,144 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: GPL-2.0-or-later
+# in: node
+# domain-takeover: what the agents do and postpone while many VMs fail over. mirror-takeover has real DRBD.
+load ../../support/stand-in-drbd.bash
+
+FOLLOWING="cs:Connected ro:Secondary/Primary ds:UpToDate/UpToDate"
+TAKEN="ro:Secondary/Unknown ds:UpToDate/Outdated"
+
+setup_file() {
+	install_stand_ins
+}
+
+setup() {
+	begin_failover 4
+	for number in 1 2 3 4; do
+		set_replica $number "$FOLLOWING"
+		monitor $number
+		set_replica $number "$LOST"
+	done
+}
+
+teardown() {
+	touch "$STAND_INS/go"
+}
+
+call() { # AGENT RESOURCE ACTION VARIABLE...
+	env LD_PRELOAD=/run/stand_in_proc OCF_RESOURCE_INSTANCE="$2" OCF_RESKEY_crm_feature_set=3.16.1 \
+		OCF_RESKEY_CRM_meta_on_node=kvm-02 OCF_RESKEY_CRM_meta_timeout=60000 "${@:4}" "$AGENTS/$1" "$3" 3>&-
+}
+
+monitor() { # NUMBER [INTERVAL]
+	call mirror "web-0$1-mirror" monitor OCF_RESKEY_drbd_resource="web-0$1" OCF_RESKEY_role_by=consumer \
+		OCF_RESKEY_CRM_meta_interval="${2-10000}" OCF_RESKEY_CRM_meta_clone_max=2
+}
+
+start() { # NUMBER [VARIABLE...]
+	call domain "web-0$1" start OCF_RESKEY_config="$STAND_INS/web-0$1.xml" OCF_RESKEY_mirrors="web-0$1" \
+		OCF_RESKEY_hypervisor=test:///default "${@:2}"
+}
+
+configure() { # ARGUMENTS OF crm_resource
+	CIB_file=$CIB crm_resource "$@" >/dev/null
+}
+
+end_failover() {
+	sed -i 's/^at=.*/at=-100000/' /run/relevo/failover
+}
+
+@test "the first start takes over the replicas of the VMs that will start here, and those need no handler" {
+	configure --resource web-03 --meta --set-parameter target-role --parameter-value Stopped
+	start 1
+	[ "$(constraints)" = "web-01 web-02 web-04" ]
+	replica_is 1 ro:Primary
+	replica_is 2 "$TAKEN"
+	replica_is 3 "$LOST"
+	replica_is 4 "$TAKEN"
+	: >"$CALLS"
+	configure --resource web-03 --meta --delete-parameter target-role
+	set_replica 3 "$FOLLOWING"
+	start 2
+	replica_is 2 ro:Primary
+	[ "$(count_calls c)" = 0 ]
+}
+
+@test "no replica is taken over that a start would refuse, or that is not UpToDate" {
+	sed -i 's/drbd2/drbd1/' "$STAND_INS/web-02.xml"
+	sed -i 's/^\( *3: .*\)ds:UpToDate/\1ds:Outdated/' "$STAND_INS/drbd"
+	start 1
+	[ "$(constraints)" = "web-01 web-04" ]
+	replica_is 2 "$LOST"
+}
+
+@test "nothing is taken over while the peer's node is in the cluster" {
+	sed -i '/id="1" uname="kvm-01" in_ccm/s/in_ccm="false".*expected="down"/in_ccm="true" crmd="online" join="member"/' "$CIB"
+	write_script /run/tools/crmadmin <<<'echo "Controller on kvm-01 in state S_IDLE: ok"'
+	start 1
+	[ "$(constraints)" = web-01 ]
+	run -190 monitor 1
+}
+
+@test "a takeover leaves a replica primary that its VM's start has promoted meanwhile" {
+	echo "mkdir $STAND_INS/held && until [ -e $STAND_INS/go ]; do sleep 0.05; done" >"$STAND_INS/before-crm_simulate"
+	start 1 &
+	until_true 20 test -e "$STAND_INS/held"
+	start 2
+	touch "$STAND_INS/go"
+	wait $!
+	replica_is 2 ro:Primary
+	replica_is 3 "$TAKEN"
+}
+
+@test "a start waits for the takeover of its replica, which would demote it" {
+	exec 9>/run/relevo/promotion-web-02.lock
+	flock 9
+	run -1 start 2 OCF_RESKEY_CRM_meta_timeout=1000
+	[[ $output == *"the takeover of DRBD resource 'web-02' has not ended"* ]]
+	start 1 9>&-
+	replica_is 2 "$LOST"
+	replica_is 3 "$TAKEN"
+}
+
+@test "without the scheduler, each start promotes its own replica" {
+	echo "exit 1" >"$STAND_INS/before-crm_simulate"
+	start 1
+	start 2
+	[ "$(constraints)" = "web-01 web-02" ]
+}
+
+@test "a lost peer is reported when the failover is over" {
+	monitor 1
+	start 1
+	monitor 1
+	monitor 2
+	[ "$(count_calls attrd_updater)" = 0 ]
+	end_failover
+	run -190 monitor 1
+	until_true 20 grep -q 'mirror-web-01-state --update 1 peer-lost' "$CALLS"
+	until_true 20 grep -q 'mirror-web-01-only-copy --update yes' "$CALLS"
+	monitor 2
+	sed -i "s/^since=.*/since=$(($(date +%s) - 61))/" /run/relevo/mirror-web-02-mirror
+	run -190 monitor 2
+}
+
+@test "a failover postpones no other problem, no probe, and nothing that was reported or for long" {
+	start 1
+	set_replica 2 "cs:StandAlone ro:Secondary/Unknown ds:UpToDate/DUnknown"
+	run -190 monitor 2
+	run -190 monitor 3 0
+	run -190 monitor 3
+	monitor 1
+	sed -i "s/^since=.*/since=$(($(date +%s) - 601))/" /run/relevo/mirror-web-01-mirror
+	run -190 monitor 1
+}
+
+@test "a start that no other precedes has a lower nice value" {
+	set_replica 1 "cs:Connected ro:Secondary/Secondary ds:UpToDate/UpToDate"
+	set_replica 2 "cs:Connected ro:Secondary/Secondary ds:UpToDate/UpToDate"
+	start 1
+	exec 9>/run/relevo/first-start.lock
+	flock 9
+	start 2
+	[ "$(paste -sd ' ' "$STAND_INS/nice")" = "$(($(nice) - 10)) $(nice)" ]
+}
