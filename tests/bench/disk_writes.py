@@ -13,6 +13,7 @@ import calls
 import replicated_disk
 from joined import FIRST, HOSTS
 from replicated_disk import VM, ReplicatedDisk
+from waiting import wait_until
 
 NETWORK = "10.86.0"
 RUNS, SIZE_MIB = 3, 20480
@@ -49,6 +50,17 @@ def check_durability(disk: ReplicatedDisk, driver: dict[str, str]) -> None:
             raise RuntimeError(f"writes are less durable than by default on {host}: {driver} {state}")
 
 
+def answers_while_suspended(disk: ReplicatedDisk, io: str) -> bool:
+    """True if the VM's QEMU reports disk statistics while DRBD holds back the firmware's first read."""
+    disk.cluster.run(FIRST, f"""sed -E 's/ io=.(io_uring|threads)./ io="{io}"/' /etc/relevo/{VM}.xml >/run/vm.xml
+        virsh create --paused /run/vm.xml; drbdadm suspend-io {VM}; virsh resume {VM}""")
+    wait_until("a read that waits for DRBD", lambda: disk.cluster.succeeds(
+        FIRST, f"grep -q drbd /proc/$(cat /run/libvirt/qemu/{VM}.pid)/task/*/wchan"), 60, pause=1)
+    answers = disk.cluster.succeeds(FIRST, f"timeout 10 virsh domblkstat {VM}")
+    disk.cluster.run(FIRST, f"drbdadm resume-io {VM}; virsh destroy {VM}")
+    return answers
+
+
 def measure(disk: ReplicatedDisk, settings: str, driver: dict[str, str], share: float) -> tuple[float, float]:
     """Random writes per second and sequential MiB/s. Each extent is written once before, as by a VM that has
     run for a while."""
@@ -74,12 +86,18 @@ def bench(report: dict[str, Any], runs: int = RUNS, share: float = 1) -> None:
         # Not a default either, because it blocks qemu's main loop while DRBD suspends I/O.
         disk.files["native_aio"] = disk.files["relevo"]
         drivers["native_aio"] = drivers["relevo"] | {"io": "native"}
+        disk.files["threads"] = disk.files["relevo"]
+        drivers["threads"] = drivers["relevo"] | {"io": "threads"}
+        if not answers_while_suspended(disk, drivers["relevo"].get("io", "threads")):
+            raise RuntimeError(f"QEMU does not answer while DRBD suspends I/O: {drivers['relevo']}")
+        calls.record(report, {"disk_native_aio_answers": answers_while_suspended(disk, "native")})
         results = [[measure(disk, settings, driver, share) for settings, driver in drivers.items()]
                    for _ in range(runs)]
     for index, (pattern, unit) in enumerate((("random", "per_s"), ("sequential", "mib_s"))):
-        ours, default, large_log, native_aio = (statistics.median(rates[index] for rates in side)
-                                                for side in zip(*results))
+        ours, default, large_log, native_aio, threads = (statistics.median(rates[index] for rates in side)
+                                                         for side in zip(*results))
         calls.record(report, {f"disk_{pattern}_{unit}": ours, f"disk_{pattern}_peer_{unit}": default,
                               f"disk_{pattern}_speedup": ours / default,
                               f"disk_{pattern}_large_log_speedup": large_log / default,
-                              f"disk_{pattern}_native_aio_speedup": native_aio / default})
+                              f"disk_{pattern}_native_aio_speedup": native_aio / default,
+                              f"disk_{pattern}_threads_speedup": threads / default})

@@ -366,6 +366,10 @@ assert report["findings"] == [] and [hint["check"] for hint in report["hints"]] 
 	sed -i "s/cache='none'/& io='native'/" g2.xml
 	hints native-io
 	[[ $output == *"disk 'vda' of guest 'g2' has io='native'"* ]]
+	sed -i "s/io='native'/& iothread='1'/" g2.xml
+	hints native-io
+	sed -i "s/io='native'/io='io_uring'/" g2.xml
+	hints
 }
 
 # The command changes the file, but no DRBD runs here that drbdadm could adjust.

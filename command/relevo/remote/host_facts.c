@@ -229,6 +229,8 @@ void host_facts_parse(struct host_facts *ret, const char *host, const char *text
 	parse_lines(ret, text, "sectors", read_sector);
 	parse_lines(ret, text, "memory", read_memory);
 	read_hypervisor(ret, text);
+	reply_part(text, "uring", &size);
+	ret->has_io_uring = size > 0;
 	part = reply_part(text, "states", &size);
 	ret->states = strndup(part, size);
 	part = reply_part(text, "ports", &size);

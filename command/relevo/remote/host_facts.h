@@ -44,6 +44,7 @@ struct host_facts {
 	bool is_xen;            /* the host is Xen's dom0; any other host uses KVM */
 	char xen_features[160]; /* of the CPU: hw_caps of xl info; "" without Xen */
 	bool has_unbooted_xen;  /* Xen is installed, but the host has booted without it */
+	bool has_io_uring;      /* QEMU can use it */
 	struct host_volume *volume;
 	struct host_group *group;
 	int volumes, groups;

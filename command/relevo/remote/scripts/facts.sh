@@ -35,6 +35,14 @@ relevo_hypervisor_facts() (
 	fi
 )
 
+# True if the kernel lets a QEMU without privileges use io_uring, and QEMU was built with it.
+# Older kernels charge the rings to the limit of locked memory, which libvirt does not raise.
+relevo_has_io_uring() (
+	printf '%s\n' 5.12 "$(uname -r)" | sort -CV &&
+		! grep -qs '[12]' /proc/sys/kernel/io_uring_disabled &&
+		grep -qs liburing "$(command -v qemu-img)"
+)
+
 # The host's volume groups.
 relevo_group_facts() (
 	relevo_forget_lvm_hints
@@ -68,6 +76,8 @@ relevo_host_facts() (
 	relevo_part addresses
 	relevo_addresses
 	relevo_hypervisor_facts
+	relevo_part uring
+	! relevo_has_io_uring || echo yes
 	relevo_part states
 	cat /proc/drbd 2>/dev/null || :
 	grep -q '^version: 8' /proc/drbd 2>/dev/null || drbdsetup events2 --now --statistics 2>/dev/null || :

@@ -33,6 +33,7 @@
 #include "guest/xml_edit.h"
 #include "libvirt/virt_xml.h"
 #include "remote/reply.h"
+#include "storage/storage_drbd.h"
 #include "verbs/add/add_context.h"
 #include "verbs/add/add_disk.h"
 #include "verbs/add/add_existing.h"
@@ -212,7 +213,7 @@ static const char *find_free_target(const xmlNode *devices, const char *prefix, 
  * out: io='native' blocks qemu's main loop while DRBD suspends I/O, and after discard='unmap' the
  * replicas may differ.
  */
-static void write_drive(
+static xmlNode *write_drive(
 	xmlNode *devices, const char *path, const char *name, const char *bus, bool is_cdrom)
 {
 	bool file = strncmp(path, "/dev/", 5) != 0;
@@ -227,6 +228,19 @@ static void write_drive(
 	xml_add(disk, "target", "dev", name, "bus", bus, NULL);
 	if (is_cdrom)
 		xml_add(disk, "readonly", NULL);
+	return disk;
+}
+
+/*
+ * io_uring costs less for each write than QEMU's threads. DRBD cannot take a request without
+ * blocking, so the kernel submits it in a worker thread, and suspended I/O blocks only that one.
+ */
+static bool wants_io_uring(const struct add *add)
+{
+	for (int i = 0; i < add->guest.count; i++)
+		if (!add->guest.facts[i].has_io_uring)
+			return false;
+	return add->storage.kind == &storage_drbd;
 }
 
 /* The disk boots first. While it is empty, the firmware falls back to the CD. */
@@ -258,9 +272,12 @@ static void write_disk_devices(struct add *add, xmlNode *domain)
 
 	xml_remove_all(devices, "disk");
 	xml_remove_all(devices, "emulator"); /* each host has its own */
-	for (int i = 0; i < add->disks; i++)
-		write_drive(devices, add->disk[i].target.path,
+	for (int i = 0; i < add->disks; i++) {
+		xmlNode *disk = write_drive(devices, add->disk[i].target.path,
 			find_free_target(devices, is_virtio ? "vd" : "sd", 'a'), bus, false);
+
+		xml_set(xml_child(disk, "driver"), "io", wants_io_uring(add) ? "io_uring" : NULL);
+	}
 	/* The kernels of many cloud images support neither IDE nor SATA. */
 	if (add_has_seed() && is_virtio && !has_scsi_controller(devices))
 		xml_add(devices, "controller", "type", "scsi", "model", "virtio-scsi", NULL);

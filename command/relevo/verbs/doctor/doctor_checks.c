@@ -658,7 +658,7 @@ const struct doctor_check doctor_checks[] = {
 		"native-io",
 		SEVERITY_NONE,
 		"A VM uses Linux native AIO on DRBD.",
-		"While DRBD suspends I/O during a fencing, qemu's main loop blocks, and not only the disk.",
+		"While DRBD suspends I/O during a fencing, qemu's main loop blocks, and not only the disk. With an iothread it blocks at the next request for disk statistics.",
 		check_native_io,
 	},
 	{ 0 },

@@ -167,13 +167,13 @@ void check_native_io(struct doctor *doctor)
 		xml_each (disk, xml_child(domain, "devices"), "disk") {
 			const xmlNode *driver = xml_child(disk, "driver");
 
-			if (!xml_is(driver, "io", "native") || *xml_get(driver, "iothread") ||
+			if (!xml_is(driver, "io", "native") ||
 				!is_on_drbd(doctor->facts, guest, disk))
 				continue;
 			doctor_find(doctor, "disk '%s' of guest '%s' has io='native'",
 				xml_get(xml_child(disk, "target"), "dev"), guest->resource);
 			doctor_advise(doctor,
-				"write io='threads' in %s on each host; it takes effect at the next start",
+				"write io='io_uring' in %s on each host (or io='threads' if a host lacks io_uring); it takes effect at the next start",
 				guest->file);
 		}
 	}
