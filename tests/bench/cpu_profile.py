@@ -7,21 +7,26 @@ import re
 
 SNAPSHOT = "cat /proc/[0-9]*/stat 2>/dev/null || true"
 TICKS_PER_S = 100
+INIT = "(init)"  # stands for the name of process 1
 # For each group, the processes whose own time counts, and those whose children's time counts.
 GROUPS = {
     "pacemaker": (r"pacemaker|corosync", r"pacemaker(?!-execd)"),
     "libvirt": (r"libvirtd|qemu", r"libvirtd"),
     "agents": (None, r"pacemaker-execd"),
+    "detached": (None, re.escape(INIT)),  # what outlives an agent, such as a takeover
     "handler": (None, r"kworker"),  # the kernel starts DRBD's handlers
 }
 
 
 def read_ticks(snapshot: str) -> dict[str, int]:
-    """The fields are those of proc(5)."""
-    ticks = dict.fromkeys(GROUPS, 0)
+    """The fields are those of proc(5). "all" has every process but Corosync, which is as busy when idle."""
+    ticks = dict.fromkeys((*GROUPS, "all"), 0)
     for line in snapshot.splitlines():
         name, _, fields = line.partition("(")[2].rpartition(")")
+        name = INIT if line.startswith("1 ") else name
         utime, stime, cutime, cstime = map(int, fields.split()[11:15])
+        if name != "corosync":
+            ticks["all"] += utime + stime + cutime + cstime
         for group, (own, children) in GROUPS.items():
             if own and re.match(own, name):
                 ticks[group] += utime + stime

@@ -110,15 +110,22 @@ class JoinedCluster:
         self.lab.cut(node)
         self.lab.kill(node)
 
-    def boot(self, node: str) -> None:
-        """Switches a host on with the files of save_system(), and starts its enabled services."""
+    def switch_on(self, node: str) -> None:
+        """The host gets the files of save_system()."""
         self.bmcs.leave_firmware(node)
         self.lab.on(node)
         self.lab.heal(node)
-        self.run(node, f"""tar -C / -xf /var/log/system.tar; {SYSTEMCTL}
+        self.run(node, f"tar -C / -xf /var/log/system.tar; {SYSTEMCTL}")
+
+    def start_services(self, node: str, preamble: str = "") -> None:
+        self.run(node, f"""{preamble}
             for unit in corosync corosync-qdevice ringd pacemaker; do
                 if systemctl is-enabled $unit; then systemctl start $unit; fi
             done >/dev/null 2>&1""")
+
+    def boot(self, node: str) -> None:
+        self.switch_on(node)
+        self.start_services(node)
 
     def is_settled(self) -> bool:
         """True if all members are online, and Pacemaker has nothing left to do."""

@@ -1,30 +1,26 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""Failover of many VMs on real DRBD: the time from the fencing until the last VM runs, with relevo's agents
-and with the stock agents in the same cluster. The floor is libvirt alone, which
-starts the same VMs on replicas that are Primary.
-`relevo add` creates one VM, and the others are copies of its volumes, files and CIB entries."""
+"""Failover of many VMs on real DRBD: the time from the fencing until the last VM runs, with relevo's agents and on
+request with the stock agents. The floor is libvirt alone, which starts the same VMs on replicas that are Primary.
+`relevo add` creates one VM, and the others are copies of its volumes, files and CIB entries. The hosts lose power
+in turn. many_stand_ins.py then measures what these slow hosts cannot show."""
 from __future__ import annotations
 
 import re
 import statistics
-import subprocess
 import uuid
 import xml.etree.ElementTree as ElementTree
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Sequence
 
 import calls
-import cpu_profile
-import events
-from joined import FIRST, HOSTS, NODES, SECOND, THIRD, JoinedCluster
-from pair import time_of
+import many_stand_ins
+from joined import FIRST, HOSTS, SECOND, THIRD, JoinedCluster
+from many_failover import Entries, Figures, add_vms, fail_over, medians, names, peer_of
 from waiting import wait_until
 
 NETWORK = "10.84.0"
-COUNTS, RUNS = (1, 8, 24), 1
+COUNTS, STAND_INS, RUNS = (1, 8, 24), 64, 1
 MODEL, DISK_MIB = "web-00", 4
-FENCED = re.compile(r"Peer \S+ was terminated \(\w+\) by \S+ on behalf of .*: OK")
-STARTED = re.compile(r"Result of start operation for (web-\d+) on \S+: ok")
 # As in LINBIT's guide, with the timeouts that relevo's VMs have.
 STOCK_RESOURCES = """<clone id="{vm}-clone"><meta_attributes id="{vm}-meta">
 <nvpair id="{vm}-promotable" name="promotable" value="true"/><nvpair id="{vm}-notify" name="notify" value="true"/>
@@ -47,14 +43,11 @@ STOCK_CONSTRAINTS = f"""<rsc_order id="{{vm}}-order" first="{{vm}}-clone" first-
 STOCK_HANDLERS = r"sed -i -E 's/mirror-fence-peer ((un)?fence-peer)/crm-\1.9.sh/' /etc/drbd.d/web-*.res"
 
 
-def names(count: int) -> list[str]:
-    return [f"web-{number:02}" for number in range(1, count + 1)]
-
-
 class ManyVms:
     def __init__(self, cluster: JoinedCluster) -> None:
-        self.cluster, self.lab = cluster, cluster.lab
-        self.entries = {"stock": (STOCK_RESOURCES, STOCK_CONSTRAINTS)}
+        self.cluster = cluster
+        self.vms: list[str] = []  # those in the CIB
+        self.lost: str | None = None  # the host that is off
 
     def on_hosts(self, script: str) -> None:
         with ThreadPoolExecutor() as pool:
@@ -68,51 +61,47 @@ class ManyVms:
     def copy_model(self, count: int) -> None:
         resource = self.cluster.run(FIRST, f"cat /etc/drbd.d/{MODEL}.res")
         definition = self.cluster.run(FIRST, f"cat /etc/relevo/{MODEL}.xml")
+        diskless = re.sub(r"(?s)<disk .*?</disk>", "", definition)
+        script = [f"cat >/etc/relevo/warm-up <<'END'\n{diskless}\nEND"]
         for number, name in enumerate(names(count), 1):
             for path, text in ((f"/etc/drbd.d/{name}.res", resource), (f"/etc/relevo/{name}.xml", definition)):
                 for old, new in ((MODEL, name), (r"/dev/drbd\d+", f"/dev/drbd{100 + number}"),
                                  (r":\d+;", f":{7900 + number};"), (r"<uuid>[^<]*", f"<uuid>{uuid.uuid4()}"),
                                  (r"52:54:00(:\w\w){3}", f"52:54:00:00:00:{number:02x}")):
                     text = re.sub(old, new, text)
-                for host in HOSTS:
-                    self.cluster.write(host, path, text)
-        self.on_hosts(f"""for vm in {" ".join(names(count))}; do
-            lvcreate -qy -L {DISK_MIB}M -n $vm vg; lvcreate -qy -L 4M -n $vm.md vg
-            dd if=/dev/vg/{MODEL} of=/dev/vg/$vm bs=4096 count=1 conv=fsync; drbdadm create-md --force $vm
-        done""")
+                script.append(f"cat >{path} <<'END'\n{text}\nEND")
+        for host in HOSTS:
+            self.cluster.write(host, "/run/copies", "\n".join(script) + "\n")
+        vms = " ".join(names(count))
+        self.on_hosts(f"""sh -e /run/copies
+            for vm in {vms}; do
+                echo lvcreate -qy -An -Wn -L {DISK_MIB}M -n $vm vg; echo lvcreate -qy -An -Wn -L 4M -n $vm.md vg
+            done | lvm
+            for vm in {vms}; do
+                test -b /dev/vg/$vm; dd if=/dev/vg/{MODEL} of=/dev/vg/$vm bs=4096 count=1 conv=fsync
+            done
+            drbdadm create-md --force {vms}""")
 
-    def connect(self, count: int) -> None:
-        self.on_hosts(f"drbdadm up {' '.join(names(count))}")
-        self.cluster.run(FIRST, f"drbdadm wait-connect {' '.join(names(count))}")
+    def connect(self, vms: Sequence[str]) -> None:
+        self.on_hosts(f"drbdadm up {' '.join(vms)}")
+        self.cluster.run(FIRST, f"drbdadm wait-connect {' '.join(vms)}")
 
-    def prepare(self, count: int) -> None:
-        """Saves the state from which each run begins: the VMs exist, but are not in the CIB."""
+    def prepare(self, count: int) -> Entries:
+        """Afterwards the VMs exist and their replicas are connected, but they are not in the CIB."""
         self.cluster.settle()
         self.cluster.add_idle_vm(MODEL, DISK_MIB)
         self.copy_model(count)
-        self.entries["relevo"] = (self.read_entries("resources"), self.read_entries("constraints"))
+        entries = Entries(self.read_entries("resources"), self.read_entries("constraints"))
         self.cluster.run(FIRST, f"crm_resource --resource {MODEL} --set-parameter force_stop --parameter-value true")
         self.cluster.settle()
         self.cluster.relevo(f"remove {MODEL}")
-        self.connect(count)
+        self.connect(names(count))
         self.cluster.run(FIRST, f"drbdadm new-current-uuid --clear-bitmap {' '.join(names(count))}")
-        self.on_hosts("drbdadm down all; sync /dev/vda")
-        self.cluster.save_system()
-        self.copy_disks("0", "saved")
+        return entries
 
-    def copy_disks(self, source: str, target: str) -> None:
-        for host in HOSTS:
-            subprocess.run(["cp", "--sparse=always", source, target], cwd=self.lab.path / "disk" / host, check=True)
-
-    def reset(self, count: int) -> None:
-        for node in NODES:
-            self.lab.kill(node)
-        self.copy_disks("saved", "0")
-        with ThreadPoolExecutor() as pool:
-            list(pool.map(self.cluster.boot, NODES))
-        self.connect(count)
-        self.cluster.settle()
-        self.measure_floor(1)  # loads qemu into the page cache
+    def warm_up(self, host: str) -> None:
+        """Loads QEMU into the page cache."""
+        self.cluster.run(host, f"virsh 'create /etc/relevo/warm-up; destroy {MODEL}'")
 
     def measure_floor(self, count: int) -> float:
         """Two clients at a time keep the host's one CPU busy."""
@@ -121,87 +110,79 @@ class ManyVms:
                           for share in (vms[::2], vms[1::2]) if share)
         began, ended = self.cluster.run(SECOND, f"""drbdadm primary {" ".join(vms)}
             date +%s.%N; {clients} wait; date +%s.%N""").split()
-        self.check_running(SECOND, count)
+        self.check_running(SECOND, vms)
         self.cluster.run(SECOND, f"virsh '{';'.join(f'destroy {vm}' for vm in vms)}'; drbdadm secondary {' '.join(vms)}")
+        print(f"{count} VMs: floor_s {float(ended) - float(began):.3g}", flush=True)
         return float(ended) - float(began)
 
-    def check_running(self, host: str, count: int) -> None:
-        running = sorted(self.cluster.run(host, "virsh -q list --name --state-running").split())
-        if running != names(count):
-            raise RuntimeError(f"{count} VMs should run on {host}, but these do: {running}")
+    def list_running(self, host: str) -> list[str]:
+        return sorted(self.cluster.run(host, "virsh -q list --name --state-running").split())
 
-    def follow_log(self, host: str) -> events.Follower:
-        log = events.Follower(f"{self.lab.log_dir(host)}/pacemaker/pacemaker.log")
-        list(log.lines())
-        return log
+    def check_running(self, host: str, vms: list[str]) -> None:
+        if (running := self.list_running(host)) != vms:
+            raise RuntimeError(f"{len(vms)} VMs should run on {host}, but these do: {running}")
 
-    @staticmethod
-    def await_starts(log: events.Follower, count: int) -> dict[str, float]:
-        """The time of each VM's start, and of the fencing if there was one."""
-        times: dict[str, float] = {}
+    def is_redundant(self, host: str) -> bool:
+        return (self.cluster.run(host, "cat /proc/drbd").count("ds:UpToDate/UpToDate") == len(self.vms) and
+                "drbd-fence-by-handler" not in self.cluster.run(THIRD, "cibadmin --query --scope constraints"))
 
-        def all_have_started() -> bool:
-            for line in log.lines():
-                if FENCED.search(line):
-                    times.setdefault("fenced", time_of(line))
-                if started := STARTED.search(line):
-                    times[started[1]] = time_of(line)
-            return times.keys() >= set(names(count))
+    def recover(self) -> str:
+        """Brings the lost host back, if there is one. Returns the host on which the VMs run."""
+        if lost := self.lost:
+            self.cluster.boot(lost)
+            self.warm_up(lost)
+            wait_until("replicas in sync, without constraints", lambda: self.is_redundant(lost), 900, pause=5)
+            self.cluster.settle(900)
+            self.lost = None
+        return SECOND if self.list_running(SECOND) else FIRST
 
-        wait_until(f"the start of {count} VMs", all_have_started, 120 + 60 * count)
-        return times
+    def grow(self, entries: Entries, count: int, is_stock: bool) -> None:
+        home, new = self.recover(), names(count)[len(self.vms):]
+        self.connect(new)
+        if is_stock:
+            self.cluster.run(home, f"drbdadm primary {' '.join(new)}")
+        add_vms(self.cluster, entries, new, home)
+        self.vms += new
 
-    def start(self, agents: str, count: int) -> None:
-        resources, constraints = ("".join(part.format(vm=vm) for vm in names(count)) for part in self.entries[agents])
-        if agents == "stock":
-            self.on_hosts(STOCK_HANDLERS)
-            self.cluster.run(FIRST, f"drbdadm primary {' '.join(names(count))}")
-        log = self.follow_log(FIRST)
-        self.cluster.write(FIRST, "/run/vms.xml", f"<configuration><resources>{resources}</resources>"
-                                                  f"<constraints>{constraints}</constraints></configuration>")
-        self.cluster.run(FIRST, "cibadmin --modify --scope configuration --xml-file /run/vms.xml")
-        self.await_starts(log, count)
-        self.cluster.settle()
-        self.check_running(FIRST, count)
-
-    def measure_failover(self, count: int) -> tuple[float, dict[str, float]]:
-        """The seconds, and where they go: the surviving host's CPU time, and the scheduler's runs on the DC."""
-        log, dc_logs = self.follow_log(SECOND), [self.follow_log(node) for node in (SECOND, THIRD)]
-        before = self.cluster.run(SECOND, cpu_profile.SNAPSHOT)
-        self.cluster.cut_power(FIRST)
-        times = self.await_starts(log, count)
-        used = cpu_profile.seconds_between(before, self.cluster.run(SECOND, cpu_profile.SNAPSHOT))
-        profile = {f"cpu_{group}_s": seconds for group, seconds in used.items()}
-        profile["transitions"] = sum("Calculated transition" in line for dc_log in dc_logs for line in dc_log.lines())
-        if times.get("fenced") != min(times.values()):
-            raise RuntimeError(f"a VM started before {FIRST} was fenced")
-        self.check_running(SECOND, count)
-        return max(times.values()) - times["fenced"], profile
-
-    def measure(self, count: int, with_stock: bool) -> dict[str, float]:
-        """The figures, by the ends of their keys in the report."""
-        self.reset(count)
-        floor = self.measure_floor(count)
-        self.start("relevo", count)
-        seconds, profile = self.measure_failover(count)
-        figures = {"s": seconds, "floor_s": floor, **profile}
-        if with_stock:
-            self.reset(count)
-            self.start("stock", count)
-            figures["peer_s"] = self.measure_failover(count)[0]
+    def measure_failover(self) -> Figures:
+        host = self.recover()
+        self.check_running(host, self.vms)
+        figures = fail_over(self.cluster, host, self.vms, [peer_of(host)])[1]
+        self.lost = host
+        print(f"{len(self.vms)} VMs: " + ", ".join(f"{key} {value:.3g}" for key, value in figures.items()), flush=True)
+        self.check_running(peer_of(host), self.vms)
         return figures
 
 
-def bench(report: dict[str, Any], runs: int = RUNS, counts: Sequence[int] = COUNTS, with_stock: bool = True) -> None:
-    """The keys without a number are those of the most VMs."""
-    most = max(counts)
+def measure(runs: int, counts: Sequence[int], is_stock: bool) -> tuple[Entries, dict[int, Figures]]:
+    """The entries of `relevo add`, and the medians for each number of VMs."""
+    most, results = max(counts), {}
     with JoinedCluster("bench-many", NETWORK, disk_mib=100 + 8 * most, memory_mib=1024 + 100 * most) as cluster:
         vms = ManyVms(cluster)
-        vms.prepare(most)
+        entries = vms.prepare(most)
+        vms.warm_up(SECOND)
+        floors = {count: statistics.median(vms.measure_floor(count) for _ in range(runs)) for count in counts}
+        vms.on_hosts(f"drbdadm down all; {STOCK_HANDLERS if is_stock else ':'}; sync /dev/vda")
+        cluster.save_system()
         for count in sorted(counts):
-            results = [vms.measure(count, with_stock) for _ in range(runs)]
-            medians = {key: statistics.median(result[key] for result in results) for key in results[0]}
-            calls.record(report, {f"many_{count}_{key}": figure for key, figure in medians.items()})
-            calls.record(report, {"many_floor_ratio": medians["s"] / medians["floor_s"]})
-            if with_stock:
-                calls.record(report, {"many_speedup": medians["peer_s"] / medians["s"]})
+            vms.grow(Entries(STOCK_RESOURCES, STOCK_CONSTRAINTS) if is_stock else entries, count, is_stock)
+            results[count] = medians([vms.measure_failover() for _ in range(runs)]) | {"floor_s": floors[count]}
+    return entries, results
+
+
+def bench(report: dict[str, Any], runs: int = RUNS, counts: Sequence[int] = COUNTS, with_stock: bool = False,
+          stand_ins: int = STAND_INS) -> None:
+    """The keys without a number are those of the most VMs. many_growth compares them with the next smaller number."""
+    *smaller, most = sorted(set(counts))
+    entries, results = measure(runs, [*smaller, most], False)
+    for count, figures in results.items():
+        calls.record(report, {f"many_{count}_{key}": figure for key, figure in figures.items()})
+    calls.record(report, {"many_floor_ratio": results[most]["s"] / results[most]["floor_s"]})
+    if smaller:
+        per_vm = [results[count]["cpu_all_s"] / count for count in (smaller[-1], most)]
+        calls.record(report, {"many_growth": per_vm[1] / per_vm[0]})
+    many_stand_ins.bench(report, entries, runs, most, stand_ins)
+    if with_stock:
+        stock = measure(runs, [*smaller, most], True)[1]
+        calls.record(report, {f"many_{count}_peer_s": figures["s"] for count, figures in stock.items()})
+        calls.record(report, {"many_speedup": stock[most]["s"] / results[most]["s"]})
