@@ -78,13 +78,13 @@ static bool is_asked(const struct drbd *drbd)
 }
 
 /* What the cluster knows, if DRBD would call the handler. */
-static bool look(const struct drbd *drbd, const char *resource, const char *guard,
+static bool look(const struct drbd *drbd, const char *resource, const char *guard, bool shared,
 	const struct deadline *deadline, struct fence_view *ret)
 {
 	const char *node = getenv("OCF_RESKEY_CRM_meta_on_node");
 	char host[256] = "", left[16];
 	const char *fields[] = { "look", resource, host, "", host, left,
-		drbd->peers == 1 ? "1" : "", "", "", "", "", "", "", NULL };
+		drbd->peers == 1 ? "1" : "", "", "", "", "", "", "", shared ? "" : "1", NULL };
 	struct answer answer;
 	int ms = deadline_left(deadline);
 
@@ -102,7 +102,18 @@ bool fence_shuts_out(const struct drbd *drbd, const char *resource, const char *
 {
 	struct fence_view view;
 
-	return look(drbd, resource, guard, deadline, &view) && view.ban == BAN_US;
+	return look(drbd, resource, guard, false, deadline, &view) && view.ban == BAN_US;
+}
+
+bool fence_admits(const struct drbd *drbd, const char *resource, const char *guard,
+	const struct deadline *deadline)
+{
+	struct fence_view view;
+
+	return !is_asked(drbd) ||
+	       (look(drbd, resource, guard, true, deadline, &view) && view.quorate &&
+		       (view.ban == BAN_NONE || view.ban == BAN_PEER) &&
+		       !fence_is_undecided(&view, false));
 }
 
 bool fence_is_undecided(const struct fence_view *view, bool answers)
@@ -123,7 +134,7 @@ bool fence_would_wait(const struct drbd *drbd, const char *resource, const char 
 	struct fence_view view;
 
 	/* Of several peers the view names none. */
-	if (drbd->peers != 1 || !look(drbd, resource, guard, deadline, &view))
+	if (drbd->peers != 1 || !look(drbd, resource, guard, false, deadline, &view))
 		return false;
 	return fence_is_undecided(&view, true) ||
 	       (fence_is_undecided(&view, false) && !fence_node_answers(view.peer, deadline));

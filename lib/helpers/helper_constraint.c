@@ -4,9 +4,9 @@
  * being promoted, for mirror-fence-peer. The request has a verb, the resource, this node or
  * nothing, the peer or nothing, the nodes that may be promoted all the same, the ms that are left;
  * "1" if DRBD has no other peer; the clone's id, the prefix and the attribute of fence_view.h, or
- * nothing; the hosts of all other peers; "1" if the peer has no disk; and "1" if this node's data
- * may be older than the peer's. The answer is what the cluster's configuration says after that
- * (fence_view.h):
+ * nothing; the hosts of all other peers; "1" if the peer has no disk; "1" if this node's data
+ * may be older than the peer's; and "1" for a look that has no time to wait for a batch. The answer
+ * is what the cluster's configuration says after that (fence_view.h):
  * - look changes nothing.
  * - place succeeds once the constraint excludes the peer.
  * - replace is the same for one that lets the peer alone be promoted: it is an old one.
@@ -76,7 +76,7 @@ static void read_views(void)
 {
 	struct pacemaker_call call = { .argv = (const char *[]){ PACEMAKER_CIB, NULL } };
 	auto_free char *text = NULL;
-	int r = pacemaker_run(&call, &deadline, &text);
+	int r = constraint_run_tool(&call, &deadline, &text);
 	xmlDoc *document = r == PACEMAKER_DONE ? xml_read_bare(text, call.size) : NULL;
 	const xmlNode *cib = document ? xmlDocGetRootElement(document) : NULL;
 	char away[CONSTRAINT_WHY_MAX];
@@ -85,6 +85,7 @@ static void read_views(void)
 	each_request (request) {
 		const char *why = NULL;
 
+		request->epoch = strtoll(xml_get(cib, "epoch"), NULL, 10);
 		if (r > 0 || r == -EIO)
 			fail(request, -ENOTCONN, away);
 		else if (r < 0)
@@ -137,7 +138,8 @@ static bool is_quorate_after_round(void)
 {
 	const char *const fields[] = { "round", NULL };
 	struct answer answer;
-	int r = helper_ask("quorum", fields, NULL, &deadline, &answer);
+	int r = helper_ask(
+		"quorum", fields, NULL, deadline_within(&deadline, CONSTRAINT_TOOL_MS), &answer);
 
 	return r == 0 ? strcmp(answer.text, "yes") == 0 : r == -ENOTCONN && getenv("CIB_file");
 }
@@ -264,6 +266,7 @@ static void read_request(char *text, struct constraint_request *ret)
 	ret->verb = read_verb(fields[0]);
 	ret->asks_name = !*fields[2];
 	ret->behind = strcmp(fields[12], "1") == 0;
+	ret->is_alone = ret->verb == CONSTRAINT_LOOK && strcmp(fields[13], "1") == 0;
 	if (r < 0 || !drbd_name_is_good(question->resource) || !drbd_name_is_good(question->node) ||
 		!is_good_or_empty(question->peer) || !is_good_or_empty(question->clone) ||
 		!is_good_or_empty(question->prefix) || !is_good_or_empty(question->attribute) ||
@@ -312,7 +315,7 @@ int main(void)
 	if (own.error)
 		return helper_answer(-own.error, "%s", own.why);
 	deadline = deadline_in(own.ms);
-	if (uses_other_cib())
+	if (own.is_alone || uses_other_cib())
 		queue_skip(text, &batch);
 	else
 		role = queue_enter(text, &deadline, &batch, answer);

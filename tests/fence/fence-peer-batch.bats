@@ -73,7 +73,8 @@ lose_race_at() { # OPTION
 		[[ $(answer_of $number) == "ok web-0$number-mirrors "*" kvm-01 kvm-02 1 1 1 1 1 1 0 0 kvm-02" ]]
 	done
 	[ "$(cut -d ' ' -f 1,2 "$CALLS" | paste -sd ,)" = \
-		"crm_node,cibadmin --query,cibadmin --create,cibadmin --query,quorum round,stonith_admin --history" ]
+		"crm_node,cibadmin --query,cibadmin --modify,cibadmin --create,cibadmin --query,quorum round,stonith_admin --history" ]
+	grep -q '^<cib .* epoch="5"' "$CIB"
 	: >"$CALLS"
 	queue_up remove 1 2 4
 	open_gate
@@ -82,11 +83,11 @@ lose_race_at() { # OPTION
 	[ "$(count_calls 'cibadmin --delete')" = 1 ]
 }
 
-@test "without a majority of the nodes, a batch raises the epoch first" {
+@test "without a majority of the nodes, each constraint of a batch raises the epoch twice" {
 	sed -i 's|<node id="3" uname="quorum"/>||' "$CIB"
 	queue_up place 1 2
 	open_gate
-	[ "$(grep -e --bump -e --create "$CALLS" | paste -sd ,)" = "cibadmin --bump,cibadmin --create" ]
+	grep -q '^<cib .* epoch="5"' "$CIB"
 }
 
 @test "if the token round finds no quorum, every handler of the batch is told" {
@@ -137,8 +138,9 @@ lose_race_at() { # OPTION
 	until_true 20 test -e "$STAND_INS/held"
 	kill_and_wait -KILL --pid "${ASKED[2]}"
 	: >"$CALLS"
+	run -0 "$HELPERS/constraint" <<<$'place\nweb-02\nkvm-02\nkvm-01\nkvm-02\n300'
+	[[ $output == *"has not answered an earlier request yet" && ! -s $CALLS ]]
 	ask place 2
-	until_true 20 has_backlog 0
 	touch "$STAND_INS/go"
 	wait "${ASKED[1]}" "${ASKED[2]}"
 	[ "$(constraints)" = web-02 ]

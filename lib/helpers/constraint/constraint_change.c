@@ -12,18 +12,23 @@
 #include <string.h>
 
 #include "base/cleanup.h"
-#include "cib/pacemaker.h"
 
 #define XPATH_MAX 3072
 #define MATCH_MAX 768
 
 #define CREATE "cibadmin", "--create", "--scope", "constraints"
 
+int constraint_run_tool(
+	struct pacemaker_call *call, const struct deadline *deadline, char **ret_text)
+{
+	return pacemaker_run(call, deadline_within(deadline, CONSTRAINT_TOOL_MS), ret_text);
+}
+
 static void run_change(
 	struct constraint_request *request, const char *argv[], const struct deadline *deadline)
 {
 	struct pacemaker_call call = { .argv = argv };
-	int r = pacemaker_run(&call, deadline, NULL);
+	int r = constraint_run_tool(&call, deadline, NULL);
 
 	if (r != PACEMAKER_DONE)
 		snprintf(request->why, sizeof(request->why), "%s", call.why);
@@ -63,21 +68,30 @@ static void delete_part(struct constraint_request *request, bool allows, const c
 }
 
 /*
- * Where a quorum device votes, no other node may have this partition's CIB. A peer that was cut off
- * may have placed a constraint of its own in its last moment, and when both are back the CIB with
- * more changes wins. So a node that continues without a peer that is down makes one more change.
- * That comes first, because Pacemaker saves the epoch only with a change of the configuration.
+ * By how much a new constraint raises the CIB's epoch. A peer that was cut off may have placed a
+ * constraint of its own for each resource in its last moment, and when the partitions meet, the CIB
+ * with the higher epoch wins. So each constraint counts, also in a shared update. Where a quorum
+ * device votes, no other node may have this partition's CIB, so it counts twice.
  */
-static bool needs_new_epoch(const struct constraint_request *request)
+static int count_epochs(const struct constraint_request *request)
 {
-	return constraint_is_peer_down(&request->view) && !request->view.majority;
+	return constraint_is_peer_down(&request->view) && !request->view.majority ? 2 : 1;
 }
 
-static void raise_epoch(const struct deadline *deadline)
+/*
+ * Adds all but the one epoch that the update itself adds. That comes first, because Pacemaker saves
+ * the epoch only with a change of the configuration. Pacemaker refuses to lower the epoch.
+ */
+static void raise_epoch(long long epoch, int count, const struct deadline *deadline)
 {
-	struct pacemaker_call call = { .argv = (const char *[]){ "cibadmin", "--bump", NULL } };
+	char text[64];
+	const char *bump[] = { "cibadmin", "--bump", NULL };
+	const char *set[] = { "cibadmin", "--modify", "--xml-text", text, NULL };
+	struct pacemaker_call call = { .argv = count == 2 ? bump : set };
 
-	pacemaker_run(&call, deadline, NULL);
+	snprintf(text, sizeof(text), "<cib epoch='%lld'/>", epoch + count - 1);
+	if (count > 1)
+		constraint_run_tool(&call, deadline, NULL);
 }
 
 static void create_constraint(struct constraint_request *request, const struct deadline *deadline)
@@ -87,8 +101,7 @@ static void create_constraint(struct constraint_request *request, const struct d
 	request->change_error = -ENOMEM;
 	if (!text)
 		return;
-	if (needs_new_epoch(request))
-		raise_epoch(deadline);
+	raise_epoch(request->epoch, count_epochs(request), deadline);
 	run_change(request, (const char *[]){ CREATE, "--xml-text", text, NULL }, deadline);
 }
 
@@ -165,8 +178,8 @@ static bool create_together(
 {
 	struct pacemaker_call call = { .argv = (const char *[]){ CREATE, "--xml-pipe", NULL } };
 	auto_free char *text = NULL;
-	bool new_epoch = false;
-	int found = 0;
+	long long epoch = 0;
+	int found = 0, epochs = 0;
 	size_t size;
 	FILE *all = open_memstream(&text, &size);
 
@@ -180,16 +193,16 @@ static bool create_together(
 		if (!one)
 			continue;
 		fputs(one, all);
-		new_epoch |= needs_new_epoch(at);
+		epoch = at->epoch;
+		epochs += count_epochs(at);
 		found++;
 	}
 	fputs("</constraints>", all);
 	if (fclose(all) != 0 || found < 2)
 		return false;
-	if (new_epoch)
-		raise_epoch(deadline);
+	raise_epoch(epoch, epochs, deadline);
 	call.input = text;
-	return pacemaker_run(&call, deadline, NULL) == PACEMAKER_DONE;
+	return constraint_run_tool(&call, deadline, NULL) == PACEMAKER_DONE;
 }
 
 /* True if the removals of several requests were carried out. */
@@ -216,7 +229,7 @@ static bool remove_together(
 	if (fclose(all) != 0 || found < 2)
 		return false;
 	argv[4] = paths;
-	return pacemaker_run(&call, deadline, NULL) == PACEMAKER_DONE;
+	return constraint_run_tool(&call, deadline, NULL) == PACEMAKER_DONE;
 }
 
 /* If a shared update fails, each request gets its own, so that one conflict fails only one. */

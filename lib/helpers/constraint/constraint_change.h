@@ -6,6 +6,7 @@
 #include <stdbool.h>
 
 #include "base/deadline.h"
+#include "cib/pacemaker.h"
 #include "drbd/fence_view.h"
 
 enum constraint_verb {
@@ -21,11 +22,13 @@ enum constraint_verb {
 struct constraint_request {
 	struct fence_question question;
 	struct fence_view view;
-	long ms; /* that its sender waits */
+	long long epoch; /* of the CIB that the view is from */
+	long ms;         /* that its sender waits */
 	enum constraint_verb verb;
 	int error;        /* -errno once the request has failed */
 	int change_error; /* -errno of cibadmin; it counts only if the CIB is not as wanted */
 	bool behind;      /* this node's data may be older than the peer's */
+	bool is_alone;    /* it does not join a batch */
 	bool asks_name;   /* the sender does not know this node's name in the cluster */
 	char host[DRBD_NAME_MAX]; /* its name by uname(2) */
 	char why[CONSTRAINT_WHY_MAX];
@@ -37,6 +40,13 @@ static inline bool constraint_is_peer_down(const struct fence_view *view)
 {
 	return view->state == PEER_DOWN || view->state == PEER_BACK;
 }
+
+/* The longest that one call may take, because the handlers of all resources wait for it. */
+#define CONSTRAINT_TOOL_MS 25000
+
+/* As pacemaker_run(), within that time. */
+int constraint_run_tool(
+	struct pacemaker_call *call, const struct deadline *deadline, char **ret_text);
 
 /*
  * Makes the changes of all requests that have not failed, according to their views. All new

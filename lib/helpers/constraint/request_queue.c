@@ -124,11 +124,11 @@ static int lead(const struct deadline *deadline, struct queue_batch *batch)
 	auto_close int listener = start_listening();
 	int lock = state_lock(BATCH_LOCK, deadline);
 
-	if (lock == -ETIMEDOUT)
-		return lock;
 	batch->lock = lock < 0 ? -1 : lock;
-	collect_requests(listener, deadline, batch);
-	return QUEUE_LEADER;
+	if (lock != -ETIMEDOUT)
+		collect_requests(listener, deadline, batch);
+	unlink(address.sun_path);
+	return lock == -ETIMEDOUT ? lock : QUEUE_LEADER;
 }
 
 void queue_skip(char *request, struct queue_batch *ret)
