@@ -6,10 +6,8 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/resource.h>
 #include <syslog.h>
 
-#include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/log.h"
 #include "base/state.h"
@@ -21,6 +19,7 @@
 #include "domain/domain_migration.h"
 #include "domain/domain_mirrors.h"
 #include "domain/domain_power.h"
+#include "domain/domain_precedence.h"
 #include "domain/domain_report.h"
 #include "domain/domain_search.h"
 #include "domain/domain_service.h"
@@ -40,12 +39,8 @@
 /* How long start waits for a libvirtd that is away, as while it restarts, in ms. */
 #define PATIENCE 10000
 
-/* By how much the first of several starts lowers its nice value. */
-#define PRECEDENCE 10
-
 static struct call call;
 static struct deadline patience;
-static int usual_nice;
 
 /* A guest of which nothing is known yet. */
 static struct domain unknown_guest(void)
@@ -321,6 +316,7 @@ static enum ocf start_or_await(void)
 	if (r == 1)
 		r = domain_await_start(&domain, &call.deadline);
 	if (r == 1 || r == -ETIMEDOUT) {
+		domain_precedence_end();
 		code = check_guest(&domain);
 		if (code == OCF_SUCCESS)
 			code = await_service(&domain);
@@ -329,7 +325,7 @@ static enum ocf start_or_await(void)
 	if (r < 0)
 		return domain_report_unknown(r, &domain, call.state);
 	code = start_guest(&domain);
-	setpriority(PRIO_PROCESS, 0, usual_nice); /* the firmware replicator would inherit it */
+	domain_precedence_end();
 	if (code != OCF_SUCCESS)
 		return code;
 	r = domain_is_running(&domain, &call.deadline);
@@ -345,26 +341,11 @@ static enum ocf start_or_await(void)
 	return tune_and_await_service(&domain, "started");
 }
 
-/*
- * Pacemaker begins starts in the order of their priority, but a host with many cores then runs all
- * of them at once. So a start that no other precedes gets a larger share of the CPUs.
- */
-static int claim_precedence(void)
-{
-	struct deadline now = deadline_in(0);
-	int lock = state_lock("first-start", &now);
-
-	usual_nice = getpriority(PRIO_PROCESS, 0);
-	if (lock >= 0)
-		setpriority(PRIO_PROCESS, 0, usual_nice - PRECEDENCE);
-	return lock;
-}
-
 static enum ocf start(void)
 {
-	auto_close int first = claim_precedence();
 	enum ocf code;
 
+	domain_precedence_claim();
 	failover_marker_renew();
 	code = start_or_await();
 	domain_takeover_await(&call.deadline);

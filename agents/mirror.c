@@ -16,6 +16,7 @@
 #include "base/parallel.h"
 #include "base/state.h"
 #include "drbd/drbd.h"
+#include "drbd/failover_marker.h"
 #include "drbd/fence_view.h"
 #include "drbd/mirror_promotion.h"
 #include "drbd/mirror_record.h"
@@ -300,6 +301,8 @@ static struct mirror_verdict publish_state(bool always, bool *ret_is_new)
 	record.tiebreaker = mirror_settings.diskless == MIRROR_TIEBREAKER;
 	if (mirror_is_anothers(&mirror, &record))
 		mirror_judge_anothers(&verdict);
+	if (drbd_is_connected(&mirror.drbd))
+		failover_marker_end(mirror.resource);
 	record.postponed = call.recurring && mirror_postpones_report(&mirror, &record, &verdict);
 	r = mirror_record_note(&record, &mirror, &verdict, call.state);
 	if (r < 0) {
@@ -789,6 +792,7 @@ static enum ocf stop(void)
 		mirror_meta_other_stays_promoted())
 		outdate(half_of_rest());
 	agent_forget(&call);
+	failover_marker_end(mirror.resource);
 	mirror_set_problem(call.state, &mirror, NULL);
 	mirror_set_state(call.state, &mirror, NULL);
 	if (left)

@@ -337,11 +337,16 @@ static int check_all(struct domain *domain, const struct domain_mirrors *mirrors
 	return r;
 }
 
-static int promote_mirror(struct domain *domain, struct mirror *mirror,
-	const struct mirror_wish *wish, const struct deadline *deadline)
+/* `looks`: only looks whether anything forbids it. */
+static int promote_mirror(struct domain *domain, const struct domain_mirrors *mirrors,
+	struct mirror *mirror, bool looks, const struct deadline *deadline)
 {
+	/* Without a fencing policy DRBD calls no handler, and a takeover would gain nothing. */
+	const struct mirror_wish wish = {
+		.looks = looks, .once = mirrors->is_takeover, .need_fencing = mirrors->is_takeover
+	};
 	const char *hint;
-	int r = mirror_become_primary(mirror, wish, deadline, &hint);
+	int r = mirror_become_primary(mirror, &wish, deadline, &hint);
 
 	if (r < 0)
 		return domain_fail(domain,
@@ -430,6 +435,17 @@ static void put_in_order(int order[], const bool needy[], int count)
 				order[at++] = i;
 }
 
+/* In doubt a start leaves the decision to the handler, and a takeover leaves it to the start. */
+static bool is_barred(const struct domain_mirrors *mirrors, const struct mirror *mirror,
+	const struct deadline *deadline)
+{
+	if (mirrors->is_takeover)
+		return !fence_admits(&mirror->drbd, mirror->resource, mirror->guard,
+			deadline_within(deadline, 3L * MIRROR_TOOL_TIMEOUT));
+	return fence_shuts_out(&mirror->drbd, mirror->resource, mirror->guard,
+		deadline_within(deadline, MIRROR_TOOL_TIMEOUT));
+}
+
 /*
  * Looks whether all of several mirrors can be promoted before the first one is: that keeps the peer
  * from it, which may be the only node with the good data of another one.
@@ -438,23 +454,21 @@ static int check_together(struct domain *domain, const struct domain_mirrors *mi
 	const struct deadline *deadline, int order[WINDOW_MIRRORS])
 {
 	const char *good = NULL, *away = NULL;
-	struct mirror_wish dry_run = mirrors->wish;
 	bool needy[WINDOW_MIRRORS];
 	char guard[300];
 	int r = 0;
 
-	dry_run.looks = true;
-	await_decision(domain, mirrors, deadline);
+	if (!mirrors->is_takeover)
+		await_decision(domain, mirrors, deadline);
 	for (int i = 0; i < mirrors->count; i++) {
 		struct mirror mirror = domain_mirrors_at(domain, mirrors, i, guard);
 		const struct drbd *drbd = &mirror.drbd;
-		struct deadline slice = deadline_slice(deadline, MIRROR_TOOL_TIMEOUT);
 		struct domain other = *domain; /* the first reason is kept */
-		int one = promote_mirror(r < 0 ? &other : domain, &mirror, &dry_run, deadline);
+		int one = promote_mirror(r < 0 ? &other : domain, mirrors, &mirror, true, deadline);
 
 		needy[i] = drbd->disk < DRBD_UPTODATE;
 		if (one < 0 ? drbd->disk < DRBD_CONSISTENT && !drbd_sees_copies(drbd)
-			    : fence_shuts_out(drbd, mirror.resource, guard, &slice)) {
+			    : is_barred(mirrors, &mirror, deadline)) {
 			away = away ?: mirrors->names[i];
 			one = -EAGAIN;
 		} else if (one == 0) {
@@ -524,7 +538,7 @@ int domain_mirrors_promote(struct domain *domain, const struct domain_mirrors *m
 		struct mirror mirror = domain_mirrors_at(domain, mirrors, order[promoted], guard);
 
 		recall_minors(order[promoted], &mirror);
-		r = promote_mirror(domain, &mirror, &mirrors->wish, deadline);
+		r = promote_mirror(domain, mirrors, &mirror, false, deadline);
 	}
 	if (r < 0)
 		undo_promotion(domain, mirrors, order, promoted, deadline);
@@ -553,7 +567,7 @@ static int change_role(struct domain *domain, const struct domain_mirrors *all, 
 	int r = wanted ? check_mirror(domain, &mirror, &cover, deadline) : 0;
 
 	if (r == 0)
-		r = wanted ? promote_mirror(domain, &mirror, &all->wish, deadline)
+		r = wanted ? promote_mirror(domain, all, &mirror, false, deadline)
 			   : domain_mirrors_demote_one(domain, &mirror, deadline);
 	*ret_pending = mirror.pending;
 	return r;

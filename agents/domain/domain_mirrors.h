@@ -13,7 +13,6 @@
 #include "base/deadline.h"
 #include "domain.h"
 #include "drbd/drbd.h"
-#include "drbd/promote_fsm.h"
 #include "drbd/window.h"
 
 /* The parameter names at most WINDOW_MIRRORS; during a reload the previous ones count, too. */
@@ -22,7 +21,7 @@
 struct domain_mirrors {
 	const char *text, *config; /* the list as given; path of DRBD's configuration */
 	const char *store;         /* the firmware store, which counts as a disk; or NULL */
-	struct mirror_wish wish;   /* further conditions for their promotion */
+	bool is_takeover; /* they are promoted only if that needs no waiting, and has no doubt */
 	int count;
 	char names[DOMAIN_MIRRORS_NOTED][DRBD_NAME_MAX];
 };

@@ -21,6 +21,7 @@
 #include "base/parallel.h"
 #include "base/state.h"
 #include "domain_helper.h"
+#include "domain_precedence.h"
 #include "drbd/failover_marker.h"
 #include "drbd/mirror_record.h"
 #include "drbd/mirror_tools.h"
@@ -103,17 +104,19 @@ static bool needs_takeover(const struct domain_mirrors *mirrors, const struct de
 /* The arguments are the VM's parameters. */
 static void take_over(const char *names, const char *file, const char *store)
 {
-	struct domain domain = { .guard = LOCK };
+	char guard[DRBD_NAME_MAX + 16];
+	struct domain domain = { .guard = guard };
 	struct domain_mirrors mirrors = { .text = names,
 		.config = "/etc/drbd.conf",
 		.store = *store ? store : NULL,
-		.wish = { .once = true, .need_fencing = true } };
+		.is_takeover = true };
 	struct deadline now = deadline_in(0), deadline = deadline_start(PROMOTION_MS);
 	struct locks locks;
 
 	if (domain_mirrors_parse(&mirrors) || lock_replicas(&mirrors, &now, &locks) < 0 ||
 		!needs_takeover(&mirrors, &deadline))
 		return;
+	snprintf(guard, sizeof(guard), "takeover-%s", mirrors.names[0]);
 	if (domain_mirrors_promote(&domain, &mirrors, *file ? file : NULL, NULL, &deadline) < 0)
 		log_line(LOG_INFO, "leaves DRBD resource '%s' to the start of its VM: %s", names,
 			domain.why);
@@ -133,6 +136,7 @@ static void take_over_all(void *node)
 
 	if (lock < 0)
 		return;
+	domain_precedence_end();
 	snprintf(ms, sizeof(ms), "%d", SCHEDULER_MS);
 	if (helper_ask("starts", fields, LOCK, &deadline, &starts) < 0) {
 		log_line(
@@ -173,9 +177,8 @@ static void begin_takeover(const struct deadline *deadline)
 	char *node = getenv("OCF_RESKEY_CRM_meta_on_node");
 	struct mirror any = { 0 };
 
-	if (node && failover_marker_is_set() && !failover_is_taking_over() &&
-		mirror_read_version(&any) == 0 && !mirror_is_9(&any) &&
-		mirror_record_any(is_waiting, deadline))
+	if (node && !failover_is_taking_over() && mirror_read_version(&any) == 0 &&
+		!mirror_is_9(&any) && mirror_record_any(is_waiting, deadline))
 		has_begun = detached_run(take_over_all, node, PROMOTION_MS / 1000) == 0;
 }
 
@@ -183,6 +186,7 @@ int domain_takeover_promote(struct domain *domain, const struct domain_mirrors *
 	const char *file, const char *name, const struct deadline *deadline)
 {
 	struct locks locks;
+	long long began;
 	int r = lock_replicas(mirrors, deadline, &locks);
 
 	if (r == -ETIMEDOUT)
@@ -192,9 +196,11 @@ int domain_takeover_promote(struct domain *domain, const struct domain_mirrors *
 	if (r < 0)
 		return domain_fail(domain, r, "cannot lock '%s' by a file in " STATE_DIR ": %s",
 			mirrors->names[0], strerror(-r));
+	began = deadline_now();
 	r = domain_mirrors_promote(domain, mirrors, file, name, deadline);
 	unlock_replicas(&locks);
-	if (r == 0 && mirrors->count)
+	/* Only if the handler was needed: a VM that was taken over has nothing to add. */
+	if (r == 0 && mirrors->count && failover_marker_of(mirrors->names[0]) >= began)
 		begin_takeover(deadline);
 	return r;
 }

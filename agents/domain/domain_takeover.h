@@ -9,8 +9,8 @@
  * run at the same time and share their updates of the CIB. DRBD has then marked the peer Outdated,
  * and calls no handler when the VM starts.
  *
- * A takeover decides nothing by itself. It makes the same checks and the same promotions as a
- * start, and leaves the state that a start leaves if libvirt refuses the VM: the constraint is in
+ * A takeover decides nothing by itself. It checks and promotes the replicas as a start does, and
+ * leaves the state that a start leaves if libvirt refuses the VM: the constraint is in
  * place, and this replica has a new current UUID. So it is the sync source when the peer returns,
  * and DRBD calls unfence-peer afterwards. This is why a constraint is never placed in advance
  * without a promotion: the returning peer would be the sync source, and be barred at the same time.

@@ -86,6 +86,16 @@ static bool has_only_lost_peer(const struct mirror_verdict *verdict)
 	       !replica_codes_next(verdict->codes, &position, &code) && !verdict->alone;
 }
 
+/* The failover may be that of a third host, while this primary has lost only its link. */
+static bool is_in_failover(const struct mirror *mirror)
+{
+	long long verdict = failover_marker_of(mirror->resource);
+
+	return failover_marker_is_set() &&
+	       (mirror->drbd.role != DRBD_PRIMARY ||
+		       (verdict >= 0 && deadline_now() - verdict < LONGEST_FAILOVER * 1000LL));
+}
+
 bool mirror_postpones_report(const struct mirror *mirror, const struct mirror_record *record,
 	const struct mirror_verdict *verdict)
 {
@@ -96,7 +106,7 @@ bool mirror_postpones_report(const struct mirror *mirror, const struct mirror_re
 		(*record->problem && !record->postponed) || age < 0)
 		return false;
 	return (has_lost_primary && age < TAKEOVER) ||
-	       (age < LONGEST_FAILOVER && failover_marker_is_set());
+	       (age < LONGEST_FAILOVER && is_in_failover(mirror));
 }
 
 bool mirror_is_anothers(const struct mirror *mirror, const struct mirror_record *record)

@@ -275,10 +275,10 @@ static int fence_peer(void)
 	else
 		report(LOG_NOTICE, "returns %d for peer '%s': %s; this node's disk is %s", verdict,
 			peer, why, drbd_disk_name(course.facts.disks.here));
-	if (verdict != FENCE_FAILED && course.knows &&
-		(course.facts.cluster.state == PEER_DOWN ||
-			course.facts.cluster.state == PEER_LOST))
-		failover_marker_set();
+	failover_marker_note(fence.inquiry.call.resource,
+		verdict != FENCE_FAILED && course.knows &&
+			(course.facts.cluster.state == PEER_DOWN ||
+				course.facts.cluster.state == PEER_LOST));
 	if (verdict != FENCE_FAILED && course.frozen && getppid() != caller)
 		thaw();
 	return (int)verdict;

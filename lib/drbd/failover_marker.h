@@ -15,7 +15,14 @@
 /* The marker expires after this many ms. */
 #define FAILOVER_MARKER_MS 20000
 
-void failover_marker_set(void);
+/* For the handler's verdict on a resource. Only if the peer `is_gone` is the marker set. */
+void failover_marker_note(const char *resource, bool is_gone);
+
+/* For a resource whose peer is back, or that is stopped: ends the failover that it was part of. */
+void failover_marker_end(const char *resource);
+
+/* The instant (deadline.h) of the last verdict on this resource, if its peer was gone; or -1. */
+long long failover_marker_of(const char *resource);
 
 /* For the start of a VM: restarts the marker's time, unless it has expired. */
 void failover_marker_renew(void);

@@ -24,7 +24,7 @@
 
 struct replica {
 	int minor;
-	char connection[16], role[16], peer_role[16], peer_disk[16];
+	char connection[16], role[16], peer_role[16], disk[16], peer_disk[16];
 };
 
 /* `word` is a minor, or a resource's name. */
@@ -35,8 +35,8 @@ static bool read_replica(const char *word, struct replica *ret)
 
 	ret->minor = (int)strtol(word + strcspn(word, "0123456789"), NULL, 10);
 	return pread(fd, text, RECORD, (off_t)ret->minor * RECORD) == RECORD &&
-	       sscanf(text, "%*s cs:%15s ro:%15[^/]/%15s ds:UpToDate/%15s", ret->connection,
-		       ret->role, ret->peer_role, ret->peer_disk) == 4;
+	       sscanf(text, "%*s cs:%15s ro:%15[^/]/%15s ds:%15[^/]/%15s", ret->connection,
+		       ret->role, ret->peer_role, ret->disk, ret->peer_disk) == 5;
 }
 
 static int set_role(const struct replica *replica, const char *role)
@@ -44,8 +44,8 @@ static int set_role(const struct replica *replica, const char *role)
 	char line[RECORD], text[RECORD + 1];
 	int fd = open(REPLICAS, O_WRONLY | O_CLOEXEC);
 
-	snprintf(line, sizeof(line), "%d: cs:%s ro:%s/%s ds:UpToDate/%s C r-----", replica->minor,
-		replica->connection, role, replica->peer_role, replica->peer_disk);
+	snprintf(line, sizeof(line), "%d: cs:%s ro:%s/%s ds:%s/%s C r-----", replica->minor,
+		replica->connection, role, replica->peer_role, replica->disk, replica->peer_disk);
 	snprintf(text, sizeof(text), "%*s\n", RECORD - 1, line);
 	return pwrite(fd, text, RECORD, (off_t)replica->minor * RECORD) != RECORD;
 }
@@ -84,7 +84,8 @@ static void show_events(const char *name, const struct replica *replica)
 	printf("exists resource name:%s role:%s suspended:no\n", name, replica->role);
 	printf("exists connection name:%s peer-node-id:0 conn-name:peer connection:%s role:%s\n",
 		name, connected ? "Connected" : "Connecting", replica->peer_role);
-	printf("exists device name:%s volume:0 minor:%d disk:UpToDate\n", name, replica->minor);
+	printf("exists device name:%s volume:0 minor:%d disk:%s\n", name, replica->minor,
+		replica->disk);
 	printf("exists peer-device name:%s peer-node-id:0 conn-name:peer volume:0 replication:%s peer-disk:%s\n",
 		name, connected ? "Established" : "Off", replica->peer_disk);
 	puts("exists -");

@@ -324,8 +324,9 @@ static bool keeps_plan(const struct world *world, int i)
 }
 
 /*
- * The scheduler chooses the peer after all, for example because that is back. The result is the
- * same as if the guest had started here and been moved, so this counts as a fault, like a move.
+ * The fenced peer is back before the guest's turn has come, and the scheduler chooses it after all.
+ * A server's boot normally takes longer than a failover, so this timing counts as a fault. The
+ * result is the same as if the guest had started here and been moved, which is one fault, too.
  */
 static bool change_plan(struct world *world, int i)
 {

@@ -66,7 +66,7 @@ int main(void)
 
 	check(WEB ACTION("web", "monitor", "b", "domain", "CRM_meta_interval='10000'"), LISTED,
 		"a start and its monitor");
-	check(WEB ACTION("web_2", "stop", "a", "domain", ""), LISTED, "a stop of another VM");
+	check(WEB ACTION("web_stop", "stop", "a", "domain", ""), LISTED, "a stop of another VM");
 	check(START("xen", "mirrors='r0' xmfile='/x.cfg' firmware_store='/s'"), "r0\t/x.cfg\t/s\t",
 		"the other parameters");
 	check(ACTION("web", "stop", "a", "domain", "") WEB, "", "a VM that is stopped first");

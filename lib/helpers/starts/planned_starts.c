@@ -19,10 +19,11 @@ static bool is_action_of(const xmlNode *action, const char *resource)
 {
 	const char *key = xml_get(action, "operation_key");
 	const char *operation = xml_get(action, "operation");
+	const char *interval = strrchr(key, '_');
 	size_t length = strlen(resource);
 
 	return strncmp(key, resource, length) == 0 && key[length] == '_' &&
-	       strncmp(key + length + 1, operation, strlen(operation)) == 0;
+	       (size_t)(interval - key) == length + 1 + strlen(operation);
 }
 
 /* A probe means that Pacemaker does not know yet whether the VM runs. */

@@ -44,7 +44,7 @@ configure() { # ARGUMENTS OF crm_resource
 }
 
 end_failover() {
-	sed -i 's/^at=.*/at=-100000/' /run/relevo/failover
+	sed -i 's/^at=.*/at=0/' /run/relevo/failover
 }
 
 @test "the first start takes over the replicas of the VMs that will start here, and those need no handler" {
@@ -56,8 +56,6 @@ end_failover() {
 	replica_is 3 "$LOST"
 	replica_is 4 "$TAKEN"
 	: >"$CALLS"
-	configure --resource web-03 --meta --delete-parameter target-role
-	set_replica 3 "$FOLLOWING"
 	start 2
 	replica_is 2 ro:Primary
 	[ "$(count_calls c)" = 0 ]
@@ -65,13 +63,32 @@ end_failover() {
 
 @test "no replica is taken over that a start would refuse, or that is not UpToDate" {
 	sed -i 's/drbd2/drbd1/' "$STAND_INS/web-02.xml"
-	sed -i 's/^\( *3: .*\)ds:UpToDate/\1ds:Outdated/' "$STAND_INS/drbd"
+	set_replica 3 "${LOST/UpToDate/Consistent}"
 	start 1
 	[ "$(constraints)" = "web-01 web-04" ]
+	[ ! -e /run/relevo/fence-web-03.lock ] # no handler was called
 	replica_is 2 "$LOST"
 }
 
-@test "nothing is taken over while the peer's node is in the cluster" {
+@test "a VM's two replicas are taken over together, and neither if the peer has continued alone on one" {
+	configure --resource web-03 --meta --set-parameter target-role --parameter-value Stopped
+	configure --resource web-02 --set-parameter mirrors --parameter-value "web-02 web-03"
+	cp "$CIB" "$STAND_INS/before"
+	start 1
+	[ "$(constraints)" = "web-01 web-02 web-03 web-04" ]
+	replica_is 3 "$TAKEN"
+	cp "$STAND_INS/before" "$CIB"
+	rm "$STAND_INS/web-01"
+	for number in 1 2 3; do
+		set_replica $number "$LOST"
+	done
+	printf '%s\n' place web-03 kvm-01 kvm-02 kvm-01 30000 | "$HELPERS/constraint"
+	start 1
+	[ "$(constraints)" = "web-01 web-03" ]
+}
+
+@test "a link failure begins no takeover and is reported at once, even during another host's failover" {
+	printf '%s\n' "relevo-state 1" at=999999999999 >/run/relevo/failover
 	sed -i '/id="1" uname="kvm-01" in_ccm/s/in_ccm="false".*expected="down"/in_ccm="true" crmd="online" join="member"/' "$CIB"
 	write_script /run/tools/crmadmin <<<'echo "Controller on kvm-01 in state S_IDLE: ok"'
 	start 1
@@ -120,6 +137,9 @@ end_failover() {
 	monitor 2
 	sed -i "s/^since=.*/since=$(($(date +%s) - 61))/" /run/relevo/mirror-web-02-mirror
 	run -190 monitor 2
+	set_replica 1 "cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate"
+	monitor 1
+	[[ ! -e /run/relevo/failover && ! -e /run/relevo/failover-web-01 ]]
 }
 
 @test "a failover postpones no other problem, no probe, and nothing that was reported or for long" {
@@ -137,7 +157,7 @@ end_failover() {
 	set_replica 1 "cs:Connected ro:Secondary/Secondary ds:UpToDate/UpToDate"
 	set_replica 2 "cs:Connected ro:Secondary/Secondary ds:UpToDate/UpToDate"
 	start 1
-	exec 9>/run/relevo/first-start.lock
+	exec 9</run/relevo
 	flock 9
 	start 2
 	[ "$(paste -sd ' ' "$STAND_INS/nice")" = "$(($(nice) - 10)) $(nice)" ]

@@ -90,7 +90,8 @@ relevo_drbd_remove_state() (
 		done
 		rm -f "$file"
 	done
-	rm -f "mirror-of-$resource.lock" "fence-$resource.lock" "unfenced-$resource" "unfencing-$resource.lock"
+	rm -f "mirror-of-$resource.lock" "fence-$resource.lock" "unfenced-$resource" "unfencing-$resource.lock" \
+		"promotion-$resource.lock" "failover-$resource"
 )
 
 # RESOURCE
