@@ -69,6 +69,16 @@ warned_of() { # PATTERN...: one for each warning
 	[ "$(grep -c poweroff calls)" = 2 ]
 }
 
+@test "a replica that the handler's constraint bars is a problem before any monitor says so" {
+	add_drbd r0 Connected
+	add_drbd r0-2 Connected
+	CONSTRAINTS="<rsc_location id='drbd-fence-by-handler-r0-2-r0-2-clone' rsc='r0-2-clone'><rule id='f' role='Promoted'
+		score='-INFINITY'><expression id='f.e' attribute='#uname' operation='ne' value='a'/></rule></rsc_location>"
+	start_cluster 1:1:a 2:1:b
+	run -0 relevo shutdown --print
+	warned_of 'r0-2 on b'
+}
+
 @test "a missing host is named, also if Pacemaker does not answer" {
 	add_drbd r0 Connected
 	HISTORY['b']='' HISTORY['c']=''

@@ -7,6 +7,7 @@
 
 #include "base/cleanup.h"
 #include "base/xml.h"
+#include "base/xml_index.h"
 #include "cib/cib.h"
 #include "cluster/cluster_state.h"
 #include "cluster/history.h"
@@ -173,6 +174,32 @@ static struct replica_state read_codes(const struct cluster_state *cluster, int 
 	return state;
 }
 
+/*
+ * True if the constraint of the fence-peer handler lets only other nodes be promoted. It is in the
+ * CIB before any monitor reports a problem, and during a failover the monitors report late.
+ */
+static bool is_barred(
+	const struct cluster_state *cluster, const struct cluster_drbd *drbd, int node)
+{
+	static const struct xml_index by_id = { .child_name = "rsc_location" };
+	const xmlNode *constraints = xml_child(cib_configuration(cluster->cib), "constraints");
+	bool names_others = false;
+	char id[512];
+
+	snprintf(id, sizeof(id), "drbd-fence-by-handler-%s-%s", drbd->resource,
+		xml_get(cib_clone(drbd->primitive), "id"));
+	xml_each_candidate (location, &by_id, constraints, id)
+		xml_each (allowed, xml_is(location, "id", id) ? xml_child(location, "rule") : NULL,
+			"expression") {
+			if (!xml_is(allowed, "attribute", "#uname") ||
+				strcasecmp(xml_get(allowed, "value"), cluster->node[node].name) ==
+					0)
+				return false;
+			names_others = true;
+		}
+	return names_others;
+}
+
 struct replica_state replica_state(const struct cluster_state *cluster, int mirror, int node)
 {
 	const struct cluster_drbd *drbd = &cluster->mirror[mirror];
@@ -184,6 +211,8 @@ struct replica_state replica_state(const struct cluster_state *cluster, int mirr
 	state = read_codes(cluster, mirror, node);
 	if (!state.has_problem && has_low_score(cluster, drbd, node))
 		return unusable("is not up to date");
+	if (!state.blocks_failover && is_barred(cluster, drbd, node))
+		return unusable("may be out of date, because its peer has continued without it");
 	return state;
 }
 
