@@ -105,6 +105,13 @@ m0.allows.kvm-03*'relevo_replica_await_resync r0'*'check_in_sync r0'*web.allows.
 	[ "$(allowed web), $(allowed m0)" = 'kvm-01 kvm-03, kvm-01 kvm-03' ]
 }
 
+@test "a VM with io_uring does not get a host whose QEMU lacks it" {
+	web_runs
+	sed -i "s|<source dev=|<driver type='raw' io='io_uring'/>&|" running.xml /etc/relevo/web.xml
+	stand_in qemu-img :
+	refused "'web' uses io_uring, which QEMU cannot use on 'kvm-03'" "${MOVE[@]}"
+}
+
 @test "nothing is deleted or overwritten without proof" {
 	web_runs
 	drbd_state Inconsistent UpToDate

@@ -447,6 +447,20 @@ static enum exit_code check_start(const struct guest *guest, struct plan *plan)
 	return check_cpu(&newcomer);
 }
 
+/* QEMU 7.2 does not start without it, and libvirt's trial does not notice. */
+static enum exit_code check_io_uring(const struct guest *guest)
+{
+	const struct host_facts *target = &guest->facts[MOVE_TARGET];
+
+	xml_each (disk, xml_child(xmlDocGetRootElement(guest->xml), "devices"), "disk")
+		if (xml_is(xml_child(disk, "driver"), "io", "io_uring") && !target->has_io_uring)
+			return cli_error(0,
+				"enable io_uring there; or write io='threads' in the VM's definition, and restart it",
+				"'%s' uses io_uring, which QEMU cannot use on '%s'", guest->name,
+				target->host);
+	return EXIT_OK;
+}
+
 enum exit_code replica_check_target(struct replica_move *move, struct plan *plan)
 {
 	const struct guest *guest = &move->guest;
@@ -456,6 +470,8 @@ enum exit_code replica_check_target(struct replica_move *move, struct plan *plan
 
 	if (code == EXIT_OK)
 		code = check_common(guest);
+	if (code == EXIT_OK)
+		code = check_io_uring(guest);
 	for (int i = 0; i < move->names.count && code == EXIT_OK; i++) {
 		struct moved_resource *resource = &move->resource[i];
 
