@@ -116,6 +116,11 @@ class Acts(Sites):
         for name, place in self.place.items():
             self.place[name] = None if place == site else place
 
+    def count_survivor_pause(self) -> None:
+        self.counted = {"survivor_pause_s": self.write_pause("g3", self.zero)}
+        self.screen.say(f"  the disk of g3, at site b, was suspended for "
+                        f"{self.counted['survivor_pause_s']:.1f} s")
+
     # -- the acts ----------------------------------------------------------------------------
 
     def power_cut(self):
@@ -126,6 +131,7 @@ class Acts(Sites):
         self.event("a", "off", CUT)
         self.wait(lambda: self.all_at("b"), SLOWEST, "all served by site b")
         self.records_go_on()
+        self.count_survivor_pause()
         now = self.boots()
         return {"fenced": self.was_fenced("a", dark), "guest_is_new": now["g1"] != boots["g1"],
                 "other_guest_ran_on": now["g3"] == boots["g3"]}
@@ -221,9 +227,7 @@ class Acts(Sites):
                   "g1 served by site b", every=0.2)
         self.wait(lambda: self.all_at("b"), SLOWEST, "all served by site b")
         self.records_go_on()
-        self.counted = {"survivor_pause_s": self.write_pause("g3", self.zero)}
-        self.screen.say(f"  the disk of g3, at site b, was suspended for "
-                        f"{self.counted['survivor_pause_s']:.1f} s")
+        self.count_survivor_pause()
         return {"fenced_by_watchdog": pacemaker.fenced(self.lab, ARBITRATOR, "a")
                 and not self.bmcs.has_switched_on("a"),
                 "other_guest_ran_on": self.boots()["g3"] == boots["g3"],

@@ -8,7 +8,7 @@ LIMITS = {"vip_outage_s": 12.0, "domain_outage_s": 60.0, "records_lost": 0, "dou
 FIGURES = ("vip_outage_s", "domain_outage_s", "records_acked", "records_lost", "double_primary",
            "seconds", "moves", "actions")
 COUNTED = ("live_move_bytes_wrong", "live_move_connections_cut", "live_move_connections_ended",
-           "site_lost_survivor_pause_s", "network_pause_s")
+           "power_cut_survivor_pause_s", "site_lost_survivor_pause_s", "network_pause_s")
 SUMS = ("records_acked", "records_lost", "double_primary")
 
 
