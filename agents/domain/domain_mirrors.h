@@ -21,7 +21,7 @@
 struct domain_mirrors {
 	const char *text, *config; /* the list as given; path of DRBD's configuration */
 	const char *store;         /* the firmware store, which counts as a disk; or NULL */
-	bool is_takeover; /* they are promoted only if that needs no waiting, and has no doubt */
+	bool is_takeover; /* for domain_takeover.h, which gives up where a start would wait */
 	int count;
 	char names[DOMAIN_MIRRORS_NOTED][DRBD_NAME_MAX];
 };

@@ -177,7 +177,7 @@ static long long read_fencing_time(const char *peer)
 	struct pacemaker_call call = { .argv = (const char *[]){ PACEMAKER_FENCINGS(peer), NULL } };
 	auto_free char *text = NULL;
 
-	if (pacemaker_run(&call, &deadline, &text) != PACEMAKER_DONE)
+	if (constraint_run_tool(&call, &deadline, &text) != PACEMAKER_DONE)
 		return 0;
 	return fence_history_read(text, call.size, peer);
 }

@@ -90,6 +90,20 @@ lose_race_at() { # OPTION
 	grep -q '^<cib .* epoch="5"' "$CIB"
 }
 
+@test "against a peer that is a member, a batch counts as one change" {
+	sed -i '/uname="kvm-01" in_ccm/s/in_ccm="false".*expected="down"/in_ccm="true" crmd="online" join="member"/' "$CIB"
+	queue_up place 1 2 3
+	open_gate
+	grep -q '^<cib .* epoch="2"' "$CIB"
+}
+
+@test "if the epoch cannot be raised, each constraint gets an update of its own" {
+	echo "[ \$1 != --modify ] || exit 1" >"$STAND_INS/before-cibadmin"
+	queue_up place 1 2 3
+	open_gate
+	grep -q '^<cib .* epoch="4"' "$CIB"
+}
+
 @test "if the token round finds no quorum, every handler of the batch is told" {
 	echo "ok no" >"$STAND_INS/quorum"
 	queue_up place 1 2

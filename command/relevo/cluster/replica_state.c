@@ -211,8 +211,11 @@ struct replica_state replica_state(const struct cluster_state *cluster, int mirr
 	state = read_codes(cluster, mirror, node);
 	if (!state.has_problem && has_low_score(cluster, drbd, node))
 		return unusable("is not up to date");
-	if (!state.blocks_failover && is_barred(cluster, drbd, node))
+	if (state.blocks_failover || !is_barred(cluster, drbd, node))
+		return state;
+	if (!state.has_problem)
 		return unusable("may be out of date, because its peer has continued without it");
+	state.blocks_failover = true;
 	return state;
 }
 

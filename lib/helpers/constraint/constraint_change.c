@@ -16,6 +16,8 @@
 #define XPATH_MAX 3072
 #define MATCH_MAX 768
 
+#define EXIT_EPOCH_IS_HIGHER 103 /* CRM_EX_OLD: Pacemaker refuses to lower the epoch */
+
 #define CREATE "cibadmin", "--create", "--scope", "constraints"
 
 int constraint_run_tool(
@@ -68,21 +70,24 @@ static void delete_part(struct constraint_request *request, bool allows, const c
 }
 
 /*
- * By how much a new constraint raises the CIB's epoch. A peer that was cut off may have placed a
- * constraint of its own for each resource in its last moment, and when the partitions meet, the CIB
- * with the higher epoch wins. So each constraint counts, also in a shared update. Where a quorum
- * device votes, no other node may have this partition's CIB, so it counts twice.
+ * By how much a new constraint raises the CIB's epoch. When partitions meet, the CIB with the
+ * higher epoch wins, and a peer that was cut off may have made one update for each resource in its
+ * last moment. So each constraint against a peer that is gone counts, also in a shared update.
+ * Where a quorum device votes, no other node may have this partition's CIB, so it counts twice.
+ * Against a peer that is a member only the update counts: this node may be the one that is cut off.
  */
 static int count_epochs(const struct constraint_request *request)
 {
-	return constraint_is_peer_down(&request->view) && !request->view.majority ? 2 : 1;
+	if (constraint_is_peer_down(&request->view))
+		return request->view.majority ? 1 : 2;
+	return request->view.state == PEER_LOST;
 }
 
 /*
  * Adds all but the one epoch that the update itself adds. That comes first, because Pacemaker saves
- * the epoch only with a change of the configuration. Pacemaker refuses to lower the epoch.
+ * the epoch only with a change of the configuration. False if the epoch may be too low.
  */
-static void raise_epoch(long long epoch, int count, const struct deadline *deadline)
+static bool raise_epoch(long long epoch, int count, const struct deadline *deadline)
 {
 	char text[64];
 	const char *bump[] = { "cibadmin", "--bump", NULL };
@@ -90,8 +95,8 @@ static void raise_epoch(long long epoch, int count, const struct deadline *deadl
 	struct pacemaker_call call = { .argv = count == 2 ? bump : set };
 
 	snprintf(text, sizeof(text), "<cib epoch='%lld'/>", epoch + count - 1);
-	if (count > 1)
-		constraint_run_tool(&call, deadline, NULL);
+	return count <= 1 || constraint_run_tool(&call, deadline, NULL) == PACEMAKER_DONE ||
+	       call.status == EXIT_EPOCH_IS_HIGHER;
 }
 
 static void create_constraint(struct constraint_request *request, const struct deadline *deadline)
@@ -198,9 +203,8 @@ static bool create_together(
 		found++;
 	}
 	fputs("</constraints>", all);
-	if (fclose(all) != 0 || found < 2)
+	if (fclose(all) != 0 || found < 2 || !raise_epoch(epoch, epochs, deadline))
 		return false;
-	raise_epoch(epoch, epochs, deadline);
 	call.input = text;
 	return constraint_run_tool(&call, deadline, NULL) == PACEMAKER_DONE;
 }
