@@ -4,6 +4,7 @@ exited counts for the daemon that started it."""
 from __future__ import annotations
 
 import re
+import struct
 
 SNAPSHOT = "cat /proc/[0-9]*/stat 2>/dev/null || true"
 TICKS_PER_S = 100
@@ -38,3 +39,26 @@ def read_ticks(snapshot: str) -> dict[str, int]:
 def seconds_between(before: str, after: str) -> dict[str, float]:
     earlier = read_ticks(before)
     return {group: (ticks - earlier[group]) / TICKS_PER_S for group, ticks in read_ticks(after).items()}
+
+
+# Process accounting, acct(5), tells the programs apart that have exited. It needs a host with its own kernel.
+ACCOUNTS, RECORD = "/run/accounts", struct.Struct("<12xHH14xH4x17s11x")
+START_ACCOUNTING = (f": >{ACCOUNTS}; python3 -c 'import ctypes, sys; sys.exit(ctypes.CDLL(None).acct(b\"{ACCOUNTS}\"))'")
+PROGRAMS = {
+    "relevo": r"domain|mirror|mirror-fence-pe|constraint|starts|quorum|xml|fence_ipmi|ipmi",
+    "tools": r"cibadmin|crm_\w+|stonith_admin|attrd_updater|drbdsetup.*",  # that relevo's programs run
+    "libvirt_client": r"virt",  # the helper, whose time is that of loading libvirt
+}
+
+
+def expand(ticks: int) -> int:
+    return (ticks & 0x1fff) << 3 * (ticks >> 13)
+
+
+def seconds_by_program(accounts: bytes) -> dict[str, float]:
+    seconds = dict.fromkeys(PROGRAMS, 0.0)
+    for user, system, per_second, name in RECORD.iter_unpack(accounts):
+        for group, pattern in PROGRAMS.items():
+            if re.fullmatch(pattern, name.partition(b"\0")[0].decode()):
+                seconds[group] += (expand(user) + expand(system)) / per_second
+    return seconds

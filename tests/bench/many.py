@@ -5,6 +5,7 @@ request with the stock agents. The floor is libvirt alone, which starts the same
 in turn. many_stand_ins.py then measures what these slow hosts cannot show."""
 from __future__ import annotations
 
+import base64
 import re
 import statistics
 import uuid
@@ -13,6 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any, Sequence
 
 import calls
+import cpu_profile
 import many_stand_ins
 from joined import FIRST, HOSTS, SECOND, THIRD, JoinedCluster
 from many_failover import Entries, Figures, add_vms, fail_over, medians, names, peer_of
@@ -147,7 +149,11 @@ class ManyVms:
     def measure_failover(self) -> Figures:
         host = self.recover()
         self.check_running(host, self.vms)
+        self.cluster.run(peer_of(host), cpu_profile.START_ACCOUNTING)
         figures = fail_over(self.cluster, host, self.vms, [peer_of(host)])[1]
+        accounts = base64.b64decode(self.cluster.run(peer_of(host), f"base64 {cpu_profile.ACCOUNTS}"))
+        figures |= {f"cpu_{group}_s": used for group, used in cpu_profile.seconds_by_program(accounts).items()}
+        figures["own_share"] = (figures["cpu_relevo_s"] + figures["cpu_tools_s"]) / figures["cpu_all_s"]
         self.lost = host
         print(f"{len(self.vms)} VMs: " + ", ".join(f"{key} {value:.3g}" for key, value in figures.items()), flush=True)
         self.check_running(peer_of(host), self.vms)
