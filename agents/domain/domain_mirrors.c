@@ -36,6 +36,9 @@
 /* How long something may hold a mirror open after its guest has ended, in ms. */
 #define DEMOTE_TIMEOUT 10000
 
+/* The same for a takeover, during which the host is busy. */
+#define TAKEOVER_DEMOTE_TIMEOUT 60000
+
 /* How soon what failed is tried again, in ms. */
 #define INTERVAL 500
 
@@ -171,8 +174,11 @@ static int demote_all(struct domain *domain, const struct domain_mirrors *mirror
 
 	for (int i = 0; i < mirrors->count; i++) {
 		struct mirror mirror = domain_mirrors_at(domain, mirrors, i, guard);
-		int demoted = domain_mirrors_demote_one(domain, &mirror, deadline);
+		int demoted;
 
+		if (mirrors->is_takeover)
+			recall_minors(i, &mirror);
+		demoted = domain_mirrors_demote_one(domain, &mirror, deadline);
 		r = demoted < 0 ? demoted : r;
 	}
 	return r;
@@ -208,7 +214,7 @@ static int close_window(
 	return 0;
 }
 
-int domain_mirrors_release(struct domain *domain, const struct domain_mirrors *mirrors,
+static int demote_patiently(struct domain *domain, const struct domain_mirrors *mirrors,
 	const struct deadline *deadline)
 {
 	/* DRBD may be locked for a while: by a promotion that asks what became of its peer. */
@@ -230,7 +236,7 @@ int domain_mirrors_demote(struct domain *domain, const struct domain_mirrors *mi
 	int r;
 
 	recall_mirrors(&recalled, mirrors, name, text);
-	r = domain_mirrors_release(domain, &recalled, deadline);
+	r = demote_patiently(domain, &recalled, deadline);
 	return r < 0 ? r : close_window(domain, instance, deadline);
 }
 
@@ -277,6 +283,15 @@ static int count_below(struct cover *cover, const struct mirror *mirror, char re
 			below += (int)minor(seen.st_rdev) == mirror->drbd.minors[i];
 	}
 	return below;
+}
+
+bool domain_mirror_is_orphan(const struct mirror *mirror)
+{
+	const struct drbd *drbd = &mirror->drbd;
+
+	return !mirror_is_9(mirror) && drbd->role == DRBD_SECONDARY &&
+	       drbd->disk == DRBD_UPTODATE && drbd->peers == 1 &&
+	       drbd->peer[0].connection != DRBD_CONNECTED;
 }
 
 /* Can this mirror be promoted for the guest? 0, or -errno and the reason. */
@@ -330,6 +345,10 @@ static int check_all(struct domain *domain, const struct domain_mirrors *mirrors
 
 		r = check_mirror(domain, &mirror, &cover, deadline);
 		remember_minors(i, &mirror);
+		if (r == 0 && mirrors->is_takeover && !domain_mirror_is_orphan(&mirror))
+			return domain_fail(domain, -EALREADY,
+				"DRBD resource '%s' is not an UpToDate secondary without its peer",
+				mirror.resource);
 	}
 	if (r == 0 && cover.surplus && (!cover.covered || cover.covered < cover.devices))
 		return domain_fail(domain, -ENODEV,
@@ -509,12 +528,12 @@ static void undo_promotion(const struct domain *domain, const struct domain_mirr
 	}
 }
 
-int domain_mirrors_promote(struct domain *domain, const struct domain_mirrors *mirrors,
-	const char *file, const char *name, const struct deadline *deadline)
+/* All that is checked before the first of them is promoted. Fills `order`. */
+static int check_promotion(struct domain *domain, const struct domain_mirrors *mirrors,
+	const char *file, const struct deadline *deadline, int order[WINDOW_MIRRORS])
 {
-	int order[WINDOW_MIRRORS] = { 0 }, promoted = 0, r = 0;
 	struct answer disks;
-	char guard[300];
+	int r = 0;
 
 	if (mirrors->count && file)
 		r = read_disks(domain, file, deadline, &disks);
@@ -528,12 +547,15 @@ int domain_mirrors_promote(struct domain *domain, const struct domain_mirrors *m
 		r = check_all(domain, mirrors, file ? disks.text : NULL, deadline);
 	if (r == 0 && mirrors->count > 1)
 		r = check_together(domain, mirrors, deadline, order);
-	if (r == 0 && name) {
-		r = domain_mirrors_note(mirrors, name);
-		if (r < 0)
-			domain_fail(domain, r, "cannot write the state file '" STATE_DIR "/%s': %s",
-				name, strerror(-r));
-	}
+	return r;
+}
+
+static int promote_all(struct domain *domain, const struct domain_mirrors *mirrors,
+	const int order[], const struct deadline *deadline)
+{
+	int promoted = 0, r = 0;
+	char guard[300];
+
 	for (; promoted < mirrors->count && r == 0; promoted += r == 0) {
 		struct mirror mirror = domain_mirrors_at(domain, mirrors, order[promoted], guard);
 
@@ -542,6 +564,38 @@ int domain_mirrors_promote(struct domain *domain, const struct domain_mirrors *m
 	}
 	if (r < 0)
 		undo_promotion(domain, mirrors, order, promoted, deadline);
+	return r;
+}
+
+int domain_mirrors_promote(struct domain *domain, const struct domain_mirrors *mirrors,
+	const char *file, const char *name, const struct deadline *deadline)
+{
+	int order[WINDOW_MIRRORS] = { 0 };
+	int r = check_promotion(domain, mirrors, file, deadline, order);
+
+	if (r < 0)
+		return r;
+	r = domain_mirrors_note(mirrors, name);
+	if (r < 0)
+		return domain_fail(domain, r, "cannot write the state file '" STATE_DIR "/%s': %s",
+			name, strerror(-r));
+	return promote_all(domain, mirrors, order, deadline);
+}
+
+int domain_mirrors_take_over(struct domain *domain, struct domain_mirrors *mirrors,
+	const char *file, const struct deadline *deadline)
+{
+	int order[WINDOW_MIRRORS] = { 0 }, r;
+	struct deadline demotion;
+
+	mirrors->is_takeover = true;
+	r = check_promotion(domain, mirrors, file, deadline, order);
+	if (r < 0)
+		return r;
+	r = promote_all(domain, mirrors, order, deadline);
+	demotion = deadline_start(TAKEOVER_DEMOTE_TIMEOUT);
+	if (demote_patiently(domain, mirrors, &demotion) < 0)
+		log_line(LOG_WARNING, "cannot demote after a takeover: %s", domain->why);
 	return r;
 }
 

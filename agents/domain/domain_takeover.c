@@ -33,7 +33,6 @@
 #define AWAIT_MS     30000
 /* Longer than the handler waits, because DRBD would complete a promotion that was given up. */
 #define PROMOTION_MS 300000
-#define DEMOTION_MS  60000
 
 static bool has_begun;
 
@@ -71,58 +70,25 @@ static int lock_replicas(
 	return 0;
 }
 
-/* True for an UpToDate secondary of DRBD 8.4 that has lost its peer. */
-static bool is_orphan(struct mirror *mirror, const struct deadline *deadline)
-{
-	const struct drbd *drbd = &mirror->drbd;
-
-	return mirror_look(mirror, false, deadline) == 1 && !mirror_is_9(mirror) &&
-	       drbd->role == DRBD_SECONDARY && drbd->disk == DRBD_UPTODATE && drbd->peers == 1 &&
-	       drbd->peer[0].connection != DRBD_CONNECTED;
-}
-
-/* True if DRBD would call the handler to promote this orphan. */
-static bool needs_handler(const struct mirror *mirror)
-{
-	return mirror->drbd.peer[0].disk == DRBD_DUNKNOWN;
-}
-
-static bool needs_takeover(const struct domain_mirrors *mirrors, const struct deadline *deadline)
-{
-	bool any = false;
-
-	for (int i = 0; i < mirrors->count; i++) {
-		struct mirror mirror = { .resource = mirrors->names[i] };
-
-		if (!is_orphan(&mirror, deadline))
-			return false;
-		any |= needs_handler(&mirror);
-	}
-	return any;
-}
-
 /* The arguments are the VM's parameters. */
 static void take_over(const char *names, const char *file, const char *store)
 {
 	char guard[DRBD_NAME_MAX + 16];
 	struct domain domain = { .guard = guard };
-	struct domain_mirrors mirrors = { .text = names,
-		.config = "/etc/drbd.conf",
-		.store = *store ? store : NULL,
-		.is_takeover = true };
+	struct domain_mirrors mirrors = {
+		.text = names, .config = "/etc/drbd.conf", .store = *store ? store : NULL
+	};
 	struct deadline now = deadline_in(0), deadline = deadline_start(PROMOTION_MS);
 	struct locks locks;
+	int r;
 
-	if (domain_mirrors_parse(&mirrors) || lock_replicas(&mirrors, &now, &locks) < 0 ||
-		!needs_takeover(&mirrors, &deadline))
+	if (domain_mirrors_parse(&mirrors) || lock_replicas(&mirrors, &now, &locks) < 0)
 		return;
 	snprintf(guard, sizeof(guard), "takeover-%s", mirrors.names[0]);
-	if (domain_mirrors_promote(&domain, &mirrors, *file ? file : NULL, NULL, &deadline) < 0)
+	r = domain_mirrors_take_over(&domain, &mirrors, *file ? file : NULL, &deadline);
+	if (r < 0 && r != -EALREADY)
 		log_line(LOG_INFO, "leaves DRBD resource '%s' to the start of its VM: %s", names,
 			domain.why);
-	deadline = deadline_start(DEMOTION_MS);
-	if (domain_mirrors_release(&domain, &mirrors, &deadline) < 0)
-		log_line(LOG_WARNING, "cannot demote after a takeover: %s", domain.why);
 }
 
 /* In the detached process. Its children inherit the lock, and outlive it if need be. */
@@ -165,7 +131,8 @@ static bool is_waiting(const struct mirror_record *record, const void *deadline)
 	auto_close int lock = -1;
 
 	memcpy(mirror.minors, record->minors, sizeof(mirror.minors));
-	if (!record->consumer || !is_orphan(&mirror, deadline) || !needs_handler(&mirror))
+	if (!record->consumer || mirror_look(&mirror, false, deadline) != 1 ||
+		!domain_mirror_is_orphan(&mirror) || mirror.drbd.peer[0].disk != DRBD_DUNKNOWN)
 		return false;
 	lock = lock_replica(record->resource, &now);
 	return lock >= 0;

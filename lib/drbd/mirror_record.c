@@ -82,6 +82,15 @@ int mirror_record_load(struct mirror_record *ret, const char *name)
 	return 0;
 }
 
+/* Each instance also has several lock files, which would only cost time to read. */
+static bool may_be_record(const char *name)
+{
+	const char *suffix = strrchr(name, '.');
+
+	return strncmp(name, PREFIX, strlen(PREFIX)) == 0 &&
+	       !(suffix && strcmp(suffix, ".lock") == 0);
+}
+
 /* Reads the folder up to the next record of this resource, or with NULL of any. False if there is
  * none. */
 static bool find_next(
@@ -91,8 +100,7 @@ static bool find_next(
 
 	while (folder && (entry = readdir(folder))) {
 		*ret_name = entry->d_name;
-		if (strncmp(entry->d_name, PREFIX, strlen(PREFIX)) == 0 &&
-			mirror_record_load(ret, entry->d_name) == 0 &&
+		if (may_be_record(entry->d_name) && mirror_record_load(ret, entry->d_name) == 0 &&
 			(resource ? strcmp(ret->resource, resource) == 0 : *ret->resource))
 			return true;
 	}

@@ -148,7 +148,8 @@ static bool each_of_guest(struct world *world, int i, bool (*call)(struct world 
 	return setup->pair ? each_mirror(world, i, call) : call(world, i);
 }
 
-/* take_over() demotes all mirrors of the guest when it has nothing more to promote. */
+/* domain_mirrors_take_over() demotes all mirrors of the guest when it has nothing more to promote.
+ */
 static void end_takeover(struct world *world, int i)
 {
 	if (is_taking_over(world, i) && !is_starting(world, i))
@@ -364,7 +365,7 @@ static bool start_guest(struct world *world, int i)
 	return true;
 }
 
-/* is_orphan() in domain_takeover.c. */
+/* domain_mirror_is_orphan() */
 static bool is_orphan(struct world *world, int i)
 {
 	const struct node *node = &world->node[i];
@@ -372,6 +373,7 @@ static bool is_orphan(struct world *world, int i)
 	return node->up && !node->primary && !node->link && node->disk == DRBD_UPTODATE;
 }
 
+/* Then a takeover would change nothing. */
 static bool is_peer_outdated(struct world *world, int i)
 {
 	return world->node[i].pdsk != DRBD_DUNKNOWN;

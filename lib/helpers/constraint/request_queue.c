@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/un.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/cleanup.h"
@@ -18,14 +19,8 @@
 #define LEADER_LOCK "constraint-leader"
 #define BATCH_LOCK  "constraint-batch"
 #define RETRY_MS    10 /* while the next leader is opening or closing the socket */
-
-/*
- * Handlers that DRBD starts together do not arrive together. The leader waits until no request has
- * come for `gap` ms, but at most for `limit` ms, which costs less than another update of the CIB.
- */
-static const struct patience {
-	int gap, limit;
-} usual = { 25, 100 }, in_takeover = { 200, 2000 };
+#define GAP_MS      25
+#define GAPS_MAX    5 /* the leader waits no longer than so many gaps in all */
 
 /* The number is the version of the messages. */
 static const struct sockaddr_un address = { .sun_family = AF_UNIX,
@@ -81,11 +76,25 @@ static bool is_abandoned(int fd)
 	return poll(&polled, 1, 0) != 0;
 }
 
+/*
+ * Handlers that DRBD starts together do not arrive together, so the leader waits until no request
+ * has come for this many ms, which costs less than another update of the CIB. No VM waits for a
+ * takeover yet, so that gets longer, in proportion to what a process start costs on this host.
+ */
+static long find_gap(void)
+{
+	long own_start = (long)(clock() / (CLOCKS_PER_SEC / 1000));
+
+	if (!failover_is_taking_over())
+		return GAP_MS;
+	return 8 * GAP_MS + 15 * own_start;
+}
+
 /* Accepts connections while they keep coming. Their number. */
 static int accept_all(int listener, const struct deadline *deadline, int ret[QUEUE_BATCH_MAX - 1])
 {
-	const struct patience *patience = failover_is_taking_over() ? &in_takeover : &usual;
-	struct deadline limit = deadline_slice(deadline_within_part(deadline, 4), patience->limit);
+	long gap = find_gap();
+	struct deadline limit = deadline_slice(deadline_within_part(deadline, 4), GAPS_MAX * gap);
 	struct pollfd polled = { .fd = listener, .events = POLLIN };
 	int count = 0;
 
@@ -95,7 +104,7 @@ static int accept_all(int listener, const struct deadline *deadline, int ret[QUE
 		if (fd >= 0)
 			ret[count++] = fd;
 		else if (errno != EAGAIN ||
-			 deadline_poll(deadline_within(&limit, patience->gap), &polled, 1) < 0)
+			 deadline_poll(deadline_within(&limit, gap), &polled, 1) < 0)
 			break;
 	}
 	return count;
