@@ -54,8 +54,15 @@ def answers_while_suspended(disk: ReplicatedDisk, io: str) -> bool:
     """True if the VM's QEMU reports disk statistics while DRBD holds back the firmware's first read."""
     disk.cluster.run(FIRST, f"""sed -E 's/ io=.(io_uring|threads)./ io="{io}"/' /etc/relevo/{VM}.xml >/run/vm.xml
         virsh create --paused /run/vm.xml; drbdadm suspend-io {VM}; virsh resume {VM}""")
-    wait_until("a read that waits for DRBD", lambda: disk.cluster.succeeds(
-        FIRST, f"grep -q drbd /proc/$(cat /run/libvirt/qemu/{VM}.pid)/task/*/wchan"), 60, pause=1)
+    blocked: list[set[str]] = []
+
+    def has_blocked_thread() -> bool:
+        """The same thread is in uninterruptible sleep at three looks in a row."""
+        threads = disk.cluster.run(FIRST, f"ps -L -o tid=,state= -p $(cat /run/libvirt/qemu/{VM}.pid)")
+        blocked.append(set(re.findall(r"(\d+) D", threads)))
+        return len(blocked) >= 3 and bool(set.intersection(*blocked[-3:]))
+
+    wait_until("a read that waits for DRBD", has_blocked_thread, 60, pause=1)
     answers = disk.cluster.succeeds(FIRST, f"timeout 10 virsh domblkstat {VM}")
     disk.cluster.run(FIRST, f"drbdadm resume-io {VM}; virsh destroy {VM}")
     return answers
