@@ -18,8 +18,8 @@
 
 #define LEADER_LOCK "constraint-leader"
 #define BATCH_LOCK  "constraint-batch"
-#define RETRY_MS    10 /* while the next leader is opening or closing the socket */
-#define GAP_MS      25
+#define RETRY_MS    10 /* between two attempts to reach a leader, or to begin a batch */
+#define GAP_MS      200
 #define GAPS_MAX    5 /* the leader waits no longer than so many gaps in all */
 
 /* The number is the version of the messages. */
@@ -77,17 +77,15 @@ static bool is_abandoned(int fd)
 }
 
 /*
- * Handlers that DRBD starts together do not arrive together, so the leader waits until no request
- * has come for this many ms, which costs less than another update of the CIB. No VM waits for a
- * takeover yet, so that gets longer, in proportion to what a process start costs on this host.
+ * The handlers of a takeover do not arrive together, so the leader waits until no request has come
+ * for this many ms. That costs less than another update of the CIB. The time grows with what the
+ * start of this process has cost. Any other handler holds up a VM, so nothing is waited for then.
  */
 static long find_gap(void)
 {
 	long own_start = (long)(clock() / (CLOCKS_PER_SEC / 1000));
 
-	if (!failover_is_taking_over())
-		return GAP_MS;
-	return 8 * GAP_MS + 15 * own_start;
+	return failover_is_taking_over() ? GAP_MS + 15 * own_start : 0;
 }
 
 /* Accepts connections while they keep coming. Their number. */
@@ -131,8 +129,13 @@ static void collect_requests(
 static int lead(const struct deadline *deadline, struct queue_batch *batch)
 {
 	auto_close int listener = start_listening();
-	int lock = state_lock(BATCH_LOCK, deadline);
+	int lock;
 
+	/* Short attempts, because state_lock() alone would leave pauses of 50 ms between batches.
+	 */
+	do
+		lock = state_lock(BATCH_LOCK, deadline_within(deadline, RETRY_MS));
+	while (lock == -ETIMEDOUT && deadline_left(deadline) > 0);
 	batch->lock = lock < 0 ? -1 : lock;
 	if (lock != -ETIMEDOUT)
 		collect_requests(listener, deadline, batch);

@@ -156,9 +156,12 @@ end_failover() {
 @test "a start that no other precedes has a lower nice value" {
 	set_replica 1 "cs:Connected ro:Secondary/Secondary ds:UpToDate/UpToDate"
 	set_replica 2 "cs:Connected ro:Secondary/Secondary ds:UpToDate/UpToDate"
-	start 1
-	exec 9</run/relevo
-	flock 9
-	start 2
+	mkfifo "$STAND_INS/start-ms" # holds the first start in libvirt
+	start 1 &
+	exec 9>"$STAND_INS/start-ms"
+	rm "$STAND_INS/start-ms"
+	start 2 9>&-
+	exec 9>&-
+	wait $!
 	[ "$(paste -sd ' ' "$STAND_INS/nice")" = "$(($(nice) - 10)) $(nice)" ]
 }
