@@ -158,7 +158,7 @@ int domain_takeover_promote(struct domain *domain, const struct domain_mirrors *
 
 	if (r == -ETIMEDOUT)
 		return domain_fail(domain, -EAGAIN,
-			"the takeover of DRBD resource '%s' has not ended (see /usr/lib/drbd/mirror-fence-peer --explain %s)",
+			"the takeover of DRBD resource '%s' has not ended (see mirror-fence-peer --explain %s)",
 			mirrors->names[0], mirrors->names[0]);
 	if (r < 0)
 		return domain_fail(domain, r, "cannot lock '%s' by a file in " STATE_DIR ": %s",

@@ -30,10 +30,13 @@ static void remove_dash(char *name)
 
 void fence_view_format(const struct fence_view *view, char *text, size_t size)
 {
-	snprintf(text, size, "%s %s %s %s %d %d %d %d %d %d %lld %d%s%s", view->clone,
-		view->constraint, or_dash(view->peer), or_dash(view->keepers), view->promoted,
-		view->quorate, view->majority, view->stonith, view->state, view->ban, view->fenced,
-		view->watchdog, *view->node ? " " : "", view->node);
+	size_t used = (size_t)snprintf(text, size, "%s %s %s %s %d %d %d %d %d %d %lld %d",
+		view->clone, view->constraint, or_dash(view->peer), or_dash(view->keepers),
+		view->promoted, view->quorate, view->majority, view->stonith, view->state,
+		view->ban, view->fenced, view->watchdog);
+
+	if (*view->node && used < size)
+		snprintf(text + used, size - used, " %s", view->node);
 }
 
 int fence_view_parse(struct fence_view *ret, const char *text)

@@ -72,6 +72,7 @@ warned_of() { # PATTERN...: one for each warning
 @test "a replica that the handler's constraint bars is a problem before any monitor says so" {
 	add_drbd r0 Connected
 	add_drbd r0-2 Connected
+	# shellcheck disable=SC2034 # write_cib reads it
 	CONSTRAINTS="<rsc_location id='drbd-fence-by-handler-r0-2-r0-2-clone' rsc='r0-2-clone'><rule id='f' role='Promoted'
 		score='-INFINITY'><expression id='f.e' attribute='#uname' operation='ne' value='a'/></rule></rsc_location>"
 	start_cluster 1:1:a 2:1:b

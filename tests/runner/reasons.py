@@ -17,7 +17,8 @@ FOLDERS = ("agents", "lib/ocf", "lib/drbd", "lib/guest", "lib/helpers", "lib/lib
 # Texts for a manual, a log or another program; and the verbs of `relevo`, whose lines nobody cuts.
 OTHERS = re.compile(r"\.(text|summary|name|fallback) =|log_line\(|log_trace\(|add_note\(|\bf?printf\(|puts\(|"
                     r"CLUSTER_IP\(|#define \w+ *$|\b(path|command|device|commands|head|tail)\b[^;]*$")
-ELSEWHERE = ("lib/helpers/helper_backup.c", "lib/helpers/helper_constraint.c", "lib/ocf/metadata.c")
+ELSEWHERE = ("lib/helpers/helper_backup.c", "lib/helpers/helper_constraint.c",
+             "lib/helpers/constraint/constraint_change.c", "lib/ocf/metadata.c")
 UNCUT = "this call is not from pacemaker"  # then it is not pacemaker's to cut
 LITERAL = r'"(?:\\.|[^"\\\n])*"'
 TEXT = re.compile(rf"{LITERAL}(?:\s*(?:[A-Z_]+\s*)?{LITERAL})*")

@@ -72,7 +72,7 @@ mirror_is() { # CODE NODE "VARIABLES" ACTION
 }
 
 consumer_is() { # CODE NODE ACTION ["VARIABLES"]
-	call_is $CONSUMER "$1" "$2" "${4-$PACEMAKER} OCF_RESOURCE_INSTANCE=top" "$3"
+	call_is $CONSUMER "$1" "$2" "${4-$PACEMAKER OCF_RESKEY_crm_feature_set=3.16.1} OCF_RESOURCE_INSTANCE=top" "$3"
 }
 
 ends_with() { # CODE NODE "VARIABLES" ACTION
