@@ -10,7 +10,9 @@
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <syslog.h>
+#include <unistd.h>
 
+#include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/helper.h"
 #include "base/log.h"
@@ -454,13 +456,26 @@ static void put_in_order(int order[], const bool needy[], int count)
 				order[at++] = i;
 }
 
+/*
+ * A peer that is back could connect one of several replicas and resynchronise it in the other
+ * direction, while the first is being taken over. Neither host would then have all data.
+ */
+static bool may_take_over(struct mirror *mirror, const struct deadline *deadline)
+{
+	char self[256] = "", peer[DRBD_NAME_MAX] = "";
+	auto_free char *dump = NULL;
+
+	gethostname(self, sizeof(self) - 1);
+	return mirror_dump(mirror, deadline, &dump) == 0 && mirror_other_host(dump, self, peer) &&
+	       fence_admits(&mirror->drbd, mirror->resource, peer, mirror->guard, deadline);
+}
+
 /* In doubt a start leaves the decision to the handler, and a takeover leaves it to the start. */
-static bool is_barred(const struct domain_mirrors *mirrors, const struct mirror *mirror,
+static bool is_barred(const struct domain_mirrors *mirrors, struct mirror *mirror,
 	const struct deadline *deadline)
 {
 	if (mirrors->is_takeover)
-		return !fence_admits(&mirror->drbd, mirror->resource, mirror->guard,
-			deadline_within(deadline, 3L * MIRROR_TOOL_TIMEOUT));
+		return !may_take_over(mirror, deadline_within(deadline, 3L * MIRROR_TOOL_TIMEOUT));
 	return fence_shuts_out(&mirror->drbd, mirror->resource, mirror->guard,
 		deadline_within(deadline, MIRROR_TOOL_TIMEOUT));
 }

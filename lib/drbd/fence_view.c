@@ -80,14 +80,14 @@ static bool is_asked(const struct drbd *drbd)
 	return drbd->role != DRBD_PRIMARY && alone && newer;
 }
 
-/* What the cluster knows, if DRBD would call the handler. */
-static bool look(const struct drbd *drbd, const char *resource, const char *guard, bool shared,
+/* What the cluster knows, if DRBD would call the handler. A look for a `peer` joins a batch. */
+static bool look(const struct drbd *drbd, const char *resource, const char *peer, const char *guard,
 	const struct deadline *deadline, struct fence_view *ret)
 {
 	const char *node = getenv("OCF_RESKEY_CRM_meta_on_node");
 	char host[256] = "", left[16];
-	const char *fields[] = { "look", resource, host, "", host, left,
-		drbd->peers == 1 ? "1" : "", "", "", "", "", "", "", shared ? "" : "1", NULL };
+	const char *fields[] = { "look", resource, host, peer, host, left,
+		drbd->peers == 1 ? "1" : "", "", "", "", "", "", "", *peer ? "" : "1", NULL };
 	struct answer answer;
 	int ms = deadline_left(deadline);
 
@@ -105,18 +105,17 @@ bool fence_shuts_out(const struct drbd *drbd, const char *resource, const char *
 {
 	struct fence_view view;
 
-	return look(drbd, resource, guard, false, deadline, &view) && view.ban == BAN_US;
+	return look(drbd, resource, "", guard, deadline, &view) && view.ban == BAN_US;
 }
 
-bool fence_admits(const struct drbd *drbd, const char *resource, const char *guard,
-	const struct deadline *deadline)
+bool fence_admits(const struct drbd *drbd, const char *resource, const char *peer,
+	const char *guard, const struct deadline *deadline)
 {
 	struct fence_view view;
 
 	return !is_asked(drbd) ||
-	       (look(drbd, resource, guard, true, deadline, &view) && view.quorate &&
-		       (view.ban == BAN_NONE || view.ban == BAN_PEER) &&
-		       !fence_is_undecided(&view, false));
+	       (look(drbd, resource, peer, guard, deadline, &view) && view.quorate &&
+		       view.state == PEER_DOWN && (view.ban == BAN_NONE || view.ban == BAN_PEER));
 }
 
 bool fence_is_undecided(const struct fence_view *view, bool answers)
@@ -137,7 +136,7 @@ bool fence_would_wait(const struct drbd *drbd, const char *resource, const char 
 	struct fence_view view;
 
 	/* Of several peers the view names none. */
-	if (drbd->peers != 1 || !look(drbd, resource, guard, false, deadline, &view))
+	if (drbd->peers != 1 || !look(drbd, resource, "", guard, deadline, &view))
 		return false;
 	return fence_is_undecided(&view, true) ||
 	       (fence_is_undecided(&view, false) && !fence_node_answers(view.peer, deadline));

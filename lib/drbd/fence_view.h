@@ -72,11 +72,11 @@ bool fence_shuts_out(const struct drbd *drbd, const char *resource, const char *
 	const struct deadline *deadline);
 
 /*
- * True only if the cluster's configuration shows no reason for the handler to refuse a promotion
- * or to wait for the peer. The question joins the batch of the waiting handlers.
+ * True only if the handler will allow a promotion here at once, because the node of the host `peer`
+ * is down and has not continued alone. The question joins the batch of the waiting handlers.
  */
-bool fence_admits(const struct drbd *drbd, const char *resource, const char *guard,
-	const struct deadline *deadline);
+bool fence_admits(const struct drbd *drbd, const char *resource, const char *peer,
+	const char *guard, const struct deadline *deadline);
 
 /*
  * True if a promotion here would have to wait in the handler: the peer is not fenced yet, is

@@ -135,6 +135,8 @@ int main(int argc, char **argv)
 {
 	if (argc > 2 && strcmp(argv[argc - 2], "adjust") == 0)
 		return run_drbdsetup("adjust", argv[argc - 1]);
+	if (argc > 3 && strcmp(argv[3], "dump") == 0)
+		return puts("on kvm-01 {\n}\non kvm-02 {\n}") < 0;
 	if (strstr(argv[0], "drbdadm") || strstr(argv[0], "modprobe"))
 		return 0;
 	return argc > 2 ? run_drbdsetup(argv[1], argv[argc - 1]) : run_virt();

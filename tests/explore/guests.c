@@ -395,6 +395,8 @@ static bool take_over(struct world *world, int i)
 	if (!setup->consumer || !each_of_guest(world, i, is_orphan) ||
 		each_of_guest(world, i, is_peer_outdated) || !start_guest(world, i))
 		return false;
+	if (setup->pair && (world->cib.seen[!i] != SEEN_DOWN || is_in_ring(world, !i)))
+		return false; /* may_take_over() */
 	world->node[i].planned = true;
 	if (mutant != MUTANT_TAKEOVER)
 		return each_of_guest(world, i, mark_takeover);

@@ -87,6 +87,19 @@ end_failover() {
 	[ "$(constraints)" = "web-01 web-03" ]
 }
 
+@test "a VM's two replicas are not taken over once the peer is back" {
+	configure --resource web-03 --meta --set-parameter target-role --parameter-value Stopped
+	configure --resource web-04 --meta --set-parameter target-role --parameter-value Stopped
+	configure --resource web-02 --set-parameter mirrors --parameter-value "web-02 web-03"
+	cat >"$STAND_INS/before-crm_simulate" <<-END
+		CIB_file=$CIB /usr/sbin/crm_simulate "\$@"
+		exec sed -i '/uname="kvm-01"/s/in_ccm="false"/in_ccm="true"/' $CIB
+	END
+	start 1
+	[ "$(count_calls crm_simulate)" = 1 ]
+	[[ $(constraints) == web-01 && ! -e /run/relevo/fence-web-02.lock ]]
+}
+
 @test "a link failure begins no takeover and is reported at once, even during another host's failover" {
 	printf '%s\n' "relevo-state 1" at=999999999999 >/run/relevo/failover
 	sed -i '/id="1" uname="kvm-01" in_ccm/s/in_ccm="false".*expected="down"/in_ccm="true" crmd="online" join="member"/' "$CIB"
