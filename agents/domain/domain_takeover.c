@@ -31,10 +31,11 @@
 #define LOCK_MS      100 /* outlasts a failover_is_taking_over() */
 #define SCHEDULER_MS 30000
 #define AWAIT_MS     30000
+#define AWAIT_PAUSE  50
 /* Longer than the handler waits, because DRBD would complete a promotion that was given up. */
 #define PROMOTION_MS 300000
 
-static bool has_begun;
+static pid_t begun; /* the detached process, if this start has begun one */
 
 struct locks {
 	int count, fds[DOMAIN_MIRRORS_NOTED];
@@ -146,7 +147,7 @@ static void begin_takeover(const struct deadline *deadline)
 
 	if (node && !failover_is_taking_over() && mirror_read_version(&any) == 0 &&
 		!mirror_is_9(&any) && mirror_record_any(is_waiting, deadline))
-		has_begun = detached_run(take_over_all, node, PROMOTION_MS / 1000) == 0;
+		begun = detached_start(take_over_all, node, PROMOTION_MS / 1000);
 }
 
 int domain_takeover_promote(struct domain *domain, const struct domain_mirrors *mirrors,
@@ -174,8 +175,8 @@ int domain_takeover_promote(struct domain *domain, const struct domain_mirrors *
 
 void domain_takeover_await(const struct deadline *deadline)
 {
-	struct deadline part = deadline_part(deadline, 4);
-	auto_close int lock = has_begun ? state_lock(LOCK, deadline_within(&part, AWAIT_MS)) : -1;
+	struct deadline limit = deadline_slice(deadline_within_part(deadline, 4), AWAIT_MS);
 
-	(void)lock;
+	while (begun > 0 && waitpid(begun, NULL, WNOHANG) == 0 && deadline_left(&limit) > 0)
+		deadline_pause(&limit, AWAIT_PAUSE);
 }

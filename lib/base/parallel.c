@@ -203,16 +203,23 @@ static void detach(void)
 		_exit(1);
 }
 
-int detached_run(void (*work)(void *data), void *data, unsigned seconds)
+pid_t detached_start(void (*work)(void *data), void *data, unsigned seconds)
 {
 	pid_t pid = fork();
 
 	if (pid != 0)
-		return pid < 0 ? -errno : 0;
+		return pid < 0 ? -errno : pid;
 	detach();
 	alarm(seconds);
 	work(data);
 	_exit(0);
+}
+
+int detached_run(void (*work)(void *data), void *data, unsigned seconds)
+{
+	pid_t pid = detached_start(work, data, seconds);
+
+	return pid < 0 ? pid : 0;
 }
 
 static const char key[] = "abandoned";

@@ -39,6 +39,9 @@ int parallel_guarded(void (*work)(int number, void *result), int count, void *re
  */
 int detached_run(void (*work)(void *data), void *data, unsigned seconds);
 
+/* The same for a caller that may wait for it: the number of the process, or -errno. */
+pid_t detached_start(void (*work)(void *data), void *data, unsigned seconds);
+
 /*
  * An abandoned process hangs in the kernel (D state) and cannot be killed. It is remembered in
  * state under the name of a guard, so that the next call starts no second one that hangs as well.
