@@ -118,6 +118,14 @@ file_disk() { # [MORE [DRIVER-OPTIONS]]
 	done
 }
 
+@test "a disk on DRBD gets io_uring only if QEMU can use it on both hosts" {
+	plan add db $IMAGE --hosts=kvm-01,kvm-02
+	has "$(input ^relevo_write_private)" 'io="io_uring"'
+	stand_in uname 'case $(hostname):$1 in kvm-02:-r) echo 5.10.0 ;; *) exec /bin/uname "$@" ;; esac'
+	plan add db $IMAGE --hosts=kvm-01,kvm-02
+	lacks "$(input ^relevo_write_private)" io_uring
+}
+
 # bats test_tags=night
 @test "the first VM needs --hosts if a third node has libvirt" {
 	write_cib "" "" 3
