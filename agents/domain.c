@@ -13,6 +13,7 @@
 #include "base/state.h"
 #include "domain/domain.h"
 #include "domain/domain_condition.h"
+#include "domain/domain_early_promotion.h"
 #include "domain/domain_find.h"
 #include "domain/domain_firmware.h"
 #include "domain/domain_helper.h"
@@ -20,11 +21,11 @@
 #include "domain/domain_mirrors.h"
 #include "domain/domain_power.h"
 #include "domain/domain_precedence.h"
+#include "domain/domain_promotion.h"
 #include "domain/domain_report.h"
 #include "domain/domain_search.h"
 #include "domain/domain_service.h"
 #include "domain/domain_settings.h"
-#include "domain/domain_takeover.h"
 #include "domain/domain_tuning.h"
 #include "domain/domain_volumes.h"
 #include "drbd/failover_marker.h"
@@ -138,7 +139,7 @@ static bool lacks_replication(
 		domain_firmware_is_replicated(guest.firmware_store, call.state))
 		return false;
 	if (may_promote && !domain_has_not_begun(&domain->evidence) &&
-		domain_mirrors_regain(domain, &guest.mirrors,
+		domain_promote_secondaries(domain, &guest.mirrors,
 			deadline_within_part(&call.deadline, REQUEST_PART)) < 0)
 		return true;
 	return domain_firmware_replicate(domain, guest.firmware_store, call.state, &call.deadline) <
@@ -234,13 +235,14 @@ static bool is_startable_by_name(void)
 	       !guest.mirrors.count && !*guest.volume_group;
 }
 
-/* Forgets all that the search for the guest has found, except for who it is. */
+/* Forgets all that the search for the guest has found, except for what its file says. */
 static void keep_identity(struct domain *domain)
 {
 	struct domain known = unknown_guest();
 
 	memcpy(known.name, domain->name, sizeof(known.name));
 	memcpy(known.uuid, domain->uuid, sizeof(known.uuid));
+	known.disks = domain->disks;
 	*domain = known;
 }
 
@@ -348,7 +350,7 @@ static enum ocf start(void)
 	domain_precedence_claim();
 	failover_marker_renew();
 	code = start_or_await();
-	domain_takeover_await(&call.deadline);
+	domain_await_early_promotions(&call.deadline);
 	failover_marker_renew();
 	return code;
 }

@@ -43,6 +43,7 @@ struct domain {
 	int xen;                         /* its number in Xen, as last seen; 0: none */
 	bool starting;                   /* state knows of a start, and not how it ended */
 	bool from_file;                  /* this action has read name and UUID from its file */
+	const char *disks;               /* ... and these, as helper_xml.c lists them; or NULL */
 	char since[PROBLEM_TIME_MAX];    /* when its problem began, after domain_remember() */
 	char why[DOMAIN_WHY_MAX];        /* the reason of the last failure */
 	struct domain_evidence evidence; /* as last seen */

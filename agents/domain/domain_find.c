@@ -38,16 +38,30 @@ static const char *valid_or_none(const char *name)
 	return name && domain_is_name(name) ? name : "";
 }
 
+/* Cuts the list of disks off an answer. NULL if the helper could not read them. */
+static const char *cut_disks(struct answer *answer)
+{
+	static const char mark[] = "\tdisks\t";
+	char *found = strstr(answer->text, mark);
+
+	if (!found)
+		return NULL;
+	*found = '\0';
+	return found + strlen(mark);
+}
+
 static int read_file(
 	struct domain *domain, const struct domain_claim *claim, const struct deadline *deadline)
 {
 	const char *const fields[] = { claim->config, "", valid_or_none(claim->name),
-		valid_or_none(claim->instance), NULL };
-	struct answer answer;
+		valid_or_none(claim->instance), "disks", NULL };
+	static struct answer answer;
 	int r = domain_run_helper(domain, "xml", fields, deadline, &answer);
 
-	if (r == 0)
+	if (r == 0) {
+		domain->disks = cut_disks(&answer);
 		r = parse_identity(domain, &answer);
+	}
 	domain->from_file = r == 0;
 	return r;
 }

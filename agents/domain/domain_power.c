@@ -18,6 +18,7 @@
 #include "base/state.h"
 #include "domain.h"
 #include "domain_condition.h"
+#include "domain_early_promotion.h"
 #include "domain_find.h"
 #include "domain_firmware.h"
 #include "domain_helper.h"
@@ -25,7 +26,6 @@
 #include "domain_mirrors.h"
 #include "domain_power.h"
 #include "domain_settings.h"
-#include "domain_takeover.h"
 #include "domain_tuning.h"
 #include "domain_volumes.h"
 #include "guest/guest_claim.h"
@@ -533,7 +533,7 @@ static int start_from(struct domain *domain, const char *path, const char *name,
 	if (r < 0)
 		return domain_fail(domain, r, "cannot write the state file '" STATE_DIR "/%s': %s",
 			name, strerror(-r));
-	r = domain_takeover_promote(domain, &guest.mirrors, guest.claim.config, name, deadline);
+	r = domain_promote_for_start(domain, &guest.mirrors, guest.claim.config, name, deadline);
 	if (r < 0) {
 		state_remove(name);
 		return r;

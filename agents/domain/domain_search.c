@@ -169,7 +169,8 @@ static void examine_vm(struct search *search, const char *name)
 	if (search->result == 1 || !name || !domain_is_name(name))
 		return;
 	clues.tag = read_tag(search, name, vm.uuid);
-	read_arrival(search, name, &clues);
+	if (clues.tag == GUEST_TAG_NONE)
+		read_arrival(search, name, &clues);
 	clues.has_defined_name = is_same_name(name, search->defined);
 	clues.has_likely_name = is_same_name(name, claim->instance) ||
 				is_same_name(name, claim->name) ||

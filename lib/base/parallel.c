@@ -203,7 +203,7 @@ static void detach(void)
 		_exit(1);
 }
 
-pid_t detached_start(void (*work)(void *data), void *data, unsigned seconds)
+pid_t detached_run(void (*work)(void *data), void *data, unsigned seconds)
 {
 	pid_t pid = fork();
 
@@ -213,13 +213,6 @@ pid_t detached_start(void (*work)(void *data), void *data, unsigned seconds)
 	alarm(seconds);
 	work(data);
 	_exit(0);
-}
-
-int detached_run(void (*work)(void *data), void *data, unsigned seconds)
-{
-	pid_t pid = detached_start(work, data, seconds);
-
-	return pid < 0 ? pid : 0;
 }
 
 static const char key[] = "abandoned";

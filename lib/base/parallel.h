@@ -35,12 +35,9 @@ int parallel_guarded(void (*work)(int number, void *result), int count, void *re
 
 /*
  * Has `work` done by a new process, which is ended after `seconds`. It outlives the action: nobody
- * hears how it ends but the system log. 0 or -errno.
+ * hears how it ends but the system log, unless the caller waits for it. Its number, or -errno.
  */
-int detached_run(void (*work)(void *data), void *data, unsigned seconds);
-
-/* The same for a caller that may wait for it: the number of the process, or -errno. */
-pid_t detached_start(void (*work)(void *data), void *data, unsigned seconds);
+pid_t detached_run(void (*work)(void *data), void *data, unsigned seconds);
 
 /*
  * An abandoned process hangs in the kernel (D state) and cannot be killed. It is remembered in

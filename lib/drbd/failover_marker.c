@@ -82,10 +82,10 @@ bool failover_marker_is_set(void)
 	return at >= 0 && deadline_now() - at < FAILOVER_MARKER_MS;
 }
 
-bool failover_is_taking_over(void)
+bool failover_is_promoting(void)
 {
 	struct deadline now = deadline_in(0);
-	auto_close int lock = state_lock(FAILOVER_TAKEOVER_LOCK, &now);
+	auto_close int lock = state_lock(FAILOVER_PROMOTION_LOCK, &now);
 
 	return lock == -ETIMEDOUT;
 }

@@ -30,9 +30,9 @@ void failover_marker_renew(void);
 bool failover_marker_is_set(void);
 
 /* The lock (state.h) that is held while the replicas of many VMs are promoted at once. */
-#define FAILOVER_TAKEOVER_LOCK "takeover"
+#define FAILOVER_PROMOTION_LOCK "early-promotion"
 
 /* True if another process holds that lock. The test takes it for a moment. */
-bool failover_is_taking_over(void);
+bool failover_is_promoting(void);
 
 #endif

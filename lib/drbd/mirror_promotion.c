@@ -57,18 +57,26 @@ bool mirror_other_host(const char *dump, const char *self, char name[DRBD_NAME_M
 	return others == 1 && *name;
 }
 
+bool mirror_read_peer_name(
+	struct mirror *mirror, const struct deadline *deadline, char ret[DRBD_NAME_MAX])
+{
+	auto_free char *dump = NULL;
+	char self[256] = "";
+
+	*ret = '\0';
+	gethostname(self, sizeof(self) - 1);
+	return mirror_dump(mirror, deadline, &dump) == 0 && mirror_other_host(dump, self, ret);
+}
+
 /* True if heartbeat has called this program, and its stonith has reset every peer of the mirror. */
 static bool are_peers_off(struct mirror *mirror, const struct deadline *deadline)
 {
-	char self[256] = "", name[DRBD_NAME_MAX] = "";
-	auto_free char *dump = NULL;
+	char name[DRBD_NAME_MAX];
 
 	if (!heartbeat_calls() || !mirror->drbd.peers)
 		return false;
-	gethostname(self, sizeof(self) - 1);
 	if (!mirror_is_9(mirror))
-		return mirror_dump(mirror, deadline, &dump) == 0 &&
-		       mirror_other_host(dump, self, name) &&
+		return mirror_read_peer_name(mirror, deadline, name) &&
 		       heartbeat_has_reset(name, deadline) == 1;
 	for (int i = 0; i < mirror->drbd.peers; i++)
 		if (heartbeat_has_reset(mirror->drbd.peer[i].name, deadline) != 1)
@@ -92,7 +100,7 @@ static int find_facts(struct mirror *mirror, const struct mirror_wish *wish,
 	mirror_record_judge(&record, mirror); /* a split brain may be in the kernel's log only */
 	*ret = (struct mirror_facts){
 		.pacemaker = mirror_has_pacemaker(),
-		.quorate = mirror_quorum(mirror->guard, &slice),
+		.quorate = mirror->is_quorate ? 1 : mirror_quorum(mirror->guard, &slice),
 		.two_wanted = wish->two_wanted,
 		.split = record.split,
 		.tiebreaker = record.tiebreaker,

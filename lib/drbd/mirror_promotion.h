@@ -37,4 +37,8 @@ int mirror_take_down(struct mirror *mirror, bool follows, const struct deadline 
  */
 bool mirror_other_host(const char *dump, const char *self, char name[DRBD_NAME_MAX]);
 
+/* The same from this host's configuration. */
+bool mirror_read_peer_name(
+	struct mirror *mirror, const struct deadline *deadline, char ret[DRBD_NAME_MAX]);
+
 #endif

@@ -27,6 +27,7 @@ struct mirror {
 	int devices; /* that a module 8.4 had then, of all mirrors; 0: not known */
 	/* In ms. It replaces MIRROR_TOOL_TIMEOUT if it is longer. */
 	long tool_timeout;
+	bool is_quorate; /* the caller has asked Corosync, so a promotion does not ask again */
 
 	unsigned version; /* of DRBD's module; 0: it is not loaded */
 	struct drbd drbd; /* its state when it was last read */

@@ -3,7 +3,8 @@
  * xml: reads the file that describes a guest, libvirt's XML or an xl configuration. The request has
  * the path and what to read:
  * - nothing: the guest's name, a tab, and its UUID if it has one. For an xl configuration two more
- *   fields may follow: a name that replaces the one in the file, and one if there is neither.
+ *   fields may follow: a name that replaces the one in the file, and one if there is neither. If
+ *   a fifth field is "disks" and those can be read, a tab, that word, a tab and their list follow.
  * - size: the number of its vCPUs, a blank, its memory in MiB.
  * - disks: the paths of its disks that are devices of the host, with tabs between.
  */
@@ -16,6 +17,9 @@
 #include "guest/xl_config.h"
 #include "libvirt/virt_definition.h"
 #include "libvirt/virt_xml.h"
+
+/* Leaves room for the name and the UUID. */
+#define PATHS_MAX (HELPER_ANSWER_MAX - 512)
 
 static int answer_size(const char *text, size_t size)
 {
@@ -39,7 +43,7 @@ static int answer_size(const char *text, size_t size)
 
 static int answer_disks(const char *text, size_t size)
 {
-	char paths[HELPER_ANSWER_MAX - 64];
+	char paths[PATHS_MAX];
 	int r = domain_disks_parse(text, size, paths, sizeof(paths));
 
 	if (r < 0)
@@ -48,15 +52,18 @@ static int answer_disks(const char *text, size_t size)
 	return helper_answer(0, "%s", paths);
 }
 
-static int answer_identity(
-	const char *text, size_t size, const char *name, const char *default_name)
+static int answer_identity(const char *text, size_t size, const char *const fields[])
 {
+	char why[256], paths[PATHS_MAX];
 	struct domain_xml domain;
-	char why[256];
-	int r = domain_definition_parse(text, size, name, default_name, &domain, why, sizeof(why));
+	int r = domain_definition_parse(
+		text, size, fields[2], fields[3], &domain, why, sizeof(why));
 
 	if (r < 0)
 		return helper_answer(-r, "%s", why);
+	if (strcmp(fields[4], "disks") == 0 &&
+		domain_disks_parse(text, size, paths, sizeof(paths)) >= 0)
+		return helper_answer(0, "%s\t%s\tdisks\t%s", domain.name, domain.uuid, paths);
 	return helper_answer(0, "%s\t%s", domain.name, domain.uuid);
 }
 
@@ -76,5 +83,5 @@ int main(void)
 		return answer_size(text, (size_t)size);
 	if (strcmp(fields[1], "disks") == 0)
 		return answer_disks(text, (size_t)size);
-	return answer_identity(text, (size_t)size, fields[2], fields[3]);
+	return answer_identity(text, (size_t)size, fields);
 }

@@ -14,7 +14,7 @@ GROUPS = {
     "pacemaker": (r"pacemaker|corosync", r"pacemaker(?!-execd)"),
     "libvirt": (r"libvirtd|qemu", r"libvirtd"),
     "agents": (None, r"pacemaker-execd"),
-    "detached": (None, re.escape(INIT)),  # what outlives an agent, such as a takeover
+    "detached": (None, re.escape(INIT)),  # what outlives an agent, such as early promotions
     "handler": (None, r"kworker"),  # the kernel starts DRBD's handlers
 }
 

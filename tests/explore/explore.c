@@ -345,7 +345,7 @@ static const struct mutation {
 		"pair", 3, GUEST_DOWN },
 	{ "undecided", "a guest's first mirror is promoted though that has to wait for the cluster",
 		MUTANT_UNDECIDED, "pair", 3, GUEST_DOWN },
-	{ "takeover", "a takeover places its constraint without a promotion", MUTANT_TAKEOVER,
+	{ "early", "an early promotion places its constraint without a promotion", MUTANT_EARLY,
 		"votes", 3, GUEST_FROZEN },
 	{ "window-data", "a window opens for a disk that is not UpToDate", MUTANT_WINDOW_DATA,
 		"moves", 2, MOVED_TO_OLD },

@@ -63,16 +63,17 @@ static bool is_starting(const struct world *world, int i)
 	return world->node[i].promotion.state || (setup->pair && ASIDE(world, i, promotion.state));
 }
 
-static bool is_taking_over(const struct world *world, int i)
+static bool is_promoting_early(const struct world *world, int i)
 {
-	return world->node[i].taking || (setup->pair && ASIDE(world, i, taking));
+	return world->node[i].early || (setup->pair && ASIDE(world, i, early));
 }
 
 static void read_facts(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
 
-	node->quorate = is_quorate(world, i) || mutant == MUTANT_GATE_QUORUM;
+	/* Early promotions share one answer of Corosync, which is read before they begin. */
+	node->quorate = is_quorate(world, i) || node->early || mutant == MUTANT_GATE_QUORUM;
 	node->torn = node->split && mutant != MUTANT_GATE_SPLIT;
 }
 
@@ -119,7 +120,7 @@ static bool promote_pair(struct world *world, int i, int r)
 	turn_mirrors(world);
 	second = node->primary;
 	if (r >= 0 && second) {
-		node->guest = !node->taking;
+		node->guest = !node->early;
 		node->tried = 0;
 	} else if (r >= 0) {
 		node->promotion.state = PROMOTE_READ_STATUS;
@@ -130,9 +131,9 @@ static bool promote_pair(struct world *world, int i, int r)
 	return r >= 0 && second;
 }
 
-static bool forget_takeover(struct world *world, int i)
+static bool forget_early(struct world *world, int i)
 {
-	world->node[i].taking = false;
+	world->node[i].early = false;
 	world->node[i].tried = 0; /* the guest's own start is still to come */
 	return true;
 }
@@ -140,7 +141,7 @@ static bool forget_takeover(struct world *world, int i)
 static bool release_mirror(struct world *world, int i)
 {
 	world->node[i].primary = false;
-	return forget_takeover(world, i);
+	return forget_early(world, i);
 }
 
 static bool each_of_guest(struct world *world, int i, bool (*call)(struct world *world, int i))
@@ -148,11 +149,11 @@ static bool each_of_guest(struct world *world, int i, bool (*call)(struct world 
 	return setup->pair ? each_mirror(world, i, call) : call(world, i);
 }
 
-/* domain_mirrors_take_over() demotes all mirrors of the guest when it has nothing more to promote.
+/* domain_promote_and_demote() demotes all mirrors of the guest when it has nothing more to promote.
  */
-static void end_takeover(struct world *world, int i)
+static void end_early(struct world *world, int i)
 {
-	if (is_taking_over(world, i) && !is_starting(world, i))
+	if (is_promoting_early(world, i) && !is_starting(world, i))
 		each_of_guest(world, i, release_mirror);
 }
 
@@ -168,8 +169,8 @@ static void end_promotion(struct world *world, int i)
 		window_goes_on(world, i, r);
 		return;
 	}
-	if ((setup->pair && !promote_pair(world, i, r)) || r < 0 || node->taking) {
-		end_takeover(world, i);
+	if ((setup->pair && !promote_pair(world, i, r)) || r < 0 || node->early) {
+		end_early(world, i);
 		return;
 	}
 	node->guest = true;
@@ -269,7 +270,7 @@ static bool go_on_promoting(struct world *world, int i, bool late)
 		promote_first(world, i);
 	else
 		node->promotion.state = 0;
-	end_takeover(world, i);
+	end_early(world, i);
 	return true;
 }
 
@@ -315,13 +316,13 @@ static bool end_waiting(struct world *world, int i)
 	return true;
 }
 
-/* True if the start here is still to come for which the mirrors were taken over. */
+/* True if the start here is still to come for which the mirrors were promoted early. */
 static bool keeps_plan(const struct world *world, int i)
 {
 	const struct node *node = &world->node[i];
 
 	return node->planned && is_member(world, i) && is_quorate(world, i) && node->up &&
-	       (is_taking_over(world, i) || !(node->tried & TRIED_START));
+	       (is_promoting_early(world, i) || !(node->tried & TRIED_START));
 }
 
 /*
@@ -351,7 +352,8 @@ static bool start_guest(struct world *world, int i)
 		return false; /* domain_promotion.c, check_mirror() */
 	if (world->cib.seen[!i] == SEEN_LOST ||
 		(world->cib.seen[!i] == SEEN_MEMBER &&
-			(other->guest || (is_starting(world, !i) && !is_taking_over(world, !i)))))
+			(other->guest ||
+				(is_starting(world, !i) && !is_promoting_early(world, !i)))))
 		return false;
 	if (!setup->consumer) {
 		long score = score_of(world, i);
@@ -373,33 +375,33 @@ static bool is_orphan(struct world *world, int i)
 	return node->up && !node->primary && !node->link && node->disk == DRBD_UPTODATE;
 }
 
-/* Then a takeover would change nothing. */
+/* Then an early promotion would change nothing. */
 static bool is_peer_outdated(struct world *world, int i)
 {
 	return world->node[i].pdsk != DRBD_DUNKNOWN;
 }
 
-static bool mark_takeover(struct world *world, int i)
+static bool mark_early(struct world *world, int i)
 {
-	world->node[i].taking = true;
+	world->node[i].early = true;
 	world->node[i].promotion.wish.once = true;
 	return true;
 }
 
 /*
- * The start of another guest takes over this one's mirrors, because the scheduler would start it
- * here. Pacemaker does not know of that, and may start the guest on the peer meanwhile.
+ * The start of another guest promotes this one's mirrors early, because the scheduler would start
+ * it here. Pacemaker does not know of that, and may start the guest on the peer meanwhile.
  */
-static bool take_over(struct world *world, int i)
+static bool promote_early(struct world *world, int i)
 {
 	if (!setup->consumer || !each_of_guest(world, i, is_orphan) ||
 		each_of_guest(world, i, is_peer_outdated) || !start_guest(world, i))
 		return false;
 	if (setup->pair && (world->cib.seen[!i] != SEEN_DOWN || is_in_ring(world, !i)))
-		return false; /* may_take_over() */
+		return false; /* may_promote_early() */
 	world->node[i].planned = true;
-	if (mutant != MUTANT_TAKEOVER)
-		return each_of_guest(world, i, mark_takeover);
+	if (mutant != MUTANT_EARLY)
+		return each_of_guest(world, i, mark_early);
 	world->node[i].promotion.state = world->node[i].tried = 0;
 	if (world->cib.only || world->cib.seen[!i] != SEEN_DOWN)
 		return false;
@@ -412,14 +414,14 @@ static bool leave_primary(struct world *world, int i)
 {
 	world->node[i].promotion = (struct promote_fsm){ 0 };
 	world->node[i].quorate = world->node[i].torn = 0;
-	return forget_takeover(world, i);
+	return forget_early(world, i);
 }
 
-static bool kill_takeover(struct world *world, int i)
+static bool kill_early(struct world *world, int i)
 {
 	const struct node *node = &world->node[i];
 
-	return node->taking && node->primary && node->promotion.state == PROMOTE_END &&
+	return node->early && node->primary && node->promotion.state == PROMOTE_END &&
 	       each_of_guest(world, i, leave_primary);
 }
 
@@ -427,7 +429,7 @@ static bool demote(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
 
-	node->guest = node->primary = node->taking = false;
+	node->guest = node->primary = node->early = false;
 	node->promotion = (struct promote_fsm){ 0 };
 	settle_window(world, i);
 	return true;
@@ -520,11 +522,11 @@ const struct event guest_events[] = {
 	{ "reconnect", "the mirror's monitor on @ connects it again", reconnect, .kind = STEP,
 		.retries = true },
 	{ "start", "pacemaker wants the guest on @", start_guest, .kind = STEP, .retries = true },
-	{ "takeover", "the start of another guest on @ takes over this one's data", take_over,
+	{ "early", "the start of another guest on @ promotes this one's data early", promote_early,
 		.kind = REPAIR, .retries = true },
-	{ "replan", "after the takeover on @, pacemaker places the guest on ~", change_plan,
+	{ "replan", "after the early promotion on @, pacemaker places the guest on ~", change_plan,
 		.kind = FAULT, .retries = true },
-	{ "takeover-killed", "the takeover on @ is killed before its demotion", kill_takeover,
+	{ "early-killed", "the early promotion on @ is killed before its demotion", kill_early,
 		.kind = FAULT },
 	{ "stop", "pacemaker stops the guest on @", move_away, .kind = STEP },
 	{ "stop-all", "@ stops everything, as it has no quorum", stop_all, .kind = STEP },

@@ -101,8 +101,8 @@ struct node {
 	uint8_t guest;
 	uint8_t tried;         /* enum tried */
 	uint8_t quorate, torn; /* facts that a promotion has read */
-	uint8_t taking;        /* the promotion is a takeover: domain_takeover.h */
-	uint8_t planned;       /* since a takeover, the scheduler has wanted the guest here */
+	uint8_t early;         /* the promotion is that of domain_early_promotion.h */
+	uint8_t planned; /* since an early promotion, the scheduler has wanted the guest here */
 	struct promote_fsm promotion;
 	struct handler fence;
 	uint8_t unfence; /* an unfence-peer handler runs */
@@ -286,7 +286,7 @@ enum mutant {
 	MUTANT_TOGETHER,     /* start: another mirror of the guest cannot be promoted here */
 	MUTANT_ORDER,        /* ... or needs the peer's data, and is not the first one */
 	MUTANT_UNDECIDED,    /* ... or may change while the first one's promotion waits */
-	MUTANT_TAKEOVER,     /* takeover: a constraint is placed without a promotion */
+	MUTANT_EARLY,        /* early promotion: a constraint is placed without a promotion */
 	MUTANT_WINDOW_DATA,  /* window: a disk is not UpToDate */
 	MUTANT_WINDOW_LINK,  /* ... there is no connection, or I/O is frozen */
 	MUTANT_WINDOW_HOLD,  /* ... something else than the guest has the mirror open */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* planned_starts: which starts of a transition graph count. domain-takeover has the real scheduler.
+/* planned_starts: which starts of a transition graph count. domain-failover has the real scheduler.
  */
 #include "helpers/starts/planned_starts.h"
 

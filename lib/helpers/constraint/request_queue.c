@@ -77,15 +77,15 @@ static bool is_abandoned(int fd)
 }
 
 /*
- * The handlers of a takeover do not arrive together, so the leader waits until no request has come
- * for this many ms. That costs less than another update of the CIB. The time grows with what the
- * start of this process has cost. Any other handler holds up a VM, so nothing is waited for then.
+ * The handlers of early promotions do not arrive together, so the leader waits until no request has
+ * come for this many ms. That costs less than another update of the CIB. The time grows with what
+ * the start of this process has cost. Any other handler holds up a VM, and is served at once.
  */
 static long find_gap(void)
 {
 	long own_start = (long)(clock() / (CLOCKS_PER_SEC / 1000));
 
-	return failover_is_taking_over() ? GAP_MS + 15 * own_start : 0;
+	return failover_is_promoting() ? GAP_MS + 15 * own_start : 0;
 }
 
 /* Accepts connections while they keep coming. Their number. */

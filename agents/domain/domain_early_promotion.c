@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * domain_takeover: a detached process asks the scheduler, and starts one child for each VM. Each
- * DRBD resource has a lock. A takeover holds it from its check that the replica is secondary until
- * the demotion, and a start holds it during its promotion. So a takeover never demotes a replica
- * that a start has promoted.
+ * domain_early_promotion: a detached process asks the scheduler, and starts one child for each VM.
+ * Each DRBD resource has a lock. A child holds it from its check that the replica is secondary
+ * until the demotion, and a start holds it during its promotion. So no child demotes a replica that
+ * a start has promoted.
  */
-#include "domain_takeover.h"
+#include "domain_early_promotion.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -22,13 +22,15 @@
 #include "base/state.h"
 #include "domain_helper.h"
 #include "domain_precedence.h"
+#include "domain_promotion.h"
 #include "drbd/failover_marker.h"
 #include "drbd/mirror_record.h"
 #include "drbd/mirror_tools.h"
+#include "drbd/promote_check.h"
 
-#define LOCK FAILOVER_TAKEOVER_LOCK /* of the detached process */
+#define LOCK FAILOVER_PROMOTION_LOCK /* of the detached process */
 
-#define LOCK_MS      100 /* outlasts a failover_is_taking_over() */
+#define LOCK_MS      100 /* outlasts a failover_is_promoting() */
 #define SCHEDULER_MS 30000
 #define AWAIT_MS     30000
 #define AWAIT_PAUSE  50
@@ -72,7 +74,7 @@ static int lock_replicas(
 }
 
 /* The arguments are the VM's parameters. */
-static void take_over(const char *names, const char *file, const char *store)
+static void promote_early(const char *names, const char *file, const char *store)
 {
 	char guard[DRBD_NAME_MAX + 16];
 	struct domain domain = { .guard = guard };
@@ -85,15 +87,15 @@ static void take_over(const char *names, const char *file, const char *store)
 
 	if (domain_mirrors_parse(&mirrors) || lock_replicas(&mirrors, &now, &locks) < 0)
 		return;
-	snprintf(guard, sizeof(guard), "takeover-%s", mirrors.names[0]);
-	r = domain_mirrors_take_over(&domain, &mirrors, *file ? file : NULL, &deadline);
+	snprintf(guard, sizeof(guard), "early-%s", mirrors.names[0]);
+	r = domain_promote_and_demote(&domain, &mirrors, *file ? file : NULL, &deadline);
 	if (r < 0 && r != -EALREADY)
 		log_line(LOG_INFO, "leaves DRBD resource '%s' to the start of its VM: %s", names,
 			domain.why);
 }
 
 /* In the detached process. Its children inherit the lock, and outlive it if need be. */
-static void take_over_all(void *node)
+static void promote_all_early(void *node)
 {
 	struct deadline deadline = deadline_in(SCHEDULER_MS);
 	auto_close int lock = state_lock(LOCK, deadline_within(&deadline, LOCK_MS));
@@ -110,11 +112,14 @@ static void take_over_all(void *node)
 			LOG_WARNING, "cannot find out which other VMs start here: %s", starts.text);
 		return;
 	}
+	/* Once for all VMs. Each handler asks again, before and after it places its constraint. */
+	if (mirror_quorum(LOCK, deadline_within(&deadline, MIRROR_TOOL_TIMEOUT)) != 1)
+		return;
 	rest = starts.text;
 	while ((names = strsep(&rest, "\t")) && (file = strsep(&rest, "\t")) &&
 		(store = strsep(&rest, "\t"))) {
 		if (fork() == 0) {
-			take_over(names, file, store);
+			promote_early(names, file, store);
 			_exit(0);
 		}
 	}
@@ -140,17 +145,17 @@ static bool is_waiting(const struct mirror_record *record, const void *deadline)
 }
 
 /* The scheduler is not asked without need: with one VM, or if all have started at once. */
-static void begin_takeover(const struct deadline *deadline)
+static void begin_early_promotions(const struct deadline *deadline)
 {
 	char *node = getenv("OCF_RESKEY_CRM_meta_on_node");
 	struct mirror any = { 0 };
 
-	if (node && !failover_is_taking_over() && mirror_read_version(&any) == 0 &&
+	if (node && !failover_is_promoting() && mirror_read_version(&any) == 0 &&
 		!mirror_is_9(&any) && mirror_record_any(is_waiting, deadline))
-		begun = detached_start(take_over_all, node, PROMOTION_MS / 1000);
+		begun = detached_run(promote_all_early, node, PROMOTION_MS / 1000);
 }
 
-int domain_takeover_promote(struct domain *domain, const struct domain_mirrors *mirrors,
+int domain_promote_for_start(struct domain *domain, const struct domain_mirrors *mirrors,
 	const char *file, const char *name, const struct deadline *deadline)
 {
 	struct locks locks;
@@ -159,7 +164,7 @@ int domain_takeover_promote(struct domain *domain, const struct domain_mirrors *
 
 	if (r == -ETIMEDOUT)
 		return domain_fail(domain, -EAGAIN,
-			"the takeover of DRBD resource '%s' has not ended (see mirror-fence-peer --explain %s)",
+			"the early promotion of DRBD resource '%s' has not ended (see mirror-fence-peer --explain %s)",
 			mirrors->names[0], mirrors->names[0]);
 	if (r < 0)
 		return domain_fail(domain, r, "cannot lock '%s' by a file in " STATE_DIR ": %s",
@@ -167,13 +172,13 @@ int domain_takeover_promote(struct domain *domain, const struct domain_mirrors *
 	began = deadline_now();
 	r = domain_mirrors_promote(domain, mirrors, file, name, deadline);
 	unlock_replicas(&locks);
-	/* Only if the handler was needed: a VM that was taken over has nothing to add. */
+	/* Only if the handler was needed: a VM that was promoted early has nothing to add. */
 	if (r == 0 && mirrors->count && failover_marker_of(mirrors->names[0]) >= began)
-		begin_takeover(deadline);
+		begin_early_promotions(deadline);
 	return r;
 }
 
-void domain_takeover_await(const struct deadline *deadline)
+void domain_await_early_promotions(const struct deadline *deadline)
 {
 	struct deadline limit = deadline_slice(deadline_within_part(deadline, 4), AWAIT_MS);
 

@@ -1,11 +1,11 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: GPL-2.0-or-later
 # in: node
-# domain-takeover: what the agents do and postpone while many VMs fail over. mirror-takeover has real DRBD.
+# domain-failover: what the agents do and postpone while many VMs fail over. mirror-failover has real DRBD.
 load ../../support/stand-in-drbd.bash
 
 FOLLOWING="cs:Connected ro:Secondary/Primary ds:UpToDate/UpToDate"
-TAKEN="ro:Secondary/Unknown ds:UpToDate/Outdated"
+PROMOTED_EARLY="ro:Secondary/Unknown ds:UpToDate/Outdated"
 
 setup_file() {
 	install_stand_ins
@@ -47,21 +47,21 @@ end_failover() {
 	sed -i 's/^at=.*/at=0/' /run/relevo/failover
 }
 
-@test "the first start takes over the replicas of the VMs that will start here, and those need no handler" {
+@test "the first start promotes the replicas of the VMs that will start here, and those need no handler" {
 	configure --resource web-03 --meta --set-parameter target-role --parameter-value Stopped
 	start 1
 	[ "$(constraints)" = "web-01 web-02 web-04" ]
 	replica_is 1 ro:Primary
-	replica_is 2 "$TAKEN"
+	replica_is 2 "$PROMOTED_EARLY"
 	replica_is 3 "$LOST"
-	replica_is 4 "$TAKEN"
+	replica_is 4 "$PROMOTED_EARLY"
 	: >"$CALLS"
 	start 2
 	replica_is 2 ro:Primary
 	[ "$(count_calls c)" = 0 ]
 }
 
-@test "no replica is taken over that a start would refuse, or that is not UpToDate" {
+@test "no replica is promoted early that a start would refuse, or that is not UpToDate" {
 	sed -i 's/drbd2/drbd1/' "$STAND_INS/web-02.xml"
 	set_replica 3 "${LOST/UpToDate/Consistent}"
 	start 1
@@ -70,13 +70,13 @@ end_failover() {
 	replica_is 2 "$LOST"
 }
 
-@test "a VM's two replicas are taken over together, and neither if the peer has continued alone on one" {
+@test "a VM's two replicas are promoted early together, and neither if the peer has continued alone on one" {
 	configure --resource web-03 --meta --set-parameter target-role --parameter-value Stopped
 	configure --resource web-02 --set-parameter mirrors --parameter-value "web-02 web-03"
 	cp "$CIB" "$STAND_INS/before"
 	start 1
 	[ "$(constraints)" = "web-01 web-02 web-03 web-04" ]
-	replica_is 3 "$TAKEN"
+	replica_is 3 "$PROMOTED_EARLY"
 	cp "$STAND_INS/before" "$CIB"
 	rm "$STAND_INS/web-01"
 	for number in 1 2 3; do
@@ -87,7 +87,7 @@ end_failover() {
 	[ "$(constraints)" = "web-01 web-03" ]
 }
 
-@test "a VM's two replicas are not taken over once the peer is back" {
+@test "a VM's two replicas are not promoted early once the peer is back" {
 	configure --resource web-03 --meta --set-parameter target-role --parameter-value Stopped
 	configure --resource web-04 --meta --set-parameter target-role --parameter-value Stopped
 	configure --resource web-02 --set-parameter mirrors --parameter-value "web-02 web-03"
@@ -100,7 +100,7 @@ end_failover() {
 	[[ $(constraints) == web-01 && ! -e /run/relevo/fence-web-02.lock ]]
 }
 
-@test "a link failure begins no takeover and is reported at once, even during another host's failover" {
+@test "a link failure begins no early promotion and is reported at once, even during another host's failover" {
 	printf '%s\n' "relevo-state 1" at=999999999999 >/run/relevo/failover
 	sed -i '/id="1" uname="kvm-01" in_ccm/s/in_ccm="false".*expected="down"/in_ccm="true" crmd="online" join="member"/' "$CIB"
 	write_script /run/tools/crmadmin <<<'echo "Controller on kvm-01 in state S_IDLE: ok"'
@@ -109,7 +109,7 @@ end_failover() {
 	run -190 monitor 1
 }
 
-@test "a takeover leaves a replica primary that its VM's start has promoted meanwhile" {
+@test "an early promotion leaves a replica primary that its VM's start has promoted meanwhile" {
 	echo "mkdir $STAND_INS/held && until [ -e $STAND_INS/go ]; do sleep 0.05; done" >"$STAND_INS/before-crm_simulate"
 	start 1 &
 	until_true 20 test -e "$STAND_INS/held"
@@ -117,17 +117,36 @@ end_failover() {
 	touch "$STAND_INS/go"
 	wait $!
 	replica_is 2 ro:Primary
-	replica_is 3 "$TAKEN"
+	replica_is 3 "$PROMOTED_EARLY"
 }
 
-@test "a start waits for the takeover of its replica, which would demote it" {
+@test "a start waits for the early promotion of its replica, which would demote it" {
 	exec 9>/run/relevo/promotion-web-02.lock
 	flock 9
 	run -1 start 2 OCF_RESKEY_CRM_meta_timeout=1000
-	[[ $output == *"the takeover of DRBD resource 'web-02' has not ended"* ]]
+	[[ $output == *"the early promotion of DRBD resource 'web-02' has not ended"* ]]
 	start 1 9>&-
 	replica_is 2 "$LOST"
-	replica_is 3 "$TAKEN"
+	replica_is 3 "$PROMOTED_EARLY"
+}
+
+@test "early promotions ask Corosync once, and are left out if the partition has lost its quorum" {
+	start 1
+	[ "$(count_calls 'quorum $')" = 2 ]
+	begin_failover 4
+	monitor 2 || true
+	echo "echo ok no >$STAND_INS/quorum" >"$STAND_INS/before-crm_simulate"
+	start 1
+	[ "$(count_calls crm_simulate)" = 1 ]
+	[[ $(constraints) == web-01 && ! -e /run/relevo/fence-web-02.lock ]]
+}
+
+@test "the minors that a monitor has recorded count only if the VM's disk is on one of them" {
+	sed -i 's/^minors=.*/minors=2/' /run/relevo/mirror-web-01-mirror
+	echo "exit 1" >"$STAND_INS/before-crm_simulate"
+	start 1
+	replica_is 1 ro:Primary
+	replica_is 2 "$LOST"
 }
 
 @test "without the scheduler, each start promotes its own replica" {

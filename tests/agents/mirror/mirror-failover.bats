@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # lab: uml
 # night: a failover and a resync of three VMs
-# mirror-takeover: the takeover of domain_takeover.h on real DRBD. vm2 has two resources. It is ordered after a
-# resource that cannot start on b, so its replicas are taken over there, and it waits for a.
+# mirror-failover: the early promotion of domain_early_promotion.h on real DRBD. vm2 has two resources. It is ordered after a
+# resource that cannot start on b, so its replicas are promoted early there, and it waits for a.
 REPLICATION=10.141.1
 load ../../support/drbd.bash
 
@@ -77,7 +77,7 @@ has_constraints() { # COUNT
 setup_file() {
 	local node number
 	export STATE=$BATS_FILE_TMPDIR/state
-	lab --name takeover --network 10.141.0 --kind uml --token 3000 --plain c --disks 4 --disk-mib 16 --memory 768 up
+	lab --name failover --network 10.141.0 --kind uml --token 3000 --plain c --disks 4 --disk-mib 16 --memory 768 up
 	for node in a b; do
 		describe_mirrors >"$STATE/log/$node/drbd.conf"
 		for number in 0 1 2; do
@@ -100,7 +100,7 @@ setup() {
 	require_lab
 }
 
-@test "the first start takes over the replicas of the other VMs, and DRBD calls the handler once for each" {
+@test "the first start promotes the replicas of the other VMs, and DRBD calls the handler once for each" {
 	lab run a sh -c 'echo acknowledged | dd of=/dev/drbd3 bs=4096 conv=sync oflag=direct'
 	lab kill a
 	until_true 240 runs_on b vm1
@@ -112,7 +112,7 @@ setup() {
 	until_true 120 lab run c attrd_updater --name mirror-r3-state --node b --query
 }
 
-@test "a replica that was only taken over is the sync source when the peer returns, and its constraint goes" {
+@test "a replica that was only promoted early is the sync source when the peer returns, and its constraint goes" {
 	lab on a
 	lab run a ln -sf /var/log/drbd.conf /etc/drbd.conf
 	until_true 300 runs_on a vm2

@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Changes the roles of a VM's DRBD resources, by the rules of the agent mirror. A replica that is
+ * promoted without its peer bars that peer, so several are promoted together or not at all.
+ * Functions return 0, or -errno and the reason.
+ */
+#ifndef RELEVO_DOMAIN_PROMOTION_H
+#define RELEVO_DOMAIN_PROMOTION_H
+
+#include <stdbool.h>
+
+#include "base/deadline.h"
+#include "domain.h"
+#include "domain_mirrors.h"
+#include "drbd/mirror_tools.h"
+
+/* The caller sets `domain` and `mirrors`, and leaves the rest zero. */
+struct domain_promotion {
+	struct domain *domain;
+	const struct domain_mirrors *mirrors;
+	bool is_early; /* it gives up where a start would wait */
+	int order[WINDOW_MIRRORS];
+	/* What the check has found, so that the next steps read DRBD 8.4 without a drbdsetup. */
+	struct replica_minors {
+		int count, devices, minors[DRBD_VOLUMES];
+	} checked[WINDOW_MIRRORS];
+	char guard[300];
+};
+
+/*
+ * Checks that all can be promoted. Each disk of the VM's `file` (NULL: not checked) that is DRBD's
+ * must have one of them. -ENODEV if one is below no disk while a disk has none, -ENOTSUP if its
+ * clone is promotable; after another error the next try may succeed.
+ */
+int domain_promotion_check(
+	struct domain_promotion *promotion, const char *file, const struct deadline *deadline);
+
+/* After the check: promotes all, or none. */
+int domain_promotion_run(struct domain_promotion *promotion, const struct deadline *deadline);
+
+/* Tries until the deadline, except if something holds one open (-EBUSY), or for -EACCES. */
+int domain_demote_all(struct domain *domain, const struct domain_mirrors *mirrors,
+	const struct deadline *deadline);
+
+/* True for an UpToDate secondary of DRBD 8.4 that has lost its peer, as it was last read. */
+bool domain_mirror_is_orphan(const struct mirror *mirror);
+
+/*
+ * For domain_early_promotion.h. If all are orphans, promotes them with the checks of a start, and
+ * demotes them again. Otherwise it changes no role. The caller must have seen that the partition is
+ * quorate, and keep the VM's start from promoting them.
+ */
+int domain_promote_and_demote(struct domain *domain, const struct domain_mirrors *mirrors,
+	const char *file, const struct deadline *deadline);
+
+/*
+ * For a running VM: promotes the resource with this number if it is `wanted`, or else demotes it.
+ * `ret_pending`: DRBD may yet make it primary.
+ */
+int domain_change_role(struct domain *domain, const struct domain_mirrors *mirrors, int number,
+	bool wanted, const struct deadline *deadline, bool *ret_pending);
+
+/*
+ * For a running VM: promotes those that are secondary. The end of a migration demotes each that
+ * nothing holds open, as that of the firmware store.
+ */
+int domain_promote_secondaries(struct domain *domain, const struct domain_mirrors *mirrors,
+	const struct deadline *deadline);
+
+#endif
