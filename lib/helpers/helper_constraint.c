@@ -48,12 +48,6 @@ static struct deadline deadline;            /* of the leader */
 		request++)                                                                         \
 		if (!request->error)
 
-static void fail(struct constraint_request *request, int error, const char *why)
-{
-	request->error = error;
-	snprintf(request->why, sizeof(request->why), "%s", why);
-}
-
 /* Tells the requests this node's name in the cluster. Without one, the host's name is used. */
 static void read_node_name(void)
 {
@@ -85,14 +79,13 @@ static void read_views(void)
 	each_request (request) {
 		const char *why = NULL;
 
-		request->epoch = strtoll(xml_get(cib, "epoch"), NULL, 10);
 		if (r > 0 || r == -EIO)
-			fail(request, -ENOTCONN, away);
+			constraint_fail(request, -ENOTCONN, away);
 		else if (r < 0)
-			fail(request, r, call.why);
+			constraint_fail(request, r, call.why);
 		else if (fence_view_read_cib(cib, &request->question, &request->view,
 				 &request->names, &why) != FOUND_ALL)
-			fail(request, -ENOENT, why);
+			constraint_fail(request, -ENOENT, why);
 	}
 	xmlFreeDoc(document);
 }
@@ -104,7 +97,7 @@ static void change_constraints(void)
 
 	each_request (request) {
 		if (request->verb != CONSTRAINT_LOOK && !request->view.quorate)
-			fail(request, -EAGAIN, "this partition is not quorate");
+			constraint_fail(request, -EAGAIN, CONSTRAINT_NO_QUORUM);
 		else
 			any |= request->verb != CONSTRAINT_LOOK;
 	}
@@ -133,17 +126,6 @@ static bool needs_token_round(const struct constraint_request *request)
 					(constraint_is_peer_down(view) && view->ban == BAN_PEER));
 }
 
-/* A CIB in a file needs no corosync. */
-static bool is_quorate_after_round(void)
-{
-	const char *const fields[] = { "round", NULL };
-	struct answer answer;
-	int r = helper_ask(
-		"quorum", fields, NULL, deadline_within(&deadline, CONSTRAINT_TOOL_MS), &answer);
-
-	return r == 0 ? strcmp(answer.text, "yes") == 0 : r == -ENOTCONN && getenv("CIB_file");
-}
-
 static void confirm_quorum(void)
 {
 	bool asked = false, quorate = false;
@@ -151,7 +133,7 @@ static void confirm_quorum(void)
 	each_request (request) {
 		if (!needs_token_round(request))
 			continue;
-		quorate = asked ? quorate : is_quorate_after_round();
+		quorate = asked ? quorate : constraint_confirm_quorum(&deadline) == 1;
 		asked = true;
 		request->view.quorate = quorate;
 	}
@@ -271,7 +253,7 @@ static void read_request(char *text, struct constraint_request *ret)
 		!is_good_or_empty(question->peer) || !is_good_or_empty(question->clone) ||
 		!is_good_or_empty(question->prefix) || !is_good_or_empty(question->attribute) ||
 		value_integer(fields[5], &ret->ms) < 0 || ret->ms <= 0)
-		fail(ret, -EPROTO, "the request is malformed");
+		constraint_fail(ret, -EPROTO, "the request is malformed");
 }
 
 /* CIB_file, CIB_shadow and CIB_server redirect cibadmin. Such a helper must not answer others. */

@@ -65,7 +65,7 @@ lose_race_at() { # OPTION
 	END
 }
 
-@test "four handlers share one update, one token round and one history, to place and to remove" {
+@test "four handlers share one update, its token rounds and one history, to place and to remove" {
 	queue_up place 1 2 3 4
 	open_gate
 	[ "$(constraints)" = "web-01 web-02 web-03 web-04" ]
@@ -73,7 +73,7 @@ lose_race_at() { # OPTION
 		[[ $(answer_of $number) == "ok web-0$number-mirrors "*" kvm-01 kvm-02 1 1 1 1 1 1 0 0 kvm-02" ]]
 	done
 	[ "$(cut -d ' ' -f 1,2 "$CALLS" | paste -sd ,)" = \
-		"crm_node,cibadmin --query,cibadmin --modify,cibadmin --create,cibadmin --query,quorum round,stonith_admin --history" ]
+		"crm_node,cibadmin --query,quorum round,cibadmin --modify,cibadmin --create,cibadmin --query,quorum round,stonith_admin --history" ]
 	grep -q '^<cib .* epoch="5"' "$CIB"
 	: >"$CALLS"
 	queue_up remove 1 2 4
@@ -90,11 +90,33 @@ lose_race_at() { # OPTION
 	grep -q '^<cib .* epoch="5"' "$CIB"
 }
 
-@test "against a peer that is a member, a batch counts as one change" {
+@test "against a peer that is a member, each constraint of a batch counts, too" {
 	sed -i '/uname="kvm-01" in_ccm/s/in_ccm="false".*expected="down"/in_ccm="true" crmd="online" join="member"/' "$CIB"
 	queue_up place 1 2 3
 	open_gate
-	grep -q '^<cib .* epoch="2"' "$CIB"
+	grep -q '^<cib .* epoch="4"' "$CIB"
+}
+
+@test "a batch adds its epochs to those that another host has added meanwhile" {
+	echo "[ \$1 != --modify ] || sed -i '1s/ epoch=\"1\"/ epoch=\"12\"/' $CIB" >"$STAND_INS/before-cibadmin"
+	queue_up place 1 2 3
+	open_gate
+	grep -q '^<cib .* epoch="15"' "$CIB"
+}
+
+@test "a node that has lost its quorum unnoticed gains no epoch by a batch" {
+	echo "ok no" >"$STAND_INS/quorum"
+	queue_up place 1 2 3
+	open_gate
+	[[ $(answer_of 1) == error*"not quorate" && $(answer_of 3) == error*"not quorate" && -z $(constraints) ]]
+	grep -q '<cib .* epoch="1"' "$CIB"
+}
+
+@test "if Corosync does not answer, each constraint gets an update of its own" {
+	echo "error 5 no answer" >"$STAND_INS/quorum"
+	queue_up place 1 2 3
+	open_gate
+	[[ $(count_calls 'cibadmin --create') == 3 && $(count_calls 'cibadmin --modify') == 0 ]]
 }
 
 @test "if the epoch cannot be raised, each constraint gets an update of its own" {
@@ -104,8 +126,8 @@ lose_race_at() { # OPTION
 	grep -q '^<cib .* epoch="4"' "$CIB"
 }
 
-@test "if the token round finds no quorum, every handler of the batch is told" {
-	echo "ok no" >"$STAND_INS/quorum"
+@test "if the token round after the update finds no quorum, every handler of the batch is told" {
+	echo "[ \$1 != --create ] || echo ok no >$STAND_INS/quorum" >"$STAND_INS/before-cibadmin"
 	queue_up place 1 2
 	open_gate
 	[[ $(answer_of 1) == *" kvm-01 kvm-02 1 0 1 1 1 1 "* && $(answer_of 2) == *" kvm-01 kvm-02 1 0 1 1 1 1 "* ]]

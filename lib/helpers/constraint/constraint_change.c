@@ -12,18 +12,36 @@
 #include <string.h>
 
 #include "base/cleanup.h"
+#include "base/helper.h"
 
 #define XPATH_MAX 3072
 #define MATCH_MAX 768
 
-#define EXIT_EPOCH_IS_HIGHER 103 /* CRM_EX_OLD: Pacemaker refuses to lower the epoch */
-
 #define CREATE "cibadmin", "--create", "--scope", "constraints"
+
+void constraint_fail(struct constraint_request *request, int error, const char *why)
+{
+	request->error = error;
+	snprintf(request->why, sizeof(request->why), "%s", why);
+}
 
 int constraint_run_tool(
 	struct pacemaker_call *call, const struct deadline *deadline, char **ret_text)
 {
 	return pacemaker_run(call, deadline_within(deadline, CONSTRAINT_TOOL_MS), ret_text);
+}
+
+/* A CIB in a file needs no corosync. */
+int constraint_confirm_quorum(const struct deadline *deadline)
+{
+	const char *const fields[] = { "round", NULL };
+	struct answer answer;
+	int r = helper_ask(
+		"quorum", fields, NULL, deadline_within(deadline, CONSTRAINT_TOOL_MS), &answer);
+
+	if (r == 0)
+		return strcmp(answer.text, "yes") == 0;
+	return r == -ENOTCONN && getenv("CIB_file") ? 1 : r;
 }
 
 static void run_change(
@@ -72,31 +90,29 @@ static void delete_part(struct constraint_request *request, bool allows, const c
 /*
  * By how much a new constraint raises the CIB's epoch. When partitions meet, the CIB with the
  * higher epoch wins, and a peer that was cut off may have made one update for each resource in its
- * last moment. So each constraint against a peer that is gone counts, also in a shared update.
- * Where a quorum device votes, no other node may have this partition's CIB, so it counts twice.
- * Against a peer that is a member only the update counts: this node may be the one that is cut off.
+ * last moment. So each constraint counts, also in a shared update. Where a quorum device votes, no
+ * other node may have this partition's CIB, so a constraint against a peer that is down counts
+ * twice.
  */
 static int count_epochs(const struct constraint_request *request)
 {
-	if (constraint_is_peer_down(&request->view))
-		return request->view.majority ? 1 : 2;
-	return request->view.state == PEER_LOST;
+	return constraint_is_peer_down(&request->view) && !request->view.majority ? 2 : 1;
 }
 
 /*
  * Adds all but the one epoch that the update itself adds. That comes first, because Pacemaker saves
- * the epoch only with a change of the configuration. False if the epoch may be too low.
+ * the epoch only with a change of the configuration. Pacemaker computes the sum, so the increases
+ * of several hosts add up. False if the epoch may be too low.
  */
-static bool raise_epoch(long long epoch, int count, const struct deadline *deadline)
+static bool raise_epoch(int count, const struct deadline *deadline)
 {
 	char text[64];
 	const char *bump[] = { "cibadmin", "--bump", NULL };
-	const char *set[] = { "cibadmin", "--modify", "--xml-text", text, NULL };
-	struct pacemaker_call call = { .argv = count == 2 ? bump : set };
+	const char *add[] = { "cibadmin", "--modify", "--xml-text", text, NULL };
+	struct pacemaker_call call = { .argv = count == 2 ? bump : add };
 
-	snprintf(text, sizeof(text), "<cib epoch='%lld'/>", epoch + count - 1);
-	return count <= 1 || constraint_run_tool(&call, deadline, NULL) == PACEMAKER_DONE ||
-	       call.status == EXIT_EPOCH_IS_HIGHER;
+	snprintf(text, sizeof(text), "<cib epoch='epoch+=%d'/>", count - 1);
+	return count <= 1 || constraint_run_tool(&call, deadline, NULL) == PACEMAKER_DONE;
 }
 
 static void create_constraint(struct constraint_request *request, const struct deadline *deadline)
@@ -106,7 +122,7 @@ static void create_constraint(struct constraint_request *request, const struct d
 	request->change_error = -ENOMEM;
 	if (!text)
 		return;
-	raise_epoch(request->epoch, count_epochs(request), deadline);
+	raise_epoch(count_epochs(request), deadline);
 	run_change(request, (const char *[]){ CREATE, "--xml-text", text, NULL }, deadline);
 }
 
@@ -177,13 +193,28 @@ static void change_one(struct constraint_request *request, const struct deadline
 	}
 }
 
+/*
+ * A node that has just been cut off still has a CIB that claims quorum. It must not gain the epochs
+ * of a whole batch, because its CIB could then win. So the token goes round first, and without
+ * quorum the creations fail. True if the quorum is confirmed.
+ */
+static bool may_share_update(
+	struct constraint_request requests[], int count, const struct deadline *deadline)
+{
+	int quorate = constraint_confirm_quorum(deadline);
+
+	for (struct constraint_request *at = requests; at < requests + count; at++)
+		if (quorate == 0 && is_creation(at))
+			constraint_fail(at, -EAGAIN, CONSTRAINT_NO_QUORUM);
+	return quorate == 1;
+}
+
 /* True if several constraints were created. Pacemaker creates all of them or none. */
 static bool create_together(
-	const struct constraint_request requests[], int count, const struct deadline *deadline)
+	struct constraint_request requests[], int count, const struct deadline *deadline)
 {
 	struct pacemaker_call call = { .argv = (const char *[]){ CREATE, "--xml-pipe", NULL } };
 	auto_free char *text = NULL;
-	long long epoch = 0;
 	int found = 0, epochs = 0;
 	size_t size;
 	FILE *all = open_memstream(&text, &size);
@@ -198,12 +229,12 @@ static bool create_together(
 		if (!one)
 			continue;
 		fputs(one, all);
-		epoch = at->epoch;
 		epochs += count_epochs(at);
 		found++;
 	}
 	fputs("</constraints>", all);
-	if (fclose(all) != 0 || found < 2 || !raise_epoch(epoch, epochs, deadline))
+	if (fclose(all) != 0 || found < 2 || !may_share_update(requests, count, deadline) ||
+		!raise_epoch(epochs, deadline))
 		return false;
 	call.input = text;
 	return constraint_run_tool(&call, deadline, NULL) == PACEMAKER_DONE;

@@ -22,8 +22,7 @@ enum constraint_verb {
 struct constraint_request {
 	struct fence_question question;
 	struct fence_view view;
-	long long epoch; /* of the CIB that the view is from */
-	long ms;         /* that its sender waits */
+	long ms; /* that its sender waits */
 	enum constraint_verb verb;
 	int error;        /* -errno once the request has failed */
 	int change_error; /* -errno of cibadmin; it counts only if the CIB is not as wanted */
@@ -34,6 +33,10 @@ struct constraint_request {
 	char why[CONSTRAINT_WHY_MAX];
 	struct fence_names names;
 };
+
+#define CONSTRAINT_NO_QUORUM "this partition is not quorate"
+
+void constraint_fail(struct constraint_request *request, int error, const char *why);
 
 /* True from the peer's shutdown or fencing until it has joined again. */
 static inline bool constraint_is_peer_down(const struct fence_view *view)
@@ -47,6 +50,9 @@ static inline bool constraint_is_peer_down(const struct fence_view *view)
 /* As pacemaker_run(), within that time. */
 int constraint_run_tool(
 	struct pacemaker_call *call, const struct deadline *deadline, char **ret_text);
+
+/* Lets Corosync's token go round. 1 if the partition is quorate then, 0 if not, or -errno. */
+int constraint_confirm_quorum(const struct deadline *deadline);
 
 /*
  * Makes the changes of all requests that have not failed, according to their views. All new

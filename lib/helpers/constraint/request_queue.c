@@ -79,7 +79,7 @@ static bool is_abandoned(int fd)
 /*
  * The handlers of early promotions do not arrive together, so the leader waits until no request has
  * come for this many ms. That costs less than another update of the CIB. The time grows with what
- * the start of this process has cost. Any other handler holds up a VM, and is served at once.
+ * the start of this process has cost. At other times a handler holds up a VM, so none waits.
  */
 static long find_gap(void)
 {
