@@ -112,7 +112,7 @@ static void promote_all_early(void *node)
 			LOG_WARNING, "cannot find out which other VMs start here: %s", starts.text);
 		return;
 	}
-	/* Once for all VMs. Each handler asks again, before and after it places its constraint. */
+	/* Once for all VMs. No promotion succeeds unless its handler's token round finds quorum. */
 	if (mirror_quorum(LOCK, deadline_within(&deadline, MIRROR_TOOL_TIMEOUT)) != 1)
 		return;
 	rest = starts.text;

@@ -149,27 +149,6 @@ bool domain_mirror_is_orphan(const struct mirror *mirror)
 	       drbd->peer[0].connection != DRBD_CONNECTED;
 }
 
-/*
- * As mirror_look(). The minors in the record of the agent mirror save a drbdsetup. They count only
- * if a disk of the VM is on one of them.
- */
-static int read_mirror(struct mirror *mirror, const struct mirror_record *record,
-	struct cover *cover, const struct deadline *deadline)
-{
-	char gone[512];
-	int r;
-
-	if (!cover->paths || !record->count || !record->devices)
-		return mirror_look(mirror, true, deadline);
-	mirror->count = record->count;
-	mirror->devices = record->devices;
-	memcpy(mirror->minors, record->minors, sizeof(mirror->minors));
-	r = mirror_look(mirror, false, deadline);
-	if (r == 1 && !count_below(cover, mirror, gone))
-		return mirror_look(mirror, true, deadline);
-	return r;
-}
-
 /* Can this mirror be promoted for the guest? */
 static int check_mirror(struct domain *domain, struct mirror *mirror, struct cover *cover,
 	const struct deadline *deadline)
@@ -177,10 +156,8 @@ static int check_mirror(struct domain *domain, struct mirror *mirror, struct cov
 	const char *name = mirror->resource;
 	struct mirror_record record;
 	char gone[512];
-	int r, below;
+	int r = mirror_look(mirror, true, deadline), below;
 
-	mirror_record_find(&record, name);
-	r = read_mirror(mirror, &record, cover, deadline);
 	if (r < 0)
 		return domain_fail(domain, r == -EPERM ? -EIO : r, "DRBD resource '%s': %s", name,
 			mirror->why);
@@ -195,6 +172,7 @@ static int check_mirror(struct domain *domain, struct mirror *mirror, struct cov
 	cover->covered += below;
 	if (!below)
 		cover->surplus = name;
+	mirror_record_find(&record, name);
 	if (record.cluster && !record.consumer)
 		return domain_fail(domain, -ENOTSUP,
 			"DRBD resource '%s' is in a promotable clone (make that a plain clone with role_by=consumer; or remove the resource from the parameter mirrors)",
@@ -383,6 +361,9 @@ static int check_together(struct domain_promotion *promotion, const struct deadl
 	put_in_order(promotion->order, needy, promotion->mirrors->count);
 	if (!away)
 		return r;
+	if (is_early)
+		return domain_fail(domain, -EAGAIN,
+			"the peer of '%s' is not known to be down, or has continued alone", away);
 	return domain_fail(domain, -EAGAIN,
 		good ? "DRBD resource '%s' has its current data on the peer, '%s' here: connect them"
 		     : "DRBD resource '%s' has its current data on the peer: connect it",
@@ -420,7 +401,8 @@ int domain_promotion_check(
 
 	if (r == 0)
 		r = check_each(promotion, file ? disks.text : NULL, deadline);
-	if (r == 0 && count > 1)
+	/* DRBD 8.4 promotes the volumes of one resource separately, too. */
+	if (r == 0 && (count > 1 || (promotion->is_early && promotion->checked[0].count > 1)))
 		r = check_together(promotion, deadline);
 	return r;
 }

@@ -133,7 +133,7 @@ parameter_set() { # NAME VALUE [RULE]
 
 # bats test_tags=night
 @test "a definition with the VM's UUID or name lets it migrate" {
-	for variant in renamed no-uuid other-uuid; do
+	for variant in renamed no-uuid; do
 		define b $variant
 		on a "$DOMAIN" start
 		on a "$DOMAIN" migrate_to

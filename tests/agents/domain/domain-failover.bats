@@ -22,6 +22,7 @@ setup() {
 
 teardown() {
 	touch "$STAND_INS/go"
+	rm -f /run/tools/drbdsetup
 }
 
 call() { # AGENT RESOURCE ACTION VARIABLE...
@@ -41,6 +42,13 @@ start() { # NUMBER [VARIABLE...]
 
 configure() { # ARGUMENTS OF crm_resource
 	CIB_file=$CIB crm_resource "$@" >/dev/null
+}
+
+return_during_scheduling() {
+	cat >"$STAND_INS/before-crm_simulate" <<-END
+		CIB_file=$CIB /usr/sbin/crm_simulate "\$@"
+		exec sed -i '/uname="kvm-01"/s/in_ccm="false"/in_ccm="true"/' $CIB
+	END
 }
 
 end_failover() {
@@ -91,10 +99,7 @@ end_failover() {
 	configure --resource web-03 --meta --set-parameter target-role --parameter-value Stopped
 	configure --resource web-04 --meta --set-parameter target-role --parameter-value Stopped
 	configure --resource web-02 --set-parameter mirrors --parameter-value "web-02 web-03"
-	cat >"$STAND_INS/before-crm_simulate" <<-END
-		CIB_file=$CIB /usr/sbin/crm_simulate "\$@"
-		exec sed -i '/uname="kvm-01"/s/in_ccm="false"/in_ccm="true"/' $CIB
-	END
+	return_during_scheduling
 	start 1
 	[ "$(count_calls crm_simulate)" = 1 ]
 	[[ $(constraints) == web-01 && ! -e /run/relevo/fence-web-02.lock ]]
@@ -141,12 +146,23 @@ end_failover() {
 	[[ $(constraints) == web-01 && ! -e /run/relevo/fence-web-02.lock ]]
 }
 
-@test "the minors that a monitor has recorded count only if the VM's disk is on one of them" {
-	sed -i 's/^minors=.*/minors=2/' /run/relevo/mirror-web-01-mirror
-	echo "exit 1" >"$STAND_INS/before-crm_simulate"
+@test "the volumes of one resource are promoted early only while the peer is down" {
+	configure --resource web-03 --meta --set-parameter target-role --parameter-value Stopped
+	configure --resource web-04 --meta --set-parameter target-role --parameter-value Stopped
+	write_script /run/tools/drbdsetup <<-'END'
+		/usr/sbin/drbdsetup "$@" | sed '/name:web-02.* volume:0/{p; s/volume:0/volume:1/; s/minor:2/minor:3/}'
+	END
+	cp "$CIB" "$STAND_INS/before"
 	start 1
-	replica_is 1 ro:Primary
-	replica_is 2 "$LOST"
+	replica_is 2 "$PROMOTED_EARLY"
+	cp "$STAND_INS/before" "$CIB"
+	rm "$STAND_INS/web-01" /run/relevo/fence-web-02.lock
+	for number in 1 2 3; do
+		set_replica $number "$LOST"
+	done
+	return_during_scheduling
+	start 1
+	[[ $(constraints) == web-01 && ! -e /run/relevo/fence-web-02.lock ]]
 }
 
 @test "without the scheduler, each start promotes its own replica" {
