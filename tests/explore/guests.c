@@ -10,6 +10,8 @@
 #include "drbd/drbd.h"
 #include "world.h"
 
+bool early_return_counts = true;
+
 /* The clone's other instance is notified, and connects again. */
 bool start_mirror(struct world *world, int i)
 {
@@ -327,8 +329,6 @@ static bool keeps_plan(const struct world *world, int i)
 
 /*
  * The fenced peer is back before the guest's turn has come, and the scheduler chooses it after all.
- * A server's boot normally takes longer than a failover, so this timing counts as a fault. The
- * result is the same as if the guest had started here and been moved, which is one fault, too.
  */
 static bool change_plan(struct world *world, int i)
 {
@@ -336,6 +336,16 @@ static bool change_plan(struct world *world, int i)
 		return false;
 	world->node[i].planned = false;
 	return true;
+}
+
+static bool change_plan_freely(struct world *world, int i)
+{
+	return !early_return_counts && change_plan(world, i);
+}
+
+static bool change_plan_as_fault(struct world *world, int i)
+{
+	return early_return_counts && change_plan(world, i);
 }
 
 /* Pacemaker has the mirror promoted, or the guest started, which promotes it. */
@@ -524,8 +534,10 @@ const struct event guest_events[] = {
 	{ "start", "pacemaker wants the guest on @", start_guest, .kind = STEP, .retries = true },
 	{ "early", "the start of another guest on @ promotes this one's data early", promote_early,
 		.kind = REPAIR, .retries = true },
-	{ "replan", "after the early promotion on @, pacemaker places the guest on ~", change_plan,
-		.kind = FAULT, .retries = true },
+	{ "replan", "after the early promotion on @, pacemaker places the guest on ~",
+		change_plan_freely, .kind = REPAIR, .retries = true },
+	{ "replan-fault", "after the early promotion on @, pacemaker places the guest on ~",
+		change_plan_as_fault, .kind = FAULT, .retries = true },
 	{ "early-killed", "the early promotion on @ is killed before its demotion", kill_early,
 		.kind = FAULT },
 	{ "stop", "pacemaker stops the guest on @", move_away, .kind = STEP },

@@ -310,6 +310,12 @@ enum mutant {
 };
 extern enum mutant mutant;
 
+/*
+ * Whether it counts as a fault that a lost node returns between an early promotion and the start of
+ * its guest. A boot normally takes longer than that. docs/drbd.md says which promises assume so.
+ */
+extern bool early_return_counts;
+
 enum kind {
 	STEP,  /* happens by itself, soon */
 	HASTE, /* the same at once: what comes before it is a coincidence, and counts as a fault */
