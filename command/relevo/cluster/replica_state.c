@@ -214,7 +214,8 @@ struct replica_state replica_state(const struct cluster_state *cluster, int mirr
 	if (state.blocks_failover || !is_barred(cluster, drbd, node))
 		return state;
 	if (!state.has_problem)
-		return unusable("may be out of date, because its peer has continued without it");
+		return unusable(
+			"may be out of date, because its peer has continued without it (see mirror-fence-peer --explain)");
 	state.blocks_failover = true;
 	return state;
 }

@@ -251,3 +251,13 @@ char *guest_xml_write(const char *text, size_t size, const struct guest_xml *gue
 	xmlFreeDoc(document);
 	return ret;
 }
+
+bool guest_xml_uses_io_uring(const xmlDoc *definition)
+{
+	const xmlNode *domain = definition ? xmlDocGetRootElement(definition) : NULL;
+
+	xml_each (disk, xml_child(domain, "devices"), "disk")
+		if (xml_is(xml_child(disk, "driver"), "io", "io_uring"))
+			return true;
+	return false;
+}

@@ -3,6 +3,7 @@
 #ifndef RELEVO_GUEST_XML_H
 #define RELEVO_GUEST_XML_H
 
+#include <libxml/tree.h>
 #include <limits.h>
 #include <stdbool.h>
 #include <stddef.h>
@@ -45,5 +46,8 @@ char *guest_xml_write(const char *text, size_t size, const struct guest_xml *gue
 
 /* Generates a random UUID. */
 void guest_new_uuid(char ret[37]);
+
+/* True if a disk has io='io_uring'. The definition may be NULL. */
+bool guest_xml_uses_io_uring(const xmlDoc *definition);
 
 #endif

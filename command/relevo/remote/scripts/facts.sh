@@ -43,6 +43,11 @@ relevo_has_io_uring() (
 		grep -qs liburing "$(command -v qemu-img)"
 )
 
+relevo_io_uring_facts() (
+	relevo_part uring
+	! relevo_has_io_uring || echo yes
+)
+
 # The host's volume groups.
 relevo_group_facts() (
 	relevo_forget_lvm_hints
@@ -76,8 +81,7 @@ relevo_host_facts() (
 	relevo_part addresses
 	relevo_addresses
 	relevo_hypervisor_facts
-	relevo_part uring
-	! relevo_has_io_uring || echo yes
+	relevo_io_uring_facts
 	relevo_part states
 	cat /proc/drbd 2>/dev/null || :
 	grep -q '^version: 8' /proc/drbd 2>/dev/null || drbdsetup events2 --now --statistics 2>/dev/null || :

@@ -28,6 +28,7 @@
 #include "guest/guest_groups.h"
 #include "guest/guest_identity.h"
 #include "guest/guest_parts.h"
+#include "guest/guest_xml.h"
 #include "guest/host_list.h"
 #include "guest/hypervisor.h"
 #include "guest/xml_edit.h"
@@ -448,16 +449,15 @@ static enum exit_code check_start(const struct guest *guest, struct plan *plan)
 }
 
 /* QEMU 7.2 does not start without it, and libvirt's trial does not notice. */
-static enum exit_code check_io_uring(const struct guest *guest)
+static enum exit_code check_disk_io(const struct guest *guest)
 {
 	const struct host_facts *target = &guest->facts[MOVE_TARGET];
 
-	xml_each (disk, xml_child(xmlDocGetRootElement(guest->xml), "devices"), "disk")
-		if (xml_is(xml_child(disk, "driver"), "io", "io_uring") && !target->has_io_uring)
-			return cli_error(0,
-				"enable io_uring there; or write io='threads' in the VM's definition, and restart it",
-				"'%s' uses io_uring, which QEMU cannot use on '%s'", guest->name,
-				target->host);
+	if (guest_xml_uses_io_uring(guest->xml) && !target->has_io_uring)
+		return cli_error(0,
+			"enable io_uring there; or write io='threads' in the VM's definition, and restart it",
+			"'%s' uses io_uring, which QEMU cannot use on '%s'", guest->name,
+			target->host);
 	return EXIT_OK;
 }
 
@@ -471,7 +471,7 @@ enum exit_code replica_check_target(struct replica_move *move, struct plan *plan
 	if (code == EXIT_OK)
 		code = check_common(guest);
 	if (code == EXIT_OK)
-		code = check_io_uring(guest);
+		code = check_disk_io(guest);
 	for (int i = 0; i < move->names.count && code == EXIT_OK; i++) {
 		struct moved_resource *resource = &move->resource[i];
 

@@ -289,6 +289,13 @@ const struct doctor_check doctor_checks[] = {
 		check_hypervisor,
 	},
 	{
+		"io-uring",
+		SEVERITY_ERROR,
+		"A VM uses io_uring, which its host does not provide.",
+		"QEMU cannot open the disk, so the VM does not fail over to this host.",
+		check_io_uring,
+	},
+	{
 		"xendomains",
 		SEVERITY_WARNING,
 		"Xen's service xendomains saves VMs at a shutdown.",

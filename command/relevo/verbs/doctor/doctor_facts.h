@@ -124,6 +124,7 @@ struct doctor_facts {
 	enum known clock_is_set, two_node, ringd_runs, sbd_runs;
 	enum known quorumd_runs, tiebreak_runs;
 	enum known is_xen;
+	bool lacks_io_uring;
 	bool has_unbooted_xen;
 	const char *xendomains_file; /* the one that makes xendomains save VMs, or NULL */
 	enum known has_softdog;      /* it is the watchdog that relevo has chosen for sbd */

@@ -9,6 +9,7 @@
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/message.h"
+#include "guest/guest_xml.h"
 #include "guest/hypervisor.h"
 #include "remote/host_facts.h"
 #include "remote/reply.h"
@@ -25,6 +26,7 @@ bool doctor_gather_hypervisor(struct doctor_facts *facts, const struct deadline 
 
 	if (geteuid() != 0)
 		return true;
+	shell_add(&commands, "relevo_io_uring_facts");
 	shell_add(&commands, "relevo_part xendomains");
 	shell_add(&commands, "relevo_find_xendomains_saving");
 	reply = host_run(facts->node, facts->node, commands, deadline_left(deadline), NULL);
@@ -33,6 +35,7 @@ bool doctor_gather_hypervisor(struct doctor_facts *facts, const struct deadline 
 	host_facts_parse(&host, facts->node, reply);
 	facts->is_xen = host.is_xen ? KNOWN_YES : KNOWN_NO;
 	facts->has_unbooted_xen = host.has_unbooted_xen;
+	facts->lacks_io_uring = !host.has_io_uring;
 	file = reply_part(reply, "xendomains", &size);
 	if (host.is_xen && size)
 		facts->xendomains_file = arena_printf("%.*s", (int)strcspn(file, "\n"), file);
@@ -66,6 +69,23 @@ void check_hypervisor(struct doctor *doctor)
 		doctor_advise(doctor,
 			"boot the host with %s, or correct the VMs' parameter hypervisor",
 			missing->name);
+}
+
+void check_io_uring(struct doctor *doctor)
+{
+	const struct doctor_facts *facts = doctor->facts;
+
+	for (int i = 0; facts && facts->lacks_io_uring && i < facts->guests; i++) {
+		const struct doctor_guest *guest = &facts->guest[i];
+
+		if (!guest_xml_uses_io_uring(guest->xml))
+			continue;
+		doctor_find(doctor, "'%s' uses io_uring, which QEMU cannot use on '%s'",
+			guest->resource, facts->node);
+		doctor_advise(doctor,
+			"enable io_uring here; or write io='threads' in %s on each host, and restart the VM",
+			guest->file);
+	}
 }
 
 void check_xendomains(struct doctor *doctor)

@@ -12,6 +12,7 @@
 bool doctor_gather_hypervisor(struct doctor_facts *facts, const struct deadline *deadline);
 
 void check_hypervisor(struct doctor *doctor);
+void check_io_uring(struct doctor *doctor);
 void check_xendomains(struct doctor *doctor);
 
 #endif
