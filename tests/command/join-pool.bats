@@ -929,6 +929,17 @@ print(*(one["what"] for one in json.load(sys.stdin)["findings"] if one["check"] 
 	END
 }
 
+@test "doctor finds a VM with io_uring on a host whose QEMU lacks it" {
+	vm web "$PWD/shared/web"
+	vm mail "$PWD/shared/mail"
+	cluster 2
+	touch said
+	sed -i "s/<driver name='qemu'/& io='io_uring'/" host/h1/relevo/web.xml
+	is "$(findings io-uring)" ''
+	stand_in qemu-img :
+	is "$(findings io-uring)" "'web' uses io_uring, which QEMU cannot use on 'h1'"
+}
+
 # bats test_tags=night
 @test "doctor finds the wrong hypervisor, and an xendomains that saves VMs" {
 	vm mail "$PWD/shared/mail" hypervisor=xen:///system

@@ -372,17 +372,6 @@ assert report["findings"] == [] and [hint["check"] for hint in report["hints"]] 
 	hints
 }
 
-@test "a VM with io_uring is reported on a host whose QEMU lacks it" {
-	a_node
-	on_node true
-	mkdir -p bin
-	install /dev/stdin bin/qemu-img <<<'#!/bin/sh'
-	PATH=$PWD/bin:$PATH run -0 doctor
-	sed -i "s/cache='none'/& io='io_uring'/" g2.xml
-	run -0 doctor
-	PATH=$PWD/bin:$PATH finds io-uring "'g2' uses io_uring, which QEMU cannot use on 'a'"
-}
-
 # The command changes the file, but no DRBD runs here that drbdadm could adjust.
 edit() {
 	sed -n "s|^  run:  \(.*\) && drbdadm -c $PWD/r.res adjust r1\$|\1|p" <<<"$output" >mend.sh
