@@ -17,7 +17,10 @@
 #define XPATH_MAX 3072
 #define MATCH_MAX 768
 
+#define EXIT_EPOCH_IS_HIGHER 103 /* CRM_EX_OLD */
+
 #define CREATE "cibadmin", "--create", "--scope", "constraints"
+#define MODIFY "cibadmin", "--modify", "--xml-text"
 
 void constraint_fail(struct constraint_request *request, int error, const char *why)
 {
@@ -99,20 +102,44 @@ static int count_epochs(const struct constraint_request *request)
 	return constraint_is_peer_down(&request->view) && !request->view.majority ? 2 : 1;
 }
 
+/* Sends this node's epoch to all nodes as a number. Pacemaker refuses to lower an epoch. */
+static bool publish_epoch(const struct deadline *deadline)
+{
+	char text[64];
+	struct pacemaker_call query = { .argv = (const char *[]){
+						"cibadmin", "--query", "--no-children", NULL } };
+	struct pacemaker_call set = { .argv = (const char *[]){ MODIFY, text, NULL } };
+	auto_free char *root = NULL;
+	const char *epoch = constraint_run_tool(&query, deadline, &root) == PACEMAKER_DONE
+				    ? strstr(root, " epoch=\"")
+				    : NULL;
+
+	if (!epoch)
+		return false;
+	snprintf(text, sizeof(text), "<cib epoch='%lld'/>",
+		strtoll(strchr(epoch, '"') + 1, NULL, 10));
+	return constraint_run_tool(&set, deadline, NULL) == PACEMAKER_DONE ||
+	       set.status == EXIT_EPOCH_IS_HIGHER;
+}
+
 /*
  * Adds all but the one epoch that the update itself adds. That comes first, because Pacemaker saves
- * the epoch only with a change of the configuration. Pacemaker computes the sum, so the increases
- * of several hosts add up. False if the epoch may be too low.
+ * the epoch only with a change of the configuration. False if the epoch may be too low.
+ *
+ * Pacemaker computes the sum, so that the increases of several hosts add up; above 1,000,000 that
+ * fails. A node with Pacemaker 3 ignores the sum of a node with 2.1, so the result is sent again.
  */
 static bool raise_epoch(int count, const struct deadline *deadline)
 {
 	char text[64];
-	const char *bump[] = { "cibadmin", "--bump", NULL };
-	const char *add[] = { "cibadmin", "--modify", "--xml-text", text, NULL };
-	struct pacemaker_call call = { .argv = count == 2 ? bump : add };
+	struct pacemaker_call bump = { .argv = (const char *[]){ "cibadmin", "--bump", NULL } };
+	struct pacemaker_call add = { .argv = (const char *[]){ MODIFY, text, NULL } };
 
+	if (count <= 2)
+		return count < 2 || constraint_run_tool(&bump, deadline, NULL) == PACEMAKER_DONE;
 	snprintf(text, sizeof(text), "<cib epoch='epoch+=%d'/>", count - 1);
-	return count <= 1 || constraint_run_tool(&call, deadline, NULL) == PACEMAKER_DONE;
+	return constraint_run_tool(&add, deadline, NULL) == PACEMAKER_DONE &&
+	       publish_epoch(deadline);
 }
 
 static void create_constraint(struct constraint_request *request, const struct deadline *deadline)
@@ -195,18 +222,20 @@ static void change_one(struct constraint_request *request, const struct deadline
 
 /*
  * A node that has just been cut off still has a CIB that claims quorum. It must not gain the epochs
- * of a whole batch, because its CIB could then win. So the token goes round first, and without
- * quorum the creations fail. True if the quorum is confirmed.
+ * of a whole batch, because its CIB could then win. So the token goes round first. All changes fail
+ * if that finds no quorum, or takes too long, as on an isolated node that waits for its quorum
+ * device. True if the quorum is confirmed; if Corosync cannot be asked, single updates follow.
  */
-static bool may_share_update(
+static bool confirm_or_fail(
 	struct constraint_request requests[], int count, const struct deadline *deadline)
 {
-	int quorate = constraint_confirm_quorum(deadline);
+	int r = constraint_confirm_quorum(deadline);
+	bool is_cut_off = r == 0 || r == -ETIMEDOUT || r == -EAGAIN;
 
 	for (struct constraint_request *at = requests; at < requests + count; at++)
-		if (quorate == 0 && is_creation(at))
+		if (is_cut_off && !at->error && at->verb != CONSTRAINT_LOOK)
 			constraint_fail(at, -EAGAIN, CONSTRAINT_NO_QUORUM);
-	return quorate == 1;
+	return r == 1;
 }
 
 /* True if several constraints were created. Pacemaker creates all of them or none. */
@@ -233,11 +262,15 @@ static bool create_together(
 		found++;
 	}
 	fputs("</constraints>", all);
-	if (fclose(all) != 0 || found < 2 || !may_share_update(requests, count, deadline) ||
-		!raise_epoch(epochs, deadline))
+	if (fclose(all) != 0 || found < 2 || !confirm_or_fail(requests, count, deadline))
 		return false;
 	call.input = text;
-	return constraint_run_tool(&call, deadline, NULL) == PACEMAKER_DONE;
+	if (raise_epoch(epochs, deadline) &&
+		constraint_run_tool(&call, deadline, NULL) == PACEMAKER_DONE)
+		return true;
+	/* The single updates add their epochs again, and the failure may be due to a partition. */
+	confirm_or_fail(requests, count, deadline);
+	return false;
 }
 
 /* True if the removals of several requests were carried out. */
