@@ -73,7 +73,7 @@ lose_race_at() { # OPTION
 		[[ $(answer_of $number) == "ok web-0$number-mirrors "*" kvm-01 kvm-02 1 1 1 1 1 1 0 0 kvm-02" ]]
 	done
 	[ "$(cut -d ' ' -f 1,2 "$CALLS" | paste -sd ,)" = \
-		"crm_node,cibadmin --query,quorum round,cibadmin --modify,cibadmin --query,cibadmin --modify,cibadmin --create,cibadmin --query,quorum round,stonith_admin --history" ]
+		"crm_node,cibadmin --query,quorum round,cibadmin --query,cibadmin --modify,cibadmin --create,cibadmin --query,quorum round,stonith_admin --history" ]
 	grep -q '^<cib .* epoch="5"' "$CIB"
 	: >"$CALLS"
 	queue_up remove 1 2 4
@@ -104,11 +104,13 @@ lose_race_at() { # OPTION
 	grep -q '^<cib .* epoch="15"' "$CIB"
 }
 
-@test "the sum is sent again as a number, for nodes that ignore a sum" {
-	echo "[ \$1 != --modify ] || echo \"\$3\" >>$STAND_INS/sent" >"$STAND_INS/before-cibadmin"
+@test "the new epoch does not apply to a returning node's older CIB" {
+	sed '1s/ epoch="1"/ epoch="0"/' "$CIB" >"$STAND_INS/older.xml"
+	echo "[ \$1 != --modify ] || CIB_file=$STAND_INS/older.xml /usr/sbin/cibadmin \"\$@\"" >"$STAND_INS/before-cibadmin"
 	queue_up place 1 2 3
 	open_gate
-	[ "$(paste -sd ' ' "$STAND_INS/sent")" = "<cib epoch='epoch+=2'/> <cib epoch='3'/>" ]
+	grep -q '^<cib .* epoch="4"' "$CIB"
+	grep -q '^<cib .* epoch="0"' "$STAND_INS/older.xml"
 }
 
 @test "a node that has lost its quorum unnoticed, or waits for it, gains no epoch by a batch" {
@@ -122,7 +124,7 @@ lose_race_at() { # OPTION
 }
 
 @test "a node that is cut off during a shared update does not add single updates to it" {
-	echo "[ \$1 != --create ] || { echo ok no >$STAND_INS/quorum; exit 1; }" >"$STAND_INS/before-cibadmin"
+	echo "[ \$1 != --create ] || { echo error 5 no answer >$STAND_INS/quorum; exit 1; }" >"$STAND_INS/before-cibadmin"
 	queue_up place 1 2 3
 	open_gate
 	[[ $(answer_of 2) == error*"not quorate" && $(count_calls 'cibadmin --create') == 1 ]]

@@ -17,10 +17,9 @@
 #define XPATH_MAX 3072
 #define MATCH_MAX 768
 
-#define EXIT_EPOCH_IS_HIGHER 103 /* CRM_EX_OLD */
+#define EPOCH_ATTEMPTS 3
 
 #define CREATE "cibadmin", "--create", "--scope", "constraints"
-#define MODIFY "cibadmin", "--modify", "--xml-text"
 
 void constraint_fail(struct constraint_request *request, int error, const char *why)
 {
@@ -102,44 +101,45 @@ static int count_epochs(const struct constraint_request *request)
 	return constraint_is_peer_down(&request->view) && !request->view.majority ? 2 : 1;
 }
 
-/* Sends this node's epoch to all nodes as a number. Pacemaker refuses to lower an epoch. */
-static bool publish_epoch(const struct deadline *deadline)
+/* Sets the epoch unless another update comes between. As pacemaker_run(). */
+static int add_epochs(int count, const struct deadline *deadline)
 {
-	char text[64];
-	struct pacemaker_call query = { .argv = (const char *[]){
-						"cibadmin", "--query", "--no-children", NULL } };
-	struct pacemaker_call set = { .argv = (const char *[]){ MODIFY, text, NULL } };
+	char path[64], text[64];
+	const char *root_argv[] = { "cibadmin", "--query", "--no-children", NULL };
+	const char *set_argv[] = { "cibadmin", "--modify", "--xpath", path, "--xml-text", text,
+		NULL };
+	struct pacemaker_call query = { .argv = root_argv }, set = { .argv = set_argv };
 	auto_free char *root = NULL;
-	const char *epoch = constraint_run_tool(&query, deadline, &root) == PACEMAKER_DONE
-				    ? strstr(root, " epoch=\"")
-				    : NULL;
+	const char *found;
+	long long epoch;
 
-	if (!epoch)
-		return false;
-	snprintf(text, sizeof(text), "<cib epoch='%lld'/>",
-		strtoll(strchr(epoch, '"') + 1, NULL, 10));
-	return constraint_run_tool(&set, deadline, NULL) == PACEMAKER_DONE ||
-	       set.status == EXIT_EPOCH_IS_HIGHER;
+	if (constraint_run_tool(&query, deadline, &root) != PACEMAKER_DONE ||
+		!(found = strstr(root, " epoch=\"")))
+		return -EIO;
+	epoch = strtoll(strchr(found, '"') + 1, NULL, 10);
+	snprintf(path, sizeof(path), "/cib[@epoch='%lld']", epoch);
+	snprintf(text, sizeof(text), "<cib epoch='%lld'/>", epoch + count);
+	return constraint_run_tool(&set, deadline, NULL);
 }
 
 /*
  * Adds all but the one epoch that the update itself adds. That comes first, because Pacemaker saves
  * the epoch only with a change of the configuration. False if the epoch may be too low.
  *
- * Pacemaker computes the sum, so that the increases of several hosts add up; above 1,000,000 that
- * fails. A node with Pacemaker 3 ignores the sum of a node with 2.1, so the result is sent again.
+ * Each node applies the request to its own copy. Its condition makes the increases of several hosts
+ * add up, and leaves out a returning node whose CIB is still old. "epoch+=N" would do that too, but
+ * Pacemaker 3 ignores it from a node with 2.1.
  */
 static bool raise_epoch(int count, const struct deadline *deadline)
 {
-	char text[64];
 	struct pacemaker_call bump = { .argv = (const char *[]){ "cibadmin", "--bump", NULL } };
-	struct pacemaker_call add = { .argv = (const char *[]){ MODIFY, text, NULL } };
+	int r = PACEMAKER_NO_SUCH;
 
 	if (count <= 2)
 		return count < 2 || constraint_run_tool(&bump, deadline, NULL) == PACEMAKER_DONE;
-	snprintf(text, sizeof(text), "<cib epoch='epoch+=%d'/>", count - 1);
-	return constraint_run_tool(&add, deadline, NULL) == PACEMAKER_DONE &&
-	       publish_epoch(deadline);
+	for (int attempt = 0; attempt < EPOCH_ATTEMPTS && r == PACEMAKER_NO_SUCH; attempt++)
+		r = add_epochs(count - 1, deadline);
+	return r == PACEMAKER_DONE;
 }
 
 static void create_constraint(struct constraint_request *request, const struct deadline *deadline)
@@ -220,21 +220,27 @@ static void change_one(struct constraint_request *request, const struct deadline
 	}
 }
 
+static void refuse_bans(struct constraint_request requests[], int count)
+{
+	for (struct constraint_request *at = requests; at < requests + count; at++)
+		if (!at->error && wants_ban(at))
+			constraint_fail(at, -EAGAIN, CONSTRAINT_NO_QUORUM);
+}
+
 /*
  * A node that has just been cut off still has a CIB that claims quorum. It must not gain the epochs
- * of a whole batch, because its CIB could then win. So the token goes round first. All changes fail
- * if that finds no quorum, or takes too long, as on an isolated node that waits for its quorum
- * device. True if the quorum is confirmed; if Corosync cannot be asked, single updates follow.
+ * of a whole batch, because its CIB could then win. So the token goes round first. No peer is
+ * barred if that finds no quorum, or takes too long, as on an isolated node that waits for its
+ * quorum device. True if the quorum is confirmed; if Corosync cannot be asked, single updates
+ * follow.
  */
-static bool confirm_or_fail(
+static bool may_share_update(
 	struct constraint_request requests[], int count, const struct deadline *deadline)
 {
 	int r = constraint_confirm_quorum(deadline);
-	bool is_cut_off = r == 0 || r == -ETIMEDOUT || r == -EAGAIN;
 
-	for (struct constraint_request *at = requests; at < requests + count; at++)
-		if (is_cut_off && !at->error && at->verb != CONSTRAINT_LOOK)
-			constraint_fail(at, -EAGAIN, CONSTRAINT_NO_QUORUM);
+	if (r == 0 || r == -ETIMEDOUT || r == -EAGAIN)
+		refuse_bans(requests, count);
 	return r == 1;
 }
 
@@ -262,14 +268,15 @@ static bool create_together(
 		found++;
 	}
 	fputs("</constraints>", all);
-	if (fclose(all) != 0 || found < 2 || !confirm_or_fail(requests, count, deadline))
+	if (fclose(all) != 0 || found < 2 || !may_share_update(requests, count, deadline))
 		return false;
 	call.input = text;
 	if (raise_epoch(epochs, deadline) &&
 		constraint_run_tool(&call, deadline, NULL) == PACEMAKER_DONE)
 		return true;
 	/* The single updates add their epochs again, and the failure may be due to a partition. */
-	confirm_or_fail(requests, count, deadline);
+	if (constraint_confirm_quorum(deadline) != 1)
+		refuse_bans(requests, count);
 	return false;
 }
 
