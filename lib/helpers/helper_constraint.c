@@ -73,12 +73,14 @@ static void read_views(void)
 	int r = constraint_run_tool(&call, &deadline, &text);
 	xmlDoc *document = r == PACEMAKER_DONE ? xml_read_bare(text, call.size) : NULL;
 	const xmlNode *cib = document ? xmlDocGetRootElement(document) : NULL;
+	bool may_share = cib && constraint_may_share(cib);
 	char away[CONSTRAINT_WHY_MAX];
 
 	snprintf(away, sizeof(away), "pacemaker does not answer here (%.400s)", call.why);
 	each_request (request) {
 		const char *why = NULL;
 
+		request->may_share = may_share;
 		if (r > 0 || r == -EIO)
 			constraint_fail(request, -ENOTCONN, away);
 		else if (r < 0)

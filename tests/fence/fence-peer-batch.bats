@@ -73,7 +73,7 @@ lose_race_at() { # OPTION
 		[[ $(answer_of $number) == "ok web-0$number-mirrors "*" kvm-01 kvm-02 1 1 1 1 1 1 0 0 kvm-02" ]]
 	done
 	[ "$(cut -d ' ' -f 1,2 "$CALLS" | paste -sd ,)" = \
-		"crm_node,cibadmin --query,quorum round,cibadmin --query,cibadmin --modify,cibadmin --create,cibadmin --query,quorum round,stonith_admin --history" ]
+		"crm_node,cibadmin --query,quorum round,cibadmin --modify,cibadmin --create,cibadmin --query,quorum round,stonith_admin --history" ]
 	grep -q '^<cib .* epoch="5"' "$CIB"
 	: >"$CALLS"
 	queue_up remove 1 2 4
@@ -104,13 +104,30 @@ lose_race_at() { # OPTION
 	grep -q '^<cib .* epoch="15"' "$CIB"
 }
 
-@test "the new epoch does not apply to a returning node's older CIB" {
-	sed '1s/ epoch="1"/ epoch="0"/' "$CIB" >"$STAND_INS/older.xml"
-	echo "[ \$1 != --modify ] || CIB_file=$STAND_INS/older.xml /usr/sbin/cibadmin \"\$@\"" >"$STAND_INS/before-cibadmin"
+@test "a batch keeps the distance to the CIB of a returning node, whether that is older or newer" {
+	for epoch in 0 2; do
+		sed "1s/ epoch=\"1\"/ epoch=\"$epoch\"/" "$CIB" >"$STAND_INS/other-$epoch.xml"
+	done
+	echo "for other in $STAND_INS/other-*; do CIB_file=\$other /usr/sbin/cibadmin \"\$@\" <$STAND_INS/input >/dev/null; done" |
+		sed "1i [ \$1 != --create ] || cat >$STAND_INS/input; exec <$STAND_INS/input" >"$STAND_INS/before-cibadmin"
+	: >"$STAND_INS/input"
 	queue_up place 1 2 3
 	open_gate
-	grep -q '^<cib .* epoch="4"' "$CIB"
-	grep -q '^<cib .* epoch="0"' "$STAND_INS/older.xml"
+	[ "$(grep -ho ' epoch="[0-9]*"' "$STAND_INS/other-0.xml" "$CIB" "$STAND_INS/other-2.xml" | tr -dc 0-9)" = 345 ]
+}
+
+@test "while a node is joining, each constraint gets an update of its own" {
+	sed -i '/uname="kvm-01" in_ccm/s/in_ccm="false"/in_ccm="true"/' "$CIB"
+	queue_up place 1 2 3
+	open_gate
+	[[ $(count_calls 'cibadmin --create') == 3 && $(count_calls 'cibadmin --modify') == 0 ]]
+}
+
+@test "during an upgrade to Pacemaker 3, each constraint gets an update of its own" {
+	sed -i 's|\(<node_state id="3".*\)/>|\1><transient_attributes id="3"><instance_attributes id="s3"><nvpair id="f3" name="#feature-set" value="3.20.1"/></instance_attributes></transient_attributes></node_state>|' "$CIB"
+	queue_up place 1 2 3
+	open_gate
+	[[ $(count_calls 'cibadmin --create') == 3 && $(count_calls 'cibadmin --modify') == 0 ]]
 }
 
 @test "a node that has lost its quorum unnoticed, or waits for it, gains no epoch by a batch" {

@@ -13,11 +13,11 @@
 
 #include "base/cleanup.h"
 #include "base/helper.h"
+#include "base/xml.h"
+#include "cib/cib.h"
 
 #define XPATH_MAX 3072
 #define MATCH_MAX 768
-
-#define EPOCH_ATTEMPTS 3
 
 #define CREATE "cibadmin", "--create", "--scope", "constraints"
 
@@ -101,45 +101,40 @@ static int count_epochs(const struct constraint_request *request)
 	return constraint_is_peer_down(&request->view) && !request->view.majority ? 2 : 1;
 }
 
-/* Sets the epoch unless another update comes between. As pacemaker_run(). */
-static int add_epochs(int count, const struct deadline *deadline)
-{
-	char path[64], text[64];
-	const char *root_argv[] = { "cibadmin", "--query", "--no-children", NULL };
-	const char *set_argv[] = { "cibadmin", "--modify", "--xpath", path, "--xml-text", text,
-		NULL };
-	struct pacemaker_call query = { .argv = root_argv }, set = { .argv = set_argv };
-	auto_free char *root = NULL;
-	const char *found;
-	long long epoch;
-
-	if (constraint_run_tool(&query, deadline, &root) != PACEMAKER_DONE ||
-		!(found = strstr(root, " epoch=\"")))
-		return -EIO;
-	epoch = strtoll(strchr(found, '"') + 1, NULL, 10);
-	snprintf(path, sizeof(path), "/cib[@epoch='%lld']", epoch);
-	snprintf(text, sizeof(text), "<cib epoch='%lld'/>", epoch + count);
-	return constraint_run_tool(&set, deadline, NULL);
-}
-
 /*
  * Adds all but the one epoch that the update itself adds. That comes first, because Pacemaker saves
  * the epoch only with a change of the configuration. False if the epoch may be too low.
  *
- * Each node applies the request to its own copy. Its condition makes the increases of several hosts
- * add up, and leaves out a returning node whose CIB is still old. "epoch+=N" would do that too, but
- * Pacemaker 3 ignores it from a node with 2.1.
+ * Each node applies the request to its own CIB, also a returning node whose CIB is older or newer.
+ * So the request must be a sum, which keeps the distances between all copies as single updates do.
+ * A number could lift an old CIB above a good one. Above 1,000,000 the sum fails.
  */
 static bool raise_epoch(int count, const struct deadline *deadline)
 {
-	struct pacemaker_call bump = { .argv = (const char *[]){ "cibadmin", "--bump", NULL } };
-	int r = PACEMAKER_NO_SUCH;
+	char text[64];
+	const char *bump[] = { "cibadmin", "--bump", NULL };
+	const char *add[] = { "cibadmin", "--modify", "--xml-text", text, NULL };
+	struct pacemaker_call call = { .argv = count == 2 ? bump : add };
 
-	if (count <= 2)
-		return count < 2 || constraint_run_tool(&bump, deadline, NULL) == PACEMAKER_DONE;
-	for (int attempt = 0; attempt < EPOCH_ATTEMPTS && r == PACEMAKER_NO_SUCH; attempt++)
-		r = add_epochs(count - 1, deadline);
-	return r == PACEMAKER_DONE;
+	snprintf(text, sizeof(text), "<cib epoch='epoch+=%d'/>", count - 1);
+	return count <= 1 || constraint_run_tool(&call, deadline, NULL) == PACEMAKER_DONE;
+}
+
+/* The CIB has the feature set of the oldest node, which is the DC. */
+bool constraint_may_share(const xmlNode *cib)
+{
+	bool has_old_node = !cib_has_feature_set(cib, 3, 19, 5);
+
+	xml_each (state, xml_child(cib, "status"), "node_state") {
+		const char *version = cib_option(xml_child(state, "transient_attributes"),
+			"instance_attributes", "#feature-set");
+
+		if (cib_node_has_state(state, "in_ccm", "true") && !xml_is(state, "join", "member"))
+			return false;
+		if (has_old_node && version && strverscmp(version, "3.19.5") >= 0)
+			return false;
+	}
+	return true;
 }
 
 static void create_constraint(struct constraint_request *request, const struct deadline *deadline)
@@ -258,8 +253,9 @@ static bool create_together(
 		return false;
 	fputs("<constraints>", all);
 	for (const struct constraint_request *at = requests; at < requests + count; at++) {
-		auto_free char *one =
-			is_creation(at) ? fence_constraint_write(&at->view, &at->names) : NULL;
+		auto_free char *one = is_creation(at) && at->may_share
+					      ? fence_constraint_write(&at->view, &at->names)
+					      : NULL;
 
 		if (!one)
 			continue;

@@ -3,6 +3,7 @@
 #ifndef RELEVO_CONSTRAINT_CHANGE_H
 #define RELEVO_CONSTRAINT_CHANGE_H
 
+#include <libxml/tree.h>
 #include <stdbool.h>
 
 #include "base/deadline.h"
@@ -28,6 +29,7 @@ struct constraint_request {
 	int change_error; /* -errno of cibadmin; it counts only if the CIB is not as wanted */
 	bool behind;      /* this node's data may be older than the peer's */
 	bool is_alone;    /* it does not join a batch */
+	bool may_share;   /* constraint_may_share() */
 	bool asks_name;   /* the sender does not know this node's name in the cluster */
 	char host[DRBD_NAME_MAX]; /* its name by uname(2) */
 	char why[CONSTRAINT_WHY_MAX];
@@ -53,6 +55,15 @@ int constraint_run_tool(
 
 /* Lets Corosync's token go round. 1 if the partition is quorate then, 0 if not, or -errno. */
 int constraint_confirm_quorum(const struct deadline *deadline);
+
+/*
+ * False if some node could apply only a part of a shared update, so that each constraint needs an
+ * update of its own. Pure.
+ * - A node that is joining still has its own CIB. If that has one of the constraints, it takes the
+ *   higher epoch and refuses all of them.
+ * - From Pacemaker 2.1.8 on (feature set 3.19.5), a node ignores the sum of an older node.
+ */
+bool constraint_may_share(const xmlNode *cib);
 
 /*
  * Makes the changes of all requests that have not failed, according to their views. All new
