@@ -98,7 +98,7 @@ class Chaos(Sites):
         while True:
             try:
                 return self.tell(node, *command)
-            except ClusterError as why:
+            except (ClusterError, LabError) as why:  # the node may be without power
                 if time.monotonic() > end:
                     raise StepFailed(str(why)) from None
                 self.event(node, "refused", str(why))
@@ -305,7 +305,10 @@ class Chaos(Sites):
     def set_up(self):
         super().set_up()
         self.lab.set_distances()
-        self.witnesses = [Owners(self.lab, self.promises), Copies(self.lab, SITES, self.promises)]
+        copies = Copies(self.lab, SITES, self.promises)
+        self.witnesses = [Owners(self.lab, self.promises), copies]
+        # Its shell must be in the baseline, or it counts as a process that was left behind.
+        self.wait(lambda: len(copies.seen) == len(SITES), 60, "the first report from each site")
         for site in SITES:
             self.fresh[site] = self.says(site, leftovers.LIST) or ""
 

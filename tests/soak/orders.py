@@ -27,8 +27,10 @@ KINDS = {
     "move": Kind(ask("crm_resource", "--move", "--resource", "{thing}", "--node", "{site}"),
                  take_back("crm_resource", "--clear", "--resource", "{thing}"),
                  places=THINGS, parts=SITES, lasts=(20, 60)),
+    # `crm_standby --delete` exits with 0 even if it cannot reach the cluster.
     "standby": Kind(ask("crm_standby", "--node", "{thing}", "--update", "on"),
-                    take_back("crm_standby", "--node", "{thing}", "--delete"), lasts=(15, 60)),
+                    take_back("crm_attribute", "--node", "{thing}", "--name", "standby", "--delete"),
+                    lasts=(15, 60)),
     "cleanup": Kind(ask("crm_resource", "--cleanup"), end_other),
     "restart": Kind(ask("crm_resource", "--restart", "--resource", "{thing}", "--timeout", "60"),
                     end_other, places=(*THINGS, "balancers")),
