@@ -12,18 +12,9 @@
 
 #include "base/deadline.h"
 #include "domain.h"
+#include "domain_mirror_names.h"
 #include "drbd/drbd.h"
 #include "drbd/window.h"
-
-/* The parameter names at most WINDOW_MIRRORS; during a reload the previous ones count, too. */
-#define DOMAIN_MIRRORS_NOTED (2 * WINDOW_MIRRORS)
-
-struct domain_mirrors {
-	const char *text, *config; /* the list as given; path of DRBD's configuration */
-	const char *store;         /* the firmware store, which counts as a disk; or NULL */
-	int count;
-	char names[DOMAIN_MIRRORS_NOTED][DRBD_NAME_MAX];
-};
 
 /* Pure: reads `text`, names with blanks between. NULL, or what is wrong with it. */
 const char *domain_mirrors_parse(struct domain_mirrors *mirrors);

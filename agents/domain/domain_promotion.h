@@ -11,7 +11,7 @@
 
 #include "base/deadline.h"
 #include "domain.h"
-#include "domain_mirrors.h"
+#include "domain_mirror_names.h"
 #include "drbd/mirror_tools.h"
 
 /* The caller sets `domain` and `mirrors`, and leaves the rest zero. */
