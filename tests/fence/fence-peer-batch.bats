@@ -10,7 +10,7 @@ setup_file() {
 
 setup() {
 	begin_failover 4
-	ASKED=()
+	ASKED=() PEERS=()
 }
 
 teardown() {
@@ -22,7 +22,7 @@ answer_of() { # NUMBER
 }
 
 ask() { # VERB NUMBER: in the background
-	"$HELPERS/constraint" <<<"$1"$'\n'"web-0$2"$'\n\nkvm-01\nkvm-02\n30000' >"$STAND_INS/answer-$2" 3>&- 9>&- &
+	"$HELPERS/constraint" <<<"$1"$'\n'"web-0$2"$'\n\n'"${PEERS[$2]:-kvm-01}"$'\nkvm-02\n30000' >"$STAND_INS/answer-$2" 3>&- 9>&- &
 	ASKED[$2]=$!
 }
 
@@ -90,11 +90,28 @@ lose_race_at() { # OPTION
 	grep -q '^<cib .* epoch="5"' "$CIB"
 }
 
-@test "against a peer that is a member, each constraint of a batch counts, too" {
+@test "against a peer that is lost and not yet fenced, each constraint of a batch counts, too" {
+	sed -i '/uname="kvm-01" in_ccm/s/in_ccm="false".*expected="down"/in_ccm="false" crmd="offline" join="member" expected="member"/' "$CIB"
+	queue_up place 1 2 3
+	open_gate
+	[ "$(count_calls 'cibadmin --create')" = 1 ]
+	grep -q '^<cib .* epoch="4"' "$CIB"
+}
+
+@test "against a peer that is a member, each constraint gets an update of its own" {
 	sed -i '/uname="kvm-01" in_ccm/s/in_ccm="false".*expected="down"/in_ccm="true" crmd="online" join="member"/' "$CIB"
 	queue_up place 1 2 3
 	open_gate
-	grep -q '^<cib .* epoch="4"' "$CIB"
+	[[ $(count_calls 'cibadmin --create') == 3 && $(count_calls 'cibadmin --modify') == 0 ]]
+	[ "$(constraints)" = "web-01 web-02 web-03" ]
+}
+
+@test "a request against a member is carried out beside a shared update against a peer that is down" {
+	PEERS[2]=quorum
+	queue_up place 1 2 3
+	open_gate
+	[ "$(count_calls 'cibadmin --create')" = 2 ]
+	[ "$(constraints | xargs -n 1 | sort | xargs)" = "web-01 web-02 web-03" ]
 }
 
 @test "a batch adds its epochs to those that another host has added meanwhile" {
@@ -117,7 +134,7 @@ lose_race_at() { # OPTION
 }
 
 @test "while a node is joining, each constraint gets an update of its own" {
-	sed -i '/uname="kvm-01" in_ccm/s/in_ccm="false"/in_ccm="true"/' "$CIB"
+	sed -i '/<node_state id="3"/s/join="member"/join="down"/' "$CIB"
 	queue_up place 1 2 3
 	open_gate
 	[[ $(count_calls 'cibadmin --create') == 3 && $(count_calls 'cibadmin --modify') == 0 ]]

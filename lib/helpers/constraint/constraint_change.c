@@ -189,6 +189,17 @@ static bool is_creation(const struct constraint_request *request)
 	return !request->error && wants_ban(request) && request->view.ban == BAN_NONE;
 }
 
+/*
+ * A peer that is in the ring receives the updates, too. It could take the epochs of a shared update
+ * and miss its constraints: if it is cut off between the two, or has placed one of them itself
+ * while it was away. Its CIB could then win, and all constraints would be lost.
+ */
+static bool is_shared_creation(const struct constraint_request *request)
+{
+	return is_creation(request) && request->may_share &&
+	       (request->view.state == PEER_DOWN || request->view.state == PEER_LOST);
+}
+
 static bool is_removal(const struct constraint_request *request)
 {
 	return !request->error && request->verb == CONSTRAINT_REMOVE &&
@@ -253,7 +264,7 @@ static bool create_together(
 		return false;
 	fputs("<constraints>", all);
 	for (const struct constraint_request *at = requests; at < requests + count; at++) {
-		auto_free char *one = is_creation(at) && at->may_share
+		auto_free char *one = is_shared_creation(at)
 					      ? fence_constraint_write(&at->view, &at->names)
 					      : NULL;
 
@@ -311,7 +322,8 @@ void constraint_change_all(
 	bool removed = remove_together(requests, count, deadline);
 
 	for (struct constraint_request *at = requests; at < requests + count; at++)
-		if (!at->error && !(created && is_creation(at)) && !(removed && is_removal(at)))
+		if (!at->error && !(created && is_shared_creation(at)) &&
+			!(removed && is_removal(at)))
 			change_one(at, deadline);
 }
 

@@ -67,8 +67,9 @@ bool constraint_may_share(const xmlNode *cib);
 
 /*
  * Makes the changes of all requests that have not failed, according to their views. All new
- * constraints are created in one update, and all removals are another, because each update makes
- * every node validate and save the CIB, and makes Pacemaker schedule all resources again.
+ * constraints against peers that have left the ring are created in one update, and all removals
+ * are another, because each update makes every node validate and save the CIB, and makes Pacemaker
+ * schedule all resources again.
  */
 void constraint_change_all(
 	struct constraint_request requests[], int count, const struct deadline *deadline);
