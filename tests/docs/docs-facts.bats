@@ -133,6 +133,7 @@ is_path() { # PATH KNOWN
 	/usr/share/doc/relevo/changelog.gz) grep -q 'dh_installchangelogs.*CHANGES.md' packaging/debian/rules ;;
 	/usr/share/doc/relevo/examples*) [ -e "docs/examples$example" ] ;;
 	/etc/network/interfaces | /etc/booth/authkey) ;; # docs-typed.bats and tickets.bats use them
+	/usr/share/virtio-win) ;; # virt-v2v reads it, and Debian has no package for it
 	/etc/libvirt/hooks/qemu.d/relevo) grep -qF 'hooks/$driver.d/relevo' "$2" ;;
 	/etc/relevo/www.cfg | /etc/relevo/www.pem) grep -qF "/${1##*/}" tests/command/serve.bats ;;
 	/etc/xen/auto.disabled) grep -qF '$auto.disabled' "$2" ;;

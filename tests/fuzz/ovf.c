@@ -14,6 +14,11 @@ static void check(const char *text, size_t size)
 	MUST(ovf.disks > 0 && ovf.disks <= OVF_DISKS && ovf.nics <= OVF_NICS && ovf.memory >= 0);
 	for (int i = 0; i < ovf.disks; i++)
 		MUST(!strchr(ovf.disk[i].file, '/') && ovf.disk[i].capacity >= 0);
+	for (int i = 0; i < ovf.disks; i++)
+		MUST(ovf.disk[i].slot.boot > 0);
+	for (int i = 0; i < ovf.cds; i++)
+		MUST(*ovf.cd[i].file && !strchr(ovf.cd[i].file, '/'));
+	MUST(ovf.cds <= OVF_CDS && ovf.cores >= 0 && (!ovf.cores || ovf.vcpus % ovf.cores == 0));
 	for (int i = 0; i < ovf.nics; i++)
 		MUST(!*ovf.nic[i].mac || strlen(ovf.nic[i].mac) == 17);
 }

@@ -13,6 +13,7 @@
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/message.h"
+#include "cli/words.h"
 #include "cluster/allow_list.h"
 #include "guest/guest.h"
 #include "guest/guest_read.h"
@@ -79,6 +80,60 @@ void guest_choose_machine(xmlNode *domain, const struct capabilities *hosts)
 		xml_set(type, "machine", arena_printf("pc-i440fx%s", strrchr(oldest, '-')));
 }
 
+const char *guest_find_host_without(const struct guest *guest, const char *machine)
+{
+	struct host_call calls[PLAN_HOSTS] = { 0 };
+	struct deadline deadline = deadline_in(BASELINE_MS);
+	const char *host = NULL;
+
+	for (int i = 0; i < guest->count; i++)
+		calls[i] = (struct host_call){ .host = guest->hosts[i],
+			.commands = shell_command("relevo_list_machines %s", hypervisor_kvm.uri) };
+	host_call_all(guest->self, calls, guest->count, &deadline);
+	for (int i = 0; i < guest->count; i++) {
+		const struct words *machines = words_split(calls[i].text);
+
+		if (!host && calls[i].status == 0 && machines->count &&
+			!words_contain(machines, machine))
+			host = guest->hosts[i];
+		free(calls[i].text);
+	}
+	return host;
+}
+
+static xmlNode *find_or_add_cpu(xmlNode *domain)
+{
+	return xml_child(domain, "cpu") ? xml_child(domain, "cpu") : xml_add(domain, "cpu", NULL);
+}
+
+void guest_set_topology(xmlNode *domain, long vcpus, long cores)
+{
+	xmlNode *cpu = find_or_add_cpu(domain);
+
+	xml_remove_all(cpu, "topology");
+	xml_add(cpu, "topology", "sockets", arena_printf("%ld", vcpus / cores), "cores",
+		arena_printf("%ld", cores), "threads", "1", NULL);
+}
+
+/* Returns the <cpu>, which keeps its topology and its NUMA cells. */
+static xmlNode *remove_model(xmlNode *domain)
+{
+	static const char *const replaced[] = { "model", "vendor", "feature", "cache",
+		"maxphysaddr" };
+	xmlNode *cpu = find_or_add_cpu(domain);
+
+	for (size_t i = 0; i < ARRAY_SIZE(replaced); i++)
+		xml_remove_all(cpu, replaced[i]);
+	while (cpu->properties)
+		xmlRemoveProp(cpu->properties);
+	return cpu;
+}
+
+void guest_set_cpu_mode(xmlNode *domain, const char *mode)
+{
+	xml_set(remove_model(domain), "mode", mode);
+}
+
 /* Returns NULL, or why the hosts have no baseline. */
 static const char *add_baseline(xmlNode *cpu, const struct capabilities *hosts)
 {
@@ -108,16 +163,10 @@ static const char *add_baseline(xmlNode *cpu, const struct capabilities *hosts)
 /* Returns the <cpu>. With "auto" it has no model yet. */
 static xmlNode *replace_cpu(xmlNode *domain, const char *model)
 {
-	static const char *const replaced[] = { "model", "vendor", "feature", "cache",
-		"maxphysaddr" };
-	xmlNode *cpu =
-		xml_child(domain, "cpu") ? xml_child(domain, "cpu") : xml_add(domain, "cpu", NULL);
+	xmlNode *cpu = remove_model(domain);
 
-	for (size_t i = 0; i < ARRAY_SIZE(replaced); i++)
-		xml_remove_all(cpu, replaced[i]);
 	xml_set(cpu, "mode", "custom");
 	xml_set(cpu, "match", "exact");
-	xml_set(cpu, "migratable", NULL);
 	/* qemu drops what a host lacks of qemu64, and an emulated CPU is the same everywhere. */
 	xml_set(cpu, "check",
 		strcmp(model, "qemu64") == 0 || xml_is(domain, "type", "qemu") ? "none"

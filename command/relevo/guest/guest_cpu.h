@@ -27,6 +27,15 @@ bool capabilities_differ(const struct capabilities *hosts);
  * hosts. */
 void guest_choose_machine(xmlNode *domain, const struct capabilities *hosts);
 
+/* The first of the VM's hosts whose QEMU is known to lack this machine type, or NULL. */
+const char *guest_find_host_without(const struct guest *guest, const char *machine);
+
+/* `cores` are those of each socket, and divide `vcpus`. */
+void guest_set_topology(xmlNode *domain, long vcpus, long cores);
+
+/* Replaces the CPU model by a mode such as "host-passthrough", or with NULL by QEMU's default. */
+void guest_set_cpu_mode(xmlNode *domain, const char *mode);
+
 /*
  * Gives the domain a CPU model of `virsh cpu-models`, or with "auto" the best one that all hosts
  * can provide. Its topology stays. `option` is how the user names a model, such as "--cpu=".

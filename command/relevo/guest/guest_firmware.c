@@ -41,6 +41,14 @@ void guest_set_uefi(xmlNode *domain, bool secure_boot)
 	xml_add(features, "smm", "state", "on", NULL);
 }
 
+bool guest_has_small_ovmf(const xmlNode *domain)
+{
+	static const char prefix[] = "/usr/share/OVMF/OVMF_CODE.";
+
+	return strncmp(xml_text(xml_child(xml_child(domain, "os"), "loader")), prefix,
+		       strlen(prefix)) == 0;
+}
+
 void guest_add_tpm(xmlNode *domain)
 {
 	xmlNode *devices = xml_child(domain, "devices");

@@ -19,6 +19,9 @@
 /* Lets each host's libvirt choose an OVMF, with Microsoft's keys if `secure_boot` is set. */
 void guest_set_uefi(xmlNode *domain, bool secure_boot);
 
+/* True if the <domain> names Debian's 2 MB build of OVMF. */
+bool guest_has_small_ovmf(const xmlNode *domain);
+
 /* Adds an emulated TPM 2.0, unless the VM has a TPM. */
 void guest_add_tpm(xmlNode *domain);
 

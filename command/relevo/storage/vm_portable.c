@@ -18,20 +18,24 @@ static bool is_named(const xmlNode *element, const char *list)
 	return is_one_of((const char *)element->name, list);
 }
 
-/* True if any host can listen on it. */
-static bool is_common_address(const char *address)
+bool vm_is_common_address(const char *address)
 {
 	return !*address || strncmp(address, "127.", 4) == 0 ||
 	       is_one_of(address, "0.0.0.0 0 :: ::0 [::] ::1 localhost");
 }
 
+bool vm_is_character_device(const xmlNode *device)
+{
+	return is_named(device, "serial console parallel channel redirdev");
+}
+
 static bool is_portable_graphics(const xmlNode *graphics)
 {
 	xml_each (listen, graphics, "listen")
-		if (!is_common_address(xml_get(listen, "address")))
+		if (!vm_is_common_address(xml_get(listen, "address")))
 			return false;
 	return is_one_of(xml_get(graphics, "type"), "vnc spice") &&
-	       is_common_address(xml_get(graphics, "listen")) &&
+	       vm_is_common_address(xml_get(graphics, "listen")) &&
 	       !xml_is(xml_child(graphics, "gl"), "enable", "yes");
 }
 
@@ -44,7 +48,8 @@ static bool is_portable_character_device(const xmlNode *device)
 		return !*type ||
 		       is_one_of(type, "pty null vc file spicevmc spiceport qemu-vdagent");
 	xml_each (source, device, "source")
-		if (!xml_is(source, "mode", "bind") || !is_common_address(xml_get(source, "host")))
+		if (!xml_is(source, "mode", "bind") ||
+			!vm_is_common_address(xml_get(source, "host")))
 			return false;
 	return true;
 }
@@ -53,7 +58,7 @@ static bool is_portable_device(const xmlNode *device)
 {
 	const xmlNode *backend = xml_child(device, "backend");
 
-	if (is_named(device, "serial console parallel channel redirdev"))
+	if (vm_is_character_device(device))
 		return is_portable_character_device(device);
 	if (is_named(device, "graphics"))
 		return is_portable_graphics(device);

@@ -9,4 +9,10 @@
 /* Does not judge disks, interfaces and firmware, for which vm_needs.h lists what a host needs. */
 bool vm_is_portable(const xmlNode *domain);
 
+/* True if any host can listen on this address. */
+bool vm_is_common_address(const char *address);
+
+/* True for a device whose other end is a terminal, a file or a socket of the host. */
+bool vm_is_character_device(const xmlNode *device);
+
 #endif

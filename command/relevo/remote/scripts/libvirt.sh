@@ -13,6 +13,11 @@ relevo_domain_capabilities() (
 	virsh -c "$1" domcapabilities --machine q35 2>/dev/null || virsh -c "$1" domcapabilities
 )
 
+# URI: prints the machine types of the host's emulators on one line.
+relevo_list_machines() (
+	virsh -c "$1" capabilities 2>/dev/null | sed -n 's/^ *<machine[^>]*>\([^<]*\)<.*/\1/p' | tr '\n' ' '
+)
+
 # URI: prints the CPU that all hosts can provide whose <domainCapabilities> are on standard input.
 relevo_cpu_baseline() (
 	file=$(mktemp -p /run)
@@ -48,6 +53,61 @@ relevo_check_interface() (
 # PATH
 relevo_check_path() (
 	[ -e "$1" ] || relevo_fail "there is no '$1' (copy it there)"
+)
+
+# URI DOMAIN: the VM may have ended by itself meanwhile.
+relevo_destroy_domain() (
+	reason=$(relevo_quietly virsh -c "$1" destroy --domain "$2" 2>&1) && exit
+	running=$(virsh -c "$1" list --name && virsh -c "$1" list --uuid) || relevo_fail "$reason"
+	! printf '%s\n' "$running" | grep -qxF -- "$2" || relevo_fail "$reason"
+)
+
+# URI FILTER
+relevo_check_filter() (
+	virsh -c "$1" nwfilter-dumpxml "$2" >/dev/null 2>&1 ||
+		relevo_fail "libvirt has no network filter '$2' (virsh nwfilter-define creates it)"
+)
+
+# URI MODEL
+relevo_check_security_model() (
+	virsh -c "$1" capabilities | grep -qF "<model>$2</model>" ||
+		relevo_fail "libvirt has no security driver '$2' (delete the <seclabel>)"
+)
+
+# URI BRIDGE: before version 11, libvirt can set a VLAN tag only on Open vSwitch.
+relevo_check_vlan() (
+	[ "$(virsh -c "$1" version | sed -n 's/^Using library: libvirt \([0-9]*\).*/\1/p')" -ge 11 ] ||
+		relevo_fail "libvirt cannot set a VLAN tag on the Linux bridge '$2' (--bridge=NETWORK:BRIDGE takes a bridge of that VLAN)"
+)
+
+# BRIDGE
+relevo_check_open_vswitch() (
+	ovs-vsctl --timeout=10 br-exists "$1" 2>/dev/null ||
+		relevo_fail "'$1' is not a bridge of Open vSwitch (--bridge=NAME takes a Linux bridge instead)"
+)
+
+# NUMBER ELEMENT: only a CPU that is online has a topology.
+relevo_check_cpu_number() (
+	[ -e "/sys/devices/system/cpu/cpu$1/topology" ] ||
+		relevo_fail "its <$2> names CPU $1, which this host lacks (change or delete that cpuset)"
+)
+
+# FILE BYTES: leaves a tenth of a GiB for the cluster's own files.
+relevo_check_room() (
+	directory=$1
+	until [ -d "$directory" ]; do directory=$(dirname "$directory"); done
+	[ -e "$1" ] || [ "$(df --output=avail -B1 "$directory" | tail -n 1)" -gt $(($2 + 107374182)) ] ||
+		relevo_fail "'$directory' has too little free space for $2 bytes"
+)
+
+relevo_check_huge_pages() (
+	grep -qs '^[1-9]' /sys/kernel/mm/hugepages/*/nr_hugepages /sys/kernel/mm/hugepages/*/nr_overcommit_hugepages ||
+		relevo_fail 'there are no huge pages (reserve them, or delete <hugepages>)'
+)
+
+# PATH ELEMENT
+relevo_check_device_path() (
+	[ -e "$1" ] || relevo_fail "there is no '$1', which its <$2> needs (create it, or delete that element)"
 )
 
 # PROGRAM REMEDY
@@ -317,6 +377,24 @@ relevo_open_tunnel() (
 # SOURCE TARGET: copies user-data without the byte order mark and carriage returns of Windows.
 relevo_copy_user_data() (
 	sed '1s/^\xef\xbb\xbf//; s/\r$//' <"$1" >"$2"
+)
+
+# FILE OFFSET SIZE: prints a part of a file.
+relevo_print_part() (
+	dd if="$1" bs=1M skip="$2" count="$3" iflag=skip_bytes,count_bytes,fullblock status=none
+)
+
+# FILE OFFSET SIZE
+relevo_hash_part() (
+	relevo_print_part "$@" | sha256sum
+)
+
+# FILE OFFSET SIZE TARGET HASH [HOST]: copies a part of a file to a host, unless the target exists.
+# The target has no character that a shell interprets, and HASH begins its SHA-256.
+relevo_copy_part() (
+	receive="[ ! -e $4 ] || exit 0; umask 077; cat >$4.part && sha256sum $4.part | grep -q ^$5 && sync $4.part && mv $4.part $4"
+	relevo_print_part "$1" "$2" "$3" | if [ -n "${6-}" ]; then ssh -- "$6" "$receive"; else sh -c "$receive"; fi ||
+		relevo_fail "cannot write all of '$4'${6:+ on $6}"
 )
 
 # DIRECTORY: packs it into DIRECTORY.iso, which may contain passwords.

@@ -135,12 +135,6 @@ relevo_check_layers() (
 	done
 )
 
-# URI NAME
-relevo_check_filter() (
-	virsh -c "$1" nwfilter-dumpxml "$2" >/dev/null 2>&1 ||
-		relevo_fail "libvirt has no network filter '$2' (virsh nwfilter-define creates it)"
-)
-
 # SOURCE TARGET ARCHIVE: stores the files whose paths are on standard input in an archive on TARGET.
 # An empty SOURCE is this host. The files may contain passwords.
 relevo_send_files() (

@@ -12,6 +12,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "balancing/served.h"
 #include "balancing/service_follow.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
@@ -48,6 +49,7 @@
 #include "verbs/add/add_hosts.h"
 #include "verbs/add/add_image.h"
 #include "verbs/add/add_import.h"
+#include "verbs/add/add_ova.h"
 #include "verbs/add/add_placement.h"
 #include "verbs/add/add_seed.h"
 #include "verbs/add/add_source.h"
@@ -250,10 +252,16 @@ static const struct param rows[] = {
 	},
 	{
 		.name = "bridge",
-		.value_name = "NAME",
+		.value_name = "[NETWORK:]NAME,...",
 		.str = &add_options.bridge,
 		.summary =
-			"Bridge for the network card. The default is the bridge of the other VMs.",
+			"Bridge for the network card. The default is the bridge of the other VMs. For an imported VM with several networks, give a bridge for each, such as WAN:br0,LAN:br1.",
+	},
+	{
+		.name = "no-start",
+		.flag = &add_options.no_start,
+		.fallback = "false",
+		.summary = "Leave the VM stopped, until relevo start. Not with --adopt.",
 	},
 	{
 		.name = "system",
@@ -335,6 +343,10 @@ static enum exit_code check_options(struct add *add)
 			"'%s' needs exactly one source for its system", name);
 	if (add_is_import() && add_options.like)
 		return cli_error(0, "leave --like out", "'%s' stays as it is", name);
+	if (add_options.adopt && add_options.no_start)
+		return cli_error(0, "relevo stop stops it afterwards",
+			"--adopt must start '%s', because it deletes the old definition only then",
+			name);
 	if (add_options.iso && access(add_options.iso, R_OK) < 0)
 		return cli_error(errno, NULL, "cannot read '%s'", add_options.iso);
 	if (add_options.iso && *add_options.iso != '/')
@@ -470,14 +482,24 @@ static enum exit_code prepare_add(struct add *add)
 	return code == EXIT_OK ? add_write_cluster(add) : code;
 }
 
+/* The earlier run of a resumed command may have started the VM. */
+static bool stays_stopped(const struct add *add)
+{
+	const xmlNode *primitive = add->guest.primitive;
+
+	return add_options.no_start && (!primitive || served_is_stopped(primitive));
+}
+
 /* The last steps. Once the VM runs and has written data, a failure no longer rolls it back. */
 static void plan_start(struct add *add)
 {
 	struct plan_step *step =
 		plan_add_step(&add->plan, add->guest.self, "crm_resource --wait --timeout=600");
 
-	shell_add(&step->run, "relevo_check_started %s", add->name);
-	step->title = "starting the VM";
+	if (!stays_stopped(add)) {
+		shell_add(&step->run, "relevo_check_started %s", add->name);
+		step->title = "starting the VM";
+	}
 	add_plan_release(add);
 	add_plan_end(add);
 	step->next->no_rollback = true;
@@ -551,6 +573,7 @@ static void make_plan(struct add *add)
 		shell_add(&step->undo, "rm -f %s", add->variables);
 	if (add_has_seed())
 		add_plan_seed(add);
+	add_plan_cds(add);
 	add_plan_content(add);
 	plan_add_step(plan, hosts, "sync"); /* otherwise a power failure could lose the files */
 	step = plan_add_step(plan, add->guest.self, "cibadmin --modify --allow-create --xml-pipe");
@@ -638,6 +661,8 @@ static void describe_plan(const struct add *add)
 		       "Switch on virtualisation in the hosts' firmware first. Or disable its live migration afterwards:\n"
 		       "  crm_resource --resource %s --meta --set-parameter allow-migrate --parameter-value false\n",
 			add->name, add->name);
+	if (add_options.no_start)
+		printf("%s will not be started.\n", add->name);
 	if (add->was_running)
 		printf("%s will be shut down%s.\n", add->name,
 			!*list_copied_disks(add) ? ", and restarted immediately"
@@ -696,6 +721,11 @@ static void report_result(const struct add *add)
 	struct drbd drbd = { 0 };
 	char suffix[300] = "";
 
+	if (stays_stopped(add)) {
+		cli_report(add->name,
+			"is in the cluster, and stopped. To start it: relevo start %s", add->name);
+		return;
+	}
 	if (mirror->adopted && host_facts_read(facts, add->guest.self, hosts, 1) == EXIT_OK &&
 		(drbd_parse_proc(facts->states, &mirror->minor, 1, &drbd) == 1 ||
 			drbd_parse_events(facts->states, mirror->name, &drbd) == 1) &&
@@ -819,7 +849,7 @@ const struct subcommand add_subcommand = {
 		    "relevo add w1 --image=web.qcow2 --hosts=s1 --pin\n"
 		    "relevo add old --image=old.raw --xen=pvh\n"
 		    "relevo add db --import=db.ova --print\n",
-	.exit_status[EXIT_OK] = "The VM runs in the cluster.",
+	.exit_status[EXIT_OK] = "The VM runs in the cluster, or with --no-start is ready to.",
 	.exit_status[EXIT_PROBLEM] =
 		"A step failed. The output shows whether the changes were rolled back.",
 	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,

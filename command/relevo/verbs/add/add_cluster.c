@@ -296,6 +296,8 @@ static xmlNode *write_guest(struct add *add, const struct cib_entries *entries)
 	if (add->model)
 		copy_settings(add, entries, primitive);
 	write_migration(add, entries, primitive);
+	entries_set(entries, primitive, "meta_attributes", "target-role",
+		add_options.no_start ? "Stopped" : NULL);
 	entries_set(entries, primitive, "meta_attributes", SERVED_VM_ADDRESS,
 		services_format_address(&add_options.address));
 	/* Pacemaker places resources in the order of the CIB, so the VM follows its storage. */

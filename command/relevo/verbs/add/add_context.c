@@ -12,7 +12,11 @@
 #include "guest/guest.h"
 #include "guest/guest_parts.h"
 #include "guest/hypervisor.h"
+#include "guest/xml_edit.h"
 #include "remote/reply.h"
+
+/* Selects the devices that any current Linux supports. */
+#define DEFAULT_OSINFO "linux2022"
 
 struct add_options add_options;
 
@@ -24,6 +28,27 @@ bool add_is_import(void)
 bool add_is_xen(const struct add *add)
 {
 	return guest_hypervisor(&add->guest) == &hypervisor_xen;
+}
+
+const char *add_choose_system(const struct add *add)
+{
+	if (add_options.system)
+		return add_options.system;
+	if (!add->ovf || !add->ovf->is_windows)
+		return DEFAULT_OSINFO;
+	return add->ovf->lacks_ahci ? "winxp" : "win10";
+}
+
+bool add_lacks_ahci(const struct add *add)
+{
+	return words_contain(words_split("win95 win98 winme winnt4.0 win2k winxp win2k3 win2k3r2"),
+		add_choose_system(add));
+}
+
+void add_set_boot_order(xmlNode *device, int place)
+{
+	if (place)
+		xml_add(device, "boot", "order", arena_printf("%d", place), NULL);
 }
 
 enum exit_code add_check_source_type(const struct add *add, const xmlNode *domain)

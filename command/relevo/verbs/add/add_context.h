@@ -18,7 +18,7 @@
 
 struct add_options {
 	const char *image, *iso, *cdrom, *from, *import, *like, *key, *user_data;
-	bool adopt, uefi, secure_boot, tpm, pin;
+	bool adopt, uefi, secure_boot, tpm, pin, no_start;
 	const char *xen;
 	const char *home, *hosts, *group, *directory, *bridge, *system, *cpu;
 	const char *zone, *apart, *priority;
@@ -49,6 +49,14 @@ struct add_disk {
 struct firmware_source {
 	const char *name; /* in the firmware store; NULL if there is no such file */
 	const char *path;
+};
+
+/* The image of a CD in a package. Each host gets a copy. */
+struct packaged_cd {
+	const char *source;     /* the file that has it */
+	long long offset, size; /* bytes */
+	const char *hash;       /* the beginning of its SHA-256 */
+	const char *path;       /* of the copies; NULL if the package lacks the image */
 };
 
 /* A VM that an xl file describes. */
@@ -87,6 +95,7 @@ struct add {
 	/* Of an imported VM: its definition or its package, and its previous state. */
 	char *source_xml;
 	const struct ovf *ovf;
+	struct packaged_cd cd[OVF_CDS];
 	struct xl_source xl;
 	struct firmware_source firmware[FIRMWARE_ITEMS];
 	bool was_running, was_autostarted;
@@ -96,6 +105,15 @@ struct add {
 bool add_is_import(void);
 
 bool add_is_xen(const struct add *add);
+
+/* The operating system, by its name in virt-install. */
+const char *add_choose_system(const struct add *add);
+
+/* True for Windows before Vista, which needs IDE. */
+bool add_lacks_ahci(const struct add *add);
+
+/* Gives a device its place in the boot order. Does nothing for 0. */
+void add_set_boot_order(xmlNode *device, int place);
 
 /* Refuses an existing VM of another hypervisor than that of the hosts. */
 enum exit_code add_check_source_type(const struct add *add, const xmlNode *domain);

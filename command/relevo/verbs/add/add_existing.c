@@ -16,54 +16,34 @@
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/message.h"
+#include "guest/guest_cpu.h"
 #include "guest/guest_xml.h"
 #include "guest/hypervisor.h"
 #include "guest/xml_edit.h"
 #include "libvirt/virt_files.h"
 #include "libvirt/virt_xml.h"
 #include "remote/reply.h"
-#include "storage/vm_portable.h"
 #include "verbs/add/add_context.h"
 #include "verbs/add/add_devices.h"
+#include "verbs/add/add_networks.h"
 
 static void set_vcpus(struct add *add, xmlNode *domain)
 {
 	const char *count = arena_printf("%ld", add->vcpus);
-	xmlNode *topology = xml_child(xml_child(domain, "cpu"), "topology");
 
 	xml_set(xml_set_child(domain, "vcpu", count), "current", NULL);
 	xml_remove_all(domain, "vcpus");
-	if (!topology)
+	if (add_is_xen(add) && !xml_child(xml_child(domain, "cpu"), "topology"))
 		return;
-	while (topology->properties)
-		xmlRemoveProp(topology->properties);
-	xml_set(topology, "sockets", "1");
-	xml_set(topology, "cores", count);
-	xml_set(topology, "threads", "1");
+	guest_set_topology(domain, add->vcpus, add->vcpus);
 	add_note(add, "its CPU topology becomes one socket with %s cores", count);
 }
 
-/* The networks that a file names are those of another site, so --import moves all cards. */
-static void set_bridges(struct add *add, xmlNode *nic)
+/* Returns the document. After a refusal it frees that, and returns NULL. */
+static xmlDoc *apply_options(struct add *add, xmlDoc *document)
 {
-	if (!nic) {
-		add_note(add, "--bridge has no effect, because it has no network card");
-		return;
-	}
-	for (; nic; nic = add_options.import ? xml_next(nic, "interface") : NULL) {
-		xml_set(nic, "type", "bridge");
-		xml_set(nic, "trustGuestRxFilters", NULL);
-		xml_remove_all(nic, "source");
-		xml_remove_all(nic, "virtualport");
-		xml_add(nic, "source", "bridge", add_options.bridge, NULL);
-	}
-	add_note(add, "its %s to the bridge '%s'",
-		add_options.import ? "network cards move" : "first network card moves",
-		add_options.bridge);
-}
+	xmlNode *domain = xmlDocGetRootElement(document);
 
-static void apply_options(struct add *add, xmlNode *domain)
-{
 	if (add_options.memory) {
 		xml_set(xml_set_child(domain, "memory", arena_printf("%lld", add->memory >> 20)),
 			"unit", "MiB");
@@ -74,10 +54,12 @@ static void apply_options(struct add *add, xmlNode *domain)
 	}
 	if (add_options.vcpus)
 		set_vcpus(add, domain);
-	if (add_options.bridge)
-		set_bridges(add, xml_child(xml_child(domain, "devices"), "interface"));
 	if (add_options.system)
 		add_note(add, "--system has no effect, because the VM's devices are given");
+	if (add_move_nics(add, xml_child(domain, "devices")) == EXIT_OK)
+		return document;
+	xmlFreeDoc(document);
+	return NULL;
 }
 
 /* libvirt migrates a KVM VM live only if the host does not cache its disk. blkback has no cache. */
@@ -233,13 +215,7 @@ xmlDoc *add_import_definition(struct add *add)
 		xml_remove_all(devices, "emulator");
 		add_note(add, "<emulator> is dropped, so that each host uses its own qemu");
 	}
-	apply_options(add, domain);
-	if (add->host_list == HOST_LIST_POOL && !vm_is_portable(domain)) {
-		add->host_list = HOST_LIST_FIXED;
-		add_note(add,
-			"it will not get hosts that join later, because its definition has settings or devices of its host");
-	}
-	return document;
+	return apply_options(add, document);
 }
 
 /* Gives the copy files of its own, for a console or a log. */
@@ -273,8 +249,6 @@ static bool separate_device(struct add *add, xmlNode *device)
 			add_options.like);
 		return false;
 	}
-	if (xml_named(device, "interface")) /* guest_xml_write() has set it down */
-		xml_remove_all(device, "link");
 	if (xml_is(device, "type", "file") ||
 		(xml_is(device, "type", "unix") && xml_is(source, "mode", "bind")))
 		rename_file(add, source, "path");
@@ -282,6 +256,20 @@ static bool separate_device(struct add *add, xmlNode *device)
 	xml_set(id, "auto", "yes");
 	xml_set(id, "address", NULL);
 	return true;
+}
+
+/* guest_xml_write() has unplugged all cards. Those that the model has unplugged stay so. */
+static void restore_links(xmlNode *devices, const char *model, size_t size)
+{
+	xmlDoc *document = xml_read_bare(model, size);
+	xmlNode *nic = xml_child(devices, "interface");
+
+	xml_each (old, xml_child(xmlDocGetRootElement(document), "devices"), "interface") {
+		if (!xml_is(xml_child(old, "link"), "state", "down"))
+			xml_remove_all(nic, "link");
+		nic = nic ? xml_next(nic, "interface") : NULL;
+	}
+	xmlFreeDoc(document);
 }
 
 xmlDoc *add_copy_definition(struct add *add)
@@ -308,6 +296,7 @@ xmlDoc *add_copy_definition(struct add *add)
 		abort();
 	domain = xmlDocGetRootElement(document);
 	devices = xml_child(domain, "devices");
+	restore_links(devices, text, size);
 	xml_remove_all(domain, "title");
 	xml_remove_all(domain, "description");
 	xmlAddPrevSibling(xml_child(domain, NULL), xml_child(domain, "uuid"));
@@ -325,6 +314,5 @@ xmlDoc *add_copy_definition(struct add *add)
 			xml_remove(device);
 	}
 	xml_set(xml_child(xml_child(devices, "interface"), "mac"), "address", add->mac);
-	apply_options(add, domain);
-	return document;
+	return apply_options(add, document);
 }

@@ -3,7 +3,9 @@
 #include "verbs/add/add_keys.h"
 
 #include <errno.h>
+#include <nettle/base64.h>
 #include <stdbool.h>
+#include <stdint.h>
 #include <string.h>
 
 #include "base/child.h"
@@ -49,6 +51,41 @@ static void normalize(char *text)
 	*text = '\0';
 }
 
+/* How many fields follow the type in a key (RFC 4253, 5656 and 8709), at least. */
+static int count_fields(const char *type)
+{
+	int own = strstr(type, "ed25519") ? 1 : 2;
+
+	if (strcmp(type, "ssh-dss") == 0)
+		return 4;
+	return strncmp(type, "sk-", 3) == 0 ? own + 1 : own;
+}
+
+/* A key is a series of fields, each after its length. Only ssh-keygen can judge a certificate. */
+static bool is_cut_off(const char *type, const char *key)
+{
+	uint8_t *bytes = arena_alloc(BASE64_DECODE_LENGTH(strlen(key)) + 4);
+	struct base64_decode_ctx decoder;
+	size_t size = 0, at = 0;
+	int fields = 0;
+
+	base64_decode_init(&decoder);
+	if (strstr(type, "-cert-") ||
+		!base64_decode_update(&decoder, &size, bytes, strlen(key), key))
+		return false;
+	for (; at + 4 <= size; fields++) {
+		size_t length = (size_t)bytes[at] << 24 | (size_t)bytes[at + 1] << 16 |
+				(size_t)bytes[at + 2] << 8 | bytes[at + 3];
+
+		if (!fields && length != strlen(type))
+			return false; /* it is damaged in another way */
+		if (length > size - at - 4)
+			return true;
+		at += 4 + length;
+	}
+	return at != size || fields <= count_fields(type);
+}
+
 /* True if a word of the line is a type of key, and the next is complete base64. Options may
  * precede. */
 static bool has_key(const char *line)
@@ -63,7 +100,7 @@ static bool has_key(const char *line)
 		if ((strncmp(type, "ssh-", 4) == 0 || strncmp(type, "ecdsa-", 6) == 0 ||
 			    strncmp(type, "sk-", 3) == 0) &&
 			!key[strspn(key, base64)] && strlen(key) % 4 == 0)
-			return true;
+			return !is_cut_off(type, key);
 	}
 	return false;
 }

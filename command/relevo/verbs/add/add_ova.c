@@ -17,10 +17,15 @@
 #include "base/child.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
+#include "base/host_name.h"
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
+#include "guest/guest_identity.h"
 #include "guest/image_source.h"
+#include "remote/plan.h"
+#include "remote/shell.h"
+#include "remote/ssh.h"
 #include "verbs/add/add_context.h"
 #include "verbs/add/add_image.h"
 #include "verbs/add/ovf.h"
@@ -156,22 +161,31 @@ static const char *probe_format(const unsigned char start[TAR_BLOCK])
 	return "raw";
 }
 
+/* `kind` is "disk" or "CD". */
+static enum exit_code check_extent(const struct ovf_disk *disk, const struct extent *extent,
+	const char *kind, unsigned char ret_start[TAR_BLOCK])
+{
+	if (!read_block(extent->path, extent->offset, ret_start) || extent->size == 0)
+		return cli_error(
+			0, "export or download it again", "the %s '%s' is empty", kind, disk->file);
+	if (memcmp(ret_start, "\x1f\x8b", 2) == 0)
+		return cli_error(0,
+			"unpack the package with tar -xf and this file with gunzip, and import the .ovf file",
+			"the %s '%s' is compressed with gzip", kind, disk->file);
+	if (!disk->is_compressed && extent->size < disk->file_size)
+		return cli_error(0, "export or download it again",
+			"the %s '%s' is truncated: it has %lld of %lld bytes", kind, disk->file,
+			extent->size, disk->file_size);
+	return EXIT_OK;
+}
+
 static enum exit_code open_disk(
 	const struct ovf_disk *disk, const struct extent *extent, struct disk_source *ret)
 {
 	unsigned char start[TAR_BLOCK];
 
-	if (!read_block(extent->path, extent->offset, start) || extent->size == 0)
-		return cli_error(
-			0, "export or download it again", "the disk '%s' is empty", disk->file);
-	if (memcmp(start, "\x1f\x8b", 2) == 0)
-		return cli_error(0,
-			"unpack the package with tar -xf and this disk with gunzip, and import the .ovf file",
-			"the disk '%s' is compressed with gzip", disk->file);
-	if (!disk->is_compressed && extent->size < disk->file_size)
-		return cli_error(0, "export or download it again",
-			"the disk '%s' is truncated: it has %lld of %lld bytes", disk->file,
-			extent->size, disk->file_size);
+	if (check_extent(disk, extent, "disk", start) != EXIT_OK)
+		return EXIT_REFUSED;
 	ret->name = ret->path = arena_printf("%s", disk->file);
 	ret->format = probe_format(start);
 	if (!ret->format)
@@ -207,6 +221,82 @@ static const char *name_unpacked(const struct ovf_disk *disk)
 	return access(add_beside_import(name), F_OK) == 0 ? name : disk->file;
 }
 
+/* An archive that cannot be listed counts as having it, so that find_member() reports why. */
+static bool has_file(const char *name, bool is_archive)
+{
+	static const char *const options[] = { "--list", "--quoting-style=literal", "--wildcards",
+		NULL };
+	auto_free char *listing = NULL;
+	size_t size;
+
+	if (!is_archive)
+		return access(add_beside_import(name), F_OK) == 0;
+	listing = run_tar(options, "*", LISTING_MAX, &size);
+	return !listing || strstr(listing, arena_printf("%s\n", name));
+}
+
+static enum exit_code omit_cd(struct add *add, const char *name, const char *why)
+{
+	add_note(add, "its CD '%s' is not carried over, because %s", name, why);
+	return EXIT_OK;
+}
+
+/* The copies have the checksum in their name, so a file of that name needs no other proof. */
+static enum exit_code open_cd(
+	struct add *add, const struct ovf_disk *cd, bool is_archive, struct packaged_cd *ret)
+{
+	const char *name = is_archive ? cd->file : name_unpacked(cd);
+	struct extent extent = { .path = "" };
+	unsigned char start[TAR_BLOCK];
+	auto_free char *hash = NULL;
+	char why[REASON_MAX];
+
+	if (add_is_xen(add) || !has_file(name, is_archive))
+		return omit_cd(
+			add, name, add_is_xen(add) ? "the hosts run Xen" : "that file is missing");
+	if ((is_archive ? find_member(name, &extent) : find_file(name, &extent)) != EXIT_OK)
+		return EXIT_REFUSED;
+	if (!extent.size)
+		return omit_cd(add, name, "that file is empty");
+	if (check_extent(cd, &extent, "CD", start) != EXIT_OK)
+		return EXIT_REFUSED;
+	hash = host_run(add->guest.self, add->guest.self,
+		shell_command(
+			"relevo_hash_part %s %lld %lld", extent.path, extent.offset, extent.size),
+		TAR_MS, why);
+	if (!hash)
+		return cli_error(0, NULL, "cannot read the CD '%s': %s", name, why);
+	*ret = (struct packaged_cd){ .source = extent.path,
+		.offset = extent.offset,
+		.size = extent.size,
+		.hash = arena_printf("%.16s", hash) };
+	ret->path = arena_printf(GUEST_SEED_DIRECTORY "/%s-cd-%s.iso", add->name, ret->hash);
+	add_note(add, "its CD '%s' is copied to '%s' on each host, and relevo remove keeps that",
+		name, ret->path);
+	return EXIT_OK;
+}
+
+static const char *describe_omissions(const struct ovf_omissions *omissions)
+{
+	if (omissions->named == omissions->count)
+		return omissions->names;
+	return arena_printf(
+		"%s and %d more", omissions->names, omissions->count - omissions->named);
+}
+
+static void note_omissions(struct add *add, const struct ovf *ovf)
+{
+	if (ovf->tpm)
+		add_note(add,
+			"it gets a new TPM, because a package does not contain its state: have the recovery key of BitLocker or LUKS ready");
+	if (ovf->devices.count)
+		add_note(add, "not carried over: %s", describe_omissions(&ovf->devices));
+	if (ovf->properties.count)
+		add_note(add,
+			"it gets no OVF environment, so it may have no address and no login (for a cloud image, give its disk to --image with --key). These properties are not carried over: %s",
+			describe_omissions(&ovf->properties));
+}
+
 static enum exit_code read_package(struct add *add, const char *text, size_t size, bool is_archive)
 {
 	struct ovf *ovf = arena_alloc(sizeof(*ovf));
@@ -231,9 +321,10 @@ static enum exit_code read_package(struct add *add, const char *text, size_t siz
 		if (new->source.size < disk->capacity)
 			new->source.size = disk->capacity;
 	}
-	if (ovf->tpm)
-		add_note(add,
-			"it gets a new TPM, because a package does not contain its state: have the recovery key of BitLocker or LUKS ready");
+	for (int i = 0; i < ovf->cds; i++)
+		if (open_cd(add, &ovf->cd[i], is_archive, &add->cd[i]) != EXIT_OK)
+			return EXIT_REFUSED;
+	note_omissions(add, ovf);
 	return EXIT_OK;
 }
 
@@ -250,4 +341,29 @@ enum exit_code add_read_ova(struct add *add)
 enum exit_code add_read_ovf(struct add *add, const char *text, size_t size)
 {
 	return read_package(add, text, size, false);
+}
+
+void add_plan_cds(struct add *add)
+{
+	const struct guest *guest = &add->guest;
+
+	for (const struct packaged_cd *cd = add->cd; cd < add->cd + OVF_CDS; cd++) {
+		struct commands copy = { 0 };
+		struct plan_step *step;
+
+		if (!cd->path)
+			continue;
+		plan_add_check(&add->plan, guest->all, "the CD cannot be copied",
+			shell_command("relevo_check_room %s %lld", cd->path, cd->size));
+		/* A rollback deletes only the copies that were not there before. */
+		step = plan_add_step(&add->plan, guest->all, "rm -f %s.part", cd->path);
+		step->done = shell_command("test -e %s", cd->path);
+		step->undo = shell_command("rm -f %s %s.part", cd->path, cd->path);
+		for (int i = 0; i < guest->count; i++)
+			shell_add(&copy, "relevo_copy_part %s %lld %lld %s %s %s", cd->source,
+				cd->offset, cd->size, cd->path, cd->hash,
+				host_name_equal(guest->hosts[i], guest->self) ? ""
+									      : guest->hosts[i]);
+		plan_add_commands(&add->plan, guest->self, copy)->title = "copying the CD";
+	}
 }

@@ -20,4 +20,7 @@ enum exit_code add_read_ova(struct add *add);
 /* Of a descriptor with this content, whose disks are in its directory. */
 enum exit_code add_read_ovf(struct add *add, const char *text, size_t size);
 
+/* Adds the steps that copy the CDs of a package to the hosts. */
+void add_plan_cds(struct add *add);
+
 #endif

@@ -19,7 +19,6 @@
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/xml.h"
-#include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "guest/firmware_store.h"
@@ -33,70 +32,17 @@
 #include "guest/xml_edit.h"
 #include "libvirt/virt_xml.h"
 #include "remote/reply.h"
-#include "storage/storage_drbd.h"
 #include "verbs/add/add_context.h"
 #include "verbs/add/add_disk.h"
+#include "verbs/add/add_drives.h"
 #include "verbs/add/add_existing.h"
-#include "verbs/add/add_seed.h"
+#include "verbs/add/add_host_settings.h"
+#include "verbs/add/add_networks.h"
 #include "verbs/add/add_xen.h"
 #include "verbs/add/ovf.h"
 
-/* Selects the devices that any current Linux supports. */
-#define DEFAULT_OSINFO "linux2022"
-#define WINDOWS_OSINFO "win10"
-
 #define TOOL_TIMEOUT_MS 120000
 #define OUTPUT_MAX      (1 << 20)
-
-/* The bridge of the model's first NIC. */
-static void find_model_bridge(const struct add *add, char ret[64])
-{
-	const char *file = add->model ? cib_parameter(add->model, "config") : "";
-	auto_free char *part = NULL;
-	size_t size;
-	const char *text;
-	xmlDoc *document;
-
-	*ret = '\0';
-	if (asprintf(&part, "other %s", file) < 0)
-		abort();
-	text = reply_part(add->guest.reply[0], part, &size);
-	document = xml_read(text, size);
-	if (!document)
-		return;
-	snprintf(ret, 64, "%s",
-		xml_get(xml_child(xml_child(xml_child(xmlDocGetRootElement(document), "devices"),
-					  "interface"),
-				"source"),
-			"bridge"));
-	xmlFreeDoc(document);
-}
-
-/* Chooses --bridge, or else the model's bridge, or else the first bridge that all hosts have. */
-static enum exit_code choose_bridge(struct add *add)
-{
-	const struct guest *guest = &add->guest;
-	size_t size;
-	const char *list = reply_part(guest->reply[0], "bridges", &size);
-
-	if (add_options.bridge)
-		snprintf(add->bridge, sizeof(add->bridge), "%s", add_options.bridge);
-	else
-		find_model_bridge(add, add->bridge);
-	while (!*add->bridge &&
-		sscanf(list, " /sys/class/net/%63[^/\1]/bridge", add->bridge) == 1) {
-		list += strcspn(list, "\n");
-		for (int i = 1; i < guest->count; i++)
-			if (!guest_has_bridge(guest, i, add->bridge))
-				*add->bridge = '\0';
-	}
-	for (int i = 0; i < guest->count; i++)
-		if (!*add->bridge || !guest_has_bridge(guest, i, add->bridge))
-			return cli_error(0, "--bridge=NAME names one that all of its hosts have",
-				"there is no bridge '%s' on '%s'",
-				*add->bridge ? add->bridge : "for guests", guest->hosts[i]);
-	return EXIT_OK;
-}
 
 /* Chooses a random MAC address that no VM on its hosts has. */
 static void choose_mac(const struct add *add, char ret[18])
@@ -128,33 +74,13 @@ static void complete_macs(struct add *add, const xmlNode *domain)
 	}
 }
 
-static const char *choose_system(const struct add *add)
-{
-	if (add_options.system)
-		return add_options.system;
-	return add->ovf && add->ovf->is_windows ? WINDOWS_OSINFO : DEFAULT_OSINFO;
-}
-
-static void write_packaged_nics(const struct add *add, xmlNode *devices)
-{
-	xml_remove_all(devices, "interface");
-	for (int i = 0; i < add->ovf->nics; i++) {
-		xmlNode *nic = xml_add(devices, "interface", "type", "bridge", NULL);
-
-		xml_add(nic, "source", "bridge", add->bridge, NULL);
-		if (*add->ovf->nic[i].mac)
-			xml_add(nic, "mac", "address", add->ovf->nic[i].mac, NULL);
-		xml_add(nic, "model", "type", add->ovf->nic[i].model, NULL);
-	}
-}
-
 /* Returns the definition that virt-install would create. Reports a failure, and returns NULL. */
 static xmlDoc *run_virt_install(const struct add *add)
 {
 	char path[PATH_MAX], name[300], memory[32], vcpus[32], nic[128];
 	const char *const argv[] = { path, "--connect", hypervisor_kvm.uri, "--print-xml", "1",
 		"--import", "--disk", "none", "--check", "all=off", "--graphics", "vnc", "--osinfo",
-		choose_system(add), "--name", name, "--uuid", add->uuid, "--memory", memory,
+		add_choose_system(add), "--name", name, "--uuid", add->uuid, "--memory", memory,
 		"--vcpus", vcpus, "--network", nic, NULL };
 	struct child child = { .argv = argv };
 	struct deadline deadline = deadline_in(TOOL_TIMEOUT_MS);
@@ -184,112 +110,6 @@ static xmlDoc *run_virt_install(const struct add *add)
 	return document;
 }
 
-/*
- * A NIC other than virtio shows that the operating system has no virtio drivers, so it gets SATA.
- */
-static const char *choose_disk_bus(const xmlNode *domain)
-{
-	const xmlNode *nic = xml_child(xml_child(domain, "devices"), "interface");
-
-	xml_each (disk, xml_child(domain, "devices"), "disk")
-		if (xml_is(xml_child(disk, "target"), "bus", "virtio"))
-			return "virtio"; /* as the model has it */
-	return !nic || xml_is(xml_child(nic, "model"), "type", "virtio") ? "virtio" : "sata";
-}
-
-/* The first unused name of a drive, from PREFIX and `first` on: "sda", "sdb" and so on. */
-static const char *find_free_target(const xmlNode *devices, const char *prefix, char first)
-{
-	const char *name = arena_printf("%s%c", prefix, first);
-
-	xml_each (disk, devices, "disk")
-		if (xml_is(xml_child(disk, "target"), "dev", name) && first < 'z')
-			return find_free_target(devices, prefix, (char)(first + 1));
-	return name;
-}
-
-/*
- * Adds a <disk> for a block device, an image or an ISO. Two of virt-install's defaults are left
- * out: io='native' blocks qemu's main loop while DRBD suspends I/O, and after discard='unmap' the
- * replicas may differ.
- */
-static xmlNode *write_drive(
-	xmlNode *devices, const char *path, const char *name, const char *bus, bool is_cdrom)
-{
-	bool file = strncmp(path, "/dev/", 5) != 0;
-	xmlNode *disk = xml_add(devices, "disk", "type", file ? "file" : "block", "device",
-		is_cdrom ? "cdrom" : "disk", NULL);
-
-	xml_add(disk, "driver", "name", "qemu", "type", file && !is_cdrom ? "qcow2" : "raw",
-		"cache", is_cdrom ? NULL : "none", NULL);
-	/* The VM also starts on a host that lacks the ISO. */
-	xml_add(disk, "source", file ? "file" : "dev", path, "startupPolicy",
-		is_cdrom && file ? "optional" : NULL, NULL);
-	xml_add(disk, "target", "dev", name, "bus", bus, NULL);
-	if (is_cdrom)
-		xml_add(disk, "readonly", NULL);
-	return disk;
-}
-
-/*
- * io_uring costs less for each write than QEMU's threads. DRBD cannot take a request without
- * blocking, so the kernel submits it in a worker thread, and suspended I/O blocks only that one.
- */
-static bool wants_io_uring(const struct add *add)
-{
-	for (int i = 0; i < add->guest.count; i++)
-		if (!add->guest.facts[i].has_io_uring)
-			return false;
-	return add->storage.kind == &storage_drbd;
-}
-
-/* The disk boots first. While it is empty, the firmware falls back to the CD. */
-static void write_boot_order(xmlNode *domain)
-{
-	xmlNode *os = xml_child(domain, "os");
-
-	xml_each (device, xml_child(domain, "devices"), NULL)
-		xml_remove_all((xmlNode *)device, "boot");
-	xml_remove_all(os, "boot");
-	xml_add(os, "boot", "dev", "hd", NULL);
-	if (add_options.iso)
-		xml_add(os, "boot", "dev", "cdrom", NULL);
-}
-
-static bool has_scsi_controller(const xmlNode *devices)
-{
-	xml_each (controller, devices, "controller")
-		if (xml_is(controller, "type", "scsi"))
-			return true;
-	return false;
-}
-
-static void write_disk_devices(struct add *add, xmlNode *domain)
-{
-	xmlNode *devices = xml_child(domain, "devices");
-	const char *bus = add->ovf ? "sata" : choose_disk_bus(domain); /* every system has AHCI */
-	bool is_virtio = strcmp(bus, "virtio") == 0;
-
-	xml_remove_all(devices, "disk");
-	xml_remove_all(devices, "emulator"); /* each host has its own */
-	for (int i = 0; i < add->disks; i++) {
-		xmlNode *disk = write_drive(devices, add->disk[i].target.path,
-			find_free_target(devices, is_virtio ? "vd" : "sd", 'a'), bus, false);
-
-		xml_set(xml_child(disk, "driver"), "io", wants_io_uring(add) ? "io_uring" : NULL);
-	}
-	/* The kernels of many cloud images support neither IDE nor SATA. */
-	if (add_has_seed() && is_virtio && !has_scsi_controller(devices))
-		xml_add(devices, "controller", "type", "scsi", "model", "virtio-scsi", NULL);
-	if (add_has_seed())
-		write_drive(devices, add_seed_path(add), find_free_target(devices, "sd", 'a'),
-			is_virtio ? "scsi" : "sata", true);
-	if (add_options.iso)
-		write_drive(devices, add_options.iso, find_free_target(devices, "sd", 'c'), "sata",
-			true);
-	write_boot_order(domain);
-}
-
 /* The resource agent relies on these actions. */
 static void write_lifecycle_actions(xmlNode *domain)
 {
@@ -312,6 +132,14 @@ static xmlDoc *make_unpluggable(xmlDoc *document, long vcpus)
 	return xml_read_bare(changed, strlen(changed));
 }
 
+/* Without a topology each vCPU is a socket, of which Windows Pro uses two, and Home one. */
+static void write_topology(const struct add *add, xmlNode *domain)
+{
+	bool is_packaged = add->ovf && add->ovf->cores && add->vcpus == add->ovf->vcpus;
+
+	guest_set_topology(domain, add->vcpus, is_packaged ? add->ovf->cores : add->vcpus);
+}
+
 /* Reports a failure, and returns NULL. */
 static xmlDoc *build_xen_definition(struct add *add)
 {
@@ -320,14 +148,16 @@ static xmlDoc *build_xen_definition(struct add *add)
 	if (add_options.like)
 		document = add_copy_definition(add);
 	else
-		document = choose_bridge(add) == EXIT_OK ? add_xen_definition(add) : NULL;
+		document = add_choose_bridge(add) == EXIT_OK ? add_xen_definition(add) : NULL;
 	if (!document)
 		return NULL;
 	if (!add_options.like)
 		write_lifecycle_actions(xmlDocGetRootElement(document));
+	if (add->ovf)
+		add_write_packaged_nics(add, xml_child(xmlDocGetRootElement(document), "devices"));
 	add_write_xen_drives(add, xmlDocGetRootElement(document));
 	if (xml_has_text(xml_child(xml_child(xmlDocGetRootElement(document), "os"), "type"), "hvm"))
-		write_boot_order(xmlDocGetRootElement(document));
+		add_write_boot_order(xmlDocGetRootElement(document));
 	return document;
 }
 
@@ -343,34 +173,54 @@ static xmlDoc *build_definition(struct add *add, const struct capabilities *host
 	if (add_options.like)
 		document = add_copy_definition(add);
 	else
-		document = choose_bridge(add) == EXIT_OK ? run_virt_install(add) : NULL;
+		document = add_choose_bridge(add) == EXIT_OK ? run_virt_install(add) : NULL;
 	if (document && add->ovf)
-		write_packaged_nics(add, xml_child(xmlDocGetRootElement(document), "devices"));
+		add_write_packaged_nics(add, xml_child(xmlDocGetRootElement(document), "devices"));
 	if (document && !add_options.like) {
-		guest_choose_machine(xmlDocGetRootElement(document), hosts);
-		write_lifecycle_actions(xmlDocGetRootElement(document));
+		xmlNode *domain = xmlDocGetRootElement(document);
+
+		if (add_lacks_ahci(add)) /* q35 has no IDE */
+			xml_set(xml_child(xml_child(domain, "os"), "type"), "machine", "pc");
+		guest_choose_machine(domain, hosts);
+		write_topology(add, domain);
+		write_lifecycle_actions(domain);
 		document = make_unpluggable(document, add->vcpus);
 	}
 	if (document)
-		write_disk_devices(add, xmlDocGetRootElement(document));
+		add_write_drives(add, xmlDocGetRootElement(document));
 	return document;
+}
+
+/* virt-v2v names no model, and the default qemu64 cannot boot systems such as RHEL 9. */
+static bool lacks_cpu_model(const xmlNode *domain)
+{
+	const xmlNode *cpu = xml_child(domain, "cpu");
+
+	return add_options.import && xml_is(domain, "type", "kvm") && !xml_child(cpu, "model") &&
+	       (!*xml_get(cpu, "mode") || xml_is(cpu, "mode", "custom"));
 }
 
 /* A live migration needs a CPU that both hosts can provide. An imported VM keeps the one it has. */
 static enum exit_code choose_cpu(struct add *add, xmlNode *domain, const struct capabilities *hosts)
 {
-	const char *mode = xml_get(xml_child(domain, "cpu"), "mode");
-	bool is_new = !add_options.like && !add->source_xml;
+	const char *mode = arena_printf("%s", xml_get(xml_child(domain, "cpu"), "mode"));
+	bool gets_model = add->source_xml && lacks_cpu_model(domain);
+	bool is_new = gets_model || (!add_options.like && !add->source_xml);
 	bool follows_host = strncmp(mode, "host-", 5) == 0 || strcmp(mode, "maximum") == 0;
 
 	if (add_options.cpu)
 		return guest_set_cpu(domain, hosts, add_options.cpu, "--cpu=");
+	if (gets_model) {
+		guest_set_cpu_mode(domain, "host-passthrough");
+		add_note(
+			add, "it gets the CPU of its hosts, because its definition names no model");
+	}
 	if (is_new && xml_is(domain, "type", "qemu"))
-		xml_remove_all(domain, "cpu"); /* others are slow to emulate */
+		guest_set_cpu_mode(domain, NULL); /* others are slow to emulate */
 	if (!xml_is(domain, "type", "kvm") || !capabilities_differ(hosts) ||
 		(!is_new && !follows_host))
 		return EXIT_OK;
-	if (!add->source_xml) {
+	if (!add->source_xml || gets_model) {
 		const char *why = guest_set_common_cpu(domain, hosts);
 
 		if (why)
@@ -395,16 +245,46 @@ static bool has_any_uefi(const xmlNode *domain)
 	       !xml_child(os, "loader");
 }
 
+/*
+ * Without variables, nothing ties a VM to the firmware file of a distribution. The hosts may lack
+ * that file, or lose it with their next release, as Debian 13 has dropped the 2 MB build of OVMF.
+ */
+static void replace_old_loader(struct add *add, xmlNode *domain)
+{
+	const xmlNode *os = xml_child(domain, "os"), *loader = xml_child(os, "loader");
+	const char *path = xml_text(loader),
+		   *template = xml_get(xml_child(os, "nvram"), "template");
+	bool has_keys =
+		strstr(template, ".ms.") || strstr(template, "secboot") || strstr(template, "-ms-");
+
+	if (add->firmware[FIRMWARE_VARIABLES].name) {
+		if (guest_has_small_ovmf(domain))
+			add_note(add,
+				"its UEFI variables tie it to '%s', which Debian 13 does not have (copy that file to each host before you upgrade it)",
+				path);
+		return;
+	}
+	if (!add_options.import || !xml_is(loader, "type", "pflash") ||
+		strncmp(path, "/usr/share/", 11) != 0 || !strcasestr(path, "ovmf") ||
+		strncmp(path, "/usr/share/OVMF/OVMF_CODE_4M", 28) == 0)
+		return;
+	add_note(add, "libvirt chooses its UEFI firmware%s, in place of '%s'",
+		has_keys ? " with Secure Boot" : "", path);
+	guest_set_uefi(domain, has_keys);
+}
+
 /* Windows 11 does not install without Secure Boot and a TPM. */
 static enum exit_code choose_firmware(struct add *add, xmlNode *domain)
 {
 	const struct ovf *ovf = add->ovf;
 	bool is_windows_11 = !add->source_xml && !add_options.like &&
-			     strncmp(choose_system(add), "win11", 5) == 0;
+			     strncmp(add_choose_system(add), "win11", 5) == 0;
 	bool secure_boot = add_options.secure_boot || is_windows_11 || (ovf && ovf->secure_boot);
 	bool keeps_variables = add->firmware[FIRMWARE_VARIABLES].name;
 	struct domain_firmware present;
 
+	if (add->source_xml)
+		replace_old_loader(add, domain);
 	guest_read_firmware(domain, &present);
 	if (secure_boot && keeps_variables)
 		return cli_error(0, "leave --secure-boot out",
@@ -513,18 +393,37 @@ static enum exit_code set_max_memory(const struct add *add, xmlNode *domain)
 	return EXIT_OK;
 }
 
+/* RHEL, Ubuntu and Proxmox have machine types of their own, and each QEMU lacks the newer ones. */
+static void replace_unknown_machine(
+	struct add *add, xmlNode *domain, const struct capabilities *hosts)
+{
+	xmlNode *type = xml_child(xml_child(domain, "os"), "type");
+	const char *old = arena_printf("%s", xml_get(type, "machine"));
+	bool is_q35 = strstr(old, "q35");
+	bool is_i440fx = strncmp(old, "pc-", 3) == 0 || strncmp(old, "rhel", 4) == 0 ||
+			 strcmp(old, "ubuntu") == 0;
+	const char *host = is_q35 || is_i440fx ? guest_find_host_without(&add->guest, old) : NULL;
+
+	if (!host)
+		return;
+	xml_set(type, "machine", is_q35 ? "q35" : "pc");
+	guest_choose_machine(domain, hosts);
+	add_note(add, "its machine type becomes %s, because QEMU on '%s' does not have %s",
+		xml_get(type, "machine"), host, old);
+}
+
 static enum exit_code complete_kvm(
 	struct add *add, xmlNode *domain, const struct capabilities *hosts)
 {
-	xmlNode *devices = xml_child(domain, "devices"),
-		*type = xml_child(xml_child(domain, "os"), "type");
+	xmlNode *type = xml_child(xml_child(domain, "os"), "type");
 	enum exit_code code;
 
 	if (add_options.cdrom)
-		write_drive(devices, add_options.cdrom, find_free_target(devices, "sd", 'd'),
-			"sata", true);
+		add_write_extra_cd(xml_child(domain, "devices"));
 	if (add_options.import && (xml_is(type, "machine", "q35") || xml_is(type, "machine", "pc")))
 		guest_choose_machine(domain, hosts);
+	if (add->source_xml)
+		replace_unknown_machine(add, domain, hosts);
 	code = choose_firmware(add, domain);
 	if (code == EXIT_OK)
 		code = choose_cpu(add, domain, hosts);
@@ -537,6 +436,8 @@ static enum exit_code complete_definition(
 {
 	if (add_options.import)
 		complete_macs(add, domain);
+	if (add->source_xml && add_adapt_host_settings(add, domain) != EXIT_OK)
+		return EXIT_REFUSED;
 	if (add_options.max_memory && set_max_memory(add, domain) != EXIT_OK)
 		return EXIT_REFUSED;
 	return add_is_xen(add) ? add_complete_xen(add, domain) : complete_kvm(add, domain, hosts);

@@ -125,14 +125,12 @@ static void write_hvm_devices(xmlNode *devices)
 }
 
 /* An HVM guest uses the emulated card until its driver for Xen takes over. */
-static void write_nic(
-	const struct add *add, xmlNode *devices, const struct xen_kind *kind, const char *address)
+static void write_nic(const struct add *add, xmlNode *devices, const struct xen_kind *kind)
 {
 	xmlNode *nic = xml_add(devices, "interface", "type", "bridge", NULL);
 
 	xml_add(nic, "source", "bridge", add->bridge, NULL);
-	if (*address)
-		xml_add(nic, "mac", "address", address, NULL);
+	xml_add(nic, "mac", "address", add->mac, NULL);
 	if (kind == &hvm)
 		xml_add(nic, "model", "type", "e1000", NULL);
 }
@@ -156,8 +154,7 @@ xmlDoc *add_xen_definition(const struct add *add)
 	else
 		write_hvm_machine(add, domain);
 	devices = xml_add(domain, "devices", NULL);
-	for (int i = 0; i < (add->ovf ? add->ovf->nics : 1); i++)
-		write_nic(add, devices, kind, add->ovf ? add->ovf->nic[i].mac : add->mac);
+	write_nic(add, devices, kind);
 	if (kind == &hvm)
 		write_hvm_devices(devices);
 	else
@@ -198,6 +195,9 @@ void add_write_xen_drives(struct add *add, xmlNode *domain)
 			arena_printf("%s%c", hypervisor_xen.disk_prefix, letter), false);
 		xml_set(xml_child(disk, "driver"), "discard", "ignore");
 	}
+	if (add->ovf && add->ovf->disk[0].slot.boot != 1)
+		add_note(add,
+			"its boot order is not carried over: on Xen it boots from its first disk");
 	if (add_has_seed())
 		xml_add(write_drive(devices, add_seed_path(add), SEED_TARGET, false), "readonly",
 			NULL);

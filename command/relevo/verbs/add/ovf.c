@@ -12,15 +12,20 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/cleanup.h"
 #include "base/value.h"
 #include "base/xml.h"
+#include "verbs/add/ovf_order.h"
 
 /* Values of ResourceType in CIM_ResourceAllocationSettingData. */
 enum resource_type {
 	RESOURCE_CPU = 3,
 	RESOURCE_MEMORY = 4,
 	RESOURCE_NIC = 10,
+	RESOURCE_CD = 15,
+	RESOURCE_DVD = 16,
 	RESOURCE_DISK = 17,
+	RESOURCE_EXTENT = 19, /* a disk of XenCenter */
 	RESOURCE_LOGICAL_DISK = 31,
 };
 
@@ -107,6 +112,71 @@ static bool applies(const xmlNode *item, const char *configuration)
 	       (!*list || value_has_word(list, configuration, strlen(configuration)));
 }
 
+static void omit(struct ovf_omissions *omissions, const char *name)
+{
+	size_t used = strlen(omissions->names);
+
+	omissions->count++;
+	if (used + strlen(name) + 3 > sizeof(omissions->names))
+		return;
+	snprintf(omissions->names + used, sizeof(omissions->names) - used, "%s%s", used ? ", " : "",
+		name);
+	omissions->named++;
+}
+
+static void omit_device(struct ovf *ovf, const char *name)
+{
+	if (!strstr(ovf->devices.names, name))
+		omit(&ovf->devices, name);
+}
+
+/* The default of a property of this VM or of its vApp, for a value such as "${size}". */
+static const char *resolve_property(const xmlNode *item, const char *value)
+{
+	size_t length = strlen(value);
+
+	if (length < 4 || strncmp(value, "${", 2) != 0 || value[length - 1] != '}')
+		return value;
+	for (const xmlNode *entity = item; entity; entity = entity->parent)
+		xml_each (section, entity, "ProductSection")
+			xml_each (property, section, "Property") {
+				const char *key = xml_get(property, "key");
+
+				if (strlen(key) == length - 3 &&
+					strncmp(key, value + 2, length - 3) == 0)
+					return xml_get(property, "value");
+			}
+	return value;
+}
+
+static bool is_connected(const xmlNode *item)
+{
+	struct field allocation = read_field(item, "AutomaticAllocation");
+
+	return strcasecmp(allocation.text, "false") != 0 && strcmp(allocation.text, "0") != 0;
+}
+
+static struct ovf_slot read_slot(const xmlNode *item)
+{
+	struct ovf_slot slot = { .controller = -1, .bus_type = -1, .bus = -1 };
+	struct field parent = read_field(item, "Parent");
+	int position = 0;
+
+	snprintf(
+		slot.instance, sizeof(slot.instance), "%.63s", read_field(item, "InstanceID").text);
+	slot.unit = parse_number(read_field(item, "AddressOnParent").text);
+	xml_each (other, *parent.text ? item->parent : NULL, NULL) {
+		if (strcmp(read_field(other, "InstanceID").text, parent.text) == 0) {
+			slot.controller = position;
+			slot.bus_type = parse_number(read_field(other, "ResourceType").text);
+			slot.bus = parse_number(read_field(other, "Address").text);
+			break;
+		}
+		position++;
+	}
+	return slot;
+}
+
 static const char *read_file_reference(const xmlNode *file, struct ovf_disk *ret)
 {
 	const char *name = xml_get(file, "href"), *compression = xml_get(file, "compression");
@@ -127,30 +197,55 @@ static const char *read_file_reference(const xmlNode *file, struct ovf_disk *ret
 	return NULL;
 }
 
-/* HostResource is "ovf:/disk/ID" or "ovf:/file/ID", in older packages without "ovf:". */
-static const char *read_disk(const xmlNode *envelope, const xmlNode *item, struct ovf *ovf)
+/*
+ * HostResource is "ovf:/disk/ID" or "ovf:/file/ID", in older packages without "ovf:". XenCenter may
+ * have only the InstanceID.
+ */
+static const char *read_medium(const xmlNode *envelope, const xmlNode *item, struct ovf_disk *ret)
 {
 	struct field resource = read_field(item, "HostResource");
 	const char *slash = strrchr(resource.text, '/'), *id = slash ? slash + 1 : resource.text;
-	const xmlNode *disk = find_in_sections(envelope, "Disk", "diskId", id);
-	struct ovf_disk *ret = &ovf->disk[ovf->disks];
+	const xmlNode *disk;
 
-	if (ovf->disks == OVF_DISKS)
-		return "it has more than 16 disks";
-	ovf->disks++;
+	ret->slot = read_slot(item);
 	if (strstr(resource.text, "/file/"))
 		return read_file_reference(find_in_sections(envelope, "File", "id", id), ret);
+	disk = find_in_sections(envelope, "Disk", "diskId", *id ? id : ret->slot.instance);
 	if (!disk)
 		return "it has a disk that is not in the package, such as a device of its host";
 	if (*xml_get(disk, "parentRef"))
 		return "a disk is a snapshot of another one (delete the VM's snapshots, and export it again)";
-	ret->capacity =
-		parse_bytes(xml_get(disk, "capacity"), xml_get(disk, "capacityAllocationUnits"), 0);
+	ret->capacity = parse_bytes(resolve_property(item, xml_get(disk, "capacity")),
+		xml_get(disk, "capacityAllocationUnits"), 0);
 	ret->capacity = ret->capacity < 0 ? 0 : ret->capacity;
 	if (*xml_get(disk, "fileRef"))
 		return read_file_reference(
 			find_in_sections(envelope, "File", "id", xml_get(disk, "fileRef")), ret);
 	return ret->capacity ? NULL : "an empty disk has no capacity";
+}
+
+static const char *read_disk(const xmlNode *envelope, const xmlNode *item, struct ovf *ovf)
+{
+	if (ovf->disks == OVF_DISKS)
+		return "it has more than 16 disks";
+	return read_medium(envelope, item, &ovf->disk[ovf->disks++]);
+}
+
+/* A CD that cannot be carried over is no reason to refuse the VM. */
+static void read_cd(const xmlNode *envelope, const xmlNode *item, struct ovf *ovf)
+{
+	struct ovf_disk cd = { 0 };
+
+	if (ovf->cds == OVF_CDS)
+		omit_device(ovf, "CD drives after the fourth");
+	else if (!*read_field(item, "HostResource").text)
+		omit_device(ovf, "an empty CD drive");
+	else if (read_medium(envelope, item, &cd) || !*cd.file)
+		omit_device(ovf, "a CD that is not in the package");
+	else if (!is_connected(item)) /* it could be an installer that must not boot again */
+		omit(&ovf->devices, cd.file);
+	else
+		ovf->cd[ovf->cds++] = cd;
 }
 
 /* Takes twelve hexadecimal digits, with or without separators. Anything else counts as none. */
@@ -181,14 +276,37 @@ static const char *read_nic(const xmlNode *item, struct ovf *ovf)
 	if (ovf->nics == OVF_NICS)
 		return "it has more than 16 network cards";
 	ovf->nics++;
+	nic->slot = read_slot(item);
+	nic->is_connected = is_connected(item);
+	snprintf(nic->network, sizeof(nic->network), "%s", read_field(item, "Connection").text);
 	parse_mac(address.text, nic->mac);
 	if (strcasestr(type.text, "virtio"))
 		nic->model = "virtio";
+	else if (ovf->lacks_ahci)
+		nic->model = "rtl8139";
 	else if (strcasecmp(type.text, "e1000") == 0 || strcasestr(type.text, "pcnet"))
 		nic->model = "e1000";
 	else
 		nic->model = "e1000e";
 	return NULL;
+}
+
+/* The VM gets its own controllers, screen and USB. */
+static void omit_other_device(struct ovf *ovf, long long type, const char *subtype)
+{
+	static const struct {
+		int type;
+		const char *name;
+	} names[] = { { 7, "a Fibre Channel adapter" }, { 8, "an iSCSI adapter" },
+		{ 9, "an InfiniBand adapter" }, { 11, "a network adapter other than Ethernet" },
+		{ 14, "a floppy drive" }, { 18, "a tape drive" }, { 21, "its serial ports" },
+		{ 22, "a parallel port" }, { 35, "a sound card" } };
+
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
+		if (names[i].type == type)
+			omit_device(ovf, names[i].name);
+	if (type == 1 && *subtype && strcasecmp(subtype, "vmware.vtpm") != 0)
+		omit_device(ovf, subtype);
 }
 
 static const char *read_item(const xmlNode *envelope, const xmlNode *item, struct ovf *ovf)
@@ -199,8 +317,12 @@ static const char *read_item(const xmlNode *envelope, const xmlNode *item, struc
 		     unit = read_field(item, "AllocationUnits");
 	long long number = parse_number(quantity.text);
 
+	if (parse_number(read_field(item, "Reservation").text) > 0 ||
+		parse_number(read_field(item, "Limit").text) > 0)
+		omit_device(ovf, "its reservations and limits");
 	switch (parse_number(type.text)) {
 	case RESOURCE_CPU:
+		ovf->cores = (long)parse_number(read_field(item, "CoresPerSocket").text);
 		ovf->vcpus = number < 1 || number > VCPUS_MAX ? 0 : (long)number;
 		return ovf->vcpus ? NULL : "its number of CPUs is not between 1 and 512";
 	case RESOURCE_MEMORY:
@@ -208,10 +330,16 @@ static const char *read_item(const xmlNode *envelope, const xmlNode *item, struc
 		return ovf->memory >= 1 << 20 ? NULL : "its amount of memory cannot be read";
 	case RESOURCE_NIC:
 		return read_nic(item, ovf);
+	case RESOURCE_CD:
+	case RESOURCE_DVD:
+		read_cd(envelope, item, ovf);
+		return NULL;
 	case RESOURCE_DISK:
+	case RESOURCE_EXTENT:
 	case RESOURCE_LOGICAL_DISK:
 		return read_disk(envelope, item, ovf);
 	default:
+		omit_other_device(ovf, parse_number(type.text), subtype.text);
 		ovf->tpm = ovf->tpm || strcasecmp(subtype.text, "vmware.vtpm") == 0;
 		return strcasestr(subtype.text, "pcipassthrough")
 			       ? "it has a PCI device of its host (remove that, and export it again)"
@@ -228,6 +356,21 @@ static void read_vmware_option(const xmlNode *option, struct ovf *ovf)
 	else if (xml_is(option, "key", "bootOptions.efiSecureBootEnabled") ||
 		 xml_is(option, "key", "uefi.secureBoot.enabled"))
 		ovf->secure_boot = is_true;
+	else if (xml_is(option, "key", "cpuid.coresPerSocket") && ovf->cores <= 0)
+		ovf->cores = (long)parse_number(xml_get(option, "value"));
+}
+
+/* The card's Connection is only a kind of network, such as "Internal". */
+static void read_virtualbox_adapter(const xmlNode *adapter, struct ovf_nic *nic)
+{
+	if (!*nic->mac)
+		parse_mac(xml_get(adapter, "MACAddress"), nic->mac);
+	if (xml_is(adapter, "cable", "false") || strcmp(nic->network, "Null") == 0)
+		nic->is_connected = false;
+	xml_each (attachment, adapter, NULL)
+		if (*xml_get(attachment, "name"))
+			snprintf(nic->network, sizeof(nic->network), "%s",
+				xml_get(attachment, "name"));
 }
 
 /* VirtualBox keeps the firmware, the TPM and the MAC addresses in its own section. */
@@ -240,40 +383,82 @@ static void read_virtualbox(const xmlNode *machine, struct ovf *ovf)
 	ovf->uefi = ovf->uefi ||
 		    strncmp(xml_get(xml_child(hardware, "Firmware"), "type"), "EFI", 3) == 0;
 	ovf->tpm = ovf->tpm || (*tpm && strcmp(tpm, "None") != 0);
-	ovf->is_windows = ovf->is_windows || strncmp(xml_get(machine, "OSType"), "Windows", 7) == 0;
 	xml_each (adapter, xml_child(hardware, "Network"), "Adapter") {
 		if (!xml_is(adapter, "enabled", "true") || nic == ovf->nics)
 			continue;
-		if (!*ovf->nic[nic].mac)
-			parse_mac(xml_get(adapter, "MACAddress"), ovf->nic[nic].mac);
-		nic++;
+		read_virtualbox_adapter(adapter, &ovf->nic[nic++]);
 	}
+}
+
+/* By the identifiers of VMware and VirtualBox, or else by the description. */
+static void read_operating_system(const xmlNode *system, struct ovf *ovf)
+{
+	static const char *const old[] = { "winXP", "winNet", "win2000", "winNT", "win98", "win95",
+		"winMe", "WindowsXP", "Windows2003", "Windows2000", "WindowsNT3", "WindowsNT4",
+		"Windows9", "Windows XP", "Server 2003", "Windows 2000" };
+	const xmlNode *os = xml_child(system, "OperatingSystemSection");
+	const char *vmware = xml_get(os, "osType");
+	const char *virtualbox = xml_get(xml_child(system, "Machine"), "OSType");
+	struct field description = read_field(os, "Description");
+	const char *name = *vmware ? vmware : virtualbox;
+
+	ovf->is_windows = strncasecmp(vmware, "win", 3) == 0 ||
+			  strncmp(virtualbox, "Windows", 7) == 0 ||
+			  strcasestr(description.text, "windows");
+	/* The case matters: VMware's "windows9Guest" is Windows 10. */
+	for (size_t i = 0; i < ARRAY_SIZE(old) && ovf->is_windows; i++)
+		ovf->lacks_ahci |= strstr(*name ? name : description.text, old[i]) != NULL;
+}
+
+/* Cloud Director exports even a single VM inside a vApp. Returns how many VMs there are. */
+static int find_systems(const xmlNode *parent, const xmlNode **ret)
+{
+	int count = 0;
+
+	xml_each (entity, parent, NULL) {
+		if (xml_named(entity, "VirtualSystemCollection")) {
+			count += find_systems(entity, ret);
+		} else if (xml_named(entity, "VirtualSystem")) {
+			*ret = entity;
+			count++;
+		}
+	}
+	return count;
+}
+
+static void omit_properties(const xmlNode *system, struct ovf *ovf)
+{
+	for (const xmlNode *entity = system; entity; entity = entity->parent)
+		xml_each (section, entity, "ProductSection")
+			xml_each (property, section, "Property")
+				omit(&ovf->properties, xml_get(property, "key"));
 }
 
 static const char *read_envelope(const xmlNode *envelope, struct ovf *ovf)
 {
-	const xmlNode *system = xml_child(envelope, "VirtualSystem");
-	const xmlNode *os = xml_child(system, "OperatingSystemSection");
 	const char *configuration = choose_configuration(envelope), *why = NULL;
-	struct field description = read_field(os, "Description");
+	const xmlNode *system = NULL;
 
 	if (!xml_named(envelope, "Envelope"))
 		return "it is not an OVF descriptor";
-	if (xml_child(envelope, "VirtualSystemCollection") ||
-		(system && xml_next(system, "VirtualSystem")))
+	if (find_systems(envelope, &system) > 1)
 		return "it has several VMs (export each one by itself)";
 	if (!system)
 		return "it has no <VirtualSystem> (virt-v2v reads the packages of oVirt and of OVF 0.9)";
+	read_operating_system(system, ovf);
 	for (const xmlNode *item = xml_child(xml_child(system, "VirtualHardwareSection"), NULL);
 		item && !why; item = xml_next(item, NULL))
 		if (xml_named(item, "Config") || xml_named(item, "ExtraConfig"))
 			read_vmware_option(item, ovf);
 		else if (applies(item, configuration))
 			why = read_item(envelope, item, ovf);
-	ovf->is_windows = strncasecmp(xml_get(os, "osType"), "win", 3) == 0 ||
-			  strcasestr(description.text, "windows");
 	read_virtualbox(xml_child(system, "Machine"), ovf);
 	ovf->secure_boot = ovf->secure_boot && ovf->uefi;
+	if (ovf->cores <= 0 || ovf->vcpus % ovf->cores != 0)
+		ovf->cores = 0;
+	ovf_sort_devices(ovf);
+	ovf_read_boot_order(system, ovf);
+	omit_properties(system, ovf);
 	return why || ovf->disks ? why : "it has no disk";
 }
 

@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* add_drives: each drive is on a bus for which the operating system has a driver. */
+#include "verbs/add/add_drives.h"
+
+#include <stdbool.h>
+#include <string.h>
+
+#include "base/xml.h"
+#include "cli/arena.h"
+#include "guest/xml_edit.h"
+#include "storage/storage_drbd.h"
+#include "verbs/add/add_seed.h"
+
+#define IDE_DRIVES 4
+
+/*
+ * A NIC other than virtio shows that the operating system has no virtio drivers, so it gets SATA.
+ */
+static const char *choose_disk_bus(const xmlNode *domain)
+{
+	const xmlNode *nic = xml_child(xml_child(domain, "devices"), "interface");
+
+	xml_each (disk, xml_child(domain, "devices"), "disk")
+		if (xml_is(xml_child(disk, "target"), "bus", "virtio"))
+			return "virtio"; /* as the model has it */
+	return !nic || xml_is(xml_child(nic, "model"), "type", "virtio") ? "virtio" : "sata";
+}
+
+/* The first unused name of a drive, from PREFIX and `first` on: "sda", "sdb" and so on. */
+static const char *find_free_target(const xmlNode *devices, const char *prefix, char first)
+{
+	const char *name = arena_printf("%s%c", prefix, first);
+
+	xml_each (disk, devices, "disk")
+		if (xml_is(xml_child(disk, "target"), "dev", name) && first < 'z')
+			return find_free_target(devices, prefix, (char)(first + 1));
+	return name;
+}
+
+/*
+ * Adds a <disk> for a block device, an image or an ISO. Two of virt-install's defaults are left
+ * out: io='native' blocks qemu's main loop while DRBD suspends I/O, and after discard='unmap' the
+ * replicas may differ.
+ */
+static xmlNode *write_drive(
+	xmlNode *devices, const char *path, const char *name, const char *bus, bool is_cdrom)
+{
+	bool file = strncmp(path, "/dev/", 5) != 0;
+	xmlNode *disk = xml_add(devices, "disk", "type", file ? "file" : "block", "device",
+		is_cdrom ? "cdrom" : "disk", NULL);
+
+	xml_add(disk, "driver", "name", "qemu", "type", file && !is_cdrom ? "qcow2" : "raw",
+		"cache", is_cdrom ? NULL : "none", NULL);
+	/* The VM also starts on a host that lacks the ISO. */
+	xml_add(disk, "source", file ? "file" : "dev", path, "startupPolicy",
+		is_cdrom && file ? "optional" : NULL, NULL);
+	xml_add(disk, "target", "dev", name, "bus", bus, NULL);
+	if (is_cdrom)
+		xml_add(disk, "readonly", NULL);
+	return disk;
+}
+
+/*
+ * io_uring costs less for each write than QEMU's threads. DRBD cannot take a request without
+ * blocking, so the kernel submits it in a worker thread, and suspended I/O blocks only that one.
+ */
+static bool wants_io_uring(const struct add *add)
+{
+	for (int i = 0; i < add->guest.count; i++)
+		if (!add->guest.facts[i].has_io_uring)
+			return false;
+	return add->storage.kind == &storage_drbd;
+}
+
+void add_write_boot_order(xmlNode *domain)
+{
+	xmlNode *os = xml_child(domain, "os");
+
+	xml_each (device, xml_child(domain, "devices"), NULL)
+		xml_remove_all((xmlNode *)device, "boot");
+	xml_remove_all(os, "boot");
+	xml_add(os, "boot", "dev", "hd", NULL);
+	if (add_options.iso)
+		xml_add(os, "boot", "dev", "cdrom", NULL);
+}
+
+static bool has_scsi_controller(const xmlNode *devices)
+{
+	xml_each (controller, devices, "controller")
+		if (xml_is(controller, "type", "scsi"))
+			return true;
+	return false;
+}
+
+static int count_ide_drives(const xmlNode *devices)
+{
+	int count = 0;
+
+	xml_each (disk, devices, "disk")
+		count += xml_is(xml_child(disk, "target"), "bus", "ide");
+	return count;
+}
+
+/* Adds a drive with the first free name from `first` on. Those that IDE cannot take get SATA. */
+static xmlNode *append_drive(struct add *add, xmlNode *devices, const char *path, const char *bus,
+	char first, bool is_cdrom)
+{
+	const char *prefix = strcmp(bus, "virtio") == 0 ? "vd" : "sd";
+
+	if (strcmp(bus, "ide") != 0)
+		return write_drive(
+			devices, path, find_free_target(devices, prefix, first), bus, is_cdrom);
+	if (count_ide_drives(devices) < IDE_DRIVES)
+		return write_drive(
+			devices, path, find_free_target(devices, "hd", 'a'), bus, is_cdrom);
+	add_note(add, "it needs a driver for SATA to see more than %d of its drives", IDE_DRIVES);
+	return append_drive(add, devices, path, "sata", first, is_cdrom);
+}
+
+static void write_packaged_cds(struct add *add, xmlNode *devices, const char *bus)
+{
+	for (int i = 0; i < add->ovf->cds; i++)
+		if (add->cd[i].path)
+			add_set_boot_order(
+				append_drive(add, devices, add->cd[i].path, bus, 'a', true),
+				add->ovf->cd[i].slot.boot);
+}
+
+static const char *choose_bus(const struct add *add, const xmlNode *domain)
+{
+	if (!add_options.like && add_lacks_ahci(add))
+		return "ide";
+	return add->ovf ? "sata" : choose_disk_bus(domain);
+}
+
+void add_write_drives(struct add *add, xmlNode *domain)
+{
+	xmlNode *devices = xml_child(domain, "devices");
+	const char *bus = choose_bus(add, domain);
+	bool is_virtio = strcmp(bus, "virtio") == 0;
+
+	xml_remove_all(devices, "disk");
+	xml_remove_all(devices, "emulator"); /* each host has its own */
+	for (int i = 0; i < add->disks; i++) {
+		xmlNode *disk =
+			append_drive(add, devices, add->disk[i].target.path, bus, 'a', false);
+
+		xml_set(xml_child(disk, "driver"), "io", wants_io_uring(add) ? "io_uring" : NULL);
+		add_set_boot_order(disk, add->ovf ? add->ovf->disk[i].slot.boot : 0);
+	}
+	/* The kernels of many cloud images support neither IDE nor SATA. */
+	if (add_has_seed() && is_virtio && !has_scsi_controller(devices))
+		xml_add(devices, "controller", "type", "scsi", "model", "virtio-scsi", NULL);
+	if (add_has_seed())
+		append_drive(add, devices, add_seed_path(add), is_virtio ? "scsi" : bus, 'a', true);
+	if (add_options.iso)
+		append_drive(add, devices, add_options.iso, is_virtio ? "sata" : bus, 'c', true);
+	if (!add->ovf) {
+		add_write_boot_order(domain);
+		return;
+	}
+	write_packaged_cds(add, devices, bus);
+	xml_remove_all(xml_child(domain, "os"), "boot"); /* libvirt refuses both kinds at once */
+}
+
+void add_write_extra_cd(xmlNode *devices)
+{
+	int count = count_ide_drives(devices);
+	bool is_ide = count > 0 && count < IDE_DRIVES;
+
+	write_drive(devices, add_options.cdrom,
+		is_ide ? find_free_target(devices, "hd", 'a')
+		       : find_free_target(devices, "sd", 'd'),
+		is_ide ? "ide" : "sata", true);
+}
