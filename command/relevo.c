@@ -14,8 +14,10 @@
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/standard_streams.h"
+#include "cli/command_log.h"
 #include "cli/message.h"
 #include "cli/options.h"
+#include "cli/repeat_command.h"
 #include "cli/subcommand.h"
 #include "ocf/metadata.h"
 #include "ocf/param.h"
@@ -25,8 +27,12 @@
 
 static const struct subcommand *const subcommands[] = {
 	&status_subcommand,
+	&log_subcommand,
 	&doctor_subcommand,
 	&drill_subcommand,
+	&start_subcommand,
+	&stop_subcommand,
+	&restart_subcommand,
 	&move_subcommand,
 	&drain_subcommand,
 	&join_subcommand,
@@ -199,10 +205,16 @@ static enum exit_code finish_printing(enum exit_code code)
 static enum exit_code run_change(const struct subcommand *subcommand, char *const operands[],
 	const struct deadline *deadline)
 {
+	bool is_routine = subcommand->timer_option &&
+			  words_contain(repeat_command(), subcommand->timer_option);
 	enum exit_code code;
 
 	signal(SIGPIPE, SIG_IGN);
+	if (!is_routine)
+		command_log_begin();
 	code = subcommand->run(operands, deadline);
+	if (!is_routine)
+		command_log_end(code);
 	if (fflush(stdout) != 0 || ferror(stdout))
 		cli_report("relevo", "some messages could not be written to standard output");
 	return code;

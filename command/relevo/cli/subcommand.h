@@ -31,6 +31,7 @@ struct subcommand {
 	const char *examples;                      /* commands, each followed by a newline */
 	const char *exit_status[EXIT_REFUSED + 1]; /* the meaning of each exit code */
 	bool read_only; /* it changes nothing, and fails if its output cannot be written */
+	const char *timer_option; /* with which a timer calls it; such a call is not logged */
 	/* The subcommand's own options. The last row links to common_options. */
 	const struct param *options;
 	/* Returns the exit code. `operands` ends with NULL; `deadline` is that of --timeout. */

@@ -143,7 +143,7 @@ struct resource_places status_part_places(
 		struct resource_places part = status_part_places(status, child, primitive);
 
 		places.all = node_set_or(places.all, part.all);
-		places.promoted = node_set_or(places.promoted, part.promoted);
+		add_places(&places, part);
 	}
 	return places;
 }

@@ -18,6 +18,7 @@ static const char library[] =
 #include "command/relevo/remote/scripts/corosync.sh.h"
 #include "command/relevo/remote/scripts/drbd.sh.h"
 #include "command/relevo/remote/scripts/facts.sh.h"
+#include "command/relevo/remote/scripts/history.sh.h"
 #include "command/relevo/remote/scripts/libvirt.sh.h"
 #include "command/relevo/remote/scripts/lvm.sh.h"
 #include "command/relevo/remote/scripts/pacemaker.sh.h"

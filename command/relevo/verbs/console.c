@@ -23,9 +23,8 @@
 #include "guest/guest.h"
 #include "guest/guest_read.h"
 #include "guest/hypervisor.h"
-#include "libvirt/virt_definition.h"
-#include "libvirt/virt_xml.h"
 #include "ocf/param.h"
+#include "relocate/guest_domain.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
 #include "verbs/subcommands.h"
@@ -50,38 +49,6 @@ static const struct param rows[] = {
 	},
 	{ .more = common_options },
 };
-
-/* ocf:heartbeat:Xen starts a VM without libvirt, which then does not know it. */
-static bool is_run_by_xl(const struct guest *guest)
-{
-	return xml_is(cib_agent(guest->primitive), "type", "Xen");
-}
-
-/* libvirt's name for the VM, which may differ from that of its resource. */
-static enum exit_code find_domain(
-	const struct guest *guest, const struct deadline *deadline, const char **ret)
-{
-	const char *name = cib_parameter(guest->primitive, "name");
-	const char *uuid = cib_parameter(guest->primitive, "uuid");
-	struct domain_xml domain;
-	char reason[REASON_MAX];
-	auto_free char *text =
-		host_run(guest->self, guest->on, shell_command("relevo_definition %s", guest->file),
-			deadline_left(deadline), reason);
-
-	if (!text)
-		return cli_error(0, NULL, "cannot reach '%s': %s", guest->name, reason);
-	if (*hypervisor_resource_file(guest->primitive) &&
-		domain_definition_parse(
-			text, strlen(text), name, guest->id, &domain, reason, sizeof(reason)) == 0)
-		*ret = arena_printf(
-			"%s", *domain.uuid && !is_run_by_xl(guest) ? domain.uuid : domain.name);
-	else if (*uuid || *name)
-		*ret = *uuid ? uuid : name;
-	else
-		*ret = guest->id;
-	return EXIT_OK;
-}
 
 static enum exit_code check_device(
 	const struct guest *guest, const char *domain, const struct deadline *deadline)
@@ -125,9 +92,9 @@ static const char *join_quoted(const struct words *arguments)
 
 static struct words *build_client(const struct guest *guest, const char *domain)
 {
-	struct words *client = words_split(is_run_by_xl(guest) ? "xl console" : "virsh -c");
+	struct words *client = words_split(guest_is_run_by_xl(guest) ? "xl console" : "virsh -c");
 
-	if (!is_run_by_xl(guest)) {
+	if (!guest_is_run_by_xl(guest)) {
 		words_add(client, guest->uri);
 		words_add(client, "console");
 		words_add(client, "--domain");
@@ -191,14 +158,14 @@ static enum exit_code open_console(const struct guest *guest, const struct deadl
 			guest->name);
 	if (!*guest->on)
 		return cli_error(0, "relevo status shows why", "'%s' does not run", guest->name);
-	if (is_run_by_xl(guest) && options.screen)
+	if (guest_is_run_by_xl(guest) && options.screen)
 		return cli_error(0, "use xl vncviewer on its host",
 			"--screen needs libvirt, which does not know '%s'", guest->name);
-	if (options.force && is_run_by_xl(guest))
+	if (options.force && guest_is_run_by_xl(guest))
 		return cli_error(0, "end the other xl console",
 			"--force needs libvirt, which does not know '%s'", guest->name);
-	if (find_domain(guest, deadline, &domain) != EXIT_OK ||
-		(!is_run_by_xl(guest) && check_device(guest, domain, deadline) != EXIT_OK))
+	if (guest_find_domain(guest, false, deadline, &domain) != EXIT_OK ||
+		(!guest_is_run_by_xl(guest) && check_device(guest, domain, deadline) != EXIT_OK))
 		return EXIT_REFUSED;
 	return options.screen ? open_screen(guest, domain) : open_serial(guest, domain);
 }

@@ -9,6 +9,7 @@ extern const struct subcommand status_subcommand, doctor_subcommand, drill_subco
 	drain_subcommand, join_subcommand, leave_subcommand, metrics_subcommand, backup_subcommand,
 	restore_subcommand, remove_subcommand, change_subcommand, add_subcommand, move_subcommand,
 	console_subcommand, notify_subcommand, shutdown_subcommand, verify_subcommand,
-	recover_subcommand, serve_subcommand;
+	recover_subcommand, serve_subcommand, start_subcommand, stop_subcommand, restart_subcommand,
+	log_subcommand;
 
 #endif

@@ -336,6 +336,7 @@ const struct subcommand notify_subcommand = {
 		"The settings were stored, shown or removed, or the messages were accepted.",
 	.exit_status[EXIT_PROBLEM] = "A message was not accepted, or a step failed.",
 	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
+	.timer_option = "--check",
 	.options = rows,
 	.run = run_notify,
 };

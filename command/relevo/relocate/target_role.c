@@ -1,0 +1,679 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* target_role: the scheduler predicts the result before the change, and judges it afterwards. */
+#include "relocate/target_role.h"
+
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "balancing/served.h"
+#include "base/cleanup.h"
+#include "base/xml.h"
+#include "base/xml_index.h"
+#include "cib/cib.h"
+#include "cli/arena.h"
+#include "cli/prompt.h"
+#include "cli/subcommand.h"
+#include "cluster/cluster_state.h"
+#include "cluster/cluster_tools.h"
+#include "cluster/constraints.h"
+#include "cluster/history.h"
+#include "cluster/operation_state.h"
+#include "cluster/resource_status.h"
+#include "cluster/scheduler.h"
+#include "guest/xml_edit.h"
+#include "relocate/guest_domain.h"
+
+#define POLL_MS     500
+#define PATIENCE_MS 10000 /* until the command says that it waits */
+
+#define SERVICES_HINT "relevo status lists the services"
+
+struct role_options role_options;
+
+static const xmlNode *root_of(const struct role_change *change)
+{
+	return xmlDocGetRootElement(change->cib);
+}
+
+static const xmlNode *find_resource(const xmlNode *cib, const char *id)
+{
+	const xmlNode *top = cib_find_top(cib, id);
+
+	if (!top || xml_is(top, "id", id))
+		return top;
+	if (cib_find_primitive(cib, id))
+		return cib_find_primitive(cib, id);
+	return xml_child(top, "group"); /* of a clone */
+}
+
+static void add_resource(struct role_change *change, const xmlNode *resource)
+{
+	words_add(&change->resources, arena_printf("%s", xml_get(resource, "id")));
+	cib_each_part (part, resource)
+		words_add(&change->primitives, arena_printf("%s", xml_get(part, "id")));
+}
+
+static enum exit_code find_service(struct role_change *change)
+{
+	const xmlNode *cib = root_of(change), *resource = find_resource(cib, change->name);
+	struct served served;
+
+	if (served_find(cib, change->name, &served)) {
+		for (int i = 0; i < served.addresses; i++)
+			add_resource(change, served.address[i]);
+		if (served.clone)
+			add_resource(change, served.clone);
+	} else if (resource) {
+		add_resource(change, resource);
+	}
+	if (!change->primitives.count)
+		return cli_error(0,
+			cib_knows_node(cib, change->name)
+				? "that is a node, for which there are relevo drain and relevo shutdown"
+				: SERVICES_HINT,
+			"the cluster has no service '%s'", change->name);
+	if (cib_is_agent(cib_find_primitive(cib, change->primitives.word[0]), fence_agents))
+		return cli_error(0, SERVICES_HINT, "'%s' is a fence device", change->name);
+	return EXIT_OK;
+}
+
+/* Reads the CIB again, and the scheduler's reply to it. 0, or -errno and the reason. */
+static int read_cluster(struct role_change *change, xmlDoc **ret_reply, char why[REASON_MAX])
+{
+	struct deadline deadline = deadline_in(cli_options.timeout);
+	xmlDoc *cib;
+	int r = cluster_read(CLUSTER_CIB, &deadline, &cib, why);
+
+	if (r < 0)
+		return r;
+	xmlFreeDoc(change->cib);
+	change->cib = cib;
+	return scheduler_ask(cib, NULL, &deadline, ret_reply, why);
+}
+
+enum exit_code role_change_begin(
+	struct role_change *ret, const char *name, const struct deadline *deadline)
+{
+	char why[REASON_MAX];
+	int r;
+
+	*ret = (struct role_change){ .name = name };
+	if (cluster_from_file())
+		return cli_error(0, "unset CIB_file CIB_shadow",
+			"this needs the running cluster, and pacemaker's tools are set to a file");
+	r = cluster_read(CLUSTER_CIB, deadline, &ret->cib, why);
+	if (r < 0)
+		return cli_error(0, cluster_hint(r), "%s", why);
+	if (find_service(ret) != EXIT_OK)
+		return EXIT_REFUSED;
+	if (!cluster_is_quorate(root_of(ret)))
+		return cli_error(0, "relevo status shows why", "this node has no quorum");
+	ret->restart = operation_new(ret->cib, "vm", name, "restart");
+	return EXIT_OK;
+}
+
+void role_change_free(struct role_change *change)
+{
+	xmlFreeDoc(change->cib);
+	change->cib = NULL;
+}
+
+/* Sets the role in the resource's own sets and in those of its members. Returns how many had one.
+ */
+static int replace_roles(xmlNode *resource, const char *role)
+{
+	int count = 0;
+
+	for (xmlNode *child = xml_child(resource, NULL); child; child = xml_next(child, NULL)) {
+		if (xml_named(child, "primitive") || xml_named(child, "group"))
+			replace_roles(child, role);
+		for (xmlNode *pair = xml_named(child, "meta_attributes")
+					     ? xml_child(child, "nvpair")
+					     : NULL;
+			pair; pair = xml_next(pair, "nvpair"))
+			if (xml_is(pair, "name", "target-role")) {
+				xml_set(pair, "value", role);
+				count += !xml_child(child, "rule");
+			}
+	}
+	return count;
+}
+
+/* The ids are those that crm_resource would choose. */
+static void set_role(xmlNode *resource, const char *role)
+{
+	const char *id = arena_printf("%s-meta_attributes", xml_get(resource, "id"));
+	xmlNode *set = xml_child(resource, "meta_attributes");
+
+	if (replace_roles(resource, role))
+		return;
+	while (set && (!*xml_get(set, "id") || xml_child(set, "rule")))
+		set = xml_next(set, "meta_attributes");
+	xml_add(set ? set : xml_add(resource, "meta_attributes", "id", id, NULL), "nvpair", "id",
+		arena_printf("%s-target-role", id), "name", "target-role", "value", role, NULL);
+}
+
+/* A copy of the CIB with the new role, for xmlFreeDoc(). */
+static xmlDoc *copy_with_role(const struct role_change *change, bool runs)
+{
+	xmlDoc *copy = xmlCopyDoc(change->cib, 1);
+
+	if (!copy)
+		abort();
+	for (int i = 0; i < change->resources.count; i++) {
+		const xmlNode *resource =
+			find_resource(xmlDocGetRootElement(copy), change->resources.word[i]);
+
+		if (resource)
+			set_role((xmlNode *)resource, runs ? "Started" : "Stopped");
+	}
+	return copy;
+}
+
+/* The first of the primitives that is not as wanted in this state, or NULL. */
+static const char *find_straggler(
+	const struct role_change *change, const xmlNode *status, bool runs)
+{
+	for (int i = 0; i < change->primitives.count; i++) {
+		const char *id = change->primitives.word[i];
+		const xmlNode *top = cib_find_top(root_of(change), id);
+		const xmlNode *element = status_find_resource(status, xml_get(top, "id"));
+		struct resource_places places = status_part_places(status, element, id);
+
+		if (runs ? !node_set_any(places.all)
+			 : node_set_any(node_set_or(places.some, places.started)))
+			return id;
+	}
+	return NULL;
+}
+
+/* The id of an action's primitive, without the number of a clone's instance. */
+static const char *name_primitive(const xmlNode *action)
+{
+	const char *id = xml_get(action, "resource");
+
+	return arena_printf("%.*s", (int)strcspn(id, ":"), id);
+}
+
+static bool has_action_on(const xmlDoc *reply, const char *primitive)
+{
+	const xmlNode *action = NULL;
+
+	while ((action = scheduler_next_action(reply, action)))
+		if (!xml_is(action, "blocked", "true") &&
+			strcmp(name_primitive(action), primitive) == 0)
+			return true;
+	return false;
+}
+
+/* The other resources that only the new role would stop, move or restart. */
+static struct words list_interrupted(
+	const struct role_change *change, const xmlDoc *before, const xmlDoc *after)
+{
+	const xmlNode *action = NULL;
+	struct words names = { 0 };
+
+	while ((action = scheduler_next_action(after, action))) {
+		const char *id = name_primitive(action);
+		const xmlNode *primitive = cib_find_primitive(root_of(change), id);
+
+		if (primitive && !cib_is_agent(primitive, fence_agents) &&
+			!xml_is(action, "action", "start") &&
+			!xml_is(action, "action", "promote") &&
+			!xml_is(action, "action", "reload") &&
+			!xml_is(action, "action", "migrate") &&
+			!words_contain(&change->primitives, id) && !words_contain(&names, id) &&
+			!has_action_on(before, id))
+			words_add(&names, id);
+	}
+	return names;
+}
+
+/* The next failed action of the service after `last`, on the node of `state`; or NULL. */
+static const xmlNode *next_failure(
+	const struct role_change *change, const xmlNode *state, const xmlNode *last)
+{
+	while ((last = history_next_failure(state, last)))
+		if (words_contain(&change->primitives, xml_get(last->parent, "id")))
+			return last;
+	return NULL;
+}
+
+/* Describes the service's failed actions: "start on a: REASON". "" if there are none. */
+static const char *describe_failures(const struct role_change *change)
+{
+	struct words failures = { 0 };
+
+	xml_each (state, xml_child(root_of(change), "status"), "node_state")
+		for (const xmlNode *failure = next_failure(change, state, NULL); failure;
+			failure = next_failure(change, state, failure))
+			words_add(&failures,
+				arena_printf("%s on %s has failed%s%s",
+					xml_get(failure, "operation"), xml_get(state, "uname"),
+					*xml_get(failure, "exit-reason") ? ": " : "",
+					xml_get(failure, "exit-reason")));
+	return words_join(&failures, "; ");
+}
+
+/* relevo remove also takes the name of a VM's file. */
+static bool is_subject(const struct role_change *change, const char *subject)
+{
+	const char *file = arena_printf("/etc/relevo/%s.xml", subject);
+
+	for (int i = 0; i < change->primitives.count; i++) {
+		const xmlNode *primitive =
+			cib_find_primitive(root_of(change), change->primitives.word[i]);
+
+		if (primitive && strcmp(cib_parameter(primitive, "config"), file) == 0)
+			return true;
+	}
+	return words_contain(&change->primitives, subject);
+}
+
+enum exit_code role_change_check_disks(const struct role_change *change)
+{
+	const xmlNode *constraints = xml_child(cib_configuration(root_of(change)), "constraints");
+	struct operations operations;
+	enum exit_code code = EXIT_OK;
+
+	operations_read(&operations, root_of(change));
+	for (int i = 0; i < operations.count && code == EXIT_OK; i++) {
+		const struct operation_record *record = &operations.each[i];
+		const char *subcommand = record->command.count ? record->command.word[0] : "";
+
+		if ((strcmp(subcommand, "restore") == 0 || strcmp(subcommand, "remove") == 0) &&
+			is_subject(change, record->subject))
+			code = cli_error(0, "relevo status shows how to finish it",
+				"the disks of '%s' may be incomplete, because relevo %s has not finished",
+				record->subject, subcommand);
+	}
+	operations_free(&operations);
+	for (int i = 0; i < change->primitives.count && code == EXIT_OK; i++)
+		if (xml_child_by_id(constraints, "rsc_location",
+			    arena_printf(CONSTRAINT_RESTORE "%s", change->primitives.word[i])))
+			code = cli_error(0,
+				"if none runs on any host, relevo doctor shows how to go on",
+				"a restore or a backup is using the disks of '%s'",
+				change->primitives.word[i]);
+	return code;
+}
+
+/* True for a fail count of the service, which is named like "fail-count-web#start_0". */
+static bool is_fail_count(const struct role_change *change, const xmlNode *pair)
+{
+	static const char prefix[] = "fail-count-";
+	const char *name = xml_get(pair, "name");
+
+	if (strncmp(name, prefix, strlen(prefix)) != 0)
+		return false;
+	name += strlen(prefix);
+	return words_contain(
+		&change->primitives, arena_printf("%.*s", (int)strcspn(name, "#:"), name));
+}
+
+/* Makes a copy of the CIB look as it will after a cleanup. */
+static void forget_failures(const struct role_change *change, xmlNode *element)
+{
+	for (xmlNode *child = xml_child(element, NULL), *next; child; child = next) {
+		next = xml_next(child, NULL);
+		if ((xml_named(child, "nvpair") && is_fail_count(change, child)) ||
+			(xml_named(child, "lrm_resource") &&
+				words_contain(&change->primitives, xml_get(child, "id"))))
+			xml_remove(child);
+		else
+			forget_failures(change, child);
+	}
+}
+
+static bool has_fail_count(const struct role_change *change)
+{
+	xml_each (state, xml_child(root_of(change), "status"), "node_state")
+		xml_each (set, xml_child(state, "transient_attributes"), "instance_attributes")
+			xml_each (pair, set, "nvpair")
+				if (is_fail_count(change, pair))
+					return true;
+	return false;
+}
+
+/*
+ * After a failed start, Pacemaker does not try that node again until the failure is cleared. The
+ * fail counts go a moment after the command. 0, or -errno and the reason.
+ */
+static int clear_failures(struct role_change *change, char why[REASON_MAX])
+{
+	struct deadline limit = deadline_in(role_options.limit), settling;
+	int r = 0;
+
+	cli_report(change->name, "clearing its failures: %s", describe_failures(change));
+	for (int i = 0; i < change->resources.count && r == 0; i++)
+		r = cluster_change_config((const char *[]){ "crm_resource", "--cleanup",
+						  "--resource", change->resources.word[i], NULL },
+			&limit, why);
+	settling = deadline_in(cli_options.timeout);
+	while (r == 0 && has_fail_count(change) && deadline_left(&settling) > 0) {
+		xmlDoc *reply = NULL;
+
+		poll(NULL, 0, POLL_MS / 5);
+		r = read_cluster(change, &reply, why);
+		xmlFreeDoc(reply);
+	}
+	return r;
+}
+
+/* A resource that the primitive is ordered after, and that is stopped on purpose; or NULL. */
+static const char *find_stopped_dependency(const struct role_change *change, const char *id)
+{
+	const xmlNode *cib = root_of(change);
+
+	xml_each (order, xml_child(cib_configuration(cib), "constraints"), "rsc_order") {
+		const xmlNode *first = find_resource(cib, xml_get(order, "first"));
+
+		if (first && xml_is(order, "then", id) &&
+			served_is_stopped(cib_next_part(first, NULL)))
+			return xml_get(order, "first");
+	}
+	return NULL;
+}
+
+static enum exit_code refuse_role(const struct role_change *change, const char *id, bool runs)
+{
+	const char *needed = runs ? find_stopped_dependency(change, id) : NULL;
+
+	if (needed)
+		return cli_error(0, arena_printf("relevo start %s", needed),
+			"'%s' cannot start, because it needs '%s', which is stopped", id, needed);
+	if (runs)
+		return cli_error(0, "relevo status shows the nodes and their memory",
+			"'%s' cannot start: no node that is online may run it, has room for it, and has what it needs",
+			id);
+	return cli_error(0, "relevo status shows why", "the cluster cannot stop '%s' now%s%s", id,
+		*describe_failures(change) ? ": " : "", describe_failures(change));
+}
+
+static enum exit_code check_prediction(struct role_change *change, const xmlDoc *before, bool runs)
+{
+	struct deadline deadline = deadline_in(cli_options.timeout);
+	xmlDoc *cib = copy_with_role(change, runs), *after = NULL, *final_cib = NULL;
+	struct words others = { 0 };
+	const char *straggler = NULL;
+	bool answers;
+
+	if (runs && change->needs_cleanup)
+		forget_failures(change, xml_child(xmlDocGetRootElement(cib), "status"));
+	answers = scheduler_settle(cib, &deadline, &after, &final_cib);
+	if (answers) {
+		straggler = find_straggler(change, scheduler_final_status(after), runs);
+		others = list_interrupted(change, before, after);
+	}
+	xmlFreeDoc(final_cib);
+	xmlFreeDoc(after);
+	xmlFreeDoc(cib);
+	if (!answers)
+		return cli_error(
+			0, "try a longer --timeout", "Pacemaker's scheduler does not answer");
+	if (straggler)
+		return refuse_role(change, straggler, runs);
+	if (!others.count)
+		return EXIT_OK;
+	cli_print_line(stdout, "This also interrupts: %s", words_join(&others, ", "));
+	return cli_confirm(role_options.yes, NULL, stdout);
+}
+
+static enum exit_code check_managed(const struct role_change *change, const xmlNode *status)
+{
+	for (int i = 0; i < change->resources.count; i++) {
+		const xmlNode *top = cib_find_top(root_of(change), change->resources.word[i]);
+
+		if (!status_is_managed(status_find_resource(status, xml_get(top, "id"))))
+			return cli_error(0, "relevo status shows how to end the maintenance",
+				"the cluster does not manage '%s' now", xml_get(top, "id"));
+	}
+	return EXIT_OK;
+}
+
+enum exit_code role_change_check(struct role_change *change, bool runs)
+{
+	char why[REASON_MAX];
+	xmlDoc *reply = NULL;
+	int r = read_cluster(change, &reply, why);
+	enum exit_code code = r < 0 ? cli_error(0, cluster_hint(r), "%s", why)
+				    : check_managed(change, scheduler_status(reply));
+
+	if (code == EXIT_OK) {
+		change->is_active = find_straggler(change, scheduler_status(reply), false);
+		change->needs_cleanup = find_straggler(change, scheduler_status(reply), true) &&
+					*describe_failures(change);
+	}
+	if (code == EXIT_OK && runs && find_straggler(change, scheduler_status(reply), true))
+		code = role_change_check_disks(change);
+	if (code == EXIT_OK)
+		code = check_prediction(change, reply, runs);
+	xmlFreeDoc(reply);
+	return code;
+}
+
+/* Copies the path from <resources> to each target-role, which is all that the update may touch. */
+static bool copy_roles(xmlNode *to, const xmlNode *element)
+{
+	xmlNode *copy;
+	bool has_role = false;
+
+	if (xml_named(element, "nvpair"))
+		return xml_is(element, "name", "target-role") && xml_add_copy(to, element);
+	copy = xml_add(to, (const char *)element->name, "id", xml_get(element, "id"), NULL);
+	xml_each (child, element, NULL)
+		has_role |= copy_roles(copy, child);
+	if (!has_role)
+		xml_remove(copy);
+	return has_role;
+}
+
+/* 0, or -errno and the reason. */
+static int write_role(const struct role_change *change, bool runs, char why[REASON_MAX])
+{
+	struct deadline deadline = deadline_in(cli_options.timeout);
+	xmlDoc *cib = copy_with_role(change, runs);
+	xmlDoc *update = xml_read("<resources/>", strlen("<resources/>"));
+	int r;
+
+	for (int i = 0; i < change->resources.count; i++) {
+		const xmlNode *top =
+			cib_find_top(xmlDocGetRootElement(cib), change->resources.word[i]);
+
+		if (top)
+			copy_roles(xmlDocGetRootElement(update), top);
+	}
+	r = cluster_change_config(
+		(const char *[]){ "cibadmin", "--modify", "--scope", "resources", "--xml-text",
+			xml_dump(xmlDocGetRootElement(update), false), NULL },
+		&deadline, why);
+	xmlFreeDoc(update);
+	xmlFreeDoc(cib);
+	return r;
+}
+
+enum exit_code role_change_request(struct role_change *change, bool runs)
+{
+	char why[REASON_MAX];
+	int r = runs && change->needs_cleanup ? clear_failures(change, why) : 0;
+
+	if (r == 0)
+		r = write_role(change, runs, why);
+	if (r == 0)
+		return EXIT_OK;
+	cli_error(0, cluster_hint(r), "cannot %s '%s': %s", runs ? "start" : "stop", change->name,
+		why);
+	return EXIT_PROBLEM;
+}
+
+/*
+ * The node on which the stop is running, or NULL. Pacemaker has ended the monitors by then, so it
+ * does not see the end of the VM as a failure.
+ */
+static const char *find_stopping_node(const xmlNode *cib, const char *id)
+{
+	xml_each (state, xml_child(cib, "status"), "node_state")
+		xml_each (record,
+			xml_child_by_id(xml_child(xml_child(state, "lrm"), "lrm_resources"),
+				"lrm_resource", id),
+			"lrm_rsc_op")
+			if (xml_is(record, "operation", "stop") &&
+				xml_is(record, "op-status", "-1"))
+				return xml_get(state, "uname");
+	return NULL;
+}
+
+/* If that fails, the agent's own stop still ends the VM. `done` has "RESOURCE NODE" of each try. */
+static void switch_off(const struct role_change *change, struct words *done)
+{
+	for (int i = 0; i < change->primitives.count; i++) {
+		const char *id = change->primitives.word[i];
+		const xmlNode *primitive = cib_find_primitive(root_of(change), id);
+		const char *node = find_stopping_node(root_of(change), id);
+
+		if (!node || !primitive || cib_kind(primitive) != KIND_GUEST ||
+			!served_is_stopped(primitive) ||
+			words_contain(done, arena_printf("%s %s", id, node)))
+			continue;
+		words_add(done, arena_printf("%s %s", id, node));
+		guest_destroy_domain(id, node);
+	}
+}
+
+/* True if someone has deleted the service, or asked for the other role. */
+static bool is_called_off(const struct role_change *change, bool runs)
+{
+	for (int i = 0; i < change->primitives.count; i++) {
+		const xmlNode *primitive =
+			cib_find_primitive(root_of(change), change->primitives.word[i]);
+
+		if (!primitive || served_is_stopped(primitive) == runs)
+			return true;
+	}
+	return false;
+}
+
+static void report_result(const struct role_change *change, const xmlNode *status, bool runs)
+{
+	auto_free char *nodes = NULL;
+	node_set places = { 0 };
+
+	for (int i = 0; i < change->primitives.count; i++) {
+		const char *id = change->primitives.word[i];
+		const xmlNode *primitive = cib_find_primitive(root_of(change), id);
+		const xmlNode *element =
+			status_find_resource(status, xml_get(cib_top(primitive), "id"));
+
+		/* A served address runs where its clients reach it, and not with each balancer. */
+		if (!cib_clone(primitive) || change->resources.count == 1)
+			places = node_set_or(places, status_part_places(status, element, id).all);
+	}
+	nodes = status_format_nodes(status, places);
+	if (runs)
+		cli_print_line(stdout, "%s runs on %s.", change->name, nodes);
+	else
+		cli_print_line(stdout, "%s is stopped.", change->name);
+}
+
+static bool is_busy(const struct role_change *change, const xmlDoc *reply)
+{
+	for (int i = 0; i < change->primitives.count; i++) {
+		const char *id = change->primitives.word[i];
+		const xmlNode *top = cib_find_top(root_of(change), id);
+
+		if (has_action_on(reply, id) ||
+			status_is_changing(
+				status_find_resource(scheduler_status(reply), xml_get(top, "id"))))
+			return true;
+	}
+	return false;
+}
+
+static void report_failure(const struct role_change *change, const char *id, bool runs)
+{
+	const char *failures = describe_failures(change);
+
+	cli_error(0, arena_printf("relevo log %s shows what happened", change->name), "'%s' %s%s%s",
+		id, runs ? "does not run" : "has not stopped", *failures ? ": " : "", failures);
+}
+
+/* True if there is a result. It is then reported, and its exit code returned. */
+static bool judge_state(
+	const struct role_change *change, const xmlDoc *reply, bool runs, enum exit_code *ret)
+{
+	const char *straggler;
+
+	*ret = EXIT_PROBLEM;
+	if (is_called_off(change, runs)) {
+		cli_error(0, NULL, "someone has %s or removed '%s' meanwhile",
+			runs ? "stopped" : "started", change->name);
+		return true;
+	}
+	straggler = find_straggler(change, scheduler_status(reply), runs);
+	/* What the service waits for, such as a fencing, is not an action on the service. */
+	if (straggler ? !scheduler_is_idle(reply) : is_busy(change, reply))
+		return false;
+	if (straggler) {
+		report_failure(change, straggler, runs);
+		return true;
+	}
+	report_result(change, scheduler_status(reply), runs);
+	*ret = EXIT_OK;
+	return true;
+}
+
+enum exit_code role_change_await(struct role_change *change, bool runs)
+{
+	struct deadline limit = deadline_in(role_options.limit),
+			patience = deadline_in(PATIENCE_MS);
+	struct words switched_off = { 0 };
+	bool is_forced = role_options.force && !runs, has_spoken = false;
+	char why[REASON_MAX] = "";
+
+	do {
+		enum exit_code code = EXIT_PROBLEM;
+		xmlDoc *reply = NULL;
+		bool is_read = read_cluster(change, &reply, why) == 0;
+		bool has_ended = is_read && judge_state(change, reply, runs, &code);
+
+		xmlFreeDoc(reply);
+		if (has_ended)
+			return code;
+		if (is_read && is_forced)
+			switch_off(change, &switched_off);
+		if (is_read)
+			*why = '\0';
+		if (!has_spoken && deadline_left(&patience) == 0) {
+			cli_report(change->name, "waiting for %s",
+				is_forced && !switched_off.count
+					? "the actions that the cluster must finish before this stop"
+					: "the cluster");
+			has_spoken = true;
+		}
+		poll(NULL, 0, POLL_MS);
+	} while (deadline_left(&limit) > 0);
+	cli_error(0, "the cluster goes on; run the command again to wait longer",
+		"'%s' has not %s within --limit%s%s", change->name, runs ? "started" : "stopped",
+		*why ? ": " : "", why);
+	return EXIT_PROBLEM;
+}
+
+enum exit_code role_change_run(const char *name, bool runs, const struct deadline *deadline)
+{
+	struct role_change change;
+	enum exit_code code = role_change_begin(&change, name, deadline);
+
+	if (code == EXIT_OK)
+		code = role_change_check(&change, runs);
+	if (code == EXIT_OK)
+		code = role_change_request(&change, runs);
+	if (code == EXIT_OK && change.restart->is_resumed)
+		operation_finish(change.restart);
+	if (code == EXIT_OK)
+		code = role_change_await(&change, runs);
+	role_change_free(&change);
+	return code;
+}

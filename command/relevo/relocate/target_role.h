@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * Starts and stops a service by its target-role, and waits for the result. The role is written in
+ * one update, so a command that is interrupted leaves the cluster to finish the work. The functions
+ * report their failures.
+ */
+#ifndef RELEVO_TARGET_ROLE_H
+#define RELEVO_TARGET_ROLE_H
+
+#include <libxml/tree.h>
+#include <stdbool.h>
+
+#include "base/deadline.h"
+#include "cli/message.h"
+#include "cli/words.h"
+#include "remote/operation.h"
+
+/* The options of start, stop and restart. */
+struct role_options {
+	bool force, yes;
+	long limit; /* ms */
+};
+extern struct role_options role_options;
+
+#define ROLE_FORCE_OPTION                                                                                                                  \
+	{                                                                                                                                  \
+		.name = "force", .flag = &role_options.force, .fallback = "false",                                                         \
+		.summary =                                                                                                                 \
+			"Switch a VM off without a shutdown, as soon as the cluster begins to stop it. This does not count as a failure.", \
+	}
+#define ROLE_OPTIONS                                                                               \
+	{                                                                                          \
+		.name = "limit",                                                                   \
+		.value_name = "TIME",                                                              \
+		.ms = &role_options.limit,                                                         \
+		.max = 86400000,                                                                   \
+		.fallback = "10m",                                                                 \
+		.summary = "How long to wait for each stop or start.",                             \
+	},                                                                                         \
+	{                                                                                          \
+		.name = "yes", .letter = 'y', .flag = &role_options.yes, .fallback = "false",      \
+		.summary = "Do not ask for confirmation if other services are interrupted too.",   \
+	}
+#define ROLE_SERVICE_HELP                                                                                                                       \
+	{                                                                                                                                       \
+		"SERVICE",                                                                                                                      \
+			"A VM, a service of relevo serve with its addresses and load balancers, or any other service that relevo status lists." \
+	}
+
+struct role_change {
+	const char *name;
+	struct words resources;  /* whose target-role changes */
+	struct words primitives; /* all that are in them */
+	bool is_active;          /* some part of it ran at the last check */
+	bool needs_cleanup;      /* it did not run then, and had failures */
+	xmlDoc *cib;             /* as it was last read */
+	struct operation
+		*restart; /* the record of a restart, which may be that of an earlier one */
+};
+
+/* Finds the service, and refuses one that the cluster does not manage. For role_change_free(). */
+enum exit_code role_change_begin(
+	struct role_change *ret, const char *name, const struct deadline *deadline);
+void role_change_free(struct role_change *change);
+
+/*
+ * Asks Pacemaker's scheduler what the role would do. Refuses a role that would have no effect, and
+ * asks for confirmation if other services would be interrupted. It changes nothing.
+ */
+enum exit_code role_change_check(struct role_change *change, bool runs);
+
+/* Part of that check: refuses a VM whose disks an unfinished restore or removal has touched. */
+enum exit_code role_change_check_disks(const struct role_change *change);
+
+/* Writes the role. For a start, it first clears the failures that keep the service stopped. */
+enum exit_code role_change_request(struct role_change *change, bool runs);
+
+/* Waits until the service runs or is stopped, and prints that. EXIT_PROBLEM if it does not. */
+enum exit_code role_change_await(struct role_change *change, bool runs);
+
+/* All steps of relevo start or relevo stop. */
+enum exit_code role_change_run(const char *name, bool runs, const struct deadline *deadline);
+
+#endif

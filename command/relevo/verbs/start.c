@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* relevo start: has the cluster run a service that is stopped. */
+#include "cli/subcommand.h"
+#include "relocate/target_role.h"
+#include "verbs/subcommands.h"
+
+static const struct param rows[] = {
+	ROLE_OPTIONS,
+	{ .more = common_options },
+};
+
+static enum exit_code run_start(char *const operands[], const struct deadline *deadline)
+{
+	return role_change_run(operands[0], true, deadline);
+}
+
+static const struct argument_help argument_help[] = { ROLE_SERVICE_HELP, { 0 } };
+
+const struct subcommand start_subcommand = {
+	.name = "start",
+	.operands = "SERVICE",
+	.least = 1,
+	.most = 1,
+	.summary = "Start a VM or another service",
+	.text = "Has the cluster start the service, waits until it runs, and prints where. If "
+		"earlier starts have failed, these failures are cleared first. The command refuses "
+		"a service that no node can run, and a VM whose restore or removal is unfinished.",
+	.arguments = argument_help,
+	.examples = "relevo start web\n",
+	.exit_status[EXIT_OK] = "The service runs.",
+	.exit_status[EXIT_PROBLEM] = "The start has failed, or has not ended in time.",
+	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
+	.options = rows,
+	.run = run_start,
+};
