@@ -217,7 +217,8 @@ for answers in (itertools.repeat('g1'), itertools.cycle([None, 'g1']), itertools
 	run -0 python "
 from forecast import Outcome, mistakes, predicted
 def service(name, node, result, person=False):
-    entry = {'result': result, 'nodes': ['b'], 'needs_person': person, 'downtime_milliseconds': 20000}
+    entry = {'result': result, 'nodes': ['b'], 'needs_person': person, 'downtime_milliseconds': 20000,
+             'milliseconds': 5000}
     return {'name': name, 'nodes': [node], 'if_host_fails': {}, 'if_site_fails': {'north': entry}}
 status = {'nodes': [{'name': 'a', 'site': 'north'}],
           'services': [service('g1', 'a', 'moves'), service('g3', 'b', 'stays'), service('vip1', 'a', 'moves', True)]}
@@ -225,8 +226,11 @@ expected = predicted(status, 'if_site_fails', 'a')
 right = {'g1': Outcome('b', 39), 'g3': Outcome('b', 0), 'vip1': Outcome(None, None)}
 print(len(mistakes(expected, right)), *(len(mistakes(expected, {**right, name: outcome})) for name, outcome in (
     ('g1', Outcome(None, None)), ('g1', Outcome('b', 41)), ('g3', Outcome('b', 30)), ('vip1', Outcome('b', 9)),
-    ('vip2', Outcome('b', 0)))))"
-	[ "$output" = "0 1 1 1 1 1" ]
+    ('vip2', Outcome('b', 0)))))
+status['services'][0]['if_site_fails']['north']['milliseconds'] = None
+expected = predicted(status, 'if_site_fails', 'a')
+print(*(len(mistakes(expected, {**right, 'g1': Outcome(node, 41)})) for node in 'ba'))"
+	[ "$output" = $'0 1 1 1 1 1\n0 1' ]
 }
 
 @test "sites that do not start are tried again, and then it is an error" {

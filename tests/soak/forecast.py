@@ -45,7 +45,8 @@ def predicted(status: dict, key: str, lost: str) -> dict[str, Outcome]:
         if not entry or entry["result"] == "stays":
             found[service["name"]] = Outcome("+".join(service["nodes"]), 0)
         elif entry["result"] == "moves" and not entry["needs_person"]:
-            downtime = entry["downtime_milliseconds"]
+            # Without the duration of a start, the downtime is a minimum: the table shows a "+".
+            downtime = None if entry["milliseconds"] is None else entry["downtime_milliseconds"]
             found[service["name"]] = Outcome("+".join(entry["nodes"]), downtime and downtime / 1000)
         else:
             found[service["name"]] = Outcome(None, None)
