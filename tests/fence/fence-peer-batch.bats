@@ -140,6 +140,13 @@ lose_race_at() { # OPTION
 	[[ $(count_calls 'cibadmin --create') == 3 && $(count_calls 'cibadmin --modify') == 0 ]]
 }
 
+@test "if more than two nodes are left, each constraint gets an update of its own" {
+	sed -i 's|<node_state id="3".*|&<node_state id="4" uname="kvm-04" in_ccm="true" crmd="online" join="member"/>|' "$CIB"
+	queue_up place 1 2 3
+	open_gate
+	[[ $(count_calls 'cibadmin --create') == 3 && $(count_calls 'cibadmin --modify') == 0 ]]
+}
+
 @test "during an upgrade to Pacemaker 3, each constraint gets an update of its own" {
 	sed -i 's|\(<node_state id="3".*\)/>|\1><transient_attributes id="3"><instance_attributes id="s3"><nvpair id="f3" name="#feature-set" value="3.20.1"/></instance_attributes></transient_attributes></node_state>|' "$CIB"
 	queue_up place 1 2 3

@@ -124,17 +124,20 @@ static bool raise_epoch(int count, const struct deadline *deadline)
 bool constraint_may_share(const xmlNode *cib)
 {
 	bool has_old_node = !cib_has_feature_set(cib, 3, 19, 5);
+	int in_ring = 0;
 
 	xml_each (state, xml_child(cib, "status"), "node_state") {
 		const char *version = cib_option(xml_child(state, "transient_attributes"),
 			"instance_attributes", "#feature-set");
+		bool is_in_ring = cib_node_has_state(state, "in_ccm", "true");
 
-		if (cib_node_has_state(state, "in_ccm", "true") && !xml_is(state, "join", "member"))
+		in_ring += is_in_ring;
+		if (is_in_ring && !xml_is(state, "join", "member"))
 			return false;
 		if (has_old_node && version && strverscmp(version, "3.19.5") >= 0)
 			return false;
 	}
-	return true;
+	return in_ring <= 2;
 }
 
 static void create_constraint(struct constraint_request *request, const struct deadline *deadline)
