@@ -9,6 +9,7 @@
 #define mirror_become_secondary fake_demote
 
 #include "agents/domain/domain_mirrors.c"
+#include "agents/domain/domain_promotion.c"
 #include "base/state.h"
 #include "drbd/drbd.h"
 #include "drbd/window.h"
