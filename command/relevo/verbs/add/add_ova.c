@@ -355,7 +355,10 @@ void add_plan_cds(struct add *add)
 			continue;
 		plan_add_check(&add->plan, guest->all, "the CD cannot be copied",
 			shell_command("relevo_check_room %s %lld", cd->path, cd->size));
-		/* A rollback deletes only the copies that were not there before. */
+		/*
+		 * A rollback keeps a copy that was there before, except in a resumed command. The
+		 * path has the VM's name and the checksum, so the package still has the same image.
+		 */
 		step = plan_add_step(&add->plan, guest->all, "rm -f %s.part", cd->path);
 		step->done = shell_command("test -e %s", cd->path);
 		step->undo = shell_command("rm -f %s %s.part", cd->path, cd->path);
