@@ -34,6 +34,7 @@
 #include "constraint/constraint_change.h"
 #include "constraint/request_queue.h"
 #include "drbd/fence_view_xml.h"
+#include "drbd/shared_update.h"
 
 #define NAME_MS     5000 /* for Pacemaker to tell this node's name */
 #define LEADER_NICE (-5)

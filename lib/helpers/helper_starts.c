@@ -2,6 +2,8 @@
 /*
  * starts: asks Pacemaker's scheduler which VMs on DRBD are about to start on a node. The request
  * has the node's name and how many ms that may take. The answer is the list of planned_starts.h.
+ * It is empty where each constraint needs an update of its own, because starts and frozen VMs would
+ * only queue behind the early promotions.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -13,7 +15,9 @@
 #include "base/file.h"
 #include "base/helper.h"
 #include "base/value.h"
+#include "base/xml.h"
 #include "cib/pacemaker.h"
+#include "drbd/shared_update.h"
 #include "starts/planned_starts.h"
 
 #define GRAPH_MAX  (64 << 20)
@@ -26,6 +30,17 @@ static const char *add_file(const char *option, char ret[OPTION_MAX])
 
 	snprintf(ret, OPTION_MAX, "%s=/proc/%d/fd/%d", option, (int)getpid(), fd);
 	return ret;
+}
+
+static bool may_share(const char *path)
+{
+	size_t size;
+	auto_free char *text = file_text(path, GRAPH_MAX, &size);
+	xmlDoc *cib = text ? xml_read_bare(text, size) : NULL;
+	bool may = cib && constraint_may_share(xmlDocGetRootElement(cib));
+
+	xmlFreeDoc(cib);
+	return may;
 }
 
 int main(void)
@@ -50,5 +65,5 @@ int main(void)
 	text = file_text(strchr(graph, '/'), GRAPH_MAX, &size);
 	if (!text || planned_starts_read(text, size, fields[0], list, sizeof(list)) < 0)
 		return helper_answer(EBADMSG, "crm_simulate has saved no transition graph");
-	return helper_answer(0, "%s", list);
+	return helper_answer(0, "%s", may_share(strchr(cib, '/')) ? list : "");
 }

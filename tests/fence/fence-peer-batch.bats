@@ -248,3 +248,11 @@ lose_race_at() { # OPTION
 	[ -z "$(constraints)" ]
 	open_gate
 }
+
+@test "a node that has lost its quorum unnoticed gains no epoch by a series of single updates" {
+	sed -i '/uname="kvm-01" in_ccm/s/in_ccm="false".*expected="down"/in_ccm="true" crmd="online" join="member"/' "$CIB"
+	echo "ok no" >"$STAND_INS/quorum"
+	queue_up place 1 2 3
+	open_gate
+	[[ $(answer_of 3) == error*"not quorate" && -z $(constraints) ]]
+}

@@ -120,26 +120,6 @@ static bool raise_epoch(int count, const struct deadline *deadline)
 	return count <= 1 || constraint_run_tool(&call, deadline, NULL) == PACEMAKER_DONE;
 }
 
-/* The CIB has the feature set of the oldest node, which is the DC. */
-bool constraint_may_share(const xmlNode *cib)
-{
-	bool has_old_node = !cib_has_feature_set(cib, 3, 19, 5);
-	int in_ring = 0;
-
-	xml_each (state, xml_child(cib, "status"), "node_state") {
-		const char *version = cib_option(xml_child(state, "transient_attributes"),
-			"instance_attributes", "#feature-set");
-		bool is_in_ring = cib_node_has_state(state, "in_ccm", "true");
-
-		in_ring += is_in_ring;
-		if (is_in_ring && !xml_is(state, "join", "member"))
-			return false;
-		if (has_old_node && version && strverscmp(version, "3.19.5") >= 0)
-			return false;
-	}
-	return in_ring <= 2;
-}
-
 static void create_constraint(struct constraint_request *request, const struct deadline *deadline)
 {
 	auto_free char *text = fence_constraint_write(&request->view, &request->names);
@@ -259,7 +239,7 @@ static bool create_together(
 {
 	struct pacemaker_call call = { .argv = (const char *[]){ CREATE, "--xml-pipe", NULL } };
 	auto_free char *text = NULL;
-	int found = 0, epochs = 0;
+	int creations = 0, found = 0, epochs = 0;
 	size_t size;
 	FILE *all = open_memstream(&text, &size);
 
@@ -271,6 +251,7 @@ static bool create_together(
 					      ? fence_constraint_write(&at->view, &at->names)
 					      : NULL;
 
+		creations += is_creation(at);
 		if (!one)
 			continue;
 		fputs(one, all);
@@ -278,7 +259,9 @@ static bool create_together(
 		found++;
 	}
 	fputs("</constraints>", all);
-	if (fclose(all) != 0 || found < 2 || !may_share_update(requests, count, deadline))
+	/* A series of single updates gains as many epochs, so it needs the token round too. */
+	if (fclose(all) != 0 || creations < 2 || !may_share_update(requests, count, deadline) ||
+		found < 2)
 		return false;
 	call.input = text;
 	if (raise_epoch(epochs, deadline) &&

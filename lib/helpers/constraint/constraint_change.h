@@ -57,17 +57,6 @@ int constraint_run_tool(
 int constraint_confirm_quorum(const struct deadline *deadline);
 
 /*
- * False if some node could apply only a part of a shared update, so that each constraint needs an
- * update of its own. Pure.
- * - A node that is joining still has its own CIB. If that has one of the constraints, it takes the
- *   higher epoch and refuses all of them.
- * - A node that is cut off just after the sum of epochs has them without the constraints. If more
- *   than two nodes are in the ring, the others may keep their quorum and write on.
- * - From Pacemaker 2.1.8 on (feature set 3.19.5), a node ignores the sum of an older node.
- */
-bool constraint_may_share(const xmlNode *cib);
-
-/*
  * Makes the changes of all requests that have not failed, according to their views. All new
  * constraints against peers that have left the ring are created in one update, and all removals
  * are another, because each update makes every node validate and save the CIB, and makes Pacemaker

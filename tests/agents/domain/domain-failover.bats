@@ -213,3 +213,9 @@ end_failover() {
 	wait $!
 	[ "$(paste -sd ' ' "$STAND_INS/nice")" = "$(($(nice) - 10)) $(nice)" ]
 }
+
+@test "nothing is promoted early where each constraint needs an update of its own" {
+	sed -i 's|<node_state id="3".*|&<node_state id="4" uname="kvm-04" in_ccm="true" crmd="online" join="member"/>|' "$CIB"
+	start 1
+	[ "$(constraints)" = web-01 ]
+}
