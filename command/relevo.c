@@ -38,6 +38,8 @@ static const struct subcommand *const subcommands[] = {
 	&join_subcommand,
 	&leave_subcommand,
 	&metrics_subcommand,
+	&snapshot_subcommand,
+	&rollback_subcommand,
 	&backup_subcommand,
 	&restore_subcommand,
 	&add_subcommand,

@@ -63,6 +63,8 @@ Recommends: openssh-clients
 Recommends: qemu-img
 Recommends: swtpm-tools
 Recommends: virt-install
+Suggests: libnbd
+Suggests: restic
 
 %description libvirt
 relevo provides high availability for KVM and Xen virtual machines with

@@ -34,6 +34,9 @@ bool constraints_is_unprepared(const xmlNode *location);
 /* Begins the id of the ban that keeps a VM off all nodes while its volumes are restored. */
 #define CONSTRAINT_RESTORE "relevo-restore-"
 
+/* The same for the ban of a VM with a partly overwritten disk. "RESOURCE.DISK" follows. */
+#define CONSTRAINT_INCOMPLETE "relevo-incomplete-"
+
 /* True if a tool has set the constraint for the time being, such as for a move or a drain. */
 bool constraints_is_temporary(const xmlNode *constraint);
 

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "device_writer.h"
 #include "mirror_promotion.h"
 #include "mirror_record.h"
 #include "ocf/heartbeat.h"
@@ -121,6 +122,8 @@ static int carry_out(enum promote_state step, struct mirror *mirror, const struc
 {
 	if (step == PROMOTE_READ_FACTS)
 		return find_facts(mirror, wish, deadline, facts);
+	if (step == PROMOTE_SET_ROLE && wish->secondary)
+		device_writer_end(&mirror->drbd, mirror->resource);
 	/*
 	 * To promote it DRBD gets all the time there is: it waits for its fence-peer handler, which
 	 * waits for the cluster, and cannot be killed then.

@@ -50,8 +50,6 @@ setup_file() {
 	until_true 60 has_counted "$boot" $((saved + 4))
 	on "$host" "crm_resource --resource $VM --meta --set-parameter target-role --parameter-value Stopped
 		crm_resource --wait --timeout=300; drbdadm primary $VM $VM-disk2"
-	run -2 on "$host" "relevo restore $backup --replace --timeout=60s"
-	[[ $output == *"its DRBD resource must be primary"* ]] || fail "$output"
 	on "$host" "drbdadm primary $VM-firmware; relevo restore $backup --replace --timeout=60s; drbdadm secondary all
 		cibadmin --modify --xml-text '<rsc_location id=\"$VM-home\" node=\"$lost\"/>'
 		crm_resource --resource $VM --meta --delete-parameter target-role"

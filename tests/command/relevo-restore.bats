@@ -663,7 +663,11 @@ disk_xml() { # TARGET PATH [ELEMENTS]
 	has_backup_data "$disk"
 	run -1 starts "$cib.then"
 	starts "$cib"
-	cp "$cib.then" "$cib" # as another host sees it during that restore
+	cp "$cib.then" "$cib"
+	run -2 flock "/run/relevo/plan-guest@$(uname -n).disks" relevo restore "$backup" --replace # its command still runs
+	run -0 relevo restore "$backup" --replace
+	starts "$cib"
+	grep -v 'id="relevo-restore-guest\.1\.' "$cib.then" >"$cib" # the ban of an earlier release names no host
 	run -2 relevo restore "$backup" --replace
 	[[ $output == *"another restore of 'guest'"* ]] || fail "$output"
 	run -1 starts "$cib"
@@ -738,18 +742,24 @@ disk_xml() { # TARGET PATH [ELEMENTS]
 	run -1 grep relevo-restore-guest "$cib"
 }
 
-@test "a start that was asked for during a failed restore does not follow the ban" {
-	local bin=$BATS_TEST_TMPDIR/bin cib=$BATS_TEST_TMPDIR/cib.xml
-	present guest "$UUID" hda="$disk"
+@test "a VM stays banned after a failed write to its device, until that is restored" {
+	local bin=$BATS_TEST_TMPDIR/bin cib=$BATS_TEST_TMPDIR/cib.xml device
+	truncate -s 1M "$disk.device"
+	device=$(losetup -f --show "$disk.device")
+	present guest "$UUID" hda="$device"
+	sed -i "s/<disk type='file'/<disk type='block'/; s/source file=/source dev=/" "$BATS_TEST_TMPDIR"/*.xml
 	offline_cluster
 	clustered guest hypervisor=xen:///system
 	have_quorum
-	printf '#!/bin/sh\ncase $* in *" -W "*) sed -i s/Stopped/Started/ %s; exit 1 ;; esac\nexec /usr/bin/qemu-img "$@"\n' "$cib" >"$bin/qemu-img"
-	sed s/cibadmin/crm_resource/ "$bin/cibadmin" >"$bin/crm_resource"
-	chmod +x "$bin/qemu-img" "$bin/crm_resource"
-	run -1 relevo restore "$backup" --replace
-	grep 'name="target-role" value="Stopped"' "$cib"
+	printf '#!/bin/sh\ncase $* in *" -W "*) exit 1 ;; esac\nexec /usr/bin/qemu-img "$@"\n' >"$bin/qemu-img"
+	chmod +x "$bin/qemu-img"
+	run -1 relevo restore "$backup" --replace hda="$device"
+	rm "$bin/qemu-img"
 	run -1 grep relevo-restore-guest "$cib"
+	relevo restore "$backup" --replace hda="$disk.elsewhere"
+	grep relevo-incomplete-guest.hda "$cib"
+	relevo restore "$backup" --replace hda="$device"
+	run -1 grep relevo-incomplete "$cib"
 }
 
 @test "a disk that an xl file gives to another guest is not overwritten" {

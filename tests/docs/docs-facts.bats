@@ -34,6 +34,8 @@ help_of() { # PROGRAM VERB
 		grep -oP "(def do_|command\.(name|alias)\(.*?')\K\w+" "/usr/lib/python3/dist-packages/crmsh/ui_${2% *}.py" | sed "s/^/${2% *} /"
 		;;
 	curl:*) curl --help all ;;
+	restic:*) restic forget --help && restic check --help ;;
+	lvconvert:*) lvconvert --longhelp ;;
 	crm_mon:* | crm_resource:* | crm_attribute:* | stonith_admin:*) "$1" --help-all ;;
 	openssl:*) openssl "$2" -help 2>&1 | grep -v '^Invalid command' ;;
 	git:*) git "$2" -h 2>&1 | grep -v 'is not a git command' ;;

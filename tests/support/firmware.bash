@@ -77,7 +77,8 @@ migrate_to() { # NODE
 # Cuts the power of $host, which is then the other one.
 cut_power() {
 	lost=$host host=$(peer_of "$host")
-	on "$lost" 'tar -C / -cf /var/log/system.tar etc/drbd.d etc/relevo; sync'
+	on "$lost" 'tar -C / --ignore-failed-read -cf /var/log/system.tar etc/drbd.d etc/relevo var/lib/relevo-snapshots
+		sync /var/log/system.tar'
 	sleep "$((RANDOM % 2)).$((RANDOM % 10))$((RANDOM % 10))" # any moment of the VM's round
 	lab kill "$lost"
 	on "$host" "crm_attribute --node $lost --name standby --update on"

@@ -13,7 +13,7 @@
 /* Without a terminal, a line is printed each time the progress grows by this many percent. */
 #define PERCENT_STEP 10
 
-static void print_progress(struct progress *progress, int percent)
+void progress_report(struct progress *progress, int percent)
 {
 	bool terminal = isatty(STDERR_FILENO);
 	long long left_ms =
@@ -43,5 +43,5 @@ void progress_parse(void *data, const char *bytes, size_t size)
 		return;
 	snprintf(text, sizeof(text), "%.*s", (int)(bytes + size - begin), begin);
 	if (sscanf(text, "(%d.%*d/100", &percent) == 1)
-		print_progress(data, percent);
+		progress_report(data, percent);
 }

@@ -15,4 +15,7 @@ struct progress {
 /* Parses the progress output of qemu-img, "    (12.50/100%)", and reports it on standard error. */
 void progress_parse(void *data, const char *bytes, size_t size);
 
+/* The same for a percentage that the caller knows. */
+void progress_report(struct progress *progress, int percent);
+
 #endif

@@ -108,6 +108,20 @@ long long backup_record_read(const xmlNode *resource)
 	return oldest;
 }
 
+struct snapshot_record snapshot_record_read(const xmlNode *resource)
+{
+	struct snapshot_record oldest = { 0 };
+
+	cib_each_part (part, resource) {
+		const char *rest;
+		long long time = read_time(part, SNAPSHOT_ATTRIBUTE, &rest);
+
+		if (time && (!oldest.time || time < oldest.time))
+			oldest = (struct snapshot_record){ time, (int)strtol(rest, NULL, 10) };
+	}
+	return oldest;
+}
+
 bool record_is_in_future(long long time, long long now)
 {
 	return time > now + CLOCK_TOLERANCE;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * The last backup of a VM and the last verification of a DRBD resource. Each is a meta attribute of
- * its resource, so that every node knows it and it is removed with the resource. A value begins
- * with its format's version. A value of another version counts as missing.
+ * The snapshot and the last backup of a VM, and the last verification of a DRBD resource. Each is a
+ * meta attribute of its resource, so that every node knows it and it is removed with the resource.
+ * A value begins with its format's version. A value of another version counts as missing.
  */
 #ifndef RELEVO_DATA_RECORDS_H
 #define RELEVO_DATA_RECORDS_H
@@ -38,6 +38,18 @@ struct verify_record verify_record_of_service(
 
 /* The time of the last backup of a VM, or the oldest of a group's VMs; 0: never; -1: no VM. */
 long long backup_record_read(const xmlNode *resource);
+
+/* A VM has a snapshot from the moment that it has this attribute, "1 TIME VOLUMES". */
+#define SNAPSHOT_ATTRIBUTE "relevo-snapshot"
+#define SNAPSHOT_FORMAT    "1 %lld %d"
+
+struct snapshot_record {
+	long long time; /* 0: there is none; it also identifies the snapshot */
+	int volumes;    /* on each host */
+};
+
+/* That of a VM, or the oldest of a group's VMs. */
+struct snapshot_record snapshot_record_read(const xmlNode *resource);
 
 /* True if a wrong clock has dated the record, so that its age is unknown. */
 bool record_is_in_future(long long time, long long now);

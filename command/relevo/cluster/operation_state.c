@@ -287,3 +287,10 @@ bool corosync_conf_is_unfinished(const char *conf)
 
 	return conf && strncmp(conf, marker, strlen(marker)) == 0;
 }
+
+bool operation_overwrites_disks(const struct operation_record *record)
+{
+	const char *subcommand = record->command.count ? record->command.word[0] : "";
+
+	return strcmp(subcommand, "restore") == 0 || strcmp(subcommand, "rollback") == 0;
+}

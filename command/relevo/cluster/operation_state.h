@@ -72,4 +72,13 @@ const struct operation_record *operations_find(
  */
 bool corosync_conf_is_unfinished(const char *conf);
 
+/* Pure: true for the record of a restore or a rollback. */
+bool operation_overwrites_disks(const struct operation_record *record);
+
+/* Their topic, if the VM's own disks are written. */
+#define REWRITE_TOPIC "restore"
+
+/* With this note, the disks are intact unless incomplete_disks.h says otherwise. */
+#define REWRITE_NOTE_MARKS "marks"
+
 #endif

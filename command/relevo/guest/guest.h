@@ -68,6 +68,7 @@ struct guest {
 	char *reply[PLAN_HOSTS + CLUSTER_NODES_MAX]; /* each host's reply to relevo_guest_facts */
 	int count, queried;      /* hosts that may run this VM, and all that were queried */
 	const char *unreachable; /* another VM host that did not answer, or NULL */
+	const char *missing;     /* one that guest_read_online() has left out, or NULL */
 	const char *all;         /* the hosts that may run this VM, "a b" */
 
 	char on[CLUSTER_NAME_MAX]; /* the host that runs the VM, or "" */

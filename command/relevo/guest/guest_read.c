@@ -563,8 +563,25 @@ static void keep_same_hypervisor(struct guest *guest)
 		guest_keep_hosts(guest, &hosts);
 }
 
+static void drop_offline_hosts(struct guest *guest)
+{
+	int count = guest->count;
+
+	guest->count = 0;
+	guest->all = "";
+	for (int i = 0; i < count; i++) {
+		struct node_status node =
+			status_find_node(monitor_status(guest->monitor), guest->hosts[i]);
+
+		if (node.online || node.unclean)
+			add_host(guest, guest->hosts[i]);
+		else
+			guest->missing = guest->hosts[i];
+	}
+}
+
 static enum exit_code read_guest(struct guest *ret, const char *name, const struct guest_wish *wish,
-	const struct deadline *deadline)
+	bool needs_all, const struct deadline *deadline)
 {
 	const char *hosts = wish ? wish->hosts : NULL;
 	bool is_new = wish;
@@ -579,6 +596,8 @@ static enum exit_code read_guest(struct guest *ret, const char *name, const stru
 		code = check_zone(ret, wish->zone);
 	if (code == EXIT_OK)
 		code = find_hosts(ret, wish);
+	if (code == EXIT_OK && !needs_all)
+		drop_offline_hosts(ret);
 	if (code == EXIT_OK)
 		code = check_nodes(ret);
 	if (code == EXIT_OK)
@@ -608,13 +627,19 @@ static enum exit_code read_guest(struct guest *ret, const char *name, const stru
 
 enum exit_code guest_read(struct guest *ret, const char *name, const struct deadline *deadline)
 {
-	return read_guest(ret, name, NULL, deadline);
+	return read_guest(ret, name, NULL, true, deadline);
+}
+
+enum exit_code guest_read_online(
+	struct guest *ret, const char *name, const struct deadline *deadline)
+{
+	return read_guest(ret, name, NULL, false, deadline);
 }
 
 enum exit_code guest_read_new(struct guest *ret, const char *name, const struct guest_wish *wish,
 	const struct deadline *deadline)
 {
-	return read_guest(ret, name, wish, deadline);
+	return read_guest(ret, name, wish, true, deadline);
 }
 
 void guest_keep_hosts(struct guest *guest, const struct words *hosts)

@@ -17,6 +17,10 @@
 enum exit_code guest_read(struct guest *ret, const char *name, const struct deadline *deadline);
 void guest_free(struct guest *guest);
 
+/* The same, but it leaves out the hosts that are down, instead of refusing. */
+enum exit_code guest_read_online(
+	struct guest *ret, const char *name, const struct deadline *deadline);
+
 /* What the user has said about the hosts of a new VM. Each may be NULL. */
 struct guest_wish {
 	const char *hosts; /* "a,b" */

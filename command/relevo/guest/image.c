@@ -18,6 +18,7 @@
 #include "base/file.h"
 #include "base/json.h"
 #include "base/log.h"
+#include "cli/arena.h"
 #include "cli/progress.h"
 #include "cli/words.h"
 
@@ -76,9 +77,8 @@ int image_copy(const char *label, const char *const arguments[], char why[REASON
 	return r;
 }
 
-long long image_size(const char *path, char why[REASON_MAX])
+static long long query_size(const char *const argv[], const char *path, char why[REASON_MAX])
 {
-	const char *argv[] = { "qemu-img", "info", "--output=json", path, NULL };
 	struct child child = { .argv = argv };
 	struct deadline deadline = deadline_in(FOREVER);
 	json_auto_t *info = NULL;
@@ -96,6 +96,29 @@ long long image_size(const char *path, char why[REASON_MAX])
 		return -EIO;
 	}
 	return (long long)json_number_value(size);
+}
+
+long long image_size(const char *path, char why[REASON_MAX])
+{
+	return query_size(
+		(const char *[]){ "qemu-img", "info", "--output=json", path, NULL }, path, why);
+}
+
+long long image_size_by_options(const char *options, char why[REASON_MAX])
+{
+	return query_size((const char *[]){ "qemu-img", "info", "--output=json", "--image-opts",
+				  options, NULL },
+		options, why);
+}
+
+int image_create(const char *path, const char *format, long long size, char why[REASON_MAX])
+{
+	const char *argv[] = { "qemu-img", "create", "-q", "-f", format, path,
+		arena_printf("%lld", size), NULL };
+	struct child child = { .argv = argv };
+	struct deadline deadline = deadline_in(FOREVER);
+
+	return explain_failure(child_run(&child, &deadline), &child, "qemu-img", why);
 }
 
 static int run_sha256sum(const char *directory, const char *const argv[], char **ret_text,

@@ -22,6 +22,10 @@ int image_copy(const char *label, const char *const arguments[], char why[REASON
 
 /* Returns the virtual size of an image in bytes, or -EIO and the reason. */
 long long image_size(const char *path, char why[REASON_MAX]);
+long long image_size_by_options(const char *options, char why[REASON_MAX]);
+
+/* Creates an empty image. Returns 0, or -errno and the reason. */
+int image_create(const char *path, const char *format, long long size, char why[REASON_MAX]);
 
 /* Writes the checksums of all other files in the directory. Returns 0, or -errno and the reason. */
 int image_write_sums(const char *directory, char why[REASON_MAX]);

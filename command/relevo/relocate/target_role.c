@@ -25,6 +25,7 @@
 #include "cluster/scheduler.h"
 #include "guest/xml_edit.h"
 #include "relocate/guest_domain.h"
+#include "storage/incomplete_disks.h"
 
 #define POLL_MS     500
 #define PATIENCE_MS 10000 /* until the command says that it waits */
@@ -284,13 +285,26 @@ enum exit_code role_change_check_disks(const struct role_change *change)
 		const struct operation_record *record = &operations.each[i];
 		const char *subcommand = record->command.count ? record->command.word[0] : "";
 
-		if ((strcmp(subcommand, "restore") == 0 || strcmp(subcommand, "remove") == 0) &&
+		if (record->state == OPERATION_INTERRUPTED &&
+			words_contain(&record->notes, REWRITE_NOTE_MARKS) &&
+			is_subject(change, record->subject)) {
+			/* Unless a disk is marked, a start cancels that command. */
+			operation_supersede(change->restart, "vm", record->subject, REWRITE_TOPIC);
+			change->restart->is_resumed = true;
+			continue;
+		}
+		if ((operation_overwrites_disks(record) || strcmp(subcommand, "remove") == 0) &&
 			is_subject(change, record->subject))
 			code = cli_error(0, "relevo status shows how to finish it",
 				"the disks of '%s' may be incomplete, because relevo %s has not finished",
 				record->subject, subcommand);
 	}
 	operations_free(&operations);
+	for (int i = 0; i < change->primitives.count && code == EXIT_OK; i++)
+		if (incomplete_disks_list(root_of(change), change->primitives.word[i]).count)
+			code = cli_error(0, "relevo status shows what to do",
+				"a restore or a rollback has partly overwritten the disks of '%s'",
+				change->primitives.word[i]);
 	for (int i = 0; i < change->primitives.count && code == EXIT_OK; i++)
 		if (xml_child_by_id(constraints, "rsc_location",
 			    arena_printf(CONSTRAINT_RESTORE "%s", change->primitives.word[i])))
@@ -419,7 +433,7 @@ static enum exit_code check_prediction(struct role_change *change, const xmlDoc 
 	if (!others.count)
 		return EXIT_OK;
 	cli_print_line(stdout, "This also interrupts: %s", words_join(&others, ", "));
-	return cli_confirm(role_options.yes, NULL, stdout);
+	return cli_confirm(role_options.yes || change->is_confirmed, NULL, stdout);
 }
 
 static enum exit_code check_managed(const struct role_change *change, const xmlNode *status)

@@ -28,15 +28,13 @@ extern struct role_options role_options;
 		.summary =                                                                                                                 \
 			"Switch a VM off without a shutdown, as soon as the cluster begins to stop it. This does not count as a failure.", \
 	}
-#define ROLE_OPTIONS                                                                               \
+#define ROLE_LIMIT_OPTION                                                                          \
 	{                                                                                          \
-		.name = "limit",                                                                   \
-		.value_name = "TIME",                                                              \
-		.ms = &role_options.limit,                                                         \
-		.max = 86400000,                                                                   \
-		.fallback = "10m",                                                                 \
-		.summary = "How long to wait for each stop or start.",                             \
-	},                                                                                         \
+		.name = "limit", .value_name = "TIME", .ms = &role_options.limit, .max = 86400000, \
+		.fallback = "10m", .summary = "How long to wait for each stop or start.",          \
+	}
+#define ROLE_OPTIONS                                                                               \
+	ROLE_LIMIT_OPTION,                                                                         \
 	{                                                                                          \
 		.name = "yes", .letter = 'y', .flag = &role_options.yes, .fallback = "false",      \
 		.summary = "Do not ask for confirmation if other services are interrupted too.",   \
@@ -53,6 +51,7 @@ struct role_change {
 	struct words primitives; /* all that are in them */
 	bool is_active;          /* some part of it ran at the last check */
 	bool needs_cleanup;      /* it did not run then, and had failures */
+	bool is_confirmed;       /* the caller may set it: the check does not ask */
 	xmlDoc *cib;             /* as it was last read */
 	struct operation
 		*restart; /* the record of a restart, which may be that of an earlier one */

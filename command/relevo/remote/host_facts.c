@@ -314,3 +314,12 @@ const struct host_group *host_find_group(const struct host_facts *facts, const c
 			return &facts->group[i];
 	return NULL;
 }
+
+const char *host_snapshot_hint(const struct host_volume *snapshot)
+{
+	if (strstr(snapshot->tags, SNAPSHOT_TAG))
+		return "relevo snapshot GUEST --delete deletes it";
+	if (strstr(snapshot->tags, "relevo:backup="))
+		return "wait until its backup ends, or lvremove the snapshot";
+	return "lvremove it first, if it is no longer needed";
+}

@@ -82,4 +82,10 @@ const struct host_group *host_find_group(const struct host_facts *facts, const c
 const struct host_volume *host_find_snapshot(
 	const struct host_facts *facts, const struct host_volume *origin);
 
+/* The VM's UUID follows in the tag of a volume that relevo snapshot has made. */
+#define SNAPSHOT_TAG "relevo:snapshot="
+
+/* How to get rid of a snapshot that is in the way. */
+const char *host_snapshot_hint(const struct host_volume *snapshot);
+
 #endif

@@ -165,7 +165,7 @@ static struct lease *stop_renewing(struct operation *operation)
 static char *format_record(const struct operation *operation, const char *self)
 {
 	auto_free char *directory = getcwd(NULL, 0);
-	const struct words *typed = repeat_command();
+	const struct words *typed = operation->command ? operation->command : repeat_command();
 	const char *omitted = operation->omitted;
 	struct words command = { 0 };
 
@@ -178,7 +178,7 @@ static char *format_record(const struct operation *operation, const char *self)
 		.directory = directory ? directory : "/",
 		.subject = operation->subject,
 		.command = command,
-		.is_masked = repeat_command_is_masked(),
+		.is_masked = !operation->command && repeat_command_is_masked(),
 		.cancel = operation->cancel,
 		.notes = operation->notes,
 	});

@@ -17,8 +17,9 @@
 
 struct operation {
 	/* The subcommand may set these. */
-	const char *cancel; /* as in struct operation_record */
-	struct words notes; /* the same */
+	const char *cancel;          /* as in struct operation_record */
+	struct words notes;          /* the same */
+	const struct words *command; /* that finishes it; NULL: the one that was typed */
 	const char
 		*omitted; /* an option such as "--keep=" that the user must choose again, or NULL */
 

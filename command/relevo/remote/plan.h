@@ -69,6 +69,7 @@ struct plan {
 	bool resumes; /* skipped steps were done by an interrupted run, and are rolled back too */
 	const char *cleanup_hint; /* what to do if the rollback fails, or NULL */
 	bool best_effort; /* no lock and no rollback: the plan continues after a failed step */
+	bool is_locked;   /* the caller has the subject's lock already */
 	bool interrupted; /* set by plan_run() after a signal */
 	struct plan_step *steps, **end;
 	struct plan_check *checks;

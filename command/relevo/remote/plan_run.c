@@ -430,11 +430,12 @@ static struct plan_step *run_steps(struct plan *plan, int stop)
 
 enum exit_code plan_run(struct plan *plan)
 {
-	auto_close int lock = plan->best_effort ? -1 : plan_lock(plan);
+	bool needs_lock = !plan->best_effort && !plan->is_locked;
+	auto_close int lock = needs_lock ? plan_lock(plan) : -1;
 	struct plan_step *failed;
 	int ends[2];
 
-	if ((lock < 0 && !plan->best_effort) || !take_other_locks(plan) ||
+	if ((lock < 0 && needs_lock) || !take_other_locks(plan) ||
 		run_checks(plan, true) != EXIT_OK)
 		return EXIT_REFUSED;
 	if (pipe2(ends, O_CLOEXEC) < 0)

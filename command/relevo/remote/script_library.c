@@ -30,6 +30,7 @@ static const char library[] =
 #include "command/relevo/remote/scripts/snapshots.sh.h"
 #include "command/relevo/remote/scripts/step.sh.h"
 #include "command/relevo/remote/scripts/upgrade.sh.h"
+#include "command/relevo/remote/scripts/vm_snapshot.sh.h"
 #include "command/relevo/remote/scripts/xen.sh.h"
 	;
 

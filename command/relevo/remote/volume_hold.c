@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * volume_hold: nothing else keeps another host from using a shared volume, so the VM is banned from
- * all nodes. A forked process waits for the end of a socket, and then deactivates the volumes and
- * deletes the ban.
+ * volume_hold: a forked process waits for the end of a socket, and then releases the disks and
+ * deletes the ban. A byte on the socket tells it that the disks are no longer those of a VM that
+ * might still run.
  */
 #include "remote/volume_hold.h"
 
 #include <errno.h>
-#include <libxml/tree.h>
 #include <signal.h>
 #include <stdio.h>
 #include <sys/socket.h>
@@ -15,114 +14,52 @@
 #include <unistd.h>
 
 #include "base/deadline.h"
-#include "base/xml.h"
-#include "base/xml_index.h"
-#include "cib/cib.h"
 #include "cli/arena.h"
-#include "cluster/cluster_tools.h"
-#include "cluster/constraints.h"
+#include "drbd/device_writer.h"
 #include "guest/shared_volumes.h"
+#include "remote/hold_ban.h"
 
 #define LVM_TIMEOUT_MS 60000
-#define CIB_TIMEOUT_MS 60000
 
 static struct {
 	pid_t pid;
 	int pipe;
+	struct hold_ban ban;
 	struct shared_volumes volumes;
+	struct hold_replicas replicas;
 } holder;
 
-static bool has_constraint(const char *id, const struct deadline *deadline)
+static void release_disks(void)
 {
-	char why[REASON_MAX];
-	xmlDoc *cib;
-	bool found;
+	struct deadline deadline = deadline_in(LVM_TIMEOUT_MS);
+	struct shared_volumes *volumes = &holder.volumes;
 
-	if (cluster_read(CLUSTER_CIB, deadline, &cib, why) < 0)
-		return false;
-	found = xml_child_by_id(
-		xml_child(cib_configuration(xmlDocGetRootElement(cib)), "constraints"),
-		"rsc_location", id);
-	xmlFreeDoc(cib);
-	return found;
-}
-
-/* The ban is also the lock that keeps a second restore or backup out, on any host. */
-static enum exit_code write_ban(const char *resource)
-{
-	const char *id = arena_printf(CONSTRAINT_RESTORE "%s", resource);
-	const char *xml = arena_printf(
-		"<rsc_location id='%s' rsc='%s'><rule id='%s.rule' score='-INFINITY'>"
-		"<expression id='%s.all' attribute='#uname' operation='defined'/></rule></rsc_location>",
-		id, resource, id, id);
-	const char *argv[] = { "cibadmin", "--create", "--scope", "constraints", "--xml-text", xml,
-		NULL };
-	struct deadline deadline = deadline_in(CIB_TIMEOUT_MS);
-	char why[REASON_MAX];
-
-	if (cluster_change_config(argv, &deadline, why) == 0)
-		return EXIT_OK;
-	if (has_constraint(id, &deadline))
-		return cli_error(0, "if none runs on any host, relevo doctor shows how to go on",
-			"another restore of '%s' is running, or a backup, or its host has failed",
-			resource);
-	return cli_error(0, "try again when the cluster answers and has quorum",
-		"cannot keep '%s' from starting meanwhile: %s", resource, why);
-}
-
-static void delete_ban(const char *resource)
-{
-	const char *xpath = arena_printf(
-		"/cib/configuration/constraints/rsc_location[@id='" CONSTRAINT_RESTORE "%s']",
-		resource);
-	struct deadline deadline = deadline_in(CIB_TIMEOUT_MS);
-	char why[REASON_MAX];
-
-	if (cluster_delete_all(xpath, &deadline, why) < 0)
-		cli_error(0,
-			arena_printf("delete the constraint " CONSTRAINT_RESTORE "%s", resource),
-			"'%s' may still be banned from all nodes: %s", resource, why);
-}
-
-/* Someone may have asked for a start, which only the ban has kept from half-written disks. */
-static bool keep_stopped(const char *resource)
-{
-	const char *argv[] = { "crm_resource", "--resource", resource, "--meta", "--set-parameter",
-		"target-role", "--parameter-value", "Stopped", NULL };
-	struct deadline deadline = deadline_in(CIB_TIMEOUT_MS);
-	char why[REASON_MAX];
-
-	if (cluster_change_config(argv, &deadline, why) == 0)
-		return true;
-	cli_error(0, "relevo doctor shows how to go on",
-		"'%s' stays banned from all nodes, because its disks may be half-written: %s",
-		resource, why);
-	return false;
+	if (*volumes->group && shared_volumes_deactivate(volumes, &deadline) < 0)
+		cli_error(0, arena_printf("lvchange --activate n @relevo:vm=%s", volumes->uuid),
+			"the VM's volumes may still be active on this host: %s", volumes->why);
+	hold_replicas_demote(&holder.replicas);
 }
 
 /* In a session of its own, which the signals of a terminal do not reach. */
-static _Noreturn void release_at_end(struct shared_volumes *volumes, const char *resource, int pipe)
+static _Noreturn void release_at_end(int pipe)
 {
-	struct deadline deadline;
-	bool is_damaged = false;
+	char is_activated = 0;
 	ssize_t size;
 
 	setsid();
 	signal(SIGTERM, SIG_IGN);
+	signal(SIGPIPE, SIG_IGN);
 	do
-		size = read(pipe, &is_damaged, sizeof(is_damaged));
+		size = read(pipe, &is_activated, 1);
 	while (size > 0 || (size < 0 && errno == EINTR));
-	deadline = deadline_in(LVM_TIMEOUT_MS);
-	if (*volumes->group && shared_volumes_deactivate(volumes, &deadline) < 0)
-		cli_error(0, arena_printf("lvchange --activate n @relevo:vm=%s", volumes->uuid),
-			"the VM's volumes may still be active on this host: %s", volumes->why);
-	if (!is_damaged || keep_stopped(resource))
-		delete_ban(resource);
+	if (is_activated)
+		release_disks();
+	hold_ban_delete(&holder.ban);
 	_exit(0);
 }
 
 /* Returns 0 or -errno. */
-static int start_holder(struct shared_volumes *volumes, const char *resource)
+static int start_holder(void)
 {
 	int ends[2], error;
 	pid_t pid;
@@ -135,7 +72,7 @@ static int start_holder(struct shared_volumes *volumes, const char *resource)
 	if (pid <= 0)
 		close(ends[1]);
 	if (pid == 0)
-		release_at_end(volumes, resource, ends[0]);
+		release_at_end(ends[0]);
 	close(ends[0]);
 	if (pid < 0)
 		return -error;
@@ -144,7 +81,8 @@ static int start_holder(struct shared_volumes *volumes, const char *resource)
 	return 0;
 }
 
-enum exit_code volume_hold_begin(const char *resource, const char *uuid, const char *group)
+enum exit_code volume_hold_begin(const char *resource, const char *uuid, const char *group,
+	const struct hold_replicas *replicas)
 {
 	int r;
 
@@ -154,12 +92,16 @@ enum exit_code volume_hold_begin(const char *resource, const char *uuid, const c
 	holder.volumes = (struct shared_volumes){
 		.group = group, .uuid = uuid, .owner = arena_printf("restore-%s", uuid)
 	};
-	if (write_ban(resource) != EXIT_OK)
+	holder.replicas = replicas ? *replicas : (struct hold_replicas){ 0 };
+	if (hold_ban_write(&holder.ban, resource) != EXIT_OK)
 		return EXIT_REFUSED;
-	r = start_holder(&holder.volumes, resource);
+	if (!holder.ban.was_left)
+		hold_replicas_skip_primaries(&holder.replicas);
+	r = start_holder();
 	if (r == 0)
 		return EXIT_OK;
-	delete_ban(resource);
+	hold_ban_delete(&holder.ban);
+	close(holder.ban.lock);
 	return cli_error(-r, NULL, "cannot start a process");
 }
 
@@ -167,24 +109,21 @@ enum exit_code volume_hold_activate(const char *guest)
 {
 	struct deadline deadline = deadline_in(LVM_TIMEOUT_MS);
 
-	if (shared_volumes_activate(&holder.volumes, true, &deadline) == 0)
-		return EXIT_OK;
-	return cli_error(0, NULL, "cannot activate the volumes of guest '%s' in '%s': %s", guest,
-		holder.volumes.group, holder.volumes.why);
-}
-
-void volume_hold_mark_damaged(bool is_damaged)
-{
-	if (holder.pid)
-		send(holder.pipe, &is_damaged, sizeof(is_damaged), MSG_NOSIGNAL);
+	send(holder.pipe, "\1", 1, MSG_NOSIGNAL);
+	if (*holder.volumes.group && shared_volumes_activate(&holder.volumes, true, &deadline) < 0)
+		return cli_error(0, NULL, "cannot activate the volumes of guest '%s' in '%s': %s",
+			guest, holder.volumes.group, holder.volumes.why);
+	return hold_replicas_promote(&holder.replicas);
 }
 
 void volume_hold_end(void)
 {
+	device_writer_release();
 	if (!holder.pid)
 		return;
 	close(holder.pipe);
 	while (waitpid(holder.pid, NULL, 0) < 0 && errno == EINTR)
 		continue;
+	close(holder.ban.lock);
 	holder.pid = 0;
 }

@@ -357,6 +357,14 @@ static void show_backup_times(const struct view *view)
 			(double)backup_record_read(service->resource));
 }
 
+static void show_snapshot_times(const struct view *view)
+{
+	EACH_SERVICE(view, service)
+	if (snapshot_record_read(service->resource).time)
+		sample(view, LABELS("service", service->name),
+			(double)snapshot_record_read(service->resource).time);
+}
+
 static void show_overdue_backups(const struct view *view)
 {
 	EACH_SERVICE(view, service)
@@ -540,6 +548,8 @@ static const struct {
 		show_verify_results },
 	{ "relevo_service_backup_timestamp_seconds", "gauge",
 		"When relevo backup last copied the VM; 0 if it never has.", show_backup_times },
+	{ "relevo_service_snapshot_timestamp_seconds", "gauge",
+		"When relevo snapshot made the snapshot that the VM has.", show_snapshot_times },
 	{ "relevo_service_backup_overdue", "gauge",
 		"Whether the VM lacks a backup within the limit set by relevo backup --max-age.",
 		show_overdue_backups },

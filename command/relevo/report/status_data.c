@@ -66,3 +66,12 @@ bool status_last_verification(const struct cluster_state *cluster,
 		snprintf(cell, CELL, "%s", service->mirrors ? "never" : "");
 	return record.result != VERIFY_NEVER;
 }
+
+bool status_snapshot(const struct cluster_service *service, long long now, char *cell)
+{
+	long long time = snapshot_record_read(service->resource).time;
+	char when[TIME_TEXT_MAX];
+
+	snprintf(cell, CELL, "%s", time ? describe_time(time, now, when) : "");
+	return time;
+}

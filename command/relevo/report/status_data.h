@@ -14,4 +14,7 @@ bool status_last_backup(const struct cluster_service *service, long long now, ch
 bool status_last_verification(const struct cluster_state *cluster,
 	const struct cluster_service *service, long long now, char *cell);
 
+/* The age of the snapshot. True if there is one. */
+bool status_snapshot(const struct cluster_service *service, long long now, char *cell);
+
 #endif

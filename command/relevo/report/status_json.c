@@ -203,6 +203,7 @@ static json_t *services_json(
 	for (int i = 0; i < cluster->services; i++) {
 		const struct cluster_service *one = &cluster->service[i];
 		long long backup = backup_record_read(one->resource);
+		long long snapshot = snapshot_record_read(one->resource).time;
 
 		json_array_append_new(services,
 			json_pack("{s:s, s:s, s:b, s:b, s:b, s:o, s:o, s:o, s:o, s:o, s:o, s:o, "
@@ -223,7 +224,8 @@ static json_t *services_json(
 				backup_limit_json(one), "memory_mib",
 				number(one->memory, one->memory > 0)));
 		json_object_update_new(json_array_get(services, (size_t)i),
-			json_pack("{s:s?, s:b}", "local_host", one->local_host, "waits_for_host",
+			json_pack("{s:o, s:s?, s:b}", "snapshot", number(snapshot, snapshot > 0),
+				"local_host", one->local_host, "waits_for_host",
 				service_waits_for_host(cluster, one)));
 	}
 	return services;

@@ -21,6 +21,7 @@
 #include "cluster/constraints.h"
 #include "cluster/operation_state.h"
 #include "report/problem_finder.h"
+#include "storage/incomplete_disks.h"
 
 static const char *const state_names[] = {
 	[OPERATION_INTERRUPTED] = "interrupted",
@@ -103,9 +104,11 @@ static char *describe_place(
 /* All other subcommands ask before they destroy data. */
 static const char *find_warning(const struct operation_record *record)
 {
-	if (strcmp(record->command.word[0], "restore") != 0)
+	if (!operation_overwrites_disks(record))
 		return "";
-	return "The VM's disks may be partly overwritten. If it has been used since, a restore loses those changes. ";
+	if (words_contain(&record->notes, REWRITE_NOTE_MARKS))
+		return "If no disk is partly overwritten, relevo start cancels this. Finishing it loses the VM's later changes. ";
+	return "The VM's disks may be partly overwritten. If it has been used since, finishing loses those changes. ";
 }
 
 static void report_operation(struct finder *finder, const struct operation_record *record)
@@ -159,6 +162,34 @@ static void find_unprepared_hosts(struct finder *finder)
 	}
 }
 
+static bool is_being_rewritten(const struct operations *operations, const char *resource)
+{
+	for (int i = 0; i < operations->count; i++)
+		if (operation_overwrites_disks(&operations->each[i]) &&
+			strcmp(operations->each[i].subject, resource) == 0)
+			return true;
+	return false;
+}
+
+/* As long as the operation has its record, that is reported instead. */
+static void find_incomplete_disks(struct finder *finder)
+{
+	const struct cluster_query *query = finder->query;
+
+	xml_each (ban, xml_child(cib_configuration(query->cluster.cib), "constraints"),
+		"rsc_location") {
+		if (!incomplete_disk_of(ban) ||
+			is_being_rewritten(&query->operations, xml_get(ban, "rsc")))
+			continue;
+		set_advice(finder,
+			"Run relevo restore or relevo rollback. Delete the constraint only if you have repaired or removed the disk by hand.",
+			NULL);
+		report_problem(finder, xml_get(ban, "rsc"),
+			"disk %s is partly overwritten, so the constraint %s keeps the VM from starting",
+			incomplete_disk_of(ban), xml_get(ban, "id"));
+	}
+}
+
 void find_unfinished_operations(struct finder *finder)
 {
 	const struct operations *operations = &finder->query->operations;
@@ -166,6 +197,7 @@ void find_unfinished_operations(struct finder *finder)
 	for (int i = 0; i < operations->count; i++)
 		if (operations->each[i].state == OPERATION_INTERRUPTED)
 			report_operation(finder, &operations->each[i]);
+	find_incomplete_disks(finder);
 	find_unprepared_hosts(finder);
 	if (!has_unrecorded_join(finder->query))
 		return;

@@ -235,7 +235,7 @@ static void show_balanced(const struct cluster_query *query, FILE *to)
 	print_table(rows, count, to);
 }
 
-/* The table appears once there is a backup or a verification. */
+/* The table appears once there is a backup, a verification or a snapshot. */
 static void show_data_records(const struct cluster_state *cluster, long long now, FILE *to)
 {
 	static const char *const titles[] = { "SERVICE", "LAST BACKUP", "LAST VERIFICATION" };
@@ -254,6 +254,10 @@ static void show_data_records(const struct cluster_state *cluster, long long now
 		snprintf((*cells)[0], CELL, "%s", service->name);
 		any |= status_last_backup(service, now, (*cells)[1]);
 		any |= status_last_verification(cluster, service, now, (*cells)[2]);
+		if (status_snapshot(service, now, (*cells)[3])) {
+			snprintf(rows[0][3], CELL, "SNAPSHOT");
+			any = true;
+		}
 		count += *(*cells)[1] || *(*cells)[2];
 	}
 	if (!any)

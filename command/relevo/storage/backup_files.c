@@ -2,6 +2,7 @@
 /* backup_files: the names are those that the helper `backup` and `relevo backup` write. */
 #include "storage/backup_files.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <libxml/tree.h>
@@ -92,7 +93,7 @@ void backup_files_read(int directory_fd, struct backup_files *ret)
 {
 	/* The definition comes last, because it proves whose the other files are. */
 	static const char *const small_files[] = { "nvram", "tpm2-00.permall", "tpm-00.permall",
-		"tpm-state", BACKUP_MANIFEST, IMAGE_SUMS, "guest.xml", "domain.xml" };
+		"tpm-state", BACKUP_SEED, BACKUP_MANIFEST, IMAGE_SUMS, "guest.xml", "domain.xml" };
 	size_t size;
 	auto_free char *sums = read_file(directory_fd, IMAGE_SUMS, &size);
 	auto_free char *text = read_file(directory_fd, "domain.xml", &size);
@@ -144,4 +145,16 @@ bool backup_disk_is_empty(const char *path, const char *format)
 	struct child child = { .argv = argv };
 
 	return child_run(&child, &deadline) == 0 && child.status == 0;
+}
+
+void backup_remove_workspace(const char *directory)
+{
+	DIR *files = opendir(directory);
+
+	if (!files)
+		return;
+	for (const struct dirent *file; (file = readdir(files));)
+		unlinkat(dirfd(files), file->d_name, 0);
+	closedir(files);
+	rmdir(directory);
 }

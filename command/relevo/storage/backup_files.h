@@ -10,6 +10,10 @@
 
 #include "cli/words.h"
 
+/* The cloud-init seed that relevo add has made for the VM. */
+#define BACKUP_SEED     "seed.iso"
+#define BACKUP_SEED_MAX (8 << 20)
+
 struct backup_files {
 	const char *uuid;    /* of the VM; "" if the definition is missing or has none */
 	int drives;          /* in the definition, with CDs */
@@ -37,5 +41,8 @@ bool backup_file_matches(int directory_fd, const struct backup_files *files, con
 
 /* True if an image or a disk is proven to contain only zeroes. */
 bool backup_disk_is_empty(const char *path, const char *format);
+
+/* Removes a directory in which a restore has put copies of small files, with all its files. */
+void backup_remove_workspace(const char *directory);
 
 #endif

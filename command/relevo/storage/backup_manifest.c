@@ -16,13 +16,12 @@
 #define MANIFEST_MAX 65536
 #define VERSION      1
 
-int backup_manifest_write(
-	const char *guest, const char *identity, long long time, long long sequence)
+int backup_manifest_write(const char *guest, const struct backup_manifest *facts)
 {
-	json_auto_t *manifest = json_pack("{s:i, s:o, s:I, s:I, s:s, s:s*}", "version", VERSION,
-		"guest", json_text(guest), "time", (json_int_t)time, "sequence",
-		(json_int_t)sequence, "relevo", RELEVO_VERSION, "identity",
-		*identity ? identity : NULL);
+	json_auto_t *manifest = json_pack("{s:i, s:o, s:I, s:I, s:s, s:s*, s:b}", "version",
+		VERSION, "guest", json_text(guest), "time", (json_int_t)facts->time, "sequence",
+		(json_int_t)facts->sequence, "relevo", RELEVO_VERSION, "identity",
+		*facts->identity ? facts->identity : NULL, "clustered", facts->is_clustered);
 	auto_free char *json = json_dumps(manifest, JSON_INDENT(2));
 	const char *text = json ? arena_printf("%s\n", json) : NULL;
 
@@ -46,6 +45,7 @@ void backup_manifest_read(int directory_fd, struct backup_manifest *ret)
 
 	ret->is_known = is_missing || read_number(manifest, "version") == VERSION;
 	ret->identity = arena_printf("%s", json_member(manifest, "identity"));
+	ret->is_clustered = json_is_true(json_object_get(manifest, "clustered"));
 	ret->time = read_number(manifest, "time");
 	ret->sequence = read_number(manifest, "sequence");
 }

@@ -11,14 +11,14 @@
 
 struct backup_manifest {
 	bool is_known;        /* this release knows the format */
+	bool is_clustered;    /* the VM was a cluster resource; false if that is not recorded */
 	long long time;       /* of the copy; 0 if it is not recorded */
 	long long sequence;   /* orders a VM's backups in one directory without the clock; or 0 */
 	const char *identity; /* of a VM without a UUID of its own, in the arena; or "" */
 };
 
 /* Writes the file into the current directory. Returns 0 or -errno. */
-int backup_manifest_write(
-	const char *guest, const char *identity, long long time, long long sequence);
+int backup_manifest_write(const char *guest, const struct backup_manifest *facts);
 
 /* Reads the file in an open directory. */
 void backup_manifest_read(int directory_fd, struct backup_manifest *ret);

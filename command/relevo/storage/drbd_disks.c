@@ -328,7 +328,8 @@ static enum exit_code check_removal(const struct guest *guest, const char *mirro
 
 		if (strcmp(replica->mirror, mirror) == 0 && volume &&
 			host_find_snapshot(replica->host, volume))
-			return cli_error(0, "lvremove it first, if it is no longer needed",
+			return cli_error(0,
+				host_snapshot_hint(host_find_snapshot(replica->host, volume)),
 				"'%s' on '%s' would be lost, because it is a snapshot of '%s'",
 				host_find_snapshot(replica->host, volume)->path,
 				replica->host->host, disk);

@@ -98,7 +98,9 @@ static enum exit_code find_growths(const struct guest *guest, const struct guest
 				"'%s' on '%s' is not an LVM volume", replica->backing,
 				replica->host->host);
 		if (host_find_snapshot(replica->host, growth->volume))
-			return cli_error(0, "wait until its backup ends, or lvremove the snapshot",
+			return cli_error(0,
+				host_snapshot_hint(
+					host_find_snapshot(replica->host, growth->volume)),
 				"'%s' on '%s' cannot grow while it has the snapshot '%s'",
 				replica->backing, replica->host->host,
 				host_find_snapshot(replica->host, growth->volume)->path);

@@ -283,7 +283,7 @@ static enum exit_code grow_disk(struct disk_change *change, const struct grown_d
 		check_space(&group, size - volume->size) != EXIT_OK)
 		return EXIT_REFUSED;
 	if (host_find_snapshot(group.facts, volume))
-		return cli_error(0, "wait until its backup ends, or lvremove the snapshot",
+		return cli_error(0, host_snapshot_hint(host_find_snapshot(group.facts, volume)),
 			"'%s' cannot grow while it has the snapshot '%s'", volume->path,
 			host_find_snapshot(group.facts, volume)->path);
 	change->new_size = lvm_grow_plan(change->plan, &group, volume, grown, size);
@@ -374,7 +374,7 @@ static enum exit_code check_deletion(
 			"'%s' stays: its tag says that it belongs to the VM %s", volume->path,
 			owner);
 	if (snapshot)
-		return cli_error(0, "lvremove it first, if it is no longer needed",
+		return cli_error(0, host_snapshot_hint(snapshot),
 			"'%s' would be lost, because it is a snapshot of '%s'", snapshot->path,
 			volume->path);
 	if (guest->unreachable && !*owner)

@@ -11,7 +11,9 @@
 
 #include "base/deadline.h"
 #include "base/host_name.h"
+#include "cib/cib.h"
 #include "cli/arena.h"
+#include "cluster/data_records.h"
 #include "guest/guest_parts.h"
 #include "guest/host_list.h"
 #include "guest/hypervisor.h"
@@ -119,10 +121,27 @@ static void require_no_xl_guest(struct plan *plan, const struct guest *guest)
 			->needs_locks = true;
 }
 
+/* LVM would remove a new snapshot with its volume. */
+static void require_same_snapshot(struct plan *plan, const struct guest *guest)
+{
+	const char *value = cib_meta(guest->primitive, SNAPSHOT_ATTRIBUTE);
+	const char *xpath = arena_printf(
+		"//primitive[@id='%s']/meta_attributes/nvpair[@name='" SNAPSHOT_ATTRIBUTE
+		"'][@value!='%s']",
+		guest->id, value ? value : "");
+
+	plan_add_check(plan, guest->self, "the VM has changed",
+		shell_command(
+			"relevo_check_cib_lacks %s %s", xpath, "it has got a snapshot meanwhile"))
+		->needs_locks = true;
+}
+
 void proof_require_same_guest(struct plan *plan, const struct guest *guest)
 {
-	if (guest->primitive)
+	if (guest->primitive) {
 		require_same_hosts(plan, guest);
+		require_same_snapshot(plan, guest);
+	}
 	for (int i = 0; i < guest->count; i++)
 		plan_add_check(plan, guest->hosts[i], "the VM has changed", check_host(guest, i))
 			->needs_locks = true;

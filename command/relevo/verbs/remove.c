@@ -382,8 +382,9 @@ static enum exit_code check_snapshots(const struct guest *guest, int host)
 		const struct host_volume *snapshot = host_find_snapshot(facts, volume);
 
 		if (snapshot && guest_has_volume(guest, host, volume) &&
-			!is_volume_kept(guest, host, volume))
-			return cli_error(0, "lvremove it first, if it is no longer needed",
+			(!is_volume_kept(guest, host, volume) ||
+				strstr(snapshot->tags, SNAPSHOT_TAG)))
+			return cli_error(0, host_snapshot_hint(snapshot),
 				"'%s' stays: '%s' on '%s' would be lost, because it is a snapshot of its disk",
 				guest->name, snapshot->path, facts->host);
 	}

@@ -319,7 +319,8 @@ teardown() {
 	done
 	stays 2 g1 "$pid"
 	run -2 lab run "$here" relevo restore "$backup" --replace
-	[[ $output = *"the cluster runs guest 'g1' (stop it first: crm_resource --resource g1 --meta "* ]]
+	[[ $output = *"g1 will be stopped"*--yes* ]]
+	stays 2 g1 "$pid"
 	meta g1 target-role Stopped
 	until_true 60 is_gone g1
 	lab wait-idle

@@ -162,3 +162,11 @@ relevo_confirm_off() (
 	fi
 	stonith_admin --confirm "$1"
 )
+
+# XPATH REASON: fails if the CIB has a match, or does not answer. 105 is Pacemaker's "no such object".
+relevo_check_cib_lacks() (
+	status=0
+	relevo_cib_has "$1" || status=$?
+	[ $status != 0 ] || relevo_fail "$2"
+	[ $status = 105 ] || relevo_fail 'Pacemaker does not answer'
+)

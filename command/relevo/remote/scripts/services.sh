@@ -219,7 +219,7 @@ relevo_back_up() (
 	domain=$1 directory=$2 status=0
 	shift 2
 	{
-		relevo backup "$@" -- "$domain" "$directory" 2>&1 || status=$?
+		relevo backup "$@" -- "$domain" ${directory:+"$directory"} 2>&1 || status=$?
 		printf '\n\1%s\n' "$status"
 	} | relevo_pass_messages "$domain"
 )

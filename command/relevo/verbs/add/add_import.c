@@ -19,15 +19,19 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "guest/firmware_store.h"
+#include "guest/guest_identity.h"
+#include "guest/guest_parts.h"
 #include "guest/image.h"
 #include "guest/xl_config.h"
 #include "guest/xml_edit.h"
 #include "libvirt/virt_xml.h"
 #include "remote/shell.h"
+#include "storage/backup_files.h"
 #include "verbs/add/add_context.h"
 #include "verbs/add/add_devices.h"
 #include "verbs/add/add_image.h"
 #include "verbs/add/add_ova.h"
+#include "verbs/add/add_seed.h"
 #include "verbs/add/add_source.h"
 #include "verbs/add/add_xl.h"
 #include "verbs/add/ovf.h"
@@ -63,6 +67,22 @@ static enum exit_code read_disk(struct add *add, const xmlNode *element, struct 
 		ret->snapshot);
 }
 
+/* relevo restore puts the cloud-init seed of a backup beside the definition. */
+static void find_seed(struct add *add, const xmlNode *domain)
+{
+	const char *path = guest_seed_path(add->name), *source = add_beside_import(BACKUP_SEED);
+	size_t size = 0;
+	auto_free char *seed = domain && guest_disk_element(domain->doc, NULL, path)
+				       ? file_text(source, BACKUP_SEED_MAX, &size)
+				       : NULL;
+
+	if (seed && !add_has_seed())
+		add->cd[0] = (struct packaged_cd){ .source = source,
+			.size = (long long)size,
+			.hash = firmware_digest(seed, size, arena_alloc(FIRMWARE_DIGEST_MAX)),
+			.path = path };
+}
+
 static enum exit_code read_definition(struct add *add, const xmlNode *domain)
 {
 	struct domain_xml identity;
@@ -82,6 +102,7 @@ static enum exit_code read_definition(struct add *add, const xmlNode *domain)
 	for (int item = 0; item < FIRMWARE_ITEMS; item++)
 		if (add->firmware[item].name)
 			add->firmware[item].path = find_moved(add->firmware[item].path);
+	find_seed(add, domain);
 	return add_check_firmware_files(add);
 }
 

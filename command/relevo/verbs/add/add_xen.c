@@ -302,7 +302,8 @@ static void plan_checks(struct add *add, const xmlNode *domain)
 		const char *file = xml_get(xml_child(disk, "source"), "file");
 
 		needs_qemu |= xml_is(xml_child(disk, "driver"), "name", "qemu");
-		if (xml_is(disk, "device", "cdrom") && *file)
+		if (xml_is(disk, "device", "cdrom") && *file &&
+			!(add->cd->path && strcmp(file, add->cd->path) == 0))
 			shell_add(&commands, "relevo_check_path %s", file);
 	}
 	if (needs_qemu)

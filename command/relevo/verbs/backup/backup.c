@@ -1,26 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
  * relevo backup: makes a point-in-time copy of a VM's disks. The helper `backup` has libvirt export
- * the disks from qemu, or backup_xen.h provides them, and qemu-img copies them. A separate process,
- * the guard, cleans up. It reads the backup's phases from a pipe, which closes when the backup
- * process exits.
+ * the disks from qemu, or backup_xen.h provides them, and qemu-img copies them or restic gets them.
  */
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
 #include <poll.h>
-#include <signal.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/file.h>
-#include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
-#include <sys/statvfs.h>
-#include <sys/types.h>
-#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -41,270 +33,26 @@
 #include "remote/plan_run.h"
 #include "storage/backup_files.h"
 #include "storage/backup_manifest.h"
+#include "storage/restic.h"
 #include "verbs/backup/backup_cluster.h"
 #include "verbs/backup/backup_domain.h"
+#include "verbs/backup/backup_guard.h"
 #include "verbs/backup/backup_identity.h"
 #include "verbs/backup/backup_max_age.h"
 #include "verbs/backup/backup_resource.h"
+#include "verbs/backup/backup_restic.h"
 #include "verbs/backup/backup_retention.h"
 #include "verbs/backup/backup_xen.h"
 #include "verbs/subcommands.h"
-
-/*
- * The guard waits until the backup process has exited, even by SIGKILL, and then ends libvirt's job
- * and removes the unfinished files. Meanwhile it ends the job before the scratch space for
- * overwritten blocks is full, because qemu would then fail the VM's writes (on-cbw-error of
- * blockdev-backup). It also thaws a VM whose guest agent did not answer the request to thaw.
- */
-
-/* The phase of the backup determines what has to be cleaned up. */
-enum backup_phase {
-	BACKUP_FILES = 'f',  /* the directory exists */
-	BACKUP_FREEZE = 'z', /* the VM may be frozen, and libvirt has a job */
-	BACKUP_READ = 'r',   /* libvirt has a job */
-	BACKUP_DONE = 'd',   /* nothing to clean up */
-};
-
-/* Memory that both processes share. */
-struct backup_scratch {
-	char directory[PATH_MAX]; /* holds the blocks that the VM overwrites */
-	volatile bool full;       /* the job was ended for lack of space */
-	volatile bool frozen;     /* the VM may still be frozen during the copy */
-};
-
-struct backup_guard {
-	const char *guest;
-	char directory[PATH_MAX];    /* the unfinished backup; other users may be able to move it */
-	int target_fd, directory_fd; /* the parent directory, and that directory */
-	int lock; /* without it, other backups take the directory for a leftover */
-	struct backup_scratch *scratch;
-	enum backup_phase phase;
-	int pipe;
-	pid_t pid;
-};
-
-/* libvirt and the guest agent may be slow, even to refuse. */
-#define END_TIMEOUT_MS 60000
-
-/* Keep this many bytes free, or a tenth of a small file system. Check at this interval. */
-#define RESERVE_BYTES (1ULL << 30)
-#define POLL_MS       200
-
-/* Try to thaw a VM that may be frozen once in this many polls. */
-#define THAW_POLLS 10
-
-/*
- * Ends libvirt's backup job. Returns 0; -ENOENT if the VM no longer runs here; -ENODATA if someone
- * else has ended the job; or another -errno and the reason in `ret`.
- */
-static int backup_guard_end_job(const char *guest, bool thaw, struct answer *ret)
-{
-	const char *fields[] = { "end", hypervisor_kvm.uri, "", guest, thaw ? "thaw" : "", NULL };
-	struct deadline deadline = deadline_start(END_TIMEOUT_MS);
-	int r = helper_ask("backup", fields, NULL, &deadline, ret);
-
-	if (r < 0)
-		return r;
-	if (strcmp(ret->text, "absent") == 0)
-		return -ENOENT;
-	return strcmp(ret->text, "none") == 0 ? -ENODATA : 0;
-}
-
-static const char *base_name(const char *path)
-{
-	return strrchr(path, '/') + 1;
-}
-
-static void clean_up(const struct backup_guard *guard)
-{
-	struct answer answer;
-
-	if (guard->phase == BACKUP_DONE)
-		return;
-	if (guard->phase != BACKUP_FILES)
-		backup_guard_end_job(guard->guest,
-			guard->phase == BACKUP_FREEZE || guard->scratch->frozen, &answer);
-	backup_remove_unfinished(
-		guard->target_fd, base_name(guard->directory), guard->directory_fd);
-}
-
-/* Ctrl-C and a service manager's SIGTERM are meant for the backup process, not for the guard. */
-static void ignore_signals(void)
-{
-	static const int ignored[] = { SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGPIPE };
-
-	for (size_t i = 0; i < ARRAY_SIZE(ignored); i++)
-		signal(ignored[i], SIG_IGN);
-}
-
-/* A reader of the backup's output must not have to wait for the guard. */
-static void close_output(void)
-{
-	auto_close int null_fd = open("/dev/null", O_RDWR | O_CLOEXEC);
-
-	for (int fd = 0; null_fd >= 0 && fd < 3; fd++)
-		dup2(null_fd, fd);
-}
-
-/* True if the free space is below the reserve, which the VM may use up while the job ends. */
-static bool is_full(const char *directory)
-{
-	struct statvfs info;
-	unsigned long long reserve;
-
-	if (statvfs(directory, &info) < 0)
-		return false;
-	reserve = (unsigned long long)info.f_blocks * info.f_frsize / 10;
-	return (unsigned long long)info.f_bavail * info.f_frsize <
-	       (reserve < RESERVE_BYTES ? reserve : RESERVE_BYTES);
-}
-
-static void check_scratch_space(const struct backup_guard *guard)
-{
-	struct answer answer;
-
-	if (guard->phase != BACKUP_READ || guard->scratch->full ||
-		!is_full(guard->scratch->directory))
-		return;
-	guard->scratch->full = true;
-	backup_guard_end_job(guard->guest, false, &answer);
-}
-
-static void thaw_guest(const struct backup_guard *guard)
-{
-	const char *fields[] = { "thaw", hypervisor_kvm.uri, "", guard->guest, NULL };
-	struct deadline deadline = deadline_start(END_TIMEOUT_MS);
-	struct answer answer;
-
-	if (helper_ask("backup", fields, NULL, &deadline, &answer) == 0)
-		guard->scratch->frozen = false;
-}
-
-static _Noreturn void run_guard(struct backup_guard *guard, int pipe_fd)
-{
-	struct pollfd polled = { .fd = pipe_fd, .events = POLLIN };
-	int polls = 0;
-	char phase;
-
-	setsid();
-	ignore_signals();
-	close_output();
-	for (;;) {
-		if (poll(&polled, 1, POLL_MS) == 0) {
-			check_scratch_space(guard);
-			if (guard->scratch->frozen && ++polls % THAW_POLLS == 0)
-				thaw_guest(guard);
-		} else if (read(pipe_fd, &phase, 1) == 1) {
-			guard->phase = (enum backup_phase)phase;
-		} else {
-			break;
-		}
-	}
-	clean_up(guard);
-	_exit(0);
-}
-
-static int backup_guard_start(struct backup_guard *guard)
-{
-	int ends[2];
-
-	guard->phase = BACKUP_FILES;
-	guard->scratch = mmap(NULL, sizeof(*guard->scratch), PROT_READ | PROT_WRITE,
-		MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-	if (guard->scratch == MAP_FAILED)
-		return -errno;
-	signal(SIGPIPE, SIG_IGN); /* the backup continues if the guard is killed */
-	if (pipe2(ends, O_CLOEXEC) < 0)
-		return -errno;
-	guard->pid = fork();
-	if (guard->pid == 0) {
-		close(ends[1]);
-		run_guard(guard, ends[0]);
-	}
-	close(ends[0]);
-	guard->pipe = ends[1];
-	return guard->pid < 0 ? -errno : 0;
-}
-
-/* Tells the guard about a new phase. */
-static void backup_guard_set_phase(struct backup_guard *guard, enum backup_phase phase)
-{
-	char byte = (char)phase;
-
-	guard->phase = phase;
-	if (write(guard->pipe, &byte, 1) < 0)
-		return; /* the guard was killed; backup_guard_end() notices that */
-}
-
-/* Has the guard clean up after the last phase, and waits for it. */
-static void backup_guard_end(struct backup_guard *guard)
-{
-	int status = 0;
-
-	close(guard->pipe);
-	if (waitpid(guard->pid, &status, 0) < 0 || !WIFEXITED(status))
-		clean_up(guard);
-}
-
-/*
- * If other users may write to the parent, they may replace the new directory before it is opened.
- * So check that the lock file just created has the directory's owner, and that the directory holds
- * no finished backup. On a network file system the owner need not be this user.
- */
-static int check_directory(int directory_fd, int lock)
-{
-	struct stat directory, file;
-
-	if (fstat(directory_fd, &directory) < 0 || fstat(lock, &file) < 0)
-		return -errno;
-	return directory.st_uid == file.st_uid && faccessat(directory_fd, IMAGE_SUMS, F_OK, 0) < 0
-		       ? 0
-		       : -EPERM;
-}
-
-/* Creates and opens the directory. Returns 0 or -errno. */
-static int backup_guard_make_directory(struct backup_guard *guard)
-{
-	const char *name = base_name(guard->directory);
-	int r;
-
-	if (mkdirat(guard->target_fd, name, 0700) < 0)
-		return -errno;
-	guard->directory_fd = openat(guard->target_fd, name, BACKUP_OPEN_FLAGS);
-	if (guard->directory_fd < 0)
-		return -errno;
-	guard->lock = openat(guard->directory_fd, BACKUP_LOCK,
-		O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
-	r = guard->lock < 0 ? -errno : check_directory(guard->directory_fd, guard->lock);
-	if (r < 0)
-		return r;
-	/* Some network file systems have no locks. Leftovers there are not removed. */
-	flock(guard->lock, LOCK_EX | LOCK_NB);
-	return 0;
-}
-
-/*
- * Removes the suffix of the directory, which completes the backup. Returns 0 and the path, or
- * -errno.
- */
-static int backup_guard_finish_directory(struct backup_guard *guard, char ret[PATH_MAX])
-{
-	snprintf(ret, PATH_MAX, "%.*s", (int)(strrchr(guard->directory, '.') - guard->directory),
-		guard->directory);
-	if (unlinkat(guard->directory_fd, BACKUP_LOCK, 0) < 0 || fsync(guard->directory_fd) < 0)
-		return -errno;
-	if (renameat(guard->target_fd, base_name(guard->directory), guard->target_fd,
-		    base_name(ret)) < 0)
-		return -errno;
-	backup_guard_set_phase(guard, BACKUP_DONE);
-	return fsync(guard->target_fd) < 0 ? -errno : 0;
-}
 
 /* The time allowed to freeze the VM and begin the job. */
 #define BEGIN_TIMEOUT_MS 150000
 
 /* The niceness of the copy, which leaves the CPU to the VMs. */
 #define NICE 10
+
+/* Has the small files of a backup until restic gets them. */
+#define RESTIC_DIRECTORY STATE_DIR "/restic"
 
 static struct {
 	const char *scratch, *max_age;
@@ -379,6 +127,7 @@ static const struct param rows[] = {
 		.summary =
 			"Make no backup, but set the age, such as 36h or 8d, from which relevo status reports a VM's last backup as a problem. It applies to all VMs, or to the cluster resource GUEST. The value off sets no limit, and default removes the setting.",
 	},
+	RESTIC_OPTIONS,
 	PLAN_OPTIONS,
 	{ .more = common_options },
 };
@@ -389,9 +138,11 @@ struct backup {
 	long long time;             /* of the copy */
 	struct backup_guard guard;
 	struct backup_series series;
-	struct answer job;      /* the helper's reply to "begin", with NULs in place of tabs */
-	struct xen_backup *xen; /* NULL for KVM */
-	struct words images;    /* the files that were written */
+	struct answer job;           /* the helper's reply to "begin", with NULs in place of tabs */
+	struct xen_backup *xen;      /* NULL for KVM */
+	struct words images;         /* the files that were written */
+	struct words disks, sources; /* "vda", and the options by which qemu opens it */
+	struct restic_backup restic;
 };
 
 /* The next "key=value" with this key after `at` (NULL: from the start); NULL after the last. */
@@ -511,7 +262,7 @@ static int make_directory(struct backup *backup)
 	if (r == 0)
 		r = backup_guard_make_directory(&backup->guard);
 	if (r == 0)
-		backup_remove_leftovers(&backup->series, base_name(backup->guard.directory));
+		backup_remove_leftovers(&backup->series, basename(backup->guard.directory));
 	return r == 0 && fchdir(backup->guard.directory_fd) < 0 ? -errno : r;
 }
 
@@ -545,9 +296,9 @@ static void report_consistency(const struct backup *backup)
 	const char *item = NULL;
 
 	while ((item = next_value(backup, "shared", item)))
-		backup_report_item(backup->guest, "shared", value_of(item));
+		backup_handle_item(backup->guest, "shared", value_of(item));
 	while ((item = next_value(backup, "rest", item)))
-		backup_report_item(backup->guest, "rest", value_of(item));
+		backup_handle_item(backup->guest, "rest", value_of(item));
 	report_freeze(backup);
 }
 
@@ -630,7 +381,7 @@ static const char *escape_commas(const char *text)
 static int write_image(
 	struct backup *backup, const char *disk, const char *from, char why[REASON_MAX])
 {
-	struct words *arguments = words_split("-W -m 8 -O qcow2");
+	struct words *arguments = words_split("-m 8 -O qcow2"); /* with -W, the order would vary */
 	const char *to = arena_printf("./%s.qcow2", disk);
 
 	if (options.rate) {
@@ -643,9 +394,6 @@ static int write_image(
 		words_add(arguments,
 			arena_printf("compression_type=%s", compressions[options.compress]));
 	}
-	/* qemu's image lock would keep a stopped VM from starting. */
-	if (backup->xen)
-		words_add(arguments, "--force-share");
 	words_add(arguments, "--image-opts");
 	words_add(arguments, from);
 	words_add(arguments, to);
@@ -654,13 +402,51 @@ static int write_image(
 	return image_copy(arena_printf("%s: disk %s", backup->guest, disk), arguments->word, why);
 }
 
-static enum exit_code copy_disk(struct backup *backup, const char *disk)
+/* In a stream, a time would make the backup of an unchanged VM differ. Returns 0 or -errno. */
+static int write_manifest(struct backup *backup)
 {
-	const char *from = arena_printf("driver=nbd,export=%s,server.type=unix,server.path=%s",
-		disk, escape_commas(value_of(next_value(backup, "socket", NULL))));
-	char why[REASON_MAX];
+	struct backup_manifest manifest = { .identity = backup_identity(backup->guest),
+		.is_clustered = backup_is_clustered(backup->guest) };
 
-	return write_image(backup, disk, from, why) == 0 ? EXIT_OK : abort_copy(backup, disk, why);
+	backup->series.identity = manifest.identity;
+	if (!restic_options.repository) {
+		manifest.time = backup->time;
+		manifest.sequence = backup_next_sequence(&backup->series);
+	}
+	return backup_manifest_write(backup->guest, &manifest);
+}
+
+static int begin_stream(struct backup *backup, char why[REASON_MAX])
+{
+	const struct backup_series *series = &backup->series;
+	int r = write_manifest(backup);
+
+	if (r < 0) {
+		snprintf(why, REASON_MAX, "cannot write to " RESTIC_DIRECTORY ": %s", strerror(-r));
+		return r;
+	}
+	backup->restic = (struct restic_backup){ .guest = backup->guest,
+		.uuid = *series->identity ? series->identity : series->uuid,
+		.rate = options.rate };
+	return backup_restic_begin(&backup->restic, &backup->disks, &backup->sources, why);
+}
+
+/* Returns NULL, or the disk that has failed and the reason. */
+static const char *write_disks(struct backup *backup, char why[REASON_MAX])
+{
+	setpriority(PRIO_PROCESS, 0, NICE);
+	for (int i = 0; i < backup->disks.count; i++) {
+		const char *disk = backup->disks.word[i], *source = backup->sources.word[i];
+		int r = restic_options.repository && i == 0 ? begin_stream(backup, why) : 0;
+
+		if (r == 0)
+			r = restic_options.repository
+				    ? backup_restic_send(&backup->restic, i, source, why)
+				    : write_image(backup, disk, source, why);
+		if (r < 0)
+			return disk;
+	}
+	return NULL;
 }
 
 /* A device is read past the page cache, which does not see the writes of Xen or of other hosts. */
@@ -681,20 +467,25 @@ static enum exit_code copy_xen_disks(struct backup *backup)
 	struct xen_backup *xen = backup->xen;
 	enum exit_code code = backup_xen_begin(xen, options.snapshot_size);
 	char why[REASON_MAX], spoilt[REASON_MAX];
-	int r = 0, ended, i;
+	const char *failed;
+	int ended;
 
-	setpriority(PRIO_PROCESS, 0, NICE);
-	for (i = 0; code == EXIT_OK && r == 0 && i < xen->count; i++)
-		r = write_image(backup, xen->disks[i].name, describe_source(&xen->disks[i]), why);
+	for (int i = 0; code == EXIT_OK && i < xen->count; i++) {
+		words_add(&backup->disks, xen->disks[i].name);
+		/* qemu's image lock would keep a stopped VM from starting. */
+		words_add(&backup->sources,
+			arena_printf("force-share=on,%s", describe_source(&xen->disks[i])));
+	}
+	failed = write_disks(backup, why);
 	ended = backup_xen_end(xen, spoilt);
-	if (code != EXIT_OK || (r == 0 && ended == 0))
+	if (code != EXIT_OK || (!failed && ended == 0))
 		return code;
 	if (ended < 0)
 		cli_error(0, NULL, "the backup of guest '%s' is incomplete: %s", backup->guest,
 			spoilt);
 	else
-		cli_error(0, NULL, "cannot copy disk '%s' of guest '%s': %s",
-			xen->disks[i - 1].name, backup->guest, why);
+		cli_error(0, NULL, "cannot copy disk '%s' of guest '%s': %s", failed, backup->guest,
+			why);
 	return EXIT_PROBLEM;
 }
 
@@ -714,17 +505,25 @@ static enum exit_code check_disk_count(const struct backup *backup)
 static enum exit_code copy_disks(struct backup *backup)
 {
 	enum exit_code code = begin_job(backup);
-	const char *item = NULL;
+	const char *item = NULL, *failed;
+	char why[REASON_MAX];
 	struct answer answer;
 	int r;
 
 	if (code == EXIT_OK)
 		code = check_disk_count(backup);
-	setpriority(PRIO_PROCESS, 0, NICE);
-	while (code == EXIT_OK && (item = next_value(backup, "disk", item)))
-		code = copy_disk(backup, value_of(item));
 	if (code != EXIT_OK)
 		return code;
+	while ((item = next_value(backup, "disk", item))) {
+		words_add(&backup->disks, value_of(item));
+		words_add(&backup->sources,
+			arena_printf("driver=nbd,export=%s,server.type=unix,server.path=%s",
+				value_of(item),
+				escape_commas(value_of(next_value(backup, "socket", NULL)))));
+	}
+	failed = write_disks(backup, why);
+	if (failed)
+		return abort_copy(backup, failed, why);
 	/* Only libvirt knows whether the copy was consistent to its end. */
 	r = backup_guard_end_job(backup->guest, backup->guard.scratch->frozen, &answer);
 	if (r == 0 || r == -ENODATA)
@@ -746,19 +545,28 @@ static int sync_images(const struct backup *backup)
 	return 0;
 }
 
-static enum exit_code take_backup(struct backup *backup)
+static enum exit_code finish_stream(struct backup *backup)
 {
-	enum exit_code code = backup->xen ? copy_xen_disks(backup) : copy_disks(backup);
-	char why[REASON_MAX] = "", path[PATH_MAX];
-	int r;
+	char why[REASON_MAX];
 
-	if (code != EXIT_OK)
-		return code;
-	backup->series.identity = backup_identity(backup->guest);
-	r = sync_images(backup);
+	backup_guard_set_phase(&backup->guard, BACKUP_FILES);
+	if (backup_restic_finish(&backup->restic, why) < 0) {
+		cli_error(
+			0, NULL, "cannot finish the backup of guest '%s': %s", backup->guest, why);
+		return EXIT_PROBLEM;
+	}
+	cli_print_line(stdout, "restic snapshot %s", restic_saved_id(&backup->restic.restic));
+	backup_record(backup->guest, backup->time);
+	return EXIT_OK;
+}
+
+static enum exit_code finish_directory(struct backup *backup)
+{
+	char why[REASON_MAX] = "", path[PATH_MAX];
+	int r = sync_images(backup);
+
 	if (r == 0)
-		r = backup_manifest_write(backup->guest, backup->series.identity, backup->time,
-			backup_next_sequence(&backup->series));
+		r = write_manifest(backup);
 	if (r == 0)
 		r = image_write_sums(".", why);
 	if (r == 0)
@@ -768,7 +576,7 @@ static enum exit_code take_backup(struct backup *backup)
 		fflush(stdout);
 		backup_record(backup->guest, backup->time);
 		return options.keep ? backup_remove_expired(
-					      &backup->series, base_name(path), options.keep)
+					      &backup->series, basename(path), options.keep)
 				    : EXIT_OK;
 	}
 	cli_error(*why ? 0 : -r, NULL, "cannot finish the backup in '%s'%s%s", backup->target,
@@ -776,17 +584,30 @@ static enum exit_code take_backup(struct backup *backup)
 	return EXIT_PROBLEM;
 }
 
-static enum exit_code back_up_here(char *const operands[], const struct deadline *deadline)
+static enum exit_code take_backup(struct backup *backup)
 {
-	struct backup backup = { .guest = operands[0], .guard.guest = operands[0] };
+	enum exit_code code = backup->xen ? copy_xen_disks(backup) : copy_disks(backup);
+
+	if (code == EXIT_OK)
+		return restic_options.repository ? finish_stream(backup) : finish_directory(backup);
+	stream_child_abort(&backup->restic.restic);
+	return code;
+}
+
+static enum exit_code back_up_here(
+	const char *guest, const char *directory, const struct deadline *deadline)
+{
+	struct backup backup = { .guest = guest, .guard.guest = guest };
 	struct deadline now = deadline_slice(deadline, 0);
 	auto_close int lock = -1;
 	char name[300];
-	enum exit_code code = check_arguments(&backup, operands[1]);
+	enum exit_code code = check_arguments(&backup, directory);
 	int r;
 
 	if (code == EXIT_OK)
 		code = check_guest(&backup, deadline);
+	if (code == EXIT_OK && restic_options.repository)
+		code = restic_open();
 	if (code != EXIT_OK)
 		return code;
 	snprintf(name, sizeof(name), "backup-%s", backup.guest);
@@ -825,6 +646,10 @@ static const struct words *list_options(void)
 		words_add(&list, arena_printf("--snapshot-size=%lld", options.snapshot_size));
 	if (options.no_freeze)
 		words_add(&list, "--no-freeze");
+	if (restic_options.repository)
+		words_add(&list, arena_printf("--restic=%s", restic_options.repository));
+	if (restic_options.password_file)
+		words_add(&list, arena_printf("--password-file=%s", restic_options.password_file));
 	return &list;
 }
 
@@ -834,16 +659,45 @@ static enum exit_code set_max_age(char *const operands[], const struct deadline 
 		operands[0] && (operands[1] || options.all || strchr(operands[0], '/'));
 
 	if (has_directory || options.keep || options.rate || options.scratch || options.no_freeze ||
-		options.snapshot_size)
+		options.snapshot_size || restic_options.repository)
 		return cli_error(0, "run it once, without DIRECTORY and the options of a backup",
 			"--max-age only changes a setting, and makes no backup");
 	return backup_set_max_age(operands[0], options.max_age, deadline);
+}
+
+static enum exit_code back_up_to_restic(char *const operands[], const struct deadline *deadline)
+{
+	const char *repository = restic_options.repository;
+
+	if (options.all ? operands[0] != NULL : !operands[0] || operands[1])
+		return cli_error(
+			0, NULL, "backup --restic takes either GUEST or --all, and no DIRECTORY");
+	if (options.keep || options.compress != COMPRESS_ZSTD)
+		return cli_error(0,
+			"restic compresses by itself, and restic forget removes old backups",
+			"--keep and --compress apply only to a directory");
+	if (options.all &&
+		(!restic_options.password_file || (*repository != '/' && !strchr(repository, ':'))))
+		return cli_error(0, "other hosts have neither this environment nor this directory",
+			"--all needs --password-file, and an absolute path or a URL in --restic");
+	if (options.all)
+		return backup_all(NULL, list_options(), deadline);
+	if (state_make_folder() < 0 || (mkdir(RESTIC_DIRECTORY, 0700) < 0 && errno != EEXIST))
+		return cli_error(errno, NULL, "cannot create '" RESTIC_DIRECTORY "'");
+	return back_up_here(operands[0], RESTIC_DIRECTORY, deadline);
 }
 
 static enum exit_code run_backup(char *const operands[], const struct deadline *deadline)
 {
 	if (options.max_age)
 		return set_max_age(operands, deadline);
+	if (restic_check_options() != EXIT_OK)
+		return EXIT_REFUSED;
+	if (plan_options.print && !options.all)
+		return cli_error(
+			0, NULL, "--print needs --all: one backup runs on this host alone");
+	if (restic_options.repository)
+		return back_up_to_restic(operands, deadline);
 	if (!operands[0])
 		return cli_error(0, "or --all and DIRECTORY",
 			"backup takes GUEST DIRECTORY, not 0 operands");
@@ -854,16 +708,13 @@ static enum exit_code run_backup(char *const operands[], const struct deadline *
 	if (!operands[1])
 		return cli_error(
 			0, "or --all and DIRECTORY", "backup takes GUEST DIRECTORY, not 1 operand");
-	if (plan_options.print)
-		return cli_error(
-			0, NULL, "--print needs --all: one backup runs on this host alone");
-	return back_up_here(operands, deadline);
+	return back_up_here(operands[0], operands[1], deadline);
 }
 
 static const struct argument_help argument_help[] = {
 	{ "GUEST", "The VM's name in libvirt. Omit it with --all." },
 	{ "DIRECTORY",
-		"An existing directory on the host that runs the VM. The backup is a new subdirectory, whose path is printed." },
+		"An existing directory on the host that runs the VM. The backup is a new subdirectory, whose path is printed. Omit it with --restic." },
 	{ 0 },
 };
 
@@ -884,6 +735,7 @@ const struct subcommand backup_subcommand = {
 	.arguments = argument_help,
 	.examples = "relevo backup web /srv/backups\n"
 		    "relevo backup --all /srv/backups --keep=7 --yes\n"
+		    "relevo backup web --restic=sftp:nas:/srv/restic --password-file=/root/secret\n"
 		    "relevo backup --max-age=36h\n",
 	.exit_status[EXIT_OK] = "The backup is complete, or the maximum age is set.",
 	.exit_status[EXIT_PROBLEM] = "A backup failed or was interrupted.",

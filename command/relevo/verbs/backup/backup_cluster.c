@@ -144,7 +144,8 @@ static enum exit_code back_up_guest(struct backup_run *run, struct listed_guest 
 		return cli_error(0, NULL, "cannot back up '%s': %s", guest->id, why);
 	step = plan_add_step(
 		&plan, guest->host, "export " BACKUP_RESOURCE_VARIABLE "=%s", guest->id);
-	shell_add(&step->run, "relevo_back_up %s %s %p", domain, run->directory, run->options);
+	shell_add(&step->run, "relevo_back_up %s %s %p", domain,
+		run->directory ? run->directory : "", run->options);
 	step->title = "backing up";
 	step->shows_output = true;
 	if (plan_options.print) {
@@ -158,8 +159,11 @@ static enum exit_code back_up_guest(struct backup_run *run, struct listed_guest 
 
 static enum exit_code confirm_backups(const struct backup_run *run)
 {
-	printf("These VMs are backed up one after another, into %s on their hosts:\n",
-		run->directory);
+	if (!run->directory)
+		puts("These VMs are backed up one after another, into the restic repository:");
+	else
+		printf("These VMs are backed up one after another, into %s on their hosts:\n",
+			run->directory);
 	for (const struct listed_guest *guest = run->guests; guest; guest = guest->next)
 		if (*guest->host)
 			cli_print_line(stdout, "  %s on %s", guest->id, guest->host);
@@ -218,7 +222,7 @@ enum exit_code backup_all(
 	struct cluster_query query;
 	enum exit_code code;
 
-	if (*directory != '/')
+	if (directory && *directory != '/')
 		return cli_error(0, "each host writes to its own directory of that name",
 			"--all needs an absolute path, not '%s'", directory);
 	code = plan_query_cluster(&query, run.self, deadline);

@@ -4,8 +4,12 @@
 
 #include <string.h>
 
+#include "base/cleanup.h"
+#include "base/file.h"
 #include "base/helper.h"
 #include "cli/arena.h"
+#include "guest/guest_identity.h"
+#include "storage/backup_files.h"
 
 enum exit_code backup_identify_domain(const char *uri, const char *guest,
 	const struct deadline *deadline, bool *ret_is_running, const char **ret_uuid)
@@ -27,12 +31,24 @@ enum exit_code backup_identify_domain(const char *uri, const char *guest,
 	return EXIT_OK;
 }
 
-void backup_report_item(const char *guest, const char *key, const char *value)
+/* Some guests take their name and address from the seed at each boot. */
+static bool copy_seed(const char *guest, const char *item)
+{
+	const char *path = guest_seed_path(guest), *last = strrchr(item, ' ');
+	size_t size = 0;
+	auto_free char *seed = last && strcmp(last + 1, path) == 0
+				       ? file_text(path, BACKUP_SEED_MAX, &size)
+				       : NULL;
+
+	return seed && file_write("./" BACKUP_SEED, seed, size, 0600) == 0;
+}
+
+void backup_handle_item(const char *guest, const char *key, const char *value)
 {
 	if (strcmp(key, "shared") == 0)
 		cli_report(guest,
 			"disk %s is shareable; if another guest writes to it, too, the copy is not consistent",
 			value);
-	else if (strcmp(key, "rest") == 0)
+	else if (strcmp(key, "rest") == 0 && !copy_seed(guest, value))
 		cli_report(guest, "not in the backup: %s", value);
 }

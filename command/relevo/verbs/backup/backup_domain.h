@@ -12,7 +12,10 @@
 enum exit_code backup_identify_domain(const char *uri, const char *guest,
 	const struct deadline *deadline, bool *ret_is_running, const char **ret_uuid);
 
-/* Reports an item of the helper's answer, if it names something that the backup may lack. */
-void backup_report_item(const char *guest, const char *key, const char *value);
+/*
+ * Reports an item of the helper's answer, if it names something that the backup may lack. The VM's
+ * cloud-init seed is copied into the current directory instead.
+ */
+void backup_handle_item(const char *guest, const char *key, const char *value);
 
 #endif

@@ -132,3 +132,16 @@ void backup_record(const char *domain, long long time)
 			why);
 	xmlFreeDoc(cib);
 }
+
+bool backup_is_clustered(const char *domain)
+{
+	struct deadline deadline = deadline_in(cli_options.timeout);
+	char why[REASON_MAX];
+	xmlDoc *cib = NULL;
+	bool found = getenv(BACKUP_RESOURCE_VARIABLE) ||
+		     (backup_read_cib(domain, &deadline, &cib, why) == 0 &&
+			     backup_find_resource(xmlDocGetRootElement(cib), domain));
+
+	xmlFreeDoc(cib);
+	return found;
+}

@@ -4,6 +4,7 @@
 #define RELEVO_BACKUP_RESOURCE_H
 
 #include <libxml/tree.h>
+#include <stdbool.h>
 
 #include "base/deadline.h"
 #include "base/log.h"
@@ -29,5 +30,8 @@ const xmlNode *backup_find_resource(const xmlNode *cib, const char *domain);
 
 /* Records the backup of a libvirt domain, if it is a VM of the cluster. Reports a failure. */
 void backup_record(const char *domain, long long time);
+
+/* True if the cluster answers, and has a resource for this libvirt domain. */
+bool backup_is_clustered(const char *domain);
 
 #endif

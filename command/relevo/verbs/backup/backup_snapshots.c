@@ -8,18 +8,16 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <sys/stat.h>
-#include <sys/sysmacros.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/cleanup.h"
-#include "base/file.h"
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "remote/script_library.h"
 #include "remote/shell.h"
 #include "remote/ssh.h"
+#include "storage/disk_copy.h"
 
 #define LVM_TIMEOUT_MS  300000
 #define PEER_TIMEOUT_MS 30000
@@ -163,19 +161,6 @@ static void await_shell(struct backup_snapshots *snapshots)
 	snapshots->pid = 0;
 }
 
-/* A secondary DRBD device cannot be opened, so sysfs is asked. */
-static bool has_size(const char *device, long long size)
-{
-	char sectors[32] = "";
-	struct stat info;
-
-	return stat(device, &info) == 0 &&
-	       file_read(arena_printf("/sys/dev/block/%u:%u/size", major(info.st_rdev),
-				 minor(info.st_rdev)),
-		       sectors, sizeof(sectors) - 1) > 0 &&
-	       strtoll(sectors, NULL, 10) * 512 == size;
-}
-
 long backup_snapshots_create(struct backup_snapshots *snapshots, int id, char why[REASON_MAX])
 {
 	int r = start_shell(snapshots, shell_command("relevo_hold_snapshots %s %d %p",
@@ -196,7 +181,7 @@ long backup_snapshots_create(struct backup_snapshots *snapshots, int id, char wh
 		snapshots->snapshot[i].fd = open(snapshots->snapshot[i].path, O_RDONLY | O_CLOEXEC);
 	/* Only the planned bytes are copied. */
 	for (int i = 0; i < snapshots->devices.count; i++)
-		if (!has_size(snapshots->devices.word[i], snapshots->snapshot[i].size)) {
+		if (disk_device_size(snapshots->devices.word[i]) != snapshots->snapshot[i].size) {
 			snprintf(why, REASON_MAX, "'%s' has just been resized or deactivated",
 				snapshots->devices.word[i]);
 			return -1;

@@ -36,6 +36,7 @@
 #include "libvirt/virt_xml.h"
 #include "remote/volume_hold.h"
 #include "storage/backup_files.h"
+#include "storage/incomplete_disks.h"
 #include "storage/shared_group.h"
 #include "verbs/backup/backup_domain.h"
 #include "verbs/backup/backup_resource.h"
@@ -211,7 +212,7 @@ static enum exit_code write_definition(const struct xen_backup *xen, int *ret_id
 		if (item && strcmp(key, "id") == 0)
 			*ret_id = (int)strtol(item, NULL, 10);
 		else if (item)
-			backup_report_item(xen->guest, key, item);
+			backup_handle_item(xen->guest, key, item);
 	}
 	if (xen->is_running == (*ret_id > 0))
 		return EXIT_OK;
@@ -278,7 +279,7 @@ static enum exit_code hold_volumes(const struct xen_backup *xen, const struct xe
 		return cli_error(0, STOP_HINT,
 			"cannot back up guest '%s' while it runs: other hosts share its disk '%s', so a snapshot is unsafe",
 			xen->guest, shared->path);
-	if (volume_hold_begin(xen->resource, xen->uuid, xen->volume_group) != EXIT_OK)
+	if (volume_hold_begin(xen->resource, xen->uuid, xen->volume_group, NULL) != EXIT_OK)
 		return EXIT_REFUSED;
 	activity = find_activity(xen);
 	if (activity)
@@ -377,13 +378,36 @@ static enum exit_code take_snapshots(struct xen_backup *xen, int id, long long s
 	return EXIT_OK;
 }
 
+/* A backup of half-restored disks could expire the one that is needed to finish the restore. */
+static enum exit_code check_complete(const struct xen_backup *xen)
+{
+	struct deadline deadline = deadline_in(ASK_TIMEOUT_MS + cli_options.timeout);
+	char why[REASON_MAX];
+	xmlDoc *cib;
+	int count;
+
+	if (!xen->resource || xen->is_running)
+		return EXIT_OK;
+	if (cluster_read(CLUSTER_CIB, &deadline, &cib, why) < 0)
+		return cli_error(0, "wait until it answers", "cannot back up guest '%s': %s",
+			xen->guest, why);
+	count = incomplete_disks_list(xmlDocGetRootElement(cib), xen->resource).count;
+	xmlFreeDoc(cib);
+	if (!count)
+		return EXIT_OK;
+	return cli_error(0, "relevo status shows how to finish it",
+		"cannot back up guest '%s': a restore or a rollback has partly overwritten its disks",
+		xen->guest);
+}
+
 enum exit_code backup_xen_begin(struct xen_backup *xen, long long snapshot_size)
 {
 	const struct xen_disk *shared;
 	enum exit_code code;
 	int id = 0;
 
-	if (write_definition(xen, &id) != EXIT_OK || read_disks(xen) != EXIT_OK)
+	if (check_complete(xen) != EXIT_OK || write_definition(xen, &id) != EXIT_OK ||
+		read_disks(xen) != EXIT_OK)
 		return EXIT_REFUSED;
 	shared = find_shared_device(xen);
 	code = shared ? hold_volumes(xen, shared) : EXIT_OK;
@@ -391,6 +415,8 @@ enum exit_code backup_xen_begin(struct xen_backup *xen, long long snapshot_size)
 		code = check_files(xen);
 	if (code == EXIT_OK && !shared)
 		code = take_snapshots(xen, id, snapshot_size);
+	if (code == EXIT_OK)
+		code = check_complete(xen);
 	if (code == EXIT_OK && xen->is_running)
 		cli_report(xen->guest,
 			"its file systems are only crash-consistent, because Xen cannot freeze them");

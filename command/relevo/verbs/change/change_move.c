@@ -91,7 +91,7 @@ static enum exit_code prepare_volume_move(const struct guest *guest,
 			0, NULL, "'%s' on '%s' is not an LVM volume", configured, facts->host);
 	ret->old = find_old_volume(facts, configured, ret->path, tag);
 	if (ret->old && host_find_snapshot(facts, ret->old))
-		return cli_error(0, "lvremove it first, if it is no longer needed",
+		return cli_error(0, host_snapshot_hint(host_find_snapshot(facts, ret->old)),
 			"'%s' on '%s' would be lost, because it is a snapshot of '%s'",
 			host_find_snapshot(facts, ret->old)->path, facts->host, ret->old->path);
 	if (!ret->old)

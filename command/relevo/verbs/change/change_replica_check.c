@@ -140,7 +140,7 @@ static enum exit_code check_removable(
 	const struct host_volume *snapshot = host_find_snapshot(facts, volume);
 
 	if (snapshot)
-		return cli_error(0, "lvremove it first, if it is no longer needed",
+		return cli_error(0, host_snapshot_hint(snapshot),
 			"'%s' on '%s' would be lost, because it is a snapshot of '%s'",
 			snapshot->path, facts->host, volume->path);
 	return guest_check_group_local(

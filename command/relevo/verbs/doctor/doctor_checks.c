@@ -17,6 +17,7 @@
 #include "verbs/doctor/doctor_placement.h"
 #include "verbs/doctor/doctor_recovery.h"
 #include "verbs/doctor/doctor_shared.h"
+#include "verbs/doctor/doctor_snapshots.h"
 #include "verbs/doctor/doctor_speed.h"
 #include "verbs/doctor/doctor_storage.h"
 #include "verbs/doctor/doctor_watchdog.h"
@@ -210,6 +211,13 @@ const struct doctor_check doctor_checks[] = {
 		"A restore keeps a VM from starting.",
 		"This is expected while it runs. If its host has failed, the disks may be partly overwritten.",
 		check_left_restore,
+	},
+	{
+		"snapshot",
+		SEVERITY_WARNING,
+		"This host lacks a VM's snapshot.",
+		"The VM cannot be rolled back here, and not at all while its other host is down.",
+		check_snapshots,
 	},
 	{
 		"guest-stop",

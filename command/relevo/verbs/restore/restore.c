@@ -4,7 +4,6 @@
  * replaces the original, or runs next to it under another name.
  */
 #include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
 #include <signal.h>
 #include <stdbool.h>
@@ -14,40 +13,40 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/cleanup.h"
 #include "base/deadline.h"
-#include "base/file.h"
-#include "base/helper.h"
 #include "base/log.h"
 #include "cli/arena.h"
 #include "cli/message.h"
+#include "cli/prompt.h"
 #include "cli/subcommand.h"
 #include "cli/words.h"
 #include "cluster/cluster_tools.h"
 #include "guest/guest_xml.h"
 #include "guest/hypervisor.h"
-#include "guest/image.h"
 #include "guest/storage_users.h"
-#include "libvirt/virt_xml.h"
 #include "ocf/param.h"
 #include "remote/operation.h"
+#include "remote/plan_run.h"
 #include "remote/volume_hold.h"
-#include "storage/backup_files.h"
-#include "storage/backup_manifest.h"
+#include "storage/restic.h"
+#include "storage/saved_memory.h"
+#include "verbs/restore/restore_backup.h"
 #include "verbs/restore/restore_context.h"
+#include "verbs/restore/restore_create.h"
+#include "verbs/restore/restore_domain.h"
 #include "verbs/restore/restore_firmware.h"
-#include "verbs/restore/restore_memory.h"
 #include "verbs/restore/restore_place.h"
+#include "verbs/restore/restore_restic.h"
 #include "verbs/restore/restore_targets.h"
 #include "verbs/restore/restore_use.h"
 #include "verbs/restore/restore_volumes.h"
-#include "verbs/restore/restore_xen.h"
 #include "verbs/subcommands.h"
 
-#define START_TIMEOUT_MS 60000
+/* In the record of a restore that adds the VM to the cluster. */
+#define NOTE_CREATES "create"
 
 static struct {
-	const char *name, *disks;
+	const char *name, *disks, *id;
 	bool replace, stopped;
 } options;
 
@@ -78,75 +77,25 @@ static const struct param rows[] = {
 		.fallback = "false",
 		.summary = "Do not start the VM.",
 	},
+	RESTIC_OPTIONS,
+	{
+		.name = "id",
+		.value_name = "ID",
+		.str = &options.id,
+		.summary =
+			"The backup in the repository, as restic snapshots lists it. The default is the VM's latest.",
+	},
+	{
+		.name = "no_lock",
+		.flag = &restic_options.no_lock,
+		.fallback = "false",
+		.summary =
+			"Do not lock the repository, which may be read-only. Nothing may prune it meanwhile.",
+	},
+	REWRITE_OPTIONS,
+	CREATE_OPTIONS,
 	{ .more = common_options },
 };
-
-static void name_image(const struct restore *restore, const char *disk, char ret[PATH_MAX + 64])
-{
-	snprintf(ret, PATH_MAX + 64, "%s/%s.qcow2", restore->directory, disk);
-}
-
-/* Keeps only the disks that have an image. */
-static enum exit_code find_images(struct restore *restore)
-{
-	struct guest_xml *guest = &restore->guest;
-	char path[PATH_MAX + 64];
-	int count = 0;
-
-	for (int i = 0; i < guest->count; i++) {
-		const struct guest_xml_disk *disk = &guest->disks[i];
-
-		name_image(restore, disk->name, path);
-		if (access(path, R_OK) == 0) {
-			guest->disks[count++] = *disk;
-		} else if (options.name && !disk->read_only) {
-			return cli_error(0,
-				"restore another backup, or delete that <disk> in this one's XML and SHA256SUMS",
-				"the backup has no image of '%s', so the copy would write to the disk of '%s'",
-				disk->name, guest->name);
-		} else if (!disk->read_only) {
-			words_add(&restore->omitted, arena_printf("%s", disk->name));
-			words_add(&restore->omitted_paths, arena_printf("%s", disk->place));
-		}
-	}
-	guest->count = count;
-	return EXIT_OK;
-}
-
-static enum exit_code read_backup(struct restore *restore, const char *directory)
-{
-	const char *missing = image_missing_program(), *end;
-	auto_close int directory_fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	char path[PATH_MAX + 64];
-
-	if (missing)
-		return cli_error(0, NULL, "there is no %s", missing);
-	if (!realpath(directory, restore->directory))
-		return cli_error(errno, NULL, "cannot read the backup '%s'", directory);
-	end = strrchr(restore->directory, '.');
-	if (end && strcmp(end, BACKUP_UNFINISHED) == 0)
-		return cli_error(
-			0, "use another backup", "the backup '%s' is incomplete", directory);
-	if (backup_manifest_check(restore->directory) != EXIT_OK)
-		return EXIT_REFUSED;
-	/* The file is domain.xml if it names a TPM path, which an older relevo would not find. */
-	snprintf(path, sizeof(path), "%s/domain.xml", restore->directory);
-	if (access(path, F_OK) < 0)
-		snprintf(path, sizeof(path), "%s/guest.xml", restore->directory);
-	restore->text = file_text(path, DOMAIN_XML_MAX, &restore->size);
-	if (!restore->text)
-		return cli_error(errno, "name the directory that relevo backup has printed",
-			"'%s' is not a backup: cannot read '%s'", directory, path);
-	backup_files_read(directory_fd, &restore->files);
-	if (restore->files.drives > GUEST_XML_DISKS)
-		return cli_error(0, "copy the images with qemu-img convert",
-			"the backup '%s' has %d drives, and the limit is %d", directory,
-			restore->files.drives, GUEST_XML_DISKS);
-	if (guest_xml_read(restore->text, restore->size, &restore->guest) < 0)
-		return cli_error(0, NULL, "'%s' is not the XML of a guest", path);
-	restore->original = storage_read_definition(restore->text);
-	return find_images(restore);
-}
 
 static struct guest_xml_disk *find_disk(struct restore *restore, const char *word, size_t length)
 {
@@ -234,142 +183,6 @@ static enum exit_code place_disks(struct restore *restore, char *const words[])
 	return code;
 }
 
-/* Replaces the file name in a path, and keeps the directory. An empty path stays empty. */
-static void rename_file(char *path, size_t size, const char *name, const char *suffix)
-{
-	char *slash = strrchr(path, '/');
-
-	if (slash)
-		snprintf(slash + 1, size - (size_t)(slash + 1 - path), "%s%s", name, suffix);
-}
-
-/* Gives a copy of a VM its own name, UUID and firmware files. */
-static void rename_copy(struct guest_xml *guest, const char *name)
-{
-	struct domain_firmware *firmware = &guest->firmware;
-
-	snprintf(guest->name, sizeof(guest->name), "%s", name);
-	guest_new_uuid(guest->uuid);
-	rename_file(firmware->variables, sizeof(firmware->variables), name, "_VARS.fd");
-	if (firmware->kind == DOMAIN_TPM_FILE) {
-		rename_file(firmware->tpm, sizeof(firmware->tpm), name, "_TPM");
-	} else if (*firmware->tpm) {
-		firmware->kind = DOMAIN_TPM_LIBVIRTS;
-		snprintf(
-			firmware->tpm, sizeof(firmware->tpm), DOMAIN_TPM_FOLDER "/%s", guest->uuid);
-	}
-}
-
-/* True if rename_copy() can name a firmware file in the directory of this one after the VM. */
-static bool has_room(const char *path, const char *name)
-{
-	const char *slash = strrchr(path, '/');
-
-	return !slash || (size_t)(slash + 1 - path) + strlen(name) + sizeof("_VARS.fd") <=
-				 sizeof((struct domain_firmware){ 0 }.variables);
-}
-
-static enum exit_code name_guest(struct restore *restore)
-{
-	struct guest_xml *guest = &restore->guest;
-
-	if (!options.name || strcmp(options.name, guest->name) == 0)
-		return EXIT_OK;
-	if (strchr(options.name, '/') || strlen(options.name) >= sizeof(guest->name) - 16)
-		return cli_error(0, NULL, "'%s' cannot be a guest's name", options.name);
-	if (!has_room(guest->firmware.variables, options.name) ||
-		(guest->firmware.kind == DOMAIN_TPM_FILE &&
-			!has_room(guest->firmware.tpm, options.name)))
-		return cli_error(ENAMETOOLONG, "choose a shorter --name",
-			"cannot name the firmware files of '%s'", options.name);
-	restore->is_copy = true;
-	rename_copy(guest, options.name);
-	return EXIT_OK;
-}
-
-/*
- * Passes a VM's XML to the helper in a private temporary file. Returns 0, or -errno and the reason.
- */
-static int call_helper_with_xml(const struct restore *restore, const char *action,
-	const struct guest_xml *guest, bool is_copy, bool start, struct answer *answer)
-{
-	auto_free char *text = restore_xen_adapt(
-		guest_xml_write(restore->text, restore->size, guest, is_copy), is_copy);
-	char path[] = "/run/relevo-restore.XXXXXX";
-	const char *fields[] = { action, restore->hypervisor->uri, "", guest->name, path,
-		start ? "start" : "", NULL };
-	struct deadline deadline = deadline_start(START_TIMEOUT_MS);
-	auto_close int fd = text ? mkostemp(path, O_CLOEXEC) : -1;
-	int r = fd < 0 ? -errno : file_write(path, text, strlen(text), 0600);
-
-	snprintf(answer->text, sizeof(answer->text), "%s", strerror(-r));
-	if (r == 0)
-		r = helper_ask("backup", fields, NULL, &deadline, answer);
-	if (fd >= 0)
-		unlink(path);
-	return r;
-}
-
-struct missing {
-	const struct restore *restore;
-	char what[64], path[PATH_MAX];
-};
-
-/*
- * Records the first file that the VM needs to start, and that neither the host nor the backup has.
- */
-static void find_missing(const struct domain_rest *rest, void *data)
-{
-	struct missing *missing = data;
-
-	if (!rest->needed || *missing->what || access(rest->path, F_OK) == 0)
-		return;
-	memcpy(missing->what, rest->what, sizeof(missing->what));
-	snprintf(missing->path, sizeof(missing->path), "%s", rest->path);
-}
-
-/* A VM that cannot start here may still be defined, so that the administrator can edit it. */
-static enum exit_code check_definition(const struct restore *restore)
-{
-	static struct guest_xml other;
-	struct answer answer;
-	char name[64] = "relevo-";
-	int r;
-
-	guest_new_uuid(name + strlen(name));
-	other = restore->guest;
-	rename_copy(&other, name);
-	r = call_helper_with_xml(restore, "try", &other, true, false, &answer);
-	return r == 0 ? EXIT_OK
-		      : cli_error(0, NULL, "libvirt would not define guest '%s': %s",
-				restore->guest.name, answer.text);
-}
-
-/* Finds everything that libvirt would refuse before the first disk is written. */
-static enum exit_code check_start(const struct restore *restore)
-{
-	static const char hint[] = "--stopped restores it without a start";
-	const char *name = restore->guest.name;
-	struct missing missing = { .what = "" };
-	struct answer answer;
-
-	if (restore->is_clustered)
-		return EXIT_OK;
-	if (restore_check_hypervisor(restore) != EXIT_OK)
-		return EXIT_REFUSED;
-	if (!options.stopped)
-		domain_backup_rest(restore->text, restore->size, find_missing, &missing);
-	if (*missing.what)
-		return cli_error(0, hint, "guest '%s' cannot start here: there is no '%s' (its %s)",
-			name, missing.path, missing.what);
-	if (call_helper_with_xml(
-		    restore, "check", &restore->guest, restore->is_copy, true, &answer) == 0)
-		return EXIT_OK;
-	return options.stopped ? check_definition(restore)
-			       : cli_error(0, hint, "libvirt would not start guest '%s': %s", name,
-					 answer.text);
-}
-
 static enum exit_code check_places(struct restore *restore)
 {
 	char image[PATH_MAX + 64], why[REASON_MAX];
@@ -377,121 +190,122 @@ static enum exit_code check_places(struct restore *restore)
 	for (int i = 0; i < restore->guest.count; i++) {
 		const struct guest_xml_disk *disk = &restore->guest.disks[i];
 
-		name_image(restore, disk->name, image);
-		if (restore_place_check(disk, image, restore->replace, why) < 0)
+		restore_name_image(restore, disk->name, image);
+		if ((restore->must_stop && disk->block
+				    ? restore_place_check_size(disk, image, why)
+				    : restore_place_check(disk, image, restore->replace, why)) < 0)
 			return cli_error(0, NULL, "cannot restore disk '%s' to '%s': %s",
 				disk->name, disk->place, why);
 	}
 	return EXIT_OK;
 }
 
+/*
+ * A restore to other places than the VM's disks has a record of its own, which only a restore to
+ * the same places ends. Releases before 0.28.0 named every record that way.
+ */
+static enum exit_code begin_rewrite(struct restore *restore)
+{
+	bool is_own = restore_list_own_disks(restore).count == restore->guest.count;
+	struct words places = { 0 };
+	const char *topic;
+
+	if (restore->rewrite.operation && strcmp(restore->rewrite.resource, restore->resource) != 0)
+		return cli_error(0, "run the command again",
+			"the resource '%s' was removed or replaced meanwhile",
+			restore->rewrite.resource);
+	if (!restore->is_clustered || restore->rewrite.operation)
+		return EXIT_OK;
+	for (int i = 0; i < restore->guest.count; i++)
+		words_add(&places, restore->guest.disks[i].place);
+	topic = arena_printf(REWRITE_TOPIC "-%08x", (unsigned)words_hash(&places));
+	if (disk_rewrite_begin(&restore->rewrite, restore->resource,
+		    is_own ? REWRITE_TOPIC : topic) != EXIT_OK)
+		return EXIT_REFUSED;
+	operation_supersede(restore->rewrite.operation, "vm", restore->resource, topic);
+	/* The command that has added the VM needed no --replace, and is repeated as it was. */
+	if (words_contain(&restore->rewrite.operation->earlier_notes, NOTE_CREATES)) {
+		words_add(&restore->rewrite.operation->notes, NOTE_CREATES);
+		restore->replace |= restore->rewrite.incomplete.count == restore->guest.count;
+		restore->may_fill = true;
+	}
+	return EXIT_OK;
+}
+
+/* True if a command was interrupted between the creation of the VM and its first write. */
+static bool is_still_empty(const struct restore *restore)
+{
+	for (int i = 0; i < restore->guest.count; i++)
+		if (!backup_disk_is_empty(
+			    restore->guest.disks[i].place, restore->guest.disks[i].format))
+			return false;
+	return true;
+}
+
 /* Checks that nothing uses the VM or the targets of its disks. */
 static enum exit_code check_preconditions(struct restore *restore, long timeout_ms)
 {
-	enum exit_code code;
+	enum exit_code code = restore_check_use(restore, timeout_ms);
 
-	restore->guest = restore->requested;
-	code = restore_check_use(restore, timeout_ms);
+	if (code == EXIT_OK)
+		code = begin_rewrite(restore);
 	if (code == EXIT_OK)
 		code = check_distinct_places(&restore->guest);
 	if (code == EXIT_OK)
 		code = restore_hold_volumes(restore, timeout_ms);
+	if (code == EXIT_OK && restore->may_fill && !restore->replace)
+		restore->replace = restore->is_created = is_still_empty(restore);
 	if (code == EXIT_OK)
 		code = restore_check_targets(restore);
 	if (code == EXIT_OK)
-		code = check_start(restore);
+		code = restore_check_start(restore);
 	if (code == EXIT_OK)
 		code = restore_check_firmware(restore);
 	return code == EXIT_OK ? check_places(restore) : code;
 }
 
-/* sha256sum checks only the files that are listed. Returns 0, or -EBADMSG and the reason. */
-static int check_listed(const struct restore *restore, char why[REASON_MAX])
+/* A stopped VM whose disks are partly restored would otherwise look ready to start. */
+static enum exit_code mark_disks(struct restore *restore)
 {
-	struct words names = { 0 };
+	struct words disks =
+		restore->is_held ? restore_list_own_disks(restore) : (struct words){ 0 };
 
-	for (int i = 0; i < restore->guest.count; i++)
-		words_add(&names, arena_printf("%s.qcow2", restore->guest.disks[i].name));
-	for (int i = 0; i < restore->files.names.count; i++)
-		words_add(&names, restore->files.names.word[i]);
-	for (int i = 0; i < names.count; i++) {
-		const char *name = names.word[i];
-
-		if (strcmp(name, IMAGE_SUMS) == 0 || strcmp(name, BACKUP_MANIFEST) == 0 ||
-			words_contain(&restore->files.listed, name) ||
-			access(arena_printf("%s/%s", restore->directory, name), F_OK) < 0)
-			continue;
-		snprintf(why, REASON_MAX, IMAGE_SUMS " has no checksum of %s", name);
-		return -EBADMSG;
-	}
-	return 0;
+	return restore->is_clustered ? disk_rewrite_mark(&restore->rewrite, &disks) : EXIT_OK;
 }
 
-/* This reads all images completely, so it comes after the other checks. */
-static enum exit_code verify_backup(const struct restore *restore)
+/* Reports a failure, and returns -errno. */
+static int write_disk(struct restore *restore, int number)
 {
+	const struct guest_xml_disk *disk = &restore->guest.disks[number];
+	const char *label = arena_printf("%s: disk %s", restore->guest.name, disk->name);
 	char image[PATH_MAX + 64], why[REASON_MAX];
-	bool has_device = false;
-	int r;
+	int fd = restore_place_open(disk, why), r = fd;
 
-	/* A file survives a copy that fails halfway, but a device does not. */
-	for (int i = 0; i < restore->guest.count; i++)
-		has_device |= restore->guest.disks[i].block;
-	cli_report(restore->guest.name, "comparing checksums");
-	r = image_check_sums(restore->directory, why);
-	if (r == 0)
-		r = check_listed(restore, why);
-	for (int i = 0; r == 0 && i < restore->guest.count; i++) {
-		name_image(restore, restore->guest.disks[i].name, image);
-		r = restore_check_image(image, has_device, why);
-	}
-	if (r == 0)
-		return EXIT_OK;
-	return cli_error(
-		0, "use another backup", "the backup '%s' is damaged: %s", restore->directory, why);
-}
-
-/*
- * A stopped VM whose disks are partly restored would otherwise look ready to start. Only a restore
- * to the same places ends the record.
- */
-static void record_first_change(struct restore *restore)
-{
-	struct deadline deadline = deadline_in(cli_options.timeout);
-	char self[CLUSTER_NAME_MAX];
-	struct words places = { 0 };
-
-	if (!restore->is_clustered || restore->operation)
-		return;
-	for (int i = 0; i < restore->guest.count; i++)
-		words_add(&places, restore->guest.disks[i].place);
-	restore->operation = operation_new(NULL, "vm", restore->resource,
-		arena_printf("restore-%08x", (unsigned)words_hash(&places)));
-	cluster_own_name(self, &deadline);
-	operation_record(restore->operation, self);
+	restore_name_image(restore, disk->name, image);
+	if (fd >= 0 && disk->block && mark_disks(restore) != EXIT_OK)
+		return -EIO;
+	if (fd >= 0)
+		r = restic_options.repository ? restore_restic_write(&restore->guest, number, fd,
+							restore->is_created, why)
+					      : restore_place_write(disk, fd, image, label, why);
+	if (r < 0)
+		cli_error(0, NULL, "cannot write '%s': %s", disk->place, why);
+	return r;
 }
 
 /* Writes all disks before any of them replaces an existing file. */
 static enum exit_code write_disks(struct restore *restore)
 {
 	const struct guest_xml *guest = &restore->guest;
-	char image[PATH_MAX + 64], label[320], why[REASON_MAX];
 	sigset_t all, old_mask;
 	int r = 0, i;
 
 	restore_report_targets(restore);
 	restore_place_catch_signals();
-	for (i = 0; r == 0 && i < guest->count; i++) {
-		name_image(restore, guest->disks[i].name, image);
-		snprintf(label, sizeof(label), "%s: disk %s", guest->name, guest->disks[i].name);
-		if (guest->disks[i].block)
-			record_first_change(restore);
-		r = restore_place_write(&guest->disks[i], image, label, why);
-	}
-	if (r < 0)
-		cli_error(0, NULL, "cannot write '%s': %s", guest->disks[i - 1].place, why);
-	else
-		record_first_change(restore);
+	for (i = 0; r == 0 && i < guest->count; i++)
+		r = write_disk(restore, i);
+	if (r == 0 && mark_disks(restore) != EXIT_OK)
+		r = -EIO;
 	/* Block signals, so that either all disks are replaced or none. */
 	sigfillset(&all);
 	sigprocmask(SIG_SETMASK, &all, &old_mask);
@@ -507,99 +321,161 @@ static enum exit_code write_disks(struct restore *restore)
 	return r < 0 ? EXIT_PROBLEM : EXIT_OK;
 }
 
-static enum exit_code define_guest(const struct restore *restore)
+static enum exit_code write_guest(struct restore *restore)
 {
-	struct answer answer;
+	enum exit_code code = saved_memory_set_aside(restore->hypervisor->uri, restore->guest.name,
+		restore->resource, cli_options.timeout);
 
-	if (call_helper_with_xml(restore, "define", &restore->guest, restore->is_copy,
-		    !options.stopped, &answer) == 0)
+	if (code == EXIT_OK)
+		code = write_disks(restore);
+	if (code == EXIT_OK)
+		code = restore_write_firmware(restore);
+	if (code != EXIT_OK || restore->is_clustered)
+		return code;
+	return restore_define_guest(restore);
+}
+
+/* Keeps relevo change, remove and snapshot out until this process ends. It needs no ssh. */
+static enum exit_code lock_guest(const struct restore *restore)
+{
+	struct deadline deadline = deadline_in(cli_options.timeout);
+	char self[CLUSTER_NAME_MAX];
+
+	if (!restore->is_clustered)
 		return EXIT_OK;
-	cli_error(0, "its disks are restored", "cannot %s guest '%s': %s",
-		options.stopped ? "define" : "start", restore->guest.name, answer.text);
-	return EXIT_PROBLEM;
+	cluster_own_name(self, &deadline);
+	return plan_lock(&(struct plan){
+		       .subject = restore->resource, .self = self, .hosts = self }) < 0
+		       ? EXIT_REFUSED
+		       : EXIT_OK;
 }
 
-static const char *describe_network(const struct restore *restore)
+/* New disks have nothing to lose, and restic verifies while it copies. */
+static enum exit_code prepare_new_guest(struct restore *restore)
 {
-	if (!restore->is_copy)
-		return "";
-	if (restore->hypervisor == &hypervisor_xen)
-		return "; it has no network cards (virsh attach-interface adds one)";
-	return "; its network cards are unplugged (virsh domif-setlink plugs one in)";
-}
+	struct disk_rewrite *rewrite = &restore->rewrite;
+	enum exit_code code = restic_options.repository ? EXIT_OK : restore_verify_backup(restore);
+	struct words disks = { 0 };
 
-static enum exit_code finish_restore(const struct restore *restore)
-{
-	enum exit_code code = restore_write_firmware(restore);
-
+	if (code == EXIT_OK)
+		code = disk_rewrite_begin(rewrite, restore->requested.name, REWRITE_TOPIC);
 	if (code != EXIT_OK)
 		return code;
-	if (!restore->is_clustered) {
-		code = define_guest(restore);
-		if (code == EXIT_OK)
-			cli_report(restore->guest.name, "restored%s%s",
-				options.stopped ? "" : ", and runs", describe_network(restore));
+	if (rewrite->exists && !restore->is_clustered)
+		return cli_error(0, "--name=NAME restores it outside the cluster",
+			"the cluster has a resource '%s' that is not this VM", rewrite->resource);
+	words_add(&rewrite->operation->notes, NOTE_CREATES);
+	disk_rewrite_record(rewrite);
+	code = restore_create_guest(restore);
+	rewrite->operation->is_resumed |= code == EXIT_PROBLEM; /* parts of the VM may be left */
+	if (code != EXIT_OK)
 		return code;
+	restore->replace = restore->is_created = restore->is_clustered = true;
+	restore->resource = rewrite->resource;
+	for (int i = 0; i < restore->requested.count; i++)
+		words_add(&disks, restore->requested.disks[i].name);
+	code = disk_rewrite_mark(rewrite, &disks);
+	return code == EXIT_OK ? lock_guest(restore) : code;
+}
+
+static enum exit_code confirm_stop(const struct restore *restore)
+{
+	if (disk_rewrite_check_stop(&restore->rewrite) != EXIT_OK)
+		return EXIT_REFUSED;
+	cli_print_line(stdout,
+		"%s will be stopped, and loses all that it has written since the backup.",
+		restore->resource);
+	return cli_confirm(role_options.yes, restore->resource, stdout);
+}
+
+/* A VM that runs is stopped only after the backup is verified. */
+static enum exit_code prepare_guest(struct restore *restore)
+{
+	enum exit_code code = lock_guest(restore);
+
+	restore->may_stop = restore->replace && !restore->is_copy;
+	if (code == EXIT_OK && restore_create_has_options() && !restore->is_clustered)
+		return cli_error(0,
+			"they need a running cluster, no VM of this name, and neither --name, --disks nor DISK=PLACE",
+			"the options of relevo add apply only if the restore adds '%s' to the cluster",
+			restore->guest.name);
+	if (code == EXIT_OK)
+		code = check_preconditions(restore, cli_options.timeout);
+	volume_hold_end();
+	restore->may_stop = false;
+	if (code == EXIT_OK && restore_create_has_options() && !restore->may_fill)
+		return cli_error(0, "relevo change changes it",
+			"the options of relevo add do not apply, because the cluster has '%s'",
+			restore->resource);
+	if (code == EXIT_OK && restore->must_stop)
+		code = confirm_stop(restore);
+	if (code == EXIT_OK)
+		code = restore_verify_backup(restore);
+	return code == EXIT_OK && restore->must_stop ? disk_rewrite_stop(&restore->rewrite) : code;
+}
+
+static enum exit_code restore_guest(struct restore *restore)
+{
+	enum exit_code code;
+
+	restore->requested = restore->guest;
+	restore_find_guest(restore, cli_options.timeout);
+	code = restore_create_is_needed(restore) ? prepare_new_guest(restore)
+						 : prepare_guest(restore);
+	/* Check again, because someone may have started the VM while large images were verified. */
+	if (code == EXIT_OK) {
+		restore_find_guest(restore, cli_options.timeout);
+		code = check_preconditions(restore, cli_options.timeout);
 	}
+	if (code == EXIT_OK)
+		code = write_guest(restore);
+	if (code == EXIT_OK && !restore->is_created && !restore->may_fill)
+		disk_rewrite_check_generation(&restore->rewrite, restore->text);
+	code = disk_rewrite_end(&restore->rewrite, code, !options.stopped);
+	if (code != EXIT_OK || !restore->is_clustered ||
+		(restore->rewrite.starts && !options.stopped))
+		return code;
 	cli_report(restore->guest.name,
-		"its disks are restored; the cluster starts it, with the file that its resource names, after");
+		"its disks are restored; it stays stopped until relevo start, or");
 	printf("crm_resource --resource %s --meta --delete-parameter target-role\n",
 		restore->resource);
 	return EXIT_OK;
 }
 
-static enum exit_code write_guest(struct restore *restore)
-{
-	enum exit_code code;
-
-	volume_hold_mark_damaged(true);
-	code = write_disks(restore);
-	if (code == EXIT_OK)
-		code = finish_restore(restore);
-	volume_hold_mark_damaged(code != EXIT_OK);
-	if (restore->operation && code == EXIT_OK)
-		operation_finish(restore->operation);
-	else if (restore->operation)
-		operation_abandon(restore->operation);
-	return code;
-}
-
 static enum exit_code run_restore(char *const operands[], const struct deadline *deadline)
 {
 	static struct restore restore;
-	long timeout_ms = deadline_left(deadline);
-	enum exit_code code = read_backup(&restore, operands[0]);
+	const char *directory = operands[0];
+	enum exit_code code = restic_check_options();
 
+	(void)deadline;
+	if (code == EXIT_OK && options.id && !restic_options.repository)
+		return cli_error(0, NULL, "--id needs --restic=REPOSITORY");
 	restore.hypervisor = hypervisor_of_this_host();
 	restore.replace = options.replace;
+	restore.stays_stopped = options.stopped;
 	restore.has_disk_directory = options.disks;
 	/* Only the live cluster can tell whether the VM is stopped, not a CIB file. */
 	unsetenv("CIB_file");
 	unsetenv("CIB_shadow");
+	if (code == EXIT_OK && restic_options.repository)
+		code = restore_restic_open(operands[0], options.id, &directory);
 	if (code == EXIT_OK)
-		code = name_guest(&restore);
+		code = restore_read_backup(&restore, directory, options.name);
+	if (code == EXIT_OK)
+		code = restore_name_guest(&restore, options.name);
 	if (code == EXIT_OK)
 		code = place_disks(&restore, operands + 1);
-	restore.requested = restore.guest;
 	if (code == EXIT_OK)
-		code = check_preconditions(&restore, timeout_ms);
-	volume_hold_end();
-	if (code == EXIT_OK)
-		code = verify_backup(&restore);
-	/* Check again, because someone may have started the VM while large images were verified. */
-	if (code == EXIT_OK)
-		code = check_preconditions(&restore, timeout_ms);
-	if (code == EXIT_OK)
-		code = restore_set_memory_aside(&restore, timeout_ms);
-	if (code == EXIT_OK)
-		code = write_guest(&restore);
-	volume_hold_end();
+		code = restore_guest(&restore);
+	restore_restic_close();
 	free(restore.text);
 	return code;
 }
 
 static const struct argument_help argument_help[] = {
-	{ "BACKUP", "The directory that relevo backup printed." },
+	{ "BACKUP",
+		"The directory that relevo backup printed, or with --restic the name of the VM." },
 	{ "DISK=PLACE",
 		"Restore this disk, such as vda, to a file or block device. The default is a file in the directory of --disks, or else the same disk in the VM's present definition, or else the disk's original location." },
 	{ 0 },
@@ -612,11 +488,16 @@ const struct subcommand restore_subcommand = {
 	.most = 1 + GUEST_XML_DISKS,
 	.summary = "Restore a VM from a backup",
 	.text = "Restores the VM in place, or with --name as a copy beside the original. A "
-		"disk that is in use, or that belongs to another VM, is never overwritten. The VM is then defined in libvirt "
-		"and started, unless it is a cluster resource, which only the cluster starts.",
+		"disk that is in use, or that belongs to another VM, is never overwritten.\n"
+		"A VM that the cluster runs is stopped after a confirmation, restored and started again. "
+		"One that you have stopped stays so. A VM that was removed, or is from a lost cluster, is "
+		"added to this cluster. Run the command on one of the VM's hosts, and repeat it after an "
+		"interruption. Any other VM is defined in libvirt and started.",
 	.arguments = argument_help,
-	.examples = "relevo restore web-20261220T115942Z --replace\n"
-		    "relevo restore web-20261220T115942Z --name=web-test --disks=/srv/test\n",
+	.examples =
+		"relevo restore web-20261220T115942Z --replace\n"
+		"relevo restore web-20261220T115942Z --name=web-test --disks=/srv/test\n"
+		"relevo restore web --restic=sftp:nas:/srv/restic --password-file=/root/secret\n",
 	.exit_status[EXIT_OK] = "The VM is restored.",
 	.exit_status[EXIT_PROBLEM] = "The restore failed, or the VM did not start.",
 	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,

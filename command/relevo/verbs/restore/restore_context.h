@@ -11,6 +11,7 @@
 #include "guest/guest_xml.h"
 #include "guest/hypervisor.h"
 #include "guest/storage_users.h"
+#include "relocate/disk_rewrite.h"
 #include "storage/backup_files.h"
 
 struct restore {
@@ -26,13 +27,20 @@ struct restore {
 	const struct storage_user *original; /* the VM as the backup defines it */
 	const struct storage_user *present;  /* the VM as it is defined now, or NULL */
 	bool replace;                        /* overwrite the VM's present data */
+	bool stays_stopped;                  /* --stopped was given */
 	bool has_disk_directory;             /* --disks was given */
 	bool is_copy;                        /* it will exist next to the original VM */
 	bool is_clustered;                   /* a cluster resource runs it */
 	const char *resource;
-	struct operation *operation; /* set once the data of that resource changes */
-	const char *firmware_store;  /* of that resource, or "" */
-	bool warned;                 /* the warning about its unknown state was printed */
+	struct disk_rewrite rewrite; /* of that resource */
+	bool may_stop;               /* a VM that the cluster runs is no reason to refuse */
+	bool must_stop;              /* it does or would, so its disks cannot be opened yet */
+	bool runs;                   /* it is active on some node */
+	bool is_held;                /* by volume_hold.h */
+	bool is_created;            /* this command has added it to the cluster, with empty disks */
+	bool may_fill;              /* an interrupted one has done that */
+	const char *firmware_store; /* of that resource, or "" */
+	bool warned;                /* the warning about its unknown state was printed */
 };
 
 #endif

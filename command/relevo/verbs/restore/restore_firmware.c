@@ -165,7 +165,7 @@ enum exit_code restore_check_firmware(const struct restore *restore)
 		code = check_parent_directory(firmware->tpm);
 	while (code == EXIT_OK && next_firmware_file(restore, &index, &file))
 		code = check_firmware_file(restore, &file);
-	return code == EXIT_OK ? write_store(restore, true) : code;
+	return code == EXIT_OK && !restore->must_stop ? write_store(restore, true) : code;
 }
 
 /* An older backup may lack the variables, and no backup has those of a new VM or of a device. */

@@ -26,6 +26,7 @@
 #include "cli/message.h"
 #include "guest/guest_xml.h"
 #include "guest/image.h"
+#include "storage/disk_copy.h"
 
 #define UNFINISHED ".unfinished"
 
@@ -115,6 +116,20 @@ static int check_device(const char *path, const char *image, char why[REASON_MAX
 	return -ENOSPC;
 }
 
+/* A device that is in use or secondary cannot be opened, and an inactive volume has no size. */
+int restore_place_check_size(
+	const struct guest_xml_disk *disk, const char *image, char why[REASON_MAX])
+{
+	long long size = image_size(image, why), capacity = disk_device_size(disk->place);
+
+	if (size < 0)
+		return (int)size;
+	if (capacity <= 0 || capacity >= size)
+		return 0;
+	snprintf(why, REASON_MAX, "it has %lld bytes, and the disk %lld", capacity, size);
+	return -ENOSPC;
+}
+
 int restore_place_check(
 	const struct guest_xml_disk *disk, const char *image, bool replace, char why[REASON_MAX])
 {
@@ -190,20 +205,24 @@ static int open_place(struct place *place)
 	return place->directory < 0 ? place->directory : create_temporary(place);
 }
 
-int restore_place_write(const struct guest_xml_disk *disk, const char *image, const char *label,
-	char why[REASON_MAX])
+int restore_place_open(const struct guest_xml_disk *disk, char why[REASON_MAX])
 {
-	const char *arguments[16] = { "-W", "-m", "8", "-f", "qcow2", "-O", disk->format };
 	struct place *place = &places[place_count];
-	int count = 7, r;
-	char path[64];
+	int r;
 
 	*place = (struct place){ .disk = disk, .directory = -1, .fd = -1 };
 	place_count++;
 	r = open_place(place);
-	if (r < 0)
-		return refuse(-r, why, NULL);
-	snprintf(path, sizeof(path), "/proc/%d/fd/%d", (int)getpid(), place->fd);
+	return r < 0 ? refuse(-r, why, NULL) : place->fd;
+}
+
+int restore_place_write(const struct guest_xml_disk *disk, int fd, const char *image,
+	const char *label, char why[REASON_MAX])
+{
+	const char *arguments[16] = { "-W", "-m", "8", "-f", "qcow2", "-O", disk->format };
+	const char *path = arena_printf("/proc/%d/fd/%d", (int)getpid(), fd);
+	int count = 7, r;
+
 	/* A device already has its size, and qemu-img must not assume that it contains zeroes. */
 	if (disk->block && strcmp(disk->format, "raw") == 0)
 		arguments[count++] = "-n";

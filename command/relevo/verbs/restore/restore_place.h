@@ -25,14 +25,19 @@ int restore_check_image(const char *image, bool read_data, char why[REASON_MAX])
 int restore_place_check(
 	const struct guest_xml_disk *disk, const char *image, bool replace, char why[REASON_MAX]);
 
+/* The part of that check that is possible while the VM runs. */
+int restore_place_check_size(
+	const struct guest_xml_disk *disk, const char *image, char why[REASON_MAX]);
+
 /* From now on, a fatal signal removes the temporary files. */
 void restore_place_catch_signals(void);
 
-/*
- * Writes the image to the device, or to a temporary file next to the target. 0, or -errno and why.
- */
-int restore_place_write(const struct guest_xml_disk *disk, const char *image, const char *label,
-	char why[REASON_MAX]);
+/* Opens the device, or a temporary file next to the target. A descriptor, or -errno and why. */
+int restore_place_open(const struct guest_xml_disk *disk, char why[REASON_MAX]);
+
+/* Writes the image to that descriptor. 0, or -errno and why. */
+int restore_place_write(const struct guest_xml_disk *disk, int fd, const char *image,
+	const char *label, char why[REASON_MAX]);
 
 /*
  * Renames the temporary file to the target (`keep`), or removes it. Returns 0 or -errno: without

@@ -18,8 +18,8 @@
 #include "guest/image.h"
 #include "guest/storage_users.h"
 #include "storage/backup_files.h"
+#include "storage/xen_backend.h"
 #include "verbs/restore/restore_match.h"
-#include "verbs/restore/restore_xen.h"
 
 /* Linux's devices.txt */
 #define DRBD_MAJOR 147
@@ -27,6 +27,20 @@
 static bool is_present_disk(const struct restore *restore, const struct guest_xml_disk *disk)
 {
 	return restore_find_disk_at(restore, disk->place);
+}
+
+struct words restore_list_own_disks(const struct restore *restore)
+{
+	struct words names = { 0 };
+
+	for (int i = 0; i < restore->guest.count; i++) {
+		const struct storage_use *use =
+			restore_find_disk_at(restore, restore->guest.disks[i].place);
+
+		if (use)
+			words_add(&names, use->target);
+	}
+	return names;
 }
 
 static bool is_chosen(const struct restore *restore, const struct guest_xml_disk *disk)
@@ -179,7 +193,9 @@ static const char *find_doubt_about_own(const struct restore *restore,
 {
 	bool is_same = is_chosen(restore, disk) || restore_is_same_disk(restore, disk->name, own);
 
-	if ((is_same && !has_other_uuid(restore)) ||
+	if ((is_same && !has_other_uuid(restore)) || restore->is_created ||
+		(restore->may_fill && !has_other_uuid(restore) &&
+			words_contain(&restore->rewrite.incomplete, own->target)) ||
 		backup_disk_is_empty(disk->place, disk->format))
 		return NULL;
 	if (has_other_uuid(restore))
@@ -234,11 +250,12 @@ static enum exit_code check_disk(const struct restore *restore, const struct gue
 	struct stat info;
 	bool exists =
 		stat(disk->place, &info) == 0 && (S_ISREG(info.st_mode) || S_ISBLK(info.st_mode));
+	bool must_be_closed = exists && !(restore->must_stop && is_present_disk(restore, disk));
 
-	if (exists && opener_find(disk->place, opener, sizeof(opener)))
+	if (must_be_closed && opener_find(disk->place, opener, sizeof(opener)))
 		return cli_error(0, NULL, "cannot restore %s to '%s': %s uses it", what,
 			disk->place, opener);
-	xen_user = exists ? restore_xen_find_user(disk->place) : NULL;
+	xen_user = must_be_closed ? xen_backend_find_user(disk->place) : NULL;
 	if (xen_user)
 		return cli_error(0, "xl list shows its name",
 			"cannot restore %s to '%s': %s uses it", what, disk->place, xen_user);

@@ -18,4 +18,7 @@ enum exit_code restore_check_targets(const struct restore *restore);
 /* Reports how the VM's disks differ from those in the backup. */
 void restore_report_targets(const struct restore *restore);
 
+/* The target names of those of the VM's present disks that will be written. */
+struct words restore_list_own_disks(const struct restore *restore);
+
 #endif

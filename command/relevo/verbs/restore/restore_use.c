@@ -102,6 +102,7 @@ enum exit_code restore_check_cluster(struct restore *restore, const struct deadl
 		r = cluster_read(CLUSTER_MONITOR, deadline, &document, why);
 	if (restore->is_clustered && r == 0) {
 		stopped = status_stays_stopped(monitor_status(document), restore->resource);
+		restore->runs = *status_active_node(monitor_status(document), restore->resource);
 		xmlFreeDoc(document);
 	}
 	if (r < 0 && is_cluster_host(restore) && may_be_resource(restore))
@@ -116,12 +117,14 @@ enum exit_code restore_check_cluster(struct restore *restore, const struct deadl
 	if (r < 0 && r != -ENOENT && !restore->is_copy && !restore->warned)
 		cli_report(name, "cannot determine whether it runs on another node: %s", why);
 	restore->warned = true;
-	if (stopped)
+	restore->must_stop = !stopped && restore->may_stop && restore_list_own_disks(restore).count;
+	if (stopped || restore->must_stop)
 		return EXIT_OK;
 	return cli_error(0,
-		arena_printf(
-			"stop it first: crm_resource --resource %s --meta --set-parameter target-role --parameter-value Stopped",
-			restore->resource),
+		restore->replace
+			? arena_printf("run this on one of its hosts, or first relevo stop %s",
+				  restore->resource)
+			: "--replace stops it and overwrites its disks, --name=NAME restores a second guest",
 		"the cluster runs guest '%s'", name);
 }
 
@@ -211,17 +214,21 @@ static enum exit_code check_disk_paths(const struct restore *restore)
 	return EXIT_OK;
 }
 
-enum exit_code restore_check_use(struct restore *restore, long timeout_ms)
+void restore_find_guest(struct restore *restore, long timeout_ms)
 {
 	struct deadline deadline = deadline_in(timeout_ms / 2);
-	enum exit_code code;
 
+	restore->guest = restore->requested;
 	storage_users_read(&restore->users, &deadline);
 	find_present(restore);
 	restore_map_targets(restore);
-	deadline = deadline_in(timeout_ms);
-	code = restore_check_cluster(restore, deadline_within_part(&deadline, 2));
-	if (code == EXIT_OK)
+}
+
+enum exit_code restore_check_use(struct restore *restore, long timeout_ms)
+{
+	struct deadline deadline = deadline_in(timeout_ms);
+	enum exit_code code = restore_check_cluster(restore, deadline_within_part(&deadline, 2));
+	if (code == EXIT_OK && !restore->must_stop)
 		code = check_stopped(restore, &deadline);
 	if (code == EXIT_OK)
 		code = check_identity(restore, &deadline);

@@ -7,10 +7,12 @@
 #include "cli/message.h"
 #include "verbs/restore/restore_context.h"
 
+/* Records the VM's present definition and its cluster resource, and maps the targets to them. */
+void restore_find_guest(struct restore *restore, long timeout_ms);
+
 /*
- * Refuses if the VM runs here or in the cluster, if libvirt has given its name or UUID to another
- * domain, or if its disks have moved. Records the VM's present definition and its cluster resource,
- * and maps the targets to that definition.
+ * Then refuses if the VM runs and may not be stopped, if libvirt has given its name or UUID to
+ * another domain, or if its disks have moved.
  */
 enum exit_code restore_check_use(struct restore *restore, long timeout_ms);
 

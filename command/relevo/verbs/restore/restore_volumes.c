@@ -11,9 +11,12 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cluster/cluster_tools.h"
+#include "drbd/device_writer.h"
 #include "guest/hypervisor.h"
 #include "guest/shared_volumes.h"
 #include "remote/volume_hold.h"
+#include "verbs/restore/restore_match.h"
+#include "verbs/restore/restore_targets.h"
 #include "verbs/restore/restore_use.h"
 
 #define LVM_TIMEOUT_MS 60000
@@ -57,9 +60,14 @@ static bool uses_devices(const struct storage_user *user)
 	return false;
 }
 
-/* Neither a shared volume nor any disk of a Xen VM has a lock that would make its start fail. */
+struct held_storage {
+	const char *group;
+	struct hold_replicas replicas;
+	bool is_xen;
+};
+
 static enum exit_code read_resource(
-	const struct restore *restore, long timeout_ms, const char **ret_group, bool *ret_needs_ban)
+	const struct restore *restore, long timeout_ms, struct held_storage *ret)
 {
 	struct deadline deadline = deadline_in(timeout_ms);
 	const xmlNode *primitive;
@@ -71,36 +79,67 @@ static enum exit_code read_resource(
 			restore->resource, why);
 	primitive = cib_find_primitive(xmlDocGetRootElement(cib), restore->resource);
 	if (primitive && uses_devices(restore->present))
-		*ret_group = arena_printf("%s", cib_parameter(primitive, "volume_group"));
-	if (primitive)
-		*ret_needs_ban = **ret_group || hypervisor_of_uri(hypervisor_resource_uri(
-							primitive)) == &hypervisor_xen;
+		ret->group = arena_printf("%s", cib_parameter(primitive, "volume_group"));
+	if (primitive && restore_list_own_disks(restore).count)
+		ret->replicas = hold_replicas_of(primitive);
+	ret->is_xen = primitive &&
+		      hypervisor_of_uri(hypervisor_resource_uri(primitive)) == &hypervisor_xen;
 	xmlFreeDoc(cib);
 	return EXIT_OK;
 }
 
-static enum exit_code hold(struct restore *restore, const char *group, long timeout_ms)
+/*
+ * A ban needs quorum. Without it, files and DRBD devices that are primary can still be restored,
+ * but neither a shared volume nor any disk of a Xen VM has a lock that would make a start fail.
+ */
+static bool works_without_ban(struct held_storage storage, long timeout_ms)
+{
+	struct deadline deadline = deadline_in(timeout_ms);
+	char why[REASON_MAX];
+
+	if (*storage.group || storage.is_xen || cluster_check_quorum(&deadline, why) == 0)
+		return false;
+	hold_replicas_skip_primaries(&storage.replicas);
+	return !storage.replicas.names.count;
+}
+
+static enum exit_code hold(
+	struct restore *restore, const struct held_storage *storage, long timeout_ms)
 {
 	struct deadline deadline;
 
-	if (volume_hold_begin(restore->resource, restore->present->uuid, group) != EXIT_OK)
+	if (volume_hold_begin(restore->resource, restore->present->uuid, storage->group,
+		    &storage->replicas) != EXIT_OK)
 		return EXIT_REFUSED;
 	deadline = deadline_in(CIB_TIMEOUT_MS + timeout_ms);
 	/* Someone may have started the VM just before the ban. */
+	restore->may_stop = false;
 	if (restore_check_cluster(restore, &deadline) != EXIT_OK)
 		return EXIT_REFUSED;
-	return *group ? volume_hold_activate(restore->guest.name) : EXIT_OK;
+	restore->is_held = true;
+	for (int i = 0; i < restore->guest.count; i++)
+		if (restore_find_disk_at(restore, restore->guest.disks[i].place))
+			device_writer_claim(restore->guest.disks[i].place);
+	return volume_hold_activate(restore->guest.name);
 }
 
 enum exit_code restore_hold_volumes(struct restore *restore, long timeout_ms)
 {
+	struct held_storage storage = { .group = "" };
+	struct words places = { 0 };
 	enum exit_code code = EXIT_OK;
-	const char *group = "";
-	bool needs_ban = false;
 
+	restore->is_held = false;
 	for (int i = 0; code == EXIT_OK && i < restore->guest.count; i++)
 		code = check_target(restore, &restore->guest.disks[i]);
-	if (code == EXIT_OK && restore->is_clustered)
-		code = read_resource(restore, timeout_ms, &group, &needs_ban);
-	return code == EXIT_OK && needs_ban ? hold(restore, group, timeout_ms) : code;
+	if (code != EXIT_OK || !restore->is_clustered)
+		return code;
+	code = read_resource(restore, timeout_ms, &storage);
+	for (int i = 0; i < restore->guest.count; i++)
+		words_add(&places, restore->guest.disks[i].place);
+	if (code == EXIT_OK && restore->must_stop)
+		return restore->runs ? hold_replicas_check(&storage.replicas, &places) : EXIT_OK;
+	if (code != EXIT_OK || works_without_ban(storage, timeout_ms))
+		return code;
+	return hold(restore, &storage, timeout_ms);
 }

@@ -7,9 +7,9 @@
 #include "verbs/restore/restore_context.h"
 
 /*
- * Refuses targets that are another VM's volumes, and activates those of the VM's resource, which it
- * bans from all nodes, as it does every Xen VM. Both are undone by volume_hold_end(), or else when
- * this process ends in any way.
+ * Refuses targets that are another VM's volumes. Bans a stopped VM of the cluster from all nodes,
+ * activates its volumes and promotes its replicas. That is undone by volume_hold_end(), or else
+ * when this process ends in any way.
  */
 enum exit_code restore_hold_volumes(struct restore *restore, long timeout_ms);
 

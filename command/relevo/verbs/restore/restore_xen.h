@@ -13,9 +13,6 @@
 enum exit_code restore_xen_check_stopped(
 	const struct restore *restore, const struct deadline *deadline);
 
-/* Names the Xen domain to which the kernel serves this file or device, for a message; or NULL. */
-const char *restore_xen_find_user(const char *path);
-
 /* Refuses the definition in the backup if it is for another hypervisor than this host's. */
 enum exit_code restore_check_hypervisor(const struct restore *restore);
 

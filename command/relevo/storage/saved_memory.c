@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * restore_memory: a resumed kernel would write its cached view of the old file systems over the
+ * saved_memory: a resumed kernel would write its cached view of the old file systems over the
  * restored ones. The files are kept, because the restore may yet fail and leave the old disks.
  */
-#include "verbs/restore/restore_memory.h"
+#include "storage/saved_memory.h"
 
 #include <errno.h>
 #include <libxml/tree.h>
@@ -19,10 +19,9 @@
 #include "cluster/cluster_tools.h"
 
 static enum exit_code set_managed_save_aside(
-	const struct restore *restore, const struct deadline *deadline)
+	const char *uri, const char *name, const struct deadline *deadline)
 {
-	const char *name = restore->guest.name;
-	const char *fields[] = { "unsave", restore->hypervisor->uri, "", name, NULL };
+	const char *fields[] = { "unsave", uri, "", name, NULL };
 	const char *note;
 	struct answer answer;
 
@@ -36,9 +35,9 @@ static enum exit_code set_managed_save_aside(
 
 /* All nodes see the directory that the resource's parameter `snapshot` names. */
 static enum exit_code set_snapshot_aside(
-	const struct restore *restore, const struct deadline *deadline)
+	const char *name, const char *resource, const struct deadline *deadline)
 {
-	const char *name = restore->guest.name, *directory, *path, *unused;
+	const char *directory, *path, *unused;
 	char why[REASON_MAX];
 	xmlDoc *cib;
 	int r;
@@ -46,8 +45,7 @@ static enum exit_code set_snapshot_aside(
 	if (cluster_read(CLUSTER_CIB, deadline, &cib, why) < 0)
 		return cli_error(0, NULL, "nothing was done: %s", why);
 	directory = arena_printf("%s",
-		cib_parameter(cib_find_primitive(xmlDocGetRootElement(cib), restore->resource),
-			"snapshot"));
+		cib_parameter(cib_find_primitive(xmlDocGetRootElement(cib), resource), "snapshot"));
 	xmlFreeDoc(cib);
 	if (!*directory)
 		return EXIT_OK;
@@ -66,11 +64,12 @@ static enum exit_code set_snapshot_aside(
 	return EXIT_OK;
 }
 
-enum exit_code restore_set_memory_aside(const struct restore *restore, long timeout_ms)
+enum exit_code saved_memory_set_aside(
+	const char *uri, const char *name, const char *resource, long timeout_ms)
 {
 	struct deadline deadline = deadline_in(timeout_ms);
 
-	if (restore->is_clustered && set_snapshot_aside(restore, &deadline) != EXIT_OK)
+	if (*resource && set_snapshot_aside(name, resource, &deadline) != EXIT_OK)
 		return EXIT_REFUSED;
-	return set_managed_save_aside(restore, &deadline);
+	return set_managed_save_aside(uri, name, &deadline);
 }

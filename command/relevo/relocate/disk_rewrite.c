@@ -1,0 +1,216 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * disk_rewrite: the record's note tells a repeated command that the first one has stopped the VM.
+ */
+#include "relocate/disk_rewrite.h"
+
+#include <string.h>
+
+#include "balancing/served.h"
+#include "cib/cib.h"
+#include "cli/arena.h"
+#include "cli/subcommand.h"
+#include "cluster/cluster_tools.h"
+#include "remote/volume_hold.h"
+#include "storage/incomplete_disks.h"
+
+#define NOTE_STARTS "start"
+
+/* A restore needs no ssh, so it cannot test the locks on other hosts. */
+static enum exit_code check_other_commands(const xmlNode *cib, const char *resource)
+{
+	struct operations operations;
+	enum exit_code code = EXIT_OK;
+
+	operations_read(&operations, cib);
+	for (int i = 0; i < operations.count && code == EXIT_OK; i++) {
+		const struct operation_record *record = &operations.each[i];
+
+		if (record->state == OPERATION_RUNNING && record->command.count &&
+			strcmp(record->subject, resource) == 0 &&
+			!operation_overwrites_disks(record))
+			code = cli_error(0, "wait for it", "relevo %s is changing '%s' on %s",
+				record->command.word[0], resource, record->host);
+	}
+	operations_free(&operations);
+	return code;
+}
+
+enum exit_code disk_rewrite_begin(struct disk_rewrite *ret, const char *resource, const char *topic)
+{
+	struct deadline deadline = deadline_in(cli_options.timeout);
+	const xmlNode *primitive;
+	char why[REASON_MAX];
+	enum exit_code code;
+	xmlDoc *cib;
+	int r = cluster_read(CLUSTER_CIB, &deadline, &cib, why);
+
+	if (r < 0)
+		return cli_error(
+			0, cluster_hint(r), "cannot read resource '%s': %s", resource, why);
+	primitive = cib_find_primitive(xmlDocGetRootElement(cib), resource);
+	*ret = (struct disk_rewrite){ .resource = resource,
+		.operation = operation_new(cib, "vm", resource, topic),
+		.incomplete = incomplete_disks_list(xmlDocGetRootElement(cib), resource) };
+	ret->exists = primitive;
+	ret->is_wanted = primitive && !served_is_stopped(primitive);
+	ret->starts = !primitive || words_contain(&ret->operation->earlier_notes, NOTE_STARTS);
+	if (ret->starts)
+		words_add(&ret->operation->notes, NOTE_STARTS);
+	code = check_other_commands(xmlDocGetRootElement(cib), resource);
+	xmlFreeDoc(cib);
+	return code;
+}
+
+enum exit_code disk_rewrite_check_stop(const struct disk_rewrite *rewrite)
+{
+	struct deadline deadline = deadline_in(cli_options.timeout);
+	struct role_change change;
+	enum exit_code code = role_change_begin(&change, rewrite->resource, &deadline);
+
+	change.is_confirmed = true; /* the caller asks */
+	if (code == EXIT_OK)
+		code = role_change_check(&change, false);
+	role_change_free(&change);
+	return code;
+}
+
+static void record_here(struct operation *operation)
+{
+	struct deadline deadline = deadline_in(cli_options.timeout);
+	char self[CLUSTER_NAME_MAX];
+
+	if (operation->is_recorded)
+		return;
+	cluster_own_name(self, &deadline);
+	operation_record(operation, self);
+}
+
+void disk_rewrite_record(struct disk_rewrite *rewrite)
+{
+	record_here(rewrite->operation);
+}
+
+static void note_stop(struct disk_rewrite *rewrite)
+{
+	struct operation *operation = rewrite->operation;
+
+	if (rewrite->is_wanted && !rewrite->starts)
+		words_add(&operation->notes, NOTE_STARTS);
+	if (!operation->is_resumed || words_contain(&operation->earlier_notes, REWRITE_NOTE_MARKS))
+		words_add(&operation->notes, REWRITE_NOTE_MARKS);
+	rewrite->starts |= rewrite->is_wanted;
+	rewrite->has_stopped = true;
+	disk_rewrite_record(rewrite);
+}
+
+enum exit_code disk_rewrite_stop(struct disk_rewrite *rewrite)
+{
+	struct deadline deadline = deadline_in(cli_options.timeout);
+	struct role_change change;
+	enum exit_code code = role_change_begin(&change, rewrite->resource, &deadline);
+
+	if (code == EXIT_OK) {
+		note_stop(rewrite);
+		code = role_change_request(&change, false);
+	}
+	if (code == EXIT_OK)
+		code = role_change_await(&change, false);
+	role_change_free(&change);
+	return code;
+}
+
+enum exit_code disk_rewrite_mark(struct disk_rewrite *rewrite, const struct words *disks)
+{
+	char why[REASON_MAX];
+
+	if (rewrite->has_written)
+		return EXIT_OK;
+	disk_rewrite_record(rewrite);
+	rewrite->has_written = true;
+	rewrite->written = *disks;
+	if (incomplete_disks_mark(rewrite->resource, disks, why) == 0)
+		return EXIT_OK;
+	cli_error(0, "try again when the cluster answers and has quorum",
+		"cannot mark the disks of '%s' as incomplete: %s", rewrite->resource, why);
+	return EXIT_PROBLEM;
+}
+
+void disk_rewrite_check_generation(struct disk_rewrite *rewrite, const char *definition)
+{
+	if (!rewrite->starts || !strstr(definition, "<genid>") || strstr(definition, "<genid></"))
+		return;
+	rewrite->starts = false;
+	cli_report(rewrite->resource,
+		"is not started: first write a new UUID into its <genid> on all hosts, so that Windows notices its older data");
+}
+
+/* Another record takes over, because repeating this command would lose what the VM writes next. */
+static enum exit_code finish_and_start(const struct disk_rewrite *rewrite)
+{
+	struct operation *start = operation_new(NULL, "vm", rewrite->resource, "restart");
+	struct deadline deadline;
+	enum exit_code code;
+
+	start->command = words_split(arena_printf("start %s", rewrite->resource));
+	record_here(start);
+	operation_finish(rewrite->operation);
+	role_options.yes = true;
+	deadline = deadline_in(cli_options.timeout);
+	code = role_change_run(rewrite->resource, true, &deadline);
+	operation_abandon(start); /* a start that was requested has deleted it */
+	return code == EXIT_OK ? EXIT_OK : EXIT_PROBLEM;
+}
+
+static enum exit_code clear_marks(const struct disk_rewrite *rewrite)
+{
+	char why[REASON_MAX];
+
+	if (incomplete_disks_clear(rewrite->resource, &rewrite->written, why) < 0)
+		return cli_error(0, NULL,
+			"the disks of '%s' are written, but still marked as incomplete: %s",
+			rewrite->resource, why);
+	for (int i = 0; i < rewrite->incomplete.count && rewrite->written.count; i++)
+		if (!words_contain(&rewrite->written, rewrite->incomplete.word[i]))
+			return cli_error(0, "restore a backup that has this disk",
+				"an earlier command has left disk %s of '%s' incomplete",
+				rewrite->incomplete.word[i], rewrite->resource);
+	return EXIT_OK;
+}
+
+static enum exit_code end_after_failure(struct disk_rewrite *rewrite, enum exit_code code)
+{
+	struct operation *operation = rewrite->operation;
+
+	if (!operation->lease) /* nothing was recorded */
+		return code;
+	if (rewrite->has_written || rewrite->incomplete.count || operation->is_resumed) {
+		operation_abandon(operation);
+		cli_report(rewrite->resource,
+			"incomplete, so the VM stays stopped; relevo status shows how to finish");
+		return EXIT_PROBLEM;
+	}
+	operation->superseded = "";
+	if (!rewrite->has_stopped || !rewrite->starts) {
+		operation_finish(operation);
+		return code;
+	}
+	cli_report(rewrite->resource, "its disks are unchanged, so it is started again");
+	finish_and_start(rewrite);
+	return EXIT_PROBLEM;
+}
+
+enum exit_code disk_rewrite_end(struct disk_rewrite *rewrite, enum exit_code code, bool may_start)
+{
+	if (rewrite->operation && code == EXIT_OK)
+		code = clear_marks(rewrite);
+	volume_hold_end();
+	if (!rewrite->operation)
+		return code;
+	if (code != EXIT_OK)
+		return end_after_failure(rewrite, code);
+	if (rewrite->starts && may_start)
+		return finish_and_start(rewrite);
+	operation_finish(rewrite->operation);
+	return EXIT_OK;
+}

@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * hold_ban: a second expression in the ban's rule, which does not change its effect, names the host
+ * of the command. Its id is "BAN.1.TIME.PID", where 1 is the version of the format. The ban of an
+ * earlier release lacks it, and is never replaced.
+ */
+#include "remote/hold_ban.h"
+
+#include <errno.h>
+#include <libxml/tree.h>
+#include <sys/file.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/cleanup.h"
+#include "base/deadline.h"
+#include "base/host_name.h"
+#include "base/state.h"
+#include "base/xml.h"
+#include "base/xml_index.h"
+#include "cib/cib.h"
+#include "cib/constraint_lookup.h"
+#include "cli/arena.h"
+#include "cluster/cluster_tools.h"
+#include "cluster/node_status.h"
+#include "remote/plan_run.h"
+#include "remote/ssh.h"
+
+#define CIB_TIMEOUT_MS 60000
+#define SSH_TIMEOUT_MS 30000
+
+static const char *name_lock(const char *resource, const char *host)
+{
+	return arena_printf(PLAN_LOCKS "%s@%s.disks", resource, host);
+}
+
+static int create_ban(const struct hold_ban *ban, const char *self, char why[REASON_MAX])
+{
+	const char *id = arena_printf(CONSTRAINT_RESTORE "%s", ban->resource);
+	const char *xml = arena_printf(
+		"<rsc_location id='%s' rsc='%s'><rule id='%s.rule' score='-INFINITY' boolean-op='or'>"
+		"<expression id='%s.all' attribute='#uname' operation='defined'/>"
+		"<expression id='%s' attribute='#uname' operation='eq' value='%s'/></rule></rsc_location>",
+		id, ban->resource, id, id, ban->token, self);
+	const char *argv[] = { "cibadmin", "--create", "--scope", "constraints", "--xml-text", xml,
+		NULL };
+	struct deadline deadline = deadline_in(CIB_TIMEOUT_MS);
+
+	return cluster_change_config(argv, &deadline, why);
+}
+
+static int delete_by_token(const char *token, char why[REASON_MAX])
+{
+	struct deadline deadline = deadline_in(CIB_TIMEOUT_MS);
+	int r = cluster_check_quorum(&deadline, why);
+
+	if (r < 0)
+		return r;
+	return cluster_delete_all(
+		arena_printf(
+			"/cib/configuration/constraints/rsc_location[rule/expression/@id='%s']",
+			token),
+		&deadline, why);
+}
+
+/* True if the resource has a ban. Its host and token are "" if they are unknown. */
+static bool find_ban(const char *resource, const char **ret_host, const char **ret_token)
+{
+	struct deadline deadline = deadline_in(CIB_TIMEOUT_MS);
+	const xmlNode *location, *owner;
+	char why[REASON_MAX];
+	xmlDoc *cib;
+	bool found;
+
+	if (cluster_read(CLUSTER_CIB, &deadline, &cib, why) < 0)
+		return false;
+	location = xml_child_by_id(
+		xml_child(cib_configuration(xmlDocGetRootElement(cib)), "constraints"),
+		"rsc_location", arena_printf(CONSTRAINT_RESTORE "%s", resource));
+	found = location;
+	owner = xml_child(xml_child(location, "rule"), "expression");
+	owner = owner ? xml_next(owner, "expression") : NULL;
+	*ret_host = arena_printf("%s", xml_get(owner, "value"));
+	*ret_token = arena_printf("%s", xml_get(owner, "id"));
+	xmlFreeDoc(cib);
+	return found;
+}
+
+static bool is_down(const char *host)
+{
+	struct deadline deadline = deadline_in(CIB_TIMEOUT_MS);
+	struct node_status node;
+	char why[REASON_MAX];
+	xmlDoc *monitor;
+
+	if (cluster_read(CLUSTER_MONITOR, &deadline, &monitor, why) < 0)
+		return false;
+	node = status_find_node(monitor_status(monitor), host);
+	xmlFreeDoc(monitor);
+	return !node.online && !node.unclean && !node.pending;
+}
+
+/* The host is asked first, because a command outlives a stop of Pacemaker. */
+static bool has_ended(const char *resource, const char *self, const char *host)
+{
+	struct deadline deadline = deadline_in(SSH_TIMEOUT_MS);
+	struct host_call call = { .host = host,
+		.commands = shell_command("relevo_is_unlocked %s", name_lock(resource, host)) };
+
+	if (host_name_equal(host, self))
+		return true; /* the caller has the lock */
+	host_call_all(self, &call, 1, &deadline);
+	free(call.text);
+	return call.status < 0 ? is_down(host) : call.status == 0;
+}
+
+static enum exit_code refuse_busy(const char *resource, const char *host)
+{
+	return cli_error(0,
+		*host ? arena_printf("wait until it has ended on %s, or that host is fenced", host)
+		      : "if none runs on any host, relevo doctor shows how to go on",
+		"another restore of '%s' is running, or a rollback or a backup", resource);
+}
+
+enum exit_code hold_ban_write(struct hold_ban *ret, const char *resource)
+{
+	struct deadline deadline = deadline_in(CIB_TIMEOUT_MS);
+	char self[CLUSTER_NAME_MAX], why[REASON_MAX];
+	const char *host, *token;
+	auto_close int lock = -1;
+	int r;
+
+	*ret = (struct hold_ban){ .resource = resource,
+		.lock = -1,
+		.token = arena_printf(CONSTRAINT_RESTORE "%s.1.%lld.%d", resource,
+			(long long)time(NULL), (int)getpid()) };
+	cluster_own_name(self, &deadline);
+	lock = plan_open_lock(name_lock(resource, self));
+	if (lock < 0)
+		return cli_error(
+			errno, "only root may do this", "cannot lock the disks of '%s'", resource);
+	if (flock(lock, LOCK_EX | LOCK_NB) < 0)
+		return refuse_busy(resource, self);
+	r = create_ban(ret, self, why);
+	if (r < 0 && find_ban(resource, &host, &token)) {
+		if (!*host || !has_ended(resource, self, host))
+			return refuse_busy(resource, host);
+		ret->was_left = true;
+		r = delete_by_token(token, why);
+		if (r == 0)
+			r = create_ban(ret, self, why);
+	}
+	if (r < 0)
+		return cli_error(0, "try again when the cluster answers and has quorum",
+			"cannot keep '%s' from starting meanwhile: %s", resource, why);
+	ret->lock = steal_fd(&lock);
+	return EXIT_OK;
+}
+
+void hold_ban_delete(const struct hold_ban *ban)
+{
+	char why[REASON_MAX];
+
+	if (delete_by_token(ban->token, why) < 0)
+		cli_error(0,
+			arena_printf(
+				"delete the constraint " CONSTRAINT_RESTORE "%s", ban->resource),
+			"'%s' may still be banned from all nodes: %s", ban->resource, why);
+}

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* incomplete_disks: the id of the constraint's rule ends with the version of this format. */
+#include "storage/incomplete_disks.h"
+
+#include <errno.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/cleanup.h"
+#include "base/deadline.h"
+#include "base/file.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cib/constraint_lookup.h"
+#include "cli/arena.h"
+#include "cluster/cluster_tools.h"
+
+#define CIB_TIMEOUT_MS 60000
+
+#define SAVED_CIB "/var/lib/pacemaker/cib/cib.xml"
+#define POLL_MS   100
+
+static const char *name_constraint(const char *resource, const char *disk)
+{
+	return arena_printf(CONSTRAINT_INCOMPLETE "%s.%s", resource, disk);
+}
+
+const char *incomplete_disk_of(const xmlNode *location)
+{
+	const char *id = xml_get(location, "id"), *dot = strrchr(id, '.');
+
+	if (!dot || strncmp(id, CONSTRAINT_INCOMPLETE, strlen(CONSTRAINT_INCOMPLETE)) != 0)
+		return NULL;
+	return dot + 1;
+}
+
+struct words incomplete_disks_list(const xmlNode *cib, const char *resource)
+{
+	struct words disks = { 0 };
+
+	xml_each (location, xml_child(cib_configuration(cib), "constraints"), "rsc_location")
+		if (incomplete_disk_of(location) && xml_is(location, "rsc", resource))
+			words_add(&disks, arena_printf("%s", incomplete_disk_of(location)));
+	return disks;
+}
+
+/*
+ * Pacemaker confirms an update before it saves it, and all nodes may lose power together. A remote
+ * node has no such file.
+ */
+static int await_saved(const char *id, char why[REASON_MAX])
+{
+	struct deadline deadline = deadline_in(CIB_TIMEOUT_MS);
+
+	while (deadline_left(&deadline) > 0) {
+		size_t size;
+		auto_free char *text = file_text(SAVED_CIB, CLUSTER_CIB_MAX, &size);
+
+		if (!text || strstr(text, id)) {
+			file_sync_folder(SAVED_CIB);
+			return 0;
+		}
+		deadline_pause(&deadline, POLL_MS);
+	}
+	snprintf(why, REASON_MAX, "Pacemaker does not save " SAVED_CIB);
+	return -ETIMEDOUT;
+}
+
+int incomplete_disks_mark(const char *resource, const struct words *disks, char why[REASON_MAX])
+{
+	struct deadline deadline = deadline_in(CIB_TIMEOUT_MS);
+	const char *xml = "", *id = NULL;
+	int r;
+
+	for (int i = 0; i < disks->count; i++) {
+		id = name_constraint(resource, disks->word[i]);
+		xml = arena_printf(
+			"%s<rsc_location id='%s' rsc='%s'><rule id='%s.1' score='-INFINITY'>"
+			"<expression id='%s.all' attribute='#uname' operation='defined'/></rule></rsc_location>",
+			xml, id, resource, id, id);
+	}
+	if (!id)
+		return 0;
+	r = cluster_change_config(
+		(const char *[]){ "cibadmin", "--modify", "--scope", "constraints", "--xml-text",
+			arena_printf("<constraints>%s</constraints>", xml), NULL },
+		&deadline, why);
+	return r < 0 ? r : await_saved(id, why);
+}
+
+int incomplete_disks_clear(const char *resource, const struct words *disks, char why[REASON_MAX])
+{
+	struct deadline deadline = deadline_in(CIB_TIMEOUT_MS);
+	struct words paths = { 0 };
+	int r;
+
+	if (!disks->count)
+		return 0;
+	for (int i = 0; i < disks->count; i++)
+		words_add(&paths,
+			arena_printf("/cib/configuration/constraints/rsc_location[@id='%s']",
+				name_constraint(resource, disks->word[i])));
+	r = cluster_check_quorum(&deadline, why);
+	return r < 0 ? r : cluster_delete_all(words_join(&paths, "|"), &deadline, why);
+}

@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * restore_create: runs relevo add --import, with a definition whose disks are empty sparse files.
+ * These outlive a power failure, because relevo status then shows that command as unfinished.
+ */
+#include "verbs/restore/restore_create.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "base/cleanup.h"
+#include "base/file.h"
+#include "cli/arena.h"
+#include "cli/subcommand.h"
+#include "guest/guest.h"
+#include "guest/image.h"
+#include "storage/backup_manifest.h"
+
+#define WORKSPACE "/var/lib/relevo-restore/"
+
+struct create_options create_options;
+
+static const struct param rows[] = { CREATE_OPTIONS, { 0 } };
+
+bool restore_create_has_options(void)
+{
+	for (const struct param *row = rows; row->name; row++)
+		if (*row->str)
+			return true;
+	return false;
+}
+
+static bool was_interrupted(const struct restore *restore)
+{
+	size_t size;
+	auto_free char *text = file_text(
+		arena_printf("/etc/relevo/%s.xml", restore->guest.name), DOMAIN_XML_MAX, &size);
+
+	return text && strstr(text, GUEST_UNFINISHED) &&
+	       access(arena_printf(WORKSPACE "%s", restore->guest.name), F_OK) == 0;
+}
+
+/* Older backups do not say whether the VM was in a cluster, but a disk on DRBD does. */
+bool restore_create_is_needed(const struct restore *restore)
+{
+	auto_close int directory_fd = open(restore->directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	bool is_on_drbd = false, has_old_disk = false;
+	struct backup_manifest manifest;
+
+	if (restore->is_copy || restore->has_disk_directory || restore->users.cluster_error)
+		return false;
+	for (int i = 0; i < restore->requested.count; i++) {
+		const struct guest_xml_disk *disk = &restore->requested.disks[i];
+
+		if (disk->explicit_path)
+			return false;
+		is_on_drbd |= strncmp(disk->place, "/dev/drbd", strlen("/dev/drbd")) == 0;
+		has_old_disk |= access(disk->place, F_OK) == 0;
+	}
+	if (was_interrupted(restore))
+		return true;
+	backup_manifest_read(directory_fd, &manifest);
+	return !restore->present &&
+	       (restore_create_has_options() || is_on_drbd ||
+		       (manifest.is_clustered && !(restore->replace && has_old_disk)));
+}
+
+/* relevo add looks for these beside the definition. Returns 0 or -errno. */
+static int copy_small_files(const struct restore *restore, const char *directory)
+{
+	static const char *const names[] = { "nvram", "tpm2-00.permall", "tpm-00.permall",
+		BACKUP_SEED };
+	int r = 0;
+
+	for (size_t i = 0; i < ARRAY_SIZE(names) && r == 0; i++) {
+		size_t size;
+		auto_free char *data =
+			file_text(arena_printf("%s/%s", restore->directory, names[i]),
+				BACKUP_SEED_MAX, &size);
+
+		if (data)
+			r = file_write(
+				arena_printf("%s/%s", directory, names[i]), data, size, 0600);
+		else if (errno != ENOENT)
+			r = -errno;
+	}
+	return r;
+}
+
+static enum exit_code write_workspace(
+	const struct restore *restore, const char *directory, const char *file)
+{
+	static struct guest_xml guest;
+	auto_free char *text = NULL;
+	char why[REASON_MAX];
+	int r = file_make_folders(file, strlen("/var/lib"), 0700);
+
+	guest = restore->requested;
+	if (*guest.firmware.variables)
+		snprintf(guest.firmware.variables, sizeof(guest.firmware.variables), "%s/nvram",
+			directory);
+	for (int i = 0; i < guest.count && r == 0; i++) {
+		struct guest_xml_disk *disk = &guest.disks[i];
+		long long size = image_size(
+			arena_printf("%s/%s.qcow2", restore->directory, disk->name), why);
+
+		disk->block = false;
+		snprintf(disk->format, sizeof(disk->format), "raw");
+		snprintf(disk->place, sizeof(disk->place), "%s/empty-%d.raw", directory, i + 1);
+		if (size < 0 || image_create(disk->place, "raw", size, why) < 0)
+			return cli_error(0, NULL, "cannot prepare disk '%s': %s", disk->name, why);
+	}
+	if (r == 0)
+		r = copy_small_files(restore, directory);
+	text = guest_xml_write(restore->text, restore->size, &guest, false);
+	if (r == 0)
+		r = text ? file_write(file, text, strlen(text), 0600) : -ENOMEM;
+	return r == 0 ? EXIT_OK : cli_error(-r, NULL, "cannot write to '%s'", directory);
+}
+
+/* The child has the terminal, for its plan and its question. At Ctrl-C it rolls back. */
+static enum exit_code run_command(const struct words *argv)
+{
+	void (*handler)(int);
+	int status = -1;
+	pid_t pid;
+
+	fflush(NULL);
+	pid = fork();
+	if (pid < 0)
+		return cli_error(errno, NULL, "cannot start a process");
+	if (pid == 0) {
+		prctl(PR_SET_PDEATHSIG, SIGTERM);
+		execv("/proc/self/exe", (char *const *)argv->word);
+		_exit(cli_error(errno, NULL, "cannot run relevo add"));
+	}
+	handler = signal(SIGINT, SIG_IGN);
+	TEMP_FAILURE_RETRY(waitpid(pid, &status, 0));
+	signal(SIGINT, handler);
+	return WIFEXITED(status) ? (enum exit_code)WEXITSTATUS(status) : EXIT_PROBLEM;
+}
+
+enum exit_code restore_create_guest(const struct restore *restore)
+{
+	const char *name = restore->guest.name, *directory = arena_printf(WORKSPACE "%s", name);
+	const char *file = arena_printf("%s/guest.xml", directory);
+	struct words *argv = words_split("relevo add --no-start");
+	enum exit_code code;
+
+	if (strchr(name, '/') || *name == '.' || !*name)
+		return cli_error(0, NULL, "'%s' cannot be a guest's name", name);
+	if (restore->omitted.count)
+		return cli_error(0, "create the VM with relevo add, and restore it with --replace",
+			"the backup has no image of disk '%s'", restore->omitted.word[0]);
+	for (const struct param *row = rows; row->name; row++)
+		if (*row->str)
+			words_add(argv, arena_printf("--%s=%s", row->name, *row->str));
+	if (role_options.yes)
+		words_add(argv, "--yes");
+	words_add(argv, arena_printf("--timeout=%ldms", cli_options.timeout));
+	words_add(argv, arena_printf("--import=%s", file));
+	words_add(argv, "--");
+	words_add(argv, name);
+	words_add(argv, NULL);
+	cli_report(name, "is not in the cluster, so it is first added with empty disks");
+	code = write_workspace(restore, directory, file);
+	if (code == EXIT_OK)
+		code = run_command(argv);
+	if (code == EXIT_OK || (code == EXIT_REFUSED && !restore->rewrite.operation->is_resumed))
+		backup_remove_workspace(directory);
+	return code;
+}

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/* Reads a backup from restic without a local copy of its disks. */
+#ifndef RELEVO_RESTORE_RESTIC_H
+#define RELEVO_RESTORE_RESTIC_H
+
+#include "base/log.h"
+#include "cli/message.h"
+#include "guest/guest_xml.h"
+
+/*
+ * Unpacks the small files of a VM's backup into a new directory, with an empty image of the right
+ * size for each disk. So the checks of a restore can treat it as any other backup.
+ */
+enum exit_code restore_restic_open(const char *guest, const char *id, const char **ret_directory);
+void restore_restic_close(void);
+
+/* These return 0, or -errno and the reason. The first reads the backup to its end. */
+int restore_restic_verify(const struct guest_xml *guest, char why[REASON_MAX]);
+
+/* Writes a disk to a descriptor of restore_place_open(). The disks must be written in order. Unless
+ * `is_new`, a device gets every block, because its replicas may differ. */
+int restore_restic_write(
+	const struct guest_xml *guest, int number, int fd, bool is_new, char why[REASON_MAX]);
+
+#endif

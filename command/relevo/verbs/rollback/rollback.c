@@ -1,0 +1,344 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * relevo rollback: copies this host's snapshot onto the VM's devices, through DRBD. The snapshot
+ * does not change by that, so the command can be repeated on any host of the VM.
+ */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/cleanup.h"
+#include "base/process.h"
+#include "base/state.h"
+#include "cib/cib.h"
+#include "cli/arena.h"
+#include "cli/prompt.h"
+#include "cli/subcommand.h"
+#include "cluster/data_records.h"
+#include "cluster/node_status.h"
+#include "cluster/resource_status.h"
+#include "drbd/device_writer.h"
+#include "guest/guest_parts.h"
+#include "guest/guest_read.h"
+#include "relocate/disk_rewrite.h"
+#include "remote/plan_run.h"
+#include "remote/volume_hold.h"
+#include "storage/disk_copy.h"
+#include "storage/saved_memory.h"
+#include "storage/vm_snapshot.h"
+#include "storage/xen_backend.h"
+#include "verbs/rollback/rollback_definition.h"
+#include "verbs/subcommands.h"
+
+static struct {
+	bool stopped, keep_definition;
+} options;
+
+static const struct param rows[] = {
+	{
+		.name = "stopped",
+		.flag = &options.stopped,
+		.fallback = "false",
+		.summary = "Do not start the VM afterwards.",
+	},
+	{
+		.name = "keep_definition",
+		.flag = &options.keep_definition,
+		.fallback = "false",
+		.summary = "Keep the present definition, such as the memory and the network cards.",
+	},
+	REWRITE_OPTIONS,
+	{ .more = common_options },
+};
+
+struct rollback {
+	struct guest guest;
+	int host; /* this one */
+	struct snapshot_record record;
+	struct snapshot_parts parts;     /* those that the snapshot has */
+	struct words disks, later_disks; /* their names, and those of the others */
+	struct plan definition;
+	struct disk_rewrite rewrite;
+};
+
+/* The VM is read again under its lock, which is held until this process ends. */
+static enum exit_code read_locked(
+	struct guest *guest, const char *name, const struct deadline *deadline)
+{
+	enum exit_code code = guest_read_online(guest, name, deadline);
+	struct deadline again;
+
+	if (code != EXIT_OK || vm_snapshot_check_guest(guest) != EXIT_OK ||
+		plan_lock(&(struct plan){
+			.subject = guest->id, .self = guest->self, .hosts = guest->all }) < 0)
+		return EXIT_REFUSED;
+	guest_free(guest);
+	again = deadline_in(cli_options.timeout);
+	code = guest_read_online(guest, name, &again);
+	return code == EXIT_OK ? vm_snapshot_check_guest(guest) : code;
+}
+
+/* LVM proves whose snapshot a volume is, and the tag that it was made for this VM. */
+static const struct host_volume *find_source(
+	const struct rollback *rollback, const struct snapshot_part *part)
+{
+	const struct host_volume *origin = part->origin[rollback->host];
+	const struct host_volume *source =
+		origin ? host_find_volume(&rollback->guest.facts[rollback->host],
+				 vm_snapshot_volume(origin, rollback->record.time))
+		       : NULL;
+
+	return source && vm_snapshot_has_tag(&rollback->guest, source) &&
+			       strcmp(source->origin, basename(origin->path)) == 0
+		       ? source
+		       : NULL;
+}
+
+static enum exit_code find_snapshot(struct rollback *rollback)
+{
+	const struct guest *guest = &rollback->guest;
+	struct snapshot_parts *parts = &rollback->parts;
+	int count = 0;
+
+	rollback->record = snapshot_record_read(guest->primitive);
+	rollback->host = guest_host_number(guest, guest->self);
+	if (!rollback->record.time)
+		return cli_error(0,
+			"relevo snapshot makes one, and relevo restore restores a backup",
+			"'%s' has no snapshot", guest->name);
+	if (rollback->host < 0)
+		return cli_error(0, arena_printf("run the command on %s", guest->hosts[0]),
+			"this host does not have the disks of '%s'", guest->name);
+	if (vm_snapshot_find_parts(guest, parts) != EXIT_OK)
+		return EXIT_REFUSED;
+	for (int i = 0; i < parts->count; i++) {
+		bool is_saved = find_source(rollback, &parts->each[i]);
+
+		if (parts->each[i].name)
+			words_add(is_saved ? &rollback->disks : &rollback->later_disks,
+				parts->each[i].name);
+		if (is_saved)
+			parts->each[count++] = parts->each[i];
+	}
+	parts->count = count;
+	if (count && count == rollback->record.volumes)
+		return EXIT_OK;
+	return cli_error(0, "try its other host",
+		"this host has only %d of the %d volumes of the snapshot of '%s'", count,
+		rollback->record.volumes, guest->name);
+}
+
+static enum exit_code check_roles(const struct rollback *rollback)
+{
+	struct hold_replicas replicas = hold_replicas_of(rollback->guest.primitive);
+	struct words devices = { 0 };
+
+	for (int i = 0; i < rollback->parts.count; i++)
+		words_add(&devices, rollback->parts.each[i].device);
+	return *rollback->guest.on ? hold_replicas_check(&replicas, &devices) : EXIT_OK;
+}
+
+static enum exit_code confirm(const struct rollback *rollback)
+{
+	const char *name = rollback->guest.name;
+	char when[PROBLEM_TIME_MAX];
+
+	printf("%s returns to its snapshot of %s, and loses all that it has written since.\n", name,
+		problem_time((time_t)rollback->record.time, when));
+	if (*rollback->guest.on)
+		printf("It will be stopped%s.\n", options.stopped ? "" : ", and boots afterwards");
+	if (rollback->definition.steps)
+		printf("Its definition %s is rolled back too.\n", rollback->guest.file);
+	for (int i = 0; i < rollback->later_disks.count; i++)
+		printf("Disk %s is newer than the snapshot, and stays as it is.\n",
+			rollback->later_disks.word[i]);
+	return cli_confirm(role_options.yes, name, stdout);
+}
+
+/* With `to` -1 it only reads. DRBD's internal metadata lies beyond the size of the device. */
+static enum exit_code copy_part(
+	const struct rollback *rollback, const struct snapshot_part *part, int to)
+{
+	const char *source =
+		vm_snapshot_volume(part->origin[rollback->host], rollback->record.time);
+	struct disk_copy copy = { .label = arena_printf("%s: %s%s", rollback->guest.name,
+					  to < 0 ? "reading the snapshot of " : "",
+					  vm_snapshot_title(part)),
+		.to = to,
+		.size = disk_device_size(part->device),
+		.compares = to >= 0 };
+	auto_close int from = open(source, O_RDONLY | O_CLOEXEC);
+	int r = from < 0 ? -errno : 0;
+
+	copy.from = from;
+	if (r == 0)
+		r = copy.size > 0 ? disk_copy_run(&copy) : -ENODEV;
+	if (r == 0)
+		return EXIT_OK;
+	if (from < 0 || copy.has_read_error)
+		return cli_error(
+			-r, "try the VM's other host", "cannot read the snapshot '%s'", source);
+	return cli_error(-r, NULL, "cannot write '%s'", part->device);
+}
+
+static enum exit_code read_snapshot(const struct rollback *rollback)
+{
+	enum exit_code code = EXIT_OK;
+
+	for (int i = 0; i < rollback->parts.count && code == EXIT_OK; i++)
+		code = copy_part(rollback, &rollback->parts.each[i], -1);
+	return code;
+}
+
+static enum exit_code hold_disks(const struct guest *guest)
+{
+	struct hold_replicas replicas = hold_replicas_of(guest->primitive);
+	struct deadline deadline;
+	char why[REASON_MAX];
+	xmlDoc *monitor;
+	bool is_stopped;
+
+	if (volume_hold_begin(guest->id, guest->uuid,
+		    cib_parameter(guest->primitive, "volume_group"), &replicas) != EXIT_OK)
+		return EXIT_REFUSED;
+	deadline = deadline_in(cli_options.timeout);
+	if (cluster_read(CLUSTER_MONITOR, &deadline, &monitor, why) < 0)
+		return cli_error(
+			0, NULL, "cannot tell whether '%s' is stopped: %s", guest->name, why);
+	is_stopped = status_stays_stopped(monitor_status(monitor), guest->id);
+	xmlFreeDoc(monitor);
+	if (!is_stopped)
+		return cli_error(0, NULL, "someone has started '%s' meanwhile", guest->name);
+	return volume_hold_activate(guest->name);
+}
+
+/* O_EXCL fails for a mounted device, but QEMU and Xen do not open theirs exclusively. */
+static int open_device(const char *device)
+{
+	const char *user = xen_backend_find_user(device);
+	char opener[256];
+	int fd;
+
+	if (user || opener_find(device, opener, sizeof(opener))) {
+		cli_error(0, NULL, "cannot write '%s': %s uses it", device, user ? user : opener);
+		return -1;
+	}
+	device_writer_claim(device);
+	fd = open(device, O_RDWR | O_EXCL | O_CLOEXEC);
+	if (fd < 0)
+		cli_error(errno, NULL, "cannot write '%s'", device);
+	return fd;
+}
+
+/* All devices are open before the first is written. */
+static enum exit_code write_parts(struct rollback *rollback)
+{
+	const struct guest *guest = &rollback->guest;
+	int fds[ARRAY_SIZE(rollback->parts.each)], count = 0;
+	enum exit_code code = EXIT_REFUSED;
+
+	for (; count < rollback->parts.count; count++) {
+		fds[count] = open_device(rollback->parts.each[count].device);
+		if (fds[count] < 0)
+			break;
+	}
+	if (count == rollback->parts.count)
+		code = saved_memory_set_aside(
+			guest->uri, guest->domain, guest->id, cli_options.timeout);
+	if (code == EXIT_OK)
+		code = disk_rewrite_mark(&rollback->rewrite, &rollback->disks);
+	/* This comes first, so that a host that is lost during the copy has it. */
+	if (code == EXIT_OK && rollback->definition.steps)
+		code = plan_run(&rollback->definition);
+	for (int i = 0; i < count; i++) {
+		if (code == EXIT_OK)
+			code = copy_part(rollback, &rollback->parts.each[i], fds[i]);
+		close(fds[i]);
+	}
+	return code;
+}
+
+static enum exit_code prepare(struct rollback *rollback)
+{
+	const struct guest *guest = &rollback->guest;
+	enum exit_code code = find_snapshot(rollback);
+
+	rollback->definition = (struct plan){
+		.subject = guest->id, .self = guest->self, .hosts = guest->all, .is_locked = true
+	};
+	if (code == EXIT_OK)
+		code = check_roles(rollback);
+	if (code == EXIT_OK && !options.keep_definition)
+		code = rollback_plan_definition(
+			&rollback->definition, guest, rollback->record.time);
+	if (code == EXIT_OK)
+		code = plan_verify(&rollback->definition);
+	if (code == EXIT_OK)
+		code = disk_rewrite_begin(&rollback->rewrite, guest->id, REWRITE_TOPIC);
+	if (code == EXIT_OK)
+		code = disk_rewrite_check_stop(&rollback->rewrite);
+	return code == EXIT_OK ? confirm(rollback) : code;
+}
+
+/* A VM keeps running while its snapshot is checked. The volumes of a stopped one may be inactive.
+ */
+static enum exit_code roll_back(struct rollback *rollback)
+{
+	bool is_running = *rollback->guest.on;
+	enum exit_code code = is_running ? read_snapshot(rollback) : EXIT_OK;
+
+	if (code == EXIT_OK)
+		code = disk_rewrite_stop(&rollback->rewrite);
+	if (code == EXIT_OK)
+		code = hold_disks(&rollback->guest);
+	if (code == EXIT_OK && !is_running)
+		code = read_snapshot(rollback);
+	if (code == EXIT_OK)
+		code = write_parts(rollback);
+	if (code == EXIT_OK && options.keep_definition)
+		disk_rewrite_check_generation(&rollback->rewrite, rollback->guest.text);
+	return disk_rewrite_end(&rollback->rewrite, code, !options.stopped);
+}
+
+static enum exit_code run_rollback(char *const operands[], const struct deadline *deadline)
+{
+	static struct rollback rollback;
+	const char *name = operands[0];
+	enum exit_code code = read_locked(&rollback.guest, name, deadline);
+
+	if (code == EXIT_OK)
+		code = prepare(&rollback);
+	if (code == EXIT_OK)
+		code = roll_back(&rollback);
+	if (code == EXIT_OK)
+		cli_report(name,
+			"rolled back%s. The snapshot stays until: relevo snapshot %s --delete",
+			rollback.rewrite.starts && !options.stopped ? "" : ", and stopped", name);
+	guest_free(&rollback.guest);
+	return code;
+}
+
+static const struct argument_help argument_help[] = { { "GUEST", "The name of the VM." }, { 0 } };
+
+const struct subcommand rollback_subcommand = {
+	.name = "rollback",
+	.operands = "GUEST",
+	.least = 1,
+	.most = 1,
+	.summary = "Return a VM to its snapshot",
+	.text = "Stops the VM, returns its disks, firmware state and definition to those of "
+		"relevo snapshot, and starts it again. A VM that you have stopped stays so. "
+		"It asks for the VM's name as confirmation.\n"
+		"Run it on either host of the VM; the other one may be down. After an "
+		"interruption the VM cannot start until you repeat the command, on either host.",
+	.arguments = argument_help,
+	.examples = "relevo rollback web\n"
+		    "relevo rollback web --force --yes\n",
+	.exit_status[EXIT_OK] = "The VM is rolled back.",
+	.exit_status[EXIT_PROBLEM] = "The rollback failed, or the VM did not start.",
+	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
+	.options = rows,
+	.run = run_rollback,
+};

@@ -1,0 +1,302 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/*
+ * relevo snapshot: pauses a VM, and makes LVM snapshots of its volumes on all of its hosts. The
+ * record in the CIB is written last and deleted first, so a snapshot is either complete or a
+ * leftover.
+ */
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/cleanup.h"
+#include "base/state.h"
+#include "cib/cib.h"
+#include "cib/constraint_lookup.h"
+#include "cli/arena.h"
+#include "cli/format.h"
+#include "cli/subcommand.h"
+#include "cluster/data_records.h"
+#include "guest/drbd_edit.h"
+#include "guest/firmware_store.h"
+#include "guest/guest_firmware.h"
+#include "guest/guest_parts.h"
+#include "guest/guest_read.h"
+#include "guest/guest_steps.h"
+#include "remote/operation.h"
+#include "remote/plan_run.h"
+#include "storage/storage_proof.h"
+#include "storage/vm_snapshot.h"
+#include "verbs/snapshot/snapshot_check.h"
+#include "verbs/subcommands.h"
+
+/* After this time the VM's host resumes it, whatever has become of the command. */
+#define PAUSE_SECONDS 45
+
+static struct {
+	bool deletes, no_freeze;
+} options;
+
+static const struct param rows[] = {
+	{
+		.name = "delete",
+		.flag = &options.deletes,
+		.fallback = "false",
+		.summary = "Delete the VM's snapshot. The VM keeps its present data.",
+	},
+	{
+		.name = "no_freeze",
+		.flag = &options.no_freeze,
+		.fallback = "false",
+		.summary =
+			"Do not ask the guest agent to freeze the file systems. The snapshot is then crash-consistent.",
+	},
+	PLAN_OPTIONS,
+	{ .more = common_options },
+};
+
+static const char *record_xpath(const struct guest *guest)
+{
+	return arena_printf(
+		"//primitive[@id='%s']/meta_attributes/nvpair[@name='" SNAPSHOT_ATTRIBUTE "']",
+		guest->id);
+}
+
+static struct commands delete_record(const struct guest *guest)
+{
+	struct commands commands = shell_command("relevo_cib_delete %s", record_xpath(guest));
+
+	shell_add(&commands, "relevo_check_cib_lacks %s %s", record_xpath(guest),
+		"the cluster still has the snapshot's record");
+	return commands;
+}
+
+static struct commands delete_volumes(const struct guest *guest)
+{
+	return shell_command("relevo_delete_vm_snapshot %s " SNAPSHOT_DIRECTORY, guest->uuid);
+}
+
+/* While a disk is incomplete, the snapshot may be the only good copy, and a new one would be bad.
+ */
+static void require_settled(struct plan *plan, const struct guest *guest)
+{
+	struct commands checks = shell_command("relevo_check_cib_lacks %s %s",
+		arena_printf("//rsc_location[@rsc='%s'][starts-with(@id,'" CONSTRAINT_INCOMPLETE
+			     "')]",
+			guest->id),
+		"a restore or a rollback has not finished (relevo status shows how to finish it)");
+
+	plan_add_check(plan, guest->self, "the snapshot cannot be changed", checks)->needs_locks =
+		true;
+	proof_require_same_guest(plan, guest);
+}
+
+static struct commands await_firmware(const struct guest *guest)
+{
+	const char *store = cib_parameter(guest->primitive, "firmware_store"), *tpm;
+	auto_free char *running = guest_running_xml(guest);
+	struct domain_firmware firmware;
+	struct commands commands = { 0 };
+	char path[PATH_MAX];
+
+	if (!*store || !running || domain_firmware_parse(running, strlen(running), &firmware) < 0)
+		return commands;
+	if (*firmware.variables)
+		shell_add(&commands, "relevo_await_stored %s %s " FIRMWARE_VARIABLES_NAME " %s",
+			FIRMWARE_HELPER, store, firmware.variables);
+	tpm = domain_firmware_tpm_state(&firmware, path);
+	if (tpm)
+		shell_add(&commands, "relevo_await_stored %s %s %s %s", FIRMWARE_HELPER, store, tpm,
+			path);
+	return commands;
+}
+
+/* Returns the commands that resume the VM. */
+static struct commands plan_pause(struct plan *plan, const struct guest *guest, long long now)
+{
+	struct words vm = { 0 };
+	struct plan_step *step;
+
+	words_add(&vm, arena_printf(STATE_DIR "/paused-%s.%lld", guest->uuid, now));
+	words_add(&vm, guest->uri);
+	words_add(&vm, guest->uuid);
+	step = plan_add_step(plan, guest->on, "relevo_pause_guest %p %s %s", &vm,
+		options.no_freeze ? "no-freeze" : "freeze",
+		shell_program(
+			shell_command("relevo_resume_guest_later %p %d", &vm, PAUSE_SECONDS)));
+	shell_append(&step->run, await_firmware(guest));
+	step->title = "pausing the VM";
+	step->shows_output = true;
+	step->undo = shell_command("relevo_resume_guest %p", &vm);
+	return step->undo;
+}
+
+static void plan_volumes(struct plan *plan, const struct guest *guest,
+	const struct snapshot_parts *parts, long long now)
+{
+	struct guest_steps steps = { 0 };
+	struct words counted = { 0 };
+
+	for (const struct snapshot_part *part = parts->each; part < parts->each + parts->count;
+		part++) {
+		words_add(&counted, part->mirror ? part->mirror : part->device);
+		for (int i = 0; i < guest->count; i++)
+			shell_add(&steps.run[i], "relevo_create_vm_snapshot %s %s %s %lld",
+				guest->uuid, part->origin[i]->path,
+				basename(vm_snapshot_volume(part->origin[i], now)),
+				snapshot_full_size(&guest->facts[i], part->origin[i]));
+	}
+	plan_add_step(plan, guest->all, "relevo_note_writes %s %p", guest->uuid, &counted)->title =
+		"checking the disks";
+	guest_plan_steps(plan, guest, &steps, "creating the LVM snapshots", false);
+	plan_add_step(plan, guest->all, "relevo_check_no_writes %s %p", guest->uuid, &counted)
+		->title = "checking that they are of one instant";
+}
+
+static void plan_snapshot(struct plan *plan, const struct guest *guest,
+	const struct snapshot_parts *parts, long long now)
+{
+	struct plan_step *step = plan_add_commands(plan, guest->all, delete_volumes(guest));
+	struct commands resume = { 0 };
+
+	step->undo = step->run;
+	step = plan_add_step(plan, guest->all, "mkdir -p -m 700 " SNAPSHOT_DIRECTORY);
+	shell_add(
+		&step->run, "relevo_replace_private %s", vm_snapshot_definition(guest->uuid, now));
+	step->input = arena_printf(
+		"%s%s", guest->text, guest->text[strlen(guest->text) - 1] == '\n' ? "" : "\n");
+	if (*guest->on)
+		resume = plan_pause(plan, guest, now);
+	plan_volumes(plan, guest, parts, now);
+	if (*guest->on)
+		plan_add_commands(plan, guest->on, resume)->title = "resuming the VM";
+	step = plan_add_step(plan, guest->all, "relevo_flush_lvm");
+	shell_add(&step->run, "sync " SNAPSHOT_DIRECTORY " /var/lib");
+	shell_add(
+		&step->run, "relevo_check_vm_snapshot %s %lld %d", guest->uuid, now, parts->count);
+	step = plan_add_step(plan, guest->self,
+		"crm_resource --quiet --resource %s --meta --set-parameter " SNAPSHOT_ATTRIBUTE
+		" --parameter-value %s",
+		guest->id, arena_printf(SNAPSHOT_FORMAT, now, parts->count));
+	step->undo = delete_record(guest);
+	step->undo_required = true;
+}
+
+static void describe_snapshot(const struct guest *guest, const struct snapshot_parts *parts)
+{
+	long long bytes = 0;
+	char size[24];
+
+	for (int i = 0; i < parts->count; i++)
+		bytes += snapshot_full_size(guest->facts, parts->each[i].origin[0]);
+	printf("The snapshot of %s reserves %s on %s. Writes are slower until you delete it.\n",
+		guest->name, format_bytes(size, bytes),
+		words_join(words_split(guest->all), " and on "));
+	if (*guest->on)
+		printf("%s will be paused for a few seconds.\n", guest->name);
+}
+
+static enum exit_code create_snapshot(struct plan *plan, const struct guest *guest)
+{
+	static struct snapshot_parts parts;
+	long long old = snapshot_record_read(guest->primitive).time, now = time(NULL);
+	char when[PROBLEM_TIME_MAX];
+	enum exit_code code;
+
+	if (old && words_contain(&plan->operation->earlier_notes, arena_printf("%lld", old)))
+		return plan_conclude(plan);
+	if (cib_meta(guest->primitive, SNAPSHOT_ATTRIBUTE))
+		return cli_error(0,
+			arena_printf("a VM has only one; relevo snapshot %s --delete deletes it",
+				guest->name),
+			"'%s' has a snapshot of %s", guest->name,
+			old ? problem_time((time_t)old, when) : "a newer relevo");
+	if (drbd_check_not_moving(guest) != EXIT_OK ||
+		vm_snapshot_find_parts(guest, &parts) != EXIT_OK ||
+		snapshot_check(plan, guest, &parts) != EXIT_OK || plan_verify(plan) != EXIT_OK)
+		return EXIT_REFUSED;
+	words_add(&plan->operation->notes, arena_printf("%lld", now));
+	require_settled(plan, guest);
+	plan_snapshot(plan, guest, &parts, now);
+	if (!plan_options.print)
+		describe_snapshot(guest, &parts);
+	code = plan_execute(plan);
+	if (code == EXIT_OK && !plan_options.print)
+		cli_report(guest->name, "has a snapshot. To return to it: relevo rollback %s",
+			guest->name);
+	return code;
+}
+
+static bool has_volumes(const struct guest *guest)
+{
+	for (int i = 0; i < guest->count; i++)
+		for (int j = 0; j < guest->facts[i].volumes; j++)
+			if (vm_snapshot_has_tag(guest, &guest->facts[i].volume[j]))
+				return true;
+	return false;
+}
+
+static enum exit_code delete_snapshot(struct plan *plan, const struct guest *guest)
+{
+	long long old = snapshot_record_read(guest->primitive).time;
+	char when[PROBLEM_TIME_MAX];
+	struct plan_step *step;
+	enum exit_code code;
+
+	if (!cib_meta(guest->primitive, SNAPSHOT_ATTRIBUTE) && !has_volumes(guest) &&
+		!plan->operation->is_resumed) {
+		cli_report(guest->name, "has no snapshot");
+		return EXIT_OK;
+	}
+	require_settled(plan, guest);
+	plan_add_commands(plan, guest->self, delete_record(guest))->no_rollback = true;
+	step = plan_add_commands(plan, guest->all, delete_volumes(guest));
+	step->title = "deleting the LVM snapshots";
+	if (!plan_options.print)
+		printf("%s keeps its present data, and loses the snapshot of %s.\n", guest->name,
+			old ? problem_time((time_t)old, when) : "an interrupted command");
+	code = plan_execute(plan);
+	if (code == EXIT_OK && !plan_options.print)
+		cli_report(guest->name, "its snapshot is deleted");
+	return code;
+}
+
+static enum exit_code run_snapshot(char *const operands[], const struct deadline *deadline)
+{
+	static struct guest guest;
+	enum exit_code code = guest_read(&guest, operands[0], deadline);
+	struct plan plan = { .subject = guest.id, .self = guest.self, .hosts = guest.all };
+
+	if (code == EXIT_OK)
+		code = vm_snapshot_check_guest(&guest);
+	if (code == EXIT_OK) {
+		plan.operation = operation_new(guest.cib, "vm", guest.id, "snapshot");
+		plan.cleanup_hint = arena_printf("relevo snapshot %s --delete", guest.name);
+		code = options.deletes ? delete_snapshot(&plan, &guest)
+				       : create_snapshot(&plan, &guest);
+	}
+	guest_free(&guest);
+	return code;
+}
+
+static const struct argument_help argument_help[] = { { "GUEST", "The name of the VM." }, { 0 } };
+
+const struct subcommand snapshot_subcommand = {
+	.name = "snapshot",
+	.operands = "GUEST",
+	.least = 1,
+	.most = 1,
+	.summary = "Make or delete a VM's snapshot",
+	.text = "Saves the disks, UEFI variables, TPM state and definition of a VM at one "
+		"instant, for relevo rollback. The memory is not saved. A VM has one snapshot, "
+		"which is on each of its hosts, and needs as much free space as the disks have. "
+		"The disks must be on DRBD over LVM, or on the local volumes of a VM without failover.",
+	.arguments = argument_help,
+	.examples = "relevo snapshot web\n"
+		    "relevo snapshot web --delete\n",
+	.exit_status[EXIT_OK] = "The snapshot is made, or the VM has none after --delete.",
+	.exit_status[EXIT_PROBLEM] =
+		"A step failed. The output shows whether the changes were rolled back.",
+	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
+	.options = rows,
+	.run = run_snapshot,
+};

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* snapshot_check: a snapshot that would lack a part of the VM is refused. */
+#include "verbs/snapshot/snapshot_check.h"
+
+#include <string.h>
+#include <strings.h>
+
+#include "base/cleanup.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cli/arena.h"
+#include "cli/format.h"
+#include "guest/drbd_config.h"
+#include "guest/guest_firmware.h"
+#include "guest/guest_parts.h"
+#include "guest/guest_read.h"
+
+#define BACKUP_HINT "relevo backup and relevo restore work there"
+
+/* Each chunk of 64 KiB needs 16 bytes of metadata, and the header and the ends need four chunks. */
+long long snapshot_full_size(const struct host_facts *facts, const struct host_volume *origin)
+{
+	const struct host_group *group = host_find_group(facts, origin->group);
+	long long extent = group && group->extent > 0 ? group->extent : 1;
+
+	return (origin->size + origin->size / 4096 + (256 << 10) + extent - 1) / extent * extent;
+}
+
+static enum exit_code check_part(const struct guest *guest, const struct snapshot_part *part)
+{
+	const char *refusal = arena_printf("'%s' cannot have a snapshot", guest->name);
+	const char *problem, *protocol;
+
+	for (int i = 0; i < guest->count; i++)
+		if (!part->origin[i])
+			return cli_error(0, BACKUP_HINT,
+				"%s: on %s, its %s ('%s') is not on an LVM volume", refusal,
+				guest->hosts[i], vm_snapshot_title(part), part->device);
+	if (!part->mirror)
+		return guest_has_private_disks(guest)
+			       ? EXIT_OK
+			       : cli_error(0, BACKUP_HINT,
+					 "%s: its %s is in the shared volume group '%s', where LVM snapshots are unsafe",
+					 refusal, vm_snapshot_title(part), part->origin[0]->group);
+	problem = guest_mirror_problem(guest, part->mirror);
+	if (problem)
+		return cli_error(0, "wait until its replicas are in sync",
+			"%s now: DRBD resource '%s' %s", refusal, part->mirror, problem);
+	protocol = drbd_config_option(
+		drbd_config_find(guest->facts->drbd, part->mirror), "net", "protocol");
+	if (*guest->on && *protocol && strcasecmp(protocol, "C") != 0)
+		return cli_error(0, "stop the VM first",
+			"%s while it runs: with protocol %s, the peer of '%s' may lag behind",
+			refusal, protocol, part->mirror);
+	return EXIT_OK;
+}
+
+/* The leftovers of an interrupted command are deleted first. */
+static enum exit_code check_space(const struct guest *guest, int host,
+	const struct host_group *group, const struct snapshot_parts *parts)
+{
+	const struct host_facts *facts = &guest->facts[host];
+	long long needed = 0, free_bytes = group->free_bytes;
+	char one[24], other[24];
+
+	for (int i = 0; i < parts->count; i++)
+		if (strcmp(parts->each[i].origin[host]->group, group->name) == 0)
+			needed += snapshot_full_size(facts, parts->each[i].origin[host]);
+	for (int i = 0; i < facts->volumes; i++)
+		if (strcmp(facts->volume[i].group, group->name) == 0 &&
+			vm_snapshot_has_tag(guest, &facts->volume[i]))
+			free_bytes += facts->volume[i].size;
+	if (needed <= free_bytes)
+		return EXIT_OK;
+	return cli_error(0, "a smaller one could overflow; extend the group, or use relevo backup",
+		"a snapshot of '%s' needs %s in the volume group '%s' on %s, which has %s free",
+		guest->name, format_bytes(one, needed), group->name, facts->host,
+		format_bytes(other, free_bytes));
+}
+
+static bool runs_with_other_disks(const struct guest *guest)
+{
+	auto_free char *text = guest_running_xml(guest);
+	xmlDoc *running = text ? xml_read(text, strlen(text)) : NULL;
+	bool found = false;
+
+	xml_each (disk, xml_child(xmlDocGetRootElement(running), "devices"), "disk") {
+		const xmlNode *source = xml_child(disk, "source");
+
+		if (source && !xml_child(disk, "readonly"))
+			found |= !guest_disk_element(guest->xml, NULL,
+				xml_get(source, *xml_get(source, "dev") ? "dev" : "file"));
+	}
+	xmlFreeDoc(running);
+	return found;
+}
+
+static enum exit_code check_guest(const struct guest *guest)
+{
+	struct domain_firmware firmware;
+
+	if (guest_read_firmware(xmlDocGetRootElement(guest->xml), &firmware) &&
+		!*cib_parameter(guest->primitive, "firmware_store"))
+		return cli_error(0,
+			arena_printf("relevo change %s firmware=replicated", guest->name),
+			"a snapshot of '%s' would lack its UEFI variables and TPM state, because it has no firmware store",
+			guest->name);
+	if (runs_with_other_disks(guest))
+		return cli_error(0, "add it to that file, or detach it",
+			"'%s' runs with a disk that '%s' lacks", guest->name, guest->file);
+	for (int i = 0; i < guest->count; i++)
+		if (*guest_job(guest, i))
+			return cli_error(0, "try again when the job has finished",
+				"'%s' has a job on '%s' (%s)", guest->name, guest->hosts[i],
+				guest_job(guest, i));
+	return EXIT_OK;
+}
+
+static void plan_host_checks(
+	struct plan *plan, const struct guest *guest, int host, const struct snapshot_parts *parts)
+{
+	struct commands checks = { 0 };
+
+	for (int i = 0; i < parts->count; i++) {
+		const struct host_volume *origin = parts->each[i].origin[host];
+
+		shell_add(&checks, "relevo_check_group_private %s %s local", origin->group,
+			origin->path);
+		if (!parts->each[i].name)
+			shell_add(&checks, "relevo_check_store_filled %s", origin->path);
+	}
+	plan_add_check(plan, guest->hosts[host], "a snapshot is not possible", checks);
+}
+
+enum exit_code snapshot_check(
+	struct plan *plan, const struct guest *guest, const struct snapshot_parts *parts)
+{
+	enum exit_code code = EXIT_OK;
+
+	for (int i = 0; i < parts->count && code == EXIT_OK; i++)
+		code = check_part(guest, &parts->each[i]);
+	if (code == EXIT_OK)
+		code = check_guest(guest);
+	for (int host = 0; host < guest->count && code == EXIT_OK; host++) {
+		for (int i = 0; i < guest->facts[host].groups && code == EXIT_OK; i++)
+			code = check_space(guest, host, &guest->facts[host].group[i], parts);
+		plan_host_checks(plan, guest, host, parts);
+	}
+	return code;
+}

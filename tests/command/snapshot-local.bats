@@ -1,0 +1,165 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: GPL-2.0-or-later
+# in: uml
+# snapshot-local: the guards of relevo snapshot, rollback and restore, for a VM on local volumes. The suite
+# snapshot has DRBD and the power cuts.
+load ../support/single-host.bash
+
+do_it() { # SUBCOMMAND...
+	relevo "$@" --yes --timeout=60s
+}
+
+write_disk() { # TEXT
+	echo "$1" | dd of=/dev/vg/mail.2 conv=fsync status=none
+}
+
+runs_with() { # TEXT
+	[ "$(virsh domstate mail.2 | xargs) $(head -n 1 /dev/vg/mail.2)" = "running $1" ]
+}
+
+# Runs a shell command after each matching call of a tool.
+after_call() { # TOOL PATTERN COMMAND
+	printf '#!/bin/sh\n%s "$@" || exit\ncase $* in %s) %s ;; esac\n' "$(command -v "$1")" "$2" "$3" >"/run/bin/$1"
+	chmod +x "/run/bin/$1"
+}
+
+is_released() {
+	[[ $(cibadmin --query --scope constraints) != *relevo-restore-* ]]
+}
+
+setup() {
+	cd /run || return
+	rm -rf bin
+	mkdir bin
+	PATH=/run/bin:$PATH
+	[ ! -e mail.xml ] || return 0
+	echo old >mail.raw
+	truncate -s 8M mail.raw
+	echo "<domain type='qemu'><name>mail</name><memory unit='MiB'>32</memory><features><acpi/></features>
+		<os><type arch='x86_64' machine='pc'>hvm</type></os><devices><disk type='file'><driver type='raw'/>
+		<source file='/run/mail.raw'/><target dev='vda' bus='virtio'/></disk></devices></domain>" >mail.xml
+	do_it add mail.2 --import=mail.xml
+	stop_at_once mail.2
+}
+
+@test "a write while the volumes are copied fails the snapshot, which leaves nothing" {
+	after_call lvcreate '*--snapshot*' 'echo old | dd of=/dev/vg/mail.2 conv=fsync'
+	run -1 do_it snapshot mail.2
+	[[ $output == *"written to meanwhile"* ]] || fail "$output"
+	[ "$(volumes)" = mail.2 ]
+	runs_with old
+	run -2 do_it rollback mail.2
+}
+
+@test "the snapshot holds a change of every block, and stays until an interrupted rollback is repeated" {
+	do_it snapshot mail.2
+	yes new | dd of=/dev/vg/mail.2 bs=1M count=8 iflag=fullblock conv=fsync
+	after_call cibadmin '*--modify*relevo-incomplete*' "kill -KILL \$PPID"
+	run -137 do_it rollback mail.2
+	rm bin/cibadmin
+	until_true 30 is_released
+	crm_resource --resource mail.2 --meta --delete-parameter target-role
+	crm_resource --wait
+	[ -z "$(virsh list --name)" ]
+	run -2 do_it snapshot mail.2 --delete
+	do_it rollback mail.2
+	cmp mail.raw /dev/vg/mail.2
+	runs_with old
+}
+
+@test "a volume without the VM's tag is neither rolled back from nor deleted" {
+	write_disk new
+	lvchange --deltag "relevo:snapshot=$(virsh domuuid mail.2)" /dev/vg/mail.2.snap-*
+	run -2 do_it rollback mail.2
+	runs_with new
+	do_it snapshot mail.2 --delete
+	lvremove --yes /dev/vg/mail.2.snap-*
+}
+
+# bats test_tags=night
+@test "too little space is refused, and doctor finds a snapshot that is gone" {
+	lvcreate --quiet --yes --size 108M --name filler vg
+	run -2 do_it snapshot mail.2
+	[[ $output == *"needs 12 MiB"*"8 MiB free"* ]] || fail "$output"
+	lvremove --yes vg/filler
+	do_it snapshot mail.2
+	relevo metrics --timeout=60s | grep '^relevo_service_snapshot_timestamp_seconds{service="mail.2"}'
+	relevo status --json --timeout=60s | grep '"snapshot": *[0-9]'
+	run -2 do_it remove mail.2 --keep-disk
+	run relevo doctor --timeout=60s
+	[[ $output != *"the snapshot of"* ]] || fail "$output"
+	lvremove --yes /dev/vg/mail.2.snap-*
+	run -1 relevo doctor --timeout=60s
+	[[ $output == *"the snapshot of 'mail.2'"* ]] || fail "$output"
+	do_it snapshot mail.2 --delete
+}
+
+# bats test_tags=night
+@test "relevo start cancels a rollback that was interrupted before its first write" {
+	do_it snapshot mail.2
+	write_disk newest
+	after_call cibadmin '*--modify*Stopped*' "kill -KILL \$PPID"
+	run -137 do_it rollback mail.2
+	rm bin/cibadmin
+	crm_resource --wait
+	do_it start mail.2
+	runs_with newest
+	relevo status --timeout=60s
+	write_disk new
+	do_it snapshot mail.2 --delete
+}
+
+# bats test_tags=night
+@test "a VM is resumed although the command is killed during the pause" {
+	after_call lvcreate '*--snapshot*' "kill -KILL \$(cat /run/command.pid)"
+	run -137 sh -c 'echo $$ >/run/command.pid; exec relevo snapshot mail.2 --yes --timeout=60s'
+	[ "$(virsh domstate mail.2 | xargs)" = paused ]
+	until_true 60 runs_with new
+	run -2 do_it rollback mail.2
+	do_it snapshot mail.2 --delete
+	[ "$(volumes)" = mail.2 ]
+}
+
+# bats test_tags=night
+@test "a stopped VM has a snapshot too, a later disk stays, and an open disk is not overwritten" {
+	do_it stop mail.2
+	do_it snapshot mail.2
+	do_it change mail.2 disk=+4M memory=48M
+	do_it start mail.2
+	write_disk newer
+	echo later >/dev/vg/mail.2-vdb
+	do_it stop mail.2
+	lvchange --yes --activate y vg/mail.2
+	run -2 do_it rollback mail.2 5</dev/vg/mail.2
+	[ "$(head -n 1 /dev/vg/mail.2)" = newer ]
+	do_it rollback mail.2
+	[ -z "$(virsh list --name)" ]
+	do_it start mail.2
+	runs_with new
+	[ "$(head -n 1 /dev/vg/mail.2-vdb)" = later ]
+	[[ $(virsh dumpxml mail.2) == *">32768</memory>"*mail.2-vdb* ]]
+	do_it snapshot mail.2 --delete
+}
+
+# bats test_tags=night
+@test "a damaged backup stops no VM, and the restore of a removed VM can be interrupted and repeated" {
+	mkdir backups
+	backup=$(relevo backup mail.2 backups --timeout=60s)
+	cp -a "$backup" damaged
+	echo >>damaged/vda.qcow2
+	id=$(virsh domid mail.2)
+	run -2 do_it restore damaged --replace
+	[ "$(virsh domid mail.2)" = "$id" ]
+	for point in 'lvcreate *' 'cibadmin *--xml-pipe*' 'cibadmin *--modify*relevo-incomplete*' 'qemu-img *-W*'; do
+		stop_at_once mail.2
+		do_it remove mail.2
+		after_call "${point% *}" "${point#* }" "rm /run/bin/*; kill -KILL \$(pgrep -x relevo | head -n 2)"
+		run -137 do_it restore "$backup"
+		run -1 relevo status --timeout=60s
+		[[ $output == *"relevo restore has not finished"* ]] || fail "$output"
+		do_it restore "$backup"
+		runs_with new
+		[ "$(head -n 1 /dev/vg/mail.2-disk2)" = later ]
+		relevo status --timeout=60s
+	done
+}
