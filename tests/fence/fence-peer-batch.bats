@@ -256,3 +256,11 @@ lose_race_at() { # OPTION
 	open_gate
 	[[ $(answer_of 3) == error*"not quorate" && -z $(constraints) ]]
 }
+
+@test "a series of single updates ends when the node is cut off" {
+	sed -i '/uname="kvm-01" in_ccm/s/in_ccm="false".*expected="down"/in_ccm="true" crmd="online" join="member"/' "$CIB"
+	queue_up place 1 2 3
+	echo "[ \"\$1\" != --create ] || echo 'ok no' >$STAND_INS/quorum" >>"$STAND_INS/before-cibadmin"
+	open_gate
+	[ "$(constraints)" = web-01 ]
+}

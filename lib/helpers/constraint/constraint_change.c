@@ -223,7 +223,7 @@ static void refuse_bans(struct constraint_request requests[], int count)
  * quorum device. True if the quorum is confirmed; if Corosync cannot be asked, single updates
  * follow.
  */
-static bool may_share_update(
+static bool confirm_or_refuse(
 	struct constraint_request requests[], int count, const struct deadline *deadline)
 {
 	int r = constraint_confirm_quorum(deadline);
@@ -239,7 +239,7 @@ static bool create_together(
 {
 	struct pacemaker_call call = { .argv = (const char *[]){ CREATE, "--xml-pipe", NULL } };
 	auto_free char *text = NULL;
-	int creations = 0, found = 0, epochs = 0;
+	int found = 0, epochs = 0;
 	size_t size;
 	FILE *all = open_memstream(&text, &size);
 
@@ -251,7 +251,6 @@ static bool create_together(
 					      ? fence_constraint_write(&at->view, &at->names)
 					      : NULL;
 
-		creations += is_creation(at);
 		if (!one)
 			continue;
 		fputs(one, all);
@@ -259,9 +258,7 @@ static bool create_together(
 		found++;
 	}
 	fputs("</constraints>", all);
-	/* A series of single updates gains as many epochs, so it needs the token round too. */
-	if (fclose(all) != 0 || creations < 2 || !may_share_update(requests, count, deadline) ||
-		found < 2)
+	if (fclose(all) != 0 || found < 2 || !confirm_or_refuse(requests, count, deadline))
 		return false;
 	call.input = text;
 	if (raise_epoch(epochs, deadline) &&
@@ -307,10 +304,19 @@ void constraint_change_all(
 	bool created = create_together(requests, count, deadline);
 	bool removed = remove_together(requests, count, deadline);
 
-	for (struct constraint_request *at = requests; at < requests + count; at++)
-		if (!at->error && !(created && is_shared_creation(at)) &&
-			!(removed && is_removal(at)))
-			change_one(at, deadline);
+	for (int i = 0; i < count; i++) {
+		struct constraint_request *request = &requests[i];
+
+		if ((created && is_shared_creation(request)) || (removed && is_removal(request)))
+			continue;
+		/* A series of single updates must end when this node is cut off, as a batch would.
+		 */
+		if (count > 1 && !request->error && wants_ban(request) &&
+			request->view.ban != BAN_PEER)
+			confirm_or_refuse(request, count - i, deadline);
+		if (!request->error)
+			change_one(request, deadline);
+	}
 }
 
 int constraint_check_result(const struct constraint_request *request)
