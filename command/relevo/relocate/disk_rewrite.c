@@ -214,3 +214,9 @@ enum exit_code disk_rewrite_end(struct disk_rewrite *rewrite, enum exit_code cod
 	operation_finish(rewrite->operation);
 	return EXIT_OK;
 }
+
+bool disk_rewrite_needs_marks(const struct disk_rewrite *rewrite)
+{
+	return rewrite->has_stopped || rewrite->has_written ||
+	       words_contain(&rewrite->operation->earlier_notes, REWRITE_NOTE_MARKS);
+}

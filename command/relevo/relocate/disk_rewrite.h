@@ -56,4 +56,7 @@ void disk_rewrite_check_generation(struct disk_rewrite *rewrite, const char *def
  */
 enum exit_code disk_rewrite_end(struct disk_rewrite *rewrite, enum exit_code code, bool may_start);
 
+/* True if the record promises that disks without a mark are intact. */
+bool disk_rewrite_needs_marks(const struct disk_rewrite *rewrite);
+
 #endif

@@ -20,12 +20,11 @@
 #include "cluster/cluster_tools.h"
 #include "cluster/constraints.h"
 #include "cluster/history.h"
-#include "cluster/operation_state.h"
 #include "cluster/resource_status.h"
 #include "cluster/scheduler.h"
 #include "guest/xml_edit.h"
 #include "relocate/guest_domain.h"
-#include "storage/incomplete_disks.h"
+#include "relocate/start_guard.h"
 
 #define POLL_MS     500
 #define PATIENCE_MS 10000 /* until the command says that it waits */
@@ -259,62 +258,6 @@ static const char *describe_failures(const struct role_change *change)
 	return words_join(&failures, "; ");
 }
 
-/* relevo remove also takes the name of a VM's file. */
-static bool is_subject(const struct role_change *change, const char *subject)
-{
-	const char *file = arena_printf("/etc/relevo/%s.xml", subject);
-
-	for (int i = 0; i < change->primitives.count; i++) {
-		const xmlNode *primitive =
-			cib_find_primitive(root_of(change), change->primitives.word[i]);
-
-		if (primitive && strcmp(cib_parameter(primitive, "config"), file) == 0)
-			return true;
-	}
-	return words_contain(&change->primitives, subject);
-}
-
-enum exit_code role_change_check_disks(const struct role_change *change)
-{
-	const xmlNode *constraints = xml_child(cib_configuration(root_of(change)), "constraints");
-	struct operations operations;
-	enum exit_code code = EXIT_OK;
-
-	operations_read(&operations, root_of(change));
-	for (int i = 0; i < operations.count && code == EXIT_OK; i++) {
-		const struct operation_record *record = &operations.each[i];
-		const char *subcommand = record->command.count ? record->command.word[0] : "";
-
-		if (record->state == OPERATION_INTERRUPTED &&
-			words_contain(&record->notes, REWRITE_NOTE_MARKS) &&
-			is_subject(change, record->subject)) {
-			/* Unless a disk is marked, a start cancels that command. */
-			operation_supersede(change->restart, "vm", record->subject, REWRITE_TOPIC);
-			change->restart->is_resumed = true;
-			continue;
-		}
-		if ((operation_overwrites_disks(record) || strcmp(subcommand, "remove") == 0) &&
-			is_subject(change, record->subject))
-			code = cli_error(0, "relevo status shows how to finish it",
-				"the disks of '%s' may be incomplete, because relevo %s has not finished",
-				record->subject, subcommand);
-	}
-	operations_free(&operations);
-	for (int i = 0; i < change->primitives.count && code == EXIT_OK; i++)
-		if (incomplete_disks_list(root_of(change), change->primitives.word[i]).count)
-			code = cli_error(0, "relevo status shows what to do",
-				"a restore or a rollback has partly overwritten the disks of '%s'",
-				change->primitives.word[i]);
-	for (int i = 0; i < change->primitives.count && code == EXIT_OK; i++)
-		if (xml_child_by_id(constraints, "rsc_location",
-			    arena_printf(CONSTRAINT_RESTORE "%s", change->primitives.word[i])))
-			code = cli_error(0,
-				"if none runs on any host, relevo doctor shows how to go on",
-				"a restore or a backup is using the disks of '%s'",
-				change->primitives.word[i]);
-	return code;
-}
-
 /* True for a fail count of the service, which is named like "fail-count-web#start_0". */
 static bool is_fail_count(const struct role_change *change, const xmlNode *pair)
 {
@@ -463,6 +406,8 @@ enum exit_code role_change_check(struct role_change *change, bool runs)
 	}
 	if (code == EXIT_OK && runs && find_straggler(change, scheduler_status(reply), true))
 		code = role_change_check_disks(change);
+	if (code == EXIT_OK && runs)
+		role_change_cancel_rewrites(change);
 	if (code == EXIT_OK)
 		code = check_prediction(change, reply, runs);
 	xmlFreeDoc(reply);

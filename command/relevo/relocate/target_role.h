@@ -68,9 +68,6 @@ void role_change_free(struct role_change *change);
  */
 enum exit_code role_change_check(struct role_change *change, bool runs);
 
-/* Part of that check: refuses a VM whose disks an unfinished restore or removal has touched. */
-enum exit_code role_change_check_disks(const struct role_change *change);
-
 /* Writes the role. For a start, it first clears the failures that keep the service stopped. */
 enum exit_code role_change_request(struct role_change *change, bool runs);
 

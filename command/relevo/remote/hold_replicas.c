@@ -78,18 +78,21 @@ enum exit_code hold_replicas_promote(const struct hold_replicas *replicas)
 	return code == EXIT_OK ? promote_all(replicas, false) : code;
 }
 
-void hold_replicas_demote(const struct hold_replicas *replicas)
+enum exit_code hold_replicas_demote(const struct hold_replicas *replicas)
 {
+	enum exit_code code = EXIT_OK;
+
 	for (int i = 0; i < replicas->names.count; i++) {
 		struct deadline deadline = deadline_in(DEMOTE_TIMEOUT_MS);
 		struct mirror mirror = mirror_at(replicas, i);
 		int r = mirror_become_secondary(&mirror, &deadline);
 
 		if (r < 0 && r != ROLE_NOT_UP)
-			cli_error(0, arena_printf("drbdadm secondary %s", mirror.resource),
+			code = cli_error(0, arena_printf("drbdadm secondary %s", mirror.resource),
 				"DRBD resource '%s' may still be primary on this host: %s",
 				mirror.resource, mirror.why);
 	}
+	return code;
 }
 
 enum exit_code hold_replicas_check(

@@ -21,7 +21,7 @@ void hold_replicas_skip_primaries(struct hold_replicas *replicas);
 
 /* Both report a failure. After one of the first, some may be primary. */
 enum exit_code hold_replicas_promote(const struct hold_replicas *replicas);
-void hold_replicas_demote(const struct hold_replicas *replicas);
+enum exit_code hold_replicas_demote(const struct hold_replicas *replicas);
 
 /* For a VM that still runs: refuses if this host could not write its devices after a stop. */
 enum exit_code hold_replicas_check(

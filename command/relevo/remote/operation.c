@@ -95,11 +95,16 @@ struct operation *operation_new(
 	return operation;
 }
 
+void operation_supersede_key(struct operation *operation, const char *key)
+{
+	operation->superseded =
+		arena_printf("%s or @id='" OPERATION_PROPERTY "%s'", operation->superseded, key);
+}
+
 void operation_supersede(
 	struct operation *operation, const char *kind, const char *subject, const char *topic)
 {
-	operation->superseded = arena_printf("%s or @id='" OPERATION_PROPERTY "%s'",
-		operation->superseded, make_key(kind, subject, topic));
+	operation_supersede_key(operation, make_key(kind, subject, topic));
 }
 
 void operation_supersede_all(struct operation *operation, const char *kind, const char *subject)

@@ -43,6 +43,7 @@ struct operation *operation_new(
 /* Makes the operation's success end another one too, or all that have this subject. */
 void operation_supersede(
 	struct operation *operation, const char *kind, const char *subject, const char *topic);
+void operation_supersede_key(struct operation *operation, const char *key);
 void operation_supersede_all(struct operation *operation, const char *kind, const char *subject);
 
 /* Writes the record unless that is done. Without quorum it does nothing, and can be repeated. */

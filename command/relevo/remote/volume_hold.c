@@ -29,7 +29,8 @@ static struct {
 	struct hold_replicas replicas;
 } holder;
 
-static void release_disks(void)
+/* False if a replica is still primary. The ban then stays, so a repeated command demotes it. */
+static bool release_disks(void)
 {
 	struct deadline deadline = deadline_in(LVM_TIMEOUT_MS);
 	struct shared_volumes *volumes = &holder.volumes;
@@ -37,7 +38,7 @@ static void release_disks(void)
 	if (*volumes->group && shared_volumes_deactivate(volumes, &deadline) < 0)
 		cli_error(0, arena_printf("lvchange --activate n @relevo:vm=%s", volumes->uuid),
 			"the VM's volumes may still be active on this host: %s", volumes->why);
-	hold_replicas_demote(&holder.replicas);
+	return hold_replicas_demote(&holder.replicas) == EXIT_OK;
 }
 
 /* In a session of its own, which the signals of a terminal do not reach. */
@@ -52,9 +53,8 @@ static _Noreturn void release_at_end(int pipe)
 	do
 		size = read(pipe, &is_activated, 1);
 	while (size > 0 || (size < 0 && errno == EINTR));
-	if (is_activated)
-		release_disks();
-	hold_ban_delete(&holder.ban);
+	if (!is_activated || release_disks())
+		hold_ban_delete(&holder.ban);
 	_exit(0);
 }
 

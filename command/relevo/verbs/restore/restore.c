@@ -297,9 +297,13 @@ static int write_disk(struct restore *restore, int number)
 static enum exit_code write_disks(struct restore *restore)
 {
 	const struct guest_xml *guest = &restore->guest;
+	char why[REASON_MAX];
 	sigset_t all, old_mask;
 	int r = 0, i;
 
+	/* The repository may be locked or gone by now, which must not cost the VM its disks. */
+	if (restic_options.repository && restore_restic_begin(why) < 0)
+		return cli_error(0, NULL, "cannot read the backup of '%s': %s", guest->name, why);
 	restore_report_targets(restore);
 	restore_place_catch_signals();
 	for (i = 0; r == 0 && i < guest->count; i++)
@@ -361,9 +365,12 @@ static enum exit_code prepare_new_guest(struct restore *restore)
 		code = disk_rewrite_begin(rewrite, restore->requested.name, REWRITE_TOPIC);
 	if (code != EXIT_OK)
 		return code;
-	if (rewrite->exists && !restore->is_clustered)
+	if (rewrite->exists &&
+		(!restore->is_clustered || rewrite->is_wanted ||
+			!words_contain(&rewrite->operation->earlier_notes, NOTE_CREATES)))
 		return cli_error(0, "--name=NAME restores it outside the cluster",
-			"the cluster has a resource '%s' that is not this VM", rewrite->resource);
+			"the cluster has a resource '%s' that this restore has not added, or that was started since",
+			rewrite->resource);
 	words_add(&rewrite->operation->notes, NOTE_CREATES);
 	disk_rewrite_record(rewrite);
 	code = restore_create_guest(restore);

@@ -42,7 +42,7 @@ static bool was_interrupted(const struct restore *restore)
 	auto_free char *text = file_text(
 		arena_printf("/etc/relevo/%s.xml", restore->guest.name), DOMAIN_XML_MAX, &size);
 
-	return text && strstr(text, GUEST_UNFINISHED) &&
+	return text && strstr(text, GUEST_UNFINISHED) && strstr(text, restore->requested.uuid) &&
 	       access(arena_printf(WORKSPACE "%s", restore->guest.name), F_OK) == 0;
 }
 

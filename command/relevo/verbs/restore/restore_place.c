@@ -226,6 +226,11 @@ int restore_place_write(const struct guest_xml_disk *disk, int fd, const char *i
 	/* A device already has its size, and qemu-img must not assume that it contains zeroes. */
 	if (disk->block && strcmp(disk->format, "raw") == 0)
 		arguments[count++] = "-n";
+	/* DRBD cannot be demoted while the page cache has gigabytes to flush. */
+	if (disk->block) {
+		arguments[count++] = "-t";
+		arguments[count++] = "none";
+	}
 	arguments[count++] = image;
 	arguments[count] = path;
 	r = image_copy(label, arguments, why);

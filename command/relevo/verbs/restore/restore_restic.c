@@ -108,6 +108,13 @@ static int move_to_disk(int number, char why[REASON_MAX])
 	return number < source.index.disks ? 0 : stream_child_finish(&source.restic, why);
 }
 
+int restore_restic_begin(char why[REASON_MAX])
+{
+	int r = begin_reading(NULL, why);
+
+	return r < 0 ? r : move_to_disk(0, why);
+}
+
 int restore_restic_write(
 	const struct guest_xml *guest, int number, int fd, bool is_new, char why[REASON_MAX])
 {
@@ -123,8 +130,6 @@ int restore_restic_write(
 		snprintf(why, REASON_MAX, "its disks are not those of its definition");
 		return -EBADMSG;
 	}
-	if (number == 0 && (begin_reading(NULL, why) < 0 || move_to_disk(0, why) < 0))
-		return -EIO;
 	copy.from = source.restic.fd;
 	copy.compares = strcmp(disk->format, "raw") == 0 && (is_new || !disk->block);
 	if (fd < 0 || strcmp(disk->format, "raw") == 0)
@@ -138,7 +143,7 @@ int restore_restic_write(
 
 int restore_restic_verify(const struct guest_xml *guest, char why[REASON_MAX])
 {
-	int r = 0;
+	int r = restore_restic_begin(why);
 
 	for (int i = 0; i < guest->count && r == 0; i++)
 		r = restore_restic_write(guest, i, -1, false, why);

@@ -17,8 +17,11 @@ void restore_restic_close(void);
 /* These return 0, or -errno and the reason. The first reads the backup to its end. */
 int restore_restic_verify(const struct guest_xml *guest, char why[REASON_MAX]);
 
-/* Writes a disk to a descriptor of restore_place_open(). The disks must be written in order. Unless
- * `is_new`, a device gets every block, because its replicas may differ. */
+/* Locks the repository, and reads up to the first disk. */
+int restore_restic_begin(char why[REASON_MAX]);
+
+/* Then writes a disk to a descriptor of restore_place_open(). The disks must be written in order.
+ * Unless `is_new`, a device gets every block, because its replicas may differ. */
 int restore_restic_write(
 	const struct guest_xml *guest, int number, int fd, bool is_new, char why[REASON_MAX]);
 

@@ -117,9 +117,6 @@ static enum exit_code hold(
 	if (restore_check_cluster(restore, &deadline) != EXIT_OK)
 		return EXIT_REFUSED;
 	restore->is_held = true;
-	for (int i = 0; i < restore->guest.count; i++)
-		if (restore_find_disk_at(restore, restore->guest.disks[i].place))
-			device_writer_claim(restore->guest.disks[i].place);
 	return volume_hold_activate(restore->guest.name);
 }
 
@@ -139,7 +136,11 @@ enum exit_code restore_hold_volumes(struct restore *restore, long timeout_ms)
 		words_add(&places, restore->guest.disks[i].place);
 	if (code == EXIT_OK && restore->must_stop)
 		return restore->runs ? hold_replicas_check(&storage.replicas, &places) : EXIT_OK;
-	if (code != EXIT_OK || works_without_ban(storage, timeout_ms))
+	for (int i = 0; i < restore->guest.count; i++)
+		if (restore_find_disk_at(restore, restore->guest.disks[i].place))
+			device_writer_claim(restore->guest.disks[i].place);
+	if (code != EXIT_OK || (!disk_rewrite_needs_marks(&restore->rewrite) &&
+				       works_without_ban(storage, timeout_ms)))
 		return code;
 	return hold(restore, &storage, timeout_ms);
 }
