@@ -142,6 +142,20 @@ setup() {
 }
 
 # bats test_tags=night
+@test "a VM runs again with its data if the repository is lost while it stops" {
+	export RESTIC_PASSWORD=secret
+	restic init --repo=repository
+	relevo backup mail.2 --restic=repository --timeout=60s
+	write_disk newer
+	after_call cibadmin '*--modify*Stopped*' 'mv /run/repository /run/away'
+	run -1 do_it restore mail.2 --restic=repository --replace
+	runs_with newer
+	rm bin/cibadmin
+	do_it restore mail.2 --restic=away --replace
+	runs_with new
+}
+
+# bats test_tags=night
 @test "a damaged backup stops no VM, and the restore of a removed VM can be interrupted and repeated" {
 	mkdir backups
 	backup=$(relevo backup mail.2 backups --timeout=60s)

@@ -155,6 +155,16 @@ survives_cut() { # survivor|returned intact|incomplete HOLD...
 	booted_with_state 2
 }
 
+@test "a replica that cannot be demoted fails the rollback, and its repetition demotes it" {
+	find_host
+	on "$host" "mkdir -p /run/refusing; printf '%s\n' '#!/bin/sh' '[ \"\$1\" != secondary ] || exit 20' \
+		\"exec \$(command -v drbdsetup)\"' \"\$@\"' >/run/refusing/drbdsetup; chmod +x /run/refusing/drbdsetup"
+	run -1 on "$host" "PATH=/run/refusing:\$PATH relevo rollback $VM --stopped $YES"
+	run -1 on "$(peer_of "$host")" "relevo rollback $VM --stopped $YES"
+	on "$host" "relevo rollback $VM --stopped $YES; ! grep Primary /proc/drbd"
+	on "$host" "relevo start $VM --timeout=60s"
+}
+
 @test "snapshot and its deletion can be interrupted at each step, and the VM goes on" {
 	find_host
 	until_true 150 has_counted 2 0

@@ -50,7 +50,8 @@ type_block() { # PAGE-NUMBER [WHAT sed CHANGES]
 		'reference-systems-.'         # reference-a, san, zones, reference-d, reference-e
 		'replace-an-agent-.'          # docs
 		'(development|testing)-.'     # new-agent, packages, and the runner itself
-		'import-.'                    # import, import-input; virt-v2v was not run, as the page says
+		'backup-.'                    # snapshot, disaster
+		'import-.'                    # import, import-input, import-v2v
 		'maintenance-.'               # relevo-hosts, relevo-join
 		'shutdown-.'                  # operations, operations-qnetd
 		'xen-.'                       # xen-guests

@@ -204,7 +204,8 @@ enum exit_code disk_rewrite_end(struct disk_rewrite *rewrite, enum exit_code cod
 {
 	if (rewrite->operation && code == EXIT_OK)
 		code = clear_marks(rewrite);
-	volume_hold_end();
+	if (!volume_hold_end())
+		code = EXIT_PROBLEM;
 	if (!rewrite->operation)
 		return code;
 	if (code != EXIT_OK)
@@ -217,6 +218,6 @@ enum exit_code disk_rewrite_end(struct disk_rewrite *rewrite, enum exit_code cod
 
 bool disk_rewrite_needs_marks(const struct disk_rewrite *rewrite)
 {
-	return rewrite->has_stopped || rewrite->has_written ||
+	return rewrite->incomplete.count || rewrite->has_stopped || rewrite->has_written ||
 	       words_contain(&rewrite->operation->earlier_notes, REWRITE_NOTE_MARKS);
 }

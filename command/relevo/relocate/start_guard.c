@@ -13,77 +13,74 @@
 #include "storage/incomplete_disks.h"
 
 /* relevo remove also takes the name of a VM's file. */
-static bool is_subject(const struct role_change *change, const char *subject)
+static bool is_subject(const xmlNode *cib, const struct words *primitives, const char *subject)
 {
 	const char *file = arena_printf("/etc/relevo/%s.xml", subject);
 
-	for (int i = 0; i < change->primitives.count; i++) {
-		const xmlNode *primitive = cib_find_primitive(
-			xmlDocGetRootElement(change->cib), change->primitives.word[i]);
+	for (int i = 0; i < primitives->count; i++) {
+		const xmlNode *primitive = cib_find_primitive(cib, primitives->word[i]);
 
 		if (primitive && strcmp(cib_parameter(primitive, "config"), file) == 0)
 			return true;
 	}
-	return words_contain(&change->primitives, subject);
+	return words_contain(primitives, subject);
 }
 
 /* True for a restore or a rollback that was interrupted while all disks were intact. */
 static bool is_cancelled_by_start(
-	const struct role_change *change, const struct operation_record *record)
+	const xmlNode *cib, const struct words *primitives, const struct operation_record *record)
 {
 	return record->state == OPERATION_INTERRUPTED &&
 	       words_contain(&record->notes, REWRITE_NOTE_MARKS) &&
-	       is_subject(change, record->subject) &&
-	       !incomplete_disks_list(xmlDocGetRootElement(change->cib), record->subject).count;
+	       is_subject(cib, primitives, record->subject) &&
+	       !incomplete_disks_list(cib, record->subject).count;
 }
 
-void role_change_cancel_rewrites(struct role_change *change)
+void start_guard_cancel_rewrites(
+	const xmlNode *cib, const struct words *primitives, struct operation *start)
 {
 	struct operations operations;
 
-	operations_read(&operations, xmlDocGetRootElement(change->cib));
+	operations_read(&operations, cib);
 	for (int i = 0; i < operations.count; i++)
-		if (is_cancelled_by_start(change, &operations.each[i])) {
-			operation_supersede_key(change->restart, operations.each[i].key);
-			change->restart->is_resumed = true;
+		if (is_cancelled_by_start(cib, primitives, &operations.each[i])) {
+			operation_supersede_key(start, operations.each[i].key);
+			start->is_resumed = true;
 		}
 	operations_free(&operations);
 }
 
-enum exit_code role_change_check_disks(const struct role_change *change)
+enum exit_code start_guard_check(const xmlNode *cib, const struct words *primitives)
 {
-	const xmlNode *constraints =
-		xml_child(cib_configuration(xmlDocGetRootElement(change->cib)), "constraints");
+	const xmlNode *constraints = xml_child(cib_configuration(cib), "constraints");
 	struct operations operations;
 	enum exit_code code = EXIT_OK;
 
-	operations_read(&operations, xmlDocGetRootElement(change->cib));
+	operations_read(&operations, cib);
 	for (int i = 0; i < operations.count && code == EXIT_OK; i++) {
 		const struct operation_record *record = &operations.each[i];
 		const char *subcommand = record->command.count ? record->command.word[0] : "";
 
-		if (is_cancelled_by_start(change, record))
+		if (is_cancelled_by_start(cib, primitives, record))
 			continue;
 		if ((operation_overwrites_disks(record) || strcmp(subcommand, "remove") == 0) &&
-			is_subject(change, record->subject))
+			is_subject(cib, primitives, record->subject))
 			code = cli_error(0, "relevo status shows how to finish it",
 				"the disks of '%s' may be incomplete, because relevo %s has not finished",
 				record->subject, subcommand);
 	}
 	operations_free(&operations);
-	for (int i = 0; i < change->primitives.count && code == EXIT_OK; i++)
-		if (incomplete_disks_list(
-			    xmlDocGetRootElement(change->cib), change->primitives.word[i])
-				.count)
+	for (int i = 0; i < primitives->count && code == EXIT_OK; i++)
+		if (incomplete_disks_list(cib, primitives->word[i]).count)
 			code = cli_error(0, "relevo status shows what to do",
 				"a restore or a rollback has partly overwritten the disks of '%s'",
-				change->primitives.word[i]);
-	for (int i = 0; i < change->primitives.count && code == EXIT_OK; i++)
+				primitives->word[i]);
+	for (int i = 0; i < primitives->count && code == EXIT_OK; i++)
 		if (xml_child_by_id(constraints, "rsc_location",
-			    arena_printf(CONSTRAINT_RESTORE "%s", change->primitives.word[i])))
+			    arena_printf(CONSTRAINT_RESTORE "%s", primitives->word[i])))
 			code = cli_error(0,
 				"if none runs on any host, relevo doctor shows how to go on",
 				"a restore or a backup is using the disks of '%s'",
-				change->primitives.word[i]);
+				primitives->word[i]);
 	return code;
 }

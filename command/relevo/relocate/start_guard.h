@@ -3,13 +3,17 @@
 #ifndef RELEVO_START_GUARD_H
 #define RELEVO_START_GUARD_H
 
+#include <libxml/tree.h>
+
 #include "cli/message.h"
-#include "relocate/target_role.h"
+#include "cli/words.h"
+#include "remote/operation.h"
 
 /* Refuses a VM whose disks an unfinished restore or removal has touched. */
-enum exit_code role_change_check_disks(const struct role_change *change);
+enum exit_code start_guard_check(const xmlNode *cib, const struct words *primitives);
 
-/* Makes the end of `restart` cancel each restore or rollback that has left all disks intact. */
-void role_change_cancel_rewrites(struct role_change *change);
+/* Makes the end of `start` cancel each restore or rollback that has left all disks intact. */
+void start_guard_cancel_rewrites(
+	const xmlNode *cib, const struct words *primitives, struct operation *start);
 
 #endif

@@ -405,9 +405,10 @@ enum exit_code role_change_check(struct role_change *change, bool runs)
 					*describe_failures(change);
 	}
 	if (code == EXIT_OK && runs && find_straggler(change, scheduler_status(reply), true))
-		code = role_change_check_disks(change);
+		code = start_guard_check(xmlDocGetRootElement(change->cib), &change->primitives);
 	if (code == EXIT_OK && runs)
-		role_change_cancel_rewrites(change);
+		start_guard_cancel_rewrites(
+			xmlDocGetRootElement(change->cib), &change->primitives, change->restart);
 	if (code == EXIT_OK)
 		code = check_prediction(change, reply, runs);
 	xmlFreeDoc(reply);

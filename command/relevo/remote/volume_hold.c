@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
- * volume_hold: a forked process waits for the end of a socket, and then releases the disks and
- * deletes the ban. A byte on the socket tells it that the disks are no longer those of a VM that
- * might still run.
+ * volume_hold: a forked process reads the phases from a socket. At its end, it releases the disks
+ * and deletes the ban.
  */
 #include "remote/volume_hold.h"
 
@@ -20,6 +19,9 @@
 #include "remote/hold_ban.h"
 
 #define LVM_TIMEOUT_MS 60000
+
+/* While it is only banned, the VM may still run. */
+enum phase { BANNED, ACTIVATING, ACTIVE };
 
 static struct {
 	pid_t pid;
@@ -44,16 +46,19 @@ static bool release_disks(void)
 /* In a session of its own, which the signals of a terminal do not reach. */
 static _Noreturn void release_at_end(int pipe)
 {
-	char is_activated = 0;
+	char phase = BANNED;
 	ssize_t size;
 
 	setsid();
 	signal(SIGTERM, SIG_IGN);
 	signal(SIGPIPE, SIG_IGN);
 	do
-		size = read(pipe, &is_activated, 1);
+		size = read(pipe, &phase, 1);
 	while (size > 0 || (size < 0 && errno == EINTR));
-	if (!is_activated || release_disks())
+	if (phase != BANNED && !release_disks())
+		_exit(EXIT_PROBLEM);
+	/* Another host may still be primary, which the ban tells the next command there. */
+	if (phase == ACTIVE || !holder.ban.was_left)
 		hold_ban_delete(&holder.ban);
 	_exit(0);
 }
@@ -109,21 +114,27 @@ enum exit_code volume_hold_activate(const char *guest)
 {
 	struct deadline deadline = deadline_in(LVM_TIMEOUT_MS);
 
-	send(holder.pipe, "\1", 1, MSG_NOSIGNAL);
+	send(holder.pipe, &(char){ ACTIVATING }, 1, MSG_NOSIGNAL);
 	if (*holder.volumes.group && shared_volumes_activate(&holder.volumes, true, &deadline) < 0)
 		return cli_error(0, NULL, "cannot activate the volumes of guest '%s' in '%s': %s",
 			guest, holder.volumes.group, holder.volumes.why);
-	return hold_replicas_promote(&holder.replicas);
+	if (hold_replicas_promote(&holder.replicas) != EXIT_OK)
+		return EXIT_REFUSED;
+	send(holder.pipe, &(char){ ACTIVE }, 1, MSG_NOSIGNAL);
+	return EXIT_OK;
 }
 
-void volume_hold_end(void)
+bool volume_hold_end(void)
 {
+	int status = -1;
+
 	device_writer_release();
 	if (!holder.pid)
-		return;
+		return true;
 	close(holder.pipe);
-	while (waitpid(holder.pid, NULL, 0) < 0 && errno == EINTR)
+	while (waitpid(holder.pid, &status, 0) < 0 && errno == EINTR)
 		continue;
 	close(holder.ban.lock);
 	holder.pid = 0;
+	return status == 0;
 }

@@ -3,6 +3,8 @@
 #ifndef RELEVO_VOLUME_HOLD_H
 #define RELEVO_VOLUME_HOLD_H
 
+#include <stdbool.h>
+
 #include "cli/message.h"
 #include "remote/hold_replicas.h"
 
@@ -16,7 +18,8 @@ enum exit_code volume_hold_begin(const char *resource, const char *uuid, const c
 /* Activates the VM's volumes in that group, and promotes the replicas. `guest` is for messages. */
 enum exit_code volume_hold_activate(const char *guest);
 
-/* Undoes all that, if it was done. That also happens when this process ends in any other way. */
-void volume_hold_end(void);
+/* Undoes all that, if it was done. That also happens when this process ends in any other way. False
+ * if the VM stays banned, because a replica is still primary. */
+bool volume_hold_end(void);
 
 #endif

@@ -23,7 +23,8 @@ static enum exit_code stop_and_request_start(struct role_change *change)
 	if (code == EXIT_OK && change->is_active)
 		code = role_change_await(change, false);
 	/* A restore or a removal may have begun meanwhile. */
-	if (code == EXIT_OK && role_change_check_disks(change) != EXIT_OK)
+	if (code == EXIT_OK && start_guard_check(xmlDocGetRootElement(change->cib),
+				       &change->primitives) != EXIT_OK)
 		code = EXIT_PROBLEM;
 	return code == EXIT_OK ? role_change_request(change, true) : code;
 }

@@ -285,7 +285,7 @@ static enum exit_code hold_volumes(const struct xen_backup *xen, const struct xe
 	if (activity)
 		return cli_error(0, NULL, "cannot back up guest '%s': %s", xen->guest, activity);
 	cli_report(xen->guest, "the cluster cannot start it until its disks are copied");
-	return *xen->volume_group ? volume_hold_activate(xen->guest) : EXIT_OK;
+	return volume_hold_activate(xen->guest);
 }
 
 /* Opening a file makes NFS fetch its attributes. Returns 0 or -errno. */

@@ -297,13 +297,9 @@ static int write_disk(struct restore *restore, int number)
 static enum exit_code write_disks(struct restore *restore)
 {
 	const struct guest_xml *guest = &restore->guest;
-	char why[REASON_MAX];
 	sigset_t all, old_mask;
 	int r = 0, i;
 
-	/* The repository may be locked or gone by now, which must not cost the VM its disks. */
-	if (restic_options.repository && restore_restic_begin(why) < 0)
-		return cli_error(0, NULL, "cannot read the backup of '%s': %s", guest->name, why);
 	restore_report_targets(restore);
 	restore_place_catch_signals();
 	for (i = 0; r == 0 && i < guest->count; i++)
@@ -327,9 +323,15 @@ static enum exit_code write_disks(struct restore *restore)
 
 static enum exit_code write_guest(struct restore *restore)
 {
-	enum exit_code code = saved_memory_set_aside(restore->hypervisor->uri, restore->guest.name,
-		restore->resource, cli_options.timeout);
+	char why[REASON_MAX];
+	enum exit_code code;
 
+	/* The repository may be locked or gone by now, which must not cost the VM its disks. */
+	if (restic_options.repository && restore_restic_begin(why) < 0)
+		return cli_error(
+			0, NULL, "cannot read the backup of '%s': %s", restore->guest.name, why);
+	code = saved_memory_set_aside(restore->hypervisor->uri, restore->guest.name,
+		restore->resource, cli_options.timeout);
 	if (code == EXIT_OK)
 		code = write_disks(restore);
 	if (code == EXIT_OK)

@@ -79,15 +79,18 @@ static int copy_raw(struct disk_copy *copy, bool is_new_file, char why[REASON_MA
 	return r;
 }
 
-static int copy_to_image(struct disk_copy *copy, const char *format, char why[REASON_MAX])
+static int copy_to_image(
+	struct disk_copy *copy, const struct guest_xml_disk *disk, char why[REASON_MAX])
 {
 	const char *path = arena_printf("/proc/%d/fd/%d", (int)getpid(), copy->to);
 	struct words *argv =
 		words_split("nbdcopy --flush -- - [ qemu-nbd --detect-zeroes=on --format");
 	struct stream_child writer;
-	int r = image_create(path, format, copy->size, why);
+	int r = image_create(path, disk->format, copy->size, why);
 
-	words_add(argv, format);
+	words_add(argv, disk->format);
+	if (disk->block)
+		words_add(argv, "--cache=none");
 	words_add(argv, path);
 	words_add(argv, "]");
 	if (r == 0)
@@ -135,7 +138,7 @@ int restore_restic_write(
 	if (fd < 0 || strcmp(disk->format, "raw") == 0)
 		r = copy_raw(&copy, fd >= 0 && !disk->block, why);
 	else
-		r = copy_to_image(&copy, disk->format, why);
+		r = copy_to_image(&copy, disk, why);
 	if (copy.has_read_error)
 		return stream_child_explain(&source.restic, r, why);
 	return r < 0 ? r : move_to_disk(number + 1, why);

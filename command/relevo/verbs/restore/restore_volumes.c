@@ -2,6 +2,7 @@
 /* restore_volumes: the LVM tag of a volume names the VM that owns it. */
 #include "verbs/restore/restore_volumes.h"
 
+#include <errno.h>
 #include <libxml/tree.h>
 #include <string.h>
 #include <unistd.h>
@@ -97,7 +98,7 @@ static bool works_without_ban(struct held_storage storage, long timeout_ms)
 	struct deadline deadline = deadline_in(timeout_ms);
 	char why[REASON_MAX];
 
-	if (*storage.group || storage.is_xen || cluster_check_quorum(&deadline, why) == 0)
+	if (*storage.group || storage.is_xen || cluster_check_quorum(&deadline, why) != -ENOLINK)
 		return false;
 	hold_replicas_skip_primaries(&storage.replicas);
 	return !storage.replicas.names.count;
