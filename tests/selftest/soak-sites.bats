@@ -134,6 +134,18 @@ print(*(site.excused(*end) for end in ((100, 'a'), (200, 'a'), (400, 'b'), (600,
 	[ "$output" = "True False True False True" ]
 }
 
+@test "late fencing is excused only if a fencer was stopped at the time of the fault" {
+	run -0 python "
+import chaos, harm
+from plan import Step
+site = chaos.Chaos(None, None, 0, None)
+for part, end in (('fenced', 105), ('fenced', 101), ('attrd', 105)):
+    site.history = [[harm.KINDS[kind], Step(0, kind, 'a', 'pacemaker-' + name, 0, 0), *times, ''] for kind, name, *times in (
+        ('pacemaker_stopped', part, 100, end), ('pacemaker_killed', 'based', 102, 102))]
+    print(site.excused(250, 'a'), site.excused(350, 'a'), end=' ')"
+	[ "$output" = "True False False False False False " ]
+}
+
 @test "a short pause alone excuses no reset, and a flapping third location only its own" {
 	run -0 python "
 import chaos, harm

@@ -20,6 +20,7 @@ from witnesses import Copies, Owners
 HEALTHY_S = 180
 SETTLED_S = 12  # longer than a monitor's interval
 GRACE_S = 60  # a site may be fenced so long after its fault has ended
+QUERY_S = 144  # 1.2 times stonith-timeout: see "Timeouts" in docs/watchdog.md
 MEMBERSHIP_S = 9  # from a fault to the new membership
 REBOOT_S = 3  # a site that was fenced has its power again after that
 INSIST_S = 180  # an administrator tries a command so long
@@ -135,9 +136,17 @@ class Chaos(Sites):
             self.powering[node] = threading.Thread(target=self.give_power, args=(node,), daemon=True)
             self.powering[node].start()
 
+    def fencing_delay(self) -> int:
+        """Pacemaker may wait this long for a fencer that was stopped when another fault asked for fencing."""
+        return QUERY_S * any(
+            step.part == "pacemaker-fenced" and other_step != step and kind.fences and
+            begin <= other_begin <= (end or other_begin)
+            for _, step, begin, end, _ in self.history for kind, other_step, other_begin, _, _ in self.history)
+
     def was_harmed(self, when: float, node: str) -> bool:
         """Whether somebody lost the node, or had its agent's stop killed, at about that time."""
-        return any(node in (kind.victims or (step.where,)) and begin - 1 <= when <= (end or when) + GRACE_S and (
+        grace = GRACE_S + self.fencing_delay()
+        return any(node in (kind.victims or (step.where,)) and begin - 1 <= when <= (end or when) + grace and (
             kind.fences or " stop" in said or " demote" in said or self.was_prolonged(step, begin))
             for kind, step, begin, end, said in self.history)
 
@@ -260,7 +269,7 @@ class Chaos(Sites):
         """The seconds that it took, None if it did not come to stay. The cluster's monitors notice
         some faults only later."""
         since = None
-        while (now := time.monotonic()) < began + HEALTHY_S or since:
+        while (now := time.monotonic()) < began + HEALTHY_S + self.fencing_delay() or since:
             missing = "the cluster's answer"
             with contextlib.suppress(ClusterError, LabError):
                 missing = self.missing()
