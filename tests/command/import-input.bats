@@ -92,7 +92,7 @@ refused_console() { # WORDS ARGUMENT...
 		copies_both_disks shop
 		[ "$(cksum ./*.ova)" = "$before" ]
 	done
-	has "$(definition)" 'firmware="efi"' '>3</vcpu>' 00:50:56:ab:cd:01 '"e1000e"' '"e1000"' '"sda" bus="sata"' '"sdb" bus="sata"'
+	has "$(definition)" 'firmware="efi"' '>3</vcpu>' 00:50:56:ab:cd:01 '"e1000"' '"sda" bus="sata"' '"sdb" bus="sata"'
 	[ "$(definition | grep -c '<mac ')" = 2 ]
 	has "$(input ^cibadmin)" "$WORK/shared/shop-firmware.raw"
 	run -2 relevo add shop --import=shop.ovf </dev/null

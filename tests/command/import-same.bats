@@ -232,3 +232,33 @@ add_bridge() {
 	cat ecdsa.pub ed25519.pub rsa.pub >whole.pub
 	plan add db --image=system.qcow2 --key=whole.pub
 }
+
+@test "a disk is not guessed among two files of its name, and no file becomes two disks" {
+	old_vm "<disk type='file'><source file='/absent/old.raw'/><target dev='vdb' bus='virtio'/></disk>"
+	refuses_old 'two disks'
+	mkdir other
+	cp old.raw other
+	old_vm ''
+	sed -i 's|/old.raw|/other&|' old.xml
+	refuses_old "'$WORK/other/old.raw' and"
+	sed -i "s|$WORK/other|other|" old.xml
+	refuses_old "other/old.raw' and"
+}
+
+@test "mixed Intel cards share a kind of bus, VMware's options are named, and an NVDIMM is refused" {
+	make_disks system memory
+	describe "$(disk_item 1)$(card WAN ResourceSubType=VmxNet3)$(card LAN ResourceSubType=E1000)
+		<vmw:Config vmw:key='flags.vbsEnabled' vmw:value='true'/>" "" system.raw
+	import
+	[ "$(values //interface/model/@type)" = 'e1000 e1000' ]
+	has "$(cat said)" 'virtualization-based security' 'new UUID'
+	describe "$(disk_item 1)$(ovf_item 20 HostResource=ovf:/disk/vmdisk2)" "" system.raw memory.raw
+	refused NVDIMM add shop --import=shop.ovf --folder="$WORK/shared"
+}
+
+@test "an SDL screen, a newer libvirt's watchdog and a missing machine type fit the hosts" {
+	old_vm "<graphics type='sdl' display=':0'/><watchdog model='itco' action='reset'/>"
+	sed -i "s/ machine='pc'//" old.xml
+	import_old
+	[[ $(values '//@machine | //graphics/@type | //watchdog/@model') == pc-i440fx-*' vnc' ]]
+}

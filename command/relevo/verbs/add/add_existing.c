@@ -152,6 +152,19 @@ static xmlDoc *rename_definition(struct add *add)
 	return xml_read_bare(text, strlen(text));
 }
 
+/* libvirt 9.1 adds this element to each q35 machine by itself, and earlier versions refuse it. */
+static void drop_implied_watchdog(struct add *add, const xmlNode *devices)
+{
+	for (xmlNode *device = xml_child(devices, "watchdog"); device;
+		device = xml_next(device, "watchdog"))
+		if (xml_is(device, "model", "itco") && xml_is(device, "action", "reset")) {
+			add_note(add,
+				"the chipset's <watchdog> is left to libvirt, which enables it from version 9.1");
+			xml_remove(device);
+			return;
+		}
+}
+
 /* The firmware store brings the variables to libvirt's own directory, which every host has. */
 static void move_nvram(const struct add *add, xmlNode *os)
 {
@@ -205,6 +218,7 @@ xmlDoc *add_import_definition(struct add *add)
 			loosen_medium(add, drive);
 	if (add_is_xen(add))
 		drop_xen_paths(domain);
+	drop_implied_watchdog(add, devices);
 	move_nvram(add, xml_child(domain, "os"));
 	drop_firmware_choice(xml_child(domain, "os"));
 	xml_remove_all(xml_child(xml_child(devices, "tpm"), "backend"),

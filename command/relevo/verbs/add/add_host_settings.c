@@ -112,6 +112,14 @@ static void require_directory(struct adaption *adaption, const xmlNode *element,
 
 static void adapt_graphics(struct adaption *adaption, xmlNode *graphics)
 {
+	if (!adaption->stays && xml_is(graphics, "type", "sdl")) {
+		add_note(adaption->add,
+			"its screen becomes VNC, because SDL needs a desktop on the host");
+		xml_set(graphics, "type", "vnc");
+		xml_set(graphics, "display", NULL);
+		xml_set(graphics, "xauth", NULL);
+		xml_set(graphics, "fullscreen", NULL);
+	}
 	if (!adaption->stays)
 		free_screen_ports(adaption->add, graphics);
 	listen_locally(adaption, graphics, graphics, "listen");

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/cleanup.h"
@@ -37,13 +38,34 @@
 #include "verbs/add/ovf.h"
 
 /* The definition and its files may have been copied from another directory or host. */
-static const char *find_moved(const char *path)
+static enum exit_code find_moved(const char **path, bool must_be_unique)
 {
-	const char *slash = strrchr(path, '/');
-	const char *beside = add_beside_import(slash ? slash + 1 : path);
+	const char *slash = strrchr(*path, '/');
+	const char *beside = add_beside_import(slash ? slash + 1 : *path);
+	struct stat info;
 
-	return access(beside, F_OK) == 0 && (*path != '/' || access(path, F_OK) < 0) ? beside
-										     : path;
+	if (**path != '/' && access(add_beside_import(*path), F_OK) == 0)
+		*path = add_beside_import(*path);
+	if (stat(beside, &info) < 0 || file_is_same(beside, add_options.import))
+		return EXIT_OK;
+	if (access(*path, F_OK) < 0)
+		*path = beside;
+	else if (must_be_unique && !S_ISDIR(info.st_mode) && !file_is_same(*path, beside))
+		return cli_error(0,
+			"write the path of the second into the definition, or move the definition to another directory",
+			"both '%s' and '%s' could be the file that '%s' means", *path, beside,
+			add_options.import);
+	return EXIT_OK;
+}
+
+static enum exit_code check_used_once(const struct add *add, const struct disk_source *last)
+{
+	for (const struct add_disk *disk = add->disk; &disk->source != last; disk++)
+		if (file_is_same(disk->source.name, last->name))
+			return cli_error(0, "write the path of each disk into the definition",
+				"two disks of '%s' would be copied from '%s'", add_options.import,
+				last->name);
+	return EXIT_OK;
 }
 
 static enum exit_code read_disk(struct add *add, const xmlNode *element, struct disk_source *ret)
@@ -55,9 +77,10 @@ static enum exit_code read_disk(struct add *add, const xmlNode *element, struct 
 	if (!*path)
 		return cli_error(0, "virsh vol-path prints the path to put into the definition",
 			"a disk of '%s' is a volume in a storage pool", add_options.import);
-	ret->name = find_moved(arena_printf("%s", path));
+	ret->name = arena_printf("%s", path);
 	ret->format = add_disk_format(format);
-	if (add_check_image(add, ret) != EXIT_OK)
+	if (find_moved(&ret->name, !add_options.adopt) != EXIT_OK ||
+		check_used_once(add, ret) != EXIT_OK || add_check_image(add, ret) != EXIT_OK)
 		return EXIT_REFUSED;
 	if (!ret->snapshot)
 		return EXIT_OK;
@@ -100,8 +123,9 @@ static enum exit_code read_definition(struct add *add, const xmlNode *domain)
 	if (code != EXIT_OK)
 		return code;
 	for (int item = 0; item < FIRMWARE_ITEMS; item++)
-		if (add->firmware[item].name)
-			add->firmware[item].path = find_moved(add->firmware[item].path);
+		if (add->firmware[item].name && find_moved(&add->firmware[item].path,
+							item == FIRMWARE_VARIABLES) != EXIT_OK)
+			return EXIT_REFUSED;
 	find_seed(add, domain);
 	return add_check_firmware_files(add);
 }

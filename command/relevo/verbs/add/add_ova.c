@@ -286,6 +286,11 @@ static const char *describe_omissions(const struct ovf_omissions *omissions)
 
 static void note_omissions(struct add *add, const struct ovf *ovf)
 {
+	add_note(add,
+		"it gets a new UUID, other controllers and card models, and new MAC addresses where the package has none; a licence may depend on these");
+	if (ovf->vcpus > 1 && !ovf->cores && !add_is_xen(add))
+		add_note(add,
+			"its vCPUs are cores of one socket, because the package gives no topology");
 	if (ovf->tpm)
 		add_note(add,
 			"it gets a new TPM, because a package does not contain its state: have the recovery key of BitLocker or LUKS ready");

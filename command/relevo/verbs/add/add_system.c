@@ -290,6 +290,9 @@ static enum exit_code choose_firmware(struct add *add, xmlNode *domain)
 		return cli_error(0, "leave --secure-boot out",
 			"'%s' keeps its UEFI variables, and they decide about Secure Boot",
 			add->name);
+	if (!secure_boot && add->source_xml && add_options.import && !keeps_variables &&
+		has_any_uefi(domain))
+		add_note(add, "it gets UEFI without Secure Boot, unless you give --secure-boot");
 	if (secure_boot || (!present.has_variables && (add_options.uefi || (ovf && ovf->uefi))) ||
 		(add_options.import && !keeps_variables && has_any_uefi(domain)))
 		guest_set_uefi(domain, secure_boot);
@@ -420,6 +423,9 @@ static enum exit_code complete_kvm(
 
 	if (add_options.cdrom)
 		add_write_extra_cd(xml_child(domain, "devices"));
+	if (add_options.import && type && !*xml_get(type, "machine") &&
+		(!*xml_get(type, "arch") || strstr(xml_get(type, "arch"), "86")))
+		xml_set(type, "machine", "pc"); /* QEMU's default */
 	if (add_options.import && (xml_is(type, "machine", "q35") || xml_is(type, "machine", "pc")))
 		guest_choose_machine(domain, hosts);
 	if (add->source_xml)

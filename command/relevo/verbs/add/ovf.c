@@ -339,6 +339,8 @@ static const char *read_item(const xmlNode *envelope, const xmlNode *item, struc
 	case RESOURCE_LOGICAL_DISK:
 		return read_disk(envelope, item, ovf);
 	default:
+		if (strstr(read_field(item, "HostResource").text, "/disk/"))
+			return "it has data on a device that is no disk drive, such as an NVDIMM";
 		omit_other_device(ovf, parse_number(type.text), subtype.text);
 		ovf->tpm = ovf->tpm || strcasecmp(subtype.text, "vmware.vtpm") == 0;
 		return strcasestr(subtype.text, "pcipassthrough")
@@ -358,6 +360,14 @@ static void read_vmware_option(const xmlNode *option, struct ovf *ovf)
 		ovf->secure_boot = is_true;
 	else if (xml_is(option, "key", "cpuid.coresPerSocket") && ovf->cores <= 0)
 		ovf->cores = (long)parse_number(xml_get(option, "value"));
+	else if (xml_is(option, "key", "nvram"))
+		omit_device(ovf, "its firmware settings");
+	else if (is_true && xml_is(option, "key", "flags.vbsEnabled"))
+		omit_device(ovf, "virtualization-based security");
+	else if (is_true && xml_is(option, "key", "flags.vvtdEnabled"))
+		omit_device(ovf, "its IOMMU");
+	else if (is_true && xml_is(option, "key", "nestedHVEnabled"))
+		omit_device(ovf, "its setting for nested virtualization");
 }
 
 /* The card's Connection is only a kind of network, such as "Internal". */
@@ -434,6 +444,18 @@ static void omit_properties(const xmlNode *system, struct ovf *ovf)
 				omit(&ovf->properties, xml_get(property, "key"));
 }
 
+/* libvirt puts a PCI card on a bus before those of PCI Express, which would change their order. */
+static void unify_intel_cards(struct ovf *ovf)
+{
+	bool has_pci = false;
+
+	for (int i = 0; i < ovf->nics; i++)
+		has_pci |= strcmp(ovf->nic[i].model, "e1000") == 0;
+	for (int i = 0; i < ovf->nics && has_pci; i++)
+		if (strcmp(ovf->nic[i].model, "e1000e") == 0)
+			ovf->nic[i].model = "e1000";
+}
+
 static const char *read_envelope(const xmlNode *envelope, struct ovf *ovf)
 {
 	const char *configuration = choose_configuration(envelope), *why = NULL;
@@ -456,6 +478,10 @@ static const char *read_envelope(const xmlNode *envelope, struct ovf *ovf)
 	ovf->secure_boot = ovf->secure_boot && ovf->uefi;
 	if (ovf->cores <= 0 || ovf->vcpus % ovf->cores != 0)
 		ovf->cores = 0;
+	xml_each (option, xml_child(envelope, "DeploymentOptionSection"), "Configuration")
+		if (!xml_is(option, "id", configuration))
+			omit_device(ovf, "its deployment options other than the default");
+	unify_intel_cards(ovf);
 	ovf_sort_devices(ovf);
 	ovf_read_boot_order(system, ovf);
 	omit_properties(system, ovf);
