@@ -108,6 +108,28 @@ in_order() { # PATTERN...: each matches a later line of $output than the one bef
 	[[ $output != *"relevo restart"* ]]
 }
 
+@test "--force ends the VM that was started, although its definition was edited" {
+	mv "$STATE/log/a/web.xml" "$STATE/web.xml"
+	bare_guest renamed "$(</proc/sys/kernel/random/uuid)" >"$STATE/log/a/web.xml"
+	relevo stop web --force --limit=60s
+	run -1 runs_on a
+	mv "$STATE/web.xml" "$STATE/log/a/web.xml"
+}
+
+# bats test_tags=night
+@test "restart is refused if a waiting service would take the room" {
+	lab run c crm_attribute --node a --utilization --name seats --update 1
+	lab run c crm_attribute --name placement-strategy --update utilization
+	for name in seated waiting; do
+		lab run c crm configure primitive $name ocf:pacemaker:Dummy meta resource-stickiness=100 utilization seats=1
+		lab wait-idle
+	done
+	run relevo restart seated
+	host=$(lab run c crm_resource --quiet --locate --resource seated)
+	lab run c sh -ec 'crm --force configure delete waiting seated; crm_attribute --name placement-strategy --delete'
+	[[ $status == 2 && $host == a && $output == *"could not start again"* ]] || fail "$output"
+}
+
 @test "a start that fails gives the agent's reason, and the next one clears the failure" {
 	relevo stop web --force
 	sed -i 's/machine=.pc./machine="nothing"/' "$STATE"/log/[ab]/web.xml

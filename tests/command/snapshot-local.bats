@@ -110,6 +110,19 @@ setup() {
 }
 
 # bats test_tags=night
+@test "relevo start deletes the ban of a rollback that has died, but not while its lock is held" {
+	do_it snapshot mail.2
+	after_call cibadmin '*--create*relevo-restore-*' "kill -KILL \$PPID"
+	run -137 do_it rollback mail.2
+	rm bin/cibadmin
+	run -2 flock /run/relevo/plan-mail.2@*.disks* relevo start mail.2 --timeout=60s
+	run -1 is_released
+	do_it start mail.2
+	runs_with new
+	do_it snapshot mail.2 --delete
+}
+
+# bats test_tags=night
 @test "a VM is resumed although the command is killed during the pause" {
 	after_call lvcreate '*--snapshot*' "kill -KILL \$(cat /run/command.pid)"
 	run -137 sh -c 'echo $$ >/run/command.pid; exec relevo snapshot mail.2 --yes --timeout=60s'

@@ -160,6 +160,10 @@ survives_cut() { # survivor|returned intact|incomplete HOLD...
 	on "$host" "mkdir -p /run/refusing; printf '%s\n' '#!/bin/sh' '[ \"\$1\" != secondary ] || exit 20' \
 		\"exec \$(command -v drbdsetup)\"' \"\$@\"' >/run/refusing/drbdsetup; chmod +x /run/refusing/drbdsetup"
 	run -1 on "$host" "PATH=/run/refusing:\$PATH relevo rollback $VM --stopped $YES"
+	run -1 on "$host" 'relevo status --timeout=60s'
+	[[ $output == *'relevo rollback has not finished'* ]] || fail "$output"
+	run -2 on "$(peer_of "$host")" "relevo start $VM --timeout=60s"
+	[[ $output == *'drbdadm secondary'* ]] || fail "$output"
 	run -1 on "$(peer_of "$host")" "relevo rollback $VM --stopped $YES"
 	on "$host" "relevo rollback $VM --stopped $YES; ! grep Primary /proc/drbd"
 	on "$host" "relevo start $VM --timeout=60s"

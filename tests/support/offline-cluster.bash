@@ -10,6 +10,8 @@ offline_cluster() {
 			>"$BATS_TEST_TMPDIR/bin/$tool"
 		chmod 755 "$BATS_TEST_TMPDIR/bin/$tool"
 	done
+	# shellcheck disable=SC2016 # the stand-in expands it
+	printf '#!/bin/sh\ncase $1 in --quorum) echo 0 ;; *) uname -n ;; esac\n' | install /dev/stdin "$BATS_TEST_TMPDIR/bin/crm_node"
 	PATH=$BATS_TEST_TMPDIR/bin:$PATH
 }
 

@@ -69,6 +69,7 @@ enum exit_code disk_rewrite_check_stop(const struct disk_rewrite *rewrite)
 	enum exit_code code = role_change_begin(&change, rewrite->resource, &deadline);
 
 	change.is_confirmed = true; /* the caller asks */
+	change.is_restart = true;
 	if (code == EXIT_OK)
 		code = role_change_check(&change, false);
 	role_change_free(&change);
@@ -138,7 +139,8 @@ enum exit_code disk_rewrite_mark(struct disk_rewrite *rewrite, const struct word
 
 void disk_rewrite_check_generation(struct disk_rewrite *rewrite, const char *definition)
 {
-	if (!rewrite->starts || !strstr(definition, "<genid>") || strstr(definition, "<genid></"))
+	if (!rewrite->operation || !strstr(definition, "<genid>") ||
+		strstr(definition, "<genid></"))
 		return;
 	rewrite->starts = false;
 	cli_report(rewrite->resource,
@@ -155,6 +157,10 @@ static enum exit_code finish_and_start(const struct disk_rewrite *rewrite)
 	start->command = words_split(arena_printf("start %s", rewrite->resource));
 	record_here(start);
 	operation_finish(rewrite->operation);
+	if (!volume_hold_end()) {
+		operation_abandon(start);
+		return EXIT_PROBLEM;
+	}
 	role_options.yes = true;
 	deadline = deadline_in(cli_options.timeout);
 	code = role_change_run(rewrite->resource, true, &deadline);
@@ -200,18 +206,30 @@ static enum exit_code end_after_failure(struct disk_rewrite *rewrite, enum exit_
 	return EXIT_PROBLEM;
 }
 
+/* So that relevo status reports the ban and the primary replica that stay behind. */
+static enum exit_code leave_record(struct disk_rewrite *rewrite)
+{
+	struct operation *operation = rewrite->operation;
+
+	if (!operation->is_recorded && !operation->is_resumed)
+		words_add(&operation->notes, REWRITE_NOTE_MARKS);
+	disk_rewrite_record(rewrite);
+	operation_abandon(operation);
+	return EXIT_PROBLEM;
+}
+
 enum exit_code disk_rewrite_end(struct disk_rewrite *rewrite, enum exit_code code, bool may_start)
 {
 	if (rewrite->operation && code == EXIT_OK)
 		code = clear_marks(rewrite);
+	if (rewrite->operation && code == EXIT_OK && rewrite->starts && may_start)
+		return finish_and_start(rewrite);
 	if (!volume_hold_end())
-		code = EXIT_PROBLEM;
+		return rewrite->operation ? leave_record(rewrite) : EXIT_PROBLEM;
 	if (!rewrite->operation)
 		return code;
 	if (code != EXIT_OK)
 		return end_after_failure(rewrite, code);
-	if (rewrite->starts && may_start)
-		return finish_and_start(rewrite);
 	operation_finish(rewrite->operation);
 	return EXIT_OK;
 }

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/cleanup.h"
+#include "base/state.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
@@ -56,11 +57,14 @@ enum exit_code guest_find_domain(const struct guest *guest, bool needs_proof,
 
 static enum exit_code destroy_on_host(const struct guest *guest, const char *domain)
 {
+	const char *state = xml_is(cib_agent(guest->primitive), "type", "domain")
+				    ? arena_printf(STATE_DIR "/domain-%s", guest->id)
+				    : "";
 	char why[REASON_MAX];
 	auto_free char *reply = host_run(guest->self, guest->on,
-		guest_is_run_by_xl(guest)
-			? shell_command("xl destroy %s", domain)
-			: shell_command("relevo_destroy_domain %s %s", guest->uri, domain),
+		guest_is_run_by_xl(guest) ? shell_command("xl destroy %s", domain)
+					  : shell_command("relevo_destroy_domain %s %s %s",
+						    guest->uri, domain, state),
 		DESTROY_MS, why);
 
 	return reply ? EXIT_OK

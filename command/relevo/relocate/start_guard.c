@@ -10,6 +10,7 @@
 #include "cib/constraint_lookup.h"
 #include "cli/arena.h"
 #include "cluster/operation_state.h"
+#include "remote/hold_ban.h"
 #include "storage/incomplete_disks.h"
 
 /* relevo remove also takes the name of a VM's file. */
@@ -50,9 +51,8 @@ void start_guard_cancel_rewrites(
 	operations_free(&operations);
 }
 
-enum exit_code start_guard_check(const xmlNode *cib, const struct words *primitives)
+static enum exit_code check_complete(const xmlNode *cib, const struct words *primitives)
 {
-	const xmlNode *constraints = xml_child(cib_configuration(cib), "constraints");
 	struct operations operations;
 	enum exit_code code = EXIT_OK;
 
@@ -65,7 +65,10 @@ enum exit_code start_guard_check(const xmlNode *cib, const struct words *primiti
 			continue;
 		if ((operation_overwrites_disks(record) || strcmp(subcommand, "remove") == 0) &&
 			is_subject(cib, primitives, record->subject))
-			code = cli_error(0, "relevo status shows how to finish it",
+			code = cli_error(0,
+				record->state == OPERATION_RUNNING
+					? "wait for it"
+					: "relevo status shows how to finish it",
 				"the disks of '%s' may be incomplete, because relevo %s has not finished",
 				record->subject, subcommand);
 	}
@@ -75,9 +78,37 @@ enum exit_code start_guard_check(const xmlNode *cib, const struct words *primiti
 			code = cli_error(0, "relevo status shows what to do",
 				"a restore or a rollback has partly overwritten the disks of '%s'",
 				primitives->word[i]);
+	return code;
+}
+
+static bool is_banned(const xmlNode *cib, const char *resource)
+{
+	return xml_child_by_id(xml_child(cib_configuration(cib), "constraints"), "rsc_location",
+		arena_printf(CONSTRAINT_RESTORE "%s", resource));
+}
+
+enum exit_code start_guard_delete_stale_bans(const xmlNode *cib, const struct words *primitives)
+{
+	for (int i = 0; i < primitives->count; i++) {
+		const char *id = primitives->word[i];
+		struct hold_replicas replicas;
+
+		if (!is_banned(cib, id))
+			continue;
+		replicas = hold_replicas_of(cib_find_primitive(cib, id));
+		if (check_complete(cib, primitives) != EXIT_OK ||
+			hold_ban_delete_stale(id, &replicas) != EXIT_OK)
+			return EXIT_REFUSED;
+	}
+	return EXIT_OK;
+}
+
+enum exit_code start_guard_check(const xmlNode *cib, const struct words *primitives)
+{
+	enum exit_code code = check_complete(cib, primitives);
+
 	for (int i = 0; i < primitives->count && code == EXIT_OK; i++)
-		if (xml_child_by_id(constraints, "rsc_location",
-			    arena_printf(CONSTRAINT_RESTORE "%s", primitives->word[i])))
+		if (is_banned(cib, primitives->word[i]))
 			code = cli_error(0,
 				"if none runs on any host, relevo doctor shows how to go on",
 				"a restore or a backup is using the disks of '%s'",

@@ -157,9 +157,9 @@ static void set_role(xmlNode *resource, const char *role)
 }
 
 /* A copy of the CIB with the new role, for xmlFreeDoc(). */
-static xmlDoc *copy_with_role(const struct role_change *change, bool runs)
+static xmlDoc *copy_with_role(const struct role_change *change, xmlDoc *cib, bool runs)
 {
-	xmlDoc *copy = xmlCopyDoc(change->cib, 1);
+	xmlDoc *copy = xmlCopyDoc(cib, 1);
 
 	if (!copy)
 		abort();
@@ -350,13 +350,27 @@ static enum exit_code refuse_role(const struct role_change *change, const char *
 		*describe_failures(change) ? ": " : "", describe_failures(change));
 }
 
+/* A service that waits for memory takes the room of one that stops. */
+static bool loses_its_place(const struct role_change *change, xmlDoc *stopped)
+{
+	struct deadline deadline = deadline_in(cli_options.timeout);
+	xmlDoc *cib = copy_with_role(change, stopped, true), *reply = NULL, *final_cib = NULL;
+	bool loses = scheduler_settle(cib, &deadline, &reply, &final_cib) &&
+		     find_straggler(change, scheduler_final_status(reply), true);
+
+	xmlFreeDoc(reply);
+	xmlFreeDoc(final_cib);
+	xmlFreeDoc(cib);
+	return loses;
+}
+
 static enum exit_code check_prediction(struct role_change *change, const xmlDoc *before, bool runs)
 {
 	struct deadline deadline = deadline_in(cli_options.timeout);
-	xmlDoc *cib = copy_with_role(change, runs), *after = NULL, *final_cib = NULL;
+	xmlDoc *cib = copy_with_role(change, change->cib, runs), *after = NULL, *final_cib = NULL;
 	struct words others = { 0 };
 	const char *straggler = NULL;
-	bool answers;
+	bool answers, stays_down = false;
 
 	if (runs && change->needs_cleanup)
 		forget_failures(change, xml_child(xmlDocGetRootElement(cib), "status"));
@@ -364,6 +378,8 @@ static enum exit_code check_prediction(struct role_change *change, const xmlDoc 
 	if (answers) {
 		straggler = find_straggler(change, scheduler_final_status(after), runs);
 		others = list_interrupted(change, before, after);
+		stays_down = change->is_restart && change->is_active && !runs &&
+			     !change->needs_cleanup && loses_its_place(change, final_cib);
 	}
 	xmlFreeDoc(final_cib);
 	xmlFreeDoc(after);
@@ -373,6 +389,10 @@ static enum exit_code check_prediction(struct role_change *change, const xmlDoc 
 			0, "try a longer --timeout", "Pacemaker's scheduler does not answer");
 	if (straggler)
 		return refuse_role(change, straggler, runs);
+	if (stays_down)
+		return cli_error(0,
+			"relevo status shows which services wait for room; stop them first",
+			"'%s' could not start again after its stop", change->name);
 	if (!others.count)
 		return EXIT_OK;
 	cli_print_line(stdout, "This also interrupts: %s", words_join(&others, ", "));
@@ -404,7 +424,8 @@ enum exit_code role_change_check(struct role_change *change, bool runs)
 		change->needs_cleanup = find_straggler(change, scheduler_status(reply), true) &&
 					*describe_failures(change);
 	}
-	if (code == EXIT_OK && runs && find_straggler(change, scheduler_status(reply), true))
+	if (code == EXIT_OK && runs &&
+		(change->is_restart || find_straggler(change, scheduler_status(reply), true)))
 		code = start_guard_check(xmlDocGetRootElement(change->cib), &change->primitives);
 	if (code == EXIT_OK && runs)
 		start_guard_cancel_rewrites(
@@ -435,7 +456,7 @@ static bool copy_roles(xmlNode *to, const xmlNode *element)
 static int write_role(const struct role_change *change, bool runs, char why[REASON_MAX])
 {
 	struct deadline deadline = deadline_in(cli_options.timeout);
-	xmlDoc *cib = copy_with_role(change, runs);
+	xmlDoc *cib = copy_with_role(change, change->cib, runs);
 	xmlDoc *update = xml_read("<resources/>", strlen("<resources/>"));
 	int r;
 
@@ -626,6 +647,8 @@ enum exit_code role_change_run(const char *name, bool runs, const struct deadlin
 	struct role_change change;
 	enum exit_code code = role_change_begin(&change, name, deadline);
 
+	if (code == EXIT_OK && runs)
+		code = start_guard_delete_stale_bans(root_of(&change), &change.primitives);
 	if (code == EXIT_OK)
 		code = role_change_check(&change, runs);
 	if (code == EXIT_OK)

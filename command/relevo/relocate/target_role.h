@@ -52,7 +52,8 @@ struct role_change {
 	bool is_active;          /* some part of it ran at the last check */
 	bool needs_cleanup;      /* it did not run then, and had failures */
 	bool is_confirmed;       /* the caller may set it: the check does not ask */
-	xmlDoc *cib;             /* as it was last read */
+	bool is_restart; /* the caller may set it: a start must be possible after the stop */
+	xmlDoc *cib;     /* as it was last read */
 	struct operation
 		*restart; /* the record of a restart, which may be that of an earlier one */
 };

@@ -8,6 +8,7 @@
 
 #include <errno.h>
 #include <libxml/tree.h>
+#include <string.h>
 #include <sys/file.h>
 #include <time.h>
 #include <unistd.h>
@@ -166,4 +167,50 @@ void hold_ban_delete(const struct hold_ban *ban)
 			arena_printf(
 				"delete the constraint " CONSTRAINT_RESTORE "%s", ban->resource),
 			"'%s' may still be banned from all nodes: %s", ban->resource, why);
+}
+
+/* A primary replica would keep the VM from starting on the other host. */
+static enum exit_code check_demoted(
+	const char *self, const char *host, const struct hold_replicas *replicas)
+{
+	for (int i = 0; i < replicas->names.count; i++) {
+		const char *name = replicas->names.word[i];
+		struct deadline deadline = deadline_in(SSH_TIMEOUT_MS);
+		struct host_call call = { .host = host,
+			.commands =
+				shell_command("drbdadm -c %s role %s", replicas->config, name) };
+		bool is_primary;
+
+		host_call_all(self, &call, 1, &deadline);
+		is_primary = call.status == 0 && call.text && strstr(call.text, "Primary");
+		free(call.text);
+		if (call.status < 0)
+			break; /* has_ended() decides on a host that does not answer */
+		if (is_primary)
+			return cli_error(0,
+				arena_printf(
+					"if the restore or rollback has ended, run drbdadm secondary %s there",
+					name),
+				"DRBD resource '%s' is still primary on %s or its peer", name,
+				host);
+	}
+	return EXIT_OK;
+}
+
+enum exit_code hold_ban_delete_stale(const char *resource, const struct hold_replicas *replicas)
+{
+	struct deadline deadline = deadline_in(CIB_TIMEOUT_MS);
+	char self[CLUSTER_NAME_MAX];
+	const char *host, *token;
+	struct hold_ban ban;
+
+	if (!find_ban(resource, &host, &token) || !*host)
+		return EXIT_OK;
+	cluster_own_name(self, &deadline);
+	if (check_demoted(self, host, replicas) != EXIT_OK ||
+		hold_ban_write(&ban, resource) != EXIT_OK)
+		return EXIT_REFUSED;
+	hold_ban_delete(&ban);
+	close(ban.lock);
+	return EXIT_OK;
 }

@@ -9,6 +9,7 @@
 #include <stdbool.h>
 
 #include "cli/message.h"
+#include "remote/hold_replicas.h"
 
 struct hold_ban {
 	const char *resource;
@@ -20,5 +21,9 @@ struct hold_ban {
 /* Both report a failure. After a success of the first, the caller closes `lock` at the end. */
 enum exit_code hold_ban_write(struct hold_ban *ret, const char *resource);
 void hold_ban_delete(const struct hold_ban *ban);
+
+/* Deletes the ban of a command that has ended, and refuses if it still runs or has left a replica
+ * primary. One without a host stays. */
+enum exit_code hold_ban_delete_stale(const char *resource, const struct hold_replicas *replicas);
 
 #endif

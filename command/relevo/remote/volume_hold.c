@@ -26,6 +26,7 @@ enum phase { BANNED, ACTIVATING, ACTIVE };
 static struct {
 	pid_t pid;
 	int pipe;
+	bool has_failed;
 	struct hold_ban ban;
 	struct shared_volumes volumes;
 	struct hold_replicas replicas;
@@ -130,11 +131,12 @@ bool volume_hold_end(void)
 
 	device_writer_release();
 	if (!holder.pid)
-		return true;
+		return !holder.has_failed;
 	close(holder.pipe);
 	while (waitpid(holder.pid, &status, 0) < 0 && errno == EINTR)
 		continue;
 	close(holder.ban.lock);
 	holder.pid = 0;
-	return status == 0;
+	holder.has_failed = status != 0;
+	return !holder.has_failed;
 }

@@ -35,7 +35,11 @@ static enum exit_code run_restart(char *const operands[], const struct deadline 
 	struct role_change change;
 	enum exit_code code = role_change_begin(&change, operands[0], deadline);
 
+	change.is_restart = true;
 	cluster_own_name(self, deadline);
+	if (code == EXIT_OK)
+		code = start_guard_delete_stale_bans(
+			xmlDocGetRootElement(change.cib), &change.primitives);
 	if (code == EXIT_OK)
 		code = role_change_check(&change, true);
 	if (code == EXIT_OK)
@@ -63,7 +67,8 @@ const struct subcommand restart_subcommand = {
 	.most = 1,
 	.summary = "Stop a VM or another service, and start it again",
 	.text = "Does what relevo stop and relevo start do, so a VM boots with its present "
-		"definition, on the node that the cluster chooses. If the command is interrupted "
+		"definition, on the node that the cluster chooses. A VM whose resource has the "
+		"parameter snapshot resumes instead. If the command is interrupted "
 		"in between, relevo status reports that; run it again, or run relevo start.",
 	.arguments = argument_help,
 	.examples = "relevo restart web\n",

@@ -55,8 +55,11 @@ relevo_check_path() (
 	[ -e "$1" ] || relevo_fail "there is no '$1' (copy it there)"
 )
 
-# URI DOMAIN: the VM may have ended by itself meanwhile.
+# URI DOMAIN STATE-FILE: the agent's state names the VM that it has started, even if the definition has changed since.
+# The VM may have ended by itself meanwhile.
 relevo_destroy_domain() (
+	started=$(sed -n 's/^uuid=//p' "$3" 2>/dev/null) || true
+	set -- "$1" "${started:-$2}"
 	reason=$(relevo_quietly virsh -c "$1" destroy --domain "$2" 2>&1) && exit
 	running=$(virsh -c "$1" list --name && virsh -c "$1" list --uuid) || relevo_fail "$reason"
 	! printf '%s\n' "$running" | grep -qxF -- "$2" || relevo_fail "$reason"

@@ -410,7 +410,8 @@ static enum exit_code prepare_guest(struct restore *restore)
 			restore->guest.name);
 	if (code == EXIT_OK)
 		code = check_preconditions(restore, cli_options.timeout);
-	volume_hold_end();
+	if (!volume_hold_end())
+		code = EXIT_PROBLEM;
 	restore->may_stop = false;
 	if (code == EXIT_OK && restore_create_has_options() && !restore->may_fill)
 		return cli_error(0, "relevo change changes it",
