@@ -233,6 +233,11 @@ class Acts(Sites):
                 "other_guest_ran_on": self.boots()["g3"] == boots["g3"],
                 "nobody_else_reset": self.without_power() == ["a"]}
 
+    def show_log(self) -> None:
+        """After the last act. The command exits with 1, because site a does not answer."""
+        self.step("relevo log tells what has happened")
+        self.screen.say(self.tell("b", "sh", "-c", "relevo log 2>&1 || [ $? = 1 ]"))
+
     def restore_site(self) -> None:
         """After the last act, for whoever wants to try the cluster."""
         self.step("site a has power again")
