@@ -126,7 +126,8 @@ in_order() { # PATTERN...: each matches a later line of $output than the one bef
 	done
 	run relevo restart seated
 	host=$(lab run c crm_resource --quiet --locate --resource seated)
-	lab run c sh -ec 'crm --force configure delete waiting seated; crm_attribute --name placement-strategy --delete'
+	lab run c cibadmin --delete-all --force --xpath '//primitive[@id="seated" or @id="waiting"]'
+	lab run c crm_attribute --name placement-strategy --delete
 	[[ $status == 2 && $host == a && $output == *"could not start again"* ]] || fail "$output"
 }
 
