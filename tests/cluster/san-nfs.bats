@@ -11,6 +11,11 @@ load ../support/san.bash
 	add_vm g1 --home=b
 }
 
+@test "stop, start, restart and the restore of the running VM work, and a snapshot is refused" {
+	daily_commands g1
+	[ "$(host_of g1)" = b ]
+}
+
 @test "it migrates live" {
 	migrate g1 c
 }

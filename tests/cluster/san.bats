@@ -104,6 +104,10 @@ load ../support/uefi.bash
 	only_active "$(host_of g1):g1"
 }
 
+@test "stop, start, restart and the restore of the running VM work, and a snapshot is refused" {
+	daily_commands g1
+}
+
 @test "a host that is cut off, and still reaches the disk, is fenced before its VM starts elsewhere" {
 	[ "$(host_of g1)" = b ] || migrate g1 b
 	fails_over g1 eval 'lab lose a,b 100; lab lose b,c 100'

@@ -156,6 +156,31 @@ migrate() { # VM HOST
 	until_true 10 has_stamp "$2" "$1" "$(page "$1" stamp)"
 }
 
+daily_commands() { # VM
+	local host boot before after restic='--restic=/var/log/restic --password-file=/run/password'
+	run -2 relevo snapshot "$1"
+	# shellcheck disable=SC2154 # set by run
+	[[ $output == *'relevo backup'* ]] || fail "$output"
+	run -2 relevo rollback "$1"
+	relevo stop "$1"
+	only_active
+	relevo start "$1"
+	until_true 60 page "$1" stamp
+	boot=$(page "$1")
+	relevo restart "$1" --force
+	until_true 60 page_differs "$1" '' "$boot"
+	until_true 60 page "$1" stamp
+	host=$(host_of "$1") before=$(page "$1" stamp)
+	on "$host" "echo secret >/run/password; restic init ${restic/restic/repo}; relevo backup $1 $restic --timeout=60s"
+	until_true 60 page_differs "$1" stamp "$(page "$1" stamp)"
+	after=$(page "$1" stamp)
+	on "$host" "relevo restore $1 $restic --replace --yes --timeout=60s"
+	until_true 60 page "$1" stamp
+	has_stamp "$(host_of "$1")" "$1" "$before"
+	run -1 has_stamp "$(host_of "$1")" "$1" "$after"
+	only_active "$(host_of "$1"):$1"
+}
+
 # Of a host only /var/log outlasts a power cut, so this keeps what its system disk would.
 prepare_loss() { # HOST
 	on "$1" 'tar -C / -cf /var/log/system.tar etc/corosync etc/hosts etc/libvirt etc/pki etc/relevo \
