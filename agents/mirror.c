@@ -73,11 +73,8 @@ static bool find_resource(void)
 	mirror = (struct mirror){
 		.resource = resource, .config = mirror_settings.config, .guard = guard
 	};
-	if (resource && strcmp(resource, record.resource) == 0) {
-		mirror.count = record.count;
-		mirror.devices = record.devices;
-		memcpy(mirror.minors, record.minors, sizeof(mirror.minors));
-	}
+	if (resource && strcmp(resource, record.resource) == 0)
+		mirror_record_give_minors(&record, &mirror);
 	return resource != NULL;
 }
 

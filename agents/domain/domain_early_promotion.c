@@ -23,10 +23,10 @@
 #include "domain_helper.h"
 #include "domain_precedence.h"
 #include "domain_promotion.h"
+#include "domain_start_watch.h"
 #include "drbd/failover_marker.h"
 #include "drbd/mirror_record.h"
 #include "drbd/mirror_tools.h"
-#include "drbd/promote_check.h"
 
 #define LOCK FAILOVER_PROMOTION_LOCK /* of the detached process */
 
@@ -36,6 +36,11 @@
 #define AWAIT_PAUSE  50
 /* Longer than the handler waits, because DRBD would complete a promotion that was given up. */
 #define PROMOTION_MS 300000
+
+/* A VM has at least four bytes in the helper's answer. */
+#define LISTED_MAX (HELPER_ANSWER_MAX / 4 + 1)
+
+#define NODE_VARIABLE "OCF_RESKEY_CRM_meta_on_node"
 
 static pid_t begun; /* the detached process, if this start has begun one */
 
@@ -73,70 +78,88 @@ static int lock_replicas(
 	return 0;
 }
 
-/* The arguments are the VM's parameters. */
-static void promote_early(const char *names, const char *file, const char *store)
+static void promote_early(const struct domain_mirrors *mirrors, const char *file)
 {
 	char guard[DRBD_NAME_MAX + 16];
 	struct domain domain = { .guard = guard };
-	struct domain_mirrors mirrors = {
-		.text = names, .config = "/etc/drbd.conf", .store = *store ? store : NULL
-	};
 	struct deadline now = deadline_in(0), deadline = deadline_start(PROMOTION_MS);
 	struct locks locks;
 	int r;
 
-	if (domain_mirrors_parse(&mirrors) || lock_replicas(&mirrors, &now, &locks) < 0)
+	if (lock_replicas(mirrors, &now, &locks) < 0)
 		return;
-	snprintf(guard, sizeof(guard), "early-%s", mirrors.names[0]);
-	r = domain_promote_and_demote(&domain, &mirrors, *file ? file : NULL, &deadline);
+	snprintf(guard, sizeof(guard), "early-%s", mirrors->names[0]);
+	r = domain_promote_and_demote(&domain, mirrors, file, &deadline);
 	if (r < 0 && r != -EALREADY)
-		log_line(LOG_INFO, "leaves DRBD resource '%s' to the start of its VM: %s", names,
-			domain.why);
+		log_line(LOG_INFO, "leaves DRBD resource '%s' to the start of its VM: %s",
+			mirrors->text, domain.why);
 }
 
-/* In the detached process. Its children inherit the lock, and outlive it if need be. */
-static void promote_all_early(void *node)
+/* Promotes the VMs of the helper's list. `ret` gets one DRBD resource of each, and a NULL. */
+static void promote_listed(char *list, char *ret[LISTED_MAX])
 {
+	char *names, *file, *store;
+
+	while ((names = strsep(&list, "\t")) && (file = strsep(&list, "\t")) &&
+		(store = strsep(&list, "\t"))) {
+		struct domain_mirrors mirrors = {
+			.text = names, .config = "/etc/drbd.conf", .store = *store ? store : NULL
+		};
+
+		if (domain_mirrors_parse(&mirrors) || !mirrors.count)
+			continue;
+		*ret = strdup(mirrors.names[0]);
+		ret += *ret != NULL;
+		if (fork() == 0) {
+			promote_early(&mirrors, *file ? file : NULL);
+			_exit(0);
+		}
+	}
+	*ret = NULL;
+	while (wait(NULL) > 0)
+		failover_marker_renew();
+}
+
+/*
+ * In the detached process; `resource` belongs to the VM whose start has begun it. Its children
+ * inherit the locks, and outlive it if need be. The helper has confirmed quorum, once for all VMs.
+ */
+static void promote_all_early(void *resource)
+{
+	static char *resources[LISTED_MAX];
 	struct deadline deadline = deadline_in(SCHEDULER_MS);
-	auto_close int lock = state_lock(LOCK, deadline_within(&deadline, LOCK_MS));
-	char ms[16], *rest, *names, *file, *store;
-	const char *const fields[] = { node, ms, NULL };
+	int lock = state_lock(LOCK, deadline_within(&deadline, LOCK_MS)), preference;
+	char ms[16];
+	const char *const fields[] = { getenv(NODE_VARIABLE), ms, NULL };
 	struct answer starts;
 
 	if (lock < 0)
 		return;
+	preference = state_lock(FAILOVER_PREFERENCE_LOCK, deadline_within(&deadline, LOCK_MS));
+	if (preference < 0)
+		return;
 	domain_precedence_end();
 	snprintf(ms, sizeof(ms), "%d", SCHEDULER_MS);
-	if (helper_ask("starts", fields, LOCK, &deadline, &starts) < 0) {
-		log_line(
-			LOG_WARNING, "cannot find out which other VMs start here: %s", starts.text);
+	if (helper_ask("starts", fields, LOCK, &deadline, &starts) < 0)
+		log_line(LOG_WARNING, "promotes no other VM early: %s", starts.text);
+	else if (*starts.text)
+		promote_listed(starts.text, resources);
+	else
 		return;
-	}
-	/* Once for all VMs. No promotion succeeds unless its handler's token round finds quorum. */
-	if (mirror_quorum(LOCK, deadline_within(&deadline, MIRROR_TOOL_TIMEOUT)) != 1)
-		return;
-	rest = starts.text;
-	while ((names = strsep(&rest, "\t")) && (file = strsep(&rest, "\t")) &&
-		(store = strsep(&rest, "\t"))) {
-		if (fork() == 0) {
-			promote_early(names, file, store);
-			_exit(0);
-		}
-	}
-	while (wait(NULL) > 0)
-		failover_marker_renew();
+	close(lock);
+	/* The start waits for this process, and an alarm would end it. A child has neither. */
+	if (fork() == 0)
+		domain_watch_starts(resources, preference, resource);
 }
 
 /* True if nothing is promoting this replica, and its promotion would call the handler. */
 static bool is_waiting(const struct mirror_record *record, const void *deadline)
 {
-	struct mirror mirror = {
-		.resource = record->resource, .count = record->count, .devices = record->devices
-	};
+	struct mirror mirror = { .resource = record->resource };
 	struct deadline now = deadline_in(0);
 	auto_close int lock = -1;
 
-	memcpy(mirror.minors, record->minors, sizeof(mirror.minors));
+	mirror_record_give_minors(record, &mirror);
 	if (!record->consumer || mirror_look(&mirror, false, deadline) != 1 ||
 		!domain_mirror_is_orphan(&mirror) || mirror.drbd.peer[0].disk != DRBD_DUNKNOWN)
 		return false;
@@ -145,14 +168,13 @@ static bool is_waiting(const struct mirror_record *record, const void *deadline)
 }
 
 /* The scheduler is not asked without need: with one VM, or if all have started at once. */
-static void begin_early_promotions(const struct deadline *deadline)
+static void begin_early_promotions(const char *resource, const struct deadline *deadline)
 {
-	char *node = getenv("OCF_RESKEY_CRM_meta_on_node");
 	struct mirror any = { 0 };
 
-	if (node && !failover_is_promoting() && mirror_read_version(&any) == 0 &&
+	if (getenv(NODE_VARIABLE) && !failover_is_promoting() && mirror_read_version(&any) == 0 &&
 		!mirror_is_9(&any) && mirror_record_any(is_waiting, deadline))
-		begun = detached_run(promote_all_early, node, PROMOTION_MS / 1000);
+		begun = detached_run(promote_all_early, (void *)resource, PROMOTION_MS / 1000);
 }
 
 int domain_promote_for_start(struct domain *domain, const struct domain_mirrors *mirrors,
@@ -174,7 +196,7 @@ int domain_promote_for_start(struct domain *domain, const struct domain_mirrors 
 	unlock_replicas(&locks);
 	/* Only if the handler was needed: a VM that was promoted early has nothing to add. */
 	if (r == 0 && mirrors->count && failover_marker_of(mirrors->names[0]) >= began)
-		begin_early_promotions(deadline);
+		begin_early_promotions(mirrors->names[0], deadline);
 	return r;
 }
 

@@ -321,7 +321,7 @@ static int unfence_peer(void)
 			drbd_disk_name(disks.here), drbd_disk_name(disks.worst));
 		return FENCE_FAILED;
 	}
-	if (fence_ask_cluster(&fence.inquiry, "look", &before) < 0) {
+	if (fence_ask_cluster(&fence.inquiry, "tidy", &before) < 0) {
 		report(LOG_ERR, "cannot look for the constraint: %s", fence.inquiry.said.text);
 		return FENCE_FAILED;
 	}

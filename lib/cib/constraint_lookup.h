@@ -37,6 +37,9 @@ bool constraints_is_unprepared(const xmlNode *location);
 /* The same for the ban of a VM with a partly overwritten disk. "RESOURCE.DISK" follows. */
 #define CONSTRAINT_INCOMPLETE "relevo-incomplete-"
 
+/* Begins the id of the constraint that keeps VMs on the host that has promoted them early. */
+#define CONSTRAINT_EARLY_START "relevo-early-start-"
+
 /* True if a tool has set the constraint for the time being, such as for a move or a drain. */
 bool constraints_is_temporary(const xmlNode *constraint);
 

@@ -35,4 +35,7 @@ bool failover_marker_is_set(void);
 /* True if another process holds that lock. The test takes it for a moment. */
 bool failover_is_promoting(void);
 
+/* The lock that is held from before those promotions until the VMs have started. */
+#define FAILOVER_PREFERENCE_LOCK "early-start"
+
 #endif

@@ -121,6 +121,13 @@ int mirror_record_find(struct mirror_record *ret, const char *resource)
 	return *ret->resource ? 0 : -ENOENT;
 }
 
+void mirror_record_give_minors(const struct mirror_record *record, struct mirror *mirror)
+{
+	mirror->count = record->count;
+	mirror->devices = record->devices;
+	memcpy(mirror->minors, record->minors, sizeof(mirror->minors));
+}
+
 bool mirror_record_any(
 	bool (*matches)(const struct mirror_record *record, const void *data), const void *data)
 {

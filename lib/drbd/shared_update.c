@@ -1,29 +1,38 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* shared_update: reads the membership from the status section. */
+/* shared_update: reads the nodes' attributes, and the membership from the status section. */
 #include "shared_update.h"
-
-#include <string.h>
 
 #include "base/xml.h"
 #include "cib/cib.h"
-#include "drbd/cib_nodes.h"
 
-/* The CIB has the feature set of the oldest node, which is the DC. */
-bool constraint_may_share(const xmlNode *cib)
+const char *shared_update_version(const xmlNode *cib, const char *name)
 {
-	bool has_old_node = !cib_has_feature_set(cib, 3, 19, 5);
-	int in_ring = 0;
+	const xmlNode *node = cib_node_by_name(cib, name);
 
-	xml_each (state, xml_child(cib, "status"), "node_state") {
-		const char *version = cib_option(xml_child(state, "transient_attributes"),
-			"instance_attributes", "#feature-set");
-		bool is_in_ring = cib_node_has_state(state, "in_ccm", "true");
+	return node ? cib_option(node, "instance_attributes", SHARED_UPDATE_ATTRIBUTE) : NULL;
+}
 
-		in_ring += is_in_ring;
-		if (is_in_ring && !xml_is(state, "join", "member"))
-			return false;
-		if (has_old_node && version && strverscmp(version, "3.19.5") >= 0)
+bool shared_update_allows_peer(const xmlNode *cib, const char *name)
+{
+	return cib_score(shared_update_version(cib, name)) >= 1;
+}
+
+bool shared_update_allows_absent(const xmlNode *cib)
+{
+	cib_each_node (node, cib) {
+		const char *name = xml_get(node, "uname");
+
+		if (!shared_update_has_joined(cib, name) && !shared_update_allows_peer(cib, name))
 			return false;
 	}
-	return in_ring <= 2;
+	return true;
+}
+
+bool shared_update_has_joined(const xmlNode *cib, const char *name)
+{
+	xml_each (state, xml_child(cib, "status"), "node_state")
+		if (xml_is(state, "uname", name))
+			return cib_node_has_state(state, "in_ccm", "true") &&
+			       xml_is(state, "join", "member");
+	return false;
 }

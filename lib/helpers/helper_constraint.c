@@ -8,6 +8,7 @@
  * may be older than the peer's; and "1" for a look that has no time to wait for a batch. The answer
  * is what the cluster's configuration says after that (fence_view.h):
  * - look changes nothing.
+ * - tidy is a look that also makes the changes of cib_upkeep.h, whose failure does not count.
  * - place succeeds once the constraint excludes the peer.
  * - replace is the same for one that lets the peer alone be promoted: it is an old one.
  * - admit succeeds once it lets all those nodes through, or there is none.
@@ -31,10 +32,11 @@
 #include "base/value.h"
 #include "base/xml.h"
 #include "cib/pacemaker.h"
+#include "constraint/cib_change.h"
+#include "constraint/cib_upkeep.h"
 #include "constraint/constraint_change.h"
 #include "constraint/request_queue.h"
 #include "drbd/fence_view_xml.h"
-#include "drbd/shared_update.h"
 
 #define NAME_MS     5000 /* for Pacemaker to tell this node's name */
 #define LEADER_NICE (-5)
@@ -67,21 +69,25 @@ static void read_node_name(void)
 	}
 }
 
-static void read_views(void)
+static int run_query(struct pacemaker_call *call, char **ret_text)
+{
+	return pacemaker_run(call, deadline_within(&deadline, CIB_TOOL_MS), ret_text);
+}
+
+/* Returns the CIB for xmlFreeDoc(), or NULL if all requests have failed. */
+static xmlDoc *read_views(void)
 {
 	struct pacemaker_call call = { .argv = (const char *[]){ PACEMAKER_CIB, NULL } };
 	auto_free char *text = NULL;
-	int r = constraint_run_tool(&call, &deadline, &text);
+	int r = run_query(&call, &text);
 	xmlDoc *document = r == PACEMAKER_DONE ? xml_read_bare(text, call.size) : NULL;
 	const xmlNode *cib = document ? xmlDocGetRootElement(document) : NULL;
-	bool may_share = cib && constraint_may_share(cib);
 	char away[CONSTRAINT_WHY_MAX];
 
 	snprintf(away, sizeof(away), "pacemaker does not answer here (%.400s)", call.why);
 	each_request (request) {
 		const char *why = NULL;
 
-		request->may_share = may_share;
 		if (r > 0 || r == -EIO)
 			constraint_fail(request, -ENOTCONN, away);
 		else if (r < 0)
@@ -90,26 +96,45 @@ static void read_views(void)
 				 &request->names, &why) != FOUND_ALL)
 			constraint_fail(request, -ENOENT, why);
 	}
-	xmlFreeDoc(document);
+	return document;
 }
 
 /* Carries out all verbs but look, and reads what has come of them. */
-static void change_constraints(void)
+static void change_constraints(const xmlNode *cib)
 {
 	bool any = false;
 
 	each_request (request) {
 		if (request->verb != CONSTRAINT_LOOK && !request->view.quorate)
-			constraint_fail(request, -EAGAIN, CONSTRAINT_NO_QUORUM);
+			constraint_fail(request, -EAGAIN, CIB_NO_QUORUM);
 		else
 			any |= request->verb != CONSTRAINT_LOOK;
 	}
 	if (!any)
 		return;
-	constraint_change_all(requests, batch.count, &deadline);
-	read_views();
+	constraint_change_all(requests, batch.count, cib, &deadline);
+	xmlFreeDoc(read_views());
 	each_request (request)
 		request->error = constraint_check_result(request);
+}
+
+/* A host that continues alone ends the lost peer's preference, which would move VMs at its return.
+ */
+static void keep_up(const xmlNode *cib)
+{
+	const char *node = NULL;
+	bool declares = false;
+
+	each_request (request) {
+		if (!request->view.quorate || !(request->tidies || constraint_wants_ban(request)))
+			continue;
+		node = request->names.node;
+		declares |= request->tidies;
+	}
+	if (node)
+		upkeep_end_preferences(cib, node, &deadline);
+	if (declares)
+		upkeep_declare_version(cib, node, &deadline);
 }
 
 /*
@@ -136,7 +161,7 @@ static void confirm_quorum(void)
 	each_request (request) {
 		if (!needs_token_round(request))
 			continue;
-		quorate = asked ? quorate : constraint_confirm_quorum(&deadline) == 1;
+		quorate = asked ? quorate : cib_confirm_quorum(&deadline);
 		asked = true;
 		request->view.quorate = quorate;
 	}
@@ -162,7 +187,7 @@ static long long read_fencing_time(const char *peer)
 	struct pacemaker_call call = { .argv = (const char *[]){ PACEMAKER_FENCINGS(peer), NULL } };
 	auto_free char *text = NULL;
 
-	if (constraint_run_tool(&call, &deadline, &text) != PACEMAKER_DONE)
+	if (run_query(&call, &text) != PACEMAKER_DONE)
 		return 0;
 	return fence_history_read(text, call.size, peer);
 }
@@ -185,9 +210,15 @@ static void read_history(void)
 
 static void serve(void)
 {
+	xmlDoc *document;
+
 	read_node_name();
-	read_views();
-	change_constraints();
+	document = read_views();
+	if (document) {
+		change_constraints(xmlDocGetRootElement(document));
+		keep_up(xmlDocGetRootElement(document));
+	}
+	xmlFreeDoc(document);
 	confirm_quorum();
 	queue_release(&batch);
 	read_history();
@@ -249,6 +280,7 @@ static void read_request(char *text, struct constraint_request *ret)
 		.client = strcmp(fields[11], "1") == 0 };
 	sscanf(question->allowed, "%127s", ret->host);
 	ret->verb = read_verb(fields[0]);
+	ret->tidies = strcmp(fields[0], "tidy") == 0;
 	ret->asks_name = !*fields[2];
 	ret->behind = strcmp(fields[12], "1") == 0;
 	ret->is_alone = ret->verb == CONSTRAINT_LOOK && strcmp(fields[13], "1") == 0;

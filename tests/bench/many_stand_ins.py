@@ -91,6 +91,9 @@ class StandIns:
         self.cluster.write(SECOND, f"{DIRECTORY}/start-ms", str(START_MS))
         self.cluster.settle()
         add_vms(self.cluster, self.entries, names(count), FIRST)
+        # The stand-in's configuration names no handler, so the monitors have not called it.
+        self.cluster.run(FIRST, f"LD_PRELOAD={DIRECTORY}/stand_in_proc DRBD_RESOURCE={names(1)[0]} "
+                                "/usr/lib/drbd/mirror-fence-peer unfence-peer")
 
     def measure(self, count: int, actions: int, state: str = LOST) -> Figures:
         """first_s is the time until the VM with the highest priority runs, which is in the middle of the CIB."""

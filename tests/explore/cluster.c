@@ -54,15 +54,12 @@ struct cib *cib_of(struct world *world, int i)
 	return is_member(world, i) ? &world->cib : &world->node[i].cib;
 }
 
-/* create_constraint() of helper_constraint.c: where a quorum device votes it counts twice. */
-void set_only(struct world *world, int i, int only)
+void set_only(struct world *world, int i, int only, int epochs)
 {
 	struct cib *cib = cib_of(world, i);
 
 	cib->only = (uint8_t)only;
-	cib->epoch += only && setup->qnetd && cib->seen[!i] == SEEN_DOWN && mutant != MUTANT_EPOCH
-			      ? 2
-			      : 1;
+	cib->epoch += epochs;
 	world->node[0].tried = world->node[1].tried = 0;
 }
 
@@ -128,6 +125,7 @@ void stop_power(struct world *world, int i)
 	each_mirror(world, i, setup->nine ? nine_lose_power : lose_mirror);
 	watchdog_lose_power(node);
 	node->off = true;
+	node->changed = false;
 	node->ring = node->stale = node->proof = node->silent = node->deaf = node->in_sync = 0;
 	memset(node->cib.seen, 0, sizeof(node->cib.seen));
 	memset(node->cib.fenced, 0, sizeof(node->cib.fenced));
@@ -328,7 +326,7 @@ static bool has_booted(struct world *world, int i)
 	return world->node[i].up || !world->node[!i].link || is_stalled(world, !i);
 }
 
-static bool join(struct world *world, int i)
+static bool join_cluster(struct world *world, int i, bool wins_tie)
 {
 	struct node *node = &world->node[i];
 	struct cib *cib = &world->cib;
@@ -341,7 +339,7 @@ static bool join(struct world *world, int i)
 		*cib = (struct cib){ 0 };
 		take_constraints(cib, &node->cib);
 		cib->seen[!i] = SEEN_LOST;
-	} else if (node->cib.epoch > cib->epoch) {
+	} else if (node->cib.epoch + wins_tie > cib->epoch) {
 		take_constraints(cib, &node->cib);
 	}
 	cib->seen[i] = SEEN_MEMBER;
@@ -349,6 +347,20 @@ static bool join(struct world *world, int i)
 	node->proof = false;
 	each_mirror(world, i, setup->nine ? start_three : start_mirror);
 	return true;
+}
+
+static bool join(struct world *world, int i)
+{
+	return join_cluster(world, i, false);
+}
+
+/* Between equal epochs num_updates decides, which counts changes of the status. */
+static bool join_with_tie(struct world *world, int i)
+{
+	const struct cib *own = &world->node[i].cib, *cib = &world->cib;
+
+	return own->epoch == cib->epoch && (own->only != cib->only || own->aside != cib->aside) &&
+	       join_cluster(world, i, true);
 }
 
 /* The node is in the ring again, or the third vote goes to it. */
@@ -366,6 +378,7 @@ static bool enter_ring(struct world *world, int i)
 	if (world->pause || !watchdog_allows_entry(world, i))
 		return false;
 	node->ring = RING_IN;
+	node->changed = false;
 	world->proven[i] = world->clean[i] = false;
 	return !watchdog_joins_at_once(world, i) || join(world, i);
 }
@@ -473,6 +486,8 @@ const struct event cluster_events[] = {
 		.kind = HASTE },
 	{ "enter", "@ is in the ring, and has quorum", enter_ring, .kind = STEP },
 	{ "join", "@ joins the cluster, and the mirror is up there", join, .kind = STEP },
+	{ "join-tie", "@ joins the cluster, and its CIB wins with the same epoch", join_with_tie,
+		.kind = STEP },
 	{ "fence", "@ is fenced", fence, .kind = STEP },
 	{ "minute", "a minute has passed since @ was fenced", forget_fencing, .kind = CLOCK },
 	{ 0 },

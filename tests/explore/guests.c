@@ -10,8 +10,6 @@
 #include "drbd/drbd.h"
 #include "world.h"
 
-bool early_return_counts = true;
-
 /* The clone's other instance is notified, and connects again. */
 bool start_mirror(struct world *world, int i)
 {
@@ -328,7 +326,8 @@ static bool keeps_plan(const struct world *world, int i)
 }
 
 /*
- * The fenced peer is back before the guest's turn has come, and the scheduler chooses it after all.
+ * The fenced peer is back before the guest's turn has come, and gets the guest. That takes a person
+ * or a failure, because the guest prefers this node: start_preference.h.
  */
 static bool change_plan(struct world *world, int i)
 {
@@ -340,12 +339,7 @@ static bool change_plan(struct world *world, int i)
 
 static bool change_plan_freely(struct world *world, int i)
 {
-	return !early_return_counts && change_plan(world, i);
-}
-
-static bool change_plan_as_fault(struct world *world, int i)
-{
-	return early_return_counts && change_plan(world, i);
+	return mutant == MUTANT_PREFERENCE && change_plan(world, i);
 }
 
 /* Pacemaker has the mirror promoted, or the guest started, which promotes it. */
@@ -416,7 +410,7 @@ static bool promote_early(struct world *world, int i)
 	if (world->cib.only || world->cib.seen[!i] != SEEN_DOWN)
 		return false;
 	world->node[i].placed = true;
-	set_only(world, i, 1 + i);
+	set_only(world, i, 1 + i, 1);
 	return true;
 }
 
@@ -536,8 +530,8 @@ const struct event guest_events[] = {
 		.kind = REPAIR, .retries = true },
 	{ "replan", "after the early promotion on @, pacemaker places the guest on ~",
 		change_plan_freely, .kind = REPAIR, .retries = true },
-	{ "replan-fault", "after the early promotion on @, pacemaker places the guest on ~",
-		change_plan_as_fault, .kind = FAULT, .retries = true },
+	{ "replan-fault", "after the early promotion on @, a person has the guest started on ~",
+		change_plan, .kind = FAULT, .retries = true },
 	{ "early-killed", "the early promotion on @ is killed before its demotion", kill_early,
 		.kind = FAULT },
 	{ "stop", "pacemaker stops the guest on @", move_away, .kind = STEP },

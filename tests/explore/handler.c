@@ -130,8 +130,31 @@ static bool peer_answers(const struct world *world, int i)
 }
 
 /*
+ * The first rule of cib_change.h: a node that is cut off makes one change at most. The model allows
+ * that change at any time, although it must really follow a token round before the cut.
+ */
+static bool begin_change(struct world *world, int i)
+{
+	struct node *node = &world->node[i];
+
+	if (node->changed && mutant != MUTANT_CHANGES)
+		return false;
+	node->changed = !corosync_has_quorum(world, i);
+	return true;
+}
+
+/*
+ * The second rule: the epochs by which a change puts this CIB ahead of the peer's. The added epoch
+ * does not count if the peer has it too or, for a node that is cut off, the others.
+ */
+static int count_epochs(struct world *world, int i, bool has_peer_left)
+{
+	return has_peer_left && corosync_has_quorum(world, i) && mutant != MUTANT_EPOCH ? 2 : 1;
+}
+
+/*
  * The constraint, by the helper's verbs "place", "replace" and "remove". It changes nothing unless
- * the CIB claims quorum, and asks corosync only afterwards.
+ * the CIB claims quorum. A shared update is the same for each of its resources.
  */
 static bool exclude_peer(struct world *world, int i)
 {
@@ -141,10 +164,13 @@ static bool exclude_peer(struct world *world, int i)
 	if (!cib_answers(world) || !cib_claims_quorum(world, i) || (only == 2 - i && !replaces))
 		return false;
 	world->node[i].placed = true;
-	if (only != 1 + i) {
-		set_only(world, i, 1 + i);
-		tell(i, "the handler on @ has the cluster promote @ alone");
-	}
+	if (only == 1 + i)
+		return true;
+	if (!begin_change(world, i))
+		return false;
+	set_only(
+		world, i, 1 + i, count_epochs(world, i, cib_of(world, i)->seen[!i] != SEEN_MEMBER));
+	tell(i, "the handler on @ has the cluster promote @ alone");
 	return true;
 }
 
@@ -154,11 +180,24 @@ static bool readmit_peer(struct world *world, int i)
 
 	if (!cib_answers(world) || !cib_claims_quorum(world, i))
 		return false;
-	if (only == 1 + i) {
-		set_only(world, i, 0);
-		tell(i, "the constraint against ~ is removed");
-	}
-	return !only || only == 1 + i;
+	if (only != 1 + i)
+		return !only;
+	if (!begin_change(world, i))
+		return false;
+	set_only(world, i, 0, count_epochs(world, i, !is_member(world, !i)));
+	tell(i, "the constraint against ~ is removed");
+	return true;
+}
+
+/* For any number of DRBD resources that the model lacks, or for a start preference. */
+static bool change_for_others(struct world *world, int i)
+{
+	struct node *node = &world->node[i];
+
+	if (world->turned || node->ring != RING_SILENT || node->changed || !begin_change(world, i))
+		return false;
+	node->cib.epoch += mutant == MUTANT_CHANGES ? 3 : 1;
+	return true;
 }
 
 /* Answers a question that changes nothing. */
@@ -379,6 +418,8 @@ const struct event handler_events[] = {
 	{ "place-alone",
 		"@ has just lost the others, and nobody else gets the constraint that it places",
 		place_alone, .kind = FAULT, .retries = true },
+	{ "change-alone", "@ is cut off while it changes the CIB for other DRBD resources",
+		change_for_others, .kind = FAULT, .retries = true },
 	{ "unfence-peer", NULL, run_unfence, .kind = HASTE },
 	{ "monitor", "the mirror's monitor on @ finds all well, and calls unfence-peer",
 		unfence_whole, .kind = CLOCK },

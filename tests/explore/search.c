@@ -414,10 +414,6 @@ struct result search(const struct options *options)
 
 	memset(&search_, 0, sizeof(search_));
 	search_.options = options;
-	/* As docs/drbd.md says; and for two independent guests, whose search would take too long.
-	 */
-	early_return_counts = options->faults > 3 || (options->faults < 3 && setup->watchdog) ||
-			      (options->faults == 3 && setup->sites);
 	search_.size = has_two_mirrors() ? sizeof(world)
 		       : setup->nine     ? offsetof(struct world, mesh) + sizeof(world.mesh)
 					 : offsetof(struct world, aside);

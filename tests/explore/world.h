@@ -79,6 +79,7 @@ struct node {
 	uint8_t off, dark; /* dark: its fence device does not answer */
 	uint8_t cut, ring; /* cut: its line to the ring; enum reach */
 	uint8_t stale;     /* corosync has lost quorum, and its CIB still claims it */
+	uint8_t changed;   /* it has changed its CIB since it was cut off */
 	uint8_t proof;     /* when it left the ring the other one was fenced */
 	uint8_t silent;    /* its ringd does not run */
 	uint8_t deaf;      /* its controller does not answer */
@@ -267,6 +268,7 @@ enum mutant {
 	MUTANT_ROUND_REMOVE, /* ... the same, only after the constraint is removed */
 	MUTANT_MAJORITY,     /* ... qnetd's vote is not a node that stores the constraint */
 	MUTANT_EPOCH,        /* ... the peer's CIB may have a change of its own */
+	MUTANT_CHANGES,      /* ... or many, because it does not confirm each */
 	MUTANT_SOLE,         /* ... the lost peer may have been primary, too */
 	MUTANT_MIGRATION,    /* ... a live migration to or from the lost peer is under way */
 	MUTANT_PROMOTION,    /* ... a promotion waits for the lost peer, not frozen I/O */
@@ -287,6 +289,7 @@ enum mutant {
 	MUTANT_ORDER,        /* ... or needs the peer's data, and is not the first one */
 	MUTANT_UNDECIDED,    /* ... or may change while the first one's promotion waits */
 	MUTANT_EARLY,        /* early promotion: a constraint is placed without a promotion */
+	MUTANT_PREFERENCE,   /* ... the guest does not prefer this node until it starts */
 	MUTANT_WINDOW_DATA,  /* window: a disk is not UpToDate */
 	MUTANT_WINDOW_LINK,  /* ... there is no connection, or I/O is frozen */
 	MUTANT_WINDOW_HOLD,  /* ... something else than the guest has the mirror open */
@@ -309,12 +312,6 @@ enum mutant {
 	MUTANTS,
 };
 extern enum mutant mutant;
-
-/*
- * Whether it counts as a fault that a lost node returns between an early promotion and the start of
- * its guest. A boot normally takes longer than that. docs/drbd.md says which promises assume so.
- */
-extern bool early_return_counts;
 
 enum kind {
 	STEP,  /* happens by itself, soon */
@@ -388,8 +385,8 @@ bool is_member(const struct world *world, int i);
 bool is_quorate(const struct world *world, int i);
 /* The configuration that this node sees. */
 struct cib *cib_of(struct world *world, int i);
-/* Changes the handlers' constraint there. */
-void set_only(struct world *world, int i, int only);
+/* Changes the handlers' constraint there, which adds so many epochs. */
+void set_only(struct world *world, int i, int only, int epochs);
 /* True if a quorate partition without this node could fence it, given a device that works. */
 bool can_request_fencing(const struct world *world, int i);
 bool can_fence(const struct world *world, int i);

@@ -73,8 +73,8 @@ lose_race_at() { # OPTION
 		[[ $(answer_of $number) == "ok web-0$number-mirrors "*" kvm-01 kvm-02 1 1 1 1 1 1 0 0 kvm-02" ]]
 	done
 	[ "$(cut -d ' ' -f 1,2 "$CALLS" | paste -sd ,)" = \
-		"crm_node,cibadmin --query,quorum round,cibadmin --modify,cibadmin --create,cibadmin --query,quorum round,stonith_admin --history" ]
-	grep -q '^<cib .* epoch="5"' "$CIB"
+		"crm_node,cibadmin --query,quorum round,cibadmin --modify,quorum round,cibadmin --create,cibadmin --query,quorum round,stonith_admin --history" ]
+	[ "$(epoch)" = 3 ]
 	: >"$CALLS"
 	queue_up remove 1 2 4
 	open_gate
@@ -83,106 +83,162 @@ lose_race_at() { # OPTION
 	[ "$(count_calls 'cibadmin --delete')" = 1 ]
 }
 
-@test "without a majority of the nodes, each constraint of a batch raises the epoch twice" {
-	sed -i 's|<node id="3" uname="quorum"/>||' "$CIB"
-	queue_up place 1 2
-	open_gate
-	grep -q '^<cib .* epoch="5"' "$CIB"
+@test "an update is shared against a peer that is lost or a member, and among any number of nodes" {
+	for edit in 's/in_ccm="false".*expected="down"/in_ccm="false" crmd="offline" join="member" expected="member"/' \
+		's/in_ccm="false".*expected="down"/in_ccm="true" crmd="online" join="member"/' \
+		's|<node_state id="3".*|&<node_state id="4" uname="kvm-04" in_ccm="true" crmd="online" join="member"/>|'; do
+		begin_failover 4
+		sed -i "$edit" "$CIB"
+		queue_up place 1 2 3
+		open_gate
+		[[ $(constraints) == "web-01 web-02 web-03" && $(epoch) == 3 ]]
+	done
 }
 
-@test "against a peer that is lost and not yet fenced, each constraint of a batch counts, too" {
-	sed -i '/uname="kvm-01" in_ccm/s/in_ccm="false".*expected="down"/in_ccm="false" crmd="offline" join="member" expected="member"/' "$CIB"
+@test "against a peer with an older release, each constraint gets an update of its own" {
+	give_peer_older_release
 	queue_up place 1 2 3
 	open_gate
-	[ "$(count_calls 'cibadmin --create')" = 1 ]
-	grep -q '^<cib .* epoch="4"' "$CIB"
+	[[ $(constraints) == "web-01 web-02 web-03" && $(epoch) == 7 ]]
 }
 
-@test "against a peer that is a member, each constraint gets an update of its own" {
-	sed -i '/uname="kvm-01" in_ccm/s/in_ccm="false".*expected="down"/in_ccm="true" crmd="online" join="member"/' "$CIB"
-	queue_up place 1 2 3
-	open_gate
-	[[ $(count_calls 'cibadmin --create') == 3 && $(count_calls 'cibadmin --modify') == 0 ]]
-	[ "$(constraints)" = "web-01 web-02 web-03" ]
-}
-
-@test "a request against a member is carried out beside a shared update against a peer that is down" {
+@test "a request against such a peer is carried out beside a shared update" {
 	PEERS[2]=quorum
 	queue_up place 1 2 3
 	open_gate
-	[ "$(count_calls 'cibadmin --create')" = 2 ]
-	[ "$(constraints | xargs -n 1 | sort | xargs)" = "web-01 web-02 web-03" ]
+	[[ $(constraints) == "web-01 web-02 web-03" && $(count_calls 'cibadmin --create') == 2 ]]
 }
 
-@test "a batch adds its epochs to those that another host has added meanwhile" {
-	echo "[ \$1 != --modify ] || sed -i '1s/ epoch=\"1\"/ epoch=\"12\"/' $CIB" >"$STAND_INS/before-cibadmin"
-	queue_up place 1 2 3
-	open_gate
-	grep -q '^<cib .* epoch="15"' "$CIB"
-}
-
-@test "a batch keeps the distance to the CIB of a returning node, whether that is older or newer" {
-	for epoch in 0 2; do
-		sed "1s/ epoch=\"1\"/ epoch=\"$epoch\"/" "$CIB" >"$STAND_INS/other-$epoch.xml"
+@test "unfence-peer declares this host's release once, and keeps an administrator's value" {
+	ask look 1
+	wait $!
+	[ "$(epoch)" = 1 ]
+	for _ in 1 2; do
+		queue_up tidy 1 2
+		open_gate
 	done
-	echo "for other in $STAND_INS/other-*; do CIB_file=\$other /usr/sbin/cibadmin \"\$@\" <$STAND_INS/input >/dev/null; done" |
-		sed "1i [ \$1 != --create ] || cat >$STAND_INS/input; exec <$STAND_INS/input" >"$STAND_INS/before-cibadmin"
-	: >"$STAND_INS/input"
-	queue_up place 1 2 3
+	[[ $(count_calls crm_attribute) == 1 && $(answer_of 2) == "ok web-02-mirrors "* ]]
+	[ "$(crm_attribute --node kvm-02 --name relevo-shared-updates --query --quiet)" = 1 ]
+	crm_attribute --node kvm-02 --name relevo-shared-updates --update 0
+	queue_up tidy 1
 	open_gate
-	[ "$(grep -ho ' epoch="[0-9]*"' "$STAND_INS/other-0.xml" "$CIB" "$STAND_INS/other-2.xml" | tr -dc 0-9)" = 345 ]
+	[ "$(crm_attribute --node kvm-02 --name relevo-shared-updates --query --quiet)" = 0 ]
 }
 
-@test "while a node is joining, each constraint gets an update of its own" {
-	sed -i '/<node_state id="3"/s/join="member"/join="down"/' "$CIB"
-	queue_up place 1 2 3
-	open_gate
-	[[ $(count_calls 'cibadmin --create') == 3 && $(count_calls 'cibadmin --modify') == 0 ]]
+# As a joining node does, each file other-* gets all changes.
+mirror_changes() {
+	cat >"$STAND_INS/before-cibadmin" <<-END
+		case "\$*" in *--xml-pipe*) cat >$STAND_INS/input ;; *) : >$STAND_INS/input ;; esac
+		for other in $STAND_INS/other-*.xml; do
+			CIB_file=\$other /usr/sbin/cibadmin "\$@" <$STAND_INS/input >/dev/null 2>&1
+		done
+		exec <$STAND_INS/input
+	END
 }
 
-@test "if more than two nodes are left, each constraint gets an update of its own" {
-	sed -i 's|<node_state id="3".*|&<node_state id="4" uname="kvm-04" in_ccm="true" crmd="online" join="member"/>|' "$CIB"
-	queue_up place 1 2 3
-	open_gate
-	[[ $(count_calls 'cibadmin --create') == 3 && $(count_calls 'cibadmin --modify') == 0 ]]
+@test "a joining node gets both epochs with the constraints, or neither if it has placed one of them itself" {
+	for requests in 2 "1 2 3"; do
+		begin_failover 4
+		cp "$CIB" "$STAND_INS/before"
+		printf '%s\n' place web-02 kvm-01 kvm-02 kvm-01 30000 | "$HELPERS/constraint"
+		sed 's/ epoch="3"/ epoch="2"/' "$CIB" >"$STAND_INS/other-own.xml"
+		sed 's/ epoch="1"/ epoch="0"/' "$STAND_INS/before" >"$STAND_INS/other-old.xml"
+		sed 's/ epoch="1"/ epoch="2"/' "$STAND_INS/before" >"$STAND_INS/other-new.xml"
+		cp "$STAND_INS/before" "$CIB"
+		mirror_changes
+		# shellcheck disable=SC2086 # a list
+		queue_up place $requests
+		open_gate
+		[[ $(epoch) == 3 && $(CIB=$STAND_INS/other-own.xml epoch) == 2 ]]
+		[[ $(CIB=$STAND_INS/other-old.xml epoch) == 2 && $(CIB=$STAND_INS/other-new.xml epoch) == 4 ]]
+		[ "$(CIB=$STAND_INS/other-new.xml constraints)" = "$(constraints)" ]
+	done
 }
 
-@test "during an upgrade to Pacemaker 3, each constraint gets an update of its own" {
-	sed -i 's|\(<node_state id="3".*\)/>|\1><transient_attributes id="3"><instance_attributes id="s3"><nvpair id="f3" name="#feature-set" value="3.20.1"/></instance_attributes></transient_attributes></node_state>|' "$CIB"
-	queue_up place 1 2 3
+@test "an epoch above Pacemaker's largest sum is raised too" {
+	sed -i 's/ epoch="1"/ epoch="2000000"/' "$CIB"
+	queue_up place 1 2
 	open_gate
-	[[ $(count_calls 'cibadmin --create') == 3 && $(count_calls 'cibadmin --modify') == 0 ]]
+	[[ $(epoch) == 2000002 && $(constraints) == "web-01 web-02" ]]
 }
 
-@test "a node that has lost its quorum unnoticed, or waits for it, gains no epoch by a batch" {
-	for answer in "ok no" "error 110 it did not answer in time"; do
+@test "a node that has lost its quorum unnoticed, waits for it, or cannot ask Corosync changes nothing" {
+	for answer in "ok no" "error 110 it did not answer in time" "error 5 no answer"; do
 		echo "$answer" >"$STAND_INS/quorum"
+		: >"$CALLS"
 		queue_up place 1 2 3
 		open_gate
-		[[ $(answer_of 1) == error*"not quorate" && $(answer_of 3) == error*"not quorate" && -z $(constraints) ]]
-		grep -q '<cib .* epoch="1"' "$CIB"
+		[[ $(answer_of 1) == error*"not quorate" && $(answer_of 3) == error*"not quorate" ]]
+		[[ $(epoch) == 1 && $(count_calls quorum) == 1 ]]
 	done
 }
 
-@test "a node that is cut off during a shared update does not add single updates to it" {
-	echo "[ \$1 != --create ] || { echo error 5 no answer >$STAND_INS/quorum; exit 1; }" >"$STAND_INS/before-cibadmin"
-	queue_up place 1 2 3
-	open_gate
-	[[ $(answer_of 2) == error*"not quorate" && $(count_calls 'cibadmin --create') == 1 ]]
+# Runs the requests once for each of their changes, during which the node is cut off.
+expect_one_epoch_after_cut() { # VERB CHANGES
+	local change
+	cp "$CIB" "$STAND_INS/before"
+	for ((change = 1; change <= $2; change++)); do
+		cp "$STAND_INS/before" "$CIB"
+		echo "ok yes" >"$STAND_INS/quorum"
+		: >"$CALLS"
+		cat >"$STAND_INS/before-cibadmin" <<-END
+			if [ \$1 != --query ] && [ \$(grep -c '^cibadmin --[^q]' $CALLS) = $change ]; then
+				echo ok no >$STAND_INS/quorum
+				xmllint --xpath 'string(/cib/@epoch)' $CIB >$STAND_INS/epoch-$1-$change
+			fi
+		END
+		queue_up "$1" 1 2 3
+		open_gate
+		[ "$(epoch)" = $(($(cat "$STAND_INS/epoch-$1-$change") + 1)) ]
+	done
 }
 
-@test "if Corosync cannot be asked, each constraint gets an update of its own" {
-	echo "error 5 no answer" >"$STAND_INS/quorum"
-	queue_up place 1 2 3
-	open_gate
-	[[ $(count_calls 'cibadmin --create') == 3 && $(count_calls 'cibadmin --modify') == 0 ]]
+@test "a node that is cut off during any change ends one epoch ahead" {
+	expect_one_epoch_after_cut place 2
+	expect_one_epoch_after_cut remove 2
+	begin_failover 4
+	give_peer_older_release
+	expect_one_epoch_after_cut place 6
 }
 
-@test "if the epoch cannot be raised, each constraint gets an update of its own" {
-	echo "[ \$1 != --modify ] || exit 1" >"$STAND_INS/before-cibadmin"
-	queue_up place 1 2 3
+@test "no constraint is created if the epoch cannot be raised" {
+	echo "case \$1 in --bump | --modify) exit 1 ;; esac" >"$STAND_INS/before-cibadmin"
+	queue_up place 1 2
 	open_gate
-	grep -q '^<cib .* epoch="4"' "$CIB"
+	[[ $(answer_of 1) == error* && $(answer_of 2) == error* && -z $(constraints) ]]
+}
+
+@test "a change waits for that of another helper on this host" {
+	exec 9>/run/relevo/cib-change.lock
+	flock 9
+	run -0 "$HELPERS/constraint" <<<$'place\nweb-02\nkvm-02\nkvm-01\nkvm-02\n1500'
+	[[ $output == error* && $(count_calls 'cibadmin --query') -ge 1 && $(epoch) == 1 ]]
+}
+
+add_preference() { # NODE
+	cibadmin --create --scope constraints \
+		--xml-text "<rsc_location id='relevo-early-start-9' node='$1' score='100000' rsc-pattern='web'/>"
+}
+
+@test "a start preference is deleted if its process has ended or its node has left, and not before" {
+	add_preference kvm-02
+	exec 8>/run/relevo/early-start.lock
+	flock 8
+	queue_up tidy 1
+	open_gate
+	[ "$(preference)" = "kvm-02 web" ]
+	flock --unlock 8
+	queue_up tidy 1
+	open_gate
+	[ -z "$(preference)" ]
+	add_preference kvm-01
+	queue_up place 1
+	open_gate
+	[ -z "$(preference)" ]
+	add_preference quorum
+	queue_up tidy 1
+	open_gate
+	[ "$(preference)" = "quorum web" ]
 }
 
 @test "if the token round after the update finds no quorum, every handler of the batch is told" {
@@ -247,20 +303,4 @@ lose_race_at() { # OPTION
 	[[ $output == "ok web-02-mirrors "* ]]
 	[ -z "$(constraints)" ]
 	open_gate
-}
-
-@test "a node that has lost its quorum unnoticed gains no epoch by a series of single updates" {
-	sed -i '/uname="kvm-01" in_ccm/s/in_ccm="false".*expected="down"/in_ccm="true" crmd="online" join="member"/' "$CIB"
-	echo "ok no" >"$STAND_INS/quorum"
-	queue_up place 1 2 3
-	open_gate
-	[[ $(answer_of 3) == error*"not quorate" && -z $(constraints) ]]
-}
-
-@test "a series of single updates ends when the node is cut off" {
-	sed -i '/uname="kvm-01" in_ccm/s/in_ccm="false".*expected="down"/in_ccm="true" crmd="online" join="member"/' "$CIB"
-	queue_up place 1 2 3
-	echo "[ \"\$1\" != --create ] || echo 'ok no' >$STAND_INS/quorum" >>"$STAND_INS/before-cibadmin"
-	open_gate
-	[ "$(constraints)" = web-01 ]
 }

@@ -384,7 +384,7 @@ changes() { # of the configuration, since write_cib
 @test "who goes on without a peer that is down has the newer configuration, also with a quorum device's vote" {
 	write_cib_without_c
 	run -0 ask place a c a
-	[ "$(changes)" = 1 ] # b has it, too
+	[ "$(changes)" = 2 ]
 	write_cib_without_c
 	sed -i '/<nodes>/s|<node id="2" uname="b"/>||' "$CIB_file"
 	late --create "grep -o ' epoch=\"[0-9]*' $CIB_file >$BATS_TEST_TMPDIR/before"

@@ -8,8 +8,9 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	char list[64];
-	int count = planned_starts_read((const char *)data, size, "b", list, sizeof(list));
+	char list[64], vms[sizeof(list)];
+	struct planned_starts starts = { .list = list, .vms = vms, .size = sizeof(list) };
+	int count = planned_starts_read((const char *)data, size, "b", &starts);
 	int tabs = 0;
 
 	for (const char *at = list; *at; at++)

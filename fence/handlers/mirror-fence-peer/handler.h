@@ -232,8 +232,8 @@ void fence_note_vain(const struct fence_inquiry *inquiry);
 bool fence_is_vain(const struct fence_inquiry *inquiry);
 
 /*
- * Has the helper do `verb` (look, place, admit or remove), in a handler under the lock, and reads
- * what the cluster knows then. 0 or -errno.
+ * Has the helper do `verb` (look, tidy, place, admit or remove), in a handler under the lock, and
+ * reads what the cluster knows then. 0 or -errno.
  */
 int fence_ask_cluster(struct fence_inquiry *inquiry, const char *verb, struct fence_view *ret);
 

@@ -12,14 +12,16 @@
 #include <string.h>
 
 #include "base/cleanup.h"
-#include "base/helper.h"
-#include "base/xml.h"
-#include "cib/cib.h"
+#include "cib_change.h"
+#include "drbd/shared_update.h"
 
 #define XPATH_MAX 3072
 #define MATCH_MAX 768
 
 #define CREATE "cibadmin", "--create", "--scope", "constraints"
+
+/* Begins the condition that a CIB has none of some constraints. */
+#define LACKS "not(configuration/constraints/*["
 
 void constraint_fail(struct constraint_request *request, int error, const char *why)
 {
@@ -27,34 +29,14 @@ void constraint_fail(struct constraint_request *request, int error, const char *
 	snprintf(request->why, sizeof(request->why), "%s", why);
 }
 
-int constraint_run_tool(
-	struct pacemaker_call *call, const struct deadline *deadline, char **ret_text)
-{
-	return pacemaker_run(call, deadline_within(deadline, CONSTRAINT_TOOL_MS), ret_text);
-}
-
-/* A CIB in a file needs no corosync. */
-int constraint_confirm_quorum(const struct deadline *deadline)
-{
-	const char *const fields[] = { "round", NULL };
-	struct answer answer;
-	int r = helper_ask(
-		"quorum", fields, NULL, deadline_within(deadline, CONSTRAINT_TOOL_MS), &answer);
-
-	if (r == 0)
-		return strcmp(answer.text, "yes") == 0;
-	return r == -ENOTCONN && getenv("CIB_file") ? 1 : r;
-}
-
-static void run_change(
-	struct constraint_request *request, const char *argv[], const struct deadline *deadline)
+static void run_change(struct constraint_request *request, const char *argv[],
+	const char *condition, const struct deadline *deadline)
 {
 	struct pacemaker_call call = { .argv = argv };
-	int r = constraint_run_tool(&call, deadline, NULL);
 
-	if (r != PACEMAKER_DONE)
+	request->change_error = cib_change_twice(&call, condition, deadline);
+	if (request->change_error < 0)
 		snprintf(request->why, sizeof(request->why), "%s", call.why);
-	request->change_error = r > 0 ? -EIO : r;
 }
 
 /* XPath's condition for an expression that allows a node, by its name or its attribute's value. */
@@ -85,50 +67,21 @@ static void delete_part(struct constraint_request *request, bool allows, const c
 	char path[XPATH_MAX];
 
 	write_path(request, allows, part, path);
-	run_change(request, (const char *[]){ "cibadmin", "--delete", "--xpath", path, NULL },
+	run_change(request, (const char *[]){ "cibadmin", "--delete", "--xpath", path, NULL }, NULL,
 		deadline);
-}
-
-/*
- * By how much a new constraint raises the CIB's epoch. When partitions meet, the CIB with the
- * higher epoch wins, and a peer that was cut off may have made one update for each resource in its
- * last moment. So each constraint counts, also in a shared update. Where a quorum device votes, no
- * other node may have this partition's CIB, so a constraint against a peer that is down counts
- * twice.
- */
-static int count_epochs(const struct constraint_request *request)
-{
-	return constraint_is_peer_down(&request->view) && !request->view.majority ? 2 : 1;
-}
-
-/*
- * Adds all but the one epoch that the update itself adds. That comes first, because Pacemaker saves
- * the epoch only with a change of the configuration. False if the epoch may be too low.
- *
- * Each node applies the request to its own CIB, also a returning node whose CIB is older or newer.
- * So the request must be a sum, which keeps the distances between all copies as single updates do.
- * A number could lift an old CIB above a good one. Above 1,000,000 the sum fails.
- */
-static bool raise_epoch(int count, const struct deadline *deadline)
-{
-	char text[64];
-	const char *bump[] = { "cibadmin", "--bump", NULL };
-	const char *add[] = { "cibadmin", "--modify", "--xml-text", text, NULL };
-	struct pacemaker_call call = { .argv = count == 2 ? bump : add };
-
-	snprintf(text, sizeof(text), "<cib epoch='epoch+=%d'/>", count - 1);
-	return count <= 1 || constraint_run_tool(&call, deadline, NULL) == PACEMAKER_DONE;
 }
 
 static void create_constraint(struct constraint_request *request, const struct deadline *deadline)
 {
 	auto_free char *text = fence_constraint_write(&request->view, &request->names);
+	char condition[XPATH_MAX];
 
-	request->change_error = -ENOMEM;
-	if (!text)
-		return;
-	raise_epoch(count_epochs(request), deadline);
-	run_change(request, (const char *[]){ CREATE, "--xml-text", text, NULL }, deadline);
+	snprintf(condition, sizeof(condition), LACKS "@id='%s'])", request->view.constraint);
+	if (text)
+		run_change(request, (const char *[]){ CREATE, "--xml-text", text, NULL }, condition,
+			deadline);
+	else
+		request->change_error = -ENOMEM;
 }
 
 /* Deletes the exception that lets the peer be promoted, unless it is this node's as well. */
@@ -152,12 +105,12 @@ static void admit_nodes(struct constraint_request *request, const struct deadlin
 
 	write_path(request, true, "/rule", path);
 	if (text)
-		run_change(request, argv, deadline);
+		run_change(request, argv, NULL, deadline);
 	else
 		request->change_error = -ENOMEM;
 }
 
-static bool wants_ban(const struct constraint_request *request)
+bool constraint_wants_ban(const struct constraint_request *request)
 {
 	return request->verb == CONSTRAINT_PLACE || request->verb == CONSTRAINT_REPLACE;
 }
@@ -169,18 +122,12 @@ static bool allows_this_node(const struct fence_view *view)
 
 static bool is_creation(const struct constraint_request *request)
 {
-	return !request->error && wants_ban(request) && request->view.ban == BAN_NONE;
+	return !request->error && constraint_wants_ban(request) && request->view.ban == BAN_NONE;
 }
 
-/*
- * A peer that is in the ring receives the updates, too. It could take the epochs of a shared update
- * and miss its constraints: if it is cut off between the two, or has placed one of them itself
- * while it was away. Its CIB could then win, and all constraints would be lost.
- */
-static bool is_shared_creation(const struct constraint_request *request)
+static bool is_shared_creation(const struct constraint_request *request, const xmlNode *cib)
 {
-	return is_creation(request) && request->may_share &&
-	       (request->view.state == PEER_DOWN || request->view.state == PEER_LOST);
+	return is_creation(request) && shared_update_allows_peer(cib, request->view.peer);
 }
 
 static bool is_removal(const struct constraint_request *request)
@@ -201,7 +148,7 @@ static void change_one(struct constraint_request *request, const struct deadline
 		delete_part(request, false, "", deadline);
 		if (request->change_error == 0)
 			create_constraint(request, deadline);
-	} else if (wants_ban(request) && ban == BAN_OTHER) {
+	} else if (constraint_wants_ban(request) && ban == BAN_OTHER) {
 		exclude_peer(request, deadline);
 	} else if (request->verb == CONSTRAINT_ADMIT && allows_this_node(&request->view) &&
 		   *request->names.shut_out) {
@@ -209,65 +156,47 @@ static void change_one(struct constraint_request *request, const struct deadline
 	}
 }
 
-static void refuse_bans(struct constraint_request requests[], int count)
+/* Writes the XML of the shared update and its condition. The number of constraints, or -1. */
+static int write_creations(const struct constraint_request requests[], int count,
+	const xmlNode *cib, FILE *xml, FILE *condition)
 {
-	for (struct constraint_request *at = requests; at < requests + count; at++)
-		if (!at->error && wants_ban(at))
-			constraint_fail(at, -EAGAIN, CONSTRAINT_NO_QUORUM);
+	int found = 0;
+
+	fputs("<constraints>", xml);
+	fputs(LACKS, condition);
+	for (const struct constraint_request *at = requests; at < requests + count; at++) {
+		auto_free char *one = NULL;
+
+		if (!is_shared_creation(at, cib))
+			continue;
+		one = fence_constraint_write(&at->view, &at->names);
+		if (!one)
+			return -1;
+		fputs(one, xml);
+		fprintf(condition, "%s@id='%s'", found++ ? " or " : "", at->view.constraint);
+	}
+	fputs("</constraints>", xml);
+	fputs("])", condition);
+	return fflush(xml) == 0 && fflush(condition) == 0 ? found : -1;
 }
 
-/*
- * A node that has just been cut off still has a CIB that claims quorum. It must not gain the epochs
- * of a whole batch, because its CIB could then win. So the token goes round first. No peer is
- * barred if that finds no quorum, or takes too long, as on an isolated node that waits for its
- * quorum device. True if the quorum is confirmed; if Corosync cannot be asked, single updates
- * follow.
- */
-static bool confirm_or_refuse(
-	struct constraint_request requests[], int count, const struct deadline *deadline)
-{
-	int r = constraint_confirm_quorum(deadline);
-
-	if (r == 0 || r == -ETIMEDOUT || r == -EAGAIN)
-		refuse_bans(requests, count);
-	return r == 1;
-}
-
-/* True if several constraints were created. Pacemaker creates all of them or none. */
-static bool create_together(
-	struct constraint_request requests[], int count, const struct deadline *deadline)
+/* True if several constraints were created. Each node creates all of them or none. */
+static bool create_together(const struct constraint_request requests[], int count,
+	const xmlNode *cib, const struct deadline *deadline)
 {
 	struct pacemaker_call call = { .argv = (const char *[]){ CREATE, "--xml-pipe", NULL } };
 	auto_free char *text = NULL;
-	int found = 0, epochs = 0;
-	size_t size;
-	FILE *all = open_memstream(&text, &size);
+	auto_free char *condition = NULL;
+	size_t sizes[2];
+	FILE *xml = open_memstream(&text, &sizes[0]), *test = open_memstream(&condition, &sizes[1]);
+	int found = xml && test ? write_creations(requests, count, cib, xml, test) : -1;
 
-	if (!all)
-		return false;
-	fputs("<constraints>", all);
-	for (const struct constraint_request *at = requests; at < requests + count; at++) {
-		auto_free char *one = is_shared_creation(at)
-					      ? fence_constraint_write(&at->view, &at->names)
-					      : NULL;
-
-		if (!one)
-			continue;
-		fputs(one, all);
-		epochs += count_epochs(at);
-		found++;
-	}
-	fputs("</constraints>", all);
-	if (fclose(all) != 0 || found < 2 || !confirm_or_refuse(requests, count, deadline))
-		return false;
+	if (xml)
+		fclose(xml);
+	if (test)
+		fclose(test);
 	call.input = text;
-	if (raise_epoch(epochs, deadline) &&
-		constraint_run_tool(&call, deadline, NULL) == PACEMAKER_DONE)
-		return true;
-	/* The single updates add their epochs again, and the failure may be due to a partition. */
-	if (constraint_confirm_quorum(deadline) != 1)
-		refuse_bans(requests, count);
-	return false;
+	return found > 1 && cib_change_twice(&call, condition, deadline) == 0;
 }
 
 /* True if the removals of several requests were carried out. */
@@ -294,28 +223,22 @@ static bool remove_together(
 	if (fclose(all) != 0 || found < 2)
 		return false;
 	argv[4] = paths;
-	return constraint_run_tool(&call, deadline, NULL) == PACEMAKER_DONE;
+	return cib_change_twice(&call, NULL, deadline) == 0;
 }
 
 /* If a shared update fails, each request gets its own, so that one conflict fails only one. */
-void constraint_change_all(
-	struct constraint_request requests[], int count, const struct deadline *deadline)
+void constraint_change_all(struct constraint_request requests[], int count, const xmlNode *cib,
+	const struct deadline *deadline)
 {
-	bool created = create_together(requests, count, deadline);
+	bool created = create_together(requests, count, cib, deadline);
 	bool removed = remove_together(requests, count, deadline);
 
-	for (int i = 0; i < count; i++) {
-		struct constraint_request *request = &requests[i];
+	for (struct constraint_request *at = requests; at < requests + count; at++) {
+		bool is_done =
+			(created && is_shared_creation(at, cib)) || (removed && is_removal(at));
 
-		if ((created && is_shared_creation(request)) || (removed && is_removal(request)))
-			continue;
-		/* A series of single updates must end when this node is cut off, as a batch would.
-		 */
-		if (count > 1 && !request->error && wants_ban(request) &&
-			request->view.ban != BAN_PEER)
-			confirm_or_refuse(request, count - i, deadline);
-		if (!request->error)
-			change_one(request, deadline);
+		if (!at->error && !is_done)
+			change_one(at, deadline);
 	}
 }
 
@@ -327,7 +250,9 @@ int constraint_check_result(const struct constraint_request *request)
 	if (request->verb == CONSTRAINT_LOOK)
 		return 0;
 	if (request->verb != CONSTRAINT_ADMIT)
-		return ban == (wants_ban(request) ? BAN_PEER : BAN_NONE) ? 0 : r < 0 ? r : -EEXIST;
+		return ban == (constraint_wants_ban(request) ? BAN_PEER : BAN_NONE) ? 0
+		       : r < 0                                                      ? r
+										    : -EEXIST;
 	if (ban == BAN_US || ban == BAN_STRANGE)
 		return -EEXIST;
 	return !*request->names.shut_out ? 0 : r < 0 ? r : -EIO;

@@ -7,7 +7,6 @@
 #include <stdbool.h>
 
 #include "base/deadline.h"
-#include "cib/pacemaker.h"
 #include "drbd/fence_view.h"
 
 enum constraint_verb {
@@ -29,14 +28,12 @@ struct constraint_request {
 	int change_error; /* -errno of cibadmin; it counts only if the CIB is not as wanted */
 	bool behind;      /* this node's data may be older than the peer's */
 	bool is_alone;    /* it does not join a batch */
-	bool may_share;   /* constraint_may_share() */
+	bool tidies;      /* a look that also asks for the changes of cib_upkeep.h */
 	bool asks_name;   /* the sender does not know this node's name in the cluster */
 	char host[DRBD_NAME_MAX]; /* its name by uname(2) */
 	char why[CONSTRAINT_WHY_MAX];
 	struct fence_names names;
 };
-
-#define CONSTRAINT_NO_QUORUM "this partition is not quorate"
 
 void constraint_fail(struct constraint_request *request, int error, const char *why);
 
@@ -46,24 +43,16 @@ static inline bool constraint_is_peer_down(const struct fence_view *view)
 	return view->state == PEER_DOWN || view->state == PEER_BACK;
 }
 
-/* The longest that one call may take, because the handlers of all resources wait for it. */
-#define CONSTRAINT_TOOL_MS 25000
-
-/* As pacemaker_run(), within that time. */
-int constraint_run_tool(
-	struct pacemaker_call *call, const struct deadline *deadline, char **ret_text);
-
-/* Lets Corosync's token go round. 1 if the partition is quorate then, 0 if not, or -errno. */
-int constraint_confirm_quorum(const struct deadline *deadline);
+/* True for the verbs place and replace. */
+bool constraint_wants_ban(const struct constraint_request *request);
 
 /*
- * Makes the changes of all requests that have not failed, according to their views. All new
- * constraints against peers that have left the ring are created in one update, and all removals
- * are another, because each update makes every node validate and save the CIB, and makes Pacemaker
- * schedule all resources again.
+ * Makes the changes of all requests that have not failed, according to their views of `cib`. New
+ * constraints share one update where shared_update.h allows it, and removals share another. Each
+ * update makes every node validate and save the CIB, and Pacemaker schedule all resources again.
  */
-void constraint_change_all(
-	struct constraint_request requests[], int count, const struct deadline *deadline);
+void constraint_change_all(struct constraint_request requests[], int count, const xmlNode *cib,
+	const struct deadline *deadline);
 
 /* After the view was read again: 0 if the CIB is as the request wants it, or -errno. Pure. */
 int constraint_check_result(const struct constraint_request *request);

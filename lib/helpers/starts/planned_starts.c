@@ -54,41 +54,42 @@ static bool is_plain_start(const xmlNode *graph, const xmlNode *start, const cha
 	return true;
 }
 
-/* Appends the VM's fields to the `used` bytes of `list`. Their length, or 0. */
-static size_t add_vm(const xmlNode *attributes, char *list, size_t used, size_t size)
+/* Appends the VM of a start action to both texts. False if it is left out. */
+static bool add_vm(const xmlNode *start, struct planned_starts *starts)
 {
+	const xmlNode *attributes = xml_child(start, "attributes");
+	const char *id = xml_get(xml_child(start, "primitive"), "id");
+	size_t used = strlen(starts->list), named = strlen(starts->vms), size = starts->size;
+	char *list = starts->list;
 	const char *mirrors = xml_get(attributes, "mirrors");
 	const char *config = *xml_get(attributes, "config") ? xml_get(attributes, "config")
 							    : xml_get(attributes, "xmfile");
 	const char *store = xml_get(attributes, "firmware_store");
 	size_t length = strlen(mirrors) + strlen(config) + strlen(store) + 3;
 
-	if (!*mirrors || used + length >= size || strpbrk(config, "\t\n") || strpbrk(store, "\t\n"))
-		return 0;
+	if (!*mirrors || used + length >= size || named + strlen(id) + 1 >= size ||
+		strpbrk(config, "\t\n") || strpbrk(store, "\t\n"))
+		return false;
+	snprintf(starts->vms + named, size - named, "%s ", id);
 	snprintf(list + used, size - used, "%s\t%s\t%s\t", mirrors, config, store);
 	for (size_t i = 0; mirrors[i]; i++)
 		if (strchr("\t\n", mirrors[i]))
 			list[used + i] = ' ';
-	return length;
+	return true;
 }
 
 int planned_starts_read(
-	const char *graph, size_t graph_size, const char *node, char *ret, size_t size)
+	const char *graph, size_t graph_size, const char *node, struct planned_starts *ret)
 {
 	xmlDoc *document = xml_read_bare(graph, graph_size);
 	const xmlNode *root = document ? xmlDocGetRootElement(document) : NULL;
 	int count = xml_named(root, "transition_graph") ? 0 : -EBADMSG;
-	size_t used = 0;
 
-	*ret = '\0';
+	*ret->list = *ret->vms = '\0';
 	xml_each (synapse, count == 0 ? root : NULL, "synapse") {
 		const xmlNode *action = find_action(synapse);
-		size_t length = is_plain_start(root, action, node)
-					? add_vm(xml_child(action, "attributes"), ret, used, size)
-					: 0;
 
-		used += length;
-		count += length > 0;
+		count += is_plain_start(root, action, node) && add_vm(action, ret);
 	}
 	xmlFreeDoc(document);
 	return count;

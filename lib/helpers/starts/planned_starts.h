@@ -5,16 +5,23 @@
 
 #include <stddef.h>
 
+/* Two texts with room for `size` bytes each. */
+struct planned_starts {
+	char *list;
+	char *vms; /* the id of each listed VM, and a space */
+	size_t size;
+};
+
 /*
  * Lists the resources of ocf:relevo:domain that have the parameter mirrors, and that the graph
  * starts on `node` without any other action than a monitor there. A VM that is stopped or migrated
  * first still runs somewhere, and is left out.
  *
- * Each VM has three fields in `ret`, each followed by a tab: the parameters mirrors, config and
+ * Each VM has three fields in the list, each followed by a tab: the parameters mirrors, config and
  * firmware_store. A VM is left out if it does not fit, or if config or firmware_store has a tab or
  * a line end. The number of VMs, or -EBADMSG if the text is not a graph.
  */
 int planned_starts_read(
-	const char *graph, size_t graph_size, const char *node, char *ret, size_t size);
+	const char *graph, size_t graph_size, const char *node, struct planned_starts *ret);
 
 #endif

@@ -23,6 +23,11 @@ setup() {
 teardown() {
 	touch "$STAND_INS/go"
 	rm -f /run/tools/drbdsetup
+	end_watch
+}
+
+end_watch() { # the process that waits for the starts
+	! pgrep -x domain >/dev/null || kill_and_wait -KILL -x domain
 }
 
 call() { # AGENT RESOURCE ACTION VARIABLE...
@@ -85,6 +90,7 @@ end_failover() {
 	start 1
 	[ "$(constraints)" = "web-01 web-02 web-03 web-04" ]
 	replica_is 3 "$PROMOTED_EARLY"
+	end_watch
 	cp "$STAND_INS/before" "$CIB"
 	rm "$STAND_INS/web-01"
 	for number in 1 2 3; do
@@ -135,9 +141,10 @@ end_failover() {
 	replica_is 3 "$PROMOTED_EARLY"
 }
 
-@test "early promotions ask Corosync once, and are left out if the partition has lost its quorum" {
+@test "early promotions do not ask Corosync each, and are left out if the partition has lost its quorum" {
 	start 1
-	[ "$(count_calls 'quorum $')" = 2 ]
+	[ "$(count_calls 'quorum $')" = 1 ]
+	end_watch
 	begin_failover 4
 	monitor 2 || true
 	echo "echo ok no >$STAND_INS/quorum" >"$STAND_INS/before-crm_simulate"
@@ -155,6 +162,7 @@ end_failover() {
 	cp "$CIB" "$STAND_INS/before"
 	start 1
 	replica_is 2 "$PROMOTED_EARLY"
+	end_watch
 	cp "$STAND_INS/before" "$CIB"
 	rm "$STAND_INS/web-01" /run/relevo/fence-web-02.lock
 	for number in 1 2 3; do
@@ -214,8 +222,59 @@ end_failover() {
 	[ "$(paste -sd ' ' "$STAND_INS/nice")" = "$(($(nice) - 10)) $(nice)" ]
 }
 
-@test "nothing is promoted early where each constraint needs an update of its own" {
-	sed -i 's|<node_state id="3".*|&<node_state id="4" uname="kvm-04" in_ccm="true" crmd="online" join="member"/>|' "$CIB"
+@test "nothing is promoted early if the peer has an older release" {
+	give_peer_older_release
 	start 1
-	[ "$(constraints)" = web-01 ]
+	[[ $(constraints) == web-01 && -z $(preference) ]]
+}
+
+@test "nothing is promoted early if the VMs cannot be made to prefer this host" {
+	echo "[ \$2 != --allow-create ] || exit 1" >"$STAND_INS/before-cibadmin"
+	start 1
+	[[ $(constraints) == web-01 && $(count_calls crm_simulate) == 1 ]]
+}
+
+planned_node() { # VM, if kvm-01 returns now
+	/usr/sbin/crm_simulate --xml-file "$CIB" --node-up kvm-01 --run | sed -n "s/.* Start  *$1  *( *\([^ ]*\) *).*/\1/p"
+}
+
+has_no_preference() {
+	[ -z "$(preference)" ]
+}
+
+@test "VMs that were promoted early start here even if their home returns, and are free afterwards" {
+	configure --resource web-04 --meta --set-parameter target-role --parameter-value Stopped
+	cibadmin --create --scope constraints --xml-text '<rsc_location id="home" rsc-pattern="^web-0.$" node="kvm-01" score="1000"/>'
+	[ "$(planned_node web-03)" = kvm-01 ]
+	start 1
+	[[ $(planned_node web-02) == kvm-02 && $(planned_node web-03) == kvm-02 && $(preference) != *web-04* ]]
+	start 2
+	ask_to_tidy
+	[ "$(planned_node web-03)" = kvm-02 ]
+	start 3
+	until_true 20 has_no_preference
+}
+
+ask_to_tidy() {
+	printf '%s\n' tidy web-01 kvm-02 kvm-01 kvm-02 30000 | "$HELPERS/constraint"
+}
+
+@test "the preference also ends when a replica is in sync again or down" {
+	configure --resource web-04 --meta --set-parameter target-role --parameter-value Stopped
+	start 1
+	set_replica 2 "cs:Connected ro:Secondary/Secondary ds:UpToDate/UpToDate"
+	LD_PRELOAD=/run/stand_in_proc DRBD_RESOURCE=web-02 /usr/lib/drbd/mirror-fence-peer unfence-peer
+	[[ $(constraints) == "web-01 web-03" && -n $(preference) ]]
+	rm "$STAND_INS/up-web-03"
+	printf '%127s\n' "3: cs:Unconfigured" | dd of="$STAND_INS/drbd" bs=128 seek=3 conv=notrunc status=none
+	until_true 20 has_no_preference
+}
+
+@test "the preference of a killed agent ends with the next resync" {
+	start 1
+	end_watch
+	[ -n "$(preference)" ]
+	set_replica 1 "cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate"
+	LD_PRELOAD=/run/stand_in_proc DRBD_RESOURCE=web-01 /usr/lib/drbd/mirror-fence-peer unfence-peer
+	has_no_preference
 }

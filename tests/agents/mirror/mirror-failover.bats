@@ -74,6 +74,10 @@ has_constraints() { # COUNT
 	[ "$(lab run c cibadmin --query | grep -c '<rsc_location id="drbd-fence-by-handler')" = "$1" ]
 }
 
+has_preference() {
+	lab run c cibadmin --query | grep -q 'id="relevo-early-start-.*vm2'
+}
+
 setup_file() {
 	local node number
 	export STATE=$BATS_FILE_TMPDIR/state
@@ -90,6 +94,7 @@ setup_file() {
 	describe_cluster >"$STATE/log/a/cluster.crm"
 	lab run a crm --force configure load update /var/log/cluster.crm
 	until_true 240 runs_on a vm2
+	until_true 60 lab run c crm_attribute --node a --name relevo-shared-updates --query
 }
 
 teardown_file() {
@@ -105,6 +110,7 @@ setup() {
 	lab kill a
 	until_true 240 runs_on b vm1
 	has_constraints 4
+	has_preference
 	says b ' 2: cs:WFConnection ro:Secondary/Unknown ds:UpToDate/Outdated'
 	says b ' 3: cs:WFConnection ro:Secondary/Unknown ds:UpToDate/Outdated'
 	[ "$(lab run b dmesg | grep -c 'drbd1: role( Secondary -> Primary )')" = 2 ]
@@ -118,6 +124,7 @@ setup() {
 	until_true 300 runs_on a vm2
 	until_true 120 all_are_in_sync
 	until_true 120 has_constraints 0
+	until_true 60 eval '! has_preference'
 	lab run b dmesg | grep -q 'drbd3: Began resync as SyncSource'
 	[ "$(lab run a dd if=/dev/drbd3 bs=4096 count=1 iflag=direct status=none | tr -d '\0')" = acknowledged ]
 }

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* cib_upkeep: starts no program if the CIB needs no change. */
+#include "cib_upkeep.h"
+
+#include <stdio.h>
+#include <strings.h>
+#include <syslog.h>
+
+#include "base/cleanup.h"
+#include "base/state.h"
+#include "base/xml.h"
+#include "cib_change.h"
+#include "drbd/failover_marker.h"
+#include "drbd/shared_update.h"
+#include "helpers/starts/start_preference.h"
+
+static void run_change(const char *const argv[], const char *what, const struct deadline *deadline)
+{
+	struct pacemaker_call call = { .argv = argv };
+
+	if (cib_change(&call, deadline) < 0)
+		syslog(LOG_WARNING, "cannot change '%s' in the CIB: %s", what, call.why);
+}
+
+void upkeep_declare_version(const xmlNode *cib, const char *node, const struct deadline *deadline)
+{
+	const char *const argv[] = { "crm_attribute", "--type", "nodes", "--node", node, "--name",
+		SHARED_UPDATE_ATTRIBUTE, "--update", SHARED_UPDATE_VERSION, NULL };
+
+	if (!shared_update_version(cib, node))
+		run_change(argv, SHARED_UPDATE_ATTRIBUTE, deadline);
+}
+
+static void delete_preference(const char *id, const struct deadline *deadline)
+{
+	char path[512];
+	const char *const argv[] = { "cibadmin", "--delete", "--xpath", path, NULL };
+
+	snprintf(path, sizeof(path), "/cib/configuration/constraints/rsc_location[@id='%s']", id);
+	run_change(argv, id, deadline);
+}
+
+void upkeep_end_preferences(const xmlNode *cib, const char *node, const struct deadline *deadline)
+{
+	for (const xmlNode *at = NULL; (at = start_preference_next(cib, at));) {
+		const char *owner = xml_get(at, "node");
+		bool is_own = strcasecmp(owner, node) == 0;
+		struct deadline now = deadline_in(0);
+		/* Held during the deletion, so that no new constraint is deleted in its place. */
+		auto_close int lock = is_own ? state_lock(FAILOVER_PREFERENCE_LOCK, &now) : -1;
+
+		if (is_own ? lock >= 0 : !shared_update_has_joined(cib, owner))
+			delete_preference(xml_get(at, "id"), deadline);
+	}
+}
