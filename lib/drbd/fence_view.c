@@ -80,14 +80,15 @@ static bool is_asked(const struct drbd *drbd)
 	return drbd->role != DRBD_PRIMARY && alone && newer;
 }
 
-/* Asks the helper `constraint` for an agent. `is_alone`: the question does not join a batch. */
-static int ask_helper(const char *verb, const char *resource, const char *peer, bool one_peer,
-	bool is_alone, const char *guard, const struct deadline *deadline, struct answer *ret)
+/* What the cluster knows, if DRBD would call the handler. A look for a `peer` joins a batch. */
+static bool look(const struct drbd *drbd, const char *resource, const char *peer, const char *guard,
+	const struct deadline *deadline, struct fence_view *ret)
 {
 	const char *node = getenv("OCF_RESKEY_CRM_meta_on_node");
 	char host[256] = "", left[16];
-	const char *fields[] = { verb, resource, host, peer, host, left, one_peer ? "1" : "", "",
-		"", "", "", "", "", is_alone ? "1" : "", NULL };
+	const char *fields[] = { "look", resource, host, peer, host, left,
+		drbd->peers == 1 ? "1" : "", "", "", "", "", "", "", *peer ? "" : "1", NULL };
+	struct answer answer;
 	int ms = deadline_left(deadline);
 
 	if (node)
@@ -95,26 +96,8 @@ static int ask_helper(const char *verb, const char *resource, const char *peer, 
 	else
 		gethostname(host, sizeof(host) - 1);
 	snprintf(left, sizeof(left), "%d", ms > 0 ? ms : 1);
-	return helper_ask("constraint", fields, guard, deadline, ret);
-}
-
-/* What the cluster knows, if DRBD would call the handler. A look for a `peer` joins a batch. */
-static bool look(const struct drbd *drbd, const char *resource, const char *peer, const char *guard,
-	const struct deadline *deadline, struct fence_view *ret)
-{
-	struct answer answer;
-
-	return is_asked(drbd) &&
-	       ask_helper("look", resource, peer, drbd->peers == 1, !*peer, guard, deadline,
-		       &answer) == 0 &&
+	return is_asked(drbd) && helper_ask("constraint", fields, guard, deadline, &answer) == 0 &&
 	       fence_view_parse(ret, answer.text) == 0;
-}
-
-void fence_tidy(const char *resource, const struct deadline *deadline)
-{
-	struct answer answer;
-
-	ask_helper("tidy", resource, "", true, false, NULL, deadline, &answer);
 }
 
 bool fence_shuts_out(const struct drbd *drbd, const char *resource, const char *guard,

@@ -89,10 +89,6 @@ bool fence_would_wait(const struct drbd *drbd, const char *resource, const char 
  */
 bool fence_is_undecided(const struct fence_view *view, bool answers);
 
-/* Has the helper make the changes of cib_upkeep.h. `resource` is any DRBD resource of the cluster.
- */
-void fence_tidy(const char *resource, const struct deadline *deadline);
-
 /* True if the controller of this node answers, by crmadmin, which takes a whole CPU for it. */
 bool fence_node_answers(const char *node, const struct deadline *deadline);
 

@@ -55,10 +55,20 @@ def expand(ticks: int) -> int:
     return (ticks & 0x1fff) << 3 * (ticks >> 13)
 
 
-def seconds_by_program(accounts: bytes) -> dict[str, float]:
-    seconds = dict.fromkeys(PROGRAMS, 0.0)
-    for user, system, per_second, name in RECORD.iter_unpack(accounts):
-        for group, pattern in PROGRAMS.items():
-            if re.fullmatch(pattern, name.partition(b"\0")[0].decode()):
-                seconds[group] += (expand(user) + expand(system)) / per_second
+def seconds_by_name(accounts: bytes) -> dict[str, float]:
+    seconds: dict[str, float] = {}
+    for user, system, per_second, padded in RECORD.iter_unpack(accounts):
+        name = padded.partition(b"\0")[0].decode()
+        seconds[name] = seconds.get(name, 0.0) + (expand(user) + expand(system)) / per_second
     return seconds
+
+
+def seconds_by_program(accounts: bytes) -> dict[str, float]:
+    used = seconds_by_name(accounts)
+    return {group: sum(seconds for name, seconds in used.items() if re.fullmatch(pattern, name))
+            for group, pattern in PROGRAMS.items()}
+
+
+def describe(accounts: bytes) -> str:
+    used = sorted(seconds_by_name(accounts).items(), key=lambda item: -item[1])
+    return ", ".join(f"{name} {seconds:.2f}" for name, seconds in used if seconds)

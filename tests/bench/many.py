@@ -156,6 +156,7 @@ class ManyVms:
         figures["own_share"] = (figures["cpu_relevo_s"] + figures["cpu_tools_s"]) / figures["cpu_all_s"]
         self.lost = host
         print(f"{len(self.vms)} VMs: " + ", ".join(f"{key} {value:.3g}" for key, value in figures.items()), flush=True)
+        print(f"{len(self.vms)} VMs, CPU seconds of the programs that ended: {cpu_profile.describe(accounts)}", flush=True)
         self.check_running(peer_of(host), self.vms)
         return figures
 
