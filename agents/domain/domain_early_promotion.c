@@ -40,8 +40,6 @@
 /* A VM has at least four bytes in the helper's answer. */
 #define LISTED_MAX (HELPER_ANSWER_MAX / 4 + 1)
 
-#define NODE_VARIABLE "OCF_RESKEY_CRM_meta_on_node"
-
 static pid_t begun; /* the detached process, if this start has begun one */
 
 struct locks {
@@ -96,7 +94,7 @@ static void promote_early(const struct domain_mirrors *mirrors, const char *file
 }
 
 /* Promotes the VMs of the helper's list. `ret` gets one DRBD resource of each, and a NULL. */
-static void promote_listed(char *list, char *ret[LISTED_MAX])
+static void promote_listed(char *list, int preference, char *ret[LISTED_MAX])
 {
 	char *names, *file, *store;
 
@@ -111,6 +109,7 @@ static void promote_listed(char *list, char *ret[LISTED_MAX])
 		*ret = strdup(mirrors.names[0]);
 		ret += *ret != NULL;
 		if (fork() == 0) {
+			close(preference);
 			promote_early(&mirrors, *file ? file : NULL);
 			_exit(0);
 		}
@@ -121,16 +120,16 @@ static void promote_listed(char *list, char *ret[LISTED_MAX])
 }
 
 /*
- * In the detached process; `resource` belongs to the VM whose start has begun it. Its children
- * inherit the locks, and outlive it if need be. The helper has confirmed quorum, once for all VMs.
+ * In the detached process. Its children inherit LOCK, and outlive it if need be. The helper has
+ * confirmed quorum, once for all VMs.
  */
-static void promote_all_early(void *resource)
+static void promote_all_early(void *node)
 {
 	static char *resources[LISTED_MAX];
 	struct deadline deadline = deadline_in(SCHEDULER_MS);
 	int lock = state_lock(LOCK, deadline_within(&deadline, LOCK_MS)), preference;
 	char ms[16];
-	const char *const fields[] = { getenv(NODE_VARIABLE), ms, NULL };
+	const char *const fields[] = { node, ms, NULL };
 	struct answer starts;
 
 	if (lock < 0)
@@ -143,13 +142,13 @@ static void promote_all_early(void *resource)
 	if (helper_ask("starts", fields, LOCK, &deadline, &starts) < 0)
 		log_line(LOG_WARNING, "promotes no other VM early: %s", starts.text);
 	else if (*starts.text)
-		promote_listed(starts.text, resources);
+		promote_listed(starts.text, preference, resources);
 	else
 		return;
 	close(lock);
 	/* The start waits for this process, and an alarm would end it. A child has neither. */
 	if (fork() == 0)
-		domain_watch_starts(resources, preference, resource);
+		domain_watch_starts(resources, node);
 }
 
 /* True if nothing is promoting this replica, and its promotion would call the handler. */
@@ -168,13 +167,14 @@ static bool is_waiting(const struct mirror_record *record, const void *deadline)
 }
 
 /* The scheduler is not asked without need: with one VM, or if all have started at once. */
-static void begin_early_promotions(const char *resource, const struct deadline *deadline)
+static void begin_early_promotions(const struct deadline *deadline)
 {
+	char *node = getenv("OCF_RESKEY_CRM_meta_on_node");
 	struct mirror any = { 0 };
 
-	if (getenv(NODE_VARIABLE) && !failover_is_promoting() && mirror_read_version(&any) == 0 &&
+	if (node && !failover_is_promoting() && mirror_read_version(&any) == 0 &&
 		!mirror_is_9(&any) && mirror_record_any(is_waiting, deadline))
-		begun = detached_run(promote_all_early, (void *)resource, PROMOTION_MS / 1000);
+		begun = detached_run(promote_all_early, node, PROMOTION_MS / 1000);
 }
 
 int domain_promote_for_start(struct domain *domain, const struct domain_mirrors *mirrors,
@@ -196,7 +196,7 @@ int domain_promote_for_start(struct domain *domain, const struct domain_mirrors 
 	unlock_replicas(&locks);
 	/* Only if the handler was needed: a VM that was promoted early has nothing to add. */
 	if (r == 0 && mirrors->count && failover_marker_of(mirrors->names[0]) >= began)
-		begin_early_promotions(mirrors->names[0], deadline);
+		begin_early_promotions(deadline);
 	return r;
 }
 

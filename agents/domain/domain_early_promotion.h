@@ -18,7 +18,8 @@
  * Such a VM must then start here, as it would have if its own start had promoted the replicas. If
  * the peer returns first, the scheduler could send the VM to the sync target, which is still
  * barred. So before the first promotion, another constraint makes these VMs prefer this host, until
- * they have started (start_preference.h, domain_start_watch.h).
+ * they have started (start_preference.h, domain_start_watch.h). A VM for which that
+ * would not work is left out.
  *
  * DRBD 9 creates the new UUID only at the first write, so its replicas are left out. If an
  * early promotion fails or is left out, the VM's own start does the work.

@@ -2,17 +2,21 @@
 /* domain_start_watch: reads the state of one replica at a time, from the kernel. */
 #include "domain_start_watch.h"
 
-#include <unistd.h>
+#include <stdio.h>
 
 #include "base/deadline.h"
+#include "base/helper.h"
 #include "drbd/fence_view.h"
 #include "drbd/mirror_record.h"
 #include "drbd/mirror_tools.h"
 
 /* A start that has not begun by then is blocked, and must not hold the other VMs here. */
-#define WATCH_MS (30 * 60 * 1000)
+#define WATCH_MS (30L * 60 * 1000)
 #define PAUSE_MS 1000
-#define TIDY_MS  120000
+
+#define END_MS         60000
+#define RETRY_MS       120000
+#define RETRY_PAUSE_MS 5000
 
 static void await_start(const char *resource, const struct deadline *deadline)
 {
@@ -30,13 +34,24 @@ static void await_start(const char *resource, const struct deadline *deadline)
 	}
 }
 
-void domain_watch_starts(char *const resources[], int lock, const char *any)
+static bool end_preference(const char *node)
+{
+	struct deadline deadline = deadline_in(END_MS);
+	char ms[16];
+	const char *const fields[] = { node, ms, "end", NULL };
+	struct answer answer;
+
+	snprintf(ms, sizeof(ms), "%d", END_MS);
+	return helper_ask("starts", fields, NULL, &deadline, &answer) == 0;
+}
+
+void domain_watch_starts(char *const resources[], const char *node)
 {
 	struct deadline deadline = deadline_in(WATCH_MS);
 
 	for (; *resources; resources++)
 		await_start(*resources, &deadline);
-	close(lock);
-	deadline = deadline_in(TIDY_MS);
-	fence_tidy(any, &deadline);
+	deadline = deadline_in(RETRY_MS);
+	while (!end_preference(node) && deadline_left(&deadline) > 0)
+		deadline_pause(&deadline, RETRY_PAUSE_MS);
 }

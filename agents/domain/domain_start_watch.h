@@ -8,10 +8,9 @@
 
 /*
  * Waits until no VM needs the constraint: each has been promoted by its start, or its replica is
- * down, or the peer is no longer barred. Then closes `lock`, and has the constraint deleted.
- * `resources` names one DRBD resource of each VM, and ends with NULL. `any` names a DRBD resource
- * of the cluster.
+ * down, or the peer is no longer barred. Then has the constraint of `node` deleted. `resources`
+ * names one DRBD resource of each VM, and ends with NULL.
  */
-void domain_watch_starts(char *const resources[], int lock, const char *any);
+void domain_watch_starts(char *const resources[], const char *node);
 
 #endif

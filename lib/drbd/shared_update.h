@@ -2,9 +2,9 @@
 /*
  * When the constraints of several fence-peer handlers may share one update of the CIB. Pure.
  *
- * A shared update adds no more epochs than a single one. That is enough only against a peer that
- * follows the rules of cib_change.h. An older release may have made one update for each resource
- * when it was cut off, so against such a peer each constraint gets an update of its own.
+ * A shared update adds fewer epochs than its constraints would one by one. That is enough only if
+ * the hosts that are cut off follow the rules of cib_change.h. An older release, or the stock
+ * handler, may have made one update for each resource.
  */
 #ifndef RELEVO_SHARED_UPDATE_H
 #define RELEVO_SHARED_UPDATE_H
@@ -21,8 +21,21 @@ const char *shared_update_version(const xmlNode *cib, const char *name);
 
 bool shared_update_allows_peer(const xmlNode *cib, const char *name);
 
-/* True if that holds for every node that is not a member. */
-bool shared_update_allows_absent(const xmlNode *cib);
+/*
+ * True if that holds for every node that is not a member, no DRBD resource is in a promotable
+ * clone, where it could have the stock handler, and sums agree.
+ */
+bool shared_update_is_allowed(const xmlNode *cib);
+
+/* False while Pacemaker is upgraded: from 2.1.8 on, a node refuses the "epoch++" of an older one.
+ */
+bool shared_update_sums_agree(const xmlNode *cib);
+
+/*
+ * The epochs to add to the update's own. Each host of a minority can add one, and one more comes
+ * when the minority elects a DC with another version of Pacemaker.
+ */
+int shared_update_margin(const xmlNode *cib);
 
 /* True if the node with this name is a member, which has the cluster's CIB. */
 bool shared_update_has_joined(const xmlNode *cib, const char *name);

@@ -144,12 +144,13 @@ static bool begin_change(struct world *world, int i)
 }
 
 /*
- * The second rule: the epochs by which a change puts this CIB ahead of the peer's. The added epoch
- * does not count if the peer has it too or, for a node that is cut off, the others.
+ * The second rule: the epochs by which a change puts this CIB ahead of the peer's. A peer that is
+ * cut off during the change either has it, or lacks both. A node that is cut off makes only one.
  */
-static int count_epochs(struct world *world, int i, bool has_peer_left)
+static int count_epochs(struct world *world, int i)
 {
-	return has_peer_left && corosync_has_quorum(world, i) && mutant != MUTANT_EPOCH ? 2 : 1;
+	return !is_member(world, !i) && corosync_has_quorum(world, i) && mutant != MUTANT_EPOCH ? 2
+												: 1;
 }
 
 /*
@@ -168,8 +169,7 @@ static bool exclude_peer(struct world *world, int i)
 		return true;
 	if (!begin_change(world, i))
 		return false;
-	set_only(
-		world, i, 1 + i, count_epochs(world, i, cib_of(world, i)->seen[!i] != SEEN_MEMBER));
+	set_only(world, i, 1 + i, count_epochs(world, i));
 	tell(i, "the handler on @ has the cluster promote @ alone");
 	return true;
 }
@@ -184,7 +184,7 @@ static bool readmit_peer(struct world *world, int i)
 		return !only;
 	if (!begin_change(world, i))
 		return false;
-	set_only(world, i, 0, count_epochs(world, i, !is_member(world, !i)));
+	set_only(world, i, 0, count_epochs(world, i));
 	tell(i, "the constraint against ~ is removed");
 	return true;
 }

@@ -73,8 +73,8 @@ lose_race_at() { # OPTION
 		[[ $(answer_of $number) == "ok web-0$number-mirrors "*" kvm-01 kvm-02 1 1 1 1 1 1 0 0 kvm-02" ]]
 	done
 	[ "$(cut -d ' ' -f 1,2 "$CALLS" | paste -sd ,)" = \
-		"crm_node,cibadmin --query,quorum round,cibadmin --modify,quorum round,cibadmin --create,cibadmin --query,quorum round,stonith_admin --history" ]
-	[ "$(epoch)" = 3 ]
+		"crm_node,cibadmin --query,quorum round,cibadmin --modify,quorum round,cibadmin --modify,quorum round,cibadmin --create,cibadmin --query,quorum round,stonith_admin --history" ]
+	[ "$(epoch)" = 4 ]
 	: >"$CALLS"
 	queue_up remove 1 2 4
 	open_gate
@@ -83,16 +83,50 @@ lose_race_at() { # OPTION
 	[ "$(count_calls 'cibadmin --delete')" = 1 ]
 }
 
-@test "an update is shared against a peer that is lost or a member, and among any number of nodes" {
-	for edit in 's/in_ccm="false".*expected="down"/in_ccm="false" crmd="offline" join="member" expected="member"/' \
-		's/in_ccm="false".*expected="down"/in_ccm="true" crmd="online" join="member"/' \
-		's|<node_state id="3".*|&<node_state id="4" uname="kvm-04" in_ccm="true" crmd="online" join="member"/>|'; do
+changes() {
+	grep '^cibadmin --[^q]' "$CALLS" | cut -c 12- | paste -sd ' '
+}
+
+@test "the added epochs precede an update against a lost peer, and follow one against a member" {
+	sed -i 's/in_ccm="false".*expected="down"/in_ccm="false" crmd="offline" join="member" expected="member"/' "$CIB"
+	queue_up place 1 2
+	open_gate
+	sed -i 's/in_ccm="false" crmd="offline"/in_ccm="true" crmd="online"/' "$CIB"
+	queue_up place 3 4
+	open_gate
+	queue_up remove 1 2
+	open_gate
+	queue_up remove 3
+	open_gate
+	[ "$(changes)" = "modify modify create create bump bump delete-all bump delete bump" ]
+}
+
+@test "a shared update outweighs one change by each host of a minority, and an election" {
+	for id in 4 5 6 7; do
+		sed -i "s|<node id=\"3\"|<node id='$id' uname='kvm-0$id'/>&|
+			s|<node_state id=\"3\"|<node_state id='$id' uname='kvm-0$id' in_ccm='true' join='member'/>&|" "$CIB"
+	done
+	queue_up place 1 2
+	open_gate
+	[[ $(count_calls 'cibadmin --create') == 1 && $(epoch) == 6 ]]
+}
+
+@test "nothing is shared while a third node with an older release is away or joining, or beside a promotable clone" {
+	for edit in '/<node_state id="3"/s/in_ccm="true"/in_ccm="false"/' '/<node_state id="3"/s/join="member"/join="down"/' \
+		's|<clone id="web-04-mirrors">|&<meta_attributes id="m"><nvpair id="p" name="promotable" value="true"/></meta_attributes>|'; do
 		begin_failover 4
 		sed -i "$edit" "$CIB"
-		queue_up place 1 2 3
+		queue_up place 1 2
 		open_gate
-		[[ $(constraints) == "web-01 web-02 web-03" && $(epoch) == 3 ]]
+		[ "$(changes)" = "modify create modify create" ]
 	done
+}
+
+@test "during an upgrade to Pacemaker 3, nothing is shared, and no sum is used" {
+	sed -i 's|\(<node_state id="3".*\)/>|\1><transient_attributes id="3"><instance_attributes id="s3"><nvpair id="f3" name="#feature-set" value="3.20.1"/></instance_attributes></transient_attributes></node_state>|' "$CIB"
+	queue_up place 1 2
+	open_gate
+	[ "$(changes)" = "bump create bump create" ]
 }
 
 @test "against a peer with an older release, each constraint gets an update of its own" {
@@ -136,7 +170,7 @@ mirror_changes() {
 	END
 }
 
-@test "a joining node gets both epochs with the constraints, or neither if it has placed one of them itself" {
+@test "a joining node gets the epochs with the constraints, or neither if it has placed one of them itself" {
 	for requests in 2 "1 2 3"; do
 		begin_failover 4
 		cp "$CIB" "$STAND_INS/before"
@@ -149,8 +183,9 @@ mirror_changes() {
 		# shellcheck disable=SC2086 # a list
 		queue_up place $requests
 		open_gate
-		[[ $(epoch) == 3 && $(CIB=$STAND_INS/other-own.xml epoch) == 2 ]]
-		[[ $(CIB=$STAND_INS/other-old.xml epoch) == 2 && $(CIB=$STAND_INS/other-new.xml epoch) == 4 ]]
+		[[ $(epoch) -ge 3 && $(CIB=$STAND_INS/other-own.xml epoch) == 2 ]]
+		[[ $(CIB=$STAND_INS/other-old.xml epoch) == $(($(epoch) - 1)) ]]
+		[[ $(CIB=$STAND_INS/other-new.xml epoch) == $(($(epoch) + 1)) ]]
 		[ "$(CIB=$STAND_INS/other-new.xml constraints)" = "$(constraints)" ]
 	done
 }
@@ -159,7 +194,7 @@ mirror_changes() {
 	sed -i 's/ epoch="1"/ epoch="2000000"/' "$CIB"
 	queue_up place 1 2
 	open_gate
-	[[ $(epoch) == 2000002 && $(constraints) == "web-01 web-02" ]]
+	[[ $(epoch) == 2000003 && $(constraints) == "web-01 web-02" ]]
 }
 
 @test "a node that has lost its quorum unnoticed, waits for it, or cannot ask Corosync changes nothing" {
@@ -194,7 +229,7 @@ expect_one_epoch_after_cut() { # VERB CHANGES
 }
 
 @test "a node that is cut off during any change ends one epoch ahead" {
-	expect_one_epoch_after_cut place 2
+	expect_one_epoch_after_cut place 3
 	expect_one_epoch_after_cut remove 2
 	begin_failover 4
 	give_peer_older_release

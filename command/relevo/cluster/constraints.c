@@ -214,12 +214,13 @@ static long score_of(const xmlNode *location)
 	return cib_score(xml_get(location, "score"));
 }
 
-/* What crm_resource --move and relevo drain have placed is no lasting wish. */
+/* What crm_resource --move, relevo drain and a failover have placed is no lasting wish. */
 static bool is_lasting(const xmlNode *location)
 {
 	const char *id = xml_get(location, "id");
 
-	return strncmp(id, "cli-", 4) != 0 && strncmp(id, "relevo-drain-", 13) != 0;
+	return strncmp(id, "cli-", 4) != 0 && strncmp(id, "relevo-drain-", 13) != 0 &&
+	       strncmp(id, CONSTRAINT_EARLY_START, strlen(CONSTRAINT_EARLY_START)) != 0;
 }
 
 /* True for a lasting constraint between a node and the resource, or something in it. */

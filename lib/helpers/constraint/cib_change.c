@@ -43,36 +43,39 @@ int cib_change(struct pacemaker_call *call, const struct deadline *deadline)
 	return r > 0 ? -EIO : r;
 }
 
-/* -EIO if the condition does not hold here, or the epoch is above 1,000,000, where sums end. */
-static int add_epoch_where(
-	struct pacemaker_call *call, const char *condition, const struct deadline *deadline)
+/* A sum fails if the condition does not hold here, or above 1,000,000. A bump works always. */
+static int add_epochs(
+	int count, const char *path, const struct deadline *deadline, struct pacemaker_call *ret)
 {
-	const char *argv[] = { "cibadmin", "--modify", "--xpath", NULL, "--xml-text",
+	const char *const sum[] = { "cibadmin", "--modify", "--xpath", path, "--xml-text",
 		"<cib epoch='epoch++'/>", NULL };
-	auto_free char *path = NULL;
-	int r;
+	const char *const bump[] = { "cibadmin", "--bump", NULL };
+	struct pacemaker_call call = { .argv = path ? sum : bump };
 
-	if (asprintf(&path, "/cib[%s]", condition) < 0) {
-		path = NULL;
-		return refuse(call, -ENOMEM, strerror(ENOMEM));
+	while (count > 0) {
+		int r = cib_change(&call, deadline);
+
+		if (r == 0)
+			count--;
+		else if (r == -EIO && call.argv == sum)
+			call.argv = bump;
+		else
+			return refuse(ret, r, call.why);
 	}
-	argv[3] = path;
-	call->argv = argv;
-	r = cib_change(call, deadline);
-	call->argv = NULL;
-	return r;
+	return 0;
 }
 
-int cib_change_twice(
-	struct pacemaker_call *call, const char *condition, const struct deadline *deadline)
+int cib_update(struct pacemaker_call *call, const struct added_epochs *epochs,
+	const struct deadline *deadline)
 {
-	static const char *const bump[] = { "cibadmin", "--bump", NULL };
-	struct pacemaker_call first = { 0 };
-	int r = condition ? add_epoch_where(&first, condition, deadline) : 0;
+	size_t size = epochs->condition ? strlen(epochs->condition) + sizeof("/cib[]") : 0;
+	auto_free char *path = size ? malloc(size) : NULL;
+	int r;
 
-	if (!condition || r == -EIO) {
-		first.argv = bump;
-		r = cib_change(&first, deadline);
-	}
-	return r < 0 ? refuse(call, r, first.why) : cib_change(call, deadline);
+	if (path)
+		snprintf(path, size, "/cib[%s]", epochs->condition);
+	r = add_epochs(epochs->before, path, deadline, call);
+	if (r == 0)
+		r = cib_change(call, deadline);
+	return r == 0 ? add_epochs(epochs->after, NULL, deadline, call) : r;
 }

@@ -2,15 +2,15 @@
 /*
  * How the helpers change the CIB, so that a node that is cut off cannot erase a constraint later.
  *
- * When partitions meet, the CIB with the higher epoch replaces the other. A node notices only after
- * seconds that it is cut off, and applies its own changes meanwhile. Two rules bound the damage,
- * however many DRBD resources there are:
+ * When partitions meet, the CIB with the higher epoch replaces the other; between equal epochs,
+ * either may. A node notices only after seconds that it is cut off, and applies its own changes
+ * meanwhile. Two rules bound the damage, however many DRBD resources there are:
  *
  * 1. A host makes one change at a time. Each follows a round of Corosync's token that has found
- *    quorum, and adds one epoch. So a node that is cut off is at most one epoch ahead.
- * 2. Each update of the handlers' constraints is preceded by a change that only adds an epoch. So
- *    a partition that continues without that node is two epochs ahead. One would not do: between
- *    equal epochs, the number of status updates decides.
+ *    quorum, and adds one epoch. So these helpers put a host that is cut off one epoch ahead at
+ * most.
+ * 2. Each update of the handlers' constraints comes with changes that only add an epoch. So a
+ *    partition that continues without that host is further ahead.
  */
 #ifndef RELEVO_CIB_CHANGE_H
 #define RELEVO_CIB_CHANGE_H
@@ -34,15 +34,25 @@ bool cib_confirm_quorum(const struct deadline *deadline);
  */
 int cib_change(struct pacemaker_call *call, const struct deadline *deadline);
 
-/*
- * The same after the added epoch, which comes first because Pacemaker saves the epoch only with a
- * change of the configuration.
- *
- * A node that is joining applies all changes to a CIB of its own, and refuses a creation if that
- * has one of the constraints. It must not gain the added epoch then. `condition` is therefore an
- * XPath predicate on <cib>, and only nodes on which it holds add the epoch; NULL for all nodes.
- */
-int cib_change_twice(
-	struct pacemaker_call *call, const char *condition, const struct deadline *deadline);
+/* The epochs that are added for the second rule. */
+struct added_epochs {
+	/* Against a peer that has left. Pacemaker saves them only with the update that follows. */
+	int before;
+	/*
+	 * Against a member, which would get earlier ones too. If it is cut off, it either has the
+	 * update or lacks these epochs.
+	 */
+	int after;
+	/*
+	 * A node that is joining applies all changes to a CIB of its own, and refuses a creation if
+	 * that has one of the constraints. It must not gain epochs then. So only nodes on which
+	 * this XPath predicate of <cib> holds add the epochs `before`. NULL for all nodes.
+	 */
+	const char *condition;
+};
+
+/* As cib_change(), with these epochs. */
+int cib_update(struct pacemaker_call *call, const struct added_epochs *epochs,
+	const struct deadline *deadline);
 
 #endif

@@ -9,17 +9,20 @@
 #include "base/cleanup.h"
 #include "base/state.h"
 #include "base/xml.h"
+#include "cib/constraint_lookup.h"
 #include "cib_change.h"
 #include "drbd/failover_marker.h"
 #include "drbd/shared_update.h"
 #include "helpers/starts/start_preference.h"
 
-static void run_change(const char *const argv[], const char *what, const struct deadline *deadline)
+static int run_change(const char *const argv[], const char *what, const struct deadline *deadline)
 {
 	struct pacemaker_call call = { .argv = argv };
+	int r = cib_change(&call, deadline);
 
-	if (cib_change(&call, deadline) < 0)
-		syslog(LOG_WARNING, "cannot change '%s' in the CIB: %s", what, call.why);
+	if (r < 0)
+		syslog(LOG_WARNING, "cannot change %s in the CIB: %s", what, call.why);
+	return r;
 }
 
 void upkeep_declare_version(const xmlNode *cib, const char *node, const struct deadline *deadline)
@@ -31,13 +34,16 @@ void upkeep_declare_version(const xmlNode *cib, const char *node, const struct d
 		run_change(argv, SHARED_UPDATE_ATTRIBUTE, deadline);
 }
 
-static void delete_preference(const char *id, const struct deadline *deadline)
+int upkeep_delete_preference(const char *node, const struct deadline *deadline)
 {
 	char path[512];
 	const char *const argv[] = { "cibadmin", "--delete", "--xpath", path, NULL };
 
-	snprintf(path, sizeof(path), "/cib/configuration/constraints/rsc_location[@id='%s']", id);
-	run_change(argv, id, deadline);
+	snprintf(path, sizeof(path),
+		"/cib/configuration/constraints/rsc_location[starts-with(@id,'" CONSTRAINT_EARLY_START
+		"') and @node='%s']",
+		node);
+	return run_change(argv, "a start preference", deadline);
 }
 
 void upkeep_end_preferences(const xmlNode *cib, const char *node, const struct deadline *deadline)
@@ -50,6 +56,6 @@ void upkeep_end_preferences(const xmlNode *cib, const char *node, const struct d
 		auto_close int lock = is_own ? state_lock(FAILOVER_PREFERENCE_LOCK, &now) : -1;
 
 		if (is_own ? lock >= 0 : !shared_update_has_joined(cib, owner))
-			delete_preference(xml_get(at, "id"), deadline);
+			upkeep_delete_preference(owner, deadline);
 	}
 }

@@ -29,12 +29,24 @@ void constraint_fail(struct constraint_request *request, int error, const char *
 	snprintf(request->why, sizeof(request->why), "%s", why);
 }
 
+/* A peer that the view does not name is taken for a member, as it is after a resync. */
+static void add_margin(
+	const struct constraint_request *request, int count, struct added_epochs *epochs)
+{
+	if (request->view.state == PEER_MEMBER || !*request->view.peer)
+		epochs->after = count;
+	else
+		epochs->before = count;
+}
+
 static void run_change(struct constraint_request *request, const char *argv[],
 	const char *condition, const struct deadline *deadline)
 {
 	struct pacemaker_call call = { .argv = argv };
+	struct added_epochs epochs = { .condition = request->sums_agree ? condition : NULL };
 
-	request->change_error = cib_change_twice(&call, condition, deadline);
+	add_margin(request, 1, &epochs);
+	request->change_error = cib_update(&call, &epochs, deadline);
 	if (request->change_error < 0)
 		snprintf(request->why, sizeof(request->why), "%s", call.why);
 }
@@ -125,9 +137,9 @@ static bool is_creation(const struct constraint_request *request)
 	return !request->error && constraint_wants_ban(request) && request->view.ban == BAN_NONE;
 }
 
-static bool is_shared_creation(const struct constraint_request *request, const xmlNode *cib)
+static bool is_shared_creation(const struct constraint_request *request)
 {
-	return is_creation(request) && shared_update_allows_peer(cib, request->view.peer);
+	return is_creation(request) && request->may_share;
 }
 
 static bool is_removal(const struct constraint_request *request)
@@ -157,8 +169,8 @@ static void change_one(struct constraint_request *request, const struct deadline
 }
 
 /* Writes the XML of the shared update and its condition. The number of constraints, or -1. */
-static int write_creations(const struct constraint_request requests[], int count,
-	const xmlNode *cib, FILE *xml, FILE *condition)
+static int write_creations(
+	const struct constraint_request requests[], int count, FILE *xml, FILE *condition)
 {
 	int found = 0;
 
@@ -167,7 +179,7 @@ static int write_creations(const struct constraint_request requests[], int count
 	for (const struct constraint_request *at = requests; at < requests + count; at++) {
 		auto_free char *one = NULL;
 
-		if (!is_shared_creation(at, cib))
+		if (!is_shared_creation(at))
 			continue;
 		one = fence_constraint_write(&at->view, &at->names);
 		if (!one)
@@ -187,16 +199,21 @@ static bool create_together(const struct constraint_request requests[], int coun
 	struct pacemaker_call call = { .argv = (const char *[]){ CREATE, "--xml-pipe", NULL } };
 	auto_free char *text = NULL;
 	auto_free char *condition = NULL;
+	struct added_epochs epochs = { 0 };
 	size_t sizes[2];
 	FILE *xml = open_memstream(&text, &sizes[0]), *test = open_memstream(&condition, &sizes[1]);
-	int found = xml && test ? write_creations(requests, count, cib, xml, test) : -1;
+	int found = xml && test ? write_creations(requests, count, xml, test) : -1;
 
 	if (xml)
 		fclose(xml);
 	if (test)
 		fclose(test);
 	call.input = text;
-	return found > 1 && cib_change_twice(&call, condition, deadline) == 0;
+	epochs.condition = condition;
+	for (int i = 0; i < count; i++)
+		if (is_shared_creation(&requests[i]))
+			add_margin(&requests[i], shared_update_margin(cib), &epochs);
+	return found > 1 && cib_update(&call, &epochs, deadline) == 0;
 }
 
 /* True if the removals of several requests were carried out. */
@@ -223,19 +240,24 @@ static bool remove_together(
 	if (fclose(all) != 0 || found < 2)
 		return false;
 	argv[4] = paths;
-	return cib_change_twice(&call, NULL, deadline) == 0;
+	return cib_update(&call, &(struct added_epochs){ .after = 1 }, deadline) == 0;
 }
 
 /* If a shared update fails, each request gets its own, so that one conflict fails only one. */
 void constraint_change_all(struct constraint_request requests[], int count, const xmlNode *cib,
 	const struct deadline *deadline)
 {
-	bool created = create_together(requests, count, cib, deadline);
-	bool removed = remove_together(requests, count, deadline);
+	bool sums_agree = shared_update_sums_agree(cib), may_share = shared_update_is_allowed(cib);
+	bool created, removed;
 
 	for (struct constraint_request *at = requests; at < requests + count; at++) {
-		bool is_done =
-			(created && is_shared_creation(at, cib)) || (removed && is_removal(at));
+		at->sums_agree = sums_agree;
+		at->may_share = may_share && shared_update_allows_peer(cib, at->view.peer);
+	}
+	created = create_together(requests, count, cib, deadline);
+	removed = remove_together(requests, count, deadline);
+	for (struct constraint_request *at = requests; at < requests + count; at++) {
+		bool is_done = (created && is_shared_creation(at)) || (removed && is_removal(at));
 
 		if (!at->error && !is_done)
 			change_one(at, deadline);

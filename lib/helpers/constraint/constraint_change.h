@@ -28,6 +28,8 @@ struct constraint_request {
 	int change_error; /* -errno of cibadmin; it counts only if the CIB is not as wanted */
 	bool behind;      /* this node's data may be older than the peer's */
 	bool is_alone;    /* it does not join a batch */
+	bool may_share;   /* its creation, by shared_update.h */
+	bool sums_agree;  /* shared_update_sums_agree() */
 	bool tidies;      /* a look that also asks for the changes of cib_upkeep.h */
 	bool asks_name;   /* the sender does not know this node's name in the cluster */
 	char host[DRBD_NAME_MAX]; /* its name by uname(2) */

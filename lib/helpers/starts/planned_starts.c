@@ -70,6 +70,8 @@ static bool add_vm(const xmlNode *start, struct planned_starts *starts)
 	if (!*mirrors || used + length >= size || named + strlen(id) + 1 >= size ||
 		strpbrk(config, "\t\n") || strpbrk(store, "\t\n"))
 		return false;
+	if (starts->accepts && !starts->accepts(id))
+		return false;
 	snprintf(starts->vms + named, size - named, "%s ", id);
 	snprintf(list + used, size - used, "%s\t%s\t%s\t", mirrors, config, store);
 	for (size_t i = 0; mirrors[i]; i++)

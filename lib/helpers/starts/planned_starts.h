@@ -3,6 +3,7 @@
 #ifndef RELEVO_PLANNED_STARTS_H
 #define RELEVO_PLANNED_STARTS_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 /* Two texts with room for `size` bytes each. */
@@ -10,6 +11,7 @@ struct planned_starts {
 	char *list;
 	char *vms; /* the id of each listed VM, and a space */
 	size_t size;
+	bool (*accepts)(const char *vm); /* or NULL for all */
 };
 
 /*

@@ -8,6 +8,14 @@
 #define RELEVO_START_PREFERENCE_H
 
 #include <libxml/tree.h>
+#include <stdbool.h>
+
+/*
+ * True if the constraint would decide where this VM starts, and would move nothing else. So it is
+ * false if other constraints could outweigh it, or if the VM has a colocation with anything but its
+ * DRBD resources.
+ */
+bool start_preference_suits(const xmlNode *cib, const char *node_name, const char *vm);
 
 /*
  * The constraint as XML, for free(). `vms` has the ids of primitives, with spaces between, and is

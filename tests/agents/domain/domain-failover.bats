@@ -244,7 +244,7 @@ has_no_preference() {
 
 @test "VMs that were promoted early start here even if their home returns, and are free afterwards" {
 	configure --resource web-04 --meta --set-parameter target-role --parameter-value Stopped
-	cibadmin --create --scope constraints --xml-text '<rsc_location id="home" rsc-pattern="^web-0.$" node="kvm-01" score="1000"/>'
+	cibadmin --create --scope constraints --xml-text '<rsc_location id="home" rsc-pattern="^web-0.$" node="kvm-01" score="99999"/>'
 	[ "$(planned_node web-03)" = kvm-01 ]
 	start 1
 	[[ $(planned_node web-02) == kvm-02 && $(planned_node web-03) == kvm-02 && $(preference) != *web-04* ]]
@@ -257,6 +257,21 @@ has_no_preference() {
 
 ask_to_tidy() {
 	printf '%s\n' tidy web-01 kvm-02 kvm-01 kvm-02 30000 | "$HELPERS/constraint"
+}
+
+@test "a VM is not promoted early if another constraint could outweigh the preference" {
+	cibadmin --create --scope constraints --xml-text '<rsc_location id="home" rsc="web-03" node="kvm-01" score="INFINITY"/>'
+	start 1
+	[[ $(constraints) == "web-01 web-02 web-04" && $(preference) != *web-03* ]]
+}
+
+@test "the preference is deleted although the first attempt fails" {
+	echo "[ \$1 != --delete ] || ! mkdir $STAND_INS/failed || exit 1" >"$STAND_INS/before-cibadmin"
+	for number in 1 2 3 4; do
+		start $number
+	done
+	until_true 30 has_no_preference
+	[ "$(count_calls 'cibadmin --delete')" = 2 ]
 }
 
 @test "the preference also ends when a replica is in sync again or down" {

@@ -3,7 +3,7 @@
 # lab: uml
 # night: a failover and a resync of three VMs
 # mirror-failover: the early promotion of domain_early_promotion.h on real DRBD. vm2 has two resources. It is ordered after a
-# resource that cannot start on b, so its replicas are promoted early there, and it waits for a.
+# resource that cannot start on b, so its replicas are promoted early there, and it waits for a, which is its home.
 REPLICATION=10.141.1
 load ../../support/drbd.bash
 
@@ -55,7 +55,6 @@ describe_cluster() {
 	cat <<-END
 		primitive gate ocf:pacemaker:Dummy params fail_start_on=b
 		order in-turn vm0 vm1 gate vm2
-		colocation vm2-on-gate inf: vm2 gate
 		location home /^(vm|gate)/ 50: a
 		location not-on-c /./ resource-discovery=never -inf: c
 		rsc_defaults resource-stickiness=100
@@ -118,13 +117,14 @@ setup() {
 	until_true 120 lab run c attrd_updater --name mirror-r3-state --node b --query
 }
 
-@test "a replica that was only promoted early is the sync source when the peer returns, and its constraint goes" {
+@test "a replica that was only promoted early is the sync source when the peer returns, its VM starts there, and its constraints go" {
 	lab on a
 	lab run a ln -sf /var/log/drbd.conf /etc/drbd.conf
-	until_true 300 runs_on a vm2
+	until_true 300 eval 'runs_on a vm2 || runs_on b vm2'
+	runs_on b vm2
 	until_true 120 all_are_in_sync
 	until_true 120 has_constraints 0
 	until_true 60 eval '! has_preference'
 	lab run b dmesg | grep -q 'drbd3: Began resync as SyncSource'
-	[ "$(lab run a dd if=/dev/drbd3 bs=4096 count=1 iflag=direct status=none | tr -d '\0')" = acknowledged ]
+	[ "$(lab run a dd if=/dev/vdd bs=4096 count=1 iflag=direct status=none | tr -d '\0')" = acknowledged ]
 }

@@ -6,19 +6,23 @@
 
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cib/constraint_lookup.h"
 #include "cluster/drain_state.h"
 
 #define BASE_MIN    100000
 #define BASE_MAX    (CIB_INFINITY - 2)
 #define BASE_FACTOR 10 /* scores add up, as the stickiness of a group's members does */
 
-/* The highest finite score or stickiness in an element, apart from those of a drain. */
+/* The highest finite score or stickiness in an element, apart from those of a drain or a failover.
+ */
 static long find_highest_score(const xmlNode *element)
 {
 	const char *name = xml_is(element, "name", "resource-stickiness") ? "value" : "score";
 	long highest = cib_score(xml_get(element, name));
 
-	if (strncmp(xml_get(element, "id"), DRAIN_PREFIX, strlen(DRAIN_PREFIX)) == 0)
+	if (strncmp(xml_get(element, "id"), DRAIN_PREFIX, strlen(DRAIN_PREFIX)) == 0 ||
+		strncmp(xml_get(element, "id"), CONSTRAINT_EARLY_START,
+			strlen(CONSTRAINT_EARLY_START)) == 0)
 		return 0;
 	if (highest == CIB_INFINITY)
 		highest = 0;
