@@ -87,7 +87,7 @@ changes() {
 	grep '^cibadmin --[^q]' "$CALLS" | cut -c 12- | paste -sd ' '
 }
 
-@test "the added epochs precede an update against a lost peer, and follow one against a member" {
+@test "the added epochs precede an update against a lost peer, and follow each single one against a member" {
 	sed -i 's/in_ccm="false".*expected="down"/in_ccm="false" crmd="offline" join="member" expected="member"/' "$CIB"
 	queue_up place 1 2
 	open_gate
@@ -98,7 +98,7 @@ changes() {
 	open_gate
 	queue_up remove 3
 	open_gate
-	[ "$(changes)" = "modify modify create create bump bump delete-all bump delete bump" ]
+	[ "$(changes)" = "modify modify create create bump create bump delete-all bump delete bump" ]
 }
 
 @test "a shared update outweighs one change by each host of a minority, and an election" {

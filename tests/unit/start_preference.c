@@ -44,7 +44,7 @@ static void check_suits(const char *constraints, bool wanted, const char *what)
 static void test_suits(void)
 {
 	check_suits(
-		"<rsc_location rsc='shop' node='a' score='99999'/><rsc_location rsc='vm' node='b' score='INFINITY'/>"
+		"<rsc_location rsc='shop' node='a' score='49999'/><rsc_location rsc='vm' node='b' score='INFINITY'/>"
 		"<rsc_location rsc='vm'><rule score='-INFINITY'/></rsc_location><rsc_location rsc='other' node='a' score='INFINITY'/>"
 		"<rsc_location id='relevo-early-start-1' rsc-pattern='shop' node='a' score='100000'/>"
 		"<rsc_colocation rsc='vm' with-rsc='mirrors' score='INFINITY'/>",
@@ -52,7 +52,7 @@ static void test_suits(void)
 	check_suits("<rsc_location rsc='ip' node='a' score='INFINITY'/>", false,
 		"the home of a group's other member");
 	check_suits(
-		"<rsc_location rsc-pattern='^sh' node='a' score='50000'/><rsc_location rsc='vm' node='b' score='-50000'/>",
+		"<rsc_location rsc-pattern='^sh' node='a' score='25000'/><rsc_location rsc='vm' node='b' score='-25000'/>",
 		false, "scores add up");
 	check_suits("<rsc_location rsc='vm'><rule score='100001'/></rsc_location>", false,
 		"a rule, as of a drain");
@@ -74,7 +74,7 @@ int main(void)
 	const xmlNode *first = start_preference_next(cib, NULL);
 
 	check(cib, "b", "www.example db ",
-		"<rsc_location id='relevo-early-start-7' node='b' score='100000' rsc-pattern='^(www[.]example|shop)$'/>",
+		"<rsc_location id='relevo-early-start-7' node='b' score='50000' rsc-pattern='^(www[.]example|shop)$'/>",
 		"a dot is escaped, and a group stands for its member");
 	check(cib, "b", "db gone ", "", "an unknown VM");
 	check(cib, "b", "", "", "no VM");

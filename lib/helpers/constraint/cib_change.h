@@ -40,7 +40,7 @@ struct added_epochs {
 	int before;
 	/*
 	 * Against a member, which would get earlier ones too. If it is cut off, it either has the
-	 * update or lacks these epochs.
+	 * update or lacks these epochs. Pacemaker saves them only with a later update.
 	 */
 	int after;
 	/*

@@ -30,22 +30,19 @@ void constraint_fail(struct constraint_request *request, int error, const char *
 }
 
 /* A peer that the view does not name is taken for a member, as it is after a resync. */
-static void add_margin(
-	const struct constraint_request *request, int count, struct added_epochs *epochs)
+static bool is_against_member(const struct constraint_request *request)
 {
-	if (request->view.state == PEER_MEMBER || !*request->view.peer)
-		epochs->after = count;
-	else
-		epochs->before = count;
+	return request->view.state == PEER_MEMBER || !*request->view.peer;
 }
 
 static void run_change(struct constraint_request *request, const char *argv[],
 	const char *condition, const struct deadline *deadline)
 {
 	struct pacemaker_call call = { .argv = argv };
-	struct added_epochs epochs = { .condition = request->sums_agree ? condition : NULL };
+	const struct added_epochs epochs = { .before = !is_against_member(request),
+		.after = is_against_member(request),
+		.condition = request->sums_agree ? condition : NULL };
 
-	add_margin(request, 1, &epochs);
 	request->change_error = cib_update(&call, &epochs, deadline);
 	if (request->change_error < 0)
 		snprintf(request->why, sizeof(request->why), "%s", call.why);
@@ -137,9 +134,10 @@ static bool is_creation(const struct constraint_request *request)
 	return !request->error && constraint_wants_ban(request) && request->view.ban == BAN_NONE;
 }
 
+/* Against a member the added epochs would come last, and be lost in a power failure. */
 static bool is_shared_creation(const struct constraint_request *request)
 {
-	return is_creation(request) && request->may_share;
+	return is_creation(request) && request->may_share && !is_against_member(request);
 }
 
 static bool is_removal(const struct constraint_request *request)
@@ -199,7 +197,7 @@ static bool create_together(const struct constraint_request requests[], int coun
 	struct pacemaker_call call = { .argv = (const char *[]){ CREATE, "--xml-pipe", NULL } };
 	auto_free char *text = NULL;
 	auto_free char *condition = NULL;
-	struct added_epochs epochs = { 0 };
+	struct added_epochs epochs = { .before = shared_update_margin(cib) };
 	size_t sizes[2];
 	FILE *xml = open_memstream(&text, &sizes[0]), *test = open_memstream(&condition, &sizes[1]);
 	int found = xml && test ? write_creations(requests, count, xml, test) : -1;
@@ -210,9 +208,6 @@ static bool create_together(const struct constraint_request requests[], int coun
 		fclose(test);
 	call.input = text;
 	epochs.condition = condition;
-	for (int i = 0; i < count; i++)
-		if (is_shared_creation(&requests[i]))
-			add_margin(&requests[i], shared_update_margin(cib), &epochs);
 	return found > 1 && cib_update(&call, &epochs, deadline) == 0;
 }
 

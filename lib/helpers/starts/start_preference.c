@@ -13,8 +13,8 @@
 #include "cib/constraint_lookup.h"
 #include "drbd/drbd.h"
 
-/* Above a VM's home. Below INFINITY, so that a ban, a standby and a manual move still count. */
-#define SCORE 100000
+/* Above a VM's home, and well below the scores of a drain and of a manual move. */
+#define SCORE 50000
 
 static bool is_preference(const xmlNode *location)
 {

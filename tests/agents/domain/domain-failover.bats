@@ -244,7 +244,7 @@ has_no_preference() {
 
 @test "VMs that were promoted early start here even if their home returns, and are free afterwards" {
 	configure --resource web-04 --meta --set-parameter target-role --parameter-value Stopped
-	cibadmin --create --scope constraints --xml-text '<rsc_location id="home" rsc-pattern="^web-0.$" node="kvm-01" score="99999"/>'
+	cibadmin --create --scope constraints --xml-text '<rsc_location id="home" rsc-pattern="^web-0.$" node="kvm-01" score="49999"/>'
 	[ "$(planned_node web-03)" = kvm-01 ]
 	start 1
 	[[ $(planned_node web-02) == kvm-02 && $(planned_node web-03) == kvm-02 && $(preference) != *web-04* ]]
