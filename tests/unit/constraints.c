@@ -188,6 +188,8 @@ static void test_home(void)
 	has_home("fs", AT("l", "fs", "a", "50") AT("m", "fs", "b", "INFINITY"), "b",
 		"the highest score");
 	has_home("fs", AT("l", "fs", "a", "50") AT("m", "fs", "b", "50"), "", "none of two alike");
+	has_home("fs", AT("l", "fs", "a", "50") AT("relevo-early-start-2", "fs", "b", "50000"), "a",
+		"the preference of an early promotion is no home");
 	has_home("fs", AT("l", "fs", "a", "5") AT("m", "fs", "b", "5") AT("n", "fs", "c", "9"), "c",
 		"... but one above both");
 	has_home("fs", AT("l", "fs", "a", "-50") AT("m", "fs", "c", "-INFINITY"), "",
