@@ -750,10 +750,28 @@ static void outdate(struct deadline deadline)
 			mirror.resource);
 }
 
+/* `is_left_up`: DRBD stays up for a peer's sake. */
+static void publish_stop(bool is_left_up)
+{
+	agent_forget(&call);
+	failover_marker_end(mirror.resource);
+	mirror_set_problem(call.state, &mirror, NULL);
+	mirror_set_state(call.state, &mirror, NULL);
+	if (is_left_up)
+		leave_up();
+	else
+		tell_down();
+	if (!is_by_consumer())
+		mirror_set_score(call.state, 0, true);
+	else if (mirror_is_9(&mirror))
+		mirror_set_data_score(call.state, mirror.resource, -1, true);
+}
+
 /* A failed stop gets the node fenced, so its essential steps may use the reserve. */
 static enum ocf stop(void)
 {
 	struct deadline last = deadline_reserve(&call.deadline);
+	auto_close int lock = -1;
 	char rival[256];
 	enum ocf code = OCF_SUCCESS;
 	bool left = false;
@@ -766,6 +784,12 @@ static enum ocf stop(void)
 		code = make_secondary(&last); /* it stays up and connected, as with drbddisk */
 		return code == OCF_NOT_RUNNING ? OCF_SUCCESS : code;
 	}
+	if (is_by_consumer())
+		lock = failover_lock_replica(mirror.resource, &call.deadline);
+	if (lock == -ETIMEDOUT)
+		return ocf_fail(OCF_ERR_GENERIC, 0, NULL,
+			"cannot stop DRBD resource '%s': its promotion for a VM has not ended",
+			mirror.resource);
 	r = read_state_for_stop();
 	if (r < 0)
 		return fail_unknown_state();
@@ -788,18 +812,7 @@ static enum ocf stop(void)
 	if (r == 1 && !left && mirror_settings.outdates_at_stop &&
 		mirror_meta_other_stays_promoted())
 		outdate(half_of_rest());
-	agent_forget(&call);
-	failover_marker_end(mirror.resource);
-	mirror_set_problem(call.state, &mirror, NULL);
-	mirror_set_state(call.state, &mirror, NULL);
-	if (left)
-		leave_up();
-	else
-		tell_down();
-	if (!is_by_consumer())
-		mirror_set_score(call.state, 0, true);
-	else if (mirror_is_9(&mirror))
-		mirror_set_data_score(call.state, mirror.resource, -1, true);
+	publish_stop(left);
 	return OCF_SUCCESS;
 }
 

@@ -3,7 +3,7 @@
  * domain_early_promotion: a detached process asks the scheduler, and starts one child for each VM.
  * Each DRBD resource has a lock. A child holds it from its check that the replica is secondary
  * until the demotion, and a start holds it during its promotion. So no child demotes a replica that
- * a start has promoted.
+ * a start has promoted. The replica's stop takes the lock too.
  */
 #include "domain_early_promotion.h"
 
@@ -46,14 +46,6 @@ struct locks {
 	int count, fds[DOMAIN_MIRRORS_NOTED];
 };
 
-static int lock_replica(const char *resource, const struct deadline *deadline)
-{
-	char name[DRBD_NAME_MAX + 16];
-
-	snprintf(name, sizeof(name), "promotion-%s", resource);
-	return state_lock(name, deadline);
-}
-
 static void unlock_replicas(struct locks *locks)
 {
 	while (locks->count)
@@ -65,7 +57,7 @@ static int lock_replicas(
 	const struct domain_mirrors *mirrors, const struct deadline *deadline, struct locks *ret)
 {
 	for (ret->count = 0; ret->count < mirrors->count; ret->count++) {
-		int fd = lock_replica(mirrors->names[ret->count], deadline);
+		int fd = failover_lock_replica(mirrors->names[ret->count], deadline);
 
 		if (fd < 0) {
 			unlock_replicas(ret);
@@ -162,7 +154,7 @@ static bool is_waiting(const struct mirror_record *record, const void *deadline)
 	if (!record->consumer || mirror_look(&mirror, false, deadline) != 1 ||
 		!domain_mirror_is_orphan(&mirror) || mirror.drbd.peer[0].disk != DRBD_DUNKNOWN)
 		return false;
-	lock = lock_replica(record->resource, &now);
+	lock = failover_lock_replica(record->resource, &now);
 	return lock >= 0;
 }
 

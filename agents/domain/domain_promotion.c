@@ -220,7 +220,7 @@ static int promote_mirror(struct domain *domain, struct mirror *mirror, bool is_
 {
 	/* Without a fencing policy DRBD calls no handler, so an early promotion gains nothing. */
 	const struct mirror_wish wish = {
-		.looks = looks, .once = is_early, .need_fencing = is_early
+		.looks = looks, .once = is_early, .early = is_early, .need_fencing = is_early
 	};
 	const char *hint;
 	int r = mirror_become_primary(mirror, &wish, deadline, &hint);

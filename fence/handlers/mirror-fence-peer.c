@@ -204,6 +204,13 @@ static void set_deadlines(bool primary)
 		deadline_slice(&fence.all, fence.options.timeout + deadline_left(&fence.link));
 }
 
+/* Early promotions do not wait for quorum, because Pacemaker then wants to stop their replicas. */
+static bool gives_up(const struct fence_course *course)
+{
+	return course->knows && !course->facts.cluster.quorate && !course->facts.disks.primary &&
+	       failover_is_promoting();
+}
+
 static enum fence_verdict judge_peer(struct fence_course *course, const char **ret_why)
 {
 	struct fence_answer answer = { 0 };
@@ -214,6 +221,8 @@ static enum fence_verdict judge_peer(struct fence_course *course, const char **r
 		/* The last questions come when the time is over, and need some, too. */
 		fence.inquiry.deadline =
 			deadline_left(&fence.all) > LAST_TIME ? fence.all : deadline_in(LAST_TIME);
+		if (step == FENCE_REST && gives_up(course))
+			fence.fencing = deadline_in(0);
 		answer = carry_out(course, *ret_why ? *ret_why : fence.inquiry.said.text);
 		if (step == FENCE_ASK_DISKS && !answer.failed && !fence.fencing.work) {
 			set_deadlines(answer.disks.primary);

@@ -82,6 +82,14 @@ bool failover_marker_is_set(void)
 	return at >= 0 && deadline_now() - at < FAILOVER_MARKER_MS;
 }
 
+int failover_lock_replica(const char *resource, const struct deadline *deadline)
+{
+	char name[DRBD_NAME_MAX + 16];
+
+	snprintf(name, sizeof(name), "promotion-%.127s", resource);
+	return state_lock(name, deadline);
+}
+
 bool failover_is_promoting(void)
 {
 	struct deadline now = deadline_in(0);

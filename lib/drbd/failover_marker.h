@@ -12,6 +12,8 @@
 
 #include <stdbool.h>
 
+#include "base/deadline.h"
+
 /* The marker expires after this many ms. */
 #define FAILOVER_MARKER_MS 20000
 
@@ -34,6 +36,13 @@ bool failover_marker_is_set(void);
 
 /* True if another process holds that lock. The test takes it for a moment. */
 bool failover_is_promoting(void);
+
+/*
+ * The lock, as of state_lock(), that is held while one replica is promoted for a VM. Pacemaker does
+ * not know of an early promotion, and a "drbdsetup down" that waits for it blocks every other
+ * drbdsetup, also that of its handler.
+ */
+int failover_lock_replica(const char *resource, const struct deadline *deadline);
 
 /* The lock that is held from before those promotions until the VMs have started. */
 #define FAILOVER_PREFERENCE_LOCK "early-start"

@@ -388,7 +388,7 @@ static bool is_peer_outdated(struct world *world, int i)
 static bool mark_early(struct world *world, int i)
 {
 	world->node[i].early = true;
-	world->node[i].promotion.wish.once = true;
+	world->node[i].promotion.wish.once = world->node[i].promotion.wish.early = true;
 	return true;
 }
 

@@ -410,11 +410,22 @@ static bool end_patience(struct world *world, int i)
 	return !rests_on(world, i);
 }
 
+/* gives_up() of mirror-fence-peer.c */
+static bool give_up_early(struct world *world, int i)
+{
+	const struct fence_course *course = &world->node[i].fence.course;
+
+	return world->node[i].early && course->knows && !course->facts.cluster.quorate &&
+	       end_patience(world, i);
+}
+
 const struct event handler_events[] = {
 	{ "fence-peer", NULL, look_again, .kind = HASTE, .retries = true },
 	{ "fence-peer", NULL, run_handler, .kind = HASTE, .retries = true },
 	{ "late", "the time is over that the fence-peer handler on @ has", end_patience,
 		.kind = CLOCK, .retries = true },
+	{ "give-up", "the early promotion on @ does not wait for quorum", give_up_early,
+		.kind = STEP, .retries = true },
 	{ "place-alone",
 		"@ has just lost the others, and nobody else gets the constraint that it places",
 		place_alone, .kind = FAULT, .retries = true },

@@ -153,6 +153,23 @@ end_failover() {
 	[[ $(constraints) == web-01 && ! -e /run/relevo/fence-web-02.lock ]]
 }
 
+@test "an early promotion gives up when quorum is lost, so that its replica can be stopped" {
+	echo "[ \$2 != --allow-create ] || { CIB_file=$CIB /usr/sbin/cibadmin \"\$@\"; exec sed -i 's/have-quorum=.1./have-quorum=\"0\"/' $CIB; }" \
+		>"$STAND_INS/before-cibadmin"
+	start 1
+	[[ $(constraints) == web-01 && -e /run/relevo/fence-web-02.lock ]]
+	flock --nonblock /run/relevo/promotion-web-02.lock true
+}
+
+@test "the stop of a replica does not call DRBD during its early promotion" {
+	exec 9>/run/relevo/promotion-web-02.lock
+	flock 9
+	write_script /run/tools/drbdsetup <<<"echo drbdsetup >>$CALLS; exec /usr/sbin/drbdsetup \"\$@\""
+	run -1 call mirror web-02-mirror stop OCF_RESKEY_drbd_resource=web-02 OCF_RESKEY_role_by=consumer \
+		OCF_RESKEY_CRM_meta_timeout=3000
+	[[ $output == *"'web-02'"*promotion* && $(count_calls drbdsetup) == 0 ]]
+}
+
 @test "the volumes of one resource are promoted early only while the peer is down" {
 	configure --resource web-03 --meta --set-parameter target-role --parameter-value Stopped
 	configure --resource web-04 --meta --set-parameter target-role --parameter-value Stopped
