@@ -785,10 +785,11 @@ static enum ocf stop(void)
 		return code == OCF_NOT_RUNNING ? OCF_SUCCESS : code;
 	}
 	if (is_by_consumer())
-		lock = failover_lock_replica(mirror.resource, &call.deadline);
+		lock = failover_lock_for_stop(
+			mirror.resource, deadline_within_part(&call.deadline, 2));
 	if (lock == -ETIMEDOUT)
-		return ocf_fail(OCF_ERR_GENERIC, 0, NULL,
-			"cannot stop DRBD resource '%s': its promotion for a VM has not ended",
+		log_line(LOG_WARNING,
+			"stops DRBD resource '%s' although its promotion has not ended",
 			mirror.resource);
 	r = read_state_for_stop();
 	if (r < 0)

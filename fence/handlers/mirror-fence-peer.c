@@ -204,11 +204,14 @@ static void set_deadlines(bool primary)
 		deadline_slice(&fence.all, fence.options.timeout + deadline_left(&fence.link));
 }
 
-/* Early promotions do not wait for quorum, because Pacemaker then wants to stop their replicas. */
+/*
+ * Early promotions do not hold up the stop of a replica, which also follows a loss of quorum. The
+ * promotion of a VM's own start gives up with them, and is repeated.
+ */
 static bool gives_up(const struct fence_course *course)
 {
-	return course->knows && !course->facts.cluster.quorate && !course->facts.disks.primary &&
-	       failover_is_promoting();
+	return !course->facts.disks.primary && failover_is_promoting() &&
+	       ((course->knows && !course->facts.cluster.quorate) || failover_stop_waits());
 }
 
 static enum fence_verdict judge_peer(struct fence_course *course, const char **ret_why)
@@ -222,7 +225,7 @@ static enum fence_verdict judge_peer(struct fence_course *course, const char **r
 		fence.inquiry.deadline =
 			deadline_left(&fence.all) > LAST_TIME ? fence.all : deadline_in(LAST_TIME);
 		if (step == FENCE_REST && gives_up(course))
-			fence.fencing = deadline_in(0);
+			fence.all = fence.fencing = deadline_in(0);
 		answer = carry_out(course, *ret_why ? *ret_why : fence.inquiry.said.text);
 		if (step == FENCE_ASK_DISKS && !answer.failed && !fence.fencing.work) {
 			set_deadlines(answer.disks.primary);

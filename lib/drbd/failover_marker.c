@@ -3,15 +3,19 @@
 #include "failover_marker.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/file.h>
 
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/state.h"
 #include "drbd.h"
 
-#define NAME "failover"
+#define NAME          "failover"
+#define STOP_WAITS    "stop-waits"
+#define SIGN_RETRY_MS 500
 
 static void write_instant(const char *name)
 {
@@ -90,10 +94,35 @@ int failover_lock_replica(const char *resource, const struct deadline *deadline)
 	return state_lock(name, deadline);
 }
 
-bool failover_is_promoting(void)
+/* The test shares the lock, so that two tests do not see each other. */
+static bool is_locked(const char *path)
+{
+	auto_close int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
+
+	return fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) < 0 && errno == EWOULDBLOCK;
+}
+
+int failover_lock_for_stop(const char *resource, const struct deadline *deadline)
 {
 	struct deadline now = deadline_in(0);
-	auto_close int lock = state_lock(FAILOVER_PROMOTION_LOCK, &now);
+	auto_close int sign = -1;
+	int lock = failover_lock_replica(resource, &now);
 
-	return lock == -ETIMEDOUT;
+	/* Another stop may have the sign, and end first. */
+	while (lock == -ETIMEDOUT && deadline_left(deadline) > 0) {
+		if (sign < 0)
+			sign = state_lock(STOP_WAITS, &now);
+		lock = failover_lock_replica(resource, deadline_within(deadline, SIGN_RETRY_MS));
+	}
+	return lock;
+}
+
+bool failover_stop_waits(void)
+{
+	return is_locked(STATE_DIR "/" STOP_WAITS ".lock");
+}
+
+bool failover_is_promoting(void)
+{
+	return is_locked(STATE_DIR "/" FAILOVER_PROMOTION_LOCK ".lock");
 }

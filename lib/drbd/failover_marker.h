@@ -44,6 +44,10 @@ bool failover_is_promoting(void);
  */
 int failover_lock_replica(const char *resource, const struct deadline *deadline);
 
+/* The same for the stop of a replica. While it waits, failover_stop_waits() is true. */
+int failover_lock_for_stop(const char *resource, const struct deadline *deadline);
+bool failover_stop_waits(void);
+
 /* The lock that is held from before those promotions until the VMs have started. */
 #define FAILOVER_PREFERENCE_LOCK "early-start"
 

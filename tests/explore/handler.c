@@ -410,7 +410,7 @@ static bool end_patience(struct world *world, int i)
 	return !rests_on(world, i);
 }
 
-/* gives_up() of mirror-fence-peer.c */
+/* gives_up() of mirror-fence-peer.c. Its other cases are the event "late". */
 static bool give_up_early(struct world *world, int i)
 {
 	const struct fence_course *course = &world->node[i].fence.course;

@@ -161,13 +161,23 @@ end_failover() {
 	flock --nonblock /run/relevo/promotion-web-02.lock true
 }
 
-@test "the stop of a replica does not call DRBD during its early promotion" {
-	exec 9>/run/relevo/promotion-web-02.lock
-	flock 9
-	write_script /run/tools/drbdsetup <<<"echo drbdsetup >>$CALLS; exec /usr/sbin/drbdsetup \"\$@\""
-	run -1 call mirror web-02-mirror stop OCF_RESKEY_drbd_resource=web-02 OCF_RESKEY_role_by=consumer \
-		OCF_RESKEY_CRM_meta_timeout=3000
-	[[ $output == *"'web-02'"*promotion* && $(count_calls drbdsetup) == 0 ]]
+@test "the stop of a replica ends its early promotion, which waits for a fencing, before it calls DRBD" {
+	echo "[ \$2 != --allow-create ] || sed -i 's/join=.down. expected=.down./join=\"member\" expected=\"member\"/' $CIB" \
+		>"$STAND_INS/before-cibadmin"
+	write_script /run/tools/drbdsetup <<-END
+		[ "\$1" != down ] || rm $STAND_INS/up-web-02
+		/usr/sbin/drbdsetup "\$@"
+		status=\$?
+		[ "\$*" != "primary 2" ] || echo promoted >>$CALLS
+		[ "\$1" != down ] || echo down >>$CALLS
+		exit \$status
+	END
+	start 1 &
+	until_true 20 test -e /run/relevo/fence-web-02.lock
+	call mirror web-02-mirror stop OCF_RESKEY_drbd_resource=web-02 OCF_RESKEY_role_by=consumer \
+		OCF_RESKEY_CRM_meta_timeout=30000
+	[ "$(grep -x 'promoted\|down' "$CALLS" | paste -sd ' ')" = "promoted down" ]
+	wait $!
 }
 
 @test "the volumes of one resource are promoted early only while the peer is down" {
