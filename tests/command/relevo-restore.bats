@@ -762,6 +762,37 @@ disk_xml() { # TARGET PATH [ELEMENTS]
 	run -1 grep relevo-incomplete "$cib"
 }
 
+# A stopped VM in a quorate cluster that keeps records. No other host answers.
+recorded_guest() { # [PARAMETER=VALUE]...
+	bin=$BATS_TEST_TMPDIR/bin cib=$BATS_TEST_TMPDIR/cib.xml
+	present guest "$UUID" hda="$disk"
+	offline_cluster
+	clustered guest "$@"
+	have_quorum
+	sed s/cibadmin/crm_attribute/ "$bin/cibadmin" | install /dev/stdin "$bin/crm_attribute"
+	printf '#!/bin/sh\nexit 255\n' | install /dev/stdin "$bin/ssh"
+	crm_attribute --name stonith-enabled --update false
+	sed -i 's/ have-quorum="[^"]*"//; s/<cib /&have-quorum="1" /' "$cib"
+}
+
+leave_ban() { # HOST
+	cibadmin --create --scope constraints --xml-text "<rsc_location id='relevo-restore-guest' rsc='guest'>
+		<rule id='left' score='-INFINITY' boolean-op='or'><expression id='left.all' attribute='#uname' operation='defined'/>
+		<expression id='left.1' attribute='#uname' operation='eq' value='$1'/></rule></rsc_location>"
+}
+
+@test "an unfinished command's ban outlasts a restore to another place, if the VM has replicas" {
+	recorded_guest mirrors=r0
+	leave_ban "$(uname -n)"
+	relevo restore "$backup" --replace hda="$disk.elsewhere"
+	has_backup_data "$disk.elsewhere"
+	grep -q relevo-restore-guest "$cib"
+	[ "$(relevo doctor | sed -n '/(left-restore)/,/^$/s/^  run:  //p')" = "relevo start guest" ]
+	cibadmin --delete --xml-text '<nvpair id="guest-mirrors"/>'
+	relevo restore "$backup" --replace hda="$disk.other"
+	run -1 grep relevo-restore-guest "$cib"
+}
+
 @test "a disk that an xl file gives to another guest is not overwritten" {
 	mkdir -p /etc/xen/auto
 	echo precious >"$disk"

@@ -64,11 +64,28 @@ static int delete_by_token(const char *token, char why[REASON_MAX])
 		&deadline, why);
 }
 
-/* True if the resource has a ban. Its host and token are "" if they are unknown. */
-static bool find_ban(const char *resource, const char **ret_host, const char **ret_token)
+static const xmlNode *find_owner(const xmlNode *location)
+{
+	const xmlNode *first = xml_child(xml_child(location, "rule"), "expression");
+
+	return first ? xml_next(first, "expression") : NULL;
+}
+
+const char *hold_ban_host(const xmlNode *location)
+{
+	return xml_get(find_owner(location), "value");
+}
+
+struct found_ban {
+	const char *host, *token; /* "" if they are unknown */
+	bool has_replicas;
+};
+
+/* True if the resource has a ban. */
+static bool find_ban(const char *resource, struct found_ban *ret)
 {
 	struct deadline deadline = deadline_in(CIB_TIMEOUT_MS);
-	const xmlNode *location, *owner;
+	const xmlNode *location, *primitive;
 	char why[REASON_MAX];
 	xmlDoc *cib;
 	bool found;
@@ -78,11 +95,11 @@ static bool find_ban(const char *resource, const char **ret_host, const char **r
 	location = xml_child_by_id(
 		xml_child(cib_configuration(xmlDocGetRootElement(cib)), "constraints"),
 		"rsc_location", arena_printf(CONSTRAINT_RESTORE "%s", resource));
+	primitive = cib_find_primitive(xmlDocGetRootElement(cib), resource);
 	found = location;
-	owner = xml_child(xml_child(location, "rule"), "expression");
-	owner = owner ? xml_next(owner, "expression") : NULL;
-	*ret_host = arena_printf("%s", xml_get(owner, "value"));
-	*ret_token = arena_printf("%s", xml_get(owner, "id"));
+	ret->host = arena_printf("%s", hold_ban_host(location));
+	ret->token = arena_printf("%s", xml_get(find_owner(location), "id"));
+	ret->has_replicas = primitive && hold_replicas_of(primitive).names.count;
 	xmlFreeDoc(cib);
 	return found;
 }
@@ -127,7 +144,7 @@ enum exit_code hold_ban_write(struct hold_ban *ret, const char *resource)
 {
 	struct deadline deadline = deadline_in(CIB_TIMEOUT_MS);
 	char self[CLUSTER_NAME_MAX], why[REASON_MAX];
-	const char *host, *token;
+	struct found_ban found;
 	auto_close int lock = -1;
 	int r;
 
@@ -143,11 +160,12 @@ enum exit_code hold_ban_write(struct hold_ban *ret, const char *resource)
 	if (flock(lock, LOCK_EX | LOCK_NB) < 0)
 		return refuse_busy(resource, self);
 	r = create_ban(ret, self, why);
-	if (r < 0 && find_ban(resource, &host, &token)) {
-		if (!*host || !has_ended(resource, self, host))
-			return refuse_busy(resource, host);
+	if (r < 0 && find_ban(resource, &found)) {
+		if (!*found.host || !has_ended(resource, self, found.host))
+			return refuse_busy(resource, found.host);
 		ret->was_left = true;
-		r = delete_by_token(token, why);
+		ret->has_replicas = found.has_replicas;
+		r = delete_by_token(found.token, why);
 		if (r == 0)
 			r = create_ban(ret, self, why);
 	}
@@ -201,13 +219,13 @@ enum exit_code hold_ban_delete_stale(const char *resource, const struct hold_rep
 {
 	struct deadline deadline = deadline_in(CIB_TIMEOUT_MS);
 	char self[CLUSTER_NAME_MAX];
-	const char *host, *token;
+	struct found_ban found;
 	struct hold_ban ban;
 
-	if (!find_ban(resource, &host, &token) || !*host)
+	if (!find_ban(resource, &found) || !*found.host)
 		return EXIT_OK;
 	cluster_own_name(self, &deadline);
-	if (check_demoted(self, host, replicas) != EXIT_OK ||
+	if (check_demoted(self, found.host, replicas) != EXIT_OK ||
 		hold_ban_write(&ban, resource) != EXIT_OK)
 		return EXIT_REFUSED;
 	hold_ban_delete(&ban);

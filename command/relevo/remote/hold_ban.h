@@ -6,6 +6,7 @@
 #ifndef RELEVO_HOLD_BAN_H
 #define RELEVO_HOLD_BAN_H
 
+#include <libxml/tree.h>
 #include <stdbool.h>
 
 #include "cli/message.h"
@@ -16,7 +17,12 @@ struct hold_ban {
 	int lock; /* a descriptor; other commands replace the ban once nobody has it open */
 	const char *token; /* tells this ban from a later one */
 	bool was_left;     /* it has replaced the ban of a command that no longer runs */
+	bool has_replicas; /* if so: the VM has replicas, which that command may have left primary
+			    */
 };
+
+/* Pure: the host of the command that has written a ban; "" for the ban of an earlier release. */
+const char *hold_ban_host(const xmlNode *location);
 
 /* Both report a failure. After a success of the first, the caller closes `lock` at the end. */
 enum exit_code hold_ban_write(struct hold_ban *ret, const char *resource);

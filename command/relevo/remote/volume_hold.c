@@ -26,7 +26,7 @@ enum phase { BANNED, ACTIVATING, ACTIVE };
 static struct {
 	pid_t pid;
 	int pipe;
-	bool has_failed;
+	bool has_failed, has_warned;
 	struct hold_ban ban;
 	struct shared_volumes volumes;
 	struct hold_replicas replicas;
@@ -44,6 +44,14 @@ static bool release_disks(void)
 	return hold_replicas_demote(&holder.replicas) == EXIT_OK;
 }
 
+/* An inherited ban may stand for a primary replica. Only a promotion here rules that out. */
+static bool must_keep_ban(enum phase phase)
+{
+	if (!holder.ban.was_left)
+		return false;
+	return phase != ACTIVE || (holder.ban.has_replicas && !holder.replicas.names.count);
+}
+
 /* In a session of its own, which the signals of a terminal do not reach. */
 static _Noreturn void release_at_end(int pipe)
 {
@@ -58,8 +66,7 @@ static _Noreturn void release_at_end(int pipe)
 	while (size > 0 || (size < 0 && errno == EINTR));
 	if (phase != BANNED && !release_disks())
 		_exit(EXIT_PROBLEM);
-	/* Another host may still be primary, which the ban tells the next command there. */
-	if (phase == ACTIVE || !holder.ban.was_left)
+	if (!must_keep_ban(phase))
 		hold_ban_delete(&holder.ban);
 	_exit(0);
 }
@@ -103,10 +110,16 @@ enum exit_code volume_hold_begin(const char *resource, const char *uuid, const c
 		return EXIT_REFUSED;
 	if (!holder.ban.was_left)
 		hold_replicas_skip_primaries(&holder.replicas);
+	if (must_keep_ban(ACTIVE) && !holder.has_warned) {
+		cli_report(resource,
+			"an earlier command has left it banned; relevo start checks its replicas, and deletes the ban");
+		holder.has_warned = true;
+	}
 	r = start_holder();
 	if (r == 0)
 		return EXIT_OK;
-	hold_ban_delete(&holder.ban);
+	if (!must_keep_ban(BANNED))
+		hold_ban_delete(&holder.ban);
 	close(holder.ban.lock);
 	return cli_error(-r, NULL, "cannot start a process");
 }

@@ -10,7 +10,8 @@
 
 /*
  * Bans the resource from all nodes. `group` is its parameter volume_group, or "", and `replicas`
- * may be NULL. The caller must then check that the VM is still stopped.
+ * may be NULL. The caller must then check that the VM is still stopped. A ban that an earlier
+ * command has left stays at the end, if the VM has replicas and they are not passed.
  */
 enum exit_code volume_hold_begin(const char *resource, const char *uuid, const char *group,
 	const struct hold_replicas *replicas);

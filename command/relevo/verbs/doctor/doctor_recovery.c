@@ -16,6 +16,7 @@
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cluster/drain_state.h"
+#include "remote/hold_ban.h"
 #include "verbs/doctor/doctor_findings.h"
 
 /* The stop timeout in ms that the agents' metadata advises. */
@@ -146,6 +147,13 @@ void check_left_restore(struct doctor *doctor)
 			continue;
 		doctor_find(doctor, "a backup or a restore bans '%s' from all nodes",
 			xml_get(location, "rsc"));
+		if (*hold_ban_host(location)) {
+			doctor_advise(doctor,
+				"relevo start deletes the ban if that command has ended, the disks are complete and no replica is primary");
+			doctor_command(doctor, "relevo", "start", xml_get(location, "rsc"), NULL);
+			continue;
+		}
+		/* The ban of an earlier release does not tell whether its command still runs. */
 		doctor_advise(doctor,
 			"if neither runs on any host, delete the ban; repeat an interrupted restore before you start the VM");
 		doctor_command(doctor, "cibadmin", "--delete", "--xml-text",
