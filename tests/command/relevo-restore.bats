@@ -793,6 +793,15 @@ leave_ban() { # HOST
 	run -1 grep relevo-restore-guest "$cib"
 }
 
+@test "a restore is unfinished while its ban cannot be deleted" {
+	recorded_guest
+	printf '#!/bin/sh\ncase $* in *" -W "*) touch %s ;; esac\nexec /usr/bin/qemu-img "$@"\n' "$disk.copied" | install /dev/stdin "$bin/qemu-img"
+	sed -i "1a case \$* in *--delete-all*relevo-restore-*) [ ! -e $disk.copied ] || exit 1 ;; esac" "$bin/cibadmin"
+	run -1 relevo restore "$backup" --replace
+	has_backup_data "$disk"
+	grep -q relevo-unfinished "$cib"
+}
+
 @test "a disk that an xl file gives to another guest is not overwritten" {
 	mkdir -p /etc/xen/auto
 	echo precious >"$disk"

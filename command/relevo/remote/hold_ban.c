@@ -176,15 +176,14 @@ enum exit_code hold_ban_write(struct hold_ban *ret, const char *resource)
 	return EXIT_OK;
 }
 
-void hold_ban_delete(const struct hold_ban *ban)
+enum exit_code hold_ban_delete(const struct hold_ban *ban)
 {
 	char why[REASON_MAX];
 
-	if (delete_by_token(ban->token, why) < 0)
-		cli_error(0,
-			arena_printf(
-				"delete the constraint " CONSTRAINT_RESTORE "%s", ban->resource),
-			"'%s' may still be banned from all nodes: %s", ban->resource, why);
+	if (delete_by_token(ban->token, why) >= 0)
+		return EXIT_OK;
+	return cli_error(0, "relevo start deletes the ban once the cluster answers and has quorum",
+		"'%s' may still be banned from all nodes: %s", ban->resource, why);
 }
 
 /* A primary replica would keep the VM from starting on the other host. */
@@ -221,6 +220,7 @@ enum exit_code hold_ban_delete_stale(const char *resource, const struct hold_rep
 	char self[CLUSTER_NAME_MAX];
 	struct found_ban found;
 	struct hold_ban ban;
+	enum exit_code code;
 
 	if (!find_ban(resource, &found) || !*found.host)
 		return EXIT_OK;
@@ -228,7 +228,7 @@ enum exit_code hold_ban_delete_stale(const char *resource, const struct hold_rep
 	if (check_demoted(self, found.host, replicas) != EXIT_OK ||
 		hold_ban_write(&ban, resource) != EXIT_OK)
 		return EXIT_REFUSED;
-	hold_ban_delete(&ban);
+	code = hold_ban_delete(&ban);
 	close(ban.lock);
-	return EXIT_OK;
+	return code;
 }

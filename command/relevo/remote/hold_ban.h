@@ -26,7 +26,7 @@ const char *hold_ban_host(const xmlNode *location);
 
 /* Both report a failure. After a success of the first, the caller closes `lock` at the end. */
 enum exit_code hold_ban_write(struct hold_ban *ret, const char *resource);
-void hold_ban_delete(const struct hold_ban *ban);
+enum exit_code hold_ban_delete(const struct hold_ban *ban);
 
 /* Deletes the ban of a command that has ended, and refuses if it still runs or has left a replica
  * primary. One without a host stays. */

@@ -66,8 +66,8 @@ static _Noreturn void release_at_end(int pipe)
 	while (size > 0 || (size < 0 && errno == EINTR));
 	if (phase != BANNED && !release_disks())
 		_exit(EXIT_PROBLEM);
-	if (!must_keep_ban(phase))
-		hold_ban_delete(&holder.ban);
+	if (!must_keep_ban(phase) && hold_ban_delete(&holder.ban) != EXIT_OK)
+		_exit(EXIT_PROBLEM);
 	_exit(0);
 }
 

@@ -20,7 +20,7 @@ enum exit_code volume_hold_begin(const char *resource, const char *uuid, const c
 enum exit_code volume_hold_activate(const char *guest);
 
 /* Undoes all that, if it was done. That also happens when this process ends in any other way. False
- * if the VM stays banned, because a replica is still primary. */
+ * if a replica is still primary, or the ban cannot be deleted; also in each later call. */
 bool volume_hold_end(void);
 
 #endif

@@ -31,6 +31,7 @@
 #include "guest/image.h"
 #include "ocf/param.h"
 #include "remote/plan_run.h"
+#include "remote/volume_hold.h"
 #include "storage/backup_files.h"
 #include "storage/backup_manifest.h"
 #include "storage/restic.h"
@@ -626,7 +627,8 @@ static enum exit_code back_up_here(
 		return cli_error(-r, NULL, "cannot start a process");
 	code = take_backup(&backup);
 	backup_guard_end(&backup.guard);
-	return code;
+	/* The backup is complete, but the VM cannot start. */
+	return code == EXIT_OK && !volume_hold_end() ? EXIT_PROBLEM : code;
 }
 
 /* The options that --all passes on to each host. */
