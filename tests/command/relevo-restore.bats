@@ -802,6 +802,16 @@ leave_ban() { # HOST
 	grep -q relevo-unfinished "$cib"
 }
 
+@test "start finds the primary replica of an unfinished command on another host than that of the ban" {
+	recorded_guest mirrors=r0
+	cibadmin --create --scope nodes --xml-text '<node id="2" uname="gone"/>'
+	leave_ban gone
+	printf '#!/bin/sh\necho Primary/Unknown\n' | install /dev/stdin "$bin/drbdadm"
+	run -2 relevo start guest
+	[[ $output == *"'r0'"*"$(uname -n)"*"drbdadm secondary r0"* ]] || fail "$output"
+	grep -q relevo-restore-guest "$cib"
+}
+
 @test "a disk that an xl file gives to another guest is not overwritten" {
 	mkdir -p /etc/xen/auto
 	echo precious >"$disk"

@@ -10,6 +10,7 @@
 #include "cib/constraint_lookup.h"
 #include "cli/arena.h"
 #include "cluster/operation_state.h"
+#include "guest/host_list.h"
 #include "remote/hold_ban.h"
 #include "storage/incomplete_disks.h"
 
@@ -91,13 +92,16 @@ enum exit_code start_guard_delete_stale_bans(const xmlNode *cib, const struct wo
 {
 	for (int i = 0; i < primitives->count; i++) {
 		const char *id = primitives->word[i];
+		const xmlNode *primitive = cib_find_primitive(cib, id);
 		struct hold_replicas replicas;
+		struct words hosts;
 
 		if (!is_banned(cib, id))
 			continue;
-		replicas = hold_replicas_of(cib_find_primitive(cib, id));
+		replicas = hold_replicas_of(primitive);
+		hosts = host_list_holders(primitive);
 		if (check_complete(cib, primitives) != EXIT_OK ||
-			hold_ban_delete_stale(id, &replicas) != EXIT_OK)
+			hold_ban_delete_stale(id, &replicas, &hosts) != EXIT_OK)
 			return EXIT_REFUSED;
 	}
 	return EXIT_OK;

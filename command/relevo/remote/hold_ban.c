@@ -186,24 +186,46 @@ enum exit_code hold_ban_delete(const struct hold_ban *ban)
 		"'%s' may still be banned from all nodes: %s", ban->resource, why);
 }
 
-/* A primary replica would keep the VM from starting on the other host. */
+/*
+ * A host that reports a primary replica, or NULL. DRBD 8.4 also prints the peer's role, after its
+ * own. The hosts that do not answer are removed from the list.
+ */
+static const char *find_primary(const char *self, struct words *hosts, struct commands query)
+{
+	struct host_call *calls = arena_alloc(((size_t)hosts->count + 1) * sizeof(*calls));
+	struct deadline deadline = deadline_in(SSH_TIMEOUT_MS);
+	struct words answering = { 0 };
+	const char *found = NULL;
+
+	for (int i = 0; i < hosts->count; i++)
+		calls[i] = (struct host_call){ .host = hosts->word[i], .commands = query };
+	host_call_all(self, calls, hosts->count, &deadline);
+	for (int i = 0; i < hosts->count; i++) {
+		const char *role = calls[i].status == 0 ? strstr(calls[i].text, "Primary") : NULL;
+
+		if (role && (!found || role == calls[i].text))
+			found = calls[i].host;
+		if (calls[i].status >= 0)
+			words_add(&answering, calls[i].host);
+		free(calls[i].text);
+	}
+	*hosts = answering;
+	return found;
+}
+
+/*
+ * A primary replica would keep the VM from starting on another host. It need not be on the host of
+ * the ban, which a later command may have taken over.
+ */
 static enum exit_code check_demoted(
-	const char *self, const char *host, const struct hold_replicas *replicas)
+	const char *self, struct words hosts, const struct hold_replicas *replicas)
 {
 	for (int i = 0; i < replicas->names.count; i++) {
 		const char *name = replicas->names.word[i];
-		struct deadline deadline = deadline_in(SSH_TIMEOUT_MS);
-		struct host_call call = { .host = host,
-			.commands =
-				shell_command("drbdadm -c %s role %s", replicas->config, name) };
-		bool is_primary;
+		const char *host = find_primary(self, &hosts,
+			shell_command("drbdadm -c %s role %s", replicas->config, name));
 
-		host_call_all(self, &call, 1, &deadline);
-		is_primary = call.status == 0 && call.text && strstr(call.text, "Primary");
-		free(call.text);
-		if (call.status < 0)
-			break; /* has_ended() decides on a host that does not answer */
-		if (is_primary)
+		if (host)
 			return cli_error(0,
 				arena_printf(
 					"if the restore or rollback has ended, run drbdadm secondary %s there",
@@ -214,7 +236,8 @@ static enum exit_code check_demoted(
 	return EXIT_OK;
 }
 
-enum exit_code hold_ban_delete_stale(const char *resource, const struct hold_replicas *replicas)
+enum exit_code hold_ban_delete_stale(
+	const char *resource, const struct hold_replicas *replicas, const struct words *hosts)
 {
 	struct deadline deadline = deadline_in(CIB_TIMEOUT_MS);
 	char self[CLUSTER_NAME_MAX];
@@ -225,7 +248,7 @@ enum exit_code hold_ban_delete_stale(const char *resource, const struct hold_rep
 	if (!find_ban(resource, &found) || !*found.host)
 		return EXIT_OK;
 	cluster_own_name(self, &deadline);
-	if (check_demoted(self, found.host, replicas) != EXIT_OK ||
+	if (check_demoted(self, *hosts, replicas) != EXIT_OK ||
 		hold_ban_write(&ban, resource) != EXIT_OK)
 		return EXIT_REFUSED;
 	code = hold_ban_delete(&ban);

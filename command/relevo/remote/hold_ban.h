@@ -29,7 +29,8 @@ enum exit_code hold_ban_write(struct hold_ban *ret, const char *resource);
 enum exit_code hold_ban_delete(const struct hold_ban *ban);
 
 /* Deletes the ban of a command that has ended, and refuses if it still runs or has left a replica
- * primary. One without a host stays. */
-enum exit_code hold_ban_delete_stale(const char *resource, const struct hold_replicas *replicas);
+ * primary on one of the VM's hosts. A ban without a host stays. */
+enum exit_code hold_ban_delete_stale(
+	const char *resource, const struct hold_replicas *replicas, const struct words *hosts);
 
 #endif
