@@ -123,6 +123,23 @@ setup() {
 }
 
 # bats test_tags=night
+@test "a repeated rollback that fails before its first write starts the VM again, but not with --stopped" {
+	do_it snapshot mail.2
+	write_disk new
+	after_call cibadmin '*--modify*Stopped*' "kill -KILL \$PPID"
+	run -137 do_it rollback mail.2
+	rm bin/cibadmin
+	crm_resource --wait
+	lvchange --yes --activate y vg/mail.2
+	run -1 do_it rollback mail.2 --stopped 5</dev/vg/mail.2
+	[[ -z $(virsh list --name) && $output != *incomplete* ]] || fail "$output"
+	lvchange --yes --activate y vg/mail.2
+	run -1 do_it rollback mail.2 5</dev/vg/mail.2
+	runs_with new
+	do_it snapshot mail.2 --delete
+}
+
+# bats test_tags=night
 @test "a VM is resumed although the command is killed during the pause" {
 	after_call lvcreate '*--snapshot*' "kill -KILL \$(cat /run/command.pid)"
 	run -137 sh -c 'echo $$ >/run/command.pid; exec relevo snapshot mail.2 --yes --timeout=60s'

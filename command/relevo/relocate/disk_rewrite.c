@@ -54,6 +54,8 @@ enum exit_code disk_rewrite_begin(struct disk_rewrite *ret, const char *resource
 		.incomplete = incomplete_disks_list(xmlDocGetRootElement(cib), resource) };
 	ret->exists = primitive;
 	ret->is_wanted = primitive && !served_is_stopped(primitive);
+	ret->may_be_damaged = ret->operation->is_resumed &&
+			      !words_contain(&ret->operation->earlier_notes, REWRITE_NOTE_MARKS);
 	ret->starts = !primitive || words_contain(&ret->operation->earlier_notes, NOTE_STARTS);
 	if (ret->starts)
 		words_add(&ret->operation->notes, NOTE_STARTS);
@@ -98,7 +100,7 @@ static void note_stop(struct disk_rewrite *rewrite)
 
 	if (rewrite->is_wanted && !rewrite->starts)
 		words_add(&operation->notes, NOTE_STARTS);
-	if (!operation->is_resumed || words_contain(&operation->earlier_notes, REWRITE_NOTE_MARKS))
+	if (!rewrite->may_be_damaged)
 		words_add(&operation->notes, REWRITE_NOTE_MARKS);
 	rewrite->starts |= rewrite->is_wanted;
 	rewrite->has_stopped = true;
@@ -184,16 +186,24 @@ static enum exit_code clear_marks(const struct disk_rewrite *rewrite)
 	return EXIT_OK;
 }
 
-static enum exit_code end_after_failure(struct disk_rewrite *rewrite, enum exit_code code)
+static enum exit_code end_after_failure(
+	struct disk_rewrite *rewrite, enum exit_code code, bool may_start)
 {
 	struct operation *operation = rewrite->operation;
 
 	if (!operation->lease) /* nothing was recorded */
 		return code;
-	if (rewrite->has_written || rewrite->incomplete.count || operation->is_resumed) {
+	if (rewrite->has_written || rewrite->incomplete.count || rewrite->may_be_damaged) {
 		operation_abandon(operation);
 		cli_report(rewrite->resource,
 			"incomplete, so the VM stays stopped; relevo status shows how to finish");
+		return EXIT_PROBLEM;
+	}
+	/* The earlier command may have replaced the data, or have left its ban. */
+	if (operation->is_resumed && !rewrite->is_wanted && !(rewrite->starts && may_start)) {
+		operation_abandon(operation);
+		cli_report(rewrite->resource,
+			"its disks are intact, and it stays stopped; repeat the command, or cancel it with relevo start");
 		return EXIT_PROBLEM;
 	}
 	operation->superseded = "";
@@ -229,7 +239,7 @@ enum exit_code disk_rewrite_end(struct disk_rewrite *rewrite, enum exit_code cod
 	if (!rewrite->operation)
 		return code;
 	if (code != EXIT_OK)
-		return end_after_failure(rewrite, code);
+		return end_after_failure(rewrite, code, may_start);
 	operation_finish(rewrite->operation);
 	return EXIT_OK;
 }

@@ -30,6 +30,8 @@ struct disk_rewrite {
 	bool starts;            /* this attempt or an earlier one has stopped or added the VM */
 	bool exists, is_wanted; /* the CIB has the resource, and not with the role Stopped */
 	bool has_stopped, has_written;
+	bool may_be_damaged; /* an earlier command may have overwritten disks without marking them
+			      */
 };
 
 /* Reads the cluster, and changes nothing. The resource need not exist yet. */

@@ -376,7 +376,7 @@ static enum exit_code prepare_new_guest(struct restore *restore)
 	words_add(&rewrite->operation->notes, NOTE_CREATES);
 	disk_rewrite_record(rewrite);
 	code = restore_create_guest(restore);
-	rewrite->operation->is_resumed |= code == EXIT_PROBLEM; /* parts of the VM may be left */
+	rewrite->may_be_damaged |= code == EXIT_PROBLEM; /* parts of the VM may be left */
 	if (code != EXIT_OK)
 		return code;
 	restore->replace = restore->is_created = restore->is_clustered = true;
