@@ -793,13 +793,17 @@ leave_ban() { # HOST
 	run -1 grep relevo-restore-guest "$cib"
 }
 
-@test "a restore is unfinished while its ban cannot be deleted" {
+@test "a restore is unfinished while its ban cannot be deleted, and start knows that the disks are complete" {
 	recorded_guest
 	printf '#!/bin/sh\ncase $* in *" -W "*) touch %s ;; esac\nexec /usr/bin/qemu-img "$@"\n' "$disk.copied" | install /dev/stdin "$bin/qemu-img"
 	sed -i "1a case \$* in *--delete-all*relevo-restore-*) [ ! -e $disk.copied ] || exit 1 ;; esac" "$bin/cibadmin"
 	run -1 relevo restore "$backup" --replace
 	has_backup_data "$disk"
 	grep -q relevo-unfinished "$cib"
+	rm "$disk.copied"
+	run relevo start guest --limit=1s # no agent runs here
+	[[ $output != *incomplete* ]] || fail "$output"
+	run -1 grep relevo-restore-guest "$cib"
 }
 
 @test "start finds the primary replica of an unfinished command on another host than that of the ban" {

@@ -217,12 +217,16 @@ static enum exit_code end_after_failure(
 }
 
 /* So that relevo status reports the ban and the primary replica that stay behind. */
-static enum exit_code leave_record(struct disk_rewrite *rewrite)
+static enum exit_code leave_record(struct disk_rewrite *rewrite, bool is_complete)
 {
 	struct operation *operation = rewrite->operation;
+	bool is_untouched = !operation->lease && !rewrite->may_be_damaged;
 
-	if (!operation->is_recorded && !operation->is_resumed)
+	if ((is_complete || is_untouched) &&
+		!words_contain(&operation->notes, REWRITE_NOTE_MARKS)) {
 		words_add(&operation->notes, REWRITE_NOTE_MARKS);
+		operation->is_recorded = false;
+	}
 	disk_rewrite_record(rewrite);
 	operation_abandon(operation);
 	return EXIT_PROBLEM;
@@ -235,7 +239,7 @@ enum exit_code disk_rewrite_end(struct disk_rewrite *rewrite, enum exit_code cod
 	if (rewrite->operation && code == EXIT_OK && rewrite->starts && may_start)
 		return finish_and_start(rewrite);
 	if (!volume_hold_end())
-		return rewrite->operation ? leave_record(rewrite) : EXIT_PROBLEM;
+		return rewrite->operation ? leave_record(rewrite, code == EXIT_OK) : EXIT_PROBLEM;
 	if (!rewrite->operation)
 		return code;
 	if (code != EXIT_OK)
