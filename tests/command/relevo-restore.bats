@@ -816,6 +816,19 @@ leave_ban() { # HOST
 	grep -q relevo-restore-guest "$cib"
 }
 
+@test "a restore leaves the record of an unfinished restore alone while that runs on another host" {
+	local name=relevo-unfinished-vm.guest.restore
+	recorded_guest
+	crm_attribute --set-name $name --name $name --update "1 time=1 host=other directory=/ subject=guest word=restore note=marks"
+	printf '#!/bin/sh\necho " value=\\"1 $(date +%%s) 1\\""\n' >"$bin/attrd_updater"
+	refused other "$backup" --replace
+	[ "$(<"$disk")" = guest ]
+	grep -q host=other "$cib"
+	have_quorum # the lease has ended
+	relevo restore "$backup" --replace
+	run -1 grep relevo-unfinished "$cib"
+}
+
 @test "a disk that an xl file gives to another guest is not overwritten" {
 	mkdir -p /etc/xen/auto
 	echo precious >"$disk"

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "balancing/served.h"
+#include "base/host_name.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/subcommand.h"
@@ -16,7 +17,10 @@
 
 #define NOTE_STARTS "start"
 
-/* A restore needs no ssh, so it cannot test the locks on other hosts. */
+/*
+ * A restore needs no ssh, so it cannot test the locks on other hosts. A rollback holds the lock on
+ * this host too, which tells sooner than its lease that it has ended.
+ */
 static enum exit_code check_other_commands(const xmlNode *cib, const char *resource)
 {
 	struct operations operations;
@@ -28,7 +32,7 @@ static enum exit_code check_other_commands(const xmlNode *cib, const char *resou
 
 		if (record->state == OPERATION_RUNNING && record->command.count &&
 			strcmp(record->subject, resource) == 0 &&
-			!operation_overwrites_disks(record))
+			strcmp(record->command.word[0], "rollback") != 0)
 			code = cli_error(0, "wait for it", "relevo %s is changing '%s' on %s",
 				record->command.word[0], resource, record->host);
 	}
@@ -113,6 +117,9 @@ enum exit_code disk_rewrite_stop(struct disk_rewrite *rewrite)
 	struct role_change change;
 	enum exit_code code = role_change_begin(&change, rewrite->resource, &deadline);
 
+	/* The question and the verification have taken time. */
+	if (code == EXIT_OK)
+		code = check_other_commands(xmlDocGetRootElement(change.cib), rewrite->resource);
 	if (code == EXIT_OK) {
 		note_stop(rewrite);
 		code = role_change_request(&change, false);
@@ -129,6 +136,8 @@ enum exit_code disk_rewrite_mark(struct disk_rewrite *rewrite, const struct word
 
 	if (rewrite->has_written)
 		return EXIT_OK;
+	/* A simultaneous restore that did not get the ban may have replaced the record. */
+	rewrite->operation->is_recorded = false;
 	disk_rewrite_record(rewrite);
 	rewrite->has_written = true;
 	rewrite->written = *disks;
@@ -186,6 +195,31 @@ static enum exit_code clear_marks(const struct disk_rewrite *rewrite)
 	return EXIT_OK;
 }
 
+/* True if a command that runs on another host has replaced the record. */
+static bool is_taken_over(const struct operation *operation)
+{
+	struct deadline deadline = deadline_in(cli_options.timeout);
+	char self[CLUSTER_NAME_MAX], why[REASON_MAX];
+	struct operations operations;
+	bool found = false;
+	xmlDoc *cib;
+
+	if (cluster_read(CLUSTER_CIB, &deadline, &cib, why) < 0)
+		return false;
+	cluster_own_name(self, &deadline);
+	operations_read(&operations, xmlDocGetRootElement(cib));
+	for (int i = 0; i < operations.count; i++) {
+		const struct operation_record *record = &operations.each[i];
+
+		found |= record->state == OPERATION_RUNNING &&
+			 strcmp(record->key, operation->key) == 0 &&
+			 !host_name_equal(record->host, self);
+	}
+	operations_free(&operations);
+	xmlFreeDoc(cib);
+	return found;
+}
+
 static enum exit_code end_after_failure(
 	struct disk_rewrite *rewrite, enum exit_code code, bool may_start)
 {
@@ -197,6 +231,10 @@ static enum exit_code end_after_failure(
 		operation_abandon(operation);
 		cli_report(rewrite->resource,
 			"incomplete, so the VM stays stopped; relevo status shows how to finish");
+		return EXIT_PROBLEM;
+	}
+	if (is_taken_over(operation)) {
+		operation_abandon(operation);
 		return EXIT_PROBLEM;
 	}
 	/* The earlier command may have replaced the data, or have left its ban. */
