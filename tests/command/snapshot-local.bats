@@ -151,6 +151,28 @@ setup() {
 }
 
 # bats test_tags=night
+@test "a service that waits for the VM's room prevents a rollback, but not with --stopped" {
+	do_it snapshot mail.2
+	for room in host_memory=1024 hv_memory=1024 cpu=8 seats=1; do
+		crm_attribute --node "$(uname -n)" --utilization --name "${room%=*}" --update "${room#*=}"
+	done
+	crm_resource --resource mail.2 --utilization --set-parameter seats --parameter-value 1
+	crm_resource --resource mail.2 --meta --set-parameter resource-stickiness --parameter-value 100
+	crm_attribute --name placement-strategy --update utilization
+	cibadmin --create --scope resources --xml-text '<primitive id="waiting" class="ocf" provider="pacemaker" type="Dummy">
+		<meta_attributes id="w1"><nvpair id="w2" name="resource-stickiness" value="100"/></meta_attributes>
+		<utilization id="w3"><nvpair id="w4" name="seats" value="1"/></utilization></primitive>'
+	crm_resource --wait
+	run -2 do_it rollback mail.2
+	do_it rollback mail.2 --stopped
+	[ -z "$(virsh list --name)" ]
+	crm_attribute --name placement-strategy --delete
+	cibadmin --delete-all --force --xpath '//primitive[@id="waiting"] | //node/utilization'
+	do_it start mail.2
+	do_it snapshot mail.2 --delete
+}
+
+# bats test_tags=night
 @test "a stopped VM has a snapshot too, a later disk stays, and an open disk is not overwritten" {
 	do_it stop mail.2
 	do_it snapshot mail.2

@@ -68,14 +68,14 @@ enum exit_code disk_rewrite_begin(struct disk_rewrite *ret, const char *resource
 	return code;
 }
 
-enum exit_code disk_rewrite_check_stop(const struct disk_rewrite *rewrite)
+enum exit_code disk_rewrite_check_stop(const struct disk_rewrite *rewrite, bool may_start)
 {
 	struct deadline deadline = deadline_in(cli_options.timeout);
 	struct role_change change;
 	enum exit_code code = role_change_begin(&change, rewrite->resource, &deadline);
 
 	change.is_confirmed = true; /* the caller asks */
-	change.is_restart = true;
+	change.is_restart = may_start;
 	if (code == EXIT_OK)
 		code = role_change_check(&change, false);
 	role_change_free(&change);

@@ -38,8 +38,11 @@ struct disk_rewrite {
 enum exit_code disk_rewrite_begin(
 	struct disk_rewrite *ret, const char *resource, const char *topic);
 
-/* Refuses a VM that the cluster cannot stop, and prints what else a stop would interrupt. */
-enum exit_code disk_rewrite_check_stop(const struct disk_rewrite *rewrite);
+/*
+ * Refuses a VM that the cluster cannot stop, or with `may_start` could not start again. Prints what
+ * else a stop would interrupt.
+ */
+enum exit_code disk_rewrite_check_stop(const struct disk_rewrite *rewrite, bool may_start);
 
 /* Writes the operation's record. The next two functions do that too. */
 void disk_rewrite_record(struct disk_rewrite *rewrite);

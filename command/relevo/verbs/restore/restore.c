@@ -389,7 +389,7 @@ static enum exit_code prepare_new_guest(struct restore *restore)
 
 static enum exit_code confirm_stop(const struct restore *restore)
 {
-	if (disk_rewrite_check_stop(&restore->rewrite) != EXIT_OK)
+	if (disk_rewrite_check_stop(&restore->rewrite, !options.stopped) != EXIT_OK)
 		return EXIT_REFUSED;
 	cli_print_line(stdout,
 		"%s will be stopped, and loses all that it has written since the backup.",

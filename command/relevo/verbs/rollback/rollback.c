@@ -278,7 +278,7 @@ static enum exit_code prepare(struct rollback *rollback)
 	if (code == EXIT_OK)
 		code = disk_rewrite_begin(&rollback->rewrite, guest->id, REWRITE_TOPIC);
 	if (code == EXIT_OK)
-		code = disk_rewrite_check_stop(&rollback->rewrite);
+		code = disk_rewrite_check_stop(&rollback->rewrite, !options.stopped);
 	return code == EXIT_OK ? confirm(rollback) : code;
 }
 
