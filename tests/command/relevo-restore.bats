@@ -728,6 +728,22 @@ disk_xml() { # TARGET PATH [ELEMENTS]
 	[ "$(<"$disk")" = other ]
 }
 
+@test "a fixed generation ID in the cluster's definition is named before the question, and keeps the VM stopped" {
+	local genid='<genid>7d2f6c11-9a0b-4b7e-8c52-000000000009</genid>'
+	change_backup '</name>' "</name>$genid"
+	recorded_guest
+	sed -i 's/"Stopped"/"Started"/' "$cib"
+	run -2 relevo restore "$backup" --replace </dev/null
+	[[ $output == *--yes* && $output != *'<genid>'* ]] || fail "$output"
+	change_backup "$genid" ''
+	sed -i "s|</name>|&$genid|" "$BATS_TEST_TMPDIR/guest.xml"
+	run -2 relevo restore "$backup" --replace </dev/null
+	[[ $output == *'<genid>'*--yes* ]] || fail "$output"
+	relevo restore "$backup" --replace --yes --limit=10s
+	has_backup_data "$disk"
+	grep -q '"Stopped"' "$cib"
+}
+
 @test "no node may start a Xen VM while its file is written" {
 	local bin=$BATS_TEST_TMPDIR/bin cib=$BATS_TEST_TMPDIR/cib.xml
 	present guest "$UUID" hda="$disk"

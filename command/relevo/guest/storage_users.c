@@ -255,6 +255,7 @@ static void add_definition(struct reader *reader, const char *text)
 	add_firmware(reader);
 	document = xml_read(text, size);
 	root = xmlDocGetRootElement(document);
+	user->has_fixed_generation = *xml_text(xml_child(root, "genid"));
 	xml_each (item, xml_child(root, "os"), NULL) {
 		add_path(reader, STORAGE_OTHER, xml_get(xml_child(item, "source"), "dev"));
 		if (!xml_named(item, "nvram"))
@@ -368,6 +369,7 @@ static void adopt_domain(struct reader *reader)
 		user->uuid = domain->uuid;
 		user->firmware = domain->firmware;
 		user->has_definition = domain->has_definition;
+		user->has_fixed_generation = domain->has_fixed_generation;
 		for (const struct storage_use *use = domain->uses; use; use = use->next)
 			append_use(reader, *use, use->path);
 		return;

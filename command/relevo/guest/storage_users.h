@@ -46,7 +46,8 @@ struct storage_user {
 	const char *resource;    /* its id in the running cluster, or "" */
 	const char *name, *uuid; /* of a VM; "" if it is none, or if that is unknown */
 	const char *firmware_store;
-	bool has_definition; /* false for a VM whose disks this host does not know */
+	bool has_definition;       /* false for a VM whose disks this host does not know */
+	bool has_fixed_generation; /* its <genid> has a value, which libvirt does not renew */
 	struct domain_firmware firmware;
 	struct storage_use *uses;
 };

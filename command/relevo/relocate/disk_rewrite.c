@@ -68,6 +68,13 @@ enum exit_code disk_rewrite_begin(struct disk_rewrite *ret, const char *resource
 	return code;
 }
 
+void disk_rewrite_keep_generation(struct disk_rewrite *rewrite)
+{
+	rewrite->keeps_generation = true;
+	cli_report(rewrite->resource,
+		"will stay stopped: before you start it, write a new UUID into its <genid> on all hosts, so that Windows notices its older data");
+}
+
 enum exit_code disk_rewrite_check_stop(const struct disk_rewrite *rewrite, bool may_start)
 {
 	struct deadline deadline = deadline_in(cli_options.timeout);
@@ -75,7 +82,7 @@ enum exit_code disk_rewrite_check_stop(const struct disk_rewrite *rewrite, bool 
 	enum exit_code code = role_change_begin(&change, rewrite->resource, &deadline);
 
 	change.is_confirmed = true; /* the caller asks */
-	change.is_restart = may_start;
+	change.is_restart = may_start && !rewrite->keeps_generation;
 	if (code == EXIT_OK)
 		code = role_change_check(&change, false);
 	role_change_free(&change);
@@ -146,16 +153,6 @@ enum exit_code disk_rewrite_mark(struct disk_rewrite *rewrite, const struct word
 	cli_error(0, "try again when the cluster answers and has quorum",
 		"cannot mark the disks of '%s' as incomplete: %s", rewrite->resource, why);
 	return EXIT_PROBLEM;
-}
-
-void disk_rewrite_check_generation(struct disk_rewrite *rewrite, const char *definition)
-{
-	if (!rewrite->operation || !strstr(definition, "<genid>") ||
-		strstr(definition, "<genid></"))
-		return;
-	rewrite->starts = false;
-	cli_report(rewrite->resource,
-		"is not started: first write a new UUID into its <genid> on all hosts, so that Windows notices its older data");
 }
 
 /* Another record takes over, because repeating this command would lose what the VM writes next. */
@@ -272,6 +269,7 @@ static enum exit_code leave_record(struct disk_rewrite *rewrite, bool is_complet
 
 enum exit_code disk_rewrite_end(struct disk_rewrite *rewrite, enum exit_code code, bool may_start)
 {
+	may_start = may_start && !rewrite->keeps_generation;
 	if (rewrite->operation && code == EXIT_OK)
 		code = clear_marks(rewrite);
 	if (rewrite->operation && code == EXIT_OK && rewrite->starts && may_start)
@@ -282,6 +280,7 @@ enum exit_code disk_rewrite_end(struct disk_rewrite *rewrite, enum exit_code cod
 		return code;
 	if (code != EXIT_OK)
 		return end_after_failure(rewrite, code, may_start);
+	rewrite->starts = false;
 	operation_finish(rewrite->operation);
 	return EXIT_OK;
 }

@@ -30,13 +30,16 @@ struct disk_rewrite {
 	bool starts;            /* this attempt or an earlier one has stopped or added the VM */
 	bool exists, is_wanted; /* the CIB has the resource, and not with the role Stopped */
 	bool has_stopped, has_written;
-	bool may_be_damaged; /* an earlier command may have overwritten disks without marking them
-			      */
+	bool keeps_generation; /* it has a fixed generation ID that is not renewed */
+	bool may_be_damaged;   /* an earlier command may have written disks without a mark */
 };
 
 /* Reads the cluster, and changes nothing. The resource need not exist yet. */
 enum exit_code disk_rewrite_begin(
 	struct disk_rewrite *ret, const char *resource, const char *topic);
+
+/* For a VM that keeps a fixed generation ID: says that it will stay stopped on its older data. */
+void disk_rewrite_keep_generation(struct disk_rewrite *rewrite);
 
 /*
  * Refuses a VM that the cluster cannot stop, or with `may_start` could not start again. Prints what
@@ -52,12 +55,10 @@ enum exit_code disk_rewrite_stop(struct disk_rewrite *rewrite);
 /* Comes before the first write to these disks. Only the first call has an effect. */
 enum exit_code disk_rewrite_mark(struct disk_rewrite *rewrite, const struct words *disks);
 
-/* Leaves the VM stopped if it keeps this definition, and that has a fixed generation ID. */
-void disk_rewrite_check_generation(struct disk_rewrite *rewrite, const char *definition);
-
 /*
  * Ends the hold of volume_hold.h and the operation, and returns the exit code. After a failure that
- * has left the disks untouched, a VM that was stopped for this is started again.
+ * has left the disks untouched, a VM that was stopped for this is started again. After a
+ * success, `starts` tells whether the VM was started.
  */
 enum exit_code disk_rewrite_end(struct disk_rewrite *rewrite, enum exit_code code, bool may_start);
 

@@ -397,6 +397,13 @@ static enum exit_code confirm_stop(const struct restore *restore)
 	return cli_confirm(role_options.yes, restore->resource, stdout);
 }
 
+/* The cluster keeps its own definition. A VM that a restore has added got a new generation ID. */
+static bool keeps_generation(const struct restore *restore)
+{
+	return restore->is_clustered && !restore->may_fill &&
+	       restore->present->has_fixed_generation && restore_list_own_disks(restore).count;
+}
+
 /* A VM that runs is stopped only after the backup is verified. */
 static enum exit_code prepare_guest(struct restore *restore)
 {
@@ -417,6 +424,8 @@ static enum exit_code prepare_guest(struct restore *restore)
 		return cli_error(0, "relevo change changes it",
 			"the options of relevo add do not apply, because the cluster has '%s'",
 			restore->resource);
+	if (code == EXIT_OK && keeps_generation(restore))
+		disk_rewrite_keep_generation(&restore->rewrite);
 	if (code == EXIT_OK && restore->must_stop)
 		code = confirm_stop(restore);
 	if (code == EXIT_OK)
@@ -439,11 +448,8 @@ static enum exit_code restore_guest(struct restore *restore)
 	}
 	if (code == EXIT_OK)
 		code = write_guest(restore);
-	if (code == EXIT_OK && !restore->is_created && !restore->may_fill)
-		disk_rewrite_check_generation(&restore->rewrite, restore->text);
 	code = disk_rewrite_end(&restore->rewrite, code, !options.stopped);
-	if (code != EXIT_OK || !restore->is_clustered ||
-		(restore->rewrite.starts && !options.stopped))
+	if (code != EXIT_OK || !restore->is_clustered || restore->rewrite.starts)
 		return code;
 	cli_report(restore->guest.name,
 		"its disks are restored; it stays stopped until relevo start, or");

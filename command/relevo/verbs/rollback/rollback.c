@@ -12,6 +12,7 @@
 #include "base/cleanup.h"
 #include "base/process.h"
 #include "base/state.h"
+#include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/prompt.h"
@@ -22,6 +23,7 @@
 #include "drbd/device_writer.h"
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
+#include "guest/xml_edit.h"
 #include "relocate/disk_rewrite.h"
 #include "remote/plan_run.h"
 #include "remote/volume_hold.h"
@@ -143,12 +145,13 @@ static enum exit_code check_roles(const struct rollback *rollback)
 static enum exit_code confirm(const struct rollback *rollback)
 {
 	const char *name = rollback->guest.name;
+	bool boots = !options.stopped && !rollback->rewrite.keeps_generation;
 	char when[PROBLEM_TIME_MAX];
 
 	printf("%s returns to its snapshot of %s, and loses all that it has written since.\n", name,
 		problem_time((time_t)rollback->record.time, when));
 	if (*rollback->guest.on)
-		printf("It will be stopped%s.\n", options.stopped ? "" : ", and boots afterwards");
+		printf("It will be stopped%s.\n", boots ? ", and boots afterwards" : "");
 	if (rollback->definition.steps)
 		printf("Its definition %s is rolled back too.\n", rollback->guest.file);
 	for (int i = 0; i < rollback->later_disks.count; i++)
@@ -277,6 +280,9 @@ static enum exit_code prepare(struct rollback *rollback)
 		code = plan_verify(&rollback->definition);
 	if (code == EXIT_OK)
 		code = disk_rewrite_begin(&rollback->rewrite, guest->id, REWRITE_TOPIC);
+	if (code == EXIT_OK && options.keep_definition &&
+		*xml_text(xml_child(xmlDocGetRootElement(guest->xml), "genid")))
+		disk_rewrite_keep_generation(&rollback->rewrite);
 	if (code == EXIT_OK)
 		code = disk_rewrite_check_stop(&rollback->rewrite, !options.stopped);
 	return code == EXIT_OK ? confirm(rollback) : code;
@@ -297,8 +303,6 @@ static enum exit_code roll_back(struct rollback *rollback)
 		code = read_snapshot(rollback);
 	if (code == EXIT_OK)
 		code = write_parts(rollback);
-	if (code == EXIT_OK && options.keep_definition)
-		disk_rewrite_check_generation(&rollback->rewrite, rollback->guest.text);
 	return disk_rewrite_end(&rollback->rewrite, code, !options.stopped);
 }
 
@@ -315,7 +319,7 @@ static enum exit_code run_rollback(char *const operands[], const struct deadline
 	if (code == EXIT_OK)
 		cli_report(name,
 			"rolled back%s. The snapshot stays until: relevo snapshot %s --delete",
-			rollback.rewrite.starts && !options.stopped ? "" : ", and stopped", name);
+			rollback.rewrite.starts ? "" : ", and stopped", name);
 	guest_free(&rollback.guest);
 	return code;
 }
