@@ -702,6 +702,15 @@ disk_xml() { # TARGET PATH [ELEMENTS]
 	run -1 grep relevo-unfinished "$BATS_TEST_TMPDIR/cib.xml"
 }
 
+@test "status does not send the user to a host that is down for an unfinished rollback" {
+	local name=relevo-unfinished-vm.guest.restore
+	recorded_guest
+	cibadmin --create --scope nodes --xml-text '<node id="2" uname="gone"/>'
+	crm_attribute --set-name $name --name $name --update "1 time=1 host=gone directory=/root subject=guest word=rollback word=guest"
+	run -1 relevo status
+	[[ $output == *"relevo rollback guest"* && $output != *"on gone in /root"* ]] || fail "$output"
+}
+
 @test "a disk that Xen's kernel backend has open is refused, although no process has it" {
 	local backend=/sys/bus/xen-backend/devices/vbd-12-51712 device
 	head -c 4M /dev/zero >"$disk.device"

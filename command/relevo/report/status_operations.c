@@ -88,13 +88,41 @@ static void free_texts(struct operation_texts *texts)
 	free(texts->dismiss);
 }
 
-/* "run this on a in /root", for free(). */
-static char *describe_place(
-	const struct operation_record *record, const struct operation_texts *texts)
+static bool is_down(const struct cluster_state *cluster, const char *host)
+{
+	int number = cluster_node_number(cluster, host);
+
+	return number >= 0 && (cluster->node[number].state == NODE_OFF ||
+				      cluster->node[number].state == NODE_LOST);
+}
+
+/* A VM stays stopped until its restore or rollback is finished, so that should not wait. */
+static char *describe_host(const struct cluster_query *query, const struct operation_record *record,
+	const struct operation_texts *texts)
 {
 	char *text;
+	int r;
 
-	if (asprintf(&text, "run this on %s in %s%s", texts->host, texts->directory,
+	if (!operation_overwrites_disks(record) || !is_down(&query->cluster, record->host))
+		r = asprintf(&text, "%s in %s", texts->host, texts->directory);
+	else if (strcmp(record->command.word[0], "rollback") == 0)
+		r = asprintf(&text, "a host of %s that is up", texts->subject);
+	else
+		r = asprintf(&text, "a host of %s that is up and has the backup, in %s",
+			texts->subject, texts->directory);
+	if (r < 0)
+		abort();
+	return text;
+}
+
+/* "run this on a in /root", for free(). */
+static char *describe_place(const struct cluster_query *query,
+	const struct operation_record *record, const struct operation_texts *texts)
+{
+	auto_free char *host = describe_host(query, record, texts);
+	char *text;
+
+	if (asprintf(&text, "run this on %s%s", host,
 		    record->is_masked ? ", with the original values for the words in capitals"
 				      : "") < 0)
 		abort();
@@ -114,7 +142,7 @@ static const char *find_warning(const struct operation_record *record)
 static void report_operation(struct finder *finder, const struct operation_record *record)
 {
 	struct operation_texts texts = format_texts(record);
-	auto_free char *place = describe_place(record, &texts), *advice = NULL;
+	auto_free char *place = describe_place(finder->query, record, &texts), *advice = NULL;
 	char when[PROBLEM_TIME_MAX];
 
 	if (record->command.count) {
@@ -205,10 +233,11 @@ void find_unfinished_operations(struct finder *finder)
 	report_problem(finder, "", "relevo join has not finished, according to " COROSYNC_CONF);
 }
 
-static void show_operation(const struct operation_record *record, FILE *to)
+static void show_operation(
+	const struct cluster_query *query, const struct operation_record *record, FILE *to)
 {
 	struct operation_texts texts = format_texts(record);
-	auto_free char *place = describe_place(record, &texts);
+	auto_free char *place = describe_place(query, record, &texts);
 	char when[PROBLEM_TIME_MAX];
 
 	if (record->state == OPERATION_RUNNING) {
@@ -236,7 +265,7 @@ static void show_operation(const struct operation_record *record, FILE *to)
 void show_operations(const struct cluster_query *query, FILE *to)
 {
 	for (int i = 0; i < query->operations.count; i++)
-		show_operation(&query->operations.each[i], to);
+		show_operation(query, &query->operations.each[i], to);
 	if (has_unrecorded_join(query))
 		fputs("(If relevo join is no longer running, run it again. If you have finished it by hand, delete the first line of that file on each node.)\n",
 			to);
