@@ -220,6 +220,22 @@ refused_console() { # WORDS ARGUMENT...
 	refused "a device of its host" add third --import=usb.xml
 }
 
+@test "a TPM state is not guessed among two files, but a restore takes that of its backup" {
+	local stale=/var/lib/libvirt/swtpm/$UUID/tpm2 workspace=/var/lib/relevo-restore/shop
+	truncate -s 8M old.raw
+	mkdir -p "$stale" $workspace
+	uefi_domain shop "$(drive "$WORK/old.raw" vda)$TPM" /absent/shop_VARS.fd | tee $workspace/guest.xml >old.xml
+	echo keys | tee tpm2-00.permall >$workspace/tpm2-00.permall
+	echo stale >"$stale/tpm2-00.permall"
+	refused "'$stale/tpm2-00.permall' and" add shop --import=old.xml --folder="$WORK/shared"
+	plan add shop --import=$workspace/guest.xml --folder="$WORK/shared"
+	has "$(cat said)" $workspace/tpm2-00.permall
+	lacks "$(cat plan)" "$stale"
+	rm -r "$stale" $workspace
+	plan add shop --import=old.xml --folder="$WORK/shared"
+	has "$(cat said)" "'./tpm2-00.permall'"
+}
+
 @test "--adopt takes two disks, the variables and the TPM; remove spares them while the original exists" {
 	make_disks
 	mkdir -p $NVRAM /var/lib/libvirt/swtpm/$UUID/tpm2

@@ -42,6 +42,9 @@ bool backup_file_matches(int directory_fd, const struct backup_files *files, con
 /* True if an image or a disk is proven to contain only zeroes. */
 bool backup_disk_is_empty(const char *path, const char *format);
 
+/* Followed by a VM's name: the directory from which relevo restore has relevo add import it. */
+#define RESTORE_WORKSPACE "/var/lib/relevo-restore/"
+
 /* Removes a directory in which a restore has put copies of small files, with all its files. */
 void backup_remove_workspace(const char *directory);
 

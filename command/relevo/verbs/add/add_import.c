@@ -37,8 +37,21 @@
 #include "verbs/add/add_xl.h"
 #include "verbs/add/ovf.h"
 
-/* The definition and its files may have been copied from another directory or host. */
-static enum exit_code find_moved(const char **path, bool must_be_unique)
+#define PATH_HINT                                                                                  \
+	"write the path of the second into the definition, or move the definition to another directory"
+#define TPM_HINT "rename the one that is not the VM's present TPM state"
+
+bool add_is_restore(void)
+{
+	return add_options.import &&
+	       strncmp(add_options.import, RESTORE_WORKSPACE, strlen(RESTORE_WORKSPACE)) == 0;
+}
+
+/*
+ * The definition and its files may have been copied from another directory or host. If there are
+ * two files, that is refused with the hint; without a hint, the path stays.
+ */
+static enum exit_code find_moved(const char **path, const char *hint)
 {
 	const char *slash = strrchr(*path, '/');
 	const char *beside = add_beside_import(slash ? slash + 1 : *path);
@@ -50,11 +63,9 @@ static enum exit_code find_moved(const char **path, bool must_be_unique)
 		return EXIT_OK;
 	if (access(*path, F_OK) < 0)
 		*path = beside;
-	else if (must_be_unique && !S_ISDIR(info.st_mode) && !file_is_same(*path, beside))
-		return cli_error(0,
-			"write the path of the second into the definition, or move the definition to another directory",
-			"both '%s' and '%s' could be the file that '%s' means", *path, beside,
-			add_options.import);
+	else if (hint && !S_ISDIR(info.st_mode) && !file_is_same(*path, beside))
+		return cli_error(0, hint, "both '%s' and '%s' could be the file that '%s' means",
+			*path, beside, add_options.import);
 	return EXIT_OK;
 }
 
@@ -79,7 +90,7 @@ static enum exit_code read_disk(struct add *add, const xmlNode *element, struct 
 			"a disk of '%s' is a volume in a storage pool", add_options.import);
 	ret->name = arena_printf("%s", path);
 	ret->format = add_disk_format(format);
-	if (find_moved(&ret->name, !add_options.adopt) != EXIT_OK ||
+	if (find_moved(&ret->name, add_options.adopt ? NULL : PATH_HINT) != EXIT_OK ||
 		check_used_once(add, ret) != EXIT_OK || add_check_image(add, ret) != EXIT_OK)
 		return EXIT_REFUSED;
 	if (!ret->snapshot)
@@ -106,6 +117,23 @@ static void find_seed(struct add *add, const xmlNode *domain)
 			.path = path };
 }
 
+static enum exit_code find_firmware_files(struct add *add)
+{
+	struct firmware_source *variables = &add->firmware[FIRMWARE_VARIABLES];
+	struct firmware_source *tpm = &add->firmware[FIRMWARE_TPM];
+
+	/* The state in a backup counts, whatever the removed VM has left on this host. */
+	if (tpm->name && add_is_restore() && access(add_beside_import(tpm->name), F_OK) == 0)
+		tpm->path = add_beside_import(tpm->name);
+	if ((variables->name && find_moved(&variables->path, PATH_HINT) != EXIT_OK) ||
+		(tpm->name && find_moved(&tpm->path, TPM_HINT) != EXIT_OK) ||
+		add_check_firmware_files(add) != EXIT_OK)
+		return EXIT_REFUSED;
+	if (tpm->name)
+		add_note(add, "its TPM state is copied from '%s'", tpm->path);
+	return EXIT_OK;
+}
+
 static enum exit_code read_definition(struct add *add, const xmlNode *domain)
 {
 	struct domain_xml identity;
@@ -122,12 +150,8 @@ static enum exit_code read_definition(struct add *add, const xmlNode *domain)
 		code = add_take_devices(add, domain, read_disk);
 	if (code != EXIT_OK)
 		return code;
-	for (int item = 0; item < FIRMWARE_ITEMS; item++)
-		if (add->firmware[item].name && find_moved(&add->firmware[item].path,
-							item == FIRMWARE_VARIABLES) != EXIT_OK)
-			return EXIT_REFUSED;
 	find_seed(add, domain);
-	return add_check_firmware_files(add);
+	return find_firmware_files(add);
 }
 
 static enum exit_code read_xl_file(struct add *add, const char *text, size_t size)

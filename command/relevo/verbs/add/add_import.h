@@ -8,4 +8,7 @@
 
 enum exit_code add_read_import(struct add *add);
 
+/* True if relevo restore has called this command, and fills and starts the VM afterwards. */
+bool add_is_restore(void);
+
 #endif

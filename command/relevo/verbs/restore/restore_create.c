@@ -20,9 +20,8 @@
 #include "cli/subcommand.h"
 #include "guest/guest.h"
 #include "guest/image.h"
+#include "storage/backup_files.h"
 #include "storage/backup_manifest.h"
-
-#define WORKSPACE "/var/lib/relevo-restore/"
 
 struct create_options create_options;
 
@@ -43,7 +42,7 @@ static bool was_interrupted(const struct restore *restore)
 		arena_printf("/etc/relevo/%s.xml", restore->guest.name), DOMAIN_XML_MAX, &size);
 
 	return text && strstr(text, GUEST_UNFINISHED) && strstr(text, restore->requested.uuid) &&
-	       access(arena_printf(WORKSPACE "%s", restore->guest.name), F_OK) == 0;
+	       access(arena_printf(RESTORE_WORKSPACE "%s", restore->guest.name), F_OK) == 0;
 }
 
 /* Older backups do not say whether the VM was in a cluster, but a disk on DRBD does. */
@@ -148,7 +147,8 @@ static enum exit_code run_command(const struct words *argv)
 
 enum exit_code restore_create_guest(const struct restore *restore)
 {
-	const char *name = restore->guest.name, *directory = arena_printf(WORKSPACE "%s", name);
+	const char *name = restore->guest.name,
+		   *directory = arena_printf(RESTORE_WORKSPACE "%s", name);
 	const char *file = arena_printf("%s/guest.xml", directory);
 	struct words *argv = words_split("relevo add --no-start");
 	enum exit_code code;
