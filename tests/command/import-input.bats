@@ -260,6 +260,19 @@ refused_console() { # WORDS ARGUMENT...
 	[[ -z $(virsh list --all --name) && -e $NVRAM/db_VARS.fd ]]
 }
 
+@test "only outside a restore does the plan say that the VM stays stopped" {
+	local workspace=/var/lib/relevo-restore/shop
+	truncate -s 8M old.raw
+	mkdir -p $workspace
+	domain shop "$(drive "$WORK/old.raw" vda)" | tee $workspace/guest.xml >old.xml
+	run -2 relevo add shop --import=old.xml --no-start --folder="$WORK/shared" </dev/null
+	has "$output" 'not be started' --yes
+	run -2 relevo add shop --import=$workspace/guest.xml --no-start --folder="$WORK/shared" </dev/null
+	rm -r $workspace
+	has "$output" --yes
+	lacks "$output" 'not be started'
+}
+
 @test "doctor reports several disks on asynchronous replication" {
 	make_disks
 	plan add db --image=disk1.raw,disk2.raw

@@ -661,7 +661,7 @@ static void describe_plan(const struct add *add)
 		       "Switch on virtualisation in the hosts' firmware first. Or disable its live migration afterwards:\n"
 		       "  crm_resource --resource %s --meta --set-parameter allow-migrate --parameter-value false\n",
 			add->name, add->name);
-	if (add_options.no_start)
+	if (add_options.no_start && !add_is_restore())
 		printf("%s will not be started.\n", add->name);
 	if (add->was_running)
 		printf("%s will be shut down%s.\n", add->name,
@@ -721,6 +721,8 @@ static void report_result(const struct add *add)
 	struct drbd drbd = { 0 };
 	char suffix[300] = "";
 
+	if (add_is_restore())
+		return;
 	if (stays_stopped(add)) {
 		cli_report(add->name,
 			"is in the cluster, and stopped. To start it: relevo start %s", add->name);
