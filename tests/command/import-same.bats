@@ -262,3 +262,10 @@ add_bridge() {
 	import_old
 	[[ $(values '//@machine | //graphics/@type | //watchdog/@model') == pc-i440fx-*' vnc' ]]
 }
+
+@test "an SDL screen beside VNC is dropped, and the plan names that" {
+	old_vm "<graphics type='sdl' display=':0'/><graphics type='vnc' keymap='de'/>"
+	import_old
+	[ "$(values '//graphics/@type')/$(values '//graphics/@keymap')" = vnc/de ]
+	has "$(cat said)" SDL
+}

@@ -110,16 +110,37 @@ static void require_directory(struct adaption *adaption, const xmlNode *element,
 		require_path(adaption, element, arena_printf("%.*s", (int)(slash - path), path));
 }
 
-static void adapt_graphics(struct adaption *adaption, xmlNode *graphics)
+static bool has_vnc(const xmlNode *devices)
 {
-	if (!adaption->stays && xml_is(graphics, "type", "sdl")) {
-		add_note(adaption->add,
-			"its screen becomes VNC, because SDL needs a desktop on the host");
+	xml_each (graphics, devices, "graphics")
+		if (xml_is(graphics, "type", "vnc"))
+			return true;
+	return false;
+}
+
+/* QEMU can have only one screen of each type. */
+static void replace_sdl(struct add *add, xmlNode *devices)
+{
+	for (xmlNode *graphics = xml_child(devices, "graphics"), *next; graphics; graphics = next) {
+		next = xml_next(graphics, "graphics");
+		if (!xml_is(graphics, "type", "sdl"))
+			continue;
+		if (has_vnc(devices)) {
+			add_note(add,
+				"its SDL screen is dropped, because SDL needs a desktop on the host");
+			xml_remove(graphics);
+			continue;
+		}
+		add_note(add, "its screen becomes VNC, because SDL needs a desktop on the host");
 		xml_set(graphics, "type", "vnc");
 		xml_set(graphics, "display", NULL);
 		xml_set(graphics, "xauth", NULL);
 		xml_set(graphics, "fullscreen", NULL);
 	}
+}
+
+static void adapt_graphics(struct adaption *adaption, xmlNode *graphics)
+{
 	if (!adaption->stays)
 		free_screen_ports(adaption->add, graphics);
 	listen_locally(adaption, graphics, graphics, "listen");
@@ -318,6 +339,8 @@ enum exit_code add_adapt_host_settings(struct add *add, xmlNode *domain)
 	struct adaption adaption = { .add = add,
 		.stays = add_options.adopt && guest_is_local(&add->guest) };
 
+	if (!adaption.stays)
+		replace_sdl(add, xml_child(domain, "devices"));
 	for (xmlNode *device = xml_child(xml_child(domain, "devices"), NULL); device;
 		device = xml_next(device, NULL))
 		if (adapt_device(&adaption, device) != EXIT_OK)
