@@ -256,6 +256,18 @@ add_bridge() {
 	refused NVDIMM add shop --import=shop.ovf --folder="$WORK/shared"
 }
 
+@test "VMXNET3 alone becomes e1000e, and the plan names cards that change their PCI order" {
+	make_disks system
+	describe "$(disk_item 1)$(card LAN ResourceSubType=VmxNet3)" "" system.raw
+	import
+	[ "$(values //interface/model/@type)" = e1000e ]
+	lacks "$(cat said)" 'PCI order'
+	describe "$(disk_item 1)$(card WAN ResourceSubType=virtio)$(card LAN ResourceSubType=PCNet32)" "" system.raw
+	import
+	[ "$(values //interface/model/@type)" = 'virtio e1000' ]
+	has "$(cat said)" 'PCI order'
+}
+
 @test "an SDL screen, a newer libvirt's watchdog and a missing machine type fit the hosts" {
 	old_vm "<graphics type='sdl' display=':0'/><watchdog model='itco' action='reset'/>"
 	sed -i "s/ machine='pc'//" old.xml

@@ -284,6 +284,19 @@ static const char *describe_omissions(const struct ovf_omissions *omissions)
 		"%s and %d more", omissions->names, omissions->count - omissions->named);
 }
 
+/* libvirt puts e1000 on a PCI bus, which comes before virtio on PCI Express. */
+static bool has_e1000_after_virtio(const struct ovf *ovf)
+{
+	bool has_virtio = false;
+
+	for (int i = 0; i < ovf->nics; i++) {
+		if (has_virtio && strcmp(ovf->nic[i].model, "e1000") == 0)
+			return true;
+		has_virtio |= strcmp(ovf->nic[i].model, "virtio") == 0;
+	}
+	return false;
+}
+
 static void note_omissions(struct add *add, const struct ovf *ovf)
 {
 	add_note(add,
@@ -291,6 +304,9 @@ static void note_omissions(struct add *add, const struct ovf *ovf)
 	if (ovf->vcpus > 1 && !ovf->cores && !add_is_xen(add))
 		add_note(add,
 			"its vCPUs are cores of one socket, because the package gives no topology");
+	if (has_e1000_after_virtio(ovf) && !add_is_xen(add))
+		add_note(add,
+			"its e1000 cards come before its virtio cards in PCI order, unlike in the package, so its system may number them differently");
 	if (ovf->tpm)
 		add_note(add,
 			"it gets a new TPM, because a package does not contain its state: have the recovery key of BitLocker or LUKS ready");
