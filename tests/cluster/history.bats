@@ -116,6 +116,17 @@ in_order() { # PATTERN...: each matches a later line of $output than the one bef
 	mv "$STATE/web.xml" "$STATE/log/a/web.xml"
 }
 
+@test "--force needs no definition that can be read, and does not wait for the shutdown" {
+	parameter shutdown_timeout 240s
+	relevo start web
+	mv "$STATE/log/a/web.xml" "$STATE/web.xml"
+	echo '<domain' >"$STATE/log/a/web.xml"
+	run relevo stop web --force --yes --limit=60s
+	mv "$STATE/web.xml" "$STATE/log/a/web.xml"
+	[ "$status" = 0 ] || fail "$output"
+	run -1 runs_on a
+}
+
 # bats test_tags=night
 @test "restart is refused if a waiting service would take the room" {
 	lab run c crm_attribute --node a --utilization --name seats --update 1

@@ -26,6 +26,12 @@ bool guest_is_run_by_xl(const struct guest *guest)
 	return xml_is(cib_agent(guest->primitive), "type", "Xen");
 }
 
+/* The agent `domain` records on the host which VM it has started. */
+static bool has_state_file(const struct guest *guest)
+{
+	return xml_is(cib_agent(guest->primitive), "type", "domain");
+}
+
 enum exit_code guest_find_domain(const struct guest *guest, bool needs_proof,
 	const struct deadline *deadline, const char **ret)
 {
@@ -44,6 +50,9 @@ enum exit_code guest_find_domain(const struct guest *guest, bool needs_proof,
 			text, strlen(text), name, guest->id, &domain, reason, sizeof(reason)) == 0)
 		*ret = arena_printf("%s",
 			*domain.uuid && !guest_is_run_by_xl(guest) ? domain.uuid : domain.name);
+	else if (needs_proof && *hypervisor_resource_file(guest->primitive) &&
+		 has_state_file(guest))
+		*ret = "";
 	else if (needs_proof && *hypervisor_resource_file(guest->primitive))
 		return cli_error(0, "the cluster ends it when its shutdown times out",
 			"cannot tell which VM on '%s' is '%s', because '%s' does not describe one",
@@ -57,9 +66,8 @@ enum exit_code guest_find_domain(const struct guest *guest, bool needs_proof,
 
 static enum exit_code destroy_on_host(const struct guest *guest, const char *domain)
 {
-	const char *state = xml_is(cib_agent(guest->primitive), "type", "domain")
-				    ? arena_printf(STATE_DIR "/domain-%s", guest->id)
-				    : "";
+	const char *state =
+		has_state_file(guest) ? arena_printf(STATE_DIR "/domain-%s", guest->id) : "";
 	char why[REASON_MAX];
 	auto_free char *reply = host_run(guest->self, guest->on,
 		guest_is_run_by_xl(guest) ? shell_command("xl destroy %s", domain)

@@ -13,7 +13,8 @@
 bool guest_is_run_by_xl(const struct guest *guest);
 
 /* libvirt's or xl's name for the VM, which may differ from that of its resource. If its file cannot
- * be read, the name is a guess, which `needs_proof` refuses. */
+ * be read, the name is a guess, which `needs_proof` refuses; or it is then "", if the agent's state
+ * file can name the VM. */
 enum exit_code guest_find_domain(const struct guest *guest, bool needs_proof,
 	const struct deadline *deadline, const char **ret);
 

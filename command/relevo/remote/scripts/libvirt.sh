@@ -60,6 +60,7 @@ relevo_check_path() (
 relevo_destroy_domain() (
 	started=$(sed -n 's/^uuid=//p' "$3" 2>/dev/null) || true
 	set -- "$1" "${started:-$2}"
+	[ -n "$2" ] || relevo_fail "neither its definition nor the agent's state names the VM"
 	reason=$(relevo_quietly virsh -c "$1" destroy --domain "$2" 2>&1) && exit
 	running=$(virsh -c "$1" list --name && virsh -c "$1" list --uuid) || relevo_fail "$reason"
 	! printf '%s\n' "$running" | grep -qxF -- "$2" || relevo_fail "$reason"
