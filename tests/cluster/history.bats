@@ -63,6 +63,13 @@ is_stopping() {
 	lab run c cibadmin --query --xpath '//lrm_resource[@id="web"]/*[@operation="stop" and @op-status="-1"]' &>/dev/null
 }
 
+# Kills the command as soon as it has written the role.
+interrupt() { # ARGUMENT...
+	printf '%s\n' '#!/bin/sh' '/usr/sbin/cibadmin "$@" || exit' 'case $* in *--modify*target-role*) kill -KILL $PPID ;; esac' >"$STATE/cibadmin"
+	run -137 lab run c sh -c 'install -D /run/lab/cibadmin /run/interrupt/cibadmin; PATH=/run/interrupt:$PATH relevo "$@"; exit' \
+		sh "$@" --yes --timeout=60s </dev/null
+}
+
 in_order() { # PATTERN...: each matches a later line of $output than the one before
 	local pattern rest=$output
 	for pattern; do
@@ -140,6 +147,21 @@ in_order() { # PATTERN...: each matches a later line of $output than the one bef
 	lab run c cibadmin --delete-all --force --xpath '//primitive[@id="seated" or @id="waiting"]'
 	lab run c crm_attribute --name placement-strategy --delete
 	[[ $status == 2 && $host == a && $output == *"could not start again"* ]] || fail "$output"
+}
+
+@test "the cluster finishes a start or a stop whose command does not wait because it is killed" {
+	relevo stop web --force --yes
+	parameter shutdown_timeout 1s
+	interrupt start web
+	lab wait-idle
+	runs_on a
+	interrupt stop web
+	lab wait-idle
+	run -1 runs_on a
+	has_no_failure
+	[[ $(lab run c cibadmin --query --scope crm_config) != *relevo-unfinished* ]]
+	relevo stop web
+	parameter shutdown_timeout 240s
 }
 
 @test "a start that fails gives the agent's reason, and the next one clears the failure" {
