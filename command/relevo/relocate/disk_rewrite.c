@@ -12,6 +12,7 @@
 #include "cli/arena.h"
 #include "cli/subcommand.h"
 #include "cluster/cluster_tools.h"
+#include "relocate/role_wait.h"
 #include "remote/volume_hold.h"
 #include "storage/incomplete_disks.h"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* target_role: the scheduler predicts the result before the change, and judges it afterwards. */
+/* target_role: the scheduler predicts the result before the role is written. */
 #include "relocate/target_role.h"
 
 #include <poll.h>
@@ -9,7 +9,6 @@
 #include <strings.h>
 
 #include "balancing/served.h"
-#include "base/cleanup.h"
 #include "base/xml.h"
 #include "base/xml_index.h"
 #include "cib/cib.h"
@@ -19,24 +18,15 @@
 #include "cluster/cluster_state.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/constraints.h"
-#include "cluster/history.h"
 #include "cluster/resource_status.h"
 #include "cluster/scheduler.h"
 #include "guest/xml_edit.h"
-#include "relocate/guest_domain.h"
+#include "relocate/role_wait.h"
 #include "relocate/start_guard.h"
 
-#define POLL_MS     500
-#define PATIENCE_MS 10000 /* until the command says that it waits */
+#define POLL_MS 100
 
 #define SERVICES_HINT "relevo status lists the services"
-
-struct role_options role_options;
-
-static const xmlNode *root_of(const struct role_change *change)
-{
-	return xmlDocGetRootElement(change->cib);
-}
 
 static const xmlNode *find_resource(const xmlNode *cib, const char *id)
 {
@@ -58,7 +48,7 @@ static void add_resource(struct role_change *change, const xmlNode *resource)
 
 static enum exit_code find_service(struct role_change *change)
 {
-	const xmlNode *cib = root_of(change), *resource = find_resource(cib, change->name);
+	const xmlNode *cib = role_cib(change), *resource = find_resource(cib, change->name);
 	struct served served;
 
 	if (served_find(cib, change->name, &served)) {
@@ -80,20 +70,6 @@ static enum exit_code find_service(struct role_change *change)
 	return EXIT_OK;
 }
 
-/* Reads the CIB again, and the scheduler's reply to it. 0, or -errno and the reason. */
-static int read_cluster(struct role_change *change, xmlDoc **ret_reply, char why[REASON_MAX])
-{
-	struct deadline deadline = deadline_in(cli_options.timeout);
-	xmlDoc *cib;
-	int r = cluster_read(CLUSTER_CIB, &deadline, &cib, why);
-
-	if (r < 0)
-		return r;
-	xmlFreeDoc(change->cib);
-	change->cib = cib;
-	return scheduler_ask(cib, NULL, &deadline, ret_reply, why);
-}
-
 enum exit_code role_change_begin(
 	struct role_change *ret, const char *name, const struct deadline *deadline)
 {
@@ -109,7 +85,7 @@ enum exit_code role_change_begin(
 		return cli_error(0, cluster_hint(r), "%s", why);
 	if (find_service(ret) != EXIT_OK)
 		return EXIT_REFUSED;
-	if (!cluster_is_quorate(root_of(ret)))
+	if (!cluster_is_quorate(role_cib(ret)))
 		return cli_error(0, "relevo status shows why", "this node has no quorum");
 	ret->restart = operation_new(ret->cib, "vm", name, "restart");
 	return EXIT_OK;
@@ -173,42 +149,6 @@ static xmlDoc *copy_with_role(const struct role_change *change, xmlDoc *cib, boo
 	return copy;
 }
 
-/* The first of the primitives that is not as wanted in this state, or NULL. */
-static const char *find_straggler(
-	const struct role_change *change, const xmlNode *status, bool runs)
-{
-	for (int i = 0; i < change->primitives.count; i++) {
-		const char *id = change->primitives.word[i];
-		const xmlNode *top = cib_find_top(root_of(change), id);
-		const xmlNode *element = status_find_resource(status, xml_get(top, "id"));
-		struct resource_places places = status_part_places(status, element, id);
-
-		if (runs ? !node_set_any(places.all)
-			 : node_set_any(node_set_or(places.some, places.started)))
-			return id;
-	}
-	return NULL;
-}
-
-/* The id of an action's primitive, without the number of a clone's instance. */
-static const char *name_primitive(const xmlNode *action)
-{
-	const char *id = xml_get(action, "resource");
-
-	return arena_printf("%.*s", (int)strcspn(id, ":"), id);
-}
-
-static bool has_action_on(const xmlDoc *reply, const char *primitive)
-{
-	const xmlNode *action = NULL;
-
-	while ((action = scheduler_next_action(reply, action)))
-		if (!xml_is(action, "blocked", "true") &&
-			strcmp(name_primitive(action), primitive) == 0)
-			return true;
-	return false;
-}
-
 /* The other resources that only the new role would stop, move or restart. */
 static struct words list_interrupted(
 	const struct role_change *change, const xmlDoc *before, const xmlDoc *after)
@@ -217,8 +157,8 @@ static struct words list_interrupted(
 	struct words names = { 0 };
 
 	while ((action = scheduler_next_action(after, action))) {
-		const char *id = name_primitive(action);
-		const xmlNode *primitive = cib_find_primitive(root_of(change), id);
+		const char *id = role_action_primitive(action);
+		const xmlNode *primitive = cib_find_primitive(role_cib(change), id);
 
 		if (primitive && !cib_is_agent(primitive, fence_agents) &&
 			!xml_is(action, "action", "start") &&
@@ -226,36 +166,10 @@ static struct words list_interrupted(
 			!xml_is(action, "action", "reload") &&
 			!xml_is(action, "action", "migrate") &&
 			!words_contain(&change->primitives, id) && !words_contain(&names, id) &&
-			!has_action_on(before, id))
+			!role_has_action(before, id))
 			words_add(&names, id);
 	}
 	return names;
-}
-
-/* The next failed action of the service after `last`, on the node of `state`; or NULL. */
-static const xmlNode *next_failure(
-	const struct role_change *change, const xmlNode *state, const xmlNode *last)
-{
-	while ((last = history_next_failure(state, last)))
-		if (words_contain(&change->primitives, xml_get(last->parent, "id")))
-			return last;
-	return NULL;
-}
-
-/* Describes the service's failed actions: "start on a: REASON". "" if there are none. */
-static const char *describe_failures(const struct role_change *change)
-{
-	struct words failures = { 0 };
-
-	xml_each (state, xml_child(root_of(change), "status"), "node_state")
-		for (const xmlNode *failure = next_failure(change, state, NULL); failure;
-			failure = next_failure(change, state, failure))
-			words_add(&failures,
-				arena_printf("%s on %s has failed%s%s",
-					xml_get(failure, "operation"), xml_get(state, "uname"),
-					*xml_get(failure, "exit-reason") ? ": " : "",
-					xml_get(failure, "exit-reason")));
-	return words_join(&failures, "; ");
 }
 
 /* True for a fail count of the service, which is named like "fail-count-web#start_0". */
@@ -287,7 +201,7 @@ static void forget_failures(const struct role_change *change, xmlNode *element)
 
 static bool has_fail_count(const struct role_change *change)
 {
-	xml_each (state, xml_child(root_of(change), "status"), "node_state")
+	xml_each (state, xml_child(role_cib(change), "status"), "node_state")
 		xml_each (set, xml_child(state, "transient_attributes"), "instance_attributes")
 			xml_each (pair, set, "nvpair")
 				if (is_fail_count(change, pair))
@@ -304,7 +218,7 @@ static int clear_failures(struct role_change *change, char why[REASON_MAX])
 	struct deadline limit = deadline_in(role_options.limit), settling;
 	int r = 0;
 
-	cli_report(change->name, "clearing its failures: %s", describe_failures(change));
+	cli_report(change->name, "clearing its failures: %s", role_describe_failures(change));
 	for (int i = 0; i < change->resources.count && r == 0; i++)
 		r = cluster_change_config((const char *[]){ "crm_resource", "--cleanup",
 						  "--resource", change->resources.word[i], NULL },
@@ -313,8 +227,8 @@ static int clear_failures(struct role_change *change, char why[REASON_MAX])
 	while (r == 0 && has_fail_count(change) && deadline_left(&settling) > 0) {
 		xmlDoc *reply = NULL;
 
-		poll(NULL, 0, POLL_MS / 5);
-		r = read_cluster(change, &reply, why);
+		poll(NULL, 0, POLL_MS);
+		r = role_read_cluster(change, &reply, why);
 		xmlFreeDoc(reply);
 	}
 	return r;
@@ -323,7 +237,7 @@ static int clear_failures(struct role_change *change, char why[REASON_MAX])
 /* A resource that the primitive is ordered after, and that is stopped on purpose; or NULL. */
 static const char *find_stopped_dependency(const struct role_change *change, const char *id)
 {
-	const xmlNode *cib = root_of(change);
+	const xmlNode *cib = role_cib(change);
 
 	xml_each (order, xml_child(cib_configuration(cib), "constraints"), "rsc_order") {
 		const xmlNode *first = find_resource(cib, xml_get(order, "first"));
@@ -347,7 +261,7 @@ static enum exit_code refuse_role(const struct role_change *change, const char *
 			"'%s' cannot start: no node that is online may run it, has room for it, and has what it needs",
 			id);
 	return cli_error(0, "relevo status shows why", "the cluster cannot stop '%s' now%s%s", id,
-		*describe_failures(change) ? ": " : "", describe_failures(change));
+		*role_describe_failures(change) ? ": " : "", role_describe_failures(change));
 }
 
 /* A service that waits for memory takes the room of one that stops. */
@@ -356,7 +270,7 @@ static bool loses_its_place(const struct role_change *change, xmlDoc *stopped)
 	struct deadline deadline = deadline_in(cli_options.timeout);
 	xmlDoc *cib = copy_with_role(change, stopped, true), *reply = NULL, *final_cib = NULL;
 	bool loses = scheduler_settle(cib, &deadline, &reply, &final_cib) &&
-		     find_straggler(change, scheduler_final_status(reply), true);
+		     role_find_straggler(change, scheduler_final_status(reply), true);
 
 	xmlFreeDoc(reply);
 	xmlFreeDoc(final_cib);
@@ -376,7 +290,7 @@ static enum exit_code check_prediction(struct role_change *change, const xmlDoc 
 		forget_failures(change, xml_child(xmlDocGetRootElement(cib), "status"));
 	answers = scheduler_settle(cib, &deadline, &after, &final_cib);
 	if (answers) {
-		straggler = find_straggler(change, scheduler_final_status(after), runs);
+		straggler = role_find_straggler(change, scheduler_final_status(after), runs);
 		others = list_interrupted(change, before, after);
 		stays_down = change->is_restart && change->is_active && !runs &&
 			     !change->needs_cleanup && loses_its_place(change, final_cib);
@@ -402,7 +316,7 @@ static enum exit_code check_prediction(struct role_change *change, const xmlDoc 
 static enum exit_code check_managed(const struct role_change *change, const xmlNode *status)
 {
 	for (int i = 0; i < change->resources.count; i++) {
-		const xmlNode *top = cib_find_top(root_of(change), change->resources.word[i]);
+		const xmlNode *top = cib_find_top(role_cib(change), change->resources.word[i]);
 
 		if (!status_is_managed(status_find_resource(status, xml_get(top, "id"))))
 			return cli_error(0, "relevo status shows how to end the maintenance",
@@ -415,17 +329,18 @@ enum exit_code role_change_check(struct role_change *change, bool runs)
 {
 	char why[REASON_MAX];
 	xmlDoc *reply = NULL;
-	int r = read_cluster(change, &reply, why);
+	int r = role_read_cluster(change, &reply, why);
 	enum exit_code code = r < 0 ? cli_error(0, cluster_hint(r), "%s", why)
 				    : check_managed(change, scheduler_status(reply));
 
 	if (code == EXIT_OK) {
-		change->is_active = find_straggler(change, scheduler_status(reply), false);
-		change->needs_cleanup = find_straggler(change, scheduler_status(reply), true) &&
-					*describe_failures(change);
+		change->is_active = role_find_straggler(change, scheduler_status(reply), false);
+		change->needs_cleanup =
+			role_find_straggler(change, scheduler_status(reply), true) &&
+			*role_describe_failures(change);
 	}
 	if (code == EXIT_OK && runs &&
-		(change->is_restart || find_straggler(change, scheduler_status(reply), true)))
+		(change->is_restart || role_find_straggler(change, scheduler_status(reply), true)))
 		code = start_guard_check(xmlDocGetRootElement(change->cib), &change->primitives);
 	if (code == EXIT_OK && runs)
 		start_guard_cancel_rewrites(
@@ -490,165 +405,13 @@ enum exit_code role_change_request(struct role_change *change, bool runs)
 	return EXIT_PROBLEM;
 }
 
-/*
- * The node on which the stop is running, or NULL. Pacemaker has ended the monitors by then, so it
- * does not see the end of the VM as a failure.
- */
-static const char *find_stopping_node(const xmlNode *cib, const char *id)
-{
-	xml_each (state, xml_child(cib, "status"), "node_state")
-		xml_each (record,
-			xml_child_by_id(xml_child(xml_child(state, "lrm"), "lrm_resources"),
-				"lrm_resource", id),
-			"lrm_rsc_op")
-			if (xml_is(record, "operation", "stop") &&
-				xml_is(record, "op-status", "-1"))
-				return xml_get(state, "uname");
-	return NULL;
-}
-
-/* If that fails, the agent's own stop still ends the VM. `done` has "RESOURCE NODE" of each try. */
-static void switch_off(const struct role_change *change, struct words *done)
-{
-	for (int i = 0; i < change->primitives.count; i++) {
-		const char *id = change->primitives.word[i];
-		const xmlNode *primitive = cib_find_primitive(root_of(change), id);
-		const char *node = find_stopping_node(root_of(change), id);
-
-		if (!node || !primitive || cib_kind(primitive) != KIND_GUEST ||
-			!served_is_stopped(primitive) ||
-			words_contain(done, arena_printf("%s %s", id, node)))
-			continue;
-		words_add(done, arena_printf("%s %s", id, node));
-		guest_destroy_domain(id, node);
-	}
-}
-
-/* True if someone has deleted the service, or asked for the other role. */
-static bool is_called_off(const struct role_change *change, bool runs)
-{
-	for (int i = 0; i < change->primitives.count; i++) {
-		const xmlNode *primitive =
-			cib_find_primitive(root_of(change), change->primitives.word[i]);
-
-		if (!primitive || served_is_stopped(primitive) == runs)
-			return true;
-	}
-	return false;
-}
-
-static void report_result(const struct role_change *change, const xmlNode *status, bool runs)
-{
-	auto_free char *nodes = NULL;
-	node_set places = { 0 };
-
-	for (int i = 0; i < change->primitives.count; i++) {
-		const char *id = change->primitives.word[i];
-		const xmlNode *primitive = cib_find_primitive(root_of(change), id);
-		const xmlNode *element =
-			status_find_resource(status, xml_get(cib_top(primitive), "id"));
-
-		/* A served address runs where its clients reach it, and not with each balancer. */
-		if (!cib_clone(primitive) || change->resources.count == 1)
-			places = node_set_or(places, status_part_places(status, element, id).all);
-	}
-	nodes = status_format_nodes(status, places);
-	if (runs)
-		cli_print_line(stdout, "%s runs on %s.", change->name, nodes);
-	else
-		cli_print_line(stdout, "%s is stopped.", change->name);
-}
-
-static bool is_busy(const struct role_change *change, const xmlDoc *reply)
-{
-	for (int i = 0; i < change->primitives.count; i++) {
-		const char *id = change->primitives.word[i];
-		const xmlNode *top = cib_find_top(root_of(change), id);
-
-		if (has_action_on(reply, id) ||
-			status_is_changing(
-				status_find_resource(scheduler_status(reply), xml_get(top, "id"))))
-			return true;
-	}
-	return false;
-}
-
-static void report_failure(const struct role_change *change, const char *id, bool runs)
-{
-	const char *failures = describe_failures(change);
-
-	cli_error(0, arena_printf("relevo log %s shows what happened", change->name), "'%s' %s%s%s",
-		id, runs ? "does not run" : "has not stopped", *failures ? ": " : "", failures);
-}
-
-/* True if there is a result. It is then reported, and its exit code returned. */
-static bool judge_state(
-	const struct role_change *change, const xmlDoc *reply, bool runs, enum exit_code *ret)
-{
-	const char *straggler;
-
-	*ret = EXIT_PROBLEM;
-	if (is_called_off(change, runs)) {
-		cli_error(0, NULL, "someone has %s or removed '%s' meanwhile",
-			runs ? "stopped" : "started", change->name);
-		return true;
-	}
-	straggler = find_straggler(change, scheduler_status(reply), runs);
-	/* What the service waits for, such as a fencing, is not an action on the service. */
-	if (straggler ? !scheduler_is_idle(reply) : is_busy(change, reply))
-		return false;
-	if (straggler) {
-		report_failure(change, straggler, runs);
-		return true;
-	}
-	report_result(change, scheduler_status(reply), runs);
-	*ret = EXIT_OK;
-	return true;
-}
-
-enum exit_code role_change_await(struct role_change *change, bool runs)
-{
-	struct deadline limit = deadline_in(role_options.limit),
-			patience = deadline_in(PATIENCE_MS);
-	struct words switched_off = { 0 };
-	bool is_forced = role_options.force && !runs, has_spoken = false;
-	char why[REASON_MAX] = "";
-
-	do {
-		enum exit_code code = EXIT_PROBLEM;
-		xmlDoc *reply = NULL;
-		bool is_read = read_cluster(change, &reply, why) == 0;
-		bool has_ended = is_read && judge_state(change, reply, runs, &code);
-
-		xmlFreeDoc(reply);
-		if (has_ended)
-			return code;
-		if (is_read && is_forced)
-			switch_off(change, &switched_off);
-		if (is_read)
-			*why = '\0';
-		if (!has_spoken && deadline_left(&patience) == 0) {
-			cli_report(change->name, "waiting for %s",
-				is_forced && !switched_off.count
-					? "the actions that the cluster must finish before this stop"
-					: "the cluster");
-			has_spoken = true;
-		}
-		poll(NULL, 0, POLL_MS);
-	} while (deadline_left(&limit) > 0);
-	cli_error(0, "the cluster goes on; run the command again to wait longer",
-		"'%s' has not %s within --limit%s%s", change->name, runs ? "started" : "stopped",
-		*why ? ": " : "", why);
-	return EXIT_PROBLEM;
-}
-
 enum exit_code role_change_run(const char *name, bool runs, const struct deadline *deadline)
 {
 	struct role_change change;
 	enum exit_code code = role_change_begin(&change, name, deadline);
 
 	if (code == EXIT_OK && runs)
-		code = start_guard_delete_stale_bans(root_of(&change), &change.primitives);
+		code = start_guard_delete_stale_bans(role_cib(&change), &change.primitives);
 	if (code == EXIT_OK)
 		code = role_change_check(&change, runs);
 	if (code == EXIT_OK)

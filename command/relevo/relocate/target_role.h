@@ -7,20 +7,11 @@
 #ifndef RELEVO_TARGET_ROLE_H
 #define RELEVO_TARGET_ROLE_H
 
-#include <libxml/tree.h>
 #include <stdbool.h>
 
 #include "base/deadline.h"
 #include "cli/message.h"
-#include "cli/words.h"
-#include "remote/operation.h"
-
-/* The options of start, stop and restart. */
-struct role_options {
-	bool force, yes;
-	long limit; /* ms */
-};
-extern struct role_options role_options;
+#include "relocate/role_state.h"
 
 #define ROLE_FORCE_OPTION                                                                                                                  \
 	{                                                                                                                                  \
@@ -45,19 +36,6 @@ extern struct role_options role_options;
 			"A VM, a service of relevo serve with its addresses and load balancers, or any other service that relevo status lists." \
 	}
 
-struct role_change {
-	const char *name;
-	struct words resources;  /* whose target-role changes */
-	struct words primitives; /* all that are in them */
-	bool is_active;          /* some part of it ran at the last check */
-	bool needs_cleanup;      /* it did not run then, and had failures */
-	bool is_confirmed;       /* the caller may set it: the check does not ask */
-	bool is_restart; /* the caller may set it: a start must be possible after the stop */
-	xmlDoc *cib;     /* as it was last read */
-	struct operation
-		*restart; /* the record of a restart, which may be that of an earlier one */
-};
-
 /* Finds the service, and refuses one that the cluster does not manage. For role_change_free(). */
 enum exit_code role_change_begin(
 	struct role_change *ret, const char *name, const struct deadline *deadline);
@@ -71,9 +49,6 @@ enum exit_code role_change_check(struct role_change *change, bool runs);
 
 /* Writes the role. For a start, it first clears the failures that keep the service stopped. */
 enum exit_code role_change_request(struct role_change *change, bool runs);
-
-/* Waits until the service runs or is stopped, and prints that. EXIT_PROBLEM if it does not. */
-enum exit_code role_change_await(struct role_change *change, bool runs);
 
 /* All steps of relevo start or relevo stop. */
 enum exit_code role_change_run(const char *name, bool runs, const struct deadline *deadline);

@@ -5,6 +5,7 @@
  */
 #include "cli/subcommand.h"
 #include "cluster/cluster_tools.h"
+#include "relocate/role_wait.h"
 #include "relocate/start_guard.h"
 #include "relocate/target_role.h"
 #include "remote/operation.h"

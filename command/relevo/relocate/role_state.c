@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* role_state: reads the CIB, and the scheduler's reply to it. */
+#include "relocate/role_state.h"
+
+#include <string.h>
+
+#include "base/deadline.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cli/arena.h"
+#include "cli/subcommand.h"
+#include "cluster/cluster_tools.h"
+#include "cluster/history.h"
+#include "cluster/resource_status.h"
+#include "cluster/scheduler.h"
+
+struct role_options role_options;
+
+const xmlNode *role_cib(const struct role_change *change)
+{
+	return xmlDocGetRootElement(change->cib);
+}
+
+int role_read_cluster(struct role_change *change, xmlDoc **ret_reply, char why[REASON_MAX])
+{
+	struct deadline deadline = deadline_in(cli_options.timeout);
+	xmlDoc *cib;
+	int r = cluster_read(CLUSTER_CIB, &deadline, &cib, why);
+
+	if (r < 0)
+		return r;
+	xmlFreeDoc(change->cib);
+	change->cib = cib;
+	return scheduler_ask(cib, NULL, &deadline, ret_reply, why);
+}
+
+const char *role_find_straggler(const struct role_change *change, const xmlNode *status, bool runs)
+{
+	for (int i = 0; i < change->primitives.count; i++) {
+		const char *id = change->primitives.word[i];
+		const xmlNode *top = cib_find_top(role_cib(change), id);
+		const xmlNode *element = status_find_resource(status, xml_get(top, "id"));
+		struct resource_places places = status_part_places(status, element, id);
+
+		if (runs ? !node_set_any(places.all)
+			 : node_set_any(node_set_or(places.some, places.started)))
+			return id;
+	}
+	return NULL;
+}
+
+const char *role_action_primitive(const xmlNode *action)
+{
+	const char *id = xml_get(action, "resource");
+
+	return arena_printf("%.*s", (int)strcspn(id, ":"), id);
+}
+
+bool role_has_action(const xmlDoc *reply, const char *primitive)
+{
+	const xmlNode *action = NULL;
+
+	while ((action = scheduler_next_action(reply, action)))
+		if (!xml_is(action, "blocked", "true") &&
+			strcmp(role_action_primitive(action), primitive) == 0)
+			return true;
+	return false;
+}
+
+/* The next failed action of the service after `last`, on the node of `state`; or NULL. */
+static const xmlNode *next_failure(
+	const struct role_change *change, const xmlNode *state, const xmlNode *last)
+{
+	while ((last = history_next_failure(state, last)))
+		if (words_contain(&change->primitives, xml_get(last->parent, "id")))
+			return last;
+	return NULL;
+}
+
+const char *role_describe_failures(const struct role_change *change)
+{
+	struct words failures = { 0 };
+
+	xml_each (state, xml_child(role_cib(change), "status"), "node_state")
+		for (const xmlNode *failure = next_failure(change, state, NULL); failure;
+			failure = next_failure(change, state, failure))
+			words_add(&failures,
+				arena_printf("%s on %s has failed%s%s",
+					xml_get(failure, "operation"), xml_get(state, "uname"),
+					*xml_get(failure, "exit-reason") ? ": " : "",
+					xml_get(failure, "exit-reason")));
+	return words_join(&failures, "; ");
+}
