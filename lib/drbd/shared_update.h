@@ -27,8 +27,7 @@ bool shared_update_allows_peer(const xmlNode *cib, const char *name);
  */
 bool shared_update_is_allowed(const xmlNode *cib);
 
-/* False while Pacemaker is upgraded: from 2.1.8 on, a node refuses the "epoch++" of an older one.
- */
+/* False in an upgrade of Pacemaker: from 2.1.8 on, it refuses the "epoch++" of an older node. */
 bool shared_update_sums_agree(const xmlNode *cib);
 
 /*

@@ -7,8 +7,8 @@
  * meanwhile. Two rules bound the damage, however many DRBD resources there are:
  *
  * 1. A host makes one change at a time. Each follows a round of Corosync's token that has found
- *    quorum, and adds one epoch at most. So these helpers put a host that is cut off one epoch
- * ahead at most.
+ *    quorum, and adds one epoch at most. That is all the lead that these helpers give a host that
+ *    is cut off.
  * 2. Each update of the handlers' constraints comes with changes that only add an epoch. So a
  *    partition that continues without that host is further ahead.
  */
