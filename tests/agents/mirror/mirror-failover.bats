@@ -118,13 +118,15 @@ setup() {
 }
 
 @test "a replica that was only promoted early is the sync source when the peer returns, its VM starts there, and its constraints go" {
+	lab run b drbdadm pause-sync r2 r3 # once it is in sync, the VM may go home
 	lab on a
 	lab run a ln -sf /var/log/drbd.conf /etc/drbd.conf
 	until_true 300 eval 'runs_on a vm2 || runs_on b vm2'
 	runs_on b vm2
+	lab run b drbdadm resume-sync r2 r3
 	until_true 120 all_are_in_sync
 	until_true 120 has_constraints 0
 	until_true 60 eval '! has_preference'
-	lab run b dmesg | grep -q 'drbd3: Began resync as SyncSource'
+	lab run b dmesg | grep -q 'drbd3: Began resync as \(SyncSource\|PausedSyncS\)'
 	[ "$(lab run a dd if=/dev/vdd bs=4096 count=1 iflag=direct status=none | tr -d '\0')" = acknowledged ]
 }
