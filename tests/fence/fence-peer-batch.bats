@@ -217,7 +217,8 @@ expect_one_epoch_after_cut() { # VERB CHANGES
 		echo "ok yes" >"$STAND_INS/quorum"
 		: >"$CALLS"
 		cat >"$STAND_INS/before-cibadmin" <<-END
-			if [ \$1 != --query ] && [ \$(grep -c '^cibadmin --[^q]' $CALLS) = $change ]; then
+			[ \$1 != --query ] || return
+			if [ \$(grep -c '^cibadmin --[^q]' $CALLS) = $change ]; then
 				echo ok no >$STAND_INS/quorum
 				xmllint --xpath 'string(/cib/@epoch)' $CIB >$STAND_INS/epoch-$1-$change
 			fi
