@@ -27,7 +27,7 @@ teardown() {
 }
 
 end_watch() { # the process that waits for the starts
-	! pgrep -x domain >/dev/null || kill_and_wait -KILL -x domain
+	kill_and_wait -KILL -x domain || [ $? = 1 ] # it may have ended
 }
 
 call() { # AGENT RESOURCE ACTION VARIABLE...
