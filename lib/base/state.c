@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -133,6 +134,16 @@ int state_lock(const char *name, const struct deadline *deadline)
 	if (r == 0)
 		r = state_path(path, sizeof(path), file);
 	return r < 0 ? r : file_lock(path, deadline);
+}
+
+bool state_is_locked(const char *name)
+{
+	char path[256];
+	auto_close int fd = -1;
+
+	if (snprintf(path, sizeof(path), STATE_DIR "/%s.lock", name) < (int)sizeof(path))
+		fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
+	return fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) < 0 && errno == EWOULDBLOCK;
 }
 
 int state_save(const struct state *state)

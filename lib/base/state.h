@@ -47,6 +47,9 @@ int state_make_folder(void);
  */
 int state_lock(const char *name, const struct deadline *deadline);
 
+/* True if a process has the lock of `name`. It creates no file. */
+bool state_is_locked(const char *name);
+
 /* Writes the state. 0 or -errno; on failure the old state stands. */
 int state_save(const struct state *state);
 

@@ -3,10 +3,8 @@
 #include "failover_marker.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/file.h>
 
 #include "base/cleanup.h"
 #include "base/deadline.h"
@@ -95,13 +93,6 @@ int failover_lock_replica(const char *resource, const struct deadline *deadline)
 }
 
 /* The test shares the lock, so that two tests do not see each other. */
-static bool is_locked(const char *path)
-{
-	auto_close int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
-
-	return fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) < 0 && errno == EWOULDBLOCK;
-}
-
 int failover_lock_for_stop(const char *resource, const struct deadline *deadline)
 {
 	struct deadline now = deadline_in(0);
@@ -119,10 +110,10 @@ int failover_lock_for_stop(const char *resource, const struct deadline *deadline
 
 bool failover_stop_waits(void)
 {
-	return is_locked(STATE_DIR "/" STOP_WAITS ".lock");
+	return state_is_locked(STOP_WAITS);
 }
 
 bool failover_is_promoting(void)
 {
-	return is_locked(STATE_DIR "/" FAILOVER_PROMOTION_LOCK ".lock");
+	return state_is_locked(FAILOVER_PROMOTION_LOCK);
 }

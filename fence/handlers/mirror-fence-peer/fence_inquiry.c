@@ -9,7 +9,6 @@
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
@@ -56,12 +55,10 @@ static bool read_sole(
  */
 static bool is_accepted(const char *resource)
 {
-	char path[256];
-	auto_close int fd = -1;
+	char name[256];
 
-	snprintf(path, sizeof(path), STATE_DIR "/accept-%s.lock", resource);
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	return fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) < 0 && errno == EWOULDBLOCK;
+	snprintf(name, sizeof(name), "accept-%s", resource);
+	return state_is_locked(name);
 }
 
 int fence_read_disks(struct fence_inquiry *inquiry, struct fence_disks *ret)
