@@ -7,6 +7,7 @@
 #include <syslog.h>
 
 #include "base/cleanup.h"
+#include "base/log.h"
 #include "base/state.h"
 #include "base/xml.h"
 #include "cib/constraint_lookup.h"
@@ -21,7 +22,7 @@ static int run_change(const char *const argv[], const char *what, const struct d
 	int r = cib_change(&call, deadline);
 
 	if (r < 0)
-		syslog(LOG_WARNING, "cannot change %s in the CIB: %s", what, call.why);
+		log_line(LOG_WARNING, "cannot change %s in the CIB: %s", what, call.why);
 	return r;
 }
 
