@@ -259,12 +259,12 @@ static void reap(const struct run *run, struct child *child)
 	child->status = WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
 }
 
-/* Keeps the last line that is not empty. */
+/* Keeps the last line that is not empty. ssh ends its own messages with CR LF. */
 static void keep_error(struct child *child, char *text, size_t length)
 {
 	const char *line;
 
-	while (length && text[length - 1] == '\n')
+	while (length && (text[length - 1] == '\n' || text[length - 1] == '\r'))
 		length--;
 	text[length] = '\0';
 	line = strrchr(text, '\n');

@@ -96,6 +96,8 @@ static void speaks(void)
 	shell(&child, "printf 'one\\ntwo\\n\\nlast\\n\\n' >&2", 60000);
 	same_text(child.error, "last", "the last line that is not empty");
 	same_text(child.output, "", "an earlier output is forgotten");
+	shell(&child, "printf 'no route\\r\\n' >&2", 60000);
+	same_text(child.error, "no route", "nor the carriage return of ssh");
 	shell(&child, "true", 60000);
 	same_text(child.error, "", "an earlier error is forgotten");
 	shell(&child, "seq 1 100000", 60000);
