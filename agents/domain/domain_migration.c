@@ -46,6 +46,9 @@
 /* How long the cluster may take to answer with a node's attribute, in ms. */
 #define ATTRIBUTE_TIMEOUT 10000
 
+/* How long relevo snapshot may keep a guest paused, in ms, with some time to resume it. */
+#define SNAPSHOT_TIMEOUT 60000
+
 /* The longest downtime of a guest, in ms, if no parameter sets it. */
 #define MAX_DOWNTIME 2000
 
@@ -313,6 +316,23 @@ static void fill_result(struct domain_migration_result *ret, const struct answer
 }
 
 /*
+ * A guest that relevo snapshot has paused would stay paused on the target, where nothing resumes
+ * it, so both take this lock. Returns it or -errno. A migration goes on without it, which is better
+ * than the restart after a failed one.
+ */
+static int exclude_snapshot(const struct domain *domain, const struct deadline *deadline)
+{
+	struct deadline half = deadline_part(deadline, 2);
+	char lock[80];
+
+	snprintf(lock, sizeof(lock), "pause-%s", domain->uuid);
+	if (state_is_locked(lock))
+		log_line(LOG_NOTICE, "guest '%s' migrates when relevo snapshot has resumed it",
+			domain->name);
+	return state_lock(lock, deadline_within(&half, SNAPSHOT_TIMEOUT));
+}
+
+/*
  * Sends a guest that runs here to libvirt on the node `target`. 0 once it runs there, even if its
  * process here does not end; or -errno and the reason, which also says where the guest is: it is
  * then not known to have left. `name` is that of the state.
@@ -324,6 +344,7 @@ static int domain_migrate(struct domain *domain, const struct domain_migration *
 	char address[256], remote[MIGRATE_URI_MAX], data[MIGRATE_URI_MAX];
 	struct deadline slice = deadline_slice(deadline, ATTRIBUTE_TIMEOUT);
 	struct answer answer;
+	auto_close int lock = -1;
 	int r = find_address(domain, migration, target, address, &slice);
 
 	if (r < 0)
@@ -334,6 +355,8 @@ static int domain_migrate(struct domain *domain, const struct domain_migration *
 	log_trace("migrates '%s' to '%s', data to '%s'", domain->name, remote, data);
 	if (find_migrator(name) == MIGRATOR_ALIVE)
 		return domain_fail(domain, -EALREADY, "another call is migrating it already");
+	lock = exclude_snapshot(domain, deadline);
+	log_trace("has locked out a snapshot: %s", strerror(lock < 0 ? -lock : 0));
 	r = send_guest(domain, migration, remote, data, name, deadline, &answer);
 	if (r < 0)
 		return r;

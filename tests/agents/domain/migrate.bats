@@ -728,6 +728,20 @@ print('relevo-state 1', 'window=guest\ttarget\tb\t/etc/drbd.conf\tCr0', f'until=
 	reason_has "this function is not supported by the connection driver"
 }
 
+@test "a migration waits while relevo snapshot has the guest paused" {
+	guest_with $IDLE
+	start_guest
+	virsh -c $A suspend guest
+	on a flock /run/relevo/pause-$UUID.lock sh -c "touch '$BATS_TEST_TMPDIR/held'
+		timeout 30 sh -c 'until grep -qs \"when relevo snapshot\" $OCF_TRACE_FILE; do sleep 0.1; done'
+		virsh -c $A resume guest" 3>&- &
+	until_true 10 test -e "$BATS_TEST_TMPDIR/held"
+	on a "$DOMAIN" migrate_to
+	wait $!
+	runs_only_on b
+	end_guest b
+}
+
 @test "a guest that is being backed up migrates at once, and nothing is left of the backup" {
 	folder=$BATS_TEST_TMPDIR/backups
 	mkdir "$folder"

@@ -51,7 +51,7 @@ relevo_resume_guest() (
 	if grep -qs paused "$1"; then
 		timeout 30 virsh -c "$2" resume "$3" >/dev/null 2>&1 ||
 			[ "$(timeout 10 virsh -c "$2" domstate "$3" 2>/dev/null)" = running ] ||
-			relevo_fail "cannot resume the VM (if it is paused, run virsh resume $3 on its host)"
+			relevo_fail "cannot resume the VM (if it is paused, run virsh resume and virsh domfsthaw for $3 on its host)"
 	fi
 	if grep -qs frozen "$1"; then
 		relevo_await 20 1 relevo_thaw_guest "$2" "$3" ||
@@ -71,11 +71,15 @@ relevo_resume_guest_later() (
 )
 
 # MARK URI UUID freeze|no-freeze GUARD: pauses a VM that runs. The program GUARD resumes it if the
-# command does not. MARK ends with a dot and the time of the attempt.
+# command does not. MARK ends with a dot and the time of the attempt. The guard inherits a lock that
+# the agent holds while it migrates the VM.
 relevo_pause_guest() (
 	for old in "${1%.*}".*; do
 		relevo_resume_guest "$old" "$2" "$3"
 	done
+	relevo_create_lock "/run/relevo/pause-$3.lock"
+	exec 8>>"/run/relevo/pause-$3.lock"
+	flock -w 10 8 || relevo_fail 'a migration has begun'
 	! virsh -c "$2" domjobinfo "$3" 2>/dev/null | grep -q 'Operation:' || relevo_fail 'a migration or a backup has begun'
 	state=$(virsh -c "$2" domstate "$3")
 	[ "$state" != paused ] || exit 0
@@ -128,6 +132,13 @@ relevo_note_writes() (
 	file=/run/relevo/snapshot-$1.writes
 	shift
 	relevo_count_writes "$@" >"$file"
+)
+
+# DEVICE...: Xen pauses only a guest's CPUs. Its emulated disks have writes in dom0's page cache.
+relevo_flush_devices() (
+	for device; do
+		relevo_quietly timeout 20 sync "$device"
+	done
 )
 
 # UUID RESOURCE|VOLUME...: without a write on any host, all volumes of a snapshot are of one instant.

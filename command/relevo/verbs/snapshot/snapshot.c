@@ -22,6 +22,7 @@
 #include "guest/guest_parts.h"
 #include "guest/guest_read.h"
 #include "guest/guest_steps.h"
+#include "guest/hypervisor.h"
 #include "remote/operation.h"
 #include "remote/plan_run.h"
 #include "storage/storage_proof.h"
@@ -111,9 +112,10 @@ static struct commands await_firmware(const struct guest *guest)
 }
 
 /* Returns the commands that resume the VM. */
-static struct commands plan_pause(struct plan *plan, const struct guest *guest, long long now)
+static struct commands plan_pause(struct plan *plan, const struct guest *guest,
+	const struct snapshot_parts *parts, long long now)
 {
-	struct words vm = { 0 };
+	struct words vm = { 0 }, devices = { 0 };
 	struct plan_step *step;
 
 	words_add(&vm, arena_printf(STATE_DIR "/paused-%s.%lld", guest->uuid, now));
@@ -123,6 +125,10 @@ static struct commands plan_pause(struct plan *plan, const struct guest *guest, 
 		options.no_freeze ? "no-freeze" : "freeze",
 		shell_program(
 			shell_command("relevo_resume_guest_later %p %d", &vm, PAUSE_SECONDS)));
+	for (int i = 0; i < parts->count; i++)
+		words_add(&devices, parts->each[i].device);
+	if (guest_hypervisor(guest) == &hypervisor_xen)
+		shell_add(&step->run, "relevo_flush_devices %p", &devices);
 	shell_append(&step->run, await_firmware(guest));
 	step->title = "pausing the VM";
 	step->shows_output = true;
@@ -165,7 +171,7 @@ static void plan_snapshot(struct plan *plan, const struct guest *guest,
 	step->input = arena_printf(
 		"%s%s", guest->text, guest->text[strlen(guest->text) - 1] == '\n' ? "" : "\n");
 	if (*guest->on)
-		resume = plan_pause(plan, guest, now);
+		resume = plan_pause(plan, guest, parts, now);
 	plan_volumes(plan, guest, parts, now);
 	if (*guest->on)
 		plan_add_commands(plan, guest->on, resume)->title = "resuming the VM";
