@@ -45,6 +45,55 @@ set_role() { # VM ROLE
 	await_no_problems a
 }
 
+@test "the PV guest is stopped, started, rolled back to a snapshot, and restored from restic" {
+	local restic=(--restic=/srv/restic --password-file=/srv/password) before after kept
+	before=$(stamp $OLD)
+	timed snapshot relevo_on a snapshot old
+	until_true 60 has_advanced $OLD "$before"
+	after=$(stamp $OLD)
+	timed 'stop --force' relevo_on a stop old --force
+	[ -z "$(guests_of a)" ]
+	has_record a /dev/vg/old "$after"
+	timed rollback relevo_on a rollback old
+	[ -z "$(guests_of a)" ]
+	timed start relevo_on a start old
+	until_true 180 has_rebooted $OLD "$after"
+	kept=$(last_record a /dev/vg/old "${before% *}")
+	((kept >= ${before#* } && kept < ${after#* }))
+	relevo_on a snapshot old --delete
+	[ "$(volumes_of a)" = old ]
+
+	before=$(stamp $OLD)
+	on a sh -ec 'echo secret >/srv/password; restic init --repo=/srv/restic --password-file=/srv/password'
+	timed 'backup to restic' relevo_on a backup old "${restic[@]}"
+	after=$(stamp $OLD)
+	timed 'restore from restic' relevo_on a restore old "${restic[@]}" --replace
+	until_true 180 has_rebooted $OLD "$after"
+	kept=$(last_record a /dev/vg/old "${before% *}")
+	((kept >= ${before#* } && kept < ${after#* }))
+	await_no_problems a
+}
+
+@test "stop --force ends a PV guest that xl has started behind the cluster's back" {
+	lab run a sh -ec 'cat >/etc/xen/stray.cfg; xl create -q /etc/xen/stray.cfg' <<-END
+		name = 'stray'
+		memory = 96
+		kernel = '/srv/guest/kernel'
+		ramdisk = '/srv/guest/initrd'
+		extra = 'console=hvc0 quiet rdinit=/bin/sh'
+	END
+	lab run a sh -ec 'cibadmin --create --scope resources --xml-pipe; crm_resource --wait --timeout=300' <<-END
+		<primitive id="stray" class="ocf" provider="relevo" type="domain">
+		<instance_attributes id="stray-p"><nvpair id="stray-f" name="xmfile" value="/etc/xen/stray.cfg"/></instance_attributes>
+		<operations><op id="stray-m" name="monitor" interval="0" timeout="120s"/>
+		<op id="stray-s" name="stop" interval="0" timeout="900s"/></operations></primitive>
+	END
+	[ "$(guests_of a)" = 'old pv stray pv' ]
+	timed 'stop --force' relevo_on a stop stray --force --limit=200s
+	[ "$(guests_of a)" = 'old pv' ]
+	on a sh -ec 'cibadmin --delete --xpath "//primitive[@id=\"stray\"]"; rm /etc/xen/stray.cfg'
+}
+
 @test "a guest is HVM by default" {
 	add_vm full $FULL
 	[ "$(guests_of a)" = 'full hvm old pv' ]

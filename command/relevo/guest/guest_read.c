@@ -297,7 +297,10 @@ static enum exit_code query_hosts(struct guest *guest, bool is_new)
 		guest->reply[i] = calls[i].text;
 		if (code == EXIT_OK && host_name_equal(guest->hosts[i], guest->on) &&
 			!*reply_part(guest->reply[i], "running", &size))
-			code = cli_error(0, "is it overloaded, or stopped?",
+			code = cli_error(0,
+				guest_hypervisor(guest) == &hypervisor_xen
+					? "is it overloaded or stopped, or has xl started the guest?"
+					: "is it overloaded, or stopped?",
 				"libvirt on '%s' does not report on '%s'", guest->on, guest->name);
 	}
 	guest->queried = guest->count;

@@ -55,13 +55,20 @@ relevo_check_path() (
 	[ -e "$1" ] || relevo_fail "there is no '$1' (copy it there)"
 )
 
+# STATE-FILE: libvirt does not know a Xen guest that xl has started. The name proves that the number is still its own.
+relevo_destroy_by_xl() (
+	id=$(sed -n 's/^xen=//p' "$1" 2>/dev/null) && name=$(sed -n 's/^name=//p' "$1") && [ -n "$id" ] && [ -n "$name" ] &&
+		[ "$(xl domname "$id" 2>/dev/null)" = "$name" ] && relevo_quietly xl destroy "$id"
+)
+
 # URI DOMAIN STATE-FILE: the agent's state names the VM that it has started, even if the definition has changed since.
 # The VM may have ended by itself meanwhile.
 relevo_destroy_domain() (
 	started=$(sed -n 's/^uuid=//p' "$3" 2>/dev/null) || true
-	set -- "$1" "${started:-$2}"
+	set -- "$1" "${started:-$2}" "$3"
 	[ -n "$2" ] || relevo_fail "neither its definition nor the agent's state names the VM"
 	reason=$(relevo_quietly virsh -c "$1" destroy --domain "$2" 2>&1) && exit
+	! relevo_destroy_by_xl "$3" || exit 0
 	running=$(virsh -c "$1" list --name && virsh -c "$1" list --uuid) || relevo_fail "$reason"
 	! printf '%s\n' "$running" | grep -qxF -- "$2" || relevo_fail "$reason"
 )
