@@ -144,7 +144,10 @@ setup() {
 	after_call lvcreate '*--snapshot*' "kill -KILL \$(cat /run/command.pid)"
 	run -137 sh -c 'echo $$ >/run/command.pid; exec relevo snapshot mail.2 --yes --timeout=60s'
 	[ "$(virsh domstate mail.2 | xargs)" = paused ]
+	lock=/run/relevo/pause-$(virsh domuuid mail.2 | xargs).lock # for which a migration waits
+	run -1 flock -n "$lock" true
 	until_true 60 runs_with new
+	flock -w 10 "$lock" true
 	run -2 do_it rollback mail.2
 	do_it snapshot mail.2 --delete
 	[ "$(volumes)" = mail.2 ]
@@ -191,6 +194,49 @@ setup() {
 	[ "$(head -n 1 /dev/vg/mail.2-vdb)" = later ]
 	[[ $(virsh dumpxml mail.2) == *">32768</memory>"*mail.2-vdb* ]]
 	do_it snapshot mail.2 --delete
+}
+
+# bats test_tags=night
+@test "a start or a maintenance that begins during a rollback's checks is respected" {
+	do_it snapshot mail.2
+	write_disk newer
+	role='/usr/sbin/crm_resource --resource mail.2 --meta --set-parameter'
+	asked_rollback() { # COMMAND: runs while the question is open
+		rm -f answer said
+		mkfifo answer
+		script -qefc 'relevo rollback mail.2 --timeout=60s' said <>answer >/dev/null 3>&- &
+		until_true 60 grep -qs 'Type mail.2' said
+		$1
+		echo mail.2 >answer
+		wait $! || return
+	}
+	run -2 asked_rollback "$role maintenance --parameter-value true"
+	$role maintenance --parameter-value false
+	crm_resource --wait
+	runs_with newer
+	do_it stop mail.2
+	run -2 asked_rollback 'do_it start mail.2'
+	runs_with newer
+	do_it rollback mail.2
+	runs_with new
+	do_it snapshot mail.2 --delete
+}
+
+# bats test_tags=night
+@test "a restore from restic that is killed in a disk keeps the VM stopped, and can be repeated" {
+	export RESTIC_PASSWORD=secret
+	restic init --repo=killed
+	relevo backup mail.2 --restic=killed --timeout=60s
+	write_disk newer
+	run strace -o /dev/null -P /dev/vg/mail.2-vdb -e trace=fdatasync,fsync -e inject=fdatasync,fsync:signal=KILL \
+		relevo restore mail.2 --restic=killed --replace --yes --timeout=60s
+	[ "$status" = 137 ] || fail "$output"
+	run -2 do_it start mail.2
+	run -1 relevo status --timeout=60s
+	[[ $output == *"relevo restore has not finished"* ]] || fail "$output"
+	do_it restore mail.2 --restic=killed --replace
+	runs_with new
+	relevo status --timeout=60s
 }
 
 # bats test_tags=night

@@ -106,6 +106,15 @@ void disk_rewrite_record(struct disk_rewrite *rewrite)
 	record_here(rewrite->operation);
 }
 
+void disk_rewrite_note(struct disk_rewrite *rewrite, const char *note)
+{
+	if (!words_contain(&rewrite->operation->notes, note)) {
+		words_add(&rewrite->operation->notes, note);
+		rewrite->operation->is_recorded = false;
+	}
+	disk_rewrite_record(rewrite);
+}
+
 static void note_stop(struct disk_rewrite *rewrite)
 {
 	struct operation *operation = rewrite->operation;
@@ -119,6 +128,19 @@ static void note_stop(struct disk_rewrite *rewrite)
 	disk_rewrite_record(rewrite);
 }
 
+/* What another administrator has done meanwhile counts. */
+static enum exit_code check_role_again(struct disk_rewrite *rewrite, const xmlNode *cib)
+{
+	const xmlNode *primitive = cib_find_primitive(cib, rewrite->resource);
+	bool is_wanted = primitive && !served_is_stopped(primitive);
+
+	if (is_wanted && !rewrite->is_wanted)
+		return cli_error(0, "run the command again", "someone has started '%s' meanwhile",
+			rewrite->resource);
+	rewrite->is_wanted = is_wanted;
+	return EXIT_OK;
+}
+
 enum exit_code disk_rewrite_stop(struct disk_rewrite *rewrite)
 {
 	struct deadline deadline = deadline_in(cli_options.timeout);
@@ -127,7 +149,11 @@ enum exit_code disk_rewrite_stop(struct disk_rewrite *rewrite)
 
 	/* The question and the verification have taken time. */
 	if (code == EXIT_OK)
-		code = check_other_commands(xmlDocGetRootElement(change.cib), rewrite->resource);
+		code = role_change_check_managed(&change);
+	if (code == EXIT_OK)
+		code = check_other_commands(role_cib(&change), rewrite->resource);
+	if (code == EXIT_OK)
+		code = check_role_again(rewrite, role_cib(&change));
 	if (code == EXIT_OK) {
 		note_stop(rewrite);
 		code = role_change_request(&change, false);
@@ -258,11 +284,8 @@ static enum exit_code leave_record(struct disk_rewrite *rewrite, bool is_complet
 	struct operation *operation = rewrite->operation;
 	bool is_untouched = !operation->lease && !rewrite->may_be_damaged;
 
-	if ((is_complete || is_untouched) &&
-		!words_contain(&operation->notes, REWRITE_NOTE_MARKS)) {
-		words_add(&operation->notes, REWRITE_NOTE_MARKS);
-		operation->is_recorded = false;
-	}
+	if (is_complete || is_untouched)
+		disk_rewrite_note(rewrite, REWRITE_NOTE_MARKS);
 	disk_rewrite_record(rewrite);
 	operation_abandon(operation);
 	return EXIT_PROBLEM;

@@ -47,8 +47,11 @@ void disk_rewrite_keep_generation(struct disk_rewrite *rewrite);
  */
 enum exit_code disk_rewrite_check_stop(const struct disk_rewrite *rewrite, bool may_start);
 
-/* Writes the operation's record. The next two functions do that too. */
+/* Writes the operation's record. The next three functions do that too. */
 void disk_rewrite_record(struct disk_rewrite *rewrite);
+
+/* Adds a note for a repetition of the command. */
+void disk_rewrite_note(struct disk_rewrite *rewrite, const char *note);
 
 enum exit_code disk_rewrite_stop(struct disk_rewrite *rewrite);
 

@@ -325,13 +325,29 @@ static enum exit_code check_managed(const struct role_change *change, const xmlN
 	return EXIT_OK;
 }
 
-enum exit_code role_change_check(struct role_change *change, bool runs)
+/* The scheduler's reply is for xmlFreeDoc(). */
+static enum exit_code read_managed(struct role_change *change, xmlDoc **ret_reply)
 {
 	char why[REASON_MAX];
+	int r = role_read_cluster(change, ret_reply, why);
+
+	return r < 0 ? cli_error(0, cluster_hint(r), "%s", why)
+		     : check_managed(change, scheduler_status(*ret_reply));
+}
+
+enum exit_code role_change_check_managed(struct role_change *change)
+{
 	xmlDoc *reply = NULL;
-	int r = role_read_cluster(change, &reply, why);
-	enum exit_code code = r < 0 ? cli_error(0, cluster_hint(r), "%s", why)
-				    : check_managed(change, scheduler_status(reply));
+	enum exit_code code = read_managed(change, &reply);
+
+	xmlFreeDoc(reply);
+	return code;
+}
+
+enum exit_code role_change_check(struct role_change *change, bool runs)
+{
+	xmlDoc *reply = NULL;
+	enum exit_code code = read_managed(change, &reply);
 
 	if (code == EXIT_OK) {
 		change->is_active = role_find_straggler(change, scheduler_status(reply), false);

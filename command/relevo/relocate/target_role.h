@@ -36,7 +36,7 @@
 			"A VM, a service of relevo serve with its addresses and load balancers, or any other service that relevo status lists." \
 	}
 
-/* Finds the service, and refuses one that the cluster does not manage. For role_change_free(). */
+/* Finds the service. For role_change_free(). */
 enum exit_code role_change_begin(
 	struct role_change *ret, const char *name, const struct deadline *deadline);
 void role_change_free(struct role_change *change);
@@ -46,6 +46,9 @@ void role_change_free(struct role_change *change);
  * asks for confirmation if other services would be interrupted. It changes nothing.
  */
 enum exit_code role_change_check(struct role_change *change, bool runs);
+
+/* The part of that check that refuses a service in maintenance. */
+enum exit_code role_change_check_managed(struct role_change *change);
 
 /* Writes the role. For a start, it first clears the failures that keep the service stopped. */
 enum exit_code role_change_request(struct role_change *change, bool runs);

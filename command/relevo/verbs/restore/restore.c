@@ -384,7 +384,10 @@ static enum exit_code prepare_new_guest(struct restore *restore)
 	for (int i = 0; i < restore->requested.count; i++)
 		words_add(&disks, restore->requested.disks[i].name);
 	code = disk_rewrite_mark(rewrite, &disks);
-	return code == EXIT_OK ? lock_guest(restore) : code;
+	if (code != EXIT_OK)
+		return code;
+	disk_rewrite_note(rewrite, REWRITE_NOTE_MARKS);
+	return lock_guest(restore);
 }
 
 static enum exit_code confirm_stop(const struct restore *restore)
@@ -451,6 +454,8 @@ static enum exit_code restore_guest(struct restore *restore)
 	code = disk_rewrite_end(&restore->rewrite, code, !options.stopped);
 	if (code != EXIT_OK || !restore->is_clustered || restore->rewrite.starts)
 		return code;
+	if (restore->rewrite.keeps_generation)
+		disk_rewrite_keep_generation(&restore->rewrite); /* the copy has scrolled it away */
 	cli_report(restore->guest.name,
 		"its disks are restored; it stays stopped until relevo start, or");
 	printf("crm_resource --resource %s --meta --delete-parameter target-role\n",

@@ -34,6 +34,8 @@
 #include "verbs/rollback/rollback_definition.h"
 #include "verbs/subcommands.h"
 
+#define NOTE_DEFINED "defined" /* all hosts have the snapshot's definition */
+
 static struct {
 	bool stopped, keep_definition;
 } options;
@@ -152,6 +154,8 @@ static enum exit_code confirm(const struct rollback *rollback)
 		problem_time((time_t)rollback->record.time, when));
 	if (*rollback->guest.on)
 		printf("It will be stopped%s.\n", boots ? ", and boots afterwards" : "");
+	else if (boots && rollback->rewrite.starts)
+		printf("It boots afterwards, because it ran before the interrupted command; --stopped prevents that.\n");
 	if (rollback->definition.steps)
 		printf("Its definition %s is rolled back too.\n", rollback->guest.file);
 	for (int i = 0; i < rollback->later_disks.count; i++)
@@ -255,12 +259,33 @@ static enum exit_code write_parts(struct rollback *rollback)
 	/* This comes first, so that a host that is lost during the copy has it. */
 	if (code == EXIT_OK && rollback->definition.steps)
 		code = plan_run(&rollback->definition);
+	if (code == EXIT_OK && rollback->definition.steps)
+		disk_rewrite_note(&rollback->rewrite, NOTE_DEFINED);
 	for (int i = 0; i < count; i++) {
 		if (code == EXIT_OK)
 			code = copy_part(rollback, &rollback->parts.each[i], fds[i]);
 		close(fds[i]);
 	}
 	return code;
+}
+
+/* A definition with a new generation ID would differ at each attempt, and so need both hosts. */
+static enum exit_code prepare_definition(struct rollback *rollback)
+{
+	const struct guest *guest = &rollback->guest;
+	struct disk_rewrite *rewrite = &rollback->rewrite;
+	enum exit_code code = EXIT_OK;
+
+	/* The marks prove that the VM has not run since. */
+	if (rewrite->incomplete.count &&
+		words_contain(&rewrite->operation->earlier_notes, NOTE_DEFINED))
+		words_add(&rewrite->operation->notes, NOTE_DEFINED);
+	else if (!options.keep_definition)
+		code = rollback_plan_definition(
+			&rollback->definition, guest, rollback->record.time);
+	else if (*xml_text(xml_child(xmlDocGetRootElement(guest->xml), "genid")))
+		disk_rewrite_keep_generation(rewrite);
+	return code == EXIT_OK ? plan_verify(&rollback->definition) : code;
 }
 
 static enum exit_code prepare(struct rollback *rollback)
@@ -273,16 +298,10 @@ static enum exit_code prepare(struct rollback *rollback)
 	};
 	if (code == EXIT_OK)
 		code = check_roles(rollback);
-	if (code == EXIT_OK && !options.keep_definition)
-		code = rollback_plan_definition(
-			&rollback->definition, guest, rollback->record.time);
-	if (code == EXIT_OK)
-		code = plan_verify(&rollback->definition);
 	if (code == EXIT_OK)
 		code = disk_rewrite_begin(&rollback->rewrite, guest->id, REWRITE_TOPIC);
-	if (code == EXIT_OK && options.keep_definition &&
-		*xml_text(xml_child(xmlDocGetRootElement(guest->xml), "genid")))
-		disk_rewrite_keep_generation(&rollback->rewrite);
+	if (code == EXIT_OK)
+		code = prepare_definition(rollback);
 	if (code == EXIT_OK)
 		code = disk_rewrite_check_stop(&rollback->rewrite, !options.stopped);
 	return code == EXIT_OK ? confirm(rollback) : code;
