@@ -233,17 +233,17 @@ class Acts(Sites):
                 "other_guest_ran_on": self.boots()["g3"] == boots["g3"],
                 "nobody_else_reset": self.without_power() == ["a"]}
 
-    def show_log(self) -> None:
-        """After the last act. The command exits with 1, because site a does not answer."""
-        self.step("relevo log tells what has happened")
-        self.screen.say(self.tell("b", "sh", "-c", "relevo log 2>&1 || [ $? = 1 ]"))
-
     def restore_site(self) -> None:
-        """After the last act, for whoever wants to try the cluster."""
+        """After the last act: only site a has the log of what it has started."""
         self.step("site a has power again")
         self.bmcs.restore("a")
         self.power_on("a")
-        self.await_whole(SLOWEST)
+
+    def show_log(self) -> list[str]:
+        self.step("relevo log tells what has happened")
+        lines = self.tell("b", "relevo", "log", "--timeout=60s").splitlines()
+        self.screen.say("\n".join(lines))
+        return lines
 
 
 def play(acts, figures):

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """The report of acts.py: one flat JSON object, an act's figures under its name; and the table."""
+import re
+
 from acts import NAMES
 from sites_files import ADDRESSES, GUESTS
 
@@ -10,10 +12,17 @@ FIGURES = ("vip_outage_s", "domain_outage_s", "records_acked", "records_lost", "
 COUNTED = ("live_move_bytes_wrong", "live_move_connections_cut", "live_move_connections_ended",
            "power_cut_survivor_pause_s", "site_lost_survivor_pause_s", "network_pause_s")
 SUMS = ("records_acked", "records_lost", "double_primary")
+SCREEN_LINES = 50
+STORY = (  # what relevo log must tell of the acts, in this order
+    "a is lost", "a was fenced", r"g1 failed over from a to b, \d+ s after", "a is back",
+    "g1 migrated live from b to a",
+    "[ab] is lost", "[ab] was fenced", r"g[13] failed over from [ab] to [ab], \d+ s after", "[ab] is back",
+    "DRBD .* has lost its peer", "DRBD .* no longer reports a problem",
+    "a is lost", "a was fenced", r"g1 failed over from a to b, \d+ s after")
 
 
 def empty(token_ms):
-    report = {"ok": False, "error": None, "token_ms": token_ms, "wall_s": None}
+    report = {"ok": False, "error": None, "token_ms": token_ms, "wall_s": None, "log": []}
     report.update(dict.fromkeys((*LIMITS, "live_move_gap_s", *SUMS, *COUNTED)))
     for act in NAMES:
         report[f"{act}_ok"] = False
@@ -33,6 +42,14 @@ def merge(report, figures):
     report["live_move_gap_s"] = figures.get("live_move", {}).get("g1_outage_s")
 
 
+def log_shortcomings(lines: list[str]) -> list[str]:
+    rest = iter(lines)
+    for event in STORY:
+        if not any(re.search(f"  {event}", line) for line in rest):
+            return [f"relevo log lacks '{event}', or has it out of order"]
+    return [f"relevo log has {len(lines)} lines, more than a screen"] if len(lines) > SCREEN_LINES else []
+
+
 def shortcomings(report):
     for figure in ("live_move_gap_s", *LIMITS):
         if report[figure] is None:
@@ -47,6 +64,7 @@ def shortcomings(report):
         yield from (f"{key} is not proven" for key in wrong)
         if not report[f"{act}_ok"] and not wrong:
             yield f"act {act} is not ok"
+    yield from log_shortcomings(report["log"])
 
 
 def judge(report):

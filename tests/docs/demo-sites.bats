@@ -81,6 +81,17 @@ print(report['ok'], report['records_acked'], report['records_lost'],
 	[ "$output" = "False 7 1 None True True" ]
 }
 
+@test "the demo fails if relevo log lacks an event, has one out of order, or needs more than a screen" {
+	run -0 python "
+from acts_report import log_shortcomings
+cut = ['a is lost', 'a was fenced by c', 'g1 failed over from a to b, 6 s after the loss']
+story = [*cut, 'a is back', 'g1 migrated live from b to a', *cut, 'a is back',
+         'DRBD r1 has lost its peer on a', 'DRBD r1 no longer reports a problem', *cut]
+for events in (story, story[:-1], [story[1], story[0], *story[2:]], story * 4):
+    print(len(log_shortcomings([f'2027-01-01 15:13:24  {event}' for event in events])), end=' ')"
+	[ "$output" = "0 1 1 1 " ]
+}
+
 @test "site a loses its power, comes back, and gets its guest back live: no record is lost" {
 	local report=$BATS_TEST_TMPDIR/report.json
 	timeout 1000 "$TESTS/soak/cuts" --name sitesonce \
