@@ -55,10 +55,11 @@ relevo_check_path() (
 	[ -e "$1" ] || relevo_fail "there is no '$1' (copy it there)"
 )
 
-# STATE-FILE: libvirt does not know a Xen guest that xl has started. The name proves that the number is still its own.
-relevo_destroy_by_xl() (
-	id=$(sed -n 's/^xen=//p' "$1" 2>/dev/null) && name=$(sed -n 's/^name=//p' "$1") && [ -n "$id" ] && [ -n "$name" ] &&
-		[ "$(xl domname "$id" 2>/dev/null)" = "$name" ] && relevo_quietly xl destroy "$id"
+# STATE-FILE: prints the number of the Xen guest that the agent has recorded, if it runs. libvirt does not know one that
+# xl has started.
+relevo_find_xen_guest() (
+	grep -qs '^xen=' "$1" && name=$(sed -n 's/^name=//p' "$1") &&
+		xl list 2>/dev/null | awk -v name="$name" 'NR > 2 && $1 == name { print $2; found = 1 } END { exit !found }'
 )
 
 # URI DOMAIN STATE-FILE: the agent's state names the VM that it has started, even if the definition has changed since.
@@ -66,9 +67,12 @@ relevo_destroy_by_xl() (
 relevo_destroy_domain() (
 	started=$(sed -n 's/^uuid=//p' "$3" 2>/dev/null) || true
 	set -- "$1" "${started:-$2}" "$3"
+	[ -z "$2" ] || ! reason=$(relevo_quietly virsh -c "$1" destroy --domain "$2" 2>&1) || exit 0
+	if id=$(relevo_find_xen_guest "$3"); then
+		relevo_quietly xl destroy "$id"
+		exit
+	fi
 	[ -n "$2" ] || relevo_fail "neither its definition nor the agent's state names the VM"
-	reason=$(relevo_quietly virsh -c "$1" destroy --domain "$2" 2>&1) && exit
-	! relevo_destroy_by_xl "$3" || exit 0
 	running=$(virsh -c "$1" list --name && virsh -c "$1" list --uuid) || relevo_fail "$reason"
 	! printf '%s\n' "$running" | grep -qxF -- "$2" || relevo_fail "$reason"
 )
