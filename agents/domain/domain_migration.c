@@ -356,7 +356,10 @@ static int domain_migrate(struct domain *domain, const struct domain_migration *
 	if (find_migrator(name) == MIGRATOR_ALIVE)
 		return domain_fail(domain, -EALREADY, "another call is migrating it already");
 	lock = exclude_snapshot(domain, deadline);
-	log_trace("has locked out a snapshot: %s", strerror(lock < 0 ? -lock : 0));
+	if (lock == -ETIMEDOUT)
+		log_line(LOG_WARNING,
+			"guest '%s' migrates during a snapshot, and may need virsh resume and domfsthaw on '%s'",
+			domain->name, target);
 	r = send_guest(domain, migration, remote, data, name, deadline, &answer);
 	if (r < 0)
 		return r;

@@ -211,14 +211,32 @@ setup() {
 		wait $! || return
 	}
 	run -2 asked_rollback "$role maintenance --parameter-value true"
+	grep 'does not manage' said
 	$role maintenance --parameter-value false
 	crm_resource --wait
 	runs_with newer
 	do_it stop mail.2
 	run -2 asked_rollback 'do_it start mail.2'
+	grep 'has started' said
 	runs_with newer
 	do_it rollback mail.2
 	runs_with new
+	do_it snapshot mail.2 --delete
+}
+
+# bats test_tags=night
+@test "a repeated rollback keeps the generation ID that the interrupted one has written" {
+	cp /etc/relevo/mail.2.xml plain.xml
+	sed -i "s|</uuid>|&<genid>$(</proc/sys/kernel/random/uuid)</genid>|" /etc/relevo/mail.2.xml
+	do_it snapshot mail.2
+	before=$(grep genid /etc/relevo/mail.2.xml)
+	after_call crm_attribute '*defined*' "rm /run/bin/*; kill -KILL \$(cat /run/command.pid)"
+	run -137 sh -c 'echo $$ >/run/command.pid; exec relevo rollback mail.2 --yes --timeout=60s'
+	written=$(grep genid /etc/relevo/mail.2.xml)
+	do_it rollback mail.2 --stopped
+	[[ $written != "$before" && $(grep genid /etc/relevo/mail.2.xml) = "$written" ]]
+	cp plain.xml /etc/relevo/mail.2.xml
+	do_it start mail.2
 	do_it snapshot mail.2 --delete
 }
 

@@ -734,7 +734,7 @@ print('relevo-state 1', 'window=guest\ttarget\tb\t/etc/drbd.conf\tCr0', f'until=
 	virsh -c $A suspend guest
 	on a flock /run/relevo/pause-$UUID.lock sh -c "touch '$BATS_TEST_TMPDIR/held'
 		timeout 30 sh -c 'until grep -qs \"when relevo snapshot\" $OCF_TRACE_FILE; do sleep 0.1; done'
-		virsh -c $A resume guest" 3>&- &
+		timeout 2 sh -c 'while virsh -c $A domid guest; do :; done' || virsh -c $A resume guest" 3>&- &
 	until_true 10 test -e "$BATS_TEST_TMPDIR/held"
 	on a "$DOMAIN" migrate_to
 	wait $!
