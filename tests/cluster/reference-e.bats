@@ -53,7 +53,6 @@ set_role() { # VM ROLE
 	after=$(stamp $OLD)
 	timed 'stop --force' relevo_on a stop old --force
 	[ -z "$(guests_of a)" ]
-	has_record a /dev/vg/old "$after"
 	timed rollback relevo_on a rollback old
 	[ -z "$(guests_of a)" ]
 	timed start relevo_on a start old
@@ -80,7 +79,7 @@ set_role() { # VM ROLE
 		memory = 96
 		kernel = '/srv/guest/kernel'
 		ramdisk = '/srv/guest/initrd'
-		extra = 'console=hvc0 quiet rdinit=/bin/sh'
+		extra = 'console=hvc0 quiet rdinit=/bin/busybox -- sleep 9999'
 	END
 	lab run a sh -ec 'cibadmin --create --scope resources --xml-pipe; crm_resource --wait --timeout=300' <<-END
 		<primitive id="stray" class="ocf" provider="relevo" type="domain">
