@@ -5,6 +5,8 @@
 # snapshot has DRBD and the power cuts.
 load ../support/single-host.bash
 
+export RESTIC_PASSWORD=secret
+
 do_it() { # SUBCOMMAND...
 	relevo "$@" --yes --timeout=60s
 }
@@ -205,8 +207,8 @@ setup() {
 		rm -f answer said
 		mkfifo answer
 		script -qefc 'relevo rollback mail.2 --timeout=60s' said <>answer >/dev/null 3>&- &
-		until_true 60 grep -qs 'Type mail.2' said
-		$1
+		until_true 60 grep -qs 'Type mail.2' said || return
+		$1 || return
 		echo mail.2 >answer
 		wait $! || return
 	}
@@ -242,7 +244,6 @@ setup() {
 
 # bats test_tags=night
 @test "a restore from restic that is killed in a disk keeps the VM stopped, and can be repeated" {
-	export RESTIC_PASSWORD=secret
 	restic init --repo=killed
 	relevo backup mail.2 --restic=killed --timeout=60s
 	write_disk newer
@@ -259,7 +260,6 @@ setup() {
 
 # bats test_tags=night
 @test "a VM runs again with its data if the repository is lost while it stops" {
-	export RESTIC_PASSWORD=secret
 	restic init --repo=repository
 	relevo backup mail.2 --restic=repository --timeout=60s
 	write_disk newer
