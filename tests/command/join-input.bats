@@ -484,3 +484,14 @@ run_xen() { # HOSTS
 	stand_in ls 'case $1 in /boot/xen*) echo /boot/xen-4.17-amd64.gz ;; *) exec /bin/ls "$@" ;; esac'
 	refused "'kvm-02' has booted without it" kvm-02 "$SOCKETS"
 }
+
+@test "a zone's name has up to 63 characters, and corosync.conf up to 1 MiB" {
+	plan kvm-02 "$SOCKETS" "--zone=$(printf 'n%.0s' {1..63})"
+	refused 'name of a zone' kvm-02 "$SOCKETS" "--zone=$(printf 'n%.0s' {1..64})"
+	running "$NODE"
+	missing=$((1048576 - $(wc -c <$CONF)))
+	head -c $missing /dev/zero | tr '\0' '\n' >>$CONF
+	plan kvm-02
+	echo >>$CONF
+	refused 'too large' kvm-02
+}

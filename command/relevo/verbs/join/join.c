@@ -203,7 +203,7 @@ static bool names_host(const char *list, const char *name)
 	return list && strcasestr(list, arena_printf("%s:", name));
 }
 
-/* Reads this host's name and corosync.conf. The distribution's default file is no cluster. */
+/* Finds this host's name and cluster. The distribution's default corosync.conf is no cluster. */
 static void read_local_conf(struct join *join, const struct deadline *deadline)
 {
 	struct corosync_node hosts[PLAN_HOSTS];
@@ -211,7 +211,6 @@ static void read_local_conf(struct join *join, const struct deadline *deadline)
 	struct utsname host;
 	int count;
 
-	join->old_conf = corosync_conf_load();
 	if (!join->old_conf)
 		join->old_conf = strdup("");
 	if (strncmp(join->old_conf, JOIN_MARKER_NEW, strlen(JOIN_MARKER_NEW)) == 0 &&
@@ -677,6 +676,9 @@ static enum exit_code run_join(char *const operands[], const struct deadline *de
 		return cli_error(0, "choose wan or lan", "--network does not know '%s'", network);
 	if (join_check_role_options(operands) != EXIT_OK || join_check_node_options() != EXIT_OK)
 		return EXIT_REFUSED;
+	join.old_conf = corosync_conf_load();
+	if (!join.old_conf && errno != ENOENT)
+		return cli_error(errno, NULL, "cannot read '" COROSYNC_CONF "'");
 	read_local_conf(&join, deadline);
 	join.plan = (struct plan){ .subject = "cluster", .self = join.self };
 	code = add_named_hosts(&join, operands);
