@@ -12,6 +12,7 @@
 #include "guest/guest.h"
 #include "guest/hypervisor.h"
 #include "guest/xml_edit.h"
+#include "libvirt/virt_xml.h"
 #include "remote/plan.h"
 #include "remote/shell.h"
 
@@ -39,6 +40,9 @@ void guest_check_definition(struct plan *plan, const struct guest *guest, const 
 	const char *trial = prepare_trial(definition);
 	const char *old = guest->primitive && guest->text ? prepare_trial(guest->text) : NULL;
 
+	if (strlen(definition) >= DOMAIN_XML_MAX)
+		plan_add_check(plan, guest->self, "the agent could not read the definition",
+			shell_command("relevo_fail %s", "it would be larger than 1 MiB"));
 	plan_add_check(plan, guest->all, "libvirt could not start the VM",
 		shell_command("relevo_check_definition %s", guest->uri))
 		->input = arena_printf("%s\n<!-- before -->\n%s", trial, old ? old : "");

@@ -213,6 +213,9 @@ enum exit_code add_read_import(struct add *add)
 	if (add_is_tar_header(start))
 		return add_options.adopt ? refuse_adoption(path) : add_read_ova(add);
 	text = file_text(path, OVF_MAX, &size);
+	if (!text && errno == EFBIG && *start == '<')
+		return cli_error(0, "remove comments or embedded data",
+			"'%s' is larger than %d MiB", path, (int)(OVF_MAX >> 20));
 	document = text ? xml_read_bare(text, size) : NULL;
 	root = document ? xmlDocGetRootElement(document) : NULL;
 	if (add_is_xen(add) && is_xl_file(path, text, size))
