@@ -10,11 +10,13 @@
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <syslog.h>
 #include <unistd.h>
 
 #include "balancer_config.h"
 #include "base/cleanup.h"
 #include "base/file.h"
+#include "base/log.h"
 #include "base/value.h"
 
 /* The most bytes that are read of a configuration file. */
@@ -113,6 +115,8 @@ static void read_file(const char *path, void (*each)(const char *text, void *dat
 	auto_free char *text = calloc(1, CONFIG_MAX + 1);
 	ssize_t size = text ? file_read(path, text, CONFIG_MAX) : -1;
 
+	if (size >= CONFIG_MAX - 1)
+		log_line(LOG_WARNING, "only the first 32 MiB of '%s' are checked", path);
 	if (size > 0)
 		each(text, data);
 }
