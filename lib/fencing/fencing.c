@@ -275,7 +275,8 @@ static int find_password(const struct fence_agent *agent, bool may_run)
 		return fencing_fail(agent, true, 0, "save it as UTF-8",
 			"cannot use '%s': it is in UTF-16", file);
 	if (r == -EBADMSG)
-		return fencing_fail(agent, true, 0, "its first line must be the password",
+		return fencing_fail(agent, true, 0,
+			"its first line must be the password, of 255 bytes at most",
 			"cannot use '%s': it gives no password", file ? file : script);
 	if (r == -ECHILD)
 		return fencing_fail(agent, true, 0, "run it by hand to see why",

@@ -105,6 +105,10 @@ int main(void)
 	same(file("\nx", 0600), -EBADMSG, "an empty line");
 	same(file("a\tb", 0600), -EBADMSG, "a control character");
 	same(file(big, 0600), -EBADMSG, "one too long");
+	big[256] = '\0';
+	same(file(big, 0600), -EBADMSG, "... by one byte");
+	big[255] = '\0';
+	same(file(big, 0600), 0, "the longest");
 	same(secret_read("/run", secret), -EPERM, "a folder");
 	same(secret_read("/dev/zero", secret), -EPERM, "a device");
 	same(secret_read("/run/no-such-file", secret), -ENOENT, "none");
