@@ -51,7 +51,8 @@ explorer := $(patsubst %.c,$(B)/obj/%.o,$(wildcard tests/explore/*.c))
 pages   := $(patsubst $(B)/agents/%,$(B)/man/ocf_relevo_%.7,$(agents))
 fence_pages := $(patsubst $(B)/fence/%,$(B)/man/%.8,$(fences)) \
 	$(patsubst $(B)/daemons/%,$(B)/man/%.8,$(daemons)) \
-	$(patsubst $(B)/command/%,$(B)/man/%.8,$(commands))
+	$(patsubst $(B)/command/%,$(B)/man/%.8,$(commands)) \
+	$(patsubst $(B)/handlers/%,$(B)/man/%.8,$(handlers))
 completions := $(patsubst $(B)/fence/%,$(B)/completions/%,$(fences)) \
 	$(patsubst $(B)/daemons/%,$(B)/completions/%,$(daemons)) \
 	$(patsubst $(B)/command/%,$(B)/completions/%,$(commands))
@@ -155,21 +156,31 @@ $(texts): $(B)/texts/%.h: %
 	@mkdir -p $(@D)
 	$(quiet)sed 's/["\\?]/\\&/g; s/.*/"&\\n"/' $< >$@
 
+# A program prints its own page, to which a file of the same name in man/ adds notes.
+notes = $(wildcard man/$(basename $(@F)).md)
+to_roff = awk -v version=$(VERSION) -f man/to-roff.awk $(notes)
+to_page = >$@ $(if $(notes),&& $(to_roff) $@ >$@.new && mv $@.new $@)
+$(pages) $(fence_pages): $(wildcard man/*)
+
 $(B)/man/ocf_relevo_%.7: $(B)/agents/%
 	@mkdir -p $(@D)
-	$(quiet)$< man >$@
+	$(quiet)$< man $(to_page)
 
 $(B)/man/%.8: $(B)/fence/%
 	@mkdir -p $(@D)
-	$(quiet)$< -o manpage >$@
+	$(quiet)$< -o manpage $(to_page)
 
 $(B)/man/%.8: $(B)/daemons/%
 	@mkdir -p $(@D)
-	$(quiet)$< --manpage >$@
+	$(quiet)$< --manpage $(to_page)
 
 $(B)/man/%.8: $(B)/command/%
 	@mkdir -p $(@D)
-	$(quiet)$< --manpage >$@
+	$(quiet)$< --manpage $(to_page)
+
+$(B)/man/%.8: $(B)/handlers/%
+	@mkdir -p $(@D)
+	$(quiet)$(to_roff) >$@
 
 $(B)/completions/%: $(B)/fence/%
 	@mkdir -p $(@D)
@@ -226,7 +237,7 @@ $(B)/stage.stamp: $(installed) lib/systemd/relevo.conf $(services) $(shared) $(r
 		$(wildcard $(B)/stage$(sbin)/*))
 	@touch $@
 
-# docs/development.md and docs/testing.md describe these targets.
+# docs/development.md and tests/README.md describe these targets.
 define HELP
 make deps    installs what the build and the tests need (deps-build: the build alone)
 make         builds all programs, under build/

@@ -274,7 +274,7 @@ void metadata_see_also(const char *self, FILE *to)
 	static const char *const pages[] = { "ocf_relevo_vip(7)", "ocf_relevo_domain(7)",
 		"ocf_relevo_mirror(7)", "ocf_relevo_balancer(7)", "fence_ipmi(8)",
 		"fence_domain(8)", "fence_pill(8)", "fence_ring(8)", "ringd(8)",
-		"relevo-quorumd(8)", "relevo-tiebreak(8)", "relevo(8)" };
+		"relevo-quorumd(8)", "relevo-tiebreak(8)", "mirror-fence-peer(8)", "relevo(8)" };
 
 	fputs(".SH SEE ALSO\n", to);
 	for (size_t i = 0; i < sizeof(pages) / sizeof(*pages); i++)

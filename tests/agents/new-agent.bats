@@ -141,13 +141,13 @@ contract() { # [OPTIONS OF BATS]
 
 # But for the lines that install packages, or start these tests.
 # bats test_tags=night
-@test "docs/development.md and testing.md: a newcomer's first lines work, and those for test hosts" {
+@test "docs/development.md and tests/lab/README.md: a newcomer's first lines work, and those for test hosts" {
 	python3 -B "$CLONE/tests/support/pages.py" blocks sh "$BATS_TEST_TMPDIR"
 	cd "$CLONE"
 	run -0 env -i "PATH=/usr/sbin:/usr/bin" bash -e <(grep -vE '^(apt-get|make check|make format)' "$BATS_TEST_TMPDIR/development-1" |
 		sed 's/; echo \$?/ || echo "exit $?"/; s/arp_bg=perhaps/& || echo "exit $?"/')
 	[[ $output == *"exit 7"*"exit 6"*"ok 1 - "*"ok 1 "*"loopback addresses"* ]] || fail "$output"
-	run bash -e "$BATS_TEST_TMPDIR/testing-2" 3>&-
+	run bash -e "$BATS_TEST_TMPDIR/lab-1" 3>&-
 	tests/lab/lab down
 	[[ $status = 0 && $output == *"Online: [ a b c ]"* ]] || fail "$output"
 }

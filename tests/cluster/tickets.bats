@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # lab: ns
 # night: booth's own part of a configuration
-# tickets: docs/geo-clusters.md's two clusters of a site each, a and b, and their arbitrator c, typed from that page
+# tickets: docs/three-sites.md's two clusters of a site each, a and b, and their arbitrator c, typed from that page
 # with its addresses. Only its times are shorter, all by the same factor. A guest is the service, and its
 # processes are counted all the while on this machine, and so at both sites.
 load ../support/node.bash
@@ -47,9 +47,9 @@ write_files() {
 		python3 -B "$TESTS/support/pages.py" blocks $kind "$STATE/$kind"
 	done
 	# Booth takes whole seconds, and wants timeout * (retries + 1) to be below half of expire.
-	sed 's/timeout = .*/timeout = 1/; s/retries = .*/retries = 3/' "$(grep -l '^arbitrator' "$STATE"/ini/geo-clusters-*)" |
+	sed 's/timeout = .*/timeout = 1/; s/retries = .*/retries = 3/' "$(grep -l '^arbitrator' "$STATE"/ini/three-sites-*)" |
 		quicker '(?:expire|acquire-after) = ' >"$STATE/booth.conf"
-	quicker '(?:stop timeout|startdelay)=' <"$(grep -l '^rsc_ticket' "$STATE"/crm/geo-clusters-*)" >"$STATE/site.crm"
+	quicker '(?:stop timeout|startdelay)=' <"$(grep -l '^rsc_ticket' "$STATE"/crm/three-sites-*)" >"$STATE/site.crm"
 	lab run a booth-keygen
 	lab run a cat /etc/booth/authkey >"$STATE/authkey"
 	for node in a b c; do
@@ -102,7 +102,7 @@ has_ticket() { # HOST SITE
 
 # On a node, a command that the page has.
 typed() { # NODE COMMAND
-	grep -qF "\`$2\`" "$TESTS/../docs/geo-clusters.md" || fail "the page does not have: $2"
+	grep -qF "\`$2\`" "$TESTS/../docs/three-sites.md" || fail "the page does not have: $2"
 	lab run "$1" sh -c "$2"
 }
 

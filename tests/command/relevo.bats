@@ -9,7 +9,7 @@ ROOT=$TESTS/..
 CIB="python3 -B $TESTS/support/cib.py"
 PORT=18964
 
-# Two sites and an arbitrator, as docs/examples.md has them, with all at home.
+# Two sites and an arbitrator, as docs/examples has them, with all at home.
 setup_file() {
 	cd "$BATS_FILE_TMPDIR"
 	$CIB empty a b c >cib.xml
@@ -937,13 +937,13 @@ get() { # PATH OPTIONS...: the status and the page
 	kill $server
 }
 
-@test "page: with the proxy of docs/dashboard.md only who has a login sees it" {
+@test "page: with the proxy of docs/monitoring.md only who has a login sees it" {
 	serve_metrics
 	python3 -B "$TESTS/support/pages.py" blocks haproxy .
 	openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=page -keyout key -out certificate 2>/dev/null
 	mkdir -p /etc/haproxy
 	cat certificate key >/etc/haproxy/page.pem
-	sed "s,password .*,password $(openssl passwd -5 secret),; s,192.0.2.1[12]:10964,127.0.0.1:$PORT," dashboard-1 >proxy.cfg
+	sed "s,password .*,password $(openssl passwd -5 secret),; s,192.0.2.1[12]:10964,127.0.0.1:$PORT," monitoring-1 >proxy.cfg
 	run -0 haproxy -c -f proxy.cfg
 	haproxy -f proxy.cfg >proxy.log 2>&1 3>&- &
 	proxy=$!

@@ -222,7 +222,7 @@ warned_of() { # PATTERN...: one for each warning
 
 @test "with the manual's lines for NUT, the primary outlasts the shutdown of the secondaries" {
 	local commands within
-	mapfile -t commands < <(sed -n 's|/usr/sbin/||; s|/sbin/poweroff|echo off|; s/^SHUTDOWNCMD ".*systemd-run .* -c .\(.*\)."$/\1/p' "$TESTS/../docs/shutdown.md")
+	mapfile -t commands < <(sed -n 's|/usr/sbin/||; s|/sbin/poweroff|echo off|; s/^SHUTDOWNCMD ".*systemd-run .* -c .\(.*\)."$/\1/p' "$TESTS/../docs/maintenance.md")
 	[ ${#commands[@]} = 2 ]
 	# shellcheck disable=SC2016 # for the stand-in's shell
 	stand_in sleep 'echo "$1"'

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # in: node
 # night: pacemaker's own part of a configuration
-# acls: the ACLs of docs/access.md in a cluster of one node: who may look, move a guest, drill, and
+# acls: the ACLs of docs/security.md in a cluster of one node: who may look, move a guest, drill, and
 # configure.
 load ../support/alone.bash
 
@@ -14,7 +14,7 @@ setup_file() {
 	crm configure property stonith-enabled=false
 	crm configure primitive g1 ocf:pacemaker:Dummy op monitor interval=10s
 	python3 -B "$TESTS/support/pages.py" blocks crm .
-	crm configure load update access-1
+	crm configure load update security-1
 	add_users
 }
 

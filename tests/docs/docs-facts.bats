@@ -19,12 +19,12 @@ stated() { # KIND
 # The shell's own words, and a line of crm's and one of DRBD's that look like commands.
 NO_PROGRAM='for|location|fence-peer'
 # What test hosts lack, or nobody should ask; and what the pages on development have one build first.
-NOT_ASKED='apparmor_parser|update-initramfs|dracut|grub-install|virt-v2v|semanage|subscription-manager|wget|man|reboot|build/(unit|sanitized)/.*'
+NOT_ASKED='apparmor_parser|update-initramfs|dracut|grub-install|virt-v2v|semanage|subscription-manager|wget|sudo|man|reboot|build/(unit|sanitized)/.*'
 OF_THE_NIGHT='dnf|zypper'
 
 help_of() { # PROGRAM VERB
 	case $1:$2 in
-	relevo:-) relevo status --help ;;
+	relevo:-) relevo status --help && relevo --version && echo --version ;;
 	relevo:*) relevo "$2" --help ;;
 	mirror-fence-peer:*) /usr/lib/drbd/$1 --help ;;
 	virsh:*) virsh help "$2" && virsh --help ;;
@@ -116,7 +116,7 @@ check_commands() {
 
 # All that is built or shipped, and the programs of others that the pages tell of.
 write_known() { # FILE
-	find agents command fence lib packaging Makefile docs/examples tests/{demo,explore,deps} -type f ! -name "*.pyc" -exec cat {} + >"$1"
+	find agents command fence lib packaging Makefile docs/examples tests/{demo,explore,deps} -type f ! -name "*.pyc" ! -name README.md -exec cat {} + >"$1"
 	cat /usr/lib/pacemaker/pacemaker-{controld,fenced} /usr/sbin/{corosync,haproxy,boothd,lvm} /sbin/drbd{adm,setup} \
 		/usr/lib/*/libpe_status.so.* /usr/lib/*/libvirt.so.0 /usr/lib/*/libvirt/connection-driver/libvirt_driver_qemu.so |
 		strings -n 3 >>"$1"
@@ -179,7 +179,7 @@ is_name() { # NAME KNOWN
 @test "each single word that is set as code is in a program, an example or a page's block" {
 	local known=$BATS_TEST_TMPDIR/known
 	write_known "$known"
-	sed -n '/^```./,/^```$/p' docs/*.md >>"$known"
+	sed -n '/^```./,/^```$/p' docs/*.md man/*.md >>"$known"
 	grep -ho '`fencing_topology [^`]*' docs/*.md >>"$known"
 	stated names >"$BATS_TEST_TMPDIR/names"
 	[ "$(wc -l <"$BATS_TEST_TMPDIR/names")" -gt 250 ]

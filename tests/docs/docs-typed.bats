@@ -49,11 +49,10 @@ type_block() { # PAGE-NUMBER [WHAT sed CHANGES]
 		'manual-setup-.*|two-sites-.' # by-hand, tutorial
 		'reference-systems-.'         # reference-a, san, zones, reference-d, reference-e
 		'replace-an-agent-.'          # docs
-		'(development|testing)-.'     # new-agent, packages, and the runner itself
+		'(development|tests|lab)-.'   # new-agent, packages, and the runner itself
 		'backup-.'                    # snapshot, disaster
 		'import-.'                    # import, import-input, import-v2v
-		'maintenance-.'               # relevo-hosts, relevo-join
-		'shutdown-.'                  # operations, operations-qnetd
+		'maintenance-.'               # relevo-hosts, relevo-join, operations, operations-qnetd
 		'xen-.'                       # xen-guests
 	)
 	for block in $(ls "$BATS_FILE_TMPDIR" | grep -E -- '-[0-9]+$' | grep -vxE "$(IFS='|' && echo "${elsewhere[*]}")"); do
@@ -104,13 +103,13 @@ type_block() { # PAGE-NUMBER [WHAT sed CHANGES]
 }
 
 @test "ringd: both configurations start it, the second one for the guests' fence_xvm" {
-	type_block ringd-1
+	type_block fencing-3
 	until_true 20 ringd --status
 	run -1 grep ':1229 ' <(ss -Hlnu)
 	kill_and_wait -TERM ringd
 	ip link add br0 up type bridge
 	ip address add 192.0.2.2/32 dev br0
-	type_block ringd-2
+	type_block fencing-4
 	until_true 20 eval 'ss -Hlnu | grep ":1229 "'
 	ip link delete br0
 }
@@ -124,17 +123,16 @@ type_block() { # PAGE-NUMBER [WHAT sed CHANGES]
 	[[ $output == *create-md*"new-resource r0"*"new-current-uuid 0 --clear-bitmap"*"down r0"* ]] || fail "$output"
 	run -0 type_block split-brain-1 "$dry"
 	[[ $output == *"secondary r0"*"connect r0 1 --discard-my-data"* ]] || fail "$output"
-	run -0 type_block drbd-1 "$dry; /^crm_resource --cleanup$/d"
+	run -0 type_block maintenance-6 "$dry; /^crm_resource --cleanup$/d"
 	[[ $output == *"primary r0 --force"*"secondary r0"* ]] || fail "$output"
 }
 
 # bats test_tags=night
 @test "in a cluster: metrics by cron, a copy for doctor, and a fence device that is replaced" {
 	begin_cluster "$NETWORK"
-	type_block dashboard-1
-	type_block metrics-1
+	type_block monitoring-1
 	mkdir -p /etc/cron.d /var/lib/prometheus/node-exporter
-	type_block metrics-2
+	type_block monitoring-2
 	sh -c "$(cut -d' ' -f7- /etc/cron.d/relevo)"
 	grep -x 'relevo_cluster_up 1' /var/lib/prometheus/node-exporter/relevo.prom
 	echo 'primitive vip ocf:relevo:vip params ip=192.0.2.10' >cluster.crm
@@ -157,7 +155,7 @@ type_block() { # PAGE-NUMBER [WHAT sed CHANGES]
 # bats test_tags=night
 @test "heartbeat: the first of the pair takes the address" {
 	PYTHONPATH=$ROOT/tests/lab python3 -B -c 'import heartbeat, tree; [tree.make_folder(*row) for row in heartbeat.FOLDERS]'
-	type_block heartbeat-1 "/^scp /d; s/'a vip/'$(uname -n) vip/; s/node a b/node $(uname -n) b/"
+	type_block replace-an-agent-6 "/^scp /d; s/'a vip/'$(uname -n) vip/; s/node a b/node $(uname -n) b/"
 	PAUSE=1 until_true 15 eval 'ip address show dev eth0 | grep -w 192.0.2.10/24' || fail "$(tail /var/log/ha-debug)"
 }
 

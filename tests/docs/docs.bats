@@ -12,7 +12,7 @@ setup() {
 
 # What pacemaker, corosync, libvirt, systemd or this project's make call so, and the disk of an example.
 is_others() { # NAME
-	[[ " interval timeout role provider type priority vda vdb disk net cpu firmware after replica pin hosts dom0_mem mode bridge startupPolicy on_crash io discard vers OCF_CHECK_LEVEL OCF_TRACE_RA OCF_TRACE_FILE
+	[[ " interval timeout role provider type priority vda vdb disk net cpu firmware after replica pin hosts address dom0_mem mode bridge startupPolicy on_crash io discard vers OCF_CHECK_LEVEL OCF_TRACE_RA OCF_TRACE_FILE
 		OCF_EXIT_REASON_PREFIX SBD_DELAY_START CIB_file KeepConfiguration pcmk_delay_base pcmk_delay_max LAB KEEP ONLY PART CUTS ROUNDS RUNS MINUTES SEED FIRST AGAIN FILTER BUSY DESTDIR PREFIX " == *[[:space:]]"$1"[[:space:]]* ]]
 }
 
@@ -50,6 +50,25 @@ copy_manual() {
 	while read -r page former; do
 		[[ -f docs/${page##*/} && ! -e docs/${former##*/} ]] || fail "$former"
 	done <packaging/debian/relevo.links
+}
+
+@test "the manual has at most 30 pages and 36,000 words" {
+	pages=("$TESTS"/../docs/*.md)
+	((${#pages[@]} <= 30))
+	(($(cat "${pages[@]}" | wc -w) <= 36000))
+}
+
+@test "each manual page has all words of its notes, and is clean troff" {
+	for notes in "$TESTS"/../man/*.md; do
+		page=$(ls /usr/share/man/man[78]/"$(basename "$notes" .md)".[78])
+		run -0 groff -man -ww -z "$page"
+		[ -z "$output" ] || fail "$output"
+		groff -man -Tascii -P-cbou -rLL=2000n -rHY=0 "$page" >text
+		run -1 grep -F -e '`' -e '**' -e '|---' text
+		grep -oE '[A-Za-z]{4,}' text | sort -uf >shown
+		# The heading of a table's first column is left out, and with two columns that of the second too.
+		run -1 grep -vixFf shown <(tac "$notes" | sed '/^|---/,+1d; /^```/d' | grep -oE '[A-Za-z]{4,}')
+	done
 }
 
 @test "every picture is whole, and shown by a page" {

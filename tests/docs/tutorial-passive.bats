@@ -2,12 +2,13 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # lab: uml
 # night: what tutorial has not: qnetd, and hosts that leave
-# tutorial-passive: docs/two-sites.md, from bare hosts to active/passive with qnetd (tutorial.bash). A host dies
+# tutorial-passive: docs/reference-systems.md, from bare hosts to active/passive with qnetd (tutorial.bash). A host dies
 # and is replaced, loses its disks, and leaves; one of another name takes its place.
 NETWORK=10.129.6
 BMCS="--bmc=a:$NETWORK.21,b:$NETWORK.22 --bmc-password-file=/etc/bmc"
 EXAMPLE=active-passive
 load ../support/tutorial.bash
+PAGE=$TESTS/../docs/reference-systems.md
 
 setup_file() {
 	set_up twentyp

@@ -578,7 +578,7 @@ is_noted() { # none | perhaps
 
 # The page's lines for drbd.conf, as drbdadm reads them and calls the handler.
 # bats test_tags=night
-@test "what docs/drbd.md has one write in place of crm-fence-peer.9.sh works" {
+@test "what its manual page has one write in place of crm-fence-peer.9.sh works" {
 	local count=0 event line
 	while read -r line; do
 		event=${line%% *}
@@ -597,7 +597,7 @@ is_noted() { # none | perhaps
 		*) fail "$line: $status: $output" ;;
 		esac
 		count=$((count + 1))
-	done < <(grep -oP '^\| `[a-z-]+ "/usr/lib/drbd/crm-.*\| `\K[^`]+' "$TESTS/../docs/drbd.md")
+	done < <(grep -oP '^\| `[a-z-]+ "/usr/lib/drbd/crm-.*\| `\K[^`]+' "$TESTS/../man/mirror-fence-peer.md")
 	[ $count = 4 ]
 }
 

@@ -6,6 +6,7 @@ load "${BASH_SOURCE[0]%/*}/by-hand.bash"
 
 LAB_SECONDS=3600
 PAGE=$TESTS/../docs/two-sites.md
+CHECKS=$TESTS/support/tutorial-checks.txt
 RELEASE=${RELEASE-13}
 IMAGES=${BOOTED_CACHE:-$TESTS/../build/booted}
 NETWORK=192.0.2

@@ -216,7 +216,8 @@ check_line() { # "NODES" COMMAND says|only WORDS
 }
 
 steps() {
-	python3 -B "$TESTS/support/steps.py" "$PAGE"
+	python3 -B "$TESTS/support/steps.py" "$PAGE" || return
+	[ -z "${CHECKS-}" ] || python3 -B "$TESTS/support/steps.py" "$CHECKS"
 }
 
 step() { # NUMBER [UP TO BEFORE THE LINE WITH THESE WORDS [OR FROM THAT LINE ON]]

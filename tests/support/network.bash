@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-# network: the rows of "Network faults" in docs/failover.md, on the cluster that relevo join --watchdog creates,
+# network: the rows of the first table in docs/network.md, on the cluster that relevo join --watchdog creates,
 # with real sbd and DRBD. The suites network and network-qnetd play them for each kind of third vote.
 load "${BASH_SOURCE[0]%/*}/watchdog.bash"
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""pages: what README.md and docs/*.md have for a machine to check.
+"""pages: what the manual, the notes in man/ and the READMEs beside the code have for a machine to check.
 usage: pages.py blocks LANGUAGE FOLDER    writes each block of that language to FOLDER/PAGE-NUMBER
        pages.py links                     prints each link that leads to nothing
        pages.py settings                  prints each NAME of a `NAME=VALUE` in the text
@@ -13,14 +13,16 @@ from pathlib import Path
 from typing import Iterator
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGES = [ROOT / "README.md", *sorted((ROOT / "docs").glob("*.md"))]
+MANUAL = sorted((ROOT / "docs").glob("*.md"))
+GUIDES = [ROOT / name / "README.md" for name in ("command", "lib", "tests", "tests/explore", "tests/lab", "tests/soak")]
+PAGES = [ROOT / "README.md", *MANUAL, *sorted((ROOT / "man").glob("*.md")), *filter(Path.exists, GUIDES)]
 
 
 def blocks(language: str, folder: str) -> None:
     for page in PAGES:
         found = re.findall(rf"^```{language}\n(.*?)^```$", page.read_text(), re.M | re.S)
         for number, text in enumerate(found, 1):
-            (Path(folder) / f"{page.stem}-{number}").write_text(text)
+            (Path(folder) / f"{page.parent.name if page in GUIDES else page.stem}-{number}").write_text(text)
 
 
 def anchors(page: Path) -> set[str]:
@@ -38,7 +40,7 @@ def dead_links() -> Iterator[str]:
             if not target.exists() or (anchor and anchor not in anchors(target)):
                 yield f"{page.name}: {link}"
     listed = PAGES[0].read_text()
-    for page in PAGES[1:]:
+    for page in MANUAL:
         if f"](docs/{page.name})" not in listed:
             yield f"README.md does not list {page.name}"
 

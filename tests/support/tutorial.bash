@@ -4,6 +4,7 @@
 load "${BASH_SOURCE[0]%/*}/by-hand.bash"
 
 PAGE=$TESTS/../docs/two-sites.md
+CHECKS=$TESTS/support/tutorial-checks.txt
 IMAGE=$TESTS/../build/guest/cloud.qcow2
 SLOW_HOSTS=1
 EXAMPLE=${EXAMPLE-active-active}
@@ -31,6 +32,7 @@ prepare() { # NODE...
 	for node; do
 		make_bare "$node"
 		lab run "$node" sh -c "mkdir -p $CLONE; (umask 077; echo pass-w0rd >/etc/bmc)
+			[ -e /root/.ssh/id_ed25519 ] || ssh-keygen -q -t ed25519 -N '' -f /root/.ssh/id_ed25519
 			mkdir -p /etc/modprobe.d; echo options softdog soft_panic=1 >/etc/modprobe.d/lab.conf"
 	done
 }

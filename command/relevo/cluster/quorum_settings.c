@@ -24,7 +24,7 @@ bool watchdog_waits_for_all(const char *conf)
 	       corosync_conf_number(conf, EXPECTED_VOTES, 0) == 3;
 }
 
-/* docs/watchdog.md says why the algorithm lms does not replace the daemon. */
+/* man/relevo-quorumd.md says why the algorithm lms does not replace the daemon. */
 bool watchdog_needs_quorumd(const char *conf)
 {
 	char algorithm[256];
