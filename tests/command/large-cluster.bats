@@ -294,7 +294,7 @@ knows_guest_nodes() { # COUNT
 	[[ $output == *"'site0'"* && ${#lines[@]} = 1 ]] || fail "$output"
 }
 
-@test "more than 1024 nodes are an error" {
+@test "1024 nodes are read, and more are an error" {
 	cluster 2
 	nodes=$(seq -f '<node name="n%g" type="remote"/>' 1023 | tr -d '\n')
 	echo "s|</nodes>|$nodes&|" >more.sed
@@ -305,6 +305,9 @@ knows_guest_nodes() { # COUNT
 		run -2 relevo $command </dev/null
 		[[ $output == *1025*1024* ]] || fail "$command: $output"
 	done
+	sed -i 's|<node name="n1023" type="remote"/>||' more.sed
+	run relevo status --json --timeout=60s
+	[[ $status != 2 && $output == '{'* ]] || fail "$output"
 }
 
 @test "a drill probes each of 40 addresses" {

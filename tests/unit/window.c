@@ -87,6 +87,9 @@ static void test_bad(void)
 		many.mirrors[i].protocol = 'C';
 	}
 	refuse(many, -EMSGSIZE, "names that do not fit");
+	for (int i = 0; i < many.count; i++)
+		many.mirrors[i].resource[900 / many.count] = '\0';
+	same(window_format(&many, (char[WINDOW_TEXT_MAX]){ 0 }), 0, "900 bytes of names fit");
 }
 
 /* An instance of so many letters, and so many mirrors with names of so many. */
