@@ -58,8 +58,7 @@ relevo_check_path() (
 # STATE-FILE: prints the number of the Xen guest that the agent has recorded, if it runs. libvirt does not know one that
 # xl has started.
 relevo_find_xen_guest() (
-	grep -qs '^xen=' "$1" && name=$(sed -n 's/^name=//p' "$1") &&
-		xl list 2>/dev/null | awk -v name="$name" 'NR > 2 && $1 == name { print $2; found = 1 } END { exit !found }'
+	grep -qs '^xen=' "$1" && name=$(sed -n 's/^name=//p' "$1") && [ -n "$name" ] && xl domid "$name" 2>/dev/null
 )
 
 # URI DOMAIN STATE-FILE: the agent's state names the VM that it has started, even if the definition has changed since.
