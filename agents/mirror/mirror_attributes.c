@@ -267,7 +267,7 @@ static bool tell(const struct mirror *mirror, const char *kind, const char *valu
 	return set_attribute(name, value);
 }
 
-/* While the file FILE.unsent exists, the last update of FILE's attribute has failed. */
+/* While the file FILE.unsent exists, the last update of FILE's attribute has failed or is due. */
 static int load_unsent(const char *file, struct state *ret)
 {
 	char name[256];
@@ -293,6 +293,13 @@ static void record_update(const char *file, bool succeeded)
 		unlink(state.path);
 	else if (!succeeded && r == -ENOENT)
 		state_save(&state);
+}
+
+/* Pacemaker kills a monitor that it cancels, so the update counts as lost until it is sent. */
+static bool remove_before_update(const char *file)
+{
+	record_update(file, false);
+	return state_remove(file) == 0;
 }
 
 /* In a detached process. */
@@ -349,7 +356,7 @@ void mirror_set_progress(const char *name, struct mirror *mirror)
 	snprintf(job.file, sizeof(job.file), "%s.resync", name);
 	r = state_load(&state, job.file);
 	if (!is_resyncing(&mirror->drbd)) {
-		if ((r == 0 && state_remove(job.file) == 0) || needs_retry(job.file))
+		if ((r == 0 && remove_before_update(job.file)) || needs_retry(job.file))
 			detached_run(remove_progress, &job, UPDATE_TIMEOUT);
 		return;
 	}
@@ -409,7 +416,7 @@ static void set_note(
 	if (r == -ENAMETOOLONG)
 		return;
 	if (!value)
-		has_changed = r == 0 && state_remove(job.file) == 0;
+		has_changed = r == 0 && remove_before_update(job.file);
 	else if (r < 0 || !note->shown)
 		has_changed = state_set(&state, note->key, value) == 0 && state_save(&state) == 0;
 	if (has_changed || needs_retry(job.file))

@@ -358,6 +358,26 @@ tell_scores() {
 	in_drbd9 tell_scores
 }
 
+# The signal arrives just after the agent has removed its record of the problem.
+kill_and_tell() {
+	forget
+	echo "ab+ac+bc SUq SUq SDq" >"$DRBD_NOW"
+	is 0 - a monitor
+	printf '%s\n' 'relevo-state 1' reason=old >/run/relevo/mirror-r0.problem
+	mkdir "$BATS_TEST_TMPDIR/killing"
+	printf '#!/bin/sh\nexec strace -P /run/relevo/mirror-r0.problem -e inject=unlink,unlinkat:signal=USR1 %s "$@"\n' \
+		"$AS_PACEMAKER/mirror" | install /dev/stdin "$BATS_TEST_TMPDIR/killing/mirror"
+	AS_PACEMAKER=$BATS_TEST_TMPDIR/killing act a monitor
+	[[ $status = 138 && ! -e /run/relevo/mirror-r0.problem ]] || fail "$status: $stderr" || return
+	is 0 - a monitor
+	until_true 10 grep -qs mirror-r0-problem "$BATS_TEST_TMPDIR/told"
+}
+
+@test "the attribute of a problem goes although Pacemaker kills the monitor that has seen its end" {
+	fake attrd_updater <<<'echo "$*" >>"${0%/*}/../told"'
+	in_drbd9 kill_and_tell
+}
+
 # On a, whose I/O waits for the quorum.
 tell_stranded() {
 	forget
