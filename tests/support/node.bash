@@ -111,6 +111,7 @@ require_lab() { # [COMMAND...]
 		skip "not run: $(<"$BATS_FILE_TMPDIR/broken-lab")"
 	fi
 	suite_check=("$@")
+	! declare -F suite_teardown >/dev/null || return 0 # a test has called setup again
 	# Only teardown learns the result of a test, and bats has no second hook beside the suite's own.
 	eval "suite_$(declare -f teardown)"
 	eval 'teardown() { teardown_and_check_lab; }'
