@@ -129,7 +129,7 @@ def _weight(item: Suite) -> int:
 
 
 def _bats(item: Suite, directory: str, options: list[str], evidence: Path, **variables: str) -> list[Case]:
-    words: list[command.Word] = ["bats", "--tap", "--timing", *options, item.path]
+    words: list[command.Word] = ["bats", "--tap", "--timing", "--print-output-on-failure", *options, item.path]
     if item.node:
         words = in_node(directory, *words, kind=item.node)
     if item.kind in ("uml", "xen", "booted") and not item.mark("light"):  # they need the CPU to keep their time
