@@ -372,6 +372,26 @@ assert report["findings"] == [] and [hint["check"] for hint in report["hints"]] 
 	hints
 }
 
+@test "a SHUTDOWNCMD of an older manual is found, and those of this one are not" {
+	a_node
+	on_node true
+	mkdir -p /etc/nut /etc/ups
+	old='SHUTDOWNCMD "/usr/sbin/relevo shutdown --yes --within=4m || /sbin/poweroff"'
+	mapfile -t current < <(grep ^SHUTDOWNCMD "$TESTS/../docs/maintenance.md")
+	for last in "${current[0]}" "${current[1]/--linger/$'\\\n'--linger}" 'SHUTDOWNCMD "/sbin/shutdown -h +0"'; do
+		printf '%s\n' "$old" "$last" "# $old" >/etc/nut/upsmon.conf
+		hints
+	done
+	printf '%s\r\n\t%s' "${current[0]}" "$old # no systemd-run" >/etc/nut/upsmon.conf
+	finds ups-command "SHUTDOWNCMD in /etc/nut/upsmon.conf runs relevo shutdown without systemd-run and --linger"
+	rm /etc/nut/upsmon.conf
+	echo "${current[1]/--linger/}" >/etc/ups/upsmon.conf
+	finds ups-command "SHUTDOWNCMD in /etc/ups/upsmon.conf runs relevo shutdown without --linger"
+	echo "${current[1]//\"/}" >/etc/ups/upsmon.conf
+	finds ups-command "SHUTDOWNCMD in /etc/ups/upsmon.conf runs relevo shutdown without quotes"
+	rm /etc/ups/upsmon.conf
+}
+
 # The command changes the file, but no DRBD runs here that drbdadm could adjust.
 edit() {
 	sed -n "s|^  run:  \(.*\) && drbdadm -c $PWD/r.res adjust r1\$|\1|p" <<<"$output" >mend.sh

@@ -63,3 +63,15 @@ relevo_end_host() (
 		systemctl --no-block "$1"
 	fi
 )
+
+# FILE: prints what a call of relevo shutdown in upsmon.conf lacks. upsmon obeys the last SHUTDOWNCMD,
+# and joins a line that ends in a backslash with the next. Scripts are not followed.
+relevo_find_ups_omissions() (
+	text=$(sed -E 's/(^|[^\\])#.*/\1/' "$1")
+	line=$(printf '%s\n' "$text" | sed -z 's/\\\n//g' | grep -a '^[[:space:]]*SHUTDOWNCMD[[:space:]]' | tail -n 1)
+	printf %s "$line" | grep -qE 'relevo[^[:alnum:]]* shutdown' || exit 0
+	printf %s "$line" | grep -qE 'SHUTDOWNCMD[[:space:]]+"' || printf 'quotes ' # only one word would run
+	for word in systemd-run --linger; do
+		printf %s "$line" | grep -qe $word || printf '%s ' $word
+	done
+)

@@ -20,6 +20,7 @@
 #include "verbs/doctor/doctor_snapshots.h"
 #include "verbs/doctor/doctor_speed.h"
 #include "verbs/doctor/doctor_storage.h"
+#include "verbs/doctor/doctor_ups.h"
 #include "verbs/doctor/doctor_watchdog.h"
 
 static void check_complete(struct doctor *doctor)
@@ -628,6 +629,13 @@ const struct doctor_check doctor_checks[] = {
 		check_ringd,
 	},
 	{
+		"ups-command",
+		SEVERITY_WARNING,
+		"The UPS may cut the power during relevo shutdown.",
+		"systemd may kill the shutdown after 90 s, or the UPS is switched off while another host still stops its VMs.",
+		check_ups_command,
+	},
+	{
 		"incomplete",
 		SEVERITY_ERROR,
 		"A check did not finish.",
@@ -675,6 +683,13 @@ const struct doctor_check doctor_checks[] = {
 		"A VM uses Linux native AIO on DRBD.",
 		"While DRBD suspends I/O during a fencing, qemu's main loop blocks, and not only the disk. With an iothread it blocks at the next request for disk statistics.",
 		check_native_io,
+	},
+	{
+		"default-io",
+		SEVERITY_NONE,
+		"A VM on DRBD does not use io_uring, although this host provides it.",
+		"Random writes are slower with QEMU's threads.",
+		check_default_io,
 	},
 	{ 0 },
 };

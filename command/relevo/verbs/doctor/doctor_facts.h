@@ -124,11 +124,12 @@ struct doctor_facts {
 	enum known clock_is_set, two_node, ringd_runs, sbd_runs;
 	enum known quorumd_runs, tiebreak_runs;
 	enum known is_xen;
-	bool lacks_io_uring;
+	enum known has_io_uring;
 	bool has_unbooted_xen;
-	const char *xendomains_file; /* the one that makes xendomains save VMs, or NULL */
-	enum known has_softdog;      /* it is the watchdog that relevo has chosen for sbd */
-	char sbd_node[256];          /* the node that sbd takes this one for; "": not known */
+	const char *ups_file, *ups_omissions; /* of an unsafe SHUTDOWNCMD, or NULL */
+	const char *xendomains_file;          /* the one that makes xendomains save VMs, or NULL */
+	enum known has_softdog; /* it is the watchdog that relevo has chosen for sbd */
+	char sbd_node[256];     /* the node that sbd takes this one for; "": not known */
 	bool sbd_lacks_watchdog, lvm_reads_drbd;
 	char *corosync_conf; /* NULL if it cannot be read */
 	struct votes votes;

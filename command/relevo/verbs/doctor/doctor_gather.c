@@ -56,6 +56,7 @@
 #include "verbs/doctor/doctor_links.h"
 #include "verbs/doctor/doctor_shared.h"
 #include "verbs/doctor/doctor_storage.h"
+#include "verbs/doctor/doctor_ups.h"
 #include "verbs/doctor/doctor_validate.h"
 
 #define CONFIG_MAX (16 << 20)
@@ -673,6 +674,8 @@ void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *
 	gather_sbd(ret, cib, &first_part);
 	ret->pill = pill_time_read(cib, &first_part);
 	gather_ringd(ret, &first_part);
+	if (!doctor_gather_ups(ret, &first_part))
+		add_failed_check(ret, "the UPS: upsmon.conf cannot be read");
 	if (next_allowed_here(ret, cib, NULL, guest_agents)) {
 		unchecked = doctor_gather_certificates(ret, &first_part);
 		if (unchecked)

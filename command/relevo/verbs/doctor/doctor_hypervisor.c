@@ -35,7 +35,7 @@ bool doctor_gather_hypervisor(struct doctor_facts *facts, const struct deadline 
 	host_facts_parse(&host, facts->node, reply);
 	facts->is_xen = host.is_xen ? KNOWN_YES : KNOWN_NO;
 	facts->has_unbooted_xen = host.has_unbooted_xen;
-	facts->lacks_io_uring = !host.has_io_uring;
+	facts->has_io_uring = host.has_io_uring ? KNOWN_YES : KNOWN_NO;
 	file = reply_part(reply, "xendomains", &size);
 	if (host.is_xen && size)
 		facts->xendomains_file = arena_printf("%.*s", (int)strcspn(file, "\n"), file);
@@ -75,7 +75,7 @@ void check_io_uring(struct doctor *doctor)
 {
 	const struct doctor_facts *facts = doctor->facts;
 
-	for (int i = 0; facts && facts->lacks_io_uring && i < facts->guests; i++) {
+	for (int i = 0; facts && facts->has_io_uring == KNOWN_NO && i < facts->guests; i++) {
 		const struct doctor_guest *guest = &facts->guest[i];
 
 		if (!guest_xml_uses_io_uring(guest->xml))

@@ -9,6 +9,7 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
+#include "cli/message.h"
 #include "cli/words.h"
 #include "cluster/constraints.h"
 #include "cluster/tuned_properties.h"
@@ -177,4 +178,33 @@ void check_native_io(struct doctor *doctor)
 				guest->file);
 		}
 	}
+}
+
+static bool has_default_io(const struct doctor_facts *facts, const struct doctor_guest *guest)
+{
+	const xmlNode *domain = guest->xml ? xmlDocGetRootElement(guest->xml) : NULL;
+
+	if (!xml_is(domain, "type", "kvm") && !xml_is(domain, "type", "qemu"))
+		return false;
+	xml_each (disk, xml_child(domain, "devices"), "disk")
+		if (!*xml_get(xml_child(disk, "driver"), "io") && is_on_drbd(facts, guest, disk))
+			return true;
+	return false;
+}
+
+void check_default_io(struct doctor *doctor)
+{
+	const struct doctor_facts *facts = doctor->facts;
+	char names[NAME_LIST_MAX] = "";
+
+	if (!facts || !facts->drbd || facts->has_io_uring != KNOWN_YES)
+		return;
+	for (int i = 0; i < facts->guests; i++)
+		if (has_default_io(facts, &facts->guest[i]))
+			name_list_add(names, "", facts->guest[i].resource);
+	if (!*names)
+		return;
+	doctor_find(doctor, "disks of these VMs have no setting for io: %s", names);
+	doctor_advise(doctor,
+		"if each host of a VM shows this hint, add io='io_uring' to the <driver> of its DRBD disks in the definition on each, and otherwise io='threads'; it takes effect at the next start");
 }

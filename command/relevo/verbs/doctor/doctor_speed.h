@@ -11,5 +11,6 @@ void check_migration_priority(struct doctor *doctor);
 void check_transition_delay(struct doctor *doctor);
 void check_resync_rate(struct doctor *doctor);
 void check_native_io(struct doctor *doctor);
+void check_default_io(struct doctor *doctor);
 
 #endif
