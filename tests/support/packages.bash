@@ -14,6 +14,13 @@ make_packages() { # FOLDER [tested]
 	DEB_BUILD_OPTIONS=$options "$HERE/packaging/deb" "$1/relevo-$VERSION.tar.xz" "$1/deb" >&2
 }
 
+# The packages of a released commit, by its own rules.
+make_released_packages() { # COMMIT FOLDER
+	mkdir -p "$2/source"
+	git -C "$HERE" archive "$1" | tar -x -C "$2/source"
+	HERE=$2/source VERSION=$(sed -n 's/^VERSION := //p' "$2/source/Makefile") make_packages "$2"
+}
+
 package() { # NAME FOLDER
 	echo "$2/deb/$1_${VERSION}_$(dpkg --print-architecture).deb"
 }

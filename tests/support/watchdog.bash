@@ -53,11 +53,11 @@ firmware() { # NODE
 	done
 }
 
-set_up_hosts() { # NAME [DISK-MIB]
+set_up_hosts() { # NAME [DISK-MIB [OPTION OF lab up...]]
 	export STATE=${KEEP:-$BATS_FILE_TMPDIR/state}
 	cc -O2 -D_GNU_SOURCE -o "$REPOSITORY/build/writer" "$REPOSITORY/tests/lab/writer.c"
 	lab --name "$1" --network $NETWORK --kind uml --nodes $A,$B,$C --plain $A,$B,$C --no-cluster --ssh \
-		--disks 2 --disk-mib "${2-200}" --volumes --memory "${MEMORY-800}" up
+		--disks 2 --disk-mib "${2-200}" --volumes --memory "${MEMORY-800}" "${@:3}" up
 	touch "$STATE/running" "$STATE/ends"
 	for node in $A $B $C; do
 		lab run $node sh -c 'umask 077; echo pass-w0rd >/etc/bmc'
