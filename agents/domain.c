@@ -17,6 +17,7 @@
 #include "domain/domain_find.h"
 #include "domain/domain_firmware.h"
 #include "domain/domain_helper.h"
+#include "domain/domain_history.h"
 #include "domain/domain_migration.h"
 #include "domain/domain_mirrors.h"
 #include "domain/domain_power.h"
@@ -212,6 +213,8 @@ static enum ocf monitor(void)
 	if (!call.probe)
 		domain_utilization_update(&domain, &guest.utilization, guest.claim.config,
 			call.state, call.instance, false);
+	if (call.recurring)
+		domain_history_sweep(&call);
 	return check_guest(&domain);
 }
 
@@ -501,6 +504,7 @@ static enum ocf migrate_to(void)
 	if (!target || !migrate_uri_is_node(target))
 		return ocf_fail(OCF_ERR_ARGS, 0, "the cluster gives it as CRM_meta_migrate_target",
 			"cannot migrate a guest: no target node is given");
+	domain_history_clear(&call, target);
 	r = find_settled_guest(&domain, false, &call.deadline);
 	if (r < 0)
 		return domain_report_unknown(r, &domain, call.state);

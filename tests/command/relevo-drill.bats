@@ -378,6 +378,20 @@ drain() { # WORDS
 	lab run c relevo drain "$@"
 }
 
+# bats test_tags=night
+@test "a second migration to a node stays live if its transition is aborted" {
+	lab run c relevo move job b --yes
+	lab run c relevo move job a --yes
+	lab run a kill_and_wait -STOP -x pacemaker-execd # holds migrate_to
+	lab run c relevo move job b --yes 3>&- &
+	until_true 20 lab run c cibadmin --query --xpath "//lrm_rsc_op[@operation='migrate_to'][@op-status=-1]"
+	lab run c attrd_updater --name abort --update "$RANDOM"
+	until_true 20 lab run c cibadmin --query --xpath "//nvpair[@name='abort']"
+	lab run a pkill -CONT -x pacemaker-execd # no wait: the move waits
+	wait $!
+	lab run c relevo move job a --yes
+}
+
 @test "a drained host is empty until its end, and all is home after that" {
 	run -0 drain a --yes
 	[[ $output == *"job live-migrates from a to b"*"clients of site wait for about "*"a is drained after "*"relevo drain a --end"* ]] || fail "$output"

@@ -177,6 +177,14 @@ bool history_came_live(const xmlNode *cib, const char *node, const char *resourc
 	return came && (!started || time_of(came) >= time_of(started));
 }
 
+bool history_has_arrival(const xmlNode *cib, const char *node, const char *resource)
+{
+	xml_each (record, next_entry(history_node(cib, node), resource, NULL), "lrm_rsc_op")
+		if (xml_is(record, "operation", "migrate_from"))
+			return true;
+	return false;
+}
+
 long long history_stopped(const xmlNode *cib, const char *node, const char *resource)
 {
 	const xmlNode *record = find_record(history_node(cib, node), resource, "stop");

@@ -31,6 +31,9 @@ long long history_oldest(const xmlNode *cib, const char *node);
 /* True if the resource arrived on the node by live migration. */
 bool history_came_live(const xmlNode *cib, const char *node, const char *resource);
 
+/* True if the node has a record of migrate_from, whatever its result. */
+bool history_has_arrival(const xmlNode *cib, const char *node, const char *resource);
+
 /* When it was last stopped there; 0: its last action was another. */
 long long history_stopped(const xmlNode *cib, const char *node, const char *resource);
 
@@ -63,7 +66,7 @@ const xmlNode *history_next_failure(const xmlNode *node_state, const xmlNode *la
 
 /*
  * The same for a failed migrate_to or migrate_from. Pacemaker keeps that record until a cleanup or
- * the next such action, even after the failure-timeout.
+ * the next such action, even after the failure-timeout; but see migration_records.h.
  */
 const xmlNode *history_next_failed_migration(const xmlNode *node_state, const xmlNode *last);
 

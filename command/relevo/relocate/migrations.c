@@ -10,6 +10,7 @@
 #include "base/log.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cib/migration_records.h"
 #include "cli/arena.h"
 #include "cli/format.h"
 #include "cli/message.h"
@@ -40,6 +41,7 @@ static void add_migration(struct migrations *list, const xmlDoc *cib, const char
 			.from = from,
 			.to = to,
 			.is_vm = cib_kind(primitive) == KIND_GUEST,
+			.was_on_target = history_has_arrival(xmlDocGetRootElement(cib), to, id),
 			.source_start = history_begun(xmlDocGetRootElement(cib), from, id),
 		};
 }
@@ -100,6 +102,21 @@ struct migrations migrations_parse(const char *text, const xmlDoc *cib)
 	for (int i = 0; i + 1 < words->count; i += 2)
 		add_migration(&list, cib, words->word[i], words->word[i + 1], "");
 	return list;
+}
+
+void migrations_clear_history(const struct migrations *migrations, long timeout_ms)
+{
+	for (int i = 0; i < migrations->count; i++) {
+		const struct migration *migration = &migrations->each[i];
+		struct deadline deadline = deadline_in(timeout_ms);
+		char why[REASON_MAX];
+
+		if (migration->was_on_target && migration_records_delete(migration->id,
+							migration->to, &deadline, why) < 0) {
+			cli_report("warning", "the records of earlier migrations stay: %s", why);
+			return;
+		}
+	}
 }
 
 int migrations_count_vms(const struct migrations *migrations)

@@ -19,6 +19,7 @@ struct migration {
 	const char *id, *from;
 	const char *to; /* the predicted target, or "" */
 	bool is_vm;
+	bool was_on_target;     /* the history has an earlier migration to `to` */
 	bool has_dependent;     /* a service that restarts is ordered after it */
 	long long source_start; /* history_begun() on `from`, when it was announced */
 	long estimate_ms;       /* with the link to itself; 0: unknown */
@@ -44,6 +45,9 @@ struct migrations migrations_predicted(const struct service_moves *predicted, co
 /* Converts to "RESOURCE SOURCE RESOURCE SOURCE", and back. Unknown resources are dropped. */
 const char *migrations_format(const struct migrations *migrations);
 struct migrations migrations_parse(const char *text, const xmlDoc *cib);
+
+/* Before they begin: deletes the earlier migrations to their targets (migration_records.h). */
+void migrations_clear_history(const struct migrations *migrations, long timeout_ms);
 
 int migrations_count_vms(const struct migrations *migrations);
 bool migrations_have_arrived(const struct migrations *migrations);

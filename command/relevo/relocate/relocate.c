@@ -153,7 +153,7 @@ void relocate_plan_migrations(struct relocation *relocation, const struct servic
 }
 
 /* An ACL may allow a user to move services, but not to change the cluster's properties. */
-void relocate_set_limit(struct relocation *relocation)
+void relocate_prepare_migrations(struct relocation *relocation)
 {
 	struct deadline deadline = deadline_in(relocation->timeout_ms);
 	char why[REASON_MAX];
@@ -163,6 +163,7 @@ void relocate_set_limit(struct relocation *relocation)
 	relocation->has_set_order |= r != 0;
 	if (r < 0)
 		cli_error(0, NULL, "restarting services may wait for all migrations: %s", why);
+	migrations_clear_history(&relocation->migrations, relocation->timeout_ms);
 	deadline = deadline_in(relocation->timeout_ms);
 	if (!migration_limit_is_needed(
 		    relocation->cib, migrations_count_vms(&relocation->migrations)))
@@ -774,7 +775,7 @@ static void prepare_failback(struct relocation *relocation)
 	}
 	xmlFreeDoc(cib);
 	extend_for_migrations(relocation);
-	relocate_set_limit(relocation);
+	relocate_prepare_migrations(relocation);
 }
 
 static int are_migrations_over(struct relocation *relocation, const xmlDoc *reply)
@@ -991,7 +992,7 @@ bool relocate_move(struct relocation *relocation)
 	begin_relocation(relocation);
 	relocate_set_failback_times(relocation);
 	extend_for_migrations(relocation);
-	relocate_set_limit(relocation);
+	relocate_prepare_migrations(relocation);
 	r = write_constraints(relocation, 1, 0);
 	if (r < 0 && r != -ETIMEDOUT) { /* after a timeout they may have been written */
 		relocate_remove_limit(relocation);
@@ -1049,7 +1050,7 @@ bool relocate_round_trip(struct relocation *relocation)
 	relocation->failback_time =
 		relocation->constraints.failback_from; /* even if the write times out */
 	begin_relocation(relocation);
-	relocate_set_limit(relocation);
+	relocate_prepare_migrations(relocation);
 	r = write_constraints(relocation, 1, 0);
 	if (r < 0 && r != -ETIMEDOUT) {
 		relocate_remove_limit(relocation);

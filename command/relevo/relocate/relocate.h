@@ -64,8 +64,10 @@ struct relocation {
 void relocate_plan_migrations(struct relocation *relocation, const struct service_moves *predicted,
 	const xmlDoc *cib, FILE *output);
 
-/* Sets the temporary limit and order that the planned migrations need, and removes them. */
-void relocate_set_limit(struct relocation *relocation);
+/* Clears the history for the planned migrations, and sets their temporary limit and order. */
+void relocate_prepare_migrations(struct relocation *relocation);
+
+/* Removes that limit and order. */
 void relocate_remove_limit(struct relocation *relocation);
 
 /* Records a problem for each resource that was restarted instead of migrated. False if any was. */

@@ -469,6 +469,56 @@ teardown() {
 	[ "$(boots g1)" = 1 ]
 }
 
+migrate_and_settle() { # GUEST NODE
+	move "$@"
+	until_true 90 is_on "$@"
+	lab wait-idle
+}
+
+# Sets a meta attribute of g1, which aborts the transition, while g1 migrates from $here.
+change_during_migration() { # NAME VALUE
+	send_daemon STOP "$there"
+	move g1 "$there"
+	until_true 60 migrating_agent "$here"
+	meta g1 "$@"
+	send_daemon CONT "$there"
+	lab wait-idle
+}
+
+enable_monitor() { # true|false
+	lab run c cibadmin --modify --xml-text "<op id='g1-monitor-1s' enabled='$1'/>"
+	lab wait-idle
+}
+
+has_migrations_to() { # NODE...: the targets in the history of g1
+	[ "$(lab run c cibadmin --query | sed -n 's/.* id="g1_migrate_.* migrate_target="\(.\)".*/\1/p' | xargs)" = "$*" ]
+}
+
+@test "a guest that is stopped during its second migration to a node does not keep running there" {
+	begin_migrations g1
+	migrate_and_settle g1 "$there"
+	enable_monitor false # it would clear the history
+	migrate_and_settle g1 "$here"
+	begin_migrations g1
+	change_during_migration target-role Stopped
+	enable_monitor true
+	said "$here" "migrated guest 'g1' to '$there'"
+	is_gone g1
+}
+
+# bats test_tags=night
+@test "only the last migration stays in the history, and the next one survives an aborted transition" {
+	begin_migrations g1
+	migrate_and_settle g1 "$there"
+	migrate_and_settle g1 "$here"
+	until_true 10 has_migrations_to "$here" "$here"
+	change_during_migration description changed
+	is_on g1 "$there"
+	none_done g1 start
+	no_failure
+	[ "$(boots g1)" = 1 ]
+}
+
 # bats test_tags=night
 @test "the target lacks its definition: it never runs there, and runs once" {
 	begin_migrations g1

@@ -561,7 +561,7 @@ static enum exit_code execute_drain(
 	char why[REASON_MAX];
 	int r;
 
-	relocate_set_limit(relocation);
+	relocate_prepare_migrations(relocation);
 	r = write_constraints(relocation, add_drain, why);
 	if (r < 0 && r != -ETIMEDOUT) /* after a timeout they may have been written */
 		relocate_remove_limit(relocation);

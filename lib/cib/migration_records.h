@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: GPL-2.0-or-later */
+/*
+ * From 2.1.5 on, Pacemaker keeps the result of a node's last migrate_from after the resource has
+ * left that node. If a transition is aborted during the next migration there, the scheduler pairs
+ * the new migrate_to with that old result (unpack_migrate_to_success), and concludes that the
+ * resource runs nowhere. It then never stops the VM on the target, and may start it elsewhere too.
+ *
+ * Deleting a record aborts the transition. Pacemaker resumes a migration after that, but restarts
+ * the VM if it now prefers another target. So records are best deleted while nothing migrates.
+ */
+#ifndef RELEVO_MIGRATION_RECORDS_H
+#define RELEVO_MIGRATION_RECORDS_H
+
+#include "base/deadline.h"
+#include "base/log.h"
+
+/*
+ * Deletes the results of the resource's earlier migrations to a node on which it does not run.
+ * Returns 0, also without such records or without Pacemaker, or -errno and `why`.
+ */
+int migration_records_delete(const char *resource, const char *node,
+	const struct deadline *deadline, char why[REASON_MAX]);
+
+/*
+ * The same for all nodes but the one on which it runs, and -EBUSY while the cluster is at work.
+ * An arrival that has failed stays, because relevo status reports it.
+ */
+int migration_records_sweep(const char *resource, const char *own_node,
+	const struct deadline *deadline, char why[REASON_MAX]);
+
+#endif
