@@ -569,7 +569,7 @@ static int mark_interrupted(const char *nic, struct cpu *cpus, int count)
 	return r;
 }
 
-/* Gets the CPUs of this node and which of them take the link's interrupts. */
+/* Gets the CPUs of this node and which of them take the link's interrupts; none if too many. */
 static enum balancer_result get_cpus(const char *nic, const struct deadline *deadline,
 	struct cpu ret[CPU_MAX], int *ret_count, char ret_reason[BALANCER_REASON_MAX])
 {
@@ -577,6 +577,12 @@ static enum balancer_result get_cpus(const char *nic, const struct deadline *dea
 	struct answer answer;
 	int count = helper_ask("topology", fields, NULL, deadline, &answer), r;
 
+	if (count == -EMSGSIZE) {
+		snprintf(ret_reason, BALANCER_REASON_MAX, "this node has more than %d CPUs",
+			CPU_MAX);
+		*ret_count = 0;
+		return BALANCER_OK;
+	}
 	if (count < 0)
 		return balancer_fail(BALANCER_FAILED, ret_reason,
 			"cannot read the CPUs of this node: %.200s", answer.text);
@@ -654,7 +660,7 @@ enum balancer_result balancer_place_plan(const struct balancer *balancer,
 		return balancer_fail(BALANCER_MISCONFIGURED, ret_reason,
 			"its configuration has a cpu-map, which conflicts with parameter 'cpus'");
 	result = get_cpus(placement->nic, deadline, cpus, &count, ret_reason);
-	if (result != BALANCER_OK)
+	if (result != BALANCER_OK || count == 0)
 		return result;
 	if (threads == 0 && given.threads > 0 && given.threads <= BALANCER_THREADS)
 		threads = given.threads;

@@ -1308,6 +1308,17 @@ has_stuck() { # INSTANCE: its table has the client, with the second server
 	[ -z "$(ls /run/relevo)" ]
 }
 
+@test "on a host with more than 1024 CPUs it starts unpinned, and validate-all says why" {
+	for cpus in auto 0; do
+		export HWLOC_SYNTHETIC='package:2 l3:33 core:8 pu:2' OCF_RESKEY_cpus=$cpus
+		$BALANCER start
+		OCF_CHECK_LEVEL=10 run -0 $BALANCER validate-all
+		[[ $output == *1024* ]]
+		run -1 grep -r cpu-map /run/relevo
+		$BALANCER stop
+	done
+}
+
 @test "its files are as many as it is told" {
 	OCF_RESKEY_maxfiles=2048 $BALANCER start
 	grep -qE '^Max open files +[0-9]+ +2048 ' "/proc/$(master)/limits"
