@@ -110,7 +110,7 @@ restart_nodes() {
 }
 
 setup() {
-	require_lab
+	require_lab all_home
 	rm -f "$STATE"/{fetched,upgraded,restarted,fail,kernel,reboot-*} "$STATE"/log/*/{new,relevo-upgrade.log}
 	printf '%s\n' a b c client >"$STATE/kernel" # who has to restart
 	touch "$STATE/upgraded" "$STATE/restarted"
