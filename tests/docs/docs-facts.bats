@@ -227,3 +227,15 @@ is_name() { # NAME KNOWN
 	run -0 python3 -B tests/support/defaults.py check "$BATS_TEST_TMPDIR/page.md"
 	[ "$(cut -d' ' -f2 <<<"$output" | LC_ALL=C sort | xargs)" = "--limit drain dump_wait handover ipport" ] || fail "$output"
 }
+
+@test "the manual page lists each option that is extended or refused when repeated" {
+	local column=2 field declared listed
+	for field in separator once; do
+		column=$((column + 1))
+		declared=$(find "$TESTS/../command" -name '*.c' -exec awk -F'"' -v field="^\t+[.]$field = " \
+			'/\.name = "/ { name = $2 } $0 ~ field { print "--" name }' {} + | sort | xargs)
+		listed=$(sed -n '/^| Subcommand | Extends/,/^$/p' "$TESTS/../man/relevo.md" | cut -d'|' -f$column |
+			grep -oe '--[a-z][a-z-]*' | sort | xargs)
+		[[ $declared && $declared = "$listed" ]] || fail "$field: $declared, but the page has $listed"
+	done
+}
