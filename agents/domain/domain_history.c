@@ -10,6 +10,7 @@
 #include "base/log.h"
 #include "base/state.h"
 #include "cib/migration_records.h"
+#include "cib/pacemaker.h"
 
 #define KEY      "history"
 #define CIB_PART 8 /* a call may take an eighth of the time that is left */
@@ -39,7 +40,7 @@ void domain_history_sweep(const struct call *call)
 	char progress[8], why[REASON_MAX];
 	struct state state;
 
-	if (!node || state_load(&state, call->state) < 0)
+	if (!node || !pacemaker_has_cib() || state_load(&state, call->state) < 0)
 		return;
 	/* The first monitor is part of a transition, such as a failover, and must not delay it. */
 	if (!state_get(&state, KEY, progress, sizeof(progress)))

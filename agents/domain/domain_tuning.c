@@ -30,7 +30,6 @@
 #include "guest/qemu.h"
 #include "guest/xen.h"
 
-#define CIB "/var/lib/pacemaker/cib/cib.xml"
 /* How soon it is tried again after an error, in ms. */
 #define RETRY_INTERVAL 60000
 /* How long one call of crm_resource may take, in ms; it usually takes about 20. */
@@ -88,11 +87,6 @@ static int make_fingerprint(
 	return 0;
 }
 
-static bool has_cluster(void)
-{
-	return getenv("CIB_file") || access(CIB, F_OK) == 0;
-}
-
 /* Must the attributes be written now? Notes in the state that it is tried. */
 static bool is_due(const struct domain *domain, const struct domain_utilization *wanted,
 	const char *path, const char *name, bool is_new)
@@ -103,7 +97,7 @@ static bool is_due(const struct domain *domain, const struct domain_utilization 
 	if (!wanted->cpu && !wanted->host_memory && !wanted->hv_memory && !wanted->unset_cpu &&
 		!wanted->unset_host_memory && !wanted->unset_hv_memory)
 		return false;
-	if (!has_cluster() || (!find_file(domain, path, file) && !is_new))
+	if (!pacemaker_has_cib() || (!find_file(domain, path, file) && !is_new))
 		return false;
 	load_state(&state, name);
 	if (is_new)

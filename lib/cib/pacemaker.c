@@ -2,7 +2,9 @@
 /* pacemaker: runs one of its tools as a child, and reads how that has ended. */
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/child.h"
 #include "base/cleanup.h"
@@ -67,4 +69,9 @@ bool pacemaker_own_name(char *ret, size_t size, const struct deadline *deadline)
 		return false;
 	snprintf(ret, size, "%.*s", (int)strcspn(text, "\n"), text);
 	return true;
+}
+
+bool pacemaker_has_cib(void)
+{
+	return getenv("CIB_file") || access("/var/lib/pacemaker/cib/cib.xml", F_OK) == 0;
 }
