@@ -12,16 +12,27 @@
 #include "base/json.h"
 #include "cli/arena.h"
 #include "cli/message.h"
+#include "net/prefix.h"
 
 #define MANIFEST_MAX 65536
 #define VERSION      1
 
+const char *backup_manifest_address(const char *text)
+{
+	struct prefix address;
+
+	if (!text || prefix_parse(text, &address) < 0 || prefix_unusable(&address))
+		return NULL;
+	return arena_printf("%s", text);
+}
+
 int backup_manifest_write(const char *guest, const struct backup_manifest *facts)
 {
-	json_auto_t *manifest = json_pack("{s:i, s:o, s:I, s:I, s:s, s:s*, s:b}", "version",
+	json_auto_t *manifest = json_pack("{s:i, s:o, s:I, s:I, s:s, s:s*, s:b, s:s*}", "version",
 		VERSION, "guest", json_text(guest), "time", (json_int_t)facts->time, "sequence",
 		(json_int_t)facts->sequence, "relevo", RELEVO_VERSION, "identity",
-		*facts->identity ? facts->identity : NULL, "clustered", facts->is_clustered);
+		*facts->identity ? facts->identity : NULL, "clustered", facts->is_clustered,
+		"address", facts->address);
 	auto_free char *json = json_dumps(manifest, JSON_INDENT(2));
 	const char *text = json ? arena_printf("%s\n", json) : NULL;
 
@@ -46,6 +57,7 @@ void backup_manifest_read(int directory_fd, struct backup_manifest *ret)
 	ret->is_known = is_missing || read_number(manifest, "version") == VERSION;
 	ret->identity = arena_printf("%s", json_member(manifest, "identity"));
 	ret->is_clustered = json_is_true(json_object_get(manifest, "clustered"));
+	ret->address = backup_manifest_address(json_member(manifest, "address"));
 	ret->time = read_number(manifest, "time");
 	ret->sequence = read_number(manifest, "sequence");
 }

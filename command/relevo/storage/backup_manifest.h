@@ -15,7 +15,11 @@ struct backup_manifest {
 	long long time;       /* of the copy; 0 if it is not recorded */
 	long long sequence;   /* orders a VM's backups in one directory without the clock; or 0 */
 	const char *identity; /* of a VM without a UUID of its own, in the arena; or "" */
+	const char *address;  /* by which load balancers reach the VM; or NULL */
 };
+
+/* A copy of the text in the arena, if a VM can have it as its IP address; otherwise NULL. */
+const char *backup_manifest_address(const char *text);
 
 /* Writes the file into the current directory. Returns 0 or -errno. */
 int backup_manifest_write(const char *guest, const struct backup_manifest *facts);

@@ -78,15 +78,18 @@ enum exit_code add_check_seed(struct add *add)
 		return EXIT_REFUSED;
 	if (problem)
 		return cli_error(0, NULL, "--address %s", problem);
-	if (address->family && address->length == PREFIX_NO_LENGTH)
+	if (add_has_seed() && address->family && address->length == PREFIX_NO_LENGTH)
 		return cli_error(0, "such as 192.0.2.155/24", "--address has no prefix length");
-	if (gateway->family && (!address->family || !prefix_contains(address, gateway)))
+	if (gateway->family && (!address->family || address->length == PREFIX_NO_LENGTH ||
+				       !prefix_contains(address, gateway)))
 		return cli_error(0, NULL, "--gateway is not in the network of --address");
 	if (add_has_seed() && !add_options.key && !add_options.user_data)
 		add_note(add,
 			"if this is a cloud image, nobody can log in, because those have no password: give --key=FILE or --user-data=FILE");
-	if (!add_has_seed() && (add_options.key || add_options.user_data || address->family))
-		add_note(add, "--key, --user-data and --address have no effect without --image");
+	if (!add_has_seed() && (add_options.key || add_options.user_data))
+		add_note(add, "--key and --user-data have no effect without --image");
+	if (!add_has_seed() && address->family)
+		add_note(add, "its address is recorded for load balancers, but not set in the VM");
 	return EXIT_OK;
 }
 

@@ -406,9 +406,9 @@ static int write_image(
 /* In a stream, a time would make the backup of an unchanged VM differ. Returns 0 or -errno. */
 static int write_manifest(struct backup *backup)
 {
-	struct backup_manifest manifest = { .identity = backup_identity(backup->guest),
-		.is_clustered = backup_is_clustered(backup->guest) };
+	struct backup_manifest manifest = { .identity = backup_identity(backup->guest) };
 
+	backup_describe_resource(backup->guest, &manifest);
 	backup->series.identity = manifest.identity;
 	if (!restic_options.repository) {
 		manifest.time = backup->time;

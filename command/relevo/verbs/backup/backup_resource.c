@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "balancing/served.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/file.h"
@@ -133,15 +134,18 @@ void backup_record(const char *domain, long long time)
 	xmlFreeDoc(cib);
 }
 
-bool backup_is_clustered(const char *domain)
+void backup_describe_resource(const char *domain, struct backup_manifest *manifest)
 {
 	struct deadline deadline = deadline_in(cli_options.timeout);
+	const xmlNode *primitive = NULL;
 	char why[REASON_MAX];
 	xmlDoc *cib = NULL;
-	bool found = getenv(BACKUP_RESOURCE_VARIABLE) ||
-		     (backup_read_cib(domain, &deadline, &cib, why) == 0 &&
-			     backup_find_resource(xmlDocGetRootElement(cib), domain));
 
+	if (backup_read_cib(domain, &deadline, &cib, why) == 0)
+		primitive = backup_find_resource(xmlDocGetRootElement(cib), domain);
+	manifest->is_clustered = primitive || getenv(BACKUP_RESOURCE_VARIABLE);
+	if (primitive)
+		manifest->address = backup_manifest_address(
+			cib_option(primitive, "meta_attributes", SERVED_VM_ADDRESS));
 	xmlFreeDoc(cib);
-	return found;
 }

@@ -4,10 +4,10 @@
 #define RELEVO_BACKUP_RESOURCE_H
 
 #include <libxml/tree.h>
-#include <stdbool.h>
 
 #include "base/deadline.h"
 #include "base/log.h"
+#include "storage/backup_manifest.h"
 
 /* --all names the resource in this variable, because an older release would refuse an option. */
 #define BACKUP_RESOURCE_VARIABLE "RELEVO_BACKUP_RESOURCE"
@@ -31,7 +31,7 @@ const xmlNode *backup_find_resource(const xmlNode *cib, const char *domain);
 /* Records the backup of a libvirt domain, if it is a VM of the cluster. Reports a failure. */
 void backup_record(const char *domain, long long time);
 
-/* True if the cluster answers, and has a resource for this libvirt domain. */
-bool backup_is_clustered(const char *domain);
+/* Fills in what the cluster knows about this libvirt domain, if it answers. */
+void backup_describe_resource(const char *domain, struct backup_manifest *manifest);
 
 #endif

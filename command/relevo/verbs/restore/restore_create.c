@@ -45,12 +45,19 @@ static bool was_interrupted(const struct restore *restore)
 	       access(arena_printf(RESTORE_WORKSPACE "%s", restore->guest.name), F_OK) == 0;
 }
 
+static struct backup_manifest read_manifest(const struct restore *restore)
+{
+	auto_close int directory_fd = open(restore->directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	struct backup_manifest manifest;
+
+	backup_manifest_read(directory_fd, &manifest);
+	return manifest;
+}
+
 /* Older backups do not say whether the VM was in a cluster, but a disk on DRBD does. */
 bool restore_create_is_needed(const struct restore *restore)
 {
-	auto_close int directory_fd = open(restore->directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	bool is_on_drbd = false, has_old_disk = false;
-	struct backup_manifest manifest;
 
 	if (restore->is_copy || restore->has_disk_directory || restore->users.cluster_error)
 		return false;
@@ -64,10 +71,9 @@ bool restore_create_is_needed(const struct restore *restore)
 	}
 	if (was_interrupted(restore))
 		return true;
-	backup_manifest_read(directory_fd, &manifest);
-	return !restore->present &&
-	       (restore_create_has_options() || is_on_drbd ||
-		       (manifest.is_clustered && !(restore->replace && has_old_disk)));
+	return !restore->present && (restore_create_has_options() || is_on_drbd ||
+					    (read_manifest(restore).is_clustered &&
+						    !(restore->replace && has_old_disk)));
 }
 
 /* relevo add looks for these beside the definition. Returns 0 or -errno. */
@@ -150,6 +156,7 @@ enum exit_code restore_create_guest(const struct restore *restore)
 	const char *name = restore->guest.name,
 		   *directory = arena_printf(RESTORE_WORKSPACE "%s", name);
 	const char *file = arena_printf("%s/guest.xml", directory);
+	const char *address = read_manifest(restore).address;
 	struct words *argv = words_split("relevo add --no-start");
 	enum exit_code code;
 
@@ -161,6 +168,8 @@ enum exit_code restore_create_guest(const struct restore *restore)
 	for (const struct param *row = rows; row->name; row++)
 		if (*row->str)
 			words_add(argv, arena_printf("--%s=%s", row->name, *row->str));
+	if (address && !create_options.address)
+		words_add(argv, arena_printf("--address=%s", address));
 	if (role_options.yes)
 		words_add(argv, "--yes");
 	words_add(argv, arena_printf("--timeout=%ldms", cli_options.timeout));

@@ -14,7 +14,7 @@
 
 /* The options that are passed to relevo add. */
 struct create_options {
-	const char *hosts, *home, *zone, *group, *folder, *bridge, *cpu;
+	const char *hosts, *home, *zone, *group, *folder, *bridge, *cpu, *address;
 };
 extern struct create_options create_options;
 
@@ -30,7 +30,8 @@ extern struct create_options create_options;
 		CREATE_OPTION("volume-group", "NAME", group, "the volume group"),                  \
 		CREATE_OPTION("folder", "DIRECTORY", folder, "a shared directory for the disks"),  \
 		CREATE_OPTION("bridge", "[NETWORK:]NAME,...", bridge, "the bridges"),              \
-		CREATE_OPTION("cpu", "MODEL", cpu, "the CPU model")
+		CREATE_OPTION("cpu", "MODEL", cpu, "the CPU model"),                               \
+		CREATE_OPTION("address", "ADDRESS", address, "the IP address for load balancers")
 
 bool restore_create_has_options(void);
 
