@@ -35,6 +35,22 @@ votes_with() { # WHICH NODE BREAKS TIES
 	votes
 }
 
+@test "one node of a pair starts alone: status names relevo recover, and that starts the services" {
+	lab wait-online
+	lab kill b
+	lab kill a
+	lab on a
+	until_true 60 lab run a sh -c 'crm_mon -1 | grep -q "DC: a .*WITHOUT quorum"'
+	lab run a crm_resource --resource fencing --meta --set-parameter target-role --parameter-value Stopped
+	lab run a crm configure primitive web ocf:pacemaker:Dummy
+	run -1 lab run a relevo status
+	[[ $output == *'recover --without'* ]]
+	lab run a relevo recover --without=b --yes
+	until_true 30 lab run a sh -c 'crm_resource --locate --resource web | grep -q "on: a"'
+	lab on b
+	lab wait-online
+}
+
 @test "the node that breaks ties is the one that corosync has" {
 	[[ $(votes_with lowest) == *" expected:2 tie:1" ]]
 	[[ $(votes_with highest) == *" tie:2" ]]

@@ -24,6 +24,12 @@ bool watchdog_waits_for_all(const char *conf)
 	       corosync_conf_number(conf, EXPECTED_VOTES, 0) == 3;
 }
 
+bool quorum_is_two_node(const char *conf)
+{
+	return corosync_conf_number(conf, "quorum.two_node", 0) == 1 &&
+	       corosync_conf_count(conf) == 2 && !corosync_conf_has_qdevice(conf);
+}
+
 /* man/relevo-quorumd.md says why the algorithm lms does not replace the daemon. */
 bool watchdog_needs_quorumd(const char *conf)
 {

@@ -20,6 +20,9 @@ bool watchdog_suits_quorum(const char *conf);
 bool watchdog_needs_quorumd(const char *conf);
 bool watchdog_waits_for_all(const char *conf);
 
+/* True for a pair without a third vote. two_node implies wait_for_all (votequorum(5)). */
+bool quorum_is_two_node(const char *conf);
+
 /* Adds or removes all that diskless sbd needs. */
 char *watchdog_add_to_corosync(char *conf, const struct cluster_timeouts *timeouts);
 char *watchdog_remove_from_corosync(char *conf);

@@ -307,11 +307,14 @@ static void show_wait_for_all(const struct cluster_query *query, FILE *to)
 {
 	const char *conf = query->corosync_conf;
 
-	if (!query->cluster.quorate && conf && watchdog_needs_quorumd(conf) &&
-		watchdog_waits_for_all(conf))
-		fputs("(This node waits for the other one, or for qnetd if it ran last. Only if you have seen that "
-		      "the other node is off and stays off, run relevo recover --without=HOST with its name.)\n",
-			to);
+	if (query->cluster.quorate || !conf)
+		return;
+	if (quorum_is_two_node(conf) ||
+		(watchdog_needs_quorumd(conf) && watchdog_waits_for_all(conf)))
+		fprintf(to,
+			"(This node waits for the other one%s. Only if you have seen that "
+			"the other node is off and stays off, run relevo recover --without=HOST with its name.)\n",
+			quorum_is_two_node(conf) ? "" : ", or for qnetd if it ran last");
 }
 
 /* Pacemaker limits the number of concurrent actions on a node. */

@@ -99,6 +99,7 @@ static struct words plan_replicas(
 static enum exit_code check_cluster(const struct cluster_query *query, int node)
 {
 	const struct cluster_node *missing = &query->cluster.node[node];
+	const char *conf = query->corosync_conf;
 
 	if (node_set_has(cluster_members(&query->cluster), node) ||
 		votes_has_member(&query->votes, missing->id))
@@ -107,7 +108,7 @@ static enum exit_code check_cluster(const struct cluster_query *query, int node)
 	if (query->lacks_dc)
 		return cli_error(0, "try again in a minute", "Pacemaker is still starting");
 	if (!query->cluster.quorate &&
-		!(query->corosync_conf && watchdog_waits_for_all(query->corosync_conf)))
+		!(conf && (watchdog_waits_for_all(conf) || quorum_is_two_node(conf))))
 		return cli_error(0, "start the quorum node or qnetd first",
 			"this host has no quorum, and would have none without '%s' either",
 			missing->name);
