@@ -177,7 +177,7 @@ help_section() { # HEADING
 @test "each subcommand's help and manual have a description, named arguments, choices, examples and exit codes" {
 	local names name word line choices=0
 	names=$(relevo --help | awk '/^  [a-z]/ { print $1 }')
-	[ "$(wc -l <<<"$names")" = "$(grep -r '^const struct subcommand ' "$TESTS/../command" | wc -l)" ]
+	[ "$(wc -l <<<"$names")" = "$(grep -r '^const struct subcommand .* = {' "$TESTS/../command" | wc -l)" ]
 	groff -man -Tascii -rLL=2000n -P-cbou <(relevo --manpage) | tr -s ' \n' ' ' >manual
 	for name in $names; do
 		relevo "$name" --help >help
@@ -471,6 +471,20 @@ monitor_is() { # CODE REASON [RESOURCE]
 
 watched() { # TIMES
 	[ "$(wc -l <watched)" -ge "$1" ]
+}
+
+@test "before a DC is elected, Corosync's votes count, and not the saved CIB's quorum" {
+	as_cluster
+	for tool in crm_mon crm_simulate; do
+		sed "s,exec [^ ]*,exec $(command -v $tool)," bin/cibadmin >bin/$tool
+	done
+	printf '#!/bin/sh\necho "ok 1 2 1:1:?"\n' >votes
+	chmod 755 votes bin/*
+	grep -q 'have-quorum="\(1\|true\)"' cib.xml
+	mount --bind votes /usr/libexec/relevo/votes
+	run relevo status --timeout=40s
+	umount -l /usr/libexec/relevo/votes
+	[[ $status = 1 && $output == *"this partition has no quorum"* ]] || fail "$output"
 }
 
 @test "drill: a node whose votes the others need is not cut" {
