@@ -807,6 +807,7 @@ static int run_failback(struct relocation *relocation)
 	if (r < 0)
 		return r;
 	relocation->idle_since = 0;
+	relocation->boot_reported = false;
 	relocate_set_times(relocation);
 	relocation->constraints.away_until = time(NULL) - CLOCK_SKEW_S;
 	r = renew_constraints(relocation, earlier_signals);
