@@ -3,7 +3,7 @@
 # lab: uml
 # night: the tutorial's cluster is built twice
 # disaster: a VM comes back from restic into a new cluster, by the commands of docs/backup.md. The
-# repository is on the third host, which keeps nothing else.
+# repository is on the third host, which survives with its configuration.
 # shellcheck disable=SC2034 # for tutorial.bash
 NETWORK=10.129.9
 BMCS="--bmc=a:$NETWORK.21,b:$NETWORK.22,c:$NETWORK.23 --bmc-password-file=/etc/bmc"
@@ -44,6 +44,7 @@ from_manual() { # BEGINNING
 }
 
 @test "both hosts are wiped, and the VMs come back in another order, with their data and addresses" {
+	on c "tar -C / -cf /var/log/system.tar etc/corosync etc/default/sbd var/lib/pacemaker/cib; sync"
 	for node in a b c; do lose $node; done
 	replace a
 	replace b
@@ -51,6 +52,10 @@ from_manual() { # BEGINNING
 	lab on c
 	until_true 60 lab run c true
 	prepare c
+	on c 'tar -C / -xf /var/log/system.tar'
+	run -2 on a "relevo join b --vote=c --watchdog $BMCS --yes --timeout=60s"
+	[[ $output == *backup.md* ]]
+	on c "$(grep '^systemctl stop' "$TESTS/../docs/backup.md")"
 	build_cluster
 	command=$(from_manual 'relevo restore')
 	for guest in g3 g1; do
@@ -60,6 +65,7 @@ from_manual() { # BEGINNING
 		has_record b $guest "$(<"$STATE/stamp-$guest")"
 		on b "xmllint --xpath 'concat(//uuid, //mac/@address)' /etc/relevo/$guest.xml" | diff - "$STATE/identity-$guest"
 	done
+	step 4
 	until_true 60 on a 'relevo status --timeout=60s'
 }
 

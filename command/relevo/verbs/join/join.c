@@ -128,7 +128,7 @@ static const struct param rows[] = {
 		.name = "bmc-password-file",
 		.value_name = "FILE",
 		.path = &join_options.bmc_password,
-		.summary = "File with the password for the BMCs.",
+		.summary = "File with the password for the BMCs, which only root may read.",
 	},
 	{
 		.name = "fence",

@@ -218,6 +218,16 @@ static bool is_unfinished_cluster(const struct join *join, const char *conf)
 		       strcmp(conf, join->old_conf + marker_length) == 0);
 }
 
+/* A quorum node may have outlived its cluster, but only the user can know that. */
+static const char *advise_on_other_cluster(const struct join *join, const struct join_host *host)
+{
+	if (host == join->quorum_host)
+		return arena_printf(
+			"run relevo join %s on a VM host of that cluster; if all are lost, see \"After the loss of both hosts\" in docs/backup.md",
+			join->self);
+	return arena_printf("if '%s' is up, run it there: relevo join %s", host->name, join->self);
+}
+
 /*
  * A joining host must have the distribution's corosync.conf, or already be in this cluster. A host
  * without a cluster never replaces another host's cluster, because it may itself have been
@@ -242,9 +252,7 @@ static enum exit_code check_cluster_conf(const struct join *join, const struct j
 	if (atoi(resources) > 0
 			? join->is_new_cluster || is_default
 			: join->is_new_cluster && !is_default && !is_unfinished_cluster(join, conf))
-		return cli_error(0,
-			arena_printf("if '%s' is up, run it there: relevo join %s", host->name,
-				join->self),
+		return cli_error(0, advise_on_other_cluster(join, host),
 			"nothing was done: '%s' is in a cluster of its own", host->name);
 	if (!is_default && !lists_this_host(join, host))
 		return cli_error(0, "run relevo join on a running node of the cluster",
