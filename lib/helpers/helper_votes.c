@@ -7,7 +7,8 @@
  * votes that all nodes have, also those that are lost, and the node that decides who goes on if
  * just half of them are left. With a quorum device the answer ends like "device:1 cast:1,2": its
  * votes, and the nodes that have them. Each node has its own connection to the device, so the total
- * differs between nodes; the answer has that of this node.
+ * differs between nodes; the answer has that of this node. The last word is "inquorate" if this
+ * node has no quorum, which wait_for_all withholds even from enough votes.
  */
 #include <corosync/cmap.h>
 #include <corosync/votequorum.h>
@@ -25,7 +26,7 @@
 static struct {
 	uint32_t count, id[NODES], expected, device_votes;
 	bool has_device_vote[NODES];
-	bool too_many;
+	bool too_many, is_quorate;
 	bool told, ties; /* auto_tie_breaker is on */
 } ring;
 
@@ -34,7 +35,7 @@ static void take_nodes(votequorum_handle_t handle, uint64_t context, uint32_t qu
 {
 	(void)handle;
 	(void)context;
-	(void)quorate;
+	ring.is_quorate = quorate;
 	for (uint32_t i = 0; i < count; i++) {
 		if (nodes[i].state != VOTEQUORUM_NODESTATE_MEMBER ||
 			nodes[i].nodeid == VOTEQUORUM_QDEVICE_NODEID)
@@ -188,6 +189,6 @@ int main(void)
 	add_tie(text, sizeof(text));
 	add_device(text, sizeof(text));
 	/* helper_answer() would cut a long list of names. */
-	printf("ok %s\n", text);
+	printf("ok %s%s\n", text, ring.is_quorate ? "" : " inquorate");
 	return fflush(stdout) == 0 ? 0 : 1;
 }

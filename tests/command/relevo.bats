@@ -473,12 +473,12 @@ watched() { # TIMES
 	[ "$(wc -l <watched)" -ge "$1" ]
 }
 
-@test "before a DC is elected, Corosync's votes count, and not the saved CIB's quorum" {
+@test "before a DC is elected, Corosync's quorum counts, and not that of the saved CIB" {
 	as_cluster
 	for tool in crm_mon crm_simulate; do
 		sed "s,exec [^ ]*,exec $(command -v $tool)," bin/cibadmin >bin/$tool
 	done
-	printf '#!/bin/sh\necho "ok 1 2 1:1:?"\n' >votes
+	printf '#!/bin/sh\necho "ok 1 1 1:1:? inquorate"\n' >votes
 	chmod 755 votes bin/*
 	grep -q 'have-quorum="\(1\|true\)"' cib.xml
 	mount --bind votes /usr/libexec/relevo/votes

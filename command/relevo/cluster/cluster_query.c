@@ -272,7 +272,7 @@ static void mark_starting_nodes(struct cluster_query *query)
 	query->lacks_dc =
 		!cluster_from_file() && query->votes.total && !*xml_get(cluster->cib, "dc-uuid");
 	/* Only a DC updates have-quorum, which is otherwise that of the saved CIB. */
-	if (query->lacks_dc && query->votes.total < query->votes.quorum)
+	if (query->lacks_dc && query->votes.lacks_quorum)
 		cluster->quorate = false;
 	for (int i = 0; i < cluster->nodes && query->lacks_dc; i++)
 		if (cluster->node[i].state == NODE_LOST &&

@@ -74,6 +74,7 @@ bool votes_read(struct votes *ret, const char *line)
 	text = read_members(&votes, text + used);
 	if (!text)
 		return false;
+	votes.lacks_quorum = strstr(text, " inquorate") != NULL;
 	*ret = votes;
 	ret->expected = ret->total;
 	if (sscanf(text, " expected:%d%n", &ret->expected, &used) == 1)

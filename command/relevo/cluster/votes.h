@@ -17,6 +17,7 @@ struct votes {
 	int device;        /* the votes of the quorum device; 0: there is none */
 	int expected;      /* with the votes of nodes that are lost already */
 	long tie;          /* the node that breaks a tie; 0: none */
+	bool lacks_quorum;
 	int count;
 	struct {
 		long id; /* the node id in Corosync and Pacemaker */
