@@ -41,12 +41,15 @@ votes_with() { # WHICH NODE BREAKS TIES
 	lab kill a
 	lab on a
 	until_true 60 lab run a sh -c 'crm_mon -1 | grep -q "DC: a .*WITHOUT quorum"'
-	lab run a crm_resource --resource fencing --meta --set-parameter target-role --parameter-value Stopped
+	[[ $(votes) == "ok 1 1 "*" inquorate" ]]
+	cuts=$(power_cuts b)
 	lab run a crm configure primitive web ocf:pacemaker:Dummy
 	run -1 lab run a relevo status
 	[[ $output == *'recover --without'* ]]
 	lab run a relevo recover --without=b --yes
 	until_true 30 lab run a sh -c 'crm_resource --locate --resource web | grep -q "on: a"'
+	[ "$(power_cuts b)" = "$cuts" ]
+	run ! lab run b true
 	lab on b
 	lab wait-online
 }

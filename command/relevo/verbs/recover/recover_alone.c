@@ -131,6 +131,9 @@ enum exit_code recover_alone(
 	if (node < 0 || check_cluster(query, node) != EXIT_OK)
 		return EXIT_REFUSED;
 	plan.confirm = missing = cluster->node[node].name;
+	/* With quorum, startup fencing would switch the host on before the next confirmation. */
+	if (!cluster->quorate && quorum_is_two_node(query->corosync_conf))
+		plan_add_step(&plan, self, "stonith_admin --confirm %s", missing);
 	if (!cluster->quorate || cluster->node[node].state == NODE_LOST) {
 		step = plan_add_step(&plan, self, "relevo_confirm_off %s", missing);
 		step->title = arena_printf("confirming that %s is off", missing);
