@@ -196,6 +196,8 @@ FILE=/etc/relevo/www.cfg
 	changes_nothing 'nothing would be left' change www address=-192.0.2.100
 	changes_nothing "there is a service 'www'" add www --image=system.qcow2 --folder="$WORK/shared"
 	changes_nothing "'www' has the address" change web1 address=192.0.2.100
+	run relevo add twin --image=system.qcow2 --folder="$WORK/shared" --address=192.0.2.151/24 --print
+	has "$output" "warning: 'web1'"
 	crm_attribute --name relevo-service-www.version --update 2
 	changes_nothing "version '2'" change www port=81
 }

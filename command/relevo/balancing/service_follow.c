@@ -195,6 +195,8 @@ static enum exit_code check_vm_address(const xmlNode *cib, const char *vm, const
 	if (user && served_find(cib, user, &service))
 		return cli_error(0, "choose another address", "the service '%s' has the address %s",
 			user, address);
+	if (user)
+		cli_report(vm, "warning: '%s' has its address %s too", user, address);
 	return EXIT_OK;
 }
 

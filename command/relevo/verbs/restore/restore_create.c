@@ -168,8 +168,10 @@ enum exit_code restore_create_guest(const struct restore *restore)
 	for (const struct param *row = rows; row->name; row++)
 		if (*row->str)
 			words_add(argv, arena_printf("--%s=%s", row->name, *row->str));
-	if (address && !create_options.address)
+	if (address && !create_options.address) {
+		cli_report(name, "had the address %s (--address records another)", address);
 		words_add(argv, arena_printf("--address=%s", address));
+	}
 	if (role_options.yes)
 		words_add(argv, "--yes");
 	words_add(argv, arena_printf("--timeout=%ldms", cli_options.timeout));
