@@ -387,8 +387,8 @@ assert report["findings"] == [] and [hint["check"] for hint in report["hints"]] 
 	rm /etc/nut/upsmon.conf
 	echo "${current[1]/--linger/}" >/etc/ups/upsmon.conf
 	finds ups-command "SHUTDOWNCMD in /etc/ups/upsmon.conf runs relevo shutdown without --linger"
-	echo "${current[1]//\"/}" >/etc/ups/upsmon.conf
-	finds ups-command "SHUTDOWNCMD in /etc/ups/upsmon.conf runs relevo shutdown without quotes"
+	echo "${current[1]/--yes/}" | tr -d '"' >/etc/ups/upsmon.conf
+	finds ups-command "SHUTDOWNCMD in /etc/ups/upsmon.conf runs relevo shutdown without quotes and --yes"
 	rm /etc/ups/upsmon.conf
 }
 

@@ -71,6 +71,7 @@ relevo_find_ups_omissions() (
 	line=$(printf '%s\n' "$text" | sed -z 's/\\\n//g' | grep -a '^[[:space:]]*SHUTDOWNCMD[[:space:]]' | tail -n 1)
 	printf %s "$line" | grep -qE 'relevo[^[:alnum:]]* shutdown' || exit 0
 	printf %s "$line" | grep -qE 'SHUTDOWNCMD[[:space:]]+"' || printf 'quotes ' # only one word would run
+	printf %s "$line" | grep -qE ' (--yes|-y)' || printf '%s ' --yes
 	for word in systemd-run --linger; do
 		printf %s "$line" | grep -qe $word || printf '%s ' $word
 	done
