@@ -55,7 +55,7 @@ from_manual() { # BEGINNING
 	on c 'tar -C / -xf /var/log/system.tar'
 	run -2 on a "relevo join b --vote=c --watchdog $BMCS --yes --timeout=60s"
 	[[ $output == *backup.md* ]]
-	on c "$(grep '^systemctl stop' "$TESTS/../docs/backup.md")"
+	on c "$(grep -A1 '^systemctl stop' "$TESTS/../docs/backup.md")"
 	build_cluster
 	command=$(from_manual 'relevo restore')
 	for guest in g3 g1; do
