@@ -132,6 +132,7 @@ addresses() {
 		relevo change g5 "$word"
 		lab run b cp /run/old.xml /etc/relevo/g5.xml
 		relevo change g5 "$word"
+		lab run b sh -ec 'cmp /run/old.xml /etc/relevo/g5.xml.replaced; rm /etc/relevo/g5.xml.replaced'
 		goes_on
 		run -2 lab run a relevo change g5 "$word" --yes
 	done
