@@ -213,7 +213,7 @@ from promises import Promises
 chaos.HEALTHY_S, chaos.SETTLED_S = 0.4, 0.2
 class Quiet(chaos.Chaos):
     def __init__(self, answers):
-        self.promises, self.answers = Promises(1, lambda words: None), answers
+        self.promises, self.answers, self.history = Promises(1, lambda words: None), answers, []
     def turn(self):
         chaos.time.sleep(0.05)
     def missing(self):
