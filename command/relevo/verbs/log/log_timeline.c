@@ -392,13 +392,15 @@ static int compare_records(const void *one, const void *other)
 
 struct log_event *log_timeline_build(struct log_record records[], int count, const xmlNode *cib)
 {
-	struct timeline timeline = { .cib = cib, .first = records, .end = records + count };
+	struct timeline timeline = { .cib = cib, .first = records };
 
+	if (!count)
+		return NULL;
+	timeline.end = records + count;
 	timeline.last = &timeline.events;
 	for (int i = 0; i < count; i++)
 		records[i].number = i;
-	if (count)
-		qsort(records, (size_t)count, sizeof(*records), compare_records);
+	qsort(records, (size_t)count, sizeof(*records), compare_records);
 	for (int i = 0; i < count; i++)
 		follow(&timeline, &records[i]);
 	return timeline.events;
