@@ -133,10 +133,11 @@ print(*(one["about"] for one in json.load(sys.stdin)["problems"] if "back" in on
 	[[ $output != *'10 %'* ]] || fail "$output"
 }
 
-# The memory of relevo, in KiB, when it starts the child process for a VM.
+# The memory of relevo, in KiB, when it starts the child process for a VM. This takes the plain build,
+# because the address sanitizer keeps freed memory.
 memory_at_fork() {
 	stand_in ssh "awk '/^RssAnon/ { print \$2 }' /proc/\$PPID/status >$WORK/memory; echo; echo '<relevo-reply>'"
-	relevo backup --all /srv --print --timeout=60s >/dev/null 2>&1 && cat memory
+	"$TESTS/../build/command/relevo" backup --all /srv --print --timeout=60s >/dev/null 2>&1 && cat memory
 }
 
 # A fork takes time in proportion to the memory, which would make the total grow with the square of the VMs.
