@@ -1019,8 +1019,8 @@ bool relocate_move(struct relocation *relocation)
 
 		if (service->change != MOVE_NONE && !move_is_home(service))
 			relocate_record_problem(relocation,
-				"'%s' did not start on '%s' (relevo status shows why)", service->id,
-				service->home);
+				"'%s' does not run on '%s' (relevo status and relevo log show why)",
+				service->id, service->home);
 	}
 	return !*relocation->record->problem;
 }

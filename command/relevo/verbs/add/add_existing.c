@@ -36,7 +36,8 @@ static void set_vcpus(struct add *add, xmlNode *domain)
 	if (add_is_xen(add) && !xml_child(xml_child(domain, "cpu"), "topology"))
 		return;
 	guest_set_topology(domain, add->vcpus, add->vcpus);
-	add_note(add, "its CPU topology becomes one socket with %s cores", count);
+	add_note(add, "its CPU topology becomes one socket with %s core%s", count,
+		add->vcpus == 1 ? "" : "s");
 }
 
 /* Returns the document. After a refusal it frees that, and returns NULL. */

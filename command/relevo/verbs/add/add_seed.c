@@ -89,7 +89,8 @@ enum exit_code add_check_seed(struct add *add)
 	if (!add_has_seed() && (add_options.key || add_options.user_data))
 		add_note(add, "--key and --user-data have no effect without --image");
 	if (!add_has_seed() && address->family)
-		add_note(add, "its address is recorded for load balancers, but not set in the VM");
+		add_note(add,
+			"it keeps its own network settings; the address is recorded for load balancers");
 	return EXIT_OK;
 }
 
