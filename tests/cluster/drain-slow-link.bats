@@ -54,7 +54,7 @@ sent_bytes() {
 	rate=$((${#GUESTS[@]} * $(used_bytes g1) / (3 * TIMEOUT_S)))
 	lab run a tc qdisc add dev eth0 root tbf rate $((8 * rate))bit burst 64kb latency 50ms
 	lab run c relevo drain a --yes --timeout=60s >"$said" 2>&1 3>&- &
-	until_true 60 grep -q "is migrating (1 of 6 done" "$said" || fail "$(<"$said")"
+	until_true 60 grep -q "has arrived on b (1 of 6)" "$said" || fail "$(<"$said")"
 	lab run c kill_and_wait -TERM -x relevo
 	wait $! || true
 	[[ $(<"$said") == *"6 VMs migrate, 1 at a time, in about"*"has arrived on b (1 of 6), about"* ]] || fail "$(<"$said")"
