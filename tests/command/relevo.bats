@@ -177,7 +177,7 @@ help_section() { # HEADING
 @test "each subcommand's help and manual have a description, named arguments, choices, examples and exit codes" {
 	local names name word line choices=0
 	names=$(relevo --help | awk '/^  [a-z]/ { print $1 }')
-	[ "$(wc -l <<<"$names")" = "$(grep -r '^const struct subcommand .* = {' "$TESTS/../command" | wc -l)" ]
+	[ "$(wc -l <<<"$names")" = "$(grep -r --include='*.c' '^const struct subcommand ' "$TESTS/../command" | wc -l)" ]
 	groff -man -Tascii -rLL=2000n -P-cbou <(relevo --manpage) | tr -s ' \n' ' ' >manual
 	for name in $names; do
 		relevo "$name" --help >help
