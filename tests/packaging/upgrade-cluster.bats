@@ -138,7 +138,8 @@ findings() { # NODE
 		[ "$(findings $node)" = "default-io migration-limit ups-command watchdog-network" ] ||
 			fail "$(cat "$STATE/doctor-$node")"
 	done
-	relevo $(sed -n "s/.*fix:  on $A, run: relevo //p" "$STATE/doctor-$A")
+	read -ra words < <(sed -n "s/.*fix:  on $A, run: relevo //p" "$STATE/doctor-$A")
+	relevo "${words[@]}"
 	on $A sh -ec "$(sed -n 's/^  try:  \(crm_attribute\)/\1/p' "$STATE/doctor-$A")" </dev/null
 	configure_ups <"$HERE/docs/maintenance.md"
 	for node in $A $B; do
