@@ -184,7 +184,7 @@ findings() { # NODE
 	booted_with_state 3 1
 	((first >= written))
 	for channel in mail webhook; do
-		until_true 60 grep -q "Failover: $A was fenced" "$STATE/log/client/$channel"
+		until_true 60 grep -q "$A was fenced" "$STATE/log/client/$channel"
 	done
 	has_ended $B 0
 }
