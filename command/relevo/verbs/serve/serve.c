@@ -174,10 +174,9 @@ const struct subcommand serve_subcommand = {
 		"For an existing service, the command copies your additions to "
 		"/etc/relevo/SERVICE.cfg to all of its hosts, and finishes an interrupted command.",
 	.arguments = argument_help,
-	.examples =
-		"relevo serve www --address=192.0.2.100/24 --to='web*:80' --sticky\n"
-		"relevo serve www --address=192.0.2.101/24,192.0.2.102/24 --to='web*:80'\n"
-		"relevo serve db --address=2001:db8::100/64 --to='db*:5432' --tcp --print\n",
+	.examples = "relevo serve www --address=192.0.2.100/24 --to='web*:80' --sticky\n"
+		    "relevo serve www --address=192.0.2.101/24,192.0.2.102/24 --to='web*:80'\n"
+		    "relevo serve db --address=2001:db8::100/64 --to='db*:5432' --tcp --print\n",
 	.exit_status[EXIT_OK] = "The service runs, or there was nothing to do.",
 	.exit_status[EXIT_PROBLEM] =
 		"A step failed. The output shows whether the changes were rolled back.",
