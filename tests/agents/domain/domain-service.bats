@@ -677,3 +677,31 @@ children() { # LEVEL: of a monitor, as many lines
 	until_true 20 sh -c "! grep -q failed /run/relevo/domain-guest.utilization"
 	[ "$(grep -ca 'utilization attributes of guest' /var/log/messages)" = $((before + 1)) ]
 }
+
+# Each record is NAME:CALL-ID:TARGET.
+node_history() { # NODE RECORD...
+	local record name call target
+	echo "<node_state id='$1'><lrm id='$1'><lrm_resources><lrm_resource id='guest'>"
+	for record in "${@:2}"; do
+		IFS=: read -r name call target <<<"$record"
+		echo "<lrm_rsc_op id='guest_${name}_0' call-id='$call' interval='0' migrate_target='$target'/>"
+	done
+	echo "</lrm_resource></lrm_resources></lrm></node_state>"
+}
+
+# Prints the call ids that a migration to b leaves. It fails after that step, because no guest runs.
+calls_left() { # HISTORY
+	local file=$BATS_TEST_TMPDIR/history.xml
+	cibadmin --empty | sed "s|<status/>|<status>${1//$'\n'/}</status>|" >"$file"
+	CIB_file=$file META_migrate_source=a META_migrate_target=b "$DOMAIN" migrate_to >&2 || true
+	sed 's/>/&\n/g' "$file" | sed -n 's/.*call-id=.\([-0-9]*\).*/\1/p' | xargs
+}
+
+@test "a migration deletes only the superseded records of migrations to its target" {
+	guest_with $IDLE
+	source=$(node_history a migrate_to:1:b last:2 migrate_from:3:a)
+	left=$(node_history b migrate_from:4:b migrate_to:5:a last:6)
+	[ "$(calls_left "$source$left")" = "2 3 5 6" ]
+	[ "$(calls_left "$(node_history a migrate_to:-1:b last:2)$left")" = "-1 2 5 6" ]
+	[ "$(calls_left "$source$(node_history b last:4 migrate_from:5:b)")" = "1 2 3 4 5" ]
+}
