@@ -684,16 +684,16 @@ node_history() { # NODE RECORD...
 	echo "<node_state id='$1'><lrm id='$1'><lrm_resources><lrm_resource id='guest'>"
 	for record in "${@:2}"; do
 		IFS=: read -r name call target <<<"$record"
-		echo "<lrm_rsc_op id='guest_${name}_0' call-id='$call' interval='0' migrate_target='$target'/>"
+		echo "<lrm_rsc_op id='guest_${name}_0' operation='$name' call-id='$call' rc-code='0' interval='0' migrate_target='$target'/>"
 	done
 	echo "</lrm_resource></lrm_resources></lrm></node_state>"
 }
 
-# Prints the call ids that a migration to b leaves. It fails after that step, because no guest runs.
-calls_left() { # HISTORY
+# Prints the call ids that an action leaves. A migration to b fails after that step, because no guest runs.
+calls_left() { # HISTORY [ACTION]
 	local file=$BATS_TEST_TMPDIR/history.xml
 	cibadmin --empty | sed "s|<status/>|<status>${1//$'\n'/}</status>|" >"$file"
-	CIB_file=$file META_migrate_source=a META_migrate_target=b "$DOMAIN" migrate_to >&2 || true
+	CIB_file=$file META_migrate_source=a META_migrate_target=b "$DOMAIN" "${2-migrate_to}" >&2 || true
 	sed 's/>/&\n/g' "$file" | sed -n 's/.*call-id=.\([-0-9]*\).*/\1/p' | xargs
 }
 
@@ -704,4 +704,17 @@ calls_left() { # HISTORY
 	[ "$(calls_left "$source$left")" = "2 3 5 6" ]
 	[ "$(calls_left "$(node_history a migrate_to:-1:b last:2)$left")" = "-1 2 5 6" ]
 	[ "$(calls_left "$source$(node_history b last:4 migrate_from:5:b)")" = "1 2 3 4 5" ]
+}
+
+@test "a later monitor deletes those records too, but not while another action is pending" {
+	guest_with $IDLE
+	"$DOMAIN" start
+	source=$(node_history a migrate_to:1:b last:2 migrate_from:3:a)
+	left=$(node_history b migrate_from:4:b migrate_to:5:a last:6)
+	pending=$(node_history c last:-1 | sed "s/ interval=/ op-status='-1'&/")
+	export META_on_node=a META_interval=10000
+	[ "$(calls_left "$source$left" monitor)" = "1 2 3 4 5 6" ]
+	[ "$(calls_left "$source$left$pending" monitor)" = "1 2 3 4 5 6 -1" ]
+	[ "$(calls_left "$source$left$(node_history c migrate_to:7:a)" monitor)" = "1 2 3 4 5 6 7" ]
+	[ "$(calls_left "$source$left" monitor)" = "2 3 5 6" ]
 }
