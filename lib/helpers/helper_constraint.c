@@ -77,7 +77,8 @@ static int run_query(struct pacemaker_call *call, char **ret_text)
 /* Returns the CIB for xmlFreeDoc(), or NULL if all requests have failed. */
 static xmlDoc *read_views(void)
 {
-	struct pacemaker_call call = { .argv = (const char *[]){ PACEMAKER_CIB, NULL } };
+	const char *argv[] = { PACEMAKER_CIB, NULL };
+	struct pacemaker_call call = { .argv = argv };
 	auto_free char *text = NULL;
 	int r = run_query(&call, &text);
 	xmlDoc *document = r == PACEMAKER_DONE ? xml_read_bare(text, call.size) : NULL;
@@ -184,7 +185,8 @@ static bool needs_history(const struct constraint_request *request)
 /* When the peer was last fenced. Without a history that is not proven, and the result is 0. */
 static long long read_fencing_time(const char *peer)
 {
-	struct pacemaker_call call = { .argv = (const char *[]){ PACEMAKER_FENCINGS(peer), NULL } };
+	const char *argv[] = { PACEMAKER_FENCINGS(peer), NULL };
+	struct pacemaker_call call = { .argv = argv };
 	auto_free char *text = NULL;
 
 	if (run_query(&call, &text) != PACEMAKER_DONE)

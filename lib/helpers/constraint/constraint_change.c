@@ -194,7 +194,8 @@ static int write_creations(
 static bool create_together(const struct constraint_request requests[], int count,
 	const xmlNode *cib, const struct deadline *deadline)
 {
-	struct pacemaker_call call = { .argv = (const char *[]){ CREATE, "--xml-pipe", NULL } };
+	const char *argv[] = { CREATE, "--xml-pipe", NULL };
+	struct pacemaker_call call = { .argv = argv };
 	auto_free char *text = NULL;
 	auto_free char *condition = NULL;
 	struct added_epochs epochs = { .before = shared_update_margin(cib) };
