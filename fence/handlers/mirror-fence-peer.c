@@ -125,6 +125,7 @@ static void look(const char *verb, struct fence_answer *ret)
 		.watchdog = view.watchdog,
 		.fenced = was_just_fenced(view.fenced),
 		.informed = is_informed(&view),
+		.peer_is_best = view.peer_is_best,
 		.coming = window_is_coming(resource, of),
 		.leaving = window_is_leaving(resource, of) };
 	snprintf(fence.peer, sizeof(fence.peer), "%s", view.peer);

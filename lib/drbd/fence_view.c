@@ -17,6 +17,8 @@
 #include "cib/pacemaker.h"
 #include "fence_view.h"
 
+#define PEER_IS_BEST "best"
+
 static const char *or_dash(const char *name)
 {
 	return *name ? name : "-";
@@ -36,13 +38,15 @@ void fence_view_format(const struct fence_view *view, char *text, size_t size)
 		view->ban, view->fenced, view->watchdog);
 
 	if (*view->node && used < size)
-		snprintf(text + used, size - used, " %s", view->node);
+		snprintf(text + used, size - used, " %s%s", view->node,
+			view->peer_is_best ? " " PEER_IS_BEST : "");
 }
 
 int fence_view_parse(struct fence_view *ret, const char *text)
 {
 	struct fence_view view = { 0 };
 	int promoted, quorate, majority, stonith, state, ban, end = 0;
+	char score[8] = "";
 
 	_Static_assert(sizeof(view.keepers) == 4096, "the width in the format");
 
@@ -61,7 +65,8 @@ int fence_view_parse(struct fence_view *ret, const char *text)
 	view.state = (enum fence_peer)state;
 	view.ban = (enum fence_ban)ban;
 	view.watchdog = strncmp(text + end, " 1", 2) == 0;
-	sscanf(text + end, "%*d %127s", view.node);
+	sscanf(text + end, "%*d %127s %7s", view.node, score);
+	view.peer_is_best = strcmp(score, PEER_IS_BEST) == 0;
 	*ret = view;
 	return 0;
 }

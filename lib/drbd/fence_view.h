@@ -53,7 +53,8 @@ struct fence_view {
 	enum fence_ban ban;
 	long long fenced; /* when the peer was last fenced, in seconds of time(2); 0: never */
 	bool watchdog;    /* the cluster waits for the peer's watchdog if no device can fence it */
-	char node[DRBD_NAME_MAX]; /* this node, if the request did not name it; otherwise "" */
+	char node[DRBD_NAME_MAX]; /* this node, if the request did not name it or more follows */
+	bool peer_is_best;        /* it is a member, and has the highest promotion score */
 };
 
 /*

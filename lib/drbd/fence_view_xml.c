@@ -11,6 +11,7 @@
 #include "cib/fence_devices.h"
 #include "cib_nodes.h"
 #include "fence_view_xml.h"
+#include "promotion_score.h"
 
 /* Schemas from this one on call the role Promoted (pacemaker 2.1.0). */
 #define PROMOTED_MAJOR 3
@@ -21,7 +22,7 @@
 struct reader {
 	const struct fence_question *question;
 	const xmlNode *cib, *configuration, *resources;
-	const xmlNode *clone, *node, *peer;
+	const xmlNode *clone, *primitive, *node, *peer;
 	const char *why;
 	bool by_consumer; /* the mirror has role_by=consumer */
 	bool abroad;      /* the peer is no node of this cluster */
@@ -41,6 +42,7 @@ static bool manages_resource(struct reader *reader, const xmlNode *primitive)
 	if (!cib_is_agent(primitive, mirror_agents) ||
 		strcmp(cib_parameter(primitive, "drbd_resource"), reader->question->resource) != 0)
 		return false;
+	reader->primitive = primitive;
 	reader->by_consumer = strcmp(cib_parameter(primitive, "role_by"), "consumer") == 0;
 	return true;
 }
@@ -207,12 +209,19 @@ static void read_allowed(struct reader *reader)
 	}
 }
 
-static enum fence_peer read_state(const struct reader *reader, const char *peer)
+static const xmlNode *find_node_state(const struct reader *reader, const char *name)
 {
 	const xmlNode *node = xml_child(xml_child(reader->cib, "status"), "node_state");
 
-	while (node && !xml_is(node, "uname", peer))
+	while (node && !xml_is(node, "uname", name))
 		node = xml_next(node, "node_state");
+	return node;
+}
+
+static enum fence_peer read_state(const struct reader *reader, const char *peer)
+{
+	const xmlNode *node = find_node_state(reader, peer);
+
 	if (!node)
 		return PEER_LOST;
 	if (cib_node_is_down(node))
@@ -356,6 +365,10 @@ static enum fence_found read_cib(struct reader *reader)
 	read_options(reader);
 	reader->view.state = reader->abroad ? PEER_ABROAD : read_state(reader, reader->view.peer);
 	reader->view.ban = read_ban(reader);
+	reader->view.peer_is_best = reader->view.state == PEER_MEMBER && reader->primitive &&
+				    !reader->by_consumer &&
+				    promotion_score_is_best(reader->primitive,
+					    find_node_state(reader, reader->view.peer));
 	return FOUND_ALL;
 }
 

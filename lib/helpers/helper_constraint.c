@@ -231,7 +231,7 @@ static void write_answer(struct constraint_request *request, char ret[QUEUE_TEXT
 {
 	char text[8192];
 
-	if (request->asks_name)
+	if (request->asks_name || request->view.peer_is_best)
 		snprintf(request->view.node, sizeof(request->view.node), "%s", request->names.node);
 	if (request->error == -EEXIST)
 		snprintf(text, sizeof(text), "the constraint '%s' there is not this node's",

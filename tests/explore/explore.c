@@ -318,9 +318,12 @@ static const struct mutation {
 		"network-qnetd", 1, RUNNING_SITE_STOPPED },
 	{ "epoch", "with qnetd fence-peer does not increment the CIB's epoch", MUTANT_EPOCH,
 		"consumer-qnetd", 2, OLD_COPY },
-	{ "bump", "a new constraint adds only one epoch", MUTANT_EPOCH, "promotable", 3, OLD_COPY },
+	{ "bump", "a new constraint adds only one epoch", MUTANT_EPOCH, "promotable", 3,
+		GUEST_DOWN },
 	{ "changes", "a node that is cut off changes the CIB once for each DRBD resource",
 		MUTANT_CHANGES, "consumer", 2, OLD_COPY },
+	{ "peer-score", "fence-peer ignores the peer's promotion score", MUTANT_PEER_SCORE,
+		"promotable-qnetd", 4, OLD_COPY },
 	{ "round-remove", "unfence-peer does not ask corosync after removing its constraint",
 		MUTANT_ROUND_REMOVE, "sites", 1, CONSTRAINT_LEFT },
 	{ "round", "fence-peer does not wait until the others have its constraint", MUTANT_ROUND,
@@ -471,6 +474,11 @@ static const struct limit {
 		  "with lms a node wakes from a short stall, and its peer has kept the vote without qnetd",
 		  "watchdog-lms", "stall:b ring:a wake:b" },
 		TWO_QUORATE },
+	{ { "peer-score",
+		  "a node bars its peer, fails before the fencing, and returns after the failover",
+		  "promotable-qnetd",
+		  "link ring:b power:a ring-mended:b link-mended power-back:a" },
+		HEALTHY_DEMOTED },
 	{ { 0 }, KEPT },
 };
 
@@ -619,6 +627,8 @@ static void try_limit(const struct limit *limit)
 	setup = find_setup(limit->story.setup);
 	result = search(&options);
 	found = collect_broken(&result) >> limit->breaks & 1;
+	if (limit->breaks == HEALTHY_DEMOTED) /* this outage must not hide a loss of data */
+		found = found && !result.broken[1];
 	ok(found, "known limit: %s: %s", limit->story.words, promise_words(limit->breaks));
 	write_result(&result, !found);
 }

@@ -41,10 +41,19 @@ static bool reconnect(struct world *world, int i)
 	return true;
 }
 
+static const struct mirror_scores scores = { 5, 10, 1000, 10000, MIRROR_SCORE, false };
+
+/* promotion_score_is_best(). The start of the peer's replica notifies, which renews the score. */
+bool has_best_score(const struct world *world, int i)
+{
+	const struct node *node = &world->node[i];
+
+	return !setup->consumer && is_member(world, i) && node->up && !node->split &&
+	       mirror_score(drbd_shown(world, i), &scores, false) > scores.alone;
+}
+
 static long score_of(const struct world *world, int i)
 {
-	static const struct mirror_scores scores = { 5, 10, 1000, 10000, MIRROR_SCORE, false };
-
 	if (!is_member(world, i) || !world->node[i].up || world->node[i].tried & TRIED_START ||
 		world->node[i].split)
 		return 0; /* set_score() in agents/mirror.c */

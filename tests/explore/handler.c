@@ -82,6 +82,8 @@ static struct fence_cluster look(struct world *world, int i)
 			      (seen.state == PEER_DOWN && (behind || seen.ban != BAN_NONE)));
 	seen.informed = seen.majority || world->node[i].met || mutant == MUTANT_INFORMED ||
 			world->node[i].in_sync;
+	seen.peer_is_best = behind && is_member(world, i) && has_best_score(world, !i) &&
+			    mutant != MUTANT_PEER_SCORE;
 	if (mutant == MUTANT_MAJORITY || mutant == MUTANT_NO_MAJORITY)
 		seen.majority = mutant == MUTANT_MAJORITY;
 	seen.quorate = cib_claims_quorum(world, i) &&

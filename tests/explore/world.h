@@ -269,6 +269,7 @@ enum mutant {
 	MUTANT_MAJORITY,     /* ... qnetd's vote is not a node that stores the constraint */
 	MUTANT_EPOCH,        /* ... the peer's CIB may have a change of its own */
 	MUTANT_CHANGES,      /* ... or many, because it does not confirm each */
+	MUTANT_PEER_SCORE,   /* ... if that CIB wins, only a score shows who has continued */
 	MUTANT_SOLE,         /* ... the lost peer may have been primary, too */
 	MUTANT_MIGRATION,    /* ... a live migration to or from the lost peer is under way */
 	MUTANT_PROMOTION,    /* ... a promotion waits for the lost peer, not frozen I/O */
@@ -420,6 +421,7 @@ void watchdog_lose_power(struct node *node);
 void watchdog_follow_quorum(struct world *world);
 
 /* guests.c: pacemaker starts the mirror here. */
+bool has_best_score(const struct world *world, int i);
 bool start_mirror(struct world *world, int i);
 /* The guest ends here, and the mirror is secondary. */
 void stop_guest(struct world *world, int i);

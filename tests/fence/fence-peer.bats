@@ -376,6 +376,29 @@ set_properties() {
 	rm /run/relevo/mirror-r0
 }
 
+# a has booted with its own constraint against b, and that CIB has replaced the cluster's.
+return_with_constraint() { # SCORE-OF-B [ADJUST-MASTER-SCORE]
+	write_cib pacemaker-3.9
+	ask place a b a
+	crm_attribute --node b --lifetime reboot --name master-r0 --update "$1"
+	[ -z "${2-}" ] || crm_resource --resource r0 --set-parameter adjust_master_score --parameter-value "$2"
+	fake_disks DUnknown
+	sed -i 's/role:Primary suspended:fencing/role:Secondary/; s/disk:UpToDate/disk:Consistent/' \
+		"$BATS_TEST_TMPDIR/bin/drbdsetup"
+}
+
+@test "a Consistent disk is not promoted while the peer's score shows that it has continued alone" {
+	return_with_constraint 10000
+	run -1 call_handler b
+	[[ $output == *"the peer may have newer data"* ]] || fail "$output"
+	return_with_constraint 4 "1 2 3 4"
+	OCF_RESKEY_CRM_meta_on_node=a run -1 call_handler b
+	fake_disks DUnknown # a primary that has just lost the link, before the peer has lowered its score
+	run -4 call_handler b
+	return_with_constraint 1000
+	run -4 call_handler b
+}
+
 changes() { # of the configuration, since write_cib
 	echo $(($(xmllint --xpath 'string(/cib/@epoch)' "$CIB_file") - 1))
 }

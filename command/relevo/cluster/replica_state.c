@@ -12,25 +12,10 @@
 #include "cluster/cluster_state.h"
 #include "cluster/history.h"
 #include "cluster/resource_status.h"
+#include "drbd/promotion_score.h"
 #include "drbd/replica_codes.h"
 
-/* The default of adjust_master_score, and the index of the score for an UpToDate local disk. */
 #define STATE_ATTRIBUTE "mirror-%.200s-state"
-#define DEFAULT_SCORES  "5 10 1000 10000"
-#define UPTODATE_SCORE  2
-
-/* The lowest promotion score of a node whose disk is UpToDate. */
-static long min_uptodate_score(const struct cluster_drbd *mirror)
-{
-	const char *scores = cib_parameter(mirror->primitive, "adjust_master_score");
-	long numbers[4] = { 0 };
-
-	if (sscanf(scores, "%ld %ld %ld %ld", &numbers[0], &numbers[1], &numbers[2], &numbers[3]) !=
-		4)
-		sscanf(DEFAULT_SCORES, "%ld %ld %ld %ld", &numbers[0], &numbers[1], &numbers[2],
-			&numbers[3]);
-	return numbers[UPTODATE_SCORE];
-}
 
 /* The agent's reason without the resource's name and the time: "is being synchronised". */
 static void copy_description(const char *reason, char *ret, size_t size)
@@ -88,7 +73,7 @@ static bool has_low_score(
 		return false;
 	snprintf(name, sizeof(name), "master-%s", xml_get(mirror->primitive, "id"));
 	score = history_attribute(cluster->cib, cluster->node[node].name, name);
-	return !score || cib_score(score) < min_uptodate_score(mirror);
+	return !score || cib_score(score) < promotion_score_uptodate(mirror->primitive);
 }
 
 /*

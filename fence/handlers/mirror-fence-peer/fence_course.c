@@ -84,13 +84,16 @@ static enum fence_verdict judge_node(const struct fence_facts *facts, const char
  * against this node: then Consistent is good enough. So it is for one that was fenced just now, if
  * this node knows the constraints of that time; one that boots alone, quorate by a quorum device's
  * vote, does not. A peer that was shut down may have written alone.
+ *
+ * The CIB that this node has booted with can have replaced the peer's constraint. A promotion score
+ * comes from the peer's disk, and survives that.
  */
 static enum fence_verdict judge_data(
 	const struct fence_facts *facts, enum fence_verdict verdict, const char **ret_why)
 {
 	const struct fence_disks *disks = &facts->disks;
-	bool knows =
-		verdict == FENCE_OUTDATED || (verdict == FENCE_STONITH && facts->cluster.informed);
+	bool knows = (verdict == FENCE_OUTDATED && !facts->cluster.peer_is_best) ||
+		     (verdict == FENCE_STONITH && facts->cluster.informed);
 
 	if (disks->data < (knows ? DRBD_CONSISTENT : DRBD_UPTODATE)) {
 		*ret_why =

@@ -122,6 +122,7 @@ struct fence_cluster {
 	bool coming;   /* a guest is migrating here from the peer */
 	bool leaving;  /* ... from here to the peer: it may have arrived */
 	bool informed; /* if the peer had gone on alone, its constraint would be known here */
+	bool peer_is_best; /* by its promotion score */
 };
 
 struct fence_facts {

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* promotion_score: compares a node's transient attribute with adjust_master_score. */
+#include "promotion_score.h"
+
+#include <stdio.h>
+
+#include "base/xml.h"
+#include "cib/cib.h"
+
+#define DEFAULT_UPTODATE 1000
+
+long promotion_score_uptodate(const xmlNode *primitive)
+{
+	const char *scores = cib_parameter(primitive, "adjust_master_score");
+	long uptodate, best;
+
+	return sscanf(scores, "%*d %*d %ld %ld", &uptodate, &best) == 2 ? uptodate
+									: DEFAULT_UPTODATE;
+}
+
+bool promotion_score_is_best(const xmlNode *primitive, const xmlNode *node_state)
+{
+	const xmlNode *attributes = xml_child(node_state, "transient_attributes");
+	char name[256];
+
+	snprintf(name, sizeof(name), "master-%s", xml_get(primitive, "id"));
+	return cib_score(cib_option(attributes, "instance_attributes", name)) >
+	       promotion_score_uptodate(primitive);
+}
