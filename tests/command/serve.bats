@@ -330,6 +330,30 @@ add_web() { # NUMBER [OPTION...]
 	run -2 add_web 1 --yes
 }
 
+make_backup() { # NAME
+	mkdir backup
+	qemu-img create -q -f qcow2 backup/vda.qcow2 8M
+	qemu-io -c 'write -q -P 7 0 1M' backup/vda.qcow2
+	domain "$1" "<disk type='file'><driver type='qcow2'/><source file='/lost/disk'/><target dev='vda'/></disk>" \
+		"<uuid>$(</proc/sys/kernel/random/uuid)</uuid>" >backup/guest.xml
+	(cd backup && sha256sum guest.xml vda.qcow2 >SHA256SUMS)
+}
+
+@test "a restored VM gets its data although it cannot become a backend" {
+	with_hosts 2
+	relevo serve "${WWW[@]}" --yes
+	make_backup web1
+	cp kvm-02/www.cfg good.cfg
+	echo nonsense >>kvm-02/www.cfg
+	run -1 relevo restore backup --folder="$WORK/shared" --address=192.0.2.151/24 --stopped --yes
+	has "$output" 'not yet a backend of www'
+	qemu-img compare backup/vda.qcow2 shared/web1*
+	run -1 grep -E 'relevo-(unfinished|incomplete)-' cib.xml
+	cp good.cfg kvm-02/www.cfg
+	relevo serve www --yes
+	[ "$(servers)" = web1=192.0.2.151:80 ]
+}
+
 # bats test_tags=night
 @test "serve, change and remove are completed after a kill at each step" {
 	with_hosts 2 web1=192.0.2.151

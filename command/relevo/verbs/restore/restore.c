@@ -489,6 +489,11 @@ static enum exit_code run_restore(char *const operands[], const struct deadline 
 		code = place_disks(&restore, operands + 1);
 	if (code == EXIT_OK)
 		code = restore_guest(&restore);
+	if (code == EXIT_OK && restore.lacks_service) {
+		cli_report(restore.guest.name,
+			"is restored, but a load balancer may lack it: see relevo status");
+		code = EXIT_PROBLEM;
+	}
 	restore_restic_close();
 	free(restore.text);
 	return code;
