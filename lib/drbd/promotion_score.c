@@ -12,10 +12,13 @@
 long promotion_score_uptodate(const xmlNode *primitive)
 {
 	const char *scores = cib_parameter(primitive, "adjust_master_score");
-	long uptodate, best;
+	long consistent, remote, uptodate, best;
 
-	return sscanf(scores, "%*d %*d %ld %ld", &uptodate, &best) == 2 ? uptodate
-									: DEFAULT_UPTODATE;
+	/* The stock agent replaces invalid scores with the default. */
+	if (sscanf(scores, "%ld %ld %ld %ld", &consistent, &remote, &uptodate, &best) != 4 ||
+		consistent > remote || remote > uptodate || uptodate > best)
+		return DEFAULT_UPTODATE;
+	return uptodate;
 }
 
 bool promotion_score_is_best(const xmlNode *primitive, const xmlNode *node_state)

@@ -41,9 +41,10 @@ static bool reconnect(struct world *world, int i)
 	return true;
 }
 
+/* By default a Consistent disk has no score. With one, more can go wrong. */
 static const struct mirror_scores scores = { 5, 10, 1000, 10000, MIRROR_SCORE, false };
 
-/* promotion_score_is_best(). The start of the peer's replica notifies, which renews the score. */
+/* promotion_score_is_best(). After a CIB has won, attrd_cib_replaced_cb() restores the score. */
 bool has_best_score(const struct world *world, int i)
 {
 	const struct node *node = &world->node[i];
