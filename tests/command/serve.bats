@@ -339,6 +339,15 @@ make_backup() { # NAME
 	(cd backup && sha256sum guest.xml vda.qcow2 >SHA256SUMS)
 }
 
+# bats test_tags=night
+@test "a restored VM becomes a backend" {
+	with_hosts 2
+	relevo serve "${WWW[@]}" --yes
+	make_backup web1
+	relevo restore backup --folder="$WORK/shared" --address=192.0.2.151/24 --stopped --yes
+	[ "$(servers kvm-02)" = web1=192.0.2.151:80 ]
+}
+
 @test "a restored VM gets its data although it cannot become a backend" {
 	with_hosts 2
 	relevo serve "${WWW[@]}" --yes

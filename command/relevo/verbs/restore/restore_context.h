@@ -39,7 +39,6 @@ struct restore {
 	bool is_held;                /* by volume_hold.h */
 	bool is_created;            /* this command has added it to the cluster, with empty disks */
 	bool may_fill;              /* an interrupted one has done that */
-	bool lacks_service;         /* it was added, but not to a load balancer that selects it */
 	const char *firmware_store; /* of that resource, or "" */
 	bool warned;                /* the warning about its unknown state was printed */
 };

@@ -16,13 +16,10 @@
 
 #include "base/cleanup.h"
 #include "base/file.h"
-#include "cib/cib.h"
 #include "cli/arena.h"
 #include "cli/subcommand.h"
-#include "cluster/cluster_tools.h"
 #include "guest/guest.h"
 #include "guest/image.h"
-#include "remote/operation.h"
 #include "storage/backup_files.h"
 #include "storage/backup_manifest.h"
 
@@ -38,37 +35,14 @@ bool restore_create_has_options(void)
 	return false;
 }
 
-/* True if relevo add has written the definition for this backup, with or without its mark. */
-static bool has_definition(const struct restore *restore, bool is_unfinished)
+static bool was_interrupted(const struct restore *restore)
 {
 	size_t size;
 	auto_free char *text = file_text(
 		arena_printf("/etc/relevo/%s.xml", restore->guest.name), DOMAIN_XML_MAX, &size);
 
-	return text && strstr(text, restore->requested.uuid) &&
-	       (strstr(text, GUEST_UNFINISHED) != NULL) == is_unfinished;
-}
-
-static bool was_interrupted(const struct restore *restore)
-{
-	return has_definition(restore, true) &&
+	return text && strstr(text, GUEST_UNFINISHED) && strstr(text, restore->requested.uuid) &&
 	       access(arena_printf(RESTORE_WORKSPACE "%s", restore->guest.name), F_OK) == 0;
-}
-
-/* relevo add also fails if the VM is complete, but a load balancer could not be updated. */
-static bool is_added(const struct restore *restore)
-{
-	struct deadline deadline = deadline_in(cli_options.timeout);
-	char why[REASON_MAX];
-	xmlDoc *cib = NULL;
-	bool is_finished;
-
-	if (!has_definition(restore, false) || cluster_read(CLUSTER_CIB, &deadline, &cib, why) < 0)
-		return false;
-	is_finished = cib_find_primitive(xmlDocGetRootElement(cib), restore->rewrite.resource) &&
-		      !operation_new(cib, "vm", restore->guest.name, NULL)->is_resumed;
-	xmlFreeDoc(cib);
-	return is_finished;
 }
 
 static struct backup_manifest read_manifest(const struct restore *restore)
@@ -177,7 +151,7 @@ static enum exit_code run_command(const struct words *argv)
 	return WIFEXITED(status) ? (enum exit_code)WEXITSTATUS(status) : EXIT_PROBLEM;
 }
 
-enum exit_code restore_create_guest(struct restore *restore)
+enum exit_code restore_create_guest(const struct restore *restore)
 {
 	const char *name = restore->guest.name,
 		   *directory = arena_printf(RESTORE_WORKSPACE "%s", name);
@@ -209,9 +183,6 @@ enum exit_code restore_create_guest(struct restore *restore)
 	code = write_workspace(restore, directory, file);
 	if (code == EXIT_OK)
 		code = run_command(argv);
-	restore->lacks_service = code == EXIT_PROBLEM && is_added(restore);
-	if (restore->lacks_service)
-		code = EXIT_OK;
 	if (code == EXIT_OK || (code == EXIT_REFUSED && !restore->rewrite.operation->is_resumed))
 		backup_remove_workspace(directory);
 	return code;

@@ -38,6 +38,6 @@ bool restore_create_has_options(void);
 /* After restore_find_guest(): true if the VM is to be added, or that has not finished. */
 bool restore_create_is_needed(const struct restore *restore);
 
-enum exit_code restore_create_guest(struct restore *restore);
+enum exit_code restore_create_guest(const struct restore *restore);
 
 #endif
