@@ -8,14 +8,16 @@ starts the VM on the destination in post-copy, and stops itself again.
 """
 import os
 import re
+import select
 import signal
 import socket
 import sys
 
 # QEMU_VM_COMMAND with MIG_CMD_PING, then with MIG_CMD_POSTCOPY_RUN (postcopy_start() in qemu).
-# The ping has the value 3, or 0x42 since qemu 10.2. Replies are not forwarded, so that version stays
-# in the state postcopy-device, where it waits for the pong.
-POSTCOPY_RUN = re.compile(rb"\x08\0\x02\0\x04\0\0\0[\x03\x42]\x08\0\x05\0\0")
+# The ping has the value 3, or 0x42 since qemu 10.2, which stays in the state postcopy-device until it
+# gets that pong (MIG_RP_MSG_PONG).
+POSTCOPY_RUN = re.compile(rb"\x08\0\x02\0\x04\0\0\0([\x03\x42])\x08\0\x05\0\0")
+PACKAGE_LOADED = b"\0\x02\0\x04\0\0\0\x42"
 CHUNK = 4096
 
 
@@ -28,11 +30,24 @@ def accept_stream(server: socket.socket) -> socket.socket:
         connection.close()
 
 
+def forward(sender: socket.socket, receiver: socket.socket) -> bytes:
+    data = sender.recv(CHUNK)
+    if not data:
+        sys.exit("migration_relay: the migration ended before post-copy")
+    receiver.sendall(data)
+    return data
+
+
 def forward_until_postcopy(source: socket.socket, destination: socket.socket) -> None:
-    recent = b""
-    while not POSTCOPY_RUN.search(recent) and (data := source.recv(CHUNK)):
-        destination.sendall(data)
-        recent = recent[-CHUNK:] + data
+    """Replies too, because with the capability switchover-ack the source waits for one."""
+    recent = replies = b""
+    while not (command := POSTCOPY_RUN.search(recent)):
+        if destination in select.select([source, destination], [], [])[0]:
+            forward(destination, source)
+        else:
+            recent = recent[-CHUNK:] + forward(source, destination)
+    while command[1] == PACKAGE_LOADED[-1:] and PACKAGE_LOADED not in replies:
+        replies += forward(destination, source)
 
 
 def main(listen_address: str, destination_address: str, port: str) -> None:
