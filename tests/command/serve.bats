@@ -348,7 +348,8 @@ make_backup() { # NAME
 	[ "$(servers kvm-02)" = web1=192.0.2.151:80 ]
 }
 
-@test "a restored VM gets its data although it cannot become a backend" {
+# bats test_tags=night
+@test "a repeated restore gives a VM its data although it cannot become a backend" {
 	with_hosts 2
 	relevo serve "${WWW[@]}" --yes
 	make_backup web1
@@ -356,6 +357,7 @@ make_backup() { # NAME
 	echo nonsense >>kvm-02/www.cfg
 	run -1 relevo restore backup --folder="$WORK/shared" --address=192.0.2.151/24 --stopped --yes
 	has "$output" 'not yet a backend of www'
+	relevo restore backup --folder="$WORK/shared" --address=192.0.2.151/24 --stopped --yes
 	qemu-img compare backup/vda.qcow2 shared/web1*
 	run -1 grep -E 'relevo-(unfinished|incomplete)-' cib.xml
 	cp good.cfg kvm-02/www.cfg

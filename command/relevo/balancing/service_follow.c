@@ -117,7 +117,7 @@ static enum exit_code report_outdated(const char *name, const char *vm)
 {
 	if (vm)
 		cli_report(vm, "%s, but is not yet a backend of %s: relevo serve %s adds it",
-			plan_options.print ? "would be added" : "was added", name, name);
+			plan_options.print ? "would run" : "runs", name, name);
 	else
 		cli_report(name,
 			"does not have the cluster's present hosts yet: run relevo serve %s", name);

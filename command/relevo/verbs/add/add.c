@@ -749,8 +749,7 @@ static enum exit_code resume_add(struct add *add)
 	if (!guest_is_unfinished(guest) && operation->is_repeated &&
 		words_contain(&operation->earlier_notes, guest->uuid))
 		return plan_conclude(&add->plan);
-	if (!guest_is_unfinished(guest) && !add_is_restore() &&
-		services_lack_vm(guest->cib, guest->id))
+	if (!guest_is_unfinished(guest) && services_lack_vm(guest->cib, guest->id))
 		return EXIT_OK;
 	if (!guest_is_unfinished(guest))
 		return cli_error(0, "relevo change changes it", "there is a guest '%s'", add->name);
@@ -817,8 +816,7 @@ static enum exit_code run_add(char *const operands[], const struct deadline *dea
 		operation_warn_of_join(add.guest.cib);
 		code = add.guest.primitive ? resume_add(&add) : create_guest(&add);
 	}
-	/* A restore fills the disks first, which must not depend on a load balancer. */
-	if (code == EXIT_OK && !add_is_restore())
+	if (code == EXIT_OK)
 		code = services_follow_new_vm(add.guest.id, &add_options.address);
 	free(add.source_xml);
 	for (int i = 0; i < add_count_volumes(&add); i++)

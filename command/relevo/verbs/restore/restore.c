@@ -13,7 +13,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "balancing/service_follow.h"
 #include "base/deadline.h"
 #include "base/log.h"
 #include "cli/arena.h"
@@ -491,9 +490,6 @@ static enum exit_code run_restore(char *const operands[], const struct deadline 
 	if (code == EXIT_OK)
 		code = restore_guest(&restore);
 	restore_restic_close();
-	fflush(stdout);
-	if (code == EXIT_OK && (restore.is_created || restore.may_fill))
-		code = services_follow_new_vm(restore.rewrite.resource, &(struct prefix){ 0 });
 	free(restore.text);
 	return code;
 }
@@ -524,8 +520,7 @@ const struct subcommand restore_subcommand = {
 		"relevo restore web-20261220T115942Z --name=web-test --disks=/srv/test\n"
 		"relevo restore web --restic=sftp:nas:/srv/restic --password-file=/root/secret\n",
 	.exit_status[EXIT_OK] = "The VM is restored.",
-	.exit_status[EXIT_PROBLEM] =
-		"The restore failed, or the restored VM did not start or become a backend.",
+	.exit_status[EXIT_PROBLEM] = "The restore failed, or the VM did not start.",
 	.exit_status[EXIT_REFUSED] = REFUSED_STATUS_HELP,
 	.options = rows,
 	.run = run_restore,
