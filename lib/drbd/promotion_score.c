@@ -3,6 +3,7 @@
 #include "promotion_score.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "base/xml.h"
 #include "cib/cib.h"
@@ -13,9 +14,12 @@ long promotion_score_uptodate(const xmlNode *primitive)
 {
 	const char *scores = cib_parameter(primitive, "adjust_master_score");
 	long consistent, remote, uptodate, best;
+	char more;
 
 	/* The stock agent replaces invalid scores with the default. */
-	if (sscanf(scores, "%ld %ld %ld %ld", &consistent, &remote, &uptodate, &best) != 4 ||
+	if (scores[strspn(scores, "0123456789 \t")] ||
+		sscanf(scores, "%ld %ld %ld %ld %c", &consistent, &remote, &uptodate, &best,
+			&more) != 4 ||
 		consistent > remote || remote > uptodate || uptodate > best)
 		return DEFAULT_UPTODATE;
 	return uptodate;

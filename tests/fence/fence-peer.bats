@@ -391,8 +391,10 @@ return_with_constraint() { # SCORE-OF-B [ADJUST-MASTER-SCORE]
 	return_with_constraint 10000
 	run -1 call_handler b
 	[[ $output == *"the peer may have newer data"* ]] || fail "$output"
-	return_with_constraint 10000 "5 10 20000 10000"
-	run -1 call_handler b
+	for invalid in "5 10 20000 10000" "+5 10 20000 30000" "5 10 20000 30000 40000"; do
+		return_with_constraint 10000 "$invalid"
+		run -1 call_handler b
+	done
 	return_with_constraint 4 "1 2 3 4"
 	OCF_RESKEY_CRM_meta_on_node=a run -1 call_handler b
 	fake_disks DUnknown # a primary that has just lost the link, before the peer has lowered its score
