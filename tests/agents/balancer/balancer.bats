@@ -1257,7 +1257,7 @@ has_sessions() {
 }
 
 has_stuck() { # INSTANCE: its table has the client, with the second server
-	INSTANCE=$1 ask '@1 show table guests' | grep -q 'key=127.0.0.1 .*server_key=two'
+	INSTANCE=$1 ask '@1 show table guests' | grep -qE 'key=127.0.0.1 .*server_(key|name)=two' # name: HAProxy 2.2
 }
 
 # bats test_tags=night
