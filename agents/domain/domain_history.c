@@ -20,7 +20,7 @@ void domain_history_clear(const struct call *call, const char *node)
 	struct deadline part = deadline_part(&call->deadline, CIB_PART);
 	char why[REASON_MAX];
 
-	if (migration_records_delete(call->instance, node, &part, why) < 0)
+	if (migration_records_delete(call->instance, node, true, &part, why) < 0)
 		log_line(LOG_WARNING,
 			"cannot delete the record of an earlier migration to '%s': %s", node, why);
 }

@@ -17,6 +17,12 @@
 
 #define UNFINISHED RECORDS "[@op-status=-1 or (@operation='migrate_to' and not" SUPERSEDED ")]"
 
+#define IDLE "not(" UNFINISHED ")"
+
+/* The CIB has the DC's feature set, which is 3.17.4 in Pacemaker 2.1.6. */
+#define NO_ELECTION                                                                                \
+	"substring-before(substring-after(concat('v',/cib/@crm_feature_set),'v3.'),'.')<18"
+
 /* Returns 1, 0 without a match or without Pacemaker, or -errno and `why`. */
 static int run_cibadmin(
 	const char *const argv[], const struct deadline *deadline, char why[REASON_MAX])
@@ -37,11 +43,15 @@ static int find_records(const char *xpath, const struct deadline *deadline, char
 	return run_cibadmin(argv, deadline, why);
 }
 
-static int delete_records(const char *xpath, const struct deadline *deadline, char why[REASON_MAX])
+static int delete_records(const char *records, const char *condition,
+	const struct deadline *deadline, char why[REASON_MAX])
 {
+	char xpath[2 * XPATH_MAX];
 	const char *argv[] = { "cibadmin", "--delete-all", "--force", "--xpath", xpath, NULL };
-	int r = run_cibadmin(argv, deadline, why);
+	int r;
 
+	snprintf(xpath, sizeof(xpath), "%s[%s]", records, condition);
+	r = run_cibadmin(argv, deadline, why);
 	return r < 0 ? r : 0;
 }
 
@@ -64,13 +74,14 @@ static int select_pairs(const char *resource, const char *comparison, const char
 	return -EINVAL;
 }
 
-int migration_records_delete(const char *resource, const char *node,
+int migration_records_delete(const char *resource, const char *node, bool is_migrating,
 	const struct deadline *deadline, char why[REASON_MAX])
 {
+	const char *condition = is_migrating ? NO_ELECTION : NO_ELECTION " or " IDLE;
 	char xpath[XPATH_MAX];
 	int r = select_pairs(resource, "@migrate_target=", node, xpath, why);
 
-	return r < 0 ? r : delete_records(xpath, deadline, why);
+	return r < 0 ? r : delete_records(xpath, condition, deadline, why);
 }
 
 int migration_records_sweep(const char *resource, const char *own_node,
@@ -84,7 +95,9 @@ int migration_records_sweep(const char *resource, const char *own_node,
 	if (r <= 0)
 		return r;
 	r = find_records(UNFINISHED, deadline, why);
-	if (r != 0)
-		return r < 0 ? r : -EBUSY;
-	return delete_records(xpath, deadline, why);
+	if (r == 0)
+		r = delete_records(xpath, IDLE, deadline, why);
+	if (r == 0)
+		r = find_records(xpath, deadline, why);
+	return r > 0 ? -EBUSY : r;
 }

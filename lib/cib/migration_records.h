@@ -7,18 +7,24 @@
  *
  * Deleting a record aborts the transition. Pacemaker resumes a migration after that, but restarts
  * the VM if it now prefers another target. So records are best deleted while nothing migrates.
+ *
+ * From 2.1.7 on, it also starts an election (do_cib_updated), and all nodes write their history
+ * again. That can erase the result of a running migration, whose VM then restarts. So there,
+ * records are deleted only while no action is pending.
  */
 #ifndef RELEVO_MIGRATION_RECORDS_H
 #define RELEVO_MIGRATION_RECORDS_H
+
+#include <stdbool.h>
 
 #include "base/deadline.h"
 #include "base/log.h"
 
 /*
  * Deletes the results of the resource's earlier migrations to a node on which it does not run.
- * Returns 0, also without such records or without Pacemaker, or -errno and `why`.
+ * Returns 0, also if none can be deleted now or without Pacemaker, or -errno and `why`.
  */
-int migration_records_delete(const char *resource, const char *node,
+int migration_records_delete(const char *resource, const char *node, bool is_migrating,
 	const struct deadline *deadline, char why[REASON_MAX]);
 
 /*

@@ -112,7 +112,7 @@ void migrations_clear_history(const struct migrations *migrations, long timeout_
 		char why[REASON_MAX];
 
 		if (migration->was_on_target && migration_records_delete(migration->id,
-							migration->to, &deadline, why) < 0) {
+							migration->to, false, &deadline, why) < 0) {
 			cli_report("warning", "the records of earlier migrations stay: %s", why);
 			return;
 		}

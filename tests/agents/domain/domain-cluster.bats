@@ -490,15 +490,23 @@ enable_monitor() { # true|false
 	lab wait-idle
 }
 
-has_migrations_to() { # NODE...: the targets in the history of g1
-	[ "$(lab run c cibadmin --query | sed -n 's/.* id="g1_migrate_.* migrate_target="\(.\)".*/\1/p' | xargs)" = "$*" ]
+# Which records of the last migration remain depends on Pacemaker's version.
+has_no_migration_to() { # NODE: in the history of g1
+	local cib
+	cib=$(lab run c cibadmin --query) && ! grep -q " id=\"g1_migrate_.* migrate_target=\"$1\"" <<<"$cib"
 }
 
 @test "a guest that is stopped during its second migration to a node does not keep running there" {
 	begin_migrations g1
 	migrate_and_settle g1 "$there"
-	enable_monitor false # it would clear the history
-	migrate_and_settle g1 "$here"
+	if dpkg --compare-versions "$(dpkg-query -Wf '${Version}' pacemaker)" lt 2.1.7; then
+		enable_monitor false # it would clear the history
+		migrate_and_settle g1 "$here"
+	else # only the monitor can: docs/live-migration.md
+		migrate_and_settle g1 "$here"
+		until_true 10 has_no_migration_to "$there"
+		lab wait-idle
+	fi
 	begin_migrations g1
 	change_during_migration target-role Stopped
 	enable_monitor true
@@ -511,9 +519,23 @@ has_migrations_to() { # NODE...: the targets in the history of g1
 	begin_migrations g1
 	migrate_and_settle g1 "$there"
 	migrate_and_settle g1 "$here"
-	until_true 10 has_migrations_to "$here" "$here"
+	until_true 10 has_no_migration_to "$there"
+	lab wait-idle
 	change_during_migration description changed
 	is_on g1 "$there"
+	none_done g1 start
+	no_failure
+	[ "$(boots g1)" = 1 ]
+}
+
+# bats test_tags=night
+@test "a migration back stays live if no monitor has cleared the history" {
+	begin_migrations g1
+	enable_monitor false
+	for node in "$there" "$here" "$there" "$here"; do # one of the last two sources is not the DC
+		migrate_and_settle g1 "$node"
+	done
+	enable_monitor true
 	none_done g1 start
 	no_failure
 	[ "$(boots g1)" = 1 ]

@@ -693,6 +693,7 @@ node_history() { # NODE RECORD...
 calls_left() { # HISTORY [ACTION]
 	local file=$BATS_TEST_TMPDIR/history.xml
 	cibadmin --empty | sed "s|<status/>|<status>${1//$'\n'/}</status>|" >"$file"
+	sed -i "s/crm_feature_set=\"[^\"]*/crm_feature_set=\"${FEATURE_SET-3.16.1}/" "$file"
 	CIB_file=$file META_migrate_source=a META_migrate_target=b "$DOMAIN" "${2-migrate_to}" >&2 || true
 	sed 's/>/&\n/g' "$file" | sed -n 's/.*call-id=.\([-0-9]*\).*/\1/p' | xargs
 }
@@ -704,6 +705,7 @@ calls_left() { # HISTORY [ACTION]
 	[ "$(calls_left "$source$left")" = "2 3 5 6" ]
 	[ "$(calls_left "$(node_history a migrate_to:-1:b last:2)$left")" = "-1 2 5 6" ]
 	[ "$(calls_left "$source$(node_history b last:4 migrate_from:5:b)")" = "1 2 3 4 5" ]
+	[ "$(FEATURE_SET=3.19.0 calls_left "$source$left")" = "1 2 3 4 5 6" ]
 }
 
 @test "a later monitor deletes those records too, but not while another action is pending" {
