@@ -4,7 +4,8 @@
 usage: migration_relay.py LISTEN-ADDRESS DESTINATION-ADDRESS PORT
 
 It stops itself as soon as it listens. After SIGCONT it forwards the stream up to the command that
-starts the VM on the destination in post-copy, and stops itself again.
+starts the VM on the destination in post-copy, and stops itself again. Each further SIGCONT lets one
+chunk pass, because since 10.2 qemu stays in the state postcopy-device while a write blocks.
 """
 import os
 import re
@@ -12,12 +13,11 @@ import select
 import signal
 import socket
 import sys
+import threading
 
 # QEMU_VM_COMMAND with MIG_CMD_PING, then with MIG_CMD_POSTCOPY_RUN (postcopy_start() in qemu).
-# The ping has the value 3, or 0x42 since qemu 10.2, which stays in the state postcopy-device until it
-# gets that pong (MIG_RP_MSG_PONG).
-POSTCOPY_RUN = re.compile(rb"\x08\0\x02\0\x04\0\0\0([\x03\x42])\x08\0\x05\0\0")
-PACKAGE_LOADED = b"\0\x02\0\x04\0\0\0\x42"
+# The ping has the value 3, or 0x42 since qemu 10.2.
+POSTCOPY_RUN = re.compile(rb"\x08\0\x02\0\x04\0\0\0[\x03\x42]\x08\0\x05\0\0")
 CHUNK = 4096
 
 
@@ -30,24 +30,30 @@ def accept_stream(server: socket.socket) -> socket.socket:
         connection.close()
 
 
-def forward(sender: socket.socket, receiver: socket.socket) -> bytes:
-    data = sender.recv(CHUNK)
-    if not data:
-        sys.exit("migration_relay: the migration ended before post-copy")
-    receiver.sendall(data)
-    return data
+def forward(source: socket.socket, destination: socket.socket) -> bytes:
+    """Forwards a chunk of the stream, and the replies before it, such as that for switchover-ack."""
+    while True:
+        is_reply = destination in select.select([source, destination], [], [])[0]
+        sender, receiver = (destination, source) if is_reply else (source, destination)
+        if not (data := sender.recv(CHUNK)):
+            sys.exit("migration_relay: the migration has ended")
+        receiver.sendall(data)
+        if not is_reply:
+            return data
 
 
 def forward_until_postcopy(source: socket.socket, destination: socket.socket) -> None:
-    """Replies too, because with the capability switchover-ack the source waits for one."""
-    recent = replies = b""
-    while not (command := POSTCOPY_RUN.search(recent)):
-        if destination in select.select([source, destination], [], [])[0]:
-            forward(destination, source)
-        else:
-            recent = recent[-CHUNK:] + forward(source, destination)
-    while command[1] == PACKAGE_LOADED[-1:] and PACKAGE_LOADED not in replies:
-        replies += forward(destination, source)
+    recent = b""
+    while not POSTCOPY_RUN.search(recent):
+        recent = recent[-CHUNK:] + forward(source, destination)
+
+
+def forward_requested_pages(server: socket.socket, address: tuple[str, int]) -> None:
+    """With the capability postcopy-preempt they have a second connection, which the destination waits for."""
+    source, _ = server.accept()
+    destination = socket.create_connection(address)
+    while data := source.recv(CHUNK):
+        destination.sendall(data)
 
 
 def main(listen_address: str, destination_address: str, port: str) -> None:
@@ -56,8 +62,11 @@ def main(listen_address: str, destination_address: str, port: str) -> None:
     os.kill(os.getpid(), signal.SIGSTOP)
     source = accept_stream(server)
     destination = socket.create_connection((destination_address, int(port)))
+    threading.Thread(target=forward_requested_pages, args=(server, destination.getpeername()), daemon=True).start()
     forward_until_postcopy(source, destination)
-    os.kill(os.getpid(), signal.SIGSTOP)
+    while True:
+        os.kill(os.getpid(), signal.SIGSTOP)
+        forward(source, destination)
 
 
 if __name__ == "__main__":

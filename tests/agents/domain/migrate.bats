@@ -97,7 +97,7 @@ daemon() { # HOST SIGNAL
 	on "$1" sh -c "kill_and_wait -$2 --pid \$(cat /run/libvirt/libvirtd.pid)"
 }
 
-# Sends the migration data through a relay, which forwards nothing before it gets SIGCONT, and nothing after
+# Sends the migration data through a relay, which forwards nothing before it gets SIGCONT, and stops again at
 # the switch to post-copy. The send buffer is made too small for the memory of even an idle VM.
 hold_migration() {
 	send_buffer=$(cat /proc/sys/net/ipv4/tcp_wmem)
@@ -112,6 +112,12 @@ hold_migration() {
 
 relay_holds() {
 	grep -q '^State:.T' "/proc/$relay/status"
+}
+
+advance_to_post_copy() {
+	[[ $(virsh -c $A domstate guest --reason) != 'paused (post-copy)'* ]] || return 0
+	kill -CONT "$relay"
+	return 1
 }
 
 end_relay() {
@@ -174,7 +180,7 @@ end_relay() {
 	until_true 40 virsh -q -c $A migrate-postcopy guest 2>/dev/null
 	kill -CONT "$relay"
 	until_true 20 relay_holds
-	until_true 20 sh -c "virsh -c $A domstate guest --reason | grep -q 'paused (post-copy)'"
+	until_true 20 advance_to_post_copy
 	on a kill_and_wait -KILL -x 'domain|migrate'
 	on b kill_and_wait -KILL -f 'guest=gues[t],'
 	end_relay
