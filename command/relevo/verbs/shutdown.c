@@ -103,6 +103,21 @@ static const char *list_reboots(const struct shutdown *shutdown)
 }
 
 /*
+ * From Pacemaker 2.1.7 on, attrd writes its attributes again after this update. It then deletes a
+ * standby with the usual id, if it remembers a "crm_standby --delete".
+ */
+static const char *choose_standby_id(const xmlNode *node_state, const char *set_id)
+{
+	const xmlNode *attributes = xml_child(node_state, "transient_attributes");
+
+	xml_each (set, attributes, "instance_attributes")
+		xml_each (pair, set, "nvpair")
+			if (xml_is(set, "id", set_id) && xml_is(pair, "name", "standby"))
+				return xml_get(pair, "id");
+	return arena_printf("%s-relevo-standby", set_id);
+}
+
+/*
  * Puts all nodes in standby. One update of the CIB does that at once, while crm_standby would let
  * VMs migrate to the next node. The status section is not saved, so the standby ends with the
  * power.
@@ -120,7 +135,7 @@ static const char *write_standby(const xmlDoc *cib, const char *reboot_list)
 		xmlNode *set = xml_add(xml_add(state, "transient_attributes", "id", id, NULL),
 			"instance_attributes", "id", set_id, NULL);
 
-		xml_add(set, "nvpair", "id", arena_printf("%s-standby", set_id), "name", "standby",
+		xml_add(set, "nvpair", "id", choose_standby_id(node, set_id), "name", "standby",
 			"value", "on", NULL);
 		xml_add(set, "nvpair", "id", arena_printf("%s-" SHUTDOWN_ATTRIBUTE, set_id), "name",
 			SHUTDOWN_ATTRIBUTE, "value", mark, NULL);

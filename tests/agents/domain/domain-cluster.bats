@@ -542,6 +542,18 @@ has_no_migration_to() { # NODE: in the history of g1
 }
 
 # bats test_tags=night
+@test "the standby of a cluster shutdown holds on a node whose earlier standby was deleted" {
+	lab run c crm_standby --node "$there" --delete
+	standby=$(lab run a relevo shutdown --print | sed -n '/^<status/,/^<\/status/p')
+	lab run a cibadmin --modify --allow-create --scope status --xml-text "$standby"
+	lab wait-idle
+	count=$(lab run a cibadmin --query --scope status | grep -c 'name="standby"')
+	lab run a cibadmin --delete-all --force --xpath "//status//nvpair[@name='standby' or starts-with(@name,'relevo-shutdown')]"
+	[ "$count" = 3 ]
+	runs_once g1
+}
+
+# bats test_tags=night
 @test "the target lacks its definition: it never runs there, and runs once" {
 	begin_migrations g1
 	mv "$STATE/log/$there/g1.xml" "$STATE/log/$there/g1.xml.away"
