@@ -81,7 +81,11 @@ int migration_records_delete(const char *resource, const char *node, bool is_mig
 	char xpath[XPATH_MAX];
 	int r = select_pairs(resource, "@migrate_target=", node, xpath, why);
 
-	return r < 0 ? r : delete_records(xpath, condition, deadline, why);
+	if (r == 0)
+		r = delete_records(xpath, condition, deadline, why);
+	if (r == 0 && !is_migrating)
+		r = find_records(xpath, deadline, why);
+	return r > 0 ? -EBUSY : r;
 }
 
 int migration_records_sweep(const char *resource, const char *own_node,

@@ -22,7 +22,8 @@
 
 /*
  * Deletes the results of the resource's earlier migrations to a node on which it does not run.
- * Returns 0, also if none can be deleted now or without Pacemaker, or -errno and `why`.
+ * Returns 0, also without such records or without Pacemaker, or -errno and `why`. If they have to
+ * stay for now, the result is -EBUSY, or 0 for a caller that `is_migrating` and cannot wait.
  */
 int migration_records_delete(const char *resource, const char *node, bool is_migrating,
 	const struct deadline *deadline, char why[REASON_MAX]);

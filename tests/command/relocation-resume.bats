@@ -451,3 +451,18 @@ survives_each_kill() { # LEAST-CHANGES MOVES WORD...
 @test "a drill is completed after a kill at each step" {
 	survives_each_kill 6 "db>a db>b web>a web>b" drill site a --folder="$PWD/drills"
 }
+
+# bats test_tags=night
+@test "a drain waits until the records of an earlier migration can be deleted, or warns" {
+	relevo drain a "${OPTIONS[@]}"
+	relevo drain a --end "${OPTIONS[@]}"
+	cp cib.xml before.xml
+	# As in a busy cluster of Pacemaker 2.1.7, the first deletions have no effect.
+	# shellcheck disable=SC2016 # for the stand-in's shell
+	sed -i '2a case $* in --delete-all*_migrate_from_0*) echo >>tries; [ $(wc -l <tries) -gt $BUSY ] || exit 0 ;; esac' bin/cibadmin
+	BUSY=2 run -0 relevo drain a "${OPTIONS[@]}"
+	[[ $(wc -l <tries) == 4 && $output != *warning* ]] || fail "$(wc -l <tries): $output"
+	cp before.xml cib.xml
+	BUSY=999 run relevo drain a "${OPTIONS[@]}"
+	[[ $output == *warning*"pending actions"* ]] || fail "$output"
+}

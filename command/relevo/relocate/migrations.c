@@ -2,6 +2,7 @@
 /* migrations: follows each announced migration in the scheduler's status and in the history. */
 #include "relocate/migrations.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -20,6 +21,9 @@
 #include "cluster/history.h"
 #include "cluster/resource_status.h"
 #include "cluster/scheduler.h"
+
+#define IDLE_WAIT_MS 10000
+#define IDLE_POLL_MS 500
 
 /* The longest silence while a VM migrates. */
 #define PROGRESS_MS 60000
@@ -106,14 +110,24 @@ struct migrations migrations_parse(const char *text, const xmlDoc *cib)
 
 void migrations_clear_history(const struct migrations *migrations, long timeout_ms)
 {
-	for (int i = 0; i < migrations->count; i++) {
+	struct deadline idle = deadline_in(IDLE_WAIT_MS);
+
+	for (int i = 0; i < migrations->count;) {
 		const struct migration *migration = &migrations->each[i];
 		struct deadline deadline = deadline_in(timeout_ms);
 		char why[REASON_MAX];
+		int r = 0;
 
-		if (migration->was_on_target && migration_records_delete(migration->id,
-							migration->to, false, &deadline, why) < 0) {
-			cli_report("warning", "the records of earlier migrations stay: %s", why);
+		if (migration->was_on_target)
+			r = migration_records_delete(
+				migration->id, migration->to, false, &deadline, why);
+		if (r == 0) {
+			i++;
+		} else if (r == -EBUSY && deadline_left(&idle) > 0) {
+			deadline_pause(&idle, IDLE_POLL_MS);
+		} else {
+			cli_report("warning", "the records of earlier migrations stay: %s",
+				r == -EBUSY ? "the cluster has pending actions" : why);
 			return;
 		}
 	}

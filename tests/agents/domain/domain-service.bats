@@ -705,7 +705,8 @@ calls_left() { # HISTORY [ACTION]
 	[ "$(calls_left "$source$left")" = "2 3 5 6" ]
 	[ "$(calls_left "$(node_history a migrate_to:-1:b last:2)$left")" = "-1 2 5 6" ]
 	[ "$(calls_left "$source$(node_history b last:4 migrate_from:5:b)")" = "1 2 3 4 5" ]
-	[ "$(FEATURE_SET=3.19.0 calls_left "$source$left")" = "1 2 3 4 5 6" ]
+	# cibadmin refuses a feature set newer than its own, so an unknown one stands for 3.19.0.
+	[ "$(FEATURE_SET=2.0.0 calls_left "$source$left")" = "1 2 3 4 5 6" ]
 }
 
 @test "a later monitor deletes those records too, but not while another action is pending" {
