@@ -335,7 +335,7 @@ logged() { # WORDS
 		begin
 		try 1 slow monitor
 		said "is partly started"
-		(until_true 20 pgrep -x virt && >/tmp/go) &
+		(until_true 20 pgrep --older 5 -x domain && >/tmp/go) & # it waits without a helper
 		try 0 slow start
 		[ "\$(domains)" = 1 ]
 		try 0 slow monitor OCF_CHECK_LEVEL=10

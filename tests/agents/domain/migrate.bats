@@ -152,9 +152,9 @@ end_relay() {
 		migrate_fails 20 "it was aborted because it did not finish in"
 	[[ $said == *"it keeps running here"* ]]
 	grep -q "child: .* ms: pass .* KiB left.* slowed by [1-9]" "$OCF_TRACE_FILE"
-	OCF_RESKEY_migration_downtime_max=3000 with_timeout 40 on a "$DOMAIN" migrate_to
+	OCF_RESKEY_migration_downtime=100 OCF_RESKEY_migration_downtime_max=3000 with_timeout 40 on a "$DOMAIN" migrate_to
 	[ "$status" = 0 ] || fail "$stderr"
-	grep -q "downtime up to 600 ms" "$OCF_TRACE_FILE"
+	grep -q "downtime up to 200 ms" "$OCF_TRACE_FILE"
 	run -0 on b "$DOMAIN" migrate_from
 	runs_only_on b
 }
