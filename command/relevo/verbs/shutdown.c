@@ -110,6 +110,8 @@ static const char *choose_standby_id(const xmlNode *node_state, const char *set_
 {
 	const xmlNode *attributes = xml_child(node_state, "transient_attributes");
 
+	if (!cib_has_feature_set(xmlDocGetRootElement(node_state->doc), 3, 18, 0))
+		return arena_printf("%s-standby", set_id);
 	xml_each (set, attributes, "instance_attributes")
 		xml_each (pair, set, "nvpair")
 			if (xml_is(set, "id", set_id) && xml_is(pair, "name", "standby"))
