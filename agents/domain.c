@@ -495,7 +495,7 @@ static enum ocf migrate_guest(struct domain *domain, const char *target)
 	return OCF_SUCCESS;
 }
 
-static enum ocf migrate_to(void)
+static enum ocf migrate_to_target(void)
 {
 	const char *target = getenv("OCF_RESKEY_CRM_meta_migrate_target");
 	struct domain domain;
@@ -513,6 +513,16 @@ static enum ocf migrate_to(void)
 			"cannot migrate guest '%s' to '%s': it does not run here", domain.name,
 			target);
 	return migrate_guest(&domain, target);
+}
+
+static enum ocf migrate_to(void)
+{
+	long long began = deadline_now();
+	enum ocf code = migrate_to_target();
+
+	if (code != OCF_SUCCESS)
+		domain_history_delay_failure(&call, began);
+	return code;
 }
 
 static enum ocf migrate_from(void)

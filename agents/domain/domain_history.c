@@ -15,6 +15,8 @@
 #define KEY      "history"
 #define CIB_PART 8 /* a call may take an eighth of the time that is left */
 
+#define HISTORY_TICK_MS 1000
+
 void domain_history_clear(const struct call *call, const char *node)
 {
 	struct deadline part = deadline_part(&call->deadline, CIB_PART);
@@ -23,6 +25,14 @@ void domain_history_clear(const struct call *call, const char *node)
 	if (migration_records_delete(call->instance, node, true, &part, why) < 0)
 		log_line(LOG_WARNING,
 			"cannot delete the record of an earlier migration to '%s': %s", node, why);
+}
+
+void domain_history_delay_failure(const struct call *call, long long began)
+{
+	long long left = began + HISTORY_TICK_MS - deadline_now();
+
+	if (left > 0 && pacemaker_has_cib())
+		deadline_pause(&call->deadline, (long)left);
 }
 
 static void save_progress(const struct call *call, const char *progress)

@@ -721,3 +721,12 @@ calls_left() { # HISTORY [ACTION]
 	[ "$(calls_left "$source$left$(node_history c migrate_to:7:a)" monitor)" = "1 2 3 4 5 6 7" ]
 	[ "$(calls_left "$source$left" monitor)" = "2 3 5 6" ]
 }
+
+@test "a failed migration ends in a later second than it began, so that Pacemaker can order the stops" {
+	guest_with $IDLE
+	for _ in 1 2 3; do
+		began=$EPOCHSECONDS
+		calls_left ""
+		((EPOCHSECONDS > began))
+	done
+}
