@@ -620,14 +620,16 @@ static void try_story(const struct known *known)
 
 static void try_limit(const struct limit *limit)
 {
-	const struct options options = { .story = limit->story.events };
+	bool is_outage = limit->breaks == HEALTHY_DEMOTED; /* searched as deep as the stories */
+	const struct options options = { .faults = is_outage ? 2 : 0,
+		.story = limit->story.events };
 	struct result result;
 	bool found;
 
 	setup = find_setup(limit->story.setup);
 	result = search(&options);
 	found = collect_broken(&result) >> limit->breaks & 1;
-	if (limit->breaks == HEALTHY_DEMOTED) /* this outage must not hide a loss of data */
+	if (is_outage) /* it must not hide a loss of data */
 		found = found && !result.broken[1];
 	ok(found, "known limit: %s: %s", limit->story.words, promise_words(limit->breaks));
 	write_result(&result, !found);
