@@ -421,8 +421,9 @@ void watchdog_lose_power(struct node *node);
 void watchdog_follow_quorum(struct world *world);
 
 /* guests.c: pacemaker starts the mirror here. */
-bool has_best_score(const struct world *world, int i);
 bool start_mirror(struct world *world, int i);
+/* True if this member has the highest promotion score. */
+bool has_best_score(const struct world *world, int i);
 /* The guest ends here, and the mirror is secondary. */
 void stop_guest(struct world *world, int i);
 /* ... and the mirror is taken down. False if that is not possible now. */
