@@ -61,9 +61,11 @@ static bool should_parent_stop(void)
 static void follow_corosync(void (*follow)(bool (*)(void)), bool (*should_stop)(void))
 {
 	while (!should_stop()) {
+		struct deadline next = deadline_in(RECONNECT_MS);
+
 		follow(should_stop);
 		if (!should_stop())
-			poll(NULL, 0, RECONNECT_MS);
+			poll(NULL, 0, deadline_left(&next));
 	}
 }
 

@@ -154,15 +154,33 @@ cut_keeps_b() {
 	memberships=$(logged b 'new membership')
 	lab run a systemctl start corosync
 	# Without relevo-tiebreak, b forms a membership every 3.6 s and completes few of these writes.
+	# The two memberships that it may form on a busy host delay a write by up to 12 s.
 	end=$((SECONDS + 20))
 	while ((SECONDS < end)); do
-		lab run b timeout 10 crm_attribute --name network-test --update $SECONDS
+		lab run b timeout 15 crm_attribute --name network-test --update $SECONDS
 		sleep 1
 	done
 	(($(logged b 'new membership') <= memberships + 2))
 	lab lose a,b 0
 	until_true 15 has_votes a 3
 	[ "$(logged b non-primary)" = "$own" ]
+}
+
+# relevo-tiebreak starts at the worst moment, just before Corosync accepts clients.
+# bats test_tags=night
+@test "a Corosync that starts during a cut has the long consensus timeout in its first attempt to join" {
+	until_true 10 has_consensus a 5040
+	cut_keeps_b
+	for _ in 1 2 3; do
+		lab run a kill_and_wait -KILL -x 'corosync|relevo-tiebreak'
+		own=$(logged a 'new membership') others=$(logged b 'new membership')
+		lab run a sh -c 'corosync -f 2>&1 | { grep -q "totemknet initialized"; systemctl start relevo-tiebreak; cat; } >/dev/null 2>&1 &'
+		until_true 10 has_logged_more b 'new membership' "$others"
+		sleep 9 # a second attempt would end within this time
+		[ "$(logged a 'new membership') $(logged b 'new membership')" = "$((own + 1)) $((others + 1))" ]
+	done
+	lab lose a,b 0
+	until_true 15 has_votes a 3
 }
 
 # The trace log slows c down, so that the join messages of a abort each of its synchronisations. Its Corosync

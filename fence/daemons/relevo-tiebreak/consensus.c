@@ -3,6 +3,7 @@
 #include "consensus.h"
 
 #include <corosync/cmap.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <syslog.h>
 
@@ -16,6 +17,12 @@
 #define CONSENSUS_KEY "totem.consensus"
 
 #define RANK_MS 5000 /* between two looks at the VMs and DRBD */
+
+/*
+ * A new Corosync gathers a membership as soon as a link is up, after two of knet's pings. If it
+ * still has the configured timeout then, it interrupts the other nodes a second time.
+ */
+#define AWAIT_START_MS 50
 
 /* From the file, because the running value may be one that this daemon has set. */
 static uint32_t read_configured_ms(uint32_t token_ms)
@@ -82,7 +89,13 @@ void consensus_follow(bool (*should_stop)(void))
 	struct quorum_watch watch;
 	cmap_handle_t cmap;
 
-	if (quorum_watch_open(&watch) && cmap_initialize(&cmap) == CS_OK) {
+	while (!quorum_watch_open(&watch)) {
+		quorum_watch_close(&watch);
+		if (should_stop())
+			return;
+		poll(NULL, 0, AWAIT_START_MS);
+	}
+	if (cmap_initialize(&cmap) == CS_OK) {
 		follow_quorum(&watch, cmap, should_stop);
 		cmap_finalize(cmap);
 	}

@@ -6,8 +6,8 @@
 #include <stdbool.h>
 
 /*
- * Until Corosync stops, or until `should_stop` is true and the configured timeout is restored. It
- * blocks while Corosync synchronises a membership.
+ * Waits for Corosync, and follows it until it stops, or until `should_stop` is true and the
+ * configured timeout is restored. It blocks while Corosync synchronises a membership.
  */
 void consensus_follow(bool (*should_stop)(void));
 
