@@ -724,9 +724,9 @@ calls_left() { # HISTORY [ACTION]
 
 @test "a failed migration ends in a later second than it began, so that Pacemaker can order the stops" {
 	guest_with $IDLE
-	for _ in 1 2 3; do
+	for action in migrate_{to,from}{,,}; do
 		began=$EPOCHSECONDS
-		calls_left ""
+		calls_left "" "$action"
 		((EPOCHSECONDS > began))
 	done
 }
