@@ -126,7 +126,8 @@ void migrations_clear_history(const struct migrations *migrations, long timeout_
 		} else if (r == -EBUSY && deadline_left(&idle) > 0) {
 			deadline_pause(&idle, IDLE_POLL_MS);
 		} else {
-			cli_report("warning", "the records of earlier migrations stay: %s",
+			cli_report("warning",
+				"the records of earlier migrations stay: %s (change nothing in the cluster until the migrations have ended)",
 				r == -EBUSY ? "the cluster has pending actions" : why);
 			return;
 		}
