@@ -84,9 +84,11 @@ count_resyncs() {
 	lab run b dmesg | grep -c 'Began resync' || :
 }
 
+# In the file too, because a reconnection applies it.
 set_resync_rate() { # RATE
 	for node in a b; do
-		lab run $node sh -ec "drbdsetup disk-options 0 --resync-rate=$1; drbdsetup disk-options 1 --resync-rate=$1"
+		lab run $node sh -ec "sed -i 's/resync-rate [^;]*/resync-rate $1/' /etc/drbd.d/r0.res
+			drbdsetup disk-options 0 --resync-rate=$1; drbdsetup disk-options 1 --resync-rate=$1"
 	done
 }
 
