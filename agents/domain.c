@@ -515,7 +515,17 @@ static enum ocf migrate_to_target(void)
 	return migrate_guest(&domain, target);
 }
 
-static enum ocf migrate_from_source(void)
+static enum ocf migrate_to(void)
+{
+	long long began = deadline_now();
+	enum ocf code = migrate_to_target();
+
+	if (code != OCF_SUCCESS)
+		domain_history_delay_failure(&call, began);
+	return code;
+}
+
+static enum ocf migrate_from(void)
 {
 	const char *source = getenv("OCF_RESKEY_CRM_meta_migrate_source");
 	struct domain domain = unknown_guest();
@@ -538,26 +548,6 @@ static enum ocf migrate_from_source(void)
 	return code == OCF_SUCCESS || code == OCF_DEGRADED
 		       ? tune_and_await_service(&domain, "received")
 		       : code;
-}
-
-static enum ocf run_migration(enum ocf (*action)(void))
-{
-	long long began = deadline_now();
-	enum ocf code = action();
-
-	if (code != OCF_SUCCESS)
-		domain_history_delay_failure(&call, began);
-	return code;
-}
-
-static enum ocf migrate_to(void)
-{
-	return run_migration(migrate_to_target);
-}
-
-static enum ocf migrate_from(void)
-{
-	return run_migration(migrate_from_source);
 }
 
 /* Parses what one row cannot. A guest that nothing names is called as the instance. */

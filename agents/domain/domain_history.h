@@ -13,8 +13,8 @@ void domain_history_clear(const struct call *call, const char *node);
 
 /*
  * Lets a failed migration last a second from the instant `began`. Pacemaker orders the actions of
- * two nodes by the second in which they began (pe__is_newer_op). Unless the stop on the other
- * node is later, it takes the VM for active there, and restarts it again in the next transition.
+ * two nodes by the second in which they began (pe__is_newer_op). Unless the stop on the target is
+ * later, it takes the VM for active there, and restarts it again in the next transition.
  */
 void domain_history_delay_failure(const struct call *call, long long began);
 

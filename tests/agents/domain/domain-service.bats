@@ -724,9 +724,9 @@ calls_left() { # HISTORY [ACTION]
 
 @test "a failed migration ends in a later second than it began, so that Pacemaker can order the stops" {
 	guest_with $IDLE
-	for action in migrate_{to,from}{,,}; do
+	for _ in 1 2 3; do
 		began=$EPOCHSECONDS
-		calls_left "" "$action"
+		calls_left ""
 		((EPOCHSECONDS > began))
 	done
 }
