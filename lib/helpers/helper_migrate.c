@@ -29,6 +29,7 @@
 #include "migrate/target_definition.h"
 #include "migrate/undelivered.h"
 #include "migrate/virt_migration.h"
+#include "net/stream.h"
 
 /*
  * The fields after the target's URI. Times in ms, speed in MiB/s; 0: libvirt's default. If one of
@@ -68,6 +69,13 @@ enum {
 /* The check of the target's definition may take a tenth of the budget, and at most so many ms. */
 #define DEFINITION_TIMEOUT 5000
 
+/*
+ * A target that is silent for so many ms is given up, as by libvirtd's own keepalive. Pacemaker
+ * fences it, and recovers its VMs, only after this action.
+ */
+#define SILENCE_TIMEOUT 30000
+
+static const char broken[] = "the connection to libvirt on the target broke";
 static const char frozen[] = "its I/O was suspended meanwhile";
 
 /* More than this process ever has open. */
@@ -305,7 +313,7 @@ static const char *await_end(struct job *job)
 			return "libvirt here does not answer";
 	}
 	if (job->broke)
-		return "the connection to libvirt on the target broke";
+		return broken;
 	migration_control_stop(control);
 	pthread_join(job->thread, NULL);
 	fprintf(stderr, "%ld frames sent after the guest\n", undelivered_end(job->undelivered));
@@ -344,8 +352,8 @@ static int answer_failure(struct job *job, int error, const char *why)
 		return helper_answer(error,
 			"it was aborted because DRBD resource '%s' has lost its peer: %s", alone,
 			why);
-	if (job->broke)
-		return helper_answer(error, "%s", why);
+	if (job->broke || job->control.cut)
+		return helper_answer(error, "%s", broken);
 	if (progress->elapsed < plan->budget)
 		return helper_answer(EIO, "%s", why);
 	if (virt_is_xen(job->control.domain))
@@ -485,6 +493,7 @@ static int check_target(
 			virGetLastErrorMessage());
 		return -1;
 	}
+	tcp_limit_silence(job->socket, SILENCE_TIMEOUT); /* only a direct TCP connection */
 	r = virt_target_check(job->target, job->domain, &deadline, ret_warning, &why);
 	set_timeout(budget / 8, "the target's name cannot be looked up in time");
 	if (r == 0 && !(job->flags & VIR_MIGRATE_TUNNELLED) && !job->options.direct)

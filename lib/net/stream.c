@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <netdb.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
@@ -76,6 +77,18 @@ int tcp_connect(const struct prefix *address, int port, const struct deadline *d
 	socklen_t size = fill_address(&to, address, port);
 
 	return tcp_connect_to(&to.any, size, deadline);
+}
+
+int tcp_limit_silence(int fd, int ms)
+{
+	const int on = 1, probe_seconds = 1;
+
+	if (setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &ms, sizeof(int)) < 0 ||
+		setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &probe_seconds, sizeof(int)) < 0 ||
+		setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &probe_seconds, sizeof(int)) < 0 ||
+		setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(int)) < 0)
+		return -errno;
+	return 0;
 }
 
 int tcp_send(int fd, const char *bytes, size_t size, const struct deadline *deadline)

@@ -16,6 +16,9 @@ int tcp_connect(const struct prefix *address, int port, const struct deadline *d
 /* The same with a socket address of `size` bytes, as getaddrinfo(3) returns it. */
 int tcp_connect_to(const struct sockaddr *to, socklen_t size, const struct deadline *deadline);
 
+/* Has the kernel end the connection when the other host has been silent so long. 0 or -errno. */
+int tcp_limit_silence(int fd, int ms);
+
 /* Sends all bytes. 0 or -errno. */
 int tcp_send(int fd, const char *bytes, size_t size, const struct deadline *deadline);
 

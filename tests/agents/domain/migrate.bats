@@ -622,6 +622,25 @@ under_way() {
 	done
 }
 
+# bats test_tags=night
+@test "a target that falls silent is given up before the timeout, but a pause of 10 s is tolerated" {
+	guest_with $IDLE
+	hold_migration
+	start_guest
+	silence='table inet block { chain input { type filter hook input priority 0; tcp dport 16510 drop; }; }'
+	(
+		until_true 20 sh -c "virsh -c $A domjobinfo guest | grep -q Iteration"
+		nft "$silence"
+		sleep 10
+		nft delete table inet block
+		sleep 3
+		virsh -c $A domjobinfo guest >"$BATS_TEST_TMPDIR/job"
+		nft "$silence"
+	) 3>&- &
+	migrate_fails 120 "the connection to libvirt on the target broke; it keeps running here"
+	grep Iteration "$BATS_TEST_TMPDIR/job"
+}
+
 # The journal on a of a window that the guest came by, and that is not to be touched yet.
 write_journal() {
 	python3 -c "import time
