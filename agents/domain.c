@@ -521,7 +521,7 @@ static enum ocf migrate_to(void)
 	enum ocf code = migrate_to_target();
 
 	if (code != OCF_SUCCESS)
-		domain_history_delay_failure(&call, began);
+		domain_history_fail_migration(&call, began);
 	return code;
 }
 

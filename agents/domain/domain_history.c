@@ -9,6 +9,7 @@
 #include "base/deadline.h"
 #include "base/log.h"
 #include "base/state.h"
+#include "cib/fail_count.h"
 #include "cib/migration_records.h"
 #include "cib/pacemaker.h"
 
@@ -16,6 +17,7 @@
 #define CIB_PART 8 /* a call may take an eighth of the time that is left */
 
 #define HISTORY_TICK_MS 1000
+#define FAIL_COUNT_MS   10000
 
 void domain_history_clear(const struct call *call, const char *node)
 {
@@ -27,12 +29,21 @@ void domain_history_clear(const struct call *call, const char *node)
 			"cannot delete the record of an earlier migration to '%s': %s", node, why);
 }
 
-void domain_history_delay_failure(const struct call *call, long long began)
+void domain_history_fail_migration(const struct call *call, long long began)
 {
-	long long left = began + HISTORY_TICK_MS - deadline_now();
+	const struct deadline reserve = deadline_reserve(&call->deadline);
+	long long elapsed = deadline_now() - began;
+	char why[REASON_MAX];
 
-	if (left > 0 && pacemaker_has_cib())
-		deadline_pause(&call->deadline, (long)left);
+	if (!pacemaker_has_cib())
+		return;
+	if (elapsed < HISTORY_TICK_MS)
+		deadline_pause(&call->deadline, (long)(HISTORY_TICK_MS - elapsed));
+	else if (fail_count_add_migration(call->instance, elapsed,
+			 deadline_within(&reserve, FAIL_COUNT_MS), why) < 0)
+		log_line(LOG_WARNING,
+			"cannot set the fail count of the migration: %s (check relevo status)",
+			why);
 }
 
 static void save_progress(const struct call *call, const char *progress)

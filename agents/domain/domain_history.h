@@ -12,11 +12,12 @@
 void domain_history_clear(const struct call *call, const char *node);
 
 /*
- * Lets a failed migration last a second from the instant `began`. Pacemaker orders the actions of
- * two nodes by the second in which they began (pe__is_newer_op). Unless the stop on the target is
- * later, it takes the VM for active there, and restarts it again in the next transition.
+ * Has Pacemaker recover the VM exactly once after a migrate_to that began at the instant `began`.
+ * A long one gets a fail count (fail_count.h), and a short one lasts a second. Pacemaker orders the
+ * actions of two nodes by the second in which they began (pe__is_newer_op). Unless the stop on the
+ * target is later, it takes the VM for active there, and restarts it again in the next transition.
  */
-void domain_history_delay_failure(const struct call *call, long long began);
+void domain_history_fail_migration(const struct call *call, long long began);
 
 /* In each recurring monitor: clears all other nodes, once in the VM's stay on this one. */
 void domain_history_sweep(const struct call *call);

@@ -591,6 +591,26 @@ has_no_migration_to() { # NODE: in the history of g1
 	ends_well g1
 }
 
+# bats test_tags=night
+@test "a migration that fails later than the failure-timeout is recovered, and the guest is monitored again" {
+	lab run c crm_resource --resource g1 --set-parameter migration_speed --parameter-value 1
+	meta g1 failure-timeout 8s
+	lab wait-idle
+	begin_migrations g1
+	move g1 "$there"
+	until_true 60 lab run "$here" sh -c "virsh domjobinfo g1 | grep -qE 'Time elapsed: +[0-9]{5}'"
+	lab run c crm_resource --clear --resource g1
+	lab run "$here" virsh domjobabort g1
+	until_true 15 was_done g1 start
+	ends_well g1
+	pid=$(only_pid g1)
+	kill -KILL "$pid"
+	until_true 30 is_another g1 "$pid"
+	until_true 30 eval '! lab run c cibadmin --query | grep fail-count-g1'
+	lab run c crm_resource --resource g1 --meta --delete-parameter failure-timeout
+	lab run c crm_resource --resource g1 --delete-parameter migration_speed
+}
+
 # The agent's process of a migration that is under way on a node, on this machine.
 migrating_agent() { # NODE
 	lab run "$1" pgrep -f "$AGENTS/domain migrate_to"
