@@ -184,6 +184,25 @@ survives_each_kill() { # LEAST-CHANGES MOVES WORD...
 	[[ $output == *"! web: a live migration failed on a"* && $output != *"! db"* ]] || fail "$output"
 }
 
+@test "an expired migration failure stays a problem if no recovery has followed it" {
+	crm_attribute --type rsc_defaults --name failure-timeout --update 180s
+	key=1:1:0:00000000-0000-0000-0000-000000000000
+	record="<lrm_rsc_op id='web_migrate_to_0' operation_key='web_migrate_to_0' operation='migrate_to' interval='0' \
+		migrate_source='a' migrate_target='b' call-id='99' rc-code='1' op-status='0' transition-key='$key' \
+		transition-magic='0:1;$key' last-rc-change='$((EPOCHSECONDS - 300))' exec-time='290000'/>"
+	sed -i "0,/<lrm_rsc_op id=.web_last_0.*operation=.start.*/s||&$record|" cib.xml
+	[[ $(crm_simulate --xml-file cib.xml --run) != *Recover* ]]
+	run -1 relevo status --timeout=60s
+	[[ $output == *"! web: not monitored since"* ]] || fail "$output"
+	crm_attribute --node a --lifetime reboot --name 'last-failure-web#migrate_to_0' --update "$EPOCHSECONDS"
+	crm_attribute --node a --lifetime reboot --name 'fail-count-web#migrate_to_0' --update 1
+	[[ $(crm_simulate --xml-file cib.xml --run) == *Recover* ]]
+	run -1 relevo status --timeout=60s
+	[[ $output == *"! web: a live migration failed on a"* ]] || fail "$output"
+	sed -i '/#migrate_to_0/d; s/exec-time="290000"/exec-time="0"/; s/call-id="99"/call-id="0"/' cib.xml
+	run -0 relevo status --timeout=60s
+}
+
 # bats test_tags=night
 @test "a migration that failed on its target is a problem until the failure-timeout, and is listed afterwards" {
 	crm_attribute --type rsc_defaults --name failure-timeout --update 1h

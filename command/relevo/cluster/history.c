@@ -365,6 +365,15 @@ const xmlNode *history_next_failed_migration(const xmlNode *node_state, const xm
 	return next_record(node_state, last, is_failed_migration);
 }
 
+bool history_is_last_action(const xmlNode *record)
+{
+	xml_each (other, record->parent, "lrm_rsc_op")
+		if (xml_is(other, "op-status", "-1") ||
+			atol(xml_get(other, "call-id")) > atol(xml_get(record, "call-id")))
+			return false;
+	return true;
+}
+
 bool history_runs(const xmlNode *cib, const char *node)
 {
 	static const char *const starts[] = { "start", "promote", "demote", "migrate_from",

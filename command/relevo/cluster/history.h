@@ -70,6 +70,9 @@ const xmlNode *history_next_failure(const xmlNode *node_state, const xmlNode *la
  */
 const xmlNode *history_next_failed_migration(const xmlNode *node_state, const xmlNode *last);
 
+/* True if no other action of the resource has followed on that node, and none is pending. */
+bool history_is_last_action(const xmlNode *record);
+
 /* True if the node's history shows a running resource other than a fence device. */
 bool history_runs(const xmlNode *cib, const char *node);
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
-/* status_migrations: a failed migration has no fail count and no "last_failure" record. */
+/* status_migrations: a failed migration has no "last_failure" record. */
 #include "report/status_migrations.h"
 
 #include <libxml/tree.h>
@@ -19,29 +19,75 @@
 
 #define FAILURE_FORMAT "a live migration failed on %s at %s, which forces a restart%s%s"
 
-static time_t read_time(const xmlNode *record)
+/* Pacemaker ignores a failure that expires before it plans again (fail_count.h). */
+enum failure_state { FAILURE_RECENT, FAILURE_IGNORED, FAILURE_PAST };
+
+static time_t read_start(const xmlNode *record)
 {
 	return (time_t)atoll(xml_get(record, "last-rc-change"));
 }
 
+static time_t read_end(const xmlNode *record)
+{
+	return read_start(record) + atoi(xml_get(record, "exec-time")) / 1000;
+}
+
+static bool has_fail_count(const xmlNode *record)
+{
+	char name[512];
+
+	snprintf(name, sizeof(name), "fail-count-%s#migrate_to_0", xml_get(record->parent, "id"));
+	return history_attribute(xmlDocGetRootElement(record->doc),
+		       xml_get(record, "migrate_source"), name) != NULL;
+}
+
+static enum failure_state classify_failure(
+	const xmlNode *record, const xmlNode *primitive, long long now)
+{
+	const char *timeout = cib_meta(primitive, "failure-timeout");
+	long ms = 0;
+
+	if (timeout)
+		value_duration(timeout, 1000, &ms);
+	if (ms <= 0 || read_start(record) >= now - ms / 1000)
+		return FAILURE_RECENT;
+	if (xml_is(record, "operation", "migrate_to") && history_is_last_action(record))
+		return has_fail_count(record) ? FAILURE_RECENT : FAILURE_IGNORED;
+	return read_end(record) >= now - ms / 1000 ? FAILURE_RECENT : FAILURE_PAST;
+}
+
 /* The history of a deleted resource remains for a while. */
 static const xmlNode *next_failure(const struct cluster_state *cluster, int node,
-	const xmlNode *last, long long now, bool expired)
+	const xmlNode *last, long long now, enum failure_state wanted)
 {
 	const xmlNode *state = history_node(cluster->cib, cluster->node[node].name);
 
 	while ((last = history_next_failed_migration(state, last))) {
 		const xmlNode *primitive =
 			cib_find_primitive(cluster->cib, xml_get(last->parent, "id"));
-		const char *timeout = primitive ? cib_meta(primitive, "failure-timeout") : NULL;
-		long ms = 0;
 
-		if (timeout)
-			value_duration(timeout, 1000, &ms);
-		if (primitive && expired == (ms > 0 && read_time(last) < now - ms / 1000))
+		if (primitive && classify_failure(last, primitive, now) == wanted)
 			break;
 	}
 	return last;
+}
+
+static void find_ignored_failures(struct finder *finder, long long now)
+{
+	const struct cluster_state *cluster = &finder->query->cluster;
+	char when[PROBLEM_TIME_MAX];
+
+	for (int i = 0; i < cluster->nodes; i++)
+		for (const xmlNode *one = NULL;
+			(one = next_failure(cluster, i, one, now, FAILURE_IGNORED));) {
+			const char *id = xml_get(one->parent, "id");
+
+			set_advice(finder, "This checks where it runs, and restarts its monitor.",
+				"crm_resource", "--refresh", "--resource", id, NULL);
+			report_problem(finder, id,
+				"not monitored since a live migration failed on %s at %s",
+				cluster->node[i].name, problem_time(read_end(one), when));
+		}
 }
 
 void find_failed_migrations(struct finder *finder, long long now)
@@ -51,7 +97,7 @@ void find_failed_migrations(struct finder *finder, long long now)
 
 	for (int i = 0; i < cluster->nodes; i++)
 		for (const xmlNode *one = NULL;
-			(one = next_failure(cluster, i, one, now, false));) {
+			(one = next_failure(cluster, i, one, now, FAILURE_RECENT));) {
 			const char *id = xml_get(one->parent, "id"),
 				   *reason = xml_get(one, "exit-reason");
 
@@ -60,8 +106,9 @@ void find_failed_migrations(struct finder *finder, long long now)
 				"crm_resource", "--cleanup", "--resource", id, "--node",
 				cluster->node[i].name, NULL);
 			report_problem(finder, id, FAILURE_FORMAT, cluster->node[i].name,
-				problem_time(read_time(one), when), *reason ? ": " : "", reason);
+				problem_time(read_end(one), when), *reason ? ": " : "", reason);
 		}
+	find_ignored_failures(finder, now);
 }
 
 void show_past_migrations(const struct cluster_state *cluster, long long now, FILE *to)
@@ -69,11 +116,12 @@ void show_past_migrations(const struct cluster_state *cluster, long long now, FI
 	char when[PROBLEM_TIME_MAX];
 
 	for (int i = 0; i < cluster->nodes; i++)
-		for (const xmlNode *one = NULL; (one = next_failure(cluster, i, one, now, true));) {
+		for (const xmlNode *one = NULL;
+			(one = next_failure(cluster, i, one, now, FAILURE_PAST));) {
 			const char *reason = xml_get(one, "exit-reason");
 
 			cli_print_line(to, "(%s: " FAILURE_FORMAT ")", xml_get(one->parent, "id"),
-				cluster->node[i].name, problem_time(read_time(one), when),
+				cluster->node[i].name, problem_time(read_end(one), when),
 				*reason ? ": " : "", reason);
 		}
 }

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
  * The failed live migrations that the cluster still records. Like any failed action, each is a
- * problem until a cleanup or the resource's failure-timeout.
+ * problem until a cleanup or the resource's failure-timeout, and afterwards if no recovery
+ * followed.
  */
 #ifndef RELEVO_STATUS_MIGRATIONS_H
 #define RELEVO_STATUS_MIGRATIONS_H
