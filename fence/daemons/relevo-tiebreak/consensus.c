@@ -19,7 +19,7 @@
 #define RANK_MS 5000 /* between two looks at the VMs and DRBD */
 
 /*
- * A new Corosync gathers a membership as soon as a link is up, after two of knet's pings. If it
+ * A new Corosync gathers a membership as soon as a link is up, after a few of knet's pings. If it
  * still has the configured timeout then, it interrupts the other nodes a second time.
  */
 #define AWAIT_START_MS 50
