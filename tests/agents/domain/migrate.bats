@@ -637,7 +637,12 @@ under_way() {
 		virsh -c $A domjobinfo guest >"$BATS_TEST_TMPDIR/job"
 		nft "$silence"
 	) 3>&- &
-	migrate_fails 120 "the connection to libvirt on the target broke; it keeps running here"
+	with_timeout 120 on a "$DOMAIN" migrate_to
+	[ "$status" = 1 ]
+	reason_has "the connection to libvirt on the target broke; it keeps running here"
+	nft delete table inet block
+	end_guest b
+	runs_only_on a
 	grep Iteration "$BATS_TEST_TMPDIR/job"
 }
 
