@@ -145,7 +145,7 @@ refuses() { # WHAT IT SAYS, WORDS OF THE CALL
 # bats test_tags=night
 @test "Ctrl-C twice while pacemaker hangs: the rest is left to the cluster" {
 	local code=0 began
-	begin_drill site a --limit=10s --timeout=5s
+	begin_drill site a --limit=30s --timeout=5s # the failback must outlast the hang, because c can be the DC
 	lab run c sh -c 'kill_and_wait -STOP --pid $(pidof pacemaker-based)'
 	lab run c pkill -INT --oldest --exact relevo # no wait: the command handles Ctrl-C
 	until_true 20 grep -q "The failback begins" "$BATS_TEST_TMPDIR/said"
