@@ -439,6 +439,7 @@ static enum ocf stop(void)
 		return ocf_fail(OCF_ERR_GENERIC, 0, NULL, "guest '%s' does not run, but %s",
 			domain.name, domain.why);
 	domain_search_expect(call.state, false);
+	domain_history_probe_target(&call);
 	agent_forget(&call);
 	return OCF_SUCCESS;
 }
@@ -484,12 +485,15 @@ static enum ocf migrate_guest(struct domain *domain, const char *target)
 	int r;
 
 	save_state(domain, NULL);
+	domain_history_begin_migration(&call, target);
 	r = domain_migrate_on_mirrors(domain, &guest.migration, &guest.mirrors, target, call.state,
 		call.instance, &call.deadline, &result);
 	if (r < 0)
 		return ocf_fail(OCF_ERR_GENERIC, 0, NULL, "cannot migrate guest '%s' to '%s': %s",
 			domain->name, target, domain->why);
-	if (!result.rest[0])
+	if (result.rest[0])
+		domain_history_end_migration(&call);
+	else
 		agent_forget(&call);
 	domain_log_migration(domain, target, &result);
 	return OCF_SUCCESS;

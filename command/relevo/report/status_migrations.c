@@ -19,7 +19,7 @@
 
 #define FAILURE_FORMAT "a live migration failed on %s at %s, which forces a restart%s%s"
 
-/* Pacemaker ignores a failure that expires before it plans again (fail_count.h). */
+/* Pacemaker ignores a failure that expires before it plans again (migration_expiry.h). */
 enum failure_state { FAILURE_RECENT, FAILURE_IGNORED, FAILURE_PAST };
 
 static time_t read_start(const xmlNode *record)
@@ -85,8 +85,9 @@ static void find_ignored_failures(struct finder *finder, long long now)
 			set_advice(finder, "This checks where it runs, and restarts its monitor.",
 				"crm_resource", "--refresh", "--resource", id, NULL);
 			report_problem(finder, id,
-				"not monitored since a live migration failed on %s at %s",
-				cluster->node[i].name, problem_time(read_end(one), when));
+				"not monitored since a live migration failed on %s at %s, and may run on %s (crm_resource --refresh --resource %s)",
+				cluster->node[i].name, problem_time(read_end(one), when),
+				xml_get(one, "migrate_target"), id);
 		}
 }
 

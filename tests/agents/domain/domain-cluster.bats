@@ -591,6 +591,10 @@ has_no_migration_to() { # NODE: in the history of g1
 	ends_well g1
 }
 
+has_migrated_for_10_s() {
+	lab run "$here" virsh domjobinfo g1 | grep -E 'Time elapsed: +[0-9]{5}'
+}
+
 # bats test_tags=night
 @test "a migration that fails later than the failure-timeout is recovered, and the guest is monitored again" {
 	lab run c crm_resource --resource g1 --set-parameter migration_speed --parameter-value 1
@@ -598,7 +602,7 @@ has_no_migration_to() { # NODE: in the history of g1
 	lab wait-idle
 	begin_migrations g1
 	move g1 "$there"
-	until_true 60 lab run "$here" sh -c "virsh domjobinfo g1 | grep -qE 'Time elapsed: +[0-9]{5}'"
+	until_true 60 has_migrated_for_10_s
 	lab run c crm_resource --clear --resource g1
 	lab run "$here" virsh domjobabort g1
 	until_true 15 was_done g1 start
@@ -631,5 +635,27 @@ migrating_agent() { # NODE
 		lab run "$here" kill -KILL "$agent" || true # or it was faster
 		ends_well g1
 	done
+	lab run c crm_resource --resource g1 --delete-parameter migration_speed
+}
+
+# bats test_tags=night
+@test "a guest whose agent was killed at the end of a long migration does not run twice after a restart" {
+	lab run c crm_resource --resource g1 --set-parameter migration_speed --parameter-value 1
+	meta g1 failure-timeout 8s
+	lab wait-idle
+	begin_migrations g1
+	move g1 "$there"
+	until_true 60 has_migrated_for_10_s
+	agent=$(migrating_agent "$here")
+	lab run "$here" kill_and_wait -STOP --pid "$agent"
+	lab run c crm_resource --clear --resource g1
+	lab run "$here" virsh migrate-setspeed g1 1000
+	until_true 60 eval '! lab run "$here" virsh domid g1'
+	lab run "$here" kill_and_wait -KILL --pid "$agent"
+	until_true 15 eval "lab run c relevo status | grep 'not monitored'"
+	lab run c relevo restart g1 --yes
+	only_pid g1
+	ends_well g1
+	lab run c crm_resource --resource g1 --meta --delete-parameter failure-timeout
 	lab run c crm_resource --resource g1 --delete-parameter migration_speed
 }

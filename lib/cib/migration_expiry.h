@@ -5,8 +5,8 @@
  * neither copy of the VM, and never restarts the monitor that it has cancelled. With a fail count,
  * the time is measured from the attribute last-failure.
  */
-#ifndef RELEVO_FAIL_COUNT_H
-#define RELEVO_FAIL_COUNT_H
+#ifndef RELEVO_MIGRATION_EXPIRY_H
+#define RELEVO_MIGRATION_EXPIRY_H
 
 #include "base/deadline.h"
 #include "base/log.h"
@@ -15,7 +15,15 @@
  * Gives this node a fail count for the resource's migrate_to, if the action has used half of the
  * failure-timeout or more, and waits until the CIB has it. Returns 0, or -errno and `why`.
  */
-int fail_count_add_migration(const char *resource, long long elapsed_ms,
+int migration_expiry_postpone(const char *resource, long long elapsed_ms,
+	const struct deadline *deadline, char why[REASON_MAX]);
+
+/*
+ * For the stop on the source. If a failure of that age has no fail count, erases the resource's
+ * history on the target, so that Pacemaker probes it there before the next start. A fail count
+ * would be too late: with only the source stopped, the scheduler of 2.1.5 can crash.
+ */
+int migration_expiry_probe(const char *resource, const char *target, long long elapsed_ms,
 	const struct deadline *deadline, char why[REASON_MAX]);
 
 #endif

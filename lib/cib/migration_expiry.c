@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* migration_expiry: uses the node attributes that the controller sets after other failed actions.
+ */
+#include "cib/migration_expiry.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/cleanup.h"
+#include "base/value.h"
+#include "cib/pacemaker.h"
+
+#define POLL_MS 50
+
+#define ATTRIBUTE_FORMAT "%s-%s#migrate_to_0"
+#define ATTRIBUTE_MAX    512
+
+/* Returns 1 and the first line of the output, 0 if there is no such value, or -errno and `why`. */
+static int run_tool(const char *const argv[], const struct deadline *deadline, char **ret_line,
+	char why[REASON_MAX])
+{
+	struct pacemaker_call call = { .argv = argv };
+	int r = pacemaker_run(&call, deadline, ret_line);
+
+	memcpy(why, call.why, REASON_MAX);
+	if (r == PACEMAKER_NO_SUCH)
+		return 0;
+	if (r != PACEMAKER_DONE)
+		return r < 0 ? r : -EIO;
+	if (ret_line)
+		(*ret_line)[strcspn(*ret_line, "\n")] = '\0';
+	return 1;
+}
+
+static int read_attribute(
+	const char *name, const struct deadline *deadline, char **ret_value, char why[REASON_MAX])
+{
+	const char *argv[] = { "crm_attribute", "--lifetime", "reboot", "--name", name, "--query",
+		"--quiet", NULL };
+
+	return run_tool(argv, deadline, ret_value, why);
+}
+
+/* The scheduler reads the CIB, which the attribute manager writes a little later. */
+static int set_attribute(const char *prefix, const char *resource, const char *value,
+	const struct deadline *deadline, char why[REASON_MAX])
+{
+	char name[ATTRIBUTE_MAX];
+	const char *argv[] = { "attrd_updater", "--name", name, "--update", value, NULL };
+	int r;
+
+	snprintf(name, sizeof(name), ATTRIBUTE_FORMAT, prefix, resource);
+	r = run_tool(argv, deadline, NULL, why);
+	while (r >= 0 && deadline_left(deadline) > 0) {
+		auto_free char *stored = NULL;
+
+		r = read_attribute(name, deadline, &stored, why);
+		if (r == 1 && stored && strcmp(stored, value) == 0)
+			return 0;
+		deadline_pause(deadline, POLL_MS);
+	}
+	if (r < 0)
+		return r;
+	snprintf(why, REASON_MAX, "the CIB was not updated in time");
+	return -ETIMEDOUT;
+}
+
+/* Returns 1 if half of the failure-timeout has passed, 0 if not, or -errno and `why`. */
+static int may_expire(const char *resource, long long elapsed_ms, const struct deadline *deadline,
+	char why[REASON_MAX])
+{
+	const char *argv[] = { "crm_resource", "--resource", resource, "--meta", "--get-parameter",
+		"failure-timeout", NULL };
+	auto_free char *timeout = NULL;
+	long timeout_ms = 0;
+	int r = run_tool(argv, deadline, &timeout, why);
+
+	if (r <= 0)
+		return r;
+	value_duration(timeout, 1000, &timeout_ms);
+	/* A duration in ISO 8601, such as PT3M, is assumed to be short. */
+	return timeout[0] == 'P' || (timeout_ms > 0 && elapsed_ms >= timeout_ms / 2);
+}
+
+int migration_expiry_postpone(const char *resource, long long elapsed_ms,
+	const struct deadline *deadline, char why[REASON_MAX])
+{
+	char now[24];
+	int r = may_expire(resource, elapsed_ms, deadline, why);
+
+	if (r <= 0)
+		return r;
+	/* The time comes first, because a count without it never expires. */
+	snprintf(now, sizeof(now), "%lld", (long long)time(NULL));
+	r = set_attribute("last-failure", resource, now, deadline, why);
+	return r < 0 ? r : set_attribute("fail-count", resource, "1", deadline, why);
+}
+
+int migration_expiry_probe(const char *resource, const char *target, long long elapsed_ms,
+	const struct deadline *deadline, char why[REASON_MAX])
+{
+	const char *argv[] = { "crm_resource", "--refresh", "--force", "--resource", resource,
+		"--node", target, NULL };
+	char name[ATTRIBUTE_MAX];
+	int r = may_expire(resource, elapsed_ms, deadline, why);
+
+	if (r <= 0)
+		return r;
+	snprintf(name, sizeof(name), ATTRIBUTE_FORMAT, "fail-count", resource);
+	r = read_attribute(name, deadline, NULL, why);
+	if (r != 1)
+		r = run_tool(argv, deadline, NULL, why);
+	return r < 0 ? r : 0;
+}
