@@ -258,6 +258,8 @@ failed() {
 	lab wait-online
 	run -0 lab run b crm_mon -1
 	[[ $output != *standby* ]]
+	# If c was the DC, the new one repeats a pending monitor, and Dummy fails when two of them overlap.
+	lab run a crm_resource --cleanup --operation monitor --interval 10s
 	until_true 60 drill move web --yes # once the lease has ended
 	all_home
 	no_trace
