@@ -98,6 +98,20 @@ int migration_expiry_postpone(const char *resource, long long elapsed_ms,
 	return r < 0 ? r : set_attribute("fail-count", resource, "1", deadline, why);
 }
 
+/* Returns 1 if the node has a stop that is pending, has failed, or is newer than the migration. */
+static int find_stop(const char *resource, const char *node, long long elapsed_ms,
+	const struct deadline *deadline, char why[REASON_MAX])
+{
+	char xpath[1024];
+	const char *argv[] = { PACEMAKER_CIB, "--xpath", xpath, NULL };
+
+	snprintf(xpath, sizeof(xpath),
+		"/cib/status/node_state[@uname='%s']/lrm/lrm_resources/lrm_resource[@id='%s']"
+		"/lrm_rsc_op[@operation='stop'][@rc-code!=0 or @last-rc-change>%lld]",
+		node, resource, (long long)time(NULL) - elapsed_ms / 1000);
+	return run_tool(argv, deadline, NULL, why);
+}
+
 int migration_expiry_probe(const char *resource, const char *target, long long elapsed_ms,
 	const struct deadline *deadline, char why[REASON_MAX])
 {
@@ -110,6 +124,9 @@ int migration_expiry_probe(const char *resource, const char *target, long long e
 		return r;
 	snprintf(name, sizeof(name), ATTRIBUTE_FORMAT, "fail-count", resource);
 	r = read_attribute(name, deadline, NULL, why);
+	/* In an ordinary recovery, the refresh could erase a failed stop and cancel the fencing. */
+	if (r != 1)
+		r = find_stop(resource, target, elapsed_ms, deadline, why);
 	if (r != 1)
 		r = run_tool(argv, deadline, NULL, why);
 	return r < 0 ? r : 0;

@@ -730,3 +730,26 @@ calls_left() { # HISTORY [ACTION]
 		((EPOCHSECONDS > began))
 	done
 }
+
+# Prints the refresh that a stop asks for, long after a migration to b has failed. The real one needs a controller.
+refresh_after() { # RESULT TIME: of the last stop on b
+	local -x CIB_file=$BATS_TEST_TMPDIR/history.xml PATH=$BATS_TEST_TMPDIR:$PATH
+	cibadmin --empty | sed "s|<status/>|<status><node_state uname='b'><lrm><lrm_resources> \
+		<lrm_resource id='$OCF_RESOURCE_INSTANCE'><lrm_rsc_op operation='stop' rc-code='$1' last-rc-change='$2'/> \
+		</lrm_resource></lrm_resources></lrm></node_state></status>|" >"$CIB_file"
+	printf '#!/bin/sh\necho "$*" >>"$0.log"; echo 1s\n' >"$BATS_TEST_TMPDIR/crm_resource"
+	chmod +x "$BATS_TEST_TMPDIR/crm_resource"
+	: >"$BATS_TEST_TMPDIR/crm_resource.log"
+	mkdir -p /run/relevo
+	printf 'relevo-state 1\nmigration=0 b\n' >"/run/relevo/domain-$OCF_RESOURCE_INSTANCE"
+	"$DOMAIN" stop >&2
+	grep -e --refresh "$BATS_TEST_TMPDIR/crm_resource.log"
+}
+
+@test "the stop after an expired migration has the target probed, unless that would erase a newer stop there" {
+	guest_with $IDLE
+	[[ $(refresh_after 0 1) == *"--node b" ]]
+	run -1 refresh_after 1 1
+	run -1 refresh_after 193 1
+	run -1 refresh_after 0 "$EPOCHSECONDS"
+}
