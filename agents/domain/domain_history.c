@@ -10,9 +10,9 @@
 #include "base/deadline.h"
 #include "base/log.h"
 #include "base/state.h"
-#include "cib/migration_expiry.h"
 #include "cib/migration_records.h"
 #include "cib/pacemaker.h"
+#include "migration_expiry.h"
 
 #define SWEEP_KEY     "history"
 #define MIGRATION_KEY "migration" /* the instant of its start, and its target */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* migration_expiry: uses the node attributes that the controller sets after other failed actions.
  */
-#include "cib/migration_expiry.h"
+#include "migration_expiry.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -16,6 +16,10 @@
 
 #define ATTRIBUTE_FORMAT "%s-%s#migrate_to_0"
 #define ATTRIBUTE_MAX    512
+
+#define STOP_XPATH                                                                                 \
+	"/cib/status/node_state[@uname='%s']/lrm/lrm_resources/lrm_resource[@id='%s']"             \
+	"/lrm_rsc_op[@operation='stop'][@rc-code!=0 or @last-rc-change>%lld]"
 
 /* Returns 1 and the first line of the output, 0 if there is no such value, or -errno and `why`. */
 static int run_tool(const char *const argv[], const struct deadline *deadline, char **ret_line,
@@ -105,10 +109,8 @@ static int find_stop(const char *resource, const char *node, long long elapsed_m
 	char xpath[1024];
 	const char *argv[] = { PACEMAKER_CIB, "--xpath", xpath, NULL };
 
-	snprintf(xpath, sizeof(xpath),
-		"/cib/status/node_state[@uname='%s']/lrm/lrm_resources/lrm_resource[@id='%s']"
-		"/lrm_rsc_op[@operation='stop'][@rc-code!=0 or @last-rc-change>%lld]",
-		node, resource, (long long)time(NULL) - elapsed_ms / 1000);
+	snprintf(xpath, sizeof(xpath), STOP_XPATH, node, resource,
+		(long long)time(NULL) - elapsed_ms / 1000);
 	return run_tool(argv, deadline, NULL, why);
 }
 
