@@ -174,7 +174,7 @@ cut_keeps_b() {
 	for _ in 1 2 3; do
 		lab run a kill_and_wait -KILL -x 'corosync|relevo-tiebreak'
 		own=$(logged a 'new membership') others=$(logged b 'new membership')
-		lab run a sh -c 'corosync -f 2>&1 | { grep -q "totemknet initialized"; systemctl start relevo-tiebreak; cat; } >/dev/null 2>&1 &'
+		lab run a sh -ec 'corosync -f 2>&1 | { grep -q "totemknet initialized"; systemctl start relevo-tiebreak; cat; } >/dev/null 2>&1 &'
 		until_true 10 has_logged_more b 'new membership' "$others"
 		sleep 9 # a second attempt would end within this time
 		[ "$(logged a 'new membership') $(logged b 'new membership')" = "$((own + 1)) $((others + 1))" ]

@@ -595,14 +595,18 @@ has_migrated_for_10_s() {
 	lab run "$here" virsh domjobinfo g1 | grep -E 'Time elapsed: +[0-9]{5}'
 }
 
-# bats test_tags=night
-@test "a migration that fails later than the failure-timeout is recovered, and the guest is monitored again" {
+migrate_past_failure_timeout() {
 	lab run c crm_resource --resource g1 --set-parameter migration_speed --parameter-value 1
 	meta g1 failure-timeout 8s
 	lab wait-idle
 	begin_migrations g1
 	move g1 "$there"
 	until_true 60 has_migrated_for_10_s
+}
+
+# bats test_tags=night
+@test "a migration that fails later than the failure-timeout is recovered, and the guest is monitored again" {
+	migrate_past_failure_timeout
 	lab run c crm_resource --clear --resource g1
 	lab run "$here" virsh domjobabort g1
 	until_true 15 was_done g1 start
@@ -640,12 +644,7 @@ migrating_agent() { # NODE
 
 # bats test_tags=night
 @test "a guest whose agent was killed at the end of a long migration does not run twice after a restart" {
-	lab run c crm_resource --resource g1 --set-parameter migration_speed --parameter-value 1
-	meta g1 failure-timeout 8s
-	lab wait-idle
-	begin_migrations g1
-	move g1 "$there"
-	until_true 60 has_migrated_for_10_s
+	migrate_past_failure_timeout
 	agent=$(migrating_agent "$here")
 	lab run "$here" kill_and_wait -STOP --pid "$agent"
 	lab run c crm_resource --clear --resource g1
