@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <syslog.h>
 #include <time.h>
 
 #include "base/cleanup.h"
@@ -19,7 +20,7 @@
 
 #define STOP_XPATH                                                                                 \
 	"/cib/status/node_state[@uname='%s']/lrm/lrm_resources/lrm_resource[@id='%s']"             \
-	"/lrm_rsc_op[@operation='stop'][@rc-code!=0 or @last-rc-change>%lld]"
+	"/lrm_rsc_op[@operation='stop'][@rc-code!=0]"
 
 /* Returns 1 and the first line of the output, 0 if there is no such value, or -errno and `why`. */
 static int run_tool(const char *const argv[], const struct deadline *deadline, char **ret_line,
@@ -102,16 +103,19 @@ int migration_expiry_postpone(const char *resource, long long elapsed_ms,
 	return r < 0 ? r : set_attribute("fail-count", resource, "1", deadline, why);
 }
 
-/* Returns 1 if the node has a stop that is pending, has failed, or is newer than the migration. */
-static int find_stop(const char *resource, const char *node, long long elapsed_ms,
-	const struct deadline *deadline, char why[REASON_MAX])
+/* Returns 1 if the node has a stop that is pending or has failed, 0 if not, or -errno and `why`. */
+static int find_stop(const char *resource, const char *node, const struct deadline *deadline,
+	char why[REASON_MAX])
 {
+	const struct deadline half = deadline_part(deadline, 2);
 	char xpath[1024];
 	const char *argv[] = { PACEMAKER_CIB, "--xpath", xpath, NULL };
+	int r;
 
-	snprintf(xpath, sizeof(xpath), STOP_XPATH, node, resource,
-		(long long)time(NULL) - elapsed_ms / 1000);
-	return run_tool(argv, deadline, NULL, why);
+	snprintf(xpath, sizeof(xpath), STOP_XPATH, node, resource);
+	while ((r = run_tool(argv, &half, NULL, why)) < 0 && deadline_left(&half) > POLL_MS)
+		deadline_pause(&half, POLL_MS);
+	return r;
 }
 
 int migration_expiry_probe(const char *resource, const char *target, long long elapsed_ms,
@@ -125,11 +129,15 @@ int migration_expiry_probe(const char *resource, const char *target, long long e
 	if (r <= 0)
 		return r;
 	snprintf(name, sizeof(name), ATTRIBUTE_FORMAT, "fail-count", resource);
-	r = read_attribute(name, deadline, NULL, why);
+	if (read_attribute(name, deadline, NULL, why) == 1)
+		return 0;
 	/* In an ordinary recovery, the refresh could erase a failed stop and cancel the fencing. */
-	if (r != 1)
-		r = find_stop(resource, target, elapsed_ms, deadline, why);
-	if (r != 1)
-		r = run_tool(argv, deadline, NULL, why);
+	r = find_stop(resource, target, deadline, why);
+	if (r == 1)
+		return 0;
+	/* That is the smaller risk, because the probe would find the VM. */
+	if (r < 0)
+		log_line(LOG_WARNING, "the refresh on %s may erase a failed stop: %s", target, why);
+	r = run_tool(argv, deadline, NULL, why);
 	return r < 0 ? r : 0;
 }

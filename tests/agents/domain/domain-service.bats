@@ -746,10 +746,26 @@ refresh_after() { # RESULT TIME: of the last stop on b
 	grep -e --refresh "$BATS_TEST_TMPDIR/crm_resource.log"
 }
 
-@test "the stop after an expired migration has the target probed, unless that would erase a newer stop there" {
+@test "the stop after an expired migration has the target probed, unless that would erase a failed stop there" {
 	guest_with $IDLE
 	[[ $(refresh_after 0 1) == *"--node b" ]]
 	run -1 refresh_after 1 1
 	run -1 refresh_after 193 1
-	run -1 refresh_after 0 "$EPOCHSECONDS"
+	# The target's clock is ahead.
+	[[ $(refresh_after 0 $((EPOCHSECONDS + 60))) == *"--node b" ]]
+}
+
+@test "that stop repeats a failed query of the CIB, and in the end prefers the probe and warns" {
+	guest_with $IDLE
+	cat >"$BATS_TEST_TMPDIR/cibadmin" <<-SH
+		#!/bin/sh
+		case "\$*" in *rc-code!=0*)
+			[ -e "\$0.works" ] || { touch "\$0.\$NEXT"; exit 102; }
+		esac
+		exec $(command -v cibadmin) "\$@"
+	SH
+	chmod +x "$BATS_TEST_TMPDIR/cibadmin"
+	NEXT=fails run -0 refresh_after 1 1
+	[[ $output == *"may erase a failed stop"*"--node b" ]] || fail "$output"
+	NEXT=works run -1 refresh_after 1 1
 }
