@@ -465,7 +465,8 @@ os.execv(sys.argv[1], sys.argv[1:])' "$CODE/lab" --kind $kind once sh -c 'echo u
 	2 --kind cloud up
 	2 --disks 1 up
 	2 --kind uml --volumes up
-	2 --kind xen --ssh up
+	2 --kind booted --ssh up
+	2 --kind xen --disks 2 up
 	2 --network 10.77 up
 	2 --nodes a,a up
 	2 --nodes client up
