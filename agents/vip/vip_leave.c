@@ -181,6 +181,11 @@ static int hide(struct netlink *netlink, const struct leaving *leaving)
 	return r < 0 ? r : removed < 0 ? removed : 0;
 }
 
+static bool under_pacemaker(void)
+{
+	return getenv("OCF_RESKEY_crm_feature_set") != NULL;
+}
+
 /*
  * Tells pacemaker, if that runs the agent, how many connections are left here, in an attribute of
  * this node; 0: none. Nobody waits for the answer. Not before stop, which comes last: pacemaker
@@ -196,7 +201,7 @@ static void tell_cluster(int count)
 		count ? number : NULL, NULL };
 	int null;
 
-	if (!instance || !getenv("OCF_RESKEY_crm_feature_set") || fork() != 0)
+	if (!instance || !under_pacemaker() || fork() != 0)
 		return;
 	snprintf(name, sizeof(name), CONNECTION_LEFT "%s", instance);
 	snprintf(number, sizeof(number), "%d %lld", count, until);
@@ -214,6 +219,22 @@ static int forget(const char *record)
 {
 	tell_cluster(0);
 	return state_remove(record);
+}
+
+/*
+ * Leaves that to the next monitor or stop, which finds a record without an address. A VM may still
+ * have to follow the address: see tell_cluster().
+ */
+static int forget_later(const char *record)
+{
+	struct state state;
+
+	if (!under_pacemaker())
+		return state_remove(record);
+	state_load(&state, record);
+	state.text[0] = '\0';
+	state_set(&state, "returned", "yes");
+	return state_save(&state);
 }
 
 /*
@@ -395,13 +416,16 @@ int vip_leave_end(struct netlink *netlink, const char *record, bool returned)
 	if (!returned)
 		return end(&leaving);
 	r = unhide(netlink, &leaving);
-	return r < 0 ? r : forget(record);
+	return r < 0 ? r : forget_later(record);
 }
 
 void vip_leave_tend(const char *record)
 {
 	struct leaving leaving;
+	int r = load(record, &leaving);
 
-	if (load(record, &leaving) == 1 && !background_runs(record))
+	if (r == -EBADMSG)
+		forget(record);
+	else if (r == 1 && !background_runs(record))
 		end(&leaving);
 }

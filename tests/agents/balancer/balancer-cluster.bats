@@ -224,6 +224,32 @@ nothing_remains() {
 	run -1 grep -E 'migrate_(to|from) .* on [ab]: (error|Timed)' "$STATE"/log/[ab]/pacemaker/pacemaker.log
 }
 
+reports_connections() { # NODE
+	lab run c crm_attribute --node "$1" --lifetime reboot --name relevo-leaving-vip1 --query
+}
+
+@test "an address that returns to its open connections does not restart the resource that migrates after it" {
+	lab run a crm --force configure <<-'END'
+		primitive follower ocf:pacemaker:Dummy params op_sleep=1 meta allow-migrate=true
+		colocation follower-with-vip1 inf: follower vip1
+		order follower-after-vip1 Mandatory: vip1 follower
+		commit
+	END
+	lab wait-idle
+	visit 20 4 $ONE
+	move vip1 b
+	until_true 10 reports_connections a
+	lab wait-idle
+	move vip1 a
+	leave a
+	until_true 20 nothing_remains
+	until_true 10 eval '! reports_connections a'
+	lab run a crm --wait resource stop follower
+	lab run a crm configure delete follower
+	run -0 sed -nE 's/.*Result of (start|migrate_from) operation for follower.*/\1/p' "$STATE"/log/[ab]/pacemaker/pacemaker.log
+	[ "${lines[*]}" = "start migrate_from migrate_from" ]
+}
+
 @test "a drill waits until old connections have ended, which relevo status shows" {
 	visit 20 4 $ONE
 	lab run c relevo drill move vip1 --yes --folder=/run/drills >"$STATE/drill" 2>&1 3>&- 8>&- &
