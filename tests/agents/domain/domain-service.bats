@@ -765,7 +765,8 @@ refresh_after() { # RESULT TIME: of the last stop on b
 		exec $(command -v cibadmin) "\$@"
 	SH
 	chmod +x "$BATS_TEST_TMPDIR/cibadmin"
-	NEXT=fails run -0 refresh_after 1 1
-	[[ $output == *"may erase a failed stop"*"--node b" ]] || fail "$output"
 	NEXT=works run -1 refresh_after 1 1
+	rm "$BATS_TEST_TMPDIR/cibadmin.works"
+	NEXT=fails run -0 refresh_after 1 1
+	until_true 5 grep -qa "on b may erase a failed stop" /var/log/messages
 }
