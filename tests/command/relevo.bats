@@ -248,6 +248,12 @@ help_section() { # HEADING
 	[[ $output == *"(2 connections still on b)"*"(Those connections were open before"* ]] || fail "$output"
 }
 
+@test "doctor refreshes an address with stale connections on all nodes, which restarts nothing" {
+	$CIB attribute cib.xml b relevo-leaving-vip1 "2 1000"
+	run relevo doctor
+	grep -qx ' *run: *crm_resource --refresh --resource vip1' <<<"$output" || fail "$output"
+}
+
 @test "status: a VM that is migrating does not survive the loss of either host" {
 	python3 - <<-'END'
 		import xml.etree.ElementTree as xml

@@ -128,8 +128,9 @@ void check_address_left(struct doctor *doctor)
 				doctor_find(doctor,
 					"a move of '%s' has left state on '%s' that was never removed",
 					xml_get(address, "id"), node_name);
+				/* With --node, half a migration's history would force a restart. */
 				doctor_command(doctor, "crm_resource", "--refresh", "--resource",
-					xml_get(address, "id"), "--node", node_name, NULL);
+					xml_get(address, "id"), NULL);
 			}
 		}
 	}
