@@ -20,9 +20,9 @@ int migration_expiry_postpone(const char *resource, long long elapsed_ms,
 
 /*
  * For the stop on the source. If a failure of that age has no fail count, and the target no pending
- * or failed stop, erases the resource's history there, so that Pacemaker probes the target before
- * the next start. A fail count would be too late: with only the source stopped, the scheduler of
- * 2.1.5 can crash.
+ * or failed stop, erases the resource's history and fail counts there, so that Pacemaker probes the
+ * target before the next start. A fail count would be too late: with only the source stopped, the
+ * scheduler of 2.1.5 can crash.
  */
 int migration_expiry_probe(const char *resource, const char *target, long long elapsed_ms,
 	const struct deadline *deadline, char why[REASON_MAX]);
