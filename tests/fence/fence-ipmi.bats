@@ -403,6 +403,7 @@ ask_through_noise() { # SEED NAME=VALUE...
 		wait
 		run -1 grep -xv "[1$([ $power = 1 ] && echo 0 || echo 2)]" "$BATS_TEST_TMPDIR"/code.$power*
 	done
+	stop_bmc # the abandoned sessions can take all 63 of its slots
 	grep -qx '[02]' "$BATS_TEST_TMPDIR"/code.*
 	[ "$(cat "$BATS_TEST_TMPDIR"/spoiled.* | awk "{ all += \$1 } END { print all }")" -gt 100 ]
 }
