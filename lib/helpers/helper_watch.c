@@ -205,8 +205,9 @@ static int start_watching(const char *uri)
 		return -1;
 	virConnectRegisterCloseCallback(watch.connection, on_close, NULL, NULL);
 	virConnectSetKeepAlive(watch.connection, ALIVE_SECONDS, ALIVE_TRIES);
+	/* Clang 19 warns of the macro's cast, unless it starts from this generic type. */
 	if (virConnectDomainEventRegisterAny(watch.connection, NULL, VIR_DOMAIN_EVENT_ID_LIFECYCLE,
-		    VIR_DOMAIN_EVENT_CALLBACK(on_change), NULL, NULL) < 0)
+		    VIR_DOMAIN_EVENT_CALLBACK((void (*)(void))on_change), NULL, NULL) < 0)
 		return -1;
 	return print_all_guests();
 }
