@@ -542,12 +542,14 @@ has_no_migration_to() { # NODE: in the history of g1
 }
 
 # bats test_tags=night
-@test "the standby of a cluster shutdown holds on a node whose earlier standby was deleted" {
+@test "the standby of a cluster shutdown holds on nodes whose earlier standby was deleted or switched off" {
+	lab run c attrd_updater --name standby --update off
+	until_true 10 lab run c crm_attribute --lifetime reboot --name standby --query
 	lab run c crm_standby --node "$there" --delete
 	standby=$(lab run a relevo shutdown --print | sed -n '/^<status/,/^<\/status/p')
 	lab run a cibadmin --modify --allow-create --scope status --xml-text "$standby"
 	lab wait-idle
-	count=$(lab run a cibadmin --query --scope status | grep -c 'name="standby"')
+	count=$(lab run a crm_mon --output-as=xml | grep -c ' standby="true"')
 	lab run a cibadmin --delete-all --force --xpath "//status//nvpair[@name='standby' or starts-with(@name,'relevo-shutdown')]"
 	[ "$count" = 3 ]
 	runs_once g1
