@@ -103,20 +103,19 @@ static const char *list_reboots(const struct shutdown *shutdown)
 }
 
 /*
- * From Pacemaker 2.1.7 on, attrd writes its attributes again after this update. It then deletes a
- * standby with the usual id, if it remembers a "crm_standby --delete".
+ * From Pacemaker 2.1.7 on, attrd writes its attributes again after this update. That would undo a
+ * standby in attrd's set, if it remembers an "off" or a deletion.
  */
-static const char *choose_standby_id(const xmlNode *node_state, const char *set_id)
+static xmlNode *add_attribute_set(const xmlDoc *cib, xmlNode *status, const char *node_id)
 {
-	const xmlNode *attributes = xml_child(node_state, "transient_attributes");
+	xmlNode *state = xml_add(status, "node_state", "id", node_id, NULL);
+	xmlNode *attributes = xml_add(state, "transient_attributes", "id", node_id, NULL);
 
-	if (!cib_has_feature_set(xmlDocGetRootElement(node_state->doc), 3, 18, 0))
-		return arena_printf("%s-standby", set_id);
-	xml_each (set, attributes, "instance_attributes")
-		xml_each (pair, set, "nvpair")
-			if (xml_is(set, "id", set_id) && xml_is(pair, "name", "standby"))
-				return xml_get(pair, "id");
-	return arena_printf("%s-relevo-standby", set_id);
+	if (cib_has_feature_set(xmlDocGetRootElement(cib), 3, 18, 0))
+		return xml_add(attributes, "instance_attributes", "id",
+			arena_printf("status-%s-relevo", node_id), "score", "INFINITY", NULL);
+	return xml_add(
+		attributes, "instance_attributes", "id", arena_printf("status-%s", node_id), NULL);
 }
 
 /*
@@ -132,12 +131,10 @@ static const char *write_standby(const xmlDoc *cib, const char *reboot_list)
 	const char *text;
 
 	xml_each (node, xml_child(xmlDocGetRootElement(cib), "status"), "node_state") {
-		const char *id = xml_get(node, "id"), *set_id = arena_printf("status-%s", id);
-		xmlNode *state = xml_add(status, "node_state", "id", id, NULL);
-		xmlNode *set = xml_add(xml_add(state, "transient_attributes", "id", id, NULL),
-			"instance_attributes", "id", set_id, NULL);
+		xmlNode *set = add_attribute_set(cib, status, xml_get(node, "id"));
+		const char *set_id = xml_get(set, "id");
 
-		xml_add(set, "nvpair", "id", choose_standby_id(node, set_id), "name", "standby",
+		xml_add(set, "nvpair", "id", arena_printf("%s-standby", set_id), "name", "standby",
 			"value", "on", NULL);
 		xml_add(set, "nvpair", "id", arena_printf("%s-" SHUTDOWN_ATTRIBUTE, set_id), "name",
 			SHUTDOWN_ATTRIBUTE, "value", mark, NULL);
