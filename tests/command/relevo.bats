@@ -248,10 +248,10 @@ help_section() { # HEADING
 	[[ $output == *"(2 connections still on b)"*"(Those connections were open before"* ]] || fail "$output"
 }
 
-@test "doctor refreshes an address with stale connections on all nodes, which restarts nothing" {
+@test "doctor advises a monitor for an address with stale connections, because a refresh can restart its group" {
 	$CIB attribute cib.xml b relevo-leaving-vip1 "2 1000"
 	run relevo doctor
-	grep -qx ' *run: *crm_resource --refresh --resource vip1' <<<"$output" || fail "$output"
+	grep -qx ' *run: *crm_resource --force-check --resource vip1' <<<"$output" || fail "$output"
 }
 
 @test "status: a VM that is migrating does not survive the loss of either host" {

@@ -128,9 +128,12 @@ void check_address_left(struct doctor *doctor)
 				doctor_find(doctor,
 					"a move of '%s' has left state on '%s' that was never removed",
 					xml_get(address, "id"), node_name);
-				/* With --node, half a migration's history would force a restart. */
-				doctor_command(doctor, "crm_resource", "--refresh", "--resource",
-					xml_get(address, "id"), NULL);
+				/* A refresh could restart the other resources in its group. */
+				doctor_advise(doctor,
+					"run this on '%s', where \"not running\" is a normal result",
+					node_name);
+				doctor_command(doctor, "crm_resource", "--force-check",
+					"--resource", xml_get(address, "id"), NULL);
 			}
 		}
 	}
