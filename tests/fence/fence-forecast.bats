@@ -33,6 +33,9 @@ setup_file() {
 		lab run $node sh -ec 'cp /bin/sleep /run/sbd; setsid --fork setpriv --reuid hacluster /run/sbd infinity' </dev/null >/dev/null 2>&1 3>&-
 	done
 	lab wait-fenced n1
+	# The lab's own device would stay registered after its deletion, until it has stopped.
+	lab run n2 crm_attribute --name stop-all-resources --update true
+	lab wait-idle n2
 }
 
 teardown_file() {
