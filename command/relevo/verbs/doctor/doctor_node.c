@@ -130,7 +130,7 @@ void check_address_left(struct doctor *doctor)
 					xml_get(address, "id"), node_name);
 				/* A refresh could restart the other resources in its group. */
 				doctor_advise(doctor,
-					"run this on '%s', where \"not running\" is a normal result",
+					"while nothing migrates, run this on '%s', where \"not running\" is a normal result",
 					node_name);
 				doctor_command(doctor, "crm_resource", "--force-check",
 					"--resource", xml_get(address, "id"), NULL);
