@@ -322,6 +322,8 @@ xen_tools_file() { # NAME [LINE...]
 	run -2 relevo remove shop --yes
 	[[ $output == *"Xen runs a VM 'shop'"* && -e shop-disk.img ]] || fail "$output"
 	: >xl-running
+	# The hosts share /etc/xen, and the other one is faster.
+	stand_in rm 'case $* in */auto/*) /bin/rm -f "$@" ;; esac; exec /bin/rm "$@"'
 	run -0 relevo remove shop --yes
 	[ -z "$(ls shop-*.img /etc/xen/shop.cfg 2>/dev/null)$(ls /etc/xen/auto)" ]
 	[ -e install.iso ]

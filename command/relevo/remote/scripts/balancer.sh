@@ -153,5 +153,5 @@ relevo_remove_marked() (
 
 # FILE: renames a file with the user's additions.
 relevo_keep_replaced() (
-	[ ! -e "$1" ] || mv --backup=numbered "$1" "$1.replaced"
+	[ ! -e "$1" ] || mv --backup=numbered "$1" "$1.replaced" || [ ! -e "$1" ]
 )

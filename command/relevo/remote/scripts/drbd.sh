@@ -324,7 +324,7 @@ relevo_remove_local_files() (
 	for path; do
 		[ -e "$path" ] || continue
 		case $(stat -f -c %T "$path") in
-		ext2/ext3 | xfs | btrfs | zfs | f2fs | tmpfs | overlayfs) rm "$path" ;;
+		ext2/ext3 | xfs | btrfs | zfs | f2fs | tmpfs | overlayfs) rm -f "$path" ;;
 		*) echo "$path stays on $(uname -n), because other hosts may share its file system" ;;
 		esac
 	done

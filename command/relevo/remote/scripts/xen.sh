@@ -230,6 +230,6 @@ relevo_xl_move_entry() (
 relevo_xl_remove_links() (
 	for entry in "$(relevo_xl_directory XENDOMAINS_AUTO /etc/xen/auto)"/*; do
 		# shellcheck disable=SC3013 # dash, bash and busybox have -ef
-		if [ -L "$entry" ] && [ "$entry" -ef "$1" ]; then rm "$entry"; fi
+		if [ -L "$entry" ] && [ "$entry" -ef "$1" ]; then rm -f "$entry"; fi
 	done
 )
