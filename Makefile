@@ -121,7 +121,7 @@ $(fuzzers): $(B)/fuzz/%: $(B)/obj/tests/fuzz/%.o $(B)/lib.a
 parts_of = $(patsubst tests/$1/%.c,$(B)/obj/tests/$1/%.part,$(wildcard tests/$1/*.c))
 $(B)/obj/tests/%.part: $(B)/obj/tests/%.o
 	$(quiet)objcopy -w --redefine-sym $(if $(filter unit/%,$*),main,LLVMFuzzerTestOneInput)=part_$(*F) \
-		-L '!part_*' -L '!qb_*' -L '!mnl_*' -L '!*.*' -L '[a-z]*' $< $@
+		-L '!part_*' -L '!qb_*' -L '!mnl_*' -L '!*.*' -L '[a-z]*' -L '__odr_asan_gen_*' $< $@
 
 $(B)/units: $(call parts_of,unit)
 $(B)/fuzzers: $(call parts_of,fuzz)
