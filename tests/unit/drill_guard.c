@@ -29,8 +29,9 @@
 	"</lrm_resource></lrm_resources></lrm></node_state>"
 #define EVENT(status) "<fence_event target='a' status='" status "'/>"
 #define ATTRIBUTE(name, value)                                                                     \
-	"<node_state uname='a'><transient_attributes><instance_attributes><nvpair name='" name     \
-	"' value='" value "'/></instance_attributes></transient_attributes></node_state>"
+	"<node_state uname='a'><transient_attributes><instance_attributes id='other'/>"            \
+	"<instance_attributes><nvpair name='" name "' value='" value                               \
+	"'/></instance_attributes></transient_attributes></node_state>"
 
 static const struct {
 	const char *dc, *options, *nodes, *resources, *rest, *status;

@@ -220,24 +220,27 @@ static bool is_mirror(const xmlNode *cib, const char *id)
 	return primitive && cib_kind(primitive) == KIND_MIRROR;
 }
 
+static void check_attributes(
+	const xmlNode *cib, const xmlNode *set, const char *node, struct health_problems *ret)
+{
+	xml_each (pair, set, "nvpair") {
+		const char *name = xml_get(pair, "name");
+
+		check_mirror_attribute(pair, node, ret);
+		if (strncmp(name, "master-", 7) == 0 && is_mirror(cib, name + 7) &&
+			atol(xml_get(pair, "value")) < SCORE_UPTODATE)
+			add_problem(ret, "DRBD resource '%s' is not up to date on '%s'", name + 7,
+				node);
+	}
+}
+
 static void check_status(const xmlDoc *cib, struct health_problems *ret)
 {
 	const xmlNode *root = xmlDocGetRootElement(cib);
 
-	xml_each (state, xml_child(root, "status"), "node_state") {
-		const xmlNode *set =
-			xml_child(xml_child(state, "transient_attributes"), "instance_attributes");
-
-		xml_each (pair, set, "nvpair") {
-			const char *name = xml_get(pair, "name");
-
-			check_mirror_attribute(pair, xml_get(state, "uname"), ret);
-			if (strncmp(name, "master-", 7) == 0 && is_mirror(root, name + 7) &&
-				atol(xml_get(pair, "value")) < SCORE_UPTODATE)
-				add_problem(ret, "DRBD resource '%s' is not up to date on '%s'",
-					name + 7, xml_get(state, "uname"));
-		}
-	}
+	xml_each (state, xml_child(root, "status"), "node_state")
+		xml_each (set, xml_child(state, "transient_attributes"), "instance_attributes")
+			check_attributes(root, set, xml_get(state, "uname"), ret);
 }
 
 void health_check(const xmlDoc *monitor, const xmlDoc *cib, struct health_problems *ret)
