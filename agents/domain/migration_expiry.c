@@ -137,7 +137,9 @@ int migration_expiry_probe(const char *resource, const char *target, long long e
 		return 0;
 	/* That is the smaller risk, because the probe would find the VM. */
 	if (r < 0)
-		log_line(LOG_WARNING, "the refresh on %s may erase a failed stop: %s", target, why);
+		log_line(LOG_WARNING,
+			"the refresh on %s may erase a failed stop: %s (check with virsh list that the VM runs on only one host)",
+			target, why);
 	r = run_tool(argv, deadline, NULL, why);
 	return r < 0 ? r : 0;
 }

@@ -546,7 +546,7 @@ const struct doctor_check doctor_checks[] = {
 		SEVERITY_NOTICE,
 		"Connections to a virtual IP are open on a node that it has left.",
 		"If that node is restarted, or its service stopped, before they are closed, they "
-		"are interrupted.",
+		"are interrupted. State that outlasts them can keep the address hidden on that node.",
 		check_address_left,
 	},
 	{
