@@ -6,6 +6,7 @@
  */
 #include <errno.h>
 #include <poll.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -179,7 +180,9 @@ static int adjust_votes(struct vote_session *session, struct pending *pending)
 	pending->action = VOTE_KEEP;
 	failure = carry_out(session, action);
 	log_change(failure ? LOG_ERR : LOG_NOTICE, action_texts[action], failure);
-	return failure ? POLL_MS : STEP_MS;
+	if (failure)
+		return POLL_MS;
+	return action == VOTE_SUSPEND_DEVICE ? 0 : STEP_MS; /* see raise_priority() */
 }
 
 /* Until corosync stops. */
@@ -193,6 +196,22 @@ static void follow_corosync(struct vote_session *session)
 	while ((pause = adjust_votes(session, &pending)) >= 0)
 		poll(&changed, 1, pause);
 	vote_session_close(session);
+}
+
+/*
+ * When the peer joins, corosync-qdevice unregisters as soon as Corosync has synchronised, and
+ * Corosync then sends this node's votes. If the link fails, the node receives that message alone,
+ * and two votes of four would reset it. So the expected votes must be three again before that,
+ * while Corosync spins at this priority.
+ */
+static void raise_priority(void)
+{
+	const struct sched_param highest = { .sched_priority = sched_get_priority_max(SCHED_RR) };
+
+	if (sched_setscheduler(0, SCHED_RR | SCHED_RESET_ON_FORK, &highest) < 0)
+		log_line(LOG_WARNING,
+			"runs without real-time priority, so a flapping link can reset this host: %s (its unit needs LimitRTPRIO=99, and its control group a real-time budget)",
+			strerror(errno));
 }
 
 /* A signal ends the daemon. The extra vote stays: returning it could cost this node its quorum. */
@@ -209,6 +228,7 @@ static int serve(void)
 	}
 	signal(SIGPIPE, SIG_IGN);
 	log_open(NAME, "");
+	raise_priority();
 	for (;;) {
 		if (vote_session_open(&session) == CS_OK)
 			follow_corosync(&session);

@@ -160,6 +160,32 @@ survives_second_cut() { # EARLIER LOSSES
 	survives_second_cut "$before"
 }
 
+# With debug logging, prints what a has announced about itself since Corosync last completed a synchronisation.
+announced_votes() {
+	tac "$STATE/log/a/corosync/log" | sed -n '/Completed service sync/q; s/.*nodeinfo message.1.: //p'
+}
+
+# If the link failed, a would receive that message alone, and lose quorum.
+# bats test_tags=night
+@test "on one CPU with a real-time Corosync, the last host never announces two votes of four after a join" {
+	lab run a corosync-cmapctl -s logging.logger_subsys.VOTEQ.subsys str VOTEQ
+	lab run a corosync-cmapctl -s logging.logger_subsys.VOTEQ.debug str on
+	cpus=$(awk '/^Cpus_allowed_list/ { print $2 }' /proc/self/status)
+	for _ in 1 2 3; do
+		wait_behind_cut
+		lab run a sh -ec "for pid in \$(pgrep '^corosync|^relevo-quorumd'); do taskset -acp ${cpus%%[,-]*} \$pid; done
+			for pid in \$(pgrep ^corosync); do chrt --all-tasks --rr --pid 99 \$pid; done"
+		lab lose a,b 0
+		until_true 30 votes_normally
+		lab run a sh -ec "for pid in \$(pgrep '^corosync|^relevo-quorumd'); do taskset -acp $cpus \$pid; done
+			chrt --all-tasks --other --pid 0 \$(pgrep -x corosync)"
+		start b pacemakerd
+		run announced_votes
+		[[ $output == *"votes: 2, expected: 3"* && $output != *"votes: 2, expected: 4"* ]] || fail "$output"
+	done
+	lab run a corosync-cmapctl -s logging.logger_subsys.VOTEQ.debug str off
+}
+
 # Corosync waits for the stopped corosync-qdevice, and meanwhile answers no request but those about votes.
 @test "the link fails again while Corosync synchronises the new membership: the last host keeps quorum" {
 	wait_behind_cut

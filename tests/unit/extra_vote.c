@@ -102,6 +102,7 @@ enum mutant {
 	MUTANT_START_LIMIT,
 	MUTANT_NO_PAUSE,
 	MUTANT_NO_THIRD_VOTE,
+	MUTANT_NO_PRIORITY,
 };
 
 static const struct scenario {
@@ -661,7 +662,8 @@ static bool arrive(struct cluster *cluster, int i)
 /*
  * The link fails under the node with the extra vote. Until Corosync drops the peer, the daemon's
  * changes count only on its own node, and its messages wait. They are delivered there either before
- * or after the new membership.
+ * or after the new membership. By its priority, the daemon takes its first steps before
+ * corosync-qdevice has unregistered.
  */
 static bool lose_link(struct cluster *cluster, int i, bool delivers_first)
 {
@@ -676,6 +678,8 @@ static bool lose_link(struct cluster *cluster, int i, bool delivers_first)
 	if (node->action == VOTE_RETURN_EXTRA)
 		node->action = VOTE_KEEP;
 	for (int step = 0; step < 6; step++) {
+		if (step == (scenario->mutant == MUTANT_NO_PRIORITY ? 0 : 3))
+			notify_qdevice(cluster, i);
 		act(cluster, i);
 		decide(cluster, i);
 		if (extra_vote_needs_rotation(node->action))
@@ -984,6 +988,8 @@ static const struct scenario scenarios[] = {
 		.mutant = MUTANT_NO_PAUSE, .breaks = BIT(KEEPS_QUORUM) },
 	{ "without the third vote", .faults = 2, .mutant = MUTANT_NO_THIRD_VOTE,
 		.breaks = BIT(SURVIVES_FLAP) },
+	{ "if corosync-qdevice is faster than the daemon", .faults = 2,
+		.mutant = MUTANT_NO_PRIORITY, .breaks = BIT(SURVIVES_FLAP) },
 	{ 0 },
 };
 

@@ -124,6 +124,8 @@ static cs_error_t read_votes(const struct vote_session *session, const struct vo
 {
 	struct votequorum_info peer = { 0 };
 	cs_error_t error = votequorum_getinfo(session->votequorum, session->peer_id, &peer);
+	/* The peer may have joined between the two answers, which raises the expected votes. */
+	const struct votequorum_info *latest = error == CS_OK ? &peer : own;
 
 	/* For a node that corosync has not seen yet, its answer is uninitialized. */
 	if (error == CS_ERR_NOT_EXIST)
@@ -134,8 +136,8 @@ static cs_error_t read_votes(const struct vote_session *session, const struct vo
 		.own_votes = own->node_votes,
 		.peer_votes = peer.node_state == VOTEQUORUM_NODESTATE_MEMBER ? peer.node_votes : 0,
 		.device_votes = own->qdevice_votes,
-		.expected_votes = own->highest_expected,
-		.quorum = own->quorum,
+		.expected_votes = latest->highest_expected,
+		.quorum = latest->quorum,
 		.quorate = own->flags & VOTEQUORUM_INFO_QUORATE,
 		.has_device_vote = own->flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE,
 	};
