@@ -15,6 +15,7 @@
 #include "base/log.h"
 #include "base/parallel.h"
 #include "base/state.h"
+#include "cib/pacemaker.h"
 #include "drbd/drbd.h"
 #include "drbd/failover_marker.h"
 #include "drbd/fence_view.h"
@@ -259,7 +260,7 @@ static void unfence(const struct mirror_verdict *verdict, bool was_whole)
 		fence_note_clear(mirror.resource, false);
 	if (mirror_settings.unfence && is_new)
 		detached_run(unfence_peers, NULL, 60);
-	else if (is_due && mirror.drbd.peers && mirror_has_pacemaker() &&
+	else if (is_due && mirror.drbd.peers && pacemaker_is_caller() &&
 		 !fence_is_clear(mirror.resource))
 		detached_run(remove_constraint, NULL, 60);
 }

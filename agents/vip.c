@@ -488,8 +488,6 @@ static int leave(struct netlink *netlink, const struct vip_goal *goal)
 	char text[PREFIX_TEXT_MAX];
 	int count = 0, r = goal->leaving ? vip_leave_stop(netlink, record_of(LEAVING), &count) : 0;
 
-	if (!goal->leaving)
-		vip_leave_tend(record_of(LEAVING));
 	if (r != 1)
 		return r;
 	log_line(LOG_INFO, "removed '%s', whose %d open connections may continue for %ld s",

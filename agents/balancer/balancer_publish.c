@@ -158,7 +158,7 @@ void balancer_publish(const struct balancer *balancer, const struct call *call)
 	struct publisher publisher = make_publisher(balancer, call);
 	struct sample sample;
 
-	if (!call->recurring || !getenv("OCF_RESKEY_crm_feature_set"))
+	if (!call->recurring || !pacemaker_is_caller())
 		return;
 	take_sample(balancer, &call->deadline, &sample);
 	if (!is_published(&publisher, &sample))

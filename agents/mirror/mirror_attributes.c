@@ -216,7 +216,7 @@ static void set_score(struct score_job *job, long score, bool always)
 	const char *name = job->name;
 	char text[24], told[192];
 
-	if (!mirror_has_pacemaker())
+	if (!pacemaker_is_caller())
 		return;
 	snprintf(text, sizeof(text), "%ld", score);
 	if (!always && !job->scores && score_is(name, "told", text) &&
@@ -351,7 +351,7 @@ void mirror_set_progress(const char *name, struct mirror *mirror)
 	long long past;
 	int r;
 
-	if (!mirror_has_pacemaker())
+	if (!pacemaker_is_caller())
 		return;
 	snprintf(job.file, sizeof(job.file), "%s.resync", name);
 	r = state_load(&state, job.file);
@@ -409,7 +409,7 @@ static void set_note(
 	struct state state;
 	int r;
 
-	if (!mirror_has_pacemaker())
+	if (!pacemaker_is_caller())
 		return;
 	snprintf(job.file, sizeof(job.file), "%s.%s", name, note->suffix);
 	r = state_load(&state, job.file);

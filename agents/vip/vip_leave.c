@@ -23,8 +23,10 @@
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/log.h"
+#include "base/parallel.h"
 #include "base/process.h"
 #include "base/state.h"
+#include "cib/pacemaker.h"
 #include "net/address.h"
 #include "net/announce.h"
 #include "net/connection.h"
@@ -50,6 +52,8 @@
 #define CLOCKS_S 10
 /* How long pacemaker may take to take what it is told, in seconds. */
 #define TELL_S 30
+/* How long the deletion of the attribute waits for an idle cluster, in seconds. */
+#define IDLE_S 3600
 /* How often it looks whether a connection is left. */
 #define LOOK_MS 1000
 /* How long a request to the kernel, and the end of a killed process, may take. */
@@ -181,11 +185,6 @@ static int hide(struct netlink *netlink, const struct leaving *leaving)
 	return r < 0 ? r : removed < 0 ? removed : 0;
 }
 
-static bool under_pacemaker(void)
-{
-	return getenv("OCF_RESKEY_crm_feature_set") != NULL;
-}
-
 /*
  * Tells pacemaker, if that runs the agent, how many connections are left here, in an attribute of
  * this node; 0: none. Nobody waits for the answer. Not before stop, which comes last: pacemaker
@@ -201,7 +200,7 @@ static void tell_cluster(int count)
 		count ? number : NULL, NULL };
 	int null;
 
-	if (!instance || !under_pacemaker() || fork() != 0)
+	if (!instance || !pacemaker_is_caller() || fork() != 0)
 		return;
 	snprintf(name, sizeof(name), CONNECTION_LEFT "%s", instance);
 	snprintf(number, sizeof(number), "%d %lld", count, until);
@@ -221,20 +220,28 @@ static int forget(const char *record)
 	return state_remove(record);
 }
 
-/*
- * Leaves that to the next monitor or stop, which finds a record without an address. A VM may still
- * have to follow the address: see tell_cluster().
- */
+/* If the address has left again, the attribute belongs to that move. */
+static void delete_attribute_when_idle(void *record)
+{
+	char timeout[32];
+	const char *const argv[] = { "crm_resource", "--wait", timeout, NULL };
+	struct pacemaker_call call = { .argv = argv };
+	struct deadline deadline = deadline_in(IDLE_S * 1000L);
+
+	snprintf(timeout, sizeof(timeout), "--timeout=%ds", IDLE_S);
+	pacemaker_run(&call, &deadline, NULL);
+	if (!vip_leave_noted(record))
+		tell_cluster(0);
+}
+
+/* As forget(), for an address that has returned. A VM may still follow it: see tell_cluster(). */
 static int forget_later(const char *record)
 {
-	struct state state;
+	int r = state_remove(record);
 
-	if (!under_pacemaker())
-		return state_remove(record);
-	state_load(&state, record);
-	state.text[0] = '\0';
-	state_set(&state, "returned", "yes");
-	return state_save(&state);
+	if (r == 0 && pacemaker_is_caller())
+		detached_run(delete_attribute_when_idle, (void *)record, IDLE_S + TELL_S);
+	return r;
 }
 
 /*
@@ -422,10 +429,7 @@ int vip_leave_end(struct netlink *netlink, const char *record, bool returned)
 void vip_leave_tend(const char *record)
 {
 	struct leaving leaving;
-	int r = load(record, &leaving);
 
-	if (r == -EBADMSG)
-		forget(record);
-	else if (r == 1 && !background_runs(record))
+	if (load(record, &leaving) == 1 && !background_runs(record))
 		end(&leaving);
 }

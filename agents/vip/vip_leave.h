@@ -51,7 +51,7 @@ int vip_leave_return(const char *record);
 /* After that: removes what hid the address, and if it has not `returned` its connections. */
 int vip_leave_end(struct netlink *netlink, const char *record, bool returned);
 
-/* Clears up if the process has died, or the address has returned. */
+/* Clears up if the process has died. */
 void vip_leave_tend(const char *record);
 
 #endif

@@ -75,3 +75,8 @@ bool pacemaker_has_cib(void)
 {
 	return getenv("CIB_file") || access("/var/lib/pacemaker/cib/cib.xml", F_OK) == 0;
 }
+
+bool pacemaker_is_caller(void)
+{
+	return getenv("OCF_RESKEY_crm_feature_set") != NULL;
+}

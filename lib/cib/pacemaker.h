@@ -44,6 +44,9 @@ int pacemaker_run(struct pacemaker_call *call, const struct deadline *deadline, 
 /* The cluster's name for this node, which the host's name need not be. False: it does not tell. */
 bool pacemaker_own_name(char *ret, size_t size, const struct deadline *deadline);
 
+/* True in an agent that Pacemaker has called. */
+bool pacemaker_is_caller(void);
+
 /* True if this host has a saved CIB. It starts no process. */
 bool pacemaker_has_cib(void);
 

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "cib/pacemaker.h"
 #include "device_writer.h"
 #include "mirror_promotion.h"
 #include "mirror_record.h"
@@ -100,7 +101,7 @@ static int find_facts(struct mirror *mirror, const struct mirror_wish *wish,
 	mirror_record_find(&record, mirror->resource);
 	mirror_record_judge(&record, mirror); /* a split brain may be in the kernel's log only */
 	*ret = (struct mirror_facts){
-		.pacemaker = mirror_has_pacemaker(),
+		.pacemaker = pacemaker_is_caller(),
 		.quorate = mirror->is_quorate ? 1 : mirror_quorum(mirror->guard, &slice),
 		.two_wanted = wish->two_wanted,
 		.split = record.split,

@@ -16,15 +16,11 @@
 #include "base/cleanup.h"
 #include "base/log.h"
 #include "base/state.h"
+#include "cib/pacemaker.h"
 #include "mirror_record.h"
 
 /* Of the files with the states of the agent mirror. */
 #define PREFIX "mirror-"
-
-bool mirror_has_pacemaker(void)
-{
-	return getenv("OCF_RESKEY_crm_feature_set") != NULL;
-}
 
 static void read_minors(struct mirror_record *record, const char *text)
 {
@@ -157,7 +153,7 @@ bool mirror_record_rival(const struct mirror *mirror, const char *name, char ret
 {
 	struct state state;
 	bool known = state_load(&state, name) != -ENOENT; /* a damaged record counts, too */
-	DIR *folder = known || !mirror_has_pacemaker() ? NULL : opendir(STATE_DIR);
+	DIR *folder = known || !pacemaker_is_caller() ? NULL : opendir(STATE_DIR);
 	size_t length = base_length(name);
 	struct mirror_record other;
 	const char *file;
@@ -296,7 +292,7 @@ int mirror_record_note(struct mirror_record *record, const struct mirror *mirror
 	record->follows = mirror->drbd.role != DRBD_PRIMARY &&
 			  (drbd_peer_is_primary(&mirror->drbd) ||
 				  (record->follows && !drbd_is_connected(&mirror->drbd)));
-	record->cluster |= mirror_has_pacemaker();
+	record->cluster |= pacemaker_is_caller();
 	if (news) {
 		snprintf(record->problem, sizeof(record->problem), "%s", verdict->words);
 		record->since = (long long)time(NULL);

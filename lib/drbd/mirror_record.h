@@ -102,7 +102,4 @@ struct mirror_verdict mirror_record_judge(
 int mirror_record_note(struct mirror_record *record, const struct mirror *mirror,
 	const struct mirror_verdict *verdict, const char *name);
 
-/* True if pacemaker has called this program. */
-bool mirror_has_pacemaker(void);
-
 #endif

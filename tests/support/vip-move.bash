@@ -83,7 +83,7 @@ move_live() { # [TEXT]
 		    both_hear_an_error(ip)
 		    newer = connect(ip)
 		    assert ask(newer) == "new"
-		    for action, space in ("migrate_to", "new"), ("migrate_from", "old"), ("stop", "new"), ("monitor", "old"):
+		    for action, space in ("migrate_to", "new"), ("migrate_from", "old"), ("stop", "new"):
 		        vip(action, space, ip)
 		    assert {ask(one) for one in (guest, *others, connect(ip))} == {"old"} and ask(newer) == "new"
 		    for one in (guest, newer, *others):

@@ -228,6 +228,10 @@ reports_connections() { # NODE
 	lab run c crm_attribute --node "$1" --lifetime reboot --name relevo-leaving-vip1 --query
 }
 
+enable_monitor() { # true|false
+	lab run a cibadmin --modify --xpath "//primitive[@id='vip1']//op[@name='monitor']" --xml-text "<op enabled='$1'/>"
+}
+
 @test "an address that returns to its open connections does not restart the resource that migrates after it" {
 	lab run a crm --force configure <<-'END'
 		primitive follower ocf:pacemaker:Dummy params op_sleep=1 meta allow-migrate=true
@@ -235,6 +239,7 @@ reports_connections() { # NODE
 		order follower-after-vip1 Mandatory: vip1 follower
 		commit
 	END
+	enable_monitor false
 	lab wait-idle
 	visit 20 4 $ONE
 	move vip1 b
@@ -244,6 +249,7 @@ reports_connections() { # NODE
 	leave a
 	until_true 20 nothing_remains
 	until_true 10 eval '! reports_connections a'
+	enable_monitor true
 	lab run a crm --wait resource stop follower
 	lab run a crm configure delete follower
 	run -0 sed -nE 's/.*Result of (start|migrate_from) operation for follower.*/\1/p' "$STATE"/log/[ab]/pacemaker/pacemaker.log
