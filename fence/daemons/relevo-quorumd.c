@@ -6,7 +6,6 @@
  */
 #include <errno.h>
 #include <poll.h>
-#include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -41,7 +40,7 @@ static const char summary[] = "keeps the last node quorate without the quorum de
 
 static const char description[] =
 	"With watchdog fencing a node resets itself when it loses quorum. In a cluster of two nodes "
-	"and a quorum device, " NAME " gives this node a second vote while Pacemaker reports the "
+	"and a quorum device, " NAME " gives this node all three votes while Pacemaker reports the "
 	"other node as shut down or fenced, so that an outage of qnetd does not reset it. It restores "
 	"normal voting when the other node returns. It needs wait_for_all and expected_votes in "
 	"corosync.conf, and "
@@ -54,11 +53,13 @@ static const char *const action_texts[] = {
 	[VOTE_CANCEL_WAIT] = "cancelling wait_for_all",
 	[VOTE_TAKE_EXTRA] = "taking an extra vote while the other node is down",
 	[VOTE_RETURN_EXTRA] = "returning the extra vote",
+	[VOTE_TAKE_ALL] = "taking the vote of the quorum device, too",
 	[VOTE_TAKE_THIRD] = "taking a third vote, because the other node does not answer",
 	[VOTE_RETURN_THIRD] = "returning the third vote",
 	[VOTE_SUSPEND_DEVICE] = "suspending the vote of the quorum device",
 	[VOTE_RESTORE_DEVICE] = "restoring the vote of the quorum device",
 	[VOTE_RESTORE_EXPECTED] = "restoring the expected votes",
+	[VOTE_EXPECT_FOUR] = "lowering the expected votes to four",
 };
 
 /* Logs a message unless it repeats the previous one. */
@@ -180,9 +181,7 @@ static int adjust_votes(struct vote_session *session, struct pending *pending)
 	pending->action = VOTE_KEEP;
 	failure = carry_out(session, action);
 	log_change(failure ? LOG_ERR : LOG_NOTICE, action_texts[action], failure);
-	if (failure)
-		return POLL_MS;
-	return action == VOTE_SUSPEND_DEVICE ? 0 : STEP_MS; /* see raise_priority() */
+	return failure ? POLL_MS : STEP_MS;
 }
 
 /* Until corosync stops. */
@@ -196,22 +195,6 @@ static void follow_corosync(struct vote_session *session)
 	while ((pause = adjust_votes(session, &pending)) >= 0)
 		poll(&changed, 1, pause);
 	vote_session_close(session);
-}
-
-/*
- * When the peer joins, corosync-qdevice unregisters as soon as Corosync has synchronised, and
- * Corosync then sends this node's votes. If the link fails, the node receives that message alone,
- * and two votes of four would reset it. So the expected votes must be three again before that,
- * while Corosync spins at this priority.
- */
-static void raise_priority(void)
-{
-	const struct sched_param highest = { .sched_priority = sched_get_priority_max(SCHED_RR) };
-
-	if (sched_setscheduler(0, SCHED_RR | SCHED_RESET_ON_FORK, &highest) < 0)
-		log_line(LOG_WARNING,
-			"runs without real-time priority, so a flapping link can reset this host: %s (its unit needs LimitRTPRIO=99, and its control group a real-time budget)",
-			strerror(errno));
 }
 
 /* A signal ends the daemon. The extra vote stays: returning it could cost this node its quorum. */
@@ -228,7 +211,6 @@ static int serve(void)
 	}
 	signal(SIGPIPE, SIG_IGN);
 	log_open(NAME, "");
-	raise_priority();
 	for (;;) {
 		if (vote_session_open(&session) == CS_OK)
 			follow_corosync(&session);

@@ -25,6 +25,7 @@
 
 static struct {
 	uint32_t count, id[NODES], expected, device_votes;
+	bool has_device;
 	bool has_device_vote[NODES];
 	bool too_many, is_quorate;
 	bool told, ties; /* auto_tie_breaker is on */
@@ -79,6 +80,14 @@ static void find_name(cmap_handle_t map, uint32_t id, char *name, size_t size)
 	}
 }
 
+/* Its vote counts 0 while relevo-quorumd has given it to the last node. */
+static bool is_device_configured(cmap_handle_t map)
+{
+	uint32_t votes;
+
+	return cmap_get_uint32(map, "quorum.device.votes", &votes) == CS_OK && votes > 0;
+}
+
 /* Puts all votes into `text`, which has room for them. */
 static cs_error_t find_votes(
 	votequorum_handle_t handle, const cmap_handle_t *map, char *text, size_t size)
@@ -95,6 +104,7 @@ static cs_error_t find_votes(
 	ring.expected = info.highest_expected;
 	ring.ties = info.flags & VOTEQUORUM_INFO_AUTO_TIE_BREAKER;
 	ring.device_votes = info.qdevice_votes;
+	ring.has_device = ring.device_votes || (map && is_device_configured(*map));
 	for (uint32_t i = 0; i < ring.count; i++) {
 		error = votequorum_getinfo(handle, ring.id[i], &info);
 		if (error != CS_OK)
@@ -154,7 +164,7 @@ static void add_device(char *text, size_t size)
 	size_t used = strlen(text);
 	const char *comma = "";
 
-	if (!ring.device_votes)
+	if (!ring.has_device)
 		return;
 	used += (size_t)snprintf(text + used, size - used, " device:%u cast:", ring.device_votes);
 	for (uint32_t i = 0; i < ring.count; i++) {

@@ -67,12 +67,16 @@ losses() { # NODE
 }
 
 has_extra_vote() { # NODE
-	lab run "$1" test -e $MARK && votes "$1" '[23]' 3 Yes &&
-		lab run "$1" corosync-quorumtool -s | grep -qE '^ +[12] +2 .*\(local\)'
+	lab run "$1" test -e $MARK && votes "$1" 3 3 Yes &&
+		lab run "$1" corosync-quorumtool -s | grep -qE '^ +[12] +3 .*\(local\)'
 }
 
 votes_normally() {
 	has_all_votes && [ "$(lab run a corosync-quorumtool -s | grep -cE '^ +[12] +1 +A,V,')" = 2 ]
+}
+
+has_members() { # COUNT
+	lab run a corosync-quorumtool -s | grep -q "^Nodes: *$1$"
 }
 
 # Leaves a as the last host, and b running behind a link that is down.
@@ -87,7 +91,7 @@ wait_behind_cut() {
 
 # The link has failed again. a must keep its quorum, and normal voting must return with the link.
 survives_second_cut() { # EARLIER LOSSES
-	until_true 30 eval 'lab run a corosync-quorumtool -s | grep -q "^Nodes: *1$"'
+	until_true 30 has_members 1
 	until_true 30 has_extra_vote a || fail "$(lab run a corosync-quorumtool -s)"
 	votes b '[12]' '[345]' No
 	lab lose a,b 0
@@ -114,12 +118,16 @@ survives_second_cut() { # EARLIER LOSSES
 	before=$(losses a)
 	stop b pacemakerd
 	stop b corosync
-	until_true 30 eval 'lab run a corosync-quorumtool -s | grep -qE "^ +1 +2 .*\(local\)"'
-	until_true 30 lab run a test -e $MARK
+	until_true 30 has_extra_vote a
+	lab run a corosync-cfgtool -R
+	until_true 30 eval '[ "$(grep -c "taking an extra vote" "$STATE/log/a/messages")" = 2 ]'
+	until_true 30 has_extra_vote a
 	lab run a kill_and_wait -KILL -x relevo-quorumd
 	lab cut c
 	until_true 30 eval 'lab run a corosync-quorumtool -s | grep -q "NV.*(local)"'
-	votes a 2 3 Yes
+	votes a 3 3 Yes
+	run lab run a relevo status
+	[[ $output == *"has no vote from the quorum device"* ]] || fail "$output"
 	[ "$(losses a)" = "$before" ]
 }
 
@@ -129,7 +137,7 @@ survives_second_cut() { # EARLIER LOSSES
 	start_ring b
 	until_true 30 eval 'lab run b corosync-quorumtool -s | grep -q "A,V,.*(local)"'
 	votes b 2 3 No
-	votes a 2 3 Yes
+	votes a 3 3 Yes
 }
 
 @test "normal voting is restored when it returns, without a loss of quorum" {
@@ -148,42 +156,32 @@ survives_second_cut() { # EARLIER LOSSES
 		END { exit !(began && ms >= least - 50) }' "$STATE/log/a/messages"
 }
 
-@test "the link fails again before the last host has adjusted the votes: it keeps quorum" {
+@test "the link fails again right after the join: the last host keeps quorum without the daemon's help" {
 	start b pacemakerd
 	wait_behind_cut
 	before=$(losses a)
 	lab run a kill_and_wait -STOP -x relevo-quorumd
 	lab lose a,b 0
-	until_true 30 votes a '[34]' 4 Yes
+	until_true 30 has_members 2
 	lab lose a,b 100
+	until_true 30 has_members 1
 	lab run a kill_and_wait -CONT -x relevo-quorumd
+	[ "$(losses a)" = "$before" ]
 	survives_second_cut "$before"
 }
 
-# With debug logging, prints what a has announced about itself since Corosync last completed a synchronisation.
-announced_votes() {
-	tac "$STATE/log/a/corosync/log" | sed -n '/Completed service sync/q; s/.*nodeinfo message.1.: //p'
-}
-
-# If the link failed, a would receive that message alone, and lose quorum.
 # bats test_tags=night
-@test "on one CPU with a real-time Corosync, the last host never announces two votes of four after a join" {
-	lab run a corosync-cmapctl -s logging.logger_subsys.VOTEQ.subsys str VOTEQ
-	lab run a corosync-cmapctl -s logging.logger_subsys.VOTEQ.debug str on
-	cpus=$(awk '/^Cpus_allowed_list/ { print $2 }' /proc/self/status)
-	for _ in 1 2 3; do
-		wait_behind_cut
-		lab run a sh -ec "for pid in \$(pgrep '^corosync|^relevo-quorumd'); do taskset -acp ${cpus%%[,-]*} \$pid; done
-			for pid in \$(pgrep ^corosync); do chrt --all-tasks --rr --pid 99 \$pid; done"
-		lab lose a,b 0
-		until_true 30 votes_normally
-		lab run a sh -ec "for pid in \$(pgrep '^corosync|^relevo-quorumd'); do taskset -acp $cpus \$pid; done
-			chrt --all-tasks --other --pid 0 \$(pgrep -x corosync)"
-		start b pacemakerd
-		run announced_votes
-		[[ $output == *"votes: 2, expected: 3"* && $output != *"votes: 2, expected: 4"* ]] || fail "$output"
-	done
-	lab run a corosync-cmapctl -s logging.logger_subsys.VOTEQ.debug str off
+@test "the link fails again as the last host returns its third vote: it keeps quorum" {
+	wait_behind_cut
+	before=$(losses a)
+	lab run a kill_and_wait -STOP -x relevo-quorumd
+	lab lose a,b 0
+	until_true 30 has_members 2
+	until_true 30 eval 'lab run a corosync-quorumtool -s | grep -q " NA,NV,.*(local)"'
+	lab run a corosync-quorumtool -v 2
+	lab lose a,b 100
+	lab run a kill_and_wait -CONT -x relevo-quorumd
+	survives_second_cut "$before"
 }
 
 # Corosync waits for the stopped corosync-qdevice, and meanwhile answers no request but those about votes.

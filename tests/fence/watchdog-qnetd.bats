@@ -17,7 +17,7 @@ setup_file() {
 votes_are() { # NODE OWN EXPECTED
 	on "$1" corosync-quorumtool -s </dev/null >"$STATE/votes"
 	grep -qE "^ +[0-9]+ +$2 .*\(local\)" "$STATE/votes" && grep -q "^Highest expected: *$3" "$STATE/votes" &&
-		grep -qE '^ +0 +[01] +Qdevice( \(votes 1\))?$' "$STATE/votes" && grep -q '^Quorate: *Yes' "$STATE/votes"
+		grep -qE "^ +0 +[01] +Qdevice( \(votes $(($2 == 1))\))?\$" "$STATE/votes" && grep -q '^Quorate: *Yes' "$STATE/votes"
 }
 
 @test "without the option join warns, and status and doctor say that site failover is manual" {
@@ -104,7 +104,7 @@ votes_are() { # NODE OWN EXPECTED
 }
 
 @test "the last host outlives qnetd, also with its daemon killed, and starts alone after a crash" {
-	until_true 10 votes_are $B 2 3
+	until_true 10 votes_are $B 3 3
 	on $B systemctl kill --signal=KILL relevo-quorumd
 	lab cut $C
 	until_true 20 eval 'on $B corosync-quorumtool -s | grep -q "NV.*(local)"'
@@ -115,7 +115,7 @@ votes_are() { # NODE OWN EXPECTED
 	lab kill $B
 	until_true 10 has_ended $B 1
 	until_true 90 writes $B 1
-	until_true 30 votes_are $B 2 3
+	until_true 30 votes_are $B 3 3
 }
 
 @test "the other host returns while qnetd is away: normal voting is restored" {
@@ -151,7 +151,7 @@ votes_are() { # NODE OWN EXPECTED
 
 @test "a host that was shut down gets no quorum by qnetd while the last one is cut off" {
 	on $B systemctl stop pacemaker corosync
-	until_true 30 votes_are $A 2 3
+	until_true 30 votes_are $A 3 3
 	lab cut $A
 	on $B systemctl start --no-block corosync corosync-qdevice pacemaker
 	until_true 60 eval 'on $B corosync-quorumtool -s 2>/dev/null | grep -q "A,V,.*(local)"'

@@ -16,7 +16,7 @@
 #include "tap.h"
 
 #define DEVICE     2 /* in place of a node's index */
-#define MAX_STATES (1 << 19)
+#define MAX_STATES (1 << 20)
 #define MAX_ROUNDS 20
 #define TOKEN_MS   3000
 
@@ -46,6 +46,7 @@ struct node {
 	uint8_t peer_expected_down; /* in the CIB */
 	uint8_t action;             /* enum vote_action that the daemon has decided on */
 	uint8_t action_is_stale;    /* a fault or a join has happened since */
+	uint8_t has_settled; /* with its extra votes, and corosync-qdevice has not exited since */
 
 	/* These outlive a power cut. */
 	uint8_t last_node; /* the daemon's file */
@@ -102,7 +103,7 @@ enum mutant {
 	MUTANT_START_LIMIT,
 	MUTANT_NO_PAUSE,
 	MUTANT_NO_THIRD_VOTE,
-	MUTANT_NO_PRIORITY,
+	MUTANT_TWO_VOTES,
 };
 
 static const struct scenario {
@@ -489,6 +490,7 @@ static bool notify_qdevice(struct cluster *cluster, int i)
 
 	if (!set_to(&node->notified, false))
 		return false;
+	node->has_settled = false;
 	if (suits_ffsplit(node))
 		return true;
 	node->qdevice = false;
@@ -565,6 +567,8 @@ static bool decide(struct cluster *cluster, int i)
 		state.is_last_node = true;
 	if (scenario->mutant == MUTANT_NO_SUSPEND && state.own_votes > 1 && state.peer_votes)
 		state.device_votes = state.expected_votes = state.quorum = 0;
+	if (scenario->mutant == MUTANT_TWO_VOTES && state.own_votes == 2 && !state.peer_votes)
+		state.own_votes = NORMAL_VOTES;
 	state.peer_is_down = extra_vote_needs_peer_state(&state) && node->peer_expected_down;
 	node->action = (uint8_t)extra_vote_next(&state);
 	/* The pause outlasts the messages that were sent before the daemon's previous action. */
@@ -573,8 +577,13 @@ static bool decide(struct cluster *cluster, int i)
 	if (extra_vote_delay(node->action, TOKEN_MS) && cluster->late.overtaken &&
 		scenario->mutant != MUTANT_NO_PAUSE)
 		return false;
-	if (!node->action && state.own_votes > 1 && !state.peer_votes && state.quorate)
+	if (node->action == VOTE_RETURN_THIRD && node->notified &&
+		extra_vote_delay(node->action, TOKEN_MS))
+		return false; /* corosync-qdevice exits during that pause */
+	if (!node->action && state.own_votes > 1 && !state.peer_votes && state.quorate) {
 		node->ran_last = true;
+		node->has_settled = node->qdevice;
+	}
 	return true;
 }
 
@@ -602,16 +611,18 @@ static bool act(struct cluster *cluster, int i)
 	case VOTE_RETURN_EXTRA:
 		request_votes(cluster, i, i, action == VOTE_TAKE_EXTRA ? 2 : 1);
 		break;
+	case VOTE_TAKE_ALL:
 	case VOTE_TAKE_THIRD:
 	case VOTE_RETURN_THIRD:
-		request_votes(cluster, i, i, action == VOTE_TAKE_THIRD ? 3 : 2);
+		request_votes(cluster, i, i, action == VOTE_RETURN_THIRD ? 2 : 3);
 		break;
 	case VOTE_SUSPEND_DEVICE:
 	case VOTE_RESTORE_DEVICE:
 		request_votes(cluster, i, DEVICE, action == VOTE_RESTORE_DEVICE);
 		break;
 	case VOTE_RESTORE_EXPECTED:
-		request_expected(cluster, i, NORMAL_VOTES);
+	case VOTE_EXPECT_FOUR:
+		request_expected(cluster, i, action == VOTE_EXPECT_FOUR ? 4 : NORMAL_VOTES);
 		break;
 	}
 	return true;
@@ -662,8 +673,8 @@ static bool arrive(struct cluster *cluster, int i)
 /*
  * The link fails under the node with the extra vote. Until Corosync drops the peer, the daemon's
  * changes count only on its own node, and its messages wait. They are delivered there either before
- * or after the new membership. By its priority, the daemon takes its first steps before
- * corosync-qdevice has unregistered.
+ * or after the new membership. corosync-qdevice exits first, which is the worst order. The node
+ * need not survive that if the peer joined while it was still taking its votes.
  */
 static bool lose_link(struct cluster *cluster, int i, bool delivers_first)
 {
@@ -677,9 +688,9 @@ static bool lose_link(struct cluster *cluster, int i, bool delivers_first)
 	/* Such an action would follow a rotation of the token, which no longer happens. */
 	if (node->action == VOTE_RETURN_EXTRA)
 		node->action = VOTE_KEEP;
+	if (node->has_settled)
+		notify_qdevice(cluster, i);
 	for (int step = 0; step < 6; step++) {
-		if (step == (scenario->mutant == MUTANT_NO_PRIORITY ? 0 : 3))
-			notify_qdevice(cluster, i);
 		act(cluster, i);
 		decide(cluster, i);
 		if (extra_vote_needs_rotation(node->action))
@@ -988,8 +999,8 @@ static const struct scenario scenarios[] = {
 		.mutant = MUTANT_NO_PAUSE, .breaks = BIT(KEEPS_QUORUM) },
 	{ "without the third vote", .faults = 2, .mutant = MUTANT_NO_THIRD_VOTE,
 		.breaks = BIT(SURVIVES_FLAP) },
-	{ "if corosync-qdevice is faster than the daemon", .faults = 2,
-		.mutant = MUTANT_NO_PRIORITY, .breaks = BIT(SURVIVES_FLAP) },
+	{ "if the last node has only two votes", .faults = 2, .mutant = MUTANT_TWO_VOTES,
+		.breaks = BIT(SURVIVES_FLAP) },
 	{ 0 },
 };
 

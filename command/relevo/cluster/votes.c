@@ -113,7 +113,7 @@ bool votes_lacks_device(const struct votes *votes, long id)
 {
 	int member = find_member(votes, id);
 
-	return votes->device > 0 && member >= 0 && !votes->node[member].has_device_vote;
+	return member >= 0 && !votes->node[member].has_device_vote;
 }
 
 static bool is_lost(long id, const long *lost, int count)

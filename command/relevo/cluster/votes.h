@@ -14,7 +14,7 @@
 
 struct votes {
 	int total, quorum; /* as this node counts them; 0: not known */
-	int device;        /* the votes of the quorum device; 0: there is none */
+	int device;        /* the votes of the quorum device; 0: none, or suspended */
 	int expected;      /* with the votes of nodes that are lost already */
 	long tie;          /* the node that breaks a tie; 0: none */
 	bool lacks_quorum;

@@ -8,7 +8,7 @@
  * - The extra vote is taken only while the peer is shut down or fenced.
  * - With wait_for_all, the peer gets no quorum after a restart until it has seen this node.
  *   That needs quorum.expected_votes: 3, or else a node and the quorum device count as all.
- * - Once the peer has seen the extra vote it expects four votes, and can have only two by itself.
+ * - Once the peer has seen the extra vote it expects at least four votes, and can have only two.
  * tests/unit/extra_vote.c has the exceptions, which need three faults.
  *
  * With ffsplit, corosync-qdevice exits when the peer returns, and does not start until all votes
@@ -45,11 +45,13 @@ enum vote_action {
 	VOTE_CANCEL_WAIT, /* for all nodes */
 	VOTE_TAKE_EXTRA,
 	VOTE_RETURN_EXTRA,
-	VOTE_TAKE_THIRD,
+	VOTE_TAKE_ALL,   /* the third vote, while the peer is down */
+	VOTE_TAKE_THIRD, /* the same, while it is a member */
 	VOTE_RETURN_THIRD,
 	VOTE_SUSPEND_DEVICE, /* its vote counts 0 */
 	VOTE_RESTORE_DEVICE,
 	VOTE_RESTORE_EXPECTED,
+	VOTE_EXPECT_FOUR, /* a step on the way, after both nodes had extra votes */
 };
 
 /* True if the next action depends on `peer_is_down`, which costs a call to Pacemaker. */

@@ -124,8 +124,6 @@ static cs_error_t read_votes(const struct vote_session *session, const struct vo
 {
 	struct votequorum_info peer = { 0 };
 	cs_error_t error = votequorum_getinfo(session->votequorum, session->peer_id, &peer);
-	/* The peer may have joined between the two answers, which raises the expected votes. */
-	const struct votequorum_info *latest = error == CS_OK ? &peer : own;
 
 	/* For a node that corosync has not seen yet, its answer is uninitialized. */
 	if (error == CS_ERR_NOT_EXIST)
@@ -136,8 +134,8 @@ static cs_error_t read_votes(const struct vote_session *session, const struct vo
 		.own_votes = own->node_votes,
 		.peer_votes = peer.node_state == VOTEQUORUM_NODESTATE_MEMBER ? peer.node_votes : 0,
 		.device_votes = own->qdevice_votes,
-		.expected_votes = latest->highest_expected,
-		.quorum = latest->quorum,
+		.expected_votes = own->highest_expected,
+		.quorum = own->quorum,
 		.quorate = own->flags & VOTEQUORUM_INFO_QUORATE,
 		.has_device_vote = own->flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE,
 	};
@@ -192,6 +190,7 @@ cs_error_t vote_session_change(struct vote_session *session, enum vote_action ac
 	switch (action) {
 	case VOTE_CANCEL_WAIT:
 		return cmap_set_uint8(session->cmap, "quorum.cancel_wait_for_all", 1);
+	case VOTE_TAKE_ALL:
 	case VOTE_TAKE_THIRD:
 		return votequorum_setvotes(handle, session->own_id, 3);
 	case VOTE_TAKE_EXTRA:
@@ -205,6 +204,8 @@ cs_error_t vote_session_change(struct vote_session *session, enum vote_action ac
 		return votequorum_setvotes(handle, VOTEQUORUM_QDEVICE_NODEID, 1);
 	case VOTE_RESTORE_EXPECTED:
 		return votequorum_setexpected(handle, NORMAL_VOTES);
+	case VOTE_EXPECT_FOUR:
+		return votequorum_setexpected(handle, 4);
 	case VOTE_KEEP:
 	case VOTE_RECORD_LAST_NODE:
 	case VOTE_FORGET_LAST_NODE:
