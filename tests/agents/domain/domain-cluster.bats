@@ -653,8 +653,17 @@ migrating_agent() { # NODE
 	lab run "$here" virsh migrate-setspeed g1 1000
 	until_true 60 eval '! lab run "$here" virsh domid g1'
 	lab run "$here" kill_and_wait -KILL --pid "$agent"
-	until_true 15 eval "lab run c relevo status | grep 'not monitored'"
-	lab run c relevo restart g1 --yes
+	# The command relevo needs Pacemaker 2.1.
+	if dpkg --compare-versions "$(dpkg-query -Wf '${Version}' pacemaker)" lt 2.1; then
+		for role in Stopped Started; do
+			lab wait-idle
+			lab run c crm_resource --resource g1 --meta --set-parameter target-role --parameter-value $role
+		done
+		lab wait-idle
+	else
+		until_true 15 eval "lab run c relevo status | grep 'not monitored'"
+		lab run c relevo restart g1 --yes
+	fi
 	only_pid g1
 	ends_well g1
 	lab run c crm_resource --resource g1 --meta --delete-parameter failure-timeout
