@@ -23,7 +23,6 @@
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/log.h"
-#include "base/parallel.h"
 #include "base/process.h"
 #include "base/state.h"
 #include "cib/pacemaker.h"
@@ -52,8 +51,6 @@
 #define CLOCKS_S 10
 /* How long pacemaker may take to take what it is told, in seconds. */
 #define TELL_S 30
-/* How long the deletion of the attribute waits for an idle cluster, in seconds. */
-#define IDLE_S 3600
 /* How often it looks whether a connection is left. */
 #define LOOK_MS 1000
 /* How long a request to the kernel, and the end of a killed process, may take. */
@@ -187,8 +184,8 @@ static int hide(struct netlink *netlink, const struct leaving *leaving)
 
 /*
  * Tells pacemaker, if that runs the agent, how many connections are left here, in an attribute of
- * this node; 0: none. Nobody waits for the answer. Not before stop, which comes last: pacemaker
- * plans anew when an attribute changes, and would then stop and start a guest that follows its
+ * this node; 0: none. Nobody waits for the answer. The attribute is private, because Pacemaker
+ * plans anew when one in the CIB changes, and would then stop and start a VM that follows its
  * address.
  */
 static void tell_cluster(int count)
@@ -196,8 +193,8 @@ static void tell_cluster(int count)
 	const char *instance = getenv("OCF_RESOURCE_INSTANCE");
 	long long until = time(NULL) + (vip.handover + SPARE_MS) / 1000 + CLOCKS_S;
 	char name[256], number[48];
-	const char *argv[] = { "attrd_updater", "--name", name, count ? "--update" : "--delete",
-		count ? number : NULL, NULL };
+	const char *argv[] = { "attrd_updater", "--private", "--name", name,
+		count ? "--update" : "--delete", count ? number : NULL, NULL };
 	int null;
 
 	if (!instance || !pacemaker_is_caller() || fork() != 0)
@@ -218,30 +215,6 @@ static int forget(const char *record)
 {
 	tell_cluster(0);
 	return state_remove(record);
-}
-
-/* If the address has left again, the attribute belongs to that move. */
-static void delete_attribute_when_idle(void *record)
-{
-	char timeout[32];
-	const char *const argv[] = { "crm_resource", "--wait", timeout, NULL };
-	struct pacemaker_call call = { .argv = argv };
-	struct deadline deadline = deadline_in(IDLE_S * 1000L);
-
-	snprintf(timeout, sizeof(timeout), "--timeout=%ds", IDLE_S);
-	pacemaker_run(&call, &deadline, NULL);
-	if (!vip_leave_noted(record))
-		tell_cluster(0);
-}
-
-/* As forget(), for an address that has returned. A VM may still follow it: see tell_cluster(). */
-static int forget_later(const char *record)
-{
-	int r = state_remove(record);
-
-	if (r == 0 && pacemaker_is_caller())
-		detached_run(delete_attribute_when_idle, (void *)record, IDLE_S + TELL_S);
-	return r;
 }
 
 /*
@@ -423,7 +396,7 @@ int vip_leave_end(struct netlink *netlink, const char *record, bool returned)
 	if (!returned)
 		return end(&leaving);
 	r = unhide(netlink, &leaving);
-	return r < 0 ? r : forget_later(record);
+	return r < 0 ? r : forget(record);
 }
 
 void vip_leave_tend(const char *record)

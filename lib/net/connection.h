@@ -40,11 +40,13 @@ int connection_list(const struct prefix *local, const struct deadline *deadline,
 	void (*each)(const struct connection *connection, void *data), void *data);
 
 /*
- * The attribute of a node, CONNECTION_LEFT and the resource's name, that has how many are open
- * there to an address which has moved to another node, and until when they have time, in seconds of
- * time(2).
+ * The private attribute of a node, CONNECTION_LEFT and the resource's name, that has how many are
+ * open there to an address which has moved to another node, and until when they have time, in
+ * seconds of time(2).
  */
-#define CONNECTION_LEFT "relevo-leaving-"
+#define CONNECTION_LEFT "relevo-connections-"
+/* The same before 0.31.2. pacemaker-attrd would keep writing this name to the CIB. */
+#define CONNECTION_LEFT_IN_CIB "relevo-leaving-"
 
 /* Pure: how many that is at `now`; 0 for NULL; -1 if it is over, and what removes it has died. */
 long connection_left(const char *value, long long now);

@@ -24,7 +24,9 @@
 #include "cluster/history.h"
 #include "cluster/local_firmware.h"
 #include "cluster/node_status.h"
+#include "cluster/old_connections.h"
 #include "cluster/pill_time.h"
+#include "cluster/private_attributes.h"
 #include "cluster/scheduler.h"
 #include "cluster/votes.h"
 #include "fencing/sbd_config.h"
@@ -298,34 +300,11 @@ static int find_local_firmware(struct cluster_state *cluster)
 	return found ? 0 : -ENOMEM;
 }
 
-#define BACKENDS_MS 3000
-
-/* The reports are private attributes, which the CIB does not have. One that fails is left out. */
-static char *read_backend_reports(const xmlNode *cib)
+static bool is_balancer(const xmlNode *primitive)
 {
 	static const char *const agent[] = { "ocf:relevo:balancer", NULL };
-	struct deadline deadline = deadline_in(BACKENDS_MS);
-	char *text = NULL, name[512];
-	size_t size;
-	FILE *to = open_memstream(&text, &size);
 
-	if (!to)
-		abort();
-	cib_each_of_agent (primitive, cib, agent) {
-		const char *const argv[] = { "attrd_updater", "--query", "--all", "--name", name,
-			NULL };
-		struct cluster_call call = { .argv = argv };
-
-		snprintf(name, sizeof(name), BACKEND_REPORT_ATTRIBUTE "%s",
-			xml_get(primitive, "id"));
-		cluster_call_all(&call, 1, &deadline);
-		if (call.error == 0 && call.status == 0)
-			fputs(call.text, to);
-		free(call.text);
-	}
-	if (fclose(to) != 0)
-		abort();
-	return text;
+	return cib_is_agent(primitive, agent);
 }
 
 static int run_query(struct cluster_query *ret, bool forecasts, const struct deadline *deadline,
@@ -351,10 +330,12 @@ static int run_query(struct cluster_query *ret, bool forecasts, const struct dea
 		r = find_local_firmware(&ret->cluster);
 	if (r < 0)
 		return r;
-	if (forecasts)
+	if (forecasts) {
 		operations_read(&ret->operations, ret->cluster.cib);
-	if (forecasts && !cluster_from_file())
-		ret->backend_reports = read_backend_reports(ret->cluster.cib);
+		ret->backend_reports = private_attributes_query(
+			ret->cluster.cib, BACKEND_REPORT_ATTRIBUTE, is_balancer);
+		ret->cluster.old_connections = old_connections_query(ret->cluster.cib);
+	}
 	mark_starting_nodes(ret);
 	return make_forecasts(ret, forecasts);
 }

@@ -26,9 +26,9 @@
 #include "cluster/drain_state.h"
 #include "cluster/history.h"
 #include "cluster/node_status.h"
+#include "cluster/old_connections.h"
 #include "cluster/resource_status.h"
 #include "drbd/fence_view.h"
-#include "net/connection.h"
 
 static void read_mirrors(struct cluster_state *cluster)
 {
@@ -428,13 +428,9 @@ long service_open_connections(
 
 	for (const xmlNode *part = cib_next_part(service->resource, NULL); part;
 		part = cib_next_part(service->resource, part)) {
-		char name[256];
-		long left;
+		long left = old_connections_count(cluster->old_connections, cluster->cib,
+			xml_get(part, "id"), cluster->node[node].name);
 
-		snprintf(name, sizeof(name), CONNECTION_LEFT "%s", xml_get(part, "id"));
-		left = connection_left(
-			history_attribute(cluster->cib, cluster->node[node].name, name),
-			time(NULL));
 		count += left > 0 ? left : 0;
 	}
 	return count;
@@ -665,6 +661,8 @@ void cluster_state_free(struct cluster_state *cluster)
 		free(cluster->service[i].mirror);
 	free(cluster->service);
 	free(cluster->mirror);
+	free(cluster->old_connections);
+	cluster->old_connections = NULL;
 	key_table_free(cluster->services_by_name);
 	cluster->services_by_name = NULL;
 	cluster->service = NULL;

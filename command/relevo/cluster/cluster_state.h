@@ -76,6 +76,7 @@ struct cluster_state {
 	struct cluster_drbd *mirror;
 	struct key_table *services_by_name;
 	long long oldest_operation; /* history_oldest() of all nodes */
+	char *old_connections;      /* set by cluster_query_run() */
 	bool quorate, fencing;
 	bool has_history; /* the fencing history is available */
 };

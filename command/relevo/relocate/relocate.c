@@ -31,10 +31,9 @@
 #include "cli/message.h"
 #include "cluster/cluster_tools.h"
 #include "cluster/drain_state.h"
-#include "cluster/history.h"
 #include "cluster/node_status.h"
+#include "cluster/old_connections.h"
 #include "cluster/scheduler.h"
-#include "net/connection.h"
 #include "relocate/health_checks.h"
 #include "relocate/migration_estimate.h"
 #include "relocate/migration_limit.h"
@@ -344,26 +343,25 @@ static long count_old_connections(const struct relocation *relocation)
 {
 	const struct service_moves *services = &relocation->record->services;
 	struct deadline deadline = deadline_in(relocation->timeout_ms);
-	char why[REASON_MAX], name[256];
+	char why[REASON_MAX], *reports;
 	xmlDoc *cib = NULL;
 	long count = 0;
 
 	if (cluster_read(CLUSTER_CIB, &deadline, &cib, why) < 0)
 		return 0;
+	reports = old_connections_query(xmlDocGetRootElement(cib));
 	for (int i = 0; i < services->count; i++) {
 		const xmlNode *root = xmlDocGetRootElement(cib), *node = NULL;
 
-		snprintf(name, sizeof(name), CONNECTION_LEFT "%s", services->each[i].id);
 		while (services->each[i].change == MOVE_LIVE &&
 			(node = cib_next_node(root, node))) {
-			const char *attribute =
-				history_attribute(root, xml_get(node, "uname"), name);
-
-			long open = connection_left(attribute, time(NULL));
+			long open = old_connections_count(
+				reports, root, services->each[i].id, xml_get(node, "uname"));
 
 			count += open > 0 ? open : 0;
 		}
 	}
+	free(reports);
 	xmlFreeDoc(cib);
 	return count;
 }

@@ -21,6 +21,7 @@
 #include "cluster/cluster_state.h"
 #include "cluster/history.h"
 #include "cluster/operation_state.h"
+#include "cluster/private_attributes.h"
 #include "net/backend_report.h"
 #include "report/problem_finder.h"
 #include "report/status_format.h"
@@ -88,19 +89,13 @@ bool balanced_read_report(const struct cluster_query *query, const struct balanc
 	struct backend_report *ret)
 {
 	const char *id = xml_get(one->balancer, "id"), *value;
-	char start[1024];
 
 	if (!query->backend_reports || !node_set_has(one->nodes, node) ||
 		!is_monitored(&query->cluster, id, node))
 		return false;
-	snprintf(start, sizeof(start),
-		"name=\"" BACKEND_REPORT_ATTRIBUTE "%s\" host=\"%s\" value=\"", id,
+	value = private_attributes_find(query->backend_reports, BACKEND_REPORT_ATTRIBUTE, id,
 		query->cluster.node[node].name);
-	value = strstr(query->backend_reports, start);
-	if (!value)
-		return false;
-	value += strlen(start);
-	return backend_report_parse(value, strcspn(value, "\"\n"), ret);
+	return value && backend_report_parse(value, strcspn(value, "\"\n"), ret);
 }
 
 /* A server is taken to be the VM of its name, which ":PORT" may follow. */

@@ -225,11 +225,7 @@ nothing_remains() {
 }
 
 reports_connections() { # NODE
-	lab run c crm_attribute --node "$1" --lifetime reboot --name relevo-leaving-vip1 --query
-}
-
-enable_monitor() { # true|false
-	lab run a cibadmin --modify --xpath "//primitive[@id='vip1']//op[@name='monitor']" --xml-text "<op enabled='$1'/>"
+	lab run c relevo doctor | grep "connections to 'vip1' are still open on '$1'"
 }
 
 @test "an address that returns to its open connections does not restart the resource that migrates after it" {
@@ -239,7 +235,6 @@ enable_monitor() { # true|false
 		order follower-after-vip1 Mandatory: vip1 follower
 		commit
 	END
-	enable_monitor false
 	lab wait-idle
 	visit 20 4 $ONE
 	move vip1 b
@@ -249,7 +244,7 @@ enable_monitor() { # true|false
 	leave a
 	until_true 20 nothing_remains
 	until_true 10 eval '! reports_connections a'
-	enable_monitor true
+	run -1 grep -iE 'aborted by.*relevo-(leaving|connections)' "$STATE"/log/*/pacemaker/pacemaker.log
 	lab run a crm --wait resource stop follower
 	lab run a crm configure delete follower
 	run -0 sed -nE 's/.*Result of (start|migrate_from) operation for follower.*/\1/p' "$STATE"/log/[ab]/pacemaker/pacemaker.log

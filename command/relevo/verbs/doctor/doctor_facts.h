@@ -133,6 +133,7 @@ struct doctor_facts {
 	bool sbd_lacks_watchdog, lvm_reads_drbd;
 	char *corosync_conf; /* NULL if it cannot be read */
 	struct votes votes;
+	char *old_connections;   /* old_connections_query() */
 	enum known cib_is_saved; /* on this node's disk, as the cluster has it */
 	enum known encrypted;    /* what corosync sends to other nodes */
 	/* Seconds; 0: not known. */

@@ -35,6 +35,7 @@
 #include "cluster/constraints.h"
 #include "cluster/local_firmware.h"
 #include "cluster/node_status.h"
+#include "cluster/old_connections.h"
 #include "cluster/pill_time.h"
 #include "cluster/votes.h"
 #include "drbd/drbd.h"
@@ -708,6 +709,7 @@ void doctor_gather(struct doctor_facts *ret, const xmlNode *cib, const xmlNode *
 	gather_copies(ret, cib, monitor, deadline);
 	gather_ports(ret, cib, monitor, deadline);
 	gather_shared(ret, cib, deadline);
+	ret->old_connections = old_connections_query(cib);
 }
 
 void doctor_release(struct doctor_facts *facts)
@@ -733,4 +735,5 @@ void doctor_release(struct doctor_facts *facts)
 	free(facts->certificate);
 	free(facts->gap);
 	free(facts->corosync_conf);
+	free(facts->old_connections);
 }

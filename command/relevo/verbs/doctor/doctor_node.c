@@ -15,10 +15,9 @@
 #include "cib/cib.h"
 #include "cli/quote.h"
 #include "cluster/constraints.h"
-#include "cluster/history.h"
 #include "cluster/node_status.h"
+#include "cluster/old_connections.h"
 #include "cluster/votes.h"
-#include "net/connection.h"
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"
 
@@ -107,16 +106,16 @@ void check_address_removed(struct doctor *doctor)
 
 void check_address_left(struct doctor *doctor)
 {
+	const char *reports = doctor->facts ? doctor->facts->old_connections : NULL;
+
 	for (const xmlNode *address = cib_next_primitive(doctor->cib, NULL); address;
 		address = cib_next_primitive(doctor->cib, address)) {
 		const xmlNode *node = NULL;
-		char name[256];
 
-		snprintf(name, sizeof(name), CONNECTION_LEFT "%s", xml_get(address, "id"));
 		while ((node = cib_next_node(doctor->cib, node))) {
 			const char *node_name = xml_get(node, "uname");
-			const char *value = history_attribute(doctor->cib, node_name, name);
-			long left = connection_left(value, time(NULL));
+			long left = old_connections_count(
+				reports, doctor->cib, xml_get(address, "id"), node_name);
 
 			if (left > 0) {
 				doctor_find(doctor,
@@ -130,7 +129,7 @@ void check_address_left(struct doctor *doctor)
 					xml_get(address, "id"), node_name);
 				/* A refresh could restart the other resources in its group. */
 				doctor_advise(doctor,
-					"while nothing migrates, run this on '%s', where \"not running\" is a normal result",
+					"run this on '%s', where \"not running\" is a normal result",
 					node_name);
 				doctor_command(doctor, "crm_resource", "--force-check",
 					"--resource", xml_get(address, "id"), NULL);

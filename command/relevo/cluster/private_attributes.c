@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* private_attributes: one call of attrd_updater for each name, because a query takes no pattern. */
+#include "cluster/private_attributes.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/deadline.h"
+#include "base/xml.h"
+#include "cib/cib.h"
+#include "cluster/cluster_tools.h"
+
+#define QUERY_MS 3000
+
+char *private_attributes_query(
+	const xmlNode *cib, const char *prefix, bool (*is_wanted)(const xmlNode *primitive))
+{
+	struct deadline deadline = deadline_in(QUERY_MS);
+	char *text = NULL, name[512];
+	const char *const argv[] = { "attrd_updater", "--query", "--all", "--name", name, NULL };
+	size_t size;
+	FILE *to;
+
+	if (cluster_from_file())
+		return NULL;
+	to = open_memstream(&text, &size);
+	if (!to)
+		abort();
+	cib_each_primitive (primitive, cib) {
+		struct cluster_call call = { .argv = argv };
+
+		if (!is_wanted(primitive))
+			continue;
+		snprintf(name, sizeof(name), "%s%s", prefix, xml_get(primitive, "id"));
+		cluster_call_all(&call, 1, &deadline);
+		if (call.error == 0 && call.status == 0)
+			fputs(call.text, to);
+		free(call.text);
+	}
+	if (fclose(to) != 0)
+		abort();
+	return text;
+}
+
+const char *private_attributes_find(
+	const char *text, const char *prefix, const char *id, const char *node)
+{
+	char start[1024];
+	const char *found;
+
+	if (!text)
+		return NULL;
+	snprintf(start, sizeof(start), "name=\"%s%s\" host=\"%s\" value=\"", prefix, id, node);
+	found = strstr(text, start);
+	return found ? found + strlen(start) : NULL;
+}
