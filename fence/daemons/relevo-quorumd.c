@@ -133,14 +133,15 @@ struct pending {
  * rotation ends after Corosync's synchronisation, so that the delay also lets corosync-qdevice
  * start and register again. It could not register once the link has failed.
  */
-static int await_pending(const struct vote_session *session, struct pending *pending)
+static int await_pending(
+	const struct vote_session *session, const struct vote_state *state, struct pending *pending)
 {
 	bool needs_rotation = extra_vote_needs_rotation(pending->action) && pending->rotations < 2;
-	bool is_early =
-		deadline_now() - pending->since < extra_vote_delay(pending->action, session->token);
+	bool is_early = deadline_now() - pending->since <
+			extra_vote_delay(state, pending->action, session->token);
 
 	if (!needs_rotation || (pending->rotations == 1 && is_early))
-		return is_early ? RETRY_MS : 0;
+		return is_early ? STEP_MS : 0;
 	if (!vote_session_await_rotation(session))
 		return RETRY_MS;
 	if (pending->rotations++ == 0)
@@ -170,12 +171,15 @@ static int adjust_votes(struct vote_session *session, struct pending *pending)
 	state.is_last_node = access(LAST_NODE_FILE, F_OK) == 0;
 	state.peer_is_down = extra_vote_needs_peer_state(&state) && is_peer_down(session->peer_id);
 	action = extra_vote_next(&state);
+	if (action == VOTE_KEEP && state.device_is_stuck && state.own_votes > 1 && state.peer_votes)
+		log_change(LOG_WARNING, "keeping the extra vote",
+			"corosync refuses the quorum device (reboot the other node)");
 	if (action == VOTE_KEEP)
 		return POLL_MS;
 	*pending = previous;
 	if (action != pending->action)
 		*pending = (struct pending){ .action = action, .since = deadline_now() };
-	pause = await_pending(session, pending);
+	pause = await_pending(session, &state, pending);
 	if (pause > 0)
 		return pause;
 	pending->action = VOTE_KEEP;

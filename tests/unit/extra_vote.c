@@ -555,6 +555,7 @@ static bool decide(struct cluster *cluster, int i)
 		.quorate = node->quorate,
 		.has_device_vote =
 			node->entry[i].flags & CAST_VOTE || scenario->mutant == MUTANT_DEVICE_VOTE,
+		.device_is_alive = node->qdevice,
 		.waits_for_all = node->waits_for_all,
 		.is_last_node = node->last_node,
 	};
@@ -574,11 +575,11 @@ static bool decide(struct cluster *cluster, int i)
 	/* The pause outlasts the messages that were sent before the daemon's previous action. */
 	if (node->action == VOTE_TAKE_THIRD && scenario->mutant == MUTANT_NO_THIRD_VOTE)
 		node->action = VOTE_KEEP;
-	if (extra_vote_delay(node->action, TOKEN_MS) && cluster->late.overtaken &&
+	if (extra_vote_delay(&state, node->action, TOKEN_MS) && cluster->late.overtaken &&
 		scenario->mutant != MUTANT_NO_PAUSE)
 		return false;
 	if (node->action == VOTE_RETURN_THIRD && node->notified &&
-		extra_vote_delay(node->action, TOKEN_MS))
+		extra_vote_delay(&state, node->action, TOKEN_MS))
 		return false; /* corosync-qdevice exits during that pause */
 	if (!node->action && state.own_votes > 1 && !state.peer_votes && state.quorate) {
 		node->ran_last = true;
@@ -1044,6 +1045,38 @@ static void check_extra_vote_conditions(void)
 	same(extra_vote_next(&state), VOTE_KEEP, "... not without quorum");
 }
 
+/* The model has neither time nor the device's name, and does not need corosync-qdevice to last. */
+static void check_steps(void)
+{
+	struct vote_state state = { .own_votes = 2,
+		.device_votes = 1,
+		.expected_votes = NORMAL_VOTES,
+		.quorum = NORMAL_QUORUM,
+		.quorate = true };
+
+	same(extra_vote_next(&state), VOTE_SUSPEND_DEVICE, "a single node never has four votes");
+	state.device_votes = 0;
+	same(extra_vote_next(&state), VOTE_TAKE_ALL, "... and takes the third before it writes");
+	state.peer_votes = 1;
+	same(extra_vote_next(&state), VOTE_RETURN_EXTRA, "with its peer it returns the extra vote");
+	state.device_is_stuck = true;
+	same(extra_vote_next(&state), VOTE_KEEP, "... unless the device cannot register");
+
+	state = (struct vote_state){ .own_votes = 3,
+		.expected_votes = 5,
+		.quorum = 3,
+		.quorate = true,
+		.is_last_node = true };
+	same(extra_vote_next(&state), VOTE_RESTORE_EXPECTED, "after a flap it expects three again");
+	state.peer_votes = 1;
+	same(extra_vote_next(&state), VOTE_FORGET_LAST_NODE, "after a join the record goes first");
+	same(extra_vote_delay(&state, VOTE_RETURN_THIRD, TOKEN_MS), 0,
+		"the third vote goes at once");
+	state.device_is_alive = true;
+	same(extra_vote_delay(&state, VOTE_RETURN_THIRD, TOKEN_MS), TOKEN_MS,
+		"... unless corosync-qdevice has yet to exit");
+}
+
 int main(int argc, char **argv)
 {
 	(void)argv;
@@ -1052,6 +1085,7 @@ int main(int argc, char **argv)
 	if (!states || !slots)
 		abort();
 	check_extra_vote_conditions();
+	check_steps();
 	for (scenario = scenarios; scenario->text; scenario++)
 		try_scenario(argc > 1);
 	free(states);

@@ -44,7 +44,10 @@ static enum vote_action next_with_peer(const struct vote_state *state)
 			return state->quorum > NORMAL_VOTES ? VOTE_EXPECT_FOUR : VOTE_RETURN_THIRD;
 		if (state->expected_votes > NORMAL_VOTES)
 			return VOTE_RESTORE_EXPECTED;
-		return state->quorum > NORMAL_QUORUM ? VOTE_TAKE_THIRD : VOTE_RETURN_EXTRA;
+		if (state->quorum > NORMAL_QUORUM)
+			return VOTE_TAKE_THIRD;
+		/* Only a restart of the peer repairs the device, and this node must survive it. */
+		return state->device_is_stuck ? VOTE_KEEP : VOTE_RETURN_EXTRA;
 	}
 	if (state->peer_votes > 1)
 		return VOTE_KEEP; /* the peer's daemon restores normal voting */
@@ -108,14 +111,15 @@ bool extra_vote_is_urgent(const struct vote_state *state)
 /*
  * Corosync drops the peer after the token and consensus timeouts, so a quarter of the first leaves
  * ample time for the third vote. Before the extra vote goes, each direction gets a token timeout.
- * The third vote stays until corosync-qdevice has exited and registered again.
+ * The third vote stays until corosync-qdevice has exited, but no longer, because a reload would
+ * lose a quorum of three.
  */
-unsigned extra_vote_delay(enum vote_action action, unsigned token)
+unsigned extra_vote_delay(const struct vote_state *state, enum vote_action action, unsigned token)
 {
 	if (action == VOTE_TAKE_THIRD)
 		return token / 4;
 	if (action == VOTE_RETURN_THIRD)
-		return token;
+		return state->device_is_alive ? token : 0;
 	return action == VOTE_RETURN_EXTRA ? 2 * token : 0;
 }
 

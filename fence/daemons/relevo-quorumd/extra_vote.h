@@ -32,6 +32,8 @@ struct vote_state {
 	unsigned quorum; /* votes needed; it can stay high after the expected votes have fallen */
 	bool quorate;
 	bool has_device_vote; /* qnetd votes for this node */
+	bool device_is_alive; /* corosync-qdevice is registered here, and polls */
+	bool device_is_stuck; /* corosync has lost its name, and refuses to register it */
 	bool waits_for_all;   /* wait_for_all withholds quorum */
 
 	bool peer_is_down; /* Pacemaker has shut the peer down or fenced it */
@@ -71,7 +73,7 @@ bool extra_vote_is_urgent(const struct vote_state *state);
  * The peer may have announced four expected votes before it heard that they are three again. If
  * that arrives after the extra vote is gone, both nodes lose quorum and reset.
  */
-unsigned extra_vote_delay(enum vote_action action, unsigned token);
+unsigned extra_vote_delay(const struct vote_state *state, enum vote_action action, unsigned token);
 
 /* True if the token must also go round first, which shows that all members are still in reach. */
 bool extra_vote_needs_rotation(enum vote_action action);

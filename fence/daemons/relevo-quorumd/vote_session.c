@@ -138,6 +138,9 @@ static cs_error_t read_votes(const struct vote_session *session, const struct vo
 		.quorum = own->quorum,
 		.quorate = own->flags & VOTEQUORUM_INFO_QUORATE,
 		.has_device_vote = own->flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE,
+		.device_is_alive = own->flags & VOTEQUORUM_INFO_QDEVICE_ALIVE,
+		.device_is_stuck =
+			own->flags & VOTEQUORUM_INFO_QDEVICE_REGISTERED && !own->qdevice_name[0],
 	};
 	return CS_OK;
 }

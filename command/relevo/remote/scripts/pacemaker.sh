@@ -158,7 +158,7 @@ relevo_remove_unused_password() (
 relevo_confirm_off() (
 	if ! relevo_is_quorate; then
 		corosync-cmapctl -s quorum.cancel_wait_for_all u8 1
-		relevo_await 60 1 relevo_is_quorate || relevo_fail 'this host gets no quorum: is qnetd reachable?'
+		relevo_await 60 1 relevo_is_quorate || relevo_fail 'this host gets no quorum: is qnetd reachable? If corosync-qdevice does not start, reboot this host'
 	fi
 	stonith_admin --confirm "$1"
 )
