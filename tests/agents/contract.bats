@@ -256,7 +256,7 @@ set_required() {
 	for a in "${agents[@]}"; do
 		unset "${!OCF_RESKEY_@}"
 		for name in $(required "$a"); do
-			run -0 script -qec "'$a' stop" /dev/null
+			SHELL=/bin/sh run -0 script -qec "'$a' stop" /dev/null
 			[[ $output == *"stop looks only for what an earlier start has recorded"*"$name"* ]] || fail "$a: $output"
 		done
 	done
@@ -266,7 +266,7 @@ set_required() {
 @test "a person who leaves out a parameter's name is told so" {
 	for a in "${agents[@]}"; do
 		unset "${!OCF_RESKEY_@}"
-		run -0 script -qec "'$a' stop 192.0.2.10" /dev/null
+		SHELL=/bin/sh run -0 script -qec "'$a' stop 192.0.2.10" /dev/null
 		[[ $output == *"ignores '192.0.2.10'"*"NAME=VALUE"* ]] || fail "$a: $output"
 	done
 }
