@@ -173,7 +173,7 @@ static int adjust_votes(struct vote_session *session, struct pending *pending)
 	action = extra_vote_next(&state);
 	if (action == VOTE_KEEP && state.device_is_stuck && state.own_votes > 1 && state.peer_votes)
 		log_change(LOG_WARNING, "keeping the extra vote",
-			"corosync refuses the quorum device (reboot the other node)");
+			"corosync refuses the quorum device (do not reload it, but reboot the other node)");
 	if (action == VOTE_KEEP)
 		return POLL_MS;
 	*pending = previous;
