@@ -5,7 +5,7 @@
 #include "base/cleanup.h"
 #include "cib/cib.h"
 #include "cib/fence_levels.h"
-#include "command/relevo/cluster/watchdog_levels.h"
+#include "command/relevo/remote/watchdog_levels.h"
 #include "fencing_cib.h"
 #include "tap.h"
 

@@ -13,12 +13,12 @@
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/arena.h"
-#include "cluster/cib_remove.h"
 #include "cluster/constraints.h"
 #include "cluster/node_status.h"
 #include "guest/cib_entries.h"
 #include "guest/host_list.h"
 #include "guest/xml_edit.h"
+#include "remote/cib_remove.h"
 #include "remote/shell.h"
 
 #define HOME_SCORE "50" /* less than the stickiness, so that an address does not fail back */

@@ -14,8 +14,8 @@
 #include "cli/message.h"
 #include "cli/words.h"
 #include "cluster/quorum_settings.h"
-#include "cluster/watchdog_levels.h"
 #include "remote/plan.h"
+#include "remote/watchdog_levels.h"
 
 #define WATCHDOG_CLUSTER RELEVO_LIBEXEC "/watchdog-cluster"
 

@@ -16,7 +16,7 @@
 #include "cib/fence_levels.h"
 #include "cli/arena.h"
 #include "cli/words.h"
-#include "cluster/watchdog_levels.h"
+#include "remote/watchdog_levels.h"
 #include "verbs/join/join_context.h"
 #include "verbs/join/join_future.h"
 

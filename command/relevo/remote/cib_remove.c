@@ -4,7 +4,7 @@
  * from a copy, and each step is recorded as a patch for cibadmin --patch (format 2 of crm_diff(8)),
  * which is applied atomically.
  */
-#include "cluster/cib_remove.h"
+#include "remote/cib_remove.h"
 
 #include <libxml/tree.h>
 #include <regex.h>

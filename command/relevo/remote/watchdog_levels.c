@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* watchdog_levels: levels and options that the administrator has set stay as they are. */
-#include "cluster/watchdog_levels.h"
+#include "remote/watchdog_levels.h"
 
 #include <libxml/tree.h>
 #include <stdarg.h>
