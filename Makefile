@@ -117,10 +117,10 @@ $(fuzzers): $(B)/fuzz/%: $(B)/obj/tests/fuzz/%.o $(B)/lib.a
 	$(quiet)$(CC) $(CFLAGS) -fsanitize=fuzzer $(LDFLAGS) -o $@ $^ $(LDLIBS)
 
 # All units in one program, and all fuzz targets in another: what each has for itself becomes local, but not
-# what stands before a function of libqb or libmnl.
+# what stands before a function of libqb or libmnl. Its COMDAT groups go, or they would displace those of lib.a.
 parts_of = $(patsubst tests/$1/%.c,$(B)/obj/tests/$1/%.part,$(wildcard tests/$1/*.c))
 $(B)/obj/tests/%.part: $(B)/obj/tests/%.o
-	$(quiet)objcopy -w --redefine-sym $(if $(filter unit/%,$*),main,LLVMFuzzerTestOneInput)=part_$(*F) \
+	$(quiet)objcopy -w -R .group --redefine-sym $(if $(filter unit/%,$*),main,LLVMFuzzerTestOneInput)=part_$(*F) \
 		-L '!part_*' -L '!qb_*' -L '!mnl_*' -L '!*.*' -L '[a-z]*' -L '__odr_asan_gen_*' $< $@
 
 $(B)/units: $(call parts_of,unit)
