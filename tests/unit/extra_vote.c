@@ -1055,6 +1055,9 @@ static void check_steps(void)
 		.quorate = true };
 
 	same(extra_vote_next(&state), VOTE_SUSPEND_DEVICE, "a single node never has four votes");
+	state.quorum = 3;
+	ok(extra_vote_next(&state) != VOTE_SUSPEND_DEVICE, "... but keeps a device that it needs");
+	state.quorum = NORMAL_QUORUM;
 	state.device_votes = 0;
 	same(extra_vote_next(&state), VOTE_TAKE_ALL, "... and takes the third before it writes");
 	state.peer_votes = 1;
