@@ -297,7 +297,7 @@ const struct param mirror_params[] = {
 			"the state of the peer's disk is unknown. The fourth applies if the disk "
 			"is UpToDate and the peer's state is known, or if this node is primary. A "
 			"node configured as diskless gets the third or fourth score minus 1. A "
-			"score of 0 prevents promotion.",
+			"score of 0 prevents promotion, unless a constraint prefers the node.",
 	},
 	{
 		.name = "remove_master_score_if_peer_primary",

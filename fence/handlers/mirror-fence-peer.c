@@ -126,9 +126,16 @@ static void look(const char *verb, struct fence_answer *ret)
 		.fenced = was_just_fenced(view.fenced),
 		.informed = is_informed(&view),
 		.peer_is_best = view.peer_is_best,
+		.unconfirmed = fence_is_unconfirmed(&fence.inquiry, &view),
 		.coming = window_is_coming(resource, of),
 		.leaving = window_is_leaving(resource, of) };
 	snprintf(fence.peer, sizeof(fence.peer), "%s", view.peer);
+}
+
+static void exclude_peer(const struct fence_course *course, struct fence_answer *ret)
+{
+	fence_record_exclusion(&fence.inquiry);
+	look(course->facts.cluster.ban == BAN_US ? "replace" : "place", ret);
 }
 
 static struct deadline start_deadline(const struct handler_options *options)
@@ -184,7 +191,7 @@ static struct fence_answer carry_out(const struct fence_course *course, const ch
 	else if (step == FENCE_ASK_PEER)
 		answer.yes = fence_ask_peer(&fence.inquiry, fence.peer);
 	else if (step == FENCE_EXCLUDE)
-		look(course->facts.cluster.ban == BAN_US ? "replace" : "place", &answer);
+		exclude_peer(course, &answer);
 	else if (step == FENCE_READMIT)
 		answer.failed = fence_readmit(&fence.inquiry, &view) < 0;
 	else if (step == FENCE_REST)

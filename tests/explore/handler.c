@@ -60,6 +60,13 @@ static bool needs_token_round(const struct fence_cluster *seen)
 	return seen->state == PEER_LOST && seen->majority;
 }
 
+/* fence_is_unconfirmed(). It is also off for the mutants whose loss of data it would hide. */
+bool is_unconfirmed(const struct node *node, bool bars_peer)
+{
+	return bars_peer && node->disk == DRBD_CONSISTENT && !node->excluded &&
+	       mutant != MUTANT_UNCONFIRMED && mutant != MUTANT_PEER_SCORE;
+}
+
 /* What the helper `constraint` reads from the cluster, with the history where it is asked for. */
 static struct fence_cluster look(struct world *world, int i)
 {
@@ -84,6 +91,7 @@ static struct fence_cluster look(struct world *world, int i)
 			world->node[i].in_sync;
 	seen.peer_is_best = behind && is_member(world, i) && has_best_score(world, !i) &&
 			    mutant != MUTANT_PEER_SCORE;
+	seen.unconfirmed = is_unconfirmed(&world->node[i], seen.ban == BAN_PEER);
 	if (mutant == MUTANT_MAJORITY || mutant == MUTANT_NO_MAJORITY)
 		seen.majority = mutant == MUTANT_MAJORITY;
 	seen.quorate = cib_claims_quorum(world, i) &&
@@ -272,7 +280,7 @@ static bool run_unfence(struct world *world, int i)
 
 		readmit_peer(world, i);
 		if (!asks || corosync_has_quorum(world, i))
-			node->placed = false;
+			node->placed = node->excluded = false;
 	}
 	return true;
 }
@@ -348,6 +356,7 @@ static bool place(struct world *world, int i, bool fails)
 {
 	struct fence_answer answer = { .failed = fails || !exclude_peer(world, i) };
 
+	world->node[i].excluded |= world->node[i].disk < DRBD_UPTODATE;
 	answer.cluster = look(world, i);
 	ask(world, i, answer);
 	return true;

@@ -222,6 +222,12 @@ static bool is_frozen_by_old_constraint(const struct world *world)
 	return false;
 }
 
+/* The peer has not continued, but the handler cannot know that until DRBD connects. */
+static bool waits_for_link(const struct world *world, int i)
+{
+	return is_unconfirmed(&world->node[i], world->cib.only == 1 + i) && !world->node[!i].newer;
+}
+
 static enum promise judge_mirror(const struct world *world)
 {
 	const struct node *node = world->node;
@@ -239,6 +245,8 @@ static enum promise judge_mirror(const struct world *world)
 	for (int i = 0; i < 2; i++)
 		if (may_go_on(world, i) && !has_guest(&node[i]))
 			return name_outage(&node[i]);
+	if (waits_for_link(world, 0) || waits_for_link(world, 1))
+		return KEPT;
 	/*
 	 * Only the replication is cut: both nodes are in the cluster, and answer. In the middle of
 	 * a live move the guest may have to wait for the link: an end without it may have gone on.

@@ -106,8 +106,9 @@ struct node {
 	uint8_t planned; /* since an early promotion, the scheduler has wanted the guest here */
 	struct promote_fsm promotion;
 	struct handler fence;
-	uint8_t unfence; /* an unfence-peer handler runs */
-	uint8_t placed;  /* not on record that this node has no constraint: fence_view.h */
+	uint8_t unfence;  /* an unfence-peer handler runs */
+	uint8_t excluded; /* fence_record_exclusion() */
+	uint8_t placed;   /* not on record that this node has no constraint: fence_view.h */
 
 	uint8_t two;     /* allow-two-primaries */
 	uint8_t journal; /* enum journal: of a window, in /run/relevo */
@@ -269,7 +270,8 @@ enum mutant {
 	MUTANT_MAJORITY,     /* ... qnetd's vote is not a node that stores the constraint */
 	MUTANT_EPOCH,        /* ... the peer's CIB may have a change of its own */
 	MUTANT_CHANGES,      /* ... or many, because it does not confirm each */
-	MUTANT_PEER_SCORE,   /* ... if that CIB wins, only a score shows who has continued */
+	MUTANT_UNCONFIRMED,  /* ... if that CIB wins, its constraint proves nothing */
+	MUTANT_PEER_SCORE,   /* ... and a score shows who has continued */
 	MUTANT_SOLE,         /* ... the lost peer may have been primary, too */
 	MUTANT_MIGRATION,    /* ... a live migration to or from the lost peer is under way */
 	MUTANT_PROMOTION,    /* ... a promotion waits for the lost peer, not frozen I/O */
@@ -437,6 +439,7 @@ void call_handler(struct world *world, int i, bool promotes);
 bool rests_on(struct world *world, int i);
 /* True if one that DRBD called now would not have its verdict at once. */
 bool would_rest(struct world *world, int i);
+bool is_unconfirmed(const struct node *node, bool bars_peer);
 
 /* drbd9.c: as those of drbd.c, for DRBD 9. `i` may be VOTER. */
 struct drbd *nine_shown(const struct world *world, int i);

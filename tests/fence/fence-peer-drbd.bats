@@ -242,6 +242,57 @@ cluster_is_whole() {
 	until_true 120 is_primary a
 }
 
+# Pacemaker restarts the replica after each refused promotion, so this can fail.
+follow_remedy() { # DISKS-OF-B
+	local remedy
+	remedy=$(lab run a $HANDLER --explain r0 | sed -n "s,^ *for [^:]*$1[^:]*: ,,p")
+	[ -n "$remedy" ] && lab run a sh -ec "$remedy"
+}
+
+# The CIB of a primary that has barred its peer and failed can win after the failover.
+@test "a stale replica whose constraint returns is not promoted, also after the peer's crash" {
+	lab kill a
+	until_true 120 is_primary b
+	write_to b newer
+	lab lose a,b 100 replication
+	cib | xmllint --xpath "//rsc_location[@id='$CONSTRAINT']" - | sed 's/value="b"/value="a"/' |
+		lab run c cibadmin --replace --scope constraints --xml-pipe
+	power_on a
+	until_true 60 returned_more a 1 0
+	lab kill b
+	lab wait-fenced b
+	until_true 60 explained "the constraint is unconfirmed"
+	run ! lab run a drbdadm primary r0
+	[ "$(returned a 7)" = 0 ]
+
+	power_on b
+	until_true 60 says b ds:UpToDate/Outdated
+	lab run b $HANDLER --explain r0 | grep "the constraint may be stale"
+	until_true 60 follow_remedy UpToDate/Outdated
+	until_true 120 is_primary b
+	lab lose a,b 0 replication
+	healed b
+	lab run c crm_resource --cleanup
+	until_true 120 is_primary a
+	[ "$(lab run a dd if=/dev/drbd0 bs=4096 count=1 status=none | tr -d '\0')" = newer ]
+}
+
+@test "a primary that fails just after it has barred its peer is accepted by the remedy of --explain" {
+	lab run a sh -ec "printf '%s\n' '#!/bin/sh' '$HANDLER' 'sleep 600' >/etc/drbd.d/slow; chmod +x /etc/drbd.d/slow"
+	HANDLER=/etc/drbd.d/slow configure a resource-and-stonith
+	lab lose a,b 100 replication
+	until_true 60 is_for a
+	lab kill a
+	lab wait-fenced a
+	power_on a
+	until_true 60 returned_more a 1 0
+	until_true 60 follow_remedy "$(lab run b drbdadm dstate r0)"
+	lab run c crm_resource --cleanup
+	until_true 120 is_primary a
+	lab lose a,b 0 replication
+	healed
+}
+
 # Without such a majority I/O stays suspended, as in watchdog-qnetd.
 @test "a peer that is lost and cannot be fenced: I/O resumes once a majority stores the constraint" {
 	configure a resource-and-stonith

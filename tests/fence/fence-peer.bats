@@ -376,31 +376,66 @@ set_properties() {
 	rm /run/relevo/mirror-r0
 }
 
-# a has booted with its own constraint against b, and that CIB has replaced the cluster's.
-return_with_constraint() { # SCORE-OF-B [ADJUST-MASTER-SCORE]
-	write_cib pacemaker-3.9
-	ask place a b a
-	crm_attribute --node b --lifetime reboot --name master-r0 --update "$1"
-	[ -z "${2-}" ] || crm_resource --resource r0 --set-parameter adjust_master_score --parameter-value "$2"
+boot_with_consistent_disk() {
+	rm -f /run/relevo/excluded-r0
 	fake_disks DUnknown
 	sed -i 's/role:Primary suspended:fencing/role:Secondary/; s/disk:UpToDate/disk:Consistent/' \
 		"$BATS_TEST_TMPDIR/bin/drbdsetup"
 }
 
+# a has booted with a CIB that lacks the constraint of b, and has replaced the cluster's.
+return_with_cib() { # SCORE-OF-B [ADJUST-MASTER-SCORE]
+	write_cib pacemaker-3.9
+	crm_attribute --node b --lifetime reboot --name master-r0 --update "$1"
+	[ -z "${2-}" ] || crm_resource --resource r0 --set-parameter adjust_master_score --parameter-value "$2"
+	boot_with_consistent_disk
+}
+
 @test "a Consistent disk is not promoted while the peer's score shows that it has continued alone" {
-	return_with_constraint 10000
+	return_with_cib 10000
 	run -1 call_handler b
 	[[ $output == *"the peer may have newer data"* ]] || fail "$output"
 	for invalid in "5 10 20000 10000" "+5 10 20000 30000" "5 10 20000 30000 40000"; do
-		return_with_constraint 10000 "$invalid"
+		return_with_cib 10000 "$invalid"
 		run -1 call_handler b
 	done
-	return_with_constraint 4 "1 2 3 4"
+	return_with_cib 4 "1 2 3 4"
 	OCF_RESKEY_CRM_meta_on_node=a run -1 call_handler b
 	fake_disks DUnknown # a primary that has just lost the link, before the peer has lowered its score
 	run -4 call_handler b
-	return_with_constraint 1000
+	return_with_cib 1000
 	run -4 call_handler b
+}
+
+@test "a constraint that this node has never used does not make its Consistent disk good" {
+	write_cib pacemaker-3.9
+	run -4 call_handler b # the node fails before DRBD has this verdict
+	boot_with_consistent_disk
+	run -1 call_handler b # the peer has no score, as in a plain clone or on standby
+	[[ $output == *"the peer may have newer data"* ]] || fail "$output"
+	run -0 with_drbd9 a $HANDLER --explain r0
+	[[ $output == *"is not promoted"*"for UpToDate/Outdated: drbdadm outdate r0 && cibadmin --delete"*"$ID"* ]] || fail "$output"
+
+	write_cib_without_c
+	ask place a c a
+	fence_twice "2026-11-21 11:40:25Z" "$(date -u '+%F %TZ')"
+	run -1 call_handler c
+	{
+		flock 9
+		run -7 call_handler c
+	} 9>/run/relevo/accept-r0.lock
+}
+
+@test "the promotion of a Consistent disk can be repeated after it has placed its constraint" {
+	write_cib pacemaker-3.9
+	boot_with_consistent_disk
+	run -4 call_handler b
+	run -4 call_handler b
+	run -0 with_drbd9 a $HANDLER --explain r0 b
+	[[ $output != *warning* ]] || fail "$output"
+	fake_whole Primary
+	run -0 call_handler b unfence-peer
+	[ ! -e /run/relevo/excluded-r0 ]
 }
 
 changes() { # of the configuration, since write_cib

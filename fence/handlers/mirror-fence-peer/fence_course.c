@@ -85,8 +85,9 @@ static enum fence_verdict judge_node(const struct fence_facts *facts, const char
  * this node knows the constraints of that time; one that boots alone, quorate by a quorum device's
  * vote, does not. A peer that was shut down may have written alone.
  *
- * The CIB that this node has booted with can have replaced the peer's constraint. A promotion score
- * comes from the peer's disk, and survives that.
+ * The CIB that this node has booted with can have replaced the peer's constraint. Two signs of that
+ * are an unconfirmed constraint of this node, and the peer's promotion score, which comes from its
+ * disk.
  */
 static enum fence_verdict judge_data(
 	const struct fence_facts *facts, enum fence_verdict verdict, const char **ret_why)
@@ -95,7 +96,8 @@ static enum fence_verdict judge_data(
 	bool knows = (verdict == FENCE_OUTDATED && !facts->cluster.peer_is_best) ||
 		     (verdict == FENCE_STONITH && facts->cluster.informed);
 
-	if (disks->data < (knows ? DRBD_CONSISTENT : DRBD_UPTODATE)) {
+	if (disks->data <
+		(knows && !facts->cluster.unconfirmed ? DRBD_CONSISTENT : DRBD_UPTODATE)) {
 		*ret_why =
 			disks->here == DRBD_DISKLESS
 				? "this node has no disk, and no other peer is UpToDate"

@@ -27,6 +27,8 @@
 #define AT_ONCE     2    /* s between two of these calls, at most */
 #define ENVIRONMENT ((const char *const *)environ)
 
+#define DELETE_CONSTRAINT "cibadmin --delete --xpath \"//rsc_location[@id='%s']\""
+
 /* Finds the peer's name where only drbdsetup has it: the kernel has called by itself. */
 static void name_peer(struct fence_inquiry *inquiry)
 {
@@ -150,6 +152,40 @@ static void note(const struct fence_inquiry *inquiry, bool clear)
 		fence_note_clear(inquiry->call.resource, clear);
 }
 
+static int load_exclusion(const struct fence_inquiry *inquiry, struct state *ret)
+{
+	char name[200];
+
+	snprintf(name, sizeof(name), "excluded-%s", inquiry->call.resource);
+	return state_load(ret, name);
+}
+
+void fence_record_exclusion(struct fence_inquiry *inquiry)
+{
+	struct state state;
+
+	inquiry->excludes = true;
+	if (inquiry->behind && load_exclusion(inquiry, &state) == -ENOENT)
+		state_save(&state);
+}
+
+static void forget_exclusion(const struct fence_inquiry *inquiry)
+{
+	struct state state;
+
+	if (load_exclusion(inquiry, &state) == 0)
+		unlink(state.path);
+}
+
+bool fence_is_unconfirmed(const struct fence_inquiry *inquiry, const struct fence_view *view)
+{
+	struct state state;
+
+	return view->ban == BAN_PEER && inquiry->drbd.peers == 1 &&
+	       inquiry->drbd.disk == DRBD_CONSISTENT && !inquiry->excludes &&
+	       load_exclusion(inquiry, &state) < 0;
+}
+
 static int ask_helper(struct fence_inquiry *inquiry, const char *verb, struct fence_view *ret)
 {
 	const struct handler_options *options = inquiry->options;
@@ -195,8 +231,10 @@ int fence_ask_cluster(struct fence_inquiry *inquiry, const char *verb, struct fe
 	/* Where no clone has this mirror no handler places anything. */
 	clear = r == -ENOENT ||
 		(r == 0 && ret->quorate && ret->ban != BAN_PEER && ret->ban != BAN_OTHER);
-	if (clear && inquiry->call.event == DRBD_UNFENCE)
+	if (clear && inquiry->call.event == DRBD_UNFENCE) {
 		note(inquiry, true);
+		forget_exclusion(inquiry);
+	}
 	return r;
 }
 
@@ -287,13 +325,38 @@ static void explain_frozen(const struct fence_view *view)
 {
 	printf("I/O         is suspended until the peer is fenced or connected again");
 	if (view->ban == BAN_US && view->state != PEER_MEMBER)
-		printf("; if this node has the newest data for certain: cibadmin --delete --xpath \"//rsc_location[@id='%s']\"",
+		printf("; if this node has the newest data for certain: " DELETE_CONSTRAINT,
 			view->constraint);
 	else if (view->state == PEER_LOST && view->watchdog)
 		printf("; the cluster waits for the peer's watchdog, and needs no help");
 	else if (view->state == PEER_LOST && *view->peer)
 		printf("; if it is off for certain: stonith_admin --confirm %s", view->peer);
 	putchar('\n');
+}
+
+/*
+ * Only the peer's metadata shows whether it has continued alone. This disk is outdated before the
+ * constraint is deleted, or the handler would accept it.
+ */
+static void explain_unconfirmed(const char *resource, const char *constraint)
+{
+	printf("warning     the constraint is unconfirmed, so this node is not promoted: the peer may have newer data\n"
+	       "remedy      let DRBD connect; or run drbdadm dstate %s on the peer, and then here:\n",
+		resource);
+	printf("            for UpToDate/Outdated: drbdadm outdate %s && " DELETE_CONSTRAINT "\n",
+		resource, constraint);
+	printf("            for UpToDate/DUnknown on a secondary, Consistent/DUnknown or Outdated/DUnknown: flock " STATE_DIR
+	       "/accept-%s.lock drbdadm primary %s && drbdadm secondary %s\n",
+		resource, resource, resource);
+	printf("            if the peer is lost for good: relevo recover --without=PEER\n");
+}
+
+static void explain_stale(const char *constraint)
+{
+	printf("warning     DRBD has continued alone here, so the constraint may be stale\n"
+	       "remedy      run --explain on the peer; if that is lost for good: " DELETE_CONSTRAINT
+	       "\n",
+		constraint);
 }
 
 int fence_explain(struct fence_inquiry *inquiry)
@@ -319,6 +382,11 @@ int fence_explain(struct fence_inquiry *inquiry)
 		view.stonith ? "fences nodes" : "fences no node");
 	if (is_up && disks.frozen)
 		explain_frozen(&view);
+	if (is_up && fence_is_unconfirmed(inquiry, &view))
+		explain_unconfirmed(inquiry->call.resource, view.constraint);
+	if (is_up && view.ban == BAN_US && disks.here == DRBD_UPTODATE &&
+		disks.best == DRBD_OUTDATED)
+		explain_stale(view.constraint);
 	if (is_up)
 		printf("disks       %s here, %s at the peer, as far as this node knows\n",
 			drbd_disk_name(disks.here), drbd_disk_name(disks.worst));

@@ -123,6 +123,7 @@ struct fence_cluster {
 	bool leaving;  /* ... from here to the peer: it may have arrived */
 	bool informed; /* if the peer had gone on alone, its constraint would be known here */
 	bool peer_is_best; /* by its promotion score */
+	bool unconfirmed;  /* fence_is_unconfirmed() */
 };
 
 struct fence_facts {
@@ -202,6 +203,7 @@ struct fence_inquiry {
 
 	struct drbd drbd;         /* as it was last read */
 	bool behind;              /* this node's data may be older than the peer's */
+	bool excludes;            /* fence_record_exclusion(), also if its file cannot be written */
 	bool read, sole;          /* the disks were read; as in struct fence_disks */
 	char node[DRBD_NAME_MAX]; /* this node, once the helper has told its name in the cluster */
 	struct answer said;       /* the helper's last one, or why the last question failed */
@@ -237,6 +239,18 @@ bool fence_is_vain(const struct fence_inquiry *inquiry);
  * reads what the cluster knows then. 0 or -errno.
  */
 int fence_ask_cluster(struct fence_inquiry *inquiry, const char *verb, struct fence_view *ret);
+
+/*
+ * True if the constraint bars the only peer, but DRBD has not recorded that this node continued
+ * alone: it would have attached the disk as UpToDate instead of Consistent. Such a constraint may
+ * have returned in this node's CIB, and replaced that of a failover.
+ *
+ * An unfinished promotion of a Consistent disk looks the same, but has seen that the peer had no
+ * constraint. It calls fence_record_exclusion() first, which counts until the constraint is
+ * removed or the node boots.
+ */
+bool fence_is_unconfirmed(const struct fence_inquiry *inquiry, const struct fence_view *view);
+void fence_record_exclusion(struct fence_inquiry *inquiry);
 
 /*
  * Lets all peers be promoted that are UpToDate, and removes the constraint if none is left out. 0
