@@ -242,10 +242,14 @@ cluster_is_whole() {
 	until_true 120 is_primary a
 }
 
+bitmap_uuid() { # NODE
+	lab run "$1" drbdadm get-gi r0 | cut -d: -f2
+}
+
 # Pacemaker restarts the replica after each refused promotion, so this can fail.
-follow_remedy() { # DISKS-OF-B
+follow_remedy() { # PART-OF-ITS-CONDITION
 	local remedy
-	remedy=$(lab run a $HANDLER --explain r0 | sed -n "s,^ *for [^:]*$1[^:]*: ,,p")
+	remedy=$(lab run a $HANDLER --explain r0 | sed -n "/if drbdadm $1/{n;p}")
 	[ -n "$remedy" ] && lab run a sh -ec "$remedy"
 }
 
@@ -262,13 +266,14 @@ follow_remedy() { # DISKS-OF-B
 	lab kill b
 	lab wait-fenced b
 	until_true 60 explained "the constraint is unconfirmed"
-	run ! lab run a drbdadm primary r0
-	[ "$(returned a 7)" = 0 ]
+	until_true 60 eval 'lab run a drbdadm primary r0 2>&1 | grep "Need access to UpToDate data"'
+	[ "$(returned a '[457]')" = 0 ]
 
 	power_on b
 	until_true 60 says b ds:UpToDate/Outdated
 	lab run b $HANDLER --explain r0 | grep "the constraint may be stale"
-	until_true 60 follow_remedy UpToDate/Outdated
+	[[ $(bitmap_uuid b) == *[1-9A-F]* ]]
+	until_true 60 follow_remedy dstate
 	until_true 120 is_primary b
 	lab lose a,b 0 replication
 	healed b
@@ -286,7 +291,8 @@ follow_remedy() { # DISKS-OF-B
 	lab wait-fenced a
 	power_on a
 	until_true 60 returned_more a 1 0
-	until_true 60 follow_remedy "$(lab run b drbdadm dstate r0)"
+	[ "$(bitmap_uuid b)" = 0000000000000000 ]
+	until_true 60 follow_remedy get-gi
 	lab run c crm_resource --cleanup
 	until_true 120 is_primary a
 	lab lose a,b 0 replication

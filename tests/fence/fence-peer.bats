@@ -414,7 +414,7 @@ return_with_cib() { # SCORE-OF-B [ADJUST-MASTER-SCORE]
 	run -1 call_handler b # the peer has no score, as in a plain clone or on standby
 	[[ $output == *"the peer may have newer data"* ]] || fail "$output"
 	run -0 with_drbd9 a $HANDLER --explain r0
-	[[ $output == *"is not promoted"*"for UpToDate/Outdated: drbdadm outdate r0 && cibadmin --delete"*"$ID"* ]] || fail "$output"
+	[[ $output == *"is not promoted"*"UpToDate/Outdated:"*"drbdadm outdate r0 && cibadmin --delete"*"$ID"* ]] || fail "$output"
 
 	write_cib_without_c
 	ask place a c a

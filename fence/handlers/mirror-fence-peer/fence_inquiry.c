@@ -335,20 +335,22 @@ static void explain_frozen(const struct fence_view *view)
 }
 
 /*
- * Only the peer's metadata shows whether it has continued alone. This disk is outdated before the
- * constraint is deleted, or the handler would accept it.
+ * Only the peer's metadata shows whether it has written alone. Its disk states can prove that it
+ * has, but only an empty bitmap UUID that it has not: an interrupted handshake resets the states.
+ * This disk is outdated before the constraint is deleted, or the handler would accept it.
  */
 static void explain_unconfirmed(const char *resource, const char *constraint)
 {
 	printf("warning     the constraint is unconfirmed, so this node is not promoted: the peer may have newer data\n"
-	       "remedy      let DRBD connect; or run drbdadm dstate %s on the peer, and then here:\n",
-		resource);
-	printf("            for UpToDate/Outdated: drbdadm outdate %s && " DELETE_CONSTRAINT "\n",
-		resource, constraint);
-	printf("            for UpToDate/DUnknown on a secondary, Consistent/DUnknown or Outdated/DUnknown: flock " STATE_DIR
+	       "remedy      let DRBD connect; or, with both replicas up, run here\n");
+	printf("            if drbdadm dstate %s on the peer shows only UpToDate/Outdated:\n"
+	       "              drbdadm outdate %s && " DELETE_CONSTRAINT "\n",
+		resource, resource, constraint);
+	printf("            otherwise, if drbdadm get-gi %s on the peer shows only zeros in each line's second field:\n"
+	       "              flock " STATE_DIR
 	       "/accept-%s.lock drbdadm primary %s && drbdadm secondary %s\n",
-		resource, resource, resource);
-	printf("            if the peer is lost for good: relevo recover --without=PEER\n");
+		resource, resource, resource, resource);
+	printf("remedy      if the peer is lost for good: relevo recover --without=PEER\n");
 }
 
 static void explain_stale(const char *constraint)
@@ -357,6 +359,18 @@ static void explain_stale(const char *constraint)
 	       "remedy      run --explain on the peer; if that is lost for good: " DELETE_CONSTRAINT
 	       "\n",
 		constraint);
+}
+
+/* An Outdated disk beside its own constraint is what an interrupted remedy leaves. */
+static void explain_doubts(const struct fence_inquiry *inquiry, const struct fence_view *view,
+	const struct fence_disks *disks)
+{
+	if (fence_is_unconfirmed(inquiry, view) ||
+		(view->ban == BAN_PEER && disks->here == DRBD_OUTDATED))
+		explain_unconfirmed(inquiry->call.resource, view->constraint);
+	else if (view->ban == BAN_US && disks->here == DRBD_UPTODATE &&
+		 disks->best == DRBD_OUTDATED)
+		explain_stale(view->constraint);
 }
 
 int fence_explain(struct fence_inquiry *inquiry)
@@ -382,11 +396,8 @@ int fence_explain(struct fence_inquiry *inquiry)
 		view.stonith ? "fences nodes" : "fences no node");
 	if (is_up && disks.frozen)
 		explain_frozen(&view);
-	if (is_up && fence_is_unconfirmed(inquiry, &view))
-		explain_unconfirmed(inquiry->call.resource, view.constraint);
-	if (is_up && view.ban == BAN_US && disks.here == DRBD_UPTODATE &&
-		disks.best == DRBD_OUTDATED)
-		explain_stale(view.constraint);
+	if (is_up && inquiry->drbd.peers == 1)
+		explain_doubts(inquiry, &view, &disks);
 	if (is_up)
 		printf("disks       %s here, %s at the peer, as far as this node knows\n",
 			drbd_disk_name(disks.here), drbd_disk_name(disks.worst));

@@ -241,7 +241,7 @@ bool fence_is_vain(const struct fence_inquiry *inquiry);
 int fence_ask_cluster(struct fence_inquiry *inquiry, const char *verb, struct fence_view *ret);
 
 /*
- * True if the constraint bars the only peer, but DRBD has not recorded that this node continued
+ * True if the constraint bars the only peer, but DRBD has no record that this node continued
  * alone: it would have attached the disk as UpToDate instead of Consistent. Such a constraint may
  * have returned in this node's CIB, and replaced that of a failover.
  *
