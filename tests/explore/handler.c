@@ -64,7 +64,8 @@ static bool needs_token_round(const struct fence_cluster *seen)
 bool is_unconfirmed(const struct node *node, bool bars_peer)
 {
 	return bars_peer && node->disk == DRBD_CONSISTENT && !node->excluded &&
-	       mutant != MUTANT_UNCONFIRMED && mutant != MUTANT_PEER_SCORE;
+	       mutant != MUTANT_UNCONFIRMED && mutant != MUTANT_PEER_SCORE &&
+	       mutant != MUTANT_EPOCH;
 }
 
 /* What the helper `constraint` reads from the cluster, with the history where it is asked for. */
