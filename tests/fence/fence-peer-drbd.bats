@@ -249,7 +249,7 @@ bitmap_uuid() { # NODE
 # Pacemaker restarts the replica after each refused promotion, so this can fail.
 follow_remedy() { # PART-OF-ITS-CONDITION
 	local remedy
-	remedy=$(lab run a $HANDLER --explain r0 | sed -n "/if drbdadm $1/{n;p}")
+	remedy=$(lab run a $HANDLER --explain r0 | sed -n "/$1/{n;p}")
 	[ -n "$remedy" ] && lab run a sh -ec "$remedy"
 }
 
@@ -273,7 +273,8 @@ follow_remedy() { # PART-OF-ITS-CONDITION
 	until_true 60 says b ds:UpToDate/Outdated
 	lab run b $HANDLER --explain r0 | grep "the constraint may be stale"
 	[[ $(bitmap_uuid b) == *[1-9A-F]* ]]
-	until_true 60 follow_remedy dstate
+	until_true 60 eval '[ "$(bitmap_uuid a)" = 0000000000000000 ]'
+	until_true 60 follow_remedy "this replica is unchanged"
 	until_true 120 is_primary b
 	lab lose a,b 0 replication
 	healed b
@@ -292,7 +293,7 @@ follow_remedy() { # PART-OF-ITS-CONDITION
 	power_on a
 	until_true 60 returned_more a 1 0
 	[ "$(bitmap_uuid b)" = 0000000000000000 ]
-	until_true 60 follow_remedy get-gi
+	until_true 60 follow_remedy "peer is Secondary and unchanged"
 	lab run c crm_resource --cleanup
 	until_true 120 is_primary a
 	lab lose a,b 0 replication

@@ -335,42 +335,51 @@ static void explain_frozen(const struct fence_view *view)
 }
 
 /*
- * Only the peer's metadata shows whether it has written alone. Its disk states can prove that it
- * has, but only an empty bitmap UUID that it has not: an interrupted handshake resets the states.
- * This disk is outdated before the constraint is deleted, or the handler would accept it.
+ * A replica is given up only if its bitmap UUID shows no writes of its own. The disk states do not
+ * suffice, because an interrupted handshake or resync leaves them wrong. This disk is outdated
+ * before the constraint is deleted, or the handler would accept it.
  */
-static void explain_unconfirmed(const char *resource, const char *constraint)
+static void explain_unconfirmed(const char *resource, const char *constraint, bool is_outdated)
 {
 	printf("warning     the constraint is unconfirmed, so this node is not promoted: the peer may have newer data\n"
-	       "remedy      let DRBD connect; or, with both replicas up, run here\n");
-	printf("            if drbdadm dstate %s on the peer shows only UpToDate/Outdated:\n"
+	       "remedy      let DRBD connect. Only the cases below have another remedy: run it here while the replica is up,\n"
+	       "            and then crm_resource --cleanup. A replica is unchanged if drbdadm get-gi %s shows\n"
+	       "            only zeros in the second field of each line.\n",
+		resource);
+	printf("            If this replica is unchanged, and drbdadm dstate %s on the peer shows only UpToDate/Outdated:\n"
 	       "              drbdadm outdate %s && " DELETE_CONSTRAINT "\n",
 		resource, resource, constraint);
-	printf("            otherwise, if drbdadm get-gi %s on the peer shows only zeros in each line's second field:\n"
+	if (is_outdated)
+		return;
+	printf("            Otherwise, if the peer is Secondary and unchanged:\n"
 	       "              flock " STATE_DIR
 	       "/accept-%s.lock drbdadm primary %s && drbdadm secondary %s\n",
-		resource, resource, resource, resource);
-	printf("remedy      if the peer is lost for good: relevo recover --without=PEER\n");
+		resource, resource, resource);
+	printf("            If the peer is lost for good, with all that it wrote alone:\n"
+	       "              relevo recover --without=PEER\n");
 }
 
-static void explain_stale(const char *constraint)
+static void explain_stale(const struct fence_view *view)
 {
-	printf("warning     DRBD has continued alone here, so the constraint may be stale\n"
-	       "remedy      run --explain on the peer; if that is lost for good: " DELETE_CONSTRAINT
-	       "\n",
-		constraint);
+	printf("warning     DRBD has the peer's disk as Outdated, so the constraint may be stale\n"
+	       "remedy      let DRBD connect, or run --explain on the peer\n");
+	if (view->state != PEER_MEMBER)
+		printf("            If the peer is lost for good, with all that it wrote alone:\n"
+		       "              " DELETE_CONSTRAINT "\n",
+			view->constraint);
 }
 
-/* An Outdated disk beside its own constraint is what an interrupted remedy leaves. */
+/* An interrupted remedy or handshake leaves an Outdated disk beside its own constraint. */
 static void explain_doubts(const struct fence_inquiry *inquiry, const struct fence_view *view,
 	const struct fence_disks *disks)
 {
 	if (fence_is_unconfirmed(inquiry, view) ||
 		(view->ban == BAN_PEER && disks->here == DRBD_OUTDATED))
-		explain_unconfirmed(inquiry->call.resource, view->constraint);
+		explain_unconfirmed(
+			inquiry->call.resource, view->constraint, disks->here == DRBD_OUTDATED);
 	else if (view->ban == BAN_US && disks->here == DRBD_UPTODATE &&
 		 disks->best == DRBD_OUTDATED)
-		explain_stale(view->constraint);
+		explain_stale(view);
 }
 
 int fence_explain(struct fence_inquiry *inquiry)
