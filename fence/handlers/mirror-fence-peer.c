@@ -109,7 +109,7 @@ static bool is_informed(const struct fence_view *view)
 	       mirror_record_find(&record, resource) < 0 || record.follows;
 }
 
-static void look(const char *verb, struct fence_answer *ret)
+static void look(const struct fence_course *course, const char *verb, struct fence_answer *ret)
 {
 	const char *resource = fence.inquiry.call.resource;
 	struct fence_view view = { 0 };
@@ -126,7 +126,7 @@ static void look(const char *verb, struct fence_answer *ret)
 		.fenced = was_just_fenced(view.fenced),
 		.informed = is_informed(&view),
 		.peer_is_best = view.peer_is_best,
-		.unconfirmed = fence_is_unconfirmed(&fence.inquiry, &view),
+		.unconfirmed = !course->excluded && fence_is_unconfirmed(&fence.inquiry, &view),
 		.coming = window_is_coming(resource, of),
 		.leaving = window_is_leaving(resource, of) };
 	snprintf(fence.peer, sizeof(fence.peer), "%s", view.peer);
@@ -135,7 +135,7 @@ static void look(const char *verb, struct fence_answer *ret)
 static void exclude_peer(const struct fence_course *course, struct fence_answer *ret)
 {
 	fence_record_exclusion(&fence.inquiry);
-	look(course->facts.cluster.ban == BAN_US ? "replace" : "place", ret);
+	look(course, course->facts.cluster.ban == BAN_US ? "replace" : "place", ret);
 }
 
 static struct deadline start_deadline(const struct handler_options *options)
@@ -187,7 +187,7 @@ static struct fence_answer carry_out(const struct fence_course *course, const ch
 	if (step == FENCE_ASK_DISKS)
 		read_disks(&answer);
 	else if (step == FENCE_LOOK)
-		look("look", &answer);
+		look(course, "look", &answer);
 	else if (step == FENCE_ASK_PEER)
 		answer.yes = fence_ask_peer(&fence.inquiry, fence.peer);
 	else if (step == FENCE_EXCLUDE)

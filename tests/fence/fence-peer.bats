@@ -438,6 +438,39 @@ return_with_cib() { # SCORE-OF-B [ADJUST-MASTER-SCORE]
 	[ ! -e /run/relevo/excluded-r0 ]
 }
 
+@test "a Consistent disk is promoted although the exclusion cannot be recorded" {
+	write_cib pacemaker-3.9
+	boot_with_consistent_disk
+	mkdir -p /run/relevo/excluded-r0
+	run call_handler b
+	rmdir /run/relevo/excluded-r0
+	[ "$status" = 4 ] || fail "$output"
+}
+
+@test "--explain offers to accept a disk only if it is not Outdated" {
+	write_cib pacemaker-3.9
+	run -4 call_handler b
+	boot_with_consistent_disk
+	run -0 with_drbd9 a $HANDLER --explain r0
+	[[ $output == *"drbdadm primary r0"*"recover --without"* ]] || fail "$output"
+	sed -i 's/disk:Consistent/disk:Outdated/' "$BATS_TEST_TMPDIR/bin/drbdsetup"
+	run -0 with_drbd9 a $HANDLER --explain r0
+	[[ $output == *"drbdadm outdate r0"* && $output != *"drbdadm primary"* && $output != *--without* ]] || fail "$output"
+}
+
+@test "--explain offers to delete the constraint of an Outdated peer only if that peer is absent" {
+	fake_disks Outdated
+	sed -i 's/role:Primary suspended:fencing/role:Secondary/' "$BATS_TEST_TMPDIR/bin/drbdsetup"
+	write_cib pacemaker-3.9
+	ask place b a b
+	run -0 with_drbd9 a $HANDLER --explain r0 b
+	[[ $output == *"may be stale"* && $output != *cibadmin* ]] || fail "$output"
+	write_cib_without_c
+	ask place c a c
+	run -0 with_drbd9 a $HANDLER --explain r0 c
+	[[ $output == *"may be stale"*"lost for good"*"cibadmin --delete"*"$ID"* ]] || fail "$output"
+}
+
 changes() { # of the configuration, since write_cib
 	echo $(($(xmllint --xpath 'string(/cib/@epoch)' "$CIB_file") - 1))
 }

@@ -203,7 +203,6 @@ struct fence_inquiry {
 
 	struct drbd drbd;         /* as it was last read */
 	bool behind;              /* this node's data may be older than the peer's */
-	bool excludes;            /* fence_record_exclusion(), also if its file cannot be written */
 	bool read, sole;          /* the disks were read; as in struct fence_disks */
 	char node[DRBD_NAME_MAX]; /* this node, once the helper has told its name in the cluster */
 	struct answer said;       /* the helper's last one, or why the last question failed */
@@ -250,7 +249,7 @@ int fence_ask_cluster(struct fence_inquiry *inquiry, const char *verb, struct fe
  * removed or the node boots.
  */
 bool fence_is_unconfirmed(const struct fence_inquiry *inquiry, const struct fence_view *view);
-void fence_record_exclusion(struct fence_inquiry *inquiry);
+void fence_record_exclusion(const struct fence_inquiry *inquiry);
 
 /*
  * Lets all peers be promoted that are UpToDate, and removes the constraint if none is left out. 0

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: GPL-2.0-or-later
+/* fence_explain: prints the constraint, the states of peers and disks, and remedies for --explain.
+ */
+#include <stdio.h>
+
+#include "base/state.h"
+#include "drbd/fence_view.h"
+#include "handler.h"
+
+#define DELETE_CONSTRAINT "cibadmin --delete --xpath \"//rsc_location[@id='%s']\""
+
+static const char *describe_state(enum fence_peer state)
+{
+	static const char *const states[] = {
+		[PEER_MEMBER] = "is in the cluster",
+		[PEER_DOWN] = "has left the cluster and is down",
+		[PEER_MOVING] = "is joining or leaving the cluster",
+		[PEER_LOST] = "is lost and was not fenced",
+		[PEER_ABROAD] = "is not a node of this cluster",
+		[PEER_BACK] = "was down, and is joining the cluster again",
+	};
+
+	return states[state];
+}
+
+static const char *describe_ban(enum fence_ban ban, bool several)
+{
+	static const char *const bans[] = {
+		[BAN_NONE] = "none: the handler prevents no promotion",
+		[BAN_PEER] =
+			"lets only this node be promoted, because a handler here fenced the peer; it is removed when every disk is UpToDate",
+		[BAN_OTHER] =
+			"lets this node and its peer be promoted, but no third node; it is removed when every disk is UpToDate",
+		[BAN_US] =
+			"keeps this node from being promoted, because its peer continued without it; the peer removes it when every disk is UpToDate",
+		[BAN_STRANGE] = "was not written by a handler: only an administrator can remove it",
+	};
+
+	if (several && (ban == BAN_PEER || ban == BAN_OTHER))
+		return "lets only some nodes be promoted, because a peer was lost; each other one may be again once its disk is UpToDate";
+	return bans[ban];
+}
+
+/* A line for each peer of a mirror that has several. */
+static void explain_peers(struct fence_inquiry *inquiry)
+{
+	struct fence_view view;
+
+	for (int i = 0; i < inquiry->drbd.peers; i++) {
+		const struct drbd_peer *peer = &inquiry->drbd.peer[i];
+
+		inquiry->call.peer_id = peer->id;
+		snprintf(inquiry->call.peer, sizeof(inquiry->call.peer), "%s", peer->name);
+		printf("peer        %s %s, %s%s\n", peer->name,
+			fence_ask_cluster(inquiry, "look", &view) < 0 ? inquiry->said.text
+								      : describe_state(view.state),
+			peer->client ? "and has no disk by configuration" : "its disk is ",
+			peer->client ? "" : drbd_disk_name(peer->disk));
+	}
+}
+
+/* What frozen I/O waits for, and what a person can do who knows more than the cluster. */
+static void explain_frozen(const struct fence_view *view)
+{
+	printf("I/O         is suspended until the peer is fenced or connected again");
+	if (view->ban == BAN_US && view->state != PEER_MEMBER)
+		printf("; if this node has the newest data for certain: " DELETE_CONSTRAINT,
+			view->constraint);
+	else if (view->state == PEER_LOST && view->watchdog)
+		printf("; the cluster waits for the peer's watchdog, and needs no help");
+	else if (view->state == PEER_LOST && *view->peer)
+		printf("; if it is off for certain: stonith_admin --confirm %s", view->peer);
+	putchar('\n');
+}
+
+/*
+ * A replica is given up only if its bitmap UUID shows no writes of its own. The disk states do not
+ * suffice, because an interrupted handshake or resync leaves them wrong. This disk is outdated
+ * before the constraint is deleted, or the handler would accept it.
+ */
+static void explain_unconfirmed(const char *resource, const char *constraint, bool is_outdated)
+{
+	printf("warning     the constraint is unconfirmed, so this node is not promoted: the peer may have newer data\n"
+	       "remedy      let DRBD connect. Only the cases below have another remedy: run it here while the replica is up,\n"
+	       "            and then crm_resource --cleanup. A replica is unchanged if drbdadm get-gi %s shows\n"
+	       "            only zeros in the second field of each line.\n",
+		resource);
+	printf("            If this replica is unchanged, and drbdadm dstate %s on the peer shows only UpToDate/Outdated:\n"
+	       "              drbdadm outdate %s && " DELETE_CONSTRAINT "\n",
+		resource, resource, constraint);
+	if (is_outdated)
+		return;
+	printf("            Otherwise, if the peer is Secondary and unchanged:\n"
+	       "              flock " STATE_DIR
+	       "/accept-%s.lock drbdadm primary %s && drbdadm secondary %s\n",
+		resource, resource, resource);
+	printf("            If the peer is lost for good, with all that it wrote alone:\n"
+	       "              relevo recover --without=PEER\n");
+}
+
+static void explain_stale(const struct fence_view *view)
+{
+	printf("warning     DRBD has the peer's disk as Outdated, so the constraint may be stale\n"
+	       "remedy      let DRBD connect, or run --explain on the peer\n");
+	if (view->state != PEER_MEMBER)
+		printf("            If the peer is lost for good, with all that it wrote alone:\n"
+		       "              " DELETE_CONSTRAINT "\n",
+			view->constraint);
+}
+
+/* An interrupted remedy or handshake leaves an Outdated disk beside its own constraint. */
+static void explain_doubts(const struct fence_inquiry *inquiry, const struct fence_view *view,
+	const struct fence_disks *disks)
+{
+	if (fence_is_unconfirmed(inquiry, view) ||
+		(view->ban == BAN_PEER && disks->here == DRBD_OUTDATED))
+		explain_unconfirmed(
+			inquiry->call.resource, view->constraint, disks->here == DRBD_OUTDATED);
+	else if (view->ban == BAN_US && disks->here == DRBD_UPTODATE &&
+		 disks->best == DRBD_OUTDATED)
+		explain_stale(view);
+}
+
+int fence_explain(struct fence_inquiry *inquiry)
+{
+	bool named = *inquiry->call.peer != '\0', is_up;
+	struct fence_disks disks;
+	struct fence_view view;
+	int r = fence_ask_cluster(inquiry, "look", &view);
+
+	if (r < 0)
+		return r;
+	is_up = fence_read_disks(inquiry, &disks) == 0;
+	printf("resource    %s, of clone %s\n", inquiry->call.resource, view.clone);
+	printf("constraint  %s%s%s\n", view.ban == BAN_NONE ? "" : view.constraint,
+		view.ban == BAN_NONE ? "" : " ", describe_ban(view.ban, inquiry->drbd.peers > 1));
+	if (*view.keepers)
+		printf("for         %s\n", view.keepers);
+	if (inquiry->drbd.peers > 1 && !named)
+		explain_peers(inquiry);
+	else if (*view.peer)
+		printf("peer        %s %s\n", view.peer, describe_state(view.state));
+	printf("cluster     %s, %s\n", view.quorate ? "has quorum here" : "has no quorum here",
+		view.stonith ? "fences nodes" : "fences no node");
+	if (is_up && disks.frozen)
+		explain_frozen(&view);
+	if (is_up && inquiry->drbd.peers == 1)
+		explain_doubts(inquiry, &view, &disks);
+	if (is_up)
+		printf("disks       %s here, %s at the peer, as far as this node knows\n",
+			drbd_disk_name(disks.here), drbd_disk_name(disks.worst));
+	else
+		fprintf(stderr, "%s\n", inquiry->said.text);
+	return 0;
+}
