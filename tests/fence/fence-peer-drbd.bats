@@ -294,7 +294,7 @@ follow_remedy() { # PART-OF-ITS-CONDITION
 	until_true 60 returned_more a 1 0
 	[ "$(bitmap_uuid b)" = 0000000000000000 ]
 	until_true 60 follow_remedy "peer is Secondary and unchanged"
-	lab run c crm_resource --cleanup
+	lab run c crm_resource --cleanup --resource r0 --operation promote
 	until_true 120 is_primary a
 	lab lose a,b 0 replication
 	healed

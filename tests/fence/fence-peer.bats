@@ -452,19 +452,21 @@ return_with_cib() { # SCORE-OF-B [ADJUST-MASTER-SCORE]
 	run -4 call_handler b
 	boot_with_consistent_disk
 	run -0 with_drbd9 a $HANDLER --explain r0
-	[[ $output == *"drbdadm primary r0"*"recover --without"* ]] || fail "$output"
+	[[ $output == *"drbdadm primary r0"*"recover --without"*"--cleanup --resource NAME --operation"* ]] || fail "$output"
 	sed -i 's/disk:Consistent/disk:Outdated/' "$BATS_TEST_TMPDIR/bin/drbdsetup"
 	run -0 with_drbd9 a $HANDLER --explain r0
 	[[ $output == *"drbdadm outdate r0"* && $output != *"drbdadm primary"* && $output != *--without* ]] || fail "$output"
 }
 
-@test "--explain offers to delete the constraint of an Outdated peer only if that peer is absent" {
+@test "--explain offers to delete the constraint of an Outdated peer only if that peer is down" {
 	fake_disks Outdated
 	sed -i 's/role:Primary suspended:fencing/role:Secondary/' "$BATS_TEST_TMPDIR/bin/drbdsetup"
-	write_cib pacemaker-3.9
-	ask place b a b
-	run -0 with_drbd9 a $HANDLER --explain r0 b
-	[[ $output == *"may be stale"* && $output != *cibadmin* ]] || fail "$output"
+	for peer in b c; do # a member, and a node that is lost but not fenced
+		write_cib pacemaker-3.9
+		ask place $peer a $peer
+		run -0 with_drbd9 a $HANDLER --explain r0 $peer
+		[[ $output == *"may be stale"* && $output != *cibadmin* ]] || fail "$output"
+	done
 	write_cib_without_c
 	ask place c a c
 	run -0 with_drbd9 a $HANDLER --explain r0 c

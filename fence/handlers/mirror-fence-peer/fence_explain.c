@@ -73,23 +73,8 @@ static void explain_frozen(const struct fence_view *view)
 	putchar('\n');
 }
 
-/*
- * A replica is given up only if its bitmap UUID shows no writes of its own. The disk states do not
- * suffice, because an interrupted handshake or resync leaves them wrong. This disk is outdated
- * before the constraint is deleted, or the handler would accept it.
- */
-static void explain_unconfirmed(const char *resource, const char *constraint, bool is_outdated)
+static void explain_acceptance(const char *resource)
 {
-	printf("warning     the constraint is unconfirmed, so this node is not promoted: the peer may have newer data\n"
-	       "remedy      let DRBD connect. Only the cases below have another remedy: run it here while the replica is up,\n"
-	       "            and then crm_resource --cleanup. A replica is unchanged if drbdadm get-gi %s shows\n"
-	       "            only zeros in the second field of each line.\n",
-		resource);
-	printf("            If this replica is unchanged, and drbdadm dstate %s on the peer shows only UpToDate/Outdated:\n"
-	       "              drbdadm outdate %s && " DELETE_CONSTRAINT "\n",
-		resource, resource, constraint);
-	if (is_outdated)
-		return;
 	printf("            Otherwise, if the peer is Secondary and unchanged:\n"
 	       "              flock " STATE_DIR
 	       "/accept-%s.lock drbdadm primary %s && drbdadm secondary %s\n",
@@ -98,11 +83,33 @@ static void explain_unconfirmed(const char *resource, const char *constraint, bo
 	       "              relevo recover --without=PEER\n");
 }
 
+/*
+ * A replica is given up only if its bitmap UUID shows no writes of its own. The disk states do not
+ * suffice, because an interrupted handshake or resync leaves them wrong. This disk is outdated
+ * before the constraint is deleted, or the handler would accept it.
+ */
+static void explain_unconfirmed(const char *resource, const char *constraint, bool is_outdated)
+{
+	printf("warning     the constraint is unconfirmed, so this node is not promoted: the peer may have newer data\n"
+	       "remedy      let DRBD connect. Only the cases below have another remedy: run it here while the replica is up.\n"
+	       "            A replica is unchanged if drbdadm get-gi %s shows only zeros in the second field of each line,\n"
+	       "            and the same is true on its node for every other DRBD resource of the VM.\n",
+		resource);
+	printf("            If this replica is unchanged, and drbdadm dstate %s on the peer shows only UpToDate/Outdated:\n"
+	       "              drbdadm outdate %s && " DELETE_CONSTRAINT "\n",
+		resource, resource, constraint);
+	if (!is_outdated)
+		explain_acceptance(resource);
+	/* A cleanup of degraded monitors would restart the VMs on those replicas. */
+	printf("            Afterwards, clear only the failed start or promote that crm_mon lists:\n"
+	       "              crm_resource --cleanup --resource NAME --operation OPERATION\n");
+}
+
 static void explain_stale(const struct fence_view *view)
 {
 	printf("warning     DRBD has the peer's disk as Outdated, so the constraint may be stale\n"
 	       "remedy      let DRBD connect, or run --explain on the peer\n");
-	if (view->state != PEER_MEMBER)
+	if (view->state == PEER_DOWN)
 		printf("            If the peer is lost for good, with all that it wrote alone:\n"
 		       "              " DELETE_CONSTRAINT "\n",
 			view->constraint);
