@@ -271,7 +271,8 @@ follow_remedy() { # PART-OF-ITS-CONDITION
 
 	power_on b
 	until_true 60 says b ds:UpToDate/Outdated
-	lab run b $HANDLER --explain r0 | grep "the constraint may be stale"
+	run -0 lab run b $HANDLER --explain r0
+	[[ $output == *"a is in the cluster"*"may be stale"* && $output != *cibadmin* ]] || fail "$output"
 	[[ $(bitmap_uuid b) == *[1-9A-F]* ]]
 	until_true 60 eval '[ "$(bitmap_uuid a)" = 0000000000000000 ]'
 	until_true 60 follow_remedy "this replica is unchanged"
@@ -293,6 +294,7 @@ follow_remedy() { # PART-OF-ITS-CONDITION
 	power_on a
 	until_true 60 returned_more a 1 0
 	[ "$(bitmap_uuid b)" = 0000000000000000 ]
+	lab run b drbdadm outdate r0
 	until_true 60 follow_remedy "peer is Secondary and unchanged"
 	lab run c crm_resource --cleanup --resource r0 --operation promote
 	until_true 120 is_primary a

@@ -464,13 +464,82 @@ return_with_cib() { # SCORE-OF-B [ADJUST-MASTER-SCORE]
 	for peer in b c; do # a member, and a node that is lost but not fenced
 		write_cib pacemaker-3.9
 		ask place $peer a $peer
-		run -0 with_drbd9 a $HANDLER --explain r0 $peer
+		run -0 with_drbd9 a $HANDLER --explain r0
 		[[ $output == *"may be stale"* && $output != *cibadmin* ]] || fail "$output"
 	done
 	write_cib_without_c
 	ask place c a c
-	run -0 with_drbd9 a $HANDLER --explain r0 c
+	run -0 with_drbd9 a $HANDLER --explain r0
 	[[ $output == *"may be stale"*"lost for good"*"cibadmin --delete"*"$ID"* ]] || fail "$output"
+}
+
+@test "only the promotion of a Consistent disk confirms a constraint, and only its own" {
+	write_cib pacemaker-3.9
+	rm -f /run/relevo/excluded-r0
+	run -4 call_handler b
+	[ ! -e /run/relevo/excluded-r0 ] # the replica can return as Consistent without a boot
+	write_cib pacemaker-3.9
+	boot_with_consistent_disk
+	run -4 call_handler b
+	sed -i 's/r0/r1/g' "$CIB_file" "$BATS_TEST_TMPDIR/bin/drbdsetup"
+	rm -f "$CIB_file.sig"
+	run -0 with_drbd9 a $HANDLER --explain r1
+	[[ $output == *"is unconfirmed"* ]] || fail "$output"
+}
+
+@test "an unreadable record confirms no constraint" {
+	write_cib pacemaker-3.9
+	ask place a b a
+	boot_with_consistent_disk
+	mkdir -p /run/relevo/excluded-r0
+	run call_handler b
+	rmdir /run/relevo/excluded-r0
+	[ "$status" = 1 ] || fail "$output"
+}
+
+has_no_remedy() { # CONSTRAINT'S-NODE DISK PEER'S-DISK
+	write_cib_without_c
+	if [ "$1" = a ]; then ask place a c a; else ask place c a c; fi
+	SUSPENDED=no fake_disks "$3"
+	sed -i "s/role:Primary/role:Secondary/; s/ disk:UpToDate/ disk:$2/" "$BATS_TEST_TMPDIR/bin/drbdsetup"
+	run -0 with_drbd9 a $HANDLER --explain r0 c
+	[[ $output == *"$2 here, $3 at the peer"* && $output != *remedy* ]] || fail "$output"
+}
+
+@test "--explain has no remedy against a constraint that agrees with the disks" {
+	rm -f /run/relevo/excluded-r0
+	has_no_remedy a UpToDate Outdated
+	has_no_remedy c UpToDate DUnknown
+	has_no_remedy c Consistent DUnknown
+	has_no_remedy c Outdated Outdated
+}
+
+@test "each remedy of --explain gives up the replica that is unchanged" {
+	write_cib pacemaker-3.9
+	ask place a b a
+	boot_with_consistent_disk
+	run -0 with_drbd9 a $HANDLER --explain r0
+	grep -A1 "If this replica is unchanged" <<<"$output" | grep "drbdadm outdate r0 && "
+	grep -A1 "if the peer is Secondary and unchanged, run drbdadm outdate r0 there" <<<"$output" |
+		grep "flock /run/relevo/accept-r0.lock drbdadm primary r0 && drbdadm secondary r0"
+}
+
+@test "--explain offers a frozen primary to delete a constraint only if its owner is down" {
+	fake_disks DUnknown
+	write_cib_without_c
+	ask place b a b
+	for peer in "" b c; do
+		run -0 with_drbd9 a $HANDLER --explain r0 $peer
+		[[ $output == *"is suspended"* && $output != *cibadmin* ]] || fail "$output"
+	done
+	write_cib pacemaker-3.9
+	ask place c a c
+	run -0 with_drbd9 a $HANDLER --explain r0
+	[[ $output == *"stonith_admin --confirm c"* && $output != *cibadmin* ]] || fail "$output"
+	write_cib_without_c
+	ask place c a c
+	run -0 with_drbd9 a $HANDLER --explain r0
+	[[ $output == *"is suspended"*"cibadmin --delete"* ]] || fail "$output"
 }
 
 changes() { # of the configuration, since write_cib

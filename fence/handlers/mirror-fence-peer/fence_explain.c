@@ -2,6 +2,7 @@
 /* fence_explain: prints the constraint, the states of peers and disks, and remedies for --explain.
  */
 #include <stdio.h>
+#include <strings.h>
 
 #include "base/state.h"
 #include "drbd/fence_view.h"
@@ -59,11 +60,20 @@ static void explain_peers(struct fence_inquiry *inquiry)
 	}
 }
 
+/* True if this node is barred in favour of one node, which has been fenced or shut down. */
+static bool owner_is_down(const struct fence_inquiry *inquiry, const struct fence_view *view)
+{
+	bool peer_is_owner = strcasecmp(view->keepers, view->peer) == 0 ||
+			     (*inquiry->options->attribute && inquiry->drbd.peers == 1);
+
+	return view->ban == BAN_US && peer_is_owner && view->state == PEER_DOWN;
+}
+
 /* What frozen I/O waits for, and what a person can do who knows more than the cluster. */
-static void explain_frozen(const struct fence_view *view)
+static void explain_frozen(const struct fence_inquiry *inquiry, const struct fence_view *view)
 {
 	printf("I/O         is suspended until the peer is fenced or connected again");
-	if (view->ban == BAN_US && view->state != PEER_MEMBER)
+	if (owner_is_down(inquiry, view))
 		printf("; if this node has the newest data for certain: " DELETE_CONSTRAINT,
 			view->constraint);
 	else if (view->state == PEER_LOST && view->watchdog)
@@ -75,10 +85,10 @@ static void explain_frozen(const struct fence_view *view)
 
 static void explain_acceptance(const char *resource)
 {
-	printf("            Otherwise, if the peer is Secondary and unchanged:\n"
+	printf("            Otherwise, if the peer is Secondary and unchanged, run drbdadm outdate %s there, and then here:\n"
 	       "              flock " STATE_DIR
 	       "/accept-%s.lock drbdadm primary %s && drbdadm secondary %s\n",
-		resource, resource, resource);
+		resource, resource, resource, resource);
 	printf("            If the peer is lost for good, with all that it wrote alone:\n"
 	       "              relevo recover --without=PEER\n");
 }
@@ -105,12 +115,12 @@ static void explain_unconfirmed(const char *resource, const char *constraint, bo
 	       "              crm_resource --cleanup --resource NAME --operation OPERATION\n");
 }
 
-static void explain_stale(const struct fence_view *view)
+static void explain_stale(const struct fence_inquiry *inquiry, const struct fence_view *view)
 {
 	printf("warning     DRBD has the peer's disk as Outdated, so the constraint may be stale\n"
 	       "remedy      let DRBD connect, or run --explain on the peer\n");
-	if (view->state == PEER_DOWN)
-		printf("            If the peer is lost for good, with all that it wrote alone:\n"
+	if (owner_is_down(inquiry, view))
+		printf("            Only if the peer's disk is lost for good, because nothing would bar it if it returned:\n"
 		       "              " DELETE_CONSTRAINT "\n",
 			view->constraint);
 }
@@ -125,7 +135,20 @@ static void explain_doubts(const struct fence_inquiry *inquiry, const struct fen
 			inquiry->call.resource, view->constraint, disks->here == DRBD_OUTDATED);
 	else if (view->ban == BAN_US && disks->here == DRBD_UPTODATE &&
 		 disks->best == DRBD_OUTDATED)
-		explain_stale(view);
+		explain_stale(inquiry, view);
+}
+
+/* Among more than two nodes, the cluster cannot tell which is the peer. A constraint names it. */
+static void look_at_owner(struct fence_inquiry *inquiry, struct fence_view *view)
+{
+	struct fence_view owner;
+
+	if (*view->peer || view->ban != BAN_US || !drbd_name_is_good(view->keepers))
+		return;
+	snprintf(inquiry->call.peer, sizeof(inquiry->call.peer), "%.*s",
+		(int)sizeof(inquiry->call.peer) - 1, view->keepers);
+	if (fence_ask_cluster(inquiry, "look", &owner) == 0)
+		*view = owner;
 }
 
 int fence_explain(struct fence_inquiry *inquiry)
@@ -137,6 +160,7 @@ int fence_explain(struct fence_inquiry *inquiry)
 
 	if (r < 0)
 		return r;
+	look_at_owner(inquiry, &view);
 	is_up = fence_read_disks(inquiry, &disks) == 0;
 	printf("resource    %s, of clone %s\n", inquiry->call.resource, view.clone);
 	printf("constraint  %s%s%s\n", view.ban == BAN_NONE ? "" : view.constraint,
@@ -150,7 +174,7 @@ int fence_explain(struct fence_inquiry *inquiry)
 	printf("cluster     %s, %s\n", view.quorate ? "has quorum here" : "has no quorum here",
 		view.stonith ? "fences nodes" : "fences no node");
 	if (is_up && disks.frozen)
-		explain_frozen(&view);
+		explain_frozen(inquiry, &view);
 	if (is_up && inquiry->drbd.peers == 1)
 		explain_doubts(inquiry, &view, &disks);
 	if (is_up)
