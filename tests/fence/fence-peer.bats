@@ -458,7 +458,7 @@ return_with_cib() { # SCORE-OF-B [ADJUST-MASTER-SCORE]
 	[[ $output == *"drbdadm outdate r0"* && $output != *"drbdadm primary"* && $output != *--without* ]] || fail "$output"
 }
 
-@test "--explain offers to delete the constraint of an Outdated peer only if that peer is down" {
+@test "--explain offers to reverse the constraint of an Outdated peer only if that peer is down" {
 	fake_disks Outdated
 	sed -i 's/role:Primary suspended:fencing/role:Secondary/' "$BATS_TEST_TMPDIR/bin/drbdsetup"
 	for peer in b c; do # a member, and a node that is lost but not fenced
@@ -470,7 +470,10 @@ return_with_cib() { # SCORE-OF-B [ADJUST-MASTER-SCORE]
 	write_cib_without_c
 	ask place c a c
 	run -0 with_drbd9 a $HANDLER --explain r0
-	[[ $output == *"may be stale"*"lost for good"*"cibadmin --delete"*"$ID"* ]] || fail "$output"
+	[[ $output == *"may be stale"*"lost for good"* ]] || fail "$output"
+	sh -ec "$(grep cibadmin <<<"$output")"
+	run -0 with_drbd9 a $HANDLER --explain r0 c
+	[[ $output == *"lets only this node be promoted"* && $output != *remedy* ]] || fail "$output"
 }
 
 @test "only the promotion of a Consistent disk confirms a constraint, and only its own" {
@@ -485,6 +488,14 @@ return_with_cib() { # SCORE-OF-B [ADJUST-MASTER-SCORE]
 	rm -f "$CIB_file.sig"
 	run -0 with_drbd9 a $HANDLER --explain r1
 	[[ $output == *"is unconfirmed"* ]] || fail "$output"
+}
+
+@test "an unconfirmed constraint is refused without waiting for the fencing of the peer" {
+	write_cib pacemaker-3.9
+	ask place a c a
+	boot_with_consistent_disk
+	run -1 call_handler c --timeout 2
+	[[ $output == *"constraint is unconfirmed"* ]] || fail "$output"
 }
 
 @test "an unreadable record confirms no constraint" {

@@ -85,9 +85,8 @@ static enum fence_verdict judge_node(const struct fence_facts *facts, const char
  * this node knows the constraints of that time; one that boots alone, quorate by a quorum device's
  * vote, does not. A peer that was shut down may have written alone.
  *
- * The CIB that this node has booted with can have replaced the peer's constraint. Two signs of that
- * are an unconfirmed constraint of this node, and the peer's promotion score, which comes from its
- * disk.
+ * The CIB that this node has booted with can have replaced the peer's constraint. A promotion score
+ * comes from the peer's disk, and survives that.
  */
 static enum fence_verdict judge_data(
 	const struct fence_facts *facts, enum fence_verdict verdict, const char **ret_why)
@@ -96,8 +95,7 @@ static enum fence_verdict judge_data(
 	bool knows = (verdict == FENCE_OUTDATED && !facts->cluster.peer_is_best) ||
 		     (verdict == FENCE_STONITH && facts->cluster.informed);
 
-	if (disks->data <
-		(knows && !facts->cluster.unconfirmed ? DRBD_CONSISTENT : DRBD_UPTODATE)) {
+	if (disks->data < (knows ? DRBD_CONSISTENT : DRBD_UPTODATE)) {
 		*ret_why =
 			disks->here == DRBD_DISKLESS
 				? "this node has no disk, and no other peer is UpToDate"
@@ -183,6 +181,11 @@ enum fence_verdict fence_by_cluster(const struct fence_facts *facts, const char 
 	if (!facts->cluster.quorate) {
 		*ret_why = "this partition is not quorate";
 		return FENCE_WAIT;
+	}
+	/* No state of the peer changes this, and its fencing may wait for this promotion to end. */
+	if (facts->cluster.unconfirmed && facts->disks.data < DRBD_UPTODATE) {
+		*ret_why = "this node's constraint is unconfirmed: the peer may have newer data";
+		return FENCE_FAILED;
 	}
 	verdict = judge_node(facts, ret_why);
 	return verdict == FENCE_WAIT ? FENCE_WAIT : judge_data(facts, verdict, ret_why);

@@ -111,18 +111,20 @@ static void explain_unconfirmed(const char *resource, const char *constraint, bo
 	if (!is_outdated)
 		explain_acceptance(resource);
 	/* A cleanup of degraded monitors would restart the VMs on those replicas. */
-	printf("            Afterwards, clear only the failed start or promote that crm_mon lists:\n"
+	printf("            After any remedy, clear only the failed start or promote that crm_mon lists:\n"
 	       "              crm_resource --cleanup --resource NAME --operation OPERATION\n");
 }
 
+/* DRBD calls no handler for an Outdated peer, so nothing would replace a deleted constraint. */
 static void explain_stale(const struct fence_inquiry *inquiry, const struct fence_view *view)
 {
 	printf("warning     DRBD has the peer's disk as Outdated, so the constraint may be stale\n"
 	       "remedy      let DRBD connect, or run --explain on the peer\n");
 	if (owner_is_down(inquiry, view))
-		printf("            Only if the peer's disk is lost for good, because nothing would bar it if it returned:\n"
-		       "              " DELETE_CONSTRAINT "\n",
-			view->constraint);
+		printf("            If the peer is lost for good, with all that it wrote alone, bar it instead:\n"
+		       "              cibadmin --replace --xpath \"//rsc_location[@id='%s']//expression\" --xml-text "
+		       "'<expression id=\"%s-expr\" attribute=\"#uname\" operation=\"ne\" value=\"%s\"/>'\n",
+			view->constraint, view->constraint, inquiry->node);
 }
 
 /* An interrupted remedy or handshake leaves an Outdated disk beside its own constraint. */
