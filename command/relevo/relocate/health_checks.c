@@ -162,7 +162,7 @@ static void check_failures(const xmlNode *root, const xmlDoc *document, bool onl
 			check_degraded(element, cib, ret);
 		else if (!only_degraded)
 			add_problem(ret,
-				"%s on '%s' returned '%s'%s%s (relevo status shows how to clear it)",
+				"%s on '%s' returned '%s'%s%s (crm_resource --cleanup --resource NAME clears it)",
 				xml_get(element, "op_key"), xml_get(element, "node"),
 				xml_get(element, "exitstatus"), *reason ? ": " : "", reason);
 	}
