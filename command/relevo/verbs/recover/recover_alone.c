@@ -26,8 +26,12 @@
 static bool needs_replicas(const struct cluster_state *cluster,
 	const struct cluster_service *service, const char *self, const char *missing)
 {
+	int node = cluster_node_number(cluster, self);
+	/* Pacemaker repeats a start that DRBD refuses, so one is often pending. */
+	bool starts_here = service->starting && node >= 0 && node_set_has(service->on, node);
+
 	if (!service->mirrors || service->is_below || !service->wanted || service->away ||
-		(node_set_any(service->on) && !service->lost))
+		(node_set_any(service->on) && !service->lost && !starts_here))
 		return false;
 	return !constraints_forbid(service->resource, self) &&
 	       !constraints_forbid(cluster->mirror[service->mirror[0]].primitive, missing);
