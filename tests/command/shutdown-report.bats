@@ -179,14 +179,14 @@ warned_of() { # PATTERN...: one for each warning
 	run -2 relevo recover --without=b --yes
 }
 
-@test "recover --without includes a VM whose start is pending, but none that runs" {
-	local vm result=("call-id='-1' rc-code='193' op-status='-1'" "call-id='9' rc-code='0' op-status='0'")
-	for vm in 0 1; do
+@test "recover --without includes a VM whose start is pending here, but none that runs or starts elsewhere" {
+	local vm host=(a a c) result=("call-id='-1' rc-code='193' op-status='-1'" "call-id='9' rc-code='0' op-status='0'")
+	for vm in 0 1 2; do
 		add_drbd r$vm Connected
 		add_vm vm$vm r$vm
-		HISTORY['a']+="<lrm_resource id='vm$vm' class='ocf' provider='relevo' type='domain'>
+		HISTORY[${host[vm]}]+="<lrm_resource id='vm$vm' class='ocf' provider='relevo' type='domain'>
 			<lrm_rsc_op id='vm${vm}_last_0' operation_key='vm${vm}_start_0' operation='start' interval='0'
-			transition-key='1:1:0:x' ${result[vm]}/></lrm_resource>"
+			transition-key='1:1:0:x' ${result[vm % 2]}/></lrm_resource>"
 	done
 	HISTORY['b']=''
 	degrade a r0 bad-disk
@@ -194,7 +194,7 @@ warned_of() { # PATTERN...: one for each warning
 	switch_off b
 	run -0 relevo recover --without=b --print
 	output_has 'relevo_replicas_accept vm0'
-	[[ $output != *'accept vm1'* ]] || fail "$output"
+	[[ $output != *'accept vm'[12]* ]] || fail "$output"
 }
 
 # bats test_tags=night
