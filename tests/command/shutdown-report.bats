@@ -26,6 +26,13 @@ degrade() { # HOST RESOURCE CODES
 	ATTRIBUTES[$1]+="<nvpair id='$1.$2' name='mirror-$2-state' value='1 $3'/>"
 }
 
+add_starting_vm() { # NAME DRBD-RESOURCE HOST
+	add_vm "$1" "$2"
+	HISTORY[$3]+="<lrm_resource id='$1' class='ocf' provider='relevo' type='domain'>
+		<lrm_rsc_op id='$1_last_0' operation_key='$1_start_0' operation='start' interval='0'
+		transition-key='1:1:0:x' call-id='-1' rc-code='193' op-status='-1'/></lrm_resource>"
+}
+
 switch_off() { # HOST
 	sed -i "s/uname='$1' in_ccm='true' crmd='online' join='member' expected='member'/uname='$1' in_ccm='false' crmd='offline' join='down' expected='down'/" cib.xml
 }
@@ -180,14 +187,10 @@ warned_of() { # PATTERN...: one for each warning
 }
 
 @test "recover --without includes a VM whose start is pending here, but none that runs or starts elsewhere" {
-	local vm host=(a a c) result=("call-id='-1' rc-code='193' op-status='-1'" "call-id='9' rc-code='0' op-status='0'")
-	for vm in 0 1 2; do
-		add_drbd r$vm Connected
-		add_vm vm$vm r$vm
-		HISTORY[${host[vm]}]+="<lrm_resource id='vm$vm' class='ocf' provider='relevo' type='domain'>
-			<lrm_rsc_op id='vm${vm}_last_0' operation_key='vm${vm}_start_0' operation='start' interval='0'
-			transition-key='1:1:0:x' ${result[vm % 2]}/></lrm_resource>"
-	done
+	for vm in 0 1 2; do add_drbd r$vm Connected; done
+	add_starting_vm vm0 r0 a
+	add_vm vm1 r1 a
+	add_starting_vm vm2 r2 c
 	HISTORY['b']=''
 	degrade a r0 bad-disk
 	write_cib
