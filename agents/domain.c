@@ -13,7 +13,6 @@
 #include "base/state.h"
 #include "domain/domain.h"
 #include "domain/domain_condition.h"
-#include "domain/domain_early_promotion.h"
 #include "domain/domain_find.h"
 #include "domain/domain_firmware.h"
 #include "domain/domain_helper.h"
@@ -353,7 +352,6 @@ static enum ocf start(void)
 	domain_precedence_claim();
 	failover_marker_renew();
 	code = start_or_await();
-	domain_await_early_promotions(&call.deadline);
 	failover_marker_renew();
 	return code;
 }

@@ -22,12 +22,15 @@
 #include "drbd/mirror_promotion.h"
 #include "drbd/mirror_record.h"
 #include "drbd/mirror_tools.h"
+#include "drbd/replica_proof.h"
+#include "drbd/replica_trust.h"
 #include "guest/xen.h"
 #include "mirror/mirror_attributes.h"
 #include "mirror/mirror_score.h"
 #include "mirror/mirror_settings.h"
 #include "ocf/agent.h"
 #include "ocf/ocf.h"
+#include "ring/ring_ask.h"
 
 /* How often start looks whether the peers are connected, in ms. */
 #define PAUSE 100
@@ -79,10 +82,27 @@ static bool find_resource(void)
 	return resource != NULL;
 }
 
+/* DRBD 9 has other rules, and without Pacemaker no monitor would keep the proof up to date. */
+static bool keeps_proof(void)
+{
+	return pacemaker_is_caller() && !mirror_is_9(&mirror);
+}
+
+static void update_proof(void)
+{
+	if (keeps_proof() && !call.fault.code)
+		replica_proof_adopt(&mirror, is_by_consumer(), &call.deadline);
+	replica_proof_update(&mirror, &call.deadline);
+}
+
 /* As mirror_look(). */
 static int read_state(bool by_name)
 {
-	return mirror_look(&mirror, by_name, &call.deadline);
+	int r = mirror_look(&mirror, by_name, &call.deadline);
+
+	if (r == 1)
+		update_proof();
+	return r;
 }
 
 static enum ocf fail_unknown_state(void)
@@ -333,6 +353,7 @@ static void tell_cluster(void)
 static void tell_down(void)
 {
 	mirror.drbd.peers = 0;
+	replica_proof_remove(mirror.resource);
 	tell_cluster();
 }
 
@@ -357,6 +378,36 @@ static void reconnect(bool is_new)
 		else if (is_new)
 			log_line(LOG_INFO, "reconnects DRBD resource '%s'", object);
 	}
+}
+
+/* DRBD 8.4 would call any disk of the peer UpToDate once it connects to a diskless secondary. */
+static void keep_connection(const struct mirror_verdict *verdict, bool is_new)
+{
+	if (mirror_is_9(&mirror) || !replica_must_stand_alone(&mirror.drbd))
+		reconnect(is_new);
+	else if (!verdict->alone && mirror_disconnect(&mirror, &call.deadline) < 0)
+		log_line(LOG_WARNING, "cannot disconnect the diskless DRBD resource '%s': %s",
+			mirror.resource, mirror.why);
+}
+
+/* True for a trusted secondary without its peer, unless a failover needs the host's time. */
+static bool may_be_barred(void)
+{
+	const struct drbd *drbd = &mirror.drbd;
+
+	return keeps_proof() && drbd->role != DRBD_PRIMARY && drbd->disk == DRBD_UPTODATE &&
+	       !drbd->unverified && drbd->peers && drbd->peer[0].disk == DRBD_DUNKNOWN &&
+	       !failover_marker_is_set() && !(record.postponed && access(RING_SOCKET, F_OK) == 0);
+}
+
+/* In a detached process. A replica that has seen a constraint stays barred if the CIB loses it. */
+static void obey_constraint(void *data)
+{
+	struct deadline deadline = deadline_in(MIRROR_TOOL_TIMEOUT);
+
+	(void)data;
+	if (fence_shuts_out(&mirror.drbd, mirror.resource, NULL, &deadline))
+		replica_proof_revoke(mirror.resource, &deadline);
 }
 
 /*
@@ -400,8 +451,10 @@ static enum ocf monitor(void)
 		verdict.code = mirror_verdict_for_heartbeat(verdict.code);
 	else if (is_by_consumer())
 		verdict.code = mirror_verdict_for_consumer(verdict.code, &mirror.drbd);
-	if (is_by_consumer() && !call.probe && verdict.alone)
-		reconnect(is_new);
+	if (is_by_consumer() && !call.probe)
+		keep_connection(&verdict, is_new);
+	if (may_be_barred())
+		detached_run(obey_constraint, NULL, 60);
 	if (!*verdict.words || verdict.code == OCF_NOT_RUNNING)
 		return verdict.code;
 	code = mirror_report(&mirror, &record, &verdict, is_new);
@@ -501,6 +554,12 @@ static enum ocf bring_up(void)
 		mirror_record_judge(&record, &mirror);
 	if (was_up == 1 && record.split)
 		return OCF_SUCCESS; /* adjust would connect it */
+	r = was_up == 0 && keeps_proof() ? replica_proof_revoke(mirror.resource, &call.deadline)
+					 : 0;
+	if (r < 0)
+		return ocf_fail(OCF_ERR_GENERIC, 0, NULL,
+			"cannot start DRBD resource '%s': cannot write to " STATE_DIR ": %s",
+			mirror.resource, strerror(-r));
 	code = adjust(was_up != 0);
 	if (code != OCF_SUCCESS)
 		return code;
@@ -557,7 +616,8 @@ static enum ocf start(void)
 		return ocf_fail(OCF_ERR_GENERIC, 0, NULL,
 			"cannot start DRBD resource '%s': another start is still running",
 			mirror.resource);
-	fence_forget_notes(mirror.resource); /* the cluster may have gone on without this node */
+	fence_note_clear(
+		mirror.resource, false); /* the cluster may have gone on without this node */
 	code = bring_up();
 	if (code != OCF_SUCCESS)
 		return code;
@@ -576,6 +636,10 @@ static enum ocf start(void)
 		log_with_policy("started");
 	else
 		log_line(LOG_INFO, "started DRBD resource '%s'", mirror.resource);
+	/* This policy asks for a start without the peer: DRBD attaches the disk as UpToDate. */
+	if (mirror.dont_care && !drbd_is_connected(&mirror.drbd))
+		replica_proof_accept(&mirror, &call.deadline);
+	update_proof();
 	publish_state(true, &is_new);
 	return OCF_SUCCESS;
 }
@@ -772,7 +836,6 @@ static void publish_stop(bool is_left_up)
 static enum ocf stop(void)
 {
 	struct deadline last = deadline_reserve(&call.deadline);
-	auto_close int lock = -1;
 	char rival[256];
 	enum ocf code = OCF_SUCCESS;
 	bool left = false;
@@ -785,13 +848,6 @@ static enum ocf stop(void)
 		code = make_secondary(&last); /* it stays up and connected, as with drbddisk */
 		return code == OCF_NOT_RUNNING ? OCF_SUCCESS : code;
 	}
-	if (is_by_consumer())
-		lock = failover_lock_for_stop(
-			mirror.resource, deadline_within_part(&call.deadline, 2));
-	if (lock == -ETIMEDOUT)
-		log_line(LOG_WARNING,
-			"stops DRBD resource '%s' although its promotion has not ended",
-			mirror.resource);
 	r = read_state_for_stop();
 	if (r < 0)
 		return fail_unknown_state();

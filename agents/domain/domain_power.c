@@ -18,7 +18,6 @@
 #include "base/state.h"
 #include "domain.h"
 #include "domain_condition.h"
-#include "domain_early_promotion.h"
 #include "domain_find.h"
 #include "domain_firmware.h"
 #include "domain_helper.h"
@@ -533,7 +532,7 @@ static int start_from(struct domain *domain, const char *path, const char *name,
 	if (r < 0)
 		return domain_fail(domain, r, "cannot write the state file '" STATE_DIR "/%s': %s",
 			name, strerror(-r));
-	r = domain_promote_for_start(domain, &guest.mirrors, guest.claim.config, name, deadline);
+	r = domain_mirrors_promote(domain, &guest.mirrors, guest.claim.config, name, deadline);
 	if (r < 0) {
 		state_remove(name);
 		return r;

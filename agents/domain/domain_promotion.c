@@ -20,9 +20,6 @@
 /* How long something may hold a mirror open after its guest has ended, in ms. */
 #define DEMOTE_TIMEOUT 10000
 
-/* The same after an early promotion, during which the host is busy. */
-#define EARLY_DEMOTE_TIMEOUT 60000
-
 /* How soon what failed is tried again, in ms. */
 #define INTERVAL 500
 
@@ -45,8 +42,7 @@ static struct mirror mirror_at(struct domain_promotion *promotion, int i)
 		guard ? guard : "domain");
 	return (struct mirror){ .resource = promotion->mirrors->names[i],
 		.config = promotion->mirrors->config,
-		.guard = promotion->guard,
-		.is_quorate = promotion->is_early };
+		.guard = promotion->guard };
 }
 
 /* The same with its minors, if it has been checked. */
@@ -79,15 +75,18 @@ static int demote_mirror(
 }
 
 /* DRBD may be locked for a while: by a promotion that asks what became of its peer. */
-static int demote_patiently(struct domain_promotion *promotion, const struct deadline *deadline)
+int domain_demote_all(struct domain *domain, const struct domain_mirrors *mirrors,
+	const struct deadline *deadline)
 {
+	struct domain_promotion promotion = { .domain = domain, .mirrors = mirrors };
+
 	for (;;) {
 		struct deadline pause = deadline_slice(deadline, INTERVAL);
 		int r = 0;
 
-		for (int i = 0; i < promotion->mirrors->count; i++) {
-			struct mirror mirror = checked_mirror_at(promotion, i);
-			int demoted = demote_mirror(promotion->domain, &mirror, deadline);
+		for (int i = 0; i < mirrors->count; i++) {
+			struct mirror mirror = mirror_at(&promotion, i);
+			int demoted = demote_mirror(domain, &mirror, deadline);
 
 			r = demoted < 0 ? demoted : r;
 		}
@@ -95,14 +94,6 @@ static int demote_patiently(struct domain_promotion *promotion, const struct dea
 			return r;
 		deadline_poll(&pause, NULL, 0);
 	}
-}
-
-int domain_demote_all(struct domain *domain, const struct domain_mirrors *mirrors,
-	const struct deadline *deadline)
-{
-	struct domain_promotion promotion = { .domain = domain, .mirrors = mirrors };
-
-	return demote_patiently(&promotion, deadline);
 }
 
 /* The guest's disks that are DRBD's, those of them that a mirror of the list is below, and a mirror
@@ -140,15 +131,6 @@ static int count_below(struct cover *cover, const struct mirror *mirror, char re
 	return below;
 }
 
-bool domain_mirror_is_orphan(const struct mirror *mirror)
-{
-	const struct drbd *drbd = &mirror->drbd;
-
-	return !mirror_is_9(mirror) && drbd->role == DRBD_SECONDARY &&
-	       drbd->disk == DRBD_UPTODATE && drbd->peers == 1 &&
-	       drbd->peer[0].connection != DRBD_CONNECTED;
-}
-
 /* Can this mirror be promoted for the guest? */
 static int check_mirror(struct domain *domain, struct mirror *mirror, struct cover *cover,
 	const struct deadline *deadline)
@@ -184,6 +166,19 @@ static int check_mirror(struct domain *domain, struct mirror *mirror, struct cov
 	return 0;
 }
 
+/* After a boot a replica is of no use without its peer, which may be starting at this moment. */
+static void await_connection(struct mirror *mirror, const struct deadline *deadline)
+{
+	const struct drbd *drbd = &mirror->drbd;
+
+	while (drbd->disk == DRBD_CONSISTENT && drbd->peers == 1 &&
+		drbd->peer[0].connection == DRBD_CONNECTING && deadline_left(deadline) > INTERVAL) {
+		deadline_pause(deadline, INTERVAL);
+		if (mirror_look(mirror, false, deadline) != 1)
+			return;
+	}
+}
+
 /*
  * Checks all. While a disk is added or removed (relevo change) the list has its mirror, and the
  * guest's file does not; but where a disk has no mirror of the list, that one is a mistake.
@@ -191,6 +186,7 @@ static int check_mirror(struct domain *domain, struct mirror *mirror, struct cov
 static int check_each(
 	struct domain_promotion *promotion, const char *disks, const struct deadline *deadline)
 {
+	struct deadline soon = deadline_slice(deadline_within_part(deadline, 4), CONNECT_TIME);
 	struct cover cover = { .paths = disks };
 
 	for (int i = 0; i < promotion->mirrors->count; i++) {
@@ -200,10 +196,7 @@ static int check_each(
 
 		if (r < 0)
 			return r;
-		if (promotion->is_early && !domain_mirror_is_orphan(&mirror))
-			return domain_fail(promotion->domain, -EALREADY,
-				"DRBD resource '%s' is not an UpToDate secondary without its peer",
-				mirror.resource);
+		await_connection(&mirror, &soon);
 		checked->count = mirror.count;
 		checked->devices = mirror.devices;
 		memcpy(checked->minors, mirror.minors, sizeof(mirror.minors));
@@ -215,13 +208,10 @@ static int check_each(
 }
 
 /* `looks`: only looks whether anything forbids it. */
-static int promote_mirror(struct domain *domain, struct mirror *mirror, bool is_early, bool looks,
-	const struct deadline *deadline)
+static int promote_mirror(
+	struct domain *domain, struct mirror *mirror, bool looks, const struct deadline *deadline)
 {
-	/* Without a fencing policy DRBD calls no handler, so an early promotion gains nothing. */
-	const struct mirror_wish wish = {
-		.looks = looks, .once = is_early, .early = is_early, .need_fencing = is_early
-	};
+	const struct mirror_wish wish = { .looks = looks };
 	const char *hint;
 	int r = mirror_become_primary(mirror, &wish, deadline, &hint);
 
@@ -307,28 +297,6 @@ static void put_in_order(int order[], const bool needy[], int count)
 }
 
 /*
- * A peer that is back could connect one of several replicas and resynchronise it in the other
- * direction, while the first is being promoted. Neither host would then have all data.
- */
-static bool may_promote_early(struct mirror *mirror, const struct deadline *deadline)
-{
-	char peer[DRBD_NAME_MAX];
-
-	return mirror_read_peer_name(mirror, deadline, peer) &&
-	       fence_admits(&mirror->drbd, mirror->resource, peer, mirror->guard, deadline);
-}
-
-/* In doubt a start leaves the decision to the handler, and an early promotion to the start. */
-static bool is_barred(struct mirror *mirror, bool is_early, const struct deadline *deadline)
-{
-	if (is_early)
-		return !may_promote_early(
-			mirror, deadline_within(deadline, 3L * MIRROR_TOOL_TIMEOUT));
-	return fence_shuts_out(&mirror->drbd, mirror->resource, mirror->guard,
-		deadline_within(deadline, MIRROR_TOOL_TIMEOUT));
-}
-
-/*
  * Looks whether all of several mirrors can be promoted before the first one is: that keeps the peer
  * from it, which may be the only node with the good data of another one.
  */
@@ -336,21 +304,20 @@ static int check_together(struct domain_promotion *promotion, const struct deadl
 {
 	struct domain *domain = promotion->domain;
 	const char *good = NULL, *away = NULL;
-	bool needy[WINDOW_MIRRORS], is_early = promotion->is_early;
+	bool needy[WINDOW_MIRRORS];
 	int r = 0;
 
-	if (!is_early)
-		await_decision(promotion, deadline);
+	await_decision(promotion, deadline);
 	for (int i = 0; i < promotion->mirrors->count; i++) {
 		struct mirror mirror = mirror_at(promotion, i);
 		const struct drbd *drbd = &mirror.drbd;
 		struct domain other = *domain; /* the first reason is kept */
-		int one =
-			promote_mirror(r < 0 ? &other : domain, &mirror, is_early, true, deadline);
+		int one = promote_mirror(r < 0 ? &other : domain, &mirror, true, deadline);
 
 		needy[i] = drbd->disk < DRBD_UPTODATE;
 		if (one < 0 ? drbd->disk < DRBD_CONSISTENT && !drbd_sees_copies(drbd)
-			    : is_barred(&mirror, is_early, deadline)) {
+			    : fence_shuts_out(drbd, mirror.resource, mirror.guard,
+				      deadline_within(deadline, MIRROR_TOOL_TIMEOUT))) {
 			away = away ?: mirror.resource;
 			one = -EAGAIN;
 		} else if (one == 0) {
@@ -361,9 +328,6 @@ static int check_together(struct domain_promotion *promotion, const struct deadl
 	put_in_order(promotion->order, needy, promotion->mirrors->count);
 	if (!away)
 		return r;
-	if (is_early)
-		return domain_fail(domain, -EAGAIN,
-			"the peer of '%s' is not known to be down, or has continued alone", away);
 	return domain_fail(domain, -EAGAIN,
 		good ? "DRBD resource '%s' has its current data on the peer, '%s' here: connect them"
 		     : "DRBD resource '%s' has its current data on the peer: connect it",
@@ -401,8 +365,7 @@ int domain_promotion_check(
 
 	if (r == 0)
 		r = check_each(promotion, file ? disks.text : NULL, deadline);
-	/* DRBD 8.4 promotes the volumes of one resource separately, too. */
-	if (r == 0 && (count > 1 || (promotion->is_early && promotion->checked[0].count > 1)))
+	if (r == 0 && count > 1)
 		r = check_together(promotion, deadline);
 	return r;
 }
@@ -425,8 +388,7 @@ int domain_promotion_run(struct domain_promotion *promotion, const struct deadli
 {
 	for (int promoted = 0; promoted < promotion->mirrors->count; promoted++) {
 		struct mirror mirror = checked_mirror_at(promotion, promotion->order[promoted]);
-		int r = promote_mirror(
-			promotion->domain, &mirror, promotion->is_early, false, deadline);
+		int r = promote_mirror(promotion->domain, &mirror, false, deadline);
 
 		if (r < 0) {
 			undo_promotion(promotion, promoted, deadline);
@@ -434,24 +396,6 @@ int domain_promotion_run(struct domain_promotion *promotion, const struct deadli
 		}
 	}
 	return 0;
-}
-
-int domain_promote_and_demote(struct domain *domain, const struct domain_mirrors *mirrors,
-	const char *file, const struct deadline *deadline)
-{
-	struct domain_promotion promotion = {
-		.domain = domain, .mirrors = mirrors, .is_early = true
-	};
-	struct deadline demotion;
-	int r = domain_promotion_check(&promotion, file, deadline);
-
-	if (r < 0)
-		return r;
-	r = domain_promotion_run(&promotion, deadline);
-	demotion = deadline_start(EARLY_DEMOTE_TIMEOUT);
-	if (demote_patiently(&promotion, &demotion) < 0)
-		log_line(LOG_WARNING, "cannot demote after an early promotion: %s", domain->why);
-	return r;
 }
 
 int domain_change_role(struct domain *domain, const struct domain_mirrors *mirrors, int number,
@@ -463,7 +407,7 @@ int domain_change_role(struct domain *domain, const struct domain_mirrors *mirro
 	int r = wanted ? check_mirror(domain, &mirror, &cover, deadline) : 0;
 
 	if (r == 0)
-		r = wanted ? promote_mirror(domain, &mirror, false, false, deadline)
+		r = wanted ? promote_mirror(domain, &mirror, false, deadline)
 			   : demote_mirror(domain, &mirror, deadline);
 	*ret_pending = mirror.pending;
 	return r;

@@ -18,7 +18,6 @@
 struct domain_promotion {
 	struct domain *domain;
 	const struct domain_mirrors *mirrors;
-	bool is_early; /* it gives up where a start would wait */
 	int order[WINDOW_MIRRORS];
 	/* What the check has found, so that the next steps read DRBD 8.4 without a drbdsetup. */
 	struct replica_minors {
@@ -41,17 +40,6 @@ int domain_promotion_run(struct domain_promotion *promotion, const struct deadli
 /* Tries until the deadline, except if something holds one open (-EBUSY), or for -EACCES. */
 int domain_demote_all(struct domain *domain, const struct domain_mirrors *mirrors,
 	const struct deadline *deadline);
-
-/* True for an UpToDate secondary of DRBD 8.4 that has lost its peer, as it was last read. */
-bool domain_mirror_is_orphan(const struct mirror *mirror);
-
-/*
- * For domain_early_promotion.h. If all are orphans, promotes them with the checks of a start, and
- * demotes them again. Otherwise it changes no role. The caller must have seen that the partition is
- * quorate, and keep the VM's start from promoting them.
- */
-int domain_promote_and_demote(struct domain *domain, const struct domain_mirrors *mirrors,
-	const char *file, const struct deadline *deadline);
 
 /*
  * For a running VM: promotes the resource with this number if it is `wanted`, or else demotes it.

@@ -427,7 +427,8 @@ void mirror_set_only_copy(const char *name, struct mirror *mirror)
 {
 	static const struct note note = { "only-copy", "only", "copy", "yes" };
 
-	set_note(name, mirror, &note, drbd_is_only_copy(&mirror->drbd) ? "only" : NULL);
+	set_note(name, mirror, &note,
+		drbd_is_only_copy(&mirror->drbd) && !mirror->drbd.unverified ? "only" : NULL);
 }
 
 void mirror_set_problem(const char *name, struct mirror *mirror, const char *reason)

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /*
  * mirror-fence-peer: the fence-peer and unfence-peer handler that DRBD calls for a mirror in a
- * pacemaker cluster. fence-peer puts a constraint into the CIB that keeps the peer from being
- * promoted, finds out what became of the peer's node, and tells DRBD by its exit code
- * (handler.h). In doubt that is 1, and DRBD keeps I/O frozen. unfence-peer lets a peer be
- * promoted again that is UpToDate, and removes the constraint once every disk is.
+ * pacemaker cluster. fence-peer lets this node continue alone only if its disk is UpToDate and the
+ * peer's cannot be used any more, and tells DRBD by its exit code (handler.h). In doubt that is 1,
+ * and DRBD keeps I/O frozen.
  *
- * Pacemaker applies the constraint to a promotable clone. In a plain one (role_by=consumer) this
- * handler does: DRBD calls it before it makes a node without its peer primary.
+ * In a plain clone (role_by=consumer) on DRBD 8.4, the peer outdates its disk on a request through
+ * ringd. Otherwise a constraint in the CIB bars the peer, until unfence-peer removes it.
  */
 #include <errno.h>
 #include <stdarg.h>
@@ -28,7 +27,8 @@
 #include "base/state.h"
 #include "drbd/failover_marker.h"
 #include "drbd/fence_view.h"
-#include "drbd/mirror_record.h"
+#include "drbd/replica_proof.h"
+#include "drbd/replica_trust.h"
 #include "drbd/window.h"
 #include "fence/handlers/mirror-fence-peer/handler.h"
 #include "fence/handlers/mirror-fence-peer/shared_poll.h"
@@ -39,6 +39,7 @@
 #define TOOLS_TIME   20000 /* ms at least for all calls of tools, however short --timeout is */
 #define LAST_TIME    5000  /* ms at least for a question */
 #define PROMOTE_TIME 60000 /* ms at most while a promotion waits: pacemaker gives that 90 s */
+#define SYNCED_TIME  2000  /* ms to report the end of a resync, for which DRBD waits */
 #define USAGE        2
 #define ENVIRONMENT  ((const char *const *)environ)
 
@@ -95,21 +96,7 @@ static bool was_just_fenced(long long when)
 	return when >= fence.began - FENCED_BEFORE && when <= time(NULL) + SKEW;
 }
 
-/*
- * True if a constraint that the peer may have placed when it went on alone is known here: most
- * nodes are in this part, or this node has been in the cluster with the peer since it has the
- * mirror. Another agent than relevo's leaves no trace of that, and is trusted.
- */
-static bool is_informed(const struct fence_view *view)
-{
-	const char *resource = fence.inquiry.call.resource;
-	struct mirror_record record;
-
-	return view->majority || fence_was_clear(resource) ||
-	       mirror_record_find(&record, resource) < 0 || record.follows;
-}
-
-static void look(const struct fence_course *course, const char *verb, struct fence_answer *ret)
+static void look(const char *verb, struct fence_answer *ret)
 {
 	const char *resource = fence.inquiry.call.resource;
 	struct fence_view view = { 0 };
@@ -124,18 +111,9 @@ static void look(const struct fence_course *course, const char *verb, struct fen
 		.stonith = view.stonith,
 		.watchdog = view.watchdog,
 		.fenced = was_just_fenced(view.fenced),
-		.informed = is_informed(&view),
-		.peer_is_best = view.peer_is_best,
-		.unconfirmed = !course->excluded && fence_is_unconfirmed(&fence.inquiry, &view),
 		.coming = window_is_coming(resource, of),
 		.leaving = window_is_leaving(resource, of) };
 	snprintf(fence.peer, sizeof(fence.peer), "%s", view.peer);
-}
-
-static void exclude_peer(const struct fence_course *course, struct fence_answer *ret)
-{
-	fence_record_exclusion(&fence.inquiry);
-	look(course, course->facts.cluster.ban == BAN_US ? "replace" : "place", ret);
 }
 
 static struct deadline start_deadline(const struct handler_options *options)
@@ -187,11 +165,16 @@ static struct fence_answer carry_out(const struct fence_course *course, const ch
 	if (step == FENCE_ASK_DISKS)
 		read_disks(&answer);
 	else if (step == FENCE_LOOK)
-		look(course, "look", &answer);
+		look("look", &answer);
 	else if (step == FENCE_ASK_PEER)
 		answer.yes = fence_ask_peer(&fence.inquiry, fence.peer);
 	else if (step == FENCE_EXCLUDE)
-		exclude_peer(course, &answer);
+		look(course->facts.cluster.ban == BAN_US ? "replace" : "place", &answer);
+	else if (step == FENCE_LOCATE)
+		answer.reply = fence_request(&fence.inquiry, REQUEST_LOCATE);
+	else if (step == FENCE_OUTDATE)
+		answer.reply = fence_request(&fence.inquiry,
+			course->facts.disks.unconfirmed ? REQUEST_YIELD : REQUEST_OUTDATE);
 	else if (step == FENCE_READMIT)
 		answer.failed = fence_readmit(&fence.inquiry, &view) < 0;
 	else if (step == FENCE_REST)
@@ -212,16 +195,6 @@ static void set_deadlines(bool primary)
 		deadline_slice(&fence.all, fence.options.timeout + deadline_left(&fence.link));
 }
 
-/*
- * Early promotions do not hold up the stop of a replica, which also follows a loss of quorum. The
- * promotion of a VM's own start gives up with them, and is repeated.
- */
-static bool gives_up(const struct fence_course *course)
-{
-	return !course->facts.disks.primary && failover_is_promoting() &&
-	       ((course->knows && !course->facts.cluster.quorate) || failover_stop_waits());
-}
-
 static enum fence_verdict judge_peer(struct fence_course *course, const char **ret_why)
 {
 	struct fence_answer answer = { 0 };
@@ -232,8 +205,6 @@ static enum fence_verdict judge_peer(struct fence_course *course, const char **r
 		/* The last questions come when the time is over, and need some, too. */
 		fence.inquiry.deadline =
 			deadline_left(&fence.all) > LAST_TIME ? fence.all : deadline_in(LAST_TIME);
-		if (step == FENCE_REST && gives_up(course))
-			fence.all = fence.fencing = deadline_in(0);
 		answer = carry_out(course, *ret_why ? *ret_why : fence.inquiry.said.text);
 		if (step == FENCE_ASK_DISKS && !answer.failed && !fence.fencing.work) {
 			set_deadlines(answer.disks.primary);
@@ -277,6 +248,15 @@ static void thaw(void)
 			resource);
 }
 
+static bool is_peer_gone(const struct fence_course *course)
+{
+	const struct fence_facts *facts = &course->facts;
+
+	return facts->reply == REPLY_EXCLUDED ||
+	       (course->knows &&
+		       (facts->cluster.state == PEER_DOWN || facts->cluster.state == PEER_LOST));
+}
+
 static int fence_peer(void)
 {
 	const char *peer = fence.inquiry.call.peer, *why;
@@ -295,10 +275,8 @@ static int fence_peer(void)
 	else
 		report(LOG_NOTICE, "returns %d for peer '%s': %s; this node's disk is %s", verdict,
 			peer, why, drbd_disk_name(course.facts.disks.here));
-	failover_marker_note(fence.inquiry.call.resource,
-		verdict != FENCE_FAILED && course.knows &&
-			(course.facts.cluster.state == PEER_DOWN ||
-				course.facts.cluster.state == PEER_LOST));
+	failover_marker_note(
+		fence.inquiry.call.resource, verdict != FENCE_FAILED && is_peer_gone(&course));
 	if (verdict != FENCE_FAILED && course.frozen && getppid() != caller)
 		thaw();
 	return (int)verdict;
@@ -322,6 +300,7 @@ static void report_unfencing(const struct fence_view *before, const struct fence
 
 static int unfence_peer(void)
 {
+	const struct drbd_call call = fence.inquiry.call;
 	struct fence_disks disks;
 	struct fence_view before, now;
 	char good[FENCE_HOSTS_MAX];
@@ -332,6 +311,10 @@ static int unfence_peer(void)
 		report(LOG_ERR, "%s", fence.inquiry.said.text);
 		return FENCE_FAILED;
 	}
+	/* The sync target would otherwise be unfit for a failover until its next monitor. */
+	if (disks.asks_peer && replica_is_in_sync(&fence.inquiry.drbd))
+		replica_request(REQUEST_SYNCED, call.peer, call.resource,
+			deadline_within(&fence.inquiry.deadline, SYNCED_TIME));
 	fence_list_hosts(&fence.inquiry.drbd, -1, DRBD_UPTODATE, ENVIRONMENT, good, sizeof(good));
 	overwritten = fence_is_overwritten(&fence.inquiry.drbd);
 	if (!overwritten &&
@@ -374,12 +357,30 @@ static int explain(const char *resource, const char *peer)
 	return FENCE_FAILED;
 }
 
+static int accept_replica(const char *resource)
+{
+	struct mirror mirror = { .resource = resource };
+	int r = mirror_look(&mirror, true, &fence.inquiry.deadline);
+	const char *why = r < 0 ? mirror.why : r == 0 ? "it is not up" : NULL;
+
+	if (!why && (r = replica_proof_accept(&mirror, &fence.inquiry.deadline)) < 0)
+		why = strerror(-r);
+	if (why)
+		report(LOG_ERR, "cannot accept DRBD resource '%s': %s", resource, why);
+	else
+		report(LOG_NOTICE,
+			"accepts the UpToDate volumes of '%s' as current; its disk is %s", resource,
+			drbd_disk_name(mirror.drbd.disk));
+	return why ? FENCE_FAILED : 0;
+}
+
 static int usage(FILE *to, int code)
 {
 	fputs("usage: " NAME " [OPTION]... [fence-peer | unfence-peer]\n"
-	      "       " NAME " --explain RESOURCE [PEER]\n\n"
-	      "DRBD's handler for a resource in a pacemaker cluster. fence-peer (the default) puts a\n"
-	      "constraint into the CIB that keeps the peer from being promoted, unfence-peer\n"
+	      "       " NAME " --explain RESOURCE [PEER]\n"
+	      "       " NAME " --accept RESOURCE\n\n"
+	      "DRBD's handler for a resource in a pacemaker cluster. fence-peer (the default) has\n"
+	      "the peer outdate its disk, or bars it by a constraint in the CIB; unfence-peer\n"
 	      "lets each peer be promoted again that is UpToDate. In drbd.conf:\n"
 	      "    handlers {\n"
 	      "        fence-peer   \"/usr/lib/drbd/" NAME " fence-peer\";\n"
@@ -392,7 +393,9 @@ static int usage(FILE *to, int code)
 	      "  --network-hickup TIME  how long a peer that answers may take to connect again\n"
 	      "                         before it is kept from being promoted: 0 by default\n"
 	      "  --explain RESOURCE     show which constraint keeps which node from being promoted,\n"
-	      "                         and why\n\n"
+	      "                         and why\n"
+	      "  --accept RESOURCE      trust an UpToDate disk that is not known to be current;\n"
+	      "                         whatever the peer wrote alone is lost\n\n"
 	      "It takes the other options of crm-fence-peer.9.sh, too. One that it cannot use is\n"
 	      "logged and ignored.\n\n"
 	      "exit codes of fence-peer:\n"
@@ -474,6 +477,9 @@ int main(int argc, char **argv)
 	fence.inquiry.deadline = start_deadline(options);
 	if (options->explain)
 		return explain(options->explain, options->words[0]);
+	if (options->accept)
+		return drbd_name_is_good(options->accept) ? accept_replica(options->accept)
+							  : usage(stderr, USAGE);
 	if (options->resource)
 		setenv("DRBD_RESOURCE", options->resource, 1);
 	return handle_event(

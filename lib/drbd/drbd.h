@@ -76,6 +76,9 @@ struct drbd {
 			    or 9.2.11 */
 	bool client;     /* DRBD 9: no volume has a disk here, by configuration */
 	enum drbd_disk disk; /* the worst disk of its volumes */
+			     /* Not from DRBD, but from replica_trust_apply(). */
+	bool unconfirmed;    /* an UpToDate disk here must not continue without the peer */
+	bool unverified;     /* the only UpToDate data that a volume can reach may be stale */
 	struct {
 		bool known;
 		int permille; /* done, of the volume that is the furthest behind */

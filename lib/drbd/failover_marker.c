@@ -2,18 +2,14 @@
 /* failover_marker: state files with an instant. Without them, nothing is postponed. */
 #include "failover_marker.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/state.h"
 #include "drbd.h"
 
-#define NAME          "failover"
-#define STOP_WAITS    "stop-waits"
-#define SIGN_RETRY_MS 500
+#define NAME "failover"
 
 static void write_instant(const char *name)
 {
@@ -82,38 +78,4 @@ bool failover_marker_is_set(void)
 	long long at = read_instant(NAME);
 
 	return at >= 0 && deadline_now() - at < FAILOVER_MARKER_MS;
-}
-
-int failover_lock_replica(const char *resource, const struct deadline *deadline)
-{
-	char name[DRBD_NAME_MAX + 16];
-
-	snprintf(name, sizeof(name), "promotion-%.127s", resource);
-	return state_lock(name, deadline);
-}
-
-/* The test shares the lock, so that two tests do not see each other. */
-int failover_lock_for_stop(const char *resource, const struct deadline *deadline)
-{
-	struct deadline now = deadline_in(0);
-	auto_close int sign = -1;
-	int lock = failover_lock_replica(resource, &now);
-
-	/* Another stop may have the sign, and end first. */
-	while (lock == -ETIMEDOUT && deadline_left(deadline) > 0) {
-		if (sign < 0)
-			sign = state_lock(STOP_WAITS, &now);
-		lock = failover_lock_replica(resource, deadline_within(deadline, SIGN_RETRY_MS));
-	}
-	return lock;
-}
-
-bool failover_stop_waits(void)
-{
-	return state_is_locked(STOP_WAITS);
-}
-
-bool failover_is_promoting(void)
-{
-	return state_is_locked(FAILOVER_PROMOTION_LOCK);
 }

@@ -4,15 +4,13 @@
  * monitor's result makes Pacemaker abort its transition and start no further VM until the running
  * actions have ended. The agents therefore postpone such changes while the marker is set.
  *
- * Only the fence-peer handler sets it, and only if the CIB shows the peer's node as lost or down.
+ * Only the fence-peer handler sets it, and only if the peer's node is lost or down.
  * So while reports are postponed, the cluster's status already shows the failure.
  */
 #ifndef RELEVO_FAILOVER_MARKER_H
 #define RELEVO_FAILOVER_MARKER_H
 
 #include <stdbool.h>
-
-#include "base/deadline.h"
 
 /* The marker expires after this many ms. */
 #define FAILOVER_MARKER_MS 20000
@@ -30,25 +28,5 @@ long long failover_marker_of(const char *resource);
 void failover_marker_renew(void);
 
 bool failover_marker_is_set(void);
-
-/* The lock (state.h) that is held while the replicas of many VMs are promoted at once. */
-#define FAILOVER_PROMOTION_LOCK "early-promotion"
-
-/* True if another process holds that lock. The test takes it for a moment. */
-bool failover_is_promoting(void);
-
-/*
- * The lock, as of state_lock(), that is held while one replica is promoted for a VM. Pacemaker does
- * not know of an early promotion, and a "drbdsetup down" that waits for it blocks every other
- * drbdsetup, also that of its handler.
- */
-int failover_lock_replica(const char *resource, const struct deadline *deadline);
-
-/* The same for the stop of a replica. While it waits, failover_stop_waits() is true. */
-int failover_lock_for_stop(const char *resource, const struct deadline *deadline);
-bool failover_stop_waits(void);
-
-/* The lock that is held from before those promotions until the VMs have started. */
-#define FAILOVER_PREFERENCE_LOCK "early-start"
 
 #endif

@@ -17,8 +17,6 @@
 #include "cib/pacemaker.h"
 #include "fence_view.h"
 
-#define PEER_IS_BEST "best"
-
 static const char *or_dash(const char *name)
 {
 	return *name ? name : "-";
@@ -38,15 +36,13 @@ void fence_view_format(const struct fence_view *view, char *text, size_t size)
 		view->ban, view->fenced, view->watchdog);
 
 	if (*view->node && used < size)
-		snprintf(text + used, size - used, " %s%s", view->node,
-			view->peer_is_best ? " " PEER_IS_BEST : "");
+		snprintf(text + used, size - used, " %s", view->node);
 }
 
 int fence_view_parse(struct fence_view *ret, const char *text)
 {
 	struct fence_view view = { 0 };
 	int promoted, quorate, majority, stonith, state, ban, end = 0;
-	char score[8] = "";
 
 	_Static_assert(sizeof(view.keepers) == 4096, "the width in the format");
 
@@ -65,8 +61,7 @@ int fence_view_parse(struct fence_view *ret, const char *text)
 	view.state = (enum fence_peer)state;
 	view.ban = (enum fence_ban)ban;
 	view.watchdog = strncmp(text + end, " 1", 2) == 0;
-	sscanf(text + end, "%*d %127s %7s", view.node, score);
-	view.peer_is_best = strcmp(score, PEER_IS_BEST) == 0;
+	sscanf(text + end, "%*d %127s", view.node);
 	*ret = view;
 	return 0;
 }
@@ -85,14 +80,14 @@ static bool is_asked(const struct drbd *drbd)
 	return drbd->role != DRBD_PRIMARY && alone && newer;
 }
 
-/* What the cluster knows, if DRBD would call the handler. A look for a `peer` joins a batch. */
-static bool look(const struct drbd *drbd, const char *resource, const char *peer, const char *guard,
+/* What the cluster knows, if DRBD would call the handler. */
+static bool look(const struct drbd *drbd, const char *resource, const char *guard,
 	const struct deadline *deadline, struct fence_view *ret)
 {
 	const char *node = getenv("OCF_RESKEY_CRM_meta_on_node");
 	char host[256] = "", left[16];
-	const char *fields[] = { "look", resource, host, peer, host, left,
-		drbd->peers == 1 ? "1" : "", "", "", "", "", "", "", *peer ? "" : "1", NULL };
+	const char *fields[] = { "look", resource, host, "", host, left,
+		drbd->peers == 1 ? "1" : "", "", "", "", "", "", "", "1", NULL };
 	struct answer answer;
 	int ms = deadline_left(deadline);
 
@@ -110,17 +105,7 @@ bool fence_shuts_out(const struct drbd *drbd, const char *resource, const char *
 {
 	struct fence_view view;
 
-	return look(drbd, resource, "", guard, deadline, &view) && view.ban == BAN_US;
-}
-
-bool fence_admits(const struct drbd *drbd, const char *resource, const char *peer,
-	const char *guard, const struct deadline *deadline)
-{
-	struct fence_view view;
-
-	return !is_asked(drbd) ||
-	       (look(drbd, resource, peer, guard, deadline, &view) && view.quorate &&
-		       view.state == PEER_DOWN && (view.ban == BAN_NONE || view.ban == BAN_PEER));
+	return look(drbd, resource, guard, deadline, &view) && view.ban == BAN_US;
 }
 
 bool fence_is_undecided(const struct fence_view *view, bool answers)
@@ -140,8 +125,9 @@ bool fence_would_wait(const struct drbd *drbd, const char *resource, const char 
 {
 	struct fence_view view;
 
-	/* Of several peers the view names none. */
-	if (drbd->peers != 1 || !look(drbd, resource, "", guard, deadline, &view))
+	/* Of several peers the view names none. A disk that is not UpToDate is refused at once. */
+	if (drbd->peers != 1 || drbd->disk < DRBD_UPTODATE ||
+		!look(drbd, resource, guard, deadline, &view))
 		return false;
 	return fence_is_undecided(&view, true) ||
 	       (fence_is_undecided(&view, false) && !fence_node_answers(view.peer, deadline));
@@ -179,29 +165,15 @@ bool fence_is_clear(const char *resource)
 	       state_get(&state, "constraint", value, sizeof(value)) && strcmp(value, "none") == 0;
 }
 
-bool fence_was_clear(const char *resource)
-{
-	struct state state;
-
-	return load_notes(resource, &state) == 0;
-}
-
 int fence_note_clear(const char *resource, bool clear)
 {
-	struct state state;
-	int r = load_notes(resource, &state);
-
-	if (r == -ENOENT && !clear)
-		return 0;
-	state_set(&state, "constraint", clear ? "none" : "perhaps");
-	r = state_save_changes(&state);
-	return r < 0 && !clear ? fence_forget_notes(resource) : r; /* for that there is room */
-}
-
-int fence_forget_notes(const char *resource)
-{
 	char name[DRBD_NAME_MAX + 16];
+	struct state state;
 
 	name_notes(resource, name);
-	return state_remove(name);
+	if (!clear)
+		return state_remove(name);
+	state_load(&state, name);
+	state_set(&state, "constraint", "none");
+	return state_save_changes(&state);
 }

@@ -53,8 +53,7 @@ struct fence_view {
 	enum fence_ban ban;
 	long long fenced; /* when the peer was last fenced, in seconds of time(2); 0: never */
 	bool watchdog;    /* the cluster waits for the peer's watchdog if no device can fence it */
-	char node[DRBD_NAME_MAX]; /* this node, if the request did not name it or more follows */
-	bool peer_is_best;        /* it is a member, and has the highest promotion score */
+	char node[DRBD_NAME_MAX]; /* this node, if the request did not name it */
 };
 
 /*
@@ -71,13 +70,6 @@ int fence_view_parse(struct fence_view *ret, const char *text);
  */
 bool fence_shuts_out(const struct drbd *drbd, const char *resource, const char *guard,
 	const struct deadline *deadline);
-
-/*
- * True only if the handler will allow a promotion here at once, because the node of the host `peer`
- * is down and has not continued alone. The question joins the batch of the waiting handlers.
- */
-bool fence_admits(const struct drbd *drbd, const char *resource, const char *peer,
-	const char *guard, const struct deadline *deadline);
 
 /*
  * True if a promotion here would have to wait in the handler: the peer is not fenced yet, is
@@ -100,15 +92,6 @@ bool fence_node_answers(const char *node, const struct deadline *deadline);
  */
 bool fence_is_clear(const char *resource);
 int fence_note_clear(const char *resource, bool clear); /* 0 or -errno */
-
-/*
- * True if there was such a note since the agent has started the mirror here: then this node was in
- * the cluster together with all its peers.
- */
-bool fence_was_clear(const char *resource);
-
-/* Forgets both. 0 or -errno. */
-int fence_forget_notes(const char *resource);
 
 /*
  * For the helper, by libxml2 and pure: how a view is read from the CIB of pacemaker 2.0, 2.1 or 3

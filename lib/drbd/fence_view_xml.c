@@ -11,7 +11,6 @@
 #include "cib/fence_devices.h"
 #include "cib_nodes.h"
 #include "fence_view_xml.h"
-#include "promotion_score.h"
 
 /* Schemas from this one on call the role Promoted (pacemaker 2.1.0). */
 #define PROMOTED_MAJOR 3
@@ -22,7 +21,7 @@
 struct reader {
 	const struct fence_question *question;
 	const xmlNode *cib, *configuration, *resources;
-	const xmlNode *clone, *primitive, *node, *peer;
+	const xmlNode *clone, *node, *peer;
 	const char *why;
 	bool by_consumer; /* the mirror has role_by=consumer */
 	bool abroad;      /* the peer is no node of this cluster */
@@ -42,7 +41,6 @@ static bool manages_resource(struct reader *reader, const xmlNode *primitive)
 	if (!cib_is_agent(primitive, mirror_agents) ||
 		strcmp(cib_parameter(primitive, "drbd_resource"), reader->question->resource) != 0)
 		return false;
-	reader->primitive = primitive;
 	reader->by_consumer = strcmp(cib_parameter(primitive, "role_by"), "consumer") == 0;
 	return true;
 }
@@ -365,10 +363,6 @@ static enum fence_found read_cib(struct reader *reader)
 	read_options(reader);
 	reader->view.state = reader->abroad ? PEER_ABROAD : read_state(reader, reader->view.peer);
 	reader->view.ban = read_ban(reader);
-	reader->view.peer_is_best = reader->view.state == PEER_MEMBER && reader->primitive &&
-				    !reader->by_consumer &&
-				    promotion_score_is_best(reader->primitive,
-					    find_node_state(reader, reader->view.peer));
 	return FOUND_ALL;
 }
 

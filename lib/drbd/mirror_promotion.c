@@ -2,8 +2,6 @@
 /* mirror_promotion: executes the steps of a change of role (promote_fsm.h) until the deadline. */
 #include <stdio.h>
 #include <string.h>
-#include <strings.h>
-#include <unistd.h>
 
 #include "base/cleanup.h"
 #include "cib/pacemaker.h"
@@ -11,6 +9,7 @@
 #include "mirror_promotion.h"
 #include "mirror_record.h"
 #include "ocf/heartbeat.h"
+#include "replica_proof.h"
 
 /* Between two tries, in ms. DRBD logs each time that it refuses to take a mirror down. */
 #define PAUSE      100
@@ -32,42 +31,6 @@ static int read_state(struct mirror *mirror, const struct deadline *deadline)
 	int r = mirror_look(mirror, false, deadline);
 
 	return r == 0 ? fail(mirror, ROLE_NOT_UP, "it is not up") : r;
-}
-
-bool mirror_other_host(const char *dump, const char *self, char name[DRBD_NAME_MAX])
-{
-	int others = 0;
-
-	for (const char *line = dump; *line; line += *line == '\n') {
-		size_t length;
-
-		line += strspn(line, " \t");
-		length = strcspn(line, "\n");
-		if (length > 5 && strncmp(line, "on ", 3) == 0 && line[length - 1] == '{') {
-			size_t size = strcspn(line + 3, " {\n");
-			bool mine = strlen(self) == size && strncasecmp(line + 3, self, size) == 0;
-
-			if (!mine && size && size < DRBD_NAME_MAX)
-				snprintf(name, DRBD_NAME_MAX, "%.*s", (int)size, line + 3);
-			others += !mine;
-		} else if (strncmp(line, "floating ", 9) == 0 ||
-			   strncmp(line, "stacked-", 8) == 0) {
-			return false;
-		}
-		line += length;
-	}
-	return others == 1 && *name;
-}
-
-bool mirror_read_peer_name(
-	struct mirror *mirror, const struct deadline *deadline, char ret[DRBD_NAME_MAX])
-{
-	auto_free char *dump = NULL;
-	char self[256] = "";
-
-	*ret = '\0';
-	gethostname(self, sizeof(self) - 1);
-	return mirror_dump(mirror, deadline, &dump) == 0 && mirror_other_host(dump, self, ret);
 }
 
 /* True if heartbeat has called this program, and its stonith has reset every peer of the mirror. */
@@ -102,7 +65,7 @@ static int find_facts(struct mirror *mirror, const struct mirror_wish *wish,
 	mirror_record_judge(&record, mirror); /* a split brain may be in the kernel's log only */
 	*ret = (struct mirror_facts){
 		.pacemaker = pacemaker_is_caller(),
-		.quorate = mirror->is_quorate ? 1 : mirror_quorum(mirror->guard, &slice),
+		.quorate = mirror_quorum(mirror->guard, &slice),
 		.two_wanted = wish->two_wanted,
 		.split = record.split,
 		.tiebreaker = record.tiebreaker,
@@ -121,6 +84,8 @@ static int find_facts(struct mirror *mirror, const struct mirror_wish *wish,
 static int carry_out(enum promote_state step, struct mirror *mirror, const struct mirror_wish *wish,
 	const struct deadline *deadline, struct mirror_facts *facts)
 {
+	int r;
+
 	if (step == PROMOTE_READ_FACTS)
 		return find_facts(mirror, wish, deadline, facts);
 	if (step == PROMOTE_SET_ROLE && wish->secondary)
@@ -134,7 +99,10 @@ static int carry_out(enum promote_state step, struct mirror *mirror, const struc
 				       : mirror_primary(mirror, deadline);
 	if (step == PROMOTE_WAIT)
 		deadline_pause(deadline, PAUSE);
-	return read_state(mirror, deadline);
+	r = read_state(mirror, deadline);
+	if (r == 1 && !wish->secondary)
+		replica_proof_update(mirror, deadline);
+	return r;
 }
 
 enum mirror_role_change mirror_become_primary(struct mirror *mirror, const struct mirror_wish *wish,

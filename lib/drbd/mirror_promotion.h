@@ -31,14 +31,4 @@ enum mirror_role_change mirror_become_secondary(
  */
 int mirror_take_down(struct mirror *mirror, bool follows, const struct deadline *deadline);
 
-/*
- * Finds the peer's name in the output of "drbdadm dump": the one host beside `self`. False if there
- * is none, or more than one. DRBD 9 names its peers; with 8.4 only the configuration does. Pure.
- */
-bool mirror_other_host(const char *dump, const char *self, char name[DRBD_NAME_MAX]);
-
-/* The same from this host's configuration. */
-bool mirror_read_peer_name(
-	struct mirror *mirror, const struct deadline *deadline, char ret[DRBD_NAME_MAX]);
-
 #endif

@@ -87,8 +87,7 @@ static bool may_be_record(const char *name)
 	       !(suffix && strcmp(suffix, ".lock") == 0);
 }
 
-/* Reads the folder up to the next record of this resource, or with NULL of any. False if there is
- * none. */
+/* Reads the folder up to the next record of this resource. False if there is none. */
 static bool find_next(
 	DIR *folder, const char *resource, struct mirror_record *ret, const char **ret_name)
 {
@@ -97,7 +96,7 @@ static bool find_next(
 	while (folder && (entry = readdir(folder))) {
 		*ret_name = entry->d_name;
 		if (may_be_record(entry->d_name) && mirror_record_load(ret, entry->d_name) == 0 &&
-			(resource ? strcmp(ret->resource, resource) == 0 : *ret->resource))
+			strcmp(ret->resource, resource) == 0)
 			return true;
 	}
 	return false;
@@ -122,21 +121,6 @@ void mirror_record_give_minors(const struct mirror_record *record, struct mirror
 	mirror->count = record->count;
 	mirror->devices = record->devices;
 	memcpy(mirror->minors, record->minors, sizeof(mirror->minors));
-}
-
-bool mirror_record_any(
-	bool (*matches)(const struct mirror_record *record, const void *data), const void *data)
-{
-	DIR *folder = opendir(STATE_DIR);
-	struct mirror_record record;
-	const char *name;
-	bool found = false;
-
-	while (!found && find_next(folder, NULL, &record, &name))
-		found = matches(&record, data);
-	if (folder)
-		closedir(folder);
-	return found;
 }
 
 /* The length of an instance's name without the number of a clone's copy. */

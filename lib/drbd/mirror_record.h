@@ -77,10 +77,6 @@ int mirror_record_find(struct mirror_record *ret, const char *resource);
 /* For mirror_look(), which needs no program if it knows the minors. */
 void mirror_record_give_minors(const struct mirror_record *record, struct mirror *mirror);
 
-/* True if `matches` is true for the record of any instance. */
-bool mirror_record_any(
-	bool (*matches)(const struct mirror_record *record, const void *data), const void *data);
-
 /*
  * For an instance `name` that pacemaker calls and that has no record: true if another resource of
  * the cluster manages the same mirror, and its name. The copies of a clone ("r0:1") are one.

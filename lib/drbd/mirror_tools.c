@@ -340,6 +340,11 @@ int mirror_connect(
 	return run_drbdadm_for(mirror, peer, "connect", NULL, QUICK(mirror, deadline), NULL);
 }
 
+int mirror_disconnect(struct mirror *mirror, const struct deadline *deadline)
+{
+	return run_drbdadm(mirror, "disconnect", NULL, QUICK(mirror, deadline), NULL);
+}
+
 int mirror_dump(struct mirror *mirror, const struct deadline *deadline, char **ret_text)
 {
 	/* Else it leaves out what DRBD's configuration has in "common". */
@@ -352,6 +357,42 @@ int mirror_dump(struct mirror *mirror, const struct deadline *deadline, char **r
 		text = NULL;
 	}
 	return r;
+}
+
+bool mirror_other_host(const char *dump, const char *self, char name[DRBD_NAME_MAX])
+{
+	int others = 0;
+
+	for (const char *line = dump; *line; line += *line == '\n') {
+		size_t length;
+
+		line += strspn(line, " \t");
+		length = strcspn(line, "\n");
+		if (length > 5 && strncmp(line, "on ", 3) == 0 && line[length - 1] == '{') {
+			size_t size = strcspn(line + 3, " {\n");
+			bool mine = strlen(self) == size && strncasecmp(line + 3, self, size) == 0;
+
+			if (!mine && size && size < DRBD_NAME_MAX)
+				snprintf(name, DRBD_NAME_MAX, "%.*s", (int)size, line + 3);
+			others += !mine;
+		} else if (strncmp(line, "floating ", 9) == 0 ||
+			   strncmp(line, "stacked-", 8) == 0) {
+			return false;
+		}
+		line += length;
+	}
+	return others == 1 && *name;
+}
+
+bool mirror_read_peer_name(
+	struct mirror *mirror, const struct deadline *deadline, char ret[DRBD_NAME_MAX])
+{
+	auto_free char *dump = NULL;
+	char self[256] = "";
+
+	*ret = '\0';
+	gethostname(self, sizeof(self) - 1);
+	return mirror_dump(mirror, deadline, &dump) == 0 && mirror_other_host(dump, self, ret);
 }
 
 int mirror_set_net(struct mirror *mirror, const struct drbd_peer *peer, char protocol,
@@ -398,6 +439,15 @@ static int run_drbdsetup(struct mirror *mirror, const char *verb, const char *ob
 	return held ? -EBUSY : r == EXIT_NO_UPTODATE ? -ENODATA : -EAGAIN;
 }
 
+static int run_for_volume(
+	struct mirror *mirror, const char *verb, int volume, const struct deadline *deadline)
+{
+	char minor[16];
+
+	snprintf(minor, sizeof(minor), "%d", mirror->drbd.minors[volume]);
+	return run_drbdsetup(mirror, verb, minor, deadline);
+}
+
 /* With DRBD 9 a resource has a role; with 8.4 each of its volumes has one, all the same. */
 static int change_role(struct mirror *mirror, const char *verb, const struct deadline *deadline)
 {
@@ -405,12 +455,8 @@ static int change_role(struct mirror *mirror, const char *verb, const struct dea
 
 	if (mirror_is_9(mirror))
 		return run_drbdsetup(mirror, verb, mirror->resource, deadline);
-	for (int i = 0; i < mirror->drbd.volumes && r == 0; i++) {
-		char minor[16];
-
-		snprintf(minor, sizeof(minor), "%d", mirror->drbd.minors[i]);
-		r = run_drbdsetup(mirror, verb, minor, deadline);
-	}
+	for (int i = 0; i < mirror->drbd.volumes && r == 0; i++)
+		r = run_for_volume(mirror, verb, i, deadline);
 	return r;
 }
 
@@ -425,6 +471,16 @@ int mirror_primary(struct mirror *mirror, const struct deadline *deadline)
 int mirror_secondary(struct mirror *mirror, const struct deadline *deadline)
 {
 	return change_role(mirror, "secondary", QUICK(mirror, deadline));
+}
+
+int mirror_outdate_volumes(struct mirror *mirror, const struct deadline *deadline)
+{
+	int r = 0;
+
+	for (int i = 0; i < mirror->drbd.volumes && r == 0; i++)
+		if (mirror->drbd.disks[i] > DRBD_OUTDATED)
+			r = run_for_volume(mirror, "outdate", i, QUICK(mirror, deadline));
+	return r;
 }
 
 int mirror_down(struct mirror *mirror, const struct deadline *deadline)

@@ -27,7 +27,6 @@ struct mirror {
 	int devices; /* that a module 8.4 had then, of all mirrors; 0: not known */
 	/* In ms. It replaces MIRROR_TOOL_TIMEOUT if it is longer. */
 	long tool_timeout;
-	bool is_quorate; /* the caller has asked Corosync, so a promotion does not ask again */
 
 	unsigned version; /* of DRBD's module; 0: it is not loaded */
 	struct drbd drbd; /* its state when it was last read */
@@ -82,6 +81,12 @@ int mirror_attach(struct mirror *mirror, const struct deadline *deadline);
 /* drbdadm outdate: marks this node's data as Outdated, also of a mirror that is not up. */
 int mirror_outdate(struct mirror *mirror, const struct deadline *deadline);
 
+/* The same without DRBD's configuration, for the disks that were last read as better. */
+int mirror_outdate_volumes(struct mirror *mirror, const struct deadline *deadline);
+
+/* drbdadm disconnect: leaves the resource StandAlone. */
+int mirror_disconnect(struct mirror *mirror, const struct deadline *deadline);
+
 /*
  * drbdadm connect: connects it to this peer, or with NULL to all, and changes nothing else. As
  * mirror_adjust().
@@ -93,6 +98,16 @@ int mirror_connect(
  * drbdadm dump: what is configured, for the caller to free. 0, or as mirror_adjust() and no text.
  */
 int mirror_dump(struct mirror *mirror, const struct deadline *deadline, char **ret_text);
+
+/*
+ * Finds the peer's name in the output of "drbdadm dump": the one host beside `self`. False if there
+ * is none, or more than one. DRBD 9 names its peers; with 8.4 only the configuration does. Pure.
+ */
+bool mirror_other_host(const char *dump, const char *self, char name[DRBD_NAME_MAX]);
+
+/* The same from this host's configuration. */
+bool mirror_read_peer_name(
+	struct mirror *mirror, const struct deadline *deadline, char ret[DRBD_NAME_MAX]);
 
 /*
  * drbdadm net-options: sets the protocol, on-congestion by its first letter (0: as it is), and

@@ -91,6 +91,13 @@ static void describe_node(struct mirror_verdict *verdict, const struct drbd *drb
 		add(verdict, REPLICA_NO_VOLUME, NULL, "has no volume");
 	else if (drbd->disk != DRBD_UPTODATE && !drbd->client)
 		describe_disk(verdict, drbd);
+	else if (drbd->unverified)
+		add(verdict, REPLICA_BAD_DISK, NULL, "has a disk that is not known to be current");
+	else if (drbd->unconfirmed && drbd_good_peer(drbd))
+		add(verdict, REPLICA_SYNC_TARGET, NULL,
+			"waits for its peer to confirm that it is in sync");
+	if (drbd->disk == DRBD_CONSISTENT || (drbd->disk == DRBD_UPTODATE && drbd->unverified))
+		replica_codes_add(verdict->codes, REPLICA_UNVERIFIED, NULL);
 	if (drbd->volumes && !drbd->client && !find_sync_source(drbd) &&
 		(drbd->disk == DRBD_INCONSISTENT || drbd->disk == DRBD_OUTDATED))
 		replica_codes_add(verdict->codes, REPLICA_OUT_OF_DATE, NULL);

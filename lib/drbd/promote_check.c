@@ -100,13 +100,15 @@ static const char *data_fault(const struct drbd *drbd, const struct mirror_facts
 			drbd_is_connected(drbd) ? "" : name_peers(drbd, is_lost, peers));
 	if (drbd->client && facts->tiebreaker)
 		return "this node has no disk and only votes (diskless=tiebreaker)";
+	if (drbd->unverified)
+		return "its data is not known to be current until both disks have been connected";
 	if (drbd_has_data(drbd))
 		return NULL;
 	if (drbd->disk != DRBD_CONSISTENT)
 		return say(
 			"neither the disk here nor the disk of a connected peer is UpToDate (here %s; %s)",
 			drbd_disk_name(drbd->disk), name_disks(drbd, peers));
-	/* DRBD calls its fence-peer handler, and refuses unless that proves the peer fenced. */
+	/* DRBD calls its fence-peer handler, which decides about a Consistent disk. */
 	return facts->dont_care
 		       ? "the disk is only Consistent, and with DRBD's fencing policy dont-care no peer can be proven fenced"
 		       : NULL;

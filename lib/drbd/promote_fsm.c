@@ -123,7 +123,7 @@ static enum promote_state after_failed_promotion(
 	r = check_promotion(fsm, event, reason);
 	if (r == 0)
 		r = event->r;
-	return r == -EAGAIN && !fsm->wish.early ? retry(fsm, event, r) : finish(fsm, r);
+	return r == -EAGAIN ? retry(fsm, event, r) : finish(fsm, r);
 }
 
 static enum promote_state choose_state(

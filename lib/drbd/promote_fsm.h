@@ -32,7 +32,6 @@ struct mirror_wish {
 	bool need_fencing; /* refuse while DRBD's fencing policy is dont-care */
 	bool alone;        /* the administrator asserts that no disconnected peer is primary */
 	bool once;         /* while a peer is primary, try once instead of until the deadline */
-	bool early;        /* do not repeat a promotion that DRBD has refused */
 	bool connected;    /* try only while the other primary is connected */
 	bool looks;        /* dry run: ROLE_KEPT if nothing forbids the promotion */
 };

@@ -24,13 +24,3 @@ long promotion_score_uptodate(const xmlNode *primitive)
 		return DEFAULT_UPTODATE;
 	return uptodate;
 }
-
-bool promotion_score_is_best(const xmlNode *primitive, const xmlNode *node_state)
-{
-	const xmlNode *attributes = xml_child(node_state, "transient_attributes");
-	char name[256];
-
-	snprintf(name, sizeof(name), "master-%s", xml_get(primitive, "id"));
-	return cib_score(cib_option(attributes, "instance_attributes", name)) >
-	       promotion_score_uptodate(primitive);
-}

@@ -28,6 +28,7 @@ enum replica_condition {
 	REPLICA_SYNC_SOURCE,
 	REPLICA_PEER_BAD_DISK,
 	REPLICA_OUT_OF_DATE, /* beside another code: Inconsistent or Outdated, without a resync */
+	REPLICA_UNVERIFIED,  /* beside another code: the peer may have newer data */
 };
 
 struct replica_code {

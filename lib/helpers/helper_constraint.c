@@ -4,11 +4,11 @@
  * being promoted, for mirror-fence-peer. The request has a verb, the resource, this node or
  * nothing, the peer or nothing, the nodes that may be promoted all the same, the ms that are left;
  * "1" if DRBD has no other peer; the clone's id, the prefix and the attribute of fence_view.h, or
- * nothing; the hosts of all other peers; "1" if the peer has no disk; "1" if this node's data
- * may be older than the peer's; and "1" for a look that has no time to wait for a batch. The answer
+ * nothing; the hosts of all other peers; "1" if the peer has no disk; an unused
+ * field; and "1" for a look that has no time to wait for a batch. The answer
  * is what the cluster's configuration says after that (fence_view.h):
  * - look changes nothing.
- * - tidy is a look that also makes the changes of cib_upkeep.h, whose failure does not count.
+ * - tidy is a look that also deletes the start preferences of an older release.
  * - place succeeds once the constraint excludes the peer.
  * - replace is the same for one that lets the peer alone be promoted: it is an old one.
  * - admit succeeds once it lets all those nodes through, or there is none.
@@ -16,9 +16,8 @@
  * They change the constraint only if it is still as they read it, and can be repeated. Without
  * quorum they fail: what is changed then is this part's own, and may win when the parts meet.
  *
- * Requests that wait at the same time are served as one batch (request_queue.h). They share each
- * step of serve(), and nothing else: a constraint is changed only on the request of its own
- * handler.
+ * Requests that wait at the same time are served as one batch (request_queue.h). They share
+ * the reads; each change is made by itself.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -31,9 +30,10 @@
 #include "base/helper.h"
 #include "base/value.h"
 #include "base/xml.h"
+#include "cib/cib.h"
+#include "cib/constraint_lookup.h"
 #include "cib/pacemaker.h"
 #include "constraint/cib_change.h"
-#include "constraint/cib_upkeep.h"
 #include "constraint/constraint_change.h"
 #include "constraint/request_queue.h"
 #include "drbd/fence_view_xml.h"
@@ -101,7 +101,7 @@ static xmlDoc *read_views(void)
 }
 
 /* Carries out all verbs but look, and reads what has come of them. */
-static void change_constraints(const xmlNode *cib)
+static void change_constraints(void)
 {
 	bool any = false;
 
@@ -113,29 +113,29 @@ static void change_constraints(const xmlNode *cib)
 	}
 	if (!any)
 		return;
-	constraint_change_all(requests, batch.count, cib, &deadline);
+	each_request (request)
+		constraint_change(request, &deadline);
 	xmlFreeDoc(read_views());
 	each_request (request)
 		request->error = constraint_check_result(request);
 }
 
-/* A host that continues alone ends the lost peer's preference, which would move VMs at its return.
- */
-static void keep_up(const xmlNode *cib)
+/* Releases 0.29 to 0.31 pinned VMs to a host during a failover, and may have left that behind. */
+static void delete_start_preferences(const xmlNode *cib)
 {
-	const char *node = NULL;
-	bool declares = false;
+	static const char path[] = "//rsc_location[starts-with(@id,'" CONSTRAINT_EARLY_START "')]";
+	const char *argv[] = { "cibadmin", "--delete-all", "--force", "--xpath", path, NULL };
+	struct pacemaker_call call = { .argv = argv };
+	bool is_wanted = false, exists = false;
 
-	each_request (request) {
-		if (!request->view.quorate || !(request->tidies || constraint_wants_ban(request)))
-			continue;
-		node = request->names.node;
-		declares |= request->tidies;
-	}
-	if (node)
-		upkeep_end_preferences(cib, node, &deadline);
-	if (declares)
-		upkeep_declare_version(cib, node, &deadline);
+	each_request (request)
+		is_wanted |=
+			request->tidies && request->view.quorate && request->view.ban != BAN_US;
+	xml_each (location, xml_child(cib_configuration(cib), "constraints"), "rsc_location")
+		exists |= strncmp(xml_get(location, "id"), CONSTRAINT_EARLY_START,
+				  strlen(CONSTRAINT_EARLY_START)) == 0;
+	if (is_wanted && exists)
+		cib_change(&call, &deadline);
 }
 
 /*
@@ -170,14 +170,12 @@ static void confirm_quorum(void)
 
 /*
  * A promotion waits for the fencing history, so it is read only when the verdict depends on it: the
- * peer is down, and the constraint in place. A node that may be behind needs to know before that,
- * and so does one whose peer is on its way back.
+ * peer is down, and the constraint in place; or the peer is on its way back.
  */
 static bool needs_history(const struct constraint_request *request)
 {
 	const struct fence_view *view = &request->view;
-	bool down = view->state == PEER_DOWN &&
-		    (request->behind || view->ban == BAN_PEER || view->ban == BAN_US);
+	bool down = view->state == PEER_DOWN && (view->ban == BAN_PEER || view->ban == BAN_US);
 
 	return view->stonith && *view->peer && (down || view->state == PEER_BACK);
 }
@@ -217,8 +215,8 @@ static void serve(void)
 	read_node_name();
 	document = read_views();
 	if (document) {
-		change_constraints(xmlDocGetRootElement(document));
-		keep_up(xmlDocGetRootElement(document));
+		change_constraints();
+		delete_start_preferences(xmlDocGetRootElement(document));
 	}
 	xmlFreeDoc(document);
 	confirm_quorum();
@@ -231,7 +229,7 @@ static void write_answer(struct constraint_request *request, char ret[QUEUE_TEXT
 {
 	char text[8192];
 
-	if (request->asks_name || request->view.peer_is_best)
+	if (request->asks_name)
 		snprintf(request->view.node, sizeof(request->view.node), "%s", request->names.node);
 	if (request->error == -EEXIST)
 		snprintf(text, sizeof(text), "the constraint '%s' there is not this node's",
@@ -284,7 +282,6 @@ static void read_request(char *text, struct constraint_request *ret)
 	ret->verb = read_verb(fields[0]);
 	ret->tidies = strcmp(fields[0], "tidy") == 0;
 	ret->asks_name = !*fields[2];
-	ret->behind = strcmp(fields[12], "1") == 0;
 	ret->is_alone = ret->verb == CONSTRAINT_LOOK && strcmp(fields[13], "1") == 0;
 	if (r < 0 || !drbd_name_is_good(question->resource) || !drbd_name_is_good(question->node) ||
 		!is_good_or_empty(question->peer) || !is_good_or_empty(question->clone) ||

@@ -37,6 +37,20 @@ static int connect_ringd(char *why, size_t size)
 	return steal_fd(&fd);
 }
 
+/* A busy ringd closes the connection, and SIGPIPE would end a fence-peer handler. */
+static bool send_request(int fd, const char *verb, int ms, const char *argument)
+{
+	char *line;
+	int size = asprintf(&line, "%s %d %s\n", verb, ms, argument);
+	bool is_sent;
+
+	if (size < 0)
+		return false;
+	is_sent = send(fd, line, (size_t)size, MSG_NOSIGNAL) == size;
+	free(line);
+	return is_sent;
+}
+
 /* Reads until ringd closes the connection. */
 static char *read_all(int fd, const struct deadline *deadline, char *why, size_t size)
 {
@@ -85,7 +99,7 @@ char *ring_ask(const char *verb, const char *argument, const struct deadline *de
 	/* ringd gets a little less time, so that its reason comes before this deadline. */
 	if (margin > MARGIN_MS)
 		margin = MARGIN_MS;
-	if (dprintf(fd, "%s %d %s\n", verb, left - margin, argument) < 0) {
+	if (!send_request(fd, verb, left - margin, argument)) {
 		errno = -set_why(EIO, "ringd closed the connection", why, size);
 		return NULL;
 	}

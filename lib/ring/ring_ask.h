@@ -7,6 +7,7 @@
  * - list: lines of NAME, UUID, STATE and HOST, with tabs between them;
  * - show and json: the state of this ringd;
  * - forget, with the name of a lost host;
+ * - replica, with "REQUEST HOST RESOURCE": the text is the reply (replica_request.h);
  * - window, with "open MS HOST LINE" or "close 0 HOST LINE": that host opens its end of a window
  * for MS, or closes it. LINE describes the window (window.h).
  */
@@ -20,6 +21,9 @@
 #include "base/deadline.h"
 
 #define RING_SOCKET "/run/relevo/ringd.sock"
+
+/* The reason that every release gives for a verb of a later one. */
+#define RING_UNKNOWN_VERB "unknown operation"
 
 /*
  * Asks, and returns the answer without "ok " as memory that the caller frees. NULL with errno and

@@ -20,6 +20,7 @@
 #include "ring_address.h"
 #include "ring_members.h"
 #include "ring_message.h"
+#include "ring_replica.h"
 #include "ring_request.h"
 #include "ring_send.h"
 #include "ring_start.h"
@@ -109,7 +110,7 @@ void ring_members_set_nodes(struct ring *ring, const uint32_t *nodes, size_t cou
 			continue;
 		/* Its node runs, or ran for a while, without ringd: it may have got a guest. */
 		if (is || deadline_now() > host->lost_instant + LEAVE_MS)
-			host->clean = false;
+			host->clean = host->serves_replicas = false;
 		*(is ? &host->joined : &host->lost) = ring_clock();
 		changed = true;
 	}
@@ -209,6 +210,7 @@ static void handle_message(struct ring *ring, struct ring_host *host, struct rin
 {
 	switch (message->kind) {
 	case RING_HELLO:
+		host->serves_replicas = message->request & RING_SERVES_REPLICAS;
 		receive_hello(ring, host, message->text);
 		break;
 	case RING_GUESTS:
@@ -228,6 +230,9 @@ static void handle_message(struct ring *ring, struct ring_host *host, struct rin
 	case RING_QUERY:
 	case RING_SWITCH:
 		ring_owner_receive(ring, host, message);
+		break;
+	case RING_REPLICA:
+		ring_replica_receive(ring, host, message);
 		break;
 	case RING_WINDOW:
 	case RING_WINDOW_DONE:

@@ -184,6 +184,10 @@ static void walk_body(struct walk *walk, struct ring_message *message)
 		message->error = (uint8_t)walk_number(walk, message->error, 1);
 		walk_text(walk, message->text, RING_TEXT_MAX);
 		break;
+	case RING_REPLICA:
+		message->state = (uint8_t)walk_number(walk, message->state, 1);
+		walk_text(walk, message->text, DRBD_NAME_MAX);
+		break;
 	default:
 		walk->bad = true;
 	}

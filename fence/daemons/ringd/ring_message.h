@@ -19,7 +19,7 @@
 #define RING_GUESTS_BYTES (RING_MESSAGE_MAX - 64) /* of the records in one message */
 
 enum ring_kind {
-	RING_HELLO = 1,   /* text: the sender's name; its guests follow */
+	RING_HELLO = 1,   /* text: the sender's name; request: its features; its guests follow */
 	RING_GUESTS,      /* records: guests and their states on the sender */
 	RING_SYNCED,      /* the sender has announced all its guests since HELLO */
 	RING_CLAIM,       /* fingerprint, or signature: the sender serves this of fence_xvm */
@@ -29,9 +29,13 @@ enum ring_kind {
 	RING_SWITCHED,    /* to, request, state: after that; text: evidence or reason */
 	RING_FORGET,      /* text: the name of a lost host that will not come back */
 	RING_WINDOW,      /* to, request, on, span, window: open your end of it, or close it */
-	RING_WINDOW_DONE, /* to, request, error; text: the reason */
+	RING_WINDOW_DONE, /* to, request, error; text: the reason, or the reply to RING_REPLICA */
+	RING_REPLICA,     /* to, request; state: enum replica_request; text: the DRBD resource */
 	RING_KINDS,
 };
+
+/* A feature: the sender answers RING_REPLICA, and its host keeps the rules of replica_trust.h. */
+#define RING_SERVES_REPLICAS 1
 
 /* A lost host, and the state of the guest in question that it announced last. */
 struct ring_lost {

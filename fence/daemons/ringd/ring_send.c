@@ -117,7 +117,7 @@ void ring_announce_all(struct ring *ring)
 	const struct ring_host *self = ring_self(ring);
 	int used = 0, more;
 
-	message = (struct ring_message){ .kind = RING_HELLO };
+	message = (struct ring_message){ .kind = RING_HELLO, .request = RING_SERVES_REPLICAS };
 	snprintf(message.text, sizeof(message.text), "%s", ring->name);
 	ring_send(ring, &message);
 	if (!self || !ring->guests_known)

@@ -26,6 +26,7 @@
 #include "ring/ring_ask.h"
 #include "ring_members.h"
 #include "ring_output.h"
+#include "ring_replica.h"
 #include "ring_request.h"
 #include "ring_socket.h"
 #include "ring_table.h"
@@ -246,7 +247,7 @@ static void answer_window(void *data, int error, const char *words)
 		send_error(client, error, words);
 		return;
 	}
-	ring_output_print(&client->output, "ok \n");
+	ring_output_print(&client->output, "ok %s\n", words);
 	send_output(client);
 }
 
@@ -303,13 +304,15 @@ static void handle_line(struct ring_client *client)
 		}
 	if (strcmp(verb, "window") == 0)
 		ring_window_ask(client->ring, client->line + at, ms, answer_window, client);
+	else if (strcmp(verb, "replica") == 0)
+		ring_replica_ask(client->ring, client->line + at, ms, answer_window, client);
 	else if (strcmp(verb, "forget") == 0)
 		forget_host(client, client->line + at);
 	else if (strcmp(verb, "list") == 0 || strcmp(verb, "json") == 0 ||
 		 strcmp(verb, "show") == 0)
 		show_status(client, verb);
 	else
-		send_error(client, EPROTO, "unknown operation");
+		send_error(client, EPROTO, RING_UNKNOWN_VERB);
 }
 
 static int32_t handle_client(int32_t fd, int32_t events, void *data)

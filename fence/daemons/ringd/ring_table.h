@@ -15,6 +15,7 @@ struct ring_host {
 	char name[RING_NAME_MAX];
 	bool member;            /* it is in the group */
 	bool announced;         /* all its guests, as they are or were when it left */
+	bool serves_replicas;   /* its last ringd has announced RING_SERVES_REPLICAS */
 	long long joined;       /* when it last joined the group, s of the clock; 0: never seen */
 	long long lost;         /* when it left the group, or then its node the cluster, s */
 	long long lost_instant; /* the same as an instant */

@@ -93,12 +93,36 @@ static int read_question(const char *question, struct ring_message *ret, char ho
 	return 0;
 }
 
+void ring_window_send(struct ring *ring, const struct ring_host *host, struct ring_message *message,
+	long ms, ring_window_ended *ended, void *data)
+{
+	struct ring_window *window = calloc(1, sizeof(*window));
+
+	if (!window) {
+		ended(data, ENOMEM, strerror(ENOMEM));
+		return;
+	}
+	*window = (struct ring_window){ .ring = ring,
+		.next = ring->windows,
+		.id = ++ring->request_id,
+		.host = host->id,
+		.ended = ended,
+		.data = data };
+	snprintf(window->name, sizeof(window->name), "%s", host->name);
+	ring->windows = window;
+	message->to = host->id;
+	message->request = window->id;
+	message->left = (uint32_t)ms;
+	ring_send(ring, message);
+	qb_loop_timer_add(
+		ring->loop, QB_LOOP_MED, (uint64_t)ms * RING_MS, window, time_out, &window->timer);
+}
+
 void ring_window_ask(
 	struct ring *ring, const char *question, long ms, ring_window_ended *ended, void *data)
 {
 	static struct ring_message message;
 	const struct ring_host *host;
-	struct ring_window *window;
 	char name[RING_NAME_MAX], words[RING_NAME_MAX + 64];
 
 	if (read_question(question, &message, name) < 0) {
@@ -115,27 +139,9 @@ void ring_window_ask(
 					: words);
 		return;
 	}
-	window = calloc(1, sizeof(*window));
-	if (!window) {
-		ended(data, ENOMEM, strerror(ENOMEM));
-		return;
-	}
-	*window = (struct ring_window){ .ring = ring,
-		.next = ring->windows,
-		.id = ++ring->request_id,
-		.host = host->id,
-		.ended = ended,
-		.data = data };
-	snprintf(window->name, sizeof(window->name), "%s", name);
-	ring->windows = window;
-	message.to = host->id;
-	message.request = window->id;
-	message.left = (uint32_t)ms;
-	ring_send(ring, &message);
+	ring_window_send(ring, host, &message, ms, ended, data);
 	if (message.on) /* to close the window's end on this host, too, if nobody else does */
 		close_expired_after(ring, (long)message.span + LATER_MS);
-	qb_loop_timer_add(
-		ring->loop, QB_LOOP_MED, (uint64_t)ms * RING_MS, window, time_out, &window->timer);
 }
 
 void ring_window_abandon(struct ring *ring, const void *data)
@@ -160,9 +166,22 @@ void ring_windows_check_hosts(struct ring *ring)
 	}
 }
 
-static void report_order(void *data, int r, const char *words)
+void ring_window_answer(struct ring *ring, uint32_t to, uint64_t request, int r, const char *words)
 {
 	static struct ring_message answer;
+
+	answer = (struct ring_message){ .kind = RING_WINDOW_DONE,
+		.to = to,
+		.request = request,
+		.error = (uint8_t)(r <= -256 ? EIO
+				   : r < 0   ? -r
+					     : 0) };
+	ring_send_text(answer.text, words);
+	ring_send(ring, &answer);
+}
+
+static void report_order(void *data, int r, const char *words)
+{
 	struct order *order = data;
 
 	if (r < 0)
@@ -171,14 +190,7 @@ static void report_order(void *data, int r, const char *words)
 	else
 		log_line(LOG_NOTICE, "%s the dual-primary phase of '%s'",
 			order->open ? "began" : "ended", order->instance);
-	answer = (struct ring_message){ .kind = RING_WINDOW_DONE,
-		.to = order->from,
-		.request = order->request,
-		.error = (uint8_t)(r <= -256 ? EIO
-				   : r < 0   ? -r
-					     : 0) };
-	ring_send_text(answer.text, words);
-	ring_send(order->ring, &answer);
+	ring_window_answer(order->ring, order->from, order->request, r, words);
 	if (order->open || r < 0)
 		close_expired_after(order->ring, (order->open ? (long)order->span : 0) + LATER_MS);
 	free(order);

@@ -7,12 +7,19 @@
 #include "ring_message.h"
 #include "ring_table.h"
 
-/* Gets 0, or an errno value with the reason. */
+/* Gets 0 with the answer, or an errno value with the reason. */
 typedef void ring_window_ended(void *data, int error, const char *words);
 
 /* Asks another host a `question` of ring_ask.h. Calls `ended` once within `ms`, maybe at once. */
 void ring_window_ask(
 	struct ring *ring, const char *question, long ms, ring_window_ended *ended, void *data);
+
+/* The same for any message that `host` answers with ring_window_answer(). */
+void ring_window_send(struct ring *ring, const struct ring_host *host, struct ring_message *message,
+	long ms, ring_window_ended *ended, void *data);
+
+/* `r` is 0 or -errno. */
+void ring_window_answer(struct ring *ring, uint32_t to, uint64_t request, int r, const char *words);
 
 /* The client has gone: `ended` is not called. */
 void ring_window_abandon(struct ring *ring, const void *data);

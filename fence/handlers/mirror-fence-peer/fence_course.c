@@ -35,8 +35,9 @@ static bool may_resume_unfenced(const struct fence_facts *facts)
 {
 	const struct fence_cluster *cluster = &facts->cluster;
 
-	return cluster->majority && facts->disks.frozen && facts->disks.sole &&
-	       facts->disks.here == DRBD_UPTODATE && !cluster->coming && !cluster->leaving;
+	return facts->reply == REPLY_NO_SERVICE && cluster->majority && facts->disks.frozen &&
+	       facts->disks.sole && facts->disks.here == DRBD_UPTODATE && !cluster->coming &&
+	       !cluster->leaving;
 }
 
 /* The verdict by what became of the peer's node. */
@@ -78,34 +79,78 @@ static enum fence_verdict judge_node(const struct fence_facts *facts, const char
 	return FENCE_WAIT;
 }
 
+/* The verdict by the reply of a peer that ringd can reach. */
+static enum fence_verdict judge_reply(const struct fence_facts *facts, const char **ret_why)
+{
+	switch ((enum replica_reply)facts->reply) {
+	case REPLY_PRESENT:
+		*ret_why = "the peer is in the cluster, and has not outdated its disk yet";
+		return FENCE_REQUEST;
+	case REPLY_YES:
+		*ret_why = "the peer has outdated its disk";
+		return FENCE_OUTDATED;
+	case REPLY_NO:
+		*ret_why = "the peer is primary, or may have continued without this node";
+		return FENCE_FAILED;
+	default:
+		*ret_why = "the peer does not answer through ringd";
+		return FENCE_WAIT;
+	}
+}
+
+static bool is_out_of_reach(const struct fence_facts *facts)
+{
+	return facts->reply == REPLY_NO_SERVICE || facts->reply == REPLY_ABSENT ||
+	       facts->reply == REPLY_EXCLUDED;
+}
+
 /*
- * The verdict on a peer whose node is in order or gone. That it is gone does not make this node's
- * data any better. A peer that answers has written nothing alone, or there would be its constraint
- * against this node: then Consistent is good enough. So it is for one that was fenced just now, if
- * this node knows the constraints of that time; one that boots alone, quorate by a quorum device's
- * vote, does not. A peer that was shut down may have written alone.
- *
- * The CIB that this node has booted with can have replaced the peer's constraint. A promotion score
- * comes from the peer's disk, and survives that.
+ * True if suspended I/O need not wait for Pacemaker. An excluded peer gives up the trust in its
+ * replica before it can have quorum again (ring_exclusion.h), so its fencing need not be awaited.
  */
-static enum fence_verdict judge_data(
-	const struct fence_facts *facts, enum fence_verdict verdict, const char **ret_why)
+static bool is_decided_by_ring(const struct fence_facts *facts)
 {
 	const struct fence_disks *disks = &facts->disks;
-	bool knows = (verdict == FENCE_OUTDATED && !facts->cluster.peer_is_best) ||
-		     (verdict == FENCE_STONITH && facts->cluster.informed);
 
-	if (disks->data < (knows ? DRBD_CONSISTENT : DRBD_UPTODATE)) {
-		*ret_why =
-			disks->here == DRBD_DISKLESS
-				? "this node has no disk, and no other peer is UpToDate"
-				: "this node's disk is not UpToDate: the peer may have newer data";
+	if (!disks->frozen || disks->migrating || disks->here != DRBD_UPTODATE)
+		return false;
+	return facts->reply == REPLY_EXCLUDED ? disks->sole && !disks->unconfirmed
+					      : !is_out_of_reach(facts);
+}
+
+static enum fence_verdict judge_ring(const struct fence_facts *facts, const char **ret_why)
+{
+	if (facts->reply != REPLY_EXCLUDED)
+		return judge_reply(facts, ret_why);
+	*ret_why = "a majority of the nodes has excluded the peer";
+	return FENCE_OUTDATED;
+}
+
+/*
+ * The verdict once this node's data is known to be current. A peer that was fenced or shut down
+ * returns with a Consistent disk. It needs a constraint only if it might promote that alone.
+ */
+static enum fence_verdict judge_peer(const struct fence_facts *facts, const char **ret_why)
+{
+	const struct fence_cluster *cluster = &facts->cluster;
+	bool keeps_rules = facts->reply != REPLY_NO_SERVICE;
+	bool is_down = cluster->state == PEER_DOWN || cluster->state == PEER_BACK;
+	enum fence_verdict verdict;
+
+	if (!is_out_of_reach(facts) && (is_down || !facts->disks.migrating))
+		return judge_reply(facts, ret_why);
+	if (keeps_rules && facts->disks.frozen && facts->disks.unconfirmed) {
+		*ret_why = "the peer has not confirmed that this replica is in sync";
 		return FENCE_FAILED;
 	}
-	if (facts->cluster.ban != BAN_PEER && facts->cluster.state != PEER_ABROAD)
+	verdict = judge_node(facts, ret_why);
+	if (verdict == FENCE_WAIT)
+		return verdict;
+	if (cluster->ban != BAN_PEER && cluster->state != PEER_ABROAD && !(keeps_rules && is_down))
 		return FENCE_PLACE;
-	/* DRBD 9 does nothing for a 5 unless this node has an UpToDate disk of its own. */
-	return verdict == FENCE_DOWN && disks->here < DRBD_UPTODATE ? FENCE_OUTDATED : verdict;
+	/* DRBD does nothing for a 5 unless this node has an UpToDate disk of its own. */
+	return verdict == FENCE_DOWN && facts->disks.here < DRBD_UPTODATE ? FENCE_OUTDATED
+									  : verdict;
 }
 
 /*
@@ -127,10 +172,20 @@ static bool is_overtaken(const struct fence_facts *facts)
 		       (cluster->state == PEER_MEMBER && facts->answers));
 }
 
+/* The absence of a constraint proves nothing: a disk can fall behind without a handler's call. */
+static enum fence_verdict refuse_data(const struct fence_disks *disks, const char **ret_why)
+{
+	*ret_why =
+		disks->here == DRBD_DISKLESS
+			? "this node has no disk, and no other peer is UpToDate"
+		: disks->here == DRBD_UPTODATE
+			? "this node's disk is not known to be current: the peer may have newer data"
+			: "this node's disk is not UpToDate: the peer may have newer data";
+	return FENCE_FAILED;
+}
+
 enum fence_verdict fence_by_cluster(const struct fence_facts *facts, const char **ret_why)
 {
-	enum fence_verdict verdict;
-
 	if (facts->cluster.coming && facts->disks.primary &&
 		(facts->cluster.ban == BAN_US || facts->cluster.state == PEER_MEMBER)) {
 		*ret_why =
@@ -178,17 +233,14 @@ enum fence_verdict fence_by_cluster(const struct fence_facts *facts, const char 
 			"the peer is not known: DRBD does not name it, and the cluster does not have just two nodes";
 		return FENCE_FAILED;
 	}
+	/* No state of the peer changes this, and its fencing may wait for this promotion to end. */
+	if (facts->disks.data < DRBD_UPTODATE)
+		return refuse_data(&facts->disks, ret_why);
 	if (!facts->cluster.quorate) {
 		*ret_why = "this partition is not quorate";
 		return FENCE_WAIT;
 	}
-	/* No state of the peer changes this, and its fencing may wait for this promotion to end. */
-	if (facts->cluster.unconfirmed && facts->disks.data < DRBD_UPTODATE) {
-		*ret_why = "this node's constraint is unconfirmed: the peer may have newer data";
-		return FENCE_FAILED;
-	}
-	verdict = judge_node(facts, ret_why);
-	return verdict == FENCE_WAIT ? FENCE_WAIT : judge_data(facts, verdict, ret_why);
+	return judge_peer(facts, ret_why);
 }
 
 static enum fence_step ask(struct fence_course *course, enum fence_step step)
@@ -211,22 +263,27 @@ static enum fence_step end(struct fence_course *course, enum fence_verdict verdi
 static enum fence_step decide(
 	struct fence_course *course, const struct fence_answer *answer, const char **ret_why)
 {
-	enum fence_verdict verdict =
-		course->knows ? fence_by_cluster(&course->facts, ret_why) : FENCE_WAIT;
+	enum fence_verdict verdict = is_decided_by_ring(&course->facts)
+					     ? judge_ring(&course->facts, ret_why)
+				     : course->knows ? fence_by_cluster(&course->facts, ret_why)
+						     : FENCE_WAIT;
 	bool late = course->knows && verdict == FENCE_WAIT ? answer->late
 							   : answer->over || !course->looked;
 
 	if ((verdict == FENCE_WAIT && !late) ||
 		(course->frozen && (verdict == FENCE_WAIT || verdict == FENCE_FAILED)))
 		return ask(course, FENCE_REST);
-	if (verdict == FENCE_PLACE && late && !course->frozen)
+	if ((verdict == FENCE_PLACE || verdict == FENCE_REQUEST) && late && !course->frozen)
 		verdict = FENCE_FAILED;
-	if (verdict == FENCE_PLACE && course->facts.answers && answer->may_link)
+	if ((verdict == FENCE_REQUEST || (verdict == FENCE_PLACE && course->facts.answers)) &&
+		answer->may_link)
 		return ask(course, FENCE_REST);
 	if (!course->fresh) {
 		course->fresh = true;
 		return ask(course, FENCE_ASK_DISKS);
 	}
+	if (verdict == FENCE_REQUEST)
+		return ask(course, FENCE_OUTDATE);
 	if (verdict != FENCE_PLACE)
 		return end(course, verdict);
 	course->excluded = true;
@@ -257,7 +314,21 @@ static enum fence_step weigh_disks(
 					  : "this node is no longer primary";
 		return end(course, FENCE_FAILED);
 	}
-	return course->fresh ? decide(course, answer, ret_why) : ask(course, FENCE_LOOK);
+	if (course->fresh)
+		return decide(course, answer, ret_why);
+	return ask(course, disks->asks_peer ? FENCE_LOCATE : FENCE_LOOK);
+}
+
+/* After ringd has replied. */
+static enum fence_step weigh_reply(
+	struct fence_course *course, const struct fence_answer *answer, const char **ret_why)
+{
+	bool is_answered = course->knows && answer->reply != REPLY_NO_SERVICE;
+
+	course->facts.reply = answer->reply;
+	course->fresh = false;
+	return is_answered || is_decided_by_ring(&course->facts) ? decide(course, answer, ret_why)
+								 : ask(course, FENCE_LOOK);
 }
 
 /* After a look into the cluster, by itself or after the constraint was placed. */
@@ -273,7 +344,8 @@ static enum fence_step weigh_cluster(
 	course->fresh = course->facts.answers = false;
 	if (course->knows)
 		course->facts.cluster = answer->cluster;
-	if (course->knows && answer->cluster.state == PEER_MEMBER && !answer->cluster.coming)
+	if (course->knows && answer->cluster.state == PEER_MEMBER && !answer->cluster.coming &&
+		course->facts.reply == REPLY_NO_SERVICE)
 		return ask(course, FENCE_ASK_PEER);
 	return decide(course, answer, ret_why);
 }
@@ -286,9 +358,13 @@ enum fence_step fence_course_next(
 	case FENCE_BEGIN:
 	case FENCE_REST:
 		course->knows = course->fresh = false;
+		course->facts.reply = REPLY_NO_SERVICE;
 		return ask(course, FENCE_ASK_DISKS);
 	case FENCE_ASK_DISKS:
 		return weigh_disks(course, answer, ret_why);
+	case FENCE_LOCATE:
+	case FENCE_OUTDATE:
+		return weigh_reply(course, answer, ret_why);
 	case FENCE_LOOK:
 	case FENCE_EXCLUDE:
 		return weigh_cluster(course, answer, ret_why);
@@ -314,6 +390,9 @@ int fence_disks(const struct drbd *drbd, int peer_id, struct fence_disks *ret)
 		.data = (uint8_t)drbd->disk };
 	bool found = false;
 
+	disks.unconfirmed = disks.primary && drbd->unconfirmed;
+	if (drbd->unverified && !disks.primary && disks.data == DRBD_UPTODATE)
+		disks.data = DRBD_CONSISTENT;
 	/* 8.4 does not say why its I/O is suspended. */
 	disks.frozen = disks.primary && drbd->suspended &&
 		       (!drbd->suspension || drbd->suspension & DRBD_SUSPENDED_FENCING);

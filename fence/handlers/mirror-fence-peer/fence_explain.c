@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <strings.h>
 
-#include "base/state.h"
 #include "drbd/fence_view.h"
 #include "handler.h"
 
@@ -27,7 +26,7 @@ static const char *describe_state(enum fence_peer state)
 static const char *describe_ban(enum fence_ban ban, bool several)
 {
 	static const char *const bans[] = {
-		[BAN_NONE] = "none: the handler prevents no promotion",
+		[BAN_NONE] = "none: the disk states decide",
 		[BAN_PEER] =
 			"lets only this node be promoted, because a handler here fenced the peer; it is removed when every disk is UpToDate",
 		[BAN_OTHER] =
@@ -83,36 +82,11 @@ static void explain_frozen(const struct fence_inquiry *inquiry, const struct fen
 	putchar('\n');
 }
 
-static void explain_acceptance(const char *resource)
+static void explain_unverified(void)
 {
-	printf("            Otherwise, if the peer is Secondary and unchanged, run drbdadm outdate %s there, and then here:\n"
-	       "              flock " STATE_DIR
-	       "/accept-%s.lock drbdadm primary %s && drbdadm secondary %s\n",
-		resource, resource, resource, resource);
-	printf("            If the peer is lost for good, with all that it wrote alone:\n"
+	printf("warning     this replica is not known to be current, so it does not continue alone\n"
+	       "remedy      let DRBD connect, with both disks attached. To give up all that the peer wrote alone instead:\n"
 	       "              relevo recover --without=PEER\n");
-}
-
-/*
- * A replica is given up only if its bitmap UUID shows no writes of its own. The disk states do not
- * suffice, because an interrupted handshake or resync leaves them wrong. This disk is outdated
- * before the constraint is deleted, or the handler would accept it.
- */
-static void explain_unconfirmed(const char *resource, const char *constraint, bool is_outdated)
-{
-	printf("warning     the constraint is unconfirmed, so this node is not promoted: the peer may have newer data\n"
-	       "remedy      let DRBD connect. Only the cases below have another remedy: run it here while the replica is up.\n"
-	       "            A replica is unchanged if drbdadm get-gi %s shows only zeros in the second field of each line,\n"
-	       "            and the same is true on its node for every other DRBD resource of the VM.\n",
-		resource);
-	printf("            If this replica is unchanged, and drbdadm dstate %s on the peer shows only UpToDate/Outdated:\n"
-	       "              drbdadm outdate %s && " DELETE_CONSTRAINT "\n",
-		resource, resource, constraint);
-	if (!is_outdated)
-		explain_acceptance(resource);
-	/* A cleanup of degraded monitors would restart the VMs on those replicas. */
-	printf("            After any remedy, clear only the failed start or promote that crm_mon lists:\n"
-	       "              crm_resource --cleanup --resource NAME --operation OPERATION\n");
 }
 
 /* DRBD calls no handler for an Outdated peer, so nothing would replace a deleted constraint. */
@@ -127,14 +101,11 @@ static void explain_stale(const struct fence_inquiry *inquiry, const struct fenc
 			view->constraint, view->constraint, inquiry->node);
 }
 
-/* An interrupted remedy or handshake leaves an Outdated disk beside its own constraint. */
 static void explain_doubts(const struct fence_inquiry *inquiry, const struct fence_view *view,
 	const struct fence_disks *disks)
 {
-	if (fence_is_unconfirmed(inquiry, view) ||
-		(view->ban == BAN_PEER && disks->here == DRBD_OUTDATED))
-		explain_unconfirmed(
-			inquiry->call.resource, view->constraint, disks->here == DRBD_OUTDATED);
+	if (disks->here == DRBD_CONSISTENT || inquiry->drbd.unverified)
+		explain_unverified();
 	else if (view->ban == BAN_US && disks->here == DRBD_UPTODATE &&
 		 disks->best == DRBD_OUTDATED)
 		explain_stale(inquiry, view);

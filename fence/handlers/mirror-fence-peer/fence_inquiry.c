@@ -17,14 +17,16 @@
 #include "base/state.h"
 #include "drbd/fence_view.h"
 #include "drbd/mirror_tools.h"
+#include "drbd/replica_proof.h"
+#include "drbd/window.h"
 #include "handler.h"
 
-#define DISKS_SLICE 5000 /* ms for drbdsetup to answer */
-#define PEER_SLICE  2000 /* ms for the peer's controller to answer; doubled twice */
-#define ASK_PAUSE   3000 /* ms until it is asked again; doubled four times */
-#define CALLS_LEFT  3    /* drbd_set_role() asks four times for one promotion */
-#define AT_ONCE     2    /* s between two of these calls, at most */
-#define EXCLUSION   "excluded-%s"
+#define DISKS_SLICE 5000  /* ms for drbdsetup to answer */
+#define PEER_SLICE  2000  /* ms for the peer's controller to answer; doubled twice */
+#define ASK_PAUSE   3000  /* ms until it is asked again; doubled four times */
+#define CALLS_LEFT  3     /* drbd_set_role() asks four times for one promotion */
+#define AT_ONCE     2     /* s between two of these calls, at most */
+#define SILENCE_MS  20000 /* longer than DRBD needs to notice a lost connection */
 #define ENVIRONMENT ((const char *const *)environ)
 
 /* Finds the peer's name where only drbdsetup has it: the kernel has called by itself. */
@@ -65,23 +67,29 @@ int fence_read_disks(struct fence_inquiry *inquiry, struct fence_disks *ret)
 {
 	struct deadline slice = deadline_slice(&inquiry->deadline, DISKS_SLICE);
 	struct mirror mirror = { .resource = inquiry->call.resource };
-	/* DRBD is locked during a promotion, so the minors stay, and 8.4 needs no drbdsetup. */
-	bool same_minors =
-		inquiry->call.event == DRBD_FENCE && inquiry->drbd.role == DRBD_SECONDARY;
+	/* The minors stay while DRBD waits for the verdict, so 8.4 needs no further drbdsetup. */
+	bool same_minors = inquiry->call.event == DRBD_FENCE &&
+			   (inquiry->drbd.role == DRBD_SECONDARY || inquiry->drbd.suspended);
 	int r;
 
 	mirror.count = same_minors ? inquiry->drbd.volumes : 0;
 	memcpy(mirror.minors, inquiry->drbd.minors, sizeof(mirror.minors));
 	r = mirror_look(&mirror, !same_minors, &slice);
 	if (r == 1)
+		replica_proof_update(&mirror, &slice);
+	if (r == 1)
 		r = fence_disks(&mirror.drbd, inquiry->call.peer_id, ret);
 	else if (r == 0)
 		r = -ENOENT;
-	if (r == 0 && inquiry->call.event == DRBD_FENCE)
+	if (r == 0 && inquiry->call.event == DRBD_FENCE) {
 		ret->sole = read_sole(inquiry, &mirror, &slice);
+		ret->migrating = window_is_coming(mirror.resource, NULL) ||
+				 window_is_leaving(mirror.resource, NULL);
+	}
+	if (r == 0)
+		ret->asks_peer = !mirror_is_9(&mirror) && replica_proof_asks_peer(mirror.resource);
 	if (r == 0 && ret->data == DRBD_CONSISTENT && is_accepted(inquiry->call.resource))
 		ret->data = DRBD_UPTODATE;
-	inquiry->behind = r < 0 || ret->data < DRBD_UPTODATE;
 	inquiry->drbd = mirror.drbd;
 	name_peer(inquiry);
 	if (r < 0)
@@ -150,46 +158,13 @@ static void note(const struct fence_inquiry *inquiry, bool clear)
 		fence_note_clear(inquiry->call.resource, clear);
 }
 
-static int load_exclusion(const struct fence_inquiry *inquiry, struct state *ret)
-{
-	char name[200];
-
-	snprintf(name, sizeof(name), EXCLUSION, inquiry->call.resource);
-	return state_load(ret, name);
-}
-
-void fence_record_exclusion(const struct fence_inquiry *inquiry)
-{
-	struct state state;
-
-	if (inquiry->behind && load_exclusion(inquiry, &state) == -ENOENT)
-		state_save(&state);
-}
-
-static void forget_exclusion(const struct fence_inquiry *inquiry)
-{
-	char name[200];
-
-	snprintf(name, sizeof(name), EXCLUSION, inquiry->call.resource);
-	state_remove(name);
-}
-
-bool fence_is_unconfirmed(const struct fence_inquiry *inquiry, const struct fence_view *view)
-{
-	struct state state;
-
-	return view->ban == BAN_PEER && inquiry->drbd.peers == 1 &&
-	       inquiry->drbd.disk == DRBD_CONSISTENT && load_exclusion(inquiry, &state) < 0;
-}
-
 static int ask_helper(struct fence_inquiry *inquiry, const char *verb, struct fence_view *ret)
 {
 	const struct handler_options *options = inquiry->options;
 	char left[16], others[FENCE_HOSTS_MAX], good[FENCE_HOSTS_MAX], allowed[2 * FENCE_HOSTS_MAX];
 	const char *fields[] = { verb, inquiry->call.resource, inquiry->node, inquiry->call.peer,
 		allowed, left, inquiry->drbd.peers == 1 ? "1" : "", options->clone, options->prefix,
-		options->attribute, others, peer_is_client(inquiry) ? "1" : "",
-		inquiry->behind ? "1" : "", NULL };
+		options->attribute, others, peer_is_client(inquiry) ? "1" : "", NULL };
 	int ms, r;
 
 	fence_list_hosts(&inquiry->drbd, inquiry->call.peer_id, DRBD_DISKLESS, ENVIRONMENT, others,
@@ -227,10 +202,8 @@ int fence_ask_cluster(struct fence_inquiry *inquiry, const char *verb, struct fe
 	/* Where no clone has this mirror no handler places anything. */
 	clear = r == -ENOENT ||
 		(r == 0 && ret->quorate && ret->ban != BAN_PEER && ret->ban != BAN_OTHER);
-	if (clear && inquiry->call.event == DRBD_UNFENCE) {
+	if (clear && inquiry->call.event == DRBD_UNFENCE)
 		note(inquiry, true);
-		forget_exclusion(inquiry);
-	}
 	return r;
 }
 
@@ -245,6 +218,21 @@ int fence_readmit(struct fence_inquiry *inquiry, struct fence_view *ret)
 	r = fence_ask_cluster(inquiry, whole ? "remove" : "admit", ret);
 	inquiry->call = lost;
 	return r;
+}
+
+enum replica_reply fence_request(struct fence_inquiry *inquiry, enum replica_request request)
+{
+	long long now = deadline_now();
+	enum replica_reply reply = replica_request(
+		request, inquiry->call.peer, inquiry->call.resource, &inquiry->deadline);
+
+	if (reply != REPLY_SILENT && reply != REPLY_PRESENT)
+		inquiry->silent_since = 0;
+	else if (reply == REPLY_SILENT && !inquiry->silent_since)
+		inquiry->silent_since = now;
+	return inquiry->silent_since && deadline_now() - inquiry->silent_since > SILENCE_MS
+		       ? REPLY_NO_SERVICE
+		       : reply;
 }
 
 bool fence_ask_peer(struct fence_inquiry *inquiry, const char *peer)

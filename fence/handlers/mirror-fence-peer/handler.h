@@ -13,10 +13,11 @@
 #include "base/helper.h"
 #include "drbd/drbd.h"
 #include "drbd/fence_view.h"
+#include "ring/replica_request.h"
 
 /*
  * The command line in drbd.conf: every option of crm-fence-peer.9.sh and crm-unfence-peer.9.sh, and
- * two of our own. Nothing on it makes a call fail, as a handler that fails leaves I/O frozen: what
+ * our own. Nothing on it makes a call fail, as a handler that fails leaves I/O frozen: what
  * cannot be used is left out, and the caller says so.
  */
 
@@ -25,6 +26,7 @@
 struct handler_options {
 	bool help;
 	const char *explain;        /* the resource that a person asks about, or NULL */
+	const char *accept;         /* the resource that a person declares current, or NULL */
 	const char *words[2];       /* what is no option: the event and the resource, or the peer */
 	const char *resource;       /* instead of DRBD_RESOURCE, or NULL */
 	const char *clone, *prefix; /* as in struct fence_question; "" if not given */
@@ -61,7 +63,10 @@ struct fence_disks {
 	uint8_t data;        /* the same, or UpToDate if another peer lends all of its own */
 	uint8_t worst, best; /* of the peer's */
 	bool client;         /* the peer has no disk, by configuration */
-	bool sole; /* while this node was primary no other could be, when the peer was lost */
+	bool sole;      /* while this node was primary no other could be, when the peer was lost */
+	bool asks_peer; /* replica_proof_asks_peer() */
+	bool unconfirmed; /* as in struct drbd */
+	bool migrating;   /* a guest is migrating to this node or from it */
 };
 
 /*
@@ -98,15 +103,16 @@ bool fence_is_primarys(const struct drbd *drbd, const char *keepers, bool by_att
  * fails.
  */
 enum fence_verdict {
-	FENCE_WAIT = -2,  /* not known yet: look again */
-	FENCE_PLACE = -1, /* place the constraint, then look again */
+	FENCE_REQUEST = -3, /* ask the peer to outdate its disk */
+	FENCE_WAIT = -2,    /* not known yet: look again */
+	FENCE_PLACE = -1,   /* place the constraint, then look again */
 
 	FENCE_FAILED = 1,       /* it is not known what became of the peer */
 	FENCE_INCONSISTENT = 3, /* the peer's disk is Inconsistent, or it has none: no constraint */
-	FENCE_OUTDATED = 4,     /* the constraint keeps the peer from being promoted */
-	FENCE_DOWN = 5,         /* the peer is taken to be down; the constraint is in place */
+	FENCE_OUTDATED = 4,     /* the peer cannot be promoted any more */
+	FENCE_DOWN = 5,         /* the peer is taken to be down */
 	FENCE_PRIMARY = 6,      /* the peer has gone on without this node, which is Outdated */
-	FENCE_STONITH = 7,      /* the peer's node has been fenced; the constraint is in place */
+	FENCE_STONITH = 7,      /* the peer's node has been fenced */
 };
 
 /* What the cluster knows of the peer: the part of struct fence_view that a verdict needs. */
@@ -121,26 +127,26 @@ struct fence_cluster {
 	bool fenced;   /* the peer was fenced with success since its connection was lost */
 	bool coming;   /* a guest is migrating here from the peer */
 	bool leaving;  /* ... from here to the peer: it may have arrived */
-	bool informed; /* if the peer had gone on alone, its constraint would be known here */
-	bool peer_is_best; /* by its promotion score */
-	bool unconfirmed;  /* fence_is_unconfirmed() */
 };
 
 struct fence_facts {
 	struct fence_disks disks;
 	struct fence_cluster cluster;
-	bool answers; /* the peer's controller answered over the ring, now */
-	bool old;     /* the peer's constraint was there when it was lost beside the only primary */
+	uint8_t reply; /* enum replica_reply; REPLY_NO_SERVICE: the constraint bars the peer */
+	bool answers;  /* the peer's controller answered over the ring, now */
+	bool old; /* the peer's constraint was there when it was lost beside the only primary */
 };
 
 /* The questions, and which part of an answer is theirs. */
 enum fence_step {
 	FENCE_BEGIN,     /* none: the first answer is empty */
 	FENCE_ASK_DISKS, /* read the disks: `disks` */
+	FENCE_LOCATE,    /* ask ringd about the peer: `reply` */
 	FENCE_LOOK,      /* look into the cluster: `cluster` */
 	FENCE_ASK_PEER,  /* ask the peer's controller: `yes` if it answers */
+	FENCE_OUTDATE,   /* send REQUEST_OUTDATE, or REQUEST_YIELD if `unconfirmed`: `reply` */
 	FENCE_EXCLUDE,   /* place the constraint against the peer, instead of the peer's if that is
-			    there (BAN_US), then look: `cluster` */
+				    there (BAN_US), then look: `cluster` */
 	FENCE_READMIT,   /* let all who are UpToDate be promoted again; remove it if all are */
 	FENCE_REST,      /* wait a moment, in which handlers for other peers may go on */
 	FENCE_END,       /* with the course's verdict */
@@ -150,6 +156,7 @@ struct fence_answer {
 	bool failed; /* what was asked for could not be done or read */
 	bool gone;   /* the disks: the mirror is not up any more, or has no such peer */
 	bool yes;
+	uint8_t reply; /* enum replica_reply */
 	bool late;     /* the time for the cluster to fence the peer is over; not if `frozen` */
 	bool over;     /* the time for everything is over; the same */
 	bool may_link; /* a peer that answers still has time to connect again */
@@ -202,12 +209,12 @@ struct fence_inquiry {
 	int lock; /* descriptor that keeps other handlers for the mirror out, or -1 */
 
 	struct drbd drbd;         /* as it was last read */
-	bool behind;              /* this node's data may be older than the peer's */
 	bool read, sole;          /* the disks were read; as in struct fence_disks */
 	char node[DRBD_NAME_MAX]; /* this node, once the helper has told its name in the cluster */
 	struct answer said;       /* the helper's last one, or why the last question failed */
 	long long ask_after; /* instant until which a peer that did not answer is not asked again */
 	int tries;           /* after which it had not answered, four at most */
+	long long silent_since; /* instant of the first unanswered request through ringd, or 0 */
 };
 
 /* Reads the state of the disks, and names the peer if DRBD's call did not. 0 or -errno. */
@@ -240,23 +247,14 @@ bool fence_is_vain(const struct fence_inquiry *inquiry);
 int fence_ask_cluster(struct fence_inquiry *inquiry, const char *verb, struct fence_view *ret);
 
 /*
- * True if the constraint bars the only peer, but DRBD has no record that this node continued
- * alone: it would have attached the disk as UpToDate instead of Consistent. Such a constraint may
- * have returned in this node's CIB, and replaced that of a failover.
- *
- * An unfinished promotion of a Consistent disk looks the same, but has seen that the peer had no
- * constraint. It calls fence_record_exclusion() first, which counts until the constraint is
- * removed or the node boots.
- */
-bool fence_is_unconfirmed(const struct fence_inquiry *inquiry, const struct fence_view *view);
-void fence_record_exclusion(const struct fence_inquiry *inquiry);
-
-/*
  * Lets all peers be promoted that are UpToDate, and removes the constraint if none is left out. 0
  * or -errno. DRBD's word is good for that: a disk that a third node has synchronised while the
  * primary cannot reach it is not UpToDate.
  */
 int fence_readmit(struct fence_inquiry *inquiry, struct fence_view *ret);
+
+/* As replica_request(). A ringd that stays silent counts as one that does not run. */
+enum replica_reply fence_request(struct fence_inquiry *inquiry, enum replica_request request);
 
 /* True if the controller of the peer's node answers: then that node has the same CIB, too. */
 bool fence_ask_peer(struct fence_inquiry *inquiry, const char *peer);

@@ -25,6 +25,7 @@ enum {
 	DC_TIMEOUT = 'd',
 	HELP = 'h',
 	EXPLAIN = 256,
+	ACCEPT,
 	FACILITY,
 	HICKUP,
 	QUIET,
@@ -37,6 +38,7 @@ enum {
 static const struct option options[] = {
 	{ "help", no_argument, NULL, HELP },
 	{ "explain", required_argument, NULL, EXPLAIN },
+	{ "accept", required_argument, NULL, ACCEPT },
 	{ "resource", required_argument, NULL, RESOURCE },
 	{ "master-id", required_argument, NULL, CLONE },
 	{ "role", required_argument, NULL, ROLE },
@@ -133,6 +135,9 @@ static void take_option(
 		break;
 	case EXPLAIN:
 		ret->explain = text;
+		break;
+	case ACCEPT:
+		ret->accept = text;
 		break;
 	case RESOURCE:
 		read_name(ret, option, text, &ret->resource);

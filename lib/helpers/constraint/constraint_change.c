@@ -13,15 +13,11 @@
 
 #include "base/cleanup.h"
 #include "cib_change.h"
-#include "drbd/shared_update.h"
 
 #define XPATH_MAX 3072
 #define MATCH_MAX 768
 
 #define CREATE "cibadmin", "--create", "--scope", "constraints"
-
-/* Begins the condition that a CIB has none of some constraints. */
-#define LACKS "not(configuration/constraints/*["
 
 void constraint_fail(struct constraint_request *request, int error, const char *why)
 {
@@ -29,21 +25,12 @@ void constraint_fail(struct constraint_request *request, int error, const char *
 	snprintf(request->why, sizeof(request->why), "%s", why);
 }
 
-/* A peer that the view does not name is taken for a member, as it is after a resync. */
-static bool is_against_member(const struct constraint_request *request)
-{
-	return request->view.state == PEER_MEMBER || !*request->view.peer;
-}
-
-static void run_change(struct constraint_request *request, const char *argv[],
-	const char *condition, const struct deadline *deadline)
+static void run_change(
+	struct constraint_request *request, const char *argv[], const struct deadline *deadline)
 {
 	struct pacemaker_call call = { .argv = argv };
-	const struct added_epochs epochs = { .before = !is_against_member(request),
-		.after = is_against_member(request),
-		.condition = request->sums_agree ? condition : NULL };
 
-	request->change_error = cib_update(&call, &epochs, deadline);
+	request->change_error = cib_change(&call, deadline);
 	if (request->change_error < 0)
 		snprintf(request->why, sizeof(request->why), "%s", call.why);
 }
@@ -76,19 +63,16 @@ static void delete_part(struct constraint_request *request, bool allows, const c
 	char path[XPATH_MAX];
 
 	write_path(request, allows, part, path);
-	run_change(request, (const char *[]){ "cibadmin", "--delete", "--xpath", path, NULL }, NULL,
+	run_change(request, (const char *[]){ "cibadmin", "--delete", "--xpath", path, NULL },
 		deadline);
 }
 
 static void create_constraint(struct constraint_request *request, const struct deadline *deadline)
 {
 	auto_free char *text = fence_constraint_write(&request->view, &request->names);
-	char condition[XPATH_MAX];
 
-	snprintf(condition, sizeof(condition), LACKS "@id='%s'])", request->view.constraint);
 	if (text)
-		run_change(request, (const char *[]){ CREATE, "--xml-text", text, NULL }, condition,
-			deadline);
+		run_change(request, (const char *[]){ CREATE, "--xml-text", text, NULL }, deadline);
 	else
 		request->change_error = -ENOMEM;
 }
@@ -114,12 +98,12 @@ static void admit_nodes(struct constraint_request *request, const struct deadlin
 
 	write_path(request, true, "/rule", path);
 	if (text)
-		run_change(request, argv, NULL, deadline);
+		run_change(request, argv, deadline);
 	else
 		request->change_error = -ENOMEM;
 }
 
-bool constraint_wants_ban(const struct constraint_request *request)
+static bool constraint_wants_ban(const struct constraint_request *request)
 {
 	return request->verb == CONSTRAINT_PLACE || request->verb == CONSTRAINT_REPLACE;
 }
@@ -129,30 +113,28 @@ static bool allows_this_node(const struct fence_view *view)
 	return view->ban == BAN_PEER || view->ban == BAN_OTHER;
 }
 
-static bool is_creation(const struct constraint_request *request)
+/*
+ * A peer that is cut off may have made one change of its own (cib_change.h). This second change,
+ * which only spells out a default, keeps that peer's CIB from erasing the constraint.
+ */
+static void seal_constraint(struct constraint_request *request, const struct deadline *deadline)
 {
-	return !request->error && constraint_wants_ban(request) && request->view.ban == BAN_NONE;
+	char path[XPATH_MAX];
+	const char *modify[] = { "cibadmin", "--modify", "--xpath", path, "--xml-text",
+		"<rule boolean-op='and'/>", NULL };
+	const char *bump[] = { "cibadmin", "--bump", NULL };
+
+	write_path(request, true, "/rule", path);
+	run_change(request, request->view.ban == BAN_OTHER ? bump : modify, deadline);
 }
 
-/* Against a member the added epochs would come last, and be lost in a power failure. */
-static bool is_shared_creation(const struct constraint_request *request)
-{
-	return is_creation(request) && request->may_share && !is_against_member(request);
-}
-
-static bool is_removal(const struct constraint_request *request)
-{
-	return !request->error && request->verb == CONSTRAINT_REMOVE &&
-	       allows_this_node(&request->view);
-}
-
-static void change_one(struct constraint_request *request, const struct deadline *deadline)
+void constraint_change(struct constraint_request *request, const struct deadline *deadline)
 {
 	enum fence_ban ban = request->view.ban;
 
-	if (is_creation(request)) {
+	if (constraint_wants_ban(request) && ban == BAN_NONE) {
 		create_constraint(request, deadline);
-	} else if (is_removal(request)) {
+	} else if (request->verb == CONSTRAINT_REMOVE && allows_this_node(&request->view)) {
 		delete_part(request, true, "", deadline);
 	} else if (request->verb == CONSTRAINT_REPLACE && ban == BAN_US) {
 		delete_part(request, false, "", deadline);
@@ -163,101 +145,11 @@ static void change_one(struct constraint_request *request, const struct deadline
 	} else if (request->verb == CONSTRAINT_ADMIT && allows_this_node(&request->view) &&
 		   *request->names.shut_out) {
 		admit_nodes(request, deadline);
+	} else {
+		return;
 	}
-}
-
-/* Writes the XML of the shared update and its condition. The number of constraints, or -1. */
-static int write_creations(
-	const struct constraint_request requests[], int count, FILE *xml, FILE *condition)
-{
-	int found = 0;
-
-	fputs("<constraints>", xml);
-	fputs(LACKS, condition);
-	for (const struct constraint_request *at = requests; at < requests + count; at++) {
-		auto_free char *one = NULL;
-
-		if (!is_shared_creation(at))
-			continue;
-		one = fence_constraint_write(&at->view, &at->names);
-		if (!one)
-			return -1;
-		fputs(one, xml);
-		fprintf(condition, "%s@id='%s'", found++ ? " or " : "", at->view.constraint);
-	}
-	fputs("</constraints>", xml);
-	fputs("])", condition);
-	return fflush(xml) == 0 && fflush(condition) == 0 ? found : -1;
-}
-
-/* True if several constraints were created. Each node creates all of them or none. */
-static bool create_together(const struct constraint_request requests[], int count,
-	const xmlNode *cib, const struct deadline *deadline)
-{
-	const char *argv[] = { CREATE, "--xml-pipe", NULL };
-	struct pacemaker_call call = { .argv = argv };
-	auto_free char *text = NULL;
-	auto_free char *condition = NULL;
-	struct added_epochs epochs = { .before = shared_update_margin(cib) };
-	size_t sizes[2];
-	FILE *xml = open_memstream(&text, &sizes[0]), *test = open_memstream(&condition, &sizes[1]);
-	int found = xml && test ? write_creations(requests, count, xml, test) : -1;
-
-	if (xml)
-		fclose(xml);
-	if (test)
-		fclose(test);
-	call.input = text;
-	epochs.condition = condition;
-	return found > 1 && cib_update(&call, &epochs, deadline) == 0;
-}
-
-/* True if the removals of several requests were carried out. */
-static bool remove_together(
-	const struct constraint_request requests[], int count, const struct deadline *deadline)
-{
-	const char *argv[] = { "cibadmin", "--delete-all", "--force", "--xpath", NULL, NULL };
-	struct pacemaker_call call = { .argv = argv };
-	auto_free char *paths = NULL;
-	int found = 0;
-	size_t size;
-	FILE *all = open_memstream(&paths, &size);
-
-	if (!all)
-		return false;
-	for (const struct constraint_request *at = requests; at < requests + count; at++) {
-		char path[XPATH_MAX];
-
-		if (!is_removal(at))
-			continue;
-		write_path(at, true, "", path);
-		fprintf(all, "%s%s", found++ ? "|" : "", path);
-	}
-	if (fclose(all) != 0 || found < 2)
-		return false;
-	argv[4] = paths;
-	return cib_update(&call, &(struct added_epochs){ .after = 1 }, deadline) == 0;
-}
-
-/* If a shared update fails, each request gets its own, so that one conflict fails only one. */
-void constraint_change_all(struct constraint_request requests[], int count, const xmlNode *cib,
-	const struct deadline *deadline)
-{
-	bool sums_agree = shared_update_sums_agree(cib), may_share = shared_update_is_allowed(cib);
-	bool created, removed;
-
-	for (struct constraint_request *at = requests; at < requests + count; at++) {
-		at->sums_agree = sums_agree;
-		at->may_share = may_share && shared_update_allows_peer(cib, at->view.peer);
-	}
-	created = create_together(requests, count, cib, deadline);
-	removed = remove_together(requests, count, deadline);
-	for (struct constraint_request *at = requests; at < requests + count; at++) {
-		bool is_done = (created && is_shared_creation(at)) || (removed && is_removal(at));
-
-		if (!at->error && !is_done)
-			change_one(at, deadline);
-	}
+	if (constraint_wants_ban(request) && request->change_error == 0)
+		seal_constraint(request, deadline);
 }
 
 int constraint_check_result(const struct constraint_request *request)

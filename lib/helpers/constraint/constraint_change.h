@@ -3,7 +3,6 @@
 #ifndef RELEVO_CONSTRAINT_CHANGE_H
 #define RELEVO_CONSTRAINT_CHANGE_H
 
-#include <libxml/tree.h>
 #include <stdbool.h>
 
 #include "base/deadline.h"
@@ -26,11 +25,8 @@ struct constraint_request {
 	enum constraint_verb verb;
 	int error;        /* -errno once the request has failed */
 	int change_error; /* -errno of cibadmin; it counts only if the CIB is not as wanted */
-	bool behind;      /* this node's data may be older than the peer's */
 	bool is_alone;    /* it does not join a batch */
-	bool may_share;   /* its creation, by shared_update.h */
-	bool sums_agree;  /* shared_update_sums_agree() */
-	bool tidies;      /* a look that also asks for the changes of cib_upkeep.h */
+	bool tidies;      /* a look that also deletes what an older release has left */
 	bool asks_name;   /* the sender does not know this node's name in the cluster */
 	char host[DRBD_NAME_MAX]; /* its name by uname(2) */
 	char why[CONSTRAINT_WHY_MAX];
@@ -45,16 +41,8 @@ static inline bool constraint_is_peer_down(const struct fence_view *view)
 	return view->state == PEER_DOWN || view->state == PEER_BACK;
 }
 
-/* True for the verbs place and replace. */
-bool constraint_wants_ban(const struct constraint_request *request);
-
-/*
- * Makes the changes of all requests that have not failed, according to their views of `cib`. New
- * constraints share one update where shared_update.h allows it, and removals share another. Each
- * update makes every node validate and save the CIB, and Pacemaker schedule all resources again.
- */
-void constraint_change_all(struct constraint_request requests[], int count, const xmlNode *cib,
-	const struct deadline *deadline);
+/* Makes the change that the request asks for, according to its view. */
+void constraint_change(struct constraint_request *request, const struct deadline *deadline);
 
 /* After the view was read again: 0 if the CIB is as the request wants it, or -errno. Pure. */
 int constraint_check_result(const struct constraint_request *request);

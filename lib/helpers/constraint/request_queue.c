@@ -9,18 +9,14 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/un.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "base/cleanup.h"
 #include "base/state.h"
-#include "drbd/failover_marker.h"
 
 #define LEADER_LOCK "constraint-leader"
 #define BATCH_LOCK  "constraint-batch"
 #define RETRY_MS    10 /* between two attempts to reach a leader, or to begin a batch */
-#define GAP_MS      200
-#define GAPS_MAX    5 /* the leader waits no longer than so many gaps in all */
 
 /* The number is the version of the messages. */
 static const struct sockaddr_un address = { .sun_family = AF_UNIX,
@@ -76,48 +72,14 @@ static bool is_abandoned(int fd)
 	return poll(&polled, 1, 0) != 0;
 }
 
-/*
- * The handlers of early promotions do not arrive together, so the leader waits until no request has
- * come for this many ms. That costs less than another update of the CIB. The time grows with what
- * the start of this process has cost. At other times a handler holds up a VM, so none waits.
- */
-static long find_gap(void)
+static void collect_requests(int listener, struct queue_batch *batch)
 {
-	long own_start = (long)(clock() / (CLOCKS_PER_SEC / 1000));
-
-	return failover_is_promoting() ? GAP_MS + 15 * own_start : 0;
-}
-
-/* Accepts connections while they keep coming. Their number. */
-static int accept_all(int listener, const struct deadline *deadline, int ret[QUEUE_BATCH_MAX - 1])
-{
-	long gap = find_gap();
-	struct deadline limit = deadline_slice(deadline_within_part(deadline, 4), GAPS_MAX * gap);
-	struct pollfd polled = { .fd = listener, .events = POLLIN };
-	int count = 0;
-
-	while (listener >= 0 && count < QUEUE_BATCH_MAX - 1) {
-		int fd = accept4(listener, NULL, NULL, SOCK_CLOEXEC);
-
-		if (fd >= 0)
-			ret[count++] = fd;
-		else if (errno != EAGAIN ||
-			 deadline_poll(deadline_within(&limit, gap), &polled, 1) < 0)
-			break;
-	}
-	return count;
-}
-
-static void collect_requests(
-	int listener, const struct deadline *deadline, struct queue_batch *batch)
-{
-	int sockets[QUEUE_BATCH_MAX - 1];
-	int count = accept_all(listener, deadline, sockets);
-
-	for (int i = 0; i < count; i++) {
-		auto_close int fd = sockets[i];
+	while (batch->count < QUEUE_BATCH_MAX) {
+		auto_close int fd = accept4(listener, NULL, NULL, SOCK_CLOEXEC);
 		char text[QUEUE_TEXT_MAX];
 
+		if (fd < 0)
+			return;
 		if (is_abandoned(fd) || !receive_text(fd, text))
 			continue;
 		batch->texts[batch->count] = strdup(text);
@@ -138,7 +100,7 @@ static int lead(const struct deadline *deadline, struct queue_batch *batch)
 	while (lock == -ETIMEDOUT && deadline_left(deadline) > 0);
 	batch->lock = lock < 0 ? -1 : lock;
 	if (lock != -ETIMEDOUT)
-		collect_requests(listener, deadline, batch);
+		collect_requests(listener, batch);
 	unlink(address.sun_path);
 	return lock == -ETIMEDOUT ? lock : QUEUE_LEADER;
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
 /*
- * Group commit for the helper `constraint`. When a host is lost, DRBD starts one handler for each
- * resource, and each starts a helper. One of these helpers, the leader, answers all requests that
- * are waiting; the others send theirs through a socket in STATE_DIR.
+ * Shared reads of the CIB for the helper `constraint`. When a host is lost, DRBD starts one handler
+ * for each resource, and each starts a helper. One of these helpers, the leader, answers all
+ * requests that are waiting; the others send theirs through a socket in STATE_DIR.
  *
  * Two properties make a shared answer as good as a helper's own:
  * - A batch is closed before its leader reads the CIB, so no answer is older than its request.
