@@ -153,6 +153,9 @@ char *fence_constraint_write(const struct fence_view *view, const struct fence_n
 /* The addition to its rule that lets those in, too, who are shut out. The same. */
 char *fence_addition_write(const struct fence_view *view, const struct fence_names *names);
 
+/* An addition to a new rule that only spells out a default. The same. */
+char *fence_seal_write(const struct fence_view *view);
+
 /*
  * Reads in what "stonith_admin --history NODE --output-as=xml" prints when `target` was last turned
  * off or rebooted with success, in seconds of time(2). 0: never, or it cannot be understood.

@@ -473,6 +473,15 @@ char *fence_addition_write(const struct fence_view *view, const struct fence_nam
 	return write_text(rule);
 }
 
+char *fence_seal_write(const struct fence_view *view)
+{
+	xmlNode *rule = xmlNewNode(NULL, BAD_CAST "rule");
+
+	set_id(rule, view, "rule");
+	set_attribute(rule, "boolean-op", "and");
+	return write_text(rule);
+}
+
 /* Events are children of the result itself or of lists in it. */
 static long long find_newest(const xmlNode *parent, const char *target)
 {

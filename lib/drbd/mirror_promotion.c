@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/cleanup.h"
+#include "base/state.h"
 #include "cib/pacemaker.h"
 #include "device_writer.h"
 #include "mirror_promotion.h"
@@ -105,6 +106,15 @@ static int carry_out(enum promote_state step, struct mirror *mirror, const struc
 	return r;
 }
 
+/* `relevo recover` holds this lock while it promotes a replica and demotes it again. */
+static int lock_promotion(const struct mirror *mirror, const struct deadline *deadline)
+{
+	char name[DRBD_NAME_MAX + 16];
+
+	snprintf(name, sizeof(name), "promotion-%.127s", mirror->resource);
+	return state_lock(name, deadline);
+}
+
 enum mirror_role_change mirror_become_primary(struct mirror *mirror, const struct mirror_wish *wish,
 	const struct deadline *deadline, const char **ret_hint)
 {
@@ -112,8 +122,12 @@ enum mirror_role_change mirror_become_primary(struct mirror *mirror, const struc
 	struct mirror_facts facts = { 0 };
 	struct promote_fsm fsm = { .wish = *wish };
 	struct promote_event event = { .drbd = &mirror->drbd, .facts = &facts, .refusal = refusal };
+	auto_close int lock = wish->secondary ? -1 : lock_promotion(mirror, deadline);
 	const char *why;
 
+	*ret_hint = NULL;
+	if (lock == -ETIMEDOUT)
+		return fail(mirror, -EAGAIN, "another promotion has not ended");
 	for (;;) {
 		enum promote_state step = promote_fsm_next(&fsm, &event, &why, ret_hint);
 

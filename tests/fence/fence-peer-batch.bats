@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: GPL-2.0-or-later
 # in: node
-# fence-peer-batch: requests to the helper `constraint` that wait at the same time share their calls of Pacemaker.
+# fence-peer-batch: requests to the helper `constraint` that wait at the same time share their reads of the CIB.
 load ../support/stand-in-drbd.bash
 
 setup_file() {
@@ -10,7 +10,7 @@ setup_file() {
 
 setup() {
 	begin_failover 4
-	ASKED=() PEERS=()
+	ASKED=()
 }
 
 teardown() {
@@ -22,7 +22,7 @@ answer_of() { # NUMBER
 }
 
 ask() { # VERB NUMBER: in the background
-	"$HELPERS/constraint" <<<"$1"$'\n'"web-0$2"$'\n\n'"${PEERS[$2]:-kvm-01}"$'\nkvm-02\n30000' >"$STAND_INS/answer-$2" 3>&- 9>&- &
+	"$HELPERS/constraint" <<<"$1"$'\n'"web-0$2"$'\n\n'"kvm-01"$'\nkvm-02\n30000' >"$STAND_INS/answer-$2" 3>&- 9>&- &
 	ASKED[$2]=$!
 }
 
@@ -65,98 +65,21 @@ lose_race_at() { # OPTION
 	END
 }
 
-@test "four handlers share one update, its token rounds and one history, to place and to remove" {
+@test "four handlers share their reads and one history, and each change follows a token round" {
 	queue_up place 1 2 3 4
 	open_gate
 	[ "$(constraints)" = "web-01 web-02 web-03 web-04" ]
 	for number in 1 2 3 4; do
 		[[ $(answer_of $number) == "ok web-0$number-mirrors "*" kvm-01 kvm-02 1 1 1 1 1 1 0 0 kvm-02" ]]
 	done
-	[ "$(cut -d ' ' -f 1,2 "$CALLS" | paste -sd ,)" = \
-		"crm_node,cibadmin --query,quorum round,cibadmin --modify,quorum round,cibadmin --modify,quorum round,cibadmin --create,cibadmin --query,quorum round,stonith_admin --history" ]
-	[ "$(epoch)" = 4 ]
+	[[ $(count_calls crm_node) == 1 && $(count_calls 'cibadmin --query') == 2 && $(count_calls stonith_admin) == 1 ]]
+	[[ $(epoch) == 9 && $(count_calls 'quorum round') == 9 ]]
 	: >"$CALLS"
 	queue_up remove 1 2 4
 	open_gate
 	[ "$(constraints)" = web-03 ]
 	[[ $(answer_of 4) == "ok web-04-mirrors "*" kvm-01 - 1 1 1 1 1 0 0 0 kvm-02" ]]
-	[ "$(count_calls 'cibadmin --delete')" = 1 ]
-}
-
-changes() {
-	grep '^cibadmin --[^q]' "$CALLS" | cut -c 12- | paste -sd ' '
-}
-
-@test "the added epochs precede an update against a lost peer, and follow each single one against a member" {
-	sed -i 's/in_ccm="false".*expected="down"/in_ccm="false" crmd="offline" join="member" expected="member"/' "$CIB"
-	queue_up place 1 2
-	open_gate
-	sed -i 's/in_ccm="false" crmd="offline"/in_ccm="true" crmd="online"/' "$CIB"
-	queue_up place 3 4
-	open_gate
-	queue_up remove 1 2
-	open_gate
-	queue_up remove 3
-	open_gate
-	[ "$(changes)" = "modify modify create create bump create bump delete-all bump delete bump" ]
-}
-
-@test "a shared update outweighs one change by each host of a minority, and an election" {
-	for id in 4 5 6 7; do
-		sed -i "s|<node id=\"3\"|<node id='$id' uname='kvm-0$id'/>&|
-			s|<node_state id=\"3\"|<node_state id='$id' uname='kvm-0$id' in_ccm='true' join='member'/>&|" "$CIB"
-	done
-	queue_up place 1 2
-	open_gate
-	[[ $(count_calls 'cibadmin --create') == 1 && $(epoch) == 6 ]]
-}
-
-@test "nothing is shared while a third node with an older release is away or joining, or beside a promotable clone" {
-	for edit in '/<node_state id="3"/s/in_ccm="true"/in_ccm="false"/' '/<node_state id="3"/s/join="member"/join="down"/' \
-		's|<clone id="web-04-mirrors">|&<meta_attributes id="m"><nvpair id="p" name="promotable" value="true"/></meta_attributes>|'; do
-		begin_failover 4
-		sed -i "$edit" "$CIB"
-		queue_up place 1 2
-		open_gate
-		[ "$(changes)" = "modify create modify create" ]
-	done
-}
-
-@test "during an upgrade to Pacemaker 3, nothing is shared, and no sum is used" {
-	sed -i 's|\(<node_state id="3".*\)/>|\1><transient_attributes id="3"><instance_attributes id="s3"><nvpair id="f3" name="#feature-set" value="3.20.1"/></instance_attributes></transient_attributes></node_state>|' "$CIB"
-	queue_up place 1 2
-	open_gate
-	[ "$(changes)" = "bump create bump create" ]
-}
-
-@test "against a peer with an older release, each constraint gets an update of its own" {
-	give_peer_older_release
-	queue_up place 1 2 3
-	open_gate
-	[[ $(constraints) == "web-01 web-02 web-03" && $(epoch) == 7 ]]
-}
-
-@test "a request against such a peer is carried out beside a shared update" {
-	PEERS[2]=quorum
-	queue_up place 1 2 3
-	open_gate
-	[[ $(constraints) == "web-01 web-02 web-03" && $(count_calls 'cibadmin --create') == 2 ]]
-}
-
-@test "unfence-peer declares this host's release once, and keeps an administrator's value" {
-	ask look 1
-	wait $!
-	[ "$(epoch)" = 1 ]
-	for _ in 1 2; do
-		queue_up tidy 1 2
-		open_gate
-	done
-	[[ $(count_calls crm_attribute) == 1 && $(answer_of 2) == "ok web-02-mirrors "* ]]
-	[ "$(crm_attribute --node kvm-02 --name relevo-shared-updates --query --quiet)" = 1 ]
-	crm_attribute --node kvm-02 --name relevo-shared-updates --update 0
-	queue_up tidy 1
-	open_gate
-	[ "$(crm_attribute --node kvm-02 --name relevo-shared-updates --query --quiet)" = 0 ]
+	[ "$(count_calls 'cibadmin --delete')" = 3 ]
 }
 
 # As a joining node does, each file other-* gets all changes.
@@ -170,31 +93,20 @@ mirror_changes() {
 	END
 }
 
-@test "a joining node gets the epochs with the constraints, or neither if it has placed one of them itself" {
-	for requests in 2 "1 2 3"; do
-		begin_failover 4
-		cp "$CIB" "$STAND_INS/before"
-		printf '%s\n' place web-02 kvm-01 kvm-02 kvm-01 30000 | "$HELPERS/constraint"
-		sed 's/ epoch="3"/ epoch="2"/' "$CIB" >"$STAND_INS/other-own.xml"
-		sed 's/ epoch="1"/ epoch="0"/' "$STAND_INS/before" >"$STAND_INS/other-old.xml"
-		sed 's/ epoch="1"/ epoch="2"/' "$STAND_INS/before" >"$STAND_INS/other-new.xml"
-		cp "$STAND_INS/before" "$CIB"
-		mirror_changes
-		# shellcheck disable=SC2086 # a list
-		queue_up place $requests
-		open_gate
-		[[ $(epoch) -ge 3 && $(CIB=$STAND_INS/other-own.xml epoch) == 2 ]]
-		[[ $(CIB=$STAND_INS/other-old.xml epoch) == $(($(epoch) - 1)) ]]
-		[[ $(CIB=$STAND_INS/other-new.xml epoch) == $(($(epoch) + 1)) ]]
-		[ "$(CIB=$STAND_INS/other-new.xml constraints)" = "$(constraints)" ]
-	done
-}
-
-@test "an epoch above Pacemaker's largest sum is raised too" {
-	sed -i 's/ epoch="1"/ epoch="2000000"/' "$CIB"
-	queue_up place 1 2
+@test "a joining node gets both changes of a constraint, or neither if it has the opposite one" {
+	cp "$CIB" "$STAND_INS/before"
+	printf '%s\n' place web-02 kvm-01 kvm-02 kvm-01 30000 | "$HELPERS/constraint"
+	sed 's/ epoch="3"/ epoch="2"/' "$CIB" >"$STAND_INS/other-own.xml"
+	sed 's/ epoch="1"/ epoch="0"/' "$STAND_INS/before" >"$STAND_INS/other-old.xml"
+	sed 's/ epoch="1"/ epoch="2"/' "$STAND_INS/before" >"$STAND_INS/other-new.xml"
+	cp "$STAND_INS/before" "$CIB"
+	mirror_changes
+	queue_up place 2
 	open_gate
-	[[ $(epoch) == 2000003 && $(constraints) == "web-01 web-02" ]]
+	[[ $(epoch) -ge 3 && $(CIB=$STAND_INS/other-own.xml epoch) == 2 ]]
+	[[ $(CIB=$STAND_INS/other-old.xml epoch) == $(($(epoch) - 1)) ]]
+	[[ $(CIB=$STAND_INS/other-new.xml epoch) == $(($(epoch) + 1)) ]]
+	[ "$(CIB=$STAND_INS/other-new.xml constraints)" = "$(constraints)" ]
 }
 
 @test "a node that has lost its quorum unnoticed, waits for it, or cannot ask Corosync changes nothing" {
@@ -230,18 +142,8 @@ expect_one_epoch_after_cut() { # VERB CHANGES
 }
 
 @test "a node that is cut off during any change ends one epoch ahead" {
-	expect_one_epoch_after_cut place 3
+	expect_one_epoch_after_cut place 4
 	expect_one_epoch_after_cut remove 2
-	begin_failover 4
-	give_peer_older_release
-	expect_one_epoch_after_cut place 6
-}
-
-@test "no constraint is created if the epoch cannot be raised" {
-	echo "case \$1 in --bump | --modify) exit 1 ;; esac" >"$STAND_INS/before-cibadmin"
-	queue_up place 1 2
-	open_gate
-	[[ $(answer_of 1) == error* && $(answer_of 2) == error* && -z $(constraints) ]]
 }
 
 @test "a change waits for that of another helper on this host" {
@@ -251,34 +153,20 @@ expect_one_epoch_after_cut() { # VERB CHANGES
 	[[ $output == error* && $(count_calls 'cibadmin --query') -ge 1 && $(epoch) == 1 ]]
 }
 
-add_preference() { # NODE
+@test "unfence-peer deletes the start preference that an older release has left" {
 	cibadmin --create --scope constraints \
-		--xml-text "<rsc_location id='relevo-early-start-9' node='$1' score='100000' rsc-pattern='web'/>"
-}
-
-@test "a start preference is deleted if its process has ended or its node has left, and not before" {
-	add_preference kvm-02
-	exec 8>/run/relevo/early-start.lock
-	flock 8
+		--xml-text "<rsc_location id='relevo-early-start-9' node='kvm-01' score='50000' rsc-pattern='web'/>"
+	queue_up look 1
+	open_gate
+	grep -q relevo-early-start "$CIB"
 	queue_up tidy 1
 	open_gate
-	[ "$(preference)" = "kvm-02 web" ]
-	flock --unlock 8
-	queue_up tidy 1
-	open_gate
-	[ -z "$(preference)" ]
-	add_preference kvm-01
-	queue_up place 1
-	open_gate
-	[ -z "$(preference)" ]
-	add_preference quorum
-	queue_up tidy 1
-	open_gate
-	[ "$(preference)" = "quorum web" ]
+	run -1 grep relevo-early-start "$CIB"
+	grep -q 'rsc_location id="none"' "$CIB"
 }
 
 @test "if the token round after the update finds no quorum, every handler of the batch is told" {
-	echo "[ \$1 != --create ] || echo ok no >$STAND_INS/quorum" >"$STAND_INS/before-cibadmin"
+	echo "! grep -q fence-by-handler-web-02 $CIB || echo ok no >$STAND_INS/quorum" >"$STAND_INS/before-cibadmin"
 	queue_up place 1 2
 	open_gate
 	[[ $(answer_of 1) == *" kvm-01 kvm-02 1 0 1 1 1 1 "* && $(answer_of 2) == *" kvm-01 kvm-02 1 0 1 1 1 1 "* ]]
@@ -287,7 +175,7 @@ add_preference() { # NODE
 @test "the peer's constraint of the last moment fails one request, and stays" {
 	for verb in place remove; do
 		rm -rf "$STAND_INS/raced"
-		lose_race_at "$([ $verb = place ] && echo --create || echo --delete-all)"
+		lose_race_at "$([ $verb = place ] && echo --create || echo --delete)"
 		queue_up $verb 1 2 3
 		open_gate
 		[[ $(answer_of 1) == ok* && $(answer_of 2) == error* && $(answer_of 3) == ok* ]]
@@ -319,7 +207,7 @@ add_preference() { # NODE
 @test "a removal whose handler has given up is complete before the next request is looked at" {
 	queue_up place 1 2
 	open_gate
-	hold_cibadmin --delete-all
+	hold_cibadmin --delete
 	queue_up remove 1 2
 	exec 9>&-
 	until_true 20 test -e "$STAND_INS/held"

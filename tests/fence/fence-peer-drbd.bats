@@ -265,7 +265,7 @@ follow_remedy() { # PART-OF-ITS-CONDITION
 	until_true 60 returned_more a 1 0
 	lab kill b
 	lab wait-fenced b
-	until_true 60 explained "the constraint is unconfirmed"
+	until_true 60 explained "not known to be current"
 	until_true 60 eval 'lab run a drbdadm primary r0 2>&1 | grep "Need access to UpToDate data"'
 	[ "$(returned a '[457]')" = 0 ]
 
@@ -275,7 +275,7 @@ follow_remedy() { # PART-OF-ITS-CONDITION
 	[[ $output == *"a is in the cluster"*"may be stale"* && $output != *cibadmin* ]] || fail "$output"
 	[[ $(bitmap_uuid b) == *[1-9A-F]* ]]
 	until_true 60 eval '[ "$(bitmap_uuid a)" = 0000000000000000 ]'
-	until_true 60 follow_remedy "this replica is unchanged"
+	until_true 60 follow_remedy "the constraint is stale"
 	until_true 120 is_primary b
 	lab lose a,b 0 replication
 	healed b
@@ -284,7 +284,7 @@ follow_remedy() { # PART-OF-ITS-CONDITION
 	[ "$(lab run a dd if=/dev/drbd0 bs=4096 count=1 status=none | tr -d '\0')" = newer ]
 }
 
-@test "a primary that fails just after it has barred its peer is accepted by the remedy of --explain" {
+@test "a primary that fails just after it has barred its peer waits until an administrator accepts it" {
 	lab run a sh -ec "printf '%s\n' '#!/bin/sh' '$HANDLER' 'sleep 600' >/etc/drbd.d/slow; chmod +x /etc/drbd.d/slow"
 	HANDLER=/etc/drbd.d/slow configure a resource-and-stonith
 	lab lose a,b 100 replication
@@ -295,7 +295,7 @@ follow_remedy() { # PART-OF-ITS-CONDITION
 	until_true 60 returned_more a 1 0
 	[ "$(bitmap_uuid b)" = 0000000000000000 ]
 	lab run b drbdadm outdate r0
-	until_true 60 follow_remedy "peer is Secondary and unchanged"
+	until_true 60 lab run a sh -c 'flock /run/relevo/accept-r0.lock drbdadm primary r0 && drbdadm secondary r0'
 	lab run c crm_resource --cleanup --resource r0 --operation promote
 	until_true 120 is_primary a
 	lab lose a,b 0 replication

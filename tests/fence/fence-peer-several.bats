@@ -303,12 +303,11 @@ allowed() {
 	[[ $output == *"peer        c has left the cluster and is down, its disk is DUnknown"* ]]
 }
 
-@test "with several peers no constraint is unconfirmed, and --explain offers no remedy" {
+@test "with several peers a Consistent disk is refused too, and --explain offers no remedy" {
 	disks UpToDate 1:DUnknown 2:DUnknown
 	run -4 call 0 fence-peer 1 0x00000001
-	rm -f /run/relevo/excluded-r0
 	ROLE=Secondary SUSPENDED=no disks Consistent 1:DUnknown 2:DUnknown
-	run -4 call 0 fence-peer 1 0x00000000
+	run -1 call 0 fence-peer 1 0x00000000
 	ROLE=Secondary SUSPENDED=no disks Outdated 1:DUnknown 2:DUnknown
 	run -0 with_drbd9 a $HANDLER --explain r0 b
 	[[ $output != *remedy* ]] || fail "$output"

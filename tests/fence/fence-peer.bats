@@ -123,7 +123,7 @@ write_cib_without_c() {
 	fence_twice "2026-11-21 11:40:25Z" "2026-11-21 12:40:25Z"
 	run -0 ask look a c a
 	[[ $output == "ok "*" 0 0" ]]
-	run -0 eval "printf '%s\n' look r0 a c a 30000 '' '' '' '' '' '' 1 | $HELPER"
+	run -0 ask place a c a
 	[[ $output == "ok "*" 1795264825 0" ]]
 }
 
@@ -366,45 +366,27 @@ set_properties() {
 	fake_disks DUnknown
 	sed -i 's/role:Primary suspended:fencing/role:Secondary/; s/disk:UpToDate/disk:Consistent/' \
 		"$BATS_TEST_TMPDIR/bin/drbdsetup"
-	mkdir -p /run/relevo
-	printf '%s\n' "relevo-state 1" resource=r0 >/run/relevo/mirror-r0
-	rm -f /run/relevo/unfenced-r0
 	run -1 call_handler c
 	[[ $output == *"this node's disk is not UpToDate: the peer may have newer data"* ]] || fail "$output"
-	echo follows=yes >>/run/relevo/mirror-r0 # it has seen c, as primary
-	run -7 call_handler c
-	rm /run/relevo/mirror-r0
 }
 
 boot_with_consistent_disk() {
-	rm -f /run/relevo/excluded-r0
 	fake_disks DUnknown
 	sed -i 's/role:Primary suspended:fencing/role:Secondary/; s/disk:UpToDate/disk:Consistent/' \
 		"$BATS_TEST_TMPDIR/bin/drbdsetup"
 }
 
-# a has booted with a CIB that lacks the constraint of b, and has replaced the cluster's.
-return_with_cib() { # SCORE-OF-B [ADJUST-MASTER-SCORE]
+@test "a Consistent disk is refused at once, whether the peer answers, is lost or was fenced" {
 	write_cib pacemaker-3.9
-	crm_attribute --node b --lifetime reboot --name master-r0 --update "$1"
-	[ -z "${2-}" ] || crm_resource --resource r0 --set-parameter adjust_master_score --parameter-value "$2"
 	boot_with_consistent_disk
-}
-
-@test "a Consistent disk is not promoted while the peer's score shows that it has continued alone" {
-	return_with_cib 10000
-	run -1 call_handler b
-	[[ $output == *"the peer may have newer data"* ]] || fail "$output"
-	for invalid in "5 10 20000 10000" "+5 10 20000 30000" "5 10 20000 30000 40000"; do
-		return_with_cib 10000 "$invalid"
-		run -1 call_handler b
+	for peer in b c; do
+		run -1 call_handler $peer
+		[[ $output == *"the peer may have newer data"* ]] || fail "$output"
 	done
-	return_with_cib 4 "1 2 3 4"
-	OCF_RESKEY_CRM_meta_on_node=a run -1 call_handler b
-	fake_disks DUnknown # a primary that has just lost the link, before the peer has lowered its score
-	run -4 call_handler b
-	return_with_cib 1000
-	run -4 call_handler b
+	write_cib_without_c
+	fence_twice "2026-11-21 11:40:25Z" "$(date -u '+%F %TZ')"
+	run -1 call_handler c
+	run -1 grep "$ID" "$CIB_file"
 }
 
 @test "a constraint that this node has never used does not make its Consistent disk good" {
@@ -414,7 +396,7 @@ return_with_cib() { # SCORE-OF-B [ADJUST-MASTER-SCORE]
 	run -1 call_handler b # the peer has no score, as in a plain clone or on standby
 	[[ $output == *"the peer may have newer data"* ]] || fail "$output"
 	run -0 with_drbd9 a $HANDLER --explain r0
-	[[ $output == *"is not promoted"*"UpToDate/Outdated:"*"drbdadm outdate r0 && cibadmin --delete"*"$ID"* ]] || fail "$output"
+	[[ $output == *"not known to be current"*"recover --without"* ]] || fail "$output"
 
 	write_cib_without_c
 	ask place a c a
@@ -426,36 +408,15 @@ return_with_cib() { # SCORE-OF-B [ADJUST-MASTER-SCORE]
 	} 9>/run/relevo/accept-r0.lock
 }
 
-@test "the promotion of a Consistent disk can be repeated after it has placed its constraint" {
-	write_cib pacemaker-3.9
-	boot_with_consistent_disk
-	run -4 call_handler b
-	run -4 call_handler b
-	run -0 with_drbd9 a $HANDLER --explain r0 b
-	[[ $output != *warning* ]] || fail "$output"
-	fake_whole Primary
-	run -0 call_handler b unfence-peer
-	[ ! -e /run/relevo/excluded-r0 ]
-}
-
-@test "a Consistent disk is promoted although the exclusion cannot be recorded" {
-	write_cib pacemaker-3.9
-	boot_with_consistent_disk
-	mkdir -p /run/relevo/excluded-r0
-	run call_handler b
-	rmdir /run/relevo/excluded-r0
-	[ "$status" = 4 ] || fail "$output"
-}
-
 @test "--explain offers to accept a disk only if it is not Outdated" {
 	write_cib pacemaker-3.9
 	run -4 call_handler b
 	boot_with_consistent_disk
 	run -0 with_drbd9 a $HANDLER --explain r0
-	[[ $output == *"drbdadm primary r0"*"recover --without"*"--cleanup --resource NAME --operation"* ]] || fail "$output"
+	[[ $output == *"recover --without"* ]] || fail "$output"
 	sed -i 's/disk:Consistent/disk:Outdated/' "$BATS_TEST_TMPDIR/bin/drbdsetup"
 	run -0 with_drbd9 a $HANDLER --explain r0
-	[[ $output == *"drbdadm outdate r0"* && $output != *"drbdadm primary"* && $output != *--without* ]] || fail "$output"
+	[[ $output == *"Outdated here"* && $output != *--without* ]] || fail "$output"
 }
 
 @test "--explain offers to reverse the constraint of an Outdated peer only if that peer is down" {
@@ -476,38 +437,6 @@ return_with_cib() { # SCORE-OF-B [ADJUST-MASTER-SCORE]
 	[[ $output == *"lets only this node be promoted"* && $output != *remedy* ]] || fail "$output"
 }
 
-@test "only the promotion of a Consistent disk confirms a constraint, and only its own" {
-	write_cib pacemaker-3.9
-	rm -f /run/relevo/excluded-r0
-	run -4 call_handler b
-	[ ! -e /run/relevo/excluded-r0 ] # the replica can return as Consistent without a boot
-	write_cib pacemaker-3.9
-	boot_with_consistent_disk
-	run -4 call_handler b
-	sed -i 's/r0/r1/g' "$CIB_file" "$BATS_TEST_TMPDIR/bin/drbdsetup"
-	rm -f "$CIB_file.sig"
-	run -0 with_drbd9 a $HANDLER --explain r1
-	[[ $output == *"is unconfirmed"* ]] || fail "$output"
-}
-
-@test "an unconfirmed constraint is refused without waiting for the fencing of the peer" {
-	write_cib pacemaker-3.9
-	ask place a c a
-	boot_with_consistent_disk
-	run -1 call_handler c --timeout 2
-	[[ $output == *"constraint is unconfirmed"* ]] || fail "$output"
-}
-
-@test "an unreadable record confirms no constraint" {
-	write_cib pacemaker-3.9
-	ask place a b a
-	boot_with_consistent_disk
-	mkdir -p /run/relevo/excluded-r0
-	run call_handler b
-	rmdir /run/relevo/excluded-r0
-	[ "$status" = 1 ] || fail "$output"
-}
-
 has_no_remedy() { # CONSTRAINT'S-NODE DISK PEER'S-DISK
 	write_cib_without_c
 	if [ "$1" = a ]; then ask place a c a; else ask place c a c; fi
@@ -518,21 +447,10 @@ has_no_remedy() { # CONSTRAINT'S-NODE DISK PEER'S-DISK
 }
 
 @test "--explain has no remedy against a constraint that agrees with the disks" {
-	rm -f /run/relevo/excluded-r0
 	has_no_remedy a UpToDate Outdated
 	has_no_remedy c UpToDate DUnknown
 	has_no_remedy c Consistent DUnknown
 	has_no_remedy c Outdated Outdated
-}
-
-@test "each remedy of --explain gives up the replica that is unchanged" {
-	write_cib pacemaker-3.9
-	ask place a b a
-	boot_with_consistent_disk
-	run -0 with_drbd9 a $HANDLER --explain r0
-	grep -A1 "If this replica is unchanged" <<<"$output" | grep "drbdadm outdate r0 && "
-	grep -A1 "if the peer is Secondary and unchanged, run drbdadm outdate r0 there" <<<"$output" |
-		grep "flock /run/relevo/accept-r0.lock drbdadm primary r0 && drbdadm secondary r0"
 }
 
 @test "--explain offers a frozen primary to delete a constraint only if its owner is down" {
@@ -564,10 +482,8 @@ changes() { # of the configuration, since write_cib
 	[ "$(changes)" = 2 ]
 	write_cib_without_c
 	sed -i '/<nodes>/s|<node id="2" uname="b"/>||' "$CIB_file"
-	late --create "grep -o ' epoch=\"[0-9]*' $CIB_file >$BATS_TEST_TMPDIR/before"
 	run -0 ask place a c a
 	[ "$(changes)" = 2 ]
-	grep -qx ' epoch="2' "$BATS_TEST_TMPDIR/before" # only the creation is saved to disk
 	run -0 ask place a c a
 	[ "$(changes)" = 2 ]
 }

@@ -62,15 +62,6 @@ epoch() {
 	xmllint --xpath 'string(/cib/@epoch)' $CIB
 }
 
-preference() { # the node and the pattern of the constraint of an early promotion
-	xmllint --xpath "normalize-space(concat(//*[starts-with(@id, 'relevo-early-start-')]/@node, ' ',
-		//*[starts-with(@id, 'relevo-early-start-')]/@rsc-pattern))" $CIB
-}
-
-give_peer_older_release() {
-	sed -i '/relevo-shared-updates/d' $CIB
-}
-
 describe_vm() { # NAME
 	cat <<-END
 		<clone id="$1-mirrors"><primitive id="$1-mirror" class="ocf" provider="relevo" type="mirror">
@@ -109,9 +100,7 @@ begin_failover() { # COUNT
 	done
 	cat >$CIB <<-END
 		<cib crm_feature_set="3.13.0" validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0"
-		 have-quorum="1"><configuration><crm_config/><nodes><node id="1" uname="kvm-01">
-		<instance_attributes id="n1"><nvpair id="n1-s" name="relevo-shared-updates" value="1"/></instance_attributes>
-		</node><node id="2" uname="kvm-02"/>
+		 have-quorum="1"><configuration><crm_config/><nodes><node id="1" uname="kvm-01"/><node id="2" uname="kvm-02"/>
 		<node id="3" uname="quorum"/></nodes><resources><primitive id="bmc" class="stonith" type="fence_ipmi"/>
 		$resources</resources><constraints><rsc_location id="none"
 		 rsc-pattern="web" node="quorum" score="-INFINITY" resource-discovery="never"/></constraints></configuration>

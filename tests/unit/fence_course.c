@@ -45,9 +45,9 @@ static void members(void)
 
 	is(facts, FENCE_OUTDATED, "a peer that answers, constraint in place: 4");
 	facts.disks.here = facts.disks.data = DRBD_CONSISTENT;
-	is(facts, FENCE_OUTDATED, "... a Consistent disk is good enough");
+	is(facts, FENCE_FAILED, "... a Consistent disk is not good enough");
 	facts.disks.here = facts.disks.data = DRBD_OUTDATED;
-	is(facts, FENCE_FAILED, "... an Outdated one is not");
+	is(facts, FENCE_FAILED, "... nor is an Outdated one");
 	facts = good(PEER_MEMBER);
 	facts.cluster.ban = BAN_NONE;
 	is(facts, FENCE_PLACE, "... without a constraint: place it");
@@ -99,8 +99,6 @@ static void gone(void)
 	is(facts, FENCE_STONITH, "... was fenced: 7");
 	facts.disks.here = facts.disks.data = DRBD_CONSISTENT;
 	is(facts, FENCE_FAILED, "... and this disk is only Consistent: 1");
-	facts.cluster.informed = true;
-	is(facts, FENCE_STONITH, "... 7 if this node would know that the peer had gone on alone");
 	facts.disks.here = facts.disks.data = DRBD_OUTDATED;
 	is(facts, FENCE_FAILED, "... but this disk is Outdated");
 	facts.cluster.fenced = false;
@@ -222,6 +220,7 @@ static void several(void)
 	is(facts, FENCE_DOWN, "a peer outside the cluster: 5, and no constraint");
 	facts.disks.here = facts.disks.data = DRBD_CONSISTENT;
 	is(facts, FENCE_FAILED, "... but it may have newer data than a Consistent disk");
+	facts.disks.here = facts.disks.data = DRBD_UPTODATE;
 	facts.cluster.quorate = false;
 	is(facts, FENCE_WAIT, "... and never without quorum");
 }
@@ -375,6 +374,56 @@ static void back(void)
 		{ FENCE_READMIT, &fails });
 }
 
+static void by_reply(void)
+{
+	struct fence_facts facts = good(PEER_DOWN);
+
+	facts.cluster.ban = BAN_NONE;
+	facts.reply = REPLY_ABSENT;
+	is(facts, FENCE_DOWN, "a peer that keeps the rules and is down needs no constraint");
+	facts.disks.frozen = facts.disks.unconfirmed = true;
+	is(facts, FENCE_FAILED, "... but it must have confirmed the last resync");
+	facts.disks.unconfirmed = false;
+	facts.reply = REPLY_PRESENT;
+	is(facts, FENCE_REQUEST, "one that has only stopped Pacemaker is asked");
+	facts.reply = REPLY_NO;
+	is(facts, FENCE_FAILED, "... and may refuse");
+	facts.reply = REPLY_SILENT;
+	is(facts, FENCE_WAIT, "... or be silent");
+	facts = outvoted();
+	facts.reply = REPLY_ABSENT;
+	is(facts, FENCE_WAIT, "a majority that only the CIB shows does not count");
+}
+
+#define ASKING(...)                                                                                \
+	(&(struct fence_answer){ MIRROR(DRBD_DUNKNOWN, .asks_peer = true, __VA_ARGS__) })
+#define FROZEN(...) ASKING(.primary = true, .frozen = true, __VA_ARGS__)
+#define REPLY(WORD) (&(struct fence_answer){ .reply = REPLY_##WORD })
+
+static void through_ringd(void)
+{
+	const struct fence_answer *sole = FROZEN(.sole = true);
+	const struct fence_answer *unfit[] = { FROZEN(.sole = false),
+		FROZEN(.sole = true, .migrating = true), FROZEN(.sole = true, .unconfirmed = true),
+		ASKING(.sole = true) };
+
+	STORY("a member outdates its disk, and the CIB is not read", FENCE_OUTDATED,
+		{ FENCE_ASK_DISKS, sole }, { FENCE_LOCATE, REPLY(PRESENT) },
+		{ FENCE_ASK_DISKS, sole }, { FENCE_OUTDATE, REPLY(YES) },
+		{ FENCE_ASK_DISKS, sole });
+	STORY("the only primary does not await the fencing of an excluded peer", FENCE_OUTDATED,
+		{ FENCE_ASK_DISKS, sole }, { FENCE_LOCATE, REPLY(EXCLUDED) },
+		{ FENCE_ASK_DISKS, sole });
+	for (int i = 0; i < 4; i++)
+		STORY("... any other node does", FENCE_FAILED, { FENCE_ASK_DISKS, unfit[i] },
+			{ FENCE_LOCATE, REPLY(EXCLUDED) }, { FENCE_LOOK, &missing },
+			{ FENCE_REST, &no }, { FENCE_ASK_DISKS, &down });
+	STORY("a peer of an older release gets the constraint", FENCE_STONITH,
+		{ FENCE_ASK_DISKS, sole }, { FENCE_LOCATE, REPLY(NO_SERVICE) },
+		{ FENCE_LOOK, &off }, { FENCE_ASK_DISKS, sole }, { FENCE_EXCLUDE, &off_out },
+		{ FENCE_ASK_DISKS, sole });
+}
+
 int main(void)
 {
 	by_disks(DRBD_UPTODATE, DRBD_UPTODATE, FENCE_FAILED);
@@ -395,5 +444,7 @@ int main(void)
 	frozen();
 	back();
 	old();
+	by_reply();
+	through_ringd();
 	return done();
 }

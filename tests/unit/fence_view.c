@@ -30,10 +30,6 @@ static void both_ways(void)
 	strcat(text, " 1 more");
 	same(fence_view_parse(&got, text), 0, "what a newer helper adds");
 	ok(memcmp(&got, &view, sizeof(got)) == 0, "... changes nothing");
-	view.peer_is_best = true;
-	fence_view_format(&view, text, sizeof(text));
-	ok(fence_view_parse(&got, text) == 0 && memcmp(&got, &view, sizeof(got)) == 0,
-		"the peer's score follows the node's name");
 	ok(fence_view_parse(&got, "ms id-r0-ms b a,c 1 0 1 1 4 4 1795261225") == 0 && !got.watchdog,
 		"the answer of the helper of 0.19.0 is understood");
 }

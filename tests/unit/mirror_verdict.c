@@ -56,7 +56,7 @@ static void test_out_of_date(void)
 	drbd.role = DRBD_SECONDARY;
 	drbd.peer[0].connection = DRBD_CONNECTING;
 	drbd.disk = DRBD_CONSISTENT;
-	same_text(mirror_verdict(&drbd, 0).codes, "1 bad-disk", "Consistent");
+	same_text(mirror_verdict(&drbd, 0).codes, "1 bad-disk unverified", "Consistent");
 	drbd.disk = DRBD_INCONSISTENT;
 	same_text(mirror_verdict(&drbd, 0).codes, "1 bad-disk out-of-date", "Inconsistent");
 	drbd.disk = DRBD_OUTDATED;

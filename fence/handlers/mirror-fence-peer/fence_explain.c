@@ -82,11 +82,15 @@ static void explain_frozen(const struct fence_inquiry *inquiry, const struct fen
 	putchar('\n');
 }
 
-static void explain_unverified(void)
+static void explain_unverified(const char *resource, const struct fence_view *view)
 {
 	printf("warning     this replica is not known to be current, so it does not continue alone\n"
 	       "remedy      let DRBD connect, with both disks attached. To give up all that the peer wrote alone instead:\n"
 	       "              relevo recover --without=PEER\n");
+	if (view->ban == BAN_PEER)
+		printf("            If drbdadm dstate %s on the peer shows only UpToDate/Outdated, the constraint is stale:\n"
+		       "              " DELETE_CONSTRAINT "\n",
+			resource, view->constraint);
 }
 
 /* DRBD calls no handler for an Outdated peer, so nothing would replace a deleted constraint. */
@@ -104,8 +108,8 @@ static void explain_stale(const struct fence_inquiry *inquiry, const struct fenc
 static void explain_doubts(const struct fence_inquiry *inquiry, const struct fence_view *view,
 	const struct fence_disks *disks)
 {
-	if (disks->here == DRBD_CONSISTENT || inquiry->drbd.unverified)
-		explain_unverified();
+	if (view->ban != BAN_US && (disks->here == DRBD_CONSISTENT || inquiry->drbd.unverified))
+		explain_unverified(inquiry->call.resource, view);
 	else if (view->ban == BAN_US && disks->here == DRBD_UPTODATE &&
 		 disks->best == DRBD_OUTDATED)
 		explain_stale(inquiry, view);

@@ -114,18 +114,19 @@ static bool allows_this_node(const struct fence_view *view)
 }
 
 /*
- * A peer that is cut off may have made one change of its own (cib_change.h). This second change,
- * which only spells out a default, keeps that peer's CIB from erasing the constraint.
+ * A peer that is cut off may have made one change of its own (cib_change.h). This second change
+ * keeps that peer's CIB from erasing the constraint.
  */
 static void seal_constraint(struct constraint_request *request, const struct deadline *deadline)
 {
+	auto_free char *text = fence_seal_write(&request->view);
 	char path[XPATH_MAX];
-	const char *modify[] = { "cibadmin", "--modify", "--xpath", path, "--xml-text",
-		"<rule boolean-op='and'/>", NULL };
+	const char *modify[] = { "cibadmin", "--modify", "--xpath", path, "--xml-text", text,
+		NULL };
 	const char *bump[] = { "cibadmin", "--bump", NULL };
 
 	write_path(request, true, "/rule", path);
-	run_change(request, request->view.ban == BAN_OTHER ? bump : modify, deadline);
+	run_change(request, request->view.ban == BAN_OTHER || !text ? bump : modify, deadline);
 }
 
 void constraint_change(struct constraint_request *request, const struct deadline *deadline)

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 # lab: uml
 # night: a failover and a resync of three VMs
-# mirror-failover: the early promotion of domain_early_promotion.h on real DRBD. vm2 has two resources. It is ordered after a
-# resource that cannot start on b, so its replicas are promoted early there, and it waits for a, which is its home.
+# mirror-failover: a failover on real DRBD without ringd, so with constraints. vm2 has two resources. It is ordered
+# after a resource that cannot start on b, so it waits for a, which is its home.
 REPLICATION=10.141.1
 load ../../support/drbd.bash
 
@@ -73,10 +73,6 @@ has_constraints() { # COUNT
 	[ "$(lab run c cibadmin --query | grep -c '<rsc_location id="drbd-fence-by-handler')" = "$1" ]
 }
 
-has_preference() {
-	lab run c cibadmin --query | grep -q 'id="relevo-early-start-.*vm2'
-}
-
 setup_file() {
 	local node number
 	export STATE=$BATS_FILE_TMPDIR/state
@@ -93,7 +89,6 @@ setup_file() {
 	describe_cluster >"$STATE/log/a/cluster.crm"
 	lab run a crm --force configure load update /var/log/cluster.crm
 	until_true 240 runs_on a vm2
-	until_true 60 lab run c crm_attribute --node a --name relevo-shared-updates --query
 }
 
 teardown_file() {
@@ -104,29 +99,22 @@ setup() {
 	require_lab
 }
 
-@test "the first start promotes the replicas of the other VMs, and DRBD calls the handler once for each" {
+@test "each VM that starts bars the lost host, and the replicas of one that waits stay as they are" {
 	lab run a sh -c 'echo acknowledged | dd of=/dev/drbd3 bs=4096 conv=sync oflag=direct'
 	lab kill a
 	until_true 240 runs_on b vm1
-	has_constraints 4
-	has_preference
-	says b ' 2: cs:WFConnection ro:Secondary/Unknown ds:UpToDate/Outdated'
-	says b ' 3: cs:WFConnection ro:Secondary/Unknown ds:UpToDate/Outdated'
-	[ "$(lab run b dmesg | grep -c 'drbd1: role( Secondary -> Primary )')" = 2 ]
-	[ "$(lab run b dmesg | grep -c 'fence-peer helper returned 7')" = 4 ]
+	has_constraints 2
+	says b ' 2: cs:WFConnection ro:Secondary/Unknown ds:UpToDate/DUnknown'
+	says b ' 3: cs:WFConnection ro:Secondary/Unknown ds:UpToDate/DUnknown'
+	[ "$(lab run b dmesg | grep -c 'fence-peer helper returned 7')" = 2 ]
 	until_true 120 lab run c attrd_updater --name mirror-r3-state --node b --query
 }
 
-@test "a replica that was only promoted early is the sync source when the peer returns, its VM starts there, and its constraints go" {
-	lab run b drbdadm pause-sync r2 r3 # once it is in sync, the VM may go home
+@test "when the host returns, the waiting VM starts with all its writes, and the constraints go" {
 	lab on a
 	lab run a ln -sf /var/log/drbd.conf /etc/drbd.conf
 	until_true 300 eval 'runs_on a vm2 || runs_on b vm2'
-	runs_on b vm2
-	lab run b drbdadm resume-sync r2 r3
 	until_true 120 all_are_in_sync
 	until_true 120 has_constraints 0
-	until_true 60 eval '! has_preference'
-	lab run b dmesg | grep -q 'drbd3: Began resync as \(SyncSource\|PausedSyncS\)'
 	[ "$(lab run a dd if=/dev/vdd bs=4096 count=1 iflag=direct status=none | tr -d '\0')" = acknowledged ]
 }
