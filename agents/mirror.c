@@ -28,9 +28,9 @@
 #include "mirror/mirror_attributes.h"
 #include "mirror/mirror_score.h"
 #include "mirror/mirror_settings.h"
+#include "mirror/mirror_trust.h"
 #include "ocf/agent.h"
 #include "ocf/ocf.h"
-#include "ring/ring_ask.h"
 
 /* How often start looks whether the peers are connected, in ms. */
 #define PAUSE 100
@@ -82,17 +82,9 @@ static bool find_resource(void)
 	return resource != NULL;
 }
 
-/* DRBD 9 has other rules, and without Pacemaker no monitor would keep the proof up to date. */
-static bool keeps_proof(void)
-{
-	return pacemaker_is_caller() && !mirror_is_9(&mirror);
-}
-
 static void update_proof(void)
 {
-	if (keeps_proof() && !call.fault.code)
-		replica_proof_adopt(&mirror, is_by_consumer(), &call.deadline);
-	replica_proof_update(&mirror, &call.deadline);
+	mirror_trust_update(&mirror, is_by_consumer(), !call.fault.code, &call.deadline);
 }
 
 /* As mirror_look(). */
@@ -390,26 +382,6 @@ static void keep_connection(const struct mirror_verdict *verdict, bool is_new)
 			mirror.resource, mirror.why);
 }
 
-/* True for a trusted secondary without its peer, unless a failover needs the host's time. */
-static bool may_be_barred(void)
-{
-	const struct drbd *drbd = &mirror.drbd;
-
-	return keeps_proof() && drbd->role != DRBD_PRIMARY && drbd->disk == DRBD_UPTODATE &&
-	       !drbd->unverified && drbd->peers && drbd->peer[0].disk == DRBD_DUNKNOWN &&
-	       !failover_marker_is_set() && !(record.postponed && access(RING_SOCKET, F_OK) == 0);
-}
-
-/* In a detached process. A replica that has seen a constraint stays barred if the CIB loses it. */
-static void obey_constraint(void *data)
-{
-	struct deadline deadline = deadline_in(MIRROR_TOOL_TIMEOUT);
-
-	(void)data;
-	if (fence_shuts_out(&mirror.drbd, mirror.resource, NULL, &deadline))
-		replica_proof_revoke(mirror.resource, &deadline);
-}
-
 /*
  * DRBD lends the pages of a write to its socket, which keeps them when the peer is lost. blkback
  * then waits for the guest's pages when the guest ends, and never closes the device. The monitor
@@ -453,8 +425,8 @@ static enum ocf monitor(void)
 		verdict.code = mirror_verdict_for_consumer(verdict.code, &mirror.drbd);
 	if (is_by_consumer() && !call.probe)
 		keep_connection(&verdict, is_new);
-	if (may_be_barred())
-		detached_run(obey_constraint, NULL, 60);
+	if (call.recurring)
+		mirror_trust_watch(&mirror, record.postponed);
 	if (!*verdict.words || verdict.code == OCF_NOT_RUNNING)
 		return verdict.code;
 	code = mirror_report(&mirror, &record, &verdict, is_new);
@@ -554,8 +526,9 @@ static enum ocf bring_up(void)
 		mirror_record_judge(&record, &mirror);
 	if (was_up == 1 && record.split)
 		return OCF_SUCCESS; /* adjust would connect it */
-	r = was_up == 0 && keeps_proof() ? replica_proof_revoke(mirror.resource, &call.deadline)
-					 : 0;
+	r = was_up == 0 && mirror_trust_applies(&mirror)
+		    ? replica_proof_revoke(mirror.resource, &call.deadline)
+		    : 0;
 	if (r < 0)
 		return ocf_fail(OCF_ERR_GENERIC, 0, NULL,
 			"cannot start DRBD resource '%s': cannot write to " STATE_DIR ": %s",

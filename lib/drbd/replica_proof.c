@@ -14,9 +14,11 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/helper.h"
 #include "base/state.h"
 #include "replica_trust.h"
 #include "ring/ring_ask.h"
+#include "ring/ring_exclusion.h"
 
 #define NAME_SIZE (DRBD_NAME_MAX + 8)
 
@@ -66,6 +68,16 @@ static uint64_t read_last_exclusion(void)
 	if (r == 0)
 		return get_number(&membership, MEMBERSHIP_EXCLUDED);
 	return r == -ENOENT ? 0 : UINT64_MAX;
+}
+
+void replica_proof_check_exclusion(const struct deadline *deadline)
+{
+	const char *const fields[] = { NULL };
+	struct answer answer;
+
+	if (access(STATE_DIR "/" MEMBERSHIP_STATE, F_OK) == 0)
+		helper_ask("exclusion", fields, NULL,
+			deadline_within(deadline, MIRROR_TOOL_TIMEOUT), &answer);
 }
 
 /* False if there is no file. An exclusion of this host since the last save ends the trust. */
@@ -118,7 +130,7 @@ void replica_proof_adopt(
 	lock = lock_proof(mirror->resource, deadline);
 	if (lock < 0)
 		return;
-	if (!load_proof(mirror->resource, &proof))
+	if (!load_proof(mirror->resource, &proof) && !(asks_peer && read_last_exclusion()))
 		proof.trust = replica_trust_assume(&mirror->drbd);
 	set_number(&proof.state, "asks-peer", asks_peer);
 	save_trust(&proof, proof.trust);

@@ -31,6 +31,9 @@ void replica_proof_remove(const char *resource);
 
 bool replica_proof_asks_peer(const char *resource);
 
+/* While a ringd that has run here does not answer: finds out whether this host was excluded. */
+void replica_proof_check_exclusion(const struct deadline *deadline);
+
 /*
  * After mirror_look(): stores what the state proves, and sets its `unconfirmed` and `unverified`.
  * It may read the state again, and if the caller has set `config`, ask the peer.

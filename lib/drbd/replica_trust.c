@@ -86,9 +86,11 @@ struct replica_trust replica_trust_next(
 	bool is_primary = drbd->role == DRBD_PRIMARY;
 
 	trust.own = (trust.own & uptodate) | ahead_of_peer(drbd);
+	/* A sync source sees its peer as Consistent until it has sent its bitmap. */
+	trust.own |= uptodate & peer_disks(drbd, DRBD_CONSISTENT, DRBD_CONSISTENT);
 	/* The peer's disk can fall behind only while this node writes to a disk of its own. */
 	trust.peer = (trust.peer & detached_here(drbd)) | (is_primary ? 0 : following_peer(drbd));
-	/* A peer that cannot confirm the end of a resync keeps its constraint until then. */
+	/* If the peer cannot confirm the end of a resync, DRBD's comparison has to do. */
 	if (reply == REPLY_NO_SERVICE || (reply == REPLY_YES && replica_is_in_sync(drbd)))
 		trust.own |= following_peer(drbd);
 	/* DRBD gives a primary no other data than that which it has used (receive_uuids()). */

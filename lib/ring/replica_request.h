@@ -8,10 +8,6 @@
 
 #include "base/deadline.h"
 
-/* ringd's state file (state.h), and its key that changes whenever this host was excluded. */
-#define MEMBERSHIP_STATE    "membership"
-#define MEMBERSHIP_EXCLUDED "excluded"
-
 enum replica_request {
 	REQUEST_LOCATE,  /* can the peer be asked? The local ringd replies. */
 	REQUEST_SYNCED,  /* both disks are UpToDate here; are they on the peer, too? */

@@ -124,9 +124,21 @@ setup() {
 	lab run b kill_and_wait -KILL -x ringd # so it never gets the request to outdate its disk
 	lab run b pkill -CONT -x corosync      # no wait: the next lines wait for its membership
 	lab wait-online
+	run -1 on b $HANDLER
+	[[ $output == *"not known to be current"* ]] || fail "$output"
+	run -1 has_constraint
 	start_ringd b
 	until_true 30 hosts_see_each_other
 	on b grep ds:UpToDate/ /run/stand-ins/drbd
 	is_unverified b
 	run -1 is_unverified a
+}
+
+@test "a running ringd records an exclusion by itself, also for a replica that has no record yet" {
+	cut_link
+	lab cut b
+	until_true 60 is_unverified b
+	lab run b rm /run/relevo/trust-r0
+	run -190 monitor b
+	is_unverified b
 }

@@ -381,7 +381,7 @@ static void by_reply(void)
 	facts.cluster.ban = BAN_NONE;
 	facts.reply = REPLY_ABSENT;
 	is(facts, FENCE_DOWN, "a peer that keeps the rules and is down needs no constraint");
-	facts.disks.frozen = facts.disks.unconfirmed = true;
+	facts.disks.asks_peer = facts.disks.frozen = facts.disks.unconfirmed = true;
 	is(facts, FENCE_FAILED, "... but it must have confirmed the last resync");
 	facts.disks.unconfirmed = false;
 	facts.reply = REPLY_PRESENT;

@@ -57,6 +57,9 @@ static void test_own_disk(void)
 		"a diskless peer proves nothing");
 	ok(USABLE(NO, LINKED("Secondary/Primary", "UpToDate/Diskless"), ORPHAN),
 		"... unless it is primary");
+	ok(USABLE(NO,
+		   LINE(0, "cs:WFBitMapS ro:Secondary/Secondary ds:UpToDate/Consistent C r-----")),
+		"a sync source is trusted from the handshake on");
 	ok(USABLE(NO, ALONE("UpToDate/Outdated")), "the last host to run alone starts alone");
 	ok(!USABLE(YES, IN_SYNC, IDLE("Diskless/UpToDate"), IDLE("UpToDate/Diskless")),
 		"a disk that was detached is not trusted");

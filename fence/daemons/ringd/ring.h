@@ -68,11 +68,11 @@ struct ring {
 	uint64_t sequence;   /* of the last message sent */
 	uint64_t request_id; /* of the last request */
 	bool joined, quorate;
-	bool has_majority;          /* more than half of the nodes are members */
 	bool guests_known;          /* libvirt has listed all guests of this host */
 	bool crowded;               /* the table has no room for all hosts of the group */
 	uint32_t nodes[RING_NODES]; /* corosync's members, with or without a ringd */
 	size_t node_count;
+	size_t configured_nodes; /* 0: not known */
 	struct ring_queue queue;
 	struct ring_group *group;
 	struct ring_watch *watch;

@@ -16,7 +16,7 @@
 
 #include "base/log.h"
 #include "ring.h"
-#include "ring_exclusion.h"
+#include "ring/ring_exclusion.h"
 #include "ring_group.h"
 #include "ring_members.h"
 #include "ring_message.h"
@@ -110,7 +110,7 @@ static void change_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t num
 	if (!ring)
 		return;
 	ring_members_set_nodes(ring, members, count);
-	ring_exclusion_update(ring);
+	ring->configured_nodes = ring_exclusion_update();
 	if (ring->quorate == (quorate != 0))
 		return;
 	ring->quorate = quorate != 0;

@@ -49,7 +49,9 @@ static enum replica_reply locate(const struct ring *ring, const struct ring_host
 	if (ring_node_is_up(ring, host->id))
 		return deadline_now() - host->lost_instant < RESTART_MS ? REPLY_SILENT
 									: REPLY_NO_SERVICE;
-	return ring->has_majority ? REPLY_EXCLUDED : REPLY_ABSENT;
+	return ring->configured_nodes && 2 * ring->node_count > ring->configured_nodes
+		       ? REPLY_EXCLUDED
+		       : REPLY_ABSENT;
 }
 
 void ring_replica_ask(

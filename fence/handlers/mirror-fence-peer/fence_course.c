@@ -139,7 +139,7 @@ static enum fence_verdict judge_peer(const struct fence_facts *facts, const char
 
 	if (!is_out_of_reach(facts) && (is_down || !facts->disks.migrating))
 		return judge_reply(facts, ret_why);
-	if (keeps_rules && facts->disks.frozen && facts->disks.unconfirmed) {
+	if (facts->disks.asks_peer && facts->disks.frozen && facts->disks.unconfirmed) {
 		*ret_why = "the peer has not confirmed that this replica is in sync";
 		return FENCE_FAILED;
 	}

@@ -230,9 +230,11 @@ enum replica_reply fence_request(struct fence_inquiry *inquiry, enum replica_req
 		inquiry->silent_since = 0;
 	else if (reply == REPLY_SILENT && !inquiry->silent_since)
 		inquiry->silent_since = now;
-	return inquiry->silent_since && deadline_now() - inquiry->silent_since > SILENCE_MS
-		       ? REPLY_NO_SERVICE
-		       : reply;
+	if (inquiry->silent_since && deadline_now() - inquiry->silent_since > SILENCE_MS)
+		reply = REPLY_NO_SERVICE;
+	if (reply == REPLY_NO_SERVICE)
+		replica_proof_check_exclusion(&inquiry->deadline);
+	return reply;
 }
 
 bool fence_ask_peer(struct fence_inquiry *inquiry, const char *peer)

@@ -124,9 +124,13 @@ static void seal_constraint(struct constraint_request *request, const struct dea
 	const char *modify[] = { "cibadmin", "--modify", "--xpath", path, "--xml-text", text,
 		NULL };
 	const char *bump[] = { "cibadmin", "--bump", NULL };
+	bool is_new = text && request->view.ban != BAN_OTHER;
 
 	write_path(request, true, "/rule", path);
-	run_change(request, request->view.ban == BAN_OTHER || !text ? bump : modify, deadline);
+	if (is_new)
+		run_change(request, modify, deadline);
+	if (!is_new || request->change_error < 0)
+		run_change(request, bump, deadline);
 }
 
 void constraint_change(struct constraint_request *request, const struct deadline *deadline)

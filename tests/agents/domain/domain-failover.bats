@@ -21,6 +21,7 @@ setup() {
 
 teardown() {
 	rm -f /run/tools/{drbdadm,modprobe}
+	kill_and_wait -KILL -x mirror || [ $? = 1 ] # the monitors may have left no process
 }
 
 call() { # AGENT RESOURCE ACTION VARIABLE...
@@ -185,4 +186,12 @@ is_refused() {
 	flock 9
 	run -1 start 1 OCF_RESKEY_CRM_meta_timeout=1000
 	replica_is 1 "$LOST"
+}
+
+@test "a connection between two monitors is noticed, so that the replica can fail over" {
+	observe WFConnection Secondary/Unknown Consistent/DUnknown
+	set_replica 1 "$FOLLOWING"
+	until_true 10 grep -qx own=1 /run/relevo/trust-web-01
+	set_replica 1 "$LOST"
+	start 1
 }

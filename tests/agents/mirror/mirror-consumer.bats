@@ -337,8 +337,10 @@ cluster_is_whole() {
 	until_true 60 has_constraint
 	write_to a second
 	says a 'ro:Primary/Unknown ds:UpToDate/Outdated'
+	run ! lab run b drbdadm primary r0
+	says b 'ds:Outdated'
 	lab run a crm_resource --resource top --move --node b
-	until_true 60 says b 'ds:Outdated'
+	until_true 60 cluster_says c 'top.start.* on b'
 	until_true 60 is_made a
 	says b 'ro:Secondary'
 	lab run a crm_resource --resource top --clear

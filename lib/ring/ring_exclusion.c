@@ -8,13 +8,20 @@
 #include "ring_exclusion.h"
 
 #include <corosync/cmap.h>
+#include <errno.h>
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/cleanup.h"
 #include "base/state.h"
-#include "ring/replica_request.h"
+
+#define COROSYNC_2_MEMBERS "runtime.totem.pg.mrp.srp.members."
+
+#define CONNECT_TRIES 5
+#define RETRY_MS 100
 
 static size_t count_configured_nodes(cmap_handle_t cmap)
 {
@@ -34,20 +41,18 @@ static size_t count_configured_nodes(cmap_handle_t cmap)
 	}
 }
 
-/* 0 if it is not known. The second key is that of Corosync 2. */
-static uint32_t count_joins(cmap_handle_t cmap, uint32_t node)
+/* `key` is "PREFIX.ID.status". 0 if that node is not a member. */
+static uint32_t count_joins(cmap_handle_t cmap, const char *key)
 {
-	static const char *const prefixes[] = { "runtime", "runtime.totem.pg.mrp.srp" };
-	uint32_t joins;
+const char *suffix = strrchr(key, '.');
+char count_key[CMAP_KEYNAME_MAXLEN + 16];
+auto_free char *status = NULL;
+uint32_t joins;
 
-	for (size_t i = 0; i < 2; i++) {
-		char key[80];
-
-		snprintf(key, sizeof(key), "%s.members.%u.join_count", prefixes[i], node);
-		if (cmap_get_uint32(cmap, key, &joins) == CS_OK)
-			return joins;
-	}
-	return 0;
+if (!suffix || strcmp(suffix, ".status") != 0 || cmap_get_string(cmap, key, &status) != CS_OK || strcmp(status, "joined") != 0)
+return 0;
+snprintf(count_key, sizeof(count_key), "%.*s.join_count", (int)(suffix - key), key);
+return cmap_get_uint32(cmap, count_key, &joins) == CS_OK ? joins : 0;
 }
 
 /* A new Corosync counts from the beginning. */
@@ -63,26 +68,41 @@ static int find_corosync_pid(cmap_handle_t cmap)
 }
 
 /* Adds the members to `now`. Returns how many of them have stayed since `before`. */
-static size_t record_members(
-	const struct ring *ring, cmap_handle_t cmap, const struct state *before, struct state *now)
+static size_t record_members(cmap_handle_t cmap, const char *prefix, const struct state *before, struct state *now)
 {
-	int pid = find_corosync_pid(cmap);
-	size_t stayed = 0;
+int pid = find_corosync_pid(cmap);
+char key[CMAP_KEYNAME_MAXLEN + 1];
+cmap_iter_handle_t keys;
+size_t stayed = 0;
 
-	for (size_t i = 0; i < ring->node_count; i++) {
-		uint32_t joins = count_joins(cmap, ring->nodes[i]);
-		char key[24], value[32], old[32];
+if (cmap_iter_init(cmap, prefix, &keys) != CS_OK)
+return 0;
+while (cmap_iter_next(cmap, keys, key, NULL, NULL) == CS_OK) {
+uint32_t joins = count_joins(cmap, key);
+char node[32], value[32], old[32];
 
-		snprintf(key, sizeof(key), "node-%u", ring->nodes[i]);
-		snprintf(value, sizeof(value), "%d %u", pid, joins);
-		state_set(now, key, value);
-		stayed += joins && state_get(before, key, old, sizeof(old)) &&
-			  strcmp(old, value) == 0;
-	}
-	return stayed;
+if (!joins)
+continue;
+snprintf(node, sizeof(node), "node-%lu", strtoul(key + strlen(prefix), NULL, 10));
+snprintf(value, sizeof(value), "%d %u", pid, joins);
+state_set(now, node, value);
+stayed += state_get(before, node, old, sizeof(old)) && strcmp(old, value) == 0;
+}
+cmap_iter_finalize(cmap, keys);
+return stayed;
 }
 
-void ring_exclusion_update(struct ring *ring)
+static bool connect_cmap(cmap_handle_t *ret)
+{
+for (int i = 0; i < CONNECT_TRIES; i++) {
+if (cmap_initialize(ret) == CS_OK)
+return true;
+poll(NULL, 0, RETRY_MS);
+}
+return false;
+}
+
+size_t ring_exclusion_update(void)
 {
 	static struct state before, now;
 	size_t configured = 0, stayed = 0;
@@ -90,16 +110,16 @@ void ring_exclusion_update(struct ring *ring)
 	char instant[24] = "0";
 	bool is_excluded;
 
-	if (!*now.path)
-		state_load(&now, MEMBERSHIP_STATE);
+	if (!*now.path && state_load(&now, MEMBERSHIP_STATE) == -EBADMSG)
+strcpy(now.text, MEMBERSHIP_EXCLUDED "=0\n");
 	before = now;
 	now.text[0] = '\0';
-	if (cmap_initialize(&cmap) == CS_OK) {
+	if (connect_cmap(&cmap)) {
 		configured = count_configured_nodes(cmap);
-		stayed = record_members(ring, cmap, &before, &now);
+		stayed = record_members(cmap, "runtime.members.", &before, &now) +
+record_members(cmap, COROSYNC_2_MEMBERS, &before, &now);
 		cmap_finalize(cmap);
 	}
-	ring->has_majority = configured && 2 * ring->node_count > configured;
 	/* Before its first membership, this ringd has not offered its service to any peer. */
 	is_excluded = state_get(&before, MEMBERSHIP_EXCLUDED, instant, sizeof(instant)) &&
 		      (!stayed || 2 * stayed < configured);
@@ -108,4 +128,5 @@ void ring_exclusion_update(struct ring *ring)
 	state_set(&now, MEMBERSHIP_EXCLUDED, instant);
 	if (state_save(&now) < 0 && is_excluded)
 		(void)!truncate(now.path, 0); /* readers take a damaged file for an exclusion */
+return configured;
 }

@@ -7,9 +7,13 @@
 #ifndef RELEVO_RING_EXCLUSION_H
 #define RELEVO_RING_EXCLUSION_H
 
-#include "ring.h"
+#include <stddef.h>
 
-/* For each membership: updates the state MEMBERSHIP_STATE, and sets `has_majority`. */
-void ring_exclusion_update(struct ring *ring);
+/* ringd's state file (state.h), and its key that changes whenever this host was excluded. */
+#define MEMBERSHIP_STATE    "membership"
+#define MEMBERSHIP_EXCLUDED "excluded"
+
+/* For each membership: updates that file by libcmap. The number of configured nodes, or 0. */
+size_t ring_exclusion_update(void);
 
 #endif
