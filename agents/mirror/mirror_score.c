@@ -83,7 +83,9 @@ long mirror_score(const struct drbd *drbd, const struct mirror_scores *scores, b
 	bool removes = scores->if_primary == MIRROR_NO_SCORE ||
 		       (scores->if_primary == MIRROR_UNLESS_EXPECTED && !expected);
 
-	if (drbd->no_quorum || drbd->fails_io || (drbd->unverified && drbd->role != DRBD_PRIMARY))
+	if (drbd->no_quorum || drbd->fails_io)
+		return 0;
+	if (drbd->unverified && drbd->role != DRBD_PRIMARY && drbd_has_data(drbd))
 		return 0;
 	if (removes && drbd->role != DRBD_PRIMARY && has_good_primary(drbd))
 		return 0;

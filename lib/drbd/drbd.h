@@ -78,7 +78,7 @@ struct drbd {
 	enum drbd_disk disk; /* the worst disk of its volumes */
 			     /* Not from DRBD, but from replica_trust_apply(). */
 	bool unconfirmed;    /* an UpToDate disk here must not continue without the peer */
-	bool unverified;     /* the only UpToDate data that a volume can reach may be stale */
+	bool unverified;     /* the best data that a volume can reach may be stale */
 	struct {
 		bool known;
 		int permille; /* done, of the volume that is the furthest behind */

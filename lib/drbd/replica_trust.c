@@ -89,7 +89,8 @@ struct replica_trust replica_trust_next(
 	/* A sync source sees its peer as Consistent until it has sent its bitmap. */
 	trust.own |= uptodate & peer_disks(drbd, DRBD_CONSISTENT, DRBD_CONSISTENT);
 	/* The peer's disk can fall behind only while this node writes to a disk of its own. */
-	trust.peer = (trust.peer & detached_here(drbd)) | (is_primary ? 0 : following_peer(drbd));
+	trust.peer = (trust.peer & detached_here(drbd) & uptodate_on_peer(drbd)) |
+		     (is_primary ? 0 : following_peer(drbd));
 	/* If the peer cannot confirm the end of a resync, DRBD's comparison has to do. */
 	if (reply == REPLY_NO_SERVICE || (reply == REPLY_YES && replica_is_in_sync(drbd)))
 		trust.own |= following_peer(drbd);
@@ -109,7 +110,9 @@ void replica_trust_apply(struct replica_trust trust, struct drbd *drbd)
 	uint64_t borrowed = uptodate_on_peer(drbd) & detached_here(drbd);
 
 	drbd->unconfirmed = unconfirmed != 0;
-	drbd->unverified = (unconfirmed & ~uptodate_on_peer(drbd)) || (borrowed & ~trust.peer);
+	/* A Consistent disk could meet a diskless peer between this check and its promotion. */
+	drbd->unverified = (unconfirmed & ~uptodate_on_peer(drbd)) || (borrowed & ~trust.peer) ||
+			   local_disks(drbd, DRBD_CONSISTENT, DRBD_CONSISTENT);
 }
 
 bool replica_must_stand_alone(const struct drbd *drbd)

@@ -407,9 +407,9 @@ static void through_ringd(void)
 		FROZEN(.sole = true, .migrating = true), FROZEN(.sole = true, .unconfirmed = true),
 		ASKING(.sole = true) };
 
-	STORY("a member outdates its disk, and the CIB is not read", FENCE_OUTDATED,
+	STORY("a member outdates its disk, and gets no constraint", FENCE_OUTDATED,
 		{ FENCE_ASK_DISKS, sole }, { FENCE_LOCATE, REPLY(PRESENT) },
-		{ FENCE_ASK_DISKS, sole }, { FENCE_OUTDATE, REPLY(YES) },
+		{ FENCE_LOOK, &member }, { FENCE_ASK_DISKS, sole }, { FENCE_OUTDATE, REPLY(YES) },
 		{ FENCE_ASK_DISKS, sole });
 	STORY("the only primary does not await the fencing of an excluded peer", FENCE_OUTDATED,
 		{ FENCE_ASK_DISKS, sole }, { FENCE_LOCATE, REPLY(EXCLUDED) },

@@ -71,6 +71,9 @@ void ring_replica_ask(
 	message.state = (uint8_t)(digit - '0');
 	host = find_host(ring, name);
 	reply = locate(ring, host);
+	/* REPLY_NO_SERVICE would give an excluded host its trust back. */
+	if (message.state == REQUEST_SYNCED && (!ring->joined || !ring->quorate))
+		reply = REPLY_ABSENT;
 	if (reply == REPLY_PRESENT && message.state != REQUEST_LOCATE) {
 		ring_window_send(ring, host, &message, ms, ended, data);
 		return;

@@ -107,15 +107,19 @@ static bool is_out_of_reach(const struct fence_facts *facts)
 /*
  * True if suspended I/O need not wait for Pacemaker. An excluded peer gives up the trust in its
  * replica before it can have quorum again (ring_exclusion.h), so its fencing need not be awaited.
+ * A peer is asked only once Pacemaker has both as members: this node may be about to be fenced.
  */
-static bool is_decided_by_ring(const struct fence_facts *facts)
+static bool is_decided_by_ring(const struct fence_course *course)
 {
+	const struct fence_facts *facts = &course->facts;
 	const struct fence_disks *disks = &facts->disks;
 
 	if (!disks->frozen || disks->migrating || disks->here != DRBD_UPTODATE)
 		return false;
-	return facts->reply == REPLY_EXCLUDED ? disks->sole && !disks->unconfirmed
-					      : !is_out_of_reach(facts);
+	if (facts->reply == REPLY_EXCLUDED)
+		return disks->sole && !disks->unconfirmed;
+	return !is_out_of_reach(facts) && course->knows && facts->cluster.quorate &&
+	       facts->cluster.state == PEER_MEMBER;
 }
 
 static enum fence_verdict judge_ring(const struct fence_facts *facts, const char **ret_why)
@@ -139,7 +143,7 @@ static enum fence_verdict judge_peer(const struct fence_facts *facts, const char
 
 	if (!is_out_of_reach(facts) && (is_down || !facts->disks.migrating))
 		return judge_reply(facts, ret_why);
-	if (facts->disks.asks_peer && facts->disks.frozen && facts->disks.unconfirmed) {
+	if (facts->disks.frozen && facts->disks.unconfirmed) {
 		*ret_why = "the peer has not confirmed that this replica is in sync";
 		return FENCE_FAILED;
 	}
@@ -263,7 +267,7 @@ static enum fence_step end(struct fence_course *course, enum fence_verdict verdi
 static enum fence_step decide(
 	struct fence_course *course, const struct fence_answer *answer, const char **ret_why)
 {
-	enum fence_verdict verdict = is_decided_by_ring(&course->facts)
+	enum fence_verdict verdict = is_decided_by_ring(course)
 					     ? judge_ring(&course->facts, ret_why)
 				     : course->knows ? fence_by_cluster(&course->facts, ret_why)
 						     : FENCE_WAIT;
@@ -327,8 +331,8 @@ static enum fence_step weigh_reply(
 
 	course->facts.reply = answer->reply;
 	course->fresh = false;
-	return is_answered || is_decided_by_ring(&course->facts) ? decide(course, answer, ret_why)
-								 : ask(course, FENCE_LOOK);
+	return is_answered || is_decided_by_ring(course) ? decide(course, answer, ret_why)
+							 : ask(course, FENCE_LOOK);
 }
 
 /* After a look into the cluster, by itself or after the constraint was placed. */

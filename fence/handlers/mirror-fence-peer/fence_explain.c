@@ -5,6 +5,7 @@
 #include <strings.h>
 
 #include "drbd/fence_view.h"
+#include "drbd/replica_proof.h"
 #include "handler.h"
 
 #define DELETE_CONSTRAINT "cibadmin --delete --xpath \"//rsc_location[@id='%s']\""
@@ -79,6 +80,8 @@ static void explain_frozen(const struct fence_inquiry *inquiry, const struct fen
 		printf("; the cluster waits for the peer's watchdog, and needs no help");
 	else if (view->state == PEER_LOST && *view->peer)
 		printf("; if it is off for certain: stonith_admin --confirm %s", view->peer);
+	else if (replica_proof_asks_peer(inquiry->call.resource))
+		printf("; a peer that is a member must answer through ringd (ringd --status on both hosts)");
 	putchar('\n');
 }
 

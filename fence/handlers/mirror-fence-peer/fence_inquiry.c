@@ -21,12 +21,11 @@
 #include "drbd/window.h"
 #include "handler.h"
 
-#define DISKS_SLICE 5000  /* ms for drbdsetup to answer */
-#define PEER_SLICE  2000  /* ms for the peer's controller to answer; doubled twice */
-#define ASK_PAUSE   3000  /* ms until it is asked again; doubled four times */
-#define CALLS_LEFT  3     /* drbd_set_role() asks four times for one promotion */
-#define AT_ONCE     2     /* s between two of these calls, at most */
-#define SILENCE_MS  20000 /* longer than DRBD needs to notice a lost connection */
+#define DISKS_SLICE 5000 /* ms for drbdsetup to answer */
+#define PEER_SLICE  2000 /* ms for the peer's controller to answer; doubled twice */
+#define ASK_PAUSE   3000 /* ms until it is asked again; doubled four times */
+#define CALLS_LEFT  3    /* drbd_set_role() asks four times for one promotion */
+#define AT_ONCE     2    /* s between two of these calls, at most */
 #define ENVIRONMENT ((const char *const *)environ)
 
 /* Finds the peer's name where only drbdsetup has it: the kernel has called by itself. */
@@ -222,16 +221,9 @@ int fence_readmit(struct fence_inquiry *inquiry, struct fence_view *ret)
 
 enum replica_reply fence_request(struct fence_inquiry *inquiry, enum replica_request request)
 {
-	long long now = deadline_now();
 	enum replica_reply reply = replica_request(
 		request, inquiry->call.peer, inquiry->call.resource, &inquiry->deadline);
 
-	if (reply != REPLY_SILENT && reply != REPLY_PRESENT)
-		inquiry->silent_since = 0;
-	else if (reply == REPLY_SILENT && !inquiry->silent_since)
-		inquiry->silent_since = now;
-	if (inquiry->silent_since && deadline_now() - inquiry->silent_since > SILENCE_MS)
-		reply = REPLY_NO_SERVICE;
 	if (reply == REPLY_NO_SERVICE)
 		replica_proof_check_exclusion(&inquiry->deadline);
 	return reply;

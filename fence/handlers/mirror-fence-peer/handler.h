@@ -214,7 +214,6 @@ struct fence_inquiry {
 	struct answer said;       /* the helper's last one, or why the last question failed */
 	long long ask_after; /* instant until which a peer that did not answer is not asked again */
 	int tries;           /* after which it had not answered, four at most */
-	long long silent_since; /* instant of the first unanswered request through ringd, or 0 */
 };
 
 /* Reads the state of the disks, and names the peer if DRBD's call did not. 0 or -errno. */
@@ -253,7 +252,7 @@ int fence_ask_cluster(struct fence_inquiry *inquiry, const char *verb, struct fe
  */
 int fence_readmit(struct fence_inquiry *inquiry, struct fence_view *ret);
 
-/* As replica_request(). A ringd that stays silent counts as one that does not run. */
+/* As replica_request(), for the lost peer. */
 enum replica_reply fence_request(struct fence_inquiry *inquiry, enum replica_request request);
 
 /* True if the controller of the peer's node answers: then that node has the same CIB, too. */

@@ -116,6 +116,7 @@ is_refused() {
 @test "a Consistent replica waits for its fenced peer, although the CIB has no constraint" {
 	observe WFConnection Secondary/Unknown Consistent/DUnknown
 	is_refused
+	[ ! -e /run/relevo/fence-web-01.lock ] # DRBD was not even asked
 	until_true 20 grep -q 'mirror-web-01-state --update .* unverified' "$CALLS"
 	observe Connected Secondary/Secondary UpToDate/UpToDate
 	start 1
