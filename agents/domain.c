@@ -20,6 +20,7 @@
 #include "domain/domain_history.h"
 #include "domain/domain_migration.h"
 #include "domain/domain_mirrors.h"
+#include "domain/domain_owner.h"
 #include "domain/domain_power.h"
 #include "domain/domain_precedence.h"
 #include "domain/domain_promotion.h"
@@ -318,6 +319,10 @@ static enum ocf start_or_await(void)
 
 	if (r < 0)
 		return domain_report_unknown(r, &domain, call.state);
+	/* This code bans every node, because another one might start a second copy of that VM. */
+	if (r == 0 && *domain.owner)
+		return ocf_fail(OCF_ERR_CONFIGURED, 0, "give each its own name and UUID",
+			"guest '%s' belongs to resource '%s'", domain.name, domain.owner);
 	if (r == 1)
 		r = domain_await_start(&domain, &call.deadline);
 	if (r == 1 || r == -ETIMEDOUT) {
@@ -403,6 +408,22 @@ static int find_in_reserve(struct domain *domain, const struct deadline *reserve
 	return r;
 }
 
+/* Looks again after `domain` has ended. A VM that only the definition names is another VM. */
+static int find_remaining_guest(struct domain *domain, const struct deadline *deadline)
+{
+	const struct domain ended = *domain;
+	struct guest_tag tag;
+	int r = find_guest_at(domain, true, deadline);
+
+	if (r != 1 || strcmp(domain->name, ended.name) == 0 ||
+		domain_read_tag(domain, call.state, &tag) == GUEST_TAG_OURS)
+		return r;
+	log_line(LOG_WARNING, "leaves guest '%s' running: the resource's guest was '%s'",
+		domain->name, ended.name);
+	*domain = ended;
+	return 0;
+}
+
 static enum ocf stop(void)
 {
 	struct deadline proof = deadline_reserve(&call.deadline);
@@ -412,7 +433,7 @@ static enum ocf stop(void)
 
 	if (r == -ETIMEDOUT && deadline_left(&call.deadline) == 0)
 		r = find_in_reserve(&domain, &proof);
-	/* At most twice: the guest that state remembers, and then the one that the file names. */
+	/* At most twice: the guest that state remembers, and then one with its name or our tag. */
 	for (int i = 0; r == 1 && i < 2; i++) {
 		code = end_guest(&domain);
 		if (code != OCF_SUCCESS)
@@ -420,7 +441,7 @@ static enum ocf stop(void)
 		save_state(&domain, NULL); /* a start that became a process is over */
 		/* The VM that was sent here has been found, so no other VM can be that one. */
 		domain_search_expect(call.state, false);
-		r = find_guest_at(&domain, true, &proof);
+		r = find_remaining_guest(&domain, &proof);
 	}
 	if (r < 0 && r != -EPROTONOSUPPORT)
 		return domain_report_unknown(r, &domain, call.state);
@@ -558,6 +579,7 @@ static enum ocf migrate_from(void)
 static void check_parameters(struct param_fault *fault)
 {
 	guest.claim.instance = call.instance;
+	guest.claim.recurring = call.recurring;
 	domain_settings_check(fault);
 }
 

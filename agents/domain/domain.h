@@ -42,6 +42,8 @@ struct domain {
 	struct process process;          /* qemu's, as last seen; pid 0: none */
 	int xen;                         /* its number in Xen, as last seen; 0: none */
 	bool starting;                   /* state knows of a start, and not how it ended */
+	bool inherited;                  /* it is ours, though its tag names another resource */
+	char owner[256];                 /* the other resource that runs a guest of this name */
 	bool from_file;                  /* this action has read name and UUID from its file */
 	const char *disks;               /* ... and these, as helper_xml.c lists them; or NULL */
 	char since[PROBLEM_TIME_MAX];    /* when its problem began, after domain_remember() */

@@ -17,6 +17,7 @@
 #include "domain_condition.h"
 #include "domain_find.h"
 #include "domain_helper.h"
+#include "domain_owner.h"
 #include "domain_search.h"
 #include "guest/guest_claim.h"
 
@@ -125,6 +126,7 @@ static int domain_recall(struct domain *domain, const char *name)
 	if (state_get(&state, "xen", number, sizeof(number)) &&
 		(sscanf(number, "%d%c", &domain->xen, &rest) != 1 || domain->xen <= 0))
 		return -EBADMSG;
+	domain->inherited = state_get(&state, "inherited", number, sizeof(number)) != NULL;
 	domain->starting = !domain->process.pid && !domain->xen;
 	return 1;
 }
@@ -149,6 +151,7 @@ int domain_remember(struct domain *domain, const char *problem, const char *name
 	state_set(&state, "uri", domain->uri);
 	state_set(&state, "process", *process ? process : NULL);
 	state_set(&state, "xen", *number ? number : NULL);
+	state_set(&state, "inherited", domain->inherited ? "1" : NULL);
 	r = state_save_changes(&state);
 	return r < 0 ? r : is_new;
 }
@@ -187,6 +190,50 @@ static int find_remembered(struct domain *domain, bool keep_uri, const struct de
 	return now;
 }
 
+/* As domain_check_owner(). Of another resource's guest, nothing that an action uses is kept. */
+static int reject_foreign(struct domain *domain, const struct domain_claim *claim, const char *name,
+	bool is_known, const struct deadline *deadline)
+{
+	int r = domain_check_owner(domain, claim, name, is_known, deadline);
+
+	if (r != 0)
+		return r;
+	domain->uuid[0] = '\0';
+	domain->process = (struct process){ 0 };
+	domain->xen = 0;
+	domain->evidence = (struct domain_evidence){ 0 };
+	return 0;
+}
+
+/* The guest of the state may have ended, and another resource may run one of that name by now. */
+static int find_own_remembered(struct domain *domain, const struct domain_claim *claim,
+	const char *name, bool keep_uri, const struct deadline *deadline)
+{
+	pid_t pid = domain->process.pid;
+	int xen = domain->xen, r = find_remembered(domain, keep_uri, deadline);
+
+	if (r != 1)
+		return r;
+	return reject_foreign(
+		domain, claim, name, domain->process.pid == pid && domain->xen == xen, deadline);
+}
+
+/* The guest of the definition runs. One that has the resource's tag takes precedence. */
+static int choose_guest(struct domain *domain, const struct domain_claim *claim, const char *name,
+	const struct deadline *deadline)
+{
+	struct domain tagged = *domain;
+	struct guest_tag tag;
+
+	if (domain_read_tag(domain, name, &tag) != GUEST_TAG_OURS &&
+		domain_search(&tagged, claim, domain->name, name, deadline) == 1 &&
+		domain_read_tag(&tagged, name, &tag) == GUEST_TAG_OURS) {
+		*domain = tagged;
+		return 1;
+	}
+	return reject_foreign(domain, claim, name, false, deadline);
+}
+
 int domain_find(struct domain *ret, const struct domain_claim *claim, const char *name,
 	bool keep_uri, int *ret_kept, const struct deadline *deadline)
 {
@@ -198,7 +245,7 @@ int domain_find(struct domain *ret, const struct domain_claim *claim, const char
 	if (kept < 0)
 		*ret = named; /* without what was read before the error */
 	if (kept == 1)
-		r = find_remembered(ret, keep_uri, deadline);
+		r = find_own_remembered(ret, claim, name, keep_uri, deadline);
 	*ret_kept = kept < 0 ? kept : 0;
 	if (!domain_is_claimed(claim) && r == 0)
 		return domain_search(ret, claim, NULL, name, deadline);
@@ -209,12 +256,17 @@ int domain_find(struct domain *ret, const struct domain_claim *claim, const char
 	r = domain_read(&named, claim, &reading);
 	if (r < 0 && (ret->name[0] || describes_no_guest(r)))
 		return kept < 0 ? kept : domain_search(ret, claim, NULL, name, deadline);
-	if (r == 0 && (strcmp(named.uuid, ret->uuid) != 0 || strcmp(named.name, ret->name) != 0))
+	if (r == 0 && (*ret->owner || strcmp(named.uuid, ret->uuid) != 0 ||
+			      strcmp(named.name, ret->name) != 0))
 		r = domain_is_running(&named, deadline);
 	else if (r == 0) {
 		named.xen = ret->xen;
 		named.evidence = ret->evidence;
 	}
+	if (r == 1)
+		r = choose_guest(&named, claim, name, deadline);
 	*ret = named;
-	return r == 0 ? domain_search(ret, claim, named.name, name, deadline) : r;
+	if (r != 0)
+		return r;
+	return domain_search(ret, claim, *named.owner ? NULL : named.name, name, deadline);
 }

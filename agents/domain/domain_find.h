@@ -34,7 +34,8 @@ int domain_remember(struct domain *domain, const char *problem, const char *name
  * Looks for the guest that the state called `name` remembers and, if that does not run here, for
  * the one of `claim`, and last among all guests (domain_search.h). If the state cannot be read,
  * `ret_kept` is the -errno, else 0. `ret` comes with a URI and a guard; the remembered URI is tried
- * before that one, and if `keep_uri` no other.
+ * before that one, and if `keep_uri` no other. A guest of another resource (domain_owner.h) counts
+ * as not running; `owner` is then set.
  *
  * 1 and the guest; 0 and the guest that was looked for last (without a name: neither state nor
  * claim names one); or -errno, the reason, and what is known of the guest. -EPROTONOSUPPORT if this

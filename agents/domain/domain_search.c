@@ -8,20 +8,13 @@
 #include <sys/stat.h>
 #include <syslog.h>
 
-#include "base/cleanup.h"
-#include "base/file.h"
 #include "base/log.h"
-#include "base/process.h"
 #include "base/state.h"
 #include "domain_condition.h"
+#include "domain_owner.h"
 #include "domain_search.h"
 #include "guest/guest_status.h"
 #include "guest/guest_tag.h"
-#include "guest/qemu.h"
-#include "guest/xen.h"
-
-/* A status file holds the definition, of up to 1 MiB, and libvirt's own data. */
-#define STATUS_FILE_MAX (4 * 1024 * 1024)
 
 /*
  * libvirt rewrites a VM's status file when the VM arrives, and migrate_from follows within so many
@@ -89,35 +82,6 @@ void domain_search_expect(const char *state, bool expected)
 			strerror(-r));
 }
 
-/* True if the state of some resource has this very process or Xen domain. */
-static bool is_managed(const struct domain *domain)
-{
-	const char *key = domain->process.pid ? "process" : "xen";
-	char wanted[PROCESS_TEXT_MAX], value[PROCESS_TEXT_MAX];
-	DIR *directory = opendir(STATE_DIR);
-	const struct dirent *entry;
-	bool found = false;
-
-	if (!directory)
-		return false;
-	if (domain->process.pid)
-		process_format(&domain->process, wanted);
-	else
-		snprintf(wanted, sizeof(wanted), "%d", domain->xen);
-	while (!found && (entry = readdir(directory))) {
-		struct state state;
-
-		found = strncmp(entry->d_name, "domain-", strlen("domain-")) == 0 &&
-			state_load(&state, entry->d_name) == 0 &&
-			state_get(
-				&state, "uri", value, sizeof(value)) && /* not a helper's record */
-			state_get(&state, key, value, sizeof(value)) &&
-			strcmp(value, wanted) == 0;
-	}
-	closedir(directory);
-	return found;
-}
-
 /* Fills in `migrated` and `expected`, from the VM's status file if it has one. */
 static void read_arrival(const struct search *search, const char *name, struct clues *clues)
 {
@@ -138,18 +102,6 @@ static void read_arrival(const struct search *search, const char *name, struct c
 		clues->expected = false;
 }
 
-static enum guest_tag_owner read_tag(
-	const struct search *search, const char *name, char ret_uuid[37])
-{
-	auto_free char *xml = NULL;
-	char path[PATH_MAX];
-	size_t size;
-
-	snprintf(path, sizeof(path), "%s/%s.xml", search->directory, name);
-	xml = file_text(path, STATUS_FILE_MAX, &size);
-	return xml ? guest_tag_read(xml, size, search->state, ret_uuid) : GUEST_TAG_NONE;
-}
-
 static bool is_same_name(const char *name, const char *other)
 {
 	return other && strcmp(name, other) == 0;
@@ -163,12 +115,15 @@ static void examine_vm(struct search *search, const char *name)
 		.guard = search->found->guard,
 		.patience = search->found->patience };
 	struct clues clues = { .undefined = !search->defined };
+	struct guest_tag tag = { 0 };
 	enum ownership ownership;
 	int r;
 
 	if (search->result == 1 || !name || !domain_is_name(name))
 		return;
-	clues.tag = read_tag(search, name, vm.uuid);
+	snprintf(vm.name, sizeof(vm.name), "%s", name);
+	clues.tag = domain_read_tag(&vm, search->state, &tag);
+	memcpy(vm.uuid, tag.uuid, sizeof(vm.uuid));
 	if (clues.tag == GUEST_TAG_NONE)
 		read_arrival(search, name, &clues);
 	clues.has_defined_name = is_same_name(name, search->defined);
@@ -178,9 +133,8 @@ static void examine_vm(struct search *search, const char *name)
 	ownership = judge_clues(&clues);
 	if (ownership == OWNERSHIP_NONE)
 		return;
-	snprintf(vm.name, sizeof(vm.name), "%s", name);
 	r = domain_is_running(&vm, search->deadline);
-	if (r == 0 || (r == 1 && is_managed(&vm)))
+	if (r == 0 || (r == 1 && domain_is_managed(&vm)))
 		return;
 	*search->found = vm;
 	search->result = r == 1 && ownership == OWNERSHIP_POSSIBLE ? -ENOTUNIQ : r;
@@ -223,17 +177,14 @@ int domain_search(struct domain *ret, const struct domain_claim *claim, const ch
 	struct search search = { .claim = claim,
 		.defined = defined,
 		.state = state,
+		.directory = domain_status_directory(ret->uri),
 		.deadline = deadline,
 		.found = &found };
 	struct state record;
 	char name[NAME_MAX];
 	struct stat file;
 
-	if (qemu_is_here(ret->uri))
-		search.directory = DOMAIN_STATUS_DIR;
-	else if (xen_is_here(ret->uri))
-		search.directory = DOMAIN_STATUS_XEN;
-	else
+	if (!search.directory)
 		return 0;
 	if (load_expectation(&record, state, name) == 0 && stat(record.path, &file) == 0)
 		search.expected_since = file.st_mtime;

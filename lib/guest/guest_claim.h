@@ -17,6 +17,7 @@
  */
 struct domain_claim {
 	const char *config, *name, *uuid, *instance;
+	bool recurring; /* for a recurring monitor, which must be cheap */
 };
 
 /* Pure: true if libvirt could give a guest this name, or this UUID. */

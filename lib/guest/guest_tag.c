@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdbool.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "guest_claim.h"
@@ -29,6 +30,23 @@ static bool encode_resource(const char *resource, char ret[ENCODED_MAX])
 	return true;
 }
 
+static void decode_resource(const char *text, const char *end, struct guest_tag *ret)
+{
+	size_t used = 0;
+
+	while (text < end && used + 1 < sizeof(ret->resource)) {
+		if (*text == '%' && end - text >= 3) {
+			const char digits[] = { text[1], text[2], '\0' };
+
+			ret->resource[used++] = (char)strtol(digits, NULL, 16);
+			text += 3;
+		} else {
+			ret->resource[used++] = *text++;
+		}
+	}
+	ret->resource[used] = '\0';
+}
+
 int guest_tag_format(const char *uuid, const char *resource, char ret[GUEST_TAG_MAX])
 {
 	char encoded[ENCODED_MAX];
@@ -48,7 +66,7 @@ static bool describes_uuid(const char *xml, size_t size, const char *uuid)
 }
 
 enum guest_tag_owner guest_tag_read(
-	const char *xml, size_t size, const char *resource, char ret_uuid[37])
+	const char *xml, size_t size, const char *resource, struct guest_tag *ret)
 {
 	static const char opening[] = "=\"" GUEST_TAG_NAMESPACE "\">";
 	const char *text = memmem(xml, size, opening, strlen(opening));
@@ -64,8 +82,9 @@ enum guest_tag_owner guest_tag_read(
 	memcpy(uuid, text, UUID_LENGTH);
 	if (!describes_uuid(xml, size, uuid))
 		return GUEST_TAG_NONE;
-	memcpy(ret_uuid, uuid, sizeof(uuid));
+	memcpy(ret->uuid, uuid, sizeof(uuid));
 	name = text + UUID_LENGTH + 1;
+	decode_resource(name, end, ret);
 	if (encode_resource(resource, encoded) && strlen(encoded) == (size_t)(end - name) &&
 		memcmp(name, encoded, strlen(encoded)) == 0)
 		return GUEST_TAG_OURS;

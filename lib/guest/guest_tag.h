@@ -23,14 +23,19 @@ enum guest_tag_owner {
 	GUEST_TAG_OTHER,
 };
 
+struct guest_tag {
+	char uuid[37];
+	char resource[256]; /* decoded; a longer name is cut off */
+};
+
 /* The element for virDomainSetMetadata(), which adds the namespace. 0 or -ENAMETOOLONG. */
 int guest_tag_format(const char *uuid, const char *resource, char ret[GUEST_TAG_MAX]);
 
 /*
- * Compares the tag in libvirt's XML of a running VM with `resource`. Fills in the VM's UUID unless
+ * Compares the tag in libvirt's XML of a running VM with `resource`. Fills in `ret` unless
  * the result is GUEST_TAG_NONE.
  */
 enum guest_tag_owner guest_tag_read(
-	const char *xml, size_t size, const char *resource, char ret_uuid[37]);
+	const char *xml, size_t size, const char *resource, struct guest_tag *ret);
 
 #endif

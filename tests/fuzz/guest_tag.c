@@ -14,14 +14,16 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	auto_free char *text = input_text(data, size);
-	char tag[GUEST_TAG_MAX], xml[2 * GUEST_TAG_MAX], uuid[37] = "";
+	char tag[GUEST_TAG_MAX], xml[2 * GUEST_TAG_MAX];
+	struct guest_tag found;
 
-	if (guest_tag_read((const char *)data, size, "web", uuid) != GUEST_TAG_NONE)
-		MUST(domain_is_uuid(uuid));
+	if (guest_tag_read((const char *)data, size, "web", &found) != GUEST_TAG_NONE)
+		MUST(domain_is_uuid(found.uuid));
 	if (!*text || guest_tag_format(UUID, text, tag) < 0)
 		return 0;
 	snprintf(xml, sizeof(xml), "<uuid>" UUID "</uuid><resource xmlns=\"%s\">%s",
 		GUEST_TAG_NAMESPACE, tag + strlen("<resource>"));
-	MUST(guest_tag_read(xml, strlen(xml), text, uuid) == GUEST_TAG_OURS);
+	MUST(guest_tag_read(xml, strlen(xml), text, &found) == GUEST_TAG_OURS);
+	MUST(strncmp(found.resource, text, sizeof(found.resource) - 1) == 0);
 	return 0;
 }

@@ -35,6 +35,9 @@ lab() {
 		mv $GUESTS/pv.xml /tmp/pv.xml
 		rm /run/relevo/domain-pv
 		try 7 stranger monitor
+		# The tag also protects it from a resource with a copy of its definition.
+		try 0 stranger stop OCF_RESKEY_config=/tmp/pv.xml
+		[ "$(domains)" = 1 ]
 		try 0 pv stop
 		[ "$(domains)" = 0 ]
 		try 7 pv monitor
