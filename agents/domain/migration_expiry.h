@@ -4,6 +4,8 @@
  * the action (check_operation_expiry). So it ignores the failure of a long migration: it stops
  * neither copy of the VM, and never restarts the monitor that it has cancelled. With a fail count,
  * the time is measured from the attribute last-failure.
+ *
+ * This is for clusters whose failure-timeout is shorter than cib_least_failure_timeout().
  */
 #ifndef RELEVO_MIGRATION_EXPIRY_H
 #define RELEVO_MIGRATION_EXPIRY_H

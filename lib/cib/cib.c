@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <time.h>
 
 #include "base/cleanup.h"
@@ -376,6 +377,86 @@ long cib_timeout(const xmlNode *primitive, const char *name)
 	if (text)
 		value_duration(text, 1000, &ms);
 	return ms;
+}
+
+static long read_timeout(const xmlNode *primitive, const char *action)
+{
+	return cib_timeout(primitive, action) / 1000;
+}
+
+/* 0 for a resource that does not migrate. */
+static long read_migration_timeout(const xmlNode *primitive)
+{
+	if (!cib_is_true(cib_meta(primitive, "allow-migrate")))
+		return 0;
+	return MAX(read_timeout(primitive, "migrate_to"), read_timeout(primitive, "migrate_from"));
+}
+
+/* The longest of `longest_s` and the primitive's timeouts. */
+static long include_actions(long longest_s, const xmlNode *primitive)
+{
+	static const char *const actions[] = { "start", "stop", "monitor", "promote", "demote",
+		"reload-agent" };
+
+	for (size_t i = 0; i < ARRAY_SIZE(actions); i++)
+		longest_s = MAX(read_timeout(primitive, actions[i]), longest_s);
+	return MAX(read_migration_timeout(primitive), longest_s);
+}
+
+long cib_longest_timeout(const xmlNode *cib)
+{
+	long longest_s = 0;
+
+	cib_each_primitive (primitive, cib)
+		longest_s = include_actions(longest_s, primitive);
+	return longest_s;
+}
+
+long cib_least_failure_timeout(const xmlNode *primitive, long longest_s)
+{
+	long restart_s = read_timeout(primitive, "stop") + read_timeout(primitive, "start");
+	long migration_s = read_migration_timeout(primitive);
+
+	if (migration_s)
+		migration_s += include_actions(longest_s, primitive);
+	return MAX(restart_s, migration_s);
+}
+
+/* Reads what follows the P of an ISO 8601 duration, such as "1DT3M". 0 if it is invalid. */
+static long parse_iso_duration(const char *text)
+{
+	static const char units[] = "YMWDHMS";
+	static const long seconds[] = { 31536000, 2592000, 604800, 86400, 3600, 60, 1 };
+	const char *allowed = units;
+	long long sum = 0;
+
+	for (char *end; *text && sum < INT_MAX; text = end + 1) {
+		const char *unit;
+		long long count;
+
+		if (*text == 'T') {
+			allowed = strchr(units, 'H');
+			text++;
+		}
+		count = strtoll(text, &end, 10);
+		unit = *end ? strchr(allowed, *end) : NULL;
+		if (!unit || count < 0 || count > INT_MAX)
+			return 0;
+		sum += count * seconds[unit - units];
+	}
+	return (long)MIN(sum, INT_MAX);
+}
+
+long cib_failure_timeout(const xmlNode *primitive)
+{
+	const char *text = cib_meta(primitive, "failure-timeout");
+	long ms = 0;
+
+	if (text && text[0] == 'P')
+		return parse_iso_duration(text + 1);
+	if (text)
+		value_duration(text, 1000, &ms);
+	return ms / 1000;
 }
 
 const xmlNode *cib_clone(const xmlNode *resource)

@@ -131,6 +131,23 @@ const xmlNode *cib_operation(const xmlNode *primitive, const char *name);
 /* How long an action of a primitive may take, in ms. */
 long cib_timeout(const xmlNode *primitive, const char *name);
 
+/* The longest timeout that relevo gives to an action, and the failure-timeout that follows. */
+#define MIGRATE_TO_TIMEOUT_S      300
+#define FAILURE_TIMEOUT_DEFAULT_S (2L * MIGRATE_TO_TIMEOUT_S)
+
+/* The longest timeout of any action in the cluster, in seconds. */
+long cib_longest_timeout(const xmlNode *cib);
+
+/*
+ * The least failure-timeout in seconds with which Pacemaker acts on a failure before it expires.
+ * A stop and a start lie between two failed starts. The age of a failed migration counts from its
+ * start, and its recovery waits for all running actions in the cluster, for up to `longest_s`.
+ */
+long cib_least_failure_timeout(const xmlNode *primitive, long longest_s);
+
+/* The failure-timeout of a primitive, in seconds; 0 if its failures never expire. */
+long cib_failure_timeout(const xmlNode *primitive);
+
 /* The clone that a resource is in, or NULL; the outermost group or clone, or the resource. */
 const xmlNode *cib_clone(const xmlNode *resource);
 const xmlNode *cib_top(const xmlNode *resource);

@@ -21,7 +21,8 @@ write_guests() {
 		location g1-home g1 50: a
 		location g1-not-on-c g1 resource-discovery=never -inf: c
 	END
-	grep -E '^(rsc_defaults|property)' "$EXAMPLES/cluster.crm"
+	# g1 does not migrate and has short timeouts, so its failures may expire sooner.
+	grep -E '^(rsc_defaults|property)' "$EXAMPLES/cluster.crm" | sed 's/failure-timeout=600s/failure-timeout=180s/'
 }
 
 setup() {

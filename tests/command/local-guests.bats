@@ -226,6 +226,21 @@ volume() { # HOST-NUMBER NAME [TAGS]
 }
 
 # bats test_tags=night
+@test "new resources get their own failure-timeout only if the cluster's is too short" {
+	for value in 0 600s 180s; do
+		CIB_file=cib.xml crm_attribute --type rsc_defaults --name failure-timeout --update $value
+		plan add w1 $IMAGE
+		[ $value = 180s ] || lacks "$(input ^cibadmin)" failure-timeout
+	done
+	has "$(input ^cibadmin)" 'id="w1-failure-timeout" name="failure-timeout" value="600s"' \
+		'id="w1-mirror-failure-timeout" name="failure-timeout" value="360s"'
+	apply_plan w1
+	sed -i 's/timeout="300s"/timeout="900s"/' cib.xml
+	plan add w2 $IMAGE
+	has "$(input ^cibadmin)" 'name="failure-timeout" value="1800s"'
+}
+
+# bats test_tags=night
 @test "change switches pinning on and off, but not on for a VM with failover" {
 	enter w1 $HERE
 	volume 1 w1

@@ -174,6 +174,20 @@ level() { # NODE INDEX DEVICES
 	finds left-move "'a' is drained, and its services run elsewhere"
 }
 
+@test "failures that expire before Pacemaker can act on them" {
+	default failure-timeout 180s
+	finds_alone failure-timeout "failures of '"
+	[ "$(crm_resource --resource g1 --meta --get-parameter failure-timeout)" = 600s ]
+	meta g2 failure-timeout PT9M59S
+	finds_alone failure-timeout "failures of 'g2' expire after 599 s, and it needs 600 s"
+	meta m1 failure-timeout 5min
+	finds_alone failure-timeout "failures of 'r1' expire after 300 s, and it needs 360 s"
+	# Another VM's long action delays the recovery.
+	meta g2 failure-timeout 0
+	sed -i '/<op .*id="g2-stop/s/timeout="120s"/timeout="900s"/' cib.xml
+	finds_alone failure-timeout "failures of 'g1' expire after 600 s, and it needs 1200 s"
+}
+
 @test "time: a guest that is killed while it shuts down, a move that is cut off" {
 	parameter g1 shutdown_timeout 150s
 	finds_alone guest-stop "guest 'g1' may take 150 s to shut down, and stop has 120 s"

@@ -142,6 +142,7 @@ sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))" "$@"
 		is_sound $node
 		[ "$(lab run $node sh -c 'crm_attribute -qGn load-threshold; crm_attribute -qGn transition-delay' | xargs)" = "1000% 100ms" ]
 		[ "$(lab run $node crm_attribute -qGn migration-limit)" = 1 ]
+		[ "$(lab run $node crm_attribute --type rsc_defaults -qGn failure-timeout)" = 600s ]
 		run -1 lab run $node grep -r unfinished /etc/corosync
 		run -0 lab run $node corosync-cfgtool -s
 		[ "$(grep -c '[[:blank:]]connected' <<<"$output")" = 4 ] || fail "$output"

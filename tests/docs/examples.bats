@@ -65,7 +65,7 @@ plan() { # EXAMPLE [EVENT OPTIONS...]
 
 # The same, after failures have run out.
 plan_later() { # EXAMPLE
-	plan "$1" --set-datetime "$(date -u -d "+200 seconds" "+%Y-%m-%d %H:%M:%SZ")"
+	plan "$1" --set-datetime "$(date -u -d "+620 seconds" "+%Y-%m-%d %H:%M:%SZ")"
 }
 
 from_up() { # EXAMPLE

@@ -135,12 +135,13 @@ findings() { # NODE
 
 @test "doctor names each conversion, and its commands restart nothing" {
 	for node in $A $B; do
-		[ "$(findings $node)" = "default-io migration-limit ups-command watchdog-network" ] ||
+		[ "$(findings $node)" = "default-io failure-timeout migration-limit ups-command watchdog-network" ] ||
 			fail "$(cat "$STATE/doctor-$node")"
 	done
 	read -ra words < <(sed -n "s/.*fix:  on $A, run: relevo //p" "$STATE/doctor-$A")
 	relevo "${words[@]}"
 	on $A sh -ec "$(sed -n 's/^  try:  \(crm_attribute\)/\1/p' "$STATE/doctor-$A")" </dev/null
+	on $A sh -ec "$(sed -n 's/^  run:  \(cibadmin.*failure-timeout\)/\1/p' "$STATE/doctor-$A")" </dev/null
 	configure_ups <"$HERE/docs/maintenance.md"
 	for node in $A $B; do
 		on $node sed -i 's/cache=.none./& io="io_uring"/' /etc/relevo/win-01.xml </dev/null

@@ -21,7 +21,7 @@ setup_file() {
 	export PACEMAKER=$!
 	until_true 120 crm_attribute --name stonith-enabled --update false
 	until_true 120 sh -c 'crm_mon -1 | grep -q "Online:"'
-	crm_attribute --type rsc_defaults --name failure-timeout --update 180s # as relevo join does
+	crm_attribute --type rsc_defaults --name failure-timeout --update 600s # as relevo join does
 }
 
 teardown_file() {

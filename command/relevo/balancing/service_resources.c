@@ -24,15 +24,15 @@
 #define HOME_SCORE "50" /* less than the stickiness, so that an address does not fail back */
 
 static const struct entries_operation balancer_operations[] = {
-	{ "start", "0s", "60s" },
-	{ "stop", "0s", "60s" },
-	{ "reload-agent", "0s", "60s" },
-	{ "monitor", "10s", "20s" },
+	{ "start", "0s", 60 },
+	{ "stop", "0s", 60 },
+	{ "reload-agent", "0s", 60 },
+	{ "monitor", "10s", 20 },
 	{ 0 },
 };
 
 static const struct entries_operation address_operations[] = {
-	{ "monitor", "10s", "20s" },
+	{ "monitor", "10s", 20 },
 	{ 0 },
 };
 

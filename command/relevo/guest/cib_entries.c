@@ -4,6 +4,7 @@
  */
 #include "guest/cib_entries.h"
 
+#include <err.h>
 #include <libxml/tree.h>
 #include <stdbool.h>
 #include <string.h>
@@ -28,9 +29,9 @@ static const char mirror_parameters[] =
 	"require_fencing require_drbd_module_version_ge require_drbd_module_version_lt";
 
 static const struct entries_operation mirror_operations[] = {
-	{ "start", "0s", "240s" },
-	{ "stop", "0s", "120s" },
-	{ "monitor", "10s", "60s" },
+	{ "start", "0s", 240 },
+	{ "stop", "0s", 120 },
+	{ "monitor", "10s", 60 },
 	{ 0 },
 };
 
@@ -96,6 +97,22 @@ void entries_set(const struct cib_entries *entries, xmlNode *resource, const cha
 	xml_set(pair, "value", value);
 }
 
+static void raise_failure_timeout(const struct cib_entries *entries, xmlNode *primitive)
+{
+	/* The cluster's defaults apply to a copy that belongs to the CIB's document. */
+	xmlNode *copy = xmlDocCopyNode(primitive, entries->cib->doc, 1);
+	long given_s, needed_s;
+
+	if (!copy)
+		err(EXIT_REFUSED, "relevo");
+	given_s = cib_failure_timeout(copy);
+	needed_s = cib_least_failure_timeout(copy, cib_longest_timeout(entries->cib));
+	xmlFreeNode(copy);
+	if (given_s > 0 && given_s < needed_s)
+		entries_set(entries, primitive, "meta_attributes", "failure-timeout",
+			arena_printf("%lds", needed_s));
+}
+
 void entries_add_operations(const struct cib_entries *entries, xmlNode *primitive,
 	const struct entries_operation operations[], const xmlNode *model)
 {
@@ -109,12 +126,14 @@ void entries_add_operations(const struct cib_entries *entries, xmlNode *primitiv
 
 		xml_set(operation, "name", row->name);
 		xml_set(operation, "interval", row->interval);
-		xml_set(operation, "timeout", row->timeout);
+		if (row->timeout_s)
+			xml_set(operation, "timeout", arena_printf("%ds", row->timeout_s));
 		/* An operation for one role belongs to a promotable clone. */
 		for (size_t i = 0; i < ARRAY_SIZE(settings) && !*xml_get(given, "role"); i++)
 			if (*xml_get(given, settings[i]))
 				xml_set(operation, settings[i], xml_get(given, settings[i]));
 	}
+	raise_failure_timeout(entries, primitive);
 }
 
 void entries_restrict(const struct cib_entries *entries, const char *resource, const char *nodes,

@@ -33,10 +33,14 @@ void entries_set(const struct cib_entries *entries, xmlNode *resource, const cha
 
 /* An operation and its defaults. A table of them ends with an empty row. */
 struct entries_operation {
-	const char *name, *interval, *timeout;
+	const char *name, *interval;
+	int timeout_s; /* 0: the cluster's default */
 };
 
-/* Adds the operations, with the intervals and timeouts of `model` (or NULL) where it has them. */
+/*
+ * Adds the operations, with the intervals and timeouts of `model` (or NULL) where it has them, and
+ * a failure-timeout if the one that would apply is too short. Set the meta attributes first.
+ */
 void entries_add_operations(const struct cib_entries *entries, xmlNode *primitive,
 	const struct entries_operation operations[], const xmlNode *model);
 

@@ -9,7 +9,6 @@
 #include <time.h>
 
 #include "base/state.h"
-#include "base/value.h"
 #include "base/xml.h"
 #include "cib/cib.h"
 #include "cli/message.h"
@@ -44,16 +43,13 @@ static bool has_fail_count(const xmlNode *record)
 static enum failure_state classify_failure(
 	const xmlNode *record, const xmlNode *primitive, long long now)
 {
-	const char *timeout = cib_meta(primitive, "failure-timeout");
-	long ms = 0;
+	long timeout_s = cib_failure_timeout(primitive);
 
-	if (timeout)
-		value_duration(timeout, 1000, &ms);
-	if (ms <= 0 || read_start(record) >= now - ms / 1000)
+	if (timeout_s <= 0 || read_start(record) >= now - timeout_s)
 		return FAILURE_RECENT;
 	if (xml_is(record, "operation", "migrate_to") && history_is_last_action(record))
 		return has_fail_count(record) ? FAILURE_RECENT : FAILURE_IGNORED;
-	return read_end(record) >= now - ms / 1000 ? FAILURE_RECENT : FAILURE_PAST;
+	return read_end(record) >= now - timeout_s ? FAILURE_RECENT : FAILURE_PAST;
 }
 
 /* The history of a deleted resource remains for a while. */

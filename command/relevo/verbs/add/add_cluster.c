@@ -44,12 +44,12 @@ static const char meta_attributes[] =
 
 /* docs/examples/active-active/cluster.crm has the same. */
 static const struct entries_operation operations[] = {
-	{ "start", "0s", "120s" },
-	{ "stop", "0s", "120s" },
-	{ "migrate_to", "0s", "300s" },
-	{ "migrate_from", "0s", "60s" },
-	{ "reload-agent", "0s", "90s" },
-	{ "monitor", "10s", NULL },
+	{ "start", "0s", 120 },
+	{ "stop", "0s", 120 },
+	{ "migrate_to", "0s", MIGRATE_TO_TIMEOUT_S },
+	{ "migrate_from", "0s", 60 },
+	{ "reload-agent", "0s", 90 },
+	{ "monitor", "10s", 0 },
 	{ 0 },
 };
 

@@ -200,6 +200,14 @@ const struct doctor_check doctor_checks[] = {
 		check_start_failure,
 	},
 	{
+		"failure-timeout",
+		SEVERITY_WARNING,
+		"failure-timeout is too short for the timeouts of the actions.",
+		"A failure can expire before Pacemaker acts on it. Slow starts are then repeated without "
+		"end, and after a failed migration the VM is not monitored and may be started twice.",
+		check_failure_timeout,
+	},
+	{
 		"left-move",
 		SEVERITY_WARNING,
 		"A constraint from a manual move is still in force.",

@@ -15,6 +15,7 @@
 #include "cib/constraint_lookup.h"
 #include "cli/arena.h"
 #include "cli/message.h"
+#include "cli/words.h"
 #include "cluster/drain_state.h"
 #include "remote/hold_ban.h"
 #include "verbs/doctor/doctor_findings.h"
@@ -73,6 +74,20 @@ static char *list_without_failure_timeout(const struct doctor *doctor, bool thre
 	return text;
 }
 
+/* A failure-timeout in seconds that suits all resources, and those that relevo add will create. */
+static long derive_failure_timeout(const xmlNode *cib)
+{
+	long longest_s = cib_longest_timeout(cib), seconds = FAILURE_TIMEOUT_DEFAULT_S;
+
+	cib_each_primitive (node, cib) {
+		long needed_s = cib_least_failure_timeout(node, longest_s);
+
+		if (needed_s > seconds)
+			seconds = needed_s;
+	}
+	return seconds;
+}
+
 /*
  * Suggests a default failure-timeout. crm_attribute of Pacemaker 2.1.5 cannot write to
  * rsc_defaults.
@@ -87,8 +102,8 @@ static void suggest_failure_timeout(struct doctor *doctor)
 		set = "rsc-options";
 	snprintf(xml, sizeof(xml),
 		"<rsc_defaults><meta_attributes id=\"%s\"><nvpair id=\"%s-failure-timeout\" "
-		"name=\"failure-timeout\" value=\"180s\"/></meta_attributes></rsc_defaults>",
-		set, set);
+		"name=\"failure-timeout\" value=\"%lds\"/></meta_attributes></rsc_defaults>",
+		set, set, derive_failure_timeout(doctor->cib));
 	doctor_command(
 		doctor, "cibadmin", "--modify", "--scope", "rsc_defaults", "--xml-text", xml, NULL);
 }
@@ -112,6 +127,47 @@ void check_start_failure(struct doctor *doctor)
 		return;
 	doctor_find(doctor, "nothing clears a failed start: %s", names);
 	suggest_failure_timeout(doctor);
+}
+
+/* The <nvpair> below `element` that cib_meta() has taken this very string from, or NULL. */
+static const xmlNode *find_pair(const xmlNode *element, const char *value)
+{
+	if (xml_named(element, "nvpair"))
+		return xml_get(element, "value") == value ? element : NULL;
+	xml_each (child, element, NULL) {
+		const xmlNode *pair = find_pair(child, value);
+
+		if (pair)
+			return pair;
+	}
+	return NULL;
+}
+
+/* One finding for each setting, however many resources inherit it. */
+void check_failure_timeout(struct doctor *doctor)
+{
+	long longest_s = cib_longest_timeout(doctor->cib);
+	long advised_s = derive_failure_timeout(doctor->cib);
+	struct words reported = { 0 };
+	const char *previous = NULL;
+
+	cib_each_primitive (node, doctor->cib) {
+		const char *value = cib_meta(node, "failure-timeout"), *id;
+		long given_s = cib_failure_timeout(node);
+		long needed_s = cib_least_failure_timeout(node, longest_s);
+
+		if (given_s <= 0 || given_s >= needed_s || value == previous)
+			continue;
+		previous = value;
+		id = xml_get(find_pair(cib_configuration(doctor->cib), value), "id");
+		if (words_contain(&reported, id))
+			continue;
+		words_add(&reported, id);
+		doctor_find(doctor, "failures of '%s' expire after %ld s, and it needs %ld s",
+			xml_get(node, "id"), given_s, needed_s);
+		doctor_command(doctor, "cibadmin", "--modify", "--xml-text",
+			arena_printf("<nvpair id=\"%s\" value=\"%lds\"/>", id, advised_s), NULL);
+	}
 }
 
 void check_left_move(struct doctor *doctor)

@@ -8,6 +8,7 @@
 void check_maintenance(struct doctor *doctor);
 void check_migration_threshold(struct doctor *doctor);
 void check_start_failure(struct doctor *doctor);
+void check_failure_timeout(struct doctor *doctor);
 void check_left_move(struct doctor *doctor);
 void check_left_restore(struct doctor *doctor);
 void check_guest_stop(struct doctor *doctor);

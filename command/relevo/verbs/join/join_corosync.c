@@ -346,7 +346,8 @@ static void plan_cluster_options(struct join *join)
 			"//meta_attributes[@id='build-resource-defaults']");
 		shell_add(&commands, "relevo_set_default rsc_defaults resource-stickiness 200");
 		shell_add(&commands, "relevo_set_default rsc_defaults migration-threshold 3");
-		shell_add(&commands, "relevo_set_default rsc_defaults failure-timeout 180s");
+		shell_add(&commands, "relevo_set_default rsc_defaults failure-timeout %lds",
+			FAILURE_TIMEOUT_DEFAULT_S);
 	}
 	plan_add_commands(&join->plan, join->self, commands);
 }
