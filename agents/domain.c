@@ -451,6 +451,9 @@ static enum ocf stop(void)
 	r = domain_mirrors_demote(&domain, &guest.mirrors, call.state, call.instance, &proof);
 	if (r == 0)
 		r = domain_volumes_deactivate(&domain, call.state, &proof);
+	/* A copy of a resource has the disks of the original, whose VM a fencing would end. */
+	if (r == -EBUSY && *domain.owner)
+		r = 0;
 	if (r == -EACCES)
 		return ocf_fail(OCF_ERR_PERM, 0, "run stop as root",
 			"guest '%s' does not run, but %s", domain.name, domain.why);

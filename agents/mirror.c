@@ -22,6 +22,7 @@
 #include "drbd/mirror_promotion.h"
 #include "drbd/mirror_record.h"
 #include "drbd/mirror_tools.h"
+#include "drbd/refused_start.h"
 #include "drbd/replica_proof.h"
 #include "drbd/replica_trust.h"
 #include "guest/xen.h"
@@ -425,8 +426,10 @@ static enum ocf monitor(void)
 		verdict.code = mirror_verdict_for_consumer(verdict.code, &mirror.drbd);
 	if (is_by_consumer() && !call.probe)
 		keep_connection(&verdict, is_new);
-	if (call.recurring)
+	if (call.recurring) {
 		mirror_trust_watch(&mirror, record.postponed);
+		refused_start_retry(&mirror);
+	}
 	if (!*verdict.words || verdict.code == OCF_NOT_RUNNING)
 		return verdict.code;
 	code = mirror_report(&mirror, &record, &verdict, is_new);

@@ -16,6 +16,7 @@
 #include "drbd/fence_view.h"
 #include "drbd/mirror_promotion.h"
 #include "drbd/mirror_record.h"
+#include "drbd/refused_start.h"
 
 /* How long something may hold a mirror open after its guest has ended, in ms. */
 #define DEMOTE_TIMEOUT 10000
@@ -215,12 +216,14 @@ static int promote_mirror(
 	const char *hint;
 	int r = mirror_become_primary(mirror, &wish, deadline, &hint);
 
-	if (r < 0)
+	if (r < 0) {
+		refused_start_record(mirror);
 		return domain_fail(domain,
 			r == ROLE_FORBIDDEN || r == -EACCES || r == ROLE_NO_DEVICE ? -EAGAIN : r,
 			"%s promote DRBD resource '%s': %s%s%s%s",
 			r == ROLE_FORBIDDEN ? "must not" : "cannot", mirror->resource, mirror->why,
 			hint ? " (" : "", hint ? hint : "", hint ? ")" : "");
+	}
 	if (r == ROLE_CHANGED && mirror->dont_care)
 		log_line(LOG_WARNING,
 			"DRBD resource '%s' has the fencing policy dont-care: a failover can lose writes",

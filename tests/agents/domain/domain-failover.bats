@@ -118,7 +118,10 @@ is_refused() {
 	is_refused
 	[ ! -e /run/relevo/fence-web-01.lock ] # DRBD was not even asked
 	until_true 20 grep -q 'mirror-web-01-state --update .* unverified' "$CALLS"
+	run -190 monitor 1
+	[ -e /run/relevo/refused-web-01 ]
 	observe Connected Secondary/Secondary UpToDate/UpToDate
+	until_true 20 grep -q 'fail-count-web-01#start_0 --delete' "$CALLS"
 	start 1
 }
 
