@@ -27,6 +27,7 @@ static const char *const names[] = {
 	[REPLICA_SYNC_SOURCE] = "sync-source",
 	[REPLICA_PEER_BAD_DISK] = "peer-bad-disk",
 	[REPLICA_OUT_OF_DATE] = "out-of-date",
+	[REPLICA_UNVERIFIED] = "unverified",
 };
 
 void replica_codes_add(

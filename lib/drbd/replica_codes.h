@@ -28,6 +28,7 @@ enum replica_condition {
 	REPLICA_SYNC_SOURCE,
 	REPLICA_PEER_BAD_DISK,
 	REPLICA_OUT_OF_DATE, /* beside another code: Inconsistent or Outdated, without a resync */
+	REPLICA_UNVERIFIED,
 };
 
 struct replica_code {

@@ -21,22 +21,6 @@ start_cluster() { # ID:VOTES:NAME...
 	stand_in drbdsetup :
 }
 
-degrade() { # HOST RESOURCE CODES
-	HISTORY[$1]=${HISTORY[$1]/"$2-mirror_monitor_10000' operation='monitor' call-id='3' rc-code='0'"/"$2-mirror_monitor_10000' operation='monitor' call-id='3' rc-code='190'"}
-	ATTRIBUTES[$1]+="<nvpair id='$1.$2' name='mirror-$2-state' value='1 $3'/>"
-}
-
-add_starting_vm() { # NAME DRBD-RESOURCE HOST
-	add_vm "$1" "$2"
-	HISTORY[$3]+="<lrm_resource id='$1' class='ocf' provider='relevo' type='domain'>
-		<lrm_rsc_op id='$1_last_0' operation_key='$1_start_0' operation='start' interval='0'
-		transition-key='1:1:0:x' call-id='-1' rc-code='193' op-status='-1'/></lrm_resource>"
-}
-
-switch_off() { # HOST
-	sed -i "s/uname='$1' in_ccm='true' crmd='online' join='member' expected='member'/uname='$1' in_ccm='false' crmd='offline' join='down' expected='down'/" cib.xml
-}
-
 stop_pacemaker() {
 	rm bin/cibadmin
 	hash -r
@@ -173,6 +157,7 @@ warned_of() { # PATTERN...: one for each warning
 	run -0 relevo recover --without=b --print
 	output_has 'relevo_replicas_accept web' '--cleanup --resource web' 'db: stays stopped'
 	run -1 grep -E 'accept db|--cleanup --node|--cleanup .*(db|clone)' <<<"$output"
+	record_handler_calls
 	rm bin/drbdadm
 	# shellcheck disable=SC2016 # for the stand-in's shell
 	stand_in drbdadm 'case $1 in dstate) echo UpToDate/DUnknown ;; esac'
@@ -218,6 +203,7 @@ warned_of() { # PATTERN...: one for each warning
 		sed -i \"s/join='down' expected='member'/join='down' expected='down'/\" $WORK/cib.xml"
 	stand_in crm_resource 'change "$@"'
 	stand_in corosync-quorumtool 'echo "Quorate: Yes"'
+	record_handler_calls
 	rm bin/drbdadm
 	# shellcheck disable=SC2016 # for the stand-in's shell
 	stand_in drbdadm 'case $1 in dstate) echo UpToDate/DUnknown ;; esac'

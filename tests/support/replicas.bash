@@ -100,6 +100,29 @@ write_cib() {
 		<status>$states</status></cib>" >cib.xml
 }
 
+degrade() { # HOST RESOURCE CODES
+	HISTORY[$1]=${HISTORY[$1]/"$2-mirror_monitor_10000' operation='monitor' call-id='3' rc-code='0'"/"$2-mirror_monitor_10000' operation='monitor' call-id='3' rc-code='190'"}
+	ATTRIBUTES[$1]+="<nvpair id='$1.$2' name='mirror-$2-state' value='1 $3'/>"
+}
+
+add_starting_vm() { # NAME DRBD-RESOURCE HOST
+	add_vm "$1" "$2"
+	HISTORY[$3]+="<lrm_resource id='$1' class='ocf' provider='relevo' type='domain'>
+		<lrm_rsc_op id='$1_last_0' operation_key='$1_start_0' operation='start' interval='0'
+		transition-key='1:1:0:x' call-id='-1' rc-code='193' op-status='-1'/></lrm_resource>"
+}
+
+switch_off() { # HOST
+	sed -i "s/uname='$1' in_ccm='true' crmd='online' join='member' expected='member'/uname='$1' in_ccm='false' crmd='offline' join='down' expected='down'/" cib.xml
+}
+
+# Replaces the fence-peer handler, whose calls go to the file `accepted`.
+record_handler_calls() {
+	mountpoint -q /usr/lib/drbd || mount -t tmpfs none /usr/lib/drbd
+	stand_in mirror-fence-peer "echo \"\$(uname -n) \$*\" >>$WORK/accepted"
+	mv bin/mirror-fence-peer /usr/lib/drbd
+}
+
 set_meta() { # RESOURCE NAME VALUE
 	crm_resource --quiet --resource "$1" --meta --set-parameter "$2" --parameter-value "$3"
 }

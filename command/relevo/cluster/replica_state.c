@@ -113,7 +113,13 @@ static void apply_code(const struct cluster_state *cluster, int mirror, int node
 		break;
 	case REPLICA_SYNC_TARGET:
 	case REPLICA_OUT_OF_DATE:
-		state->is_out_of_date = state->blocks_failover = true;
+		state->is_out_of_date = state->has_bad_disk = state->blocks_failover = true;
+		break;
+	case REPLICA_UNVERIFIED:
+		state->is_unverified = state->has_bad_disk = state->blocks_failover = true;
+		break;
+	case REPLICA_BAD_DISK:
+		state->has_bad_disk = state->blocks_failover = true;
 		break;
 	default:
 		state->blocks_failover = true;
@@ -160,8 +166,8 @@ static struct replica_state read_codes(const struct cluster_state *cluster, int 
 }
 
 /*
- * True if the constraint of the fence-peer handler lets only other nodes be promoted. It is in the
- * CIB before any monitor reports a problem, and during a failover the monitors report late.
+ * True if a constraint of the fence-peer handler lets only other nodes be promoted. The handler
+ * writes one only if it cannot ask the peer's ringd, so its absence proves nothing.
  */
 static bool is_barred(
 	const struct cluster_state *cluster, const struct cluster_drbd *drbd, int node)
@@ -213,20 +219,32 @@ bool mirror_has_split_brain(const struct cluster_state *cluster, int mirror)
 	return false;
 }
 
-bool split_brain_is_published(const xmlNode *cib, const char *resource)
+static bool is_published(const xmlNode *cib, const char *node, const char *resource,
+	enum replica_condition condition)
 {
+	struct replica_code code;
 	char attribute[256];
+	const char *codes;
 
 	snprintf(attribute, sizeof(attribute), STATE_ATTRIBUTE, resource);
-	cib_each_node (node, cib) {
-		const char *codes = history_attribute(cib, xml_get(node, "uname"), attribute);
-		struct replica_code code;
-
-		for (size_t position = 0; codes && replica_codes_next(codes, &position, &code);)
-			if (code.condition == REPLICA_SPLIT_BRAIN)
-				return true;
-	}
+	codes = history_attribute(cib, node, attribute);
+	for (size_t position = 0; codes && replica_codes_next(codes, &position, &code);)
+		if (code.condition == condition)
+			return true;
 	return false;
+}
+
+bool split_brain_is_published(const xmlNode *cib, const char *resource)
+{
+	cib_each_node (node, cib)
+		if (is_published(cib, xml_get(node, "uname"), resource, REPLICA_SPLIT_BRAIN))
+			return true;
+	return false;
+}
+
+bool unverified_is_published(const xmlNode *cib, const char *node, const char *resource)
+{
+	return is_published(cib, node, resource, REPLICA_UNVERIFIED);
 }
 
 bool service_has_split_brain(
@@ -238,45 +256,45 @@ bool service_has_split_brain(
 	return false;
 }
 
-/* The first node with the attribute mirror-RESOURCE-KIND, and its value; or -1 and NULL. */
-static int find_attribute(
-	const struct cluster_state *cluster, int mirror, const char *kind, const char **ret_value)
+/* The node's attribute mirror-RESOURCE-KIND, or NULL. */
+static const char *read_attribute(
+	const struct cluster_state *cluster, int mirror, int node, const char *kind)
 {
+	const char *value;
 	char name[256];
 
 	snprintf(name, sizeof(name), "mirror-%.200s-%s", cluster->mirror[mirror].resource, kind);
-	for (int i = 0; i < cluster->nodes; i++) {
-		*ret_value = history_attribute(cluster->cib, cluster->node[i].name, name);
-		if (*ret_value && **ret_value)
-			return i;
-	}
-	*ret_value = NULL;
-	return -1;
+	value = history_attribute(cluster->cib, cluster->node[node].name, name);
+	return value && *value ? value : NULL;
 }
 
 const char *replica_resync_progress(const struct cluster_state *cluster, int mirror)
 {
-	const char *value;
+	const char *value = NULL;
 
-	find_attribute(cluster, mirror, "resync", &value);
+	for (int i = 0; i < cluster->nodes && !value; i++)
+		value = read_attribute(cluster, mirror, i, "resync");
 	return value;
+}
+
+static int find_only_copy(const struct cluster_state *cluster, int mirror, int first)
+{
+	for (int i = first; i < cluster->nodes; i++)
+		if (read_attribute(cluster, mirror, i, "only-copy") &&
+			!unverified_is_published(cluster->cib, cluster->node[i].name,
+				cluster->mirror[mirror].resource))
+			return i;
+	return -1;
 }
 
 int last_good_replica(const struct cluster_state *cluster, int mirror)
 {
-	const char *value;
-
-	return find_attribute(cluster, mirror, "only-copy", &value);
+	return find_only_copy(cluster, mirror, 0);
 }
 
 int last_good_replica_undisputed(const struct cluster_state *cluster, int mirror)
 {
 	int first = last_good_replica(cluster, mirror);
-	char name[256];
 
-	snprintf(name, sizeof(name), "mirror-%.200s-only-copy", cluster->mirror[mirror].resource);
-	for (int i = first + 1; first >= 0 && i < cluster->nodes; i++)
-		if (history_attribute(cluster->cib, cluster->node[i].name, name))
-			return -1;
-	return first;
+	return first >= 0 && find_only_copy(cluster, mirror, first + 1) < 0 ? first : -1;
 }

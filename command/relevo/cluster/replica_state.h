@@ -13,8 +13,10 @@ struct replica_state {
 	bool blocks_failover; /* the problem is more than a peer that is lost or off */
 	bool is_split_brain;
 	bool is_out_of_date; /* Inconsistent or Outdated: DRBD knows that a peer has newer data */
-	bool is_suspended;   /* DRBD blocks the I/O of the service on this node */
-	char problem[256];   /* for people, to follow "it"; "" if there is none */
+	bool is_unverified; /* it may be current, but only its peer or the administrator can tell */
+	bool has_bad_disk;  /* for any reason, its own data cannot be used now */
+	bool is_suspended;  /* DRBD blocks the I/O of the service on this node */
+	char problem[256];  /* for people, to follow "it"; "" if there is none */
 };
 
 struct replica_state replica_state(const struct cluster_state *cluster, int mirror, int node);
@@ -27,10 +29,13 @@ bool service_has_split_brain(
 /* True if an agent has published a split brain of this DRBD resource. Needs only the CIB. */
 bool split_brain_is_published(const xmlNode *cib, const char *resource);
 
+/* The same for a node's replica that is not known to be current, although it may be UpToDate. */
+bool unverified_is_published(const xmlNode *cib, const char *node, const char *resource);
+
 /* How far a resync of the mirror has come, as DRBD's agent tells it ("66.7% finish 0:00:09"). */
 const char *replica_resync_progress(const struct cluster_state *cluster, int mirror);
 
-/* The node with the only UpToDate replica, according to the mirror agent; or -1. */
+/* The node with the only UpToDate replica, unless that is unverified; or -1. */
 int last_good_replica(const struct cluster_state *cluster, int mirror);
 
 /* The same, but -1 if two nodes claim it, as happens when the replication link is down. */

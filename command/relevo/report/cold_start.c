@@ -3,8 +3,10 @@
 #include "report/cold_start.h"
 
 #include <stdbool.h>
+#include <stdio.h>
 #include <string.h>
 
+#include "base/xml.h"
 #include "cluster/cluster_state.h"
 #include "cluster/constraints.h"
 #include "cluster/history.h"
@@ -27,50 +29,135 @@ bool cluster_is_shutting_down(const struct cluster_state *cluster)
 	return cluster_shutdown_reboots(cluster) != NULL;
 }
 
-/* True if the resource is up, and none of its replicas can be used. */
-static bool lacks_usable_replica(const struct cluster_state *cluster, int mirror)
-{
-	node_set nodes = cluster_mirror_nodes(cluster, mirror);
+/* The nodes on which a DRBD resource is up, by the state of their replicas. */
+struct replicas {
+	node_set up, usable, good_disk, not_outdated, unverified, suspended;
+};
 
-	for (int i = 0; i < cluster->nodes; i++)
-		if (node_set_has(nodes, i) && !replica_state(cluster, mirror, i).blocks_failover)
-			return false;
-	return node_set_any(nodes);
+static struct replicas read_replicas(const struct cluster_state *cluster, int mirror)
+{
+	struct replicas all = { .up = cluster_mirror_nodes(cluster, mirror) };
+
+	for (int i = 0; i < cluster->nodes; i++) {
+		struct replica_state state;
+
+		if (!node_set_has(all.up, i))
+			continue;
+		state = replica_state(cluster, mirror, i);
+		if (!state.blocks_failover)
+			node_set_add(&all.usable, i);
+		if (!state.has_bad_disk)
+			node_set_add(&all.good_disk, i);
+		if (!state.is_out_of_date)
+			node_set_add(&all.not_outdated, i);
+		if (state.is_unverified && !state.is_out_of_date && !state.is_split_brain)
+			node_set_add(&all.unverified, i);
+		if (state.is_suspended)
+			node_set_add(&all.suspended, i);
+	}
+	return all;
 }
 
-int service_awaited_node(const struct cluster_state *cluster, const struct cluster_service *service)
+/* The first node outside `except` that may have a replica, or -1. */
+static int find_replica_host(const struct cluster_state *cluster, int mirror, node_set except)
 {
-	if (node_set_any(service->on) || !service->wanted)
-		return -1;
-	for (int i = 0; i < service->mirrors; i++) {
-		const struct cluster_drbd *mirror = &cluster->mirror[service->mirror[i]];
-
-		if (!lacks_usable_replica(cluster, service->mirror[i]))
-			continue;
-		for (int node = 0; node < cluster->nodes; node++)
-			if (!node_set_has(cluster_members(cluster), node) &&
-				!constraints_forbid(mirror->primitive, cluster->node[node].name))
-				return node;
-	}
+	for (int i = 0; i < cluster->nodes; i++)
+		if (!node_set_has(except, i) &&
+			!constraints_forbid(
+				cluster->mirror[mirror].primitive, cluster->node[i].name))
+			return i;
 	return -1;
 }
 
-/* True if the resource is up, and DRBD knows that each of those replicas is out of date. */
-static bool is_out_of_date(const struct cluster_state *cluster, int mirror)
+static struct replica_wait find_wait(
+	const struct cluster_state *cluster, const struct cluster_service *service, int mirror)
 {
-	node_set nodes = cluster_mirror_nodes(cluster, mirror);
+	const struct replica_wait none = { .kind = WAIT_NONE };
+	struct replicas all = read_replicas(cluster, mirror);
+	node_set holders = all.unverified, others;
+	/* Pacemaker repeats a start that is refused, so one is often pending. */
+	struct replica_wait wait = { .kind = WAIT_UNVERIFIED,
+		.is_frozen = node_set_any(service->on) && !service->starting };
 
-	for (int i = 0; i < cluster->nodes; i++)
-		if (node_set_has(nodes, i) && !replica_state(cluster, mirror, i).is_out_of_date)
-			return false;
-	return node_set_any(nodes);
+	if (wait.is_frozen)
+		holders = node_set_and(node_set_and(holders, all.suspended), service->on);
+	if (!node_set_any(all.up) || node_set_any(all.usable) ||
+		(node_set_any(service->on) && !node_set_any(holders)))
+		return none;
+	wait.holder = node_set_first(node_set_any(holders) ? holders : all.up);
+	wait.awaited = find_replica_host(cluster, mirror, cluster_members(cluster));
+	if (wait.awaited >= 0) {
+		wait.kind = node_set_any(all.not_outdated) ? WAIT_UNVERIFIED : WAIT_OUT_OF_DATE;
+		return wait;
+	}
+	if (!node_set_any(holders) || node_set_any(all.good_disk))
+		return none;
+	others = node_set_minus(all.up, node_set_of(wait.holder));
+	wait.awaited = node_set_any(others) ? node_set_first(others)
+					    : find_replica_host(cluster, mirror, all.up);
+	return wait.awaited >= 0 ? wait : none;
 }
 
-bool service_lacks_current_data(
+struct replica_wait service_replica_wait(
 	const struct cluster_state *cluster, const struct cluster_service *service)
 {
+	struct replica_wait worst = { .kind = WAIT_NONE };
+
+	/* A plain clone of DRBD runs whatever the state of its data. */
+	if (!service->wanted || service->away || (service->drbd >= 0 && !service->promotable))
+		return worst;
+	for (int i = 0; i < service->mirrors; i++) {
+		struct replica_wait wait = find_wait(cluster, service, service->mirror[i]);
+
+		if (wait.kind > worst.kind)
+			worst = wait;
+	}
+	return worst;
+}
+
+const char *replica_wait_advice(const struct cluster_state *cluster,
+	const struct replica_wait *wait, char *text, size_t size)
+{
+	const char *awaited = cluster->node[wait->awaited].name;
+	const char *holder = cluster->node[wait->holder].name;
+
+	if (node_set_has(cluster_members(cluster), wait->awaited))
+		snprintf(text, size,
+			"Let the replicas connect: check the replication link, and that DRBD is up and has its disk on %s. Only if that is impossible, and you accept the loss of anything written there alone, log in to %s and run:",
+			awaited, holder);
+	else
+		snprintf(text, size,
+			"Switch %s on. Only if it stays off, and you accept the loss of anything written there alone, log in to %s and run:",
+			awaited, holder);
+	return text;
+}
+
+static bool has_failed_start(
+	const struct cluster_state *cluster, const struct cluster_service *service, int node)
+{
+	const xmlNode *state = history_node(cluster->cib, cluster->node[node].name);
+
+	for (const xmlNode *one = history_next_failure(state, NULL); one;
+		one = history_next_failure(state, one))
+		if (xml_is(one, "operation", "start") &&
+			cluster_service_of(cluster, xml_get(one->parent, "id")) ==
+				service - cluster->service)
+			return true;
+	return false;
+}
+
+bool service_needs_cleanup(
+	const struct cluster_state *cluster, const struct cluster_service *service)
+{
+	node_set ready = cluster_members(cluster);
+
+	if (!cluster->quorate || !service->mirrors || !service->wanted || service->away ||
+		service->drbd >= 0 || node_set_any(service->on))
+		return false;
 	for (int i = 0; i < service->mirrors; i++)
-		if (is_out_of_date(cluster, service->mirror[i]))
+		ready = node_set_and(ready, read_replicas(cluster, service->mirror[i]).usable);
+	for (int i = 0; i < cluster->nodes; i++)
+		if (node_set_has(ready, i) && has_failed_start(cluster, service, i))
 			return true;
 	return false;
 }

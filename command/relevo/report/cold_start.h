@@ -4,6 +4,7 @@
 #define RELEVO_COLD_START_H
 
 #include <stdbool.h>
+#include <stddef.h>
 
 #include "cluster/cluster_state.h"
 
@@ -24,15 +25,29 @@ bool cluster_is_shutting_down(const struct cluster_state *cluster);
 /* The nodes that the unfinished shutdown reboots, "c,d" or ""; NULL if there is no shutdown. */
 const char *cluster_shutdown_reboots(const struct cluster_state *cluster);
 
-/*
- * The missing host that a stopped service waits for, or -1. The service waits if one of its DRBD
- * resources has no UpToDate replica on the other nodes.
- */
-int service_awaited_node(
+enum wait_kind {
+	WAIT_NONE,
+	WAIT_UNVERIFIED,  /* no replica is known to be current; `relevo recover` can accept one */
+	WAIT_OUT_OF_DATE, /* only the awaited host can have the data */
+};
+
+struct replica_wait {
+	enum wait_kind kind;
+	int awaited;    /* the node whose replica may be newer; it may be a member */
+	int holder;     /* a node with a replica that could be accepted */
+	bool is_frozen; /* the service runs on that node, with its I/O suspended */
+};
+
+/* Finds whether a service waits for another host's replica of one of its DRBD resources. */
+struct replica_wait service_replica_wait(
 	const struct cluster_state *cluster, const struct cluster_service *service);
 
-/* True if only a missing host can have the service's data, so `relevo recover` cannot start it. */
-bool service_lacks_current_data(
+/* What ends a WAIT_UNVERIFIED, and the risk. The recover command completes the last sentence. */
+const char *replica_wait_advice(const struct cluster_state *cluster,
+	const struct replica_wait *wait, char *text, size_t size);
+
+/* True for a stopped service whose start has failed on a node where its replicas are ready now. */
+bool service_needs_cleanup(
 	const struct cluster_state *cluster, const struct cluster_service *service);
 
 #endif

@@ -218,7 +218,7 @@ static void find_in_ringd(struct finder *finder)
 			set_advice(finder, "This starts it, now and at each boot.", "ssh", name,
 				"systemctl", "enable", "--now", "ringd", NULL);
 			report_problem(finder, name,
-				"runs without ringd: its guests cannot be fenced, or live-migrated on DRBD");
+				"runs without ringd: its guests cannot be fenced, or live-migrated on DRBD, and only a constraint keeps them off a stale replica");
 		} else if (strcmp(state, "blind") == 0) {
 			set_advice(finder, "This runs the same libvirt query as ringd.", "ssh",
 				name, "virsh", "list", "--all", NULL);
@@ -289,16 +289,28 @@ static const struct cluster_service *find_missing_mirror(
 	return NULL;
 }
 
-static void report_waiting(struct finder *finder, const char *service, const char *node)
+static void report_waiting(
+	struct finder *finder, const char *service, const struct replica_wait *wait)
 {
-	char option[CELL];
+	const struct cluster_state *cluster = &finder->query->cluster;
+	const char *node = cluster->node[wait->awaited].name;
+	char option[CELL], advice[PROBLEM_MAX];
 
 	snprintf(option, sizeof(option), "--without=%s", node);
+	set_advice(finder, replica_wait_advice(cluster, wait, advice, sizeof(advice)), "relevo",
+		"recover", option, NULL);
+	report_problem(finder, service,
+		"%s: it waits for %s, whose replica may be newer; no replica is known to be current",
+		wait->is_frozen ? "has its I/O suspended" : "does not run", node);
+}
+
+static void report_failed_starts(struct finder *finder, const char *service)
+{
 	set_advice(finder,
-		"Switch that host on. Only if it stays off, and you accept the loss of anything written there alone, run this.",
-		"relevo", "recover", option, NULL);
-	report_problem(
-		finder, service, "does not run: it waits for %s, whose replica may be newer", node);
+		"The cluster tries again when the failures expire. If they were caused by the wait for a replica, this starts it now.",
+		"crm_resource", "--cleanup", "--resource", service, "--operation", "start", NULL);
+	report_problem(finder, service,
+		"does not run: its start has failed, but its replicas are ready now");
 }
 
 static void report_out_of_date(struct finder *finder, const char *service, const char *node)
@@ -387,12 +399,14 @@ static void find_in_services(struct finder *finder)
 
 	for (int i = 0; i < cluster->services; i++) {
 		const struct cluster_service *service = &cluster->service[i];
-		int awaited = service->away ? -1 : service_awaited_node(cluster, service);
+		struct replica_wait wait = service_replica_wait(cluster, service);
 
-		if (awaited >= 0 && service_lacks_current_data(cluster, service))
-			report_out_of_date(finder, service->name, cluster->node[awaited].name);
-		else if (awaited >= 0)
-			report_waiting(finder, service->name, cluster->node[awaited].name);
+		if (wait.kind == WAIT_OUT_OF_DATE)
+			report_out_of_date(finder, service->name, cluster->node[wait.awaited].name);
+		else if (wait.kind == WAIT_UNVERIFIED)
+			report_waiting(finder, service->name, &wait);
+		else if (service_needs_cleanup(cluster, service))
+			report_failed_starts(finder, service->name);
 		else if (service->wanted && !node_set_any(service->on) && !service->away &&
 			 !service_waits_for_host(cluster, service))
 			report_not_running(finder, service);

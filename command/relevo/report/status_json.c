@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* status_json: the output of `relevo status --json`. */
 #include "report/status_json.h"
+#include "report/cold_start.h"
 
 #include <errno.h>
 #include <jansson.h>
@@ -204,6 +205,7 @@ static json_t *services_json(
 		const struct cluster_service *one = &cluster->service[i];
 		long long backup = backup_record_read(one->resource);
 		long long snapshot = snapshot_record_read(one->resource).time;
+		struct replica_wait wait = service_replica_wait(cluster, one);
 
 		json_array_append_new(services,
 			json_pack("{s:s, s:s, s:b, s:b, s:b, s:o, s:o, s:o, s:o, s:o, s:o, s:o, "
@@ -224,9 +226,11 @@ static json_t *services_json(
 				backup_limit_json(one), "memory_mib",
 				number(one->memory, one->memory > 0)));
 		json_object_update_new(json_array_get(services, (size_t)i),
-			json_pack("{s:o, s:s?, s:b}", "snapshot", number(snapshot, snapshot > 0),
-				"local_host", one->local_host, "waits_for_host",
-				service_waits_for_host(cluster, one)));
+			json_pack("{s:o, s:s?, s:b, s:s?}", "snapshot",
+				number(snapshot, snapshot > 0), "local_host", one->local_host,
+				"waits_for_host", service_waits_for_host(cluster, one),
+				"waits_for_replica_on",
+				wait.kind != WAIT_NONE ? cluster->node[wait.awaited].name : NULL));
 	}
 	return services;
 }

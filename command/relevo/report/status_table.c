@@ -325,6 +325,8 @@ static void show_queue(const struct cluster_state *cluster, FILE *to)
 	for (int i = 0; i < cluster->services; i++) {
 		const struct cluster_service *service = &cluster->service[i];
 
+		if (service_replica_wait(cluster, service).kind != WAIT_NONE)
+			continue;
 		waits |= service->wanted && !node_set_any(service->on) && !service->away &&
 			 !service_waits_for_host(cluster, service);
 		works |= service->starting;
@@ -349,20 +351,38 @@ static void show_split_brain(const struct cluster_state *cluster, FILE *to)
 	}
 }
 
-static void show_awaited_node(const struct cluster_state *cluster, FILE *to)
+/* One line for each pair of hosts, because the command covers all of their services. */
+static void show_awaited_nodes(const struct cluster_state *cluster, FILE *to)
 {
-	char name[CELL];
-	int node = -1;
+	node_set shown[CLUSTER_NODES_MAX] = { 0 };
+	char advice[PROBLEM_MAX];
 
-	for (int i = 0; i < cluster->services && node < 0; i++)
-		if (!service_lacks_current_data(cluster, &cluster->service[i]))
-			node = service_awaited_node(cluster, &cluster->service[i]);
-	if (node < 0)
-		return;
-	plain_format(name, sizeof(name), cluster->node[node].name);
-	fprintf(to,
-		"(Switch %s on. Only if it stays off, and you accept the loss of anything written there alone, run: relevo recover --without=%s)\n",
-		name, name);
+	for (int i = 0; i < cluster->services; i++) {
+		struct replica_wait wait = service_replica_wait(cluster, &cluster->service[i]);
+
+		if (wait.kind != WAIT_UNVERIFIED || node_set_has(shown[wait.holder], wait.awaited))
+			continue;
+		node_set_add(&shown[wait.holder], wait.awaited);
+		fputc('(', to);
+		plain_print(to, replica_wait_advice(cluster, &wait, advice, sizeof(advice)));
+		fputs(" relevo recover --without=", to);
+		plain_print(to, cluster->node[wait.awaited].name);
+		fputs(")\n", to);
+	}
+}
+
+static void show_cleanups(const struct cluster_state *cluster, FILE *to)
+{
+	for (int i = 0; i < cluster->services; i++) {
+		char name[CELL];
+
+		if (!service_needs_cleanup(cluster, &cluster->service[i]))
+			continue;
+		plain_format(name, sizeof(name), cluster->service[i].name);
+		fprintf(to,
+			"(To start %s before its failures expire, run: crm_resource --cleanup --resource %s --operation start)\n",
+			name, name);
+	}
 }
 
 /* A host that has joined or was replaced since the setup would not report a failover. */
@@ -514,7 +534,8 @@ int status_print_table(
 	show_next_steps(&query->cluster, to);
 	show_wait_for_all(query, to);
 	show_split_brain(&query->cluster, to);
-	show_awaited_node(&query->cluster, to);
+	show_awaited_nodes(&query->cluster, to);
+	show_cleanups(&query->cluster, to);
 	show_silent_nodes(&query->cluster, to);
 	status_print_relocations(&query->cluster, now, to);
 	show_past_migrations(&query->cluster, now, to);

@@ -399,9 +399,9 @@ static void describe_shutdown(const struct shutdown *shutdown, long guests_ms)
 			reboots(shutdown, shutdown->votes.node[i].name) ? "reboots" : "powers off");
 	print_warnings(shutdown, stdout);
 	if (shutdown->warnings.count)
-		puts("Switch all hosts on afterwards: a VM starts only with an UpToDate replica.");
+		puts("Switch all hosts on afterwards: a VM starts only with a replica that is known to be current.");
 	else
-		puts("Everything starts again when the hosts are switched on.");
+		puts("Everything starts again when the hosts are switched on. A VM on DRBD waits for both of its hosts.");
 }
 
 static enum exit_code shut_down(struct shutdown *shutdown, long left_ms)

@@ -91,7 +91,7 @@ relevo_drbd_remove_state() (
 		rm -f "$file"
 	done
 	rm -f "mirror-of-$resource.lock" "fence-$resource.lock" "unfenced-$resource" "unfencing-$resource.lock" \
-		"promotion-$resource.lock" "failover-$resource" "excluded-$resource"
+		"promotion-$resource.lock" "failover-$resource" "excluded-$resource" "trust-$resource" "trust-$resource.lock"
 )
 
 # RESOURCE
@@ -184,6 +184,19 @@ relevo_drbd_check_uptodate() (
 	done
 )
 
+# RESOURCE [WRAPPER...]: promotes and demotes a secondary. The agents promote under the same lock, so a
+# VM that is starting never loses its disk.
+relevo_drbd_promote_briefly() (
+	resource=$1
+	shift
+	[ -d /run/relevo ] || mkdir -m 700 /run/relevo || exit
+	exec 9>>"/run/relevo/promotion-$resource.lock"
+	flock -w 120 9 || relevo_fail "a promotion of $resource does not end" || exit
+	! relevo_drbd_is_primary "$resource" || exit 0
+	"$@" drbdadm primary "$resource" || exit
+	relevo_await 5 0.2 drbdadm secondary "$resource" # udev opens the device for a moment
+)
+
 # RESOURCE...: disconnects them, and has DRBD record the peer as Outdated. A secondary does that
 # only when it is promoted.
 relevo_drbd_outdate_peer() (
@@ -191,12 +204,7 @@ relevo_drbd_outdate_peer() (
 		case $(drbdadm cstate "$resource" | sort -u) in
 		Connected | Sync*) drbdadm disconnect "$resource" ;;
 		esac
-		case $(drbdadm role "$resource") in
-		Secondary*)
-			drbdadm primary "$resource"
-			drbdadm secondary "$resource"
-			;;
-		esac
+		relevo_drbd_promote_briefly "$resource"
 	done
 )
 

@@ -119,9 +119,31 @@ relevo_replica_is_attached() (
 	relevo_drbd_list_attached "$1" | grep -q .
 )
 
-# SERVICE RESOURCE...: makes the service's replicas on this host UpToDate, unless one is known to be
-# old. While the lock is held, mirror-fence-peer accepts a Consistent replica, and stores its constraint.
-# `drbdadm primary --force` would store none, and can make DRBD 8.4 report a split brain later.
+# RESOURCE...: fails if a replica here has been used without its peer, and prints those of which that
+# is unknown. DRBD sets the bitmap UUID before it writes alone, and clears it after the resync.
+relevo_replicas_check_not_ahead() (
+	hint='use the replicas of this host instead'
+	for resource; do
+		! relevo_drbd_is_primary "$resource" || relevo_fail "$resource is primary"
+		minors=$(drbdadm sh-minor "$resource") unknown=
+		for minor in $minors; do
+			case $(drbdadm dstate "minor-$minor" 2>/dev/null) in
+			Diskless* | Failed*) uuids= ;;
+			UpToDate/Outdated*) relevo_fail "$resource has continued alone: $hint" ;;
+			'' | Unconfigured) uuids=$(drbdadm get-gi "minor-$minor" </dev/null 2>/dev/null) || uuids= ;;
+			*) uuids=$(drbdadm get-gi "minor-$minor" </dev/null) ;;
+			esac
+			[ -n "$uuids" ] || unknown=" $resource"
+			! printf '%s\n' "$uuids" | cut -s -d: -f2 | grep -q '[^0]' ||
+				relevo_fail "$resource has writes that its peer lacks: $hint"
+		done
+		printf %s "$unknown"
+	done
+)
+
+# SERVICE RESOURCE...: declares the service's replicas on this host current, unless one is known to be
+# old. While the lock is held, mirror-fence-peer accepts a Consistent replica, and excludes the peer.
+# `drbdadm primary --force` would not exclude it, and can make DRBD 8.4 report a split brain later.
 relevo_replicas_accept() (
 	service=$1
 	shift
@@ -135,10 +157,12 @@ relevo_replicas_accept() (
 	done
 	for resource in $(relevo_drbd_list_stale "$@"); do
 		lock=/run/relevo/accept-$resource.lock
-		relevo_await 30 3 flock "$lock" drbdadm primary "$resource" ||
+		relevo_await 30 3 relevo_drbd_promote_briefly "$resource" flock "$lock" ||
 			relevo_fail "DRBD refuses $resource: /usr/lib/drbd/mirror-fence-peer --explain $resource"
-		rm "$lock"
-		drbdadm secondary "$resource" || : # the VM may have opened it already
+		rm -f "$lock"
+	done
+	for resource; do
+		/usr/lib/drbd/mirror-fence-peer --accept "$resource"
 	done
 )
 

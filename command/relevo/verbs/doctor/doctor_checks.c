@@ -624,8 +624,9 @@ const struct doctor_check doctor_checks[] = {
 	{
 		"ringd",
 		SEVERITY_WARNING,
-		"ringd does not run on a node where guests on DRBD are live-migrated.",
-		"This node cannot enter the dual-primary phase, so the guest is restarted instead.",
+		"ringd does not run on a host of guests on DRBD.",
+		"Only a constraint, which an older CIB can erase, keeps a guest off a stale replica. "
+		"A guest is restarted instead of live-migrated.",
 		check_ringd,
 	},
 	{

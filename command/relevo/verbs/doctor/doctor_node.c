@@ -300,7 +300,6 @@ void check_ringd(struct doctor *doctor)
 	if (!doctor->facts || doctor->facts->ringd_runs != KNOWN_NO)
 		return;
 	while (guest && !(cib_is_agent(guest, guest_agents) && *cib_parameter(guest, "mirrors") &&
-				cib_is_true(cib_meta(guest, "allow-migrate")) &&
 				constraints_allow(guest, doctor->facts->node)))
 		guest = cib_next_primitive(doctor->cib, guest);
 	if (!guest)

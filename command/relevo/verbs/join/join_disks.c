@@ -22,6 +22,7 @@
 #include "cli/format.h"
 #include "cli/message.h"
 #include "cli/words.h"
+#include "cluster/replica_state.h"
 #include "drbd/drbd.h"
 #include "guest/drbd_create.h"
 #include "guest/drbd_edit.h"
@@ -195,9 +196,16 @@ static enum exit_code find_disks(struct join *join, const xmlNode *resource)
 	return EXIT_OK;
 }
 
-/* The sync source must be UpToDate. Otherwise the only current data may be on an old disk. */
+/* The sync source must be verified. Otherwise the only current data may be on an old disk. */
 static enum exit_code check_sync_source(struct join *join, const char *name)
 {
+	if (join->cib && unverified_is_published(xmlDocGetRootElement(join->cib), join->self, name))
+		return cli_error(0,
+			arena_printf(
+				"only if those are lost: start its VM, and run relevo recover --without=%s",
+				join->joining->name),
+			"nothing was done: DRBD resource '%s' is not known to be current here, newer data may be on disks of '%s'",
+			name, join->joining->name);
 	if (!has_name(storage.stale, name))
 		return EXIT_OK;
 	return cli_error(0,

@@ -33,6 +33,7 @@
 #include "cluster/drain_state.h"
 #include "cluster/node_status.h"
 #include "cluster/quorum_settings.h"
+#include "cluster/replica_state.h"
 #include "cluster/scheduler.h"
 #include "cluster/watchdog_state.h"
 #include "guest/drbd_edit.h"
@@ -315,6 +316,14 @@ static enum exit_code check_mirror(
 			leave->name);
 	if (!has_local_replica || !(leaving || has_vacant_peer))
 		return EXIT_OK;
+	if (leaving &&
+		unverified_is_published(xmlDocGetRootElement(leave->cib), leave->host[host], name))
+		return cli_error(0,
+			arena_printf(
+				"let the replicas connect first; only if that data is lost, start its VM, and run on %s: relevo recover --without=%s",
+				leave->host[host], leave->name),
+			"nothing was done: the newest data of DRBD resource '%s' may be on '%s'",
+			name, leave->name);
 	words_add(&shared->without_peer, name);
 	if (leaving) {
 		words_add(&shared->names, name);

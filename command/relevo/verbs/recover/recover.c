@@ -30,7 +30,7 @@ static const struct param rows[] = {
 		.value_name = "HOST",
 		.str = &options.without,
 		.summary =
-			"Start the services here although this host is off, and may have newer data.",
+			"Start the waiting services here although that host may have newer data. It must be off, or lack its disk or the replication link.",
 	},
 	PLAN_OPTIONS,
 	{ .more = common_options },
@@ -67,12 +67,13 @@ const struct subcommand recover_subcommand = {
 	.name = "recover",
 	.operands = "[NAME]",
 	.most = 1,
-	.summary = "Resolve a split brain, or start without a host that stays off",
+	.summary = "Resolve a split brain, or start without another host's replicas",
 	.text = "After a split brain, shows what each host would lose and which services that "
 		"concerns. After you confirm, it keeps the same host's data for all of their "
 		"disks.\n"
-		"With --without, it starts the services that wait for a missing host after a "
-		"cold start. Run it on the host that is up.",
+		"With --without, it starts the services that wait for another host's "
+		"replicas, and resumes those whose I/O is suspended. Whatever that host has "
+		"written alone will be missing. Run it on the host whose replicas are to be used.",
 	.arguments = argument_help,
 	.examples = "relevo recover web\n"
 		    "relevo recover web --keep=a --yes\n"

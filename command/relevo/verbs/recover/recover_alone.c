@@ -2,12 +2,14 @@
 /*
  * recover_alone: a host that starts alone may wait for quorum, for the fencing of its peer, and for
  * the peer's replicas. The administrator's word that the peer is off overrides all three.
+ * A peer that is a member is not fenced, and its replicas are examined instead.
  */
 #include "verbs/recover/recover_alone.h"
 
 #include <stdbool.h>
 #include <stdio.h>
 
+#include "base/cleanup.h"
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
@@ -21,31 +23,61 @@
 #include "remote/plan_cluster.h"
 #include "remote/plan_run.h"
 #include "remote/shell.h"
+#include "remote/ssh.h"
+#include "report/cold_start.h"
 
-/* True for a service that should run, and whose replicas are on both hosts. */
-static bool needs_replicas(const struct cluster_state *cluster,
-	const struct cluster_service *service, const char *self, const char *missing)
+#define CHECK_TIMEOUT_MS 60000
+
+struct takeover {
+	const struct cluster_state *cluster;
+	const char *peer;
+	int self;
+	bool is_peer_member;
+	struct plan plan;
+	struct words services;
+	int left_out;
+};
+
+/* The conditions that any of the service's replicas on this host has. */
+static struct replica_state read_local_replicas(
+	const struct takeover *takeover, const struct cluster_service *service)
 {
-	int node = cluster_node_number(cluster, self);
-	/* Pacemaker repeats a start that DRBD refuses, so one is often pending. */
-	bool starts_here = service->starting && node >= 0 && node_set_has(service->on, node);
+	struct replica_state any = { 0 };
 
-	if (!service->mirrors || service->is_below || !service->wanted || service->away ||
-		(node_set_any(service->on) && !service->lost && !starts_here))
-		return false;
-	return !constraints_forbid(service->resource, self) &&
-	       !constraints_forbid(cluster->mirror[service->mirror[0]].primitive, missing);
+	for (int i = 0; i < service->mirrors; i++) {
+		struct replica_state one =
+			replica_state(takeover->cluster, service->mirror[i], takeover->self);
+
+		any.is_out_of_date |= one.is_out_of_date;
+		any.is_unverified |= one.is_unverified;
+		any.is_suspended |= one.is_suspended;
+	}
+	return any;
 }
 
-static bool is_out_of_date_here(const struct cluster_state *cluster,
-	const struct cluster_service *service, const char *self)
+/* True for a service that should run but cannot, and whose replicas are on both hosts. */
+static bool needs_replicas(const struct takeover *takeover, const struct cluster_service *service)
 {
-	int node = cluster_node_number(cluster, self);
+	const struct cluster_state *cluster = takeover->cluster;
+	struct replica_state local = read_local_replicas(takeover, service);
 
-	for (int i = 0; node >= 0 && i < service->mirrors; i++)
-		if (replica_state(cluster, service->mirror[i], node).is_out_of_date)
-			return true;
-	return false;
+	if (!service->mirrors || service->is_below || !service->wanted || service->away ||
+		constraints_forbid(service->resource, takeover->plan.self) ||
+		constraints_forbid(cluster->mirror[service->mirror[0]].primitive, takeover->peer))
+		return false;
+	if (takeover->is_peer_member) {
+		struct replica_wait wait = service_replica_wait(cluster, service);
+		int other = wait.awaited == takeover->self && !wait.is_frozen ? wait.holder
+									      : wait.awaited;
+
+		return wait.kind == WAIT_UNVERIFIED && local.is_unverified &&
+		       other == cluster_node_number(cluster, takeover->peer);
+	}
+	/* Without quorum, DRBD is not up yet. With quorum, a start that it refuses may be pending.
+	 */
+	return !node_set_any(service->on) || service->lost ||
+	       (node_set_has(service->on, takeover->self) &&
+		       (service->starting || local.is_suspended));
 }
 
 /*
@@ -69,95 +101,132 @@ static void add_cleanups(struct commands *commands, const struct cluster_state *
 			self);
 }
 
-/* Returns the names of the services, and counts those that cannot start. */
-static struct words plan_replicas(
-	struct plan *plan, const struct cluster_state *cluster, const char *missing, int *left_out)
+/* The check runs now, and again after the prompt. False if the member may have newer data. */
+static bool plan_peer_check(
+	struct takeover *takeover, const char *service, const struct words *resources)
 {
-	struct words names = { 0 };
+	struct commands check = shell_command("relevo_replicas_check_not_ahead %p", resources);
+	char why[REASON_MAX];
+	auto_free char *unchecked =
+		host_run(takeover->plan.self, takeover->peer, check, CHECK_TIMEOUT_MS, why);
 
-	for (int i = 0; i < cluster->services; i++) {
-		const struct cluster_service *service = &cluster->service[i];
-		struct words resources = { 0 };
-		struct plan_step *step;
-
-		if (!needs_replicas(cluster, service, plan->self, missing))
-			continue;
-		if (is_out_of_date_here(cluster, service, plan->self)) {
-			cli_report(service->name,
-				"stays stopped until %s returns, because its replica here is out of date",
-				missing);
-			++*left_out;
-			continue;
-		}
-		for (int j = 0; j < service->mirrors; j++)
-			words_add(&resources, cluster->mirror[service->mirror[j]].resource);
-		step = plan_add_step(plan, plan->self, "relevo_replicas_accept %s %p",
-			service->name, &resources);
-		step->title = arena_printf("accepting the replicas of %s", service->name);
-		add_cleanups(&step->run, cluster, service, plan->self);
-		words_add(&names, service->name);
+	if (!unchecked) {
+		cli_report(service, "keeps waiting: on %s: %s", takeover->peer, why);
+		return false;
 	}
-	return names;
+	if (*unchecked)
+		cli_report(service, "%s may have newer data on a disk that cannot be examined:%s",
+			takeover->peer, unchecked);
+	plan_add_commands(&takeover->plan, takeover->peer, check)->is_required = true;
+	return true;
 }
 
-static enum exit_code check_cluster(const struct cluster_query *query, int node)
+/* False if the service cannot start here. */
+static bool plan_service(struct takeover *takeover, const struct cluster_service *service)
 {
-	const struct cluster_node *missing = &query->cluster.node[node];
+	struct plan *plan = &takeover->plan;
+	struct words resources = { 0 };
+	struct plan_step *step;
+
+	if (read_local_replicas(takeover, service).is_out_of_date) {
+		cli_report(service->name,
+			"stays stopped until %s returns, because its replica here is out of date",
+			takeover->peer);
+		return false;
+	}
+	for (int i = 0; i < service->mirrors; i++)
+		words_add(&resources, takeover->cluster->mirror[service->mirror[i]].resource);
+	if (takeover->is_peer_member && !plan_peer_check(takeover, service->name, &resources))
+		return false;
+	step = plan_add_step(
+		plan, plan->self, "relevo_replicas_accept %s %p", service->name, &resources);
+	step->title = arena_printf("accepting the replicas of %s", service->name);
+	add_cleanups(&step->run, takeover->cluster, service, plan->self);
+	words_add(&takeover->services, service->name);
+	return true;
+}
+
+static enum exit_code check_cluster(const struct cluster_query *query, int self, int node)
+{
+	const struct cluster_node *peer = &query->cluster.node[node];
+	bool is_member = node_set_has(cluster_members(&query->cluster), node);
 	const char *conf = query->corosync_conf;
 
-	if (node_set_has(cluster_members(&query->cluster), node) ||
-		votes_has_member(&query->votes, missing->id))
-		return cli_error(0, "name the host that is off", "'%s' is a member of the cluster",
-			missing->name);
+	if (node == self)
+		return cli_error(0,
+			"run the command on the host whose replicas are to be used, and name the other one",
+			"'%s' is this host", peer->name);
+	if (!is_member && votes_has_member(&query->votes, peer->id))
+		return cli_error(0, "start Pacemaker there, or switch that host off",
+			"'%s' is a member of the cluster, but only in Corosync", peer->name);
 	if (query->lacks_dc)
 		return cli_error(0, "try again in a minute", "Pacemaker is still starting");
-	if (!query->cluster.quorate &&
-		!(conf && (watchdog_waits_for_all(conf) || quorum_is_two_node(conf))))
+	if (!query->cluster.quorate && (is_member || !(conf && (watchdog_waits_for_all(conf) ||
+								       quorum_is_two_node(conf)))))
 		return cli_error(0, "start the quorum node or qnetd first",
 			"this host has no quorum, and would have none without '%s' either",
-			missing->name);
+			peer->name);
 	return EXIT_OK;
+}
+
+static void print_risk(const struct takeover *takeover)
+{
+	if (takeover->is_peer_member)
+		cli_print_line(stdout,
+			"%s stays in the cluster. Continue only if you cannot repair its disks or the replication link.",
+			takeover->peer);
+	else
+		cli_print_line(stdout,
+			"Continue only if you have seen that %s is off. If it runs, services will run twice.",
+			takeover->peer);
+	if (takeover->services.count)
+		cli_print_line(stdout,
+			"Whatever %s has written alone will be missing, and is a split brain when its replicas return. These continue with the data on %s, unless DRBD finds it out of date:",
+			takeover->peer, takeover->plan.self);
+	for (int i = 0; i < takeover->services.count; i++)
+		cli_print_line(stdout, "  %s", takeover->services.word[i]);
 }
 
 enum exit_code recover_alone(
 	const struct cluster_query *query, const char *self, const char *missing)
 {
 	const struct cluster_state *cluster = &query->cluster;
-	struct plan plan = {
-		.subject = "cluster", .self = self, .hosts = self, .best_effort = true
-	};
+	struct takeover takeover = { .cluster = cluster,
+		.self = plan_find_node(cluster, self),
+		.plan = {
+			.subject = "cluster", .self = self, .hosts = self, .best_effort = true } };
+	struct plan *plan = &takeover.plan;
 	int node = plan_find_node(cluster, missing);
-	struct plan_step *step;
-	struct words services;
 	enum exit_code code;
-	int left_out = 0;
 
-	if (node < 0 || check_cluster(query, node) != EXIT_OK)
+	if (node < 0 || takeover.self < 0 || check_cluster(query, takeover.self, node) != EXIT_OK)
 		return EXIT_REFUSED;
-	plan.confirm = missing = cluster->node[node].name;
+	plan->confirm = takeover.peer = missing = cluster->node[node].name;
+	takeover.is_peer_member = node_set_has(cluster_members(cluster), node);
+	if (takeover.is_peer_member)
+		plan->hosts = arena_printf("%s %s", self, missing);
 	/* With quorum, startup fencing would switch the host on before the next confirmation. */
 	if (!cluster->quorate && quorum_is_two_node(query->corosync_conf))
-		plan_add_step(&plan, self, "stonith_admin --confirm %s", missing);
+		plan_add_step(plan, self, "stonith_admin --confirm %s", missing);
 	if (!cluster->quorate || cluster->node[node].state == NODE_LOST) {
-		step = plan_add_step(&plan, self, "relevo_confirm_off %s", missing);
+		struct plan_step *step =
+			plan_add_step(plan, self, "relevo_confirm_off %s", missing);
+
 		step->title = arena_printf("confirming that %s is off", missing);
 		step->is_required = true;
 	}
-	services = plan_replicas(&plan, cluster, missing, &left_out);
-	if (!plan.steps)
+	for (int i = 0; i < cluster->services; i++)
+		if (needs_replicas(&takeover, &cluster->service[i]))
+			takeover.left_out += !plan_service(&takeover, &cluster->service[i]);
+	if (!plan->steps && takeover.is_peer_member && !takeover.left_out)
+		return cli_error(0, "relevo status shows what each service waits for",
+			"nothing was done: '%s' is a member of the cluster, and no service here waits for its replicas",
+			missing);
+	if (!plan->steps)
 		return cli_error(0, NULL,
 			"nothing was done: no service here can start without '%s'", missing);
-	if (!plan_options.print) {
-		cli_print_line(stdout,
-			"Continue only if you have seen that %s is off. If it runs, services will run twice.",
-			missing);
-		if (services.count)
-			cli_print_line(stdout,
-				"Whatever %s has written alone will be a split brain when it returns. These start with the data on %s, unless DRBD finds it out of date:",
-				missing, self);
-		for (int i = 0; i < services.count; i++)
-			cli_print_line(stdout, "  %s", services.word[i]);
-	}
-	code = plan_execute(&plan);
-	return code == EXIT_OK && left_out && !plan_options.print ? EXIT_PROBLEM : code;
+	if (!plan_options.print)
+		print_risk(&takeover);
+	code = plan_execute(plan);
+	return code == EXIT_OK && takeover.left_out && !plan_options.print ? EXIT_PROBLEM : code;
 }

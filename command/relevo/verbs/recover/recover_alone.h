@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-or-later */
-/* relevo recover --without=HOST: starts the services on this host after a cold start. */
+/* relevo recover --without=HOST: starts the services that wait for that host's replicas. */
 #ifndef RELEVO_RECOVER_ALONE_H
 #define RELEVO_RECOVER_ALONE_H
 

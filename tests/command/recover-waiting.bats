@@ -1,0 +1,129 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: GPL-2.0-or-later
+# in: node
+# recover-waiting: what status says of a VM without a replica that is known to be current, and which replicas
+# relevo recover --without accepts. The suite stale-data has real DRBD.
+load ../support/replicas.bash
+
+# Both hosts have booted without the replication link.
+add_unlinked() { # RESOURCE
+	local host
+	add_drbd "$1" StandAlone
+	for host in a b; do
+		degrade $host "$1" 'bad-disk unverified peer-lost:peer'
+		echo Consistent >"$1/$host.0.state"
+	done
+	record_handler_calls
+}
+
+@test "without the replication link, either host can continue, and only waiting VMs are touched" {
+	add_unlinked r0
+	add_starting_vm web r0 b
+	add_unlinked r1
+	add_vm stopped r1
+	add_drbd r2 Connected
+	add_vm queued r2
+	add_drbd r3 StandAlone
+	degrade a r3 'bad-disk unverified peer-lost:peer'
+	degrade b r3 peer-lost:peer
+	add_vm elsewhere r3
+	write_cib
+	set_meta stopped target-role Stopped
+	run -1 relevo status
+	output_has 'web: does not run: it waits for b' 'replication link' 'loss' 'relevo recover --without=b'
+	[ "$(grep -c 'waits for' <<<"$output")" = 1 ]
+	run -1 relevo status --json
+	output_has '"waits_for_replica_on":"b"' '"command":"relevo recover --without=b"'
+	run -0 relevo recover --without=b --print
+	run -1 grep confirm <<<"$output"
+	relevo recover --without=b --yes
+	[ "$(<accepted)" = 'a --accept r0' ]
+	[ "$(cat r?/role-changes | xargs)" = 'a primary a secondary' ]
+	[ "$(<cleanups)" = '--cleanup --resource web --node a' ]
+	hostname b
+	run -0 relevo recover --without=a --print
+	output_has 'relevo_replicas_accept web'
+}
+
+@test "a member that is primary, has its own writes or does not answer keeps the VM waiting" {
+	add_unlinked r0
+	add_unlinked r1
+	add_vm web 'r0 r1'
+	write_cib
+	echo Primary >r1/b.role
+	run -2 relevo recover --without=b --yes
+	output_has 'r1 is primary'
+	echo Secondary >r1/b.role
+	echo 00000000000000A0 >r1/b.bitmap
+	run -2 relevo recover --without=b --yes
+	output_has 'r1 has writes'
+	rm r1/b.bitmap
+	stand_in ssh 'exit 255'
+	run -2 relevo recover --without=b --yes
+	[[ ! -e accepted && ! -e r0/role-changes ]]
+}
+
+@test "an unverified replica beside a failed disk is not called UpToDate, and can be accepted" {
+	add_drbd r0 Connected
+	add_vm web r0
+	echo Diskless >r0/a.0.state
+	degrade a r0 bad-disk
+	degrade b r0 'bad-disk unverified peer-bad-disk:peer'
+	ATTRIBUTES['b']+="<nvpair id='only' name='mirror-r0-only-copy' value='yes'/>"
+	write_cib
+	record_handler_calls
+	run -1 relevo status
+	output_has 'waits for a' 'log in to b and run: relevo recover --without=a'
+	run -1 grep UpToDate <<<"$output"
+	run -2 relevo recover --without=b --yes
+	hostname b
+	run -0 relevo recover --without=a --yes
+	output_has 'cannot be examined'
+	[ "$(<accepted)" = 'b --accept r0' ]
+}
+
+@test "a frozen primary is accepted, and not demoted" {
+	add_drbd r0 StandAlone
+	add_vm web r0 a
+	echo Primary >r0/a.role
+	degrade a r0 'suspended bad-disk unverified peer-lost:peer'
+	# shellcheck disable=SC2034 # write_cib reads it
+	HISTORY['b']=''
+	write_cib
+	switch_off b
+	record_handler_calls
+	run -1 relevo status
+	output_has 'web: has its I/O suspended: it waits for b' 'relevo recover --without=b'
+	relevo recover --without=b --yes
+	[[ $(<accepted) == 'a --accept r0' && ! -e r0/role-changes ]]
+}
+
+@test "a disk that a starting VM promotes meanwhile is not demoted" {
+	local pid
+	add_unlinked r0
+	add_starting_vm web r0 a
+	write_cib
+	mkdir -p /run/relevo
+	exec 8>/run/relevo/promotion-r0.lock
+	flock 8
+	relevo recover --without=b --yes 3>&- 8>&- &
+	pid=$!
+	until_true 10 pgrep -x flock
+	echo Primary >r0/a.role
+	exec 8>&-
+	wait $pid
+	[ ! -e r0/role-changes ]
+}
+
+@test "once the replicas are in sync, the remedy for the failed starts is a cleanup" {
+	add_drbd r0 Connected
+	add_vm web r0
+	HISTORY['a']+="<lrm_resource id='web' class='ocf' provider='relevo' type='domain'>
+		<lrm_rsc_op id='web_last_failure_0' operation='start' interval='0' transition-key='1:1:0:x' call-id='4' rc-code='1' op-status='0'/>
+		<lrm_rsc_op id='web_last_0' operation='stop' interval='0' transition-key='1:2:0:x' call-id='5' rc-code='0' op-status='0'/></lrm_resource>"
+	write_cib
+	run -1 relevo status
+	output_has 'crm_resource --cleanup --resource web --operation start'
+	run -1 grep recover <<<"$output"
+	run -2 relevo recover --without=b --yes
+}
