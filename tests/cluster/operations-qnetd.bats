@@ -31,7 +31,7 @@ setup_file() {
 	HOST=$B run -2 relevo recover --without=$B
 	HOST=$B until_true 30 relevo recover --without=$A
 	until_true 90 counts_beyond $B web-01 "$(cut -d' ' -f1 "$STATE/record")"
-	on $B cibadmin --query --scope constraints | grep drbd-fence-by-handler-web-01
+	on $B drbdadm dstate web-01 | grep UpToDate/Outdated
 }
 
 @test "it shuts down while the other host is off, and both return with the newest data" {

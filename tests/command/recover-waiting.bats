@@ -77,6 +77,10 @@ add_unlinked() { # RESOURCE
 	run -1 grep UpToDate <<<"$output"
 	run -2 relevo recover --without=b --yes
 	hostname b
+	echo 00000000000000A0 >r0/a.bitmap
+	run -2 relevo recover --without=a --yes
+	output_has 'drbdadm attach r0'
+	touch r0/a.unreadable
 	run -0 relevo recover --without=a --yes
 	output_has 'cannot be examined'
 	[ "$(<accepted)" = 'b --accept r0' ]

@@ -122,16 +122,16 @@ relevo_replica_is_attached() (
 # RESOURCE...: fails if a replica here has been used without its peer, and prints those of which that
 # is unknown. DRBD sets the bitmap UUID before it writes alone, and clears it after the resync.
 relevo_replicas_check_not_ahead() (
-	hint='use the replicas of this host instead'
 	for resource; do
 		! relevo_drbd_is_primary "$resource" || relevo_fail "$resource is primary"
 		minors=$(drbdadm sh-minor "$resource") unknown=
 		for minor in $minors; do
-			case $(drbdadm dstate "minor-$minor" 2>/dev/null) in
-			Diskless* | Failed*) uuids= ;;
+			hint='use the replicas of that host instead'
+			state=$(timeout 10 drbdadm dstate "minor-$minor" 2>/dev/null) || state=
+			uuids=$(timeout 10 drbdadm get-gi "minor-$minor" </dev/null 2>/dev/null) || uuids=
+			case $state in
 			UpToDate/Outdated*) relevo_fail "$resource has continued alone: $hint" ;;
-			'' | Unconfigured) uuids=$(drbdadm get-gi "minor-$minor" </dev/null 2>/dev/null) || uuids= ;;
-			*) uuids=$(drbdadm get-gi "minor-$minor" </dev/null) ;;
+			Diskless*) hint="run drbdadm attach $resource there; only if that disk is lost, drbdadm wipe-md $resource" ;;
 			esac
 			[ -n "$uuids" ] || unknown=" $resource"
 			! printf '%s\n' "$uuids" | cut -s -d: -f2 | grep -q '[^0]' ||

@@ -44,7 +44,7 @@ static struct replica_state read_local_replicas(
 {
 	struct replica_state any = { 0 };
 
-	for (int i = 0; i < service->mirrors; i++) {
+	for (int i = 0; takeover->self >= 0 && i < service->mirrors; i++) {
 		struct replica_state one =
 			replica_state(takeover->cluster, service->mirror[i], takeover->self);
 
@@ -76,7 +76,7 @@ static bool needs_replicas(const struct takeover *takeover, const struct cluster
 	/* Without quorum, DRBD is not up yet. With quorum, a start that it refuses may be pending.
 	 */
 	return !node_set_any(service->on) || service->lost ||
-	       (node_set_has(service->on, takeover->self) &&
+	       (takeover->self >= 0 && node_set_has(service->on, takeover->self) &&
 		       (service->starting || local.is_suspended));
 }
 
@@ -192,14 +192,14 @@ enum exit_code recover_alone(
 {
 	const struct cluster_state *cluster = &query->cluster;
 	struct takeover takeover = { .cluster = cluster,
-		.self = plan_find_node(cluster, self),
+		.self = cluster_node_number(cluster, self),
 		.plan = {
 			.subject = "cluster", .self = self, .hosts = self, .best_effort = true } };
 	struct plan *plan = &takeover.plan;
 	int node = plan_find_node(cluster, missing);
 	enum exit_code code;
 
-	if (node < 0 || takeover.self < 0 || check_cluster(query, takeover.self, node) != EXIT_OK)
+	if (node < 0 || check_cluster(query, takeover.self, node) != EXIT_OK)
 		return EXIT_REFUSED;
 	plan->confirm = takeover.peer = missing = cluster->node[node].name;
 	takeover.is_peer_member = node_set_has(cluster_members(cluster), node);
