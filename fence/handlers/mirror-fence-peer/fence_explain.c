@@ -5,6 +5,7 @@
 #include <strings.h>
 
 #include "drbd/fence_view.h"
+#include "drbd/replica_proof.h"
 #include "handler.h"
 
 #define DELETE_CONSTRAINT "cibadmin --delete --xpath \"//rsc_location[@id='%s']\""
@@ -79,14 +80,20 @@ static void explain_frozen(const struct fence_inquiry *inquiry, const struct fen
 		printf("; the cluster waits for the peer's watchdog, and needs no help");
 	else if (view->state == PEER_LOST && *view->peer)
 		printf("; if it is off for certain: stonith_admin --confirm %s", view->peer);
+	else if (replica_proof_asks_peer(inquiry->call.resource))
+		printf("; a peer that is a member must answer through ringd (ringd --status on both hosts)");
 	putchar('\n');
 }
 
-static void explain_unverified(void)
+static void explain_unverified(const char *resource, const struct fence_view *view)
 {
 	printf("warning     this replica is not known to be current, so it does not continue alone\n"
 	       "remedy      let DRBD connect, with both disks attached. To give up all that the peer wrote alone instead:\n"
 	       "              relevo recover --without=PEER\n");
+	if (view->ban == BAN_PEER)
+		printf("            If drbdadm dstate %s on the peer shows only UpToDate/Outdated, the constraint is stale:\n"
+		       "              " DELETE_CONSTRAINT "\n",
+			resource, view->constraint);
 }
 
 /* DRBD calls no handler for an Outdated peer, so nothing would replace a deleted constraint. */
@@ -104,8 +111,8 @@ static void explain_stale(const struct fence_inquiry *inquiry, const struct fenc
 static void explain_doubts(const struct fence_inquiry *inquiry, const struct fence_view *view,
 	const struct fence_disks *disks)
 {
-	if (disks->here == DRBD_CONSISTENT || inquiry->drbd.unverified)
-		explain_unverified();
+	if (view->ban != BAN_US && (disks->here == DRBD_CONSISTENT || inquiry->drbd.unverified))
+		explain_unverified(inquiry->call.resource, view);
 	else if (view->ban == BAN_US && disks->here == DRBD_UPTODATE &&
 		 disks->best == DRBD_OUTDATED)
 		explain_stale(inquiry, view);

@@ -114,18 +114,23 @@ static bool allows_this_node(const struct fence_view *view)
 }
 
 /*
- * A peer that is cut off may have made one change of its own (cib_change.h). This second change,
- * which only spells out a default, keeps that peer's CIB from erasing the constraint.
+ * A peer that is cut off may have made one change of its own (cib_change.h). This second change
+ * keeps that peer's CIB from erasing the constraint.
  */
 static void seal_constraint(struct constraint_request *request, const struct deadline *deadline)
 {
+	auto_free char *text = fence_seal_write(&request->view);
 	char path[XPATH_MAX];
-	const char *modify[] = { "cibadmin", "--modify", "--xpath", path, "--xml-text",
-		"<rule boolean-op='and'/>", NULL };
+	const char *modify[] = { "cibadmin", "--modify", "--xpath", path, "--xml-text", text,
+		NULL };
 	const char *bump[] = { "cibadmin", "--bump", NULL };
+	bool is_new = text && request->view.ban != BAN_OTHER;
 
 	write_path(request, true, "/rule", path);
-	run_change(request, request->view.ban == BAN_OTHER ? bump : modify, deadline);
+	if (is_new)
+		run_change(request, modify, deadline);
+	if (!is_new || request->change_error < 0)
+		run_change(request, bump, deadline);
 }
 
 void constraint_change(struct constraint_request *request, const struct deadline *deadline)
