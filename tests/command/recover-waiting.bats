@@ -3,6 +3,7 @@
 # in: node
 # recover-waiting: what status says of a VM without a replica that is known to be current, and which replicas
 # relevo recover --without accepts. The suite stale-data has real DRBD.
+# shellcheck disable=SC2030,SC2031 # each test has its own HISTORY
 load ../support/replicas.bash
 
 # Both hosts have booted without the replication link.
@@ -86,12 +87,22 @@ add_unlinked() { # RESOURCE
 	[ "$(<accepted)" = 'b --accept r0' ]
 }
 
+@test "a VM also waits for a member on which DRBD is down" {
+	add_unlinked r0
+	add_vm web r0
+	HISTORY['b']='' ATTRIBUTES['b']=''
+	write_cib
+	run -1 relevo status
+	output_has 'web: does not run: it waits for b'
+	relevo recover --without=b --yes
+	[ "$(<accepted)" = 'a --accept r0' ]
+}
+
 @test "a frozen primary is accepted, and not demoted" {
 	add_drbd r0 StandAlone
 	add_vm web r0 a
 	echo Primary >r0/a.role
 	degrade a r0 'suspended bad-disk unverified peer-lost:peer'
-	# shellcheck disable=SC2034 # write_cib reads it
 	HISTORY['b']=''
 	write_cib
 	switch_off b

@@ -3,6 +3,7 @@
 # in: node
 # shutdown-report: what relevo shutdown warns of, and what relevo status says from then until the cluster runs again.
 # Pacemaker's tools work on a file, and systemctl only records its call. The suite operations has a real cluster.
+# shellcheck disable=SC2034 # write_cib reads HISTORY
 load ../support/replicas.bash
 
 teardown() {

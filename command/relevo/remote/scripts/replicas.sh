@@ -131,7 +131,8 @@ relevo_replicas_check_not_ahead() (
 			uuids=$(timeout 10 drbdadm get-gi "minor-$minor" </dev/null 2>/dev/null) || uuids=
 			case $state in
 			UpToDate/Outdated*) relevo_fail "$resource has continued alone: $hint" ;;
-			Diskless*) hint="run drbdadm attach $resource there; only if that disk is lost, drbdadm wipe-md $resource" ;;
+			UpToDate/* | Consistent/*) ;;
+			*) hint="let the cluster start it there, or run drbdadm attach $resource; only if that disk is lost, drbdadm wipe-md $resource" ;;
 			esac
 			[ -n "$uuids" ] || unknown=" $resource"
 			! printf '%s\n' "$uuids" | cut -s -d: -f2 | grep -q '[^0]' ||
