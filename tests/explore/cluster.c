@@ -60,6 +60,8 @@ void set_only(struct world *world, int i, int only, int epochs)
 
 	cib->only = (uint8_t)only;
 	cib->epoch += epochs;
+	if (setup->old_cib)
+		world->past_constraints |= only;
 	world->node[0].tried = world->node[1].tried = 0;
 }
 

@@ -39,6 +39,15 @@ bool drbd_reaches_peer(const struct world *world, int i)
 	       !is_stalled(world, !i);
 }
 
+int drbd_find_data(const struct world *world, int i)
+{
+	const struct node *node = &world->node[i];
+
+	if (node->disk == DRBD_UPTODATE)
+		return i;
+	return node->link && node->pdsk == DRBD_UPTODATE ? !i : -1;
+}
+
 /* conn_try_outdate_peer(); by highest_fencing_policy() no handler for a node that has no data. */
 static void outdate_peer(struct world *world, int i, bool promotes)
 {
@@ -81,22 +90,33 @@ bool drbd_notice_loss(struct world *world, int i)
 	return lost[0] || lost[1];
 }
 
-/* What is in the metadata after a crash (_drbd_set_state(): MDF_...), for drbd_adm_attach(). */
-static void leave_metadata(struct node *node)
+/* The states that drbd_adm_attach() will derive from the flags of _drbd_set_state(). */
+static void store_metadata(struct node *node)
 {
 	bool outdated = node->pdsk == DRBD_OUTDATED || node->pdsk == DRBD_INCONSISTENT;
 
+	if (node->disk == DRBD_DISKLESS)
+		return;
+	node->crashed |= node->primary;
+	node->stored_disk = node->disk >= DRBD_CONSISTENT ? DRBD_CONSISTENT : node->disk;
+	node->stored_pdsk = outdated ? DRBD_OUTDATED : DRBD_DUNKNOWN;
+}
+
+static void load_metadata(struct node *node)
+{
+	node->disk = node->stored_disk;
+	node->pdsk = node->stored_pdsk;
+	node->stored_disk = node->stored_pdsk = node->exposes_peer = 0;
+}
+
+/* A detached disk works again at the next start. */
+void drbd_lose_power(struct node *node)
+{
+	store_metadata(node);
+	load_metadata(node);
 	node->up = node->primary = node->frozen = node->renews = node->alone = node->two = 0;
 	node->link = LINK_NONE;
 	node->met = false;
-	node->disk = node->disk >= DRBD_CONSISTENT ? DRBD_CONSISTENT : node->disk;
-	node->pdsk = outdated ? DRBD_OUTDATED : DRBD_DUNKNOWN;
-}
-
-void drbd_lose_power(struct node *node)
-{
-	node->crashed |= node->primary;
-	leave_metadata(node);
 }
 
 /* drbd_adm_attach() */
@@ -123,7 +143,9 @@ bool drbd_take_down(struct world *world, int i)
 		return false; /* it waits until the loss is noticed */
 	if (node->link && other->primary && other->disk < DRBD_UPTODATE)
 		return false;
-	if (node->link) {
+	if (node->link && node->disk == DRBD_DISKLESS) {
+		lose_peer(world, !i); /* SS_IS_DISKLESS: the disconnect is forced */
+	} else if (node->link) {
 		if (other->primary && node->disk > DRBD_OUTDATED)
 			node->disk = DRBD_OUTDATED;
 		other->link = LINK_NONE;
@@ -131,7 +153,8 @@ bool drbd_take_down(struct world *world, int i)
 			other->pdsk = other->primary ? DRBD_OUTDATED : DRBD_DUNKNOWN;
 		other->ahead |= other->primary;
 	}
-	leave_metadata(node);
+	node->primary = false;
+	drbd_lose_power(node);
 	return true;
 }
 
@@ -147,15 +170,29 @@ static void be_whole(struct world *world)
 	}
 }
 
-static bool finish_resync(struct world *world, int i)
+/* receive_state(): the source learns from the target's state that the resync has ended. */
+static bool finish_on_source(struct world *world, int i)
 {
-	struct node *node = &world->node[i];
-
-	if (node->link != LINK_SOURCE || !drbd_reaches_peer(world, i))
+	if (world->node[i].link != LINK_SOURCE || world->node[!i].link != LINK_WHOLE ||
+		!drbd_reaches_peer(world, i))
 		return false;
 	be_whole(world);
-	node->unfence = true;
+	world->node[i].unfence = true;
 	return true;
+}
+
+/* drbd_resync_finished() on the target. `i` is the source. */
+static bool finish_on_target(struct world *world, int i)
+{
+	struct node *source = &world->node[i], *target = &world->node[!i];
+
+	if (source->link != LINK_SOURCE || target->link != LINK_TARGET ||
+		!drbd_reaches_peer(world, i))
+		return false;
+	target->disk = DRBD_UPTODATE;
+	target->link = LINK_WHOLE;
+	target->ahead = target->crashed = source->newer = false;
+	return setup->stale || finish_on_source(world, i);
 }
 
 /* drbd_uuid_compare() and drbd_sync_handshake(): who has the better data. 2: a split brain. */
@@ -241,12 +278,75 @@ static bool is_drawn(const struct node *a, const struct node *b)
 		       &(struct node){ .disk = b->disk, .ahead = b->ahead });
 }
 
-/* `i`: whose data are taken then. */
+/* sanitize_state(): Consistent and Outdated vanish on a connection, even if the peer has no disk.
+ */
+static void be_degraded(struct world *world)
+{
+	for (int i = 0; i < 2; i++) {
+		struct node *node = &world->node[i], *other = &world->node[!i];
+
+		if (node->disk >= DRBD_OUTDATED)
+			node->disk = DRBD_UPTODATE;
+		node->link = LINK_DEGRADED;
+		other->pdsk = node->disk;
+		other->exposes_peer = node->disk == DRBD_UPTODATE;
+		/* after_state_ch(): lost_contact_to_peer_data() */
+		node->ahead |= node->disk == DRBD_UPTODATE && (node->primary || other->primary);
+	}
+}
+
+static bool lacks_disk(const struct world *world)
+{
+	return world->node[0].disk == DRBD_DISKLESS || world->node[1].disk == DRBD_DISKLESS;
+}
+
+/* receive_uuids() compares the generation for a diskless node only if that node is primary. */
+static bool connect_diskless(struct world *world)
+{
+	for (int i = 0; i < 2; i++) {
+		struct node *node = &world->node[i];
+
+		if (is_in_conflict(node, &world->node[!i], 0) ||
+			(node->primary && node->disk == DRBD_DISKLESS && !node->exposes_peer))
+			stand_alone(node);
+	}
+	if (world->node[0].alone || world->node[1].alone)
+		return false;
+	be_degraded(world);
+	return true;
+}
+
+/* drbd_sync_handshake(), with the result of compare(). False if the nodes stay apart. */
+static bool connect_disks(struct world *world, int better)
+{
+	struct node *a = &world->node[0], *b = &world->node[1];
+
+	if (better == 2) {
+		a->split = b->split = true;
+		stand_alone(a);
+		stand_alone(b);
+		break_promise(a->newer && b->newer ? SPLIT_BRAIN : SPLIT_IN_VAIN);
+		return false;
+	}
+	if (is_in_conflict(a, b, better))
+		stand_alone(a);
+	if (is_in_conflict(b, a, -better))
+		stand_alone(b);
+	if (a->alone || b->alone || aborts_connect(world, better))
+		return false;
+	if (!better && (a->newer || b->newer))
+		break_promise(LOST_WRITE);
+	if (better)
+		begin_resync(world, better < 0);
+	else
+		be_whole(world);
+	return true;
+}
+
+/* `i`: whose data are taken if is_drawn(). */
 static bool connect_both(struct world *world, int i)
 {
 	struct node *a = &world->node[0], *b = &world->node[1];
-	bool conflict[2];
-	int better;
 
 	if (!drbd_is_connecting(world) || (i && !is_drawn(a, b)))
 		return false;
@@ -256,28 +356,9 @@ static bool connect_both(struct world *world, int i)
 		a->tried = b->tried = 0;
 		return true;
 	}
-	better = i ? -1 : compare(a, b);
-	if (better == 2) {
-		a->split = b->split = true;
-		stand_alone(a);
-		stand_alone(b);
-		break_promise(a->newer && b->newer ? SPLIT_BRAIN : SPLIT_IN_VAIN);
+	if (lacks_disk(world) ? !connect_diskless(world)
+			      : !connect_disks(world, i ? -1 : compare(a, b)))
 		return true;
-	}
-	conflict[0] = is_in_conflict(a, b, better);
-	conflict[1] = is_in_conflict(b, a, -better);
-	if (conflict[0])
-		stand_alone(a);
-	if (conflict[1])
-		stand_alone(b);
-	if (conflict[0] || conflict[1] || aborts_connect(world, better))
-		return true;
-	if (!better && (a->newer || b->newer))
-		break_promise(LOST_WRITE);
-	if (better)
-		begin_resync(world, better < 0);
-	else
-		be_whole(world);
 	for (i = 0; i < 2; i++) { /* after_state_ch(), case 2; connect_cnt */
 		struct node *node = &world->node[i];
 
@@ -290,15 +371,65 @@ static bool connect_both(struct world *world, int i)
 	return true;
 }
 
+/* __drbd_chk_io_error() with on-io-error detach. The metadata keeps its flags, and no handler runs.
+ */
+bool drbd_detach(struct world *world, int i)
+{
+	struct node *node = &world->node[i];
+
+	if (!node->up || node->disk == DRBD_DISKLESS || is_stalled(world, i))
+		return false;
+	store_metadata(node);
+	node->disk = DRBD_DISKLESS;
+	node->exposes_peer = !node->ahead;
+	node->renews = false;
+	if (node->link)
+		node->link = LINK_DEGRADED;
+	if (node->link && drbd_reaches_peer(world, i))
+		be_degraded(world);
+	return true;
+}
+
+/* drbd_adm_attach(). A primary without data is demoted first: ERR_DATA_NOT_CURRENT. */
+bool drbd_reattach(struct world *world, int i)
+{
+	struct node *node = &world->node[i], *other = &world->node[!i];
+	bool has_primary = node->primary || (node->link && other->primary);
+	int better;
+
+	if (!node->up || node->disk != DRBD_DISKLESS || node->fence.promotes ||
+		is_stalled(world, i) || (node->link && !drbd_reaches_peer(world, i)) ||
+		(has_primary && node->pdsk != DRBD_UPTODATE))
+		return false;
+	load_metadata(node);
+	drbd_attach(world, i);
+	if (!node->link)
+		return true;
+	if (lacks_disk(world)) {
+		be_degraded(world);
+		return true;
+	}
+	better = compare(node, other);
+	if (better == 2 || (better > 0 && other->primary))
+		return false; /* receive_state() fails the disk again */
+	if (better)
+		begin_resync(world, better > 0 ? i : !i);
+	else
+		connect_disks(world, 0);
+	return true;
+}
+
 /* drbd_set_role(), once nothing is in the way */
 static int become_primary(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
 
-	if (!node->link && world->node[!i].newer)
+	if (world->node[!drbd_find_data(world, i)].newer)
 		break_promise(OLD_COPY);
 	node->primary = true;
 	node->ahead |= !node->link; /* drbd_uuid_new_current() */
+	if (node->link == LINK_DEGRADED)
+		be_degraded(world);
 	return 0;
 }
 
@@ -336,7 +467,7 @@ bool drbd_take_verdict(struct world *world, int i, int code)
 		if (code == FENCE_OUTDATED || code == FENCE_STONITH ||
 			(code == FENCE_DOWN && node->disk == DRBD_UPTODATE))
 			node->pdsk = DRBD_OUTDATED;
-		if (code == FENCE_PRIMARY && !node->primary)
+		if (code == FENCE_PRIMARY && !node->primary && node->disk > DRBD_OUTDATED)
 			node->disk = DRBD_OUTDATED;
 	}
 	if (node->frozen && node->pdsk <= DRBD_OUTDATED) { /* w_after_conn_state_ch(), case 1 */
@@ -356,6 +487,8 @@ bool drbd_deliver(struct world *world, int i)
 
 	if (a->link && b->link) /* P_PROTOCOL_UPDATE: the window was closed meanwhile */
 		a->two = b->two = a->two && b->two;
+	if (a->link && b->link && lacks_disk(world))
+		be_degraded(world);
 	(void)i;
 	return true;
 }
@@ -364,7 +497,8 @@ const struct event drbd_events[] = {
 	{ "lost", "DRBD notices that the connection is lost", drbd_notice_loss, .kind = STEP,
 		.common = true },
 	{ "connect", "DRBD connects a and b", connect_both, .kind = STEP, .retries = true },
-	{ "synced", "the resync from @ has ended, and DRBD calls unfence-peer there", finish_resync,
-		.kind = CLOCK },
+	{ "synced", "the resync from @ has ended on ~", finish_on_target, .kind = CLOCK },
+	{ "synced-source", "the resync has ended on @ too, and DRBD calls unfence-peer there",
+		finish_on_source, .kind = HASTE },
 	{ 0 },
 };

@@ -9,10 +9,11 @@
 
 static const struct {
 	const struct event *events;
-	bool mirrors;     /* of each mirror */
-	bool eight, nine; /* with this version of DRBD */
-	bool watchdog;    /* only with watchdog fencing */
-	bool network;     /* only in a set-up with network faults */
+	bool mirrors;        /* of each mirror */
+	bool eight, nine;    /* with this version of DRBD */
+	bool watchdog;       /* only with watchdog fencing */
+	bool network;        /* only in a set-up with network faults */
+	bool stale, old_cib; /* only in a set-up with the same flag */
 } tables[] = {
 	{ drbd_events, .mirrors = true, .eight = true },
 	{ guest_events, .mirrors = true, .eight = true },
@@ -22,6 +23,8 @@ static const struct {
 	{ ring_events, .eight = true },
 	{ watchdog_events, .watchdog = true },
 	{ network_events, .network = true },
+	{ stale_events, .stale = true },
+	{ cib_events, .old_cib = true },
 	{ nine_events, .nine = true },
 	{ three_events, .nine = true },
 };
@@ -76,7 +79,7 @@ static void turn_cib(struct cib *cib)
 void turn_sites(struct world *world)
 {
 	uint8_t *names[] = { &world->moving, &world->stops, &world->query.by,
-		&world->query.answered, &world->running_site };
+		&world->query.answered, &world->running_site, &world->past_constraints };
 	uint8_t *pairs[] = { world->proven, world->clean, world->query.state };
 	struct aside *aside = &world->aside;
 	uint8_t(*meshed)[2] = (uint8_t(*)[2]) & world->mesh; /* all of it is such pairs */
@@ -117,6 +120,10 @@ static bool uses_table(size_t at)
 		return setup->watchdog;
 	if (tables[at].network)
 		return setup->network;
+	if (tables[at].stale)
+		return setup->stale;
+	if (tables[at].old_cib)
+		return setup->old_cib;
 	return setup->nine ? tables[at].nine : tables[at].eight;
 }
 
@@ -139,15 +146,14 @@ static int find_chances(struct chance chances[ROOM])
 
 const struct chance *chance_at(int number)
 {
-	static struct chance chances[6][ROOM];
-	static int counts[6];
-	int kind = setup->nine ? 2 : has_two_mirrors();
+	static struct chance chances[ROOM];
+	static const struct setup *listed;
+	static int count;
 
-	if (setup->watchdog || setup->network) /* always with one mirror */
-		kind = 2 + setup->watchdog + 2 * setup->network;
-	if (!counts[kind])
-		counts[kind] = find_chances(chances[kind]);
-	return number < counts[kind] ? &chances[kind][number] : NULL;
+	if (listed != setup)
+		count = find_chances(chances);
+	listed = setup;
+	return number < count ? &chances[number] : NULL;
 }
 
 bool chance_happens(struct world *world, const struct chance *chance)

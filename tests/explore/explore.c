@@ -243,6 +243,16 @@ static const struct setup setups[] = {
 		.night = 3,
 	},
 	{
+		.name = "stale",
+		.words =
+			"disk errors, maintenance and old CIBs, with watchdog fencing and a quorum node",
+		.consumer = true,
+		.votes = true,
+		.watchdog = true,
+		.stale = true,
+		.old_cib = true,
+	},
+	{
 		.name = "three",
 		.words = "DRBD 9 with its quorum, and a tiebreaker that can be lost",
 		.votes = true,
@@ -462,6 +472,16 @@ static const struct limit {
 	struct known story;
 	enum promise breaks;
 } limits[] = {
+	{ { "detached-disk",
+		  "a disk is detached, both hosts lose power, and that disk's host boots first",
+		  "stale", "disk:b blackout power-back:b" },
+		OLD_COPY },
+	{ { "diskless-peer", "a host returns from standby while its secondary peer has no disk",
+		  "stale", "standby:b stop-vm:a disk:a unstandby:b start-vm" },
+		OLD_COPY },
+	{ { "lone-edits", "the CIB is edited on a host that booted alone, and the survivor fails",
+		  "stale", "ring:a power-back:a edit:a power:b ring-mended:a" },
+		OLD_COPY },
 	{ { "woken",
 		  "with qnetd a node wakes without a reset after its peer has taken over and failed",
 		  "watchdog-qnetd-unguarded", "stall:b power:a wake:b no-reset:b" },
@@ -710,6 +730,8 @@ static int list(void)
 	list_events(find_setup("watchdog"), setups);
 	puts("... and in the set-ups with network faults:");
 	list_events(find_setup("network"), find_setup("watchdog"));
+	puts("... and in the set-ups for stale data:");
+	list_events(find_setup("stale"), find_setup("watchdog"));
 	puts("... instead of all but the cluster's with --setup three:");
 	list_events(find_setup("three"), setups);
 	puts("checks that can be taken out:");

@@ -15,7 +15,8 @@ bool start_mirror(struct world *world, int i)
 {
 	struct node *other = &world->node[!i];
 
-	if (!is_member(world, i) || !is_quorate(world, i) || world->node[i].up)
+	if (!is_member(world, i) || !is_quorate(world, i) || world->node[i].up ||
+		world->node[i].standby)
 		return false;
 	if (world->cib.seen[!i] == SEEN_LOST)
 		return false; /* order_start_vs_fencing() */
@@ -360,7 +361,8 @@ static bool start_guest(struct world *world, int i)
 
 	if (!is_member(world, i) || !is_quorate(world, i) || !node->up || node->guest ||
 		is_starting(world, i) || node->tried & TRIED_START || world->moving ||
-		world->stops || (setup->pair && world->turned) || keeps_plan(world, !i))
+		world->stops || world->vm_stopped || (setup->pair && world->turned) ||
+		keeps_plan(world, !i))
 		return false;
 	if (node->primary && node->link && other->primary)
 		return false; /* domain_promotion.c, check_mirror() */
@@ -462,7 +464,7 @@ static bool move_away(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
 	bool forbidden = !setup->consumer && world->cib.only == 2 - i;
-	bool without_data = !node->link && node->disk < DRBD_UPTODATE;
+	bool without_data = drbd_find_data(world, i) < 0;
 
 	if (!is_member(world, i) || !node->guest || is_held(world, i) ||
 		(!forbidden && !without_data))

@@ -7,8 +7,6 @@
 
 #include "search.h"
 
-#define EPOCH_GAP 4
-
 static const char *const words[PROMISES] = {
 	[LOST_WRITE] = "an acknowledged write is lost: a resync overwrites it",
 	[OLD_COPY] = "an old copy is promoted: the other one has newer data",
@@ -137,6 +135,23 @@ void forget(struct world *world)
 	}
 }
 
+/* Records a write of the guest on this node that reaches only one disk. */
+static void record_write(struct world *world, int i)
+{
+	const struct node *node = &world->node[i];
+	int data;
+
+	if (!writes(node) ||
+		(node->link && (node->link != LINK_DEGRADED || !drbd_reaches_peer(world, i))))
+		return;
+	data = drbd_find_data(world, i);
+	if (data < 0)
+		return;
+	if (node->link && world->node[!data].newer)
+		break_promise(OLD_COPY);
+	world->node[data].newer = true;
+}
+
 bool end_event(struct world *world, int retries)
 {
 	struct node *a = &world->node[0], *b = &world->node[1];
@@ -146,9 +161,7 @@ bool end_event(struct world *world, int retries)
 	if (completes_writes(a, b) && completes_writes(b, a))
 		break_promise(TWO_WRITERS);
 	for (int i = 0; i < 2; i++)
-		if (writes(&world->node[i]) && !world->node[i].link &&
-			world->node[i].disk == DRBD_UPTODATE)
-			world->node[i].newer = true;
+		record_write(world, i);
 	if (!a->guest && !b->guest)
 		world->query.runs = false;
 	return true;

@@ -46,7 +46,7 @@ struct chance {
 	bool local; /* it needs the node to run */
 };
 
-/* By their number; NULL behind the last one. */
+/* By their number; NULL behind the last one. Valid until the set-up changes. */
 const struct chance *chance_at(int number);
 
 /* Lets it happen. False if it cannot; the world may be changed then. */

@@ -46,6 +46,7 @@ static void write_node(const struct world *world, int i)
 	} rest[] = {
 		{ node->watchdog.stalled, "stalled" },
 		{ node->watchdog.keeps_vote, "quorate without qnetd" },
+		{ node->standby, "in standby" },
 		{ node->alone, "StandAlone" },
 		{ node->guest, "has the guest" },
 		{ node->frozen, "its I/O is frozen" },

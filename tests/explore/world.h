@@ -5,9 +5,9 @@
  * what does not matter any more is set to 0, so that they often are the same.
  *
  * What can happen is in the tables of events at the end of drbd.c, cluster.c, guests.c,
- * handler.c, moves.c, network.c, ringd.c and watchdog.c, whose functions name the source of their
- * rules. What must never be is a promise. With DRBD 9 and three nodes drbd9.c and three.c take the
- * place of all but cluster.c.
+ * handler.c, moves.c, network.c, ringd.c, stale.c and watchdog.c, whose functions name the source
+ * of their rules. What must never be is a promise. With DRBD 9 and three nodes drbd9.c and three.c
+ * take the place of all but cluster.c.
  */
 #ifndef RELEVO_EXPLORE_WORLD_H
 #define RELEVO_EXPLORE_WORLD_H
@@ -30,10 +30,14 @@ enum reach {
 /* A node, as the cluster's configuration has it. */
 enum seen { SEEN_MEMBER, SEEN_LOST, SEEN_DOWN };
 
-enum link { LINK_NONE, LINK_WHOLE, LINK_SOURCE, LINK_TARGET };
+/* LINK_DEGRADED: connected without a resync, although a disk is missing. */
+enum link { LINK_NONE, LINK_WHOLE, LINK_SOURCE, LINK_TARGET, LINK_DEGRADED };
 
 /* Of all links. A long one changes the membership. */
 enum pause { PAUSE_NONE, PAUSE_SHORT, PAUSE_LONG };
+
+/* Larger distances between two epochs are not distinguished. */
+#define EPOCH_GAP 4
 
 struct cib {
 	uint8_t only;    /* the handlers' constraint lets this node alone be promoted: 1 or 2 */
@@ -85,19 +89,22 @@ struct node {
 	uint8_t deaf;      /* its controller does not answer */
 	uint8_t in_sync;   /* only with MUTANT_CLEAN_STOP: it was last shut down with equal replicas
 			    */
+	uint8_t standby;
 	struct watchdog watchdog;
 	struct cib cib; /* its own copy, while it is not in the part with the third vote */
 
 	/* From here on of one mirror, and of the guest on it. */
-	uint8_t up, primary, disk, pdsk; /* DRBD's: enum drbd_disk */
-	uint8_t link;                    /* enum link */
-	uint8_t alone, split;            /* StandAlone; and after a split brain */
-	uint8_t frozen;                  /* I/O waits for the fence-peer handler: susp_fen */
-	uint8_t renews;                  /* NEW_CUR_UUID: a generation begins when I/O goes on */
-	uint8_t ahead;                   /* it has a generation that the peer lacks: UI_BITMAP */
-	uint8_t crashed;                 /* MDF_CRASHED_PRIMARY */
-	uint8_t met;                     /* it was connected since its mirror is up */
-	uint8_t newer;                   /* acknowledged writes that the peer lacks */
+	uint8_t up, primary, disk, pdsk;  /* DRBD's: enum drbd_disk */
+	uint8_t link;                     /* enum link */
+	uint8_t alone, split;             /* StandAlone; and after a split brain */
+	uint8_t frozen;                   /* I/O waits for the fence-peer handler: susp_fen */
+	uint8_t renews;                   /* NEW_CUR_UUID: a generation begins when I/O goes on */
+	uint8_t ahead;                    /* it has a generation that the peer lacks: UI_BITMAP */
+	uint8_t crashed;                  /* MDF_CRASHED_PRIMARY */
+	uint8_t met;                      /* it was connected since its mirror is up */
+	uint8_t newer;                    /* acknowledged writes that the peer lacks */
+	uint8_t stored_disk, stored_pdsk; /* in the metadata of a detached disk */
+	uint8_t exposes_peer;             /* without a disk: ed_uuid is the peer's generation */
 
 	uint8_t guest;
 	uint8_t tried;         /* enum tried */
@@ -170,6 +177,10 @@ struct world {
 	uint8_t stops;        /* a bit for each node where pacemaker has to stop the guest first */
 	uint8_t proven[2];    /* for ringd: fenced since it was last in the ring */
 	uint8_t clean[2];     /* ... and shut down since then */
+	uint8_t vm_stopped;   /* by a person */
+	uint8_t blackout;     /* both hosts have lost their power at once */
+	uint8_t past_constraints; /* a bit for each value that `only` has had */
+	uint8_t restored;         /* an earlier configuration has changed the constraint */
 	struct query query;
 	uint8_t faults; /* so many have happened */
 	uint8_t told;   /* ... of a story's faults and repairs */
@@ -200,6 +211,8 @@ struct setup {
 	bool unguarded;   /* ... with the two orders of is_guarded() in watchdog.c */
 	bool lms;         /* ... with qnetd's algorithm lms instead of relevo-quorumd */
 	bool network;     /* the faults of network.c; with one mirror */
+	bool stale;       /* stale_events of stale.c; with one mirror */
+	bool old_cib;     /* ... and its cib_events */
 	int faults;       /* to try in every order; 0: none */
 	int night;        /* ... instead in `make check-all` */
 	int calm;         /* ... and there one at a time, too */
@@ -338,6 +351,7 @@ struct event {
 	bool tolerated; /* of a fault: it must not stop the guest on the only running site */
 };
 extern const struct event cluster_events[], network_events[], ring_events[], watchdog_events[];
+extern const struct event stale_events[], cib_events[];
 /* Of each mirror, and the guest on it. */
 extern const struct event drbd_events[], guest_events[], handler_events[], move_events[];
 /* Instead of these, of a mirror with three nodes. */
@@ -367,6 +381,11 @@ enum promise judge_three(const struct world *world);
 /* drbd.c: what drbdsetup shows on this node; it lasts until the next call. */
 const struct drbd *drbd_shown(const struct world *world, int i);
 void drbd_attach(struct world *world, int i);
+/* An I/O error, and `drbdadm attach` after it. False if that is not possible now. */
+bool drbd_detach(struct world *world, int i);
+bool drbd_reattach(struct world *world, int i);
+/* The node whose disk this one reads from, or -1. */
+int drbd_find_data(const struct world *world, int i);
 /* False if DRBD refuses, or waits. */
 bool drbd_take_down(struct world *world, int i);
 void drbd_lose_power(struct node *node);
