@@ -128,7 +128,7 @@ void stop_power(struct world *world, int i)
 	watchdog_lose_power(node);
 	node->off = true;
 	node->changed = false;
-	node->ring = node->stale = node->proof = node->silent = node->deaf = node->in_sync = 0;
+	node->ring = node->stale = node->proof = node->silent = node->deaf = 0;
 	memset(node->cib.seen, 0, sizeof(node->cib.seen));
 	memset(node->cib.fenced, 0, sizeof(node->cib.fenced));
 }
@@ -441,22 +441,6 @@ static bool shut_down(struct world *world, int i)
 	return true;
 }
 
-/* relevo shutdown, if it left a mark that lets either host start alone. The VM's host stops first.
- */
-static bool shut_down_both(struct world *world, int i)
-{
-	if (mutant != MUTANT_CLEAN_STOP || world->node[i].link != LINK_WHOLE ||
-		world->node[!i].primary || !is_member(world, i) || !is_member(world, !i) ||
-		!each_mirror(world, i, stop_mirror) || !each_mirror(world, !i, stop_mirror))
-		return false;
-	for (int node = 0; node < 2; node++) {
-		stop_power(world, node);
-		world->cib.seen[node] = SEEN_LOST;
-		world->node[node].in_sync = true;
-	}
-	return true;
-}
-
 const struct event cluster_events[] = {
 	{ "link", "the replication link is cut", cut_link, .kind = FAULT, .common = true,
 		.tolerated = true },
@@ -474,8 +458,6 @@ const struct event cluster_events[] = {
 	{ "deaf", "@ is so busy that its controller does not answer", silence_controller,
 		.kind = FAULT },
 	{ "shutdown", "a person shuts @ down", shut_down, .kind = FAULT },
-	{ "shutdown-both", "both hosts are shut down with equal replicas, @ first", shut_down_both,
-		.kind = FAULT },
 	{ "power-back", "@ has power again, and boots", return_power, .kind = REPAIR },
 	{ "ring-mended", "the ring reaches @ again", mend_ring, .kind = REPAIR },
 	{ "line-mended", "the line between the sites is mended", mend_line, .kind = REPAIR,

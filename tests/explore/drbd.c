@@ -116,7 +116,6 @@ void drbd_lose_power(struct node *node)
 	load_metadata(node);
 	node->up = node->primary = node->frozen = node->renews = node->alone = node->two = 0;
 	node->link = LINK_NONE;
-	node->met = false;
 }
 
 /* drbd_adm_attach() */
@@ -362,7 +361,6 @@ static bool connect_both(struct world *world, int i)
 	for (i = 0; i < 2; i++) { /* after_state_ch(), case 2; connect_cnt */
 		struct node *node = &world->node[i];
 
-		node->met = true;
 		node->frozen = node->renews = node->parted = node->tried = 0;
 		node->fence.outdated = node->fence.runs;
 		if (setup->pair)

@@ -45,15 +45,6 @@ static bool reconnect(struct world *world, int i)
 /* By default a Consistent disk has no score. With one, more can go wrong. */
 static const struct mirror_scores scores = { 5, 10, 1000, 10000, MIRROR_SCORE, false };
 
-/* promotion_score_is_best(). After a CIB has won, attrd_cib_replaced_cb() restores the score. */
-bool has_best_score(const struct world *world, int i)
-{
-	const struct node *node = &world->node[i];
-
-	return !setup->consumer && is_member(world, i) && node->up && !node->split &&
-	       mirror_score(drbd_shown(world, i), &scores, false) > scores.alone;
-}
-
 static long score_of(const struct world *world, int i)
 {
 	if (!is_member(world, i) || !world->node[i].up || world->node[i].tried & TRIED_START ||
@@ -74,17 +65,11 @@ static bool is_starting(const struct world *world, int i)
 	return world->node[i].promotion.state || (setup->pair && ASIDE(world, i, promotion.state));
 }
 
-static bool is_promoting_early(const struct world *world, int i)
-{
-	return world->node[i].early || (setup->pair && ASIDE(world, i, early));
-}
-
 static void read_facts(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
 
-	/* Early promotions share one answer of Corosync, which is read before they begin. */
-	node->quorate = is_quorate(world, i) || node->early || mutant == MUTANT_GATE_QUORUM;
+	node->quorate = is_quorate(world, i) || mutant == MUTANT_GATE_QUORUM;
 	node->torn = node->split && mutant != MUTANT_GATE_SPLIT;
 }
 
@@ -131,7 +116,7 @@ static bool promote_pair(struct world *world, int i, int r)
 	turn_mirrors(world);
 	second = node->primary;
 	if (r >= 0 && second) {
-		node->guest = !node->early;
+		node->guest = true;
 		node->tried = 0;
 	} else if (r >= 0) {
 		node->promotion.state = PROMOTE_READ_STATUS;
@@ -140,32 +125,6 @@ static bool promote_pair(struct world *world, int i, int r)
 	}
 	turn_mirrors(world);
 	return r >= 0 && second;
-}
-
-static bool forget_early(struct world *world, int i)
-{
-	world->node[i].early = false;
-	world->node[i].tried = 0; /* the guest's own start is still to come */
-	return true;
-}
-
-static bool release_mirror(struct world *world, int i)
-{
-	world->node[i].primary = false;
-	return forget_early(world, i);
-}
-
-static bool each_of_guest(struct world *world, int i, bool (*call)(struct world *world, int i))
-{
-	return setup->pair ? each_mirror(world, i, call) : call(world, i);
-}
-
-/* domain_promote_and_demote() demotes all mirrors of the guest when it has nothing more to promote.
- */
-static void end_early(struct world *world, int i)
-{
-	if (is_promoting_early(world, i) && !is_starting(world, i))
-		each_of_guest(world, i, release_mirror);
 }
 
 static void end_promotion(struct world *world, int i)
@@ -180,10 +139,8 @@ static void end_promotion(struct world *world, int i)
 		window_goes_on(world, i, r);
 		return;
 	}
-	if ((setup->pair && !promote_pair(world, i, r)) || r < 0 || node->early) {
-		end_early(world, i);
+	if ((setup->pair && !promote_pair(world, i, r)) || r < 0)
 		return;
-	}
 	node->guest = true;
 	node->tried = 0;
 	tell(i, "the guest starts on @");
@@ -281,7 +238,6 @@ static bool go_on_promoting(struct world *world, int i, bool late)
 		promote_first(world, i);
 	else
 		node->promotion.state = 0;
-	end_early(world, i);
 	return true;
 }
 
@@ -327,32 +283,6 @@ static bool end_waiting(struct world *world, int i)
 	return true;
 }
 
-/* True if the start here is still to come for which the mirrors were promoted early. */
-static bool keeps_plan(const struct world *world, int i)
-{
-	const struct node *node = &world->node[i];
-
-	return node->planned && is_member(world, i) && is_quorate(world, i) && node->up &&
-	       (is_promoting_early(world, i) || !(node->tried & TRIED_START));
-}
-
-/*
- * The fenced peer is back before the guest's turn has come, and gets the guest. That takes a person
- * or a failure, because the guest prefers this node: start_preference.h.
- */
-static bool change_plan(struct world *world, int i)
-{
-	if (!keeps_plan(world, i) || !is_member(world, !i))
-		return false;
-	world->node[i].planned = false;
-	return true;
-}
-
-static bool change_plan_freely(struct world *world, int i)
-{
-	return mutant == MUTANT_PREFERENCE && change_plan(world, i);
-}
-
 /* Pacemaker has the mirror promoted, or the guest started, which promotes it. */
 static bool start_guest(struct world *world, int i)
 {
@@ -361,15 +291,12 @@ static bool start_guest(struct world *world, int i)
 
 	if (!is_member(world, i) || !is_quorate(world, i) || !node->up || node->guest ||
 		is_starting(world, i) || node->tried & TRIED_START || world->moving ||
-		world->stops || world->vm_stopped || (setup->pair && world->turned) ||
-		keeps_plan(world, !i))
+		world->stops || world->vm_stopped || (setup->pair && world->turned))
 		return false;
 	if (node->primary && node->link && other->primary)
 		return false; /* domain_promotion.c, check_mirror() */
 	if (world->cib.seen[!i] == SEEN_LOST ||
-		(world->cib.seen[!i] == SEEN_MEMBER &&
-			(other->guest ||
-				(is_starting(world, !i) && !is_promoting_early(world, !i)))))
+		(world->cib.seen[!i] == SEEN_MEMBER && (other->guest || is_starting(world, !i))))
 		return false;
 	if (!setup->consumer) {
 		long score = score_of(world, i);
@@ -379,73 +306,14 @@ static bool start_guest(struct world *world, int i)
 	}
 	node->promotion.state = PROMOTE_READ_STATUS;
 	node->tried |= TRIED_START;
-	node->planned = other->planned = false;
 	return true;
-}
-
-/* domain_mirror_is_orphan() */
-static bool is_orphan(struct world *world, int i)
-{
-	const struct node *node = &world->node[i];
-
-	return node->up && !node->primary && !node->link && node->disk == DRBD_UPTODATE;
-}
-
-/* Then an early promotion would change nothing. */
-static bool is_peer_outdated(struct world *world, int i)
-{
-	return world->node[i].pdsk != DRBD_DUNKNOWN;
-}
-
-static bool mark_early(struct world *world, int i)
-{
-	world->node[i].early = true;
-	world->node[i].promotion.wish.once = world->node[i].promotion.wish.early = true;
-	return true;
-}
-
-/*
- * The start of another guest promotes this one's mirrors early, because the scheduler would start
- * it here. Pacemaker does not know of that, and may start the guest on the peer meanwhile.
- */
-static bool promote_early(struct world *world, int i)
-{
-	if (!setup->consumer || !each_of_guest(world, i, is_orphan) ||
-		each_of_guest(world, i, is_peer_outdated) || !start_guest(world, i))
-		return false;
-	if (setup->pair && (world->cib.seen[!i] != SEEN_DOWN || is_in_ring(world, !i)))
-		return false; /* may_promote_early() */
-	world->node[i].planned = true;
-	if (mutant != MUTANT_EARLY)
-		return each_of_guest(world, i, mark_early);
-	world->node[i].promotion.state = world->node[i].tried = 0;
-	if (world->cib.only || world->cib.seen[!i] != SEEN_DOWN)
-		return false;
-	world->node[i].placed = true;
-	set_only(world, i, 1 + i, 1);
-	return true;
-}
-
-static bool leave_primary(struct world *world, int i)
-{
-	world->node[i].promotion = (struct promote_fsm){ 0 };
-	world->node[i].quorate = world->node[i].torn = 0;
-	return forget_early(world, i);
-}
-
-static bool kill_early(struct world *world, int i)
-{
-	const struct node *node = &world->node[i];
-
-	return node->early && node->primary && node->promotion.state == PROMOTE_END &&
-	       each_of_guest(world, i, leave_primary);
 }
 
 static bool demote(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
 
-	node->guest = node->primary = node->early = false;
+	node->guest = node->primary = false;
 	node->promotion = (struct promote_fsm){ 0 };
 	settle_window(world, i);
 	return true;
@@ -538,14 +406,6 @@ const struct event guest_events[] = {
 	{ "reconnect", "the mirror's monitor on @ connects it again", reconnect, .kind = STEP,
 		.retries = true },
 	{ "start", "pacemaker wants the guest on @", start_guest, .kind = STEP, .retries = true },
-	{ "early", "the start of another guest on @ promotes this one's data early", promote_early,
-		.kind = REPAIR, .retries = true },
-	{ "replan", "after the early promotion on @, pacemaker places the guest on ~",
-		change_plan_freely, .kind = REPAIR, .retries = true },
-	{ "replan-fault", "after the early promotion on @, a person has the guest started on ~",
-		change_plan, .kind = FAULT, .retries = true },
-	{ "early-killed", "the early promotion on @ is killed before its demotion", kill_early,
-		.kind = FAULT },
 	{ "stop", "pacemaker stops the guest on @", move_away, .kind = STEP },
 	{ "stop-all", "@ stops everything, as it has no quorum", stop_all, .kind = STEP },
 	{ "promote", NULL, begin_promotion, .kind = HASTE, .retries = true },

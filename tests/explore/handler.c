@@ -60,14 +60,6 @@ static bool needs_token_round(const struct fence_cluster *seen)
 	return seen->state == PEER_LOST && seen->majority;
 }
 
-/* fence_is_unconfirmed(). It is also off for the mutants whose loss of data it would hide. */
-bool is_unconfirmed(const struct node *node, bool bars_peer)
-{
-	return bars_peer && node->disk == DRBD_CONSISTENT && !node->excluded &&
-	       mutant != MUTANT_UNCONFIRMED && mutant != MUTANT_PEER_SCORE &&
-	       mutant != MUTANT_EPOCH;
-}
-
 /* What the helper `constraint` reads from the cluster, with the history where it is asked for. */
 static struct fence_cluster look(struct world *world, int i)
 {
@@ -88,11 +80,6 @@ static struct fence_cluster look(struct world *world, int i)
 	seen.fenced = cib->fenced[!i] &&
 		      (seen.state == PEER_BACK ||
 			      (seen.state == PEER_DOWN && (behind || seen.ban != BAN_NONE)));
-	seen.informed = seen.majority || world->node[i].met || mutant == MUTANT_INFORMED ||
-			world->node[i].in_sync;
-	seen.peer_is_best = behind && is_member(world, i) && has_best_score(world, !i) &&
-			    mutant != MUTANT_PEER_SCORE;
-	seen.unconfirmed = is_unconfirmed(&world->node[i], seen.ban == BAN_PEER);
 	if (mutant == MUTANT_MAJORITY || mutant == MUTANT_NO_MAJORITY)
 		seen.majority = mutant == MUTANT_MAJORITY;
 	seen.quorate = cib_claims_quorum(world, i) &&
@@ -166,7 +153,7 @@ static int count_epochs(struct world *world, int i)
 
 /*
  * The constraint, by the helper's verbs "place", "replace" and "remove". It changes nothing unless
- * the CIB claims quorum. A shared update is the same for each of its resources.
+ * the CIB claims quorum.
  */
 static bool exclude_peer(struct world *world, int i)
 {
@@ -200,7 +187,7 @@ static bool readmit_peer(struct world *world, int i)
 	return true;
 }
 
-/* For any number of DRBD resources that the model lacks, or for a start preference. */
+/* For any number of DRBD resources that the model lacks. */
 static bool change_for_others(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
@@ -281,7 +268,7 @@ static bool run_unfence(struct world *world, int i)
 
 		readmit_peer(world, i);
 		if (!asks || corosync_has_quorum(world, i))
-			node->placed = node->excluded = false;
+			node->placed = false;
 	}
 	return true;
 }
@@ -357,7 +344,6 @@ static bool place(struct world *world, int i, bool fails)
 {
 	struct fence_answer answer = { .failed = fails || !exclude_peer(world, i) };
 
-	world->node[i].excluded |= world->node[i].disk < DRBD_UPTODATE;
 	answer.cluster = look(world, i);
 	ask(world, i, answer);
 	return true;
@@ -422,22 +408,11 @@ static bool end_patience(struct world *world, int i)
 	return !rests_on(world, i);
 }
 
-/* gives_up() of mirror-fence-peer.c. Its other cases are the event "late". */
-static bool give_up_early(struct world *world, int i)
-{
-	const struct fence_course *course = &world->node[i].fence.course;
-
-	return world->node[i].early && course->knows && !course->facts.cluster.quorate &&
-	       end_patience(world, i);
-}
-
 const struct event handler_events[] = {
 	{ "fence-peer", NULL, look_again, .kind = HASTE, .retries = true },
 	{ "fence-peer", NULL, run_handler, .kind = HASTE, .retries = true },
 	{ "late", "the time is over that the fence-peer handler on @ has", end_patience,
 		.kind = CLOCK, .retries = true },
-	{ "give-up", "the early promotion on @ does not wait for quorum", give_up_early,
-		.kind = STEP, .retries = true },
 	{ "place-alone",
 		"@ has just lost the others, and nobody else gets the constraint that it places",
 		place_alone, .kind = FAULT, .retries = true },

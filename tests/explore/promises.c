@@ -76,7 +76,7 @@ static bool begin_mirror(struct world *world, int home)
 	for (int i = 0; i < 2; i++) {
 		struct node *node = &world->node[i];
 
-		node->up = node->met = true;
+		node->up = true;
 		node->disk = node->pdsk = DRBD_UPTODATE;
 		node->link = LINK_WHOLE;
 		node->primary = node->guest = i == home;
@@ -122,6 +122,8 @@ void forget(struct world *world)
 	bool counts[] = { true, !is_member(world, 0), !is_member(world, 1), world->voteless };
 	unsigned present = 0; /* a bit for each epoch */
 
+	if (!(*epochs[0] | *epochs[1] | *epochs[2] | *epochs[3]))
+		return;
 	for (int i = 0; i < 4; i++)
 		present |= counts[i] ? 1U << *epochs[i] : 0;
 	for (int i = 0; i < 4; i++) {
@@ -235,12 +237,6 @@ static bool is_frozen_by_old_constraint(const struct world *world)
 	return false;
 }
 
-/* The peer has not continued, but the handler cannot know that until DRBD connects. */
-static bool waits_for_link(const struct world *world, int i)
-{
-	return is_unconfirmed(&world->node[i], world->cib.only == 1 + i) && !world->node[!i].newer;
-}
-
 static enum promise judge_mirror(const struct world *world)
 {
 	const struct node *node = world->node;
@@ -258,8 +254,6 @@ static enum promise judge_mirror(const struct world *world)
 	for (int i = 0; i < 2; i++)
 		if (may_go_on(world, i) && !has_guest(&node[i]))
 			return name_outage(&node[i]);
-	if (waits_for_link(world, 0) || waits_for_link(world, 1))
-		return KEPT;
 	/*
 	 * Only the replication is cut: both nodes are in the cluster, and answer. In the middle of
 	 * a live move the guest may have to wait for the link: an end without it may have gone on.

@@ -74,9 +74,10 @@ static uint64_t number_of(const struct world *world)
 	uint64_t hash = size;
 
 	for (size_t i = 0; i < size; i += 8) {
-		uint64_t word = 0;
+		uint64_t word;
 
-		memcpy(&word, bytes + i, size - i < 8 ? size - i : 8);
+		/* The last word overlaps the one before it, because a constant size is faster. */
+		memcpy(&word, bytes + (size - i < 8 ? size - 8 : i), 8);
 		hash = (hash ^ word) * 0x9e3779b97f4a7c15;
 		hash ^= hash >> 32;
 	}

@@ -87,8 +87,6 @@ struct node {
 	uint8_t proof;     /* when it left the ring the other one was fenced */
 	uint8_t silent;    /* its ringd does not run */
 	uint8_t deaf;      /* its controller does not answer */
-	uint8_t in_sync;   /* only with MUTANT_CLEAN_STOP: it was last shut down with equal replicas
-			    */
 	uint8_t standby;
 	struct watchdog watchdog;
 	struct cib cib; /* its own copy, while it is not in the part with the third vote */
@@ -101,7 +99,6 @@ struct node {
 	uint8_t renews;                   /* NEW_CUR_UUID: a generation begins when I/O goes on */
 	uint8_t ahead;                    /* it has a generation that the peer lacks: UI_BITMAP */
 	uint8_t crashed;                  /* MDF_CRASHED_PRIMARY */
-	uint8_t met;                      /* it was connected since its mirror is up */
 	uint8_t newer;                    /* acknowledged writes that the peer lacks */
 	uint8_t stored_disk, stored_pdsk; /* in the metadata of a detached disk */
 	uint8_t exposes_peer;             /* without a disk: ed_uuid is the peer's generation */
@@ -109,13 +106,10 @@ struct node {
 	uint8_t guest;
 	uint8_t tried;         /* enum tried */
 	uint8_t quorate, torn; /* facts that a promotion has read */
-	uint8_t early;         /* the promotion is that of domain_early_promotion.h */
-	uint8_t planned; /* since an early promotion, the scheduler has wanted the guest here */
 	struct promote_fsm promotion;
 	struct handler fence;
-	uint8_t unfence;  /* an unfence-peer handler runs */
-	uint8_t excluded; /* fence_record_exclusion() */
-	uint8_t placed;   /* not on record that this node has no constraint: fence_view.h */
+	uint8_t unfence; /* an unfence-peer handler runs */
+	uint8_t placed;  /* not on record that this node has no constraint: fence_view.h */
 
 	uint8_t two;     /* allow-two-primaries */
 	uint8_t journal; /* enum journal: of a window, in /run/relevo */
@@ -283,8 +277,6 @@ enum mutant {
 	MUTANT_MAJORITY,     /* ... qnetd's vote is not a node that stores the constraint */
 	MUTANT_EPOCH,        /* ... the peer's CIB may have a change of its own */
 	MUTANT_CHANGES,      /* ... or many, because it does not confirm each */
-	MUTANT_UNCONFIRMED,  /* ... if that CIB wins, its constraint proves nothing */
-	MUTANT_PEER_SCORE,   /* ... and a score shows who has continued */
 	MUTANT_SOLE,         /* ... the lost peer may have been primary, too */
 	MUTANT_MIGRATION,    /* ... a live migration to or from the lost peer is under way */
 	MUTANT_PROMOTION,    /* ... a promotion waits for the lost peer, not frozen I/O */
@@ -296,16 +288,12 @@ enum mutant {
 	MUTANT_OLD_DISKS,    /* ... who is UpToDate may have changed since the cluster was asked */
 	MUTANT_CONNECTED,    /* ... the peer is connected again */
 	MUTANT_NO_PLACE,     /* ... there is no constraint yet */
-	MUTANT_INFORMED,     /* ... the peer's constraint may not be known here */
-	MUTANT_CLEAN_STOP,   /* ... even after a shutdown with equal replicas */
 	MUTANT_GATE_QUORUM,  /* gate: the partition has no quorum */
 	MUTANT_COMING,       /* ... a guest is on its way here */
 	MUTANT_LEAVING,      /* ... or from here */
 	MUTANT_TOGETHER,     /* start: another mirror of the guest cannot be promoted here */
 	MUTANT_ORDER,        /* ... or needs the peer's data, and is not the first one */
 	MUTANT_UNDECIDED,    /* ... or may change while the first one's promotion waits */
-	MUTANT_EARLY,        /* early promotion: a constraint is placed without a promotion */
-	MUTANT_PREFERENCE,   /* ... the guest does not prefer this node until it starts */
 	MUTANT_WINDOW_DATA,  /* window: a disk is not UpToDate */
 	MUTANT_WINDOW_LINK,  /* ... there is no connection, or I/O is frozen */
 	MUTANT_WINDOW_HOLD,  /* ... something else than the guest has the mirror open */
@@ -443,8 +431,6 @@ void watchdog_follow_quorum(struct world *world);
 
 /* guests.c: pacemaker starts the mirror here. */
 bool start_mirror(struct world *world, int i);
-/* True if this member has the highest promotion score. */
-bool has_best_score(const struct world *world, int i);
 /* The guest ends here, and the mirror is secondary. */
 void stop_guest(struct world *world, int i);
 /* ... and the mirror is taken down. False if that is not possible now. */
@@ -458,7 +444,6 @@ void call_handler(struct world *world, int i, bool promotes);
 bool rests_on(struct world *world, int i);
 /* True if one that DRBD called now would not have its verdict at once. */
 bool would_rest(struct world *world, int i);
-bool is_unconfirmed(const struct node *node, bool bars_peer);
 
 /* drbd9.c: as those of drbd.c, for DRBD 9. `i` may be VOTER. */
 struct drbd *nine_shown(const struct world *world, int i);
