@@ -10,13 +10,14 @@
 
 #include "world.h"
 
-const struct drbd *drbd_shown(const struct world *world, int i)
+struct drbd *drbd_shown(const struct world *world, int i)
 {
 	const struct node *node = &world->node[i], *other = &world->node[!i];
 	static struct drbd drbd;
 	struct drbd_peer *peer = &drbd.peer[0];
 
 	drbd.role = node->primary ? DRBD_PRIMARY : DRBD_SECONDARY;
+	drbd.unconfirmed = drbd.unverified = false;
 	drbd.suspended = node->frozen;
 	drbd.disk = drbd.disks[0] = node->disk;
 	drbd.volumes = drbd.peers = peer->volumes = 1;
@@ -154,6 +155,7 @@ bool drbd_take_down(struct world *world, int i)
 	}
 	node->primary = false;
 	drbd_lose_power(node);
+	replica_revoke(node);
 	return true;
 }
 
@@ -191,7 +193,7 @@ static bool finish_on_target(struct world *world, int i)
 	target->disk = DRBD_UPTODATE;
 	target->link = LINK_WHOLE;
 	target->ahead = target->crashed = source->newer = false;
-	return setup->stale || finish_on_source(world, i);
+return uses_ringd() || setup->unlucky || finish_on_source(world, i);
 }
 
 /* drbd_uuid_compare() and drbd_sync_handshake(): who has the better data. 2: a split brain. */
@@ -379,6 +381,7 @@ bool drbd_detach(struct world *world, int i)
 		return false;
 	store_metadata(node);
 	node->disk = DRBD_DISKLESS;
+node->disk_failed = true;
 	node->exposes_peer = !node->ahead;
 	node->renews = false;
 	if (node->link)
@@ -399,8 +402,10 @@ bool drbd_reattach(struct world *world, int i)
 		is_stalled(world, i) || (node->link && !drbd_reaches_peer(world, i)) ||
 		(has_primary && node->pdsk != DRBD_UPTODATE))
 		return false;
-	load_metadata(node);
+	replica_await_monitors(world, i);
+load_metadata(node);
 	drbd_attach(world, i);
+node->alone = node->split; /* the person also connects it */
 	if (!node->link)
 		return true;
 	if (lacks_disk(world)) {

@@ -18,6 +18,7 @@ static const struct {
 	{ drbd_events, .mirrors = true, .eight = true },
 	{ guest_events, .mirrors = true, .eight = true },
 	{ handler_events, .mirrors = true, .eight = true },
+	{ replica_events, .mirrors = true, .eight = true },
 	{ move_events, .mirrors = true, .eight = true },
 	{ cluster_events, .eight = true, .nine = true },
 	{ ring_events, .eight = true },
@@ -173,6 +174,7 @@ bool chance_happens(struct world *world, const struct chance *chance)
 		watchdog_follow_quorum(world);
 	if (setup->network)
 		network_check_site(world);
+	replica_follow_membership(world);
 	forget(world);
 	return true;
 }

@@ -8,6 +8,7 @@
 
 #include "agents/mirror/mirror_score.h"
 #include "drbd/drbd.h"
+#include "drbd/replica_trust.h"
 #include "world.h"
 
 /* The clone's other instance is notified, and connects again. */
@@ -24,7 +25,10 @@ bool start_mirror(struct world *world, int i)
 	if ((other->link && !is_stalled(world, !i)) ||
 		(has_two_mirrors() && ASIDE(world, !i, link) && !ASIDE(world, i, up)))
 		return false;
-	drbd_attach(world, i);
+	replica_await_monitors(world, i);
+drbd_attach(world, i);
+	replica_update(world, i, true);
+	world->node[i].placed = true;
 	if (!setup->consumer && !other->split)
 		other->alone = false;
 	return true;
@@ -35,7 +39,8 @@ static bool reconnect(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
 
-	if (!setup->consumer || !node->alone || node->split || node->tried & TRIED_CONNECT)
+	if (!setup->consumer || !node->alone || node->split || node->tried & TRIED_CONNECT ||
+		replica_must_stand_alone(drbd_shown(world, i)))
 		return false;
 	node->alone = false;
 	node->tried |= TRIED_CONNECT;
@@ -50,7 +55,7 @@ static long score_of(const struct world *world, int i)
 	if (!is_member(world, i) || !world->node[i].up || world->node[i].tried & TRIED_START ||
 		world->node[i].split)
 		return 0; /* set_score() in agents/mirror.c */
-	return mirror_score(drbd_shown(world, i), &scores, false);
+	return mirror_score(replica_shown(world, i), &scores, false);
 }
 
 /* True if frozen I/O keeps the guest from ending, or something else has its mirror open. */
@@ -81,15 +86,18 @@ static void ask_promotion(struct world *world, int i, int r, bool late)
 	enum promote_state step;
 
 	for (;;) {
+		bool has_read = node->promotion.state == PROMOTE_READ_STATUS ||
+				node->promotion.state == PROMOTE_WAIT;
 		const struct mirror_facts facts = { .two_wanted = node->promotion.wish.two_wanted,
 			.two_allowed = node->two,
 			.pacemaker = true,
 			.cluster = true,
 			.quorate = node->quorate,
 			.split = node->torn };
-		struct promote_event answer = {
-			.r = r, .late = late, .drbd = drbd_shown(world, i), .facts = &facts
-		};
+		struct promote_event answer = { .r = r,
+			.late = late,
+			.drbd = has_read ? replica_update(world, i, true) : replica_shown(world, i),
+			.facts = &facts };
 
 		step = promote_fsm_next(&node->promotion, &answer, &why, &hint);
 		if (step != PROMOTE_READ_STATUS && step != PROMOTE_READ_FACTS)
@@ -188,7 +196,8 @@ static bool is_changing(struct world *world, int i)
 /* What DRBD would ask about the peer has an answer: is_undecided() in domain_promotion.c. */
 static bool is_answered(struct world *world, int i)
 {
-	return mutant == MUTANT_UNDECIDED || !would_ask(world, i) || !would_rest(world, i);
+	return mutant == MUTANT_UNDECIDED || !would_ask(world, i) ||
+	       world->node[i].disk < DRBD_UPTODATE || !would_rest(world, i);
 }
 
 static bool is_settled(struct world *world, int i)
@@ -390,7 +399,9 @@ static bool fence_hung(struct world *world, int i)
 		return false; /* a stop has minutes, and the handler is about to go on */
 	if (node->journal == JOURNAL_SOURCE && !node->fresh && !(node->tried & TRIED_SWEEP))
 		return false; /* ... or ringd closes the window that it waits for */
-	if (world->link && is_member(world, !i) && !node->deaf && !world->node[!i].deaf &&
+	if (node->fence.course.facts.reply == REPLY_NO && world->stops >> !i & 1 && !world->node[!i].guest)
+return false; /* ... or the stop on the migration's target demotes that node */
+if (world->link && is_member(world, !i) && !node->deaf && !world->node[!i].deaf &&
 		!has_broken_watchdog(world))
 		break_promise(HEALTHY_FENCED);
 	take_off(world, i);

@@ -7,6 +7,7 @@
 #include <stddef.h>
 #include <string.h>
 
+#include "drbd/replica_trust.h"
 #include "world.h"
 
 /* The DC writes have-quorum after a node has joined it. A node that is cut off keeps it a while. */
@@ -60,12 +61,21 @@ static bool needs_token_round(const struct fence_cluster *seen)
 	return seen->state == PEER_LOST && seen->majority;
 }
 
+static bool is_coming(const struct world *world, int i)
+{
+	return world->node[i].journal == JOURNAL_TARGET && mutant != MUTANT_COMING;
+}
+
+static bool is_leaving(const struct world *world, int i)
+{
+	return world->node[i].journal == JOURNAL_SOURCE && mutant != MUTANT_LEAVING;
+}
+
 /* What the helper `constraint` reads from the cluster, with the history where it is asked for. */
 static struct fence_cluster look(struct world *world, int i)
 {
 	const struct cib *cib = cib_of(world, i);
 	bool there = is_member(world, i) && !world->node[!i].off && !world->node[!i].ring;
-	bool behind = world->node[i].disk < DRBD_UPTODATE;
 	struct fence_cluster seen = { .named = true, .stonith = true };
 
 	if (cib->seen[!i] == SEEN_MEMBER)
@@ -77,9 +87,8 @@ static struct fence_cluster look(struct world *world, int i)
 	seen.ban = !cib->only ? BAN_NONE : cib->only == 1 + i ? BAN_PEER : BAN_US;
 	seen.watchdog = setup->watchdog && mutant != MUTANT_OVERTAKEN;
 	seen.majority = cib_claims_majority(world, i);
-	seen.fenced = cib->fenced[!i] &&
-		      (seen.state == PEER_BACK ||
-			      (seen.state == PEER_DOWN && (behind || seen.ban != BAN_NONE)));
+	seen.fenced = cib->fenced[!i] && (seen.state == PEER_BACK ||
+						 (seen.state == PEER_DOWN && seen.ban != BAN_NONE));
 	if (mutant == MUTANT_MAJORITY || mutant == MUTANT_NO_MAJORITY)
 		seen.majority = mutant == MUTANT_MAJORITY;
 	seen.quorate = cib_claims_quorum(world, i) &&
@@ -92,8 +101,8 @@ static struct fence_cluster look(struct world *world, int i)
 		seen.ban = BAN_PEER;
 	if (mutant == MUTANT_NO_PLACE && seen.ban == BAN_NONE)
 		seen.ban = BAN_PEER;
-	seen.coming = world->node[i].journal == JOURNAL_TARGET && mutant != MUTANT_COMING;
-	seen.leaving = world->node[i].journal == JOURNAL_SOURCE && mutant != MUTANT_LEAVING;
+	seen.coming = is_coming(world, i);
+	seen.leaving = is_leaving(world, i);
 	if (mutant == MUTANT_MIGRATION && seen.state == PEER_LOST)
 		seen.coming = seen.leaving = false;
 	if (mutant == MUTANT_NOT_FENCED)
@@ -101,14 +110,19 @@ static struct fence_cluster look(struct world *world, int i)
 	return seen;
 }
 
-static void read_disks(const struct world *world, int i, struct fence_answer *ret)
+static void read_disks(struct world *world, int i, struct fence_answer *ret)
 {
 	const struct fence_course *course = &world->node[i].fence.course;
 	bool peer_is_lost = world->cib.seen[!i] == SEEN_LOST;
 
-	ret->gone = !world->node[i].up || fence_disks(drbd_shown(world, i), -1, &ret->disks) < 0;
+	ret->gone = !world->node[i].up ||
+		    fence_disks(replica_update(world, i, false), -1, &ret->disks) < 0;
 	ret->failed = ret->gone;
 	ret->disks.sole = !world->node[i].parted;
+	ret->disks.asks_peer = setup->consumer;
+	ret->disks.migrating = is_coming(world, i) || is_leaving(world, i);
+	if (mutant == MUTANT_MIGRATION && peer_is_lost)
+		ret->disks.migrating = false;
 	if (mutant == MUTANT_SOLE && peer_is_lost)
 		ret->disks.sole = true;
 	if (mutant == MUTANT_PROMOTION && peer_is_lost)
@@ -128,7 +142,7 @@ static bool peer_answers(const struct world *world, int i)
 }
 
 /*
- * The first rule of cib_change.h: a node that is cut off makes one change at most. The model allows
+ * The rule of cib_change.h: a node that is cut off makes one change at most. The model allows
  * that change at any time, although it must really follow a token round before the cut.
  */
 static bool begin_change(struct world *world, int i)
@@ -139,16 +153,6 @@ static bool begin_change(struct world *world, int i)
 		return false;
 	node->changed = !corosync_has_quorum(world, i);
 	return true;
-}
-
-/*
- * The second rule: the epochs by which a change puts this CIB ahead of the peer's. A peer that is
- * cut off during the change either has it, or lacks both. A node that is cut off makes only one.
- */
-static int count_epochs(struct world *world, int i)
-{
-	return !is_member(world, !i) && corosync_has_quorum(world, i) && mutant != MUTANT_EPOCH ? 2
-												: 1;
 }
 
 /*
@@ -167,7 +171,8 @@ static bool exclude_peer(struct world *world, int i)
 		return true;
 	if (!begin_change(world, i))
 		return false;
-	set_only(world, i, 1 + i, count_epochs(world, i));
+	/* seal_constraint() is a second change, which a node that is cut off does not make. */
+	set_only(world, i, 1 + i, corosync_has_quorum(world, i) && mutant != MUTANT_EPOCH ? 2 : 1);
 	tell(i, "the handler on @ has the cluster promote @ alone");
 	return true;
 }
@@ -182,7 +187,7 @@ static bool readmit_peer(struct world *world, int i)
 		return !only;
 	if (!begin_change(world, i))
 		return false;
-	set_only(world, i, 0, count_epochs(world, i));
+	set_only(world, i, 0, 1);
 	tell(i, "the constraint against ~ is removed");
 	return true;
 }
@@ -198,7 +203,18 @@ static bool change_for_others(struct world *world, int i)
 	return true;
 }
 
-/* Answers a question that changes nothing. */
+/* fence_request() */
+static enum replica_reply ask_ringd(struct world *world, int i, enum fence_step step)
+{
+	struct handler *handler = &world->node[i].fence;
+	enum replica_request request =
+		handler->course.facts.disks.unconfirmed ? REQUEST_YIELD : REQUEST_OUTDATE;
+	
+return replica_ask(world, i, step == FENCE_LOCATE ? REQUEST_LOCATE : request);
+
+}
+
+/* Answers a question that does not change the CIB. */
 static struct fence_answer answer_read(struct world *world, int i, enum fence_step step)
 {
 	bool late = world->node[i].fence.late;
@@ -210,6 +226,8 @@ static struct fence_answer answer_read(struct world *world, int i, enum fence_st
 		answer.failed = true;
 	else if (step == FENCE_LOOK)
 		answer.cluster = look(world, i);
+	else if (step == FENCE_LOCATE || step == FENCE_OUTDATE)
+		answer.reply = ask_ringd(world, i, step);
 	else
 		answer.yes = peer_answers(world, i);
 	return answer;
@@ -230,15 +248,15 @@ static void ask(struct world *world, int i, struct fence_answer answer)
 
 bool rests_on(struct world *world, int i)
 {
-	const struct handler *handler = &world->node[i].fence;
-	struct fence_course course = handler->course;
+	struct world trial = *world;
+	struct handler *handler = &trial.node[i].fence;
 	struct fence_answer answer = { .late = handler->late, .over = handler->late };
 	const char *why;
 	enum fence_step step;
 
-	while ((step = fence_course_next(&course, &answer, &why)) <= FENCE_ASK_PEER)
-		answer = answer_read(world, i, step);
-	return memcmp(&course, &handler->course, sizeof(course)) == 0;
+	while ((step = fence_course_next(&handler->course, &answer, &why)) <= FENCE_OUTDATE)
+		answer = answer_read(&trial, i, step);
+	return memcmp(trial.node, world->node, sizeof(trial.node)) == 0;
 }
 
 bool would_rest(struct world *world, int i)
@@ -262,6 +280,8 @@ static bool run_unfence(struct world *world, int i)
 	if (!node->unfence)
 		return false;
 	node->unfence = false;
+	if (replica_is_in_sync(replica_update(world, i, false)))
+		replica_ask(world, i, REQUEST_SYNCED);
 	if (node->disk == DRBD_UPTODATE && node->pdsk == DRBD_UPTODATE && cib_answers(world) &&
 		look(world, i).quorate) {
 		bool asks = cib_of(world, i)->only == 1 + i && mutant != MUTANT_ROUND_REMOVE;
@@ -383,8 +403,9 @@ static bool run_handler(struct world *world, int i)
 	case FENCE_EXCLUDE:
 		return (is_member(world, i) || world->node[i].ring) &&
 		       place(world, i, is_alone(world, i));
-	case FENCE_ASK_PEER: /* that may take a while */
-		answer = answer_read(world, i, FENCE_ASK_PEER);
+	case FENCE_ASK_PEER: /* these may take a while */
+	case FENCE_OUTDATE:
+		answer = answer_read(world, i, handler->course.step);
 		break;
 	case FENCE_READMIT:
 		answer.failed = !readmit_peer(world, i);

@@ -266,7 +266,7 @@ static bool arrive(struct world *world, int i)
 	if (!is_migrating(source) || !target->primary || world->line || source->frozen ||
 		!source->link || !source->guest || is_stalled(world, !i))
 		return false;
-	if (target->disk != DRBD_UPTODATE)
+	if (target->disk != DRBD_UPTODATE && !setup->stale) /* there a disk can fail at any time */
 		break_promise(MOVED_TO_OLD);
 	source->guest = false;
 	target->guest = source->gone = true;

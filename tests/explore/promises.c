@@ -24,15 +24,17 @@ static const char *const words[PROMISES] = {
 	[VOTER_USED] = "the guest starts at the tiebreaker, which has no data",
 	[FENCED_IN_VAIN] = "a node is fenced, though no other one can take its guest over",
 	[WAITS_FOR_FENCING] =
-		"the guest's I/O waits for the fencing, although a quorum node could store the constraint",
+		"the guest's I/O waits for the fencing, although a quorum node has excluded the peer",
 	[NO_FAILOVER] = "a lost site does not fail over without a person",
 	[OLD_CONSTRAINT] =
 		"the guest's I/O stays frozen, because an old constraint might be a new one",
-	[GUEST_FROZEN] =
+	[UNCONFIRMED_FROZEN] = "the guest's I/O stays frozen, because the source has missed the end of a resync",
+[GUEST_FROZEN] =
 		"the guest's I/O stays frozen, though this node has the data and may go on",
 	[ARRIVAL_FROZEN] = "the link was cut just when the guest arrived, and its I/O stays frozen",
 	[GUEST_DOWN] = "the guest runs nowhere, though a node has the data and may go on",
 	[NOT_IN_SYNC] = "all is well, but the copies are not in sync",
+	[NOT_TRUSTED] = "all is well, but a replica is not trusted: it would not take over",
 	[RUNNING_SITE_STOPPED] =
 		"a network fault stops the guest, although the other site runs nothing",
 	[TWO_QUORATE] =
@@ -80,6 +82,8 @@ static bool begin_mirror(struct world *world, int home)
 		node->disk = node->pdsk = DRBD_UPTODATE;
 		node->link = LINK_WHOLE;
 		node->primary = node->guest = i == home;
+		node->trusts_own = true;
+		node->trusts_peer = i != home;
 	}
 	if (setup->torn)
 		tear_mirror(world, home);
@@ -89,6 +93,7 @@ static bool begin_mirror(struct world *world, int home)
 void begin_world(struct world *world)
 {
 	memset(world, 0, sizeof(*world));
+	replica_follow_membership(world);
 	begin_mirror(world, 0);
 	if (setup->watchdog)
 		watchdog_follow_quorum(world);
@@ -149,7 +154,7 @@ static void record_write(struct world *world, int i)
 	data = drbd_find_data(world, i);
 	if (data < 0)
 		return;
-	if (node->link && world->node[!data].newer)
+	if (world->node[!data].newer)
 		break_promise(OLD_COPY);
 	world->node[data].newer = true;
 }
@@ -173,7 +178,8 @@ static bool is_whole(const struct world *world)
 {
 	for (int i = 0; i < 2; i++)
 		if (world->node[i].off || world->node[i].cut || world->node[i].deaf ||
-			is_stalled(world, i))
+			is_stalled(world, i) || world->node[i].standby ||
+			world->node[i].disk == DRBD_DISKLESS)
 			return false;
 	return !world->link && !world->line && !world->apart && !world->voteless;
 }
@@ -188,7 +194,9 @@ static enum promise name_outage(const struct node *node)
 {
 	if (!node->guest)
 		return GUEST_DOWN;
-	return node->parted ? ARRIVAL_FROZEN : GUEST_FROZEN;
+	if (!node->trusts_own && node->alone)
+return UNCONFIRMED_FROZEN;
+return node->parted ? ARRIVAL_FROZEN : GUEST_FROZEN;
 }
 
 static enum promise judge_whole(const struct world *world)
@@ -201,7 +209,20 @@ static enum promise judge_whole(const struct world *world)
 		return WINDOW_LEFT;
 	if (a->link != LINK_WHOLE || b->link != LINK_WHOLE)
 		return NOT_IN_SYNC;
+	if (!a->trusts_own || !b->trusts_own)
+		return NOT_TRUSTED;
 	return world->cib.only ? CONSTRAINT_LEFT : KEPT;
+}
+
+/*
+ * A replica may wait for its peer after a boot, an exclusion or a resync. One fault is no excuse,
+ * and NOT_TRUSTED ensures that a cluster that has recovered can take the next one.
+ */
+static bool is_usable(const struct world *world, int i)
+{
+	const struct node *node = &world->node[i];
+
+	return node->disk == DRBD_UPTODATE && (node->trusts_own || is_first_fault(world));
 }
 
 /*
@@ -215,7 +236,7 @@ static bool may_go_on(const struct world *world, int i)
 
 	return is_member(world, i) && is_quorate(world, i) &&
 	       (other->off || is_stalled(world, !i)) && world->cib.seen[!i] == SEEN_DOWN &&
-	       !other->newer && node->disk == DRBD_UPTODATE && (node->frozen || !allowed);
+	       !other->newer && is_usable(world, i) && (node->frozen || !allowed);
 }
 
 /* With watchdog fencing every lost node gets fenced, and one fault never ends the guest. */
@@ -224,7 +245,8 @@ static bool needs_person(const struct world *world)
 	for (int i = 0; i < 2; i++)
 		if (is_member(world, i) && is_quorate(world, i) && world->cib.seen[!i] == SEEN_LOST)
 			return true;
-	return is_first_fault(world) && !has_guest(&world->node[0]) && !has_guest(&world->node[1]);
+	return is_first_fault(world) &&  !has_guest(&world->node[0]) &&
+	       !has_guest(&world->node[1]);
 }
 
 /* With watchdog fencing is_overtaken() in fence_course.c replaces no constraint. */
@@ -237,13 +259,25 @@ static bool is_frozen_by_old_constraint(const struct world *world)
 	return false;
 }
 
+/* True if the guest may need a repair, although both hosts are members. */
+static bool may_wait_for_repair(const struct world *world)
+{
+for (int i = 0; i < 2; i++)
+if (world->node[i].guest)
+return !is_usable(world, i);
+for (int i = 0; i < 2; i++)
+if (is_usable(world, i) && !world->node[!i].newer)
+return false;
+return true;
+}
+
 static enum promise judge_mirror(const struct world *world)
 {
 	const struct node *node = world->node;
 
 	if (node[0].split || node[1].split)
 		return KEPT; /* a person has to choose */
-	if (has_broken_watchdog(world) || world->pause)
+	if (has_broken_watchdog(world) || world->pause || world->vm_stopped || world->restored)
 		return KEPT;
 	if (setup->watchdog && needs_person(world))
 		return NO_FAILOVER;
@@ -254,6 +288,8 @@ static enum promise judge_mirror(const struct world *world)
 	for (int i = 0; i < 2; i++)
 		if (may_go_on(world, i) && !has_guest(&node[i]))
 			return name_outage(&node[i]);
+	if (!is_first_fault(world) && may_wait_for_repair(world))
+return KEPT;
 	/*
 	 * Only the replication is cut: both nodes are in the cluster, and answer. In the middle of
 	 * a live move the guest may have to wait for the link: an end without it may have gone on.
@@ -264,12 +300,10 @@ static enum promise judge_mirror(const struct world *world)
 	return KEPT;
 }
 
-/* True if this node has all that the guest has written to this mirror, whatever DRBD makes of it.
- */
+/* True if this node has all that the guest has written to this mirror, and can use it. */
 static bool has_data(struct world *world, int i)
 {
-	return is_member(world, i) && world->node[i].disk > DRBD_INCONSISTENT &&
-	       !world->node[!i].newer;
+	return is_member(world, i) && is_usable(world, i) && !world->node[!i].newer;
 }
 
 enum promise judge_rest(const struct world *world)

@@ -112,18 +112,37 @@ static bool end_round(struct world *world, int i)
 
 static bool stop_ringd(struct world *world, int i)
 {
-	if (!setup->ring || world->node[i].off || world->node[i].silent)
+	if ((!setup->ring && !setup->ringd_fails) || world->node[i].off || world->node[i].silent)
 		return false;
 	world->node[i].silent = true;
 	return true;
 }
 
+static bool restart_ringd(struct world *world, int i)
+{
+	if (!setup->ringd_fails || !world->node[i].silent)
+		return false;
+	world->node[i].silent = false;
+	return true;
+}
+
+/* systemd starts it again within a second. It has forgotten the peer until they meet. */
+static bool crash_ringd(struct world *world, int i)
+{
+if (!setup->stale || !world->node[i].knows_service || (is_in_ring(world, 0) && is_in_ring(world, 1)))
+return false;
+world->node[i].knows_service = false;
+return true;
+}
+
 const struct event ring_events[] = {
+{ "ringd-restart", "ringd on @ is restarted", crash_ringd, .kind = FAULT },
 	{ "ask", "fence_ring on @ is asked whether the guest is off", begin_query, .kind = REPAIR },
 	{ "answer", "the ringd of @ looks for the guest", answer_query, .kind = STEP,
 		.retries = true },
 	{ "no-answer", "the ringd of @ has waited for the others' answers", end_round,
 		.kind = CLOCK, .retries = true },
 	{ "ringd", "ringd on @ ends", stop_ringd, .kind = FAULT },
+	{ "ringd-back", "ringd on @ runs again", restart_ringd, .kind = REPAIR },
 	{ 0 },
 };

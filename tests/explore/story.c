@@ -47,6 +47,7 @@ static void write_node(const struct world *world, int i)
 		{ node->watchdog.stalled, "stalled" },
 		{ node->watchdog.keeps_vote, "quorate without qnetd" },
 		{ node->standby, "in standby" },
+		{ !setup->nine && node->disk == DRBD_UPTODATE && !node->trusts_own, "not trusted" },
 		{ node->alone, "StandAlone" },
 		{ node->guest, "has the guest" },
 		{ node->frozen, "its I/O is frozen" },

@@ -202,9 +202,9 @@ static bool waits_needlessly(struct world *world, int i)
 	const struct node *node = &world->node[i];
 
 	return !setup->qnetd && !world->pause && is_member(world, i) && !is_in_ring(world, !i) &&
-	       node->frozen && !node->parted && !node->journal && node->disk == DRBD_UPTODATE &&
-	       world->cib.only != 2 - i && node->fence.course.step == FENCE_REST &&
-	       rests_on(world, i);
+	       node->trusts_own && node->frozen && !node->parted && !node->journal &&
+	       node->disk == DRBD_UPTODATE && world->cib.only != 2 - i &&
+	       node->fence.course.step == FENCE_REST && rests_on(world, i);
 }
 
 /*

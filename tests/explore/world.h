@@ -5,9 +5,9 @@
  * what does not matter any more is set to 0, so that they often are the same.
  *
  * What can happen is in the tables of events at the end of drbd.c, cluster.c, guests.c,
- * handler.c, moves.c, network.c, ringd.c, stale.c and watchdog.c, whose functions name the source
- * of their rules. What must never be is a promise. With DRBD 9 and three nodes drbd9.c and three.c
- * take the place of all but cluster.c.
+ * handler.c, moves.c, network.c, replica.c, ringd.c, stale.c and watchdog.c, whose functions name
+ * the source of their rules. What must never be is a promise. With DRBD 9 and three nodes drbd9.c
+ * and three.c take the place of all but cluster.c.
  */
 #ifndef RELEVO_EXPLORE_WORLD_H
 #define RELEVO_EXPLORE_WORLD_H
@@ -50,16 +50,19 @@ struct cib {
 /* A run of mirror-fence-peer. */
 struct handler {
 	uint8_t runs;
-	uint8_t promotes; /* a promotion waits for it, and DRBD is locked */
-	uint8_t outdated; /* DRBD has connected since it was called, and ignores its code */
-	uint8_t again;    /* DRBD has lost the peer again meanwhile, and has called another one */
-	uint8_t late;     /* its time for the cluster is over */
-	uint8_t missed;   /* ... just when it would have gone on */
+	uint8_t promotes;   /* a promotion waits for it, and DRBD is locked */
+	uint8_t outdated;   /* DRBD has connected since it was called, and ignores its code */
+	uint8_t again;      /* DRBD has lost the peer again meanwhile, and has called another one */
+	uint8_t late;       /* its time for the cluster is over */
+	uint8_t missed;     /* ... just when it would have gone on */
 	struct fence_course course;
 };
 
 /* What was tried in vain, and is tried again only when something else has changed. Bits. */
 enum tried { TRIED_START = 1, TRIED_CONNECT = 2, TRIED_SWEEP = 4 };
+
+/* The other nodes in a host's Corosync membership. Bits. */
+enum members { WITH_PEER = 1, WITH_THIRD = 2 };
 
 enum journal { JOURNAL_NONE, JOURNAL_SOURCE, JOURNAL_TARGET };
 
@@ -88,6 +91,10 @@ struct node {
 	uint8_t silent;    /* its ringd does not run */
 	uint8_t deaf;      /* its controller does not answer */
 	uint8_t standby;
+uint8_t disk_failed; /* and has not been attached since */
+	uint8_t members;       /* enum members */
+	uint8_t knows_service; /* its ringd has heard the peer's announce RING_SERVES_REPLICAS */
+	uint8_t excluded;      /* it was excluded, and its ringd has yet to record that */
 	struct watchdog watchdog;
 	struct cib cib; /* its own copy, while it is not in the part with the third vote */
 
@@ -103,6 +110,7 @@ struct node {
 	uint8_t stored_disk, stored_pdsk; /* in the metadata of a detached disk */
 	uint8_t exposes_peer;             /* without a disk: ed_uuid is the peer's generation */
 
+	uint8_t trusts_own, trusts_peer; /* struct replica_trust */
 	uint8_t guest;
 	uint8_t tried;         /* enum tried */
 	uint8_t quorate, torn; /* facts that a promotion has read */
@@ -172,7 +180,7 @@ struct world {
 	uint8_t proven[2];    /* for ringd: fenced since it was last in the ring */
 	uint8_t clean[2];     /* ... and shut down since then */
 	uint8_t vm_stopped;   /* by a person */
-	uint8_t blackout;     /* both hosts have lost their power at once */
+	uint8_t blackout;     /* both hosts have lost their power, or their quorum, at once */
 	uint8_t past_constraints; /* a bit for each value that `only` has had */
 	uint8_t restored;         /* an earlier configuration has changed the constraint */
 	struct query query;
@@ -205,7 +213,10 @@ struct setup {
 	bool unguarded;   /* ... with the two orders of is_guarded() in watchdog.c */
 	bool lms;         /* ... with qnetd's algorithm lms instead of relevo-quorumd */
 	bool network;     /* the faults of network.c; with one mirror */
-	bool stale;       /* stale_events of stale.c; with one mirror */
+	bool no_ringd;    /* a plain clone that depends on the constraint */
+	bool ringd_fails; /* ringd can end, and be started again */
+	bool unlucky; /* without the two assumptions on timing that README.md lists */
+bool stale;       /* stale_events of stale.c; with one mirror */
 	bool old_cib;     /* ... and its cib_events */
 	int faults;       /* to try in every order; 0: none */
 	int night;        /* ... instead in `make check-all` */
@@ -221,10 +232,15 @@ static inline bool has_two_mirrors(void)
 	return setup->sites || setup->pair;
 }
 
+static inline bool uses_ringd(void)
+{
+return setup->consumer && !setup->no_ringd;
+}
+
 /* True while only one thing has gone wrong. */
 static inline bool is_first_fault(const struct world *world)
 {
-	return world->faults + world->told < 2;
+	return world->faults + world->told < 2 && !world->blackout;
 }
 
 /* Then only the data are promised to be safe. */
@@ -252,10 +268,12 @@ enum promise {
 	WAITS_FOR_FENCING,
 	NO_FAILOVER,
 	OLD_CONSTRAINT,
+UNCONFIRMED_FROZEN,
 	GUEST_FROZEN,
 	ARRIVAL_FROZEN,
 	GUEST_DOWN,
 	NOT_IN_SYNC,
+	NOT_TRUSTED,
 	RUNNING_SITE_STOPPED,
 	TWO_QUORATE,
 	PROMISES,
@@ -313,6 +331,10 @@ enum mutant {
 	MUTANT_NO_LEVEL,     /* configuration: the watchdog is the second fencing level */
 	MUTANT_WAIT_FOR_ALL, /* ... corosync has wait_for_all */
 	MUTANT_RANK,         /* relevo-tiebreak: the host runs VMs */
+	MUTANT_OUTDATE,      /* replica: the peer outdates its disk before it agrees */
+	MUTANT_DISKLESS,     /* ... UpToDate beside a diskless peer proves nothing */
+	MUTANT_CONFIRM,      /* ... nor at the end of a resync, until the source confirms it */
+	MUTANT_EXCLUSION,    /* ... nor on a host that was excluded */
 	MUTANTS,
 };
 extern enum mutant mutant;
@@ -341,7 +363,8 @@ struct event {
 extern const struct event cluster_events[], network_events[], ring_events[], watchdog_events[];
 extern const struct event stale_events[], cib_events[];
 /* Of each mirror, and the guest on it. */
-extern const struct event drbd_events[], guest_events[], handler_events[], move_events[];
+extern const struct event drbd_events[], guest_events[], handler_events[], move_events[],
+	replica_events[];
 /* Instead of these, of a mirror with three nodes. */
 extern const struct event nine_events[], three_events[];
 
@@ -367,7 +390,7 @@ enum promise judge_rest(const struct world *world);
 enum promise judge_three(const struct world *world);
 
 /* drbd.c: what drbdsetup shows on this node; it lasts until the next call. */
-const struct drbd *drbd_shown(const struct world *world, int i);
+struct drbd *drbd_shown(const struct world *world, int i);
 void drbd_attach(struct world *world, int i);
 /* An I/O error, and `drbdadm attach` after it. False if that is not possible now. */
 bool drbd_detach(struct world *world, int i);
@@ -388,6 +411,18 @@ bool drbd_notice_loss(struct world *world, int i);
 bool drbd_reaches_peer(const struct world *world, int i);
 /* They are about to connect. */
 bool drbd_is_connecting(const struct world *world);
+
+/* replica.c: as drbd_shown(), with the trust applied. */
+const struct drbd *replica_shown(const struct world *world, int i);
+/* The same after replica_proof_update(). A handler does not ask the peer there. */
+const struct drbd *replica_update(struct world *world, int i, bool may_ask);
+/* As replica_request() on this node. */
+enum replica_reply replica_ask(struct world *world, int i, enum replica_request request);
+/* Before a disk is attached: both monitors have run since it failed. */
+void replica_await_monitors(struct world *world, int i);
+void replica_revoke(struct node *node);
+/* After each event. */
+void replica_follow_membership(struct world *world);
 
 /* cluster.c */
 bool is_in_ring(const struct world *world, int i);
