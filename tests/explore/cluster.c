@@ -382,7 +382,7 @@ static bool enter_ring(struct world *world, int i)
 	node->ring = RING_IN;
 	node->changed = false;
 	world->proven[i] = world->clean[i] = false;
-	return !watchdog_joins_at_once(world, i) || join(world, i);
+	return true;
 }
 
 bool can_request_fencing(const struct world *world, int i)

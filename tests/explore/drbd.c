@@ -193,7 +193,7 @@ static bool finish_on_target(struct world *world, int i)
 	target->disk = DRBD_UPTODATE;
 	target->link = LINK_WHOLE;
 	target->ahead = target->crashed = source->newer = false;
-return uses_ringd() || setup->unlucky || finish_on_source(world, i);
+	return uses_ringd() || setup->unlucky || finish_on_source(world, i);
 }
 
 /* drbd_uuid_compare() and drbd_sync_handshake(): who has the better data. 2: a split brain. */
@@ -308,7 +308,8 @@ static bool connect_diskless(struct world *world)
 		struct node *node = &world->node[i];
 
 		if (is_in_conflict(node, &world->node[!i], 0) ||
-			(node->primary && node->disk == DRBD_DISKLESS && !node->exposes_peer))
+			(node->primary && node->disk == DRBD_DISKLESS && !node->exposes_peer) ||
+			replica_stands_alone_first(world, i))
 			stand_alone(node);
 	}
 	if (world->node[0].alone || world->node[1].alone)
@@ -381,7 +382,7 @@ bool drbd_detach(struct world *world, int i)
 		return false;
 	store_metadata(node);
 	node->disk = DRBD_DISKLESS;
-node->disk_failed = true;
+	node->disk_failed = true;
 	node->exposes_peer = !node->ahead;
 	node->renews = false;
 	if (node->link)
@@ -403,9 +404,9 @@ bool drbd_reattach(struct world *world, int i)
 		(has_primary && node->pdsk != DRBD_UPTODATE))
 		return false;
 	replica_await_monitors(world, i);
-load_metadata(node);
+	load_metadata(node);
 	drbd_attach(world, i);
-node->alone = node->split; /* the person also connects it */
+	node->alone = node->split; /* the person also connects it */
 	if (!node->link)
 		return true;
 	if (lacks_disk(world)) {

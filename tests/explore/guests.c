@@ -26,7 +26,7 @@ bool start_mirror(struct world *world, int i)
 		(has_two_mirrors() && ASIDE(world, !i, link) && !ASIDE(world, i, up)))
 		return false;
 	replica_await_monitors(world, i);
-drbd_attach(world, i);
+	drbd_attach(world, i);
 	replica_update(world, i, true);
 	world->node[i].placed = true;
 	if (!setup->consumer && !other->split)
@@ -386,6 +386,16 @@ bool stop_mirror(struct world *world, int i)
 	return !node->up || drbd_take_down(world, i);
 }
 
+/* Until the demotion and its handler have ended, this node does not outdate its disk. */
+static bool is_being_demoted(const struct world *world, int i)
+{
+	const struct node *node = &world->node[i];
+
+	if (!is_member(world, i) || node->guest)
+		return false;
+	return node->primary ? world->stops >> i & 1 : node->fence.runs;
+}
+
 /* Pacemaker wants the guest away from a member, and frozen I/O keeps it from ending. */
 static bool fence_hung(struct world *world, int i)
 {
@@ -399,9 +409,9 @@ static bool fence_hung(struct world *world, int i)
 		return false; /* a stop has minutes, and the handler is about to go on */
 	if (node->journal == JOURNAL_SOURCE && !node->fresh && !(node->tried & TRIED_SWEEP))
 		return false; /* ... or ringd closes the window that it waits for */
-	if (node->fence.course.facts.reply == REPLY_NO && world->stops >> !i & 1 && !world->node[!i].guest)
-return false; /* ... or the stop on the migration's target demotes that node */
-if (world->link && is_member(world, !i) && !node->deaf && !world->node[!i].deaf &&
+	if (uses_ringd() && is_being_demoted(world, !i))
+		return false; /* ... or the stop on the migration's target demotes that node */
+	if (world->link && is_member(world, !i) && !node->deaf && !world->node[!i].deaf &&
 		!has_broken_watchdog(world))
 		break_promise(HEALTHY_FENCED);
 	take_off(world, i);

@@ -209,9 +209,8 @@ static enum replica_reply ask_ringd(struct world *world, int i, enum fence_step 
 	struct handler *handler = &world->node[i].fence;
 	enum replica_request request =
 		handler->course.facts.disks.unconfirmed ? REQUEST_YIELD : REQUEST_OUTDATE;
-	
-return replica_ask(world, i, step == FENCE_LOCATE ? REQUEST_LOCATE : request);
 
+	return replica_ask(world, i, step == FENCE_LOCATE ? REQUEST_LOCATE : request);
 }
 
 /* Answers a question that does not change the CIB. */

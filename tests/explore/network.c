@@ -99,7 +99,7 @@ static bool begin_long_pause(struct world *world, int i)
 	if (world->pause)
 		return false;
 	world->pause = PAUSE_LONG;
-world->blackout = true;
+	world->blackout = true;
 	for (i = 0; i < 2; i++) {
 		struct watchdog *watchdog = &world->node[i].watchdog;
 

@@ -28,8 +28,9 @@ static const char *const words[PROMISES] = {
 	[NO_FAILOVER] = "a lost site does not fail over without a person",
 	[OLD_CONSTRAINT] =
 		"the guest's I/O stays frozen, because an old constraint might be a new one",
-	[UNCONFIRMED_FROZEN] = "the guest's I/O stays frozen, because the source has missed the end of a resync",
-[GUEST_FROZEN] =
+	[UNCONFIRMED_FROZEN] =
+		"the guest's I/O stays frozen, because the source has missed the end of a resync",
+	[GUEST_FROZEN] =
 		"the guest's I/O stays frozen, though this node has the data and may go on",
 	[ARRIVAL_FROZEN] = "the link was cut just when the guest arrived, and its I/O stays frozen",
 	[GUEST_DOWN] = "the guest runs nowhere, though a node has the data and may go on",
@@ -83,7 +84,7 @@ static bool begin_mirror(struct world *world, int home)
 		node->link = LINK_WHOLE;
 		node->primary = node->guest = i == home;
 		node->trusts_own = true;
-		node->trusts_peer = i != home;
+		node->trusts_peer = setup->stale && i != home;
 	}
 	if (setup->torn)
 		tear_mirror(world, home);
@@ -195,8 +196,8 @@ static enum promise name_outage(const struct node *node)
 	if (!node->guest)
 		return GUEST_DOWN;
 	if (!node->trusts_own && node->alone)
-return UNCONFIRMED_FROZEN;
-return node->parted ? ARRIVAL_FROZEN : GUEST_FROZEN;
+		return UNCONFIRMED_FROZEN;
+	return node->parted ? ARRIVAL_FROZEN : GUEST_FROZEN;
 }
 
 static enum promise judge_whole(const struct world *world)
@@ -245,8 +246,7 @@ static bool needs_person(const struct world *world)
 	for (int i = 0; i < 2; i++)
 		if (is_member(world, i) && is_quorate(world, i) && world->cib.seen[!i] == SEEN_LOST)
 			return true;
-	return is_first_fault(world) &&  !has_guest(&world->node[0]) &&
-	       !has_guest(&world->node[1]);
+	return is_first_fault(world) && !has_guest(&world->node[0]) && !has_guest(&world->node[1]);
 }
 
 /* With watchdog fencing is_overtaken() in fence_course.c replaces no constraint. */
@@ -262,13 +262,14 @@ static bool is_frozen_by_old_constraint(const struct world *world)
 /* True if the guest may need a repair, although both hosts are members. */
 static bool may_wait_for_repair(const struct world *world)
 {
-for (int i = 0; i < 2; i++)
-if (world->node[i].guest)
-return !is_usable(world, i);
-for (int i = 0; i < 2; i++)
-if (is_usable(world, i) && !world->node[!i].newer)
-return false;
-return true;
+	for (int i = 0; i < 2; i++)
+		if (world->node[i].guest)
+			return !is_usable(world, i);
+	for (int i = 0; i < 2; i++)
+		if (is_usable(world, i) && !world->node[!i].newer &&
+			(world->cib.only != 2 - i || !world->node[!i].disk_failed))
+			return false;
+	return world->node[0].disk != DRBD_OUTDATED || world->node[1].disk != DRBD_OUTDATED;
 }
 
 static enum promise judge_mirror(const struct world *world)
@@ -289,7 +290,7 @@ static enum promise judge_mirror(const struct world *world)
 		if (may_go_on(world, i) && !has_guest(&node[i]))
 			return name_outage(&node[i]);
 	if (!is_first_fault(world) && may_wait_for_repair(world))
-return KEPT;
+		return KEPT;
 	/*
 	 * Only the replication is cut: both nodes are in the cluster, and answer. In the middle of
 	 * a live move the guest may have to wait for the link: an end without it may have gone on.
@@ -300,10 +301,12 @@ return KEPT;
 	return KEPT;
 }
 
-/* True if this node has all that the guest has written to this mirror, and can use it. */
+/* True if this node has all that the guest has written to this mirror, even if it was outdated. */
 static bool has_data(struct world *world, int i)
 {
-	return is_member(world, i) && is_usable(world, i) && !world->node[!i].newer;
+	return is_member(world, i) &&
+	       (is_usable(world, i) || world->node[i].disk == DRBD_OUTDATED) &&
+	       !world->node[!i].newer;
 }
 
 enum promise judge_rest(const struct world *world)

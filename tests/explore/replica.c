@@ -88,6 +88,8 @@ static struct replica_trust judge_state(
 	if (mutant == MUTANT_CONFIRM && node->link == LINK_WHOLE)
 		trust.own = 1;
 	replica_trust_apply(trust, drbd);
+	if ((mutant == MUTANT_DATA || mutant == MUTANT_GATE_DATA) && node->disk == DRBD_CONSISTENT)
+		drbd->unverified = false;
 	return trust;
 }
 
@@ -98,7 +100,7 @@ static const struct drbd *store_trust(struct world *world, int i, enum replica_r
 	struct replica_trust trust = judge_state(node, drbd, reply);
 
 	node->trusts_own = node->up && trust.own;
-	node->trusts_peer = node->up && trust.peer;
+	node->trusts_peer = node->up && trust.peer && setup->stale; /* else no disk fails */
 	return drbd;
 }
 
@@ -135,8 +137,8 @@ enum replica_reply replica_ask(struct world *world, int i, enum replica_request 
 	enum replica_reply reply = locate_peer(world, i);
 
 	if (request == REQUEST_SYNCED && !is_quorate(world, i))
-return REPLY_ABSENT;
-if (reply != REPLY_PRESENT || request == REQUEST_LOCATE)
+		return REPLY_ABSENT;
+	if (reply != REPLY_PRESENT || request == REQUEST_LOCATE)
 		return reply;
 	if (!is_in_ring(world, 0) || !is_in_ring(world, 1) || world->pause || world->node[!i].deaf)
 		return REPLY_SILENT;
@@ -186,10 +188,21 @@ static bool monitor_replica(struct world *world, int i)
 
 void replica_await_monitors(struct world *world, int i)
 {
-for (int k = 0; k < 2 && world->node[i].disk_failed && !setup->unlucky; k++)
-if (!is_stalled(world, k))
-monitor_replica(world, k);
-world->node[i].disk_failed = false;
+	for (int k = 0; k < 2 && world->node[i].disk_failed && !setup->unlucky; k++)
+		if (!is_stalled(world, k))
+			monitor_replica(world, k);
+	world->node[i].disk_failed = false;
+}
+
+bool replica_stands_alone_first(const struct world *world, int i)
+{
+	const struct node *peer = &world->node[!i];
+	bool is_barred = world->cib.only == 1 + i && peer->trusts_own;
+	bool missed_reset = peer->watchdog.overdue || peer->watchdog.broken;
+
+	return setup->consumer && !setup->unlucky &&
+	       ((is_barred && setup->no_ringd) || missed_reset) &&
+	       replica_must_stand_alone(drbd_shown(world, i));
 }
 
 const struct event replica_events[] = {

@@ -129,14 +129,15 @@ static bool restart_ringd(struct world *world, int i)
 /* systemd starts it again within a second. It has forgotten the peer until they meet. */
 static bool crash_ringd(struct world *world, int i)
 {
-if (!setup->stale || !world->node[i].knows_service || (is_in_ring(world, 0) && is_in_ring(world, 1)))
-return false;
-world->node[i].knows_service = false;
-return true;
+	if (!setup->stale || !world->node[i].knows_service ||
+		(is_in_ring(world, 0) && is_in_ring(world, 1)))
+		return false;
+	world->node[i].knows_service = false;
+	return true;
 }
 
 const struct event ring_events[] = {
-{ "ringd-restart", "ringd on @ is restarted", crash_ringd, .kind = FAULT },
+	{ "ringd-restart", "ringd on @ is restarted", crash_ringd, .kind = FAULT },
 	{ "ask", "fence_ring on @ is asked whether the guest is off", begin_query, .kind = REPAIR },
 	{ "answer", "the ringd of @ looks for the guest", answer_query, .kind = STEP,
 		.retries = true },

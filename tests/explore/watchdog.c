@@ -40,9 +40,9 @@ bool is_quorate_together(const struct world *world)
 }
 
 /*
- * qnetd stores no constraint, so a node that missed its reset must not become quorate without the
- * peer's CIB. It can in two orders, which only an unguarded set-up tries: it wakes from a stall
- * after the peer is lost, or the peer is lost between corosync's join and Pacemaker's.
+ * With qnetd no host counts as excluded, so a node that missed its reset still trusts its replica.
+ * It can become quorate in two ways, which only an unguarded set-up tries: it wakes from a stall
+ * after the peer is lost, or it rejoins the peer.
  */
 static bool is_guarded(const struct world *world, int i)
 {
@@ -53,14 +53,11 @@ bool watchdog_allows_entry(const struct world *world, int i)
 {
 	const struct watchdog *watchdog = &world->node[i].watchdog;
 
+	if (is_guarded(world, !i) && is_in_ring(world, !i))
+		return false;
 	if (is_guarded(world, i))
-		return is_in_ring(world, !i) ? !watchdog->awaited : !watchdog->woken;
+		return !is_in_ring(world, !i) && !watchdog->woken;
 	return !watchdog->overdue || watchdog->broken;
-}
-
-bool watchdog_joins_at_once(const struct world *world, int i)
-{
-	return is_guarded(world, i) && is_in_ring(world, !i);
 }
 
 void watchdog_lose_power(struct node *node)

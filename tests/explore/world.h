@@ -50,11 +50,11 @@ struct cib {
 /* A run of mirror-fence-peer. */
 struct handler {
 	uint8_t runs;
-	uint8_t promotes;   /* a promotion waits for it, and DRBD is locked */
-	uint8_t outdated;   /* DRBD has connected since it was called, and ignores its code */
-	uint8_t again;      /* DRBD has lost the peer again meanwhile, and has called another one */
-	uint8_t late;       /* its time for the cluster is over */
-	uint8_t missed;     /* ... just when it would have gone on */
+	uint8_t promotes; /* a promotion waits for it, and DRBD is locked */
+	uint8_t outdated; /* DRBD has connected since it was called, and ignores its code */
+	uint8_t again;    /* DRBD has lost the peer again meanwhile, and has called another one */
+	uint8_t late;     /* its time for the cluster is over */
+	uint8_t missed;   /* ... just when it would have gone on */
 	struct fence_course course;
 };
 
@@ -91,7 +91,7 @@ struct node {
 	uint8_t silent;    /* its ringd does not run */
 	uint8_t deaf;      /* its controller does not answer */
 	uint8_t standby;
-uint8_t disk_failed; /* and has not been attached since */
+	uint8_t disk_failed;   /* and has not been attached since */
 	uint8_t members;       /* enum members */
 	uint8_t knows_service; /* its ringd has heard the peer's announce RING_SERVES_REPLICAS */
 	uint8_t excluded;      /* it was excluded, and its ringd has yet to record that */
@@ -210,13 +210,13 @@ struct setup {
 	bool nine;  /* DRBD 9 with its quorum, and c has no disk and only votes */
 	bool guide; /* ... which knows less of who is out of sight, as in DRBD's User's Guide */
 	bool watchdog;    /* the second fencing level, and no-quorum-policy=suicide */
-	bool unguarded;   /* ... with the two orders of is_guarded() in watchdog.c */
+	bool unguarded;   /* ... without is_guarded() in watchdog.c */
 	bool lms;         /* ... with qnetd's algorithm lms instead of relevo-quorumd */
 	bool network;     /* the faults of network.c; with one mirror */
 	bool no_ringd;    /* a plain clone that depends on the constraint */
 	bool ringd_fails; /* ringd can end, and be started again */
-	bool unlucky; /* without the two assumptions on timing that README.md lists */
-bool stale;       /* stale_events of stale.c; with one mirror */
+	bool unlucky;     /* without the assumptions on timing that README.md lists */
+	bool stale;       /* stale_events of stale.c; with one mirror */
 	bool old_cib;     /* ... and its cib_events */
 	int faults;       /* to try in every order; 0: none */
 	int night;        /* ... instead in `make check-all` */
@@ -234,7 +234,7 @@ static inline bool has_two_mirrors(void)
 
 static inline bool uses_ringd(void)
 {
-return setup->consumer && !setup->no_ringd;
+	return setup->consumer && !setup->no_ringd;
 }
 
 /* True while only one thing has gone wrong. */
@@ -268,7 +268,7 @@ enum promise {
 	WAITS_FOR_FENCING,
 	NO_FAILOVER,
 	OLD_CONSTRAINT,
-UNCONFIRMED_FROZEN,
+	UNCONFIRMED_FROZEN,
 	GUEST_FROZEN,
 	ARRIVAL_FROZEN,
 	GUEST_DOWN,
@@ -307,6 +307,7 @@ enum mutant {
 	MUTANT_CONNECTED,    /* ... the peer is connected again */
 	MUTANT_NO_PLACE,     /* ... there is no constraint yet */
 	MUTANT_GATE_QUORUM,  /* gate: the partition has no quorum */
+	MUTANT_GATE_DATA,    /* ... the disk is only Consistent */
 	MUTANT_COMING,       /* ... a guest is on its way here */
 	MUTANT_LEAVING,      /* ... or from here */
 	MUTANT_TOGETHER,     /* start: another mirror of the guest cannot be promoted here */
@@ -420,6 +421,8 @@ const struct drbd *replica_update(struct world *world, int i, bool may_ask);
 enum replica_reply replica_ask(struct world *world, int i, enum replica_request request);
 /* Before a disk is attached: both monitors have run since it failed. */
 void replica_await_monitors(struct world *world, int i);
+/* True if the monitor is assumed to disconnect this diskless node before it meets its peer. */
+bool replica_stands_alone_first(const struct world *world, int i);
 void replica_revoke(struct node *node);
 /* After each event. */
 void replica_follow_membership(struct world *world);
@@ -458,8 +461,6 @@ bool is_quorate_alone(const struct world *world, int i);
 bool is_quorate_together(const struct world *world);
 /* False if the node is reset before it can enter a membership. */
 bool watchdog_allows_entry(const struct world *world, int i);
-/* True if the node gets the peer's CIB in the moment that it enters the membership. */
-bool watchdog_joins_at_once(const struct world *world, int i);
 void watchdog_lose_power(struct node *node);
 /* After each event. */
 void watchdog_follow_quorum(struct world *world);
