@@ -381,7 +381,7 @@ static void by_reply(void)
 	facts.cluster.ban = BAN_NONE;
 	facts.reply = REPLY_ABSENT;
 	is(facts, FENCE_DOWN, "a peer that keeps the rules and is down needs no constraint");
-	facts.disks.frozen = facts.disks.unconfirmed = true;
+	facts.disks.asks_peer = facts.disks.frozen = facts.disks.unconfirmed = true;
 	is(facts, FENCE_FAILED, "... but it must have confirmed the last resync");
 	facts.disks.unconfirmed = false;
 	facts.reply = REPLY_PRESENT;
@@ -407,9 +407,9 @@ static void through_ringd(void)
 		FROZEN(.sole = true, .migrating = true), FROZEN(.sole = true, .unconfirmed = true),
 		ASKING(.sole = true) };
 
-	STORY("a member outdates its disk, and the CIB is not read", FENCE_OUTDATED,
+	STORY("a member outdates its disk, and gets no constraint", FENCE_OUTDATED,
 		{ FENCE_ASK_DISKS, sole }, { FENCE_LOCATE, REPLY(PRESENT) },
-		{ FENCE_ASK_DISKS, sole }, { FENCE_OUTDATE, REPLY(YES) },
+		{ FENCE_LOOK, &member }, { FENCE_ASK_DISKS, sole }, { FENCE_OUTDATE, REPLY(YES) },
 		{ FENCE_ASK_DISKS, sole });
 	STORY("the only primary does not await the fencing of an excluded peer", FENCE_OUTDATED,
 		{ FENCE_ASK_DISKS, sole }, { FENCE_LOCATE, REPLY(EXCLUDED) },

@@ -49,7 +49,9 @@ static enum replica_reply locate(const struct ring *ring, const struct ring_host
 	if (ring_node_is_up(ring, host->id))
 		return deadline_now() - host->lost_instant < RESTART_MS ? REPLY_SILENT
 									: REPLY_NO_SERVICE;
-	return ring->has_majority ? REPLY_EXCLUDED : REPLY_ABSENT;
+	return ring->configured_nodes && 2 * ring->node_count > ring->configured_nodes
+		       ? REPLY_EXCLUDED
+		       : REPLY_ABSENT;
 }
 
 void ring_replica_ask(
@@ -69,6 +71,9 @@ void ring_replica_ask(
 	message.state = (uint8_t)(digit - '0');
 	host = find_host(ring, name);
 	reply = locate(ring, host);
+	/* REPLY_NO_SERVICE would give an excluded host its trust back. */
+	if (message.state == REQUEST_SYNCED && (!ring->joined || !ring->quorate))
+		reply = REPLY_ABSENT;
 	if (reply == REPLY_PRESENT && message.state != REQUEST_LOCATE) {
 		ring_window_send(ring, host, &message, ms, ended, data);
 		return;
