@@ -94,6 +94,7 @@ static bool begin_mirror(struct world *world, int home)
 void begin_world(struct world *world)
 {
 	memset(world, 0, sizeof(*world));
+	world->past_constraints = setup->upgraded ? 3 : 0;
 	replica_follow_membership(world);
 	begin_mirror(world, 0);
 	if (setup->watchdog)

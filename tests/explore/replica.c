@@ -42,18 +42,14 @@ void replica_follow_membership(struct world *world)
 		struct node *node = &world->node[i];
 		uint8_t members = find_members(world, i);
 
-		node->excluded |=
-			!setup->qnetd && members != node->members && !(members & node->members);
+		if (!setup->qnetd && members != node->members && !(members & node->members) &&
+			mutant != MUTANT_EXCLUSION)
+			each_mirror(world, i, distrust_own_disk);
 		node->members = members;
 		if (node->off || node->silent)
 			node->knows_service = false;
 		else if (is_in_ring(world, 0) && is_in_ring(world, 1))
 			node->knows_service = has_service(world, !i);
-		if (!node->excluded || node->silent)
-			continue;
-		node->excluded = false;
-		if (mutant != MUTANT_EXCLUSION)
-			each_mirror(world, i, distrust_own_disk);
 	}
 }
 

@@ -94,7 +94,6 @@ struct node {
 	uint8_t disk_failed;   /* and has not been attached since */
 	uint8_t members;       /* enum members */
 	uint8_t knows_service; /* its ringd has heard the peer's announce RING_SERVES_REPLICAS */
-	uint8_t excluded;      /* it was excluded, and its ringd has yet to record that */
 	struct watchdog watchdog;
 	struct cib cib; /* its own copy, while it is not in the part with the third vote */
 
@@ -216,6 +215,7 @@ struct setup {
 	bool no_ringd;    /* a plain clone that depends on the constraint */
 	bool ringd_fails; /* ringd can end, and be started again */
 	bool unlucky;     /* without the assumptions on timing that README.md lists */
+	bool upgraded;    /* earlier configurations have had a constraint against each host */
 	bool stale;       /* stale_events of stale.c; with one mirror */
 	bool old_cib;     /* ... and its cib_events */
 	int faults;       /* to try in every order; 0: none */
