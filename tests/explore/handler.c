@@ -155,6 +155,12 @@ static bool begin_change(struct world *world, int i)
 	return true;
 }
 
+/* seal_constraint() is a second change, which a node that is cut off does not make. */
+static int count_epochs(struct world *world, int i)
+{
+	return corosync_has_quorum(world, i) && mutant != MUTANT_EPOCH ? 2 : 1;
+}
+
 /*
  * The constraint, by the helper's verbs "place", "replace" and "remove". It changes nothing unless
  * the CIB claims quorum.
@@ -171,8 +177,7 @@ static bool exclude_peer(struct world *world, int i)
 		return true;
 	if (!begin_change(world, i))
 		return false;
-	/* seal_constraint() is a second change, which a node that is cut off does not make. */
-	set_only(world, i, 1 + i, corosync_has_quorum(world, i) && mutant != MUTANT_EPOCH ? 2 : 1);
+	set_only(world, i, 1 + i, count_epochs(world, i));
 	tell(i, "the handler on @ has the cluster promote @ alone");
 	return true;
 }
@@ -187,7 +192,7 @@ static bool readmit_peer(struct world *world, int i)
 		return !only;
 	if (!begin_change(world, i))
 		return false;
-	set_only(world, i, 0, 1);
+	set_only(world, i, 0, count_epochs(world, i));
 	tell(i, "the constraint against ~ is removed");
 	return true;
 }

@@ -115,7 +115,7 @@ static bool allows_this_node(const struct fence_view *view)
 
 /*
  * A peer that is cut off may have made one change of its own (cib_change.h). This second change
- * keeps that peer's CIB from erasing the constraint.
+ * keeps that peer's CIB from undoing the first one.
  */
 static void seal_constraint(struct constraint_request *request, const struct deadline *deadline)
 {
@@ -124,7 +124,7 @@ static void seal_constraint(struct constraint_request *request, const struct dea
 	const char *modify[] = { "cibadmin", "--modify", "--xpath", path, "--xml-text", text,
 		NULL };
 	const char *bump[] = { "cibadmin", "--bump", NULL };
-	bool is_new = text && request->view.ban != BAN_OTHER;
+	bool is_new = text && constraint_wants_ban(request) && request->view.ban != BAN_OTHER;
 
 	write_path(request, true, "/rule", path);
 	if (is_new)
@@ -153,7 +153,7 @@ void constraint_change(struct constraint_request *request, const struct deadline
 	} else {
 		return;
 	}
-	if (constraint_wants_ban(request) && request->change_error == 0)
+	if (request->verb != CONSTRAINT_ADMIT && request->change_error == 0)
 		seal_constraint(request, deadline);
 }
 
