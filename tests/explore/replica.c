@@ -132,7 +132,8 @@ enum replica_reply replica_ask(struct world *world, int i, enum replica_request 
 {
 	enum replica_reply reply = locate_peer(world, i);
 
-	if (request == REQUEST_SYNCED && !is_quorate(world, i))
+	if (request == REQUEST_SYNCED &&
+		(!is_quorate(world, i) || !(world->node[i].members & WITH_PEER)))
 		return REPLY_ABSENT;
 	if (reply != REPLY_PRESENT || request == REQUEST_LOCATE)
 		return reply;

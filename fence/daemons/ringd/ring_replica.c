@@ -54,6 +54,14 @@ static enum replica_reply locate(const struct ring *ring, const struct ring_host
 		       : REPLY_ABSENT;
 }
 
+/* Of a host that has never run ringd, that is certain only if no node is missing. */
+static bool is_in_partition(const struct ring *ring, const struct ring_host *host)
+{
+	if (!ring->joined || !ring->quorate)
+		return false;
+	return host ? ring_node_is_up(ring, host->id) : ring->node_count >= ring->configured_nodes;
+}
+
 void ring_replica_ask(
 	struct ring *ring, const char *question, long ms, ring_window_ended *ended, void *data)
 {
@@ -72,7 +80,7 @@ void ring_replica_ask(
 	host = find_host(ring, name);
 	reply = locate(ring, host);
 	/* REPLY_NO_SERVICE would give an excluded host its trust back. */
-	if (message.state == REQUEST_SYNCED && (!ring->joined || !ring->quorate))
+	if (message.state == REQUEST_SYNCED && !is_in_partition(ring, host))
 		reply = REPLY_ABSENT;
 	if (reply == REPLY_PRESENT && message.state != REQUEST_LOCATE) {
 		ring_window_send(ring, host, &message, ms, ended, data);
