@@ -28,7 +28,7 @@ static const char *const played[][8] = {
 struct look {
 	uint8_t guest, only; /* 1, 2 or none */
 	struct {
-		uint8_t off, member, up, linked, alone, primary, frozen, disk, pdsk;
+		uint8_t off, member, up, linked, alone, primary, frozen, disk, pdsk, trusted;
 	} node[2];
 };
 
@@ -81,6 +81,7 @@ static struct look look_at(const struct world *world)
 		look.node[i].frozen = node->frozen;
 		look.node[i].disk = node->disk;
 		look.node[i].pdsk = node->pdsk;
+		look.node[i].trusted = node->link && node->trusts_own;
 	}
 	return look;
 }
@@ -340,14 +341,14 @@ static void write_look(const struct look *look, bool turned)
 			printf(", \"member\": %s", name_bool(look->node[i].member));
 		if (look->node[i].up)
 			printf(", \"connection\": \"%s\", \"role\": \"%s\", \"disk\": \"%s\", "
-			       "\"peer_disk\": \"%s\", \"frozen\": %s",
+			       "\"peer_disk\": \"%s\", \"frozen\": %s, \"trusted\": %s",
 				look->node[i].linked  ? "Connected"
 				: look->node[i].alone ? "StandAlone"
 						      : "WFConnection",
 				look->node[i].primary ? "Primary" : "Secondary",
 				drbd_disk_name(look->node[i].disk),
-				drbd_disk_name(look->node[i].pdsk),
-				name_bool(look->node[i].frozen));
+				drbd_disk_name(look->node[i].pdsk), name_bool(look->node[i].frozen),
+				name_bool(look->node[i].trusted));
 		putchar('}');
 	}
 	putchar('}');
