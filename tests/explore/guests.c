@@ -8,6 +8,7 @@
 
 #include "agents/mirror/mirror_score.h"
 #include "drbd/drbd.h"
+#include "drbd/replica_trust.h"
 #include "world.h"
 
 /* The clone's other instance is notified, and connects again. */
@@ -15,7 +16,8 @@ bool start_mirror(struct world *world, int i)
 {
 	struct node *other = &world->node[!i];
 
-	if (!is_member(world, i) || !is_quorate(world, i) || world->node[i].up)
+	if (!is_member(world, i) || !is_quorate(world, i) || world->node[i].up ||
+		world->node[i].standby)
 		return false;
 	if (world->cib.seen[!i] == SEEN_LOST)
 		return false; /* order_start_vs_fencing() */
@@ -23,7 +25,10 @@ bool start_mirror(struct world *world, int i)
 	if ((other->link && !is_stalled(world, !i)) ||
 		(has_two_mirrors() && ASIDE(world, !i, link) && !ASIDE(world, i, up)))
 		return false;
+	replica_await_monitors(world, i);
 	drbd_attach(world, i);
+	replica_update(world, i, true);
+	world->node[i].placed = true;
 	if (!setup->consumer && !other->split)
 		other->alone = false;
 	return true;
@@ -34,7 +39,8 @@ static bool reconnect(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
 
-	if (!setup->consumer || !node->alone || node->split || node->tried & TRIED_CONNECT)
+	if (!setup->consumer || !node->alone || node->split || node->tried & TRIED_CONNECT ||
+		replica_must_stand_alone(drbd_shown(world, i)))
 		return false;
 	node->alone = false;
 	node->tried |= TRIED_CONNECT;
@@ -44,21 +50,12 @@ static bool reconnect(struct world *world, int i)
 /* By default a Consistent disk has no score. With one, more can go wrong. */
 static const struct mirror_scores scores = { 5, 10, 1000, 10000, MIRROR_SCORE, false };
 
-/* promotion_score_is_best(). After a CIB has won, attrd_cib_replaced_cb() restores the score. */
-bool has_best_score(const struct world *world, int i)
-{
-	const struct node *node = &world->node[i];
-
-	return !setup->consumer && is_member(world, i) && node->up && !node->split &&
-	       mirror_score(drbd_shown(world, i), &scores, false) > scores.alone;
-}
-
 static long score_of(const struct world *world, int i)
 {
 	if (!is_member(world, i) || !world->node[i].up || world->node[i].tried & TRIED_START ||
 		world->node[i].split)
 		return 0; /* set_score() in agents/mirror.c */
-	return mirror_score(drbd_shown(world, i), &scores, false);
+	return mirror_score(replica_shown(world, i), &scores, false);
 }
 
 /* True if frozen I/O keeps the guest from ending, or something else has its mirror open. */
@@ -73,17 +70,11 @@ static bool is_starting(const struct world *world, int i)
 	return world->node[i].promotion.state || (setup->pair && ASIDE(world, i, promotion.state));
 }
 
-static bool is_promoting_early(const struct world *world, int i)
-{
-	return world->node[i].early || (setup->pair && ASIDE(world, i, early));
-}
-
 static void read_facts(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
 
-	/* Early promotions share one answer of Corosync, which is read before they begin. */
-	node->quorate = is_quorate(world, i) || node->early || mutant == MUTANT_GATE_QUORUM;
+	node->quorate = is_quorate(world, i) || mutant == MUTANT_GATE_QUORUM;
 	node->torn = node->split && mutant != MUTANT_GATE_SPLIT;
 }
 
@@ -95,15 +86,18 @@ static void ask_promotion(struct world *world, int i, int r, bool late)
 	enum promote_state step;
 
 	for (;;) {
+		bool has_read = node->promotion.state == PROMOTE_READ_STATUS ||
+				node->promotion.state == PROMOTE_WAIT;
 		const struct mirror_facts facts = { .two_wanted = node->promotion.wish.two_wanted,
 			.two_allowed = node->two,
 			.pacemaker = true,
 			.cluster = true,
 			.quorate = node->quorate,
 			.split = node->torn };
-		struct promote_event answer = {
-			.r = r, .late = late, .drbd = drbd_shown(world, i), .facts = &facts
-		};
+		struct promote_event answer = { .r = r,
+			.late = late,
+			.drbd = has_read ? replica_update(world, i, true) : replica_shown(world, i),
+			.facts = &facts };
 
 		step = promote_fsm_next(&node->promotion, &answer, &why, &hint);
 		if (step != PROMOTE_READ_STATUS && step != PROMOTE_READ_FACTS)
@@ -130,7 +124,7 @@ static bool promote_pair(struct world *world, int i, int r)
 	turn_mirrors(world);
 	second = node->primary;
 	if (r >= 0 && second) {
-		node->guest = !node->early;
+		node->guest = true;
 		node->tried = 0;
 	} else if (r >= 0) {
 		node->promotion.state = PROMOTE_READ_STATUS;
@@ -139,32 +133,6 @@ static bool promote_pair(struct world *world, int i, int r)
 	}
 	turn_mirrors(world);
 	return r >= 0 && second;
-}
-
-static bool forget_early(struct world *world, int i)
-{
-	world->node[i].early = false;
-	world->node[i].tried = 0; /* the guest's own start is still to come */
-	return true;
-}
-
-static bool release_mirror(struct world *world, int i)
-{
-	world->node[i].primary = false;
-	return forget_early(world, i);
-}
-
-static bool each_of_guest(struct world *world, int i, bool (*call)(struct world *world, int i))
-{
-	return setup->pair ? each_mirror(world, i, call) : call(world, i);
-}
-
-/* domain_promote_and_demote() demotes all mirrors of the guest when it has nothing more to promote.
- */
-static void end_early(struct world *world, int i)
-{
-	if (is_promoting_early(world, i) && !is_starting(world, i))
-		each_of_guest(world, i, release_mirror);
 }
 
 static void end_promotion(struct world *world, int i)
@@ -179,10 +147,8 @@ static void end_promotion(struct world *world, int i)
 		window_goes_on(world, i, r);
 		return;
 	}
-	if ((setup->pair && !promote_pair(world, i, r)) || r < 0 || node->early) {
-		end_early(world, i);
+	if ((setup->pair && !promote_pair(world, i, r)) || r < 0)
 		return;
-	}
 	node->guest = true;
 	node->tried = 0;
 	tell(i, "the guest starts on @");
@@ -230,7 +196,8 @@ static bool is_changing(struct world *world, int i)
 /* What DRBD would ask about the peer has an answer: is_undecided() in domain_promotion.c. */
 static bool is_answered(struct world *world, int i)
 {
-	return mutant == MUTANT_UNDECIDED || !would_ask(world, i) || !would_rest(world, i);
+	return mutant == MUTANT_UNDECIDED || !would_ask(world, i) ||
+	       world->node[i].disk < DRBD_UPTODATE || !would_rest(world, i);
 }
 
 static bool is_settled(struct world *world, int i)
@@ -280,7 +247,6 @@ static bool go_on_promoting(struct world *world, int i, bool late)
 		promote_first(world, i);
 	else
 		node->promotion.state = 0;
-	end_early(world, i);
 	return true;
 }
 
@@ -326,32 +292,6 @@ static bool end_waiting(struct world *world, int i)
 	return true;
 }
 
-/* True if the start here is still to come for which the mirrors were promoted early. */
-static bool keeps_plan(const struct world *world, int i)
-{
-	const struct node *node = &world->node[i];
-
-	return node->planned && is_member(world, i) && is_quorate(world, i) && node->up &&
-	       (is_promoting_early(world, i) || !(node->tried & TRIED_START));
-}
-
-/*
- * The fenced peer is back before the guest's turn has come, and gets the guest. That takes a person
- * or a failure, because the guest prefers this node: start_preference.h.
- */
-static bool change_plan(struct world *world, int i)
-{
-	if (!keeps_plan(world, i) || !is_member(world, !i))
-		return false;
-	world->node[i].planned = false;
-	return true;
-}
-
-static bool change_plan_freely(struct world *world, int i)
-{
-	return mutant == MUTANT_PREFERENCE && change_plan(world, i);
-}
-
 /* Pacemaker has the mirror promoted, or the guest started, which promotes it. */
 static bool start_guest(struct world *world, int i)
 {
@@ -360,14 +300,12 @@ static bool start_guest(struct world *world, int i)
 
 	if (!is_member(world, i) || !is_quorate(world, i) || !node->up || node->guest ||
 		is_starting(world, i) || node->tried & TRIED_START || world->moving ||
-		world->stops || (setup->pair && world->turned) || keeps_plan(world, !i))
+		world->stops || world->vm_stopped || (setup->pair && world->turned))
 		return false;
 	if (node->primary && node->link && other->primary)
 		return false; /* domain_promotion.c, check_mirror() */
 	if (world->cib.seen[!i] == SEEN_LOST ||
-		(world->cib.seen[!i] == SEEN_MEMBER &&
-			(other->guest ||
-				(is_starting(world, !i) && !is_promoting_early(world, !i)))))
+		(world->cib.seen[!i] == SEEN_MEMBER && (other->guest || is_starting(world, !i))))
 		return false;
 	if (!setup->consumer) {
 		long score = score_of(world, i);
@@ -377,73 +315,14 @@ static bool start_guest(struct world *world, int i)
 	}
 	node->promotion.state = PROMOTE_READ_STATUS;
 	node->tried |= TRIED_START;
-	node->planned = other->planned = false;
 	return true;
-}
-
-/* domain_mirror_is_orphan() */
-static bool is_orphan(struct world *world, int i)
-{
-	const struct node *node = &world->node[i];
-
-	return node->up && !node->primary && !node->link && node->disk == DRBD_UPTODATE;
-}
-
-/* Then an early promotion would change nothing. */
-static bool is_peer_outdated(struct world *world, int i)
-{
-	return world->node[i].pdsk != DRBD_DUNKNOWN;
-}
-
-static bool mark_early(struct world *world, int i)
-{
-	world->node[i].early = true;
-	world->node[i].promotion.wish.once = world->node[i].promotion.wish.early = true;
-	return true;
-}
-
-/*
- * The start of another guest promotes this one's mirrors early, because the scheduler would start
- * it here. Pacemaker does not know of that, and may start the guest on the peer meanwhile.
- */
-static bool promote_early(struct world *world, int i)
-{
-	if (!setup->consumer || !each_of_guest(world, i, is_orphan) ||
-		each_of_guest(world, i, is_peer_outdated) || !start_guest(world, i))
-		return false;
-	if (setup->pair && (world->cib.seen[!i] != SEEN_DOWN || is_in_ring(world, !i)))
-		return false; /* may_promote_early() */
-	world->node[i].planned = true;
-	if (mutant != MUTANT_EARLY)
-		return each_of_guest(world, i, mark_early);
-	world->node[i].promotion.state = world->node[i].tried = 0;
-	if (world->cib.only || world->cib.seen[!i] != SEEN_DOWN)
-		return false;
-	world->node[i].placed = true;
-	set_only(world, i, 1 + i, 1);
-	return true;
-}
-
-static bool leave_primary(struct world *world, int i)
-{
-	world->node[i].promotion = (struct promote_fsm){ 0 };
-	world->node[i].quorate = world->node[i].torn = 0;
-	return forget_early(world, i);
-}
-
-static bool kill_early(struct world *world, int i)
-{
-	const struct node *node = &world->node[i];
-
-	return node->early && node->primary && node->promotion.state == PROMOTE_END &&
-	       each_of_guest(world, i, leave_primary);
 }
 
 static bool demote(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
 
-	node->guest = node->primary = node->early = false;
+	node->guest = node->primary = false;
 	node->promotion = (struct promote_fsm){ 0 };
 	settle_window(world, i);
 	return true;
@@ -462,7 +341,7 @@ static bool move_away(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
 	bool forbidden = !setup->consumer && world->cib.only == 2 - i;
-	bool without_data = !node->link && node->disk < DRBD_UPTODATE;
+	bool without_data = drbd_find_data(world, i) < 0;
 
 	if (!is_member(world, i) || !node->guest || is_held(world, i) ||
 		(!forbidden && !without_data))
@@ -507,6 +386,16 @@ bool stop_mirror(struct world *world, int i)
 	return !node->up || drbd_take_down(world, i);
 }
 
+/* Until the demotion and its handler have ended, this node does not outdate its disk. */
+static bool is_being_demoted(const struct world *world, int i)
+{
+	const struct node *node = &world->node[i];
+
+	if (!is_member(world, i) || node->guest)
+		return false;
+	return node->primary ? world->stops >> i & 1 : node->fence.runs;
+}
+
 /* Pacemaker wants the guest away from a member, and frozen I/O keeps it from ending. */
 static bool fence_hung(struct world *world, int i)
 {
@@ -520,6 +409,8 @@ static bool fence_hung(struct world *world, int i)
 		return false; /* a stop has minutes, and the handler is about to go on */
 	if (node->journal == JOURNAL_SOURCE && !node->fresh && !(node->tried & TRIED_SWEEP))
 		return false; /* ... or ringd closes the window that it waits for */
+	if (uses_ringd() && is_being_demoted(world, !i))
+		return false; /* ... or the stop on the migration's target demotes that node */
 	if (world->link && is_member(world, !i) && !node->deaf && !world->node[!i].deaf &&
 		!has_broken_watchdog(world))
 		break_promise(HEALTHY_FENCED);
@@ -536,14 +427,6 @@ const struct event guest_events[] = {
 	{ "reconnect", "the mirror's monitor on @ connects it again", reconnect, .kind = STEP,
 		.retries = true },
 	{ "start", "pacemaker wants the guest on @", start_guest, .kind = STEP, .retries = true },
-	{ "early", "the start of another guest on @ promotes this one's data early", promote_early,
-		.kind = REPAIR, .retries = true },
-	{ "replan", "after the early promotion on @, pacemaker places the guest on ~",
-		change_plan_freely, .kind = REPAIR, .retries = true },
-	{ "replan-fault", "after the early promotion on @, a person has the guest started on ~",
-		change_plan, .kind = FAULT, .retries = true },
-	{ "early-killed", "the early promotion on @ is killed before its demotion", kill_early,
-		.kind = FAULT },
 	{ "stop", "pacemaker stops the guest on @", move_away, .kind = STEP },
 	{ "stop-all", "@ stops everything, as it has no quorum", stop_all, .kind = STEP },
 	{ "promote", NULL, begin_promotion, .kind = HASTE, .retries = true },

@@ -7,8 +7,6 @@
 
 #include "search.h"
 
-#define EPOCH_GAP 4
-
 static const char *const words[PROMISES] = {
 	[LOST_WRITE] = "an acknowledged write is lost: a resync overwrites it",
 	[OLD_COPY] = "an old copy is promoted: the other one has newer data",
@@ -26,15 +24,18 @@ static const char *const words[PROMISES] = {
 	[VOTER_USED] = "the guest starts at the tiebreaker, which has no data",
 	[FENCED_IN_VAIN] = "a node is fenced, though no other one can take its guest over",
 	[WAITS_FOR_FENCING] =
-		"the guest's I/O waits for the fencing, although a quorum node could store the constraint",
+		"the guest's I/O waits for the fencing, although a quorum node has excluded the peer",
 	[NO_FAILOVER] = "a lost site does not fail over without a person",
 	[OLD_CONSTRAINT] =
 		"the guest's I/O stays frozen, because an old constraint might be a new one",
+	[UNCONFIRMED_FROZEN] =
+		"the guest's I/O stays frozen, because the source has missed the end of a resync",
 	[GUEST_FROZEN] =
 		"the guest's I/O stays frozen, though this node has the data and may go on",
 	[ARRIVAL_FROZEN] = "the link was cut just when the guest arrived, and its I/O stays frozen",
 	[GUEST_DOWN] = "the guest runs nowhere, though a node has the data and may go on",
 	[NOT_IN_SYNC] = "all is well, but the copies are not in sync",
+	[NOT_TRUSTED] = "all is well, but a replica is not trusted: it would not take over",
 	[RUNNING_SITE_STOPPED] =
 		"a network fault stops the guest, although the other site runs nothing",
 	[TWO_QUORATE] =
@@ -78,10 +79,12 @@ static bool begin_mirror(struct world *world, int home)
 	for (int i = 0; i < 2; i++) {
 		struct node *node = &world->node[i];
 
-		node->up = node->met = true;
+		node->up = true;
 		node->disk = node->pdsk = DRBD_UPTODATE;
 		node->link = LINK_WHOLE;
 		node->primary = node->guest = i == home;
+		node->trusts_own = true;
+		node->trusts_peer = setup->stale && i != home;
 	}
 	if (setup->torn)
 		tear_mirror(world, home);
@@ -91,6 +94,8 @@ static bool begin_mirror(struct world *world, int home)
 void begin_world(struct world *world)
 {
 	memset(world, 0, sizeof(*world));
+	world->past_constraints = setup->upgraded ? 3 : 0;
+	replica_follow_membership(world);
 	begin_mirror(world, 0);
 	if (setup->watchdog)
 		watchdog_follow_quorum(world);
@@ -124,6 +129,8 @@ void forget(struct world *world)
 	bool counts[] = { true, !is_member(world, 0), !is_member(world, 1), world->voteless };
 	unsigned present = 0; /* a bit for each epoch */
 
+	if (!(*epochs[0] | *epochs[1] | *epochs[2] | *epochs[3]))
+		return;
 	for (int i = 0; i < 4; i++)
 		present |= counts[i] ? 1U << *epochs[i] : 0;
 	for (int i = 0; i < 4; i++) {
@@ -137,6 +144,23 @@ void forget(struct world *world)
 	}
 }
 
+/* Records a write of the guest on this node that reaches only one disk. */
+static void record_write(struct world *world, int i)
+{
+	const struct node *node = &world->node[i];
+	int data;
+
+	if (!writes(node) ||
+		(node->link && (node->link != LINK_DEGRADED || !drbd_reaches_peer(world, i))))
+		return;
+	data = drbd_find_data(world, i);
+	if (data < 0)
+		return;
+	if (world->node[!data].newer)
+		break_promise(OLD_COPY);
+	world->node[data].newer = true;
+}
+
 bool end_event(struct world *world, int retries)
 {
 	struct node *a = &world->node[0], *b = &world->node[1];
@@ -146,9 +170,7 @@ bool end_event(struct world *world, int retries)
 	if (completes_writes(a, b) && completes_writes(b, a))
 		break_promise(TWO_WRITERS);
 	for (int i = 0; i < 2; i++)
-		if (writes(&world->node[i]) && !world->node[i].link &&
-			world->node[i].disk == DRBD_UPTODATE)
-			world->node[i].newer = true;
+		record_write(world, i);
 	if (!a->guest && !b->guest)
 		world->query.runs = false;
 	return true;
@@ -158,7 +180,8 @@ static bool is_whole(const struct world *world)
 {
 	for (int i = 0; i < 2; i++)
 		if (world->node[i].off || world->node[i].cut || world->node[i].deaf ||
-			is_stalled(world, i))
+			is_stalled(world, i) || world->node[i].standby ||
+			world->node[i].disk == DRBD_DISKLESS)
 			return false;
 	return !world->link && !world->line && !world->apart && !world->voteless;
 }
@@ -173,6 +196,8 @@ static enum promise name_outage(const struct node *node)
 {
 	if (!node->guest)
 		return GUEST_DOWN;
+	if (!node->trusts_own && node->alone)
+		return UNCONFIRMED_FROZEN;
 	return node->parted ? ARRIVAL_FROZEN : GUEST_FROZEN;
 }
 
@@ -186,7 +211,20 @@ static enum promise judge_whole(const struct world *world)
 		return WINDOW_LEFT;
 	if (a->link != LINK_WHOLE || b->link != LINK_WHOLE)
 		return NOT_IN_SYNC;
+	if (!a->trusts_own || !b->trusts_own)
+		return NOT_TRUSTED;
 	return world->cib.only ? CONSTRAINT_LEFT : KEPT;
+}
+
+/*
+ * A replica may wait for its peer after a boot, an exclusion or a resync. One fault is no excuse,
+ * and NOT_TRUSTED ensures that a cluster that has recovered can take the next one.
+ */
+static bool is_usable(const struct world *world, int i)
+{
+	const struct node *node = &world->node[i];
+
+	return node->disk == DRBD_UPTODATE && (node->trusts_own || is_first_fault(world));
 }
 
 /*
@@ -200,7 +238,7 @@ static bool may_go_on(const struct world *world, int i)
 
 	return is_member(world, i) && is_quorate(world, i) &&
 	       (other->off || is_stalled(world, !i)) && world->cib.seen[!i] == SEEN_DOWN &&
-	       !other->newer && node->disk == DRBD_UPTODATE && (node->frozen || !allowed);
+	       !other->newer && is_usable(world, i) && (node->frozen || !allowed);
 }
 
 /* With watchdog fencing every lost node gets fenced, and one fault never ends the guest. */
@@ -222,10 +260,17 @@ static bool is_frozen_by_old_constraint(const struct world *world)
 	return false;
 }
 
-/* The peer has not continued, but the handler cannot know that until DRBD connects. */
-static bool waits_for_link(const struct world *world, int i)
+/* True if the guest may need a repair, although both hosts are members. */
+static bool may_wait_for_repair(const struct world *world)
 {
-	return is_unconfirmed(&world->node[i], world->cib.only == 1 + i) && !world->node[!i].newer;
+	for (int i = 0; i < 2; i++)
+		if (world->node[i].guest)
+			return !is_usable(world, i);
+	for (int i = 0; i < 2; i++)
+		if (is_usable(world, i) && !world->node[!i].newer &&
+			(world->cib.only != 2 - i || !world->node[!i].disk_failed))
+			return false;
+	return world->node[0].disk != DRBD_OUTDATED || world->node[1].disk != DRBD_OUTDATED;
 }
 
 static enum promise judge_mirror(const struct world *world)
@@ -234,7 +279,7 @@ static enum promise judge_mirror(const struct world *world)
 
 	if (node[0].split || node[1].split)
 		return KEPT; /* a person has to choose */
-	if (has_broken_watchdog(world) || world->pause)
+	if (has_broken_watchdog(world) || world->pause || world->vm_stopped || world->restored)
 		return KEPT;
 	if (setup->watchdog && needs_person(world))
 		return NO_FAILOVER;
@@ -245,7 +290,7 @@ static enum promise judge_mirror(const struct world *world)
 	for (int i = 0; i < 2; i++)
 		if (may_go_on(world, i) && !has_guest(&node[i]))
 			return name_outage(&node[i]);
-	if (waits_for_link(world, 0) || waits_for_link(world, 1))
+	if (!is_first_fault(world) && may_wait_for_repair(world))
 		return KEPT;
 	/*
 	 * Only the replication is cut: both nodes are in the cluster, and answer. In the middle of
@@ -257,11 +302,11 @@ static enum promise judge_mirror(const struct world *world)
 	return KEPT;
 }
 
-/* True if this node has all that the guest has written to this mirror, whatever DRBD makes of it.
- */
+/* True if this node has all that the guest has written to this mirror, even if it was outdated. */
 static bool has_data(struct world *world, int i)
 {
-	return is_member(world, i) && world->node[i].disk > DRBD_INCONSISTENT &&
+	return is_member(world, i) &&
+	       (is_usable(world, i) || world->node[i].disk == DRBD_OUTDATED) &&
 	       !world->node[!i].newer;
 }
 

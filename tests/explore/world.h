@@ -5,9 +5,9 @@
  * what does not matter any more is set to 0, so that they often are the same.
  *
  * What can happen is in the tables of events at the end of drbd.c, cluster.c, guests.c,
- * handler.c, moves.c, network.c, ringd.c and watchdog.c, whose functions name the source of their
- * rules. What must never be is a promise. With DRBD 9 and three nodes drbd9.c and three.c take the
- * place of all but cluster.c.
+ * handler.c, moves.c, network.c, replica.c, ringd.c, stale.c and watchdog.c, whose functions name
+ * the source of their rules. What must never be is a promise. With DRBD 9 and three nodes drbd9.c
+ * and three.c take the place of all but cluster.c.
  */
 #ifndef RELEVO_EXPLORE_WORLD_H
 #define RELEVO_EXPLORE_WORLD_H
@@ -30,10 +30,14 @@ enum reach {
 /* A node, as the cluster's configuration has it. */
 enum seen { SEEN_MEMBER, SEEN_LOST, SEEN_DOWN };
 
-enum link { LINK_NONE, LINK_WHOLE, LINK_SOURCE, LINK_TARGET };
+/* LINK_DEGRADED: connected without a resync, although a disk is missing. */
+enum link { LINK_NONE, LINK_WHOLE, LINK_SOURCE, LINK_TARGET, LINK_DEGRADED };
 
 /* Of all links. A long one changes the membership. */
 enum pause { PAUSE_NONE, PAUSE_SHORT, PAUSE_LONG };
+
+/* Larger distances between two epochs are not distinguished. */
+#define EPOCH_GAP 4
 
 struct cib {
 	uint8_t only;    /* the handlers' constraint lets this node alone be promoted: 1 or 2 */
@@ -56,6 +60,9 @@ struct handler {
 
 /* What was tried in vain, and is tried again only when something else has changed. Bits. */
 enum tried { TRIED_START = 1, TRIED_CONNECT = 2, TRIED_SWEEP = 4 };
+
+/* The other nodes in a host's Corosync membership. Bits. */
+enum members { WITH_PEER = 1, WITH_THIRD = 2 };
 
 enum journal { JOURNAL_NONE, JOURNAL_SOURCE, JOURNAL_TARGET };
 
@@ -83,32 +90,33 @@ struct node {
 	uint8_t proof;     /* when it left the ring the other one was fenced */
 	uint8_t silent;    /* its ringd does not run */
 	uint8_t deaf;      /* its controller does not answer */
-	uint8_t in_sync;   /* only with MUTANT_CLEAN_STOP: it was last shut down with equal replicas
-			    */
+	uint8_t standby;
+	uint8_t disk_failed;   /* and has not been attached since */
+	uint8_t members;       /* enum members */
+	uint8_t knows_service; /* its ringd has heard the peer's announce RING_SERVES_REPLICAS */
 	struct watchdog watchdog;
 	struct cib cib; /* its own copy, while it is not in the part with the third vote */
 
 	/* From here on of one mirror, and of the guest on it. */
-	uint8_t up, primary, disk, pdsk; /* DRBD's: enum drbd_disk */
-	uint8_t link;                    /* enum link */
-	uint8_t alone, split;            /* StandAlone; and after a split brain */
-	uint8_t frozen;                  /* I/O waits for the fence-peer handler: susp_fen */
-	uint8_t renews;                  /* NEW_CUR_UUID: a generation begins when I/O goes on */
-	uint8_t ahead;                   /* it has a generation that the peer lacks: UI_BITMAP */
-	uint8_t crashed;                 /* MDF_CRASHED_PRIMARY */
-	uint8_t met;                     /* it was connected since its mirror is up */
-	uint8_t newer;                   /* acknowledged writes that the peer lacks */
+	uint8_t up, primary, disk, pdsk;  /* DRBD's: enum drbd_disk */
+	uint8_t link;                     /* enum link */
+	uint8_t alone, split;             /* StandAlone; and after a split brain */
+	uint8_t frozen;                   /* I/O waits for the fence-peer handler: susp_fen */
+	uint8_t renews;                   /* NEW_CUR_UUID: a generation begins when I/O goes on */
+	uint8_t ahead;                    /* it has a generation that the peer lacks: UI_BITMAP */
+	uint8_t crashed;                  /* MDF_CRASHED_PRIMARY */
+	uint8_t newer;                    /* acknowledged writes that the peer lacks */
+	uint8_t stored_disk, stored_pdsk; /* in the metadata of a detached disk */
+	uint8_t exposes_peer;             /* without a disk: ed_uuid is the peer's generation */
 
+	uint8_t trusts_own, trusts_peer; /* struct replica_trust */
 	uint8_t guest;
 	uint8_t tried;         /* enum tried */
 	uint8_t quorate, torn; /* facts that a promotion has read */
-	uint8_t early;         /* the promotion is that of domain_early_promotion.h */
-	uint8_t planned; /* since an early promotion, the scheduler has wanted the guest here */
 	struct promote_fsm promotion;
 	struct handler fence;
-	uint8_t unfence;  /* an unfence-peer handler runs */
-	uint8_t excluded; /* fence_record_exclusion() */
-	uint8_t placed;   /* not on record that this node has no constraint: fence_view.h */
+	uint8_t unfence; /* an unfence-peer handler runs */
+	uint8_t placed;  /* not on record that this node has no constraint: fence_view.h */
 
 	uint8_t two;     /* allow-two-primaries */
 	uint8_t journal; /* enum journal: of a window, in /run/relevo */
@@ -170,6 +178,10 @@ struct world {
 	uint8_t stops;        /* a bit for each node where pacemaker has to stop the guest first */
 	uint8_t proven[2];    /* for ringd: fenced since it was last in the ring */
 	uint8_t clean[2];     /* ... and shut down since then */
+	uint8_t vm_stopped;   /* by a person */
+	uint8_t blackout;     /* both hosts have lost their power, or their quorum, at once */
+	uint8_t past_constraints; /* a bit for each value that `only` has had */
+	uint8_t restored;         /* an earlier configuration has changed the constraint */
 	struct query query;
 	uint8_t faults; /* so many have happened */
 	uint8_t told;   /* ... of a story's faults and repairs */
@@ -197,9 +209,15 @@ struct setup {
 	bool nine;  /* DRBD 9 with its quorum, and c has no disk and only votes */
 	bool guide; /* ... which knows less of who is out of sight, as in DRBD's User's Guide */
 	bool watchdog;    /* the second fencing level, and no-quorum-policy=suicide */
-	bool unguarded;   /* ... with the two orders of is_guarded() in watchdog.c */
+	bool unguarded;   /* ... without is_guarded() in watchdog.c */
 	bool lms;         /* ... with qnetd's algorithm lms instead of relevo-quorumd */
 	bool network;     /* the faults of network.c; with one mirror */
+	bool no_ringd;    /* a plain clone that depends on the constraint */
+	bool ringd_fails; /* ringd can end, and be started again */
+	bool unlucky;     /* without the assumptions on timing that README.md lists */
+	bool upgraded;    /* earlier configurations have had a constraint against each host */
+	bool stale;       /* stale_events of stale.c; with one mirror */
+	bool old_cib;     /* ... and its cib_events */
 	int faults;       /* to try in every order; 0: none */
 	int night;        /* ... instead in `make check-all` */
 	int calm;         /* ... and there one at a time, too */
@@ -214,10 +232,15 @@ static inline bool has_two_mirrors(void)
 	return setup->sites || setup->pair;
 }
 
+static inline bool uses_ringd(void)
+{
+	return setup->consumer && !setup->no_ringd;
+}
+
 /* True while only one thing has gone wrong. */
 static inline bool is_first_fault(const struct world *world)
 {
-	return world->faults + world->told < 2;
+	return world->faults + world->told < 2 && !world->blackout;
 }
 
 /* Then only the data are promised to be safe. */
@@ -245,10 +268,12 @@ enum promise {
 	WAITS_FOR_FENCING,
 	NO_FAILOVER,
 	OLD_CONSTRAINT,
+	UNCONFIRMED_FROZEN,
 	GUEST_FROZEN,
 	ARRIVAL_FROZEN,
 	GUEST_DOWN,
 	NOT_IN_SYNC,
+	NOT_TRUSTED,
 	RUNNING_SITE_STOPPED,
 	TWO_QUORATE,
 	PROMISES,
@@ -270,8 +295,6 @@ enum mutant {
 	MUTANT_MAJORITY,     /* ... qnetd's vote is not a node that stores the constraint */
 	MUTANT_EPOCH,        /* ... the peer's CIB may have a change of its own */
 	MUTANT_CHANGES,      /* ... or many, because it does not confirm each */
-	MUTANT_UNCONFIRMED,  /* ... if that CIB wins, its constraint proves nothing */
-	MUTANT_PEER_SCORE,   /* ... and a score shows who has continued */
 	MUTANT_SOLE,         /* ... the lost peer may have been primary, too */
 	MUTANT_MIGRATION,    /* ... a live migration to or from the lost peer is under way */
 	MUTANT_PROMOTION,    /* ... a promotion waits for the lost peer, not frozen I/O */
@@ -283,16 +306,13 @@ enum mutant {
 	MUTANT_OLD_DISKS,    /* ... who is UpToDate may have changed since the cluster was asked */
 	MUTANT_CONNECTED,    /* ... the peer is connected again */
 	MUTANT_NO_PLACE,     /* ... there is no constraint yet */
-	MUTANT_INFORMED,     /* ... the peer's constraint may not be known here */
-	MUTANT_CLEAN_STOP,   /* ... even after a shutdown with equal replicas */
 	MUTANT_GATE_QUORUM,  /* gate: the partition has no quorum */
+	MUTANT_GATE_DATA,    /* ... the disk is only Consistent */
 	MUTANT_COMING,       /* ... a guest is on its way here */
 	MUTANT_LEAVING,      /* ... or from here */
 	MUTANT_TOGETHER,     /* start: another mirror of the guest cannot be promoted here */
 	MUTANT_ORDER,        /* ... or needs the peer's data, and is not the first one */
 	MUTANT_UNDECIDED,    /* ... or may change while the first one's promotion waits */
-	MUTANT_EARLY,        /* early promotion: a constraint is placed without a promotion */
-	MUTANT_PREFERENCE,   /* ... the guest does not prefer this node until it starts */
 	MUTANT_WINDOW_DATA,  /* window: a disk is not UpToDate */
 	MUTANT_WINDOW_LINK,  /* ... there is no connection, or I/O is frozen */
 	MUTANT_WINDOW_HOLD,  /* ... something else than the guest has the mirror open */
@@ -312,6 +332,10 @@ enum mutant {
 	MUTANT_NO_LEVEL,     /* configuration: the watchdog is the second fencing level */
 	MUTANT_WAIT_FOR_ALL, /* ... corosync has wait_for_all */
 	MUTANT_RANK,         /* relevo-tiebreak: the host runs VMs */
+	MUTANT_OUTDATE,      /* replica: the peer outdates its disk before it agrees */
+	MUTANT_DISKLESS,     /* ... UpToDate beside a diskless peer proves nothing */
+	MUTANT_CONFIRM,      /* ... nor at the end of a resync, until the source confirms it */
+	MUTANT_EXCLUSION,    /* ... nor on a host that was excluded */
 	MUTANTS,
 };
 extern enum mutant mutant;
@@ -338,8 +362,10 @@ struct event {
 	bool tolerated; /* of a fault: it must not stop the guest on the only running site */
 };
 extern const struct event cluster_events[], network_events[], ring_events[], watchdog_events[];
+extern const struct event stale_events[], cib_events[];
 /* Of each mirror, and the guest on it. */
-extern const struct event drbd_events[], guest_events[], handler_events[], move_events[];
+extern const struct event drbd_events[], guest_events[], handler_events[], move_events[],
+	replica_events[];
 /* Instead of these, of a mirror with three nodes. */
 extern const struct event nine_events[], three_events[];
 
@@ -365,8 +391,13 @@ enum promise judge_rest(const struct world *world);
 enum promise judge_three(const struct world *world);
 
 /* drbd.c: what drbdsetup shows on this node; it lasts until the next call. */
-const struct drbd *drbd_shown(const struct world *world, int i);
+struct drbd *drbd_shown(const struct world *world, int i);
 void drbd_attach(struct world *world, int i);
+/* An I/O error, and `drbdadm attach` after it. False if that is not possible now. */
+bool drbd_detach(struct world *world, int i);
+bool drbd_reattach(struct world *world, int i);
+/* The node whose disk this one reads from, or -1. */
+int drbd_find_data(const struct world *world, int i);
 /* False if DRBD refuses, or waits. */
 bool drbd_take_down(struct world *world, int i);
 void drbd_lose_power(struct node *node);
@@ -381,6 +412,20 @@ bool drbd_notice_loss(struct world *world, int i);
 bool drbd_reaches_peer(const struct world *world, int i);
 /* They are about to connect. */
 bool drbd_is_connecting(const struct world *world);
+
+/* replica.c: as drbd_shown(), with the trust applied. */
+const struct drbd *replica_shown(const struct world *world, int i);
+/* The same after replica_proof_update(). A handler does not ask the peer there. */
+const struct drbd *replica_update(struct world *world, int i, bool may_ask);
+/* As replica_request() on this node. */
+enum replica_reply replica_ask(struct world *world, int i, enum replica_request request);
+/* Before a disk is attached: both monitors have run since it failed. */
+void replica_await_monitors(struct world *world, int i);
+/* True if the monitor is assumed to disconnect this diskless node before it meets its peer. */
+bool replica_stands_alone_first(const struct world *world, int i);
+void replica_revoke(struct node *node);
+/* After each event. */
+void replica_follow_membership(struct world *world);
 
 /* cluster.c */
 bool is_in_ring(const struct world *world, int i);
@@ -416,16 +461,12 @@ bool is_quorate_alone(const struct world *world, int i);
 bool is_quorate_together(const struct world *world);
 /* False if the node is reset before it can enter a membership. */
 bool watchdog_allows_entry(const struct world *world, int i);
-/* True if the node gets the peer's CIB in the moment that it enters the membership. */
-bool watchdog_joins_at_once(const struct world *world, int i);
 void watchdog_lose_power(struct node *node);
 /* After each event. */
 void watchdog_follow_quorum(struct world *world);
 
 /* guests.c: pacemaker starts the mirror here. */
 bool start_mirror(struct world *world, int i);
-/* True if this member has the highest promotion score. */
-bool has_best_score(const struct world *world, int i);
 /* The guest ends here, and the mirror is secondary. */
 void stop_guest(struct world *world, int i);
 /* ... and the mirror is taken down. False if that is not possible now. */
@@ -439,7 +480,6 @@ void call_handler(struct world *world, int i, bool promotes);
 bool rests_on(struct world *world, int i);
 /* True if one that DRBD called now would not have its verdict at once. */
 bool would_rest(struct world *world, int i);
-bool is_unconfirmed(const struct node *node, bool bars_peer);
 
 /* drbd9.c: as those of drbd.c, for DRBD 9. `i` may be VOTER. */
 struct drbd *nine_shown(const struct world *world, int i);
