@@ -97,7 +97,7 @@ $(handlers): $(B)/handlers/%: $(B)/obj/fence/handlers/%.o $(B)/lib.a
 $(commands): $(B)/command/%: $(B)/obj/command/%.o $(B)/lib.a
 $(units): $(B)/unit/%: $(B)/obj/tests/unit/%.o $(B)/lib.a
 $(units): LDLIBS += -ldl # dlsym(), before glibc 2.34
-$(commands) $(units): LDLIBS += -lpthread # pthread_create(), the same
+$(commands) $(daemons) $(units): LDLIBS += -lpthread # pthread_create(), the same
 $(agents) $(fences) $(daemons) $(helpers) $(handlers) $(commands) $(units):
 	@mkdir -p $(@D)
 	$(say)LINK $@

@@ -123,6 +123,7 @@ make %{?_smp_mflags} check-unprivileged %{places}
 
 %post
 %{?systemd_post:%systemd_post relevo-metrics.socket relevo-quorumd.service relevo-tiebreak.service relevo-notify.timer relevo-verify.timer}
+%{_libexecdir}/relevo/watchdog-host upgrade || :
 
 %preun
 %{?systemd_preun:%systemd_preun relevo-metrics.socket relevo-quorumd.service relevo-tiebreak.service relevo-notify.timer relevo-verify.timer}

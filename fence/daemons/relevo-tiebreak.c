@@ -6,11 +6,15 @@
  */
 #include <errno.h>
 #include <poll.h>
+#include <sched.h>
 #include <signal.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
+#include <syslog.h>
 #include <unistd.h>
 
 #include "base/deadline.h"
@@ -20,13 +24,15 @@
 #include "ocf/metadata.h"
 #include "relevo-tiebreak/consensus.h"
 #include "relevo-tiebreak/host_rank.h"
+#include "relevo-tiebreak/quorum_probe.h"
 #include "relevo-tiebreak/stale_quorum.h"
 
 #define NAME    "relevo-tiebreak"
 #define OPTIONS "--is-active | --help | --version"
 #define USAGE   2
 
-#define RECONNECT_MS 1000
+#define RECONNECT_MS  500
+#define CHILD_HUNG_MS 15000
 
 static const char summary[] = "prefers the site with the VMs when the sites lose each other";
 
@@ -41,6 +47,13 @@ static const char description[] =
 
 static volatile sig_atomic_t is_stopping;
 
+static struct {
+	pid_t pid; /* 0: it has ended */
+	int status;
+	atomic_bool *has_run; /* in shared memory */
+	unsigned answers;     /* of the probe, when the child last ran */
+} child;
+
 static void request_stop(int number)
 {
 	(void)number;
@@ -49,13 +62,45 @@ static void request_stop(int number)
 
 static bool should_child_stop(void)
 {
+	*child.has_run = true;
 	return is_stopping;
 }
 
+/* The time is counted in Corosync's answers, because the child has to wait while there are none. */
+static void end_hung_child(void)
+{
+	unsigned answers = quorum_probe_count_answers();
+
+	if (atomic_exchange(child.has_run, false))
+		child.answers = answers;
+	if (answers - child.answers <= CHILD_HUNG_MS / QUORUM_PROBE_MS)
+		return;
+	log_line(LOG_ERR, "ending: the process that sets the consensus timeout hangs");
+	kill(child.pid, SIGKILL);
+	child.answers = answers;
+}
+
+/* The parent ends last, so that a stop during a synchronisation leaves no stale quorum. */
 static bool should_parent_stop(void)
 {
 	notify_send("WATCHDOG=1");
-	return is_stopping;
+	if (!child.pid || waitpid(child.pid, &child.status, WNOHANG) != 0) {
+		child.pid = 0;
+		return true;
+	}
+	if (is_stopping)
+		kill(child.pid, SIGTERM);
+	end_hung_child();
+	return false;
+}
+
+/* Corosync spins at this priority while it waits for the quorum device. */
+static void raise_priority(void)
+{
+	const struct sched_param highest = { .sched_priority = sched_get_priority_max(SCHED_RR) };
+
+	if (sched_setscheduler(0, SCHED_RR, &highest) < 0)
+		log_line(LOG_NOTICE, "running without real-time priority: %s", strerror(errno));
 }
 
 static void follow_corosync(void (*follow)(bool (*)(void)), bool (*should_stop)(void))
@@ -74,8 +119,7 @@ static int serve(void)
 {
 	const struct sigaction stop = { .sa_handler = request_stop };
 	struct deadline now = deadline_in(0);
-	int lock = state_lock(NAME, &now), status = 0;
-	pid_t child;
+	int lock = state_lock(NAME, &now), r;
 
 	if (lock < 0) {
 		fprintf(stderr, NAME ": cannot start: %s (it runs once, as root)\n",
@@ -85,25 +129,29 @@ static int serve(void)
 	signal(SIGPIPE, SIG_IGN);
 	sigaction(SIGTERM, &stop, NULL);
 	sigaction(SIGINT, &stop, NULL);
-	sigaction(SIGCHLD,
-		&(struct sigaction){ .sa_handler = request_stop, .sa_flags = SA_NOCLDSTOP }, NULL);
+	signal(SIGCHLD, SIG_DFL);
 	log_open(NAME, "");
-	child = fork();
-	if (child < 0) {
+	child.has_run = mmap(NULL, sizeof(*child.has_run), PROT_READ | PROT_WRITE,
+		MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	child.pid = child.has_run == MAP_FAILED ? -1 : fork();
+	if (child.pid < 0) {
 		perror(NAME ": cannot start");
 		return 1;
 	}
-	if (child == 0) {
-		signal(SIGCHLD, SIG_DFL);
-		prctl(PR_SET_PDEATHSIG, SIGTERM);
+	if (child.pid == 0) {
+		close(lock);
+		prctl(PR_SET_PDEATHSIG, SIGKILL);
 		follow_corosync(consensus_follow, should_child_stop);
 		return 0;
 	}
+	raise_priority();
+	r = quorum_probe_start();
+	if (r < 0) {
+		fprintf(stderr, NAME ": cannot start: %s\n", strerror(-r));
+		return 1;
+	}
 	follow_corosync(stale_quorum_follow, should_parent_stop);
-	kill(child, SIGTERM);
-	while (waitpid(child, &status, 0) < 0 && errno == EINTR)
-		continue;
-	return status != 0;
+	return child.status != 0;
 }
 
 static void print_manual(void)

@@ -8,6 +8,7 @@
 #        watchdog-host name NODE          tells sbd this host's name in the cluster
 #        watchdog-host enable             sbd starts with the cluster from now on
 #        watchdog-host disable
+#        watchdog-host upgrade            adds what an older release has not set up
 #        watchdog-host enable-quorumd     for two hosts with qnetd
 #        watchdog-host disable-quorumd
 #        watchdog-host start-sbd          restarts Pacemaker with sbd
@@ -20,6 +21,7 @@ set -eu
 HERE=$(dirname "$0")
 LINK=/run/relevo/watchdog
 DROP_IN=/etc/systemd/system/sbd.service.d/relevo.conf
+TIEBREAK_DROP_IN=/etc/systemd/system/sbd.service.d/relevo-tiebreak.conf
 COROSYNC_DROP_IN=/etc/systemd/system/corosync.service.d/relevo.conf
 QDEVICE_DROP_IN=/etc/systemd/system/corosync-qdevice.service.d/relevo.conf
 CONFIG=/etc/default/sbd
@@ -142,12 +144,33 @@ delay_corosync() {
 	own_delay=UnsetEnvironment=SBD_DELAY_START
 }
 
+# With Requires=, a restart of relevo-tiebreak would restart the cluster. Upholds= needs systemd 249.
+uphold_tiebreak() {
+	write_file $TIEBREAK_DROP_IN <<-END
+		# Written by relevo join.
+		[Unit]
+		Wants=relevo-tiebreak.service
+		Upholds=relevo-tiebreak.service
+	END
+}
+
+upgrade_host() {
+	[ -e $COROSYNC_DROP_IN ] || return 0
+	uphold_tiebreak
+	[ -d /run/systemd/system ] || return 0
+	systemctl daemon-reload
+	! sbd_runs || systemctl start relevo-tiebreak
+}
+
 # Pacemaker resets a node without quorum by killing sbd, so systemd must not restart sbd.
 enable_sbd() {
 	[ -n "$(custom_device)" ] || write_settings SBD_WATCHDOG_DEV=$LINK
 	device=$(run_device select)
 	own_delay=
-	[ -n "$(read_setting SBD_DEVICE)" ] || delay_corosync
+	if [ -z "$(read_setting SBD_DEVICE)" ]; then
+		delay_corosync
+		uphold_tiebreak
+	fi
 	write_file $DROP_IN <<-END
 		# Written by relevo join.
 		[Service]
@@ -167,7 +190,7 @@ enable_sbd() {
 disable_sbd() {
 	! systemctl cat sbd >/dev/null 2>&1 || systemctl disable --quiet sbd
 	[ "$(read_setting SBD_WATCHDOG_DEV)" != $LINK ] || write_settings SBD_WATCHDOG_DEV=/dev/watchdog
-	rm -f $DROP_IN $COROSYNC_DROP_IN $LINK
+	rm -f $DROP_IN $TIEBREAK_DROP_IN $COROSYNC_DROP_IN $LINK
 	systemctl daemon-reload
 }
 
@@ -270,6 +293,7 @@ set) shift && write_settings "$@" ;;
 name) write_name "$2" ;;
 enable) enable_sbd ;;
 disable) disable_sbd ;;
+upgrade) upgrade_host ;;
 enable-quorumd) enable_quorumd ;;
 disable-quorumd) disable_quorumd ;;
 start-sbd) start_sbd ;;

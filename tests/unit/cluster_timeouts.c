@@ -27,6 +27,8 @@ static bool is_safe(long seconds, const char *conf)
 		       corosync_membership_ms(conf) + (times.wait_s + 8) * 1000;
 }
 
+#define POOL(nodes) RING("token_coefficient: 0\n", QNETD("", "ffsplit"), nodes)
+
 static void test_relations(void)
 {
 	static const char *const confs[] = { three, ffsplit,
@@ -39,6 +41,10 @@ static void test_relations(void)
 	same(unsafe, 0, "the relations hold for every watchdog timeout");
 	same(cluster_timeouts(NETWORK_UNCHANGED, 10, ffsplit).wait_s, 20,
 		"Pacemaker waits twice the timeout");
+	same(cluster_timeouts(NETWORK_UNCHANGED, 10, POOL(RING_NODE("3"))).wait_s, 20,
+		"also for three nodes with qnetd");
+	same(cluster_timeouts(NETWORK_UNCHANGED, 10, POOL(RING_NODE("3") RING_NODE("4"))).wait_s,
+		27, "a half first waits for the device");
 }
 
 static void test_detection(void)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-or-later
 /* host_rank: which host should survive a cut, and the consensus timeouts that achieve it. */
 #include "fence/daemons/relevo-tiebreak/host_rank.h"
+#include "cib/quorum_guard.h"
 #include "fence/daemons/relevo-tiebreak/stale_quorum.h"
 #include "tap.h"
 
@@ -62,21 +63,49 @@ static void test_consensus(void)
 	same(host_consensus_ms(90000, false, RANK_ACTIVE), 90000, "never less than configured");
 }
 
-static bool is_stale(unsigned votes, unsigned flags)
+#define CAST VOTEQUORUM_INFO_QDEVICE_CAST_VOTE
+
+static enum quorum_standing judge(unsigned members, unsigned nodes, unsigned device, unsigned flags)
 {
-	return has_stale_quorum(flags & VOTEQUORUM_INFO_QUORATE,
-		&(struct votequorum_info){ .total_votes = votes, .quorum = 2, .flags = flags });
+	return judge_standing(&(struct votequorum_info){
+		.total_votes = members + (flags & CAST ? device : 0),
+		.highest_expected = nodes + device,
+		.quorum = (nodes + device) / 2 + 1,
+		.qdevice_votes = device,
+		.flags = flags,
+	});
 }
 
 static void test_stale_quorum(void)
 {
-	ok(is_stale(1, VOTEQUORUM_INFO_QUORATE), "one vote of three, and still quorate");
-	ok(!is_stale(2, VOTEQUORUM_INFO_QUORATE), "a majority is left alone");
-	ok(!is_stale(1, 0), "so is a node that has reported its loss");
-	ok(!is_stale(1, VOTEQUORUM_INFO_QUORATE | VOTEQUORUM_INFO_QDEVICE_REGISTERED),
-		"a quorum device may still vote");
-	ok(!is_stale(1, VOTEQUORUM_INFO_QUORATE | VOTEQUORUM_INFO_AUTO_TIE_BREAKER),
-		"auto_tie_breaker needs no majority");
+	same(judge(1, 3, 0, 0), STANDING_LOST, "one vote of three");
+	same(judge(2, 3, 0, 0), STANDING_SAFE, "a majority");
+	same(judge(2, 4, 0, 0), STANDING_LOST, "a half without a device");
+	same(judge(1, 3, 1, CAST), STANDING_LOST, "a minority with the device's old vote");
+	same(judge(2, 3, 1, 0), STANDING_SAFE, "a majority may wait for the device");
+	same(judge(2, 4, 1, CAST), STANDING_CONTESTED, "a half with a vote that may be old");
+	same(judge(2, 4, 1, 0), STANDING_LOST, "a half without the vote");
+	same(judge(2, 3, 2, CAST), STANDING_CONTESTED, "lms can choose a minority");
+	same(judge(2, 4, 0, VOTEQUORUM_INFO_AUTO_TIE_BREAKER), STANDING_CONTESTED, "a tie");
+	same(judge(1, 4, 0, VOTEQUORUM_INFO_AUTO_TIE_BREAKER), STANDING_LOST, "less than a tie");
+}
+
+#define FFSPLIT "Fifty-Fifty split"
+#define VOTE(algorithm, timer, state)                                                              \
+	guard_parse_device_vote("OK\nAlgorithm:\t\t" algorithm "\nPoll timer running:\t" timer     \
+				"\nState:\t\t\t" state "\n")
+
+static void test_answers(void)
+{
+	static const char groups[] = "GRP_NAME,PID,NODEID\ncrmd,7,2\n" GUARD_GROUP ",2,21\n";
+
+	same(VOTE(FFSPLIT, "Yes (cast vote)", "Connected"), DEVICE_VOTE_HELD, "the winner");
+	same(VOTE(FFSPLIT, "Yes", "Connected"), DEVICE_VOTE_REFUSED, "the loser");
+	same(VOTE(FFSPLIT, "No", "Connected"), DEVICE_VOTE_UNKNOWN, "qnetd has not decided");
+	same(VOTE(FFSPLIT, "Yes (cast vote)", "Disconnected"), DEVICE_VOTE_UNKNOWN, "no qnetd");
+	same(VOTE("LMS", "Yes (cast vote)", "Connected"), DEVICE_VOTE_UNKNOWN, "lms");
+	ok(guard_runs_on(groups, 21), "a member of the group");
+	ok(!guard_runs_on(groups, 2), "neither a pid nor another group counts");
 }
 
 int main(void)
@@ -84,5 +113,6 @@ int main(void)
 	test_ranks();
 	test_consensus();
 	test_stale_quorum();
+	test_answers();
 	return done();
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "cib/corosync_conf.h"
+#include "cib/quorum_guard.h"
 
 #define QDEVICE_TIMEOUT "quorum.device.timeout"
 #define QDEVICE_SYNC    "quorum.device.sync_timeout"
@@ -20,9 +21,8 @@
 /* If a neighbour entry expires during a pause, Linux asks again only once a second. */
 #define ARP_RETRY_MS 1000
 
-/* For relevo-tiebreak: the longer consensus timeout of a low rank, and the end of a stale quorum.
- */
-#define TIEBREAK_MS 5500
+/* For the lowest rank, relevo-tiebreak adds two fifths to the consensus timeout, up to this. */
+#define RANK_MOST_MS 2000
 
 /* The longest that fence_ipmi waits for a BMC by default: login_timeout and shell_timeout. */
 #define SLOW_BMC_S 8
@@ -123,6 +123,22 @@ static struct totem_timeouts derive_totem(enum network network, struct totem_tim
 	return totem;
 }
 
+/*
+ * From the exclusion of a host that still reaches a third node until its Corosync has ended. The
+ * host forms its own membership up to one consensus timeout after the majority.
+ */
+static long stale_quorum_ms(const struct cluster_timeouts *timeouts, const char *conf)
+{
+	long consensus_ms = timeouts->totem.consensus_ms, rank_ms = consensus_ms * 2 / 5;
+	long limit_ms = GUARD_LOST_MS;
+
+	if (rank_ms > RANK_MOST_MS)
+		rank_ms = RANK_MOST_MS;
+	if (guard_can_be_contested(conf))
+		limit_ms = guard_contested_ms(conf, timeouts->qdevice_sync_ms);
+	return consensus_ms + rank_ms + limit_ms + GUARD_DELAY_MS;
+}
+
 struct cluster_timeouts cluster_timeouts(enum network network, long watchdog_s, const char *conf)
 {
 	const struct totem_timeouts old = read_totem(conf);
@@ -140,11 +156,9 @@ struct cluster_timeouts cluster_timeouts(enum network network, long watchdog_s, 
 	timeouts.qdevice_ms = watchdog_s * 500;
 	/* A host learns that it has lost quorum up to sync_timeout late. Then its watchdog runs. */
 	timeouts.wait_s = 2 * watchdog_s;
-	/* A host that still reaches a third node is alone one consensus timeout after its
-	 * exclusion. */
 	if (corosync_conf_count(conf) > 2)
 		timeouts.wait_s = larger(timeouts.wait_s,
-			watchdog_s + (timeouts.totem.consensus_ms + TIEBREAK_MS + 999) / 1000);
+			watchdog_s + (stale_quorum_ms(&timeouts, conf) + 999) / 1000);
 	/*
 	 * Before 2.1.6, Pacemaker allows all levels together 1.2 times the timeout of the device.
 	 * If the device hangs for all of its time, the wait must fit into the remaining fifth.

@@ -3,7 +3,8 @@
  * Corosync counts the votes of a new membership at once, but reports a loss of quorum only after
  * the synchronisation of its services. If the excluded node is close to the one that it still
  * reaches, that node's join message aborts each synchronisation. Pacemaker and sbd then never learn
- * of the loss, while the majority counts on the watchdog.
+ * of the loss, while the majority counts on the watchdog. With a quorum device this happens at any
+ * distance, because the synchronisation waits for the device, and each abort restarts sync_timeout.
  */
 #ifndef RELEVO_STALE_QUORUM_H
 #define RELEVO_STALE_QUORUM_H
@@ -11,12 +12,19 @@
 #include <corosync/votequorum.h>
 #include <stdbool.h>
 
-/* Pure. With a quorum device or auto_tie_breaker, the votes of the members do not decide alone. */
-bool has_stale_quorum(bool claims_quorum, const struct votequorum_info *info);
+enum quorum_standing {
+	STANDING_SAFE,      /* no other partition can have quorum */
+	STANDING_CONTESTED, /* it depends on a choice that may have gone to another partition */
+	STANDING_LOST,      /* it has too few votes */
+};
+
+/* Pure. */
+enum quorum_standing judge_standing(const struct votequorum_info *info);
 
 /*
- * Kills a Corosync that stays in this state, if sbd runs. Returns when Corosync stops, or when
- * `should_stop` is true. It calls that function twice a second, also during a synchronisation.
+ * Kills a Corosync that claims quorum, is not safe and does not finish its synchronisation, if sbd
+ * runs. It needs quorum_probe_start(). Returns when Corosync stops, or when `should_stop` is true.
+ * It calls that function every GUARD_POLL_MS, also during a synchronisation.
  */
 void stale_quorum_follow(bool (*should_stop)(void));
 
