@@ -10,6 +10,7 @@ LAB_SECONDS=900
 REPOSITORY=$(realpath "$TESTS/..")
 PAUSE=0.5
 A=kvm-01 B=kvm-02 C=witness
+NODES="$A $B $C"
 ADDRESS=$NETWORK.100
 BMCS="--bmc=$A:$NETWORK.21,$B:$NETWORK.22 --bmc-password-file=/etc/bmc"
 SLOW=--timeout=60s
@@ -56,10 +57,10 @@ firmware() { # NODE
 set_up_hosts() { # NAME [DISK-MIB [OPTION OF lab up...]]
 	export STATE=${KEEP:-$BATS_FILE_TMPDIR/state}
 	cc -O2 -D_GNU_SOURCE -o "$REPOSITORY/build/writer" "$REPOSITORY/tests/lab/writer.c"
-	lab --name "$1" --network $NETWORK --kind uml --nodes $A,$B,$C --plain $A,$B,$C --no-cluster --ssh \
+	lab --name "$1" --network $NETWORK --kind uml --nodes "${NODES// /,}" --plain "${NODES// /,}" --no-cluster --ssh \
 		--disks 2 --disk-mib "${2-200}" --volumes --memory "${MEMORY-800}" "${@:3}" up
 	touch "$STATE/running" "$STATE/ends"
-	for node in $A $B $C; do
+	for node in $NODES; do
 		lab run $node sh -c 'umask 077; echo pass-w0rd >/etc/bmc'
 		boot $node
 		firmware $node >>"$STATE/firmware.log" 2>&1 3>&- 4>&- &
@@ -83,7 +84,7 @@ teardown() {
 	touch "$STATE/failed"
 	echo "${output-}"
 	cat "$STATE/ends"
-	for node in $A $B $C; do
+	for node in $NODES; do
 		echo "== $node"
 		grep -aE 'sbd|quorumd|fenced|QUORUM' "$STATE/log/$node/messages" | tail -n 12 | cut -c1-200
 	done

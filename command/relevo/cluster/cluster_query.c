@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/utsname.h>
 
 #include "base/cleanup.h"
 #include "base/deadline.h"
@@ -29,6 +30,7 @@
 #include "cluster/private_attributes.h"
 #include "cluster/scheduler.h"
 #include "cluster/votes.h"
+#include "cluster/watchdog_state.h"
 #include "fencing/sbd_config.h"
 #include "net/backend_report.h"
 #include "ring/ring_ask.h"
@@ -307,6 +309,29 @@ static bool is_balancer(const xmlNode *primitive)
 	return cib_is_agent(primitive, agent);
 }
 
+#define GROUPS_MS 3000
+
+static void read_process_groups(struct cluster_query *query)
+{
+	static const char *const argv[] = { "corosync-cpgtool", "-d", ",", NULL };
+	struct cluster_call call = { .argv = argv };
+	struct deadline deadline = deadline_in(GROUPS_MS);
+	struct utsname host;
+
+	if (!query->votes.total ||
+		!watchdog_needs_tiebreak(query->cluster.cib, query->corosync_conf))
+		return;
+	cluster_call_all(&call, 1, &deadline);
+	if (call.error != 0 || call.status != 0 || uname(&host) < 0) {
+		free(call.text);
+		return;
+	}
+	query->process_groups = call.text;
+	for (int i = 0; i < query->cluster.nodes; i++)
+		if (host_name_matches(query->cluster.node[i].name, host.nodename))
+			query->local_id = query->cluster.node[i].id;
+}
+
 static int run_query(struct cluster_query *ret, bool forecasts, const struct deadline *deadline,
 	char why[REASON_MAX])
 {
@@ -337,7 +362,10 @@ static int run_query(struct cluster_query *ret, bool forecasts, const struct dea
 		ret->cluster.old_connections = old_connections_query(ret->cluster.cib);
 	}
 	mark_starting_nodes(ret);
-	return make_forecasts(ret, forecasts);
+	r = make_forecasts(ret, forecasts);
+	if (forecasts)
+		read_process_groups(ret);
+	return r;
 }
 
 int cluster_query_run(
@@ -367,6 +395,7 @@ void cluster_query_free(struct cluster_query *query)
 	free(query->documents);
 	free(query->fencings);
 	free(query->backend_reports);
+	free(query->process_groups);
 	operations_free(&query->operations);
 	free(query->ring);
 	*query = (struct cluster_query){ 0 };

@@ -30,6 +30,10 @@ struct cluster_query {
 	char *fencings;
 	/* What attrd_updater prints of the balancers' reports; NULL: it was not asked. */
 	char *backend_reports;
+	/* Corosync's process groups, if fencing needs relevo-tiebreak; else, or without answer,
+	 * NULL. */
+	char *process_groups;
+	long local_id; /* of this node, if there are process groups; 0: not known */
 	struct operations operations;
 	bool fencer_hangs, corosync_hangs; /* they did not answer in time */
 	bool lacks_dc; /* Corosync runs, and Pacemaker's election has not ended */

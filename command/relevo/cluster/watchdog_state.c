@@ -7,6 +7,8 @@
 
 #include "base/value.h"
 #include "cib/cib.h"
+#include "cib/corosync_conf.h"
+#include "cib/fence_devices.h"
 #include "cib/fence_levels.h"
 #include "cli/message.h"
 #include "cluster/cluster_timeouts.h"
@@ -35,6 +37,20 @@ enum network watchdog_kept_network(const xmlNode *cib)
 {
 	return strcmp(cib_property(cib, NETWORK_PROPERTY), "lan") == 0 ? NETWORK_UNCHANGED
 								       : NETWORK_WAN;
+}
+
+bool watchdog_needs_tiebreak(const xmlNode *cib, const char *conf)
+{
+	return conf && corosync_conf_count(conf) > 2 && fence_is_diskless(cib);
+}
+
+long watchdog_find_short_wait(const xmlNode *cib, const struct cluster_timeouts *right)
+{
+	long wait_s = fence_watchdog_wait(cib);
+
+	if (wait_s < 0) /* Pacemaker derives it */
+		wait_s = 2 * right->watchdog_s;
+	return wait_s < right->wait_s ? wait_s : 0;
 }
 
 enum exit_code watchdog_check_maintenance(const xmlNode *cib)

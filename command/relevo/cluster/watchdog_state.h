@@ -23,6 +23,12 @@ long watchdog_kept_timeout(const xmlNode *cib);
 /* The timeouts that watchdog fencing needs: those for a WAN, unless --network=lan was chosen. */
 enum network watchdog_kept_network(const xmlNode *cib);
 
+/* True if the reset of an excluded node relies on relevo-tiebreak. `conf` may be NULL. */
+bool watchdog_needs_tiebreak(const xmlNode *cib, const char *conf);
+
+/* Pacemaker's wait in seconds if it is shorter than that of `right`, and otherwise 0. */
+long watchdog_find_short_wait(const xmlNode *cib, const struct cluster_timeouts *right);
+
 /* Refuses if the administrator has set maintenance mode, because the change would clear it. */
 enum exit_code watchdog_check_maintenance(const xmlNode *cib);
 

@@ -5,10 +5,16 @@
 #include "base/json.h"
 #include "base/xml.h"
 #include "cib/cib.h"
+#include "cib/corosync_conf.h"
 #include "cib/fence_devices.h"
 #include "cib/fence_forecast.h"
+#include "cib/fence_levels.h"
+#include "cib/quorum_guard.h"
+#include "cli/message.h"
 #include "cluster/cluster_state.h"
+#include "cluster/cluster_timeouts.h"
 #include "cluster/node_status.h"
+#include "cluster/watchdog_state.h"
 
 /* A guest node is fenced by stopping its resource. */
 static bool needs_fencing(const struct cluster_state *cluster, int node)
@@ -24,6 +30,68 @@ static struct fence_scenario ask_about(const struct cluster_query *query, int no
 		.failure = FAILURE_HOST,
 		.facts = query->fencing.facts,
 	};
+}
+
+static bool lacks_tiebreak(const struct cluster_query *query, const struct cluster_node *node)
+{
+	return query->process_groups && node->is_host && node->state != NODE_OFF &&
+	       votes_has_member(&query->votes, node->id) &&
+	       fence_runs_watchdog(query->cluster.cib, node->name) &&
+	       !guard_runs_on(query->process_groups, node->id);
+}
+
+/* Another node may have the daemon of an older release, which joins no process group. */
+static bool may_have_older_tiebreak(
+	const struct cluster_query *query, const struct cluster_node *node)
+{
+	return node->id != query->local_id && !corosync_conf_has_qdevice(query->corosync_conf);
+}
+
+static void find_late_resets(struct finder *finder)
+{
+	const struct cluster_query *query = finder->query;
+	const struct cluster_state *cluster = &query->cluster;
+	struct cluster_timeouts right;
+	long wait_s;
+
+	if (!watchdog_needs_tiebreak(cluster->cib, query->corosync_conf))
+		return;
+	for (int i = 0; i < cluster->nodes; i++) {
+		const struct cluster_node *node = &cluster->node[i];
+
+		if (!lacks_tiebreak(query, node) || may_have_older_tiebreak(query, node))
+			continue;
+		set_advice(finder,
+			"Upgrade relevo on that node if it is older, and run this there.",
+			"systemctl", "restart", "relevo-tiebreak", NULL);
+		report_problem(finder, node->name,
+			"runs no current relevo-tiebreak: after a cut between two nodes, its services can run twice");
+	}
+	right = cluster_timeouts(
+		NETWORK_UNCHANGED, query->fencing.facts.watchdog_s, query->corosync_conf);
+	wait_s = watchdog_find_short_wait(cluster->cib, &right);
+	if (!wait_s)
+		return;
+	set_advice(finder, "This shows how to lengthen the wait.", "relevo", "doctor", NULL);
+	report_problem(finder, "",
+		"%s is %ld s, and an excluded node can need %ld s to reset itself: its services can run twice",
+		fence_watchdog_option(cluster->cib), wait_s, right.wait_s);
+}
+
+static void print_tiebreak_notes(const struct cluster_query *query, FILE *to)
+{
+	if (!query->process_groups &&
+		watchdog_needs_tiebreak(query->cluster.cib, query->corosync_conf))
+		fputs("(Not checked: whether relevo-tiebreak runs. Corosync did not answer.)\n",
+			to);
+	for (int i = 0; i < query->cluster.nodes; i++) {
+		const struct cluster_node *node = &query->cluster.node[i];
+
+		if (lacks_tiebreak(query, node) && may_have_older_tiebreak(query, node))
+			cli_print_line(to,
+				"(relevo-tiebreak on %s is older or does not run, and watchdog fencing needs it. Run relevo doctor there.)",
+				node->name);
+	}
 }
 
 void fencing_find_problems(struct finder *finder)
@@ -48,12 +116,14 @@ void fencing_find_problems(struct finder *finder)
 			"relevo", "doctor", NULL);
 		report_problem(finder, node->name, "cannot be fenced: %s", answer.reason);
 	}
+	find_late_resets(finder);
 }
 
 void fencing_print_notes(const struct cluster_query *query, FILE *to)
 {
 	if (cluster_has_single_node(query->cluster.cib))
 		fputs("(The cluster has one host, so nothing fails over.)\n", to);
+	print_tiebreak_notes(query, to);
 	for (int i = 0; i < query->cluster.nodes; i++) {
 		const struct fence_scenario question = ask_about(query, i);
 

@@ -55,12 +55,12 @@ static void advise_join(struct doctor *doctor)
 void check_watchdog(struct doctor *doctor)
 {
 	const char *name = fence_watchdog_option(doctor->cib);
-	long wait_s = fence_watchdog_wait(doctor->cib);
 	struct cluster_timeouts right;
+	long wait_s =
+		find_timeouts(doctor, &right) ? watchdog_find_short_wait(doctor->cib, &right) : 0;
 	char value[32];
 
-	/* A negative value means twice the watchdog's timeout. */
-	if (!find_timeouts(doctor, &right) || wait_s <= 0 || wait_s >= right.wait_s)
+	if (!wait_s)
 		return;
 	doctor_find(
 		doctor, "%s is %ld s, and sbd's watchdog needs %ld s", name, wait_s, right.wait_s);
@@ -79,6 +79,11 @@ void check_watchdog_idle(struct doctor *doctor)
 			facts->node);
 	else if (facts->sbd_lacks_watchdog)
 		doctor_find(doctor, "SBD_WATCHDOG_DEV is /dev/null on '%s'", facts->node);
+	else if (facts->tiebreak_runs == KNOWN_NO &&
+		 watchdog_needs_tiebreak(doctor->cib, corosync_conf(doctor)))
+		doctor_find(doctor,
+			"relevo-tiebreak does not run on '%s', so a cut between two nodes may not reset it",
+			facts->node);
 	else
 		return;
 	advise_join(doctor);
@@ -171,12 +176,6 @@ void check_watchdog_network(struct doctor *doctor)
 		doctor_find(doctor,
 			"with these Corosync timeouts, a network pause of more than %ld ms can reset all hosts",
 			cluster_timeouts(NETWORK_UNCHANGED, 0, conf).pause_ms);
-		advise_join(doctor);
-	}
-	if (corosync_conf_count(conf) > 2 && doctor->facts->tiebreak_runs == KNOWN_NO) {
-		doctor_find(doctor,
-			"relevo-tiebreak does not run on '%s', so a cut between two nodes can block the cluster",
-			doctor->facts->node);
 		advise_join(doctor);
 	}
 }
