@@ -14,7 +14,7 @@ GROUPS = {
     "pacemaker": (r"pacemaker|corosync", r"pacemaker(?!-execd)"),
     "libvirt": (r"libvirtd|qemu", r"libvirtd"),
     "agents": (None, r"pacemaker-execd"),
-    "detached": (None, re.escape(INIT)),  # what outlives an agent, such as early promotions
+    "detached": (None, re.escape(INIT)),  # what outlives an agent, such as updates of attributes
     "handler": (None, r"kworker"),  # the kernel starts DRBD's handlers
 }
 
@@ -45,7 +45,7 @@ def seconds_between(before: str, after: str) -> dict[str, float]:
 ACCOUNTS, RECORD = "/run/accounts", struct.Struct("<12xHH14xH4x17s11x")
 START_ACCOUNTING = (f": >{ACCOUNTS}; python3 -c 'import ctypes, sys; sys.exit(ctypes.CDLL(None).acct(b\"{ACCOUNTS}\"))'")
 PROGRAMS = {
-    "relevo": r"domain|mirror|mirror-fence-pe|constraint|starts|quorum|xml|fence_ipmi|ipmi",
+    "relevo": r"domain|mirror|mirror-fence-pe|constraint|quorum|xml|fence_ipmi|ipmi",
     "tools": r"cibadmin|crm_\w+|stonith_admin|attrd_updater|drbdsetup.*",  # that relevo's programs run
     "libvirt_client": r"virt",  # the helper, whose time is that of loading libvirt
 }

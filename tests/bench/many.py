@@ -16,6 +16,7 @@ from typing import Any, Sequence
 import calls
 import cpu_profile
 import many_stand_ins
+import pacemaker
 from joined import FIRST, HOSTS, SECOND, THIRD, JoinedCluster
 from many_failover import Entries, Figures, add_vms, fail_over, medians, names, peer_of
 from waiting import wait_until
@@ -126,14 +127,14 @@ class ManyVms:
 
     def is_redundant(self, host: str) -> bool:
         return (self.cluster.run(host, "cat /proc/drbd").count("ds:UpToDate/UpToDate") == len(self.vms) and
-                "drbd-fence-by-handler" not in self.cluster.run(THIRD, "cibadmin --query --scope constraints"))
+                pacemaker.replicas_are_ready(self.cluster.lab, THIRD))
 
     def recover(self) -> str:
         """Brings the lost host back, if there is one. Returns the host on which the VMs run."""
         if lost := self.lost:
             self.cluster.boot(lost)
             self.warm_up(lost)
-            wait_until("replicas in sync, without constraints", lambda: self.is_redundant(lost), 900, pause=5)
+            wait_until("replicas that are ready for a failover", lambda: self.is_redundant(lost), 900, pause=5)
             self.cluster.settle(900)
             self.lost = None
         return SECOND if self.list_running(SECOND) else FIRST
@@ -149,6 +150,7 @@ class ManyVms:
     def measure_failover(self) -> Figures:
         host = self.recover()
         self.check_running(host, self.vms)
+        wait_until("replicas that are ready for a failover", lambda: self.is_redundant(host), 120, pause=5)
         self.cluster.run(peer_of(host), cpu_profile.START_ACCOUNTING)
         figures = fail_over(self.cluster, host, self.vms, [peer_of(host)])[1]
         accounts = base64.b64decode(self.cluster.run(peer_of(host), f"base64 {cpu_profile.ACCOUNTS}"))

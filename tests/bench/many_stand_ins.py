@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
-"""The failover of many stand-in VMs, on hosts that are namespaces. Pacemaker, the agents and the handler are real;
-stand_in_tools.c plays DRBD and libvirt. Pacemaker's floor is the same failover with replicas that stay connected,
+"""The failover of many stand-in VMs, on hosts that are namespaces. Pacemaker, ringd, the agents and the handler are
+real; stand_in_tools.c plays DRBD and libvirt. Pacemaker's floor is the same failover with replicas that stay connected,
 so that no handler is called and no monitor reports anything."""
 from __future__ import annotations
 
@@ -11,8 +11,10 @@ from pathlib import Path
 from typing import Any
 
 import calls
+import pacemaker
 from joined import FIRST, HOSTS, NODES, SECOND, THIRD, JoinedCluster
 from many_failover import Entries, Figures, add_vms, fail_over, medians, names
+from waiting import wait_until
 
 NETWORK = "10.88.0"
 DIRECTORY, RECORD = "/run/stand-ins", 128  # as in stand_in_tools.c
@@ -91,9 +93,8 @@ class StandIns:
         self.cluster.write(SECOND, f"{DIRECTORY}/start-ms", str(START_MS))
         self.cluster.settle()
         add_vms(self.cluster, self.entries, names(count), FIRST)
-        # The stand-in's configuration names no handler, so the monitors have not called it.
-        self.cluster.run(FIRST, f"LD_PRELOAD={DIRECTORY}/stand_in_proc DRBD_RESOURCE={names(1)[0]} "
-                                "/usr/lib/drbd/mirror-fence-peer unfence-peer")
+        wait_until("replicas that are ready for a failover",
+                   lambda: pacemaker.replicas_are_ready(self.cluster.lab, THIRD), 120, pause=1)
 
     def measure(self, count: int, actions: int, state: str = LOST) -> Figures:
         """first_s is the time until the VM with the highest priority runs, which is in the middle of the CIB."""
@@ -106,7 +107,7 @@ class StandIns:
         self.set_replicas(SECOND, count, state)
         fenced, figures = fail_over(self.cluster, FIRST, vms, (SECOND, THIRD))
         constraints = self.cluster.run(SECOND, "cibadmin --query").count('<rsc_location id="drbd-fence-by-handler')
-        if constraints != (count if state == LOST else 0):
+        if constraints:  # the handler has not used ringd
             raise RuntimeError(f"the failover of {count} stand-in VMs has left {constraints} constraints")
         return figures | {"first_s": float(self.cluster.run(SECOND, f"stat -c %.3Y {DIRECTORY}/{first}")) - fenced}
 

@@ -65,3 +65,9 @@ def version(lab, node, argv):
     except (ClusterError, OSError):
         return None
     return found.group(0) if found else None
+
+
+def replicas_are_ready(lab, node) -> bool:
+    """True if no mirror agent reports a problem with its replica, and no constraint of a handler bars one."""
+    return not re.search(r'name="mirror-[^"]+-state" value="[^"]|<rsc_location [^>]*id="drbd-fence-by-handler-',
+                         ask(lab, node, ["cibadmin", "--query"]))

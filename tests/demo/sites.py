@@ -25,7 +25,6 @@ POLL_S, ASK_S = 0.1, 2.0
 PATIENCE = 3  # waits are for a quiet machine; a busy one has so many times as long
 FRESH_S = 2.0
 ASKING = ["--path", "/stamp", "--interval", "0.1", "--echoes", "4", "--timeout", "2"]
-CONSTRAINT = "drbd-fence-by-handler-"
 
 
 def make_lab(with_watchdog=False, **options):
@@ -181,8 +180,8 @@ class Sites:
         for name in (*GUESTS, *ADDRESSES):
             if len(pacemaker.active_on(status, name)) != 1:
                 return f"{name} at one site"
-        if CONSTRAINT in (self.says(ARBITRATOR, "cibadmin --query --scope constraints") or ""):
-            return "the handlers' constraints gone"
+        if not pacemaker.replicas_are_ready(self.lab, ARBITRATOR):
+            return "replicas that are ready for a failover"
         if not self.all_serve():
             return "the guests' answers"
         return None if self.says(ARBITRATOR, "is_idle") is not None else "the cluster idle"
