@@ -21,12 +21,29 @@ import harm, plan
 def draw(seed):
     return [list(map(str, steps)) for steps in itertools.islice(plan.rounds(seed), 100)]
 print(draw(7) == draw(7), draw(7) != draw(8))
-kinds = [step.kind for steps in itertools.islice(plan.rounds(7), 150) for step in steps]
+kinds = [step.kind for steps in itertools.islice(plan.rounds(7), 0, 300, 2) for step in steps]
 counts = [kinds.count(name) for name in harm.KINDS]
 print(min(counts) > 5, max(counts) - min(counts) <= 1)
 only = {step.kind for steps in itertools.islice(plan.rounds(7, ['ring_cut']), 9) for step in steps}
 print(only)"
 	[ "$output" = $'True True\nTrue True\n{\'ring_cut\'}' ]
+}
+
+@test "every second round leaves a site with old replicas in charge, and a blackout ends in each order" {
+	run -0 python "
+import itertools
+from unittest.mock import Mock
+import plan, stale
+rounds = list(itertools.islice(plan.rounds(7), 1, 400, 2))
+print(all(lag.where == fault.where and lag.lasts > fault.pause for lag, fault in rounds),
+      {(lag.kind, fault.kind) for lag, fault in rounds} == set(itertools.product(stale.LAGS, stale.KINDS)))
+orders = set()
+for _, fault in itertools.islice(plan.rounds(7, ['blackout']), 50):
+    sites = Mock()
+    stale.blackout(sites, fault)
+    orders.add(''.join(call.args[0] for call in sites.held_off.discard.call_args_list))
+print(*sorted(orders))"
+	[ "$output" = $'True True\nab ac ba bc ca cb' ]
 }
 
 @test "two cards that answer for one address are seen from the client" {

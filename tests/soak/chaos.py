@@ -9,12 +9,13 @@ import time
 import forecast
 import leftovers
 import plan
-from harm import PAUSED, STALLED
+import stale
+from harm import DISK_FAILED, MAP_DISK, PAUSED, STALLED
 from lab import LabError
 from pacemaker import ClusterError
 from scenario import StepFailed
 from sites import Sites, other
-from sites_files import ADDRESSES, ARBITRATOR, GUESTS, SITES
+from sites_files import ADDRESSES, ARBITRATOR, DISKS, GUESTS, SITES
 from witnesses import Copies, Owners
 
 HEALTHY_S = 180
@@ -105,7 +106,24 @@ class Chaos(Sites):
                 self.event(node, "refused", str(why))
                 self.turn()
 
+    def is_fenced(self, name: str) -> bool:
+        status = self.status()
+        return status.find("summary/current_dc[@with_quorum='true']") is not None and any(
+            node.get("name") == name and node.get("online") == node.get("unclean") == "false"
+            for node in status.iterfind("nodes/node"))
+
+    def attach_disks(self, site: str) -> None:
+        """As relevo status advises after a disk error."""
+        for mirror, state in self.mirrors(site).items():
+            if "ds:Diskless" in state or "cs:Unconfigured" in state:  # the latter if it is also StandAlone
+                self.says(site, f"drbdadm attach {mirror}")
+
     # -- power ------------------------------------------------------------------------------------
+
+    def prepare(self, site: str) -> None:
+        super().prepare(site)
+        self.tell(site, "sh", "-ec", "\n".join(MAP_DISK.format(mirror=mirror, disk=disk)
+                                               for mirror, disk in DISKS.items()))
 
     def start_ringd(self, site):
         self.tell(site, "sh", "-c", f"({KEEPER}) >/dev/null 2>&1 </dev/null")
@@ -218,6 +236,7 @@ class Chaos(Sites):
         """A round. The seconds from its last fault until all was healthy."""
         self.begin()
         self.history = []
+        self.tell(ARBITRATOR, "sh", "-c", f"cibadmin --query --scope configuration >{stale.OLD_CIB}")
         for step in steps:
             self.do(step)
         while self.due:
@@ -226,11 +245,19 @@ class Chaos(Sites):
         if took is None:
             self.show_state()
         else:
+            self.clear_refused_starts(steps)
             self.move_in_peace()
         self.judge()
         if took is None:
             raise StepFailed(f"not healthy within {HEALTHY_S} s")
         return took
+
+    def clear_refused_starts(self, steps: list[plan.Step]) -> None:
+        """A VM that has waited at a site cannot move there until its failed starts expire."""
+        if any(step.kind in (DISK_FAILED, *stale.KINDS) for step in steps):
+            for guest in GUESTS:
+                self.tell(ARBITRATOR, "crm_resource", "--cleanup", "--resource", guest)
+            self.await_whole(60)
 
     def check_forecast(self) -> None:
         """After a round, with whatever its faults have left behind in the cluster."""
@@ -272,6 +299,9 @@ class Chaos(Sites):
         while (now := time.monotonic()) < began + HEALTHY_S + self.fencing_delay() or since:
             missing = "the cluster's answer"
             with contextlib.suppress(ClusterError, LabError):
+                # DRBD refuses to attach an old disk to a primary while its peer is away.
+                for site in {step.where for _, step, *_ in self.history if step.kind == DISK_FAILED}:
+                    self.attach_disks(site)
                 missing = self.missing()
             since = None if missing else since or now
             if since and now - since > SETTLED_S:

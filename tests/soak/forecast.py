@@ -68,11 +68,6 @@ def mistakes(expected: dict[str, Outcome], seen: dict[str, Outcome]) -> list[str
     return found
 
 
-def is_fenced(chaos: Chaos, name: str) -> bool:
-    return any(node.get("name") == name and node.get("online") == node.get("unclean") == "false"
-               for node in chaos.status().iterfind("nodes/node"))
-
-
 def watch(chaos: Chaos, lost: str, before: dict[str, str | None]) -> dict[str, Outcome]:
     """Until the node is fenced and all services answer from other nodes, or for WATCH_S."""
     began = time.monotonic()
@@ -82,7 +77,7 @@ def watch(chaos: Chaos, lost: str, before: dict[str, str | None]) -> dict[str, O
             for name, node in chaos.places().items():
                 if node != seen[name].node:
                     seen[name] = Outcome(node, seconds)
-            if is_fenced(chaos, lost) and chaos.all_serve() and all(
+            if chaos.is_fenced(lost) and chaos.all_serve() and all(
                     outcome.node not in (None, lost) for outcome in seen.values()):
                 return seen
         chaos.pause(1)

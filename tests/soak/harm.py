@@ -33,6 +33,16 @@ drbdadm create-md --force "$mirror" </dev/null
 drbdadm -c /run/slow.conf attach "$mirror"
 rm /run/slow.conf"""
 HURRY = "for mirror in r1 r3; do drbdadm disk-options --c-max-rate=500M $mirror; done"
+# The replicas are on device-mapper volumes, so that they can return errors. A reboot cures that.
+MAP_DISK = """modprobe dm_mod
+echo "0 $(blockdev --getsz /dev/{disk}) linear /dev/{disk} 0" >/run/table-{mirror}
+dmsetup create --noudevsync {mirror} /run/table-{mirror}
+dmsetup mknodes
+sed -i --follow-symlinks 's,/dev/{disk};,/dev/mapper/{mirror};,' /etc/drbd.conf"""
+BREAK_DISKS = "dmsetup wipe_table --noudevsync r1 r3"
+REPAIR_DISKS = """for mirror in r1 r3; do
+dmsetup load $mirror /run/table-$mirror && dmsetup resume --noudevsync $mirror
+done"""
 DISKS = "qemu-storage-daemon"  # outside of the node's kernel, as its disks are
 SLOW = f"""trap 'pkill -CONT -f ^{DISKS}' EXIT
 while read -r -t 0.05 _ || [ $? -gt 128 ]; do
@@ -168,6 +178,15 @@ def replace_disk(chaos, step):
     chaos.says(step.where, REPLACE)
 
 
+def break_disks(chaos, step) -> None:
+    chaos.says(step.where, BREAK_DISKS)
+
+
+def repair_disks(chaos, step) -> None:
+    chaos.says(step.where, REPAIR_DISKS)
+    chaos.attach_disks(step.where)
+
+
 def hurry(chaos, step):
     chaos.says(step.where, HURRY)
 
@@ -177,6 +196,7 @@ def end_other(chaos, step):
 
 
 REPLACED, STALLED, PAUSED = "disk_replaced", "site_stalled", "network_paused"
+DISK_FAILED = "disk_failed"
 FLAP_UP_S = 2
 STOPPED_S, CUT_S, FULL_S, LOST_S = (3, 40), (5, 40), (10, 40), (5, 70)
 KINDS = {
@@ -213,6 +233,7 @@ KINDS = {
     "var_full": Kind(*fill(*VAR), lasts=FULL_S),
     "clock_jump": Kind(jump, set_clock, parts=("-7200", "-90", "90", "7200"), lasts=FULL_S),
     "slow_disk": Kind(slow_disk, end_other, lasts=FULL_S),
+    DISK_FAILED: Kind(break_disks, repair_disks, lasts=FULL_S),
     REPLACED: Kind(replace_disk, hurry, lasts=(30, 60)),
     "agent_killed": Kind(kill_agent, end_other, lasts=(30, 30)),
 }

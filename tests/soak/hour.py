@@ -9,7 +9,6 @@ import time
 from collections import Counter
 from pathlib import Path
 
-import harm
 import orders
 import plan
 import rounds
@@ -86,8 +85,8 @@ class Hour:
             self.end_lab(number)
 
     def report(self):
-        counts = {name: self.counts[name] for name in (*harm.KINDS, *orders.KINDS)}
-        faults = sum(self.counts[name] for name in harm.KINDS)
+        counts = {name: self.counts[name] for name in (*plan.FAULTS, *orders.KINDS)}
+        faults = sum(self.counts[name] for name in plan.FAULTS)
         return {"ok": bool(self.rounds) and not self.promises.broken and not self.error,
                 "only": NAME, "seed": self.seed, "runs": self.rounds, "error": self.error,
                 "faults": faults, "labs": self.labs,

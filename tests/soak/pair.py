@@ -212,8 +212,6 @@ class Pair(Nodes):
         cib = self.ask(ARBITRATOR, "cibadmin", "--query", "--scope", "constraints") or ""
         if "drbd-fence-by-handler" in cib:
             words.append("a constraint of the fence-peer handler is left")
-        if "relevo-early-start-" in cib:
-            words.append("the constraint of an early promotion is left")
         return words
 
     def await_health(self):

@@ -1,14 +1,17 @@
 # SPDX-License-Identifier: GPL-2.0-or-later
 """plan: what happens to two sites, drawn from a seed alone: the same seed gives the same faults and
 orders in the same order, with the same pauses, whatever the sites make of them."""
+import itertools
 import random
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import harm
 import orders
 import sabotage as sabotages
+import stale
 
-KINDS = {**harm.KINDS, **orders.KINDS, **sabotages.KINDS}
+FAULTS = {**harm.KINDS, **stale.KINDS}
+KINDS = {**FAULTS, **orders.KINDS, **sabotages.KINDS}
 MOST_FAULTS = 3  # of a round
 PAUSE_S = 12  # the longest between two steps
 ORDERED = 0.7  # so many of the rounds have an administrator at work
@@ -50,7 +53,23 @@ def step(dice, number, name):
 
 
 def rounds(seed, only=()):
-    """For ever: a round's steps. only: these kinds of faults, and no orders."""
+    """For ever: a round's steps, of both types in turn. only: these kinds of faults, and no orders."""
+    sources = [draw(seed, [name for name in only if name in kinds])
+               for draw, kinds in ((mixed_rounds, harm.KINDS), (stale_rounds, stale.KINDS))
+               if not only or kinds.keys() & only]
+    return map(next, itertools.cycle(sources))
+
+
+def stale_rounds(seed, only):
+    """A site's replicas fall behind, and before they can catch up it is left in charge."""
+    dice = random.Random(seed)
+    faults, lags = Bag(dice, only or stale.KINDS), Bag(dice, stale.LAGS)
+    while True:
+        lag, fault = step(dice, 0, lags.draw()), step(dice, 1, faults.draw())
+        yield [replace(lag, where=fault.where, lasts=2 * stale.LAG_S), replace(fault, pause=stale.LAG_S)]
+
+
+def mixed_rounds(seed, only):
     dice = random.Random(seed)
     faults, asked = Bag(dice, only or harm.KINDS), Bag(dice, orders.KINDS)
     while True:
