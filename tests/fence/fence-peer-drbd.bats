@@ -185,7 +185,7 @@ cluster_is_whole() {
 	healed
 	run -0 call a unfence-peer
 	run -0 lab run a $HANDLER --explain r0
-	[[ $output == *"prevents no promotion"* ]]
+	[[ $output == *"constraint  none"* ]]
 	run -1 call a fence-peer
 	[[ $output == *"connected again"* ]]
 	no_constraint
