@@ -9,6 +9,7 @@ export NETWORK=10.129.61
 load ../support/watchdog.bash
 
 D=kvm-03
+# shellcheck disable=SC2034 # for watchdog.bash
 NODES="$A $B $D $C"
 
 setup_file() {

@@ -18,7 +18,7 @@ write_conf() { # SYNC_TIMEOUT
 		id=$((id + 1))
 		echo "node {;nodeid: $id;name: $node;ring0_addr: $NETWORK.$id;}"
 	done
-	echo "};quorum {;provider: corosync_votequorum;device {;model: net;votes: 1;timeout: 5000;sync_timeout: $1
+	echo "};quorum {;provider: corosync_votequorum;device {;model: net;votes: 1;timeout: 60000;sync_timeout: $1
 		net {;host: $NETWORK.5;tls: off;algorithm: ffsplit;};};}"
 }
 
@@ -42,7 +42,7 @@ all_have_daemon() {
 	[ "$(lab run a corosync-cpgtool -d , | grep -c ^relevo-tiebreak)" = 4 ]
 }
 
-# A partial cut prolongs a synchronisation only by chance. A stopped corosync-qdevice always does, if Corosync
+# A partial cut prolongs a synchronisation only by chance. A killed corosync-qdevice always does, if Corosync
 # runs with a longer sync_timeout than relevo-tiebreak reads.
 setup_file() {
 	export STATE=$BATS_FILE_TMPDIR/state
@@ -67,9 +67,8 @@ teardown_file() {
 }
 
 @test "in a synchronisation that does not end, only the node with qnetd's vote keeps its Corosync" {
+	for node in b d; do lab run $node kill_and_wait -KILL -x corosync-qdevic; done
 	for paths in a,c a,d b,c b,d; do lab lose $paths 100; done
-	until_true 5 has_logged b 'A processor failed'
-	for node in b d; do lab run $node kill_and_wait -STOP -x corosync-qdevic; done
 	until_true 5 has_logged d 'Sync left'
 	began=$SECONDS
 	until_true 3 has_logged c 'ending Corosync'
