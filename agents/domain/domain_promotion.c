@@ -317,7 +317,7 @@ static int check_together(struct domain_promotion *promotion, const struct deadl
 		struct domain other = *domain; /* the first reason is kept */
 		int one = promote_mirror(r < 0 ? &other : domain, &mirror, true, deadline);
 
-		needy[i] = drbd->disk < DRBD_UPTODATE;
+		needy[i] = drbd->disk < DRBD_UPTODATE || drbd->unconfirmed;
 		if (one < 0 ? drbd->disk < DRBD_CONSISTENT && !drbd_sees_copies(drbd)
 			    : fence_shuts_out(drbd, mirror.resource, mirror.guard,
 				      deadline_within(deadline, MIRROR_TOOL_TIMEOUT))) {
