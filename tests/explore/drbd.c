@@ -193,7 +193,9 @@ static bool finish_on_target(struct world *world, int i)
 	target->disk = DRBD_UPTODATE;
 	target->link = LINK_WHOLE;
 	target->ahead = target->crashed = source->newer = false;
-	return uses_ringd() || setup->unlucky || finish_on_source(world, i);
+	source->ahead = true; /* drbd_gen_and_send_sync_uuid() */
+	return (uses_ringd() && !target->trusts_own) || setup->unlucky ||
+	       finish_on_source(world, i);
 }
 
 /* drbd_uuid_compare() and drbd_sync_handshake(): who has the better data. 2: a split brain. */

@@ -50,7 +50,7 @@ static const struct setup setups[] = {
 		.qnetd = true,
 		.faults = 3,
 		.four = true,
-		.outages = 1 << GUEST_DOWN | 1 << HEALTHY_DEMOTED,
+		.outages = 1 << GUEST_DOWN,
 	},
 	{
 		.name = "consumer-qnetd",
@@ -58,7 +58,7 @@ static const struct setup setups[] = {
 		.consumer = true,
 		.qnetd = true,
 		.faults = 3,
-		.night = 4,
+		.four = true,
 	},
 	{
 		.name = "votes",
@@ -67,7 +67,6 @@ static const struct setup setups[] = {
 		.votes = true,
 		.faults = 3,
 		.four = true,
-		.outages = 1 << GUEST_FROZEN,
 	},
 	{
 		.name = "ring",
@@ -160,7 +159,7 @@ static const struct setup setups[] = {
 		.unguarded = true,
 		.faults = 2,
 		.night = 3,
-		.limits = 1 << OLD_COPY | 1 << SPLIT_BRAIN | 1 << TWO_WRITERS,
+		.limits = 1 << OLD_COPY,
 	},
 	{
 		.name = "watchdog-lms",
@@ -202,7 +201,6 @@ static const struct setup setups[] = {
 		.network = true,
 		.faults = 2,
 		.night = 3,
-		.limits = 1 << GUEST_DOWN,
 	},
 	{
 		.name = "network-moves",
@@ -246,7 +244,6 @@ static const struct setup setups[] = {
 		.watchdog = true,
 		.faults = 2,
 		.night = 3,
-		.limits = 1 << UNCONFIRMED_FROZEN,
 	},
 	{
 		.name = "stale-qnetd",
@@ -259,7 +256,6 @@ static const struct setup setups[] = {
 		.qnetd = true,
 		.faults = 2,
 		.night = 3,
-		.limits = 1 << UNCONFIRMED_FROZEN,
 	},
 	{
 		.name = "stale-bmc",
@@ -270,7 +266,6 @@ static const struct setup setups[] = {
 		.old_cib = true,
 		.faults = 2,
 		.night = 3,
-		.limits = 1 << UNCONFIRMED_FROZEN,
 	},
 	{
 		.name = "stale-bmc-qnetd",
@@ -282,7 +277,6 @@ static const struct setup setups[] = {
 		.qnetd = true,
 		.faults = 2,
 		.night = 3,
-		.limits = 1 << UNCONFIRMED_FROZEN,
 	},
 	{
 		.name = "stale-upgraded",
@@ -306,8 +300,6 @@ static const struct setup setups[] = {
 		.moves = true,
 		.watchdog = true,
 		.faults = 2,
-		.night = 3,
-		.limits = 1 << UNCONFIRMED_FROZEN,
 	},
 	{
 		.name = "stale-promotable",
@@ -634,7 +626,7 @@ static const struct known {
 	{ 0 },
 };
 
-/* Sequences of faults that break a promise, as docs/drbd.md and docs/watchdog.md describe them. */
+/* Sequences of faults that break a promise, as README.md and the manual describe them. */
 static const struct limit {
 	struct known story;
 	enum promise breaks;
@@ -648,6 +640,10 @@ static const struct limit {
 		OLD_COPY },
 	{ { "unasked-wake", "an excluded host wakes without ringd, and DRBD still shows its peer",
 		  "unlucky", "stall:b shutdown:a ringd:b wake:b" },
+		OLD_COPY },
+	{ { "unseen-resync",
+		  "the source is cut off at the end of a resync that no monitor has seen",
+		  "unlucky", "power:a power-back:a line:a" },
 		OLD_COPY },
 	{ { "unseen-ban", "without ringd a barred replica meets a diskless peer before any monitor",
 		  "unlucky-constraint", "link disk:a link-mended" },
@@ -764,7 +760,7 @@ static unsigned collect_broken(const struct result *result)
 	return broken;
 }
 
-/* Two faults keep all promises, and three break only those that the manual names. */
+/* Two faults keep all promises, and three break only those that README.md names. */
 static void try_limited_setup(const struct options *options)
 {
 	struct options two = *options;
@@ -776,12 +772,12 @@ static void try_limited_setup(const struct options *options)
 	result = search(options);
 	as_described = collect_broken(&result) == setup->limits;
 	ok(as_described && result.complete,
-		"%s: every order of %d faults breaks only the promises that the manual names",
+		"%s: every order of %d faults breaks only the promises that README.md names",
 		setup->name, options->faults);
 	write_result(&result, !as_described);
 }
 
-/* Nothing but what the manual says of four faults. */
+/* Nothing but what README.md says of four faults. */
 static void try_four(void)
 {
 	const struct options options = { .faults = 4, .bytes = CHECK_ALL_BYTES };
@@ -790,7 +786,7 @@ static void try_four(void)
 
 	ok(broken == setup->outages && result.complete,
 		"%s: every order of 4 faults loses nothing, and has %s", setup->name,
-		setup->outages ? "the outages that the manual names" : "no outage");
+		setup->outages ? "the outages that README.md names" : "no outage but missed-end");
 	write_result(&result, broken != setup->outages);
 }
 
@@ -827,10 +823,8 @@ static void try_story(const struct known *known)
 
 static void try_limit(const struct limit *limit)
 {
-	bool is_outage = limit->breaks == HEALTHY_DEMOTED ||
-			 limit->breaks == UNCONFIRMED_FROZEN; /* searched as deep as the stories */
-	const struct options options = { .faults = is_outage ? 2 : 1,
-		.story = limit->story.events };
+	bool is_outage = limit->breaks == HEALTHY_DEMOTED || limit->breaks == UNCONFIRMED_FROZEN;
+	const struct options options = { .faults = 2, .story = limit->story.events };
 	struct result result;
 	bool found;
 

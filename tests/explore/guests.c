@@ -216,7 +216,8 @@ static bool looks_at_both(const struct world *world, int i)
 static void promote_first(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
-	bool second = node->disk == DRBD_UPTODATE && ASIDE(world, i, disk) < DRBD_UPTODATE &&
+	bool second = node->disk == DRBD_UPTODATE && node->trusts_own &&
+		      (ASIDE(world, i, disk) < DRBD_UPTODATE || !ASIDE(world, i, trusts_own)) &&
 		      mutant != MUTANT_ORDER;
 
 	if (second) {
@@ -341,7 +342,7 @@ static bool move_away(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
 	bool forbidden = !setup->consumer && world->cib.only == 2 - i;
-	bool without_data = drbd_find_data(world, i) < 0;
+	bool without_data = drbd_find_data(world, i) < 0 && !world->moving;
 
 	if (!is_member(world, i) || !node->guest || is_held(world, i) ||
 		(!forbidden && !without_data))
@@ -412,7 +413,7 @@ static bool fence_hung(struct world *world, int i)
 	if (uses_ringd() && is_being_demoted(world, !i))
 		return false; /* ... or the stop on the migration's target demotes that node */
 	if (world->link && is_member(world, !i) && !node->deaf && !world->node[!i].deaf &&
-		!has_broken_watchdog(world))
+		!has_broken_watchdog(world) && !node->disk_failed)
 		break_promise(HEALTHY_FENCED);
 	take_off(world, i);
 	return true;

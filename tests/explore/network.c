@@ -133,9 +133,9 @@ static bool is_running_site(const struct world *world, int i)
 	const struct node *node = &world->node[i], *other = &world->node[!i];
 
 	return is_member(world, i) && is_quorate(world, i) && node->guest && !node->frozen &&
-	       node->disk == DRBD_UPTODATE && !other->guest && !other->primary &&
-	       world->cib.only != 2 - i && !world->moving && !world->stops && !node->journal &&
-	       !node->cut && !node->watchdog.overdue && !world->voteless &&
+	       node->disk == DRBD_UPTODATE && other->link != LINK_SOURCE && !other->guest &&
+	       !other->primary && world->cib.only != 2 - i && !world->moving && !world->stops &&
+	       !node->journal && !node->cut && !node->watchdog.overdue && !world->voteless &&
 	       !has_broken_watchdog(world);
 }
 

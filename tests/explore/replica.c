@@ -186,8 +186,7 @@ static bool monitor_replica(struct world *world, int i)
 void replica_await_monitors(struct world *world, int i)
 {
 	for (int k = 0; k < 2 && world->node[i].disk_failed && !setup->unlucky; k++)
-		if (!is_stalled(world, k))
-			monitor_replica(world, k);
+		monitor_replica(world, k);
 	world->node[i].disk_failed = false;
 }
 

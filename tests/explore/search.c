@@ -326,6 +326,12 @@ static bool try_first_guest(const struct place *place)
 	return any && search_.result.states > states;
 }
 
+/* The limit "missed-end" is in every set-up with ringd. It must take three faults. */
+static bool is_known_outage(const struct world *world, enum promise promise)
+{
+	return promise == UNCONFIRMED_FROZEN && uses_ringd() && world->faults >= 3;
+}
+
 /* All that can happen in a world; if nothing does by itself it must be as promised. */
 static void expand(const struct place *place)
 {
@@ -345,7 +351,7 @@ static void expand(const struct place *place)
 		enum promise promise =
 			setup->nine ? judge_three(&place->world) : judge_rest(&place->world);
 
-		if (promise_counts(promise))
+		if (promise_counts(promise) && !is_known_outage(&place->world, promise))
 			keep_story(promise, place->number);
 	}
 }

@@ -221,7 +221,7 @@ struct setup {
 	int faults;       /* to try in every order; 0: none */
 	int night;        /* ... instead in `make check-all` */
 	int calm;         /* ... and there one at a time, too */
-	bool four;        /* ... and four in every order: docs/drbd.md, "Multiple failures" */
+	bool four;        /* ... and four in every order: README.md, "Known outages" */
 	unsigned outages; /* ... which break these promises, a bit for each */
 	unsigned limits;  /* the promises that three faults break, as the same section describes */
 };
