@@ -218,7 +218,7 @@ static void promote_first(struct world *world, int i)
 	struct node *node = &world->node[i];
 	bool second = node->disk == DRBD_UPTODATE && node->trusts_own &&
 		      (ASIDE(world, i, disk) < DRBD_UPTODATE || !ASIDE(world, i, trusts_own)) &&
-		      mutant != MUTANT_ORDER;
+		      mutant != MUTANT_ORDER && mutant != MUTANT_TOGETHER;
 
 	if (second) {
 		node->promotion.state = 0;
