@@ -382,6 +382,8 @@ bool drbd_detach(struct world *world, int i)
 
 	if (!node->up || node->disk == DRBD_DISKLESS || is_stalled(world, i))
 		return false;
+	if (node->link == LINK_SOURCE && world->node[!i].link == LINK_WHOLE && !setup->unlucky)
+		return false; /* the limit "source-disk" */
 	store_metadata(node);
 	node->disk = DRBD_DISKLESS;
 	node->disk_failed = true;

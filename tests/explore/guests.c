@@ -270,8 +270,8 @@ static bool run_promotion(struct world *world, int i)
 	if (node->promotion.state != PROMOTE_SET_ROLE)
 		return false;
 	if (node->link && !drbd_reaches_peer(world, i))
-		return drbd_notice_loss(
-			world, i); /* request_ping(); drbd_req_state() waits for it */
+		drbd_notice_loss(
+			world, i); /* request_ping(); the state_mutex is held from here on */
 	r = drbd_promote(world, i);
 	if (r == 1)
 		return true;
