@@ -68,8 +68,9 @@ bool replica_is_in_sync(const struct drbd *drbd)
 
 struct replica_trust replica_trust_assume(const struct drbd *drbd)
 {
-	return (struct replica_trust){ .own = replica_uptodate_volumes(drbd) &
-					      ~detached_on_peer(drbd) };
+	uint64_t raised = drbd_peer_is_primary(drbd) ? 0 : detached_on_peer(drbd);
+
+	return (struct replica_trust){ .own = replica_uptodate_volumes(drbd) & ~raised };
 }
 
 bool replica_trust_asks(
@@ -94,13 +95,12 @@ struct replica_trust replica_trust_next(
 	/* If the peer cannot confirm the end of a resync, DRBD's comparison has to do. */
 	if (reply == REPLY_NO_SERVICE || (reply == REPLY_YES && replica_is_in_sync(drbd)))
 		trust.own |= following_peer(drbd);
-	/* DRBD gives a primary no other data than that which it has used (receive_uuids()). */
-	if (is_primary || drbd_peer_is_primary(drbd)) {
-		trust.own |= uptodate & detached_on_peer(drbd);
-		trust.peer |= uptodate_on_peer(drbd) & detached_here(drbd);
-	}
-	if (is_primary && !drbd->suspended && !has_connection(drbd))
-		trust.own |= uptodate;
+	/*
+	 * A primary vouches only for its own disk. DRBD also gives a diskless primary a peer whose
+	 * resync has not begun, or has ended on one side.
+	 */
+	if (is_primary && !drbd->suspended)
+		trust.own |= uptodate & ~uptodate_on_peer(drbd);
 	return trust;
 }
 

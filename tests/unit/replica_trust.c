@@ -55,8 +55,12 @@ static void test_own_disk(void)
 	ok(USABLE(NO_SERVICE, TARGET, TARGET, ORPHAN), "... unless the peer cannot give one");
 	ok(!USABLE(NO_SERVICE, IDLE("UpToDate/Diskless"), ORPHAN),
 		"a diskless peer proves nothing");
-	ok(USABLE(NO, LINKED("Secondary/Primary", "UpToDate/Diskless"), ORPHAN),
-		"... unless it is primary");
+	ok(!USABLE(NO, LINKED("Secondary/Primary", "UpToDate/Diskless"), ORPHAN),
+		"... even if it is primary");
+	ok(USABLE(YES, IN_SYNC, LINKED("Secondary/Primary", "UpToDate/Diskless"), ORPHAN),
+		"... but it takes no trust away");
+	ok(USABLE(NO, LINKED("Primary/Secondary", "UpToDate/Diskless"), FROZEN),
+		"a primary trusts the disk that it alone writes to");
 	ok(USABLE(NO,
 		   LINE(0, "cs:WFBitMapS ro:Secondary/Secondary ds:UpToDate/Consistent C r-----")),
 		"a sync source is trusted from the handshake on");
@@ -71,8 +75,9 @@ static void test_peer_disk(void)
 	ok(!USABLE(YES, IN_SYNC, LINKED("Primary/Secondary", "UpToDate/UpToDate"),
 		   IDLE("Diskless/UpToDate")),
 		"not if it may have written alone");
-	ok(USABLE(YES, LINKED("Primary/Secondary", "Diskless/UpToDate"), IDLE("Diskless/UpToDate")),
-		"... but if it has used that disk since");
+	ok(!USABLE(YES, LINKED("Primary/Secondary", "Diskless/UpToDate"),
+		   IDLE("Diskless/UpToDate")),
+		"... even if it has used that disk since");
 	ok(USABLE(YES, IN_SYNC SECOND("UpToDate/UpToDate"),
 		   IDLE("Diskless/UpToDate") SECOND("UpToDate/Diskless")),
 		"each host may lose the disk of another volume");
