@@ -142,3 +142,37 @@ add_unlinked() { # RESOURCE
 	run -1 grep recover <<<"$output"
 	run -2 relevo recover --without=b --yes
 }
+
+@test "nothing is accepted if the member has continued alone, even without a write" {
+	add_unlinked r0
+	add_vm web r0
+	write_cib
+	echo UpToDate >r0/b.0.state
+	touch r0/b.alone
+	run -2 relevo recover --without=b --yes
+	output_has 'r0 has continued alone'
+	[[ ! -e accepted && ! -e r0/role-changes ]]
+}
+
+@test "nothing is accepted if the member writes after the first check" {
+	add_unlinked r0
+	add_vm web r0
+	write_cib
+	rm bin/drbdadm
+	stand_in drbdadm "$TESTS/fakes/two-replicas \"\$@\" || exit
+		[ \$1 != get-gi ] || echo 00000000000000A0 >$WORK/r0/b.bitmap"
+	run -1 relevo recover --without=b --yes
+	output_has 'r0 has writes'
+	[[ ! -e accepted && ! -e r0/role-changes ]]
+}
+
+@test "nothing is accepted if one disk was outdated after its last monitor" {
+	add_unlinked r0
+	add_unlinked r1
+	add_vm web 'r0 r1'
+	write_cib
+	echo Outdated >r1/a.0.state
+	run -1 relevo recover --without=b --yes
+	output_has 'r1 is known to be out of date'
+	[[ ! -e accepted && ! -e r0/role-changes ]]
+}

@@ -103,10 +103,22 @@ static void test_replies(void)
 	}
 }
 
+static void test_disconnection(void)
+{
+	ok(replica_must_stand_alone(parse(ALONE("Diskless/DUnknown"))),
+		"a diskless secondary does not wait for its peer");
+	ok(!replica_must_stand_alone(parse(IDLE("Diskless/UpToDate"))),
+		"... but keeps a connection that it has");
+	ok(!replica_must_stand_alone(parse(
+		   LINE(0, "cs:WFConnection ro:Primary/Unknown ds:Diskless/DUnknown C s-----"))),
+		"a diskless primary needs its peer back");
+}
+
 int main(void)
 {
 	test_own_disk();
 	test_peer_disk();
 	test_replies();
+	test_disconnection();
 	return done();
 }

@@ -199,3 +199,20 @@ is_refused() {
 	set_replica 1 "$LOST"
 	start 1
 }
+
+ask_replica() { # REQUEST: prints the reply; both are numbers of replica_request.h
+	printf '%s\n' "$1" web-01 5000 | LD_PRELOAD=/run/stand_in_proc "$HELPERS/replica"
+}
+
+@test "a peer's request waits for a local promotion, and only a confirmed peer does without the outdating" {
+	local outdate=2 yield=3 silent='ok 1' yes='ok 5'
+	exec 9>/run/relevo/fence-web-01.lock
+	flock 9
+	[ "$(ask_replica $outdate)" = "$silent" ]
+	grep -qx own=1 /run/relevo/trust-web-01
+	exec 9>&-
+	set_replica 1 "${LOST/WFConnection/NetworkFailure}" # its disk hangs
+	[ "$(ask_replica $yield)" = "$silent" ]
+	[ "$(ask_replica $outdate)" = "$yes" ]
+	grep -qx own=0 /run/relevo/trust-web-01
+}
