@@ -216,3 +216,11 @@ ask_replica() { # REQUEST: prints the reply; both are numbers of replica_request
 	[ "$(ask_replica $outdate)" = "$yes" ]
 	grep -qx own=0 /run/relevo/trust-web-01
 }
+
+@test "the failures of a refused start stay while its replica is not current" {
+	set_replica 1 "${LOST/UpToDate/Consistent}"
+	is_refused
+	run -190 monitor 1 100
+	until_true 20 sh -c '! pgrep -x mirror'
+	run -1 grep fail-count "$CALLS"
+}
