@@ -427,10 +427,12 @@ static enum ocf stop(void)
 	struct deadline proof = deadline_reserve(&call.deadline);
 	struct domain domain;
 	enum ocf code;
+	bool is_copy;
 	int r = find_settled_guest(&domain, true, &call.deadline);
 
 	if (r == -ETIMEDOUT && deadline_left(&call.deadline) == 0)
 		r = find_in_reserve(&domain, &proof);
+	is_copy = r == 0 && *domain.owner;
 	/* At most twice: the guest that state remembers, and then one with its name or our tag. */
 	for (int i = 0; r == 1 && i < 2; i++) {
 		code = end_guest(&domain);
@@ -452,7 +454,7 @@ static enum ocf stop(void)
 	if (r == 0)
 		r = domain_volumes_deactivate(&domain, call.state, &proof);
 	/* A copy of a resource has the disks of the original, whose VM a fencing would end. */
-	if (r == -EBUSY && *domain.owner)
+	if (r == -EBUSY && is_copy)
 		r = 0;
 	if (r == -EACCES)
 		return ocf_fail(OCF_ERR_PERM, 0, "run stop as root",

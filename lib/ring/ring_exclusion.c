@@ -21,7 +21,7 @@
 #define COROSYNC_2_MEMBERS "runtime.totem.pg.mrp.srp.members."
 
 #define CONNECT_TRIES 5
-#define RETRY_MS 100
+#define RETRY_MS      100
 
 static size_t count_configured_nodes(cmap_handle_t cmap)
 {
@@ -44,15 +44,16 @@ static size_t count_configured_nodes(cmap_handle_t cmap)
 /* `key` is "PREFIX.ID.status". 0 if that node is not a member. */
 static uint32_t count_joins(cmap_handle_t cmap, const char *key)
 {
-const char *suffix = strrchr(key, '.');
-char count_key[CMAP_KEYNAME_MAXLEN + 16];
-auto_free char *status = NULL;
-uint32_t joins;
+	const char *suffix = strrchr(key, '.');
+	char count_key[CMAP_KEYNAME_MAXLEN + 16];
+	auto_free char *status = NULL;
+	uint32_t joins;
 
-if (!suffix || strcmp(suffix, ".status") != 0 || cmap_get_string(cmap, key, &status) != CS_OK || strcmp(status, "joined") != 0)
-return 0;
-snprintf(count_key, sizeof(count_key), "%.*s.join_count", (int)(suffix - key), key);
-return cmap_get_uint32(cmap, count_key, &joins) == CS_OK ? joins : 0;
+	if (!suffix || strcmp(suffix, ".status") != 0 ||
+		cmap_get_string(cmap, key, &status) != CS_OK || strcmp(status, "joined") != 0)
+		return 0;
+	snprintf(count_key, sizeof(count_key), "%.*s.join_count", (int)(suffix - key), key);
+	return cmap_get_uint32(cmap, count_key, &joins) == CS_OK ? joins : 0;
 }
 
 /* A new Corosync counts from the beginning. */
@@ -68,38 +69,39 @@ static int find_corosync_pid(cmap_handle_t cmap)
 }
 
 /* Adds the members to `now`. Returns how many of them have stayed since `before`. */
-static size_t record_members(cmap_handle_t cmap, const char *prefix, const struct state *before, struct state *now)
+static size_t record_members(
+	cmap_handle_t cmap, const char *prefix, const struct state *before, struct state *now)
 {
-int pid = find_corosync_pid(cmap);
-char key[CMAP_KEYNAME_MAXLEN + 1];
-cmap_iter_handle_t keys;
-size_t stayed = 0;
+	int pid = find_corosync_pid(cmap);
+	char key[CMAP_KEYNAME_MAXLEN + 1];
+	cmap_iter_handle_t keys;
+	size_t stayed = 0;
 
-if (cmap_iter_init(cmap, prefix, &keys) != CS_OK)
-return 0;
-while (cmap_iter_next(cmap, keys, key, NULL, NULL) == CS_OK) {
-uint32_t joins = count_joins(cmap, key);
-char node[32], value[32], old[32];
+	if (cmap_iter_init(cmap, prefix, &keys) != CS_OK)
+		return 0;
+	while (cmap_iter_next(cmap, keys, key, NULL, NULL) == CS_OK) {
+		uint32_t joins = count_joins(cmap, key);
+		char node[32], value[32], old[32];
 
-if (!joins)
-continue;
-snprintf(node, sizeof(node), "node-%lu", strtoul(key + strlen(prefix), NULL, 10));
-snprintf(value, sizeof(value), "%d %u", pid, joins);
-state_set(now, node, value);
-stayed += state_get(before, node, old, sizeof(old)) && strcmp(old, value) == 0;
-}
-cmap_iter_finalize(cmap, keys);
-return stayed;
+		if (!joins)
+			continue;
+		snprintf(node, sizeof(node), "node-%lu", strtoul(key + strlen(prefix), NULL, 10));
+		snprintf(value, sizeof(value), "%d %u", pid, joins);
+		state_set(now, node, value);
+		stayed += state_get(before, node, old, sizeof(old)) && strcmp(old, value) == 0;
+	}
+	cmap_iter_finalize(cmap, keys);
+	return stayed;
 }
 
 static bool connect_cmap(cmap_handle_t *ret)
 {
-for (int i = 0; i < CONNECT_TRIES; i++) {
-if (cmap_initialize(ret) == CS_OK)
-return true;
-poll(NULL, 0, RETRY_MS);
-}
-return false;
+	for (int i = 0; i < CONNECT_TRIES; i++) {
+		if (cmap_initialize(ret) == CS_OK)
+			return true;
+		poll(NULL, 0, RETRY_MS);
+	}
+	return false;
 }
 
 size_t ring_exclusion_update(void)
@@ -111,13 +113,13 @@ size_t ring_exclusion_update(void)
 	bool is_excluded;
 
 	if (!*now.path && state_load(&now, MEMBERSHIP_STATE) == -EBADMSG)
-strcpy(now.text, MEMBERSHIP_EXCLUDED "=0\n");
+		strcpy(now.text, MEMBERSHIP_EXCLUDED "=0\n");
 	before = now;
 	now.text[0] = '\0';
 	if (connect_cmap(&cmap)) {
 		configured = count_configured_nodes(cmap);
 		stayed = record_members(cmap, "runtime.members.", &before, &now) +
-record_members(cmap, COROSYNC_2_MEMBERS, &before, &now);
+			 record_members(cmap, COROSYNC_2_MEMBERS, &before, &now);
 		cmap_finalize(cmap);
 	}
 	/* Before its first membership, this ringd has not offered its service to any peer. */
@@ -128,5 +130,5 @@ record_members(cmap, COROSYNC_2_MEMBERS, &before, &now);
 	state_set(&now, MEMBERSHIP_EXCLUDED, instant);
 	if (state_save(&now) < 0 && is_excluded)
 		(void)!truncate(now.path, 0); /* readers take a damaged file for an exclusion */
-return configured;
+	return configured;
 }

@@ -176,3 +176,32 @@ add_unlinked() { # RESOURCE
 	output_has 'r1 is known to be out of date'
 	[[ ! -e accepted && ! -e r0/role-changes ]]
 }
+
+@test "an absent node without a replica is not waited for, and cannot be named to skip the check of the peer" {
+	add_unlinked r0
+	add_vm web r0
+	HISTORY['c']=''
+	write_cib
+	switch_off c
+	set_meta r0-clone clone-max 2
+	run -1 relevo status
+	output_has 'it waits for b'
+	run -2 relevo recover --without=c --yes
+	[ ! -e accepted ]
+}
+
+@test "a backup reads a replica beside a diskless peer only if it is known to be current" {
+	local check="relevo_fail() { exit 3; }; . '$TESTS/../command/relevo/remote/scripts/snapshots.sh'
+		relevo_check_replica_current device"
+	mknod device b 147 9
+	rm bin/drbdsetup
+	stand_in drbdsetup 'echo "exists resource name:r9 role:Secondary
+exists device name:r9 volume:0 minor:8 disk:UpToDate
+exists device name:r9 volume:1 minor:9 disk:UpToDate
+exists peer-device name:r9 volume:1 peer-disk:Diskless"'
+	mkdir -p /run/relevo
+	echo own=1 >/run/relevo/trust-r9
+	run -3 sh -ec "$check"
+	echo own=2 >/run/relevo/trust-r9
+	run -0 sh -ec "$check"
+}

@@ -418,6 +418,10 @@ static void through_ringd(void)
 		STORY("... any other node does", FENCE_FAILED, { FENCE_ASK_DISKS, unfit[i] },
 			{ FENCE_LOCATE, REPLY(EXCLUDED) }, { FENCE_LOOK, &missing },
 			{ FENCE_REST, &no }, { FENCE_ASK_DISKS, &down });
+	STORY("a primary that writes on places the constraint", FENCE_STONITH,
+		{ FENCE_ASK_DISKS, ASKING(.primary = true) }, { FENCE_LOOK, &off },
+		{ FENCE_ASK_DISKS, &writes }, { FENCE_EXCLUDE, &off_out },
+		{ FENCE_ASK_DISKS, &writes });
 	STORY("a peer of an older release gets the constraint", FENCE_STONITH,
 		{ FENCE_ASK_DISKS, sole }, { FENCE_LOCATE, REPLY(NO_SERVICE) },
 		{ FENCE_LOOK, &off }, { FENCE_ASK_DISKS, sole }, { FENCE_EXCLUDE, &off_out },

@@ -58,6 +58,15 @@ static struct replicas read_replicas(const struct cluster_state *cluster, int mi
 	return all;
 }
 
+bool mirror_has_all_replicas(const struct cluster_state *cluster, int mirror)
+{
+	long most = cib_score(cib_option(
+		cib_clone(cluster->mirror[mirror].primitive), "meta_attributes", "clone-max"));
+	node_set up = node_set_and(cluster_mirror_nodes(cluster, mirror), cluster_members(cluster));
+
+	return most > 1 && node_set_count(up) >= most;
+}
+
 /* The first node outside `except` that may have a replica, or -1. */
 static int find_replica_host(const struct cluster_state *cluster, int mirror, node_set except)
 {
@@ -85,7 +94,9 @@ static struct replica_wait find_wait(
 		(node_set_any(service->on) && !node_set_any(holders)))
 		return none;
 	wait.holder = node_set_first(node_set_any(holders) ? holders : all.up);
-	wait.awaited = find_replica_host(cluster, mirror, cluster_members(cluster));
+	wait.awaited = mirror_has_all_replicas(cluster, mirror)
+			       ? -1
+			       : find_replica_host(cluster, mirror, cluster_members(cluster));
 	if (wait.awaited >= 0) {
 		wait.kind = node_set_any(all.not_outdated) ? WAIT_UNVERIFIED : WAIT_OUT_OF_DATE;
 		return wait;

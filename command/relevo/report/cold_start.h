@@ -50,4 +50,7 @@ const char *replica_wait_advice(const struct cluster_state *cluster,
 bool service_needs_cleanup(
 	const struct cluster_state *cluster, const struct cluster_service *service);
 
+/* True if members run every instance of the clone, so that no absent node has a replica. */
+bool mirror_has_all_replicas(const struct cluster_state *cluster, int mirror);
+
 #endif

@@ -320,7 +320,9 @@ static enum fence_step weigh_disks(
 	}
 	if (course->fresh)
 		return decide(course, answer, ret_why);
-	return ask(course, disks->asks_peer ? FENCE_LOCATE : FENCE_LOOK);
+	/* With the policy resource-only the primary writes on, and cannot wait for a reply. */
+	return ask(course,
+		disks->asks_peer && (disks->frozen || !disks->primary) ? FENCE_LOCATE : FENCE_LOOK);
 }
 
 /* After ringd has replied. */

@@ -91,7 +91,8 @@ relevo_drbd_remove_state() (
 		rm -f "$file"
 	done
 	rm -f "mirror-of-$resource.lock" "fence-$resource.lock" "unfenced-$resource" "unfencing-$resource.lock" \
-		"promotion-$resource.lock" "failover-$resource" "excluded-$resource" "trust-$resource" "trust-$resource.lock"
+		"promotion-$resource.lock" "failover-$resource" "excluded-$resource" "refused-$resource" \
+		"trust-$resource" "trust-$resource.lock"
 )
 
 # RESOURCE

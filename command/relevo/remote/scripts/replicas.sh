@@ -126,13 +126,13 @@ relevo_replicas_check_not_ahead() (
 		! relevo_drbd_is_primary "$resource" || relevo_fail "$resource is primary"
 		minors=$(drbdadm sh-minor "$resource") unknown=
 		for minor in $minors; do
-			hint='use the replicas of that host instead'
+			hint='use the replicas of that host instead; if both have written, repair the link and resolve the split brain'
 			state=$(timeout 10 drbdadm dstate "minor-$minor" 2>/dev/null) || state=
 			uuids=$(timeout 10 drbdadm get-gi "minor-$minor" </dev/null 2>/dev/null) || uuids=
 			case $state in
 			UpToDate/Outdated*) relevo_fail "$resource has continued alone: $hint" ;;
 			UpToDate/* | Consistent/*) ;;
-			*) hint="let the cluster start it there, or run drbdadm attach $resource; only if that disk is lost, drbdadm wipe-md $resource" ;;
+			*) hint="let the cluster start it there, or run drbdadm attach $resource there" ;;
 			esac
 			[ -n "$uuids" ] || unknown=" $resource"
 			! printf '%s\n' "$uuids" | cut -s -d: -f2 | grep -q '[^0]' ||

@@ -10,7 +10,7 @@ relevo_device_number() (
 )
 
 # DEVICE: fails for a DRBD device whose local replica may lack a write. A disconnected secondary is
-# UpToDate however old its data is.
+# UpToDate however old its data is. Beside a diskless peer, only the record of replica_proof.h can tell.
 relevo_check_replica_current() (
 	number=$(relevo_device_number "$1") || exit
 	[ "${number%:*}" = 147 ] || exit 0
@@ -19,12 +19,17 @@ relevo_check_replica_current() (
 		{ name = key["name"] }
 		$2 == "resource" { role[name] = key["role"] }
 		$2 == "connection" && key["role"] == "Primary" { elsewhere[name] = 1 }
-		$2 == "device" && key["minor"] == minor { own = name; disk = key["disk"] }
+		$2 == "device" && key["minor"] == minor { own = name; disk = key["disk"]; bit = 2 ^ volumes[name] }
+		$2 == "device" { volumes[name]++ }
+		$2 == "peer-device" && key["peer-disk"] ~ /Diskless|Failed|Attaching|Negotiating/ { detached[name] = 1 }
 		$2 == "peer-device" { peers[name]++; if (key["peer-disk"] == "DUnknown") lost[name] = 1 }
 		END {
+			while (detached[own] && (getline line <("/run/relevo/trust-" own)) > 0)
+				if (line ~ /^own=/) unverified = int(substr(line, 5) / bit) % 2 == 0
 			if (disk != "UpToDate") print "is " (disk ? disk : "down") " on this host"
 			else if (role[own] == "Primary") exit
 			else if (elsewhere[own]) print "is primary on another host"
+			else if (unverified) print "is not known to be current, and its peer has no disk"
 			else if (lost[own] || !peers[own]) print "is neither primary nor connected, so its data may be old"
 		}')
 	[ -z "$why" ] || relevo_fail "the DRBD device '$1' $why (relevo status shows the replicas)"

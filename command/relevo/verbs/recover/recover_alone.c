@@ -73,6 +73,8 @@ static bool needs_replicas(const struct takeover *takeover, const struct cluster
 		return wait.kind == WAIT_UNVERIFIED && local.is_unverified &&
 		       other == cluster_node_number(cluster, takeover->peer);
 	}
+	if (mirror_has_all_replicas(cluster, service->mirror[0]))
+		return false;
 	/* Without quorum, DRBD is not up yet. With quorum, a start that it refuses may be pending.
 	 */
 	return !node_set_any(service->on) || service->lost ||
