@@ -142,3 +142,66 @@ add_unlinked() { # RESOURCE
 	run -1 grep recover <<<"$output"
 	run -2 relevo recover --without=b --yes
 }
+
+@test "nothing is accepted if the member has continued alone, even without a write" {
+	add_unlinked r0
+	add_vm web r0
+	write_cib
+	echo UpToDate >r0/b.0.state
+	touch r0/b.alone
+	run -2 relevo recover --without=b --yes
+	output_has 'r0 has continued alone'
+	[[ ! -e accepted && ! -e r0/role-changes ]]
+}
+
+@test "nothing is accepted if the member writes after the first check" {
+	add_unlinked r0
+	add_vm web r0
+	write_cib
+	rm bin/drbdadm
+	stand_in drbdadm "$TESTS/fakes/two-replicas \"\$@\" || exit
+		[ \$1 != get-gi ] || echo 00000000000000A0 >$WORK/r0/b.bitmap"
+	run -1 relevo recover --without=b --yes
+	output_has 'r0 has writes'
+	[[ ! -e accepted && ! -e r0/role-changes ]]
+}
+
+@test "nothing is accepted if one disk was outdated after its last monitor" {
+	add_unlinked r0
+	add_unlinked r1
+	add_vm web 'r0 r1'
+	write_cib
+	echo Outdated >r1/a.0.state
+	run -1 relevo recover --without=b --yes
+	output_has 'r1 is known to be out of date'
+	[[ ! -e accepted && ! -e r0/role-changes ]]
+}
+
+@test "an absent node without a replica is not waited for, and cannot be named to skip the check of the peer" {
+	add_unlinked r0
+	add_vm web r0
+	HISTORY['c']=''
+	write_cib
+	switch_off c
+	set_meta r0-clone clone-max 2
+	run -1 relevo status
+	output_has 'it waits for b'
+	run -2 relevo recover --without=c --yes
+	[ ! -e accepted ]
+}
+
+@test "a backup reads a replica beside a diskless peer only if it is known to be current" {
+	local check="relevo_fail() { exit 3; }; . '$TESTS/../command/relevo/remote/scripts/snapshots.sh'
+		relevo_check_replica_current device"
+	mknod device b 147 9
+	rm bin/drbdsetup
+	stand_in drbdsetup 'echo "exists resource name:r9 role:Secondary
+exists device name:r9 volume:0 minor:8 disk:UpToDate
+exists device name:r9 volume:1 minor:9 disk:UpToDate
+exists peer-device name:r9 volume:1 peer-disk:Diskless"'
+	mkdir -p /run/relevo
+	echo own=1 >/run/relevo/trust-r9
+	run -3 sh -ec "$check"
+	echo own=2 >/run/relevo/trust-r9
+	run -0 sh -ec "$check"
+}

@@ -55,8 +55,12 @@ static void test_own_disk(void)
 	ok(USABLE(NO_SERVICE, TARGET, TARGET, ORPHAN), "... unless the peer cannot give one");
 	ok(!USABLE(NO_SERVICE, IDLE("UpToDate/Diskless"), ORPHAN),
 		"a diskless peer proves nothing");
-	ok(USABLE(NO, LINKED("Secondary/Primary", "UpToDate/Diskless"), ORPHAN),
-		"... unless it is primary");
+	ok(!USABLE(NO, LINKED("Secondary/Primary", "UpToDate/Diskless"), ORPHAN),
+		"... even if it is primary");
+	ok(USABLE(YES, IN_SYNC, LINKED("Secondary/Primary", "UpToDate/Diskless"), ORPHAN),
+		"... but it takes no trust away");
+	ok(USABLE(NO, LINKED("Primary/Secondary", "UpToDate/Diskless"), FROZEN),
+		"a primary trusts the disk that it alone writes to");
 	ok(USABLE(NO,
 		   LINE(0, "cs:WFBitMapS ro:Secondary/Secondary ds:UpToDate/Consistent C r-----")),
 		"a sync source is trusted from the handshake on");
@@ -71,8 +75,9 @@ static void test_peer_disk(void)
 	ok(!USABLE(YES, IN_SYNC, LINKED("Primary/Secondary", "UpToDate/UpToDate"),
 		   IDLE("Diskless/UpToDate")),
 		"not if it may have written alone");
-	ok(USABLE(YES, LINKED("Primary/Secondary", "Diskless/UpToDate"), IDLE("Diskless/UpToDate")),
-		"... but if it has used that disk since");
+	ok(!USABLE(YES, LINKED("Primary/Secondary", "Diskless/UpToDate"),
+		   IDLE("Diskless/UpToDate")),
+		"... even if it has used that disk since");
 	ok(USABLE(YES, IN_SYNC SECOND("UpToDate/UpToDate"),
 		   IDLE("Diskless/UpToDate") SECOND("UpToDate/Diskless")),
 		"each host may lose the disk of another volume");
@@ -103,10 +108,22 @@ static void test_replies(void)
 	}
 }
 
+static void test_disconnection(void)
+{
+	ok(replica_must_stand_alone(parse(ALONE("Diskless/DUnknown"))),
+		"a diskless secondary does not wait for its peer");
+	ok(!replica_must_stand_alone(parse(IDLE("Diskless/UpToDate"))),
+		"... but keeps a connection that it has");
+	ok(!replica_must_stand_alone(parse(
+		   LINE(0, "cs:WFConnection ro:Primary/Unknown ds:Diskless/DUnknown C s-----"))),
+		"a diskless primary needs its peer back");
+}
+
 int main(void)
 {
 	test_own_disk();
 	test_peer_disk();
 	test_replies();
+	test_disconnection();
 	return done();
 }
