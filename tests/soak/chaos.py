@@ -245,19 +245,11 @@ class Chaos(Sites):
         if took is None:
             self.show_state()
         else:
-            self.clear_refused_starts(steps)
             self.move_in_peace()
         self.judge()
         if took is None:
             raise StepFailed(f"not healthy within {HEALTHY_S} s")
         return took
-
-    def clear_refused_starts(self, steps: list[plan.Step]) -> None:
-        """A VM that has waited at a site cannot move there until its failed starts expire."""
-        if any(step.kind in (DISK_FAILED, *stale.KINDS) for step in steps):
-            for guest in GUESTS:
-                self.tell(ARBITRATOR, "crm_resource", "--cleanup", "--resource", guest)
-            self.await_whole(60)
 
     def check_forecast(self) -> None:
         """After a round, with whatever its faults have left behind in the cluster."""

@@ -176,6 +176,7 @@ no_write_is_lost() {
 	await_redundancy
 	has_marker "$A"
 	has_marker "$B"
+	until_true 20 cib_lacks "$primary" "fail-count-$VM#start_0\" value="
 	clear_failures
 	until_true 20 is_healthy || fail "$(<"$STATE/status")"
 }
@@ -228,7 +229,6 @@ primary_disk_returns() {
 	on "$primary" sh -c "if grep -q cs: /proc/drbd; then drbdadm attach $VM
 		else crm_resource --cleanup --resource $VM-mirrors --node $primary; fi" </dev/null
 	until_true 20 drbd_shows "$primary" 'cs:Connected .*ds:UpToDate/UpToDate'
-	clear_failures
 	no_write_is_lost
 }
 

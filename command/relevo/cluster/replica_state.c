@@ -12,10 +12,27 @@
 #include "cluster/cluster_state.h"
 #include "cluster/history.h"
 #include "cluster/resource_status.h"
-#include "drbd/promotion_score.h"
 #include "drbd/replica_codes.h"
 
 #define STATE_ATTRIBUTE "mirror-%.200s-state"
+
+#define DEFAULT_UPTODATE 1000
+
+/* The lowest promotion score of a node whose disk is UpToDate. */
+static long promotion_score_uptodate(const xmlNode *primitive)
+{
+	const char *scores = cib_parameter(primitive, "adjust_master_score");
+	long consistent, remote, uptodate, best;
+	char more;
+
+	/* The stock agent replaces invalid scores with the default. */
+	if (scores[strspn(scores, "0123456789 \t")] ||
+		sscanf(scores, "%ld %ld %ld %ld %c", &consistent, &remote, &uptodate, &best,
+			&more) != 4 ||
+		consistent > remote || remote > uptodate || uptodate > best)
+		return DEFAULT_UPTODATE;
+	return uptodate;
+}
 
 /* The agent's reason without the resource's name and the time: "is being synchronised". */
 static void copy_description(const char *reason, char *ret, size_t size)
