@@ -582,7 +582,7 @@ all_counted() {
 	[ "$(find /proc/$pid/fd -lname 'socket:*' | wc -l)" = 1 ]
 	[ "$(stat -c %a /run/relevo/ringd.sock)" = 600 ]
 	for library in $(readelf -d "$(command -v ringd)" | sed -n 's/.*NEEDED.*\[\(.*\)\]/\1/p'); do
-		[[ $library =~ ^(libc|libmnl|libjansson|libnettle|libqb|libcpg|libquorum|ld-linux.*|lib(asan|ubsan|m|rt|dl|gcc_s|resolv|pthread))\.so ]] ||
+		[[ $library =~ ^(libc|libmnl|libjansson|libnettle|libqb|libcmap|libcpg|libquorum|ld-linux.*|lib(asan|ubsan|m|rt|dl|gcc_s|resolv|pthread))\.so ]] ||
 			fail "it needs $library"
 	done
 }
