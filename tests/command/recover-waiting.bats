@@ -141,6 +141,10 @@ add_unlinked() { # RESOURCE
 	output_has 'crm_resource --cleanup --resource web --operation start'
 	run -1 grep recover <<<"$output"
 	run -2 relevo recover --without=b --yes
+	ATTRIBUTES['a']+="<nvpair id='last' name='last-failure-web#start_0' value='1'/>" # the monitor has reset the count
+	write_cib
+	run -1 relevo status
+	run -1 grep 'failed on' <<<"$output"
 }
 
 @test "nothing is accepted if the member has continued alone, even without a write" {
@@ -201,6 +205,8 @@ exists device name:r9 volume:1 minor:9 disk:UpToDate
 exists peer-device name:r9 volume:1 peer-disk:Diskless"'
 	mkdir -p /run/relevo
 	echo own=1 >/run/relevo/trust-r9
+	run -3 sh -ec "$check"
+	: >/run/relevo/trust-r9
 	run -3 sh -ec "$check"
 	echo own=2 >/run/relevo/trust-r9
 	run -0 sh -ec "$check"

@@ -119,6 +119,8 @@ starts_alone() { # RECORD
 	run -2 relevo leave d --yes --is-wiped
 	[[ $output == *"the newest data of DRBD resource 'g1' is on 'd'"* ]] || fail "$output"
 	lab run b cibadmin --delete --xpath "//rsc_location[@id='$id']"
+	lab run b /usr/lib/drbd/mirror-fence-peer --accept g1 # a monitor may have seen the constraint
+	until_true 30 lab run b sh -c 'crm_mon -1A | grep -c unverified | grep -qx 0'
 	relevo leave d --yes --is-wiped
 	starts_alone "$last"
 }

@@ -6,6 +6,7 @@
 #include <errno.h>
 
 #include "drbd/mirror_promotion.h"
+#include "drbd/refused_start.h"
 #include "ocf/agent.h"
 
 static struct call call;
@@ -39,6 +40,8 @@ static enum ocf start(void)
 	const char *hint;
 	int r = mirror_become_primary(&mirror, &wish, &call.deadline, &hint);
 
+	if (r < 0)
+		refused_start_record(&mirror);
 	return r < 0 ? ocf_fail(OCF_ERR_GENERIC, 0, hint, "%s make '%s' primary: %s",
 			       r == ROLE_FORBIDDEN ? "must not" : "cannot", mirror.resource,
 			       mirror.why)

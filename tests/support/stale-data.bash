@@ -177,7 +177,6 @@ no_write_is_lost() {
 	has_marker "$A"
 	has_marker "$B"
 	until_true 20 cib_lacks "$primary" "fail-count-$VM#start_0\" value="
-	clear_failures
 	until_true 20 is_healthy || fail "$(<"$STATE/status")"
 }
 

@@ -307,6 +307,20 @@ const char *history_reword(const char *reason, char *text, size_t size)
 	return text;
 }
 
+/* The mirror agent has reset the count (refused_start.h), so Pacemaker never clears the record. */
+static bool is_forgiven_start(const xmlNode *record)
+{
+	const xmlNode *node_state = record->parent->parent->parent->parent;
+	const xmlNode *attributes = xml_child(node_state, "transient_attributes");
+	char count[300], last[300];
+
+	snprintf(count, sizeof(count), "fail-count-%s#start_0", xml_get(record->parent, "id"));
+	snprintf(last, sizeof(last), "last-failure-%s#start_0", xml_get(record->parent, "id"));
+	return xml_is(record, "operation", "start") &&
+	       cib_option(attributes, "instance_attributes", last) &&
+	       cib_score(cib_option(attributes, "instance_attributes", count)) == 0;
+}
+
 /* pacemaker keeps the last failure of a resource in a record of its own, NAME_last_failure_0. */
 static bool is_failure(const xmlNode *record)
 {
@@ -316,7 +330,7 @@ static bool is_failure(const xmlNode *record)
 	int wanted = 0;
 
 	if (length < strlen(suffix) || strcmp(id + length - strlen(suffix), suffix) != 0 ||
-		is_degraded(record))
+		is_degraded(record) || is_forgiven_start(record))
 		return false;
 	/* After a cleanup, Pacemaker probes a running resource and expects it to be stopped. */
 	if (xml_is(record, "operation", "monitor") && xml_is(record, "interval", "0") &&

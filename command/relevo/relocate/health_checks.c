@@ -138,7 +138,8 @@ static void check_degraded(const xmlNode *failure, const xmlNode *cib, struct he
 			history_reword(reason, text, sizeof(text)));
 }
 
-/* Takes the exit reason from the CIB, because crm_mon 2.1 escapes it twice in its XML. */
+/* Takes the exit reason from the CIB, because crm_mon 2.1 escapes it twice in its XML. NULL for a
+ * start that no longer counts as failed. */
 static const char *find_reason(const xmlNode *failure, const xmlNode *cib)
 {
 	const xmlNode *state = history_node(cib, xml_get(failure, "node")), *record = NULL;
@@ -146,7 +147,7 @@ static const char *find_reason(const xmlNode *failure, const xmlNode *cib)
 	while ((record = history_next_failure(state, record)))
 		if (xml_is(record, "operation_key", xml_get(failure, "op_key")))
 			return xml_get(record, "exit-reason");
-	return xml_get(failure, "exitreason");
+	return state && xml_is(failure, "task", "start") ? NULL : xml_get(failure, "exitreason");
 }
 
 static void check_failures(const xmlNode *root, const xmlDoc *document, bool only_degraded,
@@ -160,7 +161,7 @@ static void check_failures(const xmlNode *root, const xmlDoc *document, bool onl
 
 		if (code == OCF_DEGRADED || code == OCF_DEGRADED_PROMOTED)
 			check_degraded(element, cib, ret);
-		else if (!only_degraded)
+		else if (!only_degraded && reason)
 			add_problem(ret,
 				"%s on '%s' returned '%s'%s%s (crm_resource --cleanup --resource NAME clears it)",
 				xml_get(element, "op_key"), xml_get(element, "node"),

@@ -19,6 +19,7 @@
 #include "base/host_name.h"
 #include "base/log.h"
 #include "base/state.h"
+#include "cib/corosync_conf.h"
 #include "cli/arena.h"
 #include "cli/quote.h"
 #include "cli/words.h"
@@ -39,6 +40,13 @@
 	"-oBatchMode=yes", "-oConnectTimeout=10", "-oServerAliveInterval=5",                       \
 		"-oServerAliveCountMax=3", "-oControlMaster=auto", "-oControlPersist=20",          \
 		"-oControlPath=" STATE_DIR "/ssh-%C"
+
+#define LOGIN_MS 20000
+
+/* The options by which one host is reached over another link. */
+static struct {
+	const char *host, *address, *key_alias;
+} detour;
 
 struct job {
 	struct host_call *call;
@@ -96,8 +104,13 @@ static int run_shell(struct job *job)
 	char path[PATH_MAX];
 	const char *const sh[] = { path, "-c", job->program, "sh", MARKER, NULL };
 	const char *ssh[] = { path, SSH_OPTIONS, "--", job->call->host, NULL, NULL };
+	const char *by_address[] = { path, SSH_OPTIONS, detour.address, detour.key_alias, "--",
+		job->call->host, NULL, NULL };
+	bool has_detour = detour.host && strcmp(detour.host, job->call->host) == 0;
 	struct child child = {
-		.argv = job->is_local ? sh : ssh,
+		.argv = job->is_local ? sh
+			: has_detour  ? by_address
+				      : ssh,
 		.input = job->call->input,
 		.stop = job->call->stop,
 		.take = receive_output,
@@ -109,7 +122,7 @@ static int run_shell(struct job *job)
 		return r;
 	if (asprintf(&remote, "exec sh -c %s sh %s", program, marker) < 0)
 		abort();
-	ssh[ARRAY_SIZE(ssh) - 2] = remote;
+	ssh[ARRAY_SIZE(ssh) - 2] = by_address[ARRAY_SIZE(by_address) - 2] = remote;
 	r = child_run(&child, job->deadline);
 	if (r < 0)
 		return r;
@@ -195,4 +208,32 @@ void ssh_disconnect(const char *self, const char *hosts)
 		if (!host_name_equal(names->word[i], self))
 			child_run(&child, &deadline);
 	}
+}
+
+static bool can_log_in(const char *self, const char *host)
+{
+	auto_free char *reply = host_run(self, host, shell_command("true"), LOGIN_MS, NULL);
+
+	return reply != NULL;
+}
+
+void ssh_find_working_link(const char *self, const char *host, const char *corosync_conf)
+{
+	static struct corosync_node nodes[CLUSTER_HOSTS_MAX];
+	int count =
+		corosync_conf ? corosync_conf_hosts(corosync_conf, nodes, CLUSTER_HOSTS_MAX) : 0;
+
+	if (!count || can_log_in(self, host))
+		return;
+	detour.host = host;
+	detour.key_alias = arena_printf("-oHostKeyAlias=%s", host);
+	for (int i = 0; i < count; i++)
+		/* The name usually stands for the first link. */
+		for (int link = nodes[i].links - 1; link >= 0 && strcmp(nodes[i].name, host) == 0;
+			link--) {
+			detour.address = arena_printf("-oHostName=%s", nodes[i].address[link]);
+			if (can_log_in(self, host))
+				return;
+		}
+	detour.host = NULL;
 }

@@ -38,6 +38,12 @@ void host_call_all(
 char *host_run(const char *self, const char *host, struct commands commands, long timeout_ms,
 	char why[REASON_MAX]);
 
+/*
+ * If `host` does not answer by its name, tries its addresses in the text of corosync.conf, and uses
+ * one that works for all later calls. Its host key must be the one that is known for the name.
+ */
+void ssh_find_working_link(const char *self, const char *host, const char *corosync_conf);
+
 /* Closes the connections that ssh keeps open between calls. `hosts` is a list such as "a b". */
 void ssh_disconnect(const char *self, const char *hosts);
 

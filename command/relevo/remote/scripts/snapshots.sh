@@ -24,8 +24,9 @@ relevo_check_replica_current() (
 		$2 == "peer-device" && key["peer-disk"] ~ /Diskless|Failed|Attaching|Negotiating/ { detached[name] = 1 }
 		$2 == "peer-device" { peers[name]++; if (key["peer-disk"] == "DUnknown") lost[name] = 1 }
 		END {
-			while (detached[own] && (getline line <("/run/relevo/trust-" own)) > 0)
-				if (line ~ /^own=/) unverified = int(substr(line, 5) / bit) % 2 == 0
+			while (detached[own] && (status = (getline line <("/run/relevo/trust-" own))) > 0)
+				if (line ~ /^own=/) trusted = int(substr(line, 5) / bit) % 2
+			unverified = detached[own] && status == 0 && !trusted
 			if (disk != "UpToDate") print "is " (disk ? disk : "down") " on this host"
 			else if (role[own] == "Primary") exit
 			else if (elsewhere[own]) print "is primary on another host"

@@ -205,8 +205,11 @@ enum exit_code recover_alone(
 		return EXIT_REFUSED;
 	plan->confirm = takeover.peer = missing = cluster->node[node].name;
 	takeover.is_peer_member = node_set_has(cluster_members(cluster), node);
-	if (takeover.is_peer_member)
+	if (takeover.is_peer_member) {
 		plan->hosts = arena_printf("%s %s", self, missing);
+		/* The link that DRBD has lost may also be that of ssh. */
+		ssh_find_working_link(self, missing, query->corosync_conf);
+	}
 	/* With quorum, startup fencing would switch the host on before the next confirmation. */
 	if (!cluster->quorate && quorum_is_two_node(query->corosync_conf))
 		plan_add_step(plan, self, "stonith_admin --confirm %s", missing);
