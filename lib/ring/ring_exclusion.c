@@ -12,10 +12,12 @@
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/socket.h>
+#include <sys/stat.h>
+#include <syslog.h>
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/log.h"
 #include "base/state.h"
 
 #define COROSYNC_2_MEMBERS "runtime.totem.pg.mrp.srp.members."
@@ -56,23 +58,21 @@ static uint32_t count_joins(cmap_handle_t cmap, const char *key)
 	return cmap_get_uint32(cmap, count_key, &joins) == CS_OK ? joins : 0;
 }
 
-/* A new Corosync counts from the beginning. */
-static int find_corosync_pid(cmap_handle_t cmap)
+/* A new Corosync counts from the beginning. Its pid would differ between pid namespaces. */
+static long long read_corosync_start(void)
 {
-	struct ucred server = { 0 };
-	socklen_t size = sizeof(server);
-	int fd;
+	struct stat file;
 
-	if (cmap_fd_get(cmap, &fd) == CS_OK)
-		getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &server, &size);
-	return server.pid;
+	if (stat("/run/corosync.pid", &file) < 0)
+		return 0;
+	return file.st_mtim.tv_sec * 1000LL + file.st_mtim.tv_nsec / 1000000;
 }
 
 /* Adds the members to `now`. Returns how many of them have stayed since `before`. */
 static size_t record_members(
 	cmap_handle_t cmap, const char *prefix, const struct state *before, struct state *now)
 {
-	int pid = find_corosync_pid(cmap);
+	long long start = read_corosync_start();
 	char key[CMAP_KEYNAME_MAXLEN + 1];
 	cmap_iter_handle_t keys;
 	size_t stayed = 0;
@@ -86,7 +86,7 @@ static size_t record_members(
 		if (!joins)
 			continue;
 		snprintf(node, sizeof(node), "node-%lu", strtoul(key + strlen(prefix), NULL, 10));
-		snprintf(value, sizeof(value), "%d %u", pid, joins);
+		snprintf(value, sizeof(value), "%lld %u", start, joins);
 		state_set(now, node, value);
 		stayed += state_get(before, node, old, sizeof(old)) && strcmp(old, value) == 0;
 	}
@@ -107,12 +107,13 @@ static bool connect_cmap(cmap_handle_t *ret)
 size_t ring_exclusion_update(void)
 {
 	static struct state before, now;
+	static bool is_unsaved;
 	size_t configured = 0, stayed = 0;
 	cmap_handle_t cmap;
 	char instant[24] = "0";
 	bool is_excluded;
 
-	if (!*now.path && state_load(&now, MEMBERSHIP_STATE) == -EBADMSG)
+	if (!is_unsaved && state_load(&now, MEMBERSHIP_STATE) == -EBADMSG)
 		strcpy(now.text, MEMBERSHIP_EXCLUDED "=0\n");
 	before = now;
 	now.text[0] = '\0';
@@ -125,10 +126,15 @@ size_t ring_exclusion_update(void)
 	/* Before its first membership, this ringd has not offered its service to any peer. */
 	is_excluded = state_get(&before, MEMBERSHIP_EXCLUDED, instant, sizeof(instant)) &&
 		      (!stayed || 2 * stayed < configured);
-	if (is_excluded)
+	if (is_excluded) {
+		log_line(LOG_NOTICE,
+			"%zu of %zu nodes have stayed with this host: its DRBD replicas must be confirmed again",
+			stayed, configured);
 		snprintf(instant, sizeof(instant), "%lld", deadline_now());
+	}
 	state_set(&now, MEMBERSHIP_EXCLUDED, instant);
-	if (state_save(&now) < 0 && is_excluded)
+	is_unsaved = state_save(&now) < 0;
+	if (is_unsaved && is_excluded)
 		(void)!truncate(now.path, 0); /* readers take a damaged file for an exclusion */
 	return configured;
 }

@@ -53,3 +53,8 @@ setup_file() {
 @test "recover --without starts the VM when both hosts have booted without the replication link" {
 	recover_without_link
 }
+
+# bats test_tags=night
+@test "the VM also fails over to a host whose ringd is stopped" {
+	primary_fails_without_ringd
+}

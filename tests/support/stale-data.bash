@@ -312,3 +312,13 @@ recover_without_link() {
 	lose_replication 0
 	no_write_is_lost
 }
+
+# As with a peer of an older release, the handler then places the constraint.
+primary_fails_without_ringd() {
+	on "$secondary" systemctl stop ringd </dev/null
+	write_marker
+	switch_off "$primary"
+	await_writes "$secondary"
+	has_marker "$secondary"
+	on "$secondary" cibadmin --query </dev/null | grep drbd-fence-by-handler
+}
