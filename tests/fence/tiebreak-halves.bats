@@ -34,6 +34,10 @@ has_logged() { # NODE PATTERN
 	grep -qE "$2" "$STATE/log/$1/messages"
 }
 
+read_deadline() { # NODE
+	lab run "$1" grep ^kill-at /run/relevo/tiebreak-quorum | tr -dc 0-9
+}
+
 start_daemon() { # NODE
 	lab run "$1" sh -c 'setsid -f relevo-tiebreak >/dev/null 2>&1'
 }
@@ -67,19 +71,20 @@ teardown_file() {
 }
 
 @test "in a synchronisation that does not end, only the node with qnetd's vote keeps its Corosync" {
-	for node in b d; do lab run $node kill_and_wait -KILL -x corosync-qdevic; done
+	# Only the main process: if its worker died first, it would withdraw the vote.
+	for node in b d; do lab run $node pkill -KILL -F /run/corosync-qdevice/corosync-qdevice.pid; done
 	for paths in a,c a,d b,c b,d; do lab lose $paths 100; done
 	until_true 5 has_logged d 'Sync left'
-	began=$SECONDS
 	until_true 3 has_logged c 'ending Corosync'
 	run -1 has_logged d 'ending Corosync'
 	# A new daemon keeps the deadline, and the right to continue.
+	deadline=$(read_deadline d)
 	for node in a d; do
 		lab run $node kill_and_wait -KILL -x relevo-tiebreak
 		start_daemon $node
 	done
 	until_true 3 has_logged d 'ending Corosync'
-	((SECONDS - began <= 10))
+	[ "$(read_deadline d)" -le "$deadline" ]
 	until_true 5 has_logged a 'host: 2 link: 0 is down'
 	run -1 has_logged a 'ending Corosync'
 }

@@ -13,21 +13,26 @@
 static atomic_uint answers;
 static atomic_int claim;
 
+/*
+ * A synchronisation blocks only the connections that exist when it begins, so a new daemon gets
+ * answers in the middle of one. They count only after a join, which Corosync defers until its end.
+ */
 static void ask_until_end(struct quorum_watch *watch, cpg_handle_t group)
 {
 	static const struct cpg_name name = { sizeof(GUARD_GROUP) - 1, GUARD_GROUP };
-	bool has_joined = false;
+	cs_error_t joined = CS_ERR_TRY_AGAIN;
 
 	do {
 		int quorate;
 
 		claim = watch->quorate ? CLAIM_QUORATE : CLAIM_INQUORATE;
-		if (quorum_getquorate(watch->handle, &quorate) == CS_OK)
-			answers++;
-		if (has_joined)
+		if (joined == CS_OK)
 			cpg_dispatch(group, CS_DISPATCH_ALL);
 		else
-			has_joined = cpg_join(group, &name) == CS_OK;
+			joined = cpg_join(group, &name);
+		if (quorum_getquorate(watch->handle, &quorate) == CS_OK &&
+			joined != CS_ERR_TRY_AGAIN)
+			answers++;
 	} while (quorum_watch_wait(watch, QUORUM_PROBE_MS));
 }
 
