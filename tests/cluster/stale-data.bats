@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: GPL-2.0-or-later
 # lab: uml
+# alone: the boots of its hosts starve the suites that have short deadlines
 # stale-data: a VM never starts on an out-of-date replica, in a pair with a quorum node.
 # Each test continues the one before it.
 export NETWORK=10.129.62

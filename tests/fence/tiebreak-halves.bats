@@ -6,7 +6,7 @@
 # These hosts cannot run sbd, so a process that sleeps stands in for it.
 load ../support/node.bash
 
-NETWORK=10.129.62
+NETWORK=10.129.66
 
 write_conf() { # SYNC_TIMEOUT
 	local node id=0
@@ -72,7 +72,7 @@ teardown_file() {
 
 @test "in a synchronisation that does not end, only the node with qnetd's vote keeps its Corosync" {
 	# Only the main process: if its worker died first, it would withdraw the vote.
-	for node in b d; do lab run $node pkill -KILL -F /run/corosync-qdevice/corosync-qdevice.pid; done
+	for node in b d; do lab run $node kill_and_wait -KILL -F /run/corosync-qdevice/corosync-qdevice.pid; done
 	for paths in a,c a,d b,c b,d; do lab lose $paths 100; done
 	until_true 5 has_logged d 'Sync left'
 	until_true 3 has_logged c 'ending Corosync'
