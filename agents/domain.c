@@ -450,10 +450,15 @@ static enum ocf stop(void)
 			"guest '%s' was killed and runs again (something else starts it)",
 			domain.name);
 	domain_firmware_stop(&domain, NULL, call.state, &proof);
+	/* A copied resource names the original's disks, and releases only those in its state. */
+	if (is_copy) {
+		guest.mirrors.count = 0;
+		domain.uuid[0] = '\0';
+	}
 	r = domain_mirrors_demote(&domain, &guest.mirrors, call.state, call.instance, &proof);
 	if (r == 0)
 		r = domain_volumes_deactivate(&domain, call.state, &proof);
-	/* A copy of a resource has the disks of the original, whose VM a fencing would end. */
+	/* An earlier release let it adopt the original's VM, which a fencing would end. */
 	if (r == -EBUSY && is_copy)
 		r = 0;
 	if (r == -EACCES)

@@ -175,11 +175,12 @@ int domain_check_owner(struct domain *vm, const struct domain_claim *claim, cons
 	bool is_known, const struct deadline *deadline)
 {
 	struct guest_tag tag;
-	enum guest_tag_owner tagged = domain_read_tag(vm, state, &tag);
+	enum guest_tag_owner tagged;
 	int r = 1;
 
 	if ((is_known && vm->inherited) || strcmp(state, STATE_OF_SHELL) == 0)
 		return 1;
+	tagged = domain_read_tag(vm, state, &tag);
 	if (tagged == GUEST_TAG_OTHER)
 		r = check_rival(vm, claim, tag.resource, deadline);
 	if (tagged == GUEST_TAG_OURS && !claim->recurring)

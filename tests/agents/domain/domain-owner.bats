@@ -70,6 +70,16 @@ web_leaves_db_alone() {
 	web_leaves_db_alone
 }
 
+@test "the stop of a copied resource leaves the disks of the original alone" {
+	agent db start
+	cp db.xml web.xml
+	run -6 agent web start
+	OCF_RESKEY_mirrors=db strace -f -o calls -e trace=%file env OCF_RESOURCE_INSTANCE=web \
+		OCF_RESKEY_config="$PWD/web.xml" "$DOMAIN" stop
+	run -1 grep -E '/proc/drbd|drbdsetup' calls
+	running_are db
+}
+
 @test "a VM without a tag is left alone if the resource has its own, or another resource monitors it" {
 	agent web start
 	virsh -q create db.xml
