@@ -24,7 +24,6 @@
 #include "drbd/mirror_tools.h"
 #include "drbd/refused_start.h"
 #include "drbd/replica_proof.h"
-#include "drbd/replica_trust.h"
 #include "guest/xen.h"
 #include "mirror/mirror_attributes.h"
 #include "mirror/mirror_score.h"
@@ -373,16 +372,6 @@ static void reconnect(bool is_new)
 	}
 }
 
-/* DRBD 8.4 would call any disk of the peer UpToDate once it connects to a diskless secondary. */
-static void keep_connection(const struct mirror_verdict *verdict, bool is_new)
-{
-	if (mirror_is_9(&mirror) || !replica_must_stand_alone(&mirror.drbd))
-		reconnect(is_new);
-	else if (!verdict->alone && mirror_disconnect(&mirror, &call.deadline) < 0)
-		log_line(LOG_WARNING, "cannot disconnect the diskless DRBD resource '%s': %s",
-			mirror.resource, mirror.why);
-}
-
 /*
  * DRBD lends the pages of a write to its socket, which keeps them when the peer is lost. blkback
  * then waits for the guest's pages when the guest ends, and never closes the device. The monitor
@@ -424,8 +413,8 @@ static enum ocf monitor(void)
 		verdict.code = mirror_verdict_for_heartbeat(verdict.code);
 	else if (is_by_consumer())
 		verdict.code = mirror_verdict_for_consumer(verdict.code, &mirror.drbd);
-	if (is_by_consumer() && !call.probe)
-		keep_connection(&verdict, is_new);
+	if (is_by_consumer() && !call.probe && !mirror_isolate_diskless(&mirror, &call.deadline))
+		reconnect(is_new);
 	if (call.recurring) {
 		mirror_trust_watch(&mirror, record.postponed);
 		refused_start_retry(&mirror);

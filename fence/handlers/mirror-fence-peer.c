@@ -39,7 +39,7 @@
 #define TOOLS_TIME   20000 /* ms at least for all calls of tools, however short --timeout is */
 #define LAST_TIME    5000  /* ms at least for a question */
 #define PROMOTE_TIME 60000 /* ms at most while a promotion waits: pacemaker gives that 90 s */
-#define SYNCED_TIME  2000  /* ms to report the end of a resync, for which DRBD waits */
+#define SYNCED_TIME  2000  /* ms at the start and the end of a resync, for which DRBD waits */
 #define USAGE        2
 #define ENVIRONMENT  ((const char *const *)environ)
 
@@ -374,9 +374,31 @@ static int accept_replica(const char *resource)
 	return why ? FENCE_FAILED : 0;
 }
 
+/*
+ * A short resync may begin and be cut off between two monitors. Only a source that can confirm its
+ * end gives the trust back. Any exit code but 0 would make DRBD disconnect.
+ */
+static int distrust_sync_target(void)
+{
+	struct deadline deadline = deadline_in(SYNCED_TIME);
+	struct drbd_call call;
+	const char *why;
+	int r = drbd_call_read(&call, NULL, NULL, ENVIRONMENT, fence.host.nodename, &why);
+
+	if (r < 0 || !replica_proof_asks_peer(call.resource) ||
+		replica_request(REQUEST_LOCATE, call.peer, call.resource,
+			deadline_within_part(&deadline, 2)) == REPLY_NO_SERVICE)
+		return 0;
+	r = replica_proof_revoke(call.resource, &deadline);
+	if (r < 0)
+		report(LOG_WARNING, "cannot record the resync of '%s': %s", call.resource,
+			strerror(-r));
+	return 0;
+}
+
 static int usage(FILE *to, int code)
 {
-	fputs("usage: " NAME " [OPTION]... [fence-peer | unfence-peer]\n"
+	fputs("usage: " NAME " [OPTION]... [fence-peer | unfence-peer | before-resync-target]\n"
 	      "       " NAME " --explain RESOURCE [PEER]\n"
 	      "       " NAME " --accept RESOURCE\n\n"
 	      "DRBD's handler for a resource in a pacemaker cluster. fence-peer (the default) has\n"
@@ -385,6 +407,8 @@ static int usage(FILE *to, int code)
 	      "    handlers {\n"
 	      "        fence-peer   \"/usr/lib/drbd/" NAME " fence-peer\";\n"
 	      "        unfence-peer \"/usr/lib/drbd/" NAME " unfence-peer\";\n"
+	      "        before-resync-target \"/usr/lib/drbd/" NAME
+	      " before-resync-target || true\";\n"
 	      "    }\n\n"
 	      "  --timeout TIME         how long to wait for the cluster to fence the peer: 90 s by\n"
 	      "                         default, and at most 60 s while a promotion waits for that.\n"
@@ -420,6 +444,8 @@ static int handle_event(const char *event, const char *resource)
 		report(LOG_ERR, "cannot understand DRBD's call: %s", why);
 		return FENCE_FAILED;
 	}
+	if (strcmp(event, "before-resync-target") == 0)
+		return distrust_sync_target();
 	/* The kernel calls it for every event, and names the resource, too. */
 	if (fence.inquiry.call.event == DRBD_OTHER && resource)
 		return 0;

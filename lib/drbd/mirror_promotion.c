@@ -2,8 +2,10 @@
 /* mirror_promotion: executes the steps of a change of role (promote_fsm.h) until the deadline. */
 #include <stdio.h>
 #include <string.h>
+#include <syslog.h>
 
 #include "base/cleanup.h"
+#include "base/log.h"
 #include "base/state.h"
 #include "cib/pacemaker.h"
 #include "device_writer.h"
@@ -11,6 +13,7 @@
 #include "mirror_record.h"
 #include "ocf/heartbeat.h"
 #include "replica_proof.h"
+#include "replica_trust.h"
 
 /* Between two tries, in ms. DRBD logs each time that it refuses to take a mirror down. */
 #define PAUSE      100
@@ -82,6 +85,33 @@ static int find_facts(struct mirror *mirror, const struct mirror_wish *wish,
 	return 0;
 }
 
+bool mirror_isolate_diskless(struct mirror *mirror, const struct deadline *deadline)
+{
+	if (mirror_is_9(mirror) || !replica_must_stand_alone(&mirror->drbd))
+		return false;
+	if (mirror->drbd.peer[0].connection != DRBD_STANDALONE &&
+		mirror_disconnect(mirror, deadline) < 0)
+		log_line(LOG_WARNING, "cannot disconnect the diskless DRBD resource '%s': %s",
+			mirror->resource, mirror->why);
+	return true;
+}
+
+/*
+ * DRBD refuses old data only for a primary, and the VM may start on the peer before the next
+ * monitor. So a replica without a disk is treated as a secondary before it becomes one.
+ */
+static void prepare_demotion(const struct mirror *mirror, const struct deadline *deadline)
+{
+	struct mirror demoted = *mirror;
+
+	if (mirror->drbd.disk >= DRBD_INCONSISTENT || !mirror->config ||
+		!replica_proof_asks_peer(mirror->resource))
+		return;
+	replica_proof_update(&demoted, deadline_within_part(deadline, 4));
+	demoted.drbd.role = DRBD_SECONDARY;
+	mirror_isolate_diskless(&demoted, deadline_within_part(deadline, 4));
+}
+
 static int carry_out(enum promote_state step, struct mirror *mirror, const struct mirror_wish *wish,
 	const struct deadline *deadline, struct mirror_facts *facts)
 {
@@ -101,7 +131,9 @@ static int carry_out(enum promote_state step, struct mirror *mirror, const struc
 	if (step == PROMOTE_WAIT)
 		deadline_pause(deadline, PAUSE);
 	r = read_state(mirror, deadline);
-	if (r == 1 && !wish->secondary)
+	if (r == 1 && wish->secondary)
+		prepare_demotion(mirror, deadline);
+	else if (r == 1)
 		replica_proof_update(mirror, deadline);
 	return r;
 }

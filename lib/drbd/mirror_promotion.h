@@ -31,4 +31,10 @@ enum mirror_role_change mirror_become_secondary(
  */
 int mirror_take_down(struct mirror *mirror, bool follows, const struct deadline *deadline);
 
+/*
+ * Keeps a diskless secondary that has lost its peer StandAlone, because DRBD 8.4 would call any
+ * disk UpToDate that connects to it. False for a resource in another state.
+ */
+bool mirror_isolate_diskless(struct mirror *mirror, const struct deadline *deadline);
+
 #endif

@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/cleanup.h"
@@ -60,24 +61,29 @@ static void set_number(struct state *state, const char *key, uint64_t number)
 	state_set(state, key, text);
 }
 
+/* A damaged file stands for an exclusion at the time of its last change. */
 static uint64_t read_last_exclusion(void)
 {
 	struct state membership;
+	struct stat file;
 	int r = state_load(&membership, MEMBERSHIP_STATE);
 
 	if (r == 0)
 		return get_number(&membership, MEMBERSHIP_EXCLUDED);
-	return r == -ENOENT ? 0 : UINT64_MAX;
+	if (stat(STATE_DIR "/" MEMBERSHIP_STATE, &file) < 0)
+		return errno == ENOENT ? 0 : UINT64_MAX;
+	return (uint64_t)file.st_mtim.tv_sec * 1000000000 + (uint64_t)file.st_mtim.tv_nsec;
 }
 
-void replica_proof_check_exclusion(const struct deadline *deadline)
+int replica_proof_check_exclusion(const struct deadline *deadline)
 {
 	const char *const fields[] = { NULL };
 	struct answer answer;
 
-	if (access(STATE_DIR "/" MEMBERSHIP_STATE, F_OK) == 0)
-		helper_ask("exclusion", fields, NULL,
-			deadline_within(deadline, MIRROR_TOOL_TIMEOUT), &answer);
+	if (access(STATE_DIR "/" MEMBERSHIP_STATE, F_OK) < 0)
+		return 0;
+	return helper_ask(
+		"exclusion", fields, NULL, deadline_within(deadline, MIRROR_TOOL_TIMEOUT), &answer);
 }
 
 /* False if there is no file. An exclusion of this host since the last save ends the trust. */
@@ -130,7 +136,8 @@ void replica_proof_adopt(
 	lock = lock_proof(mirror->resource, deadline);
 	if (lock < 0)
 		return;
-	if (!load_proof(mirror->resource, &proof) && !(asks_peer && read_last_exclusion()))
+	if (!load_proof(mirror->resource, &proof) &&
+		!(asks_peer && get_number(&proof.state, MEMBERSHIP_EXCLUDED)))
 		proof.trust = replica_trust_assume(&mirror->drbd);
 	set_number(&proof.state, "asks-peer", asks_peer);
 	save_trust(&proof, proof.trust);

@@ -31,8 +31,9 @@ void replica_proof_remove(const char *resource);
 
 bool replica_proof_asks_peer(const char *resource);
 
-/* While a ringd that has run here does not answer: finds out whether this host was excluded. */
-void replica_proof_check_exclusion(const struct deadline *deadline);
+/* While a ringd that has run here does not answer: finds out whether this host was excluded. 0, or
+ * -errno if that remains unknown. */
+int replica_proof_check_exclusion(const struct deadline *deadline);
 
 /*
  * After mirror_look(): stores what the state proves, and sets its `unconfirmed` and `unverified`.

@@ -9,6 +9,7 @@
 
 #include <corosync/cmap.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
@@ -134,7 +135,8 @@ size_t ring_exclusion_update(void)
 	}
 	state_set(&now, MEMBERSHIP_EXCLUDED, instant);
 	is_unsaved = state_save(&now) < 0;
-	if (is_unsaved && is_excluded)
-		(void)!truncate(now.path, 0); /* readers take a damaged file for an exclusion */
+	/* Readers take each change of a damaged file for an exclusion. */
+	if (is_unsaved && is_excluded && truncate(now.path, 0) == 0)
+		utimensat(AT_FDCWD, now.path, NULL, 0);
 	return configured;
 }

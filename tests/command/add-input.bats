@@ -57,7 +57,8 @@ file_disk() { # [MORE [DRIVER-OPTIONS]]
 			$links }" >/etc/drbd.d/r0.res
 		[[ $links != floating* ]] || stand_in ip 'echo "1: br0 inet 192.0.2.$(uname -n | sed "s/.*0//; s/2/9/")/24"'
 		plan add db $IMAGE
-		has "$(input ^relevo_drbd_write)" 'address 192.0.2.1:' 'fencing resource-and-stonith' fence-peer 'c-max-rate 3M'
+		has "$(input ^relevo_drbd_write)" 'address 192.0.2.1:' 'fencing resource-and-stonith' fence-peer 'c-max-rate 3M' \
+			'before-resync-target || true'
 		lacks "$(input ^relevo_drbd_write)" quorum two-primaries 'size 1G' c-min-rate
 	done
 	has "$(input ^relevo_drbd_write)" 192.0.2.2:7782 'ping-int 7'

@@ -249,6 +249,9 @@ static void begin_resync(struct world *world, int source)
 	to->link = LINK_TARGET;
 	from->disk = to->pdsk = DRBD_UPTODATE;
 	to->disk = from->pdsk = DRBD_INCONSISTENT;
+	if (replica_ask(world, !source, REQUEST_LOCATE) != REPLY_NO_SERVICE &&
+		mutant != MUTANT_SYNC_TARGET)
+		replica_revoke(to); /* the handler before-resync-target */
 	tell(source, "the data of @ go to ~");
 }
 

@@ -322,8 +322,12 @@ static bool start_guest(struct world *world, int i)
 static bool demote(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
+	bool was_primary = node->primary;
 
 	node->guest = node->primary = false;
+	if (was_primary && node->disk == DRBD_DISKLESS && setup->consumer &&
+		mutant != MUTANT_DEMOTION)
+		replica_update_and_isolate(world, i); /* prepare_demotion() */
 	node->promotion = (struct promote_fsm){ 0 };
 	settle_window(world, i);
 	return true;

@@ -162,20 +162,26 @@ const struct drbd *replica_update(struct world *world, int i, bool may_ask)
 	return store_trust(world, i, may_ask ? replica_ask(world, i, request) : REPLY_SILENT);
 }
 
+/* replica_proof_update() and mirror_isolate_diskless() */
+void replica_update_and_isolate(struct world *world, int i)
+{
+	const struct drbd *drbd = replica_update(world, i, true);
+
+	if (setup->consumer && replica_must_stand_alone(drbd)) {
+		world->node[i].alone = true;
+		world->node[i].two = false;
+	}
+}
+
 /* monitor() in agents/mirror.c. Any number of other events can happen between two monitors. */
 static bool monitor_replica(struct world *world, int i)
 {
 	struct node *node = &world->node[i];
 	const struct node before = *node;
-	const struct drbd *drbd;
 
 	if (!node->up)
 		return false;
-	drbd = replica_update(world, i, true);
-	if (setup->consumer && replica_must_stand_alone(drbd)) {
-		node->alone = true;
-		node->two = false;
-	}
+	replica_update_and_isolate(world, i);
 	if (!node->primary && node->trusts_own && node->pdsk == DRBD_DUNKNOWN &&
 		cib_of(world, i)->only == 2 - i)
 		replica_revoke(node); /* obey_constraint() */

@@ -333,6 +333,8 @@ enum mutant {
 	MUTANT_WAIT_FOR_ALL, /* ... corosync has wait_for_all */
 	MUTANT_RANK,         /* relevo-tiebreak: the host runs VMs */
 	MUTANT_OUTDATE,      /* replica: the peer outdates its disk before it agrees */
+	MUTANT_DEMOTION,     /* ... a diskless primary disconnects at its demotion */
+	MUTANT_SYNC_TARGET,  /* ... a sync target loses its trust at once */
 	MUTANT_DISKLESS,     /* ... UpToDate beside a diskless peer proves nothing */
 	MUTANT_CONFIRM,      /* ... nor at the end of a resync, until the source confirms it */
 	MUTANT_EXCLUSION,    /* ... nor on a host that was excluded */
@@ -424,6 +426,7 @@ void replica_await_monitors(struct world *world, int i);
 /* True if the monitor is assumed to disconnect this diskless node before it meets its peer. */
 bool replica_stands_alone_first(const struct world *world, int i);
 void replica_revoke(struct node *node);
+void replica_update_and_isolate(struct world *world, int i);
 /* After each event. */
 void replica_follow_membership(struct world *world);
 

@@ -101,6 +101,14 @@ setup() {
 	run -1 is_unverified b
 }
 
+@test "a resync that is cut off before any monitor has seen it ends the trust" {
+	on b $HANDLER before-resync-target
+	cut_link
+	is_unverified b
+	on b DRBD_RESOURCE=unmanaged $HANDLER before-resync-target
+	on b test ! -e /run/relevo/trust-unmanaged
+}
+
 @test "a peer without ringd is barred by the constraint, and a restart of ringd costs no trust" {
 	lab run b kill_and_wait -KILL -x ringd
 	cut_link

@@ -101,6 +101,7 @@ add_services() { # COUNT
 				handlers {
 					fence-peer "/usr/lib/drbd/mirror-fence-peer fence-peer";
 					unfence-peer "/usr/lib/drbd/mirror-fence-peer unfence-peer";
+					before-resync-target "/usr/lib/drbd/mirror-fence-peer before-resync-target || true";
 				}
 				device /dev/drbd$i; disk /dev/vg/r$i; meta-disk internal;
 				on $A { address $NETWORK.1:$((7780 + i)); }

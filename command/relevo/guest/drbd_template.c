@@ -123,6 +123,14 @@ static void write_protection(FILE *to, const char *section, const struct new_drb
 		fputs("\t\tfence-peer \"" HANDLER " fence-peer\";\n\t\tunfence-peer \"" HANDLER
 		      " unfence-peer\";\n",
 			to);
+	/*
+	 * An older release fails for this event, and DRBD would then disconnect. A command in
+	 * <common>, such as an LVM snapshot, stays in effect, and doctor says how to extend it.
+	 */
+	if (!is_version_9 && strcmp(section, "handlers") == 0 &&
+		!*drbd_section_option(common, section, "before-resync-target"))
+		fputs("\t\tbefore-resync-target \"" HANDLER " before-resync-target || true\";\n",
+			to);
 	if (!is_version_9 || strcmp(section, "options") != 0)
 		return;
 	fputs("\t\tauto-promote no;\n", to);

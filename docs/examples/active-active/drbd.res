@@ -14,6 +14,7 @@ resource r1 {
 	handlers {
 		fence-peer "/usr/lib/drbd/mirror-fence-peer fence-peer";
 		unfence-peer "/usr/lib/drbd/mirror-fence-peer unfence-peer";
+		before-resync-target "/usr/lib/drbd/mirror-fence-peer before-resync-target || true";
 	}
 	on a { address 192.0.2.1:7781; }
 	on b { address 192.0.2.2:7781; }
@@ -27,6 +28,7 @@ resource r2 {
 	handlers {
 		fence-peer "/usr/lib/drbd/mirror-fence-peer fence-peer";
 		unfence-peer "/usr/lib/drbd/mirror-fence-peer unfence-peer";
+		before-resync-target "/usr/lib/drbd/mirror-fence-peer before-resync-target || true";
 	}
 	on a { address 192.0.2.1:7782; }
 	on b { address 192.0.2.2:7782; }
@@ -40,6 +42,7 @@ resource r3 {
 	handlers {
 		fence-peer "/usr/lib/drbd/mirror-fence-peer fence-peer";
 		unfence-peer "/usr/lib/drbd/mirror-fence-peer unfence-peer";
+		before-resync-target "/usr/lib/drbd/mirror-fence-peer before-resync-target || true";
 	}
 	on a { address 192.0.2.1:7783; }
 	on b { address 192.0.2.2:7783; }
@@ -53,6 +56,7 @@ resource r4 {
 	handlers {
 		fence-peer "/usr/lib/drbd/mirror-fence-peer fence-peer";
 		unfence-peer "/usr/lib/drbd/mirror-fence-peer unfence-peer";
+		before-resync-target "/usr/lib/drbd/mirror-fence-peer before-resync-target || true";
 	}
 	on a { address 192.0.2.1:7784; }
 	on b { address 192.0.2.2:7784; }

@@ -14,6 +14,7 @@ resource r1 {
 	handlers {
 		fence-peer "/usr/lib/drbd/mirror-fence-peer fence-peer";
 		unfence-peer "/usr/lib/drbd/mirror-fence-peer unfence-peer";
+		before-resync-target "/usr/lib/drbd/mirror-fence-peer before-resync-target || true";
 	}
 	on a { address 192.0.2.1:7781; }
 	on b { address 192.0.2.2:7781; }
@@ -27,6 +28,7 @@ resource r2 {
 	handlers {
 		fence-peer "/usr/lib/drbd/mirror-fence-peer fence-peer";
 		unfence-peer "/usr/lib/drbd/mirror-fence-peer unfence-peer";
+		before-resync-target "/usr/lib/drbd/mirror-fence-peer before-resync-target || true";
 	}
 	on a { address 192.0.2.1:7782; }
 	on b { address 192.0.2.2:7782; }

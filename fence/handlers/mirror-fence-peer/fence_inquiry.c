@@ -224,8 +224,8 @@ enum replica_reply fence_request(struct fence_inquiry *inquiry, enum replica_req
 	enum replica_reply reply = replica_request(
 		request, inquiry->call.peer, inquiry->call.resource, &inquiry->deadline);
 
-	if (reply == REPLY_NO_SERVICE)
-		replica_proof_check_exclusion(&inquiry->deadline);
+	if (reply == REPLY_NO_SERVICE && replica_proof_check_exclusion(&inquiry->deadline) < 0)
+		return REPLY_SILENT;
 	return reply;
 }
 

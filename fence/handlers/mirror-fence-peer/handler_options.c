@@ -180,7 +180,8 @@ static void take_option(
 /* The event and the resource, or the peer. A word after an unknown option may be its value. */
 static void take_word(struct handler_options *ret, const char *word, bool may_be_value)
 {
-	bool event = strcmp(word, "fence-peer") == 0 || strcmp(word, "unfence-peer") == 0;
+	bool event = strcmp(word, "fence-peer") == 0 || strcmp(word, "unfence-peer") == 0 ||
+		     strcmp(word, "before-resync-target") == 0;
 
 	if (may_be_value && !event)
 		return;

@@ -20,7 +20,8 @@ setup() {
 }
 
 teardown() {
-	rm -f /run/tools/{drbdadm,modprobe}
+	rm -f /run/tools/{drbdadm,drbdsetup,modprobe}
+	! mountpoint -q "$HELPERS/exclusion" || umount "$HELPERS/exclusion"
 	kill_and_wait -KILL -x mirror || [ $? = 1 ] # the monitors may have left no process
 }
 
@@ -122,6 +123,10 @@ is_refused() {
 	[ -e /run/relevo/refused-web-01 ]
 	observe Connected Secondary/Secondary UpToDate/UpToDate
 	until_true 20 grep -q 'fail-count-web-01#start_0 --delete' "$CALLS"
+	until_true 20 sh -c '! pgrep -x mirror'
+	sed -i 's/^at=.*/at=-60000/' /run/relevo/refused-web-01 # it stays until Pacemaker has counted the failure
+	monitor 1
+	until_true 20 test ! -e /run/relevo/refused-web-01
 	start 1
 }
 
@@ -166,6 +171,45 @@ is_refused() {
 	is_refused
 	observe StandAlone Secondary/Unknown UpToDate/Outdated
 	[ "$(count_calls 'drbdadm connect')" = 1 ]
+}
+
+@test "the VM's stop already disconnects a primary without a disk, and withdraws its trust" {
+	write_script /run/tools/drbdadm <<<"echo \"drbdadm \$3\" >>$CALLS"
+	write_script /run/tools/drbdsetup <<-END
+		[ "\$1" = secondary ] || exec /usr/sbin/drbdsetup "\$@"
+		cp $STAND_INS/demoted $STAND_INS/drbd
+	END
+	set_replica 1 "cs:StandAlone ro:Secondary/Unknown ds:Diskless/Outdated"
+	cp "$STAND_INS/drbd" "$STAND_INS/demoted"
+	set_replica 1 "cs:WFConnection ro:Primary/Unknown ds:Diskless/Outdated"
+	call domain web-01 stop OCF_RESKEY_{config="$STAND_INS/web-01.xml",mirrors=web-01,hypervisor=test:///default}
+	[ "$(count_calls 'drbdadm disconnect')" = 1 ]
+	set_replica 1 "cs:Connected ro:Secondary/Secondary ds:UpToDate/Diskless"
+	is_refused
+}
+
+@test "without ringd the start of a resync costs no trust, because nobody would confirm its end" {
+	DRBD_RESOURCE=web-01 DRBD_PEER=kvm-01 /usr/lib/drbd/mirror-fence-peer before-resync-target
+	start 1
+}
+
+@test "without ringd, a replica is not promoted while it is unknown whether its host was excluded" {
+	printf '%s\n' "relevo-state 1" excluded=0 >/run/relevo/membership
+	mount --bind /bin/false "$HELPERS/exclusion"
+	run -1 env LD_PRELOAD=/run/stand_in_proc DRBD_RESOURCE=web-01 DRBD_PEER=kvm-01 \
+		/usr/lib/drbd/mirror-fence-peer --timeout 1s
+	[ -z "$(constraints)" ]
+}
+
+@test "each exclusion ends the trust, even if there is no room to record it" {
+	write_script /run/exclusion <<<'echo ok'
+	mount --bind /run/exclusion "$HELPERS/exclusion"
+	: >/run/relevo/membership
+	observe Connected Secondary/Primary UpToDate/UpToDate
+	grep -qx own=1 /run/relevo/trust-web-01
+	touch -d '+1 second' /run/relevo/membership
+	observe WFConnection Secondary/Unknown UpToDate/DUnknown
+	grep -qx own=0 /run/relevo/trust-web-01
 }
 
 @test "a replica that has seen a constraint against itself stays barred when an older CIB returns" {
