@@ -414,6 +414,28 @@ edit() {
 	run -0 doctor
 }
 
+@test "a resource of an earlier release gets the handler for resyncs, and another command there is kept" {
+	a_node
+	on_node true
+	sed -i /before-resync-target/d r.res
+	run doctor
+	sed -n 's/^  run:  \(sed.*before-resync.*\) && drbdadm .*/\1/p' <<<"$output" | sh -e
+	drbdadm -c r.res dump r1 | grep -F 'mirror-fence-peer before-resync-target || true"'
+	run doctor
+	[[ $output != *drbd-resync-handler* ]] || fail "$output"
+	sed -i 's/before-resync-target "[^"]*"/before-resync-target snapshot.sh/' r.res
+	run doctor
+	[[ $output == *"begin its before-resync-target with"* ]] || fail "$output"
+}
+
+@test "the commands for two resources in one file work in turn, if each needs a new section" {
+	a_node
+	sed -i '/handlers {/,/}/d' r.res
+	on_node finds drbd-handler "DRBD resource 'r2' has no fence-peer handler"
+	sed -n 's/^  run:  \(.*\) && drbdadm .*/\1/p' <<<"$output" | sh -e
+	run -0 doctor
+}
+
 @test "DRBD 9 has the policy elsewhere" {
 	a_node 9.1.7
 	sed -i 's/disk { fencing.*//; s/on a {/& node-id 0;/; s/on b {/& node-id 1;/' r.res

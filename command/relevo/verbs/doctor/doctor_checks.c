@@ -506,6 +506,13 @@ const struct doctor_check doctor_checks[] = {
 		check_drbd_peer,
 	},
 	{
+		"drbd-resync-handler",
+		SEVERITY_WARNING,
+		"DRBD does not tell relevo when a resync begins.",
+		"If a short resync is cut off at its very end, a failover can lose the writes that follow it.",
+		check_drbd_resync_handler,
+	},
+	{
 		"drbd-primaries",
 		SEVERITY_WARNING,
 		"DRBD always allows two primaries.",

@@ -108,19 +108,21 @@ static void set_options(struct doctor *doctor, const xmlNode *resource, const ch
 
 	if (!quoted || !(to = open_memstream(&edits, &size)))
 		return;
+	/* A new line would shift the line numbers in the commands for the file's other resources.
+	 */
 	if (!has_section)
-		fprintf(to, " -e '%sa %s {", line + 1, section);
+		fprintf(to, " -e '%ss@{@& %s {", line + 1, section);
 	for (; options->name; options++)
 		if (!has_section)
 			fprintf(to, " %s %s;", options->name, options->value);
 		else if (*drbd_section_option(resource, section, options->name))
-			fprintf(to, " -e '%s,/^}/s|\\b%s *[^;]*;|%s %s;|'", line + 1, options->name,
-				options->name, options->value);
+			fprintf(to, " -e '%s,/^}/s@\\(^\\|[^-]\\)\\b%s *[^;]*;@\\1%s %s;@'",
+				line + 1, options->name, options->name, options->value);
 		else
-			fprintf(to, " -e '%s,/^}/s|\\b%s *{|& %s %s;|'", line + 1, section,
+			fprintf(to, " -e '%s,/^}/s@\\b%s\\s*{@& %s %s;@'", line + 1, section,
 				options->name, options->value);
 	if (!has_section)
-		fputs(" }'", to);
+		fputs(" }@'", to);
 	if (fclose(to) != 0)
 		err(EXIT_REFUSED, "relevo");
 	doctor_advise(doctor, "on each node of the DRBD resource, or copy the file from here");
@@ -167,17 +169,36 @@ static bool runs_program(const char *handler, const char *program)
 	return strncmp(name, program, strlen(program)) == 0;
 }
 
+static bool has_our_handlers(const xmlNode *resource)
+{
+	return runs_program(drbd_config_option(resource, "handlers", "fence-peer"),
+		       "mirror-fence-peer") &&
+	       runs_program(drbd_config_option(resource, "handlers", "unfence-peer"),
+		       "mirror-fence-peer");
+}
+
+/* The command that DRBD 8.4 runs before a resync instead of relevo's, perhaps ""; or NULL. */
+static const char *find_other_resync_command(const xmlNode *mirror, const xmlNode *resource)
+{
+	const char *command = drbd_config_option(resource, "handlers", "before-resync-target");
+	bool needs_ours = !xml_child(resource, "connection") &&
+			  strcmp(cib_parameter(mirror, "role_by"), "consumer") == 0;
+
+	return needs_ours && !strstr(command, "mirror-fence-peer") ? command : NULL;
+}
+
+static const struct option resync_option = { "before-resync-target",
+	"\"" HANDLER " before-resync-target || true\"" };
+
 static void find_handler(struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource)
 {
 	const char *const ours[] = { "ocf:relevo:mirror", NULL };
 	const char *fence = drbd_config_option(resource, "handlers", "fence-peer");
-	const char *unfence = drbd_config_option(resource, "handlers", "unfence-peer");
+	const char *resync = find_other_resync_command(mirror, resource);
 	const char *name = xml_get(resource, "name");
 
 	if (!resource || drbd_has_quorum(resource) ||
-		(*fence && (!cib_is_agent(mirror, ours) ||
-				   (runs_program(fence, "mirror-fence-peer") &&
-					   runs_program(unfence, "mirror-fence-peer")))))
+		(*fence && (!cib_is_agent(mirror, ours) || has_our_handlers(resource))))
 		return;
 	if (!*fence)
 		doctor_find(doctor, "DRBD resource '%s' has no fence-peer handler", name);
@@ -189,12 +210,35 @@ static void find_handler(struct doctor *doctor, const xmlNode *mirror, const xml
 			"DRBD resource '%s' has no unfence-peer handler of the same kind", name);
 	set_options(doctor, resource, "handlers",
 		(struct option[]){ { "fence-peer", "\"" HANDLER " fence-peer\"" },
-			{ "unfence-peer", "\"" HANDLER " unfence-peer\"" }, { 0 } });
+			{ "unfence-peer", "\"" HANDLER " unfence-peer\"" },
+			resync && !*resync ? resync_option : (struct option){ 0 }, { 0 } });
 }
 
 void check_drbd_handler(struct doctor *doctor)
 {
 	each_mirror(doctor, find_handler);
+}
+
+static void find_resync_handler(
+	struct doctor *doctor, const xmlNode *mirror, const xmlNode *resource)
+{
+	const char *command = find_other_resync_command(mirror, resource);
+
+	if (!command || !has_our_handlers(resource))
+		return;
+	doctor_find(doctor, "DRBD resource '%s' does not call mirror-fence-peer before a resync",
+		xml_get(resource, "name"));
+	if (*command)
+		doctor_advise(doctor, "on both hosts, begin its before-resync-target with: " HANDLER
+				      " before-resync-target || true;");
+	else
+		set_options(
+			doctor, resource, "handlers", (struct option[]){ resync_option, { 0 } });
+}
+
+void check_drbd_resync_handler(struct doctor *doctor)
+{
+	each_mirror(doctor, find_resync_handler);
 }
 
 static void find_unidentified_peer(
