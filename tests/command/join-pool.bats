@@ -746,6 +746,21 @@ describe_leave() { # HOST
 	grep web.unprepared cib.xml
 }
 
+@test "a replica that is not known to be current neither overwrites its peer nor remains as the last one" {
+	drbd_vm db h2 192.0.2.2
+	stand_in votes 'echo ok 3 2 1:1:h1 2:1:h2 3:1:h3'
+	ban r0s h3
+	ban db h2
+	cluster 3
+	CIB_file=cib.xml crm_attribute --node h1 --type status --name mirror-r0-state --update '1 bad-disk unverified'
+	mount --bind bin/votes /usr/libexec/relevo/votes
+	refused "the newest data of DRBD resource 'r0' may be on 'h2'" leave h2
+	umount -l /usr/libexec/relevo/votes
+	rm host/h2/{relevo/*,corosync/*,drbd/r0.res}
+	sed -i '/<node_state id="2"/s/in_ccm.*"member"/in_ccm="false" crmd="offline" join="down" expected="down"/' cib.xml
+	refused "'r0' is not known to be current here" join h2 --is-off
+}
+
 # Forgets a node, as the last step of relevo leave does.
 forget() { # HOST
 	cibadmin --delete-all --force --xpath "//*[@uname='$1']"

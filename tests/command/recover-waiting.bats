@@ -194,6 +194,42 @@ add_unlinked() { # RESOURCE
 	[ ! -e accepted ]
 }
 
+@test "DRBD's configuration decides which host is the peer, if the CIB allows a third one" {
+	add_unlinked r0
+	add_vm web r0
+	HISTORY['b']='' ATTRIBUTES['b']='' HISTORY['c']=''
+	write_cib
+	switch_off c
+	run -2 relevo recover --without=c --yes
+	output_has 'c has no replica of r0' 'hosts: a b'
+	[ ! -e accepted ]
+	relevo recover --without=b --yes
+	[ "$(<accepted)" = 'a --accept r0' ]
+}
+
+@test "a VM waits for the link if each host has the only current replica of one disk" {
+	add_drbd r0 StandAlone
+	add_drbd r1 StandAlone
+	add_vm web 'r0 r1'
+	degrade a r0 'bad-disk peer-lost:peer'
+	degrade b r0 peer-lost:peer
+	degrade a r1 peer-lost:peer
+	degrade b r1 'out-of-date peer-lost:peer'
+	write_cib
+	run -1 relevo status
+	output_has 'web: does not run: it waits for the replication link'
+}
+
+@test "a VM is not shown as UpToDate if one of its disks has a single replica" {
+	add_drbd r0 Connected
+	HISTORY['b']=''
+	add_drbd r1 Connected
+	add_vm web 'r0 r1'
+	write_cib
+	run -1 relevo status
+	grep -E '^ *web .*ONE REPLICA' <<<"$output"
+}
+
 @test "a backup reads a replica beside a diskless peer only if it is known to be current" {
 	local check="relevo_fail() { exit 3; }; . '$TESTS/../command/relevo/remote/scripts/snapshots.sh'
 		relevo_check_replica_current device"

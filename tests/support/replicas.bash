@@ -118,7 +118,11 @@ switch_off() { # HOST
 
 # Replaces the fence-peer handler, whose calls go to the file `accepted`.
 record_handler_calls() {
-	mountpoint -q /usr/lib/drbd || mount -t tmpfs none /usr/lib/drbd
+	if ! mountpoint -q /usr/lib/drbd; then
+		cp /usr/lib/drbd/drbdadm-84 .
+		mount -t tmpfs none /usr/lib/drbd
+		mv drbdadm-84 /usr/lib/drbd
+	fi
 	stand_in mirror-fence-peer "echo \"\$(uname -n) \$*\" >>$WORK/accepted"
 	mv bin/mirror-fence-peer /usr/lib/drbd
 }

@@ -126,6 +126,24 @@ struct replica_wait service_replica_wait(
 	return worst;
 }
 
+bool service_has_scattered_data(
+	const struct cluster_state *cluster, const struct cluster_service *service)
+{
+	node_set complete = cluster_members(cluster);
+
+	if (service->mirrors < 2 || !service->wanted || service->away ||
+		(node_set_any(service->on) && !service->starting))
+		return false;
+	for (int i = 0; i < service->mirrors; i++) {
+		node_set current = read_replicas(cluster, service->mirror[i]).good_disk;
+
+		if (!node_set_any(current))
+			return false;
+		complete = node_set_and(complete, current);
+	}
+	return !node_set_any(complete);
+}
+
 const char *replica_wait_advice(const struct cluster_state *cluster,
 	const struct replica_wait *wait, char *text, size_t size)
 {

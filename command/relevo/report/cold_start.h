@@ -42,6 +42,10 @@ struct replica_wait {
 struct replica_wait service_replica_wait(
 	const struct cluster_state *cluster, const struct cluster_service *service);
 
+/* True for a stopped service whose disks each have a current replica, but not all on one host. */
+bool service_has_scattered_data(
+	const struct cluster_state *cluster, const struct cluster_service *service);
+
 /* What ends a WAIT_UNVERIFIED, and the risk. The recover command completes the last sentence. */
 const char *replica_wait_advice(const struct cluster_state *cluster,
 	const struct replica_wait *wait, char *text, size_t size);

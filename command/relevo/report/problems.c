@@ -323,6 +323,15 @@ static void report_out_of_date(struct finder *finder, const char *service, const
 		node);
 }
 
+static void report_scattered_data(struct finder *finder, const char *service)
+{
+	set_advice(finder,
+		"Repair the replication link, so that one host can receive the other's data. On each host, this shows the disks.",
+		"drbdadm", "status", NULL);
+	report_problem(finder, service,
+		"does not run: it waits for the replication link, because no host has current replicas of all its disks");
+}
+
 static void report_not_running(struct finder *finder, const struct cluster_service *service)
 {
 	const struct cluster_service *mirror =
@@ -405,6 +414,8 @@ static void find_in_services(struct finder *finder)
 			report_out_of_date(finder, service->name, cluster->node[wait.awaited].name);
 		else if (wait.kind == WAIT_UNVERIFIED)
 			report_waiting(finder, service->name, &wait);
+		else if (service_has_scattered_data(cluster, service))
+			report_scattered_data(finder, service->name);
 		else if (service_needs_cleanup(cluster, service))
 			report_failed_starts(finder, service->name);
 		else if (service->wanted && !node_set_any(service->on) && !service->away &&

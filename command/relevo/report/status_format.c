@@ -72,7 +72,7 @@ bool status_mirror(
 	const struct cluster_state *cluster, const struct cluster_service *service, char *cell)
 {
 	bool alone = false;
-	int copies = 0;
+	int fewest = CLUSTER_NODES_MAX;
 
 	*cell = '\0';
 	for (int i = 0; i < service->mirrors; i++) {
@@ -81,6 +81,7 @@ bool status_mirror(
 			&cluster->service[cluster->mirror[mirror].service];
 		const char *resync = replica_resync_progress(cluster, mirror);
 		int only = last_good_replica_undisputed(cluster, mirror);
+		int copies = 0;
 
 		if (mirror_has_split_brain(cluster, mirror)) {
 			snprintf(cell, CELL, "SPLIT BRAIN");
@@ -106,14 +107,15 @@ bool status_mirror(
 				return false;
 			}
 		}
+		fewest = copies < fewest ? copies : fewest;
 	}
 	if (!service->mirrors)
 		return true;
-	if (copies > service->mirrors && !alone) {
+	if (fewest > 1 && !alone) {
 		snprintf(cell, CELL, "UpToDate");
 		return true;
 	}
-	snprintf(cell, CELL, "%s", copies ? "ONE REPLICA" : "NOT UP");
+	snprintf(cell, CELL, "%s", fewest ? "ONE REPLICA" : "NOT UP");
 	return false;
 }
 

@@ -147,6 +147,12 @@ relevo_drbd_await_sync() (
 	done
 )
 
+# RESOURCE: the hosts that its configuration names.
+relevo_drbd_list_hosts() (
+	xml=$(drbdadm dump-xml "$1" </dev/null) || exit
+	printf '%s\n' "$xml" | sed -n 's/.*<host name="\([^"]*\)".*/ \1/p' | tr -d '\n'
+)
+
 # RESOURCE: the states of its local disks, each state once.
 relevo_drbd_disk_state() (
 	drbdadm dstate "$1" 2>/dev/null | cut -d/ -f1 | sort -u

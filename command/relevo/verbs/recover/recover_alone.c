@@ -10,6 +10,7 @@
 #include <stdio.h>
 
 #include "base/cleanup.h"
+#include "base/host_name.h"
 #include "cli/arena.h"
 #include "cli/message.h"
 #include "cli/words.h"
@@ -67,11 +68,9 @@ static bool needs_replicas(const struct takeover *takeover, const struct cluster
 		return false;
 	if (takeover->is_peer_member) {
 		struct replica_wait wait = service_replica_wait(cluster, service);
-		int other = wait.awaited == takeover->self && !wait.is_frozen ? wait.holder
-									      : wait.awaited;
 
 		return wait.kind == WAIT_UNVERIFIED && local.is_unverified &&
-		       other == cluster_node_number(cluster, takeover->peer);
+		       (!wait.is_frozen || wait.holder == takeover->self);
 	}
 	if (mirror_has_all_replicas(cluster, service->mirror[0]))
 		return false;
@@ -123,6 +122,37 @@ static bool plan_peer_check(
 	return true;
 }
 
+/* The CIB may allow the replicas on a third node. Only DRBD's configuration names the peer then. */
+static bool is_drbd_peer(
+	const struct takeover *takeover, const char *service, const struct cluster_drbd *mirror)
+{
+	const struct cluster_state *cluster = takeover->cluster;
+	const char *self = takeover->plan.self;
+	auto_free char *hosts = NULL;
+	const struct words *names;
+	char why[REASON_MAX];
+	int allowed = 0;
+
+	for (int i = 0; i < cluster->nodes; i++)
+		allowed += !constraints_forbid(mirror->primitive, cluster->node[i].name);
+	if (allowed <= 2)
+		return true;
+	hosts = host_run(self, self, shell_command("relevo_drbd_list_hosts %s", mirror->resource),
+		CHECK_TIMEOUT_MS, why);
+	if (!hosts) {
+		cli_report(service, "keeps waiting: cannot read the configuration of %s: %s",
+			mirror->resource, why);
+		return false;
+	}
+	names = words_split(hosts);
+	for (int i = 0; i < names->count; i++)
+		if (host_name_matches(names->word[i], takeover->peer))
+			return true;
+	cli_report(service, "keeps waiting: %s has no replica of %s (name one of its hosts:%s)",
+		takeover->peer, mirror->resource, hosts);
+	return false;
+}
+
 /* False if the service cannot start here. */
 static bool plan_service(struct takeover *takeover, const struct cluster_service *service)
 {
@@ -136,8 +166,13 @@ static bool plan_service(struct takeover *takeover, const struct cluster_service
 			takeover->peer);
 		return false;
 	}
-	for (int i = 0; i < service->mirrors; i++)
-		words_add(&resources, takeover->cluster->mirror[service->mirror[i]].resource);
+	for (int i = 0; i < service->mirrors; i++) {
+		const struct cluster_drbd *mirror = &takeover->cluster->mirror[service->mirror[i]];
+
+		if (!is_drbd_peer(takeover, service->name, mirror))
+			return false;
+		words_add(&resources, mirror->resource);
+	}
 	if (takeover->is_peer_member && !plan_peer_check(takeover, service->name, &resources))
 		return false;
 	step = plan_add_step(
@@ -233,5 +268,8 @@ enum exit_code recover_alone(
 	if (!plan_options.print)
 		print_risk(&takeover);
 	code = plan_execute(plan);
+	if (plan->interrupted)
+		cli_report(plan->subject,
+			"some replicas may be accepted already, and their VMs may start: run the same command again to finish");
 	return code == EXIT_OK && takeover.left_out && !plan_options.print ? EXIT_PROBLEM : code;
 }
