@@ -378,12 +378,12 @@ static int accept_replica(const char *resource)
  * A short resync may begin and be cut off between two monitors. Only a source that can confirm its
  * end gives the trust back. Any exit code but 0 would make DRBD disconnect.
  */
-static int distrust_sync_target(void)
+static int distrust_sync_target(const char *resource)
 {
 	struct deadline deadline = deadline_in(SYNCED_TIME);
 	struct drbd_call call;
 	const char *why;
-	int r = drbd_call_read(&call, NULL, NULL, ENVIRONMENT, fence.host.nodename, &why);
+	int r = drbd_call_read(&call, NULL, resource, ENVIRONMENT, fence.host.nodename, &why);
 
 	if (r < 0 || !replica_proof_asks_peer(call.resource) ||
 		replica_request(REQUEST_LOCATE, call.peer, call.resource,
@@ -445,7 +445,7 @@ static int handle_event(const char *event, const char *resource)
 		return FENCE_FAILED;
 	}
 	if (strcmp(event, "before-resync-target") == 0)
-		return distrust_sync_target();
+		return distrust_sync_target(resource);
 	/* The kernel calls it for every event, and names the resource, too. */
 	if (fence.inquiry.call.event == DRBD_OTHER && resource)
 		return 0;

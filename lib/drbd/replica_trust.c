@@ -118,7 +118,8 @@ void replica_trust_apply(struct replica_trust trust, struct drbd *drbd)
 bool replica_must_stand_alone(const struct drbd *drbd)
 {
 	return drbd->role != DRBD_PRIMARY && drbd->peers && !has_connection(drbd) &&
-	       drbd->disk == DRBD_DISKLESS && !local_disks(drbd, DRBD_ATTACHING, DRBD_UPTODATE);
+	       drbd->disk <= DRBD_FAILED && !local_disks(drbd, DRBD_ATTACHING, DRBD_ATTACHING) &&
+	       !local_disks(drbd, DRBD_NEGOTIATING, DRBD_UPTODATE);
 }
 
 enum replica_reply replica_judge_outdate(const struct drbd *drbd, enum replica_request request)

@@ -181,7 +181,7 @@ is_refused() {
 	END
 	set_replica 1 "cs:StandAlone ro:Secondary/Unknown ds:Diskless/Outdated"
 	cp "$STAND_INS/drbd" "$STAND_INS/demoted"
-	set_replica 1 "cs:WFConnection ro:Primary/Unknown ds:Diskless/Outdated"
+	set_replica 1 "cs:WFConnection ro:Primary/Unknown ds:Failed/Outdated"
 	call domain web-01 stop OCF_RESKEY_{config="$STAND_INS/web-01.xml",mirrors=web-01,hypervisor=test:///default}
 	[ "$(count_calls 'drbdadm disconnect')" = 1 ]
 	set_replica 1 "cs:Connected ro:Secondary/Secondary ds:UpToDate/Diskless"

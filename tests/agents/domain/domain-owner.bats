@@ -74,9 +74,9 @@ web_leaves_db_alone() {
 	agent db start
 	cp db.xml web.xml
 	run -6 agent web start
-	OCF_RESKEY_mirrors=db strace -f -o calls -e trace=%file env OCF_RESOURCE_INSTANCE=web \
+	OCF_RESKEY_mirrors=db OCF_RESKEY_volume_group=san strace -f -o calls -e trace=%file env OCF_RESOURCE_INSTANCE=web \
 		OCF_RESKEY_config="$PWD/web.xml" "$DOMAIN" stop
-	run -1 grep -E '/proc/drbd|drbdsetup' calls
+	run -1 grep -E '/proc/drbd|drbdsetup|deactivate' calls
 	running_are db
 }
 
