@@ -220,6 +220,20 @@ add_unlinked() { # RESOURCE
 	output_has 'web: does not run: it waits for the replication link'
 }
 
+@test "an outdated replica waits for the disk of a member, and cannot be accepted" {
+	add_drbd r0 StandAlone
+	add_vm web r0
+	degrade a r0 'out-of-date peer-lost:peer'
+	degrade b r0 'bad-disk peer-lost:peer'
+	for _ in detached down; do
+		write_cib
+		run -1 relevo status --json
+		output_has 'it waits for the disk of b' 'attach its disk' '"waits_for_replica_on":"b"'
+		run -2 relevo recover --without=b --yes
+		HISTORY['b']='' ATTRIBUTES['b']=''
+	done
+}
+
 @test "a VM is not shown as UpToDate if one of its disks has a single replica" {
 	add_drbd r0 Connected
 	HISTORY['b']=''

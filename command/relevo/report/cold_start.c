@@ -101,8 +101,13 @@ static struct replica_wait find_wait(
 		wait.kind = node_set_any(all.not_outdated) ? WAIT_UNVERIFIED : WAIT_OUT_OF_DATE;
 		return wait;
 	}
+	if (!node_set_any(holders)) {
+		holders = node_set_minus(all.up, all.not_outdated);
+		wait.kind = WAIT_OUT_OF_DATE;
+	}
 	if (!node_set_any(holders) || node_set_any(all.good_disk))
 		return none;
+	wait.holder = node_set_first(holders);
 	others = node_set_minus(all.up, node_set_of(wait.holder));
 	wait.awaited = node_set_any(others) ? node_set_first(others)
 					    : find_replica_host(cluster, mirror, all.up);

@@ -313,14 +313,22 @@ static void report_failed_starts(struct finder *finder, const char *service)
 		"does not run: its start has failed, but its replicas are ready now");
 }
 
-static void report_out_of_date(struct finder *finder, const char *service, const char *node)
+static void report_out_of_date(struct finder *finder, const char *service, int awaited)
 {
-	set_advice(finder,
-		"Switch that host on. If its disks are lost, an Outdated replica can be promoted by force, without the last writes; only an Inconsistent one needs a backup. On the replica's host, this shows which it is.",
-		"drbdadm", "status", NULL);
+	const struct cluster_state *cluster = &finder->query->cluster;
+	const char *node = cluster->node[awaited].name;
+	bool is_member = node_set_has(cluster_members(cluster), awaited);
+	char advice[PROBLEM_MAX];
+
+	snprintf(advice, sizeof(advice),
+		"%s. If its disks are lost, an Outdated replica can be promoted by force, without the last writes; only an Inconsistent one needs a backup. On the replica's host, this shows which it is.",
+		is_member
+			? "Let DRBD start on that host: repair and attach its disk, clear the failures, or end its standby"
+			: "Switch that host on");
+	set_advice(finder, advice, "drbdadm", "status", NULL);
 	report_problem(finder, service,
-		"does not run: it waits for %s, because the remaining replica is out of date",
-		node);
+		"does not run: it waits for %s%s, because the remaining replica is out of date",
+		is_member ? "the disk of " : "", node);
 }
 
 static void report_scattered_data(struct finder *finder, const char *service)
@@ -411,7 +419,7 @@ static void find_in_services(struct finder *finder)
 		struct replica_wait wait = service_replica_wait(cluster, service);
 
 		if (wait.kind == WAIT_OUT_OF_DATE)
-			report_out_of_date(finder, service->name, cluster->node[wait.awaited].name);
+			report_out_of_date(finder, service->name, wait.awaited);
 		else if (wait.kind == WAIT_UNVERIFIED)
 			report_waiting(finder, service->name, &wait);
 		else if (service_has_scattered_data(cluster, service))

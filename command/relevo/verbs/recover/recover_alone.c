@@ -270,6 +270,6 @@ enum exit_code recover_alone(
 	code = plan_execute(plan);
 	if (plan->interrupted)
 		cli_report(plan->subject,
-			"some replicas may be accepted already, and their VMs may start: run the same command again to finish");
+			"some replicas may be accepted already, and their VMs then start: repeat the command if relevo status shows that a VM still waits");
 	return code == EXIT_OK && takeover.left_out && !plan_options.print ? EXIT_PROBLEM : code;
 }
