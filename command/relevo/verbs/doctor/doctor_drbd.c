@@ -27,6 +27,9 @@
 #include "verbs/doctor/doctor_findings.h"
 
 #define HANDLER "/usr/lib/drbd/mirror-fence-peer"
+
+/* For sed: the line that ends the edits of a resource. */
+#define NEXT_SECTION "/^\\s*\\(resource\\s\\|common\\b\\)/"
 /* The secret in the example of drbd.conf(5). */
 #define KNOWN_SECRET "FooFunFactory"
 
@@ -116,17 +119,22 @@ static void set_options(struct doctor *doctor, const xmlNode *resource, const ch
 		if (!has_section)
 			fprintf(to, " %s %s;", options->name, options->value);
 		else if (*drbd_section_option(resource, section, options->name))
-			fprintf(to, " -e '%s,/^}/s@\\(^\\|[^-]\\)\\b%s *[^;]*;@\\1%s %s;@'",
+			fprintf(to,
+				" -e '%s," NEXT_SECTION "s@\\(^\\|[^-]\\)\\b%s *[^;]*;@\\1%s %s;@'",
 				line + 1, options->name, options->name, options->value);
 		else
-			fprintf(to, " -e '%s,/^}/s@\\b%s\\s*{@& %s %s;@'", line + 1, section,
-				options->name, options->value);
+			fprintf(to, " -e '%s," NEXT_SECTION "s@\\b%s\\s*{@& %s %s;@'", line + 1,
+				section, options->name, options->value);
 	if (!has_section)
 		fputs(" }@'", to);
 	if (fclose(to) != 0)
 		err(EXIT_REFUSED, "relevo");
 	doctor_advise(doctor, "on each node of the DRBD resource, or copy the file from here");
-	doctor_shell(doctor, "sed -i%s %s && %s adjust %s", edits, quoted, drbdadm, name);
+	/* DRBD calls no handler of any resource while a file cannot be parsed. */
+	doctor_shell(doctor,
+		"f=%s; sed -i.unedited%s \"$f\" && { %s dump %s >/dev/null && rm \"$f.unedited\" || "
+		"! mv \"$f.unedited\" \"$f\"; } && %s adjust %s",
+		quoted, edits, drbdadm, name, drbdadm, name);
 }
 
 /* DRBD 9 has the policy in the section net, 8.4 in disk. */
