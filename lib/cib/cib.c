@@ -18,6 +18,15 @@
 #include "base/xml_index.h"
 #include "cib/cib.h"
 
+bool cib_schema_is_2_1(const xmlNode *cib, bool if_unnumbered)
+{
+	int major, minor = 0;
+
+	if (sscanf(xml_get(cib, "validate-with"), "pacemaker-%d.%d", &major, &minor) < 1)
+		return if_unnumbered;
+	return major > 3 || (major == 3 && minor >= 7);
+}
+
 const xmlNode *cib_configuration(const xmlNode *cib)
 {
 	return xml_child(cib, "configuration");

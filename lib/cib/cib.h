@@ -26,6 +26,9 @@ enum cib_kind {
 	KIND_GROUP,
 };
 
+/* True for the schema of Pacemaker 2.1 or later, which has the role Promoted and `influence`. */
+bool cib_schema_is_2_1(const xmlNode *cib, bool if_unnumbered);
+
 const xmlNode *cib_configuration(const xmlNode *cib);
 
 /* An option of the cluster; "" if it is not set. */

@@ -12,10 +12,6 @@
 #include "cib_nodes.h"
 #include "fence_view_xml.h"
 
-/* Schemas from this one on call the role Promoted (pacemaker 2.1.0). */
-#define PROMOTED_MAJOR 3
-#define PROMOTED_MINOR 7
-
 #define PREFIX "drbd-fence-by-handler" /* as crm-fence-peer.9.sh has it */
 
 struct reader {
@@ -331,12 +327,7 @@ static enum fence_ban read_ban(struct reader *reader)
 
 static void read_options(struct reader *reader)
 {
-	const char *schema = xml_get(reader->cib, "validate-with");
-	int major = 0, minor = 0;
-
-	sscanf(schema, "pacemaker-%d.%d", &major, &minor);
-	reader->view.promoted =
-		major > PROMOTED_MAJOR || (major == PROMOTED_MAJOR && minor >= PROMOTED_MINOR);
+	reader->view.promoted = cib_schema_is_2_1(reader->cib, false);
 	reader->view.quorate = cib_is_true(xml_get(reader->cib, "have-quorum"));
 	reader->view.majority = has_majority(reader);
 	reader->view.stonith = cib_fences_nodes(reader->cib);

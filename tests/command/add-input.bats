@@ -57,9 +57,8 @@ file_disk() { # [MORE [DRIVER-OPTIONS]]
 			$links }" >/etc/drbd.d/r0.res
 		[[ $links != floating* ]] || stand_in ip 'echo "1: br0 inet 192.0.2.$(uname -n | sed "s/.*0//; s/2/9/")/24"'
 		plan add db $IMAGE
-		has "$(input ^relevo_drbd_write)" 'address 192.0.2.1:' 'fencing resource-and-stonith' fence-peer 'c-max-rate 3M' \
-			'before-resync-target || true'
-		lacks "$(input ^relevo_drbd_write)" quorum two-primaries 'size 1G' c-min-rate
+		has "$(input ^relevo_drbd_write)" 'address 192.0.2.1:' 'fencing resource-and-stonith' fence-peer 'c-max-rate 3M'
+		lacks "$(input ^relevo_drbd_write)" quorum two-primaries 'size 1G' c-min-rate before-resync-target
 	done
 	has "$(input ^relevo_drbd_write)" 192.0.2.2:7782 'ping-int 7'
 }
@@ -88,6 +87,19 @@ file_disk() { # [MORE [DRIVER-OPTIONS]]
 	rm bin/drbdadm
 	write_cib
 	refused "'kvm-03', the third host" add web $IMAGE
+}
+
+@test "with DRBD 8.4 a resource gets the handler for resyncs, unless it would replace a common one" {
+	use_drbd 8.4.11
+	echo "resource r0 { $VOLUME $HOSTS }" >/etc/drbd.d/r0.res
+	plan add db $IMAGE
+	has "$(input ^relevo_drbd_write)" 'before-resync-target || true'
+	has "$(cat plan)" 'influence="false"'
+	cp /etc/drbd.d/global_common.conf common
+	echo 'common { handlers { before-resync-target snapshot.sh; } }' >/etc/drbd.d/global_common.conf
+	plan add db $IMAGE
+	cp common /etc/drbd.d/global_common.conf
+	lacks "$(input ^relevo_drbd_write)" before-resync-target
 }
 
 @test "options that can cost data come only from a named model, also beside LINSTOR's files" {

@@ -419,7 +419,7 @@ edit() {
 	on_node true
 	sed -i /before-resync-target/d r.res
 	run doctor
-	sed -n 's/^  run:  \(sed.*before-resync.*\) && drbdadm .*/\1/p' <<<"$output" | sh -e
+	sed -n 's/^  run:  \(.*before-resync.*\) && drbdadm .*/\1/p' <<<"$output" | sh -e
 	drbdadm -c r.res dump r1 | grep -F 'mirror-fence-peer before-resync-target || true"'
 	run doctor
 	[[ $output != *drbd-resync-handler* ]] || fail "$output"
@@ -434,6 +434,37 @@ edit() {
 	on_node finds drbd-handler "DRBD resource 'r2' has no fence-peer handler"
 	sed -n 's/^  run:  \(.*\) && drbdadm .*/\1/p' <<<"$output" | sh -e
 	run -0 doctor
+}
+
+@test "a command edits only its own resource, and undoes an edit that DRBD cannot parse" {
+	a_node
+	sed -i '/before-resync-target/d; s/^}/ }/' r.res
+	on_node finds drbd-resync-handler "DRBD resource 'r1'"
+	sed -n 's/^  run:  \(.*\) && drbdadm .* adjust r1$/\1/p' <<<"$output" | sh -e
+	[ "$(grep -c before-resync-target r.res)" = 1 ]
+	sed -i 's/[a-z-]* *"[^"]*mirror-fence-peer[^;]*;//' r.res # drbdadm does not show an empty section
+	cp r.res before
+	finds drbd-handler "DRBD resource 'r1'"
+	run -1 sh -c "$(sed -n 's/^  run:  \(.*\) && drbdadm .* adjust r1$/\1/p' <<<"$output")"
+	cmp r.res before
+	[ ! -e r.res.unedited ]
+}
+
+@test "a guest that is barred from its replica's host does not restart that replica when the peer returns" {
+	cibadmin --create --scope nodes --xml-text '<node id="3" uname="c"/>'
+	for id in m1 m2; do crm_resource --resource $id --ban --node c; done
+	meta g2 critical false
+	run doctor
+	[[ $output == *"(mirror-influence): the failures of guest 'g1'"* && $output != *"failures of guest 'g2'"* ]] || fail "$output"
+	sed -n 's/^  try:  //p' <<<"$output" | sh -e
+	run doctor
+	[[ $output != *mirror-influence* ]]
+	crm_resource --resource g1 --ban --node a
+	crm_resource --resource g2 --ban --node a
+	crm_simulate --xml-file cib.xml --quorum true --node-up a --node-up c --node-down b --simulate --save-output alone.xml
+	run -0 crm_simulate --xml-file alone.xml --node-up b --run
+	grep -E 'Start +r1:.*\( +b \)' <<<"$output"
+	run -1 grep -E '(Move|Restart|Stop) +r[12]' <<<"$output"
 }
 
 @test "DRBD 9 has the policy elsewhere" {

@@ -187,7 +187,7 @@ const xmlNode *entries_find_mirror(const xmlNode *primitive)
 	return found && cib_clone(found) ? found : NULL;
 }
 
-void entries_tie(const struct cib_entries *entries, const char *guest, const char *clone)
+xmlNode *entries_tie(const struct cib_entries *entries, const char *guest, const char *clone)
 {
 	xmlNode *order = entries_add(entries, entries->constraints, "rsc_order",
 		arena_printf("%s-after-%s", guest, clone));
@@ -200,6 +200,19 @@ void entries_tie(const struct cib_entries *entries, const char *guest, const cha
 	xml_set(colocation, "score", "INFINITY");
 	xml_set(colocation, "rsc", guest);
 	xml_set(colocation, "with-rsc", clone);
+	return colocation;
+}
+
+/*
+ * If the VM is barred from the only host on which the clone runs, Pacemaker 2.1.5 would move that
+ * instance to a returning host, and start another one. The restarted replica is only Consistent.
+ */
+void entries_tie_to_mirror(const struct cib_entries *entries, const char *guest, const char *clone)
+{
+	xmlNode *colocation = entries_tie(entries, guest, clone);
+
+	if (cib_schema_is_2_1(entries->cib, true))
+		xml_set(colocation, "influence", "false");
 }
 
 void entries_apply(const struct cib_entries *entries, xmlNode *cib)

@@ -56,8 +56,11 @@ const char *entries_add_mirror(const struct cib_entries *entries, const struct g
  * NULL. */
 const xmlNode *entries_find_mirror(const xmlNode *primitive);
 
-/* Orders and colocates a VM with the clone of one of its disks. */
-void entries_tie(const struct cib_entries *entries, const char *guest, const char *clone);
+/* Orders and colocates a resource with a clone. Returns the colocation. */
+xmlNode *entries_tie(const struct cib_entries *entries, const char *guest, const char *clone);
+
+/* The same for a VM and the clone of one of its disks. */
+void entries_tie_to_mirror(const struct cib_entries *entries, const char *guest, const char *clone);
 
 /* Copies the entries into a <cib>. */
 void entries_apply(const struct cib_entries *entries, xmlNode *cib);

@@ -131,7 +131,7 @@ static void plan_cluster(
 	if (!existing || !constraints_order(existing, guest->primitive)) {
 		struct cib_entries entries = entries_begin(xmlDocGetRootElement(guest->cib));
 
-		entries_tie(&entries, guest->id, clone);
+		entries_tie_to_mirror(&entries, guest->id, clone);
 		step = plan_add_step(
 			plan, guest->self, "cibadmin --modify --allow-create --xml-pipe");
 		step->undo = shell_command("relevo_cib_delete %s", entries_xpath(&entries));

@@ -165,7 +165,7 @@ static void add_entries(const struct cib_entries *entries, const struct guest *g
 	for (const struct new_disk *other = disk->previous; other; other = other->previous)
 		names = arena_printf("%s %s", other->name, names);
 	entries_set(entries, primitive, "instance_attributes", "mirrors", names);
-	entries_tie(entries, guest->name, clone);
+	entries_tie_to_mirror(entries, guest->name, clone);
 	if (!disk->previous && disk->mirror.tiebreaker.node)
 		prefer_quorum(entries, guest->name, disk->name);
 }

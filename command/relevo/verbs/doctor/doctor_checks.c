@@ -666,6 +666,13 @@ const struct doctor_check doctor_checks[] = {
 		check_load_threshold,
 	},
 	{
+		"mirror-influence",
+		SEVERITY_NONE,
+		"A guest influences where its running DRBD replica is placed.",
+		"Pacemaker can restart the only current replica, which then waits for the disk of its peer.",
+		check_mirror_influence,
+	},
+	{
 		"migration-limit",
 		SEVERITY_NONE,
 		"Pacemaker live-migrates many VMs at once.",

@@ -25,10 +25,6 @@
 #include "verbs/doctor/doctor_facts.h"
 #include "verbs/doctor/doctor_findings.h"
 
-/* The first schema that calls the role Promoted. */
-#define PROMOTED_MAJOR 3
-#define PROMOTED_MINOR 7
-
 bool mirror_of_disk(
 	const struct doctor *doctor, const struct doctor_disk *disk, char ret[DRBD_NAME_MAX])
 {
@@ -109,12 +105,7 @@ void check_mirror_resource(struct doctor *doctor)
 /* "Promoted", or the word for it that an older schema of the CIB has. */
 static const char *promoted_role_name(const struct doctor *doctor)
 {
-	int major = PROMOTED_MAJOR, minor = PROMOTED_MINOR;
-
-	sscanf(xml_get(doctor->cib, "validate-with"), "pacemaker-%d.%d", &major, &minor);
-	return major > PROMOTED_MAJOR || (major == PROMOTED_MAJOR && minor >= PROMOTED_MINOR)
-		       ? "Promoted"
-		       : "Master";
+	return cib_schema_is_2_1(doctor->cib, true) ? "Promoted" : "Master";
 }
 
 static const char *top_id(const xmlNode *resource)
@@ -169,6 +160,40 @@ static void find_uncolocated(
 void check_mirror_colocation(struct doctor *doctor)
 {
 	mirror_each_guest(doctor, find_uncolocated);
+}
+
+/* Pacemaker weighs the VM's scores only if the clone has fewer instances than there are nodes. */
+static void find_influence(
+	struct doctor *doctor, const xmlNode *guest, const char *name, const xmlNode *mirror)
+{
+	const xmlNode *clone = mirror ? cib_clone(mirror) : NULL;
+	const char *most = cib_option(clone, "meta_attributes", "clone-max");
+	int nodes = 0;
+
+	cib_each_node (node, doctor->cib)
+		nodes++;
+	if (!most || cib_score(most) >= nodes || cib_is_promotable(clone) ||
+		cib_meta(guest, "critical"))
+		return;
+	xml_each (
+		node, xml_child(cib_configuration(doctor->cib), "constraints"), "rsc_colocation") {
+		char xml[512];
+
+		if (!xml_is(node, "rsc", top_id(guest)) ||
+			!xml_is(node, "with-rsc", top_id(mirror)) || *xml_get(node, "influence"))
+			continue;
+		doctor_find(doctor, "the failures of guest '%s' can restart its DRBD resource '%s'",
+			top_id(guest), name);
+		snprintf(xml, sizeof(xml), "<rsc_colocation id=\"%s\" influence=\"false\"/>",
+			xml_get(node, "id"));
+		doctor_command(doctor, "cibadmin", "--modify", "--xml-text", xml, NULL);
+	}
+}
+
+void check_mirror_influence(struct doctor *doctor)
+{
+	if (cib_schema_is_2_1(doctor->cib, true))
+		mirror_each_guest(doctor, find_influence);
 }
 
 /* The promotable clone of a mirror with this id, or NULL. */

@@ -12,6 +12,7 @@
 void check_mirror_resource(struct doctor *doctor);
 void check_mirror_order(struct doctor *doctor);
 void check_mirror_colocation(struct doctor *doctor);
+void check_mirror_influence(struct doctor *doctor);
 void check_foreign_mirror(struct doctor *doctor);
 void check_promoted_role(struct doctor *doctor);
 void check_mirror_clone(struct doctor *doctor);
