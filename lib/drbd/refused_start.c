@@ -12,8 +12,7 @@
 #define RESET_SECONDS 20
 #define NAME_SIZE     (DRBD_NAME_MAX + 16)
 
-/* Pacemaker counts a failure some time after the refusal, so the reset is repeated for this long.
- */
+/* Pacemaker counts a failure only after the refusal, so the reset is repeated for this long. */
 #define COUNT_DELAY_MS 15000
 
 static bool has_current_data(const struct mirror *mirror)

@@ -228,8 +228,9 @@ add_unlinked() { # RESOURCE
 	for _ in detached down; do
 		write_cib
 		run -1 relevo status --json
-		output_has 'it waits for the disk of b' 'attach its disk' '"waits_for_replica_on":"b"'
+		output_has 'it waits for the disk of b' 'clear the failures' '"waits_for_replica_on":"b"'
 		run -2 relevo recover --without=b --yes
+		output_has 'its replica here is out of date'
 		HISTORY['b']='' ATTRIBUTES['b']=''
 	done
 }

@@ -453,6 +453,7 @@ edit() {
 @test "a guest that is barred from its replica's host does not restart that replica when the peer returns" {
 	cibadmin --create --scope nodes --xml-text '<node id="3" uname="c"/>'
 	for id in m1 m2; do crm_resource --resource $id --ban --node c; done
+	meta g1 critical true
 	meta g2 critical false
 	run doctor
 	[[ $output == *"(mirror-influence): the failures of guest 'g1'"* && $output != *"failures of guest 'g2'"* ]] || fail "$output"

@@ -323,7 +323,7 @@ static void report_out_of_date(struct finder *finder, const char *service, int a
 	snprintf(advice, sizeof(advice),
 		"%s. If its disks are lost, an Outdated replica can be promoted by force, without the last writes; only an Inconsistent one needs a backup. On the replica's host, this shows which it is.",
 		is_member
-			? "Let DRBD start on that host: repair and attach its disk, clear the failures, or end its standby"
+			? "Repair that host's disk. Then attach it if DRBD is up there, or else clear the failures or end the standby"
 			: "Switch that host on");
 	set_advice(finder, advice, "drbdadm", "status", NULL);
 	report_problem(finder, service,

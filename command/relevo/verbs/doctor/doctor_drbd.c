@@ -111,8 +111,7 @@ static void set_options(struct doctor *doctor, const xmlNode *resource, const ch
 
 	if (!quoted || !(to = open_memstream(&edits, &size)))
 		return;
-	/* A new line would shift the line numbers in the commands for the file's other resources.
-	 */
+	/* A new line would shift the line numbers in the commands for other resources. */
 	if (!has_section)
 		fprintf(to, " -e '%ss@{@& %s {", line + 1, section);
 	for (; options->name; options++)

@@ -168,19 +168,22 @@ static void find_influence(
 {
 	const xmlNode *clone = mirror ? cib_clone(mirror) : NULL;
 	const char *most = cib_option(clone, "meta_attributes", "clone-max");
+	const xmlNode *constraints = xml_child(cib_configuration(doctor->cib), "constraints");
+	const char *critical = cib_meta(guest, "critical");
 	int nodes = 0;
 
 	cib_each_node (node, doctor->cib)
 		nodes++;
-	if (!most || cib_score(most) >= nodes || cib_is_promotable(clone) ||
-		cib_meta(guest, "critical"))
+	if (!most || cib_score(most) >= nodes || cib_is_promotable(clone))
 		return;
-	xml_each (
-		node, xml_child(cib_configuration(doctor->cib), "constraints"), "rsc_colocation") {
+	xml_each (node, constraints, "rsc_colocation") {
+		const char *influence =
+			*xml_get(node, "influence") ? xml_get(node, "influence") : critical;
 		char xml[512];
 
 		if (!xml_is(node, "rsc", top_id(guest)) ||
-			!xml_is(node, "with-rsc", top_id(mirror)) || *xml_get(node, "influence"))
+			!xml_is(node, "with-rsc", top_id(mirror)) ||
+			(influence && !cib_is_true(influence)))
 			continue;
 		doctor_find(doctor, "the failures of guest '%s' can restart its DRBD resource '%s'",
 			top_id(guest), name);

@@ -69,6 +69,8 @@ static bool needs_replicas(const struct takeover *takeover, const struct cluster
 	if (takeover->is_peer_member) {
 		struct replica_wait wait = service_replica_wait(cluster, service);
 
+		if (wait.kind == WAIT_OUT_OF_DATE)
+			return local.is_out_of_date;
 		return wait.kind == WAIT_UNVERIFIED && local.is_unverified &&
 		       (!wait.is_frozen || wait.holder == takeover->self);
 	}
@@ -162,8 +164,8 @@ static bool plan_service(struct takeover *takeover, const struct cluster_service
 
 	if (read_local_replicas(takeover, service).is_out_of_date) {
 		cli_report(service->name,
-			"stays stopped until %s returns, because its replica here is out of date",
-			takeover->peer);
+			"stays stopped until %s%s returns, because its replica here is out of date",
+			takeover->is_peer_member ? "the disk of " : "", takeover->peer);
 		return false;
 	}
 	for (int i = 0; i < service->mirrors; i++) {
