@@ -451,10 +451,8 @@ static enum ocf stop(void)
 			domain.name);
 	domain_firmware_stop(&domain, NULL, call.state, &proof);
 	/* A copied resource names the original's disks, and releases only those in its state. */
-	if (is_copy) {
+	if (is_copy)
 		guest.mirrors.count = 0;
-		domain.uuid[0] = '\0';
-	}
 	r = domain_mirrors_demote(&domain, &guest.mirrors, call.state, call.instance, &proof);
 	if (r == 0)
 		r = domain_volumes_deactivate(&domain, call.state, &proof);

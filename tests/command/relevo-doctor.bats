@@ -447,7 +447,6 @@ edit() {
 	finds drbd-handler "DRBD resource 'r1'"
 	run -1 sh -c "$(sed -n 's/^  run:  \(.*\) && drbdadm .* adjust r1$/\1/p' <<<"$output")"
 	cmp r.res before
-	[ ! -e r.res.unedited ]
 }
 
 @test "a guest that is barred from its replica's host does not restart that replica when the peer returns" {

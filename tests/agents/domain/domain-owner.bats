@@ -19,6 +19,7 @@ teardown_file() {
 setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 	export OCF_RESKEY_force_stop=1 META_migrate_source=a META_migrate_target=b CIB_file=$PWD/cib.xml
+	export OCF_RESKEY_autoset_utilization_{cpu,host_memory,hv_memory}=false # that would rewrite the CIB file later
 	bare_guest web "$UUID" >web.xml
 	bare_guest db "$DB_UUID" >db.xml
 	configure web db

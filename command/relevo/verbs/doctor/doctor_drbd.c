@@ -131,9 +131,8 @@ static void set_options(struct doctor *doctor, const xmlNode *resource, const ch
 	doctor_advise(doctor, "on each node of the DRBD resource, or copy the file from here");
 	/* DRBD calls no handler of any resource while a file cannot be parsed. */
 	doctor_shell(doctor,
-		"f=%s; sed -i.unedited%s \"$f\" && { %s dump %s >/dev/null && rm \"$f.unedited\" || "
-		"! mv \"$f.unedited\" \"$f\"; } && %s adjust %s",
-		quoted, edits, drbdadm, name, drbdadm, name);
+		"sed -i~%s %s && { %s dump %s >/dev/null || ! mv %s~ %s; } && %s adjust %s", edits,
+		quoted, drbdadm, name, quoted, quoted, drbdadm, name);
 }
 
 /* DRBD 9 has the policy in the section net, 8.4 in disk. */
