@@ -115,3 +115,12 @@ cut_resets_in_time() { # [COMMAND...]
 @test "the excluded host is also reset in time if its relevo-tiebreak hangs" {
 	cut_resets_in_time on "$B" kill -STOP "$(print_daemon "$B")"
 }
+
+@test "a host whose sbd was killed fails qdevice's heuristic, although systemd has removed the pid file" {
+	on $D sh -ec 'printf "relevo-state 1\nuri=qemu:///system\n" >/run/relevo/domain-vm
+		relevo-tiebreak --is-active
+		systemctl kill --signal=KILL sbd
+		while [ -e /run/sbd.pid ]; do sleep 0.1; done
+		until systemctl is-failed --quiet sbd; do sleep 0.1; done
+		relevo-tiebreak --is-active || echo refused' </dev/null | grep -x refused
+}

@@ -10,6 +10,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "base/child.h"
 #include "base/cleanup.h"
 #include "base/deadline.h"
 #include "base/file.h"
@@ -24,6 +25,7 @@
 #define COROSYNC_PID "/run/corosync.pid"
 #define SBD_PID      "/run/sbd.pid"
 #define RECORD       "tiebreak-quorum"
+#define SYSTEMD_MS   500 /* qdevice waits for the heuristic */
 
 /* The record lets a new daemon continue in the middle of a synchronisation. */
 struct guard {
@@ -63,12 +65,17 @@ static bool find_daemon(const char *pid_file, struct process *ret)
 	return pid > 1 && process_look(pid, ret) == 0;
 }
 
-/* sbd removes its file when it stops cleanly. */
+/* sbd removes its pid file when it stops cleanly. systemd also does that after a kill. */
 bool is_host_resetting(void)
 {
+	const char *argv[] = { "systemctl", "show", "--property=Result", "sbd.service", NULL };
+	struct deadline deadline = deadline_in(SYSTEMD_MS);
+	struct child child = { .argv = argv };
 	struct process sbd;
 
-	return access(SBD_PID, F_OK) == 0 && !find_daemon(SBD_PID, &sbd);
+	if (access(SBD_PID, F_OK) == 0)
+		return !find_daemon(SBD_PID, &sbd);
+	return child_run(&child, &deadline) == 0 && strcmp(child.output, "Result=signal\n") == 0;
 }
 
 /*
