@@ -202,6 +202,14 @@ add_unlinked() { # RESOURCE
 	switch_off c
 	run -2 relevo recover --without=c --yes
 	output_has 'c has no replica of r0' 'hosts: a b'
+	crm_resource --resource r0-clone --ban --node b
+	run -2 relevo recover --without=c --yes
+	output_has 'c has no replica of r0'
+	crm_resource --resource r0-clone --clear --node b
+	mv drbd.conf unreadable
+	run -2 relevo recover --without=c --yes
+	output_has 'cannot read the configuration of r0'
+	mv unreadable drbd.conf
 	[ ! -e accepted ]
 	relevo recover --without=b --yes
 	[ "$(<accepted)" = 'a --accept r0' ]

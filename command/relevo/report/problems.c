@@ -321,7 +321,7 @@ static void report_out_of_date(struct finder *finder, const char *service, int a
 	char advice[PROBLEM_MAX];
 
 	snprintf(advice, sizeof(advice),
-		"%s. If its disks are lost, an Outdated replica can be promoted by force, without the last writes; only an Inconsistent one needs a backup. On the replica's host, this shows which it is.",
+		"%s. If the disks of the peer in DRBD's own configuration (drbdadm dump) are lost, an Outdated replica can be promoted by force, without the last writes; only an Inconsistent one needs a backup. On the replica's host, this shows which it is.",
 		is_member
 			? "Repair that host's disk. Then attach it if DRBD is up there, or else clear the failures or end the standby"
 			: "Switch that host on");

@@ -147,10 +147,11 @@ relevo_drbd_await_sync() (
 	done
 )
 
-# RESOURCE: the hosts that its configuration names.
+# RESOURCE: the hosts that have a disk in its configuration.
 relevo_drbd_list_hosts() (
 	xml=$(drbdadm dump-xml "$1" </dev/null) || exit
-	printf '%s\n' "$xml" | sed -n 's/.*<host name="\([^"]*\)".*/ \1/p' | tr -d '\n'
+	printf '%s\n' "$xml" | awk -F '"' '/<host name=/ { host = $2 }
+		/<disk>/ && !/<disk>none</ && !listed[host]++ { printf " %s", host }'
 )
 
 # RESOURCE: the states of its local disks, each state once.

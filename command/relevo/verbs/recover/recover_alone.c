@@ -124,7 +124,7 @@ static bool plan_peer_check(
 	return true;
 }
 
-/* The CIB may allow the replicas on a third node. Only DRBD's configuration names the peer then. */
+/* Only DRBD's configuration names the peer: the CIB may allow a third node, or ban the peer. */
 static bool is_drbd_peer(
 	const struct takeover *takeover, const char *service, const struct cluster_drbd *mirror)
 {
@@ -133,11 +133,8 @@ static bool is_drbd_peer(
 	auto_free char *hosts = NULL;
 	const struct words *names;
 	char why[REASON_MAX];
-	int allowed = 0;
 
-	for (int i = 0; i < cluster->nodes; i++)
-		allowed += !constraints_forbid(mirror->primitive, cluster->node[i].name);
-	if (allowed <= 2)
+	if (cluster->nodes <= 2)
 		return true;
 	hosts = host_run(self, self, shell_command("relevo_drbd_list_hosts %s", mirror->resource),
 		CHECK_TIMEOUT_MS, why);
